@@ -36,6 +36,17 @@ func (w *written) count(part string) int {
 	return strings.Count(w.text.String(), part)
 }
 
+// hourlyReports returns a function that reports the errors of n's seeds, an hour later with each call. Whenever a dial fails, its grace
+// period is over two calls later.
+func hourlyReports(n *node) func() []string {
+	now := time.Now()
+	return func() []string {
+		now = now.Add(time.Hour)
+		n.discovery.reportSeeds(now)
+		return n.SeedErrors()
+	}
+}
+
 func TestTheReasonOfAFailingSeedIsLoggedOnce(t *testing.T) {
 	t.Parallel()
 	elsewhere := start(t, func(c *Config) { c.Genesis = chain.Sum([]byte("another network")) })
@@ -61,13 +72,9 @@ func TestTheReasonOfAFailingSeedIsLoggedOnce(t *testing.T) {
 			return nil, &net.DNSError{Err: "no such host", IsNotFound: true}
 		}
 	})
-	now, later := time.Now(), time.Now().Add(time.Hour)
-	eventually(t, "it says of each seed why", func() bool {
-		n.discovery.reportSeeds(now)
-		n.discovery.reportSeeds(later)
-		return len(n.SeedErrors()) == len(want)
-	})
-	n.discovery.reportSeeds(later)
+	report := hourlyReports(n)
+	eventually(t, "it reports a reason for each seed", func() bool { return len(report()) == len(want) })
+	report()
 	for seed, reason := range want {
 		if !slices.ContainsFunc(n.SeedErrors(), func(s string) bool { return strings.HasPrefix(s, seed+" ") && strings.Contains(s, reason) }) {
 			t.Errorf("of %s it does not say %q: %q", seed, reason, n.SeedErrors())
@@ -124,14 +131,11 @@ func TestANodeReportsThatItsSeedsLeadOnlyToItself(t *testing.T) {
 	n = start(t, func(c *Config) { c.Seeds = []string{s.Listener.Addr().String()} })
 	close(ready)
 	eventually(t, "it knows itself", func() bool { return len(n.discovery.seedAddresses()) == 0 })
-	n.discovery.reportSeeds(time.Now().Add(time.Hour))
-	if got := n.SeedErrors(); len(got) > 0 {
+	report := hourlyReports(n)
+	report()
+	if got := report(); len(got) > 0 {
 		t.Errorf("the only node of a network complains: %q", got)
 	}
 	n.SetExpectedPeers(3)
-	eventually(t, "it says that it is alone", func() bool {
-		n.discovery.reportSeeds(time.Now())
-		n.discovery.reportSeeds(time.Now().Add(time.Hour))
-		return strings.Contains(strings.Join(n.SeedErrors(), ""), "only to this node")
-	})
+	eventually(t, "it reports that it is alone", func() bool { return strings.Contains(strings.Join(report(), ""), "only to this node") })
 }
