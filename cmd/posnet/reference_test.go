@@ -38,10 +38,11 @@ func reference(root *cobra.Command) []byte {
 	var b bytes.Buffer
 	b.WriteString(`# Command line
 
-'posnet COMMAND --help' has the flags of a command and examples. 'make generate' writes this page from the commands.
+'posnet COMMAND --help' shows flags and examples. 'make generate' writes this page.
 
-Every command exits with 0 if it did what was asked, else with 1; those that pay have [two more codes](payments.md), and '-o json' also
-writes the error as JSON. 'POSNET_NODE', 'POSNET_KEY_FILE' and 'POSNET_FAUCET_KEY' set defaults of flags.
+Commands exit with 0 on success and 1 on failure. Commands that send transactions have [two more exit codes](payments.md).
+With '-o json', errors are also written as JSON. 'POSNET_NODE' sets the default for '--node', and 'POSNET_KEY_FILE' for '--key-file'.
+'POSNET_FAUCET_KEY' names the key file of the faucet.
 `)
 	for _, group := range root.Groups() {
 		fmt.Fprintf(&b, "\n## %s\n\n", strings.TrimSuffix(group.Title, ":"))
@@ -54,9 +55,11 @@ writes the error as JSON. 'POSNET_NODE', 'POSNET_KEY_FILE' and 'POSNET_FAUCET_KE
 	b.WriteString(`
 ## posnet node
 
-Every flag of 'posnet node' is also an environment variable ('--data-dir' is 'POSNET_DATA_DIR') and a key of the YAML file that '--config'
-names ('data-dir: /var/lib/posnet'; a list for a flag that can be repeated). A flag wins over the environment, the environment over
-the file. An unknown key is an error. 'posnet doctor' reads the same settings.
+'posnet node' and 'posnet doctor' read each setting from these sources, highest precedence first:
+
+1. A flag, such as '--data-dir'.
+2. An environment variable, such as 'POSNET_DATA_DIR'.
+3. A key in the '--config' YAML file, such as 'data-dir'. Repeatable flags take a list. Unknown keys are errors.
 `)
 	return quoted.ReplaceAll(b.Bytes(), []byte("`$1`"))
 }
