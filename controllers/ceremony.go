@@ -53,7 +53,7 @@ func (o *observation) reportedGeneses() (text string) {
 	return text
 }
 
-// compareGenesis reports where the genesis of an earlier network of this name differs from the spec. The chain keeps it either way.
+// compareGenesis reports where the genesis, such as that of an earlier network of this name, differs from the spec. The chain keeps it either way.
 func compareGenesis(n *v1alpha1.PoSNetwork, g *chain.Genesis, found *problems) error {
 	differs, err := desired.GenesisDifference(n, g)
 	if err != nil {
@@ -61,8 +61,8 @@ func compareGenesis(n *v1alpha1.PoSNetwork, g *chain.Genesis, found *problems) e
 	}
 	if differs != "" {
 		found.add(v1alpha1.ReasonGenesisMismatch,
-			"ConfigMap %s of an earlier PoSNetwork of this name has genesis %s, which is not as this spec declares it: %s; "+
-				"see docs/troubleshooting.md#genesismismatch", desired.GenesisName(n.Name), g.Hash(), differs)
+			"the chain keeps the genesis of ConfigMap %s (%s), which differs from the spec: %s; see docs/troubleshooting.md#genesismismatch",
+			desired.GenesisName(n.Name), g.Hash(), differs)
 	}
 	return nil
 }

@@ -110,7 +110,7 @@ func diagnoseLost(o *observation, replaced bool, found *problems) {
 	case len(lost) == answers && answers >= len(o.genesis.Validators):
 		found.add(v1alpha1.ReasonChainLost, "no pod has the keys of a validator of genesis %s in ConfigMap %s: the volumes of %s are newer, and no block can be forged; %s",
 			o.genesis.Hash(), desired.GenesisName(o.net.Name), policy.Names(lost), remedy)
-	case answers == len(o.pods) && answers >= len(o.genesis.Validators) && !o.keysForQuorum():
+	case answers == len(o.pods) && answers >= int(*o.set.Spec.Replicas) && !o.keysForQuorum():
 		found.add(v1alpha1.ReasonChainLost,
 			"%s lost the volumes with their keys, and what is left is not more than two thirds of the stake: nothing can become final any more, not even new stake; %s",
 			policy.Names(lost), remedy)
@@ -135,10 +135,26 @@ func (o *observation) keysForQuorum() bool {
 	return policy.Quorum(max(held, uint64(o.chain.status.OnlineStake)), o.chain.validators.TotalStake)
 }
 
-// lostKeys reports whether a pod runs in place of a validator of the genesis, with other keys that have no stake.
+// lostAddress is the validator that a pod ran before it got other keys, for as long as that validator has stake.
+func (o *observation) lostAddress(ordinal int32) (chain.Address, bool) {
+	now, _ := o.address(ordinal)
+	recorded := o.recorded(ordinal)
+	for _, text := range []string{recorded.LostAddress, recorded.Address} {
+		a, err := chain.ParseAddress(text)
+		if err == nil && a != now && (o.chain == nil || o.validator(a).Bonded > 0) {
+			return a, true
+		}
+	}
+	return chain.Address{}, false
+}
+
+// lostKeys reports whether a pod runs in place of a validator, with other keys that have no stake.
 func (o *observation) lostKeys(v *podView) bool {
-	if o.genesis == nil || v.node == nil || v.node.Address.IsZero() || int(v.ordinal) >= len(o.genesis.Validators) {
+	if o.genesis == nil || v.node == nil || v.node.Address.IsZero() {
 		return false
+	}
+	if _, replaced := o.lostAddress(v.ordinal); !replaced && int(v.ordinal) >= len(o.genesis.Validators) {
+		return false // it is new
 	}
 	if stake, err := desired.Stake(o.net, v.ordinal); err != nil || stake == 0 {
 		return false

@@ -303,7 +303,7 @@ func TestAKeptChainOfAnotherSpecIsPointedOut(t *testing.T) {
 	w.edit(func(n *v1alpha1.PoSNetwork) { n.Spec.ChainID = "other" }) // as a recreated network would declare it
 	w.must(w.reconcile(r))
 	w.wantCondition(v1alpha1.ConditionDegraded, metav1.ConditionTrue, v1alpha1.ReasonGenesisMismatch,
-		w.onlyGenesis()+`, which is not as this spec declares it: chainID is "demo.default" in the genesis and "other" in the spec`)
+		w.onlyGenesis()+`), which differs from the spec: chainID is "demo.default" in the genesis and "other" in the spec`)
 }
 
 func TestAnObjectOfAnotherOwnerIsLeftAlone(t *testing.T) {

@@ -107,13 +107,18 @@ func (o *observation) address(ordinal int32) (a chain.Address, ok bool) {
 			return a, true
 		}
 	}
+	a, err := chain.ParseAddress(o.recorded(ordinal).Address)
+	return a, err == nil
+}
+
+// recorded is what the last status has about an ordinal.
+func (o *observation) recorded(ordinal int32) v1alpha1.ValidatorStatus {
 	for _, v := range o.net.Status.Validators {
-		if v.Ordinal == ordinal && v.Address != "" {
-			a, err := chain.ParseAddress(v.Address)
-			return a, err == nil
+		if v.Ordinal == ordinal {
+			return v
 		}
 	}
-	return chain.Address{}, false
+	return v1alpha1.ValidatorStatus{}
 }
 
 // observe reads everything that decisions need: from caches, except the genesis.

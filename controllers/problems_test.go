@@ -86,6 +86,39 @@ func TestTooMuchLostStakeIsTheEndOfTheChain(t *testing.T) {
 	w.wantCondition(v1alpha1.ConditionDegraded, metav1.ConditionTrue, v1alpha1.ReasonChainLost, "validators 1 and 2 lost the volumes with their keys")
 }
 
+func TestAChainIsAlsoLostWithValidatorsThatWereAddedLater(t *testing.T) {
+	t.Parallel()
+	w := newFakeCluster(t, `{}`)
+	r := w.operator()
+	w.untilReady(r)
+	w.scaleTo(6)
+	w.untilStaked(r, "1000 1000 1000 1000 1000 1000")
+	address := w.network().Status.Validators[4].Address
+	w.loseVolume(4)
+	w.loseVolume(5)
+	w.must(w.reconcile(r)) // while the pods are missing
+	r = w.operator()
+	w.rounds(r, 4)
+	w.wantCondition(v1alpha1.ConditionStalled, metav1.ConditionTrue, v1alpha1.ReasonChainLost, "validators 4 and 5 lost the volumes with their keys")
+	w.joins[2], w.says[2] = reasonAwaitingValidators, "not heard since the start: "+address
+	w.must(w.reconcile(r))
+	if got := w.network().Status.Validators[2].Message; got != "not heard since the start: demo-4 (lost keys)" {
+		t.Error(got)
+	}
+}
+
+func TestAChainIsAlsoLostAfterItWasScaledDown(t *testing.T) {
+	t.Parallel()
+	w := newFakeCluster(t, `{}`)
+	r := w.operator()
+	w.untilReady(r)
+	w.scaleTo(3)
+	w.rounds(r, 20)
+	w.loseVolume(1)
+	w.rounds(r, 4)
+	w.wantCondition(v1alpha1.ConditionStalled, metav1.ConditionTrue, v1alpha1.ReasonChainLost, "validator 1 lost")
+}
+
 // loseVolume deletes a volume claim and the pod on it, as a person does.
 func (w *fakeCluster) loseVolume(ordinal int32) {
 	w.t.Helper()

@@ -26,9 +26,6 @@ func (p *pass) ensureRetention(ctx context.Context) error {
 		return err
 	}
 	var durable []client.Object
-	if p.o.genesis != nil {
-		durable = append(durable, p.o.genesis.configMap)
-	}
 	for _, name := range []string{desired.TreasuryName(p.o.net.Name), desired.FaucetName(p.o.net.Name)} {
 		s, err := p.r.secretNamed(ctx, p.o.net, name)
 		if err != nil {
@@ -37,6 +34,9 @@ func (p *pass) ensureRetention(ctx context.Context) error {
 		if s != nil {
 			durable = append(durable, s)
 		}
+	}
+	if p.o.genesis != nil { // last, so that retentionDiffers need not read the Secrets
+		durable = append(durable, p.o.genesis.configMap)
 	}
 	for _, object := range durable {
 		err := p.r.syncMetadata(ctx, p.o.net, object, func(m *metav1.ObjectMeta) {
@@ -50,6 +50,29 @@ func (p *pass) ensureRetention(ctx context.Context) error {
 		}
 	}
 	return nil
+}
+
+// retentionDiffers names data that is to be retained, but that would still be deleted with the network; empty: none.
+func (o *observation) retentionDiffers() string {
+	var owned []string
+	check := func(object client.Object) {
+		if slices.ContainsFunc(object.GetOwnerReferences(), func(ref metav1.OwnerReference) bool { return ref.UID == o.net.UID }) {
+			owned = append(owned, objectName(object))
+		}
+	}
+	if o.genesis == nil || !desired.Retained(o.net) {
+		return ""
+	}
+	check(o.genesis.configMap)
+	for _, c := range o.claims {
+		if bound(c) && c.DeletionTimestamp.IsZero() {
+			check(c)
+		}
+	}
+	if len(owned) == 0 {
+		return ""
+	}
+	return "spec.storage.retention is Retain, but not in effect yet: deleting the network now would delete " + policy.FirstOf(owned, 3, ", ")
 }
 
 // syncMetadata edits the metadata of an object that is not applied as a whole, and adds spec.metadata. It removes the network from the

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
@@ -93,6 +94,9 @@ func (o *observation) nameValidators(message string) string {
 		if a, ok := o.address(ordinal); ok {
 			message = strings.ReplaceAll(message, a.String(), desired.PodName(o.net.Name, ordinal))
 		}
+		if a, ok := o.lostAddress(ordinal); ok {
+			message = strings.ReplaceAll(message, a.String(), desired.PodName(o.net.Name, ordinal)+" (lost keys)")
+		}
 	}
 	return message
 }
@@ -129,17 +133,22 @@ func fillValidators(o *observation, d *decision, next *v1alpha1.PoSNetworkStatus
 	if err != nil {
 		return // the condition reports it
 	}
-	before := map[int32]v1alpha1.ValidatorStatus{}
-	for _, v := range o.net.Status.Validators {
-		before[v.Ordinal] = v
+	// A missing pod keeps its address: if it returns with another one, it has lost its volume.
+	next.Validators = slices.DeleteFunc(next.Validators, func(s v1alpha1.ValidatorStatus) bool {
+		return s.Ordinal >= next.Replicas || slices.ContainsFunc(o.pods, func(v *podView) bool { return v.ordinal == s.Ordinal })
+	})
+	for i := range next.Validators {
+		next.Validators[i].State, next.Validators[i].Message = v1alpha1.StatePending, "its pod does not exist"
 	}
-	next.Validators = nil
 	for _, v := range o.pods {
 		s := v1alpha1.ValidatorStatus{
-			Ordinal: v.ordinal, State: v.state(), Version: before[v.ordinal].Version, Message: truncate(cmp.Or(o.nameValidators(v.message()), d.stake.joining(o, v)), 512),
+			Ordinal: v.ordinal, State: v.state(), Version: o.recorded(v.ordinal).Version, Message: truncate(cmp.Or(o.nameValidators(v.message()), d.stake.joining(o, v)), 512),
 		}
 		if a, ok := o.address(v.ordinal); ok {
 			s.Address = a.String()
+		}
+		if a, ok := o.lostAddress(v.ordinal); ok {
+			s.LostAddress = a.String()
 		}
 		if int(v.ordinal) < len(stake.Pods) && d.genesisHash(o) != "" {
 			own := stake.Pods[v.ordinal]
@@ -151,6 +160,7 @@ func fillValidators(o *observation, d *decision, next *v1alpha1.PoSNetworkStatus
 		}
 		next.Validators = append(next.Validators, s)
 	}
+	slices.SortFunc(next.Validators, func(a, b v1alpha1.ValidatorStatus) int { return cmp.Compare(a.Ordinal, b.Ordinal) })
 	next.ReadyValidators = fmt.Sprintf("%d/%d", o.readyValidators(), desired.Replicas(o.net))
 }
 
@@ -171,7 +181,7 @@ func truncate(s string, n int) string {
 func (d *decision) facts(o *observation, found problems) policy.Facts {
 	f := policy.Facts{
 		Paused: o.net.Spec.Paused, Scale: d.scale, GenesisHash: d.genesisHash(o), Waiting: d.ceremonyWaits,
-		StorageDiffers: o.storageDiffers(),
+		StorageDiffers: cmp.Or(o.retentionDiffers(), o.storageDiffers()),
 		Problems:       found, RestartWaits: d.rollout.Waits, RestartAsks: d.rollout.NeedsApproval,
 		Changing: d.templateChanging || (o.set != nil && o.set.Status.ObservedGeneration != o.set.Generation),
 	}

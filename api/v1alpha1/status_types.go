@@ -6,7 +6,7 @@ import (
 
 // PoSNetworkStatus is what the operator last saw.
 type PoSNetworkStatus struct {
-	// observedGeneration is the metadata.generation this status describes.
+	// observedGeneration is the metadata.generation that this status describes, or -1 before the first reconcile.
 	ObservedGeneration int64 `json:"observedGeneration,omitempty"`
 
 	// conditions: Ready, Available, Progressing, Degraded, FaultTolerant, GenesisReady, StakeSynced, StorageSynced, Reconciling, Stalled.
@@ -14,7 +14,7 @@ type PoSNetworkStatus struct {
 	// +listMapKey=type
 	Conditions []metav1.Condition `json:"conditions,omitempty"`
 
-	// reason is the condition reason that explains the state best: what needs attention, else what the network waits for, else Stable.
+	// reason summarises the conditions. It names a problem or a change in progress, and is Stable if there is neither.
 	Reason string `json:"reason,omitempty"`
 
 	// chainID of the chain.
@@ -26,28 +26,28 @@ type PoSNetworkStatus struct {
 	// image the pods of this network are made from.
 	Image string `json:"image,omitempty"`
 
-	// defaultImage is used for what spec.image leaves out: the operator's own image when the network was created.
+	// defaultImage is the image that the operator ran when the network was created. Operator upgrades do not change it.
 	DefaultImage string `json:"defaultImage,omitempty"`
 
-	// replicas is how many validator pods the network has, also while it is stopped. It differs from the spec while scaling is refused.
+	// replicas is the number of validators, even while the network is stopped. It differs from the spec while scaling is refused.
 	Replicas int32 `json:"replicas,omitempty"`
 
 	// selector of the validator pods, for the scale subresource.
 	Selector string `json:"selector,omitempty"`
 
-	// readyValidators is "ready/wanted" pods. A pod whose validator is lost does not count.
+	// readyValidators is the number of ready and desired pods, such as "3/4". A pod that lost its keys does not count as ready.
 	ReadyValidators string `json:"readyValidators,omitempty"`
 
 	// totalStake of the chain in POS.
 	TotalStake POS `json:"totalStake,omitempty"`
 
-	// onlineStake of the chain in POS: of validators seen online by the nodes.
+	// onlineStake is the stake of the validators that are online.
 	OnlineStake POS `json:"onlineStake,omitempty"`
 
-	// onlineShare is onlineStake of totalStake in percent, rounded down.
+	// onlineShare is onlineStake as a percentage of totalStake, rounded down.
 	OnlineShare string `json:"onlineShare,omitempty"`
 
-	// height of the chain when status was last written: it is refreshed along with another change, and every 5 minutes.
+	// height of the chain. It is refreshed every 5 minutes, and whenever another status field changes.
 	Height int64 `json:"height,omitempty"`
 
 	// heightTime is when height was read.
@@ -67,7 +67,7 @@ type ProtocolStatus struct {
 	// version that the chain has.
 	Version int64 `json:"version"`
 
-	// message is which newer version the pods support, and how to switch to it.
+	// message explains how to upgrade, if the pods support a newer version.
 	// +kubebuilder:validation:MaxLength=512
 	Message string `json:"message,omitempty"`
 }
@@ -80,7 +80,10 @@ type ValidatorStatus struct {
 	// address of the node's account.
 	Address string `json:"address,omitempty"`
 
-	// stake that counts for it, in POS.
+	// lostAddress is the address that the pod had before it lost its volume. It is shown while that address has stake.
+	LostAddress string `json:"lostAddress,omitempty"`
+
+	// stake with which the validator votes.
 	Stake POS `json:"stake,omitempty"`
 
 	// share of all stake in percent, with two decimals.
