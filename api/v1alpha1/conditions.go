@@ -4,9 +4,9 @@ package v1alpha1
 const (
 	// ConditionReady: a transfer sent now becomes final. It stays True while pods are replaced one by one.
 	ConditionReady = "Ready"
-	// ConditionAvailable: validators with more than 2/3 of stake vote, and the chain moves when it has work.
+	// ConditionAvailable: validators with more than 2/3 of the stake vote, and the chain has not halted.
 	ConditionAvailable = "Available"
-	// ConditionProgressing: the operator is carrying out a change; the reason is which one, the message what it waits for.
+	// ConditionProgressing: the operator is carrying out a change.
 	ConditionProgressing = "Progressing"
 	// ConditionDegraded: something needs attention; the message explains what to do.
 	ConditionDegraded = "Degraded"
@@ -16,12 +16,11 @@ const (
 	ConditionGenesisReady = "GenesisReady"
 	// ConditionStakeSynced: the stake on the chain is the stake declared.
 	ConditionStakeSynced = "StakeSynced"
-	// ConditionStorageSynced: no volume is larger than spec.storage declares, or of another class. While it is False, the rest of the
-	// spec applies.
+	// ConditionStorageSynced: size, class and retention of the volumes agree with spec.storage. False does not block other changes.
 	ConditionStorageSynced = "StorageSynced"
 
-	// ConditionReconciling and ConditionStalled are those of any resource (kstatus: Flux, kpt): a change is being
-	// carried out, or nothing more happens until a person acts. They are never True together.
+	// ConditionReconciling and ConditionStalled follow the kstatus convention, which Flux reads. Reconciling means that a change is in
+	// progress. Stalled means that you must act. They are never both True.
 	ConditionReconciling = "Reconciling"
 	ConditionStalled     = "Stalled"
 )

@@ -28,8 +28,7 @@ type PoSNetwork struct {
 	// spec declares the network.
 	Spec PoSNetworkSpec `json:"spec"`
 
-	// status is what the operator last saw. At rest it is not written; live figures come from metrics. Until the operator has
-	// seen the resource, observedGeneration is -1, which marks the status as outdated.
+	// status is the state that the operator last observed. For live figures, use the metrics.
 	// +kubebuilder:default={observedGeneration:-1}
 	Status PoSNetworkStatus `json:"status,omitempty"`
 }
@@ -52,8 +51,8 @@ type PoSNetworkSpec struct {
 	// +kubebuilder:default={}
 	Image ImageSpec `json:"image,omitempty"`
 
-	// chainID is the name of the chain; it is part of the genesis and so of every signature. 1 to 63 lower-case
-	// letters, digits, dots and dashes. Default: "<name>.<namespace>" of the PoSNetwork. Immutable.
+	// chainID is the name of the chain: 1 to 63 lower-case letters, digits, dots and dashes. Default: "<name>.<namespace>" of the
+	// PoSNetwork. Immutable.
 	// +kubebuilder:validation:MinLength=1
 	// +kubebuilder:validation:MaxLength=63
 	// +kubebuilder:validation:Pattern=`^[a-z0-9]([a-z0-9.-]{0,61}[a-z0-9])?$`
@@ -63,14 +62,15 @@ type PoSNetworkSpec struct {
 	// +kubebuilder:default={}
 	Validators ValidatorsSpec `json:"validators,omitempty"`
 
-	// params are the rules with which the chain begins. Immutable; on the chain, a vote or the authority can change most of them.
+	// params are the initial rules of the chain, stored in its genesis. All of these fields are immutable. To change the rules of a
+	// running chain, use `posnet tx decide`; the spec keeps the initial values.
 	// +kubebuilder:default={}
 	Params ParamsSpec `json:"params,omitempty"`
 
 	// upgrade moves the chain to a newer version of the protocol while it runs.
 	Upgrade *UpgradeSpec `json:"upgrade,omitempty"`
 
-	// allocations are opening balances of further accounts, at most 1000. Immutable: later, send a transfer.
+	// allocations are the opening balances of additional accounts. Immutable.
 	// +kubebuilder:validation:MaxItems=1000
 	// +kubebuilder:validation:XValidation:rule="size(self + oldSelf) == size(self)",message="allocations are opening balances of the genesis and cannot change: send a transfer instead"
 	// +listType=map
@@ -85,12 +85,11 @@ type PoSNetworkSpec struct {
 	// +kubebuilder:default={}
 	Faucet FaucetSpec `json:"faucet,omitempty"`
 
-	// storage is the volume of each node and what becomes of data when the PoSNetwork is deleted.
+	// storage configures the volume of each node.
 	// +kubebuilder:default={}
 	Storage StorageSpec `json:"storage,omitempty"`
 
-	// resources of the node container. Default: requests of 100m CPU and 128Mi memory, a limit of 512Mi memory and none
-	// of CPU (a throttled validator misses its votes).
+	// resources of the node container. There is no default CPU limit, because a throttled validator misses votes.
 	Resources *ResourcesSpec `json:"resources,omitempty"`
 
 	// scheduling is where pods may run.
@@ -101,7 +100,7 @@ type PoSNetworkSpec struct {
 	// +kubebuilder:default={}
 	Service ServiceSpec `json:"service,omitempty"`
 
-	// api is what clients of the HTTP API may do, and how they reach it from outside the cluster.
+	// api configures access to the HTTP API.
 	// +kubebuilder:default={}
 	API APISpec `json:"api,omitempty"`
 
@@ -113,16 +112,15 @@ type PoSNetworkSpec struct {
 	// +kubebuilder:default={}
 	Telemetry TelemetrySpec `json:"telemetry,omitempty"`
 
-	// logLevel of the nodes: debug, info, warn or error. Default info. Running nodes apply a change within two minutes.
+	// logLevel of the nodes. Default info. Running nodes apply a change within two minutes.
 	// +kubebuilder:validation:Enum=debug;info;warn;error
 	// +kubebuilder:default=info
 	LogLevel string `json:"logLevel,omitempty"`
 
-	// stopped ends all pods and keeps everything else, for example overnight. Without it all pods start at once, and the chain
-	// continues where it was. Default false.
+	// stopped deletes all pods and keeps their data, for example overnight. When you unset it, the pods start and the chain resumes.
 	Stopped bool `json:"stopped,omitempty"`
 
-	// paused keeps the operator from changing anything but the status of this network, for manual repairs. The chain continues.
+	// paused suspends reconciliation, for manual repairs. The operator only updates the status, and the chain continues.
 	Paused bool `json:"paused,omitempty"`
 
 	// metadata is added to every object of the network, such as pods and volume claims. Changing it restarts nothing.
@@ -135,14 +133,12 @@ type PoSNetworkSpec struct {
 
 // ImageSpec names the container image of the nodes.
 type ImageSpec struct {
-	// repository of the image, with its registry where that is not the default one. Default: the operator's own image
-	// as of the creation of the network.
+	// repository of the image, including the registry. Default: the repository in status.defaultImage.
 	// +kubebuilder:validation:MaxLength=255
 	// +kubebuilder:validation:XValidation:rule="!self.matches('@|:[^/]*$')",message="the tag or digest belongs in spec.image.tag"
 	Repository string `json:"repository,omitempty"`
 
-	// tag of the image, its digest ("sha256:…"), or both ("v1.2.3@sha256:…"). Default: that of the operator's own image as of the creation of the
-	// network; status.defaultImage keeps it, so that a newer operator does not change it.
+	// tag of the image, its digest ("sha256:…"), or both ("v1.2.3@sha256:…"). Default: the tag in status.defaultImage.
 	// +kubebuilder:validation:MaxLength=200
 	// +kubebuilder:validation:Pattern=`^([A-Za-z0-9_][A-Za-z0-9_.-]{0,127}(@sha256:[a-f0-9]{64})?|sha256:[a-f0-9]{64})$`
 	Tag string `json:"tag,omitempty"`

@@ -9,29 +9,28 @@ type APISpec struct {
 	// +listType=set
 	CORSOrigins []string `json:"corsOrigins,omitempty"`
 
-	// trustedProxies are the networks of proxies, such as 10.0.0.0/8, whose X-Forwarded-For names the client. Set it where an
-	// Ingress or a load balancer is in front of the API: otherwise all clients share one rate limit.
+	// trustedProxies are the CIDR ranges of proxies whose X-Forwarded-For header is trusted. Set it if an Ingress or a load balancer is in
+	// front of the API: otherwise all clients share one rate limit.
 	// +kubebuilder:validation:MaxItems=32
 	// +listType=set
 	TrustedProxies []string `json:"trustedProxies,omitempty"`
 
-	// requestsPerSecond of one client address; bursts may be double. Default 2000.
+	// requestsPerSecond is the rate limit per client address. Bursts can be twice as large. Default 2000.
 	// +kubebuilder:validation:Minimum=1
 	// +kubebuilder:validation:Maximum=1000000
 	RequestsPerSecond *int32 `json:"requestsPerSecond,omitempty"`
 
-	// streams of events that may be open at each node, a sixteenth of them for one client address. Default 256.
+	// streams is the maximum number of event streams per node. One client address can use a sixteenth of them. Default 256.
 	// +kubebuilder:validation:Minimum=16
 	// +kubebuilder:validation:Maximum=100000
 	Streams *int32 `json:"streams,omitempty"`
 
-	// tokenSecret names a Secret whose key "token" has tokens, one a line. Clients then need one of them (Authorization: Bearer …), except for
-	// requests about nodes and the chain. A change of the Secret takes effect within two minutes, without a restart. Use it with TLS.
-	// Default: none is required.
+	// tokenSecret names a Secret whose key "token" contains bearer tokens, one per line. The API then requires a token, except on the
+	// public endpoints listed in docs/api.md. Changes to the Secret apply within two minutes, without a restart. Use it with TLS.
 	// +kubebuilder:validation:MaxLength=253
 	TokenSecret string `json:"tokenSecret,omitempty"`
 
-	// ingress leads to the API from outside the cluster. Default: none.
+	// ingress exposes the API outside the cluster. Default: none.
 	Ingress *IngressSpec `json:"ingress,omitempty"`
 }
 

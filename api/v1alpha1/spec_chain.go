@@ -30,9 +30,9 @@ func (p *POS) UnmarshalJSON(text []byte) error {
 //
 // +kubebuilder:validation:XValidation:rule="!has(self.stake) || double(self.stake) > 0.0 || (has(self.overrides) && self.overrides.exists(o, double(o.stake) > 0.0))",message="at least one validator needs stake: otherwise no validator can forge the first block"
 type ValidatorsSpec struct {
-	// replicas is how many node pods there are, 1 to 200. Pods added later catch up and become validators with the declared stake;
-	// removed pods leave the validator set first (see stakePolicy). Scaling down is refused while it would break the chain's
-	// quorum (more than 2/3 of stake). Default 4: the minimum to survive a failure.
+	// replicas is the number of validator pods. Added pods catch up and receive the declared stake. Removed pods leave the validator set
+	// first. Scaling down is refused if the remaining validators would hold 2/3 of the stake or less. Surviving one failure takes at least
+	// 4.
 	// +kubebuilder:validation:XValidation:rule="self > 0",message="a network has at least one validator: to end all pods and keep the chain, set spec.stopped"
 	// +kubebuilder:validation:Minimum=1
 	// +kubebuilder:validation:Maximum=200
@@ -43,23 +43,21 @@ type ValidatorsSpec struct {
 	// +kubebuilder:default="1000"
 	Stake POS `json:"stake,omitempty"`
 
-	// stakePolicy is what the operator does when the treasury's stake on the chain differs from this spec. "Enforce": it
-	// corrects the stake, also for pods added or removed later, and unstakes from other validators; slashed stake is
-	// not replaced. "Report": it only shows the difference in the condition StakeSynced. Default: Enforce for chains
-	// that began with version 2 of the protocol, Report for older ones, where Enforce needs spec.upgrade.
+	// stakePolicy applies when the treasury's stake on the chain differs from this spec. With Enforce, the operator corrects the stake of
+	// each pod and unstakes from all other validators. It does not replace slashed stake. With Report, it only sets the condition
+	// StakeSynced. Enforce requires protocol version 2. Default: Enforce if the chain began with version 2, otherwise Report.
 	// +kubebuilder:validation:Enum=Enforce;Report
 	StakePolicy string `json:"stakePolicy,omitempty"`
 
-	// overrides give single validators another stake; "0" is a registered validator without stake.
+	// overrides set a different stake for individual validators.
 	// +kubebuilder:validation:MaxItems=200
 	// +listType=map
 	// +listMapKey=ordinal
 	Overrides []StakeOverride `json:"overrides,omitempty"`
 
-	// keysSecretRef brings keys instead of having each pod make its own: a Secret with, for every ordinal N, the keys
-	// "N.account.pem", "N.consensus.pem", "N.vrf.pem", "N.node.pem" (PKCS#8) and, for a validator that has signed
-	// before, "N.sign-state". An init container copies a pod's own keys to its volume; the node never sees the others.
-	// Immutable.
+	// keysSecretRef names a Secret with existing keys; by default each pod generates its own. For each ordinal N, the Secret contains
+	// "N.account.pem", "N.consensus.pem", "N.vrf.pem" and "N.node.pem" (PKCS#8). A validator that has signed before also needs
+	// "N.sign-state". Each node sees only its own keys. Immutable.
 	KeysSecretRef *SecretRef `json:"keysSecretRef,omitempty"`
 }
 
@@ -76,8 +74,8 @@ type UpgradeSpec struct {
 	// +kubebuilder:validation:Maximum=2
 	Version int64 `json:"version"`
 
-	// height of the first block of that version. Default: some minutes from when every pod supports the version. Set it where others
-	// run validators of the same chain: all owners must name the same height.
+	// height of the first block with that version. Default: about a minute ahead, and at least 50 blocks. If the chain has validators
+	// outside this PoSNetwork, set the same height everywhere.
 	// +kubebuilder:validation:Minimum=1
 	Height int64 `json:"height,omitempty"`
 }
@@ -110,24 +108,24 @@ type SecretRef struct {
 // +kubebuilder:validation:XValidation:rule="has(self.authority) == has(oldSelf.authority) && (!has(self.authority) || self.authority == oldSelf.authority)",message="authority is part of the genesis and cannot change: where the network was created without it, leave it out",fieldPath=".authority"
 // +kubebuilder:validation:XValidation:rule="has(self.staking) == has(oldSelf.staking) || [self, oldSelf].all(p, !has(p.staking) || (double(p.staking.minStake) == 1.0 && p.staking.commissionPermille == 100 && p.staking.absentLimit == 1000 && !p.staking.closed && duration(p.staking.unbonding) == duration('168h')))",message="staking is part of the genesis and cannot change: only its defaults may be added or left out",fieldPath=".staking"
 // +kubebuilder:validation:XValidation:rule="!has(self.minTxs) || !has(self.maxTxs) || self.maxTxs >= self.minTxs",message="maxTxs must be at least minTxs: no block could hold enough transactions"
-// +kubebuilder:validation:XValidation:rule="!has(self.maxIdle) || duration(self.maxIdle) <= duration('24h')",message="maxIdle is at most 24h; 0s means that blocks are made only for transactions",fieldPath=".maxIdle"
+// +kubebuilder:validation:XValidation:rule="!has(self.maxIdle) || duration(self.maxIdle) <= duration('24h')",message="maxIdle is at most 24h; 0s disables empty blocks",fieldPath=".maxIdle"
 // +kubebuilder:validation:XValidation:rule="!has(self.clockDrift) || (duration(self.clockDrift) >= duration('100ms') && duration(self.clockDrift) <= duration('24h'))",message="clockDrift is from 100ms to 24h",fieldPath=".clockDrift"
 type ParamsSpec struct {
-	// minTxs is how many waiting transactions make a block due. Default 1.
+	// minTxs is the number of pending transactions that triggers a block. Default 1.
 	// +kubebuilder:validation:Minimum=1
 	// +kubebuilder:validation:Maximum=32768
 	// +kubebuilder:default=1
 	// +kubebuilder:validation:XValidation:rule="self == oldSelf",message="minTxs is part of the genesis and cannot change"
 	MinTxs int64 `json:"minTxs,omitempty"`
 
-	// maxTxs is the most transactions in a block. Default 5000.
+	// maxTxs is the maximum number of transactions in a block. Default 5000.
 	// +kubebuilder:validation:Minimum=1
 	// +kubebuilder:validation:Maximum=32768
 	// +kubebuilder:default=5000
 	// +kubebuilder:validation:XValidation:rule="self == oldSelf",message="maxTxs is part of the genesis and cannot change"
 	MaxTxs int64 `json:"maxTxs,omitempty"`
 
-	// maxIdle: an empty block is due this long after its parent. "0s": only minTxs transactions make a block. Default 10s.
+	// maxIdle is the time after which a block is forged even without transactions. Default 10s.
 	// +kubebuilder:validation:Type=string
 	// +kubebuilder:validation:MaxLength=32
 	// +kubebuilder:validation:Pattern=`^(0|([0-9]+(\.[0-9]+)?(ms|s|m|h))+)$`
@@ -135,7 +133,7 @@ type ParamsSpec struct {
 	// +kubebuilder:validation:XValidation:rule="duration(self) == duration(oldSelf)",message="maxIdle is part of the genesis and cannot change"
 	MaxIdle *metav1.Duration `json:"maxIdle,omitempty"`
 
-	// maxBytes is the most bytes of an encoded block, 65536 to 8388608. Default 1048576.
+	// maxBytes is the maximum size of a block. Default 1048576.
 	// +kubebuilder:validation:Minimum=65536
 	// +kubebuilder:validation:Maximum=8388608
 	// +kubebuilder:default=1048576
@@ -144,24 +142,24 @@ type ParamsSpec struct {
 
 	// minFee is the lowest fee of a transaction, in POS. The forger and its stakers earn it. Default "0.001".
 	// +kubebuilder:default="0.001"
-	// +kubebuilder:validation:XValidation:rule="double(self) == double(oldSelf)",message="minFee is part of the genesis and cannot change"
+	// +kubebuilder:validation:XValidation:rule="quantity(string(self)).compareTo(quantity(string(oldSelf))) == 0",message="minFee is part of the genesis and cannot change"
 	MinFee POS `json:"minFee,omitempty"`
 
-	// blockReward is minted with each block for its forger and its stakers, in POS. Leave it at "0", the default: an account that
-	// sends transfers to itself causes blocks, and would mint the reward of each for a small fee.
+	// blockReward is minted with each block for its forger and the forger's stakers. Leave it at "0": any transaction triggers a block, so
+	// a staker could mint rewards by sending cheap transfers to itself.
 	// +kubebuilder:default="0"
-	// +kubebuilder:validation:XValidation:rule="double(self) == double(oldSelf)",message="blockReward is part of the genesis and cannot change"
+	// +kubebuilder:validation:XValidation:rule="quantity(string(self)).compareTo(quantity(string(oldSelf))) == 0",message="blockReward is part of the genesis and cannot change"
 	BlockReward POS `json:"blockReward,omitempty"`
 
-	// setDelay: a change of stake in block h counts from block h + setDelay, so that no stake can be moved once a
-	// lottery is known. 2 to 1000 blocks. Default 8.
+	// setDelay is the number of blocks until a change of stake takes effect. The delay prevents moving stake to win a known lottery draw.
+	// Default 8.
 	// +kubebuilder:validation:Minimum=2
 	// +kubebuilder:validation:Maximum=1000
 	// +kubebuilder:default=8
 	// +kubebuilder:validation:XValidation:rule="self == oldSelf",message="setDelay is part of the genesis and cannot change"
 	SetDelay int64 `json:"setDelay,omitempty"`
 
-	// clockDrift is how far a fresh block's time may be from a voter's clock. Default 5s.
+	// clockDrift is the maximum difference between the time of a proposed block and a voter's clock. Default 5s.
 	// +kubebuilder:validation:Type=string
 	// +kubebuilder:validation:MaxLength=32
 	// +kubebuilder:validation:Pattern=`^(0|([0-9]+(\.[0-9]+)?(ms|s|m|h))+)$`
@@ -180,18 +178,18 @@ type ParamsSpec struct {
 	// +kubebuilder:validation:XValidation:rule="self == oldSelf",message="slashPermille is part of the genesis and cannot change"
 	SlashPermille *int64 `json:"slashPermille,omitempty"`
 
-	// evidenceMaxAge: a contradiction can be slashed at least for both this many blocks and staking.unbonding. Withdrawn
-	// stake is held as long. Default 1000; in version 1 of the protocol, which has no staking.unbonding, 100000.
+	// evidenceMaxAge is a number of blocks. Double signing can be slashed until both this many blocks and the time staking.unbonding have
+	// passed. Unbonding stake stays locked at least that long. Default: 1000, or 100000 in protocol version 1.
 	// +kubebuilder:validation:Minimum=1
 	// +kubebuilder:validation:Maximum=1099511627776
 	EvidenceMaxAge int64 `json:"evidenceMaxAge,omitempty"`
 
-	// authority is the account that may change these parameters and exclude validators without a vote, until it gives that up.
-	// Without one, validators with more than 2/3 of stake decide. Default: the treasury; in version 1 of the protocol none.
+	// authority is the account that can change the rules and bar validators without a vote. Without an authority, such decisions need
+	// validators with more than 2/3 of the stake. Default: the treasury, or none if the chain begins with protocol version 1.
 	Authority AccountAddress `json:"authority,omitempty"`
 
-	// staking has the rules for validators and their stakers. It needs nodes that support version 2 of the protocol. Default: that of
-	// each field below, but a minStake no higher than the lowest declared stake.
+	// staking contains the rules for validators and stakers, and requires protocol version 2. If it is omitted, the defaults below apply,
+	// and minStake is lowered if necessary to admit every declared validator.
 	Staking *StakingSpec `json:"staking,omitempty"`
 }
 
@@ -200,9 +198,9 @@ type ParamsSpec struct {
 // +kubebuilder:validation:XValidation:rule="!has(self.minStake) || double(self.minStake) > 0.0",message="staking.minStake is more than 0",fieldPath=".minStake"
 // +kubebuilder:validation:XValidation:rule="!has(self.unbonding) || (duration(self.unbonding) >= duration('1ms') && duration(self.unbonding) <= duration('2160h'))",message="staking.unbonding is from 1ms to 2160h, which is 90 days",fieldPath=".unbonding"
 type StakingSpec struct {
-	// minStake is the stake that a validator needs to take part, from all accounts together, in POS. Default "1".
+	// minStake is the total stake that a validator needs to enter the validator set. Default "1".
 	// +kubebuilder:default="1"
-	// +kubebuilder:validation:XValidation:rule="double(self) == double(oldSelf)",message="minStake is part of the genesis and cannot change"
+	// +kubebuilder:validation:XValidation:rule="quantity(string(self)).compareTo(quantity(string(oldSelf))) == 0",message="minStake is part of the genesis and cannot change"
 	MinStake POS `json:"minStake,omitempty"`
 
 	// commissionPermille is the forger's part of what a block earns, in thousandths. Its stakers share the rest. Default 100.
@@ -212,8 +210,8 @@ type StakingSpec struct {
 	// +kubebuilder:validation:XValidation:rule="self == oldSelf",message="commissionPermille is part of the genesis and cannot change"
 	CommissionPermille *int64 `json:"commissionPermille,omitempty"`
 
-	// absentLimit: a validator that misses this many of its turns in a row leaves the set, so that the others need not wait
-	// for it. It returns soon after its node does. 0: never. Default 1000.
+	// absentLimit is the number of consecutive turns to forge that a validator can miss before it is removed from the validator set. It
+	// rejoins when its node is online again. 0 disables the limit. Default 1000.
 	// +kubebuilder:validation:Minimum=0
 	// +kubebuilder:validation:Maximum=4294967296
 	// +kubebuilder:default=1000
@@ -225,8 +223,8 @@ type StakingSpec struct {
 	// +kubebuilder:validation:XValidation:rule="self == oldSelf",message="closed is part of the genesis and cannot change"
 	Closed bool `json:"closed,omitempty"`
 
-	// unbonding is how long withdrawn stake can still be slashed before it is paid out: at least this time, at most twice
-	// as long. 168h are 7 days.
+	// unbonding is the minimum time between unstaking and the payout, which can take up to twice as long. The stake can still be slashed
+	// meanwhile.
 	// +kubebuilder:validation:Type=string
 	// +kubebuilder:validation:MaxLength=32
 	// +kubebuilder:validation:Pattern=`^([0-9]+(\.[0-9]+)?(ms|s|m|h))+$`
@@ -238,11 +236,11 @@ type StakingSpec struct {
 // TimeoutsSpec are the timeouts of round r of a height: base + r * step.
 //
 // +kubebuilder:validation:XValidation:rule="!has(self.propose) || (duration(self.propose) >= duration('10ms') && duration(self.propose) <= duration('24h'))",message="timeouts.propose is from 10ms to 24h",fieldPath=".propose"
-// +kubebuilder:validation:XValidation:rule="!has(self.proposeStep) || (duration(self.proposeStep) >= duration('1ms') && duration(self.proposeStep) <= duration('24h'))",message="timeouts.proposeStep is from 1ms to 24h: rounds must grow until messages arrive in time",fieldPath=".proposeStep"
+// +kubebuilder:validation:XValidation:rule="!has(self.proposeStep) || (duration(self.proposeStep) >= duration('1ms') && duration(self.proposeStep) <= duration('24h'))",message="timeouts.proposeStep is from 1ms to 24h",fieldPath=".proposeStep"
 // +kubebuilder:validation:XValidation:rule="!has(self.prevote) || (duration(self.prevote) >= duration('10ms') && duration(self.prevote) <= duration('24h'))",message="timeouts.prevote is from 10ms to 24h",fieldPath=".prevote"
-// +kubebuilder:validation:XValidation:rule="!has(self.prevoteStep) || (duration(self.prevoteStep) >= duration('1ms') && duration(self.prevoteStep) <= duration('24h'))",message="timeouts.prevoteStep is from 1ms to 24h: rounds must grow until messages arrive in time",fieldPath=".prevoteStep"
+// +kubebuilder:validation:XValidation:rule="!has(self.prevoteStep) || (duration(self.prevoteStep) >= duration('1ms') && duration(self.prevoteStep) <= duration('24h'))",message="timeouts.prevoteStep is from 1ms to 24h",fieldPath=".prevoteStep"
 // +kubebuilder:validation:XValidation:rule="!has(self.precommit) || (duration(self.precommit) >= duration('10ms') && duration(self.precommit) <= duration('24h'))",message="timeouts.precommit is from 10ms to 24h",fieldPath=".precommit"
-// +kubebuilder:validation:XValidation:rule="!has(self.precommitStep) || (duration(self.precommitStep) >= duration('1ms') && duration(self.precommitStep) <= duration('24h'))",message="timeouts.precommitStep is from 1ms to 24h: rounds must grow until messages arrive in time",fieldPath=".precommitStep"
+// +kubebuilder:validation:XValidation:rule="!has(self.precommitStep) || (duration(self.precommitStep) >= duration('1ms') && duration(self.precommitStep) <= duration('24h'))",message="timeouts.precommitStep is from 1ms to 24h",fieldPath=".precommitStep"
 type TimeoutsSpec struct {
 	// propose: how long to wait for the winner's proposal. Default 500ms.
 	// +kubebuilder:validation:Type=string
@@ -305,7 +303,7 @@ type Allocation struct {
 	Address AccountAddress `json:"address"`
 
 	// balance in POS.
-	// +kubebuilder:validation:XValidation:rule="double(self) == double(oldSelf)",message="allocations are opening balances of the genesis and cannot change: send a transfer instead"
+	// +kubebuilder:validation:XValidation:rule="quantity(string(self)).compareTo(quantity(string(oldSelf))) == 0",message="allocations are opening balances of the genesis and cannot change: send a transfer instead"
 	Balance POS `json:"balance"`
 }
 
@@ -313,15 +311,15 @@ type Allocation struct {
 type TreasurySpec struct {
 	// balance of the treasury in addition to what it has bonded to the validators, in POS. Default "1000000".
 	// +kubebuilder:default="1000000"
-	// +kubebuilder:validation:XValidation:rule="double(self) == double(oldSelf)",message="the treasury's balance is part of the genesis and cannot change"
+	// +kubebuilder:validation:XValidation:rule="quantity(string(self)).compareTo(quantity(string(oldSelf))) == 0",message="the treasury's balance is part of the genesis and cannot change"
 	Balance POS `json:"balance,omitempty"`
 }
 
 // FaucetSpec is an account for handing out tokens.
 //
-// +kubebuilder:validation:XValidation:rule="!has(self.enabled) || (self.enabled == oldSelf.enabled && (!self.enabled || double(self.balance) == double(oldSelf.balance)))",message="the faucet is part of the genesis and cannot change: send a transfer instead"
+// +kubebuilder:validation:XValidation:rule="!has(self.enabled) || (self.enabled == oldSelf.enabled && (!self.enabled || quantity(string(self.balance)).compareTo(quantity(string(oldSelf.balance))) == 0))",message="the faucet is part of the genesis and cannot change: send a transfer instead"
 type FaucetSpec struct {
-	// enabled makes the account. Default false: a network of value has no faucet.
+	// enabled creates the account. Default false.
 	// +kubebuilder:default=false
 	Enabled bool `json:"enabled,omitempty"`
 

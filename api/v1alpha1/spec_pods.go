@@ -20,21 +20,20 @@ const (
 
 // StorageSpec is the volume of each node, and how much of the chain is kept on it.
 //
-// +kubebuilder:validation:XValidation:rule="!has(self.maxSize) || !has(self.size) || quantity(string(self.maxSize)).compareTo(quantity(string(self.size))) >= 0",message="storage.maxSize must be at least storage.size: volumes grow up to it by themselves, and never shrink",fieldPath=".maxSize"
+// +kubebuilder:validation:XValidation:rule="!has(self.maxSize) || !has(self.size) || quantity(string(self.maxSize)).compareTo(quantity(string(self.size))) >= 0",message="storage.maxSize must be at least storage.size",fieldPath=".maxSize"
 // +kubebuilder:validation:XValidation:rule="!has(self.size) || quantity(string(self.size)).isGreaterThan(quantity('0'))",message="storage.size is more than 0",fieldPath=".size"
 type StorageSpec struct {
-	// size of each node's volume. Default 10Gi. Volumes grow to it, where the storage class allows that, and never shrink: they ignore a
-	// smaller size, which the condition StorageSynced shows.
+	// size of each node's volume. Default 10Gi. A larger size expands existing volumes if the storage class allows it. Volumes never
+	// shrink: a smaller size sets the condition StorageSynced to False.
 	// +kubebuilder:default="10Gi"
 	Size *resource.Quantity `json:"size,omitempty"`
 
-	// maxSize lets the volumes grow by themselves up to this size: by a half whenever one of them is more than 80 % full, or
-	// will be full within a day. Default: they grow only when storage.size does.
+	// maxSize enables automatic expansion up to this size. All volumes grow by 50 % when one is more than 80 % full or will be full within
+	// a day.
 	MaxSize *resource.Quantity `json:"maxSize,omitempty"`
 
-	// keepBlocks is how many newest blocks each node always keeps. A node whose volume is 70 % full removes older ones, so that
-	// there is always room for new ones; accounts, stake and finality need none of them. At least 100. Default: 100;
-	// networks made before this field existed keep all blocks. Changing it restarts nothing.
+	// keepBlocks is the number of recent blocks that each node always keeps. A node prunes older blocks when its volume is 70 % full.
+	// Default: 100, but networks created by version 0.1.0 keep all blocks. Changing it restarts nothing.
 	// +kubebuilder:validation:Minimum=100
 	KeepBlocks *int64 `json:"keepBlocks,omitempty"`
 
@@ -44,32 +43,30 @@ type StorageSpec struct {
 	// +kubebuilder:validation:Maximum=200
 	Archives int32 `json:"archives,omitempty"`
 
-	// storageClassName of the volumes. Default: the cluster's default class. A change is for new volumes: existing ones keep theirs.
+	// storageClassName of the volumes. Default: the cluster's default class. A change applies only to new volumes.
 	// +kubebuilder:validation:MaxLength=253
 	StorageClassName *string `json:"storageClassName,omitempty"`
 
-	// accessMode of the volumes: ReadWriteOncePod, so that two pods can never run on one set of keys, or ReadWriteOnce
-	// where the storage does not support it. Default ReadWriteOncePod. A change is for new volumes.
+	// accessMode of the volumes. ReadWriteOncePod prevents two pods from using the same keys. Use ReadWriteOnce only if the storage
+	// requires it. Default ReadWriteOncePod. A change applies only to new volumes.
 	// +kubebuilder:validation:Enum=ReadWriteOncePod;ReadWriteOnce
 	// +kubebuilder:default=ReadWriteOncePod
 	AccessMode string `json:"accessMode,omitempty"`
 
-	// retention: Retain keeps volumes (and the keys on them), genesis, treasury and faucet when the PoSNetwork is
-	// deleted; Delete removes them. Default Retain. May change at any time; wait for status.observedGeneration before
-	// deleting.
+	// retention decides whether volumes, genesis, treasury and faucet are kept when the PoSNetwork is deleted. Default Retain. After a
+	// change to Retain, wait for the condition StorageSynced before you delete the network.
 	// +kubebuilder:default=Retain
 	Retention Retention `json:"retention,omitempty"`
 }
 
 // ResourcesSpec are requests and limits of the node container, by resource name ("cpu", "memory", …).
 type ResourcesSpec struct {
-	// requests are reserved for each pod. Default, where resources are not given at all: 100m CPU and 128Mi memory.
+	// requests of each pod. Default, if spec.resources is omitted: 100m CPU and 128Mi memory.
 	// +kubebuilder:validation:MaxProperties=16
 	Requests map[string]resource.Quantity `json:"requests,omitempty"`
 
-	// limits are never exceeded. With a memory limit the node collects garbage earlier (GOMEMLIMIT at 90 % of it)
-	// and caches the state in an eighth of it: a large state is worth a larger limit. Default:
-	// 512Mi memory, or the memory request if that is more; a limit of "0" is none.
+	// limits of each pod. The node uses an eighth of its memory limit as a cache, so raise the limit for chains with many accounts.
+	// Default: 512Mi memory, or the memory request if that is higher. "0" means no limit.
 	// +kubebuilder:validation:MaxProperties=16
 	Limits map[string]resource.Quantity `json:"limits,omitempty"`
 }
@@ -161,8 +158,8 @@ type ServiceSpec struct {
 
 // NetworkPolicySpec limits access to the pods.
 type NetworkPolicySpec struct {
-	// enabled makes a NetworkPolicy: peers only from pods of the same network, the API from everywhere, the private port
-	// (metrics, logs) from metricsFrom. Default true.
+	// enabled creates a NetworkPolicy. It opens the peer port to pods of this network, the API to everyone, and the private port (metrics,
+	// logs) to the namespaces in metricsFrom. Default true.
 	// +kubebuilder:default=true
 	Enabled *bool `json:"enabled,omitempty"`
 

@@ -43,8 +43,7 @@ func TestTheReferenceOfPoSNetworkIsUpToDate(t *testing.T) {
 Everything has a default: `+"`spec: {}`"+` is a network of four equal validators. [Operations](operations.md) says what may change
 later, and how; [config/samples](../config/samples) has examples.
 
-Amounts, quantities and texts need quotes where YAML would read something else: `+"`cpu: \"0.5\"`, `minFee: \"0.01\"`, `value: \"true\"`"+`. Whole
-amounts and quantities do not: `+"`stake: 1000`"+`.
+Quote amounts of POS that have decimals: `+"`minFee: \"0.01\"`"+`. Whole amounts and resources need no quotes: `+"`stake: 1000`, `cpu: 0.5`"+`.
 
 This page is generated: `+"`make generate`"+` writes it from the schema, which `+"`kubectl explain posnet.spec`"+` shows too.
 
@@ -141,7 +140,7 @@ func describeFields(b *bytes.Buffer, indent string, s fieldSchema, object reflec
 	for name, field := range fields(object) {
 		of := s.Properties[name]
 		for _, r := range s.Rules {
-			if r.FieldPath == "."+name {
+			if r.FieldPath == "."+name && !strings.Contains(r.Message, "cannot change") { // descriptions say what is immutable
 				rule := regexp.MustCompile(`^(\w+\.)?`+name+` (is )?`).ReplaceAllString(r.Message, "")
 				of.Description += "\n" + strings.ToUpper(rule[:1]) + rule[1:] + "."
 			}

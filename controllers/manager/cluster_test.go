@@ -174,6 +174,12 @@ func TestClusterRefusesSpecsThatCannotWork(t *testing.T) {
 		"too many validators":               {"a", `{validators: {replicas: 201}}`, "less than or equal to 200"},
 		"no stake at all":                   {"a", `{validators: {stake: "0"}}`, "at least one validator needs stake"},
 		"a fraction without quotes":         {"a", `{validators: {stake: 0.5}}`, "must be of type integer,string"},
+		"a word as a resource":              {"a", `{resources: {limits: {cpu: lots}}}`, "spec.resources.limits.cpu"},
+		"a boolean as a resource":           {"a", `{resources: {limits: {cpu: true}}}`, "spec.resources.limits.cpu"},
+		"a list as a resource":              {"a", `{resources: {limits: {cpu: [1]}}}`, "spec.resources.limits.cpu"},
+		"an empty list as a resource":       {"a", `{resources: {limits: {cpu: []}}}`, "spec.resources.limits.cpu"},
+		"an object as a resource":           {"a", `{resources: {requests: {cpu: {max: 1}}}}`, "spec.resources.requests.cpu"},
+		"an empty object as a resource":     {"a", `{resources: {requests: {cpu: {}}}}`, "spec.resources.requests.cpu"},
 		"a negative number as stake":        {"a", `{validators: {stake: -5}}`, "at least 0"},
 		"a negative stake":                  {"a", `{validators: {stake: "-5"}}`, "should match"},
 		"an amount with seven decimals":     {"a", `{treasury: {balance: "0.0000001"}}`, "should match"},
@@ -194,6 +200,37 @@ func TestClusterRefusesSpecsThatCannotWork(t *testing.T) {
 		err := c.declare(x.name, x.spec)
 		if err == nil || !strings.Contains(err.Error(), x.want) {
 			t.Errorf("%s: the API server answers %v, want %q", name, err, x.want)
+		}
+	}
+}
+
+func TestClusterAcceptsResourcesWithoutQuotes(t *testing.T) {
+	t.Parallel()
+	c := onCluster(t)
+	c.must(c.declare("demo", `{resources: {requests: {cpu: 0.5}, limits: {cpu: 2, memory: 1Gi}}, `+nowhere+`}`))
+	c.passes(operator(c.api), "demo", 1)
+	set := &appsv1.StatefulSet{}
+	c.must(c.api.Get(t.Context(), c.key("demo"), set))
+	if got := set.Spec.Template.Spec.Containers[0].Resources; got.Requests.Cpu().MilliValue() != 500 || got.Limits.Cpu().Value() != 2 {
+		t.Errorf("the pods get %v", got)
+	}
+}
+
+func TestClusterComparesLargeAmountsExactly(t *testing.T) {
+	t.Parallel()
+	c := onCluster(t)
+	for name, spec := range map[string]string{
+		"treasury":   `{treasury: {balance: %s}}`,
+		"faucet":     `{faucet: {enabled: true, balance: %s}}`,
+		"fee":        `{params: {minFee: %s}}`,
+		"reward":     `{params: {blockReward: %s}}`,
+		"stake":      `{params: {staking: {minStake: %s}}}`,
+		"allocation": `{allocations: [{address: ` + chain.Address(chain.Sum(nil)).String() + `, balance: %s}]}`,
+	} {
+		c.must(c.declare(name, fmt.Sprintf(spec, `1000000000000`)))
+		c.must(c.declare(name, fmt.Sprintf(spec, `"1000000000000.00"`)))
+		if err := c.declare(name, fmt.Sprintf(spec, `"1000000000000.000001"`)); err == nil || !strings.Contains(err.Error(), "cannot change") {
+			t.Errorf("%s: a millionth more gets the answer %v", name, err)
 		}
 	}
 }

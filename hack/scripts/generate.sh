@@ -21,8 +21,14 @@ if [[ "${1:-}" == --check ]]; then before="$(state)"; fi
 
 controller-gen object paths=./api/...
 controller-gen crd:allowDangerousTypes=false paths=./api/... output:crd:artifacts:config=config/crd
-# x-kubernetes-int-or-string says it already, and with both, the API server refuses `cpu: 0.5` in three sentences.
+# x-kubernetes-int-or-string says it already, and with both, the API server refuses `stake: 0.5` in three sentences.
 sed -i '/^ *anyOf:$/{N;N;/: integer\n *- type: string$/d}' config/crd/posnet.dev_*.yaml
+# Resources also take fractions such as `cpu: 0.5`, as those of a pod do. A schema has no type for "number or string", so they get no type,
+# and limits that no boolean, list or object meets.
+sed -i -E '/^ {14}resources:$/,/^ {14}scheduling:$/s/^( *)x-kubernetes-int-or-string: true$/\1x-kubernetes-preserve-unknown-fields: true\
+\1not: {enum: [true, false, [], {}]}\
+\1maxItems: 0\
+\1maxProperties: 0/' config/crd/posnet.dev_*.yaml
 controller-gen rbac:roleName=posnet-operator paths=./controllers/... output:rbac:artifacts:config=config/rbac
 go generate ./...
 # The chart carries the CRD and the roles: one source, two places, and this line between them.

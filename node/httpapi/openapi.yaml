@@ -679,6 +679,7 @@ paths:
         | `final` | it is in a block: see `transaction` | false |
         | `expired` | its `validUntil` has passed, and nothing has its nonce | true: sign the next payment with the same nonce |
         | `replaced` | another transaction has its nonce: see `by` | true, unless that one paid the same amount to the same account with the same memo |
+        | `replaced`, without `by` | the nonce is used, and this node has no history that shows by what | false |
 
         An error says that this node did not take it. It never means that you may pay again.
       parameters:

@@ -75,8 +75,8 @@ spec:
             description: spec declares the network.
             properties:
               allocations:
-                description: 'allocations are opening balances of further accounts,
-                  at most 1000. Immutable: later, send a transfer.'
+                description: allocations are the opening balances of additional accounts.
+                  Immutable.
                 items:
                   description: Allocation is an opening balance.
                   properties:
@@ -93,7 +93,8 @@ spec:
                       x-kubernetes-validations:
                       - message: 'allocations are opening balances of the genesis
                           and cannot change: send a transfer instead'
-                        rule: double(self) == double(oldSelf)
+                        rule: quantity(string(self)).compareTo(quantity(string(oldSelf)))
+                          == 0
                       - message: an amount is at least 0
                         rule: double(self) >= 0.0
                   required:
@@ -111,8 +112,7 @@ spec:
                   rule: size(self + oldSelf) == size(self)
               api:
                 default: {}
-                description: api is what clients of the HTTP API may do, and how they
-                  reach it from outside the cluster.
+                description: api configures access to the HTTP API.
                 properties:
                   corsOrigins:
                     description: 'corsOrigins are the origins whose web pages may
@@ -125,8 +125,8 @@ spec:
                     type: array
                     x-kubernetes-list-type: set
                   ingress:
-                    description: 'ingress leads to the API from outside the cluster.
-                      Default: none.'
+                    description: 'ingress exposes the API outside the cluster. Default:
+                      none.'
                     properties:
                       annotations:
                         additionalProperties:
@@ -156,30 +156,30 @@ spec:
                     - host
                     type: object
                   requestsPerSecond:
-                    description: requestsPerSecond of one client address; bursts may
-                      be double. Default 2000.
+                    description: requestsPerSecond is the rate limit per client address.
+                      Bursts can be twice as large. Default 2000.
                     format: int32
                     maximum: 1000000
                     minimum: 1
                     type: integer
                   streams:
-                    description: streams of events that may be open at each node,
-                      a sixteenth of them for one client address. Default 256.
+                    description: streams is the maximum number of event streams per
+                      node. One client address can use a sixteenth of them. Default
+                      256.
                     format: int32
                     maximum: 100000
                     minimum: 16
                     type: integer
                   tokenSecret:
                     description: |-
-                      tokenSecret names a Secret whose key "token" has tokens, one a line. Clients then need one of them (Authorization: Bearer …), except for
-                      requests about nodes and the chain. A change of the Secret takes effect within two minutes, without a restart. Use it with TLS.
-                      Default: none is required.
+                      tokenSecret names a Secret whose key "token" contains bearer tokens, one per line. The API then requires a token, except on the
+                      public endpoints listed in docs/api.md. Changes to the Secret apply within two minutes, without a restart. Use it with TLS.
                     maxLength: 253
                     type: string
                   trustedProxies:
                     description: |-
-                      trustedProxies are the networks of proxies, such as 10.0.0.0/8, whose X-Forwarded-For names the client. Set it where an
-                      Ingress or a load balancer is in front of the API: otherwise all clients share one rate limit.
+                      trustedProxies are the CIDR ranges of proxies whose X-Forwarded-For header is trusted. Set it if an Ingress or a load balancer is in
+                      front of the API: otherwise all clients share one rate limit.
                     items:
                       type: string
                     maxItems: 32
@@ -188,8 +188,8 @@ spec:
                 type: object
               chainID:
                 description: |-
-                  chainID is the name of the chain; it is part of the genesis and so of every signature. 1 to 63 lower-case
-                  letters, digits, dots and dashes. Default: "<name>.<namespace>" of the PoSNetwork. Immutable.
+                  chainID is the name of the chain: 1 to 63 lower-case letters, digits, dots and dashes. Default: "<name>.<namespace>" of the
+                  PoSNetwork. Immutable.
                 maxLength: 63
                 minLength: 1
                 pattern: ^[a-z0-9]([a-z0-9.-]{0,61}[a-z0-9])?$
@@ -210,15 +210,15 @@ spec:
                       rule: double(self) >= 0.0
                   enabled:
                     default: false
-                    description: 'enabled makes the account. Default false: a network
-                      of value has no faucet.'
+                    description: enabled creates the account. Default false.
                     type: boolean
                 type: object
                 x-kubernetes-validations:
                 - message: 'the faucet is part of the genesis and cannot change: send
                     a transfer instead'
                   rule: '!has(self.enabled) || (self.enabled == oldSelf.enabled &&
-                    (!self.enabled || double(self.balance) == double(oldSelf.balance)))'
+                    (!self.enabled || quantity(string(self.balance)).compareTo(quantity(string(oldSelf.balance)))
+                    == 0))'
               image:
                 default: {}
                 description: image is the container image of the nodes.
@@ -241,26 +241,24 @@ spec:
                     type: array
                     x-kubernetes-list-type: set
                   repository:
-                    description: |-
-                      repository of the image, with its registry where that is not the default one. Default: the operator's own image
-                      as of the creation of the network.
+                    description: 'repository of the image, including the registry.
+                      Default: the repository in status.defaultImage.'
                     maxLength: 255
                     type: string
                     x-kubernetes-validations:
                     - message: the tag or digest belongs in spec.image.tag
                       rule: '!self.matches(''@|:[^/]*$'')'
                   tag:
-                    description: |-
-                      tag of the image, its digest ("sha256:…"), or both ("v1.2.3@sha256:…"). Default: that of the operator's own image as of the creation of the
-                      network; status.defaultImage keeps it, so that a newer operator does not change it.
+                    description: 'tag of the image, its digest ("sha256:…"), or both
+                      ("v1.2.3@sha256:…"). Default: the tag in status.defaultImage.'
                     maxLength: 200
                     pattern: ^([A-Za-z0-9_][A-Za-z0-9_.-]{0,127}(@sha256:[a-f0-9]{64})?|sha256:[a-f0-9]{64})$
                     type: string
                 type: object
               logLevel:
                 default: info
-                description: 'logLevel of the nodes: debug, info, warn or error. Default
-                  info. Running nodes apply a change within two minutes.'
+                description: logLevel of the nodes. Default info. Running nodes apply
+                  a change within two minutes.
                 enum:
                 - debug
                 - info
@@ -292,8 +290,8 @@ spec:
                   enabled:
                     default: true
                     description: |-
-                      enabled makes a NetworkPolicy: peers only from pods of the same network, the API from everywhere, the private port
-                      (metrics, logs) from metricsFrom. Default true.
+                      enabled creates a NetworkPolicy. It opens the peer port to pods of this network, the API to everyone, and the private port (metrics,
+                      logs) to the namespaces in metricsFrom. Default true.
                     type: boolean
                   metricsFrom:
                     description: 'metricsFrom selects the namespaces whose pods may
@@ -345,33 +343,35 @@ spec:
                 type: object
               params:
                 default: {}
-                description: params are the rules with which the chain begins. Immutable;
-                  on the chain, a vote or the authority can change most of them.
+                description: |-
+                  params are the initial rules of the chain, stored in its genesis. All of these fields are immutable. To change the rules of a
+                  running chain, use `posnet tx decide`; the spec keeps the initial values.
                 properties:
                   authority:
                     description: |-
-                      authority is the account that may change these parameters and exclude validators without a vote, until it gives that up.
-                      Without one, validators with more than 2/3 of stake decide. Default: the treasury; in version 1 of the protocol none.
+                      authority is the account that can change the rules and bar validators without a vote. Without an authority, such decisions need
+                      validators with more than 2/3 of the stake. Default: the treasury, or none if the chain begins with protocol version 1.
                     maxLength: 62
                     pattern: ^pos1[02-9ac-hj-np-z]{58}$
                     type: string
                   blockReward:
                     default: "0"
                     description: |-
-                      blockReward is minted with each block for its forger and its stakers, in POS. Leave it at "0", the default: an account that
-                      sends transfers to itself causes blocks, and would mint the reward of each for a small fee.
+                      blockReward is minted with each block for its forger and the forger's stakers. Leave it at "0": any transaction triggers a block, so
+                      a staker could mint rewards by sending cheap transfers to itself.
                     maxLength: 20
                     pattern: ^(0|[1-9][0-9]{0,12})(\.[0-9]{1,6})?$
                     x-kubernetes-int-or-string: true
                     x-kubernetes-validations:
                     - message: blockReward is part of the genesis and cannot change
-                      rule: double(self) == double(oldSelf)
+                      rule: quantity(string(self)).compareTo(quantity(string(oldSelf)))
+                        == 0
                     - message: an amount is at least 0
                       rule: double(self) >= 0.0
                   clockDrift:
                     default: 5s
-                    description: clockDrift is how far a fresh block's time may be
-                      from a voter's clock. Default 5s.
+                    description: clockDrift is the maximum difference between the
+                      time of a proposed block and a voter's clock. Default 5s.
                     maxLength: 32
                     pattern: ^(0|([0-9]+(\.[0-9]+)?(ms|s|m|h))+)$
                     type: string
@@ -380,16 +380,16 @@ spec:
                       rule: duration(self) == duration(oldSelf)
                   evidenceMaxAge:
                     description: |-
-                      evidenceMaxAge: a contradiction can be slashed at least for both this many blocks and staking.unbonding. Withdrawn
-                      stake is held as long. Default 1000; in version 1 of the protocol, which has no staking.unbonding, 100000.
+                      evidenceMaxAge is a number of blocks. Double signing can be slashed until both this many blocks and the time staking.unbonding have
+                      passed. Unbonding stake stays locked at least that long. Default: 1000, or 100000 in protocol version 1.
                     format: int64
                     maximum: 1099511627776
                     minimum: 1
                     type: integer
                   maxBytes:
                     default: 1048576
-                    description: maxBytes is the most bytes of an encoded block, 65536
-                      to 8388608. Default 1048576.
+                    description: maxBytes is the maximum size of a block. Default
+                      1048576.
                     format: int64
                     maximum: 8388608
                     minimum: 65536
@@ -399,9 +399,8 @@ spec:
                       rule: self == oldSelf
                   maxIdle:
                     default: 10s
-                    description: 'maxIdle: an empty block is due this long after its
-                      parent. "0s": only minTxs transactions make a block. Default
-                      10s.'
+                    description: maxIdle is the time after which a block is forged
+                      even without transactions. Default 10s.
                     maxLength: 32
                     pattern: ^(0|([0-9]+(\.[0-9]+)?(ms|s|m|h))+)$
                     type: string
@@ -410,8 +409,8 @@ spec:
                       rule: duration(self) == duration(oldSelf)
                   maxTxs:
                     default: 5000
-                    description: maxTxs is the most transactions in a block. Default
-                      5000.
+                    description: maxTxs is the maximum number of transactions in a
+                      block. Default 5000.
                     format: int64
                     maximum: 32768
                     minimum: 1
@@ -428,13 +427,14 @@ spec:
                     x-kubernetes-int-or-string: true
                     x-kubernetes-validations:
                     - message: minFee is part of the genesis and cannot change
-                      rule: double(self) == double(oldSelf)
+                      rule: quantity(string(self)).compareTo(quantity(string(oldSelf)))
+                        == 0
                     - message: an amount is at least 0
                       rule: double(self) >= 0.0
                   minTxs:
                     default: 1
-                    description: minTxs is how many waiting transactions make a block
-                      due. Default 1.
+                    description: minTxs is the number of pending transactions that
+                      triggers a block. Default 1.
                     format: int64
                     maximum: 32768
                     minimum: 1
@@ -445,8 +445,8 @@ spec:
                   setDelay:
                     default: 8
                     description: |-
-                      setDelay: a change of stake in block h counts from block h + setDelay, so that no stake can be moved once a
-                      lottery is known. 2 to 1000 blocks. Default 8.
+                      setDelay is the number of blocks until a change of stake takes effect. The delay prevents moving stake to win a known lottery draw.
+                      Default 8.
                     format: int64
                     maximum: 1000
                     minimum: 2
@@ -468,14 +468,14 @@ spec:
                       rule: self == oldSelf
                   staking:
                     description: |-
-                      staking has the rules for validators and their stakers. It needs nodes that support version 2 of the protocol. Default: that of
-                      each field below, but a minStake no higher than the lowest declared stake.
+                      staking contains the rules for validators and stakers, and requires protocol version 2. If it is omitted, the defaults below apply,
+                      and minStake is lowered if necessary to admit every declared validator.
                     properties:
                       absentLimit:
                         default: 1000
                         description: |-
-                          absentLimit: a validator that misses this many of its turns in a row leaves the set, so that the others need not wait
-                          for it. It returns soon after its node does. 0: never. Default 1000.
+                          absentLimit is the number of consecutive turns to forge that a validator can miss before it is removed from the validator set. It
+                          rejoins when its node is online again. 0 disables the limit. Default 1000.
                         format: int64
                         maximum: 4294967296
                         minimum: 0
@@ -506,22 +506,22 @@ spec:
                           rule: self == oldSelf
                       minStake:
                         default: "1"
-                        description: minStake is the stake that a validator needs
-                          to take part, from all accounts together, in POS. Default
-                          "1".
+                        description: minStake is the total stake that a validator
+                          needs to enter the validator set. Default "1".
                         maxLength: 20
                         pattern: ^(0|[1-9][0-9]{0,12})(\.[0-9]{1,6})?$
                         x-kubernetes-int-or-string: true
                         x-kubernetes-validations:
                         - message: minStake is part of the genesis and cannot change
-                          rule: double(self) == double(oldSelf)
+                          rule: quantity(string(self)).compareTo(quantity(string(oldSelf)))
+                            == 0
                         - message: an amount is at least 0
                           rule: double(self) >= 0.0
                       unbonding:
                         default: 168h
                         description: |-
-                          unbonding is how long withdrawn stake can still be slashed before it is paid out: at least this time, at most twice
-                          as long. 168h are 7 days.
+                          unbonding is the minimum time between unstaking and the payout, which can take up to twice as long. The stake can still be slashed
+                          meanwhile.
                         maxLength: 32
                         pattern: ^([0-9]+(\.[0-9]+)?(ms|s|m|h))+$
                         type: string
@@ -611,8 +611,7 @@ spec:
                       rule: '!has(self.propose) || (duration(self.propose) >= duration(''10ms'')
                         && duration(self.propose) <= duration(''24h''))'
                     - fieldPath: .proposeStep
-                      message: 'timeouts.proposeStep is from 1ms to 24h: rounds must
-                        grow until messages arrive in time'
+                      message: timeouts.proposeStep is from 1ms to 24h
                       rule: '!has(self.proposeStep) || (duration(self.proposeStep)
                         >= duration(''1ms'') && duration(self.proposeStep) <= duration(''24h''))'
                     - fieldPath: .prevote
@@ -620,8 +619,7 @@ spec:
                       rule: '!has(self.prevote) || (duration(self.prevote) >= duration(''10ms'')
                         && duration(self.prevote) <= duration(''24h''))'
                     - fieldPath: .prevoteStep
-                      message: 'timeouts.prevoteStep is from 1ms to 24h: rounds must
-                        grow until messages arrive in time'
+                      message: timeouts.prevoteStep is from 1ms to 24h
                       rule: '!has(self.prevoteStep) || (duration(self.prevoteStep)
                         >= duration(''1ms'') && duration(self.prevoteStep) <= duration(''24h''))'
                     - fieldPath: .precommit
@@ -629,8 +627,7 @@ spec:
                       rule: '!has(self.precommit) || (duration(self.precommit) >=
                         duration(''10ms'') && duration(self.precommit) <= duration(''24h''))'
                     - fieldPath: .precommitStep
-                      message: 'timeouts.precommitStep is from 1ms to 24h: rounds
-                        must grow until messages arrive in time'
+                      message: timeouts.precommitStep is from 1ms to 24h
                       rule: '!has(self.precommitStep) || (duration(self.precommitStep)
                         >= duration(''1ms'') && duration(self.precommitStep) <= duration(''24h''))'
                 type: object
@@ -657,16 +654,15 @@ spec:
                   rule: '!has(self.minTxs) || !has(self.maxTxs) || self.maxTxs >=
                     self.minTxs'
                 - fieldPath: .maxIdle
-                  message: maxIdle is at most 24h; 0s means that blocks are made only
-                    for transactions
+                  message: maxIdle is at most 24h; 0s disables empty blocks
                   rule: '!has(self.maxIdle) || duration(self.maxIdle) <= duration(''24h'')'
                 - fieldPath: .clockDrift
                   message: clockDrift is from 100ms to 24h
                   rule: '!has(self.clockDrift) || (duration(self.clockDrift) >= duration(''100ms'')
                     && duration(self.clockDrift) <= duration(''24h''))'
               paused:
-                description: paused keeps the operator from changing anything but
-                  the status of this network, for manual repairs. The chain continues.
+                description: paused suspends reconciliation, for manual repairs. The
+                  operator only updates the status, and the chain continues.
                 type: boolean
               podTemplate:
                 default: {}
@@ -711,26 +707,30 @@ spec:
                     type: object
                 type: object
               resources:
-                description: |-
-                  resources of the node container. Default: requests of 100m CPU and 128Mi memory, a limit of 512Mi memory and none
-                  of CPU (a throttled validator misses its votes).
+                description: resources of the node container. There is no default
+                  CPU limit, because a throttled validator misses votes.
                 properties:
                   limits:
                     additionalProperties:
                       pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
-                      x-kubernetes-int-or-string: true
+                      x-kubernetes-preserve-unknown-fields: true
+                      not: {enum: [true, false, [], {}]}
+                      maxItems: 0
+                      maxProperties: 0
                     description: |-
-                      limits are never exceeded. With a memory limit the node collects garbage earlier (GOMEMLIMIT at 90 % of it)
-                      and caches the state in an eighth of it: a large state is worth a larger limit. Default:
-                      512Mi memory, or the memory request if that is more; a limit of "0" is none.
+                      limits of each pod. The node uses an eighth of its memory limit as a cache, so raise the limit for chains with many accounts.
+                      Default: 512Mi memory, or the memory request if that is higher. "0" means no limit.
                     maxProperties: 16
                     type: object
                   requests:
                     additionalProperties:
                       pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
-                      x-kubernetes-int-or-string: true
-                    description: 'requests are reserved for each pod. Default, where
-                      resources are not given at all: 100m CPU and 128Mi memory.'
+                      x-kubernetes-preserve-unknown-fields: true
+                      not: {enum: [true, false, [], {}]}
+                      maxItems: 0
+                      maxProperties: 0
+                    description: 'requests of each pod. Default, if spec.resources
+                      is omitted: 100m CPU and 128Mi memory.'
                     maxProperties: 16
                     type: object
                 type: object
@@ -856,20 +856,18 @@ spec:
                     type: string
                 type: object
               stopped:
-                description: |-
-                  stopped ends all pods and keeps everything else, for example overnight. Without it all pods start at once, and the chain
-                  continues where it was. Default false.
+                description: stopped deletes all pods and keeps their data, for example
+                  overnight. When you unset it, the pods start and the chain resumes.
                 type: boolean
               storage:
                 default: {}
-                description: storage is the volume of each node and what becomes of
-                  data when the PoSNetwork is deleted.
+                description: storage configures the volume of each node.
                 properties:
                   accessMode:
                     default: ReadWriteOncePod
                     description: |-
-                      accessMode of the volumes: ReadWriteOncePod, so that two pods can never run on one set of keys, or ReadWriteOnce
-                      where the storage does not support it. Default ReadWriteOncePod. A change is for new volumes.
+                      accessMode of the volumes. ReadWriteOncePod prevents two pods from using the same keys. Use ReadWriteOnce only if the storage
+                      requires it. Default ReadWriteOncePod. A change applies only to new volumes.
                     enum:
                     - ReadWriteOncePod
                     - ReadWriteOnce
@@ -884,24 +882,22 @@ spec:
                     type: integer
                   keepBlocks:
                     description: |-
-                      keepBlocks is how many newest blocks each node always keeps. A node whose volume is 70 % full removes older ones, so that
-                      there is always room for new ones; accounts, stake and finality need none of them. At least 100. Default: 100;
-                      networks made before this field existed keep all blocks. Changing it restarts nothing.
+                      keepBlocks is the number of recent blocks that each node always keeps. A node prunes older blocks when its volume is 70 % full.
+                      Default: 100, but networks created by version 0.1.0 keep all blocks. Changing it restarts nothing.
                     format: int64
                     minimum: 100
                     type: integer
                   maxSize:
                     description: |-
-                      maxSize lets the volumes grow by themselves up to this size: by a half whenever one of them is more than 80 % full, or
-                      will be full within a day. Default: they grow only when storage.size does.
+                      maxSize enables automatic expansion up to this size. All volumes grow by 50 % when one is more than 80 % full or will be full within
+                      a day.
                     pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
                     x-kubernetes-int-or-string: true
                   retention:
                     default: Retain
                     description: |-
-                      retention: Retain keeps volumes (and the keys on them), genesis, treasury and faucet when the PoSNetwork is
-                      deleted; Delete removes them. Default Retain. May change at any time; wait for status.observedGeneration before
-                      deleting.
+                      retention decides whether volumes, genesis, treasury and faucet are kept when the PoSNetwork is deleted. Default Retain. After a
+                      change to Retain, wait for the condition StorageSynced before you delete the network.
                     enum:
                     - Retain
                     - Delete
@@ -909,21 +905,19 @@ spec:
                   size:
                     default: 10Gi
                     description: |-
-                      size of each node's volume. Default 10Gi. Volumes grow to it, where the storage class allows that, and never shrink: they ignore a
-                      smaller size, which the condition StorageSynced shows.
+                      size of each node's volume. Default 10Gi. A larger size expands existing volumes if the storage class allows it. Volumes never
+                      shrink: a smaller size sets the condition StorageSynced to False.
                     pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
                     x-kubernetes-int-or-string: true
                   storageClassName:
                     description: 'storageClassName of the volumes. Default: the cluster''s
-                      default class. A change is for new volumes: existing ones keep
-                      theirs.'
+                      default class. A change applies only to new volumes.'
                     maxLength: 253
                     type: string
                 type: object
                 x-kubernetes-validations:
                 - fieldPath: .maxSize
-                  message: 'storage.maxSize must be at least storage.size: volumes
-                    grow up to it by themselves, and never shrink'
+                  message: storage.maxSize must be at least storage.size
                   rule: '!has(self.maxSize) || !has(self.size) || quantity(string(self.maxSize)).compareTo(quantity(string(self.size)))
                     >= 0'
                 - fieldPath: .size
@@ -978,7 +972,8 @@ spec:
                     x-kubernetes-validations:
                     - message: the treasury's balance is part of the genesis and cannot
                         change
-                      rule: double(self) == double(oldSelf)
+                      rule: quantity(string(self)).compareTo(quantity(string(oldSelf)))
+                        == 0
                     - message: an amount is at least 0
                       rule: double(self) >= 0.0
                 type: object
@@ -988,8 +983,8 @@ spec:
                 properties:
                   height:
                     description: |-
-                      height of the first block of that version. Default: some minutes from when every pod supports the version. Set it where others
-                      run validators of the same chain: all owners must name the same height.
+                      height of the first block with that version. Default: about a minute ahead, and at least 50 blocks. If the chain has validators
+                      outside this PoSNetwork, set the same height everywhere.
                     format: int64
                     minimum: 1
                     type: integer
@@ -1009,10 +1004,9 @@ spec:
                 properties:
                   keysSecretRef:
                     description: |-
-                      keysSecretRef brings keys instead of having each pod make its own: a Secret with, for every ordinal N, the keys
-                      "N.account.pem", "N.consensus.pem", "N.vrf.pem", "N.node.pem" (PKCS#8) and, for a validator that has signed
-                      before, "N.sign-state". An init container copies a pod's own keys to its volume; the node never sees the others.
-                      Immutable.
+                      keysSecretRef names a Secret with existing keys; by default each pod generates its own. For each ordinal N, the Secret contains
+                      "N.account.pem", "N.consensus.pem", "N.vrf.pem" and "N.node.pem" (PKCS#8). A validator that has signed before also needs
+                      "N.sign-state". Each node sees only its own keys. Immutable.
                     properties:
                       name:
                         description: name of the Secret.
@@ -1023,8 +1017,7 @@ spec:
                     - name
                     type: object
                   overrides:
-                    description: overrides give single validators another stake; "0"
-                      is a registered validator without stake.
+                    description: overrides set a different stake for individual validators.
                     items:
                       description: StakeOverride is the stake of one validator.
                       properties:
@@ -1054,9 +1047,9 @@ spec:
                   replicas:
                     default: 4
                     description: |-
-                      replicas is how many node pods there are, 1 to 200. Pods added later catch up and become validators with the declared stake;
-                      removed pods leave the validator set first (see stakePolicy). Scaling down is refused while it would break the chain's
-                      quorum (more than 2/3 of stake). Default 4: the minimum to survive a failure.
+                      replicas is the number of validator pods. Added pods catch up and receive the declared stake. Removed pods leave the validator set
+                      first. Scaling down is refused if the remaining validators would hold 2/3 of the stake or less. Surviving one failure takes at least
+                      4.
                     format: int32
                     maximum: 200
                     minimum: 1
@@ -1077,10 +1070,9 @@ spec:
                       rule: double(self) >= 0.0
                   stakePolicy:
                     description: |-
-                      stakePolicy is what the operator does when the treasury's stake on the chain differs from this spec. "Enforce": it
-                      corrects the stake, also for pods added or removed later, and unstakes from other validators; slashed stake is
-                      not replaced. "Report": it only shows the difference in the condition StakeSynced. Default: Enforce for chains
-                      that began with version 2 of the protocol, Report for older ones, where Enforce needs spec.upgrade.
+                      stakePolicy applies when the treasury's stake on the chain differs from this spec. With Enforce, the operator corrects the stake of
+                      each pod and unstakes from all other validators. It does not replace slashed stake. With Report, it only sets the condition
+                      StakeSynced. Enforce requires protocol version 2. Default: Enforce if the chain began with version 2, otherwise Report.
                     enum:
                     - Enforce
                     - Report
@@ -1107,9 +1099,8 @@ spec:
           status:
             default:
               observedGeneration: -1
-            description: |-
-              status is what the operator last saw. At rest it is not written; live figures come from metrics. Until the operator has
-              seen the resource, observedGeneration is -1, which marks the status as outdated.
+            description: status is the state that the operator last observed. For
+              live figures, use the metrics.
             properties:
               chainID:
                 description: chainID of the chain.
@@ -1177,16 +1168,16 @@ spec:
                 - type
                 x-kubernetes-list-type: map
               defaultImage:
-                description: 'defaultImage is used for what spec.image leaves out:
-                  the operator''s own image when the network was created.'
+                description: defaultImage is the image that the operator ran when
+                  the network was created. Operator upgrades do not change it.
                 type: string
               genesisHash:
                 description: genesisHash identifies the chain, 64 hexadecimal digits.
                   Once set it never changes.
                 type: string
               height:
-                description: 'height of the chain when status was last written: it
-                  is refreshed along with another change, and every 5 minutes.'
+                description: height of the chain. It is refreshed every 5 minutes,
+                  and whenever another status field changes.
                 format: int64
                 type: integer
               heightTime:
@@ -1197,17 +1188,16 @@ spec:
                 description: image the pods of this network are made from.
                 type: string
               observedGeneration:
-                description: observedGeneration is the metadata.generation this status
-                  describes.
+                description: observedGeneration is the metadata.generation that this
+                  status describes, or -1 before the first reconcile.
                 format: int64
                 type: integer
               onlineShare:
-                description: onlineShare is onlineStake of totalStake in percent,
+                description: onlineShare is onlineStake as a percentage of totalStake,
                   rounded down.
                 type: string
               onlineStake:
-                description: 'onlineStake of the chain in POS: of validators seen
-                  online by the nodes.'
+                description: onlineStake is the stake of the validators that are online.
                 maxLength: 20
                 pattern: ^(0|[1-9][0-9]{0,12})(\.[0-9]{1,6})?$
                 x-kubernetes-int-or-string: true
@@ -1219,8 +1209,8 @@ spec:
                   a newer one is available. It is refreshed with height.
                 properties:
                   message:
-                    description: message is which newer version the pods support,
-                      and how to switch to it.
+                    description: message explains how to upgrade, if the pods support
+                      a newer version.
                     maxLength: 512
                     type: string
                   version:
@@ -1231,18 +1221,16 @@ spec:
                 - version
                 type: object
               readyValidators:
-                description: readyValidators is "ready/wanted" pods. A pod whose validator
-                  is lost does not count.
+                description: readyValidators is the number of ready and desired pods,
+                  such as "3/4". A pod that lost its keys does not count as ready.
                 type: string
               reason:
-                description: 'reason is the condition reason that explains the state
-                  best: what needs attention, else what the network waits for, else
-                  Stable.'
+                description: reason summarises the conditions. It names a problem
+                  or a change in progress, and is Stable if there is neither.
                 type: string
               replicas:
-                description: replicas is how many validator pods the network has,
-                  also while it is stopped. It differs from the spec while scaling
-                  is refused.
+                description: replicas is the number of validators, even while the
+                  network is stopped. It differs from the spec while scaling is refused.
                 format: int32
                 type: integer
               selector:
@@ -1264,6 +1252,10 @@ spec:
                     address:
                       description: address of the node's account.
                       type: string
+                    lostAddress:
+                      description: lostAddress is the address that the pod had before
+                        it lost its volume. It is shown while that address has stake.
+                      type: string
                     message:
                       description: message is why the pod or its node does not run,
                         if known.
@@ -1277,7 +1269,7 @@ spec:
                       description: share of all stake in percent, with two decimals.
                       type: string
                     stake:
-                      description: stake that counts for it, in POS.
+                      description: stake with which the validator votes.
                       maxLength: 20
                       pattern: ^(0|[1-9][0-9]{0,12})(\.[0-9]{1,6})?$
                       x-kubernetes-int-or-string: true
