@@ -1,6 +1,7 @@
 package sim
 
 import (
+	"cmp"
 	"fmt"
 
 	"github.com/posnet/posnet/node/chain"
@@ -14,13 +15,7 @@ func (s *Simulation) build() (err error) {
 	if s.cfg.Nodes < 1 || s.cfg.Nodes > 200 {
 		return fmt.Errorf("%d nodes: from 1 to 200 can be simulated", s.cfg.Nodes)
 	}
-	params := chain.DefaultParams()
-	params.Staking.MinStake = 1
-	params.MinFee = 0
-	if s.cfg.Params != nil {
-		params = *s.cfg.Params
-	}
-	g := &chain.Genesis{ChainID: "sim", Time: epoch - 1000, Params: params}
+	g := &chain.Genesis{ChainID: "sim", Time: epoch - 1000, Params: *cmp.Or(s.cfg.Params, defaultParams())}
 	fund := func(key keys.PrivateKey, balance uint64) {
 		g.Accounts = append(g.Accounts, chain.GenesisAccount{Address: key.Public(), Balance: balance})
 	}
@@ -55,6 +50,14 @@ func (s *Simulation) build() (err error) {
 	return err
 }
 
+// defaultParams let any stake validate, and ask for no fee.
+func defaultParams() *chain.Params {
+	p := chain.DefaultParams()
+	p.Staking.MinStake = 1
+	p.MinFee = 0
+	return &p
+}
+
 // key derives the key that has a role on a node, or of an account.
 func (s *Simulation) key(role string, i int) keys.PrivateKey {
 	return keys.FromSeed(chain.Sum([]byte(role), chain.Uint64(s.cfg.Seed), chain.Uint64(uint64(i))))
@@ -70,7 +73,7 @@ func (s *Simulation) newNode(i int) *Node {
 		Consensus: n.Consensus.Public(), VRF: n.VRF.Public(), Peer: n.Peer.Public(),
 	}}
 	if s.cfg.UpgradeWithin > 0 {
-		n.upgradeAt = s.now + stream(s.cfg.Seed, "upgrade of "+n.Name).Uint64N(s.cfg.UpgradeWithin)
+		n.upgradeAt = s.now + Stream(s.cfg.Seed, "upgrade of "+n.Name).Uint64N(s.cfg.UpgradeWithin)
 	}
 	if err := signer.Create(n.Disk, "validator", n.Consensus, n.VRF); err != nil {
 		panic(err) // a new disk in memory does not fail

@@ -26,9 +26,9 @@ type event struct {
 // epoch is when simulated time begins, in Unix milliseconds.
 const epoch = 1_800_000_000_000
 
-// stream is the random source of one part of a run. Each part has its own, so that removing one does not change the others. The names are
+// Stream is the random source of one part of a run. Each part has its own, so that removing one does not change the others. The names are
 // part of what a seed means.
-func stream(seed uint64, name string) *rand.Rand {
+func Stream(seed uint64, name string) *rand.Rand {
 	sum := sha256.Sum256([]byte(name))
 	return rand.New(rand.NewPCG(seed, binary.BigEndian.Uint64(sum[:])))
 }
@@ -39,16 +39,12 @@ func (t *timeline) After(ms uint64, fn func()) {
 	heap.Push(&t.events, event{at: t.now + ms, seq: t.next, run: fn})
 }
 
-// step runs the next event; false when there is none.
-func (t *timeline) step() bool {
-	if len(t.events) == 0 {
-		return false
-	}
+// step runs the next event, which must exist.
+func (t *timeline) step() {
 	e := heap.Pop(&t.events).(event)
 	t.now = e.at
 	t.count++
 	e.run()
-	return true
 }
 
 // note adds to the trace, whose hash names the run.

@@ -234,10 +234,7 @@ func (n *Node) WatchDisk(w disk.Watcher) {
 }
 
 func (n *Node) before(op disk.Op) error {
-	if !n.watched(op) {
-		return nil
-	}
-	for _, w := range n.watches {
+	for _, w := range n.watchers(op) {
 		if w.Before == nil || n.crashed != nil {
 			continue
 		}
@@ -249,10 +246,7 @@ func (n *Node) before(op disk.Op) error {
 }
 
 func (n *Node) after(op disk.Op) {
-	if !n.watched(op) {
-		return
-	}
-	for _, w := range n.watches {
+	for _, w := range n.watchers(op) {
 		if w.After != nil && n.crashed == nil {
 			w.After(op)
 		}
@@ -260,10 +254,7 @@ func (n *Node) after(op disk.Op) {
 }
 
 func (n *Node) damage(op disk.Op, data []byte) int {
-	if !n.watched(op) {
-		return len(data)
-	}
-	for _, w := range n.watches {
+	for _, w := range n.watchers(op) {
 		if w.Damage != nil {
 			data = data[:min(len(data), w.Damage(op, data))]
 		}
@@ -271,13 +262,16 @@ func (n *Node) damage(op disk.Op, data []byte) int {
 	return len(data)
 }
 
-// watched reports whether watchers see an operation: its place in the run follows from the seed, and its process runs. The database's
+// watchers are those that see an operation: none unless its place in the run follows from the seed, and its process runs. The database's
 // goroutines get no further than the path.
-func (n *Node) watched(op disk.Op) bool {
+func (n *Node) watchers(op disk.Op) []disk.Watcher {
 	ordered := strings.HasPrefix(op.Path, "wal") || strings.HasPrefix(op.Path, "validator")
 	if strings.HasPrefix(op.Path, "db/") {
 		ordered = op.Kind == disk.Sync && strings.HasSuffix(op.Path, ".log")
 	}
 	// No fault is about preallocation, and recorded seeds count operations without it.
-	return ordered && op.Kind != disk.Preallocate && n.inEvents > 0 && n.crashed == nil
+	if ordered && op.Kind != disk.Preallocate && n.inEvents > 0 && n.crashed == nil {
+		return n.watches
+	}
+	return nil
 }

@@ -35,7 +35,7 @@ type sender struct {
 }
 
 func newLoad(sim *Simulation) *load {
-	l := &load{sim: sim, r: stream(sim.cfg.Seed, "load"), byAddr: map[chain.Address]*sender{}, operator: &operator{sim: sim, r: stream(sim.cfg.Seed, "operator")}}
+	l := &load{sim: sim, r: Stream(sim.cfg.Seed, "load"), byAddr: map[chain.Address]*sender{}, operator: &operator{sim: sim, r: Stream(sim.cfg.Seed, "operator")}}
 	for i := range senders {
 		s := &sender{key: sim.key("sender", i)}
 		l.all = append(l.all, s)

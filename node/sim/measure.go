@@ -88,12 +88,11 @@ func Measure(s Scale) (Scaled, error) {
 	m.Messages, m.Bytes = perFrameKind(busy.messages, each), perFrameKind(busy.bytes, each)
 	m.Transactions = float64(busy.txs) / float64(max(busy.blocks, 1))
 
-	p := chain.DefaultParams()
-	p.Staking.MinStake = 1
-	p.MinFee, p.MaxIdle = 0, 0 // a block is made for a transfer and for nothing else
+	p := defaultParams()
+	p.MaxIdle = 0 // a block is made for a transfer and for nothing else
 	idle := &prober{left: s.Transfers, index: map[chain.Hash]int{}}
 	_, err = run("an idle", Config{
-		Heights: uint64(s.Transfers), Params: &p, Faults: []Fault{{Name: "prober", Plan: idle.plan}}, Checkers: []Checker{idle},
+		Heights: uint64(s.Transfers), Params: p, Faults: []Fault{{Name: "prober", Plan: idle.plan}}, Checkers: []Checker{idle},
 	})
 	m.Transfer = percentiles(idle.times)
 	return m, err
@@ -122,8 +121,6 @@ func perFrameKind(sum [replica.FrameEvidence + 1]uint64, each float64) (s PerFra
 // meet.
 type census struct {
 	Watching
-	sim             *Simulation
-	counting        bool
 	sent            map[uint64]uint64 // by height: when its first proposal left its forger
 	blocks, txs     uint64
 	last            uint64 // height that was counted last
@@ -133,9 +130,8 @@ type census struct {
 
 // plan counts messages from the beginning on.
 func (c *census) plan(s *Simulation, _ *rand.Rand) {
-	c.sim = s
 	s.OnSendAlways(func(m *Message) {
-		if c.counting && int(m.Kind) < len(c.messages) {
+		if c.last > 0 && int(m.Kind) < len(c.messages) {
 			c.messages[m.Kind]++
 			n := uint64(len(m.Payload)) + 1 // of a frame in a stream, after its length: see package gossip
 			c.bytes[m.Kind] += n + uint64(len(binary.AppendUvarint(nil, n)))
@@ -144,7 +140,7 @@ func (c *census) plan(s *Simulation, _ *rand.Rand) {
 }
 
 // Released implements [Checker].
-func (c *census) Released(_ *Node, kind byte, payload []byte) {
+func (c *census) Released(n *Node, kind byte, payload []byte) {
 	if kind != replica.FrameProposal {
 		return
 	}
@@ -153,23 +149,22 @@ func (c *census) Released(_ *Node, kind byte, payload []byte) {
 		return
 	}
 	if _, again := c.sent[p.Height]; !again { // any node forwards it to a peer that lacks it
-		c.sent[p.Height] = c.sim.now
+		c.sent[p.Height] = n.now
 	}
 }
 
 // Decided implements [Checker].
-func (c *census) Decided(_ *Node, d replica.FinalBlock) {
+func (c *census) Decided(n *Node, d replica.FinalBlock) {
 	h := d.Block.Header.Height
 	if h > c.last {
-		c.last = h
-		if c.counting {
+		if c.last > 0 { // from the first decision of block 1 on
 			c.blocks++
 			c.txs += uint64(len(d.Block.Txs))
 		}
-		c.counting = true // from the first decision of block 1 on
+		c.last = h
 	}
 	if at, ok := c.sent[h]; ok && h > 1 {
-		c.times = append(c.times, c.sim.now-at)
+		c.times = append(c.times, n.now-at)
 	}
 }
 

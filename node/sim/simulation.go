@@ -43,7 +43,7 @@ type Simulation struct {
 // cfg.CalmHeights more. The error is of the simulation itself; broken promises are in the result.
 func Run(cfg Config) (result Result, err error) {
 	s := &Simulation{
-		timeline: &timeline{now: epoch, random: stream(cfg.Seed, "world"), trace: sha256.New()}, cfg: cfg, byName: map[string]*Node{}, signatures: keys.NewSignatureCache(1 << 14), faulty: true,
+		timeline: &timeline{now: epoch, random: Stream(cfg.Seed, "world"), trace: sha256.New()}, cfg: cfg, byName: map[string]*Node{}, signatures: keys.NewSignatureCache(1 << 14), faulty: true,
 		blocks: map[uint64]chain.Hash{}, mentions: map[string]*mention{},
 		result: Result{Seed: cfg.Seed, Profile: cfg.Profile, Nodes: cfg.Nodes, Fired: map[string]int{}, Kinds: map[string]int{}, Faults: []string{}, Violations: []string{}},
 	}
@@ -70,7 +70,7 @@ func Run(cfg Config) (result Result, err error) {
 	}
 	for _, f := range cfg.Faults {
 		s.result.Faults = append(s.result.Faults, f.Name)
-		f.Plan(s, stream(cfg.Seed, f.Name))
+		f.Plan(s, Stream(cfg.Seed, f.Name))
 	}
 	s.load = newLoad(s)
 	for _, n := range slices.Clone(s.nodes) {
@@ -107,9 +107,10 @@ func (s *Simulation) faultPhase() error {
 
 // advance lets one event happen.
 func (s *Simulation) advance() error {
-	if !s.step() {
+	if len(s.events) == 0 {
 		return fmt.Errorf("nothing is left to happen at height %d", s.lowest())
 	}
+	s.step()
 	if s.cfg.Stopped != nil && s.count%1024 == 0 && s.cfg.Stopped() {
 		return fmt.Errorf("%w at height %d, after %d simulated seconds and %d events", ErrStopped, s.lowest(), (s.now-epoch)/1000, s.count)
 	}
@@ -248,9 +249,7 @@ func (s *Simulation) ReportViolation(format string, args ...any) {
 	if len(s.result.Violations) < 20 {
 		s.result.Violations = append(s.result.Violations, v)
 	}
-	if s.cfg.Log != nil {
-		s.logRecent()
-	}
+	s.logRecent()
 	s.Logf("VIOLATION %s", v)
 }
 

@@ -114,8 +114,8 @@ func (h *handle) WriteAt(b []byte, off int64) (int, error) {
 	defer h.disk.begin()()
 	op := Op{Write, h.path, len(b)}
 	err := h.disk.before(op)
-	torn := (*Torn)(nil)
-	if errors.As(err, &torn) {
+	torn, isTorn := errors.AsType[*Torn](err)
+	if isTorn {
 		b = b[:tornLength(off, torn.Bytes, len(b))]
 	} else if err != nil {
 		return 0, err

@@ -2,6 +2,7 @@ package disk
 
 import (
 	"bytes"
+	"slices"
 )
 
 // inode is a file or a directory, whatever its names.
@@ -122,13 +123,5 @@ func (c *content) clone() content {
 }
 
 func (c *content) equal(o *content) bool {
-	if c.size != o.size {
-		return false
-	}
-	for i, p := range c.pages {
-		if !bytes.Equal(p, o.pages[i]) {
-			return false
-		}
-	}
-	return true
+	return c.size == o.size && slices.EqualFunc(c.pages, o.pages, bytes.Equal)
 }

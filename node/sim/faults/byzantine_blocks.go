@@ -111,7 +111,6 @@ var byzantineBlocks = group(byzantineGroup,
 
 	wrongCertificate("certificate", "has an invalid certificate of its parent: of another round, with a wrong signature, or with too few",
 		func(t *turn, c *chain.Certificate) {
-			c.Signatures = slices.Clone(c.Signatures)
 			switch t.IntN(4) {
 			case 0:
 				c.Round++
@@ -124,16 +123,15 @@ var byzantineBlocks = group(byzantineGroup,
 			}
 		}),
 
-	wrongBlock("no-certificate", "has no certificate of its parent", func(t *turn) *chain.Block {
-		b := t.block()
-		if b == nil || b.Certificate == nil {
-			return nil
+	wrongBody("no-certificate", "has no certificate of its parent", func(t *turn, b *chain.Block) bool {
+		if b.Certificate == nil {
+			return false
 		}
 		b.Certificate = nil
 		if t.chance(0.5) {
 			b.Header.Certificate = chain.Hash{}
 		}
-		return b
+		return true
 	}),
 
 	wrongCertificate("duplicated-signer", "has a certificate that counts one signature for several validators, or for some that do not exist",
@@ -274,7 +272,7 @@ func wrongHeader(name, about string, change func(t *turn, h *chain.Header)) sim.
 	})
 }
 
-// wrongBody adds to the contents of an honest block without executing them.
+// wrongBody changes the contents of an honest block without executing them.
 func wrongBody(name, about string, change func(t *turn, b *chain.Block) bool) sim.Fault {
 	return wrongBlock(name, about, func(t *turn) *chain.Block {
 		b := t.block()
@@ -308,16 +306,13 @@ func (t *turn) number(tx *chain.Tx) bool {
 
 // wrongCertificate changes the certificate of the parent.
 func wrongCertificate(name, about string, change func(t *turn, c *chain.Certificate)) sim.Fault {
-	return wrongBlock(name, about, func(t *turn) *chain.Block {
-		b := t.block()
-		if b == nil || b.Certificate == nil {
-			return nil
+	return wrongBody(name, about, func(t *turn, b *chain.Block) bool {
+		if b.Certificate == nil {
+			return false
 		}
-		c := *b.Certificate
-		change(t, &c)
-		b.Certificate = &c
-		b.Header.Certificate = c.Hash()
-		return b
+		change(t, b.Certificate)
+		b.Header.Certificate = b.Certificate.Hash()
+		return true
 	})
 }
 

@@ -116,13 +116,13 @@ var peers = group(peersGroup,
 	}),
 
 	define("catchup-endless", "a peer claims heights far above all others, and never sends their blocks", func(f *injector) {
-		lies := f.lie(func(a *sim.Fetch) bool {
+		liars := f.lie(func(a *sim.Fetch) bool {
 			a.Blocks, a.Err = nil, nil
 			a.Lost = f.IntN(2) == 0
 			return true
 		})
 		f.OnSendAlways(func(m *sim.Message) {
-			if !lies[m.From] || m.Kind != replica.FrameState {
+			if !slices.Contains(liars, m.From) || m.Kind != replica.FrameState {
 				return
 			}
 			s, err := chain.DecodeVoteState(m.Payload)
@@ -196,10 +196,10 @@ var peers = group(peersGroup,
 	}),
 
 	define("catchup-claims-low", "a peer claims to have decided nothing: it gets no requests, and the others resend everything to it", func(f *injector) {
-		lies := f.liars()
+		liars := f.CorruptSome(f.Rand)
 		f.fallBehind()
 		f.OnSendAlways(func(m *sim.Message) {
-			if lies[m.From] && m.Kind == replica.FrameState {
+			if slices.Contains(liars, m.From) && m.Kind == replica.FrameState {
 				m.Payload = chain.Encode(&chain.VoteState{Height: f.Uint64N(2)})
 				f.injected()
 			}
@@ -219,25 +219,17 @@ func firstSignerOf(c chain.Certificate) chain.Certificate {
 	return c
 }
 
-func (f *injector) liars() map[*sim.Node]bool {
-	lies := map[*sim.Node]bool{}
-	for _, n := range f.CorruptSome(f.Rand) {
-		lies[n] = true
-	}
-	return lies
-}
-
 // lie makes some validators Byzantine, to the end of the run, but only in their responses to nodes that catch up. change modifies a response,
 // and reports whether it did. Honest nodes are stopped long enough to need many blocks.
-func (f *injector) lie(change func(*sim.Fetch) bool) map[*sim.Node]bool {
-	lies := f.liars()
+func (f *injector) lie(change func(*sim.Fetch) bool) []*sim.Node {
+	liars := f.CorruptSome(f.Rand)
 	f.OnFetch(func(a *sim.Fetch) {
-		if lies[a.By] && change(a) {
+		if slices.Contains(liars, a.By) && change(a) {
 			f.injected()
 		}
 	})
 	f.fallBehind()
-	return lies
+	return liars
 }
 
 // lie is a fault of peers that change a response, as [injector.lie] does.

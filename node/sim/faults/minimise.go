@@ -35,19 +35,6 @@ func Minimise(cfg sim.Config, run func(sim.Config) (sim.Result, error)) (sim.Con
 		return cfg, best, err
 	}
 	kind := promise(best.Violations[0])
-	try := func(shrink func(*sim.Config) bool) (bool, error) {
-		next := cfg
-		next.Faults = slices.Clone(cfg.Faults)
-		if !shrink(&next) {
-			return false, nil
-		}
-		res, err := run(next)
-		if err != nil || len(res.Violations) == 0 || promise(res.Violations[0]) != kind {
-			return false, err
-		}
-		cfg, best = next, res
-		return true, nil
-	}
 	for again := true; again; {
 		again = false
 		var steps []func(*sim.Config) bool // each reports false where nothing can be less
@@ -70,11 +57,18 @@ func Minimise(cfg sim.Config, run func(sim.Config) (sim.Result, error)) (sim.Con
 			func(c *sim.Config) bool { c.TxEvery = 0; return cfg.TxEvery > 0 },
 		)
 		for _, step := range steps {
-			smaller, err := try(step)
+			next := cfg
+			next.Faults = slices.Clone(cfg.Faults)
+			if !step(&next) {
+				continue
+			}
+			res, err := run(next)
 			if err != nil {
 				return cfg, best, err
 			}
-			again = again || smaller
+			if len(res.Violations) > 0 && promise(res.Violations[0]) == kind {
+				cfg, best, again = next, res, true
+			}
 		}
 	}
 	return cfg, best, nil

@@ -1,8 +1,6 @@
 package faults
 
 import (
-	"crypto/sha256"
-	"encoding/binary"
 	"fmt"
 	"math/rand/v2"
 	"slices"
@@ -59,8 +57,7 @@ func (p Profile) draw(r *rand.Rand) (out []sim.Fault) {
 
 // source is the random source of one choice, so that overriding it does not change the others.
 func source(seed uint64, what string) *rand.Rand {
-	sum := sha256.Sum256([]byte("scenario " + what))
-	return rand.New(rand.NewPCG(seed, binary.BigEndian.Uint64(sum[:])))
+	return sim.Stream(seed, "scenario "+what)
 }
 
 // Scenario is the run that follows from a profile and a seed. Everything in it may be changed.
