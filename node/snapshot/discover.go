@@ -29,9 +29,7 @@ func (e *Engine) discover() {
 		e.explainWait(offering)
 		return
 	}
-	if e.firstOffer == never {
-		e.firstOffer = e.now
-	}
+	e.firstOffer = min(e.firstOffer, e.now)
 	if waiting && e.now-e.firstOffer < offerWait {
 		return
 	}

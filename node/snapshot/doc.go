@@ -1,26 +1,11 @@
 // Package snapshot lets a new node take over the state of a recent height from its peers instead of executing every block since the genesis
 // (snapshot sync), and lets a node offer its state to others.
 //
-// # What is trusted
+// Only one block is trusted, which the user names ([Trust]); what peers offer only tells where to ask. From there a [cursor] verifies headers
+// up or down to the height of a snapshot. Its chunks are checked against a [Manifest] on arrival, and the manifest against the header's state
+// root at the end. docs/protocol.md#15-peers has the format, docs/decisions/README.md#10-snapshots the reasons.
 //
-// The user names one block by height and hash ([Trust]), and nothing else is trusted. From there the node verifies headers until it is at the
-// height S of a snapshot: upwards with commit certificates, each verified under the validator set that the header before commits to; or
-// downwards by the hashes of parents. The header of S has the root of the state. The node fetches every key and value, rebuilds the tree over
-// them, and compares its root. What peers offer only tells it where to ask.
-//
-// # Which height
-//
-// Offers are claims, and names cost nothing. What ends an attempt, who is penalized for it, and which height is tried next, so that
-// liars under any number of names cost time and never the join: [Engine.checkProgress], [Engine.giveUp] and [Engine.chooseHeight].
-//
-// # How it is transferred
-//
-// The state at S, in the order of its keys, is cut into chunks of about [ChunkBytes]; where they end follows from the state alone, so all peers
-// have the same ones. A [Manifest] lists their hashes. Chunks come from several peers at once. Each is checked against its hash on arrival,
-// which exposes a peer that sends a wrong one, and then imported in order ([store.Import]). A manifest cannot be checked before the end: the
-// node tries the one first that validators with the most stake send, and if the root is wrong it blames all that sent it ([ErrFalse]).
-//
-// # The parts
+// Liars under any number of names cost time and never the join: see [Engine.checkProgress], [Engine.giveUp] and [Engine.chooseHeight].
 //
 // [Engine] decides everything and has no clock; [Join] gives it the real clock and real peers. What both have in common with catching up is in
 // package fetch. [Source] is the side of the node that is asked.

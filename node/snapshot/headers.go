@@ -70,7 +70,9 @@ func (e *Engine) setTarget(height uint64) {
 // verifyHeaders asks for the next headers.
 func (e *Engine) verifyHeaders() {
 	e.askOffers()
-	if e.arrived() {
+	if c := &e.cursor; c.header != nil && c.header.Height == c.target && c.cert != nil { // it has arrived
+		e.result = Result{TrustedTime: e.trusted.header.Time, Height: c.target, Hash: c.hash, Header: c.header, Certificate: c.cert, Set: c.set}
+		e.enter(FetchingManifest)
 		e.findManifest()
 		return
 	}
@@ -103,17 +105,6 @@ func (e *Engine) nextHeaders() (from uint64, count int) {
 	}
 	from = max(c.target, c.header.Height-min(c.header.Height-1, MaxHeaders))
 	return from, int(c.header.Height - from)
-}
-
-// arrived reports whether the cursor is at its target, and has the block there for the result.
-func (e *Engine) arrived() bool {
-	c := &e.cursor
-	if c.header == nil || c.header.Height != c.target || c.cert == nil {
-		return false
-	}
-	e.result = Result{TrustedTime: e.trusted.header.Time, Height: c.target, Hash: c.hash, Header: c.header, Certificate: c.cert, Set: c.set}
-	e.enter(FetchingManifest)
-	return true
 }
 
 // headed accepts headers. It returns an error if no honest peer would have sent them.

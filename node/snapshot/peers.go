@@ -104,11 +104,8 @@ func (e *Engine) blame(peer string, err error) {
 	e.tracker.Cancel(func(q *Request) bool { return q.Peer == peer })
 }
 
-var (
-	errNothing = errors.New("it has none")
-	// errIncomplete: a peer brought less than it claims to have. It may be an honest one, so it cools down and is not blamed.
-	errIncomplete = errors.New("it brought less than it claims to have")
-)
+// errIncomplete: a peer brought less than it claims to have. It may be an honest one, so it cools down and is not blamed.
+var errIncomplete = errors.New("it brought less than it claims to have")
 
 // answered puts an answer where it belongs.
 func (e *Engine) answered(came time.Duration, id RequestID, a Answer, err error) {
@@ -123,10 +120,8 @@ func (e *Engine) answered(came time.Duration, id RequestID, a Answer, err error)
 	if q.Cancelled {
 		return
 	}
-	if err == nil && a.Part == nil && len(a.Headers) == 0 {
-		err = errNothing
-	}
-	if err != nil || came >= q.Deadline {
+	empty := a.Part == nil && len(a.Headers) == 0
+	if err != nil || empty || came >= q.Deadline {
 		e.coolDown(s)
 		if q.Kind != AskOffer {
 			s.offer = nil // it may be out of date

@@ -5,6 +5,7 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
+	"maps"
 	"slices"
 	"time"
 
@@ -32,18 +33,13 @@ func (e *Engine) findManifest() {
 		}
 		return
 	}
-	var best *offeredManifest
-	for _, m := range e.manifests {
-		if best == nil || m.compare(best) > 0 {
-			best = m
-		}
-	}
-	if best == nil {
+	if len(e.manifests) == 0 {
 		if e.now-e.entered > hedgeAfter && !e.awaitingManifests() {
 			e.giveUp("no peer has a manifest of it that matches the chain")
 		}
 		return
 	}
+	best := slices.MaxFunc(slices.Collect(maps.Values(e.manifests)), (*offeredManifest).compare)
 	if !e.result.Set.BlockingMinority(best.stake) && e.now-e.entered < manifestWait && e.awaitingManifests() {
 		e.lastProblem = "waiting until validators with a third of the stake give the same manifest"
 		return
