@@ -10,6 +10,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"strings"
 	"time"
 
 	"github.com/posnet/posnet/node/chain"
@@ -55,10 +56,9 @@ func Memo(file chain.Hash) string { return hashName + file.String() }
 
 // fileOf is a memo if it names a file, else "".
 func fileOf(memo []byte) string {
-	if s := string(memo); len(s) == len(hashName)+64 && s[:len(hashName)] == hashName {
-		if _, err := hex.DecodeString(s[len(hashName):]); err == nil {
-			return s
-		}
+	digits, named := strings.CutPrefix(string(memo), hashName)
+	if sum, err := hex.DecodeString(digits); named && err == nil && len(sum) == len(chain.Hash{}) {
+		return string(memo)
 	}
 	return ""
 }

@@ -113,11 +113,7 @@ func cleanAny(v any) slog.Value {
 	if err := dec.Decode(&tree); err != nil {
 		return slog.StringValue(redactText(fmt.Sprintf("%+v", v)))
 	}
-	tree = cleanTree(tree)
-	if s, ok := tree.(string); ok {
-		return slog.StringValue(s)
-	}
-	return slog.AnyValue(tree)
+	return slog.AnyValue(cleanTree(tree))
 }
 
 func cleanTree(v any) any {

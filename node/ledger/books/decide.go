@@ -1,6 +1,8 @@
 package books
 
 import (
+	"maps"
+
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/keys"
 	"github.com/posnet/posnet/node/stake"
@@ -36,11 +38,7 @@ func (b *ReferenceLedger) decide(t *chain.Tx) error {
 	if !stake.Quorum(votes, set.Total()) {
 		return nil
 	}
-	for a, vote := range b.Votes {
-		if vote.For == decision {
-			delete(b.Votes, a)
-		}
-	}
+	maps.DeleteFunc(b.Votes, func(_ chain.Address, vote Vote) bool { return vote.For == decision })
 	return b.act(t)
 }
 

@@ -1,6 +1,10 @@
 package books
 
-import "github.com/posnet/posnet/node/chain"
+import (
+	"slices"
+
+	"github.com/posnet/posnet/node/chain"
+)
 
 // earn distributes the income of a block: section 12.
 func (b *ReferenceLedger) earn(forger chain.Address) {
@@ -62,13 +66,6 @@ func (b *ReferenceLedger) signed(c *chain.Certificate, validator chain.Address) 
 	}
 	set := b.SetOf(b.Height - 1)
 	signers, err := c.Indices(set.Len())
-	if err != nil {
-		return false
-	}
-	for _, i := range signers {
-		if set.At(i).Address == validator {
-			return true
-		}
-	}
-	return false
+	i, member := set.Index(validator)
+	return err == nil && member && slices.Contains(signers, i)
 }

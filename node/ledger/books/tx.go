@@ -1,6 +1,8 @@
 package books
 
 import (
+	"slices"
+
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/keys"
 )
@@ -76,10 +78,8 @@ func (b *ReferenceLedger) register(t *chain.Tx) error {
 			return chain.Refuse(chain.RefusedBadKey, "%s is not a valid key", key)
 		}
 		for _, v := range b.Validators {
-			for _, used := range roles(v.Keys) {
-				if key == used {
-					return chain.Refuse(chain.RefusedKeyInUse, "another validator has the key %s", key)
-				}
+			if slices.Contains(roles(v.Keys), key) {
+				return chain.Refuse(chain.RefusedKeyInUse, "another validator has the key %s", key)
 			}
 		}
 	}
