@@ -5,8 +5,11 @@
 package main
 
 import (
+	"os"
+
 	"github.com/posnet/posnet/cmd/posnet/cli"
 	"github.com/posnet/posnet/cmd/posnet/internal/commands"
+	"github.com/posnet/posnet/cmd/posnet/internal/plugin"
 )
 
-func main() { cli.Main(commands.New()) }
+func main() { cli.Main(plugin.Select(os.Args[0], commands.New)) }

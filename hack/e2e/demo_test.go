@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"maps"
+	"os"
 	"os/exec"
 	"path/filepath"
 	"slices"
@@ -31,6 +32,7 @@ func TestDemo(t *testing.T) {
 		{"four validators become Ready", fourValidators},
 		{"a key made by openssl pays", opensslPays},
 		{"a draw is verified from outside", drawVerified},
+		{"the kubectl plugin reads the network", pluginReads},
 		{"one validator is deleted, finality goes on, and it comes back as itself", oneDeleted},
 		{"all four are deleted at once, and nothing final is lost", allDeleted},
 		{"the operator is away, the chain goes on, and nothing restarts", operatorAway},
@@ -60,6 +62,17 @@ func fourValidators(n *network) {
 	}
 	// A new network shows its first block by itself.
 	n.sameBlock(1, 4)
+}
+
+func pluginReads(n *network) {
+	dir := n.t.TempDir()
+	must(n.t, os.Symlink(n.posnet, filepath.Join(dir, "kubectl-posnet")))
+	// The verdict of doctor depends on the speed of the disk, so only its report is checked.
+	n.typed(dir, `PATH="$PWD:$PATH"
+kubectl posnet status -o json | jq -e '.liveFrom and .height > 0 and (.validators | length) == 4'
+kubectl posnet logs -o json | jq -se 'map(.pod) | unique | length == 4'
+kubectl posnet draw 1 -o json | jq -e .recomputed
+{ kubectl posnet doctor -o json || true; } | jq -se '.[0].checks | length > 0'`)
 }
 
 func opensslPays(n *network) {

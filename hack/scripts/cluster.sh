@@ -190,6 +190,7 @@ docker_build() {
 # build_cli_docker makes bin/posnet and bin/posnet-lab for the system of this machine, which may be macOS.
 build_cli_docker() {
   docker_build --platform "$(uname -s | tr '[:upper:]' '[:lower:]')/$(uname -m | sed 's/x86_64/amd64/; s/aarch64/arm64/')" --target cli --output bin
+  if [[ -f bin/posnet ]]; then ln -sf posnet bin/kubectl-posnet; fi
 }
 
 build_image_tar() {
