@@ -83,6 +83,14 @@ func upgrade(t *testing.T, e *env, released string) {
 		t.Errorf("the upgrade restarted pods; they were\n%v\nand are\n%v", pods, now)
 	}
 
+	// The CRD was upgraded too: those of e4dae95 and 4ce9d12 would prune this field.
+	eventually(t, "status.reason is stored", func(context.Context) error {
+		if status := n.get().Status; status.Reason == "" {
+			return fmt.Errorf("status is %+v", status)
+		}
+		return nil
+	})
+
 	// Each pod can be restarted at any time, as by a node that is drained.
 	stop := n.traffic(0)
 	for i := range ids {
