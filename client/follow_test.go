@@ -9,9 +9,9 @@ import (
 	"testing"
 
 	"github.com/posnet/posnet/client"
+	"github.com/posnet/posnet/hack/testing/httpapitest"
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/httpapi"
-	"github.com/posnet/posnet/node/httpapi/httpapitest"
 )
 
 // A load balancer cut the first request, which had no position yet, and the next one began after the payment.

@@ -7,9 +7,9 @@ import (
 	"os"
 	"testing"
 
+	"github.com/posnet/posnet/hack/testing/httpapitest"
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/httpapi"
-	"github.com/posnet/posnet/node/httpapi/httpapitest"
 	"github.com/posnet/posnet/node/keys"
 )
 

@@ -3,7 +3,7 @@ package main
 import (
 	"testing"
 
-	"github.com/posnet/posnet/cmd/posnet/cli/clitest"
+	"github.com/posnet/posnet/hack/testing/clitest"
 )
 
 func TestTheHelpIsWholeAndItsExamplesWork(t *testing.T) {

@@ -8,8 +8,8 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/posnet/posnet/cmd/posnet/cli/clitest"
 	"github.com/posnet/posnet/cmd/posnet/internal/commands"
+	"github.com/posnet/posnet/hack/testing/clitest"
 )
 
 func TestTheDoctorKnowsANodeThatRuns(t *testing.T) {

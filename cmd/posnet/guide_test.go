@@ -15,7 +15,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/posnet/posnet/cmd/posnet/cli/clitest"
+	"github.com/posnet/posnet/hack/testing/clitest"
 )
 
 // The guide to payments works as it is written: each of its commands is run, in its order, on a devnet with other ports.

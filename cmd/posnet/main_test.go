@@ -4,8 +4,8 @@ import (
 	"os"
 	"testing"
 
-	"github.com/posnet/posnet/cmd/posnet/cli/clitest"
 	"github.com/posnet/posnet/cmd/posnet/internal/commands"
+	"github.com/posnet/posnet/hack/testing/clitest"
 )
 
 func TestMain(m *testing.M) {

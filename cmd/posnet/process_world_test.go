@@ -20,10 +20,10 @@ import (
 	"time"
 
 	"github.com/posnet/posnet/cmd/posnet/cli"
-	"github.com/posnet/posnet/cmd/posnet/cli/clitest"
 	"github.com/posnet/posnet/cmd/posnet/internal/commands"
 	"github.com/posnet/posnet/cmd/posnet/internal/devnet"
 	"github.com/posnet/posnet/cmd/posnet/internal/genesis"
+	"github.com/posnet/posnet/hack/testing/clitest"
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/httpapi/client"
 	"github.com/posnet/posnet/node/keys"

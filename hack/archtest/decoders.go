@@ -15,7 +15,7 @@ type Decoder struct {
 // when an exported Decode, Parse, Unmarshal or Read function of the node or of the
 // operator's chain client is missing, or when a target does not reach its decoder.
 //
-// Each is held to the same three promises (package node/hostile, which says how
+// Each is held to the same three promises (package hack/testing/hostile, which says how
 // they are measured): it never panics; it allocates at most four times its input
 // before it refuses; and of what is hashed, signed or sent it reads one encoding
 // only. Where a bound is higher, the reader in the test says so and why.

@@ -88,25 +88,24 @@ var Table = map[string]Rule{
 		"node/chain", "node/keys", "node/stake", "node/staking", "node/ledger", "node/ledger/tree", "node/store", "node/history", "node/mempool", "node/gossip",
 		"node/notary", "node/replica", "node/httpapi", "node/httpapi/api",
 	}},
-	"node/catchup":             {May: []string{"node/fetch"}},
-	"node/snapshot":            {May: []string{"node/fetch", "node/chain", "node/keys", "node/stake", "node/consensus", "node/ledger", "node/store"}},
-	"node/notary":              {May: []string{"node/chain", "node/stake"}, Sequential: true, Never: append(peerToPeer, kubernetes...)},
-	"node/staking":             {May: []string{"node/chain", "node/stake", "node/ledger"}, Pure: true, Integers: true, Sequential: true},
-	"node/httpapi":             {May: []string{"node/chain", "node/keys", "node/listen", "node/notary", "node/stake", "node/staking", "node/ledger/tree", "node/telemetry", "node/httpapi/api"}},
-	"node/explorer":            {May: []string{"node/chain", "node/keys", "node/listen", "node/notary", "node/stake", "node/staking", "node/httpapi", "node/httpapi/api"}},
-	"node/httpapi/api":         {May: []string{"node/chain", "node/notary"}, Never: peerToPeer}, // generated types
-	"node/httpapi/client":      {May: []string{"node/chain", "node/keys", "node/notary", "node/stake", "node/ledger/...", "node/httpapi/api"}, Never: peerToPeer},
-	"node/httpapi/httpapitest": {May: []string{"node/..."}}, // for tests; no program imports it
-	"node/hostile":             {},                          // for tests; no program imports it
-	"node/telemetry":           {May: []string{"node/listen"}},
-	"node/sim":                 {May: simulated},
-	"node/sim/...":             {May: simulated},
-	"node/sim/faults":          {May: simulated, Sequential: true},
-	"hack/archtest":            {},
-	"hack/archtest/testlist":   {May: []string{"hack/archtest"}},
-	"hack/mutants":             {},
-	"hack/e2e":                 {May: []string{"..."}},
-	"hack/e2e/...":             {May: []string{"..."}},
+	"node/catchup":           {May: []string{"node/fetch"}},
+	"node/snapshot":          {May: []string{"node/fetch", "node/chain", "node/keys", "node/stake", "node/consensus", "node/ledger", "node/store"}},
+	"node/notary":            {May: []string{"node/chain", "node/stake"}, Sequential: true, Never: append(peerToPeer, kubernetes...)},
+	"node/staking":           {May: []string{"node/chain", "node/stake", "node/ledger"}, Pure: true, Integers: true, Sequential: true},
+	"node/httpapi":           {May: []string{"node/chain", "node/keys", "node/listen", "node/notary", "node/stake", "node/staking", "node/ledger/tree", "node/telemetry", "node/httpapi/api"}},
+	"node/explorer":          {May: []string{"node/chain", "node/keys", "node/listen", "node/notary", "node/stake", "node/staking", "node/httpapi", "node/httpapi/api"}},
+	"node/httpapi/api":       {May: []string{"node/chain", "node/notary"}, Never: peerToPeer}, // generated types
+	"node/httpapi/client":    {May: []string{"node/chain", "node/keys", "node/notary", "node/stake", "node/ledger/...", "node/httpapi/api"}, Never: peerToPeer},
+	"node/telemetry":         {May: []string{"node/listen"}},
+	"node/sim":               {May: simulated},
+	"node/sim/...":           {May: simulated},
+	"node/sim/faults":        {May: simulated, Sequential: true},
+	"hack/archtest":          {},
+	"hack/archtest/testlist": {May: []string{"hack/archtest"}},
+	"hack/mutants":           {},
+	"hack/testing/...":       {May: []string{"node/...", "cmd/posnet/cli"}}, // only tests import them
+	"hack/e2e":               {May: []string{"..."}},
+	"hack/e2e/...":           {May: []string{"..."}},
 }
 
 // simulated is the real parts that the deterministic world drives: everything but what wires, serves and watches them.

@@ -3,7 +3,7 @@ package chain
 import (
 	"testing"
 
-	"github.com/posnet/posnet/node/hostile"
+	"github.com/posnet/posnet/hack/testing/hostile"
 )
 
 // readers are the decoders of this package that take binary encodings.

@@ -5,8 +5,8 @@ import (
 	"errors"
 	"testing"
 
+	"github.com/posnet/posnet/hack/testing/hostile"
 	"github.com/posnet/posnet/node/chain"
-	"github.com/posnet/posnet/node/hostile"
 )
 
 // recordReader reads the records of the write-ahead log.

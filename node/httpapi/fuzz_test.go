@@ -8,8 +8,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/posnet/posnet/hack/testing/hostile"
 	"github.com/posnet/posnet/node/chain"
-	"github.com/posnet/posnet/node/hostile"
 	"github.com/posnet/posnet/node/httpapi"
 	"github.com/posnet/posnet/node/httpapi/api"
 )

@@ -16,9 +16,9 @@ import (
 	"github.com/getkin/kin-openapi/routers"
 	"github.com/getkin/kin-openapi/routers/legacy"
 
+	"github.com/posnet/posnet/hack/testing/httpapitest"
 	"github.com/posnet/posnet/node/httpapi"
 	"github.com/posnet/posnet/node/httpapi/api"
-	"github.com/posnet/posnet/node/httpapi/httpapitest"
 )
 
 // spec is the specification as kin-openapi sees it.

@@ -12,8 +12,8 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/posnet/posnet/hack/testing/httpapitest"
 	"github.com/posnet/posnet/node/httpapi"
-	"github.com/posnet/posnet/node/httpapi/httpapitest"
 )
 
 // reader is a client of a stream that takes one write at a time, when the test lets it.

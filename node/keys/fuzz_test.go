@@ -3,7 +3,7 @@ package keys_test
 import (
 	"testing"
 
-	"github.com/posnet/posnet/node/hostile"
+	"github.com/posnet/posnet/hack/testing/hostile"
 	"github.com/posnet/posnet/node/keys"
 )
 

@@ -3,8 +3,8 @@ package ledger
 import (
 	"testing"
 
+	"github.com/posnet/posnet/hack/testing/hostile"
 	"github.com/posnet/posnet/node/chain"
-	"github.com/posnet/posnet/node/hostile"
 )
 
 // one is a state of one value, under every key.

@@ -4,8 +4,8 @@ import (
 	"encoding/json"
 	"testing"
 
+	"github.com/posnet/posnet/hack/testing/hostile"
 	"github.com/posnet/posnet/node/chain"
-	"github.com/posnet/posnet/node/hostile"
 )
 
 // proofReader reads a proof and checks it, as the reader of the chain and the file that it names itself: so all of the checker is reached.

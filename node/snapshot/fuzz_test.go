@@ -5,8 +5,8 @@ package snapshot
 import (
 	"testing"
 
+	"github.com/posnet/posnet/hack/testing/hostile"
 	"github.com/posnet/posnet/node/chain"
-	"github.com/posnet/posnet/node/hostile"
 	"github.com/posnet/posnet/node/ledger"
 )
 

@@ -5,8 +5,8 @@ import (
 	"slices"
 	"testing"
 
+	"github.com/posnet/posnet/hack/testing/hostile"
 	"github.com/posnet/posnet/node/chain"
-	"github.com/posnet/posnet/node/hostile"
 )
 
 // setReader reads validator sets. Its lies are long sets in which a few honest

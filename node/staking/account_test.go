@@ -5,8 +5,8 @@ import (
 
 	"pgregory.net/rapid"
 
+	"github.com/posnet/posnet/hack/testing/httpapitest"
 	"github.com/posnet/posnet/node/chain"
-	"github.com/posnet/posnet/node/httpapi/httpapitest"
 )
 
 // What people are told of their stake's return is held against the chain, block by block.

@@ -5,8 +5,8 @@ package store
 import (
 	"testing"
 
+	"github.com/posnet/posnet/hack/testing/hostile"
 	"github.com/posnet/posnet/node/chain"
-	"github.com/posnet/posnet/node/hostile"
 )
 
 // indexReaders read what this package writes besides blocks and states.

@@ -11,7 +11,7 @@ import (
 	"unicode/utf16"
 	"unicode/utf8"
 
-	"github.com/posnet/posnet/node/hostile"
+	"github.com/posnet/posnet/hack/testing/hostile"
 	"github.com/posnet/posnet/node/textfile"
 )
 

@@ -4,7 +4,7 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/posnet/posnet/node/hostile"
+	"github.com/posnet/posnet/hack/testing/hostile"
 )
 
 func nestedReader() hostile.Reader {

@@ -8,11 +8,11 @@ import (
 	"testing"
 	"time"
 
+	"github.com/posnet/posnet/hack/testing/httpapitest"
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/httpapi"
 	"github.com/posnet/posnet/node/httpapi/api"
 	"github.com/posnet/posnet/node/httpapi/client"
-	"github.com/posnet/posnet/node/httpapi/httpapitest"
 )
 
 func open(t *testing.T) (*httpapitest.Solo, *client.Client) {

@@ -9,12 +9,12 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/posnet/posnet/hack/testing/hostile"
+	"github.com/posnet/posnet/hack/testing/httpapitest"
 	"github.com/posnet/posnet/node/chain"
-	"github.com/posnet/posnet/node/hostile"
 	"github.com/posnet/posnet/node/httpapi"
 	"github.com/posnet/posnet/node/httpapi/api"
 	"github.com/posnet/posnet/node/httpapi/client"
-	"github.com/posnet/posnet/node/httpapi/httpapitest"
 	"github.com/posnet/posnet/node/stake"
 )
 

@@ -3,7 +3,7 @@ package tree
 import (
 	"testing"
 
-	"github.com/posnet/posnet/node/hostile"
+	"github.com/posnet/posnet/hack/testing/hostile"
 )
 
 func keyReaders() []hostile.Reader {

@@ -11,9 +11,9 @@ import (
 	"testing"
 	"time"
 
-	"github.com/posnet/posnet/cmd/posnet/cli/clitest"
+	"github.com/posnet/posnet/hack/testing/clitest"
+	"github.com/posnet/posnet/hack/testing/httpapitest"
 	"github.com/posnet/posnet/node/httpapi"
-	"github.com/posnet/posnet/node/httpapi/httpapitest"
 	"github.com/posnet/posnet/node/keys"
 )
 

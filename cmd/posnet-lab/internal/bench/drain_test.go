@@ -16,7 +16,7 @@ import (
 	"time"
 
 	"github.com/posnet/posnet/cmd/posnet/cli"
-	"github.com/posnet/posnet/cmd/posnet/cli/clitest"
+	"github.com/posnet/posnet/hack/testing/clitest"
 	"github.com/posnet/posnet/node/chain"
 )
 

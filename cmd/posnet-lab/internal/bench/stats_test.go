@@ -7,7 +7,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/posnet/posnet/cmd/posnet/cli/clitest"
+	"github.com/posnet/posnet/hack/testing/clitest"
 )
 
 // marked is the report of a load of so many seconds that had each second's transfers final at that second's end. Transfer n took n

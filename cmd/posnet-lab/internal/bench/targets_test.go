@@ -10,7 +10,7 @@ import (
 	"sync/atomic"
 	"testing"
 
-	"github.com/posnet/posnet/cmd/posnet/cli/clitest"
+	"github.com/posnet/posnet/hack/testing/clitest"
 )
 
 // Whatever is wrong with a node, a metrics address or a process id is reported before anything is signed or paid.

@@ -7,7 +7,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/posnet/posnet/cmd/posnet/cli/clitest"
+	"github.com/posnet/posnet/hack/testing/clitest"
 	"github.com/posnet/posnet/node/sim"
 	"github.com/posnet/posnet/node/sim/faults"
 )

@@ -8,7 +8,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/posnet/posnet/cmd/posnet/cli/clitest"
+	"github.com/posnet/posnet/hack/testing/clitest"
 )
 
 func TestWhatMeasuresPosnetIsInAProgramOfItsOwn(t *testing.T) {

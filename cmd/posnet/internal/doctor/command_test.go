@@ -12,8 +12,8 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/posnet/posnet/cmd/posnet/cli"
-	"github.com/posnet/posnet/cmd/posnet/cli/clitest"
 	"github.com/posnet/posnet/cmd/posnet/internal/daemon"
+	"github.com/posnet/posnet/hack/testing/clitest"
 	"github.com/posnet/posnet/node"
 )
 

@@ -7,8 +7,8 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/posnet/posnet/hack/testing/hostile"
 	"github.com/posnet/posnet/node/chain"
-	"github.com/posnet/posnet/node/hostile"
 	"github.com/posnet/posnet/node/keys"
 )
 

@@ -13,10 +13,10 @@ import (
 	"sync/atomic"
 	"testing"
 
-	"github.com/posnet/posnet/cmd/posnet/cli/clitest"
 	"github.com/posnet/posnet/cmd/posnet/internal/commands"
+	"github.com/posnet/posnet/hack/testing/clitest"
+	"github.com/posnet/posnet/hack/testing/httpapitest"
 	"github.com/posnet/posnet/node/chain"
-	"github.com/posnet/posnet/node/httpapi/httpapitest"
 )
 
 // forging passes requests on, and makes a block for each transaction. Instead of

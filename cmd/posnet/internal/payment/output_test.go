@@ -5,8 +5,8 @@ import (
 	"syscall"
 	"testing"
 
-	"github.com/posnet/posnet/cmd/posnet/cli/clitest"
 	"github.com/posnet/posnet/cmd/posnet/internal/commands"
+	"github.com/posnet/posnet/hack/testing/clitest"
 )
 
 // failing is a full disk, or a pipe whose reader has ended.

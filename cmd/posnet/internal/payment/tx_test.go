@@ -18,9 +18,9 @@ import (
 	"testing"
 
 	"github.com/posnet/posnet/cmd/posnet/cli"
-	"github.com/posnet/posnet/cmd/posnet/cli/clitest"
 	"github.com/posnet/posnet/cmd/posnet/internal/commands"
-	"github.com/posnet/posnet/node/httpapi/httpapitest"
+	"github.com/posnet/posnet/hack/testing/clitest"
+	"github.com/posnet/posnet/hack/testing/httpapitest"
 )
 
 // paidTo counts what a chain paid to its spare account, in POS.

@@ -17,7 +17,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/posnet/posnet/cmd/posnet/cli"
-	"github.com/posnet/posnet/cmd/posnet/cli/clitest"
+	"github.com/posnet/posnet/hack/testing/clitest"
 )
 
 var update = flag.Bool("update", false, "rewrite the golden files")

@@ -3,8 +3,8 @@ package query_test
 import (
 	"testing"
 
-	"github.com/posnet/posnet/cmd/posnet/cli/clitest"
 	"github.com/posnet/posnet/cmd/posnet/internal/commands"
+	"github.com/posnet/posnet/hack/testing/clitest"
 )
 
 func TestMain(m *testing.M) { clitest.Main(m, commands.New) }
