@@ -4,10 +4,12 @@ package main
 
 import (
 	"encoding/json"
+	"errors"
 	"path/filepath"
 	"strings"
 	"testing"
 
+	"github.com/posnet/posnet/cmd/posnet/cli"
 	"github.com/posnet/posnet/cmd/posnet/internal/commands"
 	"github.com/posnet/posnet/hack/testing/clitest"
 )
@@ -24,6 +26,9 @@ func TestTheDoctorKnowsANodeThatRuns(t *testing.T) {
 	out, err := clitest.Run(t, commands.New(), append(args, "-o", "json", "--genesis", filepath.Join(dir, "nowhere.json"))...)
 	if err == nil || !strings.Contains(err.Error(), "1 fault found") {
 		t.Errorf("a missing genesis: %v", err)
+	}
+	if exit, ok := errors.AsType[*cli.ExitError](err); !ok || exit.Code != 1 || !exit.Answered {
+		t.Errorf("the report must be the only JSON document, with exit code 1: %#v", err)
 	}
 	var report struct {
 		Result string

@@ -121,7 +121,7 @@ func (r *report) err() error {
 	if n == 0 {
 		return nil
 	}
-	return fmt.Errorf("%s found: the line below each has the fix", cli.Plural(n, "fault"))
+	return &cli.ExitError{Code: 1, Answered: true, Err: fmt.Errorf("%s found: the line below each has the fix", cli.Plural(n, "fault"))}
 }
 
 // show writes a line for each check, and below it what to do.
