@@ -4,7 +4,7 @@
 # every moment; then in turns as much as they take. So it sees what bench-pair.sh does not: messages, blocks, time to finality. What
 # counts is the median of the rounds. The last line is one JSON object. Ctrl-C takes everything away.
 #
-#   OTHER=FILE         the program to compare with, such as one of the commit before: OUT=DIR hack/scripts/build.sh posnet
+#   OTHER=e4dae95      the commit or the program to compare with (default: the last release)
 #   OTHER_PROTOCOL=1   of the other's chain, to compare versions of the protocol; then both programs may be the same
 #   ROUNDS=6           who is first changes
 #   DURATION=20s       of each load
@@ -13,9 +13,9 @@
 #   POSNET, API, PEER, PRIVATE           as nodes.sh tells
 source "$(dirname "${BASH_SOURCE[0]}")/nodes.sh"
 
-[[ -f "${OTHER:-}" && -x "$OTHER" ]] || die "OTHER is to name the program to compare with: make bench-networks OTHER=./posnet-before"
-OTHER="$(realpath "$OTHER")" ROUNDS="${ROUNDS:-6}" DURATION="${DURATION:-20s}" RATE="${RATE:-1500}" ACCOUNTS="${ACCOUNTS:-20000}"
+ROUNDS="${ROUNDS:-6}" DURATION="${DURATION:-20s}" RATE="${RATE:-1500}" ACCOUNTS="${ACCOUNTS:-20000}"
 begin networks
+find_other
 
 phase "a network of each"
 POSNET="$OTHER" PROTOCOL="${OTHER_PROTOCOL:-}" make_network "$work/other" 4
@@ -56,8 +56,8 @@ alone() {
   for name in "$@"; do
     turn_to "$name"
     measure --target "$urls" --accounts "$ACCOUNTS" --in-flight 10000 --duration "$DURATION"
-    value txPerSecond <<<"$out" >>"$work/$name.alone"
-    note "$name: $(tail -n 1 "$work/$name.alone") a second"
+    echo "$(value txPerSecond <<<"$out") $(memory_mib)" >>"$work/$name.alone"
+    note "$name: $(awk 'END {print $1 " a second, " $2 " MiB per node"}' "$work/$name.alone")"
   done
 }
 
@@ -84,4 +84,5 @@ compare "final at $RATE a second each, p50 ms" p50_ms together 1
 compare "  p99 ms" p99_ms together 2
 compare "processor time of a node for a transfer there, µs" us together 3
 compare "peak, tx/s" per_second alone 1
+compare "memory of a node after the peak, MiB" mib alone 2
 printf '{%s}\n' "$json"

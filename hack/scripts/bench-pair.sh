@@ -4,16 +4,16 @@
 # its blocks. It compares what a node costs itself: what a program costs others, by more messages or other blocks, the nodes of both pay,
 # so that a change of those needs whole networks of each program, in turns. The last line is one JSON object. Ctrl-C takes everything away.
 #
-#   OTHER=FILE         the program to compare with, such as one of the commit before: OUT=DIR hack/scripts/build.sh posnet
+#   OTHER=4ce9d12      the commit or the program to compare with (default: the last release)
 #   DURATION=45s       of each of the two loads
 #   ROUNDS=1           how often each program has each place
 #   PROTOCOL=1         version of the protocol of the chain, for an OTHER that knows no newer one
 #   POSNET, API, PEER, PRIVATE           as nodes.sh tells
 source "$(dirname "${BASH_SOURCE[0]}")/nodes.sh"
 
-[[ -f "${OTHER:-}" && -x "$OTHER" ]] || die "OTHER is to name the program to compare with: make bench-pair OTHER=./posnet-before"
-OTHER="$(realpath "$OTHER")" DURATION="${DURATION:-45s}" ROUNDS="${ROUNDS:-1}"
+DURATION="${DURATION:-45s}" ROUNDS="${ROUNDS:-1}"
 begin pair
+find_other
 this="$POSNET"
 
 # turn NAME... runs node N with the Nth program, this or other, and notes of each the name, the processor time since it was ready, what is

@@ -29,6 +29,22 @@ begin() {
   fi
 }
 
+# find_other makes OTHER the path of the program to compare with. It may name a program or a commit; by default the last release.
+find_other() {
+  local commit
+  OTHER="${OTHER:-$(hack/scripts/released.sh --last)}"
+  if [[ -f "$OTHER" && -x "$OTHER" ]]; then
+    OTHER="$(realpath "$OTHER")"
+    return
+  fi
+  commit="$(git rev-parse --quiet --verify --short "$OTHER^{commit}")" || die "OTHER=$OTHER is neither a program nor a commit of this clone"
+  phase "building $commit to compare with"
+  mkdir "$work/$commit"
+  git archive "$commit" | tar -x -C "$work/$commit"
+  OTHER="$work/$commit/posnet"
+  (cd "$work/$commit" && heartbeat "building $commit" go_build -o posnet ./cmd/posnet)
+}
+
 on_exit() {
   [[ -n "$work" ]] || return 0 # it has not begun
   stop
@@ -113,7 +129,9 @@ start_all() {
   all_ready "$since"
 }
 
-memory_gib() { cat /proc/{"${pids[0]}","${pids[1]}","${pids[2]}","${pids[3]}"}/status | awk '/^VmRSS:/ {kib += $2} END {printf "%.2f", kib / 1048576}'; }
+# memory_mib prints the mean resident memory of the four nodes.
+memory_mib() { cat /proc/{"${pids[0]}","${pids[1]}","${pids[2]}","${pids[3]}"}/status | awk '/^VmRSS:/ {kib += $2} END {printf "%d", kib / 4096}'; }
+memory_gib() { awk -v mib="$(memory_mib)" 'BEGIN {printf "%.2f", 4 * mib / 1024}'; }
 
 # make_network DIR VALIDATORS makes the keys of four nodes, and a genesis in which the first of them are validators. Nodes up to 0.1.0
 # read no amounts above 2^53 there, 9 billion POS.

@@ -4,6 +4,7 @@
 #   chart/      the Helm chart
 #   image.tar   the image of operator and nodes, and in the file image its name, repository:tag
 # With --check it builds nothing, and fails with the reason if a version is neither in the cache nor in git.
+# With --last it only prints the commit of the last release.
 source "$(dirname "${BASH_SOURCE[0]}")/lib.sh"
 
 # The commit of each release, oldest first. A release adds its own, and none goes while an upgrade from it is promised.
@@ -11,6 +12,11 @@ RELEASED=(
   e4dae95f3c5b96c5e0dccdcd123cd3b4beabe3b2
   4ce9d12bdfc2904e072ffc860885a9f66283aca8
 )
+
+if [[ "${1:-}" == --last ]]; then
+  echo "${RELEASED[${#RELEASED[@]} - 1]}"
+  exit 0
+fi
 
 building=""
 on_exit() { if [[ -n "$building" ]]; then rm -rf "$building"; fi; }

@@ -3,7 +3,7 @@
 # computes and what mostly waits, and ends with one line that counts.
 #   test.sh       what every change must pass
 #   test.sh all   everything: the race detector everywhere, slow tests whole, upgrades from every release, monitoring with real waits, two
-#                 versions of Kubernetes
+#                 versions of Kubernetes, and a comparison of speed with the last release
 # KEEP_CLUSTER=1 uses the cluster that is up, and leaves it up.
 source "$(dirname "${BASH_SOURCE[0]}")/cluster.sh"
 ((BASH_VERSINFO[0] > 4 || BASH_VERSINFO[0] == 4 && BASH_VERSINFO[1] >= 4)) || die "the tests need bash 4.4 or newer, this is $BASH_VERSION: brew install bash"
@@ -95,6 +95,13 @@ background lane process clients hack monitoring
 lanes+=("$!")
 for pid in "${lanes[@]}"; do wait "$pid" || echo "a lane that ended early" >>"$results/failed"; done
 phase_end
+
+if [[ -z "${SHORT:-}" ]]; then
+  phase "comparing speed and memory with the last release (a report: it fails nothing)"
+  if [[ -z "${KEEP_CLUSTER:-}" && "$CLUSTER" != current ]]; then cluster_down >&2 || true; fi # on_exit tries again
+  ROUNDS=2 DURATION=10s hack/scripts/bench-networks.sh || note "the comparison did not finish"
+  phase_end
+fi
 
 passed="$(counted pass)" broken="$(counted fail)" skipped="$(counted skip)"
 if [[ -f "$results/failed" ]]; then
