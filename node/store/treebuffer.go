@@ -1,7 +1,6 @@
 package store
 
 import (
-	"slices"
 	"sync"
 
 	"github.com/posnet/posnet/node/ledger/tree"
@@ -31,9 +30,8 @@ type treeBuffer struct {
 
 // generation is the nodes that some consecutive blocks made.
 type generation struct {
-	nodes     []*tree.Node // in the order of their keys
-	made      int          // nodes, with those that were replaced
-	replaced  int          // how many of nodes later blocks of the generation replaced: they are never written
+	nodes     []*tree.Node // of a closed generation: those that its last version has, in the order of their keys
+	made      int          // nodes, with those that its later blocks replaced, which are never written
 	bytes     int64        // of the others
 	heights   uint64
 	last      tree.Version
@@ -105,10 +103,10 @@ func (t *treeBuffer) part() (p part) {
 func (t *treeBuffer) apply(height tree.Version, c tree.Change, p part) {
 	t.wrote(p)
 	t.add(height, c)
+	t.publish(c.New[0])
 	if g := t.open; t.closed == nil && (g.bytes >= t.maxBytes || g.heights >= t.maxHeights || g.heights >= maxHeightsOfMany && g.made >= manyNodes) {
 		t.close()
 	}
-	t.publish(c.New[0])
 }
 
 // wrote records that p is durable.
@@ -175,31 +173,20 @@ func (t *treeBuffer) add(height tree.Version, c tree.Change) {
 	}
 	for _, n := range c.Stale {
 		if n.Key().Version >= first { // of this generation
-			n.Replace()
 			g.bytes -= n.Size()
-			g.replaced++
 			continue
 		}
 		g.stale = append(g.stale, n.Key()) // it is on the disk, or will be
 	}
-	g.nodes, g.made = append(g.nodes, c.New...), g.made+len(c.New)
+	g.made += len(c.New)
 	g.last, g.heights = height, g.heights+1
-	if g.replaced > len(g.nodes)/2 {
-		g.compact()
-	}
 	t.retention.add(height, c)
 }
 
-// compact releases the nodes that were replaced.
-func (g *generation) compact() {
-	g.nodes = slices.DeleteFunc(g.nodes, (*tree.Node).Replaced)
-	g.replaced = 0
-}
-
-// close ends the open generation.
+// close ends the open generation. The one before it must be written.
 func (t *treeBuffer) close() {
 	g := t.open
-	g.compact()
+	g.nodes = t.root(g.last).Since(t.written + 1)
 	parts := max(partsOfGeneration, int(g.heights/blocksPerPart))
 	g.perPart = len(g.nodes)/parts + 1
 	// Recovered nodes have the versions that the next commit deletes first. A file of them would overlap with that deletion, and to

@@ -123,7 +123,7 @@ func TestVersionsOfWhichNothingIsLeftAreForgotten(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if n, kept := len(s.buffer.retention.versions), len(s.buffer.open.nodes); n > 3 || kept > 3 {
+		if n, kept := len(s.buffer.retention.versions), len(s.buffer.root(h).Since(s.buffer.written+1)); n > 3 || kept > 3 {
 			t.Fatalf("after %d blocks of one account %d versions are counted, and %d nodes are to be written", h, n, kept)
 		}
 	}

@@ -3,17 +3,18 @@ package tree
 import (
 	"encoding/binary"
 	"fmt"
+	"maps"
 	"math/bits"
+	"slices"
 )
 
 // Node is a node of a version, in memory. Its contents never change, and all versions that have it share it. It points to those
 // of its children that were in memory when it was made, so that Apply reaches recent changes without reading.
 type Node struct {
-	key      NodeKey
-	used     uint16 // slots that are not empty
-	leaves   uint16 // slots that are leaves
-	replaced bool
-	keep     Version
+	key    NodeKey
+	used   uint16 // slots that are not empty
+	leaves uint16 // slots that are leaves
+	keep   Version
 	// hashes are those of the children that are not empty, in their order: of a leaf its key and the hash of its value, of an inner
 	// one its hash; then those of the quarters that are inner subtrees. They have no pointers for the garbage collector.
 	hashes []Hash
@@ -40,12 +41,26 @@ func (n *Node) Size() int64 {
 	return nodeOverhead + int64(len(Hash{}))*int64(len(n.hashes)) + belowSize*int64(len(n.below))
 }
 
-// Replace notes that a later version has another node in this place, for the code that stores nodes: [Node.Replaced]. The tree does
-// not look at it. It is not safe for concurrent use.
-func (n *Node) Replace() { n.replaced = true }
-
-// Replaced reports whether Replace was called.
-func (n *Node) Replaced() bool { return n.replaced }
+// Since returns the nodes of a root's tree that version from and later ones made, in the order of their keys. They must be in memory: see
+// [Node.Keep].
+func (n *Node) Since(from Version) []*Node {
+	byVersion := map[Version][]*Node{}
+	queue := []*Node{n}
+	for i := 0; i < len(queue); i++ { // breadth first, which is by depth and path
+		next := queue[i]
+		byVersion[next.key.Version] = append(byVersion[next.key.Version], next)
+		for _, b := range next.below {
+			if b.version >= from {
+				queue = append(queue, b.node)
+			}
+		}
+	}
+	sorted := queue[:0]
+	for _, v := range slices.Sorted(maps.Keys(byVersion)) {
+		sorted = append(sorted, byVersion[v]...)
+	}
+	return sorted
+}
 
 // Keep sets, for the root of a version, to which children the nodes that Apply makes on it point in memory: to those of version from
 // and later ones. The others can be read. At first that is 0. Call it before the root is shared.
