@@ -7,6 +7,7 @@ import (
 	"log/slog"
 	"maps"
 	"slices"
+	"sort"
 	"sync"
 	"time"
 
@@ -15,9 +16,9 @@ import (
 )
 
 const (
-	// maxBlocks and maxKeys bound what is in memory: 4 MiB.
+	// maxBlocks and maxKeys bound what is in memory. Commits wait for its write, and a much larger one would force the database to flush.
 	maxBlocks = 256
-	maxKeys   = 250_000
+	maxKeys   = 8192
 	// maxLag is how many blocks a reader has indexed before it is answered. At a greater distance the index is being rebuilt.
 	maxLag = 1000
 )
@@ -30,10 +31,10 @@ type Index struct {
 	store *store.Store
 	log   *slog.Logger
 
-	mu   sync.RWMutex
-	next uint64          // the first height that is not indexed
-	new  [][]store.Place // keys of the blocks before next that are not written yet, sorted in each
-	keys int             // in new
+	mu     sync.RWMutex
+	next   uint64        // the first height that is not indexed
+	new    []store.Place // keys of the blocks before next that are not written yet, by height
+	blocks int           // in new
 
 	// Blocks that have just become final, which need not be read from the disk again.
 	fresh struct {
@@ -131,7 +132,7 @@ func (x *Index) extend(blocks int) (more bool, err error) {
 		if x.next > tip.Height {
 			return false, nil
 		}
-		if len(x.new) >= maxBlocks || x.keys >= maxKeys {
+		if x.blocks >= maxBlocks || len(x.new) >= maxKeys {
 			if err := x.write(); err != nil {
 				return false, err
 			}
@@ -163,9 +164,8 @@ func (x *Index) add() error {
 	} else if err != nil {
 		return fmt.Errorf("index block %d by accounts: %w", x.next, err)
 	}
-	slices.SortFunc(keys, store.Place.Compare)
-	keys = slices.Compact(keys) // stake may come back from several validators at once
-	x.new, x.keys = append(x.new, keys), x.keys+len(keys)
+	x.new = append(x.new, keys...)
+	x.blocks++
 	x.next++
 	return nil
 }
@@ -185,23 +185,24 @@ func (x *Index) read() (*chain.Block, error) {
 
 // write writes the keys that are in memory only.
 func (x *Index) write() error {
-	all := make([]store.Place, 0, x.keys)
-	for _, keys := range x.new {
-		all = append(all, keys...)
-	}
-	slices.SortFunc(all, store.Place.Compare)
-	if err := x.store.AddAccountTxs(all, x.next-1); err != nil {
+	if err := x.store.AddAccountTxs(sorted(slices.Clone(x.new)), x.next-1); err != nil {
 		return err
 	}
-	x.new, x.keys = x.new[:0], 0
+	x.new, x.blocks = x.new[:0], 0
 	return nil
+}
+
+// sorted sorts keys and removes duplicates: stake may come back from several validators at once.
+func sorted(keys []store.Place) []store.Place {
+	slices.SortFunc(keys, store.Place.Compare)
+	return slices.Compact(keys)
 }
 
 // Close writes what is in memory, so that the next start need not read those blocks again. Run must have ended.
 func (x *Index) Close() error {
 	x.mu.Lock()
 	defer x.mu.Unlock()
-	if len(x.new) == 0 {
+	if x.blocks == 0 {
 		return nil
 	}
 	if err := x.write(); !errors.Is(err, store.ErrNoSpace) {
@@ -235,19 +236,14 @@ func (x *Index) Find(who chain.Address, d store.Direction, from, to Position, li
 	if err != nil {
 		return nil, err
 	}
-	written := len(keys)
-	for _, block := range x.new { // all above those that are written
-		first, _ := slices.BinarySearchFunc(block, low, store.Place.Compare)
-		end, _ := slices.BinarySearchFunc(block, high, store.Place.Compare)
-		keys = append(keys, block[first:end]...)
-		if !descending && len(keys) >= limit {
-			break
+	first := sort.Search(len(x.new), func(i int) bool { return x.new[i].Location().Height >= from.Height })
+	for _, key := range x.new[first:] {
+		if key.Compare(low) >= 0 && key.Compare(high) < 0 {
+			keys = append(keys, key)
 		}
 	}
-	if descending { // written ones come newest first
-		recent := keys[written:]
-		slices.Reverse(recent)
-		keys = append(slices.Clone(recent), keys[:written]...)
+	if keys = sorted(keys); descending {
+		slices.Reverse(keys)
 	}
 	places := make([]store.TxLocation, min(limit, len(keys)))
 	for i := range places {
