@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"errors"
 	"fmt"
+	"sync"
 
 	"github.com/fxamacker/cbor/v2"
 )
@@ -50,6 +51,9 @@ func Encode(v any) []byte {
 	return b
 }
 
+// encodeBuffers are for encodings that are only compared.
+var encodeBuffers = sync.Pool{New: func() any { return new(bytes.Buffer) }}
+
 // Decode reads into v the canonical encoding b of at most limit bytes. An array of
 // more than 24 elements must bring 64 bytes for each of the rest. It fails with
 // [ErrTooLarge] or [ErrEncoding], never panics, and refuses within four times the
@@ -64,9 +68,11 @@ func Decode(b []byte, v any, limit int) error {
 	if err := decMode.Unmarshal(b, v); err != nil {
 		return fmt.Errorf("%w: %v", ErrEncoding, err)
 	}
-	var again bytes.Buffer
+	again := encodeBuffers.Get().(*bytes.Buffer)
+	defer encodeBuffers.Put(again)
+	again.Reset()
 	again.Grow(len(b)) // enough for a canonical encoding
-	if err := encMode.MarshalToBuffer(v, &again); err != nil {
+	if err := encMode.MarshalToBuffer(v, again); err != nil {
 		return fmt.Errorf("%w: %v", ErrEncoding, err)
 	}
 	if !bytes.Equal(b, again.Bytes()) {

@@ -3,6 +3,7 @@ package ledger
 import (
 	"errors"
 	"fmt"
+	"slices"
 
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/keys"
@@ -111,6 +112,7 @@ func Apply(r Reader, t tree.Reader, in Input) (*Outcome, error) {
 	if err != nil {
 		return nil, fmt.Errorf("block %d: %w", in.Height, err)
 	}
+	x.ids, x.results = slices.Grow(x.ids, len(txs)), slices.Grow(x.results, len(txs))
 	applied := make([]*chain.SignedTx, 0, len(txs))
 	for i, tx := range txs {
 		err := x.try(tx)

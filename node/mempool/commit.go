@@ -16,7 +16,7 @@ func (p *Pool) Committed(height, time uint64, ids []chain.Hash, touched []chain.
 	defer p.mu.Unlock()
 	before := p.ready
 	p.height, p.time = max(p.height, height), max(p.time, time)
-	var look []*account
+	look := make([]*account, 0, len(ids))
 	visit := func(a *account) {
 		if a != nil && !a.visited {
 			a.visited = true

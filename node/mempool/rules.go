@@ -146,7 +146,7 @@ func limitPerNonce(results []Result) {
 	if len(results) <= maxPerNonce {
 		return
 	}
-	slots := map[senderNonce]nonceLimit{}
+	slots := make(map[senderNonce]nonceLimit, len(results))
 	for i := range results {
 		if results[i].Err != nil {
 			continue

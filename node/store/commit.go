@@ -92,7 +92,7 @@ func (s *Store) Commit(c Commit) error {
 		return fmt.Errorf("commit block %d: %d transactions, at most %d", c.Height, len(c.TxIDs), chain.MaxBlockTxs)
 	}
 	p := s.buffer.part()
-	size := 4096 + 2*len(c.Block) + 24*len(p.stale) + int(sizeOf(p.nodes)) // about
+	size := 4096 + len(c.Block) + 24*len(c.TxIDs) + 96*len(c.State) + 24*len(p.stale) + int(sizeOf(p.nodes)) // about
 	if err := s.checkFreeSpace(MinFree + uint64(size)); err != nil {
 		return fmt.Errorf("commit block %d: %w", c.Height, err)
 	}

@@ -20,6 +20,7 @@ import (
 
 // appendChanged appends the record of the keys that a block changed in the tree: for each a uvarint length and its bytes.
 func appendChanged(dst []byte, kvs []KV) []byte {
+	dst = slices.Grow(dst, len(kvs)*(1+accountKeySize))
 	for i := range kvs {
 		dst = append(binary.AppendUvarint(dst, uint64(len(kvs[i].Key))), kvs[i].Key...)
 	}
