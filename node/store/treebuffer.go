@@ -186,7 +186,7 @@ func (t *treeBuffer) add(height tree.Version, c tree.Change) {
 // close ends the open generation. The one before it must be written.
 func (t *treeBuffer) close() {
 	g := t.open
-	g.nodes = t.root(g.last).Since(t.written + 1)
+	g.nodes = t.roots[0].Since(t.written + 1)
 	parts := max(partsOfGeneration, int(g.heights/blocksPerPart))
 	g.perPart = len(g.nodes)/parts + 1
 	// Recovered nodes have the versions that the next commit deletes first. A file of them would overlap with that deletion, and to
