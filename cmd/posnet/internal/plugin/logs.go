@@ -66,7 +66,7 @@ func newLogs(c *cluster) *cobra.Command {
 	tail := cmd.Flags().Int("tail", 20, "number of recent lines from each pod; -1 for all")
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		n, pod, err := c.find(cmd.Context(), args)
-		if err != nil || len(n.Status.Validators) == 0 {
+		if err != nil || len(n.Status.Validators) == 0 || n.Status.Reason == "Stopped" {
 			return cmp.Or(err, errors.New("the network has no pods; see "+c.hint(append([]string{"status"}, args...)...)))
 		}
 		var readers sync.WaitGroup

@@ -161,3 +161,16 @@ func TestDoctorPassesOnItsOutputAndExitCode(t *testing.T) {
 		t.Errorf("got %q, %#v", out, err)
 	}
 }
+
+func TestStatusNamesTheNextStepOfAStalledNetwork(t *testing.T) {
+	t.Parallel()
+	stalled := strings.Replace(web, `"Progressing","status":"True","reason":"RestartingPods"`, `"Stalled","status":"True","reason":"ScaleDownRefused"`, 1)
+	clitest.Shows(t, clitest.Must(t, fakeKubectl{list: items(stalled)}.plugin(), "status"), "#scaledownrefused")
+}
+
+func TestStatusSkipsANodeThatIsBehind(t *testing.T) {
+	t.Parallel()
+	kubectl := reachable()
+	kubectl["exec web-1 --container=node -- posnet query validators --output=json"] = `{"height":1}`
+	clitest.Shows(t, clitest.Must(t, kubectl.plugin(), "status"), "42, from web-2")
+}

@@ -1,0 +1,122 @@
+package plugin
+
+import (
+	"cmp"
+	"context"
+	"encoding/json"
+	"fmt"
+	"io"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"github.com/posnet/posnet/cmd/posnet/cli"
+	"github.com/posnet/posnet/node/chain"
+	"github.com/posnet/posnet/node/httpapi/api"
+)
+
+// status is the output of the command. Fields that the resource's status also has keep their names and units.
+type status struct {
+	Name       string `json:"name"`
+	Namespace  string `json:"namespace"`
+	Height     uint64 `json:"height"`
+	LiveFrom   string `json:"liveFrom,omitempty"`  // the pod that reported height and shares
+	LiveError  string `json:"liveError,omitempty"` // why they are the operator's last record instead
+	Conditions []struct {
+		Type    string    `json:"type"`
+		Status  string    `json:"status"`
+		Reason  string    `json:"reason"`
+		Message string    `json:"message"`
+		Since   time.Time `json:"lastTransitionTime"`
+	} `json:"conditions,omitempty"`
+	Validators []struct {
+		Pod     string        `json:"pod"`
+		Ordinal int           `json:"ordinal"`
+		Address chain.Address `json:"address,omitzero"`
+		Lost    chain.Address `json:"lostAddress,omitzero"`
+		Stake   string        `json:"stake,omitempty"`
+		Share   string        `json:"share,omitempty"`
+		State   string        `json:"state"`
+		Message string        `json:"message,omitempty"`
+	} `json:"validators,omitempty"`
+	Next []string `json:"next,omitempty"`
+}
+
+// notable lists the conditions that status explains, as type=status. The others repeat these or are healthy.
+var notable = []string{"Available=False", "Progressing=True", "Degraded=True", "FaultTolerant=False", "StakeSynced=False", "StorageSynced=False"}
+
+func newStatus(c *cluster) *cobra.Command {
+	return &cobra.Command{
+		Use: "status [NETWORK]", Short: "Show height, shares, changes in progress and what to do next",
+		Example: "  kubectl posnet status -n posnet-demo", Args: cobra.MaximumNArgs(1),
+		RunE: func(cmd *cobra.Command, args []string) error {
+			n, _, err := c.find(cmd.Context(), args)
+			if err != nil {
+				return err
+			}
+			s, pods := &n.Status.status, n.running
+			s.Name, s.Namespace, s.Next, s.LiveError = n.Metadata.Name, n.Metadata.Namespace, c.nextSteps(n), "no node is running"
+			for i := 0; i < min(len(pods), 3) && s.LiveFrom == ""; i++ { // limits the wait in a large network that is unreachable
+				c.refresh(cmd.Context(), s, pods[i])
+			}
+			return cli.Render(cmd.OutOrStdout(), c.output, s, showStatus)
+		},
+	}
+}
+
+// refresh reads height and shares from a pod, because the operator's record can be five minutes old.
+func (c *cluster) refresh(ctx context.Context, s *status, pod string) {
+	ctx, cancel := context.WithTimeout(ctx, 10*time.Second)
+	defer cancel()
+	var live api.Validators
+	out, err := c.kubectl(ctx, "exec", pod, "--container=node", "--", "posnet", "query", "validators", "--output=json")
+	if err = cmp.Or(err, json.Unmarshal(out, &live)); err != nil {
+		s.LiveError = pod + ": " + err.Error()
+		return
+	}
+	if live.Height <= s.Height {
+		s.LiveError = pod + " is behind"
+		return
+	}
+	s.Height, s.LiveFrom, s.LiveError = live.Height-1, pod, "" // the set is that of the next block
+	for i, v := range s.Validators {
+		if at := slices.IndexFunc(live.Validators, func(l api.Validator) bool { return l.Address == v.Address }); at >= 0 {
+			s.Validators[i].Stake, s.Validators[i].Share = chain.FormatPOS(uint64(live.Validators[at].Stake)), live.Validators[at].Share+"%"
+		}
+	}
+}
+
+func (c *cluster) nextSteps(n *network) (steps []string) {
+	if n.Status.ObservedGeneration < n.Metadata.Generation {
+		steps = append(steps, "wait for the operator to read the spec; if it does not, see docs/troubleshooting.md#posnetoperatordown")
+	}
+	for _, k := range n.Status.Conditions {
+		step := "see docs/troubleshooting.md#" + strings.ToLower(k.Reason)
+		if (slices.Contains(notable, k.Type+"="+k.Status) || k.Reason == "NoAPI" || k.Type+"="+k.Status == "Stalled=True") && !slices.Contains(steps, step) {
+			steps = append(steps, step)
+		}
+	}
+	for _, v := range n.Status.Validators {
+		if v.State == "Unreachable" || v.State == "Stopped" {
+			return append(steps, c.hint("logs", v.Pod), c.hint("doctor", v.Pod))
+		}
+	}
+	return steps
+}
+
+func showStatus(w io.Writer, s *status) {
+	cli.Row(w, "network", s.Namespace+"/"+s.Name)
+	cli.Row(w, "height", fmt.Sprintf("%d, from %s", s.Height, cmp.Or(s.LiveFrom, "the operator's last record ("+s.LiveError+")")))
+	for _, k := range s.Conditions {
+		if k.Type == "Ready" || k.Type == "Progressing" || slices.Contains(notable, k.Type+"="+k.Status) {
+			cli.Row(w, k.Type, fmt.Sprintf("%s (%s) since %s\n\t  %s", k.Status, k.Reason, cli.Time(k.Since), k.Message))
+		}
+	}
+	cli.Row(w, "\nPOD", "VALIDATOR", "STAKE", "SHARE", "STATE")
+	for _, v := range s.Validators {
+		cli.Row(w, v.Pod, cli.Short(v.Address), cmp.Or(v.Stake, "0")+" POS", cmp.Or(v.Share, "-"), strings.TrimSuffix(v.State+": "+v.Message, ": "))
+	}
+	cli.Row(w, "\nnext", cmp.Or(strings.Join(s.Next, "\n\t"), "no action needed"))
+}
