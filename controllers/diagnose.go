@@ -107,7 +107,7 @@ func diagnoseLost(o *observation, replaced bool, found *problems) {
 	const remedy = "if you have copies of the volumes, see docs/backup.md#copies-of-volumes; a new chain begins as in docs/troubleshooting.md#chainlost"
 	switch {
 	case len(lost) == 0:
-	case len(lost) == answers && answers >= len(o.genesis.Validators):
+	case len(lost) == len(o.pods) && answers >= max(len(o.genesis.Validators), int(*o.set.Spec.Replicas)):
 		found.add(v1alpha1.ReasonChainLost, "no pod has the keys of a validator of genesis %s in ConfigMap %s: the volumes of %s are newer, and no block can be forged; %s",
 			o.genesis.Hash(), desired.GenesisName(o.net.Name), policy.Names(lost), remedy)
 	case answers == len(o.pods) && answers >= int(*o.set.Spec.Replicas) && !o.keysForQuorum():
@@ -137,11 +137,11 @@ func (o *observation) keysForQuorum() bool {
 
 // lostAddress is the validator that a pod ran before it got other keys, for as long as that validator has stake.
 func (o *observation) lostAddress(ordinal int32) (chain.Address, bool) {
-	now, _ := o.address(ordinal)
+	now, known := o.address(ordinal)
 	recorded := o.recorded(ordinal)
 	for _, text := range []string{recorded.LostAddress, recorded.Address} {
 		a, err := chain.ParseAddress(text)
-		if err == nil && a != now && (o.chain == nil || o.validator(a).Bonded > 0) {
+		if err == nil && known && a != now && (o.chain == nil || o.validator(a).Bonded > 0) {
 			return a, true
 		}
 	}

@@ -87,12 +87,19 @@ func (o *observation) claim(ordinal int32) *corev1.PersistentVolumeClaim {
 	return nil
 }
 
+func (o *observation) pod(ordinal int32) *podView {
+	for _, v := range o.pods {
+		if v.ordinal == ordinal {
+			return v
+		}
+	}
+	return nil
+}
+
 // answeredAddress is the validator address that the node of an ordinal reports.
 func (o *observation) answeredAddress(ordinal int32) (a chain.Address, ok bool) {
-	for _, v := range o.pods {
-		if v.ordinal == ordinal && v.node != nil && !v.node.Address.IsZero() {
-			return v.node.Address, true
-		}
+	if v := o.pod(ordinal); v != nil && v.node != nil && !v.node.Address.IsZero() {
+		return v.node.Address, true
 	}
 	return chain.Address{}, false
 }
@@ -106,6 +113,9 @@ func (o *observation) address(ordinal int32) (a chain.Address, ok bool) {
 		if a, err := chain.ParseAddress(c.Annotations[desired.AddressAnnotation]); err == nil {
 			return a, true
 		}
+	}
+	if o.pod(ordinal) == nil {
+		return chain.Address{}, false // no volume is known to have the recorded keys
 	}
 	a, err := chain.ParseAddress(o.recorded(ordinal).Address)
 	return a, err == nil

@@ -119,6 +119,38 @@ func TestAChainIsAlsoLostAfterItWasScaledDown(t *testing.T) {
 	w.wantCondition(v1alpha1.ConditionStalled, metav1.ConditionTrue, v1alpha1.ReasonChainLost, "validator 1 lost")
 }
 
+func TestAChainIsNotLostWhilePodsOnlyFailToAnswer(t *testing.T) {
+	t.Parallel()
+	w := newFakeCluster(t, `{validators: {replicas: 1}}`)
+	r := w.operator()
+	w.untilReady(r)
+	w.scaleTo(4)
+	w.untilStaked(r, "1000 1000 1000 1000")
+	w.loseVolume(3)
+	for _, p := range w.pods() {
+		w.down[p.Status.PodIP] = true
+	}
+	w.rounds(r, 5)
+	if got := w.network().Status; got.Reason == v1alpha1.ReasonChainLost || got.Validators[3].LostAddress == "" {
+		t.Errorf("%s: %+v", got.Reason, got.Validators)
+	}
+}
+
+func TestLostKeysGetNoMoreStake(t *testing.T) {
+	t.Parallel()
+	w := newFakeCluster(t, `{validators: {replicas: 5}}`)
+	r := w.operator()
+	w.untilReady(r)
+	w.quota = 4
+	w.loseVolume(4)
+	w.rounds(r, 3)
+	w.edit(func(n *v1alpha1.PoSNetwork) { n.Spec.Validators.Stake = "2000" })
+	w.rounds(r, 20)
+	if got := w.network().Status.TotalStake; got != "9000" {
+		t.Errorf("the total stake is %s, want 4 * 2000 + 1000", got)
+	}
+}
+
 // loseVolume deletes a volume claim and the pod on it, as a person does.
 func (w *fakeCluster) loseVolume(ordinal int32) {
 	w.t.Helper()

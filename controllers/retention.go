@@ -35,8 +35,11 @@ func (p *pass) ensureRetention(ctx context.Context) error {
 			durable = append(durable, s)
 		}
 	}
-	if p.o.genesis != nil { // last, so that retentionDiffers need not read the Secrets
+	if p.o.genesis != nil {
 		durable = append(durable, p.o.genesis.configMap)
+	}
+	if !desired.Retained(p.o.net) { // the genesis is owned first and released last, so that retentionDiffers need not read the Secrets
+		slices.Reverse(durable)
 	}
 	for _, object := range durable {
 		err := p.r.syncMetadata(ctx, p.o.net, object, func(m *metav1.ObjectMeta) {
@@ -55,15 +58,20 @@ func (p *pass) ensureRetention(ctx context.Context) error {
 // retentionDiffers names data that is to be retained, but that would still be deleted with the network; empty: none.
 func (o *observation) retentionDiffers() string {
 	var owned []string
+	network := func(ref metav1.OwnerReference) bool {
+		return ref.UID == o.net.UID || o.set != nil && ref.UID == o.set.UID
+	}
 	check := func(object client.Object) {
-		if slices.ContainsFunc(object.GetOwnerReferences(), func(ref metav1.OwnerReference) bool { return ref.UID == o.net.UID }) {
+		if slices.ContainsFunc(object.GetOwnerReferences(), network) {
 			owned = append(owned, objectName(object))
 		}
 	}
-	if o.genesis == nil || !desired.Retained(o.net) {
+	if o.net.Status.GenesisHash == "" || !desired.Retained(o.net) {
 		return ""
 	}
-	check(o.genesis.configMap)
+	if o.genesis != nil {
+		check(o.genesis.configMap)
+	}
 	for _, c := range o.claims {
 		if bound(c) && c.DeletionTimestamp.IsZero() {
 			check(c)

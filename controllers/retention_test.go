@@ -5,6 +5,7 @@ import (
 	"strings"
 	"testing"
 
+	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime/schema"
@@ -35,4 +36,18 @@ func TestRetentionThatIsNotInEffectIsReported(t *testing.T) {
 		w.rounds(r, 2)
 		w.wantCondition(v1alpha1.ConditionStorageSynced, metav1.ConditionTrue, v1alpha1.ReasonSynced, "")
 	}
+}
+
+func TestClaimsThatAnOlderOperatorGaveToTheStatefulSetAreNotRetained(t *testing.T) {
+	t.Parallel()
+	w := newFakeCluster(t, `{}`)
+	r := w.operator()
+	w.untilReady(r)
+	c := &corev1.PersistentVolumeClaim{}
+	w.get("data-demo-0", c)
+	c.OwnerReferences = []metav1.OwnerReference{{APIVersion: "apps/v1", Kind: "StatefulSet", Name: testName, UID: w.set().UID}}
+	w.must(w.api.Update(t.Context(), c))
+	w.edit(func(n *v1alpha1.PoSNetwork) { n.Spec.Paused = true })
+	w.rounds(r, 2)
+	w.wantCondition(v1alpha1.ConditionStorageSynced, metav1.ConditionFalse, v1alpha1.ReasonStorageDiffers, "data-demo-0")
 }

@@ -135,10 +135,12 @@ func fillValidators(o *observation, d *decision, next *v1alpha1.PoSNetworkStatus
 	}
 	// A missing pod keeps its address: if it returns with another one, it has lost its volume.
 	next.Validators = slices.DeleteFunc(next.Validators, func(s v1alpha1.ValidatorStatus) bool {
-		return s.Ordinal >= next.Replicas || slices.ContainsFunc(o.pods, func(v *podView) bool { return v.ordinal == s.Ordinal })
+		return s.Ordinal >= next.Replicas || o.pod(s.Ordinal) != nil
 	})
-	for i := range next.Validators {
-		next.Validators[i].State, next.Validators[i].Message = v1alpha1.StatePending, "its pod does not exist"
+	for i, s := range next.Validators {
+		next.Validators[i] = v1alpha1.ValidatorStatus{
+			Ordinal: s.Ordinal, Address: s.Address, LostAddress: s.LostAddress, State: v1alpha1.StatePending, Message: "its pod does not exist",
+		}
 	}
 	for _, v := range o.pods {
 		s := v1alpha1.ValidatorStatus{
