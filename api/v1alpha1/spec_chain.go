@@ -178,8 +178,8 @@ type ParamsSpec struct {
 	// +kubebuilder:validation:XValidation:rule="self == oldSelf",message="slashPermille is part of the genesis and cannot change"
 	SlashPermille *int64 `json:"slashPermille,omitempty"`
 
-	// evidenceMaxAge is a number of blocks. Double signing can be slashed until both this many blocks and the time staking.unbonding have
-	// passed. Unbonding stake stays locked at least that long. Default: 1000, or 100000 in protocol version 1.
+	// evidenceMaxAge is the minimum number of blocks for which double signing remains punishable and unbonding stake stays locked. The
+	// minimum in time is set by `staking.unbonding`. Default: 1000, or 100000 in protocol version 1.
 	// +kubebuilder:validation:Minimum=1
 	// +kubebuilder:validation:Maximum=1099511627776
 	EvidenceMaxAge int64 `json:"evidenceMaxAge,omitempty"`

@@ -133,7 +133,7 @@ type TopologySpread struct {
 	// +kubebuilder:validation:MaxLength=317
 	TopologyKey string `json:"topologyKey"`
 
-	// maxSkew is the largest difference allowed between two values, in pods. Default 1.
+	// maxSkew is the maximum difference in the number of pods between two topology domains, such as zones. Default 1.
 	// +kubebuilder:validation:Minimum=1
 	// +kubebuilder:default=1
 	MaxSkew int32 `json:"maxSkew,omitempty"`

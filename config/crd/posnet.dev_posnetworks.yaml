@@ -380,8 +380,8 @@ spec:
                       rule: duration(self) == duration(oldSelf)
                   evidenceMaxAge:
                     description: |-
-                      evidenceMaxAge is a number of blocks. Double signing can be slashed until both this many blocks and the time staking.unbonding have
-                      passed. Unbonding stake stays locked at least that long. Default: 1000, or 100000 in protocol version 1.
+                      evidenceMaxAge is the minimum number of blocks for which double signing remains punishable and unbonding stake stays locked. The
+                      minimum in time is set by `staking.unbonding`. Default: 1000, or 100000 in protocol version 1.
                     format: int64
                     maximum: 1099511627776
                     minimum: 1
@@ -712,7 +712,7 @@ spec:
                 properties:
                   limits:
                     additionalProperties:
-                      pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
+                      pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE][-+]?[0-9]{1,2}))?$
                       x-kubernetes-preserve-unknown-fields: true
                       not: {enum: [true, false, [], {}]}
                       maxItems: 0
@@ -724,7 +724,7 @@ spec:
                     type: object
                   requests:
                     additionalProperties:
-                      pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
+                      pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE][-+]?[0-9]{1,2}))?$
                       x-kubernetes-preserve-unknown-fields: true
                       not: {enum: [true, false, [], {}]}
                       maxItems: 0
@@ -808,8 +808,9 @@ spec:
                       properties:
                         maxSkew:
                           default: 1
-                          description: maxSkew is the largest difference allowed between
-                            two values, in pods. Default 1.
+                          description: maxSkew is the maximum difference in the number
+                            of pods between two topology domains, such as zones. Default
+                            1.
                           format: int32
                           minimum: 1
                           type: integer
@@ -891,7 +892,7 @@ spec:
                     description: |-
                       maxSize enables automatic expansion up to this size. All volumes grow by 50 % when one is more than 80 % full or will be full within
                       a day.
-                    pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
+                    pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE][-+]?[0-9]{1,2}))?$
                     x-kubernetes-int-or-string: true
                   retention:
                     default: Retain
@@ -907,7 +908,7 @@ spec:
                     description: |-
                       size of each node's volume. Default 10Gi. A larger size expands existing volumes if the storage class allows it. Volumes never
                       shrink: a smaller size sets the condition StorageSynced to False.
-                    pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
+                    pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE][-+]?[0-9]{1,2}))?$
                     x-kubernetes-int-or-string: true
                   storageClassName:
                     description: 'storageClassName of the volumes. Default: the cluster''s

@@ -175,6 +175,7 @@ func TestClusterRefusesSpecsThatCannotWork(t *testing.T) {
 		"no stake at all":                   {"a", `{validators: {stake: "0"}}`, "at least one validator needs stake"},
 		"a fraction without quotes":         {"a", `{validators: {stake: 0.5}}`, "must be of type integer,string"},
 		"a word as a resource":              {"a", `{resources: {limits: {cpu: lots}}}`, "spec.resources.limits.cpu"},
+		"an exponent with a fraction":       {"a", `{resources: {limits: {cpu: "1e1.5"}}}`, "should match"},
 		"a boolean as a resource":           {"a", `{resources: {limits: {cpu: true}}}`, "spec.resources.limits.cpu"},
 		"a list as a resource":              {"a", `{resources: {limits: {cpu: [1]}}}`, "spec.resources.limits.cpu"},
 		"an empty list as a resource":       {"a", `{resources: {limits: {cpu: []}}}`, "spec.resources.limits.cpu"},

@@ -29,6 +29,8 @@ sed -i -E '/^ {14}resources:$/,/^ {14}scheduling:$/s/^( *)x-kubernetes-int-or-st
 \1not: {enum: [true, false, [], {}]}\
 \1maxItems: 0\
 \1maxProperties: 0/' config/crd/posnet.dev_*.yaml
+# The pattern of a quantity allows exponents that Go cannot decode, such as 1e1.5. One such network would block the operator for all.
+sed -i 's/\[eE\].*$/[eE][-+]?[0-9]{1,2}))?$/' config/crd/posnet.dev_*.yaml
 controller-gen rbac:roleName=posnet-operator paths=./controllers/... output:rbac:artifacts:config=config/rbac
 go generate ./...
 # The chart carries the CRD and the roles: one source, two places, and this line between them.
