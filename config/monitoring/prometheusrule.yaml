@@ -34,7 +34,7 @@ spec:
         severity: critical
       annotations:
         summary: '{{ $labels.namespace }}/{{ $labels.network }}: 0 nodes answer'
-        description: Nothing becomes final and the API is away. The chain continues automatically once nodes with more than two thirds of the stake are back.
+        description: Nothing becomes final and the API is unavailable. The chain continues automatically once nodes with more than two thirds of the stake are back.
         runbook: docs/troubleshooting.md#posnetnetworkdown
 
     # A node that has just started, or is cut off, has no votes of others: the best informed node counts.
@@ -273,7 +273,7 @@ spec:
         severity: warning
       annotations:
         summary: '{{ $labels.namespace }}/{{ $labels.name }}: a person must act: {{ $labels.reason }}'
-        description: The operator cannot put it right by itself. If finality had stopped, another alert would say so.
+        description: The operator cannot fix the problem automatically. If finality had stopped, another alert would say so.
         runbook: docs/troubleshooting.md#posnetactionneeded
 
     # A permanent failure is retried with backoff, at most every 17 minutes.
@@ -285,7 +285,7 @@ spec:
         severity: warning
       annotations:
         summary: 'the posnet operator in {{ $labels.namespace }} fails again and again: {{ printf "%.0f" $value }} times in 20 minutes'
-        description: Networks run on. At least one is not repaired, changed or scaled, and its conditions may be old.
+        description: Networks keep running. At least one is not repaired, changed or scaled, and its conditions may be old.
         runbook: docs/troubleshooting.md#posnetoperatorfails
 
     # A pod that is gone has no "up". One that has been gone for days was taken away, and a network outside Kubernetes never had one.
@@ -298,5 +298,5 @@ spec:
         severity: warning
       annotations:
         summary: 'no posnet operator in {{ $labels.namespace }} answers'
-        description: Networks run on. Nothing is repaired, changed or scaled, and the alerts that rely on the operator are silent.
+        description: Networks keep running. Nothing is repaired, changed or scaled, and the alerts that rely on the operator are silent.
         runbook: docs/troubleshooting.md#posnetoperatordown

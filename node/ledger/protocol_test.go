@@ -136,7 +136,7 @@ func workedExample(t *testing.T) string {
 	body := chain.Tx{Kind: chain.TxTransfer, From: from, Nonce: 1, To: to, Amount: 1_500_000, Fee: 1000, Memo: []byte("rent")}
 	signed := chain.SignedTx{Tx: body, Signature: by[from].account.Sign(chain.TxMessage(w.hash, &body))}
 	raw := chain.Encode(&signed)
-	p.title("Transaction: 1.5 POS from the first to the second validator's account")
+	p.title("Transaction: 1.5 POS from one validator's account to another's")
 	p.hex("body", chain.Encode(&body))
 	p.hash("id", body.ID())
 	p.hex("signed bytes", chain.TxMessage(w.hash, &body))

@@ -33,8 +33,8 @@ type sample struct {
 func NewCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "sample",
-		Short: "Send the original demonstration's seven transactions",
-		Long: `Send the original demonstration's seven transactions: the faucet funds three new accounts, one of them stakes 25 POS on a
+		Short: "Send seven sample transactions",
+		Long: `Send seven sample transactions: the faucet funds three new accounts, one of them stakes 25 POS on a
 validator, and another makes three transfers of 1 POS.
 
 On a network where a block is due with two transactions, holds two, and is never empty (minTxs 2, maxTxs 2, maxIdle 0: a

@@ -53,7 +53,7 @@ Try it:
 		payment.NewNotariseCommand(), proof.NewCommand(), query.NewCommand(), doctor.NewCommand(), newVersionCommand())
 	add(laboratory,
 		newLabCommand("bench", "Measure a running network: the time to finality of a transfer, or transfers a second"),
-		newLabCommand("sample", "Send the original demonstration's seven transactions"),
+		newLabCommand("sample", "Send seven sample transactions"),
 		newLabCommand("sim", "Run a network in simulated time, with everything that can go wrong"))
 	root.SetHelpCommandGroupID(everyday)
 	root.SetCompletionCommandGroupID(everyday)
