@@ -23,6 +23,9 @@ func (d *devnet) check() error {
 	if d.nodes < 1 || d.nodes > maxDevnet {
 		return fmt.Errorf("--nodes %d: from 1 to %d", d.nodes, maxDevnet)
 	}
+	if d.ip != "127.0.0.1" && d.ip != "0.0.0.0" {
+		return fmt.Errorf("--ip %s: must be 127.0.0.1 or 0.0.0.0, because the nodes connect to each other on loopback", d.ip)
+	}
 	if _, err := node.ParseUpgrade(d.upgrade); err != nil {
 		return fmt.Errorf("--upgrade: %w", err)
 	}

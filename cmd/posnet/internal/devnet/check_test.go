@@ -17,6 +17,7 @@ func TestDevnetRefusesWhatCannotWorkBeforeItWritesAnything(t *testing.T) {
 	for _, c := range []struct{ says, args string }{
 		{"--stake 0", "--stake 0"},
 		{"--stake 1000000000000", "--stake 1000000000000"},
+		{"--ip 127.0.0.2: must be 127.0.0.1 or 0.0.0.0", "--ip 127.0.0.2"},
 		{"--nodes 0", "--nodes 0"},
 		{"--min-txs 0: it must be from 1", "--min-txs 0"},
 		{"--set-delay 1: it must be from 2", "--set-delay 1"},

@@ -30,7 +30,7 @@ import (
 // devnet is a network on loopback: one process of this binary for each node.
 type devnet struct {
 	nodes                                     int
-	data                                      string
+	data, ip                                  string
 	stake                                     uint64
 	upgrade                                   string
 	params                                    chain.Params
@@ -87,6 +87,7 @@ key; a block when two transactions wait, never an empty one. 'posnet sample' the
 	f.BoolVar(&d.seedRoles, "seed-roles", false, "the original's three nodes and rules")
 	f.BoolVar(&d.logs, "logs", false, "show the nodes' log lines, each with its node's name")
 	f.StringVar(&d.upgrade, "upgrade", "", "`VERSION@HEIGHT`, such as 2@1000: move a chain that is kept to the next version of the protocol from that height on")
+	f.StringVar(&d.ip, "ip", "127.0.0.1", "`address` to listen on: 127.0.0.1, or 0.0.0.0 in a container, which exposes all ports and the faucet")
 	f.IntVar(&d.apiPort, "api-port", 8050, "first `port` of the APIs")
 	f.IntVar(&d.peerPort, "node-port", 8010, "first `port` for peers")
 	f.IntVar(&d.privatePort, "private-port", 9464, "first `port` of metrics and health")

@@ -126,7 +126,7 @@ func (d *devnet) arguments(i int) []string {
 		format = "text"
 	}
 	args := []string{
-		"node", "--data-dir", d.node(i), "--genesis", d.genesis(), "--ordinal", strconv.Itoa(i), "--ip", "127.0.0.1",
+		"node", "--data-dir", d.node(i), "--genesis", d.genesis(), "--ordinal", strconv.Itoa(i), "--ip", d.ip,
 		"--api-port", port(d.apiPort), "--node-port", port(d.peerPort), "--private-port", port(d.privatePort),
 		"--peers", strings.Join(seeds, ","), "--log-format", format, "--cors-origin", "*",
 	}
