@@ -83,7 +83,7 @@ var Table = map[string]Rule{
 	"node/listen":       {},
 	"node/fetch":        {},
 	"node/history":      {May: []string{"node/chain", "node/store"}, Sequential: true},
-	"node/pruning":      {May: []string{"node/replica", "node/store", "node/telemetry", "node/snapshot", "node/chain", "node/ledger/tree"}, Sequential: true}, // the last three in tests
+	"node/pruning":      {May: []string{"node/volume", "node/replica", "node/store", "node/telemetry", "node/snapshot", "node/chain", "node/ledger/tree"}, Sequential: true}, // the last three in tests
 	"node/query": {May: []string{
 		"node/chain", "node/keys", "node/stake", "node/staking", "node/ledger", "node/ledger/tree", "node/store", "node/history", "node/mempool", "node/gossip",
 		"node/notary", "node/replica", "node/httpapi", "node/httpapi/api",

@@ -10,6 +10,7 @@ import (
 	"io"
 	"os"
 	"path/filepath"
+	"runtime"
 
 	"github.com/posnet/posnet/node/textfile"
 )
@@ -146,7 +147,7 @@ func LoadPrivateFile(path string) (key PrivateKey, warning string, err error) {
 	if err != nil {
 		return PrivateKey{}, "", fmt.Errorf("key file %s: %w", path, err)
 	}
-	if mode := info.Mode().Perm(); mode&0o077 != 0 {
+	if mode := info.Mode().Perm(); mode&0o077 != 0 && runtime.GOOS != "windows" { // Windows has ACLs instead
 		warning = fmt.Sprintf("key file %s can be read by others (mode %04o); run `chmod 600 %s`", path, mode, path)
 	}
 	return key, warning, nil
@@ -167,7 +168,7 @@ func SavePrivateFile(path string, key PrivateKey) error {
 	}
 	_, err = f.Write(MarshalPrivatePEM(key))
 	err = errors.Join(err, f.Sync(), f.Close())
-	if err == nil {
+	if err == nil && runtime.GOOS != "windows" { // Windows cannot sync a directory
 		err = syncDir(filepath.Dir(path))
 	}
 	if err != nil {

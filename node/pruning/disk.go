@@ -3,12 +3,12 @@ package pruning
 import (
 	"io/fs"
 	"path/filepath"
-	"syscall"
 	"time"
 
 	"github.com/cockroachdb/pebble/v2/vfs"
 
 	"github.com/posnet/posnet/node/store"
+	"github.com/posnet/posnet/node/volume"
 )
 
 // Usage is what the data directory takes and may take, in bytes.
@@ -41,14 +41,6 @@ func (p *Pruner) measure() Usage {
 	return u
 }
 
-// allocated is what a file takes on the disk: logs take theirs before they are written.
-func allocated(info fs.FileInfo) uint64 {
-	if s, ok := info.Sys().(*syscall.Stat_t); ok {
-		return uint64(s.Blocks) * 512
-	}
-	return uint64(info.Size())
-}
-
 // DiskSpace is what the files below dir take, what is left for more, and the size of the file system. It ignores files that come and go
 // meanwhile.
 func DiskSpace(dir string) (used, free, size uint64) {
@@ -57,7 +49,7 @@ func DiskSpace(dir string) (used, free, size uint64) {
 			return nil //nolint:nilerr // it is gone already
 		}
 		if info, err := e.Info(); err == nil {
-			used += allocated(info)
+			used += volume.Allocated(info)
 		}
 		return nil
 	})

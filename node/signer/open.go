@@ -5,9 +5,7 @@ import (
 	"fmt"
 	"io"
 	"io/fs"
-	"os"
 	"path/filepath"
-	"syscall"
 
 	"github.com/cockroachdb/pebble/v2/vfs"
 
@@ -104,15 +102,4 @@ func readKey(fsys vfs.FS, path string) (keys.PrivateKey, error) {
 
 // UsedBy is the id of the process that has the validator directory dir open, as this machine or container numbers it; 0: none, or it
 // cannot be known. It takes no lock. That process itself must not call it: the kernel would release its lock when this closes the file.
-func UsedBy(dir string) int {
-	f, err := os.Open(filepath.Join(dir, lockFile))
-	if err != nil {
-		return 0
-	}
-	defer f.Close()
-	lock := syscall.Flock_t{Type: syscall.F_WRLCK, Whence: io.SeekStart}
-	if syscall.FcntlFlock(f.Fd(), syscall.F_GETLK, &lock) != nil || lock.Type == syscall.F_UNLCK {
-		return 0
-	}
-	return int(lock.Pid)
-}
+func UsedBy(dir string) int { return volume.LockHolder(filepath.Join(dir, lockFile)) }

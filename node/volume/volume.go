@@ -37,7 +37,7 @@ func Lock(fsys vfs.FS, path string) (io.Closer, error) {
 		return lock, nil
 	case errors.As(err, &noFile): // the lock itself has no path
 		return nil, err
-	case errors.Is(err, syscall.EAGAIN) || errors.Is(err, syscall.EACCES) ||
+	case errors.Is(err, errLocked) || errors.Is(err, syscall.EACCES) ||
 		strings.Contains(err.Error(), "lock held by current process"): // Pebble has no error of its own for that
 		return nil, fmt.Errorf("%s: %w (%w)", path, ErrInUse, err)
 	}
@@ -60,9 +60,9 @@ func ExplainPermission(err error, dir string) error {
 	if statErr != nil {
 		return err
 	}
-	owner, ok := info.Sys().(*syscall.Stat_t)
-	if uid := os.Getuid(); ok && int(owner.Uid) != uid {
-		return fmt.Errorf("%w: the directory %s belongs to user %d, and posnet runs as user %d: make it the owner with `chown -R %d %s`", err, dir, owner.Uid, uid, uid, dir)
+	owner, ok := ownerOf(info)
+	if uid := os.Getuid(); ok && owner != uid {
+		return fmt.Errorf("%w: the directory %s belongs to user %d, and posnet runs as user %d: make it the owner with `chown -R %d %s`", err, dir, owner, uid, uid, dir)
 	}
 	return err
 }

@@ -7,6 +7,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"runtime"
 	"syscall"
 
 	"github.com/spf13/cobra"
@@ -49,7 +50,8 @@ Try it:
 		}
 		root.AddCommand(commands...)
 	}
-	add(everyday, daemon.NewCommand(), devnet.NewCommand(), genesis.NewInitCommand(), genesis.NewCommand(), keyfile.NewCommand(), payment.NewCommand(),
+	add(everyday, unixOnly(daemon.NewCommand()), unixOnly(devnet.NewCommand()), unixOnly(genesis.NewInitCommand()),
+		genesis.NewCommand(), keyfile.NewCommand(), payment.NewCommand(),
 		payment.NewNotariseCommand(), proof.NewCommand(), query.NewCommand(), doctor.NewCommand(), newVersionCommand())
 	add(laboratory,
 		newLabCommand("bench", "Measure a running network: the time to finality of a transfer, or transfers a second"),
@@ -58,6 +60,16 @@ Try it:
 	root.SetHelpCommandGroupID(everyday)
 	root.SetCompletionCommandGroupID(everyday)
 	return cli.Complete(root)
+}
+
+var errUnixOnly = errors.New("this command is not available on Windows: use WSL or the container image")
+
+// unixOnly makes a command fail on Windows, where a validator's writes are not known to be durable.
+func unixOnly(cmd *cobra.Command) *cobra.Command {
+	if runtime.GOOS == "windows" {
+		cmd.RunE = func(*cobra.Command, []string) error { return errUnixOnly }
+	}
+	return cmd
 }
 
 func newVersionCommand() *cobra.Command {
@@ -99,6 +111,9 @@ func newLabCommand(name, short string) *cobra.Command {
 // that fails.
 func runLab() error {
 	const name = "posnet-lab"
+	if runtime.GOOS == "windows" {
+		return errUnixOnly
+	}
 	self, err := os.Executable()
 	if err != nil {
 		return err
