@@ -1,8 +1,8 @@
 # Values of the posnet chart. It installs the operator; networks are PoSNetwork objects of their own.
 
 image:
-  # Image of the operator. The same image runs the nodes, unless nodeImage or a network names another. The default is in no registry: build it
-  # with `make image` and load it into the cluster, or push it to a registry of yours and name that.
+  # Image of the operator. The same image runs the nodes, unless nodeImage or a network names another. A released chart refers to the
+  # image of its release. In a checkout, run `make image`, then load the image into the cluster or push it to your own registry.
   repository: localhost/posnet
   # Tag or digest ("sha256:…"); empty: the chart's appVersion with a leading v.
   tag: ""
