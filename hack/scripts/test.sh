@@ -3,7 +3,7 @@
 # computes and what mostly waits, and ends with one line that counts.
 #   test.sh       what every change must pass
 #   test.sh all   everything: the race detector everywhere, slow tests whole, upgrades from every release, monitoring with real waits, two
-#                 versions of Kubernetes, and a comparison of speed with the last release
+#                 versions of Kubernetes, building and installing a release, and a comparison of speed with the last release
 # KEEP_CLUSTER=1 uses the cluster that is up, and leaves it up.
 source "$(dirname "${BASH_SOURCE[0]}")/cluster.sh"
 ((BASH_VERSINFO[0] > 4 || BASH_VERSINFO[0] == 4 && BASH_VERSINFO[1] >= 4)) || die "the tests need bash 4.4 or newer, this is $BASH_VERSION: brew install bash"
@@ -40,6 +40,7 @@ lane() {
 # on_the_cluster runs what needs a cluster, in a full run on an older Kubernetes too.
 on_the_cluster() {
   lane controllers e2e
+  if [[ -z "${SHORT:-}" ]]; then lane release; fi
   if [[ -z "${SHORT:-}" && "$CLUSTER" != current && -z "${KUBERNETES_VERSION:-}" ]]; then
     cluster_down
     export KUBERNETES_VERSION="$OLDER_KUBERNETES" RESULTS="$results/older" SHORT=1
