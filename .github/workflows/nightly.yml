@@ -87,6 +87,26 @@ jobs:
           kubectl get pods,posnetworks,events -A || true
           kubectl logs -n posnet-system -l app.kubernetes.io/component=operator --tail=200 --all-containers || true
 
+  release:
+    name: Reproducible release for all platforms
+    runs-on: ubuntu-24.04 # has conda
+    timeout-minutes: 90
+    env:
+      REPOSITORY: ${{ github.repository }}
+    steps:
+      - uses: actions/checkout@v4
+      - uses: actions/setup-go@v5
+        with:
+          go-version: 1.26.8
+      - uses: actions/setup-node@v4
+        with:
+          node-version: 24
+      - run: make release
+      - name: A second build with an empty cache has the same bytes
+        run: |
+          GOCACHE="$RUNNER_TEMP/cache" hack/scripts/release.sh dist/again
+          diff -r --exclude '*.sbom.json' dist/release dist/again
+
   mutants:
     name: Mutation tests
     runs-on: ubuntu-24.04
