@@ -106,6 +106,17 @@ const (
 // indexes of all tables on its way.
 const usualMemTables = 2
 
+// splitTables ends a table where keys of another kind begin. Otherwise one table would span blocks, accounts, tree and indexes: each compaction
+// would rewrite all of them, and an ingested generation of the tree could not go to the lowest level.
+func splitTables(start []byte) (_ pebble.SpanPolicy, end []byte, _ error) {
+	for _, space := range []byte{stateSpace, treeSpace, staleSpace, sentSpace} {
+		if len(start) == 0 || start[0] < space {
+			return pebble.SpanPolicy{}, []byte{space}, nil
+		}
+	}
+	return pebble.SpanPolicy{}, nil, nil
+}
+
 // pebble returns the database's options.
 func (o Options) pebble(s *Store) *pebble.Options {
 	p := &pebble.Options{
@@ -129,6 +140,7 @@ func (o Options) pebble(s *Store) *pebble.Options {
 			TargetGarbageRatio:    0.3,
 		}
 	}
+	p.Experimental.SpanPolicyFunc = splitTables
 	for i := range p.Levels {
 		p.Levels[i].BlockSize = 8 << 10
 		p.Levels[i].IndexBlockSize = 64 << 10
