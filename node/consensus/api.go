@@ -145,6 +145,7 @@ type Timer struct {
 // then opens the next height with [Begin].
 type Decide struct {
 	Block       *chain.Block
+	Encoded     []byte // of Block
 	Hash        chain.Hash
 	Certificate *chain.Certificate
 }

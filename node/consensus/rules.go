@@ -177,7 +177,7 @@ func (c *Core) decideRule() bool {
 			continue
 		}
 		c.step = StepDecided
-		c.emit(Decide{Block: b.block, Hash: hash, Certificate: c.rounds[r].precommits.certificate(c.rules.Height, r, hash)})
+		c.emit(Decide{Block: b.block, Encoded: b.from.signed.Block, Hash: hash, Certificate: c.rounds[r].precommits.certificate(c.rules.Height, r, hash)})
 		return true
 	}
 	return false

@@ -26,6 +26,8 @@ const (
 	// hash.
 	poolInterval    = time.Second
 	maxPoolInterval = 8 * time.Second
+	// busyPool is the number of transactions from which a node relies on the regular comparisons alone.
+	busyPool = 500
 	// newPeerWindow is how long after its connection a peer gets all pending transactions. Later it gets only those that are
 	// some seconds old, as gossipsub should have brought the others.
 	newPeerWindow = 10 * time.Second
@@ -111,10 +113,8 @@ func (n *Network) syncPool(ctx context.Context, id PeerID, relay bool) (admitted
 // syncMissing compares pools with a peer whose request shows that it has more transactions: an idle chain makes no block for a transaction
 // that only one node has, unless that node forges.
 func (n *Network) syncMissing(id PeerID, has int) {
-	if has <= len(n.cfg.Pending(true)) {
-		return
-	}
-	if n.missingSyncs.Allow() {
+	// Pools of a busy chain always differ by what is in transit. If that counted, each comparison would cause the next.
+	if own := len(n.cfg.Pending(true)); has > own && own < busyPool && n.missingSyncs.Allow() {
 		n.background(requestTimeout, func(ctx context.Context) {
 			_, _ = n.syncPool(ctx, id, true) // after an error, the next comparison brings them
 		})

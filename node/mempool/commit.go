@@ -16,7 +16,7 @@ func (p *Pool) Committed(height, time uint64, ids []chain.Hash, touched []chain.
 	defer p.mu.Unlock()
 	before := p.ready
 	p.height, p.time = max(p.height, height), max(p.time, time)
-	look := make([]*account, 0, len(ids))
+	var look []*account
 	visit := func(a *account) {
 		if a != nil && !a.visited {
 			a.visited = true
@@ -24,7 +24,11 @@ func (p *Pool) Committed(height, time uint64, ids []chain.Hash, touched []chain.
 		}
 	}
 	for _, id := range ids {
-		if tx := p.byID[id]; tx != nil {
+		switch tx := p.byID[id]; {
+		case tx == nil:
+		case len(tx.account.txs) == 1: // nothing is left to check against the new state
+			p.drop(tx)
+		default:
 			tx.included = true
 			visit(tx.account)
 		}

@@ -61,7 +61,7 @@ func (p *Pool) Arrived() uint64 {
 func (p *Pool) Waiting(until uint64) []*Tx {
 	p.mu.RLock()
 	defer p.mu.RUnlock()
-	out := make([]*Tx, 0, p.ready)
+	var out []*Tx
 	for _, a := range p.accounts {
 		for _, tx := range a.txs[:a.ready] {
 			if tx.Seq > until {

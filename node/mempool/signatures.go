@@ -1,22 +1,18 @@
 package mempool
 
 import (
+	"sync"
+
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/keys"
 )
 
 // verify refuses the transactions of results that have a wrong signature, or a key that cannot be used.
 func (p *Pool) verify(results []Result) {
-	size, left := 0, 0
-	for i := range results {
-		if results[i].Err == nil {
-			left++
-			size += messageRoom + len(results[i].Tx.Raw)
-		}
-	}
-	sigs := make([]keys.Signature, 0, left)
+	buffers := verifyBuffers.Get().(*verifyBuffer)
+	defer verifyBuffers.Put(buffers)
+	sigs, messages := buffers.sigs[:0], buffers.messages[:0]
 	ends := make([]int, len(results)) // where in sigs those of each transaction end
-	messages := make([]byte, 0, size)
 	for i := range results {
 		if r := &results[i]; r.Err == nil {
 			from := len(messages)
@@ -27,6 +23,7 @@ func (p *Pool) verify(results []Result) {
 		}
 		ends[i] = len(sigs)
 	}
+	buffers.sigs, buffers.messages = sigs, messages
 	valid := p.verifyBatch(sigs)
 	from := 0
 	for i, end := range ends {
@@ -37,8 +34,13 @@ func (p *Pool) verify(results []Result) {
 	}
 }
 
-// messageRoom is more than a signed message has in addition to the transaction.
-const messageRoom = 64
+// verifyBuffer is memory that one call of verify leaves to the next.
+type verifyBuffer struct {
+	sigs     []keys.Signature
+	messages []byte
+}
+
+var verifyBuffers = sync.Pool{New: func() any { return new(verifyBuffer) }}
 
 // verifyBatch reports which signatures are valid.
 func (p *Pool) verifyBatch(sigs []keys.Signature) []bool {

@@ -14,13 +14,12 @@ import (
 
 // commit makes a decided block durable, in one batch, and opens the next height.
 // On a full disk the replica stalls, and nothing has changed.
-func (r *Replica) commit(b *chain.Block, hash chain.Hash, cert *chain.Certificate) {
+func (r *Replica) commit(b *chain.Block, raw []byte, hash chain.Hash, cert *chain.Certificate) {
 	out := r.outcomes[hash]
 	if out == nil {
 		r.fail(fmt.Errorf("block %d was decided and not executed", b.Header.Height))
 		return
 	}
-	raw := chain.Encode(b)
 	start := r.cfg.Observer.start()
 	if r.writeFailed(fmt.Sprintf("commit block %d", b.Header.Height), r.write(b, raw, hash, cert, out)) {
 		return
@@ -116,7 +115,7 @@ func (r *Replica) ApplyCertified(raw, rawCert []byte) error {
 		r.fail(fmt.Errorf("block %d is certified by more than two thirds of the stake and this node finds it invalid: %w", b.Header.Height, err))
 		return r.err
 	}
-	r.commit(b, hash, &cert)
+	r.commit(b, raw, hash, &cert)
 	return r.stoppedError()
 }
 

@@ -40,7 +40,7 @@ func (r *Replica) perform(e consensus.Effect) {
 	case consensus.SetTimer:
 		r.cfg.Ports.SetTimer(e.Timer, e.After)
 	case consensus.Decide:
-		r.commit(e.Block, e.Hash, e.Certificate)
+		r.commit(e.Block, e.Encoded, e.Hash, e.Certificate)
 	case consensus.Send:
 		r.sendMissing(e)
 	case consensus.Report:

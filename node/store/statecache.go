@@ -107,11 +107,11 @@ func (c *stateCache) set(key, value []byte) {
 }
 
 func (c *stateCache) put(key accountKey, v accountValue) {
-	if _, there := c.young[key]; !there {
-		if len(c.young) >= c.limit {
-			c.young, c.old = map[accountKey]accountValue{}, c.young
-		}
+	before := len(c.young)
+	if c.young[key] = v; len(c.young) > before {
 		delete(c.old, key)
 	}
-	c.young[key] = v
+	if len(c.young) >= c.limit {
+		c.young, c.old = map[accountKey]accountValue{}, c.young
+	}
 }
