@@ -6,8 +6,8 @@ import (
 	"fmt"
 	"log/slog"
 	"maps"
+	"math/rand/v2"
 	"slices"
-	"sort"
 	"sync"
 	"time"
 
@@ -16,9 +16,9 @@ import (
 )
 
 const (
-	// maxBlocks and maxKeys bound what is in memory. Commits wait for its write, and a much larger one would force the database to flush.
+	// maxBlocks and maxKeys bound what is in memory: 4 MiB.
 	maxBlocks = 256
-	maxKeys   = 8192
+	maxKeys   = 250_000
 	// maxLag is how many blocks a reader has indexed before it is answered. At a greater distance the index is being rebuilt.
 	maxLag = 1000
 )
@@ -31,10 +31,10 @@ type Index struct {
 	store *store.Store
 	log   *slog.Logger
 
-	mu     sync.RWMutex
-	next   uint64        // the first height that is not indexed
-	new    []store.Place // keys of the blocks before next that are not written yet, by height
-	blocks int           // in new
+	mu   sync.RWMutex
+	next uint64          // the first height that is not indexed
+	new  [][]store.Place // keys of the blocks before next that are not written yet, sorted in each
+	keys int             // in new
 
 	// Blocks that have just become final, which need not be read from the disk again.
 	fresh struct {
@@ -86,8 +86,6 @@ func Open(s *store.Store, log *slog.Logger) (*Index, error) {
 
 // Run indexes blocks as they come, until ctx ends.
 func (x *Index) Run(ctx context.Context) error {
-	tick := time.NewTicker(time.Second)
-	defer tick.Stop()
 	began, from := time.Now(), x.height()
 	for {
 		for more := true; more && ctx.Err() == nil; {
@@ -108,7 +106,7 @@ func (x *Index) Run(ctx context.Context) error {
 		select {
 		case <-ctx.Done():
 			return nil
-		case <-tick.C:
+		case <-time.After(time.Second/2 + rand.N(time.Second)): // at random, or all nodes would write at the same moment
 		}
 	}
 }
@@ -132,7 +130,7 @@ func (x *Index) extend(blocks int) (more bool, err error) {
 		if x.next > tip.Height {
 			return false, nil
 		}
-		if x.blocks >= maxBlocks || len(x.new) >= maxKeys {
+		if len(x.new) >= maxBlocks || x.keys >= maxKeys {
 			if err := x.write(); err != nil {
 				return false, err
 			}
@@ -164,8 +162,8 @@ func (x *Index) add() error {
 	} else if err != nil {
 		return fmt.Errorf("index block %d by accounts: %w", x.next, err)
 	}
-	x.new = append(x.new, keys...)
-	x.blocks++
+	keys = slices.Compact(store.SortedPlaces(keys)) // stake may come back from several validators at once
+	x.new, x.keys = append(x.new, keys), x.keys+len(keys)
 	x.next++
 	return nil
 }
@@ -185,24 +183,18 @@ func (x *Index) read() (*chain.Block, error) {
 
 // write writes the keys that are in memory only.
 func (x *Index) write() error {
-	if err := x.store.AddAccountTxs(sorted(slices.Clone(x.new)), x.next-1); err != nil {
+	if err := x.store.AddAccountTxs(store.SortedPlaces(x.new...), x.next-1); err != nil {
 		return err
 	}
-	x.new, x.blocks = x.new[:0], 0
+	x.new, x.keys = nil, 0
 	return nil
-}
-
-// sorted sorts keys and removes duplicates: stake may come back from several validators at once.
-func sorted(keys []store.Place) []store.Place {
-	slices.SortFunc(keys, store.Place.Compare)
-	return slices.Compact(keys)
 }
 
 // Close writes what is in memory, so that the next start need not read those blocks again. Run must have ended.
 func (x *Index) Close() error {
 	x.mu.Lock()
 	defer x.mu.Unlock()
-	if x.blocks == 0 {
+	if len(x.new) == 0 {
 		return nil
 	}
 	if err := x.write(); !errors.Is(err, store.ErrNoSpace) {
@@ -236,13 +228,17 @@ func (x *Index) Find(who chain.Address, d store.Direction, from, to Position, li
 	if err != nil {
 		return nil, err
 	}
-	first := sort.Search(len(x.new), func(i int) bool { return x.new[i].Location().Height >= from.Height })
-	for _, key := range x.new[first:] {
-		if key.Compare(low) >= 0 && key.Compare(high) < 0 {
-			keys = append(keys, key)
+	written := len(keys)
+	for _, block := range x.new {
+		first, _ := slices.BinarySearchFunc(block, low, store.Place.Compare)
+		end, _ := slices.BinarySearchFunc(block, high, store.Place.Compare)
+		keys = append(keys, block[first:end]...)
+		if !descending && len(keys)-written >= limit {
+			break
 		}
 	}
-	if keys = sorted(keys); descending {
+	keys = slices.Compact(store.SortedPlaces(keys)) // after a crash, some in memory may be written already
+	if descending {
 		slices.Reverse(keys)
 	}
 	places := make([]store.TxLocation, min(limit, len(keys)))

@@ -1,8 +1,10 @@
 package store
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
+	"math"
 	"slices"
 
 	"github.com/cockroachdb/pebble/v2"
@@ -70,9 +72,19 @@ func (s *Store) AccountTxsUpTo() (uint64, error) {
 	return height, wrap("read how far accounts are indexed", err)
 }
 
-// AddAccountTxs writes the index entries, which ascend, of all blocks after the last call up to a height. A crash may undo it as a whole.
-// It fails with ErrNoSpace, and writes nothing, when the disk is nearly full.
+// AddAccountTxs writes the index entries, which ascend, of all blocks after the last call up to a height. Calls must not overlap. A crash or
+// ErrNoSpace may leave some of the entries, but not the height without all of them.
 func (s *Store) AddAccountTxs(entries []Place, upTo uint64) error {
+	// Payouts lie between the entries of transfers and the others, and a table must not span keys that each commit writes.
+	if n, _ := slices.BinarySearchFunc(entries, Place{receivedSpace + 1}, Place.Compare); n >= minIngestedEntries {
+		ingested, err := s.ingestAccountTxs(entries[:n])
+		if err != nil {
+			return err
+		}
+		if ingested {
+			entries = entries[n:]
+		}
+	}
 	s.pruning.Lock()
 	defer s.pruning.Unlock()
 	if err := s.usable(); err != nil {
@@ -91,6 +103,33 @@ func (s *Store) AddAccountTxs(entries []Place, upTo uint64) error {
 	}
 	b.set(accountTxsKey, encodeHeight(upTo))
 	return s.finish(b, "index accounts", pebble.NoSync)
+}
+
+// minIngestedEntries is the number of index entries from which they bypass the log and the memtable. A larger batch would force a flush.
+const minIngestedEntries = 20_000
+
+// ingestAccountTxs writes entries to a table, and has the database ingest it unless one of their blocks has been dropped. A crash may leave the
+// file, which the next Open removes.
+func (s *Store) ingestAccountTxs(entries []Place) (ingested bool, err error) {
+	if err := cmp.Or(s.usable(), s.checkFreeSpace(MinFree+uint64(2*len(Place{})*len(entries)))); err != nil {
+		return false, fmt.Errorf("index accounts: %w", err)
+	}
+	w, lowest := s.newSpillWriter(accountsSpill), uint64(math.MaxUint64)
+	for i := 0; i < len(entries) && err == nil; i++ {
+		lowest = min(lowest, entries[i].Location().Height)
+		err = w.set(entries[i][:], nil)
+	}
+	if err = errors.Join(err, w.close()); err == nil {
+		s.write.Lock()
+		defer s.write.Unlock()
+		s.pruning.Lock()
+		defer s.pruning.Unlock()
+		if s.usable() != nil || lowest < s.Base() {
+			return false, s.clearSpill(accountsSpill)
+		}
+		err = s.ingest(w.files)
+	}
+	return err == nil, s.spillFailed(accountsSpill, "index accounts", err)
 }
 
 // DropAccountTxs deletes the index of accounts.
@@ -141,7 +180,7 @@ func (b *batch) dropAccountTxs(s *Store, block []byte) {
 	if err != nil {
 		return
 	}
-	slices.SortFunc(entries, Place.Compare)
+	entries = SortedPlaces(entries)
 	for i := range entries {
 		b.delete(entries[i][:]) // not singleDelete: they may have been written, deleted and written again
 	}

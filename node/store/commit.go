@@ -247,8 +247,7 @@ func (b *batch) genesis(hash chain.Hash, file []byte, height uint64) {
 // index indexes a block by its hash and its transactions by their ids, sorted: the database then inserts each entry next to the last.
 func (b *batch) index(hash *chain.Hash, height uint64, ids []chain.Hash) {
 	b.set(hashPlace(hash, height), nil)
-	places := txPlaces(ids, height)
-	slices.SortFunc(places, Place.Compare)
+	places := SortedPlaces(txPlaces(ids, height))
 	for i := range places {
 		b.set(places[i][:], nil)
 	}

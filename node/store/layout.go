@@ -4,6 +4,8 @@ import (
 	"cmp"
 	"encoding/binary"
 	"fmt"
+	"math/bits"
+	"slices"
 
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/ledger/tree"
@@ -151,6 +153,45 @@ func (p Place) Compare(other Place) int {
 		return c
 	}
 	return cmp.Compare(binary.BigEndian.Uint64(p[half:]), binary.BigEndian.Uint64(other[half:]))
+}
+
+// SortedPlaces returns the entries of all lists in ascending order. Entries begin with a hash, so their first bits spread them evenly over
+// buckets, which leaves few comparisons.
+func SortedPlaces(lists ...[]Place) []Place {
+	n, lastSpace := 0, byte(0)
+	for _, list := range lists {
+		n += len(list)
+		for i := range list {
+			lastSpace = max(lastSpace, list[i][0])
+		}
+	}
+	hashBits := min(bits.Len(uint(n/16)), 14)
+	bucket := func(p *Place) uint32 { return binary.BigEndian.Uint32(p[:]) >> (24 - hashBits) }
+	next := make([]int32, (int(lastSpace)+1)<<hashBits+1) // where the next entry of each bucket goes
+	for _, list := range lists {
+		for i := range list {
+			next[bucket(&list[i])+1]++
+		}
+	}
+	for b := 1; b < len(next); b++ {
+		next[b] += next[b-1]
+	}
+	sorted := make([]Place, n)
+	for _, list := range lists {
+		for i := range list {
+			at := &next[bucket(&list[i])]
+			sorted[*at] = list[i]
+			*at++
+		}
+	}
+	begin := int32(0)
+	for _, end := range next {
+		if end-begin > 1 {
+			slices.SortFunc(sorted[begin:end], Place.Compare)
+		}
+		begin = end
+	}
+	return sorted
 }
 
 // decodeTxLocation returns where the key of a [Place] leads.

@@ -97,7 +97,7 @@ func (s *Store) openPebble() (err error) {
 
 // load reads what a store has in memory, and brings an older directory up to date.
 func (s *Store) load() error {
-	for _, step := range []func() error{s.clearSpill, s.checkMeta, s.readNames} {
+	for _, step := range []func() error{s.clearSpills, s.checkMeta, s.readNames} {
 		if err := step(); err != nil {
 			return err
 		}

@@ -74,8 +74,29 @@ func (t *tableWriter) close() error {
 	return err
 }
 
-// spillName begins the names of the files in which a generation of the tree waits to be ingested.
-const spillName = "generation"
+// These begin the names of files that wait to be ingested.
+const (
+	spillName     = "generation" // of the tree
+	accountsSpill = "accounts"   // entries of their index
+)
+
+func (s *Store) newSpillWriter(name string) *tableWriter {
+	w := s.newTableWriter(s.fs.PathJoin(s.dir, name))
+	w.opts.Compression = sstable.NoCompression // hashes
+	w.opts.FilterPolicy = nil                  // no reader looks for a single key that is missing
+	return w
+}
+
+// spillFailed handles an error of writing or ingesting files. After a full disk it removes them; any other error is fatal.
+func (s *Store) spillFailed(name, doing string, err error) error {
+	switch {
+	case err == nil:
+		return nil
+	case volume.IsFull(err) && s.fatal.Load() == nil:
+		return errors.Join(wrap(doing, err), s.clearSpill(name))
+	}
+	return s.fail(doing, err)
+}
 
 // spill writes the next part of a generation of the tree that is large enough for files of its own, and after the last part has the
 // database ingest them. Such nodes never pass through the log, a memtable and the upper levels: no other key lies between those of a
@@ -93,12 +114,10 @@ func (s *Store) spill() error {
 	if err := s.checkFreeSpace(MinFree + sizeOf(nodes)); err != nil {
 		return err
 	}
-	if err := s.writeSpill(nodes, last); volume.IsFull(err) && s.fatal.Load() == nil {
+	if err := s.writeSpill(nodes, last); err != nil {
 		s.abortSpill()
 		g.next = 0
-		return errors.Join(wrap("write nodes of the state tree", err), s.clearSpill())
-	} else if err != nil {
-		return s.fail("write nodes of the state tree", err)
+		return s.spillFailed(spillName, "write nodes of the state tree", err)
 	}
 	g.next, g.ingested = g.next+len(nodes), last
 	return nil
@@ -107,9 +126,7 @@ func (s *Store) spill() error {
 // writeSpill writes nodes to the files, and with the last ones has the database ingest them.
 func (s *Store) writeSpill(nodes []*tree.Node, last bool) error {
 	if s.spilling == nil {
-		s.spilling = s.newTableWriter(s.fs.PathJoin(s.dir, spillName))
-		s.spilling.opts.Compression = sstable.NoCompression // hashes
-		s.spilling.opts.FilterPolicy = nil                  // only nodes are looked for that are there
+		s.spilling = s.newSpillWriter(spillName)
 	}
 	for _, n := range nodes {
 		if err := s.spilling.setNode(n); err != nil {
@@ -124,14 +141,14 @@ func (s *Store) writeSpill(nodes []*tree.Node, last bool) error {
 	if err := w.close(); err != nil {
 		return err
 	}
+	s.pruning.Lock()
+	defer s.pruning.Unlock()
 	return s.ingest(w.files)
 }
 
 // ingest has the database ingest files, all or none. If Pebble cannot log that in its manifest it calls pebbleLogger.Fatalf in the
-// middle, and a concurrent write would wait forever. So it excludes Prune and DropBlocks; commits hold the write lock already.
+// middle, and a concurrent write would wait forever. So the caller excludes other writers, with s.write and s.pruning.
 func (s *Store) ingest(files []string) (err error) {
-	s.pruning.Lock()
-	defer s.pruning.Unlock()
 	defer func() { err = recoverFatal(recover(), err) }()
 	return s.db.Ingest(context.Background(), files)
 }
@@ -144,14 +161,18 @@ func (s *Store) abortSpill() {
 	}
 }
 
-// clearSpill removes files that were not ingested.
-func (s *Store) clearSpill() error {
+func (s *Store) clearSpills() error {
+	return errors.Join(s.clearSpill(spillName), s.clearSpill(accountsSpill))
+}
+
+// clearSpill removes files of one kind that were not ingested.
+func (s *Store) clearSpill(kind string) error {
 	names, err := s.fs.List(s.dir)
 	if err != nil {
 		return fmt.Errorf("list the data directory: %w", err)
 	}
 	for _, name := range names {
-		if strings.HasPrefix(name, spillName+"-") {
+		if strings.HasPrefix(name, kind+"-") {
 			if err := s.fs.Remove(s.fs.PathJoin(s.dir, name)); err != nil {
 				return fmt.Errorf("remove a file that was not ingested: %w", err)
 			}
