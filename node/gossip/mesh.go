@@ -47,6 +47,8 @@ func (m *mesh) join() error {
 	n := m.net
 	params := pubsub.DefaultGossipSubParams()
 	params.HeartbeatInterval = time.Second
+	// Messages stay in memory for so many heartbeats. Older transactions are final, or found by comparing pools.
+	params.HistoryLength, params.HistoryGossip = 2, 1
 	ps, err := pubsub.NewGossipSub(n.ctx, n.host,
 		pubsub.WithGossipSubParams(params),
 		pubsub.WithGossipSubProtocols([]protocol.ID{n.protos.mesh}, func(f pubsub.GossipSubFeature, p protocol.ID) bool {

@@ -18,6 +18,8 @@ type account struct {
 	cost      uint64 // of all of them; never above balance
 	tailIndex int    // position in Pool.tails, -1 when not there
 	visited   bool   // Committed has it in its list already
+
+	tailPrice, tailSeq uint64 // of the last transaction: following the pointers would miss the CPU's cache in each comparison
 }
 
 func (a *account) tail() *Tx { return a.txs[len(a.txs)-1] }
@@ -30,14 +32,13 @@ func (a *account) find(nonce uint64) (i int, there bool) {
 // lowerPriority orders accounts by the priority of their last transaction, the one to evict first at the beginning.
 func lowerPriority(a, b *account) bool {
 	aQueued, bQueued := a.ready < len(a.txs), b.ready < len(b.txs)
-	x, y := a.tail(), b.tail()
 	switch {
 	case aQueued != bQueued:
 		return aQueued
-	case x.price() != y.price():
-		return x.price() < y.price()
+	case a.tailPrice != b.tailPrice:
+		return a.tailPrice < b.tailPrice
 	}
-	return x.Seq > y.Seq
+	return a.tailSeq > b.tailSeq
 }
 
 func (p *Pool) put(a *account, tx *Tx) {
@@ -90,6 +91,8 @@ func (p *Pool) recount(a *account) {
 	p.ready += a.ready
 	if len(a.txs) == 0 {
 		delete(p.accounts, a.addr)
+	} else {
+		a.tailPrice, a.tailSeq = a.tail().price(), a.tail().Seq
 	}
 	switch {
 	case len(a.txs) == 0 && a.tailIndex >= 0:
