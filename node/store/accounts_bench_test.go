@@ -4,7 +4,6 @@ import (
 	"io/fs"
 	"math/rand/v2"
 	"path/filepath"
-	"slices"
 	"testing"
 
 	"github.com/cockroachdb/pebble/v2/vfs"
@@ -45,8 +44,7 @@ func BenchmarkAccountTxs(b *testing.B) {
 				}
 			}
 		}
-		slices.SortFunc(keys, Place.Compare)
-		if err := s.AddAccountTxs(keys, height); err != nil {
+		if err := s.AddAccountTxs(SortedPlaces(keys), height); err != nil {
 			b.Fatal(err)
 		}
 	}
