@@ -28,7 +28,7 @@ type cluster struct {
 // runKubectl runs the kubectl on PATH. If it fails, the error has its exit code and its standard error.
 func runKubectl(ctx context.Context, stdout io.Writer, args []string) error {
 	var messages bytes.Buffer
-	cmd := exec.CommandContext(ctx, "kubectl", args...) //nolint:gosec // the arguments are the user's own
+	cmd := exec.CommandContext(ctx, "kubectl", args...)
 	cmd.Stdout, cmd.Stderr, cmd.WaitDelay = stdout, &messages, time.Second
 	err := cmd.Run()
 	if exit, ok := errors.AsType[*exec.ExitError](err); ok {
