@@ -142,6 +142,21 @@ func TestHistoryIsWhatTheBlocksSay(t *testing.T) {
 	}
 }
 
+func TestEntriesThatACrashLeftWithoutTheirHeightAreFoundOnce(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t, 1)
+	for range 50 {
+		w.forge()
+	}
+	w.compare()
+	w.must(w.store.AddAccountTxs(store.SortedPlaces(w.index.new...), 0))
+	w.open()
+	for range 100 {
+		w.compare()
+	}
+	w.must(w.store.Close())
+}
+
 func TestRunWritesNothingOfWhatWasDropped(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t, 1)

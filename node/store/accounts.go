@@ -76,7 +76,7 @@ func (s *Store) AccountTxsUpTo() (uint64, error) {
 // ErrNoSpace may leave some of the entries, but not the height without all of them.
 func (s *Store) AddAccountTxs(entries []Place, upTo uint64) error {
 	// Payouts lie between the entries of transfers and the others, and a table must not span keys that each commit writes.
-	if n, _ := slices.BinarySearchFunc(entries, Place{receivedSpace + 1}, Place.Compare); n >= minIngestedEntries {
+	if n, _ := slices.BinarySearchFunc(entries, Place{receivedSpace + 1}, Place.Compare); n >= minIngestedEntries && s.indexFlushed() {
 		ingested, err := s.ingestAccountTxs(entries[:n])
 		if err != nil {
 			return err
@@ -95,6 +95,7 @@ func (s *Store) AddAccountTxs(entries []Place, upTo uint64) error {
 		return fmt.Errorf("index accounts: %w", err)
 	}
 	b := newBatch(s.db, 64+size)
+	b.transfers = len(entries) > 0 && entries[0][0] <= receivedSpace
 	base := s.Base()
 	for i := range entries {
 		if entries[i].Location().Height >= base { // otherwise the block was dropped meanwhile, and the entry would stay forever
@@ -108,7 +109,21 @@ func (s *Store) AddAccountTxs(entries []Place, upTo uint64) error {
 // minIngestedEntries is the number of index entries from which they bypass the log and the memtable. A larger batch would force a flush.
 const minIngestedEntries = 20_000
 
-// ingestAccountTxs writes entries to a table, and has the database ingest it unless one of their blocks has been dropped. A crash may leave the
+// indexFlushed reports whether no memtable has index entries of transfers. To ingest a table that overlaps a memtable, Pebble begins a new
+// log and may wait for a flush: on a full disk it would abort the process, or block commits.
+func (s *Store) indexFlushed() bool { return s.flushedSeq.Load() >= s.indexedSeq.Load() }
+
+// markIndexed records the sequence number of the last write. It commits a batch without keys, since a large batch does not keep its number.
+func (s *Store) markIndexed() error {
+	b := newBatch(s.db, 64)
+	if err := errors.Join(b.LogData(nil, nil), b.commit(pebble.NoSync)); err != nil {
+		return s.fail("index accounts", err)
+	}
+	s.indexedSeq.Store(uint64(b.SeqNum()) - 1)
+	return b.Close()
+}
+
+// ingestAccountTxs writes entries to a table, and has the database ingest it unless blocks were dropped in the meantime. A crash may leave the
 // file, which the next Open removes.
 func (s *Store) ingestAccountTxs(entries []Place) (ingested bool, err error) {
 	if err := cmp.Or(s.usable(), s.checkFreeSpace(MinFree+uint64(2*len(Place{})*len(entries)))); err != nil {
@@ -124,7 +139,7 @@ func (s *Store) ingestAccountTxs(entries []Place) (ingested bool, err error) {
 		defer s.write.Unlock()
 		s.pruning.Lock()
 		defer s.pruning.Unlock()
-		if s.usable() != nil || lowest < s.Base() {
+		if s.usable() != nil || lowest < s.Base() || !s.indexFlushed() {
 			return false, s.clearSpill(accountsSpill)
 		}
 		err = s.ingest(w.files)
@@ -140,6 +155,7 @@ func (s *Store) DropAccountTxs() error {
 		return err
 	}
 	b := newBatch(s.db, 64)
+	b.transfers = true
 	b.deleteRange([]byte{sentSpace}, []byte{receivedSpace + 1})
 	b.deleteRange([]byte{stakedSpace}, []byte{forgedSpace + 1})
 	b.delete(accountTxsKey)
@@ -180,7 +196,7 @@ func (b *batch) dropAccountTxs(s *Store, block []byte) {
 	if err != nil {
 		return
 	}
-	entries = SortedPlaces(entries)
+	entries, b.transfers = SortedPlaces(entries), true
 	for i := range entries {
 		b.delete(entries[i][:]) // not singleDelete: they may have been written, deleted and written again
 	}

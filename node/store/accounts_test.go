@@ -121,3 +121,19 @@ func TestManyIndexEntriesFollowEarlierDeletions(t *testing.T) {
 		indexAndCheck(t, s, manyEntries())
 	}
 }
+
+func TestIndexEntriesAreNotIngestedOverAMemtable(t *testing.T) {
+	t.Parallel()
+	s, entries := mustRun(t, vfs.NewMem(), Options{}, 3), manyEntries()
+	defer mustClose(t, s)
+	if err := errors.Join(s.AddAccountTxs(entries[500:510], 1), s.AddAccountTxs(entries, 2)); err != nil || s.db.Metrics().Ingest.Count != 0 {
+		t.Fatalf("%d ingestions before a flush, want none: %v", s.db.Metrics().Ingest.Count, err)
+	}
+	if err := s.db.Flush(); err != nil {
+		t.Fatal(err)
+	}
+	before := s.db.Metrics().Ingest.Count // waits for the lock under which the flush is reported
+	if indexAndCheck(t, s, entries); s.db.Metrics().Ingest.Count != before+1 {
+		t.Error("no ingestion after a flush")
+	}
+}

@@ -188,6 +188,9 @@ func (s *Store) finish(b *batch, doing string, durability *pebble.WriteOptions) 
 	if err := b.Close(); err != nil {
 		return s.fail("release a batch", err)
 	}
+	if b.transfers {
+		return s.markIndexed()
+	}
 	return nil
 }
 
@@ -216,6 +219,7 @@ func sizeOf(nodes []*tree.Node) (n uint64) {
 type batch struct {
 	*pebble.Batch
 	key, value []byte // scratch
+	transfers  bool   // it changes index entries of transfers, and its writer holds Store.pruning
 	err        error
 }
 

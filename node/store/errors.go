@@ -134,7 +134,14 @@ func (s *Store) listener() *pebble.EventListener {
 				_ = s.fail("flush or compact the database", err) // kept: every later call returns it
 			}
 		},
-		FlushEnd: func(info pebble.FlushInfo) { s.full.flush.Store(volume.IsFull(info.Err)) }, // the next commit reports it
+		FlushEnd: func(info pebble.FlushInfo) {
+			s.full.flush.Store(volume.IsFull(info.Err)) // the next commit reports it
+			if info.Err == nil {
+				for i := range info.Output {
+					s.flushedSeq.Store(max(s.flushedSeq.Load(), uint64(info.Output[i].LargestSeqNum)))
+				}
+			}
+		},
 		CompactionEnd: func(info pebble.CompactionInfo) {
 			if full := volume.IsFull(info.Err); s.full.compaction.Swap(full) != full && full {
 				s.log.Warn("no space to compact the database, retrying", "error", info.Err)

@@ -38,6 +38,9 @@ type Store struct {
 	pruning    sync.Mutex // held by Prune, DropBlocks, Close and ingest
 	prunedUpTo uint64     // there is no stale record of a version below this
 
+	// Pebble's sequence numbers up to which index entries of transfers were written or deleted, and up to which memtables are flushed.
+	indexedSeq, flushedSeq atomic.Uint64
+
 	base        atomic.Uint64 // the first height whose block is stored
 	payoutsFrom atomic.Uint64 // the first height with payouts; 0: there are none yet
 
