@@ -37,7 +37,7 @@ jobs:
           path: dist/release
           if-no-files-found: error
 
-  # Only this job has credentials. It has no checkout and runs none of the project's code.
+  # Only the jobs below have credentials. They have no checkout and run none of the project's code.
   publish:
     needs: build
     runs-on: ubuntu-24.04
@@ -45,7 +45,7 @@ jobs:
     permissions:
       contents: write # the release
       packages: write # image and chart
-      id-token: write # signatures, npm
+      id-token: write # signatures
       attestations: write
     env:
       GH_TOKEN: ${{ github.token }}
@@ -85,11 +85,24 @@ jobs:
           flags=(--verify-tag --title "$GITHUB_REF_NAME" --notes-file release/notes.md)
           case "$GITHUB_REF_NAME" in *-*) flags+=(--prerelease) ;; esac
           gh release create "$GITHUB_REF_NAME" "${flags[@]}" release/*.*
+
+  # A job of its own, so that it can be repeated alone.
+  npm:
+    needs: publish
+    if: vars.PUBLISH_NPM == 'true' # owning the repository does not imply owning the npm scope
+    runs-on: ubuntu-24.04
+    timeout-minutes: 10
+    permissions:
+      id-token: write
+    steps:
+      - uses: actions/download-artifact@d3f86a106a0bac45b974a628896c90dbdf5c8093 # v4.3.0
+        with:
+          name: release
+          path: release
       - uses: actions/setup-node@49933ea5288caeca8642d1e84afbd3f7d6820020 # v4.4.0
         with:
           node-version: 24
       - name: npm
-        if: vars.PUBLISH_NPM == 'true' # owning the repository does not imply owning the npm scope
         run: |
           case "$GITHUB_REF_NAME" in *-*) channel=next ;; *) channel=latest ;; esac
           npm publish ./release/posnet-client-*.tgz --ignore-scripts --access public --provenance --tag "$channel"

@@ -27,6 +27,7 @@ func TestReleaseVersionFollowsTheTagAndTheChart(t *testing.T) {
 		{"modified tree", "git tag v1.9.3; touch new", `^1\.10\.0-dev\..*\.dirty\n$`},
 		{"missing tag", "export RELEASE_TAG=v1.9.3", "^error: this is not a clean checkout"},
 		{"malformed tag", "git tag v1.9", "^error: tag v1.9 is not a version"},
+		{"unreleased changes", `printf '## Unreleased\n## 1.9.3\n' >CHANGELOG.md; commit; git tag v1.9.3`, "^error: CHANGELOG.md lists changes after"},
 		{"outdated chart", "git tag v2.0.0", "^error: Chart.yaml has version 1.9.3"},
 		{"missing notes", "echo >CHANGELOG.md; commit; git tag v1.9.3", "^error: CHANGELOG.md has no section"},
 	} {
