@@ -191,7 +191,8 @@ func (s *Store) dropIndexes(b *batch, height uint64, stored []byte, h History) (
 func (s *Store) FreeDropped(ctx context.Context) error {
 	_, err := read(s, func(*View) (_ struct{}, err error) { // which keeps the database open
 		defer func() { err = recoverFatal(recover(), err) }()
-		for _, space := range []byte{blockSpace, certificateSpace} {
+		// A blob file stays until no table refers to it, and the large records of all these spaces share blob files with blocks.
+		for _, space := range []byte{blockSpace, certificateSpace, staleSpace, changedSpace, payoutSpace} {
 			if err = s.db.Compact(ctx, []byte{space}, heightKey(space, s.Base()), false); err != nil {
 				break
 			}
