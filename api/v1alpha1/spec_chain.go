@@ -297,13 +297,16 @@ type TimeoutsSpec struct {
 // +kubebuilder:validation:Pattern=`^pos1[02-9ac-hj-np-z]{58}$`
 type AccountAddress string
 
+// Up to Kubernetes 1.33, comparing 1000 balances exactly exceeds the cost budget of a rule. They are compared as floats, and the operator
+// reports a change in the last decimals of a very large one as GenesisMismatch.
+
 // Allocation is an opening balance.
 type Allocation struct {
 	// address of the account, "pos1…".
 	Address AccountAddress `json:"address"`
 
 	// balance in POS.
-	// +kubebuilder:validation:XValidation:rule="quantity(string(self)).compareTo(quantity(string(oldSelf))) == 0",message="allocations are opening balances of the genesis and cannot change: send a transfer instead"
+	// +kubebuilder:validation:XValidation:rule="double(self) == double(oldSelf)",message="allocations are opening balances of the genesis and cannot change: send a transfer instead"
 	Balance POS `json:"balance"`
 }
 

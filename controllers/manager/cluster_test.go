@@ -221,12 +221,11 @@ func TestClusterComparesLargeAmountsExactly(t *testing.T) {
 	t.Parallel()
 	c := onCluster(t)
 	for name, spec := range map[string]string{
-		"treasury":   `{treasury: {balance: %s}}`,
-		"faucet":     `{faucet: {enabled: true, balance: %s}}`,
-		"fee":        `{params: {minFee: %s}}`,
-		"reward":     `{params: {blockReward: %s}}`,
-		"stake":      `{params: {staking: {minStake: %s}}}`,
-		"allocation": `{allocations: [{address: ` + chain.Address(chain.Sum(nil)).String() + `, balance: %s}]}`,
+		"treasury": `{treasury: {balance: %s}}`,
+		"faucet":   `{faucet: {enabled: true, balance: %s}}`,
+		"fee":      `{params: {minFee: %s}}`,
+		"reward":   `{params: {blockReward: %s}}`,
+		"stake":    `{params: {staking: {minStake: %s}}}`,
 	} {
 		c.must(c.declare(name, fmt.Sprintf(spec, `1000000000000`)))
 		c.must(c.declare(name, fmt.Sprintf(spec, `"1000000000000.00"`)))

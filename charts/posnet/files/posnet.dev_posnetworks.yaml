@@ -93,8 +93,7 @@ spec:
                       x-kubernetes-validations:
                       - message: 'allocations are opening balances of the genesis
                           and cannot change: send a transfer instead'
-                        rule: quantity(string(self)).compareTo(quantity(string(oldSelf)))
-                          == 0
+                        rule: double(self) == double(oldSelf)
                       - message: an amount is at least 0
                         rule: double(self) >= 0.0
                   required:
