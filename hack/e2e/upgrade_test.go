@@ -92,11 +92,11 @@ func upgrade(t *testing.T, e *env, released string) {
 	})
 
 	// Each pod can be restarted at any time, as by a node that is drained.
-	stop := n.traffic(0)
 	for i := range ids {
 		old, err := n.getPod(ctx, i)
 		must(t, err)
 		must(t, e.api.Delete(ctx, old))
+		n.paysThrough((i + 1) % len(ids))
 		n.podReplaced(i, old)
 	}
 	n.ready()
@@ -116,11 +116,9 @@ func upgrade(t *testing.T, e *env, released string) {
 	})
 	for i := range ids {
 		n.runs(i, e.image, cpu)
+		n.paysThrough(i)
 	}
 	n.ready()
-	if len(stop()) == 0 {
-		t.Error("no payment became final while pods were restarted one by one")
-	}
 	n.quick(0, from)
 
 	// It is the same chain with the same validators, and it goes on.
@@ -155,6 +153,17 @@ func upgrade(t *testing.T, e *env, released string) {
 	} else {
 		n.followsItsSpec()
 	}
+}
+
+// paysThrough waits until a payment that is sent to a pod is final. The pod must not be replaced meanwhile.
+func (n *network) paysThrough(ordinal int) {
+	n.t.Helper()
+	faucet, _ := n.faucet()
+	c := n.node(ordinal)
+	eventually(n.t, "a payment through "+n.pod(ordinal)+" is final", func(ctx context.Context) error {
+		_, err := pay(ctx, c, faucet, faucet.Public(), 1)
+		return err
+	})
 }
 
 // staysAsItBegan is about a network of protocol version 1: what its operator did not do at first is done when its owner says so.
