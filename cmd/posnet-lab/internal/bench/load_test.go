@@ -8,7 +8,6 @@ import (
 	"net/http/httptest"
 	"strings"
 	"testing"
-	"time"
 
 	"github.com/posnet/posnet/cmd/posnet/cli"
 	"github.com/posnet/posnet/hack/testing/clitest"
@@ -48,7 +47,7 @@ func TestLoadCountsWhatIsInBlocks(t *testing.T) {
 	solo, url, faucet := busy(t)
 	var got loadResult
 	text := clitest.Must(t, NewCommand(), "load", "--key-file", faucet, "--node", url+","+twin(t, url), "--accounts", "600", "--batch", "10", "--warmup", "20ms",
-		"--duration", "600ms", "--signed-ahead", "100", "-o", "json")
+		"--transfers", "100", "--duration", "1h", "--in-flight", "40", "--signed-ahead", "100", "-o", "json")
 	if err := json.Unmarshal([]byte(text), &got); err != nil {
 		t.Fatalf("%v: %s", err, text)
 	}
@@ -79,7 +78,7 @@ func TestALoadMakesIdleAccountsFirst(t *testing.T) {
 	t.Parallel()
 	solo, url, faucet := busy(t)
 	clitest.Must(t, NewCommand(), "load", "--key-file", faucet, "--node", url, "--accounts", "10", "--idle-accounts", "35", "--batch", "4", "--streams", "3",
-		"--warmup", "20ms", "--duration", "600ms", "--signed-ahead", "100", "-o", "json")
+		"--warmup", "20ms", "--transfers", "100", "--duration", "1h", "--in-flight", "40", "--signed-ahead", "100", "-o", "json")
 	paid := map[chain.Address]bool{}
 	for h := uint64(1); h <= solo.Status().Height; h++ {
 		b, err := solo.BlockAt(t.Context(), h)
@@ -113,11 +112,11 @@ func TestLoadKeepsNoMoreInFlightThanItMay(t *testing.T) {
 	solo, url, faucet := eager(t, 1_000_000)
 	var got loadResult
 	text := clitest.Must(t, NewCommand(), "load", "--key-file", faucet, "--target", url, "--accounts", "100", "--batch", "10", "--streams", "4", "--in-flight", "20",
-		"--warmup", "0", "--duration", "150ms", "--signed-ahead", "100", "-o", "json")
+		"--warmup", "0", "--transfers", "100", "--duration", "1h", "--signed-ahead", "100", "-o", "json")
 	if err := json.Unmarshal([]byte(text), &got); err != nil {
 		t.Fatalf("%v: %s", err, text)
 	}
-	if got.InFlight != 20 || got.Final == 0 || got.Ended.Sub(got.Began) < 100*time.Millisecond || got.CPUPercent < 0 {
+	if got.InFlight != 20 || got.Final == 0 || got.Ended.Before(got.Began) || got.CPUPercent < 0 {
 		t.Errorf("%s", text)
 	}
 	for h := got.FirstBlock; h <= got.LastBlock; h++ {
@@ -248,7 +247,7 @@ func TestTransfersPayTheFeeOfToday(t *testing.T) {
 	solo, url, faucet := busy(t)
 	raise(solo)
 	clitest.Must(t, NewCommand(), "load", "--key-file", faucet, "--node", url, "--accounts", "10", "--streams", "3", "--warmup", "20ms",
-		"--duration", "2s", "--signed-ahead", "100")
+		"--transfers", "100", "--duration", "1h", "--signed-ahead", "100")
 	solo, url, faucet = eager(t, 100)
 	raise(solo)
 	clitest.Must(t, NewCommand(), "--count", "2", "--warmup", "0", "--key-file", faucet, "--node", url)

@@ -26,10 +26,10 @@ func TestOverloadTellsWhatBecameOfTheNetwork(t *testing.T) {
 	t.Cleanup(metrics.Close)
 	args := []string{
 		"overload", "--key-file", faucet, "--target", url, "--accounts", "100", "--batch", "5", "--streams", "1", "--measure", "1s",
-		"--duration", "300ms", "--normal", "200ms", "--metrics", metrics.URL,
+		"--normal", "200ms", "--metrics", metrics.URL,
 	}
 	var got overloadResult
-	text := clitest.Must(t, NewCommand(), append(args, "-o", "json")...)
+	text := sampled(t, func() bool { return got.Overload.FinalPerSecond > 0 && got.Overload.Finality.P99 > 0 }, &got, append(args, "-o", "json")...)
 	if strings.Count(text, "\n") != 1 {
 		t.Errorf("not one line: %s", text)
 	}
@@ -47,7 +47,7 @@ func TestOverloadTellsWhatBecameOfTheNetwork(t *testing.T) {
 	} else if m.Most != nil && *m.Most != 1<<20 {
 		t.Errorf("%v bytes, want those of the metrics", *m.Most)
 	}
-	clitest.Shows(t, clitest.Must(t, NewCommand(), append(args, "--peak", "100")...), "100 transfers a second, as given", "OFFERED/s", "overload", "as quick as before")
+	clitest.Shows(t, sampled(t, nil, nil, append(args, "--peak", "100")...), "100 transfers a second, as given", "OFFERED/s", "overload", "as quick as before")
 }
 
 func TestOverloadOffersAgainWhatIsRefusedForTheMoment(t *testing.T) {

@@ -16,18 +16,33 @@ import (
 	"github.com/posnet/posnet/node/chain"
 )
 
+// sampled runs a command with a longer --duration each time, until it has measured something: a busy machine may miss a short window. With
+// enough, it decodes the output into result, and continues until that has enough samples.
+func sampled(t *testing.T, enough func() bool, result any, args ...string) string {
+	t.Helper()
+	for window := 300 * time.Millisecond; ; window *= 4 {
+		out, err := clitest.Run(t, NewCommand(), append(args, "--duration", window.String())...)
+		if err == nil && enough != nil {
+			err = json.Unmarshal([]byte(out), result)
+		}
+		if err == nil && (enough == nil || enough()) {
+			return out
+		}
+		if window > 10*time.Second {
+			t.Fatalf("too few samples in %s: %v\n%s", window, err, out)
+		}
+	}
+}
+
 func TestReadsAsksForAccountsThatTheChainShows(t *testing.T) {
 	t.Parallel()
 	_, url, _ := eager(t, 0)
 	var got readsResult
-	text := clitest.Must(t, NewCommand(), "reads", "--target", url+","+twin(t, url), "--rate", "500", "--warmup", "20ms", "--duration", "200ms", "--connections", "3", "-o", "json")
-	if err := json.Unmarshal([]byte(text), &got); err != nil {
-		t.Fatalf("%v: %s", err, text)
-	}
-	if got.Reads == 0 || got.Reads > 120 || got.Errors != 0 || got.Accounts == 0 || got.Latency.P50 <= 0 || got.Latency.P99 < got.Latency.P50 {
+	sampled(t, func() bool { return got.Reads > 0 }, &got, "reads", "--target", url+","+twin(t, url), "--rate", "500", "--warmup", "20ms", "--connections", "3", "-o", "json")
+	if got.Reads == 0 || float64(got.Reads) > 600*got.Seconds || got.Errors != 0 || got.Accounts == 0 || got.Latency.P50 <= 0 || got.Latency.P99 < got.Latency.P50 {
 		t.Errorf("%+v", got)
 	}
-	clitest.Shows(t, clitest.Must(t, NewCommand(), "reads", "--target", url, "--rate", "0", "--warmup", "0", "--duration", "50ms"), "as many as are answered", "16 connections", "p99")
+	clitest.Shows(t, sampled(t, nil, nil, "reads", "--target", url, "--rate", "0", "--warmup", "0"), "as many as are answered", "16 connections", "p99")
 }
 
 func TestReadsCountsRefusalsByTheirCode(t *testing.T) {
@@ -51,10 +66,7 @@ func TestReadsCountsRefusalsByTheirCode(t *testing.T) {
 	}))
 	t.Cleanup(web.Close)
 	var got readsResult
-	text := clitest.Must(t, NewCommand(), "reads", "--target", web.URL, "--rate", "1000", "--warmup", "0", "--duration", "100ms", "--connections", "2", "-o", "json")
-	if err := json.Unmarshal([]byte(text), &got); err != nil {
-		t.Fatalf("%v: %s", err, text)
-	}
+	sampled(t, func() bool { return got.Reads >= 5 }, &got, "reads", "--target", web.URL, "--rate", "1000", "--warmup", "0", "--connections", "2", "-o", "json")
 	if got.Reads == 0 || got.ErrorCodes["rate_limited"] == 0 || got.ErrorCodes["http_502"] == 0 || got.Errors != got.ErrorCodes["rate_limited"]+got.ErrorCodes["http_502"] {
 		t.Errorf("%+v", got)
 	}
@@ -77,10 +89,7 @@ func TestReadsCountsLateAnswers(t *testing.T) {
 	}))
 	t.Cleanup(web.Close)
 	var got readsResult
-	text := clitest.Must(t, NewCommand(), "reads", "--target", web.URL, "--rate", "10000", "--warmup", "100ms", "--duration", "300ms", "--connections", "1", "-o", "json")
-	if err := json.Unmarshal([]byte(text), &got); err != nil {
-		t.Fatalf("%v: %s", err, text)
-	}
+	sampled(t, func() bool { return got.Reads > 0 }, &got, "reads", "--target", web.URL, "--rate", "10000", "--warmup", "100ms", "--connections", "1", "-o", "json")
 	if got.Reads == 0 || got.Latency.Max < 90 {
 		t.Errorf("%d reads, the last after %.0f ms, of a node that falls behind: %+v", got.Reads, got.Latency.Max, got)
 	}
