@@ -998,6 +998,9 @@ components:
         peerKey: {$ref: "#/components/schemas/PublicKey"}
         peerID: {type: string, description: The libp2p peer id.}
         p2pPort: {type: integer, minimum: 0, maximum: 65535, description: "The port for peers, as others reach it (`--announce`)."}
+        listenPort: {type: integer, minimum: 0, maximum: 65535, x-go-type-skip-optional-pointer: true, description: "The port on which it listens for peers. Absent from older nodes."}
+        announced: {type: string, x-go-type-skip-optional-pointer: true, description: "The `HOST:PORT` at which peers outside its network reach it (`--announce`). Absent if it announces none."}
+        owner: {type: string, x-go-type-skip-optional-pointer: true, description: "The owner that it claims (`--owner`). Absent if it claims none."}
         height: {type: integer, format: int64, x-go-type: uint64}
         firstHeight:
           type: integer
@@ -1608,6 +1611,25 @@ components:
         setHash: {$ref: "#/components/schemas/Hash"}
         commissionPermille: {type: integer, format: int64, x-go-type: uint64, description: "What a forger keeps of the income of its block, the same for all; the rest is for those who staked to it. Absent from older nodes."}
         validators: {type: array, items: {$ref: "#/components/schemas/Validator"}}
+        owners:
+          type: array
+          items: {$ref: "#/components/schemas/Owner"}
+          x-go-type-skip-optional-pointer: true
+          description: The members of the set by owner, largest stake first. Absent if no member claims an owner.
+    Owner:
+      type: object
+      description: >-
+        The members of the set whose nodes claim the same owner (`--owner`). The chain does not check the claim: any node can
+        use any name, and one party can use several.
+      additionalProperties: false
+      required: [name, stake, share, validators, online, onlineStake]
+      properties:
+        name: {type: string, description: Empty for the members without a claim that this node knows.}
+        stake: {$ref: "#/components/schemas/Amount"}
+        share: {type: string, pattern: '^[0-9]{1,3}\.[0-9]{4}$', description: "Percent of the total, with four decimals.", example: "25.0000"}
+        validators: {type: integer, minimum: 1, description: The number of its members.}
+        online: {type: integer, minimum: 0, description: The number of its members that are online.}
+        onlineStake: {$ref: "#/components/schemas/Amount"}
     Validator:
       type: object
       description: A registered validator.
@@ -1632,6 +1654,7 @@ components:
         due: {allOf: [{$ref: "#/components/schemas/Amount"}], x-go-type-skip-optional-pointer: true, description: What those who staked to it have earned and not collected.}
         shares: {allOf: [{$ref: "#/components/schemas/Amount"}], x-go-type-skip-optional-pointer: true, description: "The shares that `bonded` consists of. They are more than it once a part was burnt: a share is then worth less than one unit."}
         note: {type: string, x-go-type-skip-optional-pointer: true, description: "Why it is not in the set of the next height, or soon will not be, and what to do. Absent if it is there to stay, and for earlier heights."}
+        owner: {type: string, x-go-type-skip-optional-pointer: true, description: "The owner that its node last claimed (`--owner`); the chain does not check it. Absent if this node knows no claim."}
     Bond:
       type: object
       additionalProperties: false
@@ -1668,3 +1691,6 @@ components:
         connectedSince: {$ref: "#/components/schemas/Time"}
         latencyMs: {type: number, format: double}
         version: {type: string, x-go-type-skip-optional-pointer: true, description: Of its program. Absent if it does not tell.}
+        owner: {type: string, x-go-type-skip-optional-pointer: true, description: "The owner that it claims (`--owner`); the chain does not check it. Absent if it claims none."}
+        announced: {type: string, x-go-type-skip-optional-pointer: true, description: "The `HOST:PORT` that it announces (`--announce`). Absent if it announces none."}
+        relayed: {type: boolean, x-go-type-skip-optional-pointer: true, description: "The connection goes through another peer, because neither side can dial the other. Absent if it is direct."}

@@ -395,6 +395,9 @@ type Node struct {
 	// Addresses The IP addresses, of version 4 or 6, under which other nodes reach this one, on `p2pPort`. Absent before it listens for them, and from older nodes.
 	Addresses []string `json:"addresses,omitempty"`
 
+	// Announced The `HOST:PORT` at which peers outside its network reach it (`--announce`). Absent if it announces none.
+	Announced string `json:"announced,omitempty"`
+
 	// ChainID Empty before genesis.
 	ChainID      string    `json:"chainID"`
 	ConsensusKey PublicKey `json:"consensusKey"`
@@ -409,12 +412,18 @@ type Node struct {
 	GenesisHash string `json:"genesisHash"`
 	Height      uint64 `json:"height"`
 
+	// ListenPort The port on which it listens for peers. Absent from older nodes.
+	ListenPort int `json:"listenPort,omitempty"`
+
 	// Message The same for a person.
 	Message string `json:"message"`
 
 	// NetworkUID UID of the PoSNetwork; empty outside Kubernetes.
 	NetworkUID string `json:"networkUID"`
 	Ordinal    uint64 `json:"ordinal"`
+
+	// Owner The owner that it claims (`--owner`). Absent if it claims none.
+	Owner string `json:"owner,omitempty"`
 
 	// P2pPort The port for peers, as others reach it (`--announce`).
 	P2pPort int `json:"p2pPort"`
@@ -468,6 +477,25 @@ type Outcome struct {
 	Transaction *Transaction `json:"transaction,omitempty"`
 }
 
+// Owner The members of the set whose nodes claim the same owner (`--owner`). The chain does not check the claim: any node can use any name, and one party can use several.
+type Owner struct {
+	// Name Empty for the members without a claim that this node knows.
+	Name string `json:"name"`
+
+	// Online The number of its members that are online.
+	Online      int    `json:"online"`
+	OnlineStake Amount `json:"onlineStake"`
+
+	// Share Percent of the total, with four decimals.
+	//
+	// Example: 25.0000
+	Share string `json:"share"`
+	Stake Amount `json:"stake"`
+
+	// Validators The number of its members.
+	Validators int `json:"validators"`
+}
+
 // Params The parameters of a chain, as in its genesis file; amounts are numbers of base units here. A chain of protocol 1 has no `staking`.
 type Params = chain.Params
 
@@ -490,12 +518,21 @@ type Payout struct {
 // Peer defines model for Peer.
 type Peer struct {
 	// Address Its multiaddr.
-	Address        string  `json:"address"`
+	Address string `json:"address"`
+
+	// Announced The `HOST:PORT` that it announces (`--announce`). Absent if it announces none.
+	Announced      string  `json:"announced,omitempty"`
 	ConnectedSince Time    `json:"connectedSince"`
 	Direction      string  `json:"direction"`
 	Height         uint64  `json:"height"`
 	LatencyMs      float64 `json:"latencyMs"`
-	PeerID         string  `json:"peerID"`
+
+	// Owner The owner that it claims (`--owner`); the chain does not check it. Absent if it claims none.
+	Owner  string `json:"owner,omitempty"`
+	PeerID string `json:"peerID"`
+
+	// Relayed The connection goes through another peer, because neither side can dial the other. Absent if it is direct.
+	Relayed bool `json:"relayed,omitempty"`
 
 	// Validator The address of the validator it is; empty if it is none.
 	Validator string `json:"validator"`
@@ -767,7 +804,10 @@ type Validator struct {
 	Note string `json:"note,omitempty"`
 
 	// Online This node has heard a message signed by it lately; outside of the set: its node is connected to this one.
-	Online  bool      `json:"online"`
+	Online bool `json:"online"`
+
+	// Owner The owner that its node last claimed (`--owner`); the chain does not check it. Absent if this node knows no claim.
+	Owner   string    `json:"owner,omitempty"`
 	PeerID  string    `json:"peerID"`
 	PeerKey PublicKey `json:"peerKey"`
 
@@ -790,11 +830,14 @@ type ValidatorKeys = chain.ValidatorKeys
 // Validators defines model for Validators.
 type Validators struct {
 	// CommissionPermille What a forger keeps of the income of its block, the same for all; the rest is for those who staked to it. Absent from older nodes.
-	CommissionPermille *uint64     `json:"commissionPermille,omitempty"`
-	Height             uint64      `json:"height"`
-	SetHash            Hash        `json:"setHash"`
-	TotalStake         Amount      `json:"totalStake"`
-	Validators         []Validator `json:"validators"`
+	CommissionPermille *uint64 `json:"commissionPermille,omitempty"`
+	Height             uint64  `json:"height"`
+
+	// Owners The members of the set by owner, largest stake first. Absent if no member claims an owner.
+	Owners     []Owner     `json:"owners,omitempty"`
+	SetHash    Hash        `json:"setHash"`
+	TotalStake Amount      `json:"totalStake"`
+	Validators []Validator `json:"validators"`
 }
 
 // Vote defines model for Vote.
