@@ -66,6 +66,7 @@ var Table = map[string]Rule{
 	"node/textfile":     {Sequential: true},
 	"node/chain":        {May: []string{"node/textfile"}, Sequential: true},
 	"node/keys":         {May: []string{"node/textfile"}},
+	"node/invitation":   {May: []string{"node/chain", "node/keys", "node/textfile"}, Sequential: true, Never: servers},
 	"node/stake":        {May: []string{"node/chain", "node/keys"}, Pure: true, Integers: true, Sequential: true},
 	"node/consensus":    {May: []string{"node/chain", "node/keys", "node/stake"}, Pure: true, Integers: true, Sequential: true},
 	"node/ledger":       {May: []string{"node/chain", "node/keys", "node/stake", "node/ledger/tree"}, Pure: true, Integers: true, Sequential: true},

@@ -1,0 +1,153 @@
+// Package invitation reads and writes the files that the owners of a chain exchange: the invitation, a ConfigMap with all that a new
+// node needs to join, and the identity file, with which an owner takes part in a genesis. Neither holds a secret.
+package invitation
+
+import (
+	"bytes"
+	"cmp"
+	"encoding/hex"
+	"errors"
+	"fmt"
+	"regexp"
+	"strconv"
+	"strings"
+
+	"go.yaml.in/yaml/v3"
+
+	"github.com/posnet/posnet/node/chain"
+	"github.com/posnet/posnet/node/textfile"
+)
+
+// The keys of an invitation's data. The last two are also names of files in a node's --live-dir, with the same format.
+const (
+	GenesisKey = "genesis.json"
+	TrustedKey = "trusted-block"
+	PeersKey   = "peers"
+)
+
+// MaxBytes is the size limit of an invitation: kubectl may print the genesis twice, once in an annotation.
+const MaxBytes = 4 * chain.MaxGenesisBytes
+
+// ReasonTooOld is the reason in GET /node of a node that cannot join because no peer has its trusted block any more.
+const ReasonTooOld = "TrustedBlockTooOld"
+
+// Invitation is what a node needs to join a chain.
+type Invitation struct {
+	Name        string // of the ConfigMap; empty after [FromData]
+	Genesis     *chain.Genesis
+	GenesisJSON []byte   // as [chain.Genesis.MarshalFile] writes it; [Invitation.Marshal] does not need it
+	Trusted     *Block   // nil: the node starts from the genesis
+	Peers       []string // as --peers takes them
+}
+
+// Block names a final block.
+type Block struct {
+	Height uint64     `json:"height"`
+	Hash   chain.Hash `json:"hash"`
+}
+
+// String returns "HEIGHT HASH".
+func (b Block) String() string { return fmt.Sprintf("%d %s", b.Height, b.Hash) }
+
+// ParseBlock reads "HEIGHT HASH".
+func ParseBlock(text string) (_ *Block, err error) {
+	b := &Block{}
+	height, hash, _ := strings.Cut(strings.Join(strings.Fields(text), " "), " ")
+	if b.Height, err = strconv.ParseUint(height, 10, 64); err == nil {
+		err = b.Hash.UnmarshalText([]byte(hash))
+	}
+	if err != nil || b.Height == 0 || b.Hash.IsZero() {
+		return nil, fmt.Errorf("%s is not the height and the hash of a block, with a space between", textfile.Quote(text))
+	}
+	return b, nil
+}
+
+// Fingerprint is what people compare by phone, such as 3f9c-81aa-04d2-77be-19f0: 80 bits of a hash of the genesis hash and the trusted
+// block. It does not cover the name or the peers, which prove themselves and may be edited.
+func (i *Invitation) Fingerprint() string {
+	genesis, block := i.Genesis.Hash(), cmp.Or(i.Trusted, &Block{})
+	sum := chain.Sum(bytes.Join([][]byte{[]byte("posnet/invitation/v1"), genesis[:], chain.Uint64(block.Height), block.Hash[:]}, nil))
+	s := hex.EncodeToString(sum[:10])
+	return strings.Join([]string{s[:4], s[4:8], s[8:12], s[12:16], s[16:]}, "-")
+}
+
+var namePattern = regexp.MustCompile(`^[a-z0-9]([a-z0-9-]*[a-z0-9])?(\.[a-z0-9]([a-z0-9-]*[a-z0-9])?)*$`)
+
+// Marshal returns the file. Without a name, it takes the chain ID up to its first dot. The genesis comes last, so that a file that was cut
+// off anywhere is refused.
+func (i *Invitation) Marshal() ([]byte, error) {
+	name, _, _ := strings.Cut(i.Genesis.ChainID, ".")
+	if name = cmp.Or(i.Name, strings.TrimRight(name, "-")); len(name) > 253 || !namePattern.MatchString(name) {
+		return nil, fmt.Errorf("%s is not a name for a ConfigMap: use lower-case letters, digits and inner dashes", textfile.Quote(name))
+	}
+	genesis, err := i.Genesis.MarshalFile()
+	if err != nil {
+		return nil, err
+	}
+	file := fmt.Appendf(nil, "# An invitation to a posnet chain. Check its fingerprint with: posnet genesis show FILE\n"+
+		"apiVersion: v1\nkind: ConfigMap\nmetadata:\n  name: %q\ndata:\n", name)
+	if i.Trusted != nil {
+		file = fmt.Appendf(file, "  %s: %s\n", TrustedKey, i.Trusted)
+	}
+	const indent = "\n    "
+	file = fmt.Appendf(file, "  %s: |%s\n", PeersKey, strings.Join(append([]string{""}, i.Peers...), indent))
+	file = fmt.Appendf(file, "  %s: |%s%s\n", GenesisKey, indent, strings.ReplaceAll(string(bytes.TrimSpace(genesis)), "\n", indent))
+	_, err = Parse(file)
+	return file, err
+}
+
+// Is reports whether a file, as [textfile.Clean] returned it, is meant as an invitation and not as a genesis.
+func Is(file []byte) bool { return manifestKey.Match(file) }
+
+var manifestKey = regexp.MustCompile(`\b(apiVersion|kind|data)"?\s*:`)
+
+// Parse reads an invitation in YAML or JSON, whatever editor saved it or kubectl printed it. It is the first document in the file.
+func Parse(file []byte) (*Invitation, error) {
+	if file = textfile.Clean(file); len(file) > MaxBytes {
+		return nil, fmt.Errorf("%w: an invitation has at most %d bytes", textfile.ErrTooLarge, MaxBytes)
+	}
+	var m struct {
+		Kind     string
+		Metadata struct{ Name string }
+		Data     map[string]string
+	}
+	// Text that was copied from a mail or a web page is indented with no-break spaces.
+	if err := yaml.Unmarshal(bytes.ReplaceAll(file, []byte("\u00a0"), []byte(" ")), &m); err != nil {
+		return nil, fmt.Errorf("this is not an invitation, or not all of it: %s", strings.Join(strings.Fields(strings.TrimPrefix(err.Error(), "yaml: ")), " "))
+	}
+	switch m.Kind {
+	case "ConfigMap":
+	case "":
+		return nil, errors.New("this is not an invitation, or not all of it: 'kind: ConfigMap' is missing; 'posnet invite' writes one")
+	default:
+		return nil, fmt.Errorf("this is a %s, but an invitation is a ConfigMap; 'posnet invite' writes one", textfile.Quote(m.Kind))
+	}
+	i, err := FromData(m.Data)
+	if err == nil {
+		i.Name = m.Metadata.Name
+	}
+	return i, err
+}
+
+// FromData reads the data of an invitation's ConfigMap. Unknown keys are for newer releases. Errors name the key.
+func FromData(data map[string]string) (_ *Invitation, err error) {
+	i := &Invitation{}
+	if strings.TrimSpace(data[GenesisKey]) == "" {
+		return nil, fmt.Errorf("data has no %s: this is not an invitation, or not all of it", GenesisKey)
+	}
+	if i.Genesis, err = chain.ParseGenesis([]byte(data[GenesisKey])); err == nil {
+		i.GenesisJSON, err = i.Genesis.MarshalFile()
+	}
+	if err != nil {
+		return nil, fmt.Errorf("%s: %w", GenesisKey, err)
+	}
+	if text := strings.TrimSpace(data[TrustedKey]); text != "" {
+		if i.Trusted, err = ParseBlock(text); err != nil {
+			return nil, fmt.Errorf("%s: %w", TrustedKey, err)
+		}
+	}
+	if i.Peers, err = parsePeers(data[PeersKey]); err != nil {
+		return nil, fmt.Errorf("%s: %w", PeersKey, err)
+	}
+	return i, nil
+}
