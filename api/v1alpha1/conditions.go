@@ -99,6 +99,13 @@ const (
 	ReasonVolumeCannotGrow      = "VolumeCannotGrow"
 	ReasonTreasuryEmpty         = "TreasuryEmpty"
 	ReasonUpgradeRefused        = "UpgradeRefused"
+	ReasonInvitationInvalid     = "InvitationInvalid"
+	ReasonInvitationMismatch    = "InvitationMismatch"
+	ReasonInvitationTooOld      = "InvitationTooOld"
+
+	// Progressing, on a chain of several owners. WaitingForAddress becomes Degraded after five minutes.
+	ReasonWaitingForInvitation = "WaitingForInvitation"
+	ReasonWaitingForAddress    = "WaitingForAddress"
 
 	// FaultTolerant.
 	ReasonLargestValidatorCritical = "HeaviestValidatorStops"

@@ -21,6 +21,7 @@ import (
 // +kubebuilder:validation:XValidation:rule="self.metadata.name.matches('^[a-z]([-a-z0-9]*[a-z0-9])?$')",message="the name of a PoSNetwork is made of lower-case letters, digits and dashes, and starts with a letter: services are named after it"
 // +kubebuilder:validation:XValidation:rule="!has(self.spec.chainID) || (has(oldSelf.spec.chainID) ? self.spec.chainID == oldSelf.spec.chainID : has(oldSelf.status.chainID) && self.spec.chainID == oldSelf.status.chainID)",message="chainID is part of the genesis and cannot change: make a new PoSNetwork for a new chain",fieldPath=".spec.chainID"
 // +kubebuilder:validation:XValidation:rule="has(self.spec.chainID) || !has(oldSelf.spec.chainID) || oldSelf.spec.chainID.startsWith(self.metadata.name + '.')",message="chainID is part of the genesis and cannot change: make a new PoSNetwork for a new chain",fieldPath=".spec.chainID"
+// +kubebuilder:validation:XValidation:rule="!has(self.spec.join) || self.spec.join.invitation != self.metadata.name + '-genesis'",message="this ConfigMap is the operator's own: give the invitation another name",fieldPath=".spec.join.invitation"
 type PoSNetwork struct {
 	metav1.TypeMeta   `json:",inline"`
 	metav1.ObjectMeta `json:"metadata,omitempty"`
@@ -46,6 +47,9 @@ type PoSNetworkList struct {
 //
 // +kubebuilder:validation:XValidation:rule="(has(self.allocations) ? size(self.allocations) : 0) == (has(oldSelf.allocations) ? size(oldSelf.allocations) : 0)",message="allocations are opening balances of the genesis and cannot change: send a transfer instead",fieldPath=".allocations"
 // +kubebuilder:validation:XValidation:rule="has(self.validators.keysSecretRef) == has(oldSelf.validators.keysSecretRef) && (!has(self.validators.keysSecretRef) || self.validators.keysSecretRef == oldSelf.validators.keysSecretRef)",message="keysSecretRef cannot change after creation: the genesis holds the keys it brought",fieldPath=".validators"
+// +kubebuilder:validation:XValidation:rule="has(self.join) || has(self.peering) || double(self.validators.stake) > 0.0 || (has(self.validators.overrides) && self.validators.overrides.exists(o, double(o.stake) > 0.0))",message="at least one validator needs stake: otherwise no validator can forge the first block",fieldPath=".validators"
+// +kubebuilder:validation:XValidation:rule="has(self.join) == has(oldSelf.join)",message="join cannot change after creation: delete the PoSNetwork and create it again",fieldPath=".join"
+// +kubebuilder:validation:XValidation:rule="!has(self.join) || !(has(self.chainID) || self.faucet.enabled || (has(self.allocations) && size(self.allocations) > 0))",message="join excludes chainID, allocations and faucet: the genesis comes from the invitation",fieldPath=".join"
 type PoSNetworkSpec struct {
 	// image is the container image of the nodes.
 	// +kubebuilder:default={}
@@ -57,6 +61,19 @@ type PoSNetworkSpec struct {
 	// +kubebuilder:validation:MaxLength=63
 	// +kubebuilder:validation:Pattern=`^[a-z0-9]([a-z0-9.-]{0,61}[a-z0-9])?$`
 	ChainID string `json:"chainID,omitempty"`
+
+	// join makes this network one of several owners of a chain. Its genesis comes from an invitation, so params and treasury
+	// are ignored. Set it at creation.
+	Join *JoinSpec `json:"join,omitempty"`
+
+	// peering lets other owners reach some pods, through Services "<name>-peer-<ordinal>" (TCP). A network that only joins needs none.
+	// Changing it restarts nothing.
+	Peering *PeeringSpec `json:"peering,omitempty"`
+
+	// owner is the name under which other nodes list these validators. It is not verified.
+	// +kubebuilder:validation:MaxLength=32
+	// +kubebuilder:validation:Pattern=`^[a-z0-9]([-a-z0-9]*[a-z0-9])?$`
+	Owner string `json:"owner,omitempty"`
 
 	// validators declares the validator pods and their stake.
 	// +kubebuilder:default={}

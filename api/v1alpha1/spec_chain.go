@@ -27,8 +27,6 @@ func (p *POS) UnmarshalJSON(text []byte) error {
 }
 
 // ValidatorsSpec declares the validators.
-//
-// +kubebuilder:validation:XValidation:rule="!has(self.stake) || double(self.stake) > 0.0 || (has(self.overrides) && self.overrides.exists(o, double(o.stake) > 0.0))",message="at least one validator needs stake: otherwise no validator can forge the first block"
 type ValidatorsSpec struct {
 	// replicas is the number of validator pods. Added pods catch up and receive the declared stake. Removed pods leave the validator set
 	// first. Scaling down is refused if the remaining validators would hold 2/3 of the stake or less. Surviving one failure takes at least
@@ -39,7 +37,8 @@ type ValidatorsSpec struct {
 	// +kubebuilder:default=4
 	Replicas *int32 `json:"replicas,omitempty"`
 
-	// stake of each validator in POS, bonded by the treasury. Default "1000".
+	// stake of each validator in POS, bonded by the treasury. With join or peering, "0" leaves the chain to the other owners.
+	// Default "1000".
 	// +kubebuilder:default="1000"
 	Stake POS `json:"stake,omitempty"`
 

@@ -23,6 +23,9 @@ type PoSNetworkStatus struct {
 	// genesisHash identifies the chain, 64 hexadecimal digits. Once set it never changes.
 	GenesisHash string `json:"genesisHash,omitempty"`
 
+	// fingerprint of the invitation in use. Compare it with the one that the inviter sees.
+	Fingerprint string `json:"fingerprint,omitempty"`
+
 	// image the pods of this network are made from.
 	Image string `json:"image,omitempty"`
 
@@ -60,6 +63,10 @@ type PoSNetworkStatus struct {
 	// +listType=map
 	// +listMapKey=ordinal
 	Validators []ValidatorStatus `json:"validators,omitempty"`
+
+	// owners of the chain's validators, if any node has an owner's name.
+	// +listType=atomic
+	Owners []OwnerStatus `json:"owners,omitempty"`
 }
 
 // ProtocolStatus is about versions of the protocol: the rules of a chain, which do not depend on the image alone.

@@ -254,6 +254,21 @@ spec:
                     pattern: ^([A-Za-z0-9_][A-Za-z0-9_.-]{0,127}(@sha256:[a-f0-9]{64})?|sha256:[a-f0-9]{64})$
                     type: string
                 type: object
+              join:
+                description: |-
+                  join makes this network one of several owners of a chain. Its genesis comes from an invitation, so params and treasury
+                  are ignored. Set it at creation.
+                properties:
+                  invitation:
+                    description: |-
+                      invitation is the name of the ConfigMap that `posnet invite` wrote, in this namespace. You can apply it later, and delete it after
+                      the join. A newer one changes only the peers and the trusted block.
+                    maxLength: 253
+                    pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
+                    type: string
+                required:
+                - invitation
+                type: object
               logLevel:
                 default: info
                 description: logLevel of the nodes. Default info. Running nodes apply
@@ -340,6 +355,12 @@ spec:
                     type: object
                     x-kubernetes-map-type: atomic
                 type: object
+              owner:
+                description: owner is the name under which other nodes list these
+                  validators. It is not verified.
+                maxLength: 32
+                pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
+                type: string
               params:
                 default: {}
                 description: |-
@@ -663,6 +684,49 @@ spec:
                 description: paused suspends reconciliation, for manual repairs. The
                   operator only updates the status, and the chain continues.
                 type: boolean
+              peering:
+                description: |-
+                  peering lets other owners reach some pods, through Services "<name>-peer-<ordinal>" (TCP). A network that only joins needs none.
+                  Changing it restarts nothing.
+                properties:
+                  annotations:
+                    additionalProperties:
+                      type: string
+                    description: annotations of the Services. Values can contain "{ordinal}".
+                    maxProperties: 32
+                    type: object
+                  host:
+                    description: |-
+                      host is the name or IP address that others dial, without a port. "{ordinal}" stands for the pod's ordinal. Default: the address of
+                      the load balancer.
+                    maxLength: 253
+                    pattern: ^(([a-z0-9]|\{ordinal\})+([-.]+([a-z0-9]|\{ordinal\})+)*|[0-9a-f]*:[0-9a-f]*:[0-9a-f:]+)$
+                    type: string
+                  pods:
+                    default: 2
+                    description: pods is how many pods get a Service, from ordinal
+                      0. Default 2.
+                    format: int32
+                    maximum: 200
+                    minimum: 1
+                    type: integer
+                  type:
+                    description: type of the Services.
+                    enum:
+                    - LoadBalancer
+                    - NodePort
+                    type: string
+                required:
+                - type
+                type: object
+                x-kubernetes-validations:
+                - fieldPath: .host
+                  message: host is required with NodePort
+                  rule: self.type != 'NodePort' || has(self.host)
+                - fieldPath: .host
+                  message: host needs {ordinal} with several load balancers
+                  rule: self.type != 'LoadBalancer' || !has(self.host) || self.pods
+                    == 1 || self.host.contains('{ordinal}')
               podTemplate:
                 default: {}
                 description: podTemplate adds labels, annotations and environment
@@ -1060,7 +1124,8 @@ spec:
                       rule: self > 0
                   stake:
                     default: "1000"
-                    description: stake of each validator in POS, bonded by the treasury.
+                    description: |-
+                      stake of each validator in POS, bonded by the treasury. With join or peering, "0" leaves the chain to the other owners.
                       Default "1000".
                     maxLength: 20
                     pattern: ^(0|[1-9][0-9]{0,12})(\.[0-9]{1,6})?$
@@ -1078,11 +1143,6 @@ spec:
                     - Report
                     type: string
                 type: object
-                x-kubernetes-validations:
-                - message: 'at least one validator needs stake: otherwise no validator
-                    can forge the first block'
-                  rule: '!has(self.stake) || double(self.stake) > 0.0 || (has(self.overrides)
-                    && self.overrides.exists(o, double(o.stake) > 0.0))'
             type: object
             x-kubernetes-validations:
             - fieldPath: .allocations
@@ -1096,6 +1156,21 @@ spec:
               rule: has(self.validators.keysSecretRef) == has(oldSelf.validators.keysSecretRef)
                 && (!has(self.validators.keysSecretRef) || self.validators.keysSecretRef
                 == oldSelf.validators.keysSecretRef)
+            - fieldPath: .validators
+              message: 'at least one validator needs stake: otherwise no validator
+                can forge the first block'
+              rule: has(self.join) || has(self.peering) || double(self.validators.stake)
+                > 0.0 || (has(self.validators.overrides) && self.validators.overrides.exists(o,
+                double(o.stake) > 0.0))
+            - fieldPath: .join
+              message: 'join cannot change after creation: delete the PoSNetwork and
+                create it again'
+              rule: has(self.join) == has(oldSelf.join)
+            - fieldPath: .join
+              message: 'join excludes chainID, allocations and faucet: the genesis
+                comes from the invitation'
+              rule: '!has(self.join) || !(has(self.chainID) || self.faucet.enabled
+                || (has(self.allocations) && size(self.allocations) > 0))'
           status:
             default:
               observedGeneration: -1
@@ -1171,6 +1246,10 @@ spec:
                 description: defaultImage is the image that the operator ran when
                   the network was created. Operator upgrades do not change it.
                 type: string
+              fingerprint:
+                description: fingerprint of the invitation in use. Compare it with
+                  the one that the inviter sees.
+                type: string
               genesisHash:
                 description: genesisHash identifies the chain, 64 hexadecimal digits.
                   Once set it never changes.
@@ -1204,6 +1283,34 @@ spec:
                 x-kubernetes-validations:
                 - message: an amount is at least 0
                   rule: double(self) >= 0.0
+              owners:
+                description: owners of the chain's validators, if any node has an
+                  owner's name.
+                items:
+                  description: OwnerStatus is one owner of validators.
+                  properties:
+                    name:
+                      description: name that its nodes claim; empty for validators
+                        without one.
+                      type: string
+                    online:
+                      description: online is how many of them are online.
+                      format: int32
+                      type: integer
+                    share:
+                      description: share of all stake in percent.
+                      type: string
+                    validators:
+                      description: validators that it has in the set.
+                      format: int32
+                      type: integer
+                  required:
+                  - online
+                  - share
+                  - validators
+                  type: object
+                type: array
+                x-kubernetes-list-type: atomic
               protocol:
                 description: protocol is the version of the chain's rules, and whether
                   a newer one is available. It is refreshed with height.
@@ -1313,6 +1420,11 @@ spec:
             for a new chain'
           rule: has(self.spec.chainID) || !has(oldSelf.spec.chainID) || oldSelf.spec.chainID.startsWith(self.metadata.name
             + '.')
+        - fieldPath: .spec.join.invitation
+          message: 'this ConfigMap is the operator''s own: give the invitation another
+            name'
+          rule: '!has(self.spec.join) || self.spec.join.invitation != self.metadata.name
+            + ''-genesis'''
     served: true
     storage: true
     subresources:

@@ -1,0 +1,51 @@
+package v1alpha1
+
+// JoinSpec names the chain that a network joins.
+type JoinSpec struct {
+	// invitation is the name of the ConfigMap that `posnet invite` wrote, in this namespace. You can apply it later, and delete it after
+	// the join. A newer one changes only the peers and the trusted block.
+	// +kubebuilder:validation:MaxLength=253
+	// +kubebuilder:validation:Pattern=`^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$`
+	Invitation string `json:"invitation"`
+}
+
+// PeeringSpec is how the nodes of other owners reach this network.
+//
+// +kubebuilder:validation:XValidation:rule="self.type != 'NodePort' || has(self.host)",message="host is required with NodePort",fieldPath=".host"
+// +kubebuilder:validation:XValidation:rule="self.type != 'LoadBalancer' || !has(self.host) || self.pods == 1 || self.host.contains('{ordinal}')",message="host needs {ordinal} with several load balancers",fieldPath=".host"
+type PeeringSpec struct {
+	// type of the Services.
+	// +kubebuilder:validation:Enum=LoadBalancer;NodePort
+	Type string `json:"type"`
+
+	// pods is how many pods get a Service, from ordinal 0. Default 2.
+	// +kubebuilder:validation:Minimum=1
+	// +kubebuilder:validation:Maximum=200
+	// +kubebuilder:default=2
+	Pods int32 `json:"pods,omitempty"`
+
+	// host is the name or IP address that others dial, without a port. "{ordinal}" stands for the pod's ordinal. Default: the address of
+	// the load balancer.
+	// +kubebuilder:validation:MaxLength=253
+	// +kubebuilder:validation:Pattern=`^(([a-z0-9]|\{ordinal\})+([-.]+([a-z0-9]|\{ordinal\})+)*|[0-9a-f]*:[0-9a-f]*:[0-9a-f:]+)$`
+	Host string `json:"host,omitempty"`
+
+	// annotations of the Services. Values can contain "{ordinal}".
+	// +kubebuilder:validation:MaxProperties=32
+	Annotations map[string]string `json:"annotations,omitempty"`
+}
+
+// OwnerStatus is one owner of validators.
+type OwnerStatus struct {
+	// name that its nodes claim; empty for validators without one.
+	Name string `json:"name,omitempty"`
+
+	// share of all stake in percent.
+	Share string `json:"share"`
+
+	// validators that it has in the set.
+	Validators int32 `json:"validators"`
+
+	// online is how many of them are online.
+	Online int32 `json:"online"`
+}
