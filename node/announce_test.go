@@ -42,7 +42,7 @@ func publish(t *testing.T, to *atomic.Int64) string {
 	return l.Addr().String()
 }
 
-func TestANodeBehindAPublishedPortIsDialledWhereItAnnounces(t *testing.T) {
+func TestANodeBehindAPublishedPortReportsBothAndStaysReachableForNeighbours(t *testing.T) {
 	t.Parallel()
 	var inside atomic.Int64
 	outside := publish(t, &inside)
@@ -60,14 +60,15 @@ func TestANodeBehindAPublishedPortIsDialledWhereItAnnounces(t *testing.T) {
 	inside.Store(int64(network.nodes[0].ports.Peer))
 	var told api.Node
 	network.get(0, "node", &told)
-	if fmt.Sprint(told.P2pPort) != port || !slices.Equal(told.Addresses, []string{"127.0.0.9"}) {
-		t.Errorf("it reports port %d at %v, not %s", told.P2pPort, told.Addresses, outside)
+	if fmt.Sprint(told.P2pPort) != port || told.Announced != outside || !slices.Equal(told.Addresses, []string{"127.0.0.9", "127.0.0.1"}) ||
+		told.ListenPort != network.nodes[0].ports.Peer {
+		t.Errorf("it announces %s, and reports %+v", outside, told)
 	}
 	network.start(1)
 	network.transfer(1, 1) // needs the votes of both
-	var others api.Peers
-	network.get(1, "peers", &others)
-	if len(others.Peers) != 1 || others.Peers[0].Address != "/ip4/127.0.0.9/tcp/"+port {
-		t.Errorf("the other reached it elsewhere: %+v", others.Peers)
-	}
+	network.eventually("the other has the announced address", func() bool {
+		var others api.Peers
+		network.get(1, "peers", &others)
+		return len(others.Peers) == 1 && others.Peers[0].Announced == outside
+	})
 }

@@ -49,16 +49,18 @@ type Config struct {
 	// DebugAddress serves profiles and the log level; loopback only, since
 	// profiles show memory and memory holds keys. Empty: off.
 	DebugAddress string
-	// Peers are seeds, as host:apiPort. A name means all its addresses.
+	// Peers are seeds, as host:apiPort or /dns/HOST/tcp/PORT/p2p/ID ([gossip.CheckSeed]). A name means all its addresses.
 	Peers []string
 	// PeerService is an address, as host:apiPort, that leads to any node of the network, such as that of a Kubernetes Service. The node looks
 	// for peers there while it has too few. Empty: none.
 	PeerService string
 	// Addresses are those under which other nodes reach this one, as it reports them. Empty: those it listens on.
 	Addresses []netip.Addr
-	// Announce is the host:port under which other nodes reach the port for peers, where that differs from Addresses and PeerPort: behind
-	// published ports, NAT or a load balancer. Empty: Addresses and PeerPort.
+	// Announce is the host:port under which other nodes reach the port for peers, in addition to Addresses and PeerPort: behind
+	// published ports, NAT or a load balancer. Empty: none.
 	Announce string
+	// Owner is the name of the node's owner, which it reports to peers and clients ([gossip.CheckOwner]): a claim, no rule of the chain. Empty: none.
+	Owner string
 	// TrustHeight and TrustHash are the height and the hash, in hexadecimal, of a block from a trusted source, such as another node of the
 	// same owner. With them a node without a state downloads that of a recent height from its peers, verified from this block on,
 	// instead of executing all blocks since the genesis; it then has no blocks of lower heights. A node with a state keeps it, and ends
@@ -169,19 +171,14 @@ func (c *Config) Check() error {
 		return fmt.Errorf("--peer-service %q is not host:port, the port being the API's (8050): %w", c.PeerService, err)
 	}
 	for _, s := range c.Peers {
-		if _, _, err := net.SplitHostPort(s); err != nil {
-			return fmt.Errorf("--peers %q is not host:port, the port being the API's (8050): %w", s, err)
+		if err := gossip.CheckSeed(s); err != nil {
+			return fmt.Errorf("--peers %w", err)
 		}
 	}
-	return nil
-}
-
-// advertisedPort is the port under which other nodes reach the port for peers.
-func (c *Config) advertisedPort(listens int) int {
-	if _, port, err := gossip.ParseAnnounced(c.Announce); err == nil {
-		return port
+	if err := gossip.CheckOwner(c.Owner); err != nil {
+		return fmt.Errorf("--owner %w", err)
 	}
-	return listens
+	return nil
 }
 
 // DiskSpace returns the size of the files below a directory, the free space, and the size of the file system, in bytes.

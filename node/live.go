@@ -1,6 +1,7 @@
 package node
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -12,6 +13,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/posnet/posnet/node/gossip"
 	"github.com/posnet/posnet/node/replica"
 	"github.com/posnet/posnet/node/snapshot"
 	"github.com/posnet/posnet/node/telemetry"
@@ -20,8 +22,9 @@ import (
 
 const (
 	reloadInterval = 2 * time.Second // between two checks of the files
-	maxLiveBytes   = 4 << 10         // of the file of a setting
-	maxTokenBytes  = 64 << 10        // of the file of the API's tokens
+	maxLiveBytes   = 64 << 10        // of the file of a setting, which may have a line for each pod
+	maxLivePeers   = 256
+	maxTokenBytes  = 64 << 10 // of the file of the API's tokens
 )
 
 // liveSettings are the settings that may change while a node runs. They begin with the values of [Config], which files then override.
@@ -32,6 +35,9 @@ type liveSettings struct {
 	trusted    atomic.Pointer[snapshot.Trust]  // the block that may replace the node's state; nil: none
 	upgrade    atomic.Pointer[replica.Upgrade] // the version of the protocol that the node votes for
 	register   atomic.Bool                     // register the account as a validator
+	peers      atomic.Pointer[[]string]        // seeds, in addition to those of the flag
+	announce   atomic.Pointer[string]          // host:port, or empty
+	owner      atomic.Pointer[string]          // or empty
 	apiTokens  apiTokens                       // without any, the API asks for none
 
 	log   *slog.Logger
@@ -60,6 +66,9 @@ func newLiveSettings(cfg *Config) (*liveSettings, error) {
 	l.keepBlocks.Store(cfg.KeepBlocks)
 	l.diskSize.Store(cfg.DiskBytes)
 	l.register.Store(cfg.Register)
+	l.peers.Store(new([]string))
+	l.announce.Store(new(cfg.Announce))
+	l.owner.Store(new(cfg.Owner))
 	trust, bad := cfg.trust()
 	upgrade, err := ParseUpgrade(cfg.Upgrade)
 	if err = errors.Join(bad, err); err != nil {
@@ -84,6 +93,14 @@ func newLiveSettings(cfg *Config) (*liveSettings, error) {
 				return &u, err
 			}),
 			newLiveFile("register", l.register.Load, l.register.Store, strconv.ParseBool),
+			newLiveFile("peers", l.peers.Load, l.peers.Store, parsePeers),
+			newLiveFile("announce", l.announce.Load, l.announce.Store, func(value string) (*string, error) {
+				own, err := parseAnnounce(value, cfg.Ordinal)
+				return new(cmp.Or(own, cfg.Announce)), err
+			}),
+			newLiveFile("owner", l.owner.Load, l.owner.Store, func(value string) (*string, error) {
+				return new(cmp.Or(value, cfg.Owner)), gossip.CheckOwner(value)
+			}),
 			newLiveFile("log-level", cfg.Log.Level.Level, cfg.Log.Level.Set, telemetry.ParseLevel),
 		}
 	}
@@ -166,6 +183,44 @@ func (f *liveFile) load() (changed bool, err error) {
 		err = f.set(string(text))
 	}
 	return true, err
+}
+
+// parsePeers reads seeds, one a line.
+func parsePeers(text string) (*[]string, error) {
+	seeds := strings.Fields(text)
+	if len(seeds) > maxLivePeers {
+		return nil, fmt.Errorf("%d peers are too many: list at most %d", len(seeds), maxLivePeers)
+	}
+	for _, seed := range seeds {
+		if err := gossip.CheckSeed(seed); err != nil {
+			return nil, err
+		}
+	}
+	return &seeds, nil
+}
+
+// parseAnnounce returns the address of one node from lines "ORDINAL HOST:PORT", or from a single "HOST:PORT"; "" if it has none.
+func parseAnnounce(text string, ordinal uint64) (own string, err error) {
+	for line := range strings.Lines(text) {
+		switch fields := strings.Fields(line); {
+		case len(fields) == 0:
+		case fields[0] == text:
+			own = text
+		case len(fields) != 2 || strings.Trim(fields[0], "0123456789") != "":
+			return "", fmt.Errorf("%q is not ORDINAL HOST:PORT", strings.TrimSpace(line))
+		case fields[0] == strconv.FormatUint(ordinal, 10):
+			own = fields[1]
+		}
+	}
+	if own != "" {
+		_, _, err = gossip.ParseAnnounced(own)
+	}
+	return own, err
+}
+
+// forPeers returns the settings of the network of peers.
+func (l *liveSettings) forPeers() gossip.Settings {
+	return gossip.Settings{Seeds: *l.peers.Load(), Announce: *l.announce.Load(), Owner: *l.owner.Load()}
 }
 
 // wantsUpgrade returns the version of the protocol that the node votes for now, and from which height on.

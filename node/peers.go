@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"math"
+	"path/filepath"
 	"sync"
 	"time"
 
@@ -12,12 +13,22 @@ import (
 	"github.com/posnet/posnet/node/gossip"
 	"github.com/posnet/posnet/node/replica"
 	"github.com/posnet/posnet/node/stake"
+	"github.com/posnet/posnet/node/textfile"
 )
+
+// knownPeersFile has the peers that were connected, in the data directory. It may be deleted at any time.
+const knownPeersFile = "peers.json"
 
 // peersConfig is the configuration of the network that all stages share.
 func (p *process) peersConfig(g *chain.Genesis) gossip.Config {
+	file := filepath.Join(p.cfg.DataDir, knownPeersFile)
+	known, err := textfile.Read(file, gossip.MaxKnownPeersBytes)
+	if ignoreMissing(err) != nil {
+		p.log.Warn("known peers ignored", "error", err)
+	}
 	return gossip.Config{
-		Key: p.identity.Peer, Genesis: g.Hash(), ListenIP: p.cfg.IP, Port: p.cfg.PeerPort, Announce: p.cfg.Announce, Seeds: p.cfg.Peers, Service: p.cfg.PeerService,
+		Key: p.identity.Peer, Genesis: g.Hash(), ListenIP: p.cfg.IP, Port: p.cfg.PeerPort, Seeds: p.cfg.Peers, Service: p.cfg.PeerService, Live: p.live.forPeers,
+		KnownPeers: known, SaveKnownPeers: func(b []byte) error { return writeDurably(file, b) },
 		Log: p.log, Metrics: p.metrics.Peers,
 	}
 }

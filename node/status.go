@@ -1,10 +1,12 @@
 package node
 
 import (
+	"cmp"
 	"fmt"
 	"time"
 
 	"github.com/posnet/posnet/node/chain"
+	"github.com/posnet/posnet/node/gossip"
 	"github.com/posnet/posnet/node/httpapi"
 	"github.com/posnet/posnet/node/httpapi/api"
 	"github.com/posnet/posnet/node/replica"
@@ -27,9 +29,12 @@ func (b backend) Chain() httpapi.Chain {
 // Node implements httpapi.Backend.
 func (b backend) Node() api.Node {
 	id := &b.identity.Public
+	settings := b.live.forPeers()
+	_, announcedPort, _ := gossip.ParseAnnounced(settings.Announce) // 0 without one
 	info := api.Node{
 		Version: telemetry.Build().Version, State: httpapi.AwaitingGenesis, NetworkUID: id.NetworkUID, Ordinal: id.Ordinal, Address: id.Address,
-		ConsensusKey: id.Keys.Consensus, VrfKey: id.Keys.VRF, PeerKey: id.Keys.Peer, PeerID: b.peerID, P2pPort: b.cfg.advertisedPort(b.cfg.PeerPort),
+		ConsensusKey: id.Keys.Consensus, VrfKey: id.Keys.VRF, PeerKey: id.Keys.Peer, PeerID: b.peerID, P2pPort: cmp.Or(announcedPort, b.cfg.PeerPort),
+		ListenPort: b.cfg.PeerPort, Announced: settings.Announce, Owner: settings.Owner,
 		Protocol: &api.Protocol{Known: chain.HeaderVersion}, Signed: new(uint64),
 	}
 	c := b.chain.Load()
@@ -54,7 +59,7 @@ func (b backend) Node() api.Node {
 	if i, ok := v.Set.Index(id.Address); ok {
 		info.Stake = api.Units(v.Set.At(i).Stake)
 	}
-	info.P2pPort, info.FirstHeight = b.cfg.advertisedPort(c.net.Port()), c.store.Base()
+	info.P2pPort, info.ListenPort, info.FirstHeight = cmp.Or(announcedPort, c.net.Port()), c.net.Port(), c.store.Base()
 	*info.Signed = c.signedBlocks.Load()
 	if u := c.pruner.Usage(); u != nil {
 		info.Disk = &api.Disk{UsedBytes: u.Used, SizeBytes: u.Size, FreeBytes: u.Free}
@@ -62,11 +67,7 @@ func (b backend) Node() api.Node {
 			info.Disk.FullInSeconds = new(uint64(u.FullIn / time.Second))
 		}
 	}
-	addresses := b.cfg.Addresses
-	if len(addresses) == 0 || b.cfg.Announce != "" {
-		addresses = c.net.ListenIPs()
-	}
-	for _, a := range addresses {
+	for _, a := range c.net.IPs(b.cfg.Addresses) {
 		info.Addresses = append(info.Addresses, a.String())
 	}
 	info.Warnings = *c.warnings.Load()

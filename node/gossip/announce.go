@@ -23,23 +23,28 @@ const announceInterval = 30 * time.Second
 
 // announced is where peers reach a node, when that is not where it listens: behind published ports, NAT or a load balancer.
 type announced struct {
-	host string
-	port int
-	ips  atomic.Pointer[[]netip.Addr] // none before a name was found
+	live  func() Settings
+	found atomic.Pointer[resolvedName] // nil before a name was found
 }
 
-// ParseAnnounced reads what [Config.Announce] may be.
+type resolvedName struct {
+	name string
+	ips  []netip.Addr
+}
+
+// ParseAnnounced reads what [Settings.Announce] may be.
 func ParseAnnounced(text string) (host string, port int, err error) {
 	host, portText, err := net.SplitHostPort(text)
 	if err != nil {
 		return "", 0, errors.New("write HOST:PORT, where others reach this node's port for peers, such as node.example.org:8010 or [2001:db8::7]:8010")
 	}
-	if port, err = strconv.Atoi(portText); err != nil || port < 1 || port > 65535 {
+	number, err := strconv.ParseUint(portText, 10, 16)
+	if port = int(number); err != nil || port == 0 {
 		return "", 0, fmt.Errorf("%q is not a port: use 1 to 65535", portText)
 	}
 	ip, err := netip.ParseAddr(host)
 	switch {
-	case err == nil && !dialable(tcpAddr(ip.Unmap(), port), true):
+	case err == nil && (ip.Zone() != "" || !dialable(tcpAddr(ip.Unmap(), port), true)):
 		return "", 0, fmt.Errorf("others cannot connect to %s: give the one address, or the name, under which they reach this node", host)
 	case err != nil && !isHostName(host):
 		return "", 0, fmt.Errorf("%q is neither an IP address nor the name of a host", host)
@@ -54,81 +59,70 @@ func isHostName(name string) bool {
 	return len(name) <= 253 && hostName.MatchString(name) && strings.ContainsFunc(name, unicode.IsLetter)
 }
 
-func newAnnounced(text string) (*announced, error) {
-	if text == "" {
-		return nil, nil
-	}
-	host, port, err := ParseAnnounced(text)
-	if err != nil {
-		return nil, fmt.Errorf("gossip: announce %q: %w", text, err)
-	}
-	a := &announced{host: host, port: port}
-	a.ips.Store(&[]netip.Addr{})
-	if ip, err := netip.ParseAddr(host); err == nil {
-		a.ips.Store(&[]netip.Addr{ip.Unmap()})
-	}
-	return a, nil
-}
-
-// addrs replaces the addresses that a host reports to its peers; without an announcement they stay.
+// addrs puts the announced addresses before those at which a host listens. It reports them all to its peers.
 func (a *announced) addrs(listens []ma.Multiaddr) []ma.Multiaddr {
-	if a == nil {
-		return listens
+	host, port, _ := net.SplitHostPort(a.live().Announce) // empty without one
+	number, _ := strconv.Atoi(port)
+	var ips []netip.Addr
+	if ip, err := netip.ParseAddr(host); err == nil {
+		ips = []netip.Addr{ip}
+	} else if found := a.found.Load(); found != nil && found.name == host {
+		ips = found.ips
 	}
 	var out []ma.Multiaddr
-	for _, ip := range *a.ips.Load() {
-		out = append(out, tcpAddr(ip, a.port), quicAddr(ip, a.port))
+	for _, ip := range ips {
+		out = append(out, tcpAddr(ip.Unmap(), number), quicAddr(ip.Unmap(), number))
 	}
-	return out
+	return append(out, listens...)
 }
 
-// follow looks an announced name up until the network closes. What was found last stays while DNS does not answer.
+// follow looks the announced name up until the network closes. What was found last stays while DNS does not answer.
 func (a *announced) follow(n *Network) {
-	if _, err := netip.ParseAddr(a.host); err == nil {
-		return
-	}
-	logged := ""
-	for {
-		ctx, cancel := context.WithTimeout(n.ctx, resolveTimeout)
-		ips, err := n.cfg.resolve(ctx, "ip", a.host)
-		cancel()
-		wait := announceInterval
-		switch reason := reasonOf(err); {
-		case n.ctx.Err() != nil:
-			return
-		case err == nil:
-			for i := range ips {
-				ips[i] = ips[i].Unmap()
-			}
-			a.ips.Store(&ips)
-			logged = ""
-		default:
-			if len(*a.ips.Load()) == 0 {
-				wait = discoveryInterval
-			}
-			if reason != logged {
-				logged = reason
-				n.log.Warn("announced address not resolved", slog.String("detail", "--announce "+a.host+" "+reason))
-			}
+	var logged string
+	var next time.Time // of the next lookup of the name that was found
+	for running := true; running; running = pause(n.ctx, discoveryInterval) {
+		host, _, _ := net.SplitHostPort(a.live().Announce)
+		if found := a.found.Load(); !isHostName(host) || found != nil && found.name == host && time.Now().Before(next) {
+			continue
 		}
-		if !pause(n.ctx, wait) {
-			return
+		ctx, cancel := context.WithTimeout(n.ctx, resolveTimeout)
+		ips, err := n.cfg.resolve(ctx, "ip", host)
+		cancel()
+		next = time.Now().Add(announceInterval)
+		if detail := "--announce " + host + " " + reasonOf(err); err == nil {
+			a.found.Store(&resolvedName{host, ips})
+			logged = ""
+		} else if detail != logged && n.ctx.Err() == nil {
+			logged = detail
+			n.log.Warn("announced address not resolved", slog.String("detail", detail))
 		}
 	}
 }
 
-// ListenIPs are the addresses at which peers reach this node, those that it announces or else those that it listens on; none before
-// Start. Loopback addresses are left out, unless there is nothing else.
-func (n *Network) ListenIPs() []netip.Addr {
+// ownAddrs are the addresses at which peers reach this node, the announced ones first; none before Start. Loopback addresses are left out,
+// unless they are announced or there is nothing else.
+func (n *Network) ownAddrs() []ma.Multiaddr {
 	h := n.startedHost()
 	if h == nil {
 		return nil
 	}
+	listens := slices.DeleteFunc(slices.Clone(h.Addrs()), func(a ma.Multiaddr) bool { return !dialable(a, n.cfg.listenIP.IsLoopback()) })
+	announced := n.announced.addrs(nil)
+	return append(announced, slices.DeleteFunc(listens, func(a ma.Multiaddr) bool { return ma.Contains(announced, a) })...)
+}
+
+// IPs are those at which peers reach this node: first those that it announces, then those that it listens on, or instead of the latter
+// the given ones.
+func (n *Network) IPs(instead []netip.Addr) []netip.Addr {
+	addrs := n.ownAddrs()
+	if len(instead) > 0 {
+		addrs = n.announced.addrs(nil)
+	}
 	var out []netip.Addr
-	for _, a := range h.Addrs() {
-		if ip := ipOf(a); dialable(a, n.announced != nil || n.cfg.listenIP.IsLoopback()) && !slices.Contains(out, ip) {
+	for _, a := range addrs {
+		if ip := ipOf(a); !slices.Contains(out, ip) && !slices.Contains(instead, ip) {
 			out = append(out, ip)
 		}
 	}
-	return out
+	return append(out, instead...)
 }

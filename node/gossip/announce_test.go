@@ -20,12 +20,12 @@ func TestPeersReceiveTheAddressesOfAnAnnouncedName(t *testing.T) {
 	t.Cleanup(func() { _ = outside.Close() })
 	_, port, _ := net.SplitHostPort(outside.Addr().String())
 	n := start(t, func(c *Config) {
-		c.Announce = "node.example:" + port
+		c.Live = func() Settings { return Settings{Announce: "node.example:" + port} }
 		c.resolve = func(context.Context, string, string) ([]netip.Addr, error) {
 			return []netip.Addr{netip.MustParseAddr("::ffff:127.0.0.9")}, nil
 		}
 	})
-	eventually(t, "the name is looked up", func() bool { return len(n.ListenIPs()) == 1 })
+	eventually(t, "the name is looked up", func() bool { return len(n.IPs(nil)) == 2 })
 	other := connect(t, n)
 	waitConnected(t, n, other)
 	eventually(t, "a peer knows the announced address", func() bool {

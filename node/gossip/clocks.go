@@ -80,7 +80,12 @@ func (n *Network) ClockDifference() string { return n.clocks.difference() }
 
 func (n *Network) compareClocks() {
 	for pause(n.ctx, clockInterval) {
-		from := n.discovery.seedAddresses()
+		var from []string
+		for _, t := range n.discovery.seedAddresses() {
+			if t.id == "" { // the others have no API
+				from = append(from, t.String())
+			}
+		}
 		if n.cfg.Service != "" {
 			from = append(from, n.cfg.Service)
 		}

@@ -27,13 +27,14 @@ type Config struct {
 	ListenIP string // an IP; "0.0.0.0" and "::" both mean all addresses, see [listen.IPs]
 	Port     int    // TCP and UDP; 0 takes a free one, see [Network.Port]
 
-	// Announce is the "host:port" that others dial instead of ListenIP and Port; see [ParseAnnounced]. This node looks a name up
-	// regularly. Empty: where it listens.
-	Announce string
-
-	// Seeds are "host:apiPort". Each host name is resolved to all its addresses, and GET /api/v1/node at each address returns
-	// the peer id and port to dial.
+	// Seeds lead to the first peers; see [CheckSeed]. Each host name is resolved to all its addresses, again and again.
 	Seeds []string
+	// Live returns the settings that may change at any time, already checked. It must return at once. nil: there are none.
+	Live func() Settings
+	// KnownPeers is what SaveKnownPeers got last, in an earlier process: the peers that were connected. It is ignored if it is damaged.
+	KnownPeers []byte
+	// SaveKnownPeers stores them atomically, when they have changed. nil: they are not stored.
+	SaveKnownPeers func([]byte) error
 	// Service is one "host:apiPort" behind which any node of the network may answer, another one for each new connection. It
 	// is polled while there are fewer peers than expected, and answers contain the addresses to dial. Empty: there is none.
 	Service string
@@ -68,6 +69,15 @@ type Config struct {
 	resolve      func(ctx context.Context, network, host string) ([]netip.Addr, error)
 }
 
+// Settings are the part of the configuration that may change while the network runs.
+type Settings struct {
+	Seeds []string // in addition to those of [Config]
+	// Announce is a "host:port" at which others reach this node, in addition to where it listens; see [ParseAnnounced]. This node looks a
+	// name up regularly.
+	Announce string
+	Owner    string // that this node claims to have; see [CheckOwner]
+}
+
 // ErrHeld means that exactly this transaction is in the pool already, and so was verified.
 var ErrHeld = errors.New("the pool holds this transaction")
 
@@ -92,8 +102,8 @@ func (c Config) withDefaults() (_ Config, err error) {
 		return c, fmt.Errorf("gossip: listen IP: %w", err)
 	}
 	for _, seed := range c.Seeds {
-		if _, _, err := net.SplitHostPort(seed); err != nil {
-			return c, fmt.Errorf("gossip: seed %q is not host:port: %w", seed, err)
+		if err := CheckSeed(seed); err != nil {
+			return c, fmt.Errorf("gossip: seed %w", err)
 		}
 	}
 	if _, _, err := net.SplitHostPort(c.Service); err != nil && c.Service != "" {
@@ -103,6 +113,9 @@ func (c Config) withDefaults() (_ Config, err error) {
 	c.poolInterval = cmp.Or(c.poolInterval, poolInterval)
 	if c.Prefer == nil {
 		c.Prefer = func(chain.PublicKey) bool { return false }
+	}
+	if c.Live == nil {
+		c.Live = func() Settings { return Settings{} }
 	}
 	c.Log = cmp.Or(c.Log, slog.New(slog.DiscardHandler))
 	if c.Metrics == (telemetry.PeerMetrics{}) {

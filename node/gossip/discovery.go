@@ -13,14 +13,15 @@ import (
 	"github.com/libp2p/go-libp2p/core/peer"
 	"github.com/libp2p/go-libp2p/p2p/net/swarm"
 	"golang.org/x/sync/semaphore"
+
+	"github.com/posnet/posnet/node/chain"
 )
 
 const (
 	discoveryInterval     = time.Second     // between rounds while peers are missing
 	idleDiscoveryInterval = 5 * time.Second // between rounds otherwise
 	discoveryTimeout      = 5 * time.Second
-	maxDials              = 16 // at the same time
-	candidatesPerRound    = 8
+	maxDials              = 16 // of one kind at the same time, and in one round
 	maxCandidates         = 256
 	maxCandidateFailures  = 3               // failed dials before a candidate is deleted
 	maxBackoff            = 5 * time.Second // between two dials of an address, so that new addresses are found soon
@@ -30,16 +31,18 @@ const (
 	serviceBurst    = 25                     // requests before the interval grows
 )
 
-// discovery finds and dials peers: those at the addresses of the seeds, those behind the service, and candidates, which are earlier peers
-// and those that other peers report.
+// discovery finds and dials peers: those at the addresses of the seeds, those behind the service, candidates, which are recent peers
+// and those that other peers report, and known peers, which were connected at some time.
 type discovery struct {
-	net             *Network
-	wake            chan struct{}       // a peer has disconnected
-	dials           *semaphore.Weighted // of seeds and candidates
-	serviceRequests *semaphore.Weighted // with the dials that follow them
+	net              *Network
+	wake             chan struct{}       // a peer has disconnected
+	seedDials, dials *semaphore.Weighted // of seeds, and of candidates
+	slowDials        *semaphore.Weighted // of addresses where often nothing answers
+	serviceRequests  *semaphore.Weighted // with the dials that follow them
 
 	mu         sync.Mutex
 	candidates map[PeerID]*candidate
+	known      map[chain.PublicKey]*knownPeer
 	targets    map[target]*seedState
 	lookups    map[string]lookup // by seed
 }
@@ -60,10 +63,16 @@ type attempts struct {
 func (a *attempts) due(now time.Time) bool { return !a.dialing && !a.next.After(now) }
 
 func newDiscovery(n *Network) *discovery {
-	return &discovery{
-		net: n, wake: make(chan struct{}, 1), dials: semaphore.NewWeighted(maxDials), serviceRequests: semaphore.NewWeighted(maxDials),
-		candidates: map[PeerID]*candidate{}, targets: map[target]*seedState{}, lookups: map[string]lookup{},
+	d := &discovery{
+		net: n, wake: make(chan struct{}, 1), seedDials: semaphore.NewWeighted(maxDials), dials: semaphore.NewWeighted(maxDials),
+		slowDials: semaphore.NewWeighted(maxDials), serviceRequests: semaphore.NewWeighted(maxDials),
+		candidates: map[PeerID]*candidate{}, known: map[chain.PublicKey]*knownPeer{}, targets: map[target]*seedState{}, lookups: map[string]lookup{},
 	}
+	known, err := readKnown(n.cfg.KnownPeers)
+	if maps.Copy(d.known, known); err != nil && n.cfg.KnownPeers != nil {
+		n.log.Warn("known peers ignored", slog.Any("error", err))
+	}
+	return d
 }
 
 // run looks for peers until the network closes. It begins at once: a pod whose address has changed is unreachable until it has
@@ -103,9 +112,12 @@ func (d *discovery) needsPeers() bool {
 func (d *discovery) discoverOnce() {
 	ctx, cancel := context.WithTimeout(d.net.ctx, discoveryTimeout)
 	defer cancel()
+	d.dialCandidates()
+	if d.needsPeers() {
+		d.dialKnown()
+	}
 	d.resolveSeeds(ctx)
 	d.dialSeeds()
-	d.dialCandidates()
 	d.reportSeeds(time.Now())
 }
 
@@ -162,12 +174,12 @@ func (d *discovery) dialService(ctx context.Context) error {
 	return d.net.dial(ctx, info)
 }
 
-// start dials an address in the background, at most maxDials at the same time. The caller holds mu.
-func (d *discovery) start(a *attempts, dial func(context.Context) error) {
+// start dials an address in the background, once it has one of the slots. The caller holds mu.
+func (d *discovery) start(slots *semaphore.Weighted, a *attempts, dial func(context.Context) error) {
 	a.next, a.dialing = time.Now().Add(backoff(a.failures)), true
 	d.net.background(discoveryTimeout, func(ctx context.Context) {
-		if d.dials.Acquire(ctx, 1) == nil {
-			defer d.dials.Release(1)
+		if slots.Acquire(ctx, 1) == nil {
+			defer slots.Release(1)
 		}
 		err := dial(ctx) // also after a timeout, so that the failure is recorded
 		d.mu.Lock()
@@ -182,26 +194,36 @@ func (d *discovery) start(a *attempts, dial func(context.Context) error) {
 	})
 }
 
-// dialCandidates starts the dials of one round, beginning with the candidates that have waited longest. Those that failed too often are
-// deleted.
+// dialCandidates starts the dials of one round. Candidates that failed too often are deleted.
 func (d *discovery) dialCandidates() {
-	if d.net.linkCount() >= d.net.cfg.maxPeers {
-		return
-	}
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	maps.DeleteFunc(d.candidates, func(_ PeerID, c *candidate) bool { return c.failures >= maxCandidateFailures })
 	now := time.Now()
-	var ready []*candidate
+	var ready []pendingDial
 	for id, c := range d.candidates {
-		if c.due(now) && !d.net.isConnected(id) && !d.net.banList.banned(id) {
-			ready = append(ready, c)
+		if c.due(now) && d.net.missing(id) {
+			ready = append(ready, pendingDial{&c.attempts, c.info})
 		}
 	}
-	slices.SortFunc(ready, func(a, b *candidate) int { return a.next.Compare(b.next) })
-	for _, c := range ready[:min(len(ready), candidatesPerRound)] {
-		info := c.info // which may change meanwhile
-		d.start(&c.attempts, func(ctx context.Context) error { return d.net.dial(ctx, info) })
+	d.startRound(d.dials, ready)
+}
+
+type pendingDial struct {
+	*attempts
+	info peer.AddrInfo
+}
+
+// missing reports whether a peer should be dialled: it is neither connected nor banned, and there is room for it.
+func (n *Network) missing(id PeerID) bool {
+	return !n.isConnected(id) && !n.banList.banned(id) && n.linkCount() < n.cfg.maxPeers
+}
+
+// startRound starts up to maxDials of the dials, beginning with those that have waited longest. The caller holds mu.
+func (d *discovery) startRound(slots *semaphore.Weighted, ready []pendingDial) {
+	slices.SortStableFunc(ready, func(a, b pendingDial) int { return a.next.Compare(b.next) })
+	for _, p := range ready[:min(len(ready), maxDials)] {
+		d.start(slots, p.attempts, func(ctx context.Context) error { return d.net.dial(ctx, p.info) })
 	}
 }
 

@@ -2,12 +2,12 @@ package gossip
 
 import (
 	"context"
+	"encoding/binary"
 	"fmt"
 	"log/slog"
 	"math"
 	"net/netip"
 	"os"
-	"strconv"
 	"sync"
 	"time"
 
@@ -111,12 +111,21 @@ func listenOn(h host.Host, ips []netip.Addr, port int) error {
 // tcpPort is the port on which a host listens, or 0.
 func tcpPort(h host.Host) int {
 	for _, a := range h.Network().ListenAddresses() {
-		if p, err := a.ValueForProtocol(ma.P_TCP); err == nil {
-			port, _ := strconv.Atoi(p)
-			return port
+		if isTCP(a) {
+			return int(tcpEndpoint(a).Port())
 		}
 	}
 	return 0
+}
+
+func isTCP(a ma.Multiaddr) bool { return len(a) == 2 && a[1].Code() == ma.P_TCP }
+
+// tcpEndpoint is the IP and port of an address with TCP; not valid for any other.
+func tcpEndpoint(a ma.Multiaddr) netip.AddrPort {
+	if !isTCP(a) {
+		return netip.AddrPort{}
+	}
+	return netip.AddrPortFrom(ipOf(a), binary.BigEndian.Uint16(a[1].RawValue()))
 }
 
 func tcpAddr(ip netip.Addr, port int) ma.Multiaddr {

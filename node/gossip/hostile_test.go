@@ -33,7 +33,7 @@ func connectAttacker(t *testing.T, n *node, prepare func(*attacker)) *attacker {
 	if err != nil {
 		t.Fatal(err)
 	}
-	h, err := newHost(cfg, nil, nil)
+	h, err := newHost(cfg, nil, &announced{live: func() Settings { return Settings{} }})
 	if err != nil {
 		t.Fatal(err)
 	}

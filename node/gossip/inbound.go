@@ -94,6 +94,7 @@ func (l *link) onHello(processID [processIDBytes]byte, conn network.Conn) {
 	if !restarted {
 		return
 	}
+	l.sentClaims.Store("")
 	l.net.background(requestTimeout, func(context.Context) {
 		for _, c := range l.net.host.Network().ConnsToPeer(l.id) {
 			if c.ID() != conn.ID() {

@@ -36,6 +36,7 @@ const (
 type link struct {
 	net       *Network
 	id        PeerID
+	key       chain.PublicKey
 	ctx       context.Context // ends when the peer disconnects
 	cancel    context.CancelFunc
 	announced bool // between OnPeer(true) and OnPeer(false); guarded by net.mu
@@ -48,6 +49,8 @@ type link struct {
 	height         atomic.Uint64
 	base           atomic.Uint64
 	latency        atomic.Int64
+	claims         atomic.Pointer[claims] // nil until the peer has sent them
+	sentClaims     atomic.Value           // the encoded claims of this node that the peer has, as a string
 
 	mu        sync.Mutex
 	in        network.Stream // the peer's consensus stream to this node
@@ -71,6 +74,7 @@ func (n *Network) ensureLink(id PeerID) *link {
 		requests: rate.NewLimiter(requestsPerSecond, requestBurst),
 		mesh:     rate.NewLimiter(meshPerSecond, maxReceiveBurst),
 	}
+	l.key, _ = KeyOf(id) // the gater admits no peer without one
 	l.ctx, l.cancel = context.WithCancel(n.ctx)
 	n.links[id] = l
 	n.wg.Go(l.run)

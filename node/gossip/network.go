@@ -43,7 +43,7 @@ type Network struct {
 	host  host.Host // nil before Start
 	links map[PeerID]*link
 
-	announced    *announced    // nil: where it listens
+	announced    *announced
 	expected     atomic.Int64  // number of peers
 	missingSyncs *rate.Limiter // pool comparisons that a peer's request causes
 	mesh         *mesh
@@ -62,14 +62,11 @@ func New(cfg Config) (*Network, error) {
 		return nil, err
 	}
 	n := &Network{
-		cfg: cfg, log: cfg.Log, protos: protocolsOf(cfg.Genesis),
+		cfg: cfg, log: cfg.Log, protos: protocolsOf(cfg.Genesis), announced: &announced{live: cfg.Live},
 		banList: newBanList(time.Now, maxBanRecords), links: map[PeerID]*link{},
 		seedErrors: seedErrors{log: cfg.Log, of: map[string]*seedError{}}, clocks: clocks{ahead: map[PeerID]clockDifference{}},
 		missingSyncs: rate.NewLimiter(rate.Every(cfg.poolInterval), 1),
 		requestSlots: listen.NewSlots(maxRequests, listen.MaxPerClient(maxRequests)), retrySlots: listen.NewSlots(maxRetries, listen.MaxPerClient(maxRetries)),
-	}
-	if n.announced, err = newAnnounced(cfg.Announce); err != nil {
-		return nil, err
 	}
 	if n.id, err = IDOf(cfg.Key.Public()); err != nil {
 		return nil, err
@@ -109,6 +106,7 @@ func (n *Network) start() error {
 	n.handleStreams(n.protos.consensus, n.acceptConsensus)
 	serve(n, n.protos.pool, maxRequestBytes, n.servePool)
 	serve(n, n.protos.peers, 16, n.servePeers)
+	serve(n, n.protos.claims, maxClaimsBytes, n.serveClaims)
 	n.serveHistory()
 	changes, err := h.EventBus().Subscribe(new(event.EvtPeerConnectednessChanged))
 	if err != nil {
@@ -124,8 +122,10 @@ func (n *Network) start() error {
 	}
 	n.wg.Go(n.mesh.run)
 	n.wg.Go(n.discovery.run)
-	if n.announced != nil {
-		n.wg.Go(func() { n.announced.follow(n) })
+	n.wg.Go(func() { n.announced.follow(n) })
+	n.wg.Go(n.maintainLinks)
+	if n.cfg.SaveKnownPeers != nil {
+		n.wg.Go(n.discovery.saveKnown)
 	}
 	if n.cfg.Service != "" {
 		n.wg.Go(n.discovery.followService)

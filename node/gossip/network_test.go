@@ -34,7 +34,7 @@ func TestANetworkDoesNothingBeforeItsStart(t *testing.T) { // counts goroutines:
 	n.PublishTxs([]byte("tx"))
 	n.Misbehaved(other, OffenceOversized)
 	n.Send(other, FrameVote, nil)
-	if len(n.Peers()) != 0 || n.Port() != 0 || len(n.ListenIPs()) != 0 {
+	if len(n.Peers()) != 0 || n.Port() != 0 || len(n.IPs(nil)) != 0 {
 		t.Error("there is neither a peer nor a port before the start")
 	}
 	if _, err := n.FetchBlocks(t.Context(), other, 1, 1); err == nil {
@@ -61,7 +61,7 @@ func TestANetworkStartsOnceAndClosesInAnyState(t *testing.T) {
 	if first.Start() == nil {
 		t.Error("a network was started twice")
 	}
-	if ips := first.ListenIPs(); len(ips) != 1 || ips[0] != netip.MustParseAddr("127.0.0.1") {
+	if ips := first.IPs(nil); len(ips) != 1 || ips[0] != netip.MustParseAddr("127.0.0.1") {
 		t.Errorf("the second start ended the first: it listens on %v", ips)
 	}
 	cfg := idleConfig(t)

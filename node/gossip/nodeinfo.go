@@ -26,9 +26,10 @@ const (
 
 // identity is what GET /api/v1/node reports: a claim, until a handshake proves the peer id.
 type identity struct {
-	id   PeerID
-	port int          // for peers
-	ips  []netip.Addr // none from nodes of older versions
+	id         PeerID
+	port       int          // for peers
+	listenPort int          // where that is not the port that it announces; else 0
+	ips        []netip.Addr // none from nodes of older versions
 }
 
 // seedClient asks seeds, which may be behind a proxy that redirects. serviceClient asks the service, which is the nodes themselves. Each request
@@ -81,6 +82,7 @@ func readIdentity(body []byte, genesis chain.Hash) (identity, error) {
 		GenesisHash string   `json:"genesisHash"`
 		PeerID      string   `json:"peerID"`
 		P2PPort     int      `json:"p2pPort"`
+		ListenPort  int      `json:"listenPort"`
 		Addresses   []string `json:"addresses"`
 	}
 	if err := json.Unmarshal(body, &node); err != nil {
@@ -101,6 +103,9 @@ func readIdentity(body []byte, genesis chain.Hash) (identity, error) {
 		return identity{}, fmt.Errorf("identify node: it reports peer port %d", node.P2PPort)
 	}
 	out := identity{id: id, port: node.P2PPort}
+	if node.ListenPort > 0 && node.ListenPort <= 65535 && node.ListenPort != node.P2PPort {
+		out.listenPort = node.ListenPort
+	}
 	for _, a := range node.Addresses[:min(len(node.Addresses), maxIdentityIPs)] {
 		if ip, err := netip.ParseAddr(a); err == nil {
 			out.ips = append(out.ips, ip.Unmap().WithZone(""))
@@ -113,9 +118,18 @@ func readIdentity(body []byte, genesis chain.Hash) (identity, error) {
 func (i identity) addrs(local bool) []ma.Multiaddr {
 	var out []ma.Multiaddr
 	for _, ip := range i.ips {
-		if a := tcpAddr(ip, i.port); dialable(a, local) {
-			out = append(out, a, quicAddr(ip, i.port))
+		if dialable(tcpAddr(ip, i.port), local) {
+			out = append(out, i.addrsAt(ip)...)
 		}
+	}
+	return out
+}
+
+// addrsAt are the node's ports at an IP. Neighbours reach it at the one where it listens, others at the one that it announces.
+func (i identity) addrsAt(ip netip.Addr) []ma.Multiaddr {
+	out := []ma.Multiaddr{tcpAddr(ip, i.port), quicAddr(ip, i.port)}
+	if i.listenPort != 0 {
+		out = append(out, tcpAddr(ip, i.listenPort))
 	}
 	return out
 }

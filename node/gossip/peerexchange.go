@@ -47,12 +47,19 @@ func (n *Network) servePeers(s network.Stream, ask *peersAsk, w *bufio.Writer) e
 	return writeParts(w, chain.Encode(answer))
 }
 
-// knownTo is a peer as reported to a node at an address, with those addresses first that this node can surely dial: some of its
-// own family, and TCP before QUIC.
+// knownTo is a peer as reported to a node at an address, with those addresses first that this node can surely dial: the announced
+// one, some of its own family, and TCP before QUIC.
 func (n *Network) knownTo(from ma.Multiaddr, id PeerID) known {
 	asker := ipOf(from)
 	addrs := slices.DeleteFunc(slices.Clone(n.host.Peerstore().Addrs(id)), func(a ma.Multiaddr) bool { return !dialable(a, asker.IsLoopback()) })
+	var claimed claims
+	if l := n.link(id); l != nil {
+		claimed = l.claimed()
+	}
 	rank := func(a ma.Multiaddr) (r int) {
+		if claimed.announced != "" && len(claimed.addrs) > 0 && a.Equal(claimed.addrs[0]) {
+			return 0
+		}
 		if ipOf(a).Is4() != asker.Is4() {
 			r += 2
 		}

@@ -57,7 +57,7 @@ func libp2pKey(k keys.PrivateKey) (crypto.PrivKey, error) {
 // protocol in common.
 type protocols struct {
 	consensus, pool, blocks, peers, mesh protocol.ID
-	snapshot, headers, base              protocol.ID
+	snapshot, headers, base, claims      protocol.ID
 	topic                                string
 }
 
@@ -72,6 +72,7 @@ func protocolsOf(genesis chain.Hash) protocols {
 		snapshot:  protocol.ID(base + "/snapshot/1"),
 		headers:   protocol.ID(base + "/headers/1"),
 		base:      protocol.ID(base + "/base/1"),
+		claims:    protocol.ID(base + "/claims/1"),
 		topic:     base + "/tx/1",
 	}
 }

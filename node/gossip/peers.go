@@ -1,6 +1,7 @@
 package gossip
 
 import (
+	"cmp"
 	"context"
 	"slices"
 	"strings"
@@ -23,29 +24,33 @@ type Peer struct {
 	Key     chain.PublicKey // its node key, proven by the handshake
 	Addr    string          // remote multiaddr of the connection
 	Inbound bool            // the peer dialled
+	Relayed bool            // the connection runs through another peer
 	Since   time.Time
 	Latency time.Duration // round trip time; 0 until measured
 	Height  uint64        // set by SetPeerHeight; a claim of the peer
 	Base    uint64        // first height whose block it has; a claim of the peer, 1 by default
 	Version string        // of its program; a claim of the peer, empty if it makes none
+
+	// Claims of the peer that are valid by [CheckOwner] and [ParseAnnounced], or empty.
+	Owner, Announced string
 }
 
 // Peers lists the connected peers, ordered by peer id.
 func (n *Network) Peers() []Peer {
 	var out []Peer
-	for _, id := range n.peerIDs() {
-		l := n.link(id)
-		key, err := KeyOf(id)
-		if l == nil || err != nil {
-			continue
-		}
+	for _, l := range n.peerLinks() {
+		addr, claimed := n.addrOf(l.id), l.claimed()
 		out = append(out, Peer{
-			ID: id, Key: key, Addr: n.addrOf(id).String(), Inbound: l.inbound(), Since: l.since,
-			Latency: time.Duration(l.latency.Load()), Height: l.height.Load(), Base: max(l.base.Load(), 1), Version: n.versionOf(id),
+			ID: l.id, Key: l.key, Addr: addr.String(), Inbound: l.inbound(), Relayed: isRelayed(addr), Since: l.since,
+			Latency: time.Duration(l.latency.Load()), Height: l.height.Load(), Base: max(l.base.Load(), 1), Version: n.versionOf(l.id),
+			Owner: claimed.owner, Announced: claimed.announced,
 		})
 	}
 	return out
 }
+
+// isRelayed reports whether an address is that of a connection through another peer.
+func isRelayed(a ma.Multiaddr) bool { return len(a) > 0 && a[len(a)-1].Code() == ma.P_CIRCUIT }
 
 // addrOf is the remote address of a peer's first connection, nil without one.
 func (n *Network) addrOf(id PeerID) ma.Multiaddr {
@@ -80,18 +85,35 @@ func (n *Network) SetPeerHeight(id PeerID, height uint64) {
 	}
 }
 
-// peerIDs lists the peers between OnPeer(true) and OnPeer(false), in order.
-func (n *Network) peerIDs() []PeerID {
+// peerLinks lists the links of the peers between OnPeer(true) and OnPeer(false), ordered by peer id.
+func (n *Network) peerLinks() []*link {
 	n.mu.Lock()
 	defer n.mu.Unlock()
-	var out []PeerID
-	for id, l := range n.links {
+	var out []*link
+	for _, l := range n.links {
 		if l.announced {
-			out = append(out, id)
+			out = append(out, l)
 		}
 	}
-	slices.Sort(out)
+	slices.SortFunc(out, func(a, b *link) int { return cmp.Compare(a.id, b.id) })
 	return out
+}
+
+func (n *Network) peerIDs() (ids []PeerID) {
+	for _, l := range n.peerLinks() {
+		ids = append(ids, l.id)
+	}
+	return ids
+}
+
+// maintainLinks does what is due for each peer, once a second.
+func (n *Network) maintainLinks() {
+	for pause(n.ctx, discoveryInterval) {
+		n.sendClaims()
+		for _, l := range n.peerLinks() {
+			n.discovery.remember(l)
+		}
+	}
 }
 
 func (n *Network) measureLatency() {

@@ -1,18 +1,24 @@
 package gossip
 
 import (
+	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"log/slog"
 	"maps"
 	"net"
 	"net/netip"
+	"regexp"
 	"slices"
+	"strconv"
+	"strings"
 	"sync"
 	"time"
 
 	"github.com/libp2p/go-libp2p/core/network"
 	"github.com/libp2p/go-libp2p/core/peer"
+	"github.com/libp2p/go-libp2p/core/sec"
 	ma "github.com/multiformats/go-multiaddr"
 )
 
@@ -32,7 +38,50 @@ type lookup struct {
 // target is one address of a seed.
 type target struct {
 	ip   netip.Addr
-	port string // of its API
+	port string // of its API, or with id its port for peers
+	id   PeerID // empty: the API reports it
+}
+
+// seed is a parsed seed: the host to look up, and its targets without the IP.
+type seed struct {
+	network, host string // as for [net.Resolver.LookupNetIP]
+	target
+}
+
+var (
+	seedAddress = regexp.MustCompile(`^/(?:dns|ip)([46]?)/([^/]+)/tcp/(\d+)/p2p/(\w{1,128})$`)
+	errSeed     = errors.New("is not host:port, the port being the API's (8050), nor /dns/HOST/tcp/PORT/p2p/ID with the port for peers (8010)")
+)
+
+// CheckSeed returns what is wrong with a seed. That is either "host:apiPort", where GET /api/v1/node returns the peer id and port to dial,
+// or "/dns/HOST/tcp/PORT/p2p/ID" with the port for peers, also with dns4, dns6, ip4 or ip6.
+func CheckSeed(text string) error {
+	if _, err := parseSeed(text); err != nil {
+		return fmt.Errorf("%q %w: %w", text, errSeed, err)
+	}
+	return nil
+}
+
+func parseSeed(text string) (s seed, err error) {
+	if s.network = "ip"; !strings.HasPrefix(text, "/") {
+		s.host, s.port, err = net.SplitHostPort(text)
+		return s, err
+	}
+	parts := seedAddress.FindStringSubmatch(text)
+	if parts == nil {
+		return s, errors.New("a part is missing or unknown")
+	}
+	s.network, s.host, s.port = "ip"+parts[1], parts[2], parts[3]
+	_, _, badHost := ParseAnnounced(net.JoinHostPort(s.host, s.port))
+	_, err = ma.NewMultiaddr(text)
+	s.id, _ = peer.Decode(parts[4]) // a part of the address
+	_, badKey := KeyOf(s.id)
+	return s, cmp.Or(badHost, err, badKey)
+}
+
+// seeds lists those of now.
+func (n *Network) seeds() []string {
+	return slices.Compact(slices.Sorted(slices.Values(slices.Concat(n.cfg.Seeds, n.cfg.Live().Seeds))))
 }
 
 type seedState struct {
@@ -48,7 +97,7 @@ func (d *discovery) dialSeeds() {
 	now := time.Now()
 	for t, state := range d.targets {
 		if state.due(now) && !d.upToDate(t, state, now) {
-			d.start(&state.attempts, func(ctx context.Context) error { return d.dialTarget(ctx, t, state) })
+			d.start(d.seedDials, &state.attempts, func(ctx context.Context) error { return d.dialTarget(ctx, t, state) })
 		}
 	}
 }
@@ -75,23 +124,30 @@ func (d *discovery) resolveSeeds(ctx context.Context) {
 	ctx, cancel := context.WithTimeout(ctx, resolveTimeout)
 	defer cancel()
 	var wg sync.WaitGroup
-	for _, seed := range d.net.cfg.Seeds {
+	seeds := d.net.seeds()
+	for _, text := range seeds {
 		wg.Go(func() {
-			host, port, _ := net.SplitHostPort(seed) // checked by withDefaults
-			ips, err := d.net.cfg.resolve(ctx, "ip", host)
+			s, _ := parseSeed(text) // checked before
+			ips, err := d.net.cfg.resolve(ctx, s.network, s.host)
 			if err != nil {
-				d.net.log.Debug("seed not resolved", slog.String("seed", seed), slog.Any("error", err))
+				d.net.log.Debug("seed not resolved", slog.String("seed", text), slog.Any("error", err))
 			}
-			d.updateTargets(seed, port, ips, err)
+			d.updateTargets(text, s.target, ips, err)
 		})
 	}
 	wg.Wait()
 	d.mu.Lock()
 	defer d.mu.Unlock()
+	for text := range d.lookups {
+		if !slices.Contains(seeds, text) {
+			delete(d.lookups, text)
+			d.net.seedErrors.note(time.Now(), text, "", false)
+		}
+	}
 	maps.DeleteFunc(d.targets, func(_ target, state *seedState) bool { return time.Since(state.lastResolved) > time.Minute })
 }
 
-func (d *discovery) updateTargets(seed, port string, ips []netip.Addr, err error) {
+func (d *discovery) updateTargets(seed string, t target, ips []netip.Addr, err error) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	found := lookup{err: err}
@@ -99,7 +155,7 @@ func (d *discovery) updateTargets(seed, port string, ips []netip.Addr, err error
 		found.targets = d.lookups[seed].targets
 	}
 	for _, ip := range ips {
-		t := target{ip.Unmap(), port}
+		t.ip = ip.Unmap()
 		found.targets = append(found.targets, t)
 		if d.targets[t] == nil && len(d.targets) < maxTargets {
 			d.targets[t] = &seedState{}
@@ -111,11 +167,13 @@ func (d *discovery) updateTargets(seed, port string, ips []netip.Addr, err error
 	d.lookups[seed] = found
 }
 
-// dialTarget gets the peer id of the node at a target and dials it.
+// dialTarget dials the node at a target.
 func (d *discovery) dialTarget(ctx context.Context, t target, state *seedState) error {
-	node, err := d.net.identify(ctx, seedClient, t.String())
-	if err == nil && node.id != d.net.ID() && d.dialNode(ctx, t, node) != nil {
-		err = wrongNode(fmt.Sprintf("answers, but does not accept this node at its port for peers, %d: a firewall is in the way, or it has peers enough", node.port))
+	id, err := t.id, error(nil)
+	if id == "" {
+		id, err = d.dialByAPI(ctx, t)
+	} else {
+		err = d.dialByID(ctx, t)
 	}
 	if err != nil {
 		d.net.log.Debug("seed not reached", slog.String("address", t.String()), slog.Any("error", err))
@@ -123,30 +181,52 @@ func (d *discovery) dialTarget(ctx context.Context, t target, state *seedState) 
 	}
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	state.id, state.identifiedAt = node.id, time.Now()
+	state.id, state.identifiedAt = id, time.Now()
 	return nil
 }
 
-// dialNode dials a node where its API answered. Behind a load balancer its port for peers may have an address of its own: then the node
-// reports it.
-func (d *discovery) dialNode(ctx context.Context, t target, node identity) error {
-	here := peer.AddrInfo{ID: node.id, Addrs: []ma.Multiaddr{tcpAddr(t.ip, node.port), quicAddr(t.ip, node.port)}}
+// dialByID dials a target that is a port for peers.
+func (d *discovery) dialByID(ctx context.Context, t target) error {
+	port, _ := strconv.Atoi(t.port) // checked by parseSeed
+	err := d.net.dial(ctx, peer.AddrInfo{ID: t.id, Addrs: []ma.Multiaddr{tcpAddr(t.ip, port)}})
+	other, mismatch := errors.AsType[sec.ErrPeerIDMismatch](err)
+	switch {
+	case d.net.banList.banned(t.id):
+		return wrongNode("is on another chain, or has broken the rules of this one")
+	case mismatch:
+		return wrongNode(fmt.Sprintf("is another node, %s: correct the peer id, or ask for a new invitation", other.Actual))
+	case err != nil:
+		return wrongNode("does not accept this node: no node runs there, this is not its port for peers (8010 by default), a firewall is in the way, or it has peers enough")
+	}
+	return nil
+}
+
+// dialByAPI gets the peer id of the node at a target, and dials it where its API answered. Behind a load balancer its port for peers may have an
+// address of its own: then the node reports it.
+func (d *discovery) dialByAPI(ctx context.Context, t target) (PeerID, error) {
+	node, err := d.net.identify(ctx, seedClient, t.String())
+	if err != nil {
+		return "", err
+	}
 	node.ips = slices.DeleteFunc(node.ips, func(ip netip.Addr) bool { return ip == t.ip })
-	there := peer.AddrInfo{ID: node.id, Addrs: node.addrs(t.ip.IsLoopback())}
-	if len(there.Addrs) == 0 {
-		return d.net.dial(ctx, here)
+	there, first := node.addrs(t.ip.IsLoopback()), discoveryTimeout
+	if len(there) > 0 {
+		first /= 2
 	}
-	first, cancel := context.WithTimeout(ctx, discoveryTimeout/2)
+	here, cancel := context.WithTimeout(ctx, first)
 	defer cancel()
-	if d.net.dial(first, here) == nil {
-		return nil
+	if err = d.net.dial(here, peer.AddrInfo{ID: node.id, Addrs: node.addrsAt(t.ip)}); err != nil && len(there) > 0 {
+		err = d.net.dial(ctx, peer.AddrInfo{ID: node.id, Addrs: there})
 	}
-	return d.net.dial(ctx, there)
+	if err != nil {
+		return "", wrongNode(fmt.Sprintf("answers, but does not accept this node at its port for peers, %d: a firewall is in the way, or it has peers enough", node.port))
+	}
+	return node.id, nil
 }
 
 func (d *discovery) reportSeeds(now time.Time) {
 	alone := len(d.net.peerIDs()) == 0
-	for _, seed := range d.net.cfg.Seeds {
+	for _, seed := range d.net.seeds() {
 		if reason, known := d.errorOf(seed, alone); known {
 			d.net.seedErrors.note(now, seed, reason, alone)
 		}
@@ -180,14 +260,14 @@ func (d *discovery) errorOf(seed string, alone bool) (reason string, known bool)
 	return reason, reason != "" || self
 }
 
-// seedAddresses lists those of other nodes, as host:apiPort.
-func (d *discovery) seedAddresses() []string {
+// seedAddresses lists the targets that are other nodes.
+func (d *discovery) seedAddresses() []target {
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	var out []string
+	var out []target
 	for t, state := range d.targets {
 		if state.id != d.net.ID() {
-			out = append(out, t.String())
+			out = append(out, t)
 		}
 	}
 	return out

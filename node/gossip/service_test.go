@@ -158,10 +158,10 @@ func TestAServiceIsAskedOftenAtFirstAndSeldomInTheEnd(t *testing.T) {
 
 func TestANodeReportsWhereItListens(t *testing.T) {
 	t.Parallel()
-	if got := fmt.Sprint(start(t, nil).ListenIPs()); got != "[127.0.0.1]" {
+	if got := fmt.Sprint(start(t, nil).IPs(nil)); got != "[127.0.0.1]" {
 		t.Errorf("on the loopback interface: %s", got)
 	}
-	for _, ip := range start(t, func(c *Config) { c.ListenIP = "0.0.0.0" }).ListenIPs() {
+	for _, ip := range start(t, func(c *Config) { c.ListenIP = "0.0.0.0" }).IPs(nil) {
 		if ip.IsLoopback() || ip.IsUnspecified() {
 			t.Errorf("on all addresses it says %s", ip)
 		}

@@ -339,6 +339,7 @@ func (c *Chain) Peers() []api.Peer {
 		out[i] = api.Peer{
 			PeerID: p.ID.String(), Address: p.Addr, Direction: "outbound", Height: p.Height,
 			ConnectedSince: api.TimeOf(p.Since), LatencyMs: float64(p.Latency.Microseconds()) / 1000, Version: p.Version,
+			Owner: p.Owner, Announced: p.Announced, Relayed: p.Relayed,
 		}
 		if p.Inbound {
 			out[i].Direction = "inbound"
