@@ -67,6 +67,8 @@ type Config struct {
 	// if the chain has another block at this height. 0 and "": none.
 	TrustHeight uint64
 	TrustHash   string
+	// Invited: the trusted block is that of an invitation.
+	Invited bool
 	// KeepVersions is the number of recent heights whose versions of the state tree stay on the disk, as far as they were written: one of
 	// each generation ([store.Options].TreeBufferHeights). Older ones are pruned in the background.
 	KeepVersions uint64

@@ -3,6 +3,7 @@ package node
 import (
 	"context"
 	"errors"
+	"fmt"
 	"time"
 
 	"github.com/posnet/posnet/node/chain"
@@ -14,12 +15,33 @@ const enterSetInterval = 2 * time.Second
 // autoJoinSet registers this node's validator, if the settings ask for that, and enters the set as soon as it has stake. It does both only once
 // the node has caught up: stake in the set counts towards the quorum, also when no node votes with it.
 func (c *chainNode) autoJoinSet(ctx context.Context) error {
+	logged := ""
 	return every(ctx, enterSetInterval, func() error {
 		if v := c.reader.View(); !v.Validator && v.HeardQuorum && !behind(c.catchup.Progress()) {
 			c.submitNextSetTx(ctx)
+			if need := c.neededToEnter(ctx, &v.Params); need != logged && need != "" {
+				c.log.Info("not in the validator set yet", "address", c.identity.Public.Address.String(), "detail", need)
+				logged = need
+			}
 		}
 		return nil
 	})
+}
+
+// neededToEnter describes what a node that is to register lacks to enter the set; "" if there is nothing to do.
+func (c *chainNode) neededToEnter(ctx context.Context, p *chain.Params) string {
+	if !c.live.register.Load() {
+		return ""
+	}
+	self := c.identity.Public.Address
+	if s, err := c.reader.Stake(ctx, self); err == nil && s.Own != nil {
+		return s.Own.Note
+	}
+	if a, err := c.reader.Account(ctx, self, false); err != nil || a.Balance >= p.MinFee {
+		return ""
+	}
+	return fmt.Sprintf("send it %s POS for the fees of registering and staking, plus its stake of at least %s POS",
+		chain.FormatPOS(2*p.MinFee), chain.FormatPOS(max(p.Staking.MinStake, 1)))
 }
 
 // submitNextSetTx submits the next transaction that the validator needs to enter the set, if any.

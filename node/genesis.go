@@ -12,7 +12,7 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 
 	"github.com/posnet/posnet/node/chain"
-	"github.com/posnet/posnet/node/textfile"
+	"github.com/posnet/posnet/node/invitation"
 	"github.com/posnet/posnet/node/wal"
 )
 
@@ -41,7 +41,7 @@ func loadGenesis(ctx context.Context, c *Config, log *slog.Logger) (*chain.Genes
 		return nil, err
 	}
 	if g == nil {
-		return nil, fmt.Errorf("%s has no genesis: give one with --genesis FILE", c.DataDir)
+		return nil, fmt.Errorf("%s has no genesis: give one with --genesis FILE or --invitation FILE", c.DataDir)
 	}
 	own := filepath.Join(c.DataDir, genesisFile)
 	if _, err := os.Stat(own); err == nil {
@@ -79,7 +79,7 @@ func (c *Config) FindGenesis() (g *chain.Genesis, fieldWarnings []string, err er
 	case own == nil:
 		return given, fieldWarnings, nil
 	case given != nil && given.Hash() != own.Hash():
-		return own, fieldWarnings, fmt.Errorf("%s belongs to genesis %s and %s is %s: one of them is of another network; start with the right file, or with another --data-dir and new keys",
+		return own, fieldWarnings, fmt.Errorf("%s belongs to genesis %s and %s is %s: one of them is of another network, and nothing was changed; start with the right file, or with another --data-dir and new keys",
 			c.DataDir, own.Hash(), c.Genesis, given.Hash())
 	}
 	return own, fieldWarnings, nil
@@ -93,14 +93,8 @@ func ignoreMissing(err error) error {
 }
 
 func readGenesisFile(path string) (g *chain.Genesis, fieldWarnings []string, err error) {
-	b, err := textfile.Read(path, chain.MaxGenesisBytes)
-	if err != nil {
-		return nil, nil, fmt.Errorf("read the genesis: %w", err)
-	}
-	if g, fieldWarnings, err = chain.ReadGenesis(b); err != nil {
-		return nil, nil, fmt.Errorf("%s: %w", path, err)
-	}
-	return g, fieldWarnings, nil
+	g, fieldWarnings, _, err = invitation.ReadGenesis(path)
+	return g, fieldWarnings, err
 }
 
 // writeDurably writes a file atomically: a crash leaves the old one, and at most a temporary file that the next call overwrites.

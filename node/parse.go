@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"github.com/posnet/posnet/node/chain"
+	"github.com/posnet/posnet/node/invitation"
 	"github.com/posnet/posnet/node/replica"
 	"github.com/posnet/posnet/node/snapshot"
 )
@@ -48,16 +49,9 @@ func ParseSize(value string) (uint64, error) {
 }
 
 // parseTrust reads "HEIGHT HASH".
-func parseTrust(value string) (_ *snapshot.Trust, err error) {
-	t := &snapshot.Trust{}
-	height, hash, _ := strings.Cut(value, " ")
-	if t.Height, err = strconv.ParseUint(height, 10, 64); err == nil {
-		err = t.Hash.UnmarshalText([]byte(hash))
-	}
-	if err != nil || t.Height == 0 || t.Hash.IsZero() {
-		return nil, fmt.Errorf("%q is not the height and the hash of a block, with a space between", value)
-	}
-	return t, nil
+func parseTrust(value string) (*snapshot.Trust, error) {
+	b, err := invitation.ParseBlock(value)
+	return (*snapshot.Trust)(b), err
 }
 
 // trust reads the trusted block; nil if there is none.

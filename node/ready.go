@@ -25,7 +25,7 @@ func (p *process) ready(context.Context) []telemetry.Reason {
 		return []telemetry.Reason{{Code: why.reason, Message: why.message}}
 	case c == nil && p.genesis.Load() != nil:
 		if t := p.joinProgress.Load(); t != nil {
-			return []telemetry.Reason{{Code: reasonJoiningBySnapshot, Message: joinStatus(t)}}
+			return []telemetry.Reason{{Code: p.joinReason(t), Message: joinStatus(t)}}
 		}
 		return []telemetry.Reason{{Code: httpapi.Starting, Message: "the node opens its files"}}
 	case c == nil:

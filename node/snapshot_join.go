@@ -14,6 +14,7 @@ import (
 
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/gossip"
+	"github.com/posnet/posnet/node/invitation"
 	"github.com/posnet/posnet/node/ledger"
 	"github.com/posnet/posnet/node/replica"
 	"github.com/posnet/posnet/node/signer"
@@ -23,6 +24,23 @@ import (
 
 // reasonJoiningBySnapshot is the reason of a node that starts by downloading a snapshot.
 const reasonJoiningBySnapshot = "JoiningBySnapshot"
+
+// joinReason is the reason of a node during the download.
+func (p *process) joinReason(t *snapshot.Stats) string {
+	if t.TooOld && (p.cfg.Invited || p.liveInvitation()) {
+		return invitation.ReasonTooOld
+	}
+	return reasonJoiningBySnapshot
+}
+
+// liveInvitation reports whether the live directory has the peers and the trusted block of an invitation.
+func (p *process) liveInvitation() bool {
+	has := func(name string) bool {
+		info, err := os.Stat(filepath.Join(p.cfg.LiveDir, name))
+		return err == nil && info.Size() > 0
+	}
+	return p.cfg.LiveDir != "" && has(invitation.PeersKey) && has(invitation.TrustedKey)
+}
 
 // joinStatus describes the progress of the download.
 func joinStatus(t *snapshot.Stats) string {
@@ -62,6 +80,9 @@ func (p *process) joinBySnapshot(ctx context.Context, g *chain.Genesis) error {
 	if err := store.ClearImport(vfs.Default, dir); err != nil {
 		return err
 	}
+	if p.live.trusted.Load() == nil && p.liveInvitation() {
+		time.Sleep(reloadInterval + genesisPoll) // the files came with the genesis, and have not been read yet
+	}
 	trust := p.live.trusted.Load()
 	if trust == nil {
 		return nil
@@ -88,8 +109,8 @@ func (p *process) joinBySnapshot(ctx context.Context, g *chain.Genesis) error {
 // needsSnapshot reports whether a node with a state of this height downloads another; 0: it has none.
 func (p *process) needsSnapshot(height uint64, trust *snapshot.Trust) bool {
 	if height == 0 {
-		// Without the flag the trusted block is for nodes that need it: the peers may have the whole chain.
-		return p.replaceState || p.cfg.TrustHeight != 0
+		// Without the flag or an invitation the trusted block is for nodes that need it: the peers may have the whole chain.
+		return p.replaceState || p.cfg.TrustHeight != 0 || p.liveInvitation() && !p.live.archive.Load()
 	}
 	return p.replaceState && trust.Height > height
 }
@@ -274,7 +295,7 @@ func (s *stateSink) Build(height uint64) (chain.Hash, error) {
 // the snapshot that cannot be checked.
 var errImportedKey = errors.New("this node's validator keys are registered on the chain and its sign-state is empty: the blocks below the snapshot, " +
 	"which this node would not have, may contain its votes, and new votes could conflict with them; copy the sign-state with the keys, " +
-	"or start with an empty data directory and without --trust-height, so that the node checks the whole chain")
+	"or start with an empty data directory and without --trust-height (0 overrides an invitation), so that the node checks the whole chain")
 
 // Commit implements snapshot.Sink.
 func (s *stateSink) Commit(r snapshot.Result) error {

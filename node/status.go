@@ -42,7 +42,7 @@ func (b backend) Node() api.Node {
 		if g := b.genesis.Load(); g != nil {
 			info.State, info.ChainID, info.GenesisHash = httpapi.Starting, g.ChainID, g.Hash().String()
 			if t := b.joinProgress.Load(); t != nil {
-				info.Reason, info.Message = reasonJoiningBySnapshot, joinStatus(t)
+				info.Reason, info.Message = b.joinReason(t), joinStatus(t)
 			}
 			if why := b.waits.Load(); why != nil {
 				info.Reason, info.Message = why.reason, why.message

@@ -49,6 +49,12 @@ var Decoders = []Decoder{
 	{"node/keys.ParsePrivatePEM", "user, disk", "node/keys.FuzzParsePrivatePEM"},
 	{"node/keys.ParsePublicPEM", "user, disk", "node/keys.FuzzParsePublicPEM"},
 
+	{"node/invitation.Parse", "user", "node/invitation.FuzzFiles"},
+	{"node/invitation.FromData", "user", "node/invitation.FuzzFiles"},
+	{"node/invitation.ParseBlock", "user", "node/invitation.FuzzFiles"},
+	{"node/invitation.ParseIdentities", "user", "node/invitation.FuzzFiles"},
+	{"node/invitation.ReadGenesis", "user, disk", "cmd/posnet/internal/genesis.FuzzFiles"},
+
 	{"node/stake.DecodeSet", "disk, node", "node/stake.FuzzDecodeSet"},
 	{"node/notary.Parse", "user, node", "node/notary.FuzzProof"},
 	{"node/notary.Proof.Check", "user, node", "node/notary.FuzzProof"},

@@ -28,7 +28,8 @@ const (
 // MaxBytes is the size limit of an invitation: kubectl may print the genesis twice, once in an annotation.
 const MaxBytes = 4 * chain.MaxGenesisBytes
 
-// ReasonTooOld is the reason in GET /node of a node that cannot join because no peer has its trusted block any more.
+// ReasonTooOld is the reason in GET /node of a node that cannot join because no peer has its trusted block any more. Only an
+// invited node reports it: one with --invitation, or with the files of both keys in its --live-dir. Without a state, it joins by snapshot at once.
 const ReasonTooOld = "TrustedBlockTooOld"
 
 // Invitation is what a node needs to join a chain.
@@ -96,10 +97,25 @@ func (i *Invitation) Marshal() ([]byte, error) {
 	return file, err
 }
 
-// Is reports whether a file, as [textfile.Clean] returned it, is meant as an invitation and not as a genesis.
-func Is(file []byte) bool { return manifestKey.Match(file) }
-
+// manifestKey is found in an invitation and never in a genesis file.
 var manifestKey = regexp.MustCompile(`\b(apiVersion|kind|data)"?\s*:`)
+
+// ReadGenesis reads a genesis file with the doubts of [chain.ReadGenesis], or an invitation in its place, which is then returned too.
+func ReadGenesis(path string) (g *chain.Genesis, doubts []string, from *Invitation, err error) {
+	file, err := textfile.Read(path, MaxBytes)
+	if err != nil {
+		return nil, nil, nil, fmt.Errorf("read the genesis: %w", err)
+	}
+	if !manifestKey.Match(file) {
+		g, doubts, err = chain.ReadGenesis(file)
+	} else if from, err = Parse(file); err == nil {
+		g = from.Genesis
+	}
+	if err != nil {
+		err = fmt.Errorf("%s: %w", path, err)
+	}
+	return g, doubts, from, err
+}
 
 // Parse reads an invitation in YAML or JSON, whatever editor saved it or kubectl printed it. It is the first document in the file.
 func Parse(file []byte) (*Invitation, error) {

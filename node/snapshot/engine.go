@@ -2,6 +2,7 @@ package snapshot
 
 import (
 	"errors"
+	"fmt"
 	"math"
 	"time"
 
@@ -84,6 +85,7 @@ type Engine struct {
 	window           mark            // where the cursor was when the window of [Engine.checkProgress] began
 	mismatched       map[string]bool // peers whose block at the trusted height is another
 	trustProblem     string          // what to report about these, until a peer has the trusted block
+	tooOld           bool            // by their last offers, the blocks of all peers begin above the trusted one
 
 	result    Result       // complete once the phase is Done
 	decoded   *chain.Block // result.Block
@@ -171,6 +173,7 @@ type Stats struct {
 	Imported int    // of these, how many were imported
 	Bytes    uint64 // of all chunks
 	Problem  string // the current obstacle, for people; empty: none
+	TooOld   bool   // the obstacle is that the peers have removed the trusted block
 }
 
 // Stats reports how far the engine is.
@@ -178,6 +181,9 @@ func (e *Engine) Stats() Stats {
 	s := Stats{Phase: e.phase, Trusted: e.cfg.Trust.Height, Problem: e.lastProblem}
 	if e.trusted.header == nil && e.trustProblem != "" {
 		s.Problem = e.trustProblem // probably the cause of any other
+	}
+	if s.TooOld = e.tooOld && e.trusted.header == nil; s.TooOld {
+		s.Problem = fmt.Sprintf("no peer has block %d any more: ask for a new invitation, or trust a newer block", s.Trusted)
 	}
 	if e.phase > Discovering {
 		s.Height = e.height

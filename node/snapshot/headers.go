@@ -76,6 +76,15 @@ func (e *Engine) verifyHeaders() {
 		e.findManifest()
 		return
 	}
+	offered, kept := false, false
+	for _, p := range e.peers {
+		if o := e.score(p.ID).offer; o != nil {
+			offered, kept = true, kept || o.Base <= e.cfg.Trust.Height
+		}
+	}
+	if offered {
+		e.tooOld = !kept
+	}
 	from, count := e.nextHeaders()
 	peer, ok := e.pick(AskHeaders, 0, func(s *peerScore) bool { return s.hasBlock(from) })
 	if !ok {
