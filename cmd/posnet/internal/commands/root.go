@@ -51,7 +51,7 @@ Try it:
 		root.AddCommand(commands...)
 	}
 	add(everyday, unixOnly(daemon.NewCommand()), unixOnly(devnet.NewCommand()), unixOnly(genesis.NewInitCommand()),
-		genesis.NewCommand(), keyfile.NewCommand(), payment.NewCommand(),
+		genesis.NewCommand(), genesis.NewInviteCommand(), keyfile.NewCommand(), payment.NewCommand(),
 		payment.NewNotariseCommand(), proof.NewCommand(), query.NewCommand(), doctor.NewCommand(), newVersionCommand())
 	add(laboratory,
 		newLabCommand("bench", "Measure a running network: the time to finality of a transfer, or transfers a second"),

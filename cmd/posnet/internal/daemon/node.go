@@ -2,12 +2,14 @@
 package daemon
 
 import (
+	"cmp"
 	"encoding/base64"
 	"fmt"
 	"io"
 	"log/slog"
 	"net/netip"
 	"os"
+	"path/filepath"
 	"strconv"
 	"strings"
 
@@ -17,6 +19,7 @@ import (
 
 	"github.com/posnet/posnet/cmd/posnet/cli"
 	"github.com/posnet/posnet/node"
+	"github.com/posnet/posnet/node/invitation"
 	"github.com/posnet/posnet/node/telemetry"
 	"github.com/posnet/posnet/node/textfile"
 	"github.com/posnet/posnet/node/volume"
@@ -25,6 +28,7 @@ import (
 // Settings are the flags whose values are converted before they become fields of node.Config.
 type Settings struct {
 	config, secretFile  string
+	invitation          string
 	logLevel, logFormat string
 	cacheMiB            uint64
 	diskSize            string
@@ -50,10 +54,14 @@ validators; 'posnet init --help' goes the whole way, from keys to three nodes.
 
 A node that has no state yet may take over that of a recent height from its peers instead of executing every block since the
 genesis: give it the height and the hash of one block that you know to be the chain's, with --trust-height and --trust-hash.
+An --invitation has such a block, the genesis and peers; check its fingerprint first, with 'posnet genesis show'.
 
 Every flag is also an environment variable (--data-dir is POSNET_DATA_DIR) and a key of the YAML file given by --config.
 A flag overrides the environment, the environment the file.`,
-		Example: `  # three nodes in three terminals, as in the original demonstration
+		Example: `  # join a chain as a validator; the log shows which address needs how many POS
+  posnet node --invitation trade.yaml --register
+
+  # three nodes in three terminals, as in the original demonstration
   posnet node --ip 127.0.0.1 --node-port 8010 --api-port 8050 --private-port 9464 --data-dir n0 --genesis genesis.json
   posnet node --ip 127.0.0.1 --node-port 8011 --api-port 8051 --private-port 9465 --data-dir n1 --genesis genesis.json --peers 127.0.0.1:8050
   posnet node --ip 127.0.0.1 --node-port 8012 --api-port 8052 --private-port 9466 --data-dir n2 --genesis genesis.json --peers 127.0.0.1:8050 --key-file my.pem
@@ -77,6 +85,7 @@ func (s *Settings) AddFlags(f *pflag.FlagSet, cfg *node.Config) {
 	cli.PathVar(f, &s.config, "config", "", "YAML `file` with settings, whose keys are the names of these flags")
 	cli.PathVar(f, &cfg.DataDir, "data-dir", cfg.DataDir, "`directory` of everything durable: keys, sign-state, database")
 	cli.PathVar(f, &cfg.Genesis, "genesis", "", "genesis `file`; needed at the first start, checked at later ones")
+	cli.PathVar(f, &s.invitation, "invitation", "", "`file` of 'posnet invite', in place of --genesis, --peers, --trust-height and --trust-hash; each of these overrides its part")
 	f.BoolVar(&cfg.AwaitGenesis, "await-genesis", false, "wait for the genesis file to appear, showing this node's identity meanwhile")
 	cli.PathVar(f, &s.secretFile, "ceremony-secret-file", "", "`file` with the secret under which this node attests its identity")
 	f.StringVar(&cfg.NetworkUID, "network-uid", "", "UID of the PoSNetwork, part of the identity")
@@ -91,11 +100,11 @@ func (s *Settings) AddFlags(f *pflag.FlagSet, cfg *node.Config) {
 	f.IntVar(&cfg.API.Burst, "api-burst", 4000, "API `requests` of one client address at once")
 	cli.PathVar(f, &cfg.API.TokenFile, "api-token-file", "", "`file` of tokens, one a line, of which clients of the API need one; read again when it changes (default: they need none)")
 	f.IntVar(&cfg.API.Streams, "api-streams", 256, "`streams` of events open at once, a sixteenth of them for one client address")
-	f.StringVar(&cfg.Announce, "announce", "", "`host:port` where other nodes reach this one's port for peers, if that is not where it listens: behind published ports, NAT or a load balancer")
+	f.StringVar(&cfg.Announce, "announce", "", "`host:port` where other nodes reach this one's port for peers, if that is not where it listens: behind published ports, NAT or a load balancer (default: that of 'posnet init --announce')")
 	f.StringVar(&cfg.PrivateIP, "private-ip", cfg.PrivateIP, "`address` to listen on for metrics, health and logs")
 	f.IntVar(&cfg.PrivatePort, "private-port", cfg.PrivatePort, "`port` of metrics, health and logs; 0 picks a free one, -1 is off")
 	f.StringVar(&cfg.DebugAddress, "debug-address", "", "loopback `host:port` of profiles (/debug/pprof/) and the log level; off when empty")
-	f.StringSliceVar(&cfg.Peers, "peers", nil, "first nodes to connect to, as `host:apiPort`; a name is resolved to all its addresses")
+	f.StringSliceVar(&cfg.Peers, "peers", nil, "first nodes to connect to, as `host:apiPort` or /dns/HOST/tcp/PORT/p2p/ID (ip4 or ip6 for an address); a name is resolved to all its addresses")
 	f.StringVar(&cfg.PeerService, "peer-service", "", "`host:apiPort` behind which any node of the network may answer, another one each time, as behind a ClusterIP service; asked while there are too few peers")
 	f.Uint64Var(&cfg.TrustHeight, "trust-height", 0, "`height` of a block you trust: a node without a state joins by snapshot, verified from this block on, instead of executing the whole chain; give --trust-hash too")
 	f.StringVar(&cfg.TrustHash, "trust-hash", "", "`hash` of the block of --trust-height, 64 hexadecimal digits, from a source you trust (not from the peers that are asked)")
@@ -171,9 +180,42 @@ func (s *Settings) apply(cmd *cobra.Command, cfg *node.Config) error {
 			return err
 		}
 	}
+	if err := s.applyInvitation(cmd.Flags(), cfg); err != nil {
+		return fmt.Errorf("--invitation: %w", err)
+	}
+	if file, err := os.ReadFile(filepath.Join(cfg.DataDir, invitation.IdentityKey)); err == nil && !cmd.Flags().Changed("announce") {
+		if own, err := invitation.ParseIdentities(file); err == nil { // a node does not need this file
+			cfg.Announce = own[0].Announce
+		}
+	}
 	cfg.Log = telemetry.NewLogging(telemetry.LogOptions{Output: s.Log, Level: level, Format: format, Service: "posnet", Host: os.Getenv("POSNET_POD_NAME")})
 	cfg.Log.SetDefault()
 	cfg.Addresses = podAddress(os.Getenv("POD_IP"), cfg.Log.Logger)
+	return nil
+}
+
+// applyInvitation takes from the invitation what no other setting gives.
+func (s *Settings) applyInvitation(flags *pflag.FlagSet, cfg *node.Config) error {
+	if s.invitation == "" {
+		return nil
+	}
+	cfg.Genesis = cmp.Or(cfg.Genesis, s.invitation)
+	g, _, in, err := invitation.ReadGenesis(s.invitation)
+	if err != nil {
+		return err
+	}
+	if in == nil {
+		return fmt.Errorf("%s is a genesis, not an invitation: use --genesis and --peers, or ask for the file of 'posnet invite'", s.invitation)
+	}
+	if given, _, _, err := invitation.ReadGenesis(cfg.Genesis); err == nil && given.Hash() != g.Hash() {
+		return fmt.Errorf("%s is of chain %s, --genesis %s of %s: leave one of them out", s.invitation, g.Hash().Short(), cfg.Genesis, given.Hash().Short())
+	}
+	if len(cfg.Peers) == 0 {
+		cfg.Peers = in.Peers
+	}
+	if in.Trusted != nil && !flags.Changed("trust-height") && cfg.TrustHash == "" {
+		cfg.TrustHeight, cfg.TrustHash, cfg.Invited = in.Trusted.Height, in.Trusted.Hash.String(), true
+	}
 	return nil
 }
 

@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"github.com/posnet/posnet/node/chain"
+	"github.com/posnet/posnet/node/invitation"
 )
 
 // FuzzFiles gives whatever a file holds to the readers of a genesis and of an identity.
@@ -19,11 +20,12 @@ func FuzzFiles(f *testing.F) {
 			t.Fatal(err)
 		}
 		if _, err := Read(path); err == nil {
-			if _, err := chain.ParseGenesis(in); err != nil {
+			_, notInvitation := invitation.Parse(in)
+			if _, err := chain.ParseGenesis(in); err != nil && notInvitation != nil {
 				t.Fatalf("a genesis file is read that is none: %v", err)
 			}
 		}
-		if err := addValidator(&chain.Genesis{}, path); err == nil {
+		if err := addValidator(&invitation.Invitation{Genesis: &chain.Genesis{}}, path); err == nil {
 			t.Log("an identity with all its proofs")
 		}
 	})

@@ -1,7 +1,10 @@
-// Package genesis is 'posnet genesis' and 'posnet init': the file that a network begins with, and the identities that go into it.
+// Package genesis is 'posnet genesis', 'posnet init' and 'posnet invite': the file that a network begins with, the identities that go
+// into it, and the invitation that passes it on.
 package genesis
 
 import (
+	"bytes"
+	"cmp"
 	"errors"
 	"fmt"
 	"io"
@@ -20,7 +23,8 @@ import (
 	"github.com/posnet/posnet/cmd/posnet/cli"
 	"github.com/posnet/posnet/cmd/posnet/internal/keyfile"
 	"github.com/posnet/posnet/node/chain"
-	"github.com/posnet/posnet/node/keys"
+	"github.com/posnet/posnet/node/gossip"
+	"github.com/posnet/posnet/node/invitation"
 	"github.com/posnet/posnet/node/ledger"
 	"github.com/posnet/posnet/node/textfile"
 )
@@ -39,28 +43,36 @@ func NewCommand() *cobra.Command {
 
 func newGenesisCreate() *cobra.Command {
 	var (
-		chainID, out         string
+		out, invitationFile  string
+		begins               time.Time
 		validators, accounts []string
 	)
-	params := chain.DefaultParams()
+	g := &chain.Genesis{Params: chain.DefaultParams()}
 	cmd := &cobra.Command{
 		Use:   "create",
 		Short: "Make a genesis from the identities of its validators",
-		Long: `Make a genesis from the identities of its validators: the identity.json that 'posnet init' writes, or the data directory
-it is in. The keys' proofs of possession are checked. POS after the = are bonded by the validator to itself; without them
-the validator is registered without stake.`,
+		Long: `Make a genesis from the identities of its validators: the identity.json that 'posnet init' writes, the data directory
+it is in, or that of a PoSNetwork. The keys' proofs of possession are checked. POS after the = are bonded to each validator in
+the file, by the file's treasury or else by the validator itself; without them it is registered without stake.
+
+To begin together, all owners run the same command with --time and --invitation, and compare the fingerprint.`,
 		Example: `  posnet init --data-dir n0
   posnet init --data-dir n1
   posnet keys generate --out faucet.pem
-  posnet genesis create --validator n0=25 --validator n1 --account faucet.pem=1000 --out genesis.json`,
+  posnet genesis create --validator n0=25 --validator n1 --account faucet.pem=1000 --out genesis.json
+  posnet genesis create --time 2026-01-05T09:00:00Z --invitation trade.yaml --validator n0=25 --account n0=5 --validator n1=25 --account n1=5`,
 		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			if err := CheckParamFlags(cmd.Flags(), &params); err != nil {
+			f, in := cmd.Flags(), &invitation.Invitation{Genesis: g}
+			if err := CheckParamFlags(f, &g.Params); err != nil {
 				return err
 			}
-			g := &chain.Genesis{ChainID: chainID, Time: uint64(time.Now().UnixMilli()), Params: params}
+			if invitationFile != "" && !f.Changed("time") {
+				return fmt.Errorf("--invitation needs --time, so that all owners compute the same genesis: agree on one, such as %s", time.Now().UTC().Format(time.DateOnly))
+			}
+			g.Time = uint64(cmp.Or(begins, time.Now()).UnixMilli())
 			for _, v := range validators {
-				if err := addValidator(g, v); err != nil {
+				if err := addValidator(in, v); err != nil {
 					return fmt.Errorf("--validator %s: %w", v, err)
 				}
 			}
@@ -69,23 +81,69 @@ the validator is registered without stake.`,
 					return fmt.Errorf("--account %s: %w", a, err)
 				}
 			}
-			if !cmd.Flags().Changed("min-stake") {
+			if !f.Changed("min-stake") {
 				g.AdmitAll()
 			}
-			if err := Write(cmd.OutOrStdout(), g, out); err != nil {
+			var err error
+			if invitationFile != "" {
+				err = writeInvitation(cmd, in, invitationFile)
+			}
+			if err == nil && (invitationFile == "" || f.Changed("out")) {
+				err = Write(cmd.OutOrStdout(), g, out)
+			}
+			if err != nil {
 				return err
 			}
-			cli.Warn(cmd, params.Warning())
+			if lacksFees(g) {
+				cli.Warn(cmd, errNoFees.Error())
+			}
+			if begins.After(time.Now()) {
+				cli.Warn(cmd, "--time is in the future, and nodes do not wait for it: until then, blocks carry that time instead of their own")
+			}
+			cli.Warn(cmd, g.Params.Warning())
 			return nil
 		},
 	}
 	f := cmd.Flags()
-	f.StringVar(&chainID, "chain-id", "posnet", "name of the chain, for display")
+	f.StringVar(&g.ChainID, "chain-id", "posnet", "name of the chain, for display")
 	cli.PathVar(f, &out, "out", "genesis.json", "`file` to make; an existing one is never overwritten")
+	cli.PathVar(f, &invitationFile, "invitation", "", "make this invitation `file`, with the addresses that the identities announce; --out is then made only if it is given")
+	f.TimeVar(&begins, "time", time.Time{}, []string{time.RFC3339, time.DateOnly}, "`time` of the genesis, such as 2026-01-05T09:00:00Z, or a day in UTC (default: now)")
 	f.StringArrayVar(&validators, "validator", nil, "a validator as `DIR[=POS]`: its data directory or identity file, and its stake; repeat")
-	f.StringArrayVar(&accounts, "account", nil, "an opening balance as `ACCOUNT=POS`: an address or key file, and how much; repeat")
-	AddParamFlags(f, &params)
+	f.StringArrayVar(&accounts, "account", nil, "an opening balance as `ACCOUNT=POS`: an address, key file or identity file, and how much; repeat")
+	AddParamFlags(f, &g.Params)
 	return cmd
+}
+
+var errNoFees = errors.New("no account has POS for fees, so no transaction would ever be possible: add --account")
+
+func lacksFees(g *chain.Genesis) bool {
+	pays := func(a chain.GenesisAccount) bool { return a.Balance >= g.Params.MinFee }
+	return g.Params.MinFee > 0 && g.Params.BlockReward == 0 && !slices.ContainsFunc(g.Accounts, pays)
+}
+
+// writeInvitation writes the invitation of a new chain, named after its file. The same file may exist already: another owner has made it.
+func writeInvitation(cmd *cobra.Command, in *invitation.Invitation, path string) error {
+	in.Genesis.Sort()
+	if _, err := ledger.FromGenesis(in.Genesis); err != nil || lacksFees(in.Genesis) {
+		return cmp.Or(err, errNoFees)
+	}
+	slices.Sort(in.Peers)
+	in.Name, _, _ = strings.Cut(strings.ReplaceAll(strings.ToLower(filepath.Base(path)), "_", "-"), ".")
+	file, err := in.Marshal()
+	if err != nil {
+		return fmt.Errorf("--invitation %s: %w", path, err)
+	}
+	if there, _ := textfile.Read(path, invitation.MaxBytes); !bytes.Equal(there, textfile.Clean(file)) {
+		if err := cli.WriteNew(path, file, 0o644); err != nil {
+			return fmt.Errorf("write the invitation, which never replaces a different file: %w", err)
+		}
+	}
+	if len(in.Peers) == 0 {
+		cli.Warn(cmd, "no identity has an address for others: use 'posnet init --announce' or spec.peering, or add peers to the file")
+	}
+	_, err = fmt.Fprintf(cmd.OutOrStdout(), "%s: fingerprint %s\n", path, in.Fingerprint())
+	return err
 }
 
 // AddParamFlags adds flags for the chain parameters that a user may want to choose.
@@ -149,70 +207,74 @@ func (v *protocol) Set(s string) error {
 	return nil
 }
 
-// maxIdentity is the largest identity file in bytes; one has about 1000.
-const maxIdentity = 64 << 10
-
-func addValidator(g *chain.Genesis, arg string) error {
-	path, stake, staked := strings.Cut(arg, "=")
-	path, err := cli.ExpandHome(path)
-	if err != nil {
-		return err
-	}
+// readIdentities reads an identity file, or that of a data directory.
+func readIdentities(path string) ([]invitation.Identity, error) {
 	if info, err := os.Stat(path); err == nil && info.IsDir() {
-		path = filepath.Join(path, identityFile)
+		path = filepath.Join(path, invitation.IdentityKey)
 	}
-	b, err := textfile.Read(path, maxIdentity)
+	b, err := textfile.Read(path, invitation.MaxBytes)
 	if err != nil {
-		return fmt.Errorf("read the identity (posnet init makes one): %w", err)
+		return nil, fmt.Errorf("read the identity (posnet init makes one): %w", err)
 	}
-	var id chain.Identity
-	doubts, err := textfile.JSON(b, &id)
-	if err == nil && doubts != nil {
-		err = errors.New(strings.Join(doubts, "; "))
-	}
+	list, err := invitation.ParseIdentities(b)
 	if err != nil {
-		return fmt.Errorf("%s is not an identity of 'posnet init': %w", path, err)
+		return nil, fmt.Errorf("%s %w", path, err)
 	}
-	msg := chain.IdentityMessage(&id)
-	for _, p := range []struct {
-		key   [32]byte
-		proof chain.Signature
-	}{{id.Address, id.AccountProof}, {id.Keys.Consensus, id.ConsensusProof}, {id.Keys.VRF, id.VRFProof}, {id.Keys.Peer, id.PeerProof}} {
-		if !keys.Verify(p.key, msg, p.proof) {
-			return fmt.Errorf("%s was altered: a key has no proof of possession", path)
-		}
-	}
-	g.Validators = append(g.Validators, chain.GenesisValidator{Address: id.Address, Keys: id.Keys})
-	if !staked {
-		return nil
-	}
-	units, err := chain.ParsePOS(stake)
-	if err != nil {
-		return err
-	}
-	g.Bonds = append(g.Bonds, chain.GenesisBond{Staker: id.Address, Validator: id.Address, Amount: units})
-	return nil
+	return list, nil
 }
 
+// cutAmount reads PATH=POS. Without the = the amount is 0, and given is false.
+func cutAmount(arg string) (path string, units uint64, given bool, err error) {
+	path, amount, given := strings.Cut(arg, "=")
+	if path, err = cli.ExpandHome(path); err == nil && given {
+		units, err = chain.ParsePOS(amount)
+	}
+	return path, units, given, err
+}
+
+// addValidator adds all validators of a file to the genesis, and their addresses to the peers.
+func addValidator(in *invitation.Invitation, arg string) error {
+	path, units, staked, err := cutAmount(arg)
+	if err != nil {
+		return err
+	}
+	list, err := readIdentities(path)
+	for _, id := range list {
+		g := in.Genesis
+		g.Validators = append(g.Validators, chain.GenesisValidator{Address: id.Address, Keys: id.Keys})
+		if staked {
+			g.Bonds = append(g.Bonds, chain.GenesisBond{Staker: id.Staker(), Validator: id.Address, Amount: units})
+		}
+		if id.Announce != "" {
+			peerID, idErr := gossip.IDOf(id.Keys.Peer)
+			peer, bad := invitation.PeerAddress(id.Announce, peerID.String())
+			in.Peers, err = append(in.Peers, peer), cmp.Or(err, idErr, bad)
+		}
+	}
+	return err
+}
+
+// addAccount funds an address, the account of a key file, or each staker of an identity file.
 func addAccount(cmd *cobra.Command, g *chain.Genesis, arg string) error {
-	who, balance, ok := strings.Cut(arg, "=")
-	if !ok {
-		return errors.New("write it as ACCOUNT=POS")
-	}
-	who, err := cli.ExpandHome(who)
-	if err != nil {
-		return err
-	}
-	units, err := chain.ParsePOS(balance)
-	if err != nil {
-		return err
+	who, units, given, err := cutAmount(arg)
+	if err != nil || !given {
+		return cmp.Or(err, errors.New("write it as ACCOUNT=POS"))
 	}
 	addr, err := keyfile.ReadAddress(cmd, who)
-	if err != nil {
-		return err
+	funded := map[chain.Address]bool{addr: err == nil}
+	if info, missing := os.Stat(who); err != nil && missing == nil && (info.IsDir() || filepath.Ext(who) != ".pem") {
+		var list []invitation.Identity
+		list, err = readIdentities(who)
+		for _, id := range list {
+			funded[id.Staker()] = true
+		}
 	}
-	g.Accounts = append(g.Accounts, chain.GenesisAccount{Address: addr, Balance: units})
-	return nil
+	for addr, yes := range funded { // the genesis is sorted later
+		if yes {
+			g.Accounts = append(g.Accounts, chain.GenesisAccount{Address: addr, Balance: units})
+		}
+	}
+	return err
 }
 
 // Write sorts the lists of a genesis as it must have them, checks it and writes it to a new file.
@@ -236,24 +298,20 @@ func Write(w io.Writer, g *chain.Genesis, out string) error {
 	return err
 }
 
-// Read reads the genesis of an existing chain, as its nodes read it.
-func Read(path string) (*chain.Genesis, error) { return read(path, false) }
+// Read reads the genesis of an existing chain, as its nodes read it: from its file, or from an invitation.
+func Read(path string) (*chain.Genesis, error) {
+	g, _, _, err := invitation.ReadGenesis(path)
+	return g, err
+}
 
-// read with strict also refuses missing and repeated keys: before its chain starts, a genesis can still be corrected.
-func read(path string, strict bool) (*chain.Genesis, error) {
-	b, err := textfile.Read(path, chain.MaxGenesisBytes)
-	if err != nil {
-		return nil, fmt.Errorf("read the genesis: %w", err)
-	}
-	g, doubts, err := chain.ReadGenesis(b)
-	if err != nil {
-		return nil, fmt.Errorf("%s: %w", path, err)
-	}
-	if strict && doubts != nil {
-		return nil, fmt.Errorf("%s: %s; write each key once. (Nodes take a missing one for 0, and of a repeated one the last: a chain that runs by this file has these values)",
+// readStrictly also refuses missing and repeated keys: before its chain starts, a genesis can still be corrected.
+func readStrictly(path string) (*chain.Genesis, *invitation.Invitation, error) {
+	g, doubts, in, err := invitation.ReadGenesis(path)
+	if doubts != nil {
+		err = fmt.Errorf("%s: %s; write each key once. (Nodes take a missing one for 0, and of a repeated one the last: a chain that runs by this file has these values)",
 			path, strings.Join(doubts, "; "))
 	}
-	return g, nil
+	return g, in, err
 }
 
 func newGenesisHash() *cobra.Command {
@@ -261,7 +319,7 @@ func newGenesisHash() *cobra.Command {
 		Use: "hash FILE", Short: "Show the hash that identifies the chain", Args: cobra.ExactArgs(1),
 		Example: "  posnet genesis hash genesis.json",
 		RunE: func(cmd *cobra.Command, args []string) error {
-			g, err := read(args[0], true)
+			g, _, err := readStrictly(args[0])
 			if err != nil {
 				return err
 			}
@@ -274,18 +332,43 @@ func newGenesisHash() *cobra.Command {
 func newGenesisShow() *cobra.Command {
 	var output string
 	cmd := &cobra.Command{
-		Use: "show FILE", Short: "Show opening balances, stake and rules", Args: cobra.ExactArgs(1),
-		Example: "  posnet genesis show genesis.json",
+		Use: "show FILE", Short: "Show opening balances, stake and rules, and the fingerprint of an invitation", Args: cobra.ExactArgs(1),
+		Example: "  posnet genesis show genesis.json\n  posnet genesis show trade.yaml",
 		RunE: func(cmd *cobra.Command, args []string) error {
-			g, err := read(args[0], true)
+			g, in, err := readStrictly(args[0])
 			if err != nil {
 				return err
+			}
+			if in != nil {
+				shown := shownInvitation{in.Name, in.Fingerprint(), in.Trusted, append([]string{}, in.Peers...), g.Hash(), g}
+				return cli.Render(cmd.OutOrStdout(), output, shown, showInvitation)
 			}
 			return cli.Render(cmd.OutOrStdout(), output, g, showGenesis)
 		},
 	}
 	cli.AddOutputFlag(cmd, &output)
 	return cmd
+}
+
+type shownInvitation struct {
+	Name        string            `json:"name"`
+	Fingerprint string            `json:"fingerprint"`
+	Trusted     *invitation.Block `json:"trustedBlock,omitempty"`
+	Peers       []string          `json:"peers"`
+	GenesisHash chain.Hash        `json:"genesisHash"`
+	Genesis     *chain.Genesis    `json:"genesis"`
+}
+
+func showInvitation(w io.Writer, in shownInvitation) {
+	cli.Row(w, "invitation", in.Name)
+	cli.Row(w, "fingerprint", in.Fingerprint)
+	if in.Trusted != nil {
+		cli.Row(w, "trusted block", fmt.Sprintf("%s; what follows is the genesis, and may have changed since", in.Trusted))
+	}
+	for _, peer := range in.Peers {
+		cli.Row(w, "peer", peer)
+	}
+	showGenesis(w, in.Genesis)
 }
 
 func showGenesis(w io.Writer, g *chain.Genesis) {
@@ -304,18 +387,19 @@ func showGenesis(w io.Writer, g *chain.Genesis) {
 	cli.Row(w, "stake counts after", cli.Plural(int(p.SetDelay), "block"))
 	cli.Row(w, "protocol version", p.Version())
 	for _, s := range p.Settings() {
-		if slices.Contains([]string{"minStake", "commission", "absentLimit", "closed", "unbonding"}, s.Name) {
+		if slices.Contains([]string{"minStake", "commission", "absentLimit", "closed", "unbonding", "authority"}, s.Name) {
 			cli.Row(w, s.Name, s.Value)
 		}
 	}
 	fmt.Fprintln(w)
-	stake := map[chain.Address]uint64{}
+	stake, stakers := map[chain.Address]uint64{}, map[chain.Address][]string{}
 	for _, b := range g.Bonds {
 		stake[b.Validator] += b.Amount
+		stakers[b.Validator] = append(stakers[b.Validator], cli.Short(b.Staker))
 	}
-	cli.Row(w, "VALIDATOR", "STAKE")
+	cli.Row(w, "VALIDATOR", "STAKE", "STAKED BY")
 	for _, v := range g.Validators {
-		cli.Row(w, v.Address, chain.FormatPOS(stake[v.Address])+" POS")
+		cli.Row(w, v.Address, chain.FormatPOS(stake[v.Address])+" POS", strings.Join(stakers[v.Address], " "))
 	}
 	fmt.Fprintln(w)
 	cli.Row(w, "ACCOUNT", "BALANCE")

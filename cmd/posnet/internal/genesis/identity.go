@@ -1,10 +1,9 @@
 package genesis
 
 import (
-	"encoding/json"
+	"bytes"
 	"errors"
 	"fmt"
-	"io/fs"
 	"log/slog"
 	"os"
 	"path/filepath"
@@ -14,11 +13,9 @@ import (
 	"github.com/posnet/posnet/cmd/posnet/cli"
 	"github.com/posnet/posnet/node"
 	"github.com/posnet/posnet/node/chain"
+	"github.com/posnet/posnet/node/invitation"
 	"github.com/posnet/posnet/node/volume"
 )
-
-// identityFile holds the public keys of a node with their proofs of possession.
-const identityFile = "identity.json"
 
 // NewInitCommand returns posnet init.
 func NewInitCommand() *cobra.Command {
@@ -40,28 +37,32 @@ held. 'posnet genesis create' takes these identities; the keys stay where they a
   posnet sample --faucet-key faucet.pem --node http://127.0.0.1:8050,http://127.0.0.1:8051,http://127.0.0.1:8052`,
 		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
+			if err := cfg.Check(); err != nil {
+				return err
+			}
 			id, err := InitNode(cfg)
 			if err != nil {
 				return err
 			}
 			_, err = fmt.Fprintf(cmd.OutOrStdout(), "%s: keys of %s; the genesis needs %s\n",
-				cfg.DataDir, id.Address, filepath.Join(cfg.DataDir, identityFile))
+				cfg.DataDir, id.Address, filepath.Join(cfg.DataDir, invitation.IdentityKey))
 			return err
 		},
 	}
 	f := cmd.Flags()
 	cli.PathVar(f, &cfg.DataDir, "data-dir", cfg.DataDir, "`directory` to make")
 	cli.PathVar(f, &cfg.KeyFile, "key-file", "", "account key `file` to use instead of a new one")
+	f.StringVar(&cfg.Announce, "announce", "", "`host:port` where other owners reach this node's port for peers; it goes into the identity, and the node announces it")
 	f.StringVar(&cfg.NetworkUID, "network-uid", "", "UID of the network, part of the identity")
 	f.Uint64Var(&cfg.Ordinal, "ordinal", 0, "number of the node, part of the identity")
 	return cmd
 }
 
-// InitNode creates or opens the keys of a data directory and writes its identity file.
+// InitNode creates or opens the keys of a data directory and writes its identity file. An announced address stays until another is given.
 func InitNode(cfg node.Config) (*chain.Identity, error) {
 	id, err := node.OpenIdentity(&cfg, slog.New(slog.DiscardHandler))
 	if errors.Is(err, volume.ErrInUse) {
-		return nil, fmt.Errorf("%s has keys, and a node runs with them: there is nothing to do, unless you need %s for a genesis; then end the node first", cfg.DataDir, identityFile)
+		return nil, fmt.Errorf("%s has keys, and a node runs with them: there is nothing to do, unless you need %s for a genesis; then end the node first", cfg.DataDir, invitation.IdentityKey)
 	}
 	if err != nil {
 		return nil, err
@@ -70,17 +71,16 @@ func InitNode(cfg node.Config) (*chain.Identity, error) {
 	if err := id.Close(); err != nil {
 		return nil, err
 	}
-	b, err := json.MarshalIndent(&public, "", "  ")
+	path := filepath.Join(cfg.DataDir, invitation.IdentityKey)
+	there, _ := os.ReadFile(path)
+	if before, err := invitation.ParseIdentities(there); err == nil && cfg.Announce == "" {
+		cfg.Announce = before[0].Announce
+	}
+	b, err := invitation.MarshalIdentities(invitation.Identity{Identity: public, Announce: cfg.Announce})
+	if err == nil && !bytes.Equal(there, b) {
+		err = os.WriteFile(path, b, 0o644) //nolint:gosec // public keys and proofs
+	}
 	if err != nil {
-		return nil, fmt.Errorf("write the identity: %w", err)
-	}
-	path := filepath.Join(cfg.DataDir, identityFile)
-	if there, err := os.ReadFile(path); err == nil && string(there) == string(b)+"\n" {
-		return &public, nil
-	} else if err != nil && !errors.Is(err, fs.ErrNotExist) {
-		return nil, fmt.Errorf("read the identity: %w", err)
-	}
-	if err := os.WriteFile(path, append(b, '\n'), 0o644); err != nil { //nolint:gosec // public keys and proofs
 		return nil, fmt.Errorf("write the identity: %w", err)
 	}
 	return &public, nil

@@ -1,0 +1,116 @@
+package genesis
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+
+	"github.com/spf13/cobra"
+
+	"github.com/posnet/posnet/cmd/posnet/cli"
+	"github.com/posnet/posnet/node/chain"
+	"github.com/posnet/posnet/node/httpapi/api"
+	"github.com/posnet/posnet/node/httpapi/client"
+	"github.com/posnet/posnet/node/invitation"
+)
+
+// NewInviteCommand returns posnet invite.
+func NewInviteCommand() *cobra.Command {
+	in := &invitation.Invitation{}
+	cmd := &cobra.Command{
+		Use:   "invite",
+		Short: "Write the file with which another owner joins this chain",
+		Long: `Write an invitation to the standard output: a ConfigMap with the genesis, the newest block and the addresses that the node
+and its peers announce. 'posnet node --invitation' and spec.join of a PoSNetwork take it. It holds no secret and admits
+no validator: stake does. The other owner compares the fingerprint of 'posnet genesis show' with yours, for example by phone.`,
+		Example: "  posnet invite --name trade > trade.yaml\n  kubectl exec trade-0 -- posnet invite > trade.yaml",
+		Args:    cobra.NoArgs,
+	}
+	remote := cli.AddRemoteFlags(cmd)
+	cmd.Flag("output").Hidden = true // there is one format
+	cmd.Flags().StringVar(&in.Name, "name", "", "`name` of the ConfigMap (default: the chain ID up to its first dot)")
+	cmd.Flags().StringSliceVar(&in.Peers, "peer", nil, "one more `peer`, as /dns/HOST/tcp/PORT/p2p/ID or as HOST:PORT of a node's API; repeat")
+	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
+		if cmd.Flag("output").Changed {
+			return errors.New("--output: an invitation is always YAML; 'posnet genesis show FILE -o json' shows it as JSON")
+		}
+		c, ctx, done, err := remote.Connect(cmd)
+		if err != nil {
+			return err
+		}
+		defer done()
+		if err := invite(ctx, cmd, c, in); err != nil {
+			return err
+		}
+		file, err := in.Marshal()
+		if err == nil {
+			_, err = cmd.OutOrStdout().Write(file)
+			fmt.Fprintln(cmd.ErrOrStderr(), "fingerprint", in.Fingerprint())
+		}
+		return err
+	}
+	return cmd
+}
+
+// invite completes an invitation with the answers of a node, and warns of accounts that control the chain.
+func invite(ctx context.Context, cmd *cobra.Command, c *client.Client, in *invitation.Invitation) error {
+	g, params, err := cli.Rules(ctx, c)
+	if err != nil {
+		return err
+	}
+	status, err := c.Status(ctx)
+	if err != nil {
+		return err
+	}
+	if status.CatchingUp || status.GenesisHash != g.Hash() {
+		return errors.New("the node has no recent block of this chain yet: wait until it has caught up, or ask another with --node")
+	}
+	if in.Genesis = g; status.Height > 0 {
+		in.Trusted = &invitation.Block{Height: status.Height, Hash: status.BlockHash}
+	}
+	if err := addAnnounced(ctx, c, in); err != nil {
+		return err
+	}
+	// Nodes do not list accounts, so this looks at the authority and the largest opening balances.
+	rich := slices.SortedStableFunc(slices.Values(g.Accounts), func(a, b chain.GenesisAccount) int { return cmp.Compare(b.Balance, a.Balance) })
+	rich = slices.DeleteFunc(rich[:min(len(rich), 16)], func(a chain.GenesisAccount) bool { return a.Address == params.Authority })
+	if who := params.Authority; !who.IsZero() && params.Version() > 1 {
+		cli.Warn(cmd, fmt.Sprintf("%s may change the rules alone; to give that up: posnet tx decide authority=nobody --key-file KEY --wait", who))
+		rich = append(rich, chain.GenesisAccount{Address: who})
+	}
+	for _, holder := range rich {
+		a, err := c.Account(ctx, holder.Address, false)
+		if err != nil {
+			return err
+		}
+		if a.Balance >= status.TotalStake/2 { // staked, that is a third
+			cli.Warn(cmd, fmt.Sprintf("%s has %s free and %s are at stake in all, so it could stake enough to stop or take over the chain; to share them out: "+
+				"posnet tx transfer ADDRESS POS --key-file KEY --wait", holder.Address, cli.POS(a.Balance), cli.POS(status.TotalStake)))
+		}
+	}
+	return nil
+}
+
+// addAnnounced adds the addresses of a node and its peers. Validators come first: any node can connect and announce an address.
+func addAnnounced(ctx context.Context, c *client.Client, in *invitation.Invitation) error {
+	self, err := c.Node(ctx)
+	if err != nil {
+		return err
+	}
+	others, err := c.Peers(ctx)
+	if err != nil {
+		return err
+	}
+	slices.SortFunc(others.Peers, func(a, b api.Peer) int { return cmp.Compare(b.Validator, a.Validator) })
+	for _, p := range slices.Insert(others.Peers, 0, api.Peer{PeerID: self.PeerID, Announced: self.Announced}) {
+		if peer, err := invitation.PeerAddress(p.Announced, p.PeerID); err == nil && len(in.Peers) < invitation.MaxPeers && !slices.Contains(in.Peers, peer) {
+			in.Peers = append(in.Peers, peer)
+		}
+	}
+	if len(in.Peers) == 0 {
+		return errors.New("no node has an address for others: set spec.peering, start one with --announce, or name one with --peer")
+	}
+	return nil
+}
