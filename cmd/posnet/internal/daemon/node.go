@@ -101,6 +101,7 @@ func (s *Settings) AddFlags(f *pflag.FlagSet, cfg *node.Config) {
 	cli.PathVar(f, &cfg.API.TokenFile, "api-token-file", "", "`file` of tokens, one a line, of which clients of the API need one; read again when it changes (default: they need none)")
 	f.IntVar(&cfg.API.Streams, "api-streams", 256, "`streams` of events open at once, a sixteenth of them for one client address")
 	f.StringVar(&cfg.Announce, "announce", "", "`host:port` where other nodes reach this one's port for peers, if that is not where it listens: behind published ports, NAT or a load balancer (default: that of 'posnet init --announce')")
+	f.StringVar(&cfg.Owner, "owner", "", "`name` of the node's owner, which peers and 'posnet query validators' show: up to 32 of a-z, 0-9 and inner dashes; the chain does not check it")
 	f.StringVar(&cfg.PrivateIP, "private-ip", cfg.PrivateIP, "`address` to listen on for metrics, health and logs")
 	f.IntVar(&cfg.PrivatePort, "private-port", cfg.PrivatePort, "`port` of metrics, health and logs; 0 picks a free one, -1 is off")
 	f.StringVar(&cfg.DebugAddress, "debug-address", "", "loopback `host:port` of profiles (/debug/pprof/) and the log level; off when empty")
@@ -117,7 +118,7 @@ func (s *Settings) AddFlags(f *pflag.FlagSet, cfg *node.Config) {
 	f.StringVar(&cfg.Upgrade, "upgrade", "", "`VERSION@HEIGHT`, such as 2@10000: signal support for the next protocol version from that height on (default: never)")
 	f.StringVar(&s.diskSize, "disk-size", "", "`size` that the data directory may have, such as 50Gi, where that is less than its file system has; --keep-blocks goes by it")
 	f.Uint64Var(&s.cacheMiB, "cache-mib", 0, "`MiB` of memory to cache accounts and other state in (default: an eighth of the container's memory limit; without one a 32nd of the machine's memory, 64 to 1024)")
-	cli.PathVar(f, &cfg.LiveDir, "live-dir", "", "`directory` of settings that change while the node runs, each a file named as its flag; log-level, keep-blocks and disk-size, which win over the flags, archives, trusted-block, upgrade and register")
+	cli.PathVar(f, &cfg.LiveDir, "live-dir", "", "`directory` of settings that change while the node runs, each a file named as its flag; log-level, keep-blocks, disk-size, announce and owner, which win over the flags, peers, which adds to the flag, archives, trusted-block, upgrade and register")
 	f.StringVar(&s.logLevel, "log-level", "info", "debug, info, warn or error")
 	f.StringVar(&s.logFormat, "log-format", "auto", "json, text, or auto: text at a terminal")
 }
