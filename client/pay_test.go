@@ -80,7 +80,7 @@ func balance(t *testing.T, solo *httpapitest.Solo, who chain.Address) uint64 {
 	if err != nil {
 		t.Fatal(err)
 	}
-	return a.Balance
+	return uint64(a.Balance)
 }
 
 func TestCallsWithOneNameAtTheSameTimeAreOnePayment(t *testing.T) {

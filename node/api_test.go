@@ -22,7 +22,7 @@ func TestAnAccountShowsWhatItBonded(t *testing.T) {
 	}
 	for a, bonded := range want {
 		got, err := backend{s}.Chain().Account(t.Context(), a, false)
-		if err != nil || got.Stake.Bonded != bonded || got.Address != a {
+		if err != nil || uint64(got.Stake.Bonded) != bonded || got.Address != a {
 			t.Errorf("account %s is %+v, %v; want %d bonded", a, got, err, bonded)
 		}
 	}

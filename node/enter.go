@@ -37,7 +37,7 @@ func (c *chainNode) neededToEnter(ctx context.Context, p *chain.Params) string {
 	if s, err := c.reader.Stake(ctx, self); err == nil && s.Own != nil {
 		return s.Own.Note
 	}
-	if a, err := c.reader.Account(ctx, self, false); err != nil || a.Balance >= p.MinFee {
+	if a, err := c.reader.Account(ctx, self, false); err != nil || uint64(a.Balance) >= p.MinFee {
 		return ""
 	}
 	return fmt.Sprintf("send it %s POS for the fees of registering and staking, plus its stake of at least %s POS",

@@ -92,9 +92,9 @@ var Table = map[string]Rule{
 	"node/catchup":           {May: []string{"node/fetch"}},
 	"node/snapshot":          {May: []string{"node/fetch", "node/chain", "node/keys", "node/stake", "node/consensus", "node/ledger", "node/store"}},
 	"node/notary":            {May: []string{"node/chain", "node/stake"}, Sequential: true, Never: append(peerToPeer, kubernetes...)},
-	"node/staking":           {May: []string{"node/chain", "node/stake", "node/ledger"}, Pure: true, Integers: true, Sequential: true},
-	"node/httpapi":           {May: []string{"node/chain", "node/keys", "node/listen", "node/notary", "node/stake", "node/staking", "node/ledger/tree", "node/telemetry", "node/httpapi/api"}},
-	"node/explorer":          {May: []string{"node/chain", "node/keys", "node/listen", "node/notary", "node/stake", "node/staking", "node/httpapi", "node/httpapi/api"}},
+	"node/staking":           {May: []string{"node/chain", "node/stake", "node/ledger", "node/httpapi/api"}, Pure: true, Integers: true, Sequential: true},
+	"node/httpapi":           {May: []string{"node/chain", "node/keys", "node/listen", "node/notary", "node/stake", "node/ledger/tree", "node/telemetry", "node/httpapi/api"}},
+	"node/explorer":          {May: []string{"node/chain", "node/keys", "node/listen", "node/notary", "node/stake", "node/httpapi", "node/httpapi/api"}},
 	"node/httpapi/api":       {May: []string{"node/chain", "node/notary"}, Never: peerToPeer}, // generated types
 	"node/httpapi/client":    {May: []string{"node/chain", "node/keys", "node/notary", "node/stake", "node/ledger/...", "node/httpapi/api"}, Never: peerToPeer},
 	"node/telemetry":         {May: []string{"node/listen"}},

@@ -13,8 +13,9 @@ import (
 
 // accountPage is an account, what it has at stake, and its transactions.
 type accountPage struct {
-	*httpapi.Account
-	Staking *httpapi.AccountStake
+	*api.Account
+	Staking *api.StakeOfAccount
+	Total   api.Units // stake of all validators
 	History []accountEntry
 	Next    string
 	Cursor  string
@@ -25,8 +26,8 @@ type accountPage struct {
 type accountEntry struct {
 	*shownTx      // nil: it is not one
 	In       bool // paid to the account
-	Time     uint64
-	Payout   *httpapi.Payout // nil: it is a transaction
+	Time     api.Time
+	Payout   *api.Payout // nil: it is a transaction
 }
 
 func (e *Explorer) account(c echo.Context) error {
@@ -39,7 +40,7 @@ func (e *Explorer) account(c echo.Context) error {
 	if err != nil {
 		return err
 	}
-	body := accountPage{Account: a, Cursor: c.QueryParam("cursor")}
+	body := accountPage{Account: a, Total: ch.Status().TotalStake, Cursor: c.QueryParam("cursor")}
 	if body.Staking, err = ch.Stake(ctx, address); err != nil {
 		return err
 	}
@@ -62,7 +63,7 @@ func (e *Explorer) account(c echo.Context) error {
 		if err != nil {
 			return fmt.Errorf("history of %s: %w", address, err)
 		}
-		body.History = append(body.History, accountEntry{shownTx: t, In: t.To == address && t.From != address, Time: h.Tx.Time})
+		body.History = append(body.History, accountEntry{shownTx: t, In: t.To == address && t.From != address, Time: api.TimeOfMillis(h.Tx.Time)})
 	}
 	return e.show(c, http.StatusOK, "account.html", page{Title: "Account " + short(address), Live: body.Cursor == "", Height: a.Height, JSON: "/accounts/" + address.String(), Body: &body})
 }

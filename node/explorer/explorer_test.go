@@ -254,7 +254,7 @@ func TestTheFaucetGivesALittleToWhoAsksFromItsPage(t *testing.T) {
 	}
 	w.Forge()
 	a, err := w.Account(t.Context(), w.Spare, false)
-	if err != nil || a.Balance != uint64(given)*10*chain.UnitsPerPOS {
+	if err != nil || uint64(a.Balance) != uint64(given)*10*chain.UnitsPerPOS {
 		t.Errorf("after %d gifts the account has %v, %v", given, a, err)
 	}
 }

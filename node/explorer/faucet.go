@@ -73,11 +73,11 @@ func (f *faucet) give(ctx context.Context, to chain.Address) (id chain.Hash, err
 		return id, fmt.Errorf("give test tokens: %w", err)
 	}
 	tx := chain.Tx{
-		Kind: chain.TxTransfer, From: own.Address, Nonce: own.NextNonce, To: to, Amount: faucetAmount, Fee: own.MinFee,
+		Kind: chain.TxTransfer, From: own.Address, Nonce: own.NextNonce, To: to, Amount: faucetAmount, Fee: uint64(*own.MinFee),
 		ValidUntil: own.Height + faucetBlocks, Memo: []byte("faucet"),
 	}
 	if own.Protocol >= 2 {
-		tx.ValidUntil = max(own.BlockTime, uint64(time.Now().UnixMilli())) + faucetMillis
+		tx.ValidUntil = uint64(max(own.BlockTime.UnixMilli(), time.Now().UnixMilli())) + faucetMillis
 	}
 	id, err = ch.Submit(ctx, chain.Encode(&chain.SignedTx{Tx: tx, Signature: f.key.Sign(chain.TxMessage(ch.Status().GenesisHash, &tx))}))
 	if refusal, ok := errors.AsType[*chain.Refusal](err); ok && refusal.Code == chain.RefusedBalance {

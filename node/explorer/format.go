@@ -3,6 +3,7 @@ package explorer
 import (
 	"fmt"
 	"html/template"
+	"reflect"
 	"strconv"
 	"strings"
 	"time"
@@ -14,8 +15,9 @@ import (
 
 var functions = template.FuncMap{
 	"until": until, "left": left, "millis": func(ms uint64) time.Time { return time.UnixMilli(int64(ms)) },
-	"finality": finality, "share": func(part, whole uint64) float64 { return float64(part) / float64(whole) },
-	"short": short, "tail": tail, "pos": pos, "count": count, "percent": percent, "clock": clock, "minute": minute, "bytes": size, "memo": memo,
+	"finality": finality, "share": func(part, whole any) float64 { return float64(unsigned(part)) / float64(unsigned(whole)) },
+	"is":       func(b *bool) bool { return *b }, // to a template, every pointer is true
+	"unsigned": unsigned, "short": short, "tail": tail, "pos": pos, "count": count, "percent": percent, "clock": clock, "minute": minute, "bytes": size, "memo": memo,
 	"add": func(a, b uint64) uint64 { return a + b }, "sub": func(a, b uint64) uint64 { return a - b },
 }
 
@@ -31,9 +33,14 @@ func tail(a chain.Address) string {
 	return s[len(s)-4:]
 }
 
+// unsigned reads an integer of any type, such as an amount of the API, or a pointer to one.
+func unsigned(n any) uint64 {
+	return reflect.Indirect(reflect.ValueOf(n)).Convert(reflect.TypeFor[uint64]()).Uint()
+}
+
 // pos writes base units as POS: 1234500000 is "1,234.5".
-func pos(units uint64) string {
-	whole, part, fraction := strings.Cut(chain.FormatPOS(units), ".")
+func pos(units any) string {
+	whole, part, fraction := strings.Cut(chain.FormatPOS(unsigned(units)), ".")
 	if fraction {
 		return group(whole) + "." + part
 	}
@@ -58,13 +65,12 @@ func until(validUntil uint64) string {
 	return chain.FormatUntil(validUntil)
 }
 
-// left writes how long it is until a time of the chain, in Unix milliseconds.
-func left(ms uint64) string {
-	now := uint64(time.Now().UnixMilli())
-	if ms <= now {
-		return "any moment"
+// left writes how long it is until a time.
+func left(t time.Time) string {
+	if d := time.Until(t); d > 0 {
+		return chain.FormatWait(d)
 	}
-	return chain.FormatWait(time.Duration(ms-now) * time.Millisecond)
+	return "any moment"
 }
 
 // percent writes a part of 1 with two or three significant digits: 24.8, 3.05, 0.0042.
@@ -81,8 +87,8 @@ func percent(part float64) string {
 	return strconv.FormatFloat(v, 'g', 2, 64) + " %"
 }
 
-// minute writes a time, Unix milliseconds, for a column of a table whose head names the zone.
-func minute(ms uint64) string { return time.UnixMilli(int64(ms)).UTC().Format("2006-01-02 15:04") }
+// minute writes a time for a column of a table whose head names the zone.
+func minute(t time.Time) string { return t.UTC().Format("2006-01-02 15:04") }
 
 func clock(t time.Time) string { return t.UTC().Format("2006-01-02 15:04:05.000 UTC") }
 

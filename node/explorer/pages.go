@@ -171,8 +171,8 @@ func (e *Explorer) transaction(c echo.Context) error {
 
 // validatorsPage has the validators of the next block, the others with the reason, and their luck.
 type validatorsPage struct {
-	*httpapi.Validators
-	Members, Others []httpapi.Validator
+	*api.Validators
+	Members, Others []api.Validator
 	Fairness        *fairness
 	More, MoreOut   int // that are not listed
 }
@@ -187,8 +187,8 @@ func (e *Explorer) validators(c echo.Context) error {
 	if err != nil {
 		return err
 	}
-	slices.SortStableFunc(v.Validators, func(a, b httpapi.Validator) int { return cmp.Compare(b.Stake, a.Stake) })
-	members := slices.IndexFunc(v.Validators, func(x httpapi.Validator) bool { return x.Stake == 0 })
+	slices.SortStableFunc(v.Validators, func(a, b api.Validator) int { return cmp.Compare(b.Stake, a.Stake) })
+	members := slices.IndexFunc(v.Validators, func(x api.Validator) bool { return x.Stake == 0 })
 	if members < 0 {
 		members = len(v.Validators)
 	}
@@ -198,23 +198,9 @@ func (e *Explorer) validators(c echo.Context) error {
 	return e.show(c, http.StatusOK, "validators.html", page{Title: "Validators", Live: true, Height: v.Height - 1, JSON: "/validators", Body: &body})
 }
 
-func upTo(most int, all []httpapi.Validator) (some []httpapi.Validator, more int) {
+func upTo(most int, all []api.Validator) (some []api.Validator, more int) {
 	n := min(most, len(all))
 	return all[:n], len(all) - n
-}
-
-// rulesPage has the parameters of the chain, and the proposals.
-type rulesPage struct {
-	*httpapi.Rules
-	Votes []votedOn
-}
-
-// votedOn is a proposal with what it would change.
-type votedOn struct {
-	*httpapi.Proposal
-	Known   bool   // this node knows what it would change
-	Becomes string // what the validator To becomes: "barred from", "admitted to" the set; "": it is about the parameters
-	Changes []chain.Change
 }
 
 func (e *Explorer) rules(c echo.Context) error {
@@ -222,30 +208,7 @@ func (e *Explorer) rules(c echo.Context) error {
 	if err != nil {
 		return err
 	}
-	body := rulesPage{Rules: r}
-	for i := range r.Proposals {
-		p := &r.Proposals[i]
-		v := votedOn{Proposal: p, Known: len(p.Payload) > 0}
-		switch {
-		case !v.Known:
-		case p.To.IsZero():
-			to, err := p.Decision().Params()
-			if err != nil {
-				return err
-			}
-			v.Changes = r.Params.Changes(to)
-		default:
-			barred, err := p.Decision().Barred()
-			if err != nil {
-				return err
-			}
-			if v.Becomes = "admitted to"; barred {
-				v.Becomes = "barred from"
-			}
-		}
-		body.Votes = append(body.Votes, v)
-	}
-	return e.show(c, http.StatusOK, "rules.html", page{Title: "Rules", Live: true, Height: r.Height, JSON: "/params", Body: &body})
+	return e.show(c, http.StatusOK, "rules.html", page{Title: "Rules", Live: true, Height: r.Height, JSON: "/params", Body: r})
 }
 
 // search redirects to the page of a height, a hash, an id or an address.

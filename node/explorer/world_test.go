@@ -12,7 +12,9 @@ import (
 	"github.com/posnet/posnet/node/httpapi"
 	"github.com/posnet/posnet/node/httpapi/api"
 	"github.com/posnet/posnet/node/keys"
+	"github.com/posnet/posnet/node/ledger"
 	"github.com/posnet/posnet/node/stake"
+	"github.com/posnet/posnet/node/staking"
 )
 
 // world is a chain in memory: the accounts and transactions of [httpapitest.Solo], forged by as many validators as a test wants.
@@ -143,32 +145,32 @@ func (w *world) Status() api.Status {
 }
 
 // Validators implements [httpapi.Chain].
-func (w *world) Validators(ctx context.Context, height uint64) (*httpapi.Validators, error) {
+func (w *world) Validators(ctx context.Context, height uint64) (*api.Validators, error) {
 	out, err := w.Solo.Validators(ctx, height)
 	if err != nil {
 		return nil, err
 	}
-	out.SetHash, out.TotalStake = w.Set.Hash(), w.Set.Total()
-	out.Validators = slices.DeleteFunc(out.Validators, func(v httpapi.Validator) bool { return v.Stake > 0 })
+	out.SetHash, out.TotalStake = w.Set.Hash(), api.Units(w.Set.Total())
+	out.Validators = slices.DeleteFunc(out.Validators, func(v api.Validator) bool { return v.Stake > 0 })
 	for i := range w.Set.Len() {
 		out.Validators = append(out.Validators, w.member(i))
 	}
 	return out, nil
 }
 
-func (w *world) member(i int) httpapi.Validator {
+func (w *world) member(i int) api.Validator {
 	v := w.Set.At(i)
-	out := httpapi.Validator{PeerID: httpapitest.PeerID, Stake: v.Stake, Online: i != 1}
-	out.Address, out.Keys, out.Bonded = v.Address, v.Keys, v.Stake
+	out := staking.Describe(v.Address, &ledger.Validator{Keys: v.Keys, Bonded: v.Stake}, w.Set)
+	out.PeerID, out.Online = httpapitest.PeerID, i != 1
 	return out
 }
 
 // Stake implements [httpapi.Chain].
-func (w *world) Stake(ctx context.Context, addr chain.Address) (*httpapi.AccountStake, error) {
+func (w *world) Stake(ctx context.Context, addr chain.Address) (*api.StakeOfAccount, error) {
 	out, err := w.Solo.Stake(ctx, addr)
 	if i, member := w.Set.Index(addr); err == nil && member {
 		own := w.member(i)
-		out.Total, out.Own = w.Set.Total(), &own
+		out.Own = &own
 	}
 	return out, err
 }

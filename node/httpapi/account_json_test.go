@@ -8,20 +8,22 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/posnet/posnet/node/chain"
-	"github.com/posnet/posnet/node/staking"
+	"github.com/posnet/posnet/node/httpapi/api"
 )
 
 func TestAnAccountIsWrittenAsEncodingJSONWritesIt(t *testing.T) {
 	t.Parallel()
 	rapid.Check(t, func(t *rapid.T) {
 		number := rapid.Uint64()
-		a := &Account{
-			Address: chain.Address(rapid.SliceOfN(rapid.Byte(), 32, 32).Draw(t, "address")), Balance: number.Draw(t, "balance"),
+		units := func(label string) api.Units { return api.Units(number.Draw(t, label)) }
+		a := &api.Account{
+			Address: chain.Address(rapid.SliceOfN(rapid.Byte(), 32, 32).Draw(t, "address")), Balance: units("balance"),
 			Nonce: number.Draw(t, "nonce"), NextNonce: number.Draw(t, "next nonce"), Height: number.Draw(t, "height"),
-			Stake:  staking.Totals{Bonded: number.Draw(t, "bonded"), Earned: number.Draw(t, "earned"), Leaving: number.Draw(t, "leaving")},
-			MinFee: number.Draw(t, "least fee"), Protocol: 1 + rapid.Uint64Max(1).Draw(t, "protocol"), BlockTime: rapid.Uint64Max(1<<47).Draw(t, "time"),
+			Stake:  api.AccountStake{Bonded: units("bonded"), Earned: units("earned"), Leaving: units("leaving")},
+			MinFee: new(units("least fee")), Protocol: 1 + rapid.Uint64Max(1).Draw(t, "protocol"),
+			BlockTime: new(api.TimeOfMillis(rapid.Uint64Max(1<<47).Draw(t, "time"))),
 		}
-		want, err := json.Marshal(describeAccount(a))
+		want, err := json.Marshal(a)
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -10,7 +10,6 @@ import (
 	"github.com/posnet/posnet/node/httpapi/api"
 	"github.com/posnet/posnet/node/notary"
 	"github.com/posnet/posnet/node/stake"
-	"github.com/posnet/posnet/node/staking"
 )
 
 // Backend is what the API reads from the node, and how it submits transactions.
@@ -54,15 +53,15 @@ type Chain interface {
 	Draw(ctx context.Context, height, round uint64) (*Draw, error)
 	// Account is the account at the last final height. An unused address is an
 	// empty account. proof: fill Proof.
-	Account(ctx context.Context, addr chain.Address, proof bool) (*Account, error)
+	Account(ctx context.Context, addr chain.Address, proof bool) (*api.Account, error)
 	// Stake is what an account has bonded to each validator, and what is unbonding until when.
-	Stake(ctx context.Context, addr chain.Address) (*AccountStake, error)
+	Stake(ctx context.Context, addr chain.Address) (*api.StakeOfAccount, error)
 	// Validators is the set of a height, and the validators without stake; 0
 	// is the height being decided. [ErrNotFound] above it, [ErrPruned] below
 	// what is kept.
-	Validators(ctx context.Context, height uint64) (*Validators, error)
+	Validators(ctx context.Context, height uint64) (*api.Validators, error)
 	// Rules are the current parameters and the open votes.
-	Rules(ctx context.Context) (*Rules, error)
+	Rules(ctx context.Context) (*api.Rules, error)
 	// Bonds lists at most limit bonds in a fixed order, from cursor on (opaque to
 	// the API; "" is the start). An unknown cursor is [ErrBadCursor].
 	Bonds(ctx context.Context, cursor string, limit int) (*api.StakePage, error)
@@ -161,68 +160,6 @@ type Draw struct {
 	Set *stake.Set
 }
 
-// Account is an account; amounts in base units.
-type Account struct {
-	Address   chain.Address
-	Balance   uint64
-	Nonce     uint64 // last applied
-	NextNonce uint64 // counting the pool
-	Stake     staking.Totals
-	Height    uint64
-	MinFee    uint64 // of the next transaction,
-	Protocol  uint64 // and the version of the rules for that
-	BlockTime uint64 // Unix ms, of Height
-	Proof     *api.AccountProof
-}
-
-// AccountStake is what an account has at stake as of a height, with its own validator, if it has one.
-type AccountStake struct {
-	staking.Account
-	Height uint64
-	Total  uint64 // stake of all validators
-	Own    *Validator
-	With   []Validator // those of Bonds, in their order
-}
-
-// Validators is a height's set, with the registered validators outside of it.
-type Validators struct {
-	Height     uint64
-	SetHash    chain.Hash
-	TotalStake uint64
-	Commission uint64 // permille of a block's income that its forger keeps
-	Validators []Validator
-}
-
-// Validator is one of [Validators]. Its record is current, whatever the height.
-type Validator struct {
-	staking.Validator        // its Note is there only where it was requested
-	PeerID            string // libp2p's text form of Keys.Peer
-	Stake             uint64 // in the set of the height; 0 outside
-	Online            bool
-}
-
-// Rules are the parameters of a chain for the block after a height, and the open votes.
-type Rules struct {
-	Height    uint64
-	Params    chain.Params
-	Total     uint64 // stake that can vote
-	Supply    uint64 // all base units in existence
-	Proposals []Proposal
-}
-
-// Proposal is what votes are for. Its To and Payload are those of a decide transaction; without a payload this node does not know the
-// contents.
-type Proposal struct {
-	staking.Proposal
-	To      chain.Address
-	Payload []byte
-}
-
-// Decision is a transaction that votes for it.
-func (p *Proposal) Decision() *chain.Tx {
-	return &chain.Tx{Kind: chain.TxDecide, To: p.To, Payload: p.Payload}
-}
-
 // HistoryQuery asks for transactions of an account.
 type HistoryQuery struct {
 	Account        chain.Address
@@ -248,18 +185,7 @@ type HistoryPage struct {
 // HistoryEntry is a transaction with its payouts to the account, or, if Tx is nil, the payouts of the block itself.
 type HistoryEntry struct {
 	Tx      *HistoryTx
-	Payouts []Payout
-}
-
-// Payout is an amount that an account received other than by a transfer.
-type Payout struct {
-	Position  string // of the entry
-	Height    uint64
-	Time      uint64 // of its block, Unix ms
-	Kind      string // of a ledger.PayoutKind
-	Amount    uint64
-	Validator chain.Address // to which the stake is bonded, or that forged the block
-	Tx        *chain.Hash   // that caused it; nil: the block did
+	Payouts []api.Payout
 }
 
 // HistoryTx is a final transaction and its position.

@@ -52,12 +52,7 @@ func (s *Server) ListAccountTransactions(c echo.Context, p api.ListAccountTransa
 			}
 			out.Transactions = append(out.Transactions, row)
 		}
-		for j := range e.Payouts {
-			p := &e.Payouts[j]
-			out.Payouts = append(out.Payouts, api.Payout{
-				Position: p.Position, Height: p.Height, Time: api.TimeOfMillis(p.Time), Kind: p.Kind, Amount: api.Units(p.Amount), Validator: p.Validator, Transaction: p.Tx,
-			})
-		}
+		out.Payouts = append(out.Payouts, e.Payouts...)
 	}
 	return c.JSON(http.StatusOK, out)
 }

@@ -38,10 +38,7 @@ func (s *Server) Attest(c echo.Context) error {
 	if errors.Is(err, ErrNoCeremony) {
 		return fail(api.CodeNoCeremony, "this node has no ceremony secret: it was not started for a ceremony")
 	}
-	if err != nil {
-		return err
-	}
-	return c.JSON(http.StatusOK, a)
+	return respond(c, a, err)
 }
 
 // GetGenesis serves the genesis file.

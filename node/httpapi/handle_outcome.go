@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"net/http"
 	"time"
 
 	"github.com/labstack/echo/v4"
@@ -47,10 +46,7 @@ func (s *Server) PutTransaction(c echo.Context, p api.PutTransactionParams) erro
 		return err
 	}
 	out, err := s.describeOutcome(ctx, id, tx, outcome, p.Proof != nil && *p.Proof)
-	if err != nil {
-		return err
-	}
-	return c.JSON(http.StatusOK, out)
+	return respond(c, out, err)
 }
 
 // settle submits a transaction until its status is known or the time is over. An error means that this node did not accept it.
@@ -145,11 +141,9 @@ func (s *Server) describeOutcome(ctx context.Context, id chain.Hash, tx *chain.S
 		out.MissingNonces = s.backend.Chain().MissingNonces(id)
 	}
 	if proof && (o.Status == StatusExpired || o.Status == StatusReplaced) {
-		account, err := s.backend.Chain().Account(ctx, tx.Tx.From, true)
-		if err != nil {
-			return nil, err
-		}
-		out.Account = describeAccount(account)
+		var err error
+		out.Account, err = s.backend.Chain().Account(ctx, tx.Tx.From, true)
+		return out, err
 	}
 	return out, nil
 }

@@ -106,10 +106,7 @@ func (s *Server) GetTransactionProof(c echo.Context) error {
 		return fail(api.CodeWaitTimeout, "it is not final yet, so nothing can be proven: wait for it first").with("id", id)
 	}
 	p, err := s.backend.Chain().Proof(ctx, tx)
-	if err != nil {
-		return err
-	}
-	return c.JSON(http.StatusOK, p)
+	return respond(c, p, err)
 }
 
 // ListPool serves a page of the waiting transactions.
@@ -185,10 +182,7 @@ func (s *Server) answerTx(c echo.Context, id chain.Hash) error {
 		return err
 	}
 	out, err := s.describeTx(ctx, id, tx)
-	if err != nil {
-		return err
-	}
-	return c.JSON(http.StatusOK, out)
+	return respond(c, out, err)
 }
 
 // describeTx is a transaction with its proof when it is final.

@@ -207,38 +207,24 @@ func describe(raw []byte) (api.Tx, error) {
 	} else {
 		out.MemoHex = (*api.Hex)(&t.Tx.Memo)
 	}
-	out.ValidUntilTime = untilTime(t.Tx.ValidUntil)
+	if until, ok := chain.TimeUntil(t.Tx.ValidUntil); ok {
+		out.ValidUntilTime = new(api.TimeOf(until))
+	}
 	if len(t.Tx.Payload) > 0 {
 		out.Payload = (*api.Hex)(&t.Tx.Payload)
 	}
-	if t.Tx.Kind == chain.TxAdjust {
+	switch {
+	case t.Tx.Kind == chain.TxAdjust:
 		target, err := t.Tx.Target()
-		out.Target = (*api.Units)(&target)
+		out.Target = new(api.Units(target))
 		return out, err
-	}
-	if t.Tx.Kind == chain.TxDecide {
-		out.Barred, out.Params, err = decisionOf(&t.Tx)
+	case t.Tx.Kind == chain.TxDecide && t.Tx.To.IsZero():
+		out.Params, err = t.Tx.Params()
+	case t.Tx.Kind == chain.TxDecide:
+		out.Barred = new(bool)
+		*out.Barred, err = t.Tx.Barred()
 	}
 	return out, err
-}
-
-// decisionOf reads what a decide transaction is for: a validator, or the parameters.
-func decisionOf(t *chain.Tx) (*bool, *chain.Params, error) {
-	if t.To.IsZero() {
-		p, err := t.Params()
-		return nil, p, err
-	}
-	barred, err := t.Barred()
-	return &barred, nil, err
-}
-
-// untilTime converts a validUntil that is a time; nil if it is not.
-func untilTime(validUntil uint64) *api.Timestamp {
-	t, ok := chain.TimeUntil(validUntil)
-	if !ok {
-		return nil
-	}
-	return new(api.TimeOf(t))
 }
 
 // pageSize reads ?limit=.

@@ -75,6 +75,14 @@ func withQuery[P any](handle func(echo.Context, P) error) echo.HandlerFunc {
 	}
 }
 
+// respond answers with a value as JSON, unless there is an error.
+func respond(c echo.Context, value any, err error) error {
+	if err != nil {
+		return err
+	}
+	return c.JSON(http.StatusOK, value)
+}
+
 // pathParam returns a parameter of the path. Echo leaves it escaped if the path has an unusual encoding.
 func pathParam(c echo.Context, name string) string {
 	value := c.Param(name)

@@ -23,7 +23,7 @@ func (w *world) do(from keys.PrivateKey, txs ...chain.Tx) {
 			tx.Fee = 1000
 		}
 		if tx.ValidUntil == 0 {
-			tx.ValidUntil = a.BlockTime + 60_000
+			tx.ValidUntil = uint64(a.BlockTime.UnixMilli()) + 60_000
 		}
 		if _, err := w.Submit(w.t.Context(), w.Sign(from, tx)); err != nil {
 			w.t.Fatalf("%s: %v", tx.Kind, err)

@@ -12,6 +12,7 @@ import (
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/history"
 	"github.com/posnet/posnet/node/httpapi"
+	"github.com/posnet/posnet/node/httpapi/api"
 	"github.com/posnet/posnet/node/ledger"
 	"github.com/posnet/posnet/node/store"
 )
@@ -119,8 +120,9 @@ func (c *Chain) entryAt(q *httpapi.HistoryQuery, b *chain.Block, at store.TxLoca
 		return entry, err
 	}
 	add := func(kind ledger.PayoutKind, amount uint64, validator chain.Address) {
-		entry.Payouts = append(entry.Payouts, httpapi.Payout{
-			Position: position, Height: at.Height, Time: b.Header.Time, Kind: kind.String(), Amount: amount, Validator: validator, Tx: id,
+		entry.Payouts = append(entry.Payouts, api.Payout{
+			Position: position, Height: at.Height, Time: api.TimeOfMillis(b.Header.Time), Kind: kind.String(),
+			Amount: api.Units(amount), Validator: validator, Transaction: id,
 		})
 	}
 	for i := range paid.Stake {
@@ -245,7 +247,7 @@ func (r *blockReader) at(c *Chain, height uint64) (*chain.Block, error) {
 
 // Outcome implements httpapi.Chain.
 func (c *Chain) Outcome(_ context.Context, tx *chain.SignedTx) (*httpapi.Outcome, error) {
-	view, m, last, err := c.latest()
+	view, m, err := c.latest()
 	if err != nil {
 		return nil, err
 	}
@@ -258,7 +260,7 @@ func (c *Chain) Outcome(_ context.Context, tx *chain.SignedTx) (*httpapi.Outcome
 	out := &httpapi.Outcome{Height: m.Height}
 	if account.Nonce < nonce {
 		switch rival := c.from.Pool().WithNonce(from, nonce); {
-		case m.Params.Expired(tx.Tx.ValidUntil, m.Height+1, last+1):
+		case m.Params.Expired(tx.Tx.ValidUntil, m.Height+1, m.Time+1):
 			out.Status = httpapi.StatusExpired
 		case rival != nil && rival.ID != tx.Tx.ID():
 			out.Status, out.By = httpapi.StatusPending, &httpapi.Tx{Raw: rival.Raw}

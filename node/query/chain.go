@@ -161,7 +161,7 @@ func (c *Chain) Draw(_ context.Context, height, round uint64) (*httpapi.Draw, er
 const proofTries = 5
 
 // Account implements httpapi.Chain.
-func (c *Chain) Account(_ context.Context, addr chain.Address, proof bool) (out *httpapi.Account, err error) {
+func (c *Chain) Account(_ context.Context, addr chain.Address, proof bool) (out *api.Account, err error) {
 	for range proofTries {
 		out, err = c.account(addr, proof)
 		if !errors.Is(err, tree.ErrMissing) {
@@ -171,8 +171,8 @@ func (c *Chain) Account(_ context.Context, addr chain.Address, proof bool) (out 
 	return out, err
 }
 
-func (c *Chain) account(addr chain.Address, proof bool) (*httpapi.Account, error) {
-	view, m, last, err := c.latest()
+func (c *Chain) account(addr chain.Address, proof bool) (*api.Account, error) {
+	view, m, err := c.latest()
 	if err != nil {
 		return nil, err
 	}
@@ -185,9 +185,9 @@ func (c *Chain) account(addr chain.Address, proof bool) (*httpapi.Account, error
 	if err != nil {
 		return nil, err
 	}
-	out := &httpapi.Account{
-		Address: addr, Balance: acc.Balance, Nonce: acc.Nonce, Stake: atStake.Totals,
-		Height: m.Height, BlockTime: last, MinFee: m.Params.MinFee, Protocol: m.Params.Version(),
+	out := &api.Account{
+		Address: addr, Balance: api.Units(acc.Balance), Nonce: acc.Nonce, Stake: atStake.Total,
+		Height: m.Height, BlockTime: new(api.TimeOfMillis(m.Time)), MinFee: new(api.Units(m.Params.MinFee)), Protocol: m.Params.Version(),
 	}
 	if out.NextNonce, err = c.from.Pool().NextNonce(addr); err != nil {
 		return nil, err

@@ -18,27 +18,27 @@ import (
 	"github.com/posnet/posnet/node/store"
 )
 
-// latest returns a view of the store, which the caller closes, with the chain as of it and the time of its last block.
-func (c *Chain) latest() (view *store.View, m *staking.StateView, last uint64, err error) {
+// latest returns a view of the store, which the caller closes, with the chain as of it.
+func (c *Chain) latest() (view *store.View, m *staking.StateView, err error) {
 	if view, err = c.from.Store.View(); err != nil {
-		return nil, nil, 0, err
+		return nil, nil, err
 	}
-	if m, last, err = c.stateView(view); err != nil {
+	if m, err = c.stateView(view); err != nil {
 		view.Close()
 	}
-	return view, m, last, err
+	return view, m, err
 }
 
-// stateView returns the chain as of a view of the store, and the time of its last block. It is fast if the loop has published that height, since
-// accounts are what clients read most.
-func (c *Chain) stateView(v *store.View) (m *staking.StateView, last uint64, err error) {
+// stateView returns the chain as of a view of the store. It is fast if the loop has published that height, since accounts are what
+// clients read most.
+func (c *Chain) stateView(v *store.View) (m *staking.StateView, err error) {
 	tip, err := v.Tip()
 	if err != nil {
-		return nil, 0, err
+		return nil, err
 	}
 	m = &staking.StateView{State: v.StateReader(), Genesis: c.from.Hash, Height: tip.Height}
 	if now := c.view.Load(); now.Height == tip.Height {
-		last, m.Params, m.Set = now.Time, now.Params, now.Set
+		m.Time, m.Params, m.Set = now.Time, now.Params, now.Set
 	} else {
 		var system ledger.System
 		var sets []ledger.SetEntry
@@ -47,74 +47,70 @@ func (c *Chain) stateView(v *store.View) (m *staking.StateView, last uint64, err
 			into any
 		}{{ledger.SystemKey(), &system}, {ledger.ParamsKey(), &m.Params}, {ledger.SetsKey(), &sets}} {
 			if _, err := ledger.Load(m.State, value.key, value.into); err != nil {
-				return nil, 0, err
+				return nil, err
 			}
 		}
-		last = system.Time
+		m.Time = system.Time
 		if m.Set, err = ledger.SetAt(sets, m.Height+1, nil); err != nil {
-			return nil, 0, err
+			return nil, err
 		}
 	}
-	m.Now = max(last, uint64(c.from.Now().UnixMilli()))
-	return m, last, nil
+	m.Now = max(m.Time, uint64(c.from.Now().UnixMilli()))
+	return m, nil
 }
 
 // Stake implements httpapi.Chain.
-func (c *Chain) Stake(_ context.Context, addr chain.Address) (*httpapi.AccountStake, error) {
-	view, m, _, err := c.latest()
+func (c *Chain) Stake(_ context.Context, addr chain.Address) (*api.StakeOfAccount, error) {
+	view, m, err := c.latest()
 	if err != nil {
 		return nil, err
 	}
 	defer view.Close()
-	a, err := c.accountStake(view, m, addr)
+	out, err := c.accountStake(view, m, addr)
 	if err != nil {
 		return nil, err
 	}
-	out := &httpapi.AccountStake{Account: *a, Height: m.Height, Total: m.Set.Total()}
-	with, err := m.ValidatorsOf(a)
+	var accounts []chain.Address
+	for _, b := range out.Validators {
+		accounts = append(accounts, b.Validator)
+	}
+	with, err := m.Validators(append(accounts, addr))
 	if err != nil {
 		return nil, err
 	}
-	running := c.running()
-	for i := range with {
-		out.With = append(out.With, c.describe(&with[i], m.Set, running))
+	c.addPresence(with)
+	for i := range out.Validators {
+		out.Validators[i].Note = staking.BondNote(&with[i])
 	}
-	own, err := m.Validator(addr)
-	if own != nil {
-		v := c.describe(own, m.Set, running)
-		out.Own = &v
+	if len(with) > len(accounts) {
+		out.Own = &with[len(accounts)]
 	}
-	return out, err
+	return out, nil
 }
 
-// running are the keys of the nodes that are connected to this one, and its own.
-func (c *Chain) running() map[chain.PublicKey]bool {
-	keys := map[chain.PublicKey]bool{c.from.Self: true}
+// addPresence adds to validators what only the node knows.
+func (c *Chain) addPresence(all []api.Validator) {
+	heard, connected := c.view.Load().OnlineBy, map[chain.PublicKey]bool{c.from.Self: true}
 	for _, p := range c.from.Network.Peers() {
-		keys[p.Key] = true
+		connected[p.Key] = true
 	}
-	return keys
-}
-
-// describe adds to the record of a validator what only the node knows.
-func (c *Chain) describe(v *staking.Validator, set *stake.Set, running map[chain.PublicKey]bool) httpapi.Validator {
-	out := httpapi.Validator{Validator: *v}
-	if id, err := gossip.IDOf(v.Keys.Peer); err == nil {
-		out.PeerID = id.String()
+	for i := range all {
+		v := &all[i]
+		if id, err := gossip.IDOf(v.PeerKey); err == nil {
+			v.PeerID = id.String()
+		}
+		v.Online = v.Member && heard[v.Address] || !v.Member && connected[v.PeerKey]
 	}
-	if i, ok := set.Index(v.Address); ok {
-		out.Stake, out.Online = set.At(i).Stake, c.view.Load().OnlineBy[v.Address]
-	} else {
-		out.Online = running[v.Keys.Peer]
-	}
-	return out
 }
 
 // accountStake returns what an account has at stake: nearly all have nothing.
-func (c *Chain) accountStake(v *store.View, m *staking.StateView, addr chain.Address) (*staking.Account, error) {
+func (c *Chain) accountStake(v *store.View, m *staking.StateView, addr chain.Address) (*api.StakeOfAccount, error) {
 	validators, err := v.ValidatorsOf(addr)
-	if err != nil || len(validators) == 0 {
-		return &staking.Account{}, err
+	if err != nil {
+		return nil, err
+	}
+	if len(validators) == 0 {
+		return m.Account(addr, nil, nil, nil)
 	}
 	queue, err := m.Queue()
 	if err != nil {
@@ -133,8 +129,8 @@ func (c *Chain) accountStake(v *store.View, m *staking.StateView, addr chain.Add
 }
 
 // Validators implements httpapi.Chain.
-func (c *Chain) Validators(_ context.Context, height uint64) (*httpapi.Validators, error) {
-	view, m, _, err := c.latest()
+func (c *Chain) Validators(_ context.Context, height uint64) (*api.Validators, error) {
+	view, m, err := c.latest()
 	if err != nil {
 		return nil, err
 	}
@@ -155,37 +151,32 @@ func (c *Chain) Validators(_ context.Context, height uint64) (*httpapi.Validator
 			return nil, err
 		}
 	}
-	out, running := &httpapi.Validators{Height: height, SetHash: set.Hash(), TotalStake: set.Total(), Commission: m.Commission()}, c.running()
-	for i := range all {
-		out.Validators = append(out.Validators, c.describe(&all[i], set, running))
-	}
-	return out, nil
+	c.addPresence(all)
+	return &api.Validators{Height: height, SetHash: set.Hash(), TotalStake: api.Units(set.Total()), CommissionPermille: new(m.Commission()), Validators: all}, nil
 }
 
 // registered lists validators of the state: all members of a set, and as many others as there is room for.
-func registered(v *store.View, set *stake.Set) (all []staking.Validator, err error) {
+func registered(v *store.View, set *stake.Set) (all []api.Validator, err error) {
 	var bad error
 	room := max(0, api.MaxValidators-set.Len())
 	err = v.ScanState(ledger.ValidatorKey(chain.Address{})[:1], nil, func(key, value []byte) bool {
-		w := staking.Validator{Address: chain.Address(key[1:])}
-		if bad = chain.Decode(value, &w.Validator, 1024); bad != nil {
+		var w ledger.Validator
+		if bad = chain.Decode(value, &w, 1024); bad != nil {
 			return false
 		}
-		if _, member := set.Index(w.Address); !member {
-			if room == 0 {
-				return true
-			}
-			room--
+		if one := staking.Describe(chain.Address(key[1:]), &w, set); one.Member {
+			all = append(all, one)
+		} else if room > 0 {
+			all, room = append(all, one), room-1
 		}
-		all = append(all, w)
 		return true
 	})
 	return all, errors.Join(err, bad)
 }
 
 // Rules implements httpapi.Chain.
-func (c *Chain) Rules(context.Context) (*httpapi.Rules, error) {
-	view, m, _, err := c.latest()
+func (c *Chain) Rules(context.Context) (*api.Rules, error) {
+	view, m, err := c.latest()
 	if err != nil {
 		return nil, err
 	}
@@ -198,18 +189,27 @@ func (c *Chain) Rules(context.Context) (*httpapi.Rules, error) {
 	if err != nil {
 		return nil, err
 	}
-	out := &httpapi.Rules{Height: m.Height, Params: m.Params, Total: m.Set.Total(), Supply: supply}
-	for _, p := range proposals {
-		tx, _, err := replica.ReadProposal(view, p.ID)
-		if err != nil {
-			return nil, err
-		}
-		if tx.To.IsZero() && len(tx.Payload) > 0 {
-			if replaces, _, err := tx.ParamsChange(); err == nil && replaces != m.Params.Hash() {
+	out := &api.Rules{
+		Height: m.Height, Protocol: m.Params.Version(), Params: m.Params, TotalStake: api.Units(m.Set.Total()), Supply: new(api.Units(supply)),
+		Decisions: []api.Decision{},
+	}
+	for _, d := range proposals {
+		tx, known, err := replica.ReadProposal(view, d.Id)
+		var replaces chain.Hash
+		switch {
+		case err != nil || !known:
+		case !tx.To.IsZero():
+			d.Validator, d.Barred = &tx.To, new(bool)
+			*d.Barred, err = tx.Barred()
+		default:
+			if replaces, d.Params, err = tx.ParamsChange(); err == nil && replaces != m.Params.Hash() {
 				continue // another decision came first, and this one can never be
 			}
 		}
-		out.Proposals = append(out.Proposals, httpapi.Proposal{Proposal: p, To: tx.To, Payload: tx.Payload})
+		if err != nil {
+			return nil, err
+		}
+		out.Decisions = append(out.Decisions, d)
 	}
 	return out, nil
 }
@@ -220,7 +220,7 @@ func (c *Chain) Bonds(_ context.Context, cursor string, limit int) (*api.StakePa
 	if err != nil || len(after) > 128 {
 		return nil, httpapi.ErrBadCursor
 	}
-	view, m, _, err := c.latest()
+	view, m, err := c.latest()
 	if err != nil {
 		return nil, err
 	}

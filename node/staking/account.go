@@ -1,46 +1,15 @@
 package staking
 
 import (
-	"math/bits"
 	"slices"
 
 	"github.com/posnet/posnet/node/chain"
+	"github.com/posnet/posnet/node/httpapi/api"
 	"github.com/posnet/posnet/node/ledger"
 )
 
 // MaxLeaving bounds how many entries of the unbonding queue are read for one account.
 const MaxLeaving = 1000
-
-// Totals are what an account has with all validators or with one, in base units.
-type Totals struct {
-	Bonded  uint64 // as it is worth now
-	Earned  uint64 // and not collected
-	Leaving uint64 // on its way back to the balance
-}
-
-// Account is what an account has at stake.
-type Account struct {
-	Totals
-	Bonds  []Bond    // by validator
-	Leaves []Leaving // in the order in which they come back
-	More   bool      // more is leaving than is counted here: the first MaxLeaving entries are
-}
-
-// Bond is what an account has with one validator.
-type Bond struct {
-	Validator chain.Address
-	Totals
-}
-
-// Leaving is stake on its way back.
-type Leaving struct {
-	Validator chain.Address
-	Height    uint64 // at which it left
-	Amount    uint64 // that comes back, as things are
-	Burnt     uint64 // that does not, since the validator was jailed
-	Blocks    uint64 // that have to be made first, at least
-	Until     uint64 // when it comes back at the chain's pace, Unix milliseconds
-}
 
 // Queue is the part of the state about stake that leaves. A chain of version 1 has none.
 func (m *StateView) Queue() (q ledger.Unbonding, err error) {
@@ -52,9 +21,9 @@ func (m *StateView) Queue() (q ledger.Unbonding, err error) {
 
 // Account adds up what an account has. validators are those with which it has a bond, and leaving the numbers of its stake in the queue,
 // ascending.
-func (m *StateView) Account(staker chain.Address, validators []chain.Address, q *ledger.Unbonding, leaving []uint64) (*Account, error) {
-	out := &Account{}
-	place := make(map[chain.Address]int, len(validators)) // in out.Bonds
+func (m *StateView) Account(staker chain.Address, validators []chain.Address, q *ledger.Unbonding, leaving []uint64) (*api.StakeOfAccount, error) {
+	out := &api.StakeOfAccount{Address: staker, Height: m.Height, Validators: []api.AccountBond{}, Leaving: []api.LeavingStake{}}
+	place := make(map[chain.Address]int, len(validators)) // in out.Validators
 	records := make([]ledger.Validator, len(validators))
 	for i, a := range validators {
 		var b ledger.Bond
@@ -64,10 +33,10 @@ func (m *StateView) Account(staker chain.Address, validators []chain.Address, q 
 		if err := m.load(ledger.BondKey(a, staker), &b); err != nil {
 			return nil, err
 		}
-		t := Totals{Bonded: ledger.BondValue(&records[i], &b), Earned: ledger.Earned(&records[i], &b)}
-		out.Bonded += t.Bonded
-		out.Earned += t.Earned
-		out.Bonds, place[a] = append(out.Bonds, Bond{Validator: a, Totals: t}), i
+		bond := api.AccountBond{Validator: a, Bonded: api.Units(ledger.BondValue(&records[i], &b)), Earned: api.Units(ledger.Earned(&records[i], &b))}
+		out.Total.Bonded += bond.Bonded
+		out.Total.Earned += bond.Earned
+		out.Validators, place[a] = append(out.Validators, bond), i
 	}
 	if out.More = len(leaving) > MaxLeaving; out.More {
 		leaving = leaving[:MaxLeaving]
@@ -78,24 +47,19 @@ func (m *StateView) Account(staker chain.Address, validators []chain.Address, q 
 			return nil, err
 		}
 		i := place[l.Validator] // what left was bonded
-		one := Leaving{Validator: l.Validator, Height: l.Height, Amount: l.Amount}
+		blocks, until := m.back(q, n, l.Height)
+		one := api.LeavingStake{Validator: l.Validator, Since: l.Height, Amount: api.Units(l.Amount), Blocks: blocks, Until: api.TimeOfMillis(until)}
 		if records[i].JailedAt > l.Height {
-			one.Burnt = permille(l.Amount, m.Params.SlashPermille)
+			one.Burnt = api.Units(chain.MulDiv(l.Amount, m.Params.SlashPermille, 1000))
 			one.Amount -= one.Burnt
 		}
-		one.Blocks, one.Until = m.back(q, n, l.Height)
-		out.Leaves = append(out.Leaves, one)
-		out.Leaving += one.Amount
-		out.Bonds[i].Leaving += one.Amount
+		out.Leaving = append(out.Leaving, one)
+		out.Total.Leaving += one.Amount
+		out.Validators[i].Leaving += one.Amount
 	}
-	out.Bonds = slices.DeleteFunc(out.Bonds, func(b Bond) bool { return b.Totals == Totals{} }) // the record of a bond stays
+	// The record of a bond stays when it is empty.
+	out.Validators = slices.DeleteFunc(out.Validators, func(b api.AccountBond) bool { return b == api.AccountBond{Validator: b.Validator} })
 	return out, nil
-}
-
-func permille(amount, part uint64) uint64 {
-	hi, lo := bits.Mul64(amount, part)
-	q, _ := bits.Div64(hi, lo, 1000) // part is at most 1000
-	return q
 }
 
 // back estimates when the stake with a number in the queue, which left at a height, comes back: after how many blocks at least, and at what

@@ -36,16 +36,16 @@ func TestStakeComesBackNotBeforeItsBlocksAndNotLongAfterItsTime(t *testing.T) {
 			if err != nil {
 				r.Fatal(err)
 			}
-			if a.Bonded != 20*chain.UnitsPerPOS {
-				r.Fatalf("%d are bonded", a.Bonded)
+			if a.Total.Bonded != 20*chain.UnitsPerPOS {
+				r.Fatalf("%d are bonded", a.Total.Bonded)
 			}
-			if len(a.Leaves) == 0 {
+			if len(a.Leaving) == 0 {
 				break
 			}
-			if a.Leaving != 5*chain.UnitsPerPOS || a.Leaves[0].Amount != a.Leaving || a.Bonds[0].Leaving != a.Leaving {
+			if a.Total.Leaving != 5*chain.UnitsPerPOS || a.Leaving[0].Amount != a.Total.Leaving || a.Validators[0].Leaving != a.Total.Leaving {
 				r.Fatalf("%+v leave", a)
 			}
-			all = append(all, told{a.Height, a.Leaves[0].Blocks, a.Leaves[0].Until})
+			all = append(all, told{a.Height, a.Leaving[0].Blocks, uint64(a.Leaving[0].Until.UnixMilli())})
 		}
 		height, now := solo.Tip(), solo.Status().BlockTime.UnixMilli()
 		for _, x := range all {

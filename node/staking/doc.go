@@ -1,5 +1,5 @@
 // Package staking explains the state to users: what an account has bonded, earned and unbonding and until when, why a validator is not in the
-// set, and the open proposals. It only reads what the ledger wrote.
+// set, and the open proposals. It only reads what the ledger wrote, and answers in the types of the API.
 package staking
 
 import (
@@ -16,6 +16,7 @@ type StateView struct {
 	State   ledger.Reader
 	Genesis chain.Hash
 	Height  uint64       // of that block
+	Time    uint64       // of that block, Unix milliseconds
 	Now     uint64       // Unix milliseconds: the clock, or the time of the block if that is later
 	Pace    uint64       // milliseconds from one block to the next, lately; 0: unknown
 	Params  chain.Params // for the next block

@@ -5,38 +5,55 @@ import (
 	"strings"
 
 	"github.com/posnet/posnet/node/chain"
+	"github.com/posnet/posnet/node/httpapi/api"
 	"github.com/posnet/posnet/node/ledger"
 	"github.com/posnet/posnet/node/stake"
 )
 
-// Validator is a registered validator and its record.
-type Validator struct {
-	Address chain.Address
-	ledger.Validator
-	// Note explains why it is not in the set of the next block, or will soon leave it, and what to do; "" for other members.
-	Note string
-}
-
-// Validator returns the validator of an account; nil if there is none.
-func (m *StateView) Validator(of chain.Address) (*Validator, error) {
-	all := []Validator{{Address: of}}
-	known, err := ledger.Load(m.State, ledger.ValidatorKey(of), &all[0].Validator)
-	if err != nil || !known {
-		return nil, err
+// Describe returns a registered validator with its stake in a set. The note, and what only a node knows, are left to the caller.
+func Describe(address chain.Address, w *ledger.Validator, set *stake.Set) api.Validator {
+	v := api.Validator{
+		Address: address, Bonded: api.Units(w.Bonded), Shares: api.Units(w.Shares), Due: api.Units(w.Record.Due),
+		ConsensusKey: w.Keys.Consensus, VrfKey: w.Keys.VRF, PeerKey: w.Keys.Peer,
+		Forged: w.Forged, Missed: w.Record.Missed, Jailed: w.JailedAt != 0, JailedAt: w.JailedAt, Barred: w.Record.Barred != 0,
 	}
-	return &all[0], m.Explain(all)
+	if i, ok := set.Index(address); ok {
+		v.Member, v.Stake = true, api.Units(set.At(i).Stake)
+	}
+	v.Share = share(v.Stake, api.Units(set.Total()))
+	return v
 }
 
-// ValidatorsOf returns the validators with which an account has bonds.
-func (m *StateView) ValidatorsOf(a *Account) ([]Validator, error) {
-	all := make([]Validator, len(a.Bonds))
-	for i := range a.Bonds {
-		all[i].Address = a.Bonds[i].Validator
-		if err := m.load(ledger.ValidatorKey(all[i].Address), &all[i].Validator); err != nil {
+// share is part of total in percent, cut after four decimals.
+func share(part, total api.Units) string {
+	millionths := chain.MulDiv(uint64(part), 1_000_000, uint64(max(total, 1)))
+	return fmt.Sprintf("%d.%04d", millionths/10_000, millionths%10_000)
+}
+
+// Validators returns the validators of those accounts that have registered one, with their notes.
+func (m *StateView) Validators(accounts []chain.Address) (all []api.Validator, err error) {
+	for _, a := range accounts {
+		var w ledger.Validator
+		if known, err := ledger.Load(m.State, ledger.ValidatorKey(a), &w); err != nil {
 			return nil, err
+		} else if known {
+			all = append(all, Describe(a, &w, m.Set))
 		}
 	}
 	return all, m.Explain(all)
+}
+
+// BondNote explains why stake with a validator earns nothing, or soon will not; "" if it earns.
+func BondNote(v *api.Validator) string {
+	switch {
+	case v.Note != "" && v.Member:
+		return v.Note + ", and earns nothing from then on"
+	case v.Note != "":
+		return "it earns nothing outside of the validator set: " + v.Note
+	case !v.Online:
+		return "its node is offline: it forges no blocks, and earns nothing until it is back"
+	}
+	return ""
 }
 
 // Supply returns the number of all POS, including bonded ones, in base units.
@@ -45,8 +62,8 @@ func (m *StateView) Supply() (uint64, error) {
 	return s.Supply, m.load(ledger.SystemKey(), &s)
 }
 
-// Explain fills in the notes of validators.
-func (m *StateView) Explain(all []Validator) error {
+// Explain fills in the notes of validators: why one is not in the set of the next block, or will soon leave it, and what to do.
+func (m *StateView) Explain(all []api.Validator) error {
 	latest, from, err := m.latest()
 	if err != nil {
 		return err
@@ -85,14 +102,14 @@ func (m *StateView) Explain(all []Validator) error {
 		v.Note = "nothing keeps it out: it joins by itself within seconds, once its node runs and has caught up"
 		if v.JailedAt != 0 {
 			v.Note = "it contradicted itself, and may join again: its node does that by itself, after 'posnet keys resume' if it has stopped for DoubleIdentity"
-		} else if limit := m.Params.Staking.AbsentLimit; limit > 0 && v.Record.Missed >= limit {
-			v.Note = fmt.Sprintf("it left because it had missed %d of its own turns in a row: it joins again by itself as soon as its node runs and has caught up", v.Record.Missed)
+		} else if limit := m.Params.Staking.AbsentLimit; limit > 0 && v.Missed >= limit {
+			v.Note = fmt.Sprintf("it left because it had missed %d of its own turns in a row: it joins again by itself as soon as its node runs and has caught up", v.Missed)
 		}
 	}
 	return nil
 }
 
-func noteV1(v *Validator) string {
+func noteV1(v *api.Validator) string {
 	if v.JailedAt != 0 {
 		return fmt.Sprintf("it contradicted itself in block %d, and this network has protocol version 1, in which that is permanent", v.JailedAt)
 	}

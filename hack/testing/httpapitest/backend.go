@@ -68,7 +68,7 @@ func (s *Solo) History(ctx context.Context, q httpapi.HistoryQuery) (*httpapi.Hi
 	page.PayoutsFrom = s.PayoutsFrom
 	for i := range page.Entries {
 		e := &page.Entries[i]
-		e.Payouts = slices.DeleteFunc(e.Payouts, func(p httpapi.Payout) bool { return p.Height < s.PayoutsFrom })
+		e.Payouts = slices.DeleteFunc(e.Payouts, func(p api.Payout) bool { return p.Height < s.PayoutsFrom })
 	}
 	page.Entries = slices.DeleteFunc(page.Entries, func(e httpapi.HistoryEntry) bool { return e.Tx == nil && len(e.Payouts) == 0 })
 	return page, nil

@@ -30,7 +30,7 @@ func paidTo(t *testing.T, solo *httpapitest.Solo) uint64 {
 	if err != nil {
 		t.Fatal(err)
 	}
-	return a.Balance / 1_000_000
+	return uint64(a.Balance) / 1_000_000
 }
 
 // exits checks the exit code of a command. One whose payment stays unknown asks until its time is over.
