@@ -42,7 +42,7 @@ func (c *chainNode) committed(d replica.FinalBlock) {
 	if c.accountIndex != nil {
 		c.accountIndex.Offer(d.Block, d.Size)
 	}
-	c.observeBlock(&d, c.measureFinality(&d))
+	c.observeBlock(&d)
 	c.final = append(c.final, &d)
 }
 

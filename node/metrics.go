@@ -5,7 +5,6 @@ import (
 
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/consensus"
-	"github.com/posnet/posnet/node/query"
 	"github.com/posnet/posnet/node/replica"
 	"github.com/posnet/posnet/node/signer"
 )
@@ -45,23 +44,27 @@ func evidenceWord(e *chain.Evidence) string {
 	return chain.Prevote.String()
 }
 
-// observeBlock counts a final block; times are zero for one that was fetched.
-func (c *chainNode) observeBlock(d *replica.FinalBlock, times query.BlockTimes) {
+// observeBlock counts a final block, and notes how long it took unless it was fetched.
+func (c *chainNode) observeBlock(d *replica.FinalBlock) {
 	m, h, self := &c.metrics.Consensus, &d.Block.Header, c.identity.Public.Address
 	m.ChainHeight.Set(float64(h.Height))
 	m.Rounds.Observe(float64(d.Certificate.Round + 1))
 	m.BlockTxs.Observe(float64(len(d.Block.Txs)))
 	m.BlockBytes.Observe(float64(d.Size))
 	c.metrics.Mempool.Final.Add(float64(len(d.Block.Txs)))
-	if !times.Final.IsZero() {
+	now := time.Now()
+	if d.Proposed {
+		took := time.Duration(d.Took) * time.Millisecond
+		m.Finality.Observe(took.Seconds())
+		c.reader.Timed(h.Height, d.Took)
 		if h.Forger != self {
-			m.TimeOffset.Set(time.UnixMilli(int64(h.Time)).Sub(times.Seen).Seconds())
+			m.TimeOffset.Set(time.UnixMilli(int64(h.Time)).Sub(now.Add(-took)).Seconds())
 		}
 		if !c.steps.lastFinal.IsZero() {
-			m.BlockInterval.Observe(times.Final.Sub(c.steps.lastFinal).Seconds())
+			m.BlockInterval.Observe(now.Sub(c.steps.lastFinal).Seconds())
 		}
 	}
-	c.steps.lastFinal = time.Now()
+	c.steps.lastFinal = now
 
 	signed := uint64(0)
 	if signers, err := d.Certificate.Indices(d.Set.Len()); err == nil {
@@ -132,14 +135,3 @@ var processStart = time.Now()
 
 // uptime measures how long something takes: differences of wall-clock times jump when the clock is set.
 func uptime() time.Duration { return time.Since(processStart) }
-
-// measureFinality measures the time from a block's first sight to its finality here. The times are zero for a block that was fetched.
-func (c *chainNode) measureFinality(d *replica.FinalBlock) (t query.BlockTimes) {
-	if d.Proposed {
-		now := time.Now()
-		t = query.BlockTimes{Seen: now.Add(-time.Duration(d.Took) * time.Millisecond), Final: now}
-		c.metrics.Consensus.Finality.Observe(t.Final.Sub(t.Seen).Seconds())
-	}
-	c.reader.Timed(d.Hash, t)
-	return t
-}

@@ -92,11 +92,11 @@ func minute(t time.Time) string { return t.UTC().Format("2006-01-02 15:04") }
 
 func clock(t time.Time) string { return t.UTC().Format("2006-01-02 15:04:05.000 UTC") }
 
-func finality(took time.Duration) string {
-	if took < 0 {
+func finality(ms *int64) string {
+	if ms == nil {
 		return "–"
 	}
-	return group(strconv.FormatInt(took.Milliseconds(), 10)) + " ms"
+	return count(*ms) + " ms"
 }
 
 func size(n int) string {

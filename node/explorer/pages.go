@@ -34,9 +34,7 @@ type blockPage struct {
 	From, Next int // places of the first transaction and of the one after the last; Next is 0 on the last page
 	Newest     uint64
 	First      uint64 // whose block is here
-	// Signers is how many validators signed its certificate, of Members.
-	Signers, Members int
-	Took             time.Duration // as in summary
+	Members    int    // of its validator set
 }
 
 func (e *Explorer) block(c echo.Context) error {
@@ -58,10 +56,7 @@ func (e *Explorer) block(c echo.Context) error {
 	if err != nil {
 		return err
 	}
-	body := blockPage{Block: b, Lottery: lotteryOf(d, round == h.Round, pageLots), Newest: ch.Tip(), First: e.backend.Node().FirstHeight, Members: d.Set.Len(), Took: tookOf(b)}
-	if b.Certificate != nil {
-		body.Signers = len(b.Certificate.Signatures)
-	}
+	body := blockPage{Block: b, Lottery: lotteryOf(d, round == h.Round, pageLots), Newest: ch.Tip(), First: e.backend.Node().FirstHeight, Members: d.Set.Len()}
 	count := len(b.Block.Txs)
 	body.From = min(int(from), count)
 	to := min(body.From+pageTxs, count)

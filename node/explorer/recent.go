@@ -26,7 +26,7 @@ type summary struct {
 	Drawn         chain.Address // winner of round 0
 	Time          time.Time
 	Txs           int
-	Took          time.Duration // from first sight to finality here; negative: not known
+	FinalityMs    *int64 // as in a [httpapi.Block]
 	set           *stake.Set
 }
 
@@ -92,14 +92,6 @@ func (r *recent) readOlder(ctx context.Context, c httpapi.Chain, most int) (all 
 	return all || r.blocks[0].Height == 1 || len(r.blocks) >= recentBlocks, nil
 }
 
-// tookOf is the time from a block's first sight to its finality here, negative where this node fetched it later.
-func tookOf(b *httpapi.Block) time.Duration {
-	if b.Final.IsZero() || b.FirstSeen.IsZero() {
-		return -1
-	}
-	return max(0, b.Final.Sub(b.FirstSeen))
-}
-
 // read returns the summary of a block. near is the set of a neighbouring block, which is nearly always the same.
 func read(ctx context.Context, c httpapi.Chain, height uint64, near *stake.Set) (summary, error) {
 	b, err := c.BlockAt(ctx, height)
@@ -109,7 +101,7 @@ func read(ctx context.Context, c httpapi.Chain, height uint64, near *stake.Set) 
 	h := &b.Block.Header
 	s := summary{
 		Height: height, Round: h.Round, Forger: h.Forger, Drawn: h.Forger, Time: time.UnixMilli(int64(h.Time)), Txs: len(b.Block.Txs),
-		Took: tookOf(b),
+		FinalityMs: b.FinalityMs,
 	}
 	if near != nil && near.Hash() == h.Set {
 		s.set = near

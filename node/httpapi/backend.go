@@ -149,9 +149,8 @@ type Block struct {
 	Hash        chain.Hash
 	Certificate *chain.Certificate // of this block
 	Size        int                // bytes of its encoding
-	// FirstSeen and Final are when this node first saw the proposal and when
-	// the block was final and durable here; zero if it was fetched later.
-	FirstSeen, Final time.Time
+	// FinalityMs is the time from the first sight of the proposal until the block was final and durable here; nil if it was fetched later.
+	FinalityMs *int64
 }
 
 // Draw is a lottery with the set its positions refer to.

@@ -45,7 +45,7 @@ func summaryOf(b *Block) api.BlockSummary {
 	hd := &b.Block.Header
 	return api.BlockSummary{
 		Height: hd.Height, Hash: b.Hash, Round: hd.Round, Forger: hd.Forger, Time: api.TimeOfMillis(hd.Time),
-		TxCount: len(b.Block.Txs), Size: b.Size, FinalityMs: finalityMs(b),
+		TxCount: len(b.Block.Txs), Size: b.Size, FinalityMs: b.FinalityMs,
 	}
 }
 
@@ -66,11 +66,8 @@ func (s *Server) GetBlock(c echo.Context, p api.GetBlockParams) error {
 	hd := &b.Block.Header
 	out := api.Block{
 		Height: hd.Height, Hash: b.Hash, Round: hd.Round, Forger: hd.Forger, Time: api.TimeOfMillis(hd.Time),
-		TxCount: len(b.Block.Txs), Size: b.Size, FinalityMs: finalityMs(b),
-		Header: *hd, Signature: b.Block.Signature, Txs: []api.Tx{}, Evidence: len(b.Block.Evidence),
-	}
-	if b.Certificate != nil {
-		out.Certificate = *b.Certificate
+		TxCount: len(b.Block.Txs), Size: b.Size, FinalityMs: b.FinalityMs,
+		Header: *hd, Signature: b.Block.Signature, Txs: []api.Tx{}, Evidence: len(b.Block.Evidence), Certificate: *b.Certificate,
 	}
 	count := uint64(len(b.Block.Txs))
 	from = min(from, count)
@@ -180,11 +177,4 @@ func (s *Server) noBlock(height uint64) error {
 		text = "there is no block yet; the first is forged when there are transactions, or when it is due"
 	}
 	return fail(api.CodeBlockNotFound, text).with("height", tip)
-}
-
-func finalityMs(b *Block) *int64 {
-	if b.FirstSeen.IsZero() || b.Final.IsZero() {
-		return nil
-	}
-	return new(max(0, b.Final.Sub(b.FirstSeen).Milliseconds()))
 }

@@ -51,7 +51,7 @@ type Chain struct {
 	txWaiters     *waiters
 	heightWaiters *heightWaiters
 	followers     *followers
-	times         *blockTimes
+	finalities    finalities
 	interval      blockInterval
 }
 
@@ -59,7 +59,7 @@ var _ httpapi.Chain = (*Chain)(nil)
 
 // New makes a chain that reads these sources.
 func New(s Sources) *Chain {
-	return &Chain{from: s, txWaiters: newWaiters(), heightWaiters: newHeightWaiters(), followers: newFollowers(), times: newBlockTimes()}
+	return &Chain{from: s, txWaiters: newWaiters(), heightWaiters: newHeightWaiters(), followers: newFollowers()}
 }
 
 // Publish makes the state of the chain available to readers, and answers requests that wait for its height.
@@ -123,10 +123,7 @@ func (c *Chain) BlockAt(_ context.Context, height uint64) (*httpapi.Block, error
 	if err := chain.Decode(rawCert, cert, chain.MaxBlockBytes); err != nil {
 		return nil, err
 	}
-	out := &httpapi.Block{Block: block, Hash: block.Header.Hash(), Certificate: cert, Size: len(raw)}
-	t := c.times.get(out.Hash)
-	out.FirstSeen, out.Final = t.Seen, t.Final
-	return out, nil
+	return &httpapi.Block{Block: block, Hash: block.Header.Hash(), Certificate: cert, Size: len(raw), FinalityMs: c.finalities.of(height)}, nil
 }
 
 // RawBlock implements httpapi.Chain.

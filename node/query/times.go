@@ -4,45 +4,28 @@ import (
 	"errors"
 	"slices"
 	"sync"
-	"time"
+	"sync/atomic"
 
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/store"
 )
 
-// BlockTimes are when this node first saw a block, and when it was final here; zero for a block that was fetched.
-type BlockTimes struct{ Seen, Final time.Time }
+// finalities has, for the latest blocks, how long each took from its first sight to its finality here. A restart forgets them.
+type finalities [4096]atomic.Pointer[finality] // by height, in a circle
 
-// Timed notes the times of a block.
-func (c *Chain) Timed(block chain.Hash, t BlockTimes) { c.times.put(block, t) }
+type finality struct{ height, ms uint64 }
 
-// recentBlocks is how many blocks a node remembers the times of.
-const recentBlocks = 4096
-
-// blockTimes remembers the times of the latest blocks. A restart forgets them.
-type blockTimes struct {
-	mu    sync.Mutex
-	of    map[chain.Hash]BlockTimes
-	order []chain.Hash
+// Timed notes how many milliseconds the block of a height took. It is not called for blocks that were fetched.
+func (c *Chain) Timed(height, ms uint64) {
+	c.finalities[height%uint64(len(c.finalities))].Store(&finality{height, ms})
 }
 
-func newBlockTimes() *blockTimes { return &blockTimes{of: map[chain.Hash]BlockTimes{}} }
-
-func (r *blockTimes) put(h chain.Hash, t BlockTimes) {
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	if len(r.order) == recentBlocks {
-		delete(r.of, r.order[0])
-		r.order = r.order[1:]
+// of returns the milliseconds of a block; nil if they are not known.
+func (all *finalities) of(height uint64) *int64 {
+	if f := all[height%uint64(len(all))].Load(); f != nil && f.height == height {
+		return new(int64(f.ms))
 	}
-	r.order = append(r.order, h)
-	r.of[h] = t
-}
-
-func (r *blockTimes) get(h chain.Hash) BlockTimes {
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	return r.of[h]
+	return nil
 }
 
 // blockInterval is the usual block interval as of one height.

@@ -236,7 +236,7 @@ func (s *Solo) Forge() uint64 {
 	}))
 	s.pool.SetParams(out.Params)
 	s.must(s.pool.Committed(h, in.Time, out.TxIDs, nil))
-	s.Timed(hash, query.BlockTimes{Seen: time.UnixMilli(int64(in.Time)), Final: time.UnixMilli(int64(in.Time) + 12)})
+	s.Timed(h, 12)
 	s.publish(hash, out)
 	s.NotifyFinal([]*replica.FinalBlock{{Block: b, Outcome: out}})
 	return h
