@@ -155,15 +155,15 @@ func TestEachViewKnowsMoreOfALongChainUntilItIsAThousandBlocks(t *testing.T) {
 	w.LateEvery = 7
 	w.ForgeMany(1010)
 	h := w.Serve(t, httpapi.Options{}).Handler()
-	shows(t, h, "/", 200, "Draws won in the last 101 blocks")
+	shows(t, h, "/", 200, "Draws won in the last 100 blocks")
 	w.Forge()
-	shows(t, h, "/", 200, "Draws won in the last 201 blocks")
+	shows(t, h, "/", 200, "Draws won in the last 200 blocks")
 	for range 9 {
 		view(h, "/")
 	}
 	shows(t, h, "/", 200, "Draws won in the last 1,000 blocks", "<a href=\"/blocks/1011\">1,011</a>")
 	w.ForgeMany(150)
-	shows(t, h, "/", 200, "Draws won in the last 101 blocks", "<a href=\"/blocks/1161\">1,161</a>")
+	shows(t, h, "/", 200, "Draws won in the last 100 blocks", "<a href=\"/blocks/1161\">1,161</a>")
 }
 
 func TestSearchLeadsToWhatIsNamed(t *testing.T) {

@@ -11,12 +11,11 @@ import (
 
 // fairness compares the draws that validators won with their stake.
 type fairness struct {
-	Blocks      int
-	First, Last uint64
-	Rows        []fairRow // largest stake first
-	Scale       int       // draws at the right end of the bars
-	Outside     int       // rows outside of their band
-	More        int       // validators that are not shown
+	Blocks  int
+	Rows    []fairRow // largest stake first
+	Scale   int       // draws at the right end of the bars
+	Outside int       // rows outside of their band
+	More    int       // validators that are not shown
 }
 
 type fairRow struct {
@@ -28,12 +27,8 @@ type fairRow struct {
 }
 
 // fairnessOf counts blocks, and shows at most so many validators.
-func fairnessOf(blocks []summary, most int) *fairness {
+func fairnessOf(blocks []*summary, most int) *fairness {
 	f := &fairness{Blocks: len(blocks)}
-	if f.Blocks == 0 {
-		return f
-	}
-	f.First, f.Last = blocks[0].Height, blocks[len(blocks)-1].Height
 	rows := map[chain.Address]*fairRow{}
 	row := func(a chain.Address) *fairRow {
 		if rows[a] == nil {
@@ -41,27 +36,18 @@ func fairnessOf(blocks []summary, most int) *fairness {
 		}
 		return rows[a]
 	}
-	var set *stake.Set
-	same := 0
-	count := func() { // the shares of a set that was the same for some blocks
-		for i := range set.Len() {
-			v := set.At(i)
-			row(v.Address).Share += float64(same) * float64(v.Stake) / float64(set.Total())
-		}
-	}
-	for i := range blocks {
-		b := &blocks[i]
-		if b.set != set {
-			if set != nil {
-				count()
-			}
-			set, same = b.set, 0
-		}
-		same++
+	uses := map[*stake.Set]int{}
+	for _, b := range blocks {
+		uses[b.set]++
 		row(b.Drawn).Won++
 		row(b.Forger).Forged++
 	}
-	count()
+	for set, n := range uses {
+		for i := range set.Len() {
+			v := set.At(i)
+			row(v.Address).Share += float64(n) * float64(v.Stake) / float64(set.Total())
+		}
+	}
 	all := make([]fairRow, 0, len(rows))
 	for _, r := range rows {
 		r.Share /= float64(f.Blocks)

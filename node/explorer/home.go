@@ -3,7 +3,6 @@ package explorer
 import (
 	"context"
 	"net/http"
-	"slices"
 	"sync"
 
 	"github.com/labstack/echo/v4"
@@ -20,7 +19,7 @@ const (
 // homePage has the newest block, those before it, and how often each validator won.
 type homePage struct {
 	homeState
-	Blocks   []summary // newest first; none before the first
+	Blocks   []*summary // newest first; none before the first
 	Lottery  *lottery
 	Fairness *fairness
 }
@@ -64,20 +63,19 @@ func (e *Explorer) renderHome(ctx context.Context) ([]byte, error) {
 	if e.home.html != nil && e.home.of == body.homeState {
 		return e.home.html, nil
 	}
-	blocks, all, err := e.recent.upTo(ctx, ch)
+	blocks, all, err := e.recent.list(ctx, ch)
 	if err != nil {
 		return nil, err
 	}
 	body.Fairness = fairnessOf(blocks, homeRows)
-	if n := len(blocks); n > 0 {
-		newest := &blocks[n-1]
+	if len(blocks) > 0 {
+		newest := blocks[0]
 		d, err := ch.Draw(ctx, newest.Height, newest.Round)
 		if err != nil {
 			return nil, err
 		}
 		body.Height, body.Lottery = newest.Height, lotteryOf(d, true, homeRows)
-		body.Blocks = slices.Clone(blocks[max(0, n-homeBlocks):])
-		slices.Reverse(body.Blocks)
+		body.Blocks = blocks[:min(homeBlocks, len(blocks))]
 	}
 	html, err := e.render("home.html", page{Live: true, Height: body.Height, JSON: "/blockchain", Body: &body})
 	if err != nil {

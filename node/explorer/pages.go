@@ -178,7 +178,7 @@ func (e *Explorer) validators(c echo.Context) error {
 	if err != nil {
 		return err
 	}
-	blocks, _, err := e.recent.upTo(ctx, ch)
+	blocks, _, err := e.recent.list(ctx, ch)
 	if err != nil {
 		return err
 	}

@@ -3,7 +3,6 @@ package explorer
 import (
 	"context"
 	"errors"
-	"slices"
 	"sync"
 	"time"
 
@@ -33,85 +32,52 @@ type summary struct {
 // recent remembers the newest blocks. They are final and never change, so each is read once and not with every view.
 type recent struct {
 	mu     sync.Mutex
-	blocks []summary // ascending without a gap; what is written once stays as it is, so that readers need no copy
+	blocks [recentBlocks]*summary // by height, in a circle; a summary never changes
+	set    *stake.Set             // of the block that was read last, which the next nearly always shares
 }
 
-// upTo returns the last final blocks, ascending, and whether they are all that it will ever return as of the newest: at most [recentBlocks],
-// and fewer where the node has no more.
-func (r *recent) upTo(ctx context.Context, c httpapi.Chain) (blocks []summary, all bool, err error) {
+// list returns the last final blocks, newest first, and whether they are all that it will ever return as of the newest: at most
+// [recentBlocks], and fewer where the node has no more.
+func (r *recent) list(ctx context.Context, c httpapi.Chain) (blocks []*summary, all bool, err error) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	tip := c.Tip()
-	if tip == 0 {
-		return nil, true, nil
-	}
-	if n := len(r.blocks); n == 0 || tip > r.blocks[n-1].Height+readAtOnce { // no request for long: begin at the newest
-		newest, err := read(ctx, c, tip, nil)
-		if err != nil {
-			return nil, false, err
-		}
-		r.blocks = []summary{newest}
-	}
 	budget := readAtOnce
-	for last := &r.blocks[len(r.blocks)-1]; last.Height < tip; last = &r.blocks[len(r.blocks)-1] {
-		s, err := read(ctx, c, last.Height+1, last.set)
-		if err != nil {
-			return nil, false, err
+	for height := c.Tip(); height > 0 && len(blocks) < recentBlocks; height-- {
+		at := height % recentBlocks
+		if r.blocks[at] == nil || r.blocks[at].Height != height {
+			if budget--; budget < 0 {
+				return blocks, false, nil
+			}
+			if r.blocks[at], err = r.read(ctx, c, height); errors.Is(err, httpapi.ErrPruned) && blocks != nil {
+				break
+			} else if err != nil {
+				return nil, false, err
+			}
 		}
-		r.blocks = append(r.blocks, s)
-		budget--
+		blocks = append(blocks, r.blocks[at])
 	}
-	if all, err = r.readOlder(ctx, c, budget); err != nil {
-		return nil, false, err
-	}
-	if len(r.blocks) > 2*recentBlocks {
-		r.blocks = slices.Clone(r.blocks[len(r.blocks)-recentBlocks:])
-	}
-	return r.blocks[max(0, len(r.blocks)-recentBlocks):], all, nil
+	return blocks, true, nil
 }
 
-// readOlder adds at most so many blocks before the first, and reports whether there are no more to add.
-func (r *recent) readOlder(ctx context.Context, c httpapi.Chain, most int) (all bool, err error) {
-	var older []summary // newest first
-	first := r.blocks[0]
-	for first.Height > 1 && len(r.blocks)+len(older) < recentBlocks && len(older) < most {
-		first, err = read(ctx, c, first.Height-1, first.set)
-		if errors.Is(err, httpapi.ErrPruned) {
-			all = true
-			break
-		}
-		if err != nil {
-			return false, err
-		}
-		older = append(older, first)
-	}
-	if len(older) > 0 {
-		slices.Reverse(older)
-		r.blocks = append(older, r.blocks...)
-	}
-	return all || r.blocks[0].Height == 1 || len(r.blocks) >= recentBlocks, nil
-}
-
-// read returns the summary of a block. near is the set of a neighbouring block, which is nearly always the same.
-func read(ctx context.Context, c httpapi.Chain, height uint64, near *stake.Set) (summary, error) {
+func (r *recent) read(ctx context.Context, c httpapi.Chain, height uint64) (*summary, error) {
 	b, err := c.BlockAt(ctx, height)
 	if err != nil {
-		return summary{}, err
+		return nil, err
 	}
 	h := &b.Block.Header
-	s := summary{
+	s := &summary{
 		Height: height, Round: h.Round, Forger: h.Forger, Drawn: h.Forger, Time: time.UnixMilli(int64(h.Time)), Txs: len(b.Block.Txs),
 		FinalityMs: b.FinalityMs,
 	}
-	if near != nil && near.Hash() == h.Set {
-		s.set = near
-	}
-	if s.set == nil || h.Round > 0 { // otherwise its forger is the winner of round 0
+	if same := r.set != nil && r.set.Hash() == h.Set; !same || h.Round > 0 { // otherwise its forger is the winner of round 0
 		d, err := c.Draw(ctx, height, 0)
 		if err != nil {
-			return summary{}, err
+			return nil, err
 		}
-		s.set, s.Drawn = d.Set, d.Set.At(d.Winner).Address
+		if s.Drawn = d.Set.At(d.Winner).Address; !same {
+			r.set = d.Set
+		}
 	}
+	s.set = r.set
 	return s, nil
 }
