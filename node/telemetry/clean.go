@@ -104,13 +104,10 @@ func cleanAny(v any) slog.Value {
 		return slog.StringValue(redactText(t.String()))
 	}
 	encoded, err := json.Marshal(v)
-	if err != nil {
-		return slog.StringValue(redactText(fmt.Sprintf("%+v", v)))
-	}
 	dec := json.NewDecoder(bytes.NewReader(encoded))
 	dec.UseNumber() // a uint64 amount must not pass through a float
 	var tree any
-	if err := dec.Decode(&tree); err != nil {
+	if err != nil || dec.Decode(&tree) != nil {
 		return slog.StringValue(redactText(fmt.Sprintf("%+v", v)))
 	}
 	return slog.AnyValue(cleanTree(tree))

@@ -102,7 +102,7 @@ func NewLogging(o LogOptions) *Logging {
 	}
 	l.Level.Set(o.Level)
 	identity := o.identity()
-	sinks := slogmulti.Fanout(o.outputHandler(l.Level, identity), l.Ring.handler(l.Level, identity))
+	sinks := slogmulti.Fanout(o.outputHandler(l.Level, identity), newJSONHandler(l.Ring, l.Level, identity))
 	written := repeatHandler{Handler: sinks, messages: l.Messages, seen: &seenLines{lines: map[string]seenLine{}}}
 	l.Logger = slog.New(&cleanHandler{next: written})
 	return l

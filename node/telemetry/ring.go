@@ -2,7 +2,6 @@ package telemetry
 
 import (
 	"bytes"
-	"context"
 	"log/slog"
 	"net/http"
 	"slices"
@@ -18,7 +17,6 @@ type Ring struct {
 	size     int        // bytes of the lines held
 	maxLines int
 	maxSize  int
-	encoded  bytes.Buffer // where the JSON handler writes one line, under mu
 }
 
 type ringLine struct {
@@ -26,11 +24,16 @@ type ringLine struct {
 	text  []byte // with its newline
 }
 
-// add keeps a line and drops the oldest ones until the bounds hold. A line above the ring's whole size is not kept.
-func (r *Ring) add(level slog.Level, text []byte) {
+// Write keeps one line of the JSON handler, and drops the oldest ones until the bounds hold. A line above the ring's whole size is not kept.
+func (r *Ring) Write(text []byte) (int, error) {
 	if len(text) > r.maxSize {
-		return
+		return len(text), nil
 	}
+	_, status, _ := bytes.Cut(text, []byte(`"status":"`)) // only the timestamp comes before it
+	status, _, _ = bytes.Cut(status, []byte(`"`))
+	level, err := ParseLevel(string(status))
+	r.mu.Lock()
+	defer r.mu.Unlock()
 	for len(r.lines) == r.maxLines || r.size+len(text) > r.maxSize {
 		r.size -= len(r.lines[0].text)
 		r.lines[0] = ringLine{} // frees the text before the slice moves on
@@ -38,6 +41,7 @@ func (r *Ring) add(level slog.Level, text []byte) {
 	}
 	r.lines = append(r.lines, ringLine{level, bytes.Clone(text)})
 	r.size += len(text)
+	return len(text), err
 }
 
 // Lines returns the newest lines of at least that level, oldest first, at most limit of them (all, if limit is 0). The
@@ -86,33 +90,4 @@ func (r *Ring) ServeHTTP(w http.ResponseWriter, req *http.Request) {
 			return // the reader has gone
 		}
 	}
-}
-
-// handler is the sink of the pipeline that fills the ring.
-func (r *Ring) handler(level slog.Leveler, identity []slog.Attr) slog.Handler {
-	return ringHandler{newJSONHandler(&r.encoded, level, identity), r}
-}
-
-type ringHandler struct {
-	slog.Handler
-	ring *Ring
-}
-
-func (h ringHandler) Handle(ctx context.Context, rec slog.Record) error {
-	h.ring.mu.Lock()
-	defer h.ring.mu.Unlock()
-	h.ring.encoded.Reset()
-	if err := h.Handler.Handle(ctx, rec); err != nil {
-		return err
-	}
-	h.ring.add(rec.Level, h.ring.encoded.Bytes())
-	return nil
-}
-
-func (h ringHandler) WithAttrs(attrs []slog.Attr) slog.Handler {
-	return ringHandler{h.Handler.WithAttrs(attrs), h.ring}
-}
-
-func (h ringHandler) WithGroup(name string) slog.Handler {
-	return ringHandler{h.Handler.WithGroup(name), h.ring}
 }
