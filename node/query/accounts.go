@@ -54,7 +54,7 @@ func (c *Chain) History(ctx context.Context, q httpapi.HistoryQuery) (*httpapi.H
 	})
 	places = slices.Compact(places) // an account that pays itself is in both
 	page := &httpapi.HistoryPage{Height: tip.Height, FirstHeight: first, PayoutsFrom: c.from.Store.PayoutsFrom()}
-	var blocks blockReader
+	blocks := blockReader{of: c}
 	behind := end // the last place
 	for i, at := range places {
 		if i == q.Limit {
@@ -66,9 +66,9 @@ func (c *Chain) History(ctx context.Context, q httpapi.HistoryQuery) (*httpapi.H
 			}
 			break
 		}
-		b, err := blocks.at(c, at.Height)
+		b, err := blocks.at(at.Height)
 		if err != nil {
-			return nil, c.absent(at.Height, err)
+			return nil, err
 		}
 		if ctx.Err() != nil {
 			return nil, ctx.Err()
@@ -97,20 +97,18 @@ func (c *Chain) entryAt(q *httpapi.HistoryQuery, b *chain.Block, at store.TxLoca
 	}
 	var id *chain.Hash
 	if int(at.Index) < len(b.Txs) {
-		raw := b.Txs[at.Index]
-		tx, err := chain.DecodeTx(raw)
+		tx, err := chain.DecodeTx(b.Txs[at.Index])
 		if err != nil {
 			return entry, err
 		}
 		t := &tx.Tx
 		if q.Sent && t.From == q.Account || q.Received && t.Kind == chain.TxTransfer && t.To == q.Account {
-			entry.Tx = &httpapi.HistoryTx{Tx: httpapi.Tx{Raw: raw, Final: true, Height: at.Height, Index: int(at.Index)}, Position: position, Time: b.Header.Time}
+			entry.Tx = c.historyTx(b, at)
 		}
 		if !q.Staking || t.Kind != chain.TxStake && t.Kind != chain.TxAdjust || t.From != q.Account {
 			return entry, nil
 		}
-		txID := tx.Tx.ID()
-		id = &txID
+		id = new(t.ID())
 	}
 	if !q.Received {
 		return entry, nil
@@ -222,29 +220,6 @@ func historyError(err error) error {
 	return err
 }
 
-// blockReader keeps the block that it read last.
-type blockReader struct {
-	height uint64
-	block  *chain.Block
-}
-
-func (r *blockReader) at(c *Chain, height uint64) (*chain.Block, error) {
-	if r.block != nil && r.height == height {
-		return r.block, nil
-	}
-	if newest := c.newest.Load(); newest != nil && newest.Header.Height == height { // which all event streams read
-		r.height, r.block = height, newest
-		return newest, nil
-	}
-	raw, err := c.from.Store.Block(height)
-	if err != nil {
-		return nil, err
-	}
-	r.height = height
-	r.block, err = chain.DecodeBlock(raw, chain.MaxBlockBytes)
-	return r.block, err
-}
-
 // Outcome implements httpapi.Chain.
 func (c *Chain) Outcome(_ context.Context, tx *chain.SignedTx) (*httpapi.Outcome, error) {
 	view, m, err := c.latest()
@@ -257,15 +232,12 @@ func (c *Chain) Outcome(_ context.Context, tx *chain.SignedTx) (*httpapi.Outcome
 	if err != nil {
 		return nil, err
 	}
-	out := &httpapi.Outcome{Height: m.Height}
+	out := &httpapi.Outcome{Height: m.Height, Status: httpapi.StatusPending}
 	if account.Nonce < nonce {
-		switch rival := c.from.Pool().WithNonce(from, nonce); {
-		case m.Params.Expired(tx.Tx.ValidUntil, m.Height+1, m.Time+1):
+		if m.Params.Expired(tx.Tx.ValidUntil, m.Height+1, m.Time+1) {
 			out.Status = httpapi.StatusExpired
-		case rival != nil && rival.ID != tx.Tx.ID():
-			out.Status, out.By = httpapi.StatusPending, &httpapi.Tx{Raw: rival.Raw}
-		default:
-			out.Status = httpapi.StatusPending
+		} else if rival := c.from.Pool().WithNonce(from, nonce); rival != nil && rival.ID != tx.Tx.ID() {
+			out.By = &httpapi.Tx{Raw: rival.Raw}
 		}
 		return out, nil
 	}
@@ -291,7 +263,7 @@ func (c *Chain) Outcome(_ context.Context, tx *chain.SignedTx) (*httpapi.Outcome
 func (c *Chain) sentWithNonce(from chain.Address, nonce, tip uint64) (*httpapi.Tx, error) {
 	first := max(c.from.Store.Base(), 1)
 	low, high := history.At(first, 0), history.At(tip+1, 0)
-	var blocks blockReader
+	blocks := blockReader{of: c}
 	for low.Compare(high.TxLocation) < 0 {
 		middle := low.Middle(high)
 		at, tx, err := c.nextSent(&blocks, from, middle, high)
@@ -303,7 +275,7 @@ func (c *Chain) sentWithNonce(from chain.Address, nonce, tip uint64) (*httpapi.T
 		case tx.Tx.Nonce < nonce:
 			low = history.After(at)
 		default:
-			return &httpapi.Tx{Raw: blocks.block.Txs[at.Index], Final: true, Height: at.Height, Index: int(at.Index)}, nil
+			return txAt(blocks.last, at), nil
 		}
 	}
 	if first > 1 {
@@ -320,9 +292,9 @@ func (c *Chain) nextSent(blocks *blockReader, from chain.Address, low, high hist
 			return at, nil, historyError(err)
 		}
 		at = places[0]
-		b, err := blocks.at(c, at.Height)
+		b, err := blocks.at(at.Height)
 		if err != nil {
-			return at, nil, c.absent(at.Height, err)
+			return at, nil, err
 		}
 		if int(at.Index) >= len(b.Txs) {
 			return at, nil, fmt.Errorf("transaction %d of block %d: %w", at.Index, at.Height, store.ErrCorrupt)

@@ -279,19 +279,18 @@ func finalTx(s *store.Store, id chain.Hash) (*httpapi.Tx, error) {
 		return nil, notFound(err)
 	}
 	for _, at := range places {
-		raw, err := s.Block(at.Height)
+		block, err := readBlock(s, at.Height)
 		if errors.Is(err, store.ErrNotFound) {
 			continue // dropped meanwhile
 		}
 		if err != nil {
 			return nil, err
 		}
-		block, err := chain.DecodeBlock(raw, chain.MaxBlockBytes)
-		if err != nil || int(at.Index) >= len(block.Txs) {
-			return nil, errors.Join(err, store.ErrCorrupt)
+		if int(at.Index) >= len(block.Txs) {
+			return nil, store.ErrCorrupt
 		}
-		if tx := block.Txs[at.Index]; chain.Sum(chain.BodyOf(tx)) == id {
-			return &httpapi.Tx{Raw: tx, Final: true, Height: at.Height, Index: int(at.Index)}, nil
+		if chain.Sum(chain.BodyOf(block.Txs[at.Index])) == id {
+			return txAt(block, at), nil
 		}
 	}
 	return nil, httpapi.ErrNotFound

@@ -32,7 +32,7 @@ func (c *Chain) Events(ctx context.Context, q httpapi.EventQuery) (*httpapi.Even
 		}
 	}
 	page := &httpapi.EventPage{Height: tip.Height, Begin: from.Text(c.from.Hash)}
-	var blocks blockReader
+	blocks := blockReader{of: c}
 	if q.Blocks || q.AllAccounts {
 		if last := from.Height + maxEventBlocks; last < end.Height {
 			end = history.At(last, 0)
@@ -72,9 +72,9 @@ func (c *Chain) blockEvents(ctx context.Context, blocks *blockReader, q httpapi.
 		if len(page.Events) >= q.Limit || held >= maxEventBytes || ctx.Err() != nil {
 			return history.At(height, 0), ctx.Err()
 		}
-		b, err := blocks.at(c, height)
+		b, err := blocks.at(height)
 		if err != nil {
-			return end, c.absent(height, err)
+			return end, err
 		}
 		for _, tx := range b.Txs {
 			held += len(tx)
@@ -122,9 +122,9 @@ func (c *Chain) accountEvents(blocks *blockReader, q httpapi.EventQuery, page *h
 		page.Events = slices.DeleteFunc(page.Events, func(e httpapi.Event) bool { return e.Block.Block.Header.Height >= end.Height })
 	}
 	for _, at := range places {
-		b, err := blocks.at(c, at.Height)
+		b, err := blocks.at(at.Height)
 		if err != nil {
-			return end, c.absent(at.Height, err)
+			return end, err
 		}
 		tx, err := chain.DecodeTx(b.Txs[at.Index])
 		if err != nil {
@@ -141,8 +141,5 @@ func (c *Chain) accountEvents(blocks *blockReader, q httpapi.EventQuery, page *h
 }
 
 func (c *Chain) txEvent(b *chain.Block, at store.TxLocation) httpapi.Event {
-	return httpapi.Event{Position: history.After(at).Text(c.from.Hash), Tx: &httpapi.HistoryTx{
-		Tx:       httpapi.Tx{Raw: b.Txs[at.Index], Final: true, Height: at.Height, Index: int(at.Index)},
-		Position: history.Position{TxLocation: at}.Text(c.from.Hash), Time: b.Header.Time,
-	}}
+	return httpapi.Event{Position: history.After(at).Text(c.from.Hash), Tx: c.historyTx(b, at)}
 }

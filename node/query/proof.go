@@ -4,7 +4,6 @@ import (
 	"context"
 	"fmt"
 
-	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/httpapi"
 	"github.com/posnet/posnet/node/notary"
 	"github.com/posnet/posnet/node/replica"
@@ -17,13 +16,9 @@ func (c *Chain) Proof(ctx context.Context, tx *httpapi.Tx) (*notary.Proof, error
 		return nil, err
 	}
 	defer v.Close()
-	raw, err := v.Block(tx.Height)
+	block, err := readBlock(v, tx.Height)
 	if err != nil {
 		return nil, c.absent(tx.Height, err)
-	}
-	block, err := chain.DecodeBlock(raw, chain.MaxBlockBytes)
-	if err != nil {
-		return nil, err
 	}
 	history := &notary.History{Read: func(height uint64) (*notary.Block, error) {
 		header, certificate, set, err := replica.Certified(v, height)

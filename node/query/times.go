@@ -6,7 +6,6 @@ import (
 	"sync"
 	"sync/atomic"
 
-	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/store"
 )
 
@@ -83,16 +82,4 @@ func usualBlockInterval(timeOf func(height uint64) (uint64, error), first, heigh
 	}
 	slices.Sort(all)
 	return all[len(all)/2], nil
-}
-
-// readHeader reads no more than the header of a block.
-func readHeader(from interface{ Block(uint64) ([]byte, error) }, height uint64) (h chain.Header, err error) {
-	raw, err := from.Block(height)
-	if err == nil {
-		raw, err = chain.CutHeader(raw)
-	}
-	if err == nil {
-		err = chain.Decode(raw, &h, chain.MaxBlockBytes)
-	}
-	return h, err
 }
