@@ -43,7 +43,6 @@ var Decoders = []Decoder{
 	{"node/textfile.Clean", "user", "node/textfile.FuzzText"},
 	{"node/textfile.JSON", "user, disk, node", "node/textfile.FuzzText"},
 	{"node/textfile.ParseUint", "user, disk, node", "node/textfile.FuzzText"},
-	{"node/textfile.ReadFrom", "user", "node/textfile.FuzzText"},
 	{"node/textfile.Read", "user", "cmd/posnet/internal/genesis.FuzzFiles"},
 
 	{"node/keys.ParsePrivatePEM", "user, disk", "node/keys.FuzzParsePrivatePEM"},
@@ -73,7 +72,6 @@ var Decoders = []Decoder{
 	{"node/wal.checkHeader", "disk", "node/wal.FuzzScan"},
 	{"node/wal.parseFrame", "disk", "node/wal.FuzzScan"},
 	{"node/wal.scan", "disk", "node/wal.FuzzScan"},
-	{"node/wal.decodeNested", "disk", "node/wal.FuzzScan"},
 	{"node/wal.OpenFile", "disk", "node/wal.FuzzRecover"},
 	{"node/signer.parseSigned", "disk", "node/signer.FuzzReplay"},
 	{"node/signer.replay", "disk", "node/signer.FuzzReplay"},

@@ -2,12 +2,14 @@ package textfile
 
 import (
 	"bytes"
+	"cmp"
 	"encoding"
 	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
 	"reflect"
+	"regexp"
 	"slices"
 	"strings"
 	"unicode/utf8"
@@ -22,10 +24,15 @@ const maxDoubts = 8
 // doubts are keys that are missing, whose fields stay as they were, and keys that are written twice, of which the last
 // counts. Programs that make or check such a file treat them as errors; a node that starts with one does not.
 func JSON(b []byte, v any) (doubts []string, err error) {
-	if valid := validUTF8(b); valid < len(b) {
-		return nil, fmt.Errorf("line %d: a letter is in another encoding than UTF-8: save the file as UTF-8", line(b, int64(valid)))
+	for at, letter := range string(b) {
+		if letter == utf8.RuneError && !bytes.HasPrefix(b[at:], []byte("\ufffd")) {
+			return nil, fmt.Errorf("line %d: a letter is in another encoding than UTF-8: save the file as UTF-8", line(b, int64(at)))
+		}
 	}
-	r := &jsonReader{text: b, tokens: json.NewDecoder(bytes.NewReader(plainBlanks(b))), keys: map[reflect.Type][]string{}}
+	if bytes.ContainsRune(b, '\u00a0') {
+		b = stringOrNoBreak.ReplaceAll(b, []byte("$1 "))
+	}
+	r := &jsonReader{text: b, tokens: json.NewDecoder(bytes.NewReader(b)), keys: map[reflect.Type][]string{}}
 	r.tokens.UseNumber()
 	if err := r.value(reflect.ValueOf(v).Elem()); err != nil {
 		return nil, err
@@ -36,38 +43,8 @@ func JSON(b []byte, v any) (doubts []string, err error) {
 	return r.doubts, nil
 }
 
-// validUTF8 is how many bytes come before the first that is not UTF-8.
-func validUTF8(b []byte) int {
-	if utf8.Valid(b) {
-		return len(b)
-	}
-	at := 0
-	for r, size := utf8.DecodeRune(b); r != utf8.RuneError || size != 1; r, size = utf8.DecodeRune(b[at:]) {
-		at += size
-	}
-	return at
-}
-
-// plainBlanks replaces no-break spaces outside of strings, which text copied from a web page has, by two spaces each.
-func plainBlanks(b []byte) []byte {
-	noBreak := []byte("\u00a0")
-	if !bytes.Contains(b, noBreak) {
-		return b
-	}
-	b = bytes.Clone(b)
-	inString := false
-	for i := 0; i < len(b); i++ {
-		switch {
-		case b[i] == '"':
-			inString = !inString
-		case b[i] == '\\':
-			i++
-		case !inString && bytes.HasPrefix(b[i:], noBreak):
-			b[i], b[i+1] = ' ', ' '
-		}
-	}
-	return b
-}
+// stringOrNoBreak finds the no-break spaces outside of strings, which text copied from a web page has. Its group is a string, to be kept.
+var stringOrNoBreak = regexp.MustCompile(`("(?:\\.|[^\\"])*"?)|\x{a0}`)
 
 type jsonReader struct {
 	text   []byte
@@ -147,10 +124,7 @@ func (r *jsonReader) value(v reflect.Value) error {
 	case v.Kind() == reflect.String && isText:
 		v.SetString(text)
 	case v.Kind() == reflect.Uint64 && (isText || isNumber):
-		if isNumber {
-			text = number.String()
-		}
-		whole, err := ParseUint(text)
+		whole, err := ParseUint(cmp.Or(text, number.String()))
 		if err != nil {
 			return r.wrong("%w", err)
 		}
@@ -171,14 +145,10 @@ var wanted = map[reflect.Kind]string{
 }
 
 func (r *jsonReader) list(v reflect.Value) error {
-	if v.IsNil() {
-		v.Set(reflect.MakeSlice(v.Type(), 0, 0))
-	}
-	v.SetLen(0)
+	v.Set(reflect.MakeSlice(v.Type(), 0, 0))
 	for i := 0; r.tokens.More(); i++ {
 		v.Grow(1)
 		v.SetLen(i + 1)
-		v.Index(i).SetZero()
 		r.path = append(r.path, step{index: i})
 		if err := r.value(v.Index(i)); err != nil {
 			return err

@@ -29,21 +29,12 @@ func Read(path string, most int) ([]byte, error) {
 		return nil, err
 	}
 	defer f.Close()
-	b, err := ReadFrom(f, most)
-	if errors.Is(err, ErrTooLarge) {
-		return nil, fmt.Errorf("%s: %w", path, err)
-	}
-	return b, err
-}
-
-// ReadFrom is [Read] for an open file, such as the standard input.
-func ReadFrom(r io.Reader, most int) ([]byte, error) {
-	b, err := io.ReadAll(io.LimitReader(r, 2*int64(most)+4)) // UTF-16 has two bytes for a letter, a mark and an end
+	b, err := io.ReadAll(io.LimitReader(f, 2*int64(most)+4)) // UTF-16 has two bytes for a letter, a mark and an end
 	if err != nil {
 		return nil, err
 	}
 	if b = Clean(b); len(b) > most {
-		return nil, fmt.Errorf("%w: more than %d bytes; is this the right one?", ErrTooLarge, most)
+		return nil, fmt.Errorf("%s: %w: more than %d bytes; is this the right one?", path, ErrTooLarge, most)
 	}
 	return b, nil
 }
@@ -69,16 +60,8 @@ func Clean(b []byte) []byte {
 	if bytes.IndexByte(b, '\r') < 0 {
 		return b
 	}
-	out := make([]byte, 0, len(b))
-	for i, c := range b {
-		switch {
-		case c != '\r':
-			out = append(out, c)
-		case i+1 == len(b) || b[i+1] != '\n': // an old Mac's line end
-			out = append(out, '\n')
-		}
-	}
-	return out
+	b = bytes.ReplaceAll(b, []byte("\r\n"), []byte("\n"))
+	return bytes.ReplaceAll(b, []byte("\r"), []byte("\n")) // an old Mac's line end
 }
 
 func fromUTF16(b []byte, order binary.ByteOrder) []byte {

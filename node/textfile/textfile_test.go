@@ -1,9 +1,7 @@
 package textfile_test
 
 import (
-	"bytes"
 	"encoding/binary"
-	"errors"
 	"os"
 	"path/filepath"
 	"strings"
@@ -138,6 +136,15 @@ func TestEveryMistakeInAFileHasItsLineAndField(t *testing.T) {
 	}
 }
 
+func TestLettersWithinAStringStayAsTheyAre(t *testing.T) {
+	t.Parallel()
+	var o order
+	_, err := textfile.JSON([]byte("{\u00a0\"name\"\u00a0:\"\\\"\u00a0\ufffd\\\\\"\u00a0}"), &o)
+	if want := "\"\u00a0\ufffd\\"; err != nil || o.Name != want {
+		t.Errorf("%q (%v), want %q", o.Name, err, want)
+	}
+}
+
 // readers are the parts of this package that read files of users.
 func readers() []hostile.Reader {
 	var samples [][]byte
@@ -170,10 +177,7 @@ func FuzzText(f *testing.F) {
 		for _, r := range all {
 			r.Fuzz(t, b)
 		}
-		clean, err := textfile.ReadFrom(bytes.NewReader(b), len(b))
-		if errors.Is(err, textfile.ErrTooLarge) { // UTF-16 of letters that take three bytes in UTF-8
-			return
-		}
+		clean := textfile.Clean(b)
 		if utf8.Valid(b) && strings.ContainsAny(string(clean), "\r") {
 			t.Fatalf("%q keeps a carriage return", b)
 		}
