@@ -35,9 +35,7 @@ func appends(recs ...wal.Record) step {
 	return step{call: func(l *wal.Log) error { return l.Append(recs...) }, appends: recs}
 }
 
-func truncates(recs ...wal.Record) step {
-	return step{call: func(l *wal.Log) error { return l.Truncate(recs...) }, appends: recs, replaces: true}
-}
+func truncates() step { return step{call: (*wal.Log).Truncate, replaces: true} }
 
 func rotates(recs ...wal.Record) step {
 	return step{call: func(l *wal.Log) error { return l.Rotate(recs...) }, appends: recs, replaces: true, syncs: true}
@@ -95,9 +93,10 @@ var script = []step{
 	appends(rec(4, strings.Repeat("f", 1500))),
 	syncs(),
 	appends(rec(5, "unsynced")),
-	truncates(rec(6, "kept")),
+	truncates(),
 	appends(rec(7, "next height")),
-	truncates(rec(8, "small")),
+	truncates(),
+	appends(rec(8, "small")),
 	truncates(),
 	syncs(),
 	appends(rec(9, strings.Repeat("n", 1999))),
@@ -312,7 +311,7 @@ func TestAnyHistoryOfWritesAndCrashesIsRecovered(t *testing.T) {
 		t.Repeat(map[string]func(*rapid.T){
 			"append":   func(*rapid.T) { do(appends(draw()...)) },
 			"sync":     func(*rapid.T) { do(syncs()) },
-			"truncate": func(*rapid.T) { do(truncates(draw()...)) },
+			"truncate": func(*rapid.T) { do(truncates()) },
 			"rotate":   func(*rapid.T) { do(rotates(draw()...)) },
 			"crash": func(t *rapid.T) {
 				loss := disk.Losses(rapid.Uint64().Draw(t, "seed"), 1)[rapid.IntRange(0, 2).Draw(t, "loss")]

@@ -120,7 +120,7 @@ func FuzzRecover(f *testing.F) {
 		l := create(f, fsys, o)
 		must(f, l.Append(rec(1, "vote"), rec(2, "lock")))
 		must(f, l.Sync())
-		must(f, l.Truncate(rec(3, "kept")))
+		must(f, l.Truncate())
 		must(f, l.Append(rec(4, "tail")))
 		f.Add(read(f, fsys), slot != 0)
 	}

@@ -62,7 +62,7 @@ type Record struct {
 	Data []byte
 }
 
-// typeTruncate is the log's own record: forget all before, and have these instead.
+// typeTruncate is the log's own record: forget all before. It is empty.
 const typeTruncate = 0
 
 // appendFrame appends the frame of a record that will lie at offset to dst.
@@ -110,44 +110,5 @@ func parseFrame(file []byte, offset int64, o *Options) (parsedFrame, bool) {
 	return p, true
 }
 
-// encodeNested writes records as the data of a truncate record: for each its type, its length and its bytes.
-func encodeNested(recs []Record) []byte {
-	var b []byte
-	for _, r := range recs {
-		b = append(b, r.Type)
-		b = binary.BigEndian.AppendUint32(b, uint32(len(r.Data)))
-		b = append(b, r.Data...)
-	}
-	return b
-}
-
-// decodeNested is the inverse of encodeNested. Its input has passed a checksum, so an error means a mistake of the writer.
-func decodeNested(b []byte) ([]Record, error) {
-	var recs []Record
-	for len(b) > 0 {
-		if len(b) < 5 {
-			return nil, fmt.Errorf("%w: a truncate record ends early", ErrCorrupt)
-		}
-		typ, n := b[0], binary.BigEndian.Uint32(b[1:])
-		b = b[5:]
-		if typ == typeTruncate || uint64(n) > uint64(len(b)) {
-			return nil, fmt.Errorf("%w: a truncate record holds a wrong record", ErrCorrupt)
-		}
-		recs = append(recs, Record{Type: typ, Data: b[:n:n]})
-		b = b[n:]
-	}
-	return recs, nil
-}
-
-var zeros [4096]byte
-
-// isZero reports whether b has zeros only. It compares in blocks: most of a file is not in use yet.
-func isZero(b []byte) bool {
-	for len(b) > len(zeros) {
-		if !bytes.Equal(b[:len(zeros)], zeros[:]) {
-			return false
-		}
-		b = b[len(zeros):]
-	}
-	return bytes.Equal(b, zeros[:len(b)])
-}
+// isZero reports whether b has zeros only. Counting is much faster than a loop, and most of a file is not in use yet.
+func isZero(b []byte) bool { return bytes.Count(b, []byte{0}) == len(b) }

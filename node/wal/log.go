@@ -83,13 +83,11 @@ func (l *Log) append(recs ...Record) error {
 			return err
 		}
 	}
-	n, err := l.file.WriteAt(buf, l.end)
-	if err != nil {
-		// A copy-on-write file system needs space even to overwrite. With nothing written the bytes are still zero, and the caller
-		// may repeat the call; after a partial write they are not.
-		if full := noSpace("append to", l.path, err); full != nil && n == 0 {
-			return full
-		}
+	// A copy-on-write file system needs space even to overwrite. With nothing written the bytes are still zero, and the caller
+	// may repeat the call; after a partial write they are not.
+	if n, err := l.file.WriteAt(buf, l.end); err != nil && n == 0 {
+		return l.fullOrFailed("append to", err)
+	} else if err != nil {
 		return l.poison("append to", err)
 	}
 	l.end = at
@@ -137,16 +135,14 @@ func (l *Log) Sync() error {
 // A crash in grow leaves a file with more or fewer zeros at its end, which recovery takes as they are.
 func (l *Log) grow(need int64) error {
 	size := l.chunks(need)
-	if err := reserve(l.file, l.allocated, size-l.allocated); err != nil {
-		return noSpace("grow", l.path, err)
+	// Only a full disk counts: file systems that cannot reserve blocks still take the zeros that follow.
+	if err := l.file.Preallocate(l.allocated, size-l.allocated); volume.IsFull(err) {
+		return l.fullOrFailed("grow", err)
 	}
 	zeros := make([]byte, min(l.o.Chunk, size-l.allocated))
 	for at := l.allocated; at < size; at += int64(len(zeros)) {
 		if _, err := l.file.WriteAt(zeros[:min(int64(len(zeros)), size-at)], at); err != nil {
-			if full := noSpace("grow", l.path, err); full != nil {
-				return full // zeros behind the end are harmless
-			}
-			return l.poison("grow", err)
+			return l.fullOrFailed("grow", err) // zeros behind the end are harmless
 		}
 	}
 	if err := l.file.Sync(); err != nil {
@@ -157,18 +153,7 @@ func (l *Log) grow(need int64) error {
 }
 
 // chunks is the size of a file for so many bytes.
-func (l *Log) chunks(need int64) int64 {
-	return min((need+l.o.Chunk-1)/l.o.Chunk*l.o.Chunk, l.o.MaxSize)
-}
-
-// reserve asks the file system for blocks. Only a full disk counts: file systems that cannot reserve still take the zeros
-// that follow.
-func reserve(f vfs.File, at, n int64) error {
-	if err := f.Preallocate(at, n); err != nil && volume.IsFull(err) {
-		return err
-	}
-	return nil
-}
+func (l *Log) chunks(need int64) int64 { return min(roundUp(need, l.o.Chunk), l.o.MaxSize) }
 
 // Close syncs and closes. It returns the poison if there is one.
 func (l *Log) Close() error {
@@ -191,10 +176,10 @@ func (l *Log) poison(doing string, cause error) error {
 	return l.err
 }
 
-// noSpace is the retryable error if cause is a full disk, else nil.
-func noSpace(doing, path string, cause error) error {
+// fullOrFailed is the retryable error if cause is a full disk. Any other cause poisons the log.
+func (l *Log) fullOrFailed(doing string, cause error) error {
 	if !volume.IsFull(cause) {
-		return nil
+		return l.poison(doing, cause)
 	}
-	return fmt.Errorf("%w: %s %s: %w", ErrNoSpace, doing, path, cause)
+	return fmt.Errorf("%w: %s %s: %w", ErrNoSpace, doing, l.path, cause)
 }

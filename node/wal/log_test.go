@@ -89,13 +89,13 @@ func TestRecordsAreRecoveredInOrder(t *testing.T) {
 	wantRecords(t, fsys, small, rec(9, "born with"), rec(1, "vote"), rec(2, ""), rec(255, strings.Repeat("x", 2000)), rec(3, "more"))
 }
 
-func TestTruncateKeepsWhatItIsGivenAndNothingElse(t *testing.T) {
+func TestTruncateDropsEveryRecordAndGivesRoomBack(t *testing.T) {
 	t.Parallel()
 	fsys := vfs.NewMem()
 	l := create(t, fsys, small)
 	for height := range 100 {
 		must(t, l.Append(rec(1, fmt.Sprint("vote ", height)), rec(2, "lock")))
-		must(t, l.Truncate(rec(3, fmt.Sprint("kept ", height)), rec(4, "")))
+		must(t, l.Truncate())
 		must(t, l.Append(rec(1, "new")))
 		must(t, l.Sync())
 		if size := l.Size(); size > 1024 {
@@ -103,21 +103,10 @@ func TestTruncateKeepsWhatItIsGivenAndNothingElse(t *testing.T) {
 		}
 	}
 	must(t, l.Close())
-	l = wantRecords(t, fsys, small, rec(3, "kept 99"), rec(4, ""), rec(1, "new"))
+	l = wantRecords(t, fsys, small, rec(1, "new"))
 	must(t, l.Truncate())
 	must(t, l.Close())
 	wantRecords(t, fsys, small)
-}
-
-func TestTruncateWithMoreThanARecordHoldsRotates(t *testing.T) {
-	t.Parallel()
-	fsys := vfs.NewMem()
-	l := create(t, fsys, small)
-	keep := []wal.Record{rec(1, strings.Repeat("a", 1500)), rec(1, strings.Repeat("b", 1500))}
-	must(t, l.Append(rec(2, "old")))
-	must(t, l.Truncate(keep...))
-	must(t, l.Close())
-	wantRecords(t, fsys, small, keep...)
 }
 
 func TestRefusalsChangeNothing(t *testing.T) {
@@ -132,20 +121,18 @@ func TestRefusalsChangeNothing(t *testing.T) {
 		got  error
 		want error
 	}{
-		"append, record too large":   {l.Append(rec(1, "first of the batch"), tooLarge), wal.ErrTooLarge},
-		"truncate, record too large": {l.Truncate(tooLarge), wal.ErrTooLarge},
-		"rotate, record too large":   {l.Rotate(tooLarge), wal.ErrTooLarge},
-		"append, log full":           {l.Append(full...), wal.ErrFull},
-		"rotate, log full":           {l.Rotate(full...), wal.ErrFull},
+		"append, record too large": {l.Append(rec(1, "first of the batch"), tooLarge), wal.ErrTooLarge},
+		"rotate, record too large": {l.Rotate(tooLarge), wal.ErrTooLarge},
+		"append, log full":         {l.Append(full...), wal.ErrFull},
+		"rotate, log full":         {l.Rotate(full...), wal.ErrFull},
 	} {
 		if !errors.Is(c.got, c.want) {
 			t.Errorf("%s: %v, want %v", name, c.got, c.want)
 		}
 	}
 	for name, err := range map[string]error{
-		"append":   l.Append(rec(0, "")),
-		"truncate": l.Truncate(rec(0, "")),
-		"rotate":   l.Rotate(rec(0, "")),
+		"append": l.Append(rec(0, "")),
+		"rotate": l.Rotate(rec(0, "")),
 	} {
 		if err == nil || !strings.Contains(err.Error(), "type 0") {
 			t.Errorf("%s of the log's own type: %v, want a refusal", name, err)
@@ -205,7 +192,8 @@ func TestConsensusLogIsMadeWhenMissing(t *testing.T) {
 	}
 	must(t, l.Append(rec(7, "lock")))
 	must(t, l.Sync())
-	must(t, l.Truncate(rec(8, "kept")))
+	must(t, l.Truncate())
+	must(t, l.Append(rec(8, "kept")))
 	must(t, l.Close())
 	l, recs, err = wal.Open(fsys, dir, 0)
 	if err != nil || !same(recs, []wal.Record{rec(8, "kept")}) {

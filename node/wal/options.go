@@ -39,18 +39,10 @@ func (o Options) withDefaults() Options {
 	return o
 }
 
-// frameSize is how many bytes the frame of a record of n bytes takes.
-func (o *Options) frameSize(n int) int64 {
-	if o.Slot != 0 {
-		return int64(o.Slot)
-	}
-	return (int64(frameHeader) + int64(n) + alignment - 1) / alignment * alignment
-}
-
 // step is the distance of places where a frame may begin.
-func (o *Options) step() int64 {
-	if o.Slot != 0 {
-		return int64(o.Slot)
-	}
-	return alignment
-}
+func (o *Options) step() int64 { return int64(cmp.Or(o.Slot, alignment)) }
+
+// frameSize is how many bytes the frame of a record of n bytes takes; n is at most MaxRecord.
+func (o *Options) frameSize(n int) int64 { return roundUp(frameHeader+int64(n), o.step()) }
+
+func roundUp(n, unit int64) int64 { return (n + unit - 1) / unit * unit }

@@ -1,6 +1,7 @@
 package wal_test
 
 import (
+	"errors"
 	"reflect"
 	"testing"
 
@@ -30,7 +31,7 @@ func TestAnOpenLogReadsBackWhatItWouldRecover(t *testing.T) {
 		t.Fatal(err)
 	}
 	reads(rec(1, "a"), rec(2, "b"), rec(3, ""))
-	if err := log.Truncate(rec(4, "d")); err != nil {
+	if err := errors.Join(log.Truncate(), log.Append(rec(4, "d"))); err != nil {
 		t.Fatal(err)
 	}
 	reads(rec(4, "d"))

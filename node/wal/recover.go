@@ -1,8 +1,10 @@
 package wal
 
 import (
+	"bytes"
 	"fmt"
 	"io"
+	"slices"
 )
 
 // Records reads back what opening the log now would recover, synced or not, so that the owner of a full log can keep what it still needs, with
@@ -37,12 +39,13 @@ func scan(file []byte, o *Options) (recs []Record, end, torn int64, err error) {
 		if !ok || !frame.whole {
 			break
 		}
-		if frame.typ == typeTruncate {
-			if recs, err = decodeNested(frame.data); err != nil {
-				return nil, 0, 0, fmt.Errorf("record at offset %d: %w", end, err)
-			}
-		} else {
-			recs = append(recs, Record{Type: frame.typ, Data: frame.data[:len(frame.data):len(frame.data)]})
+		switch {
+		case frame.typ != typeTruncate:
+			recs = append(recs, Record{Type: frame.typ, Data: slices.Clip(frame.data)})
+		case len(frame.data) > 0:
+			return nil, 0, 0, fmt.Errorf("%w: the truncate record at offset %d is not empty", ErrCorrupt, end)
+		default:
+			recs = nil
 		}
 		end += frame.size
 	}
@@ -54,20 +57,10 @@ func scan(file []byte, o *Options) (recs []Record, end, torn int64, err error) {
 
 // checkTail classifies the bytes behind the last good record: zeros (0, nil), a torn tail (its length, nil), or damage.
 func checkTail(file []byte, end int64, o *Options) (torn int64, err error) {
-	last := int64(len(file))
-	for last > end {
-		n := min(last-end, int64(len(zeros)))
-		if isZero(file[last-n : last]) {
-			last -= n
-		} else if file[last-1] == 0 {
-			last--
-		} else {
-			break
-		}
-	}
-	if last == end {
+	if isZero(file[end:]) {
 		return 0, nil
 	}
+	last := int64(len(bytes.TrimRight(file, "\x00")))
 	for at := end; at < last; at += o.step() {
 		frame, ok := parseFrame(file, at, o)
 		if ok && frame.durable > end {

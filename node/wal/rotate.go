@@ -4,25 +4,20 @@ import (
 	"errors"
 
 	"github.com/cockroachdb/pebble/v2/vfs"
+
+	"github.com/posnet/posnet/node/volume"
 )
 
-// Truncate drops every record and keeps only those given, all or nothing. It is cheap: mostly it appends one record, and when three quarters of
-// a chunk are used it calls Rotate. Consensus calls it when a height is decided.
+// Truncate drops every record. It is cheap: mostly it appends one record, and when three quarters of a chunk are used it calls Rotate.
+// Consensus calls it when a height is decided.
 //
-// A crash before the next Sync returns leaves either the records from before or exactly those kept, never a mixture;
-// after it, those kept. Errors are those of Append and Rotate, with the same meaning.
-func (l *Log) Truncate(keep ...Record) error {
-	if l.err != nil {
-		return l.err
+// A crash before the next Sync returns leaves either the records from before or none, never a part of them; after it, none. Errors are
+// those of Append and Rotate, with the same meaning.
+func (l *Log) Truncate() error {
+	if l.o.Slot != 0 || l.end+frameHeader > l.o.Chunk*3/4 {
+		return l.Rotate()
 	}
-	if err := checkTypes(keep); err != nil {
-		return err
-	}
-	nested := encodeNested(keep)
-	if l.o.Slot != 0 || len(nested) > l.o.MaxRecord || l.end+l.o.frameSize(len(nested)) > l.o.Chunk*3/4 {
-		return l.Rotate(keep...)
-	}
-	return l.append(Record{Type: typeTruncate, Data: nested})
+	return l.append(Record{Type: typeTruncate})
 }
 
 // Rotate replaces the file by a new one that holds only the records given, durably.
@@ -57,23 +52,19 @@ func (l *Log) writeNew(buf []byte) error {
 	temporary := l.path + ".new"
 	f, err := l.fs.Create(temporary, vfs.WriteCategoryUnspecified)
 	if err != nil {
-		if full := noSpace("create", temporary, err); full != nil {
-			return full
-		}
-		return l.poison("create the successor of", err)
+		return l.fullOrFailed("create the successor of", err)
 	}
-	if err = reserve(f, 0, size); err == nil {
+	if err = f.Preallocate(0, size); !volume.IsFull(err) { // as in grow
 		_, err = f.Write(buf)
 	}
 	if err != nil {
 		_ = f.Close()
-		if full := noSpace("write", temporary, err); full != nil {
+		if volume.IsFull(err) {
 			if err := l.fs.Remove(temporary); err != nil {
 				return l.poison("remove the unfinished successor of", err)
 			}
-			return full
 		}
-		return l.poison("write the successor of", err)
+		return l.fullOrFailed("write the successor of", err)
 	}
 	if err := f.Sync(); err != nil {
 		return l.poison("sync the successor of", errors.Join(err, f.Close()))

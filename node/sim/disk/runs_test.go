@@ -70,7 +70,8 @@ func TestTheSignerAndTheLogKeepWhatTheySyncedThroughAnyCrash(t *testing.T) {
 				if _, err := s.Sign(signer.Request{Kind: signer.Prevote, Height: life, Message: []byte("another")}); life > 0 && !errors.Is(err, signer.ErrDoubleSign) {
 					t.Errorf("life %d: a second vote: %v", life, err)
 				}
-				must(t, l.Truncate(wal.Record{Type: byte(height)}))
+				must(t, l.Truncate())
+				must(t, l.Append(wal.Record{Type: byte(height)}))
 				must(t, l.Sync())
 				must(t, l.Append(wal.Record{Type: 100, Data: make([]byte, 3000)})) // not synced
 				_, err = s.Sign(signer.Request{Kind: signer.Prevote, Height: height, Message: []byte("vote")})
