@@ -74,7 +74,7 @@ var table = slices.Concat(
 	breaks("No contradiction",
 		Bug{"signature-leaves-before-the-sync", "node/signer Signer.write", `a.Sync()`, `error(nil)`,
 			"A signature is given before its record is on the disk: after a power cut the validator signs something else."},
-		Bug{"slot-signed-twice", "node/signer Signer.Sign", `return a, &DoubleSignError{Slot: b, Signed: c, Asked: d}`, `return s.consensus.Sign(req.Message), nil`,
+		Bug{"slot-signed-twice", "node/signer Signer.Sign", `return a, fmt.Errorf(b, ErrDoubleSign, c, d, e)`, `return s.consensus.Sign(req.Message), nil`,
 			"Asked for another message in a slot, the signer signs it too: the validator is slashed."},
 		Bug{"earlier-round-signed", "node/signer Signer.Sign", `a.Compare(b) <= 0`, `a.Height < b.Height`,
 			"A slot below the highest of its height is signed: a validator votes where it must have forgotten why it did not."},

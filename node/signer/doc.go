@@ -4,7 +4,7 @@
 //
 // A validator signs at most one message for each slot: a kind ([Proposal], [Prevote], [Precommit]) at a height and round. Slots are ordered by
 // height, then round, then kind, and are used in that order only. Asked again for a slot with the same message, [Signer.Sign] returns the
-// stored signature; with another message, [DoubleSignError]; for a slot below the highest used one, [ErrRegression].
+// stored signature; with another message, [ErrDoubleSign]; for a slot below the highest used one, [ErrRegression].
 //
 // # Why a crash cannot break it
 //

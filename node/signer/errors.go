@@ -1,9 +1,7 @@
 package signer
 
 import (
-	"encoding/hex"
 	"errors"
-	"fmt"
 
 	"github.com/posnet/posnet/node/wal"
 )
@@ -30,9 +28,9 @@ var (
 
 // Reasons Sign does not sign. With each of them nothing was signed and nothing released.
 var (
-	// ErrDoubleSign: another message was signed for this slot. The error is a *DoubleSignError.
+	// ErrDoubleSign: another message was signed for this slot.
 	ErrDoubleSign = errors.New("refused to sign two messages for one slot")
-	// ErrStopped: another process signs with this key, and nothing is signed until an operator lifts the stop. The error is a *StoppedError.
+	// ErrStopped: another process signs with this key, and nothing is signed until an operator lifts the stop.
 	ErrStopped = errors.New("signing is stopped")
 	// ErrRegression: a later slot was used already.
 	ErrRegression = errors.New("refused to sign below what was signed")
@@ -45,17 +43,3 @@ var (
 	// ErrClosed: the signer was closed.
 	ErrClosed = wal.ErrClosed
 )
-
-// DoubleSignError is a request for a second message in a slot. It is ErrDoubleSign to errors.Is.
-type DoubleSignError struct {
-	Slot
-	Signed [32]byte // SHA-256 of the message that was signed
-	Asked  [32]byte // SHA-256 of the message that was refused
-}
-
-func (e *DoubleSignError) Error() string {
-	return fmt.Sprintf("%v: %v: signed the message %s, asked for %s", ErrDoubleSign, e.Slot,
-		hex.EncodeToString(e.Signed[:]), hex.EncodeToString(e.Asked[:]))
-}
-
-func (e *DoubleSignError) Unwrap() error { return ErrDoubleSign }

@@ -39,7 +39,7 @@ type Request struct {
 // A crash before or in Sign leaves the slot unused, or used for this message with a signature that was never sent; after the
 // same request is repeated it is returned. When Sign has returned a signature, every later process knows it.
 //
-// Errors: *StoppedError (ErrStopped), *DoubleSignError (ErrDoubleSign), ErrRegression, ErrBadRequest, ErrNoSpace (ask again
+// Errors: ErrStopped, ErrDoubleSign, ErrRegression, ErrBadRequest, ErrNoSpace (ask again
 // when there is space), ErrFailed (end the process), ErrClosed. With an error nothing was released.
 func (s *Signer) Sign(req Request) (sig [64]byte, err error) {
 	slot := Slot{Height: req.Height, Round: req.Round, Kind: req.Kind}
@@ -57,11 +57,11 @@ func (s *Signer) Sign(req Request) (sig [64]byte, err error) {
 		return sig, fmt.Errorf("sign %v: %w", slot, ErrClosed)
 	}
 	if s.state.stop != nil {
-		return sig, &StoppedError{*s.state.stop}
+		return sig, s.state.stop.refusal()
 	}
 	if before, ok := s.state.find(slot); ok {
 		if before.digest != digest {
-			return sig, &DoubleSignError{Slot: slot, Signed: before.digest, Asked: digest}
+			return sig, fmt.Errorf("%w: %v: signed the message %x, asked for %x", ErrDoubleSign, slot, before.digest, digest)
 		}
 		return before.signature, nil // durable since it was first given, or since Open
 	}

@@ -126,15 +126,11 @@ func TestADoubleSignErrorNamesBothMessages(t *testing.T) {
 	_, err := s.Sign(req(signer.Precommit, 7, 3, "A"))
 	must(t, err)
 	_, err = s.Sign(req(signer.Precommit, 7, 3, "B"))
-	var double *signer.DoubleSignError
-	if !errors.As(err, &double) {
-		t.Fatalf("%v, want a *DoubleSignError", err)
+	if !errors.Is(err, signer.ErrDoubleSign) {
+		t.Fatalf("%v, want ErrDoubleSign", err)
 	}
 	a, b := sha256.Sum256([]byte("A")), sha256.Sum256([]byte("B"))
-	if double.Signed != a || double.Asked != b || double.Height != 7 || double.Round != 3 || double.Kind != signer.Precommit {
-		t.Errorf("got %+v, want the digests of A and B at precommit 7/3", double)
-	}
-	for _, part := range []string{"precommit at height 7 round 3", fmt.Sprintf("%x", a), fmt.Sprintf("%x", b)} {
+	for _, part := range []string{"precommit at height 7 round 3", fmt.Sprintf("signed the message %x", a), fmt.Sprintf("asked for %x", b)} {
 		if !strings.Contains(err.Error(), part) {
 			t.Errorf("%q does not say %q", err, part)
 		}

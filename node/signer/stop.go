@@ -15,15 +15,11 @@ type Stop struct {
 // MaxReason bounds Stop.Reason, in bytes.
 const MaxReason = 64
 
-// StoppedError is why nothing is signed. It is ErrStopped to errors.Is.
-type StoppedError struct{ Stop }
-
-func (e *StoppedError) Error() string {
-	return fmt.Sprintf("%v: %s, a %v bears a signature of this key that is not in this sign-state; when no other process uses the key any more, "+
-		"and this node has followed the chain past that height: stop it and run 'posnet keys resume'", ErrStopped, e.Reason, e.Seen)
+// refusal is the error with which nothing is signed.
+func (s *Stop) refusal() error {
+	return fmt.Errorf("%w: %s, a %v bears a signature of this key that is not in this sign-state; when no other process uses the key any more, "+
+		"and this node has followed the chain past that height: stop it and run 'posnet keys resume'", ErrStopped, s.Reason, s.Seen)
 }
-
-func (e *StoppedError) Unwrap() error { return ErrStopped }
 
 // Stop makes Sign refuse everything from now on, in this process and in every later one, until [Signer.Resume]. Stopping
 // again changes nothing: the first reason stays.

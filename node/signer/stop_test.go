@@ -28,7 +28,7 @@ func stopped(s *signer.Signer) error {
 		req(signer.Prevote, 1000, 0, "a new slot"),
 	} {
 		_, err := s.Sign(r)
-		if why := new(signer.StoppedError); !errors.As(err, &why) || !errors.Is(err, signer.ErrStopped) || why.Seen != seen {
+		if !errors.Is(err, signer.ErrStopped) || !strings.Contains(err.Error(), seen.String()) {
 			return fmt.Errorf("%v of height %d: %w, want ErrStopped", r.Kind, r.Height, err)
 		}
 	}
