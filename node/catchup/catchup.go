@@ -40,7 +40,7 @@ type Catchup struct {
 	since time.Time // see [Progress]
 
 	// Of the goroutine of Run.
-	last   Stats // after the input before
+	active bool // the engine was, after the input before
 	logged time.Duration
 }
 
@@ -100,23 +100,23 @@ func (c *Catchup) Run(ctx context.Context) error {
 	})
 	for err == nil {
 		err = d.Step(engine, c.wake)
-		c.report(engine.Stats(), d.Now())
+		c.report(engine, d.Now())
 	}
 	return err
 }
 
 // report logs the progress now and then.
-func (c *Catchup) report(s Stats, now time.Duration) {
-	took := (now - s.Began).Seconds()
+func (c *Catchup) report(e *Engine, now time.Duration) {
+	took := (now - e.began).Seconds()
 	switch {
-	case s.Active && !c.last.Active:
+	case e.active && !c.active:
 		c.logged = now
-	case c.last.Active && !s.Active && s.Applied > 1:
-		c.cfg.Log.Info("caught up", slog.Uint64("height", c.cfg.Height()), slog.Int("blocks", s.Applied), slog.Float64("seconds", took))
-	case s.Active && now-c.logged >= logInterval:
+	case c.active && !e.active && e.applied > 1:
+		c.cfg.Log.Info("caught up", slog.Uint64("height", c.cfg.Height()), slog.Int("blocks", e.applied), slog.Float64("seconds", took))
+	case e.active && now-c.logged >= logInterval:
 		c.logged = now
 		c.cfg.Log.Info("catching up", slog.Uint64("height", c.cfg.Height()), slog.Uint64("target", c.Progress().Target),
-			slog.Float64("blocks_per_second", float64(s.Applied)/took))
+			slog.Float64("blocks_per_second", float64(e.applied)/took))
 	}
-	c.last = s
+	c.active = e.active
 }

@@ -27,7 +27,6 @@
 // # Bounds
 //
 // At most [Window] batches of [BatchBlocks] blocks are held or wanted, each brought by one answer of at most [MaxAnswerBytes]; at most
-// [MaxRequests] requests are unanswered, at most [fetch.PerPeer] of them with one peer; at most [fetch.MaxScores] peers have a score. [Stats]
-// counts what is held and checks it against these. While a block is being applied, [Catchup] keeps at most MaxRequests further answers
-// waiting.
+// [MaxRequests] requests are unanswered, at most [fetch.PerPeer] of them with one peer; at most [fetch.MaxScores] peers have a score.
+// [Engine.Check] verifies these. While a block is being applied, [Catchup] keeps at most MaxRequests further answers waiting.
 package catchup

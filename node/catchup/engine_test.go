@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -26,7 +27,7 @@ func TestALateJoinerReachesTheTip(t *testing.T) {
 		}
 	}
 	w.playFor(time.Second)
-	if s := w.e.Stats(); s.Active || s.Applied != 5000 || s.Requests+s.Batches+s.Blocks+s.Bytes != 0 {
+	if s := w.e; s.active || s.applied != 5000 || len(s.tracker.Requests)+len(s.batches) != 0 {
 		t.Errorf("at the tip nothing is to be held, there is %+v", s)
 	}
 }
@@ -128,16 +129,16 @@ func TestALateAnswerIsHastenedAndAtLastGivenUp(t *testing.T) {
 
 	w = newWorld(t, map[string]*fake{"a": {claims: 100, answer: stalls}})
 	w.playFor(requestTimeout - time.Millisecond)
-	if s := w.e.Stats(); s.Requests != 1 || len(w.coolingDown) > 0 {
+	if s := w.e; len(s.tracker.Requests) != 1 || len(w.coolingDown) > 0 {
 		t.Fatalf("it has time left: %+v", s)
 	}
 	w.playFor(10 * time.Millisecond)
-	if s := w.e.Stats(); s.Requests != 0 || s.Active || w.coolingDown["a"] <= w.now {
+	if s := w.e; len(s.tracker.Requests) != 0 || s.active || w.coolingDown["a"] <= w.now {
 		t.Fatalf("its time is over: %+v", s)
 	}
-	began := w.e.Stats().Began
+	began := w.e.began
 	w.playFor(3 * time.Second)
-	if w.e.Stats().Began != began {
+	if w.e.began != began {
 		t.Fatal("while it cools down there is no reason to start again")
 	}
 }
@@ -270,7 +271,7 @@ func TestNothingIsHeldThatCannotBeUsedSoon(t *testing.T) {
 	}
 	w := newWorld(t, map[string]*fake{"a": a})
 	w.playFor(firstCoolDown / 2)
-	if s := w.e.Stats(); s.Active || s.Batches+s.Blocks > 0 || a.asked != 2 {
+	if s := w.e; s.active || len(s.batches) > 0 || a.asked != 2 {
 		t.Fatalf("the peers that could bring the first block cool down: %+v", s)
 	}
 	w.play(w.reached(1000))
@@ -286,7 +287,7 @@ func TestPeersThatNeverLetGoAreNotAskedWithoutEnd(t *testing.T) {
 	}
 	w := newWorld(t, peers)
 	w.playFor(10 * time.Minute)
-	if s := w.e.Stats(); s.Requests != MaxRequests {
+	if s := w.e; len(s.tracker.Requests) != MaxRequests {
 		t.Fatalf("want the bound to be reached, there is %+v", s)
 	}
 }
@@ -365,7 +366,7 @@ func TestConsensusMayBeFasterThanAnAnswer(t *testing.T) {
 		w.decides(500, every)
 		w.play(w.reached(500))
 		w.playFor(time.Second)
-		if n := w.e.Stats().Scores; n != 1 || len(w.blamed)+len(w.coolingDown) != 0 {
+		if n := len(w.e.tracker.Scores); n != 1 || len(w.blamed)+len(w.coolingDown) != 0 {
 			t.Fatalf("one peer was asked and not at fault; %d have a score, blamed were %v, cooling down %v", n, w.blamed, w.coolingDown)
 		}
 	}
@@ -377,7 +378,11 @@ func TestAFullDiskPasses(t *testing.T) {
 	w.fullUntil = w.now + time.Minute
 	w.playFor(30 * time.Second)
 	asked := w.peers["a"].asked
-	if s := w.e.Stats(); w.height != 0 || s.Blocks != 400 {
+	held := 0
+	for _, b := range w.e.batches {
+		held += len(b.blocks)
+	}
+	if s := w.e; w.height != 0 || held != 400 {
 		t.Fatalf("want everything to be here and wait, got height %d, %+v", w.height, s)
 	}
 	w.play(w.reached(400))
@@ -425,20 +430,31 @@ func TestNewEngineWantsEveryPort(t *testing.T) {
 	}
 }
 
-func TestStatsNameTheBoundThatIsBroken(t *testing.T) {
+func TestCheckNamesTheBoundThatIsBroken(t *testing.T) {
 	t.Parallel()
-	within := Stats{Requests: MaxRequests, Busiest: fetch.PerPeer, Batches: Window, Blocks: Window * BatchBlocks, Bytes: Window * MaxAnswerBytes, Scores: fetch.MaxScores}
-	if err := within.Check(); err != nil {
-		t.Fatal(err)
+	ask := func(e *Engine, n int, peer func(int) string) {
+		for i := range n {
+			e.tracker.Open(&Request{}, peer(i), 0, time.Second)
+		}
 	}
-	for i, field := range []func(*Stats) *int{
-		func(s *Stats) *int { return &s.Requests }, func(s *Stats) *int { return &s.Busiest }, func(s *Stats) *int { return &s.Batches },
-		func(s *Stats) *int { return &s.Blocks }, func(s *Stats) *int { return &s.Bytes }, func(s *Stats) *int { return &s.Scores },
+	for what, exceed := range map[string]func(*Engine){
+		"requests under way are": func(e *Engine) { ask(e, MaxRequests+1, func(i int) string { return fmt.Sprint(i) }) },
+		"with one peer":          func(e *Engine) { ask(e, fetch.PerPeer+1, func(int) string { return "a" }) },
+		"batches":                func(e *Engine) { e.batches = slices.Repeat([]*batch{{}}, Window+1) },
+		"blocks":                 func(e *Engine) { e.batches = []*batch{{blocks: make([]Block, Window*BatchBlocks+1)}} },
+		"bytes": func(e *Engine) {
+			e.batches = []*batch{{blocks: slices.Repeat([]Block{{Block: make([]byte, MaxAnswerBytes/4)}}, 4*Window+1)}}
+		},
+		"scores": func(e *Engine) {
+			for i := range fetch.MaxScores + 1 {
+				e.tracker.Scores[fmt.Sprint(i)] = new(fetch.Score)
+			}
+		},
 	} {
-		over := within
-		*field(&over)++
-		if over.Check() == nil {
-			t.Errorf("field %d above its bound is let pass", i)
+		e := newWorld(t, nil).e
+		exceed(e)
+		if err := e.Check(); err == nil || !strings.Contains(err.Error(), what) {
+			t.Errorf("too many %s: %v", what, err)
 		}
 	}
 }

@@ -120,7 +120,7 @@ func (w *world) play(done func() bool) time.Duration {
 	began := w.now
 	for !done() {
 		if w.now-began > time.Hour {
-			w.Fatalf("an hour passed: height %d, %+v, blamed %v", w.height, w.e.Stats(), w.blamed)
+			w.Fatalf("an hour passed: height %d, %+v, blamed %v", w.height, w.e, w.blamed)
 		}
 		w.step()
 	}
@@ -145,7 +145,7 @@ func (w *world) step() {
 	if w.inputs++; at > w.now {
 		w.now, w.inputs = at, 0
 	} else if w.inputs > 10_000 {
-		w.Fatalf("time stands still: %+v", w.e.Stats())
+		w.Fatalf("time stands still: %+v", w.e)
 	}
 	if event {
 		run := w.events[0].run
@@ -154,7 +154,7 @@ func (w *world) step() {
 	} else {
 		w.must(w.e.Tick(w.now))
 	}
-	if err := w.e.Stats().Check(); err != nil {
+	if err := w.e.Check(); err != nil {
 		w.Fatalf("%v", err)
 	}
 }

@@ -121,7 +121,7 @@ func (n *Node) checkBounds() {
 	}
 	err := n.Replica.MemoryUse().Check()
 	if err == nil && n.engine != nil {
-		err = n.engine.Stats().Check()
+		err = n.engine.Check()
 	}
 	if err != nil {
 		n.ReportViolation("bounds: %s: %v", n.Name, err)
