@@ -45,17 +45,21 @@ type Pruner struct {
 
 // Run measures the disk until ctx ends, and removes the oldest blocks when it is nearly full and that is allowed.
 func (p *Pruner) Run(ctx context.Context) error {
-	tick := time.NewTicker(CheckInterval)
-	defer tick.Stop()
-	for {
+	for running := true; running; running = pause(ctx, CheckInterval) {
 		if err := p.makeRoom(ctx, p.measure()); err != nil && ctx.Err() == nil {
 			p.Log.Error("old blocks not removed", "error", err)
 		}
-		select {
-		case <-ctx.Done():
-			return nil
-		case <-tick.C:
-		}
+	}
+	return nil
+}
+
+// pause waits, and reports false if ctx ended first.
+func pause(ctx context.Context, d time.Duration) bool {
+	select {
+	case <-ctx.Done():
+		return false
+	case <-time.After(d):
+		return true
 	}
 }
 
@@ -89,10 +93,8 @@ func (p *Pruner) makeRoom(ctx context.Context, u Usage) error {
 			return err
 		}
 		dropped += n
-		select {
-		case <-ctx.Done():
+		if !pause(ctx, dropPause) {
 			return nil
-		case <-time.After(dropPause):
 		}
 	}
 	if short := dropped < wanted; p.noMoreToDrop.Swap(short) != short && short {
@@ -115,14 +117,7 @@ func (p *Pruner) makeRoom(ctx context.Context, u Usage) error {
 
 // RunState removes old versions of the state tree until ctx ends, a bounded piece at a time, and keeps the newest ones.
 func (p *Pruner) RunState(ctx context.Context, keep uint64) error {
-	tick := time.NewTicker(10 * time.Second)
-	defer tick.Stop()
-	for {
-		select {
-		case <-ctx.Done():
-			return nil
-		case <-tick.C:
-		}
+	for pause(ctx, 10*time.Second) {
 		for more := true; more && ctx.Err() == nil; {
 			var err error
 			if more, err = p.Store.Prune(keep); err != nil {
@@ -131,4 +126,5 @@ func (p *Pruner) RunState(ctx context.Context, keep uint64) error {
 			}
 		}
 	}
+	return nil
 }
