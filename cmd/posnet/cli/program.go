@@ -64,17 +64,14 @@ func (e *ExitError) Unwrap() error { return e.Err }
 // Report shows the error of a command, with --output json also as JSON where its answer would be, and returns its exit code.
 func Report(cmd *cobra.Command, err error) (code int) {
 	fmt.Fprintln(cmd.ErrOrStderr(), "posnet: "+err.Error())
-	code = 1
-	var exit *ExitError
-	if errors.As(err, &exit) {
-		code = exit.Code
-	}
-	if f := cmd.Flag("output"); f != nil && f.Value.String() == "json" && (exit == nil || !exit.Answered) {
+	exit := &ExitError{Code: 1}
+	errors.As(err, &exit)
+	if f := cmd.Flag("output"); f != nil && f.Value.String() == "json" && !exit.Answered {
 		type body struct {
 			Code    string `json:"code,omitempty"`
 			Message string `json:"message"`
 		}
 		_ = json.NewEncoder(cmd.OutOrStdout()).Encode(map[string]body{"error": {client.Code(err), err.Error()}})
 	}
-	return code
+	return exit.Code
 }

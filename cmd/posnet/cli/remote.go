@@ -125,8 +125,6 @@ func Rules(ctx context.Context, c *client.Client) (*chain.Genesis, chain.Params,
 
 // WaitFor tries until it succeeds or ctx ends. Then it returns the last error that the end of ctx did not cause.
 func WaitFor(ctx context.Context, try func() error) error {
-	tick := time.NewTicker(20 * time.Millisecond)
-	defer tick.Stop()
 	last := errors.New("not tried")
 	for {
 		err := try()
@@ -139,7 +137,7 @@ func WaitFor(ctx context.Context, try func() error) error {
 		select {
 		case <-ctx.Done():
 			return last
-		case <-tick.C:
+		case <-time.After(20 * time.Millisecond):
 		}
 	}
 }

@@ -68,12 +68,11 @@ var valueHints = map[string]string{
 
 // ExplainFlag names the flag of a bad value, and shows what a good one looks like.
 func ExplainFlag(err error) error {
-	var unknown *pflag.NotExistError
-	if errors.As(err, &unknown) && strings.Trim(unknown.GetSpecifiedShortnames(), "0123456789.") == "" && unknown.GetSpecifiedShortnames() != "" {
+	if unknown, ok := errors.AsType[*pflag.NotExistError](err); ok && strings.Trim(unknown.GetSpecifiedShortnames(), "0123456789.") == "" && unknown.GetSpecifiedShortnames() != "" {
 		return fmt.Errorf("-%s is below 0: give a number above it", unknown.GetSpecifiedShortnames())
 	}
-	var invalid *pflag.InvalidValueError
-	if !errors.As(err, &invalid) {
+	invalid, ok := errors.AsType[*pflag.InvalidValueError](err)
+	if !ok {
 		return err
 	}
 	f := invalid.GetFlag()

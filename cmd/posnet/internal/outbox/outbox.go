@@ -5,6 +5,8 @@
 package outbox
 
 import (
+	"cmp"
+	"crypto/rand"
 	"encoding/hex"
 	"encoding/json"
 	"errors"
@@ -18,6 +20,7 @@ import (
 
 	"github.com/cockroachdb/pebble/v2/vfs"
 
+	"github.com/posnet/posnet/cmd/posnet/cli"
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/settlement"
 	"github.com/posnet/posnet/node/volume"
@@ -67,26 +70,21 @@ func (e *Entry) Decode() (*chain.Tx, []byte, error) {
 // Box is a directory of entries, which several processes may use.
 type Box struct{ dir string }
 
-// Directory is where the entries of this user are: under XDG_STATE_HOME, or ~/.local/state.
-func Directory() (string, error) {
-	state := os.Getenv("XDG_STATE_HOME")
-	if state == "" {
-		home, err := os.UserHomeDir()
-		if err != nil {
-			return "", err
-		}
-		state = filepath.Join(home, ".local", "state")
-	}
-	return filepath.Join(state, "posnet", "outbox"), nil
-}
-
 const (
 	done   = "done"
 	suffix = ".json"
 )
 
-// Open makes the directory if it is not there.
+// Open makes the directory if it is not there. "" is that of this user: under XDG_STATE_HOME, or ~/.local/state.
 func Open(dir string) (*Box, error) {
+	if dir == "" {
+		state := os.Getenv("XDG_STATE_HOME")
+		home, err := os.UserHomeDir()
+		if state == "" && err != nil {
+			return nil, err
+		}
+		dir = filepath.Join(cmp.Or(state, filepath.Join(home, ".local", "state")), "posnet", "outbox")
+	}
 	if err := os.MkdirAll(filepath.Join(dir, done), 0o700); err != nil {
 		return nil, err
 	}
@@ -155,11 +153,8 @@ func (b *Box) HasAny(labels []string) (bool, error) {
 func (b *Box) has(wanted func(*Entry) bool) (bool, error) {
 	for _, dir := range []string{b.dir, filepath.Join(b.dir, done)} {
 		all, err := entries(dir)
-		if err != nil {
-			return false, err
-		}
-		if slices.ContainsFunc(all, wanted) {
-			return true, nil
+		if found := slices.ContainsFunc(all, wanted); found || err != nil {
+			return found, err
 		}
 	}
 	return false, nil
@@ -205,30 +200,21 @@ func read(path string) (*Entry, error) {
 }
 
 // Put writes an entry, which is durable afterwards.
-func (b *Box) Put(e *Entry) (err error) {
+func (b *Box) Put(e *Entry) error {
 	text, err := json.MarshalIndent(e, "", "  ")
 	if err != nil {
 		return err
 	}
-	f, err := os.CreateTemp(b.dir, "new-*")
-	if err != nil {
-		return err
-	}
-	defer func() {
-		if err != nil {
-			err = errors.Join(err, os.Remove(f.Name()))
-		}
-	}()
-	_, err = f.Write(append(text, '\n'))
-	if err = errors.Join(err, f.Sync(), f.Close()); err != nil {
+	temporary := filepath.Join(b.dir, "new-"+rand.Text())
+	if err := cli.WriteNew(temporary, append(text, '\n'), 0o600); err != nil {
 		return err
 	}
 	dir := b.dir
 	if !e.Open() {
 		dir = filepath.Join(b.dir, done)
 	}
-	if err := os.Rename(f.Name(), filepath.Join(dir, file(e.Genesis, e.Name, e.ID))); err != nil {
-		return err
+	if err := os.Rename(temporary, filepath.Join(dir, file(e.Genesis, e.Name, e.ID))); err != nil {
+		return errors.Join(err, os.Remove(temporary))
 	}
 	if err := wal.SyncDir(vfs.Default, dir); err != nil || e.Open() {
 		return err

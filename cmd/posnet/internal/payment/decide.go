@@ -72,37 +72,25 @@ with --vote.`,
 				if !s.validUntil.given {
 					tx.ValidUntil = client.Until(a, voteFor)
 				}
-				if tx.Payload != nil {
-					return barredAlready(ctx, s, tx, bar != "")
-				}
 				rules, err := s.client.Rules(ctx)
+				switch {
+				case err != nil:
+				case tx.Payload != nil:
+					err = barredAlready(ctx, s, tx, bar != "")
+				case vote != "":
+					err = voteForSame(rules, vote, tx)
+				default:
+					tx.Payload, err = changeParams(rules.Params, changes)
+				}
 				if err != nil {
 					return err
 				}
-				if vote != "" {
-					return voteForSame(rules, vote, tx)
-				}
-				present := rules.Params
-				for _, c := range changes {
-					name, value, ok := strings.Cut(c, "=")
-					if !ok {
-						return fmt.Errorf("%s: write it as NAME=VALUE, as in minFee=0.002", c)
-					}
-					if err := rules.Params.Set(name, value); err != nil {
-						return err
-					}
-				}
-				if len(present.Changes(&rules.Params)) == 0 {
-					return errors.New("the rules are so already: there is nothing left to decide")
-				}
-				tx.Payload = chain.ParamsPayload(&present, &rules.Params)
-				return nil
+				return s.warnOfDecision(ctx, rules, tx)
 			}
-			r.fill = warnOfDecision(r.fill)
-			if err := s.send(cmd, r); err != nil || s.Output != "table" || !s.wait {
-				return err
+			if s.wait {
+				r.advice = afterDecide
 			}
-			return s.afterDecide(cmd, key.Public())
+			return s.send(cmd, r)
 		},
 	}
 	f := cmd.Flags()
@@ -110,6 +98,24 @@ with --vote.`,
 	f.StringVar(&admit, "admit", "", "let this `validator` into the set")
 	f.StringVar(&vote, "vote", "", "vote for what has this `id`, or begins so")
 	return cmd
+}
+
+// changeParams is the payload that makes changes, each NAME=VALUE, to the present parameters.
+func changeParams(present chain.Params, changes []string) ([]byte, error) {
+	becomes := present
+	for _, c := range changes {
+		name, value, ok := strings.Cut(c, "=")
+		if !ok {
+			return nil, fmt.Errorf("%s: write it as NAME=VALUE, as in minFee=0.002", c)
+		}
+		if err := becomes.Set(name, value); err != nil {
+			return nil, err
+		}
+	}
+	if len(present.Changes(&becomes)) == 0 {
+		return nil, errors.New("the rules are so already: there is nothing left to decide")
+	}
+	return chain.ParamsPayload(&present, &becomes), nil
 }
 
 // barredAlready refuses a decision on a validator that has been made.
@@ -137,36 +143,35 @@ func onceEach(changes []string) error {
 	return nil
 }
 
-// warnOfDecision warns of side effects of the decision or vote that fill makes: an earlier vote of the same validator ends,
-// validators leave the set, rewards can be minted.
-func warnOfDecision(fill filler) filler {
-	return func(ctx context.Context, s *sender, a *api.Account, kept []*outbox.Entry, tx *chain.Tx) error {
-		if err := fill(ctx, s, a, kept, tx); err != nil {
-			return err
-		}
-		rules, err := s.client.Rules(ctx)
-		if err != nil {
-			return err
-		}
-		for _, d := range rules.Decisions {
-			for _, v := range d.Votes {
-				if v.Voter == tx.From && d.Id != chain.Sum(tx.To[:], tx.Payload) {
-					s.warn("a validator has one vote at a time: this one replaces yours for %s", d.Id.Short())
-				}
+// voteOf is what a validator votes for, or nil.
+func voteOf(rules *api.Rules, voter chain.Address) *api.Decision {
+	for i, d := range rules.Decisions {
+		for _, v := range d.Votes {
+			if v.Voter == voter {
+				return &rules.Decisions[i]
 			}
 		}
-		if !tx.To.IsZero() {
-			return nil
-		}
-		_, becomes, err := tx.ParamsChange()
-		if err != nil {
-			return err
-		}
-		if becomes.BlockReward != rules.Params.BlockReward {
-			cli.Warn(s.cmd, becomes.Warning())
-		}
-		return s.warnOfLeavers(ctx, rules.Params.Staking.MinStake, becomes.Staking.MinStake)
 	}
+	return nil
+}
+
+// warnOfDecision warns of side effects of a decision or vote: an earlier vote of the same validator ends, validators leave the set,
+// rewards can be minted.
+func (s *sender) warnOfDecision(ctx context.Context, rules *api.Rules, tx *chain.Tx) error {
+	if d := voteOf(rules, tx.From); d != nil && d.Id != chain.Sum(tx.To[:], tx.Payload) {
+		s.warn("a validator has one vote at a time: this one replaces yours for %s", d.Id.Short())
+	}
+	if !tx.To.IsZero() {
+		return nil
+	}
+	_, becomes, err := tx.ParamsChange()
+	if err != nil {
+		return err
+	}
+	if becomes.BlockReward != rules.Params.BlockReward {
+		cli.Warn(s.cmd, becomes.Warning())
+	}
+	return s.warnOfLeavers(ctx, rules.Params.Staking.MinStake, becomes.Staking.MinStake)
 }
 
 // warnOfLeavers names the validators that a higher least stake would remove from the set.
@@ -196,28 +201,17 @@ func (s *sender) warnOfLeavers(ctx context.Context, now, becomes uint64) error {
 }
 
 // afterDecide shows whether the vote of an account was enough. The vote was sent: if the node does not answer now, that is only a warning.
-func (s *txFlags) afterDecide(cmd *cobra.Command, voter chain.Address) error {
-	c, ctx, done, err := s.Connect(cmd)
+func afterDecide(ctx context.Context, s *sender, voter chain.Address) string {
+	rules, err := s.client.Rules(ctx)
 	if err != nil {
-		return err
+		s.warn("whether it is decided is not known: %v; see posnet query params", err)
+		return ""
 	}
-	defer done()
-	rules, err := c.Rules(ctx)
-	if err != nil {
-		_, _ = fmt.Fprintf(cmd.ErrOrStderr(), "posnet: warning: whether it is decided is not known: %v; see posnet query params\n", err)
-		return nil
+	if d := voteOf(rules, voter); d != nil {
+		return fmt.Sprintf("\nThis is a vote. %s of %s have voted so, and more than two thirds are needed. The others vote for the same with\n  posnet tx decide --vote %s --key-file FILE --wait\n",
+			cli.POS(d.Stake), cli.POS(rules.TotalStake), d.Id.Short())
 	}
-	text := "\nIt is decided.\n"
-	for _, d := range rules.Decisions {
-		for _, v := range d.Votes {
-			if v.Voter == voter {
-				text = fmt.Sprintf("\nThis is a vote. %s of %s have voted so, and more than two thirds are needed. The others vote for the same with\n  posnet tx decide --vote %s --key-file FILE --wait\n",
-					cli.POS(d.Stake), cli.POS(rules.TotalStake), d.Id.Short())
-			}
-		}
-	}
-	_, err = fmt.Fprint(cmd.OutOrStdout(), text)
-	return err
+	return "\nIt is decided.\n"
 }
 
 // voteForSame makes a transaction vote for what is voted on under an id.

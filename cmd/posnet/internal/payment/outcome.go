@@ -17,9 +17,9 @@ import (
 	"github.com/posnet/posnet/node/settlement"
 )
 
-// settle finds out the outcome of a payment, and keeps it. first is the reply of a node so far, or nil. An error with an exit code
+// settle finds out the outcome of a payment, and keeps it. o is the reply of a node so far, or nil. An error with an exit code
 // explains the result that is returned with it.
-func (s *sender) settle(ctx context.Context, e *outbox.Entry, first *answer) (*cli.Sent, error) {
+func (s *sender) settle(ctx context.Context, e *outbox.Entry, o *api.Outcome) (*cli.Sent, error) {
 	tx, raw, err := e.Decode()
 	if err != nil {
 		return nil, err
@@ -27,20 +27,19 @@ func (s *sender) settle(ctx context.Context, e *outbox.Entry, first *answer) (*c
 	sent := sentOf(e, tx)
 	s.client.AtLeast(e.Height)
 	if e.Open() {
-		if first == nil || first.err != nil {
-			first = &answer{}
-			first.Outcome, first.err = s.client.Put(ctx, raw, 0)
+		if o == nil {
+			o, err = s.client.Put(ctx, raw, 0)
 		}
-		if s.wait && first.err == nil && first.Status == string(api.Pending) {
-			first.Outcome, first.err = s.client.Settle(ctx, raw)
+		if s.wait && err == nil && o.Status == string(api.Pending) {
+			o, err = s.client.Settle(ctx, raw)
 		}
-		if e.State == settlement.Refused && client.Refused(first.err) {
-			return nil, refusedError(first.err)
+		if e.State == settlement.Refused && client.Refused(err) {
+			return nil, refusedError(err)
 		}
-		if first.err != nil { // another node may have taken it
-			return nil, unknown(fmt.Errorf("%w; it is not known whether the payment happens; %s", first.err, s.nextStep(e)))
+		if err != nil { // another node may have taken it
+			return nil, unknown(fmt.Errorf("%w; it is not known whether the payment happens; %s", err, s.nextStep(e)))
 		}
-		if err := s.learn(ctx, e, sent, first.Outcome); err != nil {
+		if err := s.learn(ctx, e, sent, o); err != nil {
 			return sent, err
 		}
 	}
@@ -208,24 +207,20 @@ func showSent(w io.Writer, o *cli.Sent) {
 // outcome, and a script that reads a full disk as a refusal pays again. A closed pipe is no failure: its reader has finished.
 func (s *sender) surviveLostOutput() {
 	signal.Ignore(syscall.SIGPIPE)
-	s.cmd.SetOut(&lossyWriter{to: s.cmd.OutOrStdout(), lost: func(err error) {
-		if !errors.Is(err, syscall.EPIPE) {
-			s.warn("the answer could not be written, but the exit code is right: %v", err)
-		}
-	}})
+	s.cmd.SetOut(&lossyWriter{to: s.cmd.OutOrStdout(), warn: s.warn})
 }
 
-// lossyWriter never fails. lost gets the first error.
+// lossyWriter never fails. It warns of the first error, and discards everything after it.
 type lossyWriter struct {
 	to   io.Writer
-	lost func(error)
+	warn func(format string, args ...any)
 }
 
 func (w *lossyWriter) Write(p []byte) (int, error) {
-	if w.to != nil {
-		if _, err := w.to.Write(p); err != nil {
-			w.to = nil
-			w.lost(err)
+	if _, err := w.to.Write(p); err != nil {
+		w.to = io.Discard
+		if !errors.Is(err, syscall.EPIPE) {
+			w.warn("the answer could not be written, but the exit code is right: %v", err)
 		}
 	}
 	return len(p), nil

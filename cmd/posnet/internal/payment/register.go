@@ -14,27 +14,6 @@ import (
 	"github.com/posnet/posnet/node/keys"
 )
 
-// validatorKeys are the private keys in a node's data directory.
-type validatorKeys struct{ account, consensus, vrf, peer keys.PrivateKey }
-
-// readValidatorKeys takes no lock: it may read the directory of a running node, since registering signs no vote.
-func readValidatorKeys(cmd *cobra.Command, dataDir, accountFile string) (k validatorKeys, err error) {
-	account, peer, validator := (&node.Config{DataDir: dataDir, KeyFile: accountFile}).KeyFiles()
-	for _, f := range []struct {
-		path string
-		into *keys.PrivateKey
-	}{{account, &k.account}, {validator[0], &k.consensus}, {validator[1], &k.vrf}, {peer, &k.peer}} {
-		if *f.into, err = cli.LoadKey(cmd, f.path); err != nil {
-			return k, err
-		}
-	}
-	return k, nil
-}
-
-func (k *validatorKeys) public() chain.ValidatorKeys {
-	return chain.ValidatorKeys{Consensus: k.consensus.Public(), VRF: k.vrf.Public(), Peer: k.peer.Public()}
-}
-
 func (s *txFlags) register() *cobra.Command {
 	var dataDir string
 	cmd := &cobra.Command{
@@ -46,22 +25,24 @@ running node joins the validator set automatically.`,
 		Example: `  posnet tx register --data-dir n3 --wait
   posnet tx stake n3/account.pem 25 --key-file n3/account.pem --wait`,
 		Args: cobra.NoArgs,
-		RunE: func(cmd *cobra.Command, _ []string) error {
-			k, err := readValidatorKeys(cmd, dataDir, s.keyFile)
-			if err != nil {
-				return err
+		RunE: func(cmd *cobra.Command, _ []string) (err error) {
+			// No lock is taken: the directory may be that of a running node, since registering signs no vote.
+			accountFile, peerFile, validator := (&node.Config{DataDir: dataDir, KeyFile: s.keyFile}).KeyFiles()
+			var k [4]keys.PrivateKey
+			for i, file := range []string{accountFile, validator[0], validator[1], peerFile} {
+				if k[i], err = cli.LoadKey(cmd, file); err != nil {
+					return err
+				}
 			}
-			tx := chain.Tx{Kind: chain.TxRegister, To: k.account.Public()}
-			if err := s.send(cmd, request{key: k.account, tx: tx, fill: func(_ context.Context, s *sender, _ *api.Account, _ []*outbox.Entry, tx *chain.Tx) error {
-				r := &chain.Registration{Keys: k.public()}
+			account, consensus, vrf, peer := k[0], k[1], k[2], k[3]
+			prove := func(_ context.Context, s *sender, _ *api.Account, _ []*outbox.Entry, tx *chain.Tx) error {
+				r := &chain.Registration{Keys: chain.ValidatorKeys{Consensus: consensus.Public(), VRF: vrf.Public(), Peer: peer.Public()}}
 				msg := chain.RegistrationMessage(s.hash, tx.From, &r.Keys)
-				r.ConsensusProof, r.VRFProof, r.PeerProof = k.consensus.Sign(msg), k.vrf.Sign(msg), k.peer.Sign(msg)
+				r.ConsensusProof, r.VRFProof, r.PeerProof = consensus.Sign(msg), vrf.Sign(msg), peer.Sign(msg)
 				tx.Payload = chain.Encode(r)
 				return nil
-			}}); err != nil || s.Output != "table" {
-				return err
 			}
-			return s.afterRegister(cmd, k.account.Public())
+			return s.send(cmd, request{key: account, tx: chain.Tx{Kind: chain.TxRegister, To: account.Public()}, fill: prove, advice: afterRegister})
 		},
 	}
 	cli.PathVar(cmd.Flags(), &dataDir, "data-dir", "posnet-data", "data `directory` of the node")
@@ -69,13 +50,8 @@ running node joins the validator set automatically.`,
 }
 
 // afterRegister shows the next steps.
-func (s *txFlags) afterRegister(cmd *cobra.Command, who chain.Address) error {
-	c, ctx, done, err := s.Connect(cmd)
-	if err != nil {
-		return err
-	}
-	defer done()
-	rules, err := c.Rules(ctx)
+func afterRegister(ctx context.Context, s *sender, who chain.Address) string {
+	rules, err := s.client.Rules(ctx)
 	if err != nil { // an older node
 		rules = &api.Rules{Params: chain.ParamsV1()}
 	}
@@ -88,6 +64,5 @@ func (s *txFlags) afterRegister(cmd *cobra.Command, who chain.Address) error {
 	default:
 		text += "Then its node joins the validator set automatically, within seconds if it runs and has caught up.\n"
 	}
-	_, err = fmt.Fprint(cmd.OutOrStdout(), text)
-	return err
+	return text
 }

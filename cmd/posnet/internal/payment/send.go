@@ -36,12 +36,6 @@ type sender struct {
 	hint       string        // how to continue after a failure; "": with posnet tx resume
 }
 
-// answer is a node's reply to a transaction.
-type answer struct {
-	*api.Outcome
-	err error
-}
-
 // with calls do with a sender, and ends with its time limit. begun reports whether the outbox has a payment already that this is about.
 func (s *txFlags) with(cmd *cobra.Command, begun func(*outbox.Box) (bool, error), do func(context.Context, *sender) error) error {
 	c, ctx, done, err := s.Connect(cmd)
@@ -51,18 +45,9 @@ func (s *txFlags) with(cmd *cobra.Command, begun func(*outbox.Box) (bool, error)
 	defer done()
 	out := &sender{txFlags: s, cmd: cmd, client: c}
 	out.surviveLostOutput()
-	dir := s.outbox
-	if dir == "" {
-		dir, err = outbox.Directory()
-	}
-	if err == nil {
-		out.box, err = outbox.Open(dir)
-	}
-	if err != nil { // in a container there may be no place for one
-		if s.once != "" || s.outbox != "" {
-			return out.outboxUnavailable(err)
-		}
-		out.box = nil
+	out.box, err = outbox.Open(s.outbox)
+	if err != nil && (s.once != "" || s.outbox != "") { // otherwise it is optional: in a container there may be no place for one
+		return out.outboxUnavailable(err)
 	}
 	g, _, err := c.Genesis(ctx)
 	if err != nil {
@@ -99,10 +84,10 @@ type request struct {
 	summary string
 	// fill adds what depends on the chain, just before the transaction is signed; nil: nothing does. kept are the transactions whose
 	// outcome is unknown.
-	fill filler
+	fill func(ctx context.Context, s *sender, a *api.Account, kept []*outbox.Entry, tx *chain.Tx) error
+	// advice is shown below the table after a success; nil: there is none.
+	advice func(ctx context.Context, s *sender, from chain.Address) string
 }
-
-type filler func(ctx context.Context, s *sender, a *api.Account, kept []*outbox.Entry, tx *chain.Tx) error
 
 // send completes a transaction from flags and chain, signs it, keeps it, sends it and shows its outcome.
 func (s *txFlags) send(cmd *cobra.Command, r request) error {
@@ -123,19 +108,30 @@ func (s *txFlags) send(cmd *cobra.Command, r request) error {
 			}
 			sent, err := out.settle(ctx, entry, first)
 			stale := sent != nil && sent.PayAgain && sent.Status == "replaced" && out.signed == entry && s.nonce == 0
-			if !stale || try == staleNonces {
-				return out.show(sent, err)
+			if stale && try < staleNonces {
+				continue
 			}
+			if err = out.show(sent, err); err == nil && r.advice != nil && s.Output == "table" {
+				out.advise(&r)
+			}
+			return err
 		}
 	})
+}
+
+// advise has a time limit of its own, since the transaction may have used up that of the command.
+func (s *sender) advise(r *request) {
+	ctx, cancel := context.WithTimeout(s.cmd.Context(), s.Timeout)
+	defer cancel()
+	fmt.Fprint(s.cmd.OutOrStdout(), r.advice(ctx, s, r.tx.From))
 }
 
 // staleNonces is how often a nonce is asked for that is used already: a node that has just started may be behind.
 const staleNonces = 5
 
-// begin returns the payment of this name that was begun earlier, or else signs, keeps and sends a new one and returns the first answer. While no
-// node answers, other commands have their turn in between.
-func (s *sender) begin(ctx context.Context, r *request) (*outbox.Entry, *answer, error) {
+// begin returns the payment of this name that was begun earlier, or else signs, keeps and sends a new one and returns the first answer, if any.
+// While no node answers, other commands have their turn in between.
+func (s *sender) begin(ctx context.Context, r *request) (*outbox.Entry, *api.Outcome, error) {
 	for {
 		e, first, err := s.beginLocked(ctx, r)
 		if !errors.Is(err, errLockedCall) || ctx.Err() != nil {
@@ -144,7 +140,7 @@ func (s *sender) begin(ctx context.Context, r *request) (*outbox.Entry, *answer,
 	}
 }
 
-func (s *sender) beginLocked(ctx context.Context, r *request) (*outbox.Entry, *answer, error) {
+func (s *sender) beginLocked(ctx context.Context, r *request) (*outbox.Entry, *api.Outcome, error) {
 	tx := r.tx
 	if s.box != nil {
 		// Other commands choose their nonces when the node has this transaction.
@@ -185,21 +181,22 @@ func (s *sender) beginLocked(ctx context.Context, r *request) (*outbox.Entry, *a
 			}
 		}
 	}
-	first := &answer{}
 	s.signed = e
-	if first.Outcome, first.err = s.client.Put(ctx, raw, 0); client.Refused(first.err) {
+	first, err := s.client.Put(ctx, raw, 0)
+	if client.Refused(err) {
 		if e.Name == "" {
 			s.forget(e)
 		} else { // these bytes stay the only ones of its name, as a proxy may have refused them after the node took them
 			e.State = settlement.Refused
 			s.keep(e)
 		}
-		return nil, nil, refusedError(first.err)
+		return nil, nil, refusedError(err)
 	}
-	if first.err == nil { // later commands skip its nonce, also at a node that has not received it
-		e.State = settlement.Sent
-		s.keep(e)
+	if err != nil {
+		return e, nil, nil //nolint:nilerr // settle asks again
 	}
+	e.State = settlement.Sent // later commands skip its nonce, also at a node that has not received it
+	s.keep(e)
 	return e, first, nil
 }
 
@@ -244,14 +241,9 @@ func (s *sender) sign(key keys.PrivateKey, tx *chain.Tx) []byte {
 }
 
 // unfinished are the payments on this chain whose outcome is unknown.
-func (s *sender) unfinished() (here []*outbox.Entry, err error) {
+func (s *sender) unfinished() ([]*outbox.Entry, error) {
 	all, err := s.box.Unfinished()
-	for _, e := range all {
-		if e.Genesis == s.hash {
-			here = append(here, e)
-		}
-	}
-	return here, err
+	return slices.DeleteFunc(all, func(e *outbox.Entry) bool { return e.Genesis != s.hash }), err
 }
 
 // samePayment refuses a name that was given to another payment.

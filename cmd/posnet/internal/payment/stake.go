@@ -39,7 +39,7 @@ func warnOfStake(ctx context.Context, s *sender, a *api.Account, _ []*outbox.Ent
 	return nil
 }
 
-// warnOfValidator warns if a validator earns nothing, or would have too much stake.
+// warnOfValidator warns if a validator earns nothing, or would get a third of all stake: the chain then halts whenever it stops.
 func (s *sender) warnOfValidator(ctx context.Context, tx *chain.Tx, v *api.Validator, least uint64) {
 	joins := !v.Barred && !v.Jailed && uint64(v.Bonded) < least && uint64(v.Bonded)+tx.Amount >= least // by this very stake
 	switch {
@@ -59,12 +59,7 @@ func (s *sender) warnOfValidator(ctx context.Context, tx *chain.Tx, v *api.Valid
 			total += uint64(w.Bonded)
 		}
 	}
-	s.warnOfThird(tx, uint64(v.Bonded), total)
-}
-
-// warnOfThird warns if a validator would get a third of all stake: the chain then halts whenever it stops.
-func (s *sender) warnOfThird(tx *chain.Tx, has, total uint64) {
-	becomes := has + tx.Amount
+	has, becomes := uint64(v.Bonded), uint64(v.Bonded)+tx.Amount
 	if 3*has < total && 3*becomes >= total+tx.Amount {
 		s.warn("with this, %s has %d %% of all stake, and the chain halts whenever it stops. Up to %s POS leave it below a third: stake the rest with other validators: see "+
 			"'posnet query validators'", cli.Short(tx.To), int(100*float64(becomes)/float64(total+tx.Amount)), chain.FormatPOS((total-3*has-1)/2))
@@ -92,7 +87,10 @@ paid at once.`,
 				}
 				summary = "unstake " + chain.FormatPOS(amount) + " POS"
 			}
-			from, err := s.adjust(cmd, args[0], summary, func(b *api.AccountBond) (uint64, error) {
+			advice := func(_ context.Context, _ *sender, from chain.Address) string {
+				return fmt.Sprintf("\nWhen it comes back: posnet query stake %s\n", from)
+			}
+			return s.adjust(cmd, args[0], request{summary: summary, advice: advice}, func(b *api.AccountBond) (uint64, error) {
 				bonded := uint64(b.Bonded)
 				switch {
 				case all:
@@ -104,11 +102,6 @@ paid at once.`,
 				}
 				return bonded - amount, nil
 			})
-			if err != nil || s.Output != "table" {
-				return err
-			}
-			_, err = fmt.Fprintf(cmd.OutOrStdout(), "\nWhen it comes back: posnet query stake %s\n", from)
-			return err
 		},
 	}
 }
@@ -122,34 +115,30 @@ stake, such as 'posnet tx stake', pays that too. It can wait: nothing is lost.`,
 		Example: "  posnet tx collect pos1… --key-file alice.pem --wait",
 		Args:    cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			earned := api.Units(0)
-			_, err := s.adjust(cmd, args[0], "collect", func(b *api.AccountBond) (uint64, error) {
-				if earned = b.Earned; earned == 0 {
+			pays := "" // stays so if the name of --once was used before
+			advice := func(context.Context, *sender, chain.Address) string { return pays }
+			return s.adjust(cmd, args[0], request{summary: "collect", advice: advice}, func(b *api.AccountBond) (uint64, error) {
+				if b.Earned == 0 {
 					return 0, errors.New("this stake has earned nothing since you last collected")
 				}
+				pays = fmt.Sprintf("\nIt pays what was earned until then: %s or a little more.\n", cli.POS(b.Earned))
 				return uint64(b.Bonded), nil
 			})
-			if err != nil || s.Output != "table" || earned == 0 {
-				return err
-			}
-			_, err = fmt.Fprintf(cmd.OutOrStdout(), "\nIt pays what was earned until then: %s or a little more.\n", cli.POS(earned))
-			return err
 		},
 	}
 }
 
 // adjust changes what the sender has with a validator to what target makes of it.
-func (s *txFlags) adjust(cmd *cobra.Command, validator, summary string, target func(*api.AccountBond) (uint64, error)) (from chain.Address, err error) {
+func (s *txFlags) adjust(cmd *cobra.Command, validator string, r request, target func(*api.AccountBond) (uint64, error)) error {
 	to, err := keyfile.ReadAddress(cmd, validator)
 	if err != nil {
-		return from, err
+		return err
 	}
-	key, err := s.key(cmd)
-	if err != nil {
-		return from, err
+	if r.key, err = s.key(cmd); err != nil {
+		return err
 	}
-	from = key.Public()
-	return from, s.send(cmd, request{key: key, summary: summary + " from " + to.String(), tx: chain.Tx{Kind: chain.TxAdjust, To: to}, fill: func(ctx context.Context, s *sender, a *api.Account, kept []*outbox.Entry, tx *chain.Tx) error {
+	r.summary, r.tx = r.summary+" from "+to.String(), chain.Tx{Kind: chain.TxAdjust, To: to}
+	r.fill = func(ctx context.Context, s *sender, a *api.Account, kept []*outbox.Entry, tx *chain.Tx) error {
 		if err := needVersion2(a); err != nil {
 			return err
 		}
@@ -172,7 +161,8 @@ func (s *txFlags) adjust(cmd *cobra.Command, validator, summary string, target f
 			}
 		}
 		return fmt.Errorf("you have nothing with this validator: 'posnet query stake %s' lists what you have", tx.From)
-	}})
+	}
+	return s.send(cmd, r)
 }
 
 // ensureNonePending refuses to change a bond while another change of it is pending, since the amount that remains is not known yet. Changes from other

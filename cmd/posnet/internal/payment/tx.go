@@ -54,8 +54,7 @@ more, so pay again.`,
 	f.StringVar(&s.fee, "fee", "", "fee in `POS` (default: the least the network takes)")
 	f.StringVar(&s.memo, "memo", "", "a public note on the chain, at most 128 bytes")
 	f.Uint64Var(&s.nonce, "nonce", 0, "nonce to use (default: the account's next)")
-	f.Var(&s.validUntil, "valid-until", "how long it may wait for a block: a `time` such as 2h, or the last height; 0: unlimited (default: an hour, or 20000 to 53000 blocks where the chain knows no times)")
-	f.Lookup("valid-until").DefValue = ""
+	f.Func("valid-until", "how long it may wait for a block: a `time` such as 2h, or the last height; 0: unlimited (default: an hour, or 20000 to 53000 blocks where the chain knows no times)", s.validUntil.set)
 	f.StringVar(&s.once, "once", "", "`name` of this payment, such as order-4711: the same command again shows its outcome, and never pays twice")
 	f.BoolVarP(&s.wait, "wait", "w", false, "wait until it is final")
 	cli.PathVar(f, &s.outbox, "outbox", "", "`directory` for signed transactions, until their outcome is known (default: posnet/outbox in XDG_STATE_HOME, or in ~/.local/state)")
@@ -69,9 +68,7 @@ func (s *txFlags) transfer() *cobra.Command {
 		Short:   "Send POS to an address",
 		Example: "  posnet tx transfer pos1… 1.5 --key-file alice.pem --wait",
 		Args:    cobra.ExactArgs(2),
-		RunE: func(cmd *cobra.Command, args []string) error {
-			return s.payment(cmd, chain.TxTransfer, args[0], args[1])
-		},
+		RunE:    s.payment(request{tx: chain.Tx{Kind: chain.TxTransfer}}),
 	}
 }
 
@@ -84,9 +81,7 @@ later (the network's setDelay); 'posnet query validators' shows when. Of what th
 'posnet query stake' shows it, and 'posnet tx collect' pays it out.`,
 		Example: "  posnet tx stake pos1… 25 --key-file alice.pem --wait",
 		Args:    cobra.ExactArgs(2),
-		RunE: func(cmd *cobra.Command, args []string) error {
-			return s.payment(cmd, chain.TxStake, args[0], args[1])
-		},
+		RunE:    s.payment(request{tx: chain.Tx{Kind: chain.TxStake}, fill: warnOfStake}),
 	}
 }
 
@@ -109,29 +104,25 @@ where its faucet key is; a PoSNetwork NAME with spec.faucet keeps it in the Secr
 					return fmt.Errorf("POSNET_FAUCET_KEY: %w", err)
 				}
 			}
-			return s.payment(cmd, chain.TxTransfer, args[0], args[1])
+			return s.transfer().RunE(cmd, args)
 		},
 	}
 }
 
-func (s *txFlags) payment(cmd *cobra.Command, kind chain.TxKind, to, amount string) error {
-	var err error
-	tx := chain.Tx{Kind: kind}
-	if tx.To, err = keyfile.ReadAddress(cmd, to); err != nil {
-		return err
+// payment runs a command whose arguments are an address and an amount, which complete r.
+func (s *txFlags) payment(r request) func(*cobra.Command, []string) error {
+	return func(cmd *cobra.Command, args []string) (err error) {
+		if r.tx.To, err = keyfile.ReadAddress(cmd, args[0]); err != nil {
+			return err
+		}
+		if r.tx.Amount, err = chain.ParsePOS(args[1]); err != nil {
+			return err
+		}
+		if r.key, err = s.key(cmd); err != nil {
+			return err
+		}
+		return s.send(cmd, r)
 	}
-	if tx.Amount, err = chain.ParsePOS(amount); err != nil {
-		return err
-	}
-	key, err := s.key(cmd)
-	if err != nil {
-		return err
-	}
-	r := request{key: key, tx: tx}
-	if kind == chain.TxStake {
-		r.fill = warnOfStake
-	}
-	return s.send(cmd, r)
 }
 
 // key is the one that pays and signs.
@@ -149,16 +140,7 @@ type until struct {
 	after  time.Duration // from now; 0: see number
 }
 
-func (u *until) String() string {
-	if u.after > 0 {
-		return u.after.String()
-	}
-	return strconv.FormatUint(u.number, 10)
-}
-
-func (u *until) Type() string { return "limit" }
-
-func (u *until) Set(s string) (err error) {
+func (u *until) set(s string) (err error) {
 	*u = until{given: true}
 	if u.number, err = strconv.ParseUint(s, 10, 64); err == nil {
 		return nil

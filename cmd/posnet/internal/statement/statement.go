@@ -145,13 +145,11 @@ func Entries(page *api.HistoryPage, newestFirst bool) []Entry {
 			alone = append(alone, Entry{Payouts: []api.Payout{p}})
 		}
 	}
+	all, order := slices.Concat(txs, alone), 1
 	if newestFirst {
-		all := slices.Concat(alone, txs)
-		slices.SortStableFunc(all, func(a, b Entry) int { return cmp.Compare(b.Height(), a.Height()) })
-		return all
+		all, order = slices.Concat(alone, txs), -1
 	}
-	all := slices.Concat(txs, alone)
-	slices.SortStableFunc(all, func(a, b Entry) int { return cmp.Compare(a.Height(), b.Height()) })
+	slices.SortStableFunc(all, func(a, b Entry) int { return order * cmp.Compare(a.Height(), b.Height()) })
 	return all
 }
 
