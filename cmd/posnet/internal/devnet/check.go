@@ -52,7 +52,7 @@ func (d *devnet) checkExisting() error {
 	nodes := countNodes(d.data)
 	is := map[string]string{"nodes": strconv.Itoa(nodes), "seed-roles": strconv.FormatBool(len(g.Bonds) < nodes)}
 	if len(g.Bonds) > 0 {
-		is["stake"] = (*cli.AmountFlag)(&g.Bonds[0].Amount).String()
+		is["stake"] = chain.FormatPOS(g.Bonds[0].Amount)
 	}
 	rules := pflag.NewFlagSet("", pflag.ContinueOnError)
 	genesis.AddParamFlags(rules, &g.Params)

@@ -23,6 +23,7 @@ import (
 	"github.com/posnet/posnet/node"
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/httpapi"
+	"github.com/posnet/posnet/node/httpapi/api"
 	"github.com/posnet/posnet/node/httpapi/client"
 	"github.com/posnet/posnet/node/keys"
 )
@@ -134,12 +135,12 @@ func (d *devnet) run(ctx context.Context) (err error) {
 	for i := range d.nodes {
 		nodes.Go(func() { d.supervise(ctx, cancel, i) })
 	}
-	if err := d.ready(ctx); err == nil {
+	if running, err := d.ready(ctx); err == nil {
 		d.restart.Store(true)
 		if err := d.writeMonitoring(); err != nil { // the network runs without it
 			fmt.Fprintf(d.out, "continuing without monitoring: %v\n", err)
 		}
-		d.printSummary(ctx, time.Since(began))
+		d.printSummary(running, time.Since(began))
 	} else if ctx.Err() == nil {
 		return err
 	}
@@ -160,17 +161,14 @@ func (d *devnet) faucet() string { return filepath.Join(d.dir, "faucet.pem") }
 func (d *devnet) url(i int) string { return fmt.Sprintf("http://127.0.0.1:%d", d.apiPort+i) }
 
 // open creates the network's directory, or continues with an existing one.
-func (d *devnet) open() error {
+func (d *devnet) open() (err error) {
 	if d.data == "" {
-		dir, err := os.MkdirTemp("", "posnet-devnet-")
-		d.dir = dir
-		if err != nil {
-			return fmt.Errorf("make the network's directory: %w", err)
-		}
-	} else if err := os.MkdirAll(d.data, 0o700); err != nil {
+		d.dir, err = os.MkdirTemp("", "posnet-devnet-")
+	} else if d.dir, err = filepath.Abs(d.data); err == nil {
+		err = os.MkdirAll(d.dir, 0o700)
+	}
+	if err != nil {
 		return fmt.Errorf("make the network's directory: %w", err)
-	} else if d.dir, err = filepath.Abs(d.data); err != nil {
-		return err
 	}
 	if _, err := os.Stat(d.genesis()); err == nil {
 		if d.nodes = countNodes(d.dir); d.nodes == 0 {
@@ -226,20 +224,20 @@ func (d *devnet) makeGenesis(ids []*chain.Identity) error {
 	return genesis.Write(io.Discard, g, d.genesis())
 }
 
-// ready waits until every node runs and is connected to every other. It checks the genesis hash, because another network may
-// answer on a port that was taken.
-func (d *devnet) ready(ctx context.Context) error {
+// ready waits until every node runs and is connected to every other, and returns what each reports about itself. It checks the genesis
+// hash, because another network may answer on a port that was taken.
+func (d *devnet) ready(ctx context.Context) ([]*api.Node, error) {
 	ctx, cancel := context.WithTimeout(ctx, time.Minute)
 	defer cancel()
 	g, err := genesis.Read(d.genesis())
 	if err != nil {
-		return err
+		return nil, err
 	}
-	own := g.Hash()
-	for i := range d.nodes {
+	own, nodes := g.Hash(), make([]*api.Node, d.nodes)
+	for i := range nodes {
 		c, err := client.New(d.url(i), nil)
 		if err != nil {
-			return err
+			return nil, err
 		}
 		err = cli.WaitFor(ctx, func() error {
 			s, err := c.Status(ctx)
@@ -251,12 +249,13 @@ func (d *devnet) ready(ctx context.Context) error {
 			case s.Peers < d.nodes-1:
 				return fmt.Errorf("it has found %d of %d peers", s.Peers, d.nodes-1)
 			}
-			return nil
+			nodes[i], err = c.Node(ctx)
+			return err
 		})
 		c.Close()
 		if err != nil {
-			return fmt.Errorf("node n%d is not ready: %w", i, err)
+			return nil, fmt.Errorf("node n%d is not ready: %w", i, err)
 		}
 	}
-	return nil
+	return nodes, nil
 }

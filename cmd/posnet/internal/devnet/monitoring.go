@@ -21,19 +21,10 @@ func (d *devnet) writeMonitoring() error {
 		"grafana/datasources/prometheus.yaml": []byte(grafanaDatasource),
 		"grafana/dashboards/posnet.yaml":      fmt.Appendf(nil, grafanaDashboards, filepath.Join(d.dir, "grafana", "dashboards")),
 	}
-	err := fs.WalkDir(monitoring.Files, ".", func(path string, e fs.DirEntry, err error) error {
-		if err != nil || e.IsDir() {
-			return err
-		}
-		to := filepath.Base(path)
-		if strings.HasPrefix(path, "grafana/") {
-			to = "grafana/dashboards/" + to
-		}
-		files[to], err = monitoring.Files.ReadFile(path)
-		return err
-	})
-	if err != nil {
-		return fmt.Errorf("read the dashboards: %w", err)
+	place := strings.NewReplacer("prometheus/", "", "grafana/", "grafana/dashboards/")
+	names, _ := fs.Glob(monitoring.Files, "*/*") // embedded files can always be read
+	for _, name := range names {
+		files[place.Replace(name)], _ = monitoring.Files.ReadFile(name)
 	}
 	for name, content := range files {
 		path := filepath.Join(d.dir, filepath.FromSlash(name))

@@ -1,7 +1,6 @@
 package devnet
 
 import (
-	"context"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -11,23 +10,18 @@ import (
 	"time"
 
 	"github.com/posnet/posnet/cmd/posnet/cli"
-	"github.com/posnet/posnet/node/httpapi/client"
+	"github.com/posnet/posnet/node/httpapi/api"
 )
 
 // printSummary lists the nodes and files, and commands to try.
-func (d *devnet) printSummary(ctx context.Context, took time.Duration) {
+func (d *devnet) printSummary(nodes []*api.Node, took time.Duration) {
 	w := tabwriter.NewWriter(d.out, 0, 8, 2, ' ', 0)
 	fmt.Fprintf(w, "%s ready in %.1f s\n\n", cli.Plural(d.nodes, "node"), took.Seconds())
 	cli.Row(w, "NODE", "API", "METRICS", "STAKE", "ADDRESS")
-	for i := range d.nodes {
-		address, stake := "-", "-"
-		if c, err := client.New(d.url(i), nil); err == nil {
-			if n, err := c.Node(ctx); err == nil {
-				address, stake = n.Address.String(), cli.POS(n.Stake)
-			}
-			c.Close()
-		}
-		cli.Row(w, fmt.Sprintf("n%d", i), d.url(i)+"/api/v1/docs/", fmt.Sprintf("http://127.0.0.1:%d/metrics", d.privatePort+i), stake, address)
+	var urls []string
+	for i, n := range nodes {
+		urls = append(urls, d.url(i))
+		cli.Row(w, fmt.Sprintf("n%d", i), d.url(i)+"/api/v1/docs/", fmt.Sprintf("http://127.0.0.1:%d/metrics", d.privatePort+i), cli.POS(n.Stake), n.Address)
 	}
 	_ = w.Flush()
 	var try strings.Builder
@@ -41,14 +35,14 @@ func (d *devnet) printSummary(ctx context.Context, took time.Duration) {
 	add(at, "query", "status")
 	inPairs := d.params.MinTxs == 2 && d.params.MaxTxs == 2 && d.params.MaxIdle == 0
 	if inPairs {
-		add(nil, "sample", "--faucet-key", d.faucet(), "--node", d.targets())
+		add(nil, "sample", "--faucet-key", d.faucet(), "--node", strings.Join(urls, ","))
 	} else {
 		add(at, "tx", "faucet", filepath.Join(d.dir, "n0", "account.pem"), "100", "--key-file", d.faucet(), "--wait")
 		add(at, "notarise", "FILE", "--key-file", d.faucet())
 	}
 	add(at, "query", "draw", "1")
 	if !inPairs { // it sends one transfer at a time, and a block needs two
-		add(nil, "bench", "--key-file", d.faucet(), "--target", d.targets())
+		add(nil, "bench", "--key-file", d.faucet(), "--target", strings.Join(urls, ","))
 	}
 	fmt.Fprintf(d.out, `
 data        %s
@@ -62,13 +56,4 @@ Look at it: %s
 
 Ctrl-C stops the network.
 `, d.dir, d.dir, d.dir, d.faucet(), &try, d.url(0))
-}
-
-// targets are the API URLs, as --target and --node take them.
-func (d *devnet) targets() string {
-	urls := make([]string, d.nodes)
-	for i := range urls {
-		urls[i] = d.url(i)
-	}
-	return strings.Join(urls, ",")
 }
