@@ -32,8 +32,8 @@ type nodeAnswer struct {
 }
 
 // askNode asks the API at host:port who it is.
-func (s *subject) askNode(ctx context.Context, address string) (nodeAnswer, error) {
-	ctx, cancel := context.WithTimeout(ctx, patience)
+func (s *subject) askNode(address string) (nodeAnswer, error) {
+	ctx, cancel := context.WithTimeout(s.ctx, patience)
 	defer cancel()
 	noted := &dateNoter{RoundTripper: direct.Transport}
 	c, err := client.New("http://"+address, &http.Client{Transport: noted})
@@ -92,23 +92,19 @@ func accepts(ctx context.Context, address string) error {
 }
 
 // checkClock compares the clock with the median of the seeds' clocks, so that a single wrong one changes nothing.
-func checkClock(_ context.Context, s *subject) Finding {
+func checkClock(s *subject) Finding {
 	var gaps []time.Duration
-	for _, seed := range s.seeds() {
-		for _, a := range seed.answers {
-			if a.err == nil && !a.self {
-				gaps = append(gaps, a.node.ahead)
-			}
-		}
+	for _, n := range s.others() {
+		gaps = append(gaps, n.ahead)
 	}
 	if len(gaps) == 0 {
 		return ok("no other node to compare it with")
 	}
-	allowed := time.Duration(chain.DefaultParams().ClockDrift) * time.Millisecond
+	params := chain.DefaultParams()
 	if g := s.genesis().Genesis; g != nil {
-		allowed = time.Duration(g.Params.ClockDrift) * time.Millisecond
+		params = g.Params
 	}
-	return judgeClock(gaps, allowed)
+	return judgeClock(gaps, time.Duration(params.ClockDrift)*time.Millisecond)
 }
 
 // judgeClock gets by how much the clock of each other node is ahead, and how much the chain allows.

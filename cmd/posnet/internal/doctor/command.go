@@ -70,7 +70,7 @@ uses the flags of that node. It changes nothing, unless --repair is given.`,
 			cmd.Println("the node fetches its data again: posnet query status shows how far it is")
 			return nil
 		}
-		found := newReport(examine(ctx, s, checks))
+		found := newReport(examine(s, checks))
 		if err := cli.Render(cmd.OutOrStdout(), output, found, show); err != nil {
 			return err
 		}

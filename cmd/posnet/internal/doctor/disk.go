@@ -1,7 +1,6 @@
 package doctor
 
 import (
-	"context"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -26,20 +25,15 @@ const (
 
 // dataDir is the data directory, or its closest parent that exists.
 func (s *subject) dataDir() string {
-	dir, err := filepath.Abs(s.cfg.DataDir)
-	if err != nil {
-		return s.cfg.DataDir
-	}
-	for {
+	for dir := s.cfg.DataDir; ; dir = filepath.Dir(dir) {
 		if info, err := os.Stat(dir); err == nil && info.IsDir() || dir == filepath.Dir(dir) {
 			return dir
 		}
-		dir = filepath.Dir(dir)
 	}
 }
 
 // checkRoom prefers the figures of the running node, since its settings may have changed after its start.
-func checkRoom(_ context.Context, s *subject) Finding {
+func checkRoom(s *subject) Finding {
 	if n := s.self().node; n != nil && n.Disk != nil {
 		f := judgeRoom(n.Disk.UsedBytes, n.Disk.FreeBytes, n.Disk.SizeBytes)
 		if in := n.Disk.FullInSeconds; in != nil && f.Result == OK && *in < uint64((24*time.Hour).Seconds()) {
@@ -90,7 +84,7 @@ func cannotWrite(err error) Finding {
 }
 
 // checkSync times how long the disk takes to make a small write durable, which a node does seven times before a transfer is final.
-func checkSync(ctx context.Context, s *subject) Finding {
+func checkSync(s *subject) Finding {
 	return s.inScratch(func(dir string) Finding {
 		f, err := s.files.Create(filepath.Join(dir, "sync"), vfs.WriteCategoryUnspecified)
 		if err != nil {
@@ -106,7 +100,7 @@ func checkSync(ctx context.Context, s *subject) Finding {
 			if err := f.Sync(); err != nil {
 				return cannotWrite(err)
 			}
-			if took = append(took, s.now().Sub(began)); ctx.Err() != nil {
+			if took = append(took, s.now().Sub(began)); s.ctx.Err() != nil {
 				break
 			}
 		}
@@ -125,7 +119,7 @@ func judgeSync(took []time.Duration) Finding {
 }
 
 // checkFileSystem tries the operations that a node needs besides reading and writing.
-func checkFileSystem(_ context.Context, s *subject) Finding {
+func checkFileSystem(s *subject) Finding {
 	return s.inScratch(func(dir string) Finding {
 		const local = "use a disk of this machine, or a block volume, with ext4 or xfs"
 		files := s.files

@@ -86,7 +86,7 @@ func TestRoomOfTheDisk(t *testing.T) {
 	// A running node knows better.
 	_, peer, _ := cfg.KeyFiles()
 	soon := uint64(3600)
-	n := serve(t, cfg.APIPort, &fakeNode{Node: api.Node{PeerKey: keyOf(t, peer), Disk: &api.Disk{UsedBytes: 5 << 30, FreeBytes: 5 << 30, SizeBytes: 10 << 30}}})
+	n := serve(t, cfg.APIPort, &fakeNode{Node: api.Node{PeerID: idOf(t, peer), Disk: &api.Disk{UsedBytes: 5 << 30, FreeBytes: 5 << 30, SizeBytes: 10 << 30}}})
 	expect(t, checkRoom, m, cfg, OK, "5 GiB used of 10 GiB")
 	n.Disk.FullInSeconds = &soon
 	expect(t, checkRoom, m, cfg, Warning, "full in 1h")
@@ -149,7 +149,7 @@ func TestNothingStaysOfTheChecks(t *testing.T) {
 		return strings.Join(names, "\n")
 	}
 	before := list(filepath.Dir(cfg.DataDir))
-	for _, f := range examine(t.Context(), newSubject(t.Context(), m.machine(), cfg), checks) {
+	for _, f := range examine(newSubject(t.Context(), m.machine(), cfg), checks) {
 		if f.Result == Fault {
 			t.Errorf("%+v", f)
 		}
@@ -162,7 +162,7 @@ func TestNothingStaysOfTheChecks(t *testing.T) {
 	empty := node.DefaultConfig()
 	empty.DataDir = filepath.Join(t.TempDir(), "a", "b")
 	empty.APIPort, empty.PeerPort, empty.PrivatePort = 0, 0, -1
-	examine(t.Context(), newSubject(t.Context(), m.machine(), &empty), checks)
+	examine(newSubject(t.Context(), m.machine(), &empty), checks)
 	if got := list(filepath.Dir(filepath.Dir(empty.DataDir))); strings.Contains(got, "\n") {
 		t.Errorf("made:\n%s", got)
 	}

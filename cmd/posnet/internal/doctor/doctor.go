@@ -79,10 +79,11 @@ func worst(all []Finding) Finding {
 // subject is the node that is examined, and its machine. Each function looks only once.
 type subject struct {
 	machine
+	ctx     context.Context // ends after --timeout
 	cfg     node.Config
 	genesis func() genesis
 	self    func() self
-	seeds   func() []seed
+	seeds   func() seeds
 }
 
 // genesis is what was found of it; see [node.Config.FindGenesis].
@@ -93,19 +94,19 @@ type genesis struct {
 }
 
 func newSubject(ctx context.Context, m machine, cfg *node.Config) *subject {
-	s := &subject{machine: m, cfg: *cfg}
+	s := &subject{machine: m, ctx: ctx, cfg: *cfg}
 	s.genesis = sync.OnceValue(func() (g genesis) {
 		g.Genesis, g.doubts, g.err = s.cfg.FindGenesis()
 		return g
 	})
-	s.self = sync.OnceValue(func() self { return s.findSelf(ctx) })
-	s.seeds = sync.OnceValue(func() []seed { return s.findSeeds(ctx) })
+	s.self = sync.OnceValue(s.findSelf)
+	s.seeds = sync.OnceValue(s.findSeeds)
 	return s
 }
 
 type check struct {
 	name string
-	run  func(context.Context, *subject) Finding
+	run  func(*subject) Finding
 	late string // what to do if it does not end in time
 }
 
@@ -131,31 +132,23 @@ var checks = []check{
 	{"genesis", checkGenesis, lateDisk},
 }
 
-// grace is the time that checks have after ctx ends, to sum up what they found and to remove their files.
+// grace is the time that checks have after --timeout, to sum up what they found and to remove their files.
 const grace = 500 * time.Millisecond
 
-// examine makes checks. It returns soon after ctx has ended, whatever hangs.
-func examine(ctx context.Context, s *subject, checks []check) []Finding {
+// examine makes checks. It returns soon after the subject's context has ended, whatever hangs.
+func examine(s *subject, checks []check) []Finding {
 	over := make(chan struct{})
-	defer context.AfterFunc(ctx, func() { time.AfterFunc(grace, func() { close(over) }) })()
+	defer context.AfterFunc(s.ctx, func() { time.AfterFunc(grace, func() { close(over) }) })()
 	began := s.now()
-	ends := make([]chan Finding, len(checks))
-	for i, c := range checks {
-		ends[i] = make(chan Finding, 1)
-		go func() { ends[i] <- c.run(ctx, s) }()
-	}
-	all := make([]Finding, len(checks))
-	for i, c := range checks {
+	return inParallel(checks, func(c check) (f Finding) {
+		end := make(chan Finding, 1)
+		go func() { end <- c.run(s) }()
 		select {
-		case all[i] = <-ends[i]:
+		case f = <-end:
 		case <-over:
-			select {
-			case all[i] = <-ends[i]: // it had ended
-			default:
-				all[i] = fault(c.late, "not known after %s", s.now().Sub(began).Round(time.Second/10))
-			}
+			f = fault(c.late, "not known after %s", s.now().Sub(began).Round(time.Second/10))
 		}
-		all[i].Check = c.name
-	}
-	return all
+		f.Check = c.name
+		return f
+	})
 }

@@ -23,9 +23,9 @@ func TestWhatHangsIsGivenUp(t *testing.T) {
 	cancel() // the time is over
 	hangs := make(chan struct{})
 	t.Cleanup(func() { close(hangs) })
-	all := examine(ctx, newSubject(ctx, newMachine().machine(), newConfig(t)), []check{
-		{"quick", func(context.Context, *subject) Finding { return ok("well") }, ""},
-		{"disk", func(context.Context, *subject) Finding { <-hangs; return ok("too late") }, lateDisk},
+	all := examine(newSubject(ctx, newMachine().machine(), newConfig(t)), []check{
+		{"quick", func(*subject) Finding { return ok("well") }, ""},
+		{"disk", func(*subject) Finding { <-hangs; return ok("too late") }, lateDisk},
 	})
 	if all[0].Found != "well" || all[1].Result != Fault || all[1].Do != lateDisk || all[1].Check != "disk" {
 		t.Errorf("%+v", all)
@@ -60,7 +60,7 @@ func TestOpenFilesAreThoseOfTheNode(t *testing.T) {
 func metrics(t *testing.T, cfg *node.Config, text string) {
 	t.Helper()
 	_, peer, _ := cfg.KeyFiles()
-	serve(t, cfg.APIPort, &fakeNode{Node: api.Node{PeerKey: keyOf(t, peer)}})
+	serve(t, cfg.APIPort, &fakeNode{Node: api.Node{PeerID: idOf(t, peer)}})
 	web := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { _, _ = fmt.Fprint(w, text) }))
 	t.Cleanup(web.Close)
 	cfg.PrivatePort = web.Listener.Addr().(*net.TCPAddr).Port

@@ -1,7 +1,6 @@
 package doctor
 
 import (
-	"context"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -13,7 +12,7 @@ import (
 )
 
 // checkKeys checks that this user can read all keys, and no other user can.
-func checkKeys(_ context.Context, s *subject) Finding {
+func checkKeys(s *subject) Finding {
 	account, peer, validator := s.cfg.KeyFiles()
 	files := []string{account, peer, validator[0], validator[1]}
 	var bad []Finding
@@ -44,7 +43,7 @@ func checkKeys(_ context.Context, s *subject) Finding {
 }
 
 // checkGenesis checks that the genesis, the data directory and its keys belong to the same network.
-func checkGenesis(_ context.Context, s *subject) Finding {
+func checkGenesis(s *subject) Finding {
 	found := s.genesis()
 	g, doubts := found.Genesis, ""
 	if found.doubts != nil {

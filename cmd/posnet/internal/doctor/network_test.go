@@ -2,6 +2,7 @@ package doctor
 
 import (
 	"errors"
+	"fmt"
 	"net"
 	"net/netip"
 	"os"
@@ -30,7 +31,7 @@ func TestPortsAreFreeBeforeARunAndAnsweredDuringOne(t *testing.T) {
 	expect(t, checkPorts, m, cfg, Fault, "address already in use")
 
 	_, peer, _ := cfg.KeyFiles()
-	serve(t, cfg.APIPort, &fakeNode{Node: api.Node{PeerKey: keyOf(t, peer), State: "Running", Height: 7, P2pPort: cfg.PeerPort}})
+	serve(t, cfg.APIPort, &fakeNode{Node: api.Node{PeerID: idOf(t, peer), State: "Running", Height: 7, P2pPort: cfg.PeerPort}})
 	expect(t, checkNode, m, cfg, OK, "it runs, height 7")
 	expect(t, checkPorts, m, cfg, Fault, "metrics at port "+strconv.Itoa(cfg.PrivatePort)+": connection refused")
 	cfg.PrivatePort = -1
@@ -49,7 +50,7 @@ func TestANodeThatTakesNoPartSaysWhy(t *testing.T) {
 	t.Parallel()
 	m, cfg := newMachine(), newConfig(t)
 	_, peer, _ := cfg.KeyFiles()
-	n := serve(t, cfg.APIPort, &fakeNode{Node: api.Node{PeerKey: keyOf(t, peer), State: "Running", Reason: "DiskFull", Message: "no room"}})
+	n := serve(t, cfg.APIPort, &fakeNode{Node: api.Node{PeerID: idOf(t, peer), State: "Running", Reason: "DiskFull", Message: "no room"}})
 	expect(t, checkNode, m, cfg, Warning, "DiskFull: no room")
 	n.Reason, n.Warnings = "", api.Warnings{{Reason: "ChainHalted", Message: "block 1 is due since noon"}}
 	expect(t, checkNode, m, cfg, Warning, "block 1 is due since noon")
@@ -65,7 +66,7 @@ func TestARepairNeedsAnotherNodeWithTheChain(t *testing.T) {
 		t.Errorf("a node that does not run: %v", err)
 	}
 	_, peer, _ := cfg.KeyFiles()
-	serve(t, cfg.APIPort, &fakeNode{Node: api.Node{PeerKey: keyOf(t, peer), State: "Starting", Reason: node.ReasonDataDamaged, Message: "db is damaged", GenesisHash: "a"}})
+	serve(t, cfg.APIPort, &fakeNode{Node: api.Node{PeerID: idOf(t, peer), State: "Starting", Reason: node.ReasonDataDamaged, Message: "db is damaged", GenesisHash: "a"}})
 	expect(t, checkNode, m, cfg, Fault, "db is damaged")
 	other := serve(t, second.APIPort, &fakeNode{Node: api.Node{GenesisHash: "a"}})
 	cfg.Peers = []string{other.address()}
@@ -91,7 +92,8 @@ func TestEachFamilyOfAddressesIsTried(t *testing.T) {
 	expect(t, checkAddresses, m, cfg, OK, "127.0.0.1, ::1")
 
 	_, peer, _ := cfg.KeyFiles()
-	serve(t, cfg.APIPort, &fakeNode{Node: api.Node{PeerKey: keyOf(t, peer)}}) // over IPv4 only
+	n := serve(t, cfg.APIPort, &fakeNode{Node: api.Node{PeerID: idOf(t, peer)}}) // over IPv4 only
+	n.ListenPort, n.P2pPort = n.P2pPort, freePort(t)                             // it announces another port
 	expect(t, checkAddresses, m, cfg, Warning, "[::1]:"+strconv.Itoa(cfg.APIPort))
 	m.addresses = m.addresses[1:]
 	expect(t, checkAddresses, m, cfg, Fault, "[::1]:"+strconv.Itoa(cfg.APIPort))
@@ -120,7 +122,7 @@ func TestNamesOfSeedsAreLookedUpAndTimed(t *testing.T) {
 	} {
 		cfg.Peers = []string{c.host + ":" + away}
 		expect(t, checkNames, m, cfg, c.want, c.says)
-		if got := checkNames(t.Context(), newSubject(t.Context(), m.machine(), cfg)).Do; c.do != "" && got != c.do {
+		if got := checkNames(newSubject(t.Context(), m.machine(), cfg)).Do; c.do != "" && got != c.do {
 			t.Errorf("%s: %q, want %q", c.host, got, c.do)
 		}
 	}
@@ -133,7 +135,7 @@ func TestSeedsAreNodesOfTheSameChain(t *testing.T) {
 	expect(t, checkSeeds, m, cfg, OK, "none given")
 
 	_, peer, _ := cfg.KeyFiles()
-	self := serve(t, 0, &fakeNode{Node: api.Node{PeerKey: keyOf(t, peer), GenesisHash: g.Hash().String(), PeerID: "self"}})
+	self := serve(t, 0, &fakeNode{Node: api.Node{PeerID: idOf(t, peer), GenesisHash: g.Hash().String()}})
 	good := serve(t, 0, &fakeNode{Node: api.Node{GenesisHash: g.Hash().String(), PeerID: "good"}})
 	waits := serve(t, 0, &fakeNode{Node: api.Node{PeerID: "waits for a genesis"}})
 	other := serve(t, 0, &fakeNode{Node: api.Node{GenesisHash: chain.Hash{1}.String(), ChainID: "devnet"}})
@@ -154,6 +156,10 @@ func TestSeedsAreNodesOfTheSameChain(t *testing.T) {
 		}
 	}()
 	m.names = map[string]fakeName{"seed": {ips: []netip.Addr{loopback}}}
+	shut, open := freePort(t), "127.0.0.1:"+strconv.Itoa(good.P2pPort)
+	neighbour := serve(t, 0, &fakeNode{Node: api.Node{PeerID: "neighbour", ListenPort: good.P2pPort, P2pPort: shut, Announced: "127.0.0.1:" + strconv.Itoa(shut)}})
+	mapped := serve(t, 0, &fakeNode{Node: api.Node{PeerID: "mapped", ListenPort: shut, P2pPort: good.P2pPort, Announced: open}})
+	byID := func(host string, port int, id string) string { return fmt.Sprintf("/%s/tcp/%d/p2p/%s", host, port, id) }
 
 	for name, c := range map[string]struct {
 		peers []string
@@ -169,6 +175,13 @@ func TestSeedsAreNodesOfTheSameChain(t *testing.T) {
 		"one whose port for peers is shut": {[]string{walled.address()}, "peers at port", Fault},
 		"the port for peers":               {[]string{noAPI.Addr().String()}, "is not the API of a node", Fault},
 		"no address":                       {[]string{"nowhere:8050"}, "nowhere:8050: no address", Fault},
+		"one that announces another port":  {[]string{neighbour.address()}, "found 1 other node", OK},
+		"one behind a mapped port":         {[]string{mapped.address()}, "found 1 other node", OK},
+		"one with its peer ID":             {[]string{byID("dns/seed", good.P2pPort, "good")}, "found 1 other node", OK},
+		"one in both forms":                {[]string{byID("ip4/127.0.0.1", good.P2pPort, "good"), good.address()}, "found 1 other node", OK},
+		"a dead one with its peer ID":      {[]string{byID("dns4/seed", shut, "good")}, "connection refused", Fault},
+		"a peer ID without an address":     {[]string{byID("dns/nowhere", shut, "good")}, "no address", Fault},
+		"the peer ID of this node":         {[]string{byID("dns/seed", shut, idOf(t, peer))}, "only this node", Warning},
 		"a good one and a bad one":         {[]string{good.address(), other.address()}, "found 1 other node", Warning},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -179,6 +192,13 @@ func TestSeedsAreNodesOfTheSameChain(t *testing.T) {
 	}
 	cfg.PeerService = good.address()
 	expect(t, checkSeeds, m, cfg, OK, "found 1 other node")
+
+	_, peer, _ = second.KeyFiles()
+	cfg.LiveDir = t.TempDir()
+	if err := os.WriteFile(filepath.Join(cfg.LiveDir, "peers"), []byte(byID("dns/seed", good.P2pPort, idOf(t, peer))+"\n"), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	expect(t, checkSeeds, m, cfg, OK, "found 2 other nodes")
 }
 
 func TestTheClockIsComparedWithThoseOfTheSeeds(t *testing.T) {
@@ -187,8 +207,8 @@ func TestTheClockIsComparedWithThoseOfTheSeeds(t *testing.T) {
 	newGenesis(t, "web", cfg)
 	expect(t, checkClock, m, cfg, OK, "no other node")
 	n := serve(t, 0, &fakeNode{})
-	cfg.Peers = []string{n.address()}
-	expect(t, checkClock, m, cfg, OK, "to the second")
+	cfg.Peers, cfg.PeerService = []string{n.address()}, n.address()
+	expect(t, checkClock, m, cfg, OK, "agrees with 1 other node, to the second")
 	n.clock = time.Hour
 	expect(t, checkClock, m, cfg, Fault, "behind the other nodes")
 	n.clock = -time.Hour

@@ -1,10 +1,12 @@
 package doctor
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"net"
 	"net/netip"
+	"path/filepath"
 	"slices"
 	"strconv"
 	"strings"
@@ -12,7 +14,8 @@ import (
 	"time"
 
 	"github.com/posnet/posnet/cmd/posnet/cli"
-	"github.com/posnet/posnet/node/chain"
+	"github.com/posnet/posnet/node/invitation"
+	"github.com/posnet/posnet/node/textfile"
 )
 
 const (
@@ -20,160 +23,175 @@ const (
 	maxAddresses = 16          // of one seed that are asked
 )
 
-// seed is an entry of --peers or --peer-service, and what was found there.
-type seed struct {
-	text    string // as it was given
-	host    string
-	literal bool // the host is an address already
-	took    time.Duration
-	err     error // of looking the name up
+// seeds is what was found at the entries of --peers, --peer-service, the invitation and the live file.
+type seeds struct {
+	names   []Finding // of each name that was looked up
 	answers []seedAnswer
 }
 
-// seedAnswer is the result of asking one of its addresses.
+// seedAnswer is the result of trying one address of a seed.
 type seedAnswer struct {
-	at   string
-	node nodeAnswer
-	err  error
-	self bool // it is the node that is examined
-
-	peers error // why the port for peers accepts no connection
+	Finding
+	id   string     // the peer ID of the other node that is there; "": none, or the node that is examined
+	node nodeAnswer // without a Node if only the port for peers was tried
 }
 
-// findSeeds asks all seeds at the same time.
-func (s *subject) findSeeds(ctx context.Context) []seed {
+// inParallel calls do for all items at the same time, and returns the results in their order.
+func inParallel[T, R any](items []T, do func(T) R) []R {
+	results := make([]R, len(items))
+	var wg sync.WaitGroup
+	for i, item := range items {
+		wg.Go(func() { results[i] = do(item) })
+	}
+	wg.Wait()
+	return results
+}
+
+func (s *subject) findSeeds() (all seeds) {
 	texts := slices.Clone(s.cfg.Peers)
 	if s.cfg.PeerService != "" {
 		texts = append(texts, s.cfg.PeerService)
 	}
-	seeds := make([]seed, len(texts))
-	var wg sync.WaitGroup
-	for i, text := range texts {
-		wg.Go(func() { seeds[i] = s.findSeed(ctx, text) })
+	if s.cfg.LiveDir != "" {
+		live, _ := textfile.Read(filepath.Join(s.cfg.LiveDir, invitation.PeersKey), invitation.MaxBytes) // the node logs what is wrong with it
+		for line := range strings.Lines(string(live)) {
+			if line = strings.TrimSpace(line); invitation.CheckPeer(line) == nil {
+				texts = append(texts, line)
+			}
+		}
 	}
-	wg.Wait()
-	return seeds
+	for _, one := range inParallel(texts, s.findSeed) {
+		all.names, all.answers = append(all.names, one.names...), append(all.answers, one.answers...)
+	}
+	return all
 }
 
-func (s *subject) findSeed(ctx context.Context, text string) seed {
+// findSeed tries all addresses of HOST:APIPORT, or of /PROTOCOL/HOST/tcp/PORT/p2p/ID.
+func (s *subject) findSeed(text string) (found seeds) {
 	host, port, _ := net.SplitHostPort(text) // checked by Config.Check
-	found := seed{text: text, host: host}
-	var ips []netip.Addr
-	if ip, err := netip.ParseAddr(host); err == nil {
-		ips, found.literal = []netip.Addr{ip}, true
-	} else {
+	family, id := "ip", ""
+	if part := strings.Split(text, "/"); len(part) == 7 {
+		family, host, port, id = strings.Replace(part[1], "dns", "ip", 1), part[2], part[4], part[6]
+	}
+	if id != "" && s.isSelf(id) { // an invitation may name the node itself
+		return seeds{answers: []seedAnswer{{}}}
+	}
+	ip, err := netip.ParseAddr(host)
+	ips := []netip.Addr{ip}
+	if err != nil {
 		began := s.now()
-		ips, found.err = s.lookupNetIP(ctx, "ip", host)
-		found.took = s.now().Sub(began)
+		ips, err = s.lookupNetIP(s.ctx, family, host)
+		ips = ips[:min(len(ips), maxAddresses)]
+		found.names = []Finding{judgeName(host, ips, s.now().Sub(began), err)}
 	}
-	found.answers = make([]seedAnswer, min(len(ips), maxAddresses))
-	var wg sync.WaitGroup
-	for i := range found.answers {
-		wg.Go(func() { found.answers[i] = s.askSeed(ctx, ips[i].Unmap(), port, text == s.cfg.PeerService) })
+	found.answers = inParallel(ips, func(ip netip.Addr) seedAnswer {
+		at := net.JoinHostPort(ip.Unmap().String(), port)
+		if id == "" {
+			return s.askSeed(at, text == s.cfg.PeerService)
+		}
+		if err := accepts(s.ctx, at); err != nil {
+			return seedAnswer{Finding: fault("ask its owner whether that node runs, and whether this address may reach its port for peers", "%s: %s", at, short(err))}
+		}
+		return seedAnswer{id: id}
+	})
+	if err != nil {
+		found.answers = []seedAnswer{{Finding: fault("see the names of seeds", "%s: no address", text)}}
 	}
-	wg.Wait()
 	return found
 }
 
-// askSeed asks an address. That of a service leads to the APIs of nodes only: peers connect to the nodes themselves.
-func (s *subject) askSeed(ctx context.Context, ip netip.Addr, port string, service bool) seedAnswer {
-	a := seedAnswer{at: net.JoinHostPort(ip.String(), port)}
-	if a.node, a.err = s.askNode(ctx, a.at); a.err != nil {
-		return a
+// askSeed asks the API at an address. That of a service leads to the APIs of nodes only: peers connect to the nodes themselves.
+func (s *subject) askSeed(at string, service bool) seedAnswer {
+	n, err := s.askNode(at)
+	switch {
+	case isAway(err):
+		return seedAnswer{Finding: fault("start that node, or correct --peers; if it runs, allow the port of its API in firewalls and NetworkPolicies", "%s: %s", at, short(err))}
+	case err != nil:
+		return seedAnswer{Finding: fault("correct the port in --peers: it is that of the API (8050), not that for peers (8010)", "%s is not the API of a node: %s", at, short(err))}
+	case s.isSelf(n.PeerID):
+		return seedAnswer{}
 	}
-	if a.self = s.isSelf(a.node.Node); !a.self && !service {
-		a.peers = accepts(ctx, net.JoinHostPort(ip.String(), strconv.Itoa(a.node.P2pPort)))
+	a := seedAnswer{id: n.PeerID, node: n}
+	if g := s.genesis().Genesis; g != nil && n.GenesisHash != "" && n.GenesisHash != g.Hash().String() {
+		a.Finding = fault("correct --peers, or start this node with the genesis of that chain and another --data-dir",
+			"%s is on chain %s (%.8s), this node on %s (%.8s)", at, n.ChainID, n.GenesisHash, g.ChainID, g.Hash())
+	} else if !service {
+		a.Finding = reachPeers(s.ctx, at, n)
 	}
 	return a
 }
 
-func checkNames(_ context.Context, s *subject) Finding {
-	var all []Finding
-	for _, seed := range s.seeds() {
-		if !seed.literal {
-			all = append(all, seed.checkName())
-		}
+// reachPeers tries the port for peers of the node whose API is at an address: where it listens, and where it announces. One is enough.
+func reachPeers(ctx context.Context, at string, n nodeAnswer) Finding {
+	host, _, _ := net.SplitHostPort(at)
+	port := cmp.Or(n.ListenPort, n.P2pPort)
+	reported := net.JoinHostPort(host, strconv.Itoa(n.P2pPort))
+	places := slices.Compact([]string{net.JoinHostPort(host, strconv.Itoa(port)), reported, cmp.Or(n.Announced, reported)})
+	errs := inParallel(places, func(place string) error { return accepts(ctx, place) })
+	if slices.Contains(errs, nil) {
+		return Finding{}
 	}
-	if len(all) == 0 {
-		return ok("no name to look up")
-	}
-	return worst(all)
+	return fault("allow the port for peers, TCP and UDP, in firewalls and NetworkPolicies", "%s: peers at port %d: %s", at, port, short(errs[0]))
 }
 
-func (d *seed) checkName() Finding {
-	took := d.took.Round(10 * time.Microsecond)
-	var dns *net.DNSError
-	switch {
-	case errors.As(d.err, &dns) && dns.IsNotFound:
-		return fault("correct --peers, or add the name to the DNS server", "%s: no such name", d.host)
-	case d.err != nil:
-		return fault("check that the servers in /etc/resolv.conf answer and, in a cluster, that NetworkPolicies allow port 53", "%s: not found within %s: %v", d.host, took, d.err)
-	case d.took >= slowName && !strings.HasSuffix(d.host, "."):
-		return warn("end the name with a dot, so that no search domain of /etc/resolv.conf is tried first", "%s: found after %s", d.host, took)
-	case d.took >= slowName:
-		return warn("the DNS server is slow: look at it", "%s: found after %s", d.host, took)
+// others are the answers of other nodes' APIs, by peer ID: a node may have several addresses, and answer behind the service too.
+func (s *subject) others() map[string]nodeAnswer {
+	all := map[string]nodeAnswer{}
+	for _, a := range s.seeds().answers {
+		if a.node.Node != nil {
+			all[a.id] = a.node
+		}
 	}
-	var ips []string
-	for _, a := range d.answers {
-		ip, _, _ := net.SplitHostPort(a.at)
-		ips = append(ips, ip)
+	return all
+}
+
+func checkNames(s *subject) Finding {
+	if names := s.seeds().names; len(names) > 0 {
+		return worst(names)
 	}
-	return ok("%s is %s (%s)", d.host, strings.Join(ips, ", "), took)
+	return ok("no name to look up")
+}
+
+func judgeName(host string, ips []netip.Addr, took time.Duration, err error) Finding {
+	took = took.Round(10 * time.Microsecond)
+	switch dns, isDNS := errors.AsType[*net.DNSError](err); {
+	case isDNS && dns.IsNotFound:
+		return fault("correct --peers, or add the name to the DNS server", "%s: no such name", host)
+	case err != nil:
+		return fault("check that the servers in /etc/resolv.conf answer and, in a cluster, that NetworkPolicies allow port 53", "%s: not found within %s: %v", host, took, err)
+	case took >= slowName && !strings.HasSuffix(host, "."):
+		return warn("end the name with a dot, so that no search domain of /etc/resolv.conf is tried first", "%s: found after %s", host, took)
+	case took >= slowName:
+		return warn("the DNS server is slow: look at it", "%s: found after %s", host, took)
+	}
+	var texts []string
+	for _, ip := range ips {
+		texts = append(texts, ip.Unmap().String())
+	}
+	return ok("%s is %s (%s)", host, strings.Join(texts, ", "), took)
 }
 
 // checkSeeds checks whether the node finds peers of its chain.
-func checkSeeds(_ context.Context, s *subject) Finding {
-	seeds := s.seeds()
-	if len(seeds) == 0 {
+func checkSeeds(s *subject) Finding {
+	var all []Finding
+	usable := map[string]bool{} // by peer ID
+	for _, a := range s.seeds().answers {
+		if all = append(all, a.Finding); a.Result == OK && a.id != "" {
+			usable[a.id] = true
+		}
+	}
+	f, found := worst(all), "found "+cli.Plural(len(usable), "other node")
+	switch g := s.genesis().Genesis; {
+	case len(all) == 0:
 		return ok("none given: this node waits for others to connect")
-	}
-	g := s.genesis().Genesis
-	var bad []Finding
-	others := map[string]bool{} // by peer id: a node may have several addresses
-	for _, seed := range seeds {
-		if seed.err != nil {
-			bad = append(bad, fault("see the names of seeds", "%s: no address", seed.text))
-		}
-		for _, a := range seed.answers {
-			switch f := a.check(g); {
-			case a.self:
-			case f.Result != OK:
-				bad = append(bad, f)
-			default:
-				others[a.node.PeerID] = true
-			}
-		}
-	}
-	found := "found " + cli.Plural(len(others), "other node")
-	switch {
-	case len(bad) > 0:
-		f := worst(bad)
-		if len(others) > 0 {
-			f.Result = Warning // the others are enough to find all nodes
-			f.Found += "; " + found
-		}
+	case f.Result != OK && len(usable) > 0: // the others are enough to find all nodes
+		return warn(f.Do, "%s; %s", f.Found, found)
+	case f.Result != OK:
 		return f
-	case len(others) > 0:
+	case len(usable) > 0:
 		return ok("%s", found)
 	case g != nil && len(g.Validators) > 1:
 		return warn("start the others, or name one of them in --peers", "only this node answers")
 	}
 	return ok("only this node answers")
-}
-
-func (a *seedAnswer) check(g *chain.Genesis) Finding {
-	switch {
-	case a.err != nil && isAway(a.err):
-		return fault("start that node, or correct --peers; if it runs, allow the port of its API in firewalls and NetworkPolicies", "%s: %s", a.at, short(a.err))
-	case a.err != nil:
-		return fault("correct the port in --peers: it is that of the API (8050), not that for peers (8010)", "%s is not the API of a node: %s", a.at, short(a.err))
-	case a.self:
-		return Finding{}
-	case g != nil && a.node.GenesisHash != "" && a.node.GenesisHash != g.Hash().String():
-		return fault("correct --peers, or start this node with the genesis of that chain and another --data-dir",
-			"%s is on chain %s (%.8s), this node on %s (%.8s)", a.at, a.node.ChainID, a.node.GenesisHash, g.ChainID, g.Hash())
-	case a.peers != nil:
-		return fault("allow the port for peers, TCP and UDP, in firewalls and NetworkPolicies", "%s: peers at port %d: %s", a.at, a.node.P2pPort, short(a.peers))
-	}
-	return Finding{}
 }

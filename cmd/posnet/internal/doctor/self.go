@@ -1,6 +1,7 @@
 package doctor
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -14,6 +15,7 @@ import (
 
 	"github.com/posnet/posnet/cmd/posnet/cli"
 	"github.com/posnet/posnet/node"
+	"github.com/posnet/posnet/node/gossip"
 	"github.com/posnet/posnet/node/httpapi"
 	"github.com/posnet/posnet/node/httpapi/api"
 	"github.com/posnet/posnet/node/keys"
@@ -27,45 +29,46 @@ type self struct {
 	metrics map[string]float64 // of the private port, those without labels; nil: none
 }
 
-// runs reports whether the node uses its ports, or is about to.
-func (m *self) runs() bool { return m.node != nil || m.process != 0 }
-
-func (s *subject) findSelf(ctx context.Context) self {
+func (s *subject) findSelf() self {
 	me := self{process: s.cfg.UsedBy()}
 	if s.cfg.APIPort == 0 {
 		return me
 	}
-	answer, err := s.askNode(ctx, s.address(s.cfg.IP, s.cfg.APIPort))
+	answer, err := s.askNode(localAddress(s.cfg.IP, s.cfg.APIPort))
 	if err != nil {
 		return me
 	}
-	if !s.isSelf(answer.Node) {
+	if !s.isSelf(answer.PeerID) {
 		me.other = answer.Node
 		return me
 	}
 	me.node = answer.Node
 	if s.cfg.PrivatePort > 0 {
-		me.metrics, _ = cli.Metrics(ctx, direct, "http://"+s.address(s.cfg.PrivateIP, s.cfg.PrivatePort)+"/metrics")
+		me.metrics, _ = cli.Metrics(s.ctx, direct, "http://"+localAddress(s.cfg.PrivateIP, s.cfg.PrivatePort)+"/metrics")
 	}
 	return me
 }
 
-// isSelf reports whether an answer has the key that is in the data directory. If this user may not read the key, it assumes so.
-func (s *subject) isSelf(n *api.Node) bool {
+// isSelf reports whether a peer ID is that of the key in the data directory. If this user may not read the key, it assumes so.
+func (s *subject) isSelf(id string) bool {
 	_, file, _ := s.cfg.KeyFiles()
 	key, _, err := keys.LoadPrivateFile(file)
-	return err == nil && n.PeerKey == key.Public() || errors.Is(err, fs.ErrPermission)
+	if err != nil {
+		return errors.Is(err, fs.ErrPermission)
+	}
+	own, err := gossip.IDOf(key.Public())
+	return err == nil && own.String() == id
 }
 
-// address is where this machine can connect to a server that listens on ip.
-func (s *subject) address(ip string, port int) string {
+// localAddress is where this machine can connect to a server that listens on ip.
+func localAddress(ip string, port int) string {
 	if a, err := netip.ParseAddr(ip); err == nil && a.IsUnspecified() {
 		ip = "127.0.0.1" // 0.0.0.0 and :: both mean all addresses
 	}
 	return net.JoinHostPort(ip, strconv.Itoa(port))
 }
 
-func checkNode(_ context.Context, s *subject) Finding {
+func checkNode(s *subject) Finding {
 	me := s.self()
 	const log = "its log has details (kubectl logs, or its terminal)"
 	switch n := me.node; {
@@ -94,11 +97,9 @@ func (s *subject) repair() error {
 	if me == nil || me.Reason != node.ReasonDataDamaged {
 		return errors.New("nothing to repair: no node in a pod answers here and reports " + node.ReasonDataDamaged)
 	}
-	for _, seed := range s.seeds() {
-		for _, a := range seed.answers {
-			if a.err == nil && !a.self && a.node.GenesisHash == me.GenesisHash && a.node.Height > 0 {
-				return s.cfg.RequestRepair()
-			}
+	for _, n := range s.others() {
+		if n.GenesisHash == me.GenesisHash && n.Height > 0 {
+			return s.cfg.RequestRepair()
 		}
 	}
 	return errors.New("nothing was changed: no other node of this chain answers, and this one may have the only copy; start the others first")
@@ -111,10 +112,10 @@ type port struct {
 	udp            bool
 }
 
-func checkPorts(ctx context.Context, s *subject) Finding {
+func checkPorts(s *subject) Finding {
 	me, look, state := s.self(), portIsFree, "free"
-	if me.runs() {
-		look, state = s.portAnswers, "answered by the node"
+	if me.node != nil || me.process != 0 { // the node uses its ports, or is about to
+		look, state = portAnswers, "answered by the node"
 	}
 	var names []string
 	var found []Finding
@@ -129,7 +130,7 @@ func checkPorts(ctx context.Context, s *subject) Finding {
 		case me.other != nil && p.flag == "--api-port":
 			found = append(found, fault("stop that node, or choose another --api-port", "port %d belongs to another node, %s", p.number, me.other.Address))
 		default:
-			found = append(found, look(ctx, p))
+			found = append(found, look(s.ctx, p))
 		}
 		names = append(names, fmt.Sprintf("%s %d", p.name, p.number))
 	}
@@ -142,8 +143,8 @@ func checkPorts(ctx context.Context, s *subject) Finding {
 	return ok("%s: %s", strings.Join(names, ", "), state)
 }
 
-func (s *subject) portAnswers(ctx context.Context, p port) Finding {
-	if err := accepts(ctx, s.address(p.ip, p.number)); err != nil {
+func portAnswers(ctx context.Context, p port) Finding {
+	if err := accepts(ctx, localAddress(p.ip, p.number)); err != nil {
 		return fault("give this command the flags of the node; if they are the same, the node is starting or hangs: see its log", "%s at port %d: %s", p.name, p.number, short(err))
 	}
 	return Finding{}
@@ -178,7 +179,7 @@ func portIsFree(ctx context.Context, p port) Finding {
 }
 
 // checkAddresses checks whether peers can reach the node over each family of addresses that the machine has.
-func checkAddresses(ctx context.Context, s *subject) Finding {
+func checkAddresses(s *subject) Finding {
 	listens, _ := netip.ParseAddr(s.cfg.IP) // checked by Config.Check
 	switch {
 	case listens.IsLoopback():
@@ -193,23 +194,18 @@ func checkAddresses(ctx context.Context, s *subject) Finding {
 	if len(all) == 0 {
 		return warn("connect it to a network", "this machine has none: only nodes on it reach this one")
 	}
-	var bad []Finding
+	var tried []Finding
 	var families []string
 	for _, is4 := range []bool{true, false} {
-		i := slices.IndexFunc(all, func(a netip.Addr) bool { return a.Is4() == is4 }) // one address per family is enough
-		if i < 0 {
-			continue
-		}
-		families = append(families, all[i].String())
-		if f := s.reaches(ctx, all[i]); f.Result != OK {
-			bad = append(bad, f)
+		if i := slices.IndexFunc(all, func(a netip.Addr) bool { return a.Is4() == is4 }); i >= 0 { // one address per family is enough
+			families, tried = append(families, all[i].String()), append(tried, s.reaches(all[i]))
 		}
 	}
-	if len(bad) == 0 {
+	f := worst(tried)
+	if f.Result == OK {
 		return ok("%s", strings.Join(families, ", "))
 	}
-	f := worst(bad)
-	if len(bad) < len(families) {
+	if slices.Contains(tried, Finding{}) {
 		f.Result = Warning // the other family works
 	}
 	return f
@@ -218,21 +214,21 @@ func checkAddresses(ctx context.Context, s *subject) Finding {
 const doOpen = "allow the ports of the node in the firewall of this machine; if an older version runs, which listens for peers on IPv4 only, update it"
 
 // reaches tries the ports of a running node under one address of the machine.
-func (s *subject) reaches(ctx context.Context, a netip.Addr) Finding {
+func (s *subject) reaches(a netip.Addr) Finding {
 	me := s.self()
 	if me.node == nil {
 		return Finding{}
 	}
-	ports := []int{s.cfg.APIPort, me.node.P2pPort}
-	if s.cfg.Announce != "" { // then the node reports the announced port
-		ports[1] = s.cfg.PeerPort
+	peers := me.node.P2pPort
+	if me.node.ListenPort != 0 || s.cfg.Announce != "" { // the other one may be an announced port
+		peers = cmp.Or(me.node.ListenPort, s.cfg.PeerPort)
 	}
-	for _, port := range ports {
+	for _, port := range []int{s.cfg.APIPort, peers} {
 		if port == 0 {
 			continue // a free one
 		}
 		at := net.JoinHostPort(a.String(), strconv.Itoa(port))
-		if err := accepts(ctx, at); err != nil {
+		if err := accepts(s.ctx, at); err != nil {
 			return fault(doOpen, "%s: %s", at, short(err))
 		}
 	}

@@ -22,6 +22,7 @@ import (
 
 	"github.com/posnet/posnet/node"
 	"github.com/posnet/posnet/node/chain"
+	"github.com/posnet/posnet/node/gossip"
 	"github.com/posnet/posnet/node/httpapi/api"
 	"github.com/posnet/posnet/node/keys"
 )
@@ -114,6 +115,15 @@ func keyOf(t *testing.T, file string) chain.PublicKey {
 	return k.Public()
 }
 
+func idOf(t *testing.T, file string) string {
+	t.Helper()
+	id, err := gossip.IDOf(keyOf(t, file))
+	if err != nil {
+		t.Fatal(err)
+	}
+	return id.String()
+}
+
 // newGenesis writes the genesis of a chain, with the nodes as its validators, and has them know it.
 func newGenesis(t *testing.T, name string, nodes ...*node.Config) *chain.Genesis {
 	t.Helper()
@@ -178,9 +188,9 @@ func serve(t *testing.T, port int, n *fakeNode) *fakeNode {
 func (n *fakeNode) address() string { return net.JoinHostPort("127.0.0.1", strconv.Itoa(n.port)) }
 
 // expect runs one check and compares its result and a part of its words.
-func expect(t *testing.T, run func(context.Context, *subject) Finding, m *fakeMachine, cfg *node.Config, want Result, says string) {
+func expect(t *testing.T, run func(*subject) Finding, m *fakeMachine, cfg *node.Config, want Result, says string) {
 	t.Helper()
-	f := run(t.Context(), newSubject(t.Context(), m.machine(), cfg))
+	f := run(newSubject(t.Context(), m.machine(), cfg))
 	if f.Result != want || !strings.Contains(f.Found, says) {
 		t.Errorf("%s: %q, want %s with %q", f.Result, f.Found, want, says)
 	}
