@@ -53,13 +53,13 @@ func checkGenesis(s *subject) Finding {
 	case found.err != nil && doubts != "":
 		return fault("write each key once, as the other nodes have the file", "%v. %s", found.err, doubts)
 	case found.err != nil:
-		return fault("give the genesis of this network with --genesis, or another --data-dir with new keys", "%v", found.err)
+		return fault("give the genesis of this network with --genesis or --invitation, or another --data-dir with new keys", "%v", found.err)
 	case doubts != "":
 		return warn("if no other node has started this chain, write each key once, and give the same file to all nodes; otherwise leave it", "%s", doubts)
 	case g == nil && s.cfg.AwaitGenesis:
 		return ok("the node waits for %s", s.cfg.Genesis)
 	case g == nil:
-		return fault("give one with --genesis FILE, as 'posnet genesis create' makes it", "%s has none", s.cfg.DataDir)
+		return fault("give one with --invitation FILE, or with --genesis FILE as 'posnet genesis create' makes it", "%s has none", s.cfg.DataDir)
 	}
 	text := fmt.Sprintf("%s (%.8s)", g.ChainID, g.Hash())
 	account, _, validator := s.cfg.KeyFiles()

@@ -156,9 +156,9 @@ func TestSeedsAreNodesOfTheSameChain(t *testing.T) {
 		}
 	}()
 	m.names = map[string]fakeName{"seed": {ips: []netip.Addr{loopback}}}
-	shut, open := freePort(t), "127.0.0.1:"+strconv.Itoa(good.P2pPort)
-	neighbour := serve(t, 0, &fakeNode{Node: api.Node{PeerID: "neighbour", ListenPort: good.P2pPort, P2pPort: shut, Announced: "127.0.0.1:" + strconv.Itoa(shut)}})
-	mapped := serve(t, 0, &fakeNode{Node: api.Node{PeerID: "mapped", ListenPort: shut, P2pPort: good.P2pPort, Announced: open}})
+	shut := freePort(t)
+	neighbour := serve(t, 0, &fakeNode{Node: api.Node{PeerID: "neighbour", ListenPort: good.P2pPort, P2pPort: shut}})
+	mapped := serve(t, 0, &fakeNode{Node: api.Node{PeerID: "mapped", ListenPort: shut, P2pPort: good.P2pPort}})
 	byID := func(host string, port int, id string) string { return fmt.Sprintf("/%s/tcp/%d/p2p/%s", host, port, id) }
 
 	for name, c := range map[string]struct {

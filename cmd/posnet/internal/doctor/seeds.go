@@ -2,7 +2,6 @@ package doctor
 
 import (
 	"cmp"
-	"context"
 	"errors"
 	"net"
 	"net/netip"
@@ -14,6 +13,7 @@ import (
 	"time"
 
 	"github.com/posnet/posnet/cmd/posnet/cli"
+	"github.com/posnet/posnet/node/gossip"
 	"github.com/posnet/posnet/node/invitation"
 	"github.com/posnet/posnet/node/textfile"
 )
@@ -54,11 +54,7 @@ func (s *subject) findSeeds() (all seeds) {
 	}
 	if s.cfg.LiveDir != "" {
 		live, _ := textfile.Read(filepath.Join(s.cfg.LiveDir, invitation.PeersKey), invitation.MaxBytes) // the node logs what is wrong with it
-		for line := range strings.Lines(string(live)) {
-			if line = strings.TrimSpace(line); invitation.CheckPeer(line) == nil {
-				texts = append(texts, line)
-			}
-		}
+		texts = append(texts, slices.DeleteFunc(strings.Fields(string(live)), func(text string) bool { return gossip.CheckSeed(text) != nil })...)
 	}
 	for _, one := range inParallel(texts, s.findSeed) {
 		all.names, all.answers = append(all.names, one.names...), append(all.answers, one.answers...)
@@ -70,7 +66,7 @@ func (s *subject) findSeeds() (all seeds) {
 func (s *subject) findSeed(text string) (found seeds) {
 	host, port, _ := net.SplitHostPort(text) // checked by Config.Check
 	family, id := "ip", ""
-	if part := strings.Split(text, "/"); len(part) == 7 {
+	if part := strings.Split(text, "/"); part[0] == "" && len(part) == 7 {
 		family, host, port, id = strings.Replace(part[1], "dns", "ip", 1), part[2], part[4], part[6]
 	}
 	if id != "" && s.isSelf(id) { // an invitation may name the node itself
@@ -116,22 +112,20 @@ func (s *subject) askSeed(at string, service bool) seedAnswer {
 		a.Finding = fault("correct --peers, or start this node with the genesis of that chain and another --data-dir",
 			"%s is on chain %s (%.8s), this node on %s (%.8s)", at, n.ChainID, n.GenesisHash, g.ChainID, g.Hash())
 	} else if !service {
-		a.Finding = reachPeers(s.ctx, at, n)
+		a.Finding = s.reachPeers(at, n)
 	}
 	return a
 }
 
-// reachPeers tries the port for peers of the node whose API is at an address: where it listens, and where it announces. One is enough.
-func reachPeers(ctx context.Context, at string, n nodeAnswer) Finding {
+// reachPeers tries the port for peers at the IP of a node's API: where it listens, and where it announces. As for a node, one is enough.
+func (s *subject) reachPeers(at string, n nodeAnswer) Finding {
 	host, _, _ := net.SplitHostPort(at)
-	port := cmp.Or(n.ListenPort, n.P2pPort)
-	reported := net.JoinHostPort(host, strconv.Itoa(n.P2pPort))
-	places := slices.Compact([]string{net.JoinHostPort(host, strconv.Itoa(port)), reported, cmp.Or(n.Announced, reported)})
-	errs := inParallel(places, func(place string) error { return accepts(ctx, place) })
+	ports := slices.Compact([]int{n.P2pPort, cmp.Or(n.ListenPort, n.P2pPort)})
+	errs := inParallel(ports, func(port int) error { return accepts(s.ctx, net.JoinHostPort(host, strconv.Itoa(port))) })
 	if slices.Contains(errs, nil) {
 		return Finding{}
 	}
-	return fault("allow the port for peers, TCP and UDP, in firewalls and NetworkPolicies", "%s: peers at port %d: %s", at, port, short(errs[0]))
+	return fault("allow the port for peers, TCP and UDP, in firewalls and NetworkPolicies", "%s: peers at port %d: %s", at, n.P2pPort, short(errs[0]))
 }
 
 // others are the answers of other nodes' APIs, by peer ID: a node may have several addresses, and answer behind the service too.
