@@ -40,8 +40,8 @@ func (c *chainNode) neededToEnter(ctx context.Context, p *chain.Params) string {
 	if a, err := c.reader.Account(ctx, self, false); err != nil || uint64(a.Balance) >= p.MinFee {
 		return ""
 	}
-	return fmt.Sprintf("send it %s POS for the fees of registering and staking, plus its stake of at least %s POS",
-		chain.FormatPOS(2*p.MinFee), chain.FormatPOS(max(p.Staking.MinStake, 1)))
+	return fmt.Sprintf("send it %s POS for the fees of registering, staking and unstaking, plus its stake of at least %s POS",
+		chain.FormatPOS(3*p.MinFee), chain.FormatPOS(max(p.Staking.MinStake, 1)))
 }
 
 // submitNextSetTx submits the next transaction that the validator needs to enter the set, if any.

@@ -62,14 +62,14 @@ func loadGenesis(ctx context.Context, c *Config, log *slog.Logger) (*chain.Genes
 // is nil where the node has none yet. fieldWarnings are the missing and duplicate fields of c.Genesis. It writes nothing, and works while the
 // node runs.
 func (c *Config) FindGenesis() (g *chain.Genesis, fieldWarnings []string, err error) {
-	own, _, err := readGenesisFile(filepath.Join(c.DataDir, genesisFile))
+	own, _, _, err := invitation.ReadGenesis(filepath.Join(c.DataDir, genesisFile))
 	if err := ignoreMissing(err); err != nil {
 		return nil, nil, err
 	}
 	if c.Genesis == "" {
 		return own, nil, nil
 	}
-	given, fieldWarnings, err := readGenesisFile(c.Genesis)
+	given, fieldWarnings, _, err := invitation.ReadGenesis(c.Genesis)
 	if c.AwaitGenesis {
 		err = ignoreMissing(err)
 	}
@@ -90,11 +90,6 @@ func ignoreMissing(err error) error {
 		return nil
 	}
 	return err
-}
-
-func readGenesisFile(path string) (g *chain.Genesis, fieldWarnings []string, err error) {
-	g, fieldWarnings, _, err = invitation.ReadGenesis(path)
-	return g, fieldWarnings, err
 }
 
 // writeDurably writes a file atomically: a crash leaves the old one, and at most a temporary file that the next call overwrites.

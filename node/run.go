@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
-	"path/filepath"
 	"sync/atomic"
 	"time"
 
@@ -79,8 +78,8 @@ func run(ctx context.Context, cfg *Config, before error) (err error) {
 	p.peerID = id.String()
 
 	// Load the local genesis before the API listens: if no node reports one, the operator may create a second.
-	own, _, err := readGenesisFile(filepath.Join(cfg.DataDir, genesisFile))
-	if err := ignoreMissing(err); err != nil {
+	own, _, err := (&Config{DataDir: cfg.DataDir}).FindGenesis()
+	if err != nil {
 		return err
 	}
 	p.genesis.Store(own)

@@ -76,19 +76,17 @@ func (e *Engine) verifyHeaders() {
 		e.findManifest()
 		return
 	}
-	offered, kept := false, false
+	from, count := e.nextHeaders()
+	offered, kept, soon := false, false, false // soon: a peer has it, and was only asked a moment ago
 	for _, p := range e.peers {
-		if o := e.score(p.ID).offer; o != nil {
-			offered, kept = true, kept || o.Base <= e.cfg.Trust.Height
+		if s := e.score(p.ID); s.offer != nil {
+			offered, kept, soon = true, kept || s.offer.Base <= e.cfg.Trust.Height, soon || s.hasBlock(from) && !s.Cooling(e.now)
 		}
 	}
-	if offered {
-		e.tooOld = !kept
-	}
-	from, count := e.nextHeaders()
+	e.tooOld = !kept && (offered || e.tooOld)
 	peer, ok := e.pick(AskHeaders, 0, func(s *peerScore) bool { return s.hasBlock(from) })
 	if !ok {
-		if e.lastProblem == "" && len(e.tracker.Wanted(asksFor(AskHeaders, 0))) == 0 {
+		if e.lastProblem == "" && !soon && len(e.tracker.Wanted(asksFor(AskHeaders, 0))) == 0 {
 			e.lastProblem = fmt.Sprintf("no peer that could be asked now has block %d, which is newer than theirs or was removed: name another one if this lasts", from)
 		}
 		return

@@ -261,17 +261,13 @@ func addAccount(cmd *cobra.Command, g *chain.Genesis, arg string) error {
 		return cmp.Or(err, errors.New("write it as ACCOUNT=POS"))
 	}
 	addr, err := keyfile.ReadAddress(cmd, who)
-	funded := map[chain.Address]bool{addr: err == nil}
-	if info, missing := os.Stat(who); err != nil && missing == nil && (info.IsDir() || filepath.Ext(who) != ".pem") {
-		var list []invitation.Identity
+	list := []invitation.Identity{{Treasury: addr}}
+	if _, missing := os.Stat(who); err != nil && missing == nil && filepath.Ext(who) != ".pem" {
 		list, err = readIdentities(who)
-		for _, id := range list {
-			funded[id.Staker()] = true
-		}
 	}
-	for addr, yes := range funded { // the genesis is sorted later
-		if yes {
-			g.Accounts = append(g.Accounts, chain.GenesisAccount{Address: addr, Balance: units})
+	for i, id := range list {
+		if !slices.ContainsFunc(list[:i], func(other invitation.Identity) bool { return other.Staker() == id.Staker() }) {
+			g.Accounts = append(g.Accounts, chain.GenesisAccount{Address: id.Staker(), Balance: units})
 		}
 	}
 	return err
