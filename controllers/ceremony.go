@@ -23,7 +23,7 @@ func (r *Reconciler) ensureGenesis(ctx context.Context, o *observation, d policy
 	switch d.Action {
 	case policy.UseGenesis:
 		r.memoryOf(o.net).identities = nil
-		return nil, "", compareGenesis(o.net, o.genesis.Genesis, found)
+		return nil, "", compareGenesis(o, o.genesis.Genesis, found)
 	case policy.RecoverGenesis:
 		made, err = r.recoverGenesis(ctx, o, d.Hash, secret, found)
 		return made, "", err
@@ -54,7 +54,15 @@ func (o *observation) reportedGeneses() (text string) {
 }
 
 // compareGenesis reports where the genesis, such as that of an earlier network of this name, differs from the spec. The chain keeps it either way.
-func compareGenesis(n *v1alpha1.PoSNetwork, g *chain.Genesis, found *problems) error {
+func compareGenesis(o *observation, g *chain.Genesis, found *problems) error {
+	n := o.net
+	if o.foreignGenesis {
+		found.add(v1alpha1.ReasonGenesisMismatch, "ConfigMap %s holds the genesis of chain %s, of which this network has no keys: to take part in that chain, %s",
+			desired.GenesisName(n.Name), g.ChainID, joinAdvice)
+	}
+	if o.foreignGenesis || n.Spec.Join != nil {
+		return nil
+	}
 	differs, err := desired.GenesisDifference(n, g)
 	if err != nil {
 		return blocked(v1alpha1.ReasonInvalidSpec, "%v", err)
@@ -96,7 +104,7 @@ func (r *Reconciler) recoverGenesis(ctx context.Context, o *observation, hash st
 		}
 		r.Events.Eventf(o.net, stored.configMap, corev1.EventTypeWarning, "GenesisTakenBack", "TakeBackGenesis",
 			"The lost genesis was restored from %s: %s", v.pod.Name, hash)
-		return stored, compareGenesis(o.net, g, found)
+		return stored, compareGenesis(o, g, found)
 	}
 	found.add(v1alpha1.ReasonGenesisMissing,
 		"genesis %s is lost, and no node that has it could return it yet; the operator never creates another", hash)

@@ -36,6 +36,7 @@ type decision struct {
 // decide applies package policy to what was observed. With an error it returns what it has decided before.
 func (r *Reconciler) decide(ctx context.Context, o *observation, found *problems) (*decision, error) {
 	d := &decision{genesis: o.decideGenesis(), templates: o.templates, stake: stakePlan{account: o.account}}
+	*found = append(*found, o.invitationProblems...)
 	for _, m := range desired.SpecProblems(o.net, d.genesis.Exists()) {
 		d.specInvalid = true
 		found.add(v1alpha1.ReasonInvalidSpec, "%s", m)
@@ -128,8 +129,8 @@ func (r *Reconciler) decideRollout(o *observation, d *decision, stake policy.Sta
 	if d.Upgrade != "" && !haltAllowed && (o.chain == nil || !o.chain.halted) {
 		facts.Hold = fmt.Sprintf("the chain switches to another version of the protocol first (%s)", d.Upgrade)
 	}
-	stakeOnNewTemplate := stake.ExternalOnline // of validators that vote
-	noGoodTemplate := d.templates.Good == nil  // then a pod that votes is enough, even before it signs again
+	var stakeOnNewTemplate, podsOnNewTemplate uint64 // that vote
+	noGoodTemplate := d.templates.Good == nil        // then a pod that votes is enough, even before it signs again
 	for _, v := range o.pods {
 		if v.ordinal >= d.scale.Replicas {
 			continue // it is being scaled away
@@ -144,13 +145,14 @@ func (r *Reconciler) decideRollout(o *observation, d *decision, stake policy.Sta
 		}
 		if pod.SignsAgain || noGoodTemplate {
 			stakeOnNewTemplate += pod.Stake
+			podsOnNewTemplate++
 		}
 		if pod.SignsAgain && v.readyFor(now) >= r.Config.CanaryPeriod {
 			facts.CanaryPassed = true
 		}
 	}
 	d.rollout = policy.Rollout(facts)
-	d.recordTemplates(o, d.genesis.Exists() && stake.Total > 0 && policy.Quorum(stakeOnNewTemplate, stake.Total), haltAllowed)
+	d.recordTemplates(o, d.genesis.Exists() && stake.TemplateWorks(stakeOnNewTemplate, podsOnNewTemplate), haltAllowed)
 }
 
 func (v *podView) rolloutPod(outdated, idle bool, now time.Time) policy.RolloutPod {
@@ -207,6 +209,9 @@ func (d *decision) input(o *observation, c Config) desired.Input {
 	}
 	in.ClusterDomain, in.ClusterAssignsUID = c.ClusterDomain, c.ClusterAssignsUID
 	in.Prunes, in.Register = o.prunes(), o.enforcesStake()
+	if in.Announce = d.announcements(o); o.invitation != nil {
+		in.Peers = o.invitation.Peers
+	}
 	if o.set != nil {
 		in.PodInputs = o.set.Annotations[desired.PodInputsAnnotation]
 		in.FirstConfig = desired.ReadsFirstConfig(o.net.Name, &o.set.Spec.Template.Spec)

@@ -22,7 +22,8 @@ import (
 func (p *pass) diagnose(ctx context.Context) error {
 	diagnoseRollout(p.d, p.found)
 	diagnoseNodes(p.o, p.d, p.found)
-	p.r.diagnoseJoins(p.o, p.d.TrustedBlock.Height > 0, p.found)
+	p.r.diagnoseJoins(p.o, p.d.TrustedBlock, p.found)
+	p.r.diagnosePeering(p.o, p.d, p.found)
 	diagnoseLost(p.o, p.d.stake.account != nil && p.o.treasuryKey != nil, p.found)
 	if err := p.r.diagnoseMissing(ctx, p.o, p.found); err != nil {
 		return err
@@ -55,7 +56,7 @@ func diagnoseNodes(o *observation, d *decision, found *problems) {
 			found.add(v1alpha1.ReasonNodeStopped, "validator %d stopped: %s", v.ordinal, v.node.Message)
 		case v.node.Reason == reasonDataDamaged:
 			advice := fmt.Sprintf("kubectl exec %s -- posnet doctor --repair has it fetch the data again from the others, and its keys stay", v.pod.Name)
-			if len(o.pods) == 1 {
+			if len(o.pods) == 1 && !o.shared() {
 				advice = "no other pod has its data, see docs/troubleshooting.md#datadamaged"
 			}
 			found.add(v1alpha1.ReasonDataDamaged, "validator %d does not run: %s; %s", v.ordinal, v.node.Message, advice)
@@ -105,11 +106,15 @@ func diagnoseLost(o *observation, replaced bool, found *problems) {
 		}
 	}
 	const remedy = "if you have copies of the volumes, see docs/backup.md#copies-of-volumes; a new chain begins as in docs/troubleshooting.md#chainlost"
+	all, shared := len(lost) == len(o.pods), o.shared()
 	switch {
 	case len(lost) == 0:
-	case len(lost) == len(o.pods) && answers >= max(len(o.genesis.Validators), int(*o.set.Spec.Replicas)):
-		found.add(v1alpha1.ReasonChainLost, "no pod has the keys of a validator of genesis %s in ConfigMap %s: the volumes of %s are newer, and no block can be forged; %s",
-			o.genesis.Hash(), desired.GenesisName(o.net.Name), policy.Names(lost), remedy)
+	case all && !shared && answers >= max(len(o.genesis.Validators), int(*o.set.Spec.Replicas)):
+		found.add(v1alpha1.ReasonChainLost, "no pod has the keys of a validator of genesis %s in ConfigMap %s: the volumes of %s are newer, and no block can be forged; "+
+			"if other owners run this chain, %s; %s", o.genesis.Hash(), desired.GenesisName(o.net.Name), policy.Names(lost), joinAdvice, remedy)
+	case all && shared && o.net.Spec.Join == nil && (o.chain == nil || o.chain.status.Height == 0):
+		found.add(v1alpha1.ReasonValidatorLost, "%s lost the volumes with their keys, and know no peer: if other owners continue the chain, %s; "+
+			"otherwise see docs/troubleshooting.md#chainlost", policy.Names(lost), joinAdvice)
 	case answers == len(o.pods) && answers >= int(*o.set.Spec.Replicas) && !o.keysForQuorum():
 		found.add(v1alpha1.ReasonChainLost,
 			"%s lost the volumes with their keys, and what is left is not more than two thirds of the stake: nothing can become final any more, not even new stake; %s",
@@ -121,14 +126,14 @@ func diagnoseLost(o *observation, replaced bool, found *problems) {
 	}
 }
 
-// keysForQuorum reports whether the validators that can still sign have a quorum: those of the pods, or all that are online.
+// keysForQuorum reports whether the validators that can still sign have a quorum: those of the pods and of other owners, or all that are online.
 func (o *observation) keysForQuorum() bool {
 	if o.chain == nil {
 		return true // not known
 	}
-	held := uint64(0)
+	held, others := uint64(0), o.foreignValidators()
 	for _, one := range o.chain.validators.Validators {
-		if slices.ContainsFunc(o.pods, func(v *podView) bool { return v.node != nil && v.node.Address == one.Address }) {
+		if others[one.Address] || slices.ContainsFunc(o.pods, func(v *podView) bool { return v.node != nil && v.node.Address == one.Address }) {
 			held += one.Stake
 		}
 	}
@@ -150,18 +155,18 @@ func (o *observation) lostAddress(ordinal int32) (chain.Address, bool) {
 
 // lostKeys reports whether a pod runs in place of a validator, with other keys that have no stake.
 func (o *observation) lostKeys(v *podView) bool {
-	if o.genesis == nil || v.node == nil || v.node.Address.IsZero() {
+	joins := o.net.Spec.Join != nil
+	if o.genesis == nil || o.foreignGenesis || joins && o.chain == nil || v.node == nil || v.node.Address.IsZero() {
 		return false
 	}
-	if _, replaced := o.lostAddress(v.ordinal); !replaced && int(v.ordinal) >= len(o.genesis.Validators) {
+	if _, replaced := o.lostAddress(v.ordinal); !replaced && (joins || int(v.ordinal) >= len(o.genesis.Validators)) {
 		return false // it is new
 	}
 	if stake, err := desired.Stake(o.net, v.ordinal); err != nil || stake == 0 {
 		return false
 	}
 	a := v.node.Address
-	original := slices.ContainsFunc(o.genesis.Validators, func(g chain.GenesisValidator) bool { return g.Address == a })
-	return !original && o.validator(a).Bonded == 0 // else it is a successor with stake of its own
+	return !o.genesis.hasValidator(a) && o.validator(a).Bonded == 0 // else it is a successor with stake of its own
 }
 
 const (
@@ -205,6 +210,8 @@ func (r *Reconciler) diagnosePods(ctx context.Context, o *observation, d *decisi
 		case !o.net.Spec.Paused && (d.templateChanging || o.outdated(v, &d.templates)): // it is replaced next
 			return true
 		case d.rollout.Waits != "" && slices.Contains(d.rollout.Failed, v.ordinal), failed != nil && v.revision == failed.Revision:
+			return true
+		case o.shared() && v.node != nil && v.node.Reason == reasonAwaitingValidators && o.chain != nil: // NoQuorum: other owners are away
 			return true
 		}
 		return slices.ContainsFunc(*found, func(one policy.Problem) bool {

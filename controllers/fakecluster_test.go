@@ -81,6 +81,7 @@ type fakeCluster struct {
 	lagging  bool              // nodes still hear of validators that are gone
 	ledger   *fakeLedger       // of the chain; nil before the first request
 	known    []chain.Address   // of all nodes that there were
+	others   []*otherNode      // of other owners
 	specs    map[string]string // what the spec of the StatefulSet was, for its generation
 
 	// History, for properties that hold over all time.
@@ -429,7 +430,7 @@ func (w *fakeCluster) Node(_ context.Context, host string) (chainclient.Node, er
 	}
 	n := chainclient.Node{Version: "v1", State: policy.StateAwaitingGenesis, Ordinal: uint64(ordinal), Address: d.account.Public()}
 	if !w.released[ordinal] {
-		n.Protocol = &api.Protocol{Known: chain.HeaderVersion}
+		n.Protocol, n.ListenPort = &api.Protocol{Known: chain.HeaderVersion}, desired.PeerPort
 	}
 	if d.genesis != nil {
 		if n.Protocol != nil {
@@ -467,6 +468,9 @@ func (w *fakeCluster) height() uint64 {
 
 func (w *fakeCluster) online(genesis chain.Hash) map[chain.Address]bool {
 	online := map[chain.Address]bool{}
+	for _, o := range w.others {
+		online[o.account.Public()] = !o.away
+	}
 	for _, d := range w.disks {
 		if w.lagging {
 			online[d.account.Public()] = true
@@ -502,6 +506,7 @@ func (w *fakeCluster) Validators(_ context.Context, host string) (chainclient.Va
 	for i := range v.Validators {
 		v.Validators[i].Online = online[v.Validators[i].Address]
 	}
+	v.Owners = w.owners(v.Validators)
 	return v, nil
 }
 

@@ -23,6 +23,7 @@ import (
 	"github.com/posnet/posnet/controllers/parallel"
 	"github.com/posnet/posnet/controllers/policy"
 	"github.com/posnet/posnet/node/chain"
+	"github.com/posnet/posnet/node/invitation"
 	"github.com/posnet/posnet/node/keys"
 )
 
@@ -36,6 +37,12 @@ type observation struct {
 	refusal   refusal                         // of pods of that set
 	genesis   *storedGenesis                  // nil: none stored
 	chain     *chainView                      // nil: no node with a chain answers
+	peering   map[int32]*corev1.Service       // by ordinal
+
+	invitation         *invitation.Invitation // for this chain; nil: none
+	invitationProblems problems               // with the ConfigMap that spec.join names
+	foreignGenesis     bool                   // without spec.join, the genesis is that of another network
+	treasury           chain.Address          // the account that bonds the declared stake; zero: not known
 
 	// On a chain of version 2 of the protocol.
 	params      *chain.Params
@@ -131,16 +138,21 @@ func (o *observation) recorded(ordinal int32) v1alpha1.ValidatorStatus {
 	return v1alpha1.ValidatorStatus{}
 }
 
-// observe reads everything that decisions need: from caches, except the genesis.
+// observe reads everything that decisions need: from caches, except the genesis and the invitation.
 // With an error it returns what it has read before.
 func (r *Reconciler) observe(ctx context.Context, n *v1alpha1.PoSNetwork) (*observation, error) {
 	o := &observation{net: n}
-	for _, step := range []func(context.Context, *observation) error{r.observeSet, r.observePulls, r.observeRefusal, r.observeClaims, r.observeGenesis} {
+	for _, step := range []func(context.Context, *observation) error{
+		r.observeSet, r.observePulls, r.observeRefusal, r.observeClaims, r.observePeering, r.observeGenesis,
+	} {
 		if err := step(ctx, o); err != nil {
 			return o, err
 		}
 	}
 	r.queryNodes(ctx, o)
+	if err := r.observeInvitation(ctx, o); err != nil {
+		return o, err
+	}
 	r.queryChain(ctx, o)
 	return o, r.queryTreasury(ctx, o)
 }
@@ -313,7 +325,7 @@ func (r *Reconciler) queryNodes(ctx context.Context, o *observation) {
 func (r *Reconciler) queryChain(ctx context.Context, o *observation) {
 	var best []*podView
 	for _, v := range o.pods {
-		if v.node != nil && v.node.GenesisHash != "" && v.node.State != policy.StateStopped {
+		if v.node != nil && v.node.GenesisHash != "" && v.node.State != policy.StateStopped && !o.stillJoins(v) {
 			best = append(best, v)
 		}
 	}
@@ -333,7 +345,7 @@ func (r *Reconciler) queryChain(ctx context.Context, o *observation) {
 	o.chain = r.recentChain(o.net)
 }
 
-// treasury is the account that has bonded the declared stake.
+// treasury is the account that has bonded the declared stake in a genesis from a ceremony.
 func (g *storedGenesis) treasury() (a chain.Address, ok bool) {
 	if g == nil || len(g.Bonds) == 0 {
 		return a, false
@@ -341,22 +353,39 @@ func (g *storedGenesis) treasury() (a chain.Address, ok bool) {
 	return g.Bonds[0].Staker, true
 }
 
-// queryTreasury reads the account of the treasury, on chains where stake can be unbonded.
-func (r *Reconciler) queryTreasury(ctx context.Context, o *observation) error {
-	a, ok := o.genesis.treasury()
-	if !ok || o.chain == nil || o.chainProtocol() < 2 {
+func (g *storedGenesis) hasValidator(a chain.Address) bool {
+	return slices.ContainsFunc(g.Validators, func(v chain.GenesisValidator) bool { return v.Address == a })
+}
+
+// readTreasuryKey reads the key of the treasury. That of a network that joins is whichever its Secret holds.
+func (r *Reconciler) readTreasuryKey(ctx context.Context, o *observation) error {
+	joins := o.net.Spec.Join != nil
+	if !joins && !o.enforcesStake() {
 		return nil
 	}
-	if o.enforcesStake() {
-		stored, err := r.secretNamed(ctx, o.net, desired.TreasuryName(o.net.Name))
-		if err != nil {
-			return err
+	stored, err := r.secretNamed(ctx, o.net, desired.TreasuryName(o.net.Name))
+	if err != nil || stored == nil {
+		return err
+	}
+	// checkAccounts reports an invalid key, or another.
+	if key, err := keys.ParsePrivatePEM(stored.Data[desired.AccountKey]); err == nil && (joins || chain.Address(key.Public()) == o.treasury) {
+		if o.treasury = key.Public(); o.enforcesStake() {
+			o.treasuryKey = &key
 		}
-		if stored != nil { // checkAccounts reports another key
-			if key, err := keys.ParsePrivatePEM(stored.Data[desired.AccountKey]); err == nil && chain.Address(key.Public()) == a {
-				o.treasuryKey = &key
-			}
-		}
+	}
+	return nil
+}
+
+// queryTreasury reads the account of the treasury, on chains where stake can be unbonded.
+func (r *Reconciler) queryTreasury(ctx context.Context, o *observation) error {
+	if o.net.Spec.Join == nil {
+		o.treasury, _ = o.genesis.treasury()
+	}
+	if o.genesis == nil || o.chain == nil || o.chainProtocol() < 2 {
+		return nil
+	}
+	if err := r.readTreasuryKey(ctx, o); err != nil || o.treasury.IsZero() {
+		return err
 	}
 	if name := o.net.Spec.API.TokenSecret; name != "" { // if it is missing, events of the pods report that
 		tokens := &corev1.Secret{}
@@ -370,7 +399,7 @@ func (r *Reconciler) queryTreasury(ctx context.Context, o *observation) error {
 		return nil
 	}
 	params, paramsErr := r.Nodes.Params(ctx, o.chain.host)
-	account, accountErr := r.Nodes.Account(ctx, o.chain.host, o.apiToken, a)
+	account, accountErr := r.Nodes.Account(ctx, o.chain.host, o.apiToken, o.treasury)
 	if paramsErr == nil && accountErr == nil {
 		o.params, o.account = params, account
 		r.queryUnlisted(ctx, o)

@@ -30,6 +30,9 @@ func (p *pass) decide(ctx context.Context) (err error) {
 
 func (p *pass) trust(ctx context.Context) error {
 	p.d.TrustedBlock = p.r.chooseTrustedBlock(ctx, p.o, p.d.genesisHash(p.o), p.d.scale.Replicas, p.found)
+	if invited := p.o.invitedBlock(); invited.Height > p.d.TrustedBlock.Height {
+		p.d.TrustedBlock = invited
+	}
 	return nil
 }
 
@@ -41,9 +44,13 @@ func (p *pass) workload(ctx context.Context) (err error) {
 	return err
 }
 
-func (p *pass) genesis(ctx context.Context) error {
-	made, waits, err := p.r.ensureGenesis(ctx, p.o, p.d.genesis, p.secret, p.found)
-	p.d.ceremonyWaits = waits
+func (p *pass) genesis(ctx context.Context) (err error) {
+	var made *storedGenesis
+	if p.o.net.Spec.Join != nil {
+		made, p.d.ceremonyWaits, err = p.joinGenesis(ctx)
+	} else {
+		made, p.d.ceremonyWaits, err = p.r.ensureGenesis(ctx, p.o, p.d.genesis, p.secret, p.found)
+	}
 	if made != nil {
 		next := *p.o
 		next.genesis = made

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"regexp"
 	"slices"
+	"strings"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
@@ -13,6 +14,7 @@ import (
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/controllers/chainclient"
 	"github.com/posnet/posnet/controllers/policy"
+	"github.com/posnet/posnet/node/invitation"
 )
 
 // podView is a validator pod and the answers of its node.
@@ -87,7 +89,15 @@ func (v *podView) stoppedVoting() bool {
 
 // joinsBySnapshot reports whether the node needs the state of others to continue, or is downloading it.
 func (v *podView) joinsBySnapshot() bool {
-	return v.node != nil && (v.node.Reason == reasonHistoryMissing || v.node.Reason == reasonJoiningBySnapshot)
+	return v.node != nil && (v.node.Reason == reasonHistoryMissing || v.node.Reason == reasonJoiningBySnapshot || v.node.Reason == invitation.ReasonTooOld)
+}
+
+// joinTrouble is what keeps the node from downloading a snapshot, such as a peer that does not answer; empty: nothing.
+func (v *podView) joinTrouble() (trouble string) {
+	if v.node != nil && v.node.Reason == reasonJoiningBySnapshot {
+		_, trouble, _ = strings.Cut(v.node.Message, "; ") // after the progress
+	}
+	return trouble
 }
 
 func (v *podView) readyFor(now time.Time) time.Duration {
@@ -116,7 +126,9 @@ func (v *podView) message() string {
 	case reasonHistoryMissing:
 		return "it needs blocks that the other nodes have removed"
 	case reasonJoiningBySnapshot:
-		return "it downloads a snapshot from the other nodes"
+		return cmp.Or(v.joinTrouble(), "it downloads a snapshot from the other nodes")
+	case invitation.ReasonTooOld:
+		return "the other nodes have removed its trusted block"
 	}
 	return v.node.Message
 }

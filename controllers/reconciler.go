@@ -144,6 +144,7 @@ func (r *Reconciler) Reconcile(ctx context.Context, request reconcile.Request) (
 		{"touch", upkeep, p.syncPodMetadata},
 		{"replace", upkeep, p.replacePods},
 		{"nudge", upkeep, p.retriggerStatefulSet},
+		{"peering", upkeep, p.syncPeering},
 		{"diagnose", last, p.diagnose},
 	} {
 		changes := s.kind == writes || s.kind == upkeep
@@ -232,6 +233,9 @@ func (r *Reconciler) requeueAfter(o *observation, replicas int32, next *v1alpha1
 		look = min(time.Second, rest)
 	case waiting && unready < 10*time.Minute:
 		look = min(2*time.Second, rest)
+	}
+	if o.net.Spec.Join != nil {
+		look = min(look, invitationInterval)
 	}
 	if due := r.memoryOf(o.net).dueSince; o.chain != nil && !o.chain.halted && !due.IsZero() { // it may count as halted soon
 		look = min(look, max(time.Second, due.Add(haltedAfter).Sub(r.Now())))

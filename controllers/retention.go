@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"slices"
 
+	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/equality"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -47,6 +48,9 @@ func (p *pass) ensureRetention(ctx context.Context) error {
 				m.OwnerReferences = append(m.OwnerReferences, desired.OwnerReference(p.o.net))
 			}
 			desired.DisablePruning(m)
+			if _, isGenesis := object.(*corev1.ConfigMap); isGenesis && p.o.invitation != nil && p.d.genesis.Reason != v1alpha1.ReasonGenesisConflict {
+				recordInvitation(p.o.invitation, m)
+			}
 		})
 		if err != nil {
 			return err
@@ -152,6 +156,7 @@ func (r *Reconciler) syncClaims(ctx context.Context, o *observation) error {
 // syncPodMetadata adds spec.metadata to the pods, and annotates those that have something new to read: the kubelet
 // refreshes volumes about once a minute, and at once when the pod changes.
 func (p *pass) syncPodMetadata(ctx context.Context) error {
+	peering := desired.PeeringHash(p.d.input(p.o, p.r.Config))
 	for _, v := range p.o.pods {
 		if !v.pod.DeletionTimestamp.IsZero() {
 			continue
@@ -165,6 +170,9 @@ func (p *pass) syncPodMetadata(ctx context.Context) error {
 		}
 		if p.d.Upgrade != "" {
 			metav1.SetMetaDataAnnotation(&next.ObjectMeta, desired.UpgradeAnnotation, p.d.Upgrade)
+		}
+		if peering != next.Annotations[desired.PeeringAnnotation] {
+			metav1.SetMetaDataAnnotation(&next.ObjectMeta, desired.PeeringAnnotation, peering)
 		}
 		desired.InheritMetadata(p.o.net, &next.ObjectMeta)
 		if equality.Semantic.DeepEqual(v.pod.ObjectMeta, next.ObjectMeta) {

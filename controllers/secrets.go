@@ -63,7 +63,7 @@ func accountAddress(s *corev1.Secret) (chain.Address, error) {
 	return chain.Address(key.Public()), nil
 }
 
-// ensureAccount creates the key of the treasury or the faucet, once, during the ceremony: later, a new key would own nothing.
+// ensureAccount creates the key of the treasury or the faucet, once, before the genesis: later, a new key would own nothing.
 func (r *Reconciler) ensureAccount(ctx context.Context, n *v1alpha1.PoSNetwork, name string) (chain.Address, error) {
 	stored, err := r.secretNamed(ctx, n, name)
 	if err != nil {
@@ -88,7 +88,7 @@ func (r *Reconciler) ensureAccount(ctx context.Context, n *v1alpha1.PoSNetwork, 
 
 // checkAccounts reports a lost or wrong key. It never creates one.
 func (p *pass) checkAccounts(ctx context.Context) error {
-	if !p.d.genesis.Exists() && p.o.genesis == nil {
+	if !p.d.genesis.Exists() && p.o.genesis == nil || p.o.foreignGenesis {
 		return nil
 	}
 	treasury := desired.TreasuryName(p.o.net.Name)
@@ -104,7 +104,7 @@ func (p *pass) checkAccounts(ctx context.Context) error {
 		address, err := accountAddress(stored)
 		if err != nil {
 			p.found.add(v1alpha1.ReasonTreasuryMismatch, "%v; restore the Secret from a backup", err)
-		} else if a, ok := p.o.genesis.treasury(); ok && a != address || !inGenesis(p.o.genesis.Genesis, address) {
+		} else if a, ok := p.o.genesis.treasury(); p.o.net.Spec.Join == nil && (ok && a != address || !inGenesis(p.o.genesis.Genesis, address)) {
 			p.found.add(v1alpha1.ReasonTreasuryMismatch,
 				"Secret %s holds the key of %s, which is not the treasury of the genesis; restore the right one from a backup", treasury, address)
 		}

@@ -22,7 +22,7 @@ import (
 const (
 	// stakeWithin is how long a transaction of the operator is valid, in milliseconds.
 	stakeWithin = 5 * 60 * 1000
-	// feesForPod is how many of the least fee a new pod's account gets. It needs one.
+	// feesForPod is how many of the least fee a pod's account gets. It needs one to register, and one for each vote on a decision.
 	feesForPod = 10
 	// stakeFee is how many times the least fee the treasury pays, so that others do not keep it out of a full pool.
 	stakeFee = 10
@@ -43,11 +43,14 @@ type stakePlan struct {
 	account              *chainclient.Account // of the treasury; nil: not known, or the declared stake is refused
 	bonds                []policy.Bond
 	newValidators        []chain.Address // pods with declared stake that are not registered
+	voters               []chain.Address // those that are registered, on a shared chain
+	later                uint64          // what pods that are not registered will cost, apart from the fees for newValidators
 	others, othersOnline uint64          // stake of the members without one of these bonds
 }
 
 // decideStake lists the current and the declared stake of the treasury with each validator. Stake with validators that are no pods, such
 // as one that lost its volume, is unbonded once every declared validator has joined: until then one may be a pod of unknown address.
+// Stake with validators of other owners stays.
 func (o *observation) decideStake(replicas int32, found *problems) (stakePlan, error) {
 	plan := stakePlan{account: o.account}
 	if o.account == nil {
@@ -60,13 +63,6 @@ func (o *observation) decideStake(replicas int32, found *problems) (stakePlan, e
 	}
 	externalStake, counted, complete := maps.Clone(o.account.Bonds), map[chain.Address]bool{}, true
 	for ordinal := range last {
-		a, ok := o.address(ordinal)
-		if !ok {
-			complete = false
-			continue
-		}
-		delete(externalStake, a)
-		counted[a] = true
 		stake := uint64(0)
 		if ordinal < wanted {
 			var err error
@@ -78,21 +74,26 @@ func (o *observation) decideStake(replicas int32, found *problems) (stakePlan, e
 				return stakePlan{}, nil
 			}
 		}
+		a, known := o.address(ordinal)
+		delete(externalStake, a)
+		counted[a] = true
 		v := o.validator(a)
-		if v.Address != a { // not registered
-			if _, answers := o.answeredAddress(ordinal); answers && stake > 0 {
-				plan.newValidators = append(plan.newValidators, a)
-			}
-			complete = complete && stake == 0
+		if !known || v.Address != a { // not registered
+			plan.expect(o, ordinal, stake)
+			complete = complete && known && stake == 0
 			continue
+		}
+		if stake > 0 && o.shared() {
+			plan.voters = append(plan.voters, a)
 		}
 		complete = complete && (stake == 0 || v.Stake > 0)
 		plan.bonds = append(plan.bonds, bondOf(fmt.Sprintf("validator %d", ordinal), &v, o.account.Bonds[a], policy.Declared(stake, v.Bonded, v.Shares)))
 	}
+	foreign := o.foreignValidators()
 	for _, v := range o.chain.validators.Validators { // in the order of their addresses
 		switch has := externalStake[v.Address]; {
 		case counted[v.Address]:
-		case has > 0 && complete:
+		case has > 0 && complete && !foreign[v.Address]:
 			plan.bonds = append(plan.bonds, bondOf("validator "+v.Address.String(), &v, has, 0))
 		case v.Stake > 0:
 			plan.others += v.Bonded
@@ -102,6 +103,19 @@ func (o *observation) decideStake(replicas int32, found *problems) (stakePlan, e
 		}
 	}
 	return plan, nil
+}
+
+// expect adds a pod that has not registered yet.
+func (plan *stakePlan) expect(o *observation, ordinal int32, stake uint64) {
+	if stake == 0 {
+		return
+	}
+	plan.later += stake + stakeFee*o.params.MinFee
+	if a, answers := o.answeredAddress(ordinal); answers {
+		plan.newValidators = append(plan.newValidators, a)
+	} else {
+		plan.later += (feesForPod + stakeFee) * o.params.MinFee
+	}
 }
 
 func bondOf(name string, v *chainclient.Validator, has, wanted uint64) policy.Bond {
@@ -116,14 +130,14 @@ func (r *Reconciler) syncStake(ctx context.Context, o *observation, plan stakePl
 	if plan.account == nil || o.treasuryKey == nil || o.chain.halted {
 		return "", scale
 	}
-	var txs []chain.Tx
-	budget, missing := &policy.TreasuryBudget{Balance: o.account.Balance, Fee: stakeFee * o.params.MinFee}, uint64(0)
-	if !o.account.Waiting {
-		txs, missing = r.fundNewValidators(ctx, o, plan.newValidators, budget)
-	}
+	budget := &policy.TreasuryBudget{Balance: o.account.Balance, Fee: stakeFee * o.params.MinFee}
+	txs, missing := r.fundValidators(ctx, o, plan.newValidators, budget)
 	d := policy.Stakes(plan.bonds, plan.others, plan.othersOnline, o.params.Staking.MinStake, budget)
 	if d.Waits != "" && scale.Reason == v1alpha1.ReasonLeavingSet {
 		scale.Reason, scale.Message = v1alpha1.ReasonScaleDownRefused, d.Waits
+	}
+	if missing += d.Missing + plan.later; missing > budget.Balance {
+		found.add(v1alpha1.ReasonTreasuryEmpty, "the treasury %s has %s POS left and needs %s for the declared stake: send it some, or declare less", o.treasury, pos(budget.Balance), pos(missing))
 	}
 	if o.account.Waiting {
 		return d.Waits, scale // the next transaction depends on the last one
@@ -131,9 +145,9 @@ func (r *Reconciler) syncStake(ctx context.Context, o *observation, plan stakePl
 	for _, b := range d.Change {
 		txs = append(txs, chain.Tx{Kind: chain.TxAdjust, To: b.Validator, Amount: b.Wanted - min(b.Has, b.Wanted), Payload: chain.TargetPayload(b.Wanted)})
 	}
-	if missing += d.Missing; missing > 0 {
-		a, _ := o.genesis.treasury()
-		found.add(v1alpha1.ReasonTreasuryEmpty, "the treasury %s has %s POS left and needs %s for the declared stake: send it some, or declare less", a, pos(budget.Balance), pos(missing))
+	if missing == 0 { // with what is left: a treasury that was shared out is no problem
+		fees, _ := r.fundValidators(ctx, o, plan.voters, budget)
+		txs = append(txs, fees...)
 	}
 	sent, err := r.submit(ctx, o, txs)
 	if sent > 0 {
@@ -145,8 +159,8 @@ func (r *Reconciler) syncStake(ctx context.Context, o *observation, plan stakePl
 	return d.Waits, scale
 }
 
-// fundNewValidators creates transactions that give pods the fee with which they register. missing is the cost of those beyond the budget.
-func (r *Reconciler) fundNewValidators(ctx context.Context, o *observation, list []chain.Address, budget *policy.TreasuryBudget) (txs []chain.Tx, missing uint64) {
+// fundValidators creates transactions that give fees to pods that have none. missing is the cost of those beyond the budget.
+func (r *Reconciler) fundValidators(ctx context.Context, o *observation, list []chain.Address, budget *policy.TreasuryBudget) (txs []chain.Tx, missing uint64) {
 	least := o.params.MinFee
 	for _, a := range list {
 		has, err := r.Nodes.Account(ctx, o.chain.host, o.apiToken, a)
@@ -167,7 +181,7 @@ func (r *Reconciler) fundNewValidators(ctx context.Context, o *observation, list
 func (r *Reconciler) submit(ctx context.Context, o *observation, txs []chain.Tx) (sent int, err error) {
 	until := max(o.account.Time, uint64(r.Now().UnixMilli())) + stakeWithin
 	for i, tx := range txs {
-		tx.From, _ = o.genesis.treasury()
+		tx.From = o.treasury
 		tx.Nonce, tx.Fee, tx.ValidUntil = o.account.Nonce+1+uint64(i), stakeFee*o.params.MinFee, until
 		raw := chain.Encode(&chain.SignedTx{Tx: tx, Signature: o.treasuryKey.Sign(chain.TxMessage(o.genesis.Hash(), &tx))})
 		if err := r.Nodes.Submit(ctx, o.chain.host, o.apiToken, raw); err != nil {
@@ -183,6 +197,8 @@ func (d *decision) stakeDiffers(o *observation) string {
 	for _, b := range d.stake.bonds {
 		if b.Differs() {
 			differ = append(differ, fmt.Sprintf("%s has %s POS of the treasury, and %s are declared", b.Name, pos(b.Has), pos(b.Wanted)))
+		} else if v := o.validator(b.Validator); b.Wanted == 0 && v.Stake > v.Bonded && o.shared() { // an owner that leaves deletes its pods next
+			differ = append(differ, b.Name+" still counts for a few blocks")
 		}
 	}
 	if n := len(d.stake.newValidators); n > 0 {

@@ -64,9 +64,13 @@ func (r *Reconciler) status(o *observation, d *decision, found problems) *v1alph
 	n := o.net
 	next := n.Status.DeepCopy()
 	next.ObservedGeneration = n.Generation
-	next.ChainID = desired.ChainID(n)
 	if o.genesis != nil {
 		next.ChainID = o.genesis.ChainID
+	} else if n.Spec.Join == nil {
+		next.ChainID = desired.ChainID(n)
+	}
+	if o.invitation != nil {
+		next.Fingerprint = o.invitation.Fingerprint()
 	}
 	next.GenesisHash = cmp.Or(next.GenesisHash, d.genesisHash(o))
 	// What was not decided stays.
@@ -107,10 +111,14 @@ func fillChain(o *observation, d *decision, next *v1alpha1.PoSNetworkStatus, now
 		if next.TotalStake != "" {
 			next.OnlineStake, next.OnlineShare = "0", "0%"
 		}
+		for i := range next.Owners {
+			next.Owners[i].Online = 0
+		}
 		return
 	}
 	total, online := o.chain.validators.TotalStake, policy.VotingStake(o.online())
 	next.TotalStake, next.OnlineStake = pos(total), pos(online)
+	next.Owners = o.chain.ownerStatus()
 	next.OnlineShare = fmt.Sprintf("%d%%", percent(online, total, 1))
 	if h := int64(o.chain.status.Height); h >= next.Height {
 		next.Height, next.HeightTime = h, new(metav1.NewTime(now.Truncate(time.Second)))
@@ -153,9 +161,7 @@ func fillValidators(o *observation, d *decision, next *v1alpha1.PoSNetworkStatus
 			s.LostAddress = a.String()
 		}
 		if int(v.ordinal) < len(stake.Pods) && d.genesisHash(o) != "" {
-			own := stake.Pods[v.ordinal]
-			hundredths := percent(own, stake.Total, 100)
-			s.Stake, s.Share = pos(own), fmt.Sprintf("%d.%02d%%", hundredths/100, hundredths%100)
+			s.Stake, s.Share = pos(stake.Pods[v.ordinal]), share(stake.Pods[v.ordinal], stake.Total)
 		}
 		if v.node != nil {
 			s.Version = v.node.Version
@@ -169,6 +175,12 @@ func fillValidators(o *observation, d *decision, next *v1alpha1.PoSNetworkStatus
 // percent is part of whole in 1/scale percent, rounded down; 0 if whole is 0.
 func percent(part, whole, scale uint64) uint64 {
 	return chain.MulDiv(min(part, whole), 100*scale, max(whole, 1))
+}
+
+// share is part of whole in percent, with two decimals.
+func share(part, whole uint64) string {
+	hundredths := percent(part, whole, 100)
+	return fmt.Sprintf("%d.%02d%%", hundredths/100, hundredths%100)
 }
 
 func pos(units uint64) v1alpha1.POS { return v1alpha1.POS(chain.FormatPOS(units)) }
@@ -197,6 +209,9 @@ func (d *decision) facts(o *observation, found problems) policy.Facts {
 		})
 	}
 	f.Stopped = d.stopped
+	if f.Joins = o.net.Spec.Join != nil; f.Joins {
+		f.Waiting = d.invitationWaits(o)
+	}
 	if o.chain == nil {
 		return f
 	}

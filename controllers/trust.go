@@ -5,11 +5,14 @@ import (
 	"maps"
 	"time"
 
+	corev1 "k8s.io/api/core/v1"
+
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/controllers/desired"
 	"github.com/posnet/posnet/controllers/parallel"
 	"github.com/posnet/posnet/controllers/policy"
 	"github.com/posnet/posnet/node/chain"
+	"github.com/posnet/posnet/node/invitation"
 )
 
 const (
@@ -108,21 +111,29 @@ func (o *observation) witnesses(genesisHash string) (facts policy.TrustFacts) {
 	return facts
 }
 
-// diagnoseJoins reports nodes that need blocks which no other node has, and do not join.
-func (r *Reconciler) diagnoseJoins(o *observation, offered bool, found *problems) {
-	now := r.Now()
+// diagnoseJoins reports nodes that need blocks which no other node has, and do not join. offered is the trusted block that they can read.
+func (r *Reconciler) diagnoseJoins(o *observation, offered desired.TrustedBlock, found *problems) {
+	now, invited, tooOld := r.Now(), o.net.Spec.Join != nil && offered == o.invitedBlock(), uint64(0)
 	for _, v := range o.pods {
-		if o.net.Spec.Paused || v.node == nil || v.node.Reason != reasonHistoryMissing {
+		if o.net.Spec.Paused || !v.joinsBySnapshot() {
 			continue
 		}
 		since := r.memoryOf(o.net).joining[v.ordinal]
-		if since.IsZero() || now.Sub(since) < joinTimeout {
-			continue
+		switch {
+		case invited && v.node.Reason == invitation.ReasonTooOld:
+			tooOld = offered.Height
+		case invited && v.joinTrouble() != "" && now.Sub(v.podCondition(corev1.PodReady).LastTransitionTime.Time) >= joinTimeout:
+			found.add(v1alpha1.ReasonNodeTrouble, "validator %d cannot join: %s; check the peers of the invitation", v.ordinal, v.joinTrouble())
+		case v.node.Reason != reasonHistoryMissing || since.IsZero() || now.Sub(since) < joinTimeout:
+		case invited && offered.Height <= v.node.Height:
+			tooOld = v.node.Height + 1
+		case offered.Height == 0:
+			found.add(v1alpha1.ReasonNodeTrouble, "validator %d: %s: %s, and too few of the others answer to name a block from which it can join", v.ordinal, reasonHistoryMissing, v.message())
+		default:
+			found.add(v1alpha1.ReasonNodeTrouble, "validator %d: %s: %s, and its version does not take up the trusted block that it is offered", v.ordinal, reasonHistoryMissing, v.message())
 		}
-		why := "its version does not take up the trusted block that it is offered"
-		if !offered {
-			why = "too few of the others answer to name a block from which it can join"
-		}
-		found.add(v1alpha1.ReasonNodeTrouble, "validator %d: %s: %s, and %s", v.ordinal, reasonHistoryMissing, v.message(), why)
+	}
+	if tooOld > 0 {
+		found.add(v1alpha1.ReasonInvitationTooOld, "no peer has block %d any more: ask for a new invitation", tooOld)
 	}
 }

@@ -52,7 +52,10 @@ func (r *Reconciler) applyWorkload(ctx context.Context, o *observation, d *decis
 			}
 		}
 	}
-	return t, changes, nil
+	if o.net.Spec.Join != nil && o.genesis != nil {
+		err = r.remove(ctx, o.net, &corev1.ConfigMap{ObjectMeta: metav1.ObjectMeta{Name: desired.IdentityName(o.net.Name)}})
+	}
+	return t, changes, err
 }
 
 // apply writes o by server-side apply if the object in the cluster differs. An object of another owner is not changed.

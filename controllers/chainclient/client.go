@@ -28,6 +28,9 @@ const (
 	maxGenesis    = chain.MaxGenesisBytes
 )
 
+// maxOwners limits the size of a status.
+const maxOwners = 64
+
 // Client asks nodes. It is safe for concurrent use.
 type Client struct {
 	http *http.Client
@@ -140,7 +143,8 @@ type Validator struct {
 type Validators struct {
 	TotalStake uint64
 	Validators []Validator
-	Full       bool // the list has no room for more, which may be registered too
+	Full       bool        // the list has no room for more, which may be registered too
+	Owners     []api.Owner // the largest, at most maxOwners; none if no validator claims one
 }
 
 // Validators asks a node for the registered validators. It refuses stakes that could overflow when they are added up.
@@ -156,6 +160,10 @@ func (c *Client) Validators(ctx context.Context, host string) (Validators, error
 			return Validators{}, fmt.Errorf("read /validators of %s: stakes sum to more than the largest supply", host)
 		}
 		v.Validators = append(v.Validators, *validatorOf(&one))
+	}
+	for _, one := range all.Owners[:min(len(all.Owners), maxOwners)] {
+		one.Name = clip(one.Name, 32)
+		v.Owners = append(v.Owners, one)
 	}
 	return v, nil
 }

@@ -174,12 +174,16 @@ const (
 	KeepBlocksKey = "keep-blocks"
 	// ArchivesKey is how many pods, from ordinal 0 on, keep all blocks. Omitted if none does.
 	ArchivesKey = "archives"
-	// TrustedBlockKey is a final block for nodes that join by snapshot. Omitted while none does.
+	// TrustedBlockKey is a final block for nodes that join by snapshot. Omitted while none does, unless an invitation has one.
 	TrustedBlockKey = "trusted-block"
 	// RegisterKey has nodes register their validators by themselves. Omitted where the operator stakes to none.
 	RegisterKey = "register"
 	// UpgradeKey is a version of the protocol and the height from which nodes want it. Omitted where none is to come.
 	UpgradeKey = "upgrade"
+	// PeersKey and AnnounceKey have the lines of the same fields of [Input], and OwnerKey is spec.owner. Each is omitted if it is empty.
+	PeersKey    = "peers"
+	AnnounceKey = "announce"
+	OwnerKey    = "owner"
 )
 
 // LiveConfig is the ConfigMap with the settings that change while nodes run.
@@ -191,6 +195,9 @@ func LiveConfig(in Input) *corev1.ConfigMap {
 		KeepBlocksKey: decimal(KeepBlocks(n, in.Prunes)),
 		ArchivesKey:   decimal(int64(n.Spec.Storage.Archives)),
 		UpgradeKey:    in.Upgrade,
+		PeersKey:      strings.Join(in.Peers, "\n"),
+		AnnounceKey:   strings.Join(in.Announce, "\n"),
+		OwnerKey:      n.Spec.Owner,
 	}
 	if in.TrustedBlock != (TrustedBlock{}) {
 		data[TrustedBlockKey] = in.TrustedBlock.String()
@@ -200,6 +207,19 @@ func LiveConfig(in Input) *corev1.ConfigMap {
 	}
 	maps.DeleteFunc(data, func(_, value string) bool { return value == "" })
 	return configMap(ownedMeta(n, LiveName(n.Name)), data)
+}
+
+// PeeringHash changes with the live settings that nodes need to work with other owners; empty: there are none.
+func PeeringHash(in Input) string {
+	if len(in.Peers)+len(in.Announce) == 0 && in.Network.Spec.Owner == "" {
+		return ""
+	}
+	return chain.Sum(fmt.Append(nil, in.Peers, in.Announce, in.Network.Spec.Owner, in.Register)).Short()
+}
+
+// IdentityConfigMap holds the identity file under a key.
+func IdentityConfigMap(n *v1alpha1.PoSNetwork, key string, file []byte) *corev1.ConfigMap {
+	return configMap(ownedMeta(n, IdentityName(n.Name)), map[string]string{key: string(file)})
 }
 
 // decimal is empty for 0.

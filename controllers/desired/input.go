@@ -43,6 +43,8 @@ type Input struct {
 	Upgrade string
 	// TrustedBlock is a final block, for nodes that join by snapshot; zero while none does.
 	TrustedBlock TrustedBlock
+	// Peers are those of the invitation, and Announce the addresses of pods as "ORDINAL HOST:PORT".
+	Peers, Announce []string
 }
 
 // Objects are all objects that the operator applies, in order: what pods need comes before the pods.

@@ -28,6 +28,11 @@ const (
 	UpgradeAnnotation = v1alpha1.Group + "/upgrade"
 	// TrustedBlockAnnotation on a pod that joins by snapshot is the trusted block for it. It triggers a refresh of the volumes.
 	TrustedBlockAnnotation = v1alpha1.Group + "/trusted-block"
+	// FingerprintAnnotation, PeersAnnotation and TrustedBlockAnnotation on the genesis ConfigMap are those of the last invitation.
+	FingerprintAnnotation = v1alpha1.Group + "/fingerprint"
+	PeersAnnotation       = v1alpha1.Group + "/peers"
+	// PeeringAnnotation on a pod is the value of PeeringHash. It triggers a refresh of the volumes.
+	PeeringAnnotation = v1alpha1.Group + "/peering"
 	// NetworkUIDAnnotation is the UID of the PoSNetwork that made a genesis, treasury, faucet or volume claim.
 	NetworkUIDAnnotation = v1alpha1.Group + "/network-uid"
 	// AddressAnnotation on a Secret or a volume claim is the account address of the key that it holds.
@@ -58,6 +63,17 @@ func PeerServiceName(name string) string { return name + "-p2p" }
 
 // BootstrapServiceName is the Service through which a starting node reaches any node of the network.
 func BootstrapServiceName(name string) string { return name + "-peers" }
+
+// PeeringName is the Service through which other owners reach a pod.
+func PeeringName(name string, ordinal int32) string { return PodName(name+"-peer", ordinal) }
+
+// PeeringOrdinal is the reverse of PeeringName; ok is false for any other name.
+func PeeringOrdinal(name, service string) (ordinal int32, ok bool) {
+	return Ordinal(name+"-peer", service)
+}
+
+// IdentityName is the ConfigMap with the identities of a network that waits for its invitation.
+func IdentityName(name string) string { return name + "-identity" }
 
 // APIServiceName is the Service of the HTTP API.
 func APIServiceName(name string) string { return name + "-api" }

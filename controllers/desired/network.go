@@ -3,7 +3,10 @@ package desired
 import (
 	"cmp"
 	"maps"
+	"strconv"
+	"strings"
 
+	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
 	networkingv1 "k8s.io/api/networking/v1"
 	policyv1 "k8s.io/api/policy/v1"
@@ -44,6 +47,26 @@ func apiService(n *v1alpha1.PoSNetwork) *corev1.Service {
 	})
 	maps.Copy(s.Annotations, n.Spec.Service.Annotations)
 	return s
+}
+
+// PeeringService leads other owners to one pod, ready or not: it may need them to become ready. It has no UDP port, because some load
+// balancers cannot share a port between two protocols.
+func PeeringService(n *v1alpha1.PoSNetwork, ordinal int32) *corev1.Service {
+	s := service(n, PeeringName(n.Name, ordinal), corev1.ServiceSpec{
+		Type:                     corev1.ServiceType(n.Spec.Peering.Type),
+		PublishNotReadyAddresses: true,
+		Ports:                    []corev1.ServicePort{port("p2p", corev1.ProtocolTCP, PeerPort)},
+	})
+	s.Spec.Selector[appsv1.StatefulSetPodNameLabel] = PodName(n.Name, ordinal)
+	for key, value := range n.Spec.Peering.Annotations {
+		s.Annotations[key] = WithOrdinal(value, ordinal)
+	}
+	return s
+}
+
+// WithOrdinal fills the placeholder in a value of spec.peering.
+func WithOrdinal(text string, ordinal int32) string {
+	return strings.ReplaceAll(text, "{ordinal}", strconv.Itoa(int(ordinal)))
 }
 
 func service(n *v1alpha1.PoSNetwork, name string, spec corev1.ServiceSpec) *corev1.Service {
@@ -93,12 +116,12 @@ func disruptionBudget(n *v1alpha1.PoSNetwork, maxUnavailable int32) *policyv1.Po
 	}
 }
 
-// networkPolicy limits access to the pods: the peer port is for pods of the same network, the API is open, the private port is
-// for pods that may read metrics (the operator uses the API). Egress is not limited.
+// networkPolicy limits access to the pods: the peer port is for pods of the same network (with spec.peering, over TCP for all), the API is
+// open, the private port is for pods that may read metrics (the operator uses the API). Egress is not limited.
 func networkPolicy(n *v1alpha1.PoSNetwork) *networkingv1.NetworkPolicy {
 	private := []networkingv1.NetworkPolicyPeer{{NamespaceSelector: cmp.Or(n.Spec.NetworkPolicy.MetricsFrom, &metav1.LabelSelector{})}}
 	peers := []networkingv1.NetworkPolicyPeer{{PodSelector: podSelector(n.Name)}}
-	return &networkingv1.NetworkPolicy{
+	policy := &networkingv1.NetworkPolicy{
 		TypeMeta:   metav1.TypeMeta{APIVersion: "networking.k8s.io/v1", Kind: "NetworkPolicy"},
 		ObjectMeta: ownedMeta(n, n.Name),
 		Spec: networkingv1.NetworkPolicySpec{
@@ -113,6 +136,10 @@ func networkPolicy(n *v1alpha1.PoSNetwork) *networkingv1.NetworkPolicy {
 			},
 		},
 	}
+	if open := &policy.Spec.Ingress[1]; n.Spec.Peering != nil {
+		open.Ports = append(open.Ports, allowPort(corev1.ProtocolTCP, PeerPort))
+	}
+	return policy
 }
 
 func allowPort(protocol corev1.Protocol, number int32) networkingv1.NetworkPolicyPort {

@@ -168,40 +168,66 @@ func TestClusterRefusesSpecsThatCannotWork(t *testing.T) {
 	t.Parallel()
 	c := onCluster(t)
 	for name, x := range map[string]struct{ name, spec, want string }{
-		"a name that makes names too long":  {strings.Repeat("n", 41), `{}`, "at most 40 characters"},
-		"a name no service can have":        {"1st", `{}`, "starts with a letter"},
-		"no validator":                      {"a", `{validators: {replicas: 0}}`, "set spec.stopped"},
-		"too many validators":               {"a", `{validators: {replicas: 201}}`, "less than or equal to 200"},
-		"no stake at all":                   {"a", `{validators: {stake: "0"}}`, "at least one validator needs stake"},
-		"a fraction without quotes":         {"a", `{validators: {stake: 0.5}}`, "must be of type integer,string"},
-		"a word as a resource":              {"a", `{resources: {limits: {cpu: lots}}}`, "spec.resources.limits.cpu"},
-		"an exponent with a fraction":       {"a", `{resources: {limits: {cpu: "1e1.5"}}}`, "should match"},
-		"a boolean as a resource":           {"a", `{resources: {limits: {cpu: true}}}`, "spec.resources.limits.cpu"},
-		"a list as a resource":              {"a", `{resources: {limits: {cpu: [1]}}}`, "spec.resources.limits.cpu"},
-		"an empty list as a resource":       {"a", `{resources: {limits: {cpu: []}}}`, "spec.resources.limits.cpu"},
-		"an object as a resource":           {"a", `{resources: {requests: {cpu: {max: 1}}}}`, "spec.resources.requests.cpu"},
-		"an empty object as a resource":     {"a", `{resources: {requests: {cpu: {}}}}`, "spec.resources.requests.cpu"},
-		"a negative number as stake":        {"a", `{validators: {stake: -5}}`, "at least 0"},
-		"a negative stake":                  {"a", `{validators: {stake: "-5"}}`, "should match"},
-		"an amount with seven decimals":     {"a", `{treasury: {balance: "0.0000001"}}`, "should match"},
-		"fewer at most than at least":       {"a", `{params: {minTxs: 5, maxTxs: 2}}`, "maxTxs must be at least minTxs"},
-		"a delay that would move arcs":      {"a", `{params: {setDelay: 1}}`, "greater than or equal to 2"},
-		"a timeout of nothing":              {"a", `{params: {timeouts: {propose: 1ms}}}`, "timeouts.propose is from 10ms"},
-		"validators without stake":          {"a", `{params: {staking: {minStake: "0"}}}`, "minStake is more than 0"},
-		"stake that never comes back":       {"a", `{params: {staking: {unbonding: 9000h}}}`, "unbonding is from 1ms to 2160h"},
-		"an address that is none":           {"a", `{allocations: [{address: pos1x, balance: "1"}]}`, "should match"},
-		"a chain with a strange name":       {"a", `{chainID: "My Chain"}`, "should match"},
-		"an access mode that shares disks":  {"a", `{storage: {accessMode: ReadWriteMany}}`, "Unsupported value"},
-		"growth to less than there is":      {"a", `{storage: {size: 20Gi, maxSize: 10Gi}}`, "maxSize must be at least storage.size"},
-		"growth to less than the default":   {"a", `{storage: {maxSize: 5Gi}}`, "maxSize must be at least storage.size"},
-		"a history of a few blocks":         {"a", `{storage: {keepBlocks: 99}}`, "greater than or equal to 100"},
-		"a field that does not exist":       {"a", `{validator: {}}`, "field not declared in schema"},
-		"an override of one ordinal, twice": {"a", `{validators: {overrides: [{ordinal: 1, stake: "1"}, {ordinal: 1, stake: "2"}]}}`, "duplicate"},
+		"a name that makes names too long":   {strings.Repeat("n", 41), `{}`, "at most 40 characters"},
+		"a name no service can have":         {"1st", `{}`, "starts with a letter"},
+		"no validator":                       {"a", `{validators: {replicas: 0}}`, "set spec.stopped"},
+		"too many validators":                {"a", `{validators: {replicas: 201}}`, "less than or equal to 200"},
+		"joining with a faucet":              {"a", `{join: {invitation: a}, faucet: {enabled: true}}`, "join excludes"},
+		"joining with a chain ID":            {"a", `{join: {invitation: a}, chainID: b}`, "join excludes"},
+		"an invitation named as the genesis": {"a", `{join: {invitation: a-genesis}}`, "another name"},
+		"node ports without a host":          {"a", `{peering: {type: NodePort}}`, "host is required"},
+		"one host for two load balancers":    {"a", `{peering: {type: LoadBalancer, host: a.example}}`, "needs {ordinal}"},
+		"a host with a port":                 {"a", `{peering: {type: NodePort, host: "10.0.0.1:8010"}}`, "spec.peering.host"},
+		"an owner in capitals":               {"a", `{owner: ACME}`, "spec.owner"},
+		"no stake at all":                    {"a", `{validators: {stake: "0"}}`, "at least one validator needs stake"},
+		"a fraction without quotes":          {"a", `{validators: {stake: 0.5}}`, "must be of type integer,string"},
+		"a word as a resource":               {"a", `{resources: {limits: {cpu: lots}}}`, "spec.resources.limits.cpu"},
+		"an exponent with a fraction":        {"a", `{resources: {limits: {cpu: "1e1.5"}}}`, "should match"},
+		"a boolean as a resource":            {"a", `{resources: {limits: {cpu: true}}}`, "spec.resources.limits.cpu"},
+		"a list as a resource":               {"a", `{resources: {limits: {cpu: [1]}}}`, "spec.resources.limits.cpu"},
+		"an empty list as a resource":        {"a", `{resources: {limits: {cpu: []}}}`, "spec.resources.limits.cpu"},
+		"an object as a resource":            {"a", `{resources: {requests: {cpu: {max: 1}}}}`, "spec.resources.requests.cpu"},
+		"an empty object as a resource":      {"a", `{resources: {requests: {cpu: {}}}}`, "spec.resources.requests.cpu"},
+		"a negative number as stake":         {"a", `{validators: {stake: -5}}`, "at least 0"},
+		"a negative stake":                   {"a", `{validators: {stake: "-5"}}`, "should match"},
+		"an amount with seven decimals":      {"a", `{treasury: {balance: "0.0000001"}}`, "should match"},
+		"fewer at most than at least":        {"a", `{params: {minTxs: 5, maxTxs: 2}}`, "maxTxs must be at least minTxs"},
+		"a delay that would move arcs":       {"a", `{params: {setDelay: 1}}`, "greater than or equal to 2"},
+		"a timeout of nothing":               {"a", `{params: {timeouts: {propose: 1ms}}}`, "timeouts.propose is from 10ms"},
+		"validators without stake":           {"a", `{params: {staking: {minStake: "0"}}}`, "minStake is more than 0"},
+		"stake that never comes back":        {"a", `{params: {staking: {unbonding: 9000h}}}`, "unbonding is from 1ms to 2160h"},
+		"an address that is none":            {"a", `{allocations: [{address: pos1x, balance: "1"}]}`, "should match"},
+		"a chain with a strange name":        {"a", `{chainID: "My Chain"}`, "should match"},
+		"an access mode that shares disks":   {"a", `{storage: {accessMode: ReadWriteMany}}`, "Unsupported value"},
+		"growth to less than there is":       {"a", `{storage: {size: 20Gi, maxSize: 10Gi}}`, "maxSize must be at least storage.size"},
+		"growth to less than the default":    {"a", `{storage: {maxSize: 5Gi}}`, "maxSize must be at least storage.size"},
+		"a history of a few blocks":          {"a", `{storage: {keepBlocks: 99}}`, "greater than or equal to 100"},
+		"a field that does not exist":        {"a", `{validator: {}}`, "field not declared in schema"},
+		"an override of one ordinal, twice":  {"a", `{validators: {overrides: [{ordinal: 1, stake: "1"}, {ordinal: 1, stake: "2"}]}}`, "duplicate"},
 	} {
 		err := c.declare(x.name, x.spec)
 		if err == nil || !strings.Contains(err.Error(), x.want) {
 			t.Errorf("%s: the API server answers %v, want %q", name, err, x.want)
 		}
+	}
+}
+
+func TestClusterAcceptsTheFieldsOfSeveralOwners(t *testing.T) {
+	t.Parallel()
+	c := onCluster(t)
+	const join = `join: {invitation: demo}, validators: {stake: "0"}, owner: acme-2, ` + nowhere
+	for _, host := range []string{"10.0.0.1", "2001:db8::1", "{ordinal}.acme.example", "peer-{ordinal}.acme.example"} {
+		c.must(c.declare("demo", `{`+join+`, peering: {type: NodePort, host: "`+host+`"}}`))
+	}
+	c.passes(operator(c.api), "demo", 2)
+	service, live := &corev1.Service{}, &corev1.ConfigMap{}
+	c.must(c.api.Get(t.Context(), c.key("demo-peer-1"), service))
+	c.must(c.api.Get(t.Context(), c.key("demo-live"), live))
+	if want := fmt.Sprintf("\n1 peer-1.acme.example:%d", service.Spec.Ports[0].NodePort); !strings.HasSuffix(live.Data["announce"], want) {
+		t.Errorf("the pods announce %q, want %q last", live.Data["announce"], want)
+	}
+	if err := c.declare("demo", `{`+nowhere+`}`); err == nil || !strings.Contains(err.Error(), "join cannot change") {
+		t.Errorf("the API server answers %v", err)
 	}
 }
 

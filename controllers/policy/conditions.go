@@ -57,6 +57,8 @@ type Facts struct {
 	GenesisHash string
 	// Waiting is what blocks the ceremony, while there is no genesis.
 	Waiting string
+	// Joins: the genesis comes from an invitation, and Waiting is about that.
+	Joins bool
 	// Problems, the most important first.
 	Problems []Problem
 	// Chain is nil while no node with a chain answers.
@@ -164,8 +166,14 @@ func available(f Facts) metav1.Condition {
 		}
 		return condition(false, v1alpha1.ReasonStopped, "no pod is to run: remove %s, and the chain continues", by)
 	}
+	if f.GenesisHash == "" && f.Joins {
+		return condition(false, v1alpha1.ReasonWaitingForGenesis, "this network has no genesis yet")
+	}
 	if f.GenesisHash == "" {
 		return condition(false, v1alpha1.ReasonWaitingForGenesis, "the chain has not begun")
+	}
+	if f.Chain == nil && f.Joins {
+		return condition(false, v1alpha1.ReasonNotYetKnown, "no node follows the chain yet%s", absent(f.Pods))
 	}
 	if f.Chain == nil {
 		return condition(false, v1alpha1.ReasonNotYetKnown, "no node answers")
@@ -262,7 +270,7 @@ func progressing(f Facts) metav1.Condition {
 	case f.Stopped:
 		return condition(len(f.Pods) > 0, v1alpha1.ReasonStopped, "spec.stopped is set: %d of %d pods still exist", len(f.Pods), f.Scale.Replicas)
 	case f.GenesisHash == "" && f.Waiting != "":
-		return condition(true, v1alpha1.ReasonCollecting, "%s%s", f.Waiting, because)
+		return condition(true, f.waitingReason(), "%s%s", f.Waiting, because)
 	case f.Scale.Refused:
 		return condition(f.Scale.Reason == v1alpha1.ReasonLeavingSet, f.Scale.Reason, "%s", f.Scale.Message)
 	case f.Changing:
@@ -286,6 +294,13 @@ func progressing(f Facts) metav1.Condition {
 		return condition(true, f.Problems[i].Reason, "%s", f.Problems[i].Message)
 	}
 	return condition(false, v1alpha1.ReasonStable, "nothing is in progress")
+}
+
+func (f Facts) waitingReason() string {
+	if f.Joins {
+		return v1alpha1.ReasonWaitingForInvitation
+	}
+	return v1alpha1.ReasonCollecting
 }
 
 // States that a node reports.
@@ -335,7 +350,7 @@ func genesisReady(f Facts) metav1.Condition {
 		}
 	}
 	if f.GenesisHash == "" {
-		return condition(false, v1alpha1.ReasonCollecting, "%s", cmp.Or(f.Waiting, "the ceremony has not finished"))
+		return condition(false, f.waitingReason(), "%s", cmp.Or(f.Waiting, "the ceremony has not finished"))
 	}
 	return condition(true, v1alpha1.ReasonGenesisReady, "the chain is %s", f.GenesisHash)
 }

@@ -33,7 +33,11 @@ func TestMaxUnavailable(t *testing.T) {
 		"of ten equal ones three can go":                           {policy.StakeFacts{Pods: []uint64{1, 1, 1, 1, 1, 1, 1, 1, 1, 1}}, false, 3},
 		"a heavy one counts first":                                 {policy.StakeFacts{Pods: []uint64{1, 1, 1, 1, 1, 4}}, false, 1},
 		"pods without stake may all go with the one that may":      {policy.StakeFacts{Pods: []uint64{0, 10, 10, 10, 10, 0}}, false, 1},
-		"stake elsewhere keeps the quorum":                         {policy.StakeFacts{Pods: []uint64{10, 10, 10}, External: 100, ExternalOnline: 100}, false, 3},
+		"of an owner with 4 of 16, one can go":                     {policy.StakeFacts{Pods: four, External: 120, ExternalOnline: 120}, false, 1},
+		"of an owner with 7 of 28, two can go":                     {policy.StakeFacts{Pods: []uint64{1, 1, 1, 1, 1, 1, 1}, External: 21, ExternalOnline: 21}, false, 2},
+		"while five of the other twelve are away, none":            {policy.StakeFacts{Pods: four, External: 120, ExternalOnline: 70}, false, 0},
+		"the only pod of one of four owners can go":                {policy.StakeFacts{Pods: four[:1], External: 30, ExternalOnline: 30}, false, 1},
+		"but not while another owner is away":                      {policy.StakeFacts{Pods: four[:1], External: 30, ExternalOnline: 20}, false, 0},
 		"no pod has stake":                                         {policy.StakeFacts{Pods: []uint64{0, 0}}, false, 1},
 		"a validator elsewhere is away: no other may go":           {policy.StakeFacts{Pods: four[:3], External: 10}, false, 0},
 		"unless the owner accepts a halt":                          {policy.StakeFacts{Pods: four[:3], External: 10}, true, 1},
@@ -49,7 +53,7 @@ func TestMaxUnavailable(t *testing.T) {
 	}
 }
 
-// Whatever k pods go, the rest is a quorum; and k is the largest such number.
+// Whatever k pods go, the rest is a quorum, of the chain and among the pods; and k is the largest such number.
 func TestMaxUnavailableHoldsForAnyPods(t *testing.T) {
 	t.Parallel()
 	rapid.Check(t, func(t *rapid.T) {
@@ -83,7 +87,11 @@ func TestMaxUnavailableHoldsForAnyPods(t *testing.T) {
 		if !policy.Quorum(worst(k), all) {
 			t.Fatalf("%+v: %d may go, and that can leave no quorum", f, k)
 		}
-		if int(k) < len(f.Pods) && policy.Quorum(worst(k+1), all) {
+		alone := func(k int32) bool { return policy.Quorum(worst(k)-f.ExternalOnline, total(f.Pods)) }
+		if k > 1 && !alone(k) {
+			t.Fatalf("%+v: %d may go, and that relies on other owners", f, k)
+		}
+		if int(k) < len(f.Pods) && policy.Quorum(worst(k+1), all) && alone(k+1) {
 			t.Fatalf("%+v: %d may go, and one more could", f, k)
 		}
 	})

@@ -23,13 +23,14 @@ type StakeFacts struct {
 }
 
 // MaxUnavailable is how many validator pods may be evicted at once: the largest k such that a quorum of stake remains without the
-// k largest. (Kubernetes itself counts the pods that are not ready.)
+// k largest. (Kubernetes itself counts the pods that are not ready.) Other owners drain their machines at any time too, so k is at most
+// what the pods could spare without any external stake, and at least 1.
 //
 // A network that could not lose one pod even with all validators online has 1 nevertheless: a budget of 0 would block every drain
 // permanently. It is 0 only while external validators are offline, and the owner has not accepted a halt.
 func MaxUnavailable(s StakeFacts, haltAllowed bool) int32 {
 	if k := s.evictable(s.ExternalOnline); k > 0 {
-		return k
+		return min(k, max(1, StakeFacts{Pods: s.Pods}.evictable(0)))
 	}
 	if s.evictable(s.External) > 0 && !haltAllowed {
 		return 0
@@ -47,6 +48,13 @@ func (s StakeFacts) evictable(externalOnline uint64) (k int32) {
 		k++
 	}
 	return k
+}
+
+// TemplateWorks reports whether a pod template is proven by the pods that vote on it, with their stake. They must have a quorum of the chain
+// together with external validators, and one among the pods: external stake alone proves nothing.
+func (s StakeFacts) TemplateWorks(stake, pods uint64) bool {
+	own := sum(s.Pods)
+	return Quorum(stake+s.ExternalOnline, s.Total) && (Quorum(stake, own) || own == 0 && Quorum(pods, uint64(len(s.Pods))))
 }
 
 // Online is a validator that takes part, and the machine its pod runs on; empty where that is not known.

@@ -1,0 +1,69 @@
+package controllers
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"slices"
+
+	corev1 "k8s.io/api/core/v1"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/posnet/posnet/api/v1alpha1"
+	"github.com/posnet/posnet/controllers/desired"
+	"github.com/posnet/posnet/node/invitation"
+)
+
+// observeInvitation finds the invitation of a network that joins: the one in its ConfigMap if that is for this chain, else the last one that was.
+func (r *Reconciler) observeInvitation(ctx context.Context, o *observation) error {
+	if o.net.Spec.Join == nil {
+		return r.observeForeignGenesis(ctx, o)
+	}
+	o.invitation = o.genesis.lastInvitation()
+	given := &corev1.ConfigMap{}
+	if found, err := read(ctx, r.Reader, o.net, o.net.Spec.Join.Invitation, given); err != nil || !found {
+		return err
+	}
+	known := cmp.Or(o.net.Status.GenesisHash, (&decision{genesis: o.decideGenesis()}).genesisHash(o))
+	switch i, err := invitation.FromData(given.Data); {
+	case err != nil:
+		o.invitationProblems.add(v1alpha1.ReasonInvitationInvalid, "ConfigMap %s is not a valid invitation, apply the original again: %v", given.Name, err)
+	case known != "" && known != i.Genesis.Hash().String():
+		o.invitationProblems.add(v1alpha1.ReasonInvitationMismatch,
+			"ConfigMap %s is of chain %s, this network is on %.8s: nothing was changed", given.Name, i.Genesis.Hash().Short(), known)
+	default:
+		o.invitation = i
+	}
+	return nil
+}
+
+// observeForeignGenesis finds out whether a network without spec.join was given the genesis of another: it has no key of that chain.
+func (r *Reconciler) observeForeignGenesis(ctx context.Context, o *observation) error {
+	g := o.genesis
+	if g == nil || g.ChainID == desired.ChainID(o.net) && g.configMap.Annotations[desired.NetworkUIDAnnotation] != "" {
+		return nil
+	}
+	hasKeys := slices.ContainsFunc(o.pods, func(v *podView) bool {
+		a, _ := o.address(v.ordinal)
+		return g.hasValidator(a)
+	})
+	hasTreasury, err := read(ctx, r.Reader, o.net, desired.TreasuryName(o.net.Name), &corev1.Secret{})
+	o.foreignGenesis = err == nil && !hasTreasury && !hasKeys
+	return err
+}
+
+// observePeering lists the Services of spec.peering, including those that it no longer asks for.
+func (r *Reconciler) observePeering(ctx context.Context, o *observation) error {
+	var services corev1.ServiceList
+	if err := r.Client.List(ctx, &services, client.InNamespace(o.net.Namespace), client.MatchingLabels{desired.NetworkLabel: o.net.Name}); err != nil {
+		return fmt.Errorf("list Services: %w", err)
+	}
+	o.peering = map[int32]*corev1.Service{}
+	for i := range services.Items {
+		s := &services.Items[i]
+		if ordinal, ok := desired.PeeringOrdinal(o.net.Name, s.Name); ok && owns(o.net, s) && s.DeletionTimestamp.IsZero() {
+			o.peering[ordinal] = s
+		}
+	}
+	return nil
+}
