@@ -33,7 +33,7 @@ type Backend interface {
 
 // Chain is a chain that can be read and accepts transactions.
 type Chain interface {
-	// Status is the state of the chain as this node sees it, without the node's version.
+	// Status is the state of the chain as this node sees it, without the owners and the node's version.
 	Status() api.Status
 	// Tip is the height of the last final block, 0 before the first. It must be
 	// cheap: clients that follow the chain poll it.
@@ -60,6 +60,8 @@ type Chain interface {
 	// is the height being decided. [ErrNotFound] above it, [ErrPruned] below
 	// what is kept.
 	Validators(ctx context.Context, height uint64) (*api.Validators, error)
+	// Owners groups the validators of the height being decided by the owner that they claim; nil if none claims one.
+	Owners() []api.Owner
 	// Rules are the current parameters and the open votes.
 	Rules(ctx context.Context) (*api.Rules, error)
 	// Bonds lists at most limit bonds in a fixed order, from cursor on (opaque to

@@ -60,7 +60,7 @@ func (s *Server) GetGenesis(c echo.Context, p api.GetGenesisParams) error {
 // GetStatus serves the state of the chain.
 func (s *Server) GetStatus(c echo.Context) error {
 	out := s.backend.Chain().Status()
-	out.Version = telemetry.Build().Version
+	out.Version, out.Owners = telemetry.Build().Version, s.backend.Chain().Owners()
 	return c.JSON(http.StatusOK, out)
 }
 

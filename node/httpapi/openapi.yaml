@@ -1107,6 +1107,7 @@ components:
         mempool: {$ref: "#/components/schemas/MempoolSize"}
         idle: {type: boolean, description: It waits for work; no block is due.}
         version: {type: string, x-go-type-skip-optional-pointer: true, description: Of the node's program. Absent from older nodes.}
+        owners: {$ref: "#/components/schemas/Owners"}
         warnings: {$ref: "#/components/schemas/Warnings"}
     MempoolSize:
       type: object
@@ -1611,11 +1612,12 @@ components:
         setHash: {$ref: "#/components/schemas/Hash"}
         commissionPermille: {type: integer, format: int64, x-go-type: uint64, description: "What a forger keeps of the income of its block, the same for all; the rest is for those who staked to it. Absent from older nodes."}
         validators: {type: array, items: {$ref: "#/components/schemas/Validator"}}
-        owners:
-          type: array
-          items: {$ref: "#/components/schemas/Owner"}
-          x-go-type-skip-optional-pointer: true
-          description: The members of the set by owner, largest stake first. Absent if no member claims an owner.
+        owners: {$ref: "#/components/schemas/Owners"}
+    Owners:
+      type: array
+      items: {$ref: "#/components/schemas/Owner"}
+      x-go-type-skip-optional-pointer: true
+      description: The members of the set by the owner that they claim, largest stake first. Absent if no member claims an owner.
     Owner:
       type: object
       description: >-

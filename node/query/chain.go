@@ -39,6 +39,7 @@ type Sources struct {
 // Network is what a chain needs of the peers; [gossip.Network] implements it.
 type Network interface {
 	Peers() []gossip.Peer
+	OwnerOf(peerKey chain.PublicKey) string
 	PublishTxs(encoded ...[]byte)
 }
 

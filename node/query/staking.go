@@ -99,6 +99,7 @@ func (c *Chain) addPresence(all []api.Validator) {
 		if id, err := gossip.IDOf(v.PeerKey); err == nil {
 			v.PeerID = id.String()
 		}
+		v.Owner = c.from.Network.OwnerOf(v.PeerKey)
 		v.Online = v.Member && heard[v.Address] || !v.Member && connected[v.PeerKey]
 	}
 }
@@ -152,7 +153,21 @@ func (c *Chain) Validators(_ context.Context, height uint64) (*api.Validators, e
 		}
 	}
 	c.addPresence(all)
-	return &api.Validators{Height: height, SetHash: set.Hash(), TotalStake: api.Units(set.Total()), CommissionPermille: new(m.Commission()), Validators: all}, nil
+	return &api.Validators{
+		Height: height, SetHash: set.Hash(), TotalStake: api.Units(set.Total()), CommissionPermille: new(m.Commission()),
+		Validators: all, Owners: staking.Owners(all),
+	}, nil
+}
+
+// Owners implements httpapi.Chain. It reads the published set, not the store.
+func (c *Chain) Owners() []api.Owner {
+	now := c.view.Load()
+	members := make([]api.Validator, now.Set.Len())
+	for i := range members {
+		v := now.Set.At(i)
+		members[i] = api.Validator{Member: true, Stake: api.Units(v.Stake), Online: now.OnlineBy[v.Address], Owner: c.from.Network.OwnerOf(v.Keys.Peer)}
+	}
+	return staking.Owners(members)
 }
 
 // registered lists validators of the state: all members of a set, and as many others as there is room for.

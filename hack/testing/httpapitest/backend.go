@@ -23,7 +23,7 @@ func (s *Solo) Node() api.Node {
 	n := api.Node{
 		Version: "v0.0.0-test", State: s.State, NetworkUID: "uid", Ordinal: 2,
 		Address: s.Validator.Public(), ConsensusKey: s.consensus.Public(), VrfKey: s.vrf.Public(), PeerKey: s.peer.Public(),
-		PeerID: PeerID, P2pPort: 8010, Protocol: &api.Protocol{}, Signed: new(uint64), Warnings: s.Warnings,
+		PeerID: PeerID, P2pPort: 8010, Protocol: &api.Protocol{}, Signed: new(uint64), Warnings: s.Warnings, Owner: s.Owner,
 	}
 	if s.State == httpapi.AwaitingGenesis {
 		return n
@@ -78,13 +78,20 @@ func (s *Solo) History(ctx context.Context, q httpapi.HistoryQuery) (*httpapi.Hi
 func (s *Solo) Peers() []api.Peer {
 	since := api.TimeOfMillis(Time)
 	return []api.Peer{
-		{PeerID: PeerID, Address: "/ip4/127.0.0.1/udp/8011/quic-v1", Direction: "outbound", Validator: s.Spare.String(), Height: 3, ConnectedSince: since, LatencyMs: 1.5},
+		{PeerID: PeerID, Address: "/ip4/127.0.0.1/udp/8011/quic-v1", Direction: "outbound", Validator: s.Spare.String(), Height: 3, ConnectedSince: since, LatencyMs: 1.5, Owner: s.Owner},
 		{PeerID: PeerID, Address: "/ip4/127.0.0.1/tcp/8012", Direction: "inbound", ConnectedSince: since},
 	}
 }
 
 // offline is a network without peers.
-type offline struct{}
+type offline struct{ solo *Solo }
 
 func (offline) Peers() []gossip.Peer { return nil }
 func (offline) PublishTxs(...[]byte) {}
+
+func (o offline) OwnerOf(key chain.PublicKey) string {
+	if key == o.solo.peer.Public() {
+		return o.solo.Owner
+	}
+	return ""
+}

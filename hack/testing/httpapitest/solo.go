@@ -47,6 +47,8 @@ type Solo struct {
 	Full bool
 	// Warnings are those of Node and Status.
 	Warnings []api.Warning
+	// Owner is what the validator and the first peer claim.
+	Owner string
 	// Pace is how many milliseconds a block is later than the one before.
 	Pace uint64
 
@@ -126,7 +128,7 @@ func (s *Solo) open() {
 	accounts, err := history.Open(s.store, slog.New(slog.DiscardHandler))
 	s.must(err)
 	s.reader = query.New(query.Sources{
-		Genesis: s.genesis, Hash: s.hash, Store: s.store, Accounts: accounts, Network: offline{}, Self: s.peer.Public(),
+		Genesis: s.genesis, Hash: s.hash, Store: s.store, Accounts: accounts, Network: offline{s}, Self: s.peer.Public(),
 		Pool:       func() *mempool.Pool { return s.pool },
 		Now:        func() time.Time { return time.UnixMilli(int64(s.View().Time)) },
 		SyncTarget: func() (uint64, bool) { return 0, false },

@@ -496,6 +496,9 @@ type Owner struct {
 	Validators int `json:"validators"`
 }
 
+// Owners The members of the set by the owner that they claim, largest stake first. Absent if no member claims an owner.
+type Owners = []Owner
+
 // Params The parameters of a chain, as in its genesis file; amounts are numbers of base units here. A chain of protocol 1 has no `staking`.
 type Params = chain.Params
 
@@ -663,7 +666,10 @@ type Status struct {
 	Idle        bool        `json:"idle"`
 	Mempool     MempoolSize `json:"mempool"`
 	OnlineStake Amount      `json:"onlineStake"`
-	Peers       int         `json:"peers"`
+
+	// Owners The members of the set by the owner that they claim, largest stake first. Absent if no member claims an owner.
+	Owners Owners `json:"owners,omitempty"`
+	Peers  int    `json:"peers"`
 
 	// Round Of the height that is being decided.
 	Round uint64 `json:"round"`
@@ -833,8 +839,8 @@ type Validators struct {
 	CommissionPermille *uint64 `json:"commissionPermille,omitempty"`
 	Height             uint64  `json:"height"`
 
-	// Owners The members of the set by owner, largest stake first. Absent if no member claims an owner.
-	Owners     []Owner     `json:"owners,omitempty"`
+	// Owners The members of the set by the owner that they claim, largest stake first. Absent if no member claims an owner.
+	Owners     Owners      `json:"owners,omitempty"`
 	SetHash    Hash        `json:"setHash"`
 	TotalStake Amount      `json:"totalStake"`
 	Validators []Validator `json:"validators"`
