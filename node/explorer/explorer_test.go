@@ -115,6 +115,19 @@ func TestStakeAndRulesAreShownInWords(t *testing.T) {
 	}
 }
 
+func TestTheValidatorsPageShowsEachOwnersShareAndWhoIsAway(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t, 25, 25, 25, 25)
+	h := w.Serve(t, httpapi.Options{}).Handler()
+	if page := view(h, "/validators").Body.String(); strings.Contains(page, "Owner") {
+		t.Errorf("a chain without owners shows some:\n%s", page)
+	}
+	w.owners = []string{"acme", "acme", "globex"}
+	shows(t, h, "/validators", 200, "does not check it", ">acme</td>", "50.0 %", "only 1 online", "(unnamed)", ">globex</span>")
+	w.owners[0] = "globex"
+	shows(t, h, "/validators", 200, `25.0 %</td><td class="number">1</td><td><strong>away`)
+}
+
 func TestWhatIsMissingIsExplainedOnAPage(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t, 25)

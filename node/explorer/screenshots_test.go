@@ -48,6 +48,7 @@ func TestScreenshots(t *testing.T) {
 			paths["transaction"], paths["account"] = "/transactions/"+id.String(), "/accounts/"+chain.Address(w.Faucet.Public()).String()
 			paths["missing"], paths["proofs"] = "/blocks/99999", "/proofs"
 			staking := newWorld(t, stakes...)
+			staking.owners = []string{"acme", "globex", "acme"}
 			ids := staking.Stakes()
 			s := open(t, staking)
 			s.pictures(t, name, map[string]string{

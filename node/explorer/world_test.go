@@ -23,6 +23,7 @@ type world struct {
 	Set *stake.Set
 	// LateEvery has every so many heights decided in round 1 instead of 0. 0: none.
 	LateEvery uint64
+	owners    []string        // of the first validators of Set
 	gifts     keys.PrivateKey // of the explorer's faucet; zero: it has none
 
 	mu     sync.Mutex
@@ -155,6 +156,7 @@ func (w *world) Validators(ctx context.Context, height uint64) (*api.Validators,
 	for i := range w.Set.Len() {
 		out.Validators = append(out.Validators, w.member(i))
 	}
+	out.Owners = staking.Owners(out.Validators)
 	return out, nil
 }
 
@@ -162,6 +164,9 @@ func (w *world) member(i int) api.Validator {
 	v := w.Set.At(i)
 	out := staking.Describe(v.Address, &ledger.Validator{Keys: v.Keys, Bonded: v.Stake}, w.Set)
 	out.PeerID, out.Online = httpapitest.PeerID, i != 1
+	if i < len(w.owners) {
+		out.Owner = w.owners[i]
+	}
 	return out
 }
 
