@@ -4,6 +4,7 @@ import (
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/ledger"
 	"github.com/posnet/posnet/node/replica"
+	"github.com/posnet/posnet/node/telemetry"
 )
 
 // stakeMetrics remembers what the gauges show, so that the loop reads the state only once for each height.
@@ -16,7 +17,9 @@ type stakeMetrics struct {
 
 // observeStake sets the gauges that depend on the state of a new height.
 func (c *chainNode) observeStake(v *replica.View) {
-	if c.stakes.known && c.stakes.height == v.Height {
+	if !c.stakes.known {
+		c.metrics.SampleFrom(c.sample) // it needs a published view
+	} else if c.stakes.height == v.Height {
 		return
 	}
 	state, self := c.store.StateReader(), c.identity.Public.Address
@@ -45,6 +48,19 @@ func (c *chainNode) observeStake(v *replica.View) {
 	counted := c.stakes.unbonding.follow(state, &queue)
 	c.metrics.Rules.Leaving.Set(float64(c.stakes.unbonding.sum))
 	c.stakes.known, c.stakes.height = counted, v.Height
+}
+
+// sample reads the owners and the peers for a scrape. The loop does not, since that takes locks of the network.
+func (c *chainNode) sample() (s telemetry.Sample) {
+	for _, o := range c.reader.Owners() {
+		s.Owners = append(s.Owners, telemetry.OwnerStake{Name: o.Name, Total: uint64(o.Stake), Online: uint64(o.OnlineStake)})
+	}
+	for _, p := range c.net.Peers() {
+		if p.Relayed {
+			s.RelayedPeers++
+		}
+	}
+	return s
 }
 
 // observeRules sets the gauges of the protocol and of its parameters.

@@ -1,9 +1,13 @@
 package node_test
 
 import (
+	"fmt"
+	"slices"
 	"testing"
 
+	"github.com/posnet/posnet/node"
 	"github.com/posnet/posnet/node/chain"
+	"github.com/posnet/posnet/node/httpapi/api"
 	"github.com/posnet/posnet/node/keys"
 )
 
@@ -49,4 +53,36 @@ func TestMetricsTellWhatStakeEarnsWhatLeavesAndWhoIsOutside(t *testing.T) {
 	network.stop(i)
 	network.start(i)
 	is(i, "leaving_stake", 40) // counted again after a start
+}
+
+func TestMetricsAndTheAPIShowEachOwnersStakeAndWhoIsAway(t *testing.T) {
+	t.Parallel()
+	network := newTestNet(t, 4, nil)
+	owners := []string{"acme", "acme", "globex", ""}
+	network.tune = func(i int, cfg *node.Config) { cfg.Owner = owners[i] }
+	for i := range owners {
+		network.start(i)
+	}
+	online := func(want ...string) {
+		t.Helper()
+		network.eventually(fmt.Sprint("owners ", want), func() bool {
+			var status api.Status
+			var set api.Validators
+			network.get(0, "status", &status)
+			network.get(0, "validators", &set)
+			return slices.Equal(status.Owners, set.Owners) && slices.EqualFunc(set.Owners, want, func(o api.Owner, want string) bool {
+				return fmt.Sprint(o.Name, "=", o.Online) == want
+			})
+		})
+	}
+	online("acme=2", "=1", "globex=1")
+	network.stop(2)
+	online("acme=2", "=1", "globex=0")
+	for name, quarters := range map[string]float64{
+		`stake{owner="acme"}`: 2, `stake{owner="globex"}`: 1, `stake{owner="no_owner"}`: 1, `online_stake{owner="acme"}`: 2, `online_stake{owner="globex"}`: 0,
+	} {
+		if got, want := network.metric(0, "posnet_owner_"+name), quarters*network.metric(0, "posnet_total_stake")/4; got != want {
+			t.Errorf("%s: got %v, want %v", name, got, want)
+		}
+	}
 }

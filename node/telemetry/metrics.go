@@ -25,6 +25,8 @@ type Metrics struct {
 	Catchup   CatchupMetrics
 	Storage   StorageMetrics
 	HTTP      HTTPMetrics
+
+	sampler sampler
 }
 
 // ConsensusMetrics is about the chain as this node sees it decided.
@@ -151,6 +153,7 @@ func known(value string, values []string) string {
 func NewMetrics() *Metrics {
 	m, b := &Metrics{Registry: prometheus.NewRegistry()}, Build()
 	m.Registry.MustRegister(
+		&m.sampler,
 		collectors.NewGoCollector(),
 		collectors.NewProcessCollector(collectors.ProcessCollectorOpts{}),
 		prometheus.NewGaugeFunc(prometheus.GaugeOpts{

@@ -20,6 +20,7 @@ var update = flag.Bool("update", false, "rewrite the golden files")
 func touch(m *telemetry.Metrics) {
 	m.Peers.Message("vote", "in", 120)
 	m.Peers.Dropped("vote", "out")
+	m.SampleFrom(func() telemetry.Sample { return telemetry.Sample{Owners: []telemetry.OwnerStake{{Name: "acme"}}} })
 	m.HTTP.Request("GET", "/api/v1/status", 200, time.Millisecond)
 }
 
@@ -92,6 +93,18 @@ func TestNoLabelTakesAValueThatAStrangerChose(t *testing.T) {
 	// One series each for: messages, bytes, drops of kind other; a route "none" in requests and duration; a file "other".
 	if grown := series(t, m) - before; grown != 6 {
 		t.Errorf("want 6 series for what is not known, got %d", grown)
+	}
+}
+
+func TestTheSeriesOfAnOwnerEndWhenItIsGone(t *testing.T) {
+	t.Parallel()
+	m := telemetry.NewMetrics()
+	before := series(t, m)
+	for _, owners := range [][]telemetry.OwnerStake{{{Name: "acme"}, {}}, {{Name: "globex"}}, nil} {
+		m.SampleFrom(func() telemetry.Sample { return telemetry.Sample{Owners: owners} })
+		if got := series(t, m) - before; got != 2*len(owners) {
+			t.Errorf("%d series for the owners %v", got, owners)
+		}
 	}
 }
 
