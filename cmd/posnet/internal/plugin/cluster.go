@@ -92,6 +92,7 @@ type network struct {
 		Name, Namespace string
 		Generation      int64
 	}
+	Spec   struct{ API struct{ TokenSecret string } }
 	Status struct {
 		status
 		ObservedGeneration int64

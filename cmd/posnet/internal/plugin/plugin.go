@@ -53,6 +53,9 @@ func newRoot(c *cluster) *cobra.Command {
 	return cli.Complete(root)
 }
 
+// podTokenFile is where the operator mounts spec.api.tokenSecret. A token on the command line would be in the cluster's audit log.
+const podTokenFile = "/etc/posnet/api-token/token" //nolint:gosec // a path
+
 // delegate runs a posnet command with the flags of cmd in the named pod, or else in a running one.
 func (c *cluster) delegate(cmd *cobra.Command, name []string, command ...string) error {
 	n, pod, err := c.find(cmd.Context(), name)
@@ -64,6 +67,9 @@ func (c *cluster) delegate(cmd *cobra.Command, name []string, command ...string)
 			return errors.New("no node is running: name a pod, or see " + c.hint("status", n.Metadata.Name))
 		}
 		cmd.PrintErrln("using pod " + pod)
+	}
+	if command[0] == "query" && n.Spec.API.TokenSecret != "" {
+		command = append(command, "--api-token-file="+podTokenFile)
 	}
 	out, err := c.kubectl(cmd.Context(), slices.Concat([]string{"exec", pod, "--container=node", "--", "posnet"}, command, changed(cmd.LocalFlags()),
 		[]string{"--output=" + c.output})...)

@@ -174,3 +174,30 @@ func TestStatusSkipsANodeThatIsBehind(t *testing.T) {
 	kubectl["exec web-1 --container=node -- posnet query validators --output=json"] = `{"height":1}`
 	clitest.Shows(t, clitest.Must(t, kubectl.plugin(), "status"), "42, from web-2")
 }
+
+func TestStatusShowsOwnersAsANodeOrElseTheOperatorReportsThem(t *testing.T) {
+	t.Parallel()
+	kubectl := fakeKubectl{list: items(strings.Replace(web, `"height":5,`,
+		`"height":5,"owners":[{"name":"acme","share":"75.00%","validators":3,"online":2},{"share":"25.00%","validators":1,"online":1}],`, 1))}
+	clitest.Shows(t, clitest.Must(t, kubectl.plugin(), "status"), "acme           75.00%  2 of 3", "(unnamed)      25.00%  1 of 1")
+	kubectl["exec web-1 --container=node -- posnet query validators --output=json"] = `{"height":9,"owners":[{"name":"acme","share":"100.0000","validators":3,"online":3}]}`
+	if out := clitest.Must(t, kubectl.plugin(), "status"); !strings.Contains(out, "100.0000%  3 of 3") || strings.Contains(out, "unnamed") {
+		t.Error(out)
+	}
+}
+
+func TestDrawUsesTheTokenOfThePod(t *testing.T) {
+	t.Parallel()
+	kubectl := fakeKubectl{
+		list: items(strings.Replace(web, `"status":{`, `"spec":{"api":{"tokenSecret":"tokens"}},"status":{`, 1)),
+		"exec web-1 --container=node -- posnet query draw 7 --api-token-file=" + podTokenFile + " --output=table": "drawn",
+		"exec web-1 --container=node -- posnet doctor --output=table":                                             "healthy",
+	}
+	clitest.Shows(t, clitest.Must(t, kubectl.plugin(), "draw", "7"), "drawn")
+	clitest.Shows(t, clitest.Must(t, kubectl.plugin(), "doctor"), "healthy")
+	// The operator is not imported, so its manifests show that the path is right.
+	manifests, err := os.ReadFile("../../../../controllers/desired/testdata/everything.yaml")
+	if err != nil || !bytes.Contains(manifests, []byte("api-token-file: "+podTokenFile+"\n")) {
+		t.Errorf("pods have no %s: %v", podTokenFile, err)
+	}
+}

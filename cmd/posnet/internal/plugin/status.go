@@ -41,7 +41,15 @@ type status struct {
 		State   string        `json:"state"`
 		Message string        `json:"message,omitempty"`
 	} `json:"validators,omitempty"`
-	Next []string `json:"next,omitempty"`
+	Owners []owner  `json:"owners,omitempty"`
+	Next   []string `json:"next,omitempty"`
+}
+
+type owner struct {
+	Name       string `json:"name,omitempty"`
+	Share      string `json:"share"`
+	Validators int    `json:"validators"`
+	Online     int    `json:"online"`
 }
 
 // notable lists the conditions that status explains, as type=status. The others repeat these or are healthy.
@@ -81,6 +89,10 @@ func (c *cluster) refresh(ctx context.Context, s *status, pod string) {
 		return
 	}
 	s.Height, s.LiveFrom, s.LiveError = live.Height-1, pod, "" // the set is that of the next block
+	s.Owners = nil
+	for _, o := range live.Owners {
+		s.Owners = append(s.Owners, owner{o.Name, o.Share + "%", o.Validators, o.Online})
+	}
 	for i, v := range s.Validators {
 		if at := slices.IndexFunc(live.Validators, func(l api.Validator) bool { return l.Address == v.Address }); at >= 0 {
 			s.Validators[i].Stake, s.Validators[i].Share = chain.FormatPOS(uint64(live.Validators[at].Stake)), live.Validators[at].Share+"%"
@@ -117,6 +129,12 @@ func showStatus(w io.Writer, s *status) {
 	cli.Row(w, "\nPOD", "VALIDATOR", "STAKE", "SHARE", "STATE")
 	for _, v := range s.Validators {
 		cli.Row(w, v.Pod, cli.Short(v.Address), cmp.Or(v.Stake, "0")+" POS", cmp.Or(v.Share, "-"), strings.TrimSuffix(v.State+": "+v.Message, ": "))
+	}
+	if len(s.Owners) > 0 {
+		cli.Row(w, "\nCLAIMED OWNER", "SHARE", "ONLINE")
+	}
+	for _, o := range s.Owners {
+		cli.Row(w, cmp.Or(o.Name, "(unnamed)"), o.Share, fmt.Sprintf("%d of %d", o.Online, o.Validators))
 	}
 	cli.Row(w, "\nnext", cmp.Or(strings.Join(s.Next, "\n\t"), "no action needed"))
 }

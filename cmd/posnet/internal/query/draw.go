@@ -16,6 +16,7 @@ import (
 	"github.com/posnet/posnet/node/httpapi/client"
 	"github.com/posnet/posnet/node/keys"
 	"github.com/posnet/posnet/node/stake"
+	"github.com/posnet/posnet/node/textfile"
 )
 
 // verifiedDraw is a lottery draw that was recomputed from public data.
@@ -34,6 +35,7 @@ type verifiedDraw struct {
 
 func queryDraw(r *cli.Remote) *cobra.Command {
 	var round int64
+	var tokenFile string
 	cmd := &cobra.Command{
 		Use:   "draw HEIGHT",
 		Short: "Who won the lottery of a block, and why",
@@ -55,11 +57,20 @@ and round; and the validator whose lot is nearest is the one that forged the blo
 				want = new(uint64(round))
 			}
 			return cli.Ask(r, cmd, func(ctx context.Context, c *client.Client) (*verifiedDraw, error) {
+				if tokenFile != "" {
+					text, err := textfile.Read(tokenFile, 1<<20)
+					if err != nil {
+						return nil, fmt.Errorf("--api-token-file: %w", err)
+					}
+					first, _, _ := strings.Cut(strings.TrimSpace(string(text)), "\n")
+					c.Token = strings.TrimSpace(first)
+				}
 				return computeDraw(ctx, c, height, want)
 			}, showDraw)
 		},
 	}
 	cmd.Flags().Int64Var(&round, "round", -1, "another `round` of that height")
+	cli.PathVar(cmd.Flags(), &tokenFile, "api-token-file", "", "`file` whose first token is sent to the node (default: POSNET_API_TOKEN)")
 	return cmd
 }
 

@@ -34,8 +34,7 @@ func NewCommand() *cobra.Command {
 	cmd.AddCommand(
 		ask(r, "status", "How the chain is doing", "", (*client.Client).Status, showStatus),
 		ask(r, "node", "Who the node is and what it is doing", " --node http://127.0.0.1:8051", (*client.Client).Node, showNode),
-		ask(r, "peers", "The nodes a node is connected to", "", (*client.Client).Peers, showPeers),
-		queryBlocks(r), queryBlock(r), queryDraw(r), queryAccount(r), queryHistory(r), queryStake(r), queryValidators(r), queryParams(r), queryTx(r),
+		queryPeers(r), queryBlocks(r), queryBlock(r), queryDraw(r), queryAccount(r), queryHistory(r), queryStake(r), queryValidators(r), queryParams(r), queryTx(r),
 		ask(r, "pool", "The transactions that wait for a block", "",
 			func(c *client.Client, ctx context.Context) (*api.PoolPage, error) { return c.Pool(ctx, "", 100) }, showPool),
 	)
@@ -73,6 +72,7 @@ func showStatus(w io.Writer, s *api.Status) {
 	cli.Row(w, "doing", doing)
 	cli.Row(w, "validators", s.Validators)
 	cli.Row(w, "stake online", fmt.Sprintf("%s of %s", cli.POS(s.OnlineStake), cli.POS(s.TotalStake)))
+	showOffline(w, s.Owners)
 	cli.Row(w, "fault tolerant", yes(s.FaultTolerant))
 	cli.Row(w, "peers", s.Peers)
 	cli.Row(w, "waiting", cli.Plural(s.Mempool.Transactions, "transaction"))
@@ -108,6 +108,12 @@ func showNode(w io.Writer, n *api.Node) {
 	cli.Row(w, "vrf key", n.VrfKey)
 	cli.Row(w, "peer id", n.PeerID)
 	cli.Row(w, "peer port", n.P2pPort)
+	if n.Announced != "" {
+		cli.Row(w, "announced", n.Announced)
+	}
+	if n.Owner != "" {
+		cli.Row(w, "owner", n.Owner)
+	}
 	showWarnings(w, slices.DeleteFunc(n.Warnings, func(w api.Warning) bool { return strings.Contains(n.Message, w.Message) })) // those that the message already has
 }
 
@@ -165,38 +171,6 @@ func showBlock(w io.Writer, b *api.Block) {
 	cli.Row(w, "state root", b.Header.State)
 	cli.Row(w, "transactions", b.TxCount)
 	cli.ShowTxs(w, b.Txs)
-}
-
-func queryValidators(r *cli.Remote) *cobra.Command {
-	var height uint64
-	cmd := ask(r, "validators", "The validators and their stake", " --height 3",
-		func(c *client.Client, ctx context.Context) (*api.Validators, error) { return c.Validators(ctx, height) }, showValidators)
-	cmd.Flags().Uint64Var(&height, "height", 0, "the set of this `height` (default: the one being decided)")
-	return cmd
-}
-
-func showValidators(w io.Writer, v *api.Validators) {
-	cli.Row(w, fmt.Sprintf("height %d, %s at stake", v.Height, cli.POS(v.TotalStake)))
-	cli.Row(w, "VALIDATOR", "STAKE", "SHARE", "BONDED", "FORGED", "ONLINE", "JAILED", "MISSED")
-	for _, x := range v.Validators {
-		cli.Row(w, x.Address, cli.POS(x.Stake), x.Share+" %", cli.POS(x.Bonded), x.Forged, yes(x.Online), yes(x.Jailed), x.Missed)
-	}
-	for _, x := range v.Validators {
-		if x.Note != "" {
-			fmt.Fprintf(w, "\n%s: %s\n", x.Address, x.Note)
-		}
-	}
-}
-
-func showPeers(w io.Writer, p *api.Peers) {
-	cli.Row(w, "PEER", "ADDRESS", "DIRECTION", "HEIGHT", "CONNECTED", "LATENCY", "VALIDATOR", "VERSION")
-	for _, x := range p.Peers {
-		validator := "-"
-		if a, err := chain.ParseAddress(x.Validator); err == nil {
-			validator = cli.Short(a)
-		}
-		cli.Row(w, x.PeerID, x.Address, x.Direction, x.Height, time.Since(x.ConnectedSince.Time).Round(time.Second), fmt.Sprintf("%.1f ms", x.LatencyMs), validator, cmp.Or(x.Version, "-"))
-	}
 }
 
 func queryTx(r *cli.Remote) *cobra.Command {

@@ -5,12 +5,15 @@ import (
 	"io"
 	"net/http"
 	"net/http/httptest"
+	"os"
+	"path/filepath"
 	"strings"
 	"testing"
 
 	"github.com/posnet/posnet/cmd/posnet/internal/commands"
 	"github.com/posnet/posnet/hack/testing/clitest"
 	"github.com/posnet/posnet/node/chain"
+	"github.com/posnet/posnet/node/httpapi"
 	"github.com/posnet/posnet/node/httpapi/api"
 )
 
@@ -48,6 +51,45 @@ func TestEveryQueryShowsItsAnswerAsTableAndAsJSON(t *testing.T) {
 	clitest.Refused(t, commands.New(), "not an address", "query", "account", "pos1x", "--node", url)
 	clitest.Refused(t, commands.New(), "not the address of a node", "query", "status", "--node", "ftp://x")
 	clitest.Refused(t, commands.New(), "127.0.0.1:1", "query", "status", "--node", "127.0.0.1:1", "--timeout", "10ms")
+}
+
+func TestOwnersAreShownOnlyIfThereAreAny(t *testing.T) {
+	t.Parallel()
+	solo, url, _ := clitest.Served(t)
+	query := func(args ...string) string {
+		return clitest.Must(t, commands.New(), append([]string{"query", "--node", url}, args...)...)
+	}
+	for _, what := range []string{"status", "node", "validators", "peers"} {
+		if out := strings.ToLower(query(what) + query(what, "-o", "json")); strings.Contains(out, "owner") || strings.Contains(out, "relayed") {
+			t.Errorf("%s without owners:\n%s", what, out)
+		}
+	}
+	solo.Owner = "acme"
+	clitest.Shows(t, query("validators"), "MISSED  OWNER", "acme   25 POS  100.0000 %  1 of 1")
+	clitest.Shows(t, query("peers"), "OWNER  RELAYED", "acme   no")
+	clitest.Shows(t, query("node"), "acme")
+	clitest.Shows(t, query("status"), "owners offline  none")
+	url = lying(t, url, "/status", func(s string) string { return strings.Replace(s, `"online":1`, `"online":0`, 1) })
+	clitest.Shows(t, query("status"), "owners offline  acme: 1 of 1 validator\n")
+}
+
+func TestDrawSendsTheFirstTokenOfAFile(t *testing.T) {
+	t.Parallel()
+	solo, _, _ := clitest.Served(t)
+	s, err := httpapi.New(solo, httpapi.Options{Allow: func(token string) bool { return token == "first" }})
+	if err != nil {
+		t.Fatal(err)
+	}
+	web := httptest.NewServer(s.Handler())
+	t.Cleanup(web.Close)
+	file := filepath.Join(t.TempDir(), "tokens")
+	args := []string{"query", "draw", "1", "--node", web.URL, "--api-token-file", file}
+	clitest.Refused(t, commands.New(), "unauthorized", args[:5]...)
+	clitest.Refused(t, commands.New(), "--api-token-file: open", args...)
+	if err := os.WriteFile(file, []byte("\n first\r\nsecond\n"), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	clitest.Shows(t, clitest.Must(t, commands.New(), args...), "would win")
 }
 
 // lying passes requests on and changes the answers to one path.

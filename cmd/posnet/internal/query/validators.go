@@ -1,0 +1,93 @@
+package query
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"io"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"github.com/posnet/posnet/cmd/posnet/cli"
+	"github.com/posnet/posnet/node/chain"
+	"github.com/posnet/posnet/node/httpapi/api"
+	"github.com/posnet/posnet/node/httpapi/client"
+)
+
+const (
+	// unnamed stands for the validators that claim no owner.
+	unnamed = "(unnamed)"
+
+	ownerHelp = "An owner is the name that a node claims with --owner. The chain does not check it."
+)
+
+func queryValidators(r *cli.Remote) *cobra.Command {
+	var height uint64
+	cmd := ask(r, "validators", "The validators and their stake", " --height 3",
+		func(c *client.Client, ctx context.Context) (*api.Validators, error) { return c.Validators(ctx, height) }, showValidators)
+	cmd.Long = "The validators and their stake, and the share of each owner.\n" + ownerHelp
+	cmd.Flags().Uint64Var(&height, "height", 0, "the set of this `height` (default: the one being decided)")
+	return cmd
+}
+
+func showValidators(w io.Writer, v *api.Validators) {
+	cli.Row(w, fmt.Sprintf("height %d, %s at stake", v.Height, cli.POS(v.TotalStake)))
+	row := table(w, 8, slices.ContainsFunc(v.Validators, func(x api.Validator) bool { return x.Owner != "" }))
+	row("VALIDATOR", "STAKE", "SHARE", "BONDED", "FORGED", "ONLINE", "JAILED", "MISSED", "OWNER")
+	for _, x := range v.Validators {
+		row(x.Address, cli.POS(x.Stake), x.Share+" %", cli.POS(x.Bonded), x.Forged, yes(x.Online), yes(x.Jailed), x.Missed, cmp.Or(x.Owner, "-"))
+	}
+	if len(v.Owners) > 0 {
+		cli.Row(w, "\nOWNER", "STAKE", "SHARE", "ONLINE")
+	}
+	for _, o := range v.Owners {
+		cli.Row(w, cmp.Or(o.Name, unnamed), cli.POS(o.Stake), o.Share+" %", fmt.Sprintf("%d of %d", o.Online, o.Validators))
+	}
+	for _, x := range v.Validators {
+		if x.Note != "" {
+			fmt.Fprintf(w, "\n%s: %s\n", x.Address, x.Note)
+		}
+	}
+}
+
+// showOffline names the owners that have validators offline, if the chain has owners.
+func showOffline(w io.Writer, owners []api.Owner) {
+	var offline []string
+	for _, o := range owners {
+		if o.Online < o.Validators {
+			offline = append(offline, fmt.Sprintf("%s: %d of %s", cmp.Or(o.Name, unnamed), o.Validators-o.Online, cli.Plural(o.Validators, "validator")))
+		}
+	}
+	if len(owners) > 0 {
+		cli.Row(w, "owners offline", cmp.Or(strings.Join(offline, "\n\t"), "none"))
+	}
+}
+
+func queryPeers(r *cli.Remote) *cobra.Command {
+	cmd := ask(r, "peers", "The nodes a node is connected to", "", (*client.Client).Peers, showPeers)
+	cmd.Long = cmd.Short + ". A relayed connection runs through another peer.\n" + ownerHelp
+	return cmd
+}
+
+func showPeers(w io.Writer, p *api.Peers) {
+	row := table(w, 8, slices.ContainsFunc(p.Peers, func(x api.Peer) bool { return x.Owner != "" || x.Relayed }))
+	row("PEER", "ADDRESS", "DIRECTION", "HEIGHT", "CONNECTED", "LATENCY", "VALIDATOR", "VERSION", "OWNER", "RELAYED")
+	for _, x := range p.Peers {
+		validator, _ := chain.ParseAddress(x.Validator) // zero if it is none
+		row(x.PeerID, x.Address, x.Direction, x.Height, time.Since(x.ConnectedSince.Time).Round(time.Second), fmt.Sprintf("%.1f ms", x.LatencyMs),
+			cli.Short(validator), cmp.Or(x.Version, "-"), cmp.Or(x.Owner, "-"), yes(x.Relayed))
+	}
+}
+
+// table returns a function that writes a row: only its first columns, unless wide is set.
+func table(w io.Writer, columns int, wide bool) func(cells ...any) {
+	return func(cells ...any) {
+		if !wide {
+			cells = cells[:columns]
+		}
+		cli.Row(w, cells...)
+	}
+}
