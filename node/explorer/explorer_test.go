@@ -123,9 +123,9 @@ func TestTheValidatorsPageShowsEachOwnersShareAndWhoIsAway(t *testing.T) {
 		t.Errorf("a chain without owners shows some:\n%s", page)
 	}
 	w.owners = []string{"acme", "acme", "globex"}
-	shows(t, h, "/validators", 200, "does not check it", ">acme</td>", "50.0 %", "only 1 online", "(unnamed)", ">globex</span>")
+	shows(t, h, "/validators", 200, "does not check it", ">acme</td>", "50.0 %", "1 of 2 online", "(unnamed)", ">globex</span>")
 	w.owners[0] = "globex"
-	shows(t, h, "/validators", 200, `25.0 %</td><td class="number">1</td><td><strong>away`)
+	shows(t, h, "/validators", 200, `25.0 %</td><td class="number wide">1</td><td><strong>away`)
 }
 
 func TestWhatIsMissingIsExplainedOnAPage(t *testing.T) {
