@@ -36,7 +36,7 @@ func alive(p *page) {
 	p.row("Is it alive?")
 	p.add(6, 5, verdict("State",
 		"Alive: blocks follow each other. Idle: nothing waits, which is well. Halted: work waits and no block comes. "+
-			"No quorum: a third of the stake or more is away.",
+			"No quorum: a third of the stake or more is away, or the nodes here are cut off from it. Down: no node here answers.",
 		q(life),
 		word{"0", "Down", "red"}, word{"1", "No quorum", "red"}, word{"2", "Halted", "red"},
 		word{"3", "Alive", "green"}, word{"4", "Idle", "green"}, word{"5", "No genesis yet", "blue"}).NoValue("Not scraped"))
@@ -65,7 +65,7 @@ func alive(p *page) {
 		series{"offline", q(`min(posnet_validators_offline{$S})`)},
 		series{"not here", q(`clamp_min(max(posnet_validators{$S}) - sum(posnet_validator_active{$S}) - (count(up{$S} == 0) or vector(0)), 0)`)}).
 		OverrideByName("offline", limits("green", fine...)))
-	p.add(4, 4, number("Stopped permanently", "Validators that refuse to sign until a person acts: NodeStopped in docs/troubleshooting.md. "+
+	p.add(4, 4, number("Stopped permanently", "Validators here that refuse to sign until a person acts: NodeStopped in docs/troubleshooting.md. "+
 		"Should be 0.", "none",
 		series{"stopped", q(`sum(posnet_node_stopped{$S})`)}).Thresholds(colours("green", fine...)))
 	p.add(4, 4, number("Contradictions", "Times in the chosen range that a key signed two different messages for one round. "+

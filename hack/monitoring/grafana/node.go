@@ -42,8 +42,10 @@ func peers(p *page) {
 	q := from(someNodes)
 	p.row("Peers")
 	p.line(8,
-		chart("Connected peers", "In a small network each node is connected to all others. At 0 it is alone, and sees no blocks.", "none",
-			series{"{{pod}}", q(`sum by (pod) (posnet_peers{$S})`)}),
+		chart("Connected peers", "In a small network each node is connected to all others. At 0 it is alone, and sees no blocks. "+
+			"Relayed: the peers that it reaches through another one.", "none",
+			series{"{{pod}}", q(`sum by (pod) (posnet_peers{$S})`)},
+			series{"{{pod}} relayed", q(`max by (pod) (posnet_peers_relayed{$S}) > 0`)}),
 		chart("Messages a second", "By kind and direction, of the chosen nodes together. Much more than usual without more transactions: "+
 			"a client or peer repeats itself.", "none",
 			series{"{{kind}} {{direction}}", q(`sum by (kind, direction) (rate(posnet_peer_messages_total{$S}[$R]))`)}),

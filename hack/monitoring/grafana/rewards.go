@@ -35,7 +35,7 @@ func rewards(p *page) {
 		series{"least", q(`max(posnet_min_stake{$S}) / 1e6`)}))
 	p.add(4, 4, number("Leaves", "POS that left a validator and are not paid out yet. They earn nothing, and can still be punished.", "none",
 		series{"leaves", q(`max(posnet_leaving_stake{$S}) / 1e6`)}))
-	p.add(12, 4, number("Version of the protocol", "Known to all: the newest that every node knows. Change at: the height from which nodes want the next one, "+
+	p.add(12, 4, number("Version of the protocol", "Known to all: the newest that every node here knows; nodes of other owners are not counted. Change at: the height from which nodes want the next one, "+
 		"and 0 if none does. Nodes without it: those that would not go along, which should be 0 before that height.", "none",
 		series{"now", q(`max(posnet_protocol_version{$S})`)},
 		series{"known to all", q(`min(posnet_protocol_known_version{$S})`)},

@@ -22,6 +22,11 @@ or 0 * max by (pod) (max_over_time(up{$S}[$__range])) - 1`
 const stateMeans = "Signs: as it should be. Silent: in the set and not signing, as in its first seconds or with a full disk. " +
 	"Follows: is not in the set, and Stake and rewards says why. Jailed: out of the set for its misdeeds, until the unbonding time is over. Stopped: refuses to sign until a person has seen to it. Down: does not answer."
 
+// ownerState is how much of each owner's stake is online, as the best informed node sees it.
+const ownerState = `max by (owner) ((posnet_owner_online_stake{$S} > bool 0) + (posnet_owner_online_stake{$S} == bool posnet_owner_stake{$S}))`
+
+var ownerWords = []word{{"0", "Away", "red"}, {"1", "Partly", "orange"}, {"2", "Online", "green"}}
+
 // The forger of each block is drawn by stake. Of N blocks a validator with the share p of the stake forges p, and luck takes it
 // more than twice sqrt(p(1-p)/N) away in one of twenty cases. One point more is left for scrapes that are not of one moment.
 const (
@@ -64,6 +69,15 @@ func validators(p *page) {
 		column{title: "Blocks behind", expr: q(behind), look: append(tinted(step{1, "orange"}, step{100, "red"}), count...)},
 		column{title: "Version", expr: q(`max by (pod, version) (posnet_build_info{$S})`), label: "version"},
 	))
+	p.add(width/2, 7, lines("Owners", "Stake by the owner that each validator's node claims, wherever it runs. The chain does not check the name; "+
+		"no_owner is the rest. An owner with a third of the stake can halt the chain. Empty if no validator claims an owner.",
+		"owner",
+		column{title: "Owner", label: "owner"},
+		column{title: "Stake", expr: q(`max by (owner) (posnet_owner_stake{$S}) / on () group_left () max(posnet_total_stake{$S} > 0)`), look: share},
+		column{title: "Now", expr: q(ownerState), look: filled(ownerWords...)},
+	))
+	p.add(width/2, 7, history("Owners over time", "Online: all validators of the owner vote. Partly: some do, as during a restart. Away: none does.",
+		ownerWords, series{"{{owner}}", q(ownerState)}))
 	p.add(width, 7, history("Validators over time", stateMeans, stateWords, series{"{{pod}}", q(state)}))
 }
 
