@@ -96,6 +96,8 @@ var Decoders = []Decoder{
 	{"node/gossip.baseAsk", "peer", "node/gossip.FuzzAnswers"},
 	{"node/gossip.baseAnswer", "peer", "node/gossip.FuzzAnswers"},
 	{"node/gossip.known.info", "peer", "node/gossip.FuzzAnswers"},
+	{"node/gossip.claimsAsk.valid", "peer", "node/gossip.FuzzAnswers"},
+	{"node/gossip.readKnown", "disk", "node/gossip.FuzzKnownPeers"},
 	{"node/gossip.readIdentity", "pod", "node/gossip.FuzzIdentity"},
 	{"node/gossip.KeyOf", "peer", "node/gossip.FuzzPeerID"},
 

@@ -34,30 +34,42 @@ func (g gater) admits(id peer.ID, from ma.Multiaddr) bool {
 	case cfg.Prefer(key):
 		return true
 	}
-	others, sameClient := g.net.unpreferredPeers(from)
-	if from == nil {
-		return others < cfg.maxPeers
-	}
+	others, relayed, sameClient := g.net.unpreferredPeers(from)
 	places := listen.MaxPerClient(cfg.maxPeers) // the rest is for peers that this node dials
-	return others < places && sameClient < listen.MaxPerClient(places)
+	switch {
+	case from == nil:
+		return others < cfg.maxPeers
+	case isRelayed(from): // it may be the same client as any other
+		return others < listen.MaxPerClient(places)
+	}
+	return others < places && (sameClient == 0 || sameClient+relayed < listen.MaxPerClient(places))
 }
 
-// unpreferredPeers counts the connected peers that are not preferred, and those of them that are the same client as an address.
-func (n *Network) unpreferredPeers(at ma.Multiaddr) (all, sameClient int) {
+// unpreferredPeers counts the connected peers that are not preferred, those of them that are relayed, and those that are connected directly
+// from the same client as an address.
+func (n *Network) unpreferredPeers(at ma.Multiaddr) (all, relayed, sameClient int) {
 	n.mu.Lock()
 	ids := slices.Collect(maps.Keys(n.links))
 	n.mu.Unlock()
-	client := clientAt(at)
-	for _, id := range ids {
-		if key, err := KeyOf(id); err != nil || n.cfg.Prefer(key) {
-			continue
-		}
+	for _, id := range slices.DeleteFunc(ids, n.prefers) {
 		all++
-		if clientAt(n.addrOf(id)) == client {
+		if addr := n.addrOf(id); isRelayed(addr) {
+			relayed++
+		} else if clientAt(addr) == clientAt(at) {
 			sameClient++
 		}
 	}
-	return all, sameClient
+	return all, relayed, sameClient
+}
+
+func (n *Network) prefers(id PeerID) bool {
+	key, err := KeyOf(id)
+	return err == nil && n.cfg.Prefer(key)
+}
+
+// hidesOrigin reports whether a peer is relayed and not preferred. Its address is unknown, so it gets no part of what is shared out by address.
+func (n *Network) hidesOrigin(id PeerID, at ma.Multiaddr) bool {
+	return isRelayed(at) && !n.prefers(id)
 }
 
 func clientAt(a ma.Multiaddr) netip.Prefix { return listen.Client(ipOf(a)) }

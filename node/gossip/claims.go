@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"regexp"
+	"time"
 
 	"github.com/libp2p/go-libp2p/core/network"
 	"github.com/libp2p/go-libp2p/core/protocol"
@@ -58,6 +59,9 @@ func (n *Network) serveClaims(s network.Stream, ask *claimsAsk, _ *bufio.Writer)
 	if l := n.link(s.Conn().RemotePeer()); l != nil {
 		l.claims.Store(ask.valid(l.id, n.isLocal(l.id)))
 		n.discovery.remember(l)
+		n.discovery.mu.Lock()
+		defer n.discovery.mu.Unlock()
+		l.direct.next = time.Time{} // it may have a new address
 	}
 	return nil
 }

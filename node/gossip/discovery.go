@@ -4,14 +4,11 @@ import (
 	"context"
 	"log/slog"
 	"maps"
-	mrand "math/rand/v2"
 	"slices"
 	"sync"
 	"time"
 
-	"github.com/libp2p/go-libp2p/core/network"
 	"github.com/libp2p/go-libp2p/core/peer"
-	"github.com/libp2p/go-libp2p/p2p/net/swarm"
 	"golang.org/x/sync/semaphore"
 
 	"github.com/posnet/posnet/node/chain"
@@ -25,7 +22,7 @@ const (
 	maxCandidates         = 256
 	maxCandidateFailures  = 3               // failed dials before a candidate is deleted
 	maxBackoff            = 5 * time.Second // between two dials of an address, so that new addresses are found soon
-	exchangeEvery         = 10              // rounds with missing peers before a peer is asked for more
+	exchangeEvery         = 10              // rounds before a peer is asked for more
 
 	serviceInterval = 200 * time.Millisecond // between the first requests to the service
 	serviceBurst    = 25                     // requests before the interval grows
@@ -34,11 +31,12 @@ const (
 // discovery finds and dials peers: those at the addresses of the seeds, those behind the service, candidates, which are recent peers
 // and those that other peers report, and known peers, which were connected at some time.
 type discovery struct {
-	net              *Network
-	wake             chan struct{}       // a peer has disconnected
-	seedDials, dials *semaphore.Weighted // of seeds, and of candidates
-	slowDials        *semaphore.Weighted // of addresses where often nothing answers
-	serviceRequests  *semaphore.Weighted // with the dials that follow them
+	net  *Network
+	wake chan struct{} // a peer has disconnected
+
+	// Each kind of dial has slots of its own, so that addresses of one kind where nothing answers do not delay the others.
+	seedDials, candidateDials, knownDials, directDials *semaphore.Weighted
+	serviceRequests                                    *semaphore.Weighted // with the dials that follow them
 
 	mu         sync.Mutex
 	candidates map[PeerID]*candidate
@@ -63,9 +61,9 @@ type attempts struct {
 func (a *attempts) due(now time.Time) bool { return !a.dialing && !a.next.After(now) }
 
 func newDiscovery(n *Network) *discovery {
+	slots := func() *semaphore.Weighted { return semaphore.NewWeighted(maxDials) }
 	d := &discovery{
-		net: n, wake: make(chan struct{}, 1), seedDials: semaphore.NewWeighted(maxDials), dials: semaphore.NewWeighted(maxDials),
-		slowDials: semaphore.NewWeighted(maxDials), serviceRequests: semaphore.NewWeighted(maxDials),
+		net: n, wake: make(chan struct{}, 1), seedDials: slots(), candidateDials: slots(), knownDials: slots(), directDials: slots(), serviceRequests: slots(),
 		candidates: map[PeerID]*candidate{}, known: map[chain.PublicKey]*knownPeer{}, targets: map[target]*seedState{}, lookups: map[string]lookup{},
 	}
 	known, err := readKnown(n.cfg.KnownPeers)
@@ -83,9 +81,9 @@ func (d *discovery) run() {
 		wait := idleDiscoveryInterval
 		if d.needsPeers() {
 			wait = discoveryInterval
-			if peers := d.net.peerIDs(); round%exchangeEvery == 0 && len(peers) > 0 {
-				d.net.background(discoveryTimeout, func(ctx context.Context) { d.exchangePeers(ctx, peers[mrand.IntN(len(peers))]) })
-			}
+		}
+		if peers := d.net.directLinks(); round%exchangeEvery == 0 && len(peers) > 0 { // also with enough peers: they may not be the validators
+			d.net.background(discoveryTimeout, func(ctx context.Context) { d.exchangePeers(ctx, peers[0].id) })
 		}
 		select {
 		case <-d.net.ctx.Done():
@@ -113,9 +111,7 @@ func (d *discovery) discoverOnce() {
 	ctx, cancel := context.WithTimeout(d.net.ctx, discoveryTimeout)
 	defer cancel()
 	d.dialCandidates()
-	if d.needsPeers() {
-		d.dialKnown()
-	}
+	d.dialKnown()
 	d.resolveSeeds(ctx)
 	d.dialSeeds()
 	d.reportSeeds(time.Now())
@@ -206,7 +202,7 @@ func (d *discovery) dialCandidates() {
 			ready = append(ready, pendingDial{&c.attempts, c.info})
 		}
 	}
-	d.startRound(d.dials, ready)
+	d.startRound(d.candidateDials, ready)
 }
 
 type pendingDial struct {
@@ -223,7 +219,7 @@ func (n *Network) missing(id PeerID) bool {
 func (d *discovery) startRound(slots *semaphore.Weighted, ready []pendingDial) {
 	slices.SortStableFunc(ready, func(a, b pendingDial) int { return a.next.Compare(b.next) })
 	for _, p := range ready[:min(len(ready), maxDials)] {
-		d.start(slots, p.attempts, func(ctx context.Context) error { return d.net.dial(ctx, p.info) })
+		d.start(slots, p.attempts, func(ctx context.Context) error { return d.net.reach(ctx, p.info) })
 	}
 }
 
@@ -232,30 +228,14 @@ func backoff(failures int) time.Duration {
 	return jittered(min(discoveryInterval<<min(failures, 4), maxBackoff))
 }
 
-// dial connects to a peer, unless it is connected or is this node.
-func (n *Network) dial(ctx context.Context, info peer.AddrInfo) error {
-	if info.ID == n.ID() || n.isConnected(info.ID) {
-		return nil
-	}
-	// Discovery has its own backoff, which is shorter than that of libp2p. network.WithForceDirectDial would skip it too, but with that
-	// libp2p 0.51 dereferences nil when the host is closed just then, and the whole process crashes.
-	n.host.Network().(*swarm.Swarm).Backoff().Clear(info.ID)
-	err := n.host.Connect(ctx, info)
-	if err != nil {
-		n.log.Debug("dial failed", slog.String("peer", info.ID.String()), slog.Any("error", err))
-	}
-	return err
-}
-
-func (n *Network) isConnected(id PeerID) bool {
-	return n.host.Network().Connectedness(id) == network.Connected
-}
-
 // exchangePeers makes candidates of the peers that a peer reports, and of the peer itself, for when its connection is lost.
 func (d *discovery) exchangePeers(ctx context.Context, id PeerID) {
 	infos, err := d.net.askPeers(ctx, id)
 	if err != nil {
 		return
+	}
+	if l := d.net.link(id); l != nil {
+		l.reported.Store(new(infos))
 	}
 	if info, ok := d.net.knownTo(d.net.addrOf(id), id).info(true); ok {
 		infos = append(infos, info)
@@ -271,7 +251,9 @@ func (d *discovery) addCandidates(infos []peer.AddrInfo) {
 			continue
 		}
 		if c := d.candidates[info.ID]; c != nil {
-			c.info = info
+			if len(info.Addrs) > 0 {
+				c.info = info
+			}
 			continue
 		}
 		if len(d.candidates) >= maxCandidates {

@@ -8,6 +8,8 @@
 //	peers              request and response: the addresses of other peers                                /peers/1
 //	snapshots          request and response, for snapshot sync                                              /snapshot/1, /headers/1
 //	first height       request and response: the oldest block that the peer still has                    /base/1
+//	claims             request: the sender's owner and addresses, again when they change                 /claims/1
+//	circuits           a connection of two peers that cannot dial each other, through a third            /relay/1, /relayed/1
 //
 // All run over libp2p: TCP or QUIC, TLS or Noise, so that a peer id is proven and nothing in between can read or change
 // anything. Every protocol id carries the genesis hash, so nodes of two networks have no protocol in common and disconnect.
@@ -23,8 +25,9 @@
 // # Discovery
 //
 // Seeds are host names of the API. Every second while peers are missing, else every five, each is resolved to all its
-// addresses; GET /api/v1/node there (with a size limit and a timeout) returns the peer id and port to dial. Earlier peers and
-// those that other peers report are dialled too. A node dials as soon as it starts: after its address has changed it
+// addresses; GET /api/v1/node there (with a size limit and a timeout) returns the peer id and port to dial. A seed may also be the
+// port for peers with a peer id. Earlier peers, which are kept over a restart, and those that other peers report are dialled too,
+// and reached through a relay if that fails. A node dials as soon as it starts: after its address has changed it
 // reconnects in moments, however long a name service keeps the old one. Where all nodes may change theirs at the same time,
 // there is the service: one address behind which any node answers with its own addresses.
 //

@@ -72,6 +72,14 @@ func cborReaders() []hostile.Reader {
 		ask[baseAsk]("what is asked of the first height", 8, &baseAsk{}),
 		ask[baseAnswer]("what is said of the first height", 16, &baseAnswer{Base: 1 << 40}),
 		{
+			Name: "claims", Write: chain.Encode, Samples: [][]byte{chain.Encode(&claimsAsk{Owner: "acme", Announced: "node.example:8010", Addrs: some[0].Addrs})},
+			Read: func(b []byte) (any, error) {
+				v := new(claimsAsk)
+				return v, chain.Decode(b, v, maxClaimsBytes)
+			},
+			Use: func(v any) { v.(*claimsAsk).valid(PeerID(some[0].ID), true) },
+		},
+		{
 			Name: "peers", Write: chain.Encode, Samples: [][]byte{chain.Encode(some), chain.Encode(some[:1])},
 			Read: func(b []byte) (any, error) {
 				var answer []known

@@ -34,13 +34,13 @@ const (
 	keepAlive      = 10 * time.Second // a dead connection is noticed after twice this time
 	streamWindow   = 2 << 20          // bytes that a peer may send on a stream before they are read
 	connsPerPeer   = 8                // both sides may dial at the same time, over each transport
-	streamsPerPeer = 64
+	streamsPerPeer = 128              // half of them for circuits
 )
 
 // setLibraryLogs sends the logs of libp2p to the handler of the first network: they are global to the process.
 var setLibraryLogs sync.Once
 
-// newHost makes the libp2p host, with TCP and QUIC, TLS and Noise, and without relays, NAT traversal and the like.
+// newHost makes the libp2p host, with TCP and QUIC, TLS and Noise, and without NAT traversal and the like. Circuits replace libp2p's relay.
 func newHost(cfg Config, gate connmgr.ConnectionGater, at *announced) (host.Host, error) {
 	setLibraryLogs.Do(func() {
 		gologshim.SetDefaultHandler(onlyErrors{cfg.Log.Handler()})
@@ -60,10 +60,6 @@ func newHost(cfg Config, gate connmgr.ConnectionGater, at *announced) (host.Host
 	if err != nil {
 		return nil, fmt.Errorf("make connection manager: %w", err)
 	}
-	mux := *yamux.DefaultTransport
-	conf := (*yamuxconf.Config)(&mux)
-	conf.MaxStreamWindowSize = streamWindow
-	conf.KeepAliveInterval = keepAlive
 	h, err := libp2p.New(
 		libp2p.Identity(secret),
 		libp2p.NoListenAddrs, // see listenOn: QUIC takes the port that TCP got
@@ -72,7 +68,7 @@ func newHost(cfg Config, gate connmgr.ConnectionGater, at *announced) (host.Host
 		libp2p.Transport(quic.NewTransport),
 		libp2p.Security(tls.ID, tls.New),
 		libp2p.Security(noise.ID, noise.New),
-		libp2p.Muxer(yamux.ID, &mux),
+		libp2p.Muxer(yamux.ID, newMuxer(keepAlive)),
 		libp2p.ResourceManager(limits),
 		libp2p.ConnectionManager(manager),
 		libp2p.ConnectionGater(gate),
@@ -90,6 +86,13 @@ func newHost(cfg Config, gate connmgr.ConnectionGater, at *announced) (host.Host
 		return nil, fmt.Errorf("make peer-to-peer host: %w", err)
 	}
 	return h, nil
+}
+
+// newMuxer makes a multiplexer of streams that pings the peer when a connection has been idle for some time.
+func newMuxer(idle time.Duration) *yamux.Transport {
+	conf := yamuxconf.Config(*yamux.DefaultTransport)
+	conf.MaxStreamWindowSize, conf.KeepAliveInterval = streamWindow, idle
+	return (*yamux.Transport)(&conf)
 }
 
 // listenOn accepts connections over TCP and QUIC on the same port of each address.
@@ -163,7 +166,7 @@ func newResourceManager(maxPeers int) (network.ResourceManager, error) {
 	perPeer := rcmgr.ResourceLimits{
 		Conns: connsPerPeer, ConnsInbound: connsPerPeer, ConnsOutbound: connsPerPeer, FD: connsPerPeer,
 		Streams: 2 * streamsPerPeer, StreamsInbound: streamsPerPeer, StreamsOutbound: streamsPerPeer,
-		Memory: 32 << 20,
+		Memory: 48 << 20,
 	}
 	all := rcmgr.ResourceLimits{ // so that connections of others leave room for the node's own
 		Conns: rcmgr.LimitVal(2 * conns), ConnsInbound: rcmgr.LimitVal(conns), ConnsOutbound: rcmgr.LimitVal(conns), FD: rcmgr.LimitVal(2 * conns),

@@ -96,8 +96,7 @@ func (d *discovery) remember(l *link) {
 	}
 }
 
-// dialKnown starts a round of dials of known peers that no peer has reported lately. They have slots of their own, so that addresses where
-// nothing answers any more delay no other dial.
+// dialKnown starts a round of dials of known peers that no peer has reported lately.
 func (d *discovery) dialKnown() {
 	n, now, alone := d.net, time.Now(), d.net.linkCount() == 0
 	d.mu.Lock()
@@ -119,7 +118,7 @@ func (d *discovery) dialKnown() {
 			ready = append(ready, p)
 		}
 	}
-	d.startRound(d.slowDials, ready)
+	d.startRound(d.knownDials, ready)
 }
 
 // saveKnown writes the known peers whenever they have changed, until the network closes.

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/libp2p/go-libp2p/core/network"
+	"github.com/libp2p/go-libp2p/core/peer"
 	"github.com/libp2p/go-libp2p/core/protocol"
 	"github.com/multiformats/go-multistream"
 	"golang.org/x/time/rate"
@@ -44,13 +45,16 @@ type link struct {
 	since     time.Time
 
 	frames, bytes, requests, mesh *rate.Limiter // of what the peer sends
+	circuits, relayed             *rate.Limiter // of what it sends through this node: new circuits, and bytes
+	direct                        attempts      // while it is relayed; guarded by net.discovery.mu
 
 	activeRequests atomic.Int32
 	height         atomic.Uint64
 	base           atomic.Uint64
 	latency        atomic.Int64
-	claims         atomic.Pointer[claims] // nil until the peer has sent them
-	sentClaims     atomic.Value           // the encoded claims of this node that the peer has, as a string
+	claims         atomic.Pointer[claims]          // nil until the peer has sent them
+	reported       atomic.Pointer[[]peer.AddrInfo] // its direct peers, when it was asked last
+	sentClaims     atomic.Value                    // the encoded claims of this node that the peer has, as a string
 
 	mu        sync.Mutex
 	in        network.Stream // the peer's consensus stream to this node
@@ -73,6 +77,8 @@ func (n *Network) ensureLink(id PeerID) *link {
 		bytes:    rate.NewLimiter(bytesPerSecond, bytesPerSecond),
 		requests: rate.NewLimiter(requestsPerSecond, requestBurst),
 		mesh:     rate.NewLimiter(meshPerSecond, maxReceiveBurst),
+		circuits: rate.NewLimiter(circuitsPerSecond, circuitBurst),
+		relayed:  rate.NewLimiter(relayedBytesPerSecond, relayedBytesPerSecond),
 	}
 	l.key, _ = KeyOf(id) // the gater admits no peer without one
 	l.ctx, l.cancel = context.WithCancel(n.ctx)
@@ -221,10 +227,8 @@ func (l *link) peerChanged(up bool) {
 }
 
 func (l *link) inbound() bool {
-	for _, c := range l.net.host.Network().ConnsToPeer(l.id) {
-		return c.Stat().Direction == network.DirInbound
-	}
-	return false
+	c := l.net.connOf(l.id)
+	return c != nil && isInbound(c)
 }
 
 // Broadcast queues a frame for every peer. It never blocks: when the queue of a slow peer is full, frames are dropped and

@@ -277,7 +277,7 @@ func worthRetrying(code chain.RefusalCode) bool {
 // client that sees its account funded on one node sends at once, and the transaction may overtake that block on its way to another node.
 // Without a retry it would be in some pools only.
 func (n *Network) retry(from PeerID, early [][]byte) {
-	if len(early) == 0 {
+	if len(early) == 0 || n.hidesOrigin(from, n.addrOf(from)) {
 		return
 	}
 	client := clientAt(n.addrOf(from))

@@ -47,9 +47,12 @@ type Network struct {
 	expected     atomic.Int64  // number of peers
 	missingSyncs *rate.Limiter // pool comparisons that a peer's request causes
 	mesh         *mesh
-	requestSlots *listen.Slots // requests of all peers that are served at the same time
-	retrySlots   *listen.Slots // transactions that wait for a retry
-	retrying     sync.Map      // their hashes
+	relay        *relay
+	circuits     *circuitTransport // nil before Start
+	requestSlots *listen.Slots     // requests of all peers that are served at the same time
+	relayedSlots *listen.Slots     // instead of those, for relayed peers that are not preferred
+	retrySlots   *listen.Slots     // transactions that wait for a retry
+	retrying     sync.Map          // their hashes
 	discovery    *discovery
 	seedErrors   seedErrors
 	clocks       clocks
@@ -66,6 +69,7 @@ func New(cfg Config) (*Network, error) {
 		banList: newBanList(time.Now, maxBanRecords), links: map[PeerID]*link{},
 		seedErrors: seedErrors{log: cfg.Log, of: map[string]*seedError{}}, clocks: clocks{ahead: map[PeerID]clockDifference{}},
 		missingSyncs: rate.NewLimiter(rate.Every(cfg.poolInterval), 1),
+		relayedSlots: listen.NewSlots(maxRequestsPerPeer, maxRequestsPerPeer),
 		requestSlots: listen.NewSlots(maxRequests, listen.MaxPerClient(maxRequests)), retrySlots: listen.NewSlots(maxRetries, listen.MaxPerClient(maxRetries)),
 	}
 	if n.id, err = IDOf(cfg.Key.Public()); err != nil {
@@ -73,7 +77,7 @@ func New(cfg Config) (*Network, error) {
 	}
 	rand.Read(n.processID[:]) // never fails
 	n.ctx, n.cancel = context.WithCancel(context.Background())
-	n.mesh, n.discovery = newMesh(n), newDiscovery(n)
+	n.mesh, n.relay, n.discovery = newMesh(n), newRelay(n), newDiscovery(n)
 	return n, nil
 }
 
@@ -113,6 +117,9 @@ func (n *Network) start() error {
 		return fmt.Errorf("watch connections: %w", err)
 	}
 	n.wg.Go(func() { n.watchConnections(changes) })
+	if err := n.startCircuits(); err != nil {
+		return err
+	}
 	ips, err := listen.IPs(n.ctx, n.cfg.listenIP)
 	if err != nil {
 		return err

@@ -148,8 +148,8 @@ func TestAddressesFromPeersAreTakenWithCare(t *testing.T) {
 	if _, ok := (known{ID: []byte("nonsense")}).info(true); ok {
 		t.Error("a peer id that is none was taken")
 	}
-	if _, ok := (known{ID: []byte(id), Addrs: [][]byte{{1, 2, 3}}}).info(true); ok {
-		t.Error("a peer without any address was taken")
+	if info, ok := (known{ID: []byte(id), Addrs: [][]byte{{1, 2, 3}}}).info(true); !ok || len(info.Addrs) > 0 {
+		t.Errorf("a peer without a valid address, which a relay may reach: %v, %t", info.Addrs, ok)
 	}
 }
 

@@ -36,12 +36,9 @@ type known struct {
 
 func (n *Network) servePeers(s network.Stream, ask *peersAsk, w *bufio.Writer) error {
 	var answer []known
-	for _, id := range n.peerIDs() {
-		if uint64(len(answer)) >= min(ask.Max, maxKnown) {
-			break
-		}
-		if k := n.knownTo(s.Conn().RemoteMultiaddr(), id); id != s.Conn().RemotePeer() && len(k.Addrs) > 0 {
-			answer = append(answer, k)
+	for _, l := range n.directLinks() { // one without an address can be reached through this node; older nodes ignore it
+		if l.id != s.Conn().RemotePeer() && uint64(len(answer)) < min(ask.Max, maxKnown) {
+			answer = append(answer, n.knownTo(s.Conn().RemoteMultiaddr(), l.id))
 		}
 	}
 	return writeParts(w, chain.Encode(answer))
@@ -98,8 +95,8 @@ func (n *Network) askPeers(ctx context.Context, id PeerID) ([]peer.AddrInfo, err
 	return out, nil
 }
 
-// info returns the addresses of k that can be dialled. With local, these may be loopback addresses: only a peer on this machine
-// may report them.
+// info returns the addresses of k that can be dialled, and whether its id is valid. With local, these may be loopback addresses: only a peer on
+// this machine may report them.
 func (k known) info(local bool) (peer.AddrInfo, bool) {
 	id, err := peer.IDFromBytes(k.ID)
 	if err != nil {
@@ -115,7 +112,7 @@ func (k known) info(local bool) (peer.AddrInfo, bool) {
 			info.Addrs = append(info.Addrs, a)
 		}
 	}
-	return info, len(info.Addrs) > 0
+	return info, true
 }
 
 // dialable reports whether a is the address of a node: an IP with a TCP port or with QUIC, and nothing more.
@@ -143,6 +140,8 @@ func ipOf(a ma.Multiaddr) netip.Addr {
 	return ip.Unmap()
 }
 
+// isLocal reports whether a peer is on this machine. A relayed one may be anywhere, which matters only to a node that others can reach.
 func (n *Network) isLocal(id PeerID) bool {
-	return slices.ContainsFunc(n.host.Network().ConnsToPeer(id), func(c network.Conn) bool { return ipOf(c.RemoteMultiaddr()).IsLoopback() })
+	addr := n.addrOf(id)
+	return ipOf(addr).IsLoopback() && (!isRelayed(addr) || n.cfg.listenIP.IsLoopback())
 }

@@ -52,9 +52,19 @@ func (n *Network) Peers() []Peer {
 // isRelayed reports whether an address is that of a connection through another peer.
 func isRelayed(a ma.Multiaddr) bool { return len(a) > 0 && a[len(a)-1].Code() == ma.P_CIRCUIT }
 
-// addrOf is the remote address of a peer's first connection, nil without one.
+// connOf is the first direct connection of a peer, or else its newest; nil without one.
+func (n *Network) connOf(id PeerID) (conn network.Conn) {
+	for _, conn = range n.host.Network().ConnsToPeer(id) {
+		if !isRelayed(conn.RemoteMultiaddr()) {
+			break
+		}
+	}
+	return conn
+}
+
+// addrOf is the remote address of [Network.connOf], nil without one. That of a relayed connection begins with the relay's.
 func (n *Network) addrOf(id PeerID) ma.Multiaddr {
-	for _, c := range n.host.Network().ConnsToPeer(id) {
+	if c := n.connOf(id); c != nil {
 		return c.RemoteMultiaddr()
 	}
 	return nil
@@ -112,6 +122,7 @@ func (n *Network) maintainLinks() {
 		n.sendClaims()
 		for _, l := range n.peerLinks() {
 			n.discovery.remember(l)
+			n.discovery.preferDirect(l)
 		}
 	}
 }

@@ -43,11 +43,14 @@ func serve[T any](n *Network, proto protocol.ID, limit int, answer func(s networ
 			n.Misbehaved(l.id, OffenceFlood)
 			return
 		}
-		client := clientAt(s.Conn().RemoteMultiaddr())
-		if !n.requestSlots.TryAcquire(client) {
+		slots, client := n.requestSlots, clientAt(s.Conn().RemoteMultiaddr())
+		if n.hidesOrigin(l.id, s.Conn().RemoteMultiaddr()) {
+			slots = n.relayedSlots
+		}
+		if !slots.TryAcquire(client) {
 			return // not the peer's fault
 		}
-		defer n.requestSlots.Release(client)
+		defer slots.Release(client)
 		if err := s.SetReadDeadline(time.Now().Add(requestTimeout)); err != nil {
 			return
 		}

@@ -110,9 +110,9 @@ func (d *discovery) upToDate(t target, state *seedState, now time.Time) bool {
 		return false
 	case state.id == d.net.ID():
 		return now.Sub(state.identifiedAt) < identityTTL
-	case !d.net.isConnected(state.id):
+	case !d.net.isDirect(state.id):
 		return false
-	case now.Sub(state.identifiedAt) < identityTTL:
+	case t.id != "", now.Sub(state.identifiedAt) < identityTTL:
 		return true
 	}
 	return slices.ContainsFunc(d.net.host.Network().ConnsToPeer(state.id), func(c network.Conn) bool { return ipOf(c.RemoteMultiaddr()) == t.ip })
@@ -190,13 +190,16 @@ func (d *discovery) dialByID(ctx context.Context, t target) error {
 	port, _ := strconv.Atoi(t.port) // checked by parseSeed
 	err := d.net.dial(ctx, peer.AddrInfo{ID: t.id, Addrs: []ma.Multiaddr{tcpAddr(t.ip, port)}})
 	other, mismatch := errors.AsType[sec.ErrPeerIDMismatch](err)
+	protocols, _ := d.net.host.Peerstore().GetProtocols(t.id) // none if it refused this node after the handshake, which is no error of the dial
 	switch {
-	case d.net.banList.banned(t.id):
-		return wrongNode("is on another chain, or has broken the rules of this one")
+	case t.id == d.net.ID():
+	case len(protocols) > 0 && !slices.Contains(protocols, d.net.protos.consensus):
+		return wrongNode("is on another chain")
 	case mismatch:
 		return wrongNode(fmt.Sprintf("is another node, %s: correct the peer id, or ask for a new invitation", other.Actual))
-	case err != nil:
-		return wrongNode("does not accept this node: no node runs there, this is not its port for peers (8010 by default), a firewall is in the way, or it has peers enough")
+	case err != nil || len(protocols) == 0:
+		return wrongNode("does not accept this node: no node runs there, this is not its port for peers (8010 by default), a firewall is in the way, " +
+			"it is on another chain, or it has peers enough")
 	}
 	return nil
 }

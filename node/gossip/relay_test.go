@@ -1,0 +1,360 @@
+package gossip
+
+import (
+	"bytes"
+	"context"
+	"fmt"
+	"io"
+	"net"
+	"net/netip"
+	"slices"
+	"strings"
+	"sync"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"github.com/libp2p/go-libp2p/core/network"
+	"github.com/libp2p/go-libp2p/core/peer"
+	"github.com/libp2p/go-libp2p/p2p/net/swarm"
+	ma "github.com/multiformats/go-multiaddr"
+	"golang.org/x/time/rate"
+
+	"github.com/posnet/posnet/node/chain"
+)
+
+var loopback = netip.MustParseAddr("127.0.0.1")
+
+func seedAt(port int, id PeerID) string { return fmt.Sprintf("/ip4/127.0.0.1/tcp/%d/p2p/%s", port, id) }
+
+func (n *node) seed() string { return seedAt(n.Port(), n.ID()) }
+
+func preferAll(c *Config) { c.Prefer = func(chain.PublicKey) bool { return true } }
+
+// undialled starts a node that dials its seeds, and that no node can dial.
+func undialled(t *testing.T, change func(*Config), seeds ...string) *node {
+	t.Helper()
+	var hidden atomic.Bool
+	n := start(t, func(c *Config) {
+		if change != nil {
+			change(c)
+		}
+		live := c.Live
+		c.Live = func() (s Settings) {
+			if live != nil {
+				s = live()
+			}
+			if hidden.Load() {
+				s.Seeds = seeds
+			}
+			return s
+		}
+	})
+	all := n.host.Network().(*swarm.Swarm)
+	all.ListenClose(slices.DeleteFunc(all.ListenAddresses(), isRelayed)...)
+	hidden.Store(true)
+	notify(n.discovery.wake)
+	return n
+}
+
+// via reports whether n has its connection with another node through a relay.
+func (n *node) via(relay, other *node) bool {
+	return n.knows(other) && strings.HasSuffix(n.addrOf(other.ID()).String(), "/p2p/"+relay.ID().String()+"/p2p-circuit")
+}
+
+func (n *node) carries() int {
+	n.relay.mu.Lock()
+	defer n.relay.mu.Unlock()
+	return len(n.relay.carried)
+}
+
+// delivers sends a frame until it arrives: one may be lost while a connection is replaced.
+func delivers(t *testing.T, from, to *node, kind FrameKind, payload []byte) {
+	t.Helper()
+	again := rate.Sometimes{Interval: 2 * time.Second}
+	eventually(t, "a frame arrives", func() bool {
+		again.Do(func() { from.Send(to.ID(), kind, payload) })
+		return slices.ContainsFunc(to.got(), func(f receivedFrame) bool { return f.from == from.ID() && bytes.Equal(f.payload, payload) })
+	})
+}
+
+// cable forwards connections to a port. Once it is cut it carries nothing, and closes nothing.
+func cable(t *testing.T, port int) (outside int, cut *atomic.Bool) {
+	t.Helper()
+	l, err := net.Listen("tcp", "127.0.0.1:0")
+	if err != nil {
+		t.Fatal(err)
+	}
+	var all sync.WaitGroup
+	t.Cleanup(func() { _ = l.Close(); all.Wait() })
+	cut = new(atomic.Bool)
+	all.Go(func() {
+		for {
+			a, err := l.Accept()
+			if err != nil {
+				return
+			}
+			b, err := net.Dial("tcp", fmt.Sprintf("127.0.0.1:%d", port))
+			if err != nil {
+				_ = a.Close()
+				continue
+			}
+			for _, way := range [][2]net.Conn{{a, b}, {b, a}} {
+				context.AfterFunc(t.Context(), func() { _ = way[0].Close() })
+				all.Go(func() { _, _ = io.Copy(unlessCut{way[0], cut}, way[1]) })
+			}
+		}
+	})
+	return l.Addr().(*net.TCPAddr).Port, cut
+}
+
+type unlessCut struct {
+	io.Writer
+	cut *atomic.Bool
+}
+
+func (w unlessCut) Write(b []byte) (int, error) {
+	if w.cut.Load() {
+		return len(b), nil
+	}
+	return w.Writer.Write(b)
+}
+
+func TestNodesThatCannotDialEachOtherConnectThroughARelay(t *testing.T) {
+	t.Parallel()
+	relay := start(t, preferAll)
+	a := undialled(t, func(c *Config) { preferAll(c); c.Live = func() Settings { return Settings{Owner: "acme"} } }, relay.seed())
+	b := undialled(t, preferAll, relay.seed())
+	eventually(t, "they are connected, and one of them dialled", func() bool {
+		return a.via(relay, b) && b.via(relay, a) && isInbound(a.connOf(b.ID())) != isInbound(b.connOf(a.ID()))
+	})
+	eventually(t, "the peer is listed as relayed, with its owner", func() bool {
+		return slices.ContainsFunc(b.Peers(), func(p Peer) bool { return p.ID == a.ID() && p.Relayed && p.Owner == "acme" })
+	})
+	delivers(t, a, b, FrameProposal, bytes.Repeat([]byte{1}, chain.MaxProposalBytes))
+	delivers(t, b, a, FrameProposal, bytes.Repeat([]byte{2}, chain.MaxProposalBytes))
+	if _, err := a.askPeers(t.Context(), b.ID()); err != nil {
+		t.Errorf("a request through the relay: %v", err)
+	}
+	if got := relay.got(); len(got) > 0 {
+		t.Errorf("the relay received %d frames", len(got))
+	}
+	_ = a.Close()
+	eventually(t, "the circuit is gone", func() bool { return relay.carries() == 0 && !b.knows(a) })
+}
+
+func TestAnotherRelayTakesOver(t *testing.T) {
+	t.Parallel()
+	for _, how := range []string{"ends", "vanishes"} {
+		t.Run("when the first "+how, func(t *testing.T) {
+			t.Parallel()
+			first, second := start(t, preferAll), start(t, preferAll)
+			port, cut := cable(t, first.Port())
+			a, b := undialled(t, preferAll, seedAt(port, first.ID())), undialled(t, preferAll, seedAt(port, first.ID()))
+			eventually(t, "they are connected", func() bool { return a.via(first, b) && b.via(first, a) })
+			_ = second.dial(t.Context(), peer.AddrInfo{ID: first.ID(), Addrs: []ma.Multiaddr{tcpAddr(loopback, port)}})
+			for _, n := range []*node{a, b} {
+				_ = n.dial(t.Context(), peer.AddrInfo{ID: second.ID(), Addrs: []ma.Multiaddr{tcpAddr(loopback, second.Port())}})
+				eventually(t, "the second is a direct peer", func() bool { return n.isDirect(second.ID()) })
+			}
+			if how == "ends" {
+				_ = first.Close()
+			}
+			cut.Store(how == "vanishes")
+			eventually(t, "they are connected again", func() bool { return a.via(second, b) && b.via(second, a) })
+			delivers(t, a, b, FrameVote, []byte("vote"))
+		})
+	}
+}
+
+func TestADirectConnectionReplacesACircuit(t *testing.T) {
+	t.Parallel()
+	relay := start(t, nil)
+	a, b := undialled(t, nil, relay.seed()), undialled(t, nil, relay.seed())
+	eventually(t, "they are connected", func() bool { return a.via(relay, b) && b.via(relay, a) })
+	if err := listenOn(a.host, []netip.Addr{loopback}, 0); err != nil {
+		t.Fatal(err)
+	}
+	eventually(t, "the circuit is replaced", func() bool { return a.isDirect(b.ID()) && b.isDirect(a.ID()) && relay.carries() == 0 })
+	if !isInbound(a.connOf(b.ID())) || isInbound(b.connOf(a.ID())) {
+		t.Error("the direction of the connection is wrong")
+	}
+	delivers(t, a, b, FrameVote, []byte("vote"))
+	delivers(t, b, a, FrameVote, []byte("vote"))
+}
+
+// Pods of two clusters may have the same private addresses.
+func TestAWrongOrSilentAddressDoesNotPreventACircuit(t *testing.T) {
+	t.Parallel()
+	relay, other := start(t, nil), start(t, nil)
+	silent, cut := cable(t, other.Port())
+	cut.Store(true)
+	a := undialled(t, nil, relay.seed())
+	waitConnected(t, relay, a)
+	for _, port := range []int{silent, other.Port()} {
+		relay.host.Peerstore().AddAddr(a.ID(), tcpAddr(loopback, port), time.Hour)
+	}
+	b := undialled(t, nil, relay.seed())
+	eventually(t, "they are connected", func() bool { return b.via(relay, a) })
+}
+
+func TestAnOffenceOfARelayedPeerBansOnlyThatPeer(t *testing.T) {
+	t.Parallel()
+	relay := start(t, nil)
+	a, b := undialled(t, nil, relay.seed()), undialled(t, nil, relay.seed())
+	eventually(t, "they are connected", func() bool { return a.via(relay, b) && b.via(relay, a) })
+	eventually(t, "the sender of oversized votes is banned", func() bool {
+		b.Send(a.ID(), FrameVote, make([]byte, MaxVoteBytes+1))
+		return a.banned(OffenceOversized) == 1 && !a.isConnected(b.ID())
+	})
+	if b.circuits.dialThrough(t.Context(), relay.ID(), a.ID()) == nil {
+		t.Error("a banned peer returns through the relay")
+	}
+	c := undialled(t, nil, relay.seed())
+	eventually(t, "the relay still brings other peers", func() bool { return a.via(relay, c) })
+}
+
+func TestARelayCarriesOnlyCircuitsBetweenItsDirectPeers(t *testing.T) {
+	t.Parallel()
+	relay, apart := start(t, nil), start(t, nil)
+	a, b := undialled(t, nil, relay.seed()), undialled(t, nil, relay.seed())
+	eventually(t, "they are connected", func() bool { return a.via(relay, b) && b.via(relay, a) })
+	relay.host.Peerstore().AddAddr(apart.ID(), tcpAddr(loopback, apart.Port()), time.Hour)
+	for name, way := range map[string][2]PeerID{
+		"to a node that is no peer of the relay": {relay.ID(), apart.ID()},
+		"to the relay itself":                    {relay.ID(), relay.ID()},
+		"back to the sender":                     {relay.ID(), a.ID()},
+		"through a circuit":                      {b.ID(), relay.ID()},
+	} {
+		if a.circuits.dialThrough(t.Context(), way[0], way[1]) == nil {
+			t.Errorf("a circuit %s was made", name)
+		}
+	}
+}
+
+func TestARelayCannotPassOnePeerOffAsAnother(t *testing.T) {
+	t.Parallel()
+	n, relay := start(t, nil), start(t, nil)
+	_ = relay.dial(t.Context(), peer.AddrInfo{ID: n.ID(), Addrs: []ma.Multiaddr{tcpAddr(loopback, n.Port())}})
+	waitConnected(t, n, relay)
+	named := mustID(t)
+	c, err := relay.openCircuit(t.Context(), n.ID(), relay.protos.relayed, named)
+	if err != nil {
+		t.Fatal(err)
+	}
+	_ = relay.circuits.connect(t.Context(), c, network.DirOutbound, n.ID(), c.RemoteMultiaddr())
+	eventually(t, "the circuit is refused", func() bool { return len(relay.host.Network().ConnsToPeer(n.ID())) == 1 })
+	if n.isConnected(named) || len(n.host.Network().ConnsToPeer(relay.ID())) != 1 {
+		t.Error("the node accepted a handshake of another peer than the relay named")
+	}
+}
+
+// pendingStream is the stream of a circuit as a relay counts it.
+type pendingStream struct {
+	network.Stream
+	reset bool
+}
+
+func (s *pendingStream) Reset() error { s.reset = true; return nil }
+
+func TestCircuitsAreBoundedInNumberAndOthersCannotDisplaceValidators(t *testing.T) {
+	t.Parallel()
+	r := newRelay(&Network{cfg: Config{Prefer: func(k chain.PublicKey) bool { return k[0] == 1 }}})
+	serial := 0
+	newPeer := func(validator byte) *link {
+		serial++
+		return &link{id: PeerID(fmt.Sprint(serial)), key: chain.PublicKey{validator}}
+	}
+	between := func(from, to *link, client int) *carried {
+		return &carried{from, to, new(pendingStream), netip.MustParsePrefix(fmt.Sprintf("192.0.2.%d/32", client))}
+	}
+	fill := func(next func() *carried) (added int) {
+		for added < 10_000 && r.add(next()) {
+			added++
+		}
+		return added
+	}
+	a, b := newPeer(1), newPeer(1)
+	for _, c := range []struct {
+		what string
+		next func() *carried
+		want int
+	}{
+		{"of others to one validator", func() *carried { return between(newPeer(0), a, 1) }, 16},
+		{"more of others from that address", func() *carried { return between(newPeer(0), newPeer(0), 1) }, 96 - 16},
+		{"of others from another address", func() *carried { return between(newPeer(0), newPeer(0), 2) }, 128 - 96},
+		{"of validators to that validator", func() *carried { return between(newPeer(1), a, 1) }, 48},
+		{"of all other validators", func() *carried { return between(newPeer(1), newPeer(1), serial%200) }, 512 - 48},
+	} {
+		if got := fill(c.next); got != c.want {
+			t.Errorf("%d circuits %s, want %d", got, c.what, c.want)
+		}
+	}
+	clear(r.carried)
+	old := between(a, b, 1)
+	if !r.add(old) || !r.add(between(b, a, 2)) || !old.in.(*pendingStream).reset {
+		t.Error("a new circuit of two peers does not replace their old one")
+	}
+}
+
+func TestRelayedBytesCountAgainstTheSenderAndTheClass(t *testing.T) {
+	t.Parallel()
+	relay := start(t, nil)
+	a, b := undialled(t, nil, relay.seed()), undialled(t, nil, relay.seed())
+	eventually(t, "they are connected", func() bool { return a.via(relay, b) && b.via(relay, a) })
+	const size = 1 << 20
+	limits := []*rate.Limiter{relay.link(a.ID()).relayed, relay.relay.others.bytes}
+	for _, l := range limits {
+		l.SetLimit(1)
+	}
+	delivers(t, a, b, FrameProposal, make([]byte, size))
+	for i, l := range limits {
+		if used := l.Burst() - int(l.Tokens()); used < size {
+			t.Errorf("limit %d counted %d of %d bytes", i, used, size)
+		}
+	}
+}
+
+func TestRelayedPeersGetNoMorePlacesThanOneAddress(t *testing.T) {
+	t.Parallel()
+	relay, validator := start(t, nil), newKey(t)
+	n := undialled(t, func(c *Config) {
+		c.maxPeers = 6 // 5 places, 4 of them for one address
+		c.Prefer = func(k chain.PublicKey) bool { return k == validator.Public() }
+	}, relay.seed())
+	for range 3 {
+		o := undialled(t, nil, relay.seed())
+		eventually(t, "a peer is relayed", func() bool { return n.via(relay, o) })
+	}
+	through := ma.StringCast("/ip4/192.0.2.1/tcp/1/p2p/" + mustID(t).String() + "/p2p-circuit")
+	g := gater{n.Network}
+	if g.admits(mustID(t), through) || g.admits(mustID(t), tcpAddr(loopback, 1)) {
+		t.Error("one client gets the last place by using relays")
+	}
+	if !g.admits(mustID(t), ma.StringCast("/ip4/192.0.2.1/tcp/1")) || !g.admits(must(IDOf(validator.Public())), through) {
+		t.Error("a peer from another address, or a relayed validator, is kept out")
+	}
+}
+
+func TestRelayedHandshakesAreLimitedAndLeaveThoseOfTheRelayAlone(t *testing.T) {
+	t.Parallel()
+	validator := newKey(t)
+	preferred := func(c *Config) { c.Prefer = func(k chain.PublicKey) bool { return k == validator.Public() } }
+	relay := start(t, nil)
+	n := undialled(t, preferred, relay.seed())
+	waitConnected(t, n, relay)
+	for range maxHandshakesPerClient {
+		scope, err := n.host.Network().ResourceManager().OpenConnection(network.DirInbound, false, unknownOrigin)
+		if err != nil {
+			t.Fatal(err)
+		}
+		t.Cleanup(scope.Done)
+	}
+	stranger := undialled(t, nil, relay.seed())
+	waitConnected(t, stranger, relay)
+	if stranger.circuits.dialThrough(t.Context(), relay.ID(), n.ID()) == nil {
+		t.Error("a relayed handshake is not counted")
+	}
+	v := startAs(t, validator, func(c *Config) { c.Seeds = []string{relay.seed()} })
+	eventually(t, "a validator connects", func() bool { return v.circuits.dialThrough(t.Context(), relay.ID(), n.ID()) == nil })
+}
