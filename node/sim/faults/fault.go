@@ -51,7 +51,7 @@ func group(name string, all ...sim.Fault) []sim.Fault {
 
 // All lists every fault, by group.
 func All() []sim.Fault {
-	return slices.Concat(network, clocks, pods, stakes, crashes, disks, peers, byzantineVotes, byzantineBlocks, byzantineLoad, staking)
+	return slices.Concat(network, clocks, pods, stakes, crashes, disks, peers, byzantineVotes, byzantineBlocks, byzantineLoad, staking, relays)
 }
 
 // Find returns the fault of a name.

@@ -43,8 +43,10 @@ func FindProfile(name string) (Profile, error) {
 	return Profile{}, fmt.Errorf("there is no profile %q; there are %s", name, strings.Join(names, ", "))
 }
 
+func (p Profile) has(f sim.Fault) bool { return f.Group == p.Name || p.Name == "chaos" }
+
 func (p Profile) draw(r *rand.Rand) (out []sim.Fault) {
-	from := slices.DeleteFunc(All(), func(f sim.Fault) bool { return f.Group != p.Name && p.Name != "chaos" })
+	from := slices.DeleteFunc(All(), func(f sim.Fault) bool { return !p.has(f) || f.Name == relays[0].Name })
 	if len(from) == 0 {
 		return nil
 	}
@@ -87,6 +89,9 @@ func (p Profile) Scenario(seed uint64) sim.Config {
 		level(cfg.Weights)
 	}
 	cfg.Faults = p.draw(source(seed, "faults"))
+	if p.has(relays[0]) && source(seed, "relays").IntN(5) == 0 {
+		cfg.Faults = append(cfg.Faults, relays[0])
+	}
 	ofStake := func(f sim.Fault) bool { return f.Group == stakeGroup }
 	if r := source(seed, "patience"); slices.ContainsFunc(cfg.Faults, ofStake) && r.IntN(4) > 0 { // stake is paid back after seconds, not blocks
 		cfg.FaultLeast, cfg.TxEvery = sim.Between(r, 20_000, 60_000), sim.Between(r, 300, 2000)
