@@ -2,6 +2,8 @@ package node
 
 import (
 	"bytes"
+	"fmt"
+	"io"
 	"log/slog"
 	"os"
 	"path/filepath"
@@ -78,6 +80,37 @@ func TestWithoutLiveSettingsANodeRunsAsItWasStarted(t *testing.T) {
 		}
 		if log.Level.Level() != slog.LevelWarn || said.Len() > 0 {
 			t.Errorf("%q: level %s, the log has %q", dir, log.Level.Level(), said.String())
+		}
+	}
+}
+
+func TestPeersAddressAndOwnerFollowTheirFiles(t *testing.T) {
+	t.Parallel()
+	dir := t.TempDir()
+	l, err := newLiveSettings(&Config{LiveDir: dir, Ordinal: 1, Announce: "flag:1", Owner: "flag", Log: telemetry.NewLogging(telemetry.LogOptions{Output: io.Discard})})
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, c := range []struct{ name, value, want string }{
+		{"announce", "0 a:1\n\n1 b:2\n10 c:3\n", "{[] b:2 flag}"},
+		{"announce", "1 b", "{[] b:2 flag}"},
+		{"announce", "one c:3", "{[] b:2 flag}"},
+		{"announce", "c:3\nd:4", "{[] b:2 flag}"},
+		{"announce", "0 a:1", "{[] flag:1 flag}"},
+		{"announce", "[2001:db8::7]:4\n", "{[] [2001:db8::7]:4 flag}"},
+		{"announce", "", "{[] flag:1 flag}"},
+		{"owner", "acme\n", "{[] flag:1 acme}"},
+		{"owner", "Acme Inc", "{[] flag:1 acme}"},
+		{"peers", "a:8050\r\n\r\nb:8050\r\n", "{[a:8050 b:8050] flag:1 acme}"},
+		{"peers", "c:8050\n/dns/d", "{[a:8050 b:8050] flag:1 acme}"},
+		{"peers", strings.Repeat("c:1\n", maxLivePeers+1), "{[a:8050 b:8050] flag:1 acme}"},
+		{"peers", "", "{[] flag:1 acme}"},
+	} {
+		if err := os.WriteFile(filepath.Join(dir, c.name), []byte(c.value), 0o600); err != nil {
+			t.Fatal(err)
+		}
+		if l.reload(); fmt.Sprint(l.forPeers()) != c.want {
+			t.Errorf("%s %.40q: %v, want %s", c.name, c.value, l.forPeers(), c.want)
 		}
 	}
 }
