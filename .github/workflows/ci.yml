@@ -55,7 +55,7 @@ jobs:
         with:
           node-version: 20 # the oldest that the TypeScript client supports
       - name: All that a change must pass
-        run: make test
+        run: make test SUDO=1 # for the tests in network namespaces
       - name: From nothing to final transactions, twice
         run: |
           make up

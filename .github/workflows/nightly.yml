@@ -27,7 +27,19 @@ jobs:
         with:
           node-version: 20
       - name: All tests, with seeds of their own each night
-        run: make test-all SEED="$GITHUB_RUN_ID"
+        run: make test-all SEED="$GITHUB_RUN_ID" SUDO=1
+
+  owners:
+    name: 16 validators of four owners behind NAT
+    runs-on: ubuntu-24.04
+    timeout-minutes: 45
+    steps:
+      - uses: actions/checkout@v4
+      - uses: actions/setup-go@v5
+        with:
+          go-version: 1.26.8
+      - name: The chain outlives an owner
+        run: make owners-test SUDO=1
 
   # An older and a newer Kubernetes than `make test-all` has. Each node image is one that its release of kind was published with, by digest, as
   # the notes of that release ask for.

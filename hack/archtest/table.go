@@ -104,6 +104,7 @@ var Table = map[string]Rule{
 	"hack/archtest":          {},
 	"hack/archtest/testlist": {May: []string{"hack/archtest"}},
 	"hack/mutants":           {},
+	"hack/namespaces":        {},
 	"hack/testing/...":       {May: []string{"node/...", "cmd/posnet/cli"}}, // only tests import them
 	"hack/e2e":               {May: []string{"..."}},
 	"hack/e2e/...":           {May: []string{"..."}},

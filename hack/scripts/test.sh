@@ -87,12 +87,12 @@ computing() {
   lane "${compute[@]}"
 }
 
-phase "testing side by side: ${compute[*]}; controllers and e2e; process, clients, hack and monitoring"
+phase "testing side by side: ${compute[*]}; controllers and e2e; process, namespaces, clients, hack and monitoring"
 background computing
 lanes=("$!")
 background on_the_cluster
 lanes+=("$!")
-background lane process clients hack monitoring
+background lane process namespaces clients hack monitoring
 lanes+=("$!")
 for pid in "${lanes[@]}"; do wait "$pid" || echo "a lane that ended early" >>"$results/failed"; done
 phase_end
