@@ -56,6 +56,7 @@ func TestANetworkWaitsForItsInvitationAndGetsItsStakeFromOneTransfer(t *testing.
 	if c := w.condition(v1alpha1.ConditionDegraded); c.Reason != v1alpha1.ReasonTreasuryEmpty || c.Message != want {
 		t.Fatalf("Degraded is %+v", c)
 	}
+	w.wantCondition(v1alpha1.ConditionStakeSynced, metav1.ConditionFalse, v1alpha1.ReasonStakeDiffers, "until the treasury has enough")
 
 	w.sendFrom(w.others[0].disk, chain.Tx{Kind: chain.TxTransfer, To: treasury, Amount: 4000_120_000})
 	w.forge(1)
@@ -210,12 +211,14 @@ func TestALaterPodJoinsFromABlockOfTheOtherPods(t *testing.T) {
 	t.Parallel()
 	w, r, _ := joined(t)
 	w.first, w.joins[4] = 1000, invitation.ReasonTooOld
+	w.down[w.pods()[0].Status.PodIP] = true // the others are enough, although they have less than a third of all stake
 	w.scaleTo(5)
 	w.rounds(r, 1)
 	w.must(w.reconcile(r))
 	w.wantTrusted(blockAt(w.height()))
 	w.wantHealthy()
-	delete(w.joins, 4)
+	clear(w.joins)
+	clear(w.down)
 	w.untilStaked(r, "1000 1000 1000 1000 1000")
 }
 

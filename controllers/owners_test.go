@@ -74,6 +74,27 @@ func TestAnOwnerHasLeftTheSetWhenItsStakeIsSynced(t *testing.T) {
 	w.wantRest(r)
 }
 
+func TestTheOnlyOwnerCannotLeave(t *testing.T) {
+	t.Parallel()
+	w := newFakeCluster(t, `{owner: acme}`)
+	r := w.operator()
+	w.untilReady(r)
+	w.edit(func(n *v1alpha1.PoSNetwork) { n.Spec.Validators.Stake = "0" })
+	w.rounds(r, 3)
+	w.wantCondition(v1alpha1.ConditionDegraded, metav1.ConditionTrue, v1alpha1.ReasonInvalidSpec, "no other owner")
+	if got := w.stakes(); got != "1000 1000 1000 1000" {
+		t.Errorf("the stakes are %s", got)
+	}
+}
+
+func TestAFounderLeavesTheChainToAnotherOwner(t *testing.T) {
+	t.Parallel()
+	w, r := founded(t)
+	w.edit(func(n *v1alpha1.PoSNetwork) { n.Spec.Validators.Stake = "0" })
+	w.untilStaked(r, "- - - -")
+	w.wantHealthy()
+}
+
 func TestAnOwnerThatLosesAllVolumesMovesItsStake(t *testing.T) {
 	t.Parallel()
 	w, r, _ := joined(t)

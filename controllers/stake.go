@@ -102,7 +102,17 @@ func (o *observation) decideStake(replicas int32, found *problems) (stakePlan, e
 			}
 		}
 	}
+	if plan.leavesNoValidator(o) {
+		found.add(v1alpha1.ReasonInvalidSpec, "no validator is declared with stake, and no other owner has one that could continue the chain: no stake is changed")
+		return stakePlan{}, nil
+	}
 	return plan, nil
+}
+
+// leavesNoValidator reports whether the only owner of a chain wants to leave it. The API server cannot know that.
+func (plan *stakePlan) leavesNoValidator(o *observation) bool {
+	stays := func(b policy.Bond) bool { return b.Wanted+b.Others > 0 }
+	return o.shared() && plan.others+plan.later == 0 && !slices.ContainsFunc(plan.bonds, stays)
 }
 
 // expect adds a pod that has not registered yet.
@@ -138,6 +148,7 @@ func (r *Reconciler) syncStake(ctx context.Context, o *observation, plan stakePl
 	}
 	if missing += d.Missing + plan.later; missing > budget.Balance {
 		found.add(v1alpha1.ReasonTreasuryEmpty, "the treasury %s has %s POS left and needs %s for the declared stake: send it some, or declare less", o.treasury, pos(budget.Balance), pos(missing))
+		d.Waits = cmp.Or(d.Waits, "that waits until the treasury has enough POS")
 	}
 	if o.account.Waiting {
 		return d.Waits, scale // the next transaction depends on the last one
@@ -252,7 +263,7 @@ func stakeDiffersV1(o *observation, replicas int32) string {
 }
 
 // joining is the next step of a running pod on its way into the validator set; empty: none.
-func (plan stakePlan) joining(o *observation, v *podView) string {
+func (plan *stakePlan) joining(o *observation, v *podView) string {
 	if plan.account == nil || v.node == nil || v.node.State != policy.StateRunning {
 		return ""
 	}

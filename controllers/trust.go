@@ -91,7 +91,12 @@ func (r *Reconciler) trackJoiningPods(o *observation, replicas int32, witnesses 
 
 func (o *observation) witnesses(genesisHash string) (facts policy.TrustFacts) {
 	if o.chain != nil {
-		facts.TotalStake = o.chain.validators.TotalStake
+		foreign := o.foreignValidators() // which the operator cannot ask
+		for _, v := range o.chain.validators.Validators {
+			if !foreign[v.Address] {
+				facts.TotalStake += v.Stake
+			}
+		}
 	}
 	counted := map[chain.Address]bool{}
 	for _, v := range o.pods {

@@ -53,7 +53,7 @@ func (s StakeFacts) evictable(externalOnline uint64) (k int32) {
 // TemplateWorks reports whether a pod template is proven by the pods that vote on it, with their stake. They must have a quorum of the chain
 // together with external validators, and one among the pods: external stake alone proves nothing.
 func (s StakeFacts) TemplateWorks(stake, pods uint64) bool {
-	own := sum(s.Pods)
+	own := s.Total - s.External
 	return Quorum(stake+s.ExternalOnline, s.Total) && (Quorum(stake, own) || own == 0 && Quorum(pods, uint64(len(s.Pods))))
 }
 
