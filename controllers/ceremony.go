@@ -8,7 +8,6 @@ import (
 	"slices"
 
 	corev1 "k8s.io/api/core/v1"
-	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/controllers/chainclient"
@@ -123,8 +122,8 @@ func (r *Reconciler) storeGenesis(ctx context.Context, n *v1alpha1.PoSNetwork, g
 			"the genesis would have %d bytes, at most %d are allowed: declare fewer allocations", len(file), chain.MaxGenesisBytes)
 	}
 	stored := desired.GenesisConfigMap(n, file, g.Hash().String(), begins)
-	if err := r.writes("create", stored).Create(ctx, stored, client.FieldOwner(FieldOwner)); err != nil {
-		return nil, fmt.Errorf("create ConfigMap %s: %w", stored.Name, err)
+	if err := r.create(ctx, stored); err != nil {
+		return nil, err
 	}
 	return &storedGenesis{g, stored}, nil
 }

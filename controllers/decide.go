@@ -79,10 +79,7 @@ func (r *Reconciler) decide(ctx context.Context, o *observation, found *problems
 }
 
 func (o *observation) decideGenesis() policy.GenesisDecision {
-	facts := policy.GenesisFacts{InStatus: o.net.Status.GenesisHash}
-	if o.genesis != nil {
-		facts.Stored = o.genesis.Hash().String()
-	}
+	facts := policy.GenesisFacts{InStatus: o.net.Status.GenesisHash, Stored: o.genesis.hash()}
 	for _, v := range o.pods {
 		if v.node != nil && v.node.GenesisHash != "" {
 			facts.Reported = append(facts.Reported, v.node.GenesisHash)
@@ -93,10 +90,7 @@ func (o *observation) decideGenesis() policy.GenesisDecision {
 
 // genesisHash is the hash of the genesis, even while its ConfigMap is lost; empty before there is one.
 func (d *decision) genesisHash(o *observation) string {
-	if o.genesis != nil {
-		return o.genesis.Hash().String()
-	}
-	return d.genesis.Hash
+	return cmp.Or(o.genesis.hash(), d.genesis.Hash)
 }
 
 // budget are the stakes for the disruption budget. Kubernetes counts a pod as available when it is ready; one that serves the API

@@ -57,6 +57,14 @@ type storedGenesis struct {
 	configMap *corev1.ConfigMap
 }
 
+// hash is empty without a genesis.
+func (g *storedGenesis) hash() string {
+	if g == nil {
+		return ""
+	}
+	return g.Hash().String()
+}
+
 // chainView is the chain as seen by the most advanced node.
 type chainView struct {
 	status     chainclient.Status
@@ -72,35 +80,29 @@ func (o *observation) allRunning(wanted int32) bool {
 		!slices.ContainsFunc(o.pods, func(v *podView) bool { return !v.running() })
 }
 
+// find is the first element that matches; the zero value if none does.
+func find[T any](list []T, matches func(T) bool) (found T) {
+	if i := slices.IndexFunc(list, matches); i >= 0 {
+		found = list[i]
+	}
+	return found
+}
+
 // validator is what the chain has of a registered validator; the zero value for any other address.
 func (o *observation) validator(a chain.Address) chainclient.Validator {
-	if o.chain != nil {
-		for _, v := range o.chain.validators.Validators {
-			if v.Address == a {
-				return v
-			}
-		}
+	if o.chain == nil {
+		return chainclient.Validator{}
 	}
-	return chainclient.Validator{}
+	return find(o.chain.validators.Validators, func(v chainclient.Validator) bool { return v.Address == a })
 }
 
 func (o *observation) claim(ordinal int32) *corev1.PersistentVolumeClaim {
 	name := desired.ClaimName(o.net.Name, ordinal)
-	for _, c := range o.claims {
-		if c.Name == name {
-			return c
-		}
-	}
-	return nil
+	return find(o.claims, func(c *corev1.PersistentVolumeClaim) bool { return c.Name == name })
 }
 
 func (o *observation) pod(ordinal int32) *podView {
-	for _, v := range o.pods {
-		if v.ordinal == ordinal {
-			return v
-		}
-	}
-	return nil
+	return find(o.pods, func(v *podView) bool { return v.ordinal == ordinal })
 }
 
 // answeredAddress is the validator address that the node of an ordinal reports.
@@ -130,12 +132,7 @@ func (o *observation) address(ordinal int32) (a chain.Address, ok bool) {
 
 // recorded is what the last status has about an ordinal.
 func (o *observation) recorded(ordinal int32) v1alpha1.ValidatorStatus {
-	for _, v := range o.net.Status.Validators {
-		if v.Ordinal == ordinal {
-			return v
-		}
-	}
-	return v1alpha1.ValidatorStatus{}
+	return find(o.net.Status.Validators, func(v v1alpha1.ValidatorStatus) bool { return v.Ordinal == ordinal })
 }
 
 // observe reads everything that decisions need: from caches, except the genesis and the invitation.
@@ -345,14 +342,6 @@ func (r *Reconciler) queryChain(ctx context.Context, o *observation) {
 	o.chain = r.recentChain(o.net)
 }
 
-// treasury is the account that has bonded the declared stake in a genesis from a ceremony.
-func (g *storedGenesis) treasury() (a chain.Address, ok bool) {
-	if g == nil || len(g.Bonds) == 0 {
-		return a, false
-	}
-	return g.Bonds[0].Staker, true
-}
-
 func (g *storedGenesis) hasValidator(a chain.Address) bool {
 	return slices.ContainsFunc(g.Validators, func(v chain.GenesisValidator) bool { return v.Address == a })
 }
@@ -378,8 +367,8 @@ func (r *Reconciler) readTreasuryKey(ctx context.Context, o *observation) error 
 
 // queryTreasury reads the account of the treasury, on chains where stake can be unbonded.
 func (r *Reconciler) queryTreasury(ctx context.Context, o *observation) error {
-	if o.net.Spec.Join == nil {
-		o.treasury, _ = o.genesis.treasury()
+	if o.net.Spec.Join == nil && o.genesis != nil && len(o.genesis.Bonds) > 0 {
+		o.treasury = o.genesis.Bonds[0].Staker // as in every genesis from a ceremony
 	}
 	if o.genesis == nil || o.chain == nil || o.chainProtocol() < 2 {
 		return nil

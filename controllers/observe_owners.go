@@ -24,7 +24,7 @@ func (r *Reconciler) observeInvitation(ctx context.Context, o *observation) erro
 	if found, err := read(ctx, r.Reader, o.net, o.net.Spec.Join.Invitation, given); err != nil || !found {
 		return err
 	}
-	known := cmp.Or(o.net.Status.GenesisHash, (&decision{genesis: o.decideGenesis()}).genesisHash(o))
+	known := cmp.Or(o.net.Status.GenesisHash, o.genesis.hash(), o.decideGenesis().Hash)
 	switch i, err := invitation.FromData(given.Data); {
 	case err != nil:
 		o.invitationProblems.add(v1alpha1.ReasonInvitationInvalid, "ConfigMap %s is not a valid invitation, apply the original again: %v", given.Name, err)

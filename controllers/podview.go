@@ -53,11 +53,8 @@ func (v *podView) running() bool {
 	return v.pod.DeletionTimestamp.IsZero() && v.pod.Status.Phase == corev1.PodRunning && v.pod.Status.PodIP != ""
 }
 
-func (v *podView) podCondition(kind corev1.PodConditionType) (c corev1.PodCondition) {
-	if i := slices.IndexFunc(v.pod.Status.Conditions, func(c corev1.PodCondition) bool { return c.Type == kind }); i >= 0 {
-		c = v.pod.Status.Conditions[i]
-	}
-	return c
+func (v *podView) podCondition(kind corev1.PodConditionType) corev1.PodCondition {
+	return find(v.pod.Status.Conditions, func(c corev1.PodCondition) bool { return c.Type == kind })
 }
 
 func (v *podView) ready() bool {

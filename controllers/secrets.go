@@ -8,7 +8,6 @@ import (
 	"slices"
 
 	corev1 "k8s.io/api/core/v1"
-	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/controllers/desired"
@@ -29,21 +28,27 @@ func (r *Reconciler) secretNamed(ctx context.Context, n *v1alpha1.PoSNetwork, na
 	return s, refuseForeign(n, s)
 }
 
-// ensureCeremonySecret creates the secret that pods share with the operator, once. After a crash, or if another operator has
-// created it, the next reconcile reads it.
+// ensureSecret returns the stored Secret of a name, and creates it if there is none. After a crash, or if another operator has created
+// it, the next reconcile reads it.
+func (r *Reconciler) ensureSecret(ctx context.Context, n *v1alpha1.PoSNetwork, name string, generate func(random [32]byte) *corev1.Secret) (*corev1.Secret, error) {
+	stored, err := r.secretNamed(ctx, n, name)
+	if err != nil || stored != nil {
+		return stored, err
+	}
+	var random [32]byte
+	rand.Read(random[:]) // never fails
+	stored = generate(random)
+	return stored, r.create(ctx, stored)
+}
+
+// ensureCeremonySecret creates the secret that pods share with the operator, once.
 func (p *pass) ensureCeremonySecret(ctx context.Context) error {
 	name := desired.CeremonyName(p.o.net.Name)
-	stored, err := p.r.secretNamed(ctx, p.o.net, name)
+	stored, err := p.r.ensureSecret(ctx, p.o.net, name, func(random [ceremonyBytes]byte) *corev1.Secret {
+		return desired.CeremonySecret(p.o.net, base64.StdEncoding.EncodeToString(random[:]))
+	})
 	if err != nil {
 		return err
-	}
-	if stored == nil {
-		raw := make([]byte, ceremonyBytes)
-		rand.Read(raw) // never fails
-		stored = desired.CeremonySecret(p.o.net, base64.StdEncoding.EncodeToString(raw))
-		if err := p.r.writes("create", stored).Create(ctx, stored, client.FieldOwner(FieldOwner)); err != nil {
-			return fmt.Errorf("create Secret %s: %w", name, err)
-		}
 	}
 	content, err := base64.StdEncoding.DecodeString(string(stored.Data[desired.CeremonyKey]))
 	if err != nil || len(content) < ceremonyBytes {
@@ -65,19 +70,12 @@ func accountAddress(s *corev1.Secret) (chain.Address, error) {
 
 // ensureAccount creates the key of the treasury or the faucet, once, before the genesis: later, a new key would own nothing.
 func (r *Reconciler) ensureAccount(ctx context.Context, n *v1alpha1.PoSNetwork, name string) (chain.Address, error) {
-	stored, err := r.secretNamed(ctx, n, name)
+	stored, err := r.ensureSecret(ctx, n, name, func(seed [keys.SeedSize]byte) *corev1.Secret {
+		key := keys.FromSeed(seed)
+		return desired.AccountSecret(n, name, keys.MarshalPrivatePEM(key), chain.Address(key.Public()).String())
+	})
 	if err != nil {
 		return chain.Address{}, err
-	}
-	if stored == nil {
-		key, err := keys.Generate(nil)
-		if err != nil {
-			return chain.Address{}, fmt.Errorf("generate the key of %s: %w", name, err)
-		}
-		stored = desired.AccountSecret(n, name, keys.MarshalPrivatePEM(key), chain.Address(key.Public()).String())
-		if err := r.writes("create", stored).Create(ctx, stored, client.FieldOwner(FieldOwner)); err != nil {
-			return chain.Address{}, fmt.Errorf("create Secret %s: %w", name, err)
-		}
 	}
 	address, err := accountAddress(stored)
 	if err != nil {
@@ -104,7 +102,7 @@ func (p *pass) checkAccounts(ctx context.Context) error {
 		address, err := accountAddress(stored)
 		if err != nil {
 			p.found.add(v1alpha1.ReasonTreasuryMismatch, "%v; restore the Secret from a backup", err)
-		} else if a, ok := p.o.genesis.treasury(); p.o.net.Spec.Join == nil && (ok && a != address || !inGenesis(p.o.genesis.Genesis, address)) {
+		} else if p.o.net.Spec.Join == nil && !isTreasury(p.o.genesis.Genesis, address) {
 			p.found.add(v1alpha1.ReasonTreasuryMismatch,
 				"Secret %s holds the key of %s, which is not the treasury of the genesis; restore the right one from a backup", treasury, address)
 		}
@@ -123,8 +121,7 @@ func (p *pass) checkAccounts(ctx context.Context) error {
 	return nil
 }
 
-// inGenesis reports whether an address has a balance or a bond in a genesis.
-func inGenesis(g *chain.Genesis, a chain.Address) bool {
-	return slices.ContainsFunc(g.Accounts, func(account chain.GenesisAccount) bool { return account.Address == a }) ||
-		slices.ContainsFunc(g.Bonds, func(bond chain.GenesisBond) bool { return bond.Staker == a })
+// isTreasury reports whether an address has bonded the stake of a genesis from a ceremony.
+func isTreasury(g *chain.Genesis, a chain.Address) bool {
+	return len(g.Bonds) > 0 && g.Bonds[0].Staker == a
 }

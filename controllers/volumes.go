@@ -126,10 +126,7 @@ func (o *observation) storageDiffers() string {
 
 func (r *Reconciler) decideVolumes(o *observation, replicas int32) policy.VolumeDecision {
 	size := desired.VolumeSize(o.net)
-	f := policy.VolumeFacts{Size: size.Value()}
-	if most := o.net.Spec.Storage.MaxSize; most != nil {
-		f.MaxSize = most.Value()
-	}
+	f := policy.VolumeFacts{Size: size.Value(), MaxSize: cmp.Or(o.net.Spec.Storage.MaxSize, &resource.Quantity{}).Value()}
 	for _, c := range o.claims {
 		if ordinal, _ := desired.ClaimOrdinal(o.net.Name, c.Name); ordinal < replicas && bound(c) {
 			asked := c.Spec.Resources.Requests[corev1.ResourceStorage]

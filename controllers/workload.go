@@ -200,6 +200,14 @@ func (r *Reconciler) patchIfChanged(ctx context.Context, old, next client.Object
 	return nil
 }
 
+// create fails if the object exists.
+func (r *Reconciler) create(ctx context.Context, o client.Object) error {
+	if err := r.writes("create", o).Create(ctx, o, client.FieldOwner(FieldOwner)); err != nil {
+		return fmt.Errorf("create %s: %w", objectName(o), err)
+	}
+	return nil
+}
+
 // remove deletes an object that the spec does not ask for any more, if it is the network's.
 func (r *Reconciler) remove(ctx context.Context, n *v1alpha1.PoSNetwork, o client.Object) error {
 	if found, err := read(ctx, r.Client, n, o.GetName(), o); err != nil || !found || !owns(n, o) {

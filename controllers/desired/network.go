@@ -58,7 +58,8 @@ func PeeringService(n *v1alpha1.PoSNetwork, ordinal int32) *corev1.Service {
 		Ports:                    []corev1.ServicePort{port("p2p", corev1.ProtocolTCP, PeerPort)},
 	})
 	s.Spec.Selector[appsv1.StatefulSetPodNameLabel] = PodName(n.Name, ordinal)
-	for key, value := range n.Spec.Peering.Annotations { //arch:orderless it fills a map
+	//arch:orderless it fills a map
+	for key, value := range n.Spec.Peering.Annotations {
 		s.Annotations[key] = WithOrdinal(value, ordinal)
 	}
 	return s

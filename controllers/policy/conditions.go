@@ -166,16 +166,14 @@ func available(f Facts) metav1.Condition {
 		}
 		return condition(false, v1alpha1.ReasonStopped, "no pod is to run: remove %s, and the chain continues", by)
 	}
-	if f.GenesisHash == "" && f.Joins {
+	switch {
+	case f.GenesisHash == "" && f.Joins:
 		return condition(false, v1alpha1.ReasonWaitingForGenesis, "this network has no genesis yet")
-	}
-	if f.GenesisHash == "" {
+	case f.GenesisHash == "":
 		return condition(false, v1alpha1.ReasonWaitingForGenesis, "the chain has not begun")
-	}
-	if f.Chain == nil && f.Joins {
+	case f.Chain == nil && f.Joins:
 		return condition(false, v1alpha1.ReasonNotYetKnown, "no node follows the chain yet%s", absent(f.Pods))
-	}
-	if f.Chain == nil {
+	case f.Chain == nil:
 		return condition(false, v1alpha1.ReasonNotYetKnown, "no node answers")
 	}
 	voting, total := VotingStake(f.Chain.Online), f.Chain.TotalStake
