@@ -4,41 +4,73 @@ import (
 	"cmp"
 	"context"
 	"encoding/binary"
+	"errors"
 	"fmt"
+	"io/fs"
 	"runtime"
 	"slices"
 	"sync"
 	"sync/atomic"
 	"time"
 
-	"golang.org/x/sync/errgroup"
+	"github.com/spf13/cobra"
 
+	"github.com/posnet/posnet/cmd/posnet/cli"
 	"github.com/posnet/posnet/node/chain"
+	"github.com/posnet/posnet/node/httpapi/api"
 	"github.com/posnet/posnet/node/httpapi/client"
 	"github.com/posnet/posnet/node/keys"
 	"github.com/posnet/posnet/node/ledger"
 )
 
+// payer is the account that pays for a measurement.
+type payer struct {
+	keyFile string
+	key     keys.PrivateKey
+	account *api.Account // before the measurement
+	hash    chain.Hash   // of the genesis
+	params  chain.Params // of today
+}
+
+// whereFaucets describes where to find the key of an account with money.
+const whereFaucets = `A devnet keeps its faucet's key in DATA/faucet.pem, and prints where; for a network of 'make up':
+  (umask 077; kubectl -n posnet-demo get secret demo-faucet -o jsonpath='{.data.account\.pem}' | base64 -d > faucet.pem)`
+
+func (p *payer) loadKey(cmd *cobra.Command) (err error) {
+	if p.keyFile == "" {
+		return errors.New("no key to pay with: give --key-file FILE. " + whereFaucets)
+	}
+	if p.key, err = cli.LoadKey(cmd, p.keyFile); errors.Is(err, fs.ErrNotExist) {
+		err = fmt.Errorf("--key-file %s: %w. %s", p.keyFile, err, whereFaucets)
+	}
+	return err
+}
+
+// lookUp asks the first target for the account and the parameters.
+func (p *payer) lookUp(ctx context.Context, t *targets) (err error) {
+	ctx, cancel := t.withTimeout(ctx)
+	defer cancel()
+	p.hash = t.status.GenesisHash
+	if _, p.params, err = cli.Rules(ctx, t.clients[0]); err == nil {
+		p.account, err = t.clients[0].Account(ctx, p.key.Public(), false)
+	}
+	return err
+}
+
 // accountSet is the accounts between which transfers are sent.
 type accountSet struct {
-	genesis *chain.Genesis
-	hash    chain.Hash
-	payer   keys.PrivateKey
-	nonce   uint64       // next nonce of the payer
-	params  chain.Params // of today
-	budget  uint64       // opening balance of each account
-	root    [keys.SignatureSize]byte
-	keys    []keys.PrivateKey
-	nonces  []uint64 // next nonce of each account
+	payer
+	root   [keys.SignatureSize]byte
+	keys   []keys.PrivateKey
+	nonces []uint64 // next nonce of each account
 }
 
 // derive makes the accounts from the payer's key and nonce, so that the owner of the key can derive them again.
 func (a *accountSet) derive(n int) {
-	a.root = a.payer.Sign(chain.Encode([]any{"posnet/bench/accounts/v1", a.hash[:], a.nonce}))
-	a.keys, a.nonces = make([]keys.PrivateKey, n), make([]uint64, n)
+	a.root = a.key.Sign(chain.Encode([]any{"posnet/bench/accounts/v1", a.hash[:], a.account.NextNonce}))
+	a.keys, a.nonces = make([]keys.PrivateKey, n), slices.Repeat([]uint64{1}, n)
 	parallel(n, func(i int) {
 		a.keys[i] = keys.FromSeed(chain.Sum(a.root[:], binary.BigEndian.AppendUint64(nil, uint64(i))))
-		a.nonces[i] = 1
 	})
 }
 
@@ -74,32 +106,27 @@ func (a *accountSet) pay(from int, to chain.Address, amount uint64) []byte {
 // fundingFanout is how many accounts one account funds: a pool takes only about a thousand transactions of one account.
 const fundingFanout = 500
 
-// fund gives each account its budget in two steps: the payer funds one in fundingFanout accounts, and these fund the others. All goes to
+// fund gives each account a budget in two steps: the payer funds one in fundingFanout accounts, and these fund the others. All goes to
 // the first node, which has executed the first step when the second begins; others may be behind.
-func (r *loadSetup) fund(ctx context.Context, streams int) error {
-	a, n := r.accounts, len(r.accounts.keys)
+func (s *sender) fund(ctx context.Context, budget uint64) error {
+	a, n := &s.set, len(s.set.keys)
 	heads := (n + fundingFanout - 1) / fundingFanout
-	var first [][]byte
-	for h := range heads {
-		children := uint64(min(fundingFanout, n-h*fundingFanout))
-		first = append(first, a.transfer(a.payer, a.nonce, a.address(h*fundingFanout), children*(a.budget+a.params.MinFee)+a.budget))
-		a.nonce++
-	}
-	err := r.deliverAll(ctx, r.clients[:1], 1, heads, "accounts that fund the others", func(_ int, deliver func([][]byte) error) error { return deliver(first) })
+	err := s.deliverAll(ctx, s.clients[:1], heads, "accounts that fund the others", func(stream, batch int) (txs [][]byte) {
+		for h := 0; h < heads && stream == 0 && batch == 0; h++ {
+			children := uint64(min(fundingFanout, n-h*fundingFanout))
+			txs = append(txs, a.transfer(a.key, a.account.NextNonce+uint64(h), a.address(h*fundingFanout), children*(budget+a.params.MinFee)+budget))
+		}
+		return txs
+	})
 	if err != nil {
 		return err
 	}
-	return r.deliverAll(ctx, r.clients[:1], streams, n-heads, "accounts funded", func(stream int, deliver func([][]byte) error) error {
-		for h := stream; h < heads; h += streams {
-			var txs [][]byte
-			for i := h*fundingFanout + 1; i < min(n, (h+1)*fundingFanout); i++ {
-				txs = append(txs, a.pay(h*fundingFanout, a.address(i), a.budget))
-			}
-			if err := deliver(txs); err != nil {
-				return err
-			}
+	return s.deliverAll(ctx, s.clients[:1], n-heads, "accounts funded", func(stream, batch int) (txs [][]byte) {
+		head := (stream + batch*s.queue.streams()) * fundingFanout
+		for i := head + 1; i < min(n, head+fundingFanout); i++ {
+			txs = append(txs, a.pay(head, a.address(i), budget))
 		}
-		return nil
+		return txs
 	})
 }
 
@@ -127,57 +154,34 @@ func (a *accountSet) idleAccounts(n uint64) []idleAccount {
 }
 
 // populate sends one unit to each of n idle accounts, so that the load is measured with a larger state.
-func (r *loadSetup) populate(ctx context.Context, streams, batch int, n uint64) error {
-	if n == 0 {
-		return nil
-	}
-	r.progress.Show(fmt.Sprintf("making %d idle accounts", n))
-	idle := r.accounts.idleAccounts(n)
+func (s *sender) populate(ctx context.Context, n uint64) error {
+	s.progress.Show(fmt.Sprintf("making %d idle accounts", n))
+	idle, size, streams := s.set.idleAccounts(n), uint64(s.queue.size), s.queue.streams()
 	var next atomic.Uint64
-	return r.deliverAll(ctx, r.clients, streams, len(idle), "idle accounts", func(stream int, deliver func([][]byte) error) error {
-		payer := stream // a stream uses every streams-th account, which keeps nonces in order
-		for {
-			from := next.Add(uint64(batch)) - uint64(batch)
-			if from >= n {
-				return nil
-			}
-			var txs [][]byte
-			for _, to := range idle[from:min(n, from+uint64(batch))] {
-				txs = append(txs, r.accounts.pay(payer, to.address, 1))
-				if payer += streams; payer >= len(r.accounts.keys) {
-					payer = stream
-				}
-			}
-			if err := deliver(txs); err != nil {
-				return err
-			}
+	return s.deliverAll(ctx, s.clients, len(idle), "idle accounts", func(stream, batch int) (txs [][]byte) {
+		end := next.Add(size)
+		for i, to := range idle[min(n, end-size):min(n, end)] {
+			from := stream + streams*((batch*s.queue.size+i)%s.queue.accountsOf(stream)) // its accounts in turn, which keeps nonces in order
+			txs = append(txs, s.set.pay(from, to.address, 1))
 		}
+		return txs
 	})
 }
 
-// deliverAll runs streams that deliver transfers to some nodes, and returns when all of these are final.
-func (r *loadSetup) deliverAll(
-	ctx context.Context, clients []*client.Client, streams, total int, what string, run func(stream int, deliver func([][]byte) error) error,
-) error {
-	n := &counters{chain: r.chain, strict: true}
-	senders, sending := errgroup.WithContext(ctx)
-	for i := range streams {
-		c := clients[i%len(clients)]
-		senders.Go(func() error {
-			err := run(i, func(txs [][]byte) error {
-				r.chain.markSent(sending, txs, time.Time{})
-				err := n.deliver(sending, c, txs)
-				r.progress.Show(fmt.Sprintf("%d of %d %s", n.taken.Load(), total, what))
-				return cmp.Or(err, sending.Err())
-			})
-			if err != nil {
-				return fmt.Errorf("%s: %w", c.Address(), err)
+// deliverAll delivers the batches of each stream to some nodes, up to its first empty one, and returns when all transfers are final.
+func (s *sender) deliverAll(ctx context.Context, clients []*client.Client, total int, what string, next func(stream, batch int) [][]byte) error {
+	s.resetCounts()
+	s.start(ctx, clients, func(c *client.Client, stream int) error {
+		for batch := 0; ; batch++ {
+			txs := next(stream, batch)
+			if len(txs) == 0 || !s.chain.markSent(ctx, txs, time.Time{}) {
+				return nil
 			}
-			return nil
-		})
-	}
-	if err := senders.Wait(); err != nil {
-		return cmp.Or(context.Cause(ctx), err)
-	}
-	return r.chain.waitForAll(ctx)
+			if err := s.deliver(ctx, c, txs); err != nil {
+				return err
+			}
+			s.progress.Show(fmt.Sprintf("%d of %d %s", s.counts().taken, total, what))
+		}
+	}).Wait()
+	return s.chain.waitForAll(ctx)
 }

@@ -5,7 +5,8 @@ import (
 	"context"
 	"encoding/binary"
 	"fmt"
-	"slices"
+	"math"
+	"sort"
 	"sync"
 	"time"
 
@@ -21,24 +22,25 @@ type chainWatch struct {
 	node    *client.Client
 	height  uint64        // of the last block that was read
 	timeout time.Duration // how long the chain may make no block while transfers are in flight
+	began   time.Time     // by the monotonic clock too: the wall clock may be set during a measurement
 
 	mu    sync.Mutex
-	limit int              // of transfers in flight; 0: none
-	sent  map[uint64]int64 // by txTag, of transfers in flight only, since a large map would disturb the measurement: when they were sent, in ticks
-	fewer *sync.Cond       // fewer are in flight
+	limit int                      // of transfers in flight; 0: none
+	sent  map[uint64]time.Duration // by txTag, of transfers in flight only, since a large map would disturb the measurement: when they were sent, after began
+	fewer *sync.Cond               // fewer are in flight
 
-	blocks []seenBlock     // since record was called; the first is the last one before
-	times  []time.Duration // to finality, of own transfers in these blocks
-	goal   uint64          // final transactions that end the recording; 0: none
-	done   func()          // is called then
+	blocks []seenBlock // since record was called
+	final  uint64      // transactions in them
+	goal   uint64      // final transactions that end the recording
+	done   func()      // is called then
 }
 
-// seenBlock is a block that was read, with the totals of the recording up to it.
+// seenBlock is a block that was read.
 type seenBlock struct {
-	at     int64 // ticks
+	at     time.Time
 	height uint64
-	txs    uint64
-	own    int // times
+	txs    int
+	times  []time.Duration // to finality, of own transfers
 }
 
 // period is what became final in a part of a load.
@@ -47,12 +49,12 @@ type period struct {
 	Final       uint64  `json:"final"` // transactions in blocks of the first node
 	TxPerSecond float64 `json:"txPerSecond"`
 	Finality    spread  `json:"finalityMs"`
+	own         int     // of Final, transfers of this load
 }
 
 func newChainWatch(node *client.Client, height uint64, timeout time.Duration) *chainWatch {
-	w := &chainWatch{node: node, height: height, timeout: timeout, sent: map[uint64]int64{}}
+	w := &chainWatch{node: node, height: height, timeout: timeout, began: time.Now(), goal: math.MaxUint64, sent: map[uint64]time.Duration{}}
 	w.fewer = sync.NewCond(&w.mu)
-	w.record(0, nil)
 	return w
 }
 
@@ -65,10 +67,10 @@ func (w *chainWatch) run(ctx context.Context) error {
 	for ctx.Err() == nil {
 		raw, err := w.node.RawBlock(ctx, w.height+1, blockWait)
 		switch code := client.Code(err); {
-		case code == api.CodeBlockNotFound || code == api.CodeTooManyWaiters:
-			if code == api.CodeTooManyWaiters {
-				sleep(ctx, blockWait)
-			}
+		case code == api.CodeTooManyWaiters:
+			sleep(ctx, blockWait)
+			fallthrough
+		case code == api.CodeBlockNotFound:
 			if w.inFlight() == 0 {
 				last = time.Now()
 			}
@@ -95,25 +97,21 @@ func (w *chainWatch) run(ctx context.Context) error {
 func (w *chainWatch) add(txs [][]byte, at time.Time) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	if at.IsZero() { // under the lock, so that no block is older than a result
-		at = time.Now()
-	}
 	w.height++
-	now := ticks(at)
+	b := seenBlock{at: cmp.Or(at, time.Now()), height: w.height, txs: len(txs)} // under the lock, so that no block is older than a result
+	now := b.at.Sub(w.began)
 	for _, raw := range txs {
 		if sent, own := w.sent[txTag(raw)]; own {
 			delete(w.sent, txTag(raw))
-			w.times = append(w.times, time.Duration(now-sent))
+			b.times = append(b.times, now-sent)
 		}
 	}
 	w.fewer.Broadcast()
-	last := w.blocks[len(w.blocks)-1]
-	if w.goal > 0 && last.txs >= w.goal {
+	if w.final >= w.goal {
 		return
 	}
-	last = seenBlock{at: now, height: w.height, txs: last.txs + uint64(len(txs)), own: len(w.times)}
-	w.blocks = append(w.blocks, last)
-	if w.goal > 0 && last.txs >= w.goal {
+	w.blocks = append(w.blocks, b)
+	if w.final += uint64(len(txs)); w.final >= w.goal {
 		w.done()
 	}
 }
@@ -122,40 +120,27 @@ func (w *chainWatch) add(txs [][]byte, at time.Time) {
 func (w *chainWatch) record(goal uint64, done func()) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	w.blocks, w.times, w.goal, w.done = []seenBlock{{at: ticks(time.Now()), height: w.height}}, nil, goal, done
+	w.blocks, w.final, w.goal, w.done = nil, 0, cmp.Or(goal, math.MaxUint64), done
 }
 
-// until returns the last recorded block that was seen until a time.
-func (w *chainWatch) until(at time.Time) seenBlock {
-	i, _ := slices.BinarySearchFunc(w.blocks, ticks(at)+1, func(b seenBlock, at int64) int { return cmp.Compare(b.at, at) })
-	return w.blocks[max(i-1, 0)]
+// seen returns the recorded blocks that were seen after a time and until another.
+func (w *chainWatch) seen(from, to time.Time) []seenBlock {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	blocks := w.blocks[:sort.Search(len(w.blocks), func(i int) bool { return w.blocks[i].at.After(to) })]
+	return blocks[sort.Search(len(blocks), func(i int) bool { return blocks[i].at.After(from) }):]
 }
 
 // between returns what became final between two times of the recording.
 func (w *chainWatch) between(from, to time.Time) period {
-	w.mu.Lock()
-	p := period{Seconds: to.Sub(from).Seconds(), Final: w.until(to).txs - w.until(from).txs}
-	w.mu.Unlock()
-	p.TxPerSecond, p.Finality = float64(p.Final)/p.Seconds, spreadOf(w.timesBetween(from, to))
-	return p
-}
-
-// timesBetween returns the times to finality of own transfers that became final between two times.
-func (w *chainWatch) timesBetween(from, to time.Time) []time.Duration {
-	w.mu.Lock()
-	defer w.mu.Unlock()
-	return slices.Clone(w.times[w.until(from).own:w.until(to).own])
-}
-
-// heights returns the first and last recorded block that was seen until a time, and their number.
-func (w *chainWatch) heights(until time.Time) (first, last, n uint64) {
-	w.mu.Lock()
-	defer w.mu.Unlock()
-	before, latest := w.blocks[0].height, w.until(until).height
-	if latest > before {
-		first, last = before+1, latest
+	p := period{Seconds: to.Sub(from).Seconds()}
+	var times []time.Duration
+	for _, b := range w.seen(from, to) {
+		p.Final += uint64(b.txs)
+		times = append(times, b.times...)
 	}
-	return first, last, latest - before
+	p.TxPerSecond, p.Finality, p.own = float64(p.Final)/p.Seconds, spreadOf(times), len(times)
+	return p
 }
 
 // minutes divides a load into minutes, to compare the last with the first. A rest of less than half a minute belongs to the minute before
@@ -177,11 +162,9 @@ func (w *chainWatch) minutes(from, to time.Time) (all []period) {
 
 // sentBetween returns the times to finality of own transfers that were sent between two times.
 func (w *chainWatch) sentBetween(from, to time.Time) (times []time.Duration) {
-	w.mu.Lock()
-	defer w.mu.Unlock()
-	for i, b := range w.blocks[1:] {
-		for _, took := range w.times[w.blocks[i].own:b.own] {
-			if sent := b.at - int64(took); sent >= ticks(from) && sent <= ticks(to) {
+	for _, b := range w.seen(from, time.Now()) {
+		for _, took := range b.times {
+			if sent := b.at.Add(-took); !sent.Before(from) && !sent.After(to) {
 				times = append(times, took)
 			}
 		}
@@ -198,13 +181,10 @@ func (w *chainWatch) inFlight() int {
 // waitForAll waits until no transfer is in flight. It fails if their number does not fall for twice the timeout: run has then reported a chain
 // without blocks.
 func (w *chainWatch) waitForAll(ctx context.Context) error {
-	for n := w.inFlight(); n > 0 && ctx.Err() == nil; n = w.inFlight() {
-		patient, cancel := context.WithTimeout(ctx, 2*w.timeout)
-		w.mu.Lock()
-		w.waitUntil(patient, n-1)
-		w.mu.Unlock()
-		cancel()
-		if w.inFlight() == n && ctx.Err() == nil {
+	for least, since := w.inFlight(), time.Now(); least > 0 && ctx.Err() == nil; sleep(ctx, 5*time.Millisecond) {
+		if n := w.inFlight(); n < least {
+			least, since = n, time.Now()
+		} else if time.Since(since) > 2*w.timeout {
 			return fmt.Errorf("%s came into no block", cli.Plural(n, "transfer"))
 		}
 	}
@@ -214,33 +194,24 @@ func (w *chainWatch) waitForAll(ctx context.Context) error {
 // markSent waits until the limit allows for some transfers, and records when they are sent; at zero: now. Call it before sending, since
 // they may be final before the answer arrives. It returns false if ctx ends.
 func (w *chainWatch) markSent(ctx context.Context, txs [][]byte, at time.Time) bool {
-	w.mu.Lock()
-	defer w.mu.Unlock()
-	if w.limit > 0 {
-		w.waitUntil(ctx, w.limit-len(txs))
-	}
-	if ctx.Err() != nil {
-		return false
-	}
-	if at.IsZero() {
-		at = time.Now()
-	}
-	for _, tx := range txs {
-		w.sent[txTag(tx)] = ticks(at)
-	}
-	return true
-}
-
-// waitUntil waits until at most n transfers are in flight, or ctx ends. The caller holds mu.
-func (w *chainWatch) waitUntil(ctx context.Context, n int) {
 	defer context.AfterFunc(ctx, func() {
 		w.mu.Lock()
 		defer w.mu.Unlock()
 		w.fewer.Broadcast()
 	})()
-	for len(w.sent) > n && ctx.Err() == nil {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	for w.limit > 0 && len(w.sent)+len(txs) > w.limit && ctx.Err() == nil {
 		w.fewer.Wait()
 	}
+	if ctx.Err() != nil {
+		return false
+	}
+	sent := cmp.Or(at, time.Now()).Sub(w.began)
+	for _, tx := range txs {
+		w.sent[txTag(tx)] = sent
+	}
+	return true
 }
 
 // forget removes a transfer that will not be in a block.
@@ -253,9 +224,3 @@ func (w *chainWatch) forget(tx []byte) {
 
 // txTag identifies a transfer by the last bytes of its signature, with which its encoding ends.
 func txTag(tx []byte) uint64 { return binary.BigEndian.Uint64(tx[len(tx)-8:]) }
-
-// processStart is when this process began, by the monotonic clock too.
-var processStart = time.Now()
-
-// ticks is a time in nanoseconds since the process began: the clock may be set during a measurement.
-func ticks(at time.Time) int64 { return int64(at.Sub(processStart)) }

@@ -17,7 +17,9 @@ import (
 
 	"github.com/posnet/posnet/cmd/posnet/cli"
 	"github.com/posnet/posnet/hack/testing/clitest"
-	"github.com/posnet/posnet/node/chain"
+	"github.com/posnet/posnet/hack/testing/httpapitest"
+	"github.com/posnet/posnet/node/httpapi/api"
+	"github.com/posnet/posnet/node/httpapi/client"
 )
 
 // fullOnce is a node in front of url whose pool is full when the first batch comes. It then calls when.
@@ -37,13 +39,26 @@ func fullOnce(t *testing.T, url string, when func()) (base string, batches *atom
 	return web.URL, batches
 }
 
-// poorAccounts have no money: nodes refuse their transfers permanently.
-func poorAccounts(t *testing.T, hash chain.Hash) *accountSet {
+// testTargets are those of a measurement of one node, which is not checked.
+func testTargets(t *testing.T, url string) *targets {
 	t.Helper()
-	solo, _, _ := eager(t, 0)
-	c := &accountSet{genesis: &chain.Genesis{}, hash: hash, payer: solo.Faucet, nonce: 1}
-	c.derive(2)
-	return c
+	clients, err := clientsOf(t.Context(), []string{url})
+	if err != nil {
+		t.Fatal(err)
+	}
+	return &targets{Remote: &cli.Remote{Timeout: time.Hour}, clients: clients, progress: cli.NewProgress(io.Discard, true)}
+}
+
+// poorOverload has one stream, whose accounts have no money: nodes refuse their transfers permanently.
+func poorOverload(t *testing.T, solo *httpapitest.Solo, url string, batch int) *overload {
+	t.Helper()
+	o := &overload{unsent: make([]stream, 1)}
+	o.targets, o.repeats = testTargets(t, url), true
+	o.set.payer = payer{key: solo.Faucet, hash: solo.GenesisHash(), account: &api.Account{NextNonce: 1}}
+	o.set.derive(2)
+	o.queue, o.chain = newTxQueue(&o.set, 1, batch), newChainWatch(o.clients[0], 0, time.Minute)
+	o.resetCounts()
+	return o
 }
 
 func TestAParcelThatWasBegunIsDeliveredAfterTheEndOfALoad(t *testing.T) {
@@ -51,15 +66,11 @@ func TestAParcelThatWasBegunIsDeliveredAfterTheEndOfALoad(t *testing.T) {
 	solo, url, _ := eager(t, 0)
 	sending, end := context.WithCancel(t.Context())
 	base, batches := fullOnce(t, url, end)
-	r := &cli.Remote{Nodes: []string{base}}
-	clients, done, err := clientsOf(r.Nodes)
-	if err != nil {
-		t.Fatal(err)
+	l := &poorOverload(t, solo, base, 4).load
+	l.repeats = false
+	if err := l.send(sending, t.Context(), l.clients[0], 0, time.Now()); err == nil {
+		t.Error("a first batch that is refused as a whole is no error")
 	}
-	defer done()
-	l := &load{Remote: r}
-	n := &counters{chain: newChainWatch(clients[0], 0, time.Minute)}
-	_ = l.send(sending, t.Context(), clients[0], newTxQueue(poorAccounts(t, solo.GenesisHash()), 1, 4), 0, time.Now(), n)
 	if batches.Load() != 2 {
 		t.Errorf("%d batches were sent, want the one that was refused for the moment once more", batches.Load())
 	}
@@ -69,19 +80,13 @@ func TestFinishOffersAgainWhatWasOfferedAndNothingNew(t *testing.T) {
 	t.Parallel()
 	solo, url, _ := eager(t, 0)
 	base, batches := fullOnce(t, url, func() {})
-	clients, done, err := clientsOf([]string{base})
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer done()
-	q := newTxQueue(poorAccounts(t, solo.GenesisHash()), 1, 2)
-	old, fresh := q.nextBatch(0), q.nextBatch(0)
-	streams := []stream{{next: slices.Concat(old, fresh)}}
-	o, s := newOffer(q, newChainWatch(clients[0], 0, time.Minute), time.Minute, 0, streams), &streams[0]
-	if err := o.sendBatch(t.Context(), clients[0], s, 2); err != nil || s.offered != 2 || len(s.next) != 4 {
+	o := poorOverload(t, solo, base, 2)
+	old, fresh, s := o.queue.nextBatch(0), o.queue.nextBatch(0), &o.unsent[0]
+	s.next = slices.Concat(old, fresh)
+	if err := o.offerBatch(t.Context(), o.clients[0], s, 2); client.Code(err) != "pool_full" || s.offered != 2 || len(s.next) != 4 {
 		t.Fatalf("%d left (%v) of a full pool, want 2", s.offered, err)
 	}
-	o.finish(t.Context(), clients)
+	o.finish(t.Context())
 	if got := o.counts(); batches.Load() != 2 || got.offered != 4 || s.offered != 0 || !slices.EqualFunc(s.next, fresh, bytes.Equal) {
 		t.Errorf("%d batches, %+v, and %d wait", batches.Load(), got, len(s.next))
 	}
@@ -94,12 +99,7 @@ func TestWhatPoolsHoldAfterALoadIsToldWithWhetherItMoves(t *testing.T) {
 		_, _ = fmt.Fprintf(w, `{"mempool":{"transactions":%d}}`, max(0, 1000-fewer.Load()*looks.Add(1)))
 	}))
 	t.Cleanup(web.Close)
-	clients, done, err := clientsOf([]string{web.URL})
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer done()
-	line := cli.NewProgress(io.Discard, true)
+	s := &sender{targets: testTargets(t, web.URL)}
 	for _, c := range []struct {
 		name  string
 		fewer int64
@@ -113,11 +113,11 @@ func TestWhatPoolsHoldAfterALoadIsToldWithWhetherItMoves(t *testing.T) {
 	} {
 		looks.Store(0)
 		fewer.Store(c.fewer)
-		got, err := c.how.waitForDrain(t.Context(), clients, line)
+		got := s.drain(t.Context(), c.how)
 		var out bytes.Buffer
-		showBacklog(&out, &got)
-		if err != nil || !c.want(got) || !strings.Contains(out.String(), c.says) || (c.says == "") != (out.Len() == 0) {
-			t.Errorf("%s: %+v (%v): %q", c.name, got, err, out.String())
+		showBacklog(&out, got)
+		if got == nil || !c.want(*got) || !strings.Contains(out.String(), c.says) || (c.says == "") != (out.Len() == 0) {
+			t.Errorf("%s: %+v: %q", c.name, got, out.String())
 		}
 	}
 }
@@ -190,14 +190,9 @@ func TestANonceThatWasUsedIsNotLost(t *testing.T) {
 		_ = json.NewEncoder(w).Encode(map[string]any{"accepted": 0, "refused": []map[string]any{{"index": 0, "code": "bad_nonce", "message": "m"}, {"index": 1, "code": "fee_too_low", "message": "m"}}})
 	}))
 	t.Cleanup(web.Close)
-	clients, done, err := clientsOf([]string{web.URL})
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer done()
-	q := newTxQueue(poorAccounts(t, solo.GenesisHash()), 1, 2)
-	o, s := newOffer(q, newChainWatch(clients[0], 0, time.Minute), time.Minute, 0, nil), &stream{next: q.nextBatch(0)}
-	if err := o.sendBatch(t.Context(), clients[0], s, 2); err != nil || s.offered != 0 {
+	o := poorOverload(t, solo, web.URL, 2)
+	s := &stream{next: o.queue.nextBatch(0)}
+	if err := o.offerBatch(t.Context(), o.clients[0], s, 2); err != nil || s.offered != 0 {
 		t.Fatalf("%d left (%v)", s.offered, err)
 	}
 	if got := o.counts(); got.lost != 1 || got.codes["bad_nonce"] != 1 {

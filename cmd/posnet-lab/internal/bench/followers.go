@@ -20,13 +20,13 @@ import (
 
 // followers keep streams of events open, each for another account, as shops do.
 type followers struct {
-	*cli.Remote
+	*targets
 	streams  int
 	duration time.Duration
 }
 
-func newStreamsCommand(r *cli.Remote) *cobra.Command {
-	o := &followers{Remote: r}
+func newStreamsCommand(t *targets) *cobra.Command {
+	o := &followers{targets: t}
 	cmd := &cobra.Command{
 		Use:   "streams",
 		Short: "Measure a running network: many streams of events",
@@ -41,7 +41,7 @@ A node has 256 streams, a sixteenth of them for one address: start the nodes wit
 	f := cmd.Flags()
 	f.IntVar(&o.streams, "streams", 1000, "how many, over all nodes")
 	f.DurationVar(&o.duration, "duration", time.Minute, "how long to follow")
-	cmd.RunE = func(cmd *cobra.Command, _ []string) error { return o.run(cmd) }
+	cmd.RunE = t.runE(o.check, o.run)
 	return cmd
 }
 
@@ -53,16 +53,12 @@ type followersResult struct {
 	Ended    uint64   `json:"ended"` // streams that nodes refused or closed
 }
 
+func (o *followers) check(*cobra.Command) error {
+	return errors.Join(checkCount("streams", o.streams, 1, maxConnections), checkDuration("duration", o.duration))
+}
+
 func (o *followers) run(cmd *cobra.Command) error {
-	if err := errors.Join(checkCount("streams", o.streams, 1, maxConnections), checkDuration("duration", o.duration)); err != nil {
-		return err
-	}
-	clients, closeAll, err := connect(cmd.Context(), o.Remote)
-	if err != nil {
-		return err
-	}
-	defer closeAll()
-	accounts, err := findAccounts(cmd.Context(), clients[0], o.streams)
+	accounts, err := o.findAccounts(cmd.Context(), o.streams)
 	if err != nil {
 		return err
 	}
@@ -73,7 +69,7 @@ func (o *followers) run(cmd *cobra.Command) error {
 	began := time.Now()
 	for i := range o.streams {
 		all.Go(func() {
-			if !followStream(ctx, clients[i%len(clients)].Address(), accounts[i%len(accounts)], &payments) {
+			if !followStream(ctx, o.clients[i%len(o.clients)].Address(), accounts[i%len(accounts)], &payments) {
 				ended.Add(1)
 			}
 		})

@@ -14,14 +14,11 @@ import (
 
 	"github.com/posnet/posnet/cmd/posnet/cli"
 	"github.com/posnet/posnet/node/chain"
-	"github.com/posnet/posnet/node/httpapi/client"
-	"github.com/posnet/posnet/node/keys"
 )
 
 // load offers transfers from many accounts concurrently and counts what becomes final.
 type load struct {
-	*cli.Remote
-	keyFile  string
+	sender
 	accounts int
 	rate     float64
 	warmup   time.Duration
@@ -34,8 +31,8 @@ type load struct {
 	total    uint64
 }
 
-func newLoadCommand(r *cli.Remote) *cobra.Command {
-	l := &load{Remote: r}
+func newLoadCommand(t *targets) *cobra.Command {
+	l := &load{sender: sender{targets: t}}
 	cmd := &cobra.Command{
 		Use:   "load",
 		Short: "Measure a running network: transfers a second",
@@ -65,34 +62,32 @@ The accounts are derived from the key and its nonce, and funded by it first for 
 	f.IntVar(&l.inFlight, "in-flight", 0, "most transfers sent and not yet seen in a block, --batch or more; 0: as many as the pools take")
 	f.IntVar(&l.ahead, "signed-ahead", 0, "transfers to sign before sending, 0.3 kB each in memory; 0: as many as --rate takes, or 20000 a second, but not above 2000000. What is missing is signed on the way, at the cost of the load")
 	f.Uint64Var(&l.idle, "idle-accounts", 0, "accounts to make first that then do nothing, to measure with a large state; one validator makes some 14000 a second, four on two cores 5000")
-	cmd.RunE = func(cmd *cobra.Command, _ []string) error { return l.run(cmd) }
+	cmd.RunE = t.runE(l.check, l.run)
 	return cmd
 }
 
 // addFlags adds the flags that load and overload share.
 func (l *load) addFlags(cmd *cobra.Command) {
 	f := cmd.Flags()
-	cli.PathVar(f, &l.keyFile, "key-file", os.Getenv("POSNET_KEY_FILE"), "account key `file` that funds the accounts, such as a faucet's (PKCS#8 PEM)")
+	cli.PathVar(f, &l.set.keyFile, "key-file", os.Getenv("POSNET_KEY_FILE"), "account key `file` that funds the accounts, such as a faucet's (PKCS#8 PEM)")
 	f.IntVar(&l.accounts, "accounts", 10_000, "between how many accounts to transfer")
 	f.IntVar(&l.batch, "batch", 250, "transfers in one request")
 }
 
 // loadResult is the JSON output. What is counted is counted after the warm-up.
 type loadResult struct {
-	Nodes       []string   `json:"nodes"`
-	ChainID     string     `json:"chainID"`
-	GenesisHash chain.Hash `json:"genesisHash"`
-	Accounts    int        `json:"accounts"`
-	Rate        float64    `json:"rate"`     // offered; 0: as many as were accepted
-	InFlight    int        `json:"inFlight"` // limit; 0: none
-	Began       time.Time  `json:"began"`
-	Ended       time.Time  `json:"ended"`
-	Submitted   uint64     `json:"submitted"` // accepted by a node
-	Refused     uint64     `json:"refused"`   // permanently
-	Full        uint64     `json:"full"`      // refusals because the pool was full
-	Blocks      uint64     `json:"blocks"`
-	FirstBlock  uint64     `json:"firstBlock"`
-	LastBlock   uint64     `json:"lastBlock"`
+	network
+	Accounts   int       `json:"accounts"`
+	Rate       float64   `json:"rate"`     // offered; 0: as many as were accepted
+	InFlight   int       `json:"inFlight"` // limit; 0: none
+	Began      time.Time `json:"began"`
+	Ended      time.Time `json:"ended"`
+	Submitted  uint64    `json:"submitted"` // accepted by a node
+	Refused    uint64    `json:"refused"`   // permanently
+	Full       uint64    `json:"full"`      // refusals because the pool was full
+	Blocks     uint64    `json:"blocks"`
+	FirstBlock uint64    `json:"firstBlock"`
+	LastBlock  uint64    `json:"lastBlock"`
 	period
 	Minutes []period `json:"minutes,omitempty"` // of a load of two minutes or more
 	cpuUse
@@ -135,7 +130,7 @@ const (
 	maxExpected     = 1e15      // keeps the budget within 64 bits
 )
 
-func (l *load) check() error {
+func (l *load) check(cmd *cobra.Command) error {
 	err := cmp.Or(
 		checkRate("rate", l.rate), checkPause("warmup", l.warmup), checkDuration("duration", l.duration), checkCount("accounts", l.accounts, 2, maxLoadAccounts),
 		checkCount("batch", l.batch, 1, maxLoadBatch), checkCount("streams", l.streams, 1, 64), checkCount("signed-ahead", l.ahead, 0, maxAhead),
@@ -146,122 +141,74 @@ func (l *load) check() error {
 	if err == nil && (l.inFlight < 0 || l.inFlight > 0 && l.inFlight < l.batch) {
 		err = fmt.Errorf("--in-flight %d: 0, or --batch %d or more", l.inFlight, l.batch)
 	}
-	return err
+	return cmp.Or(err, l.set.loadKey(cmd))
 }
 
 func (l *load) run(cmd *cobra.Command) error {
-	if err := l.check(); err != nil {
-		return err
-	}
-	return l.prepare(cmd, func(ctx context.Context, r *loadSetup) error {
-		if n := l.signedAhead(); n >= reportedAhead {
-			r.progress.Note(fmt.Sprintf("signing %d transfers before the first is sent, %.1f GB in memory", n, float64(n)*aheadBytes/1e9))
+	return l.withAccounts(cmd.Context(), func(ctx context.Context) error {
+		ahead := cmp.Or(l.ahead, int(min(defaultAhead, l.expected())))
+		if ahead >= reportedAhead {
+			l.progress.Note(fmt.Sprintf("signing %d transfers before the first is sent, %.1f GB in memory", ahead, float64(ahead)*aheadBytes/1e9))
 		}
-		r.queue.signAhead(ctx, l.signedAhead(), r.progress)
-		r.chain.limit = l.inFlight
-		result := &loadResult{Nodes: l.Nodes, ChainID: r.accounts.genesis.ChainID, GenesisHash: r.accounts.hash, Accounts: l.accounts, Rate: l.rate, InFlight: l.inFlight}
-		err := l.measure(ctx, r, result)
-		r.progress.Clear()
-		if result.Final == 0 {
-			return cmp.Or(err, errors.New("nothing became final while it was counted: choose a longer --duration, or a smaller --batch for a low --rate"))
+		l.queue.signAhead(ctx, ahead, l.progress)
+		l.chain.limit = l.inFlight
+		result := &loadResult{network: l.network(), Accounts: l.accounts, Rate: l.rate, InFlight: l.inFlight}
+		if l.measure(ctx, result); result.Final == 0 {
+			return cmp.Or(context.Cause(ctx), errors.New("nothing became final while it was counted: choose a longer --duration, or a smaller --batch for a low --rate"))
 		}
-		return errors.Join(cli.Render(cmd.OutOrStdout(), l.Output, result, showLoad), err)
+		return render(cmd, l.targets, result, showLoad, context.Cause(ctx))
 	})
 }
 
-type loadSetup struct {
-	clients  []*client.Client
-	accounts *accountSet
-	queue    *txQueue
-	chain    *chainWatch // of the first node
-	progress *cli.Progress
-}
-
-// prepare connects to the nodes, funds the accounts, and calls measure. It ends ctx if the chain halts.
-func (l *load) prepare(cmd *cobra.Command, measure func(ctx context.Context, r *loadSetup) error) error {
-	key, err := payingKey(cmd, l.keyFile)
+// withAccounts derives and funds the accounts, and calls measure. It ends ctx if the chain halts or a stream fails.
+func (l *load) withAccounts(ctx context.Context, measure func(context.Context) error) error {
+	budget, err := l.budget(ctx)
 	if err != nil {
 		return err
 	}
-	clients, closeAll, err := connect(cmd.Context(), l.Remote)
-	if err != nil {
-		return err
-	}
-	defer closeAll()
-	r := &loadSetup{clients: clients, progress: progress(cmd)}
-	defer r.progress.Clear()
+	l.progress.Show(fmt.Sprintf("making %d accounts", l.accounts))
+	l.set.derive(l.accounts)
+	l.queue = newTxQueue(&l.set, min(len(l.clients)*l.streams, l.accounts), l.batch) // each stream needs an account of its own
+	l.chain = newChainWatch(l.clients[0], l.status.Height, l.Timeout)
 	var watching sync.WaitGroup
 	defer watching.Wait()
-	ctx, cancel := context.WithCancelCause(cmd.Context())
-	defer cancel(nil)
-	if err := l.makeAccounts(ctx, r, key); err != nil {
-		return err
-	}
-	watching.Go(func() { cancel(r.chain.run(ctx)) })
-	streams := l.senders(len(clients))
-	if err := r.fund(ctx, streams); err != nil {
+	ctx, l.fail = context.WithCancelCause(ctx)
+	defer l.fail(nil)
+	watching.Go(func() { l.fail(l.chain.run(ctx)) })
+	l.strict = true
+	if err := l.fund(ctx, budget); err != nil {
 		return fmt.Errorf("fund the accounts: %w", err)
 	}
-	if err := r.populate(ctx, streams, l.batch, l.idle); err != nil {
+	if err := l.populate(ctx, l.idle); err != nil {
 		return fmt.Errorf("make idle accounts: %w", err)
 	}
-	r.queue = newTxQueue(r.accounts, streams, l.batch)
-	return measure(ctx, r)
+	l.strict = false
+	l.chain.record(0, nil)
+	return measure(ctx)
 }
-
-// senders is the number of concurrent streams. All transfers of an account go through one stream, in order of their nonces, so
-// there are at most as many as accounts.
-func (l *load) senders(nodes int) int { return min(nodes*l.streams, l.accounts) }
 
 // expected estimates how many transfers the whole run sends.
 func (l *load) expected() float64 {
-	each := cmp.Or(l.rate, assumedRate)
-	if l.total > 0 {
-		return min(each*(l.warmup+l.duration).Seconds(), each*l.warmup.Seconds()+float64(l.total))
-	}
-	return each * (l.warmup + l.duration).Seconds()
+	rate := cmp.Or(l.rate, assumedRate)
+	return rate*l.warmup.Seconds() + min(rate*l.duration.Seconds(), cmp.Or(float64(l.total), maxExpected))
 }
 
 // assumedRate is the rate a second for which transfers are signed in advance when there is no --rate.
 const assumedRate = 20_000
 
-// signedAhead is how many transfers to sign before sending begins.
-func (l *load) signedAhead() int {
-	if l.ahead > 0 {
-		return l.ahead
-	}
-	return int(min(defaultAhead, l.expected()))
-}
-
-// makeAccounts derives the accounts, and checks that the payer can fund them.
-func (l *load) makeAccounts(ctx context.Context, r *loadSetup, key keys.PrivateKey) error {
-	ctx, cancel := context.WithTimeoutCause(ctx, l.Timeout, fmt.Errorf("no answer within --timeout %s", l.Timeout))
-	defer cancel()
-	c := r.clients[0]
-	g, params, err := cli.Rules(ctx, c)
-	if err != nil {
-		return err
-	}
-	payer, err := c.Account(ctx, chain.Address(key.Public()), false)
-	if err != nil {
-		return err
-	}
-	status, err := c.Status(ctx)
-	if err != nil {
-		return err
+// budget is the opening balance of each account. It checks that the payer can fund them.
+func (l *load) budget(ctx context.Context) (uint64, error) {
+	p := &l.set.payer
+	if err := p.lookUp(ctx, l.targets); err != nil {
+		return 0, err
 	}
 	each := uint64(min(max(l.expected(), float64(l.ahead)), maxExpected))/uint64(l.accounts) + 1
 	each = 4*each + 64                          // random choice is uneven, and more may be signed while sending
 	each += 2 * (l.idle/uint64(l.accounts) + 1) // streams share the idle accounts unevenly
-	cost := each * (1 + params.MinFee)
-	need := cost + 2*(1+params.MinFee)
-	if have := uint64(payer.Balance); have/need < uint64(l.accounts) {
-		return fmt.Errorf("%s has %s: %d accounts need %s each; use fewer --accounts, or a shorter --duration",
-			chain.Address(key.Public()), cli.POS(payer.Balance), l.accounts, chain.FormatPOS(need))
+	need := (each + 2) * (1 + p.params.MinFee)
+	if have := uint64(p.account.Balance); have/need < uint64(l.accounts) {
+		return 0, fmt.Errorf("%s has %s: %d accounts need %s each; use fewer --accounts, or a shorter --duration",
+			chain.Address(p.key.Public()), cli.POS(p.account.Balance), l.accounts, chain.FormatPOS(need))
 	}
-	r.progress.Show(fmt.Sprintf("making %d accounts", l.accounts))
-	r.accounts = &accountSet{genesis: g, hash: g.Hash(), payer: key, nonce: payer.NextNonce, params: params, budget: cost}
-	r.accounts.derive(l.accounts)
-	r.chain = newChainWatch(c, status.Height, l.Timeout)
-	return nil
+	return each * (1 + p.params.MinFee), nil
 }

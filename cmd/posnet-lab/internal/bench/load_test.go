@@ -14,6 +14,7 @@ import (
 	"github.com/posnet/posnet/hack/testing/httpapitest"
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/httpapi"
+	"github.com/posnet/posnet/node/httpapi/api"
 	"github.com/posnet/posnet/node/keys"
 )
 
@@ -198,7 +199,7 @@ func TestStreamsKeepTheOrderOfNonces(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	c := &accountSet{genesis: &chain.Genesis{}, payer: key, nonce: 1}
+	c := &accountSet{payer: payer{key: key, account: &api.Account{NextNonce: 1}}}
 	c.derive(7)
 	s := newTxQueue(c, 3, 5)
 	s.signAhead(t.Context(), 60, cli.NewProgress(io.Discard, true))

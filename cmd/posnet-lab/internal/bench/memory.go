@@ -7,19 +7,16 @@ import (
 	"net/http"
 	"os"
 	"strings"
-	"sync"
 	"time"
 
 	"github.com/posnet/posnet/cmd/posnet/cli"
 )
 
-// memorySampler records the resident memory of all nodes together once a second, from their metrics or by process id.
+// memorySampler reads the resident memory of all nodes together, from their metrics or by process id.
 type memorySampler struct {
-	nodes []memorySource
-
-	mu      sync.Mutex
-	samples []memorySample
-	err     error // of the last sample
+	nodes      []memorySource
+	most, last *float64 // of the samples, in bytes; nil: there is none
+	err        error    // of the last sample
 }
 
 type memorySource struct {
@@ -27,15 +24,10 @@ type memorySource struct {
 	read func(context.Context) (bytes float64, err error)
 }
 
-type memorySample struct {
-	at    time.Time
-	bytes float64
-}
-
 const residentMetric = "process_resident_memory_bytes"
 
-func newMemorySampler(metrics []string, pids []int) *memorySampler {
-	m, h := &memorySampler{}, &http.Client{Timeout: 5 * time.Second, Transport: &http.Transport{DisableKeepAlives: true}}
+func newMemorySampler(metrics []string, pids []int) (m memorySampler) {
+	h := &http.Client{Timeout: 5 * time.Second, Transport: &http.Transport{DisableKeepAlives: true}}
 	for _, u := range metrics {
 		if !strings.Contains(u, "://") {
 			u = "http://" + u
@@ -70,39 +62,22 @@ func (m *memorySampler) check(ctx context.Context) error {
 	return errors.Join(errs...)
 }
 
-func (m *memorySampler) run(ctx context.Context) {
-	for len(m.nodes) > 0 && ctx.Err() == nil {
-		m.record(ctx, time.Time{})
-		sleep(ctx, time.Second)
-	}
-}
-
-// record takes a sample and stores it under a time; zero: now.
-func (m *memorySampler) record(ctx context.Context, at time.Time) {
-	if len(m.nodes) == 0 {
-		return
-	}
-	sum, err := m.sample(ctx)
-	if at.IsZero() {
-		at = time.Now()
-	}
-	m.mu.Lock()
-	defer m.mu.Unlock()
-	if m.err = err; err == nil {
-		m.samples = append(m.samples, memorySample{at, sum})
-	}
-}
-
-// sample sums up all nodes. It fails if one is missing.
-func (m *memorySampler) sample(ctx context.Context) (sum float64, err error) {
+// record takes a sample, unless a node is missing.
+func (m *memorySampler) record(ctx context.Context) {
+	sum := 0.0
 	for _, s := range m.nodes {
-		bytes, err := s.read(ctx)
-		if err != nil {
-			return 0, err
+		var bytes float64
+		if bytes, m.err = s.read(ctx); m.err != nil {
+			return
 		}
 		sum += bytes
 	}
-	return sum, nil
+	if len(m.nodes) == 0 {
+		return
+	}
+	if m.last = &sum; m.most == nil || sum > *m.most {
+		m.most = &sum
+	}
 }
 
 // residentOf reads the second field of statm: resident pages. See proc_pid_statm(5).
@@ -116,20 +91,4 @@ func residentOf(pid int) (float64, error) {
 		return 0, fmt.Errorf("read the memory of process %d: %w", pid, err)
 	}
 	return float64(resident) * float64(os.Getpagesize()), nil
-}
-
-// between returns the most and the last of the samples between two times; nil without samples.
-func (m *memorySampler) between(from, to time.Time) (most, last *float64) {
-	m.mu.Lock()
-	defer m.mu.Unlock()
-	for i := range m.samples {
-		s := &m.samples[i]
-		if s.at.Before(from) || s.at.After(to) {
-			continue
-		}
-		if last = &s.bytes; most == nil || s.bytes > *most {
-			most = last
-		}
-	}
-	return most, last
 }

@@ -7,7 +7,6 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"sync"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -26,10 +25,14 @@ type overload struct {
 	normal  time.Duration // duration of the normal load before and after
 	metrics []string
 	pids    []int
+
+	memory  memorySampler
+	unsent  []stream // which the next phase continues
+	stopped error    // why the run has ended early, and in which phase
 }
 
-func newOverloadCommand(r *cli.Remote) *cobra.Command {
-	o := &overload{load: load{Remote: r}}
+func newOverloadCommand(t *targets) *cobra.Command {
+	o := &overload{load: load{sender: sender{targets: t}}}
 	cmd := &cobra.Command{
 		Use:   "overload",
 		Short: "Measure a running network: what three times its peak does to it",
@@ -57,14 +60,12 @@ Memory is read once a second from --metrics, the private ports of the nodes, or 
 	f.IntVar(&o.streams, "streams", 6, "concurrent requests to each node; a node works on 8 batches at once")
 	f.StringSliceVar(&o.metrics, "metrics", nil, "`URLs` of the nodes' private ports, to read their memory")
 	f.IntSliceVar(&o.pids, "pid", nil, "process `ids` of the nodes instead, on this machine")
-	cmd.RunE = func(cmd *cobra.Command, _ []string) error { return o.run(cmd) }
+	cmd.RunE = t.runE(o.check, o.run)
 	return cmd
 }
 
 type overloadResult struct {
-	Nodes        []string       `json:"nodes"`
-	ChainID      string         `json:"chainID"`
-	GenesisHash  chain.Hash     `json:"genesisHash"`
+	network
 	Accounts     int            `json:"accounts"`
 	Peak         float64        `json:"peakTxPerSecond"`
 	PeakMeasured bool           `json:"peakMeasured"` // false: given by --peak
@@ -95,6 +96,8 @@ type phase struct {
 	Lost             uint64            `json:"lost"`       // permanently refused, and not in a block
 	Finality         spread            `json:"finalityMs"` // of those accepted in this phase
 	CPUPercent       float64           `json:"cpuPercent"` // of this program, of all CPUs
+
+	mostMemory, lastMemory *float64 // of its samples; nil: it has none
 }
 
 // overloadMemory has nil where there was no sample.
@@ -108,7 +111,7 @@ type overloadMemory struct {
 // maxOverload is the longest run: the time of each transfer is kept.
 const maxOverload = 2 * time.Hour
 
-func (o *overload) check() error {
+func (o *overload) check(cmd *cobra.Command) error {
 	err := cmp.Or(checkRate("peak", o.peak), checkDuration("measure", o.measure), checkDuration("duration", o.duration), checkDuration("normal", o.normal))
 	switch {
 	case err != nil:
@@ -120,47 +123,31 @@ func (o *overload) check() error {
 	case o.measure > maxOverload || o.duration > maxOverload || o.normal > maxOverload || o.measure+o.duration+2*o.normal > maxOverload:
 		return fmt.Errorf("--measure %s, --duration %s and twice --normal %s: two hours in all at most", o.measure, o.duration, o.normal)
 	}
-	return o.load.check()
+	return o.load.check(cmd)
 }
 
 func (o *overload) run(cmd *cobra.Command) error {
-	if err := o.check(); err != nil {
+	o.ahead = min(maxAhead, int(cmp.Or(o.peak, assumedRate)*1.5*(o.measure+o.duration+2*o.normal).Seconds())) // for which the accounts get money
+	o.memory = newMemorySampler(o.metrics, o.pids)
+	if err := o.memory.check(cmd.Context()); err != nil {
 		return err
 	}
-	o.ahead = o.funded()
-	held := newMemorySampler(o.metrics, o.pids)
-	if err := held.check(cmd.Context()); err != nil {
-		return err
-	}
-	return o.prepare(cmd, func(ctx context.Context, r *loadSetup) error {
-		result := &overloadResult{Nodes: o.Nodes, ChainID: r.accounts.genesis.ChainID, GenesisHash: r.accounts.hash, Accounts: o.accounts}
-		r.chain.record(0, nil)
-		sampling, stop := context.WithCancel(ctx)
-		defer stop()
-		var sampler sync.WaitGroup
-		sampler.Go(func() { held.run(sampling) })
-		e := &overloadRun{overload: o, loadSetup: r, memory: held, streams: make([]stream, o.senders(len(r.clients)))}
-		err := cmp.Or(e.runPhases(ctx, result), context.Cause(ctx))
-		stop()
-		sampler.Wait()
-		r.progress.Clear()
+	return o.withAccounts(cmd.Context(), func(ctx context.Context) error {
+		result := &overloadResult{network: o.network(), Accounts: o.accounts}
+		o.repeats, o.unsent = true, make([]stream, o.queue.streams())
+		err := cmp.Or(o.runPhases(ctx, result), context.Cause(ctx))
 		result.Interrupted = result.After.Seconds == 0
 		if result.Memory.Most == nil {
-			err = errors.Join(err, held.err)
+			err = errors.Join(err, o.memory.err)
 		}
 		if result.Overload.Seconds == 0 {
 			return err
 		}
-		if o.Output == "json" { // one line, so that results can be appended to a file
+		if o.progress.Clear(); o.Output == "json" { // one line, so that results can be appended to a file
 			return errors.Join(json.NewEncoder(cmd.OutOrStdout()).Encode(result), err)
 		}
-		return errors.Join(cli.Render(cmd.OutOrStdout(), o.Output, result, showOverload), err)
+		return render(cmd, o.targets, result, showOverload, err)
 	})
-}
-
-// funded is for how many transfers the accounts get money.
-func (o *overload) funded() int {
-	return min(maxAhead, int(cmp.Or(o.peak, assumedRate)*1.5*(o.measure+o.duration+2*o.normal).Seconds()))
 }
 
 // shortMeasure is too short to find a peak: pools fill for seconds before blocks are full.
@@ -177,10 +164,9 @@ func showOverload(w io.Writer, r *overloadResult) {
 	cli.Row(w, "peak", fmt.Sprintf("%.0f transfers a second, %s", r.Peak, source))
 	cli.Row(w)
 	cli.Row(w, "", "ASKED/s", "OFFERED/s", "TAKEN/s", "FINAL/s", "p50 ms", "p99 ms", "MAX ms", "REFUSED")
-	for _, p := range r.parts() {
-		cli.Row(w, p.name, fmt.Sprintf("%.0f", p.Asked), fmt.Sprintf("%.0f", p.OfferedPerSecond), fmt.Sprintf("%.0f", p.TakenPerSecond),
-			fmt.Sprintf("%.0f", p.FinalPerSecond), fmt.Sprintf("%.0f", p.Finality.P50), fmt.Sprintf("%.0f", p.Finality.P99),
-			fmt.Sprintf("%.0f", p.Finality.Max), fmt.Sprintf("%d%s", p.Refused, byCode(p.RefusedCodes)))
+	for i, p := range []phase{r.Before, r.Overload, r.After} {
+		_, _ = fmt.Fprintf(w, "%s\t%.0f\t%.0f\t%.0f\t%.0f\t%.0f\t%.0f\t%.0f\t%d%s\n", []string{"before", "overload", "after"}[i], p.Asked, p.OfferedPerSecond,
+			p.TakenPerSecond, p.FinalPerSecond, p.Finality.P50, p.Finality.P99, p.Finality.Max, p.Refused, byCode(p.RefusedCodes))
 	}
 	cli.Row(w)
 	cli.Row(w, "memory of all nodes", fmt.Sprintf("before %s, most %s, at the end of the overload %s, after %s", mebibytes(r.Memory.Before),
@@ -198,19 +184,10 @@ func showOverload(w io.Writer, r *overloadResult) {
 	}
 }
 
-type namedPhase struct {
-	name string
-	phase
-}
-
-func (r *overloadResult) parts() []namedPhase {
-	return []namedPhase{{"before", r.Before}, {"overload", r.Overload}, {"after", r.After}}
-}
-
 // notes explain what the table does not, where that is needed.
 func (r *overloadResult) notes() (all []string) {
 	codes, lost, more := map[string]bool{}, uint64(0), false
-	for _, p := range r.parts() {
+	for _, p := range []phase{r.Before, r.Overload, r.After} {
 		more = more || p.FinalPerSecond > p.OfferedPerSecond
 		lost += p.Lost
 		for code := range p.RefusedCodes {

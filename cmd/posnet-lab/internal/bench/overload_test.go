@@ -14,7 +14,8 @@ import (
 	"time"
 
 	"github.com/posnet/posnet/hack/testing/clitest"
-	"github.com/posnet/posnet/node/chain"
+	"github.com/posnet/posnet/node/httpapi/api"
+	"github.com/posnet/posnet/node/httpapi/client"
 )
 
 func TestOverloadTellsWhatBecameOfTheNetwork(t *testing.T) {
@@ -63,19 +64,12 @@ func TestOverloadOffersAgainWhatIsRefusedForTheMoment(t *testing.T) {
 		http.Redirect(w, r, url+r.URL.Path, http.StatusTemporaryRedirect)
 	}))
 	t.Cleanup(web.Close)
-	clients, done, err := clientsOf([]string{web.URL})
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer done()
-	c := &accountSet{genesis: &chain.Genesis{}, hash: solo.GenesisHash(), payer: solo.Faucet, nonce: 1}
-	c.derive(2)
-	q := newTxQueue(c, 1, 4)
-	o, s := newOffer(q, newChainWatch(clients[0], 0, time.Minute), time.Minute, 0, nil), &stream{next: q.nextBatch(0)}
-	if err := o.sendBatch(t.Context(), clients[0], s, 4); err != nil || s.offered != 4 || len(s.next) != 4 {
+	o := poorOverload(t, solo, web.URL, 4)
+	s := &stream{next: o.queue.nextBatch(0)}
+	if err := o.offerBatch(t.Context(), o.clients[0], s, 4); client.Code(err) != api.CodeTooManyWaiters || s.offered != 4 || len(s.next) != 4 {
 		t.Fatalf("refused whole: %d left (%v), want all to be offered again", s.offered, err)
 	}
-	err = o.sendBatch(t.Context(), clients[0], s, 4)
+	err := o.offerBatch(t.Context(), o.clients[0], s, 4)
 	if got := o.counts(); err != nil || got.offered != 8 || got.codes["too_many_waiters"] != 4 || got.taken+got.lost != 4 {
 		t.Errorf("%+v with %d left (%v)", got, s.offered, err) // accounts without money are refused permanently
 	}
@@ -128,15 +122,21 @@ func TestMemoryIsTheSumOfAllNodes(t *testing.T) {
 		}
 	}))
 	t.Cleanup(web.Close)
-	m := newMemorySampler([]string{web.URL, strings.TrimPrefix(web.URL, "http://") + "/metrics"}, nil)
-	if sum, err := m.sample(t.Context()); err != nil || sum != 2000 {
+	sample := func(metrics []string, pids []int) (float64, error) {
+		m := newMemorySampler(metrics, pids)
+		if m.record(t.Context()); m.last == nil {
+			return 0, m.err
+		}
+		return *m.last, m.err
+	}
+	if sum, err := sample([]string{web.URL, strings.TrimPrefix(web.URL, "http://") + "/metrics"}, nil); err != nil || sum != 2000 {
 		t.Errorf("%v bytes (%v), want 2000", sum, err)
 	}
-	if _, err := newMemorySampler([]string{web.URL + "/other"}, nil).sample(t.Context()); err == nil || !strings.Contains(err.Error(), "private port") {
+	if _, err := sample([]string{web.URL + "/other"}, nil); err == nil || !strings.Contains(err.Error(), "private port") {
 		t.Errorf("what is not a node's: %v", err)
 	}
 	if _, err := os.Stat("/proc/self/statm"); err == nil {
-		if sum, err := newMemorySampler(nil, []int{os.Getpid()}).sample(t.Context()); err != nil || sum < 1<<20 {
+		if sum, err := sample(nil, []int{os.Getpid()}); err != nil || sum < 1<<20 {
 			t.Errorf("this process holds %v bytes (%v)", sum, err)
 		}
 		if _, err := residentOf(1 << 30); err == nil || !strings.Contains(err.Error(), strconv.Itoa(1<<30)) {

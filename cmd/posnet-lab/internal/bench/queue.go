@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"math/rand/v2"
 	"runtime"
-	"sync"
 	"time"
 
 	"golang.org/x/sync/errgroup"
@@ -14,13 +13,12 @@ import (
 	"github.com/posnet/posnet/node/chain"
 )
 
-// txQueue holds signed transfers for each stream. All transfers of an account go through one stream, in order of their nonces.
+// txQueue holds signed transfers for each stream. All transfers of an account go through one stream, in order of their nonces, so that
+// streams share nothing that changes.
 type txQueue struct {
 	accounts *accountSet
 	size     int // transfers in a batch
-
-	mu     sync.Mutex // also guards the nonces of the accounts
-	queued [][]sequence
+	queued   [][]*sequence
 }
 
 // plannedTx is a transfer that is not signed yet.
@@ -44,19 +42,30 @@ func (s sequence) split() (txs [][]byte) {
 }
 
 func newTxQueue(c *accountSet, streams, size int) *txQueue {
-	return &txQueue{accounts: c, size: size, queued: make([][]sequence, streams)}
+	return &txQueue{accounts: c, size: size, queued: make([][]*sequence, streams)}
 }
 
-// due is when a stream sends its next batch after so many transfers, at a rate of all streams together. The streams take turns.
-func (s *txQueue) due(began time.Time, rate float64, stream, sent int) time.Time {
-	return began.Add(time.Duration(float64(sent*len(s.queued)+s.size*stream) / rate * float64(time.Second)))
+func (s *txQueue) streams() int { return len(s.queued) }
+
+// accountsOf is how many accounts a stream has: of n streams, every n-th.
+func (s *txQueue) accountsOf(stream int) int {
+	return (len(s.accounts.keys) - stream + s.streams() - 1) / s.streams()
 }
 
-// plan plans the next batch of a stream, which has every n-th account. The caller holds mu.
+// waitUntilDue waits until the next batch of a stream is due after so many transfers, at a rate of all streams together, and returns that
+// time; zero without a rate. The streams take turns.
+func (s *txQueue) waitUntilDue(ctx context.Context, began time.Time, rate float64, stream, sent int) (due time.Time) {
+	if rate > 0 {
+		due = began.Add(time.Duration(float64(sent*s.streams()+s.size*stream) / rate * float64(time.Second)))
+		sleep(ctx, time.Until(due))
+	}
+	return due
+}
+
+// plan plans the next batch of a stream.
 func (s *txQueue) plan(stream int) (orders []plannedTx) {
-	all, n := len(s.accounts.keys), len(s.queued)
 	for range s.size {
-		from, to := stream+n*rand.IntN((all-stream+n-1)/n), rand.IntN(all-1)
+		from, to := stream+s.streams()*rand.IntN(s.accountsOf(stream)), rand.IntN(len(s.accounts.keys)-1)
 		if to >= from {
 			to++ // any other account
 		}
@@ -73,21 +82,16 @@ func (s *txQueue) sign(orders []plannedTx) (batch sequence) {
 	return batch
 }
 
-// signAhead signs n transfers on all CPUs.
+// signAhead signs n transfers on all CPUs, while no stream sends.
 func (s *txQueue) signAhead(ctx context.Context, n int, line *cli.Progress) {
 	var signers errgroup.Group
 	signers.SetLimit(runtime.GOMAXPROCS(0))
 	for planned := 0; planned < n && ctx.Err() == nil; planned += s.size {
-		stream := planned / s.size % len(s.queued)
-		s.mu.Lock()
-		orders, at := s.plan(stream), len(s.queued[stream])
-		s.queued[stream] = append(s.queued[stream], nil)
-		s.mu.Unlock()
+		stream := planned / s.size % s.streams()
+		orders, batch := s.plan(stream), new(sequence)
+		s.queued[stream] = append(s.queued[stream], batch)
 		signers.Go(func() error {
-			batch := s.sign(orders)
-			s.mu.Lock()
-			defer s.mu.Unlock()
-			s.queued[stream][at] = batch
+			*batch = s.sign(orders)
 			return nil
 		})
 		if planned%50_000 < s.size {
@@ -99,8 +103,6 @@ func (s *txQueue) signAhead(ctx context.Context, n int, line *cli.Progress) {
 
 // nextBatch returns the next batch of a stream, which it signs now if the queue is empty.
 func (s *txQueue) nextBatch(stream int) [][]byte {
-	s.mu.Lock()
-	defer s.mu.Unlock()
 	if q := s.queued[stream]; len(q) > 0 {
 		batch := q[0]
 		s.queued[stream], q[0] = q[1:], nil

@@ -19,17 +19,24 @@ import (
 
 	"github.com/posnet/posnet/cmd/posnet/cli"
 	"github.com/posnet/posnet/node/chain"
-	"github.com/posnet/posnet/node/httpapi/client"
 )
 
 type reads struct {
-	*cli.Remote
+	*targets
 	rate        float64
 	warmup      time.Duration
 	duration    time.Duration
 	connections int
 	accounts    int
 	grace       time.Duration // how long to wait for answers after the end
+
+	began, from time.Time     // of the warm-up, of the counting
+	next        atomic.Uint64 // index of the next read
+
+	mu    sync.Mutex
+	times []time.Duration
+	codes map[string]uint64
+	done  uint64 // including the warm-up
 }
 
 // Limits of one run: the time of each read is kept.
@@ -39,8 +46,8 @@ const (
 	maxConnections = 4096
 )
 
-func newReadsCommand(r *cli.Remote) *cobra.Command {
-	o := &reads{Remote: r, grace: 3 * time.Second}
+func newReadsCommand(t *targets) *cobra.Command {
+	o := &reads{targets: t, grace: 3 * time.Second}
 	cmd := &cobra.Command{
 		Use:   "reads",
 		Short: "Measure a running network: reads of accounts a second",
@@ -62,7 +69,7 @@ A node answers 2000 requests a second of one address (posnet node --help): for m
 	f.DurationVar(&o.duration, "duration", time.Minute, "how long to count")
 	f.IntVar(&o.connections, "connections", 16, "how many connections, over all nodes")
 	f.IntVar(&o.accounts, "accounts", 10_000, "of how many accounts to read, if the chain shows so many")
-	cmd.RunE = func(cmd *cobra.Command, _ []string) error { return o.run(cmd) }
+	cmd.RunE = t.runE(o.check, o.run)
 	return cmd
 }
 
@@ -120,7 +127,7 @@ const (
 	maxReadsPerNode = 1500
 )
 
-func (o *reads) check() error {
+func (o *reads) check(*cobra.Command) error {
 	err := cmp.Or(
 		checkRate("rate", o.rate), checkPause("warmup", o.warmup), checkDuration("duration", o.duration),
 		checkCount("connections", o.connections, 1, maxConnections), checkCount("accounts", o.accounts, 1, maxLoadAccounts),
@@ -132,51 +139,37 @@ func (o *reads) check() error {
 }
 
 func (o *reads) run(cmd *cobra.Command) error {
-	if err := o.check(); err != nil {
-		return err
-	}
-	clients, closeAll, err := connect(cmd.Context(), o.Remote)
-	if err != nil {
-		return err
-	}
-	defer closeAll()
 	if !cmd.Flags().Changed("rate") {
-		o.rate = min(defaultReads, float64(maxReadsPerNode*len(clients)))
+		o.rate = min(defaultReads, float64(maxReadsPerNode*len(o.clients)))
 	}
-	ctx, cancel := context.WithTimeoutCause(cmd.Context(), o.Timeout, fmt.Errorf("no answer within --timeout %s", o.Timeout))
-	all, err := findAccounts(ctx, clients[0], o.accounts)
-	cancel()
+	all, err := o.findAccounts(cmd.Context(), o.accounts)
 	if err != nil {
 		return err
 	}
 	result := &readsResult{Nodes: o.Nodes, Rate: o.rate, Connections: o.connections, Accounts: len(all)}
-	line := progress(cmd)
-	err = o.measure(cmd.Context(), clients, all, result, line)
-	line.Clear()
+	err = o.measure(cmd.Context(), all, result)
 	if result.Reads+result.Errors == 0 && err != nil {
 		return err
 	}
-	return errors.Join(cli.Render(cmd.OutOrStdout(), o.Output, result, showReads), err)
+	return render(cmd, o.targets, result, showReads, err)
 }
 
-func findAccounts(ctx context.Context, c *client.Client, most int) ([]chain.Address, error) {
+// findAccounts returns accounts of the newest blocks and of the genesis.
+func (t *targets) findAccounts(ctx context.Context, most int) ([]chain.Address, error) {
+	ctx, cancel := t.withTimeout(ctx)
+	defer cancel()
+	c := t.clients[0]
 	g, _, err := c.Genesis(ctx)
 	if err != nil {
 		return nil, err
 	}
-	known := map[chain.Address]bool{}
-	var all []chain.Address
+	all := map[chain.Address]bool{}
 	add := func(a chain.Address) {
-		if !known[a] && len(all) < most {
-			known[a] = true
-			all = append(all, a)
+		if len(all) < most {
+			all[a] = true
 		}
 	}
-	status, err := c.Status(ctx)
-	if err != nil {
-		return nil, err
-	}
-	for h := status.Height; h > 0 && h+100 > status.Height && len(all) < most; h-- {
+	for h := t.status.Height; h > 0 && h+100 > t.status.Height && len(all) < most; h-- {
 		raw, err := c.RawBlock(ctx, h, 0)
 		if err != nil {
 			break // pruned, or the node is busy: fewer accounts do
@@ -201,120 +194,98 @@ func findAccounts(ctx context.Context, c *client.Client, most int) ([]chain.Addr
 	if len(all) == 0 {
 		return nil, errors.New("the chain shows no account yet: read when it has a block")
 	}
-	return all, nil
+	return slices.Collect(maps.Keys(all)), nil
 }
 
-// readers is the state that all connections share.
-type readers struct {
-	*reads
-	accounts    []chain.Address
-	began, from time.Time
-	until       time.Time
-	next        atomic.Uint64 // index of the next read
-
-	mu    sync.Mutex
-	times []time.Duration
-	codes map[string]uint64
-	done  uint64 // including the warm-up
-}
-
-func (o *reads) measure(ctx context.Context, clients []*client.Client, accounts []chain.Address, into *readsResult, line *cli.Progress) error {
-	r := &readers{reads: o, accounts: accounts, began: time.Now(), codes: map[string]uint64{}}
-	r.from, r.until = r.began.Add(o.warmup), r.began.Add(o.warmup+o.duration)
+func (o *reads) measure(ctx context.Context, accounts []chain.Address, into *readsResult) error {
+	o.began, o.codes = time.Now(), map[string]uint64{}
+	o.from = o.began.Add(o.warmup)
+	end := o.from.Add(o.duration)
 	group, reading := errgroup.WithContext(ctx)
-	sending, stop := context.WithDeadline(reading, r.until)
+	sending, stop := context.WithDeadline(reading, end)
 	defer stop()
 	waiting, hangUp := context.WithCancel(reading)
 	defer hangUp()
 	for i := range o.connections {
-		conn := newAccountReader(waiting, clients[i%len(clients)], o.Timeout)
-		group.Go(func() error {
-			defer conn.close()
-			return r.read(sending, conn)
-		})
+		conn := &accountReader{url: urlOf(o.clients[i%len(o.clients)]), timeout: o.Timeout, ctx: waiting}
+		group.Go(func() error { return o.read(sending, conn, accounts) })
 	}
-	warmup, warm := context.WithDeadline(sending, r.from)
-	r.report(warmup, line)
+	warmup, warm := context.WithDeadline(sending, o.from)
+	o.report(warmup)
 	warm()
 	if sending.Err() == nil {
 		cpu := ownCPU()
-		r.report(sending, line)
-		into.cpuUse = cpuSince(r.from, cpu)
+		o.report(sending)
+		into.cpuUse = cpuSince(o.from, cpu)
 	}
-	last := time.AfterFunc(o.grace, hangUp)
+	defer time.AfterFunc(o.grace, hangUp).Stop()
 	err := cmp.Or(group.Wait(), context.Cause(ctx))
-	last.Stop()
-	end := r.until
 	if now := time.Now(); now.Before(end) { // interrupted
 		end, into.Interrupted = now, true
 	}
-	into.Began, into.Ended, into.Seconds = utcMillis(r.from), utcMillis(end), max(end.Sub(r.from).Seconds(), 0)
-	into.Reads, into.Errors, into.ErrorCodes = uint64(len(r.times)), total(r.codes), r.codes
+	into.Began, into.Ended, into.Seconds = utcMillis(o.from), utcMillis(end), max(end.Sub(o.from).Seconds(), 0)
+	into.Reads, into.Errors, into.ErrorCodes = uint64(len(o.times)), total(o.codes), o.codes
 	if into.Seconds > 0 {
 		into.PerSecond = float64(into.Reads) / into.Seconds
 	}
 	if due := uint64(o.rate * into.Seconds); due > into.Reads+into.Errors+uint64(o.connections) { // those in flight at the end are not missing
 		into.Unsent = due - into.Reads - into.Errors
 	}
-	if len(r.times) == 0 {
+	if len(o.times) == 0 {
 		return cmp.Or(err, fmt.Errorf("no read was answered while it was counted, nor within %s after: choose a longer --duration or a lower --rate, or see whether the node hangs (posnet query status)", o.grace))
 	}
-	into.Latency = spreadOf(r.times)
+	into.Latency = spreadOf(o.times)
 	return err
 }
 
-func (r *readers) report(ctx context.Context, line *cli.Progress) {
+func (o *reads) report(ctx context.Context) {
 	for last := uint64(0); ctx.Err() == nil; {
 		sleep(ctx, time.Second)
-		r.mu.Lock()
-		done, failed := r.done, total(r.codes)
-		recent := slices.Clone(r.times[max(0, len(r.times)-10_000):])
-		r.mu.Unlock()
-		line.Show(fmt.Sprintf("%3.0f s  %d reads in the last second  %d errors%s", time.Since(r.began).Seconds(), done-last, failed, spreadOf(recent).inProgress()))
+		o.mu.Lock()
+		done, failed := o.done, total(o.codes)
+		recent := slices.Clone(o.times[max(0, len(o.times)-10_000):])
+		o.mu.Unlock()
+		o.progress.Show(fmt.Sprintf("%3.0f s  %d reads in the last second  %d errors%s", time.Since(o.began).Seconds(), done-last, failed, spreadOf(recent).inProgress()))
 		last = done
 	}
 }
 
 // read sends requests over one connection until ctx ends. It fails after too many connection errors in a row.
-func (r *readers) read(ctx context.Context, conn *accountReader) error {
+func (o *reads) read(ctx context.Context, conn *accountReader, accounts []chain.Address) error {
 	for failures := 0; ; {
 		due := time.Now()
-		if r.rate > 0 {
-			due = r.began.Add(time.Duration(float64(r.next.Add(1)-1) / r.rate * float64(time.Second)))
+		if o.rate > 0 {
+			due = o.began.Add(time.Duration(float64(o.next.Add(1)-1) / o.rate * float64(time.Second)))
 			sleep(ctx, time.Until(due))
 		}
 		if ctx.Err() != nil {
 			return nil
 		}
-		code, err := conn.account(ctx, r.accounts[rand.IntN(len(r.accounts))])
+		code, err := conn.account(accounts[rand.IntN(len(accounts))])
 		now := time.Now()
-		if err != nil {
-			if ctx.Err() != nil {
-				if errors.Is(ctx.Err(), context.DeadlineExceeded) { // else the run was interrupted
-					r.mu.Lock()
-					defer r.mu.Unlock()
-					r.codes["not_answered"]++
-				}
-				return nil
-			}
-			code = "connection"
-			if failures++; failures > maxFailures {
-				return err
-			}
-			sleep(ctx, 50*time.Millisecond)
-		} else {
-			failures = 0
-		}
-		r.mu.Lock()
-		r.done++
 		switch {
-		case now.Before(r.from): // warm-up; later answers count from when they were due
-		case code == "":
-			r.times = append(r.times, now.Sub(due))
+		case err == nil:
+			failures = 0
+		case errors.Is(ctx.Err(), context.DeadlineExceeded):
+			code = "not_answered"
+		case ctx.Err() != nil: // the run was interrupted
+			return nil
+		case failures == maxFailures:
+			return err
 		default:
-			r.codes[code]++
+			code, failures = "connection", failures+1
+			sleep(ctx, 50*time.Millisecond)
 		}
-		r.mu.Unlock()
+		o.mu.Lock()
+		o.done++
+		switch {
+		case now.Before(o.from): // warm-up; later answers count from when they were due
+		case code == "":
+			o.times = append(o.times, now.Sub(due))
+		default:
+			o.codes[code]++
+		}
+		o.mu.Unlock()
 	}
 }
 

@@ -3,7 +3,6 @@ package bench
 import (
 	"context"
 	"encoding/json"
-	"io"
 	"net/http"
 	"net/http/httptest"
 	"strings"
@@ -11,7 +10,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/posnet/posnet/cmd/posnet/cli"
 	"github.com/posnet/posnet/hack/testing/clitest"
 	"github.com/posnet/posnet/node/chain"
 )
@@ -124,16 +122,11 @@ func TestReadsDoesNotWaitForANodeThatHangs(t *testing.T) {
 	t.Parallel()
 	web := hanging(t)
 	o := &reads{
-		Remote: &cli.Remote{Nodes: []string{web}, Timeout: time.Hour}, rate: 1000, duration: 200 * time.Millisecond, connections: 3,
+		targets: testTargets(t, web), rate: 1000, duration: 200 * time.Millisecond, connections: 3,
 		grace: 10 * time.Millisecond,
 	}
-	clients, done, err := clientsOf(o.Nodes)
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer done()
 	var got readsResult
-	err = o.measure(t.Context(), clients, []chain.Address{{1}}, &got, cli.NewProgress(io.Discard, true))
+	err := o.measure(t.Context(), []chain.Address{{1}}, &got)
 	if late := got.ErrorCodes["not_answered"]; err == nil || got.Reads != 0 || late < 1 || late > 3 || late+got.Unsent != 200 {
 		t.Errorf("%+v (%v), want 3 not answered and 197 not sent", got, err)
 	}
@@ -141,16 +134,11 @@ func TestReadsDoesNotWaitForANodeThatHangs(t *testing.T) {
 
 func TestReadsSayThatTheyWereStopped(t *testing.T) {
 	t.Parallel()
-	o := &reads{Remote: &cli.Remote{Nodes: []string{hanging(t)}, Timeout: time.Hour}, rate: 1, duration: time.Hour, connections: 1}
-	clients, done, err := clientsOf(o.Nodes)
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer done()
+	o := &reads{targets: testTargets(t, hanging(t)), rate: 1, duration: time.Hour, connections: 1}
 	ctx, stop := context.WithCancel(t.Context())
 	stop()
 	var got readsResult
-	if err := o.measure(ctx, clients, []chain.Address{{1}}, &got, cli.NewProgress(io.Discard, true)); err == nil || !got.Interrupted {
+	if err := o.measure(ctx, []chain.Address{{1}}, &got); err == nil || !got.Interrupted {
 		t.Errorf("%+v (%v)", got, err)
 	}
 }

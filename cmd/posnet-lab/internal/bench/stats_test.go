@@ -39,8 +39,8 @@ func TestALongLoadIsToldMinuteByMinute(t *testing.T) {
 	t.Parallel()
 	got := marked(t, append(steady(60, 10), steady(60, 5)...))
 	want := []period{
-		{Seconds: 60, Final: 600, TxPerSecond: 10, Finality: spread{Min: 1, P50: 300, P90: 540, P99: 594, Max: 600}},
-		{Seconds: 60, Final: 300, TxPerSecond: 5, Finality: spread{Min: 601, P50: 750, P90: 870, P99: 897, Max: 900}},
+		{Seconds: 60, Final: 600, TxPerSecond: 10, Finality: spread{Min: 1, P50: 300, P90: 540, P99: 594, Max: 600}, own: 600},
+		{Seconds: 60, Final: 300, TxPerSecond: 5, Finality: spread{Min: 601, P50: 750, P90: 870, P99: 897, Max: 900}, own: 300},
 	}
 	if !slices.Equal(got, want) {
 		t.Errorf("%+v\nwant %+v", got, want)

@@ -5,7 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"io/fs"
+	"io"
 	"net"
 	"net/url"
 	"slices"
@@ -16,84 +16,104 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/posnet/posnet/cmd/posnet/cli"
+	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/httpapi/api"
 	"github.com/posnet/posnet/node/httpapi/client"
-	"github.com/posnet/posnet/node/keys"
 )
 
-// addBenchFlags adds the flags of all measurements: --target, of which --node is an alias, and --quiet.
-func addBenchFlags(cmd *cobra.Command, r *cli.Remote) {
+// targets are the nodes that are measured.
+type targets struct {
+	*cli.Remote
+	quiet bool
+
+	clients  []*client.Client
+	status   *api.Status // of the first, before the measurement
+	progress *cli.Progress
+}
+
+// addTargetFlags adds the flags of all measurements: --target, of which --node is an alias, and --quiet.
+func addTargetFlags(cmd *cobra.Command) *targets {
+	t := &targets{Remote: cli.AddRemoteFlags(cmd)}
 	f := cmd.PersistentFlags()
 	node := f.Lookup("node")
-	f.StringSliceVar(&r.Nodes, "target", r.Nodes, "`URL` of a node of the network to measure, or several with commas; POSNET_NODE sets the default")
+	f.StringSliceVar(&t.Nodes, "target", t.Nodes, "`URL` of a node of the network to measure, or several with commas; POSNET_NODE sets the default")
 	f.Lookup("target").DefValue = node.DefValue
 	node.Usage = "the same as --target: the `URL`s of nodes"
 	node.DefValue = "[]" // which help does not show
-	f.Bool("quiet", false, "no progress")
-	before := cmd.PersistentPreRunE
-	cmd.PersistentPreRunE = func(cmd *cobra.Command, args []string) error {
+	f.Lookup("timeout").Usage = "how long one transfer may take at most"
+	f.BoolVar(&t.quiet, "quiet", false, "no progress")
+	return t
+}
+
+// runE is what runs a measurement. It checks the flags and all targets before anything is signed or paid.
+func (t *targets) runE(check, measure func(*cobra.Command) error) func(*cobra.Command, []string) error {
+	return func(cmd *cobra.Command, _ []string) (err error) {
 		if f := cmd.Flags(); f.Changed("target") && f.Changed("node") {
 			return errors.New("--target and --node are two names of the same: give all URLs to one of them, like --target URL,URL")
 		}
-		if err := checkDuration("timeout", r.Timeout); err != nil {
+		if err := cmp.Or(checkDuration("timeout", t.Timeout), check(cmd)); err != nil {
 			return err
 		}
-		return before(cmd, args)
-	}
-}
-
-// progress is the progress line of a measurement, silent with --quiet.
-func progress(cmd *cobra.Command) *cli.Progress {
-	quiet, _ := cmd.Flags().GetBool("quiet")
-	return cli.NewProgress(cmd.ErrOrStderr(), quiet)
-}
-
-// connect makes clients of all targets and checks them before anything is signed or paid. Call closeAll at the end.
-func connect(ctx context.Context, r *cli.Remote) (all []*client.Client, closeAll func(), err error) {
-	if all, closeAll, err = clientsOf(r.Nodes); err != nil {
-		return nil, nil, err
-	}
-	if err := checkNodes(ctx, all, min(identifyTimeout, r.Timeout)); err != nil {
-		closeAll()
-		return nil, nil, err
-	}
-	return all, closeAll, nil
-}
-
-// clientsOf makes a client for each URL, and refuses two URLs of one node.
-func clientsOf(urls []string) (all []*client.Client, closeAll func(), err error) {
-	if len(urls) == 0 || slices.ContainsFunc(urls, func(url string) bool { return strings.TrimSpace(url) == "" }) {
-		return nil, nil, cli.NoNode("target")
-	}
-	closeAll = func() {
-		for _, c := range all {
-			c.Close()
+		if t.clients, err = clientsOf(cmd.Context(), t.Nodes); err != nil {
+			return err
 		}
+		if err := t.identify(cmd.Context()); err != nil {
+			return err
+		}
+		t.progress = cli.NewProgress(cmd.ErrOrStderr(), t.quiet)
+		defer t.progress.Clear()
+		return measure(cmd)
+	}
+}
+
+// render writes a result, and returns the error that has ended its measurement early, if any.
+func render[T any](cmd *cobra.Command, t *targets, result T, show func(io.Writer, T), err error) error {
+	t.progress.Clear()
+	return errors.Join(cli.Render(cmd.OutOrStdout(), t.Output, result, show), err)
+}
+
+// network is the beginning of a JSON output: what was measured.
+type network struct {
+	Nodes       []string   `json:"nodes"`
+	ChainID     string     `json:"chainID"`
+	GenesisHash chain.Hash `json:"genesisHash"`
+}
+
+func (t *targets) network() network { return network{t.Nodes, t.status.ChainID, t.status.GenesisHash} }
+
+// withTimeout limits requests to --timeout.
+func (t *targets) withTimeout(ctx context.Context) (context.Context, context.CancelFunc) {
+	return context.WithTimeoutCause(ctx, t.Timeout, fmt.Errorf("no answer within --timeout %s", t.Timeout))
+}
+
+// clientsOf makes a client for each URL, which is closed when ctx ends. It refuses two URLs of one node.
+func clientsOf(ctx context.Context, urls []string) (all []*client.Client, err error) {
+	if len(urls) == 0 || slices.ContainsFunc(urls, func(url string) bool { return strings.TrimSpace(url) == "" }) {
+		return nil, cli.NoNode("target")
 	}
 	named := map[string]string{}
 	for _, address := range urls {
 		c, err := client.New(address, nil)
 		if err != nil {
-			closeAll()
-			return nil, nil, fmt.Errorf("--target: %w", err)
+			return nil, fmt.Errorf("--target: %w", err)
 		}
-		all = append(all, c)
-		key := canonical(c.Address())
+		context.AfterFunc(ctx, c.Close)
+		key := canonical(urlOf(c))
 		if before, twice := named[key]; twice {
-			closeAll()
-			return nil, nil, fmt.Errorf("--target names one node twice, as %q and as %q: name each once, or its figures count double", before, address)
+			return nil, fmt.Errorf("--target names one node twice, as %q and as %q: name each once, or its figures count double", before, address)
 		}
-		named[key] = address
+		all, named[key] = append(all, c), address
 	}
-	return all, closeAll, nil
+	return all, nil
+}
+
+func urlOf(c *client.Client) *url.URL {
+	u, _ := url.Parse(c.Address()) // the client has parsed it
+	return u
 }
 
 // canonical is equal for equivalent addresses.
-func canonical(address string) string {
-	u, err := url.Parse(address)
-	if err != nil {
-		return address
-	}
+func canonical(u *url.URL) string {
 	host, port := strings.ToLower(u.Hostname()), cmp.Or(u.Port(), map[string]string{"http": "80", "https": "443"}[u.Scheme])
 	if host == "localhost" {
 		host = "127.0.0.1"
@@ -104,8 +124,9 @@ func canonical(address string) string {
 // identifyTimeout is how long a node may take to answer before a measurement.
 const identifyTimeout = 10 * time.Second
 
-// checkNodes refuses targets that do not answer, are not nodes, or belong to different networks.
-func checkNodes(ctx context.Context, clients []*client.Client, within time.Duration) error {
+// identify refuses targets that do not answer, are not nodes, or belong to different networks.
+func (t *targets) identify(ctx context.Context) error {
+	clients, within := t.clients, min(identifyTimeout, t.Timeout)
 	ctx, cancel := context.WithTimeoutCause(ctx, within, fmt.Errorf("no answer within %s", within))
 	defer cancel()
 	found, errs := make([]*api.Status, len(clients)), make([]error, len(clients))
@@ -113,26 +134,23 @@ func checkNodes(ctx context.Context, clients []*client.Client, within time.Durat
 	for i, c := range clients {
 		all.Go(func() {
 			s, err := c.Status(ctx)
-			switch {
-			case ctx.Err() != nil:
-				err = context.Cause(ctx)
-			case err == nil && s.GenesisHash.IsZero():
+			if err == nil && s.GenesisHash.IsZero() {
 				err = errors.New("it answered with other JSON than expected; is it a posnet node?")
 			}
-			if err != nil {
-				err = fmt.Errorf("--target %s: %w", c.Address(), err)
+			if found[i] = s; err != nil {
+				errs[i] = fmt.Errorf("--target %s: %w", c.Address(), cmp.Or(context.Cause(ctx), err))
 			}
-			found[i], errs[i] = s, err
 		})
 	}
 	all.Wait()
 	if err := errors.Join(errs...); err != nil {
 		return err
 	}
-	for i, s := range found[1:] {
-		if first := found[0]; s.GenesisHash != first.GenesisHash {
+	t.status = found[0]
+	for i, s := range found {
+		if first := t.status; s.GenesisHash != first.GenesisHash {
 			return fmt.Errorf("--target %s is of network %s (genesis %s) and %s of %s (genesis %s): name nodes of one network", clients[0].Address(),
-				first.ChainID, first.GenesisHash, clients[i+1].Address(), s.ChainID, s.GenesisHash)
+				first.ChainID, first.GenesisHash, clients[i].Address(), s.ChainID, s.GenesisHash)
 		}
 	}
 	return nil
@@ -171,20 +189,4 @@ func checkCount(flag string, v, least, most int) error {
 		return fmt.Errorf("--%s %d: from %d to %d", flag, v, least, most)
 	}
 	return nil
-}
-
-// whereFaucets describes where to find the key of an account with money.
-const whereFaucets = `A devnet keeps its faucet's key in DATA/faucet.pem, and prints where; for a network of 'make up':
-  (umask 077; kubectl -n posnet-demo get secret demo-faucet -o jsonpath='{.data.account\.pem}' | base64 -d > faucet.pem)`
-
-// payingKey reads the key of the account that pays for a measurement.
-func payingKey(cmd *cobra.Command, file string) (keys.PrivateKey, error) {
-	if file == "" {
-		return keys.PrivateKey{}, errors.New("no key to pay with: give --key-file FILE. " + whereFaucets)
-	}
-	key, err := cli.LoadKey(cmd, file)
-	if errors.Is(err, fs.ErrNotExist) {
-		err = fmt.Errorf("--key-file %s: %w. %s", file, err, whereFaucets)
-	}
-	return key, err
 }
