@@ -1,7 +1,6 @@
 package disk
 
 import (
-	"iter"
 	"maps"
 	"math/rand/v2"
 	"path"
@@ -19,17 +18,14 @@ func tornLength(off int64, part, n int) int {
 	return max(0, part-int(off+int64(part))%sector)
 }
 
-// sectors yields the parts of a write by sector, each with its offset.
-func sectors(b []byte, off int64) iter.Seq2[int64, []byte] {
-	return func(yield func(int64, []byte) bool) {
-		for len(b) > 0 {
-			n := min(len(b), sector-int(off%sector))
-			if !yield(off, b[:n]) {
-				return
-			}
-			b, off = b[n:], off+int64(n)
-		}
+// sectors splits a write into its parts by sector.
+func sectors(b []byte, off int64) (parts []write) {
+	for len(b) > 0 {
+		n := min(len(b), sector-int(off%sector))
+		parts = append(parts, write{off: off, data: b[:n]})
+		b, off = b[n:], off+int64(n)
 	}
+	return parts
 }
 
 // Loss decides which unsynced data and names a crash loses. The zero value loses all.
@@ -143,7 +139,7 @@ func (d *Disk) Restore(name string, s *Snapshot) error {
 		return err
 	}
 	n := s.node.crash("", keepAll(), map[*inode]*inode{})
-	dir.change(change{{base, n}})
+	dir.change(entries{base: n})
 	dir.synced[base] = n
 	return nil
 }
@@ -157,22 +153,14 @@ func (n *inode) clone(done map[*inode]*inode) *inode {
 		return out
 	}
 	// What lies in a write never changes, so that it can be shared.
-	out := &inode{data: n.data.clone(), pending: slices.Clone(n.pending)}
-	if n.durable != nil {
-		durable := n.durable.clone()
-		out.durable = &durable
-	}
+	out := &inode{data: n.data.clone(), durable: n.durable.clone(), pending: slices.Clone(n.pending)}
 	done[n] = out
 	if n.dir == nil {
 		return out
 	}
 	out.dir = &directory{now: n.dir.now.clone(done), synced: n.dir.synced.clone(done)}
 	for _, c := range n.dir.journal {
-		c = slices.Clone(c)
-		for i := range c {
-			c[i].node = c[i].node.clone(done)
-		}
-		out.dir.journal = append(out.dir.journal, c)
+		out.dir.journal = append(out.dir.journal, c.clone(done))
 	}
 	return out
 }
@@ -193,17 +181,14 @@ func (n *inode) crash(name string, l Loss, done map[*inode]*inode) *inode {
 	out := &inode{}
 	done[n] = out
 	if n.dir == nil {
-		fate := func(int) Fate { return Fate{} }
-		if l.Data != nil {
-			fate = func(size int) Fate { return l.Data(name, size) }
-		}
-		out.data = n.afterCrash(fate, l.Sector)
+		out.data = n.afterCrash(name, l)
+		out.durable = out.data.clone()
 		return out
 	}
 	left := maps.Clone(n.dir.synced)
 	for _, c := range n.dir.journal {
 		if l.Name != nil && l.Name(name) {
-			c.apply(left)
+			left.apply(c)
 		}
 	}
 	// In the order of the names, so that the same seed leaves the same disk.
@@ -215,22 +200,19 @@ func (n *inode) crash(name string, l Loss, done map[*inode]*inode) *inode {
 }
 
 // afterCrash is a file's data after each unsynced write has met its fate.
-func (n *inode) afterCrash(fate func(size int) Fate, survives func() bool) content {
-	out := n.syncedData()
+func (n *inode) afterCrash(name string, l Loss) content {
+	out := n.durable.clone()
 	for _, w := range n.pending {
-		if w.gone {
-			continue
+		f := Fate{Kept: w.landed}
+		if !w.landed && l.Data != nil {
+			f = l.Data(name, len(w.data))
 		}
-		if w.landed {
-			out.writeAt(w.data, w.off)
-			continue
-		}
-		switch f := fate(len(w.data)); {
+		switch {
 		case !f.Kept:
 		case f.Shredded:
-			for at, part := range sectors(w.data, w.off) {
-				if survives() {
-					out.writeAt(part, at)
+			for _, part := range sectors(w.data, w.off) {
+				if l.Sector() {
+					out.writeAt(part.data, part.off)
 				}
 			}
 		case f.Prefix > 0:

@@ -69,10 +69,12 @@ func (d *Disk) before(op Op) error {
 	return nil
 }
 
-func (d *Disk) after(op Op) {
-	if w := d.watcher.Load(); w != nil && w.After != nil {
+// after passes on the error of an operation, and calls the watcher if there is none.
+func (d *Disk) after(op Op, err error) error {
+	if w := d.watcher.Load(); err == nil && w != nil && w.After != nil {
 		w.After(op)
 	}
+	return err
 }
 
 func clean(name string) string { return strings.TrimPrefix(path.Clean("/"+name), "/") }
@@ -117,16 +119,13 @@ func (d *Disk) changeNames(op Op, do func(dir *directory, base string) error) er
 		err = do(dir, base)
 	}
 	d.mu.Unlock()
-	if err == nil {
-		d.after(op)
-	}
-	return err
+	return d.after(op, err)
 }
 
 // setName makes a name refer to an inode; nil: removes it.
 func (d *Disk) setName(op Op, n *inode) error {
 	return d.changeNames(op, func(dir *directory, base string) error {
-		dir.change(change{{base, n}})
+		dir.change(entries{base: n})
 		return nil
 	})
 }
@@ -152,7 +151,7 @@ func (d *Disk) Link(from, to string) error {
 		case dir.now[base] != nil:
 			return pathError("link", to, syscall.EEXIST)
 		}
-		dir.change(change{{base, n}})
+		dir.change(entries{base: n})
 		return nil
 	})
 }
@@ -195,7 +194,7 @@ func (d *Disk) Remove(name string) error {
 		case n.dir != nil && len(n.dir.now) > 0:
 			return pathError("remove", name, syscall.ENOTEMPTY)
 		}
-		dir.change(change{{base, nil}})
+		dir.change(entries{base: nil})
 		return nil
 	})
 }
@@ -213,8 +212,8 @@ func (d *Disk) Rename(from, to string) error {
 			return pathError("rename", to, syscall.EXDEV)
 		case n == nil:
 			return notExist(from)
-		default:
-			dir.change(change{{old, nil}, {base, n}})
+		case old != base:
+			dir.change(entries{old: nil, base: n})
 		}
 		return nil
 	})
@@ -233,10 +232,7 @@ func (d *Disk) MkdirAll(name string, _ os.FileMode) error {
 	at := ""
 	for base := range strings.SplitSeq(clean(name), "/") {
 		at = path.Join(at, base)
-		d.mu.Lock()
-		exists := d.find(at) != nil
-		d.mu.Unlock()
-		if exists {
+		if _, err := d.Open(at); err == nil {
 			continue
 		}
 		if err := d.setName(Op{MakeDir, at, 0}, newDir()); err != nil {

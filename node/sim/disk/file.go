@@ -4,8 +4,8 @@ import (
 	"bytes"
 	"errors"
 	"io"
+	"maps"
 	"os"
-	"slices"
 	"time"
 
 	"github.com/cockroachdb/pebble/v2/vfs"
@@ -13,57 +13,25 @@ import (
 
 // write is what a crash may undo.
 type write struct {
-	off  int64
-	data []byte
-	old  []byte // what it overwrote
-	size int64  // of the file before
-	gone bool   // forgotten by the kernel after a failed sync: it never reaches the disk
-
+	off    int64
+	data   []byte
 	landed bool // it has reached the disk without a sync
 }
 
 func (n *inode) writeAt(b []byte, off int64) {
-	w := write{off: off, data: bytes.Clone(b), size: n.data.size}
-	if off < w.size {
-		w.old = make([]byte, min(w.size-off, int64(len(b))))
-		n.data.readAt(w.old, off)
-	}
-	n.pending = append(n.pending, w)
+	n.pending = append(n.pending, write{off: off, data: bytes.Clone(b)})
 	n.data.writeAt(b, off)
 }
 
-// syncedData is the data without unsynced writes.
-func (n *inode) syncedData() content {
-	if n.durable != nil {
-		return n.durable.clone()
-	}
-	data := n.data.clone()
-	for _, w := range slices.Backward(n.pending) {
-		data.writeAt(w.old, w.off)
-		data.cut(w.size)
-	}
-	return data
-}
-
-// markSynced makes all writes durable that are not gone.
+// markSynced makes the writes or changes of names since the last sync durable.
 func (n *inode) markSynced() {
-	if n.durable != nil {
-		durable := n.afterCrash(func(int) Fate { return Fate{Kept: true} }, nil)
-		n.durable = &durable
-		if n.pending = slices.DeleteFunc(n.pending, func(w write) bool { return !w.gone }); !durable.equal(&n.data) {
-			return
-		}
+	if d := n.dir; d != nil {
+		d.synced, d.journal = maps.Clone(d.now), nil
 	}
-	n.pending, n.durable = nil, nil
-}
-
-// forgetUnsynced fails a sync as the kernel does: see [Forgotten].
-func (n *inode) forgetUnsynced() {
-	durable := n.syncedData()
-	n.durable = &durable
-	for i := range n.pending {
-		n.pending[i].gone = true
+	for _, w := range n.pending {
+		n.durable.writeAt(w.data, w.off)
 	}
+	n.pending = nil
 }
 
 // handle is an open file or directory.
@@ -93,7 +61,7 @@ func (h *handle) ReadAt(b []byte, off int64) (int, error) {
 		return 0, err
 	}
 	h.disk.mu.Lock()
-	n := h.node.data.readAt(b, off)
+	n := copy(b, h.node.data.bytes[min(int(off), len(h.node.data.bytes)):])
 	h.disk.mu.Unlock()
 	if w := h.disk.watcher.Load(); w != nil && w.Damage != nil && n > 0 {
 		n = min(n, w.Damage(op, b[:n]))
@@ -125,27 +93,20 @@ func (h *handle) WriteAt(b []byte, off int64) (int, error) {
 	h.disk.mu.Lock()
 	h.node.writeAt(b, off)
 	h.disk.mu.Unlock()
-	if err != nil {
-		if torn.Then != nil {
-			torn.Then()
-		}
-		return len(b), err
+	if isTorn && torn.Then != nil {
+		torn.Then()
 	}
-	h.disk.after(op)
-	return len(b), nil
+	return len(b), h.disk.after(op, err)
 }
 
 // half calls see with the file as it is while some sectors of a write are done.
 func (h *handle) half(b []byte, off int64, see func()) {
-	var all, other []write
-	for at, part := range sectors(b, off) {
-		all = append(all, write{off: at, data: part})
-		if len(all)%2 == 0 {
-			other = append(other, write{off: at, data: part})
-		}
-	}
+	all, other := sectors(b, off), []write(nil)
 	if len(all) < 2 {
 		return
+	}
+	for i := 1; i < len(all); i += 2 {
+		other = append(other, all[i])
 	}
 	n := h.node
 	for _, done := range [][]write{all[:(len(all)+1)/2], other} {
@@ -170,34 +131,22 @@ func (h *handle) Sync() error {
 		op.Kind = SyncDir
 	}
 	err := h.disk.before(op)
-	forgotten := (*Forgotten)(nil)
+	_, forgotten := errors.AsType[*Forgotten](err)
 	h.disk.mu.Lock()
-	switch {
-	case errors.As(err, &forgotten) && h.node.dir == nil:
-		h.node.forgetUnsynced()
-	case err != nil:
-	case h.node.dir != nil:
-		h.node.dir.markSynced()
-	default:
+	if forgotten {
+		h.node.pending = nil // as the kernel does: they never reach the disk
+	} else if err == nil {
 		h.node.markSynced()
 	}
 	h.disk.mu.Unlock()
-	if err != nil {
-		return err
-	}
-	h.disk.after(op)
-	return nil
+	return h.disk.after(op, err)
 }
 
 // Preallocate implements [vfs.File]. It only calls the watcher: files here use no space.
 func (h *handle) Preallocate(_, size int64) error {
 	defer h.disk.begin()()
 	op := Op{Preallocate, h.path, int(size)}
-	err := h.disk.before(op)
-	if err == nil {
-		h.disk.after(op)
-	}
-	return err
+	return h.disk.after(op, h.disk.before(op))
 }
 
 func (h *handle) SyncData() error             { return h.Sync() }
@@ -209,7 +158,7 @@ func (h *handle) Fd() uintptr                 { return vfs.InvalidFd }
 func (h *handle) Stat() (vfs.FileInfo, error) {
 	h.disk.mu.Lock()
 	defer h.disk.mu.Unlock()
-	return &fileInfo{h.disk.PathBase(h.path), h.node.data.size, h.node.dir != nil}, nil
+	return &fileInfo{h.disk.PathBase(h.path), int64(len(h.node.data.bytes)), h.node.dir != nil}, nil
 }
 
 // fileInfo describes a file. Simulated files have no times.
