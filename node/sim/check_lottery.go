@@ -13,7 +13,6 @@ import (
 // lottery: every block was forged by the winner, and every seed follows from the previous one. It repeats each draw with big
 // integers, independently of the node's code.
 type lottery struct {
-	Watching
 	height uint64
 	seed   chain.Hash // of height
 	won    map[chain.Address]share
@@ -26,10 +25,7 @@ type share struct {
 	variance float64
 }
 
-func (l *lottery) Decided(n *Node, d replica.FinalBlock) {
-	if n.Byzantine || n.twinOf != nil {
-		return
-	}
+func (l *lottery) check(n *Node, d replica.FinalBlock) {
 	h := &d.Block.Header
 	if l.height == 0 && h.Height == 1 {
 		l.seed = chain.Sum([]byte("posnet/seed/v1"), n.genesisHash[:])
@@ -62,28 +58,21 @@ func (l *lottery) Decided(n *Node, d replica.FinalBlock) {
 // draw is the winner of a round, drawn as docs/protocol.md specifies.
 func (l *lottery) draw(d replica.FinalBlock, round uint64) chain.Address {
 	height, n := d.Block.Header.Height, uint64(d.Set.Len())
-	out := map[int]bool{}
+	left := make([]uint64, n) // the stake of those that have not won an earlier round
+	total := uint64(0)
+	for i := range left {
+		left[i] = d.Set.At(i).Stake
+		total += left[i]
+	}
 	for r := round - round%n; ; r++ {
-		total := uint64(0)
-		for i := range d.Set.Len() {
-			if !out[i] {
-				total += d.Set.At(i).Stake
-			}
+		i := 0
+		for x := l.reference(height, r, total); x >= left[i]; i++ {
+			x -= left[i]
 		}
-		x := l.reference(height, r, total)
-		for i := range d.Set.Len() {
-			if out[i] {
-				continue
-			}
-			if x < d.Set.At(i).Stake {
-				if r == round {
-					return d.Set.At(i).Address
-				}
-				out[i] = true
-				break
-			}
-			x -= d.Set.At(i).Stake
+		if r == round {
+			return d.Set.At(i).Address
 		}
+		total, left[i] = total-left[i], 0
 	}
 }
 
@@ -117,8 +106,8 @@ func (l *lottery) count(d replica.FinalBlock, winner chain.Address) {
 	}
 }
 
-// End checks that no validator won more or less often than chance explains: 7 standard deviations occur in one run of 10^11.
-func (l *lottery) End(s *Simulation) {
+// checkShares checks that no validator won more or less often than chance explains: 7 standard deviations occur in one run of 10^11.
+func (l *lottery) checkShares(s *Simulation) {
 	for a, won := range l.won {
 		off := float64(won.blocks) - won.expected
 		if won.expected >= 20 && off*off > 49*won.variance {

@@ -9,54 +9,44 @@ import (
 	"github.com/posnet/posnet/node/replica"
 )
 
-// Checker watches a run for broken promises, which it reports with
-// [Simulation.ReportViolation].
-type Checker interface {
-	// Started is called when a process has opened what its disk had.
-	Started(n *Node)
-	// Released is called with every frame before it leaves a process.
-	Released(n *Node, kind byte, payload []byte)
-	// Decided is called when a block is final and durable on a node.
-	Decided(n *Node, d replica.FinalBlock)
-	// Contradicted is called when a node has found evidence.
-	Contradicted(n *Node, e *chain.Evidence)
-	// End is called when the run is over.
-	End(s *Simulation)
+// released checks a frame before it leaves a process.
+func (n *Node) released(kind byte, payload []byte) {
+	if n.cfg.Log != nil {
+		n.remember(kind, payload)
+	}
+	n.checkEquivocation(kind, payload)
+	if kind == replica.FrameState {
+		n.checkBounds()
+	}
+	if n.cfg.Released != nil {
+		n.cfg.Released(n, kind, payload)
+	}
 }
 
-// Watching is a Checker that checks nothing, to embed in others.
-type Watching struct{}
-
-// Started implements [Checker].
-func (Watching) Started(*Node) {}
-
-// Released implements [Checker].
-func (Watching) Released(*Node, byte, []byte) {}
-
-// Decided implements [Checker].
-func (Watching) Decided(*Node, replica.FinalBlock) {}
-
-// Contradicted implements [Checker].
-func (Watching) Contradicted(*Node, *chain.Evidence) {}
-
-// End implements [Checker].
-func (Watching) End(*Simulation) {}
-
-// agreement: honest nodes never decide two blocks at a height, and compute the same state for each.
-type agreement struct{ Watching }
+// decided checks a block that is final and durable on a node.
+func (n *Node) decided(d replica.FinalBlock) {
+	n.note('d', n.Index, d.Hash[:])
+	n.Height = max(n.Height, d.Block.Header.Height)
+	if n.honest() { // what others decide proves nothing
+		n.checkAgreement(d)
+		n.lottery.check(n, d)
+		n.checkBooks(d)
+	}
+	n.checkBounds()
+	if n.cfg.Decided != nil {
+		n.cfg.Decided(n, d)
+	}
+}
 
 // rememberedHeights is how many heights [Simulation].blocks covers: no node lags that far behind.
 const rememberedHeights = 5000
 
-func (agreement) Decided(n *Node, d replica.FinalBlock) {
+// checkAgreement: honest nodes never decide two blocks at a height, and compute the same state for each.
+func (n *Node) checkAgreement(d replica.FinalBlock) {
 	h := &d.Block.Header
-	first, known := n.blocks[h.Height]
-	switch {
-	case n.Byzantine || n.twinOf != nil:
-		return // what it decides proves nothing
-	case !known:
+	if first, known := n.blocks[h.Height]; !known {
 		n.firstDecision(d)
-	case first != d.Hash:
+	} else if first != d.Hash {
 		n.ReportViolation("agreement: height %d is block %s on %s and block %s on another node", h.Height, d.Hash.Short(), n.Name, first.Short())
 	}
 	if d.Outcome.State != h.State {
@@ -88,33 +78,21 @@ func (s *Simulation) firstDecision(d replica.FinalBlock) {
 		h.Height, d.Hash.Short(), h.Round, d.Certificate.Round, len(d.Block.Txs), len(d.Block.Evidence))
 }
 
-// durability: what a node has called final is there after every restart.
-type durability struct{ Watching }
-
-func (durability) Started(n *Node) {
+// checkDurability: what a node has called final is there after every restart.
+func (n *Node) checkDurability() {
 	tip, err := n.Store.Tip()
 	if err != nil || tip.Height < n.Height {
 		n.ReportViolation("durability: %s had decided height %d and starts again at %d (%v)", n.Name, n.Height, tip.Height, err)
 		return
 	}
-	if first, known := n.blocks[tip.Height]; known && first != tip.Hash && !n.Byzantine && n.twinOf == nil {
+	if first, known := n.blocks[tip.Height]; known && first != tip.Hash && n.honest() {
 		n.ReportViolation("durability: %s starts with block %s at height %d, decided was %s", n.Name, tip.Hash.Short(), tip.Height, first.Short())
 	}
 	// A commit may be durable although a crash came before its acknowledgement.
 	n.Height = max(n.Height, tip.Height)
 }
 
-// bounds: every queue of a node stays within its documented bound, whenever the node sends its vote state or decides a block.
-type bounds struct{ Watching }
-
-func (bounds) Decided(n *Node, _ replica.FinalBlock) { n.checkBounds() }
-
-func (bounds) Released(n *Node, kind byte, _ []byte) {
-	if kind == replica.FrameState {
-		n.checkBounds()
-	}
-}
-
+// checkBounds: every queue of a node stays within its documented bound, whenever the node sends its vote state or decides a block.
 func (n *Node) checkBounds() {
 	if n.Replica == nil {
 		return // it sends while it opens
@@ -128,21 +106,16 @@ func (n *Node) checkBounds() {
 	}
 }
 
-// accusations: evidence never names an honest validator.
-type accusations struct{ Watching }
-
-func (accusations) Contradicted(n *Node, e *chain.Evidence) {
+// checkAccusation: evidence never names an honest validator.
+func (n *Node) checkAccusation(e *chain.Evidence) {
 	for _, v := range n.nodes {
 		if v.public.Address == e.Validator && !v.Byzantine && !v.misoperated {
 			n.ReportViolation("accusations: %s has evidence against honest %s", n.Name, v.Name)
 		}
 	}
-}
-
-// equivocation: an honest key never signs two things for one slot, in all that its processes ever send.
-type equivocation struct {
-	Watching
-	slots map[slot]chain.Hash
+	if n.cfg.Contradicted != nil {
+		n.cfg.Contradicted(n, e)
+	}
 }
 
 // slot is where a validator may sign one thing only.
@@ -152,7 +125,8 @@ type slot struct {
 	height, round uint64
 }
 
-func (e equivocation) Released(n *Node, kind byte, payload []byte) {
+// checkEquivocation: an honest key never signs two things for one slot, in all that its processes ever send.
+func (n *Node) checkEquivocation(kind byte, payload []byte) {
 	if n.Byzantine || n.misoperated {
 		return
 	}
@@ -185,13 +159,13 @@ func (e equivocation) Released(n *Node, kind byte, payload []byte) {
 	default:
 		return
 	}
-	if before, known := e.slots[s]; known && before != signed {
+	if before, known := n.slots[s]; known && before != signed {
 		n.ReportViolation("equivocation: two different messages of kind %d for height %d round %d left %s", s.kind, s.height, s.round, n.Name)
 	}
-	e.slots[s] = signed
-	if len(e.slots) > 1<<17 {
+	n.slots[s] = signed
+	if len(n.slots) > 1<<17 {
 		low := n.lowest()
-		maps.DeleteFunc(e.slots, func(s slot, _ chain.Hash) bool { return s.height+100 < low })
+		maps.DeleteFunc(n.slots, func(s slot, _ chain.Hash) bool { return s.height+100 < low })
 	}
 }
 
@@ -213,15 +187,10 @@ func (n *Node) signerOf(p *chain.SignedProposal) *Node {
 	return nil
 }
 
-// secondBooks: the state equals that which package books computes from the blocks alone. Changes are compared after every block, and the whole
+// checkBooks: the state equals that which package books computes from the blocks alone. Changes are compared after every block, and the whole
 // state at the end.
-type secondBooks struct{ Watching }
-
-func (secondBooks) Decided(n *Node, d replica.FinalBlock) {
+func (n *Node) checkBooks(d replica.FinalBlock) {
 	b, height := n.books, d.Block.Header.Height
-	if n.Byzantine || n.twinOf != nil {
-		return
-	}
 	if height == b.Height+1 {
 		if err := b.Add(d.Block); err != nil {
 			n.ReportViolation("books: %v", err)
@@ -239,8 +208,8 @@ func (secondBooks) Decided(n *Node, d replica.FinalBlock) {
 	}
 }
 
-// End compares the whole state on the disk of every honest node that is at the last height.
-func (secondBooks) End(s *Simulation) {
+// checkFinalState compares the whole state on the disk of every honest node that is at the last height.
+func (s *Simulation) checkFinalState() {
 	s.result.Version, s.result.Unbonded = s.books.Version, s.books.First
 	state := s.books.State()
 	for _, n := range s.nodes {

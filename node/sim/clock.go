@@ -1,26 +1,21 @@
 package sim
 
 import (
-	"container/heap"
 	"crypto/sha256"
 	"encoding/binary"
 	"hash"
 	"math/rand/v2"
+	"slices"
 )
 
 // timeline is simulated time: events in the order of their instants, and of their creation where these are equal.
 type timeline struct {
-	now    uint64 // milliseconds
-	next   uint64
-	count  uint64 // of events that happened
-	events eventHeap
-	random *rand.Rand
-	trace  hash.Hash
-}
-
-type event struct {
-	at, seq uint64
-	run     func()
+	now      uint64              // milliseconds
+	count    uint64              // of events that happened
+	instants []uint64            // at which events are due, in order
+	events   map[uint64][]func() // by instant
+	random   *rand.Rand
+	trace    hash.Hash
 }
 
 // epoch is when simulated time begins, in Unix milliseconds.
@@ -35,16 +30,23 @@ func Stream(seed uint64, name string) *rand.Rand {
 
 // After runs fn some milliseconds from now.
 func (t *timeline) After(ms uint64, fn func()) {
-	t.next++
-	heap.Push(&t.events, event{at: t.now + ms, seq: t.next, run: fn})
+	at := t.now + ms
+	if i, planned := slices.BinarySearch(t.instants, at); !planned {
+		t.instants = slices.Insert(t.instants, i, at)
+	}
+	t.events[at] = append(t.events[at], fn)
 }
 
 // step runs the next event, which must exist.
 func (t *timeline) step() {
-	e := heap.Pop(&t.events).(event)
-	t.now = e.at
+	t.now = t.instants[0]
+	due := t.events[t.now]
+	if t.events[t.now] = due[1:]; len(due) == 1 {
+		delete(t.events, t.now)
+		t.instants = t.instants[1:]
+	}
 	t.count++
-	e.run()
+	due[0]()
 }
 
 // note adds to the trace, whose hash names the run.
@@ -87,20 +89,4 @@ func (n *Node) SkewBeyondDrift(by int64) bool {
 	}
 	n.Skew = by
 	return true
-}
-
-type eventHeap []event
-
-func (h eventHeap) Len() int { return len(h) }
-func (h eventHeap) Less(i, j int) bool {
-	return h[i].at < h[j].at || (h[i].at == h[j].at && h[i].seq < h[j].seq)
-}
-func (h eventHeap) Swap(i, j int) { h[i], h[j] = h[j], h[i] }
-func (h *eventHeap) Push(x any)   { *h = append(*h, x.(event)) }
-func (h *eventHeap) Pop() any {
-	old := *h
-	e := old[len(old)-1]
-	old[len(old)-1] = event{}
-	*h = old[:len(old)-1]
-	return e
 }

@@ -5,6 +5,7 @@ import (
 	"math/rand/v2"
 
 	"github.com/posnet/posnet/node/chain"
+	"github.com/posnet/posnet/node/replica"
 )
 
 // Config describes a run. The same Config always gives the same run.
@@ -43,8 +44,14 @@ type Config struct {
 	Log func(line string)
 	// Stopped, when set, is polled to end early, with [ErrStopped].
 	Stopped func() bool
-	// Checkers are added to those of every run.
-	Checkers []Checker
+	// Released, when set, is called with every frame before it leaves a process.
+	Released func(n *Node, kind byte, payload []byte)
+	// Decided, when set, is called when a block is final and durable on a node.
+	Decided func(*Node, replica.FinalBlock)
+	// Contradicted, when set, is called when a node has found evidence.
+	Contradicted func(*Node, *chain.Evidence)
+	// End, when set, is called when the run is over.
+	End func(*Simulation)
 	// OutOfBounds allows a third of the stake or more to be faulty, for runs that test the consequences.
 	OutOfBounds bool
 }
@@ -67,23 +74,28 @@ type Fault struct {
 
 // Result is the outcome of a run.
 type Result struct {
-	Seed        uint64         `json:"seed"`
-	Profile     string         `json:"profile"`
-	Nodes       int            `json:"nodes"`
-	Faults      []string       `json:"faults"`
-	Heights     uint64         `json:"heights"` // decided by every honest node
-	Rounds      uint64         `json:"rounds"`  // heights decided in a round above 0
-	Crashes     int            `json:"crashes"`
-	Messages    uint64         `json:"messages"`
-	Events      uint64         `json:"events"`
+	Seed     uint64   `json:"seed"`
+	Profile  string   `json:"profile"`
+	Nodes    int      `json:"nodes"`
+	Faults   []string `json:"faults"`
+	Rounds   uint64   `json:"rounds"` // heights decided in a round above 0
+	Messages uint64   `json:"messages"`
+	Totals
+	TraceHash  string   `json:"traceHash"`
+	Version    uint64   `json:"version"` // of the protocol, in the end
+	Violations []string `json:"violations"`
+}
+
+// Totals are the figures of a run that add up over several.
+type Totals struct {
+	Heights     uint64         `json:"heights"`   // decided by every honest node
 	Transfers   uint64         `json:"transfers"` // final
-	SimSeconds  float64        `json:"simSeconds"`
-	WallSeconds float64        `json:"wallSeconds"`
-	TraceHash   string         `json:"traceHash"`
-	Fired       map[string]int `json:"fired"` // how often each fault was injected
+	Crashes     int            `json:"crashes"`
+	Events      uint64         `json:"events"`
 	Evidence    int            `json:"evidence"`
-	Version     uint64         `json:"version"`  // of the protocol, in the end
 	Kinds       map[string]int `json:"kinds"`    // final transactions by kind
 	Unbonded    int            `json:"unbonded"` // how often stake that left was paid
-	Violations  []string       `json:"violations"`
+	SimSeconds  float64        `json:"simSeconds"`
+	WallSeconds float64        `json:"wallSeconds"`
+	Fired       map[string]int `json:"fired"` // how often each fault was injected
 }

@@ -13,13 +13,6 @@ type mention struct {
 	since int // injections after it
 }
 
-type sentMessage struct {
-	at      uint64
-	node    string
-	kind    byte
-	payload []byte
-}
-
 const (
 	faultLogEvery = 1000 // milliseconds between two lines about a fault
 	maxRecent     = 60   // messages that are logged when a promise breaks
@@ -44,10 +37,11 @@ func (s *Simulation) logFault(f Fault) {
 	*last = mention{at: s.now}
 }
 
-// remember keeps a message for [Simulation.logRecent].
-func (s *Simulation) remember(n *Node, kind byte, payload []byte) {
+// remember keeps a line about a message for [Simulation.logRecent].
+func (n *Node) remember(kind byte, payload []byte) {
 	if kind == replica.FrameVote || kind == replica.FrameProposal {
-		s.recent = append(s.recent[max(0, len(s.recent)-maxRecent+1):], sentMessage{s.now, n.Name, kind, payload})
+		line := fmt.Sprintf("  at %.3fs  %s %s", float64(n.now-epoch)/1000, n.Name, describe(kind, payload))
+		n.recent = append(n.recent[max(0, len(n.recent)-maxRecent+1):], line)
 	}
 }
 
@@ -56,8 +50,8 @@ func (s *Simulation) logRecent() {
 	if len(s.recent) > 0 {
 		s.Logf("the last messages:")
 	}
-	for _, m := range s.recent {
-		s.Logf("  at %.3fs  %s %s", float64(m.at-epoch)/1000, m.node, describe(m.kind, m.payload))
+	for _, line := range s.recent {
+		s.Logf("%s", line)
 	}
 	s.recent = nil
 }

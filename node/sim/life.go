@@ -134,15 +134,11 @@ func (n *Node) MayNotOpen(errs ...error) { n.startErrors = append(n.startErrors,
 // MarkImpaired counts a node's stake as faulty: for a while it may be as good as down. All promises still cover it. It reports false, and
 // changes nothing, if a third of the stake would then be faulty.
 func (n *Node) MarkImpaired() bool {
-	if n.distrusted {
-		return true
+	if !n.distrusted && (3*(n.faultyStake+n.Weight()) < n.leastStake() || n.cfg.OutOfBounds) {
+		n.faultyStake += n.Weight()
+		n.distrusted = true
 	}
-	if 3*(n.faultyStake+n.Weight()) >= n.leastStake() && !n.cfg.OutOfBounds {
-		return false
-	}
-	n.faultyStake += n.Weight()
-	n.distrusted = true
-	return true
+	return n.distrusted
 }
 
 // MarkMisoperated allows a node to contradict itself or stop voting, because its operator did what is forbidden. Otherwise it is like
@@ -155,15 +151,11 @@ func (n *Node) MarkMisoperated() bool {
 
 // Corrupt makes a node Byzantine. Otherwise it is like [Node.MarkImpaired].
 func (n *Node) Corrupt() bool {
-	if n.Byzantine {
-		return true
+	if !n.Byzantine && n.MarkImpaired() {
+		n.Logf("%s is Byzantine from the beginning", n.Name)
+		n.Byzantine = true
 	}
-	if !n.MarkImpaired() {
-		return false
-	}
-	n.Logf("%s is Byzantine from the beginning", n.Name)
-	n.Byzantine = true
-	return true
+	return n.Byzantine
 }
 
 // CorruptSome makes random validators Byzantine, at least one if the stakes allow it, and returns them.
@@ -184,10 +176,6 @@ func (n *Node) heal() {
 	n.onStart = nil
 	n.mayFail, n.startErrors, n.watches = false, nil, nil
 	n.Disk.SetFree(disk.Size)
-	if n.crashed != nil {
-		n.crashed.Watch(nil)
-		n.crashed.SetFree(disk.Size)
-	}
 }
 
 // StartDuplicate starts a second process with the same keys on a copy of the disk, as after restoring a volume that is in use, or

@@ -78,7 +78,7 @@ func Measure(s Scale) (Scaled, error) {
 	}
 	busy := &census{sent: map[uint64]uint64{}}
 	res, err := run("a busy", Config{
-		Heights: s.Heights, TxEvery: busyEvery, Faults: []Fault{{Name: "census", Plan: busy.plan}}, Checkers: []Checker{busy},
+		Heights: s.Heights, TxEvery: busyEvery, Faults: []Fault{{Name: "census", Plan: busy.plan}}, Released: busy.released, Decided: busy.decided,
 	})
 	if err != nil {
 		return m, err
@@ -92,7 +92,7 @@ func Measure(s Scale) (Scaled, error) {
 	p.MaxIdle = 0 // a block is made for a transfer and for nothing else
 	idle := &prober{left: s.Transfers, index: map[chain.Hash]int{}}
 	_, err = run("an idle", Config{
-		Heights: uint64(s.Transfers), Params: p, Faults: []Fault{{Name: "prober", Plan: idle.plan}}, Checkers: []Checker{idle},
+		Heights: uint64(s.Transfers), Params: p, Faults: []Fault{{Name: "prober", Plan: idle.plan}}, Decided: idle.decided,
 	})
 	m.Transfer = percentiles(idle.times)
 	return m, err
@@ -120,7 +120,6 @@ func perFrameKind(sum [replica.FrameEvidence + 1]uint64, each float64) (s PerFra
 // census counts the messages sent for the blocks of a run, and times them. The first block is left out: before it the nodes
 // meet.
 type census struct {
-	Watching
 	sent            map[uint64]uint64 // by height: when its first proposal left its forger
 	blocks, txs     uint64
 	last            uint64 // height that was counted last
@@ -139,13 +138,9 @@ func (c *census) plan(s *Simulation, _ *rand.Rand) {
 	})
 }
 
-// Released implements [Checker].
-func (c *census) Released(n *Node, kind byte, payload []byte) {
-	if kind != replica.FrameProposal {
-		return
-	}
+func (c *census) released(n *Node, kind byte, payload []byte) {
 	var p chain.SignedProposal
-	if err := chain.Decode(payload, &p, chain.MaxProposalBytes); err != nil || p.ValidRound >= 0 {
+	if kind != replica.FrameProposal || chain.Decode(payload, &p, chain.MaxProposalBytes) != nil || p.ValidRound >= 0 {
 		return
 	}
 	if _, again := c.sent[p.Height]; !again { // any node forwards it to a peer that lacks it
@@ -153,8 +148,7 @@ func (c *census) Released(n *Node, kind byte, payload []byte) {
 	}
 }
 
-// Decided implements [Checker].
-func (c *census) Decided(n *Node, d replica.FinalBlock) {
+func (c *census) decided(n *Node, d replica.FinalBlock) {
 	h := d.Block.Header.Height
 	if h > c.last {
 		if c.last > 0 { // from the first decision of block 1 on
@@ -170,7 +164,6 @@ func (c *census) Decided(n *Node, d replica.FinalBlock) {
 
 // prober sends one transfer after the other to the nodes in turn, each when the one before is final everywhere.
 type prober struct {
-	Watching
 	sim   *Simulation
 	left  int
 	nonce uint64
@@ -200,8 +193,7 @@ func (p *prober) send() {
 	p.sim.SubmitTo(p.asked, p.sim.SignTx(payer, &tx))
 }
 
-// Decided implements [Checker].
-func (p *prober) Decided(n *Node, d replica.FinalBlock) {
+func (p *prober) decided(n *Node, d replica.FinalBlock) {
 	if n == p.asked {
 		p.times = append(p.times, p.sim.now-p.began)
 	}

@@ -66,15 +66,6 @@ type Node struct {
 	damagedUntil uint64     // until when others may act on a message of it that the network has damaged
 }
 
-// start starts the process for the first time, which followers do later.
-func (n *Node) start() {
-	if n.wait > 0 {
-		n.After(n.wait, func() { n.wait = 0; n.restart() })
-		return
-	}
-	n.restart()
-}
-
 // open opens everything on the disk, and plans the first events of the process.
 func (n *Node) open() (err error) {
 	n.life++
@@ -112,9 +103,7 @@ func (n *Node) open() (err error) {
 		_ = n.Store.Close()
 		return err
 	}
-	for _, c := range n.checks {
-		c.Started(n)
-	}
+	n.checkDurability()
 	n.tick(life, n.between(1, tickBusy))
 	n.planEngine(life)
 	n.enterSet(life)
@@ -197,7 +186,7 @@ func (n *Node) ports(life int) replica.Ports {
 			if !n.alive(life) {
 				return
 			}
-			n.released(n, kind, payload)
+			n.released(kind, payload)
 			for _, to := range n.nodes {
 				if to != n && to.twinOf != n && n.twinOf != to {
 					n.transmit(n, to, kind, payload)
@@ -205,11 +194,10 @@ func (n *Node) ports(life int) replica.Ports {
 			}
 		},
 		Send: func(peer string, kind byte, payload []byte) {
-			if !n.alive(life) {
-				return
+			if n.alive(life) {
+				n.released(kind, payload)
+				n.transmit(n, n.byName[peer], kind, payload)
 			}
-			n.released(n, kind, payload)
-			n.transmit(n, n.byName[peer], kind, payload)
 		},
 		PeerHeight: func(peer string, height uint64) {
 			if n.claims[peer] = height; n.engine != nil && height > n.Height {
@@ -225,14 +213,10 @@ func (n *Node) observer(life int) replica.Observer {
 	return replica.Observer{
 		Decided: func(d replica.FinalBlock) {
 			if n.alive(life) {
-				n.decided(n, d)
+				n.decided(d)
 			}
 		},
-		Equivocated: func(e *chain.Evidence) {
-			for _, c := range n.checks {
-				c.Contradicted(n, e)
-			}
-		},
+		Equivocated: n.checkAccusation,
 		Halted: func(reason, message string) {
 			n.Logf("%s stops voting: %s: %s", n.Name, reason, message)
 			if !n.misoperated && !n.Byzantine {
@@ -253,8 +237,11 @@ func (n *Node) receive(from *Node, kind byte, payload []byte, damaged bool) {
 	})
 }
 
-// promised reports whether the promises cover this node: it is honest, and no other process has its keys.
-func (n *Node) promised() bool { return !n.Byzantine && n.twinOf == nil && n.wait == 0 }
+// honest reports whether a node is neither Byzantine nor a second process with the keys of another.
+func (n *Node) honest() bool { return !n.Byzantine && n.twinOf == nil }
+
+// promised reports whether the promises cover this node: it is honest, and has had its first start.
+func (n *Node) promised() bool { return n.honest() && n.wait == 0 }
 
 // Up reports whether the process runs.
 func (n *Node) Up() bool { return n.up && n.crashed == nil }

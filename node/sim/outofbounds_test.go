@@ -19,7 +19,6 @@ import (
 // that run twice with the same keys: once with each. When both halves have decided something different, or after a while, all
 // are connected again.
 type halves struct {
-	sim.Watching
 	apart   bool
 	twins   map[*sim.Node]bool // second processes, which live in the second half
 	decided [2]map[uint64]replica.FinalBlock
@@ -173,7 +172,8 @@ func play(t *testing.T, seed uint64, outside bool, weights ...uint64) (*halves, 
 	h := &halves{}
 	cfg := sim.Config{
 		Seed: seed, Nodes: len(weights), Weights: weights, Heights: 1 << 40, FaultTime: 2 * apartFor, CalmHeights: 5,
-		TxEvery: 500, Faults: []sim.Fault{{Name: "twins-in-two-halves", Plan: h.plan}}, Checkers: []sim.Checker{h}, OutOfBounds: outside,
+		TxEvery: 500, Faults: []sim.Fault{{Name: "twins-in-two-halves", Plan: h.plan}}, OutOfBounds: outside,
+		Decided: h.Decided, Contradicted: h.Contradicted, End: h.End,
 	}
 	res, err := sim.Run(cfg)
 	if err != nil {

@@ -11,7 +11,6 @@ import (
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/keys"
 	"github.com/posnet/posnet/node/ledger/books"
-	"github.com/posnet/posnet/node/replica"
 )
 
 // Simulation is one run: the nodes, their network, the faults and the checkers. Faults use its exported methods.
@@ -29,23 +28,25 @@ type Simulation struct {
 	filters                  []func(*Message)
 	fetches                  []func(*Fetch)
 	load                     *load
-	checks                   []Checker
+	lottery                  lottery
+	slots                    map[slot]chain.Hash   // what honest keys have signed
 	blocks                   map[uint64]chain.Hash // decided by honest nodes, of the latest heights
 	broken                   bool                  // a run ends at the first broken promise
 	faultyStake              uint64                // that counts as Byzantine
 	recoveryFrom, roundLimit uint64                // heights from this one on may need no more rounds than that
 	result                   Result
 	mentions                 map[string]*mention // by fault, for the log
-	recent                   []sentMessage       // the last ones, for the log
+	recent                   []string            // the last messages, for the log
 }
 
 // Run simulates a network: first with faults, until every honest node has decided cfg.Heights blocks, then without, for
 // cfg.CalmHeights more. The error is of the simulation itself; broken promises are in the result.
 func Run(cfg Config) (result Result, err error) {
 	s := &Simulation{
-		timeline: &timeline{now: epoch, random: Stream(cfg.Seed, "world"), trace: sha256.New()}, cfg: cfg, byName: map[string]*Node{}, signatures: keys.NewSignatureCache(1 << 14), faulty: true,
-		blocks: map[uint64]chain.Hash{}, mentions: map[string]*mention{},
-		result: Result{Seed: cfg.Seed, Profile: cfg.Profile, Nodes: cfg.Nodes, Fired: map[string]int{}, Kinds: map[string]int{}, Faults: []string{}, Violations: []string{}},
+		timeline: &timeline{now: epoch, random: Stream(cfg.Seed, "world"), trace: sha256.New(), events: map[uint64][]func(){}},
+		cfg:      cfg, byName: map[string]*Node{}, signatures: keys.NewSignatureCache(1 << 14), faulty: true,
+		blocks: map[uint64]chain.Hash{}, mentions: map[string]*mention{}, slots: map[slot]chain.Hash{}, lottery: lottery{won: map[chain.Address]share{}},
+		result: Result{Seed: cfg.Seed, Profile: cfg.Profile, Nodes: cfg.Nodes, Totals: Totals{Fired: map[string]int{}, Kinds: map[string]int{}}, Faults: []string{}, Violations: []string{}},
 	}
 	began := time.Now()
 	defer func() {
@@ -62,9 +63,6 @@ func Run(cfg Config) (result Result, err error) {
 			s.nodes = nil // their locks may still be held
 		}
 	}()
-	s.checks = append([]Checker{
-		agreement{}, equivocation{slots: map[slot]chain.Hash{}}, durability{}, &lottery{won: map[chain.Address]share{}}, secondBooks{}, bounds{}, accusations{},
-	}, cfg.Checkers...)
 	if err := s.build(); err != nil {
 		return s.result, err
 	}
@@ -74,7 +72,11 @@ func Run(cfg Config) (result Result, err error) {
 	}
 	s.load = newLoad(s)
 	for _, n := range slices.Clone(s.nodes) {
-		n.start()
+		if n.wait > 0 { // a follower
+			n.After(n.wait, func() { n.wait = 0; n.restart() })
+		} else {
+			n.restart()
+		}
 	}
 	if err := s.faultPhase(); err != nil {
 		return s.result, err
@@ -82,8 +84,10 @@ func Run(cfg Config) (result Result, err error) {
 	if err := s.recoveryPhase(); err != nil {
 		return s.result, err
 	}
-	for _, c := range s.checks {
-		c.End(s)
+	s.lottery.checkShares(s)
+	s.checkFinalState()
+	if cfg.End != nil {
+		cfg.End(s)
 	}
 	r := &s.result
 	r.Heights, r.Events = s.lowest(), s.count
@@ -93,29 +97,34 @@ func Run(cfg Config) (result Result, err error) {
 }
 
 func (s *Simulation) faultPhase() error {
-	for (s.lowest() < s.cfg.Heights || s.now-epoch < s.cfg.FaultLeast) && !s.broken {
-		if s.cfg.FaultTime > 0 && s.now-epoch > s.cfg.FaultTime {
-			break
-		}
-		if err := s.advance(); err != nil {
-			return err
-		}
+	err := s.runWhile(func() bool {
+		elapsed := s.now - epoch
+		return (s.lowest() < s.cfg.Heights || elapsed < s.cfg.FaultLeast) && (s.cfg.FaultTime == 0 || elapsed <= s.cfg.FaultTime)
+	})
+	if err != nil {
+		return err
 	}
-	s.heal()
+	s.Logf("the faults end") // everything works from now on, except Byzantine nodes
+	s.faulty = false
+	for _, n := range s.nodes {
+		n.heal()
+	}
 	return nil
 }
 
-// advance lets one event happen.
-func (s *Simulation) advance() error {
-	if len(s.events) == 0 {
-		return fmt.Errorf("nothing is left to happen at height %d", s.lowest())
-	}
-	s.step()
-	if s.cfg.Stopped != nil && s.count%1024 == 0 && s.cfg.Stopped() {
-		return fmt.Errorf("%w at height %d, after %d simulated seconds and %d events", ErrStopped, s.lowest(), (s.now-epoch)/1000, s.count)
-	}
-	if s.count > cmp.Or(s.cfg.MaxEvents, defaultMaxEvents) {
-		s.ReportViolation("liveness: after %d events and %d simulated seconds the slowest node is at height %d", s.count, (s.now-epoch)/1000, s.lowest())
+// runWhile lets events happen while a condition holds, and no promise is broken.
+func (s *Simulation) runWhile(more func() bool) error {
+	for !s.broken && more() {
+		if len(s.instants) == 0 {
+			return fmt.Errorf("nothing is left to happen at height %d", s.lowest())
+		}
+		s.step()
+		if s.cfg.Stopped != nil && s.count%1024 == 0 && s.cfg.Stopped() {
+			return fmt.Errorf("%w at height %d, after %d simulated seconds and %d events", ErrStopped, s.lowest(), (s.now-epoch)/1000, s.count)
+		}
+		if s.count > cmp.Or(s.cfg.MaxEvents, defaultMaxEvents) {
+			s.ReportViolation("liveness: after %d events and %d simulated seconds the slowest node is at height %d", s.count, (s.now-epoch)/1000, s.lowest())
+		}
 	}
 	return nil
 }
@@ -143,32 +152,18 @@ func (s *Simulation) recoveryPhase() error {
 	p := &s.genesis.Params
 	limit := recoveryTime + 2*(p.ProposeTimeout+p.PrevoteTimeout+p.PrecommitTimeout+(round+8)*(p.ProposeTimeoutStep+p.PrevoteTimeoutStep+p.PrecommitTimeoutStep))*recoveryRounds
 	limit += s.cfg.CalmHeights * (p.MaxIdle + 10_000)
-	wasted := uint64(0)
+	s.recoveryFrom, s.roundLimit = from+2, round+recoveryRounds
 	for _, n := range s.Validators() {
 		if n.distrusted {
-			wasted++
+			s.roundLimit++ // it may waste one
 		}
 	}
-	s.recoveryFrom, s.roundLimit = from+2, round+wasted+recoveryRounds
-	for s.lowest() < from+s.cfg.CalmHeights && !s.broken {
-		if s.now-began > limit {
-			s.ReportViolation("liveness: %d s after the faults ended the slowest node is at height %d, not at %d", (s.now-began)/1000, s.lowest(), from+s.cfg.CalmHeights)
-			break
-		}
-		if err := s.advance(); err != nil {
-			return err
-		}
+	behind := func() bool { return s.lowest() < from+s.cfg.CalmHeights }
+	err := s.runWhile(func() bool { return behind() && s.now-began <= limit })
+	if err == nil && !s.broken && behind() {
+		s.ReportViolation("liveness: %d s after the faults ended the slowest node is at height %d, not at %d", (s.now-began)/1000, s.lowest(), from+s.cfg.CalmHeights)
 	}
-	return nil
-}
-
-// heal ends the faults: everything works from now on, except Byzantine nodes.
-func (s *Simulation) heal() {
-	s.Logf("the faults end")
-	s.faulty = false
-	for _, n := range s.nodes {
-		n.heal()
-	}
+	return err
 }
 
 // Faulty reports whether the faults still last.
@@ -232,14 +227,6 @@ func (s *Simulation) lowest() uint64 {
 		}
 	}
 	return low
-}
-
-func (s *Simulation) decided(n *Node, d replica.FinalBlock) {
-	s.note('d', n.Index, d.Hash[:])
-	n.Height = max(n.Height, d.Block.Header.Height)
-	for _, c := range s.checks {
-		c.Decided(n, d)
-	}
 }
 
 // ReportViolation records a broken promise; the run ends.

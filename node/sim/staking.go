@@ -70,13 +70,17 @@ func (s *Simulation) Bond(to *Node, amount uint64) bool {
 // Register sends a follower's registration as a validator, without stake.
 func (s *Simulation) Register(n *Node) {
 	o := s.load.operator
-	r := &chain.Registration{Keys: n.public.Keys}
-	msg := chain.RegistrationMessage(s.genesisHash, n.public.Address, &r.Keys)
-	r.ConsensusProof, r.VRFProof, r.PeerProof = n.Consensus.Sign(msg), n.VRF.Sign(msg), n.Peer.Sign(msg)
 	if fee := s.genesis.Params.MinFee; fee > 0 {
 		o.pay(chain.Tx{Kind: chain.TxTransfer, To: n.public.Address, Amount: fee})
 	}
-	o.send(n.Account, chain.Tx{Kind: chain.TxRegister, Nonce: 1, To: n.public.Address, Payload: chain.Encode(r)})
+	o.send(n.Account, chain.Tx{Kind: chain.TxRegister, Nonce: 1, To: n.public.Address, Payload: s.Registration(n.public.Address, n.Consensus, n.VRF, n.Peer)})
+}
+
+// Registration is the payload that registers keys for an account.
+func (s *Simulation) Registration(account chain.Address, consensus, vrf, peer keys.PrivateKey) []byte {
+	public := chain.ValidatorKeys{Consensus: consensus.Public(), VRF: vrf.Public(), Peer: peer.Public()}
+	msg := chain.RegistrationMessage(s.genesisHash, account, &public)
+	return chain.Encode(&chain.Registration{Keys: public, ConsensusProof: consensus.Sign(msg), VRFProof: vrf.Sign(msg), PeerProof: peer.Sign(msg)})
 }
 
 // Clients is how many accounts faults may use to stake, adjust and decide.

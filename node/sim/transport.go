@@ -37,7 +37,6 @@ func (s *Simulation) hop() uint64 {
 }
 
 func (s *Simulation) transmit(from, to *Node, kind byte, payload []byte) {
-	s.result.Messages++
 	m := Message{From: from, To: to, Kind: kind, Payload: payload, Delay: s.hop(), Copies: 1}
 	for _, f := range s.filters {
 		f(&m)
@@ -46,6 +45,7 @@ func (s *Simulation) transmit(from, to *Node, kind byte, payload []byte) {
 }
 
 func (s *Simulation) dispatch(m *Message) {
+	s.result.Messages++
 	from, to, kind, payload, damaged := m.From, m.To, m.Kind, m.Payload, m.Damaged
 	address := to.address
 	if address > 0 && s.now < to.moved+discovery {
@@ -69,18 +69,7 @@ func (s *Simulation) dispatch(m *Message) {
 
 // Deliver sends a frame that a fault has made, without the filters.
 func (s *Simulation) Deliver(from, to *Node, kind byte, payload []byte, delay uint64) {
-	s.result.Messages++
 	s.dispatch(&Message{From: from, To: to, Kind: kind, Payload: payload, Delay: delay, Copies: 1})
-}
-
-// released passes a frame to the checkers before it leaves a node.
-func (s *Simulation) released(n *Node, kind byte, payload []byte) {
-	if s.cfg.Log != nil {
-		s.remember(n, kind, payload)
-	}
-	for _, c := range s.checks {
-		c.Released(n, kind, payload)
-	}
 }
 
 // damageLasts is how long a damaged message may have consequences, such as requests for a height that no node has claimed; milliseconds.

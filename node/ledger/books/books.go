@@ -115,8 +115,8 @@ func Open(g *chain.Genesis) (*ReferenceLedger, error) {
 			b.Members[a] = true
 		}
 	}
-	if len(b.Members) > b.room() {
-		return nil, fmt.Errorf("the genesis has %d validators with stake, and a set has room for %d", len(b.Members), b.room())
+	if len(b.Members) > room(&b.Next) {
+		return nil, fmt.Errorf("the genesis has %d validators with stake, and a set has room for %d", len(b.Members), room(&b.Next))
 	}
 	b.Supply = b.Sum()
 	b.Sets = []SetFrom{{1, b.latest()}}

@@ -9,8 +9,6 @@ import (
 )
 
 // room is the largest size of a set with which its certificate leaves room in a block, and the future sets fit one value.
-func (b *ReferenceLedger) room() int { return room(&b.Next) }
-
 func room(p *chain.Params) int {
 	return int(min(4096, p.MaxBytes/160, (1<<23)/(p.SetDelay+2)/160))
 }
@@ -24,7 +22,7 @@ func (b *ReferenceLedger) join(validator chain.Address) error {
 			taken++
 		}
 	}
-	if taken > b.room() {
+	if taken > room(&b.Next) {
 		return chain.Refuse(chain.RefusedNotValidator, "the validator set is full")
 	}
 	return nil
@@ -45,7 +43,7 @@ func (b *ReferenceLedger) enter(validator chain.Address) error {
 	case v.JailedAt != 0 && !b.over(v.JailedAt):
 		return chain.Refuse(chain.RefusedNoEntry, "it was jailed in block %d", v.JailedAt)
 	}
-	if len(b.Members) >= b.room() {
+	if len(b.Members) >= room(&b.Next) {
 		lightest := b.lightest()
 		if !b.Validators[lightest].Bonded.Less(v.Bonded) {
 			return chain.Refuse(chain.RefusedNoEntry, "the set is full, and no member has less")

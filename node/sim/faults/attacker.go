@@ -31,11 +31,7 @@ func (f *injector) attackers(attack func(*attacker)) {
 	for _, n := range f.CorruptSome(f.Rand) {
 		a := &attacker{n, f.random, f, genesis}
 		// The node must not receive what the attacker signs: it would suspect a second process with its keys, and stop signing.
-		a.onReceive(func(m *sim.Message) {
-			if a.ownVote(m) != nil || a.ownProposal(m) != nil {
-				m.Copies = 0
-			}
-		})
+		a.drop(func(m *sim.Message) bool { return m.To == n && (a.ownVote(m) != nil || a.ownProposal(m) != nil) })
 		attack(a)
 	}
 }
@@ -84,6 +80,15 @@ func (a *attacker) onSend(change func(m *sim.Message)) {
 	})
 }
 
+// drop loses the messages that match, to the end of the run.
+func (a *attacker) drop(match func(m *sim.Message) bool) {
+	a.OnSendAlways(func(m *sim.Message) {
+		if match(m) {
+			m.Copies = 0
+		}
+	})
+}
+
 // withhold drops the messages of the node that match, and counts them.
 func (a *attacker) withhold(match func(m *sim.Message) bool) {
 	a.onSend(func(m *sim.Message) {
@@ -96,11 +101,7 @@ func (a *attacker) withhold(match func(m *sim.Message) bool) {
 
 // dropVotes keeps the node's own votes from leaving: the attacker sends others.
 func (a *attacker) dropVotes() {
-	a.onSend(func(m *sim.Message) {
-		if a.ownVote(m) != nil {
-			m.Copies = 0
-		}
-	})
+	a.drop(func(m *sim.Message) bool { return m.From == a.Node && a.ownVote(m) != nil })
 }
 
 // onReceive calls look with every message to the node.
@@ -185,9 +186,16 @@ func (a *attacker) repeat(mean uint64, fn func(v replica.View)) {
 	})
 }
 
+// turn is a round that an attacker has entered.
+type turn struct {
+	*attacker
+	view  replica.View
+	round uint64
+}
+
 // onRound calls fn once for every round that the node enters. It checks whenever the node sends a message, as on entering a round, and
 // regularly, since a node that has stopped voting is silent.
-func (a *attacker) onRound(fn func(v replica.View, round uint64)) {
+func (a *attacker) onRound(fn func(t *turn)) {
 	height, round, planned := uint64(0), uint64(0), false
 	look := func() {
 		v, ok := a.view()
@@ -195,7 +203,7 @@ func (a *attacker) onRound(fn func(v replica.View, round uint64)) {
 			return
 		}
 		height, round = v.Height+1, v.Round
-		fn(v, round)
+		fn(&turn{a, v, round})
 	}
 	a.onSend(func(*sim.Message) {
 		if !planned {
@@ -212,11 +220,11 @@ func (a *attacker) wins(v replica.View, round uint64) bool {
 }
 
 // onWin calls fn at the beginning of every round that the attacker has won. The node itself does not forge.
-func (a *attacker) onWin(fn func(v replica.View, round uint64)) {
+func (a *attacker) onWin(fn func(t *turn)) {
 	a.mute()
-	a.onRound(func(v replica.View, round uint64) {
-		if a.wins(v, round) {
-			fn(v, round)
+	a.onRound(func(t *turn) {
+		if a.wins(t.view, t.round) {
+			fn(t)
 		}
 	})
 }
@@ -256,20 +264,18 @@ func (a *attacker) signed(b *chain.Block, height, round uint64) []byte {
 	return chain.Encode(&chain.SignedProposal{Height: height, Round: round, ValidRound: -1, BlockHash: hash, Block: chain.Encode(b)})
 }
 
-// sendBlock proposes a block to all, without votes.
+// sendBlock proposes a block to all, without votes, and counts it; nil: nothing happens.
 func (a *attacker) sendBlock(b *chain.Block) {
-	a.send(a.others(), replica.FrameProposal, a.signed(b, b.Header.Height, b.Header.Round))
+	if b != nil {
+		a.send(a.others(), replica.FrameProposal, a.signed(b, b.Header.Height, b.Header.Round))
+		a.injected()
+	}
 }
 
-// propose sends a block to some nodes, with votes for it.
-func (a *attacker) propose(to []*sim.Node, b *chain.Block) {
-	a.proposeAs(to, b, b.Header.Height, b.Header.Round)
-}
-
-// proposeAs proposes a block in another height or round than its own.
-func (a *attacker) proposeAs(to []*sim.Node, b *chain.Block, height, round uint64) {
-	a.send(to, replica.FrameProposal, a.signed(b, height, round))
-	a.send(to, replica.FrameVote, a.votes(height, round, b.Header.Hash())...)
+// propose sends a block to some nodes, with votes for it: in this round, whichever the block names.
+func (t *turn) propose(to []*sim.Node, b *chain.Block) {
+	t.send(to, replica.FrameProposal, t.signed(b, t.view.Height+1, t.round))
+	t.send(to, replica.FrameVote, t.votes(t.view.Height+1, t.round, b.Header.Hash())...)
 }
 
 // body is what a forger chooses of a block.
@@ -280,25 +286,29 @@ type body struct {
 }
 
 // honestBody is that of the block that an honest forger would make.
-func (a *attacker) honestBody(v replica.View, round uint64) body {
-	d := body{round: round, time: max(a.Now(), v.Time+1)}
-	for _, tx := range a.Replica.Pool().Select(int(v.Params.MaxTxs), int(v.Params.MaxBytes)/2) {
+func (t *turn) honestBody(round uint64) body {
+	d := body{round: round, time: max(t.Now(), t.view.Time+1)}
+	for _, tx := range t.Replica.Pool().Select(int(t.view.Params.MaxTxs), int(t.view.Params.MaxBytes)/2) {
 		d.txs = append(d.txs, tx.Raw)
 	}
 	return d
 }
 
+// block is what an honest forger would propose; nil if it cannot be made.
+func (t *turn) block() *chain.Block { return t.forge(t.honestBody(t.round)) }
+
 // forge makes a block on the last decided one. It is valid except for errors in the body: its roots are those of its execution, without
 // transactions that fail. It is not signed yet. nil: it cannot be executed.
-func (a *attacker) forge(v replica.View, d body) *chain.Block {
+func (t *turn) forge(d body) *chain.Block {
+	v := t.view
 	h := chain.Header{
-		Version: v.Params.Version(), Genesis: a.genesis, Height: v.Height + 1, Round: d.round, Forger: a.Address(),
+		Version: v.Params.Version(), Genesis: t.genesis, Height: v.Height + 1, Round: d.round, Forger: t.Address(),
 		Time: d.time, Parent: v.Hash, Set: v.Set.Hash(), TxRoot: chain.MerkleRoot(d.txs), Evidence: chain.MerkleRoot(nil),
 	}
 	b := &chain.Block{Txs: d.txs}
 	if v.Height > 0 {
 		b.Certificate = new(chain.Certificate)
-		raw, err := a.Store.Certificate(v.Height)
+		raw, err := t.Store.Certificate(v.Height)
 		if err != nil || chain.Decode(raw, b.Certificate, chain.MaxBlockBytes) != nil {
 			return nil
 		}
@@ -306,15 +316,15 @@ func (a *attacker) forge(v replica.View, d body) *chain.Block {
 	}
 	seed := stake.NextSeed(v.Seed, nil)
 	if d.round == 0 {
-		proof := keys.VRFProve(a.VRF, stake.VRFInput(a.genesis, v.Seed, h.Height))
+		proof := keys.VRFProve(t.VRF, stake.VRFInput(t.genesis, v.Seed, h.Height))
 		beta, err := keys.VRFHash(proof)
 		if err != nil {
 			return nil
 		}
 		h.VRFProof, seed = slices.Clone(proof[:]), stake.NextSeed(v.Seed, beta[:])
 	}
-	out, err := ledger.Apply(a.Store.StateReader(), a.Store.TreeReader(), ledger.Input{
-		Genesis: a.genesis, Height: h.Height, Round: h.Round, Time: h.Time, Forger: h.Forger, Seed: seed, Txs: d.txs, Certificate: b.Certificate,
+	out, err := ledger.Apply(t.Store.StateReader(), t.Store.TreeReader(), ledger.Input{
+		Genesis: t.genesis, Height: h.Height, Round: h.Round, Time: h.Time, Forger: h.Forger, Seed: seed, Txs: d.txs, Certificate: b.Certificate,
 		Decoded: unchecked, Refused: func(int, error) {},
 	})
 	if err != nil {

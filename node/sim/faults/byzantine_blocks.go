@@ -42,26 +42,19 @@ var byzantineBlocks = group(byzantineGroup,
 	wrongHeader("next-set", "names another next set than its execution gives", func(t *turn, h *chain.Header) { h.NextSet = t.anyHash() }),
 	wrongHeader("version", "is of an unknown protocol version", func(t *turn, h *chain.Header) { h.Version += 1 + t.Uint64N(9) }),
 
-	byzantine("invalid-block-height", "a forger's block has another height than its proposal", func(a *attacker) {
-		a.onWin(func(v replica.View, round uint64) {
-			if b := a.forge(v, a.honestBody(v, round)); b != nil {
-				b.Header.Height += 1 + a.Uint64N(3)
-				a.proposeAs(a.others(), b, v.Height+1, round)
-				a.injected()
-			}
-		})
+	forger("invalid-block-height", "a forger's block has another height than its proposal", func(t *turn) *chain.Block {
+		b := t.block()
+		if b != nil {
+			b.Header.Height += 1 + t.Uint64N(3)
+		}
+		return b
 	}),
 
-	wrongBody("parent", "names another parent than the decided block, with the certificate of that one", func(t *turn, b *chain.Block) bool {
-		if b.Certificate == nil {
-			return false
-		}
+	wrongCertificate("parent", "names another parent than the decided block, with the certificate of that one", func(t *turn, b *chain.Block) {
 		b.Header.Parent = t.anyHash()
-		if c := *b.Certificate; t.chance(0.7) { // without a contradiction in the block: only nodes that know the parent notice
-			c.BlockHash = b.Header.Parent
-			b.Certificate, b.Header.Certificate = &c, c.Hash()
+		if t.chance(0.7) { // without a contradiction in the block: only nodes that know the parent notice
+			b.Certificate.BlockHash = b.Header.Parent
 		}
-		return true
 	}),
 
 	wrongHeader("time-past", "is not younger than its parent, or too old", func(t *turn, h *chain.Header) {
@@ -76,42 +69,33 @@ var byzantineBlocks = group(byzantineGroup,
 	}),
 
 	wrongBlock("time-future", "is farther ahead of the clock than allowed", func(t *turn) *chain.Block {
-		d := t.honestBody(t.view, t.round)
+		d := t.honestBody(t.round)
 		d.time = t.Now() + t.view.Params.ClockDrift*(1+t.round) + 1000 + t.Uint64N(1_000_000)
 		if t.chance(0.1) {
 			d.time = math.MaxUint64
 		}
-		return t.forge(t.view, d)
+		return t.forge(d)
 	}),
 
 	byzantine("invalid-block-not-the-winner", "a validator forges in rounds that another has won", func(a *attacker) {
-		a.onRound(func(v replica.View, round uint64) {
-			if a.wins(v, round) {
-				return
-			}
-			if b := a.forge(v, a.honestBody(v, round)); b != nil {
-				a.sendBlock(b)
-				a.injected()
+		a.onRound(func(t *turn) {
+			if !a.wins(t.view, t.round) {
+				a.sendBlock(t.block())
 			}
 		})
 	}),
 
-	byzantine("invalid-block-round", "a forger's block has another round than its proposal", func(a *attacker) {
-		a.onWin(func(v replica.View, round uint64) {
-			named := round + 1 + a.Uint64N(5)
-			if round > 0 && a.chance(0.5) {
-				named = a.Uint64N(round)
-			}
-			if b := a.forge(v, a.honestBody(v, named)); b != nil {
-				a.proposeAs(a.others(), b, v.Height+1, round)
-				a.injected()
-			}
-		})
+	forger("invalid-block-round", "a forger's block has another round than its proposal", func(t *turn) *chain.Block {
+		named := t.round + 1 + t.Uint64N(5)
+		if t.round > 0 && t.chance(0.5) {
+			named = t.Uint64N(t.round)
+		}
+		return t.forge(t.honestBody(named))
 	}),
 
 	wrongCertificate("certificate", "has an invalid certificate of its parent: of another round, with a wrong signature, or with too few",
-		func(t *turn, c *chain.Certificate) {
-			switch t.IntN(4) {
+		func(t *turn, b *chain.Block) {
+			switch c := b.Certificate; t.IntN(4) {
 			case 0:
 				c.Round++
 			case 1:
@@ -123,20 +107,15 @@ var byzantineBlocks = group(byzantineGroup,
 			}
 		}),
 
-	wrongBody("no-certificate", "has no certificate of its parent", func(t *turn, b *chain.Block) bool {
-		if b.Certificate == nil {
-			return false
-		}
-		b.Certificate = nil
-		if t.chance(0.5) {
+	wrongCertificate("no-certificate", "has no certificate of its parent", func(t *turn, b *chain.Block) {
+		if b.Certificate = nil; t.chance(0.5) {
 			b.Header.Certificate = chain.Hash{}
 		}
-		return true
 	}),
 
 	wrongCertificate("duplicated-signer", "has a certificate that counts one signature for several validators, or for some that do not exist",
-		func(t *turn, c *chain.Certificate) {
-			n, own := t.view.Set.Len(), t.precommit(c)
+		func(t *turn, b *chain.Block) {
+			c, n, own := b.Certificate, t.view.Set.Len(), t.precommit(b.Certificate)
 			switch t.IntN(3) {
 			case 0: // everybody signed, with the attacker's signature
 				all := make([]int, n)
@@ -168,12 +147,12 @@ var byzantineBlocks = group(byzantineGroup,
 	wrongBlock("bad-signature", "has a transfer that the owner did not sign, and the roots that it would give", func(t *turn) *chain.Block {
 		g, _ := t.Genesis()
 		theft := chain.Tx{Kind: chain.TxTransfer, From: g.Accounts[t.IntN(len(g.Accounts))].Address, To: t.Address(), Amount: 1000, Fee: t.view.Params.MinFee}
-		if !t.number(&theft) {
+		if t.number(&theft) != nil {
 			return nil
 		}
-		d := t.honestBody(t.view, t.round)
+		d := t.honestBody(t.round)
 		d.txs = append(d.txs, t.SignTx(t.Account, &theft))
-		return t.forge(t.view, d)
+		return t.forge(d)
 	}),
 
 	wrongBody("used-nonce", "applies a transaction a second time", func(t *turn, b *chain.Block) bool {
@@ -221,31 +200,33 @@ var byzantineBlocks = group(byzantineGroup,
 				return
 			}
 			done = h
-			if b := a.forge(v, body{time: max(a.Now(), v.Time+1)}); b != nil {
-				a.propose(a.others(), b)
+			t := &turn{a, v, 0}
+			if b := t.forge(body{time: max(a.Now(), v.Time+1)}); b != nil {
+				t.propose(a.others(), b)
 				a.injected()
 			}
 		})
 	}),
 )
 
-// turn is a round that an attacker has won.
-type turn struct {
-	*attacker
-	view  replica.View
-	round uint64
+// forger is a fault of forgers that propose a block of their own making whenever they win, and vote for it. nil: forge cannot make it.
+func forger(name, about string, forge func(t *turn) *chain.Block) sim.Fault {
+	return byzantine(name, about, func(a *attacker) {
+		a.onWin(func(t *turn) {
+			if b := forge(t); b != nil {
+				t.propose(a.others(), b)
+				a.injected()
+			}
+		})
+	})
 }
-
-// block is what an honest forger would propose; nil if it cannot be made.
-func (t *turn) block() *chain.Block { return t.forge(t.view, t.honestBody(t.view, t.round)) }
 
 // wrongBlock is a fault of forgers that propose invalid blocks, and vote for them. forge makes the block; nil: it cannot.
 func wrongBlock(name, about string, forge func(t *turn) *chain.Block) sim.Fault {
 	return define("invalid-block-"+name, "a forger's block "+about, func(f *injector) {
 		p := 0.5 + 0.5*f.Float64() // sometimes it behaves
 		f.attackers(func(a *attacker) {
-			a.onWin(func(v replica.View, round uint64) {
-				t := &turn{a, v, round}
+			a.onWin(func(t *turn) {
 				var b *chain.Block
 				if a.chance(p) {
 					b = forge(t)
@@ -255,7 +236,7 @@ func wrongBlock(name, about string, forge func(t *turn) *chain.Block) sim.Fault 
 				} else if b = t.block(); b == nil {
 					return
 				}
-				a.propose(a.others(), b)
+				t.propose(a.others(), b)
 			})
 		})
 	})
@@ -288,7 +269,7 @@ func wrongBody(name, about string, change func(t *turn, b *chain.Block) bool) si
 func wrongTx(name, about string, change func(t *turn, tx *chain.Tx)) sim.Fault {
 	return wrongBody(name, about, func(t *turn, b *chain.Block) bool {
 		tx := chain.Tx{Kind: chain.TxTransfer, From: t.Address(), Fee: t.view.Params.MinFee}
-		if !t.number(&tx) {
+		if t.number(&tx) != nil {
 			return false
 		}
 		change(t, &tx)
@@ -298,20 +279,20 @@ func wrongTx(name, about string, change func(t *turn, tx *chain.Tx)) sim.Fault {
 }
 
 // number gives a transaction the next nonce of its sender.
-func (t *turn) number(tx *chain.Tx) bool {
-	var err error
+func (t *turn) number(tx *chain.Tx) (err error) {
 	tx.Nonce, err = t.Replica.Pool().NextNonce(tx.From)
-	return err == nil
+	return err
 }
 
-// wrongCertificate changes the certificate of the parent.
-func wrongCertificate(name, about string, change func(t *turn, c *chain.Certificate)) sim.Fault {
+// wrongCertificate changes the certificate of the parent, in a block that has one.
+func wrongCertificate(name, about string, change func(t *turn, b *chain.Block)) sim.Fault {
 	return wrongBody(name, about, func(t *turn, b *chain.Block) bool {
 		if b.Certificate == nil {
 			return false
 		}
-		change(t, b.Certificate)
-		b.Header.Certificate = b.Certificate.Hash()
+		if change(t, b); b.Certificate != nil {
+			b.Header.Certificate = b.Certificate.Hash()
+		}
 		return true
 	})
 }

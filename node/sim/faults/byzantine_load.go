@@ -13,11 +13,7 @@ import (
 
 var byzantineLoad = group(byzantineGroup,
 	byzantine("lying-vote-state", "a node claims to have all votes, none, or some that do not exist", func(a *attacker) {
-		a.onSend(func(m *sim.Message) {
-			if m.Kind == replica.FrameState {
-				m.Copies = 0 // those below go instead
-			}
-		})
+		a.drop(func(m *sim.Message) bool { return m.From == a.Node && m.Kind == replica.FrameState }) // those below go instead
 		a.repeat(100, func(v replica.View) {
 			for _, n := range a.others() {
 				s := a.falseVoteState(v)
@@ -146,14 +142,9 @@ func (a *attacker) junk(v replica.View) []byte {
 	case 2:
 		return a.bytes(chain.MaxTxBytes + a.IntN(2))
 	case 3, 4: // costs nothing where there is no least fee, and takes four signatures to check
-		set := func(name string) keys.PrivateKey {
-			return keys.FromSeed(chain.Sum([]byte(name), tx.From[:]))
-		}
-		c, vrf, p := set("consensus"), set("vrf"), set("peer")
-		reg := chain.Registration{Keys: chain.ValidatorKeys{Consensus: c.Public(), VRF: vrf.Public(), Peer: p.Public()}}
-		msg := chain.RegistrationMessage(a.genesis, tx.From, &reg.Keys)
-		reg.ConsensusProof, reg.VRFProof, reg.PeerProof = c.Sign(msg), vrf.Sign(msg), p.Sign(msg)
-		tx.Kind, tx.To, tx.Amount, tx.Payload = chain.TxRegister, tx.From, 0, chain.Encode(&reg)
+		key := func(role string) keys.PrivateKey { return keys.FromSeed(chain.Sum([]byte(role), tx.From[:])) }
+		tx.Kind, tx.To, tx.Amount = chain.TxRegister, tx.From, 0
+		tx.Payload = a.Registration(tx.From, key("consensus"), key("vrf"), key("peer"))
 	}
 	return a.SignTx(key, &tx)
 }

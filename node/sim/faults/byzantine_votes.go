@@ -43,22 +43,22 @@ var byzantineVotes = group(byzantineGroup,
 	}),
 
 	byzantine("equivocating-forger", "a forger sends two valid blocks to two parts of the network, and votes for both", func(a *attacker) {
-		a.onWin(func(v replica.View, round uint64) {
-			first, second := a.honestBody(v, round), a.honestBody(v, round)
+		a.onWin(func(t *turn) {
+			first, second := t.honestBody(t.round), t.honestBody(t.round)
 			second.time++
 			if len(second.txs) > 1 && a.chance(0.5) {
 				second.txs = second.txs[:len(second.txs)-1]
 			}
 			one, two := a.halves()
-			x, y := a.forge(v, first), a.forge(v, second)
+			x, y := t.forge(first), t.forge(second)
 			if x == nil || y == nil {
 				return
 			}
-			a.propose(one, x)
+			t.propose(one, x)
 			if !a.chance(0.8) {
 				two = append(one, two...) // some see both at once
 			}
-			a.propose(two, y)
+			t.propose(two, y)
 			a.injected()
 		})
 	}),
@@ -77,29 +77,29 @@ var byzantineVotes = group(byzantineGroup,
 				}
 				seen = append(seen, p.block)
 			})
-			a.onWin(func(v replica.View, round uint64) {
-				mine := a.forge(v, a.honestBody(v, round))
+			a.onWin(func(t *turn) {
+				mine := t.block()
 				if mine == nil {
 					return
 				}
-				if round == 0 || len(seen) == 0 || seen[0].Header.Height != v.Height+1 {
+				if t.round == 0 || len(seen) == 0 || seen[0].Header.Height != t.view.Height+1 {
 					one, _ := a.halves() // so that there is a later round
-					a.propose(one, mine)
+					t.propose(one, mine)
 					return
 				}
 				for _, n := range a.others() {
 					b := seen[a.IntN(len(seen))]
-					switch valid := int64(a.between(0, round-1)); {
+					switch valid := int64(a.between(0, t.round-1)); {
 					case a.chance(0.2):
-						a.send([]*sim.Node{n}, replica.FrameProposal, a.signed(mine, mine.Header.Height, round))
+						a.send([]*sim.Node{n}, replica.FrameProposal, a.signed(mine, mine.Header.Height, t.round))
 					case valid >= int64(b.Header.Round):
-						p := chain.SignedProposal{Height: b.Header.Height, Round: round, ValidRound: valid, BlockHash: b.Header.Hash(), Block: chain.Encode(b)}
+						p := chain.SignedProposal{Height: b.Header.Height, Round: t.round, ValidRound: valid, BlockHash: b.Header.Hash(), Block: chain.Encode(b)}
 						p.Signature = a.Consensus.Sign(chain.ProposalMessage(a.genesis, &p))
 						a.send([]*sim.Node{n}, replica.FrameProposal, chain.Encode(&p))
 						a.injected()
 					}
 				}
-				a.send(a.others(), replica.FrameVote, a.votes(v.Height+1, round, seen[0].Header.Hash())...)
+				a.send(a.others(), replica.FrameVote, a.votes(t.view.Height+1, t.round, seen[0].Header.Hash())...)
 			})
 		})
 	}),
@@ -135,10 +135,10 @@ var byzantineVotes = group(byzantineGroup,
 			}
 			a.onReceive(see)
 			a.onSend(see)
-			a.onRound(func(v replica.View, round uint64) {
-				a.After(v.Params.ProposeTimeout, func() {
-					if now, ok := a.view(); ok && now.Height == v.Height && now.Round == round {
-						choose(v.Height+1, round, chain.Hash{})
+			a.onRound(func(t *turn) {
+				a.After(t.view.Params.ProposeTimeout, func() {
+					if now, ok := a.view(); ok && now.Height == t.view.Height && now.Round == t.round {
+						choose(t.view.Height+1, t.round, chain.Hash{})
 					}
 				})
 			})
@@ -259,33 +259,25 @@ var byzantineVotes = group(byzantineGroup,
 		})
 	}),
 
-	byzantine("future-time-forger", "a forger's blocks are as far ahead of the clock as voters accept, to delay honest forgers", func(a *attacker) {
-		a.onWin(func(v replica.View, round uint64) {
-			d := a.honestBody(v, round)
-			d.time = max(d.time, a.Now()+v.Params.ClockDrift*(1+round)-a.Uint64N(20))
-			if b := a.forge(v, d); b != nil {
-				a.propose(a.others(), b)
-				a.injected()
-			}
-		})
+	forger("future-time-forger", "a forger's blocks are as far ahead of the clock as voters accept, to delay honest forgers", func(t *turn) *chain.Block {
+		d := t.honestBody(t.round)
+		d.time = max(d.time, t.Now()+t.view.Params.ClockDrift*(1+t.round)-t.Uint64N(20))
+		return t.forge(d)
 	}),
 
 	byzantine("block-flood", "a forger signs blocks for all future rounds that it will win, perhaps several for each, to fill the others' memory", func(a *attacker) {
 		p := []float64{0, 0.3}[a.IntN(2)] // several for one round are evidence
-		a.onRound(func(v replica.View, round uint64) {
-			for ahead := round + 1; ahead < round+60; ahead++ {
-				if !a.wins(v, ahead) {
+		a.onRound(func(t *turn) {
+			for ahead := t.round + 1; ahead < t.round+60; ahead++ {
+				if !a.wins(t.view, ahead) {
 					continue
 				}
-				d := a.honestBody(v, ahead)
+				d := t.honestBody(ahead)
 				if a.chance(0.5) {
 					d.txs = nil
 				}
 				for ok := true; ok; ok = a.chance(p) {
-					if b := a.forge(v, d); b != nil {
-						a.sendBlock(b)
-						a.injected()
-					}
+					a.sendBlock(t.forge(d))
 					d.time++
 				}
 			}

@@ -1,6 +1,7 @@
 package faults
 
 import (
+	"slices"
 	"strings"
 	"syscall"
 
@@ -100,18 +101,11 @@ var crashes = group(disksGroup,
 
 	define("power-loss", "all machines lose power at once, and all or some of the data that was not synced", func(f *injector) {
 		f.While(f.between(100, 5000), func() uint64 {
-			mixed := f.IntN(2) == 0
-			for _, n := range f.Nodes() {
-				if !n.Up() {
-					continue
-				}
-				l := disk.All()
-				if mixed {
-					l = disk.Mixed(f.Rand)
-				}
-				n.Crash(l, f.between(100, 4000))
-				f.injected()
+			loss := disk.All()
+			if f.IntN(2) == 0 {
+				loss = disk.Mixed(f.Rand)
 			}
+			f.crashAll(loss, 100, 4000)
 			return f.between(2000, 30_000)
 		})
 	}),
@@ -143,6 +137,16 @@ func (f *injector) crash(n *sim.Node, l disk.Loss, down uint64) {
 	f.injected()
 }
 
+// crashAll crashes all running nodes, each for some milliseconds from a to b.
+func (f *injector) crashAll(l disk.Loss, a, b uint64) {
+	for _, n := range f.Nodes() {
+		if n.Up() {
+			n.Crash(l, f.between(a, b))
+			f.injected()
+		}
+	}
+}
+
 // anyLoss loses nothing, all or some of the data that was not synced.
 func (f *injector) anyLoss() disk.Loss {
 	switch f.IntN(3) {
@@ -165,22 +169,17 @@ type ambush struct {
 }
 
 func (f *injector) ambush(a ambush) {
-	armed := map[*sim.Node]int{} // how many operations to skip
+	armed := map[*sim.Node]int{} // matching operations up to the one of the injection; 0 or less: there is none
 	due := func(n *sim.Node, op disk.Op) bool {
-		left, ok := armed[n]
-		switch {
-		case !ok || !a.match(op):
-			return false
-		case left > 0:
-			armed[n]--
+		if !a.match(op) {
 			return false
 		}
-		delete(armed, n)
-		return true
+		armed[n]--
+		return armed[n] == 0
 	}
 	for _, n := range f.Nodes() {
 		if f.IntN(3) == 0 {
-			armed[n] = f.IntN(a.skip + 1) // at its very first start, perhaps
+			armed[n] = 1 + f.IntN(a.skip+1) // at its very first start, perhaps
 		}
 		n.WatchDisk(disk.Watcher{Before: func(op disk.Op) error {
 			if a.before == nil || !due(n, op) {
@@ -194,7 +193,7 @@ func (f *injector) ambush(a ambush) {
 		}})
 	}
 	f.While(f.between(1, a.pause), func() uint64 {
-		armed[f.Nodes()[f.IntN(len(f.Nodes()))]] = f.IntN(a.skip + 1)
+		armed[f.Nodes()[f.IntN(len(f.Nodes()))]] = 1 + f.IntN(a.skip+1)
 		return f.between(100, a.pause)
 	})
 }
@@ -210,9 +209,5 @@ func isLogSync(op disk.Op) bool { return isSync(op) && !isCommit(op) }
 
 // isNameChange reports whether an operation changes names, or makes them durable.
 func isNameChange(op disk.Op) bool {
-	switch op.Kind {
-	case disk.SyncDir, disk.Create, disk.Remove, disk.Rename, disk.Link, disk.MakeDir:
-		return true
-	}
-	return false
+	return slices.Contains([]disk.Kind{disk.SyncDir, disk.Create, disk.Remove, disk.Rename, disk.Link, disk.MakeDir}, op.Kind)
 }

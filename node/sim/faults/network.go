@@ -15,46 +15,32 @@ var network = group(networkGroup,
 
 	define("message-delay", "messages are late, and a few very late", func(f *injector) {
 		usual, rare := f.lasting(10, 400), 0.01*f.Float64()
-		f.change(func(m *sim.Message) bool {
+		f.change(func(*sim.Message) bool { return true }, func(m *sim.Message) {
 			m.Delay += f.between(0, 2*usual)
 			if f.chance(rare) {
 				m.Delay += f.lasting(500, 5000)
 			}
-			return true
 		})
 	}),
 
 	define("message-duplication", "messages arrive several times", func(f *injector) {
 		p, most, spread := f.scale(0.02, 0.8), 1+f.IntN(4), f.lasting(1, 10_000)
-		f.change(func(m *sim.Message) bool {
-			if m.Copies == 0 || !f.chance(p) {
-				return false
-			}
+		f.change(func(m *sim.Message) bool { return m.Copies > 0 && f.chance(p) }, func(m *sim.Message) {
 			m.Copies += 1 + f.IntN(most)
 			m.Spread = max(m.Spread, spread)
-			return true
 		})
 	}),
 
 	define("message-reordering", "messages overtake each other", func(f *injector) {
 		p, window := f.scale(0.05, 1), f.lasting(20, 1500)
-		f.change(func(m *sim.Message) bool {
-			if !f.chance(p) {
-				return false
-			}
-			m.Delay += f.between(0, window)
-			return true
-		})
+		f.change(func(*sim.Message) bool { return f.chance(p) }, func(m *sim.Message) { m.Delay += f.between(0, window) })
 	}),
 
 	// The real transport authenticates messages, and closes a connection with a damaged one. Decoding and verification must withstand
 	// them nevertheless.
 	define("message-corruption", "bits flip in messages, bytes are cut off and added", func(f *injector) {
 		p := f.scale(0.002, 0.2)
-		f.change(func(m *sim.Message) bool {
-			if m.Copies == 0 || len(m.Payload) == 0 || !f.chance(p) {
-				return false
-			}
+		f.change(func(m *sim.Message) bool { return m.Copies > 0 && len(m.Payload) > 0 && f.chance(p) }, func(m *sim.Message) {
 			b := slices.Clone(m.Payload)
 			switch f.IntN(8) {
 			case 0:
@@ -69,23 +55,18 @@ var network = group(networkGroup,
 				}
 			}
 			m.Payload, m.Damaged = b, true
-			return true
 		})
 	}),
 
 	define("late-messages", "messages arrive half a minute to five minutes late, or a second time that late", func(f *injector) {
 		p := f.scale(0.002, 0.1)
-		f.change(func(m *sim.Message) bool {
-			if m.Copies == 0 || !f.chance(p) {
-				return false
-			}
+		f.change(func(m *sim.Message) bool { return m.Copies > 0 && f.chance(p) }, func(m *sim.Message) {
 			if f.IntN(2) == 0 {
 				m.Delay += f.lasting(30_000, 300_000)
 			} else {
 				m.Copies++
 				m.Spread = max(m.Spread, f.lasting(30_000, 300_000))
 			}
-			return true
 		})
 	}),
 
@@ -103,9 +84,7 @@ var network = group(networkGroup,
 			}
 			deaf = map[*sim.Node]bool{}
 			for _, n := range f.Nodes() {
-				if f.IntN(2) == 0 {
-					deaf[n] = true
-				}
+				deaf[n] = f.IntN(2) == 0
 			}
 			return f.between(500, 15_000)
 		})
@@ -127,13 +106,8 @@ var network = group(networkGroup,
 		var one, other *sim.Node // other nil: one is slow to all
 		delay := uint64(0)
 		between := func(a, b *sim.Node) bool { return a == one && (other == nil || b == other) }
-		f.change(func(m *sim.Message) bool {
-			if one == nil || !between(m.From, m.To) && !between(m.To, m.From) {
-				return false
-			}
-			m.Delay += delay + f.between(0, delay/10)
-			return true
-		})
+		slow := func(m *sim.Message) bool { return between(m.From, m.To) || between(m.To, m.From) }
+		f.change(slow, func(m *sim.Message) { m.Delay += delay + f.between(0, delay/10) })
 		f.alternate(f.times(50, 3000), f.times(1000, 60_000),
 			func() {
 				delay = f.lasting(200, 2000)
@@ -149,20 +123,20 @@ var network = group(networkGroup,
 		const backlog = 5000    // most milliseconds that a message waits: beyond, the queue is full and it is lost
 		rate := f.scale(8, 400) // bytes a millisecond
 		busy := map[*sim.Node]float64{}
-		f.change(func(m *sim.Message) bool {
-			if m.Copies == 0 {
-				return false
-			}
+		f.OnSend(func(m *sim.Message) {
 			now := float64(f.Now())
-			begins := max(now, busy[m.From])
-			if begins-now > backlog {
+			switch begins := max(now, busy[m.From]); {
+			case m.Copies == 0:
+			case begins-now > backlog:
 				m.Copies = 0
-				return true
+				f.injected()
+			default:
+				busy[m.From] = begins + float64(len(m.Payload)*m.Copies)/rate
+				if wait := uint64(busy[m.From] - now); wait > 0 {
+					m.Delay += wait
+					f.injected()
+				}
 			}
-			busy[m.From] = begins + float64(len(m.Payload)*m.Copies)/rate
-			wait := uint64(busy[m.From] - now)
-			m.Delay += wait
-			return wait > 0
 		})
 	}),
 
@@ -208,23 +182,18 @@ var network = group(networkGroup,
 	}),
 )
 
-// change calls a function with every message while the faults last, and counts those that it reports as changed.
-func (f *injector) change(change func(*sim.Message) bool) {
+// change changes the messages that match while the faults last, and counts them.
+func (f *injector) change(match func(*sim.Message) bool, change func(*sim.Message)) {
 	f.OnSend(func(m *sim.Message) {
-		if change(m) {
+		if match(m) {
+			change(m)
 			f.injected()
 		}
 	})
 }
 
 func (f *injector) lose(match func(*sim.Message) bool) {
-	f.change(func(m *sim.Message) bool {
-		if !match(m) {
-			return false
-		}
-		m.Copies = 0
-		return true
-	})
+	f.change(match, func(m *sim.Message) { m.Copies = 0 })
 }
 
 func (f *injector) loseKind(kind byte) {

@@ -24,12 +24,7 @@ var pods = group(podsGroup,
 			loss = disk.All()
 		}
 		most := f.lasting(100, 15_000)
-		for _, n := range f.Nodes() {
-			if n.Up() {
-				n.Crash(loss, f.between(1, most))
-				f.injected()
-			}
-		}
+		f.crashAll(loss, 1, most)
 		return most + f.lasting(1000, 30_000)
 	}),
 

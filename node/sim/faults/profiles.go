@@ -135,12 +135,9 @@ func rules(seed uint64, cfg *sim.Config) chain.Params {
 // level reduces the largest weight until no validator has a third.
 func level(weights []uint64) {
 	for {
-		total, top := uint64(0), 0
-		for i, w := range weights {
+		total, top := uint64(0), slices.Index(weights, slices.Max(weights))
+		for _, w := range weights {
 			total += w
-			if w > weights[top] {
-				top = i
-			}
 		}
 		if 3*weights[top] < total {
 			return

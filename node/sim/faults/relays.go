@@ -18,13 +18,7 @@ var relays = group(networkGroup,
 		count := min(1+f.IntN(2), len(nodes))
 		reachable, undialled, circuits := nodes[:count], nodes[count:], map[[2]int]circuit{}
 		relayed := func(a, b *sim.Node) bool { return slices.Contains(undialled, a) && slices.Contains(undialled, b) }
-		f.change(func(m *sim.Message) bool {
-			if !relayed(m.From, m.To) {
-				return false
-			}
-			m.Delay *= 2
-			return true
-		})
+		f.change(func(m *sim.Message) bool { return relayed(m.From, m.To) }, func(m *sim.Message) { m.Delay *= 2 })
 		f.sever(func(a, b *sim.Node) bool {
 			if !relayed(a, b) {
 				return false

@@ -1,6 +1,7 @@
 package faults_test
 
 import (
+	"cmp"
 	"fmt"
 	"os"
 	"strconv"
@@ -8,6 +9,7 @@ import (
 	"sync"
 	"testing"
 
+	"github.com/posnet/posnet/node/replica"
 	"github.com/posnet/posnet/node/sim"
 	"github.com/posnet/posnet/node/sim/faults"
 )
@@ -120,11 +122,11 @@ func TestTenThousandHeightsUnderFaults(t *testing.T) {
 func TestMinimiseKeepsWhatBreaksAndDropsTheRest(t *testing.T) {
 	t.Parallel()
 	loss, crash := find(t, "message-loss"), find(t, "crash")
-	cfg := sim.Config{Seed: 5, Nodes: 5, Followers: 1, Heights: 400, FaultTime: 60_000, TxEvery: 100, Faults: []sim.Fault{loss, crash}, Checkers: []sim.Checker{&timid{}}}
+	cfg := sim.Config{Seed: 5, Nodes: 5, Followers: 1, Heights: 400, FaultTime: 60_000, TxEvery: 100, Faults: []sim.Fault{loss, crash}}
 	tries := 0
 	small, res, err := faults.Minimise(cfg, func(c sim.Config) (sim.Result, error) {
 		tries++
-		c.Checkers = []sim.Checker{&timid{}}
+		c.Decided = timid()
 		return sim.Run(c)
 	})
 	if err != nil {
@@ -138,18 +140,12 @@ func TestMinimiseKeepsWhatBreaksAndDropsTheRest(t *testing.T) {
 	}
 }
 
-// timid calls a second start of a node a broken promise.
-type timid struct {
-	sim.Watching
-	seen map[*sim.Node]bool
-}
-
-func (c *timid) Started(n *sim.Node) {
-	if c.seen == nil {
-		c.seen = map[*sim.Node]bool{}
+// timid calls a block that a node decides after a second start a broken promise.
+func timid() func(*sim.Node, replica.FinalBlock) {
+	first := map[*sim.Node]*replica.Replica{}
+	return func(n *sim.Node, _ replica.FinalBlock) {
+		if first[n] = cmp.Or(first[n], n.Replica); first[n] != n.Replica {
+			n.ReportViolation("timid: %s started again", n.Name)
+		}
 	}
-	if c.seen[n] {
-		n.ReportViolation("timid: %s started again", n.Name)
-	}
-	c.seen[n] = true
 }

@@ -10,7 +10,6 @@ import (
 
 // ballot counts by validator the certificates and headers that name it.
 type ballot struct {
-	sim.Watching
 	height         uint64
 	signed, forged map[chain.Address]int
 	joined         []chain.Address // validators that have no stake in the genesis
@@ -42,7 +41,7 @@ func TestWhoJoinedVotesAndForges(t *testing.T) {
 	f := find(t, "validator-joins")
 	b := &ballot{signed: map[chain.Address]int{}, forged: map[chain.Address]int{}}
 	must(t, sim.Config{
-		Seed: 1, Nodes: 4, Followers: 1, Heights: 200, CalmHeights: 50, TxEvery: 50, Faults: []sim.Fault{f}, Checkers: []sim.Checker{b},
+		Seed: 1, Nodes: 4, Followers: 1, Heights: 200, CalmHeights: 50, TxEvery: 50, Faults: []sim.Fault{f}, Decided: b.Decided, End: b.End,
 	})
 	if len(b.joined) == 0 {
 		t.Fatal("no node became a validator")

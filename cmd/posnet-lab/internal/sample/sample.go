@@ -131,16 +131,14 @@ func (s *sample) run(ctx context.Context, faucet keys.PrivateKey) (*Result, erro
 			return nil, err
 		}
 	}
-	blocks, waiting := uint64(3), 1
-	if !exact {
-		waiting = 0
-		tip, err := c.Status(ctx)
-		if err != nil {
-			return nil, err
-		}
-		blocks = tip.Height - before.Height
+	if exact {
+		return s.check(ctx, before.Height, 3, 1, true)
 	}
-	return s.check(ctx, before.Height, blocks, waiting, exact)
+	tip, err := c.Status(ctx)
+	if err != nil {
+		return nil, err
+	}
+	return s.check(ctx, before.Height, tip.Height-before.Height, 0, false)
 }
 
 type step struct {
@@ -156,12 +154,11 @@ func (s *sample) send(ctx context.Context, steps []step, wait bool) error {
 	c := s.clients[0]
 	var ids []chain.Hash
 	for _, p := range steps {
-		from := chain.Address(p.from.Public())
-		a, err := c.Account(ctx, from, false)
+		a, err := c.Account(ctx, p.from.Public(), false)
 		if err != nil {
 			return err
 		}
-		tx := chain.Tx{Kind: p.kind, From: from, Nonce: a.NextNonce, To: p.to, Amount: p.pos * chain.UnitsPerPOS, Fee: s.params.MinFee, Memo: []byte(p.what)}
+		tx := chain.Tx{Kind: p.kind, From: p.from.Public(), Nonce: a.NextNonce, To: p.to, Amount: p.pos * chain.UnitsPerPOS, Fee: s.params.MinFee, Memo: []byte(p.what)}
 		id, err := cli.Submit(ctx, c, s.hash, p.from, tx)
 		if err != nil {
 			return fmt.Errorf("%s: %w", p.what, err)
@@ -218,9 +215,7 @@ func (s *sample) check(ctx context.Context, from, blocks uint64, waiting int, ex
 		if exact && uint64(len(got.Blocks)) != blocks {
 			return nil, fmt.Errorf("%s made %d blocks of these transactions, not %d", c.Address(), len(got.Blocks), blocks)
 		}
-		if first == nil {
-			first = got
-		}
+		first = cmp.Or(first, got)
 		offset := len(got.Blocks) - int(blocks) // an idle network may have made another one since
 		if got.Blocks[offset].Hash != first.Blocks[len(first.Blocks)-int(blocks)].Hash {
 			return nil, fmt.Errorf("%s has another block %d than %s", c.Address(), got.Blocks[offset].Height, s.clients[0].Address())
@@ -240,11 +235,6 @@ func look(ctx context.Context, c *client.Client, from, blocks uint64) (*Result, 
 	if err != nil {
 		return nil, err
 	}
-	out := &Result{Waiting: pool.Total, Pending: pool.Transactions, Blocks: []api.BlockSummary{}}
-	for _, b := range all {
-		if b.Height > from {
-			out.Blocks = append(out.Blocks, b)
-		}
-	}
-	return out, nil
+	all = slices.DeleteFunc(all, func(b api.BlockSummary) bool { return b.Height <= from })
+	return &Result{Waiting: pool.Total, Pending: pool.Transactions, Blocks: all}, nil
 }

@@ -1,6 +1,7 @@
 package simulate
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -19,24 +20,15 @@ import (
 )
 
 type campaign struct {
-	First       uint64         `json:"firstSeed"`
-	Seeds       uint64         `json:"seeds"` // that ran
-	Profile     string         `json:"profile"`
-	Heights     uint64         `json:"heights"`
-	Transfers   uint64         `json:"transfers"`
-	Crashes     int            `json:"crashes"`
-	Events      uint64         `json:"events"`
-	Evidence    int            `json:"evidence"`
-	Kinds       map[string]int `json:"kinds"`    // final transactions by kind
-	Unbonded    int            `json:"unbonded"` // how often stake that left was paid
-	Versions    map[uint64]int `json:"versions"` // runs by the version of the protocol they ended with
-	SimSeconds  float64        `json:"simSeconds"`
-	WallSeconds float64        `json:"wallSeconds"`
-	Fired       map[string]int `json:"fired"` // injections, by fault
-	RunsWith    map[string]int `json:"runs"`  // runs in which it was injected, by fault
-	Drawn       map[string]int `json:"drawn"` // runs that could inject it, by fault
-	Quiet       int            `json:"quiet"` // runs with faults of which none was injected
-	Failed      []failedSeed   `json:"failed"`
+	First   uint64 `json:"firstSeed"`
+	Seeds   uint64 `json:"seeds"` // that ran
+	Profile string `json:"profile"`
+	sim.Totals
+	Versions map[uint64]int `json:"versions"` // runs by the version of the protocol they ended with
+	RunsWith map[string]int `json:"runs"`     // runs in which it was injected, by fault
+	Drawn    map[string]int `json:"drawn"`    // runs that could inject it, by fault
+	Quiet    int            `json:"quiet"`    // runs with faults of which none was injected
+	Failed   []failedSeed   `json:"failed"`
 }
 
 type failedSeed struct {
@@ -52,12 +44,11 @@ const maxFailed = 20
 // runMany runs --seeds seeds on --jobs workers.
 func (s *simulation) runMany(cmd *cobra.Command) error {
 	began := time.Now()
-	c := &campaign{First: s.seed, Profile: s.profile, Fired: map[string]int{}, RunsWith: map[string]int{}, Drawn: map[string]int{}, Kinds: map[string]int{}, Versions: map[uint64]int{}, Failed: []failedSeed{}}
+	c := &campaign{First: s.seed, Profile: s.profile, RunsWith: map[string]int{}, Drawn: map[string]int{}, Versions: map[uint64]int{}, Failed: []failedSeed{}}
+	c.Fired, c.Kinds = map[string]int{}, map[string]int{}
 	err := s.runAll(cmd.Context(), c, cmd.ErrOrStderr())
 	c.WallSeconds = time.Since(began).Seconds()
-	if out := cli.Render(cmd.OutOrStdout(), s.output, c, showCampaign); out != nil {
-		return out
-	}
+	err = cmp.Or(cli.Render(cmd.OutOrStdout(), s.output, c, showCampaign), err)
 	switch {
 	case err != nil:
 		return err

@@ -73,16 +73,14 @@ func (s *scaling) run(cmd *cobra.Command) error {
 	}
 	debug.SetGCPercent(400)
 	line := cli.NewProgress(cmd.ErrOrStderr(), s.quiet)
-	defer line.Clear()
 	var all []sim.Scaled
 	var failed error
 	s.Link = uint64(s.link.Milliseconds())
 	s.Stopped = func() bool { return cmd.Context().Err() != nil }
 	for _, s.Validators = range s.validators {
 		line.Show(fmt.Sprintf("%s, %s a message", cli.Plural(s.Validators, "validator"), s.link))
-		m, err := sim.Measure(s.Scale)
-		if err != nil {
-			failed = err
+		var m sim.Scaled
+		if m, failed = sim.Measure(s.Scale); failed != nil {
 			break
 		}
 		all = append(all, m)
