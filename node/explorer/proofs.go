@@ -68,16 +68,12 @@ func (e *Explorer) checkProof(c echo.Context) error {
 
 // formFile reads a file that came with a form.
 func formFile(c echo.Context, name string) ([]byte, error) {
-	header, err := c.FormFile(name)
+	f, _, err := c.Request().FormFile(name)
 	if _, tooLarge := errors.AsType[*http.MaxBytesError](err); tooLarge {
 		return nil, httpapi.Fail(api.CodeBodyTooLarge, "the proof is too large for this page: check it with 'posnet verify'")
 	}
 	if err != nil {
 		return nil, httpapi.Fail(api.CodeBadParameter, "choose the proof that 'posnet notarise' wrote, FILE.proof.json")
-	}
-	f, err := header.Open()
-	if err != nil {
-		return nil, err
 	}
 	defer f.Close()
 	return io.ReadAll(f)

@@ -228,14 +228,6 @@ func (e *Event) Height() uint64 {
 	return e.Block.Block.Header.Height
 }
 
-// Order is its place among the events of its block.
-func (e *Event) Order() int {
-	if e.Tx != nil {
-		return e.Tx.Index
-	}
-	return chain.MaxBlockTxs
-}
-
 // The statuses of a transaction.
 const (
 	StatusPending  = "pending"

@@ -96,9 +96,10 @@ func (s *Server) writeError(err error, c echo.Context) {
 	if wait := retryAfter[e.body.Code]; wait != "" {
 		c.Response().Header().Set("Retry-After", wait)
 	}
-	shown, err := s.showError(c, e)
-	if !shown {
-		err = c.JSON(api.StatusOf(e.body.Code), api.Error{Error: e.body})
+	if status := api.StatusOf(e.body.Code); s.opts.Site != nil && wantsPage(c.Request()) {
+		err = s.opts.Site.ShowError(c, status, e.body.Message)
+	} else {
+		err = c.JSON(status, api.Error{Error: e.body})
 	}
 	if err != nil {
 		s.opts.Logger.LogAttrs(c.Request().Context(), slog.LevelDebug, "error answer not written", telemetry.Err(err))

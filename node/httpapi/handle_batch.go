@@ -113,13 +113,10 @@ func splitBatch(contentType string, body []byte) ([][]byte, error) {
 		read = splitSequence
 	}
 	raws, err := read(body)
-	switch {
-	case err != nil:
-		return nil, err
-	case len(raws) == 0:
+	if err == nil && len(raws) == 0 {
 		return nil, fail(api.CodeBadRequest, "the batch is empty")
 	}
-	return raws, nil
+	return raws, err
 }
 
 func tooMany() error {

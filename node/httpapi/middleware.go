@@ -139,10 +139,7 @@ var routesBeforeGenesis = map[string]bool{
 // requireChain refuses requests for a chain that does not exist yet. Once it exists it is not checked again.
 func (s *Server) requireChain(next echo.HandlerFunc) echo.HandlerFunc {
 	return func(c echo.Context) error {
-		if s.open.Load() || routesBeforeGenesis[c.Path()] {
-			return next(c)
-		}
-		if s.routes[route{c.Request().Method, c.Path()}] {
+		if !s.open.Load() && !routesBeforeGenesis[c.Path()] && s.routes[route{c.Request().Method, c.Path()}] {
 			if err := s.needChain(); err != nil {
 				return err
 			}

@@ -5,8 +5,6 @@ import (
 	"strings"
 
 	"github.com/labstack/echo/v4"
-
-	"github.com/posnet/posnet/node/httpapi/api"
 )
 
 // AssetsPath has the style and the scripts of a [Site], which are served without a chain too.
@@ -63,12 +61,4 @@ func (s *Server) addSite() {
 // wantsPage reports whether a browser requests a page, and not a program data.
 func wantsPage(r *http.Request) bool {
 	return strings.Contains(r.Header.Get(echo.HeaderAccept), echo.MIMETextHTML) && !strings.HasPrefix(r.URL.Path, BasePath+"/")
-}
-
-// showError answers with the site's page for an error, where there is a site and a browser asked.
-func (s *Server) showError(c echo.Context, e *apiError) (shown bool, err error) {
-	if s.opts.Site == nil || !wantsPage(c.Request()) {
-		return false, nil
-	}
-	return true, s.opts.Site.ShowError(c, api.StatusOf(e.body.Code), e.body.Message)
 }

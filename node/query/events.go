@@ -121,6 +121,7 @@ func (c *Chain) accountEvents(blocks *blockReader, q httpapi.EventQuery, page *h
 		places = places[:q.Limit]
 		page.Events = slices.DeleteFunc(page.Events, func(e httpapi.Event) bool { return e.Block.Block.Header.Height >= end.Height })
 	}
+	var txs []httpapi.Event
 	for _, at := range places {
 		b, err := blocks.at(at.Height)
 		if err != nil {
@@ -131,12 +132,11 @@ func (c *Chain) accountEvents(blocks *blockReader, q httpapi.EventQuery, page *h
 			return end, err
 		}
 		if slices.Contains(q.Accounts, tx.Tx.From) || slices.Contains(q.Accounts, tx.Tx.To) { // and not of another address with the same beginning
-			page.Events = append(page.Events, c.txEvent(b, at))
+			txs = append(txs, c.txEvent(b, at))
 		}
 	}
-	slices.SortStableFunc(page.Events, func(a, b httpapi.Event) int { // transactions come before their block
-		return cmp.Or(cmp.Compare(a.Height(), b.Height()), cmp.Compare(a.Order(), b.Order()))
-	})
+	page.Events = slices.Concat(txs, page.Events) // so that transactions come before their block
+	slices.SortStableFunc(page.Events, func(a, b httpapi.Event) int { return cmp.Compare(a.Height(), b.Height()) })
 	return end, nil
 }
 

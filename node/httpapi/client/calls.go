@@ -159,9 +159,8 @@ func (c *Client) Proof(ctx context.Context, id chain.Hash) (*notary.Proof, error
 // WaitFinal returns the transaction once it is final. It asks again until ctx
 // ends, so it outlasts the API's longest wait, and passing refusals.
 func (c *Client) WaitFinal(ctx context.Context, id chain.Hash) (*api.Transaction, error) {
-	q := url.Values{"wait": {"final"}, "timeout": {LongPoll.String()}}
 	for {
-		tx, err := get[api.Transaction](ctx, c, "/transactions/"+id.String(), q)
+		tx, err := get[api.Transaction](ctx, c, "/transactions/"+id.String(), waitFor(LongPoll))
 		switch Code(err) {
 		case api.CodeWaitTimeout:
 			continue
@@ -212,6 +211,14 @@ func pause(ctx context.Context, err error) error {
 	}
 }
 
+// waitFor is the query that has a node hold a request for so long at most.
+func waitFor(d time.Duration) url.Values {
+	if d <= 0 {
+		return nil
+	}
+	return url.Values{"wait": {"final"}, "timeout": {d.String()}}
+}
+
 func page(cursor string, limit int) url.Values {
 	q := url.Values{}
 	if cursor != "" {
@@ -246,12 +253,8 @@ func (c *Client) SubmitSequence(ctx context.Context, body []byte) (*api.BatchRes
 // RawBlock is the encoding of a final block. If there is none of this height yet, the node waits for it, as long as wait says and
 // a minute at most, before it answers [api.CodeBlockNotFound]; 0 is not to wait.
 func (c *Client) RawBlock(ctx context.Context, height uint64, wait time.Duration) ([]byte, error) {
-	var q url.Values
-	if wait > 0 {
-		q = url.Values{"wait": {"final"}, "timeout": {wait.String()}}
-	}
 	var raw []byte
-	err := c.call(ctx, http.MethodGet, "/blocks/"+strconv.FormatUint(height, 10)+"/raw", q, nil, &raw)
+	err := c.call(ctx, http.MethodGet, "/blocks/"+strconv.FormatUint(height, 10)+"/raw", waitFor(wait), nil, &raw)
 	return raw, err
 }
 
@@ -268,10 +271,7 @@ func (c *Client) Events(ctx context.Context, query url.Values, cursor string, wa
 	if cursor != "" {
 		q.Set("cursor", cursor)
 	}
-	if wait > 0 {
-		q.Set("wait", "final")
-		q.Set("timeout", min(wait, time.Minute).String())
-	}
+	maps.Copy(q, waitFor(min(wait, time.Minute)))
 	return get[api.EventPage](ctx, c, "/events", q)
 }
 
@@ -282,10 +282,7 @@ func (c *Client) Put(ctx context.Context, raw []byte, wait time.Duration) (*api.
 	if err != nil {
 		return nil, err
 	}
-	var q url.Values
-	if wait > 0 {
-		q = url.Values{"wait": {"final"}, "timeout": {min(wait, time.Minute).String()}}
-	}
+	q := waitFor(min(wait, time.Minute))
 	var out *api.Outcome
 	err = c.ask(ctx, held(q), true, func(ctx context.Context, node *Client) (answer any, err error) {
 		out, answer, err = node.put(ctx, raw, tx.Tx.ID(), q)
