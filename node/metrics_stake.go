@@ -4,6 +4,7 @@ import (
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/ledger"
 	"github.com/posnet/posnet/node/replica"
+	"github.com/posnet/posnet/node/staking"
 	"github.com/posnet/posnet/node/telemetry"
 )
 
@@ -77,15 +78,7 @@ func (c *chainNode) observeRules(p *chain.Params) {
 		m.UpgradeHeight.Set(float64(u.Height))
 	}
 	m.MinStake.Set(float64(p.Staking.MinStake))
-	m.Commission.Set(commission(p))
-}
-
-// commission is the share of a block's income that its forger keeps.
-func commission(p *chain.Params) float64 {
-	if p.Version() < 2 {
-		return 1
-	}
-	return float64(p.Staking.CommissionPermille) / 1000
+	m.Commission.Set(float64(staking.Commission(p)) / 1000)
 }
 
 // observeRewards counts the income of a block of this node's validator.
@@ -94,7 +87,7 @@ func (c *chainNode) observeRewards(out *ledger.Outcome) {
 	for _, tx := range out.Txs {
 		income += float64(tx.Tx.Fee)
 	}
-	keeps := income * commission(&out.Params)
+	keeps := income * (float64(staking.Commission(&out.Params)) / 1000)
 	m := c.metrics.Validator.Rewards
 	m.WithLabelValues("forger").Add(keeps)
 	m.WithLabelValues("stakers").Add(income - keeps)

@@ -154,7 +154,7 @@ func (c *Chain) Validators(_ context.Context, height uint64) (*api.Validators, e
 	}
 	c.addPresence(all)
 	return &api.Validators{
-		Height: height, SetHash: set.Hash(), TotalStake: api.Units(set.Total()), CommissionPermille: new(m.Commission()),
+		Height: height, SetHash: set.Hash(), TotalStake: api.Units(set.Total()), CommissionPermille: new(staking.Commission(&m.Params)),
 		Validators: all, Owners: staking.Owners(all),
 	}, nil
 }

@@ -24,11 +24,11 @@ type StateView struct {
 }
 
 // Commission is the part of a block's income that its forger keeps, in permille. In version 1 that is all.
-func (m *StateView) Commission() uint64 {
-	if m.Params.Version() < 2 {
+func Commission(p *chain.Params) uint64 {
+	if p.Version() < 2 {
 		return 1000
 	}
-	return m.Params.Staking.CommissionPermille
+	return p.Staking.CommissionPermille
 }
 
 func (m *StateView) load(key []byte, into any) error {

@@ -34,9 +34,6 @@ func (h *cleanHandler) Handle(ctx context.Context, r slog.Record) error {
 }
 
 func (h *cleanHandler) WithAttrs(attrs []slog.Attr) slog.Handler {
-	if len(attrs) == 0 {
-		return h
-	}
 	clean := make([]slog.Attr, len(attrs))
 	for i, a := range attrs {
 		clean[i] = h.clean(a)

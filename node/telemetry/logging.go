@@ -40,20 +40,15 @@ func ParseFormat(s string) (Format, error) {
 	}
 }
 
+var levels = map[string]slog.Level{"debug": slog.LevelDebug, "info": slog.LevelInfo, "warn": slog.LevelWarn, "warning": slog.LevelWarn, "error": slog.LevelError}
+
 // ParseLevel reads the value of a --log-level flag or of a ?level= query: debug, info, warn or error.
 func ParseLevel(s string) (slog.Level, error) {
-	switch strings.ToLower(s) {
-	case "debug":
-		return slog.LevelDebug, nil
-	case "info":
-		return slog.LevelInfo, nil
-	case "warn", "warning":
-		return slog.LevelWarn, nil
-	case "error":
-		return slog.LevelError, nil
-	default:
+	level, ok := levels[strings.ToLower(s)]
+	if !ok {
 		return 0, fmt.Errorf("log level %q: want debug, info, warn or error", s)
 	}
+	return level, nil
 }
 
 // LogOptions configures where log lines go and what identifies them. The zero value logs at info to stdout, as JSON unless stdout
