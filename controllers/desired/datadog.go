@@ -28,6 +28,8 @@ var datadogMetrics = []string{
 	"mempool_transactions",
 	"node_stopped",
 	"online_stake",
+	"owner_online_stake",
+	"owner_stake",
 	"peers",
 	"proposal_time_offset_seconds",
 	"proposals_missed",
@@ -98,6 +100,8 @@ func datadogAnnotations(in Input) map[string]string {
 			"namespace":            "posnet",
 			"raw_metric_prefix":    "posnet_",
 			"metrics":              datadogMetrics,
+			// Many hosts have a tag "owner" already.
+			"rename_labels": map[string]string{"owner": "posnet_owner"},
 			// As distributions, Datadog can compute percentiles over all nodes.
 			"histogram_buckets_as_distributions": true,
 			// The agent adds the pod name. A tag with the endpoint's address would start new series with each restart.

@@ -3,6 +3,7 @@ package datadog
 import (
 	"fmt"
 	"regexp"
+	"slices"
 	"strings"
 )
 
@@ -19,6 +20,7 @@ const (
 // What a query has a line for.
 var (
 	eachNetwork = []string{"kube_namespace", "posnet_network"}
+	eachOwner   = []string{"kube_namespace", "posnet_network", "posnet_owner"}
 	eachPod     = []string{"kube_namespace", "posnet_network", "pod_name"}
 )
 
@@ -29,6 +31,9 @@ var term = regexp.MustCompile(`\b(avg|max|min|sum|p\d\d):([a-z_]+)(\.count|\.rat
 // query writes one term as Datadog does.
 func query(t []string, scope string, by []string) string {
 	aggregation, metric, counted := t[1], t[2], t[3]
+	if slices.Equal(by, eachOwner) && !strings.HasPrefix(metric, "owner_") {
+		by = eachNetwork // Datadog applies the value of a network to each of its owners
+	}
 	q := aggregation + ":posnet." + metric
 	if counted != "" {
 		q += ".count"

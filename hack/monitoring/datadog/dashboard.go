@@ -50,7 +50,15 @@ func validators() widget {
 	pod := func(name, expression string, formats ...object) series {
 		return series{name: name, expression: expression, by: eachPod, formats: formats}
 	}
+	owner := func(name, expression string, formats ...object) series {
+		return series{name: name, expression: expression, by: eachOwner, formats: formats}
+	}
 	return group("Validators",
+		table(12, 3, "Owners, by the names that nodes claim; empty if none claims one",
+			owner("stake, POS", "max:owner_stake / 1000000"),
+			owner("share of stake, %", "100 * max:owner_stake / max:total_stake", yellow(">=", 100-quorum)),
+			owner("of its stake online, %", "100 * max:owner_online_stake / max:owner_stake", red("<=", 0), yellow("<", 100), green(">=", 100)),
+		),
 		table(12, 5, "Nodes; counts are of the time shown",
 			pod("may sign", "max:validator_signing", yellow("<", 1), green(">=", 1)),
 			pod("in the set", "max:validator_active"),
