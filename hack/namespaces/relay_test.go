@@ -64,4 +64,12 @@ func TestValidatorsThatCannotBeDialledVoteThroughARelay(t *testing.T) {
 	relay.Start()
 	relay.Votes()
 	w.sameChain(all...)
+
+	// The other relay vanishes without ending its connections.
+	for _, m := range hidden {
+		connected(m, relay, "again", direct)
+	}
+	spare.Shell("ip link set internet down")
+	t.Logf("the relay has vanished: a transfer is final after %s", hidden[0].Transfer(1).Round(time.Millisecond))
+	connected(hidden[0], hidden[1], "through the first relay", through(relay))
 }
