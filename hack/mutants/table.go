@@ -136,7 +136,7 @@ var table = slices.Concat(
 			"The checksum of a record is not checked: half a record is read as a whole one."},
 		Bug{"damage-taken-for-a-torn-tail", "node/wal", `a && b.durable > c`, no,
 			"A damaged record that was durable is dropped as if a crash had torn it: the validator forgets what it signed."},
-		Bug{"commit-not-synced", "node/store", `a.Commit(pebble.Sync)`, `a.Commit(pebble.NoSync)`,
+		Bug{"commit-not-synced", "node/store Store.Commit", `a.finish(b, c, pebble.Sync)`, `a.finish(b, c, pebble.NoSync)`,
 			"A block is acknowledged as final before it is durable: after a power cut this node never heard of it."},
 		Bug{"any-height-commits", "node/store", `a.Height != b.Height+1`, `a.Height <= b.Height`,
 			"A block is committed on any tip: the chain has holes."},
