@@ -1,6 +1,7 @@
 package replica
 
 import (
+	"errors"
 	"fmt"
 	"maps"
 	"math/rand/v2"
@@ -8,6 +9,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/cockroachdb/pebble/v2"
 	"github.com/cockroachdb/pebble/v2/vfs"
 
 	"github.com/posnet/posnet/node/chain"
@@ -53,7 +55,6 @@ type payers struct {
 	nonces []uint64
 	forges []chain.Address
 	txs    int
-	logged int // bytes of all batches
 }
 
 func newPayers(b *testing.B, accounts int) *payers {
@@ -72,7 +73,7 @@ func newPayers(b *testing.B, accounts int) *payers {
 		g.Bonds = append(g.Bonds, chain.GenesisBond{Staker: own[0].Public(), Validator: own[0].Public(), Amount: 1_000_000})
 	}
 	g.Sort()
-	options := store.Options{Genesis: g.Hash(), OnCommit: func(c store.CommitStats) { w.logged += c.Bytes }}
+	options := store.Options{Genesis: g.Hash()}
 	db, err := store.Open(w.disk, "db", options.WithCaches(64<<20))
 	w.must(err)
 	w.r = &Replica{cfg: Config{Genesis: g, Store: db}, genesis: g.Hash()}
@@ -132,7 +133,7 @@ func (w *payers) block(n int) {
 	if r.tip.cert != nil {
 		h.Certificate = r.tip.cert.Hash()
 	}
-	out, err := ledger.Apply(stateReader{r.cfg.Store}, r.cfg.Store.TreeReader(), ledger.Input{
+	out, err := ledger.Apply(r.cfg.Store.StateReader(), r.cfg.Store.TreeReader(), ledger.Input{
 		Genesis: r.genesis, Height: h.Height, Time: h.Time, Forger: h.Forger, Seed: stake.NextSeed(r.tip.seed, h.VRFProof), Txs: raws, Sets: &r.sets,
 		Decoded: func(signed []byte) (*chain.SignedTx, chain.Hash, bool) {
 			tx := opened[string(signed)]
@@ -155,14 +156,20 @@ func (w *payers) block(n int) {
 func (w *payers) usage() map[string]float64 {
 	w.prune(0)
 	w.must(w.r.cfg.Store.Settle(w.b.Context()))
-	kinds, err := w.r.cfg.Store.Usage()
+	copied := vfs.NewMem()
+	_, err := vfs.Clone(w.disk, copied, "db", "db")
 	w.must(err)
-	all := map[string]float64{"(all that was ever logged)": float64(w.logged)}
-	records := 0.0
-	for _, k := range kinds {
-		all[k.Kind] = float64(k.Bytes)
-		records += float64(k.Bytes)
+	db, err := pebble.Open("db", &pebble.Options{FS: copied, ReadOnly: true})
+	w.must(err)
+	it, err := db.NewIter(nil)
+	w.must(err)
+	all, records := map[string]float64{}, 0.0
+	for it.First(); it.Valid(); it.Next() {
+		size := float64(len(it.Key()) + len(it.Value()))
+		all[fmt.Sprintf("records of space %#02x in store/layout.go", it.Key()[0])] += size
+		records += size
 	}
+	w.must(errors.Join(it.Close(), db.Close()))
 	tables := w.files(".sst", ".blob")
 	all["files of the database, without its log"], all["filters, indexes and heads of records, less what compression saves"] = tables, tables-records
 	return all

@@ -72,8 +72,7 @@ func BenchmarkCommit(b *testing.B) {
 				}
 			}()
 			rnd := rand.New(rand.NewPCG(1, 2))
-			height, bytes := uint64(0), 0
-			s.opts.OnCommit = func(c CommitStats) { bytes += c.Bytes }
+			height, before := uint64(0), s.db.Metrics().WAL.BytesIn
 			for b.Loop() {
 				b.StopTimer()
 				height++
@@ -88,7 +87,7 @@ func BenchmarkCommit(b *testing.B) {
 			}
 			n := float64(b.N) * float64(txs)
 			b.ReportMetric(float64(b.Elapsed().Microseconds())/n, "us/tx")
-			b.ReportMetric(float64(bytes)/n, "B-logged/tx")
+			b.ReportMetric(float64(s.db.Metrics().WAL.BytesIn-before)/n, "B-logged/tx")
 			b.ReportMetric(float64(s.db.Metrics().DiskSpaceUsage())/n, "B-disk/tx")
 		})
 	}

@@ -112,7 +112,6 @@ func (s *Store) Commit(c Commit) error {
 	}
 	tip = Tip{Height: c.Height, Hash: c.BlockHash}
 	b.set(tipKey, encodeTip(tip))
-	bytes := b.Len()
 	if err := s.finish(b, fmt.Sprintf("commit block %d", c.Height), pebble.Sync); err != nil {
 		return err
 	}
@@ -126,9 +125,6 @@ func (s *Store) Commit(c Commit) error {
 	// The block is already durable, so an error of the tree must not fail Commit. OnFatal and the next call report a failed disk.
 	if err := s.spill(); err != nil {
 		s.log.Debug("nodes of the state tree wait in memory", "error", err)
-	}
-	if s.opts.OnCommit != nil {
-		s.opts.OnCommit(CommitStats{Bytes: bytes})
 	}
 	return nil
 }

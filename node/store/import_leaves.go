@@ -2,6 +2,7 @@ package store
 
 import (
 	"bytes"
+	"cmp"
 	"errors"
 	"fmt"
 	"io"
@@ -76,10 +77,7 @@ func (p *leafParts) each(fn func([]leaf) error) error {
 	}()
 	var err error
 	for r := range sorted {
-		if err == nil {
-			err = r.err
-		}
-		if err == nil {
+		if err = cmp.Or(err, r.err); err == nil {
 			err = fn(r.part)
 		}
 		failed.Store(err != nil)

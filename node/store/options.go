@@ -50,19 +50,11 @@ type Options struct {
 	// OnFatal, when set, is called once, from any goroutine, with the first error that is ErrFatal. It must not call the store. A failure
 	// in one of Pebble's own goroutines may end the process right after.
 	OnFatal func(error)
-
-	// OnCommit, when set, is called with the cost of each commit.
-	OnCommit func(CommitStats)
 }
 
 // MinFree is the free space of the disk below which Commit refuses with ErrNoSpace, and below half of which Open does. Pebble needs room to
 // flush and compact what is already acknowledged.
 const MinFree = 64 << 20
-
-// CommitStats is the cost of one commit.
-type CommitStats struct {
-	Bytes int // size of the batch
-}
 
 // WithCaches bounds the caches by so many bytes together, in the shares that the defaults have of 64 MiB: half for state values,
 // three eighths for the state tree, an eighth for blocks of files. Up to 256 MiB of the tree may also wait to be written: more would

@@ -5,7 +5,6 @@ package store
 import (
 	"bytes"
 	"errors"
-	"slices"
 	"testing"
 
 	"github.com/cockroachdb/pebble/v2"
@@ -138,20 +137,12 @@ func TestABlockIsFoundByItsWholeHash(t *testing.T) {
 	}
 }
 
-func TestUsageTellsEveryKind(t *testing.T) {
+func TestSettlingLosesNothing(t *testing.T) {
 	t.Parallel()
 	s := mustRun(t, vfs.NewMem(), Options{TreeBufferHeights: 1}, 20)
 	defer mustClose(t, s)
 	if err := s.Settle(t.Context()); err != nil {
 		t.Fatal(err)
-	}
-	all, err := s.Usage()
-	if err != nil {
-		t.Fatal(err)
-	}
-	i := slices.IndexFunc(all, func(u Usage) bool { return u.Kind == "blocks" })
-	if i < 0 || all[i].Records != 20 || all[i].Bytes < 20*400 {
-		t.Errorf("usage %+v", all)
 	}
 	if err := check(s); err != nil {
 		t.Error(err)

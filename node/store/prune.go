@@ -204,3 +204,12 @@ func (s *Store) FreeDropped(ctx context.Context) error {
 	}
 	return wrap("free the space of dropped blocks", err)
 }
+
+// Settle compacts everything to the lowest level of the database, where a store that has grown much further would have it. It is for
+// measurements only.
+func (s *Store) Settle(ctx context.Context) error {
+	_, err := read(s, func(*View) (struct{}, error) {
+		return struct{}{}, s.db.Compact(ctx, []byte{metaSpace}, []byte{0xff}, false)
+	})
+	return wrap("settle the store", err)
+}

@@ -208,13 +208,7 @@ func (s *Store) Close() error {
 	s.pruning.Lock()
 	defer s.pruning.Unlock()
 	s.closing.Store(true)
-	s.reads.Lock()
-	last := s.current
-	s.current = nil
-	s.reads.Unlock()
-	if last != nil {
-		s.release(last)
-	}
+	s.setCurrent(nil)
 	s.open.Wait()
 	if err := s.fatal.Load(); err != nil {
 		if errors.Is(*err, ErrCorrupt) { // else Pebble would try to compact the damaged files again and again

@@ -328,16 +328,6 @@ func count(t *testing.T, s *Store, space byte) int {
 	return n
 }
 
-func TestCommitTellsWhatItTook(t *testing.T) {
-	t.Parallel()
-	var costs []CommitStats
-	s := mustRun(t, vfs.NewMem(), Options{OnCommit: func(c CommitStats) { costs = append(costs, c) }}, 2)
-	defer mustClose(t, s)
-	if len(costs) != 2 || costs[1].Bytes < len(block(2)) {
-		t.Errorf("2 commits took %+v", costs)
-	}
-}
-
 func TestErrorsSayWhatToDo(t *testing.T) {
 	t.Parallel()
 	for _, err := range []error{ErrCorrupt, ErrFatal, ErrFormat, ErrLocked} {

@@ -168,9 +168,7 @@ func (t *treeBuffer) add(height tree.Version, c tree.Change) {
 	if t.closed != nil {
 		first = t.closed.last + 1
 	}
-	for _, n := range c.New {
-		g.bytes += n.Size()
-	}
+	g.bytes += int64(sizeOf(c.New))
 	for _, n := range c.Stale {
 		if n.Key().Version >= first { // of this generation
 			g.bytes -= n.Size()
@@ -205,11 +203,7 @@ type nodeRetention struct {
 }
 
 func (m *nodeRetention) add(height tree.Version, c tree.Change) {
-	var bytes int64
-	for _, n := range c.New {
-		bytes += n.Size()
-	}
-	m.count(height, bytes)
+	m.count(height, int64(sizeOf(c.New)))
 	for _, n := range c.Stale {
 		m.count(n.Key().Version, -n.Size())
 	}

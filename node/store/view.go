@@ -35,6 +35,11 @@ func (s *Store) publish(tip *Tip) {
 	if tip != nil {
 		next.root = s.buffer.root(tip.Height)
 	}
+	s.setCurrent(next)
+}
+
+// setCurrent replaces the view that readers get; nil: they get ErrClosed.
+func (s *Store) setCurrent(next *sharedView) {
 	s.reads.Lock()
 	last := s.current
 	s.current = next
