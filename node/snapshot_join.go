@@ -87,20 +87,8 @@ func (p *process) joinBySnapshot(ctx context.Context, g *chain.Genesis) error {
 	if trust == nil {
 		return nil
 	}
-	height, err := p.stateHeight(dir, g.Hash())
-	if err != nil {
+	if needed, err := p.prepareJoin(ctx, dir, g.Hash(), trust); err != nil || !needed {
 		return err
-	}
-	if !p.needsSnapshot(height, trust) {
-		if height > 0 {
-			p.log.Info("not joining by snapshot: the node has a state already", "height", height)
-		}
-		return nil
-	}
-	if height > 0 {
-		if err := p.dropAllBlocks(ctx, dir, g.Hash()); err != nil {
-			return err
-		}
 	}
 	j := &snapshotJoin{process: p, genesis: g, dir: dir}
 	return j.run(ctx, *trust)
@@ -115,34 +103,34 @@ func (p *process) needsSnapshot(height uint64, trust *snapshot.Trust) bool {
 	return p.replaceState && trust.Height > height
 }
 
-// stateHeight is the height of the state in a database; 0 if there is none, or only that of the genesis.
-func (p *process) stateHeight(dir string, genesis chain.Hash) (uint64, error) {
+// prepareJoin reports whether the node downloads a state, and then makes room for it in the database that it has.
+func (p *process) prepareJoin(ctx context.Context, dir string, genesis chain.Hash, trust *snapshot.Trust) (needed bool, err error) {
 	if _, err := os.Stat(dir); errors.Is(err, os.ErrNotExist) {
-		return 0, nil
+		return p.needsSnapshot(0, trust), nil
 	}
 	db, err := store.Open(vfs.Default, dir, store.Options{Genesis: genesis, Logger: p.log})
 	if err != nil {
-		return 0, fmt.Errorf("open the database in %s: %w", p.cfg.DataDir, err)
+		return false, fmt.Errorf("open the database in %s: %w", p.cfg.DataDir, err)
 	}
-	height := uint64(0)
-	if db.Initialized() {
-		var tip store.Tip
-		tip, err = db.Tip()
-		height = tip.Height
+	defer func() { err = errors.Join(err, db.Close()) }()
+	tip, err := db.Tip()
+	switch {
+	case err != nil && !errors.Is(err, store.ErrNoGenesis):
+		return false, err
+	case tip.Height == 0:
+		return p.needsSnapshot(0, trust), nil
+	case p.needsSnapshot(tip.Height, trust):
+		return true, p.dropAllBlocks(ctx, db, tip.Height)
 	}
-	return height, errors.Join(err, db.Close())
+	p.log.Info("not joining by snapshot: the node has a state already", "height", tip.Height)
+	return false, nil
 }
 
 // dropAllBlocks removes the blocks of a node that replaces its state: its database is deleted in any case, and until then the new one needs
 // room, too.
-func (p *process) dropAllBlocks(ctx context.Context, dir string, genesis chain.Hash) error {
-	db, err := store.Open(vfs.Default, dir, store.Options{Genesis: genesis, Logger: p.log})
-	if err != nil {
-		return fmt.Errorf("open the database in %s: %w", p.cfg.DataDir, err)
-	}
-	tip, err := db.Tip()
-	for err == nil && db.Base() < tip.Height && ctx.Err() == nil {
-		_, err = db.DropBlocks(tip.Height, replica.History())
+func (p *process) dropAllBlocks(ctx context.Context, db *store.Store, tip uint64) (err error) {
+	for err == nil && db.Base() < tip && ctx.Err() == nil {
+		_, err = db.DropBlocks(tip, replica.History())
 	}
 	if err == nil {
 		err = ignoreCancel(db.FreeDropped(ctx))
@@ -153,7 +141,7 @@ func (p *process) dropAllBlocks(ctx context.Context, dir string, genesis chain.H
 			p.log.Warn("the new state will lack records that proofs from the genesis need", "error", lost)
 		}
 	}
-	return errors.Join(err, db.Close())
+	return err
 }
 
 var errNotYet = errors.New("this node has no state yet")

@@ -8,7 +8,6 @@ import (
 
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/consensus"
-	"github.com/posnet/posnet/node/keys"
 	"github.com/posnet/posnet/node/ledger"
 	"github.com/posnet/posnet/node/stake"
 )
@@ -56,7 +55,11 @@ func (r *Replica) build(b *consensus.Build, time uint64) (*chain.Block, *ledger.
 	if r.tip.cert != nil {
 		h.Certificate = r.tip.cert.Hash()
 	}
-	seed, err := r.forgeSeed(&h)
+	if h.Round == 0 {
+		proof := r.cfg.Signer.VRFProve(stake.VRFInput(r.genesis, r.tip.seed, h.Height))
+		h.VRFProof = proof[:]
+	}
+	seed, err := seedAfter(r.tip.seed, &h)
 	if err != nil {
 		r.fail(err)
 		return nil, nil
@@ -67,14 +70,12 @@ func (r *Replica) build(b *consensus.Build, time uint64) (*chain.Block, *ledger.
 			return nil, nil
 		}
 		out, err := r.applyInput(r.input(&h, seed, raws, evidence, r.tip.cert))
-		var badTx *ledger.TxError
-		var badEvidence *ledger.EvidenceError
-		switch {
-		case errors.As(err, &badEvidence):
+		if badEvidence, ok := errors.AsType[*ledger.EvidenceError](err); ok {
 			r.log.Warn("evidence dropped", "error", badEvidence)
 			r.evidence = slices.DeleteFunc(r.evidence, func(e *chain.Evidence) bool { return bytes.Equal(chain.Encode(e), evidence[badEvidence.Index]) })
 			continue
-		case errors.As(err, &badTx):
+		}
+		if errors.As(err, new(*ledger.TxError)) {
 			if err = r.dropRefused(&h, seed, raws, evidence); err == nil {
 				continue
 			}
@@ -136,20 +137,6 @@ func (r *Replica) dropRefused(h *chain.Header, seed chain.Hash, txs, evidence []
 	return err
 }
 
-// forgeSeed proves the VRF output where the round asks for one.
-func (r *Replica) forgeSeed(h *chain.Header) (chain.Hash, error) {
-	if h.Round != 0 {
-		return stake.NextSeed(r.tip.seed, nil), nil
-	}
-	proof := r.cfg.Signer.VRFProve(stake.VRFInput(r.genesis, r.tip.seed, h.Height))
-	h.VRFProof = bytes.Clone(proof[:])
-	beta, err := keys.VRFHash(proof)
-	if err != nil {
-		return chain.Hash{}, err
-	}
-	return stake.NextSeed(r.tip.seed, beta[:]), nil
-}
-
 // input is a block for the ledger. Its certificate is that in the block: others may hold other signatures of the same parent.
 func (r *Replica) input(h *chain.Header, seed chain.Hash, txs, evidence [][]byte, cert *chain.Certificate) ledger.Input {
 	return ledger.Input{
@@ -162,8 +149,10 @@ func (r *Replica) input(h *chain.Header, seed chain.Hash, txs, evidence [][]byte
 func (r *Replica) applyInput(in ledger.Input) (*ledger.Outcome, error) {
 	start := r.cfg.Observer.start()
 	var readErr error
-	out, err := ledger.Apply(watch(stateReader{r.cfg.Store}.Get, &readErr), watch(r.cfg.Store.TreeReader().Get, &readErr), in)
-	r.cfg.Observer.executed(start)
+	out, err := ledger.Apply(watch(r.cfg.Store.StateReader().Get, &readErr), watch(r.cfg.Store.TreeReader().Get, &readErr), in)
+	if o := &r.cfg.Observer; o.Executed != nil && o.Clock != nil {
+		o.Executed(o.Clock().Sub(start))
+	}
 	if readErr != nil { // a fault of this node's disk, and not of the block
 		r.fail(fmt.Errorf("read the state to execute a block: %w", readErr))
 		return nil, r.err

@@ -25,11 +25,7 @@ func changeKey(height uint64) []byte {
 
 // keepChange returns the record that a block leaves when it is removed, if it needs one.
 func keepChange(s *store.Store, height uint64, raw []byte) (kv store.KV, err error) {
-	var h chain.Header
-	encoded, err := chain.CutHeader(raw)
-	if err == nil {
-		err = chain.Decode(encoded, &h, largeBlock)
-	}
+	h, encoded, err := headerOf(raw)
 	if err != nil || h.Set == h.NextSet {
 		return kv, err
 	}

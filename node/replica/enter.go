@@ -18,7 +18,7 @@ func (r *Replica) Enter(account keys.PrivateKey) []byte {
 		return nil
 	}
 	var v ledger.Validator
-	if _, err := ledger.Load(stateReader{r.cfg.Store}, ledger.ValidatorKey(account.Public()), &v); err != nil || v.Keys.Consensus != r.cfg.Key {
+	if _, err := ledger.Load(r.cfg.Store.StateReader(), ledger.ValidatorKey(account.Public()), &v); err != nil || v.Keys.Consensus != r.cfg.Key {
 		return nil // its keys were lost: it could not sign
 	}
 	return r.own(account, chain.Tx{Kind: chain.TxEnter})
@@ -28,7 +28,7 @@ func (r *Replica) Enter(account keys.PrivateKey) []byte {
 // has sent one that still waits.
 func (r *Replica) Register(account keys.PrivateKey, keys *chain.Registration) []byte {
 	fee := r.tip.params.MinFee
-	if balance, _, err := (stateReader{r.cfg.Store}).Account(account.Public()); err != nil || balance < fee {
+	if a, err := ledger.ReadAccount(r.cfg.Store.StateReader(), account.Public()); err != nil || a.Balance < fee {
 		return nil
 	}
 	return r.own(account, chain.Tx{Kind: chain.TxRegister, Fee: fee, Payload: chain.Encode(keys)})

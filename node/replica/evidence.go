@@ -30,7 +30,7 @@ func (r *Replica) usableEvidence(room int) [][]byte {
 }
 
 func (r *Replica) checkEvidence(e *chain.Evidence) error {
-	return ledger.CheckEvidence(stateReader{r.cfg.Store}, r.genesis, &r.sets, e)
+	return ledger.CheckEvidence(r.cfg.Store.StateReader(), r.genesis, &r.sets, e)
 }
 
 // report keeps evidence if it is new, and sends it to all peers.

@@ -88,7 +88,7 @@ func DrawInputOf(s *store.Store, height uint64) (p DrawInput, err error) {
 // read finds the last record up to a height, and derives the seed from there.
 func (p *DrawInput) read(s *store.Store, height uint64) error {
 	for from := height; from > 0 && from+pastEvery > height; from-- {
-		b, err := stateReader{s}.Get(pastKey(from))
+		b, err := s.StateReader().Get(pastKey(from))
 		if err != nil {
 			return err
 		}
@@ -110,25 +110,33 @@ func (p *DrawInput) advance(s *store.Store, height uint64) error {
 	if err != nil {
 		return err
 	}
-	if raw, err = chain.CutHeader(raw); err != nil {
-		return err
+	h, _, err := headerOf(raw)
+	if err == nil {
+		p.Seed, err = seedAfter(p.Seed, &h)
 	}
-	var h chain.Header
-	if err := chain.Decode(raw, &h, largeBlock); err != nil {
-		return err
-	}
+	return err
+}
+
+// seedAfter is the seed that a header leaves, whose VRF proof is verified or this node's own.
+func seedAfter(seed chain.Hash, h *chain.Header) (chain.Hash, error) {
 	if h.Round != 0 {
-		p.Seed = stake.NextSeed(p.Seed, nil)
-		return nil
+		return stake.NextSeed(seed, nil), nil
 	}
 	beta, err := keys.VRFHash([chain.VRFProofBytes]byte(h.VRFProof))
-	p.Seed = stake.NextSeed(p.Seed, beta[:])
-	return err
+	return stake.NextSeed(seed, beta[:]), err
+}
+
+// headerOf returns the header of an encoded block and its encoding, without decoding the body.
+func headerOf(block []byte) (h chain.Header, encoded []byte, err error) {
+	if encoded, err = chain.CutHeader(block); err == nil {
+		err = chain.Decode(encoded, &h, largeBlock)
+	}
+	return h, encoded, err
 }
 
 // SetBytes is the encoding of the set.
 func (p *DrawInput) SetBytes(s *store.Store) ([]byte, error) {
-	b, err := stateReader{s}.Get(pastSetKey(p.Set))
+	b, err := s.StateReader().Get(pastSetKey(p.Set))
 	if err == nil && b == nil {
 		err = errors.Join(store.ErrCorrupt, errors.New("its validator set is missing"))
 	}
@@ -145,10 +153,6 @@ func History() store.History {
 }
 
 func traces(raw []byte) (hash chain.Hash, ids []chain.Hash, err error) {
-	header, err := chain.CutHeader(raw)
-	if err != nil {
-		return hash, nil, err
-	}
 	b, err := chain.DecodeBlock(raw, chain.MaxBlockBytes)
 	if err != nil {
 		return hash, nil, err
@@ -157,7 +161,7 @@ func traces(raw []byte) (hash chain.Hash, ids []chain.Hash, err error) {
 	for i, tx := range b.Txs {
 		ids[i] = chain.Sum(chain.BodyOf(tx))
 	}
-	return chain.Sum(header), ids, nil
+	return b.Header.Hash(), ids, nil
 }
 
 // decisionKey is where a node keeps the text of what is voted on, if it has executed the block itself: the state has only hashes.

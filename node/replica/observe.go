@@ -48,18 +48,6 @@ func (o *Observer) synced(file string, start time.Time) {
 	}
 }
 
-func (o *Observer) executed(start time.Time) {
-	if o.Executed != nil && o.Clock != nil {
-		o.Executed(o.Clock().Sub(start))
-	}
-}
-
-func (o *Observer) stepped(height, round uint64, step consensus.StepName) {
-	if o.Stepped != nil {
-		o.Stepped(height, round, step)
-	}
-}
-
 func (r *Replica) observeDecision(b *chain.Block, size int, hash chain.Hash, cert *chain.Certificate, out *ledger.Outcome) {
 	r.log.Info("block final", "height", b.Header.Height, "round", cert.Round, "block", hash.Short(),
 		"txs", len(b.Txs), "forger", b.Header.Forger.String())

@@ -168,5 +168,7 @@ func (r *Replica) noteStep() {
 		r.log.Info("round entered", slog.Uint64("height", r.core.Height()), slog.Uint64("round", round))
 	}
 	r.round, r.step = round, step
-	r.cfg.Observer.stepped(r.core.Height(), round, step)
+	if r.cfg.Observer.Stepped != nil {
+		r.cfg.Observer.Stepped(r.core.Height(), round, step)
+	}
 }

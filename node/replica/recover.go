@@ -20,7 +20,8 @@ func (r *Replica) recover(records []wal.Record) (*consensus.Recovery, error) {
 	rules := r.rules()
 	for _, raw := range records {
 		var c consensus.Record
-		if err := chain.Decode(raw.Data, &c, wal.MaxRecord); err != nil {
+		err := chain.Decode(raw.Data, &c, wal.MaxRecord)
+		if err != nil {
 			return nil, fmt.Errorf("read the consensus log: %w", err)
 		}
 		if c.Height != height {
@@ -31,13 +32,12 @@ func (r *Replica) recover(records []wal.Record) (*consensus.Recovery, error) {
 		case c.Proposal != nil:
 			r.recoverProposal(&rules, rec, c.Proposal)
 		case c.Lock != nil:
-			if err := recoverLock(&rules, rec, c.Lock); err != nil {
-				return nil, err
-			}
+			err = recoverLock(&rules, rec, c.Lock)
 		case c.Vote != nil:
-			if err := r.recoverVote(&rules, rec, c.Vote); err != nil {
-				return nil, err
-			}
+			err = r.recoverVote(&rules, rec, c.Vote)
+		}
+		if err != nil {
+			return nil, err
 		}
 	}
 	if s := r.cfg.Signer.State(); s.Height == height {

@@ -9,21 +9,12 @@ import (
 	"github.com/posnet/posnet/node/store"
 )
 
-// stateReader reads the decided state for the ledger.
-type stateReader struct{ *store.Store }
+// poolState is the decided state as the pool reads it.
+type poolState struct{ ledger.Reader }
 
-// Get returns the value of key, or nil.
-func (s stateReader) Get(key []byte) ([]byte, error) {
-	b, err := s.State(key)
-	if errors.Is(err, store.ErrNotFound) {
-		return nil, nil
-	}
-	return b, err
-}
-
-// Account returns the balance and the last applied nonce of an address, for the pool.
-func (s stateReader) Account(a chain.Address) (balance, nonce uint64, err error) {
-	acc, err := ledger.ReadAccount(s, a)
+// Account returns the balance and the last applied nonce of an address.
+func (s poolState) Account(a chain.Address) (balance, nonce uint64, err error) {
+	acc, err := ledger.ReadAccount(s.Reader, a)
 	return acc.Balance, acc.Nonce, err
 }
 
@@ -35,7 +26,7 @@ func (r *Replica) check(t *chain.Tx) error {
 	}
 	r.tries.Lock()
 	defer r.tries.Unlock()
-	return r.tries.Try(stateReader{r.cfg.Store}, r.genesis, t)
+	return r.tries.Try(r.cfg.Store.StateReader(), r.genesis, t)
 }
 
 // watched is a reader that records the first read error, to distinguish a fault of
@@ -77,7 +68,7 @@ func (r *Replica) loadTip() error {
 	if err != nil {
 		return fmt.Errorf("read the tip: %w", err)
 	}
-	state := stateReader{s}
+	state := s.StateReader()
 	var sys ledger.System
 	var sets []ledger.SetEntry
 	for _, v := range []struct {
@@ -111,12 +102,11 @@ func (r *Replica) loadTip() error {
 	return chain.Decode(raw, r.tip.cert, chain.MaxBlockBytes)
 }
 
-func (r *Replica) readTip() (*chain.Block, error) {
+func (r *Replica) readTip() (b *chain.Block, err error) {
 	raw, err := r.cfg.Store.Block(r.tip.height)
-	if err != nil {
-		return nil, fmt.Errorf("read the tip: %w", err)
+	if err == nil {
+		b, err = chain.DecodeBlock(raw, chain.MaxBlockBytes)
 	}
-	b, err := chain.DecodeBlock(raw, chain.MaxBlockBytes)
 	if err != nil {
 		return nil, fmt.Errorf("read the tip: %w", err)
 	}
