@@ -22,15 +22,8 @@ func (a Address) IsZero() bool { return a == Address{} }
 
 // String is the bech32m form (BIP 350), `pos1…`.
 func (a Address) String() string {
-	five, err := bech32.ConvertBits(a[:], 8, 5, true)
-	if err != nil {
-		panic(err) // 8 to 5 with padding takes any bytes
-	}
-	s, err := bech32.EncodeM(AddressPrefix, five)
-	if err != nil {
-		panic(err) // five has only 5-bit values
-	}
-	return s
+	five := must(bech32.ConvertBits(a[:], 8, 5, true)) // 8 to 5 with padding takes any bytes
+	return must(bech32.EncodeM(AddressPrefix, five))   // five has only 5-bit values
 }
 
 // ParseAddress reads the bech32m form, pasted with or without white space. Its
@@ -60,14 +53,10 @@ func ParseAddress(s string) (Address, error) {
 // explainBech32 describes the mistake, and never gives the checksum that would be right:
 // with it the text would be an address to which no one has the key.
 func explainBech32(err error) string {
-	var (
-		checksum bech32.ErrInvalidChecksum
-		letter   bech32.ErrNonCharsetChar
-	)
-	switch {
-	case errors.As(err, &checksum):
+	if errors.As(err, new(bech32.ErrInvalidChecksum)) {
 		return "a character of it is wrong or missing; copy it again from where it comes from"
-	case errors.As(err, &letter):
+	}
+	if letter, ok := errors.AsType[bech32.ErrNonCharsetChar](err); ok {
 		return fmt.Sprintf("no address has the character %q", rune(letter))
 	}
 	return "it must be " + AddressPrefix + "1 and 58 letters and digits"

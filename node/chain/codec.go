@@ -35,7 +35,7 @@ var (
 
 func must[T any](v T, err error) T {
 	if err != nil {
-		panic(err) // options above are constants; this cannot depend on input
+		panic(err) // no input can cause it
 	}
 	return v
 }

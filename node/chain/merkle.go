@@ -1,6 +1,9 @@
 package chain
 
-import "fmt"
+import (
+	"fmt"
+	"math/bits"
+)
 
 // MerkleRoot is the Merkle Tree Hash of RFC 9162, section 2.1.1, over the
 // items in order; of no items it is SHA-256 of nothing.
@@ -59,11 +62,5 @@ func VerifyMerkle(root Hash, item []byte, i, n uint64, proof []Hash) error {
 	return nil
 }
 
-// split is the largest power of two below n.
-func split(n int) int {
-	k := 1
-	for k*2 < n {
-		k *= 2
-	}
-	return k
-}
+// split is the largest power of two below n, which is at least 2.
+func split(n int) int { return 1 << (bits.Len(uint(n-1)) - 1) }

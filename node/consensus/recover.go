@@ -1,5 +1,7 @@
 package consensus
 
+import "slices"
+
 // restore continues an interrupted height. It signs nothing: own votes were signed
 // before the process ended, and are counted again.
 func (c *Core) restore(r *Recovery) {
@@ -21,10 +23,7 @@ func (c *Core) restore(r *Recovery) {
 			rs.proposal, rs.proposer = &p, c.rules.Set.Winner(c.rules.Seed, c.rules.Height, p.signed.Round)
 		}
 	}
-	for _, v := range r.Proof {
-		c.onVote(v)
-	}
-	for _, v := range r.OwnVotes {
+	for _, v := range slices.Concat(r.Proof, r.OwnVotes) {
 		c.onVote(v)
 	}
 	if c.lockedRound >= 0 && c.blocks[c.lockedHash] != nil {

@@ -62,7 +62,7 @@ func FromGenesis(g *chain.Genesis) (*Outcome, error) {
 		state.put(UnbondingKey(), Unbonding{MarkTime: g.Time})
 	}
 	out := &Outcome{Changes: state.changes(), System: sys, Params: g.Params, Next: set}
-	out.State, out.Tree, err = tree.Apply(emptyTree{}, tree.NoVersion, 0, updates(out.Changes))
+	out.State, out.Tree, err = tree.Apply(nil, tree.NoVersion, 0, updates(out.Changes)) // the empty tree has nothing to read
 	if err != nil {
 		return nil, fmt.Errorf("genesis: %w", err)
 	}
@@ -72,7 +72,3 @@ func FromGenesis(g *chain.Genesis) (*Outcome, error) {
 type empty struct{}
 
 func (empty) Get([]byte) ([]byte, error) { return nil, nil }
-
-type emptyTree struct{}
-
-func (emptyTree) Get(tree.NodeKey) (*tree.Node, error) { return nil, tree.ErrMissing }

@@ -98,8 +98,8 @@ func (o *overlay) merge(of *overlay) {
 func (o *overlay) changes() []KV {
 	out := make([]KV, 0, len(o.changed)+len(o.account))
 	keys, values := make([]byte, 0, len(o.account)*(1+len(chain.Address{}))), make([]byte, 0, len(o.account)*maxAccountBytes)
-	for _, i := range o.sorted() {
-		a, k, v := &o.account[i], len(keys), len(values)
+	for _, r := range o.sorted() {
+		a, k, v := &o.account[r.place], len(keys), len(values)
 		keys = append(append(keys, accountPrefix), a.address[:]...)
 		values = a.encode(values)
 		out = append(out, KV{Key: keys[k:len(keys):len(keys)], Value: values[v:len(values):len(values)]})
@@ -110,12 +110,14 @@ func (o *overlay) changes() []KV {
 	return out
 }
 
-// sorted returns the indexes of the accounts in the order of their addresses.
-func (o *overlay) sorted() []int {
-	type ref struct {
-		prefix uint64 // of the address: nearly always enough
-		place  int
-	}
+// ref points to an account of an overlay.
+type ref struct {
+	prefix uint64 // of the address: nearly always enough to compare
+	place  int
+}
+
+// sorted lists the accounts in the order of their addresses.
+func (o *overlay) sorted() []ref {
 	refs := make([]ref, len(o.account))
 	for i := range o.account {
 		refs[i] = ref{binary.BigEndian.Uint64(o.account[i].address[:]), i}
@@ -126,11 +128,7 @@ func (o *overlay) sorted() []int {
 		}
 		return slices.Compare(o.account[x.place].address[:], o.account[y.place].address[:])
 	})
-	places := make([]int, len(refs))
-	for i := range refs {
-		places[i] = refs[i].place
-	}
-	return places
+	return refs
 }
 
 // updates is the batch for the authenticated tree.

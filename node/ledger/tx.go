@@ -1,6 +1,8 @@
 package ledger
 
 import (
+	"slices"
+
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/keys"
 )
@@ -27,14 +29,8 @@ func openTxs(in Input) ([]openTx, error) {
 		checked = append(checked, i)
 	}
 	if ok, each := batch.Verify(); !ok {
-		for n, good := range each {
-			if !good {
-				return nil, &TxError{
-					Index: checked[n],
-					Err:   chain.Refuse(chain.RefusedSignature, "the signature is not of %s", txs[checked[n]].signed.Tx.From),
-				}
-			}
-		}
+		i := checked[slices.Index(each, false)]
+		return nil, &TxError{Index: i, Err: chain.Refuse(chain.RefusedSignature, "the signature is not of %s", txs[i].signed.Tx.From)}
 	}
 	return txs, nil
 }

@@ -1,6 +1,7 @@
 package mempool
 
 import (
+	"slices"
 	"sync"
 
 	"github.com/posnet/posnet/node/chain"
@@ -105,16 +106,13 @@ func possession(genesis chain.Hash, account chain.Address, payload []byte) ([]ke
 
 // judge returns why a transaction is refused, from the validity of the signatures that gather added for it.
 func judge(valid []bool) error {
-	for i, ok := range valid {
-		switch {
-		case ok:
-		case i == 0:
-			return chain.Refuse(chain.RefusedSignature,
-				"the signature is not one by the sender's key for this network: sign the transaction again with its genesis hash")
-		default:
-			return chain.Refuse(chain.RefusedBadProof,
-				"the registration does not prove that its %s key is held by who registers it", proven[i-1])
-		}
+	switch i := slices.Index(valid, false); {
+	case i == 0:
+		return chain.Refuse(chain.RefusedSignature,
+			"the signature is not one by the sender's key for this network: sign the transaction again with its genesis hash")
+	case i > 0:
+		return chain.Refuse(chain.RefusedBadProof,
+			"the registration does not prove that its %s key is held by who registers it", proven[i-1])
 	}
 	return nil
 }

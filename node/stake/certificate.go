@@ -2,6 +2,7 @@ package stake
 
 import (
 	"fmt"
+	"slices"
 
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/keys"
@@ -35,12 +36,8 @@ func (s *Set) VerifyCertificate(genesis chain.Hash, height uint64, block chain.H
 		batch.Add(s.validators[i].Keys.Consensus, msg, c.Signatures[n])
 	}
 	if ok, each := batch.Verify(); !ok {
-		for n, good := range each {
-			if !good {
-				return fmt.Errorf("certificate of height %d: the signature of %s is wrong", height, s.validators[idx[n]].Address)
-			}
-		}
-		return fmt.Errorf("certificate of height %d: a signature is wrong", height)
+		wrong := s.validators[idx[slices.Index(each, false)]]
+		return fmt.Errorf("certificate of height %d: the signature of %s is wrong", height, wrong.Address)
 	}
 	return nil
 }

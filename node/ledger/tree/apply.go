@@ -65,7 +65,8 @@ func ApplyParts(r Reader, base, version Version, updates []Update, run func(n in
 		return Hash{}, Change{}, fmt.Errorf("apply version %d: %w", version, err)
 	}
 	top := root.reduce()
-	return top.hash, a.change(root.node(RootKey(version), a.keep)), nil
+	a.add(0, root.node(RootKey(version), a.keep))
+	return top.hash, Change{New: slices.Concat(a.made[:]...), Stale: a.stale}, nil // in the order of their keys: by depth, then by path
 }
 
 // spread applies the whole batch to the root, in parts if there is a run for them.
@@ -281,19 +282,6 @@ func (a *applier) add(depth int, n *Node) {
 		a.made[depth] = make([]*Node, 0, min(most, 4096))
 	}
 	a.made[depth] = append(a.made[depth], n)
-}
-
-// change collects the nodes in the order of their keys: by depth, then by path.
-func (a *applier) change(root *Node) Change {
-	total := 1
-	for _, level := range a.made {
-		total += len(level)
-	}
-	made := append(make([]*Node, 0, total), root)
-	for _, level := range a.made {
-		made = append(made, level...)
-	}
-	return Change{New: made, Stale: a.stale}
 }
 
 // load reads the node named by key.

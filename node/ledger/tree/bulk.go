@@ -23,17 +23,17 @@ type Builder struct {
 // NewBuilder makes a Builder whose nodes are to be stored as version. emit is given every node, those of one depth in the
 // order of their paths and the root last. An error of it ends the building.
 func NewBuilder(version Version, emit func(*Node) error) *Builder {
-	return &Builder{version: version, emit: emit, nodes: []*node{new(node)}}
+	b := &Builder{version: version, emit: emit, nodes: []*node{new(node)}}
+	if version == NoVersion {
+		b.err = fmt.Errorf("build a tree without a version: %w", ErrVersion)
+	}
+	return b
 }
 
 // Add adds the next leaf. It fails with [ErrVersion] for [NoVersion], with an error of emit, or when key is not above the one
 // before.
 func (b *Builder) Add(key, valueHash Hash) error {
-	switch {
-	case b.err != nil:
-		return b.err
-	case b.version == NoVersion:
-		b.err = fmt.Errorf("build a tree without a version: %w", ErrVersion)
+	if b.err != nil {
 		return b.err
 	}
 	if b.any {
@@ -52,9 +52,6 @@ func (b *Builder) Add(key, valueHash Hash) error {
 
 // Finish ends the tree and returns its root. The Builder is of no use afterwards.
 func (b *Builder) Finish() (Hash, error) {
-	if b.err == nil && b.version == NoVersion {
-		b.err = fmt.Errorf("build a tree without a version: %w", ErrVersion)
-	}
 	if b.err == nil && b.any {
 		b.err = b.place(0)
 	}

@@ -14,17 +14,12 @@ const (
 	innerPrefix = 0x01
 )
 
-func hashLeaf(key, valueHash *Hash) Hash {
-	var buf [65]byte
-	buf[0] = leafPrefix
-	copy(buf[1:33], key[:])
-	copy(buf[33:], valueHash[:])
-	return sha256.Sum256(buf[:])
-}
+func hashLeaf(key, valueHash *Hash) Hash { return hashPair(leafPrefix, key, valueHash) }
+func hashInner(left, right *Hash) Hash   { return hashPair(innerPrefix, left, right) }
 
-func hashInner(left, right *Hash) Hash {
+func hashPair(prefix byte, left, right *Hash) Hash {
 	var buf [65]byte
-	buf[0] = innerPrefix
+	buf[0] = prefix
 	copy(buf[1:33], left[:])
 	copy(buf[33:], right[:])
 	return sha256.Sum256(buf[:])
