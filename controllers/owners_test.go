@@ -74,6 +74,25 @@ func TestAnOwnerHasLeftTheSetWhenItsStakeIsSynced(t *testing.T) {
 	w.wantRest(r)
 }
 
+func TestAnOwnerHasNotLeftWhileStakeOfOthersKeepsItsValidatorInTheSet(t *testing.T) {
+	t.Parallel()
+	w, r, _ := joined(t)
+	pod := w.disks[desired.ClaimName(testName, 1)].account.Public()
+	w.sendFrom(w.others[0].disk, chain.Tx{Kind: chain.TxStake, To: pod, Amount: 500 * onePOS})
+	w.forge(1)
+	w.edit(func(n *v1alpha1.PoSNetwork) { n.Spec.Validators.Stake = "0" })
+	w.rounds(r, 20)
+	w.wantCondition(v1alpha1.ConditionStakeSynced, metav1.ConditionFalse, v1alpha1.ReasonStakeDiffers,
+		"validator 1 stays in the set with 500 POS of other accounts; deleting this network takes that stake offline: first ask")
+	w.wantCondition(v1alpha1.ConditionProgressing, metav1.ConditionFalse, v1alpha1.ReasonStable, "")
+	w.wantHealthy()
+	w.wantRest(r)
+
+	w.sendFrom(w.others[0].disk, chain.Tx{Kind: chain.TxAdjust, To: pod, Payload: chain.TargetPayload(0)})
+	w.rounds(r, 20)
+	w.wantCondition(v1alpha1.ConditionStakeSynced, metav1.ConditionTrue, v1alpha1.ReasonSynced, "")
+}
+
 func TestTheOnlyOwnerCannotLeave(t *testing.T) {
 	t.Parallel()
 	w := newFakeCluster(t, `{owner: acme}`)

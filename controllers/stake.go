@@ -231,6 +231,24 @@ func (d *decision) stakeDiffers(o *observation) string {
 	return policy.FirstOf(differ, 5, ", ") + "; " + next
 }
 
+// keptInSet describes the validators of an owner that leaves which stake of other accounts keeps in the set; empty: there are none.
+func (plan *stakePlan) keptInSet(o *observation) string {
+	if !o.shared() || plan.later > 0 || slices.ContainsFunc(plan.bonds, func(b policy.Bond) bool { return b.Wanted > 0 }) {
+		return ""
+	}
+	var kept []string
+	for _, b := range plan.bonds {
+		if b.Member {
+			kept = append(kept, fmt.Sprintf("%s stays in the set with %s POS of other accounts", b.Name, pos(b.Others)))
+		}
+	}
+	if len(kept) == 0 {
+		return ""
+	}
+	return policy.FirstOf(kept, 5, ", ") + "; deleting this network takes that stake offline: first ask those accounts to unstake, " +
+		"or have each such validator barred with posnet tx decide --bar"
+}
+
 // stakeDiffersV1 is stakeDiffers for chains where stake cannot be unbonded.
 func stakeDiffersV1(o *observation, replicas int32) string {
 	var differ []string

@@ -223,6 +223,7 @@ func (d *decision) facts(o *observation, found problems) policy.Facts {
 	case d.stake.account != nil:
 		f.StakeDiffers = d.stakeDiffers(o)
 		f.StakeChanges = f.StakeDiffers != "" && o.treasuryKey != nil && d.stakeWaits == ""
+		f.StakeDiffers = cmp.Or(f.StakeDiffers, d.stake.keptInSet(o)) // which the operator cannot change
 	case o.chainProtocol() >= 2:
 		f.StakeUnknown = true
 	default:
