@@ -12,7 +12,7 @@ import (
 	"github.com/posnet/posnet/controllers/policy"
 )
 
-// decision is what one reconcile has decided about a network: the steps return its parts, and [Reconciler.Reconcile] keeps them.
+// decision is what one reconcile has decided about a network: the step decide begins it, and later steps complete it.
 type decision struct {
 	desired.Input // without what [decision.input] adds
 
@@ -33,9 +33,10 @@ type decision struct {
 	stakeWaits       string // why some stake cannot change now
 }
 
-// decide applies package policy to what was observed. With an error it returns what it has decided before.
-func (r *Reconciler) decide(ctx context.Context, o *observation, found *problems) (*decision, error) {
-	d := &decision{genesis: o.decideGenesis(), templates: o.templates, stake: stakePlan{account: o.account}}
+// decide applies package policy to what was observed. With an error it keeps what it has decided before.
+func (p *pass) decide(ctx context.Context) error {
+	r, o, d, found := p.r, p.o, p.d, p.found
+	d.genesis, d.stake = o.decideGenesis(), stakePlan{account: o.account}
 	*found = append(*found, o.invitationProblems...)
 	for _, m := range desired.SpecProblems(o.net, d.genesis.Exists()) {
 		d.specInvalid = true
@@ -52,7 +53,7 @@ func (r *Reconciler) decide(ctx context.Context, o *observation, found *problems
 	}
 	stake, err := o.stakeOf(max(wanted, current))
 	if err != nil {
-		return d, err
+		return err
 	}
 	d.scale = policy.ScaleDecision{Replicas: wanted}
 	if d.genesis.Exists() {
@@ -61,12 +62,10 @@ func (r *Reconciler) decide(ctx context.Context, o *observation, found *problems
 		})
 	}
 	if d.stake, err = o.decideStake(d.scale.Replicas, found); err != nil {
-		return d, err
+		return err
 	}
-	if d.genesis.Exists() {
-		if d.Upgrade, d.upgradeWaits, err = r.decideUpgrade(ctx, o, found); err != nil {
-			return d, err
-		}
+	if err := p.decideUpgrade(ctx); err != nil {
+		return err
 	}
 	haltAllowed := o.net.Annotations[policy.HaltAllowedAnnotation] == "true"
 	d.MaxUnavailable = policy.MaxUnavailable(o.budget(stake, d.scale.Replicas), haltAllowed)
@@ -75,15 +74,13 @@ func (r *Reconciler) decide(ctx context.Context, o *observation, found *problems
 		r.decideRollout(o, d, stake, haltAllowed)
 	}
 	d.Image, d.defaultImage = o.decideImage(r.Config.Image)
-	return d, nil
+	return nil
 }
 
 func (o *observation) decideGenesis() policy.GenesisDecision {
 	facts := policy.GenesisFacts{InStatus: o.net.Status.GenesisHash, Stored: o.genesis.hash()}
-	for _, v := range o.pods {
-		if v.node != nil && v.node.GenesisHash != "" {
-			facts.Reported = append(facts.Reported, v.node.GenesisHash)
-		}
+	for _, v := range o.withGenesis() {
+		facts.Reported = append(facts.Reported, v.node.GenesisHash)
 	}
 	return policy.Genesis(facts)
 }

@@ -48,10 +48,8 @@ func diagnoseRollout(d *decision, found *problems) {
 
 func diagnoseNodes(o *observation, d *decision, found *problems) {
 	for _, v := range o.pods {
-		if v.node == nil {
-			continue
-		}
 		switch {
+		case v.node == nil:
 		case v.node.State == policy.StateStopped:
 			found.add(v1alpha1.ReasonNodeStopped, "validator %d stopped: %s", v.ordinal, v.node.Message)
 		case v.node.Reason == reasonDataDamaged:
@@ -70,12 +68,9 @@ func diagnoseNodes(o *observation, d *decision, found *problems) {
 }
 
 func diagnoseDisks(o *observation, d *decision, found *problems) {
-	var soon []int32
-	for _, v := range o.pods {
-		if slices.Contains(d.volumes.NearlyFull, v.ordinal) && v.node.Reason != reasonDiskFull {
-			soon = append(soon, v.ordinal)
-		}
-	}
+	soon := o.ordinals(func(v *podView) bool {
+		return slices.Contains(d.volumes.NearlyFull, v.ordinal) && v.node.Reason != reasonDiskFull
+	})
 	if len(soon) > 0 {
 		found.add(v1alpha1.ReasonDiskNearlyFull, "the disks of %s will be full within a day: %s", policy.Names(soon), d.diskAdvice(o))
 	}
@@ -95,24 +90,16 @@ func diagnoseLost(o *observation, replaced bool, found *problems) {
 	if o.genesis == nil {
 		return
 	}
-	answers := 0
-	var lost []int32
-	for _, v := range o.pods {
-		if v.node != nil && !v.node.Address.IsZero() {
-			answers++
-		}
-		if o.lostKeys(v) {
-			lost = append(lost, v.ordinal)
-		}
-	}
+	answers := len(filter(o.pods, func(v *podView) bool { return v.node != nil && !v.node.Address.IsZero() }))
+	lost := o.ordinals(o.lostKeys)
 	const remedy = "if you have copies of the volumes, see docs/backup.md#copies-of-volumes; a new chain begins as in docs/troubleshooting.md#chainlost"
-	all, shared := len(lost) == len(o.pods), o.shared()
+	allLost, shared := len(lost) == len(o.pods), o.shared()
 	switch {
 	case len(lost) == 0:
-	case all && !shared && answers >= max(len(o.genesis.Validators), int(*o.set.Spec.Replicas)):
+	case allLost && !shared && answers >= max(len(o.genesis.Validators), int(*o.set.Spec.Replicas)):
 		found.add(v1alpha1.ReasonChainLost, "no pod has the keys of a validator of genesis %s in ConfigMap %s: the volumes of %s are newer, and no block can be forged; "+
 			"if other owners run this chain, %s; %s", o.genesis.Hash(), desired.GenesisName(o.net.Name), policy.Names(lost), joinAdvice, remedy)
-	case all && shared && o.net.Spec.Join == nil && (o.chain == nil || o.chain.status.Height == 0):
+	case allLost && shared && o.net.Spec.Join == nil && (o.chain == nil || o.chain.status.Height == 0):
 		found.add(v1alpha1.ReasonValidatorLost, "%s lost the volumes with their keys, and know no peer: if other owners continue the chain, %s; "+
 			"otherwise see docs/troubleshooting.md#chainlost", policy.Names(lost), joinAdvice)
 	case answers == len(o.pods) && answers >= int(*o.set.Spec.Replicas) && !o.keysForQuorum():
@@ -207,11 +194,9 @@ func (r *Reconciler) diagnosePods(ctx context.Context, o *observation, d *decisi
 	reported := func(v *podView) bool {
 		failed := d.templates.Failed
 		switch {
-		case !o.net.Spec.Paused && (d.templateChanging || o.outdated(v, &d.templates)): // it is replaced next
-			return true
-		case d.rollout.Waits != "" && slices.Contains(d.rollout.Failed, v.ordinal), failed != nil && v.revision == failed.Revision:
-			return true
-		case o.shared() && v.node != nil && v.node.Reason == reasonAwaitingValidators && o.chain != nil: // NoQuorum: other owners are away
+		case !o.net.Spec.Paused && (d.templateChanging || o.outdated(v, &d.templates)), // it is replaced next
+			d.rollout.Waits != "" && slices.Contains(d.rollout.Failed, v.ordinal), failed != nil && v.revision == failed.Revision,
+			o.shared() && v.node != nil && v.node.Reason == reasonAwaitingValidators && o.chain != nil: // NoQuorum: other owners are away
 			return true
 		}
 		return slices.ContainsFunc(*found, func(one policy.Problem) bool {
@@ -245,8 +230,7 @@ func (r *Reconciler) lastWarning(ctx context.Context, namespace string, uid type
 	if err := r.Reader.List(ctx, &list, client.InNamespace(namespace), client.MatchingFields{"involvedObject.uid": string(uid)}); err != nil {
 		return "", newest, fmt.Errorf("list events: %w", err)
 	}
-	for i := range list.Items {
-		e := &list.Items[i]
+	for _, e := range list.Items {
 		series := cmp.Or(e.Series, &corev1.EventSeries{})
 		at := slices.MaxFunc([]time.Time{e.LastTimestamp.Time, e.EventTime.Time, series.LastObservedTime.Time}, time.Time.Compare)
 		if e.Type == corev1.EventTypeWarning && !strings.HasPrefix(e.Message, "Error: ") && (reason == "" || e.Reason == reason) && at.After(newest) && r.Now().Sub(at) < warningMaxAge {

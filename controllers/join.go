@@ -58,53 +58,50 @@ func (o *observation) stillJoins(v *podView) bool {
 
 // joinGenesis is ensureGenesis for a network that joins, which never holds a ceremony. Its treasury is created first, and only before the join:
 // later, a new key would hide that the one with the stake is lost.
-func (p *pass) joinGenesis(ctx context.Context) (made *storedGenesis, waits string, err error) {
+func (p *pass) joinGenesis(ctx context.Context) (err error) {
 	r, o, d := p.r, p.o, p.d.genesis
 	var treasury chain.Address
 	if o.net.Status.GenesisHash == "" && o.genesis.lastInvitation() == nil {
 		if treasury, err = r.ensureAccount(ctx, o.net, desired.TreasuryName(o.net.Name)); err != nil {
-			return nil, "", err
+			return err
 		}
 	}
 	switch {
 	case o.invitation == nil && !d.Exists():
-		waits, err = p.publishIdentities(ctx, treasury)
-		return nil, waits, err
+		return p.publishIdentities(ctx, treasury)
 	case o.invitation == nil || o.genesis != nil || d.Reason == v1alpha1.ReasonGenesisConflict:
-		return r.ensureGenesis(ctx, o, d, p.secret, p.found)
+		return p.ensureGenesis(ctx)
 	case !d.Exists():
 		if ok, err := r.confirmNoGenesis(ctx, o.net); !ok {
-			return nil, "", err
+			return err
 		}
 	}
-	if made, err = r.storeGenesis(ctx, o.net, o.invitation.Genesis, true); err == nil {
-		r.Events.Eventf(o.net, made.configMap, corev1.EventTypeNormal, "InvitationAccepted", "Join",
-			"Took the genesis of chain %s from the invitation with fingerprint %s", made.ChainID, o.invitation.Fingerprint())
+	if err = p.storeGenesis(ctx, o.invitation.Genesis, true); err == nil {
+		r.Events.Eventf(o.net, p.o.genesis.configMap, corev1.EventTypeNormal, "InvitationAccepted", "Join",
+			"Took the genesis of chain %s from the invitation with fingerprint %s", p.o.genesis.ChainID, o.invitation.Fingerprint())
 	}
-	return made, "", err
+	return err
 }
 
-// publishIdentities writes the file with which this network takes part in a genesis, once it is complete; or it returns what that waits for.
-func (p *pass) publishIdentities(ctx context.Context, treasury chain.Address) (waits string, err error) {
-	if waits = p.o.ceremonyBlockers(); waits != "" {
-		return waits, nil
-	}
-	attested, waits, err := p.r.collectIdentities(ctx, p.o, p.secret, p.found)
-	if err != nil || waits != "" {
-		return waits, err
+// publishIdentities writes the file with which this network takes part in a genesis, once it is complete; or it records what that waits for.
+func (p *pass) publishIdentities(ctx context.Context, treasury chain.Address) error {
+	attested := p.collectIdentities(ctx)
+	if attested == nil {
+		return ctx.Err()
 	}
 	list := make([]invitation.Identity, len(attested))
 	for i, id := range attested {
 		list[i] = invitation.Identity{Identity: id, Announce: p.o.announced(int32(i)), Treasury: treasury}
 		if int32(i) < p.d.reachable(p.o) && list[i].Announce == "" {
-			return fmt.Sprintf("Service %s has no address yet", desired.PeeringName(p.o.net.Name, int32(i))), nil
+			p.d.ceremonyWaits = fmt.Sprintf("Service %s has no address yet", desired.PeeringName(p.o.net.Name, int32(i)))
+			return nil
 		}
 	}
 	file, err := invitation.MarshalIdentities(list...)
 	if err != nil {
-		return "", err
+		return err
 	}
-	return "", p.r.apply(ctx, p.o.net, desired.IdentityConfigMap(p.o.net, invitation.IdentityKey, file), p.found)
+	return p.r.apply(ctx, p.o.net, desired.IdentityConfigMap(p.o.net, invitation.IdentityKey, file), p.found)
 }
 
 // invitationWaits is what a network that joins waits for while it has no genesis.

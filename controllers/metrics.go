@@ -1,6 +1,7 @@
 package controllers
 
 import (
+	"cmp"
 	"github.com/prometheus/client_golang/prometheus"
 	"github.com/prometheus/client_golang/prometheus/promauto"
 	apimeta "k8s.io/apimachinery/pkg/api/meta"
@@ -57,13 +58,18 @@ func init() {
 	}
 }
 
+// answered reports whether a request to a node has succeeded, and counts those that have not.
+func answered(err error) bool {
+	if err != nil {
+		nodeErrors.Inc()
+	}
+	return err == nil
+}
+
 // writes counts a write to the Kubernetes API, and returns the client for it.
 func (r *Reconciler) writes(verb string, o client.Object) client.Client {
-	kind := "unknown"
-	if gvk, err := r.Client.GroupVersionKindFor(o); err == nil {
-		kind = gvk.Kind
-	}
-	apiWrites.WithLabelValues(verb, kind).Inc()
+	gvk, _ := r.Client.GroupVersionKindFor(o) // the write reports an unknown kind
+	apiWrites.WithLabelValues(verb, cmp.Or(gvk.Kind, "unknown")).Inc()
 	return r.Client
 }
 

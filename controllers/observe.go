@@ -27,7 +27,7 @@ import (
 	"github.com/posnet/posnet/node/keys"
 )
 
-// observation is what one reconcile has found about a network. Only [Reconciler.observe] writes it; other steps return a changed copy.
+// observation is what one reconcile has found about a network. Only [pass.observe] writes it; other steps replace it by a changed copy.
 type observation struct {
 	net       *v1alpha1.PoSNetwork
 	set       *appsv1.StatefulSet             // nil: none yet
@@ -76,8 +76,30 @@ type chainView struct {
 
 // allRunning reports whether every wanted pod runs, so that only the nodes are waited for.
 func (o *observation) allRunning(wanted int32) bool {
-	return len(o.pods) > 0 && len(o.pods) >= int(wanted) &&
-		!slices.ContainsFunc(o.pods, func(v *podView) bool { return !v.running() })
+	return len(o.pods) >= int(wanted) && all(o.pods, (*podView).running)
+}
+
+// withGenesis are the pods whose nodes report a genesis.
+func (o *observation) withGenesis() []*podView {
+	return filter(o.pods, func(v *podView) bool { return v.node != nil && v.node.GenesisHash != "" })
+}
+
+// ordinals are those of the pods that match.
+func (o *observation) ordinals(matches func(*podView) bool) (list []int32) {
+	for _, v := range filter(o.pods, matches) {
+		list = append(list, v.ordinal)
+	}
+	return list
+}
+
+// filter is a new list of the elements that match.
+func filter[T any](list []T, matches func(T) bool) []T {
+	return slices.DeleteFunc(slices.Clone(list), func(one T) bool { return !matches(one) })
+}
+
+// all reports whether there are elements, and each matches.
+func all[T any](list []T, matches func(T) bool) bool {
+	return len(list) > 0 && len(filter(list, matches)) == len(list)
 }
 
 // find is the first element that matches; the zero value if none does.
@@ -136,22 +158,19 @@ func (o *observation) recorded(ordinal int32) v1alpha1.ValidatorStatus {
 }
 
 // observe reads everything that decisions need: from caches, except the genesis and the invitation.
-// With an error it returns what it has read before.
-func (r *Reconciler) observe(ctx context.Context, n *v1alpha1.PoSNetwork) (*observation, error) {
-	o := &observation{net: n}
+// With an error it keeps what it has read before.
+func (p *pass) observe(ctx context.Context) error {
+	defer func() { p.d.templates = p.o.templates }()
+	r := p.r
 	for _, step := range []func(context.Context, *observation) error{
 		r.observeSet, r.observePulls, r.observeRefusal, r.observeClaims, r.observePeering, r.observeGenesis,
+		r.queryNodes, r.observeInvitation, r.queryChain, r.queryTreasury,
 	} {
-		if err := step(ctx, o); err != nil {
-			return o, err
+		if err := step(ctx, p.o); err != nil {
+			return err
 		}
 	}
-	r.queryNodes(ctx, o)
-	if err := r.observeInvitation(ctx, o); err != nil {
-		return o, err
-	}
-	r.queryChain(ctx, o)
-	return o, r.queryTreasury(ctx, o)
+	return nil
 }
 
 // read reads an object of the network; found is false if there is none.
@@ -178,15 +197,12 @@ func (r *Reconciler) observeSet(ctx context.Context, o *observation) error {
 	if err := r.Client.List(ctx, &pods, client.InNamespace(n.Namespace), client.MatchingLabels(desired.SelectorLabels(n.Name))); err != nil {
 		return fmt.Errorf("list pods: %w", err)
 	}
-	for i := range pods.Items {
-		pod := &pods.Items[i]
+	for _, pod := range pods.Items {
 		// Labels can be copied; the controller reference is set by UID.
-		ordinal, ok := desired.Ordinal(n.Name, pod.Name)
-		if !ok || !metav1.IsControlledBy(pod, set) {
-			continue
+		if ordinal, ok := desired.Ordinal(n.Name, pod.Name); ok && metav1.IsControlledBy(&pod, set) {
+			revision := pod.Labels[appsv1.ControllerRevisionHashLabelKey]
+			o.pods = append(o.pods, &podView{ordinal: ordinal, pod: &pod, revision: revision, previous: m.recordPod(ordinal, pod.UID, revision, now)})
 		}
-		revision := pod.Labels[appsv1.ControllerRevisionHashLabelKey]
-		o.pods = append(o.pods, &podView{ordinal: ordinal, pod: pod, revision: revision, previous: m.recordPod(ordinal, pod.UID, revision, now)})
 	}
 	slices.SortFunc(o.pods, func(a, b *podView) int { return int(a.ordinal - b.ordinal) })
 	return nil
@@ -242,15 +258,15 @@ func refuseForeign(n *v1alpha1.PoSNetwork, o client.Object) error {
 
 // foreign is the problem of an object that belongs to something else. That of an earlier network of the same name may take minutes to be
 // deleted: a cloud removes its load balancer first.
-func foreign(o client.Object) *blockedError {
+func foreign(o client.Object) error {
 	if o.GetDeletionTimestamp() != nil {
-		return &blockedError{policy.Problem{
-			Reason: v1alpha1.ReasonWaitingForDeletion, Message: fmt.Sprintf("%s of an earlier owner is still being deleted", objectName(o)), Passes: true,
-		}}
+		return &blockedError{earlierOwner(o)}
 	}
-	return &blockedError{policy.Problem{
-		Reason: v1alpha1.ReasonConflict, Message: fmt.Sprintf("%s exists and does not belong to this network: rename or delete one of them", objectName(o)),
-	}}
+	return blocked(v1alpha1.ReasonConflict, "%s exists and does not belong to this network: rename or delete one of them", objectName(o))
+}
+
+func earlierOwner(o client.Object) policy.Problem {
+	return policy.Problem{Reason: v1alpha1.ReasonWaitingForDeletion, Message: objectName(o) + " of an earlier owner is still being deleted", Passes: true}
 }
 
 // objectName is the kind and the name of an object, such as "Service web-api".
@@ -301,11 +317,9 @@ func (r *Reconciler) observeGenesis(ctx context.Context, o *observation) error {
 }
 
 // queryNodes asks every running pod for its identity and state. Pods without an answer keep a nil node.
-func (r *Reconciler) queryNodes(ctx context.Context, o *observation) {
-	answers := parallel.Map(o.pods, func(v *podView) *chainclient.Node {
-		if !v.running() {
-			return nil
-		}
+func (r *Reconciler) queryNodes(ctx context.Context, o *observation) error {
+	running := filter(o.pods, (*podView).running)
+	answers := parallel.Map(running, func(v *podView) *chainclient.Node {
 		node, err := r.Nodes.Node(ctx, v.pod.Status.PodIP)
 		if err != nil || node.Ordinal != uint64(v.ordinal) { // another pod may have got the address
 			nodeErrors.Inc()
@@ -313,33 +327,29 @@ func (r *Reconciler) queryNodes(ctx context.Context, o *observation) {
 		}
 		return &node
 	})
-	for i, v := range o.pods {
+	for i, v := range running {
 		v.node = answers[i]
 	}
+	return nil
 }
 
 // queryChain asks the most advanced node about the chain, and up to two others if it does not answer.
-func (r *Reconciler) queryChain(ctx context.Context, o *observation) {
-	var best []*podView
-	for _, v := range o.pods {
-		if v.node != nil && v.node.GenesisHash != "" && v.node.State != policy.StateStopped && !o.stillJoins(v) {
-			best = append(best, v)
-		}
-	}
+func (r *Reconciler) queryChain(ctx context.Context, o *observation) error {
+	best := filter(o.withGenesis(), func(v *podView) bool { return v.node.State != policy.StateStopped && !o.stillJoins(v) })
 	slices.SortStableFunc(best, func(a, b *podView) int { return cmp.Compare(b.node.Height, a.node.Height) })
 	for _, v := range best[:min(3, len(best))] {
 		status, err := r.Nodes.Status(ctx, v.pod.Status.PodIP)
-		if err == nil {
-			var validators chainclient.Validators
-			if validators, err = r.Nodes.Validators(ctx, v.pod.Status.PodIP); err == nil {
-				o.chain = &chainView{status: status, validators: validators, host: v.pod.Status.PodIP, protocol: o.chainProtocol()}
-				r.recordChain(o.net, o.chain)
-				return
-			}
+		if !answered(err) {
+			continue
 		}
-		nodeErrors.Inc()
+		if validators, err := r.Nodes.Validators(ctx, v.pod.Status.PodIP); answered(err) {
+			o.chain = &chainView{status: status, validators: validators, host: v.pod.Status.PodIP, protocol: o.chainProtocol()}
+			r.recordChain(o.net, o.chain)
+			return nil
+		}
 	}
 	o.chain = r.recentChain(o.net)
+	return nil
 }
 
 func (g *storedGenesis) hasValidator(a chain.Address) bool {
@@ -389,11 +399,9 @@ func (r *Reconciler) queryTreasury(ctx context.Context, o *observation) error {
 	}
 	params, paramsErr := r.Nodes.Params(ctx, o.chain.host)
 	account, accountErr := r.Nodes.Account(ctx, o.chain.host, o.apiToken, o.treasury)
-	if paramsErr == nil && accountErr == nil {
+	if answered(cmp.Or(paramsErr, accountErr)) { // else the next reconcile asks again
 		o.params, o.account = params, account
 		r.queryUnlisted(ctx, o)
-	} else {
-		nodeErrors.Inc() // the next reconcile asks again
 	}
 	return nil
 }
@@ -413,10 +421,7 @@ func (r *Reconciler) queryUnlisted(ctx context.Context, o *observation) {
 		delete(missing, v.Address)
 	}
 	for _, a := range slices.SortedFunc(maps.Keys(missing), func(a, b chain.Address) int { return bytes.Compare(a[:], b[:]) }) {
-		switch has, err := r.Nodes.Account(ctx, o.chain.host, o.apiToken, a); {
-		case err != nil:
-			nodeErrors.Inc()
-		case has.Own != nil:
+		if has, err := r.Nodes.Account(ctx, o.chain.host, o.apiToken, a); answered(err) && has.Own != nil {
 			o.chain.validators.Validators = append(o.chain.validators.Validators, *has.Own)
 		}
 	}

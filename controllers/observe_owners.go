@@ -59,10 +59,9 @@ func (r *Reconciler) observePeering(ctx context.Context, o *observation) error {
 		return fmt.Errorf("list Services: %w", err)
 	}
 	o.peering = map[int32]*corev1.Service{}
-	for i := range services.Items {
-		s := &services.Items[i]
-		if ordinal, ok := desired.PeeringOrdinal(o.net.Name, s.Name); ok && owns(o.net, s) && s.DeletionTimestamp.IsZero() {
-			o.peering[ordinal] = s
+	for _, s := range services.Items {
+		if ordinal, ok := desired.PeeringOrdinal(o.net.Name, s.Name); ok && owns(o.net, &s) && s.DeletionTimestamp.IsZero() {
+			o.peering[ordinal] = &s
 		}
 	}
 	return nil

@@ -87,12 +87,9 @@ func (r *Reconciler) diagnosePeering(o *observation, d *decision, found *problem
 			found.add(v1alpha1.ReasonWaitingForAddress, "Service %s has had no address for 5 min: a quota? Lower peering.pods, or use NodePort", name)
 		}
 	}
-	var old []int32
-	for _, v := range o.pods {
-		if v.node != nil && v.node.State == policy.StateRunning && v.node.ListenPort == 0 && !o.outdated(v, &d.templates) {
-			old = append(old, v.ordinal)
-		}
-	}
+	old := o.ordinals(func(v *podView) bool {
+		return v.node != nil && v.node.State == policy.StateRunning && v.node.ListenPort == 0 && !o.outdated(v, &d.templates)
+	})
 	if len(old) > 0 && !d.templateChanging && (o.net.Spec.Join != nil || o.net.Spec.Peering != nil) {
 		found.add(v1alpha1.ReasonInvalidSpec, "the image of %s is too old for spec.join and spec.peering: set spec.image to a newer release", policy.Names(old))
 	}

@@ -118,7 +118,7 @@ func TestStatusShowsHowFarAnUpgradeOfTheProtocolIs(t *testing.T) {
 			t.Errorf("status is %+v, want %q", got, want)
 		}
 	}
-	if got := protocolStatus([]*podView{{}, {node: &api.Node{}}}, ""); got != nil {
+	if got := protocolStatus((&observation{pods: []*podView{{}, {node: &api.Node{}}}}).withGenesis(), ""); got != nil {
 		t.Errorf("status is %+v before there is a chain", got)
 	}
 }

@@ -1,6 +1,7 @@
 package controllers
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -8,6 +9,7 @@ import (
 	"sync"
 	"time"
 
+	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	apimeta "k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -102,14 +104,23 @@ func New(mgr ctrl.Manager, nodes Nodes, c Config) *Reconciler {
 	}
 }
 
+// pass is one reconcile of a network. Its methods are the steps that the package comment lists; each may use what earlier ones have set.
+type pass struct {
+	r              *Reconciler
+	o              *observation
+	d              *decision
+	found          *problems
+	ceremonySecret *corev1.Secret
+	secret         []byte // that ceremonySecret contains
+}
+
 // Reconcile runs the steps listed in the package comment.
 func (r *Reconciler) Reconcile(ctx context.Context, request reconcile.Request) (reconcile.Result, error) {
 	n := &v1alpha1.PoSNetwork{}
-	if err := r.Client.Get(ctx, request.NamespacedName, n); err != nil {
-		if apierrors.IsNotFound(err) {
-			r.forget(request.NamespacedName)
-			return reconcile.Result{}, nil
-		}
+	if err := r.Client.Get(ctx, request.NamespacedName, n); apierrors.IsNotFound(err) {
+		r.forget(request.NamespacedName)
+		return reconcile.Result{}, nil
+	} else if err != nil {
 		return reconcile.Result{}, fmt.Errorf("get PoSNetwork: %w", err)
 	}
 	if !n.DeletionTimestamp.IsZero() {
@@ -135,10 +146,10 @@ func (r *Reconciler) Reconcile(ctx context.Context, request reconcile.Request) (
 		{"secrets", writes, p.ensureCeremonySecret},
 		{"claims", writes, p.dropEmptyClaims},
 		{"trust", writes, p.trust},
-		{"workload", writes, p.workload},
+		{"workload", writes, p.applyWorkload},
 		{"genesis", writes, p.genesis},
 		{"accounts", reads, p.checkAccounts},
-		{"stake", writes, p.stake},
+		{"stake", writes, p.syncStake},
 		{"retention", upkeep, p.ensureRetention},
 		{"volumes", upkeep, p.growVolumes},
 		{"touch", upkeep, p.syncPodMetadata},
@@ -186,11 +197,8 @@ func (r *Reconciler) Reconcile(ctx context.Context, request reconcile.Request) (
 	if apierrors.IsConflict(err) {
 		return reconcile.Result{RequeueAfter: 100 * time.Millisecond}, nil
 	}
-	if err != nil {
+	if err = cmp.Or(err, failed); err != nil {
 		return reconcile.Result{}, err
-	}
-	if failed != nil {
-		return reconcile.Result{}, failed
 	}
 	return reconcile.Result{RequeueAfter: r.requeueAfter(p.o, p.d.scale.Replicas, next)}, nil
 }

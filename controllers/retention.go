@@ -81,10 +81,7 @@ func (o *observation) retentionDiffers() string {
 			check(c)
 		}
 	}
-	if len(owned) == 0 {
-		return ""
-	}
-	return "spec.storage.retention is Retain, but not in effect yet: deleting the network now would delete " + policy.FirstOf(owned, 3, ", ")
+	return policy.FirstOf(owned, 3, ", ", "spec.storage.retention is Retain, but not in effect yet: deleting the network now would delete %s")
 }
 
 // syncMetadata edits the metadata of an object that is not applied as a whole, and adds spec.metadata. It removes the network from the
@@ -131,13 +128,13 @@ func (r *Reconciler) confirmOwner(ctx context.Context, old, next metav1.Object) 
 func (r *Reconciler) syncClaims(ctx context.Context, o *observation) error {
 	for _, c := range o.claims {
 		ordinal, _ := desired.ClaimOrdinal(o.net.Name, c.Name)
-		a, answered := o.answeredAddress(ordinal)
-		if !c.DeletionTimestamp.IsZero() || (!answered && (o.genesis == nil || !bound(c))) {
+		a, answers := o.answeredAddress(ordinal)
+		if !c.DeletionTimestamp.IsZero() || (!answers && (o.genesis == nil || !bound(c))) {
 			continue
 		}
 		err := r.syncMetadata(ctx, o.net, c, func(m *metav1.ObjectMeta) {
 			desired.DisablePruning(m)
-			if answered {
+			if answers {
 				m.Annotations[desired.AddressAnnotation] = a.String()
 			}
 			// Earlier versions had the StatefulSet own them.

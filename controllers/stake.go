@@ -134,11 +134,12 @@ func bondOf(name string, v *chainclient.Validator, has, wanted uint64) policy.Bo
 	}
 }
 
-// syncStake sends the transactions that change the stake to what is declared, and returns why some of it cannot change now, which is
+// syncStake sends the transactions that change the stake to what is declared, and records why some of it cannot change now, which is
 // also why a smaller network waits for its validators to leave the set.
-func (r *Reconciler) syncStake(ctx context.Context, o *observation, plan stakePlan, scale policy.ScaleDecision, found *problems) (string, policy.ScaleDecision) {
+func (p *pass) syncStake(ctx context.Context) error {
+	r, o, plan, scale := p.r, p.o, &p.d.stake, &p.d.scale
 	if plan.account == nil || o.treasuryKey == nil || o.chain.halted {
-		return "", scale
+		return nil
 	}
 	budget := &policy.TreasuryBudget{Balance: o.account.Balance, Fee: stakeFee * o.params.MinFee}
 	txs, missing := r.fundValidators(ctx, o, plan.newValidators, budget)
@@ -147,11 +148,11 @@ func (r *Reconciler) syncStake(ctx context.Context, o *observation, plan stakePl
 		scale.Reason, scale.Message = v1alpha1.ReasonScaleDownRefused, d.Waits
 	}
 	if missing += d.Missing + plan.later; missing > budget.Balance {
-		found.add(v1alpha1.ReasonTreasuryEmpty, "the treasury %s has %s POS left and needs %s for the declared stake: send it some, or declare less", o.treasury, pos(budget.Balance), pos(missing))
+		p.found.add(v1alpha1.ReasonTreasuryEmpty, "the treasury %s has %s POS left and needs %s for the declared stake: send it some, or declare less", o.treasury, pos(budget.Balance), pos(missing))
 		d.Waits = cmp.Or(d.Waits, "that waits until the treasury has enough POS")
 	}
-	if o.account.Waiting {
-		return d.Waits, scale // the next transaction depends on the last one
+	if p.d.stakeWaits = d.Waits; o.account.Waiting {
+		return nil // the next transaction depends on the last one
 	}
 	for _, b := range d.Change {
 		txs = append(txs, chain.Tx{Kind: chain.TxAdjust, To: b.Validator, Amount: b.Wanted - min(b.Has, b.Wanted), Payload: chain.TargetPayload(b.Wanted)})
@@ -165,20 +166,17 @@ func (r *Reconciler) syncStake(ctx context.Context, o *observation, plan stakePl
 		r.Events.Eventf(o.net, nil, corev1.EventTypeNormal, "StakeChanged", "SyncStake", "Sent %d transactions to bring the stake to what is declared", sent)
 	}
 	if err != nil {
-		return fmt.Sprintf("a node refuses the transaction, and the operator tries again: %v", err), scale
+		p.d.stakeWaits = fmt.Sprintf("a node refuses the transaction, and the operator tries again: %v", err)
 	}
-	return d.Waits, scale
+	return nil
 }
 
 // fundValidators creates transactions that give fees to pods that have none. missing is the cost of those beyond the budget.
 func (r *Reconciler) fundValidators(ctx context.Context, o *observation, list []chain.Address, budget *policy.TreasuryBudget) (txs []chain.Tx, missing uint64) {
 	least := o.params.MinFee
 	for _, a := range list {
-		has, err := r.Nodes.Account(ctx, o.chain.host, o.apiToken, a)
-		switch {
-		case err != nil:
-			nodeErrors.Inc()
-		case has.Balance >= least:
+		switch has, err := r.Nodes.Account(ctx, o.chain.host, o.apiToken, a); {
+		case !answered(err), has.Balance >= least:
 		case budget.Pay(feesForPod * least):
 			txs = append(txs, chain.Tx{Kind: chain.TxTransfer, To: a, Amount: feesForPod * least})
 		default:
@@ -217,8 +215,6 @@ func (d *decision) stakeDiffers(o *observation) string {
 	}
 	next := "the operator is changing that"
 	switch {
-	case len(differ) == 0:
-		return ""
 	case !o.enforcesStake():
 		next = "spec.validators.stakePolicy is Report, so it stays"
 	case o.treasuryKey == nil:
@@ -228,7 +224,7 @@ func (d *decision) stakeDiffers(o *observation) string {
 	case d.stakeWaits != "":
 		next = d.stakeWaits
 	}
-	return policy.FirstOf(differ, 5, ", ") + "; " + next
+	return policy.FirstOf(differ, 5, ", ", "%s; "+next)
 }
 
 // keptInSet describes the validators of an owner that leaves which stake of other accounts keeps in the set; empty: there are none.
@@ -242,11 +238,8 @@ func (plan *stakePlan) keptInSet(o *observation) string {
 			kept = append(kept, fmt.Sprintf("%s stays in the set with %s POS of other accounts", b.Name, pos(b.Others)))
 		}
 	}
-	if len(kept) == 0 {
-		return ""
-	}
-	return policy.FirstOf(kept, 5, ", ") + "; deleting this network takes that stake offline: first ask those accounts to unstake, " +
-		"or have each such validator barred with posnet tx decide --bar"
+	return policy.FirstOf(kept, 5, ", ", "%s; deleting this network takes that stake offline: first ask those accounts to unstake, "+
+		"or have each such validator barred with posnet tx decide --bar")
 }
 
 // stakeDiffersV1 is stakeDiffers for chains where stake cannot be unbonded.
@@ -274,10 +267,7 @@ func stakeDiffersV1(o *observation, replicas int32) string {
 			differ = append(differ, fmt.Sprintf("validator %d was scaled away with %s POS%s", ordinal, pos(v.Bonded), counts))
 		}
 	}
-	if len(differ) == 0 {
-		return ""
-	}
-	return policy.FirstOf(differ, 5, ", ") + "; the operator changes no stake on a chain of version 1 of the protocol, where it cannot be unbonded: see spec.upgrade"
+	return policy.FirstOf(differ, 5, ", ", "%s; the operator changes no stake on a chain of version 1 of the protocol, where it cannot be unbonded: see spec.upgrade")
 }
 
 // joining is the next step of a running pod on its way into the validator set; empty: none.

@@ -18,40 +18,39 @@ import (
 	"github.com/posnet/posnet/controllers/desired"
 )
 
-// applySet applies the StatefulSet. It returns the templates that it recorded, and whether the pod template changes.
-func (r *Reconciler) applySet(ctx context.Context, o *observation, d *decision, want *appsv1.StatefulSet, found *problems) (t desired.Templates, changes bool, err error) {
-	t = d.templates
+// applySet applies the StatefulSet, and records in the decision its templates and whether the pod template changes.
+func (p *pass) applySet(ctx context.Context, want *appsv1.StatefulSet) error {
+	o, d := p.o, p.d
 	if o.set == nil && d.specInvalid && !d.genesis.Exists() {
-		return t, false, nil // the genesis would keep the result of a wrong spec permanently
+		return nil // the genesis would keep the result of a wrong spec permanently
 	}
-	if err := r.ensureClaims(ctx, o, d, found); err != nil {
-		return t, false, err
+	if err := p.r.ensureClaims(ctx, o, d, p.found); err != nil {
+		return err
 	}
-	if o.set == nil {
-		return t, false, r.apply(ctx, o.net, want, found)
+	if o.set != nil {
+		if err := p.r.chooseTemplate(ctx, o, &d.templates, d.specInvalid, want); err != nil {
+			return err
+		}
+		if text := d.templates.Text(); text != "" {
+			want.Annotations[desired.TemplatesAnnotation] = text
+		}
+		// volumeClaimTemplates are immutable, and another version may render them differently.
+		want.Spec.VolumeClaimTemplates = o.set.Spec.VolumeClaimTemplates
+		d.templateChanging = want.Annotations[desired.PodInputsAnnotation] != o.set.Annotations[desired.PodInputsAnnotation]
 	}
-	if err := r.chooseTemplate(ctx, o, &t, d.specInvalid, want); err != nil {
-		return t, false, err
-	}
-	if text := t.Text(); text != "" {
-		want.Annotations[desired.TemplatesAnnotation] = text
-	}
-	// volumeClaimTemplates are immutable, and another version may render them differently.
-	want.Spec.VolumeClaimTemplates = o.set.Spec.VolumeClaimTemplates
-	changes = want.Annotations[desired.PodInputsAnnotation] != o.set.Annotations[desired.PodInputsAnnotation]
-	return t, changes, r.apply(ctx, o.net, want, found)
+	return p.r.apply(ctx, o.net, want, p.found)
 }
 
 // disableRollingUpdate leaves replacing pods to the operator. Type and partition change in one write, since a remaining partition
-// would keep pods on old templates. It returns the observation with the StatefulSet as it is then.
-func (r *Reconciler) disableRollingUpdate(ctx context.Context, o *observation) (*observation, error) {
-	if o.set == nil || o.set.Spec.UpdateStrategy.Type == appsv1.OnDeleteStatefulSetStrategyType {
-		return o, nil
+// would keep pods on old templates. Later steps observe the StatefulSet as it is then.
+func (p *pass) disableRollingUpdate(ctx context.Context) error {
+	old, next := p.o.set, *p.o
+	if old == nil || old.Spec.UpdateStrategy.Type == appsv1.OnDeleteStatefulSetStrategyType {
+		return nil
 	}
-	next := *o
-	next.set = o.set.DeepCopy()
+	next.set, p.o = old.DeepCopy(), &next
 	next.set.Spec.UpdateStrategy = appsv1.StatefulSetUpdateStrategy{Type: appsv1.OnDeleteStatefulSetStrategyType}
-	return &next, r.patchIfChanged(ctx, o.set, next.set)
+	return p.r.patchIfChanged(ctx, old, next.set)
 }
 
 // chooseTemplate decides which pod template the StatefulSet has now:
@@ -180,8 +179,7 @@ func (o *observation) hasNewest(v *podView, t *desired.Templates) bool {
 
 // allOf reports whether there are pods of a template, and ok holds for each.
 func (o *observation) allOf(t *desired.Template, ok func(*podView) bool) bool {
-	pods := slices.DeleteFunc(slices.Clone(o.pods), func(v *podView) bool { return v.revision != t.Revision })
-	return len(pods) > 0 && !slices.ContainsFunc(pods, func(v *podView) bool { return !ok(v) })
+	return all(filter(o.pods, func(v *podView) bool { return v.revision == t.Revision }), ok)
 }
 
 // replacePods carries out the decision of policy.Rollout, and records there why outdated pods still wait; the StatefulSet controller creates

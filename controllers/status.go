@@ -50,11 +50,8 @@ func (r *Reconciler) statusChanged(old, next *v1alpha1.PoSNetworkStatus) bool {
 	if !equality.Semantic.DeepEqual(old, frozen) {
 		return true
 	}
-	if next.Height == old.Height {
-		return false
-	}
-	if old.HeightTime == nil {
-		return true
+	if next.Height == old.Height || old.HeightTime == nil {
+		return next.Height != old.Height
 	}
 	since := r.Now().Sub(old.HeightTime.Time)
 	return since >= HeightInterval || since < 0 // the clock was set back, and status would keep the old height for as long
@@ -79,9 +76,7 @@ func (r *Reconciler) status(o *observation, d *decision, found problems) *v1alph
 	next.Selector = desired.Selector(n.Name)
 	fillValidators(o, d, next)
 	fillChain(o, d, next, r.Now())
-	if p := protocolStatus(o.pods, d.upgradeWaits); p != nil {
-		next.Protocol = p
-	}
+	next.Protocol = cmp.Or(protocolStatus(o.withGenesis(), d.upgradeWaits), next.Protocol)
 	for _, c := range policy.Conditions(d.facts(o, found)) {
 		c.Message, c.ObservedGeneration = truncate(o.nameValidators(c.Message), 1024), n.Generation
 		c.LastTransitionTime = metav1.NewTime(r.Now().Truncate(time.Second))
@@ -127,13 +122,7 @@ func fillChain(o *observation, d *decision, next *v1alpha1.PoSNetworkStatus, now
 
 // readyValidators counts the ready pods with the keys of their validator.
 func (o *observation) readyValidators() int {
-	ready := 0
-	for _, v := range o.pods {
-		if v.ready() && !o.lostKeys(v) {
-			ready++
-		}
-	}
-	return ready
+	return len(filter(o.pods, func(v *podView) bool { return v.ready() && !o.lostKeys(v) }))
 }
 
 func fillValidators(o *observation, d *decision, next *v1alpha1.PoSNetworkStatus) {
@@ -194,7 +183,7 @@ func truncate(s string, n int) string {
 
 func (d *decision) facts(o *observation, found problems) policy.Facts {
 	f := policy.Facts{
-		Paused: o.net.Spec.Paused, Scale: d.scale, GenesisHash: d.genesisHash(o), Waiting: d.ceremonyWaits,
+		Paused: o.net.Spec.Paused, Stopped: d.stopped, Scale: d.scale, GenesisHash: d.genesisHash(o), Waiting: d.ceremonyWaits,
 		StorageDiffers: cmp.Or(o.retentionDiffers(), o.storageDiffers()),
 		Problems:       found, RestartWaits: d.rollout.Waits, RestartAsks: d.rollout.NeedsApproval,
 		Changing: d.templateChanging || (o.set != nil && o.set.Status.ObservedGeneration != o.set.Generation),
@@ -208,7 +197,6 @@ func (d *decision) facts(o *observation, found problems) policy.Facts {
 			Ordinal: v.ordinal, Ready: v.ready(), State: state, Outdated: o.outdated(v, &d.templates), Message: v.message(),
 		})
 	}
-	f.Stopped = d.stopped
 	if f.Joins = o.net.Spec.Join != nil; f.Joins {
 		f.Waiting = d.invitationWaits(o)
 	}

@@ -27,23 +27,31 @@ const (
 	blockSearchTimeout = time.Minute
 )
 
+// trust offers the newer of two blocks: that of the network's own nodes, and that of the invitation.
+func (p *pass) trust(ctx context.Context) error {
+	p.d.TrustedBlock = p.chooseTrustedBlock(ctx)
+	if invited := p.o.invitedBlock(); invited.Height > p.d.TrustedBlock.Height {
+		p.d.TrustedBlock = invited
+	}
+	return nil
+}
+
 // chooseTrustedBlock finds a final block from which nodes can join by snapshot that need blocks which the others have removed. So
 // no user needs to look up a hash. It is zero if no node needs one.
-func (r *Reconciler) chooseTrustedBlock(ctx context.Context, o *observation, genesisHash string, replicas int32, found *problems) desired.TrustedBlock {
-	facts := o.witnesses(genesisHash)
-	if !r.trackJoiningPods(o, replicas, facts.Witnesses) {
+func (p *pass) chooseTrustedBlock(ctx context.Context) desired.TrustedBlock {
+	r, facts := p.r, p.o.witnesses(p.d.genesisHash(p.o))
+	if !r.trackJoiningPods(p.o, p.d.scale.Replicas, facts.Witnesses) {
 		return desired.TrustedBlock{}
 	}
-	m, now := r.memoryOf(o.net), r.Now()
+	m, now := r.memoryOf(p.o.net), r.Now()
 	block := m.trusted
 	if block.Height > 0 && now.Sub(m.trustedSince) < trustedBlockTTL && block.Height >= policy.Oldest(facts.Witnesses) {
 		return block
 	}
 	height, usable := policy.WitnessHeight(facts)
 	facts.Witnesses = parallel.Map(usable, func(w policy.Witness) policy.Witness {
-		var err error
-		if w.Block, err = r.Nodes.BlockHash(ctx, w.Host, height); err != nil {
-			nodeErrors.Inc()
+		if hash, err := r.Nodes.BlockHash(ctx, w.Host, height); answered(err) {
+			w.Block = hash
 		}
 		return w
 	})
@@ -51,7 +59,7 @@ func (r *Reconciler) chooseTrustedBlock(ctx context.Context, o *observation, gen
 	switch {
 	case disagree:
 		block = desired.TrustedBlock{}
-		found.add(v1alpha1.ReasonNodesDisagree, "nodes have different blocks at the same height, so that none can be trusted and no node can join by snapshot; "+
+		p.found.add(v1alpha1.ReasonNodesDisagree, "nodes have different blocks at the same height, so that none can be trusted and no node can join by snapshot; "+
 			"see docs/troubleshooting.md#nodesdisagree")
 	case ok:
 		block = desired.TrustedBlock{Height: height, Hash: hash}

@@ -27,51 +27,55 @@ const (
 
 // decideUpgrade chooses the height from which nodes vote for a newer version of the protocol. Once scheduled it stays, even if some are
 // offline: nodes that vote for different versions would halt the chain. It is kept in the ConfigMap from which they read it.
-func (r *Reconciler) decideUpgrade(ctx context.Context, o *observation, found *problems) (upgrade, waits string, err error) {
-	want := o.net.Spec.Upgrade
-	if want == nil || o.chainProtocol() >= uint64(want.Version) {
-		return "", "", nil
+func (p *pass) decideUpgrade(ctx context.Context) error {
+	o, d, want := p.o, p.d, p.o.net.Spec.Upgrade
+	if want == nil || !d.genesis.Exists() || o.chainProtocol() >= uint64(want.Version) {
+		return nil
 	}
 	live := &corev1.ConfigMap{}
-	if _, err := read(ctx, r.Client, o.net, desired.LiveName(o.net.Name), live); err != nil {
-		return "", "", err
+	if _, err := read(ctx, p.r.Client, o.net, desired.LiveName(o.net.Name), live); err != nil {
+		return err
 	}
-	if height := scheduledHeight(live.Data[desired.UpgradeKey], want.Version); height > 0 && (want.Height == 0 || uint64(want.Height) == height) {
-		return upgradeAt(want.Version, height), "", nil
+	height := scheduledHeight(live.Data[desired.UpgradeKey], want.Version)
+	if height == 0 || want.Height != 0 && uint64(want.Height) != height {
+		height = p.upgradeHeight(want)
 	}
-	if o.chain == nil {
-		return "", "", nil
+	if height > 0 {
+		d.Upgrade = fmt.Sprintf("%d@%d", want.Version, height)
 	}
-	switch why, passes := o.upgradeRefused(want); {
-	case passes:
-		return "", why, nil
-	case why != "":
-		found.add(v1alpha1.ReasonUpgradeRefused, "the chain stays at version %d of the protocol: %s; see docs/operations.md#upgrade-the-protocol", want.Version-1, why)
-	case want.Height > 0:
-		return upgradeAt(want.Version, uint64(want.Height)), "", nil
-	default:
-		if ahead := r.blocksAhead(o); ahead > 0 {
-			return upgradeAt(want.Version, o.chain.status.Height+ahead), "", nil
-		}
-	}
-	return "", "", nil
+	return nil
 }
 
-// blocksAhead is how many blocks the chain makes within the notice, at least; 0 while its pace is not known.
-func (r *Reconciler) blocksAhead(o *observation) (ahead uint64) {
+// upgradeHeight chooses the height of an upgrade that is not scheduled yet; 0: it has to wait.
+func (p *pass) upgradeHeight(want *v1alpha1.UpgradeSpec) uint64 {
+	if p.o.chain == nil {
+		return 0
+	}
+	switch why, passes := p.o.upgradeRefused(want); {
+	case passes:
+		p.d.upgradeWaits = why
+	case why != "":
+		p.found.add(v1alpha1.ReasonUpgradeRefused, "the chain stays at version %d of the protocol: %s; see docs/operations.md#upgrade-the-protocol", want.Version-1, why)
+	case want.Height > 0:
+		return uint64(want.Height)
+	default:
+		return p.r.heightAfterNotice(p.o)
+	}
+	return 0
+}
+
+// heightAfterNotice is the height that the chain reaches within the notice, at least; 0 while its pace is not known.
+func (r *Reconciler) heightAfterNotice(o *observation) uint64 {
 	m, now, height := r.memoryOf(o.net), r.Now(), o.chain.status.Height
-	took := now.Sub(m.paceSince)
-	switch {
+	switch took := now.Sub(m.paceSince); {
 	case m.paceSince.IsZero() || took > time.Hour:
 		m.paceHeight, m.paceSince = height, now
 	case took >= paceInterval:
 		made := height - min(height, m.paceHeight)
-		ahead = max(leastNotice, chain.MulDiv(made, uint64(upgradeNotice), uint64(took)))
+		return height + max(leastNotice, chain.MulDiv(made, uint64(upgradeNotice), uint64(took)))
 	}
-	return ahead
+	return 0
 }
-
-func upgradeAt(version int64, height uint64) string { return fmt.Sprintf("%d@%d", version, height) }
 
 // scheduledHeight is the height at which nodes switch to a version, by the value of desired.UpgradeKey; 0: none.
 func scheduledHeight(value string, version int64) uint64 {
@@ -147,25 +151,21 @@ func protocolOf(pods []*podView) (version uint64, last []int32) {
 	return version, last
 }
 
-// protocolStatus is the version of the chain, and what an upgrade to the next one needs; nil while no pod of a chain answers.
-func protocolStatus(pods []*podView, waits string) *v1alpha1.ProtocolStatus {
-	var running []*podView
+// protocolStatus is the version of the chain, and what an upgrade to the next one needs, by the pods that report a genesis; nil without one.
+func protocolStatus(running []*podView, waits string) *v1alpha1.ProtocolStatus {
+	if len(running) == 0 {
+		return nil
+	}
 	var wanting []int32
 	version, newest, height := uint64(1), uint64(chain.HeaderVersion), uint64(0)
-	for _, v := range pods {
-		if v.node == nil || v.node.GenesisHash == "" {
-			continue
-		}
-		running, newest = append(running, v), max(newest, v.supportedProtocol())
+	for _, v := range running {
+		newest = max(newest, v.supportedProtocol())
 		if p := v.node.Protocol; p != nil {
 			version = max(version, p.Version)
 			if p.Upgrade > 0 {
 				wanting, height = append(wanting, v.ordinal), max(height, p.Upgrade)
 			}
 		}
-	}
-	if len(running) == 0 {
-		return nil
 	}
 	const manual = "docs/operations.md#upgrade-the-protocol"
 	known, last := protocolOf(running)

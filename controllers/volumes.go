@@ -118,10 +118,7 @@ func (o *observation) storageDiffers() string {
 			differ = append(differ, c.Name+" has another storage class or access mode")
 		}
 	}
-	if len(differ) == 0 {
-		return ""
-	}
-	return policy.FirstOf(differ, 3, ", ") + ": volumes neither shrink nor change their class, so that part of spec.storage is ignored for them; declare what they have"
+	return policy.FirstOf(differ, 3, ", ", "%s: volumes neither shrink nor change their class, so that part of spec.storage is ignored for them; declare what they have")
 }
 
 func (r *Reconciler) decideVolumes(o *observation, replicas int32) policy.VolumeDecision {
@@ -197,11 +194,11 @@ func (r *Reconciler) growVolume(ctx context.Context, n *v1alpha1.PoSNetwork, c *
 		next.Spec.Resources.Requests = corev1.ResourceList{corev1.ResourceStorage: want}
 		delete(m.growing, c.Name)
 		err := r.writes("patch", next).Patch(ctx, next, client.MergeFrom(c), client.FieldOwner(FieldOwner))
-		if !apierrors.IsForbidden(err) && !apierrors.IsInvalid(err) {
-			if err != nil {
-				return fmt.Errorf("enlarge volume claim %s: %w", c.Name, err)
-			}
+		if err == nil {
 			return nil
+		}
+		if !apierrors.IsForbidden(err) && !apierrors.IsInvalid(err) {
+			return fmt.Errorf("enlarge volume claim %s: %w", c.Name, err)
 		}
 		m.refusedSize, m.refusedAt, m.refusal = want.String(), now, err.Error()
 	}

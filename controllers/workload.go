@@ -4,7 +4,6 @@ import (
 	"context"
 	"fmt"
 	"maps"
-	"reflect"
 	"slices"
 	"strings"
 
@@ -24,38 +23,39 @@ import (
 // appliedAnnotation is a hash of the applied manifest. It changes when a field is removed, which a comparison of values would miss.
 const appliedAnnotation = v1alpha1.Group + "/applied"
 
-// applyWorkload applies the objects of package desired, and returns what applySet does.
-func (r *Reconciler) applyWorkload(ctx context.Context, o *observation, d *decision, found *problems) (t desired.Templates, changes bool, err error) {
-	t = d.templates
-	objects, err := desired.Objects(d.input(o, r.Config))
+// applyWorkload applies the objects of package desired, and removes those that the spec does not ask for any more.
+func (p *pass) applyWorkload(ctx context.Context) error {
+	if err := p.disableRollingUpdate(ctx); err != nil {
+		return err
+	}
+	n := p.o.net
+	objects, err := desired.Objects(p.d.input(p.o, p.r.Config))
 	if err != nil {
-		return t, false, blocked(v1alpha1.ReasonInvalidSpec, "%v", err)
+		return blocked(v1alpha1.ReasonInvalidSpec, "%v", err)
 	}
 	for _, object := range objects {
 		if set, ok := object.(*appsv1.StatefulSet); ok {
-			t, changes, err = r.applySet(ctx, o, d, set, found)
+			err = p.applySet(ctx, set)
 		} else {
-			err = r.apply(ctx, o.net, object, found)
+			err = p.r.apply(ctx, n, object, p.found)
 		}
 		if err != nil {
-			return t, changes, err
+			return err
 		}
 	}
-	for _, optional := range []client.Object{
-		&networkingv1.NetworkPolicy{ObjectMeta: metav1.ObjectMeta{Name: o.net.Name}},
-		&networkingv1.Ingress{ObjectMeta: metav1.ObjectMeta{Name: desired.APIServiceName(o.net.Name)}},
-	} {
-		wanted := slices.ContainsFunc(objects, func(one desired.Object) bool { return reflect.TypeOf(one) == reflect.TypeOf(optional) })
-		if !wanted {
-			if err := r.remove(ctx, o.net, optional); err != nil {
-				return t, changes, err
-			}
+	optional := []client.Object{
+		&networkingv1.NetworkPolicy{ObjectMeta: metav1.ObjectMeta{Name: n.Name}},
+		&networkingv1.Ingress{ObjectMeta: metav1.ObjectMeta{Name: desired.APIServiceName(n.Name)}},
+	}
+	if n.Spec.Join != nil && p.o.genesis != nil {
+		optional = append(optional, &corev1.ConfigMap{ObjectMeta: metav1.ObjectMeta{Name: desired.IdentityName(n.Name)}})
+	}
+	for _, object := range optional {
+		if err == nil && !slices.ContainsFunc(objects, func(one desired.Object) bool { return objectName(one) == objectName(object) }) {
+			err = p.r.remove(ctx, n, object)
 		}
 	}
-	if o.net.Spec.Join != nil && o.genesis != nil {
-		err = r.remove(ctx, o.net, &corev1.ConfigMap{ObjectMeta: metav1.ObjectMeta{Name: desired.IdentityName(o.net.Name)}})
-	}
-	return t, changes, err
+	return err
 }
 
 // apply writes o by server-side apply if the object in the cluster differs. An object of another owner is not changed.
@@ -80,15 +80,14 @@ func (r *Reconciler) apply(ctx context.Context, n *v1alpha1.PoSNetwork, o desire
 	if err != nil {
 		return err
 	}
-	if live != nil {
-		if !owns(n, live) {
-			problem := foreign(live)
-			if problem.Passes { // the pods do not need it
-				*found = append(*found, problem.Problem)
-				return nil
-			}
-			return problem
-		}
+	switch {
+	case live == nil:
+	case !owns(n, live) && live.GetDeletionTimestamp() != nil: // the pods do not need it
+		*found = append(*found, earlierOwner(live))
+		return nil
+	case !owns(n, live):
+		return foreign(live)
+	default:
 		have, err := desired.Manifest(live)
 		if err != nil {
 			return err
@@ -131,12 +130,10 @@ func (r *Reconciler) freePorts(ctx context.Context, want, live desired.Object) (
 		clashes := func(have corev1.ServicePort) bool {
 			return have.Name == w.Name || (have.Port == w.Port && have.Protocol == w.Protocol)
 		}
-		i := slices.IndexFunc(next.Spec.Ports, clashes)
-		if i < 0 {
-			continue
+		if i := slices.IndexFunc(next.Spec.Ports, clashes); i >= 0 {
+			w.NodePort = next.Spec.Ports[i].NodePort
+			next.Spec.Ports = append(slices.DeleteFunc(next.Spec.Ports, clashes), w)
 		}
-		w.NodePort = next.Spec.Ports[i].NodePort
-		next.Spec.Ports = append(slices.DeleteFunc(next.Spec.Ports, clashes), w)
 	}
 	return next, r.patchIfChanged(ctx, live, next)
 }

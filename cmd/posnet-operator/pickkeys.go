@@ -47,11 +47,7 @@ func pickKeysCommand() *cobra.Command {
 	command.Flags().StringVar(&from, "from", "", "directory with the keys of all validators")
 	command.Flags().StringVar(&to, "to", "", "directory for the keys of this one; it must exist")
 	command.Flags().StringVar(&pod, "pod", os.Getenv("POSNET_POD_NAME"), "name of the pod, which ends with its ordinal")
-	for _, flag := range []string{"from", "to"} {
-		if err := command.MarkFlagRequired(flag); err != nil {
-			panic(err) // both flags are defined above
-		}
-	}
+	cobra.CheckErr(errors.Join(command.MarkFlagRequired("from"), command.MarkFlagRequired("to"))) // both flags are defined above
 	return command
 }
 

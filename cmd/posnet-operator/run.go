@@ -129,36 +129,24 @@ func newManager(kube *rest.Config, o options) (ctrl.Manager, error) {
 // onOpenShift reports whether the cluster is an OpenShift, whose default policy refuses fixed user ids.
 func onOpenShift(mapper apimeta.RESTMapper) (bool, error) {
 	_, err := mapper.KindsFor(schema.GroupVersionResource{Group: "security.openshift.io", Resource: "securitycontextconstraints"})
-	if apimeta.IsNoMatchError(err) {
-		return false, nil
-	}
-	if err != nil {
+	if err != nil && !apimeta.IsNoMatchError(err) {
 		return false, fmt.Errorf("ask whether the cluster is an OpenShift: %w", err)
 	}
-	return true, nil
+	return err == nil, nil
 }
 
 func addChecks(mgr ctrl.Manager) error {
-	if err := mgr.AddHealthzCheck("ping", healthz.Ping); err != nil {
-		return fmt.Errorf("add health check: %w", err)
-	}
 	// An operator that waits for the lease is ready too: it fills its caches all the same. Once ready it stays so: a leader begins more
 	// watches later.
 	var ready atomic.Bool
-	err := mgr.AddReadyzCheck("caches", func(r *http.Request) error {
-		if ready.Load() {
-			return nil
-		}
+	caches := func(r *http.Request) error {
 		ctx, cancel := context.WithTimeout(r.Context(), time.Second)
 		defer cancel()
-		if !mgr.GetCache().WaitForCacheSync(ctx) {
+		if !ready.Load() && !mgr.GetCache().WaitForCacheSync(ctx) {
 			return errors.New("caches are not filled yet")
 		}
 		ready.Store(true)
 		return nil
-	})
-	if err != nil {
-		return fmt.Errorf("add readiness check: %w", err)
 	}
-	return nil
+	return errors.Join(mgr.AddHealthzCheck("ping", healthz.Ping), mgr.AddReadyzCheck("caches", caches))
 }

@@ -59,18 +59,6 @@ const (
 
 func datadogEnabled(in Input) bool { return enabled(in.Network.Spec.Telemetry.Datadog.Enabled) }
 
-func datadogLabels(in Input) map[string]string {
-	if !datadogEnabled(in) {
-		return nil
-	}
-	d := in.Network.Spec.Telemetry.Datadog
-	labels := map[string]string{serviceTag: cmp.Or(d.Service, "posnet"), versionTag: cmp.Or(d.Version, versionLabel(in.Image))}
-	if d.Env != "" { // a default would hide the env tag of the agent
-		labels[envTag] = d.Env
-	}
-	return labels
-}
-
 // datadogEnv sets the same tags for the process, so that log lines and metrics have them.
 func datadogEnv(in Input) []corev1.EnvVar {
 	if !datadogEnabled(in) {
@@ -87,10 +75,15 @@ func datadogEnv(in Input) []corev1.EnvVar {
 	)
 }
 
-// datadogAnnotations configure the agent for this container (autodiscovery, annotations v2).
-func datadogAnnotations(in Input) map[string]string {
+// datadogMetadata are the tags of a pod, and the configuration of the agent for its container (autodiscovery, annotations v2).
+func datadogMetadata(in Input) (labels, annotations map[string]string) {
 	if !datadogEnabled(in) {
-		return nil
+		return nil, nil
+	}
+	d := in.Network.Spec.Telemetry.Datadog
+	labels = map[string]string{serviceTag: cmp.Or(d.Service, "posnet"), versionTag: cmp.Or(d.Version, versionLabel(in.Image))}
+	if d.Env != "" { // a default would hide the env tag of the agent
+		labels[envTag] = d.Env
 	}
 	network := "posnet_network:" + in.Network.Name
 	checks := map[string]any{"openmetrics": map[string]any{
@@ -109,8 +102,8 @@ func datadogAnnotations(in Input) map[string]string {
 			"tag_by_endpoint": false,
 		}},
 	}}
-	logs := []any{map[string]any{"source": "posnet", "service": datadogLabels(in)[serviceTag], "tags": []string{network}}}
-	return map[string]string{
+	logs := []any{map[string]any{"source": "posnet", "service": labels[serviceTag], "tags": []string{network}}}
+	return labels, map[string]string{
 		"ad.datadoghq.com/" + NodeContainer + ".checks": encode(json.Marshal, checks),
 		"ad.datadoghq.com/" + NodeContainer + ".logs":   encode(json.Marshal, logs),
 	}

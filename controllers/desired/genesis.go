@@ -58,11 +58,10 @@ func Params(n *v1alpha1.PoSNetwork, version uint64) (chain.Params, error) {
 		}
 	}
 	if s.Authority != "" {
-		a, err := chain.ParseAddress(string(s.Authority))
-		if err != nil {
+		var err error
+		if p.Authority, err = chain.ParseAddress(string(s.Authority)); err != nil {
 			return p, fmt.Errorf("spec.params.authority: %w", err)
 		}
-		p.Authority = a
 	}
 	if staking.Closed {
 		p.Staking.Closed = 1
@@ -96,10 +95,7 @@ func setParam(to *uint64, from any) (err error) {
 
 // Replicas is the declared number of validator pods.
 func Replicas(n *v1alpha1.PoSNetwork) int32 {
-	if n.Spec.Validators.Replicas == nil {
-		return 4
-	}
-	return *n.Spec.Validators.Replicas
+	return *cmp.Or(n.Spec.Validators.Replicas, new(int32(4)))
 }
 
 // Stake is the declared stake of the validator of an ordinal, in base units.
@@ -159,34 +155,23 @@ func Genesis(n *v1alpha1.PoSNetwork, version uint64, accounts Accounts, identiti
 	return g, nil
 }
 
-func genesisAccounts(n *v1alpha1.PoSNetwork, accounts Accounts) ([]chain.GenesisAccount, error) {
-	var list []chain.GenesisAccount
-	add := func(what string, address chain.Address, balance v1alpha1.POS) error {
+func genesisAccounts(n *v1alpha1.PoSNetwork, accounts Accounts) (list []chain.GenesisAccount, failed error) {
+	add := func(what string, address chain.Address, addressErr error, balance v1alpha1.POS) {
 		units, err := chain.ParsePOS(string(balance))
-		if err != nil {
-			return fmt.Errorf("%s: %w", what, err)
+		if err = cmp.Or(addressErr, err); err != nil && failed == nil {
+			failed = fmt.Errorf("%s: %w", what, err)
 		}
 		list = append(list, chain.GenesisAccount{Address: address, Balance: units})
-		return nil
 	}
-	if err := add("spec.treasury.balance", accounts.Treasury, cmp.Or(n.Spec.Treasury.Balance, "1000000")); err != nil {
-		return nil, err
-	}
+	add("spec.treasury.balance", accounts.Treasury, nil, cmp.Or(n.Spec.Treasury.Balance, "1000000"))
 	if n.Spec.Faucet.Enabled {
-		if err := add("spec.faucet.balance", accounts.Faucet, cmp.Or(n.Spec.Faucet.Balance, "1000000")); err != nil {
-			return nil, err
-		}
+		add("spec.faucet.balance", accounts.Faucet, nil, cmp.Or(n.Spec.Faucet.Balance, "1000000"))
 	}
 	for i, a := range n.Spec.Allocations {
 		address, err := chain.ParseAddress(string(a.Address))
-		if err != nil {
-			return nil, fmt.Errorf("spec.allocations[%d]: %w", i, err)
-		}
-		if err := add(fmt.Sprintf("spec.allocations[%d]", i), address, a.Balance); err != nil {
-			return nil, err
-		}
+		add(fmt.Sprintf("spec.allocations[%d]", i), address, err, a.Balance)
 	}
-	return list, nil
+	return list, failed
 }
 
 // sameBalances reports whether a genesis has the declared opening balances. The spec has no addresses of treasury and faucet.

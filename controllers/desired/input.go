@@ -83,13 +83,11 @@ func Manifest(o Object) (map[string]any, error) {
 		return nil, fmt.Errorf("write %s as a manifest: %w", o.GetName(), err)
 	}
 	delete(m, "status")
-	if spec, ok := m["spec"].(map[string]any); ok {
-		claims, _ := spec["volumeClaimTemplates"].([]any)
-		for _, c := range claims {
-			if claim, ok := c.(map[string]any); ok {
-				delete(claim, "status")
-			}
-		}
+	spec, _ := m["spec"].(map[string]any)
+	claims, _ := spec["volumeClaimTemplates"].([]any)
+	for _, c := range claims {
+		claim, _ := c.(map[string]any)
+		delete(claim, "status")
 	}
 	return m, nil
 }

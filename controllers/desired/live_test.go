@@ -67,11 +67,7 @@ func TestSettingsOfTheAPIReplacePods(t *testing.T) {
 	t.Parallel()
 	inputs := func(spec string) string {
 		t.Helper()
-		hash, err := desired.PodInputs(input(network(t, "demo", spec)))
-		if err != nil {
-			t.Fatal(err)
-		}
-		return hash
+		return desired.PodInputs(input(network(t, "demo", spec)))
 	}
 	plain := inputs(`{}`)
 	if inputs(`{api: {ingress: {host: api.example.org}}}`) != plain {

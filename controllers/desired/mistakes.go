@@ -2,6 +2,7 @@ package desired
 
 import (
 	"fmt"
+	"slices"
 
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/resource"
@@ -39,12 +40,8 @@ func SpecProblems(n *v1alpha1.PoSNetwork, hasGenesis bool) (list []string) {
 				o.Ordinal, replicas, replicas-1)
 		}
 	}
-	own := map[string]bool{}
-	for _, v := range nodeEnv(Input{Network: n}) {
-		own[v.Name] = true
-	}
 	for _, v := range n.Spec.PodTemplate.Env {
-		if own[v.Name] {
+		if slices.ContainsFunc(nodeEnv(Input{Network: n}), func(own corev1.EnvVar) bool { return own.Name == v.Name }) {
 			add("spec.podTemplate.env sets %s, which the operator sets itself", v.Name)
 		}
 	}

@@ -1,6 +1,7 @@
 package desired
 
 import (
+	"cmp"
 	"fmt"
 	"maps"
 	"slices"
@@ -106,11 +107,7 @@ func ClaimName(name string, ordinal int32) string {
 
 // ClaimOrdinal is the ordinal of the validator whose volume claim is called claim; ok is false for any other name.
 func ClaimOrdinal(name, claim string) (ordinal int32, ok bool) {
-	pod, found := strings.CutPrefix(claim, dataVolume+"-")
-	if !found {
-		return 0, false
-	}
-	return Ordinal(name, pod)
+	return Ordinal(dataVolume+"-"+name, claim)
 }
 
 // Ordinal is the ordinal of the pod called pod in the network called name; ok is false for any other name.
@@ -154,16 +151,20 @@ func PlainReference(n *v1alpha1.PoSNetwork) metav1.OwnerReference {
 
 // ownedMeta is the metadata of an object that is deleted with the network.
 func ownedMeta(n *v1alpha1.PoSNetwork, name string) metav1.ObjectMeta {
-	m := metav1.ObjectMeta{
-		Name: name, Namespace: n.Namespace, Labels: map[string]string{}, Annotations: map[string]string{},
+	more := cmp.Or(n.Spec.Metadata, &v1alpha1.MetadataSpec{})
+	return metav1.ObjectMeta{
+		Name: name, Namespace: n.Namespace, Labels: merged(more.Labels, Labels(n.Name)), Annotations: merged(more.Annotations),
 		OwnerReferences: []metav1.OwnerReference{OwnerReference(n)},
 	}
-	if more := n.Spec.Metadata; more != nil {
-		maps.Copy(m.Labels, more.Labels)
-		maps.Copy(m.Annotations, more.Annotations)
+}
+
+// merged is a new map with the entries of all; later ones win.
+func merged(all ...map[string]string) map[string]string {
+	out := map[string]string{}
+	for _, m := range all {
+		maps.Copy(out, m)
 	}
-	maps.Copy(m.Labels, Labels(n.Name))
-	return m
+	return out
 }
 
 // retainedMeta is the metadata of an object that outlives the network unless its data is to be deleted.
@@ -189,10 +190,7 @@ var pruningDisabled = map[string]string{
 
 // DisablePruning protects an object that holds data. Argo CD prunes objects with its instance label, so that is removed.
 func DisablePruning(m *metav1.ObjectMeta) {
-	if m.Annotations == nil {
-		m.Annotations = map[string]string{}
-	}
-	maps.Copy(m.Annotations, pruningDisabled)
+	m.Annotations = merged(m.Annotations, pruningDisabled)
 	delete(m.Labels, instanceLabel)
 }
 
@@ -204,10 +202,7 @@ func Retained(n *v1alpha1.PoSNetwork) bool {
 // InheritMetadata adds spec.metadata to an object that is not applied as a whole, such as a pod, and removes what came from there
 // before. It does not change other metadata.
 func InheritMetadata(n *v1alpha1.PoSNetwork, m *metav1.ObjectMeta) {
-	var want v1alpha1.MetadataSpec
-	if n.Spec.Metadata != nil {
-		want = *n.Spec.Metadata
-	}
+	want := cmp.Or(n.Spec.Metadata, &v1alpha1.MetadataSpec{})
 	before := strings.Split(m.Annotations[InheritedAnnotation], ",")
 	var now []string
 	merge := func(kind string, have map[string]string, want map[string]string) map[string]string {

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"encoding/json"
 	"fmt"
-	"maps"
 	"slices"
 	"strings"
 
@@ -27,19 +26,13 @@ func podTemplate(in Input) (corev1.PodTemplateSpec, error) {
 	if err != nil {
 		return corev1.PodTemplateSpec{}, err
 	}
-	labels, annotations := map[string]string{}, map[string]string{}
-	maps.Copy(annotations, n.Spec.PodTemplate.Annotations)
-	maps.Copy(annotations, datadogAnnotations(in))
+	ddLabels, ddAnnotations := datadogMetadata(in)
+	annotations := merged(n.Spec.PodTemplate.Annotations, ddAnnotations)
 	annotations["kubectl.kubernetes.io/default-container"] = NodeContainer
-	maps.Copy(labels, n.Spec.PodTemplate.Labels)
-	maps.Copy(labels, datadogLabels(in))
-	// Last, so that the owner's labels cannot replace those that the operator selects by.
-	maps.Copy(labels, Labels(n.Name))
-	maps.Copy(labels, SelectorLabels(n.Name))
+	// The operator's come last, so that the owner's labels cannot replace those that it selects by.
+	labels := merged(n.Spec.PodTemplate.Labels, ddLabels, Labels(n.Name), SelectorLabels(n.Name))
 
 	scheduling := n.Spec.Scheduling
-	nodeSelector := map[string]string{corev1.LabelOSStable: "linux"}
-	maps.Copy(nodeSelector, scheduling.NodeSelector)
 	spec := corev1.PodSpec{
 		ServiceAccountName:            n.Name,
 		AutomountServiceAccountToken:  new(false),
@@ -50,7 +43,7 @@ func podTemplate(in Input) (corev1.PodTemplateSpec, error) {
 			FSGroupChangePolicy: new(corev1.FSGroupChangeOnRootMismatch),
 			SeccompProfile:      &corev1.SeccompProfile{Type: corev1.SeccompProfileTypeRuntimeDefault},
 		},
-		NodeSelector:              nodeSelector,
+		NodeSelector:              merged(map[string]string{corev1.LabelOSStable: "linux"}, scheduling.NodeSelector),
 		Tolerations:               tolerations(n),
 		Affinity:                  affinity,
 		TopologySpreadConstraints: topologySpread(n),

@@ -25,10 +25,7 @@ func TestAnUpgradeSeesTheSameChoiceOfPods(t *testing.T) {
 		n.Spec.API = v1alpha1.APISpec{} // it had none
 		in := input(n)
 		in.PodInputs = want // as in its StatefulSet
-		got, err := desired.PodInputs(in)
-		if err != nil {
-			t.Fatal(err)
-		}
+		got := desired.PodInputs(in)
 		if got != want {
 			t.Errorf("%s has the hash %s, and had %s", spec, got, want)
 		}

@@ -20,12 +20,8 @@ func StatefulSet(in Input) (*appsv1.StatefulSet, error) {
 	if err != nil {
 		return nil, err
 	}
-	inputs, err := PodInputs(in)
-	if err != nil {
-		return nil, err
-	}
 	meta := ownedMeta(n, n.Name)
-	meta.Annotations[PodInputsAnnotation] = inputs
+	meta.Annotations[PodInputsAnnotation] = PodInputs(in)
 	InheritMetadata(n, &template.ObjectMeta)
 	claim := Claim(n, 0, VolumeSize(n))
 	claim.ObjectMeta = metav1.ObjectMeta{Name: dataVolume, Labels: claim.Labels, Annotations: claim.Annotations}
@@ -52,10 +48,7 @@ func StatefulSet(in Input) (*appsv1.StatefulSet, error) {
 
 // VolumeSize is the declared size of each volume.
 func VolumeSize(n *v1alpha1.PoSNetwork) resource.Quantity {
-	if size := n.Spec.Storage.Size; size != nil {
-		return *size
-	}
-	return resource.MustParse("10Gi")
+	return *cmp.Or(n.Spec.Storage.Size, new(resource.MustParse("10Gi")))
 }
 
 // Claim is the volume claim of a validator. The operator creates it before the pod, since the template in the StatefulSet cannot change.

@@ -69,21 +69,21 @@ func RevisionTemplate(r *appsv1.ControllerRevision) (*corev1.PodTemplateSpec, er
 
 // PodInputs is a hash of what the owner of a network chose about its pods, and of nothing from the operator. A field added to the
 // API must be omitted from its JSON while unset, or the hash of every network changes with that version.
-func PodInputs(in Input) (string, error) {
+func PodInputs(in Input) string {
 	s := in.Network.Spec
 	if s.Telemetry.Datadog.Env == "" && in.PodInputs != "" {
 		// Version 0.1.0 replaced an empty env by "dev", so for its pods both are the same choice.
 		s.Telemetry.Datadog.Env = "dev"
-		if first, err := podInputs(in.Image, s); err != nil || first == in.PodInputs {
-			return first, err
+		if first := podInputs(in.Image, s); first == in.PodInputs {
+			return first
 		}
 	}
 	return podInputs(in.Image, in.Network.Spec)
 }
 
-func podInputs(image string, s v1alpha1.PoSNetworkSpec) (string, error) {
+func podInputs(image string, s v1alpha1.PoSNetworkSpec) string {
 	s.API.Ingress = nil // no matter of the pods
-	text, err := json.Marshal(struct {
+	text := encode(json.Marshal, struct {
 		Image       string                   `json:"image"`
 		PullPolicy  string                   `json:"pullPolicy"`
 		PullSecrets []string                 `json:"pullSecrets,omitempty"`
@@ -94,8 +94,5 @@ func podInputs(image string, s v1alpha1.PoSNetworkSpec) (string, error) {
 		PodTemplate v1alpha1.PodTemplateSpec `json:"podTemplate"`
 		API         v1alpha1.APISpec         `json:"api,omitzero"`
 	}{image, s.Image.PullPolicy, s.Image.PullSecrets, s.Validators.KeysSecretRef, s.Resources, s.Scheduling, s.Telemetry, s.PodTemplate, s.API})
-	if err != nil {
-		return "", fmt.Errorf("hash the choices about pods: %w", err)
-	}
-	return chain.Sum(text).String()[:16], nil
+	return chain.Sum([]byte(text)).String()[:16]
 }

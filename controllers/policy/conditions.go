@@ -159,14 +159,11 @@ func ready(f Facts, available, progressing, degraded metav1.Condition) metav1.Co
 }
 
 func available(f Facts) metav1.Condition {
-	if f.Stopped {
-		by := "spec.stopped"
-		if f.Paused {
-			by = "spec.paused and spec.stopped"
-		}
-		return condition(false, v1alpha1.ReasonStopped, "no pod is to run: remove %s, and the chain continues", by)
-	}
 	switch {
+	case f.Stopped && f.Paused:
+		return condition(false, v1alpha1.ReasonStopped, "no pod is to run: remove spec.paused and spec.stopped, and the chain continues")
+	case f.Stopped:
+		return condition(false, v1alpha1.ReasonStopped, "no pod is to run: remove spec.stopped, and the chain continues")
 	case f.GenesisHash == "" && f.Joins:
 		return condition(false, v1alpha1.ReasonWaitingForGenesis, "this network has no genesis yet")
 	case f.GenesisHash == "":
@@ -202,18 +199,19 @@ func absent(pods []Pod) string {
 			list = append(list, fmt.Sprintf("validator %d: %s", p.Ordinal, p.Message))
 		}
 	}
+	return FirstOf(list, 3, "; ", " (%s)")
+}
+
+// FirstOf is a message of the first n of a list, which counts the others, in place of the %s in a format; empty if the list is.
+func FirstOf(list []string, n int, separator, format string) string {
 	if len(list) == 0 {
 		return ""
 	}
-	return " (" + FirstOf(list, 3, "; ") + ")"
-}
-
-// FirstOf joins the first n of a list for a message, and counts the others.
-func FirstOf(list []string, n int, separator string) string {
+	text := strings.Join(list[:min(n, len(list))], separator)
 	if more := len(list) - n; more > 0 {
-		return fmt.Sprintf("%s and %d more", strings.Join(list[:n], separator), more)
+		text += fmt.Sprintf(" and %d more", more)
 	}
-	return strings.Join(list, separator)
+	return strings.Replace(format, "%s", text, 1)
 }
 
 // stalled means that nothing more happens until the owner acts.
@@ -269,7 +267,7 @@ func progressing(f Facts) metav1.Condition {
 		return condition(len(f.Pods) > 0, v1alpha1.ReasonStopped, "spec.stopped is set: %d of %d pods still exist", len(f.Pods), f.Scale.Replicas)
 	case f.GenesisHash == "" && f.Waiting != "":
 		return condition(true, f.waitingReason(), "%s%s", f.Waiting, because)
-	case f.Scale.Refused:
+	case f.Scale.Reason != "":
 		return condition(f.Scale.Reason == v1alpha1.ReasonLeavingSet, f.Scale.Reason, "%s", f.Scale.Message)
 	case f.Changing:
 		return condition(true, v1alpha1.ReasonRestartingPods, "the declaration of the pods has just changed")

@@ -85,7 +85,7 @@ func TestConditions(t *testing.T) {
 		"two of four share a machine": {func(f *policy.Facts) { f.Chain.Online[1].Machine = "a" }, want{
 			"Ready": "True/Ready", "FaultTolerant": "False/SharedMachine"}},
 		"shrinking is refused": {func(f *policy.Facts) {
-			f.Scale = policy.ScaleDecision{Replicas: 4, Refused: true, Reason: v1alpha1.ReasonScaleDownRefused, Message: "kept"}
+			f.Scale = policy.ScaleDecision{Replicas: 4, Reason: v1alpha1.ReasonScaleDownRefused, Message: "kept"}
 		}, want{
 			"Ready": "True/Ready", "Progressing": "False/ScaleDownRefused", "Stalled": "True/ScaleDownRefused", "Reconciling": "False/Stalled",
 		}},
@@ -98,7 +98,7 @@ func TestConditions(t *testing.T) {
 		}},
 		"it is stopped, and had halted before": {func(f *policy.Facts) {
 			f.Stopped, f.Pods, f.Chain.Halted = true, nil, true
-			f.Scale = policy.ScaleDecision{Replicas: 4, Refused: true, Reason: v1alpha1.ReasonScaleDownRefused, Message: "kept"}
+			f.Scale = policy.ScaleDecision{Replicas: 4, Reason: v1alpha1.ReasonScaleDownRefused, Message: "kept"}
 		}, want{
 			"Ready": "False/Stopped", "Available": "False/Stopped", "Progressing": "False/Stopped", "Degraded": "False/AsExpected",
 			"FaultTolerant": "Unknown/NotYetKnown", "StakeSynced": "Unknown/NotYetKnown", "Reconciling": "False/Stopped", "Stalled": "False/AsExpected",

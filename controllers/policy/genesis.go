@@ -49,25 +49,19 @@ func Genesis(f GenesisFacts) GenesisDecision {
 	stop := func(reason, format string, args ...any) GenesisDecision {
 		return GenesisDecision{Action: GenesisBlocked, Reason: reason, Message: fmt.Sprintf(format, args...)}
 	}
-	if len(reported) > 1 {
+	hash := cmp.Or(append([]string{f.Stored, f.InStatus}, reported...)...)
+	switch {
+	case len(reported) > 1:
 		return stop(v1alpha1.ReasonGenesisConflict,
 			"nodes run on different geneses: their volumes come from different networks; remove the volumes that do not belong here")
-	}
-	hash := cmp.Or(f.Stored, f.InStatus)
-	if hash == "" && len(reported) == 1 {
-		hash = reported[0]
-	}
-	if f.InStatus != "" && hash != f.InStatus {
+	case f.InStatus != "" && hash != f.InStatus:
 		return stop(v1alpha1.ReasonGenesisConflict,
 			"the stored genesis has hash %s, and this network began with %s: delete the ConfigMap, and it is restored from a node that has the right one",
 			hash, f.InStatus)
-	}
-	if len(reported) == 1 && hash != reported[0] {
+	case len(reported) == 1 && hash != reported[0]:
 		return stop(v1alpha1.ReasonGenesisConflict,
 			"nodes run on genesis %s, this network has %s: the volumes come from another network; remove them, or delete this PoSNetwork",
 			reported[0], hash)
-	}
-	switch {
 	case f.Stored != "":
 		return GenesisDecision{Action: UseGenesis, Hash: hash}
 	case len(reported) == 1:

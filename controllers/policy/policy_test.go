@@ -134,10 +134,10 @@ func TestScale(t *testing.T) {
 				StakeFacts: policy.StakeFacts{Pods: c.stakes, Total: c.total, ExternalOnline: c.elsewhere},
 				Current:    c.current, Wanted: c.wanted, Voting: voting,
 			})
-			if d.Replicas != c.replicas || d.Refused != c.refused {
+			if d.Replicas != c.replicas || (d.Reason != "") != c.refused {
 				t.Errorf("decided %+v; want %d replicas, refused %t", d, c.replicas, c.refused)
 			}
-			if d.Refused && (d.Reason == "" || !strings.Contains(d.Message, "spec.validators.replicas")) {
+			if c.refused && !strings.Contains(d.Message, "spec.validators.replicas") {
 				t.Errorf("refused without saying what to do: %+v", d)
 			}
 		})

@@ -90,8 +90,7 @@ func Survives(online []Online, total uint64) (validator, machine bool, heaviest 
 	return Quorum(all-most, total), Quorum(all-mostOnOne, total), heaviest
 }
 
-func sum(stakes []uint64) uint64 {
-	var total uint64
+func sum(stakes []uint64) (total uint64) {
 	for _, s := range stakes {
 		total += s
 	}
@@ -102,9 +101,7 @@ func sum(stakes []uint64) uint64 {
 type ScaleDecision struct {
 	// Replicas of the StatefulSet.
 	Replicas int32
-	// Refused: Replicas is the current number, not the declared one.
-	Refused bool
-	// Reason and Message explain a refusal.
+	// Reason and Message explain why Replicas is the current number, not the declared one; empty: it is the declared one.
 	Reason, Message string
 }
 
@@ -130,7 +127,7 @@ func Scale(f ScaleFacts) ScaleDecision {
 	stays := min(int(f.Wanted), len(f.Pods))
 	if f.StakeToUnbond {
 		return ScaleDecision{
-			Replicas: f.Current, Refused: true, Reason: v1alpha1.ReasonLeavingSet,
+			Replicas: f.Current, Reason: v1alpha1.ReasonLeavingSet,
 			Message: fmt.Sprintf("the validators from %d on leave the validator set before their pods are removed", f.Wanted),
 		}
 	}
@@ -139,7 +136,7 @@ func Scale(f ScaleFacts) ScaleDecision {
 		return ScaleDecision{Replicas: f.Wanted}
 	}
 	return ScaleDecision{
-		Replicas: f.Current, Refused: true, Reason: v1alpha1.ReasonScaleDownRefused,
+		Replicas: f.Current, Reason: v1alpha1.ReasonScaleDownRefused,
 		Message: fmt.Sprintf("%d validators are kept although %d are declared: those that would stay have %s of %s POS online, and the chain "+
 			"halts unless that is more than 2/3; set spec.validators.replicas back to %d, or wait until offline validators are back",
 			f.Current, f.Wanted, chain.FormatPOS(remains), chain.FormatPOS(f.Total), f.Current),
