@@ -61,9 +61,7 @@ func (p *pass) decide(ctx context.Context) error {
 			StakeFacts: stake, Voting: o.votingOf(stake), Current: current, Wanted: wanted, StakeToUnbond: o.hasStakeToUnbond(wanted),
 		})
 	}
-	if d.stake, err = o.decideStake(d.scale.Replicas, found); err != nil {
-		return err
-	}
+	d.stake = o.decideStake(d.scale.Replicas, found)
 	if err := p.decideUpgrade(ctx); err != nil {
 		return err
 	}
@@ -161,12 +159,10 @@ func (o *observation) decideImage(own string) (image, byDefault string) {
 	switch {
 	case o.net.Status.DefaultImage != "":
 		byDefault = o.net.Status.DefaultImage
-	case running == "":
-		byDefault = own
-	case spec.Repository == "" && spec.Tag == "":
+	case running != "" && spec.Repository == "" && spec.Tag == "":
 		// An older operator did not keep the default; the network runs on it.
 		byDefault = running
-	case desired.Image(o.net, own) == running:
+	case running == "" || desired.Image(o.net, own) == running:
 		byDefault = own
 	default:
 		// The original default is unknown: keep the running image for what the spec leaves out.

@@ -281,9 +281,9 @@ func (r *Reconciler) observeClaims(ctx context.Context, o *observation) error {
 	if err := r.Client.List(ctx, &claims, client.InNamespace(o.net.Namespace), mine); err != nil {
 		return fmt.Errorf("list volume claims: %w", err)
 	}
-	for i := range claims.Items {
-		if _, ok := desired.ClaimOrdinal(o.net.Name, claims.Items[i].Name); ok {
-			o.claims = append(o.claims, &claims.Items[i])
+	for _, c := range claims.Items {
+		if _, ok := desired.ClaimOrdinal(o.net.Name, c.Name); ok {
+			o.claims = append(o.claims, &c)
 		}
 	}
 	slices.SortFunc(o.claims, func(a, b *corev1.PersistentVolumeClaim) int { return strings.Compare(a.Name, b.Name) })

@@ -20,10 +20,10 @@ import (
 
 // ensureRetention makes the network the owner of its durable objects only if its data is to be deleted with it.
 func (p *pass) ensureRetention(ctx context.Context) error {
-	err := p.r.syncMetadata(ctx, p.o.net, p.ceremonySecret, func(m *metav1.ObjectMeta) {
+	owned := func(m *metav1.ObjectMeta) {
 		m.OwnerReferences = append(m.OwnerReferences, desired.OwnerReference(p.o.net))
-	})
-	if err != nil {
+	}
+	if err := p.r.syncMetadata(ctx, p.o.net, p.ceremonySecret, owned); err != nil {
 		return err
 	}
 	var durable []client.Object
@@ -45,7 +45,7 @@ func (p *pass) ensureRetention(ctx context.Context) error {
 	for _, object := range durable {
 		err := p.r.syncMetadata(ctx, p.o.net, object, func(m *metav1.ObjectMeta) {
 			if !desired.Retained(p.o.net) {
-				m.OwnerReferences = append(m.OwnerReferences, desired.OwnerReference(p.o.net))
+				owned(m)
 			}
 			desired.DisablePruning(m)
 			if _, isGenesis := object.(*corev1.ConfigMap); isGenesis && p.o.invitation != nil && p.d.genesis.Reason != v1alpha1.ReasonGenesisConflict {

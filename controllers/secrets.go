@@ -112,13 +112,10 @@ func (p *pass) checkAccounts(ctx context.Context) error {
 		return nil
 	}
 	faucet := desired.FaucetName(p.o.net.Name)
-	if stored, err = p.r.secretNamed(ctx, p.o.net, faucet); err != nil {
-		return err
-	}
-	if stored == nil {
+	if stored, err = p.r.secretNamed(ctx, p.o.net, faucet); stored == nil && err == nil {
 		p.found.add(v1alpha1.ReasonFaucetMissing, "Secret %s with the key of the faucet is missing; restore it from a backup, the operator creates no new one", faucet)
 	}
-	return nil
+	return err
 }
 
 // isTreasury reports whether an address has bonded the stake of a genesis from a ceremony.

@@ -29,11 +29,8 @@ const (
 )
 
 func (o *observation) enforcesStake() bool {
-	switch o.net.Spec.Validators.StakePolicy {
-	case v1alpha1.StakeEnforce:
-		return true
-	case v1alpha1.StakeReport:
-		return false
+	if declared := o.net.Spec.Validators.StakePolicy; declared != "" {
+		return declared == v1alpha1.StakeEnforce
 	}
 	return o.genesis != nil && o.genesis.Params.Version() >= 2 // what users did by hand before stays
 }
@@ -51,10 +48,10 @@ type stakePlan struct {
 // decideStake lists the current and the declared stake of the treasury with each validator. Stake with validators that are no pods, such
 // as one that lost its volume, is unbonded once every declared validator has joined: until then one may be a pod of unknown address.
 // Stake with validators of other owners stays.
-func (o *observation) decideStake(replicas int32, found *problems) (stakePlan, error) {
+func (o *observation) decideStake(replicas int32, found *problems) stakePlan {
 	plan := stakePlan{account: o.account}
 	if o.account == nil {
-		return plan, nil
+		return plan
 	}
 	wanted := desired.Replicas(o.net)
 	last := max(replicas, wanted)
@@ -65,14 +62,11 @@ func (o *observation) decideStake(replicas int32, found *problems) (stakePlan, e
 	for ordinal := range last {
 		stake := uint64(0)
 		if ordinal < wanted {
-			var err error
-			if stake, err = desired.Stake(o.net, ordinal); err != nil {
-				return plan, blocked(v1alpha1.ReasonInvalidSpec, "%v", err)
-			}
-			if least := o.params.Staking.MinStake; stake > 0 && stake < least {
-				found.add(v1alpha1.ReasonInvalidSpec, "validator %d is declared with %s POS, and the validator set of this chain needs %s: no stake is changed", ordinal, pos(stake), pos(least))
-				return stakePlan{}, nil
-			}
+			stake, _ = desired.Stake(o.net, ordinal) // stakeOf has refused an invalid one
+		}
+		if least := o.params.Staking.MinStake; stake > 0 && stake < least {
+			found.add(v1alpha1.ReasonInvalidSpec, "validator %d is declared with %s POS, and the validator set of this chain needs %s: no stake is changed", ordinal, pos(stake), pos(least))
+			return stakePlan{}
 		}
 		a, known := o.address(ordinal)
 		delete(externalStake, a)
@@ -104,9 +98,9 @@ func (o *observation) decideStake(replicas int32, found *problems) (stakePlan, e
 	}
 	if plan.leavesNoValidator(o) {
 		found.add(v1alpha1.ReasonInvalidSpec, "no validator is declared with stake, and no other owner has one that could continue the chain: no stake is changed")
-		return stakePlan{}, nil
+		return stakePlan{}
 	}
-	return plan, nil
+	return plan
 }
 
 // leavesNoValidator reports whether the only owner of a chain wants to leave it. The API server cannot know that.
@@ -246,14 +240,9 @@ func (plan *stakePlan) keptInSet(o *observation) string {
 func stakeDiffersV1(o *observation, replicas int32) string {
 	var differ []string
 	for ordinal := range replicas {
-		declared, err := desired.Stake(o.net, ordinal)
-		if err != nil {
-			return "" // Degraded reports it
-		}
-		if a, ok := o.address(ordinal); ok {
-			if has := o.validator(a).Bonded; has != declared {
-				differ = append(differ, fmt.Sprintf("validator %d has %s POS of %s", ordinal, pos(has), pos(declared)))
-			}
+		declared, _ := desired.Stake(o.net, ordinal) // with an invalid one no replicas are decided
+		if a, ok := o.address(ordinal); ok && o.validator(a).Bonded != declared {
+			differ = append(differ, fmt.Sprintf("validator %d has %s POS of %s", ordinal, pos(o.validator(a).Bonded), pos(declared)))
 		}
 	}
 	for _, c := range o.claims {
@@ -326,10 +315,9 @@ func (o *observation) stakeOf(n int32) (s policy.StakeFacts, err error) {
 	}
 	// Nodes report validators that were scaled away as online for some more seconds.
 	for _, c := range o.claims {
-		if ordinal, _ := desired.ClaimOrdinal(o.net.Name, c.Name); ordinal >= n {
-			if a, ok := o.address(ordinal); ok {
-				online[a] = false
-			}
+		ordinal, _ := desired.ClaimOrdinal(o.net.Name, c.Name)
+		if a, ok := o.address(ordinal); ok && ordinal >= n {
+			online[a] = false
 		}
 	}
 	for a, stake := range known {

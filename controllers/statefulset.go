@@ -118,11 +118,9 @@ func (r *Reconciler) restoreTemplate(ctx context.Context, o *observation, want *
 		return nil
 	}
 	revision := &appsv1.ControllerRevision{}
-	found, err := read(ctx, r.Reader, o.net, t.Revision, revision)
-	if err != nil {
+	if found, err := read(ctx, r.Reader, o.net, t.Revision, revision); err != nil {
 		return err
-	}
-	if !found {
+	} else if !found {
 		log.FromContext(ctx).Info("earlier pod template missing from the history of the StatefulSet", "revision", t.Revision)
 		return nil
 	}

@@ -1,7 +1,6 @@
 package desired
 
 import (
-	"bytes"
 	"cmp"
 	"errors"
 	"fmt"
@@ -146,9 +145,7 @@ func Genesis(n *v1alpha1.PoSNetwork, version uint64, accounts Accounts, identiti
 	if n.Spec.Params.Staking == nil {
 		g.AdmitAll()
 	}
-	slices.SortFunc(g.Accounts, func(a, b chain.GenesisAccount) int { return bytes.Compare(a.Address[:], b.Address[:]) })
-	slices.SortFunc(g.Validators, func(a, b chain.GenesisValidator) int { return bytes.Compare(a.Address[:], b.Address[:]) })
-	slices.SortFunc(g.Bonds, func(a, b chain.GenesisBond) int { return bytes.Compare(a.Validator[:], b.Validator[:]) })
+	g.Sort()
 	if err := g.Check(); err != nil {
 		return nil, fmt.Errorf("genesis of this spec: %w", err)
 	}

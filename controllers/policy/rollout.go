@@ -1,6 +1,7 @@
 package policy
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -86,11 +87,8 @@ func Rollout(f RolloutFacts) RolloutDecision {
 		return d
 	case len(voters) == 0:
 		return d
-	case len(d.Failed) > 0:
-		d.Waits = d.Why
-		return d
-	case f.Hold != "":
-		d.Waits = f.Hold
+	case len(d.Failed) > 0 || f.Hold != "":
+		d.Waits = cmp.Or(d.Why, f.Hold)
 		return d
 	}
 	next := voters[len(voters)-1]
