@@ -68,7 +68,11 @@ func TestAStaleInvitationIsReportedAndANewOneWorks(t *testing.T) {
 		t.Errorf("the node does not say what to do: %s", n.Message)
 	}
 
+	// The founder stops pruning, so that the new invitation stays valid however slow the guest is.
 	guest.Stop()
+	founder.Stop()
+	founder.Start("--announce", "11.0.0.1:8010")
+	founder.Votes()
 	w.invite(founder, guest)
 	guest.Start()
 	guest.Reports("follows the chain", running)

@@ -115,10 +115,23 @@ func TestSixteenValidatorsBehindNATOutliveOneOfFourOwners(t *testing.T) {
 
 // connectedToAll waits until every two of these nodes have a connection.
 func connectedToAll(all []*machine) {
-	for i, from := range all {
-		for _, to := range all[:i] {
-			connected(from, to, "in any way", func(api.Peer) bool { return true })
-		}
+	names := map[string]string{}
+	for _, m := range all {
+		names[peerID(m)] = m.Name
+	}
+	for _, m := range all {
+		m.Until("is connected to all others", func(ctx context.Context) error {
+			list, err := m.Client.Peers(ctx)
+			if err != nil {
+				return err
+			}
+			for id, name := range names {
+				if name != m.Name && !slices.ContainsFunc(list.Peers, func(p api.Peer) bool { return p.PeerID == id }) {
+					return fmt.Errorf("%s is missing", name)
+				}
+			}
+			return nil
+		})
 	}
 }
 

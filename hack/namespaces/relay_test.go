@@ -4,6 +4,8 @@ import (
 	"fmt"
 	"testing"
 	"time"
+
+	"github.com/posnet/posnet/node/httpapi/api"
 )
 
 // Four equal owners begin together. Two of them listen on loopback only, so they can dial and cannot be dialled.
@@ -30,10 +32,7 @@ func TestValidatorsThatCannotBeDialledVoteThroughARelay(t *testing.T) {
 	for _, m := range all {
 		m.Votes()
 	}
-	link := connected(hidden[0], hidden[1], "through a relay", relayed)
-	if link.Owner != hidden[1].Name {
-		t.Errorf("the owner of %s is shown as %q", hidden[1].Name, link.Owner)
-	}
+	link := connected(hidden[0], hidden[1], "through a relay, and knows its owner", func(p api.Peer) bool { return p.Relayed && p.Owner == hidden[1].Name })
 	hidden[0].TimeTransfers("all four run")
 
 	// From here on every block needs the votes of both hidden validators.

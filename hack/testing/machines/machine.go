@@ -73,7 +73,7 @@ func (m *Machine) Posnet(args ...string) (stdout, stderr string) {
 // Send runs `posnet tx` with the machine's own account, and waits until the transaction is final.
 func (m *Machine) Send(args ...string) {
 	m.t.Helper()
-	m.Posnet(slices.Concat([]string{"tx"}, args, []string{"--key-file", AccountFile, "--wait"})...)
+	m.Posnet(slices.Concat([]string{"tx"}, args, []string{"--key-file", AccountFile, "--wait", "--timeout", patience.String()})...)
 }
 
 // Read returns a file of the machine.
