@@ -35,8 +35,9 @@ type discovery struct {
 	wake chan struct{} // a peer has disconnected
 
 	// Each kind of dial has slots of its own, so that addresses of one kind where nothing answers do not delay the others.
-	seedDials, candidateDials, knownDials, directDials *semaphore.Weighted
-	serviceRequests                                    *semaphore.Weighted // with the dials that follow them
+	seedDials, directDials     *semaphore.Weighted
+	candidateDials, knownDials [2]*semaphore.Weighted // of other peers, and of preferred ones
+	serviceRequests            *semaphore.Weighted    // with the dials that follow them
 
 	mu         sync.Mutex
 	candidates map[PeerID]*candidate
@@ -63,7 +64,8 @@ func (a *attempts) due(now time.Time) bool { return !a.dialing && !a.next.After(
 func newDiscovery(n *Network) *discovery {
 	slots := func() *semaphore.Weighted { return semaphore.NewWeighted(maxDials) }
 	d := &discovery{
-		net: n, wake: make(chan struct{}, 1), seedDials: slots(), candidateDials: slots(), knownDials: slots(), directDials: slots(), serviceRequests: slots(),
+		net: n, wake: make(chan struct{}, 1), seedDials: slots(), directDials: slots(), serviceRequests: slots(),
+		candidateDials: [2]*semaphore.Weighted{slots(), slots()}, knownDials: [2]*semaphore.Weighted{slots(), slots()},
 		candidates: map[PeerID]*candidate{}, known: map[chain.PublicKey]*knownPeer{}, targets: map[target]*seedState{}, lookups: map[string]lookup{},
 	}
 	known, err := readKnown(n.cfg.KnownPeers)
@@ -210,16 +212,21 @@ type pendingDial struct {
 	info peer.AddrInfo
 }
 
-// missing reports whether a peer should be dialled: it is neither connected nor banned, and there is room for it.
+// missing reports whether a peer should be dialled: it is neither connected nor banned, and there is room for it. Other peers cannot take the room
+// of preferred ones.
 func (n *Network) missing(id PeerID) bool {
-	return !n.isConnected(id) && !n.banList.banned(id) && n.linkCount() < n.cfg.maxPeers
+	return !n.isConnected(id) && !n.banList.banned(id) && n.linkCount() < n.cfg.maxPeers*(1+count(n.prefers(id)))
 }
 
-// startRound starts up to maxDials of the dials, beginning with those that have waited longest. The caller holds mu.
-func (d *discovery) startRound(slots *semaphore.Weighted, ready []pendingDial) {
+// startRound starts up to maxDials dials of each kind, beginning with those that have waited longest. The caller holds mu.
+func (d *discovery) startRound(slots [2]*semaphore.Weighted, ready []pendingDial) {
 	slices.SortStableFunc(ready, func(a, b pendingDial) int { return a.next.Compare(b.next) })
-	for _, p := range ready[:min(len(ready), maxDials)] {
-		d.start(slots, p.attempts, func(ctx context.Context) error { return d.net.reach(ctx, p.info) })
+	var begun [2]int
+	for _, p := range ready {
+		if kind := count(d.net.prefers(p.info.ID)); begun[kind] < maxDials {
+			begun[kind]++
+			d.start(slots[kind], p.attempts, func(ctx context.Context) error { return d.net.reach(ctx, p.info) })
+		}
 	}
 }
 
@@ -247,20 +254,13 @@ func (d *discovery) addCandidates(infos []peer.AddrInfo) {
 	dialNow := false
 	d.mu.Lock()
 	for _, info := range infos {
-		if info.ID == d.net.ID() {
-			continue
+		switch c := d.candidates[info.ID]; {
+		case c != nil && len(info.Addrs) > 0:
+			c.info = info
+		case c == nil && info.ID != d.net.ID() && (len(d.candidates) < maxCandidates || d.net.prefers(info.ID)):
+			d.candidates[info.ID] = &candidate{info: info}
+			dialNow = dialNow || !d.net.isConnected(info.ID)
 		}
-		if c := d.candidates[info.ID]; c != nil {
-			if len(info.Addrs) > 0 {
-				c.info = info
-			}
-			continue
-		}
-		if len(d.candidates) >= maxCandidates {
-			break
-		}
-		d.candidates[info.ID] = &candidate{info: info}
-		dialNow = dialNow || !d.net.isConnected(info.ID)
 	}
 	d.mu.Unlock()
 	if dialNow { // after a restart of all nodes, each peer that one of them finds is new to the others

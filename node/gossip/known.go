@@ -104,19 +104,14 @@ func (d *discovery) dialKnown() {
 	var ready []pendingDial
 	for key, k := range d.known {
 		id, _ := IDOf(key) // every key has one
-		preferred := n.cfg.Prefer(key)
-		if !k.due(now) || d.candidates[id] != nil || !n.missing(id) || k.failures >= maxKnownFailures && !preferred && !alone {
+		if !k.due(now) || d.candidates[id] != nil || !n.missing(id) || k.failures >= maxKnownFailures && !n.cfg.Prefer(key) && !alone {
 			continue
 		}
 		p := pendingDial{&k.attempts, peer.AddrInfo{ID: id}}
 		for _, at := range k.Addresses {
 			p.info.Addrs = append(p.info.Addrs, tcpAddr(at.Addr(), int(at.Port())))
 		}
-		if preferred {
-			ready = slices.Insert(ready, 0, p)
-		} else {
-			ready = append(ready, p)
-		}
+		ready = append(ready, p)
 	}
 	d.startRound(d.knownDials, ready)
 }

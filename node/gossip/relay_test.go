@@ -358,3 +358,35 @@ func TestRelayedHandshakesAreLimitedAndLeaveThoseOfTheRelayAlone(t *testing.T) {
 	v := startAs(t, validator, func(c *Config) { c.Seeds = []string{relay.seed()} })
 	eventually(t, "a validator connects", func() bool { return v.circuits.dialThrough(t.Context(), relay.ID(), n.ID()) == nil })
 }
+
+func TestOtherPeersCannotKeepANodeFromDiallingAValidator(t *testing.T) {
+	t.Parallel()
+	for how, crowd := range map[string]func(*testing.T, *node){
+		"by connecting": func(t *testing.T, n *node) {
+			for range n.cfg.maxPeers {
+				other := start(t, nil)
+				_ = n.dial(t.Context(), peer.AddrInfo{ID: other.ID(), Addrs: []ma.Multiaddr{tcpAddr(loopback, other.Port())}})
+				waitConnected(t, n, other)
+			}
+		},
+		"by being reported": func(t *testing.T, n *node) {
+			_ = n.discovery.candidateDials[0].Acquire(t.Context(), maxDials)
+			n.discovery.mu.Lock()
+			defer n.discovery.mu.Unlock()
+			for range maxCandidates {
+				n.discovery.candidates[mustID(t)] = &candidate{attempts: attempts{dialing: true}}
+			}
+		},
+	} {
+		t.Run(how, func(t *testing.T) {
+			t.Parallel()
+			validator := start(t, nil)
+			n := start(t, func(c *Config) {
+				c.maxPeers, c.Prefer = 2, func(k chain.PublicKey) bool { return k == validator.key.Public() }
+			})
+			crowd(t, n)
+			n.discovery.addCandidates([]peer.AddrInfo{{ID: mustID(t)}, {ID: validator.ID(), Addrs: []ma.Multiaddr{tcpAddr(loopback, validator.Port())}}})
+			waitConnected(t, n, validator)
+		})
+	}
+}
