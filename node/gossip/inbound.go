@@ -88,13 +88,16 @@ func (l *link) readFrame(s network.Stream, r *bufio.Reader) (FrameKind, []byte, 
 // its stream on another connection, and they would keep closing each other's.
 func (l *link) onHello(processID [processIDBytes]byte, conn network.Conn) {
 	l.mu.Lock()
-	restarted := l.processID != processID && l.processID != [processIDBytes]byte{}
+	before := l.processID
 	l.processID = processID
 	l.mu.Unlock()
-	if !restarted {
+	if before == [processIDBytes]byte{} {
 		return
 	}
-	l.sentClaims.Store("")
+	l.sentClaims.Store("") // the peer forgets them with its connection, also without a restart
+	if before == processID {
+		return
+	}
 	l.net.background(requestTimeout, func(context.Context) {
 		for _, c := range l.net.host.Network().ConnsToPeer(l.id) {
 			if c.ID() != conn.ID() {

@@ -223,3 +223,16 @@ func FuzzKnownPeers(f *testing.F) {
 		}
 	})
 }
+
+// A peer that lost the connection has forgotten the claims, also if this node had the next connection before it noticed that.
+func TestClaimsAreSentAgainWithANewStream(t *testing.T) {
+	t.Parallel()
+	other := start(t, nil)
+	n := start(t, func(c *Config) { owned("acme")(c); c.Seeds = []string{other.seed()} })
+	arrived := func() bool { return len(other.Peers()) == 1 && other.Peers()[0].Owner == "acme" }
+	eventually(t, "the claims arrive", arrived)
+	delivers(t, other, n, FrameVote, []byte("vote"))
+	old := other.link(n.ID())
+	old.cancel()
+	eventually(t, "they arrive again", func() bool { return other.link(n.ID()) != old && arrived() })
+}
