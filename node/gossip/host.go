@@ -34,7 +34,7 @@ const (
 	keepAlive      = 10 * time.Second // a dead connection is noticed after twice this time
 	streamWindow   = 2 << 20          // bytes that a peer may send on a stream before they are read
 	connsPerPeer   = 8                // both sides may dial at the same time, over each transport
-	streamsPerPeer = 128              // half of them for circuits
+	streamsPerPeer = 128              // up to 80 of them for circuits
 )
 
 // setLibraryLogs sends the logs of libp2p to the handler of the first network: they are global to the process.

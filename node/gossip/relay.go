@@ -24,11 +24,11 @@ type relayLimits struct {
 	bytes        *rate.Limiter
 }
 
-// relay carries circuits between peers that cannot dial each other. Those between two preferred peers have limits of their own, so that
-// other peers can neither displace nor slow them.
+// relay carries circuits between peers that cannot dial each other. Each class has limits of its own, so that other peers can neither
+// displace nor slow the circuits between validators, and their circuits with each other leave room for a newcomer, which must hear a quorum.
 type relay struct {
-	net               *Network
-	preferred, others relayLimits
+	net     *Network
+	classes [3]relayLimits // by the number of preferred ends
 
 	mu      sync.Mutex
 	carried map[*carried]bool
@@ -42,19 +42,16 @@ type carried struct {
 }
 
 func newRelay(n *Network) *relay {
-	return &relay{
-		net: n, carried: map[*carried]bool{},
-		preferred: relayLimits{all: 512, perPeer: 48, bytes: rate.NewLimiter(256<<20, 256<<20)},
-		others:    relayLimits{all: 128, perPeer: 16, bytes: rate.NewLimiter(16<<20, 16<<20)},
-	}
+	return &relay{net: n, carried: map[*carried]bool{}, classes: [3]relayLimits{
+		{all: 32, perPeer: 8, bytes: rate.NewLimiter(8<<20, 8<<20)},
+		{all: 256, perPeer: 32, bytes: rate.NewLimiter(16<<20, 16<<20)},
+		{all: 512, perPeer: 48, bytes: rate.NewLimiter(256<<20, 256<<20)},
+	}}
 }
 
 // limitsOf returns the class of a circuit, which changes when a peer becomes a validator.
 func (r *relay) limitsOf(c *carried) *relayLimits {
-	if r.net.cfg.Prefer(c.from.key) && r.net.cfg.Prefer(c.to.key) {
-		return &r.preferred
-	}
-	return &r.others
+	return &r.classes[count(r.net.cfg.Prefer(c.from.key))+count(r.net.cfg.Prefer(c.to.key))]
 }
 
 // serve connects the peer that opened a stream with the peer that it names, until one of them ends the circuit. A refusal is a reset.

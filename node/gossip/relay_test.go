@@ -274,15 +274,17 @@ func TestCircuitsAreBoundedInNumberAndOthersCannotDisplaceValidators(t *testing.
 		}
 		return added
 	}
-	a, b := newPeer(1), newPeer(1)
+	a, b, newcomer := newPeer(1), newPeer(1), newPeer(0)
 	for _, c := range []struct {
 		what string
 		next func() *carried
 		want int
 	}{
-		{"of others to one validator", func() *carried { return between(newPeer(0), a, 1) }, 16},
-		{"more of others from that address", func() *carried { return between(newPeer(0), newPeer(0), 1) }, 96 - 16},
-		{"of others from another address", func() *carried { return between(newPeer(0), newPeer(0), 2) }, 128 - 96},
+		{"between others", func() *carried { return between(newPeer(0), newPeer(0), serial%200) }, 32},
+		{"of a newcomer to validators", func() *carried { return between(newcomer, newPeer(1), 2) }, 32},
+		{"of others to one validator", func() *carried { return between(newPeer(0), a, 1) }, 32},
+		{"more to validators from that address", func() *carried { return between(newPeer(0), newPeer(1), 1) }, 192 - 32},
+		{"to validators from another address", func() *carried { return between(newPeer(0), newPeer(1), 2) }, 256 - 192 - 32},
 		{"of validators to that validator", func() *carried { return between(newPeer(1), a, 1) }, 48},
 		{"of all other validators", func() *carried { return between(newPeer(1), newPeer(1), serial%200) }, 512 - 48},
 	} {
@@ -303,7 +305,7 @@ func TestRelayedBytesCountAgainstTheSenderAndTheClass(t *testing.T) {
 	a, b := undialled(t, nil, relay.seed()), undialled(t, nil, relay.seed())
 	eventually(t, "they are connected", func() bool { return a.via(relay, b) && b.via(relay, a) })
 	const size = 1 << 20
-	limits := []*rate.Limiter{relay.link(a.ID()).relayed, relay.relay.others.bytes}
+	limits := []*rate.Limiter{relay.link(a.ID()).relayed, relay.relay.classes[0].bytes}
 	for _, l := range limits {
 		l.SetLimit(1)
 	}
