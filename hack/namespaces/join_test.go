@@ -78,3 +78,24 @@ func TestAStaleInvitationIsReportedAndANewOneWorks(t *testing.T) {
 	guest.Reports("follows the chain", running)
 	w.sameChain(guest, founder)
 }
+
+// The only reachable node has no state to offer, because it waits for a trusted block that does not exist.
+func TestASnapshotArrivesThroughARelay(t *testing.T) {
+	w := newWorld(t)
+	founder, relay, guest := w.machine("founder", w.internet, "11.0.0.1/24"), w.machine("relay", w.internet, "11.0.0.2/24"), w.machine("guest", w.internet, "11.0.0.3/24")
+	hidden := []string{"--genesis", "genesis.json", "--peers", "11.0.0.2:8050", "--ip", "127.0.0.1"}
+	found(founder, "200ms", hidden...)
+	trusted, err := founder.Client.Block(t.Context(), "3")
+	if err != nil {
+		t.Fatal(err)
+	}
+	relay.Write("genesis.json", founder.Read("genesis.json"))
+	relay.Start("--genesis", "genesis.json", "--trust-height", "1000000", "--trust-hash", trusted.Hash.String())
+	guest.Write("genesis.json", founder.Read("genesis.json"))
+	guest.Start(append(hidden, "--trust-height", "3", "--trust-hash", trusted.Hash.String())...)
+	if n := guest.Reports("follows the chain", running); n.FirstHeight <= 1 {
+		t.Errorf("the guest did not join by snapshot: it has the blocks from %d on", n.FirstHeight)
+	}
+	connected(guest, founder, "through the relay", through(relay))
+	w.sameChain(founder, guest)
+}
