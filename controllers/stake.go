@@ -26,6 +26,8 @@ const (
 	feesForPod = 10
 	// stakeFee is how many times the least fee the treasury pays, so that others do not keep it out of a full pool.
 	stakeFee = 10
+	// spareChanges is how many later changes of each pod's stake an owner's treasury should be able to pay for. Leaving is one.
+	spareChanges = 10
 )
 
 func (o *observation) enforcesStake() bool {
@@ -142,6 +144,9 @@ func (p *pass) syncStake(ctx context.Context) error {
 		scale.Reason, scale.Message = v1alpha1.ReasonScaleDownRefused, d.Waits
 	}
 	if missing += d.Missing + plan.later; missing > budget.Balance {
+		if o.shared() {
+			missing += spareChanges * uint64(desired.Replicas(o.net)) * budget.Fee
+		}
 		p.found.add(v1alpha1.ReasonTreasuryEmpty, "the treasury %s has %s POS left and needs %s for the declared stake: send it some, or declare less", o.treasury, pos(budget.Balance), pos(missing))
 		d.Waits = cmp.Or(d.Waits, "that waits until the treasury has enough POS")
 	}

@@ -186,8 +186,11 @@ func eventually(t *testing.T, what string, done func(context.Context) error) {
 	err := wait.PollUntilContextTimeout(t.Context(), 200*time.Millisecond, patience, true, func(ctx context.Context) (bool, error) {
 		ctx, cancel := context.WithTimeout(ctx, 15*time.Second)
 		defer cancel()
-		last = done(ctx)
-		return last == nil, nil
+		err := done(ctx)
+		if last == nil || time.Since(began) < patience-time.Second { // the last try may fail only because the time is up
+			last = err
+		}
+		return err == nil, nil
 	})
 	if err != nil {
 		t.Fatalf("waited for: %s\nlast seen: %v", what, last)

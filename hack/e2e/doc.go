@@ -10,7 +10,7 @@
 //	POSNET_E2E_RELEASED     directories that hack/scripts/released.sh prints, separated like PATH; not with -short
 //	POSNET_E2E_PROMETHEUS   a Prometheus that finds pods in Kubernetes; not with -short
 //	POSNET_E2E_MONITORING_CRDS  directory with the kinds of the Prometheus operator
-//	POSNET_E2E_LOCALKUBE    localkube, if that runs the cluster: only there nodes are paused and disks filled
+//	POSNET_E2E_LOCALKUBE    localkube, if that runs the cluster: only there nodes are paused, disks filled and machines connected
 //	POSNET_E2E_RELEASE_TOOLS  directory that hack/scripts/release-tools.sh prints; enables TestRelease, which must run alone
 //	POSNET_TEST_KUBECTL     kubectl, for kustomizations and the manual's scripts (default: kubectl on PATH)
 //
