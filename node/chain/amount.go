@@ -40,11 +40,8 @@ func Sub(a, b uint64) (uint64, error) {
 
 // FormatPOS writes base units as POS without trailing zeros: 1500000 is "1.5".
 func FormatPOS(units uint64) string {
-	whole, part := units/UnitsPerPOS, units%UnitsPerPOS
-	if part == 0 {
-		return strconv.FormatUint(whole, 10)
-	}
-	return strings.TrimRight(fmt.Sprintf("%d.%06d", whole, part), "0")
+	text := fmt.Sprintf("%d.%06d", units/UnitsPerPOS, units%UnitsPerPOS)
+	return strings.TrimSuffix(strings.TrimRight(text, "0"), ".")
 }
 
 // ParsePOS reads a non-negative decimal number of POS with at most six
@@ -52,16 +49,10 @@ func FormatPOS(units uint64) string {
 func ParsePOS(s string) (uint64, error) {
 	s = strings.TrimSpace(s)
 	whole, part, hasPart := strings.Cut(s, ".")
-	if len(s) > maxTextBytes || len(part) > 6 || (hasPart && part == "") || whole == "" {
+	if len(s) > maxTextBytes || len(part) > 6 || (hasPart && part == "") || whole == "" || strings.Trim(whole+part, "0123456789") != "" {
 		return 0, fmt.Errorf("%s is not an amount: write POS with at most 6 decimals, such as 25 or 0.5", textfile.Quote(s))
 	}
-	digits := whole + part + strings.Repeat("0", 6-len(part))
-	for _, c := range digits {
-		if c < '0' || c > '9' {
-			return 0, fmt.Errorf("%s is not an amount: write POS with at most 6 decimals, such as 25 or 0.5", textfile.Quote(s))
-		}
-	}
-	v, err := strconv.ParseUint(digits, 10, 64)
+	v, err := strconv.ParseUint(whole+part+strings.Repeat("0", 6-len(part)), 10, 64)
 	if err != nil || v > MaxSupply {
 		return 0, fmt.Errorf("%s is not an amount: more than the largest supply of %s POS", textfile.Quote(s), FormatPOS(MaxSupply))
 	}

@@ -146,11 +146,10 @@ func (g *Genesis) Check() error {
 	}
 	supply := uint64(0)
 	grow := func(v uint64) error {
-		s, err := Add(supply, v)
-		if err != nil || s > MaxSupply {
+		if v > MaxSupply-supply {
 			return fmt.Errorf("balances and bonds sum to more than the largest supply, %d", MaxSupply)
 		}
-		supply = s
+		supply += v
 		return nil
 	}
 	for i, a := range g.Accounts {

@@ -4,6 +4,7 @@ import (
 	"crypto/hmac"
 	"crypto/sha256"
 	"fmt"
+	"slices"
 )
 
 // Identity is the identity of a node that waits for its genesis: the keys that
@@ -34,12 +35,8 @@ const NonceBytes = 32
 // IdentityMessage is what each of the four keys signs. There is no genesis yet
 // to bind it to; the network's UID takes its place.
 func IdentityMessage(id *Identity) []byte {
-	b := []byte("posnet/identity/v1")
-	b = append(b, Uint64(uint64(len(id.NetworkUID)))...)
-	b = append(b, id.NetworkUID...)
-	b = append(b, Uint64(id.Ordinal)...)
-	b = append(b, id.Address[:]...)
-	return append(b, Encode(&id.Keys)...)
+	uid := []byte(id.NetworkUID)
+	return slices.Concat([]byte("posnet/identity/v1"), Uint64(uint64(len(uid))), uid, Uint64(id.Ordinal), id.Address[:], Encode(&id.Keys))
 }
 
 // Attest answers a challenge.
@@ -59,9 +56,6 @@ func (a *Attestation) Check(secret, nonce []byte) error {
 
 func attestationMAC(secret, nonce []byte, id *Identity) Hash {
 	m := hmac.New(sha256.New, secret)
-	m.Write([]byte("posnet/ceremony/v1"))
-	m.Write(Uint64(uint64(len(nonce))))
-	m.Write(nonce)
-	m.Write(Encode(id))
+	m.Write(slices.Concat([]byte("posnet/ceremony/v1"), Uint64(uint64(len(nonce))), nonce, Encode(id)))
 	return Hash(m.Sum(nil))
 }

@@ -99,37 +99,26 @@ func (t *Tx) append(dst []byte) []byte {
 	return AppendBytes(dst, t.Payload)
 }
 
+// cutTxHeads takes the heads of a signed transaction and of its body off b. The rest is empty if they are not there.
+func cutTxHeads(b []byte) []byte {
+	if len(b) < 2 || b[0] != majorArray|2 || b[1] != majorArray|9 {
+		return nil
+	}
+	return b[2:]
+}
+
 // Parties reads kind, sender and receiver of an encoded transaction of a block, and skips the rest. Where ok is false, use [DecodeTx].
 func Parties(b []byte) (kind TxKind, from, to Address, ok bool) {
-	for _, elements := range []uint64{2, 9} {
-		n, rest, err := CutArray(b)
-		if err != nil || n != elements {
-			return 0, from, to, false
-		}
-		b = rest
-	}
-	number, b, err := CutUint(b)
-	if err != nil {
-		return 0, from, to, false
-	}
-	if b, ok = cutFixed(from[:], b); ok {
-		_, b, err = CutUint(b)
-	}
-	if ok && err == nil {
-		_, ok = cutFixed(to[:], b)
-	}
-	return TxKind(number), from, to, ok && err == nil
+	number, b, kindErr := CutUint(cutTxHeads(b))
+	b, hasFrom := cutFixed(from[:], b)
+	_, b, nonceErr := CutUint(b)
+	_, hasTo := cutFixed(to[:], b)
+	return TxKind(number), from, to, kindErr == nil && hasFrom && nonceErr == nil && hasTo
 }
 
 // cut reads the encoding of a signed transaction, and reports whether it is one.
 func (t *SignedTx) cut(b []byte) bool {
-	for _, elements := range []uint64{2, 9} {
-		n, rest, err := CutArray(b)
-		if err != nil || n != elements {
-			return false
-		}
-		b = rest
-	}
+	b = cutTxHeads(b)
 	x := &t.Tx
 	integer := func(into *uint64) (ok bool) {
 		var err error
@@ -145,10 +134,8 @@ func (t *SignedTx) cut(b []byte) bool {
 		*into, b = append([]byte{}, item...), rest
 		return err == nil
 	}
-	kind := uint64(0)
-	ok := integer(&kind) && fixed(x.From[:]) && integer(&x.Nonce) && fixed(x.To[:]) && integer(&x.Amount) && integer(&x.Fee) &&
+	ok := integer((*uint64)(&x.Kind)) && fixed(x.From[:]) && integer(&x.Nonce) && fixed(x.To[:]) && integer(&x.Amount) && integer(&x.Fee) &&
 		integer(&x.ValidUntil) && bytes(&x.Memo) && bytes(&x.Payload) && fixed(t.Signature[:])
-	x.Kind = TxKind(kind)
 	return ok && len(b) == 0
 }
 

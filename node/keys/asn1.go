@@ -10,17 +10,14 @@ import (
 var (
 	oidEd25519 = asn1.ObjectIdentifier{1, 3, 101, 112}
 
-	otherAlgorithms = []struct {
-		oid  asn1.ObjectIdentifier
-		name string
-	}{
-		{asn1.ObjectIdentifier{1, 2, 840, 113549, 1, 1, 1}, "RSA"},
-		{asn1.ObjectIdentifier{1, 2, 840, 113549, 1, 1, 10}, "RSA-PSS"},
-		{asn1.ObjectIdentifier{1, 2, 840, 10045, 2, 1}, "elliptic curve (ECDSA)"},
-		{asn1.ObjectIdentifier{1, 2, 840, 10040, 4, 1}, "DSA"},
-		{asn1.ObjectIdentifier{1, 3, 101, 110}, "X25519"},
-		{asn1.ObjectIdentifier{1, 3, 101, 111}, "X448"},
-		{asn1.ObjectIdentifier{1, 3, 101, 113}, "Ed448"},
+	otherAlgorithms = map[string]string{
+		"1.2.840.113549.1.1.1":  "RSA",
+		"1.2.840.113549.1.1.10": "RSA-PSS",
+		"1.2.840.10045.2.1":     "elliptic curve (ECDSA)",
+		"1.2.840.10040.4.1":     "DSA",
+		"1.3.101.110":           "X25519",
+		"1.3.101.111":           "X448",
+		"1.3.101.113":           "Ed448",
 	}
 )
 
@@ -82,12 +79,10 @@ func parseSPKI(der []byte) (pub [PublicSize]byte, err error) {
 
 // check refuses every algorithm but Ed25519, whose parameters must be absent (RFC 8410 3).
 func (a algorithm) check() error {
+	if name, ok := otherAlgorithms[a.OID.String()]; ok {
+		return fmt.Errorf("%w: it is %s; %s", ErrWrongAlgorithm, name, hintGenerate)
+	}
 	if !a.OID.Equal(oidEd25519) {
-		for _, other := range otherAlgorithms {
-			if a.OID.Equal(other.oid) {
-				return fmt.Errorf("%w: it is %s; %s", ErrWrongAlgorithm, other.name, hintGenerate)
-			}
-		}
 		return fmt.Errorf("%w: its algorithm is %s; %s", ErrWrongAlgorithm, a.OID, hintGenerate)
 	}
 	if len(a.Parameters.FullBytes) != 0 {

@@ -78,8 +78,6 @@ func (s *batchEquation) verify(known *publicKeyCache, sigs []Signature, each []b
 		if k := &s.keys[i]; !k.known {
 			_, err := k.point.SetCompressedY((*curve.CompressedEdwardsY)(&k.pub))
 			k.valid = err == nil
-		} else {
-			k.valid = true
 		}
 	}
 	s.random = slices.Grow(s.random[:0], coefficient*len(sigs))[:coefficient*len(sigs)]

@@ -87,7 +87,7 @@ func (p *publicKeyCache) find(keys []keyTerm) {
 		k := &keys[i]
 		if s := p.get(&k.pub); s != nil {
 			k.point.Set(&s.point)
-			k.known = true
+			k.known, k.valid = true, true
 		}
 	}
 }

@@ -118,10 +118,8 @@ func (v *Verifier) check(some []*verifyRequest) bool {
 		each[0] = Verify(s.Key, s.Message, s.Value)
 		return each[0]
 	}
-	if len(some) > 1 {
-		if v.all(some, each) {
-			return !slices.Contains(each, false)
-		}
+	if len(some) > 1 && v.all(some, each) {
+		return !slices.Contains(each, false)
 	}
 	good := true
 	for _, a := range some {
