@@ -29,8 +29,9 @@ type Network struct {
 	minFee  uint64
 
 	signing chan struct{} // holds an element while a payment is signed
-	mu      sync.Mutex
-	nonce   map[chain.Address]uint64 // the last one that Pay assigned, while its payment is in progress
+	// nonces has the last nonce (uint64) that Pay assigned for a chain.Address. It is deleted when it may not be used, so that the next
+	// payment takes the node's.
+	nonces sync.Map
 }
 
 // Connect finds out which network the nodes at these URLs belong to. Use a node of your own, or compare [Network.Genesis] with what you expect.
@@ -44,9 +45,7 @@ func Connect(ctx context.Context, urls ...string) (*Network, error) {
 		node.Close()
 		return nil, err
 	}
-	return &Network{
-		node: node, genesis: g.Hash(), minFee: g.Params.MinFee, signing: make(chan struct{}, 1), nonce: map[chain.Address]uint64{},
-	}, nil
+	return &Network{node: node, genesis: g.Hash(), minFee: g.Params.MinFee, signing: make(chan struct{}, 1)}, nil
 }
 
 // Close closes idle connections.

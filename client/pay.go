@@ -65,7 +65,7 @@ func (n *Network) Pay(ctx context.Context, key keys.PrivateKey, name string, p P
 		if receipt != nil {
 			return receipt, nil
 		}
-		n.forget(key.Public())
+		n.nonces.Delete(tx.Tx.From)
 		if err != nil {
 			return nil, fmt.Errorf("payment %s: %w", name, err)
 		}
@@ -103,39 +103,26 @@ func (n *Network) sign(ctx context.Context, key keys.PrivateKey, name string, p 
 	}
 	signed := chain.Encode(&chain.SignedTx{Tx: tx, Signature: key.Sign(chain.TxMessage(n.genesis, &tx))})
 	if err := box.Put(ctx, name, signed, dead); err != nil {
-		n.forget(from)
+		n.nonces.Delete(from)
 		return fmt.Errorf("store payment %s: %w", name, err)
 	}
 	kept, err := box.Get(ctx, name)
 	if err != nil {
-		n.forget(from)
+		n.nonces.Delete(from)
 		return fmt.Errorf("look up payment %s: %w", name, err)
 	}
 	if bytes.Equal(kept, signed) { // not the one of another process
-		n.use(from, tx.Nonce)
+		n.nonces.Store(from, tx.Nonce)
 	}
 	return nil
 }
 
 // nextNonce gives concurrent payments different nonces.
 func (n *Network) nextNonce(of chain.Address, atNode uint64) uint64 {
-	n.mu.Lock()
-	defer n.mu.Unlock()
-	return max(atNode, n.nonce[of]+1)
-}
-
-// use records that a payment with this nonce is in progress.
-func (n *Network) use(of chain.Address, nonce uint64) {
-	n.mu.Lock()
-	defer n.mu.Unlock()
-	n.nonce[of] = nonce
-}
-
-// forget makes the next payment take the node's nonce: one that was assigned here will not be used.
-func (n *Network) forget(of chain.Address) {
-	n.mu.Lock()
-	defer n.mu.Unlock()
-	delete(n.nonce, of)
+	if last, ok := n.nonces.Load(of); ok {
+		return max(atNode, last.(uint64)+1)
+	}
+	return max(atNode, 1)
 }
 
 // settle sends a payment and returns its receipt when it is final. Without a receipt and an error it did not happen, and never will.

@@ -155,10 +155,14 @@ var (
 // answered takes a request off the list, and its answer if that is still wanted.
 func (e *Engine) answered(came time.Duration, id RequestID, blocks []Block, err error) {
 	q, ok := e.tracker.Close(id, e.now)
-	switch {
+	switch size := bytesOf(blocks); {
 	case !ok || q.Cancelled:
 	case came >= q.Deadline:
 		e.coolDown(q.Peer, errTimeout)
+	case len(blocks) > q.Count:
+		e.blame(q.Peer, fmt.Errorf("it brought %d blocks, not the %d asked for", len(blocks), q.Count))
+	case size > MaxAnswerBytes:
+		e.blame(q.Peer, fmt.Errorf("it brought %d bytes, above the cap of %d", size, MaxAnswerBytes))
 	default:
 		e.accept(q, blocks, err)
 	}
@@ -166,14 +170,6 @@ func (e *Engine) answered(came time.Duration, id RequestID, blocks []Block, err 
 
 // accept puts an answer in its place.
 func (e *Engine) accept(q *Request, blocks []Block, err error) {
-	if len(blocks) > q.Count {
-		e.blame(q.Peer, fmt.Errorf("it brought %d blocks, not the %d asked for", len(blocks), q.Count))
-		return
-	}
-	if size := bytesOf(blocks); size > MaxAnswerBytes {
-		e.blame(q.Peer, fmt.Errorf("it brought %d bytes, above the cap of %d", size, MaxAnswerBytes))
-		return
-	}
 	if err == nil && len(blocks) == 0 {
 		err = errNothing
 	}
@@ -192,13 +188,6 @@ func (e *Engine) accept(q *Request, blocks []Block, err error) {
 	e.split(b, len(blocks))
 	b.blocks, b.by, b.came = slices.Clone(blocks), q.Peer, e.now
 	e.drop(Window)
-}
-
-// expire gives up requests that took too long.
-func (e *Engine) expire() {
-	for _, q := range e.tracker.Cancel(func(q *Request) bool { return e.now >= q.Deadline }) {
-		e.coolDown(q.Peer, errTimeout)
-	}
 }
 
 // applyNext applies the next block, if it is here. It returns only local errors.

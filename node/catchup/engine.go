@@ -149,7 +149,9 @@ func (e *Engine) step() error {
 		return e.err
 	}
 	e.peers = nil
-	e.expire()
+	for _, q := range e.tracker.Cancel(func(q *Request) bool { return e.now >= q.Deadline }) {
+		e.coolDown(q.Peer, errTimeout)
+	}
 	if !e.active {
 		if !e.behind() {
 			e.next = e.nextCheck

@@ -64,15 +64,13 @@ func (d *Driver[A]) Step(e Engine[A], wake <-chan struct{}) error {
 	default:
 	}
 	if wait := e.Next() - d.Now(); wait > 0 {
-		timer := time.NewTimer(wait)
-		defer timer.Stop()
 		select {
 		case <-d.ctx.Done():
 			return d.ctx.Err()
 		case a := <-d.answers:
 			return d.answered(e, a)
 		case <-wake:
-		case <-timer.C:
+		case <-time.After(wait):
 		}
 	}
 	return e.Tick(d.Now())

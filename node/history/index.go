@@ -144,11 +144,7 @@ func (x *Index) extend(blocks int) (more bool, err error) {
 
 // add indexes one more block.
 func (x *Index) add() error {
-	var err error
-	b := x.takeFresh(x.next)
-	if b == nil {
-		b, err = x.read()
-	}
+	b, err := x.read()
 	if base := x.store.Base(); errors.Is(err, store.ErrNotFound) && x.next < base {
 		x.next = base // the others were dropped before they were indexed
 		return nil
@@ -168,8 +164,11 @@ func (x *Index) add() error {
 	return nil
 }
 
-// read reads the next block from the store.
+// read returns the next block: the one that was offered, or else that of the store.
 func (x *Index) read() (*chain.Block, error) {
+	if b := x.takeFresh(x.next); b != nil {
+		return b, nil
+	}
 	raw, err := x.store.Block(x.next)
 	if err != nil {
 		return nil, err

@@ -201,10 +201,8 @@ func pause(ctx context.Context, err error) error {
 	if e, ok := errors.AsType[*Error](err); ok && e.RetryAfter > 0 {
 		wait = min(e.RetryAfter, 10*time.Second)
 	}
-	t := time.NewTimer(wait)
-	defer t.Stop()
 	select {
-	case <-t.C:
+	case <-time.After(wait):
 		return nil
 	case <-ctx.Done():
 		return ctx.Err()
@@ -268,9 +266,7 @@ func (c *Client) History(ctx context.Context, addr chain.Address, query url.Valu
 func (c *Client) Events(ctx context.Context, query url.Values, cursor string, wait time.Duration) (*api.EventPage, error) {
 	q := url.Values{}
 	maps.Copy(q, query)
-	if cursor != "" {
-		q.Set("cursor", cursor)
-	}
+	maps.Copy(q, page(cursor, 0))
 	maps.Copy(q, waitFor(min(wait, time.Minute)))
 	return get[api.EventPage](ctx, c, "/events", q)
 }
