@@ -29,15 +29,13 @@ func (t *apiTokens) allows(token string) bool {
 // set takes the text of the file. Errors never contain a token, since they are logged.
 func (t *apiTokens) set(text string) error {
 	var known [][sha256.Size]byte
-	line := 0
-	for token := range strings.Lines(text) {
-		line++
+	for i, token := range strings.Split(text, "\n") {
 		token = strings.TrimSpace(token)
 		switch {
 		case token == "":
 			continue
 		case len(token) < minTokenChars || strings.ContainsFunc(token, func(r rune) bool { return r <= ' ' || r > '~' }):
-			return fmt.Errorf("line %d is not a token: write one a line, at least %d characters without spaces, such as openssl rand -hex 32 makes", line, minTokenChars)
+			return fmt.Errorf("line %d is not a token: write one a line, at least %d characters without spaces, such as openssl rand -hex 32 makes", i+1, minTokenChars)
 		}
 		known = append(known, sha256.Sum256([]byte(token)))
 	}

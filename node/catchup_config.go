@@ -10,18 +10,17 @@ import (
 	"github.com/posnet/posnet/node/gossip"
 	"github.com/posnet/posnet/node/replica"
 	"github.com/posnet/posnet/node/store"
+	"github.com/posnet/posnet/node/telemetry"
 )
 
 // catchupConfig connects the catch-up with the peers and the replica.
 func (c *chainNode) catchupConfig() catchup.Config {
 	return catchup.Config{
 		Height: func() uint64 { return c.reader.View().Height },
-		Target: func() uint64 { return c.targetHeight(c.net.Peers()) },
-		Peers: func() []catchup.Peer {
-			peers := c.net.Peers()
-			out := make([]catchup.Peer, len(peers))
-			for i, p := range peers {
-				out[i] = catchup.Peer{ID: string(p.ID), Height: p.Height, Base: p.Base}
+		Target: c.targetHeight,
+		Peers: func() (out []catchup.Peer) {
+			for _, p := range c.net.Peers() {
+				out = append(out, catchup.Peer{ID: string(p.ID), Height: p.Height, Base: p.Base})
 			}
 			return out
 		},
@@ -33,12 +32,7 @@ func (c *chainNode) catchupConfig() catchup.Config {
 			}
 			return out, err
 		},
-		Apply: func(ctx context.Context, b catchup.Block) error {
-			if err := c.checkTrustedBlock(b.Block, b.Certificate); err != nil {
-				return err
-			}
-			return c.apply(ctx, b.Block, b.Certificate)
-		},
+		Apply:   c.apply,
 		Hostile: func(err error) bool { return errors.Is(err, replica.ErrHostile) },
 		Blame: func(peer string, err error) {
 			c.log.Warn("invalid block received", "peer", gossip.PeerID(peer).String(), "error", err)
@@ -50,8 +44,8 @@ func (c *chainNode) catchupConfig() catchup.Config {
 
 // targetHeight is the greatest height that validators with more than a third of the stake claim to have decided: at least one of them is
 // honest.
-func (c *chainNode) targetHeight(peers []gossip.Peer) uint64 {
-	set := c.reader.View().Set
+func (c *chainNode) targetHeight() uint64 {
+	peers, set := c.net.Peers(), c.reader.View().Set
 	slices.SortFunc(peers, func(a, b gossip.Peer) int { return cmp.Compare(b.Height, a.Height) })
 	sum := uint64(0)
 	for _, p := range peers {
@@ -65,10 +59,13 @@ func (c *chainNode) targetHeight(peers []gossip.Peer) uint64 {
 }
 
 // apply has the replica execute and commit a fetched block, on the loop. When the block needs a newer release it does not return before ctx ends.
-func (c *chainNode) apply(ctx context.Context, block, cert []byte) error {
-	var err error
+func (c *chainNode) apply(ctx context.Context, b catchup.Block) error {
+	err := c.checkTrustedBlock(b.Block, b.Certificate)
+	if err != nil {
+		return err
+	}
 	callErr := c.loop.call(ctx, func() {
-		err = c.loop.replica.ApplyCertified(block, cert)
+		err = c.loop.replica.ApplyCertified(b.Block, b.Certificate)
 		c.publish() // before returning: catch-up reads the height next
 	})
 	switch {
@@ -88,7 +85,7 @@ func (c *chainNode) apply(ctx context.Context, block, cert []byte) error {
 // what the node has.
 func (c *chainNode) waitForUpgrade(ctx context.Context, err error) error {
 	c.log.Error("upgrade needed: the node cannot follow the chain", "error", err)
-	c.halted.Store(&halt{reasonUpgradeNeeded, err.Error()})
+	c.halted.Store(&telemetry.Reason{Code: reasonUpgradeNeeded, Message: err.Error()})
 	c.metrics.Validator.Stopped(reasonUpgradeNeeded)
 	<-ctx.Done()
 	return ctx.Err()

@@ -2,7 +2,6 @@ package node
 
 import (
 	"cmp"
-	"crypto/rand"
 	"errors"
 	"fmt"
 	"log/slog"
@@ -76,15 +75,13 @@ func OpenIdentity(c *Config, log *slog.Logger) (*Identity, error) {
 	return id, nil
 }
 
+func newKey() keys.PrivateKey {
+	k, _ := keys.Generate(nil) // crypto/rand never fails
+	return k
+}
+
 func createSigner(dataDir, dir string) error {
-	consensus, err := keys.Generate(rand.Reader)
-	if err != nil {
-		return fmt.Errorf("generate the consensus key: %w", err)
-	}
-	vrf, err := keys.Generate(rand.Reader)
-	if err != nil {
-		return fmt.Errorf("generate the VRF key: %w", err)
-	}
+	consensus, vrf := newKey(), newKey()
 	// First: a crash in between leaves the name of a key that does not exist.
 	if err := os.WriteFile(filepath.Join(dataDir, generatedKeyFile), fmt.Appendf(nil, "%x", consensus.Public()), 0o600); err != nil {
 		return fmt.Errorf("record the new keys: %w", err)
@@ -121,10 +118,7 @@ func loadOrGenerate(c *Config, name string, log *slog.Logger) (keys.PrivateKey, 
 	case c.HasJoined():
 		return keys.PrivateKey{}, fmt.Errorf("%s belongs to a running network and its key %s is gone: restore it, or start with an empty data directory as a new validator", c.DataDir, path)
 	}
-	k, err := keys.Generate(rand.Reader)
-	if err != nil {
-		return k, fmt.Errorf("generate key %s: %w", path, err)
-	}
+	k := newKey()
 	return k, keys.SavePrivateFile(path, k)
 }
 

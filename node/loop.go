@@ -51,17 +51,15 @@ func (l *loop) enqueue(f inbound) bool {
 	if !f.validator {
 		room /= 2
 	}
-	if n := int64(len(f.payload)); l.queuedBytes.Add(n) > room {
-		l.queuedBytes.Add(-n)
-		return false
+	if l.queuedBytes.Add(int64(len(f.payload))) <= room {
+		select {
+		case l.frames <- f:
+			return true
+		default:
+		}
 	}
-	select {
-	case l.frames <- f:
-		return true
-	default:
-		l.queuedBytes.Add(-int64(len(f.payload)))
-		return false
-	}
+	l.queuedBytes.Add(-int64(len(f.payload)))
+	return false
 }
 
 // handle passes a frame to the replica, and frees its room in the inbox.

@@ -89,12 +89,9 @@ func (c *chainNode) checkTrustedBlock(raw, rawCert []byte) error {
 
 // certifiedHash returns the hash of the next block; ok is false if that or its certificate is invalid: the replica refuses it.
 func (c *chainNode) certifiedHash(raw, rawCert []byte, height uint64) (hash chain.Hash, ok bool) {
-	b, err := chain.DecodeBlock(raw, chain.MaxBlockBytes)
-	if err != nil || b.Header.Height != height {
-		return hash, false
-	}
 	var cert chain.Certificate
-	if err := chain.Decode(rawCert, &cert, chain.MaxBlockBytes); err != nil {
+	b, err := chain.DecodeBlock(raw, chain.MaxBlockBytes)
+	if err != nil || b.Header.Height != height || chain.Decode(rawCert, &cert, chain.MaxBlockBytes) != nil {
 		return hash, false
 	}
 	hash = b.Header.Hash()

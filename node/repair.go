@@ -12,6 +12,7 @@ import (
 
 	"github.com/posnet/posnet/node/pruning"
 	"github.com/posnet/posnet/node/store"
+	"github.com/posnet/posnet/node/telemetry"
 	"github.com/posnet/posnet/node/wal"
 )
 
@@ -46,7 +47,7 @@ func damagedDir(err error) string {
 func (p *process) awaitRepair(ctx context.Context, name string) error {
 	dir, request, aside := filepath.Join(p.cfg.DataDir, name), filepath.Join(p.cfg.DataDir, repairRequest), filepath.Join(p.cfg.DataDir, asideDir)
 	_ = os.Remove(request) // an old one
-	p.waits.Store(&halt{ReasonDataDamaged, dir + " is damaged"})
+	p.waits.Store(&telemetry.Reason{Code: ReasonDataDamaged, Message: dir + " is damaged"})
 	p.log.Error("damaged data: the node waits for 'posnet doctor --repair'", "dir", dir)
 	defer p.waits.Store(nil)
 	for os.Remove(request) != nil {

@@ -25,19 +25,16 @@ type process struct {
 	peerID   string
 	ports    Ports // of the listeners that are there from the start
 
-	forProofs    []store.KV                     // the records for proofs of a state that is being replaced
-	trustedTime  uint64                         // of the block with which this process joined by snapshot; 0: it did not
-	replaceState bool                           // the state in the data directory is too old for the peers: replace it by one of theirs
-	genesis      atomic.Pointer[chain.Genesis]  // nil until it is there
-	joinProgress atomic.Pointer[snapshot.Stats] // of a join by snapshot; nil before
-	chain        atomic.Pointer[chainNode]      // nil until it runs
-	halted       atomic.Pointer[halt]
-	waits        atomic.Pointer[halt] // why it cannot open its chain now; nil: it can
+	forProofs    []store.KV                       // the records for proofs of a state that is being replaced
+	trustedTime  uint64                           // of the block with which this process joined by snapshot; 0: it did not
+	replaceState bool                             // the state in the data directory is too old for the peers: replace it by one of theirs
+	genesis      atomic.Pointer[chain.Genesis]    // nil until it is there
+	joinProgress atomic.Pointer[snapshot.Stats]   // of a join by snapshot; nil before
+	chain        atomic.Pointer[chainNode]        // nil until it runs
+	halted       atomic.Pointer[telemetry.Reason] // why it does not vote until a person acts; nil: it may
+	waits        atomic.Pointer[telemetry.Reason] // why it cannot open its chain now; nil: it can
 	stopping     atomic.Bool
 }
-
-// halt is why a node does not vote until a person acts.
-type halt struct{ reason, message string }
 
 // Run runs a node until ctx ends. It returns nil when everything was closed in time, and otherwise why the node cannot run.
 func Run(ctx context.Context, cfg Config) error {

@@ -20,17 +20,22 @@ import (
 	"github.com/posnet/posnet/node/signer"
 	"github.com/posnet/posnet/node/snapshot"
 	"github.com/posnet/posnet/node/store"
+	"github.com/posnet/posnet/node/telemetry"
 )
 
 // reasonJoiningBySnapshot is the reason of a node that starts by downloading a snapshot.
 const reasonJoiningBySnapshot = "JoiningBySnapshot"
 
-// joinReason is the reason of a node during the download.
-func (p *process) joinReason(t *snapshot.Stats) string {
-	if t.TooOld && (p.cfg.Invited || p.liveInvitation()) {
-		return invitation.ReasonTooOld
+// startDelay is why a node has not opened its chain yet: it waits, or downloads a snapshot. It is nil otherwise.
+func (p *process) startDelay() *telemetry.Reason {
+	why, t := p.waits.Load(), p.joinProgress.Load()
+	switch {
+	case why != nil || t == nil:
+		return why
+	case t.TooOld && (p.cfg.Invited || p.liveInvitation()):
+		return &telemetry.Reason{Code: invitation.ReasonTooOld, Message: joinStatus(t)}
 	}
-	return reasonJoiningBySnapshot
+	return &telemetry.Reason{Code: reasonJoiningBySnapshot, Message: joinStatus(t)}
 }
 
 // liveInvitation reports whether the live directory has the peers and the trusted block of an invitation.
@@ -199,11 +204,9 @@ func (j *snapshotJoin) watchTrust(ctx context.Context, trust snapshot.Trust) err
 	})
 }
 
-func (j *snapshotJoin) peers() []snapshot.Peer {
-	connected := j.net.Peers()
-	out := make([]snapshot.Peer, len(connected))
-	for i, p := range connected {
-		out[i] = snapshot.Peer{ID: string(p.ID), Key: p.Key}
+func (j *snapshotJoin) peers() (out []snapshot.Peer) {
+	for _, p := range j.net.Peers() {
+		out = append(out, snapshot.Peer{ID: string(p.ID), Key: p.Key})
 	}
 	return out
 }
@@ -247,7 +250,7 @@ func (j *snapshotJoin) blame(peer string, err error) {
 }
 
 // sink begins an import.
-func (j *snapshotJoin) sink(ctx context.Context, _ uint64) (snapshot.Sink, error) {
+func (j *snapshotJoin) sink(ctx context.Context) (snapshot.Sink, error) {
 	i, err := store.NewImport(vfs.Default, j.dir, store.Options{Genesis: j.genesis.Hash(), Logger: j.log})
 	if err != nil {
 		return nil, err
@@ -268,9 +271,7 @@ type stateSink struct {
 
 // Add implements snapshot.Sink.
 func (s *stateSink) Add(key, value []byte) error {
-	for _, own := range s.own {
-		s.registered = s.registered || bytes.Equal(key, own)
-	}
+	s.registered = s.registered || slices.ContainsFunc(s.own, func(own []byte) bool { return bytes.Equal(key, own) })
 	return s.Import.Add(key, value)
 }
 

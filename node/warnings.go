@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"math"
 	"slices"
 	"strings"
 	"time"
@@ -139,13 +140,8 @@ func heaviest(all []stake.Validator) string {
 	return text
 }
 
-// warningLog has the warnings that last and whether they were logged, by their reasons, since messages may change all the time.
-type warningLog map[string]*loggedWarning
-
-type loggedWarning struct {
-	since  time.Duration
-	logged bool
-}
+// warningLog has the uptime at which each warning that lasts is to be logged, by its reason, since messages may change all the time.
+type warningLog map[string]time.Duration
 
 // update returns which of the warnings to log now: each reason once, until it is resolved.
 func (l warningLog) update(now time.Duration, found []api.Warning) (fresh []api.Warning) {
@@ -159,11 +155,10 @@ func (l warningLog) update(now time.Duration, found []api.Warning) (fresh []api.
 		if w.Reason == reasonNoPeers || w.Reason == reasonAwaitingValidators && isolated {
 			continue // the cause is logged for each seed
 		}
-		if l[w.Reason] == nil {
-			l[w.Reason] = &loggedWarning{since: now}
-		}
-		if is := l[w.Reason]; !is.logged && now-is.since >= warnAfter {
-			is.logged = true
+		if due, known := l[w.Reason]; !known {
+			l[w.Reason] = now + warnAfter
+		} else if now >= due {
+			l[w.Reason] = math.MaxInt64 // never again
 			fresh = append(fresh, w)
 		}
 	}

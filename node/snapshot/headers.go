@@ -143,8 +143,10 @@ func (e *Engine) headed(q *Request, list []CertifiedHeader) error {
 	c := e.cursor
 	switch {
 	case c.header == nil:
-		if headers[0].Hash() != e.cfg.Trust.Hash {
-			e.reportMismatch(q.Peer, headers[0])
+		if hash := headers[0].Hash(); hash != e.cfg.Trust.Hash { // the user may have mistyped it, so no peer is blamed
+			e.mismatched[q.Peer] = true
+			e.trustProblem = fmt.Sprintf("%d peers have another block at the trusted height %d, one of them %s and not %s: check --trust-height and --trust-hash against a source you trust",
+				len(e.mismatched), q.Height, hash, e.cfg.Trust.Hash)
 			return errIncomplete
 		}
 		err = c.moveTo(e.cfg.Genesis, headers[0], list[0])
@@ -186,13 +188,6 @@ func (e *Engine) advance(c cursor) {
 			e.coolDown(e.score(q.Peer))
 		}
 	}
-}
-
-// reportMismatch records that a peer has another block at the trusted height. The user may have mistyped the hash, so no peer is blamed.
-func (e *Engine) reportMismatch(peer string, h *chain.Header) {
-	e.mismatched[peer] = true
-	e.trustProblem = fmt.Sprintf("%d peers have another block at the trusted height %d, one of them %s and not %s: check --trust-height and --trust-hash against a source you trust",
-		len(e.mismatched), h.Height, h.Hash(), e.cfg.Trust.Hash)
 }
 
 // cursor is a verified place on the chain. It moves from header to header, from the trusted block to that of the state.

@@ -20,7 +20,7 @@ type JoinConfig struct {
 	Fetch func(ctx context.Context, r Request) (Answer, error)
 	Blame func(peer string, err error)
 	// Sink begins to import a state; its methods return soon after ctx ends.
-	Sink       func(ctx context.Context, height uint64) (Sink, error)
+	Sink       func(ctx context.Context) (Sink, error)
 	OnProgress func(Stats) // is called whenever the progress changes
 	Log        *slog.Logger
 }
@@ -38,7 +38,7 @@ func Join(ctx context.Context, cfg JoinConfig) (Result, error) {
 		Ask: func(r Request) {
 			d.Ask(r.ID, func(ctx context.Context) (Answer, error) { return cfg.Fetch(ctx, r) })
 		},
-		Sink: func(height uint64) (Sink, error) { return cfg.Sink(ctx, height) },
+		Sink: func() (Sink, error) { return cfg.Sink(ctx) },
 	}})
 	var err error
 	var last Stats

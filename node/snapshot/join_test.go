@@ -151,7 +151,7 @@ func (c *testChain) joinFrom(ctx context.Context, fs vfs.FS, dir string, report 
 			}
 			return a, err
 		},
-		Sink: func(ctx context.Context, _ uint64) (Sink, error) {
+		Sink: func(ctx context.Context) (Sink, error) {
 			i, err := store.NewImport(fs, dir, store.Options{})
 			return importSink{i, ctx, c.genesis}, err
 		},

@@ -81,13 +81,6 @@ func (e *Engine) ask(peer string, r Request) {
 	e.cfg.Ports.Ask(r)
 }
 
-// expire gives up requests that took too long.
-func (e *Engine) expire() {
-	for _, q := range e.tracker.Cancel(func(q *Request) bool { return e.now >= q.Deadline }) {
-		e.coolDown(e.score(q.Peer))
-	}
-}
-
 // coolDown skips a peer for a while.
 func (e *Engine) coolDown(s *peerScore) {
 	s.Fail(e.now, firstCoolDown, maxCoolDown)

@@ -33,13 +33,13 @@ type SourceConfig struct {
 	Store *store.Store
 	// Seed gives the seed of the height before, from which the manifest is filled.
 	Seed func(height uint64) (chain.Hash, error)
-	Now  func() time.Time // nil: the real clock
 	Log  *slog.Logger
 }
 
 // Source offers states of a node to others. Its methods may be called from any goroutine.
 type Source struct {
 	cfg       SourceConfig
+	now       func() time.Time
 	closing   atomic.Bool
 	manifests sync.WaitGroup // that are being computed
 	computing sync.Mutex     // one at a time
@@ -63,11 +63,8 @@ type pin struct {
 
 // NewSource makes a Source. Close it before the store.
 func NewSource(cfg SourceConfig) *Source {
-	if cfg.Now == nil {
-		cfg.Now = time.Now
-	}
 	cfg.Log = cmp.Or(cfg.Log, slog.New(slog.DiscardHandler))
-	return &Source{cfg: cfg}
+	return &Source{cfg: cfg, now: time.Now}
 }
 
 // Committed reports a new tip. It returns at once, and does nothing unless a peer waits for a state.
@@ -96,7 +93,7 @@ func (s *Source) pin() {
 		v.Close()
 		return
 	}
-	now := s.cfg.Now()
+	now := s.now()
 	s.pins = append(s.pins, &pin{tip: tip, view: v, born: now, asked: now})
 	s.since = time.Time{}
 	s.cfg.Log.Info("state pinned for nodes that join", "height", tip.Height)
@@ -118,7 +115,7 @@ func (s *Source) expire(now time.Time) {
 func (s *Source) ReleaseExpired() {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.expire(s.cfg.Now())
+	s.expire(s.now())
 }
 
 // Oldest is the lowest height of a state that is offered; 0 if none is.
@@ -139,7 +136,7 @@ func (s *Source) Offer() ([]byte, error) {
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	now := s.cfg.Now()
+	now := s.now()
 	s.expire(now)
 	if n := len(s.pins); n == 0 || now.Sub(s.pins[n-1].born) > pinFresh {
 		if s.since.IsZero() {
@@ -159,7 +156,7 @@ func (s *Source) Offer() ([]byte, error) {
 
 // find returns the pin of a height, in use from now on.
 func (s *Source) find(height uint64) *pin {
-	now := s.cfg.Now()
+	now := s.now()
 	s.expire(now)
 	for _, p := range s.pins {
 		if p.tip.Height == height {
@@ -199,12 +196,11 @@ var errClosing = errors.New("the node is stopping")
 func (s *Source) computeManifest(p *pin, v *store.View) {
 	s.computing.Lock()
 	defer s.computing.Unlock()
-	began := s.cfg.Now()
+	began := s.now()
 	m := Manifest{Block: p.tip.Hash}
 	var starts [][]byte
-	seed, err := s.cfg.Seed(p.tip.Height)
-	if err == nil {
-		m.Seed = seed
+	var err error
+	if m.Seed, err = s.cfg.Seed(p.tip.Height); err == nil {
 		at := time.Now()
 		err = splitState(v, nil, ChunkBytes, func(start, chunk []byte) error {
 			sum := sha256.Sum256(chunk)
@@ -233,7 +229,7 @@ func (s *Source) computeManifest(p *pin, v *store.View) {
 		return
 	}
 	p.manifest, p.starts = chain.Encode(&m), starts
-	s.cfg.Log.Info("manifest made", "height", p.tip.Height, "chunks", m.Chunks(), "bytes", m.Bytes, "seconds", s.cfg.Now().Sub(began).Seconds())
+	s.cfg.Log.Info("manifest made", "height", p.tip.Height, "chunks", m.Chunks(), "bytes", m.Bytes, "seconds", s.now().Sub(began).Seconds())
 }
 
 // Chunk is a chunk of the state of a height; nil if there is none.

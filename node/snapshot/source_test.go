@@ -18,7 +18,7 @@ func (c *testChain) clocked() (*Source, *clock) {
 	k := &clock{}
 	k.pass(time.Hour)
 	s := c.source()
-	s.cfg.Now = k.now
+	s.now = k.now
 	return s, k
 }
 

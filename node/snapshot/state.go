@@ -177,7 +177,7 @@ func (e *Engine) loadChunks() error {
 	e.askOffers()
 	e.askManifests()
 	if e.load.sink == nil {
-		sink, err := e.cfg.Ports.Sink(e.height)
+		sink, err := e.cfg.Ports.Sink()
 		if err != nil {
 			return fmt.Errorf("begin to import the state of height %d: %w", e.height, err)
 		}

@@ -70,7 +70,7 @@ func newWorld(t testing.TB, c *testChain, trust Trust) *world {
 			w.open[id] = true
 		},
 		Blame: func(peer string, err error) { w.blamed[peer] = append(w.blamed[peer], err) },
-		Sink:  func(uint64) (Sink, error) { return w.sink, nil },
+		Sink:  func() (Sink, error) { return w.sink, nil },
 	}})
 	return w
 }
