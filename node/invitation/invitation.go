@@ -34,11 +34,10 @@ const ReasonTooOld = "TrustedBlockTooOld"
 
 // Invitation is what a node needs to join a chain.
 type Invitation struct {
-	Name        string // of the ConfigMap; empty after [FromData]
-	Genesis     *chain.Genesis
-	GenesisJSON []byte   // as [chain.Genesis.MarshalFile] writes it; [Invitation.Marshal] does not need it
-	Trusted     *Block   // nil: the node starts from the genesis
-	Peers       []string // as --peers takes them
+	Name    string // of the ConfigMap; empty after [FromData]
+	Genesis *chain.Genesis
+	Trusted *Block   // nil: the node starts from the genesis
+	Peers   []string // as --peers takes them
 }
 
 // Block names a final block.
@@ -151,10 +150,7 @@ func FromData(data map[string]string) (_ *Invitation, err error) {
 	if strings.TrimSpace(data[GenesisKey]) == "" {
 		return nil, fmt.Errorf("data has no %s: this is not an invitation, or not all of it", GenesisKey)
 	}
-	if i.Genesis, err = chain.ParseGenesis([]byte(data[GenesisKey])); err == nil {
-		i.GenesisJSON, err = i.Genesis.MarshalFile()
-	}
-	if err != nil {
+	if i.Genesis, err = chain.ParseGenesis([]byte(data[GenesisKey])); err != nil {
 		return nil, fmt.Errorf("%s: %w", GenesisKey, err)
 	}
 	if text := strings.TrimSpace(data[TrustedKey]); text != "" {

@@ -1,7 +1,6 @@
 package invitation_test
 
 import (
-	"bytes"
 	"encoding/json"
 	"os"
 	"reflect"
@@ -107,7 +106,7 @@ func TestMistakesAreExplained(t *testing.T) {
 	t.Parallel()
 	in, file := sample(t)
 	for _, c := range [][3]string{
-		{file, string(in.GenesisJSON), "'kind: ConfigMap' is missing"},
+		{file, genesisJSON(in), "'kind: ConfigMap' is missing"},
 		{file, "Dear Globex,", "not an invitation"},
 		{file, file[:len(file)-50], "is the file whole?"},
 		{"kind: ConfigMap", "kind: PoSNetwork", `this is a "PoSNetwork"`},
@@ -168,12 +167,13 @@ func FuzzFiles(f *testing.F) {
 	}
 	f.Fuzz(func(t *testing.T, b []byte) {
 		invitation.ParseBlock(string(b))
+		invitation.SplitPeer(string(b))
 		if list, err := invitation.ParseIdentities(b); err == nil && len(list) == 0 {
 			t.Fatal("no identity and no error")
 		}
 		got, err := invitation.Parse(b)
 		if err != nil {
-			got, err = invitation.FromData(map[string]string{invitation.GenesisKey: string(in.GenesisJSON), invitation.PeersKey: string(b)})
+			got, err = invitation.FromData(map[string]string{invitation.GenesisKey: genesisJSON(in), invitation.PeersKey: string(b)})
 		}
 		if err != nil {
 			return
@@ -184,8 +184,31 @@ func FuzzFiles(f *testing.F) {
 			t.Fatal(err)
 		}
 		again, err := invitation.Parse(file)
-		if err != nil || again.Fingerprint() != got.Fingerprint() || !bytes.Equal(again.GenesisJSON, got.GenesisJSON) || !reflect.DeepEqual(again.Peers, got.Peers) {
+		if err != nil || again.Fingerprint() != got.Fingerprint() || genesisJSON(again) != genesisJSON(got) || !reflect.DeepEqual(again.Peers, got.Peers) {
 			t.Fatalf("%v:\n%s", err, file)
 		}
 	})
+}
+
+func genesisJSON(in *invitation.Invitation) string {
+	file, _ := in.Genesis.MarshalFile()
+	return string(file)
+}
+
+func TestSplitPeerNamesTheNetworkAndChecksNoPart(t *testing.T) {
+	t.Parallel()
+	for text, want := range map[string]invitation.Peer{
+		":http":                        {Network: "ip", Port: "http"},
+		"[::1]:8050":                   {Network: "ip", Host: "::1", Port: "8050"},
+		"/dns/a.example/tcp/1/p2p/id":  {Network: "ip", Host: "a.example", Port: "1", ID: "id"},
+		"/dns6/a.example/tcp/1/p2p/id": {Network: "ip6", Host: "a.example", Port: "1", ID: "id"},
+		"/ip4/192.0.2.1/tcp/1/p2p/id":  {Network: "ip4", Host: "192.0.2.1", Port: "1", ID: "id"},
+		"/dns/a.example/tcp/1":         {},
+		"/a:1":                         {},
+		"a.example":                    {},
+	} {
+		if got, err := invitation.SplitPeer(text); (err != nil) != (want == invitation.Peer{}) || err == nil && got != want {
+			t.Errorf("%s: got %+v, %v; want %+v", text, got, err, want)
+		}
+	}
 }

@@ -1,6 +1,7 @@
 package invitation
 
 import (
+	"errors"
 	"fmt"
 	"net"
 	"net/netip"
@@ -15,10 +16,29 @@ import (
 const MaxPeers = 32
 
 var (
-	// peerPattern has the ID of an Ed25519 key, the only kind that nodes have.
-	peerPattern = regexp.MustCompile(`^/(dns[46]?|ip[46])/([^/]+)/tcp/(\d+)/p2p/12D3KooW[1-9A-HJ-NP-Za-km-z]{44}$`)
+	peerPattern = regexp.MustCompile(`^/(?:dns|ip)([46]?)/([^/]+)/tcp/(\d+)/p2p/(\w{1,128})$`)
+	idPattern   = regexp.MustCompile(`^12D3KooW[1-9A-HJ-NP-Za-km-z]{44}$`) // of an Ed25519 key, the only kind that nodes have
 	hostPattern = regexp.MustCompile(`^([\w-]+\.)*[\w-]*[A-Za-z][\w-]*\.?$`)
 )
+
+// Peer has the parts of an entry of --peers or of [Invitation.Peers].
+type Peer struct {
+	Network    string // ip, ip4 or ip6, as for [net.Resolver.LookupNetIP]
+	Host, Port string
+	ID         string // empty: Port is that of the API, not the one for peers
+}
+
+// SplitPeer splits /PROTOCOL/HOST/tcp/PORT/p2p/ID, or whatever [net.SplitHostPort] accepts. It does not check the parts.
+func SplitPeer(text string) (Peer, error) {
+	if m := peerPattern.FindStringSubmatch(text); m != nil {
+		return Peer{Network: "ip" + m[1], Host: m[2], Port: m[3], ID: m[4]}, nil
+	}
+	if strings.HasPrefix(text, "/") {
+		return Peer{}, errors.New("a part is missing or unknown")
+	}
+	host, port, err := net.SplitHostPort(text)
+	return Peer{Network: "ip", Host: host, Port: port}, err
+}
 
 // PeerAddress returns the entry of [Invitation.Peers] for the node with a peer ID that announces HOST:PORT.
 func PeerAddress(announced, id string) (string, error) {
@@ -45,12 +65,10 @@ func protocolOf(host string) string {
 
 // CheckPeer returns what is wrong with an entry of [Invitation.Peers].
 func CheckPeer(peer string) error {
-	protocol := ""
-	host, port, _ := net.SplitHostPort(peer)
-	if m := peerPattern.FindStringSubmatch(peer); m != nil {
-		protocol, host, port = m[1][:3], m[2], m[3]
-	}
-	if n, err := strconv.ParseUint(port, 10, 16); err != nil || n == 0 || protocolOf(host) == "" || protocol != "" && protocol != protocolOf(host) {
+	p, _ := SplitPeer(peer) // after an error it has no port
+	protocol := protocolOf(p.Host)
+	port, err := strconv.ParseUint(p.Port, 10, 16)
+	if err != nil || port == 0 || protocol == "" || p.ID != "" && (!idPattern.MatchString(p.ID) || !strings.HasPrefix(peer, "/"+protocol)) {
 		return fmt.Errorf("%s is not a peer: write /dns/HOST/tcp/PORT/p2p/ID, with ip4 or ip6 for an IP address, or HOST:PORT of a node's API", textfile.Quote(peer))
 	}
 	return nil

@@ -64,31 +64,27 @@ func (s *subject) findSeeds() (all seeds) {
 
 // findSeed tries all addresses of HOST:APIPORT, or of /PROTOCOL/HOST/tcp/PORT/p2p/ID.
 func (s *subject) findSeed(text string) (found seeds) {
-	host, port, _ := net.SplitHostPort(text) // checked by Config.Check
-	family, id := "ip", ""
-	if part := strings.Split(text, "/"); part[0] == "" && len(part) == 7 {
-		family, host, port, id = strings.Replace(part[1], "dns", "ip", 1), part[2], part[4], part[6]
-	}
-	if id != "" && s.isSelf(id) { // an invitation may name the node itself
+	seed, _ := invitation.SplitPeer(text)   // checked by Config.Check
+	if seed.ID != "" && s.isSelf(seed.ID) { // an invitation may name the node itself
 		return seeds{answers: []seedAnswer{{}}}
 	}
-	ip, err := netip.ParseAddr(host)
+	ip, err := netip.ParseAddr(seed.Host)
 	ips := []netip.Addr{ip}
 	if err != nil {
 		began := s.now()
-		ips, err = s.lookupNetIP(s.ctx, family, host)
+		ips, err = s.lookupNetIP(s.ctx, seed.Network, seed.Host)
 		ips = ips[:min(len(ips), maxAddresses)]
-		found.names = []Finding{judgeName(host, ips, s.now().Sub(began), err)}
+		found.names = []Finding{judgeName(seed.Host, ips, s.now().Sub(began), err)}
 	}
 	found.answers = inParallel(ips, func(ip netip.Addr) seedAnswer {
-		at := net.JoinHostPort(ip.Unmap().String(), port)
-		if id == "" {
+		at := net.JoinHostPort(ip.Unmap().String(), seed.Port)
+		if seed.ID == "" {
 			return s.askSeed(at, text == s.cfg.PeerService)
 		}
 		if err := accepts(s.ctx, at); err != nil {
 			return seedAnswer{Finding: fault("ask its owner whether that node runs, and whether this address may reach its port for peers", "%s: %s", at, short(err))}
 		}
-		return seedAnswer{id: id}
+		return seedAnswer{id: seed.ID}
 	})
 	if err != nil {
 		found.answers = []seedAnswer{{Finding: fault("see the names of seeds", "%s: no address", text)}}
