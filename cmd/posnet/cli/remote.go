@@ -64,17 +64,15 @@ func (r *Remote) Connect(cmd *cobra.Command) (c *client.Client, ctx context.Cont
 		return nil, nil, nil, NoNode("node")
 	}
 	if r.client == nil {
-		c, err := client.NewFailover(nil, r.Nodes...)
-		if err != nil {
+		if r.client, err = client.NewFailover(nil, r.Nodes...); err != nil {
 			return nil, nil, nil, err
 		}
 		var once sync.Once
-		c.Retrying = func(err error) {
+		r.client.Retrying = func(err error) {
 			once.Do(func() {
 				fmt.Fprintf(cmd.ErrOrStderr(), "posnet: %v; trying again for up to %s (--timeout)\n", Advise(err), r.Timeout)
 			})
 		}
-		r.client = c
 	}
 	ctx, cancel := context.WithTimeoutCause(cmd.Context(), r.Timeout,
 		fmt.Errorf("no answer within --timeout %s", r.Timeout))
@@ -134,12 +132,18 @@ func WaitFor(ctx context.Context, try func() error) error {
 		if ctx.Err() == nil {
 			last = err
 		}
-		select {
-		case <-ctx.Done():
+		if !Pause(ctx, 20*time.Millisecond) {
 			return last
-		case <-time.After(20 * time.Millisecond):
 		}
 	}
+}
+
+// Pause waits for d, and reports whether ctx is still active.
+func Pause(ctx context.Context, d time.Duration) bool {
+	timer, cancel := context.WithTimeout(ctx, d)
+	defer cancel()
+	<-timer.Done()
+	return ctx.Err() == nil
 }
 
 // maxMetrics is how much of an answer is read, in bytes.

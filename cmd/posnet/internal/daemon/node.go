@@ -137,9 +137,7 @@ func (s *Settings) Load(cmd *cobra.Command, flags *pflag.FlagSet, cfg *node.Conf
 	}
 	setGCPercent()
 	limitMemory(cmd.Context(), cfg.Log.Logger, memlimit.FromCgroup)
-	if s.cacheMiB == 0 {
-		cfg.CacheBytes = cacheSize(MemoryLimit(), machineMemory())
-	}
+	cfg.CacheBytes = cmp.Or(int64(s.cacheMiB)<<20, cacheSize(MemoryLimit(), machineMemory()))
 	return nil
 }
 
@@ -167,9 +165,6 @@ func (s *Settings) apply(cmd *cobra.Command, cfg *node.Config) error {
 	}
 	if s.cacheMiB > maxCache>>20 || s.cacheMiB > 0 && s.cacheMiB < node.MinCacheBytes>>20 {
 		return fmt.Errorf("--cache-mib %d: from %d to %d", s.cacheMiB, node.MinCacheBytes>>20, maxCache>>20)
-	}
-	if s.cacheMiB > 0 {
-		cfg.CacheBytes = int64(s.cacheMiB) << 20
 	}
 	if s.diskSize != "" {
 		if cfg.DiskBytes, err = node.ParseSize(s.diskSize); err != nil {

@@ -9,10 +9,13 @@ import (
 	"os"
 	"os/signal"
 	"path/filepath"
+	"slices"
 	"strconv"
+	"strings"
 	"sync"
 	"sync/atomic"
 	"syscall"
+	"text/tabwriter"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -72,9 +75,7 @@ key; a block when two transactions wait, never an empty one. 'posnet sample' the
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			d.out = cmd.OutOrStdout()
 			if d.seedRoles {
-				if err := d.setSeedRoles(); err != nil {
-					return err
-				}
+				d.setSeedRoles()
 			}
 			cli.Warn(cmd, d.params.Warning())
 			return d.run(cmd.Context())
@@ -98,18 +99,15 @@ key; a block when two transactions wait, never an empty one. 'posnet sample' the
 }
 
 // setSeedRoles gives flags that are not on the command line the values of the original demonstration. They do not count as given.
-func (d *devnet) setSeedRoles() error {
+func (d *devnet) setSeedRoles() {
 	for name, value := range map[string]string{
 		"nodes": "3", "min-txs": "2", "max-txs": "2", "max-idle": "0s", "set-delay": "2",
 		"protocol": "1", // in which every account with stake is a validator at once
 	} {
 		if f := d.flags.Lookup(name); !f.Changed {
-			if err := f.Value.Set(value); err != nil {
-				return fmt.Errorf("--seed-roles: --%s: %w", name, err)
-			}
+			_ = f.Value.Set(value) // these values are valid
 		}
 	}
-	return nil
 }
 
 func (d *devnet) run(ctx context.Context) (err error) {
@@ -197,14 +195,12 @@ func (d *devnet) open() (err error) {
 func (d *devnet) makeGenesis(ids []*chain.Identity) error {
 	g := &chain.Genesis{ChainID: "devnet", Time: uint64(time.Now().UnixMilli()), Params: d.params}
 	for i, id := range ids {
-		if d.seedRoles && i >= 2 {
-			continue // the third node's key is not in the genesis
+		if !d.seedRoles || i < 2 { // the third node's key is not in the genesis
+			g.Validators = append(g.Validators, chain.GenesisValidator{Address: id.Address, Keys: id.Keys})
 		}
-		g.Validators = append(g.Validators, chain.GenesisValidator{Address: id.Address, Keys: id.Keys})
-		if d.seedRoles && i == 1 {
-			continue // the staker: registered without stake
+		if !d.seedRoles || i == 0 { // the second is the staker: registered without stake
+			g.Bonds = append(g.Bonds, chain.GenesisBond{Staker: id.Address, Validator: id.Address, Amount: d.stake})
 		}
-		g.Bonds = append(g.Bonds, chain.GenesisBond{Staker: id.Address, Validator: id.Address, Amount: d.stake})
 	}
 	for _, file := range []string{d.faucet(), filepath.Join(d.dir, "treasury.pem")} {
 		key, err := keys.Generate(nil)
@@ -258,4 +254,49 @@ func (d *devnet) ready(ctx context.Context) ([]*api.Node, error) {
 		}
 	}
 	return nodes, nil
+}
+
+// printSummary lists the nodes and files, and commands to try.
+func (d *devnet) printSummary(nodes []*api.Node, took time.Duration) {
+	w := tabwriter.NewWriter(d.out, 0, 8, 2, ' ', 0)
+	fmt.Fprintf(w, "%s ready in %.1f s\n\n", cli.Plural(d.nodes, "node"), took.Seconds())
+	cli.Row(w, "NODE", "API", "METRICS", "STAKE", "ADDRESS")
+	var urls []string
+	for i, n := range nodes {
+		urls = append(urls, d.url(i))
+		cli.Row(w, fmt.Sprintf("n%d", i), d.url(i)+"/api/v1/docs/", fmt.Sprintf("http://127.0.0.1:%d/metrics", d.privatePort+i), cli.POS(n.Stake), n.Address)
+	}
+	_ = w.Flush()
+	var try strings.Builder
+	add := func(at []string, args ...string) { // quoted, to be pasted into a shell
+		fmt.Fprintf(&try, "  %s\n", cli.ShellCommand(slices.Concat([]string{os.Args[0]}, args, at)...))
+	}
+	var at []string
+	if d.apiPort != 8050 {
+		at = []string{"--node", d.url(0)}
+	}
+	add(at, "query", "status")
+	inPairs := d.params.MinTxs == 2 && d.params.MaxTxs == 2 && d.params.MaxIdle == 0
+	if inPairs {
+		add(nil, "sample", "--faucet-key", d.faucet(), "--node", strings.Join(urls, ","))
+	} else {
+		add(at, "tx", "faucet", filepath.Join(d.dir, "n0", "account.pem"), "100", "--key-file", d.faucet(), "--wait")
+		add(at, "notarise", "FILE", "--key-file", d.faucet())
+	}
+	add(at, "query", "draw", "1")
+	if !inPairs { // it sends one transfer at a time, and a block needs two
+		add(nil, "bench", "--key-file", d.faucet(), "--target", strings.Join(urls, ","))
+	}
+	fmt.Fprintf(d.out, `
+data        %s
+logs        %s/n*.log
+prometheus  %s/prometheus.yml
+faucet key  %s
+
+Try:
+%s
+Look at it: %s
+
+Ctrl-C stops the network.
+`, d.dir, d.dir, d.dir, d.faucet(), &try, d.url(0))
 }

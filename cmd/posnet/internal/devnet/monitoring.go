@@ -1,6 +1,7 @@
 package devnet
 
 import (
+	"cmp"
 	"fmt"
 	"io/fs"
 	"os"
@@ -28,11 +29,7 @@ func (d *devnet) writeMonitoring() error {
 	}
 	for name, content := range files {
 		path := filepath.Join(d.dir, filepath.FromSlash(name))
-		err := os.MkdirAll(filepath.Dir(path), 0o700)
-		if err == nil {
-			err = os.WriteFile(path, content, 0o600)
-		}
-		if err != nil {
+		if err := cmp.Or(os.MkdirAll(filepath.Dir(path), 0o700), os.WriteFile(path, content, 0o600)); err != nil {
 			return fmt.Errorf("write what Prometheus and Grafana need: %w", err)
 		}
 	}
@@ -44,8 +41,7 @@ const writtenByDevnet = "# Written by each start of posnet devnet."
 
 // prometheusConfig labels the nodes as in a cluster, so that dashboards and alerts work.
 func (d *devnet) prometheusConfig() []byte {
-	var b strings.Builder
-	fmt.Fprintf(&b, writtenByDevnet+` With Prometheus on this machine: prometheus --config.file=%s
+	b := fmt.Appendf(nil, writtenByDevnet+` With Prometheus on this machine: prometheus --config.file=%s
 global:
   scrape_interval: 5s
   evaluation_interval: 5s
@@ -55,9 +51,9 @@ scrape_configs:
   static_configs:
 `, filepath.Join(d.dir, "prometheus.yml"))
 	for i := range d.nodes {
-		fmt.Fprintf(&b, "  - targets: [\"127.0.0.1:%d\"]\n    labels: {namespace: devnet, network: devnet, pod: n%d}\n", d.privatePort+i, i)
+		b = fmt.Appendf(b, "  - targets: [\"127.0.0.1:%d\"]\n    labels: {namespace: devnet, network: devnet, pod: n%d}\n", d.privatePort+i, i)
 	}
-	return []byte(b.String())
+	return b
 }
 
 const grafanaDatasource = `apiVersion: 1

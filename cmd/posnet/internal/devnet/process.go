@@ -40,10 +40,8 @@ func (d *devnet) supervise(ctx context.Context, fail context.CancelCauseFunc, i 
 			return
 		}
 		d.print(fmt.Sprintf("node n%d exited (%v): restarting it in %s\n", i, how, restartDelay))
-		select {
-		case <-ctx.Done():
+		if !cli.Pause(ctx, restartDelay) {
 			return
-		case <-time.After(restartDelay):
 		}
 	}
 }
@@ -86,16 +84,14 @@ func (d *devnet) copyLog(i int, file io.Writer, from io.Reader) (last string) {
 	}
 	r := bufio.NewReaderSize(from, 64<<10)
 	for {
-		line, err := r.ReadString('\n')
-		if line != "" {
-			last = strings.TrimSpace(line)
-			_, _ = io.WriteString(file, line)
-			if d.logs {
-				d.print(name + " | " + strings.TrimRight(line, "\n") + "\n")
-			}
-		}
-		if err != nil {
+		line, _ := r.ReadString('\n')
+		if line == "" { // the node has closed its output
 			return last
+		}
+		last = strings.TrimSpace(line)
+		_, _ = io.WriteString(file, line)
+		if d.logs {
+			d.print(name + " | " + strings.TrimRight(line, "\n") + "\n")
 		}
 	}
 }

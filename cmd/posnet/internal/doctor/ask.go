@@ -62,8 +62,7 @@ func (d *dateNoter) RoundTrip(r *http.Request) (*http.Response, error) {
 
 // isAway reports whether an error means that nothing answered.
 func isAway(err error) bool {
-	var errno syscall.Errno
-	return errors.As(err, &errno) || errors.Is(err, context.DeadlineExceeded) || errors.Is(err, os.ErrDeadlineExceeded)
+	return errors.As(err, new(syscall.Errno)) || errors.Is(err, context.DeadlineExceeded) || errors.Is(err, os.ErrDeadlineExceeded)
 }
 
 // short is the text of a connection error without the address and the request, which the report already has.

@@ -83,9 +83,7 @@ uses the flags of that node. It changes nothing, unless --repair is given.`,
 // nothing.
 func takeFlags(flags *pflag.FlagSet, file string) error {
 	b, err := os.ReadFile(file)
-	if errors.Is(err, os.ErrNotExist) || errors.Is(err, os.ErrPermission) {
-		return nil
-	} else if err != nil {
+	if err != nil && !errors.Is(err, os.ErrNotExist) && !errors.Is(err, os.ErrPermission) {
 		return fmt.Errorf("read the flags of the node: %w", err)
 	}
 	args := strings.Split(strings.TrimSuffix(string(b), "\x00"), "\x00")

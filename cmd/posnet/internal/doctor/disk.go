@@ -122,22 +122,21 @@ func judgeSync(took []time.Duration) Finding {
 func checkFileSystem(s *subject) Finding {
 	return s.inScratch(func(dir string) Finding {
 		const local = "use a disk of this machine, or a block volume, with ext4 or xfs"
-		files := s.files
 		a, b, c := filepath.Join(dir, "a"), filepath.Join(dir, "b"), filepath.Join(dir, "c")
-		lock, err := files.Lock(a)
+		lock, err := s.files.Lock(a)
 		if err != nil {
 			return fault(local+"; NFS needs its lock service", "it cannot lock files, so two nodes could sign with one key: %v", err)
 		}
 		if err := lock.Close(); err != nil {
 			return cannotWrite(err)
 		}
-		if err := errors.Join(os.WriteFile(b, nil, 0o600), files.Rename(a, b)); err != nil {
+		if err := errors.Join(os.WriteFile(b, nil, 0o600), s.files.Rename(a, b)); err != nil {
 			return fault(local, "it cannot replace a file by another: %v", err)
 		}
-		if err := wal.SyncDir(files, dir); err != nil {
+		if err := wal.SyncDir(s.files, dir); err != nil {
 			return fault(local, "it cannot make the names of files durable: %v", err)
 		}
-		if err := files.Link(b, c); err != nil {
+		if err := s.files.Link(b, c); err != nil {
 			return ok("locks, renames; no hard links: files are copied instead")
 		}
 		return ok("locks, renames, hard links")

@@ -62,13 +62,10 @@ func worst(all []Finding) Finding {
 	}
 	var found, do []string
 	for _, f := range all {
-		if f.Result != sum.Result {
-			continue
-		}
-		if !slices.Contains(found, f.Found) {
+		if f.Result == sum.Result && !slices.Contains(found, f.Found) {
 			found = append(found, f.Found)
 		}
-		if f.Do != "" && !slices.Contains(do, f.Do) {
+		if f.Result == sum.Result && f.Do != "" && !slices.Contains(do, f.Do) {
 			do = append(do, f.Do)
 		}
 	}

@@ -167,11 +167,10 @@ type protocol struct {
 
 // CheckParamFlags refuses impossible rules, and names their flags.
 func CheckParamFlags(f *pflag.FlagSet, p *chain.Params) error {
-	if v, ok := f.Lookup("protocol").Value.(*protocol); ok && v.first && f.Changed("protocol") {
-		for _, name := range []string{"unbonding", "min-stake"} {
-			if f.Changed(name) {
-				return fmt.Errorf("--%s: protocol version 1 does not have this rule: leave it out, or leave out --protocol 1", name)
-			}
+	v, _ := f.Lookup("protocol").Value.(*protocol) // of AddParamFlags
+	for _, name := range []string{"unbonding", "min-stake"} {
+		if v.first && f.Changed("protocol") && f.Changed(name) {
+			return fmt.Errorf("--%s: protocol version 1 does not have this rule: leave it out, or leave out --protocol 1", name)
 		}
 	}
 	err := p.CheckSettings()
@@ -188,13 +187,8 @@ func CheckParamFlags(f *pflag.FlagSet, p *chain.Params) error {
 // capital begins a word in the name of a rule: the flag of minTxs is --min-txs.
 var capital = regexp.MustCompile("[A-Z]")
 
-func (v *protocol) String() string {
-	if v.p == nil {
-		return "0"
-	}
-	return strconv.FormatUint(v.p.Version(), 10)
-}
-func (v *protocol) Type() string { return "version" }
+func (v *protocol) String() string { return strconv.FormatUint(v.p.Version(), 10) }
+func (v *protocol) Type() string   { return "version" }
 func (v *protocol) Set(s string) error {
 	v.first = s == "1"
 	switch first := chain.ParamsV1(); s {

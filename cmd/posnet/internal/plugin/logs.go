@@ -13,6 +13,8 @@ import (
 	"time"
 
 	"github.com/spf13/cobra"
+
+	"github.com/posnet/posnet/cmd/posnet/cli"
 )
 
 type logLine struct {
@@ -86,26 +88,18 @@ func newLogs(c *cluster) *cobra.Command {
 		}
 		for _, p := range logs {
 			readers.Go(func() {
-				for again := true; again; again = pause(ctx, 2*time.Second) {
+				for again := true; again; again = cli.Pause(ctx, 2*time.Second) {
 					_ = p.read(ctx, c, *tail, true) // fails while the pod is replaced
 				}
 			})
 		}
 		for again := true; again; c.merge(cmd.OutOrStdout(), logs) {
-			again = pause(ctx, 250*time.Millisecond) // lines that arrive within this time are sorted
+			again = cli.Pause(ctx, 250*time.Millisecond) // lines that arrive within this time are sorted
 		}
 		readers.Wait()
 		return nil
 	}
 	return cmd
-}
-
-// pause waits for d, and reports whether ctx is still active.
-func pause(ctx context.Context, d time.Duration) bool {
-	timer, cancel := context.WithTimeout(ctx, d)
-	defer cancel()
-	<-timer.Done()
-	return ctx.Err() == nil
 }
 
 // merge empties the buffers into w, in order of time.

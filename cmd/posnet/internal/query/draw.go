@@ -86,13 +86,11 @@ func computeDraw(ctx context.Context, c *client.Client, height uint64, round *ui
 	}
 	out := &verifiedDraw{Draw: claimed, set: set, Checked: true}
 	block, err := c.Block(ctx, id)
-	if client.Code(err) == api.CodeBlockNotFound {
-		block, err = nil, nil // the current height has a draw before it has a block
-	}
-	if err != nil {
+	forged := err == nil
+	if !forged && client.Code(err) != api.CodeBlockNotFound { // the current height has a draw before it has a block
 		return nil, err
 	}
-	if block != nil && block.Header.Set != set.Hash() {
+	if forged && block.Header.Set != set.Hash() {
 		return nil, fmt.Errorf("block %d commits to other validators than the node lists: do not trust it", height)
 	}
 	if out.Seed, err = checkSeed(ctx, c, height, claimed.Seed); err != nil {
@@ -104,7 +102,7 @@ func computeDraw(ctx context.Context, c *client.Client, height uint64, round *ui
 	if d.Reference != uint64(claimed.Reference) || d.Total != uint64(claimed.Total) || winner.Address != claimed.Winner {
 		return nil, fmt.Errorf("the node's draw of height %d round %d is wrong: computed here, the reference is %d and the winner %s", height, claimed.Round, d.Reference, winner.Address)
 	}
-	out.Decided = block != nil && block.Round == claimed.Round
+	out.Decided = forged && block.Round == claimed.Round
 	if out.Decided && block.Forger != winner.Address {
 		return nil, fmt.Errorf("block %d was forged by %s, who did not win: %s did", height, block.Forger, winner.Address)
 	}

@@ -154,16 +154,13 @@ func readHistory(ctx context.Context, c *client.Client, addr chain.Address, q ur
 		return out, nil
 	}
 	s, err := statement.Read(ctx, c, addr, time.Time{}, time.Time{}, shortHistory, func(int) {})
-	switch {
-	case errors.Is(err, statement.ErrTooLong):
+	if errors.Is(err, statement.ErrTooLong) {
 		return out, nil
-	case err != nil:
-		return nil, err
 	}
-	if s.Opening > 0 {
+	if err == nil && s.Opening > 0 {
 		out.Opening = &opening{api.Units(s.Opening), s.From}
 	}
-	return out, nil
+	return out, err
 }
 
 func showHistory(w io.Writer, who chain.Address, p *historyPage, oldest bool) {

@@ -41,7 +41,14 @@ func showStake(w io.Writer, s *api.StakeOfAccount) {
 	cli.Row(w, "coming back", cli.POS(s.Total.Leaving))
 	cli.Row(w, "at height", s.Height)
 	if v := s.Own; v != nil {
-		cli.Row(w, "validator", ownValidator(v))
+		where := "not in the set"
+		if v.Member {
+			where = fmt.Sprintf("in the set with %s, %s %% of the stake", cli.POS(v.Stake), v.Share)
+		}
+		if v.Note != "" {
+			where += ": " + v.Note
+		}
+		cli.Row(w, "validator", where)
 	}
 	if len(s.Validators) > 0 {
 		cli.Row(w)
@@ -69,18 +76,6 @@ func showStake(w io.Writer, s *api.StakeOfAccount) {
 	if s.More {
 		fmt.Fprintln(w, "\nMore is coming back than is counted here.")
 	}
-}
-
-// ownValidator describes the state of an account's validator.
-func ownValidator(v *api.Validator) string {
-	where := "not in the set"
-	if v.Member {
-		where = fmt.Sprintf("in the set with %s, %s %% of the stake", cli.POS(v.Stake), v.Share)
-	}
-	if v.Note != "" {
-		where += ": " + v.Note
-	}
-	return where
 }
 
 // in is a remaining time.
