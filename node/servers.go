@@ -55,9 +55,7 @@ func (p *process) listen(ctx context.Context) (stop func() error, err error) {
 			return nil, errors.Join(fmt.Errorf("listen for metrics and health: %w (choose another --private-port)", err), stop())
 		}
 		p.ports.Private = private.Addr().(*net.TCPAddr).Port
-		serve(private, telemetry.PrivateHandler(telemetry.PrivateOptions{
-			Gatherer: p.metrics.Registry, Live: p.healthy, Ready: p.ready, Ring: p.cfg.Log.Ring, Logger: p.log,
-		}))
+		serve(private, telemetry.PrivateHandler(p.metrics.Registry, p.healthy, p.ready, p.cfg.Log.Ring, p.log))
 	}
 	p.log.Info("node listening", "api", l.Addr().String(), "address", p.identity.Public.Address.String(), "peer_id", p.peerID, "version", telemetry.Build().Version)
 	if p.cfg.DebugAddress != "" {

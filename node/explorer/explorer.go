@@ -10,6 +10,7 @@ import (
 	"net/http"
 
 	"github.com/labstack/echo/v4"
+	"golang.org/x/time/rate"
 
 	"github.com/posnet/posnet/node/httpapi"
 	"github.com/posnet/posnet/node/httpapi/api"
@@ -46,12 +47,12 @@ type asset struct {
 	data []byte
 }
 
-// New returns the explorer of a node. faucet is the key of an account of a test network whose POS it gives away to every visitor; zero: it has no
+// New returns the explorer of a node. faucetKey is the key of an account of a test network whose POS it gives away to every visitor; zero: it has no
 // faucet.
-func New(backend httpapi.Backend, faucet keys.PrivateKey) *Explorer {
+func New(backend httpapi.Backend, faucetKey keys.PrivateKey) *Explorer {
 	e := &Explorer{backend: backend, pages: map[string]*template.Template{}, assets: map[string]asset{}, proofs: listen.NewSlots(4, 2)}
-	if !faucet.IsZero() {
-		e.faucet = newFaucet(faucet, backend)
+	if !faucetKey.IsZero() {
+		e.faucet = &faucet{key: faucetKey, backend: backend, gifts: rate.NewLimiter(faucetRate, faucetBurst)}
 	}
 	links := map[string]string{}
 	for name, kind := range map[string]string{"style.css": "text/css; charset=utf-8", "live.js": "text/javascript; charset=utf-8", "proofs.js": "text/javascript; charset=utf-8", "icon.svg": "image/svg+xml"} {

@@ -48,16 +48,14 @@ func fairnessOf(blocks []*summary, most int) *fairness {
 			row(v.Address).Share += float64(n) * float64(v.Stake) / float64(set.Total())
 		}
 	}
-	all := make([]fairRow, 0, len(rows))
 	for _, r := range rows {
 		r.Share /= float64(f.Blocks)
-		all = append(all, *r)
+		f.Rows = append(f.Rows, *r)
 	}
-	slices.SortFunc(all, func(a, b fairRow) int {
+	slices.SortFunc(f.Rows, func(a, b fairRow) int {
 		return cmp.Or(cmp.Compare(b.Share, a.Share), bytes.Compare(a.Validator[:], b.Validator[:]))
 	})
-	f.Rows = all[:min(most, len(all))]
-	f.More = len(all) - len(f.Rows)
+	f.Rows, f.More = upTo(most, f.Rows)
 	for i := range f.Rows {
 		r := &f.Rows[i]
 		r.Low, r.High = luck(f.Blocks, r.Share)
@@ -92,13 +90,11 @@ func luck(n int, p float64) (low, high int) {
 		sum += weights[k-1]
 	}
 	const outside = 0.005
-	below := 0.0
-	for below += weights[low]; below <= outside*sum; below += weights[low] {
+	for below := weights[low]; below <= outside*sum; below += weights[low] {
 		low++
 	}
-	above := 0.0
 	high = n
-	for above += weights[high]; above <= outside*sum; above += weights[high] {
+	for above := weights[high]; above <= outside*sum; above += weights[high] {
 		high--
 	}
 	return low, high

@@ -40,10 +40,6 @@ type faucet struct {
 	mu sync.Mutex // one nonce after the other
 }
 
-func newFaucet(key keys.PrivateKey, backend httpapi.Backend) *faucet {
-	return &faucet{key: key, backend: backend, gifts: rate.NewLimiter(faucetRate, faucetBurst)}
-}
-
 func (f *faucet) serve(c echo.Context) error {
 	if err := f.origin.Check(c.Request()); err != nil {
 		return httpapi.Fail(api.CodeBadRequest, "the faucet accepts only requests from its own page")

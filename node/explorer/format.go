@@ -17,7 +17,7 @@ var functions = template.FuncMap{
 	"until": until, "left": left, "millis": func(ms uint64) time.Time { return time.UnixMilli(int64(ms)) },
 	"finality": finality, "share": func(part, whole any) float64 { return float64(unsigned(part)) / float64(unsigned(whole)) },
 	"is":       func(b *bool) bool { return *b }, // to a template, every pointer is true
-	"unsigned": unsigned, "short": short, "tail": tail, "pos": pos, "count": count, "percent": percent, "clock": clock, "minute": minute, "bytes": size, "memo": memo,
+	"unsigned": unsigned, "short": short, "pos": pos, "count": count, "percent": percent, "clock": clock, "minute": minute, "bytes": size, "memo": memo,
 	"add": func(a, b uint64) uint64 { return a + b }, "sub": func(a, b uint64) uint64 { return a - b },
 }
 
@@ -27,12 +27,6 @@ func short(a chain.Address) string {
 	return s[:9] + "…" + s[len(s)-4:]
 }
 
-// tail is short enough for the label of an arc of the ring.
-func tail(a chain.Address) string {
-	s := a.String()
-	return s[len(s)-4:]
-}
-
 // unsigned reads an integer of any type, such as an amount of the API, or a pointer to one.
 func unsigned(n any) uint64 {
 	return reflect.Indirect(reflect.ValueOf(n)).Convert(reflect.TypeFor[uint64]()).Uint()
@@ -40,11 +34,9 @@ func unsigned(n any) uint64 {
 
 // pos writes base units as POS: 1234500000 is "1,234.5".
 func pos(units any) string {
-	whole, part, fraction := strings.Cut(chain.FormatPOS(unsigned(units)), ".")
-	if fraction {
-		return group(whole) + "." + part
-	}
-	return group(whole)
+	text := chain.FormatPOS(unsigned(units))
+	whole, _, _ := strings.Cut(text, ".")
+	return group(whole) + text[len(whole):]
 }
 
 // count writes 31415 as "31,415".
@@ -102,7 +94,7 @@ func finality(ms *int64) string {
 func size(n int) string {
 	switch {
 	case n < 10_000:
-		return group(strconv.Itoa(n)) + " bytes"
+		return count(n) + " bytes"
 	case n < 1_000_000:
 		return fmt.Sprintf("%.1f kB", float64(n)/1e3)
 	}

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"math"
 	"slices"
+	"strings"
 
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/httpapi"
@@ -89,21 +90,21 @@ func (l *lottery) keepLargest(most int) {
 	}
 	slices.Sort(stakes)
 	least := stakes[len(stakes)-most]
-	all := len(l.Lots)
 	kept := l.Lots[:0]
 	for _, x := range l.Lots {
 		if x.Won || x.Stake() >= least && len(kept) < most {
 			kept = append(kept, x)
 		}
 	}
-	l.Lots, l.More = kept, all-len(kept)
+	l.Lots, l.More = kept, len(l.Lots)-len(kept)
 }
 
 func (l *lot) arc(from, to float64) arc {
 	a := arc{Path: arcPath(from, to), Won: l.Won}
 	if to-from >= leastLabel {
 		x, y := at(labelAt, (from+to)/2)
-		a.Label, a.X, a.Y = tail(l.Validator), fmt.Sprintf("%.1f", x), fmt.Sprintf("%.1f", y*1.02)
+		_, a.Label, _ = strings.Cut(short(l.Validator), "…") // there is room for the end only
+		a.X, a.Y = fmt.Sprintf("%.1f", x), fmt.Sprintf("%.1f", y*1.02)
 		switch {
 		case x > labelAt/5:
 			a.Side = "right"

@@ -37,7 +37,7 @@ func (p *Proof) Check(genesis, file chain.Hash) (*Fact, error) {
 	}
 	known := &step{set: set}
 	for i := range p.Blocks {
-		next, err := read(&p.Blocks[i])
+		next, err := read(&p.Blocks[i], i)
 		if err != nil {
 			return nil, fmt.Errorf("block %d of the proof: %w", i+1, err)
 		}
@@ -79,6 +79,8 @@ func (p *Proof) fact(last *step, g *chain.Genesis) (*Fact, error) {
 
 // step is a block on the way from the genesis, which itself is one with a set only.
 type step struct {
+	at          int // its position in the proof, or in the history
+	block       *Block
 	header      chain.Header
 	hash        chain.Hash
 	certificate chain.Certificate
@@ -87,11 +89,9 @@ type step struct {
 
 const maxHeaderBytes = 1 << 10
 
-var errSet = errors.New("this proof is forged or damaged: the validators are not those that the header names")
-
 // read decodes a block. It does not verify that the block is final.
-func read(b *Block) (*step, error) {
-	s := &step{hash: chain.Sum(b.Header)}
+func read(b *Block, at int) (*step, error) {
+	s := &step{at: at, block: b, hash: chain.Sum(b.Header)}
 	if err := chain.Decode(b.Header, &s.header, maxHeaderBytes); err != nil {
 		return nil, fmt.Errorf("read the header: %w", err)
 	}
@@ -103,7 +103,7 @@ func read(b *Block) (*step, error) {
 		return nil, err
 	}
 	if s.set.Hash() != s.header.Set {
-		return nil, errSet
+		return nil, errors.New("this proof is forged or damaged: the validators are not those that the header names")
 	}
 	return s, nil
 }

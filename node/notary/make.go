@@ -36,14 +36,8 @@ func Prove(ctx context.Context, g *chain.Genesis, h *History, height uint64, txs
 	}, nil
 }
 
-// place is a block of the history by its position among those that are left.
-type place struct {
-	at    int
-	block *Block
-	*step
-}
-
-func (h *History) read(at int) (*place, error) {
+// read returns a block by its position among those that are left.
+func (h *History) read(at int) (*step, error) {
 	height := h.First + uint64(max(0, at-len(h.Kept)))
 	if at < len(h.Kept) {
 		height = h.Kept[at]
@@ -52,8 +46,7 @@ func (h *History) read(at int) (*place, error) {
 	if err != nil {
 		return nil, err
 	}
-	s, err := read(b)
-	return &place{at, b, s}, err
+	return read(b, at)
 }
 
 // way finds blocks that lead from the genesis to a height, and returns the last one also decoded. Where one does not vouch for the
@@ -63,15 +56,15 @@ func (h *History) way(ctx context.Context, g *chain.Genesis, height uint64) ([]B
 	if err != nil {
 		return nil, nil, err
 	}
-	way := []*place{{at: -1, step: &step{set: set}}}
+	way := []*step{{at: -1, set: set}}
 	next, err := h.read(len(h.Kept) + int(height-h.First))
-	for ahead := []*place{next}; err == nil && len(ahead) > 0; {
+	for ahead := []*step{next}; err == nil && len(ahead) > 0; {
 		next, last := ahead[len(ahead)-1], way[len(way)-1]
 		switch {
 		case ctx.Err() != nil:
 			err = ctx.Err()
-		case last.vouchesFor(next.step):
-			for len(way) > 1 && way[len(way)-2].vouchesFor(next.step) {
+		case last.vouchesFor(next):
+			for len(way) > 1 && way[len(way)-2].vouchesFor(next) {
 				way = way[:len(way)-1]
 			}
 			way, ahead = append(way, next), ahead[:len(ahead)-1]
@@ -89,5 +82,5 @@ func (h *History) way(ctx context.Context, g *chain.Genesis, height uint64) ([]B
 	for _, p := range way[1:] {
 		blocks = append(blocks, *p.block)
 	}
-	return blocks, way[len(way)-1].step, nil
+	return blocks, way[len(way)-1], nil
 }

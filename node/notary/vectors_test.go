@@ -185,7 +185,7 @@ func vectors(t *testing.T) (all []vector) {
 
 func mustRead(t *testing.T, b *Block) *step {
 	t.Helper()
-	s, err := read(b)
+	s, err := read(b, 0)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -138,7 +138,7 @@ func signerOf(v stake.Validator) keys.PrivateKey {
 func (w *world) history(first uint64) *History {
 	h := &History{First: first}
 	for i, b := range w.blocks[:first-1] {
-		s, err := read(&b)
+		s, err := read(&b, 0)
 		if err != nil {
 			w.t.Fatal(err)
 		}

@@ -30,11 +30,9 @@ const (
 
 // ParseFormat reads the value of a --log-format flag; the empty string means auto.
 func ParseFormat(s string) (Format, error) {
-	switch f := Format(strings.ToLower(s)); f {
+	switch f := cmp.Or(Format(strings.ToLower(s)), FormatAuto); f {
 	case FormatJSON, FormatText, FormatAuto:
 		return f, nil
-	case "":
-		return FormatAuto, nil
 	default:
 		return "", fmt.Errorf("log format %q: want json, text or auto", s)
 	}
@@ -97,9 +95,13 @@ func NewLogging(o LogOptions) *Logging {
 	}
 	l.Level.Set(o.Level)
 	identity := o.identity()
-	sinks := slogmulti.Fanout(o.outputHandler(l.Level, identity), newJSONHandler(l.Ring, l.Level, identity))
+	output := newJSONHandler(o.Output, l.Level, identity)
+	if o.Format == FormatText || (o.Format != FormatJSON && IsTerminal(o.Output)) {
+		output = slog.NewTextHandler(o.Output, &slog.HandlerOptions{Level: l.Level})
+	}
+	sinks := slogmulti.Fanout(output, newJSONHandler(l.Ring, l.Level, identity))
 	written := repeatHandler{Handler: sinks, messages: l.Messages, seen: &seenLines{lines: map[string]seenLine{}}}
-	l.Logger = slog.New(&cleanHandler{next: written})
+	l.Logger = slog.New(&cleanHandler{Handler: written})
 	return l
 }
 
@@ -127,13 +129,6 @@ func (o LogOptions) identity() []slog.Attr {
 		attrs = append(attrs, slog.String("dd.env", env))
 	}
 	return append(attrs, slog.String("dd.service", service), slog.String("dd.version", version))
-}
-
-func (o LogOptions) outputHandler(level slog.Leveler, identity []slog.Attr) slog.Handler {
-	if o.Format == FormatText || (o.Format != FormatJSON && IsTerminal(o.Output)) {
-		return slog.NewTextHandler(o.Output, &slog.HandlerOptions{Level: level})
-	}
-	return newJSONHandler(o.Output, level, identity)
 }
 
 // IsTerminal reports whether w is a terminal, or another character device.

@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"context"
 	"encoding/json"
-	"errors"
 	"fmt"
 	"log" //nolint:depguard // the type that http.Server wants
 	"log/slog"
@@ -33,22 +32,14 @@ type Probe func(ctx context.Context) []Reason
 // probeTimeout is below the kubelet's default of one second, so that the kubelet gets our reason and not its own timeout.
 const probeTimeout = 900 * time.Millisecond
 
-// PrivateOptions is what the private port serves.
-type PrivateOptions struct {
-	Gatherer prometheus.Gatherer // behind /metrics
-	Live     Probe               // behind /healthz: the event loop answers; never the chain's progress
-	Ready    Probe               // behind /readyz: caught up, and has heard the others since its start
-	Ring     *Ring               // behind /logs
-	Logger   *slog.Logger        // for errors while gathering metrics
-}
-
-// PrivateHandler serves /metrics, /healthz, /readyz and /logs. All fields of o must be set.
-func PrivateHandler(o PrivateOptions) http.Handler {
+// PrivateHandler serves /metrics, /healthz (live: the event loop answers; never the chain's progress), /readyz (ready: caught up, and has
+// heard the others since its start) and /logs. log is for errors while gathering metrics.
+func PrivateHandler(metrics prometheus.Gatherer, live, ready Probe, logs *Ring, log *slog.Logger) http.Handler {
 	mux := http.NewServeMux()
-	mux.Handle("GET /metrics", metricsHandler(o.Gatherer, o.Logger))
-	mux.Handle("GET /healthz", probeHandler(o.Live))
-	mux.Handle("GET /readyz", probeHandler(o.Ready))
-	mux.Handle("GET /logs", o.Ring)
+	mux.Handle("GET /metrics", metricsHandler(metrics, log))
+	mux.Handle("GET /healthz", probeHandler(live))
+	mux.Handle("GET /readyz", probeHandler(ready))
+	mux.Handle("GET /logs", logs)
 	return mux
 }
 
@@ -119,9 +110,6 @@ func NewServer(handler http.Handler, log *slog.Logger) *http.Server {
 	}
 }
 
-// ErrNotLoopback is returned by ListenLoopback for an address that others could reach. Give 127.0.0.1, [::1] or localhost.
-var ErrNotLoopback = errors.New("not a loopback address")
-
 // ListenLoopback listens on a TCP address whose host must be loopback; an empty host, which would mean every interface,
 // is refused. Profiles show memory, and memory holds keys.
 func ListenLoopback(ctx context.Context, addr string) (net.Listener, error) {
@@ -129,11 +117,10 @@ func ListenLoopback(ctx context.Context, addr string) (net.Listener, error) {
 	if err != nil {
 		return nil, fmt.Errorf("debug address %q: %w", addr, err)
 	}
-	if ip := net.ParseIP(host); host != "localhost" && (ip == nil || !ip.IsLoopback()) {
-		return nil, fmt.Errorf("debug address %q: %w", addr, ErrNotLoopback)
+	if host != "localhost" && !net.ParseIP(host).IsLoopback() {
+		return nil, fmt.Errorf("debug address %q: not a loopback address", addr)
 	}
-	var lc net.ListenConfig
-	l, err := lc.Listen(ctx, "tcp", addr)
+	l, err := new(net.ListenConfig).Listen(ctx, "tcp", addr)
 	if err != nil {
 		return nil, fmt.Errorf("listen on debug address: %w", err)
 	}

@@ -24,9 +24,7 @@ func privatePort(live, ready telemetry.Probe) (http.Handler, *telemetry.Logging)
 	log := ringOf(4096, 1<<20)
 	m := telemetry.NewMetrics()
 	m.Registry.MustRegister(log.Messages)
-	return telemetry.PrivateHandler(telemetry.PrivateOptions{
-		Gatherer: m.Registry, Live: live, Ready: ready, Ring: log.Ring, Logger: log.Logger,
-	}), log
+	return telemetry.PrivateHandler(m.Registry, live, ready, log.Ring, log.Logger), log
 }
 
 func TestThePrivatePortServesMetricsAndLogs(t *testing.T) {
@@ -96,7 +94,7 @@ func TestAMetricThatFailsLeavesTheOthers(t *testing.T) {
 	m.Registry.MustRegister(log.Messages, prometheus.CollectorFunc(func(c chan<- prometheus.Metric) {
 		c <- prometheus.NewInvalidMetric(bad, errors.New("no such file"))
 	}))
-	h := telemetry.PrivateHandler(telemetry.PrivateOptions{Gatherer: m.Registry, Live: well, Ready: well, Ring: log.Ring, Logger: log.Logger})
+	h := telemetry.PrivateHandler(m.Registry, well, well, log.Ring, log.Logger)
 	if res := get(t, h, "/metrics"); res.Code != http.StatusOK || !strings.Contains(res.Body.String(), "posnet_chain_height 0") {
 		t.Errorf("got %d", res.Code)
 	}
@@ -144,11 +142,11 @@ func TestAProbeIsGivenADeadline(t *testing.T) {
 func TestDebugListensOnLoopbackOnly(t *testing.T) {
 	t.Parallel()
 	for _, addr := range []string{"0.0.0.0:0", ":0", "[::]:0", "192.0.2.1:0", "example.org:0"} {
-		if l, err := telemetry.ListenLoopback(t.Context(), addr); !errors.Is(err, telemetry.ErrNotLoopback) {
+		if l, err := telemetry.ListenLoopback(t.Context(), addr); err == nil || !strings.Contains(err.Error(), "not a loopback address") {
 			if err == nil {
 				_ = l.Close()
 			}
-			t.Errorf("%s: want ErrNotLoopback, got %v", addr, err)
+			t.Errorf("%s: want a refusal, got %v", addr, err)
 		}
 	}
 	l, err := telemetry.ListenLoopback(t.Context(), "127.0.0.1:0")

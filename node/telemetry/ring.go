@@ -2,6 +2,7 @@ package telemetry
 
 import (
 	"bytes"
+	"cmp"
 	"log/slog"
 	"net/http"
 	"slices"
@@ -65,23 +66,16 @@ func (r *Ring) Lines(least slog.Level, limit int) [][]byte {
 // ServeHTTP answers GET /logs?level=warn&limit=100: newline-delimited JSON, oldest first. level is the least severe one
 // wanted (debug, if left out); limit counts from the newest line (no limit, if left out).
 func (r *Ring) ServeHTTP(w http.ResponseWriter, req *http.Request) {
-	least, limit := slog.Level(-128), 0
 	q := req.URL.Query()
-	if s := q.Get("level"); s != "" {
-		level, err := ParseLevel(s)
-		if err != nil {
-			writeProblem(w, http.StatusBadRequest, "bad_level", err.Error())
-			return
-		}
-		least = level
+	least, err := ParseLevel(cmp.Or(q.Get("level"), "debug"))
+	if err != nil {
+		writeProblem(w, http.StatusBadRequest, "bad_level", err.Error())
+		return
 	}
-	if s := q.Get("limit"); s != "" {
-		n, err := strconv.Atoi(s)
-		if err != nil || n < 1 {
-			writeProblem(w, http.StatusBadRequest, "bad_limit", "limit: want a whole number of lines, 1 or more")
-			return
-		}
-		limit = n
+	limit, err := strconv.Atoi(q.Get("limit"))
+	if q.Get("limit") != "" && (err != nil || limit < 1) {
+		writeProblem(w, http.StatusBadRequest, "bad_limit", "limit: want a whole number of lines, 1 or more")
+		return
 	}
 	w.Header().Set("Content-Type", "application/x-ndjson")
 	w.Header().Set("Cache-Control", "no-store")
