@@ -205,7 +205,7 @@ func (h *history) add(b *chain.Block) {
 		with := *b
 		with.Evidence = append(slices.Clone(b.Evidence), e)
 		_, err := h.apply(h.inputOf(&with))
-		if other := h.books.Clone().Add(&with); (err == nil) != (other == nil) {
+		if other := cloneBooks(h.books).Add(&with); (err == nil) != (other == nil) {
 			h.Fatalf("block %d, evidence: the ledger says %v, the books %v", b.Header.Height, err, other)
 		}
 		if err == nil {
@@ -226,7 +226,7 @@ func (h *history) add(b *chain.Block) {
 	for i, tx := range txs {
 		with := *b
 		with.Txs = append(slices.Clone(b.Txs), tx)
-		err := h.books.Clone().Add(&with)
+		err := cloneBooks(h.books).Add(&with)
 		if why, bad := refused[i]; bad != (err != nil) || code(err) != why {
 			h.Fatalf("block %d, transaction %d: the ledger says %q, the books %v", b.Header.Height, i, why, err)
 		}
@@ -238,7 +238,7 @@ func (h *history) add(b *chain.Block) {
 	if err != nil || out.State != chosen.State || !reflect.DeepEqual(out.Payouts, chosen.Payouts) {
 		h.Fatalf("block %d: without what was refused it is another: %v", b.Header.Height, err)
 	}
-	before := h.books.Clone()
+	before := cloneBooks(h.books)
 	if err := h.books.Add(b); err != nil {
 		h.Fatalf("block %d: %v", b.Header.Height, err)
 	}
@@ -273,3 +273,22 @@ func (h *history) compare() {
 }
 
 func name(key string) string { return fmt.Sprintf("%c %x", key[0], key[1:]) }
+
+// cloneBooks is an independent copy.
+func cloneBooks(b *books.ReferenceLedger) *books.ReferenceLedger {
+	c := *b
+	c.Accounts, c.Validators, c.Bonds = copied(b.Accounts), copied(b.Validators), copied(b.Bonds)
+	c.Members, c.Votes = maps.Clone(b.Members), maps.Clone(b.Votes)
+	c.Sets, c.Queue = slices.Clone(b.Sets), slices.Clone(b.Queue)
+	return &c
+}
+
+// copied copies a map and its records. An [books.Int] never changes.
+func copied[K comparable, V any](m map[K]*V) map[K]*V {
+	out := make(map[K]*V, len(m))
+	for k, v := range m {
+		record := *v
+		out[k] = &record
+	}
+	return out
+}

@@ -6,6 +6,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/posnet/posnet/hack/testing/disktest"
 	"github.com/posnet/posnet/node/signer"
 	"github.com/posnet/posnet/node/sim/disk"
 )
@@ -52,14 +53,14 @@ func TestNoCrashMakesAReplicaForgetOrContradictItself(t *testing.T) {
 	d, w := disk.New(), newRecorder()
 	must(t, signer.Create(d, keep, consensusKey, vrfKey))
 	crashes := map[string]int{}
-	d.Watch(disk.BeforeEach(func(n int, op disk.Op) error {
-		losses := disk.Losses(uint64(n), mixtures)
+	d.Watch(disktest.BeforeEach(func(n int, op disk.Op) error {
+		losses := disktest.Losses(uint64(n), mixtures)
 		if testing.Short() { // one of them, by turns
 			losses = losses[n%len(losses):][:1]
 		}
 		for _, loss := range losses {
 			if err := afterCrash(d.Crash(loss), w.fork()); err != nil {
-				t.Errorf("crash before operation %d (%v on %s), %v: %v", n, op.Kind, op.Path, loss, err)
+				t.Errorf("crash before operation %d (%v on %s), %v: %v", n, op.Kind, op.Path, disktest.Describe(loss), err)
 			}
 		}
 		crashes[strings.SplitN(op.Path, "/", 2)[0]]++

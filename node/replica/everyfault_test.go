@@ -11,6 +11,7 @@ import (
 	"syscall"
 	"testing"
 
+	"github.com/posnet/posnet/hack/testing/disktest"
 	"github.com/posnet/posnet/node/sim/disk"
 	"github.com/posnet/posnet/node/store"
 )
@@ -103,7 +104,7 @@ func list(t *testing.T, s scenario) (faults []fault) {
 	d, w := disk.New(), s.recorder()
 	must(t, prepare(d))
 	counts := map[string]int{}
-	d.Watch(disk.BeforeEach(func(_ int, op disk.Op) error {
+	d.Watch(disktest.BeforeEach(func(_ int, op disk.Op) error {
 		counts[kindOf(op)]++
 		return nil
 	}))
@@ -136,7 +137,7 @@ func suffer(s scenario, f fault) (how string, err error) {
 		return "", err
 	}
 	seen, failed := 0, 0
-	d.Watch(disk.BeforeEach(func(_ int, op disk.Op) error {
+	d.Watch(disktest.BeforeEach(func(_ int, op disk.Op) error {
 		kind := kindOf(op)
 		if kind == f.kind {
 			seen++
@@ -156,10 +157,10 @@ func suffer(s scenario, f fault) (how string, err error) {
 		return how, errors.New(strings.Join(w.violations, "; "))
 	}
 	d.Watch(nil)
-	loss := disk.Losses(uint64(f.n), 1)[f.n%3]
+	loss := disktest.Losses(uint64(f.n), 1)[f.n%3]
 	x := &trial{scenario: s}
 	if err := x.goesOn(d.Crash(loss), w.fork()); err != nil {
-		return how, fmt.Errorf("%s; the next process, %v: %w", how, loss, err)
+		return how, fmt.Errorf("%s; the next process, %v: %w", how, disktest.Describe(loss), err)
 	}
 	return how, nil
 }

@@ -15,6 +15,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/posnet/posnet/hack/testing/disktest"
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/ledger"
 	"github.com/posnet/posnet/node/ledger/tree"
@@ -100,7 +101,7 @@ func (x *trial) run() {
 
 // watchAll has see called before, in the middle of and after every operation that changes a disk.
 func watchAll(see func(at string, op disk.Op)) *disk.Watcher {
-	w := disk.BeforeEach(func(_ int, op disk.Op) error { see("before", op); return nil })
+	w := disktest.BeforeEach(func(_ int, op disk.Op) error { see("before", op); return nil })
 	w.Half = func(op disk.Op) { see("in the middle of", op) }
 	w.After = func(op disk.Op) { see("after", op) }
 	return w
@@ -127,7 +128,7 @@ func (x *trial) crash(at string, op disk.Op) {
 	if at == "before" {
 		row.operations++
 	}
-	for _, loss := range disk.Losses(x.seed+x.n, 1) {
+	for _, loss := range disktest.Losses(x.seed+x.n, 1) {
 		x.n++
 		row.crashes++
 		if testing.Short() && row.tried > 0 && rand.New(rand.NewPCG(x.seed, x.n)).IntN(sample) != 0 {
@@ -147,7 +148,7 @@ func (x *trial) crash(at string, op disk.Op) {
 			again = 2
 		}
 		if err := x.survives(left, w, again, x.n); err != nil {
-			x.t.Errorf("seed %d, crash %d, %s %v of %s, %v: %v", x.seed, x.n, at, op.Kind, op.Path, loss, err)
+			x.t.Errorf("seed %d, crash %d, %s %v of %s, %v: %v", x.seed, x.n, at, op.Kind, op.Path, disktest.Describe(loss), err)
 		}
 	}
 }
@@ -172,7 +173,7 @@ func (x *trial) survives(on *disk.Disk, w *recorder, again int, seed uint64) err
 	if again > 0 {
 		rng := rand.New(rand.NewPCG(x.seed, seed))
 		left := rng.IntN(60)
-		loss := disk.Losses(seed, 1)[rng.IntN(3)]
+		loss := disktest.Losses(seed, 1)[rng.IntN(3)]
 		on.Watch(watchAll(func(string, disk.Op) {
 			if left--; left == 0 {
 				next, then = on.Crash(loss), w.fork()

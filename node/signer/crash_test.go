@@ -8,6 +8,7 @@ import (
 
 	"pgregory.net/rapid"
 
+	"github.com/posnet/posnet/hack/testing/disktest"
 	"github.com/posnet/posnet/node/keys"
 	"github.com/posnet/posnet/node/signer"
 	"github.com/posnet/posnet/node/sim/disk"
@@ -110,10 +111,10 @@ func TestNoCrashMakesAValidatorContradictItself(t *testing.T) {
 	d, w := disk.New(), newWitness()
 	must(t, signer.CreateTiny(d, dir, consensus, vrf))
 	crashes := 0
-	d.Watch(disk.BeforeEach(func(n int, op disk.Op) error {
-		for _, loss := range disk.Losses(uint64(n), 6) {
+	d.Watch(disktest.BeforeEach(func(n int, op disk.Op) error {
+		for _, loss := range disktest.Losses(uint64(n), 6) {
 			if err := w.afterCrash(d.Crash(loss)); err != nil {
-				t.Errorf("crash before operation %d (%v on %s), %s: %v", n, op.Kind, op.Path, loss, err)
+				t.Errorf("crash before operation %d (%v on %s), %s: %v", n, op.Kind, op.Path, disktest.Describe(loss), err)
 			}
 			crashes++
 		}
@@ -126,7 +127,7 @@ func TestNoCrashMakesAValidatorContradictItself(t *testing.T) {
 		must(t, err)
 		must(t, w.sees(r, sig))
 	}
-	for _, loss := range disk.Losses(1, 6) {
+	for _, loss := range disktest.Losses(1, 6) {
 		must(t, w.afterCrash(d.Crash(loss)))
 	}
 	if crashes < 200 {
@@ -139,7 +140,7 @@ func TestACrashWhileAValidatorIsMadeLeavesNoneOrAWholeOne(t *testing.T) {
 	d := disk.New()
 	whole, none := 0, 0
 	check := func(where string, seed uint64) {
-		for _, loss := range disk.Losses(seed, 6) {
+		for _, loss := range disktest.Losses(seed, 6) {
 			left := d.Crash(loss)
 			there, err := signer.Exists(left, dir)
 			must(t, err)
@@ -151,13 +152,13 @@ func TestACrashWhileAValidatorIsMadeLeavesNoneOrAWholeOne(t *testing.T) {
 			}
 			s, err := signer.OpenTiny(left, dir)
 			if err != nil {
-				t.Errorf("crash %s, %s: %v", where, loss, err)
+				t.Errorf("crash %s, %s: %v", where, disktest.Describe(loss), err)
 				continue
 			}
 			must(t, s.Close())
 		}
 	}
-	d.Watch(disk.BeforeEach(func(n int, op disk.Op) error {
+	d.Watch(disktest.BeforeEach(func(n int, op disk.Op) error {
 		check(fmt.Sprintf("before operation %d (%v on %s)", n, op.Kind, op.Path), uint64(n))
 		return nil
 	}))
@@ -179,7 +180,7 @@ func TestAKillFollowedByAPowerLossForgetsNothing(t *testing.T) {
 	for killAt, ran := 0, true; ran; killAt++ {
 		d, w := disk.New(), newWitness()
 		ran = false
-		d.Watch(disk.BeforeEach(func(n int, op disk.Op) error {
+		d.Watch(disktest.BeforeEach(func(n int, op disk.Op) error {
 			if n >= killAt {
 				ran = true
 				return killed
@@ -222,7 +223,7 @@ func TestNoFailingOperationMakesAValidatorContradictItself(t *testing.T) {
 			d, w := disk.New(), newWitness()
 			must(t, signer.CreateTiny(d, dir, consensus, vrf))
 			ran = false
-			d.Watch(disk.BeforeEach(func(n int, op disk.Op) error {
+			d.Watch(disktest.BeforeEach(func(n int, op disk.Op) error {
 				if n != failAt {
 					return nil
 				}
@@ -257,9 +258,9 @@ func TestNoFailingOperationMakesAValidatorContradictItself(t *testing.T) {
 					t.Errorf("%s: %v", name(), err)
 				}
 			}
-			for _, loss := range disk.Losses(uint64(failAt), 3) {
+			for _, loss := range disktest.Losses(uint64(failAt), 3) {
 				if err := w.afterCrash(d.Crash(loss)); err != nil {
-					t.Errorf("%s, then a crash, %s: %v", name(), loss, err)
+					t.Errorf("%s, then a crash, %s: %v", name(), disktest.Describe(loss), err)
 				}
 			}
 		}
@@ -270,7 +271,7 @@ func TestOnAFullDiskNothingIsSignedAndNothingIsForgotten(t *testing.T) {
 	t.Parallel()
 	d, full := disk.New(), false
 	must(t, signer.CreateTiny(d, dir, consensus, vrf))
-	d.Watch(disk.BeforeEach(func(_ int, op disk.Op) error {
+	d.Watch(disktest.BeforeEach(func(_ int, op disk.Op) error {
 		// What takes new room on a file system that writes in place: new files and growth.
 		if full && (op.Kind == disk.Create || op.Kind == disk.Preallocate) {
 			return syscall.ENOSPC
@@ -309,7 +310,7 @@ func TestNoHistoryReleasesTwoMessagesForOneSlot(t *testing.T) {
 		var fault error
 		countdown := 0
 		open := func() *signer.Signer {
-			d.Watch(disk.BeforeEach(func(int, disk.Op) error {
+			d.Watch(disktest.BeforeEach(func(int, disk.Op) error {
 				if countdown--; countdown == 0 {
 					return fault
 				}
@@ -348,7 +349,7 @@ func TestNoHistoryReleasesTwoMessagesForOneSlot(t *testing.T) {
 				countdown = rapid.IntRange(1, 6).Draw(t, "operations until then")
 			},
 			"crash": func(t *rapid.T) {
-				d = d.Crash(disk.Losses(rapid.Uint64().Draw(t, "seed"), 1)[rapid.IntRange(0, 2).Draw(t, "loss")])
+				d = d.Crash(disktest.Losses(rapid.Uint64().Draw(t, "seed"), 1)[rapid.IntRange(0, 2).Draw(t, "loss")])
 				fault, countdown = nil, 0
 				s = open()
 			},

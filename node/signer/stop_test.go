@@ -9,6 +9,7 @@ import (
 
 	"github.com/cockroachdb/pebble/v2/vfs"
 
+	"github.com/posnet/posnet/hack/testing/disktest"
 	"github.com/posnet/posnet/node/signer"
 	"github.com/posnet/posnet/node/sim/disk"
 	"github.com/posnet/posnet/node/wal"
@@ -178,10 +179,10 @@ func TestNoCrashForgetsAStopOrBringsItBack(t *testing.T) {
 	for before := range 7 { // where in the file the stop comes to lie
 		d, c := disk.New(), &career{witness: newWitness()}
 		must(t, signer.CreateTiny(d, dir, consensus, vrf))
-		d.Watch(disk.BeforeEach(func(n int, op disk.Op) error {
-			for _, loss := range disk.Losses(uint64(n), 4) {
+		d.Watch(disktest.BeforeEach(func(n int, op disk.Op) error {
+			for _, loss := range disktest.Losses(uint64(n), 4) {
 				if err := c.afterCrash(d.Crash(loss)); err != nil {
-					t.Errorf("%d signatures before the stop, crash before operation %d (%v on %s), %v: %v", before, n, op.Kind, op.Path, loss, err)
+					t.Errorf("%d signatures before the stop, crash before operation %d (%v on %s), %v: %v", before, n, op.Kind, op.Path, disktest.Describe(loss), err)
 				}
 				crashes++
 			}
@@ -190,7 +191,7 @@ func TestNoCrashForgetsAStopOrBringsItBack(t *testing.T) {
 		s, err := signer.OpenTiny(d, dir)
 		must(t, err)
 		must(t, c.play(s, before, 1, 7))
-		for _, loss := range disk.Losses(1, 4) {
+		for _, loss := range disktest.Losses(1, 4) {
 			must(t, c.afterCrash(d.Crash(loss)))
 		}
 	}
@@ -206,7 +207,7 @@ func TestNoFailingOperationForgetsAStop(t *testing.T) {
 			d, c := disk.New(), &career{witness: newWitness()}
 			must(t, signer.CreateTiny(d, dir, consensus, vrf))
 			ran = false
-			d.Watch(disk.BeforeEach(func(n int, op disk.Op) error {
+			d.Watch(disktest.BeforeEach(func(n int, op disk.Op) error {
 				if n != failAt {
 					return nil
 				}
@@ -226,9 +227,9 @@ func TestNoFailingOperationForgetsAStop(t *testing.T) {
 					t.Errorf("%v at operation %d: %v, want ErrFailed or ErrNoSpace", fault, failAt, err)
 				}
 			}
-			for _, loss := range disk.Losses(uint64(failAt), 2) {
+			for _, loss := range disktest.Losses(uint64(failAt), 2) {
 				if err := c.afterCrash(d.Crash(loss)); err != nil {
-					t.Errorf("%v at operation %d, then a crash, %v: %v", fault, failAt, loss, err)
+					t.Errorf("%v at operation %d, then a crash, %v: %v", fault, failAt, disktest.Describe(loss), err)
 				}
 			}
 		}

@@ -45,8 +45,8 @@ func (s *Simulation) build() (err error) {
 		fund(n.Account, 1<<40)
 	}
 	g.Sort()
-	s.genesis, s.genesisHash = g, g.Hash()
-	s.books, err = books.Open(g)
+	s.Genesis, s.GenesisHash = g, g.Hash()
+	s.Books, err = books.Open(g)
 	return err
 }
 
@@ -73,7 +73,7 @@ func (s *Simulation) newNode(i int) *Node {
 		Consensus: n.Consensus.Public(), VRF: n.VRF.Public(), Peer: n.Peer.Public(),
 	}}
 	if s.cfg.UpgradeWithin > 0 {
-		n.upgradeAt = s.now + Stream(s.cfg.Seed, "upgrade of "+n.Name).Uint64N(s.cfg.UpgradeWithin)
+		n.upgradeAt = s.Now + Stream(s.cfg.Seed, "upgrade of "+n.Name).Uint64N(s.cfg.UpgradeWithin)
 	}
 	if err := signer.Create(n.Disk, "validator", n.Consensus, n.VRF); err != nil {
 		panic(err) // a new disk in memory does not fail
@@ -83,13 +83,13 @@ func (s *Simulation) newNode(i int) *Node {
 }
 
 func (s *Simulation) add(n *Node) {
-	s.nodes = append(s.nodes, n)
+	s.Nodes = append(s.Nodes, n)
 	s.byName[n.Name] = n
 }
 
 // Join adds a node without stake, which starts at once with an empty chain.
 func (s *Simulation) Join() *Node {
-	n := s.newNode(len(s.nodes))
+	n := s.newNode(len(s.Nodes))
 	s.Logf("%s joins", n.Name)
 	n.restart()
 	return n

@@ -28,7 +28,7 @@ type share struct {
 func (l *lottery) check(n *Node, d replica.FinalBlock) {
 	h := &d.Block.Header
 	if l.height == 0 && h.Height == 1 {
-		l.seed = chain.Sum([]byte("posnet/seed/v1"), n.genesisHash[:])
+		l.seed = chain.Sum([]byte("posnet/seed/v1"), n.GenesisHash[:])
 	}
 	if h.Height != l.height+1 {
 		return // seen before

@@ -108,7 +108,7 @@ func (n *Node) checkBounds() {
 
 // checkAccusation: evidence never names an honest validator.
 func (n *Node) checkAccusation(e *chain.Evidence) {
-	for _, v := range n.nodes {
+	for _, v := range n.Nodes {
 		if v.public.Address == e.Validator && !v.Byzantine && !v.misoperated {
 			n.ReportViolation("accusations: %s has evidence against honest %s", n.Name, v.Name)
 		}
@@ -176,11 +176,11 @@ func (n *Node) signerOf(p *chain.SignedProposal) *Node {
 		n.ReportViolation("%s sends a proposal whose block cannot be decoded: %v", n.Name, err)
 		return nil
 	}
-	for _, v := range n.nodes {
+	for _, v := range n.Nodes {
 		switch {
 		case v.twinOf != nil:
 		case p.ValidRound < 0 && block.Header.Forger == v.public.Address,
-			p.ValidRound >= 0 && n.signatures.Verify(v.public.Keys.Consensus, chain.ProposalMessage(n.genesisHash, p), p.Signature):
+			p.ValidRound >= 0 && n.signatures.Verify(v.public.Keys.Consensus, chain.ProposalMessage(n.GenesisHash, p), p.Signature):
 			return v
 		}
 	}
@@ -190,7 +190,7 @@ func (n *Node) signerOf(p *chain.SignedProposal) *Node {
 // checkBooks: the state equals that which package books computes from the blocks alone. Changes are compared after every block, and the whole
 // state at the end.
 func (n *Node) checkBooks(d replica.FinalBlock) {
-	b, height := n.books, d.Block.Header.Height
+	b, height := n.Books, d.Block.Header.Height
 	if height == b.Height+1 {
 		if err := b.Add(d.Block); err != nil {
 			n.ReportViolation("books: %v", err)
@@ -210,10 +210,10 @@ func (n *Node) checkBooks(d replica.FinalBlock) {
 
 // checkFinalState compares the whole state on the disk of every honest node that is at the last height.
 func (s *Simulation) checkFinalState() {
-	s.result.Version, s.result.Unbonded = s.books.Version, s.books.First
-	state := s.books.State()
-	for _, n := range s.nodes {
-		if !n.Up() || !n.promised() || n.Height != s.books.Height || n.Height == 0 {
+	s.result.Version, s.result.Unbonded = s.Books.Version, s.Books.First
+	state := s.Books.State()
+	for _, n := range s.Nodes {
+		if !n.Up() || !n.promised() || n.Height != s.Books.Height || n.Height == 0 {
 			continue
 		}
 		found := 0

@@ -10,7 +10,7 @@ import (
 
 // timeline is simulated time: events in the order of their instants, and of their creation where these are equal.
 type timeline struct {
-	now      uint64              // milliseconds
+	Now      uint64              // the true time in milliseconds; nodes see their own
 	count    uint64              // of events that happened
 	instants []uint64            // at which events are due, in order
 	events   map[uint64][]func() // by instant
@@ -30,7 +30,7 @@ func Stream(seed uint64, name string) *rand.Rand {
 
 // After runs fn some milliseconds from now.
 func (t *timeline) After(ms uint64, fn func()) {
-	at := t.now + ms
+	at := t.Now + ms
 	if i, planned := slices.BinarySearch(t.instants, at); !planned {
 		t.instants = slices.Insert(t.instants, i, at)
 	}
@@ -39,10 +39,10 @@ func (t *timeline) After(ms uint64, fn func()) {
 
 // step runs the next event, which must exist.
 func (t *timeline) step() {
-	t.now = t.instants[0]
-	due := t.events[t.now]
-	if t.events[t.now] = due[1:]; len(due) == 1 {
-		delete(t.events, t.now)
+	t.Now = t.instants[0]
+	due := t.events[t.Now]
+	if t.events[t.Now] = due[1:]; len(due) == 1 {
+		delete(t.events, t.Now)
 		t.instants = t.instants[1:]
 	}
 	t.count++
@@ -53,7 +53,7 @@ func (t *timeline) step() {
 func (t *timeline) note(kind byte, node int, parts ...[]byte) {
 	var b [17]byte
 	b[0] = kind
-	binary.BigEndian.PutUint64(b[1:], t.now)
+	binary.BigEndian.PutUint64(b[1:], t.Now)
 	binary.BigEndian.PutUint64(b[9:], uint64(node))
 	t.trace.Write(b[:])
 	for _, p := range parts {
@@ -72,15 +72,15 @@ func (n *Node) clock() uint64 {
 	if n.ClockStoppedAt > 0 {
 		return n.ClockStoppedAt
 	}
-	return uint64(int64(n.now) + n.Skew)
+	return uint64(int64(n.Now) + n.Skew)
 }
 
 // SkewBeyondDrift sets a node's clock off by more than the chain tolerates. It reports false, and does nothing, if a third of the stake would
 // then have such clocks: with two thirds, the chain's own time would be wrong permanently.
 func (n *Node) SkewBeyondDrift(by int64) bool {
 	wrong := n.Weight()
-	for _, o := range n.nodes {
-		if o != n && max(o.Skew, -o.Skew) > int64(n.genesis.Params.ClockDrift) {
+	for _, o := range n.Nodes {
+		if o != n && max(o.Skew, -o.Skew) > int64(n.Genesis.Params.ClockDrift) {
 			wrong += o.Weight()
 		}
 	}

@@ -22,11 +22,11 @@ const (
 func (s *Simulation) logFault(f Fault) {
 	last := s.mentions[f.Name]
 	if last == nil {
-		s.mentions[f.Name] = &mention{at: s.now}
+		s.mentions[f.Name] = &mention{at: s.Now}
 		s.Logf("%s strikes: %s", f.Name, f.About)
 		return
 	}
-	if last.since++; s.now < last.at+faultLogEvery {
+	if last.since++; s.Now < last.at+faultLogEvery {
 		return
 	}
 	more := ""
@@ -34,13 +34,13 @@ func (s *Simulation) logFault(f Fault) {
 		more = fmt.Sprintf(" (%d times since it was last logged)", last.since)
 	}
 	s.Logf("%s strikes%s", f.Name, more)
-	*last = mention{at: s.now}
+	*last = mention{at: s.Now}
 }
 
 // remember keeps a line about a message for [Simulation.logRecent].
 func (n *Node) remember(kind byte, payload []byte) {
 	if kind == replica.FrameVote || kind == replica.FrameProposal {
-		line := fmt.Sprintf("  at %.3fs  %s %s", float64(n.now-epoch)/1000, n.Name, describe(kind, payload))
+		line := fmt.Sprintf("  at %.3fs  %s %s", float64(n.Now-epoch)/1000, n.Name, describe(kind, payload))
 		n.recent = append(n.recent[max(0, len(n.recent)-maxRecent+1):], line)
 	}
 }

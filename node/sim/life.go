@@ -89,7 +89,7 @@ func (n *Node) restart() {
 	err := n.openInEvent()
 	switch {
 	case err == nil:
-	case n.mayFail || n.crashed != nil || slices.ContainsFunc(n.startErrors, func(cause error) bool { return errors.Is(err, cause) }):
+	case n.MayFail || n.crashed != nil || slices.ContainsFunc(n.StartErrors, func(cause error) bool { return errors.Is(err, cause) }):
 		n.Logf("%s cannot start: %v", n.Name, err)
 		if n.crashed == nil {
 			n.crashed = n.Disk.Crash(disk.None()) // the process ends, with files still open
@@ -120,16 +120,10 @@ func (n *Node) OnStart(fn func()) {
 }
 
 // Freeze pauses a process, which does not notice: a paused machine.
-func (n *Node) Freeze(ms uint64) { n.frozen = max(n.frozen, n.now+ms) }
+func (n *Node) Freeze(ms uint64) { n.frozen = max(n.frozen, n.Now+ms) }
 
 // Lag makes the current event take some milliseconds longer: a slow disk.
 func (n *Node) Lag(ms uint64) { n.lag += ms }
-
-// MayFail allows a node to stop with an error, because its disk fails.
-func (n *Node) MayFail() { n.mayFail = true }
-
-// MayNotOpen lists errors with which a node may fail to start, although a running one must not stop.
-func (n *Node) MayNotOpen(errs ...error) { n.startErrors = append(n.startErrors, errs...) }
 
 // MarkImpaired counts a node's stake as faulty: for a while it may be as good as down. All promises still cover it. It reports false, and
 // changes nothing, if a third of the stake would then be faulty.
@@ -171,10 +165,10 @@ func (s *Simulation) CorruptSome(r *rand.Rand) (out []*Node) {
 }
 
 func (n *Node) heal() {
-	n.Skew, n.ClockStoppedAt, n.frozen = 0, 0, min(n.frozen, n.now)
+	n.Skew, n.ClockStoppedAt, n.frozen = 0, 0, min(n.frozen, n.Now)
 	n.Disk.Watch(nil)
 	n.onStart = nil
-	n.mayFail, n.startErrors, n.watches = false, nil, nil
+	n.MayFail, n.StartErrors, n.watches = false, nil, nil
 	n.Disk.SetFree(disk.Size)
 }
 
@@ -183,9 +177,9 @@ func (n *Node) heal() {
 func (n *Node) StartDuplicate() (*Node, error) {
 	n.twins++
 	t := &Node{
-		Simulation: n.Simulation, Index: len(n.nodes), Name: n.Name + strings.Repeat("'", n.twins), Disk: n.Disk.Copy(), claims: map[string]uint64{},
+		Simulation: n.Simulation, Index: len(n.Nodes), Name: n.Name + strings.Repeat("'", n.twins), Disk: n.Disk.Copy(), claims: map[string]uint64{},
 		Account: n.Account, Consensus: n.Consensus, VRF: n.VRF, Peer: n.Peer, public: n.public, twinOf: n,
-		distrusted: n.distrusted, misoperated: n.misoperated, Byzantine: n.Byzantine, Height: n.Height, mayFail: n.mayFail,
+		distrusted: n.distrusted, misoperated: n.misoperated, Byzantine: n.Byzantine, Height: n.Height, MayFail: n.MayFail,
 	}
 	n.add(t)
 	n.Logf("%s starts alongside %s", t.Name, n.Name)
@@ -215,7 +209,7 @@ func (n *Node) WatchDisk(w disk.Watcher) {
 		return // the first has installed the functions below, which call all
 	}
 	n.OnStart(func() {
-		if n.faulty {
+		if n.Faulty {
 			n.Disk.Watch(&disk.Watcher{Before: n.before, After: n.after, Damage: n.damage})
 		}
 	})

@@ -59,17 +59,17 @@ const (
 func (l *load) send() {
 	s := l.all[l.r.IntN(senders)]
 	switch {
-	case s.nonce > s.final && l.sim.now-s.since > resend:
+	case s.nonce > s.final && l.sim.Now-s.since > resend:
 		s.nonce = s.final
 	case s.nonce-s.final >= ahead:
 		return
 	}
 	if s.nonce == s.final {
-		s.since = l.sim.now
+		s.since = l.sim.Now
 	}
 	s.nonce++
 	to := receivers()[l.r.IntN(len(receivers()))]
-	tx := chain.Tx{Kind: chain.TxTransfer, From: s.key.Public(), Nonce: s.nonce, To: to, Amount: Between(l.r, 1, 1000), Fee: l.sim.genesis.Params.MinFee}
+	tx := chain.Tx{Kind: chain.TxTransfer, From: s.key.Public(), Nonce: s.nonce, To: to, Amount: Between(l.r, 1, 1000), Fee: l.sim.Genesis.Params.MinFee}
 	l.sim.Submit(l.sim.SignTx(s.key, &tx), l.r)
 }
 
@@ -77,7 +77,7 @@ func (l *load) final(txs []*chain.SignedTx) {
 	l.operator.final(txs)
 	for _, tx := range txs {
 		if s := l.byAddr[tx.Tx.From]; s != nil && tx.Tx.Nonce > s.final {
-			s.final, s.since = tx.Tx.Nonce, l.sim.now
+			s.final, s.since = tx.Tx.Nonce, l.sim.Now
 			s.nonce = max(s.nonce, s.final)
 		}
 	}
@@ -85,16 +85,16 @@ func (l *load) final(txs []*chain.SignedTx) {
 
 // SignTx is the encoding of a transaction signed by its sender.
 func (s *Simulation) SignTx(from keys.PrivateKey, tx *chain.Tx) []byte {
-	return chain.Encode(&chain.SignedTx{Tx: *tx, Signature: from.Sign(chain.TxMessage(s.genesisHash, tx))})
+	return chain.Encode(&chain.SignedTx{Tx: *tx, Signature: from.Sign(chain.TxMessage(s.GenesisHash, tx))})
 }
 
 // Submit offers a transaction to every node. They refuse one that is late, which is no error.
 func (s *Simulation) Submit(raw []byte, r *rand.Rand) {
 	if s.cfg.Link > 0 {
-		s.SubmitTo(s.nodes[r.IntN(len(s.nodes))], raw)
+		s.SubmitTo(s.Nodes[r.IntN(len(s.Nodes))], raw)
 		return
 	}
-	for _, n := range s.nodes {
+	for _, n := range s.Nodes {
 		n.offer(raw, Between(r, minDelay, maxDelay))
 	}
 }
@@ -102,7 +102,7 @@ func (s *Simulation) Submit(raw []byte, r *rand.Rand) {
 // SubmitTo offers a transaction to one node at once, and to the others a hop later: a node that takes a transaction from
 // a client sends it to every peer.
 func (s *Simulation) SubmitTo(first *Node, raw []byte) {
-	for _, n := range s.nodes {
+	for _, n := range s.Nodes {
 		delay := uint64(0)
 		if n != first {
 			delay = s.hop()

@@ -90,7 +90,7 @@ func Measure(s Scale) (Scaled, error) {
 
 	p := defaultParams()
 	p.MaxIdle = 0 // a block is made for a transfer and for nothing else
-	idle := &prober{left: s.Transfers, index: map[chain.Hash]int{}}
+	idle := &prober{left: s.Transfers}
 	_, err = run("an idle", Config{
 		Heights: uint64(s.Transfers), Params: p, Faults: []Fault{{Name: "prober", Plan: idle.plan}}, Decided: idle.decided,
 	})
@@ -144,7 +144,7 @@ func (c *census) released(n *Node, kind byte, payload []byte) {
 		return
 	}
 	if _, again := c.sent[p.Height]; !again { // any node forwards it to a peer that lacks it
-		c.sent[p.Height] = n.now
+		c.sent[p.Height] = n.Now
 	}
 }
 
@@ -158,7 +158,7 @@ func (c *census) decided(n *Node, d replica.FinalBlock) {
 		c.last = h
 	}
 	if at, ok := c.sent[h]; ok && h > 1 {
-		c.times = append(c.times, n.now-at)
+		c.times = append(c.times, n.Now-at)
 	}
 }
 
@@ -169,7 +169,7 @@ type prober struct {
 	nonce uint64
 	asked *Node
 	began uint64
-	index map[chain.Hash]int // by block of the transfer: how many nodes have decided it
+	final int // on how many nodes the transfer is
 	times []uint64
 }
 
@@ -186,19 +186,19 @@ func (p *prober) send() {
 	if p.left--; p.left < 0 {
 		return
 	}
-	p.asked, p.began = p.sim.nodes[p.left%len(p.sim.nodes)], p.sim.now
+	p.asked, p.began = p.sim.Nodes[p.left%len(p.sim.Nodes)], p.sim.Now
 	p.nonce++
 	payer := p.sim.key("sender", 1)
-	tx := chain.Tx{Kind: chain.TxTransfer, From: payer.Public(), Nonce: p.nonce, To: receivers()[p.left%1000], Amount: 1, Fee: p.sim.genesis.Params.MinFee}
+	tx := chain.Tx{Kind: chain.TxTransfer, From: payer.Public(), Nonce: p.nonce, To: receivers()[p.left%1000], Amount: 1, Fee: p.sim.Genesis.Params.MinFee}
 	p.sim.SubmitTo(p.asked, p.sim.SignTx(payer, &tx))
 }
 
-func (p *prober) decided(n *Node, d replica.FinalBlock) {
+func (p *prober) decided(n *Node, _ replica.FinalBlock) {
 	if n == p.asked {
-		p.times = append(p.times, p.sim.now-p.began)
+		p.times = append(p.times, p.sim.Now-p.began)
 	}
-	if p.index[d.Hash]++; p.index[d.Hash] == len(p.sim.nodes) {
-		delete(p.index, d.Hash)
+	if p.final++; p.final == len(p.sim.Nodes) {
+		p.final = 0
 		p.sim.After(p.sim.between(1, 1000), p.send) // at any time of what the nodes do regularly
 	}
 }

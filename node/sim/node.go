@@ -30,6 +30,8 @@ type Node struct {
 	Skew           int64          // how far its clock is off, in milliseconds
 	ClockStoppedAt uint64         // what a stopped clock shows; 0: it runs
 	Pool           mempool.Config // the limits of its pool
+	MayFail        bool           // it may stop with an error, because its disk fails
+	StartErrors    []error        // with which it may fail to start, although a running one must not stop
 
 	// Faults only read these. A crash replaces Disk, and every start Replica and Store.
 	Byzantine bool   // it may do anything
@@ -39,10 +41,8 @@ type Node struct {
 	Replica   *replica.Replica // nil before the first start
 	Store     *store.Store
 
-	misoperated bool    // it may contradict itself or stop voting
-	distrusted  bool    // its stake counts as faulty: it is Byzantine, misoperated, or impaired
-	mayFail     bool    // it may stop with an error
-	startErrors []error // with which it may fail to start
+	misoperated bool // it may contradict itself or stop voting
+	distrusted  bool // its stake counts as faulty: it is Byzantine, misoperated, or impaired
 	watches     []disk.Watcher
 	onStart     []func()
 	twinOf      *Node  // whose keys it has
@@ -71,7 +71,7 @@ func (n *Node) open() (err error) {
 	n.life++
 	n.lag, n.ticking, n.Replica, n.engine = 0, 0, nil, nil
 	n.Store, err = store.Open(n.Disk, "db", store.Options{
-		Genesis: n.genesisHash, MemTableBytes: 4 << 20, CacheBytes: 1 << 20, TreeCacheBytes: 1 << 20,
+		Genesis: n.GenesisHash, MemTableBytes: 4 << 20, CacheBytes: 1 << 20, TreeCacheBytes: 1 << 20,
 		StateCacheBytes:   8 << 10,                                                        // so that it turns over
 		TreeBufferHeights: 1 + n.cfg.Seed%8, TreeFileBytes: int64(1 + n.cfg.Seed/8%2<<10), // some have files of their own
 	})
@@ -91,7 +91,7 @@ func (n *Node) open() (err error) {
 	pool := n.Pool
 	pool.Signatures = known
 	n.Replica, err = replica.Open(replica.Config{
-		Genesis: n.genesis, Self: n.public.Address, Key: n.public.Keys.Consensus, Signer: n.signer, Store: n.Store, FS: n.Disk, WALDir: "wal",
+		Genesis: n.Genesis, Self: n.public.Address, Key: n.public.Keys.Consensus, Signer: n.signer, Store: n.Store, FS: n.Disk, WALDir: "wal",
 		Logger: slog.New(slog.DiscardHandler), Signatures: known, Pool: pool, Ports: n.ports(life), Observer: n.observer(life), Upgrade: n.upgrade,
 	})
 	if err == nil {
@@ -107,7 +107,7 @@ func (n *Node) open() (err error) {
 	n.tick(life, n.between(1, tickBusy))
 	n.planEngine(life)
 	n.enterSet(life)
-	for _, other := range n.nodes {
+	for _, other := range n.Nodes {
 		if other != n && other.Up() {
 			n.Replica.PeerUp(other.Name)
 			other.Replica.PeerUp(n.Name)
@@ -145,15 +145,15 @@ func (n *Node) event(life int, fn func()) {
 	if !n.alive(life) {
 		return
 	}
-	if n.frozen > n.now {
-		n.schedule(life, n.frozen-n.now, fn)
+	if n.frozen > n.Now {
+		n.schedule(life, n.frozen-n.Now, fn)
 		return
 	}
 	n.inEvents++
 	fn()
 	n.inEvents--
 	if n.lag > 0 {
-		n.frozen, n.lag = n.now+n.lag, 0
+		n.frozen, n.lag = n.Now+n.lag, 0
 	}
 	n.afterEvent()
 }
@@ -164,7 +164,7 @@ func (n *Node) afterEvent() {
 	case n.crashed != nil:
 		n.finishCrash()
 	case n.up && n.Replica.Err() != nil:
-		if !n.mayFail && !n.Byzantine {
+		if !n.MayFail && !n.Byzantine {
 			n.ReportViolation("%s stopped without a cause: %v", n.Name, n.Replica.Err())
 			return
 		}
@@ -175,7 +175,7 @@ func (n *Node) afterEvent() {
 
 func (n *Node) ports(life int) replica.Ports {
 	return replica.Ports{
-		Now: n.clock, Uptime: func() uint64 { return n.now },
+		Now: n.clock, Uptime: func() uint64 { return n.Now },
 		SetTimer: func(t consensus.Timer, after uint64) {
 			n.schedule(life, n.lag+after, func() {
 				n.note('t', n.Index)
@@ -187,7 +187,7 @@ func (n *Node) ports(life int) replica.Ports {
 				return
 			}
 			n.released(kind, payload)
-			for _, to := range n.nodes {
+			for _, to := range n.Nodes {
 				if to != n && to.twinOf != n && n.twinOf != to {
 					n.transmit(n, to, kind, payload)
 				}

@@ -118,7 +118,7 @@ func (h *halves) End(run *sim.Simulation) {
 		if h.fork == 0 {
 			continue
 		}
-		_, genesis := run.Genesis()
+		genesis := run.GenesisHash
 		s, err := store.Open(n.Image(), "db", store.Options{Genesis: genesis})
 		if err != nil {
 			h.broken = append(h.broken, err.Error())

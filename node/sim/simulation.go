@@ -13,18 +13,20 @@ import (
 	"github.com/posnet/posnet/node/ledger/books"
 )
 
-// Simulation is one run: the nodes, their network, the faults and the checkers. Faults use its exported methods.
+// Simulation is one run: the nodes, their network, the faults and the checkers. Faults use what it exports.
 type Simulation struct {
 	*timeline
-	cfg         Config
-	genesis     *chain.Genesis
-	genesisHash chain.Hash
-	nodes       []*Node // validators, then followers, then twins
-	byName      map[string]*Node
-	signatures  *keys.SignatureCache
-	books       *books.ReferenceLedger // of the last block that an honest node has decided
 
-	faulty                   bool
+	// Faults only read these.
+	Genesis     *chain.Genesis
+	GenesisHash chain.Hash
+	Nodes       []*Node                // validators, then followers, then twins
+	Books       *books.ReferenceLedger // the state after the last block that an honest node has decided
+	Faulty      bool                   // the faults still last
+
+	cfg                      Config
+	byName                   map[string]*Node
+	signatures               *keys.SignatureCache
 	filters                  []func(*Message)
 	fetches                  []func(*Fetch)
 	load                     *load
@@ -43,24 +45,22 @@ type Simulation struct {
 // cfg.CalmHeights more. The error is of the simulation itself; broken promises are in the result.
 func Run(cfg Config) (result Result, err error) {
 	s := &Simulation{
-		timeline: &timeline{now: epoch, random: Stream(cfg.Seed, "world"), trace: sha256.New(), events: map[uint64][]func(){}},
-		cfg:      cfg, byName: map[string]*Node{}, signatures: keys.NewSignatureCache(1 << 14), faulty: true,
+		timeline: &timeline{Now: epoch, random: Stream(cfg.Seed, "world"), trace: sha256.New(), events: map[uint64][]func(){}},
+		cfg:      cfg, byName: map[string]*Node{}, signatures: keys.NewSignatureCache(1 << 14), Faulty: true,
 		blocks: map[uint64]chain.Hash{}, mentions: map[string]*mention{}, slots: map[slot]chain.Hash{}, lottery: lottery{won: map[chain.Address]share{}},
 		result: Result{Seed: cfg.Seed, Profile: cfg.Profile, Nodes: cfg.Nodes, Totals: Totals{Fired: map[string]int{}, Kinds: map[string]int{}}, Faults: []string{}, Violations: []string{}},
 	}
 	began := time.Now()
 	defer func() {
-		for _, n := range s.nodes {
-			if n.up {
-				n.release()
-			}
-		}
-	}()
-	defer func() {
 		if fault := recover(); fault != nil {
 			s.ReportViolation("panic: %v\n%s", fault, debug.Stack())
 			result = s.result
-			s.nodes = nil // their locks may still be held
+			return // the locks of the nodes may still be held
+		}
+		for _, n := range s.Nodes {
+			if n.up {
+				n.release()
+			}
 		}
 	}()
 	if err := s.build(); err != nil {
@@ -71,7 +71,7 @@ func Run(cfg Config) (result Result, err error) {
 		f.Plan(s, Stream(cfg.Seed, f.Name))
 	}
 	s.load = newLoad(s)
-	for _, n := range slices.Clone(s.nodes) {
+	for _, n := range slices.Clone(s.Nodes) {
 		if n.wait > 0 { // a follower
 			n.After(n.wait, func() { n.wait = 0; n.restart() })
 		} else {
@@ -91,22 +91,22 @@ func Run(cfg Config) (result Result, err error) {
 	}
 	r := &s.result
 	r.Heights, r.Events = s.lowest(), s.count
-	r.SimSeconds, r.WallSeconds = float64(s.now-epoch)/1000, time.Since(began).Seconds()
+	r.SimSeconds, r.WallSeconds = float64(s.Now-epoch)/1000, time.Since(began).Seconds()
 	r.TraceHash = fmt.Sprintf("%x", s.trace.Sum(nil))
 	return *r, nil
 }
 
 func (s *Simulation) faultPhase() error {
 	err := s.runWhile(func() bool {
-		elapsed := s.now - epoch
+		elapsed := s.Now - epoch
 		return (s.lowest() < s.cfg.Heights || elapsed < s.cfg.FaultLeast) && (s.cfg.FaultTime == 0 || elapsed <= s.cfg.FaultTime)
 	})
 	if err != nil {
 		return err
 	}
 	s.Logf("the faults end") // everything works from now on, except Byzantine nodes
-	s.faulty = false
-	for _, n := range s.nodes {
+	s.Faulty = false
+	for _, n := range s.Nodes {
 		n.heal()
 	}
 	return nil
@@ -120,10 +120,10 @@ func (s *Simulation) runWhile(more func() bool) error {
 		}
 		s.step()
 		if s.cfg.Stopped != nil && s.count%1024 == 0 && s.cfg.Stopped() {
-			return fmt.Errorf("%w at height %d, after %d simulated seconds and %d events", ErrStopped, s.lowest(), (s.now-epoch)/1000, s.count)
+			return fmt.Errorf("%w at height %d, after %d simulated seconds and %d events", ErrStopped, s.lowest(), (s.Now-epoch)/1000, s.count)
 		}
 		if s.count > cmp.Or(s.cfg.MaxEvents, defaultMaxEvents) {
-			s.ReportViolation("liveness: after %d events and %d simulated seconds the slowest node is at height %d", s.count, (s.now-epoch)/1000, s.lowest())
+			s.ReportViolation("liveness: after %d events and %d simulated seconds the slowest node is at height %d", s.count, (s.Now-epoch)/1000, s.lowest())
 		}
 	}
 	return nil
@@ -142,14 +142,14 @@ func (s *Simulation) recoveryPhase() error {
 	if s.broken || s.cfg.CalmHeights == 0 || s.cfg.OutOfBounds {
 		return nil
 	}
-	began, from, round := s.now, uint64(0), uint64(0)
-	for _, n := range s.nodes {
+	began, from, round := s.Now, uint64(0), uint64(0)
+	for _, n := range s.Nodes {
 		if from = max(from, n.Height); n.Up() {
 			round = max(round, n.Replica.View().Round)
 		}
 	}
 	// Timeouts grow with each round, and the current round may last until its timeout.
-	p := &s.genesis.Params
+	p := &s.Genesis.Params
 	limit := recoveryTime + 2*(p.ProposeTimeout+p.PrevoteTimeout+p.PrecommitTimeout+(round+8)*(p.ProposeTimeoutStep+p.PrevoteTimeoutStep+p.PrecommitTimeoutStep))*recoveryRounds
 	limit += s.cfg.CalmHeights * (p.MaxIdle + 10_000)
 	s.recoveryFrom, s.roundLimit = from+2, round+recoveryRounds
@@ -159,27 +159,15 @@ func (s *Simulation) recoveryPhase() error {
 		}
 	}
 	behind := func() bool { return s.lowest() < from+s.cfg.CalmHeights }
-	err := s.runWhile(func() bool { return behind() && s.now-began <= limit })
+	err := s.runWhile(func() bool { return behind() && s.Now-began <= limit })
 	if err == nil && !s.broken && behind() {
-		s.ReportViolation("liveness: %d s after the faults ended the slowest node is at height %d, not at %d", (s.now-began)/1000, s.lowest(), from+s.cfg.CalmHeights)
+		s.ReportViolation("liveness: %d s after the faults ended the slowest node is at height %d, not at %d", (s.Now-began)/1000, s.lowest(), from+s.cfg.CalmHeights)
 	}
 	return err
 }
 
-// Faulty reports whether the faults still last.
-func (s *Simulation) Faulty() bool { return s.faulty }
-
-// Now is the true time in milliseconds; nodes see their own.
-func (s *Simulation) Now() uint64 { return s.now }
-
-// Nodes are all nodes, validators first.
-func (s *Simulation) Nodes() []*Node { return s.nodes }
-
 // Validators are the nodes with stake in the genesis, without duplicates.
-func (s *Simulation) Validators() []*Node { return s.nodes[:s.cfg.Nodes] }
-
-// Genesis is that of the network.
-func (s *Simulation) Genesis() (*chain.Genesis, chain.Hash) { return s.genesis, s.genesisHash }
+func (s *Simulation) Validators() []*Node { return s.Nodes[:s.cfg.Nodes] }
 
 // Injected counts an injection of a fault.
 func (s *Simulation) Injected(f Fault) {
@@ -192,7 +180,7 @@ func (s *Simulation) Injected(f Fault) {
 // OnSend calls see with every message, which it may change, until the faults end.
 func (s *Simulation) OnSend(see func(*Message)) {
 	s.OnSendAlways(func(m *Message) {
-		if s.faulty {
+		if s.Faulty {
 			see(m)
 		}
 	})
@@ -204,13 +192,18 @@ func (s *Simulation) OnSendAlways(see func(*Message)) { s.filters = append(s.fil
 // OnFetch calls see with every response to a node that catches up.
 func (s *Simulation) OnFetch(see func(*Fetch)) { s.fetches = append(s.fetches, see) }
 
-// While calls fn repeatedly while the faults last. The first pause is given, and fn returns the next; milliseconds.
-func (s *Simulation) While(pause uint64, fn func() uint64) {
-	s.After(pause, func() {
-		if s.faulty {
-			s.While(max(1, fn()), fn)
+// Later is After, unless the faults have ended by then.
+func (s *Simulation) Later(ms uint64, fn func()) {
+	s.After(ms, func() {
+		if s.Faulty {
+			fn()
 		}
 	})
+}
+
+// While calls fn repeatedly while the faults last. The first pause is given, and fn returns the next; milliseconds.
+func (s *Simulation) While(pause uint64, fn func() uint64) {
+	s.Later(pause, func() { s.While(max(1, fn()), fn) })
 }
 
 // Always is [Simulation.While] to the end of the run.
@@ -221,7 +214,7 @@ func (s *Simulation) Always(pause uint64, fn func() uint64) {
 // lowest is the height that every honest node has decided.
 func (s *Simulation) lowest() uint64 {
 	low := ^uint64(0)
-	for _, n := range s.nodes {
+	for _, n := range s.Nodes {
 		if n.promised() {
 			low = min(low, n.Height)
 		}
@@ -243,6 +236,6 @@ func (s *Simulation) ReportViolation(format string, args ...any) {
 // Logf writes a line to the log, if there is one.
 func (s *Simulation) Logf(format string, args ...any) {
 	if s.cfg.Log != nil {
-		s.cfg.Log(fmt.Sprintf("%10.3fs  ", float64(s.now-epoch)/1000) + fmt.Sprintf(format, args...))
+		s.cfg.Log(fmt.Sprintf("%10.3fs  ", float64(s.Now-epoch)/1000) + fmt.Sprintf(format, args...))
 	}
 }

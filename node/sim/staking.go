@@ -6,7 +6,6 @@ import (
 
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/keys"
-	"github.com/posnet/posnet/node/ledger/books"
 	"github.com/posnet/posnet/node/replica"
 )
 
@@ -27,8 +26,8 @@ type operator struct {
 const resubmit = 1000
 
 func (o *operator) send(from keys.PrivateKey, tx chain.Tx) {
-	tx.From, tx.Fee = from.Public(), o.sim.genesis.Params.MinFee
-	signed := &chain.SignedTx{Tx: tx, Signature: from.Sign(chain.TxMessage(o.sim.genesisHash, &tx))}
+	tx.From, tx.Fee = from.Public(), o.sim.Genesis.Params.MinFee
+	signed := &chain.SignedTx{Tx: tx, Signature: from.Sign(chain.TxMessage(o.sim.GenesisHash, &tx))}
 	o.pending = append(o.pending, signed)
 	o.sim.Submit(chain.Encode(signed), o.r)
 	if !o.busy {
@@ -70,7 +69,7 @@ func (s *Simulation) Bond(to *Node, amount uint64) bool {
 // Register sends a follower's registration as a validator, without stake.
 func (s *Simulation) Register(n *Node) {
 	o := s.load.operator
-	if fee := s.genesis.Params.MinFee; fee > 0 {
+	if fee := s.Genesis.Params.MinFee; fee > 0 {
 		o.pay(chain.Tx{Kind: chain.TxTransfer, To: n.public.Address, Amount: fee})
 	}
 	o.send(n.Account, chain.Tx{Kind: chain.TxRegister, Nonce: 1, To: n.public.Address, Payload: s.Registration(n.public.Address, n.Consensus, n.VRF, n.Peer)})
@@ -79,7 +78,7 @@ func (s *Simulation) Register(n *Node) {
 // Registration is the payload that registers keys for an account.
 func (s *Simulation) Registration(account chain.Address, consensus, vrf, peer keys.PrivateKey) []byte {
 	public := chain.ValidatorKeys{Consensus: consensus.Public(), VRF: vrf.Public(), Peer: peer.Public()}
-	msg := chain.RegistrationMessage(s.genesisHash, account, &public)
+	msg := chain.RegistrationMessage(s.GenesisHash, account, &public)
 	return chain.Encode(&chain.Registration{Keys: public, ConsensusProof: consensus.Sign(msg), VRFProof: vrf.Sign(msg), PeerProof: peer.Sign(msg)})
 }
 
@@ -89,18 +88,15 @@ const Clients = 6
 // Client is the key of one of them. The first is the authority of networks that have one.
 func (s *Simulation) Client(i int) keys.PrivateKey { return s.key("client", i) }
 
-// Books are the state after the last block that an honest node has decided. They are read-only.
-func (s *Simulation) Books() *books.ReferenceLedger { return s.books }
-
 // Act sends a transaction of an account with its next nonce and the current fee. It expires soon, and is not resent: callers check the books,
 // and act again.
 func (s *Simulation) Act(from keys.PrivateKey, tx chain.Tx, r *rand.Rand) {
-	tx.From, tx.Nonce, tx.Fee = from.Public(), 1, s.books.Next.MinFee
-	if a := s.books.Accounts[tx.From]; a != nil {
+	tx.From, tx.Nonce, tx.Fee = from.Public(), 1, s.Books.Next.MinFee
+	if a := s.Books.Accounts[tx.From]; a != nil {
 		tx.Nonce = a.Nonce + 1
 	}
-	if tx.ValidUntil = s.now + 20_000; s.books.Version == 1 {
-		tx.ValidUntil = s.books.Height + 20
+	if tx.ValidUntil = s.Now + 20_000; s.Books.Version == 1 {
+		tx.ValidUntil = s.Books.Height + 20
 	}
 	s.Submit(s.SignTx(from, &tx), r)
 }
@@ -123,7 +119,7 @@ func (n *Node) Trusted() bool { return !n.distrusted && n.twinOf == nil }
 // leastStake is a lower bound of the total stake. Honest stake only grows, except for that of nodes that count as faulty. Where absent
 // validators soon leave the set, a single one may remain.
 func (s *Simulation) leastStake() (total uint64) {
-	limit, alone := s.genesis.Params.Staking.AbsentLimit, ^uint64(0)
+	limit, alone := s.Genesis.Params.Staking.AbsentLimit, ^uint64(0)
 	for _, v := range s.Validators() {
 		total, alone = total+v.Stake, min(alone, v.Stake)
 	}
@@ -153,7 +149,7 @@ func (n *Node) enterSet(life int) {
 // behind reports whether validators with more than a third of the stake claim to have more than the next block.
 func (n *Node) behind(v *replica.View) bool {
 	ahead := uint64(0)
-	for _, other := range n.nodes {
+	for _, other := range n.Nodes {
 		if i, member := v.Set.Index(other.Address()); member && other.twinOf == nil && n.claims[other.Name] > v.Height+1 {
 			ahead += v.Set.At(i).Stake
 		}
@@ -164,7 +160,7 @@ func (n *Node) behind(v *replica.View) bool {
 // upgrade is the protocol version that the node's owner has requested. Some learn of version 2 later than others, but all before the
 // faults end.
 func (n *Node) upgrade() replica.Upgrade {
-	if n.cfg.Upgrade == 0 || n.faulty && n.now < n.upgradeAt {
+	if n.cfg.Upgrade == 0 || n.Faulty && n.Now < n.upgradeAt {
 		return replica.Upgrade{}
 	}
 	return replica.Upgrade{Version: 2, Height: n.cfg.Upgrade}

@@ -48,7 +48,7 @@ func (s *Simulation) dispatch(m *Message) {
 	s.result.Messages++
 	from, to, kind, payload, damaged := m.From, m.To, m.Kind, m.Payload, m.Damaged
 	address := to.address
-	if address > 0 && s.now < to.moved+discovery {
+	if address > 0 && s.Now < to.moved+discovery {
 		address-- // the previous one
 	}
 	for i := range m.Copies {
@@ -57,7 +57,7 @@ func (s *Simulation) dispatch(m *Message) {
 			delay += s.between(0, m.Spread)
 		}
 		if damaged {
-			from.damagedUntil = max(from.damagedUntil, s.now+delay+damageLasts)
+			from.damagedUntil = max(from.damagedUntil, s.Now+delay+damageLasts)
 		}
 		s.After(delay, func() {
 			if to.address == address {
@@ -81,7 +81,7 @@ const discovery = 2000
 // Move gives a node a new network address. Messages to the previous one are lost.
 func (n *Node) Move() {
 	n.address++
-	n.moved = n.now
+	n.moved = n.Now
 	n.Logf("%s moves to another address", n.Name)
 }
 
@@ -99,7 +99,7 @@ func (n *Node) enginePorts(life int) catchup.Ports {
 	return catchup.Ports{
 		Height: func() uint64 { return n.Replica.View().Height },
 		Peers: func() (peers []catchup.Peer) {
-			for _, other := range n.nodes {
+			for _, other := range n.Nodes {
 				if h, ok := n.claims[other.Name]; ok {
 					peers = append(peers, catchup.Peer{ID: other.Name, Height: h})
 				}
@@ -118,7 +118,7 @@ func (n *Node) enginePorts(life int) catchup.Ports {
 		Hostile: func(err error) bool { return errors.Is(err, replica.ErrHostile) },
 		Blame: func(peer string, err error) {
 			n.Logf("%s blames %s: %v", n.Name, peer, err)
-			if from := n.byName[peer]; !from.Byzantine && from.damagedUntil < n.now {
+			if from := n.byName[peer]; !from.Byzantine && from.damagedUntil < n.Now {
 				n.ReportViolation("%s blames honest %s: %v", n.Name, peer, err)
 			}
 		},
@@ -126,7 +126,7 @@ func (n *Node) enginePorts(life int) catchup.Ports {
 }
 
 func (n *Node) stepEngine(life int, input func(at time.Duration) error) {
-	at := time.Duration(n.now-epoch) * time.Millisecond // which does not jump with the node's clock
+	at := time.Duration(n.Now-epoch) * time.Millisecond // which does not jump with the node's clock
 	if err := input(at); err != nil && n.Replica.Err() == nil {
 		n.ReportViolation("%s cannot catch up any more: %v", n.Name, err)
 	}
@@ -136,11 +136,11 @@ func (n *Node) stepEngine(life int, input func(at time.Duration) error) {
 // planEngine plans the next tick that the engine requests.
 func (n *Node) planEngine(life int) {
 	at := epoch + uint64((n.engine.Next()+time.Millisecond-1)/time.Millisecond)
-	if at = max(at, n.now); n.ticking > n.now && n.ticking <= at {
+	if at = max(at, n.Now); n.ticking > n.Now && n.ticking <= at {
 		return
 	}
 	n.ticking = at
-	n.schedule(life, at-n.now, func() {
+	n.schedule(life, at-n.Now, func() {
 		if n.ticking == at {
 			n.ticking = 0
 		}
@@ -160,8 +160,8 @@ func (n *Node) ask(life int, q catchup.Request) {
 		} else {
 			f.Err = errors.New("connection refused")
 		}
-		if by.frozen > n.now {
-			f.Delay += by.frozen - n.now
+		if by.frozen > n.Now {
+			f.Delay += by.frozen - n.Now
 		}
 		for _, see := range n.fetches {
 			see(f)

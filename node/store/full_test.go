@@ -11,6 +11,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/posnet/posnet/hack/testing/disktest"
 	"github.com/posnet/posnet/node/sim/disk"
 	"github.com/posnet/posnet/node/volume"
 )
@@ -138,8 +139,7 @@ func TestAFileSystemWithoutHardLinksIsCopiedOn(t *testing.T) {
 
 func TestADatabaseWithoutALockAccusesNobody(t *testing.T) {
 	t.Parallel()
-	d := disk.New()
-	d.SetLockError(syscall.ENOLCK)
+	d := disktest.WithoutLocks{Disk: disk.New(), Err: syscall.ENOLCK}
 	if _, err := Open(d, "data", Options{}); errors.Is(err, ErrLocked) || !errors.Is(err, volume.ErrNoLocks) {
 		t.Errorf("got %v, want %v", err, volume.ErrNoLocks)
 	}

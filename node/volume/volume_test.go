@@ -11,6 +11,7 @@ import (
 
 	"github.com/cockroachdb/pebble/v2/vfs"
 
+	"github.com/posnet/posnet/hack/testing/disktest"
 	"github.com/posnet/posnet/node/sim/disk"
 	"github.com/posnet/posnet/node/volume"
 )
@@ -58,8 +59,7 @@ func TestALockIsHeldOnce(t *testing.T) {
 func TestAFileSystemWithoutLocksAccusesNobody(t *testing.T) {
 	t.Parallel()
 	for _, cause := range []syscall.Errno{syscall.ENOLCK, syscall.EOPNOTSUPP, syscall.ENOSYS, syscall.EINVAL} {
-		d := disk.New()
-		d.SetLockError(cause)
+		d := disktest.WithoutLocks{Disk: disk.New(), Err: cause}
 		if _, err := volume.Lock(d, "LOCK"); !errors.Is(err, volume.ErrNoLocks) || errors.Is(err, volume.ErrInUse) || !errors.Is(err, cause) {
 			t.Errorf("%v gives %v, want %v", cause, err, volume.ErrNoLocks)
 		}

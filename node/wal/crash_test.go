@@ -11,6 +11,7 @@ import (
 
 	"pgregory.net/rapid"
 
+	"github.com/posnet/posnet/hack/testing/disktest"
 	"github.com/posnet/posnet/node/sim/disk"
 	"github.com/posnet/posnet/node/wal"
 )
@@ -117,13 +118,13 @@ func TestAfterACrashAtAnyWriteTheLogHoldsWhatWasPromised(t *testing.T) {
 	t.Parallel()
 	d, m := disk.New(), &ledger{states: [][]wal.Record{nil}}
 	points, created := 0, false
-	d.Watch(disk.BeforeEach(func(n int, op disk.Op) error {
+	d.Watch(disktest.BeforeEach(func(n int, op disk.Op) error {
 		if !created {
 			return nil
 		}
-		for _, loss := range disk.Losses(uint64(n), 6) {
+		for _, loss := range disktest.Losses(uint64(n), 6) {
 			if err := m.check(d.Crash(loss), small); err != nil {
-				t.Errorf("crash before operation %d (%v on %s), %s: %v", n, op.Kind, op.Path, loss, err)
+				t.Errorf("crash before operation %d (%v on %s), %s: %v", n, op.Kind, op.Path, disktest.Describe(loss), err)
 			}
 			points++
 		}
@@ -141,7 +142,7 @@ func TestACrashWhileTheLogIsMadeLeavesNoneOrAWholeOne(t *testing.T) {
 	t.Parallel()
 	d, none, whole := disk.New(), 0, 0
 	check := func(where string, seed uint64) {
-		for _, loss := range disk.Losses(seed, 4) {
+		for _, loss := range disktest.Losses(seed, 4) {
 			_, recs, err := wal.OpenFile(d.Crash(loss), path, small)
 			switch {
 			case errors.Is(err, fs.ErrNotExist):
@@ -149,11 +150,11 @@ func TestACrashWhileTheLogIsMadeLeavesNoneOrAWholeOne(t *testing.T) {
 			case err == nil && same(recs, []wal.Record{rec(1, "born with")}):
 				whole++
 			default:
-				t.Errorf("crash %s, %s: %q, %v", where, loss, show(recs), err)
+				t.Errorf("crash %s, %s: %q, %v", where, disktest.Describe(loss), show(recs), err)
 			}
 		}
 	}
-	d.Watch(disk.BeforeEach(func(n int, op disk.Op) error {
+	d.Watch(disktest.BeforeEach(func(n int, op disk.Op) error {
 		check(fmt.Sprintf("before operation %d (%v on %s)", n, op.Kind, op.Path), uint64(n))
 		return nil
 	}))
@@ -189,7 +190,7 @@ func TestWhatWasRecoveredAfterAKillOutlivesAPowerLoss(t *testing.T) {
 		d := disk.New()
 		must(t, wal.Create(d, path, small))
 		ran = false
-		d.Watch(disk.BeforeEach(func(n int, op disk.Op) error {
+		d.Watch(disktest.BeforeEach(func(n int, op disk.Op) error {
 			if n >= killAt {
 				ran = true
 				return killed
@@ -221,7 +222,7 @@ func TestEveryFailingOperationPoisonsTheLogOrChangesNothing(t *testing.T) {
 			d, m := disk.New(), &ledger{states: [][]wal.Record{nil}}
 			must(t, wal.Create(d, path, small))
 			ran = false
-			d.Watch(disk.BeforeEach(func(n int, op disk.Op) error {
+			d.Watch(disktest.BeforeEach(func(n int, op disk.Op) error {
 				if n != failAt {
 					return nil
 				}
@@ -253,9 +254,9 @@ func TestEveryFailingOperationPoisonsTheLogOrChangesNothing(t *testing.T) {
 			default:
 				t.Errorf("%v at operation %d: %v, want ErrFailed or ErrNoSpace", fault, failAt, err)
 			}
-			for _, loss := range disk.Losses(uint64(failAt), 2) {
+			for _, loss := range disktest.Losses(uint64(failAt), 2) {
 				if err := m.check(d.Crash(loss), small); err != nil {
-					t.Errorf("%v at operation %d, %s: %v", fault, failAt, loss, err)
+					t.Errorf("%v at operation %d, %s: %v", fault, failAt, disktest.Describe(loss), err)
 				}
 			}
 		}
@@ -268,7 +269,7 @@ func TestASyncThatFailedOnceIsNeverTriedAgain(t *testing.T) {
 	must(t, wal.Create(d, path, small))
 	l, _ := open(t, d, small)
 	syncs := 0
-	d.Watch(disk.BeforeEach(func(_ int, op disk.Op) error {
+	d.Watch(disktest.BeforeEach(func(_ int, op disk.Op) error {
 		if op.Kind == disk.Sync {
 			if syncs++; syncs == 1 {
 				return syscall.EIO
@@ -314,13 +315,13 @@ func TestAnyHistoryOfWritesAndCrashesIsRecovered(t *testing.T) {
 			"truncate": func(*rapid.T) { do(truncates()) },
 			"rotate":   func(*rapid.T) { do(rotates(draw()...)) },
 			"crash": func(t *rapid.T) {
-				loss := disk.Losses(rapid.Uint64().Draw(t, "seed"), 1)[rapid.IntRange(0, 2).Draw(t, "loss")]
+				loss := disktest.Losses(rapid.Uint64().Draw(t, "seed"), 1)[rapid.IntRange(0, 2).Draw(t, "loss")]
 				var got []wal.Record
 				d = d.Crash(loss)
 				l, got, err = wal.OpenFile(d, path, small)
 				check(err)
 				if !slices.ContainsFunc(m.states[m.durable:], func(s []wal.Record) bool { return same(s, got) }) {
-					t.Fatalf("%s: recovered %q, want a state between %q and %q", loss, show(got), show(m.states[m.durable]), show(m.last()))
+					t.Fatalf("%s: recovered %q, want a state between %q and %q", disktest.Describe(loss), show(got), show(m.states[m.durable]), show(m.last()))
 				}
 				m.states, m.durable = [][]wal.Record{got}, 0
 			},

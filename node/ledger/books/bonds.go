@@ -28,9 +28,9 @@ func (b *ReferenceLedger) stake(t *chain.Tx) error {
 	return nil
 }
 
-// bond turns an amount, which the staker has paid, into shares of a validator.
+// bond turns an amount, which the staker has paid, into shares of a validator. [ReferenceLedger.payEarned] must come first.
 func (b *ReferenceLedger) bond(staker, validator chain.Address, amount Int) error {
-	v, name := b.Validators[validator], Bonding{validator, staker}
+	v, bond := b.Validators[validator], b.Bonds[Bonding{validator, staker}]
 	shares := amount
 	if !v.Shares.IsZero() {
 		if v.Bonded.IsZero() {
@@ -41,10 +41,7 @@ func (b *ReferenceLedger) bond(staker, validator chain.Address, amount Int) erro
 	if shares.IsZero() || !v.Shares.Plus(shares).Less(two64) {
 		return chain.Refuse(chain.RefusedSupply, "%s would give %s shares", amount, shares)
 	}
-	if b.Bonds[name] == nil {
-		b.Bonds[name] = &Bond{}
-	}
-	b.Bonds[name].Shares = b.Bonds[name].Shares.Plus(shares)
+	bond.Shares = bond.Shares.Plus(shares)
 	v.Shares, v.Bonded = v.Shares.Plus(shares), v.Bonded.Plus(amount)
 	return nil
 }
@@ -111,4 +108,34 @@ func (b *ReferenceLedger) over(height uint64) bool {
 		return false
 	}
 	return b.First == len(b.Queue) || b.Queue[b.First].Height >= height
+}
+
+// earn distributes the income of a block: section 12.
+func (b *ReferenceLedger) earn(forger chain.Address) {
+	reward := least(N(b.Params.BlockReward), maxSupply.Minus(b.Supply))
+	b.Supply = b.Supply.Plus(reward)
+	income, v := b.fees.Plus(reward), b.Validators[forger]
+	v.Forged++
+	if b.Version == 1 || v.Shares.IsZero() {
+		b.pay(forger, income)
+		return
+	}
+	commission := income.Permille(b.Params.Staking.CommissionPermille)
+	b.pay(forger, commission)
+	rest := income.Minus(commission)
+	v.Due = v.Due.Plus(rest)
+	v.Earned = v.Earned.Plus(rest.Times(two64).Over(v.Shares)).Mod(two128)
+}
+
+// payEarned pays a staker what its bond has earned since the last time. Without a bond, it creates one without shares.
+func (b *ReferenceLedger) payEarned(staker, validator chain.Address) {
+	v, name := b.Validators[validator], Bonding{validator, staker}
+	if b.Bonds[name] == nil {
+		b.Bonds[name] = &Bond{}
+	}
+	bond := b.Bonds[name]
+	earned := bond.Shares.Times(v.Earned.Minus(bond.Seen).Mod(two128)).Over(two64)
+	bond.Seen = v.Earned
+	v.Due = v.Due.Minus(earned)
+	b.pay(staker, earned)
 }

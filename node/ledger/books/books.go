@@ -2,8 +2,6 @@ package books
 
 import (
 	"fmt"
-	"maps"
-	"slices"
 
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/keys"
@@ -106,6 +104,7 @@ func Open(g *chain.Genesis) (*ReferenceLedger, error) {
 		b.Validators[v.Address] = &Validator{Keys: v.Keys}
 	}
 	for _, bond := range g.Bonds {
+		b.payEarned(bond.Staker, bond.Validator)
 		if err := b.bond(bond.Staker, bond.Validator, N(bond.Amount)); err != nil {
 			return nil, err
 		}
@@ -228,22 +227,3 @@ func (b *ReferenceLedger) Sum() Int {
 
 // burn removes money from the supply; its owner has been charged.
 func (b *ReferenceLedger) burn(amount Int) { b.Supply = b.Supply.Minus(amount) }
-
-// Clone is an independent copy.
-func (b *ReferenceLedger) Clone() *ReferenceLedger {
-	c := *b
-	c.Accounts, c.Validators, c.Bonds = copied(b.Accounts), copied(b.Validators), copied(b.Bonds)
-	c.Members, c.Votes = maps.Clone(b.Members), maps.Clone(b.Votes)
-	c.Sets, c.Queue = slices.Clone(b.Sets), slices.Clone(b.Queue)
-	return &c
-}
-
-// copied copies a map and its records. An [Int] never changes.
-func copied[K comparable, V any](m map[K]*V) map[K]*V {
-	out := make(map[K]*V, len(m))
-	for k, v := range m {
-		record := *v
-		out[k] = &record
-	}
-	return out
-}

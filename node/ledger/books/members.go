@@ -3,6 +3,7 @@ package books
 import (
 	"bytes"
 	"fmt"
+	"slices"
 
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/stake"
@@ -138,4 +139,38 @@ func (b *ReferenceLedger) SetOf(height uint64) *stake.Set {
 		}
 	}
 	return set
+}
+
+// miss counts the absence of a validator that won the first round and neither forged nor signed the previous block.
+func (b *ReferenceLedger) miss(h *chain.Header, certificate *chain.Certificate) {
+	if b.Version == 1 {
+		return
+	}
+	b.Validators[h.Forger].Missed = 0
+	limit := b.Params.Staking.AbsentLimit
+	if h.Round != 1 || limit == 0 {
+		return
+	}
+	set := b.SetOf(h.Height)
+	winner := set.At(set.Winner(b.Seed, h.Height, 0)).Address
+	v := b.Validators[winner]
+	if b.signed(certificate, winner) {
+		v.Missed = 0
+		return
+	}
+	v.Missed++
+	if v.Missed >= limit && len(b.Members) > 1 {
+		delete(b.Members, winner)
+	}
+}
+
+// signed reports whether a validator signed the certificate of the previous block.
+func (b *ReferenceLedger) signed(c *chain.Certificate, validator chain.Address) bool {
+	if c == nil {
+		return false
+	}
+	set := b.SetOf(b.Height - 1)
+	signers, err := c.Indices(set.Len())
+	i, member := set.Index(validator)
+	return err == nil && member && slices.Contains(signers, i)
 }

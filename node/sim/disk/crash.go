@@ -54,26 +54,6 @@ func All() Loss { return Loss{} }
 // None is a loss of nothing: only the process died.
 func None() Loss { return Loss{Process: true} }
 
-// Losses are those that a test tries at every instant: all, nothing, and some mixtures that follow from a seed.
-func Losses(seed uint64, mixtures int) []Loss {
-	all := []Loss{All(), None()}
-	for i := range mixtures {
-		all = append(all, Mixed(rand.New(rand.NewPCG(seed, uint64(i)))))
-	}
-	return all
-}
-
-// String says what is lost, for reports.
-func (l Loss) String() string {
-	switch {
-	case l.Process:
-		return "the process is killed"
-	case l.Data == nil && l.Name == nil:
-		return "all that is not synced is lost"
-	}
-	return "some of what is not synced is lost"
-}
-
 // keepAll keeps everything, durably.
 func keepAll() Loss {
 	return Loss{Data: func(string, int) Fate { return Fate{Kept: true} }, Name: func(string) bool { return true }}

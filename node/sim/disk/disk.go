@@ -19,7 +19,6 @@ import (
 type Disk struct {
 	watcher atomic.Pointer[Watcher]
 	free    atomic.Uint64
-	noLocks atomic.Pointer[error]
 	serial  sync.Mutex // held by an operation while the watcher is Serial
 
 	mu    sync.Mutex
@@ -41,9 +40,6 @@ func New() *Disk {
 
 // SetFree sets the free bytes that GetDiskUsage reports. Writes succeed all the same: a [Watcher] can fail them.
 func (d *Disk) SetFree(bytes uint64) { d.free.Store(bytes) }
-
-// SetLockError makes Lock fail with an error, as on a file system without locks; nil: it works again.
-func (d *Disk) SetLockError(err error) { d.noLocks.Store(&err) }
 
 // Watch replaces the watcher of all operations; nil: none. Once it returns, the previous one is not called any more if it is Serial.
 func (d *Disk) Watch(w *Watcher) {
@@ -249,25 +245,20 @@ func (d *Disk) Lock(name string) (io.Closer, error) {
 	if err != nil {
 		return nil, err
 	}
-	n := f.(*handle).node
-	if err := d.noLocks.Load(); err != nil && *err != nil {
-		return nil, *err
-	}
+	h := f.(*handle)
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	if d.locks[n] {
+	if d.locks[h.node] {
 		return nil, fmt.Errorf("lock %s: %w", name, syscall.EAGAIN)
 	}
-	d.locks[n] = true
-	return &lock{disk: d, node: n}, nil
+	d.locks[h.node] = true
+	return lock{h}, nil
 }
 
-type lock struct {
-	disk *Disk
-	node *inode
-}
+// lock is a file that is locked until it is closed.
+type lock struct{ *handle }
 
-func (l *lock) Close() error {
+func (l lock) Close() error {
 	l.disk.mu.Lock()
 	defer l.disk.mu.Unlock()
 	delete(l.disk.locks, l.node)

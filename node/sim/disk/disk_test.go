@@ -14,6 +14,7 @@ import (
 
 	"github.com/cockroachdb/pebble/v2/vfs"
 
+	"github.com/posnet/posnet/hack/testing/disktest"
 	"github.com/posnet/posnet/node/sim/disk"
 )
 
@@ -178,7 +179,7 @@ func TestOneOperationAtATimeWhereTheWatcherWantsIt(t *testing.T) {
 	t.Parallel()
 	d := newDisk(t)
 	inside, numbers := 0, 0
-	w := disk.BeforeEach(func(n int, op disk.Op) error {
+	w := disktest.BeforeEach(func(n int, op disk.Op) error {
 		if inside++; inside != 1 || n != numbers {
 			t.Errorf("operation %d, %v, as number %d, while %d others are under way", numbers, op, n, inside-1)
 		}

@@ -46,19 +46,6 @@ type Watcher struct {
 	Serial bool
 }
 
-// BeforeEach is a watcher that calls before ahead of every operation that changes the disk, one at a time, with their numbers from 0.
-// An error fails the operation.
-func BeforeEach(before func(n int, op Op) error) *Watcher {
-	n := 0
-	return &Watcher{Serial: true, Before: func(op Op) error {
-		if op.Kind == Read {
-			return nil
-		}
-		n++
-		return before(n-1, op)
-	}}
-}
-
 // Torn is an error of [Watcher].Before that writes at most the first Bytes, in whole sectors, before the write fails with Err.
 type Torn struct {
 	Bytes int
@@ -67,18 +54,12 @@ type Torn struct {
 	Then func()
 }
 
-// Error is that of the failure.
 func (t *Torn) Error() string { return t.Err.Error() }
-
-// Unwrap returns the failure.
 func (t *Torn) Unwrap() error { return t.Err }
 
 // Forgotten is an error of [Watcher].Before that fails the sync of a file as Linux does ("fsyncgate", 2018): the kernel marks the written
 // data as clean. Reads still see it, a later sync succeeds without it, and a crash loses it.
 type Forgotten struct{ Err error }
 
-// Error is that of the failure.
 func (f *Forgotten) Error() string { return f.Err.Error() }
-
-// Unwrap returns the failure.
 func (f *Forgotten) Unwrap() error { return f.Err }

@@ -7,6 +7,7 @@ import (
 
 	"github.com/cockroachdb/pebble/v2"
 
+	"github.com/posnet/posnet/hack/testing/disktest"
 	"github.com/posnet/posnet/node/keys"
 	"github.com/posnet/posnet/node/signer"
 	"github.com/posnet/posnet/node/sim/disk"
@@ -18,8 +19,8 @@ func TestPebbleKeepsWhatItCommittedThroughAnyCrash(t *testing.T) {
 	opts := func(d *disk.Disk) *pebble.Options {
 		return &pebble.Options{FS: d, MemTableSize: 16 << 10, Logger: quiet{}}
 	}
-	for i, loss := range disk.Losses(0, 1) {
-		t.Run(loss.String(), func(t *testing.T) {
+	for i, loss := range disktest.Losses(0, 1) {
+		t.Run(disktest.Describe(loss), func(t *testing.T) {
 			t.Parallel()
 			d := disk.New()
 			value := make([]byte, 1024)
@@ -36,7 +37,7 @@ func TestPebbleKeepsWhatItCommittedThroughAnyCrash(t *testing.T) {
 				for i := range 40 {
 					must(t, db.Set(fmt.Appendf(nil, "key%d", life*40+i), value, pebble.Sync))
 				}
-				next := d.Crash(disk.Losses(uint64(life), 1)[i])
+				next := d.Crash(disktest.Losses(uint64(life), 1)[i])
 				must(t, db.Close())
 				d = next
 			}
@@ -52,8 +53,8 @@ func (quiet) Fatalf(format string, as ...any) { panic(fmt.Sprintf(format, as...)
 
 func TestTheSignerAndTheLogKeepWhatTheySyncedThroughAnyCrash(t *testing.T) {
 	t.Parallel()
-	for i, loss := range disk.Losses(0, 1) {
-		t.Run(loss.String(), func(t *testing.T) {
+	for i, loss := range disktest.Losses(0, 1) {
+		t.Run(disktest.Describe(loss), func(t *testing.T) {
 			t.Parallel()
 			d := disk.New()
 			key := func(s string) keys.PrivateKey { return keys.FromSeed([32]byte([]byte(fmt.Sprintf("%32s", s)))) }
@@ -76,7 +77,7 @@ func TestTheSignerAndTheLogKeepWhatTheySyncedThroughAnyCrash(t *testing.T) {
 				must(t, l.Append(wal.Record{Type: 100, Data: make([]byte, 3000)})) // not synced
 				_, err = s.Sign(signer.Request{Kind: signer.Prevote, Height: height, Message: []byte("vote")})
 				must(t, err)
-				d = d.Crash(disk.Losses(life, 1)[i])
+				d = d.Crash(disktest.Losses(life, 1)[i])
 			}
 		})
 	}

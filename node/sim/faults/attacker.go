@@ -17,8 +17,7 @@ import (
 type attacker struct {
 	*sim.Node
 	random
-	fault   *injector
-	genesis chain.Hash
+	fault *injector
 }
 
 // byzantine is a fault of some validators, within what the promises allow; attack is called for each.
@@ -27,9 +26,8 @@ func byzantine(name, about string, attack func(*attacker)) sim.Fault {
 }
 
 func (f *injector) attackers(attack func(*attacker)) {
-	_, genesis := f.Genesis()
 	for _, n := range f.CorruptSome(f.Rand) {
-		a := &attacker{n, f.random, f, genesis}
+		a := &attacker{n, f.random, f}
 		// The node must not receive what the attacker signs: it would suspect a second process with its keys, and stop signing.
 		a.drop(func(m *sim.Message) bool { return m.To == n && (a.ownVote(m) != nil || a.ownProposal(m) != nil) })
 		attack(a)
@@ -71,22 +69,23 @@ func (a *attacker) ownProposal(m *sim.Message) *proposal {
 	return nil
 }
 
-// onSend calls change with every message that the node sends.
-func (a *attacker) onSend(change func(m *sim.Message)) {
+// on calls do with every message that matches, to the end of the run.
+func (a *attacker) on(match func(m *sim.Message) bool, do func(m *sim.Message)) {
 	a.OnSendAlways(func(m *sim.Message) {
-		if m.From == a.Node {
-			change(m)
+		if match(m) {
+			do(m)
 		}
 	})
 }
 
-// drop loses the messages that match, to the end of the run.
+// onSend calls change with every message that the node sends.
+func (a *attacker) onSend(change func(m *sim.Message)) {
+	a.on(func(m *sim.Message) bool { return m.From == a.Node }, change)
+}
+
+// drop loses the messages that match.
 func (a *attacker) drop(match func(m *sim.Message) bool) {
-	a.OnSendAlways(func(m *sim.Message) {
-		if match(m) {
-			m.Copies = 0
-		}
-	})
+	a.on(match, func(m *sim.Message) { m.Copies = 0 })
 }
 
 // withhold drops the messages of the node that match, and counts them.
@@ -106,11 +105,7 @@ func (a *attacker) dropVotes() {
 
 // onReceive calls look with every message to the node.
 func (a *attacker) onReceive(look func(m *sim.Message)) {
-	a.OnSendAlways(func(m *sim.Message) {
-		if m.To == a.Node {
-			look(m)
-		}
-	})
+	a.on(func(m *sim.Message) bool { return m.To == a.Node }, look)
 }
 
 // collect keeps a random sample of the messages to the node that match.
@@ -153,7 +148,7 @@ func (a *attacker) view() (v replica.View, ok bool) {
 }
 
 func (a *attacker) others() []*sim.Node {
-	return slices.DeleteFunc(slices.Clone(a.Nodes()), func(n *sim.Node) bool { return n == a.Node })
+	return slices.DeleteFunc(slices.Clone(a.Nodes), func(n *sim.Node) bool { return n == a.Node })
 }
 
 // halves splits the others at random; both have a node where there are two.
@@ -174,6 +169,12 @@ func (a *attacker) send(to []*sim.Node, kind byte, payloads ...[]byte) {
 			a.Deliver(a.Node, n, kind, p, a.between(1, 5))
 		}
 	}
+}
+
+// inject sends frames to all other nodes, and counts that.
+func (a *attacker) inject(kind byte, payloads ...[]byte) {
+	a.send(a.others(), kind, payloads...)
+	a.injected()
 }
 
 // repeat calls fn about every mean milliseconds, to the end of the run, while the node runs and its key votes.
@@ -250,7 +251,7 @@ func (a *attacker) vote(kind chain.VoteKind, height, round uint64, block chain.H
 
 // voteOf names any validator, and is signed by the attacker.
 func (a *attacker) voteOf(validator chain.Address, v chain.Vote) []byte {
-	return chain.Encode(&chain.SignedVote{Vote: v, Validator: validator, Signature: a.Consensus.Sign(chain.VoteMessage(a.genesis, &v))})
+	return chain.Encode(&chain.SignedVote{Vote: v, Validator: validator, Signature: a.Consensus.Sign(chain.VoteMessage(a.GenesisHash, &v))})
 }
 
 func (a *attacker) votes(height, round uint64, block chain.Hash) [][]byte {
@@ -260,15 +261,14 @@ func (a *attacker) votes(height, round uint64, block chain.Hash) [][]byte {
 // signed signs a block, and returns its proposal in a height and round.
 func (a *attacker) signed(b *chain.Block, height, round uint64) []byte {
 	hash := b.Header.Hash()
-	b.Signature = a.Consensus.Sign(chain.HeaderMessage(a.genesis, hash))
+	b.Signature = a.Consensus.Sign(chain.HeaderMessage(a.GenesisHash, hash))
 	return chain.Encode(&chain.SignedProposal{Height: height, Round: round, ValidRound: -1, BlockHash: hash, Block: chain.Encode(b)})
 }
 
 // sendBlock proposes a block to all, without votes, and counts it; nil: nothing happens.
 func (a *attacker) sendBlock(b *chain.Block) {
 	if b != nil {
-		a.send(a.others(), replica.FrameProposal, a.signed(b, b.Header.Height, b.Header.Round))
-		a.injected()
+		a.inject(replica.FrameProposal, a.signed(b, b.Header.Height, b.Header.Round))
 	}
 }
 
@@ -287,7 +287,7 @@ type body struct {
 
 // honestBody is that of the block that an honest forger would make.
 func (t *turn) honestBody(round uint64) body {
-	d := body{round: round, time: max(t.Now(), t.view.Time+1)}
+	d := body{round: round, time: max(t.Now, t.view.Time+1)}
 	for _, tx := range t.Replica.Pool().Select(int(t.view.Params.MaxTxs), int(t.view.Params.MaxBytes)/2) {
 		d.txs = append(d.txs, tx.Raw)
 	}
@@ -302,7 +302,7 @@ func (t *turn) block() *chain.Block { return t.forge(t.honestBody(t.round)) }
 func (t *turn) forge(d body) *chain.Block {
 	v := t.view
 	h := chain.Header{
-		Version: v.Params.Version(), Genesis: t.genesis, Height: v.Height + 1, Round: d.round, Forger: t.Address(),
+		Version: v.Params.Version(), Genesis: t.GenesisHash, Height: v.Height + 1, Round: d.round, Forger: t.Address(),
 		Time: d.time, Parent: v.Hash, Set: v.Set.Hash(), TxRoot: chain.MerkleRoot(d.txs), Evidence: chain.MerkleRoot(nil),
 	}
 	b := &chain.Block{Txs: d.txs}
@@ -316,7 +316,7 @@ func (t *turn) forge(d body) *chain.Block {
 	}
 	seed := stake.NextSeed(v.Seed, nil)
 	if d.round == 0 {
-		proof := keys.VRFProve(t.VRF, stake.VRFInput(t.genesis, v.Seed, h.Height))
+		proof := keys.VRFProve(t.VRF, stake.VRFInput(t.GenesisHash, v.Seed, h.Height))
 		beta, err := keys.VRFHash(proof)
 		if err != nil {
 			return nil
@@ -324,7 +324,7 @@ func (t *turn) forge(d body) *chain.Block {
 		h.VRFProof, seed = slices.Clone(proof[:]), stake.NextSeed(v.Seed, beta[:])
 	}
 	out, err := ledger.Apply(t.Store.StateReader(), t.Store.TreeReader(), ledger.Input{
-		Genesis: t.genesis, Height: h.Height, Round: h.Round, Time: h.Time, Forger: h.Forger, Seed: seed, Txs: d.txs, Certificate: b.Certificate,
+		Genesis: t.GenesisHash, Height: h.Height, Round: h.Round, Time: h.Time, Forger: h.Forger, Seed: seed, Txs: d.txs, Certificate: b.Certificate,
 		Decoded: unchecked, Refused: func(int, error) {},
 	})
 	if err != nil {

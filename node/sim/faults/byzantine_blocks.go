@@ -14,7 +14,7 @@ import (
 var byzantineBlocks = group(byzantineGroup,
 	wrongHeader("vrf", "has no VRF proof, a wrong one, or one where there must be none", func(t *turn, h *chain.Header) {
 		prove := func(key keys.PrivateKey, height uint64) []byte {
-			p := keys.VRFProve(key, stake.VRFInput(t.genesis, t.view.Seed, height))
+			p := keys.VRFProve(key, stake.VRFInput(t.GenesisHash, t.view.Seed, height))
 			return p[:]
 		}
 		if h.Round > 0 {
@@ -42,13 +42,8 @@ var byzantineBlocks = group(byzantineGroup,
 	wrongHeader("next-set", "names another next set than its execution gives", func(t *turn, h *chain.Header) { h.NextSet = t.anyHash() }),
 	wrongHeader("version", "is of an unknown protocol version", func(t *turn, h *chain.Header) { h.Version += 1 + t.Uint64N(9) }),
 
-	forger("invalid-block-height", "a forger's block has another height than its proposal", func(t *turn) *chain.Block {
-		b := t.block()
-		if b != nil {
-			b.Header.Height += 1 + t.Uint64N(3)
-		}
-		return b
-	}),
+	forger("invalid-block-height", "a forger's block has another height than its proposal",
+		withHeader(func(t *turn, h *chain.Header) { h.Height += 1 + t.Uint64N(3) })),
 
 	wrongCertificate("parent", "names another parent than the decided block, with the certificate of that one", func(t *turn, b *chain.Block) {
 		b.Header.Parent = t.anyHash()
@@ -70,7 +65,7 @@ var byzantineBlocks = group(byzantineGroup,
 
 	wrongBlock("time-future", "is farther ahead of the clock than allowed", func(t *turn) *chain.Block {
 		d := t.honestBody(t.round)
-		d.time = t.Now() + t.view.Params.ClockDrift*(1+t.round) + 1000 + t.Uint64N(1_000_000)
+		d.time = t.Now + t.view.Params.ClockDrift*(1+t.round) + 1000 + t.Uint64N(1_000_000)
 		if t.chance(0.1) {
 			d.time = math.MaxUint64
 		}
@@ -145,9 +140,9 @@ var byzantineBlocks = group(byzantineGroup,
 	}),
 
 	wrongBlock("bad-signature", "has a transfer that the owner did not sign, and the roots that it would give", func(t *turn) *chain.Block {
-		g, _ := t.Genesis()
-		theft := chain.Tx{Kind: chain.TxTransfer, From: g.Accounts[t.IntN(len(g.Accounts))].Address, To: t.Address(), Amount: 1000, Fee: t.view.Params.MinFee}
-		if t.number(&theft) != nil {
+		theft := chain.Tx{Kind: chain.TxTransfer, From: t.Genesis.Accounts[t.IntN(len(t.Genesis.Accounts))].Address, To: t.Address(), Amount: 1000, Fee: t.view.Params.MinFee}
+		var err error
+		if theft.Nonce, err = t.Replica.Pool().NextNonce(theft.From); err != nil {
 			return nil
 		}
 		d := t.honestBody(t.round)
@@ -201,7 +196,7 @@ var byzantineBlocks = group(byzantineGroup,
 			}
 			done = h
 			t := &turn{a, v, 0}
-			if b := t.forge(body{time: max(a.Now(), v.Time+1)}); b != nil {
+			if b := t.forge(body{time: max(a.Now, v.Time+1)}); b != nil {
 				t.propose(a.others(), b)
 				a.injected()
 			}
@@ -242,15 +237,19 @@ func wrongBlock(name, about string, forge func(t *turn) *chain.Block) sim.Fault 
 	})
 }
 
-// wrongHeader changes the header after the execution.
-func wrongHeader(name, about string, change func(t *turn, h *chain.Header)) sim.Fault {
-	return wrongBlock(name, about, func(t *turn) *chain.Block {
+// withHeader forges honest blocks, and changes their headers after the execution.
+func withHeader(change func(t *turn, h *chain.Header)) func(t *turn) *chain.Block {
+	return func(t *turn) *chain.Block {
 		b := t.block()
 		if b != nil {
 			change(t, &b.Header)
 		}
 		return b
-	})
+	}
+}
+
+func wrongHeader(name, about string, change func(t *turn, h *chain.Header)) sim.Fault {
+	return wrongBlock(name, about, withHeader(change))
 }
 
 // wrongBody changes the contents of an honest block without executing them.
@@ -269,19 +268,14 @@ func wrongBody(name, about string, change func(t *turn, b *chain.Block) bool) si
 func wrongTx(name, about string, change func(t *turn, tx *chain.Tx)) sim.Fault {
 	return wrongBody(name, about, func(t *turn, b *chain.Block) bool {
 		tx := chain.Tx{Kind: chain.TxTransfer, From: t.Address(), Fee: t.view.Params.MinFee}
-		if t.number(&tx) != nil {
+		var err error
+		if tx.Nonce, err = t.Replica.Pool().NextNonce(tx.From); err != nil {
 			return false
 		}
 		change(t, &tx)
 		b.Txs = append(b.Txs, t.SignTx(t.Account, &tx))
 		return true
 	})
-}
-
-// number gives a transaction the next nonce of its sender.
-func (t *turn) number(tx *chain.Tx) (err error) {
-	tx.Nonce, err = t.Replica.Pool().NextNonce(tx.From)
-	return err
 }
 
 // wrongCertificate changes the certificate of the parent, in a block that has one.
@@ -305,7 +299,7 @@ func (t *turn) index() int {
 // precommit is the attacker's signature for a certificate.
 func (t *turn) precommit(c *chain.Certificate) chain.Signature {
 	vote := c.Vote()
-	return t.Consensus.Sign(chain.VoteMessage(t.genesis, &vote))
+	return t.Consensus.Sign(chain.VoteMessage(t.GenesisHash, &vote))
 }
 
 // signers is a bitmap of the same length as in a certificate.
@@ -319,8 +313,7 @@ func (t *turn) signers(c *chain.Certificate, members ...int) []byte {
 
 // falseEvidence accuses a validator of what it did not do.
 func (a *attacker) falseEvidence(height uint64) []byte {
-	victims := a.Validators()
-	victim := victims[a.IntN(len(victims))].Address()
+	victim := oneOf(a.random, a.Validators()...).Address()
 	vote := func(kind chain.VoteKind, round uint64, block chain.Hash) []byte {
 		return a.voteOf(victim, chain.Vote{Kind: kind, Height: height, Round: round, BlockHash: block})
 	}

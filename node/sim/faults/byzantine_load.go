@@ -36,22 +36,20 @@ var byzantineLoad = group(byzantineGroup,
 			future := contradiction(chain.Precommit, v.Height+100)
 			unknown := chain.NewEvidence(chain.EvidenceKind(4+a.IntN(9)), a.Address(), future.A, future.B)
 			wrongOrder := &chain.Evidence{Kind: chain.EvidenceVotes, Validator: a.Address(), A: future.B, B: future.A}
-			a.send(a.others(), replica.FrameEvidence, a.falseEvidence(v.Height+1), a.falseEvidence(max(v.Height, 1)),
+			a.inject(replica.FrameEvidence, a.falseEvidence(v.Height+1), a.falseEvidence(max(v.Height, 1)),
 				chain.Encode(future), chain.Encode(unknown), chain.Encode(wrongOrder))
-			a.injected()
 		})
 		// Also after the validator has been jailed.
 		a.Always(100, func() uint64 {
 			if truth != nil {
-				a.send(a.others(), replica.FrameEvidence, truth, truth)
-				a.injected()
+				a.inject(replica.FrameEvidence, truth, truth)
 			}
 			return a.between(50, 500)
 		})
 	}),
 
 	define("mempool-spam", "hundreds of transactions that are invalid, cost nothing, or fill the pool", func(f *injector) {
-		for _, n := range f.Nodes() {
+		for _, n := range f.Nodes {
 			n.Pool.MaxTxs, n.Pool.MaxBytes, n.Pool.MaxPerAccount = 200, 64<<10, 64 // so that they fill
 		}
 		f.attackers(func(a *attacker) {
@@ -84,8 +82,7 @@ var byzantineLoad = group(byzantineGroup,
 			default:
 				payload = append([]byte{0x85}, bytes.Repeat([]byte{0xf6}, size-1)...)
 			}
-			a.send(a.others(), kind, payload)
-			a.injected()
+			a.inject(kind, payload)
 		})
 	}),
 
@@ -98,8 +95,7 @@ var byzantineLoad = group(byzantineGroup,
 			} else {
 				payload = a.bytes(a.IntN(300))
 			}
-			a.send(a.others(), byte(a.IntN(6)), payload)
-			a.injected()
+			a.inject(byte(a.IntN(6)), payload)
 		})
 	}),
 )

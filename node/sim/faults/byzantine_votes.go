@@ -94,7 +94,7 @@ var byzantineVotes = group(byzantineGroup,
 						a.send([]*sim.Node{n}, replica.FrameProposal, a.signed(mine, mine.Header.Height, t.round))
 					case valid >= int64(b.Header.Round):
 						p := chain.SignedProposal{Height: b.Header.Height, Round: t.round, ValidRound: valid, BlockHash: b.Header.Hash(), Block: chain.Encode(b)}
-						p.Signature = a.Consensus.Sign(chain.ProposalMessage(a.genesis, &p))
+						p.Signature = a.Consensus.Sign(chain.ProposalMessage(a.GenesisHash, &p))
 						a.send([]*sim.Node{n}, replica.FrameProposal, chain.Encode(&p))
 						a.injected()
 					}
@@ -167,10 +167,9 @@ var byzantineVotes = group(byzantineGroup,
 	}),
 
 	byzantine("late-proposal", "a forger's block arrives at the others' timeout: at some just before, at some just after", func(a *attacker) {
-		g, _ := a.Genesis()
 		a.onSend(func(m *sim.Message) {
 			if p := a.ownProposal(m); p != nil {
-				timeout := g.Params.ProposeTimeout + p.Round*g.Params.ProposeTimeoutStep
+				timeout := a.Genesis.Params.ProposeTimeout + p.Round*a.Genesis.Params.ProposeTimeoutStep
 				m.Delay = a.between(timeout-min(timeout, 30), timeout+30)
 				a.injected()
 			}
@@ -193,8 +192,7 @@ var byzantineVotes = group(byzantineGroup,
 		a.repeat(50, func(replica.View) {
 			for range min(len(*old), 4) {
 				m := (*old)[a.IntN(len(*old))]
-				a.send(a.others(), m.Kind, m.Payload)
-				a.injected()
+				a.inject(m.Kind, m.Payload)
 			}
 		})
 	}),
@@ -209,8 +207,7 @@ var byzantineVotes = group(byzantineGroup,
 				if height == h && round == v.Round {
 					continue // the node itself votes there, and two votes are another fault
 				}
-				a.send(a.others(), replica.FrameVote, a.vote(chain.VoteKind(1+a.IntN(2)), height, round, chain.Hash{}))
-				a.injected()
+				a.inject(replica.FrameVote, a.vote(chain.VoteKind(1+a.IntN(2)), height, round, chain.Hash{}))
 			}
 		})
 	}),
@@ -222,8 +219,7 @@ var byzantineVotes = group(byzantineGroup,
 			for round, voted := v.Round, rounds(v.Height+1); round <= v.Round+2; round++ {
 				if !voted[round] {
 					voted[round] = true
-					a.send(a.others(), replica.FrameVote, a.votes(v.Height+1, round, chain.Hash{})...)
-					a.injected()
+					a.inject(replica.FrameVote, a.votes(v.Height+1, round, chain.Hash{})...)
 				}
 			}
 		})
@@ -253,15 +249,14 @@ var byzantineVotes = group(byzantineGroup,
 				if a.chance(0.2) { // with the identity point as key this signature would be valid
 					payload = chain.Encode(&chain.SignedVote{Vote: vote, Validator: victim.Address()})
 				}
-				a.send(a.others(), replica.FrameVote, payload)
-				a.injected()
+				a.inject(replica.FrameVote, payload)
 			}
 		})
 	}),
 
 	forger("future-time-forger", "a forger's blocks are as far ahead of the clock as voters accept, to delay honest forgers", func(t *turn) *chain.Block {
 		d := t.honestBody(t.round)
-		d.time = max(d.time, t.Now()+t.view.Params.ClockDrift*(1+t.round)-t.Uint64N(20))
+		d.time = max(d.time, t.Now+t.view.Params.ClockDrift*(1+t.round)-t.Uint64N(20))
 		return t.forge(d)
 	}),
 
@@ -300,7 +295,7 @@ func (f *injector) loseProposals() {
 			height, round = of.Height, of.Round
 			clear(deaf)
 			if f.chance(p) {
-				for _, n := range f.Nodes() {
+				for _, n := range f.Nodes {
 					deaf[n] = f.IntN(3) > 0
 				}
 			}

@@ -268,7 +268,7 @@ func (f *injector) fallBehind() {
 	validators := len(f.Validators())
 	f.While(f.between(100, 1000), func() uint64 {
 		pause := f.between(300, 3000)
-		for _, n := range honest(f.Nodes()[validators:]) {
+		for _, n := range honest(f.Nodes[validators:]) {
 			n.Stop(pause)
 		}
 		return pause + f.between(200, 2000)

@@ -5,7 +5,7 @@ import "github.com/posnet/posnet/node/sim"
 var clocks = group(clocksGroup,
 	define("clock-skew", "every clock is wrong by up to 3 s, each differently", func(f *injector) {
 		most := f.lasting(50, 3000)
-		for _, n := range f.Nodes() {
+		for _, n := range f.Nodes {
 			if off := int64(f.between(0, 2*most)) - int64(most); off != 0 {
 				n.Skew += off
 				f.injected()
@@ -27,7 +27,7 @@ var clocks = group(clocksGroup,
 	define("clock-jump", "a clock jumps forwards or backwards by up to an hour, and back after a while", func(f *injector) {
 		jumped := map[*sim.Node]bool{} // by this fault
 		f.While(f.lasting(500, 5000), func() uint64 {
-			n := f.pick(f.Nodes())
+			n := f.pick(f.Nodes)
 			by := f.sign(int64(f.lasting(100, 3_600_000)))
 			if n == nil || jumped[n] {
 				return f.lasting(100, 5000)
@@ -39,7 +39,7 @@ var clocks = group(clocksGroup,
 			jumped[n] = true
 			f.injected()
 			f.After(f.lasting(500, 30_000), func() {
-				if jumped[n] = false; f.Faulty() {
+				if jumped[n] = false; f.Faulty {
 					n.Skew = before
 				}
 			})
@@ -48,15 +48,15 @@ var clocks = group(clocksGroup,
 	}),
 
 	recurring("clock-freeze", "clocks stop for a while, and then show the time again", 50, 3000, func(f *injector) uint64 {
-		for n := range f.some(f.Nodes()) {
+		for n := range f.some(f.Nodes) {
 			if n.ClockStoppedAt == 0 {
-				n.ClockStoppedAt = uint64(int64(f.Now()) + n.Skew)
+				n.ClockStoppedAt = uint64(int64(f.Now) + n.Skew)
 				f.injected()
 			}
 		}
 		stopped := f.lasting(200, 30_000)
 		f.After(stopped, func() {
-			for _, n := range f.Nodes() {
+			for _, n := range f.Nodes {
 				n.ClockStoppedAt = 0
 			}
 		})
@@ -65,14 +65,11 @@ var clocks = group(clocksGroup,
 
 	define("drift", "clocks run 0.5 to 5 % fast or slow, and are corrected when they are 3 s off", func(f *injector) {
 		const corrected = 3000 // milliseconds of drift at which a clock is corrected
-		for _, n := range f.Nodes() {
+		for _, n := range f.Nodes {
 			if f.IntN(3) == 0 {
 				continue
 			}
-			step := int64(f.scale(5, 50)) // milliseconds a second
-			if f.IntN(3) == 0 {
-				step = -step
-			}
+			step := int64(f.scale(5, 50)) * oneOf[int64](f.random, -1, 1, 1) // milliseconds a second; a third are slow
 			own := int64(0)
 			f.While(f.between(1, 1000), func() uint64 {
 				if max(own, -own) >= corrected {

@@ -39,12 +39,7 @@ var crashes = group(disksGroup,
 
 	crashAfter("crash-after-write", "a process or its machine crashes between a write and its sync", isWrite),
 	crashBefore("crash-before-sync", "a machine crashes just before a sync, and loses all or some of the data that was not synced", isLogSync,
-		func(f *injector) disk.Loss {
-			if f.IntN(2) == 0 {
-				return disk.All()
-			}
-			return disk.Mixed(f.Rand)
-		}),
+		func(f *injector) disk.Loss { return oneOf(f.random, disk.All(), disk.Mixed(f.Rand)) }),
 	crashAfter("crash-after-sync", "a machine crashes just after a sync, before it sends what depends on it", isLogSync),
 	crashBefore("crash-before-commit", "a machine crashes while a decided block is written, before it is durable", isCommit, (*injector).anyLoss),
 	crashAfter("crash-after-commit", "a machine crashes when a decided block is durable, before it sends anything", isCommit),
@@ -64,7 +59,7 @@ var crashes = group(disksGroup,
 	define("crash-at-start", "a machine crashes while a node recovers from an earlier crash, perhaps several times in a row", func(f *injector) {
 		tries := map[*sim.Node]int{} // starts that are to fail
 		left := map[*sim.Node]int{}  // operations of a start until then
-		for _, n := range f.Nodes() {
+		for _, n := range f.Nodes {
 			n.OnStart(func() { left[n] = f.IntN(12) })
 			n.WatchDisk(disk.Watcher{Before: func(disk.Op) error {
 				if !n.Opening || tries[n] == 0 {
@@ -78,7 +73,7 @@ var crashes = group(disksGroup,
 			}})
 		}
 		f.While(f.between(100, 5000), func() uint64 {
-			if n := f.pick(f.Nodes()); n != nil {
+			if n := f.pick(f.Nodes); n != nil {
 				tries[n] = 1 + f.IntN(3)
 				n.Crash(f.anyLoss(), f.between(1, 1000))
 			}
@@ -87,13 +82,13 @@ var crashes = group(disksGroup,
 	}),
 
 	define("crash-loop", "one node crashes repeatedly soon after its start, and may lose data that was not synced", func(f *injector) {
-		victim := f.Nodes()[f.IntN(len(f.Nodes()))]
+		victim := oneOf(f.random, f.Nodes...)
 		f.While(f.between(100, 5000), func() uint64 {
 			if victim.Up() {
 				f.crash(victim, f.anyLoss(), 300)
 			}
 			if f.IntN(20) == 0 {
-				victim = f.Nodes()[f.IntN(len(f.Nodes()))]
+				victim = oneOf(f.random, f.Nodes...)
 			}
 			return f.between(1, 1500)
 		})
@@ -101,11 +96,7 @@ var crashes = group(disksGroup,
 
 	define("power-loss", "all machines lose power at once, and all or some of the data that was not synced", func(f *injector) {
 		f.While(f.between(100, 5000), func() uint64 {
-			loss := disk.All()
-			if f.IntN(2) == 0 {
-				loss = disk.Mixed(f.Rand)
-			}
-			f.crashAll(loss, 100, 4000)
+			f.crashAll(oneOf(f.random, disk.Mixed(f.Rand), disk.All()), 100, 4000)
 			return f.between(2000, 30_000)
 		})
 	}),
@@ -139,7 +130,7 @@ func (f *injector) crash(n *sim.Node, l disk.Loss, down uint64) {
 
 // crashAll crashes all running nodes, each for some milliseconds from a to b.
 func (f *injector) crashAll(l disk.Loss, a, b uint64) {
-	for _, n := range f.Nodes() {
+	for _, n := range f.Nodes {
 		if n.Up() {
 			n.Crash(l, f.between(a, b))
 			f.injected()
@@ -149,13 +140,7 @@ func (f *injector) crashAll(l disk.Loss, a, b uint64) {
 
 // anyLoss loses nothing, all or some of the data that was not synced.
 func (f *injector) anyLoss() disk.Loss {
-	switch f.IntN(3) {
-	case 0:
-		return disk.None()
-	case 1:
-		return disk.All()
-	}
-	return disk.Mixed(f.Rand)
+	return oneOf(f.random, disk.None(), disk.All(), disk.Mixed(f.Rand))
 }
 
 // ambush repeatedly picks a node, and calls a function at one of its next disk operations that match.
@@ -177,7 +162,7 @@ func (f *injector) ambush(a ambush) {
 		armed[n]--
 		return armed[n] == 0
 	}
-	for _, n := range f.Nodes() {
+	for _, n := range f.Nodes {
 		if f.IntN(3) == 0 {
 			armed[n] = 1 + f.IntN(a.skip+1) // at its very first start, perhaps
 		}
@@ -193,7 +178,7 @@ func (f *injector) ambush(a ambush) {
 		}})
 	}
 	f.While(f.between(1, a.pause), func() uint64 {
-		armed[f.Nodes()[f.IntN(len(f.Nodes()))]] = 1 + f.IntN(a.skip+1)
+		armed[oneOf(f.random, f.Nodes...)] = 1 + f.IntN(a.skip+1)
 		return f.between(100, a.pause)
 	})
 }

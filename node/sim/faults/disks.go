@@ -16,11 +16,7 @@ var disks = group(disksGroup,
 			before: func(n *sim.Node, _ disk.Op) error {
 				f.injected()
 				if f.IntN(2) == 0 { // the process must stop itself; later its machine crashes too
-					f.After(f.between(1, 6000), func() {
-						if f.Faulty() {
-							n.Crash(f.anyLoss(), f.between(1, 2000))
-						}
-					})
+					f.Later(f.between(1, 6000), func() { n.Crash(f.anyLoss(), f.between(1, 2000)) })
 				}
 				return &disk.Forgotten{Err: syscall.EIO}
 			},
@@ -44,7 +40,7 @@ var disks = group(disksGroup,
 	define("no-space", "a disk is full for single writes, or for some seconds; the process waits, and continues where it was", func(f *injector) {
 		full := f.fullDisks(noSpace)
 		f.While(f.between(1, 4000), func() uint64 {
-			n := f.Nodes()[f.IntN(len(f.Nodes()))]
+			n := oneOf(f.random, f.Nodes...)
 			share := 1.0
 			if f.IntN(2) == 0 {
 				share = 0.05 + 0.5*f.Float64()
@@ -57,15 +53,11 @@ var disks = group(disksGroup,
 	define("no-space-long", "some disks are full for a minute, and some of their processes are restarted meanwhile", func(f *injector) {
 		full := f.fullDisks(noSpace)
 		f.While(f.between(1, 10_000), func() uint64 {
-			for range 1 + f.IntN(max(1, len(f.Nodes())/3)) {
-				n := f.Nodes()[f.IntN(len(f.Nodes()))]
+			for range 1 + f.IntN(max(1, len(f.Nodes)/3)) {
+				n := oneOf(f.random, f.Nodes...)
 				full.fill(n, 1, f.between(10_000, 60_000))
 				if f.IntN(3) == 0 {
-					f.After(f.between(100, 10_000), func() {
-						if f.Faulty() {
-							n.Stop(f.between(1, 2000))
-						}
-					})
+					f.Later(f.between(100, 10_000), func() { n.Stop(f.between(1, 2000)) })
 				}
 			}
 			return f.between(10_000, 60_000)
@@ -80,8 +72,8 @@ var disks = group(disksGroup,
 			return &disk.Torn{Bytes: f.IntN(op.Size + 1), Err: syscall.ENOSPC}
 		})
 		f.While(f.between(1, 4000), func() uint64 {
-			n := f.Nodes()[f.IntN(len(f.Nodes()))] // perhaps one that joined later
-			n.MayFail()
+			n := oneOf(f.random, f.Nodes...) // perhaps one that joined later
+			n.MayFail = true
 			full.fill(n, 0.1+0.6*f.Float64(), f.between(100, 3000))
 			return f.between(500, 8000)
 		})
@@ -89,7 +81,7 @@ var disks = group(disksGroup,
 
 	define("slow-disk", "syncs of some disks take from 50 milliseconds to 2 seconds, for a while", func(f *injector) {
 		slow := map[*sim.Node]uint64{} // the longest sync, in milliseconds
-		for _, n := range f.Nodes() {
+		for _, n := range f.Nodes {
 			n.WatchDisk(disk.Watcher{After: func(op disk.Op) {
 				if most := slow[n]; most > 0 && (isSync(op) || op.Kind == disk.SyncDir) {
 					n.Lag(f.between(50, most))
@@ -99,7 +91,7 @@ var disks = group(disksGroup,
 		}
 		f.While(f.between(1, 5000), func() uint64 {
 			clear(slow)
-			for _, n := range f.Nodes() {
+			for _, n := range f.Nodes {
 				if f.IntN(3) == 0 {
 					slow[n] = f.between(50, 2000)
 				}
@@ -155,15 +147,15 @@ var disks = group(disksGroup,
 )
 
 func (f *injector) mayFail() {
-	for _, n := range f.Nodes() {
-		n.MayFail()
+	for _, n := range f.Nodes {
+		n.MayFail = true
 	}
 }
 
 // impaired marks random nodes as impaired, as many as their stake allows.
 func (f *injector) impaired() (victims []*sim.Node) {
-	for _, i := range f.Perm(len(f.Nodes())) {
-		if n := f.Nodes()[i]; n.MarkImpaired() {
+	for _, i := range f.Perm(len(f.Nodes)) {
+		if n := f.Nodes[i]; n.MarkImpaired() {
 			victims = append(victims, n)
 		}
 	}
@@ -176,7 +168,7 @@ func (f *injector) badReads(damage func(data []byte) int) {
 	victims := f.impaired()
 	bad := map[*sim.Node]int{} // starts that read badly
 	for _, n := range victims {
-		n.MayFail()
+		n.MayFail = true
 		n.OnStart(func() { bad[n] = max(0, bad[n]-1) })
 		n.WatchDisk(disk.Watcher{Damage: func(_ disk.Op, data []byte) int {
 			if !n.Opening || bad[n] == 0 || f.IntN(3) == 0 {
@@ -208,7 +200,7 @@ func noSpace(disk.Op) error { return syscall.ENOSPC }
 // fullDisks watches the writes of all nodes. refuse returns the error of a write that fails.
 func (f *injector) fullDisks(refuse func(disk.Op) error) fullDisks {
 	d := fullDisks{f, refuse, map[*sim.Node]float64{}, map[*sim.Node]uint64{}}
-	for _, n := range f.Nodes() {
+	for _, n := range f.Nodes {
 		d.watch(n)
 	}
 	return d
@@ -220,7 +212,7 @@ func (d fullDisks) watch(n *sim.Node) {
 		return
 	}
 	d.share[n] = 0
-	n.MayNotOpen(syscall.ENOSPC, store.ErrNoSpace)
+	n.StartErrors = append(n.StartErrors, syscall.ENOSPC, store.ErrNoSpace)
 	n.WatchDisk(disk.Watcher{Before: func(op disk.Op) error {
 		d.expire(n)
 		if p := d.share[n]; p > 0 && (isWrite(op) || op.Kind == disk.Create) && d.chance(p) {
@@ -234,7 +226,7 @@ func (d fullDisks) watch(n *sim.Node) {
 // fill makes a share of the writes on a node's disk fail for a while. With all of them, it also reports no free space.
 func (d fullDisks) fill(n *sim.Node, share float64, ms uint64) {
 	d.watch(n)
-	d.share[n], d.until[n] = share, d.Now()+ms
+	d.share[n], d.until[n] = share, d.Now+ms
 	if share >= 1 {
 		n.Disk.SetFree(0)
 	}
@@ -243,7 +235,7 @@ func (d fullDisks) fill(n *sim.Node, share float64, ms uint64) {
 
 // expire ends a full disk when its time is over.
 func (d fullDisks) expire(n *sim.Node) {
-	if d.until[n] <= d.Now() && d.share[n] > 0 {
+	if d.until[n] <= d.Now && d.share[n] > 0 {
 		d.share[n] = 0
 		n.Disk.SetFree(disk.Size)
 	}

@@ -83,7 +83,7 @@ func (f *injector) injected() { f.Injected(f.fault) }
 // repeat calls inject with a random running node, repeatedly while the faults last, and counts it.
 func (f *injector) repeat(first uint64, pause func() uint64, inject func(*sim.Node)) {
 	f.While(first, func() uint64 {
-		if n := f.pick(f.Nodes()); n != nil {
+		if n := f.pick(f.Nodes); n != nil {
 			inject(n)
 			f.injected()
 		}
@@ -123,12 +123,10 @@ func (r random) times(a, b uint64) func() uint64 { return func() uint64 { return
 
 func (r random) chance(p float64) bool { return r.Float64() < p }
 
-func (r random) sign(n int64) int64 {
-	if r.IntN(2) == 0 {
-		return -n
-	}
-	return n
-}
+// oneOf is one of some choices, each equally likely.
+func oneOf[T any](r random, choices ...T) T { return choices[r.IntN(len(choices))] }
+
+func (r random) sign(n int64) int64 { return oneOf(r, -n, n) }
 
 // pick is one of the running nodes; nil: there is none.
 func (r random) pick(nodes []*sim.Node) *sim.Node {

@@ -83,7 +83,7 @@ var network = group(networkGroup,
 				return f.between(500, 10_000)
 			}
 			deaf = map[*sim.Node]bool{}
-			for _, n := range f.Nodes() {
+			for _, n := range f.Nodes {
 				deaf[n] = f.IntN(2) == 0
 			}
 			return f.between(500, 15_000)
@@ -99,7 +99,7 @@ var network = group(networkGroup,
 		var alone *sim.Node
 		f.sever(func(from, to *sim.Node) bool { return alone != nil && (from == alone || to == alone) })
 		f.alternate(f.times(100, 5000), f.times(500, 60_000),
-			func() { alone = f.Nodes()[f.IntN(len(f.Nodes()))] }, func() { alone = nil })
+			func() { alone = oneOf(f.random, f.Nodes...) }, func() { alone = nil })
 	}),
 
 	define("slow-link", "the links of one node, or between two nodes, are slow for a while", func(f *injector) {
@@ -111,9 +111,9 @@ var network = group(networkGroup,
 		f.alternate(f.times(50, 3000), f.times(1000, 60_000),
 			func() {
 				delay = f.lasting(200, 2000)
-				one, other = f.pick(f.Nodes()), nil
+				one, other = f.pick(f.Nodes), nil
 				if f.IntN(2) == 0 {
-					other = f.pick(f.Nodes())
+					other = f.pick(f.Nodes)
 				}
 			},
 			func() { one = nil })
@@ -124,7 +124,7 @@ var network = group(networkGroup,
 		rate := f.scale(8, 400) // bytes a millisecond
 		busy := map[*sim.Node]float64{}
 		f.OnSend(func(m *sim.Message) {
-			now := float64(f.Now())
+			now := float64(f.Now)
 			switch begins := max(now, busy[m.From]); {
 			case m.Copies == 0:
 			case begins-now > backlog:
@@ -171,13 +171,41 @@ var network = group(networkGroup,
 				b = broadcast{payload: &m.Payload[0]}
 				if f.chance(partial) {
 					b.missed = map[*sim.Node]bool{}
-					for _, n := range f.Nodes() {
+					for _, n := range f.Nodes {
 						b.missed[n] = f.chance(share)
 					}
 				}
 				latest[key] = b
 			}
 			return b.missed[m.To] && m.Copies > 0
+		})
+	}),
+)
+
+// relays is drawn in addition to the faults of a seed, not among them: see [Profile.Scenario].
+var relays = group(networkGroup,
+	define("relayed-links", "only one or two nodes can be dialled; the links of the others run through them, and fail with them", func(f *injector) {
+		type circuit struct {
+			relay *sim.Node // nil: none runs
+			from  uint64    // the time at which it works
+		}
+		nodes := slices.Clone(f.Nodes)
+		f.Shuffle(len(nodes), func(i, j int) { nodes[i], nodes[j] = nodes[j], nodes[i] })
+		count := min(1+f.IntN(2), len(nodes))
+		reachable, undialled, circuits := nodes[:count], nodes[count:], map[[2]int]circuit{}
+		relayed := func(a, b *sim.Node) bool { return slices.Contains(undialled, a) && slices.Contains(undialled, b) }
+		f.change(func(m *sim.Message) bool { return relayed(m.From, m.To) }, func(m *sim.Message) { m.Delay *= 2 })
+		f.sever(func(a, b *sim.Node) bool {
+			if !relayed(a, b) {
+				return false
+			}
+			pair := [2]int{min(a.Index, b.Index), max(a.Index, b.Index)}
+			c := circuits[pair]
+			if c.relay == nil || !c.relay.Up() { // it takes longest to notice a relay that vanishes without closing its connections
+				c = circuit{f.pick(reachable), f.Now + f.lasting(250, 6000)}
+				circuits[pair] = c
+			}
+			return c.relay == nil || f.Now < c.from
 		})
 	}),
 )
@@ -205,7 +233,7 @@ func (f *injector) loseKind(kind byte) {
 func (f *injector) sever(cut func(from, to *sim.Node) bool) {
 	f.lose(func(m *sim.Message) bool { return m.Copies > 0 && cut(m.From, m.To) })
 	f.OnFetch(func(x *sim.Fetch) {
-		if f.Faulty() && (cut(x.To, x.By) || cut(x.By, x.To)) {
+		if f.Faulty && (cut(x.To, x.By) || cut(x.By, x.To)) {
 			x.Lost = true
 			f.injected()
 		}
@@ -216,5 +244,5 @@ func (f *injector) sever(cut func(from, to *sim.Node) bool) {
 func (f *injector) partition(whole, split func() uint64) {
 	var half map[*sim.Node]bool
 	f.sever(func(from, to *sim.Node) bool { return half != nil && half[from] != half[to] })
-	f.alternate(whole, split, func() { half = f.some(f.Nodes()) }, func() { half = nil })
+	f.alternate(whole, split, func() { half = f.some(f.Nodes) }, func() { half = nil })
 }

@@ -19,10 +19,7 @@ var pods = group(podsGroup,
 	}),
 
 	recurring("all-down", "all nodes crash at once, and come back one by one", 200, 6000, func(f *injector) uint64 {
-		loss := disk.None() // the processes died; else the power went
-		if f.IntN(2) == 0 {
-			loss = disk.All()
-		}
+		loss := oneOf(f.random, disk.All(), disk.None()) // the power went, or only the processes died
 		most := f.lasting(100, 15_000)
 		f.crashAll(loss, 1, most)
 		return most + f.lasting(1000, 30_000)
@@ -35,7 +32,7 @@ var pods = group(podsGroup,
 			if last != nil && (!last.Up() || last.Height <= at) {
 				return 200
 			}
-			nodes := f.Nodes()
+			nodes := f.Nodes
 			n := nodes[len(nodes)-1-next%len(nodes)] // highest ordinal first
 			next++
 			if !n.Up() {
@@ -53,14 +50,14 @@ var pods = group(podsGroup,
 
 	recurring("long-absence", "one node is absent for many heights, and must catch up", 200, 5000, func(f *injector) uint64 {
 		const behind = 10 // heights that make an absence long
-		n := f.pick(f.Nodes())
+		n := f.pick(f.Nodes)
 		if n == nil {
 			return 1000
 		}
 		away := f.lasting(10_000, 60_000)
 		n.Stop(away)
 		f.After(away-1, func() {
-			if slices.ContainsFunc(f.Nodes(), func(other *sim.Node) bool { return other.Height >= n.Height+behind }) {
+			if slices.ContainsFunc(f.Nodes, func(other *sim.Node) bool { return other.Height >= n.Height+behind }) {
 				f.injected()
 			}
 		})
@@ -86,7 +83,7 @@ var pods = group(podsGroup,
 		var image *disk.Disk
 		f.While(f.lasting(100, 3000), func() uint64 {
 			if of == nil {
-				if of = f.pick(f.Nodes()); of != nil {
+				if of = f.pick(f.Nodes); of != nil {
 					image = of.Image()
 				}
 				return f.lasting(100, 10_000)
@@ -117,7 +114,7 @@ var pods = group(podsGroup,
 	// Without its log a node does not know what it is locked on, and is silent to the end of a height in which it has voted: as good as
 	// down, so less than a third may lose it at once. It still must not contradict itself.
 	recurring("log-lost", "the consensus log is gone when a node comes back; its sign-state is there", 50, 3000, func(f *injector) uint64 {
-		n := f.pick(f.Nodes())
+		n := f.pick(f.Nodes)
 		if n == nil || !n.MarkImpaired() {
 			return f.lasting(100, 5000)
 		}
@@ -138,7 +135,7 @@ var pods = group(podsGroup,
 		left := 0
 		f.While(f.lasting(200, 5000), func() uint64 {
 			if left == 0 {
-				n, left = f.pick(f.Nodes()), 2+f.IntN(8)
+				n, left = f.pick(f.Nodes), 2+f.IntN(8)
 			}
 			if n == nil {
 				left = 0

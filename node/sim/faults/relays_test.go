@@ -15,12 +15,12 @@ func TestRelayedLinksFailWithTheirRelayAndTheChainContinues(t *testing.T) {
 	const turn = 12_000
 	lost, arrived := 0, uint64(0)
 	inTurn := sim.Fault{Name: "down-in-turn", Plan: func(s *sim.Simulation, _ *rand.Rand) {
-		for i, n := range s.Nodes() {
+		for i, n := range s.Nodes {
 			s.After(uint64(i+1)*turn, func() { n.Stop(turn / 2) })
 		}
-		begin := s.Now()
+		begin := s.Now
 		s.OnSend(func(m *sim.Message) {
-			if m.Copies == 0 && s.Now() > begin+turn {
+			if m.Copies == 0 && s.Now > begin+turn {
 				lost++
 			}
 			arrived = max(arrived, m.Delay)

@@ -48,7 +48,6 @@ var stakes = group(stakeGroup,
 	}),
 
 	recurring("stake-during-crashes", "validators crash while a change of the set is under way and when it takes effect", 50, 2000, func(f *injector) uint64 {
-		g, _ := f.Genesis()
 		if !f.bondToOne(f.between(1000, 300_000)) {
 			return f.lasting(500, 5000)
 		}
@@ -57,17 +56,13 @@ var stakes = group(stakeGroup,
 			if f.IntN(2) == 0 {
 				continue
 			}
-			at := n.Height + f.between(0, g.Params.SetDelay+3)
+			at := n.Height + f.between(0, f.Genesis.Params.SetDelay+3)
 			down := f.lasting(1, 3000)
 			f.While(f.between(1, 100), func() uint64 {
 				if !n.Up() || n.Height < at {
 					return 20
 				}
-				loss := disk.None()
-				if f.IntN(2) == 0 {
-					loss = disk.Mixed(f.Rand)
-				}
-				n.Crash(loss, down)
+				n.Crash(oneOf(f.random, disk.Mixed(f.Rand), disk.None()), down)
 				f.injected()
 				return never
 			})
@@ -78,13 +73,12 @@ var stakes = group(stakeGroup,
 
 // bondToOne bonds stake to a random validator, if its stake counts as honest.
 func (f *injector) bondToOne(amount uint64) bool {
-	all := f.Validators()
-	return f.Bond(all[f.IntN(len(all))], amount)
+	return f.Bond(oneOf(f.random, f.Validators()...), amount)
 }
 
 // follower is a node that has no stake and will get none; nil: there is none.
 func (f *injector) follower() *sim.Node {
-	for _, n := range f.Nodes()[len(f.Validators()):] {
+	for _, n := range f.Nodes[len(f.Validators()):] {
 		if n.Up() && n.Weight() == 0 && n.Trusted() {
 			return n
 		}
@@ -99,10 +93,10 @@ var staking = group(stakeGroup,
 		expected := map[bond]bool{}
 		f.While(f.lasting(50, 2000), func() uint64 {
 			pause := f.lasting(20, 3000)
-			n := f.Validators()[f.IntN(len(f.Validators()))]
+			n := oneOf(f.random, f.Validators()...)
 			b := bond{1 + f.IntN(sim.Clients-1), n.Index}
 			amount := f.Uint64N(most + 1)
-			if f.Books().Version == 1 { // nothing leaves
+			if f.Books.Version == 1 { // nothing leaves
 				if amount = amount/20 + 1; n.Expect(amount) {
 					f.Act(f.Client(b.client), chain.Tx{Kind: chain.TxStake, To: n.Address(), Amount: amount}, f.Rand)
 					f.injected()
@@ -128,7 +122,7 @@ var staking = group(stakeGroup,
 		target, until := uint64(0), uint64(0)
 		f.While(f.lasting(50, 3000), func() uint64 {
 			switch {
-			case f.Books().Version == 1:
+			case f.Books.Version == 1:
 				return 1000
 			case n == nil:
 				if n = f.pick(f.Validators()); n == nil || !n.MarkImpaired() {
@@ -136,17 +130,17 @@ var staking = group(stakeGroup,
 					return f.lasting(500, 5000)
 				}
 				target, until = 0, 0
-			case until == 0 && !f.Books().Members[n.Address()]: // it is gone
+			case until == 0 && !f.Books.Members[n.Address()]: // it is gone
 				f.injected()
-				until = f.Now() + f.lasting(100, 20_000)
-			case until > 0 && f.Now() >= until:
+				until = f.Now + f.lasting(100, 20_000)
+			case until > 0 && f.Now >= until:
 				target = n.Stake
-				if f.Books().Members[n.Address()] { // it is back
+				if f.Books.Members[n.Address()] { // it is back
 					n = nil
 					return f.lasting(500, 10_000)
 				}
 			}
-			if have := f.Books().BondValue(n.Address(), n.Address()).Uint64(); have < target || target == 0 && have > 0 {
+			if have := f.Books.BondValue(n.Address(), n.Address()).Uint64(); have < target || target == 0 && have > 0 {
 				f.Act(n.Account, chain.Tx{Kind: chain.TxAdjust, To: n.Address(), Amount: target, Payload: chain.TargetPayload(target)}, f.Rand)
 			}
 			return 300
@@ -154,7 +148,7 @@ var staking = group(stakeGroup,
 	}),
 
 	recurring("decisions", "the authority, or the validators together, change parameters, and suspend and readmit validators", 50, 5000, func(f *injector) uint64 {
-		books, tx := f.Books(), chain.Tx{Kind: chain.TxDecide}
+		books, tx := f.Books, chain.Tx{Kind: chain.TxDecide}
 		if books.Version == 1 {
 			return 1000
 		}
@@ -162,7 +156,7 @@ var staking = group(stakeGroup,
 			p := f.otherRules(books.Next)
 			tx.Payload = chain.ParamsPayload(&books.Next, &p)
 		} else {
-			n := f.Nodes()[f.IntN(len(f.Nodes()))]
+			n := oneOf(f.random, f.Nodes...)
 			v := books.Validators[n.Address()]
 			if v == nil || !v.Suspended && !n.MarkImpaired() { // a suspended one counts as faulty, like one that has left
 				return f.lasting(50, 1000)

@@ -29,7 +29,7 @@ func (b *ballot) Decided(_ *sim.Node, d replica.FinalBlock) {
 }
 
 func (b *ballot) End(s *sim.Simulation) {
-	for _, n := range s.Nodes()[len(s.Validators()):] {
+	for _, n := range s.Nodes[len(s.Validators()):] {
 		if n.Up() && n.Replica.View().Validator {
 			b.joined = append(b.joined, n.Account.Public())
 		}

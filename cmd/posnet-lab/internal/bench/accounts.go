@@ -70,7 +70,7 @@ func (a *accountSet) derive(n int) {
 	a.root = a.key.Sign(chain.Encode([]any{"posnet/bench/accounts/v1", a.hash[:], a.account.NextNonce}))
 	a.keys, a.nonces = make([]keys.PrivateKey, n), slices.Repeat([]uint64{1}, n)
 	parallel(n, func(i int) {
-		a.keys[i] = keys.FromSeed(chain.Sum(a.root[:], binary.BigEndian.AppendUint64(nil, uint64(i))))
+		a.keys[i] = keys.FromSeed(chain.Sum(a.root[:], chain.Uint64(uint64(i))))
 	})
 }
 
@@ -144,7 +144,7 @@ type idleAccount struct {
 func (a *accountSet) idleAccounts(n uint64) []idleAccount {
 	all := make([]idleAccount, n)
 	parallel(len(all), func(i int) {
-		seed := chain.Sum(a.root[:], []byte("idle"), binary.BigEndian.AppendUint64(nil, uint64(i)))
+		seed := chain.Sum(a.root[:], []byte("idle"), chain.Uint64(uint64(i)))
 		address := chain.Address(keys.FromSeed(seed).Public())
 		leaf := ledger.TreeKey(ledger.AccountKey(address))
 		all[i] = idleAccount{binary.BigEndian.Uint64(leaf[:]), address}

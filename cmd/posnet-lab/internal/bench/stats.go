@@ -92,9 +92,7 @@ func (c cpuUse) show(w io.Writer) {
 
 func ownCPU() time.Duration {
 	var u syscall.Rusage
-	if err := syscall.Getrusage(syscall.RUSAGE_SELF, &u); err != nil {
-		return 0
-	}
+	_ = syscall.Getrusage(syscall.RUSAGE_SELF, &u) // it fails only for bad arguments
 	return time.Duration(u.Utime.Nano() + u.Stime.Nano())
 }
 

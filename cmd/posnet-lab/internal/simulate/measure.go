@@ -53,7 +53,7 @@ announcements of votes, without the gossip of transactions.`,
 	return cmd
 }
 
-func (s *scaling) check() error {
+func (s *scaling) run(cmd *cobra.Command) error {
 	switch {
 	case s.output != "text" && s.output != "json":
 		return fmt.Errorf("--output %q: text and json are known", s.output)
@@ -63,13 +63,6 @@ func (s *scaling) check() error {
 		return fmt.Errorf("--link %s: whole milliseconds up to a minute", s.link)
 	case s.Heights < 2 || s.Heights > 10_000 || s.Transfers < 1 || s.Transfers > 10_000:
 		return errors.New("--heights is from 2 and --transfers from 1 to 10000")
-	}
-	return nil
-}
-
-func (s *scaling) run(cmd *cobra.Command) error {
-	if err := s.check(); err != nil {
-		return err
 	}
 	debug.SetGCPercent(400)
 	line := cli.NewProgress(cmd.ErrOrStderr(), s.quiet)
