@@ -14,6 +14,9 @@ import (
 	"sync/atomic"
 	"testing"
 
+	"github.com/libp2p/go-libp2p/core/peer"
+	ma "github.com/multiformats/go-multiaddr"
+
 	"github.com/posnet/posnet/node/chain"
 )
 
@@ -190,6 +193,27 @@ func TestASeedWithAPeerIDThatLeadsToNoPeerIsExplained(t *testing.T) {
 			n := start(t, func(c *Config) { c.Seeds = []string{seed} })
 			eventually(t, "the error is reported", func() bool { return strings.Contains(strings.Join(n.SeedErrors(), ""), says) })
 		})
+	}
+}
+
+func TestASeedThatHasDialledThisNodeIsNoError(t *testing.T) {
+	t.Parallel()
+	var seeds atomic.Pointer[[]string]
+	seeds.Store(new([]string))
+	n := start(t, func(c *Config) { c.Live = func() Settings { return Settings{Seeds: *seeds.Load()} } })
+	other := start(t, nil)
+	seed := seedAt(refusingPort(t), other.ID())
+	seeds.Store(&[]string{seed})
+	eventually(t, "the seed is an error", func() bool {
+		reason, _ := n.discovery.errorOf(seed, true)
+		return reason != ""
+	})
+	if err := other.dial(t.Context(), peer.AddrInfo{ID: n.ID(), Addrs: []ma.Multiaddr{tcpAddr(loopback, n.Port())}}); err != nil {
+		t.Fatal(err)
+	}
+	eventually(t, "they are peers", func() bool { return n.isDirectPeer(other.ID()) })
+	if reason, known := n.discovery.errorOf(seed, false); reason != "" || !known {
+		t.Errorf("the seed is connected, and %q", reason)
 	}
 }
 

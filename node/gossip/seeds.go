@@ -9,10 +9,8 @@ import (
 	"maps"
 	"net"
 	"net/netip"
-	"regexp"
 	"slices"
 	"strconv"
-	"strings"
 	"sync"
 	"time"
 
@@ -20,6 +18,8 @@ import (
 	"github.com/libp2p/go-libp2p/core/peer"
 	"github.com/libp2p/go-libp2p/core/sec"
 	ma "github.com/multiformats/go-multiaddr"
+
+	"github.com/posnet/posnet/node/invitation"
 )
 
 const (
@@ -48,10 +48,7 @@ type seed struct {
 	target
 }
 
-var (
-	seedAddress = regexp.MustCompile(`^/(?:dns|ip)([46]?)/([^/]+)/tcp/(\d+)/p2p/(\w{1,128})$`)
-	errSeed     = errors.New("is not host:port, the port being the API's (8050), nor /dns/HOST/tcp/PORT/p2p/ID with the port for peers (8010)")
-)
+var errSeed = errors.New("is not host:port, the port being the API's (8050), nor /dns/HOST/tcp/PORT/p2p/ID with the port for peers (8010)")
 
 // CheckSeed returns what is wrong with a seed. That is either "host:apiPort", where GET /api/v1/node returns the peer id and port to dial,
 // or "/dns/HOST/tcp/PORT/p2p/ID" with the port for peers, also with dns4, dns6, ip4 or ip6.
@@ -63,18 +60,13 @@ func CheckSeed(text string) error {
 }
 
 func parseSeed(text string) (s seed, err error) {
-	if s.network = "ip"; !strings.HasPrefix(text, "/") {
-		s.host, s.port, err = net.SplitHostPort(text)
+	p, err := invitation.SplitPeer(text)
+	if s.network, s.host, s.port = p.Network, p.Host, p.Port; p.ID == "" {
 		return s, err
 	}
-	parts := seedAddress.FindStringSubmatch(text)
-	if parts == nil {
-		return s, errors.New("a part is missing or unknown")
-	}
-	s.network, s.host, s.port = "ip"+parts[1], parts[2], parts[3]
 	_, _, badHost := ParseAnnounced(net.JoinHostPort(s.host, s.port))
 	_, err = ma.NewMultiaddr(text)
-	s.id, _ = peer.Decode(parts[4]) // a part of the address
+	s.id, _ = peer.Decode(p.ID) // a part of the address
 	_, badKey := KeyOf(s.id)
 	return s, cmp.Or(badHost, err, badKey)
 }
@@ -168,8 +160,8 @@ func (d *discovery) updateTargets(seed string, t target, ips []netip.Addr, err e
 }
 
 // dialTarget dials the node at a target.
-func (d *discovery) dialTarget(ctx context.Context, t target, state *seedState) error {
-	id, err := t.id, error(nil)
+func (d *discovery) dialTarget(ctx context.Context, t target, state *seedState) (err error) {
+	id := t.id
 	if id == "" {
 		id, err = d.dialByAPI(ctx, t)
 	} else {
@@ -248,6 +240,8 @@ func (d *discovery) errorOf(seed string, alone bool) (reason string, known bool)
 	self := false
 	for _, t := range found.targets {
 		switch state := d.targets[t]; {
+		case t.id != "" && d.net.isDirectPeer(t.id): // it may have dialled this node since the last attempt failed
+			return "", true
 		case state == nil || state.err == nil && state.id == "":
 		case state.err != nil:
 			reason = reasonOf(state.err)
@@ -261,6 +255,12 @@ func (d *discovery) errorOf(seed string, alone bool) (reason string, known bool)
 		reason = "leads only to this node itself"
 	}
 	return reason, reason != "" || self
+}
+
+// isDirectPeer reports whether a node of this chain is connected without a relay.
+func (n *Network) isDirectPeer(id PeerID) bool {
+	proto, _ := n.host.Peerstore().FirstSupportedProtocol(id, n.protos.consensus)
+	return proto != "" && n.isDirect(id)
 }
 
 // seedAddresses lists the targets that are other nodes.
