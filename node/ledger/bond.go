@@ -22,7 +22,7 @@ func loadBond(r Reader, staker, validator chain.Address) (s *bonded, err error) 
 		return nil, err
 	}
 	if !known {
-		return nil, chain.Refuse(chain.RefusedNotValidator, "%s is not a registered validator: 'posnet query validators' lists those that take stake, and 'posnet tx register' makes one", validator)
+		return nil, chain.Refuse(chain.RefusedNotValidator, "%s is not a registered validator: 'posnet query validators' lists those that take stake, and 'posnet tx register' makes one; a node with --register does so seconds after it has POS", validator)
 	}
 	_, err = Load(r, BondKey(validator, staker), &s.b)
 	return s, err

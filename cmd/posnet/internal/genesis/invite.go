@@ -86,7 +86,7 @@ func invite(ctx context.Context, cmd *cobra.Command, c *client.Client, in *invit
 			return err
 		}
 		if a.Balance >= status.TotalStake/2 { // staked, that is a third
-			cli.Warn(cmd, fmt.Sprintf("%s has %s free and %s are at stake in all, so it could stake enough to stop or take over the chain; to share them out: "+
+			cli.Warn(cmd, fmt.Sprintf("%s has %s free and %s are at stake in all, so it could stake enough to stop or take over the chain; stake its own share, and send the others theirs: "+
 				"posnet tx transfer ADDRESS POS --key-file KEY --wait", holder.Address, cli.POS(a.Balance), cli.POS(status.TotalStake)))
 		}
 	}
@@ -110,7 +110,7 @@ func addAnnounced(ctx context.Context, c *client.Client, in *invitation.Invitati
 		}
 	}
 	if len(in.Peers) == 0 {
-		return errors.New("no node has an address for others: set spec.peering, start one with --announce, or name one with --peer")
+		return errors.New("no node has an address for others: set spec.peering and wait until its Services have addresses, start a node with --announce, or name one with --peer")
 	}
 	return nil
 }
