@@ -2,6 +2,7 @@ package controllers
 
 import (
 	"cmp"
+
 	"github.com/prometheus/client_golang/prometheus"
 	"github.com/prometheus/client_golang/prometheus/promauto"
 	apimeta "k8s.io/apimachinery/pkg/api/meta"

@@ -259,7 +259,7 @@ func (o *reads) read(ctx context.Context, conn *accountReader, accounts []chain.
 			sleep(ctx, time.Until(due))
 		}
 		if ctx.Err() != nil {
-			return nil
+			return nil //nolint:nilerr // the run is over
 		}
 		code, err := conn.account(accounts[rand.IntN(len(accounts))])
 		now := time.Now()
@@ -268,8 +268,8 @@ func (o *reads) read(ctx context.Context, conn *accountReader, accounts []chain.
 			failures = 0
 		case errors.Is(ctx.Err(), context.DeadlineExceeded):
 			code = "not_answered"
-		case ctx.Err() != nil: // the run was interrupted
-			return nil
+		case ctx.Err() != nil:
+			return nil //nolint:nilerr // the run was interrupted
 		case failures == maxFailures:
 			return err
 		default:

@@ -85,7 +85,7 @@ func Open(dir string) (*Box, error) {
 		}
 		dir = filepath.Join(cmp.Or(state, filepath.Join(home, ".local", "state")), "posnet", "outbox")
 	}
-	if err := os.MkdirAll(filepath.Join(dir, done), 0o700); err != nil {
+	if err := os.MkdirAll(filepath.Join(dir, done), 0o700); err != nil { //nolint:gosec // the user chooses the directory
 		return nil, err
 	}
 	return &Box{dir}, nil

@@ -193,7 +193,7 @@ func (s *sender) beginLocked(ctx context.Context, r *request) (*outbox.Entry, *a
 		return nil, nil, refusedError(err)
 	}
 	if err != nil {
-		return e, nil, nil //nolint:nilerr // settle asks again
+		return e, nil, nil // settle asks again
 	}
 	e.State = settlement.Sent // later commands skip its nonce, also at a node that has not received it
 	s.keep(e)
