@@ -1,0 +1,88 @@
+package cli
+
+import (
+	"errors"
+	"fmt"
+	"strconv"
+	"strings"
+
+	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
+)
+
+// explainErrors replaces cobra's errors in every command below cmd: cobra counts arguments without naming them, and shows help for
+// an unknown subcommand. It also adds advice for when no node answers.
+func explainErrors(cmd *cobra.Command) {
+	for _, c := range cmd.Commands() {
+		if check := c.Args; check != nil {
+			c.Args = func(c *cobra.Command, args []string) error {
+				if check(c, args) != nil {
+					return wrongArguments(c, args)
+				}
+				return nil
+			}
+		}
+		if run := c.RunE; run != nil && c.Flag("node") != nil {
+			c.RunE = func(c *cobra.Command, args []string) error { return Advise(run(c, args)) }
+		}
+		if c.HasSubCommands() && !c.Runnable() {
+			c.RunE, c.DisableFlagsInUseLine = runGroup, true
+		}
+		explainErrors(c)
+	}
+	cmd.SetFlagErrorFunc(func(c *cobra.Command, err error) error { return fmt.Errorf("%w; %s", ExplainFlag(err), seeHelp(c)) })
+}
+
+// runGroup runs a command that only groups others.
+func runGroup(c *cobra.Command, args []string) error {
+	if len(args) == 0 {
+		return c.Help()
+	}
+	return fmt.Errorf("unknown command %q for %q; %s", args[0], c.CommandPath(), seeHelp(c))
+}
+
+// wrongArguments names the arguments that a command expects.
+func wrongArguments(c *cobra.Command, args []string) error {
+	wants, found := strings.CutPrefix(c.Use, c.Name()+" ")
+	switch {
+	case !found:
+		return fmt.Errorf("%q takes flags only, not %q; %s", c.CommandPath(), args[0], seeHelp(c))
+	case len(args) == 0:
+		return fmt.Errorf("%q needs %s; %s", c.CommandPath(), wants, seeHelp(c))
+	default:
+		return fmt.Errorf("%q takes %s, not %s; %s", c.CommandPath(), wants, strings.Join(args, " "), seeHelp(c))
+	}
+}
+
+func seeHelp(c *cobra.Command) string { return fmt.Sprintf("see '%s --help'", c.CommandPath()) }
+
+// valueHints describe the values of each type of flag.
+var valueHints = map[string]string{
+	"float64":  "is not a number: write it like 3000 or 0.5",
+	"int":      "is not a whole number: write it like 100",
+	"uint64":   "is not a whole number of 0 or more: write it like 100",
+	"duration": "is not a duration: write it with its unit, like 500ms, 30s or 1m30s",
+	"bool":     "is neither true nor false",
+	"intSlice": "is not a list of whole numbers: write it like 4,7,13",
+}
+
+// ExplainFlag names the flag of a bad value, and shows what a good one looks like.
+func ExplainFlag(err error) error {
+	if unknown, ok := errors.AsType[*pflag.NotExistError](err); ok && strings.Trim(unknown.GetSpecifiedShortnames(), "0123456789.") == "" && unknown.GetSpecifiedShortnames() != "" {
+		return fmt.Errorf("-%s is below 0: give a number above it", unknown.GetSpecifiedShortnames())
+	}
+	invalid, ok := errors.AsType[*pflag.InvalidValueError](err)
+	if !ok {
+		return err
+	}
+	f := invalid.GetFlag()
+	good, known := valueHints[f.Value.Type()]
+	_, explains := f.Value.(*MillisFlag) // its own error is more precise
+	switch {
+	case errors.Is(err, strconv.ErrRange):
+		return fmt.Errorf("--%s %q is too large a number", f.Name, invalid.GetValue())
+	case !known || explains:
+		return fmt.Errorf("--%s %q: %w", f.Name, invalid.GetValue(), invalid.Unwrap())
+	}
+	return fmt.Errorf("--%s %q %s", f.Name, invalid.GetValue(), good)
+}

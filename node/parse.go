@@ -1,0 +1,113 @@
+package node
+
+import (
+	"errors"
+	"fmt"
+	"math"
+	"net/netip"
+	"net/url"
+	"strconv"
+	"strings"
+
+	"github.com/posnet/posnet/node/chain"
+	"github.com/posnet/posnet/node/invitation"
+	"github.com/posnet/posnet/node/replica"
+	"github.com/posnet/posnet/node/snapshot"
+)
+
+// MinKeepBlocks is the least that may be kept when old blocks make room: nodes that were away for a moment need them.
+const MinKeepBlocks = 100
+
+func parseKeepBlocks(value string) (uint64, error) {
+	n, err := strconv.ParseUint(value, 10, 64)
+	if err != nil {
+		return 0, fmt.Errorf("%q is not a number of blocks", value)
+	}
+	return n, checkKeepBlocks(n)
+}
+
+func checkKeepBlocks(n uint64) error {
+	if n > 0 && n < MinKeepBlocks {
+		return fmt.Errorf("%d blocks are too few to keep: at least %d, or 0 for all", n, MinKeepBlocks)
+	}
+	return nil
+}
+
+// ParseSize reads a number of bytes, as Kubernetes writes them: 10737418240, 10Gi, 512Mi.
+func ParseSize(value string) (uint64, error) {
+	digits, shift := value, 0
+	for i, unit := range []string{"Ki", "Mi", "Gi", "Ti"} {
+		if cut, ok := strings.CutSuffix(value, unit); ok {
+			digits, shift = cut, 10*(i+1)
+		}
+	}
+	n, err := strconv.ParseUint(digits, 10, 64)
+	if err != nil || n > math.MaxInt64>>shift {
+		return 0, fmt.Errorf("%q is not a size: give bytes, or a whole number with Ki, Mi, Gi or Ti", value)
+	}
+	return n << shift, nil
+}
+
+// parseTrust reads "HEIGHT HASH".
+func parseTrust(value string) (*snapshot.Trust, error) {
+	b, err := invitation.ParseBlock(value)
+	return (*snapshot.Trust)(b), err
+}
+
+// trust reads the trusted block; nil if there is none.
+func (c *Config) trust() (*snapshot.Trust, error) {
+	switch {
+	case c.TrustHeight == 0 && c.TrustHash == "":
+		return nil, nil
+	case c.TrustHeight == 0 || c.TrustHash == "":
+		return nil, errors.New("--trust-height and --trust-hash name one block: give both, or none of them")
+	}
+	t := &snapshot.Trust{Height: c.TrustHeight}
+	if err := t.Hash.UnmarshalText([]byte(c.TrustHash)); err != nil || t.Hash.IsZero() {
+		return nil, fmt.Errorf("--trust-hash %q is not the hash of a block: it has 64 hexadecimal digits, as GET /api/v1/blocks/%d shows them", c.TrustHash, c.TrustHeight)
+	}
+	return t, nil
+}
+
+// ParseUpgrade reads "VERSION@HEIGHT"; empty is none.
+func ParseUpgrade(value string) (u replica.Upgrade, err error) {
+	if value == "" {
+		return u, nil
+	}
+	version, height, _ := strings.Cut(value, "@")
+	if u.Version, err = strconv.ParseUint(version, 10, 64); err == nil {
+		u.Height, err = strconv.ParseUint(height, 10, 64)
+	}
+	switch {
+	case err != nil || u.Version < 2 || u.Height == 0:
+		return replica.Upgrade{}, fmt.Errorf("%q is not an upgrade: write it like 2@1000, the version and the first height that has it", value)
+	case u.Version > chain.HeaderVersion:
+		return replica.Upgrade{}, fmt.Errorf("this release knows the protocol up to version %d, not %d: update the node first", chain.HeaderVersion, u.Version)
+	}
+	return u, nil
+}
+
+func (s *APISettings) proxies() (all []netip.Prefix, err error) {
+	for _, text := range s.TrustedProxies {
+		p, err := netip.ParsePrefix(text)
+		if a, other := netip.ParseAddr(text); other == nil {
+			p, err = a.Prefix(a.BitLen())
+		}
+		if err != nil {
+			return nil, fmt.Errorf("--trusted-proxy %q is not a network: write it like 10.0.0.0/8 or 192.0.2.7", text)
+		}
+		all = append(all, p)
+	}
+	return all, nil
+}
+
+func (s *APISettings) check() error {
+	for _, origin := range s.CORSOrigins {
+		u, err := url.Parse(origin)
+		if origin != "*" && (err != nil || u.Scheme == "" || u.Host == "" || u.Path != "") {
+			return fmt.Errorf("--cors-origin %q is not an origin: write it like https://shop.example, without a path, or * for all", origin)
+		}
+	}
+	_, err := s.proxies()
+	return err
+}
