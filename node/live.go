@@ -10,6 +10,7 @@ import (
 	"path/filepath"
 	"strconv"
 	"strings"
+	"sync"
 	"sync/atomic"
 	"time"
 
@@ -40,8 +41,9 @@ type liveSettings struct {
 	owner      atomic.Pointer[string]          // or empty
 	apiTokens  apiTokens                       // without any, the API asks for none
 
-	log   *slog.Logger
-	files []*liveFile
+	log       *slog.Logger
+	reloading sync.Mutex
+	files     []*liveFile
 }
 
 // liveFile is a setting in a file.
@@ -144,6 +146,8 @@ func (l *liveSettings) run(ctx context.Context) {
 
 // reload applies what has changed since the last time.
 func (l *liveSettings) reload() {
+	l.reloading.Lock()
+	defer l.reloading.Unlock()
 	for _, f := range l.files {
 		changed, err := f.load()
 		value := f.last.value

@@ -86,7 +86,7 @@ func (p *process) joinBySnapshot(ctx context.Context, g *chain.Genesis) error {
 		return err
 	}
 	if p.live.trusted.Load() == nil && p.liveInvitation() {
-		time.Sleep(reloadInterval + genesisPoll) // the files came with the genesis, and have not been read yet
+		p.live.reload() // the files came with the genesis, and have not been read yet
 	}
 	trust := p.live.trusted.Load()
 	if trust == nil {
