@@ -10,6 +10,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/node/keys"
 )
 
@@ -71,6 +72,9 @@ func TestMonitoring(t *testing.T) {
 var variable = regexp.MustCompile(`\$\{?(\w+)(:\w+)?\}?`)
 
 func panelsFilled(n *network, p *prometheus) {
+	// The panels of owners are empty until a validator names one.
+	n.edit(func(o *v1alpha1.PoSNetwork) { o.Spec.Owner = "acme" })
+	defer n.edit(func(o *v1alpha1.PoSNetwork) { o.Spec.Owner = "" })
 	values := map[string]string{
 		"namespace": n.namespace, "network": n.name, "pod": ".+", "__range": "1m", "__rate_interval": "10s", "__interval": "5s",
 	}

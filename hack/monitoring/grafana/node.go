@@ -43,9 +43,9 @@ func peers(p *page) {
 	p.row("Peers")
 	p.line(8,
 		chart("Connected peers", "In a small network each node is connected to all others. At 0 it is alone, and sees no blocks. "+
-			"Relayed: the peers that it reaches through another one.", "none",
+			"Relayed: the most peers that one node reaches through another.", "none",
 			series{"{{pod}}", q(`sum by (pod) (posnet_peers{$S})`)},
-			series{"{{pod}} relayed", q(`max by (pod) (posnet_peers_relayed{$S}) > 0`)}),
+			series{"relayed", q(`max(posnet_peers_relayed{$S})`)}),
 		chart("Messages a second", "By kind and direction, of the chosen nodes together. Much more than usual without more transactions: "+
 			"a client or peer repeats itself.", "none",
 			series{"{{kind}} {{direction}}", q(`sum by (kind, direction) (rate(posnet_peer_messages_total{$S}[$R]))`)}),
