@@ -337,11 +337,15 @@ func orphaned(n *network) {
 	if now := n.pods(); !slices.Equal(now, pods) {
 		n.t.Errorf("pods were\n%v\nand are\n%v", pods, now)
 	}
-	set := &appsv1.StatefulSet{}
-	must(n.t, n.api.Get(ctx, n.key(n.name), set))
-	if !metav1.IsControlledBy(set, n.get()) {
-		n.t.Errorf("the StatefulSet belongs to %+v", set.OwnerReferences)
-	}
+	// The pods never stopped, so the network can be ready before the operator has adopted everything.
+	eventually(n.t, "the StatefulSet is adopted", func(ctx context.Context) error {
+		set := &appsv1.StatefulSet{}
+		err := n.api.Get(ctx, n.key(n.name), set)
+		if err == nil && !metav1.IsControlledBy(set, again) {
+			err = fmt.Errorf("it belongs to %+v", set.OwnerReferences)
+		}
+		return err
+	})
 }
 
 func scaledUpAndDown(n *network) {
