@@ -130,14 +130,14 @@ func (c *chainNode) countRefusal(err error) {
 	}
 }
 
-// pending lists the transactions in the pool: all, or those that all peers should have by now.
-func (c *chainNode) pending(all bool) []gossip.Pending {
+// pending lists at most limit transactions of the pool: of all, or of those that all peers should have by now.
+func (c *chainNode) pending(all bool, limit int) []gossip.Pending {
 	pool := c.loop.replica.Pool()
 	until := c.poolAge.settledUpTo(pool.Arrived())
 	if all {
 		until = math.MaxUint64
 	}
-	txs := pool.Waiting(until)
+	txs := pool.Waiting(until, limit)
 	out := make([]gossip.Pending, len(txs))
 	for i, tx := range txs {
 		out[i] = gossip.Pending{ID: tx.ID, Raw: tx.Raw}

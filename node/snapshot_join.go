@@ -157,7 +157,7 @@ func (j *snapshotJoin) run(ctx context.Context, trust snapshot.Trust) (err error
 	config.OnFrame = func(gossip.PeerID, gossip.FrameKind, []byte) bool { return true } // not needed yet
 	config.OnPeer = func(gossip.PeerID, bool) {}
 	config.Admit = func(_ gossip.PeerID, raws [][]byte) []error { return slices.Repeat([]error{errNotYet}, len(raws)) }
-	config.Pending = func(bool) []gossip.Pending { return nil }
+	config.Pending = func(bool, int) []gossip.Pending { return nil }
 	if j.net, err = gossip.New(config); err != nil {
 		return fmt.Errorf("join the network: %w", err)
 	}

@@ -231,7 +231,7 @@ func newStateLiar(t *testing.T, honest *testNet) *stateLiar {
 		OnFrame: func(gossip.PeerID, gossip.FrameKind, []byte) bool { return true },
 		OnPeer:  func(gossip.PeerID, bool) {},
 		Admit:   func(_ gossip.PeerID, raws [][]byte) []error { return make([]error, len(raws)) },
-		Pending: func(bool) []gossip.Pending { return nil },
+		Pending: func(bool, int) []gossip.Pending { return nil },
 		Blocks:  l,
 	})
 	if err == nil {

@@ -65,14 +65,15 @@ var Table = map[string]Rule{
 	"node":              {May: []string{"node/..."}, Never: kubernetes},
 	"node/textfile":     {Sequential: true},
 	"node/chain":        {May: []string{"node/textfile"}, Sequential: true},
-	"node/keys":         {May: []string{"node/textfile"}},
+	"node/cache":        {Sequential: true},
+	"node/keys":         {May: []string{"node/cache", "node/textfile"}},
 	"node/invitation":   {May: []string{"node/chain", "node/keys", "node/textfile"}, Sequential: true, Never: servers},
 	"node/stake":        {May: []string{"node/chain", "node/keys"}, Pure: true, Integers: true, Sequential: true},
 	"node/consensus":    {May: []string{"node/chain", "node/keys", "node/stake"}, Pure: true, Integers: true, Sequential: true},
 	"node/ledger":       {May: []string{"node/chain", "node/keys", "node/stake", "node/ledger/tree"}, Pure: true, Integers: true, Sequential: true},
 	"node/ledger/books": {May: []string{"node/chain", "node/keys", "node/stake"}, Integers: true}, // for tests and the simulator
 	"node/ledger/tree":  {Pure: true, Integers: true},
-	"node/store":        {May: []string{"node/chain", "node/keys", "node/ledger", "node/ledger/tree", "node/wal", "node/volume"}}, // it fills the ledger's port; of wal it needs SyncDir
+	"node/store":        {May: []string{"node/cache", "node/chain", "node/keys", "node/ledger", "node/ledger/tree", "node/wal", "node/volume"}}, // it fills the ledger's port; of wal it needs SyncDir
 	"node/settlement":   {May: []string{"node/chain", "node/httpapi/api"}, Never: servers},
 	"node/signals":      {},
 	"node/volume":       {Sequential: true},

@@ -51,9 +51,9 @@ type Config struct {
 	// Admit offers transactions of a peer to the pool, which must not keep the slices. It returns for each of them nil,
 	// [ErrHeld], a [*chain.Refusal], or an error of this node.
 	Admit func(from PeerID, raws [][]byte) []error
-	// Pending lists the transactions in the pool, those of an account in their order: all of them, or only those of some
+	// Pending lists at most limit transactions of the pool, those of an account in their order: all of them, or only those of some
 	// seconds ago, which peers should have by now.
-	Pending func(all bool) []Pending
+	Pending func(all bool, limit int) []Pending
 
 	// Blocks serves lagging nodes; nil: this node serves none. It may be a [SnapshotSource] too.
 	Blocks BlockSource

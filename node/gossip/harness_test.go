@@ -100,7 +100,8 @@ func startAs(t testing.TB, key keys.PrivateKey, change func(*Config)) *node {
 	n := &node{key: key, metrics: telemetry.NewMetrics(), pool: map[string]bool{}, asked: map[string]int{}}
 	cfg := Config{
 		Key: key, Genesis: testGenesis, ListenIP: "127.0.0.1", Metrics: n.metrics.Peers,
-		OnFrame: n.onFrame, OnPeer: n.onPeer, Admit: n.admitAll, Pending: func(bool) []Pending { return n.pending() },
+		OnFrame: n.onFrame, OnPeer: n.onPeer, Admit: n.admitAll,
+		Pending: func(_ bool, limit int) []Pending { all := n.pending(); return all[:min(limit, len(all))] },
 	}
 	if change != nil {
 		change(&cfg)

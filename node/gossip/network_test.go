@@ -16,7 +16,7 @@ func idleConfig(t testing.TB) Config {
 	return Config{
 		Key: newKey(t), Genesis: testGenesis, ListenIP: "127.0.0.1",
 		OnFrame: func(PeerID, FrameKind, []byte) bool { return true }, OnPeer: func(PeerID, bool) {},
-		Admit: func(PeerID, [][]byte) []error { return nil }, Pending: func(bool) []Pending { return nil },
+		Admit: func(PeerID, [][]byte) []error { return nil }, Pending: func(bool, int) []Pending { return nil },
 	}
 }
 

@@ -63,7 +63,7 @@ func (n *Network) servePool(s network.Stream, ask *poolAsk, w *bufio.Writer) err
 	}
 	var missing [][]byte
 	l, size := n.link(id), 0
-	for _, p := range n.cfg.Pending(l == nil || time.Since(l.since) < newPeerWindow) {
+	for _, p := range n.cfg.Pending(l == nil || time.Since(l.since) < newPeerWindow, maxPoolIDs) {
 		if have[shortID(ask.Salt, p.ID)] {
 			continue
 		}
@@ -80,10 +80,7 @@ func (n *Network) servePool(s network.Stream, ask *poolAsk, w *bufio.Writer) err
 func (n *Network) syncPool(ctx context.Context, id PeerID, relay bool) (admitted int, err error) {
 	ask := poolAsk{Salt: make([]byte, 8)}
 	rand.Read(ask.Salt) // never fails
-	for i, p := range n.cfg.Pending(true) {
-		if i == maxPoolIDs {
-			break
-		}
+	for _, p := range n.cfg.Pending(true, maxPoolIDs) {
 		ask.Have = binary.BigEndian.AppendUint64(ask.Have, shortID(ask.Salt, p.ID))
 	}
 	messages, err := n.ask(ctx, id, n.protos.pool, &ask, maxPoolMessages, maxBatchBytes)
@@ -114,7 +111,7 @@ func (n *Network) syncPool(ctx context.Context, id PeerID, relay bool) (admitted
 // that only one node has, unless that node forges.
 func (n *Network) syncMissing(id PeerID, has int) {
 	// Pools of a busy chain always differ by what is in transit. If that counted, each comparison would cause the next.
-	if own := len(n.cfg.Pending(true)); has > own && own < busyPool && n.missingSyncs.Allow() {
+	if own := len(n.cfg.Pending(true, busyPool)); has > own && own < busyPool && n.missingSyncs.Allow() {
 		n.background(requestTimeout, func(ctx context.Context) {
 			_, _ = n.syncPool(ctx, id, true) // after an error, the next comparison brings them
 		})
@@ -126,7 +123,7 @@ func (n *Network) reconcilePools() {
 	step := n.cfg.poolInterval
 	for interval, since := step, time.Duration(0); pause(n.ctx, step); {
 		peers := n.peerIDs()
-		if since += step; len(peers) == 0 || since < interval && len(n.cfg.Pending(false)) == 0 {
+		if since += step; len(peers) == 0 || since < interval && len(n.cfg.Pending(false, 1)) == 0 {
 			continue
 		}
 		ctx, cancel := context.WithTimeout(n.ctx, requestTimeout)

@@ -51,7 +51,6 @@ type keyTerm struct {
 
 	valid bool // it is a point
 	known bool // and in the cache
-	learn bool // and to be added to it
 }
 
 // rTerm is the term of the R of a signature.

@@ -17,25 +17,24 @@ func goodKey(n uint64) [PublicSize]byte {
 	return FromSeed(seed).Public()
 }
 
-// sound fails when what a memory holds does not fit together.
+// sound fails if the cache has more of some keys than its room, one that is not usable, or a wrong point.
 func sound(t interface {
 	Helper()
 	Fatalf(string, ...any)
-}, p *publicKeyCache,
+}, p *publicKeyCache, room int, keys ...[PublicSize]byte,
 ) {
 	t.Helper()
-	if p.n > p.room || len(p.at) > p.n || len(p.chunks) != len(p.used) || p.n > perChunk*len(p.chunks) {
-		t.Fatalf("%d keys in %d slots of %d, in %d chunks", len(p.at), p.n, p.room, len(p.chunks))
-	}
-	for h, i := range p.at {
-		s := p.slot(i)
+	held := map[[PublicSize]byte]bool{}
+	for _, pub := range keys {
 		var want curve.EdwardsPoint
-		if err := checkKey(&s.key, &want); err != nil {
-			t.Fatalf("key %x is remembered: %v", s.key, err)
+		if got := p.points.Get(pub); got != nil {
+			if held[pub] = true; checkKey(&pub, &want) != nil || got.Equal(&want) != 1 {
+				t.Fatalf("key %x is not usable, or has the point of another", pub)
+			}
 		}
-		if p.hash(&s.key) != h || s.point.Equal(&want) != 1 {
-			t.Fatalf("key %x has the hash or the point of another", s.key)
-		}
+	}
+	if len(held) > room {
+		t.Fatalf("%d keys are cached, want at most %d", len(held), room)
 	}
 }
 
@@ -49,11 +48,13 @@ func TestAMemoryOfKeysHoldsGoodOnesAndIsBounded(t *testing.T) {
 		for i := range 3 {
 			bad[2][i+1] = 0xff
 		}
+		var asked [][PublicSize]byte
 		for range rapid.IntRange(1, 150).Draw(t, "turns") {
 			pub := goodKey(rapid.Uint64Range(0, 99).Draw(t, "key"))
 			if rapid.IntRange(0, 9).Draw(t, "bad") == 0 {
 				pub = bad[rapid.IntRange(0, 2).Draw(t, "which")]
 			}
+			asked = append(asked, pub)
 			if got, want := known.CheckPublicKey(pub), CheckPublicKey(pub); got != want {
 				t.Fatalf("key %x: %v, want %v", pub, got, want)
 			}
@@ -61,39 +62,8 @@ func TestAMemoryOfKeysHoldsGoodOnesAndIsBounded(t *testing.T) {
 				t.Fatalf("key %x, good: %v, just asked for: remembered: %v", pub, good, !good)
 			}
 		}
-		sound(t, known.points)
+		sound(t, known.points, room, asked...)
 	})
-}
-
-func TestKeysInUseStayWhileOthersComeAndGo(t *testing.T) {
-	t.Parallel()
-	const room, inUse = 128, 60
-	p := newPublicKeyCache(room)
-	put := func(n uint64) {
-		pub := goodKey(n)
-		var point curve.EdwardsPoint
-		if err := checkKey(&pub, &point); err != nil {
-			t.Fatal(err)
-		}
-		p.put(&pub, &point)
-	}
-	for n := range uint64(inUse) {
-		put(n)
-	}
-	for stranger := range uint64(600) {
-		put(1000 + stranger)
-		if stranger%30 == 0 {
-			for n := range uint64(inUse) {
-				if pub := goodKey(n); !p.has(&pub) {
-					t.Fatalf("after %d strangers key %d is forgotten, which is asked for all the time", stranger+1, n)
-				}
-			}
-		}
-	}
-	if len(p.at) != room || p.n != room {
-		t.Errorf("%d keys are kept in %d slots, want %d", len(p.at), p.n, room)
-	}
-	sound(t, p)
 }
 
 // Only points of good keys are remembered from a batch; small-order keys verify in it, and are still no good.
@@ -127,7 +97,7 @@ func TestABatchRemembersTheKeysThatMayBeUsed(t *testing.T) {
 	if err := known.CheckPublicKey(whatever.Key); err != ErrSmallOrder {
 		t.Errorf("the identity as key: %v, want ErrSmallOrder", err)
 	}
-	sound(t, known.points)
+	sound(t, known.points, maxPublicKeys, good.Key, wrong.Key, whatever.Key, noPoint.Key)
 }
 
 // Signatures that are valid only because of the cofactor are valid in the sum itself: if only single checks accepted them, they would
@@ -186,5 +156,9 @@ func TestManyUseOneMemory(t *testing.T) {
 		})
 	}
 	wg.Wait()
-	sound(t, known.points)
+	var all [][PublicSize]byte
+	for n := range byte(40) {
+		all = append(all, FromSeed([SeedSize]byte{1, n}).Public())
+	}
+	sound(t, known.points, 20, all...)
 }

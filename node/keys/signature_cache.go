@@ -6,6 +6,8 @@ import (
 	"sync"
 
 	"github.com/oasisprotocol/curve25519-voi/curve"
+
+	"github.com/posnet/posnet/node/cache"
 )
 
 // SignatureCache caches valid signatures and VRF proofs, so that none is checked twice: the precommit that came
@@ -16,19 +18,19 @@ import (
 //
 // The nil *SignatureCache caches nothing and checks everything. It is safe for concurrent use.
 type SignatureCache struct {
-	mu       sync.Mutex
-	size     int
-	new, old map[[sha256.Size]byte]struct{}
-	betas    map[[sha256.Size]byte][BetaSize]byte
-	points   *publicKeyCache
+	mu     sync.Mutex
+	valid  *cache.Cache[[sha256.Size]byte, struct{}]
+	betas  *cache.Cache[[sha256.Size]byte, [BetaSize]byte]
+	points *publicKeyCache
 }
 
-// NewSignatureCache returns a cache of about size signatures, 100 bytes each, and of up to 131072 public keys, 230 bytes each. The least
-// recently used ones make room for new ones.
+// NewSignatureCache returns a cache of size signatures, 60 bytes each, and of up to 131072 public keys, 210 bytes each. Those that were
+// not used recently make room for new ones.
 func NewSignatureCache(size int) *SignatureCache {
-	k := &SignatureCache{size: max(size/2, 1), points: newPublicKeyCache(maxPublicKeys)}
-	k.new, k.old, k.betas = map[[sha256.Size]byte]struct{}{}, map[[sha256.Size]byte]struct{}{}, map[[sha256.Size]byte][BetaSize]byte{}
-	return k
+	return &SignatureCache{
+		valid: cache.New[[sha256.Size]byte, struct{}](size), betas: cache.New[[sha256.Size]byte, [BetaSize]byte](maxBetas),
+		points: newPublicKeyCache(maxPublicKeys),
+	}
 }
 
 // maxBetas bounds the VRF outputs that are kept: those of a few heights are needed.
@@ -47,27 +49,13 @@ func digest(kind byte, pub []byte, sig []byte, msg []byte) (d [sha256.Size]byte)
 func (k *SignatureCache) has(d [sha256.Size]byte) bool {
 	k.mu.Lock()
 	defer k.mu.Unlock()
-	if _, ok := k.new[d]; ok {
-		return true
-	}
-	if _, ok := k.old[d]; ok {
-		k.add(d)
-		return true
-	}
-	return false
+	return k.valid.Get(d) != nil
 }
 
 func (k *SignatureCache) learn(d [sha256.Size]byte) {
 	k.mu.Lock()
 	defer k.mu.Unlock()
-	k.add(d)
-}
-
-func (k *SignatureCache) add(d [sha256.Size]byte) {
-	if len(k.new) >= k.size {
-		k.old, k.new = k.new, make(map[[sha256.Size]byte]struct{}, k.size)
-	}
-	k.new[d] = struct{}{}
+	k.valid.Put(d, struct{}{})
 }
 
 // Learn adds a signature that this process has just made itself with the key of pub.
@@ -100,19 +88,16 @@ func (k *SignatureCache) VRFVerify(pub [PublicSize]byte, alpha []byte, proof [Pr
 	}
 	d := digest('v', pub[:], proof[:], alpha)
 	k.mu.Lock()
-	beta, ok := k.betas[d]
-	k.mu.Unlock()
-	if ok {
-		return beta, nil
+	if beta := k.betas.Get(d); beta != nil {
+		defer k.mu.Unlock()
+		return *beta, nil
 	}
+	k.mu.Unlock()
 	beta, err := VRFVerify(pub, alpha, proof)
 	if err == nil {
 		k.mu.Lock()
-		if len(k.betas) >= maxBetas {
-			clear(k.betas)
-		}
-		k.betas[d] = beta
-		k.mu.Unlock()
+		defer k.mu.Unlock()
+		k.betas.Put(d, beta)
 	}
 	return beta, err
 }
@@ -128,8 +113,6 @@ func (k *SignatureCache) CheckPublicKey(pub [PublicSize]byte) error {
 		return err
 	}
 	if known != nil {
-		known.mu.Lock()
-		defer known.mu.Unlock()
 		known.put(&pub, &point)
 	}
 	return nil

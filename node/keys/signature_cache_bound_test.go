@@ -1,26 +1,28 @@
 package keys
 
-import "testing"
+import (
+	"slices"
+	"testing"
+)
 
 func TestAMemoryOfSignaturesStaysWithinItsSize(t *testing.T) {
 	t.Parallel()
 	known, key := NewSignatureCache(8), FromSeed([32]byte{1})
 	pub := key.Public()
-	for i := range 200 {
-		msg := []byte{byte(i)}
-		known.Learn(pub, msg, key.Sign(msg))
-		if n := len(known.new) + len(known.old); n > 8 {
-			t.Fatalf("after %d signatures it holds %d, want at most 8", i+1, n)
-		}
-	}
+	var signatures, proofs [][32]byte
 	for i := range 3 * maxBetas {
-		alpha := []byte{byte(i), byte(i >> 8)}
-		if _, err := known.VRFVerify(pub, alpha, VRFProve(key, alpha)); err != nil {
+		msg := []byte{byte(i)}
+		sig, proof := key.Sign(msg), VRFProve(key, msg)
+		known.Learn(pub, msg, sig)
+		if _, err := known.VRFVerify(pub, msg, proof); err != nil {
 			t.Fatal(err)
 		}
-		if n := len(known.betas); n > maxBetas {
-			t.Fatalf("after %d proofs it holds %d outputs, want at most %d", i+1, n, maxBetas)
-		}
+		signatures, proofs = append(signatures, digest('s', pub[:], sig[:], msg)), append(proofs, digest('v', pub[:], proof[:], msg))
+	}
+	signatures = slices.DeleteFunc(signatures, func(d [32]byte) bool { return !known.has(d) })
+	proofs = slices.DeleteFunc(proofs, func(d [32]byte) bool { return known.betas.Get(d) == nil })
+	if len(signatures) != 8 || len(proofs) != maxBetas {
+		t.Errorf("it holds %d signatures and %d outputs, want 8 and %d", len(signatures), len(proofs), maxBetas)
 	}
 }
 

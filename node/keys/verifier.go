@@ -69,7 +69,9 @@ func (v *Verifier) Verify(sigs []Signature) []bool {
 	}
 	v.mu.Lock()
 	defer v.mu.Unlock()
-	v.note(good)
+	if v.isolateNext = max(v.isolateNext-1, 0); !good {
+		v.isolateNext = isolateBatches
+	}
 	v.next()
 	return own.valid
 }
@@ -89,16 +91,6 @@ func (v *Verifier) next() {
 	next.batch = slices.Clone(v.queue[:n])
 	v.queue = slices.Delete(v.queue, 0, n)
 	close(next.turn)
-}
-
-// note isolates callers for a while after a wrong signature.
-func (v *Verifier) note(good bool) {
-	switch {
-	case !good:
-		v.isolateNext = isolateBatches
-	case v.isolateNext > 0:
-		v.isolateNext--
-	}
 }
 
 // check verifies the signatures of some callers, and reports whether all were valid.

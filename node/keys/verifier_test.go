@@ -126,7 +126,8 @@ func TestAWrongSignatureKeepsCallersApartForAWhile(t *testing.T) {
 		if len(first.batch) != 1 {
 			t.Fatal("callers share a batch right after a wrong signature")
 		}
-		v.note(v.check(first.batch))
+		v.queue, v.busy = nil, 0
+		v.Verify(first.sigs)
 	}
 	if v.isolateNext != 0 {
 		t.Errorf("callers are kept apart for %d more", v.isolateNext)

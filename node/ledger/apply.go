@@ -28,6 +28,8 @@ type Input struct {
 	// Decoded returns the transaction of these signed bytes and its id, if it was
 	// decoded and its signature verified at admission. Nil: none was.
 	Decoded func(signed []byte) (*chain.SignedTx, chain.Hash, bool)
+	// Cached, if set, calls found for those of some accounts that it has at hand.
+	Cached func(some []chain.Address, found func(i int, balance, nonce uint64))
 	// Sets caches decoded validator sets; nil: no cache.
 	Sets *stake.SetCache
 	// Signatures caches valid signatures; nil: no cache.
@@ -112,6 +114,7 @@ func Apply(r Reader, t tree.Reader, in Input) (*Outcome, error) {
 	if err != nil {
 		return nil, fmt.Errorf("block %d: %w", in.Height, err)
 	}
+	x.preload(txs)
 	x.ids, x.results = slices.Grow(x.ids, len(txs)), slices.Grow(x.results, len(txs))
 	applied := make([]*chain.SignedTx, 0, len(txs))
 	for i, tx := range txs {

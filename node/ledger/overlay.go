@@ -23,9 +23,10 @@ type overlay struct {
 	account []ownAccount
 }
 
-// ownAccount is an account that a block changed.
+// ownAccount is an account that a block has changed, or read in advance.
 type ownAccount struct {
 	address chain.Address
+	changed bool
 	Account
 }
 
@@ -77,16 +78,19 @@ func (o *overlay) getAccount(a chain.Address) (acc Account, found bool, err erro
 	return findAccount(o.base, a)
 }
 
-func (o *overlay) putAccount(a chain.Address, acc Account) {
-	if i, ok := o.index[a]; ok {
-		o.account[i].Account = acc
-		return
+func (o *overlay) putAccount(a chain.Address, acc Account) { *o.own(a, acc) = ownAccount{a, true, acc} }
+
+// own returns the overlay's record of an account. If there is none yet, it adds acc as an unchanged one.
+func (o *overlay) own(a chain.Address, acc Account) *ownAccount {
+	i, ok := o.index[a]
+	if !ok {
+		i, o.index[a] = len(o.account), len(o.account)
+		o.account = append(o.account, ownAccount{a, false, acc})
 	}
-	o.index[a] = len(o.account)
-	o.account = append(o.account, ownAccount{a, acc})
+	return &o.account[i]
 }
 
-// merge adds the changes of another overlay.
+// merge adds the changes of another overlay, which has read nothing in advance.
 func (o *overlay) merge(of *overlay) {
 	maps.Copy(o.changed, of.changed)
 	for i := range of.account {
@@ -116,11 +120,13 @@ type ref struct {
 	place  int
 }
 
-// sorted lists the accounts in the order of their addresses.
+// sorted lists the changed accounts in the order of their addresses.
 func (o *overlay) sorted() []ref {
-	refs := make([]ref, len(o.account))
+	refs := make([]ref, 0, len(o.account))
 	for i := range o.account {
-		refs[i] = ref{binary.BigEndian.Uint64(o.account[i].address[:]), i}
+		if o.account[i].changed {
+			refs = append(refs, ref{binary.BigEndian.Uint64(o.account[i].address[:]), i})
+		}
 	}
 	slices.SortFunc(refs, func(x, y ref) int {
 		if x.prefix != y.prefix {

@@ -96,7 +96,9 @@ type SetEntry struct {
 // The keys of the state: a letter for the kind, then what identifies the value.
 
 // AccountKey is the key of an [Account].
-func AccountKey(a chain.Address) []byte { return append([]byte{accountPrefix}, a[:]...) }
+func AccountKey(a chain.Address) []byte {
+	return append(append(make([]byte, 0, 1+len(a)), accountPrefix), a[:]...)
+}
 
 // accountPrefix is the lowest letter of all.
 const accountPrefix = 'a'
@@ -171,15 +173,14 @@ func ReadAccount(r Reader, a chain.Address) (Account, error) {
 
 // findAccount is [ReadAccount], and reports whether there is such an account.
 func findAccount(r Reader, a chain.Address) (acc Account, found bool, err error) {
-	var key [1 + len(a)]byte
-	b, err := r.Get(append(append(key[:0], accountPrefix), a[:]...))
+	b, err := r.Get(AccountKey(a))
 	if err != nil {
 		return Account{}, false, fmt.Errorf("read account %s: %w", a, err)
 	}
 	if b == nil {
 		return Account{}, false, nil
 	}
-	if !acc.cut(b) {
+	if !acc.Decode(b) {
 		return Account{}, false, fmt.Errorf("read account %s: %w: %x is none", a, chain.ErrEncoding, b)
 	}
 	return acc, true, nil
@@ -193,8 +194,8 @@ func (a *Account) encode(dst []byte) []byte {
 	return chain.AppendUint(chain.AppendUint(chain.AppendArray(dst, 2), a.Balance), a.Nonce)
 }
 
-// cut reads the canonical encoding, and reports whether it is one.
-func (a *Account) cut(b []byte) bool {
+// Decode reads the canonical encoding, and reports whether it is one.
+func (a *Account) Decode(b []byte) bool {
 	n, b, err := chain.CutArray(b)
 	if err == nil && n == 2 {
 		if a.Balance, b, err = chain.CutUint(b); err == nil {

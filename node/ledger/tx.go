@@ -41,6 +41,18 @@ type openTx struct {
 	id     chain.Hash
 }
 
+// preload reads the cached senders and receivers all at once.
+func (x *execution) preload(txs []openTx) {
+	if x.in.Cached == nil {
+		return
+	}
+	parties := make([]chain.Address, 0, 2*len(txs))
+	for _, tx := range txs {
+		parties = append(parties, tx.signed.Tx.From, tx.signed.Tx.To)
+	}
+	x.in.Cached(parties, func(i int, balance, nonce uint64) { x.state.own(parties[i], Account{Balance: balance, Nonce: nonce}) })
+}
+
 // tx applies one transaction whose signature is good.
 func (x *execution) tx(o openTx) error {
 	t := &o.signed.Tx

@@ -3,7 +3,9 @@ package ledger
 import (
 	"crypto/sha256"
 	"errors"
+	"fmt"
 	"maps"
+	"reflect"
 	"slices"
 	"strings"
 	"testing"
@@ -124,7 +126,26 @@ func (w *world) input(txs ...[]byte) Input {
 	return Input{Genesis: w.hash, Height: w.system.Height + 1, Time: w.system.Time + 1000, Forger: people[0].address(), Seed: chain.Sum(w.system.Seed[:]), Txs: txs}
 }
 
-func (w *world) apply(in Input) (*Outcome, error) { return Apply(w, nodes(w.nodes), in) }
+// apply executes a block with every other account cached. The outcome must be the same as without a cache.
+func (w *world) apply(in Input) (*Outcome, error) {
+	plain := in
+	if in.Refused != nil {
+		plain.Refused = func(int, error) {}
+	}
+	want, wantErr := Apply(w, nodes(w.nodes), plain)
+	in.Cached = func(some []chain.Address, found func(i int, balance, nonce uint64)) {
+		for i, address := range some {
+			if a := new(Account); (uint64(address[0])+in.Height)%2 == 0 && a.Decode(w.values[string(AccountKey(address))]) {
+				found(i, a.Balance, a.Nonce)
+			}
+		}
+	}
+	got, err := Apply(w, nodes(w.nodes), in)
+	if (err == nil) != (wantErr == nil) || err == nil && !reflect.DeepEqual(got.Changes, want.Changes) {
+		panic(fmt.Sprintf("block %d has another outcome with cached accounts: %v and %v", in.Height, err, wantErr))
+	}
+	return got, err
+}
 
 // block applies and commits a block that must be valid.
 func (w *world) block(t failer, txs ...[]byte) *Outcome {

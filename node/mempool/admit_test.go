@@ -248,3 +248,33 @@ func TestABatchIsJudgedOneByOne(t *testing.T) {
 		t.Fatalf("want 2 executable, got %d", p.Executable())
 	}
 }
+
+func TestACachedAccountDoesNotVouchForAnother(t *testing.T) {
+	t.Parallel()
+	ann, bob, unusable := newUser(1), newUser(2), user{addr: chain.Address{1}}
+	state := newLedger()
+	state.balance[ann.addr], state.balance[bob.addr], state.nonce[bob.addr] = 1000, 50, 4
+	p := newPool(t, state, func(c *mempool.Config) {
+		c.Cached = func(some []chain.Address, found func(i int, balance, nonce uint64)) {
+			for i, a := range some {
+				if state.balance[a] > 0 {
+					found(i, state.balance[a], state.nonce[a])
+				}
+			}
+		}
+	})
+	results := p.AddAll([][]byte{
+		[]byte("no transaction"), ann.sign(transfer(ann, bob, 1, 900, 10)), ann.sign(transfer(ann, unusable, 2, 1, 10)),
+		bob.sign(transfer(bob, ann, 5, 900, 10)), bob.sign(transfer(bob, ann, 5, 40, 10)),
+	})
+	for i, want := range []chain.RefusalCode{chain.RefusedMalformed, "", chain.RefusedBadKey, chain.RefusedBalance, ""} {
+		if want != "" {
+			refused(t, results[i].Err, want)
+		} else if results[i].Err != nil {
+			t.Errorf("transaction %d: %v", i, results[i].Err)
+		}
+	}
+	if all, first := p.Waiting(p.Arrived(), 5), p.Waiting(p.Arrived(), 1); len(all) != 2 || len(first) != 1 {
+		t.Errorf("%d transactions wait, and %d with a limit of one", len(all), len(first))
+	}
+}

@@ -56,9 +56,9 @@ func (p *Pool) Arrived() uint64 {
 	return p.seq
 }
 
-// Waiting returns the executable transactions up to a sequence number, those of an account in the order of their nonces. An
+// Waiting returns at most limit executable transactions up to a sequence number, those of an account in the order of their nonces. An
 // account's are left out from the first that arrived later on.
-func (p *Pool) Waiting(until uint64) []*Tx {
+func (p *Pool) Waiting(until uint64, limit int) []*Tx {
 	p.mu.RLock()
 	defer p.mu.RUnlock()
 	var out []*Tx
@@ -67,7 +67,9 @@ func (p *Pool) Waiting(until uint64) []*Tx {
 			if tx.Seq > until {
 				break
 			}
-			out = append(out, tx)
+			if out = append(out, tx); len(out) == limit {
+				return out
+			}
 		}
 	}
 	return out

@@ -31,8 +31,10 @@ type Config struct {
 	Time    uint64 // and the time of its block
 	// Now is the clock, in Unix milliseconds, by which transactions expire that are valid until a time; nil: only the time of the last
 	// block counts.
-	Now        func() uint64
-	State      StateReader
+	Now   func() uint64
+	State StateReader
+	// Cached, if set, calls found for those of some accounts that exist in State and are at hand.
+	Cached     func(some []chain.Address, found func(i int, balance, nonce uint64))
 	PublicKeys *keys.SignatureCache // public keys found good before, which the pool adds to; nil: check all
 	// Signatures are those of transactions found good before, which the pool adds to. Only pools of one process that share it
 	// gain from it: a pool knows what it admitted. Nil: check all.
@@ -66,7 +68,8 @@ type Tx struct {
 	expiryIndex int  // position in Pool.expiring, -1 when it never expires
 	included    bool // in the block that Committed was called for
 
-	precheckedAt struct{ height, balance, nonce uint64 } // of the sender, at the precheck
+	precheckedAt         struct{ height, balance, nonce uint64 } // of the sender, at the precheck
+	fromExists, toExists bool                                    // they were cached then, so the ledger has checked their keys
 }
 
 // Pool is the set of transactions that wait for a block. Make one with [New].
@@ -133,7 +136,7 @@ const soon = 2000
 // expired reports whether the next block comes too late for a transaction.
 func (p *Pool) expired(tx *Tx) bool {
 	next := p.time + 1
-	if p.cfg.Now != nil {
+	if p.cfg.Now != nil && tx.Body.ValidUntil >= chain.FirstTime {
 		next = max(next, p.cfg.Now()+soon)
 	}
 	return p.cfg.Params.Expired(tx.Body.ValidUntil, p.height+1, next)

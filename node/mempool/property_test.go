@@ -32,6 +32,13 @@ func TestAPoolHoldsItsPromisesWhateverHappens(t *testing.T) {
 		p, err := mempool.New(mempool.Config{
 			Genesis: genesis, Params: params(), State: state,
 			MaxTxs: smallTxs, MaxPerAccount: smallPerAccount, MaxBytes: smallBytes,
+			Cached: func(some []chain.Address, found func(i int, balance, nonce uint64)) {
+				for i, a := range some {
+					if state.balance[a]%2 == 1 { // so that each account is cached at some times only
+						found(i, state.balance[a], state.nonce[a])
+					}
+				}
+			},
 		})
 		if err != nil {
 			t.Fatal(err)

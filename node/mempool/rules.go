@@ -10,6 +10,7 @@ import (
 func (p *Pool) precheck(results []Result, own bool) {
 	p.mu.RLock()
 	defer p.mu.RUnlock()
+	p.readCached(results)
 	for i := range results {
 		if results[i].Err != nil {
 			continue
@@ -20,20 +21,41 @@ func (p *Pool) precheck(results []Result, own bool) {
 	}
 }
 
-func (p *Pool) precheckTx(tx *Tx, own bool) error {
+// readCached reads the cached senders and receivers all at once.
+func (p *Pool) readCached(results []Result) {
+	if p.cfg.Cached == nil {
+		return
+	}
+	txs, parties := make([]*Tx, 0, chunkSize), make([]chain.Address, 0, 2*len(results))
+	for _, r := range results {
+		if r.Err == nil {
+			txs, parties = append(txs, r.Tx), append(parties, r.Tx.Body.From, r.Tx.Body.To)
+		}
+	}
+	p.cfg.Cached(parties, func(i int, balance, nonce uint64) {
+		if tx := txs[i/2]; i%2 == 0 {
+			tx.fromExists, tx.precheckedAt.balance, tx.precheckedAt.nonce = true, balance, nonce
+		} else {
+			tx.toExists = true
+		}
+	})
+}
+
+func (p *Pool) precheckTx(tx *Tx, own bool) (err error) {
 	if err := p.checkBasics(tx); err != nil {
 		return err
 	}
 	if err := p.checkRoom(tx, own); err != nil {
 		return err
 	}
-	balance, nonce, err := p.cfg.State.Account(tx.Body.From)
-	if err != nil {
-		return stateError(tx.Body.From, err)
+	at := &tx.precheckedAt
+	if at.height = p.height; !tx.fromExists {
+		if at.balance, at.nonce, err = p.cfg.State.Account(tx.Body.From); err != nil {
+			return stateError(tx.Body.From, err)
+		}
 	}
-	tx.precheckedAt.height, tx.precheckedAt.balance, tx.precheckedAt.nonce = p.height, balance, nonce
 	// The account's waiting transactions count only at admission: others of this call may be admitted before.
-	if err := p.checkAccount(tx, &account{addr: tx.Body.From, balance: balance, nonce: nonce}); err != nil {
+	if err := p.checkAccount(tx, &account{addr: tx.Body.From, balance: at.balance, nonce: at.nonce}); err != nil {
 		return err
 	}
 	return p.checkState(tx)

@@ -59,8 +59,10 @@ func (p *Pool) verifyBatch(sigs []keys.Signature) []bool {
 // gather checks the keys in tx and appends the signatures it needs: the sender's, of message, then any proofs of possession.
 func (p *Pool) gather(sigs []keys.Signature, tx *Tx, message []byte) ([]keys.Signature, error) {
 	genesis, from := p.cfg.Genesis, tx.Body.From
-	if err := p.cfg.PublicKeys.CheckPublicKey(from); err != nil {
-		return sigs, chain.Refuse(chain.RefusedBadKey, "from: %v: no such account can exist", err)
+	if !tx.fromExists {
+		if err := p.cfg.PublicKeys.CheckPublicKey(from); err != nil {
+			return sigs, chain.Refuse(chain.RefusedBadKey, "from: %v: no such account can exist", err)
+		}
 	}
 	own := keys.Signature{Key: from, Message: message, Value: tx.signed.Signature}
 	if tx.Body.Kind == chain.TxRegister {
@@ -70,7 +72,7 @@ func (p *Pool) gather(sigs []keys.Signature, tx *Tx, message []byte) ([]keys.Sig
 		}
 		return append(append(sigs, own), proofs...), nil
 	}
-	if tx.Body.To != from && tx.Body.Kind != chain.TxDecide { // which has no receiver, and on the parameters names no account
+	if !tx.toExists && tx.Body.To != from && tx.Body.Kind != chain.TxDecide { // which has no receiver, and on the parameters names no account
 		if err := p.cfg.PublicKeys.CheckPublicKey(tx.Body.To); err != nil {
 			return sigs, chain.Refuse(chain.RefusedBadKey, "to: %v: what is sent there would be lost", err)
 		}

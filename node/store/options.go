@@ -41,7 +41,7 @@ type Options struct {
 	// its log; 0 means 1 MiB. Smaller ones go with the batches of commits, to avoid thousands of tiny files.
 	TreeFileBytes int64
 
-	// StateCacheBytes bounds the cache of state values at the tip; 0 means 32 MiB, some 200,000 accounts.
+	// StateCacheBytes bounds the cache of state values at the tip; 0 means 32 MiB, some 400,000 accounts.
 	StateCacheBytes int64
 
 	// Logger takes Pebble's messages and the store's own; nil discards them.

@@ -1,40 +1,45 @@
 package store
 
-import "sync"
+import (
+	"sync"
+
+	"github.com/posnet/posnet/node/cache"
+	"github.com/posnet/posnet/node/chain"
+	"github.com/posnet/posnet/node/ledger"
+)
 
 // stateCache holds the values of accounts at the tip that were recently written or read: an account is read when its transaction
 // arrives, when that is executed and when the pool is updated, and a read of the database costs more than checking the signature. Of the
 // rest of the state a block reads only a few values.
-//
-// It approximates an LRU cache with two generations. New and used entries go to the young one; when that is full it becomes the old one,
-// and the entries of the old one are dropped. Keys and values are in the maps themselves: with 100,000 accounts every pointer is a cache
-// miss, and following one to the key and one to the value takes twice as long.
 type stateCache struct {
-	mu         sync.Mutex
-	height     uint64 // of the tip whose values these are
-	limit      int    // of entries in a generation
-	young, old map[accountKey]accountValue
+	mu     sync.Mutex
+	height uint64 // of the tip whose values these are
+	values *cache.Cache[accountKey, accountValue]
 }
 
 // Nearly all keys of the state are those of accounts. Others of the same length have longer values.
 const (
 	accountKeySize   = 1 + 32
 	accountValueSize = 22
-	noAccount        = 255
 
-	// cacheEntryBytes is what an entry takes: a map is seven eighths full at most, and half as full at times.
+	// cacheEntryBytes is what an entry takes, with its share of the index.
 	cacheEntryBytes = 80
 )
 
 type accountKey [accountKeySize]byte
 
 type accountValue struct {
-	size  uint8 // noAccount: the state has no such key
+	size  uint8 // or one of the following
 	bytes [accountValueSize]byte
 }
 
+const (
+	noAccount = 255 // the state has no such key
+	tooLong   = 254 // the value does not fit
+)
+
 func newStateCache(bytes int64) *stateCache {
-	return &stateCache{limit: int(bytes / 2 / cacheEntryBytes), young: map[accountKey]accountValue{}}
+	return &stateCache{values: cache.New[accountKey, accountValue](int(bytes / cacheEntryBytes))}
 }
 
 // get returns the value of a key at the tip, nil for none, and whether the cache knows it.
@@ -58,18 +63,14 @@ func (c *stateCache) find(key []byte) (value []byte, known bool) {
 	if len(key) != accountKeySize {
 		return nil, false
 	}
-	k := accountKey(key)
-	v, known := c.young[k]
-	if !known {
-		if v, known = c.old[k]; !known {
-			return nil, false
-		}
-		c.put(k, v)
-	}
-	if v.size == noAccount {
+	switch v := c.values.Get(accountKey(key)); {
+	case v == nil || v.size == tooLong:
+		return nil, false
+	case v.size == noAccount:
 		return nil, true
+	default:
+		return append(make([]byte, 0, accountValueSize), v.bytes[:v.size]...), true
 	}
-	return append(make([]byte, 0, accountValueSize), v.bytes[:v.size]...), true
 }
 
 // add caches a value that was read at the tip of a height, if that is still the tip.
@@ -86,32 +87,32 @@ func (c *stateCache) apply(changes []KV, height uint64) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.height = height
-	for i := range changes {
-		c.set(changes[i].Key, changes[i].Value)
-	}
+	key := func(i int) (key accountKey) { copy(key[:], changes[i].Key); return key }
+	c.values.GetAll(len(changes), key, func(i int, _ *accountValue) { c.set(changes[i].Key, changes[i].Value) })
+}
+
+// CachedAccounts calls found for those of some accounts that exist at the tip and are cached, which is much faster than to read them one
+// by one. found must not call the store.
+func (s *Store) CachedAccounts(some []chain.Address, found func(i int, balance, nonce uint64)) {
+	s.state.mu.Lock()
+	defer s.state.mu.Unlock()
+	key := func(i int) accountKey { return accountKey(ledger.AccountKey(some[i])) }
+	s.state.values.GetAll(len(some), key, func(i int, v *accountValue) {
+		if a := new(ledger.Account); v != nil && v.size <= accountValueSize && a.Decode(v.bytes[:v.size]) {
+			found(i, a.Balance, a.Nonce)
+		}
+	})
 }
 
 func (c *stateCache) set(key, value []byte) {
+	v := accountValue{size: tooLong}
 	switch {
 	case len(key) != accountKeySize:
+		return
 	case value == nil:
-		c.put(accountKey(key), accountValue{size: noAccount})
+		v.size = noAccount
 	case len(value) <= accountValueSize:
-		v := accountValue{size: uint8(len(value))}
-		copy(v.bytes[:], value)
-		c.put(accountKey(key), v)
-	default:
-		delete(c.young, accountKey(key))
-		delete(c.old, accountKey(key))
+		v.size = uint8(copy(v.bytes[:], value))
 	}
-}
-
-func (c *stateCache) put(key accountKey, v accountValue) {
-	before := len(c.young)
-	if c.young[key] = v; len(c.young) > before {
-		delete(c.old, key)
-	}
-	if len(c.young) >= c.limit {
-		c.young, c.old = map[accountKey]accountValue{}, c.young
-	}
+	c.values.Put(accountKey(key), v)
 }

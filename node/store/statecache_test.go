@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"errors"
 	"runtime/debug"
+	"slices"
 	"strings"
 	"sync/atomic"
 	"testing"
@@ -12,6 +13,9 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 	"github.com/cockroachdb/pebble/v2/vfs/errorfs"
 	"pgregory.net/rapid"
+
+	"github.com/posnet/posnet/node/chain"
+	"github.com/posnet/posnet/node/ledger"
 )
 
 // cacheKey is one of eight keys: some as long as an account's, some not.
@@ -25,7 +29,7 @@ func cacheKey(i int) string {
 func TestTheCacheOfStateGivesTheLatestValueOrNone(t *testing.T) {
 	t.Parallel()
 	rapid.Check(t, func(t *rapid.T) {
-		c := newStateCache(2 * rapid.Int64Range(0, 5).Draw(t, "entries in a generation") * cacheEntryBytes)
+		c := newStateCache(rapid.Int64Range(0, 10).Draw(t, "entries") * cacheEntryBytes)
 		type versions []map[string][]byte // by height; nil values: nothing is there
 		tips := versions{{}}
 		key := rapid.Map(rapid.IntRange(0, 7), cacheKey)
@@ -60,35 +64,15 @@ func TestTheCacheOfStateGivesTheLatestValueOrNone(t *testing.T) {
 					t.Fatalf("the cache gives %q for %q, the tip has %q", v, k, want)
 				}
 			},
-			"": func(t *rapid.T) {
-				if len(c.young) > max(c.limit, 1) {
-					t.Fatalf("a generation has %d entries, with a bound of %d", len(c.young), c.limit)
-				}
-				for k := range c.young {
-					if _, twice := c.old[k]; twice {
-						t.Fatalf("key %v is in both generations", k)
-					}
-				}
-			},
 		})
 	})
 }
 
-func TestTheCacheOfStateForgetsAnOldValueInBothGenerations(t *testing.T) {
+func TestTheCacheOfStateTakesNoValueOfAnEarlierHeight(t *testing.T) {
 	t.Parallel()
 	key := func(i int) []byte { return append(make([]byte, accountKeySize-1), byte(i)) }
-	c := newStateCache(2 * 4 * cacheEntryBytes) // four entries in each generation
-	set := func(i int, value string, height uint64) {
-		c.apply([]KV{{Key: key(i), Value: []byte(value)}}, height)
-	}
-	set(0, "v1", 1)
-	for i := 1; i < 5; i++ { // moves key 0 to the old generation
-		set(i, "xx", 1)
-	}
-	set(0, "v2", 2)
-	if v, known := c.get(key(0)); !known || string(v) != "v2" {
-		t.Errorf("the cache gives %q, the tip has v2", v)
-	}
+	c := newStateCache(1 << 20)
+	c.apply([]KV{{Key: key(0), Value: []byte("v2")}}, 2)
 	c.add(key(9), []byte("old"), 1)
 	if v, known := c.get(key(9)); known {
 		t.Errorf("the cache took %q, which was read at height 1, at height 2", v)
@@ -123,6 +107,25 @@ func TestTheCacheOfStateKeepsWhatIsUsed(t *testing.T) {
 	}
 	if _, known := c.get(key(1)); known {
 		t.Error("300 values are known, there is room for 32")
+	}
+}
+
+func TestOnlyAccountsThatExistAreReportedAsCached(t *testing.T) {
+	t.Parallel()
+	s := &Store{state: newStateCache(1 << 20)}
+	exists, deleted, damaged, unknown := chain.Address{1}, chain.Address{2}, chain.Address{3}, chain.Address{4}
+	s.state.apply([]KV{
+		{Key: ledger.AccountKey(exists), Value: chain.Encode(ledger.Account{Balance: 1 << 60, Nonce: 7})},
+		{Key: ledger.AccountKey(deleted)},
+		{Key: ledger.AccountKey(damaged), Value: []byte("?")},
+		{Key: ledger.ValidatorKey(unknown), Value: chain.Encode(ledger.Account{Balance: 1})},
+	}, 1)
+	var got [][3]uint64
+	s.CachedAccounts([]chain.Address{deleted, exists, damaged, unknown, exists}, func(i int, balance, nonce uint64) {
+		got = append(got, [3]uint64{uint64(i), balance, nonce})
+	})
+	if want := [][3]uint64{{1, 1 << 60, 7}, {4, 1 << 60, 7}}; !slices.Equal(got, want) {
+		t.Errorf("got %v, want %v", got, want)
 	}
 }
 

@@ -1,0 +1,158 @@
+// Package cache is a bounded map for hundreds of thousands of small entries whose keys others choose, such as accounts.
+//
+// Such a map does not fit into the caches of a CPU, so a lookup mostly waits for memory. Unlike Go's map, this one can wait for many
+// keys at once: see [Cache.GetAll]. Entries without pointers cost the garbage collector nothing, and memory is allocated as they arrive.
+//
+// When a cache is full, a new entry replaces one that was not used since the hand of a clock passed it last (Corbató, "A Paging
+// Experiment with the Multics System", 1968). So it loses nothing as long as it has room for the keys in use.
+package cache
+
+import "hash/maphash"
+
+// Cache is the map. Make it with [New]. It is not safe for concurrent use, not even by readers.
+type Cache[K comparable, V any] struct {
+	room   int
+	seed   maphash.Seed // others cannot make keys collide
+	index  []link       // a hash table with linear probing: a power of two, at most half full
+	chunks []*[perChunk]entry[K, V]
+	used   []uint64 // a bit for each entry: used since the hand passed
+	n      int      // entries
+	hand   int
+	read   entry[K, V] // by prefetch, so that the compiler keeps its reads
+}
+
+// perChunk is how many entries are allocated at once: the number of bits in a word of Cache.used.
+const perChunk = 64
+
+type entry[K comparable, V any] struct {
+	key   K
+	value V
+}
+
+// link leads to an entry.
+type link struct {
+	hash   uint32 // of its key
+	number uint32 // its position plus one; 0: the link is free
+}
+
+// New returns an empty cache with room for so many entries, at least one.
+func New[K comparable, V any](room int) *Cache[K, V] {
+	return &Cache[K, V]{room: min(max(room, 1), 1<<29), seed: maphash.MakeSeed(), index: make([]link, 2)}
+}
+
+// Get returns the value of a key, or nil. It is valid until the next Put.
+func (c *Cache[K, V]) Get(key K) *V { return c.get(key, c.hash(key)) }
+
+func (c *Cache[K, V]) get(key K, hash uint32) *V {
+	l := c.index[c.find(key, hash)]
+	if l.number == 0 {
+		return nil
+	}
+	i := int(l.number - 1)
+	c.used[i/perChunk] |= 1 << (i % perChunk)
+	return &c.entry(i).value
+}
+
+// Put sets the value of a key.
+func (c *Cache[K, V]) Put(key K, value V) {
+	if old := c.Get(key); old != nil {
+		*old = value
+		return
+	}
+	i, hash := c.free(), c.hash(key)
+	*c.entry(i) = entry[K, V]{key, value}
+	c.insert(link{hash, uint32(i + 1)})
+}
+
+// group is how many entries are prefetched at a time: the CPU keeps them until they are used.
+const group = 64
+
+// GetAll is Get for n keys, at about a third of the time for each. visit may call Put.
+func (c *Cache[K, V]) GetAll(n int, key func(i int) K, visit func(i int, value *V)) {
+	for from := 0; from < n; from += group {
+		links := make([]link, 0, group)
+		for i := from; i < min(from+group, n); i++ {
+			links = append(links, link{hash: c.hash(key(i))})
+		}
+		c.prefetch(links)
+		for i, l := range links {
+			visit(from+i, c.get(key(from+i), l.hash))
+		}
+	}
+}
+
+// prefetch reads the entries with some hashes. The reads within each loop do not depend on each other, so the CPU overlaps them.
+func (c *Cache[K, V]) prefetch(links []link) {
+	for i, l := range links {
+		links[i].number = c.index[c.wrap(l.hash)].number
+	}
+	for i, l := range links {
+		for at := c.wrap(l.hash); links[i].number != 0 && c.index[at].hash != l.hash; links[i].number = c.index[at].number {
+			at = c.wrap(at + 1)
+		}
+	}
+	for _, l := range links {
+		if l.number != 0 {
+			c.read = *c.entry(int(l.number - 1))
+		}
+	}
+}
+
+func (c *Cache[K, V]) hash(key K) uint32        { return uint32(maphash.Comparable(c.seed, key)) }
+func (c *Cache[K, V]) entry(i int) *entry[K, V] { return &c.chunks[i/perChunk][i%perChunk] }
+func (c *Cache[K, V]) wrap(at uint32) uint32    { return at & uint32(len(c.index)-1) }
+
+// find returns where in the index the link of a key is, or else a free one.
+func (c *Cache[K, V]) find(key K, hash uint32) uint32 {
+	for at := c.wrap(hash); ; at = c.wrap(at + 1) {
+		if l := c.index[at]; l.number == 0 || l.hash == hash && c.entry(int(l.number-1)).key == key {
+			return at
+		}
+	}
+}
+
+func (c *Cache[K, V]) insert(l link) {
+	at := c.wrap(l.hash)
+	for c.index[at].number != 0 {
+		at = c.wrap(at + 1)
+	}
+	c.index[at] = l
+}
+
+// remove frees the link of a key, and inserts those after it again: a search must not end before it reaches them.
+func (c *Cache[K, V]) remove(key K) {
+	at := c.find(key, c.hash(key))
+	c.index[at] = link{}
+	for at = c.wrap(at + 1); c.index[at].number != 0; at = c.wrap(at + 1) {
+		l := c.index[at]
+		c.index[at] = link{}
+		c.insert(l)
+	}
+}
+
+// free returns the position for a new entry.
+func (c *Cache[K, V]) free() int {
+	for c.n == c.room {
+		i := c.hand
+		c.hand = (i + 1) % c.room
+		word, bit := &c.used[i/perChunk], uint64(1)<<(i%perChunk)
+		if *word&bit == 0 {
+			c.remove(c.entry(i).key)
+			return i
+		}
+		*word &^= bit
+	}
+	if c.n%perChunk == 0 {
+		c.chunks, c.used = append(c.chunks, new([perChunk]entry[K, V])), append(c.used, 0)
+	}
+	if c.n++; 2*c.n > len(c.index) {
+		old := c.index
+		c.index = make([]link, 2*len(old))
+		for _, l := range old {
+			if l.number != 0 {
+				c.insert(l)
+			}
+		}
+	}
+	return c.n - 1
+}

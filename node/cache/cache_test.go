@@ -1,0 +1,81 @@
+package cache
+
+import (
+	"testing"
+
+	"pgregory.net/rapid"
+)
+
+func TestACacheHasTheLastValueOfAKeyOrNone(t *testing.T) {
+	t.Parallel()
+	rapid.Check(t, func(t *rapid.T) {
+		room := rapid.IntRange(0, 150).Draw(t, "room")
+		c, last := New[int, int](room), map[int]int{}
+		anyKey := rapid.IntRange(0, 200)
+		check := func(key int, got *int) {
+			want, put := last[key]
+			if got != nil && (!put || *got != want) {
+				t.Fatalf("key %d has the value %d, want %d (put: %t)", key, *got, want, put)
+			}
+			if got == nil && put && len(last) <= room {
+				t.Fatalf("key %d is lost, although all %d keys fit", key, len(last))
+			}
+		}
+		put := func(key int) {
+			last[key]++
+			c.Put(key, last[key])
+			if got := c.Get(key); got == nil || *got != last[key] {
+				t.Fatalf("key %d does not have the value that was just put", key)
+			}
+		}
+		t.Repeat(map[string]func(*rapid.T){
+			"put": func(t *rapid.T) { put(anyKey.Draw(t, "key")) },
+			"get all, and perhaps put": func(t *rapid.T) {
+				keys, puts, next := rapid.SliceOfN(anyKey, 0, 3*group).Draw(t, "keys"), rapid.Bool().Draw(t, "puts"), 0
+				c.GetAll(len(keys), func(i int) int { return keys[i] }, func(i int, value *int) {
+					if i != next {
+						t.Fatalf("key number %d is visited, want %d", i, next)
+					}
+					next++
+					if check(keys[i], value); puts {
+						put(keys[i])
+					}
+				})
+				if next != len(keys) {
+					t.Fatalf("%d of %d keys are visited", next, len(keys))
+				}
+			},
+			"": func(t *rapid.T) {
+				held := 0
+				for key := range last {
+					if c.index[c.find(key, c.hash(key))].number != 0 { // Get would mark it as used
+						held++
+					}
+				}
+				if want := min(len(last), max(room, 1)); held != want || c.n != want {
+					t.Fatalf("%d keys are found in %d entries, want %d", held, c.n, want)
+				}
+			},
+		})
+	})
+}
+
+func TestKeysInUseStayWhileOthersComeAndGo(t *testing.T) {
+	t.Parallel()
+	const room, inUse = 128, 60
+	c := New[int, struct{}](room)
+	for key := range inUse {
+		c.Put(key, struct{}{})
+	}
+	for other := range 600 {
+		c.Put(1000+other, struct{}{})
+		for key := 0; key < inUse && other%30 == 0; key++ {
+			if c.Get(key) == nil {
+				t.Fatalf("after %d others, key %d is lost, which is used all the time", other+1, key)
+			}
+		}
+	}
+	if c.Get(1000) != nil {
+		t.Error("the oldest unused key is still there")
+	}
+}
