@@ -62,7 +62,7 @@ func HeaderMessage(genesis, header Hash) []byte {
 // the one its header commits to. It checks no signature and no state.
 func DecodeBlock(b []byte, limit int) (*Block, error) {
 	var blk Block
-	if err := Decode(b, &blk, min(limit, MaxBlockBytes)); err != nil {
+	if err := blk.decode(b, min(limit, MaxBlockBytes)); err != nil {
 		return nil, fmt.Errorf("read block: %w", err)
 	}
 	if err := blk.Check(); err != nil {

@@ -3,6 +3,7 @@ package chain
 import (
 	"encoding/binary"
 	"fmt"
+	"slices"
 )
 
 // Types of which a block has thousands are encoded and decoded here by hand, because reflection took a third of the time of a
@@ -137,6 +138,25 @@ func (t *SignedTx) cut(b []byte) bool {
 	ok := integer((*uint64)(&x.Kind)) && fixed(x.From[:]) && integer(&x.Nonce) && fixed(x.To[:]) && integer(&x.Amount) && integer(&x.Fee) &&
 		integer(&x.ValidUntil) && bytes(&x.Memo) && bytes(&x.Payload) && fixed(t.Signature[:])
 	return ok && len(b) == 0
+}
+
+// decode is [Decode] for a block. Where transactions are most of it, they share one copy of their bytes.
+func (blk *Block) decode(b []byte, limit int) error {
+	header, err := CutHeader(b)
+	from := 1 + len(header) + signedEnd
+	list := form{b: b, at: from}
+	if err != nil || len(b) > limit || list.item(1) != "" || list.at-from < len(b)/2 {
+		return Decode(b, blk, limit)
+	}
+	if err := Decode(slices.Concat(b[:from], AppendArray(nil, 0), b[list.at:]), blk, limit); err != nil {
+		return err
+	}
+	n, rest, err := CutArray(slices.Clone(b[from:list.at]))
+	blk.Txs = make([][]byte, n)
+	for i := 0; i < len(blk.Txs) && err == nil; i++ {
+		blk.Txs[i], rest, err = CutBytes(rest, limit)
+	}
+	return err
 }
 
 // headerForm is the kinds of the fields of a [Header], in their order: an integer or a byte string.

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"errors"
 	"reflect"
+	"slices"
 	"testing"
 )
 
@@ -125,6 +126,26 @@ func FuzzTxByHand(f *testing.F) {
 		}
 		if ok && !reflect.DeepEqual(byHand, byLibrary) {
 			t.Fatalf("by hand %+v, by the library %+v", byHand, byLibrary)
+		}
+	})
+}
+
+// FuzzBlockByHand checks that the same blocks are read by hand and by the library, with the same contents.
+func FuzzBlockByHand(f *testing.F) {
+	tx := bytes.Repeat([]byte{7}, 150)
+	for _, txs := range [][][]byte{{}, {tx}, slices.Repeat([][]byte{tx, tx[:elementBytes]}, 20)} {
+		b := Encode(&Block{Header: Header{Height: 2}, Txs: txs, Evidence: [][]byte{{1}}, Certificate: &Certificate{Height: 1}})
+		f.Add(b)
+		f.Add(append(b, 0))
+	}
+	f.Add(Encode(&Block{Txs: append(slices.Repeat([][]byte{{}}, 40), make([]byte, 2000), make([]byte, 2000))}))
+	f.Fuzz(func(t *testing.T, b []byte) {
+		var byHand, byLibrary Block
+		given := bytes.Clone(b)
+		handErr, err := byHand.decode(given, len(b)), Decode(b, &byLibrary, len(b))
+		clear(given) // the block must not depend on it
+		if (handErr == nil) != (err == nil) || err == nil && !reflect.DeepEqual(byHand, byLibrary) {
+			t.Fatalf("by hand %+v, %v; by the library %+v, %v", byHand, handErr, byLibrary, err)
 		}
 	})
 }
