@@ -149,7 +149,7 @@ const generationsInMemory = 2
 // begin starts with a version that is complete on the disk.
 func (t *treeBuffer) begin(height tree.Version, c tree.Change) {
 	t.written = height
-	t.retention.add(height, c)
+	t.retention.count(height, int64(sizeOf(c.New)))
 	t.publish(c.New[0])
 }
 
@@ -168,9 +168,11 @@ func (t *treeBuffer) add(height tree.Version, c tree.Change) {
 	if t.closed != nil {
 		first = t.closed.last + 1
 	}
-	g.bytes += int64(sizeOf(c.New))
+	made := int64(sizeOf(c.New))
+	g.bytes += made
+	t.retention.count(height, made)
 	for _, n := range c.Stale {
-		if n.Key().Version >= first { // of this generation
+		if t.retention.count(n.Key().Version, -n.Size()); n.Key().Version >= first { // of this generation
 			g.bytes -= n.Size()
 			continue
 		}
@@ -178,7 +180,6 @@ func (t *treeBuffer) add(height tree.Version, c tree.Change) {
 	}
 	g.made += len(c.New)
 	g.last, g.heights = height, g.heights+1
-	t.retention.add(height, c)
 }
 
 // close ends the open generation. The one before it must be written.
@@ -200,13 +201,6 @@ type nodeRetention struct {
 	from     tree.Version
 	bytes    int64                  // of all versions
 	versions map[tree.Version]int64 // the bytes of each from from on, if it has any left
-}
-
-func (m *nodeRetention) add(height tree.Version, c tree.Change) {
-	m.count(height, int64(sizeOf(c.New)))
-	for _, n := range c.Stale {
-		m.count(n.Key().Version, -n.Size())
-	}
 }
 
 func (m *nodeRetention) count(version tree.Version, bytes int64) {

@@ -65,7 +65,7 @@ func ApplyParts(r Reader, base, version Version, updates []Update, run func(n in
 		return Hash{}, Change{}, fmt.Errorf("apply version %d: %w", version, err)
 	}
 	top := root.reduce()
-	a.add(0, root.node(RootKey(version), a.keep))
+	a.made[0] = []*Node{root.node(RootKey(version), a.keep)}
 	return top.hash, Change{New: slices.Concat(a.made[:]...), Stale: a.stale}, nil // in the order of their keys: by depth, then by path
 }
 
@@ -266,22 +266,9 @@ func (a *applier) below(parent *node, slot, depth int, batch []ref) (bool, error
 		top := n.reduce()
 		made := n.node(keyAt(a.version, depth, key), a.keep)
 		parent.setInner(slot, made, &top.hash)
-		a.add(depth, made)
+		a.made[depth] = append(a.made[depth], made)
 	}
 	return true, nil
-}
-
-// add notes a node to store.
-func (a *applier) add(depth int, n *Node) {
-	if a.made[depth] == nil {
-		// Each node lies above an update, and a depth has 16^depth places.
-		most := len(a.order)
-		if depth < 4 {
-			most = min(most, 1<<(4*depth))
-		}
-		a.made[depth] = make([]*Node, 0, min(most, 4096))
-	}
-	a.made[depth] = append(a.made[depth], n)
 }
 
 // load reads the node named by key.

@@ -92,9 +92,8 @@ func (n *node) open(from *Node) {
 // node makes the node to keep of one whose hash has been computed. It leads in memory to those of its children whose versions
 // are not below keep.
 func (n *node) node(key NodeKey, keep Version) *Node {
-	out := &Node{key: key, used: n.used, leaves: n.leaves}
-	hashes, under := make([]Hash, hashCount(n.used, n.leaves)), make([]below, bits.OnesCount16(n.used&^n.leaves))
-	out.hashes, out.below = hashes, under
+	out := newNode(key, n.used, n.leaves)
+	hashes, under := out.hashes, out.below
 	for set := n.used; set != 0; set &= set - 1 {
 		c := &n.children[bits.TrailingZeros16(set)]
 		if n.leaves&(set&-set) != 0 {

@@ -33,6 +33,28 @@ const (
 	belowSize    = 16
 )
 
+// newNode allocates a node with these slots. Most nodes have two or three leaves and nothing else. Their hashes follow them in
+// memory, which saves a cache miss, and an object that each garbage collection would visit.
+func newNode(key NodeKey, used, leaves uint16) (n *Node) {
+	switch count := hashCount(used, leaves); {
+	case count <= 4:
+		both := new(withRoom[[4]Hash])
+		n, both.hashes = &both.Node, both.room[:count]
+	case count <= 6:
+		both := new(withRoom[[6]Hash])
+		n, both.hashes = &both.Node, both.room[:count]
+	default:
+		n = &Node{hashes: make([]Hash, count)}
+	}
+	n.key, n.used, n.leaves, n.below = key, used, leaves, make([]below, bits.OnesCount16(used&^leaves))
+	return n
+}
+
+type withRoom[R any] struct {
+	Node
+	room R
+}
+
 // Key names the node.
 func (n *Node) Key() NodeKey { return n.key }
 
