@@ -30,6 +30,7 @@ type identity struct {
 	port       int          // for peers
 	listenPort int          // where that is not the port that it announces; else 0
 	ips        []netip.Addr // none from nodes of older versions
+	starting   bool         // it may not listen yet
 }
 
 // seedClient asks seeds, which may be behind a proxy that redirects. serviceClient asks the service, which is the nodes themselves. Each request
@@ -80,6 +81,7 @@ func readIdentity(body []byte, genesis chain.Hash) (identity, error) {
 	}
 	var node struct {
 		GenesisHash string   `json:"genesisHash"`
+		State       string   `json:"state"`
 		PeerID      string   `json:"peerID"`
 		P2PPort     int      `json:"p2pPort"`
 		ListenPort  int      `json:"listenPort"`
@@ -102,7 +104,7 @@ func readIdentity(body []byte, genesis chain.Hash) (identity, error) {
 	case node.P2PPort < 1 || node.P2PPort > 65535:
 		return identity{}, fmt.Errorf("identify node: it reports peer port %d", node.P2PPort)
 	}
-	out := identity{id: id, port: node.P2PPort}
+	out := identity{id: id, port: node.P2PPort, starting: node.State == "Starting"}
 	if node.ListenPort > 0 && node.ListenPort <= 65535 && node.ListenPort != node.P2PPort {
 		out.listenPort = node.ListenPort
 	}
@@ -127,7 +129,10 @@ func (i identity) addrs(local bool) []ma.Multiaddr {
 
 // addrsAt are the node's ports at an IP. Neighbours reach it at the one where it listens, others at the one that it announces.
 func (i identity) addrsAt(ip netip.Addr) []ma.Multiaddr {
-	out := []ma.Multiaddr{tcpAddr(ip, i.port), quicAddr(ip, i.port)}
+	out := []ma.Multiaddr{tcpAddr(ip, i.port)}
+	if !i.starting { // TCP would be refused and QUIC would wait, so the connection would stay on the costlier one: see tcpFirst
+		out = append(out, quicAddr(ip, i.port))
+	}
 	if i.listenPort != 0 {
 		out = append(out, tcpAddr(ip, i.listenPort))
 	}

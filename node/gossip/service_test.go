@@ -6,6 +6,7 @@ import (
 	"net"
 	"net/http"
 	"net/http/httptest"
+	"net/netip"
 	"slices"
 	"strings"
 	"sync"
@@ -108,6 +109,14 @@ func TestAFullyQualifiedNameIsAskedForAsProxiesKnowIt(t *testing.T) {
 		}
 	default:
 		t.Error("the node asks nobody")
+	}
+}
+
+func TestAStartingNodeIsNotDialledOverQUIC(t *testing.T) {
+	t.Parallel()
+	who, err := readIdentity(fmt.Appendf(nil, `{"genesisHash":%q,"peerID":%q,"p2pPort":8010,"state":"Starting"}`, testGenesis, mustID(t)), testGenesis)
+	if got := fmt.Sprint(who.addrsAt(netip.MustParseAddr("10.0.0.7"))); err != nil || got != "[/ip4/10.0.0.7/tcp/8010]" {
+		t.Errorf("dials %s, %v", got, err)
 	}
 }
 
