@@ -59,7 +59,8 @@ func HeaderMessage(genesis, header Hash) []byte {
 }
 
 // DecodeBlock reads a block of at most limit bytes and checks that the body is
-// the one its header commits to. It checks no signature and no state.
+// the one its header commits to. It checks no signature and no state. The
+// transactions may share one buffer: copy one to keep it without the others.
 func DecodeBlock(b []byte, limit int) (*Block, error) {
 	var blk Block
 	if err := blk.decode(b, min(limit, MaxBlockBytes)); err != nil {

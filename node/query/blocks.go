@@ -1,6 +1,8 @@
 package query
 
 import (
+	"bytes"
+
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/history"
 	"github.com/posnet/posnet/node/httpapi"
@@ -48,8 +50,9 @@ func (r *blockReader) at(height uint64) (_ *chain.Block, err error) {
 	return r.last, r.of.absent(height, err)
 }
 
+// txAt copies a transaction, so that a page of them does not keep all their blocks in memory.
 func txAt(b *chain.Block, at store.TxLocation) *httpapi.Tx {
-	return &httpapi.Tx{Raw: b.Txs[at.Index], Final: true, Height: at.Height, Index: int(at.Index)}
+	return &httpapi.Tx{Raw: bytes.Clone(b.Txs[at.Index]), Final: true, Height: at.Height, Index: int(at.Index)}
 }
 
 func (c *Chain) historyTx(b *chain.Block, at store.TxLocation) *httpapi.HistoryTx {

@@ -63,3 +63,12 @@ func TestATransactionIsFoundAmongIDsThatBeginAlike(t *testing.T) {
 		}
 	}
 }
+
+func TestATransactionOfAnAnswerSharesNoMemoryWithItsBlock(t *testing.T) {
+	t.Parallel()
+	block := &chain.Block{Txs: [][]byte{[]byte("first"), []byte("second")}}
+	tx := txAt(block, store.TxLocation{Height: 1, Index: 1})
+	if clear(block.Txs[1]); string(tx.Raw) != "second" {
+		t.Errorf("got %q", tx.Raw)
+	}
+}
