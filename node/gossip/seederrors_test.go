@@ -52,11 +52,15 @@ func TestTheReasonOfAFailingSeedIsLoggedOnce(t *testing.T) {
 	elsewhere := start(t, func(c *Config) { c.Genesis = chain.Sum([]byte("another network")) })
 	page := httptest.NewServer(http.NotFoundHandler())
 	t.Cleanup(page.Close)
+	answer := fmt.Appendf(nil, `{"genesisHash":%q,"peerID":%q,"p2pPort":%d,"state":"Starting"}`, testGenesis, mustID(t), refusingPort(t))
+	starting := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { _, _ = w.Write(answer) }))
+	t.Cleanup(starting.Close)
 	want := map[string]string{
 		elsewhere.api(t): fmt.Sprintf("is on chain %.8s, this is %.8s", elsewhere.cfg.Genesis, testGenesis),
 		fmt.Sprintf("127.0.0.1:%d", elsewhere.Port()): "not the one for peers",
 		fmt.Sprintf("127.0.0.1:%d", refusingPort(t)):  "refuses connections",
 		page.Listener.Addr().String():                 "status 404",
+		starting.Listener.Addr().String():             "is still starting",
 		"nobody.example:8050":                         "DNS does not know",
 	}
 	log := &written{}

@@ -213,7 +213,9 @@ func (d *discovery) dialByAPI(ctx context.Context, t target) (PeerID, error) {
 	if err = d.net.dial(here, peer.AddrInfo{ID: node.id, Addrs: node.addrsAt(t.ip)}); err != nil && len(there) > 0 {
 		err = d.net.dial(ctx, peer.AddrInfo{ID: node.id, Addrs: there})
 	}
-	if err != nil {
+	if err != nil && node.starting {
+		return "", wrongNode("is still starting")
+	} else if err != nil {
 		return "", wrongNode(fmt.Sprintf("answers, but does not accept this node at its port for peers, %d: a firewall is in the way, or it has peers enough", node.port))
 	}
 	return node.id, nil
