@@ -115,7 +115,7 @@ func tellPeer(task string) error {
 			}
 		},
 		Admit:   func(_ gossip.PeerID, raws [][]byte) []error { return make([]error, len(raws)) },
-		Pending: func(bool) []gossip.Pending { return nil },
+		Pending: func(bool, int) []gossip.Pending { return nil },
 	})
 	if err != nil {
 		return err

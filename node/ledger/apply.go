@@ -28,7 +28,8 @@ type Input struct {
 	// Decoded returns the transaction of these signed bytes and its id, if it was
 	// decoded and its signature verified at admission. Nil: none was.
 	Decoded func(signed []byte) (*chain.SignedTx, chain.Hash, bool)
-	// Cached, if set, calls found for those of some accounts that it has at hand.
+	// Cached, if set, calls found for any of some accounts that exist, with exactly
+	// the values that the Reader has. Which ones does not change the outcome.
 	Cached func(some []chain.Address, found func(i int, balance, nonce uint64))
 	// Sets caches decoded validator sets; nil: no cache.
 	Sets *stake.SetCache

@@ -67,9 +67,10 @@ func (p *Pool) Waiting(until uint64, limit int) []*Tx {
 			if tx.Seq > until {
 				break
 			}
-			if out = append(out, tx); len(out) == limit {
+			if len(out) >= limit {
 				return out
 			}
+			out = append(out, tx)
 		}
 	}
 	return out

@@ -60,7 +60,7 @@ func (n *Node) Key() NodeKey { return n.key }
 
 // Size is about how many bytes of memory the node takes, without those it leads to.
 func (n *Node) Size() int64 {
-	return nodeOverhead + int64(len(Hash{}))*int64(len(n.hashes)) + belowSize*int64(len(n.below))
+	return nodeOverhead + int64(len(Hash{}))*int64(cap(n.hashes)) + belowSize*int64(len(n.below))
 }
 
 // Since returns the nodes of a root's tree that version from and later ones made, in the order of their keys. They must be in memory: see
