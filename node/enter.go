@@ -23,6 +23,9 @@ func (c *chainNode) autoJoinSet(ctx context.Context) error {
 				c.log.Info("not in the validator set yet", "address", c.identity.Public.Address.String(), "detail", need)
 				logged = need
 			}
+		} else if v.Validator && logged != "" {
+			c.log.Info("in the validator set", "address", c.identity.Public.Address.String())
+			logged = ""
 		}
 		return nil
 	})
