@@ -141,20 +141,20 @@ func (t *SignedTx) cut(b []byte) bool {
 }
 
 // decode is [Decode] for a block. Where transactions are most of it, they share one copy of their bytes.
-func (blk *Block) decode(b []byte, limit int) error {
-	header, err := CutHeader(b)
+func (b *Block) decode(raw []byte, limit int) error {
+	header, err := CutHeader(raw)
 	from := 1 + len(header) + signedEnd
-	list := form{b: b, at: from}
-	if err != nil || len(b) > limit || list.item(1) != "" || list.at-from < len(b)/2 {
-		return Decode(b, blk, limit)
+	list := form{b: raw, at: from}
+	if err != nil || len(raw) > limit || list.item(1) != "" || list.at-from < len(raw)/2 {
+		return Decode(raw, b, limit)
 	}
-	if err := Decode(slices.Concat(b[:from], AppendArray(nil, 0), b[list.at:]), blk, limit); err != nil {
+	if err := Decode(slices.Concat(raw[:from], AppendArray(nil, 0), raw[list.at:]), b, limit); err != nil {
 		return err
 	}
-	n, rest, err := CutArray(slices.Clone(b[from:list.at]))
-	blk.Txs = make([][]byte, n)
-	for i := 0; i < len(blk.Txs) && err == nil; i++ {
-		blk.Txs[i], rest, err = CutBytes(rest, limit)
+	n, rest, err := CutArray(slices.Clone(raw[from:list.at]))
+	b.Txs = make([][]byte, n)
+	for i := 0; i < len(b.Txs) && err == nil; i++ {
+		b.Txs[i], rest, err = CutBytes(rest, limit)
 	}
 	return err
 }
