@@ -136,10 +136,10 @@ func (c *chainNode) openStore(ctx context.Context) (err error) {
 	return nil
 }
 
-// memTableBytes is the size of the database's memtable: about 12 MiB, a little different for each node. Nodes of a network commit the same
+// memTableBytes is the size of the database's memtable: about 10 MiB, a little different for each node. Nodes of a network commit the same
 // bytes at the same time; with equal sizes all validators would flush and compact at once, and consensus would pause.
 func memTableBytes(of *chain.Address) uint64 {
-	return 10<<20 + uint64(of[0])<<14 // to 14 MiB
+	return 8<<20 + uint64(of[0])<<14 // to 12 MiB
 }
 
 func (c *chainNode) openReplica() (err error) {

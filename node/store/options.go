@@ -85,12 +85,12 @@ const minSeparated = 4 << 10
 // costs nothing, and a low limit would make compactions rewrite the values, which is what blob files avoid.
 const maxBlobDepth = 1000
 
-// Accounts and ids of transactions come in no order, so that a compaction of L0 rewrites the whole level below: it waits for many
-// tables, and that level is small. With 8 tables and 64 MiB each byte was written six times there alone. A look-up passes more
-// tables, most of them by their filters only.
+// Accounts and ids of transactions come in no order, so that a compaction rewrites the whole level below. L0 therefore waits for many
+// tables: a look-up passes more of them, most by their filters only. The level below holds more than the blocks of one such compaction,
+// which count towards its size and would otherwise push every index down another level each time.
 const (
-	l0Tables   = 24
-	lBaseBytes = 16 << 20
+	l0Tables   = 48
+	lBaseBytes = 128 << 20
 )
 
 // usualMemTables is how many memtables there are most of the time: one that is written to, and one that is being flushed. Pebble
