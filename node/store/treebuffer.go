@@ -149,7 +149,7 @@ const generationsInMemory = 2
 // begin starts with a version that is complete on the disk.
 func (t *treeBuffer) begin(height tree.Version, c tree.Change) {
 	t.written = height
-	t.retention.count(height, int64(sizeOf(c.New)))
+	t.retention.count(height, c.Bytes)
 	t.publish(c.New[0])
 }
 
@@ -168,12 +168,11 @@ func (t *treeBuffer) add(height tree.Version, c tree.Change) {
 	if t.closed != nil {
 		first = t.closed.last + 1
 	}
-	made := int64(sizeOf(c.New))
-	g.bytes += made
-	t.retention.count(height, made)
+	g.bytes += c.Bytes
+	t.retention.count(height, c.Bytes)
 	for _, n := range c.Stale {
-		if t.retention.count(n.Key().Version, -n.Size()); n.Key().Version >= first { // of this generation
-			g.bytes -= n.Size()
+		if t.retention.count(n.Version, -n.Bytes); n.Version >= first { // of this generation
+			g.bytes -= n.Bytes
 			continue
 		}
 		g.stale = append(g.stale, n.Key()) // it is on the disk, or will be

@@ -27,7 +27,15 @@ type Update struct {
 // Change is what a batch does to the stored tree.
 type Change struct {
 	New   []*Node // to be stored; in the order of the encoded keys, so that the root is the first
-	Stale []*Node // not needed by this version or later ones
+	Stale []Stale // not needed by this version or later ones
+	Bytes int64   // the sum of the sizes of New
+}
+
+// Stale is a node that a batch replaced. It repeats the node's version and size: to read them later would miss the CPU's cache.
+type Stale struct {
+	*Node
+	Version Version
+	Bytes   int64
 }
 
 // Apply computes the tree that results from applying updates to the tree at
@@ -51,6 +59,7 @@ func ApplyParts(r Reader, base, version Version, updates []Update, run func(n in
 	}
 	a := applier{r: r, version: version, updates: updates}
 	a.sort()
+	a.stale = make([]Stale, 0, len(a.order)+1) // about
 	root := a.scratch(0)
 	if base != NoVersion {
 		old, err := load(r, RootKey(base))
@@ -59,14 +68,14 @@ func ApplyParts(r Reader, base, version Version, updates []Update, run func(n in
 		}
 		root.open(old)
 		a.keep = old.keep
-		a.stale = append(a.stale, old)
+		a.stale = append(a.stale, Stale{old, old.key.Version, old.Size()})
 	}
 	if err := a.spread(root, run); err != nil {
 		return Hash{}, Change{}, fmt.Errorf("apply version %d: %w", version, err)
 	}
 	top := root.reduce()
 	a.made[0] = []*Node{root.node(RootKey(version), a.keep)}
-	return top.hash, Change{New: slices.Concat(a.made[:]...), Stale: a.stale}, nil // in the order of their keys: by depth, then by path
+	return top.hash, Change{New: slices.Concat(a.made[:]...), Stale: a.stale, Bytes: a.bytes + a.made[0][0].Size()}, nil // in the order of their keys: by depth, then by path
 }
 
 // spread applies the whole batch to the root, in parts if there is a run for them.
@@ -101,7 +110,7 @@ func (a *applier) spread(root *node, run func(n int, do func(i int))) error {
 		for depth, made := range s.made {
 			a.made[depth] = append(a.made[depth], made...)
 		}
-		a.stale = append(a.stale, s.stale...)
+		a.stale, a.bytes = append(a.stale, s.stale...), a.bytes+s.bytes
 	}
 	return nil
 }
@@ -139,7 +148,8 @@ type applier struct {
 	keep    Version // see [Node.Keep]
 	nodes   []*node
 	made    [maxDepth + 1][]*Node // by depth; within a depth by path
-	stale   []*Node
+	bytes   int64                 // of made
+	stale   []Stale
 }
 
 // ref points to an update; sorting these is several times cheaper than sorting
@@ -253,7 +263,7 @@ func (a *applier) below(parent *node, slot, depth int, batch []ref) (bool, error
 		return false, err
 	}
 	if was == inner {
-		a.stale = append(a.stale, old)
+		a.stale = append(a.stale, Stale{old, old.key.Version, old.Size()})
 	}
 	// A node left with one leaf or none is not stored: it is that leaf, or nothing.
 	switch {
@@ -266,7 +276,7 @@ func (a *applier) below(parent *node, slot, depth int, batch []ref) (bool, error
 		top := n.reduce()
 		made := n.node(keyAt(a.version, depth, key), a.keep)
 		parent.setInner(slot, made, &top.hash)
-		a.made[depth] = append(a.made[depth], made)
+		a.made[depth], a.bytes = append(a.made[depth], made), a.bytes+made.Size()
 	}
 	return true, nil
 }

@@ -57,9 +57,11 @@ func (m memory) Get(key NodeKey) (*Node, error) {
 type plain struct {
 	New   []string // key and bytes of each node
 	Stale []NodeKey
+	Bytes int64
 }
 
 func write(c Change) (p plain) {
+	p.Bytes = c.Bytes
 	for _, n := range c.New {
 		p.New = append(p.New, n.Key().String()+": "+string(n.AppendTo(nil)))
 	}
@@ -72,7 +74,9 @@ func write(c Change) (p plain) {
 // store writes a change as a real store would, and checks what a change promises.
 func (m memory) store(version Version, c Change) error {
 	var last string
+	bytes := int64(0)
 	for _, n := range c.New {
+		bytes += n.Size()
 		if n.Key().Version != version {
 			return fmt.Errorf("new node %v is not of version %d", n.Key(), version)
 		}
@@ -86,8 +90,14 @@ func (m memory) store(version Version, c Change) error {
 		last = enc
 		m[n.Key()] = n.AppendTo(nil)
 	}
+	if c.Bytes != bytes {
+		return fmt.Errorf("the change counts %d bytes, its new nodes have %d", c.Bytes, bytes)
+	}
 	for _, n := range c.Stale {
 		k := n.Key()
+		if n.Version != k.Version || n.Bytes != n.Size() {
+			return fmt.Errorf("stale node %v of %d bytes is listed with version %d and %d bytes", k, n.Size(), n.Version, n.Bytes)
+		}
 		if _, ok := m[k]; !ok || k.Version == version {
 			return fmt.Errorf("stale node %v is not stored by an earlier version", k)
 		}

@@ -16,7 +16,7 @@ const (
 type child struct {
 	node    *Node   // inner: its node, if that is in memory
 	version Version // inner: where its node is stored
-	hash    Hash    // inner: its hash; leaf: its hash, if the node says so
+	hash    Hash    // inner
 	key     Hash    // leaf
 	value   Hash    // leaf: the hash of its value
 }
@@ -26,13 +26,12 @@ type child struct {
 type node struct {
 	used     uint16 // slots that are not empty
 	leaves   uint16 // slots that are leaves
-	hashed   uint16 // leaves whose hash is computed
 	known    uint8  // quarters that are inner subtrees with an up to date hash
 	children [16]child
 	quarter  [4]Hash // hashes of slots 0..3, 4..7, 8..11, 12..15
 }
 
-func (n *node) reset() { n.used, n.leaves, n.hashed, n.known = 0, 0, 0, 0 }
+func (n *node) reset() { n.used, n.leaves, n.known = 0, 0, 0 }
 
 func (n *node) kind(slot int) kind {
 	switch {
@@ -56,7 +55,6 @@ func (n *node) setEmpty(slot int) {
 func (n *node) setLeaf(slot int, key, value *Hash) {
 	n.used |= 1 << slot
 	n.leaves |= 1 << slot
-	n.hashed &^= 1 << slot
 	n.touch(slot)
 	n.children[slot].key, n.children[slot].value = *key, *value
 }
@@ -71,7 +69,7 @@ func (n *node) setInner(slot int, below *Node, hash *Hash) {
 
 // open fills n from a node.
 func (n *node) open(from *Node) {
-	n.used, n.leaves, n.hashed, n.known = from.used, from.leaves, 0, from.inner()
+	n.used, n.leaves, n.known = from.used, from.leaves, from.inner()
 	hashes, under := from.hashes, from.below
 	for set := from.used; set != 0; set &= set - 1 {
 		c := &n.children[bits.TrailingZeros16(set)]

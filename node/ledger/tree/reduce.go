@@ -24,19 +24,17 @@ func join(l, r, out *part) {
 	}
 }
 
-// slot returns child i as a part, hashing a leaf at most once.
+// slot returns child i as a part.
 func (n *node) slot(i int, out *part) {
-	c := &n.children[i]
 	out.kind, out.slot = n.kind(i), uint8(i)
-	switch {
-	case out.kind == empty:
+	switch c := &n.children[i]; out.kind {
+	case empty:
 		out.hash = Empty
-		return
-	case out.kind == leaf && n.hashed>>i&1 == 0:
-		c.hash = hashLeaf(&c.key, &c.value)
-		n.hashed |= 1 << i
+	case leaf:
+		out.hash = hashLeaf(&c.key, &c.value)
+	case inner:
+		out.hash = c.hash
 	}
-	out.hash = c.hash
 }
 
 // reduceQuarter returns children 4q..4q+3 as one part, from the stored hash when
