@@ -81,15 +81,13 @@ type Outcome struct {
 	Pending bool         // another set is scheduled after the next height
 }
 
-// Accounts lists the accounts that the block changed, in the order of their addresses.
-func (o *Outcome) Accounts() []chain.Address {
-	changed := make([]chain.Address, 0, len(o.Changes))
-	for i := range o.Changes {
-		if key := o.Changes[i].Key; key[0] == accountPrefix {
-			changed = append(changed, chain.Address(key[1:]))
-		}
+// Senders lists the sender of each transaction. No other account has a new nonce or a lower balance.
+func (o *Outcome) Senders() []chain.Address {
+	senders := make([]chain.Address, len(o.Txs))
+	for i, tx := range o.Txs {
+		senders[i] = tx.Tx.From
 	}
-	return changed
+	return senders
 }
 
 // Apply executes a block on the decided state and returns the outcome, or why

@@ -35,7 +35,7 @@ func (x *execution) decide(t *chain.Tx) error {
 	}
 	votes = slices.DeleteFunc(votes, func(b Ballot) bool {
 		_, member := x.set.Index(b.Voter)
-		return !member || b.Voter == t.From || x.expired(b.ValidUntil)
+		return !member || b.Voter == t.From || x.params.Expired(b.ValidUntil, x.in.Height, x.in.Time)
 	})
 	own := Ballot{Voter: t.From, Decision: chain.Sum(t.To[:], t.Payload), ValidUntil: t.ValidUntil}
 	votes = append(votes, own)

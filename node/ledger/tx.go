@@ -73,7 +73,7 @@ func (x *execution) tx(o openTx) error {
 		return chain.Refuse(chain.RefusedNonceUsed, "nonce %d: the next of %s is %d", t.Nonce, t.From, from.Nonce+1)
 	case t.Fee < x.params.MinFee && t.Kind != chain.TxEnter:
 		return chain.Refuse(chain.RefusedFee, "the fee of %s POS is below the least, %s POS", chain.FormatPOS(t.Fee), chain.FormatPOS(x.params.MinFee))
-	case x.expired(t.ValidUntil):
+	case x.params.Expired(t.ValidUntil, x.in.Height, x.in.Time):
 		return chain.Refuse(chain.RefusedExpired, "valid until %s, and block %d is of %s: sign it again with a later limit",
 			chain.FormatUntil(t.ValidUntil), x.in.Height, chain.FormatUntil(x.in.Time))
 	case from.Balance < cost:
@@ -137,10 +137,6 @@ func (x *execution) transfer(t *chain.Tx) error {
 	}
 	x.state.putAccount(t.To, to)
 	return nil
-}
-
-func (x *execution) expired(validUntil uint64) bool {
-	return x.params.Expired(validUntil, x.in.Height, x.in.Time)
 }
 
 // register makes the sender a validator, without stake.

@@ -7,7 +7,7 @@ import (
 )
 
 // Committed reports that the block of this height and time is decided and in the state: ids are its transactions, touched the accounts
-// whose balance or nonce it changed (duplicates are allowed). The block's transactions and expired ones leave the pool, and those of
+// whose nonce it changed or whose balance it lowered (duplicates are allowed). The block's transactions and expired ones leave the pool, and those of
 // touched accounts are checked against the new state.
 //
 // An error is a failure of the store; the pool stays consistent, and calling again with the same arguments is right.

@@ -58,6 +58,29 @@ func TestWhatABlockMakesImpossibleLeavesWithItsReason(t *testing.T) {
 	}
 }
 
+func TestAReceiverCanSpendWhatABlockPaidAlthoughOnlySendersAreReported(t *testing.T) {
+	t.Parallel()
+	ann, bob := newUser(1), newUser(2)
+	state := newLedger()
+	state.balance[ann.addr], state.balance[bob.addr] = 1000, 110
+	p := newPool(t, state, nil)
+	mustAdd(t, p, bob.sign(transfer(bob, ann, 1, 100, 10)))
+	second := bob.sign(transfer(bob, ann, 2, 100, 10))
+	_, err := p.Add(second)
+	refused(t, err, chain.RefusedBalance)
+
+	paid := mustAdd(t, p, ann.sign(transfer(ann, bob, 1, 110, 10)))
+	if err := state.apply(paid.Body); err != nil {
+		t.Fatal(err)
+	}
+	if err := p.Committed(1, 0, []chain.Hash{paid.ID}, []chain.Address{ann.addr}); err != nil {
+		t.Fatal(err)
+	}
+	if mustAdd(t, p, second); p.Executable() != 2 {
+		t.Errorf("want both of the receiver executable: %+v", p.Stats())
+	}
+}
+
 func TestWhatExpiredLeavesAndWhatFollowsItWaits(t *testing.T) {
 	t.Parallel()
 	ann, bob := newUser(1), newUser(2)

@@ -31,7 +31,7 @@ func (r *Replica) commit(b *chain.Block, raw []byte, hash chain.Hash, cert *chai
 		return
 	}
 	r.pool.SetParams(out.Params)
-	if err := r.pool.Committed(b.Header.Height, b.Header.Time, out.TxIDs, out.Accounts()); err != nil {
+	if err := r.pool.Committed(b.Header.Height, b.Header.Time, out.TxIDs, out.Senders()); err != nil {
 		r.fail(fmt.Errorf("update the pool: %w", err))
 		return
 	}
