@@ -139,17 +139,24 @@ func (l *Log) grow(need int64) error {
 	if err := l.file.Preallocate(l.allocated, size-l.allocated); volume.IsFull(err) {
 		return l.fullOrFailed("grow", err)
 	}
-	zeros := make([]byte, min(l.o.Chunk, size-l.allocated))
-	for at := l.allocated; at < size; at += int64(len(zeros)) {
-		if _, err := l.file.WriteAt(zeros[:min(int64(len(zeros)), size-at)], at); err != nil {
-			return l.fullOrFailed("grow", err) // zeros behind the end are harmless
-		}
+	if err := writeZeros(l.file, l.allocated, size); err != nil {
+		return l.fullOrFailed("grow", err) // zeros behind the end are harmless
 	}
 	if err := l.file.Sync(); err != nil {
 		return l.poison("sync growth of", err)
 	}
 	l.allocated, l.durable = size, l.end
 	return nil
+}
+
+// zeros is never written, so it takes no memory.
+var zeros [1 << 20]byte
+
+func writeZeros(f vfs.File, from, to int64) (err error) {
+	for ; from < to && err == nil; from += int64(len(zeros)) {
+		_, err = f.WriteAt(zeros[:min(int64(len(zeros)), to-from)], from)
+	}
+	return err
 }
 
 // chunks is the size of a file for so many bytes.

@@ -48,14 +48,15 @@ func (l *Log) Rotate(keep ...Record) error {
 func (l *Log) writeNew(buf []byte) error {
 	end := int64(len(buf))
 	size := l.chunks(end)
-	buf = append(buf, make([]byte, size-end)...)
 	temporary := l.path + ".new"
 	f, err := l.fs.Create(temporary, vfs.WriteCategoryUnspecified)
 	if err != nil {
 		return l.fullOrFailed("create the successor of", err)
 	}
 	if err = f.Preallocate(0, size); !volume.IsFull(err) { // as in grow
-		_, err = f.Write(buf)
+		if _, err = f.Write(buf); err == nil {
+			err = writeZeros(f, end, size)
+		}
 	}
 	if err != nil {
 		_ = f.Close()
