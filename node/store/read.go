@@ -99,7 +99,7 @@ func (s *Store) State(key []byte) ([]byte, error) {
 	if err := s.usable(); err != nil {
 		return nil, err
 	}
-	if value, known := s.state.get(key); known && value != nil {
+	if value, known := s.state.get(key, anyHeight); known && value != nil {
 		return value, nil
 	} else if known {
 		return nil, ErrNotFound // frequent, so it is not wrapped

@@ -1,6 +1,7 @@
 package store
 
 import (
+	"math"
 	"sync"
 
 	"github.com/posnet/posnet/node/cache"
@@ -42,25 +43,14 @@ func newStateCache(bytes int64) *stateCache {
 	return &stateCache{values: cache.New[accountKey, accountValue](int(bytes / cacheEntryBytes))}
 }
 
-// get returns the value of a key at the tip, nil for none, and whether the cache knows it.
-func (c *stateCache) get(key []byte) (value []byte, known bool) {
+// anyHeight stands for the tip, whatever its height.
+const anyHeight = math.MaxUint64
+
+// get returns the value of a key at a height, nil for none, and whether the cache knows it. It may be ahead of a reader.
+func (c *stateCache) get(key []byte, height uint64) (value []byte, known bool) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	return c.find(key)
-}
-
-// at is get if the tip is that of a height; the cache may be ahead of a reader.
-func (c *stateCache) at(key []byte, height uint64) (value []byte, known bool) {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	if c.height != height {
-		return nil, false
-	}
-	return c.find(key)
-}
-
-func (c *stateCache) find(key []byte) (value []byte, known bool) {
-	if len(key) != accountKeySize {
+	if len(key) != accountKeySize || height != anyHeight && height != c.height {
 		return nil, false
 	}
 	switch v := c.values.Get(accountKey(key)); {

@@ -60,7 +60,7 @@ func TestTheCacheOfStateGivesTheLatestValueOrNone(t *testing.T) {
 			"a key is asked for": func(t *rapid.T) {
 				k := key.Draw(t, "key")
 				want := tips[len(tips)-1][k]
-				if v, known := c.get([]byte(k)); known && (string(v) != string(want) || (v == nil) != (want == nil)) {
+				if v, known := c.get([]byte(k), anyHeight); known && (string(v) != string(want) || (v == nil) != (want == nil)) {
 					t.Fatalf("the cache gives %q for %q, the tip has %q", v, k, want)
 				}
 			},
@@ -74,7 +74,7 @@ func TestTheCacheOfStateTakesNoValueOfAnEarlierHeight(t *testing.T) {
 	c := newStateCache(1 << 20)
 	c.apply([]KV{{Key: key(0), Value: []byte("v2")}}, 2)
 	c.add(key(9), []byte("old"), 1)
-	if v, known := c.get(key(9)); known {
+	if v, known := c.get(key(9), anyHeight); known {
 		t.Errorf("the cache took %q, which was read at height 1, at height 2", v)
 	}
 }
@@ -87,7 +87,7 @@ func TestTheCacheOfStateFollowsAValueThatGrows(t *testing.T) {
 	for i, size := range []int{1, accountValueSize, accountValueSize + 1, 100, 2, 50} {
 		value := bytes.Repeat([]byte{byte(i)}, size)
 		c.apply([]KV{{Key: key, Value: value}}, uint64(i))
-		if v, known := c.get(key); known != (size <= accountValueSize) || known && !bytes.Equal(v, value) {
+		if v, known := c.get(key, anyHeight); known != (size <= accountValueSize) || known && !bytes.Equal(v, value) {
 			t.Errorf("of %d bytes the value is %x, %v, want %x", size, v, known, value)
 		}
 	}
@@ -101,11 +101,11 @@ func TestTheCacheOfStateKeepsWhatIsUsed(t *testing.T) {
 	c.apply([]KV{{Key: key(0), Value: []byte("v")}}, 1)
 	for i := 1; i < 300; i++ {
 		c.add(key(i), []byte("x"), 1)
-		if v, known := c.get(key(0)); !known || string(v) != "v" {
+		if v, known := c.get(key(0), anyHeight); !known || string(v) != "v" {
 			t.Fatalf("after %d others a value that is used all the time is %q, %v", i, v, known)
 		}
 	}
-	if _, known := c.get(key(1)); known {
+	if _, known := c.get(key(1), anyHeight); known {
 		t.Error("300 values are known, there is room for 32")
 	}
 }

@@ -180,7 +180,7 @@ func scan(r pebble.Reader, from, to []byte, err *error) iter.Seq2[[]byte, []byte
 // State returns the value of one of the ledger's keys at the tip of the view.
 func (v *View) State(key []byte) ([]byte, error) {
 	if tip := v.shared.tip; tip != nil {
-		if value, known := v.s.state.at(key, tip.Height); known && value != nil {
+		if value, known := v.s.state.get(key, tip.Height); known && value != nil {
 			return value, nil
 		} else if known {
 			return nil, ErrNotFound
