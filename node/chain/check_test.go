@@ -44,9 +44,6 @@ func TestTransactionsThatNoStateCouldMakeValid(t *testing.T) {
 	if _, err := DecodeTx(Encode(s)); err != nil {
 		t.Errorf("a registration: %v", err)
 	}
-	if plain := Encode(sampleTx()); s.Decode(plain) != nil || !bytes.Equal(Encode(s), plain) {
-		t.Errorf("a transfer decoded over a registration: %+v", s)
-	}
 	if MaxTxBytes < len(Encode(s))+MaxMemoBytes {
 		t.Error("the largest transaction does not fit its cap")
 	}

@@ -115,21 +115,16 @@ func AppendTxMessage(dst []byte, genesis Hash, raw []byte) []byte {
 // DecodeTx reads a signed transaction and checks what needs no state.
 func DecodeTx(b []byte) (*SignedTx, error) {
 	t := new(SignedTx)
-	if err := t.Decode(b); err != nil {
+	if len(b) > MaxTxBytes || !t.cut(b) {
+		*t = SignedTx{}
+		if err := Decode(b, t, MaxTxBytes); err != nil { // its error explains what is wrong
+			return nil, fmt.Errorf("read transaction: %w", err)
+		}
+	}
+	if err := t.Tx.Check(); err != nil {
 		return nil, err
 	}
 	return t, nil
-}
-
-// Decode is [DecodeTx] into memory that the caller has. After an error, t is of no use.
-func (t *SignedTx) Decode(b []byte) error {
-	if *t = (SignedTx{}); len(b) > MaxTxBytes || !t.cut(b) {
-		*t = SignedTx{}
-		if err := Decode(b, t, MaxTxBytes); err != nil { // its error explains what is wrong
-			return fmt.Errorf("read transaction: %w", err)
-		}
-	}
-	return t.Tx.Check()
 }
 
 // Cost is what the transaction takes from its sender's balance, in base units. The sum fits: Check bounds both by the largest supply.

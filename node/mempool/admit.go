@@ -69,12 +69,11 @@ func open(raw []byte) (*Tx, error) {
 		return nil, chain.Refuse(chain.RefusedTooLarge,
 			"the transaction has %d bytes, at most %d are allowed: shorten the memo", len(raw), chain.MaxTxBytes)
 	}
-	tx := &Tx{Raw: raw, expiryIndex: -1}
-	if err := tx.signed.Decode(raw); err != nil {
+	signed, err := chain.DecodeTx(raw)
+	if err != nil {
 		return nil, chain.Refuse(chain.RefusedMalformed, "%v", err)
 	}
-	tx.ID, tx.Body = chain.Sum(chain.BodyOf(raw)), &tx.signed.Tx
-	return tx, nil
+	return &Tx{ID: chain.Sum(chain.BodyOf(raw)), Body: &signed.Tx, Raw: raw, signed: signed, expiryIndex: -1}, nil
 }
 
 func stateError(addr chain.Address, err error) error {

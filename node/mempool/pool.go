@@ -63,7 +63,7 @@ type Tx struct {
 	Raw  []byte // the canonical signed encoding, as a block carries it
 	Seq  uint64 // order of arrival at this node, from 1
 
-	signed      chain.SignedTx // whose body is Body
+	signed      *chain.SignedTx // whose body is Body
 	account     *account
 	expiryIndex int  // position in Pool.expiring, -1 when it never expires
 	included    bool // in the block that Committed was called for

@@ -77,7 +77,7 @@ func (p *Pool) Decoded(raw []byte) (*chain.SignedTx, chain.Hash, bool) {
 	p.mu.RLock()
 	defer p.mu.RUnlock()
 	if tx := p.byID[id]; tx != nil && bytes.Equal(tx.Raw, raw) {
-		return &tx.signed, id, true
+		return tx.signed, id, true
 	}
 	return nil, chain.Hash{}, false
 }
