@@ -120,7 +120,7 @@ var simulated = []string{
 // pureImports is what a pure package may import directly, besides the module's own packages of its rule. A path that ends
 // in "/" is a prefix.
 var pureImports = []string{
-	"bytes", "cmp", "crypto/sha256", "encoding", "encoding/base64", "encoding/binary", "encoding/hex", "encoding/json", "errors", "fmt",
+	"bytes", "cmp", "crypto/sha256", "encoding/base64", "encoding/binary", "encoding/hex", "encoding/json", "errors", "fmt",
 	"iter", "maps", "math", "math/big", "math/bits", "slices", "sort", "strconv", "strings", "embed", "text/template",
 	"unicode", "unicode/utf8",
 	// Shapes of Kubernetes objects, for what is pure in the operator.

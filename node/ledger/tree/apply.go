@@ -75,7 +75,8 @@ func ApplyParts(r Reader, base, version Version, updates []Update, run func(n in
 	}
 	top := root.reduce()
 	a.made[0] = []*Node{root.node(RootKey(version), a.keep)}
-	return top.hash, Change{New: slices.Concat(a.made[:]...), Stale: a.stale, Bytes: a.bytes + a.made[0][0].Size()}, nil // in the order of their keys: by depth, then by path
+	made := slices.Concat(a.made[:]...) // in the order of their keys: by depth, then by path
+	return top.hash, Change{New: made, Stale: a.stale, Bytes: a.bytes + made[0].Size()}, nil
 }
 
 // spread applies the whole batch to the root, in parts if there is a run for them.

@@ -1,9 +1,6 @@
 package tree
 
-import (
-	"crypto/sha256"
-	"encoding"
-)
+import "crypto/sha256"
 
 // Hash is a 32-byte SHA-256 output: a key, the hash of a value, or the hash of
 // a subtree.
@@ -27,9 +24,11 @@ func hashPair(prefix byte, left, right *Hash) Hash {
 	*(*Hash)(padded[1:]), *(*Hash)(padded[33:]) = *left, *right
 	h := sha256.New()
 	h.Write(padded[:])
-	state, _ := h.(encoding.BinaryAppender).AppendBinary(make([]byte, 0, 128)) // never fails
+	state, _ := h.(binaryAppender).AppendBinary(make([]byte, 0, 128)) // never fails
 	return Hash(state[len("sha\x03"):])
 }
+
+type binaryAppender interface{ AppendBinary([]byte) ([]byte, error) }
 
 // bit returns bit i of key, the most significant bit of the first byte being 0.
 func bit(key *Hash, i int) byte {
