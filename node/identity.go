@@ -155,12 +155,9 @@ func (c *Config) KeyFiles() (account, peer string, validator [2]string) {
 
 // HasJoined reports whether the data directory belongs to a network: missing keys were then lost, and must not be generated again.
 func (c *Config) HasJoined() bool {
-	for _, name := range []string{genesisFile, databaseDir} {
-		if _, err := os.Stat(filepath.Join(c.DataDir, name)); err == nil {
-			return true
-		}
-	}
-	return false
+	_, noGenesis := os.Stat(filepath.Join(c.DataDir, genesisFile))
+	_, noDatabase := os.Stat(filepath.Join(c.DataDir, databaseDir))
+	return noGenesis == nil || noDatabase == nil
 }
 
 // UsedBy is the id of the process that has the data directory open; 0: none, or unknown.

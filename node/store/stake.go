@@ -1,6 +1,7 @@
 package store
 
 import (
+	"cmp"
 	"encoding/binary"
 	"errors"
 	"fmt"
@@ -123,11 +124,7 @@ func (s *Store) Payouts(height uint64) (*ledger.Payouts, error) {
 // PayoutsFrom is the first height from which on the payouts of every block are stored; that of the next block if there are none.
 func (s *Store) PayoutsFrom() uint64 {
 	tip, _ := s.tip()
-	from := s.payoutsFrom.Load()
-	if from == 0 {
-		from = tip.Height + 1
-	}
-	return max(from, s.Base())
+	return max(cmp.Or(s.payoutsFrom.Load(), tip.Height+1), s.Base())
 }
 
 // loadPayouts finds out from which height on there are payouts. Releases up to 4ce9d12 wrote none: if one of them wrote the tip, the next
