@@ -68,11 +68,7 @@ func run(ctx context.Context, cfg *Config, before error) (err error) {
 		return err
 	}
 	defer func() { err = errors.Join(err, p.identity.Close()) }()
-	id, err := gossip.IDOf(p.identity.Public.Keys.Peer)
-	if err != nil {
-		return err
-	}
-	p.peerID = id.String()
+	p.peerID = gossip.IDOf(p.identity.Public.Keys.Peer).String()
 
 	// Load the local genesis before the API listens: if no node reports one, the operator may create a second.
 	own, _, err := (&Config{DataDir: cfg.DataDir}).FindGenesis()

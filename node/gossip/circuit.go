@@ -74,8 +74,7 @@ func (n *Network) readCircuitHead(s network.Stream) (*link, PeerID) {
 	if _, err := io.ReadFull(circuit{s}, key[:]); err != nil || isRelayed(s.Conn().RemoteMultiaddr()) {
 		return nil, ""
 	}
-	farEnd, _ := IDOf(key) // every key has one
-	return n.ensureLink(s.Conn().RemotePeer()), farEnd
+	return n.ensureLink(s.Conn().RemotePeer()), IDOf(key)
 }
 
 // circuitTransport makes connections of circuits, with the same gater and limits as any other, and hands them to the host as a listener does.

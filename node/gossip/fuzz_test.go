@@ -50,10 +50,7 @@ func frameReader() hostile.Reader {
 
 // cborReaders are what peers say besides frames.
 func cborReaders() []hostile.Reader {
-	id, err := IDOf(keys.FromSeed([32]byte{1}).Public())
-	if err != nil {
-		panic(err)
-	}
+	id := IDOf(keys.FromSeed([32]byte{1}).Public())
 	addr := tcpAddr(netip.AddrFrom4([4]byte{10, 0, 0, 1}), 26656).Bytes()
 	var some []known
 	for range 30 {
@@ -104,7 +101,7 @@ func ask[T any](name string, limit int, sample *T) hostile.Reader {
 // identityReader reads the answer of whoever is at a seed's address.
 func identityReader() hostile.Reader {
 	sample := fmt.Appendf(nil, `{"version":"1","genesisHash":"%s","peerID":"%s","p2pPort":26656,"addresses":["10.0.0.7","fd00::7"],"other":[1,{"a":null}]}`,
-		testGenesis, must(IDOf(keys.FromSeed([32]byte{1}).Public())))
+		testGenesis, IDOf(keys.FromSeed([32]byte{1}).Public()))
 	return hostile.Reader{
 		Name: "identity", Spoil: hostile.SpoilJSON, Samples: [][]byte{sample},
 		Read: func(b []byte) (any, error) {
@@ -145,7 +142,7 @@ func FuzzIdentity(f *testing.F) {
 
 // FuzzPeerID reads peer ids as peers and answers bring them.
 func FuzzPeerID(f *testing.F) {
-	f.Add([]byte(must(IDOf(keys.FromSeed([32]byte{1}).Public()))))
+	f.Add([]byte(IDOf(keys.FromSeed([32]byte{1}).Public())))
 	f.Add([]byte{0x00, 0x24, 0x08, 0x01, 0x12, 0x20})
 	f.Fuzz(func(t *testing.T, raw []byte) {
 		id, err := peer.IDFromBytes(raw)
@@ -156,8 +153,8 @@ func FuzzPeerID(f *testing.F) {
 		if err != nil {
 			return
 		}
-		if again, err := IDOf(key); err != nil || again != id {
-			t.Fatalf("peer id %x is of key %s, whose peer id is %x (%v)", raw, key, again, err)
+		if again := IDOf(key); again != id {
+			t.Fatalf("peer id %x is of key %s, whose peer id is %x", raw, key, again)
 		}
 	})
 }

@@ -47,10 +47,6 @@ func newHost(cfg Config, gate connmgr.ConnectionGater, at *announced) (host.Host
 		// quic-go writes to the standard logger when it cannot enlarge the UDP buffers, which no pod is allowed to.
 		_ = os.Setenv("QUIC_GO_DISABLE_RECEIVE_BUFFER_WARNING", "true")
 	})
-	secret, err := libp2pKey(cfg.Key)
-	if err != nil {
-		return nil, err
-	}
 	limits, err := newResourceManager(cfg.maxPeers)
 	if err != nil {
 		return nil, err
@@ -61,7 +57,7 @@ func newHost(cfg Config, gate connmgr.ConnectionGater, at *announced) (host.Host
 		return nil, fmt.Errorf("make connection manager: %w", err)
 	}
 	h, err := libp2p.New(
-		libp2p.Identity(secret),
+		libp2p.Identity(libp2pKey(cfg.Key)),
 		libp2p.NoListenAddrs, // see listenOn: QUIC takes the port that TCP got
 		libp2p.AddrsFactory(at.addrs),
 		libp2p.Transport(tcp.NewTCPTransport, tcp.DisableReuseport()),

@@ -260,11 +260,7 @@ func TestWhatIsOnlyTooLateIsNoOffence(t *testing.T) {
 
 func mustID(t *testing.T) PeerID {
 	t.Helper()
-	id, err := IDOf(newKey(t).Public())
-	if err != nil {
-		t.Fatal(err)
-	}
-	return id
+	return IDOf(newKey(t).Public())
 }
 
 func ptr[T any](v T) *T { return &v }

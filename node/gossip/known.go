@@ -80,7 +80,7 @@ func (d *discovery) remember(l *link) {
 	k := d.known[l.key]
 	if k == nil {
 		for key := range d.known {
-			if id, _ := IDOf(key); len(d.known) >= maxKnownPeers && !n.cfg.Prefer(key) && !n.isConnected(id) {
+			if len(d.known) >= maxKnownPeers && !n.cfg.Prefer(key) && !n.isConnected(IDOf(key)) {
 				delete(d.known, key)
 			}
 		}
@@ -103,7 +103,7 @@ func (d *discovery) dialKnown() {
 	defer d.mu.Unlock()
 	var ready []pendingDial
 	for key, k := range d.known {
-		id, _ := IDOf(key) // every key has one
+		id := IDOf(key)
 		if !k.due(now) || d.candidates[id] != nil || !n.missing(id) || k.failures >= maxKnownFailures && !n.cfg.Prefer(key) && !alone {
 			continue
 		}

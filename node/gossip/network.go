@@ -65,15 +65,12 @@ func New(cfg Config) (*Network, error) {
 		return nil, err
 	}
 	n := &Network{
-		cfg: cfg, log: cfg.Log, protos: protocolsOf(cfg.Genesis), announced: &announced{live: cfg.Live},
+		cfg: cfg, log: cfg.Log, id: IDOf(cfg.Key.Public()), protos: protocolsOf(cfg.Genesis), announced: &announced{live: cfg.Live},
 		banList: newBanList(time.Now, maxBanRecords), links: map[PeerID]*link{},
 		seedErrors: seedErrors{log: cfg.Log, of: map[string]*seedError{}}, clocks: clocks{ahead: map[PeerID]clockDifference{}},
 		missingSyncs: rate.NewLimiter(rate.Every(cfg.poolInterval), 1),
 		relayedSlots: listen.NewSlots(maxRequestsPerPeer, maxRequestsPerPeer),
 		requestSlots: listen.NewSlots(maxRequests, listen.MaxPerClient(maxRequests)), retrySlots: listen.NewSlots(maxRetries, listen.MaxPerClient(maxRetries)),
-	}
-	if n.id, err = IDOf(cfg.Key.Public()); err != nil {
-		return nil, err
 	}
 	rand.Read(n.processID[:]) // never fails
 	n.ctx, n.cancel = context.WithCancel(context.Background())

@@ -40,8 +40,8 @@ func TestANetworkDoesNothingBeforeItsStart(t *testing.T) { // counts goroutines:
 	if _, err := n.FetchBlocks(t.Context(), other, 1, 1); err == nil {
 		t.Error("nothing can be fetched before the start")
 	}
-	if id, err := IDOf(cfg.Key.Public()); err != nil || n.ID() != id {
-		t.Errorf("the peer id is %s (%v), want %s", n.ID(), err, id)
+	if id := IDOf(cfg.Key.Public()); n.ID() != id {
+		t.Errorf("the peer id is %s, want %s", n.ID(), id)
 	}
 	goleak.VerifyNone(t, before)
 	for range 2 {

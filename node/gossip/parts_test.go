@@ -156,10 +156,7 @@ func TestAddressesFromPeersAreTakenWithCare(t *testing.T) {
 func TestKeysAndPeerIDsAreTwoWritingsOfOneThing(t *testing.T) {
 	t.Parallel()
 	key := chain.PublicKey(newKey(t).Public())
-	id, err := IDOf(key)
-	if err != nil {
-		t.Fatal(err)
-	}
+	id := IDOf(key)
 	if back, err := KeyOf(id); err != nil || back != key {
 		t.Fatalf("want %s back, got %s, %v", key, back, err)
 	}

@@ -2,7 +2,6 @@ package gossip
 
 import (
 	"errors"
-	"fmt"
 
 	"github.com/libp2p/go-libp2p/core/crypto"
 	"github.com/libp2p/go-libp2p/core/peer"
@@ -32,25 +31,16 @@ func KeyOf(id PeerID) (chain.PublicKey, error) {
 }
 
 // IDOf returns the peer id of a node key.
-func IDOf(key chain.PublicKey) (PeerID, error) {
-	pub, err := crypto.UnmarshalEd25519PublicKey(key[:])
-	if err != nil {
-		return "", fmt.Errorf("make peer id: %w", err)
-	}
-	id, err := peer.IDFromPublicKey(pub)
-	if err != nil {
-		return "", fmt.Errorf("make peer id: %w", err)
-	}
-	return id, nil
+func IDOf(key chain.PublicKey) PeerID {
+	pub, _ := crypto.UnmarshalEd25519PublicKey(key[:]) // checks only the length
+	id, _ := peer.IDFromPublicKey(pub)                 // never fails for an Ed25519 key
+	return id
 }
 
-func libp2pKey(k keys.PrivateKey) (crypto.PrivKey, error) {
+func libp2pKey(k keys.PrivateKey) crypto.PrivKey {
 	seed, pub := k.Seed(), k.Public()
-	secret, err := crypto.UnmarshalEd25519PrivateKey(append(seed[:], pub[:]...))
-	if err != nil {
-		return nil, fmt.Errorf("load node key: %w", err)
-	}
-	return secret, nil
+	secret, _ := crypto.UnmarshalEd25519PrivateKey(append(seed[:], pub[:]...)) // checks only the length
+	return secret
 }
 
 // protocols are the protocol ids of one network. Each contains half of the genesis hash, so that nodes of two networks have no

@@ -333,7 +333,7 @@ func TestRelayedPeersGetNoMorePlacesThanOneAddress(t *testing.T) {
 	if g.admits(mustID(t), through) || g.admits(mustID(t), tcpAddr(loopback, 1)) {
 		t.Error("one client gets the last place by using relays")
 	}
-	if !g.admits(mustID(t), ma.StringCast("/ip4/192.0.2.1/tcp/1")) || !g.admits(must(IDOf(validator.Public())), through) {
+	if !g.admits(mustID(t), ma.StringCast("/ip4/192.0.2.1/tcp/1")) || !g.admits(IDOf(validator.Public()), through) {
 		t.Error("a peer from another address, or a relayed validator, is kept out")
 	}
 }

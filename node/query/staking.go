@@ -96,9 +96,7 @@ func (c *Chain) addPresence(all []api.Validator) {
 	}
 	for i := range all {
 		v := &all[i]
-		if id, err := gossip.IDOf(v.PeerKey); err == nil {
-			v.PeerID = id.String()
-		}
+		v.PeerID = gossip.IDOf(v.PeerKey).String()
 		v.Owner = c.from.Network.OwnerOf(v.PeerKey)
 		v.Online = v.Member && heard[v.Address] || !v.Member && connected[v.PeerKey]
 	}

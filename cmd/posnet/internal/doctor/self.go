@@ -56,8 +56,7 @@ func (s *subject) isSelf(id string) bool {
 	if err != nil {
 		return errors.Is(err, fs.ErrPermission)
 	}
-	own, err := gossip.IDOf(key.Public())
-	return err == nil && own.String() == id
+	return gossip.IDOf(key.Public()).String() == id
 }
 
 // localAddress is where this machine can connect to a server that listens on ip.

@@ -117,11 +117,7 @@ func keyOf(t *testing.T, file string) chain.PublicKey {
 
 func idOf(t *testing.T, file string) string {
 	t.Helper()
-	id, err := gossip.IDOf(keyOf(t, file))
-	if err != nil {
-		t.Fatal(err)
-	}
-	return id.String()
+	return gossip.IDOf(keyOf(t, file)).String()
 }
 
 // newGenesis writes the genesis of a chain, with the nodes as its validators, and has them know it.

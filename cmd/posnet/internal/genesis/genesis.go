@@ -240,9 +240,8 @@ func addValidator(in *invitation.Invitation, arg string) error {
 			g.Bonds = append(g.Bonds, chain.GenesisBond{Staker: id.Staker(), Validator: id.Address, Amount: units})
 		}
 		if id.Announce != "" {
-			peerID, idErr := gossip.IDOf(id.Keys.Peer)
-			peer, bad := invitation.PeerAddress(id.Announce, peerID.String())
-			in.Peers, err = append(in.Peers, peer), cmp.Or(err, idErr, bad)
+			peer, bad := invitation.PeerAddress(id.Announce, gossip.IDOf(id.Keys.Peer).String())
+			in.Peers, err = append(in.Peers, peer), cmp.Or(err, bad)
 		}
 	}
 	return err
