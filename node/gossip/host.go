@@ -22,7 +22,6 @@ import (
 	"github.com/libp2p/go-libp2p/p2p/net/swarm"
 	"github.com/libp2p/go-libp2p/p2p/security/noise"
 	tls "github.com/libp2p/go-libp2p/p2p/security/tls"
-	quic "github.com/libp2p/go-libp2p/p2p/transport/quic"
 	"github.com/libp2p/go-libp2p/p2p/transport/tcp"
 	"github.com/libp2p/go-libp2p/x/rate"
 	yamuxconf "github.com/libp2p/go-yamux/v5"
@@ -61,7 +60,7 @@ func newHost(cfg Config, gate connmgr.ConnectionGater, at *announced) (host.Host
 		libp2p.NoListenAddrs, // see listenOn: QUIC takes the port that TCP got
 		libp2p.AddrsFactory(at.addrs),
 		libp2p.Transport(tcp.NewTCPTransport, tcp.DisableReuseport()),
-		libp2p.Transport(quic.NewTransport),
+		libp2p.Transport(newQUIC),
 		libp2p.Security(tls.ID, tls.New),
 		libp2p.Security(noise.ID, noise.New),
 		libp2p.Muxer(yamux.ID, newMuxer(keepAlive)),

@@ -1,10 +1,13 @@
 package gossip
 
 import (
+	"context"
+	"errors"
 	"net/netip"
 	"strings"
 	"testing"
 
+	"github.com/libp2p/go-libp2p/p2p/net/swarm"
 	"go.uber.org/goleak"
 
 	"github.com/posnet/posnet/node/telemetry"
@@ -51,6 +54,23 @@ func TestANetworkDoesNothingBeforeItsStart(t *testing.T) { // counts goroutines:
 	}
 	if n.Start() == nil {
 		t.Error("a closed network was started")
+	}
+	goleak.VerifyNone(t, before)
+}
+
+// libp2p does not wait for its dials when it closes, so a dial may have chosen its transport just before.
+func TestADialThatOutlivesTheNetworkOpensNoSocket(t *testing.T) { // counts goroutines: not in parallel
+	before := goleak.IgnoreCurrent()
+	n := start(t, nil)
+	at := quicAddr(netip.IPv6Loopback(), n.Port()) // the node has no socket of this family yet
+	chosen := n.host.Network().(*swarm.Swarm).TransportForDialing(at)
+	if err := n.Close(); err != nil {
+		t.Fatal(err)
+	}
+	ctx, cancel := context.WithCancel(t.Context())
+	cancel()
+	if _, err := chosen.Dial(ctx, at, mustID(t)); !errors.Is(err, swarm.ErrSwarmClosed) {
+		t.Errorf("the dial ended with %v, want %v", err, swarm.ErrSwarmClosed)
 	}
 	goleak.VerifyNone(t, before)
 }
