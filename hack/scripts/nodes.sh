@@ -89,9 +89,9 @@ all_run() {
   done
 }
 
-# ready N SINCE waits until node N is ready, and sets TOOK to the seconds since then.
+# ready N SINCE [URL] waits until node N is ready, or until URL answers with 200, and sets TOOK to the seconds since then.
 ready() {
-  until [[ "$(curl -s -o /dev/null -w '%{http_code}' "http://127.0.0.1:$((PRIVATE + $1))/readyz")" == 200 ]]; do
+  until [[ "$(curl -s -o /dev/null -w '%{http_code}' "${3:-http://127.0.0.1:$((PRIVATE + $1))/readyz}")" == 200 ]]; do
     all_run
     (($(now_ms) - $2 < 600000)) || die "node $1 is not ready after 10 minutes: see $data/n$1.log"
     sleep 0.02
@@ -258,8 +258,8 @@ restarts() {
   under=""
   since="$(now_ms)"
   start 0
-  ready 0 "$since"
-  figure "  one node while nothing else runs" lone_crash_start_s "$TOOK"
+  ready 0 "$since" "$(url 0)/api/v1/status" # a node is not ready until it has heard a quorum
+  figure "  one node alone, until it reports its height" lone_crash_start_s "$TOOK"
   stop KILL
   start_all
   figure "  all four at once" crash_start_s "$TOOK"
