@@ -32,10 +32,10 @@ func TestADiskThatFailsAtAnyOperationLosesNoBlock(t *testing.T) {
 
 func failAt(t *testing.T, files string, n int64, once bool) (done bool) {
 	t.Helper()
-	mem := vfs.NewCrashableMem()
+	mem := &cloneFS{MemFS: vfs.NewCrashableMem()}
 	var count atomic.Int64
 	var counting atomic.Bool
-	fs := errorfs.Wrap(reusingFS{mem}, errorfs.InjectorFunc(func(op errorfs.Op) error {
+	fs := errorfs.Wrap(mem, errorfs.InjectorFunc(func(op errorfs.Op) error {
 		if !counting.Load() || op.Kind.ReadOrWrite() != errorfs.OpIsWrite || !strings.Contains(op.Path, files) || strings.HasSuffix(op.Path, ".log") {
 			return nil
 		}

@@ -5,6 +5,7 @@ package store
 import (
 	"errors"
 	"fmt"
+	"io"
 	"math/rand/v2"
 	"slices"
 	"strings"
@@ -77,28 +78,48 @@ func TestACrashAtAnyWriteLeavesABlockWholeOrAbsent(t *testing.T) {
 	}
 }
 
-// reusingFS reuses log files without taking the file system's lock twice, as
-// MemFS does: a crash clone asked for in between would wait forever.
-type reusingFS struct{ *vfs.MemFS }
+// cloneFS is a MemFS that may be cloned while it is in use. MemFS takes its read lock twice in Link, Lock and ReuseForWrite, and
+// deadlocks if CrashClone asks for the write lock in between.
+type cloneFS struct {
+	*vfs.MemFS
+	mu sync.Mutex
+}
 
-func (r reusingFS) ReuseForWrite(from, to string, category vfs.DiskWriteCategory) (vfs.File, error) {
-	if err := r.Rename(from, to); err != nil {
-		return nil, err
-	}
-	return r.OpenReadWrite(to, category)
+func (c *cloneFS) CrashClone(cfg vfs.CrashCloneCfg) *vfs.MemFS {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	return c.MemFS.CrashClone(cfg)
+}
+
+func (c *cloneFS) Link(from, to string) error {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	return c.MemFS.Link(from, to)
+}
+
+func (c *cloneFS) Lock(name string) (io.Closer, error) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	return c.MemFS.Lock(name)
+}
+
+func (c *cloneFS) ReuseForWrite(from, to string, category vfs.DiskWriteCategory) (vfs.File, error) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	return c.MemFS.ReuseForWrite(from, to, category)
 }
 
 // record runs the script and takes a crash before every write operation.
 func record(t *testing.T, opts Options, height uint64, unsynced int) []crash {
 	t.Helper()
-	mem := vfs.NewCrashableMem()
+	mem := &cloneFS{MemFS: vfs.NewCrashableMem()}
 	var acked, started atomic.Int64
 	acked.Store(-1)
 	started.Store(-1)
 	var mu sync.Mutex
 	var crashes []crash
 	rng := rand.New(rand.NewPCG(1, uint64(unsynced)))
-	fs := errorfs.Wrap(reusingFS{mem}, errorfs.InjectorFunc(func(op errorfs.Op) error {
+	fs := errorfs.Wrap(mem, errorfs.InjectorFunc(func(op errorfs.Op) error {
 		if op.Kind.ReadOrWrite() == errorfs.OpIsWrite {
 			mu.Lock()
 			defer mu.Unlock()

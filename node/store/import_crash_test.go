@@ -19,14 +19,14 @@ import (
 // crashBefore returns mem with crash called ahead of every operation that when picks: with what a crash leaves there of all that is
 // unsynced, which is nothing, all, and half of it.
 func crashBefore(mem *vfs.MemFS, when func(n int, op errorfs.Op) bool, crash func(left *vfs.MemFS, where string)) vfs.FS {
-	n := 0
-	return errorfs.Wrap(mem, errorfs.InjectorFunc(func(op errorfs.Op) error {
+	n, fs := 0, &cloneFS{MemFS: mem}
+	return errorfs.Wrap(fs, errorfs.InjectorFunc(func(op errorfs.Op) error {
 		if op.Kind.ReadOrWrite() == errorfs.OpIsRead {
 			return nil
 		}
 		if when(n, op) {
 			for _, kept := range []int{0, 100, 50} {
-				left := mem.CrashClone(vfs.CrashCloneCfg{UnsyncedDataPercent: kept, RNG: rand.New(rand.NewPCG(uint64(n), 1))})
+				left := fs.CrashClone(vfs.CrashCloneCfg{UnsyncedDataPercent: kept, RNG: rand.New(rand.NewPCG(uint64(n), 1))})
 				crash(left, fmt.Sprintf("crash before operation %d, %d on %s, %d %% of what is unsynced kept", n, op.Kind, op.Path, kept))
 			}
 		}
