@@ -8,6 +8,7 @@ import (
 	"net/url"
 	"path/filepath"
 	"strings"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -91,13 +92,33 @@ func TestBenchSendsOneTransferAfterTheOther(t *testing.T) {
 
 func TestBenchShowsWhatItMeasuredBeforeItFailed(t *testing.T) {
 	t.Parallel()
-	_, url, faucet := eager(t, 4)
-	out, err := clitest.Run(t, NewCommand(), "--count", "9", "--warmup", "1", "--timeout", "300ms", "--key-file", faucet, "--node", url)
-	if err == nil {
-		t.Fatalf("a transfer that never became final was measured:\n%s", out)
+	_, node, faucet := eager(t, 100)
+	u, err := url.Parse(node)
+	if err != nil {
+		t.Fatal(err)
 	}
-	clitest.Shows(t, err.Error(), "stopped after 3 of 9 transfers", "not final within --timeout 300ms")
+	var posts atomic.Int64
+	proxy := httputil.NewSingleHostReverseProxy(u)
+	web := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if r.Method == http.MethodPost && posts.Add(1) > 4 {
+			http.Error(w, "no more transfers", http.StatusForbidden)
+			return
+		}
+		proxy.ServeHTTP(w, r)
+	}))
+	t.Cleanup(web.Close)
+	out, err := clitest.Run(t, NewCommand(), "--count", "9", "--warmup", "1", "--key-file", faucet, "--node", web.URL)
+	if err == nil {
+		t.Fatalf("a refused transfer was measured:\n%s", out)
+	}
+	clitest.Shows(t, err.Error(), "stopped after 3 of 9 transfers", "403")
 	clitest.Shows(t, out, "3 transfers to 1 node", "blocks 2 to 4", "p99")
+}
+
+func TestBenchGivesUpOnATransferThatIsNotFinal(t *testing.T) {
+	t.Parallel()
+	_, url, faucet := eager(t, 0)
+	clitest.Refused(t, NewCommand(), "not final within --timeout 3s", "--timeout", "3s", "--key-file", faucet, "--node", url)
 }
 
 func TestBenchRefusesWhatItCannotMeasure(t *testing.T) {
