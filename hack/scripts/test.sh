@@ -14,9 +14,12 @@ choose_cluster
 results="$(mktemp -d)"
 export RESULTS="$results"
 
+# own_cluster succeeds if this script creates and deletes the cluster.
+own_cluster() { [[ -z "${KEEP_CLUSTER:-}" && "$CLUSTER" != current ]]; }
+
 on_exit() {
   local rc=0
-  if [[ -z "${KEEP_CLUSTER:-}" && "$CLUSTER" != current ]]; then
+  if own_cluster; then
     phase "taking the cluster down"
     cluster_down >&2 || rc=1
     phase_end
@@ -47,6 +50,8 @@ on_the_cluster() {
     mkdir "$RESULTS"
     lane controllers e2e
   fi
+  # An idle cluster takes CPU time from the other lanes. If this fails, on_exit tries again and reports the error.
+  if own_cluster; then cluster_down >/dev/null 2>&1 || true; fi
 }
 
 # counted ACTION counts tests that ended so, subtests too, in all results.
@@ -68,7 +73,7 @@ if [[ "$CLUSTER" == embedded ]]; then
   fi
   build_localkube
 fi
-if [[ -z "${KEEP_CLUSTER:-}" && "$CLUSTER" != current ]] && is_up; then
+if own_cluster && is_up; then
   note "taking away the cluster that is up: the tests begin with an empty one (KEEP_CLUSTER=1 uses it)"
   cluster_down >&2 || die "the cluster that is up cannot be removed; see above"
 fi
@@ -99,7 +104,6 @@ phase_end
 
 if [[ -z "${SHORT:-}" ]]; then
   phase "comparing speed and memory with the last release (a report: it fails nothing)"
-  if [[ -z "${KEEP_CLUSTER:-}" && "$CLUSTER" != current ]]; then cluster_down >&2 || true; fi # on_exit tries again
   ROUNDS=2 DURATION=10s hack/scripts/bench-networks.sh || note "the comparison did not finish"
   phase_end
 fi
