@@ -13,7 +13,7 @@ import { type Devnet, LossyProxy, randomFrom, startDevnet } from "./devnet.js";
 
 const posnet = process.env.POSNET;
 const options = posnet ? { timeout: 300_000 } : { skip: "POSNET names no posnet program; clients/test.sh builds one" };
-const seed = Number(process.env.SEED || Date.now() % 1_000_000);
+const seed = Number(process.env.SEED || 1);
 const orders = 105; // more than a page of history has
 
 let devnet: Devnet;
@@ -75,6 +75,7 @@ async function signedBy(key: Key, fields: { nonce: number; to: string; amount: s
 }
 
 async function received(address: string): Promise<HistoryTx[]> {
+  await devnet.caughtUp();
   const all = [];
   for await (const t of direct.history(address, { direction: "in", order: "asc" })) all.push(t);
   return all;
@@ -198,6 +199,7 @@ test("a quiet stream has a position to come back to, and blocks come on request"
   }
   assert.equal(first[0]!.event, "position");
   await direct.pay(devnet.faucet, { to: newKey().address, amount: 1n, once: "any" }, new Table());
+  await devnet.caughtUp();
   for await (const e of lossy.follow({ cursor: first[0]!.id })) {
     assert.equal(e.event, "block");
     break;

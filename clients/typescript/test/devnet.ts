@@ -14,6 +14,8 @@ export interface Devnet {
   urls: string[];
   faucet: Key;
   faucetFile: string;
+  /** Waits until every node has all blocks that are final now: a client may read from a node other than the one it paid at. */
+  caughtUp(): Promise<void>;
   stop(): Promise<void>;
 }
 
@@ -30,16 +32,27 @@ export async function startDevnet(posnet: string): Promise<Devnet> {
   if (!ready) throw new Error("the devnet did not start; it says why above");
   child.stdout!.resume();
   const faucetFile = join(data, "faucet.pem");
+  const urls = [0, 1, 2, 3].map((i) => `http://127.0.0.1:${port + i}`);
   return {
-    urls: [0, 1, 2, 3].map((i) => `http://127.0.0.1:${port + i}`),
+    urls,
     faucet: Key.fromPEM(readFileSync(faucetFile, "utf8")),
     faucetFile,
+    async caughtUp() {
+      const highest = Math.max(...(await Promise.all(urls.map(heightOf))));
+      for (const url of urls) while ((await heightOf(url)) < highest);
+    },
     async stop() {
       child.kill("SIGINT");
       await ended;
       rmSync(data, { recursive: true, force: true });
     },
   };
+}
+
+async function heightOf(url: string): Promise<number> {
+  const answer = await fetch(`${url}/api/v1/status`);
+  if (!answer.ok) throw new Error(`${url} answered ${answer.status}: ${await answer.text()}`);
+  return ((await answer.json()) as { height: number }).height;
 }
 
 /** Numbers from 0 to 1 that are the same for the same seed. */
