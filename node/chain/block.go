@@ -1,8 +1,6 @@
 package chain
 
-import (
-	"fmt"
-)
+import "fmt"
 
 const (
 	// HeaderVersion is the newest version of the rules that this package knows.

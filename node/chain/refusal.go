@@ -1,8 +1,6 @@
 package chain
 
-import (
-	"fmt"
-)
+import "fmt"
 
 // RefusalCode is a stable code for why a transaction was refused. Programs
 // branch on it; the API serves it as the error's code.

@@ -1,8 +1,6 @@
 package consensus
 
-import (
-	"github.com/posnet/posnet/node/chain"
-)
+import "github.com/posnet/posnet/node/chain"
 
 // Event is something that happened to the node. Exactly the types below.
 type Event interface{ event() }

@@ -1,8 +1,6 @@
 package stake
 
-import (
-	"github.com/posnet/posnet/node/chain"
-)
+import "github.com/posnet/posnet/node/chain"
 
 // Quorum reports whether stake is more than two thirds of total. Both are at
 // most [chain.MaxSupply] = 2^60, so three times either fits 64 bits.
