@@ -57,12 +57,18 @@ var (
 	setupFailed error
 )
 
-// cluster returns the cluster with the operator installed, and skips the test where there is none.
-func cluster(t *testing.T) *env {
+// needsCluster skips the test where there is no cluster.
+func needsCluster(t *testing.T) {
 	t.Helper()
 	if os.Getenv("POSNET_TEST_KUBECONFIG") == "" {
 		t.Skip("needs a cluster: run `make e2e`, or set the variables that the package comment names")
 	}
+}
+
+// cluster returns the cluster with the operator that all parallel tests share. Call it after t.Parallel.
+func cluster(t *testing.T) *env {
+	t.Helper()
+	needsCluster(t)
 	setup.Do(func() { shared, setupFailed = prepare() })
 	if setupFailed != nil {
 		t.Fatalf("prepare the cluster: %v", setupFailed)

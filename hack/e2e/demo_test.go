@@ -12,7 +12,6 @@ import (
 
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
-	rbacv1 "k8s.io/api/rbac/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/posnet/posnet/api/v1alpha1"
@@ -36,7 +35,6 @@ func TestDemo(t *testing.T) {
 		{"one validator is deleted, finality goes on, and it comes back as itself", oneDeleted},
 		{"all four are deleted at once, and nothing final is lost", allDeleted},
 		{"the operator is away, the chain goes on, and nothing restarts", operatorAway},
-		{"the operator lacks a right, which its runbook finds, and goes on once it has it", rightMissing},
 		{"genesis and status are lost, and the same genesis comes back", genesisLost},
 		{"at rest nothing is written", atRest},
 		{"a new pod template reaches one validator at a time", rolled},
@@ -254,35 +252,6 @@ func operatorAway(n *network) {
 	if now := n.pods(); !slices.Equal(now, pods) {
 		n.t.Errorf("pods were\n%v\nand are\n%v", pods, now)
 	}
-}
-
-func rightMissing(n *network) {
-	secrets := func(ctx context.Context, verbs ...string) error {
-		role := &rbacv1.ClusterRole{}
-		if err := n.api.Get(ctx, client.ObjectKey{Name: system + "-" + operator}, role); err != nil {
-			return err
-		}
-		for i := range role.Rules {
-			if slices.Contains(role.Rules[i].Resources, "secrets") {
-				role.Rules[i].Verbs = verbs
-			}
-		}
-		return n.api.Update(ctx, role)
-	}
-	restore := func(ctx context.Context) error { return secrets(ctx, "create", "delete", "get", "patch") }
-	const failures = `controller_runtime_reconcile_total{controller="posnetwork",result="error"}`
-	before := n.operatorMetric(failures)
-	must(n.t, secrets(n.t.Context(), "create", "delete", "patch"))
-	n.t.Cleanup(func() { _ = restore(context.Background()) })
-	eventually(n.t, "the operator fails", func(context.Context) error {
-		if now := n.operatorMetric(failures); now <= before {
-			return fmt.Errorf("%.0f failures, as before", now)
-		}
-		return nil
-	})
-	n.runbook("PosnetOperatorFails")
-	must(n.t, restore(n.t.Context()))
-	n.ready()
 }
 
 func genesisLost(n *network) {

@@ -3,10 +3,12 @@ package e2e
 import (
 	"bufio"
 	"context"
+	"fmt"
 	"io"
 	"net/http"
 	"os"
 	"path/filepath"
+	"slices"
 	"strconv"
 	"strings"
 	"testing"
@@ -15,6 +17,8 @@ import (
 	rbacv1 "k8s.io/api/rbac/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/posnet/posnet/api/v1alpha1"
 )
 
 // operatorMetric reads one sample of the operator's metrics.
@@ -47,6 +51,44 @@ func (n *network) operatorMetric(name string) float64 {
 		return os.ErrNotExist
 	})
 	return value
+}
+
+// The operator reports a missing permission in status and in its metrics, the runbook finds it, and the operator recovers once it is granted.
+// The test is not parallel, because every network of the cluster is Degraded meanwhile.
+func TestTheOperatorReportsAMissingPermission(t *testing.T) {
+	needsCluster(t)
+	e, err := prepare()
+	must(t, err)
+	n := e.apply(t, e.namespace(t), small(t, v1alpha1.DeleteData))
+	n.ready()
+	allowSecrets := func(ctx context.Context, verbs ...string) error {
+		role := &rbacv1.ClusterRole{}
+		if err := e.api.Get(ctx, client.ObjectKey{Name: system + "-" + operator}, role); err != nil {
+			return err
+		}
+		for i := range role.Rules {
+			if slices.Contains(role.Rules[i].Resources, "secrets") {
+				role.Rules[i].Verbs = verbs
+			}
+		}
+		return e.api.Update(ctx, role)
+	}
+	restore := func(ctx context.Context) error { return allowSecrets(ctx, "create", "delete", "get", "patch") }
+	const failures = `controller_runtime_reconcile_total{controller="posnetwork",result="error"}`
+	before := n.operatorMetric(failures)
+	must(t, allowSecrets(t.Context(), "create", "delete", "patch"))
+	t.Cleanup(func() { _ = restore(context.Background()) })
+	n.reports(v1alpha1.ConditionDegraded, v1alpha1.ReasonObjectRefused)
+	eventually(t, "the operator counts a failure", func(context.Context) error {
+		if now := n.operatorMetric(failures); now <= before {
+			return fmt.Errorf("%.0f failures, as before", now)
+		}
+		return nil
+	})
+	n.runbook("PosnetOperatorFails")
+	must(t, restore(t.Context()))
+	n.condition(v1alpha1.ConditionDegraded, metav1.ConditionFalse)
+	n.ready()
 }
 
 // Everything that can be rendered is what the API server would take.

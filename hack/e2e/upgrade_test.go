@@ -21,13 +21,10 @@ import (
 //
 // POSNET_E2E_RELEASED lists the directories that hack/scripts/released.sh prints, separated like PATH.
 //
-// A cluster has one operator and one CRD, so this test must be over before the others install theirs. It is, because it is not parallel:
-// go test runs such tests to their end before it goes on with those that have called t.Parallel, which all others here do first.
+// It is not parallel, because it replaces the operator and the CRD.
 func TestUpgradeFromEveryReleasedVersion(t *testing.T) {
 	onlyInFull(t)
-	if os.Getenv("POSNET_TEST_KUBECONFIG") == "" {
-		t.Skip("needs a cluster: run `make e2e`")
-	}
+	needsCluster(t)
 	released := filepath.SplitList(os.Getenv("POSNET_E2E_RELEASED"))
 	if len(released) == 0 {
 		if _, why := run(t.Context(), repository+"/hack/scripts/released.sh", "--check"); why != nil {
