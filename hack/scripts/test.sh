@@ -30,11 +30,11 @@ on_exit() {
 
 # lane KIND... runs kinds of tests one after the other, and goes on after a failure: one run shows all that is broken.
 lane() {
-  local kind began
+  local kind began log
   for kind in "$@"; do
-    began=$SECONDS
-    if ! hack/scripts/gotest.sh "$kind" 2>&1 | while IFS= read -r line; do printf '%-11s | %s\n' "$kind" "$line"; done; then
-      echo "$kind${KUBERNETES_VERSION:+ on Kubernetes $KUBERNETES_VERSION}" >>"$results/failed"
+    began=$SECONDS log="$results/$kind${KUBERNETES_VERSION:+ on Kubernetes $KUBERNETES_VERSION}"
+    if ! hack/scripts/gotest.sh "$kind" 2>&1 | tee "$log" | while IFS= read -r line; do printf '%-11s | %s\n' "$kind" "$line"; done; then
+      mv "$log" "$log.failed"
     fi
     printf '%-11s : %d s\n' "$kind" $((SECONDS - began))
   done
@@ -52,11 +52,6 @@ on_the_cluster() {
   fi
   # An idle cluster takes CPU time from the other lanes. If this fails, on_exit tries again and reports the error.
   if own_cluster; then cluster_down >/dev/null 2>&1 || true; fi
-}
-
-# counted ACTION counts tests that ended so, subtests too, in all results.
-counted() {
-  find "$results" -name '*.json' -exec cat {} + | grep '"Test":' | grep -c "\"Action\":\"$1\"" || true
 }
 
 phase "preparing"
@@ -99,7 +94,7 @@ background on_the_cluster
 lanes+=("$!")
 background lane process namespaces clients hack monitoring
 lanes+=("$!")
-for pid in "${lanes[@]}"; do wait "$pid" || echo "a lane that ended early" >>"$results/failed"; done
+for pid in "${lanes[@]}"; do wait "$pid" || echo "a lane has ended early" >"$results/lanes.failed"; done
 phase_end
 
 if [[ -z "${SHORT:-}" ]]; then
@@ -108,10 +103,4 @@ if [[ -z "${SHORT:-}" ]]; then
   phase_end
 fi
 
-passed="$(counted pass)" broken="$(counted fail)" skipped="$(counted skip)"
-if [[ -f "$results/failed" ]]; then
-  printf 'failed: %s\n' "$(paste -s -d , "$results/failed")"
-  ((broken > 0)) || broken="$(wc -l <"$results/failed")" # a package that did not compile has no test to count
-fi
-printf 'total: %d passed, %d failed, %d skipped\n' "$passed" "$broken" "$skipped"
-[[ ! -f "$results/failed" ]]
+hack/scripts/results.sh "$results"
