@@ -192,9 +192,9 @@ func (r *Reconciler) diagnoseMissing(ctx context.Context, o *observation, found 
 // diagnosePods reports pods that will not start by themselves, unless another problem covers them.
 func (r *Reconciler) diagnosePods(ctx context.Context, o *observation, d *decision, found *problems) error {
 	reported := func(v *podView) bool {
-		failed := d.templates.Failed
+		failed, changing := d.templates.Failed, d.templateChanging || o.set.Status.ObservedGeneration != o.set.Generation
 		switch {
-		case !o.net.Spec.Paused && (d.templateChanging || o.outdated(v, &d.templates)), // it is replaced next
+		case !o.net.Spec.Paused && (changing || o.outdated(v, &d.templates)), // it is replaced next
 			d.rollout.Waits != "" && slices.Contains(d.rollout.Failed, v.ordinal), failed != nil && v.revision == failed.Revision,
 			o.shared() && v.node != nil && v.node.Reason == reasonAwaitingValidators && o.chain != nil: // NoQuorum: other owners are away
 			return true
