@@ -22,6 +22,7 @@ import (
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
+	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/apimachinery/pkg/util/wait"
 	clientgoscheme "k8s.io/client-go/kubernetes/scheme"
 	"k8s.io/client-go/rest"
@@ -252,15 +253,20 @@ func (e *env) proxied(t *testing.T, namespace, pod string, port int) string {
 	return server.URL
 }
 
-// scaleOperator sets the number of operators and waits until it is reached.
+// scaleOperator sets the number of operators and waits until it is reached. If the test fails, one is started again for the other tests.
 func (e *env) scaleOperator(t *testing.T, replicas int32) {
 	t.Helper()
 	key := client.ObjectKey{Namespace: system, Name: operator}
-	d := &appsv1.Deployment{}
-	must(t, e.api.Get(t.Context(), key, d))
-	old := d.DeepCopy()
-	d.Spec.Replicas = &replicas
-	must(t, e.api.Patch(t.Context(), d, client.MergeFrom(old)))
+	d := &appsv1.Deployment{ObjectMeta: metav1.ObjectMeta{Namespace: key.Namespace, Name: key.Name}}
+	scale := func(ctx context.Context, to int32) error {
+		return e.api.Patch(ctx, d, client.RawPatch(types.MergePatchType, fmt.Appendf(nil, `{"spec":{"replicas":%d}}`, to)))
+	}
+	t.Cleanup(func() {
+		if t.Failed() {
+			must(t, scale(context.Background(), 1))
+		}
+	})
+	must(t, scale(t.Context(), replicas))
 	eventually(t, fmt.Sprintf("%d operators run", replicas), func(ctx context.Context) error {
 		var pods corev1.PodList
 		if err := e.api.List(ctx, &pods, client.InNamespace(system), client.MatchingLabels{"app.kubernetes.io/component": "operator"}); err != nil {

@@ -12,6 +12,7 @@ import (
 
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/posnet/posnet/api/v1alpha1"
@@ -47,10 +48,10 @@ func TestDemo(t *testing.T) {
 
 func fourValidators(n *network) {
 	n.ready()
+	n.status("has four validators, all ready and online", func(s *v1alpha1.PoSNetworkStatus) bool { // Ready needs only three
+		return s.ReadyValidators == "4/4" && s.OnlineShare == "100%" && len(s.Validators) == 4
+	})
 	status := n.get().Status
-	if status.ReadyValidators != "4/4" || status.OnlineShare != "100%" || len(status.Validators) != 4 {
-		n.t.Errorf("status is %+v", status)
-	}
 	for i, c := range n.all(4) {
 		who, err := c.Node(n.t.Context())
 		must(n.t, err)
@@ -266,6 +267,7 @@ func genesisLost(n *network) {
 	o.Status = v1alpha1.PoSNetworkStatus{}
 	must(n.t, n.api.Status().Patch(ctx, o, client.MergeFrom(old)))
 	n.scaleOperator(n.t, 1)
+	n.condition(v1alpha1.ConditionGenesisReady, metav1.ConditionTrue)
 	n.ready()
 	again := &corev1.ConfigMap{}
 	must(n.t, n.api.Get(ctx, n.key(n.name+"-genesis"), again))

@@ -20,6 +20,7 @@
 // Each test has namespaces of its own, which enforce Pod Security "restricted". Nodes are reached through the API server's
 // pod proxy, which works wherever a kubeconfig does. Tests wait for conditions and never for time.
 //
-// Parallel tests share one operator, and start in any order. They may stop it, which only delays the others. A test that changes what it
-// reports about other networks must not be parallel, and installs the operator itself: go test finishes such tests before the parallel ones.
+// Parallel tests share one operator, and start in any order. Each must tolerate that another stops the operator for a while. A test that
+// changes what the operator reports about other networks must not be parallel, and installs the operator itself: go test finishes such
+// tests before the parallel ones.
 package e2e

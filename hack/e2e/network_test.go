@@ -220,7 +220,7 @@ func pay(ctx context.Context, c *nodeclient.Client, from keys.PrivateKey, to cha
 	return c.WaitFinal(ctx, id)
 }
 
-// traffic pays without end through one node, and stop returns what became final.
+// traffic pays without end through one node. stop waits for a first payment, and returns those that became final.
 func (n *network) traffic(through int) (stop func() []*api.Transaction) {
 	n.t.Helper()
 	faucet, _ := n.faucet()
@@ -230,19 +230,29 @@ func (n *network) traffic(through int) (stop func() []*api.Transaction) {
 	key, err := keys.Generate(nil)
 	must(n.t, err)
 	to := chain.Address(key.Public())
+	first, paid := context.WithCancel(ctx)
 	go func() {
+		defer paid()
 		var final []*api.Transaction
 		for ctx.Err() == nil {
 			one, cancelOne := context.WithTimeout(ctx, 30*time.Second)
 			if tx, err := pay(one, c, faucet, to, 1); err == nil {
 				final = append(final, tx)
+				paid()
 			}
 			cancelOne()
 		}
 		done <- final
 	}()
 	n.t.Cleanup(cancel)
-	return func() []*api.Transaction { cancel(); return <-done }
+	return func() []*api.Transaction {
+		select {
+		case <-first.Done():
+		case <-time.After(patience):
+		}
+		cancel()
+		return <-done
+	}
 }
 
 // reaches waits until a node has a height.

@@ -53,31 +53,29 @@ func (n *network) operatorMetric(name string) float64 {
 	return value
 }
 
-// The operator reports a missing permission in status and in its metrics, the runbook finds it, and the operator recovers once it is granted.
-// The test is not parallel, because every network of the cluster is Degraded meanwhile.
+// The operator reports a missing permission in status and in its metrics, the runbook finds it, and the operator recovers once the
+// permission is granted. The test is not parallel, because every network in the cluster is Degraded while it runs.
 func TestTheOperatorReportsAMissingPermission(t *testing.T) {
 	needsCluster(t)
 	e, err := prepare()
 	must(t, err)
 	n := e.apply(t, e.namespace(t), small(t, v1alpha1.DeleteData))
 	n.ready()
-	allowSecrets := func(ctx context.Context, verbs ...string) error {
-		role := &rbacv1.ClusterRole{}
-		if err := e.api.Get(ctx, client.ObjectKey{Name: system + "-" + operator}, role); err != nil {
-			return err
+	granted := &rbacv1.ClusterRole{}
+	must(t, e.api.Get(t.Context(), client.ObjectKey{Name: system + "-" + operator}, granted))
+	revoked := granted.DeepCopy()
+	for i, rule := range revoked.Rules {
+		if slices.Contains(rule.Resources, "secrets") {
+			revoked.Rules[i].Verbs = slices.DeleteFunc(rule.Verbs, func(verb string) bool { return verb == "get" })
 		}
-		for i := range role.Rules {
-			if slices.Contains(role.Rules[i].Resources, "secrets") {
-				role.Rules[i].Verbs = verbs
-			}
-		}
-		return e.api.Update(ctx, role)
 	}
-	restore := func(ctx context.Context) error { return allowSecrets(ctx, "create", "delete", "get", "patch") }
+	change := func(ctx context.Context, from, to *rbacv1.ClusterRole) error {
+		return e.api.Patch(ctx, to.DeepCopy(), client.MergeFrom(from))
+	}
 	const failures = `controller_runtime_reconcile_total{controller="posnetwork",result="error"}`
 	before := n.operatorMetric(failures)
-	must(t, allowSecrets(t.Context(), "create", "delete", "patch"))
-	t.Cleanup(func() { _ = restore(context.Background()) })
+	must(t, change(t.Context(), granted, revoked))
+	t.Cleanup(func() { _ = change(context.Background(), revoked, granted) })
 	n.reports(v1alpha1.ConditionDegraded, v1alpha1.ReasonObjectRefused)
 	eventually(t, "the operator counts a failure", func(context.Context) error {
 		if now := n.operatorMetric(failures); now <= before {
@@ -86,7 +84,7 @@ func TestTheOperatorReportsAMissingPermission(t *testing.T) {
 		return nil
 	})
 	n.runbook("PosnetOperatorFails")
-	must(t, restore(t.Context()))
+	must(t, change(t.Context(), revoked, granted))
 	n.condition(v1alpha1.ConditionDegraded, metav1.ConditionFalse)
 	n.ready()
 }

@@ -50,8 +50,12 @@ func TestAPoSNetworkJoinsTheChainOfMachinesAndLeaves(t *testing.T) {
 
 	n.edit(func(o *v1alpha1.PoSNetwork) { o.Spec.Validators.Stake = "0" })
 	n.condition(v1alpha1.ConditionStakeSynced, metav1.ConditionTrue)
-	// StakeSynced is the signal that deleting is safe, so nothing may wait here.
-	set, err := n.node(0).Validators(t.Context(), 0)
+	// StakeSynced is the signal that deleting is safe, so nothing may wait here. Like the operator, ask the node that is ahead.
+	ahead := 0
+	if n.height(0) < n.height(1) {
+		ahead = 1
+	}
+	set, err := n.node(ahead).Validators(t.Context(), 0)
 	must(t, err)
 	if uint64(set.TotalStake) != pos(t, "10000") {
 		t.Errorf("the stake is synced, but the pods are still in the set: %+v", set)

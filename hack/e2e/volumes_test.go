@@ -38,7 +38,7 @@ func TestVolumesGrow(t *testing.T) {
 	s.Spec.Storage.StorageClassName = &fixed.Name
 	n := e.apply(t, e.namespace(t), s)
 	n.ready()
-	pods := n.pods()
+	pods, paused := n.pods(), n.uids(last)
 	resize := func(size string) {
 		q := resource.MustParse(size)
 		n.edit(func(o *v1alpha1.PoSNetwork) { o.Spec.Storage.Size = &q })
@@ -52,12 +52,13 @@ func TestVolumesGrow(t *testing.T) {
 	old := fixed.DeepCopy()
 	fixed.AllowVolumeExpansion = &yes
 	must(t, e.api.Patch(t.Context(), fixed, client.MergeFrom(old)))
-	back := n.pause(3) // a node that does not answer keeps no volume from growing
+	back := n.pause(last) // a node that does not answer keeps no volume from growing
 	resize("3Gi")
 	n.volumesHold("3Gi")
 	back()
 	n.ready()
-	if now := n.pods(); !slices.Equal(now, pods) {
+	// The kubelet restarts the paused container after a minute, so only the UID of its pod is compared.
+	if now := n.pods(); !slices.Equal(n.uids(last), paused) || len(now) != len(pods) || !slices.Equal(now[:last], pods[:last]) {
 		t.Errorf("pods were\n%v\nand are\n%v", pods, now)
 	}
 }
