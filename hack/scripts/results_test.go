@@ -3,6 +3,7 @@ package scripts_test
 import (
 	"os/exec"
 	"path/filepath"
+	"strings"
 	"testing"
 )
 
@@ -24,17 +25,26 @@ func TestTheEndOfARunRepeatsWhatFailed(t *testing.T) {
 		},
 		"a Go test failed before others passed": {
 			files: map[string]string{
-				"e2e.json": pass + fail,
-				"e2e on Kubernetes 1.0.failed": "=== FAIL: e2e TestB (1s)\n\n=== Failed\n=== FAIL: e2e TestB (1s)\n    b_test.go:1: why\n\n" +
-					"DONE 1 tests, 1 failure\nok\nDONE 1 tests",
+				"e2e.json":                     pass + fail,
+				"e2e on Kubernetes 1.0.failed": "✖  e2e (1s)\n\n=== Failed\n=== FAIL: e2e TestB\n  wh\x00y\n\nDONE 1 tests, 1 failure\nok\nDONE 1 tests",
 			},
-			want: "--- e2e on Kubernetes 1.0\n=== Failed\n=== FAIL: e2e TestB (1s)\n    b_test.go:1: why\nDONE 1 tests, 1 failure\n" +
-				"failed: e2e on Kubernetes 1.0\n  === FAIL: e2e TestB (1s)\ntotal: 1 passed, 1 failed, 0 skipped\n",
+			want: "--- e2e on Kubernetes 1.0\n=== FAIL: e2e TestB\n  why\n" +
+				"failed: e2e on Kubernetes 1.0\n  === FAIL: e2e TestB\ntotal: 1 passed, 1 failed, 0 skipped\n",
 			fails: true,
 		},
-		"a client's test failed": {
-			files: map[string]string{"clients.json": fail, "clients.failed": "not ok 1 - pays"},
-			want:  "--- clients\nnot ok 1 - pays\nfailed: clients\n  not ok 1 - pays\ntotal: 0 passed, 1 failed, 0 skipped\n",
+		"a long report keeps its start and its end": {
+			files: map[string]string{"unit.failed": "=== FAIL: TestB\nfirst\n" + strings.Repeat("step\n", 50) + "last\nDONE 1 tests"},
+			want: "--- unit\n=== FAIL: TestB\nfirst\n" + strings.Repeat("step\n", 8) + "    [33 lines omitted]\n" + strings.Repeat("step\n", 9) +
+				"last\nfailed: unit\n  === FAIL: TestB\ntotal: 0 passed, 1 failed, 0 skipped\n",
+			fails: true,
+		},
+		"tests of both clients failed": {
+			files: map[string]string{
+				"clients.json":   fail + fail,
+				"clients.failed": "not ok 1 - pays\n  error: why\n  ...\nok 2 - reads\nFAIL: test_pays\nAssertionError\nRan 2 tests in 1s\nFAILED",
+			},
+			want: "--- clients\nnot ok 1 - pays\n  error: why\nFAIL: test_pays\nAssertionError\n" +
+				"failed: clients\n  not ok 1 - pays\n  FAIL: test_pays\ntotal: 0 passed, 2 failed, 0 skipped\n",
 			fails: true,
 		},
 		"no test ran": {

@@ -94,7 +94,7 @@ background on_the_cluster
 lanes+=("$!")
 background lane process namespaces clients hack monitoring
 lanes+=("$!")
-for pid in "${lanes[@]}"; do wait "$pid" || echo "a lane has ended early" >"$results/lanes.failed"; done
+for pid in "${lanes[@]}"; do wait "$pid" || echo "a lane ended early" >"$results/lanes.failed"; done
 phase_end
 
 if [[ -z "${SHORT:-}" ]]; then
