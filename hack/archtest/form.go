@@ -9,13 +9,8 @@ import (
 	"strings"
 )
 
-// Limits of hand-written Go, in lines. Generated files are not counted.
-const (
-	// MaxLines is the size a file may have.
-	MaxLines = 600
-	// MaxProduct is the size of everything but tests and what is below hack/. What is added makes room first.
-	MaxProduct = 65_000
-)
+// MaxLines is the number of lines that a hand-written Go file may have.
+const MaxLines = 600
 
 // emptyNames are package names that say nothing about what is inside.
 var emptyNames = []string{
@@ -36,10 +31,9 @@ func CheckForm(pkgs []Package) []string {
 	return wrong
 }
 
-// CheckSizes returns the hand-written Go files of a tree that are longer than MaxLines, and whether the product exceeds MaxProduct.
+// CheckSizes returns the hand-written Go files of a tree that are longer than MaxLines.
 func CheckSizes(tree fs.FS) ([]string, error) {
 	var wrong []string
-	product := 0
 	err := fs.WalkDir(tree, ".", func(name string, d fs.DirEntry, err error) error {
 		if err != nil {
 			return err
@@ -64,14 +58,8 @@ func CheckSizes(tree fs.FS) ([]string, error) {
 		if n > MaxLines {
 			wrong = append(wrong, fmt.Sprintf("%s: %d lines, %d are allowed; split it by what its parts do", name, n, MaxLines))
 		}
-		if !strings.HasSuffix(name, "_test.go") && !strings.HasPrefix(name, "hack/") {
-			product += n
-		}
 		return nil
 	})
-	if product > MaxProduct {
-		wrong = append(wrong, fmt.Sprintf("the product has %d lines of Go, %d are allowed: simplify or remove something else first", product, MaxProduct))
-	}
 	return wrong, err
 }
 

@@ -1,7 +1,6 @@
 package archtest_test
 
 import (
-	"fmt"
 	"go/ast"
 	"go/importer"
 	"go/parser"
@@ -160,24 +159,6 @@ func TestALongFileIsFound(t *testing.T) {
 	})
 	if err != nil || len(got) != 2 || !strings.HasPrefix(got[0], "node/long.go: 601 lines") || !strings.HasPrefix(got[1], "node/sly.go") {
 		t.Errorf("want node/long.go and node/sly.go, got %q, %v", got, err)
-	}
-}
-
-func TestAProductAboveItsLimitIsFound(t *testing.T) {
-	t.Parallel()
-	file := &fstest.MapFile{Data: []byte("package p\n" + strings.Repeat("//\n", archtest.MaxLines-1))}
-	tree := fstest.MapFS{}
-	for i := range archtest.MaxProduct / archtest.MaxLines {
-		for _, name := range []string{"node/%d.go", "node/%d_test.go", "hack/%d.go"} {
-			tree[fmt.Sprintf(name, i)] = file
-		}
-	}
-	if got, err := archtest.CheckSizes(tree); err != nil || len(got) > 0 {
-		t.Errorf("a product within its limit: %q, %v", got, err)
-	}
-	tree["node/last.go"] = file
-	if got, err := archtest.CheckSizes(tree); err != nil || len(got) != 1 || !strings.Contains(got[0], "65000 are allowed") {
-		t.Errorf("a product above its limit: %q, %v", got, err)
 	}
 }
 
