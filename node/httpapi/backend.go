@@ -38,6 +38,8 @@ type Chain interface {
 	// Tip is the height of the last final block, 0 before the first. It must be
 	// cheap: clients that follow the chain poll it.
 	Tip() uint64
+	// Freshness says how recent the node's answers are. It must be cheap: every response carries it.
+	Freshness() Freshness
 	// NearCapacity reports whether the pool has no room for a client's transaction
 	// that does not pay more than others. It must be cheap.
 	NearCapacity() bool
@@ -104,6 +106,13 @@ type Chain interface {
 	// Pool lists waiting transactions in order of arrival: those with Seq above
 	// after, at most limit.
 	Pool(after uint64, limit int) PoolPage
+}
+
+// Freshness is what a client needs to decide whether to trust the answers of a node.
+type Freshness struct {
+	GenesisHash string // in hexadecimal
+	Height      uint64 // of the last final block
+	Synced      bool   // the node is not catching up, and hears validators with more than two thirds of the stake
 }
 
 // Submitted is the result for one transaction: Err is a [*chain.Refusal] when it is at fault, and nil when it is pending.

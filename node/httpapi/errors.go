@@ -93,8 +93,9 @@ func (s *Server) writeError(err error, c echo.Context) {
 	if c.Response().Committed {
 		return
 	}
-	if wait := retryAfter[e.body.Code]; wait != "" {
-		c.Response().Header().Set("Retry-After", wait)
+	header := c.Response().Header()
+	if wait := retryAfter[e.body.Code]; wait != "" && header.Get(echo.HeaderRetryAfter) == "" {
+		header.Set(echo.HeaderRetryAfter, wait)
 	}
 	if status := api.StatusOf(e.body.Code); s.opts.Site != nil && wantsPage(c.Request()) {
 		err = s.opts.Site.ShowError(c, status, e.body.Message)

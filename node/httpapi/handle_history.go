@@ -59,6 +59,7 @@ func (s *Server) ListAccountTransactions(c echo.Context, p api.ListAccountTransa
 
 // onlyParameters refuses unknown parameters: with a misspelt cursor the list would begin at another place, and the client would miss payments.
 func onlyParameters(c echo.Context, names ...string) error {
+	names = append(names, api.ParamMinHeight)
 	for name := range c.QueryParams() {
 		if !slices.Contains(names, name) {
 			return fail(api.CodeBadParameter, fmt.Sprintf("%s: unknown parameter; this path has %s", name, strings.Join(names, ", ")))

@@ -66,24 +66,42 @@ func (s *Server) GetTransaction(c echo.Context, p api.GetTransactionParams) erro
 	if err != nil {
 		return err
 	}
-	ctx := c.Request().Context()
 	if wait > 0 {
-		tx, err := s.findTx(ctx, id)
-		if err != nil {
+		if err := s.awaitTx(c, id, wait); err != nil {
 			return err
-		}
-		if !tx.Final {
-			release, err := s.acquireWaiter(c)
-			if err != nil {
-				return err
-			}
-			defer release()
-			if err := s.waitFinal(ctx, id, wait); err != nil {
-				return err
-			}
 		}
 	}
 	return s.answerTx(c, id)
+}
+
+// awaitTx waits until a transaction is final. The node need not know it yet: behind a load balancer, another node may
+// have accepted it a moment ago.
+func (s *Server) awaitTx(c echo.Context, id chain.Hash, wait time.Duration) error {
+	ctx := c.Request().Context()
+	tx, err := s.backend.Chain().Tx(ctx, id)
+	if err != nil && !errors.Is(err, ErrNotFound) {
+		return err
+	}
+	if err == nil && tx.Final {
+		return nil
+	}
+
+	release, err := s.acquireWaiter(c)
+	if err != nil {
+		return err
+	}
+	defer release()
+	waitErr := s.waitFinal(ctx, id, wait)
+	if waitErr == nil || asAPIError(waitErr).body.Code != api.CodeWaitTimeout {
+		return waitErr
+	}
+
+	// "Not final yet" is the answer only for a transaction that the node has by now.
+	tx, err = s.findTx(ctx, id)
+	if err != nil || tx.Final {
+		return err
+	}
+	return waitErr
 }
 
 // GetTransactionProof serves a proof that a transaction is final, which can be checked without a node.

@@ -48,8 +48,14 @@ func newWorld(t testing.TB, opts httpapi.Options) *world {
 
 func (w *world) serve(opts httpapi.Options) {
 	w.t.Helper()
+	w.serveBackend(w.Solo, opts)
+}
+
+// serveBackend serves a backend that wraps the chain.
+func (w *world) serveBackend(backend httpapi.Backend, opts httpapi.Options) {
+	w.t.Helper()
 	var err error
-	if w.server, err = httpapi.New(w.Solo, opts); err != nil {
+	if w.server, err = httpapi.New(backend, opts); err != nil {
 		w.t.Fatal(err)
 	}
 	doc, err := spec()

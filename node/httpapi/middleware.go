@@ -136,10 +136,15 @@ var routesBeforeGenesis = map[string]bool{
 	BasePath + "/genesis": true, BasePath + "/openapi.json": true, BasePath + "/docs": true, BasePath + "/docs/*": true, AssetsPath + "/*": true,
 }
 
+// isAboutChain reports whether a request is for a route that needs a chain.
+func (s *Server) isAboutChain(c echo.Context) bool {
+	return !routesBeforeGenesis[c.Path()] && s.routes[route{c.Request().Method, c.Path()}]
+}
+
 // requireChain refuses requests for a chain that does not exist yet. Once it exists it is not checked again.
 func (s *Server) requireChain(next echo.HandlerFunc) echo.HandlerFunc {
 	return func(c echo.Context) error {
-		if !s.open.Load() && !routesBeforeGenesis[c.Path()] && s.routes[route{c.Request().Method, c.Path()}] {
+		if !s.open.Load() && s.isAboutChain(c) {
 			if err := s.needChain(); err != nil {
 				return err
 			}

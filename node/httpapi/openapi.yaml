@@ -17,6 +17,15 @@ info:
     - Lists come in pages: pass `next` of one page as `cursor` of the next until there is no `next`.
     - Every answer carries `X-Request-Id`; send your own (at most 64 letters, digits, `.`, `_`, `-`) to find the request in the node's log.
 
+    ### Read your own writes
+    Behind a load balancer, pass the highest height that you have seen as `minHeight`. Every response of a node that has a chain has these headers:
+
+    | header | value |
+    |---|---|
+    | `X-Genesis-Hash` | the chain that the node belongs to |
+    | `X-Final-Height` | the node's last final block when it began to answer |
+    | `X-Node-Synced` | `false` while the node is catching up, or hears validators with at most two thirds of the stake; otherwise `true` |
+
     ### Errors
     Every error is `{"error":{"code":"…","message":"…","details":{…}}}`. Branch on `code`, which never changes its meaning; show `message`, which says what to do.
 
@@ -29,6 +38,7 @@ info:
     | 408 | `wait_timeout` | yes; the transaction may still become final |
     | 409 | `bad_nonce` `nonce_gap` `duplicate` `already_registered` `key_in_use` | first ask with [`PUT /transactions/{id}`](#/transactions/putTransaction) what became of the transaction: a new nonce may be a second payment |
     | 409 | `other_chain` | without the cursor: the chain is another one |
+    | 409 | `cursor_ahead` | at another node; if all say so, the chain was restored from an older copy |
     | 410 | `pruned` | on a node that keeps more |
     | 413 | `too_large` `body_too_large` | no |
     | 422 | `wrong_signature` `insufficient_balance` `fee_too_low` `expired` `not_a_validator` `bad_key` `bad_proof` `supply` `last_validator` `no_entry` `not_entitled` `bad_params` | after changing the transaction |
@@ -145,6 +155,8 @@ paths:
       tags: [chain]
       operationId: getStatus
       summary: How the chain is doing, as this node sees it
+      parameters:
+        - $ref: "#/components/parameters/MinHeight"
       responses:
         "200":
           description: The state of the chain.
@@ -179,6 +191,7 @@ paths:
       parameters:
         - $ref: "#/components/parameters/Cursor"
         - $ref: "#/components/parameters/Limit"
+        - $ref: "#/components/parameters/MinHeight"
       responses:
         "200":
           description: A page.
@@ -204,6 +217,7 @@ paths:
           in: query
           description: Most transactions to return.
           schema: {type: integer, minimum: 1, maximum: 1000, default: 100}
+        - $ref: "#/components/parameters/MinHeight"
       responses:
         "200":
           description: The block.
@@ -232,6 +246,7 @@ paths:
           description: "`final`: answer when the block of this height is final."
           schema: {type: string, enum: [final], x-go-type: string}
         - $ref: "#/components/parameters/WaitTimeout"
+        - $ref: "#/components/parameters/MinHeight"
       responses:
         "200":
           description: The block.
@@ -262,6 +277,7 @@ paths:
           in: query
           description: The round to draw; without it the round the block was forged in.
           schema: {type: integer, format: int64, minimum: 0, maximum: 4294967296}
+        - $ref: "#/components/parameters/MinHeight"
       responses:
         "200":
           description: The draw.
@@ -304,6 +320,7 @@ paths:
           in: query
           description: Add a proof against the state root of a final block.
           schema: {type: boolean, default: false}
+        - $ref: "#/components/parameters/MinHeight"
       responses:
         "200":
           description: The account.
@@ -338,6 +355,7 @@ paths:
           required: true
           schema: {type: string}
           example: pos1gz0c9k9h5pdz6vl0wqh66hu9mwuec6te2pdtlx3cts8y0mr9u0yq5tushu
+        - $ref: "#/components/parameters/MinHeight"
       responses:
         "200":
           description: Its stake.
@@ -396,6 +414,7 @@ paths:
           schema: {type: string}
         - $ref: "#/components/parameters/Cursor"
         - $ref: "#/components/parameters/Limit"
+        - $ref: "#/components/parameters/MinHeight"
       responses:
         "200":
           description: A page. It is empty only at the end.
@@ -439,6 +458,7 @@ paths:
           schema: {type: string, maxLength: 256}
         - $ref: "#/components/parameters/Wait"
         - $ref: "#/components/parameters/WaitTimeout"
+        - $ref: "#/components/parameters/MinHeight"
       responses:
         "200":
           description: Events, from the oldest on.
@@ -465,6 +485,7 @@ paths:
           in: query
           description: The height whose set is wanted; without it, the height that is being decided.
           schema: {type: integer, format: int64, minimum: 1}
+        - $ref: "#/components/parameters/MinHeight"
       responses:
         "200":
           description: The validators.
@@ -484,6 +505,7 @@ paths:
       parameters:
         - $ref: "#/components/parameters/Cursor"
         - $ref: "#/components/parameters/Limit"
+        - $ref: "#/components/parameters/MinHeight"
       responses:
         "200":
           description: A page of bonds.
@@ -501,6 +523,8 @@ paths:
       description: |
         A chain begins with the parameters of its genesis, and decisions change them. Of a decision for which validators have voted, and not yet with more than two
         thirds of the stake, `decisions` says what it would do. A `decide` transaction with the same contents is a vote for it.
+      parameters:
+        - $ref: "#/components/parameters/MinHeight"
       responses:
         "200":
           description: The rules.
@@ -514,6 +538,8 @@ paths:
       tags: [network]
       operationId: listPeers
       summary: The nodes this node is connected to
+      parameters:
+        - $ref: "#/components/parameters/MinHeight"
       responses:
         "200":
           description: The peers.
@@ -535,6 +561,7 @@ paths:
       parameters:
         - $ref: "#/components/parameters/Wait"
         - $ref: "#/components/parameters/WaitTimeout"
+        - $ref: "#/components/parameters/MinHeight"
       requestBody:
         required: true
         content:
@@ -594,6 +621,8 @@ paths:
         one that is refused keeps none back, and is listed with its position, from 0. What is refused with `pool_full` may be sent again after
         `Retry-After`. A body that cannot be read to its end is refused whole, before any of it is taken. A node takes few batches in at once, and answers
         `too_many_waiters` to more; to the rate limit a batch counts for what it brings, and each wrong signature in it for one request more.
+      parameters:
+        - $ref: "#/components/parameters/MinHeight"
       requestBody:
         required: true
         content:
@@ -627,6 +656,7 @@ paths:
       parameters:
         - $ref: "#/components/parameters/Cursor"
         - $ref: "#/components/parameters/Limit"
+        - $ref: "#/components/parameters/MinHeight"
       responses:
         "200":
           description: A page.
@@ -644,6 +674,7 @@ paths:
       description: |
         `wait=final` answers when the transaction is in a block that is executed, certified and durable on this node. A final one comes with a Merkle proof
         (RFC 9162) that its signed bytes are under the `txRoot` of the block's header.
+        The node also waits for a transaction that it has not seen yet, and answers `tx_not_found` if it still has not at the timeout.
       parameters:
         - name: id
           in: path
@@ -653,6 +684,7 @@ paths:
           example: 7d5e6b4c3d2e1f0a9b8c7d6e5f4a3b2c1d0e9f8a7b6c5d3f1c0a7be2d94c1f8d
         - $ref: "#/components/parameters/Wait"
         - $ref: "#/components/parameters/WaitTimeout"
+        - $ref: "#/components/parameters/MinHeight"
       responses:
         "200":
           description: The transaction.
@@ -695,6 +727,7 @@ paths:
           in: query
           description: With `expired` and `replaced`, add the account with its proof, which shows whether the nonce is used.
           schema: {type: boolean, default: false}
+        - $ref: "#/components/parameters/MinHeight"
       requestBody:
         required: true
         content:
@@ -728,6 +761,7 @@ paths:
           description: The transaction's id, 64 hexadecimal digits.
           schema: {type: string}
           example: 7d5e6b4c3d2e1f0a9b8c7d6e5f4a3b2c1d0e9f8a7b6c5d3f1c0a7be2d94c1f8d
+        - $ref: "#/components/parameters/MinHeight"
       responses:
         "200":
           description: The proof.
@@ -764,6 +798,13 @@ components:
       in: query
       description: Most items to return.
       schema: {type: integer, minimum: 1, maximum: 100, default: 20}
+    MinHeight:
+      name: minHeight
+      in: query
+      description: |
+        The lowest height at which the node may answer. It waits up to one second for that block. Otherwise it does nothing, and answers
+        `unavailable` with `details.minHeight` and `details.height`.
+      schema: {type: integer, format: int64, minimum: 0}
     BlockID:
       name: id
       in: path
@@ -920,6 +961,7 @@ components:
         - block_not_found
         - pruned
         - other_chain
+        - cursor_ahead
         - tx_not_found
         - no_genesis
         - no_ceremony

@@ -49,6 +49,10 @@ type Chain struct {
 	view   atomic.Pointer[replica.View] // what was published last
 	newest atomic.Pointer[chain.Block]  // that became final since the start; nil: none yet
 
+	genesisText   string                    // from.Hash in hexadecimal
+	published     atomic.Pointer[time.Time] // when view was stored
+	lastSyncCheck atomic.Pointer[syncCheck] // nil before the first
+
 	txWaiters     *waiters
 	heightWaiters *heightWaiters
 	followers     *followers
@@ -60,11 +64,15 @@ var _ httpapi.Chain = (*Chain)(nil)
 
 // New makes a chain that reads these sources.
 func New(s Sources) *Chain {
-	return &Chain{from: s, txWaiters: newWaiters(), heightWaiters: newHeightWaiters(), followers: newFollowers()}
+	return &Chain{
+		from: s, genesisText: s.Hash.String(),
+		txWaiters: newWaiters(), heightWaiters: newHeightWaiters(), followers: newFollowers(),
+	}
 }
 
 // Publish makes the state of the chain available to readers, and answers requests that wait for its height.
 func (c *Chain) Publish(v *replica.View) {
+	c.published.Store(new(c.from.Now()))
 	c.view.Store(v)
 	c.heightWaiters.reached(v.Height)
 }

@@ -56,6 +56,13 @@ func (s *Solo) Genesis() []byte {
 	return b
 }
 
+// Freshness implements httpapi.Chain.
+func (s *Solo) Freshness() httpapi.Freshness {
+	now := s.reader.Freshness()
+	now.Synced = !s.CutOff
+	return now
+}
+
 // NearCapacity implements httpapi.Chain.
 func (s *Solo) NearCapacity() bool { return s.Full || s.reader.NearCapacity() }
 

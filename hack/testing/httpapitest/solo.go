@@ -7,6 +7,7 @@ import (
 	"errors"
 	"log/slog"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -45,6 +46,8 @@ type Solo struct {
 	PayoutsFrom uint64
 	// Full: the pool is near its capacity.
 	Full bool
+	// CutOff: the node hears no validators, and so is not synced.
+	CutOff bool
 	// Warnings are those of Node and Status.
 	Warnings []api.Warning
 	// Owner is what the validator and the first peer claim.
@@ -57,6 +60,8 @@ type Solo struct {
 	consensus keys.PrivateKey
 	vrf       keys.PrivateKey
 	peer      keys.PrivateKey
+
+	now atomic.Int64 // the node's clock: the time of the last block, Unix milliseconds
 
 	mu          sync.Mutex // held while a block is made
 	closed      bool
@@ -130,7 +135,7 @@ func (s *Solo) open() {
 	s.reader = query.New(query.Sources{
 		Genesis: s.genesis, Hash: s.hash, Store: s.store, Accounts: accounts, Network: offline{s}, Self: s.peer.Public(),
 		Pool:       func() *mempool.Pool { return s.pool },
-		Now:        func() time.Time { return time.UnixMilli(int64(s.View().Time)) },
+		Now:        func() time.Time { return time.UnixMilli(s.now.Load()) },
 		SyncTarget: func() (uint64, bool) { return 0, false },
 		Warnings:   func() []api.Warning { return s.Warnings },
 		Accepted:   func(int) {},
@@ -150,6 +155,7 @@ func (s *Solo) publish(block chain.Hash, out *ledger.Outcome) {
 	for i := range out.Next.Len() {
 		v.OnlineBy[out.Next.At(i).Address] = true
 	}
+	s.now.Store(int64(v.Time))
 	s.Publish(v)
 }
 

@@ -27,6 +27,7 @@ const (
 	CodeBlockNotFound    = "block_not_found"
 	CodePruned           = "pruned"
 	CodeOtherChain       = "other_chain"
+	CodeCursorAhead      = "cursor_ahead"
 	CodeTxNotFound       = "tx_not_found"
 	CodeNoGenesis        = "no_genesis"
 	CodeNoCeremony       = "no_ceremony"
@@ -72,7 +73,8 @@ var statuses = map[string]int{
 
 	CodeBadRequest: 400, CodeBadParameter: 400, CodeBodyTooLarge: 413, CodeUnauthorized: 401,
 	CodeNotFound: 404, CodeBlockNotFound: 404, CodeTxNotFound: 404, CodeNoGenesis: 404, CodeNoCeremony: 404,
-	CodeMethodNotAllowed: 405, CodeWaitTimeout: 408, CodeOtherChain: 409, CodePruned: 410, CodeRateLimited: 429,
+	CodeMethodNotAllowed: 405, CodeWaitTimeout: 408, CodeOtherChain: 409, CodeCursorAhead: 409,
+	CodePruned: 410, CodeRateLimited: 429,
 	CodeAwaitingGenesis: 503, CodeTooManyWaiters: 503, CodeShuttingDown: 503, CodeUnavailable: 503,
 	CodeTimeout: 504, CodeInternal: 500,
 }

@@ -12,3 +12,7 @@ actions:
   - {target: $.components.schemas.PublicKey.description, remove: true}
   - {target: $.components.schemas.Signature.description, remove: true}
   - {target: $.components.schemas.Hex.description, remove: true}
+  # A middleware reads minHeight, so the types of the operations' parameters leave it out.
+  - target: $.paths.*.*.parameters[?(@['$ref'] == '#/components/parameters/MinHeight')]
+    remove: true
+  - {target: $.components.parameters.MinHeight, remove: true}

@@ -1,0 +1,16 @@
+package api
+
+// The headers in which a node that has a chain describes itself, on every response. Older releases send none.
+const (
+	// HeaderGenesisHash is the hash of the genesis of the node's chain, in hexadecimal.
+	HeaderGenesisHash = "X-Genesis-Hash"
+	// HeaderFinalHeight is the height of the node's last final block when it began to answer.
+	HeaderFinalHeight = "X-Final-Height"
+	// HeaderSynced is "false" while the node is catching up, or hears validators with at most two thirds of the stake.
+	// Otherwise it is "true".
+	HeaderSynced = "X-Node-Synced"
+)
+
+// ParamMinHeight is the query parameter with the lowest height at which a node may answer a request about the chain.
+// A node that does not reach it within a second does nothing, and answers [CodeUnavailable] with a detail of this name.
+const ParamMinHeight = "minHeight"

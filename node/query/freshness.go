@@ -1,0 +1,41 @@
+package query
+
+import (
+	"time"
+
+	"github.com/posnet/posnet/node/httpapi"
+	"github.com/posnet/posnet/node/replica"
+)
+
+// syncCheckInterval is how long Freshness reuses what it knows about catching up. Finding out reads the state of every
+// peer, which is too slow for each request.
+const syncCheckInterval = 100 * time.Millisecond
+
+// syncCheck is whether the node was catching up at one time.
+type syncCheck struct {
+	at     time.Time
+	behind bool
+}
+
+// Freshness implements httpapi.Chain.
+func (c *Chain) Freshness() httpapi.Freshness {
+	view := c.view.Load()
+	now := c.from.Now()
+
+	// A node that was paused, or whose disk hangs, has heard no validator since it published the view.
+	isRecent := now.Sub(*c.published.Load()) <= replica.OnlineWindow*time.Millisecond
+	hearsQuorum := isRecent && view.Set.Quorum(view.Online)
+	return httpapi.Freshness{GenesisHash: c.genesisText, Height: view.Height, Synced: hearsQuorum && !c.catchingUp(now)}
+}
+
+// catchingUp reports whether the node was behind its peers at most syncCheckInterval ago.
+func (c *Chain) catchingUp(now time.Time) bool {
+	last := c.lastSyncCheck.Load()
+	if last != nil && now.Sub(last.at) < syncCheckInterval {
+		return last.behind
+	}
+
+	_, behind := c.from.SyncTarget()
+	c.lastSyncCheck.Store(&syncCheck{at: now, behind: behind})
+	return behind
+}
