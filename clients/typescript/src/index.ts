@@ -1,6 +1,12 @@
 export { pos, units } from "./amount.js";
+export type { Account, Event, HistoryTx, Tx } from "./answers.js";
+export { PosnetError } from "./errors.js";
+export type { FollowOptions } from "./follow.js";
+export type { HistoryOptions } from "./history.js";
 export { Key } from "./key.js";
-export { connect } from "./network.js";
-export type { Account, Event, FollowOptions, HistoryOptions, HistoryTx, Network, Outbox, Paid, Payment, Tx } from "./network.js";
-export { PosnetError } from "./nodes.js";
+export { connect, type ConnectOptions, type Network } from "./network.js";
+export type { Outbox } from "./outbox.js";
+export type { Paid } from "./outcome.js";
+export type { Payment } from "./payment.js";
 export { checkProof, type Fact, hashFile } from "./proof.js";
+export type { Signer } from "./signed.js";

@@ -1,142 +1,154 @@
-import type { Error as ErrorAnswer, ErrorCode, Status } from "./api.js";
+// Fail-over: which node is asked next, for how long, and when the client gives up. Durations are in milliseconds.
+import { Chain, type Question, type Reply } from "./chain.js";
+import { Endpoint, type Failure } from "./endpoint.js";
+import { hasCode, PosnetError } from "./errors.js";
+import { sleep } from "./time.js";
 
-/** Why something did not work. Branch on `code`; the message is for people and says what to do. */
-export class PosnetError extends Error {
-  override name = "PosnetError";
-
-  constructor(
-    /**
-     * A code of the API, or
-     * - `unreachable`: no node answered in time.
-     * - `not_known`: it is not known yet whether a payment happens. Call `pay` again with the same name.
-     * - `other_payment`: the name was given to a payment that differs.
-     * - `bad_outbox`: the outbox did not keep what it was given.
-     */
-    readonly code: ErrorCode | "unreachable" | "not_known" | "other_payment" | "bad_outbox",
-    message: string,
-    options?: ErrorOptions,
-  ) {
-    super(message, options);
-  }
-}
-
-export interface Request {
-  method?: "GET" | "PUT";
-  /** JSON text. */
-  body?: string;
-  /** Until when nodes are tried, in Unix milliseconds. Each is tried once at least. */
-  deadline: number;
-  /** For how long one node may take, in milliseconds. */
-  patience?: number;
-  signal?: AbortSignal | undefined;
-}
-
-const defaultPatience = 10_000;
+/** How long a node may take beyond the requested wait, in the first round and at most. */
+const firstGrace = 3_000;
+const longestGrace = 15_000;
+/** How long a node may take even if the caller's time is over. */
+const shortestLimit = 250;
 const firstPause = 100;
-const longestPause = 5_000;
+const longestPause = 2_000;
+/** After how many rounds a state no longer counts as an accident of a load balancer. */
+const lastingRounds = 4;
 
-/** Several nodes of one network. Whoever answered last is asked first. */
+export interface Request<T> extends Question<T> {
+  /** Until when nodes are tried, in Unix milliseconds. Each is tried at least once. */
+  deadline: number;
+  /** How long a node may hold the request until it has news. */
+  wait?: number;
+  /** The node to ask first. The default is the one that answered last. */
+  first?: Endpoint | undefined;
+  /** Whether the request has an event cursor, which keeps a node that is behind from skipping anything. */
+  resumes?: boolean;
+  signal?: AbortSignal | undefined;
+  /** Receives every reply, in the order of the requests. */
+  observe?(reply: Reply<T>): void;
+  /** Returns an error if an answer is valid but not sufficient. `ask` then treats it as that node's refusal. */
+  refuse?(answer: T): PosnetError | undefined;
+}
+
+/** Several nodes of one chain. */
 export class Nodes {
-  genesisHash = "";
-  readonly #urls: string[];
-  readonly #known = new Set<string>();
-  #current = 0;
+  readonly chain: Chain;
+  readonly #all: Endpoint[];
+  #preferred: Endpoint;
 
-  constructor(urls: string[]) {
-    if (!Array.isArray(urls) || urls.length === 0) throw new TypeError('name at least one node, such as ["https://node.example"]');
-    this.#urls = urls.map((url) => {
-      if (!/^https?:\/\//.test(url) || !URL.canParse(url)) throw new TypeError(`${JSON.stringify(url)} is no URL of a node: write it as https://node.example`);
-      return `${url.replace(/\/+$/, "")}/api/v1`;
-    });
+  constructor(urls: string[], token: string, genesisHash: string) {
+    if (!Array.isArray(urls) || urls.length === 0) {
+      throw new TypeError('name at least one node, such as ["https://node.example"]');
+    }
+    this.chain = new Chain(genesisHash);
+    this.#all = urls.map((url) => new Endpoint(url, token));
+    this.#preferred = this.#all[0]!;
   }
 
-  /** Asks one node after the other until one answers. A refusal counts when no node has another answer. */
-  async ask<T>(path: string, request: Request): Promise<T> {
-    for (let pause = firstPause; ; pause = Math.min(2 * pause, longestPause)) {
-      const first = this.#current;
-      let refusal: PosnetError | undefined;
-      let trouble: unknown;
-      for (let i = 0; i < this.#urls.length; i++) {
-        const at = (first + i) % this.#urls.length;
-        try {
-          const answer = await this.#askOne<T>(this.#urls[at]!, path, request);
-          this.#current = at;
-          return answer;
-        } catch (error) {
-          request.signal?.throwIfAborted();
-          if (error instanceof PosnetError) refusal ??= error;
-          else trouble = error;
+  /** The next node in the list. */
+  after(node: Endpoint): Endpoint {
+    return this.#all[(this.#all.indexOf(node) + 1) % this.#all.length]!;
+  }
+
+  /** Sends later requests to this node first. */
+  prefer(node: Endpoint): void {
+    this.#preferred = node;
+  }
+
+  /** Repeats rounds until a node answers. Throws a PosnetError after a conclusive refusal, or at the deadline. */
+  async ask<T>(request: Request<T>): Promise<Reply<T> & { kind: "answer" }> {
+    let foreignRounds = 0;
+    for (let round = 0; ; round++) {
+      const failures: Failure[] = [];
+      for await (const reply of this.round(request, round)) {
+        if (reply.kind !== "answer") {
+          failures.push(reply);
+          continue;
         }
+        const error = request.refuse?.(reply.answer);
+        if (!error) return reply;
+        failures.push({ kind: "refusal", error, mayHaveAccepted: false });
       }
+
+      const refusal = conclusiveRefusal(failures);
       if (refusal) throw refusal;
-      if (Date.now() + pause > request.deadline) {
-        throw new PosnetError("unreachable", `no node answers (${reason(trouble)}): check the addresses and try again`, { cause: trouble });
-      }
-      await sleep(pause, request.signal);
+
+      foreignRounds = failures.every(({ kind }) => kind === "foreign") ? foreignRounds + 1 : 0;
+      if (foreignRounds > lastingRounds) throw unreachable(failures);
+
+      const hasTime = await pauseAfter(round, request.deadline, request.signal);
+      if (!hasTime) throw unreachable(failures);
     }
   }
 
-  async #askOne<T>(url: string, path: string, request: Request): Promise<T> {
-    if (!this.#known.has(url)) {
-      const { genesisHash } = await send<Status>(url, "/status", { deadline: request.deadline, signal: request.signal });
-      this.genesisHash ||= genesisHash;
-      if (genesisHash !== this.genesisHash) {
-        throw new PosnetError("other_chain", `${url} is a node of another network than the first one: take it off the list`);
-      }
-      this.#known.add(url);
+  /** Asks each node once, until the caller stops. Replies of nodes that are not synced come last. */
+  async *round<T>(request: Request<T>, round: number): AsyncGenerator<Reply<T>, void, void> {
+    const start = this.#all.indexOf(request.first ?? this.#preferred);
+    const unsynced: Reply<T>[] = [];
+
+    for (const node of [...this.#all.slice(start), ...this.#all.slice(0, start)]) {
+      const reply = await this.#askOne(node, request, round);
+      request.signal?.throwIfAborted();
+      request.observe?.(reply);
+
+      const answered = reply.kind === "answer";
+      if (answered && reply.synced && !request.wait) this.prefer(node);
+
+      if (reply.synced || (answered && request.wait)) yield reply;
+      else unsynced.push(reply);
     }
-    return send<T>(url, path, request);
+    yield* unsynced;
   }
-}
 
-async function send<T>(url: string, path: string, request: Request): Promise<T> {
-  request.signal?.throwIfAborted();
-  const gone = new AbortController();
-  const abort = () => gone.abort(request.signal?.reason);
-  request.signal?.addEventListener("abort", abort);
-  const patience = request.patience ?? defaultPatience;
-  const timer = setTimeout(() => gone.abort(new Error(`no answer within ${patience / 1000} s`)), patience);
-  try {
-    const headers: Record<string, string> = request.body === undefined ? {} : { "Content-Type": "application/json" };
-    const answer = await fetch(url + path, { method: request.method ?? "GET", headers, body: request.body ?? null, signal: gone.signal });
-    if (!answer.ok) throw await refusalOf(url, answer);
-    return (await answer.json()) as T;
-  } finally {
-    clearTimeout(timer);
-    request.signal?.removeEventListener("abort", abort);
-  }
-}
+  async #askOne<T>(node: Endpoint, request: Request<T>, round: number): Promise<Reply<T>> {
+    const left = request.deadline - Date.now();
+    const share = Math.max(this.#all.length > 1 ? left / 2 : left, shortestLimit);
+    const wait = Math.floor(Math.min(request.wait ?? 0, share / 2));
+    const limit = Math.ceil(Math.min(wait + Math.min(firstGrace * 2 ** round, longestGrace), share));
 
-/** A PosnetError if the node has said no; another error if it or a proxy cannot answer now. */
-async function refusalOf(url: string, answer: Response): Promise<Error> {
-  const text = await answer.text();
-  let error: ErrorAnswer["error"] | undefined;
-  try {
-    error = (JSON.parse(text) as ErrorAnswer).error;
-  } catch {
-    // the page of a proxy
-  }
-  if (!error?.code) return new Error(`${url} answered ${answer.status}: is it a posnet node?`);
-  const later = answer.status === 408 || answer.status === 429 || answer.status >= 500;
-  return later ? new Error(error.message) : new PosnetError(error.code, error.message);
-}
+    // A restored chain stays below `minHeight`. Only a request without it lets the nodes answer `cursor_ahead`.
+    const anyHeight = request.resumes === true && round >= lastingRounds;
 
-function reason(error: unknown): string {
-  if (!(error instanceof Error)) return String(error);
-  return error.cause instanceof Error && error.cause.message ? error.cause.message : error.message; // fetch hides it there
-}
+    request.signal?.throwIfAborted();
+    const controller = new AbortController();
+    const abort = () => controller.abort();
+    request.signal?.addEventListener("abort", abort);
+    const timer = setTimeout(() => controller.abort(new Error(`no answer within ${limit / 1000} s`)), limit);
 
-export function sleep(ms: number, signal?: AbortSignal): Promise<void> {
-  return new Promise((resolve, reject) => {
-    signal?.throwIfAborted();
-    const abort = () => {
+    try {
+      return await this.chain.ask(node, request, { wait, anyHeight, signal: controller.signal });
+    } finally {
       clearTimeout(timer);
-      reject(signal!.reason);
-    };
-    const timer = setTimeout(() => {
-      signal?.removeEventListener("abort", abort);
-      resolve();
-    }, ms);
-    signal?.addEventListener("abort", abort, { once: true });
-  });
+      request.signal?.removeEventListener("abort", abort);
+    }
+  }
+}
+
+/** Pauses after a round without an answer. Returns false at once if there is no time for another round. */
+export async function pauseAfter(round: number, deadline: number, signal?: AbortSignal): Promise<boolean> {
+  const left = deadline - Date.now() - 2 * shortestLimit;
+  if (left < firstPause) return false;
+
+  await sleep(Math.min(firstPause * 2 ** round, longestPause, left), signal);
+  return true;
+}
+
+/** The error for a round in which a node could not answer, or all belong to another chain. */
+export function unreachable(failures: Failure[]): Error {
+  if (failures.every(({ kind }) => kind === "foreign")) return failures[0]!.error;
+
+  const reasons = [...new Set(failures.map(({ error }) => error.message))].join("; ");
+  const cause = failures.find(({ kind }) => kind === "outage")?.error;
+  return new PosnetError("unreachable", `no node answers (${reasons}): check the addresses and try again`, { cause });
+}
+
+/** The refusal that ends a read. One that depends on a node's blocks counts only if no other node can help. */
+function conclusiveRefusal(failures: Failure[]): Error | undefined {
+  const refusals = failures.filter(({ kind }) => kind === "refusal").map(({ error }) => error);
+
+  const general = refusals.find((error) => !hasCode(error, "pruned", "cursor_ahead"));
+  if (general) return general;
+
+  if (failures.some(({ kind }) => kind === "outage")) return undefined;
+  return refusals.find((error) => hasCode(error, "pruned")) ?? refusals[0];
 }

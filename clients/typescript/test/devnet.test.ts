@@ -185,6 +185,7 @@ test("a payment that was refused goes on when the reason is gone", options, asyn
   const to = newKey().address;
   const table = new Table();
   await assert.rejects(direct.pay(poor, { to, amount: "1", once: "poor" }, table), { code: "insufficient_balance" });
+  assert.equal(table.rows.size, 0);
   await direct.pay(devnet.faucet, { to: poor.address, amount: "2", once: "help" }, table);
   await direct.pay(poor, { to, amount: "1", once: "poor" }, table);
   assert.equal(table.signed.get("poor"), 1);

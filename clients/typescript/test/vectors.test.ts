@@ -8,8 +8,7 @@ import { bytesToHex, hexToBytes, utf8ToBytes } from "@noble/hashes/utils.js";
 import { formatAddress, parseAddress } from "../dist/address.js";
 import { pos, units } from "../dist/amount.js";
 import { Key, verify } from "../dist/key.js";
-import { validUntil } from "../dist/network.js";
-import { type Body, encode, idOf, messageOf } from "../dist/transaction.js";
+import { type Body, encode, idOf, messageOf, validUntil } from "../dist/transaction.js";
 
 const vectors = JSON.parse(readFileSync(new URL("../../vectors.json", import.meta.url), "utf8"));
 const seedOf = (text: string) => sha256(utf8ToBytes(text));

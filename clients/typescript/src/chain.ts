@@ -1,0 +1,131 @@
+// Decides whether one node's response counts. The rules are in "Which answers count" in docs/api.md.
+import type * as api from "./api.js";
+import type { Endpoint, Failure, Response } from "./endpoint.js";
+import { hasCode, PosnetError, reason } from "./errors.js";
+
+export interface Question<T> {
+  path: string;
+  query?: Record<string, string | undefined>;
+  /** JSON text to PUT. */
+  body?: string;
+  /** Converts the JSON of an answer, and throws if it is malformed. */
+  read(json: unknown): T;
+  /** The height that an answer describes, if it has one. */
+  heightOf?(answer: T): number;
+  /** Whether an answer says that a transaction cannot become final. */
+  reportsFailure?(answer: T): boolean;
+}
+
+export interface Attempt {
+  /** How long the node may hold the request until it has news, in milliseconds. */
+  wait: number;
+  /** Whether a node may answer although it is behind the highest height seen. */
+  anyHeight: boolean;
+  signal: AbortSignal;
+}
+
+export type Reply<T> = { node: Endpoint; synced: boolean } & ({ kind: "answer"; answer: T } | Failure);
+
+/** What the client knows about its chain. */
+export class Chain {
+  /** Empty until a node has answered, unless the caller gave it. */
+  genesisHash: string;
+  #height = 0;
+  /** The genesis hashes that nodes without X-Genesis-Hash reported in /status. */
+  readonly #reported = new Map<Endpoint, string>();
+
+  constructor(genesisHash: string) {
+    this.genesisHash = genesisHash;
+  }
+
+  /** Records that a block is final. Later answers must include it. */
+  saw(height: number): void {
+    if (height > this.#height) this.#height = height;
+  }
+
+  /** Asks one node. An answer that does not count becomes a failure. */
+  async ask<T>(node: Endpoint, question: Question<T>, attempt: Attempt): Promise<Reply<T>> {
+    const minHeight = attempt.anyHeight ? 0 : this.#height;
+    const response = await send(node, question, attempt, minHeight);
+    const source = { node, synced: response.synced };
+
+    if (response.genesisHash && !this.#isOurs(response.genesisHash)) return { ...source, ...this.#foreign(node) };
+    if (response.kind === "refusal" && !response.genesisHash && !hasCode(response.error, "unauthorized")) {
+      const failure = await this.#checkStatus(node, attempt.signal);
+      if (failure) return { ...source, ...failure, mayHaveAccepted: response.mayHaveAccepted };
+    }
+    if (response.kind !== "answer") return { ...response, ...source };
+
+    let answer: T;
+    try {
+      answer = question.read(response.body);
+    } catch (error) {
+      return { ...source, ...outage(`${node.url} sent a malformed answer: ${reason(error)}`) };
+    }
+
+    if (!response.genesisHash) {
+      // The URL may lead to another chain by now, and that chain's answer must not cause a second payment.
+      const reportsFailure = question.reportsFailure?.(answer) ?? false;
+      if (reportsFailure) this.#reported.delete(node);
+
+      const failure = await this.#checkStatus(node, attempt.signal);
+      if (failure) return { ...source, ...failure, mayHaveAccepted: failure.kind !== "foreign" || !reportsFailure };
+    }
+
+    const height = question.heightOf?.(answer);
+    if (height !== undefined && height < minHeight) {
+      return { ...source, ...outage(`${node.url} is at block ${height}, but block ${minHeight} is final`) };
+    }
+
+    this.saw(Math.max(height ?? 0, response.finalHeight));
+    return { ...source, kind: "answer", answer };
+  }
+
+  /** Returns a failure unless a node of an earlier release belongs to this chain. */
+  async #checkStatus(node: Endpoint, signal: AbortSignal): Promise<Failure | undefined> {
+    if (this.#reported.get(node) === this.genesisHash) return undefined;
+
+    const response = await node.send("/status", undefined, signal);
+    if (response.kind !== "answer") return outage(response.error.message);
+
+    const genesisHash = (response.body as Partial<api.Status> | null | undefined)?.genesisHash;
+    if (!genesisHash) return outage(`${node.url} has no genesis yet`);
+
+    this.#reported.set(node, genesisHash);
+    return this.#isOurs(genesisHash) ? undefined : this.#foreign(node);
+  }
+
+  /** Compares a node's genesis hash with ours. The first one becomes ours, unless the caller gave one. */
+  #isOurs(genesisHash: string): boolean {
+    this.genesisHash ||= genesisHash;
+    return genesisHash === this.genesisHash;
+  }
+
+  #foreign(node: Endpoint): Failure {
+    const message = `${node.url} is not a node of the chain with genesis ${this.genesisHash}: check the URL`;
+    return { kind: "foreign", error: new PosnetError("other_chain", message), mayHaveAccepted: false };
+  }
+}
+
+/** Sends a question with `minHeight`, and again without it if a node of an earlier release refuses it. */
+async function send<T>(node: Endpoint, question: Question<T>, attempt: Attempt, minHeight: number): Promise<Response> {
+  const query = new URLSearchParams();
+  for (const [name, value] of Object.entries(question.query ?? {})) {
+    if (value) query.set(name, value);
+  }
+  if (attempt.wait > 0) {
+    query.set("wait", "final");
+    query.set("timeout", `${attempt.wait}ms`);
+  }
+  if (minHeight > 0) query.set("minHeight", String(minHeight));
+
+  const path = String(query) ? `${question.path}?${query}` : question.path;
+  const response = await node.send(path, question.body, attempt.signal);
+
+  const refusedParameter = response.kind === "refusal" && hasCode(response.error, "bad_parameter");
+  return refusedParameter && minHeight > 0 ? send(node, question, attempt, 0) : response;
+}
+
+function outage(message: string): Failure {
+  return { kind: "outage", error: new Error(message), mayHaveAccepted: true };
+}

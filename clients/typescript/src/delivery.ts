@@ -1,0 +1,151 @@
+// The state "stored" of docs/api.md: sends one transaction to the nodes until an answer decides.
+import type { Reply } from "./chain.js";
+import type { Endpoint, Failure } from "./endpoint.js";
+import { hasCode, PosnetError } from "./errors.js";
+import { type Nodes, pauseAfter, type Request, unreachable } from "./nodes.js";
+import { judge, type Outcome, readOutcome, type Verdict } from "./outcome.js";
+import type { Signed } from "./signed.js";
+import { sleep } from "./time.js";
+
+/** How long each node is given to finalise a pending transaction, in milliseconds. */
+const hold = 2_000;
+/** The least time between two waiting requests, in case a node or a proxy does not wait. */
+const shortestHold = 100;
+
+/** What a delivery needs from its payment. */
+export interface Sender {
+  nodes: Nodes;
+  deadline: number;
+  /** Whether this call chose the transaction's nonce, and has not sent the transaction with another fee. */
+  choseNonce: boolean;
+  /** Whether a node may have accepted the payment before this delivery. */
+  mayBeAccepted: boolean;
+  hasOtherName(id: string): Promise<boolean>;
+  /** Whether the chain's `minFee` is now above the transaction's fee. */
+  feeIsOutdated(): Promise<boolean>;
+  /** Called when a node has answered, so that the next payment can choose its nonce. */
+  answered(): void;
+}
+
+export type Result =
+  | Exclude<Verdict, { state: "pending" | "no_history" }>
+  | { state: "fee_outdated" }
+  /** No answer decided: the nodes refused, or the time is over. */
+  | { state: "undecided"; error: Error };
+
+/** The result of asking each node at most once. */
+type Round = Result | { state: "pending"; node: Endpoint } | { state: "no_answer"; failures: Failure[] };
+
+export class Delivery {
+  /** Whether a node may have accepted the payment. It never becomes false again. */
+  mayBeAccepted: boolean;
+
+  readonly #signed: Signed;
+  readonly #sender: Sender;
+  #firstReply: Reply<Outcome> | undefined;
+
+  constructor(signed: Signed, sender: Sender) {
+    this.#signed = signed;
+    this.#sender = sender;
+    this.mayBeAccepted = sender.mayBeAccepted;
+  }
+
+  async run(): Promise<Result> {
+    const { nodes, deadline } = this.#sender;
+    let first: Endpoint | undefined;
+    let wait = 0; // a waiting first request would hold up the account's other payments
+    let failedRounds = 0;
+
+    for (;;) {
+      const began = Date.now();
+      const round = await this.#round(this.#request(first, wait), failedRounds);
+
+      if (round.state === "pending") {
+        this.#sender.answered();
+        if (Date.now() >= deadline) return { state: "undecided", error: new Error("it is not final yet") };
+        if (wait > 0) await sleep(Math.max(began + shortestHold - Date.now(), 0));
+
+        first = wait > 0 ? nodes.after(round.node) : round.node;
+        wait = hold;
+        continue;
+      }
+      if (round.state !== "no_answer") return round;
+
+      const { failures } = round;
+      if (failures.some(isFromOurNode)) this.#sender.answered();
+
+      // A node that may have accepted the payment can still tell its outcome, when it is back.
+      const refusal = failures.find(({ kind }) => kind === "refusal");
+      const worthWaiting = this.mayBeAccepted && failures.some(({ kind }) => kind === "outage");
+      if (refusal && !worthWaiting) return { state: "undecided", error: refusal.error };
+
+      const hasTime = await pauseAfter(failedRounds, deadline);
+      if (!hasTime) {
+        const poolFull = failures.find(({ error }) => hasCode(error, "pool_full"));
+        return { state: "undecided", error: (refusal ?? poolFull)?.error ?? unreachable(failures) };
+      }
+      failedRounds++;
+    }
+  }
+
+  async #round(request: Request<Outcome>, number: number): Promise<Round> {
+    const { nodes } = this.#sender;
+    const failures: Failure[] = [];
+
+    for await (const reply of nodes.round(request, number)) {
+      if (reply.kind !== "answer") {
+        const feeIsOutdated = hasCode(reply.error, "fee_too_low") && (await this.#sender.feeIsOutdated());
+        if (feeIsOutdated) return { state: "fee_outdated" };
+        failures.push(reply);
+        continue;
+      }
+
+      const verdict = await this.#judge(reply.answer);
+      if (verdict.state === "pending") return { state: "pending", node: reply.node };
+      if (verdict.state === "no_history") {
+        failures.push(noHistory(reply.node));
+        continue;
+      }
+
+      if (reply.synced) nodes.prefer(reply.node);
+      return verdict;
+    }
+    return { state: "no_answer", failures };
+  }
+
+  async #judge(outcome: Outcome): Promise<Verdict> {
+    const rival = outcome.status === "replaced" ? outcome.by : undefined;
+    const firstRival = this.#firstReply?.kind === "answer" ? this.#firstReply.answer.by : undefined;
+
+    return judge(this.#signed.body, outcome, {
+      hasOtherName: rival !== undefined && (await this.#sender.hasOtherName(rival.id)),
+      wasThereFirst: rival !== undefined && this.#sender.choseNonce && firstRival?.id === rival.id,
+    });
+  }
+
+  #request(first: Endpoint | undefined, wait: number): Request<Outcome> {
+    return {
+      path: `/transactions/${this.#signed.id}`,
+      body: JSON.stringify(this.#signed.request),
+      read: (json) => readOutcome(json, this.#signed.body),
+      heightOf: ({ height }) => height,
+      reportsFailure: ({ status }) => status === "expired" || status === "replaced",
+      observe: (reply) => {
+        this.#firstReply ??= reply;
+        if (reply.kind === "answer" || reply.mayHaveAccepted) this.mayBeAccepted = true;
+      },
+      deadline: this.#sender.deadline,
+      first,
+      wait,
+    };
+  }
+}
+
+function isFromOurNode({ kind, error }: Failure): boolean {
+  return kind === "refusal" || hasCode(error, "pool_full");
+}
+
+function noHistory(node: Endpoint): Failure {
+  const message = `its nonce is used, and ${node.url} has no history that shows by what; connect to a node that has`;
+  return { kind: "refusal", error: new PosnetError("pruned", message), mayHaveAccepted: true };
+}

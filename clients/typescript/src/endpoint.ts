@@ -1,0 +1,144 @@
+// HTTP requests to one node: its URL, its credentials, and what a response or a failure proves.
+import type * as api from "./api.js";
+import { PosnetError, reason } from "./errors.js";
+
+/** The codes with which a node refuses a transaction. `duplicate` is not one: the node has the transaction. */
+const transactionRefusals = [
+  "malformed", "too_large", "wrong_signature", "bad_nonce", "nonce_gap", "insufficient_balance", "fee_too_low",
+  "expired", "pool_full", "not_a_validator", "already_registered", "key_in_use", "bad_key", "bad_proof", "supply",
+  "last_validator", "no_entry", "not_entitled", "bad_params", "unknown_kind",
+];
+
+/** The codes with which a node rejects a request before it reads the transaction. */
+const requestRefusals = ["unauthorized", "rate_limited", "too_many_waiters", "awaiting_genesis"];
+
+/** A request that gave no usable answer. */
+export interface Failure {
+  /**
+   * - `refusal`: the node said no, and would say so again.
+   * - `outage`: the node could not answer now.
+   * - `foreign`: the node belongs to another chain.
+   */
+  kind: "refusal" | "outage" | "foreign";
+  /** A PosnetError if a node gave a code. */
+  error: Error;
+  /** False only if there is proof that the node did not accept a transaction in the request. */
+  mayHaveAccepted: boolean;
+}
+
+/** What a response says about the node. Nodes of earlier releases say nothing. */
+export interface NodeState {
+  genesisHash?: string | undefined;
+  finalHeight: number;
+  synced: boolean;
+}
+
+export type Response = NodeState & ({ kind: "answer"; body: unknown } | Failure);
+
+const noState: NodeState = { finalHeight: 0, synced: true };
+
+export class Endpoint {
+  /** Without credentials, so that it can be printed. */
+  readonly url: string;
+  readonly #headers: Record<string, string> = {};
+
+  constructor(text: string, token: string) {
+    const url = parseURL(text);
+    if (url.username || url.password) {
+      this.#headers.Authorization = `Basic ${btoa(percentDecode(`${url.username}:${url.password}`))}`;
+    } else if (token) {
+      this.#headers.Authorization = `Bearer ${token}`;
+    }
+    this.url = url.origin + url.pathname.replace(/\/+$/, "");
+  }
+
+  /** Sends a GET request, or a PUT request if there is a body. It never throws. */
+  async send(path: string, body: string | undefined, signal: AbortSignal): Promise<Response> {
+    const init =
+      body === undefined
+        ? { headers: this.#headers }
+        : { method: "PUT", headers: { ...this.#headers, "Content-Type": "application/json" }, body };
+
+    try {
+      const response = await fetch(`${this.url}/api/v1${path}`, { ...init, signal });
+      const json = parseJSON(await response.text());
+      const state = stateOf(response.headers);
+      if (!response.ok) return { ...state, ...this.#failure(response.status, json) };
+      return { ...state, kind: "answer", body: json };
+    } catch (thrown) {
+      const cause = (thrown instanceof Error && thrown.cause) || thrown; // fetch wraps the reason
+      const error = new Error(`${this.url}: ${reason(cause) || "cannot connect"}`, { cause });
+      return { ...noState, kind: "outage", error, mayHaveAccepted: !failedToConnect(cause) };
+    }
+  }
+
+  #failure(status: number, json: unknown): Failure {
+    if (status === 401) {
+      const advice = "check the token (the option `token`, or POSNET_API_TOKEN) or the password in the URL";
+      const error = new PosnetError("unauthorized", `${this.url} denied access: ${advice}`);
+      return { kind: "refusal", error, mayHaveAccepted: false };
+    }
+
+    const body = (json as Partial<api.Error> | null | undefined)?.error;
+    if (typeof body?.code !== "string") {
+      const error = new Error(`${this.url} answered ${status}: is it a posnet node?`);
+      return { kind: "outage", error, mayHaveAccepted: true };
+    }
+
+    const temporary = status === 408 || status === 429 || status >= 500 || body.code === "no_genesis";
+    return {
+      kind: temporary ? "outage" : "refusal",
+      error: new PosnetError(body.code, body.message),
+      mayHaveAccepted: !provesRejection(body),
+    };
+  }
+}
+
+function provesRejection({ code, details }: api.Error["error"]): boolean {
+  if (code === "unavailable") return details?.minHeight !== undefined;
+  return transactionRefusals.includes(code) || requestRefusals.includes(code);
+}
+
+/** Whether no connection was made. Browsers do not tell, so it is always false there. */
+function failedToConnect(cause: unknown): boolean {
+  if (cause instanceof AggregateError) return cause.errors.every(failedToConnect); // one for each IP address
+  const { syscall, code } = (cause ?? {}) as { syscall?: string; code?: string };
+  return syscall === "connect" || syscall === "getaddrinfo" || code === "UND_ERR_CONNECT_TIMEOUT";
+}
+
+function stateOf(headers: Headers): NodeState {
+  const height = Number(headers.get("X-Final-Height"));
+  return {
+    genesisHash: headers.get("X-Genesis-Hash") ?? undefined,
+    finalHeight: Number.isSafeInteger(height) ? height : 0,
+    synced: headers.get("X-Node-Synced") !== "false",
+  };
+}
+
+/** Returns undefined for other text, such as the error page of a proxy. */
+function parseJSON(text: string): unknown {
+  try {
+    return JSON.parse(text);
+  } catch {
+    return undefined;
+  }
+}
+
+function parseURL(text: string): URL {
+  const printable = JSON.stringify(String(text).replace(/^(https?:\/\/)?.*@/s, "$1"));
+
+  // A URL parser would take the user for the host, and the rest of such a password for the path.
+  const hasUnescapedPassword = /^https?:\/\/[^/?#]*:[^/?#]*[/?#].*@/s.test(text);
+  if (hasUnescapedPassword) {
+    throw new TypeError(`the password for ${printable} contains "/", "?" or "#": percent-encode it`);
+  }
+  if (!/^https?:\/\//.test(text) || !URL.canParse(text)) {
+    throw new TypeError(`${printable} is not the URL of a node: write it as https://node.example`);
+  }
+  return new URL(text);
+}
+
+/** Returns one character for each byte, as `btoa` expects. */
+function percentDecode(text: string): string {
+  return text.replace(/%([0-9a-f]{2})/gi, (_, hex: string) => String.fromCharCode(parseInt(hex, 16)));
+}

@@ -1,0 +1,46 @@
+import type { ErrorCode } from "./api.js";
+
+/** Why something did not work. Branch on `code`; the message is for people and says what to do. */
+export class PosnetError extends Error {
+  override name = "PosnetError";
+
+  constructor(
+    /**
+     * A code of the API, or
+     * - `unreachable`: no node answered in time.
+     * - `not_known`: the payment may be final, or may still become final. Call `pay` again with the same name.
+     * - `cancelled`: a cancellation used the payment's nonce. The name never pays again.
+     * - `other_payment`: the name belongs to a different payment.
+     * - `bad_outbox`: the outbox did not keep what it was given.
+     * - `signer_failed`: the signer threw an error, was too late, or returned an invalid signature.
+     */
+    readonly code:
+      | ErrorCode
+      | "unreachable"
+      | "not_known"
+      | "cancelled"
+      | "other_payment"
+      | "bad_outbox"
+      | "signer_failed",
+    message: string,
+    options?: ErrorOptions,
+  ) {
+    super(message, options);
+  }
+}
+
+/** Whether `error` is a PosnetError with one of the codes. */
+export function hasCode(error: unknown, ...codes: string[]): error is PosnetError {
+  return error instanceof PosnetError && codes.includes(error.code);
+}
+
+/** The message of anything that was thrown. */
+export function reason(error: unknown): string {
+  return error instanceof Error ? error.message : String(error);
+}
+
+/** The error for a payment whose outcome is unknown. */
+export function unknownOutcome(name: string, why: string, cause?: unknown): PosnetError {
+  const advice = "call pay again with the same name and outbox";
+  return new PosnetError("not_known", `it is not known yet whether "${name}" is paid (${why}): ${advice}`, { cause });
+}

@@ -1,0 +1,144 @@
+// An outbox in a directory, with compare-and-swap between processes and no locks.
+//
+// Files never change. A name's first value is in NAME.json, and each replacement is in a file whose name is derived
+// from the value that it replaces. A writer hard-links a complete file to that name, which only one writer can do.
+// A crash leaves the old value or the new one, and possibly a file `.tmp-*`, which is never read.
+import { createHash, randomUUID } from "node:crypto";
+import { mkdirSync } from "node:fs";
+import { access, link, open, readdir, readFile, rm } from "node:fs/promises";
+import { dirname, join, resolve } from "node:path";
+
+import type { Outbox } from "../outbox.js";
+
+export interface FileOutbox extends Outbox {
+  get(name: string): Promise<string | undefined>;
+  put(name: string, signed: string, replaces?: string): Promise<void>;
+}
+
+/**
+ * Returns an outbox that several processes can share. It creates the directory if necessary. The file system must
+ * support hard links. Permissions follow the umask.
+ */
+export function fileOutbox(directory: string): FileOutbox {
+  if (!directory) throw new TypeError('name the directory of the outbox, such as "outbox"');
+  const root = resolve(directory);
+  let firstCreated = mkdirSync(root, { recursive: true });
+
+  return {
+    async get(name) {
+      const { value } = await readLatest(root, name);
+
+      // The writer may have crashed before it made the link durable. This also fails if the directory is gone.
+      await syncDirectory(root);
+      return value;
+    },
+
+    async put(name, signed, replaces) {
+      if (!signed) throw new TypeError("an outbox cannot store an empty value");
+      if (firstCreated) await syncParents(root, firstCreated);
+      firstCreated = undefined;
+
+      const { value, nextFile } = await readLatest(root, name);
+      if (value === (replaces ?? undefined)) await createOnce(root, nextFile, signed);
+    },
+  };
+}
+
+/** Follows a name's files. Returns the latest value, and the file that its replacement must have. */
+async function readLatest(root: string, name: string): Promise<{ value: string | undefined; nextFile: string }> {
+  const stem = stemOf(name);
+  let nextFile = (await findUnescaped(root, name)) ?? `${stem}.json`;
+  let value: string | undefined;
+
+  for (;;) {
+    const next = await readIfExists(join(root, nextFile));
+    if (next === undefined) return { value, nextFile };
+
+    value = next;
+    nextFile = `${stem}+${hash(`${nextFile}/${value}`)}.json`; // with the file, so that a repeated value makes no cycle
+  }
+}
+
+/** Maps different names to different file names, also where case is ignored or some names are devices. */
+function stemOf(name: string): string {
+  const isPlain = /^[a-z0-9][a-z0-9._-]{0,99}$/.test(name) && !/^(con|prn|aux|nul|com\d|lpt\d)(\.|$)/.test(name);
+  if (isPlain) return name;
+
+  const readable = name.slice(0, 40).toLowerCase().replace(/[^a-z0-9-]/g, "_");
+  return `${readable}~${hash(name)}`;
+}
+
+/** Finds a file that the README's outbox of earlier releases wrote: it used NAME.json for every name. */
+async function findUnescaped(root: string, name: string): Promise<string | undefined> {
+  const isOtherFile = /[/\0]|[~+][0-9a-f]{64}$/.test(name);
+  if (isOtherFile || stemOf(name) === name) return undefined;
+
+  const file = `${name}.json`;
+  try {
+    await access(join(root, file));
+  } catch (error) {
+    if (codeOf(error) === "ENOENT" || codeOf(error) === "ENAMETOOLONG") return undefined;
+    throw error;
+  }
+
+  const files = await readdir(root); // the file may be that of a name in another case
+  return files.includes(file) ? file : undefined;
+}
+
+async function readIfExists(path: string): Promise<string | undefined> {
+  let text: string;
+  try {
+    text = await readFile(path, "utf8");
+  } catch (error) {
+    if (codeOf(error) === "ENOENT") return undefined;
+    throw error;
+  }
+
+  if (text === "") throw new Error(`${path} is empty: restore it from a backup`);
+  return text;
+}
+
+/** Creates a complete and durable file, unless it exists. */
+async function createOnce(root: string, file: string, text: string): Promise<void> {
+  const temporary = join(root, `.tmp-${randomUUID()}`);
+  const handle = await open(temporary, "wx");
+  try {
+    await handle.writeFile(text);
+    await handle.sync();
+    await link(temporary, join(root, file));
+  } catch (error) {
+    if (codeOf(error) !== "EEXIST") throw error;
+  } finally {
+    await handle.close();
+    await rm(temporary, { force: true });
+  }
+
+  await syncDirectory(root);
+}
+
+/** Makes new directories durable, from `directory` up to `firstCreated`. */
+async function syncParents(directory: string, firstCreated: string): Promise<void> {
+  const parent = dirname(directory);
+  await syncDirectory(parent);
+  if (directory !== firstCreated && parent !== directory) await syncParents(parent, firstCreated);
+}
+
+async function syncDirectory(path: string): Promise<void> {
+  if (process.platform === "win32") return access(path); // Windows cannot sync a directory
+
+  const handle = await open(path, "r");
+  try {
+    await handle.sync();
+  } finally {
+    await handle.close();
+  }
+}
+
+/** Hashes UTF-16, because UTF-8 would merge strings with unpaired surrogates. */
+function hash(text: string): string {
+  return createHash("sha256").update(text, "utf16le").digest("hex");
+}
+
+function codeOf(error: unknown): string | undefined {
+  return (error as NodeJS.ErrnoException).code;
+}

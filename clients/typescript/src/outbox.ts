@@ -1,0 +1,95 @@
+// One payment's view of the caller's outbox: its own entry, and the index of transactions by ID.
+import { reason, unknownOutcome } from "./errors.js";
+import { decode, type Signed } from "./signed.js";
+import { until } from "./time.js";
+
+/** The names of index entries begin with this. */
+export const indexPrefix = "posnet-tx-";
+
+/** How long an outbox may take even if the caller's time is over, in milliseconds. */
+const shortestLimit = 2_000;
+
+/** Stores payments before they are sent. It must outlive the program: use the database that holds your orders. */
+export interface Outbox {
+  /** Returns the stored value, or null, undefined or "" if there is none. It must throw if it cannot tell. */
+  get(name: string): Promise<string | null | undefined> | string | null | undefined;
+  /**
+   * Stores `signed` durably before it returns. If several programs pay, it must atomically compare the current value
+   * with `replaces` (undefined: no value), and change nothing if they differ.
+   */
+  put(name: string, signed: string, replaces?: string): unknown;
+}
+
+export class Entry {
+  readonly #outbox: Outbox;
+  readonly #name: string;
+  readonly #genesisHash: string;
+  readonly #deadline: number;
+
+  constructor(outbox: Outbox, name: string, genesisHash: string, deadline: number) {
+    this.#outbox = outbox;
+    this.#name = name;
+    this.#genesisHash = genesisHash;
+    this.#deadline = deadline;
+  }
+
+  /** Returns the stored transaction. If it is unreadable or damaged, it may have been sent: the outcome is unknown. */
+  async read(): Promise<Signed | undefined> {
+    let text: string | undefined;
+    try {
+      text = await this.#get(this.#name);
+    } catch (error) {
+      throw unknownOutcome(this.#name, `the outbox cannot be read: ${reason(error)}`, error);
+    }
+
+    try {
+      return text === undefined ? undefined : decode(text, this.#genesisHash);
+    } catch (error) {
+      throw unknownOutcome(this.#name, `the stored payment is damaged or of another chain: ${reason(error)}`, error);
+    }
+  }
+
+  /** Tries to replace a transaction. Only `read` tells whether another caller was first. */
+  async write(signed: Signed, replaces: Signed | undefined): Promise<void> {
+    await this.#limit(this.#outbox.put(this.#name, signed.text, replaces?.text));
+  }
+
+  /** Records that a transaction belongs to this name. */
+  async index(signed: Signed): Promise<void> {
+    try {
+      const existing = await this.#get(indexName(signed.id));
+      if (existing) return;
+
+      const copy = JSON.stringify({ ...signed.request, name: this.#name });
+      await this.#limit(this.#outbox.put(indexName(signed.id), copy));
+    } catch {
+      // Without the entry, an equal payment with the same nonce is reported as unknown, which is safe.
+    }
+  }
+
+  /** Whether the index shows that a transaction belongs to another name. */
+  async hasOtherName(id: string): Promise<boolean> {
+    try {
+      const copy = await this.#get(indexName(id));
+      if (!copy) return false;
+
+      const { name } = JSON.parse(copy) as { name?: string };
+      return decode(copy, this.#genesisHash).id === id && name !== this.#name;
+    } catch {
+      return false;
+    }
+  }
+
+  async #get(name: string): Promise<string | undefined> {
+    const value = await this.#limit(this.#outbox.get(name));
+    return value ? String(value) : undefined;
+  }
+
+  #limit<T>(work: T | PromiseLike<T>): Promise<T> {
+    return until(Math.max(this.#deadline, Date.now() + shortestLimit), work);
+  }
+}
+
+function indexName(id: string): string {
+  return indexPrefix + id.slice(0, 32);
+}

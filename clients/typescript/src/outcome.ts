@@ -1,0 +1,104 @@
+// The table "Outcomes" of docs/api.md, as pure functions.
+import { expect, isCount } from "./answers.js";
+import type * as api from "./api.js";
+import { type Body, bodyOf, equalContents, idOf } from "./transaction.js";
+
+export interface Paid {
+  /** Of the transaction. */
+  id: string;
+  /** Of its block. */
+  height: number;
+}
+
+/** Another transaction with the same sender and nonce. */
+export interface Rival {
+  id: string;
+  body: Body;
+}
+
+/** A node's well-formed answer about a transaction. `height` is the last block that the answer considers. */
+export type Outcome = { height: number } & (
+  | { status: "pending"; by?: Rival }
+  | { status: "final"; by?: never; paid: Paid }
+  | { status: "expired"; by?: never }
+  | { status: "replaced"; by?: Rival & Paid }
+);
+
+/** What the caller knows about the transaction in `by`. */
+export interface Evidence {
+  /** The outbox has it for another name. */
+  hasOtherName: boolean;
+  /** This call chose the nonce, and the answer to its very first request already had the transaction in `by`. */
+  wasThereFirst: boolean;
+}
+
+export type Verdict =
+  | { state: "pending" }
+  | { state: "paid"; paid: Paid }
+  | { state: "failed" }
+  | { state: "cancelled"; by: string }
+  /** The node cannot tell which transaction used the nonce. */
+  | { state: "no_history" }
+  /** An equal payment used the nonce. It may have been sent in place of this one. */
+  | { state: "ambiguous"; by: string };
+
+export function judge(tx: Body, outcome: Outcome, evidence: Evidence): Verdict {
+  if (outcome.status === "pending") return { state: "pending" };
+  if (outcome.status === "final") return { state: "paid", paid: outcome.paid };
+  if (outcome.status === "expired") return { state: "failed" };
+
+  const { by } = outcome;
+  if (!by) return { state: "no_history" };
+
+  const equal = equalContents(tx, by.body);
+  const sameExpiry = tx.validUntil !== 0n && tx.validUntil === by.body.validUntil;
+  if (equal && sameExpiry) return { state: "paid", paid: { id: by.id, height: by.height } };
+  if (isCancellation(by.body) && sameExpiry) return { state: "cancelled", by: by.id };
+
+  const separate = evidence.hasOtherName || (evidence.wasThereFirst && by.body.fee <= tx.fee);
+  if (equal && !separate) return { state: "ambiguous", by: by.id };
+  return { state: "failed" };
+}
+
+function isCancellation(tx: Body): boolean {
+  return equalContents(tx, { kind: "transfer", to: tx.from, amount: 1n, memo: new Uint8Array() });
+}
+
+/** The fee with which to sign again after `fee_too_low`. A pool replaces a transaction only for 10 % more. */
+export function raisedFee(fee: bigint, minFee: bigint): bigint {
+  const replacing = fee + (fee + 9n) / 10n;
+  return minFee > replacing ? minFee : replacing;
+}
+
+/** Converts a node's answer about `tx`. It throws if the answer is malformed, or about another transaction. */
+export function readOutcome(json: unknown, tx: Body): Outcome {
+  const { id, status, height, transaction, by } = json as api.Outcome;
+  expect(id === idOf(tx), "transaction ID");
+  expect(isCount(height), "height");
+
+  switch (status) {
+    case "pending":
+      return by ? { status, height, by: readRival(by, tx) } : { status, height };
+    case "final":
+      expect(transaction?.id === id && isCount(transaction.height), "final transaction");
+      return { status, height, paid: { id, height: transaction.height } };
+    case "expired":
+      return { status, height };
+    case "replaced":
+      if (!by) return { status, height };
+      expect(isCount(by.height), "height in `by`");
+      return { status, height, by: { ...readRival(by, tx), height: by.height } };
+    default:
+      throw new Error("invalid status");
+  }
+}
+
+function readRival(by: api.Transaction, tx: Body): Rival {
+  const body = bodyOf(by.tx);
+  expect(body.from === tx.from && body.nonce === tx.nonce, "sender or nonce in `by`");
+
+  // A missing field would make an equal payment look different. Later protocols may add other kinds.
+  expect(typeof body.kind === "string", "kind in `by`");
+  expect(body.kind !== "transfer" || idOf(body) === by.id, "ID in `by`");
+  return { id: by.id, body };
+}

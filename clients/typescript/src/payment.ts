@@ -1,0 +1,310 @@
+// The state machine of one call of `pay`. The rules are in "Pay once" in docs/api.md.
+import { utf8ToBytes } from "@noble/hashes/utils.js";
+
+import { parseAddress } from "./address.js";
+import { pos, units } from "./amount.js";
+import { type Account, accountQuestion } from "./answers.js";
+import { Delivery, type Result } from "./delivery.js";
+import { PosnetError, reason, unknownOutcome } from "./errors.js";
+import type { Nodes } from "./nodes.js";
+import { Entry, indexPrefix, type Outbox } from "./outbox.js";
+import { type Paid, raisedFee } from "./outcome.js";
+import { sign, type Signed, type Signer } from "./signed.js";
+import { sleep } from "./time.js";
+import { type Contents, equalContents, validUntil } from "./transaction.js";
+import type { Turns } from "./turns.js";
+
+const longestMemo = 128;
+/** The pause before a payment that has failed repeatedly is signed again, in milliseconds. */
+const failurePause = 50;
+
+export interface Payment {
+  /** The address that is paid. */
+  to: string;
+  /** A string is in POS, such as "1.5"; a bigint is in base units, as in answers. */
+  amount: string | bigint;
+  /** At most 128 bytes. */
+  memo?: string | undefined;
+  /** The name of this payment in your outbox, such as "order-4711". It is paid once, however often you ask. */
+  once: string;
+}
+
+/** What the payments of one connection share. */
+export interface Connection {
+  nodes: Nodes;
+  turns: Turns;
+  /** The `minFee` of the genesis, for nodes that do not report the current one. */
+  genesisFee: bigint;
+  /** How long a call tries, in milliseconds. */
+  timeout: number;
+}
+
+/** A transaction that the outbox holds for the name, and what this call knows about it. */
+interface Stored {
+  signed: Signed;
+  /** Whether this call chose its nonce, and has not changed its fee since. */
+  choseNonce: boolean;
+  /** Whether a node may have accepted it, or a version of it with a lower fee. */
+  mayBeAccepted: boolean;
+}
+
+export class PaymentCall {
+  readonly #connection: Connection;
+  readonly #signer: Signer;
+  readonly #from: string;
+  readonly #name: string;
+  readonly #memo: string;
+  readonly #contents: Contents;
+  readonly #deadline: number;
+  readonly #entry: Entry;
+  #endTurn = () => {};
+
+  /** It throws a TypeError or a RangeError if an argument is invalid. */
+  constructor(connection: Connection, signer: Signer, payment: Payment, outbox: Outbox) {
+    parseAddress(signer.address);
+    checkName(payment.once);
+
+    this.#connection = connection;
+    this.#signer = signer;
+    this.#from = signer.address.toLowerCase();
+    this.#name = payment.once;
+    this.#memo = payment.memo ?? "";
+    this.#contents = contentsOf(payment);
+    this.#deadline = Date.now() + connection.timeout;
+    this.#entry = new Entry(outbox, payment.once, connection.nodes.chain.genesisHash, this.#deadline);
+  }
+
+  async run(): Promise<Paid> {
+    try {
+      return await this.#settle();
+    } finally {
+      this.#endTurn();
+    }
+  }
+
+  async #settle(): Promise<Paid> {
+    const existing = await this.#read();
+    let stored = existing ? storedByOthers(existing) : await this.#signNew(undefined);
+
+    for (let replacements = 0; ; replacements++) {
+      const result = await this.#deliver(stored);
+      this.#endTurn();
+
+      switch (result.state) {
+        case "paid":
+          return result.paid;
+        case "cancelled":
+          throw new PosnetError("cancelled", `"${this.#name}" was cancelled by transaction ${result.by}`);
+        case "ambiguous":
+          throw ambiguous(this.#name, result.by);
+        case "undecided":
+          stored = await this.#giveUp(stored, result.error);
+          break;
+        case "fee_outdated":
+          stored = await this.#raiseFee(stored);
+          break;
+        case "failed":
+          if (replacements > 0) await sleep(failurePause);
+          stored = await this.#signNew(stored.signed);
+          break;
+      }
+
+      const outOfTime = replacements > 0 && Date.now() >= this.#deadline;
+      if (outOfTime) throw unknownOutcome(this.#name, "it had to be signed again, and the time is over");
+    }
+  }
+
+  /** Sends a transaction until an answer decides, and updates `stored.mayBeAccepted`. */
+  async #deliver(stored: Stored): Promise<Result> {
+    await this.#entry.index(stored.signed);
+
+    const delivery = new Delivery(stored.signed, {
+      nodes: this.#connection.nodes,
+      deadline: this.#deadline,
+      choseNonce: stored.choseNonce,
+      mayBeAccepted: stored.mayBeAccepted,
+      hasOtherName: (id) => this.#entry.hasOtherName(id),
+      feeIsOutdated: () => this.#feeIsOutdated(stored.signed),
+      answered: () => this.#endTurn(),
+    });
+    const result = await delivery.run();
+    stored.mayBeAccepted = delivery.mayBeAccepted;
+    return result;
+  }
+
+  /** The states "new" and "failed": stores a transaction with a nonce that this call chooses. */
+  async #signNew(failed: Signed | undefined): Promise<Stored> {
+    await this.#takeTurn();
+    const other = await this.#readSuccessor(failed);
+    if (other) return storedByOthers(other);
+
+    let signed: Signed | undefined;
+    try {
+      const account = await this.#accountThatCanPay((minFee) => minFee);
+      signed = await this.#sign({
+        kind: "transfer",
+        from: this.#from,
+        nonce: chooseNonce(account, failed),
+        fee: String(this.#minFee(account)),
+        validUntil: validUntil(account),
+        to: this.#contents.to,
+        amount: String(this.#contents.amount),
+        memo: this.#memo,
+      });
+      await this.#entry.write(signed, failed);
+    } catch (error) {
+      // Another caller may have paid meanwhile, for example with the balance that is now missing.
+      const found = await this.#readSuccessor(failed);
+      if (!found) throw error;
+      if (found.id === signed?.id) throw notDurable(this.#name, error);
+      return storedByOthers(found);
+    }
+
+    const found = await this.#readSuccessor(failed);
+    if (!found) throw badOutbox(this.#name);
+    return found.id === signed.id ? { signed: found, choseNonce: true, mayBeAccepted: false } : storedByOthers(found);
+  }
+
+  /** Replaces a transaction with one that differs only in its fee. At most one of the two can become final. */
+  async #raiseFee(stored: Stored): Promise<Stored> {
+    const old = stored.signed;
+    await this.#takeTurn();
+    const other = await this.#readSuccessor(old);
+    if (other) return storedByOthers(other);
+
+    let account: Account;
+    try {
+      account = await this.#accountThatCanPay((minFee) => raisedFee(old.body.fee, minFee));
+    } catch (error) {
+      return this.#giveUp(stored, error);
+    }
+
+    let signed: Signed;
+    try {
+      signed = await this.#sign({ ...old.request.tx, fee: String(raisedFee(old.body.fee, this.#minFee(account))) });
+      await this.#entry.write(signed, old);
+    } catch (error) {
+      throw unknownOutcome(this.#name, `its fee could not be raised: ${reason(error)}`, error);
+    }
+
+    const found = await this.#readSuccessor(old);
+    if (!found) throw unknownOutcome(this.#name, "the outbox did not keep it with a higher fee");
+    return found.id === signed.id ? { ...stored, signed: found, choseNonce: false } : storedByOthers(found);
+  }
+
+  /** Throws "refused" or "unknown", unless another caller has stored a transaction that can be sent instead. */
+  async #giveUp(stored: Stored, error: unknown): Promise<Stored> {
+    const other = await this.#readSuccessor(stored.signed);
+    if (other) return storedByOthers(other);
+
+    if (stored.mayBeAccepted) throw unknownOutcome(this.#name, reason(error), error);
+    throw error;
+  }
+
+  /** Reads the outbox, and refuses a name that belongs to a different payment. */
+  async #read(): Promise<Signed | undefined> {
+    const signed = await this.#entry.read();
+    if (!signed) return undefined;
+
+    const { from, to, amount } = signed.body;
+    if (from !== this.#from || !equalContents(signed.body, this.#contents)) {
+      const other = `another payment, of ${amount} base units from ${from} to ${to}`;
+      throw new PosnetError("other_payment", `"${this.#name}" was given to ${other}: choose another name`);
+    }
+    return signed;
+  }
+
+  /** Returns the stored transaction, unless the outbox still holds `previous`. */
+  async #readSuccessor(previous: Signed | undefined): Promise<Signed | undefined> {
+    const signed = await this.#read();
+    if (previous && !signed) throw unknownOutcome(this.#name, "it has disappeared from the outbox");
+    return signed?.id === previous?.id ? undefined : signed;
+  }
+
+  async #takeTurn(): Promise<void> {
+    try {
+      this.#endTurn = await this.#connection.turns.take(this.#from, this.#deadline);
+    } catch (error) {
+      throw unknownOutcome(this.#name, "earlier payments of the account are still being sent", error);
+    }
+  }
+
+  /** Reads the sender's account from a node that shows enough balance for the amount and the fee. */
+  async #accountThatCanPay(feeFor: (minFee: bigint) => bigint): Promise<Account> {
+    const refuse = (account: Account): PosnetError | undefined => {
+      const cost = this.#contents.amount + feeFor(this.#minFee(account));
+      if (account.balance >= cost) return undefined;
+
+      const message = `${this.#from} has ${pos(account.balance)} POS, but the payment and its fee need ${pos(cost)} POS`;
+      return new PosnetError("insufficient_balance", message);
+    };
+
+    const request = { ...accountQuestion(this.#from), deadline: this.#deadline, refuse };
+    return (await this.#connection.nodes.ask(request)).answer;
+  }
+
+  async #feeIsOutdated(signed: Signed): Promise<boolean> {
+    try {
+      const { answer } = await this.#connection.nodes.ask({ ...accountQuestion(this.#from), deadline: this.#deadline });
+      return this.#minFee(answer) > signed.body.fee;
+    } catch {
+      return false; // the refusal then counts like any other
+    }
+  }
+
+  #minFee(account: Account): bigint {
+    return BigInt(account.minFee ?? this.#connection.genesisFee);
+  }
+
+  #sign(tx: Signed["request"]["tx"]): Promise<Signed> {
+    return sign(this.#signer, this.#connection.nodes.chain.genesisHash, tx, this.#deadline);
+  }
+}
+
+/** An earlier or concurrent call may have sent what it stored. */
+function storedByOthers(signed: Signed): Stored {
+  return { signed, choseNonce: false, mayBeAccepted: true };
+}
+
+/** The nonce of an expired transaction is used again, because the account's later transactions wait for it. */
+function chooseNonce(account: Account, failed: Signed | undefined): number {
+  const previous = Number(failed?.body.nonce ?? 0);
+  return previous > account.nonce ? Math.min(previous, account.nextNonce) : account.nextNonce;
+}
+
+function checkName(name: string): void {
+  if (typeof name !== "string" || name.trim() === "") {
+    throw new TypeError('give the payment a name of its own in `once`, such as "order-4711"');
+  }
+  if (name.startsWith(indexPrefix)) {
+    throw new TypeError(`names that begin with "${indexPrefix}" are reserved: choose another name`);
+  }
+}
+
+function contentsOf({ to, amount, memo }: Payment): Contents {
+  parseAddress(to);
+
+  const value = units(amount);
+  if (value === 0n) throw new RangeError("the amount is 0: pay at least 0.000001 POS");
+
+  const bytes = utf8ToBytes(memo ?? "");
+  if (bytes.length > longestMemo) throw new RangeError(`the memo has more than ${longestMemo} bytes: shorten it`);
+
+  return { kind: "transfer", to: to.toLowerCase(), amount: value, memo: bytes };
+}
+
+function ambiguous(name: string, by: string): PosnetError {
+  const fact = `the equal payment ${by} used its nonce, and may have been sent in its place`;
+  const advice = "if that was a separate payment, pay again under a new name";
+  return new PosnetError("not_known", `it is not known whether "${name}" is paid: ${fact}; ${advice}`);
+}
+
+/** A value that is visible after a failed write can still be lost in a crash, so this call does not send it. */
+function notDurable(name: string, cause: unknown): PosnetError {
+  return unknownOutcome(name, `the outbox failed while storing it: ${reason(cause)}`, cause);
+}
+
+function badOutbox(name: string): PosnetError {
+  const message = `after outbox.put, outbox.get("${name}") does not give what was put: nothing was sent`;
+  return new PosnetError("bad_outbox", message);
+}
