@@ -204,8 +204,11 @@ func TestAPaymentHappensOnceAtAnyNodeAndAfterARestart(t *testing.T) {
 	if since, _ := list(0, url.Values{"order": {"asc"}, "cursor": {last.Resume}}); len(since) != 1 {
 		t.Errorf("since the list was begun came %v, not one payment", since)
 	}
-	ahead := fmt.Sprintf("%d.0.%.8s", 1<<40, network.genesis.Hash()) // of a node that is further
-	if _, page := list(0, url.Values{"order": {"asc"}, "cursor": {ahead}}); page.Resume != ahead {
-		t.Errorf("a node that is behind the cursor %s resumes at %s", ahead, page.Resume)
+
+	// On a slow machine the node may not have heard its peers lately, and then cannot tell whether it is lagging.
+	ahead := fmt.Sprintf("%d.0.%.8s", 1<<40, network.genesis.Hash())
+	_, err = network.client(0).History(t.Context(), receiver, url.Values{"order": {"asc"}, "cursor": {ahead}})
+	if code := client.Code(err); code != api.CodeCursorAhead && code != api.CodeUnavailable {
+		t.Errorf("the cursor %s, which is ahead of the chain, is not refused: %v", ahead, err)
 	}
 }

@@ -153,6 +153,8 @@ func TestWhatIsMissingIsExplainedOnAPage(t *testing.T) {
 	} {
 		shows(t, h, path, want.status, want.says)
 	}
+	ahead := "?cursor=900.0." + w.GenesisHash().String()[:8]
+	shows(t, h, "/accounts/"+w.Spare.String()+ahead, 409, "restored from an older copy")
 	shows(t, h, "/", 200, "Draws won in the last 5 blocks")
 	w.State = httpapi.AwaitingGenesis
 	fresh := w.Serve(t, httpapi.Options{}).Handler()

@@ -40,6 +40,9 @@ type Chain interface {
 	Tip() uint64
 	// Freshness says how recent the node's answers are. It must be cheap: every response carries it.
 	Freshness() Freshness
+	// EndsBelow reports whether validators with more than two thirds of the stake were heard in the last two seconds, and
+	// the chain has not reached a height according to them. If it is false, the chain may or may not have that height.
+	EndsBelow(height uint64) bool
 	// NearCapacity reports whether the pool has no room for a client's transaction
 	// that does not pay more than others. It must be cheap.
 	NearCapacity() bool
@@ -69,8 +72,8 @@ type Chain interface {
 	// Bonds lists at most limit bonds in a fixed order, from cursor on (opaque to
 	// the API; "" is the start). An unknown cursor is [ErrBadCursor].
 	Bonds(ctx context.Context, cursor string, limit int) (*api.StakePage, error)
-	// History lists an account's final transactions. It fails with [ErrBadCursor], [ErrOtherChain], and with a [BeforeHistory] for a
-	// cursor whose transactions have been removed.
+	// History lists an account's final transactions. It fails with [ErrBadCursor], [ErrOtherChain],
+	// [ErrCursorPastBlock], a [CursorAhead], and with a [BeforeHistory] for a cursor whose transactions have been removed.
 	History(ctx context.Context, q HistoryQuery) (*HistoryPage, error)
 	// Events lists what became final after a cursor, "" being now, in at most a few hundred blocks. It has the errors of History.
 	Events(ctx context.Context, q EventQuery) (*EventPage, error)

@@ -53,6 +53,8 @@ func asAPIError(err error) *apiError {
 		return fail(api.CodePruned, "this node keeps only recent blocks; ask one that keeps more")
 	case errors.Is(err, ErrOtherChain):
 		return fail(api.CodeOtherChain, "cursor: it is a position in another chain, perhaps one that was here before: begin without it")
+	case errors.Is(err, ErrCursorPastBlock):
+		return fail(api.CodeCursorAhead, "cursor: its block has fewer transactions; "+restoredAdvice)
 	case errors.Is(err, ErrBadCursor):
 		return fail(api.CodeBadParameter, "cursor: pass the `next` of a page of this same list, or nothing")
 	case errors.Is(err, ErrUnavailable):

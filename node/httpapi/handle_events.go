@@ -35,7 +35,10 @@ const (
 	streamRetry = 5 * time.Second
 )
 
-const eventStream = "text/event-stream"
+const (
+	eventStream = "text/event-stream"
+	lastEventID = "Last-Event-ID" // the header in which a browser that reconnects sends its cursor
+)
 
 // wantsStream reports whether a request is for a stream of events.
 func wantsStream(r *http.Request) bool {
@@ -52,8 +55,8 @@ func (s *Server) ListEvents(c echo.Context, p api.ListEventsParams) error {
 		return err
 	}
 	if wantsStream(c.Request()) {
-		if last := c.Request().Header.Get("Last-Event-ID"); last != "" {
-			q.Cursor = last // a browser that reconnects
+		if last := c.Request().Header.Get(lastEventID); last != "" {
+			q.Cursor = last
 		}
 		return s.streamEvents(c, q)
 	}
@@ -151,18 +154,14 @@ func eventQuery(p *api.ListEventsParams) (q EventQuery, err error) {
 
 // streamEvents sends events until the client disconnects or stalls, or the node stops.
 func (s *Server) streamEvents(c echo.Context, q EventQuery) error {
-	w := &eventWriter{out: c.Response(), control: http.NewResponseController(c.Response())}
 	first, err := s.backend.Chain().Events(c.Request().Context(), q) // so that a bad cursor is an ordinary error
 	if err != nil {
 		return err
 	}
-	h := c.Response().Header()
-	h.Set(echo.HeaderContentType, eventStream)
-	h.Set(echo.HeaderCacheControl, "no-store")
-	h.Set("X-Accel-Buffering", "no") // for nginx
+	w := newEventWriter(c)
 	release, err := acquire(c, s.streamSlots, "too many streams of events are open")
 	if err != nil {
-		return w.write("retry: %d\n\n", streamRetry.Milliseconds())
+		return w.retryAfter(streamRetry)
 	}
 	defer release()
 	s.opts.Metrics.Streams.Inc()
@@ -236,6 +235,20 @@ func describeEvent(e *Event) (out api.Event, err error) {
 type eventWriter struct {
 	out     *echo.Response
 	control *http.ResponseController
+}
+
+// newEventWriter makes the response a stream of events.
+func newEventWriter(c echo.Context) *eventWriter {
+	h := c.Response().Header()
+	h.Set(echo.HeaderContentType, eventStream)
+	h.Set(echo.HeaderCacheControl, "no-store")
+	h.Set("X-Accel-Buffering", "no") // for nginx
+	return &eventWriter{out: c.Response(), control: http.NewResponseController(c.Response())}
+}
+
+// retryAfter tells the client when to reconnect.
+func (w *eventWriter) retryAfter(delay time.Duration) error {
+	return w.write("retry: %d\n\n", delay.Milliseconds())
 }
 
 func (w *eventWriter) write(format string, args ...any) error {

@@ -384,7 +384,8 @@ paths:
 
         A position is a place between two final transactions, such as `812.3.c1571854`: the next one to read is the fourth of block 812. It means the same
         on every node of a chain, permanently; on another chain, such as a test network that was created again, it is refused with `other_chain`. Keep `resume`, and
-        ask with it as `cursor` (and `order=asc`) later: you get exactly what came since.
+        ask with it as `cursor` (and `order=asc`) later: you get exactly what came since. A cursor ahead of the node is treated as by `/events`.
+        In either order, the answer is `pruned` if the node has removed the blocks at which the list would continue.
       parameters:
         - name: address
           in: path
@@ -443,6 +444,9 @@ paths:
 
         The `id` of each event is the position behind it. Store it with what you did for the event, in one database transaction, and pass it as `cursor` (browsers
         send `Last-Event-ID`) when you come back, to this node or another: every event then counts exactly once.
+
+        The node waits up to two seconds for the blocks before a cursor. It then answers `cursor_ahead` if the validators do not have them either, and
+        otherwise `unavailable`. A stream that is resumed with `Last-Event-ID` ends with `retry` instead of `unavailable`, so that browsers reconnect.
       parameters:
         - name: accounts
           in: query

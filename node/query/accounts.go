@@ -142,7 +142,12 @@ const cursorSeparator = "~"
 
 // historyRange returns the range of positions that a query is about, and the position from which a client continues that has read all.
 func (c *Chain) historyRange(q *httpapi.HistoryQuery, first, tip uint64) (from, to, end history.Position, err error) {
-	from, to = history.At(first, 0), history.At(tip+1, 0)
+	if err := c.checkCursor(q.Cursor, tip); err != nil {
+		return from, to, end, err
+	}
+
+	oldest := history.At(first, 0)
+	from, to = oldest, history.At(tip+1, 0)
 	if !q.Since.IsZero() {
 		from, err = c.startOf(q.Since, first, tip)
 	}
@@ -162,6 +167,10 @@ func (c *Chain) historyRange(q *httpapi.HistoryQuery, first, tip uint64) (from, 
 		return from, to, end, err
 	}
 	if q.Descending {
+		restWasRemoved := first > 1 && from == oldest && at.Compare(oldest.TxLocation) <= 0
+		if restWasRemoved {
+			return from, to, end, httpapi.BeforeHistory{First: first}
+		}
 		if paged {
 			end, err = c.position(began)
 		}
@@ -177,7 +186,7 @@ func (c *Chain) historyRange(q *httpapi.HistoryQuery, first, tip uint64) (from, 
 		return from, to, end, httpapi.BeforeHistory{First: first}
 	}
 	from = later(from, at)
-	return from, to, later(end, from), nil // a node that is behind the cursor has nothing yet
+	return from, to, later(end, from), nil // the cursor may be behind q.Until
 }
 
 func (c *Chain) position(text string) (history.Position, error) {

@@ -3,6 +3,7 @@ package query
 import (
 	"cmp"
 	"context"
+	"fmt"
 	"slices"
 
 	"github.com/posnet/posnet/node/chain"
@@ -46,8 +47,13 @@ func (c *Chain) Events(ctx context.Context, q httpapi.EventQuery) (*httpapi.Even
 			return nil, err
 		}
 	}
+
+	// The index leaves out the transactions of blocks that were removed meanwhile, and reports no error.
+	if first := c.from.Store.Base(); from.Height < first {
+		return nil, httpapi.BeforeHistory{First: first}
+	}
 	page.More = end != now
-	page.Next = later(from, end).Text(c.from.Hash) // a node that is behind the cursor has nothing yet
+	page.Next = later(from, end).Text(c.from.Hash)
 	return page, nil
 }
 
@@ -126,6 +132,9 @@ func (c *Chain) accountEvents(blocks *blockReader, q httpapi.EventQuery, page *h
 		b, err := blocks.at(at.Height)
 		if err != nil {
 			return end, err
+		}
+		if int(at.Index) >= len(b.Txs) {
+			return end, fmt.Errorf("transaction %d of block %d: %w", at.Index, at.Height, store.ErrCorrupt)
 		}
 		tx, err := chain.DecodeTx(b.Txs[at.Index])
 		if err != nil {

@@ -19,13 +19,24 @@ type syncCheck struct {
 
 // Freshness implements httpapi.Chain.
 func (c *Chain) Freshness() httpapi.Freshness {
-	view := c.view.Load()
 	now := c.from.Now()
 
 	// A node that was paused, or whose disk hangs, has heard no validator since it published the view.
 	isRecent := now.Sub(*c.published.Load()) <= replica.OnlineWindow*time.Millisecond
+	view := c.view.Load()
 	hearsQuorum := isRecent && view.Set.Quorum(view.Online)
 	return httpapi.Freshness{GenesisHash: c.genesisText, Height: view.Height, Synced: hearsQuorum && !c.catchingUp(now)}
+}
+
+// EndsBelow implements httpapi.Chain. It is stricter than being synced, which tolerates a lag of one block and lasts for
+// some seconds after the node was cut off.
+func (c *Chain) EndsBelow(height uint64) bool {
+	const maxViewAge = 500 * time.Millisecond // with the window of JustOnline, two seconds
+
+	isRecent := c.from.Now().Sub(*c.published.Load()) <= maxViewAge
+	view := c.view.Load()
+	claimed, _ := c.from.SyncTarget()
+	return isRecent && view.Set.Quorum(view.JustOnline) && max(claimed, view.Height) < height
 }
 
 // catchingUp reports whether the node was behind its peers at most syncCheckInterval ago.

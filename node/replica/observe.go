@@ -75,6 +75,8 @@ type View struct {
 	DiskFull  bool // paused until there is space
 	Validator bool // in the set of the next height
 
+	JustOnline uint64 // the part of Online that was seen in the last half of OnlineWindow
+
 	Version       uint64                   // of the protocol, that this node wants of the next block
 	OtherVersions map[chain.Address]uint64 // that others have proposed instead, by forger
 
@@ -110,6 +112,9 @@ func (r *Replica) View() View {
 		if ok && last+OnlineWindow >= now {
 			v.Online += m.Stake
 			v.OnlineBy[m.Address] = true
+		}
+		if ok && last+OnlineWindow/2 >= now {
+			v.JustOnline += m.Stake
 		}
 	}
 	r.viewListening(&v)

@@ -48,6 +48,8 @@ type Solo struct {
 	Full bool
 	// CutOff: the node hears no validators, and so is not synced.
 	CutOff bool
+	// PeersHeight is the height that the other validators claim.
+	PeersHeight uint64
 	// Warnings are those of Node and Status.
 	Warnings []api.Warning
 	// Owner is what the validator and the first peer claim.
@@ -136,7 +138,7 @@ func (s *Solo) open() {
 		Genesis: s.genesis, Hash: s.hash, Store: s.store, Accounts: accounts, Network: offline{s}, Self: s.peer.Public(),
 		Pool:       func() *mempool.Pool { return s.pool },
 		Now:        func() time.Time { return time.UnixMilli(s.now.Load()) },
-		SyncTarget: func() (uint64, bool) { return 0, false },
+		SyncTarget: func() (uint64, bool) { return s.PeersHeight, false },
 		Warnings:   func() []api.Warning { return s.Warnings },
 		Accepted:   func(int) {},
 		Refused:    func(error) {},
@@ -150,7 +152,7 @@ func (s *Solo) publish(block chain.Hash, out *ledger.Outcome) {
 	s.must(err)
 	v := &replica.View{
 		Height: tip.Height, Hash: block, Time: out.System.Time, Set: out.Next, Seed: out.System.Seed, Params: out.Params,
-		Online: out.Next.Total(), OnlineBy: map[chain.Address]bool{},
+		Online: out.Next.Total(), JustOnline: out.Next.Total(), OnlineBy: map[chain.Address]bool{},
 	}
 	for i := range out.Next.Len() {
 		v.OnlineBy[out.Next.At(i).Address] = true
@@ -166,6 +168,12 @@ func (s *Solo) Prune(below uint64) {
 		_, err := s.store.DropBlocks(below, replica.History())
 		s.must(err)
 	}
+}
+
+// DamageIndex adds an entry to the history of an account, whether or not the block has such a transaction.
+func (s *Solo) DamageIndex(sender chain.Address, at store.TxLocation) {
+	s.t.Helper()
+	s.must(s.store.AddAccountTxs([]store.Place{store.AccountTxOf(&sender, store.Sent, at)}, 0))
 }
 
 // Key makes the key whose seed is n repeated.
