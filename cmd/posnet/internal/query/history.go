@@ -62,7 +62,10 @@ unstake or a collect; blocks that the account forged one after the other on one 
 			q := h.query()
 			return cli.Ask(r, cmd, func(ctx context.Context, c *client.Client) (*historyPage, error) {
 				page, err := readHistory(ctx, c, addr, q)
-				return page, h.wantTime(err)
+				if err != nil {
+					return nil, h.wantTime(err)
+				}
+				return page, h.checkStart(ctx, cmd, c, page, q)
 			}, func(w io.Writer, p *historyPage) { showHistory(w, addr, p, q.Get("order") == "asc") })
 		},
 	}
@@ -231,5 +234,37 @@ func (h *history) csv(cmd *cobra.Command, addr chain.Address) error {
 	if err != nil {
 		return err
 	}
+
+	if s.Gap != nil {
+		if s.Gap.Covers(h.to) && len(s.Incomplete) == 0 {
+			return fmt.Errorf("no statement of this period: %s", s.Gap)
+		}
+		warnOfGap(cmd, s.Gap)
+	}
 	return s.WriteCSV(cmd.OutOrStdout())
+}
+
+// checkStart warns if a page reaches back to the node's first block, and the period that was asked for begins earlier.
+func (h *history) checkStart(ctx context.Context, cmd *cobra.Command, c *client.Client, page *historyPage, q url.Values) error {
+	reachesBack := page.Next == nil
+	if q.Get("order") == "asc" {
+		reachesBack = !q.Has("cursor")
+	}
+	if !reachesBack {
+		return nil
+	}
+
+	gap, err := statement.FindGap(ctx, c, page.FirstHeight, page.FirstHeight, h.from)
+	if err != nil || gap == nil {
+		return err
+	}
+	if gap.Covers(h.to) {
+		page.Opening = nil // it is the balance of a later time
+	}
+	warnOfGap(cmd, gap)
+	return nil
+}
+
+func warnOfGap(cmd *cobra.Command, gap *statement.Gap) {
+	fmt.Fprintf(cmd.ErrOrStderr(), "posnet: warning: the history is incomplete: %s\n", gap)
 }

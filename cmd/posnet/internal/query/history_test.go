@@ -73,7 +73,8 @@ func TestHistoryListsWhatStakeHasEarnedAndWhatCameBack(t *testing.T) {
 // rows is a statement, each row by the names of the first.
 func (s *staker) rows(who string, flags ...string) (all []map[string]string) {
 	s.t.Helper()
-	read, err := csv.NewReader(strings.NewReader(s.history(who, append(flags, "-o", "csv")...))).ReadAll()
+	text, _, _ := strings.Cut(s.history(who, append(flags, "-o", "csv")...), gapWarning)
+	read, err := csv.NewReader(strings.NewReader(text)).ReadAll()
 	if err != nil {
 		s.t.Fatal(err)
 	}

@@ -8,6 +8,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"math"
 	"net/url"
 	"slices"
 	"strconv"
@@ -41,6 +42,7 @@ type Statement struct {
 	Opening    uint64    // the balance before the first of Lines
 	From       uint64    // the height from which on Lines are complete
 	Lines      []Line
+	Gap        *Gap // nil if the node knows all changes of the period
 }
 
 // ErrTooLong means that a statement has more lines than allowed.
@@ -54,6 +56,8 @@ func Read(ctx context.Context, c *client.Client, who chain.Address, since, until
 		return nil, err
 	}
 	s, balance, read := &Statement{Since: since}, int64(account.Balance), 0
+	first := uint64(0)               // the height of the node's first block
+	oldest := uint64(math.MaxUint64) // the height of the oldest change that was taken from the balance
 	q := url.Values{"payouts": {"all"}, "limit": {"100"}}
 	if !since.IsZero() {
 		q.Set("since", since.Format(time.RFC3339Nano))
@@ -63,7 +67,11 @@ func Read(ctx context.Context, c *client.Client, who chain.Address, since, until
 		if err != nil {
 			return nil, err
 		}
-		s.From = max(page.PayoutsFrom, page.FirstHeight)
+		first = page.FirstHeight
+		s.From = max(page.PayoutsFrom, first)
+		if s.From > oldest {
+			return nil, fmt.Errorf("%s removed blocks while the history was read: try again", c.Address())
+		}
 		for _, e := range Entries(page, true) {
 			read++
 			for _, line := range e.lines(who) {
@@ -75,6 +83,7 @@ func Read(ctx context.Context, c *client.Client, who chain.Address, since, until
 						s.Incomplete = append(s.Incomplete, line)
 					}
 				default:
+					oldest = line.Height
 					line.Balance = uint64(balance)
 					if balance -= line.Change; balance < 0 {
 						return nil, fmt.Errorf("the history of %s does not match its balance at %s: ask another node with --node", who, c.Address())
@@ -97,7 +106,8 @@ func Read(ctx context.Context, c *client.Client, who chain.Address, since, until
 	s.Opening = uint64(balance)
 	slices.Reverse(s.Lines)
 	slices.Reverse(s.Incomplete)
-	return s, nil
+	s.Gap, err = FindGap(ctx, c, first, s.From, since)
+	return s, err
 }
 
 // add appends an older line. Consecutive forged blocks of one day are one line, since there may be thousands.
@@ -195,7 +205,10 @@ func (s *Statement) WriteCSV(to io.Writer) error {
 		_ = w.Write(s.Incomplete[i].fields(""))
 	}
 	since, height := "", strconv.FormatUint(s.From, 10)
-	if !s.Since.IsZero() && len(s.Incomplete) == 0 {
+	switch {
+	case s.Gap != nil:
+		since = api.TimeOf(s.Gap.End).String()
+	case !s.Since.IsZero():
 		since, height = api.TimeOf(s.Since).String(), ""
 	}
 	_ = w.Write([]string{since, height, "balance brought forward", "", "", chain.FormatPOS(s.Opening), "", "", ""})
