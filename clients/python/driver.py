@@ -1,0 +1,114 @@
+#!/usr/bin/env python3
+"""The driver through which hack/conformance tests this client. It uses only the public API, and is not installed."""
+
+from __future__ import annotations
+
+import json
+import pathlib
+import sys
+import threading
+import time
+import urllib.request
+from typing import Any
+
+import posnet
+
+
+class Driver:
+    def __init__(self, config: dict[str, Any]) -> None:
+        self._config = config
+        self._timeout = config["timeoutMs"] / 1000
+        self._outbox = posnet.SQLiteOutbox(pathlib.Path(config["outbox"], "posnet.db"))
+        self._network: posnet.Network | None = None
+        self._connecting = threading.Lock()
+        self._printing = threading.Lock()
+
+    def serve(self, request: dict[str, Any]) -> None:
+        end = time.monotonic() + self._timeout
+        operation = {"pay": self._pay, "balance": self._balance, "follow": self._follow}[request["op"]]
+        try:
+            answer = operation(self._connect(end), request, end)
+        except (posnet.PosnetError, ValueError) as error:
+            answer = _failure("unknown" if request["op"] == "pay" else "error", error)
+
+        with self._printing:
+            print(json.dumps({"id": request["id"], **answer}), flush=True)
+
+    def _connect(self, end: float) -> posnet.Network:
+        with self._connecting:
+            if self._network is None:
+                self._network = posnet.connect(
+                    self._config["nodes"],
+                    token=self._config.get("token") or None,
+                    genesis_hash=self._config.get("genesisHash") or None,
+                    timeout=end - time.monotonic(),
+                )
+            return self._network
+
+    def _pay(self, net: posnet.Network, request: dict[str, Any], end: float) -> dict[str, Any]:
+        remote = self._config.get("signerURL")
+        key = posnet.Signer(self._config["address"], self._sign) if remote else posnet.load_key(self._config["keyFile"])
+        try:
+            receipt = net.pay(
+                key,
+                request.get("name", ""),
+                to=request["to"],
+                amount=int(request["amount"]),
+                memo=request.get("memo", ""),
+                outbox=self._outbox,
+                timeout=end - time.monotonic(),
+            )
+        except posnet.Cancelled as error:
+            return _failure("cancelled", error)
+        except posnet.Refused as error:
+            return _failure("refused", error)
+        return {"result": "paid", "txId": receipt.id}
+
+    def _sign(self, message: bytes) -> bytes:
+        with urllib.request.urlopen(self._config["signerURL"], message) as response:
+            if response.status != 200:
+                raise OSError(f"status {response.status}")
+            return bytes(response.read())
+
+    def _balance(self, net: posnet.Network, request: dict[str, Any], end: float) -> dict[str, Any]:
+        account = net.account(request["address"], timeout=end - time.monotonic())
+        return {"result": "ok", "balance": str(account.balance), "height": account.height}
+
+    def _follow(self, net: posnet.Network, request: dict[str, Any], end: float) -> dict[str, Any]:
+        events: list[dict[str, str]] = []
+        errors: list[Exception] = []
+
+        def collect() -> None:
+            try:
+                for event in net.follow(request["address"], request.get("cursor") or None, timeout=self._timeout):
+                    if event.entry:
+                        events.append({"cursor": event.cursor, "txId": event.entry.id})
+                    if len(events) >= request.get("count", 0) or time.monotonic() > end:
+                        return
+            except (posnet.PosnetError, ValueError) as error:
+                errors.append(error)
+
+        thread = threading.Thread(target=collect, daemon=True)
+        thread.start()
+        thread.join(end - time.monotonic())
+
+        if errors:
+            return {**_failure("error", errors[0]), "events": list(events)}
+        if len(events) < request.get("count", 0):
+            return {"result": "error", "code": "timeout", "message": "too few events in time", "events": list(events)}
+        return {"result": "ok", "events": list(events)}
+
+
+def _failure(result: str, error: Exception) -> dict[str, Any]:
+    return {"result": result, "code": getattr(error, "code", ""), "message": str(error)}
+
+
+def main() -> None:
+    driver = Driver(json.loads(sys.argv[1]))
+    for line in sys.stdin:
+        if line.strip():
+            threading.Thread(target=driver.serve, args=[json.loads(line)]).start()
+
+
+if __name__ == "__main__":
+    main()

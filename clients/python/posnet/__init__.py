@@ -1,0 +1,51 @@
+"""Send and receive payments on posnet networks.
+
+    net = posnet.connect(["http://127.0.0.1:8050"])
+    key = posnet.load_key("customer.pem")
+    net.pay(key, "order-4711", to=shop, amount=1_500_000, memo="order-4711", outbox=posnet.SQLiteOutbox("posnet.db"))
+
+A payment happens once for its name, however often it is repeated. Amounts are integers of base units.
+The section "Pay once" of docs/api.md has the rules.
+"""
+
+from .addresses import format_address, parse_address
+from .amounts import format_amount, parse_amount
+from .database import open_database
+from .errors import Cancelled, InvalidPayment, OutcomeUnknown, PosnetError, Refused, Unreachable
+from .inbox import receive
+from .keys import Signer, address_of, load_key
+from .memos import escape, memo_of
+from .network import Network, connect
+from .outbox import Outbox, SQLiteOutbox
+from .records import Account, Entry, Event, History, Receipt
+from .transactions import Transaction
+
+__all__ = [
+    "Account",
+    "Cancelled",
+    "Entry",
+    "Event",
+    "History",
+    "InvalidPayment",
+    "Network",
+    "Outbox",
+    "OutcomeUnknown",
+    "PosnetError",
+    "Receipt",
+    "Refused",
+    "SQLiteOutbox",
+    "Signer",
+    "Transaction",
+    "Unreachable",
+    "address_of",
+    "connect",
+    "escape",
+    "format_address",
+    "format_amount",
+    "load_key",
+    "memo_of",
+    "open_database",
+    "parse_address",
+    "parse_amount",
+    "receive",
+]

@@ -1,0 +1,49 @@
+"""Addresses: public keys in bech32m (BIP 350) with the prefix "pos"."""
+
+from __future__ import annotations
+
+import functools
+from collections.abc import Iterable
+
+LETTERS = "qpzry9x8gf2tvdw0s3jn54khce6mua7l"
+_PREFIX = (3, 3, 3, 0, 16, 15, 19)  # "pos", expanded for the checksum
+_GENERATORS = (0x3B6A57B2, 0x26508E6D, 0x1EA119FA, 0x3D4233DD, 0x2A1462B3)
+_BECH32M = 0x2BC830A3
+
+
+def checksum(values: Iterable[int]) -> int:
+    """Returns the checksum polynomial of the prefix and the 5-bit values."""
+    total = 1
+    for value in (*_PREFIX, *values):
+        top = total >> 25
+        total = (total & 0x1FFFFFF) << 5 ^ value
+        for bit, generator in enumerate(_GENERATORS):
+            if top >> bit & 1:
+                total ^= generator
+    return total
+
+
+def format_address(public_key: bytes) -> str:
+    """Returns the address of a public key of 32 bytes."""
+    bits = int.from_bytes(public_key, "big") << 4  # 52 letters have 4 bits more than 32 bytes
+    values = _split(bits, 52)
+    values += _split(checksum(values + [0] * 6) ^ _BECH32M, 6)
+    return "pos1" + "".join(LETTERS[value] for value in values)
+
+
+@functools.lru_cache(maxsize=1024)
+def parse_address(address: str) -> bytes:
+    """Returns the public key of an address. Raises ValueError if the text is not an address."""
+    values = [LETTERS.find(letter) for letter in address[4:]]
+    has_form = address.startswith("pos1") and len(values) == 58 and -1 not in values
+    if not has_form or checksum(values) != _BECH32M or values[51] & 15:
+        raise ValueError(f"{address!r} is not an address: copy it again")
+
+    bits = 0
+    for value in values[:52]:
+        bits = bits << 5 | value
+    return (bits >> 4).to_bytes(32, "big")
+
+
+def _split(bits: int, count: int) -> list[int]:
+    return [bits >> 5 * i & 31 for i in reversed(range(count))]

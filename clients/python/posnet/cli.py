@@ -1,0 +1,131 @@
+"""Pay once, and list what an account is paid.
+
+    posnet-pay pay order-4711 --key alice.pem --to pos1... --amount 1.5
+    posnet-pay follow pos1...
+
+Both commands can be stopped at any time and run again: they keep their state in --database.
+If the nodes require a token, set POSNET_API_TOKEN.
+
+Exit codes of pay: 0 paid, 1 refused or cancelled, 2 wrong usage, 3 outcome not known (repeat the command).
+"""
+
+from __future__ import annotations
+
+import argparse
+import contextlib
+import io
+import re
+import sqlite3
+import sys
+
+from .amounts import parse_amount
+from .database import open_database
+from .errors import OutcomeUnknown, PosnetError
+from .inbox import receive
+from .keys import load_key
+from .memos import escape
+from .network import Network
+from .nodes import Nodes
+from .outbox import SQLiteOutbox
+
+_DEFAULT_NODE = "http://127.0.0.1:8050"
+_SECONDS = {"ms": 0.001, "s": 1, "m": 60, "h": 3600}
+
+_EXIT_REFUSED = 1
+_EXIT_UNKNOWN = 3
+_EXIT_INTERRUPTED = 130
+
+
+def main() -> None:
+    """Runs the command in sys.argv, and exits the process if it fails."""
+    args = _parser().parse_args()
+    if isinstance(sys.stdout, io.TextIOWrapper):
+        sys.stdout.reconfigure(errors="backslashreplace")  # a memo may not fit the locale's encoding
+
+    try:
+        args.run(args)
+    except (PosnetError, ValueError, OSError, sqlite3.Error) as error:
+        print(escape(str(error)), file=sys.stderr)
+        sys.exit(_EXIT_UNKNOWN if isinstance(error, OutcomeUnknown) else _EXIT_REFUSED)
+    except KeyboardInterrupt:
+        sys.exit(_EXIT_INTERRUPTED)
+
+
+def parse_duration(text: str) -> float:
+    """Returns the seconds of a duration such as 30, 500ms or 1m30s."""
+    part = r"([0-9]+(?:\.[0-9]+)?)(ms|s|m|h|$)"
+    seconds = sum(float(value) * _SECONDS[unit or "s"] for value, unit in re.findall(part, text))
+    if not re.fullmatch(f"(?:{part})+", text) or seconds == 0:
+        raise argparse.ArgumentTypeError(f"{text!r} is not a duration: write one such as 30s or 2m")
+    return seconds
+
+
+def _pay(args: argparse.Namespace) -> None:
+    amount = parse_amount(args.amount)
+    with contextlib.closing(SQLiteOutbox(args.database)) as outbox:
+        try:
+            key = load_key(args.key)
+            network = _network(args)
+        except (ValueError, OSError) as error:
+            if _may_have(outbox, args.name):
+                raise OutcomeUnknown(f"the outcome of payment {args.name!r} is not known: {error}") from error
+            raise
+
+        receipt = network.pay(key, args.name, to=args.to, amount=amount, memo=args.memo, outbox=outbox)
+
+    try:
+        print(receipt.id, flush=True)
+    except OSError as error:
+        raise OutcomeUnknown(f"payment {args.name!r} is final, but its ID cannot be printed: {error}") from error
+
+
+def _may_have(outbox: SQLiteOutbox, name: str) -> bool:
+    try:
+        return outbox.get(name) is not None
+    except (sqlite3.Error, OSError):
+        return True
+
+
+def _follow(args: argparse.Namespace) -> None:
+    with contextlib.closing(open_database(args.database)) as db:
+        for entry in receive(_network(args), db, args.account, timeout=args.timeout):
+            print(entry.tx.amount, escape(entry.tx.memo), entry.id, flush=True)
+
+
+def _network(args: argparse.Namespace) -> Network:
+    """Does not contact the nodes: only the outbox can tell what it means for a payment if none answers."""
+    return Network(Nodes(args.node or [_DEFAULT_NODE], genesis_hash=args.genesis_hash), args.timeout)
+
+
+def _parser() -> argparse.ArgumentParser:
+    parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
+    parser.add_argument("--node", action="append", help=f"URL of a node; may be repeated (default: {_DEFAULT_NODE})")
+    parser.add_argument("--database", default="posnet.db", help="SQLite file (default: %(default)s)")
+    commands = parser.add_subparsers(dest="command", required=True)
+
+    pay = commands.add_parser("pay", help="pay once")
+    pay.add_argument("name", help="name of this payment, such as order-4711")
+    pay.add_argument("--key", required=True, help="key file, as 'posnet keys generate' writes it")
+    pay.add_argument("--to", required=True, help="address")
+    pay.add_argument("--amount", required=True, help="POS")
+    pay.add_argument("--memo", default="", help="text of at most 128 bytes")
+    pay.set_defaults(run=_pay)
+
+    follow = commands.add_parser("follow", help="print AMOUNT MEMO ID for each payment to an account")
+    follow.add_argument("account", help="address")
+    follow.set_defaults(run=_follow)
+
+    # These options are valid before and after the command.
+    for owner, default in ((parser, None), (pay, argparse.SUPPRESS), (follow, argparse.SUPPRESS)):
+        owner.add_argument(
+            "--timeout",
+            type=parse_duration,
+            default=default,
+            help="how long pay may take, or follow may get no answer, such as 30s (default: no limit)",
+        )
+        owner.add_argument(
+            "--genesis-hash",
+            default=default,
+            help="use only nodes of this chain (default: that of the first node that answers)",
+        )
+    return parser

@@ -1,0 +1,157 @@
+"""Sends one stored transaction to the nodes until an answer decides."""
+
+from __future__ import annotations
+
+import itertools
+from collections.abc import Callable
+from dataclasses import dataclass
+
+from . import reads
+from .deadline import Deadline
+from .errors import Unreachable
+from .failover import pause
+from .failures import Failure, Kind, Patience, most_relevant
+from .nodes import WAIT, Answer, Nodes, Request
+from .nonces import Claim
+from .outcomes import Holder, Outcome, Verdict, equal, judge, parse_outcome
+from .transactions import Signed
+from .transport import Endpoint
+
+
+@dataclass(frozen=True)
+class Decision:
+    """An answer that ends the delivery."""
+
+    verdict: Verdict
+    outcome: Outcome
+
+
+@dataclass(frozen=True)
+class RaiseFee:
+    """The chain now requires `min_fee`, which is above the transaction's fee. The account has `balance`."""
+
+    min_fee: int
+    balance: int
+
+
+@dataclass
+class Delivery:
+    """The state "stored" of a payment. `may_have_accepted` stays false only while every request proves the contrary."""
+
+    nodes: Nodes
+    signed: Signed
+    claim: Claim
+    deadline: Deadline
+    of_other_name: Callable[[str], bool]  # whether the outbox has a transaction ID for another name
+    may_have_accepted: bool
+    chose_nonce: bool
+
+    def __post_init__(self) -> None:
+        self._requests = 0
+        self._first_by: str | None = None
+        self._pending = False  # a node has answered "pending", so the requests wait
+
+    def run(self) -> Decision | RaiseFee:
+        """Raises Refused if no node accepts or knows the transaction, and Unreachable at the deadline."""
+        patience = Patience()
+        reason = "the time is over"
+        for round_number in itertools.count():
+            if self.deadline.passed():
+                break
+
+            failures: list[Failure] = []
+            result = self._round(round_number, failures)
+            if isinstance(result, RaiseFee) or (result and result.verdict is not Verdict.PENDING):
+                return result
+            if result:
+                reason = "it is pending"
+                patience.reset()
+                pause(0, [], self.deadline)
+                continue
+
+            failure = most_relevant(failures)
+            refused_by_all = failure.kind is Kind.DEFINITE and failure.is_refusal and not self.may_have_accepted
+            if refused_by_all or patience.exhausted_by(failures):
+                raise failure.refused()
+
+            reason = str(failure)
+            pause(round_number, failures, self.deadline)
+            if self.deadline.passed() and failure.is_refusal:
+                raise failure.refused()
+
+        raise Unreachable(f"no node reported the outcome in time: {reason}")
+
+    def _round(self, round_number: int, failures: list[Failure]) -> Decision | RaiseFee | None:
+        """Asks each node until one decides. Returns None if all have failed."""
+        undecided: list[tuple[bool, bool, Decision]] = []
+        for node in self.nodes.in_order():
+            try:
+                waited = self._pending
+                answer = self._put(node, round_number)
+                if not waited and answer.synced and self._pending:
+                    waited = True
+                    answer = self._put(node, round_number)
+                decision = self._decide(answer)
+            except Failure as failure:
+                failures.append(failure)
+                higher_fee = self._higher_fee() if failure.code == "fee_too_low" else None
+                if higher_fee:
+                    return higher_fee
+                continue
+
+            decides = decision.verdict is not Verdict.PENDING
+            if decides and answer.synced:
+                self.nodes.prefer(node)
+            if decides and (answer.synced or waited):
+                return decision
+            undecided.append((answer.synced, decides, decision))
+
+        # The decision of a node that is not synced counts only if no synced node has answered.
+        return max(undecided, key=lambda entry: entry[:2])[2] if undecided else None
+
+    def _put(self, node: Endpoint, round_number: int) -> Answer[Outcome]:
+        tx = self.signed.tx
+        request = Request(
+            f"/transactions/{tx.id}",
+            lambda json: parse_outcome(tx, json),
+            body=self.signed.text.encode(),
+            wait=WAIT if self._pending else 0,
+        )
+
+        self._requests += 1
+        try:
+            answer = self.nodes.ask(node, request, round_number, self.deadline)
+            if not answer.has_headers and answer.value.status in ("expired", "replaced"):
+                self.nodes.status(node, round_number, self.deadline)
+        except Failure as failure:
+            self.may_have_accepted |= failure.may_have_accepted
+            if failure.is_refusal:
+                self.claim.end_turn()
+            raise
+
+        outcome = answer.value
+        self.may_have_accepted = True
+        self.nodes.saw(max(outcome.height, outcome.by.height if outcome.by else 0))
+        if self._requests == 1 and self.chose_nonce and outcome.by:
+            self._first_by = outcome.by.id
+        if outcome.status == "pending":
+            self._pending = True
+            self.claim.hold(tx)
+        return answer
+
+    def _decide(self, answer: Answer[Outcome]) -> Decision:
+        outcome = answer.value
+        separate = outcome.status == "replaced" and self._is_equal_of_other_name(outcome.by)
+        verdict = judge(self.signed.tx, outcome, of_other_name=separate, first_by=self._first_by)
+        if verdict is Verdict.NO_HISTORY:
+            message = f"{answer.node.url} does not know what used the nonce: ask a node that keeps the history"
+            raise Failure(Kind.DEFINITE, "no_history", message)
+        return Decision(verdict, outcome)
+
+    def _is_equal_of_other_name(self, by: Holder | None) -> bool:
+        return by is not None and equal(self.signed.tx, by.tx) and self.of_other_name(by.id)
+
+    def _higher_fee(self) -> RaiseFee | None:
+        tx = self.signed.tx
+        account = reads.account(self.nodes, tx.sender, self.deadline, lambda found: found.min_fee > tx.fee)
+        return RaiseFee(account.min_fee, account.balance) if account.min_fee > tx.fee else None

@@ -1,0 +1,75 @@
+"""What a caller wants to pay, and the transaction that does so."""
+
+from __future__ import annotations
+
+import secrets
+import time
+from collections.abc import Mapping
+from dataclasses import dataclass
+from typing import Any
+
+from .addresses import parse_address
+from .amounts import MAX_SUPPLY
+from .errors import InvalidPayment
+from .memos import MAX_MEMO_BYTES
+from .records import parse_time
+from .transactions import Transaction
+
+EXPIRY = 3_600_000  # milliseconds for which a transaction is valid
+EXPIRY_BLOCKS = 20_000  # the same in blocks, for chains of protocol 1, which have no expiry by time
+
+
+@dataclass(frozen=True)
+class Order:
+    """A payment as the caller has asked for it."""
+
+    name: str
+    sender: str
+    to: str
+    amount: int
+    memo: bytes
+
+    @classmethod
+    def checked(cls, name: str, sender: str, to: str, amount: int, memo: str | bytes) -> Order:
+        """Raises InvalidPayment for what no node would accept, and for a name that cannot identify a payment."""
+        check_name(name)
+        try:
+            parse_address(sender)
+            recipient = parse_address(to)
+            memo = memo.encode() if isinstance(memo, str) else bytes(memoryview(memo))
+        except (ValueError, TypeError) as error:
+            raise InvalidPayment(str(error)) from None
+
+        if not any(recipient):
+            raise InvalidPayment("the recipient is the zero address")
+        if isinstance(amount, bool) or not isinstance(amount, int) or not 0 < amount <= MAX_SUPPLY:
+            raise InvalidPayment(f"{amount!r} is not an amount: give an integer of base units from 1 to 2^60")
+        if len(memo) > MAX_MEMO_BYTES:
+            raise InvalidPayment(f"the memo has {len(memo)} bytes, but at most {MAX_MEMO_BYTES} are allowed")
+        return cls(name, sender, to, amount, memo)
+
+    def matches(self, tx: Transaction) -> bool:
+        return (tx.sender, tx.to, tx.amount, tx.memo) == (self.sender, self.to, self.amount, self.memo)
+
+    def draft(self, nonce: int, fee: int, valid_until: int) -> Transaction:
+        return Transaction("transfer", self.sender, nonce, self.to, self.amount, fee, valid_until, self.memo)
+
+
+def check_name(name: object) -> None:
+    """Raises InvalidPayment for a missing or blank name, which would make unrelated payments one."""
+    if name is None or not str(name).strip():
+        raise InvalidPayment("the payment's name is empty: give each payment its own, such as order-4711")
+
+
+def valid_until(account: Mapping[str, Any], milliseconds: int = EXPIRY, blocks: int = EXPIRY_BLOCKS) -> int:
+    """Returns the expiry of a new transaction. A random part gives equal payments different IDs."""
+    if account.get("protocol", 1) < 2:
+        return int(account["height"]) + blocks + secrets.randbelow(1 << 15)
+
+    now = max(parse_time(account["blockTime"]).timestamp(), time.time())
+    return int(1000 * now) + milliseconds + secrets.randbelow(1 << 20)
+
+
+def raised_fee(fee: int, min_fee: int) -> int:
+    """Returns a fee that the chain accepts, and with which a pool replaces the transaction that pays `fee`."""
+    return max(min_fee, fee + (fee + 9) // 10)

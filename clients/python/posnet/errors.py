@@ -1,0 +1,44 @@
+"""The errors of this package. Their type says what is known about a payment, and `code` says why."""
+
+from __future__ import annotations
+
+
+class PosnetError(Exception):
+    """The base of all errors. `code` is an error code of the API, or one of those in README.md."""
+
+    code = "error"
+
+    def __init__(self, *args: object, code: str | None = None) -> None:
+        super().__init__(*args)
+        if code:
+            self.code = code
+
+
+class Refused(PosnetError):
+    """A request was refused. For a payment: no node may have accepted it up to this call."""
+
+    code = "refused"
+
+
+class InvalidPayment(Refused, ValueError):
+    """The name, recipient, amount or memo of a payment is not valid."""
+
+    code = "invalid_payment"
+
+
+class Cancelled(Refused):
+    """A cancellation used the payment's nonce. The name never pays again."""
+
+    code = "cancelled"
+
+
+class OutcomeUnknown(PosnetError):
+    """The payment may be final, or may become final. Repeat the call with the same name and outbox."""
+
+    code = "not_known"
+
+
+class Unreachable(PosnetError):
+    """No node gave a usable answer before the deadline. A payment never ends with this error."""
+
+    code = "unreachable"

@@ -1,0 +1,78 @@
+"""Asks one node after another, in rounds, until an answer can be used."""
+
+from __future__ import annotations
+
+import itertools
+from collections.abc import Callable, Sequence
+from typing import TypeVar
+
+from .deadline import Deadline
+from .errors import Unreachable
+from .failures import Failure, Patience, most_relevant
+from .nodes import Answer, Nodes, Request
+
+T = TypeVar("T")
+
+_FIRST_PAUSE = 0.1  # seconds between rounds
+_LAST_PAUSE = 1.0
+
+
+def read(
+    nodes: Nodes,
+    request: Request[T],
+    deadline: Deadline,
+    *,
+    enough: Callable[[T], bool] = lambda _: True,
+    check: Callable[[Answer[T], int], None] = lambda _answer, _round: None,
+    on_failure: Callable[[Failure], None] = lambda _: None,
+    unanimous: bool = False,
+) -> Answer[T]:
+    """Returns the first answer of a synced node for which `enough` holds, or else the best answer of that round.
+
+    `check` can reject an answer by raising Failure. Raises Refused if the nodes say no, and Unreachable at the
+    deadline. If `unanimous`, a node's no counts only when no other node may still answer.
+    """
+    patience = Patience(unanimous)
+    failures: list[Failure] = []
+    for round_number in itertools.count():
+        if deadline.passed():
+            break
+
+        answers: list[Answer[T]] = []
+        failures = []
+        for node in nodes.in_order():
+            try:
+                answer = nodes.ask(node, request, round_number, deadline)
+                check(answer, round_number)
+            except Failure as failure:
+                on_failure(failure)
+                failures.append(failure)
+                continue
+
+            if answer.synced and enough(answer.value):
+                nodes.prefer(node)
+                return answer
+            if request.wait:
+                return answer
+            answers.append(answer)
+
+        if answers:
+            return max(answers, key=lambda a: _merit(a, request, enough))
+        if patience.exhausted_by(failures):
+            raise most_relevant(failures).refused()
+        pause(round_number, failures, deadline)
+
+    reasons = "; ".join(map(str, failures)) or "the time is over"
+    raise Unreachable(f"no node answered in time: {reasons}")
+
+
+def pause(round_number: int, failures: Sequence[Failure], deadline: Deadline) -> None:
+    """Waits between two rounds: longer after each round, and until a node is ready that has named a delay."""
+    backoff = min(_FIRST_PAUSE * 2 ** min(round_number, 4), _LAST_PAUSE)
+    retry_after = min((failure.retry_after for failure in failures), default=0)
+    deadline.sleep(max(backoff, retry_after))
+
+
+def _merit(answer: Answer[T], request: Request[T], enough: Callable[[T], bool]) -> tuple[bool, bool, int]:
+    height = request.height(answer.value) if request.height else 0
+    return answer.synced, enough(answer.value), height

@@ -1,0 +1,120 @@
+"""Why a node's answer cannot be used, and when to stop asking."""
+
+from __future__ import annotations
+
+import enum
+from collections.abc import Sequence
+
+from .errors import Refused
+from .transport import Response
+
+# The codes with which a node refuses a transaction.
+_REFUSALS = {
+    "already_registered",
+    "bad_key",
+    "bad_nonce",
+    "bad_params",
+    "bad_proof",
+    "expired",
+    "fee_too_low",
+    "insufficient_balance",
+    "key_in_use",
+    "last_validator",
+    "malformed",
+    "no_entry",
+    "nonce_gap",
+    "not_a_validator",
+    "not_entitled",
+    "pool_full",
+    "supply",
+    "too_large",
+    "unknown_kind",
+    "wrong_signature",
+}
+
+# The codes with which a node rejects a request before it looks at the transaction.
+_REJECTIONS = {"unauthorized", "rate_limited", "too_many_waiters", "awaiting_genesis"}
+
+# For how many consecutive rounds the nodes are asked if their answers are not conclusive.
+_DOUBTFUL_ROUNDS = 5
+
+
+class Kind(enum.Enum):
+    TEMPORARY = enum.auto()  # the node may answer the next request
+    DOUBTFUL = enum.auto()  # a lasting fault, but a load balancer may pass the next request to another node
+    DEFINITE = enum.auto()  # the node has said no
+
+
+class Failure(Exception):
+    """The failure of one request. `may_have_accepted` is false only with proof that the node did not accept it."""
+
+    def __init__(
+        self,
+        kind: Kind,
+        code: str,
+        message: str,
+        *,
+        may_have_accepted: bool = True,
+        response: Response | None = None,
+    ) -> None:
+        super().__init__(f"{code}: {message}")
+        self.kind = kind
+        self.code = code
+        self.may_have_accepted = may_have_accepted
+        self.response = response
+
+    @classmethod
+    def of(cls, url: str, response: Response) -> Failure:
+        """Classifies an error response."""
+        code, message, details = response.error()
+        temporary = response.status >= 500 or response.status in (408, 429) or code == "no_genesis"
+        behind = code == "unavailable" and "minHeight" in details
+        proof = code in _REFUSALS or code in _REJECTIONS or code == "http_401" or behind
+
+        kind = Kind.TEMPORARY if temporary else Kind.DEFINITE
+        return cls(kind, code, f"{message} ({url})", may_have_accepted=not proof, response=response)
+
+    @property
+    def is_refusal(self) -> bool:
+        """Whether the node has refused the transaction itself."""
+        return self.code in _REFUSALS
+
+    @property
+    def retry_after(self) -> int:
+        return self.response.retry_after if self.response else 0
+
+    def refused(self) -> Refused:
+        error = Refused(str(self), code=self.code)
+        error.__cause__ = self
+        return error
+
+
+def most_relevant(failures: Sequence[Failure]) -> Failure:
+    """Returns the failure to report: the most definite one, from a synced node if possible."""
+
+    def relevance(failure: Failure) -> tuple[int, bool, bool]:
+        synced = failure.response is not None and failure.response.synced
+        return failure.kind.value, failure.is_refusal, synced
+
+    return max(failures, key=relevance)
+
+
+class Patience:
+    """Decides when to stop asking. If `unanimous`, it waits for every node that fails only temporarily."""
+
+    def __init__(self, unanimous: bool = False) -> None:
+        self._unanimous = unanimous
+        self._doubtful_rounds = 0
+
+    def reset(self) -> None:
+        self._doubtful_rounds = 0
+
+    def exhausted_by(self, failures: Sequence[Failure]) -> bool:
+        """Counts a round in which every node has failed, and reports whether it was the last."""
+        kinds = {failure.kind for failure in failures}
+        if kinds == {Kind.DEFINITE}:
+            return True
+
+        worth_waiting = Kind.TEMPORARY in kinds and (self._unanimous or Kind.DEFINITE not in kinds)
+        self._doubtful_rounds = 0 if worth_waiting else self._doubtful_rounds + 1
+        return self._doubtful_rounds >= _DOUBTFUL_ROUNDS

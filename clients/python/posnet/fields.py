@@ -1,0 +1,22 @@
+"""Strict reading of JSON that comes from a node or an outbox."""
+
+from __future__ import annotations
+
+# What reading a document of the wrong shape raises.
+MALFORMED = (ValueError, LookupError, TypeError, AttributeError, RecursionError)
+
+
+def number(value: object) -> int:
+    """Returns an unsigned 64-bit integer, which JSON has as a number or as a string of digits."""
+    if isinstance(value, str) and value.isascii() and value.isdigit():
+        value = int(value)
+    if isinstance(value, bool) or not isinstance(value, int) or not 0 <= value < 1 << 64:
+        raise ValueError(f"{value!r} is not a whole number from 0")
+    return value
+
+
+def text(value: object) -> str:
+    """Returns a string that is not empty."""
+    if not isinstance(value, str) or not value:
+        raise ValueError(f"{value!r} is empty or not a string")
+    return value

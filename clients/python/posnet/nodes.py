@@ -1,0 +1,184 @@
+"""The nodes of one chain, and which of their answers count."""
+
+from __future__ import annotations
+
+import logging
+import os
+import re
+import threading
+from collections.abc import Callable, Iterable
+from dataclasses import dataclass
+from typing import Any, Generic, TypeVar
+
+from .deadline import Deadline
+from .failures import Failure, Kind
+from .fields import MALFORMED
+from .transport import Endpoint, NoAnswer, Response
+
+T = TypeVar("T")
+
+log = logging.getLogger("posnet")
+
+WAIT = 2.0  # seconds for which a request waits at one node
+_FIRST_LIMIT = 3.0  # seconds that a node gets beyond the wait, in the first round
+_LAST_LIMIT = 15.0
+
+
+@dataclass(frozen=True)
+class Request(Generic[T]):
+    """A request, and how to read its answer."""
+
+    path: str  # below /api/v1, with its query
+    parse: Callable[[Any], T]  # raises one of `fields.MALFORMED` if the answer is not well-formed
+    body: bytes | None = None
+    wait: float = 0  # seconds to wait at the node
+    height: Callable[[T], int] | None = None  # the height of the state that the answer shows
+    allow_past: bool = False  # the answer holds at any height, so the request has no minHeight
+    about_chain: bool = True  # false if a node without a chain can answer
+
+
+@dataclass(frozen=True)
+class Answer(Generic[T]):
+    """A well-formed answer from the right chain."""
+
+    value: T
+    node: Endpoint
+    synced: bool
+    has_headers: bool  # false for a node of an earlier release
+
+
+class Nodes:
+    """The state that all calls share: the chain, the highest height seen, and the node to ask first. Thread-safe."""
+
+    def __init__(self, urls: str | Iterable[str], token: str | None = None, genesis_hash: str | None = None) -> None:
+        if token is None:
+            token = os.environ.get("POSNET_API_TOKEN", "")
+        self._endpoints = [Endpoint(url, token.strip()) for url in ([urls] if isinstance(urls, str) else urls)]
+        if not self._endpoints:
+            raise ValueError("give the URL of at least one node")
+
+        self.genesis_hash = None if genesis_hash is None else _parse_hash(genesis_hash)
+        self._lock = threading.Lock()
+        self._height = 0
+        self._first = 0
+        self._checked: set[Endpoint] = set()  # nodes without headers whose /status has shown the right chain
+
+    def in_order(self) -> list[Endpoint]:
+        """Returns all nodes in the order in which to ask them."""
+        first = self._first
+        return self._endpoints[first:] + self._endpoints[:first]
+
+    def prefer(self, node: Endpoint) -> None:
+        self._first = self._endpoints.index(node)
+
+    def pass_over(self, node: Endpoint) -> None:
+        """Makes the next request begin at another node. Until the chain is known, the listed order applies."""
+        with self._lock:
+            if self.genesis_hash and self._endpoints[self._first] is node:
+                self._first = (self._first + 1) % len(self._endpoints)
+
+    def ask(self, node: Endpoint, request: Request[T], round_number: int, deadline: Deadline) -> Answer[T]:
+        """Sends a request to one node. Raises Failure if there is no answer that counts."""
+        try:
+            answer = self._ask(node, request, round_number, deadline)
+        except Failure as failure:
+            if failure.kind is not Kind.DEFINITE:
+                log.warning("%s", failure)
+                self.pass_over(node)
+            raise
+
+        if not answer.synced:
+            self.pass_over(node)
+        return answer
+
+    def status(self, node: Endpoint, round_number: int, deadline: Deadline) -> Any:
+        """Returns the /status of a node without headers. Raises Failure unless it shows the right chain."""
+        response = _send(node, "/status", None, Deadline(self._limit(0, round_number, deadline)))
+        try:
+            status = response.json()
+            genesis_hash = _parse_hash(status["genesisHash"])
+        except MALFORMED:
+            raise Failure(Kind.TEMPORARY, "unreachable", f"{node.url} does not report its chain") from None
+
+        self._checked.discard(node)
+        self._require_chain(node, genesis_hash)
+        self._checked.add(node)
+        return status
+
+    def _ask(self, node: Endpoint, request: Request[T], round_number: int, deadline: Deadline) -> Answer[T]:
+        min_height = self._height if request.about_chain and not request.allow_past else 0
+        response = self._exchange(node, request, min_height, self._limit(request.wait, round_number, deadline))
+        failure = None if response.ok else Failure.of(node.url, response)
+
+        uses_chain = failure is None or (failure.kind is Kind.DEFINITE and response.status not in (401, 403))
+        if response.genesis_hash is not None:
+            self._require_chain(node, response.genesis_hash)
+        elif request.about_chain and uses_chain and node not in self._checked:
+            self.status(node, round_number, deadline)
+        if failure:
+            raise failure
+
+        try:
+            value = request.parse(response.json())
+            height = request.height(value) if request.height else None
+        except MALFORMED as error:
+            raise Failure(Kind.TEMPORARY, "bad_answer", f"{node.url} sent a malformed answer: {error!r}") from None
+
+        # For a transaction, an answer from a lower height still shows that the node has accepted it.
+        if request.body is None and height is not None and height < min_height:
+            raise Failure(Kind.TEMPORARY, "unavailable", f"{node.url} is at height {height}, below {min_height}")
+
+        has_headers = response.genesis_hash is not None
+        self.saw(max(height or 0, response.final_height if has_headers else 0))
+        return Answer(value, node, response.synced, has_headers)
+
+    def saw(self, height: int) -> None:
+        """Records that the chain has reached a height."""
+        with self._lock:
+            self._height = max(self._height, height)
+
+    def _limit(self, wait: float, round_number: int, deadline: Deadline) -> float:
+        """Returns the seconds that one node gets."""
+        patience: float = min(_FIRST_LIMIT * 2 ** min(round_number, 3), _LAST_LIMIT)
+        share = 0.5 if len(self._endpoints) > 1 else 1
+        return min(wait + patience, share * deadline.remaining())
+
+    def _exchange(self, node: Endpoint, request: Request[T], min_height: int, seconds: float) -> Response:
+        limit = Deadline(seconds)
+        path = request.path
+        if request.wait and "wait=" not in path:
+            milliseconds = max(1, int(1000 * min(request.wait, seconds * 2 / 3)))
+            path = _with_query(path, f"wait=final&timeout={milliseconds}ms")
+        if not min_height or "minHeight=" in path:
+            return _send(node, path, request.body, limit)
+
+        response = _send(node, _with_query(path, f"minHeight={min_height}"), request.body, limit)
+        if response.status == 400 and response.error()[0] == "bad_parameter":
+            return _send(node, path, request.body, limit)  # a node of an earlier release
+        return response
+
+    def _require_chain(self, node: Endpoint, genesis_hash: str) -> None:
+        with self._lock:
+            if self.genesis_hash is None and re.fullmatch("[0-9a-f]{64}", genesis_hash):
+                self.genesis_hash = genesis_hash
+        if genesis_hash != self.genesis_hash:
+            message = f"{node.url} belongs to the chain {genesis_hash!r}, not {self.genesis_hash!r}"
+            raise Failure(Kind.DOUBTFUL, "other_chain", message, may_have_accepted=False)
+
+
+def _send(node: Endpoint, path: str, body: bytes | None, limit: Deadline) -> Response:
+    try:
+        return node.request(path, body, limit)
+    except NoAnswer as error:
+        message = f"{node.url}: {error}"
+        raise Failure(Kind.TEMPORARY, "unreachable", message, may_have_accepted=error.delivered) from None
+
+
+def _with_query(path: str, query: str) -> str:
+    return path + ("&" if "?" in path else "?") + query
+
+
+def _parse_hash(value: str) -> str:
+    if not re.fullmatch("[0-9a-fA-F]{64}", value):
+        raise ValueError(f"{value!r} is not a genesis hash: it has 64 hexadecimal digits")
+    return value.lower()

@@ -1,0 +1,104 @@
+"""Outboxes, which store a payment's signed transaction before it is sent."""
+
+from __future__ import annotations
+
+import contextlib
+import os
+import sqlite3
+import threading
+from collections.abc import Iterator
+from typing import Protocol
+
+from .database import open_database, transaction
+from .fields import MALFORMED
+from .transactions import Signed
+
+
+class Outbox(Protocol):
+    """Storage that all payers of an account share. The methods run in the thread that calls `pay`."""
+
+    def get(self, name: str) -> str | None:
+        """Returns what is stored for a name, or None if nothing ever was. Raises an exception if it cannot tell."""
+
+    def put(self, name: str, signed: str, old: str | None) -> None:
+        """Stores `signed` if the name still has `old`, atomically, and returns when that is durable.
+
+        If the name has anything else, it changes nothing and raises nothing.
+        """
+
+    def remember(self, tx_id: str, name: str) -> None:
+        """Records that a transaction belongs to a name. It may be called again for the same transaction."""
+
+    def name_of(self, tx_id: str) -> str | None:
+        """Returns the name that `remember` has recorded for a transaction, or None."""
+
+
+class SQLiteOutbox:
+    """An outbox that threads and processes can share.
+
+    It takes a path, which it opens on first use, or a connection of `open_database`.
+    """
+
+    # Connections that several outboxes share must not interleave their transactions.
+    _shared_lock = threading.Lock()
+
+    def __init__(self, database: str | os.PathLike[str] | sqlite3.Connection) -> None:
+        self._database = database
+        self._opened: sqlite3.Connection | None = None
+        self._lock = self._shared_lock if isinstance(database, sqlite3.Connection) else threading.Lock()
+
+    def get(self, name: str) -> str | None:
+        with self._connection() as db:
+            row = db.execute("SELECT signed FROM outbox WHERE name = ?", [name]).fetchone()
+
+        if row is None:
+            return None
+        if not isinstance(row[0], str):
+            raise sqlite3.DataError(f"the row of {name!r} is damaged")
+        return row[0]
+
+    def put(self, name: str, signed: str, old: str | None) -> None:
+        with self._connection() as db, transaction(db):
+            if old is None:
+                db.execute("INSERT OR IGNORE INTO outbox (name, signed) VALUES (?, ?)", [name, signed])
+            else:
+                db.execute("UPDATE outbox SET signed = ? WHERE name = ? AND signed = ?", [signed, name, old])
+
+    def remember(self, tx_id: str, name: str) -> None:
+        with self._connection() as db, transaction(db):
+            db.execute("CREATE TABLE IF NOT EXISTS outbox_index (id TEXT PRIMARY KEY, name TEXT NOT NULL)")
+            db.execute("INSERT OR IGNORE INTO outbox_index VALUES (?, ?)", [tx_id, name])
+
+    def name_of(self, tx_id: str) -> str | None:
+        with self._connection() as db:
+            with contextlib.suppress(sqlite3.OperationalError):  # the table may not exist yet
+                row = db.execute("SELECT name FROM outbox_index WHERE id = ?", [tx_id]).fetchone()
+                if row and row[0]:
+                    return str(row[0])
+
+            # Earlier releases wrote no index.
+            rows = db.execute("SELECT name, signed FROM outbox ORDER BY rowid DESC").fetchall()
+
+        for name, signed in rows:
+            with contextlib.suppress(*MALFORMED):
+                if Signed.parse(signed).tx.id == tx_id:
+                    return str(name)
+        return None
+
+    def close(self) -> None:
+        """Closes the connection, if this outbox has opened it."""
+        with self._lock:
+            if self._opened:
+                self._opened.close()
+            self._opened = None
+
+    @contextlib.contextmanager
+    def _connection(self) -> Iterator[sqlite3.Connection]:
+        with self._lock:
+            if isinstance(self._database, sqlite3.Connection):
+                yield self._database
+                return
+
+            if self._opened is None:
+                self._opened = open_database(self._database)
+            yield self._opened

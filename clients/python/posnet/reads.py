@@ -1,0 +1,69 @@
+"""Reads of the chain: its identity, an account, and an account's history."""
+
+from __future__ import annotations
+
+import dataclasses
+import urllib.parse
+from collections.abc import Callable, Mapping
+from typing import Any
+
+from .addresses import parse_address
+from .deadline import Deadline
+from .failover import read
+from .fields import number, text
+from .nodes import Nodes, Request
+from .records import Account, History, parse_time
+
+
+def genesis_hash(nodes: Nodes, deadline: Deadline) -> str:
+    """Returns the chain of the nodes, and asks them if it is not known yet."""
+    return nodes.genesis_hash or greet(nodes, deadline)
+
+
+def greet(nodes: Nodes, deadline: Deadline) -> str:
+    """Waits until a node of the chain answers, and returns the genesis hash."""
+    read(nodes, Request("/status", dict, height=lambda status: number(status["height"])), deadline)
+    return text(nodes.genesis_hash)
+
+
+def account(
+    nodes: Nodes,
+    address: str,
+    deadline: Deadline,
+    enough: Callable[[Account], bool] = lambda _: True,
+) -> Account:
+    """Reads an account. If `enough` does not hold for an answer, the other nodes are asked too."""
+    parse_address(address)
+    request = Request(f"/accounts/{address}", lambda json: _parse_account(address, json), height=lambda a: a.height)
+    found = read(nodes, request, deadline, enough=enough).value
+    if "minFee" in found.json:
+        return found
+
+    # On nodes that do not report the fee, it is still that of the genesis.
+    genesis = Request("/genesis", lambda json: number(json["params"]["minFee"]))
+    return dataclasses.replace(found, min_fee=read(nodes, genesis, deadline).value)
+
+
+def history(nodes: Nodes, address: str, query: Mapping[str, object], deadline: Deadline) -> History:
+    """Reads a page of an account's history. Parameters whose value is None are left out."""
+    parse_address(address)
+    parameters = urllib.parse.urlencode({name: value for name, value in query.items() if value is not None})
+    path = f"/accounts/{address}/transactions?{parameters}"
+    return read(nodes, Request(path, History.from_json, height=lambda page: page.height), deadline).value
+
+
+def _parse_account(address: str, json: Any) -> Account:
+    if json["address"] != address:
+        raise ValueError("it is about another account")
+    if number(json.get("protocol", 1)) >= 2:
+        parse_time(json["blockTime"])
+
+    return Account(
+        address=address,
+        balance=number(json["balance"]),
+        nonce=number(json["nonce"]),
+        next_nonce=number(json["nextNonce"]),
+        min_fee=number(json.get("minFee", 0)),
+        height=number(json["height"]),
+        json=json,
+    )

@@ -1,0 +1,150 @@
+"""One HTTP request to one node: credentials, the time limit, and whether the body may have arrived."""
+
+from __future__ import annotations
+
+import base64
+import contextlib
+import http.client
+import json
+import urllib.error
+import urllib.parse
+import urllib.request
+from collections.abc import Iterator
+from dataclasses import dataclass
+from email.message import Message
+from typing import Any
+
+from .deadline import Deadline
+from .fields import MALFORMED, text
+from .memos import escape
+
+_MAX_BODY_BYTES = 256 << 20
+_MAX_RETRY_AFTER = 60
+
+
+class NoAnswer(Exception):
+    """A request ended without a complete response. `delivered` is false only if its body was never sent."""
+
+    def __init__(self, reason: str, delivered: bool) -> None:
+        super().__init__(reason)
+        self.delivered = delivered
+
+
+@dataclass(frozen=True)
+class Response:
+    """A complete response. Nothing in it has been checked."""
+
+    status: int
+    headers: Message
+    body: bytes
+
+    @property
+    def ok(self) -> bool:
+        return 200 <= self.status < 300
+
+    @property
+    def genesis_hash(self) -> str | None:
+        """The node's chain. None from a proxy, a node without a chain, or a node of an earlier release."""
+        return self.headers.get("X-Genesis-Hash")
+
+    @property
+    def synced(self) -> bool:
+        return self.headers.get("X-Node-Synced") != "false"
+
+    @property
+    def final_height(self) -> int:
+        return self._number("X-Final-Height")
+
+    @property
+    def retry_after(self) -> int:
+        return min(self._number("Retry-After"), _MAX_RETRY_AFTER)
+
+    def json(self) -> Any:
+        return json.loads(self.body)
+
+    def error(self) -> tuple[str, str, dict[str, Any]]:
+        """Returns the code, message and details of an error. One that is not from the API has the code http_STATUS."""
+        try:
+            error = self.json()["error"]
+            return escape(text(error["code"])), escape(error.get("message", "")), dict(error.get("details") or {})
+        except MALFORMED:
+            return f"http_{self.status}", http.client.responses.get(self.status, "unexpected status"), {}
+
+    def _number(self, header: str) -> int:
+        value = self.headers.get(header, "")
+        return int(value) if value.isascii() and value.isdigit() and len(value) <= 20 else 0
+
+
+class Endpoint:
+    """The URL of a node. `url` has no credentials, so it is safe to print."""
+
+    def __init__(self, url: str, token: str) -> None:
+        parts = _split(url)
+        self.url = f"{parts.scheme}://{parts.netloc.rpartition('@')[2]}{parts.path.rstrip('/')}"
+
+        self._authorization = None
+        if parts.username or parts.password:
+            credentials = urllib.parse.unquote_to_bytes(f"{parts.username}:{parts.password or ''}")
+            self._authorization = "Basic " + base64.b64encode(credentials).decode()
+        elif token:
+            if not (token.isascii() and token.isprintable()):
+                raise ValueError("the API token must be one line of ASCII characters")
+            self._authorization = "Bearer " + token
+
+    def request(self, path: str, body: bytes | None, limit: Deadline) -> Response:
+        """Sends a GET, or a PUT if there is a body. Raises NoAnswer."""
+        request = urllib.request.Request(f"{self.url}/api/v1{path}", method="PUT" if body else "GET")
+        if self._authorization:
+            request.add_unredirected_header("Authorization", self._authorization)
+
+        # The body is taken from this list once: for sending, or after a failure, which proves that it was not sent.
+        unsent = [body] if body else []
+        if body:
+            request.data = _take(unsent)
+            request.add_header("Content-Type", "application/json")
+            request.add_header("Content-Length", str(len(body)))
+
+        try:
+            # A socket's timeout applies to each read, so it alone would not end a response that trickles.
+            return limit.run(lambda: _exchange(request, limit))
+        except (OSError, ValueError, http.client.HTTPException) as error:
+            withdrawn = any(_take(unsent))
+            reason = error.reason if isinstance(error, urllib.error.URLError) else error
+            raise NoAnswer(escape(str(reason)), delivered=not withdrawn) from None
+
+
+def _split(url: str) -> urllib.parse.SplitResult:
+    """Parses a URL. The error does not quote it, because it may have a password in any part."""
+    with contextlib.suppress(ValueError):
+        parts = urllib.parse.urlsplit(url.strip())
+        has_host = bool(parts.hostname) and parts.port != 0
+        has_stray_part = "@" in parts.path or parts.query or parts.fragment
+        if parts.scheme in ("http", "https") and has_host and not has_stray_part:
+            return parts
+    raise ValueError("a node's URL is not valid: write http[s]://[USER:PASSWORD@]HOST[:PORT], percent-encoded")
+
+
+def _take(unsent: list[bytes]) -> Iterator[bytes]:
+    with contextlib.suppress(IndexError):
+        yield unsent.pop()
+
+
+def _exchange(request: urllib.request.Request, limit: Deadline) -> Response:
+    try:
+        response = urllib.request.urlopen(request, timeout=limit.remaining() + 0.1)
+    except urllib.error.HTTPError as error:
+        response = error
+
+    with response:
+        body = bytearray()
+        while not limit.passed() and len(body) <= _MAX_BODY_BYTES:
+            chunk = response.read(1 << 16)
+            if not chunk:
+                break
+            body += chunk
+        else:
+            raise OSError("the response is too slow or too large")
+
+        if getattr(response, "length", None):
+            raise OSError("the response ended early")
+        return Response(response.status, response.headers, bytes(body))
