@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
-# Lints Go, shell, workflows and TypeScript: lint.sh [PACKAGE...]. golangci-lint is built on first use, which takes minutes; later runs
-# use its cache.
+# Lints Go, shell, workflows, TypeScript and Python: lint.sh [PACKAGE...]. golangci-lint is built on first use, which takes minutes;
+# later runs use its cache.
 source "$(dirname "${BASH_SOURCE[0]}")/lib.sh"
 # shellcheck source=hack/scripts/clients.sh
 source "$ROOT/hack/scripts/clients.sh"
@@ -19,6 +19,9 @@ phase "workflows"
 if (($# == 0)) || [[ "$*" == ./... ]]; then
   phase "types of the TypeScript client"
   if typescript_ready; then npm --prefix "$TYPESCRIPT" run --silent check >&2; fi
+
+  phase "ruff and mypy"
+  if python_linters_ready; then lint_python >&2; fi
 fi
 
 phase "golangci-lint"
