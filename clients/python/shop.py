@@ -17,7 +17,6 @@ import sys
 import threading
 
 import posnet
-from posnet.keys import Key
 
 PAY_TIMEOUT = 30  # seconds for one attempt to pay a share
 RETRY_AFTER = 5  # seconds until the next attempt
@@ -28,7 +27,7 @@ log = logging.getLogger("shop")
 class Shares:
     """Pays the supplier. It runs in its own thread, so that a share that cannot be paid does not delay orders."""
 
-    def __init__(self, net: posnet.Network, key: Key, supplier: str | None, database: pathlib.Path) -> None:
+    def __init__(self, net: posnet.Network, key: posnet.Key, supplier: str | None, database: pathlib.Path) -> None:
         self.new_order = threading.Event()
         self._net = net
         self._key = key
@@ -53,7 +52,7 @@ class Shares:
                 self._pay_share(payment, int(amount), memo)
             except posnet.Cancelled as error:
                 log.warning("%s", error)
-            except posnet.PosnetError as error:
+            except (posnet.PosnetError, sqlite3.Error) as error:
                 log.warning("the share of %s is still open: %s", payment, error)
                 continue
             self._db.execute("INSERT OR IGNORE INTO shared VALUES (?)", [payment])

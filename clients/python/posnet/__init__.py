@@ -13,7 +13,7 @@ from .amounts import format_amount, parse_amount
 from .database import open_database
 from .errors import Cancelled, InvalidPayment, OutcomeUnknown, PosnetError, Refused, Unreachable
 from .inbox import receive
-from .keys import Signer, address_of, load_key
+from .keys import Key, Signer, address_of, load_key
 from .memos import escape, memo_of
 from .network import Network, connect
 from .outbox import Outbox, SQLiteOutbox
@@ -27,6 +27,7 @@ __all__ = [
     "Event",
     "History",
     "InvalidPayment",
+    "Key",
     "Network",
     "Outbox",
     "OutcomeUnknown",

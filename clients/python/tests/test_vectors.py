@@ -1,22 +1,14 @@
-"""Holds the example to the vectors of all clients: python3 -m unittest."""
+"""The test vectors that all clients share."""
 
 import datetime
-import hashlib
-import json
-import pathlib
 import time
 import unittest
 
-from cryptography.exceptions import InvalidSignature
-from cryptography.hazmat.primitives.asymmetric.ed25519 import Ed25519PrivateKey, Ed25519PublicKey
-
 import pay
+import posnet
+from posnet.keys import verifies
 
-VECTORS = json.loads((pathlib.Path(__file__).parent.parent / "vectors.json").read_text())
-
-
-def key_of(text):
-    return Ed25519PrivateKey.from_private_bytes(hashlib.sha256(text.encode()).digest())
+from .fixtures import VECTORS, key_of
 
 
 class Vectors(unittest.TestCase):
@@ -31,6 +23,7 @@ class Vectors(unittest.TestCase):
     def test_amounts(self):
         for v in VECTORS["amounts"]:
             self.assertEqual(pay.parse_amount(v["pos"]), int(v["units"]))
+            self.assertEqual(pay.parse_amount(posnet.format_amount(int(v["units"]))), int(v["units"]))
         for v in VECTORS["badAmounts"]:
             with self.subTest(v["why"]), self.assertRaises(ValueError):
                 pay.parse_amount(v["text"])
@@ -41,6 +34,7 @@ class Vectors(unittest.TestCase):
             with self.subTest(v["name"]):
                 self.assertEqual(pay.encode(v["tx"]).hex(), v["encoding"])
                 self.assertEqual(pay.transaction_id(v["tx"]), v["id"])
+                self.assertEqual(pay.transaction_id(posnet.Transaction.from_json(v["tx"]).to_json()), v["id"])
                 message = pay.message(VECTORS["genesisHash"], v["tx"])
                 self.assertEqual(message.hex(), v["message"])
                 self.assertEqual(key.sign(message).hex(), v["signature"])
@@ -55,10 +49,5 @@ class Vectors(unittest.TestCase):
 
     def test_bad_signatures(self):
         for v in VECTORS["badSignatures"]:
-            with self.subTest(v["why"]), self.assertRaises(InvalidSignature):
-                public = Ed25519PublicKey.from_public_bytes(bytes.fromhex(v["publicKey"]))
-                public.verify(bytes.fromhex(v["signature"]), bytes.fromhex(v["message"]))
-
-
-if __name__ == "__main__":
-    unittest.main()
+            with self.subTest(v["why"]):
+                self.assertFalse(verifies(*(bytes.fromhex(v[part]) for part in ("publicKey", "message", "signature"))))
