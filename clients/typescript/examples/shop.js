@@ -1,12 +1,14 @@
-// A shop: whoever pays it with an order's number in the memo is written down, and a tenth is paid on to a supplier. It may be killed at any
-// time and started again. docs/payments.md explains it, with the same shop in Go.
+// A shop that records each payment with the order number in its memo, and pays a tenth to a supplier. It may be killed
+// and restarted at any time. docs/payments.md explains it, with the same shop in Go.
 //
 //   npm ci && npm run build && node examples/shop.js --key-file shop.pem --supplier pos1… --data shop-data
-import { mkdir, open, readFile, rename } from "node:fs/promises";
+import { open, readFile } from "node:fs/promises";
 import { join } from "node:path";
+import { setTimeout as sleep } from "node:timers/promises";
 import { parseArgs } from "node:util";
 
 import { connect, Key, pos } from "@posnet/client";
+import { fileOutbox } from "@posnet/client/node";
 
 const { values: flags } = parseArgs({
   options: {
@@ -16,41 +18,58 @@ const { values: flags } = parseArgs({
     data: { type: "string", default: "shop-data" },
   },
 });
-const signed = join(flags.data, "outbox");
-await mkdir(signed, { recursive: true });
+const outboxDirectory = join(flags.data, "outbox");
+const files = fileOutbox(outboxDirectory);
 
-/** Signed payments, each in a file. */
+/** Earlier releases of this shop stored each payment in a file without an extension. */
+async function readEarlierFormat(name) {
+  try {
+    return await readFile(join(outboxDirectory, name), "utf8");
+  } catch (error) {
+    if (error.code === "ENOENT") return undefined;
+    throw error;
+  }
+}
+
+/** A new program can use fileOutbox directly. */
 const outbox = {
-  async get(name) {
-    try {
-      return await readFile(join(signed, name), "utf8");
-    } catch (error) {
-      if (error.code === "ENOENT") return null;
-      throw error;
-    }
-  },
-  async put(name, text) {
-    const file = await open(join(signed, `${name}.new`), "w");
-    await file.writeFile(text);
-    await file.sync();
-    await file.close();
-    await rename(join(signed, `${name}.new`), join(signed, name));
-  },
+  get: async (name) => (await files.get(name)) ?? (await readEarlierFormat(name)),
+  put: async (name, signed, replaces) => files.put(name, signed, (await files.get(name)) ? replaces : undefined),
 };
 
 const key = Key.fromPEM(await readFile(flags["key-file"], "utf8"));
 const net = await connect(flags.nodes.split(","));
 
-/** Pays a tenth of an order on, once for each payment of a customer. */
+/** Quotes untrusted text, so that it cannot start a line, control the terminal or change the writing direction. */
+function quote(text) {
+  const escape = (character) => `\\u{${character.codePointAt(0).toString(16)}}`;
+  return JSON.stringify(text).replace(/[\p{C}\p{Zl}\p{Zp}]/gu, escape);
+}
+
+/** Pays a tenth of an order to the supplier, unless the order is too small for the share and its fee. */
+async function payShare(payment, amount, memo) {
+  const tenth = amount / 10n;
+  if (!flags.supplier || tenth === 0n) return;
+
+  const stored = await outbox.get(payment);
+  if (!stored) {
+    const { minFee = "0" } = await net.account(key.address);
+    if (tenth + BigInt(minFee) > amount) return;
+  }
+  await net.pay(key, { to: flags.supplier, amount: tenth, memo, once: payment }, outbox);
+}
+
+/** Retries until the share is paid or cancelled. It never throws, because one order must not close the shop. */
 async function share(payment, amount, memo) {
-  if (!flags.supplier || amount < 10n) return;
-  for (;;) {
+  for (let pause = 1_000; ; pause = Math.min(2 * pause, 60_000)) {
     try {
-      await net.pay(key, { to: flags.supplier, amount: amount / 10n, memo, once: payment }, outbox);
+      await payShare(payment, amount, memo);
       return;
     } catch (error) {
-      if (error.code !== "not_known") throw error; // else the same call goes on
+      console.error(`share of ${payment}: ${quote(error.message)}`);
+      if (error.code === "cancelled") return;
     }
+    await sleep(pause);
   }
 }
 
@@ -77,9 +96,9 @@ for await (const event of net.follow({ accounts: [key.address], cursor })) {
     console.log(`open: pay to ${key.address}`);
   }
   if (event.event !== "tx") continue;
-  const { id, kind, from, to, amount, memo } = event.data.tx;
+  const { id, kind, from, to, amount, memo, memoHex } = event.data.tx;
   if (kind !== "transfer" || to !== key.address || from === to) continue;
-  await write({ cursor: event.id, payment: id, amount: String(amount), memo });
-  console.log(`order ${memo}: ${pos(amount)} POS from ${from}`);
+  await write({ cursor: event.id, payment: id, amount: String(amount), memo, memoHex });
+  console.log(`order ${memoHex ? `0x${memoHex}` : quote(memo)}: ${pos(amount)} POS from ${from}`);
   void share(id, amount, memo);
 }
