@@ -1,15 +1,21 @@
 import assert from "node:assert/strict";
-import { execFile } from "node:child_process";
-import { copyFileSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { execFile, spawn } from "node:child_process";
+import { generateKeyPairSync } from "node:crypto";
+import { once } from "node:events";
+import { copyFileSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
-import { after, before, test } from "node:test";
+import { createInterface } from "node:readline";
+import type { Readable } from "node:stream";
+import { after, before, test, type TestContext } from "node:test";
 import { promisify } from "node:util";
 
+import type { TxFields } from "../dist/api.js";
 import { connect, type Event, type HistoryTx, Key, type Network, type Outbox, PosnetError } from "../dist/index.js";
-import { messageOf } from "../dist/transaction.js";
+import { sign } from "../dist/signed.js";
 import { chromium, inPage } from "./browser.js";
 import { type Devnet, LossyProxy, randomFrom, startDevnet } from "./devnet.js";
+import { temporaryDirectory } from "./directory.js";
 
 const posnet = process.env.POSNET;
 const options = posnet ? { timeout: 300_000 } : { skip: "POSNET names no posnet program; clients/test.sh builds one" };
@@ -66,12 +72,10 @@ const stopping = (table: Table): Outbox => ({
 const newKey = () => Key.fromSeed(crypto.getRandomValues(new Uint8Array(32)));
 
 /** A payment as the outbox keeps it, of which everything may be chosen. */
-async function signedBy(key: Key, fields: { nonce: number; to: string; amount: string; fee: string; validUntil: number }): Promise<string> {
+async function signedBy(key: Key, fields: Omit<TxFields, "kind" | "from">): Promise<string> {
   const { genesisHash } = (await (await fetch(`${devnet.urls[0]}/api/v1/status`)).json()) as { genesisHash: string };
-  const tx = { kind: "transfer" as const, from: key.address, ...fields };
-  const [nonce, amount, fee, validUntil] = [tx.nonce, tx.amount, tx.fee, tx.validUntil].map(BigInt) as [bigint, bigint, bigint, bigint];
-  const message = messageOf(genesisHash, { ...tx, nonce, amount, fee, validUntil, memo: new Uint8Array() });
-  return JSON.stringify({ tx, signature: Buffer.from(key.sign(message)).toString("hex") });
+  const signed = await sign(key, genesisHash, { kind: "transfer", from: key.address, ...fields }, Infinity);
+  return signed.text;
 }
 
 async function received(address: string): Promise<HistoryTx[]> {
@@ -95,10 +99,7 @@ async function insist(net: Network, ...args: Parameters<Network["pay"]>) {
 test("every order is paid once, and followed once, whatever is lost", options, async () => {
   const shop = newKey().address;
   const table = new Table();
-  const position = await (async () => {
-    for await (const e of direct.follow({ accounts: [shop] })) return e.id;
-    throw new Error("unreachable");
-  })();
+  const start = await position();
 
   const names = Array.from({ length: orders }, (_, i) => `order-${i}`);
   const paying = Promise.all(
@@ -107,7 +108,7 @@ test("every order is paid once, and followed once, whatever is lost", options, a
 
   // The shop stops after every 20 events, and goes on from the last one that it has stored.
   const seen: string[] = [];
-  let cursor = position;
+  let cursor = start;
   while (seen.length < orders) {
     let events = 0;
     for await (const e of lossy.follow({ accounts: [shop], cursor })) {
@@ -217,21 +218,113 @@ test("wrong input is refused before anything is sent", options, async () => {
   await assert.rejects(pay({ amount: 1.5 }), /as a string/);
   await assert.rejects(pay({ amount: "0" }), /0.000001/);
   await assert.rejects(pay({ memo: "é".repeat(65) }), /128 bytes/);
-  await assert.rejects(pay({ once: "" }), /name/);
+  for (const once of ["", " \t", "posnet-tx-1"]) await assert.rejects(pay({ once }), /name/);
+  for (const url of ["shop:secret@node.example", "http://shop:1/secret@node.example", "http://shop:secret@"]) {
+    await assert.rejects(connect([url]), (error) => error instanceof TypeError && !error.message.includes("secret"));
+  }
   await assert.rejects(connect(["node.example"]), /https:/);
   await assert.rejects(connect(["http://127.0.0.1:1"], { timeout: 200 }), { code: "unreachable" });
 });
 
-test("the example of the README runs", options, async () => {
+test("the example of the README pays once when it runs twice at once, and again later", options, async (t) => {
+  const shop = newKey().address;
   const [, example = ""] = /^```js\n(.*?)^```/ms.exec(readFileSync("README.md", "utf8")) ?? [];
-  const script = example.replace(/http:\/\/127\.0\.0\.1:805(\d)/g, (_, i) => devnet.urls[Number(i)]!);
-  const directory = mkdtempSync(join(tmpdir(), "posnet-client-"));
-  copyFileSync(devnet.faucetFile, join(directory, "customer.pem"));
+  const script = example
+    .replace(/http:\/\/127\.0\.0\.1:805(\d)/g, (_, i) => devnet.urls[Number(i)]!)
+    .replace(/pos1\w{58}/, shop);
   const program = resolve("dist-test/readme.js"); // in the package, so that it finds it by its name
   writeFileSync(program, script);
-  const { stdout } = await promisify(execFile)(process.execPath, [program], { cwd: directory });
-  assert.match(stdout, /^paid in block \d+\norder-4711: 1\.5 POS\n$/);
-  rmSync(directory, { recursive: true });
+
+  const directory = temporaryDirectory(t);
+  copyFileSync(devnet.faucetFile, join(directory, "customer.pem"));
+  const run = async () => (await promisify(execFile)(process.execPath, [program], { cwd: directory })).stdout;
+
+  const [first, second] = await Promise.all([run(), run()]);
+  assert.match(first, /^paid in block \d+\norder-4711: 1\.5 POS\n$/);
+  assert.equal(second, first);
+  assert.equal(await run(), first);
+  assert.equal((await received(shop)).length, 1);
+});
+
+/** Starts examples/shop.js with a new key. `prepare` may fill its data directory first. */
+async function startShop(t: TestContext, supplier: string, prepare?: (key: Key, data: string) => Promise<void>) {
+  const data = mkdtempSync(join(tmpdir(), "posnet-client-"));
+  const pem = generateKeyPairSync("ed25519").privateKey.export({ type: "pkcs8", format: "pem" }).toString();
+  const key = Key.fromPEM(pem);
+  writeFileSync(join(data, "shop.pem"), pem);
+  await prepare?.(key, data);
+
+  const flags = ["--nodes", devnet.urls.join(), "--key-file", join(data, "shop.pem"), "--supplier", supplier];
+  const shop = spawn(process.execPath, ["examples/shop.js", ...flags, "--data", data]);
+  const ended = once(shop, "close");
+  t.after(async () => {
+    shop.kill();
+    await ended;
+    rmSync(data, { recursive: true });
+  });
+
+  const linesOf = (stream: Readable) => {
+    const lines = createInterface(stream)[Symbol.asyncIterator]();
+    return async () => ((await lines.next()).value as string | undefined) ?? "the shop has ended";
+  };
+  return { address: key.address, nextLine: linesOf(shop.stdout), nextError: linesOf(shop.stderr) };
+}
+
+async function position(): Promise<string> {
+  return (await direct.follow({ accounts: [newKey().address] }).next()).value.id;
+}
+
+/** Waits for an account's next payments, and returns their amounts. */
+async function amountsAfter(cursor: string, address: string, count: number): Promise<bigint[]> {
+  const amounts: bigint[] = [];
+  for await (const event of direct.follow({ accounts: [address], cursor })) {
+    if (event.event === "tx") amounts.push(event.data.tx.amount);
+    if (amounts.length === count) break;
+  }
+  return amounts;
+}
+
+test("the shop survives a tiny payment, and prints each memo escaped on one line", options, async (t) => {
+  const supplier = newKey().address;
+  const start = await position();
+  const shop = await startShop(t, supplier);
+  assert.match(await shop.nextLine(), /^open/);
+  const from = `POS from ${devnet.faucet.address}`;
+
+  const memo = 'a"\norder b\x1b[2J\x7f\x85\u2028\u202e';
+  await direct.pay(devnet.faucet, { to: shop.address, amount: 500n, memo, once: "tiny" }, new Table());
+  const escaped = String.raw`"a\"\norder b\u001b[2J\u{7f}\u{85}\u{2028}\u{202e}"`;
+  assert.equal(await shop.nextLine(), `order ${escaped}: 0.0005 ${from}`);
+
+  const { nextNonce: nonce } = await direct.account(devnet.faucet.address);
+  const binary = { nonce, to: shop.address, amount: "1500000", fee: "1000", validUntil: 0, memoHex: "ff0a" };
+  const request = { method: "POST", headers: { "Content-Type": "application/json" } };
+  const body = await signedBy(devnet.faucet, binary);
+  await devnet.caughtUp();
+  assert.ok((await fetch(`${devnet.urls[0]}/api/v1/transaction/create/`, { ...request, body })).ok);
+  assert.equal(await shop.nextLine(), `order 0xff0a: 1.5 ${from}`);
+
+  assert.deepEqual(await amountsAfter(start, supplier, 1), [150_000n]);
+});
+
+test("the shop opens a released data directory, and retries a share that it could not pay", options, async (t) => {
+  const supplier = newKey().address;
+  const start = await position();
+  const payment = "a".repeat(64);
+
+  const shop = await startShop(t, supplier, async (key, data) => {
+    const orders = [{ cursor: start }, { cursor: start, payment, amount: "100", memo: "" }];
+    writeFileSync(join(data, "orders"), orders.map((order) => `${JSON.stringify(order)}\n`).join(""));
+
+    // The shop would not sign a share of so small an order, so it can only be paid from this file.
+    const share = await signedBy(key, { nonce: 1, to: supplier, amount: "10", fee: "1000", validUntil: 0 });
+    mkdirSync(join(data, "outbox"));
+    writeFileSync(join(data, "outbox", payment), share);
+  });
+  assert.match(await shop.nextError(), /^share of a{64}: /);
+
+  await direct.pay(devnet.faucet, { to: shop.address, amount: 1_010n, once: "funds" }, new Table());
+  assert.deepEqual(await amountsAfter(start, supplier, 1), [10n]);
 });
 
 const noBrowser = process.env.CI || chromium ? {} : { skip: "no Chromium is installed (on Debian: apt-get install chromium)" };
