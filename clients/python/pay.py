@@ -7,6 +7,7 @@ Wherever a function takes a key, it also takes a Signer.
 
 from __future__ import annotations
 
+import argparse
 import json
 import os
 import re
@@ -19,7 +20,7 @@ import posnet
 from posnet import drafts, failover, keys, reads
 from posnet.addresses import LETTERS, checksum, format_address, parse_address
 from posnet.amounts import parse_amount
-from posnet.cli import main
+from posnet.cli import main, parse_duration
 from posnet.deadline import Deadline
 from posnet.drafts import EXPIRY, EXPIRY_BLOCKS
 from posnet.errors import Cancelled, InvalidPayment, OutcomeUnknown, PosnetError, Refused
@@ -60,7 +61,7 @@ __all__ = [
 
 _T = TypeVar("_T")
 _NO_DEADLINE = Deadline(None)
-_LONGEST_WAIT = 60  # seconds for which a node delays its answer at most
+_DEFAULT_WAIT = 20  # seconds for which a node delays its answer to wait=final
 
 
 def encode(tx: Mapping[str, Any]) -> bytes:
@@ -110,7 +111,7 @@ def ask(nodes: Iterable[str], path: str, body: bytes | None = None) -> Any:
         path,
         lambda document: document,
         body=body,
-        wait=_LONGEST_WAIT if "wait" in urllib.parse.parse_qs(url.query) else 0,
+        wait=_requested_wait(url.query),
         height=(lambda document: number(document["height"])) if shows_state else None,
         about_chain=not re.match(r"/(node|peers|ping)\b", url.path),
     )
@@ -228,6 +229,16 @@ def _call(nodes: Iterable[str], action: Callable[[_Connection], _T]) -> _T:
         return action(_connection(urls))
     except Refused as error:
         raise _with_response_text(error) from None
+
+
+def _requested_wait(query: str) -> float:
+    parameters = dict(urllib.parse.parse_qsl(query))
+    if "wait" not in parameters:
+        return 0
+    try:
+        return parse_duration(parameters["timeout"])
+    except (KeyError, argparse.ArgumentTypeError):
+        return _DEFAULT_WAIT
 
 
 def _has_other_chain(error: PosnetError) -> bool:
