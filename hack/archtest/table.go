@@ -104,6 +104,7 @@ var Table = map[string]Rule{
 	"node/sim/faults":        {May: simulated, Sequential: true},
 	"hack/archtest":          {},
 	"hack/archtest/testlist": {May: []string{"hack/archtest"}},
+	"hack/conformance":       {},
 	"hack/mutants":           {},
 	"hack/namespaces":        {},
 	"hack/testing/...":       {May: []string{"node/...", "cmd/posnet/cli"}}, // only tests import them

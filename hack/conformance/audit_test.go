@@ -1,0 +1,182 @@
+//go:build unix
+
+package conformance
+
+import (
+	"cmp"
+	"crypto/ed25519"
+	"errors"
+	"fmt"
+	"net/http"
+	"slices"
+
+	"github.com/posnet/posnet/node/chain"
+	"github.com/posnet/posnet/node/httpapi/api"
+)
+
+// audit compares the chain with everything that the callers were told. It follows every scenario and history.
+func (s *scene) audit() {
+	s.t.Helper()
+	var payments []*call
+	for _, c := range s.journal.allCalls() {
+		if s.finish(c).Result == crashed {
+			s.t.Errorf("%s crashed: %s", c.what, c.Message)
+		}
+		if c.order != nil {
+			payments = append(payments, c)
+		}
+	}
+
+	if s.journal.sawUnreadable() {
+		s.t.Error("the gateway could not decode a submission")
+	}
+	s.auditSignatures()
+	s.deliverLate()
+	final := s.finalTransactions()
+	s.auditAtMostOnce(payments, final)
+	for _, c := range payments {
+		switch c.Result {
+		case paid:
+			s.auditPaid(c, payments, final)
+		case refused:
+			s.auditRefused(c, payments)
+		case cancelled:
+			s.auditCancelled(c, final)
+		}
+	}
+}
+
+func (s *scene) auditSignatures() {
+	for _, seen := range s.journal.sightings() {
+		tx := seen.tx
+		if !ed25519.Verify(tx.Tx.From[:], chain.TxMessage(s.genesis, &tx.Tx), tx.Signature[:]) {
+			s.t.Errorf("transaction %s was sent with a signature that is invalid on this chain", seen.id)
+		}
+	}
+}
+
+// deliverLate gives the validator every transaction that a node may still hold, and waits until none can become final.
+func (s *scene) deliverLate() {
+	sent := s.journal.sightings()
+	slices.SortStableFunc(sent, func(a, b sighting) int { return cmp.Compare(a.tx.Tx.Nonce, b.tx.Tx.Nonce) })
+	for _, seen := range sent {
+		if seen.inFlight {
+			s.must(poll(func() error { return s.deliver(seen.tx) }))
+		}
+	}
+}
+
+func (s *scene) deliver(tx *chain.SignedTx) error {
+	a, err := s.chain.put(tx)
+	if err != nil {
+		return err
+	}
+	if a.status >= http.StatusInternalServerError {
+		return errors.New(string(a.body))
+	}
+
+	var outcome api.Outcome
+	if a.decode(&outcome) != nil || outcome.Status != "pending" {
+		return nil
+	}
+	if next := s.account(tx.Tx.From).Nonce + 1; len(outcome.MissingNonces) > 0 && next < tx.Tx.Nonce {
+		s.offer(s.other(next)) // the account's next payment would release it
+	}
+	return fmt.Errorf("transaction %s stays pending", outcome.Id)
+}
+
+// finalTransactions are those that the payer has sent.
+func (s *scene) finalTransactions() []api.Tx {
+	var page api.HistoryPage
+	s.must(s.chain.get("/accounts/"+addressOf(s.payer).String()+"/transactions?direction=out&limit=100", &page))
+	if page.Next != nil {
+		s.t.Fatal("the payer has sent more than 100 transactions")
+	}
+
+	var final []api.Tx
+	for _, entry := range page.Transactions {
+		if !slices.Contains(s.separate, entry.Tx.Id) {
+			final = append(final, entry.Tx)
+		}
+	}
+	return final
+}
+
+// paying selects the transactions with the contents of an order.
+func paying(o order, final []api.Tx) (ids []string) {
+	for _, tx := range final {
+		if tx.To == o.to && uint64(tx.Amount) == o.amount && tx.Memo == o.memo {
+			ids = append(ids, tx.Id.String())
+		}
+	}
+	return ids
+}
+
+func (s *scene) auditAtMostOnce(payments []*call, final []api.Tx) {
+	names := map[order]map[string]bool{} // by contents
+	for _, c := range payments {
+		contents := c.order.named("")
+		if names[contents] == nil {
+			names[contents] = map[string]bool{}
+		}
+		names[contents][c.order.name] = true
+	}
+
+	for contents, orders := range names {
+		if ids := paying(contents, final); len(ids) > len(orders) {
+			s.t.Errorf("%d order(s) with the memo %q were paid %d times: %v", len(orders), contents.memo, len(ids), ids)
+		}
+	}
+}
+
+func (s *scene) auditPaid(c *call, payments []*call, final []api.Tx) {
+	if !slices.Contains(paying(*c.order, final), c.TxID) {
+		s.t.Errorf("%s was reported as paid by %s, but the chain has no such payment", c.what, c.TxID)
+	}
+	for _, other := range payments {
+		sameName := other.order.name == c.order.name
+		if other.Result == paid && sameName != (other.TxID == c.TxID) {
+			s.t.Errorf("%s was reported as paid by %s, and %s by %s", c.what, c.TxID, other.what, other.TxID)
+		}
+	}
+}
+
+// auditRefused requires that no node held the payment. What a concurrent call sends meanwhile does not count.
+func (s *scene) auditRefused(c *call, payments []*call) {
+	until := c.ended
+	for _, other := range payments {
+		equal := other.order.named("") == c.order.named("")
+		if equal && other.order.name != c.order.name {
+			return // the gateway cannot tell the transactions of the two names apart
+		}
+		if equal && other != c && other.began.Before(c.ended) && other.ended.After(c.began) {
+			until = c.began
+		}
+	}
+
+	sent := s.journal.sightings()
+	for _, seen := range sent {
+		accepted := !seen.accepted.IsZero() && seen.accepted.Before(until)
+		failed := slices.ContainsFunc(sent, func(version sighting) bool {
+			sameButFee := version.tx.Tx.Nonce == seen.tx.Tx.Nonce && version.tx.Tx.ValidUntil == seen.tx.Tx.ValidUntil
+			return sameButFee && !version.failed.IsZero() && version.failed.Before(c.ended)
+		})
+		if c.order.matches(&seen.tx.Tx) && seen.tx.Tx.From == c.from && accepted && !failed {
+			s.t.Errorf("%s was reported as refused after a node had accepted %s: %s", c.what, seen.id, c.Message)
+		}
+	}
+}
+
+func (s *scene) auditCancelled(c *call, final []api.Tx) {
+	if ids := paying(*c.order, final); len(ids) > 0 {
+		s.t.Errorf("%s was reported as cancelled, but is paid by %v", c.what, ids)
+	}
+}
+
+// expectPayments checks how often the chain has the contents of an order.
+func (s *scene) expectPayments(o order, want int) {
+	s.t.Helper()
+	if ids := paying(o, s.finalTransactions()); len(ids) != want {
+		s.t.Fatalf("the chain has %d payments with the memo %q, want %d", len(ids), o.memo, want)
+	}
+}

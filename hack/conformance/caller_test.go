@@ -1,0 +1,217 @@
+//go:build unix
+
+package conformance
+
+import (
+	"context"
+	"fmt"
+	"strconv"
+	"sync"
+	"syscall"
+	"time"
+
+	"github.com/posnet/posnet/node/chain"
+)
+
+// The clients to which a scenario applies.
+var (
+	allClients  = []string{"cli", "go", "typescript", "python"}
+	libraries   = allClients[1:]
+	commandLine = allClients[:1]
+)
+
+// client is one implementation of the rules.
+type client struct {
+	name    string
+	command []string // posnet itself, or a driver
+}
+
+func (c *client) isCommandLine() bool { return c.name == "cli" }
+
+// settings are the argument of a driver. README.md describes them, and the types operation and report.
+type settings struct {
+	Nodes       []string      `json:"nodes"`
+	Outbox      string        `json:"outbox"`
+	KeyFile     string        `json:"keyFile,omitempty"`
+	Address     chain.Address `json:"address"`
+	SignerURL   string        `json:"signerURL,omitempty"`
+	Token       string        `json:"token,omitempty"`
+	GenesisHash string        `json:"genesisHash,omitempty"`
+	TimeoutMs   int64         `json:"timeoutMs"`
+
+	env  []string
+	user *syscall.Credential // of the command line; nil: that of the suite
+}
+
+type operation struct {
+	ID      int    `json:"id"`
+	Op      string `json:"op"`
+	Name    string `json:"name"`
+	To      string `json:"to,omitempty"`
+	Amount  string `json:"amount,omitempty"`
+	Memo    string `json:"memo"`
+	Address string `json:"address,omitempty"`
+	Cursor  string `json:"cursor,omitempty"`
+	Count   int    `json:"count,omitempty"`
+
+	flags []string // for the command line
+}
+
+type report struct {
+	ID      int        `json:"id"`
+	Result  string     `json:"result"`
+	TxID    string     `json:"txId"`
+	Balance string     `json:"balance"`
+	Height  uint64     `json:"height"`
+	Events  []followed `json:"events"`
+	Code    string     `json:"code"`
+	Message string     `json:"message"`
+}
+
+type followed struct {
+	Cursor string `json:"cursor"`
+	TxID   string `json:"txId"`
+}
+
+// The results of a report.
+const (
+	paid      = "paid"
+	refused   = "refused"
+	cancelled = "cancelled"
+	unknown   = "unknown"
+	succeeded = "ok"
+	errored   = "error"
+	killed    = "killed"  // by the test
+	crashed   = "crashed" // the process ended without an answer, or with an undocumented exit code
+)
+
+// order is a named payment.
+type order struct {
+	name   string
+	to     chain.Address
+	amount uint64
+	memo   string
+}
+
+// named is another order with equal contents.
+func (o order) named(name string) order {
+	o.name = name
+	return o
+}
+
+func (o order) matches(tx *chain.Tx) bool {
+	return tx.To == o.to && tx.Amount == o.amount && string(tx.Memo) == o.memo
+}
+
+// call is one operation of a caller. Its report and end are valid after done.
+type call struct {
+	report
+	what         string
+	from         chain.Address
+	order        *order // nil unless it pays
+	began, ended time.Time
+	done         chan struct{}
+}
+
+// caller is a program that uses the client: a driver's process, or a script that runs one command for each operation.
+type caller struct {
+	settings
+	client  *client
+	scene   *scene
+	ctx     context.Context
+	cancel  context.CancelFunc
+	running sync.WaitGroup
+	perform func(operation) report
+}
+
+// option changes the settings of a caller.
+type option func(*settings)
+
+// via lists the nodes. The default is the scene's front gateway.
+func via(gateways ...*gateway) option {
+	return func(s *settings) {
+		s.Nodes = nil
+		for _, g := range gateways {
+			s.Nodes = append(s.Nodes, g.url)
+		}
+	}
+}
+
+func within(d time.Duration) option { return func(s *settings) { s.TimeoutMs = d.Milliseconds() } }
+
+func pinnedTo(genesis chain.Hash) option {
+	return func(s *settings) { s.GenesisHash = genesis.String() }
+}
+
+// caller uses the client under test.
+func (s *scene) caller(options ...option) *caller { return s.callerOf(s.client, options...) }
+
+// owner is a person at the command line, with an outbox and a connection of their own.
+func (s *scene) owner() *caller {
+	program := &client{name: "cli", command: []string{posnet}}
+	if clients[0].isCommandLine() {
+		program = clients[0]
+	}
+	return s.callerOf(program, via(s.gateway(s.honest)), s.otherOutbox())
+}
+
+func (s *scene) callerOf(program *client, options ...option) *caller {
+	c := &caller{client: program, scene: s, settings: settings{
+		Nodes:     []string{s.front.url},
+		Outbox:    s.outbox,
+		KeyFile:   s.keyFile,
+		Address:   addressOf(s.payer),
+		TimeoutMs: patience.Milliseconds(),
+	}}
+	for _, change := range options {
+		change(&c.settings)
+	}
+	c.ctx, c.cancel = context.WithCancel(context.Background())
+	s.t.Cleanup(c.kill)
+
+	if program.isCommandLine() {
+		c.perform = c.performCommand
+	} else {
+		c.perform = c.startDriver().perform
+	}
+	return c
+}
+
+// kill is kill -9. It returns when the processes have ended.
+func (c *caller) kill() {
+	c.cancel()
+	c.running.Wait()
+}
+
+func (c *caller) start(what string, o *order, do func() report) *call {
+	journal := c.scene.journal
+	started := &call{what: what, from: c.Address, order: o, began: time.Now(), done: make(chan struct{})}
+	journal.add(started)
+	journal.note("%s begins", what)
+
+	c.running.Go(func() {
+		defer close(started.done)
+		started.report = do()
+		started.ended = time.Now()
+		journal.note("%s: %s %.10s %s %s", what, started.Result, started.TxID, started.Code, started.Message)
+	})
+	return started
+}
+
+// pay starts a payment. Only the command line takes flags.
+func (c *caller) pay(o order, flags ...string) *call {
+	op := operation{
+		Op: "pay", Name: o.name, To: o.to.String(), Amount: strconv.FormatUint(o.amount, 10), Memo: o.memo, flags: flags,
+	}
+	return c.start(fmt.Sprintf("pay %q", o.name), &o, func() report { return c.perform(op) })
+}
+
+func (c *caller) balance(of chain.Address) *call {
+	op := operation{Op: "balance", Address: of.String()}
+	return c.start("balance", nil, func() report { return c.perform(op) })
+}
+
+func (c *caller) follow(account chain.Address, cursor string, count int) *call {
+	op := operation{Op: "follow", Address: account.String(), Cursor: cursor, Count: count}
+	return c.start("follow from "+cursor, nil, func() report { return c.perform(op) })
+}

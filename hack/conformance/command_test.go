@@ -1,0 +1,159 @@
+//go:build unix
+
+package conformance
+
+import (
+	"bytes"
+	"encoding/json"
+	"fmt"
+	"os"
+	"path/filepath"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/posnet/posnet/node/chain"
+	"github.com/posnet/posnet/node/httpapi/api"
+)
+
+// The exit codes of `posnet tx`.
+const (
+	exitRefused  = 1
+	exitUnknown  = 3
+	exitPayAgain = 4
+)
+
+// output is what one command has left.
+type output struct {
+	exit           int
+	killed         bool
+	stdout, stderr string
+}
+
+// performCommand does with the command line what a driver does with a library.
+func (c *caller) performCommand(op operation) report {
+	switch op.Op {
+	case "pay":
+		return c.payByCommand(op)
+	case "balance":
+		return c.run("query", "account", op.Address).report(succeeded, errored)
+	default:
+		return c.followByCommand(op)
+	}
+}
+
+func (c *caller) timeout() time.Duration { return time.Duration(c.TimeoutMs) * time.Millisecond }
+
+func (c *caller) payByCommand(op operation) report {
+	amount, _ := strconv.ParseUint(op.Amount, 10, 64)
+	args := []string{"transfer", op.To, chain.FormatPOS(amount), "--once", op.Name, "--memo", op.Memo, "--wait"}
+	deadline := time.Now().Add(c.timeout())
+	for {
+		out := c.runTx(append(args, op.flags...)...)
+		if out.exit != exitPayAgain || time.Now().After(deadline) {
+			return out.report(paid, refused)
+		}
+		c.scene.journal.note("pay %q: exit code 4", op.Name)
+	}
+}
+
+func (c *caller) followByCommand(op operation) report {
+	r := report{Result: succeeded}
+	cursor := op.Cursor
+	err := poll(func() error {
+		out := c.run("query", "history", op.Address, "--since", cursor, "--limit", strconv.Itoa(op.Count-len(r.Events)))
+		var page api.HistoryPage
+		if out.exit != 0 || json.Unmarshal([]byte(out.stdout), &page) != nil {
+			r = out.report(crashed, errored)
+			return nil
+		}
+
+		cursor = page.Resume
+		for _, entry := range page.Transactions {
+			r.Events = append(r.Events, followed{Cursor: cursor, TxID: entry.Tx.Id.String()})
+		}
+		if len(r.Events) < op.Count {
+			return fmt.Errorf("%d of %d transactions are listed", len(r.Events), op.Count)
+		}
+		return nil
+	})
+	if err != nil {
+		return report{Result: errored, Message: err.Error()}
+	}
+	return r
+}
+
+// tx starts a `posnet tx` command. Its result is ok for exit code 0, and error for exit code 1.
+func (c *caller) tx(args ...string) *call {
+	return c.start("tx "+strings.Join(args, " "), nil, func() report {
+		return c.runTx(args...).report(succeeded, errored)
+	})
+}
+
+func (c *caller) runTx(args ...string) output {
+	args = slices.Concat([]string{"tx"}, args, []string{"--outbox", c.Outbox})
+	if c.GenesisHash != "" {
+		args = append(args, "--genesis-hash", c.GenesisHash)
+	}
+	if c.SignerURL == "" {
+		return c.run(append(args, "--key-file", c.KeyFile)...)
+	}
+
+	self, _ := os.Executable()
+	sign := fmt.Sprintf("%s=%s '%s'", signerVariable, c.SignerURL, self)
+	return c.run(append(args, "--signer", c.Address.String(), "--signer-command", sign)...)
+}
+
+func (c *caller) run(args ...string) output {
+	common := []string{"--node", strings.Join(c.Nodes, ","), "--timeout", c.timeout().String(), "--output", "json"}
+	cmd := command(c.ctx, slices.Concat(c.client.command, args, common)...)
+	cmd.Env = append(cmd.Env, "XDG_STATE_HOME="+filepath.Join(c.scene.dir, "state"))
+	cmd.Env = append(cmd.Env, c.env...)
+	if c.Token != "" {
+		cmd.Env = append(cmd.Env, "POSNET_API_TOKEN="+c.Token)
+	}
+	if c.user != nil {
+		cmd.SysProcAttr.Credential = c.user
+	}
+
+	var stdout, stderr bytes.Buffer
+	cmd.Stdout = &stdout
+	cmd.Stderr = &stderr
+	err := cmd.Run()
+	exit := cmd.ProcessState.ExitCode()
+	if exit < 0 {
+		fmt.Fprint(&stderr, err)
+	}
+	return output{exit: exit, killed: exit < 0 && c.ctx.Err() != nil, stdout: stdout.String(), stderr: stderr.String()}
+}
+
+// report translates a command's output, given the results that exit codes 0 and 1 stand for.
+func (out output) report(success, failure string) report {
+	var shown struct {
+		ID, Status, Balance string
+		Height              uint64
+		Error               struct{ Code string }
+	}
+	_ = json.Unmarshal([]byte(out.stdout), &shown) // the exit code decides
+	r := report{
+		TxID: shown.ID, Balance: shown.Balance, Height: shown.Height, Code: shown.Error.Code,
+		Message: strings.TrimSpace(out.stderr),
+	}
+
+	switch {
+	case out.killed:
+		r.Result = killed
+	case out.exit == 0:
+		r.Result = success
+	case out.exit == exitRefused && shown.Status == cancelled:
+		r.Result = cancelled
+	case out.exit == exitRefused:
+		r.Result = failure
+	case out.exit == exitUnknown || out.exit == exitPayAgain:
+		r.Result = unknown
+	default:
+		r.Result = crashed
+	}
+	return r
+}

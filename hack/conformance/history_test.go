@@ -1,0 +1,266 @@
+//go:build unix
+
+package conformance
+
+import (
+	"fmt"
+	"math/rand/v2"
+	"net/http"
+	"slices"
+	"strconv"
+	"sync"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"github.com/posnet/posnet/node/chain"
+	"github.com/posnet/posnet/node/httpapi/api"
+)
+
+const (
+	roundsPerHistory = 5
+	// roundDeadline bounds the calls of a round. Any result is allowed there, so a slow machine cannot fail it.
+	roundDeadline = 2500 * time.Millisecond
+)
+
+func TestHistories(t *testing.T) {
+	t.Parallel()
+	for seed := firstSeed; seed < firstSeed+histories; seed++ {
+		for _, c := range clients {
+			t.Run(fmt.Sprintf("%s/seed %d", c.name, seed), func(t *testing.T) {
+				t.Parallel()
+				t.Logf("repeat with POSNET_CONFORMANCE_SEED=%d POSNET_CONFORMANCE_HISTORIES=1", seed)
+				h := &history{scene: newScene(t, c), random: rand.New(rand.NewPCG(seed, 0))}
+				for range roundsPerHistory {
+					h.round()
+				}
+				h.complete()
+				h.audit()
+			})
+		}
+	}
+}
+
+// history is a random sequence of rounds. The seed fixes the faults and the calls, but not how they interleave.
+type history struct {
+	*scene
+	random *rand.Rand // only for the goroutine of the test
+	orders []*plannedOrder
+}
+
+// plannedOrder is an order, and what the account's owner does by hand when it is first sent.
+type plannedOrder struct {
+	order
+	meddling meddling
+	once     sync.Once
+	handMade chain.Hash // zero until the owner has acted
+}
+
+// meddling is a transaction that the owner sends with the nonce of an order.
+type meddling struct {
+	name   string
+	change func(chain.Tx) chain.Tx // nil: the owner does nothing
+	// result is what the order must end as if that transaction becomes final.
+	result string
+}
+
+var meddlings = []meddling{
+	{name: "nothing"},
+	{name: "nothing"},
+	{name: "nothing"},
+	{"raise the fee", dearer, paid},
+	{"cancel", cancellation, cancelled},
+	{"resend", func(tx chain.Tx) chain.Tx { return prolonged(dearer(tx)) }, unknown},
+	{"replace", func(tx chain.Tx) chain.Tx { return prolonged(cancellation(tx)) }, paid},
+}
+
+func pick[T any](h *history, choices ...T) T { return choices[h.random.IntN(len(choices))] }
+
+func (h *history) oneIn(n int) bool { return h.random.IntN(n) == 0 }
+
+// nextOrder returns an earlier order, a new one, or a new one with the contents of an earlier one.
+func (h *history) nextOrder() order {
+	if len(h.orders) > 0 && h.oneIn(2) {
+		return pick(h, h.orders...).order
+	}
+
+	name := fmt.Sprint("order-", len(h.orders)+1)
+	next := &plannedOrder{order: h.order(name), meddling: pick(h, meddlings...)}
+	next.to = addressOf(newKey())
+	if len(h.orders) > 0 && h.oneIn(3) {
+		if model := pick(h, h.orders...); model.meddling.change == nil {
+			next = &plannedOrder{order: model.named(name), meddling: model.meddling}
+		}
+	}
+	h.orders = append(h.orders, next)
+	h.journal.note("%s has the memo %q; the owner does: %s", name, next.memo, next.meddling.name)
+	return next.order
+}
+
+// fault is a way in which a gateway misbehaves.
+type fault struct {
+	name   string
+	behave behaviour
+}
+
+// nodeFaults are made for each gateway, because some have a state.
+func (h *history) nodeFaults() []fault {
+	main := h.chain
+	sometimes := func(b behaviour) behaviour {
+		return on(first(pick[int64](h, 1, 2, 100), submissions), b, main.serve)
+	}
+	return []fault{
+		{"honest", main.serve},
+		{"honest", main.serve},
+		{"of a release", released(main.serve)},
+		{"loses answers", sometimes(lost(main.serve, reset))},
+		{"answers 502 late", sometimes(lost(main.serve, proxyError(http.StatusBadGateway)))},
+		{"freezes after forwarding", sometimes(lost(main.serve, frozen))},
+		{"drops requests", sometimes(reset)},
+		{"frozen", frozen},
+		{"withholds", sometimes(main.withholding)},
+		{"refuses", sometimes(main.refusing(noFunds))},
+		{"has a full pool", sometimes(main.refusing(string(chain.RefusedPoolFull)))},
+		{"limits the rate", sometimes(main.refusing(api.CodeRateLimited))},
+		{"cut off", shared.cutOff.serve},
+		{"cut off, of a release", released(shared.cutOff.serve)},
+		{"balances over a lagging node", inTurn(main.serve, shared.cutOff.serve, shared.noHistory.serve)},
+		{"without genesis", shared.unborn.serve},
+		{"without history", shared.noHistory.serve},
+		{"has pruned", main.forgetful},
+		{"of another chain", shared.foreign.serve},
+		{"of another chain and a release", released(shared.foreign.serve)},
+		{"balances over two chains", inTurn(main.serve, shared.foreign.serve)},
+		{"shows a used nonce", misled(unusedNonce, main.serve)},
+		{"shows a former fee", misled(formerFee, main.serve)},
+		{"shows a former time", misled(formerTime, main.serve)},
+	}
+}
+
+func (h *history) signerFaults() []fault {
+	honest := signing(h.payer)
+	return []fault{
+		{"honest", honest},
+		{"fails first", inTurn(proxyError(http.StatusInternalServerError), honest)},
+		{"fails later", inTurn(honest, proxyError(http.StatusInternalServerError))},
+		{"lies", inTurn(signing(newKey()), honest)},
+		{"hangs", inTurn(frozen, honest)},
+	}
+}
+
+// round runs one or two callers at once, each with its own faults.
+func (h *history) round() {
+	orders := []order{h.nextOrder()}
+	if h.oneIn(3) {
+		orders = append(orders, h.nextOrder())
+	}
+
+	payments := map[*caller][]*call{}
+	for range pick(h, 1, 1, 2) {
+		c := h.faultyCaller()
+		for _, o := range orders {
+			payments[c] = append(payments[c], c.pay(o))
+		}
+	}
+
+	for c, calls := range payments {
+		for _, payment := range calls {
+			h.finish(payment)
+		}
+		h.readOwnWrite(c, calls[0])
+		c.kill()
+	}
+}
+
+func (h *history) faultyCaller() *caller {
+	var started atomic.Pointer[caller]
+	killAt := pick[int64](h, 0, 0, 0, 0, 0, 0, 2, 3, 4, 5, 6) // the number of a request; 0: never
+	killLate := h.oneIn(2)
+	var requests atomic.Int64
+	deadly := func(b behaviour) behaviour {
+		return func(r *request) *answer {
+			if requests.Add(1) != killAt {
+				return b(r)
+			}
+			if killLate {
+				b(r)
+			}
+			started.Load().cancel()
+			return nil
+		}
+	}
+
+	var nodes []*gateway
+	for range pick(h, 1, 2, 2, 3) {
+		f := pick(h, h.nodeFaults()...)
+		g := h.gateway(thenDoing(deadly(f.behave), h.meddler()))
+		h.journal.note("node %s: %s", g.port(), f.name)
+		nodes = append(nodes, g)
+	}
+	options := []option{via(nodes...), pinnedTo(h.genesis), within(roundDeadline)}
+	if h.oneIn(3) {
+		f := pick(h, h.signerFaults()...)
+		g := h.gateway(deadly(f.behave))
+		h.journal.note("signer %s: %s", g.port(), f.name)
+		options = append(options, signedBy(g))
+	}
+
+	c := h.caller(options...)
+	started.Store(c)
+	return c
+}
+
+// meddler acts for the owner when an order is first sent.
+func (h *history) meddler() func(*request) {
+	orders := slices.Clone(h.orders)
+	return func(r *request) {
+		for _, o := range orders {
+			if r.tx == nil || o.meddling.change == nil || !o.matches(&r.tx.Tx) {
+				continue
+			}
+			o.once.Do(func() {
+				tx := o.meddling.change(r.tx.Tx)
+				o.handMade = tx.ID()
+				h.offer(tx)
+			})
+		}
+	}
+}
+
+// readOwnWrite requires that a caller who was told of a payment does not read a balance from before it.
+func (h *history) readOwnWrite(c *caller, payment *call) {
+	if payment.Result != paid {
+		return
+	}
+	read := h.finish(c.balance(payment.order.to))
+	balance, _ := strconv.ParseUint(read.Balance, 10, 64)
+	if read.Result == succeeded && balance < payment.order.amount {
+		h.t.Errorf("after %s, its recipient has %d at height %d", payment.what, balance, read.Height)
+	}
+}
+
+// complete repeats every name at an honest node, where each must reach the result that the rules give it.
+func (h *history) complete() {
+	h.journal.note("all faults end")
+	for _, o := range h.orders {
+		o.once.Do(func() {}) // waits for an owner who is still acting
+	}
+
+	c := h.caller()
+	var calls []*call
+	for _, o := range h.orders {
+		calls = append(calls, c.pay(o.order))
+	}
+	for _, payment := range calls {
+		h.finish(payment)
+	}
+
+	final := h.finalTransactions()
+	for i, o := range h.orders {
+		want := paid
+		if slices.ContainsFunc(final, func(tx api.Tx) bool { return tx.Id == o.handMade }) {
+			want = o.meddling.result
+		}
+		h.expect(calls[i], want)
+	}
+}

@@ -1,0 +1,155 @@
+//go:build unix
+
+package conformance
+
+import (
+	"fmt"
+	"net/http"
+	"slices"
+	"strings"
+	"sync"
+	"time"
+
+	"github.com/posnet/posnet/node/chain"
+)
+
+// journal records what the gateways and the callers of one test have seen.
+type journal struct {
+	began time.Time
+
+	mu    sync.Mutex
+	lines []string
+	sent  []*sighting // in the order of their first requests
+	calls []*call
+	// unreadable is set if a submission had no transaction, which would hide it from behaviours and the audit.
+	unreadable bool
+	// timedOut is when a client or a node last gave up on a submission.
+	timedOut time.Time
+}
+
+// sighting is a transaction that a client has sent.
+type sighting struct {
+	tx *chain.SignedTx
+	id chain.Hash
+	// waitedAtOnce reports whether its first request had wait=final.
+	waitedAtOnce bool
+	// inFlight reports whether it may be in the pool of a node.
+	inFlight bool
+	// accepted and failed are when a node first said so; zero: never.
+	accepted, failed time.Time
+}
+
+func (j *journal) note(format string, args ...any) {
+	j.mu.Lock()
+	defer j.mu.Unlock()
+	j.lines = append(j.lines, fmt.Sprintf("%7.3f ", time.Since(j.began).Seconds())+fmt.Sprintf(format, args...))
+}
+
+// find needs the lock.
+func (j *journal) find(id chain.Hash) *sighting {
+	for _, seen := range j.sent {
+		if seen.id == id {
+			return seen
+		}
+	}
+	return nil
+}
+
+func (j *journal) received(r *request) {
+	j.mu.Lock()
+	defer j.mu.Unlock()
+	if r.tx == nil && r.method == http.MethodPut {
+		j.unreadable = true
+	}
+	if r.tx != nil && j.find(r.tx.Tx.ID()) == nil {
+		j.sent = append(j.sent, &sighting{tx: r.tx, id: r.tx.Tx.ID(), waitedAtOnce: r.query.Has("wait")})
+	}
+}
+
+// delivered records what a node of the chain said about a transaction, whether or not the client receives it.
+func (j *journal) delivered(tx *chain.SignedTx, a *answer) {
+	j.mu.Lock()
+	defer j.mu.Unlock()
+	seen := j.find(tx.Tx.ID())
+
+	switch verdict := a.verdict(); {
+	case a == nil || a.status == http.StatusGatewayTimeout:
+		seen.inFlight = true
+		j.timedOut = time.Now()
+	case verdict == "pending" || verdict == "final":
+		seen.inFlight = true
+		if seen.accepted.IsZero() {
+			seen.accepted = time.Now()
+		}
+	case verdict == "expired" || verdict == "replaced":
+		if seen.failed.IsZero() {
+			seen.failed = time.Now()
+		}
+	}
+}
+
+func (j *journal) answered(g *gateway, incoming *http.Request, r *request, a *answer) {
+	what := fmt.Sprintf("%.24s", r.path)
+	if r.tx != nil {
+		what += fmt.Sprintf(" (nonce %d, fee %d, memo %q)", r.tx.Tx.Nonce, r.tx.Tx.Fee, r.tx.Tx.Memo)
+	}
+	result := "no answer"
+	if a != nil {
+		result = fmt.Sprint(a.status, " ", a.verdict())
+	}
+	j.note("  %s %s %s %.70s: %s", g.port(), r.method, what, incoming.URL.RawQuery, result)
+
+	if r.tx != nil && r.ctx.Err() != nil {
+		j.mu.Lock()
+		defer j.mu.Unlock()
+		j.timedOut = time.Now()
+	}
+}
+
+func (g *gateway) port() string { return g.url[strings.LastIndex(g.url, ":"):] }
+
+// sightings returns a copy of what clients have sent so far.
+func (j *journal) sightings() (all []sighting) {
+	j.mu.Lock()
+	defer j.mu.Unlock()
+	for _, seen := range j.sent {
+		all = append(all, *seen)
+	}
+	return all
+}
+
+func (j *journal) add(c *call) {
+	j.mu.Lock()
+	defer j.mu.Unlock()
+	j.calls = append(j.calls, c)
+}
+
+func (j *journal) allCalls() []*call {
+	j.mu.Lock()
+	defer j.mu.Unlock()
+	return slices.Clone(j.calls)
+}
+
+func (j *journal) sawUnreadable() bool {
+	j.mu.Lock()
+	defer j.mu.Unlock()
+	return j.unreadable
+}
+
+func (j *journal) timedOutSince(t time.Time) bool {
+	j.mu.Lock()
+	defer j.mu.Unlock()
+	return j.timedOut.After(t)
+}
+
+// String omits the middle of a long journal.
+func (j *journal) String() string {
+	const half = 150
+	j.mu.Lock()
+	defer j.mu.Unlock()
+	lines := j.lines
+	if len(lines) > 2*half {
+		lines = slices.Concat(lines[:half], []string{"…"}, lines[len(lines)-half:])
+	}
+	return strings.Join(lines, "\n")
+}

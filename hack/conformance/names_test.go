@@ -1,0 +1,141 @@
+//go:build unix
+
+package conformance
+
+import (
+	"fmt"
+	"strings"
+)
+
+var nameScenarios = []scenario{
+	{"a name pays once however often it is repeated", allClients, func(s *scene) {
+		o := s.order("order-1")
+		c := s.caller()
+		s.expect(c.pay(o), paid)
+		s.expect(c.pay(o), paid)
+		s.expect(s.caller().pay(o), paid)
+
+		if s.journal.sightings()[0].waitedAtOnce {
+			s.t.Error("the first request for the transaction has wait=final")
+		}
+	}},
+
+	{"an empty name is refused", allClients, func(s *scene) {
+		s.expect(s.caller().pay(s.order("")), refused)
+		s.expectNothingSent()
+	}},
+
+	{"a name of the index is refused", []string{"go", "typescript"}, func(s *scene) {
+		s.expect(s.caller().pay(s.order("posnet-tx-"+strings.Repeat("0", 32))), refused)
+		s.expectNothingSent()
+	}},
+
+	{"the name of another payment is refused", allClients, func(s *scene) {
+		o := s.order("order-1")
+		c := s.caller()
+		s.expect(c.pay(o), paid)
+
+		for _, changed := range []order{
+			{o.name, addressOf(newKey()), o.amount, o.memo},
+			{o.name, o.to, o.amount + 1, o.memo},
+			{o.name, o.to, o.amount, "another memo"},
+		} {
+			s.expect(c.pay(changed), refused)
+			s.expectPayments(changed, 0)
+		}
+
+		stranger := newKey()
+		asStranger := func(to *settings) {
+			to.KeyFile = s.saveKey(stranger)
+			to.Address = addressOf(stranger)
+		}
+		s.expect(s.caller(asStranger).pay(o), refused)
+	}},
+
+	{"one name in two processes at once", allClients, func(s *scene) {
+		callers := []*caller{s.caller(), s.caller()}
+		for i := range 4 {
+			o := s.order(fmt.Sprint("order-", i))
+			s.expectAll(paid, callers[0].pay(o), callers[1].pay(o), callers[0].pay(o))
+		}
+	}},
+
+	{"one name in two processes of which one reads a later nonce", allClients, func(s *scene) {
+		o := s.order("order-1")
+		reading, release := newEvent(), newEvent()
+		slowNode := s.gateway(on(accountReads, held(reading, release, s.honest), s.honest))
+		slow := s.caller(via(slowNode)).pay(o)
+		s.await(reading, slow)
+
+		fast := s.caller().pay(o)
+		s.meanwhile(fast)
+		release.fire()
+		s.expectAll(paid, slow, fast)
+	}},
+
+	{"equal orders at once in one process", allClients, func(s *scene) {
+		c := s.caller()
+		var calls []*call
+		for i := range 6 {
+			calls = append(calls, c.pay(s.order("equal").named(fmt.Sprint("order-", i))))
+		}
+		s.expectAll(paid, calls...)
+	}},
+
+	{"equal orders at once in two processes", libraries, func(s *scene) {
+		callers := []*caller{s.caller(), s.caller()}
+		var calls []*call
+		for i := range 6 {
+			calls = append(calls, callers[i%2].pay(s.order("equal").named(fmt.Sprint("order-", i))))
+		}
+		s.expectAll(paid, calls...)
+	}},
+
+	{"equal orders after a refusal", allClients, func(s *scene) {
+		o := s.order("order-1")
+		c := s.caller()
+		s.front.become(on(submissions, s.chain.refusing(noFunds), s.honest))
+		s.expect(c.pay(o), refused)
+
+		s.heal()
+		s.expect(c.pay(o.named("order-2")), paid)
+		s.expect(s.caller().pay(o), paid)
+	}},
+
+	{"equal orders after a kill between storing and sending", allClients, func(s *scene) {
+		o := s.order("order-1")
+		s.interrupted(o, reset)
+
+		c := s.caller()
+		s.expect(c.pay(o.named("order-2")), paid)
+		s.expect(c.pay(o), paid)
+	}},
+
+	{"an equal payment that had the nonce before the first request is separate", allClients, func(s *scene) {
+		o := s.order("order-1")
+		s.separate = append(s.separate, s.byHand(s.transfer(1, o)))
+
+		s.front.become(misled(unusedNonce, s.honest))
+		s.expect(s.skipIfTooSlow(s.caller().pay(o)), paid)
+	}},
+
+	{"an equal payment with a higher fee is not known to be separate", allClients, func(s *scene) {
+		o := s.order("order-1")
+		s.byHand(dearer(s.transfer(1, o)))
+
+		s.front.become(misled(unusedNonce, s.honest))
+		s.expect(s.caller().pay(o), unknown)
+	}},
+
+	{"an equal payment is not known to be separate after a lost answer", allClients, func(s *scene) {
+		resend := func(r *request) { s.byHand(prolonged(r.tx.Tx)) }
+		s.front.become(on(first(1, submissions), thenDoing(proxyError(502), resend), s.honest))
+		s.expect(s.caller().pay(s.order("order-1")), unknown)
+	}},
+
+	{"an equal payment is not known to be separate in a later call", allClients, func(s *scene) {
+		o := s.order("order-1")
+		s.byHand(prolonged(s.interrupted(o, reset)))
+		s.expect(s.caller().pay(o), unknown)
+	}},
+}

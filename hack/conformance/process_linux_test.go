@@ -1,0 +1,8 @@
+package conformance
+
+import "syscall"
+
+// ownGroup gives a process its own group, and ends the process if the suite is killed.
+func ownGroup() *syscall.SysProcAttr {
+	return &syscall.SysProcAttr{Setpgid: true, Pdeathsig: syscall.SIGKILL}
+}

@@ -1,0 +1,113 @@
+//go:build unix
+
+package conformance
+
+import (
+	"slices"
+	"strconv"
+
+	"github.com/posnet/posnet/node/chain"
+	"github.com/posnet/posnet/node/httpapi/api"
+)
+
+var readScenarios = []scenario{
+	{"a read has the own payment behind a load balancer", allClients, readOwnWrite(unchanged)},
+	{"a read has the own payment if a proxy drops minHeight", allClients, readOwnWrite(ignoringMinHeight)},
+	{"a read has the own payment at nodes of a release", allClients, readOwnWrite(released)},
+
+	{"a read prefers a synced node", allClients, func(s *scene) {
+		o := s.order("order-1")
+		s.byHand(s.transfer(1, o))
+		s.expectBalance(s.caller(via(s.gateway(shared.cutOff.serve), s.front)).balance(o.to), o.amount)
+	}},
+
+	{"a read uses a node that is not synced if there is no other", allClients, func(s *scene) {
+		c := s.caller(via(s.gateway(shared.cutOff.serve), s.down()))
+		s.expectBalance(c.balance(addressOf(s.payer)), funds)
+	}},
+
+	{"following resumes without gaps or duplicates", allClients, func(s *scene) {
+		cursor := s.cursor()
+		o := s.order("order-1")
+		s.front.become(on(listings, inTurn(lost(s.honest, reset), s.honest), s.honest))
+		c := s.caller(via(s.gateway(shared.cutOff.serve), s.front))
+
+		earlier := s.byHand(s.transfer(1, o))
+		following := c.follow(s.payee, cursor, 2)
+		s.expectEvents(following, earlier, s.byHand(s.transfer(2, o)))
+
+		later := s.byHand(s.transfer(3, o))
+		s.expectEvents(c.follow(s.payee, following.Events[1].Cursor, 1), later)
+	}},
+
+	{"following works at a node that refuses minHeight", allClients, func(s *scene) {
+		cursor := s.cursor()
+		s.front.become(released(s.honest))
+		c := s.caller()
+		s.expect(c.pay(s.order("order-1")), paid)
+
+		tx := s.lastSent()
+		s.expectEvents(c.follow(s.payee, cursor, 1), tx.ID())
+	}},
+
+	{"a cursor ahead of the chain is an error", allClients, func(s *scene) {
+		ahead := "1000000" + s.cursor()
+		s.expectFollowError(ahead, "cursor_ahead")
+	}},
+
+	{"a cursor of another chain is an error", allClients, func(s *scene) {
+		var page api.EventPage
+		s.must(shared.foreign.get("/events", &page))
+		s.expectFollowError(page.Next, api.CodeOtherChain)
+	}},
+}
+
+// readOwnWrite reads through a load balancer whose first choice is a node without the payment.
+func readOwnWrite(version func(behaviour) behaviour) func(*scene) {
+	return func(s *scene) {
+		o := s.order("order-1")
+		s.front.become(version(s.honest))
+		c := s.caller()
+		s.expect(c.pay(o), paid)
+
+		// A node that is one block behind is synced.
+		behind := func(r *request) *answer {
+			a := shared.cutOff.serve(r)
+			if a != nil {
+				a.header.Set(syncedHeader, "true")
+			}
+			return a
+		}
+		s.front.become(version(on(first(2, accountReads), behind, s.honest)))
+		s.expectBalance(c.balance(o.to), o.amount)
+	}
+}
+
+// cursor is the position after all that is final.
+func (s *scene) cursor() string {
+	var page api.EventPage
+	s.must(s.chain.get("/events", &page))
+	return page.Next
+}
+
+func (s *scene) expectBalance(c *call, want uint64) {
+	s.t.Helper()
+	if s.expect(c, succeeded).Balance != strconv.FormatUint(want, 10) {
+		s.t.Fatalf("got a balance of %s at height %d, want %d", c.Balance, c.Height, want)
+	}
+}
+
+func (s *scene) expectEvents(c *call, want ...chain.Hash) {
+	s.t.Helper()
+	sameID := func(got followed, want chain.Hash) bool { return got.TxID == want.String() }
+	if !slices.EqualFunc(s.expect(c, succeeded).Events, want, sameID) {
+		s.t.Fatalf("got the events %v, want %v", c.Events, want)
+	}
+}
+
+func (s *scene) expectFollowError(cursor, code string) {
+	s.t.Helper()
+	if told := s.expect(s.caller().follow(s.payee, cursor, 1), errored); told.Code != code {
+		s.t.Errorf("got the code %q, want %s: %s", told.Code, code, told.Message)
+	}
+}

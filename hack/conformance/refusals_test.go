@@ -1,0 +1,145 @@
+//go:build unix
+
+package conformance
+
+import (
+	"net/http"
+	"time"
+
+	"github.com/posnet/posnet/node/httpapi/api"
+)
+
+var refusalScenarios = []scenario{
+	{"a payment without funds is refused until they arrive", allClients, func(s *scene) {
+		fund := s.newPayer()
+		o := s.order("order-1")
+		c := s.caller()
+		for range 2 {
+			if told := s.expect(c.pay(o), refused); told.Code != noFunds {
+				s.t.Errorf("got the code %q, want %s", told.Code, noFunds)
+			}
+		}
+
+		fund()
+		s.expect(c.pay(o), paid)
+	}},
+
+	{"a refusal by one node does not decide", allClients, func(s *scene) {
+		refusing := s.gateway(on(submissions, s.chain.refusing(noFunds), s.honest))
+		s.expect(s.caller(via(refusing, s.front)).pay(s.order("order-1")), paid)
+	}},
+
+	{"a payment is refused if every node proves that it does not have it", allClients, func(s *scene) {
+		nodes := []*gateway{s.down()}
+		for _, code := range []string{api.CodeRateLimited, api.CodeTooManyWaiters, api.CodeAwaitingGenesis, noFunds} {
+			nodes = append(nodes, s.gateway(on(submissions, s.chain.refusing(code), s.honest)))
+		}
+		s.expect(s.caller(via(nodes...)).pay(s.order("order-1")), refused)
+	}},
+
+	{"a lagging node refuses after a lost answer", allClients, refusedAfter(reset)},
+	{"a lagging node refuses after an error of a proxy", allClients, refusedAfter(proxyError(http.StatusBadGateway))},
+	{"a lagging node refuses after a timeout", allClients, refusedAfter(frozen)},
+
+	{"a lagging node refuses what an earlier call sent", allClients, func(s *scene) {
+		s.newPayer()()
+		o := s.order("order-1")
+		s.interrupted(o, s.honest)
+
+		refusal := newEvent()
+		lagging := released(shared.cutOff.serve)
+		s.front.become(on(submissions, firing(refusal, lagging), lagging))
+		s.expect(s.payShortly(refusal, o), unknown)
+
+		s.heal()
+		s.expect(s.caller().pay(o), paid)
+	}},
+
+	{"a refusal after pending is unknown", allClients, func(s *scene) {
+		refusal := newEvent()
+		refusing := on(submissions, firing(refusal, s.chain.refusing(noFunds)), s.honest)
+		s.front.become(on(first(1, submissions), s.chain.withholding, refusing))
+		s.expect(s.payShortly(refusal, s.order("order-1")), unknown)
+	}},
+
+	{"a refused payment that was sent again is not refused any more", allClients, func(s *scene) {
+		o := s.order("order-1")
+		s.front.become(on(submissions, s.chain.refusing(noFunds), s.honest))
+		s.expect(s.caller().pay(o), refused)
+		s.interrupted(o, s.chain.withholding)
+
+		refusal := newEvent()
+		s.front.become(on(submissions, firing(refusal, s.chain.refusing(noFunds)), s.honest))
+		s.expect(s.payShortly(refusal, o), unknown)
+	}},
+
+	{"a stored payment is unknown while no node answers", allClients, func(s *scene) {
+		o := s.order("order-1")
+		s.interrupted(o, s.honest)
+
+		asked := newEvent()
+		s.front.become(firing(asked, proxyError(http.StatusServiceUnavailable)))
+		s.expect(s.payShortly(asked, o), unknown)
+	}},
+
+	{"a payment that spent the funds is paid when repeated", allClients, func(s *scene) {
+		o := s.order("order-1")
+		o.amount = funds - minFee
+		s.byHand(s.interrupted(o, s.honest))
+		s.expect(s.caller().pay(o), paid)
+	}},
+
+	{"a payment without funds does not hold up a concurrent one", allClients, func(s *scene) {
+		tooMuch := s.order("too much")
+		tooMuch.amount = 2 * funds
+		c := s.caller()
+		refusal := c.pay(tooMuch)
+		s.expect(c.pay(s.order("small")), paid)
+		s.expect(refusal, refused)
+	}},
+
+	{"a refusal by the node does not hold up a concurrent payment", allClients, func(s *scene) {
+		o := s.order("order-1")
+		sent, release, overtaken := newEvent(), newEvent(), newEvent()
+		isFirstOrder := func(r *request) bool { return r.tx != nil && o.matches(&r.tx.Tx) }
+		others := on(submissions, firing(overtaken, s.honest), s.honest)
+		s.front.become(on(isFirstOrder, held(sent, release, s.chain.refusing(noFunds)), others))
+
+		c := s.caller()
+		refusal := c.pay(o)
+		s.await(sent, refusal)
+		second := c.pay(s.order("order-2"))
+		select { // only a faulty client sends the second payment now
+		case <-overtaken.done:
+		case <-time.After(500 * time.Millisecond):
+		}
+		release.fire()
+
+		s.expect(second, paid)
+		s.expect(refusal, refused)
+	}},
+}
+
+// newPayer changes to an account that is not in the genesis. The cut-off node never learns what fund gives it.
+func (s *scene) newPayer() (fund func()) {
+	key := newKey()
+	gift := sign(s.payer, s.genesis, s.transfer(1, order{to: addressOf(key), amount: funds / 2}))
+	s.payFrom(key)
+	return func() { s.must(s.chain.finalise(gift)) }
+}
+
+// refusedAfter lets the first node take a payment and answer with a fault, until the second node has refused it.
+func refusedAfter(fault behaviour) func(*scene) {
+	return func(s *scene) {
+		s.newPayer()()
+		refusal := newEvent()
+		lagging := released(shared.cutOff.serve)
+		second := s.gateway(on(submissions, firing(refusal, lagging), lagging))
+		s.front.become(on(submissions, on(before(refusal), lost(s.honest, fault), s.honest), s.honest))
+
+		o := s.order("order-1")
+		c := s.caller(via(s.front, second))
+		s.expect(c.pay(o), paid, unknown)
+		s.expect(c.pay(o), paid)
+	}
+}

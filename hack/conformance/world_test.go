@@ -1,0 +1,129 @@
+//go:build unix
+
+package conformance
+
+import (
+	"crypto/rand"
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+	"slices"
+	"time"
+
+	"github.com/posnet/posnet/node/chain"
+	"github.com/posnet/posnet/node/keys"
+)
+
+const (
+	pos    = 1_000_000 // base units
+	funds  = 1000 * pos
+	minFee = 1000
+
+	noFunds = string(chain.RefusedBalance)
+	lowFee  = string(chain.RefusedFee)
+)
+
+// world has the nodes that all tests share. No test changes them, other than by the transactions of its own accounts.
+type world struct {
+	dir    string
+	payers chan keys.PrivateKey // unused accounts, with funds in the genesis of both chains
+
+	main      *node // the only validator
+	noHistory *node // follows main without an index of accounts
+	cutOff    *node // has no peers, and so stays at the genesis
+	foreign   *node // the validator of another chain
+	unborn    *node // waits for its genesis
+}
+
+func (w *world) start(accounts int) (err error) {
+	w.dir, err = os.MkdirTemp("", "posnet-conformance-")
+	if err != nil {
+		return err
+	}
+
+	var funded []string
+	w.payers = make(chan keys.PrivateKey, accounts)
+	for range accounts {
+		key := newKey()
+		w.payers <- key
+		funded = append(funded, funding(key)...)
+	}
+
+	// Blocks are a day ahead of the clock. A client that is not shown the time of the last block therefore signs a
+	// transaction that has expired already. Such a chain also makes no empty blocks.
+	tomorrow := time.Now().Add(24 * time.Hour).UTC().Format(time.RFC3339)
+	flags := slices.Concat(funded, []string{"--time", tomorrow})
+	w.main, err = found(w.dir, "main", flags...)
+	if err != nil {
+		return err
+	}
+	w.foreign, err = found(w.dir, "foreign", flags...)
+	if err != nil {
+		return err
+	}
+	w.foreign.foreign = true
+
+	w.noHistory = w.main.sibling(w.dir, "no-history", "--history=false", "--peers", w.main.address)
+	w.cutOff = w.main.sibling(w.dir, "cut-off")
+	w.unborn = &node{
+		name:  "unborn",
+		dir:   filepath.Join(w.dir, "unborn"),
+		flags: []string{"--await-genesis", "--genesis", filepath.Join(w.dir, "missing.json")},
+	}
+	if err := errors.Join(w.noHistory.start(), w.cutOff.start(), w.unborn.start()); err != nil {
+		return err
+	}
+	return errors.Join(w.noHistory.reach(1), w.cutOff.reach(0))
+}
+
+func (w *world) close() {
+	for _, n := range []*node{w.main, w.noHistory, w.cutOff, w.foreign, w.unborn} {
+		if n != nil {
+			n.stop()
+		}
+	}
+	os.RemoveAll(w.dir)
+}
+
+// found starts a chain with one validator.
+func found(dir, name string, genesisFlags ...string) (*node, error) {
+	n := &node{name: name, dir: filepath.Join(dir, name)}
+	n.flags = []string{"--genesis", n.genesisFile()}
+	if err := runPosnet("init", "--data-dir", n.dir); err != nil {
+		return nil, err
+	}
+
+	create := []string{
+		"genesis", "create", "--chain-id", name, "--out", n.genesisFile(),
+		"--validator", n.dir + "=25", "--account", n.dir + "=10",
+	}
+	if err := runPosnet(append(create, genesisFlags...)...); err != nil {
+		return nil, err
+	}
+
+	if err := n.start(); err != nil {
+		return nil, err
+	}
+	return n, n.reach(1)
+}
+
+func (n *node) genesisFile() string { return n.dir + ".json" }
+
+// sibling prepares another node of the chain that n founded.
+func (n *node) sibling(dir, name string, flags ...string) *node {
+	return &node{name: name, dir: filepath.Join(dir, name), flags: append(flags, "--genesis", n.genesisFile())}
+}
+
+// funding are the flags of `posnet genesis create` that give an account its funds.
+func funding(key keys.PrivateKey) []string {
+	return []string{"--account", fmt.Sprintf("%s=%d", addressOf(key), funds/pos)}
+}
+
+func newKey() keys.PrivateKey {
+	var seed [keys.SeedSize]byte
+	rand.Read(seed[:])
+	return keys.FromSeed(seed)
+}
+
+func addressOf(key keys.PrivateKey) chain.Address { return key.Public() }
