@@ -114,7 +114,7 @@ var Decoders = []Decoder{
 	{"node/httpapi/api.Units.UnmarshalJSON", "user, node", "node/httpapi/api.FuzzValues"},
 	{"node/httpapi/api.Bytes.UnmarshalText", "user, node", "node/httpapi/api.FuzzValues"},
 	{"node/httpapi/api.Timestamp.UnmarshalJSON", "node", "node/httpapi/api.FuzzValues"},
-	{"node/httpapi/client.Client.call", "node", "node/httpapi/client.FuzzAnswers"},
+	{"node/httpapi/client.Client.exchange", "node", "node/httpapi/client.FuzzAnswers"},
 	{"node/httpapi/client.refused", "node", "node/httpapi/client.FuzzAnswers"},
 	{"node/telemetry.ParseFormat", "user", "node/telemetry.FuzzWords"},
 	{"node/telemetry.ParseLevel", "user", "node/telemetry.FuzzWords"},
@@ -148,7 +148,6 @@ var Properties = map[string]string{
 var NoDecoders = map[string]string{
 	"api/v1alpha1.POS.UnmarshalJSON":          "keeps the text, which chain.ParsePOS reads",
 	"node/stake.SetCache.Decode":              "it is DecodeSet with a memory, which a property test holds to what DecodeSet says",
-	"cmd/posnet/internal/outbox.Entry.Decode": "reads with DecodeTx what this program wrote",
 	"node/ledger.Account.Decode":              "reads two integers that the ledger itself wrote",
 	"node/ledger.ReadAccount":                 "reads two integers that the ledger itself wrote",
 	"node/gossip.ParseAnnounced":              "reads a setting that the owner of the node wrote",

@@ -38,9 +38,12 @@ type Client struct {
 	// Retrying, if set, is called with the reason when no node has answered, before each retry. Only a client of [NewFailover] retries.
 	Retrying func(error)
 
-	base     string // with /api/v1, without a trailing slash
+	base     string        // with /api/v1, without a trailing slash
+	user     *url.Userinfo // from the node's URL; nil: it has none
 	http     *http.Client
 	failover *failover // nil: there is one node, and base is where
+	once     bool      // see [Client.TryingOnce]
+	visit    *visit    // set while a client of several nodes asks this one
 }
 
 // Error is an error answer of the API.
@@ -64,7 +67,8 @@ func Code(err error) string {
 }
 
 // New makes a client of the node at address, such as http://127.0.0.1:8050;
-// host:port alone means http. It connects to nothing yet. A nil h gets a client
+// host:port alone means http. A user:password@ in it is sent as HTTP Basic
+// authentication, instead of the token. It connects to nothing yet. A nil h gets a client
 // of its own without a time limit: bound the calls with their contexts.
 func New(address string, h *http.Client) (*Client, error) {
 	if !strings.Contains(address, "://") {
@@ -72,7 +76,7 @@ func New(address string, h *http.Client) (*Client, error) {
 	}
 	u, err := url.Parse(address)
 	if err != nil || u.Host == "" || (u.Scheme != "http" && u.Scheme != "https") {
-		return nil, fmt.Errorf("%q is not the address of a node: write it like http://127.0.0.1:8050", address)
+		return nil, fmt.Errorf("%q is not the address of a node: write it like http://127.0.0.1:8050", Redact(address))
 	}
 	if h == nil {
 		h = &http.Client{Transport: &http.Transport{
@@ -80,34 +84,62 @@ func New(address string, h *http.Client) (*Client, error) {
 		}}
 	}
 	base := strings.TrimSuffix(strings.TrimRight(u.Scheme+"://"+u.Host+u.Path, "/"), "/api/v1")
-	return &Client{base: base + "/api/v1", http: h, MaxAnswer: maxAnswer, Token: strings.TrimSpace(os.Getenv("POSNET_API_TOKEN"))}, nil
+	token := strings.TrimSpace(os.Getenv("POSNET_API_TOKEN"))
+	return &Client{base: base + "/api/v1", user: u.User, http: h, MaxAnswer: maxAnswer, Token: token}, nil
+}
+
+// Redact returns the address of a node without the user and password that it may have, also if it is malformed.
+func Redact(address string) string {
+	at := strings.LastIndexByte(address, '@')
+	if at < 0 {
+		return address
+	}
+	scheme, _, found := strings.Cut(address[:at], "://")
+	if !found {
+		return "xxxxx" + address[at:]
+	}
+	return scheme + "://xxxxx" + address[at:]
 }
 
 // Close closes idle connections.
 func (c *Client) Close() { c.http.CloseIdleConnections() }
 
-// Address is where the node is, or of several the one that answered last, without /api/v1.
+// Address is where the node is, or of several the one that is asked first, without /api/v1.
 func (c *Client) Address() string {
-	base := c.base
-	if c.failover != nil {
-		base = c.failover.base()
+	if f := c.failover; f != nil {
+		return addressOf(f.nodes[f.current.Load()].base)
 	}
-	return strings.TrimSuffix(base, "/api/v1")
+	return addressOf(c.base)
 }
+
+func addressOf(base string) string { return strings.TrimSuffix(base, "/api/v1") }
 
 // sequence is a body that is a CBOR sequence already.
 type sequence []byte
 
-// call sends a request and reads the answer into out: a *[]byte takes it as it
-// is, anything else as JSON.
-func (c *Client) call(ctx context.Context, method, path string, query url.Values, in, out any) error {
-	return c.ask(ctx, held(query), method != http.MethodGet, func(ctx context.Context, node *Client) (any, error) {
-		return out, node.request(ctx, method, path, query, in, out)
-	})
+// call sends a request and returns its answer: a []byte takes it as it is, anything else as JSON.
+func call[T any](ctx context.Context, c *Client, method, path string, query url.Values, in any) (*T, error) {
+	q := question[T]{hold: held(query), submits: method != http.MethodGet}
+	q.ask = func(ctx context.Context, node *Client) (*T, error) {
+		out := new(T) // of this node alone: decoding keeps fields that the answer omits
+		if err := node.request(ctx, method, path, query, in, out); err != nil {
+			return nil, err
+		}
+		return out, nil
+	}
+	return q.answer(ctx, c)
 }
 
 // request is call at one node.
 func (c *Client) request(ctx context.Context, method, path string, query url.Values, in, out any) error {
+	err := c.exchange(ctx, method, path, c.visit.withMinHeight(path, query), in, out)
+	if refusesMinHeight(err) { // a node of an earlier release
+		return c.exchange(ctx, method, path, query, in, out)
+	}
+	return err
+}
+
+func (c *Client) newRequest(ctx context.Context, method, path string, query url.Values, in any) (*http.Request, error) {
 	var body io.Reader
 	kind := "application/json"
 	if b, ok := in.(sequence); ok {
@@ -115,35 +147,55 @@ func (c *Client) request(ctx context.Context, method, path string, query url.Val
 	} else if in != nil {
 		b, err := json.Marshal(in)
 		if err != nil {
-			return fmt.Errorf("encode request: %w", err)
+			return nil, fmt.Errorf("encode request: %w", err)
 		}
 		body = bytes.NewReader(b)
 	}
+
 	target := c.base + path
 	if len(query) > 0 {
 		target += "?" + query.Encode()
 	}
 	req, err := http.NewRequestWithContext(ctx, method, target, body)
 	if err != nil {
-		return fmt.Errorf("make request: %w", err)
+		return nil, fmt.Errorf("make request: %w", err)
 	}
+
 	if in != nil {
 		req.Header.Set("Content-Type", kind)
 	}
 	if c.UserAgent != "" {
 		req.Header.Set("User-Agent", c.UserAgent)
 	}
-	if c.Token != "" {
+	switch {
+	case c.user != nil:
+		password, _ := c.user.Password()
+		req.SetBasicAuth(c.user.Username(), password)
+	case c.Token != "":
 		req.Header.Set("Authorization", "Bearer "+c.Token)
+	}
+	return req, nil
+}
+
+// exchange sends one HTTP request, and reads the answer into out.
+func (c *Client) exchange(ctx context.Context, method, path string, query url.Values, in, out any) error {
+	req, err := c.newRequest(ctx, method, path, query, in)
+	if err != nil {
+		return err
 	}
 	res, err := c.http.Do(req)
 	if err != nil {
 		return fmt.Errorf("ask the node at %s: %w", c.Address(), err)
 	}
 	defer func() { _ = res.Body.Close() }()
+
 	if got := res.Request; got != nil && got.Method != method {
 		return &unexpectedResponse{address: c.Address(), code: http.StatusMovedPermanently, text: fmt.Sprintf("%s %s with a redirect to %s, which loses the request: use that address", method, path, got.URL)}
 	}
+	if err := c.visit.readHeaders(res.Header); err != nil {
+		return err
+	}
+
 	answer, err := io.ReadAll(io.LimitReader(res.Body, c.MaxAnswer+1))
 	if err != nil {
 		return fmt.Errorf("read the answer of %s: %w", c.Address(), err)

@@ -1,0 +1,103 @@
+package client
+
+import (
+	"errors"
+	"fmt"
+	"net"
+
+	"github.com/posnet/posnet/node/chain"
+	"github.com/posnet/posnet/node/httpapi/api"
+)
+
+// Errors that only a client of several nodes makes.
+var (
+	errBehind = errors.New("the node lacks blocks that are final")
+	// errNoHistory: the nonce of a transaction is used, and the node does not know by which one.
+	errNoHistory = errors.New("another transaction has the nonce of this one, and the node keeps no history that shows which")
+	errMayBeSent = errors.New("an earlier request may have been accepted")
+)
+
+// otherChainError is an answer of a node that belongs to another chain.
+type otherChainError struct {
+	address   string
+	has, want chain.Hash
+}
+
+func (e *otherChainError) Error() string {
+	return fmt.Sprintf("the node at %s belongs to chain %s, not to chain %s", e.address, e.has.Short(), e.want.Short())
+}
+
+func isOtherChain(err error) bool {
+	_, ok := errors.AsType[*otherChainError](err)
+	return ok
+}
+
+// Refused reports whether an error is a node's final answer to the request. Other errors are temporary: no answer, a
+// busy node, one that stops. For a transaction, see [NotAccepted].
+func Refused(err error) bool {
+	code := Code(err)
+	return code != "" && !passing[code]
+}
+
+// passing are the codes after which the same request may work.
+var passing = map[string]bool{
+	api.CodeTooManyWaiters: true, api.CodeRateLimited: true, api.CodeUnavailable: true, api.CodeShuttingDown: true,
+	api.CodeAwaitingGenesis: true, api.CodeTimeout: true, api.CodeInternal: true, string(chain.RefusedPoolFull): true,
+}
+
+// NotAccepted reports whether the error of [Client.Put] is a refusal which proves that no node accepted the transaction
+// during that call. An earlier call may have delivered it.
+func NotAccepted(err error) bool { return Refused(err) && notDelivered(err) }
+
+// notDelivered reports whether the error of one request proves that the request put nothing into the chain's pools.
+func notDelivered(err error) bool {
+	if e, ok := errors.AsType[*Error](err); ok {
+		return rejecting[e.Code] || e.belowMinHeight()
+	}
+	if e, ok := errors.AsType[*net.OpError](err); ok && e.Op == "dial" {
+		return true
+	}
+	return isOtherChain(err)
+}
+
+// rejecting are the codes that a node sends only if it has not taken a transaction. A gateway may send others, such as
+// bad_request, after it has passed the request on.
+var rejecting = map[string]bool{
+	api.CodeUnauthorized: true, api.CodeRateLimited: true, api.CodeTooManyWaiters: true, api.CodeAwaitingGenesis: true,
+
+	string(chain.RefusedMalformed): true, string(chain.RefusedUnknownKind): true, string(chain.RefusedTooLarge): true,
+	string(chain.RefusedSignature): true, string(chain.RefusedBalance): true, string(chain.RefusedFee): true,
+	string(chain.RefusedNonceGap): true, string(chain.RefusedPoolFull): true, string(chain.RefusedNotValidator): true,
+	string(chain.RefusedRegistered): true, string(chain.RefusedKeyInUse): true, string(chain.RefusedBadKey): true,
+	string(chain.RefusedBadProof): true, string(chain.RefusedSupply): true, string(chain.RefusedLast): true,
+	string(chain.RefusedNoEntry): true, string(chain.RefusedNotEntitled): true, string(chain.RefusedBadParams): true,
+}
+
+// belowMinHeight reports whether the node has not reached the height that the request asked for.
+func (e *Error) belowMinHeight() bool {
+	return e.Code == api.CodeUnavailable && e.Details[api.ParamMinHeight] != nil
+}
+
+// isBehind reports whether a node lacks blocks that the client has seen.
+func isBehind(err error) bool {
+	e, ok := errors.AsType[*Error](err)
+	return ok && e.belowMinHeight() || errors.Is(err, errBehind)
+}
+
+// onlyThisNode reports whether another node may answer, while a retry at this one is pointless.
+func onlyThisNode(err error) bool {
+	switch Code(err) {
+	case api.CodePruned, api.CodeTxNotFound, api.CodeBlockNotFound, api.CodeCursorAhead:
+		return true
+	}
+	if strange, ok := errors.AsType[*unexpectedResponse](err); ok {
+		return !strange.passes()
+	}
+	return errors.Is(err, errNoHistory) || errors.Is(err, errMayBeSent) || isOtherChain(err)
+}
+
+// sameEverywhere reports whether an error ends a call without a request to another node.
+func sameEverywhere(err error) bool {
+	code := Code(err)
+	return code == api.CodeWaitTimeout || code == string(chain.RefusedDuplicate)
+}

@@ -1,0 +1,244 @@
+package client
+
+import (
+	"context"
+	"encoding/hex"
+	"errors"
+	"fmt"
+	"net/http"
+	"net/url"
+	"time"
+
+	"github.com/posnet/posnet/node/chain"
+	"github.com/posnet/posnet/node/httpapi/api"
+)
+
+// The values of [api.Outcome].Status besides [api.Pending] and [api.Final].
+const (
+	StatusExpired  = "expired"
+	StatusReplaced = "replaced"
+)
+
+const (
+	// pendingHold is for how long one node may hold a request for a pending transaction. The next request goes to the
+	// next node, since this one may be cut off.
+	pendingHold = 2 * time.Second
+	// pendingPause is the least time between such requests: some nodes and proxies answer at once.
+	pendingPause = 200 * time.Millisecond
+)
+
+// Put submits a signed transaction and returns its outcome, for which it waits at most for wait, and a minute. It may be
+// repeated, at any node. An error is no outcome: the transaction may have been accepted, unless [NotAccepted] reports
+// otherwise.
+func (c *Client) Put(ctx context.Context, raw []byte, wait time.Duration) (*api.Outcome, error) {
+	out, _, err := c.submit(ctx, raw, waitFor(min(wait, time.Minute)))
+	return out, err
+}
+
+// PutNew is [Client.Put], without waiting, for a transaction that has never been sent. earlier is the transaction that
+// had its nonce before any node saw it, and so was not sent in its place; it is zero if none is known.
+func (c *Client) PutNew(ctx context.Context, raw []byte) (out *api.Outcome, earlier chain.Hash, err error) {
+	return c.submit(ctx, raw, nil)
+}
+
+func (c *Client) submit(ctx context.Context, raw []byte, query url.Values) (_ *api.Outcome, earlier chain.Hash, _ error) {
+	signed, err := chain.DecodeTx(raw)
+	if err != nil {
+		return nil, earlier, err
+	}
+
+	var (
+		unexplained *api.Outcome // the nonce is used, and the node does not know by which transaction
+		delivered   bool
+	)
+	q := question[api.Outcome]{hold: held(query), submits: true}
+	q.ask = func(ctx context.Context, node *Client) (*api.Outcome, error) {
+		out, err := node.put(ctx, raw, &signed.Tx, query)
+		if err == nil && out.By != nil && !delivered {
+			earlier = out.By.Id
+		}
+		delivered = delivered || !notDelivered(err)
+
+		if err == nil && out.Status == StatusReplaced && out.By == nil {
+			unexplained = out
+			return nil, errNoHistory
+		}
+		return out, err
+	}
+
+	out, err := q.answer(ctx, c)
+	if errors.Is(err, errNoHistory) { // no other node knows more
+		return unexplained, earlier, nil
+	}
+	return out, earlier, err
+}
+
+// put is Put at one node.
+func (c *Client) put(ctx context.Context, raw []byte, tx *chain.Tx, query url.Values) (*api.Outcome, error) {
+	encoded := hex.EncodeToString(raw)
+	out := new(api.Outcome)
+	err := c.request(ctx, http.MethodPut, "/transactions/"+tx.ID().String(), query, api.CreateRequest{Transaction: &encoded}, out)
+	switch {
+	case lacksPut(err):
+		return c.postInstead(ctx, raw, tx.ID())
+	case err != nil:
+		return nil, err
+	case !plausible(out, tx):
+		return nil, &unexpectedResponse{address: c.Address(), code: http.StatusOK, text: "PUT of a transaction without an outcome"}
+	}
+	return out, nil
+}
+
+// lacksPut reports whether the node is of an older release, which has no such request, or behind a proxy that blocks it.
+func lacksPut(err error) bool {
+	if strange, ok := errors.AsType[*unexpectedResponse](err); ok {
+		return strange.code/100 == 4 && !strange.passes() || strange.code == http.StatusNotImplemented
+	}
+	return Code(err) == api.CodeMethodNotAllowed || Code(err) == api.CodeNotFound
+}
+
+// plausible reports whether an answer is the outcome of a transaction. Anything else must not count as a payment that
+// did not happen.
+func plausible(o *api.Outcome, tx *chain.Tx) bool {
+	id := tx.ID()
+	if o.Id != id {
+		return false
+	}
+
+	switch o.Status {
+	case string(api.Pending):
+		return !o.PayAgain && o.Transaction == nil
+	case string(api.Final):
+		return o.Transaction != nil && o.Transaction.Id == id
+	case StatusExpired:
+		return o.PayAgain && o.Transaction == nil
+	case StatusReplaced:
+		tookNonce := o.By == nil || o.By.Id != id && o.By.Tx.From == tx.From && o.By.Tx.Nonce == tx.Nonce
+		return tookNonce && o.Transaction == nil
+	}
+	return false
+}
+
+// postInstead is Put without the method PUT.
+func (c *Client) postInstead(ctx context.Context, raw []byte, id chain.Hash) (*api.Outcome, error) {
+	_, refused := c.Submit(ctx, raw)
+	tx, err := c.Transaction(ctx, id)
+	switch {
+	case err == nil && tx.Id == id && tx.Status == api.Final:
+		return &api.Outcome{Id: id, Status: string(api.Final), Height: tx.Height, Transaction: tx}, nil
+	case err == nil || refused == nil: // another node behind the same address may not have received it yet
+		pending := &api.Outcome{Id: id, Status: string(api.Pending)}
+		if c.visit != nil {
+			pending.Height = c.visit.minHeight // the node's is unknown
+		}
+		return pending, nil
+	case usedBefore[Code(refused)]: // perhaps by this very transaction, which the node does not find
+		return nil, fmt.Errorf("the node does not report the outcome of the transaction: %v", refused)
+	}
+	return nil, refused
+}
+
+// usedBefore are the refusals of a transaction that may have happened already.
+var usedBefore = map[string]bool{
+	string(chain.RefusedDuplicate): true, string(chain.RefusedNonceUsed): true, string(chain.RefusedExpired): true,
+}
+
+// Poll is [Client.Put] for a transaction that is pending. It waits for about two seconds at one node, and less before
+// the deadline of ctx.
+func (c *Client) Poll(ctx context.Context, raw []byte) (*api.Outcome, error) {
+	began := time.Now()
+	out, err := c.Put(ctx, raw, holdWithin(ctx, pendingHold))
+	if err == nil && out.Status == string(api.Pending) {
+		_ = sleep(ctx, pendingPause-time.Since(began)) // the caller sees the end of ctx
+	}
+	return out, err
+}
+
+// holdWithin shortens the time for which a node may hold a request, so that the answer comes before the deadline of ctx.
+func holdWithin(ctx context.Context, hold time.Duration) time.Duration {
+	if deadline, ok := ctx.Deadline(); ok {
+		hold = min(hold, time.Until(deadline)/2)
+	}
+	return max(hold, time.Millisecond).Round(time.Millisecond)
+}
+
+// Settle repeats [Client.Put] until the outcome of a transaction is known. When ctx ends it returns the last outcome,
+// which is pending, or an error if there was none.
+func (c *Client) Settle(ctx context.Context, raw []byte) (*api.Outcome, error) {
+	var last *api.Outcome
+	mayBeSent := false
+	for {
+		out, err := c.Poll(ctx, raw)
+		switch {
+		case err == nil && out.Status != string(api.Pending):
+			return out, nil
+		case err == nil:
+			last = out
+		case Refused(err) && mayBeSent:
+			return nil, fmt.Errorf("%w; a node now answers: %v", errMayBeSent, err)
+		case Refused(err):
+			return nil, err
+		default:
+			_ = pause(ctx, err)
+		}
+		mayBeSent = mayBeSent || !notDelivered(err)
+
+		if ctx.Err() != nil && last != nil {
+			return last, nil
+		}
+		if ctx.Err() != nil {
+			return nil, errors.Join(err, context.Cause(ctx))
+		}
+	}
+}
+
+// WaitFinal returns the transaction once it is final. It asks again until ctx ends, so it outlasts the API's longest
+// wait and passing refusals. It also waits for a transaction that the node has not seen yet.
+func (c *Client) WaitFinal(ctx context.Context, id chain.Hash) (*api.Transaction, error) {
+	hold := LongPoll
+	if c.failover != nil {
+		hold = pendingHold
+	}
+
+	var unseen error // the last answer, if it was that the node does not know the transaction
+	for ctx.Err() == nil {
+		tx, err := get[api.Transaction](ctx, c, "/transactions/"+id.String(), waitFor(holdWithin(ctx, hold)))
+		switch Code(err) {
+		case api.CodeWaitTimeout:
+			unseen = nil
+		case api.CodeTxNotFound:
+			unseen = err
+			_ = sleep(ctx, pendingPause)
+		case api.CodeTooManyWaiters, api.CodeRateLimited, api.CodeUnavailable:
+			_ = pause(ctx, err)
+		default:
+			if err == nil || ctx.Err() == nil {
+				return tx, err
+			}
+		}
+	}
+
+	if unseen != nil {
+		return nil, fmt.Errorf("%w; %w", unseen, context.Cause(ctx))
+	}
+	return nil, fmt.Errorf("transaction %s is not final yet; %s: %w", id, c.WhyPending(ctx, id), context.Cause(ctx))
+}
+
+// WhyPending describes what a transaction waits for, also after the deadline of ctx.
+func (c *Client) WhyPending(ctx context.Context, id chain.Hash) string {
+	if !errors.Is(ctx.Err(), context.Canceled) { // else the user interrupted, and waits for the end
+		ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), 3*time.Second)
+		defer cancel()
+		if tx, err := c.Transaction(ctx, id); err == nil && len(tx.MissingNonces) > 0 {
+			return api.WaitsFor(tx.MissingNonces)
+		}
+		if s, err := c.Status(ctx); err == nil {
+			for _, w := range s.Warnings {
+				if w.Reason == api.WarningChainHalted {
+					return "it waits for the chain, which has halted: " + w.Message
+				}
+			}
+		}
+	}
+	return "it still waits and may become final"
+}

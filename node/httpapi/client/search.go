@@ -1,0 +1,226 @@
+package client
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"net/url"
+	"time"
+
+	"github.com/posnet/posnet/node/httpapi/api"
+)
+
+const (
+	// LongPoll is for how long the node holds a request by default while there is nothing new. Many load balancers cut a
+	// request after 30 s.
+	LongPoll = 20 * time.Second
+
+	// A node has firstTimeout for an answer, beyond the time for which it may hold the request. That doubles with each
+	// round, up to longestTimeout.
+	firstTimeout   = 3 * time.Second
+	longestTimeout = 15 * time.Second
+
+	// behindPause is the delay before a retry at nodes that are behind, mostly by the time that a block takes from one
+	// to another.
+	behindPause = 50 * time.Millisecond
+	// behindPatience is for how long a client of [Client.TryingOnce] waits for such nodes.
+	behindPatience = 5 * time.Second
+)
+
+// question is a call that any node can answer.
+type question[T any] struct {
+	hold    time.Duration // for how long a node may keep the request before it answers
+	submits bool          // the request may put a transaction into the pool
+	ask     func(ctx context.Context, node *Client) (*T, error)
+}
+
+// answer returns the answer of the client's node. A client of several nodes searches for one that counts.
+func (q question[T]) answer(ctx context.Context, c *Client) (*T, error) {
+	if c.failover == nil {
+		return q.ask(ctx, c)
+	}
+
+	s := &search[T]{question: q, client: c, timeout: firstTimeout}
+	began := time.Now()
+	for {
+		answer, done, err := s.round(ctx)
+		if done {
+			return answer, err
+		}
+
+		awaitsBlock := isBehind(err) && time.Since(began) < behindPatience
+		if s.triesOnce() && !awaitsBlock {
+			return nil, err
+		}
+		c.pauseBefore(ctx, err)
+		if ctx.Err() != nil {
+			return nil, fmt.Errorf("%w; %w", err, context.Cause(ctx))
+		}
+		s.timeout = min(2*s.timeout, longestTimeout)
+	}
+}
+
+// search is one call of a client of several nodes.
+type search[T any] struct {
+	question[T]
+	client *Client
+
+	timeout    time.Duration // of each request in this round
+	mayBeSent  bool          // a node may have accepted the transaction, so that a refusal proves nothing
+	lostAnswer bool          // a submission ended without an answer of a node
+	trouble    error         // the last error that a retry may cure, unless the end of the context caused it
+}
+
+func (s *search[T]) triesOnce() bool { return s.client.once && s.client.Retrying == nil }
+
+// round asks each node once, until one gives an answer that counts. If done is false, err is the reason to retry.
+func (s *search[T]) round(ctx context.Context) (answer *T, done bool, err error) {
+	f := s.client.failover
+	var (
+		unsynced       *T // the newest answer of a node that is not synced
+		unsyncedHeight uint64
+		refusal        error
+		unable         []error // of nodes at which a retry is pointless
+	)
+
+	first := int(f.current.Load())
+	for i := range f.nodes {
+		index := (first + i) % len(f.nodes)
+		v := &visit{failover: f, node: f.nodes[index], minHeight: f.height.Load()}
+		answer, err := s.try(ctx, v, i == len(f.nodes)-1)
+		switch {
+		case err == nil && s.counts(v, answer):
+			f.current.Store(int64(index))
+			if s.hold > 0 && v.mayBeCutOff(answer) {
+				f.pass(index)
+			}
+			return answer, true, nil
+		case err == nil:
+			if v.height >= unsyncedHeight {
+				unsynced, unsyncedHeight = answer, v.height
+			}
+		case sameEverywhere(err):
+			f.pass(index)
+			return nil, true, err
+		case onlyThisNode(err):
+			unable = append(unable, err)
+		case Refused(err) && Code(err) != api.CodeNoGenesis:
+			refusal = cmp.Or(refusal, err)
+		case ctx.Err() == nil || s.trouble == nil:
+			s.trouble = err
+		}
+
+		f.pass(index)
+		if ctx.Err() != nil {
+			break
+		}
+	}
+
+	switch {
+	case unsynced != nil:
+		return unsynced, true, nil
+	case refusal != nil:
+		return nil, true, s.qualify(refusal)
+	case len(unable) == len(f.nodes):
+		return nil, true, s.qualify(mostUseful(unable))
+	}
+	return nil, false, s.qualify(cmp.Or(s.trouble, mostUseful(unable)))
+}
+
+// try asks one node. last means that it is the last one of this round.
+func (s *search[T]) try(ctx context.Context, v *visit, last bool) (*T, error) {
+	ctx, cancel := context.WithTimeout(ctx, s.hold+s.timeoutOf(ctx, last)) // a node that hangs keeps its connection open
+	defer cancel()
+
+	node := v.client(s.client)
+	answer, err := s.ask(ctx, node)
+	if s.submits && !notDelivered(err) {
+		s.mayBeSent = true
+		s.lostAnswer = s.lostAnswer || Code(err) == ""
+	}
+
+	if doubt := v.verify(ctx, node, answer, err); doubt != nil {
+		return nil, doubt
+	}
+	return answer, s.qualify(err)
+}
+
+// timeoutOf leaves time for the other nodes.
+func (s *search[T]) timeoutOf(ctx context.Context, last bool) time.Duration {
+	if last && s.triesOnce() {
+		return longestTimeout
+	}
+	deadline, ok := ctx.Deadline()
+	if !ok || last {
+		return s.timeout
+	}
+	return min(s.timeout, max(time.Until(deadline)-s.hold, 0)/2)
+}
+
+// counts reports whether an answer ends the search. That of a node that is not synced may be outdated.
+func (s *search[T]) counts(v *visit, answer *T) bool {
+	return !v.unsynced || s.hold > 0 || timeless(answer)
+}
+
+// qualify removes the code from a refusal if another request may have delivered the transaction.
+func (s *search[T]) qualify(err error) error {
+	if s.mayBeSent && NotAccepted(err) || s.lostAnswer && Refused(err) {
+		return fmt.Errorf("%w; a node now answers: %v", errMayBeSent, err)
+	}
+	return err
+}
+
+// mostUseful chooses among the errors of nodes that are unable to answer.
+func mostUseful(unable []error) error {
+	var reason error
+	for _, err := range unable {
+		if reason == nil || isOtherChain(reason) || errors.Is(err, errNoHistory) {
+			reason = err
+		}
+	}
+	return reason
+}
+
+// pauseBefore waits before all nodes are asked again.
+func (c *Client) pauseBefore(ctx context.Context, err error) {
+	if isBehind(err) {
+		_ = sleep(ctx, behindPause)
+		return
+	}
+	if c.Retrying != nil && ctx.Err() == nil {
+		c.Retrying(err)
+	}
+	_ = pause(ctx, err)
+}
+
+// pause waits as long as the node asked for.
+func pause(ctx context.Context, err error) error {
+	wait := time.Second
+	if e, ok := errors.AsType[*Error](err); ok && e.RetryAfter > 0 {
+		wait = min(e.RetryAfter, 10*time.Second)
+	}
+	return sleep(ctx, wait)
+}
+
+// sleep waits for d, or returns the error of ctx.
+func sleep(ctx context.Context, d time.Duration) error {
+	select {
+	case <-time.After(d):
+		return nil
+	case <-ctx.Done():
+		return ctx.Err()
+	}
+}
+
+// held is for how long the node may hold a request.
+func held(query url.Values) time.Duration {
+	if query.Get("wait") == "" {
+		return 0
+	}
+	d, err := time.ParseDuration(query.Get("timeout"))
+	if err != nil {
+		return LongPoll
+	}
+	return d
+}

@@ -1,0 +1,201 @@
+package client
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"maps"
+	"net/http"
+	"net/url"
+	"strconv"
+	"strings"
+	"sync"
+
+	"github.com/posnet/posnet/node/chain"
+	"github.com/posnet/posnet/node/httpapi/api"
+)
+
+// visit is one attempt of a client of several nodes at one of them. It decides whether the node's answer counts.
+// A nil visit, that of a client of one node, accepts every answer.
+type visit struct {
+	failover  *failover
+	node      *endpoint
+	minHeight uint64 // the highest height that the client had seen when the attempt began
+
+	described bool   // the answer had the headers that describe the node; earlier releases send none
+	unsynced  bool   // the node is catching up or cut off
+	height    uint64 // the node's final height
+}
+
+// client returns a client of this node with the settings of c.
+func (v *visit) client(c *Client) *Client {
+	return &Client{
+		MaxAnswer: c.MaxAnswer, UserAgent: c.UserAgent, Token: c.Token,
+		base: v.node.base, user: v.node.user, http: c.http, visit: v,
+	}
+}
+
+// withoutHeight are the paths whose answers do not depend on blocks.
+var withoutHeight = map[string]bool{"/ping/": true, "/node": true, "/node/attest": true, "/genesis": true, "/peers": true}
+
+// withMinHeight makes the node wait for the blocks that the client has seen.
+func (v *visit) withMinHeight(path string, query url.Values) url.Values {
+	if v == nil || v.minHeight == 0 || withoutHeight[path] {
+		return query
+	}
+	with := url.Values{api.ParamMinHeight: {strconv.FormatUint(v.minHeight, 10)}}
+	maps.Copy(with, query)
+	return with
+}
+
+func refusesMinHeight(err error) bool {
+	e, ok := errors.AsType[*Error](err)
+	return ok && e.Code == api.CodeBadParameter && strings.HasPrefix(e.Message, api.ParamMinHeight+": unknown parameter")
+}
+
+// readHeaders records what a response says about its node, and fails if that belongs to another chain.
+func (v *visit) readHeaders(h http.Header) error {
+	if v == nil {
+		return nil
+	}
+
+	var genesis chain.Hash
+	v.described = genesis.UnmarshalText([]byte(h.Get(api.HeaderGenesisHash))) == nil
+	if !v.described {
+		return nil
+	}
+	if err := v.failover.checkChain(v.node, genesis); err != nil {
+		return err
+	}
+
+	v.unsynced = h.Get(api.HeaderSynced) == "false"
+	v.height, _ = strconv.ParseUint(h.Get(api.HeaderFinalHeight), 10, 64) // 0 if a proxy has removed it
+	return nil
+}
+
+// verify returns the reason why the node's answer, or its refusal in failure, does not count; nil if it does.
+func (v *visit) verify(ctx context.Context, node *Client, answer any, failure error) error {
+	answered := failure == nil || errors.Is(failure, errNoHistory) || Refused(failure) && Code(failure) != api.CodeNoGenesis
+	if !answered {
+		return nil
+	}
+	if !v.described {
+		if err := v.verifyChain(ctx, node, answer, failure); err != nil {
+			return err
+		}
+	}
+	if failure != nil {
+		return nil
+	}
+
+	height, known := heightOf(answer)
+	if known && height < v.minHeight && !timeless(answer) {
+		return fmt.Errorf("%s is at block %d, and block %d is final: %w", node.Address(), height, v.minHeight, errBehind)
+	}
+	v.failover.raise(max(height, v.height))
+	return nil
+}
+
+// verifyChain checks the chain of a node that does not name it in its responses. It asks for the node's status the first
+// time, and after each answer that allows a payment to be signed again.
+func (v *visit) verifyChain(ctx context.Context, node *Client, answer any, failure error) error {
+	genesis, named := genesisOf(answer, failure)
+	if !named {
+		outcome, _ := answer.(*api.Outcome)
+		endsPayment := outcome != nil && (outcome.Status == StatusExpired || outcome.Status == StatusReplaced)
+		if v.failover.chain.Load() == nil || v.node.verified.Load() && !endsPayment {
+			return nil
+		}
+
+		var status api.Status
+		if err := node.exchange(ctx, http.MethodGet, "/status", nil, nil, &status); err != nil {
+			return fmt.Errorf("check the chain of the node: %v", err) // without its code, which is not about this request
+		}
+		genesis = status.GenesisHash
+	}
+
+	err := v.failover.checkChain(v.node, genesis)
+	v.node.verified.Store(err == nil)
+	return err
+}
+
+// mayBeCutOff reports whether another node may have news, after this one has held a request.
+func (v *visit) mayBeCutOff(answer any) bool {
+	switch a := answer.(type) {
+	case *api.Outcome:
+		return a.Status == string(api.Pending)
+	case *api.EventPage:
+		return v.unsynced || !v.described && len(a.Events) == 0
+	}
+	return v.unsynced
+}
+
+// genesisOf is the chain that an answer names, if it does.
+func genesisOf(answer any, failure error) (genesis chain.Hash, ok bool) {
+	if failure != nil {
+		return genesis, false
+	}
+	switch a := answer.(type) {
+	case *genesisFile:
+		genesis = a.parsed.Hash()
+	case *api.Status:
+		genesis = a.GenesisHash
+	}
+	return genesis, !genesis.IsZero()
+}
+
+// heightOf is the final height that an answer is of, if it has one.
+func heightOf(answer any) (height uint64, ok bool) {
+	switch a := answer.(type) {
+	case *api.Account:
+		return a.Height, true
+	case *api.StakeOfAccount:
+		return a.Height, true
+	case *api.HistoryPage:
+		return a.Height, true
+	case *api.Rules:
+		return a.Height, true
+	case *api.Status:
+		return a.Height, true
+	case *api.Outcome:
+		return a.Height, true
+	case *api.Transaction:
+		return a.Height, a.Status == api.Final
+	}
+	return 0, false
+}
+
+// timeless reports whether an answer stays true, so that a node that lags can give it.
+func timeless(answer any) bool {
+	switch a := answer.(type) {
+	case *genesisFile, *api.Node, *api.Pong, *chain.Attestation:
+		return true
+	case *api.Outcome:
+		return a.Status != string(api.Pending)
+	case *api.Transaction:
+		return a.Status == api.Final
+	}
+	return false
+}
+
+// FindNewest asks all nodes of a client of [NewFailover] for their height, so that later calls get answers that are at
+// least as new. It skips nodes that do not answer in time.
+func (c *Client) FindNewest(ctx context.Context) {
+	f := c.failover
+	if f == nil || len(f.nodes) == 1 {
+		return
+	}
+	ctx, cancel := context.WithTimeout(ctx, firstTimeout)
+	defer cancel()
+
+	var all sync.WaitGroup
+	for _, endpoint := range f.nodes {
+		all.Go(func() {
+			v := &visit{failover: f, node: endpoint}
+			node := v.client(c)
+			status, err := node.Status(ctx)
+			_ = v.verify(ctx, node, status, err) // it raises the height
+		})
+	}
+	all.Wait()
+}
