@@ -8,7 +8,9 @@
 // the same bytes until their outcome is known. [Network.Follow] gives each event a position; stored with what the program did for
 // it, no event is missed or counted twice, whatever restarts.
 //
-// Nodes that require a token get the one in the environment variable POSNET_API_TOKEN.
+// [Network.PayWith] signs with a key that is elsewhere, such as in a KMS or an HSM.
+//
+// Nodes that require a token get the one in the environment variable POSNET_API_TOKEN. A URL may have user:password@ instead.
 //
 // Every node answers every request, so a call continues at the next node when one does not answer. A node may lie about balances:
 // package node/httpapi/client has proofs, and all other requests.
@@ -24,28 +26,40 @@ import (
 
 // Network is a client of one or more nodes of a network. It is safe for concurrent use.
 type Network struct {
-	node    *client.Client
+	node    *client.Client // tries each node once; its fields are the settings of all calls
 	genesis chain.Hash
-	minFee  uint64
+	minFee  uint64 // of the genesis, for nodes that do not report the current one
 
-	signing chan struct{} // holds an element while a payment is signed
-	// nonces has the last nonce (uint64) that Pay assigned for a chain.Address. It is deleted when it may not be used, so that the next
-	// payment takes the node's.
-	nonces sync.Map
+	accounts sync.Map // of chain.Address to *nonces
 }
 
-// Connect finds out which network the nodes at these URLs belong to. Use a node of your own, or compare [Network.Genesis] with what you expect.
+// Connect finds out which network the nodes at these URLs belong to: that of the first one that answers. Nodes of other
+// networks are ignored. Prefer [ConnectTo] if you know the genesis hash.
 func Connect(ctx context.Context, urls ...string) (*Network, error) {
 	node, err := client.NewFailover(nil, urls...)
 	if err != nil {
 		return nil, err
 	}
+	return connect(ctx, node)
+}
+
+// ConnectTo is [Connect] for the network with this genesis hash, which 'posnet genesis hash' prints.
+func ConnectTo(ctx context.Context, genesis chain.Hash, urls ...string) (*Network, error) {
+	node, err := client.NewFailover(nil, urls...)
+	if err != nil {
+		return nil, err
+	}
+	node.Expect(genesis)
+	return connect(ctx, node)
+}
+
+func connect(ctx context.Context, node *client.Client) (*Network, error) {
 	g, _, err := node.Genesis(ctx)
 	if err != nil {
 		node.Close()
 		return nil, err
 	}
-	return &Network{node: node, genesis: g.Hash(), minFee: g.Params.MinFee, signing: make(chan struct{}, 1)}, nil
+	return &Network{node: node.TryingOnce(), genesis: g.Hash(), minFee: g.Params.MinFee}, nil
 }
 
 // Close closes idle connections.
@@ -54,5 +68,9 @@ func (n *Network) Close() { n.node.Close() }
 // Genesis is the hash that names the network.
 func (n *Network) Genesis() chain.Hash { return n.genesis }
 
-// Node is the client of these nodes, for everything that this package does not do. Its calls fail over as those of Network do.
+// Node is the client of these nodes, for everything that this package does not do. Its calls try each node once, unless
+// its field Retrying is set. Its reads include every payment that this Network has reported as final.
 func (n *Network) Node() *client.Client { return n.node }
+
+// RetryingNode is like [Network.Node], but its calls retry until their context ends, as those of Network do.
+func (n *Network) RetryingNode() *client.Client { return n.node.TryingUntilDone() }

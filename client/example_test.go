@@ -4,28 +4,12 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"io/fs"
 	"os"
 
 	"github.com/posnet/posnet/client"
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/keys"
 )
-
-// files is an outbox with a file for each payment. A shop keeps them in its database.
-type files struct{}
-
-func (files) Get(_ context.Context, name string) ([]byte, error) {
-	signed, err := os.ReadFile(name + ".signed")
-	if errors.Is(err, fs.ErrNotExist) {
-		return nil, nil
-	}
-	return signed, err
-}
-
-func (files) Put(_ context.Context, name string, signed, _ []byte) error { // a database compares what it has with the last one
-	return os.WriteFile(name+".signed", signed, 0o600)
-}
 
 // A customer asks twice to pay for an order, and the shop is paid once.
 func Example() {
@@ -50,7 +34,7 @@ func Example() {
 		}
 
 		for range 2 {
-			receipt, err := net.Pay(ctx, customer, "order-4711", client.Payment{To: shop, Amount: 1_500_000, Memo: "order-4711"}, files{})
+			receipt, err := net.Pay(ctx, customer, "order-4711", client.Payment{To: shop, Amount: 1_500_000, Memo: "order-4711"}, client.DirOutbox("outbox"))
 			if err != nil {
 				return err
 			}
@@ -60,7 +44,7 @@ func Example() {
 		done := errors.New("seen")
 		err = net.Follow(ctx, []chain.Address{shop}, position, func(e client.Event) error {
 			fmt.Println(e.Tx.Memo, "has paid", chain.FormatPOS(uint64(e.Tx.Amount)), "POS")
-			return done // a shop stores the order together with e.Position, and goes on
+			return done // a shop stores the order together with e.Position, and continues
 		})
 		if errors.Is(err, done) {
 			return nil

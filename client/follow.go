@@ -26,7 +26,7 @@ type Event struct {
 // Position is behind everything that is final now. A program that begins to follow stores it first, so that it misses nothing if it ends
 // before the first event.
 func (n *Network) Position(ctx context.Context) (string, error) {
-	page, err := n.node.Events(ctx, nil, "", 0)
+	page, err := n.RetryingNode().Events(ctx, nil, "", 0)
 	if err != nil {
 		return "", err
 	}
@@ -35,7 +35,7 @@ func (n *Network) Position(ctx context.Context) (string, error) {
 
 // Follow calls do with every final transaction that some accounts send or are paid, in the order of the chain, from a position on; "" is
 // now. Store the event's position together with what do does, in one database transaction, and each event counts exactly once. It
-// ends with the error of do, or with ctx.
+// ends with the error of do, with ctx, or when no node has the position: then the error has the code pruned, other_chain or cursor_ahead.
 func (n *Network) Follow(ctx context.Context, accounts []chain.Address, position string, do func(Event) error) error {
 	if len(accounts) == 0 {
 		return errors.New("no account is named to follow")
@@ -52,7 +52,7 @@ func (n *Network) Follow(ctx context.Context, accounts []chain.Address, position
 		}
 	}
 	for ctx.Err() == nil {
-		page, err := n.node.Events(ctx, query, position, client.LongPoll)
+		page, err := n.RetryingNode().Events(ctx, query, position, client.LongPoll)
 		if err != nil {
 			return err
 		}
@@ -66,7 +66,7 @@ func (n *Network) Follow(ctx context.Context, accounts []chain.Address, position
 			}
 		}
 		if position = page.Next; len(page.Events) == 0 {
-			if _, err := n.node.Status(ctx); err != nil { // to skip a node that is behind and has no new events
+			if _, err := n.RetryingNode().Status(ctx); err != nil { // to skip a node that is behind and has no new events
 				return err
 			}
 		}

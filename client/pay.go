@@ -1,14 +1,15 @@
 package client
 
 import (
-	"bytes"
 	"context"
+	"crypto"
+	"crypto/ed25519"
+	"crypto/rand"
 	"errors"
 	"fmt"
-	"time"
+	"strings"
 
 	"github.com/posnet/posnet/node/chain"
-	"github.com/posnet/posnet/node/httpapi/client"
 	"github.com/posnet/posnet/node/keys"
 	"github.com/posnet/posnet/node/settlement"
 )
@@ -17,7 +18,7 @@ import (
 type Payment struct {
 	To     chain.Address
 	Amount uint64
-	Memo   string // at most 128 bytes, public
+	Memo   string // at most 128 bytes, public; it need not be text
 	Fee    uint64 // 0: the lowest that the network accepts
 }
 
@@ -27,126 +28,57 @@ type Receipt struct {
 	Height uint64
 }
 
-// Outbox keeps signed payments by their names, best in the database in which the program keeps its orders.
-type Outbox interface {
-	// Get returns what is kept for a name, or nil.
-	Get(ctx context.Context, name string) (signed []byte, err error)
-	// Put replaces old, which is nil at first, by signed, and returns when it is durable: nothing is sent before. If the outbox has
-	// something other than old, another call was first, and Put changes nothing.
-	Put(ctx context.Context, name string, signed, old []byte) error
-}
+// Errors of [Network.Pay]. Any other error means that the payment was refused or not sent: no node has accepted it.
+var (
+	// ErrOutcomeUnknown means that the payment may have happened, or may still happen. Call Pay again with the same name.
+	ErrOutcomeUnknown = errors.New("its outcome is unknown")
+	// ErrCancelled means that the payment was cancelled, as by 'posnet tx cancel'. Its name never pays again.
+	ErrCancelled = errors.New("it was cancelled")
+	// ErrOtherPayment means that the name was used for another payment before.
+	ErrOtherPayment = errors.New("the name was given to another payment")
+)
 
-// ErrOtherPayment means that the name was used for another payment before.
-var ErrOtherPayment = errors.New("the name was given to another payment")
+// EqualPaymentError comes with [ErrOutcomeUnknown] when an equal payment that is not in the outbox used the nonce.
+// Calling Pay again does not help. If that transaction was sent in place of this payment, the payment is made. Otherwise
+// pay under a new name.
+type EqualPaymentError = settlement.EqualPaymentError
 
-// Pay makes the payment of this name happen once and returns when it is final. Call it again with the same name after any error, also
-// in another process: it continues. Calls at the same time are one payment too, if they share the outbox.
+// Pay makes the payment of this name happen once and returns when it is final. Call it again with the same name after
+// any error, also in another process: it continues. Calls at the same time are one payment too, if they share the outbox.
 func (n *Network) Pay(ctx context.Context, key keys.PrivateKey, name string, p Payment, box Outbox) (*Receipt, error) {
-	var dead []byte // the signed transaction that did not happen and never will
-	for {
-		signed, err := box.Get(ctx, name)
-		if err != nil {
-			return nil, fmt.Errorf("look up payment %s: %w", name, err)
-		}
-		if bytes.Equal(signed, dead) {
-			if err := n.sign(ctx, key, name, p, box, dead); err != nil {
-				return nil, err
-			}
-			continue // with what the outbox has now, which may be from another call
-		}
-		tx, err := chain.DecodeTx(signed)
-		if err != nil {
-			return nil, fmt.Errorf("the outbox has a damaged payment %s: %w", name, err)
-		}
-		if tx.Tx.From != key.Public() || tx.Tx.To != p.To || tx.Tx.Amount != p.Amount || string(tx.Tx.Memo) != p.Memo {
-			return nil, fmt.Errorf("payment %s: %w, of %s POS to %s", name, ErrOtherPayment, chain.FormatPOS(tx.Tx.Amount), tx.Tx.To)
-		}
-		receipt, err := n.settle(ctx, signed)
-		if receipt != nil {
-			return receipt, nil
-		}
-		n.nonces.Delete(tx.Tx.From)
-		if err != nil {
-			return nil, fmt.Errorf("payment %s: %w", name, err)
-		}
-		dead = signed
-	}
+	return n.pay(ctx, key.Public(), settlement.KeySigner(key), name, p, box)
 }
 
-// sign signs a payment and stores it in place of a dead one, unless another call has done so. One call signs at a time: if the nonce of a
-// transaction that is not stored were skipped, all later payments of the account would wait for it.
-func (n *Network) sign(ctx context.Context, key keys.PrivateKey, name string, p Payment, box Outbox, dead []byte) error {
-	select {
-	case n.signing <- struct{}{}:
-		defer func() { <-n.signing }()
-	case <-ctx.Done():
-		return context.Cause(ctx)
+// PayWith is [Network.Pay] with an Ed25519 key that is elsewhere, such as in a KMS or an HSM. The signer gets the whole
+// message, with [crypto.Hash] 0. It is abandoned when ctx ends. Nothing is stored or sent if it fails or its signature
+// is wrong. A stored payment is resent without it, unless the network has raised its minimum fee.
+func (n *Network) PayWith(ctx context.Context, signer crypto.Signer, name string, p Payment, box Outbox) (*Receipt, error) {
+	public, ok := signer.Public().(ed25519.PublicKey)
+	if !ok || len(public) != ed25519.PublicKeySize {
+		return nil, fmt.Errorf("payment %s: the signer's key is a %T, not an Ed25519 key", name, signer.Public())
 	}
-	if kept, err := box.Get(ctx, name); err != nil || !bytes.Equal(kept, dead) {
-		return err
+
+	sign := func(message []byte) ([]byte, error) { return signer.Sign(rand.Reader, message, crypto.Hash(0)) }
+	return n.pay(ctx, chain.Address(public), sign, name, p, box)
+}
+
+func (n *Network) pay(ctx context.Context, from chain.Address, signer settlement.Signer, name string, p Payment, box Outbox) (*Receipt, error) {
+	switch {
+	case strings.TrimSpace(name) == "":
+		return nil, errors.New("the payment has no name: give each one a name of its own, such as order-4711")
+	case strings.HasPrefix(name, indexPrefix):
+		return nil, fmt.Errorf("payment %s: names that begin with %s are reserved", name, indexPrefix)
 	}
-	memo, err := chain.TextMemo(p.Memo)
+
+	call := &payment{
+		Payment: p, name: name, from: from, signer: signer, box: box,
+		net: n, node: n.RetryingNode(), nonces: n.noncesOf(from),
+	}
+	defer call.nonces.release(call)
+
+	receipt, err := call.run(ctx)
 	if err != nil {
-		return err
+		return nil, fmt.Errorf("payment %s: %w", name, err)
 	}
-	from := chain.Address(key.Public())
-	account, err := n.node.Account(ctx, from, false)
-	if err != nil {
-		return err
-	}
-	tx := chain.Tx{
-		Kind: chain.TxTransfer, From: from, Nonce: n.nextNonce(from, account.NextNonce), To: p.To, Amount: p.Amount,
-		Fee: max(p.Fee, client.Fee(account, n.minFee)), ValidUntil: client.Expiry(account), Memo: memo,
-	}
-	if err := tx.Check(); err != nil {
-		return err
-	}
-	signed := chain.Encode(&chain.SignedTx{Tx: tx, Signature: key.Sign(chain.TxMessage(n.genesis, &tx))})
-	if err := box.Put(ctx, name, signed, dead); err != nil {
-		n.nonces.Delete(from)
-		return fmt.Errorf("store payment %s: %w", name, err)
-	}
-	kept, err := box.Get(ctx, name)
-	if err != nil {
-		n.nonces.Delete(from)
-		return fmt.Errorf("look up payment %s: %w", name, err)
-	}
-	if bytes.Equal(kept, signed) { // not the one of another process
-		n.nonces.Store(from, tx.Nonce)
-	}
-	return nil
+	return receipt, nil
 }
-
-// nextNonce gives concurrent payments different nonces.
-func (n *Network) nextNonce(of chain.Address, atNode uint64) uint64 {
-	if last, ok := n.nonces.Load(of); ok {
-		return max(atNode, last.(uint64)+1)
-	}
-	return max(atNode, 1)
-}
-
-// settle sends a payment and returns its receipt when it is final. Without a receipt and an error it did not happen, and never will.
-func (n *Network) settle(ctx context.Context, signed []byte) (*Receipt, error) {
-	for {
-		outcome, err := n.node.Put(ctx, signed, client.LongPoll)
-		if err != nil {
-			return nil, err
-		}
-		// One transaction is signed for a name at a time, so an equal one is another payment.
-		state, err := settlement.Sent.After(outcome, func(chain.Hash) bool { return true })
-		switch {
-		case err != nil || state == settlement.Failed:
-			return nil, err
-		case state == settlement.Final:
-			return &Receipt{outcome.Id, outcome.Transaction.Height}, nil
-		}
-		select {
-		case <-ctx.Done():
-			return nil, fmt.Errorf("not final yet, and it may become so: %w", context.Cause(ctx))
-		case <-time.After(pendingPause):
-		}
-	}
-}
-
-// pendingPause is the delay between requests for a pending payment: where a proxy blocks PUT, the node answers at once.
-const pendingPause = 200 * time.Millisecond

@@ -102,12 +102,17 @@ func TestCallsWithOneNameAtTheSameTimeAreOnePayment(t *testing.T) {
 	}
 }
 
-func TestAMemoThatNoOneCouldReadIsRefused(t *testing.T) {
+func TestAMemoNeedNotBeText(t *testing.T) {
 	t.Parallel()
 	solo, net := connect(t)
-	box := &table{rows: map[string][]byte{}}
-	if _, err := net.Pay(t.Context(), solo.Faucet, "order", client.Payment{To: solo.Spare, Amount: 1000, Memo: "M\xfcller"}, box); err == nil || len(box.rows) > 0 {
-		t.Errorf("%v, and %d payments are kept", err, len(box.rows))
+	const memo = "\xff\x01\x9c"
+	receipt, err := net.Pay(t.Context(), solo.Faucet, "order", client.Payment{To: solo.Spare, Amount: 1000, Memo: memo}, client.DirOutbox(t.TempDir()))
+	if err != nil {
+		t.Fatal(err)
+	}
+	found, err := net.Node().Transaction(t.Context(), receipt.ID)
+	if err != nil || found.Tx.MemoHex == nil || string(*found.Tx.MemoHex) != memo {
+		t.Errorf("the chain has %+v, %v", found, err)
 	}
 }
 

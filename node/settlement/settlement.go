@@ -1,8 +1,10 @@
-// Package settlement is the state machine of a payment: it decides what a node's answer makes of a signed transaction, and when the
-// payment may be signed again. The Go client and the command line both follow it, so that neither pays twice.
+// Package settlement holds the rules of a payment: what a node's answer makes of a signed transaction, and when and how
+// the payment may be signed again. The Go client and the command line both follow it. docs/api.md, "Pay once", states
+// the same rules for all clients.
 package settlement
 
 import (
+	"bytes"
 	"errors"
 	"fmt"
 
@@ -13,47 +15,153 @@ import (
 // State is what is known of a signed transaction. The command line stores it.
 type State string
 
-// Final, Cancelled and Failed never change. In every other state the transaction may still happen, and only the same bytes may be sent.
+// In the first four states the transaction may still happen, so its payment must not get another nonce.
 const (
 	Signed     State = "signed"     // no node is known to have accepted it
-	Refused    State = "refused"    // the first node refused it, and none is known to have accepted it
+	Refused    State = "refused"    // no node has accepted it
 	Sent       State = "sent"       // a node accepted it
 	Cancelling State = "cancelling" // its nonce may be used up by a cancellation
 	Final      State = "final"
-	Cancelled  State = "cancelled" // it did not happen, as its owner wanted
-	Failed     State = "failed"    // it did not happen and cannot any more: the payment may be signed again
+	Cancelled  State = "cancelled"  // it did not happen, as its owner wanted
+	Failed     State = "failed"     // it did not happen and cannot any more: the payment may be signed again
+	Superseded State = "superseded" // an equal payment used its nonce, and may have been sent in its place
 )
 
-// Open reports whether the outcome is unknown.
-func (s State) Open() bool { return s != Final && s != Cancelled && s != Failed }
+// Open reports whether the transaction may still happen.
+func (s State) Open() bool { return s.Pursued() || s == Cancelling }
+
+// Pursued reports whether the transaction may still happen, and its owner wants it to.
+func (s State) Pursued() bool { return s == Signed || s == Refused || s == Sent }
+
+// MayHaveHappened reports whether it would be wrong to call the payment refused.
+func (s State) MayHaveHappened() bool { return s != Refused && s != Cancelled && s != Failed }
+
+// Valid reports whether s is one of the constants.
+func (s State) Valid() bool {
+	return s.Open() || s == Final || s == Cancelled || s == Failed || s == Superseded
+}
 
 // ErrNoHistory is the error of a transaction whose nonce is used, where no node knows by which transaction.
 var ErrNoHistory = errors.New("another transaction took its nonce, and no node that was asked keeps a history to show which")
 
-// EqualPaymentError is the error of a transaction whose nonce was used by an equal payment, which may have been sent in its place.
+// EqualPaymentError is the error of a transaction whose nonce was used by an equal payment, which may have been sent in
+// its place.
 type EqualPaymentError struct{ By chain.Hash }
 
 func (e *EqualPaymentError) Error() string {
-	return fmt.Sprintf("transaction %s took its nonce and is an equal payment", e.By)
+	return fmt.Sprintf("transaction %s took its nonce and is an equal payment, which may have been sent in its place", e.By)
 }
 
-// After returns the state that follows when a node reports o. separate says whether an equal payment is known to be another one, and not
-// this one signed a second time.
-func (s State) After(o *api.Outcome, separate func(id chain.Hash) bool) (State, error) {
-	pending := o.Status == string(api.Pending)
+// Evidence is what the caller knows about the transaction that used the nonce of its own.
+type Evidence struct {
+	// OtherPayment means that the outbox has that transaction for another payment.
+	OtherPayment bool
+	// CameFirst means that the caller chose the nonce, and that the answer to the very first request for the caller's
+	// transaction already named the other one.
+	CameFirst bool
+}
+
+// After returns the state that follows when a node reports the outcome o of tx. With an error, the outcome is unknown.
+func (s State) After(tx *chain.Tx, o *api.Outcome, known Evidence) (State, error) {
+	next, err := decide(tx, o, known)
 	switch {
-	case o.Transaction != nil:
-		return Final, nil
-	case pending && (s == Signed || s == Refused):
-		return Sent, nil
-	case pending || !s.Open():
-		return s, nil
-	case o.Status == "replaced" && o.By == nil:
-		return s, ErrNoHistory
-	case s == Cancelling:
+	case errors.Is(err, ErrNoHistory):
+		return s, err
+	case s == Cancelled && next != Final:
 		return Cancelled, nil
-	case !o.PayAgain && !separate(o.By.Id):
-		return s, &EqualPaymentError{o.By.Id}
+	case err != nil:
+		return Superseded, err
+	case s == Cancelling && next == Sent:
+		return Cancelling, nil
+	case s == Cancelling && next == Failed:
+		return Cancelled, nil
 	}
-	return Failed, nil
+	return next, nil
+}
+
+// decide is the table of outcomes.
+func decide(tx *chain.Tx, o *api.Outcome, known Evidence) (State, error) {
+	switch o.Status {
+	case string(api.Pending):
+		return Sent, nil
+	case string(api.Final):
+		return Final, nil
+	case "expired":
+		return Failed, nil
+	}
+	if o.By == nil {
+		return "", ErrNoHistory
+	}
+
+	by := TxOf(&o.By.Tx)
+	switch {
+	case known.OtherPayment:
+		return Failed, nil
+	case SameExpiry(tx, by) && Equal(tx, by):
+		return Final, nil // only the fee was changed
+	case SameExpiry(tx, by) && IsCancellation(by):
+		return Cancelled, nil
+	case o.PayAgain && !Equal(tx, by):
+		return Failed, nil
+	case known.CameFirst && by.Fee <= tx.Fee:
+		return Failed, nil
+	}
+	return "", &EqualPaymentError{o.By.Id}
+}
+
+// Paid is the final transaction that made the payment, for an outcome that leads to [Final].
+func Paid(o *api.Outcome) *api.Transaction {
+	if o.Transaction != nil {
+		return o.Transaction
+	}
+	return o.By
+}
+
+// TxOf converts a transaction in an answer.
+func TxOf(described *api.Tx) *chain.Tx {
+	tx := &chain.Tx{
+		Kind: described.Kind, From: described.From, Nonce: described.Nonce, To: described.To, Memo: []byte(described.Memo),
+		Amount: uint64(described.Amount), Fee: uint64(described.Fee), ValidUntil: described.ValidUntil,
+	}
+	if described.MemoHex != nil {
+		tx.Memo = *described.MemoHex
+	}
+	if described.Payload != nil {
+		tx.Payload = *described.Payload
+	}
+	return tx
+}
+
+// Equal reports whether two transactions are the same payment for the recipient.
+func Equal(a, b *chain.Tx) bool {
+	return a.Kind == b.Kind && a.To == b.To && a.Amount == b.Amount && bytes.Equal(a.Memo, b.Memo) && bytes.Equal(a.Payload, b.Payload)
+}
+
+// SameExpiry reports whether other was derived from tx. A part of validUntil is random, so it identifies a payment.
+func SameExpiry(tx, other *chain.Tx) bool {
+	return tx.ValidUntil != 0 && tx.ValidUntil == other.ValidUntil
+}
+
+// Cancellation is the transaction that uses up the nonce of tx, and that every client recognises.
+func Cancellation(tx *chain.Tx, fee uint64) *chain.Tx {
+	return &chain.Tx{
+		Kind: chain.TxTransfer, From: tx.From, To: tx.From, Amount: 1,
+		Nonce: tx.Nonce, ValidUntil: tx.ValidUntil, Fee: fee,
+	}
+}
+
+// IsCancellation reports whether a transaction has the form of a [Cancellation].
+func IsCancellation(tx *chain.Tx) bool {
+	return tx.Kind == chain.TxTransfer && tx.To == tx.From && tx.Amount == 1 && len(tx.Memo) == 0
+}
+
+// ReplacementFee is the least fee with which a transaction replaces a pending one of this fee.
+func ReplacementFee(fee uint64) uint64 { return fee + max(1, (fee+9)/10) }
+
+// WithFee returns tx with a fee of at least the given one that also replaces tx in a pool. It has the same nonce, so at
+// most one of the two becomes final.
+func WithFee(tx *chain.Tx, fee uint64) *chain.Tx {
+	raised := *tx
+	raised.Fee = max(fee, ReplacementFee(tx.Fee))
+	return &raised
 }

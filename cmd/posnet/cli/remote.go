@@ -27,8 +27,11 @@ type Remote struct {
 	Nodes   []string
 	Output  string
 	Timeout time.Duration
+	// MinHeight is the block that a node must have for its answer to count; 0: any.
+	MinHeight uint64
 
-	client *client.Client // kept by the command, with what it has learned from earlier answers
+	client  *client.Client // kept by the command, with what it has learned from earlier answers
+	awaited bool           // AwaitOwnWrites has run
 }
 
 const defaultNode = "http://127.0.0.1:8050"
@@ -39,7 +42,8 @@ func AddRemoteFlags(cmd *cobra.Command) *Remote {
 	f := cmd.PersistentFlags()
 	address := cmp.Or(os.Getenv("POSNET_NODE"), defaultNode)
 	f.StringSliceVar(&r.Nodes, "node", strings.Split(address, ","), "`URL` of the node to ask, or several with commas: the next one where one does not answer; POSNET_NODE sets the default")
-	f.Lookup("node").DefValue = address // without the brackets of a list
+	f.Lookup("node").DefValue = client.Redact(address) // without the brackets of a list
+	f.Uint64Var(&r.MinHeight, "min-height", 0, "accept only answers of nodes that have the block of this `height`")
 	f.DurationVar(&r.Timeout, "timeout", time.Minute, "how long to try at most")
 	AddOutputFlag(cmd, &r.Output)
 	return r
@@ -57,9 +61,18 @@ func NoNode(flag string) error {
 	return fmt.Errorf("--%s is empty: give the URL of a node, like %s", flag, defaultNode)
 }
 
-// Connect returns a client that fails over between the nodes, and retries until the returned context ends after --timeout. The first time
-// that no node answers, it reports that on stderr. Call done at the end.
+// Connect is [Remote.Dial] followed by [Remote.AwaitOwnWrites].
 func (r *Remote) Connect(cmd *cobra.Command) (c *client.Client, ctx context.Context, done func(), err error) {
+	c, ctx, done, err = r.Dial(cmd)
+	if err == nil {
+		r.AwaitOwnWrites(ctx, cmd)
+	}
+	return c, ctx, done, err
+}
+
+// Dial returns a client that fails over between the nodes, and retries until the returned context ends after --timeout. The first time
+// that no node answers, it reports that on stderr. Call done at the end.
+func (r *Remote) Dial(cmd *cobra.Command) (c *client.Client, ctx context.Context, done func(), err error) {
 	if len(r.Nodes) == 0 {
 		return nil, nil, nil, NoNode("node")
 	}
@@ -67,6 +80,7 @@ func (r *Remote) Connect(cmd *cobra.Command) (c *client.Client, ctx context.Cont
 		if r.client, err = client.NewFailover(nil, r.Nodes...); err != nil {
 			return nil, nil, nil, err
 		}
+		r.client.AtLeast(r.MinHeight)
 		var once sync.Once
 		r.client.Retrying = func(err error) {
 			once.Do(func() {

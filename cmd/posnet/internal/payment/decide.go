@@ -47,11 +47,11 @@ with --vote.`,
 			if err := onceEach(changes); err != nil {
 				return err
 			}
-			key, err := s.key(cmd)
+			signer, err := s.signer(cmd)
 			if err != nil {
 				return err
 			}
-			r := request{key: key, tx: chain.Tx{Kind: chain.TxDecide}, summary: strings.Join(changes, " ")}
+			r := request{signer: signer, tx: chain.Tx{Kind: chain.TxDecide}, summary: strings.Join(changes, " ")}
 			if vote != "" {
 				r.summary = "vote for " + vote
 			}

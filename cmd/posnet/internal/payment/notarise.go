@@ -8,16 +8,15 @@ import (
 	"io/fs"
 	"os"
 	"strconv"
+	"sync"
 
 	"github.com/spf13/cobra"
 
 	"github.com/posnet/posnet/cmd/posnet/cli"
-	"github.com/posnet/posnet/cmd/posnet/internal/outbox"
 	"github.com/posnet/posnet/cmd/posnet/internal/proof"
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/httpapi/api"
 	"github.com/posnet/posnet/node/httpapi/client"
-	"github.com/posnet/posnet/node/keys"
 	"github.com/posnet/posnet/node/notary"
 )
 
@@ -41,7 +40,8 @@ nothing twice. Exit code 3: it was begun and is not finished. An account pays th
 	cli.PathVar(f, &s.keyFile, "key-file", os.Getenv("POSNET_KEY_FILE"), "account key `file` that pays the fee (PKCS#8 PEM); else POSNET_FAUCET_KEY")
 	cli.PathVar(f, &proofFile, "out", "", "`file` for the proof, which must not exist (default: FILE.proof.json)")
 	cli.PathVar(f, &s.outbox, "outbox", "", "`directory` for what is signed, as of 'posnet tx'")
-	cmd.RunE = func(cmd *cobra.Command, args []string) error {
+	s.addSharedFlags(f)
+	cmd.RunE = s.paying(func(cmd *cobra.Command, args []string) error {
 		if proofFile == "" {
 			proofFile = args[0] + ".proof.json"
 		}
@@ -49,14 +49,18 @@ nothing twice. Exit code 3: it was begun and is not finished. An account pays th
 		if err != nil {
 			return err
 		}
-		begun := func(b *outbox.Box) (bool, error) {
-			if key, err := s.payer(cmd); err == nil { // without a key it was not begun either
-				return b.HasAny([]string{notaryName(hash, key.Public())})
+
+		// A proof that exists is shown without a key.
+		payer := sync.OnceValues(func() (*signer, error) { return s.payer(cmd) })
+		if _, err := os.Stat(proofFile); err != nil {
+			if signer, err := payer(); err == nil {
+				s.once = notaryName(hash, signer.address)
 			}
-			return false, nil
 		}
-		return s.with(cmd, begun, func(ctx context.Context, out *sender) error { return out.notarise(ctx, hash, args[0], proofFile) })
-	}
+		return s.with(cmd, s.named(), func(ctx context.Context, out *sender) error {
+			return out.notarise(ctx, hash, args[0], proofFile, payer)
+		})
+	})
 	return cmd
 }
 
@@ -69,11 +73,11 @@ type notarised struct {
 }
 
 // notarise goes from wherever it stopped to a proof in a file.
-func (s *sender) notarise(ctx context.Context, file chain.Hash, name, to string) error {
+func (s *sender) notarise(ctx context.Context, file chain.Hash, name, to string, payer func() (*signer, error)) error {
 	fact, err := proof.Read(to, s.hash, file)
 	switch {
 	case errors.Is(err, fs.ErrNotExist):
-		if fact, err = s.makeProof(ctx, file, to); err != nil {
+		if fact, err = s.makeProof(ctx, file, to, payer); err != nil {
 			return err
 		}
 	case err != nil:
@@ -89,24 +93,23 @@ func (s *sender) notarise(ctx context.Context, file chain.Hash, name, to string)
 }
 
 // makeProof puts the hash on the chain, unless that was begun before, and writes the proof.
-func (s *sender) makeProof(ctx context.Context, file chain.Hash, to string) (*notary.Fact, error) {
-	key, err := s.payer(s.cmd)
+func (s *sender) makeProof(ctx context.Context, file chain.Hash, to string, payer func() (*signer, error)) (*notary.Fact, error) {
+	signer, err := payer()
 	if err != nil {
 		return nil, err
 	}
-	self := chain.Address(key.Public())
-	s.once = notaryName(file, self)
+	self := signer.address
 	tx := chain.Tx{Kind: chain.TxTransfer, From: self, To: self, Amount: 1, Memo: []byte(notary.Memo(file))}
 	s.hint = "run this again"
 	for {
-		e, first, err := s.begin(ctx, &request{key: key, tx: tx})
-		if client.Code(err) == string(chain.RefusedBalance) {
-			return nil, fmt.Errorf("%w; the operator of the network can send it some, with 'posnet tx faucet %s 1 --key-file FAUCET.pem'", err, self)
-		}
+		e, err := s.begin(ctx, &request{signer: signer, tx: tx})
 		if err != nil {
 			return nil, err
 		}
-		sent, err := s.settle(ctx, e, first)
+		sent, err := s.settle(ctx, e, true)
+		if client.Code(err) == string(chain.RefusedBalance) {
+			return nil, fmt.Errorf("%w; the operator of the network can send it some, with 'posnet tx faucet %s 1 --key-file FAUCET.pem'", err, self)
+		}
 		if sent != nil && sent.PayAgain {
 			continue
 		}
@@ -161,17 +164,20 @@ func notaryName(file chain.Hash, by chain.Address) string {
 	return notary.Memo(file) + " by " + by.String()
 }
 
-// payer is the key that pays the fee.
-func (s *txFlags) payer(cmd *cobra.Command) (key keys.PrivateKey, err error) {
+// payer is the signer that pays the fee.
+func (s *txFlags) payer(cmd *cobra.Command) (*signer, error) {
 	file := s.keyFile
 	if file == "" {
+		var err error
 		if file, err = cli.ExpandHome(os.Getenv("POSNET_FAUCET_KEY")); err != nil {
-			return key, fmt.Errorf("POSNET_FAUCET_KEY: %w", err)
+			return nil, fmt.Errorf("POSNET_FAUCET_KEY: %w", err)
 		}
 	}
-	if file == "" {
-		return key, errors.New("no key to pay the fee with: give --key-file FILE. On a devnet use the faucet's, whose path it prints. " +
+
+	signer, err := s.signerOr(cmd, file)
+	if errors.Is(err, errNoKey) {
+		return nil, errors.New("no key to pay the fee with: give --key-file FILE. On a devnet use the faucet's, whose path it prints. " +
 			"Otherwise make one with 'posnet keys generate --out me.pem', and ask the operator of the network to send it 1 POS")
 	}
-	return cli.LoadKey(cmd, file)
+	return signer, err
 }

@@ -1,7 +1,6 @@
 package payment
 
 import (
-	"context"
 	"errors"
 	"fmt"
 	"io"
@@ -17,130 +16,53 @@ import (
 	"github.com/posnet/posnet/node/settlement"
 )
 
-// settle finds out the outcome of a payment, and keeps it. o is the reply of a node so far, or nil. An error with an exit code
-// explains the result that is returned with it.
-func (s *sender) settle(ctx context.Context, e *outbox.Entry, o *api.Outcome) (*cli.Sent, error) {
-	tx, raw, err := e.Decode()
-	if err != nil {
-		return nil, err
-	}
-	sent := sentOf(e, tx)
-	s.client.AtLeast(e.Height)
-	if e.Open() {
-		if o == nil {
-			o, err = s.client.Put(ctx, raw, 0)
-		}
-		if s.wait && err == nil && o.Status == string(api.Pending) {
-			o, err = s.client.Settle(ctx, raw)
-		}
-		if e.State == settlement.Refused && client.Refused(err) {
-			return nil, refusedError(err)
-		}
-		if err != nil { // another node may have taken it
-			return nil, unknown(fmt.Errorf("%w; it is not known whether the payment happens; %s", err, s.nextStep(e)))
-		}
-		if err := s.learn(ctx, e, sent, o); err != nil {
-			return sent, err
-		}
-	}
-	if e.State == settlement.Cancelled {
-		return sent, &cli.ExitError{Code: 1, Err: fmt.Errorf("payment %s was cancelled and did not happen; to make it after all, give it another name", e.Label())}
-	}
-	return sent, nil
-}
-
-func sentOf(e *outbox.Entry, tx *chain.Tx) *cli.Sent {
-	return &cli.Sent{
-		Name: e.Name, ID: e.ID, Status: string(e.State), From: tx.From, To: tx.To, Amount: api.Units(tx.Amount), Nonce: tx.Nonce,
-		Fee: api.Units(tx.Fee), Height: e.Height, Request: e.Request,
-	}
-}
-
-// learn records what a node reports about an open payment, and explains it.
-func (s *sender) learn(ctx context.Context, e *outbox.Entry, sent *cli.Sent, o *api.Outcome) error {
-	err := s.record(e, o)
-	sent.Status, sent.MissingNonces, sent.Height = o.Status, o.MissingNonces, e.Height
-	var equal *settlement.EqualPaymentError
+// report explains the outcome of a payment that is not open any more. err is that of its last answer.
+func (s *sender) report(p *tracked, state settlement.State, err error) (*cli.Sent, error) {
+	sent := sentOf(p, state)
 	switch {
-	case errors.Is(err, settlement.ErrNoHistory):
-		return unknown(fmt.Errorf("%w: ask another one with --node", err))
-	case errors.As(err, &equal):
-		return unknown(fmt.Errorf("%w. If it was sent in place of this one, posnet tx cancel %s forgets this one; if not, make this one under another name", err, e.Label()))
-	case e.State == settlement.Failed:
-		sent.PayAgain = true
-		return &cli.ExitError{Code: cli.ExitPayAgain, Err: fmt.Errorf("payment %s did not happen, and cannot any more: pay again", e.Label())}
-	case !e.State.Open():
-		sent.Status = string(e.State)
-	case s.wait:
-		return unknown(fmt.Errorf("not final within --timeout %s; %s; %s", s.Timeout, s.client.WhyPending(ctx, e.ID), s.nextStep(e)))
+	case state == settlement.Final:
+		return sent, nil
+	case state == settlement.Cancelled:
+		return sent, certain(fmt.Errorf("payment %s was cancelled and did not happen; to make it after all, give it another name", p.Label()))
+	case state == settlement.Superseded:
+		return sent, unknown(fmt.Errorf("payment %s: %w. If so, the payment is made; if not, make it under another name", p.Label(), err))
+	case p.Name == "" && errors.Is(p.detached, errGone):
+		return sent, unknown(fmt.Errorf("transaction %s failed, and another command that waited for it may have paid again: "+
+			"see 'posnet query history'", p.ID))
 	}
-	return nil
+
+	sent.PayAgain = true
+	return sent, &cli.ExitError{Code: cli.ExitPayAgain, Err: fmt.Errorf("payment %s did not happen, and cannot any more: pay again", p.Label())}
 }
 
-// record moves a payment to the state that follows from a node's report. Outcomes are kept for payments with a name only.
-func (s *sender) record(e *outbox.Entry, o *api.Outcome) error {
-	defer s.reread(e)()
-	next, err := e.State.After(o, func(id chain.Hash) bool { return s.signed == e || s.isNamed(id) })
-	if err != nil || next == e.State {
-		return err
+// undecided explains an error of the nodes for a payment that one of them may have accepted.
+func (s *sender) undecided(p *tracked, err error) error {
+	next := s.nextStep(p.Entry)
+	if client.Code(err) == string(chain.RefusedFee) {
+		next += " --key-file FILE, which raises the fee to the network's minimum"
 	}
-	if e.State = next; o.Transaction != nil {
-		e.Height = o.Transaction.Height
-	}
-	if next.Open() || e.Name != "" && next != settlement.Failed {
-		s.keep(e)
-	} else {
-		s.forget(e)
-	}
-	return nil
+	return unknown(fmt.Errorf("%w; it is not known whether the payment happens; %s", err, next))
 }
 
-// reread takes over what other commands have written of a payment while this one waited, and keeps them from writing until the returned
-// function is called. Where its name has another payment meanwhile, keep and forget leave that alone.
-func (s *sender) reread(e *outbox.Entry) (release func()) {
-	if s.box == nil {
-		return func() {}
+// sentOf describes a payment by its last answer.
+func sentOf(p *tracked, state settlement.State) *cli.Sent {
+	tx := p.Tx()
+	sent := &cli.Sent{
+		Name: p.Name, Request: p.Request, ID: p.ID, Status: string(state),
+		From: tx.From, To: tx.To, Amount: api.Units(tx.Amount), Nonce: tx.Nonce, Fee: api.Units(tx.Fee),
 	}
-	release, err := s.box.Lock()
-	if err != nil {
-		s.warn("%v", err)
-		return func() {}
-	}
-	now, err := s.box.Current(e)
-	if now != nil {
-		e.State, e.Height = now.State, now.Height
-	} else if err == nil {
-		s.gone = e
-	}
-	return release
-}
 
-// isNamed reports whether a transaction was signed here for another payment.
-func (s *sender) isNamed(id chain.Hash) bool {
-	if s.box == nil {
-		return false
+	o := p.recorded
+	switch {
+	case state == settlement.Final && o != nil && o.Status != string(api.Pending):
+		paid := settlement.Paid(o)
+		sent.ID, sent.Height, sent.Fee = paid.Id, paid.Height, paid.Tx.Fee
+	case state == settlement.Final:
+		sent.Height = p.Height
+	case o != nil && state != settlement.Cancelled && state != settlement.Cancelling:
+		sent.Status, sent.MissingNonces = o.Status, o.MissingNonces
 	}
-	named, err := s.box.HasNamed(id)
-	return named && err == nil
-}
-
-// keep and forget only warn if they fail: the next command asks the node again, and nothing is paid twice.
-func (s *sender) keep(e *outbox.Entry) {
-	if s.box == nil || s.gone == e {
-		return
-	}
-	if err := s.box.Put(e); err != nil {
-		s.warn("the outcome of payment %s cannot be kept: %v", e.Label(), err)
-	}
-}
-
-func (s *sender) forget(e *outbox.Entry) {
-	if s.box == nil || s.gone == e {
-		return
-	}
-	if err := s.box.Remove(e); err != nil {
-		s.warn("payment %s cannot be removed from the outbox: %v", e.Label(), err)
-	}
+	return sent
 }
 
 // nextStep is what to do about a payment whose outcome is not known.

@@ -28,13 +28,17 @@ running node joins the validator set automatically.`,
 		RunE: func(cmd *cobra.Command, _ []string) (err error) {
 			// No lock is taken: the directory may be that of a running node, since registering signs no vote.
 			accountFile, peerFile, validator := (&node.Config{DataDir: dataDir, KeyFile: s.keyFile}).KeyFiles()
-			var k [4]keys.PrivateKey
-			for i, file := range []string{accountFile, validator[0], validator[1], peerFile} {
+			var k [3]keys.PrivateKey
+			for i, file := range []string{validator[0], validator[1], peerFile} {
 				if k[i], err = cli.LoadKey(cmd, file); err != nil {
 					return err
 				}
 			}
-			account, consensus, vrf, peer := k[0], k[1], k[2], k[3]
+			consensus, vrf, peer := k[0], k[1], k[2]
+			account, err := s.signerOr(cmd, accountFile)
+			if err != nil {
+				return err
+			}
 			prove := func(_ context.Context, s *sender, _ *api.Account, _ []*outbox.Entry, tx *chain.Tx) error {
 				r := &chain.Registration{Keys: chain.ValidatorKeys{Consensus: consensus.Public(), VRF: vrf.Public(), Peer: peer.Public()}}
 				msg := chain.RegistrationMessage(s.hash, tx.From, &r.Keys)
@@ -42,7 +46,7 @@ running node joins the validator set automatically.`,
 				tx.Payload = chain.Encode(r)
 				return nil
 			}
-			return s.send(cmd, request{key: account, tx: chain.Tx{Kind: chain.TxRegister, To: account.Public()}, fill: prove, advice: afterRegister})
+			return s.send(cmd, request{signer: account, tx: chain.Tx{Kind: chain.TxRegister, To: account.address}, fill: prove, advice: afterRegister})
 		},
 	}
 	cli.PathVar(cmd.Flags(), &dataDir, "data-dir", "posnet-data", "data `directory` of the node")

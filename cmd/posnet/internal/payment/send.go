@@ -9,77 +9,25 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/posnet/posnet/cmd/posnet/cli"
 	"github.com/posnet/posnet/cmd/posnet/internal/outbox"
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/httpapi/api"
 	"github.com/posnet/posnet/node/httpapi/client"
-	"github.com/posnet/posnet/node/keys"
 	"github.com/posnet/posnet/node/settlement"
 )
 
-// lockedCall is how long a node may take for an answer while other commands of this user wait for it.
-const lockedCall = 5 * time.Second
+// lockedCall is how long the nodes may take for an answer while other commands wait for this one.
+const lockedCall = 8 * time.Second
 
-var errLockedCall = fmt.Errorf("no answer within %s", lockedCall)
-
-// sender sends transactions of this user to one node.
-type sender struct {
-	*txFlags
-	cmd        *cobra.Command
-	client     *client.Client
-	genesisFee uint64        // of a transaction, for nodes that do not report the present one
-	hash       chain.Hash    // of the genesis
-	box        *outbox.Box   // nil: nothing can be stored
-	signed     *outbox.Entry // the payment that this command signed, and no other
-	gone       *outbox.Entry // it is not kept any more, see reread
-	hint       string        // how to continue after a failure; "": with posnet tx resume
-}
-
-// with calls do with a sender, and ends with its time limit. begun reports whether the outbox has a payment already that this is about.
-func (s *txFlags) with(cmd *cobra.Command, begun func(*outbox.Box) (bool, error), do func(context.Context, *sender) error) error {
-	c, ctx, done, err := s.Connect(cmd)
-	if err != nil {
-		return err
-	}
-	defer done()
-	out := &sender{txFlags: s, cmd: cmd, client: c}
-	out.surviveLostOutput()
-	out.box, err = outbox.Open(s.outbox)
-	if err != nil && (s.once != "" || s.outbox != "") { // otherwise it is optional: in a container there may be no place for one
-		return out.outboxUnavailable(err)
-	}
-	g, _, err := c.Genesis(ctx)
-	if err != nil {
-		if out.box != nil {
-			if found, unreadable := begun(out.box); found || unreadable != nil {
-				return unknown(fmt.Errorf("%w; the outcome of the payment is unknown: run the same command again", errors.Join(err, unreadable)))
-			}
-		}
-		return err
-	}
-	out.genesisFee, out.hash = g.Params.MinFee, g.Hash()
-	return do(ctx, out)
-}
-
-func unknown(err error) error { return &cli.ExitError{Code: cli.ExitUnknown, Err: err} }
-
-// outboxUnavailable continues without an outbox that cannot be written, unless the command line relies on it.
-func (s *sender) outboxUnavailable(why error) error {
-	if s.once != "" || s.outbox != "" {
-		return fmt.Errorf("what is signed cannot be kept: %w; name a directory that stays with --outbox", why)
-	}
-	s.warn("what is signed cannot be kept on this machine: %v", why)
-	s.box = nil
-	return nil
-}
-
-func (s *sender) warn(format string, args ...any) { cli.Warn(s.cmd, fmt.Sprintf(format, args...)) }
+var (
+	errLockedCall = fmt.Errorf("no answer within %s", lockedCall)
+	errNonceTaken = errors.New("another command took the nonce while the transaction was signed")
+)
 
 // request is what a command submits.
 type request struct {
-	key keys.PrivateKey
-	tx  chain.Tx
+	signer *signer
+	tx     chain.Tx
 	// summary describes a request whose transaction depends on the state of the chain; "" for a payment.
 	summary string
 	// fill adds what depends on the chain, just before the transaction is signed; nil: nothing does. kept are the transactions whose
@@ -91,27 +39,27 @@ type request struct {
 
 // send completes a transaction from flags and chain, signs it, keeps it, sends it and shows its outcome.
 func (s *txFlags) send(cmd *cobra.Command, r request) error {
-	memo, err := chain.TextMemo(s.memo)
+	memo, err := s.memoBytes()
 	if err != nil {
-		return fmt.Errorf("--%w: use a terminal with a UTF-8 locale, or convert it with iconv", err)
+		return err
 	}
-	begun := func(b *outbox.Box) (bool, error) { return b.HasAny([]string{s.once}) }
-	if s.once == "" {
-		begun = func(*outbox.Box) (bool, error) { return false, nil } // this is a new payment
-	}
-	return s.with(cmd, begun, func(ctx context.Context, out *sender) error {
-		r.tx.From, r.tx.Memo = r.key.Public(), memo
+	r.tx.From = r.signer.address
+	r.tx.Memo = memo
+
+	return s.with(cmd, s.named(), func(ctx context.Context, out *sender) error {
+		out.sweep(ctx)
 		for try := 1; ; try++ {
-			entry, first, err := out.begin(ctx, &r)
+			p, err := out.begin(ctx, &r)
 			if err != nil {
 				return err
 			}
-			sent, err := out.settle(ctx, entry, first)
-			stale := sent != nil && sent.PayAgain && sent.Status == "replaced" && out.signed == entry && s.nonce == 0
-			if stale && try < staleNonces {
+			sent, err := out.settle(ctx, p, s.wait)
+			if p.lostNonce() && s.nonce == 0 && try < staleNonces {
 				continue
 			}
-			if err = out.show(sent, err); err == nil && r.advice != nil && s.Output == "table" {
+
+			err = out.show(sent, err)
+			if err == nil && r.advice != nil && s.Output == "table" {
 				out.advise(&r)
 			}
 			return err
@@ -129,133 +77,160 @@ func (s *sender) advise(r *request) {
 // staleNonces is how often a nonce is asked for that is used already: a node that has just started may be behind.
 const staleNonces = 5
 
-// begin returns the payment of this name that was begun earlier, or else signs, keeps and sends a new one and returns the first answer, if any.
-// While no node answers, other commands have their turn in between.
-func (s *sender) begin(ctx context.Context, r *request) (*outbox.Entry, *api.Outcome, error) {
+// begin returns the payment of this name that was begun earlier, or else signs, keeps and sends a new one. While no node
+// answers, other commands have their turn in between.
+func (s *sender) begin(ctx context.Context, r *request) (*tracked, error) {
 	for {
-		e, first, err := s.beginLocked(ctx, r)
-		if !errors.Is(err, errLockedCall) || ctx.Err() != nil {
-			return e, first, err
+		if p, err := s.begun(r); p != nil || err != nil {
+			return p, err
+		}
+
+		p, err := s.create(ctx, r)
+		again := errors.Is(err, errLockedCall) || errors.Is(err, errNonceTaken)
+		if !again || ctx.Err() != nil {
+			return p, err
 		}
 	}
 }
 
-func (s *sender) beginLocked(ctx context.Context, r *request) (*outbox.Entry, *api.Outcome, error) {
-	tx := r.tx
-	if s.box != nil {
-		// Other commands choose their nonces when the node has this transaction.
-		release, err := s.box.Lock()
-		if err == nil {
-			defer release()
-		} else if err := s.outboxUnavailable(err); err != nil {
-			return nil, nil, err
+// begun returns the stored payment of the command's name, or nil.
+func (s *sender) begun(r *request) (*tracked, error) {
+	if s.once == "" {
+		return nil, nil
+	}
+	e, err := s.box.Find(s.hash, s.once)
+	if e == nil || err != nil {
+		return nil, err
+	}
+	if err := samePayment(e, r); err != nil {
+		return nil, certain(err)
+	}
+	return &tracked{Entry: e, signer: r.signer}, nil
+}
+
+// create signs under the lock of the account, so that a slow signer holds up no other account.
+func (s *sender) create(ctx context.Context, r *request) (*tracked, error) {
+	release, err := s.lockForNew(func() (func(), error) { return s.box.LockAccount(ctx, r.tx.From) })
+	if err != nil {
+		return nil, err
+	}
+	defer release()
+	if p, err := s.begun(r); p != nil || err != nil {
+		return p, err
+	}
+
+	kept, unreadable := s.unfinished()
+	if unreadable != nil {
+		s.warn("%v", unreadable)
+	}
+	tx, err := s.complete(ctx, r, kept)
+	if err != nil {
+		return nil, err
+	}
+	raw, err := s.sign(ctx, r.signer, tx)
+	if err != nil {
+		return nil, err
+	}
+
+	e := outbox.New(s.once, s.hash, tx, raw)
+	e.Request = r.summary
+	return s.storeAndSend(ctx, r, e, kept)
+}
+
+// lockForNew takes a lock of the outbox for a new payment, which may continue without an outbox.
+func (s *sender) lockForNew(lock func() (func(), error)) (release func(), err error) {
+	if s.box == nil {
+		return func() {}, nil
+	}
+	release, err = lock()
+	if err == nil || errors.Is(err, outbox.ErrBusy) {
+		return release, err
+	}
+	return func() {}, s.outboxUnavailable(err)
+}
+
+// storeAndSend stores a new entry and sends it once. kept are the unfinished entries from before it was signed.
+func (s *sender) storeAndSend(ctx context.Context, r *request, e *outbox.Entry, kept []*outbox.Entry) (*tracked, error) {
+	release, err := s.lockForNew(func() (func(), error) { return s.box.Lock() })
+	if err != nil {
+		return nil, err
+	}
+	defer release()
+
+	// Commands of earlier releases do not lock the account.
+	if p, err := s.begun(r); p != nil || err != nil {
+		return p, err
+	}
+	if err := s.claimNonce(e, kept); err != nil {
+		return nil, err
+	}
+
+	p := &tracked{Entry: e, signer: r.signer, fresh: s.nonce == 0}
+	if err := s.store(p); err != nil {
+		if err := s.outboxUnavailable(err); err != nil {
+			return nil, err
 		}
 	}
-	var kept []*outbox.Entry
-	if s.box != nil {
-		if s.once != "" {
-			if e, err := s.box.Find(s.hash, s.once); e != nil || err != nil {
-				return e, nil, errors.Join(err, samePayment(e, r))
-			}
+	s.sendFirst(ctx, p)
+	return p, nil
+}
+
+// claimNonce notes in e and in the unfinished entries with its nonce that they are different payments.
+func (s *sender) claimNonce(e *outbox.Entry, kept []*outbox.Entry) error {
+	unfinished, _ := s.unfinished() // create has reported unreadable entries
+	for _, other := range unfinished {
+		if other.Tx().From != e.Tx().From || other.Tx().Nonce != e.Tx().Nonce {
+			continue
 		}
-		var err error
-		if kept, err = s.unfinished(); err != nil {
-			return nil, nil, err
+
+		known := slices.ContainsFunc(kept, func(k *outbox.Entry) bool { return other.Has(k.ID) })
+		switch {
+		case other.Has(e.ID):
+			return fmt.Errorf("the very same transaction, %s, was sent before: leave --nonce or --valid-until to this command", e.ID)
+		case s.nonce != 0: // it may be meant to take the place of the other
+			continue
+		case !known:
+			return errNonceTaken
 		}
+
+		e.Rivals = append(e.Rivals, other.ID)
+		other.Rivals = append(other.Rivals, e.ID)
+		s.keep(&tracked{Entry: other})
 	}
+	return nil
+}
+
+// sendFirst sends a stored transaction that no node has accepted, and records the answer. The caller holds the lock of
+// the outbox, so that no other command sends it meanwhile and a refusal is certain.
+func (s *sender) sendFirst(ctx context.Context, p *tracked) {
 	ctx, cancel := context.WithTimeoutCause(ctx, lockedCall, errLockedCall)
 	defer cancel()
-	if err := s.complete(ctx, r, &tx, kept); err != nil {
-		return nil, nil, err
-	}
-	raw := s.sign(r.key, &tx)
-	e := outbox.New(s.once, s.hash, &tx, raw)
-	e.Request = r.summary
-	if slices.ContainsFunc(kept, func(k *outbox.Entry) bool { return k.ID == e.ID }) {
-		return nil, nil, fmt.Errorf("the very same transaction, %s, was sent before: leave --nonce or --valid-until to this command", e.ID)
-	}
-	if s.box != nil {
-		if err := s.box.Put(e); err != nil {
-			if err := s.outboxUnavailable(err); err != nil {
-				return nil, nil, err
-			}
-		}
-	}
-	s.signed = e
-	first, err := s.client.Put(ctx, raw, 0)
-	if client.Refused(err) {
-		if e.Name == "" {
-			s.forget(e)
-		} else { // these bytes stay the only ones of its name, as a proxy may have refused them after the node took them
-			e.State = settlement.Refused
-			s.keep(e)
-		}
-		return nil, nil, refusedError(err)
-	}
-	if err != nil {
-		return e, nil, nil // settle asks again
-	}
-	e.State = settlement.Sent // later commands skip its nonce, also at a node that has not received it
-	s.keep(e)
-	return e, first, nil
-}
 
-func refusedError(err error) error { return fmt.Errorf("the transaction was refused: %w", err) }
-
-// complete adds what depends on the chain: nonce, fee and how long it is valid.
-func (s *sender) complete(ctx context.Context, r *request, tx *chain.Tx, kept []*outbox.Entry) error {
-	account, err := s.client.Account(ctx, tx.From, false)
-	if err != nil {
-		return err
-	}
-	tx.Fee, tx.Nonce = client.Fee(account, s.genesisFee), s.nonce
-	if tx.ValidUntil, err = s.validUntil.of(account); err != nil {
-		return err
-	}
-	if s.fee != "" {
-		if tx.Fee, err = chain.ParsePOS(s.fee); err != nil {
-			return fmt.Errorf("--fee: %w", err)
+	outcome, earlier, err := s.client.PutNew(ctx, p.Raw())
+	switch {
+	case err == nil:
+		p.answer = outcome
+		if p.fresh {
+			p.cameFirst = earlier
+		}
+		if outcome.Status == string(api.Pending) {
+			p.State = settlement.Sent // later commands skip its nonce, also at a node that has not received it
+			s.keep(p)
+		}
+	case client.NotAccepted(err):
+		p.refusal = err
+		p.State = settlement.Refused
+		if p.Name == "" {
+			s.forget(p)
+		} else {
+			s.keep(p)
 		}
 	}
-	if tx.Nonce == 0 {
-		if tx.Nonce, err = s.nextNonce(ctx, account, kept); err != nil {
-			return err
-		}
-	}
-	if r.fill != nil {
-		if err := r.fill(ctx, s, account, kept, tx); err != nil {
-			return err
-		}
-	}
-	for _, e := range kept {
-		if s.once == "" && r.summary == "" && e.State != settlement.Refused && samePayment(e, r) == nil {
-			s.warn("an equal payment may still happen, and this is one more; --once NAME pays once however often it is run. The outcome of the other: %s", s.resumeCommand(e))
-			break
-		}
-	}
-	return tx.Check()
-}
-
-func (s *sender) sign(key keys.PrivateKey, tx *chain.Tx) []byte {
-	return chain.Encode(&chain.SignedTx{Tx: *tx, Signature: key.Sign(chain.TxMessage(s.hash, tx))})
-}
-
-// unfinished are the payments on this chain whose outcome is unknown.
-func (s *sender) unfinished() ([]*outbox.Entry, error) {
-	all, err := s.box.Unfinished()
-	return slices.DeleteFunc(all, func(e *outbox.Entry) bool { return e.Genesis != s.hash }), err
 }
 
 // samePayment refuses a name that was given to another payment.
 func samePayment(e *outbox.Entry, r *request) error {
-	if e == nil {
-		return nil
-	}
-	tx := &r.tx
-	old, _, err := e.Decode()
-	if err != nil {
-		return err
-	}
+	tx, old := &r.tx, e.Tx()
 	if r.summary != "" && e.Request == r.summary && old.From == tx.From {
 		return nil
 	}
@@ -267,28 +242,4 @@ func samePayment(e *outbox.Entry, r *request) error {
 			e.Name, chain.FormatPOS(old.Amount), old.From, old.To, old.Memo)
 	}
 	return nil
-}
-
-// nextNonce is the lowest that no payment holds which a node has taken. Those that this node lacks are sent again, as this one would
-// wait for them.
-func (s *sender) nextNonce(ctx context.Context, a *api.Account, kept []*outbox.Entry) (uint64, error) {
-	held := map[uint64]bool{}
-	for _, e := range kept {
-		tx, raw, err := e.Decode()
-		if err != nil {
-			return 0, err
-		}
-		if e.State == settlement.Signed || e.State == settlement.Refused || tx.From != a.Address || tx.Nonce <= a.Nonce || client.Expired(a, tx.ValidUntil) {
-			continue
-		}
-		held[tx.Nonce] = true
-		if tx.Nonce >= a.NextNonce && e.State == settlement.Sent {
-			_, _ = s.client.Put(ctx, raw, 0) // it is asked for by 'posnet tx resume'
-		}
-	}
-	next := a.NextNonce
-	for held[next] {
-		next++
-	}
-	return next, nil
 }

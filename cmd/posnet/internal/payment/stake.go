@@ -134,7 +134,7 @@ func (s *txFlags) adjust(cmd *cobra.Command, validator string, r request, target
 	if err != nil {
 		return err
 	}
-	if r.key, err = s.key(cmd); err != nil {
+	if r.signer, err = s.signer(cmd); err != nil {
 		return err
 	}
 	r.summary, r.tx = r.summary+" from "+to.String(), chain.Tx{Kind: chain.TxAdjust, To: to}
@@ -170,17 +170,14 @@ func (s *txFlags) adjust(cmd *cobra.Command, validator string, r request, target
 func (s *sender) ensureNonePending(ctx context.Context, a *api.Account, kept []*outbox.Entry, tx *chain.Tx) error {
 	harmless := map[uint64]bool{}
 	for _, e := range kept {
-		old, raw, err := e.Decode()
-		if err != nil {
-			return err
-		}
+		old := e.Tx()
 		if old.From == tx.From && e.State == settlement.Sent {
 			harmless[old.Nonce] = true // or it is refused below
 		}
 		if old.From != tx.From || old.To != tx.To || old.Kind != chain.TxAdjust && old.Kind != chain.TxStake || e.State == settlement.Refused {
 			continue
 		}
-		if o, err := s.client.Put(ctx, raw, 0); err != nil || o.Status == string(api.Pending) {
+		if mayStillHappen(a, old) {
 			return fmt.Errorf("another change of this stake is in progress: wait for it, then run this again: %s", s.resumeCommand(e))
 		}
 	}
@@ -208,11 +205,11 @@ no access to its account's key. The key is that of the validator's account. It c
 		Example: "  posnet tx enter --key-file n3/account.pem --wait",
 		Args:    cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			key, err := s.key(cmd)
+			signer, err := s.signer(cmd)
 			if err != nil {
 				return err
 			}
-			return s.send(cmd, request{key: key, summary: "enter", tx: chain.Tx{Kind: chain.TxEnter, To: key.Public()}, fill: func(_ context.Context, _ *sender, a *api.Account, _ []*outbox.Entry, tx *chain.Tx) error {
+			return s.send(cmd, request{signer: signer, summary: "enter", tx: chain.Tx{Kind: chain.TxEnter, To: signer.address}, fill: func(_ context.Context, _ *sender, a *api.Account, _ []*outbox.Entry, tx *chain.Tx) error {
 				tx.Fee = 0
 				return needVersion2(a)
 			}})

@@ -3,33 +3,42 @@
 package payment
 
 import (
+	"encoding/hex"
 	"errors"
 	"fmt"
 	"os"
 	"strconv"
+	"strings"
 	"time"
+	"unicode/utf8"
 
 	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
 
 	"github.com/posnet/posnet/cmd/posnet/cli"
 	"github.com/posnet/posnet/cmd/posnet/internal/keyfile"
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/httpapi/api"
 	"github.com/posnet/posnet/node/httpapi/client"
-	"github.com/posnet/posnet/node/keys"
 )
 
 // txFlags are the flags of every command that sends a transaction.
 type txFlags struct {
 	*cli.Remote
-	keyFile    string
-	fee        string
-	memo       string
-	nonce      uint64
-	validUntil until
-	wait       bool
-	once       string
-	outbox     string
+	keyFile       string
+	signerAddress string
+	signerCommand string
+	genesisHash   chain.Hash // zero: that of the first node
+	memoHex       string
+	fee           string
+	memo          string
+	nonce         uint64
+	validUntil    until
+	wait          bool
+	once          string
+	outbox        string
+
+	connectedTo chain.Hash // the genesis hash of the nodes, once it is known
 }
 
 // NewCommand returns posnet tx with its subcommands.
@@ -38,6 +47,7 @@ func NewCommand() *cobra.Command {
 		Use:   "tx",
 		Short: "Sign and send transactions",
 		Long: `Build a transaction, sign it with a key on this machine, and send it to a node. The key never leaves this process.
+For a key that is elsewhere, as in a KMS or an HSM, give --signer and --signer-command instead of --key-file.
 
 The nonce and the fee are found out by asking the node. Amounts are in POS with at most six decimals. A key file
 can be given in place of its address.
@@ -53,13 +63,65 @@ more, so pay again.`,
 	cli.PathVar(f, &s.keyFile, "key-file", os.Getenv("POSNET_KEY_FILE"), "account key `file` that pays and signs (PKCS#8 PEM)")
 	f.StringVar(&s.fee, "fee", "", "fee in `POS` (default: the least the network takes)")
 	f.StringVar(&s.memo, "memo", "", "a public note on the chain, at most 128 bytes")
+	f.StringVar(&s.memoHex, "memo-hex", "", "a memo that is not text, in hexadecimal `digits`")
 	f.Uint64Var(&s.nonce, "nonce", 0, "nonce to use (default: the account's next)")
 	f.Func("valid-until", "how long it may wait for a block: a `time` such as 2h, or the last height; 0: unlimited (default: an hour, or 20000 to 53000 blocks where the chain knows no times)", s.validUntil.set)
 	f.StringVar(&s.once, "once", "", "`name` of this payment, such as order-4711: the same command again shows its outcome, and never pays twice")
 	f.BoolVarP(&s.wait, "wait", "w", false, "wait until it is final")
 	cli.PathVar(f, &s.outbox, "outbox", "", "`directory` for signed transactions, until their outcome is known (default: posnet/outbox in XDG_STATE_HOME, or in ~/.local/state)")
-	cmd.AddCommand(s.transfer(), s.stake(), s.unstake(), s.collect(), s.register(), s.enter(), s.decide(), s.faucet(), s.resume(), s.cancel())
+	s.addSharedFlags(f)
+
+	for _, paying := range []*cobra.Command{s.transfer(), s.stake(), s.unstake(), s.collect(), s.register(), s.enter(), s.decide(), s.faucet()} {
+		paying.RunE = s.paying(paying.RunE)
+		cmd.AddCommand(paying)
+	}
+	cmd.AddCommand(s.resume(), s.cancel())
 	return cmd
+}
+
+// addSharedFlags adds the flags that posnet notarise has too.
+func (s *txFlags) addSharedFlags(f *pflag.FlagSet) {
+	f.StringVar(&s.signerAddress, "signer", "", "`address` of the key that --signer-command signs with, or its public key file (default: POSNET_SIGNER)")
+	f.StringVar(&s.signerCommand, "signer-command", "",
+		"shell `command` that signs the file $POSNET_MESSAGE_FILE with Ed25519 and prints the signature (default: POSNET_SIGNER_COMMAND)")
+	f.Func("genesis-hash", "`hash` of the chain to pay on; nodes of other chains are ignored (default: the chain of the first node)",
+		func(text string) error { return s.genesisHash.UnmarshalText([]byte(text)) })
+}
+
+// paying wraps a command that makes a payment: it checks the name, and decides the exit code of errors.
+func (s *txFlags) paying(run func(*cobra.Command, []string) error) func(*cobra.Command, []string) error {
+	return func(cmd *cobra.Command, args []string) error {
+		var err error
+		switch {
+		case cmd.Flags().Changed("once") && strings.TrimSpace(s.once) == "":
+			err = errors.New("--once is empty: give the name of the payment, such as order-4711, or leave the flag out")
+		case !utf8.ValidString(s.once):
+			err = fmt.Errorf("--once %q is not UTF-8 text", s.once)
+		default:
+			err = run(cmd, args)
+		}
+		return s.withExitCode(err, s.named())
+	}
+}
+
+// memoBytes is the memo of --memo or --memo-hex.
+func (s *txFlags) memoBytes() ([]byte, error) {
+	if s.memoHex == "" {
+		memo, err := chain.TextMemo(s.memo)
+		if err != nil {
+			return nil, fmt.Errorf("--%w: use a terminal with a UTF-8 locale, convert it with iconv, or give its bytes with --memo-hex", err)
+		}
+		return memo, nil
+	}
+	if s.memo != "" {
+		return nil, errors.New("give --memo or --memo-hex, not both")
+	}
+
+	memo, err := hex.DecodeString(s.memoHex)
+	if err != nil {
+		return nil, errors.New("--memo-hex: write two hexadecimal digits for each byte")
+	}
+	return memo, nil
 }
 
 func (s *txFlags) transfer() *cobra.Command {
@@ -118,19 +180,11 @@ func (s *txFlags) payment(r request) func(*cobra.Command, []string) error {
 		if r.tx.Amount, err = chain.ParsePOS(args[1]); err != nil {
 			return err
 		}
-		if r.key, err = s.key(cmd); err != nil {
+		if r.signer, err = s.signer(cmd); err != nil {
 			return err
 		}
 		return s.send(cmd, r)
 	}
-}
-
-// key is the one that pays and signs.
-func (s *txFlags) key(cmd *cobra.Command) (key keys.PrivateKey, err error) {
-	if s.keyFile == "" {
-		return key, errors.New("no key to sign with: give --key-file FILE, or set POSNET_KEY_FILE (for a faucet, POSNET_FAUCET_KEY)")
-	}
-	return cli.LoadKey(cmd, s.keyFile)
 }
 
 // until is a flag for how long a transaction is valid: a height, a time, or how long from now.

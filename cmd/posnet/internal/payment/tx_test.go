@@ -295,10 +295,8 @@ func TestARefusalThatWasNotTheNodesIsNoReasonToPayTwice(t *testing.T) {
 		return nil
 	})
 	pay := []string{"tx", "transfer", solo.Spare.String(), "5", "--key-file", faucet, "--node", node, "--outbox", t.TempDir(), "--once", "a"}
-	for range 2 {
-		clitest.Refused(t, commands.New(), "so says the gateway", pay...)
-		solo.Forge()
-	}
+	exits(t, cli.ExitUnknown, pay...) // the node has accepted it
+	solo.Forge()
 	clitest.Shows(t, exits(t, 0, pay...), "final")
 	if got := paidTo(t, solo); got != 5 {
 		t.Errorf("%d POS were paid, not 5", got)

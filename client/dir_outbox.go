@@ -1,0 +1,113 @@
+package client
+
+import (
+	"bytes"
+	"context"
+	"crypto/rand"
+	"errors"
+	"fmt"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"runtime"
+	"strings"
+
+	"github.com/posnet/posnet/node/chain"
+)
+
+// DirOutbox is an [Outbox] in a directory, which Put creates. Several processes may use it at once, and several users if
+// their umask allows it. The file system must support hard links.
+//
+// A file is never changed. The first value of a name is in the file NAME, and each later one in NAME.HASH, with the hash
+// of the value that it replaces. Only one writer can create a file, so no lock is needed.
+type DirOutbox string
+
+// Get implements [Outbox].
+func (d DirOutbox) Get(_ context.Context, name string) ([]byte, error) {
+	var current []byte
+	for seen := map[string]bool{}; ; {
+		path := d.path(name, current)
+		value, err := os.ReadFile(path)
+		switch {
+		case errors.Is(err, fs.ErrNotExist):
+			return current, nil
+		case err != nil:
+			return nil, err
+		case len(value) == 0 || seen[path]:
+			return nil, fmt.Errorf("%s is damaged", path)
+		}
+		seen[path] = true
+		current = value
+	}
+}
+
+// Put implements [Outbox]. A crash leaves the old value or the new one, and perhaps a temporary file.
+func (d DirOutbox) Put(ctx context.Context, name string, signed, old []byte) error {
+	current, err := d.Get(ctx, name)
+	if err != nil || !bytes.Equal(current, old) {
+		return err
+	}
+	if err := os.MkdirAll(string(d), 0o777); err != nil { //nolint:gosec // the umask decides who shares it
+		return err
+	}
+
+	temporary := filepath.Join(string(d), ".new-"+rand.Text())
+	defer func() { _ = os.Remove(temporary) }()
+	if err := writeSynced(temporary, signed); err != nil {
+		return err
+	}
+	if err := os.Link(temporary, d.path(name, old)); err != nil && !errors.Is(err, fs.ErrExist) {
+		return err
+	}
+	return syncDir(string(d))
+}
+
+// path is the file of the value that replaces old.
+func (d DirOutbox) path(name string, old []byte) string {
+	file := fileName(name)
+	if len(old) > 0 {
+		file += "." + chain.Sum(old).String()[:32]
+	}
+	return filepath.Join(string(d), file)
+}
+
+// longestFileName leaves room for the hash of a replaced value.
+const longestFileName = 160
+
+// fileName gives different names different files, also where the file system ignores case.
+func fileName(name string) string {
+	var file strings.Builder
+	for _, b := range []byte(name) {
+		if 'a' <= b && b <= 'z' || '0' <= b && b <= '9' || b == '-' || b == '_' {
+			file.WriteByte(b)
+		} else {
+			fmt.Fprintf(&file, "%%%02x", b)
+		}
+	}
+
+	if file.Len() > longestFileName {
+		return "+" + chain.Sum([]byte(name)).String()
+	}
+	return file.String()
+}
+
+func writeSynced(path string, content []byte) error {
+	f, err := os.OpenFile(path, os.O_CREATE|os.O_EXCL|os.O_WRONLY, 0o666) //nolint:gosec // the umask decides who shares it
+	if err != nil {
+		return err
+	}
+	_, err = f.Write(content)
+	return errors.Join(err, f.Sync(), f.Close())
+}
+
+// syncDir makes a new file's name survive a power cut. Windows cannot sync a directory.
+func syncDir(path string) error {
+	if runtime.GOOS == "windows" {
+		return nil
+	}
+	dir, err := os.Open(path)
+	if err != nil {
+		return err
+	}
+	return errors.Join(dir.Sync(), dir.Close())
+}

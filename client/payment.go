@@ -1,0 +1,322 @@
+package client
+
+import (
+	"bytes"
+	"context"
+	"errors"
+	"fmt"
+	"net/http"
+	"time"
+
+	"github.com/posnet/posnet/node/chain"
+	"github.com/posnet/posnet/node/httpapi/api"
+	"github.com/posnet/posnet/node/httpapi/client"
+	"github.com/posnet/posnet/node/settlement"
+)
+
+// payment is one call of Pay: the state machine of docs/api.md, "Pay once".
+type payment struct {
+	Payment
+	name   string
+	from   chain.Address
+	signer settlement.Signer
+	box    Outbox
+
+	net    *Network
+	node   *client.Client
+	nonces *nonces
+}
+
+// stored is a transaction in the outbox, and what this call knows about it.
+type stored struct {
+	raw []byte
+	tx  *chain.Tx
+
+	fresh      bool         // this call chose its nonce
+	unaccepted bool         // this call stored it, and no node may have accepted it
+	cameFirst  chain.Hash   // the transaction that had its nonce before any node saw it; zero: none
+	sent       bool         // a request for it has ended, with outcome or err
+	outcome    *api.Outcome // the last answer
+	err        error
+}
+
+// run returns the receipt, or an error that tells the caller what is known.
+func (p *payment) run(ctx context.Context) (*Receipt, error) {
+	var failed *stored // it did not happen and never will
+	for {
+		s, err := p.obtain(ctx, failed)
+		if err != nil {
+			return nil, err
+		}
+
+		s, state, err := p.settle(ctx, s)
+		switch {
+		case err != nil:
+			return nil, err
+		case state == settlement.Cancelled:
+			return nil, ErrCancelled
+		case state == settlement.Final:
+			paid := settlement.Paid(s.outcome)
+			return &Receipt{ID: paid.Id, Height: paid.Height}, nil
+		}
+		failed = s
+	}
+}
+
+// obtain returns the transaction of the name. If there is none, or only the failed one, it signs and stores a new one.
+func (p *payment) obtain(ctx context.Context, failed *stored) (*stored, error) {
+	s, err := p.load(ctx, failed)
+	if s != nil || err != nil {
+		return s, err
+	}
+
+	s, cause := p.create(ctx, failed)
+	if cause == nil {
+		return s, nil
+	}
+
+	// Another call may have stored and sent the payment meanwhile.
+	last, cancel := context.WithTimeout(context.WithoutCancel(ctx), lastLookup)
+	defer cancel()
+	s, err = p.load(last, failed)
+	if s != nil || err != nil {
+		return s, err
+	}
+	return nil, cause
+}
+
+// lastLookup is how long the outbox may take for the lookup that precedes an error, also after the caller's deadline.
+const lastLookup = 5 * time.Second
+
+// create signs a transaction, stores it in place of the failed one, and sends it once. If another call stores one first,
+// it returns that.
+func (p *payment) create(ctx context.Context, failed *stored) (*stored, error) {
+	unlock, err := p.nonces.lock(ctx)
+	if err != nil {
+		return nil, err
+	}
+	defer unlock()
+	if s, err := p.load(ctx, failed); s != nil || err != nil {
+		return s, err
+	}
+
+	account, err := p.account(ctx)
+	if err != nil {
+		return nil, err
+	}
+	// That may have taken long, and a signature may need a person's approval.
+	if s, err := p.load(ctx, failed); s != nil || err != nil {
+		return s, err
+	}
+	if err := p.affordable(account); err != nil {
+		return nil, err
+	}
+
+	tx := &chain.Tx{
+		Kind: chain.TxTransfer, From: p.from, To: p.To, Amount: p.Amount, Memo: []byte(p.Memo),
+		Nonce: p.nonce(account, failed), Fee: p.fee(account), ValidUntil: client.Expiry(account),
+	}
+	s, own, err := p.signAndStore(ctx, tx, failed)
+	if err != nil || !own {
+		return s, err
+	}
+
+	s.fresh = true
+	s.unaccepted = true
+	p.send(ctx, s)
+	return s, nil
+}
+
+// account reads the payer's account. If the balance is too low, a node with newer blocks may know of more.
+func (p *payment) account(ctx context.Context) (*api.Account, error) {
+	account, err := p.node.Account(ctx, p.from, false)
+	if err != nil || p.affordable(account) == nil {
+		return account, err
+	}
+
+	p.node.FindNewest(ctx)
+	return p.node.Account(ctx, p.from, false)
+}
+
+// affordable returns the refusal that a node would give. Nothing is stored for such a payment, so that a later call knows
+// that no node has accepted it.
+func (p *payment) affordable(account *api.Account) error {
+	balance, fee := uint64(account.Balance), p.fee(account)
+	if p.Amount <= balance && fee <= balance-p.Amount {
+		return nil
+	}
+	return &client.Error{
+		Status: http.StatusUnprocessableEntity,
+		Code:   string(chain.RefusedBalance),
+		Message: fmt.Sprintf("the amount is %s POS and the fee %s POS, but the account %s has %s POS",
+			chain.FormatPOS(p.Amount), chain.FormatPOS(fee), p.from, chain.FormatPOS(balance)),
+	}
+}
+
+func (p *payment) fee(account *api.Account) uint64 {
+	return max(p.Fee, client.Fee(account, p.net.minFee))
+}
+
+// nonce chooses the nonce. That of an expired transaction is used again, since later payments wait for it.
+func (p *payment) nonce(account *api.Account, failed *stored) uint64 {
+	p.nonces.release(p)
+	next := p.nonces.next(account.NextNonce)
+	if failed != nil && failed.tx.Nonce > account.Nonce {
+		return min(next, failed.tx.Nonce)
+	}
+	return next
+}
+
+// signAndStore stores tx in place of old, which may be nil. It returns what the outbox has afterwards, and whether that
+// is tx.
+func (p *payment) signAndStore(ctx context.Context, tx *chain.Tx, old *stored) (s *stored, own bool, err error) {
+	raw, err := settlement.Sign(ctx, p.net.genesis, tx, p.signer)
+	if err != nil {
+		return nil, false, err
+	}
+
+	var replaces []byte
+	if old != nil {
+		replaces = old.raw
+	}
+	if err := p.box.Put(ctx, p.name, raw, replaces); err != nil {
+		return nil, false, fmt.Errorf("store it in the outbox: %w", err)
+	}
+
+	s, err = p.load(ctx, old)
+	if err != nil {
+		return nil, false, err
+	}
+	if s == nil {
+		return nil, false, errors.New("the outbox does not return what it was given")
+	}
+	return s, bytes.Equal(s.raw, raw), nil
+}
+
+// load returns the transaction that the outbox has for the name: nil if there is none, or only old.
+func (p *payment) load(ctx context.Context, old *stored) (*stored, error) {
+	raw, err := p.box.Get(ctx, p.name)
+	switch {
+	case err != nil:
+		return nil, unknown(fmt.Errorf("look it up in the outbox: %w", err))
+	case len(raw) == 0 && old != nil:
+		return nil, unknown(errors.New("it has disappeared from the outbox"))
+	case len(raw) == 0, old != nil && bytes.Equal(raw, old.raw):
+		return nil, nil
+	}
+
+	tx, err := settlement.Verify(p.net.genesis, raw)
+	if err != nil {
+		return nil, unknown(fmt.Errorf("the outbox has an unusable transaction for it: %w", err))
+	}
+	if tx.From != p.from || tx.To != p.To || tx.Amount != p.Amount || string(tx.Memo) != p.Memo {
+		return nil, fmt.Errorf("%w, of %s POS to %s", ErrOtherPayment, chain.FormatPOS(tx.Amount), tx.To)
+	}
+	return &stored{raw: raw, tx: tx}, nil
+}
+
+// send makes one request for a transaction, and records the answer. Only the first request does not wait.
+func (p *payment) send(ctx context.Context, s *stored) {
+	if !s.sent {
+		addToIndex(ctx, p.box, s.tx.ID(), s.raw)
+	}
+
+	switch {
+	case s.sent:
+		s.outcome, s.err = p.node.Poll(ctx, s.raw)
+	case s.fresh:
+		s.outcome, s.cameFirst, s.err = p.node.PutNew(ctx, s.raw)
+	default:
+		s.outcome, s.err = p.node.Put(ctx, s.raw, 0)
+	}
+
+	s.sent = true
+	if !client.NotAccepted(s.err) {
+		s.unaccepted = false
+	}
+	if s.err == nil {
+		p.nonces.hold(p, s.tx.Nonce)
+	}
+}
+
+// settle sends a transaction until it is final, cancelled or failed. It returns the transaction that ended so, which
+// may have a higher fee.
+func (p *payment) settle(ctx context.Context, s *stored) (*stored, settlement.State, error) {
+	waited := false // a node has held a request, and the transaction is still pending
+	for {
+		if !s.sent {
+			p.send(ctx, s)
+		}
+
+		if s.err == nil {
+			state, err := settlement.Sent.After(s.tx, s.outcome, p.evidence(ctx, s))
+			if err != nil {
+				return nil, "", unknown(err)
+			}
+			if !state.Open() {
+				return s, state, nil
+			}
+		}
+
+		if s.err != nil || waited {
+			raised, err := p.raiseFee(ctx, s)
+			if err != nil {
+				return nil, "", unknown(err)
+			}
+			if raised != nil {
+				s = raised
+				continue
+			}
+		}
+
+		switch {
+		case s.err != nil && s.unaccepted:
+			return nil, "", s.err
+		case s.err != nil:
+			return nil, "", unknown(s.err)
+		case ctx.Err() != nil:
+			return nil, "", unknown(fmt.Errorf("it is not final yet: %w", context.Cause(ctx)))
+		}
+		p.send(ctx, s)
+		waited = true
+	}
+}
+
+// evidence is what this call knows about the transaction that used the nonce.
+func (p *payment) evidence(ctx context.Context, s *stored) settlement.Evidence {
+	by := s.outcome.By
+	if by == nil || s.outcome.Status != client.StatusReplaced {
+		return settlement.Evidence{}
+	}
+
+	// The index also has earlier transactions of this name, but only those with the same expiry can use its nonce.
+	other := !settlement.SameExpiry(s.tx, settlement.TxOf(&by.Tx)) && isIndexed(ctx, p.box, by.Id)
+	return settlement.Evidence{OtherPayment: other, CameFirst: by.Id == s.cameFirst}
+}
+
+// raiseFee replaces a transaction whose fee is below the network's current minimum. It returns nil if the fee suffices.
+func (p *payment) raiseFee(ctx context.Context, s *stored) (*stored, error) {
+	account, err := p.node.Account(ctx, p.from, false)
+	if err != nil {
+		return nil, nil //nolint:nilerr // the answer to the transaction explains more
+	}
+	if client.Fee(account, p.net.minFee) <= s.tx.Fee || account.Nonce >= s.tx.Nonce {
+		return nil, nil
+	}
+
+	raised, own, err := p.signAndStore(ctx, settlement.WithFee(s.tx, p.fee(account)), s)
+	if err != nil {
+		return nil, fmt.Errorf("raise its fee to the network's new minimum: %v", err)
+	}
+	raised.unaccepted = own && s.unaccepted
+	return raised, nil
+}
+
+// unknown marks an error as one after which the payment may have happened. It hides the code of a node's refusal, which
+// a caller would take for the outcome.
+func unknown(err error) error {
+	if client.Refused(err) {
+		return fmt.Errorf("%w: %v", ErrOutcomeUnknown, err)
+	}
+	return fmt.Errorf("%w: %w", ErrOutcomeUnknown, err)
+}

@@ -1,0 +1,128 @@
+package cli
+
+import (
+	"context"
+	"crypto/rand"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+	"strings"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"github.com/posnet/posnet/node/chain"
+)
+
+// StateDir is where commands keep this user's state: posnet in XDG_STATE_HOME, or in ~/.local/state.
+func StateDir() (string, error) {
+	if state := os.Getenv("XDG_STATE_HOME"); state != "" {
+		return filepath.Join(state, "posnet"), nil
+	}
+	home, err := os.UserHomeDir()
+	if err != nil {
+		return "", err
+	}
+	return filepath.Join(home, ".local", "state", "posnet"), nil
+}
+
+// Seen is what commands that pay have learned about the nodes of one value of --node. It is a cache: every error in
+// reading or writing it is ignored.
+type Seen struct {
+	Genesis chain.Hash `json:"genesisHash"`
+	Height  uint64     `json:"height,omitempty"` // of the last final payment
+	At      time.Time  `json:"at,omitzero"`      // when that became known
+}
+
+const (
+	// ownWritesFor is for how long after a payment commands wait for its block.
+	ownWritesFor = 10 * time.Minute
+	// ownWritesWait limits that wait, since the chain may have been restored from an older copy.
+	ownWritesWait = 5 * time.Second
+)
+
+func (r *Remote) seenFile() (string, error) {
+	dir, err := StateDir()
+	name := chain.Sum([]byte(strings.Join(r.Nodes, ","))).String()[:32]
+	return filepath.Join(dir, "nodes", name+".json"), err
+}
+
+// Recall returns what [Remote.Remember] has stored, or the zero value.
+func (r *Remote) Recall() Seen {
+	var seen Seen
+	path, err := r.seenFile()
+	if err != nil {
+		return seen
+	}
+	text, err := os.ReadFile(path)
+	if err != nil || json.Unmarshal(text, &seen) != nil {
+		return Seen{}
+	}
+	return seen
+}
+
+// Remember stores the chain of the nodes, and the height of a final payment; 0 is none.
+func (r *Remote) Remember(genesis chain.Hash, height uint64) {
+	before := r.Recall()
+	stillNewer := before.Height > height && time.Since(before.At) < ownWritesFor
+	if before.Genesis == genesis && (height == 0 || stillNewer) {
+		return
+	}
+	_ = r.writeSeen(Seen{Genesis: genesis, Height: height, At: time.Now()})
+}
+
+func (r *Remote) writeSeen(seen Seen) error {
+	path, err := r.seenFile()
+	if err != nil {
+		return err
+	}
+	text, err := json.Marshal(seen)
+	if err != nil {
+		return err
+	}
+	if err := os.MkdirAll(filepath.Dir(path), 0o700); err != nil {
+		return err
+	}
+
+	temporary := path + "." + rand.Text()
+	defer func() { _ = os.Remove(temporary) }()
+	if err := os.WriteFile(temporary, text, 0o600); err != nil {
+		return err
+	}
+	return os.Rename(temporary, path)
+}
+
+// AwaitOwnWrites waits until a node has the block of this user's last payment through the same --node. The client then
+// accepts no older answer. If no node reaches the block in time, it warns.
+func (r *Remote) AwaitOwnWrites(ctx context.Context, cmd *cobra.Command) {
+	seen := r.Recall()
+	if r.awaited || seen.Height == 0 || time.Since(seen.At) > ownWritesFor {
+		return
+	}
+	r.awaited = true
+
+	node, err := r.client.Node(ctx)
+	if err != nil || node.GenesisHash != "" && node.GenesisHash != seen.Genesis.String() {
+		return // the command reports the error itself; or the network was reset
+	}
+
+	ctx, cancel := context.WithTimeout(ctx, min(ownWritesWait, r.Timeout/3))
+	defer cancel()
+	once := r.client.TryingOnce()
+	once.Retrying = nil
+	err = WaitFor(ctx, func() error {
+		status, err := once.Status(ctx)
+		if err == nil && status.GenesisHash == seen.Genesis && status.Height < seen.Height {
+			once.FindNewest(ctx)
+			return errBehindPayment
+		}
+		return err
+	})
+	if errors.Is(err, errBehindPayment) {
+		Warn(cmd, fmt.Sprintf("no node has block %d, which has your last payment: answers may not include it", seen.Height))
+	}
+}
+
+var errBehindPayment = errors.New("the node lacks the block of the last payment")

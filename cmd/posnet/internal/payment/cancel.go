@@ -1,0 +1,245 @@
+package payment
+
+import (
+	"context"
+	"encoding/hex"
+	"errors"
+	"fmt"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"github.com/posnet/posnet/cmd/posnet/cli"
+	"github.com/posnet/posnet/node/chain"
+	"github.com/posnet/posnet/node/httpapi/api"
+	"github.com/posnet/posnet/node/httpapi/client"
+	"github.com/posnet/posnet/node/settlement"
+)
+
+func (s *txFlags) cancel() *cobra.Command {
+	return &cobra.Command{
+		Use:   "cancel NAME|ID",
+		Short: "Stop a payment that still waits",
+		Long: `Stop a payment that still waits: its nonce is used for a payment of the smallest amount to yourself, with a higher fee. Which
+of the two happens is certain only when one is final: with --wait, or by 'posnet tx resume'. The name of a payment that was cancelled never
+pays again.
+
+A payment that a program has sent is named by its ID, which 'posnet query pool' shows. Another payment that has taken the
+nonce meanwhile is never displaced.`,
+		Example: "  posnet tx cancel order-4711 --key-file alice.pem --wait",
+		Args:    cobra.ExactArgs(1),
+		RunE: func(cmd *cobra.Command, labels []string) error {
+			signer, err := s.signer(cmd)
+			if err != nil {
+				return err
+			}
+			err = s.with(cmd, called(labels), func(ctx context.Context, out *sender) error {
+				p, err := out.find(ctx, labels[0])
+				if err != nil {
+					return err
+				}
+				if from := p.Tx().From; from != signer.address {
+					return certain(fmt.Errorf("the payment is by %s: give its key with --key-file", from))
+				}
+				return out.stop(ctx, p, signer)
+			})
+			return s.withExitCode(err, called(labels))
+		},
+	}
+}
+
+// stop cancels a payment, and shows its outcome.
+func (s *sender) stop(ctx context.Context, p *tracked, signer *signer) error {
+	err := errChanged
+	for errors.Is(err, errChanged) {
+		err = s.beginCancellation(ctx, p, signer)
+	}
+	if err != nil {
+		return err
+	}
+
+	sent, err := s.settle(ctx, p, s.wait)
+	switch {
+	case sent == nil:
+		return err
+	case sent.Status == string(settlement.Cancelled):
+		return s.show(sent, nil)
+	case sent.Status == string(settlement.Final):
+		return s.show(sent, certain(fmt.Errorf("payment %s is final since block %d, and cannot be cancelled", p.Label(), sent.Height)))
+	}
+	return s.show(sent, err)
+}
+
+// beginCancellation stores that a payment is to be cancelled, so that no command sends or signs it again, and then sends
+// the cancellation.
+func (s *sender) beginCancellation(ctx context.Context, p *tracked, signer *signer) error {
+	if p.State == settlement.Cancelled {
+		return nil
+	}
+	if isRefused(p.Entry) && s.isUnseen(ctx, p.ID) {
+		return s.cancelRefused(p)
+	}
+
+	account, err := s.client.Account(ctx, p.Tx().From, false)
+	if err != nil {
+		return err
+	}
+	if account.Height < p.Height {
+		return fmt.Errorf("payment %s was final in block %d, which no node has", p.Label(), p.Height)
+	}
+	var cancellation []byte // nil: the outcome is decided already
+	if mayStillHappen(account, p.Tx()) {
+		if cancellation, err = s.signCancellation(ctx, p, account, signer); err != nil {
+			return err
+		}
+	}
+
+	before, err := s.markCancelling(p, cancellation)
+	if err != nil || p.State != settlement.Cancelling {
+		return err
+	}
+	p.answer, err = s.pursueCancellation(ctx, p, false)
+	if client.NotAccepted(err) && cancellation != nil {
+		s.unmarkCancelling(p, before)
+		return certain(fmt.Errorf("payment %s cannot be cancelled: %w", p.Label(), err))
+	}
+	return nil // settle asks again after any other error
+}
+
+// cancelRefused cancels a payment that no node has accepted. It sends nothing: the nonce may be that of another order.
+func (s *sender) cancelRefused(p *tracked) error {
+	release, changed := s.lock(p)
+	defer release()
+	if changed || !isRefused(p.Entry) {
+		return errChanged
+	}
+	p.State = settlement.Cancelled
+	return s.store(p)
+}
+
+// signCancellation pays --fee, or else the least that the network accepts and that displaces the payment.
+func (s *sender) signCancellation(ctx context.Context, p *tracked, account *api.Account, signer *signer) ([]byte, error) {
+	displaced := p.Tx().Fee
+	occupant, own, err := s.occupant(ctx, p, account)
+	if err != nil {
+		return nil, err
+	}
+	if own && !settlement.IsCancellation(occupant) {
+		displaced = max(displaced, occupant.Fee)
+	}
+
+	least := max(client.Fee(account, s.genesisFee), settlement.ReplacementFee(displaced))
+	fee := least
+	if s.fee != "" {
+		if fee, err = s.feeOf(account); err != nil {
+			return nil, certain(err)
+		}
+	}
+	if fee < least {
+		return nil, certain(fmt.Errorf("--fee: cancelling payment %s takes a fee of at least %s POS", p.Label(), chain.FormatPOS(least)))
+	}
+
+	raw, err := s.sign(ctx, signer, settlement.Cancellation(p.Tx(), fee))
+	if err != nil {
+		return nil, certain(fmt.Errorf("payment %s is not cancelled: %w", p.Label(), err))
+	}
+	return raw, nil
+}
+
+// markCancelling stores a cancellation, which may be nil, and returns the entry's earlier state.
+func (s *sender) markCancelling(p *tracked, cancellation []byte) (before settlement.State, err error) {
+	release, changed := s.lock(p)
+	defer release()
+	if changed {
+		return "", errChanged
+	}
+
+	before = p.State
+	decided := cancellation == nil && (p.fetched || !before.Open())
+	if decided || before == settlement.Cancelled {
+		return before, nil
+	}
+	if errors.Is(p.detached, errGone) && (p.fetched || p.Name != "" && s.nameIsFree(p)) {
+		p.detached = nil
+	}
+
+	p.State = settlement.Cancelling
+	if cancellation != nil {
+		p.Cancellation = hex.EncodeToString(cancellation)
+	}
+	return before, s.store(p)
+}
+
+// nameIsFree reports whether the outbox has no entry for the name of a payment, because it has just failed.
+func (s *sender) nameIsFree(p *tracked) bool {
+	e, err := s.box.Current(p.Entry)
+	return e == nil && err == nil
+}
+
+// unmarkCancelling lets a payment continue whose cancellation no node has accepted.
+func (s *sender) unmarkCancelling(p *tracked, before settlement.State) {
+	release, changed := s.lock(p)
+	defer release()
+	if changed || p.State != settlement.Cancelling || before == settlement.Cancelling {
+		return
+	}
+
+	p.State, p.Cancellation = before, ""
+	if p.fetched {
+		s.forget(p)
+	} else {
+		s.keep(p)
+	}
+}
+
+// occupiedPause is the delay between requests while another payment has the nonce of one that is being cancelled.
+const occupiedPause = 500 * time.Millisecond
+
+// pursueCancellation returns the outcome of a payment that is being cancelled. It sends the payment's own transaction
+// only when that cannot get into a block any more.
+func (s *sender) pursueCancellation(ctx context.Context, p *tracked, hold bool) (*api.Outcome, error) {
+	account, err := s.client.Account(ctx, p.Tx().From, false)
+	if err != nil {
+		return nil, err
+	}
+	if !mayStillHappen(account, p.Tx()) {
+		return s.client.Put(ctx, p.Raw(), 0)
+	}
+
+	occupant, own, err := s.occupant(ctx, p, account)
+	if err != nil {
+		return nil, err
+	}
+	pending := &api.Outcome{Id: p.ID, Status: string(api.Pending), Height: account.Height}
+	if p.Cancellation == "" || occupant != nil && !own { // the other payment will use the nonce
+		if hold {
+			cli.Pause(ctx, occupiedPause)
+		}
+		return pending, nil
+	}
+
+	o, err := s.submit(ctx, p.RawCancellation(), hold)
+	switch {
+	case err != nil:
+		return nil, err
+	case o.Status == string(api.Pending):
+		return pending, nil
+	}
+	return s.client.Put(ctx, p.Raw(), 0)
+}
+
+// occupant returns the pending transaction that has the nonce of a payment, or nil. own means that it is that payment,
+// with any fee, or its cancellation.
+func (s *sender) occupant(ctx context.Context, p *tracked, account *api.Account) (tx *chain.Tx, own bool, err error) {
+	if account.NextNonce <= p.Tx().Nonce && len(p.Rivals) == 0 {
+		return nil, false, nil // the nonce is free, or follows a gap
+	}
+	pending, err := s.pendingWithNonce(ctx, account.Address, p.Tx().Nonce)
+	if pending == nil || err != nil {
+		return nil, false, err
+	}
+
+	tx = settlement.TxOf(pending)
+	cancels := settlement.IsCancellation(tx) && tx.ValidUntil == p.Tx().ValidUntil
+	return tx, cancels || settlement.Equal(tx, p.Tx()) && !s.isOtherPayment(p, pending), nil
+}

@@ -1,0 +1,236 @@
+package payment
+
+import (
+	"context"
+	"errors"
+	"fmt"
+
+	"github.com/posnet/posnet/cmd/posnet/cli"
+	"github.com/posnet/posnet/node/chain"
+	"github.com/posnet/posnet/node/httpapi/api"
+	"github.com/posnet/posnet/node/httpapi/client"
+	"github.com/posnet/posnet/node/settlement"
+)
+
+// errChanged means that a payment has another transaction now, which has to be asked for.
+var errChanged = errors.New("the payment has another transaction")
+
+// settle finds out the outcome of a payment, and keeps it. An error has an exit code, and explains the result that is
+// returned with it, if any. A payment that is stored as final is asked for too: the chain may have been restored.
+func (s *sender) settle(ctx context.Context, p *tracked, wait bool) (*cli.Sent, error) {
+	hold := false // the first request does not wait
+	for {
+		state, err := s.step(ctx, p, hold)
+		if errors.Is(err, errChanged) {
+			continue
+		}
+		if !state.Open() {
+			return s.report(p, state, err)
+		}
+
+		stuck := err != nil || hold || !p.fresh
+		if stuck && s.raiseFee(ctx, p) {
+			hold = false
+			continue
+		}
+
+		switch {
+		case p.refusal != nil:
+			return nil, refusedError(p.refusal)
+		case errors.Is(err, settlement.ErrNoHistory):
+			return sentOf(p, state), unknown(fmt.Errorf("%w: ask another one with --node", err))
+		case err != nil && (ctx.Err() == nil || p.recorded == nil):
+			return nil, s.undecided(p, err)
+		case !wait:
+			return sentOf(p, state), nil
+		case ctx.Err() != nil:
+			why := s.client.WhyPending(ctx, p.ID)
+			return sentOf(p, state), unknown(fmt.Errorf("not final within --timeout %s; %s; %s", s.Timeout, why, s.nextStep(p.Entry)))
+		}
+		hold = true
+	}
+}
+
+// step gets one answer about a payment and records it. It returns what is known then.
+func (s *sender) step(ctx context.Context, p *tracked, hold bool) (settlement.State, error) {
+	if p.State == settlement.Cancelled {
+		return p.State, nil
+	}
+	if isRefused(p.Entry) && p.refusal == nil && p.answer == nil {
+		if err := s.retryRefused(ctx, p); err != nil {
+			return settlement.Signed, err
+		}
+		if p.State == settlement.Failed || p.State == settlement.Cancelled {
+			return p.State, nil
+		}
+	}
+	if p.refusal != nil {
+		return p.State, p.refusal
+	}
+
+	o, err := s.ask(ctx, p, hold)
+	if p.State == settlement.Final && prunedAfter(err, p.Height) {
+		return p.State, nil // the nonce is used, and no node can say more than the outbox
+	}
+	if err != nil {
+		return settlement.Signed, err
+	}
+	return s.record(p, o)
+}
+
+// ask returns the outcome of the payment's transaction.
+func (s *sender) ask(ctx context.Context, p *tracked, hold bool) (*api.Outcome, error) {
+	switch o := p.answer; {
+	case o != nil:
+		p.answer = nil
+		return o, nil
+	case p.State == settlement.Cancelling:
+		return s.pursueCancellation(ctx, p, hold)
+	}
+	return s.submit(ctx, p.Raw(), hold)
+}
+
+func (s *sender) submit(ctx context.Context, raw []byte, hold bool) (*api.Outcome, error) {
+	if hold {
+		return s.client.Poll(ctx, raw)
+	}
+	return s.client.Put(ctx, raw, 0)
+}
+
+// prunedAfter reports whether the error is that the nodes' history begins after a height.
+func prunedAfter(err error, height uint64) bool {
+	e, ok := errors.AsType[*client.Error](err)
+	if !ok || e.Code != api.CodePruned {
+		return false
+	}
+	first, known := e.Details["firstHeight"].(float64)
+	return !known || uint64(first) > height
+}
+
+// retryRefused sends a payment that was refused once more. If its nonce has gone to another payment, it fails instead,
+// since it could displace that one.
+func (s *sender) retryRefused(ctx context.Context, p *tracked) error {
+	displaces := len(p.Rivals) > 0 && s.isUnseen(ctx, p.ID)
+
+	release, changed := s.lock(p)
+	defer release()
+	if changed {
+		return errChanged
+	}
+	if !isRefused(p.Entry) {
+		return nil
+	}
+
+	p.wasRefused = true
+	if displaces {
+		s.advance(p, settlement.Failed)
+		return nil
+	}
+	p.State = settlement.Signed // after a crash it must not count as refused
+	if err := s.store(p); err != nil {
+		return err
+	}
+	s.sendFirst(ctx, p)
+	p.wasRefused = p.State != settlement.Sent
+	return nil
+}
+
+// isUnseen reports whether no node has a transaction. Earlier releases stored a refusal that a gateway had sent after a
+// node accepted the transaction.
+func (s *sender) isUnseen(ctx context.Context, id chain.Hash) bool {
+	_, err := s.tryingOnce().Transaction(ctx, id)
+	return err != nil && ctx.Err() == nil
+}
+
+// record moves a payment to the state that follows from a node's report.
+func (s *sender) record(p *tracked, o *api.Outcome) (settlement.State, error) {
+	otherPayment := o.Status == client.StatusReplaced && o.By != nil && s.isOtherPayment(p, &o.By.Tx)
+
+	release, changed := s.lock(p)
+	defer release()
+	if changed {
+		return "", errChanged
+	}
+
+	p.recorded = o
+	known := settlement.Evidence{
+		OtherPayment: otherPayment || o.By != nil && p.IsRival(o.By.Id),
+		CameFirst:    o.By != nil && o.By.Id == p.cameFirst,
+	}
+	next, err := p.State.After(p.Tx(), o, known)
+	if errors.Is(err, settlement.ErrNoHistory) {
+		return settlement.Signed, err
+	}
+
+	before := p.Height
+	switch {
+	case next == settlement.Final:
+		p.Height = settlement.Paid(o).Height
+		s.Remember(s.hash, p.Height)
+	case o.Height < p.Height && next.Open():
+		return next, err // the node may only be behind the block of the payment
+	default:
+		p.Height = 0
+	}
+	if next != p.State || before != p.Height {
+		s.advance(p, next)
+	}
+	return next, err
+}
+
+// raiseFee gives a payment the fee of --fee, or the network's new minimum, if that is higher. It reports whether the
+// payment has another transaction afterwards.
+func (s *sender) raiseFee(ctx context.Context, p *tracked) bool {
+	tx, ok := s.withHigherFee(ctx, p)
+	if !ok {
+		return false
+	}
+	raw, err := s.sign(ctx, p.signer, tx)
+	if err != nil {
+		s.warn("the fee of payment %s cannot be raised: %v", p.Label(), err)
+		p.signer = nil
+		return false
+	}
+
+	release, changed := s.lock(p)
+	defer release()
+	if changed || !p.State.Pursued() {
+		return true // another command has changed or cancelled it
+	}
+	raised := &tracked{Entry: new(*p.Entry), signer: p.signer, detached: p.detached}
+	raised.Replace(tx, raw)
+	if err := s.store(raised); err != nil {
+		s.warn("the fee of payment %s cannot be raised: %v", p.Label(), err)
+		p.signer = nil
+		return false
+	}
+	*p = *raised
+	return true
+}
+
+// withHigherFee returns the transaction that should replace that of a payment, if there is one.
+func (s *sender) withHigherFee(ctx context.Context, p *tracked) (tx *chain.Tx, ok bool) {
+	old := p.Tx()
+	mayRaise := p.signer != nil && p.signer.address == old.From && p.State.Pursued() && p.detached == nil
+	if !mayRaise || old.Kind == chain.TxEnter || p.refusal != nil && p.Name == "" {
+		return nil, false
+	}
+	if o := p.recorded; o != nil && o.By != nil && !p.Has(o.By.Id) {
+		return nil, false // a higher fee would displace the transaction that has its nonce
+	}
+
+	account, err := s.client.Account(ctx, old.From, false)
+	if err != nil || !mayStillHappen(account, old) {
+		return nil, false
+	}
+	fee, err := s.feeOf(account)
+	if err != nil || fee <= old.Fee {
+		return nil, false
+	}
+
+	tx = settlement.WithFee(old, fee)
+	if s.fee != "" {
+		tx.Fee = fee // never more than was asked for
+	}
+	return tx, true
+}

@@ -1,0 +1,141 @@
+package payment
+
+import (
+	"errors"
+	"slices"
+
+	"github.com/posnet/posnet/cmd/posnet/internal/outbox"
+	"github.com/posnet/posnet/node/chain"
+	"github.com/posnet/posnet/node/httpapi/api"
+	"github.com/posnet/posnet/node/httpapi/client"
+	"github.com/posnet/posnet/node/settlement"
+)
+
+// tracked is a payment that this command follows. Other commands may change its entry at any time.
+type tracked struct {
+	*outbox.Entry
+	signer *signer // nil: the fee cannot be raised
+
+	fetched    bool       // it was not in the outbox
+	fresh      bool       // this command chose its nonce
+	cameFirst  chain.Hash // the transaction that had the nonce before any node saw this one; zero: none
+	wasRefused bool       // no node had accepted it when this command found it
+
+	answer   *api.Outcome // of a node, not yet recorded
+	refusal  error        // of all nodes, not yet reported; none has accepted the transaction
+	recorded *api.Outcome // the last answer that was recorded
+
+	detached error // why its entry may not be written; nil: it may
+}
+
+// errGone means that another command has removed a payment from the outbox, after it reported the outcome.
+var errGone = errors.New("another command has finished the payment")
+
+// lostNonce reports whether the payment failed only because its nonce went to another transaction, so that the command
+// may sign it again. A transaction that replaced it with a higher fee was sent on purpose.
+func (p *tracked) lostNonce() bool {
+	if p.State != settlement.Failed || p.detached != nil {
+		return false
+	}
+	if p.wasRefused {
+		return true
+	}
+
+	o := p.recorded
+	if !p.fresh || o.Status != client.StatusReplaced {
+		return false
+	}
+	return o.By.Id == p.cameFirst || uint64(o.By.Tx.Fee) <= p.Tx().Fee
+}
+
+// lock takes the lock of the outbox, and updates p with what other commands have stored. changed means that p now has
+// another transaction, to which earlier answers do not apply.
+func (s *sender) lock(p *tracked) (release func(), changed bool) {
+	if s.box == nil {
+		return func() {}, false
+	}
+
+	release, err := s.box.Lock()
+	if err != nil {
+		release = func() {}
+	}
+	now, unreadable := s.box.Current(p.Entry)
+	p.detached = errors.Join(err, unreadable)
+
+	switch {
+	case now == nil && p.detached == nil:
+		p.detached = errGone
+	case now == nil:
+	case now.ID == p.ID:
+		p.Entry = now
+	case now.Has(p.ID) || sameRequest(now, p.Entry):
+		*p = tracked{Entry: now, signer: p.signer, detached: p.detached}
+		return release, true
+	default: // its name was free again, and has gone to another payment
+		p.detached = errGone
+	}
+	return release, false
+}
+
+func sameRequest(a, b *outbox.Entry) bool {
+	return samePayment(a, &request{tx: *b.Tx(), summary: b.Request}) == nil
+}
+
+// store writes the entry of a payment. The caller holds the lock.
+func (s *sender) store(p *tracked) error {
+	switch {
+	case s.box == nil:
+		return nil
+	case p.detached != nil:
+		return p.detached
+	}
+	return s.box.Put(p.Entry)
+}
+
+// keep and forget only warn if they fail: the next command asks the node again, and nothing is paid twice.
+func (s *sender) keep(p *tracked) {
+	if err := s.store(p); err != nil && !errors.Is(err, errGone) {
+		s.warn("the outcome of payment %s cannot be kept: %v", p.Label(), err)
+	}
+}
+
+func (s *sender) forget(p *tracked) {
+	if s.box == nil || p.detached != nil {
+		return
+	}
+	if err := s.box.Remove(p.Entry); err != nil {
+		s.warn("payment %s cannot be removed from the outbox: %v", p.Label(), err)
+	}
+}
+
+// advance gives a payment a new state. A name must never pay again, and a command that still waits must learn of a
+// cancellation, so those entries stay. The caller holds the lock.
+func (s *sender) advance(p *tracked, next settlement.State) {
+	p.State = next
+	stays := next.Open() || next == settlement.Cancelled || p.Name != "" && next != settlement.Failed
+	if stays {
+		s.keep(p)
+	} else {
+		s.forget(p)
+	}
+}
+
+// isOtherPayment reports whether a transaction was signed with this outbox for another payment than p.
+func (s *sender) isOtherPayment(p *tracked, by *api.Tx) bool {
+	if p.Has(by.Id) {
+		return false
+	}
+	if p.IsRival(by.Id) {
+		return true
+	}
+	if s.box == nil || !settlement.Equal(p.Tx(), settlement.TxOf(by)) { // only an equal one is worth reading every entry
+		return false
+	}
+
+	all, _ := s.box.All() // without an unreadable entry the outcome is unknown, which is safe
+	return slices.ContainsFunc(all, func(e *outbox.Entry) bool {
+		isRival := slices.ContainsFunc(p.Rivals, e.Has)
+		hasOtherName := e.Name != "" && e.Name != p.Name
+		return e.Has(by.Id) && (isRival || hasOtherName)
+	})
+}
