@@ -1,13 +1,13 @@
 package main
 
 import (
-	"context"
 	"errors"
 	"fmt"
-	"io/fs"
 	"os"
 	"path/filepath"
 	"strings"
+
+	"github.com/posnet/posnet/client"
 )
 
 // order is a payment to the shop.
@@ -58,38 +58,10 @@ func (b *book) write(o order, position string) error {
 	return errors.Join(err, b.Sync())
 }
 
-// outbox is a directory of signed payments.
-type outbox string
+// outbox is the directory of signed payments, with a note for each one that is finished.
+type outbox struct{ client.DirOutbox }
 
-func (d outbox) Get(_ context.Context, name string) ([]byte, error) {
-	signed, err := os.ReadFile(filepath.Join(string(d), name))
-	if errors.Is(err, fs.ErrNotExist) {
-		return nil, nil
-	}
-	return signed, err
-}
-
-// Put relies on the one shop that uses the directory: it makes each payment once at a time, so that nothing else than old is there.
-func (d outbox) Put(_ context.Context, name string, signed, _ []byte) error {
-	f, err := os.CreateTemp(string(d), "new-")
-	if err != nil {
-		return err
-	}
-	_, err = f.Write(signed)
-	if err := errors.Join(err, f.Sync(), f.Close()); err != nil {
-		return errors.Join(err, os.Remove(f.Name()))
-	}
-	if err := os.Rename(f.Name(), filepath.Join(string(d), name)); err != nil {
-		return err
-	}
-	directory, err := os.Open(string(d))
-	if err != nil {
-		return err
-	}
-	return errors.Join(directory.Sync(), directory.Close()) // else a power cut could lose the name
-}
-
-// settle notes that a payment is final. Should a crash lose the note, the payment is asked for once more, and does not happen twice.
+// settle notes that a payment is finished. Should a crash lose the note, the payment is asked for once more, and does not happen twice.
 func (d outbox) settle(name string) error {
 	return os.WriteFile(d.note(name), nil, 0o600)
 }
@@ -100,4 +72,4 @@ func (d outbox) settled(name string) bool {
 	return err == nil
 }
 
-func (d outbox) note(name string) string { return filepath.Join(string(d), name+".final") }
+func (d outbox) note(name string) string { return filepath.Join(string(d.DirOutbox), name+".final") }

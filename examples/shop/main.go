@@ -11,10 +11,12 @@ import (
 	"os"
 	"os/signal"
 	"path/filepath"
+	"strconv"
 	"strings"
 	"syscall"
 
 	"golang.org/x/sync/errgroup"
+	"golang.org/x/sync/semaphore"
 
 	"github.com/posnet/posnet/client"
 	"github.com/posnet/posnet/node/chain"
@@ -37,6 +39,12 @@ func main() {
 	}
 }
 
+// escape keeps a memo, which any customer can choose, on one line and free of control characters.
+func escape(memo string) string {
+	quoted := strconv.Quote(memo)
+	return quoted[1 : len(quoted)-1]
+}
+
 func run(ctx context.Context, nodes []string, keyFile, supplierText, dir string) error {
 	key, _, err := keys.LoadPrivateFile(keyFile)
 	if err != nil {
@@ -55,8 +63,8 @@ func run(ctx context.Context, nodes []string, keyFile, supplierText, dir string)
 	}
 	defer net.Close()
 	net.Node().Retrying = func(err error) { fmt.Fprintln(os.Stderr, err) } // while no node answers
-	box := outbox(filepath.Join(dir, "outbox"))
-	if err := os.MkdirAll(string(box), 0o700); err != nil {
+	box := outbox{client.DirOutbox(filepath.Join(dir, "outbox"))}
+	if err := os.MkdirAll(string(box.DirOutbox), 0o700); err != nil {
 		return err
 	}
 	book, err := openBook(filepath.Join(dir, "orders"))
@@ -76,28 +84,22 @@ func run(ctx context.Context, nodes []string, keyFile, supplierText, dir string)
 	}
 
 	jobs, ctx := errgroup.WithContext(ctx)
-	jobs.SetLimit(33)
+	shares := &shares{net: net, key: key, supplier: supplier, box: box, slots: semaphore.NewWeighted(32)}
 	share := func(o order) {
-		if supplier.IsZero() || o.amount < 10 {
-			return
+		if !supplier.IsZero() {
+			jobs.Go(func() error { return shares.pay(ctx, o) })
 		}
-		jobs.Go(func() error {
-			if _, err := net.Pay(ctx, key, o.payment, client.Payment{To: supplier, Amount: o.amount / 10, Memo: o.number}, box); err != nil {
-				return err
-			}
-			return box.settle(o.payment)
-		})
 	}
 	jobs.Go(func() error {
 		return net.Follow(ctx, []chain.Address{shop}, book.position, func(e client.Event) error {
-			if e.Tx.From == shop {
-				return nil // a payment that it made itself
+			if e.Tx.From == shop || e.Tx.Kind != chain.TxTransfer {
+				return nil // a payment that it made itself, or stake
 			}
 			o := order{number: e.Tx.Memo, amount: uint64(e.Tx.Amount), payment: e.Tx.Id.String()}
 			if err := book.write(o, e.Position); err != nil {
 				return err
 			}
-			fmt.Printf("order %s: %s POS from %s\n", o.number, chain.FormatPOS(o.amount), e.Tx.From)
+			fmt.Printf("order %s: %s POS from %s\n", escape(o.number), chain.FormatPOS(o.amount), e.Tx.From)
 			share(o)
 			return nil
 		})
