@@ -48,7 +48,17 @@ var chainScenarios = []scenario{
 		restore()
 
 		s.expect(s.caller().pay(o), paid)
-		s.expectPayments(o, 1)
+	}},
+
+	{"a payment is signed again if the restored chain has used its nonce", allClients, func(s *scene) {
+		s.ownChain()
+		restore := s.backUp()
+		o := s.order("order-1")
+		s.expect(s.caller().pay(o), paid)
+		restore()
+
+		s.byHand(s.other(1))
+		s.expect(s.caller().pay(o), paid)
 	}},
 }
 
@@ -63,8 +73,7 @@ func (s *scene) useForeignNonce() {
 func foreignReplacement(version func(behaviour) behaviour) func(*scene) {
 	return func(s *scene) {
 		s.useForeignNonce()
-		finalise := func(r *request) { s.byHand(r.tx.Tx) }
-		faulty := thenDoing(lost(s.honest, proxyError(http.StatusBadGateway)), finalise)
+		faulty := thenDoing(lost(s.honest, proxyError(http.StatusBadGateway)), s.finalise)
 		s.front.become(version(on(first(2, submissions), faulty, s.honest)))
 		s.payBeside(version(shared.foreign.serve))
 	}
@@ -110,5 +119,6 @@ func (s *scene) backUp() (restore func()) {
 		s.must(os.Rename(backup, n.dir))
 		s.must(n.start())
 		s.must(n.reach(reached + 1))
+		s.journal.forgetCalls()
 	}
 }

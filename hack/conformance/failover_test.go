@@ -3,9 +3,12 @@
 package conformance
 
 import (
+	"fmt"
 	"net/http"
 	"strconv"
+	"time"
 
+	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/httpapi/api"
 )
 
@@ -13,6 +16,20 @@ var failoverScenarios = []scenario{
 	{"the first node is down", allClients, func(s *scene) { s.payAndRead(s.down(), s.front) }},
 
 	{"the first node is frozen", allClients, func(s *scene) { s.payAndRead(s.gateway(frozen), s.front) }},
+
+	{"a frozen node leaves time for the next one", allClients, func(s *scene) {
+		asked := newEvent()
+		s.front.become(firing(asked, s.honest))
+		c := s.caller(via(s.gateway(frozen), s.front), within(2800*time.Millisecond)) // below the 3 s that a node gets
+
+		s.must(poll(func() error { // a slow machine may need several calls
+			read := s.finish(c.balance(s.payee))
+			if !isClosed(asked.done) {
+				return fmt.Errorf("the second node was not asked: %s", read.Message)
+			}
+			return nil
+		}))
+	}},
 
 	{"the first node freezes at the payment", allClients, func(s *scene) {
 		s.payAndRead(s.gateway(on(submissions, frozen, s.honest)), s.front)
@@ -60,18 +77,14 @@ var failoverScenarios = []scenario{
 	}},
 
 	{"a replacement with another nonce is ignored", allClients, func(s *scene) {
-		var earlier api.Transaction
-		s.must(s.chain.get("/transactions/"+s.byHand(s.other(1)).String(), &earlier))
+		s.payDespiteReplacement(s.byHand(s.other(1)))
+	}},
 
-		replaced := edited(s.honest, func(outcome object) {
-			delete(outcome, "transaction")
-			outcome["status"] = "replaced"
-			outcome["by"] = earlier
-			outcome["payAgain"] = true
-		})
-		finalise := func(r *request) { s.byHand(r.tx.Tx) }
-		s.front.become(on(first(1, submissions), thenDoing(replaced, finalise), s.honest))
-		s.expect(s.caller().pay(s.order("order-1")), paid)
+	{"a replacement by another sender is ignored", allClients, func(s *scene) {
+		s.newPayer()()
+		var gifts api.HistoryPage
+		s.must(s.chain.get("/accounts/"+addressOf(s.payer).String()+"/transactions", &gifts))
+		s.payDespiteReplacement(gifts.Transactions[0].Tx.Id)
 	}},
 
 	{"a node without history does not decide", allClients, func(s *scene) {
@@ -110,6 +123,22 @@ func (s *scene) payAndRead(nodes ...*gateway) {
 	c := s.caller(via(nodes...))
 	s.expect(c.pay(o), paid)
 	s.expectBalance(c.balance(o.to), o.amount)
+}
+
+// payDespiteReplacement pays while the first answer claims that an unrelated transaction has used the nonce.
+func (s *scene) payDespiteReplacement(by chain.Hash) {
+	s.t.Helper()
+	var unrelated api.Transaction
+	s.must(s.chain.get("/transactions/"+by.String(), &unrelated))
+
+	replaced := edited(s.honest, func(outcome object) {
+		delete(outcome, "transaction")
+		outcome["status"] = "replaced"
+		outcome["by"] = unrelated
+		outcome["payAgain"] = true
+	})
+	s.front.become(on(first(1, submissions), thenDoing(replaced, s.finalise), s.honest))
+	s.expect(s.caller().pay(s.order("order-1")), paid)
 }
 
 // joinBySnapshot starts a node that lacks all blocks so far.

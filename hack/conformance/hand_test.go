@@ -23,6 +23,9 @@ func (s *scene) byHand(tx chain.Tx) chain.Hash {
 	return tx.ID()
 }
 
+// finalise makes the transaction of a request final.
+func (s *scene) finalise(r *request) { s.byHand(r.tx.Tx) }
+
 // offer submits a transaction of the payer, which may lose against another one with its nonce.
 func (s *scene) offer(tx chain.Tx) {
 	s.t.Helper()

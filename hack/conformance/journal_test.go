@@ -124,6 +124,13 @@ func (j *journal) add(c *call) {
 	j.calls = append(j.calls, c)
 }
 
+// forgetCalls exempts the calls so far from the audit, because their chain is gone.
+func (j *journal) forgetCalls() {
+	j.mu.Lock()
+	defer j.mu.Unlock()
+	j.calls = nil
+}
+
 func (j *journal) allCalls() []*call {
 	j.mu.Lock()
 	defer j.mu.Unlock()

@@ -15,6 +15,22 @@ var readScenarios = []scenario{
 	{"a read has the own payment if a proxy drops minHeight", allClients, readOwnWrite(ignoringMinHeight)},
 	{"a read has the own payment at nodes of a release", allClients, readOwnWrite(released)},
 
+	{"requests after a payment have its height as minHeight", allClients, func(s *scene) {
+		c := s.caller()
+		var payment api.Transaction
+		s.must(s.chain.get("/transactions/"+s.expect(c.pay(s.order("order-1")), paid).TxID, &payment))
+
+		check := func(r *request) *answer {
+			if got, _ := strconv.ParseUint(r.query.Get("minHeight"), 10, 64); got < payment.Height {
+				s.t.Errorf("%s has a minHeight of %d, want at least %d", r.path, got, payment.Height)
+			}
+			return s.honest(r)
+		}
+		s.front.become(on(accountReads, check, on(submissions, check, s.honest)))
+		s.expect(c.balance(s.payee), succeeded)
+		s.expect(c.pay(s.order("order-2")), paid)
+	}},
+
 	{"a read prefers a synced node", allClients, func(s *scene) {
 		o := s.order("order-1")
 		s.byHand(s.transfer(1, o))

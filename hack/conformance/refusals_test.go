@@ -24,17 +24,34 @@ var refusalScenarios = []scenario{
 		s.expect(c.pay(o), paid)
 	}},
 
+	{"a lagging node that shows no funds does not decide", allClients, func(s *scene) {
+		s.newPayer()()
+		lagging := s.gateway(released(shared.cutOff.serve))
+		s.expect(s.caller(via(lagging, s.front)).pay(s.order("order-1")), paid)
+	}},
+
+	{"a library stores nothing that the account cannot afford", libraries, func(s *scene) {
+		o := s.order("order-1")
+		o.amount = funds - minFee + 1
+		c := s.caller()
+		s.expect(c.pay(o), refused)
+		s.expectNothingSent()
+
+		o.amount-- // the name is free
+		s.expect(c.pay(o), paid)
+	}},
+
 	{"a refusal by one node does not decide", allClients, func(s *scene) {
 		refusing := s.gateway(on(submissions, s.chain.refusing(noFunds), s.honest))
 		s.expect(s.caller(via(refusing, s.front)).pay(s.order("order-1")), paid)
 	}},
 
 	{"a payment is refused if every node proves that it does not have it", allClients, func(s *scene) {
-		nodes := []*gateway{s.down()}
+		nodes := []*gateway{s.down(), s.gateway(shared.foreign.serve), s.gateway(shared.cutOff.serve)}
 		for _, code := range []string{api.CodeRateLimited, api.CodeTooManyWaiters, api.CodeAwaitingGenesis, noFunds} {
 			nodes = append(nodes, s.gateway(on(submissions, s.chain.refusing(code), s.honest)))
 		}
-		s.expect(s.caller(via(nodes...)).pay(s.order("order-1")), refused)
+		s.expect(s.caller(via(nodes...), pinnedTo(s.genesis)).pay(s.order("order-1")), refused)
 	}},
 
 	{"a lagging node refuses after a lost answer", allClients, refusedAfter(reset)},

@@ -51,6 +51,15 @@ var signerScenarios = []scenario{
 		s.expect(late, paid, unknown)
 	}},
 
+	{"a signer that fails late does not refuse what another caller has signed again", libraries, func(s *scene) {
+		o := s.order("order-1")
+		s.byHand(s.other(s.interrupted(o, reset).Nonce))
+
+		late, fast := s.overtakeSigner(o, proxyError(http.StatusInternalServerError))
+		s.expect(fast, paid)
+		s.expect(late, paid, unknown)
+	}},
+
 	{"a stored payment needs no signer", allClients, func(s *scene) {
 		o := s.order("order-1")
 		signer := s.gateway(signing(s.payer))
