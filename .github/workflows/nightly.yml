@@ -29,6 +29,21 @@ jobs:
       - name: All tests, with seeds of their own each night
         run: make test-all SEED="$GITHUB_RUN_ID" SUDO=1
 
+  conformance:
+    name: Fresh histories of the four payment clients
+    runs-on: ubuntu-24.04
+    timeout-minutes: 130
+    steps:
+      - uses: actions/checkout@v4
+      - uses: actions/setup-go@v5
+        with:
+          go-version: 1.26.8
+      - uses: actions/setup-node@v4
+        with:
+          node-version: 20
+      - name: Every payment happens once
+        run: make conformance POSNET_CONFORMANCE_SEED="${GITHUB_RUN_ID}000" POSNET_CONFORMANCE_HISTORIES=500
+
   owners:
     name: 16 validators of four owners behind NAT
     runs-on: ubuntu-24.04

@@ -87,12 +87,12 @@ computing() {
   lane "${compute[@]}"
 }
 
-phase "testing side by side: ${compute[*]}; controllers and e2e; process, namespaces, clients, hack and monitoring"
+phase "testing side by side: ${compute[*]}; controllers and e2e; process, namespaces, clients, conformance, hack and monitoring"
 background computing
 lanes=("$!")
 background on_the_cluster
 lanes+=("$!")
-background lane process namespaces clients hack monitoring
+background lane process namespaces clients conformance hack monitoring
 lanes+=("$!")
 for pid in "${lanes[@]}"; do wait "$pid" || echo "a lane ended early" >"$results/lanes.failed"; done
 phase_end

@@ -1,0 +1,112 @@
+package main
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"sync"
+
+	"github.com/posnet/posnet/client"
+	"github.com/posnet/posnet/node/chain"
+	nodes "github.com/posnet/posnet/node/httpapi/client"
+	"github.com/posnet/posnet/node/keys"
+)
+
+// driver performs all requests over one connection.
+type driver struct {
+	settings
+
+	mu  sync.Mutex
+	net *client.Network
+}
+
+func (d *driver) connect(ctx context.Context) (_ *client.Network, err error) {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+
+	switch {
+	case d.net != nil:
+	case d.GenesisHash.IsZero():
+		d.net, err = client.Connect(ctx, d.Nodes...)
+	default:
+		d.net, err = client.ConnectTo(ctx, d.GenesisHash, d.Nodes...)
+	}
+	return d.net, err
+}
+
+func (d *driver) perform(ctx context.Context, r request) response {
+	net, err := d.connect(ctx)
+	switch {
+	case err != nil && r.Op == "pay":
+		return failure("unknown", err)
+	case err != nil:
+		return failure("error", err)
+	case r.Op == "pay":
+		return d.pay(ctx, net, r)
+	case r.Op == "balance":
+		return balance(ctx, net, r)
+	case r.Op == "follow":
+		return follow(ctx, net, r)
+	default:
+		return failure("error", fmt.Errorf("unknown operation %q", r.Op))
+	}
+}
+
+func failure(result string, err error) response {
+	return response{Result: result, Code: nodes.Code(err), Message: err.Error()}
+}
+
+func (d *driver) pay(ctx context.Context, net *client.Network, r request) response {
+	receipt, err := d.send(ctx, net, r.Name, client.Payment{To: r.To, Amount: r.Amount, Memo: r.Memo})
+	switch {
+	case err == nil:
+		return response{Result: "paid", TxID: receipt.ID, Height: receipt.Height}
+	case errors.Is(err, client.ErrOutcomeUnknown):
+		return failure("unknown", err)
+	case errors.Is(err, client.ErrCancelled):
+		return failure("cancelled", err)
+	default:
+		return failure("refused", err)
+	}
+}
+
+func (d *driver) send(ctx context.Context, net *client.Network, name string, p client.Payment) (*client.Receipt, error) {
+	box := client.DirOutbox(d.Outbox)
+	if d.SignerURL != "" {
+		return net.PayWith(ctx, remoteSigner{address: d.Address, url: d.SignerURL}, name, p, box)
+	}
+
+	key, _, err := keys.LoadPrivateFile(d.KeyFile)
+	if err != nil {
+		return nil, err
+	}
+	return net.Pay(ctx, key, name, p, box)
+}
+
+func balance(ctx context.Context, net *client.Network, r request) response {
+	account, err := net.RetryingNode().Account(ctx, r.Address, false)
+	if err != nil {
+		return failure("error", err)
+	}
+	return response{Result: "ok", Balance: uint64(account.Balance), Height: account.Height}
+}
+
+var errEnough = errors.New("all requested events have arrived")
+
+func follow(ctx context.Context, net *client.Network, r request) response {
+	var events []event
+	err := net.Follow(ctx, []chain.Address{r.Address}, r.Cursor, func(e client.Event) error {
+		events = append(events, event{Cursor: e.Position, TxID: e.Tx.Id})
+		if len(events) >= r.Count {
+			return errEnough
+		}
+		return nil
+	})
+
+	out := response{Result: "ok"}
+	if !errors.Is(err, errEnough) {
+		out = failure("error", err)
+	}
+	out.Events = events
+	return out
+}

@@ -1,0 +1,99 @@
+// Command godriver lets the conformance suite call the Go client. It uses only the client's public API.
+// The README of hack/conformance describes the protocol.
+package main
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"sync"
+	"time"
+
+	"github.com/posnet/posnet/node/chain"
+)
+
+type settings struct {
+	Nodes       []string      `json:"nodes"`
+	Outbox      string        `json:"outbox"`
+	KeyFile     string        `json:"keyFile"`
+	Address     chain.Address `json:"address"`
+	SignerURL   string        `json:"signerURL"`
+	Token       string        `json:"token"`
+	GenesisHash chain.Hash    `json:"genesisHash"`
+	TimeoutMs   int64         `json:"timeoutMs"`
+}
+
+type request struct {
+	ID      int           `json:"id"`
+	Op      string        `json:"op"`
+	Name    string        `json:"name"`
+	To      chain.Address `json:"to"`
+	Amount  uint64        `json:"amount,string"`
+	Memo    string        `json:"memo"`
+	Address chain.Address `json:"address"`
+	Cursor  string        `json:"cursor"`
+	Count   int           `json:"count"`
+}
+
+type response struct {
+	ID      int        `json:"id"`
+	Result  string     `json:"result"`
+	TxID    chain.Hash `json:"txId,omitzero"`
+	Balance uint64     `json:"balance,string"`
+	Height  uint64     `json:"height"`
+	Events  []event    `json:"events,omitempty"`
+	Code    string     `json:"code,omitempty"`
+	Message string     `json:"message,omitempty"`
+}
+
+type event struct {
+	Cursor string     `json:"cursor"`
+	TxID   chain.Hash `json:"txId"`
+}
+
+func main() {
+	if err := run(); err != nil {
+		fmt.Fprintln(os.Stderr, "godriver:", err)
+		os.Exit(1)
+	}
+}
+
+func run() error {
+	if len(os.Args) != 2 {
+		return errors.New("usage: godriver SETTINGS")
+	}
+	d := new(driver)
+	if err := json.Unmarshal([]byte(os.Args[1]), &d.settings); err != nil {
+		return fmt.Errorf("read the settings: %w", err)
+	}
+	if d.Token != "" {
+		if err := os.Setenv("POSNET_API_TOKEN", d.Token); err != nil {
+			return err
+		}
+	}
+
+	var running sync.WaitGroup
+	defer running.Wait()
+	requests := json.NewDecoder(os.Stdin)
+	for {
+		var r request
+		err := requests.Decode(&r)
+		if errors.Is(err, io.EOF) {
+			return nil
+		}
+		if err != nil {
+			return fmt.Errorf("read a request: %w", err)
+		}
+
+		running.Go(func() {
+			ctx, cancel := context.WithTimeout(context.Background(), time.Duration(d.TimeoutMs)*time.Millisecond)
+			defer cancel()
+			out := d.perform(ctx, r)
+			out.ID = r.ID
+			_ = json.NewEncoder(os.Stdout).Encode(out) // one write, which os.File does not interleave with others
+		})
+	}
+}
