@@ -98,6 +98,10 @@ for pid in "${lanes[@]}"; do wait "$pid" || echo "a lane ended early" >"$results
 phase_end
 
 if [[ -z "${SHORT:-}" ]]; then
+  phase "checking linearizability"
+  lane linearizable
+  phase_end
+
   phase "comparing speed and memory with the last release (a report: it fails nothing)"
   ROUNDS=2 DURATION=10s hack/scripts/bench-networks.sh || note "the comparison did not finish"
   phase_end
