@@ -56,7 +56,7 @@ func Read(ctx context.Context, c *client.Client, who chain.Address, since, until
 		return nil, err
 	}
 	s, balance, read := &Statement{Since: since}, int64(account.Balance), 0
-	first := uint64(0)               // the height of the node's first block
+	var first uint64                 // the height of the node's first block
 	oldest := uint64(math.MaxUint64) // the height of the oldest change that was taken from the balance
 	q := url.Values{"payouts": {"all"}, "limit": {"100"}}
 	if !since.IsZero() {
