@@ -43,6 +43,40 @@ func TestTheGuideToPaymentsWorks(t *testing.T) {
 	}
 }
 
+// The second example needs SoftHSM and OpenSC, which make test installs in CI.
+func TestClientsSignWithOpenSSLAndAnHSMAsTheGuideSays(t *testing.T) {
+	t.Parallel()
+	if testing.Short() {
+		t.Skip("starts a devnet")
+	}
+	if version, _ := exec.Command("openssl", "version").Output(); !strings.HasPrefix(string(version), "OpenSSL 3") {
+		t.Skip("needs OpenSSL 3")
+	}
+	scripts, typed := guide(t, "signers.md")
+	run := func(t *testing.T, script string) string {
+		out, err := typed("export SHOP=net/faucet.pem\n" + script).CombinedOutput()
+		if err != nil {
+			t.Fatalf("%s\nprinted %s\n%v", script, out, err)
+		}
+		return string(out)
+	}
+
+	t.Run("OpenSSL", func(t *testing.T) {
+		clitest.Shows(t, run(t, scripts[0]+"\nposnet query account company.pub.pem"), "signing a transfer of 42 POS", "57.999 POS")
+	})
+	t.Run("SoftHSM", func(t *testing.T) {
+		const module = "/usr/lib/softhsm/libsofthsm2.so"
+		if exec.Command("sh", "-c", "command -v pkcs11-tool && test -f "+module).Run() != nil {
+			t.Skip("needs the packages softhsm2 and opensc")
+		}
+		token := "export PIN=1234 MODULE=" + module + ` SOFTHSM2_CONF=$PWD/softhsm.conf
+mkdir tokens && echo "directories.tokendir = $PWD/tokens" > softhsm.conf
+softhsm2-util --init-token --free --label company --pin $PIN --so-pin 5678
+`
+		clitest.Shows(t, run(t, token+scripts[1]+"\nposnet query account hsm.pub.pem"), "signing a transfer of 7 POS", "92.999 POS")
+	})
+}
+
 func TestTheGuideToStakingWorks(t *testing.T) {
 	t.Parallel()
 	scripts, typed := guide(t, "staking.md")

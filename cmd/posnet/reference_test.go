@@ -42,7 +42,8 @@ func reference(root *cobra.Command) []byte {
 
 Commands exit with 0 on success and 1 on failure. Commands that send transactions have [two more exit codes](payments.md).
 With '-o json', errors are also written as JSON. 'POSNET_NODE' sets the default for '--node', and 'POSNET_KEY_FILE' for '--key-file'.
-'POSNET_FAUCET_KEY' names the key file of the faucet.
+'POSNET_FAUCET_KEY' names the key file of the faucet, and 'POSNET_SIGNER' with 'POSNET_SIGNER_COMMAND' a
+[key that signs elsewhere](signers.md).
 `)
 	for _, group := range root.Groups() {
 		fmt.Fprintf(&b, "\n## %s\n\n", strings.TrimSuffix(group.Title, ":"))

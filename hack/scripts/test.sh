@@ -62,6 +62,7 @@ if [[ "$CLUSTER" == embedded ]]; then
   have openssl || missing+=(openssl)
   have jq || missing+=(jq) # the scripts of docs/backup.md use it
   [[ -z "${CI:-}" ]] || have chromium || missing+=(chromium) # a page pays; elsewhere this test is for those who have a browser
+  [[ -z "${CI:-}" ]] || have softhsm2-util pkcs11-tool || missing+=(softhsm2 opensc) # an HSM signs, likewise
   if ((${#missing[@]})); then
     note "installing ${missing[*]}"
     heartbeat "apt-get" bash -c 'export DEBIAN_FRONTEND=noninteractive; apt-get update -q && apt-get install -y -q --no-install-recommends "$@"' _ "${missing[@]}"

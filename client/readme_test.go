@@ -1,0 +1,66 @@
+package client_test
+
+import (
+	"encoding/json"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"runtime"
+	"strings"
+	"testing"
+
+	"golang.org/x/sync/errgroup"
+
+	"github.com/posnet/posnet/node/keys"
+)
+
+// source is the directory of this package; TestMain leaves it.
+var source, _ = os.Getwd()
+
+func TestTheExampleOfTheREADMEPaysOnceWhenItRunsTwiceAtOnce(t *testing.T) {
+	t.Parallel()
+	if testing.Short() || runtime.GOOS == "windows" {
+		t.Skip("builds a program")
+	}
+	solo, net := connect(t)
+	dir := t.TempDir()
+	if err := keys.SavePrivateFile(filepath.Join(dir, "customer.pem"), solo.Faucet); err != nil {
+		t.Fatal(err)
+	}
+
+	readme, err := os.ReadFile(filepath.Join(source, "README.md"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	_, code, _ := strings.Cut(string(readme), "```go\n")
+	code, _, _ = strings.Cut(code, "```")
+	url := net.Node().Address()
+	code = strings.NewReplacer("http://127.0.0.1:8050", url, "http://127.0.0.1:8051", url).Replace(code)
+	overlay, _ := json.Marshal(map[string]any{"Replace": map[string]string{filepath.Join(source, "readme", "main.go"): filepath.Join(dir, "main.go")}})
+	for name, text := range map[string]string{"main.go": code, "overlay.json": string(overlay)} {
+		if err := os.WriteFile(filepath.Join(dir, name), []byte(text), 0o600); err != nil {
+			t.Fatal(err)
+		}
+	}
+	build := exec.Command("go", "build", "-overlay", filepath.Join(dir, "overlay.json"), "-o", filepath.Join(dir, "pay"), "./readme")
+	build.Dir = source
+	if out, err := build.CombinedOutput(); err != nil {
+		t.Fatalf("%v: %s", err, out)
+	}
+
+	var runs errgroup.Group
+	for range 3 {
+		runs.Go(func() error {
+			pay := exec.Command("./pay")
+			pay.Dir = dir
+			out, err := pay.CombinedOutput()
+			if !strings.Contains(string(out), "the shop has 1.5 POS") {
+				t.Errorf("it printed %s", out)
+			}
+			return err
+		})
+	}
+	if err := runs.Wait(); err != nil {
+		t.Error(err)
+	}
+}
