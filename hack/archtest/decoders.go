@@ -115,6 +115,8 @@ var Decoders = []Decoder{
 	{"node/httpapi/api.Bytes.UnmarshalText", "user, node", "node/httpapi/api.FuzzValues"},
 	{"node/httpapi/api.Timestamp.UnmarshalJSON", "node", "node/httpapi/api.FuzzValues"},
 	{"node/httpapi/client.Client.exchange", "node", "node/httpapi/client.FuzzAnswers"},
+	{"cmd/posnet/internal/outbox.parse", "disk", "cmd/posnet/internal/outbox.FuzzEntry"},
+	{"cmd/posnet/internal/payment.parseSignature", "user", "cmd/posnet/internal/payment.FuzzASignatureIsReadInEveryForm"},
 	{"node/httpapi/client.refused", "node", "node/httpapi/client.FuzzAnswers"},
 	{"node/telemetry.ParseFormat", "user", "node/telemetry.FuzzWords"},
 	{"node/telemetry.ParseLevel", "user", "node/telemetry.FuzzWords"},
