@@ -272,7 +272,7 @@ func (p *payment) settle(ctx context.Context, s *stored) (*stored, settlement.St
 		switch {
 		case s.err != nil && s.unaccepted:
 			return nil, "", s.err
-		case s.err != nil:
+		case s.err != nil && (!client.Garbled(s.err) || ctx.Err() != nil):
 			return nil, "", unknown(s.err)
 		case ctx.Err() != nil:
 			return nil, "", unknown(fmt.Errorf("it is not final yet: %w", context.Cause(ctx)))
@@ -300,7 +300,8 @@ func (p *payment) raiseFee(ctx context.Context, s *stored) (*stored, error) {
 	if err != nil {
 		return nil, nil //nolint:nilerr // the answer to the transaction explains more
 	}
-	if client.Fee(account, p.net.minFee) <= s.tx.Fee || account.Nonce >= s.tx.Nonce {
+	aboutToEnd := client.Code(s.err) != string(chain.RefusedFee) && account.Nonce >= s.tx.Nonce
+	if client.Fee(account, p.net.minFee) <= s.tx.Fee || aboutToEnd {
 		return nil, nil
 	}
 

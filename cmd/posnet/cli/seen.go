@@ -104,8 +104,12 @@ func (r *Remote) AwaitOwnWrites(ctx context.Context, cmd *cobra.Command) {
 	r.awaited = true
 
 	node, err := r.client.Node(ctx)
-	if err != nil || node.GenesisHash != "" && node.GenesisHash != seen.Genesis.String() {
-		return // the command reports the error itself; or the network was reset
+	if err != nil {
+		return // the command reports the error itself
+	}
+	if node.GenesisHash != "" && node.GenesisHash != seen.Genesis.String() {
+		Warn(cmd, fmt.Sprintf("the node belongs to another chain than your last payment, which was on chain %s", seen.Genesis.Short()))
+		return
 	}
 
 	ctx, cancel := context.WithTimeout(ctx, min(ownWritesWait, r.Timeout/3))
@@ -120,8 +124,8 @@ func (r *Remote) AwaitOwnWrites(ctx context.Context, cmd *cobra.Command) {
 		}
 		return err
 	})
-	if errors.Is(err, errBehindPayment) {
-		Warn(cmd, fmt.Sprintf("no node has block %d, which has your last payment: answers may not include it", seen.Height))
+	if err != nil {
+		Warn(cmd, fmt.Sprintf("no node has reported block %d, which has your last payment: answers may not include it", seen.Height))
 	}
 }
 

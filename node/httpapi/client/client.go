@@ -78,6 +78,9 @@ func New(address string, h *http.Client) (*Client, error) {
 	if err != nil || u.Host == "" || (u.Scheme != "http" && u.Scheme != "https") {
 		return nil, fmt.Errorf("%q is not the address of a node: write it like http://127.0.0.1:8050", Redact(address))
 	}
+	if strings.Contains(strings.ReplaceAll(u.EscapedPath(), "/@", "")+u.RawQuery+u.Fragment, "@") { // as in user:12/34@host
+		return nil, fmt.Errorf("%q has @ after its host: percent-encode the special characters of a password", Redact(address))
+	}
 	if h == nil {
 		h = &http.Client{Transport: &http.Transport{
 			Proxy: http.ProxyFromEnvironment, MaxIdleConnsPerHost: 64, IdleConnTimeout: 30 * time.Second,

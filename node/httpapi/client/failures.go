@@ -39,6 +39,13 @@ func Refused(err error) bool {
 	return code != "" && !passing[code]
 }
 
+// Garbled reports whether an error is a successful response that is not an answer to the request, such as a proxy's
+// page. It says nothing about a transaction, which should be sent again.
+func Garbled(err error) bool {
+	strange, ok := errors.AsType[*unexpectedResponse](err)
+	return ok && strange.code/100 == 2
+}
+
 // passing are the codes after which the same request may work.
 var passing = map[string]bool{
 	api.CodeTooManyWaiters: true, api.CodeRateLimited: true, api.CodeUnavailable: true, api.CodeShuttingDown: true,

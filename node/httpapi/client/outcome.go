@@ -148,7 +148,7 @@ var usedBefore = map[string]bool{
 func (c *Client) Poll(ctx context.Context, raw []byte) (*api.Outcome, error) {
 	began := time.Now()
 	out, err := c.Put(ctx, raw, holdWithin(ctx, pendingHold))
-	if err == nil && out.Status == string(api.Pending) {
+	if Garbled(err) || err == nil && out.Status == string(api.Pending) {
 		_ = sleep(ctx, pendingPause-time.Since(began)) // the caller sees the end of ctx
 	}
 	return out, err

@@ -231,8 +231,8 @@ func (s *sender) pursueCancellation(ctx context.Context, p *tracked, hold bool) 
 // occupant returns the pending transaction that has the nonce of a payment, or nil. own means that it is that payment,
 // with any fee, or its cancellation.
 func (s *sender) occupant(ctx context.Context, p *tracked, account *api.Account) (tx *chain.Tx, own bool, err error) {
-	if account.NextNonce <= p.Tx().Nonce && len(p.Rivals) == 0 {
-		return nil, false, nil // the nonce is free, or follows a gap
+	if account.NextNonce == p.Tx().Nonce {
+		return nil, false, nil // the nonce is free
 	}
 	pending, err := s.pendingWithNonce(ctx, account.Address, p.Tx().Nonce)
 	if pending == nil || err != nil {

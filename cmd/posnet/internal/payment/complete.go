@@ -115,7 +115,7 @@ func (s *sender) inheritExpiry(ctx context.Context, account *api.Account, kept [
 	for _, e := range kept {
 		originals = append(originals, e.Tx())
 	}
-	if account.Nonce < tx.Nonce && tx.Nonce < account.NextNonce {
+	if account.Nonce < tx.Nonce && tx.Nonce != account.NextNonce { // the next nonce is free
 		pending, err := s.pendingWithNonce(ctx, tx.From, tx.Nonce)
 		if err != nil {
 			return err

@@ -29,7 +29,7 @@ func (s *sender) settle(ctx context.Context, p *tracked, wait bool) (*cli.Sent, 
 		}
 
 		stuck := err != nil || hold || !p.fresh
-		if stuck && s.raiseFee(ctx, p) {
+		if stuck && s.raiseFee(ctx, p, client.Code(err) == string(chain.RefusedFee)) {
 			hold = false
 			continue
 		}
@@ -39,6 +39,7 @@ func (s *sender) settle(ctx context.Context, p *tracked, wait bool) (*cli.Sent, 
 			return nil, refusedError(p.refusal)
 		case errors.Is(err, settlement.ErrNoHistory):
 			return sentOf(p, state), unknown(fmt.Errorf("%w: ask another one with --node", err))
+		case client.Garbled(err) && ctx.Err() == nil: // ask again
 		case err != nil && (ctx.Err() == nil || p.recorded == nil):
 			return nil, s.undecided(p, err)
 		case !wait:
@@ -179,9 +180,9 @@ func (s *sender) record(p *tracked, o *api.Outcome) (settlement.State, error) {
 }
 
 // raiseFee gives a payment the fee of --fee, or the network's new minimum, if that is higher. It reports whether the
-// payment has another transaction afterwards.
-func (s *sender) raiseFee(ctx context.Context, p *tracked) bool {
-	tx, ok := s.withHigherFee(ctx, p)
+// payment has another transaction afterwards. tooLow means that a node has just refused its fee.
+func (s *sender) raiseFee(ctx context.Context, p *tracked, tooLow bool) bool {
+	tx, ok := s.withHigherFee(ctx, p, tooLow)
 	if !ok {
 		return false
 	}
@@ -209,7 +210,7 @@ func (s *sender) raiseFee(ctx context.Context, p *tracked) bool {
 }
 
 // withHigherFee returns the transaction that should replace that of a payment, if there is one.
-func (s *sender) withHigherFee(ctx context.Context, p *tracked) (tx *chain.Tx, ok bool) {
+func (s *sender) withHigherFee(ctx context.Context, p *tracked, tooLow bool) (tx *chain.Tx, ok bool) {
 	old := p.Tx()
 	mayRaise := p.signer != nil && p.signer.address == old.From && p.State.Pursued() && p.detached == nil
 	if !mayRaise || old.Kind == chain.TxEnter || p.refusal != nil && p.Name == "" {
@@ -220,7 +221,7 @@ func (s *sender) withHigherFee(ctx context.Context, p *tracked) (tx *chain.Tx, o
 	}
 
 	account, err := s.client.Account(ctx, old.From, false)
-	if err != nil || !mayStillHappen(account, old) {
+	if err != nil || !tooLow && !mayStillHappen(account, old) {
 		return nil, false
 	}
 	fee, err := s.feeOf(account)
