@@ -74,11 +74,12 @@ func (s *scene) deliver(tx *chain.SignedTx) error {
 	if a.status >= http.StatusInternalServerError {
 		return errors.New(string(a.body))
 	}
-
-	var outcome api.Outcome
-	if a.decode(&outcome) != nil || outcome.Status != "pending" {
+	if a.verdict() != "pending" {
 		return nil
 	}
+
+	var outcome api.Outcome
+	s.must(a.decode(&outcome))
 	if next := s.account(tx.Tx.From).Nonce + 1; len(outcome.MissingNonces) > 0 && next < tx.Tx.Nonce {
 		s.offer(s.other(next)) // the account's next payment would release it
 	}

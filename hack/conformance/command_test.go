@@ -63,12 +63,15 @@ func (c *caller) followByCommand(op operation) report {
 	cursor := op.Cursor
 	err := poll(func() error {
 		out := c.run("query", "history", op.Address, "--since", cursor, "--limit", strconv.Itoa(op.Count-len(r.Events)))
-		var page api.HistoryPage
-		if out.exit != 0 || json.Unmarshal([]byte(out.stdout), &page) != nil {
-			r = out.report(crashed, errored)
+		if out.exit != 0 {
+			r = out.report(succeeded, errored)
 			return nil
 		}
 
+		var page api.HistoryPage
+		if err := json.Unmarshal([]byte(out.stdout), &page); err != nil {
+			return err
+		}
 		cursor = page.Resume
 		for _, entry := range page.Transactions {
 			r.Events = append(r.Events, followed{Cursor: cursor, TxID: entry.Tx.Id.String()})

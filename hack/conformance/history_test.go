@@ -7,7 +7,7 @@ import (
 	"math/rand/v2"
 	"net/http"
 	"slices"
-	"strconv"
+	"strings"
 	"sync"
 	"sync/atomic"
 	"testing"
@@ -130,7 +130,7 @@ func (h *history) nodeFaults() []fault {
 		{"has pruned", main.forgetful},
 		{"of another chain", shared.foreign.serve},
 		{"of another chain and a release", released(shared.foreign.serve)},
-		{"balances over two chains", inTurn(main.serve, shared.foreign.serve)},
+		{"balances over another chain too", inTurn(main.serve, shared.foreign.serve)},
 		{"shows a used nonce", misled(unusedNonce, main.serve)},
 		{"shows a former fee", misled(formerFee, main.serve)},
 		{"shows a former time", misled(formerTime, main.serve)},
@@ -156,8 +156,10 @@ func (h *history) round() {
 	}
 
 	payments := map[*caller][]*call{}
+	misconfigured := map[*caller]bool{}
 	for range pick(h, 1, 1, 2) {
-		c := h.faultyCaller()
+		c, hasForeignNode := h.faultyCaller()
+		misconfigured[c] = hasForeignNode
 		for _, o := range orders {
 			payments[c] = append(payments[c], c.pay(o))
 		}
@@ -167,12 +169,15 @@ func (h *history) round() {
 		for _, payment := range calls {
 			h.finish(payment)
 		}
-		h.readOwnWrite(c, calls[0])
+		// `posnet query` takes no genesis hash, and so reads the chain of the first node that answers.
+		if !misconfigured[c] || !h.client.isCommandLine() {
+			h.readOwnWrite(c, calls[0])
+		}
 		c.kill()
 	}
 }
 
-func (h *history) faultyCaller() *caller {
+func (h *history) faultyCaller() (c *caller, hasForeignNode bool) {
 	var started atomic.Pointer[caller]
 	killAt := pick[int64](h, 0, 0, 0, 0, 0, 0, 2, 3, 4, 5, 6) // the number of a request; 0: never
 	killLate := h.oneIn(2)
@@ -196,6 +201,7 @@ func (h *history) faultyCaller() *caller {
 		g := h.gateway(thenDoing(deadly(f.behave), h.meddler()))
 		h.journal.note("node %s: %s", g.port(), f.name)
 		nodes = append(nodes, g)
+		hasForeignNode = hasForeignNode || strings.Contains(f.name, "another chain")
 	}
 	options := []option{via(nodes...), pinnedTo(h.genesis), within(roundDeadline)}
 	if h.oneIn(3) {
@@ -205,9 +211,9 @@ func (h *history) faultyCaller() *caller {
 		options = append(options, signedBy(g))
 	}
 
-	c := h.caller(options...)
+	c = h.caller(options...)
 	started.Store(c)
-	return c
+	return c, hasForeignNode
 }
 
 // meddler acts for the owner when an order is first sent.
@@ -232,11 +238,7 @@ func (h *history) readOwnWrite(c *caller, payment *call) {
 	if payment.Result != paid {
 		return
 	}
-	read := h.finish(c.balance(payment.order.to))
-	balance, _ := strconv.ParseUint(read.Balance, 10, 64)
-	if read.Result == succeeded && balance < payment.order.amount {
-		h.t.Errorf("after %s, its recipient has %d at height %d", payment.what, balance, read.Height)
-	}
+	h.expectNoStaleBalance(c, *payment.order)
 }
 
 // complete repeats every name at an honest node, where each must reach the result that the rules give it.

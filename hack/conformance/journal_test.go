@@ -23,8 +23,6 @@ type journal struct {
 	calls []*call
 	// unreadable is set if a submission had no transaction, which would hide it from behaviours and the audit.
 	unreadable bool
-	// timedOut is when a client or a node last gave up on a submission.
-	timedOut time.Time
 }
 
 // sighting is a transaction that a client has sent.
@@ -75,7 +73,6 @@ func (j *journal) delivered(tx *chain.SignedTx, a *answer) {
 	switch verdict := a.verdict(); {
 	case a == nil || a.status == http.StatusGatewayTimeout:
 		seen.inFlight = true
-		j.timedOut = time.Now()
 	case verdict == "pending" || verdict == "final":
 		seen.inFlight = true
 		if seen.accepted.IsZero() {
@@ -98,12 +95,6 @@ func (j *journal) answered(g *gateway, incoming *http.Request, r *request, a *an
 		result = fmt.Sprint(a.status, " ", a.verdict())
 	}
 	j.note("  %s %s %s %.70s: %s", g.port(), r.method, what, incoming.URL.RawQuery, result)
-
-	if r.tx != nil && r.ctx.Err() != nil {
-		j.mu.Lock()
-		defer j.mu.Unlock()
-		j.timedOut = time.Now()
-	}
 }
 
 func (g *gateway) port() string { return g.url[strings.LastIndex(g.url, ":"):] }
@@ -141,12 +132,6 @@ func (j *journal) sawUnreadable() bool {
 	j.mu.Lock()
 	defer j.mu.Unlock()
 	return j.unreadable
-}
-
-func (j *journal) timedOutSince(t time.Time) bool {
-	j.mu.Lock()
-	defer j.mu.Unlock()
-	return j.timedOut.After(t)
 }
 
 // String omits the middle of a long journal.

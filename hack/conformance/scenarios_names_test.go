@@ -116,7 +116,7 @@ var nameScenarios = []scenario{
 		s.separate = append(s.separate, s.byHand(s.transfer(1, o)))
 
 		s.front.become(misled(unusedNonce, s.honest))
-		s.expect(s.skipIfTooSlow(s.caller().pay(o)), paid)
+		s.expectInTime(s.caller().pay(o), paid)
 	}},
 
 	{"an equal payment with a higher fee is not known to be separate", allClients, func(s *scene) {

@@ -3,8 +3,11 @@
 package conformance
 
 import (
+	"errors"
 	"slices"
 	"strconv"
+	"strings"
+	"time"
 
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/httpapi/api"
@@ -14,6 +17,22 @@ var readScenarios = []scenario{
 	{"a read has the own payment behind a load balancer", allClients, readOwnWrite(unchanged)},
 	{"a read has the own payment if a proxy drops minHeight", allClients, readOwnWrite(ignoringMinHeight)},
 	{"a read has the own payment at nodes of a release", allClients, readOwnWrite(released)},
+
+	{"a read beside a frozen node does not miss the own payment silently", allClients, func(s *scene) {
+		o := s.order("order-1")
+		second := s.gateway(s.honest)
+		c := s.caller(via(s.front, second), within(3*time.Second))
+		s.must(poll(func() error { // a slow machine may need several calls
+			if told := s.finish(c.pay(o)); told.Result != paid {
+				return errors.New(told.Message)
+			}
+			return nil
+		}))
+
+		s.front.become(released(shared.cutOff.serve))
+		second.become(frozen)
+		s.expectNoStaleBalance(c, o)
+	}},
 
 	{"requests after a payment have its height as minHeight", allClients, func(s *scene) {
 		c := s.caller()
@@ -34,7 +53,11 @@ var readScenarios = []scenario{
 	{"a read prefers a synced node", allClients, func(s *scene) {
 		o := s.order("order-1")
 		s.byHand(s.transfer(1, o))
-		s.expectBalance(s.caller(via(s.gateway(shared.cutOff.serve), s.front)).balance(o.to), o.amount)
+		read := s.finish(s.caller(via(s.gateway(shared.cutOff.serve), s.front)).balance(o.to))
+		if read.Height == 0 {
+			s.skipIfTooSlow(read)
+		}
+		s.expectBalance(read, o.amount)
 	}},
 
 	{"a read uses a node that is not synced if there is no other", allClients, func(s *scene) {
@@ -95,9 +118,20 @@ func readOwnWrite(version func(behaviour) behaviour) func(*scene) {
 			return a
 		}
 		s.front.become(version(on(first(2, accountReads), behind, s.honest)))
-		s.expectBalance(c.balance(o.to), o.amount)
+		s.expectBalance(s.unwarned(c.balance(o.to)), o.amount)
 	}
 }
+
+// unwarned waits for a read. The command line stops waiting for its last payment after some seconds, and warns.
+func (s *scene) unwarned(read *call) *call {
+	s.t.Helper()
+	if warns(s.finish(read)) {
+		s.skipIfTooSlow(read)
+	}
+	return read
+}
+
+func warns(read *call) bool { return strings.Contains(read.Message, "last payment") }
 
 // cursor is the position after all that is final.
 func (s *scene) cursor() string {
@@ -110,6 +144,17 @@ func (s *scene) expectBalance(c *call, want uint64) {
 	s.t.Helper()
 	if s.expect(c, succeeded).Balance != strconv.FormatUint(want, 10) {
 		s.t.Fatalf("got a balance of %s at height %d, want %d", c.Balance, c.Height, want)
+	}
+}
+
+// expectNoStaleBalance allows a read to fail, but not to miss a paid order silently. The command line remembers the
+// height between runs, and only warns if no node reaches it, because the chain may have been restored.
+func (s *scene) expectNoStaleBalance(c *caller, o order) {
+	s.t.Helper()
+	read := s.finish(c.balance(o.to))
+	balance, _ := strconv.ParseUint(read.Balance, 10, 64)
+	if read.Result == succeeded && balance < o.amount && !warns(read) {
+		s.t.Errorf("after paying %q, its recipient has %d at height %d", o.name, balance, read.Height)
 	}
 }
 

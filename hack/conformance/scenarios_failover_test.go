@@ -20,7 +20,7 @@ var failoverScenarios = []scenario{
 	{"a frozen node leaves time for the next one", allClients, func(s *scene) {
 		asked := newEvent()
 		s.front.become(firing(asked, s.honest))
-		c := s.caller(via(s.gateway(frozen), s.front), within(2800*time.Millisecond)) // below the 3 s that a node gets
+		c := s.caller(via(s.gateway(frozen), s.front), within(nodeTimeout-200*time.Millisecond))
 
 		s.must(poll(func() error { // a slow machine may need several calls
 			read := s.finish(c.balance(s.payee))
@@ -96,7 +96,7 @@ var failoverScenarios = []scenario{
 		noHistory := s.gateway(on(submissions, firing(answered, shared.noHistory.serve), shared.noHistory.serve))
 		s.expect(s.payShortly(answered, o, via(noHistory, s.gateway(frozen))), unknown)
 		s.expect(s.caller(via(noHistory)).pay(o), unknown)
-		s.expect(s.caller(via(noHistory, s.front)).pay(o), paid)
+		s.expectInTime(s.caller(via(noHistory, s.front)).pay(o), paid)
 	}},
 
 	{"a node without the old blocks does not decide", allClients, func(s *scene) {
@@ -111,8 +111,8 @@ var failoverScenarios = []scenario{
 		s.expect(alone.follow(s.payee, cursor, 1), errored)
 
 		both := s.caller(via(late, s.front))
-		s.expectEvents(both.follow(s.payee, cursor, 1), id)
-		s.expect(both.pay(o), paid)
+		s.expectEvents(s.expectInTime(both.follow(s.payee, cursor, 1), succeeded), id)
+		s.expectInTime(both.pay(o), paid)
 	}},
 }
 

@@ -27,7 +27,7 @@ var refusalScenarios = []scenario{
 	{"a lagging node that shows no funds does not decide", allClients, func(s *scene) {
 		s.newPayer()()
 		lagging := s.gateway(released(shared.cutOff.serve))
-		s.expect(s.caller(via(lagging, s.front)).pay(s.order("order-1")), paid)
+		s.expectInTime(s.caller(via(lagging, s.front)).pay(s.order("order-1")), paid)
 	}},
 
 	{"a library stores nothing that the account cannot afford", libraries, func(s *scene) {
@@ -43,7 +43,7 @@ var refusalScenarios = []scenario{
 
 	{"a refusal by one node does not decide", allClients, func(s *scene) {
 		refusing := s.gateway(on(submissions, s.chain.refusing(noFunds), s.honest))
-		s.expect(s.caller(via(refusing, s.front)).pay(s.order("order-1")), paid)
+		s.expectInTime(s.caller(via(refusing, s.front)).pay(s.order("order-1")), paid)
 	}},
 
 	{"a payment is refused if every node proves that it does not have it", allClients, func(s *scene) {
