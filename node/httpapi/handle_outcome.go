@@ -61,6 +61,9 @@ func (s *Server) settle(ctx context.Context, id chain.Hash, tx *chain.SignedTx, 
 			return out, err
 		}
 		taken, err := s.take(ctx, raw, out.By != nil)
+		if isFeeRefusal(err) && s.hasRival(ctx, tx) { // it has arrived since the outcome was read
+			continue
+		}
 		if err != nil {
 			return nil, err
 		}
@@ -96,6 +99,17 @@ func (s *Server) take(ctx context.Context, raw []byte, rival bool) (taken bool, 
 		}
 	}
 	return false, err
+}
+
+func isFeeRefusal(err error) bool {
+	refusal, ok := errors.AsType[*chain.Refusal](err)
+	return ok && refusal.Code == chain.RefusedFee
+}
+
+// hasRival reports whether another transaction, pending or final, has the nonce of tx.
+func (s *Server) hasRival(ctx context.Context, tx *chain.SignedTx) bool {
+	out, err := s.backend.Chain().Outcome(ctx, tx)
+	return err == nil && (out.By != nil || out.Status == StatusReplaced)
 }
 
 // waitForNews returns when the status of a transaction may have changed, or the time is over.

@@ -1,10 +1,13 @@
 package httpapi_test
 
 import (
+	"context"
 	"fmt"
 	"net/http"
+	"net/http/httptest"
 	"testing"
 
+	"github.com/posnet/posnet/hack/testing/httpapitest"
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/httpapi"
 	"github.com/posnet/posnet/node/httpapi/api"
@@ -138,5 +141,38 @@ func TestTheHistoryOfAnAccountComesInPages(t *testing.T) {
 	}
 	for _, wrong := range []string{"?direction=sideways", "?order=up", "?since=yesterday", "?limit=1000", "?curser=1"} {
 		w.ask(http.MethodGet, httpapi.BasePath+path+wrong, "", false).fails("bad_parameter")
+	}
+}
+
+// overtaking is a chain in which a rival reaches the pool just before each submission.
+type overtaking struct {
+	*httpapitest.Solo
+	rival []byte
+}
+
+func (o overtaking) Chain() httpapi.Chain { return o }
+
+func (o overtaking) Submit(ctx context.Context, raw []byte) (chain.Hash, error) {
+	_, _ = o.Solo.Submit(ctx, o.rival)
+	return o.Solo.Submit(ctx, raw)
+}
+
+func TestARivalThatArrivesDuringTheRequestIsNoRefusal(t *testing.T) {
+	t.Parallel()
+	solo := httpapitest.New(t)
+	server, err := httpapi.New(overtaking{solo, solo.Transfer(1, 6)}, httpapi.Options{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	web := httptest.NewServer(server.Handler())
+	t.Cleanup(web.Close)
+	c, err := client.New(web.URL, nil)
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(c.Close)
+
+	if o, err := c.Put(t.Context(), solo.Transfer(1, 5), 0); err != nil || o.Status != "pending" || o.By == nil {
+		t.Errorf("%+v, %v", o, err)
 	}
 }
