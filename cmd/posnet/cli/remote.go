@@ -27,8 +27,9 @@ type Remote struct {
 	Nodes   []string
 	Output  string
 	Timeout time.Duration
-	// MinHeight is the block that a node must have for its answer to count; 0: any.
-	MinHeight uint64
+
+	genesis   chain.Hash // of the chain whose answers count; zero: that of the first node
+	minHeight uint64     // the block that a node must have for its answer to count
 
 	client  *client.Client // kept by the command, with what it has learned from earlier answers
 	awaited bool           // AwaitOwnWrites has run
@@ -43,9 +44,17 @@ func AddRemoteFlags(cmd *cobra.Command) *Remote {
 	address := cmp.Or(os.Getenv("POSNET_NODE"), defaultNode)
 	f.StringSliceVar(&r.Nodes, "node", strings.Split(address, ","), "`URL` of the node to ask, or several with commas: the next one where one does not answer; POSNET_NODE sets the default")
 	f.Lookup("node").DefValue = client.Redact(address) // without the brackets of a list
-	f.Uint64Var(&r.MinHeight, "min-height", 0, "accept only answers of nodes that have the block of this `height`")
 	f.DurationVar(&r.Timeout, "timeout", time.Minute, "how long to try at most")
 	AddOutputFlag(cmd, &r.Output)
+	return r
+}
+
+// AddAnswerFlags adds the flags that say which answers count, for commands that use [Remote.Dial].
+func (r *Remote) AddAnswerFlags(cmd *cobra.Command) *Remote {
+	f := cmd.PersistentFlags()
+	f.Uint64Var(&r.minHeight, "min-height", 0, "accept only answers of nodes that have the block of this `height`")
+	f.Func("genesis-hash", "`hash` of the chain; nodes of other chains are ignored (default: the chain of the first node)",
+		func(text string) error { return r.genesis.UnmarshalText([]byte(text)) })
 	return r
 }
 
@@ -80,7 +89,10 @@ func (r *Remote) Dial(cmd *cobra.Command) (c *client.Client, ctx context.Context
 		if r.client, err = client.NewFailover(nil, r.Nodes...); err != nil {
 			return nil, nil, nil, err
 		}
-		r.client.AtLeast(r.MinHeight)
+		if !r.genesis.IsZero() {
+			r.client.Expect(r.genesis)
+		}
+		r.client.AtLeast(r.minHeight)
 		var once sync.Once
 		r.client.Retrying = func(err error) {
 			once.Do(func() {

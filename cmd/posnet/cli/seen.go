@@ -14,6 +14,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/posnet/posnet/node/chain"
+	"github.com/posnet/posnet/node/httpapi/client"
 )
 
 // StateDir is where commands keep this user's state: posnet in XDG_STATE_HOME, or in ~/.local/state.
@@ -103,30 +104,60 @@ func (r *Remote) AwaitOwnWrites(ctx context.Context, cmd *cobra.Command) {
 	}
 	r.awaited = true
 
-	node, err := r.client.Node(ctx)
-	if err != nil {
-		return // the command reports the error itself
-	}
-	if node.GenesisHash != "" && node.GenesisHash != seen.Genesis.String() {
-		Warn(cmd, fmt.Sprintf("the node belongs to another chain than your last payment, which was on chain %s", seen.Genesis.Short()))
-		return
+	answering := r.genesis
+	if answering.IsZero() {
+		node, err := r.client.Node(ctx)
+		if err != nil {
+			return // the command reports the error itself
+		}
+		_ = answering.UnmarshalText([]byte(node.GenesisHash)) // it stays zero for a node without a genesis
 	}
 
 	ctx, cancel := context.WithTimeout(ctx, min(ownWritesWait, r.Timeout/3))
 	defer cancel()
-	once := r.client.TryingOnce()
-	once.Retrying = nil
-	err = WaitFor(ctx, func() error {
+	switch {
+	case answering.IsZero() || answering == seen.Genesis:
+	case !r.genesis.IsZero():
+		return
+	case !r.returnTo(ctx, seen.Genesis, answering):
+		Warn(cmd, fmt.Sprintf("the node belongs to another chain than your last payment, which was on chain %s", seen.Genesis.Short()))
+		return
+	}
+
+	if err := r.awaitBlock(ctx, seen); err != nil {
+		Warn(cmd, fmt.Sprintf("no node has reported block %d, which has your last payment: answers may not include it", seen.Height))
+	}
+}
+
+// returnTo makes the client use the chain of the last payment instead of the answering one, if any node belongs to it.
+// None does after a network was reset.
+func (r *Remote) returnTo(ctx context.Context, paidOn, answering chain.Hash) bool {
+	r.client.Expect(paidOn)
+	_, err := TryingOnce(r.client).Node(ctx)
+	if err != nil {
+		r.client.Expect(answering)
+	}
+	r.client.AtLeast(r.minHeight)
+	return err == nil
+}
+
+func (r *Remote) awaitBlock(ctx context.Context, seen Seen) error {
+	once := TryingOnce(r.client)
+	return WaitFor(ctx, func() error {
 		status, err := once.Status(ctx)
-		if err == nil && status.GenesisHash == seen.Genesis && status.Height < seen.Height {
+		if err == nil && status.Height < seen.Height {
 			once.FindNewest(ctx)
 			return errBehindPayment
 		}
 		return err
 	})
-	if err != nil {
-		Warn(cmd, fmt.Sprintf("no node has reported block %d, which has your last payment: answers may not include it", seen.Height))
-	}
+}
+
+// TryingOnce is a client for requests that a command can do without: it asks each node once, and reports nothing.
+func TryingOnce(c *client.Client) *client.Client {
+	once := c.TryingOnce()
+	once.Retrying = nil
+	return once
 }
 
 var errBehindPayment = errors.New("the node lacks the block of the last payment")

@@ -34,13 +34,13 @@ nothing twice. Exit code 3: it was begun and is not finished. An account pays th
   posnet verify contract.pdf contract.pdf.proof.json --genesis-hash 3f1c…`,
 		Args: cobra.ExactArgs(1),
 	}
-	s := &txFlags{Remote: cli.AddRemoteFlags(cmd), wait: true}
+	s := &txFlags{Remote: cli.AddRemoteFlags(cmd).AddAnswerFlags(cmd), wait: true}
 	f := cmd.Flags()
 	var proofFile string
 	cli.PathVar(f, &s.keyFile, "key-file", os.Getenv("POSNET_KEY_FILE"), "account key `file` that pays the fee (PKCS#8 PEM); else POSNET_FAUCET_KEY")
 	cli.PathVar(f, &proofFile, "out", "", "`file` for the proof, which must not exist (default: FILE.proof.json)")
 	cli.PathVar(f, &s.outbox, "outbox", "", "`directory` for what is signed, as of 'posnet tx'")
-	s.addSharedFlags(f)
+	s.addSignerFlags(f)
 	cmd.RunE = s.paying(func(cmd *cobra.Command, args []string) error {
 		if proofFile == "" {
 			proofFile = args[0] + ".proof.json"

@@ -113,9 +113,6 @@ func (s *sender) outboxUnavailable(why error) error {
 // identifyChain returns the genesis of the chain to pay on: that of --genesis-hash, or else that of the first node. While
 // that node is down, another one must not move the payment to a different chain.
 func (s *sender) identifyChain(ctx context.Context, about subject) (*chain.Genesis, error) {
-	if !s.genesisHash.IsZero() {
-		s.client.Expect(s.genesisHash)
-	}
 	g, _, err := s.client.Genesis(ctx)
 	if err != nil || !s.client.NamedByFallback() {
 		return g, err
@@ -147,13 +144,6 @@ func (s *sender) earlierChain(offered chain.Hash, about subject) chain.Hash {
 		return payments[0].Genesis
 	}
 	return offered
-}
-
-// tryingOnce is a client for requests that the command can do without.
-func (s *sender) tryingOnce() *client.Client {
-	once := s.client.TryingOnce()
-	once.Retrying = nil
-	return once
 }
 
 func (s *sender) warn(format string, args ...any) { cli.Warn(s.cmd, fmt.Sprintf(format, args...)) }

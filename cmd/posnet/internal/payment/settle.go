@@ -139,7 +139,7 @@ func (s *sender) retryRefused(ctx context.Context, p *tracked) error {
 // isUnseen reports whether no node has a transaction. Earlier releases stored a refusal that a gateway had sent after a
 // node accepted the transaction.
 func (s *sender) isUnseen(ctx context.Context, id chain.Hash) bool {
-	_, err := s.tryingOnce().Transaction(ctx, id)
+	_, err := cli.TryingOnce(s.client).Transaction(ctx, id)
 	return err != nil && ctx.Err() == nil
 }
 

@@ -5,6 +5,7 @@ import (
 	"math/rand/v2"
 	"time"
 
+	"github.com/posnet/posnet/cmd/posnet/cli"
 	"github.com/posnet/posnet/cmd/posnet/internal/outbox"
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/httpapi/api"
@@ -64,7 +65,7 @@ func (s *sender) finishIfKnown(ctx context.Context, e *outbox.Entry) {
 
 // finalHeight is the block of a transaction; 0 if no node reports one.
 func (s *sender) finalHeight(ctx context.Context, id chain.Hash) uint64 {
-	tx, err := s.tryingOnce().Transaction(ctx, id)
+	tx, err := cli.TryingOnce(s.client).Transaction(ctx, id)
 	if err != nil || tx.Id != id || tx.Status != api.Final {
 		return 0
 	}

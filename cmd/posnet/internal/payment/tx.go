@@ -28,7 +28,6 @@ type txFlags struct {
 	keyFile       string
 	signerAddress string
 	signerCommand string
-	genesisHash   chain.Hash // zero: that of the first node
 	memoHex       string
 	fee           string
 	memo          string
@@ -58,7 +57,7 @@ more, so pay again.`,
 		Example: `  posnet tx faucet alice.pem 100 --key-file faucet.pem --wait
   posnet tx transfer pos1… 1.5 --key-file alice.pem --wait --once order-4711`,
 	}
-	s := &txFlags{Remote: cli.AddRemoteFlags(cmd)}
+	s := &txFlags{Remote: cli.AddRemoteFlags(cmd).AddAnswerFlags(cmd)}
 	f := cmd.PersistentFlags()
 	cli.PathVar(f, &s.keyFile, "key-file", os.Getenv("POSNET_KEY_FILE"), "account key `file` that pays and signs (PKCS#8 PEM)")
 	f.StringVar(&s.fee, "fee", "", "fee in `POS` (default: the least the network takes)")
@@ -69,7 +68,7 @@ more, so pay again.`,
 	f.StringVar(&s.once, "once", "", "`name` of this payment, such as order-4711: the same command again shows its outcome, and never pays twice")
 	f.BoolVarP(&s.wait, "wait", "w", false, "wait until it is final")
 	cli.PathVar(f, &s.outbox, "outbox", "", "`directory` for signed transactions, until their outcome is known (default: posnet/outbox in XDG_STATE_HOME, or in ~/.local/state)")
-	s.addSharedFlags(f)
+	s.addSignerFlags(f)
 
 	for _, paying := range []*cobra.Command{s.transfer(), s.stake(), s.unstake(), s.collect(), s.register(), s.enter(), s.decide(), s.faucet()} {
 		paying.RunE = s.paying(paying.RunE)
@@ -79,13 +78,11 @@ more, so pay again.`,
 	return cmd
 }
 
-// addSharedFlags adds the flags that posnet notarise has too.
-func (s *txFlags) addSharedFlags(f *pflag.FlagSet) {
+// addSignerFlags adds the flags for a key that is elsewhere.
+func (s *txFlags) addSignerFlags(f *pflag.FlagSet) {
 	f.StringVar(&s.signerAddress, "signer", "", "`address` of the key that --signer-command signs with, or its public key file (default: POSNET_SIGNER)")
 	f.StringVar(&s.signerCommand, "signer-command", "",
 		"shell `command` that signs the file $POSNET_MESSAGE_FILE with Ed25519 and prints the signature (default: POSNET_SIGNER_COMMAND)")
-	f.Func("genesis-hash", "`hash` of the chain to pay on; nodes of other chains are ignored (default: the chain of the first node)",
-		func(text string) error { return s.genesisHash.UnmarshalText([]byte(text)) })
 }
 
 // paying wraps a command that makes a payment: it checks the name, and decides the exit code of errors.

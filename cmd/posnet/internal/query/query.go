@@ -30,7 +30,7 @@ func NewCommand() *cobra.Command {
   posnet query account pos1… --verify
   posnet query blocks --node http://127.0.0.1:8051 -o json`,
 	}
-	r := cli.AddRemoteFlags(cmd)
+	r := cli.AddRemoteFlags(cmd).AddAnswerFlags(cmd)
 	cmd.AddCommand(
 		ask(r, "status", "How the chain is doing", "", (*client.Client).Status, showStatus),
 		ask(r, "node", "Who the node is and what it is doing", " --node http://127.0.0.1:8051", (*client.Client).Node, showNode),
