@@ -29,11 +29,13 @@ func TestNodeReportsADeadNodeAtOnceUnlessItIsToldToRetry(t *testing.T) {
 	}
 
 	ctx, cancel := context.WithCancel(t.Context())
+	defer cancel()
 	net.Node().Retrying = func(error) { cancel() }
 	if _, err := net.Node().Status(ctx); !errors.Is(err, context.Canceled) {
 		t.Errorf("with Retrying, Node did not retry: %v", err)
 	}
 	ctx, cancel = context.WithCancel(t.Context())
+	defer cancel()
 	if _, err := net.Position(ctx); !errors.Is(err, context.Canceled) {
 		t.Errorf("the calls of Network do not report to Retrying: %v", err)
 	}

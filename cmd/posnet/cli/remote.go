@@ -9,6 +9,7 @@ import (
 	"io"
 	"net/http"
 	"os"
+	"slices"
 	"strconv"
 	"strings"
 	"sync"
@@ -85,6 +86,9 @@ func (r *Remote) Dial(cmd *cobra.Command) (c *client.Client, ctx context.Context
 	if len(r.Nodes) == 0 {
 		return nil, nil, nil, NoNode("node")
 	}
+	if slices.ContainsFunc(r.Nodes[1:], isRestOfPassword) {
+		return nil, nil, nil, errors.New("--node: commas separate nodes, so percent-encode one in a password as %2C")
+	}
 	if r.client == nil {
 		if r.client, err = client.NewFailover(nil, r.Nodes...); err != nil {
 			return nil, nil, nil, err
@@ -103,6 +107,11 @@ func (r *Remote) Dial(cmd *cobra.Command) (c *client.Client, ctx context.Context
 	ctx, cancel := context.WithTimeoutCause(cmd.Context(), r.Timeout,
 		fmt.Errorf("no answer within --timeout %s", r.Timeout))
 	return r.client, ctx, func() { cancel(); r.client.Close() }, nil
+}
+
+// isRestOfPassword reports whether an element of --node is what follows a comma in user:password@host.
+func isRestOfPassword(node string) bool {
+	return strings.Contains(node, "@") && !strings.Contains(node, "://")
 }
 
 // Advise adds to an error how to fix it, if nothing accepts a connection or the node does not know the request.

@@ -99,7 +99,7 @@ func (r *Remote) writeSeen(seen Seen) error {
 // accepts no older answer. If no node reaches the block in time, it warns.
 func (r *Remote) AwaitOwnWrites(ctx context.Context, cmd *cobra.Command) {
 	seen := r.Recall()
-	if r.awaited || seen.Height == 0 || time.Since(seen.At) > ownWritesFor {
+	if r.awaited || seen.Height <= r.minHeight || time.Since(seen.At) > ownWritesFor {
 		return
 	}
 	r.awaited = true

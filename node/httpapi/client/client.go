@@ -75,6 +75,9 @@ func New(address string, h *http.Client) (*Client, error) {
 		address = "http://" + address
 	}
 	u, err := url.Parse(address)
+	if err != nil && strings.Contains(address, "@") {
+		return nil, fmt.Errorf("%q is not the address of a node: percent-encode the special characters of a password", Redact(address))
+	}
 	if err != nil || u.Host == "" || (u.Scheme != "http" && u.Scheme != "https") {
 		return nil, fmt.Errorf("%q is not the address of a node: write it like http://127.0.0.1:8050", Redact(address))
 	}
@@ -243,6 +246,9 @@ type unexpectedResponse struct {
 }
 
 func (e *unexpectedResponse) Error() string {
+	if e.code == http.StatusUnauthorized {
+		return fmt.Sprintf("%s answered %s; a proxy may require user:password@ in the URL", e.address, e.text)
+	}
 	text := fmt.Sprintf("%s answered %s; is it a posnet node?", e.address, e.text)
 	if e.err != nil {
 		text += " " + e.err.Error()

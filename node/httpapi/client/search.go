@@ -54,6 +54,9 @@ func (q question[T]) answer(ctx context.Context, c *Client) (*T, error) {
 			return nil, err
 		}
 		c.pauseBefore(ctx, err)
+		if ctx.Err() != nil && errors.Is(err, context.Cause(ctx)) {
+			return nil, err
+		}
 		if ctx.Err() != nil {
 			return nil, fmt.Errorf("%w; %w", err, context.Cause(ctx))
 		}

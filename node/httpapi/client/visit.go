@@ -85,7 +85,7 @@ func (v *visit) verify(ctx context.Context, node *Client, answer any, failure er
 		}
 	}
 	if failure != nil {
-		return nil
+		return nil //nolint:nilerr // the refusal counts
 	}
 
 	height, known := heightOf(answer)

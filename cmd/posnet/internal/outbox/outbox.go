@@ -13,6 +13,7 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"syscall"
 
@@ -62,6 +63,25 @@ func (b *Box) Create() error {
 func (b *Box) Find(genesis chain.Hash, name string) (*Entry, error) {
 	return b.lookup(fileOfName(genesis, name))
 }
+
+// FileOfLibrary returns the file in which the Go or TypeScript client keeps a name in this directory, or "".
+func (b *Box) FileOfLibrary(name string) string {
+	for _, file := range []string{name, name + suffix} {
+		path := filepath.Join(b.dir, file)
+		if info, err := os.Stat(path); err == nil && info.Mode().IsRegular() && info.Size() > 0 && b.hasIndexOfLibrary() {
+			return path
+		}
+	}
+	return ""
+}
+
+func (b *Box) hasIndexOfLibrary() bool {
+	files, _ := os.ReadDir(b.dir)
+	return slices.ContainsFunc(files, func(f fs.DirEntry) bool { return strings.HasPrefix(f.Name(), "posnet-tx-") })
+}
+
+// Dir is the outbox's directory.
+func (b *Box) Dir() string { return b.dir }
 
 // Current is what is stored in place of an entry now: the same payment, perhaps with another transaction, or nil.
 func (b *Box) Current(e *Entry) (*Entry, error) { return b.lookup(e.file()) }

@@ -25,7 +25,9 @@ of the two happens is certain only when one is final: with --wait, or by 'posnet
 pays again.
 
 A payment that a program has sent is named by its ID, which 'posnet query pool' shows. Another payment that has taken the
-nonce meanwhile is never displaced.`,
+nonce meanwhile is never displaced.
+
+Exit codes: 0 cancelled (without --wait: the cancellation has begun), 1 not cancelled, as when the payment is final, 3 outcome unknown.`,
 		Example: "  posnet tx cancel order-4711 --key-file alice.pem --wait",
 		Args:    cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, labels []string) error {
@@ -125,7 +127,7 @@ func (s *sender) signCancellation(ctx context.Context, p *tracked, account *api.
 		return nil, err
 	}
 	if own && !settlement.IsCancellation(occupant) {
-		displaced = max(displaced, occupant.Fee)
+		displaced = occupant.Fee
 	}
 
 	least := max(client.Fee(account, s.genesisFee), settlement.ReplacementFee(displaced))

@@ -1,7 +1,10 @@
 package payment_test
 
 import (
+	"os"
+	"path/filepath"
 	"slices"
+	"strings"
 	"testing"
 
 	"github.com/posnet/posnet/cmd/posnet/cli"
@@ -15,6 +18,8 @@ func TestFlagsThatContradictOrAreIncompletePayNothing(t *testing.T) {
 	pay := []string{"tx", "transfer", solo.Spare.String(), "5", "--node", node, "--outbox", t.TempDir()}
 	for says, flags := range map[string][]string{
 		"--once is empty":  {"--key-file", faucet, "--once", " "},
+		"the flag --wait":  {"--key-file", faucet, "--once", "--wait"},
+		"percent-encode":   {"--key-file", faucet, "--node", "http://shop:12,34@127.0.0.1:1"},
 		"not UTF-8":        {"--key-file", faucet, "--once", "\xff"},
 		"not both":         {"--key-file", faucet, "--signer", faucet, "--signer-command", "true"},
 		"needs both":       {"--signer", faucet},
@@ -44,4 +49,50 @@ func TestAMistakeInTheRetryOfAPaidOrderIsNoRefusal(t *testing.T) {
 	exits(t, 1, append(pay, "missing.pem")...)
 	exits(t, 0, append(pay, faucet)...)
 	exits(t, cli.ExitUnknown, append(pay, "missing.pem")...)
+}
+
+func TestARefusedFeeIsNotPaidByTheCorrectedCommand(t *testing.T) {
+	t.Parallel()
+	solo, node, faucet := clitest.Served(t)
+	pay := []string{"tx", "transfer", solo.Spare.String(), "5", "--node", node, "--outbox", t.TempDir(), "--once", "a", "--key-file", faucet}
+	exits(t, 1, append(pay, "--fee", "5000")...)
+	clitest.Shows(t, exits(t, 0, pay...), "0.001 POS")
+}
+
+func TestAFeeThatTheAccountCannotAffordIsNotStored(t *testing.T) {
+	t.Parallel()
+	solo, node, faucet := clitest.Served(t)
+	remote := []string{"--node", node, "--outbox", t.TempDir(), "--key-file", faucet}
+	pay := slices.Concat([]string{"tx", "transfer", solo.Spare.String(), "5", "--once", "a"}, remote)
+	exits(t, 0, pay...)
+	clitest.Shows(t, exits(t, 0, append(pay, "--fee", "5000")...), "stays 0.001 POS")
+	clitest.Shows(t, exits(t, 0, append(pay, "--fee", "0.05")...), "0.05 POS")
+
+	exits(t, 0, slices.Concat([]string{"tx", "cancel", "a"}, remote)...)
+	exits(t, cli.ExitUnknown, pay...)
+}
+
+func TestAPaymentWhoseFeeWasRaisedByHandFailsOnce(t *testing.T) {
+	t.Parallel()
+	solo, node, faucet := clitest.Served(t)
+	remote := []string{"--node", node, "--outbox", t.TempDir(), "--key-file", faucet}
+	for _, flags := range [][]string{{"5"}, {"5", "--nonce", "1", "--fee", "0.01"}, {"6", "--nonce", "1", "--fee", "0.1"}} {
+		exits(t, 0, slices.Concat([]string{"tx", "transfer", solo.Spare.String()}, flags, remote)...)
+	}
+	solo.Forge()
+	if shown := exits(t, cli.ExitPayAgain, append([]string{"tx", "resume"}, remote...)...); strings.Count(shown, "replaced") != 1 {
+		t.Errorf("want one failed payment:\n%s", shown)
+	}
+}
+
+func TestANameInTheOutboxOfALibraryIsNotPaidAgain(t *testing.T) {
+	t.Parallel()
+	solo, node, faucet := clitest.Served(t)
+	box := t.TempDir()
+	for _, file := range []string{"a", "posnet-tx-0123"} {
+		if err := os.WriteFile(filepath.Join(box, file), solo.Transfer(1, 5), 0o600); err != nil {
+			t.Fatal(err)
+		}
+	}
+	exits(t, cli.ExitUnknown, "tx", "transfer", solo.Spare.String(), "5", "--once", "a", "--node", node, "--outbox", box, "--key-file", faucet)
 }

@@ -1,6 +1,7 @@
 package payment
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"io"
@@ -32,7 +33,20 @@ func (s *sender) report(p *tracked, state settlement.State, err error) (*cli.Sen
 	}
 
 	sent.PayAgain = true
-	return sent, &cli.ExitError{Code: cli.ExitPayAgain, Err: fmt.Errorf("payment %s did not happen, and cannot any more: pay again", p.Label())}
+	next := "pay again"
+	if s.validUntil.given && sent.Status == client.StatusExpired {
+		next += ", with a later --valid-until; a number without a unit is a block height"
+	}
+	return sent, &cli.ExitError{Code: cli.ExitPayAgain, Err: fmt.Errorf("payment %s did not happen, and cannot any more: %s", p.Label(), next)}
+}
+
+// stillPending explains a payment that is not final when the command has to end.
+func (s *sender) stillPending(ctx context.Context, p *tracked) error {
+	ended := "interrupted"
+	if errors.Is(ctx.Err(), context.DeadlineExceeded) {
+		ended = fmt.Sprintf("not final within --timeout %s", s.Timeout)
+	}
+	return unknown(fmt.Errorf("%s; %s; %s", ended, s.client.WhyPending(ctx, p.ID), s.nextStep(p.Entry)))
 }
 
 // undecided explains an error of the nodes for a payment that one of them may have accepted.

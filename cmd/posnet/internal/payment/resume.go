@@ -21,7 +21,7 @@ func (s *txFlags) resume() *cobra.Command {
 		Use:   "resume [NAME|ID ...]",
 		Short: "Resend payments whose outcome is unknown",
 		Long: `Resend payments whose outcome is unknown, with the same signed bytes, and show the outcome. None is paid twice. Without
-arguments: all that were begun on this machine. The answer in JSON is a list.
+arguments: all that were begun on this machine. The answer in JSON is a list. The exit code is 3 if any outcome is unknown.
 
 With the payer's key, a fee that is below the network's minimum or below --fee is raised.`,
 		Example: "  posnet tx resume --wait",
@@ -61,6 +61,9 @@ func (s *sender) resumeAll(ctx context.Context, labels []string) error {
 	}
 	for _, p := range pending {
 		note(s.settle(ctx, p, true))
+	}
+	if len(all) == 0 && worst != nil && s.Output == "table" {
+		return worst
 	}
 	return answered(cli.Render(s.cmd.OutOrStdout(), s.Output, all, showAll), worst)
 }
@@ -121,7 +124,7 @@ func (s *sender) find(ctx context.Context, label string) (*tracked, error) {
 	case err != nil:
 		return nil, err
 	}
-	return nil, fmt.Errorf("no payment %q was begun on this machine for this chain, or it has failed", label)
+	return nil, fmt.Errorf("no payment %q was begun for this chain with the outbox %s, or it has failed; --outbox names another", label, s.box.Dir())
 }
 
 func (s *sender) findStored(label string) (*outbox.Entry, error) {

@@ -54,8 +54,11 @@ func (s *txFlags) send(cmd *cobra.Command, r request) error {
 				return err
 			}
 			sent, err := out.settle(ctx, p, s.wait)
-			if p.lostNonce() && s.nonce == 0 && try < staleNonces {
+			if p.lostNonce() && try < staleNonces {
 				continue
+			}
+			if err == nil && p.State == settlement.Cancelling {
+				err = unknown(fmt.Errorf("payment %s is being cancelled; %s", p.Label(), out.nextStep(p.Entry)))
 			}
 
 			err = out.show(sent, err)
@@ -99,18 +102,32 @@ func (s *sender) begun(r *request) (*tracked, error) {
 		return nil, nil
 	}
 	e, err := s.box.Find(s.hash, s.once)
-	if e == nil || err != nil {
+	if err != nil {
 		return nil, err
 	}
+	if e == nil {
+		return nil, s.checkOtherClients()
+	}
 	if err := samePayment(e, r); err != nil {
-		return nil, certain(err)
+		return nil, certain(fmt.Errorf("%w; its status is %q. To continue it, repeat its command unchanged; use a new name only for a new payment", err, e.State))
 	}
 	return &tracked{Entry: e, signer: r.signer}, nil
+}
+
+// checkOtherClients fails if a library has stored the command's name in the outbox's directory, in its own format.
+func (s *sender) checkOtherClients() error {
+	if file := s.box.FileOfLibrary(s.once); file != "" {
+		return unknown(fmt.Errorf("%s looks like payment %s of the Go or TypeScript client, which posnet tx cannot continue: repeat it in that program", file, s.once))
+	}
+	return nil
 }
 
 // create signs under the lock of the account, so that a slow signer holds up no other account.
 func (s *sender) create(ctx context.Context, r *request) (*tracked, error) {
 	release, err := s.lockForNew(func() (func(), error) { return s.box.LockAccount(ctx, r.tx.From) })
+	if errors.Is(err, outbox.ErrBusy) {
+		return nil, fmt.Errorf("nothing was sent: another payment from %s is waiting for its signer or a node: %w", r.tx.From, context.Cause(ctx))
+	}
 	if err != nil {
 		return nil, err
 	}
@@ -172,7 +189,32 @@ func (s *sender) storeAndSend(ctx context.Context, r *request, e *outbox.Entry, 
 		}
 	}
 	s.sendFirst(ctx, p)
+	if s.nonce != 0 && p.Name == "" && p.State == settlement.Sent {
+		s.mergeRaised(p)
+	}
 	return p, nil
+}
+
+// mergeRaised makes one entry of a payment and of p, if p only raises its fee. Otherwise both would be reported, and
+// paid again, if they fail. The caller holds the lock.
+func (s *sender) mergeRaised(p *tracked) {
+	unfinished, _ := s.unfinished() // create has reported unreadable entries
+	for _, original := range unfinished {
+		old, raised := original.Tx(), p.Tx()
+		sameNonce := original.ID != p.ID && old.From == raised.From && old.Nonce == raised.Nonce
+		if !sameNonce || !original.State.Pursued() || !settlement.SameExpiry(old, raised) || !settlement.Equal(old, raised) {
+			continue
+		}
+
+		original.Replace(raised, p.Raw())
+		original.State = settlement.Sent
+		if err := s.box.Put(original); err != nil {
+			return // both entries stay
+		}
+		s.forget(p)
+		p.Entry = original
+		return
+	}
 }
 
 // claimNonce notes in e and in the unfinished entries with its nonce that they are different payments.
@@ -188,6 +230,9 @@ func (s *sender) claimNonce(e *outbox.Entry, kept []*outbox.Entry) error {
 		case other.Has(e.ID):
 			return fmt.Errorf("the very same transaction, %s, was sent before: leave --nonce or --valid-until to this command", e.ID)
 		case s.nonce != 0: // it may be meant to take the place of the other
+			if other.State == settlement.Sent && !settlement.Equal(other.Tx(), e.Tx()) {
+				s.warn("nonce %d is that of payment %s, which differs: only one of the two can happen", s.nonce, other.Label())
+			}
 			continue
 		case !known:
 			return errNonceTaken
@@ -235,10 +280,10 @@ func samePayment(e *outbox.Entry, r *request) error {
 		return nil
 	}
 	if e.Request != "" {
-		return fmt.Errorf("--once %s: this name was given to something else, %q by %s: choose another name", e.Name, e.Request, old.From)
+		return fmt.Errorf("--once %s: this name was given to something else, %q by %s", e.Name, e.Request, old.From)
 	}
 	if r.summary != "" || old.Kind != tx.Kind || old.From != tx.From || old.To != tx.To || old.Amount != tx.Amount || string(old.Memo) != string(tx.Memo) {
-		return fmt.Errorf("--once %s: this name was given to another payment, of %s POS from %s to %s with the memo %q: choose another name",
+		return fmt.Errorf("--once %s: this name was given to another payment, of %s POS from %s to %s with the memo %q",
 			e.Name, chain.FormatPOS(old.Amount), old.From, old.To, old.Memo)
 	}
 	return nil

@@ -45,8 +45,7 @@ func (s *sender) settle(ctx context.Context, p *tracked, wait bool) (*cli.Sent, 
 		case !wait:
 			return sentOf(p, state), nil
 		case ctx.Err() != nil:
-			why := s.client.WhyPending(ctx, p.ID)
-			return sentOf(p, state), unknown(fmt.Errorf("not final within --timeout %s; %s; %s", s.Timeout, why, s.nextStep(p.Entry)))
+			return sentOf(p, state), s.stillPending(ctx, p)
 		}
 		hold = true
 	}
@@ -74,7 +73,7 @@ func (s *sender) step(ctx context.Context, p *tracked, hold bool) (settlement.St
 		return p.State, nil // the nonce is used, and no node can say more than the outbox
 	}
 	if err != nil {
-		return settlement.Signed, err
+		return p.openState(), err
 	}
 	return s.record(p, o)
 }
@@ -108,10 +107,9 @@ func prunedAfter(err error, height uint64) bool {
 	return !known || uint64(first) > height
 }
 
-// retryRefused sends a payment that was refused once more. If its nonce has gone to another payment, it fails instead,
-// since it could displace that one.
+// retryRefused sends a payment that was refused once more, unless it has to be signed again: then it fails.
 func (s *sender) retryRefused(ctx context.Context, p *tracked) error {
-	displaces := len(p.Rivals) > 0 && s.isUnseen(ctx, p.ID)
+	outdated := s.isOutdated(ctx, p)
 
 	release, changed := s.lock(p)
 	defer release()
@@ -123,7 +121,7 @@ func (s *sender) retryRefused(ctx context.Context, p *tracked) error {
 	}
 
 	p.wasRefused = true
-	if displaces {
+	if outdated {
 		s.advance(p, settlement.Failed)
 		return nil
 	}
@@ -134,6 +132,19 @@ func (s *sender) retryRefused(ctx context.Context, p *tracked) error {
 	s.sendFirst(ctx, p)
 	p.wasRefused = p.State != settlement.Sent
 	return nil
+}
+
+// isOutdated reports whether the transaction of a refused payment must not be sent: it could displace another payment
+// that has got its nonce, or its fee is not the one that the command asks for.
+func (s *sender) isOutdated(ctx context.Context, p *tracked) bool {
+	account, err := s.client.Account(ctx, p.Tx().From, false)
+	if err != nil || !mayStillHappen(account, p.Tx()) {
+		return false
+	}
+
+	fee, err := s.feeOf(account)
+	otherFee := p.signer != nil && err == nil && fee != p.Tx().Fee && p.Tx().Kind != chain.TxEnter
+	return (otherFee || len(p.Rivals) > 0) && s.isUnseen(ctx, p.ID)
 }
 
 // isUnseen reports whether no node has a transaction. Earlier releases stored a refusal that a gateway had sent after a
@@ -213,7 +224,7 @@ func (s *sender) raiseFee(ctx context.Context, p *tracked, tooLow bool) bool {
 func (s *sender) withHigherFee(ctx context.Context, p *tracked, tooLow bool) (tx *chain.Tx, ok bool) {
 	old := p.Tx()
 	mayRaise := p.signer != nil && p.signer.address == old.From && p.State.Pursued() && p.detached == nil
-	if !mayRaise || old.Kind == chain.TxEnter || p.refusal != nil && p.Name == "" {
+	if !mayRaise || old.Kind == chain.TxEnter || isRefused(p.Entry) {
 		return nil, false
 	}
 	if o := p.recorded; o != nil && o.By != nil && !p.Has(o.By.Id) {
@@ -232,6 +243,11 @@ func (s *sender) withHigherFee(ctx context.Context, p *tracked, tooLow bool) (tx
 	tx = settlement.WithFee(old, fee)
 	if s.fee != "" {
 		tx.Fee = fee // never more than was asked for
+	}
+	if tx.Cost() > uint64(account.Balance) {
+		s.warn("the fee of payment %s stays %s POS: the account has only %s", p.Label(), chain.FormatPOS(old.Fee), cli.POS(account.Balance))
+		p.signer = nil
+		return nil, false
 	}
 	return tx, true
 }

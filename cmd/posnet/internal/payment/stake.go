@@ -142,7 +142,7 @@ func (s *txFlags) adjust(cmd *cobra.Command, validator string, r request, target
 		if err := needVersion2(a); err != nil {
 			return err
 		}
-		if err := s.ensureNonePending(ctx, a, kept, tx); err != nil {
+		if err := s.ensureNonePending(a, kept, tx); err != nil {
 			return err
 		}
 		if uint64(a.Balance) < tx.Fee {
@@ -167,7 +167,7 @@ func (s *txFlags) adjust(cmd *cobra.Command, validator string, r request, target
 
 // ensureNonePending refuses to change a bond while another change of it is pending, since the amount that remains is not known yet. Changes from other
 // machines are detected by the nonces for which the node has transactions.
-func (s *sender) ensureNonePending(ctx context.Context, a *api.Account, kept []*outbox.Entry, tx *chain.Tx) error {
+func (s *sender) ensureNonePending(a *api.Account, kept []*outbox.Entry, tx *chain.Tx) error {
 	harmless := map[uint64]bool{}
 	for _, e := range kept {
 		old := e.Tx()

@@ -31,8 +31,8 @@ type tracked struct {
 // errGone means that another command has removed a payment from the outbox, after it reported the outcome.
 var errGone = errors.New("another command has finished the payment")
 
-// lostNonce reports whether the payment failed only because its nonce went to another transaction, so that the command
-// may sign it again. A transaction that replaced it with a higher fee was sent on purpose.
+// lostNonce reports whether the payment failed after a refusal, or only because its nonce went to another transaction,
+// so that the command may sign it again. A transaction that replaced it with a higher fee was sent on purpose.
 func (p *tracked) lostNonce() bool {
 	if p.State != settlement.Failed || p.detached != nil {
 		return false
@@ -46,6 +46,14 @@ func (p *tracked) lostNonce() bool {
 		return false
 	}
 	return o.By.Id == p.cameFirst || uint64(o.By.Tx.Fee) <= p.Tx().Fee
+}
+
+// openState is what is known of the payment without an answer.
+func (p *tracked) openState() settlement.State {
+	if p.Open() {
+		return p.State
+	}
+	return settlement.Sent
 }
 
 // lock takes the lock of the outbox, and updates p with what other commands have stored. changed means that p now has

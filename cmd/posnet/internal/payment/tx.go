@@ -52,7 +52,7 @@ The nonce and the fee are found out by asking the node. Amounts are in POS with 
 can be given in place of its address.
 
 Signed transactions are kept on this machine until their outcome is known, so that a lost answer loses no payment: 'posnet tx resume'
-asks again. Exit codes: 0 final (without --wait: accepted), 1 refused or not sent, 3 outcome unknown, 4 it did not happen and cannot any
+asks again. Exit codes: 0 final (without --wait: accepted), 1 refused, not sent or cancelled, 3 outcome unknown, 4 it did not happen and cannot any
 more, so pay again.`,
 		Example: `  posnet tx faucet alice.pem 100 --key-file faucet.pem --wait
   posnet tx transfer pos1… 1.5 --key-file alice.pem --wait --once order-4711`,
@@ -92,6 +92,8 @@ func (s *txFlags) paying(run func(*cobra.Command, []string) error) func(*cobra.C
 		switch {
 		case cmd.Flags().Changed("once") && strings.TrimSpace(s.once) == "":
 			err = errors.New("--once is empty: give the name of the payment, such as order-4711, or leave the flag out")
+		case isFlag(cmd, s.once):
+			err = fmt.Errorf("--once is followed by the flag %s: give the name of the payment; a shell variable may be empty", s.once)
 		case !utf8.ValidString(s.once):
 			err = fmt.Errorf("--once %q is not UTF-8 text", s.once)
 		default:
@@ -99,6 +101,15 @@ func (s *txFlags) paying(run func(*cobra.Command, []string) error) func(*cobra.C
 		}
 		return s.withExitCode(err, s.named())
 	}
+}
+
+// isFlag reports whether an argument is one of the command's flags.
+func isFlag(cmd *cobra.Command, arg string) bool {
+	arg, _, _ = strings.Cut(arg, "=")
+	if name, ok := strings.CutPrefix(arg, "--"); ok {
+		return cmd.Flags().Lookup(name) != nil
+	}
+	return len(arg) == 2 && arg[0] == '-' && cmd.Flags().ShorthandLookup(arg[1:]) != nil
 }
 
 // memoBytes is the memo of --memo or --memo-hex.
