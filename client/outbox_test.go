@@ -137,3 +137,24 @@ func TestPayWithTakesEd25519SignersOnly(t *testing.T) {
 		t.Error(err)
 	}
 }
+
+// unflushed is an outbox whose disk is full: it has the value in memory only.
+type unflushed struct{ oneSlot }
+
+func (u *unflushed) Put(ctx context.Context, name string, signed, old []byte) error {
+	_ = u.oneSlot.Put(ctx, name, signed, old)
+	return errors.New("no space left on device")
+}
+
+func TestATransactionWhoseWriteFailedIsNotSent(t *testing.T) {
+	t.Parallel()
+	solo, net := connect(t)
+	_, err := net.Pay(t.Context(), solo.Faucet, "order", client.Payment{To: solo.Spare, Amount: 1000}, &unflushed{})
+	if !errors.Is(err, client.ErrOutcomeUnknown) || !strings.Contains(err.Error(), "no space") {
+		t.Errorf("got %v", err)
+	}
+	solo.Forge()
+	if got := balance(t, solo, solo.Spare); got != 0 {
+		t.Errorf("%d were paid", got)
+	}
+}

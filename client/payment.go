@@ -21,6 +21,8 @@ type payment struct {
 	from   chain.Address
 	signer settlement.Signer
 	box    Outbox
+	// unstored is a transaction whose write has failed. The outbox may return it and still lose it, so it is not sent.
+	unstored []byte
 
 	net    *Network
 	node   *client.Client
@@ -79,8 +81,11 @@ func (p *payment) obtain(ctx context.Context, failed *stored) (*stored, error) {
 	last, cancel := context.WithTimeout(context.WithoutCancel(ctx), lastLookup)
 	defer cancel()
 	s, err = p.load(last, failed)
-	if s != nil || err != nil {
-		return s, err
+	if err != nil {
+		return nil, fmt.Errorf("%w (after: %v)", err, cause)
+	}
+	if s != nil {
+		return s, nil
 	}
 	return nil, cause
 }
@@ -180,6 +185,7 @@ func (p *payment) signAndStore(ctx context.Context, tx *chain.Tx, old *stored) (
 		replaces = old.raw
 	}
 	if err := p.box.Put(ctx, p.name, raw, replaces); err != nil {
+		p.unstored = raw
 		return nil, false, fmt.Errorf("store it in the outbox: %w", err)
 	}
 
@@ -203,6 +209,8 @@ func (p *payment) load(ctx context.Context, old *stored) (*stored, error) {
 		return nil, unknown(errors.New("it has disappeared from the outbox"))
 	case len(raw) == 0, old != nil && bytes.Equal(raw, old.raw):
 		return nil, nil
+	case bytes.Equal(raw, p.unstored):
+		return nil, unknown(errors.New("the outbox returns a transaction that it has failed to store"))
 	}
 
 	tx, err := settlement.Verify(p.net.genesis, raw)
@@ -301,7 +309,7 @@ func (p *payment) raiseFee(ctx context.Context, s *stored) (*stored, error) {
 		return nil, nil //nolint:nilerr // the answer to the transaction explains more
 	}
 	aboutToEnd := client.Code(s.err) != string(chain.RefusedFee) && account.Nonce >= s.tx.Nonce
-	if client.Fee(account, p.net.minFee) <= s.tx.Fee || aboutToEnd {
+	if client.Fee(account, p.net.minFee) <= s.tx.Fee || aboutToEnd || p.affordable(account) != nil {
 		return nil, nil
 	}
 

@@ -163,6 +163,8 @@ class Payment:
         try:
             self.outbox.put(self.order.name, signed.text, old.text if old else None)
         except Exception as error:
+            if self._load(old) == signed:  # it may be lost after all, and must not be sent
+                raise self._unknown(f"the outbox has its transaction, but failed to store it: {error}") from error
             raise Refused(f"the outbox cannot store the payment: {error}", code="outbox_failed") from error
 
         current = self._load(old)
@@ -195,9 +197,12 @@ class Payment:
             valid = False
 
         if not valid:
-            raise self._unknown("its transaction in the outbox is damaged, or was signed for another chain")
+            hint = "after a network is reset, use a new outbox"
+            raise self._unknown(f"its transaction in the outbox is damaged, or was signed for another chain; {hint}")
         if not self.order.matches(stored.tx):
-            raise Refused(f"{self.order.name} was given to another payment: choose another name", code="other_payment")
+            other = f"of {stored.tx.amount} base units from {stored.tx.sender} to {stored.tx.to}"
+            advice = "use a new name only for a new payment"
+            raise Refused(f"{self.order.name} was given to another payment, {other}: {advice}", code="other_payment")
 
     def _of_other_name(self, tx_id: str) -> bool:
         try:

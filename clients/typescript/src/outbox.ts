@@ -45,7 +45,7 @@ export class Entry {
     try {
       return text === undefined ? undefined : decode(text, this.#genesisHash);
     } catch (error) {
-      throw unknownOutcome(this.#name, `the stored payment is damaged or of another chain: ${reason(error)}`, error);
+      throw unknownOutcome(this.#name, `the stored payment is damaged or of another chain (after a reset, use a new outbox): ${reason(error)}`, error);
     }
   }
 

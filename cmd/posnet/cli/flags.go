@@ -9,6 +9,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/posnet/posnet/node/chain"
+	"github.com/posnet/posnet/node/httpapi/client"
 )
 
 // PathVar adds a flag for a file or a directory. A ~ at its start is the home directory, also where no shell
@@ -79,4 +80,24 @@ func (a *AmountFlag) Set(s string) error {
 	units, err := chain.ParsePOS(s)
 	*a = AmountFlag(units)
 	return err
+}
+
+// nodeList is the flag --node. It accepts every value, since the error of a flag would show the password in a URL.
+type nodeList struct {
+	nodes *[]string
+	given bool
+}
+
+func (l *nodeList) String() string { return client.Redact(strings.Join(*l.nodes, ",")) }
+func (l *nodeList) Type() string   { return "stringSlice" }
+
+func (l *nodeList) Set(value string) error {
+	if !l.given {
+		*l.nodes = nil // the default
+	}
+	l.given = true
+	if value != "" {
+		*l.nodes = append(*l.nodes, strings.Split(value, ",")...)
+	}
+	return nil
 }

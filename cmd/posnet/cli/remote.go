@@ -43,8 +43,8 @@ func AddRemoteFlags(cmd *cobra.Command) *Remote {
 	r := &Remote{}
 	f := cmd.PersistentFlags()
 	address := cmp.Or(os.Getenv("POSNET_NODE"), defaultNode)
-	f.StringSliceVar(&r.Nodes, "node", strings.Split(address, ","), "`URL` of the node to ask, or several with commas: the next one where one does not answer; POSNET_NODE sets the default")
-	f.Lookup("node").DefValue = client.Redact(address) // without the brackets of a list
+	r.Nodes = strings.Split(address, ",")
+	f.Var(&nodeList{nodes: &r.Nodes}, "node", "`URL` of the node to ask, or several with commas: the next one where one does not answer; POSNET_NODE sets the default")
 	f.DurationVar(&r.Timeout, "timeout", time.Minute, "how long to try at most")
 	AddOutputFlag(cmd, &r.Output)
 	return r

@@ -101,7 +101,7 @@ func Redact(address string) string {
 		return address
 	}
 	scheme, _, found := strings.Cut(address[:at], "://")
-	if !found {
+	if !found || scheme != "http" && scheme != "https" {
 		return "xxxxx" + address[at:]
 	}
 	return scheme + "://xxxxx" + address[at:]

@@ -80,7 +80,11 @@ func (c *Client) put(ctx context.Context, raw []byte, tx *chain.Tx, query url.Va
 	err := c.request(ctx, http.MethodPut, "/transactions/"+tx.ID().String(), query, api.CreateRequest{Transaction: &encoded}, out)
 	switch {
 	case lacksPut(err):
-		return c.postInstead(ctx, raw, tx.ID())
+		out, errPost := c.postInstead(ctx, raw, tx.ID())
+		if errPost != nil && mayHavePassedOn(err) && notDelivered(errPost) {
+			return nil, fmt.Errorf("%w: %v; a node now answers: %v", errMayBeSent, err, errPost)
+		}
+		return out, errPost
 	case err != nil:
 		return nil, err
 	case !plausible(out, tx):
@@ -95,6 +99,12 @@ func lacksPut(err error) bool {
 		return strange.code/100 == 4 && !strange.passes() || strange.code == http.StatusNotImplemented
 	}
 	return Code(err) == api.CodeMethodNotAllowed || Code(err) == api.CodeNotFound
+}
+
+// mayHavePassedOn reports whether a proxy may have sent its error after it passed a PUT on to a node.
+func mayHavePassedOn(err error) bool {
+	strange, ok := errors.AsType[*unexpectedResponse](err)
+	return ok && strange.code != http.StatusMethodNotAllowed && strange.code != http.StatusNotImplemented
 }
 
 // plausible reports whether an answer is the outcome of a transaction. Anything else must not count as a payment that

@@ -79,7 +79,13 @@ type network struct {
 	GenesisHash chain.Hash `json:"genesisHash"`
 }
 
-func (t *targets) network() network { return network{t.Nodes, t.status.ChainID, t.status.GenesisHash} }
+func (t *targets) network() network {
+	var shown []string
+	for _, node := range t.Nodes {
+		shown = append(shown, client.Redact(node))
+	}
+	return network{shown, t.status.ChainID, t.status.GenesisHash}
+}
 
 // withTimeout limits requests to --timeout.
 func (t *targets) withTimeout(ctx context.Context) (context.Context, context.CancelFunc) {

@@ -21,6 +21,11 @@ type Entry struct {
 	Transaction string           `json:"transaction"`      // its encoding, in hexadecimal
 	Height      uint64           `json:"height,omitempty"` // of its block, if it is final
 
+	// RefusalCertain means that the state refused, if it is that, is proven. Earlier releases also stored it after a node
+	// had accepted the transaction.
+	RefusalCertain bool `json:"refusalCertain,omitempty"`
+	// Foreign means that another program has signed the transaction, and may sign its payment again.
+	Foreign bool `json:"foreign,omitempty"`
 	// Earlier are the transactions of this payment that had lower fees, oldest first.
 	Earlier []chain.Hash `json:"earlier,omitempty"`
 	// Rivals are transactions that were signed with the same nonce for other payments.
@@ -34,7 +39,7 @@ type Entry struct {
 
 // New is an entry for a transaction and its signed encoding.
 func New(name string, genesis chain.Hash, tx *chain.Tx, raw []byte) *Entry {
-	e := &Entry{Name: name, State: settlement.Signed, Genesis: genesis}
+	e := &Entry{Name: name, State: settlement.Signed, Genesis: genesis, RefusalCertain: true}
 	e.set(tx, raw)
 	return e
 }
@@ -65,6 +70,9 @@ func (e *Entry) RawCancellation() []byte {
 
 // Open reports whether its outcome is unknown.
 func (e *Entry) Open() bool { return e.State.Open() }
+
+// NeverAccepted reports whether it is certain that no node has accepted the transaction.
+func (e *Entry) NeverAccepted() bool { return e.State == settlement.Refused && e.RefusalCertain }
 
 // Has reports whether a transaction is one of this payment.
 func (e *Entry) Has(id chain.Hash) bool { return e.ID == id || slices.Contains(e.Earlier, id) }

@@ -5,6 +5,7 @@ import (
 	"encoding/hex"
 	"errors"
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -25,7 +26,7 @@ of the two happens is certain only when one is final: with --wait, or by 'posnet
 pays again.
 
 A payment that a program has sent is named by its ID, which 'posnet query pool' shows. Another payment that has taken the
-nonce meanwhile is never displaced.
+nonce meanwhile is not displaced, if the outbox or the node has it.
 
 Exit codes: 0 cancelled (without --wait: the cancellation has begun), 1 not cancelled, as when the payment is final, 3 outcome unknown.`,
 		Example: "  posnet tx cancel order-4711 --key-file alice.pem --wait",
@@ -78,7 +79,7 @@ func (s *sender) beginCancellation(ctx context.Context, p *tracked, signer *sign
 	if p.State == settlement.Cancelled {
 		return nil
 	}
-	if isRefused(p.Entry) && s.isUnseen(ctx, p.ID) {
+	if p.NeverAccepted() {
 		return s.cancelRefused(p)
 	}
 
@@ -112,7 +113,7 @@ func (s *sender) beginCancellation(ctx context.Context, p *tracked, signer *sign
 func (s *sender) cancelRefused(p *tracked) error {
 	release, changed := s.lock(p)
 	defer release()
-	if changed || !isRefused(p.Entry) {
+	if changed || !p.NeverAccepted() {
 		return errChanged
 	}
 	p.State = settlement.Cancelled
@@ -233,6 +234,9 @@ func (s *sender) pursueCancellation(ctx context.Context, p *tracked, hold bool) 
 // occupant returns the pending transaction that has the nonce of a payment, or nil. own means that it is that payment,
 // with any fee, or its cancellation.
 func (s *sender) occupant(ctx context.Context, p *tracked, account *api.Account) (tx *chain.Tx, own bool, err error) {
+	if rival := s.resendRival(ctx, p); rival != nil {
+		return rival, false, nil
+	}
 	if account.NextNonce == p.Tx().Nonce {
 		return nil, false, nil // the nonce is free
 	}
@@ -244,4 +248,20 @@ func (s *sender) occupant(ctx context.Context, p *tracked, account *api.Account)
 	tx = settlement.TxOf(pending)
 	cancels := settlement.IsCancellation(tx) && tx.ValidUntil == p.Tx().ValidUntil
 	return tx, cancels || settlement.Equal(tx, p.Tx()) && !s.isOtherPayment(p, pending), nil
+}
+
+// resendRival returns the transaction of another payment of the outbox that a node has accepted with the nonce of p, or
+// nil. It sends that again, since this node may lack it.
+func (s *sender) resendRival(ctx context.Context, p *tracked) *chain.Tx {
+	unfinished, _ := s.unfinished() // the pool is looked at too
+	for _, other := range unfinished {
+		if other.State != settlement.Sent || !slices.ContainsFunc(p.Rivals, other.Has) {
+			continue
+		}
+		o, err := s.client.Put(ctx, other.Raw(), 0)
+		if !client.NotAccepted(err) && (err != nil || o.Status == string(api.Pending)) {
+			return other.Tx()
+		}
+	}
+	return nil
 }

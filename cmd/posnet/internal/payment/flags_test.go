@@ -20,6 +20,7 @@ func TestFlagsThatContradictOrAreIncompletePayNothing(t *testing.T) {
 		"--once is empty":  {"--key-file", faucet, "--once", " "},
 		"the flag --wait":  {"--key-file", faucet, "--once", "--wait"},
 		"percent-encode":   {"--key-file", faucet, "--node", "http://shop:12,34@127.0.0.1:1"},
+		"xxxxx@":           {"--key-file", faucet, "--node", `http://shop:a"b@127.0.0.1:1`},
 		"not UTF-8":        {"--key-file", faucet, "--once", "\xff"},
 		"not both":         {"--key-file", faucet, "--signer", faucet, "--signer-command", "true"},
 		"needs both":       {"--signer", faucet},

@@ -27,6 +27,8 @@ func (s *sender) report(p *tracked, state settlement.State, err error) (*cli.Sen
 		return sent, certain(fmt.Errorf("payment %s was cancelled and did not happen; to make it after all, give it another name", p.Label()))
 	case state == settlement.Superseded:
 		return sent, unknown(fmt.Errorf("payment %s: %w. If so, the payment is made; if not, make it under another name", p.Label(), err))
+	case p.Foreign:
+		return sent, certain(fmt.Errorf("transaction %s has failed without a cancellation, so the program that sent it may sign the payment again", p.ID))
 	case p.Name == "" && errors.Is(p.detached, errGone):
 		return sent, unknown(fmt.Errorf("transaction %s failed, and another command that waited for it may have paid again: "+
 			"see 'posnet query history'", p.ID))

@@ -155,7 +155,9 @@ func (s *sender) fetch(ctx context.Context, id chain.Hash) (*tracked, error) {
 	if err != nil || tx.ID() != id {
 		return nil, unknown(fmt.Errorf("the node at %s answered with another transaction than %s", s.client.Address(), id))
 	}
-	return &tracked{Entry: outbox.New("", s.hash, tx, raw), fetched: true}, nil
+	e := outbox.New("", s.hash, tx, raw)
+	e.Foreign = true
+	return &tracked{Entry: e, fetched: true}, nil
 }
 
 // joinBySeverity puts the error first whose exit code is that of the command: an unknown outcome comes before a certain one.

@@ -178,6 +178,9 @@ func (s *sender) storeAndSend(ctx context.Context, r *request, e *outbox.Entry, 
 	if p, err := s.begun(r); p != nil || err != nil {
 		return p, err
 	}
+	if err := s.checkUnique(e); err != nil {
+		return nil, err
+	}
 	if err := s.claimNonce(e, kept); err != nil {
 		return nil, err
 	}
@@ -215,6 +218,23 @@ func (s *sender) mergeRaised(p *tracked) {
 		p.Entry = original
 		return
 	}
+}
+
+// checkUnique fails if a finished payment has the same transaction as e, which would then count for both. That takes a
+// fixed --valid-until, and a nonce that was given or came from a node that lags.
+func (s *sender) checkUnique(e *outbox.Entry) error {
+	if s.box == nil || !s.validUntil.given {
+		return nil
+	}
+	all, _ := s.box.All() // create has reported unreadable entries
+	for _, other := range all {
+		if other.State != settlement.Final || other.Genesis != s.hash || !other.Has(e.ID) || e.Name == "" && s.nonce != 0 {
+			continue
+		}
+		return fmt.Errorf("the very same transaction, %s, has paid %s in block %d: ask a node that has that block, "+
+			"or leave --nonce and --valid-until to this command", e.ID, other.Label(), other.Height)
+	}
+	return nil
 }
 
 // claimNonce notes in e and in the unfinished entries with its nonce that they are different payments.

@@ -18,6 +18,10 @@ var errChanged = errors.New("the payment has another transaction")
 // settle finds out the outcome of a payment, and keeps it. An error has an exit code, and explains the result that is
 // returned with it, if any. A payment that is stored as final is asked for too: the chain may have been restored.
 func (s *sender) settle(ctx context.Context, p *tracked, wait bool) (*cli.Sent, error) {
+	if err := s.awaitFirstSend(p); err != nil {
+		return nil, s.undecided(p, err)
+	}
+
 	hold := false // the first request does not wait
 	for {
 		state, err := s.step(ctx, p, hold)
@@ -49,6 +53,17 @@ func (s *sender) settle(ctx context.Context, p *tracked, wait bool) (*cli.Sent, 
 		}
 		hold = true
 	}
+}
+
+// awaitFirstSend rereads an entry that another command may be sending for the first time. That command holds the lock
+// until it has stored the answer, and its refusal is certain only if no other command has sent the transaction.
+func (s *sender) awaitFirstSend(p *tracked) error {
+	if p.State != settlement.Signed || p.answer != nil || p.fetched {
+		return nil
+	}
+	release, _ := s.lock(p)
+	release()
+	return p.detached
 }
 
 // step gets one answer about a payment and records it. It returns what is known then.
@@ -109,7 +124,10 @@ func prunedAfter(err error, height uint64) bool {
 
 // retryRefused sends a payment that was refused once more, unless it has to be signed again: then it fails.
 func (s *sender) retryRefused(ctx context.Context, p *tracked) error {
-	outdated := s.isOutdated(ctx, p)
+	outdated, err := s.isOutdated(ctx, p)
+	if err != nil {
+		return err
+	}
 
 	release, changed := s.lock(p)
 	defer release()
@@ -121,7 +139,7 @@ func (s *sender) retryRefused(ctx context.Context, p *tracked) error {
 	}
 
 	p.wasRefused = true
-	if outdated {
+	if outdated && p.NeverAccepted() {
 		s.advance(p, settlement.Failed)
 		return nil
 	}
@@ -134,24 +152,20 @@ func (s *sender) retryRefused(ctx context.Context, p *tracked) error {
 	return nil
 }
 
-// isOutdated reports whether the transaction of a refused payment must not be sent: it could displace another payment
-// that has got its nonce, or its fee is not the one that the command asks for.
-func (s *sender) isOutdated(ctx context.Context, p *tracked) bool {
+// isOutdated reports whether a refused payment needs a new transaction: its nonce has gone to another payment, it has
+// expired, or its fee is not the one that the command asks for.
+func (s *sender) isOutdated(ctx context.Context, p *tracked) (bool, error) {
+	if !p.NeverAccepted() {
+		return false, nil
+	}
 	account, err := s.client.Account(ctx, p.Tx().From, false)
-	if err != nil || !mayStillHappen(account, p.Tx()) {
-		return false
+	if err != nil {
+		return false, err
 	}
 
 	fee, err := s.feeOf(account)
-	otherFee := p.signer != nil && err == nil && fee != p.Tx().Fee && p.Tx().Kind != chain.TxEnter
-	return (otherFee || len(p.Rivals) > 0) && s.isUnseen(ctx, p.ID)
-}
-
-// isUnseen reports whether no node has a transaction. Earlier releases stored a refusal that a gateway had sent after a
-// node accepted the transaction.
-func (s *sender) isUnseen(ctx context.Context, id chain.Hash) bool {
-	_, err := cli.TryingOnce(s.client).Transaction(ctx, id)
-	return err != nil && ctx.Err() == nil
+	otherFee := p.signer != nil && fee != p.Tx().Fee && p.Tx().Kind != chain.TxEnter
+	return otherFee || len(p.Rivals) > 0 || !mayStillHappen(account, p.Tx()), err
 }
 
 // record moves a payment to the state that follows from a node's report.
@@ -172,6 +186,11 @@ func (s *sender) record(p *tracked, o *api.Outcome) (settlement.State, error) {
 	next, err := p.State.After(p.Tx(), o, known)
 	if errors.Is(err, settlement.ErrNoHistory) {
 		return settlement.Signed, err
+	}
+
+	cancellationWon := o.By != nil && settlement.IsCancellation(settlement.TxOf(&o.By.Tx))
+	if p.Foreign && next == settlement.Cancelled && p.State != next && !cancellationWon {
+		next = settlement.Failed // the program that waits for it cannot see a cancellation
 	}
 
 	before := p.Height
@@ -224,7 +243,7 @@ func (s *sender) raiseFee(ctx context.Context, p *tracked, tooLow bool) bool {
 func (s *sender) withHigherFee(ctx context.Context, p *tracked, tooLow bool) (tx *chain.Tx, ok bool) {
 	old := p.Tx()
 	mayRaise := p.signer != nil && p.signer.address == old.From && p.State.Pursued() && p.detached == nil
-	if !mayRaise || old.Kind == chain.TxEnter || isRefused(p.Entry) {
+	if !mayRaise || old.Kind == chain.TxEnter || p.NeverAccepted() {
 		return nil, false
 	}
 	if o := p.recorded; o != nil && o.By != nil && !p.Has(o.By.Id) {

@@ -130,6 +130,7 @@ func (s *sender) runSigner(ctx context.Context, command string, message, tx []by
 	shell.Stdout = output
 	shell.Stderr = io.MultiWriter(s.cmd.ErrOrStderr()) // through a pipe, so that a child that hangs cannot keep ours open
 	shell.WaitDelay = signerGrace
+	stopWithChildren(shell)
 
 	if err := shell.Run(); err != nil && !errors.Is(err, exec.ErrWaitDelay) {
 		return nil, err

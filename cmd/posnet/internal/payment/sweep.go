@@ -42,6 +42,11 @@ func (s *sender) sweep(ctx context.Context) {
 func (s *sender) finishIfKnown(ctx context.Context, e *outbox.Entry) {
 	next := settlement.Final
 	height := s.finalHeight(ctx, e.ID)
+	for _, id := range e.Earlier {
+		if height == 0 {
+			height = s.finalHeight(ctx, id)
+		}
+	}
 	if cancellation, err := chain.DecodeTx(e.RawCancellation()); height == 0 && err == nil {
 		next = settlement.Cancelled
 		height = s.finalHeight(ctx, cancellation.Tx.ID())
