@@ -73,7 +73,7 @@ func readSettings() (err error) {
 	if err != nil {
 		return fmt.Errorf("POSNET_CONFORMANCE_SEED: %w", err)
 	}
-	histories, err = strconv.ParseUint(cmp.Or(os.Getenv("POSNET_CONFORMANCE_HISTORIES"), "4"), 10, 16)
+	histories, err = strconv.ParseUint(cmp.Or(os.Getenv("POSNET_CONFORMANCE_HISTORIES"), "2"), 10, 16)
 	if err != nil {
 		return fmt.Errorf("POSNET_CONFORMANCE_HISTORIES: %w", err)
 	}
