@@ -96,9 +96,6 @@ func (c *caller) tx(args ...string) *call {
 
 func (c *caller) runTx(args ...string) output {
 	args = slices.Concat([]string{"tx"}, args, []string{"--outbox", c.Outbox})
-	if c.GenesisHash != "" {
-		args = append(args, "--genesis-hash", c.GenesisHash)
-	}
 	if c.SignerURL == "" {
 		return c.run(append(args, "--key-file", c.KeyFile)...)
 	}
@@ -110,6 +107,10 @@ func (c *caller) runTx(args ...string) output {
 
 func (c *caller) run(args ...string) output {
 	common := []string{"--node", strings.Join(c.Nodes, ","), "--timeout", c.timeout().String(), "--output", "json"}
+	if c.GenesisHash != "" {
+		common = append(common, "--genesis-hash", c.GenesisHash)
+	}
+
 	cmd := command(c.ctx, slices.Concat(c.client.command, args, common)...)
 	cmd.Env = append(cmd.Env, "XDG_STATE_HOME="+filepath.Join(c.scene.dir, "state"))
 	cmd.Env = append(cmd.Env, c.env...)

@@ -7,7 +7,6 @@ import (
 	"math/rand/v2"
 	"net/http"
 	"slices"
-	"strings"
 	"sync"
 	"sync/atomic"
 	"testing"
@@ -156,10 +155,8 @@ func (h *history) round() {
 	}
 
 	payments := map[*caller][]*call{}
-	misconfigured := map[*caller]bool{}
 	for range pick(h, 1, 1, 2) {
-		c, hasForeignNode := h.faultyCaller()
-		misconfigured[c] = hasForeignNode
+		c := h.faultyCaller()
 		for _, o := range orders {
 			payments[c] = append(payments[c], c.pay(o))
 		}
@@ -169,15 +166,14 @@ func (h *history) round() {
 		for _, payment := range calls {
 			h.finish(payment)
 		}
-		// `posnet query` takes no genesis hash, and so reads the chain of the first node that answers.
-		if !misconfigured[c] || !h.client.isCommandLine() {
-			h.readOwnWrite(c, calls[0])
+		if calls[0].Result == paid {
+			h.expectNoStaleBalance(c, orders[0])
 		}
 		c.kill()
 	}
 }
 
-func (h *history) faultyCaller() (c *caller, hasForeignNode bool) {
+func (h *history) faultyCaller() *caller {
 	var started atomic.Pointer[caller]
 	killAt := pick[int64](h, 0, 0, 0, 0, 0, 0, 2, 3, 4, 5, 6) // the number of a request; 0: never
 	killLate := h.oneIn(2)
@@ -201,7 +197,6 @@ func (h *history) faultyCaller() (c *caller, hasForeignNode bool) {
 		g := h.gateway(thenDoing(deadly(f.behave), h.meddler()))
 		h.journal.note("node %s: %s", g.port(), f.name)
 		nodes = append(nodes, g)
-		hasForeignNode = hasForeignNode || strings.Contains(f.name, "another chain")
 	}
 	options := []option{via(nodes...), pinnedTo(h.genesis), within(roundDeadline)}
 	if h.oneIn(3) {
@@ -211,9 +206,9 @@ func (h *history) faultyCaller() (c *caller, hasForeignNode bool) {
 		options = append(options, signedBy(g))
 	}
 
-	c = h.caller(options...)
+	c := h.caller(options...)
 	started.Store(c)
-	return c, hasForeignNode
+	return c
 }
 
 // meddler acts for the owner when an order is first sent.
@@ -231,14 +226,6 @@ func (h *history) meddler() func(*request) {
 			})
 		}
 	}
-}
-
-// readOwnWrite requires that a caller who was told of a payment does not read a balance from before it.
-func (h *history) readOwnWrite(c *caller, payment *call) {
-	if payment.Result != paid {
-		return
-	}
-	h.expectNoStaleBalance(c, *payment.order)
 }
 
 // complete repeats every name at an honest node, where each must reach the result that the rules give it.
