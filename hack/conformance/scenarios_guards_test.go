@@ -1,0 +1,215 @@
+//go:build unix
+
+package conformance
+
+import (
+	"os"
+	"strconv"
+
+	"github.com/posnet/posnet/node/chain"
+	"github.com/posnet/posnet/node/httpapi/api"
+)
+
+// guardScenarios each isolate one check that other checks cover in the remaining scenarios. See the program in guards/.
+var guardScenarios = []scenario{
+	{"the expiry of another transaction is ignored", allClients, func(s *scene) {
+		expired := edited(s.chain.withholding, func(outcome object) {
+			outcome["id"] = chain.Hash{1}
+			outcome["status"] = "expired"
+			outcome["payAgain"] = true
+		})
+		s.front.become(on(first(1, submissions), expired, s.honest))
+		s.expect(s.caller().pay(s.order("order-1")), paid, unknown)
+		s.expectSent(1)
+	}},
+
+	// The other clients accept the expiry as it is, and sign again with the next nonce.
+	{"an equal payment that takes the nonce just after an expiry is not paid again", []string{"python"}, func(s *scene) {
+		o := s.order("order-1")
+		resend := func(r *request) { s.byHand(s.transfer(r.tx.Tx.Nonce, o)) }
+		s.front.become(misled(formerTime, on(first(1, submissions), thenDoing(s.honest, resend), s.honest)))
+		s.expect(s.caller().pay(o), unknown)
+	}},
+
+	{"a final outcome with another transaction is ignored", allClients, func(s *scene) {
+		o := s.order("order-1")
+		var other api.Transaction
+		s.must(s.chain.get("/transactions/"+s.byHand(s.other(s.interrupted(o, reset).Nonce)).String(), &other))
+
+		final := edited(s.honest, func(outcome object) {
+			delete(outcome, "by")
+			outcome["status"] = "final"
+			outcome["transaction"] = other
+			outcome["payAgain"] = false
+		})
+		s.front.become(on(first(1, submissions), final, s.honest))
+		s.expect(s.caller().pay(o), paid, unknown)
+	}},
+
+	{"a replacement that has lost its memo is not another payment", allClients, func(s *scene) {
+		o := s.order("order-1")
+		s.byHand(dearer(s.interrupted(o, reset)))
+
+		damaged := edited(s.honest, func(outcome object) {
+			by := outcome["by"].(object)["tx"].(object)
+			delete(by, "memo")
+			delete(by, "memoHex")
+		})
+		s.front.become(on(first(1, submissions), damaged, s.honest))
+		s.expect(s.caller().pay(o), paid, unknown)
+	}},
+
+	{"a payment that differs only in its amount does not pay the order", allClients, replacedBy(func(tx chain.Tx) chain.Tx {
+		tx.Amount++
+		return tx
+	})},
+
+	{"a payment that differs only in its recipient does not pay the order", allClients, replacedBy(func(tx chain.Tx) chain.Tx {
+		tx.To = addressOf(newKey())
+		return tx
+	})},
+
+	{"a transfer to oneself of another amount does not cancel", allClients, replacedBy(func(tx chain.Tx) chain.Tx {
+		tx = cancellation(tx)
+		tx.Amount++
+		return tx
+	})},
+
+	{"a transfer of 1 base unit to another account does not cancel", allClients, replacedBy(func(tx chain.Tx) chain.Tx {
+		tx = cancellation(tx)
+		tx.To = addressOf(newKey())
+		return tx
+	})},
+
+	{"an expired payment leaves no gap before later ones", libraries, func(s *scene) {
+		o := s.order("order-1")
+		s.front.become(misled(formerTime, s.honest))
+		expired := s.interrupted(o, reset)
+
+		sentAgain := newEvent()
+		isNew := func(r *request) bool { return r.tx != nil && r.tx.Tx.ID() != expired.ID() }
+		s.front.become(on(isNew, firing(sentAgain, s.honest), showing(skippedNonce, s.honest)))
+		waiting := s.caller().pay(o)
+		s.await(sentAgain, waiting)
+		if nonce := s.lastSent().Nonce; nonce != 1 {
+			s.t.Fatalf("the payment was signed again with nonce %d, want 1", nonce)
+		}
+		s.expect(waiting, paid)
+	}},
+
+	{"a lagging node refuses after unavailable without minHeight", allClients, func(s *scene) {
+		refusedAfter(s.chain.refusing(api.CodeUnavailable))(s)
+	}},
+
+	{"a raised fee replaces the old one in a pool", allClients, func(s *scene) {
+		const old = minFee - 1
+		o := s.order("order-1")
+		s.front.become(misled(func(account object) { account["minFee"] = strconv.Itoa(old) }, s.honest))
+		s.interrupted(o, s.chain.withholding)
+
+		s.expect(s.caller().pay(o), paid)
+		s.expectFee(old + (old+9)/10)
+	}},
+
+	{"a refusal of the raised fee is unknown if the old one may be accepted", allClients, func(s *scene) {
+		o := s.order("order-1")
+		s.front.become(misled(formerFee, s.honest))
+		old := s.interrupted(o, s.chain.withholding)
+
+		refusal := newEvent()
+		raised := func(r *request) bool { return r.tx != nil && r.tx.Tx.Fee > old.Fee }
+		s.front.become(on(raised, firing(refusal, s.chain.refusing(noFunds)), s.honest))
+		s.expect(s.payShortly(refusal, o), unknown)
+	}},
+
+	{"a late signature does not replace what another caller has signed again", libraries, func(s *scene) {
+		o := s.order("order-1")
+		s.byHand(s.other(s.interrupted(o, reset).Nonce))
+
+		late, fast := s.overtakeSigner(o, signing(s.payer))
+		s.expectAll(paid, late, fast)
+		s.expectSent(2)
+	}},
+
+	// Near its deadline a client leaves any node, so a payment that succeeds does not show that it moved on in time.
+	{"a client does not keep waiting at one node", allClients, func(s *scene) {
+		asked := newEvent()
+		second := s.gateway(on(submissions, firing(asked, s.honest), s.honest))
+		tooOften := func(*request) *answer {
+			s.t.Error("the client keeps asking the node at which the payment is pending")
+			return nil
+		}
+		early := func(r *request) bool { return submissions(r) && before(asked)(r) }
+		limited := on(first(10, submissions), s.chain.withholding, tooOften)
+		s.front.become(on(early, limited, s.honest))
+		s.expect(s.caller(via(s.front, second)).pay(s.order("order-1")), paid)
+	}},
+
+	// SQLite keeps reading a file that was removed.
+	{"an entry that disappears makes the outcome unknown", []string{"go", "typescript"}, func(s *scene) {
+		waiting, tx := s.withheld(s.order("order-1"))
+		for path := range s.outboxFiles() {
+			s.must(os.Remove(path))
+		}
+
+		s.byHand(s.other(tx.Nonce))
+		s.heal()
+		s.expect(waiting, unknown)
+	}},
+
+	{"cancel of a refused payment sends nothing", commandLine, func(s *scene) {
+		o := s.order("order-1")
+		o.amount = 2 * funds
+		c := s.caller()
+		s.expect(c.pay(o), refused)
+
+		s.expect(c.tx("cancel", o.name), succeeded)
+		s.expectSent(1)
+		s.expect(c.pay(o), cancelled)
+	}},
+
+	{"cancel of an unsent payment does not displace another order", commandLine, func(s *scene) {
+		o := s.order("order-1")
+		s.front.become(misled(skippedNonce, s.honest))
+		s.interrupted(o, reset)
+
+		waiting, tx, release := s.payPending(s.order("order-2"))
+		s.finish(s.caller().tx("cancel", o.name))
+		release()
+		s.expectPaidBy(waiting, tx)
+	}},
+
+	{"a refused payment that is repeated does not displace another order", commandLine, func(s *scene) {
+		o := s.order("order-1")
+		s.front.become(misled(skippedNonce, on(submissions, s.chain.refusing(noFunds), s.honest)))
+		s.expect(s.caller().pay(o, "--fee", "0.01"), refused)
+
+		waiting, tx, _ := s.payPending(s.order("order-2"))
+		s.expect(s.caller().pay(o, "--fee", "0.01"), paid) // with nonce 1, which releases the other order
+		s.expectPaidBy(waiting, tx)
+	}},
+}
+
+// replacedBy lets a transaction that neither pays nor cancels the order use the nonce of its stored payment.
+func replacedBy(change func(chain.Tx) chain.Tx) func(*scene) {
+	return func(s *scene) {
+		o := s.order("order-1")
+		s.byHand(change(s.interrupted(o, reset)))
+		s.expect(s.caller().pay(o), paid)
+	}
+}
+
+func (s *scene) expectPaidBy(c *call, tx chain.Tx) {
+	s.t.Helper()
+	if s.expect(c, paid).TxID != tx.ID().String() {
+		s.t.Errorf("transaction %s was replaced", tx.ID())
+	}
+}
+
+// expectSent checks how many different transactions have reached the gateways.
+func (s *scene) expectSent(want int) {
+	s.t.Helper()
+	if got := len(s.journal.sightings()); got != want {
+		s.t.Errorf("%d transactions were sent, want %d", got, want)
+	}
+}
