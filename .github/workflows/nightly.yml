@@ -44,6 +44,21 @@ jobs:
       - name: Every payment happens once
         run: make conformance POSNET_CONFORMANCE_SEED="${GITHUB_RUN_ID}000" POSNET_CONFORMANCE_HISTORIES=500
 
+  guards:
+    name: Payment clients without their guards
+    runs-on: ubuntu-24.04
+    timeout-minutes: 60
+    steps:
+      - uses: actions/checkout@v4
+      - uses: actions/setup-go@v5
+        with:
+          go-version: 1.26.8
+      - uses: actions/setup-node@v4
+        with:
+          node-version: 20
+      - name: The conformance suite notices every removed guard
+        run: make conformance-guards
+
   owners:
     name: 16 validators of four owners behind NAT
     runs-on: ubuntu-24.04

@@ -107,6 +107,7 @@ var Table = map[string]Rule{
 	"hack/conformance":          {},
 	"hack/conformance/godriver": {May: []string{"client", "node/chain", "node/keys", "node/httpapi/client"}},
 	"hack/linearizable":         {},
+	"hack/conformance/guards":   {},
 	"hack/mutants":              {},
 	"hack/namespaces":           {},
 	"hack/testing/...":          {May: []string{"node/...", "cmd/posnet/cli"}}, // only tests import them

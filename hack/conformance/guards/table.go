@@ -1,0 +1,185 @@
+package main
+
+const (
+	goPayment    = "client/payment.go"
+	goSettlement = "node/settlement/settlement.go"
+	goNodes      = "node/httpapi/client/"
+)
+
+var table = []guard{
+	// Names and the outbox.
+	{"a name is not empty", "an empty name is refused", []removal{
+		inCLI("payment/tx.go", `strings.TrimSpace(s.once) == ""`, `strings.TrimSpace(s.once) == "-"`),
+		inGo("client/pay.go", `strings.TrimSpace(name) == ""`, `false`),
+		inTypeScript("payment.ts", `name.trim() === ""`, `false`),
+		inPython("drafts.py", `not str(name).strip()`, `False`),
+	}},
+	{"a name belongs to one payment", "the name of another payment is refused", []removal{
+		inCLI("payment/send.go", ` || old.Amount != tx.Amount`, ``),
+		inGo(goPayment, ` || tx.Amount != p.Amount`, ``),
+		inTypeScript("payment.ts", ` || !equalContents(signed.body, this.#contents)`, ``),
+		inPython("payment.py", `not self.order.matches(stored.tx)`, `False`),
+	}},
+	{"a damaged outbox is not empty", "an overwritten outbox makes the outcome unknown", []removal{
+		inCLI("outbox/outbox.go", "parse(file, text)\n\tif err != nil {", "parse(file, text)\n\tif false {"),
+		inGo(goPayment, `nil, unknown(fmt.Errorf("the outbox has an unusable transaction for it: %w", err))`, `nil, nil`),
+		inTypeScript("outbox.ts", "throw unknownOutcome(this.#name, `the stored", "unknownOutcome(this.#name, `the stored"),
+		inPython("payment.py", `raise self._unknown(f"the outbox cannot be read: {error}") from error`, `return None`),
+	}},
+	{"the outbox is read after the write", "a late signature is not sent", []removal{
+		inGo(goPayment, `s, err = p.load(ctx, old)`, `s = &stored{raw: raw, tx: tx}`),
+		inTypeScript("payment.ts", `{ signed: found, choseNonce: true, mayBeAccepted: false } : storedByOthers(found)`,
+			`{ signed, choseNonce: true, mayBeAccepted: false } : storedByOthers(signed)`),
+		inPython("payment.py", `current = self._load(old)`, `current = signed`),
+	}},
+	{"a write replaces only what was read", "a late signature does not replace what another caller has signed again", []removal{
+		inPython("outbox.py", `AND signed = ?"`, `AND ? IS NOT NULL"`),
+	}},
+	{"an entry does not disappear", "an entry that disappears makes the outcome unknown", []removal{
+		inGo(goPayment, `len(raw) == 0 && old != nil`, `false`),
+		inTypeScript("payment.ts", `previous && !signed`, `false`),
+	}},
+	{"a stored result is checked again", "a payment is signed again if the restored chain has used its nonce", []removal{
+		inCLI("payment/settle.go", `p.State == settlement.Final && prunedAfter(err, p.Height)`, `p.State == settlement.Final`),
+	}},
+	{"the signer's signature is verified", "a signer that fails or lies stores nothing", []removal{
+		inGo("node/settlement/sign.go", "!verified(genesis, signed) {\n\t\treturn nil, fmt", "false {\n\t\treturn nil, fmt"),
+		inTypeScript("signed.ts", `!verify(body.from, messageOf(genesisHash, body), hexToBytes(signature))`, `false`),
+		inPython("keys.py", `not verifies(parse_address(tx.sender), message, signature)`, `False`),
+	}},
+
+	// Outcomes.
+	{"an equal payment needs evidence", "an equal payment is not known to be separate in a later call", []removal{
+		inCLI("payment/settle.go", `o.By != nil && o.By.Id == p.cameFirst`, `true`),
+		inGo(goPayment, `by.Id == s.cameFirst`, `true`),
+		inTypeScript("outcome.ts", `equal && !separate`, `false`),
+		inPython("outcomes.py", `outcome.by.id == first_by and `, ``),
+	}},
+	{"the outbox tells equal payments apart", "equal orders after a kill between storing and sending", []removal{
+		inCLI("payment/settle.go", `otherPayment || o.By != nil && p.IsRival(o.By.Id)`, `otherPayment && false`),
+		inGo(goPayment, `addToIndex(ctx, p.box, s.tx.ID(), s.raw)`, ``),
+		inTypeScript("payment.ts", `await this.#entry.index(stored.signed);`, ``),
+		inPython("outcomes.py", `of_other_name or came_first`, `came_first`),
+	}},
+	{"a cancellation is recognised", "a cancellation by hand ends the name", []removal{
+		inGo(goSettlement, `SameExpiry(tx, by) && IsCancellation(by)`, `false`),
+		inTypeScript("outcome.ts", `isCancellation(by.body) && sameExpiry`, `false`),
+		inPython("outcomes.py", `_is_cancellation(by) and same_expiry`, `False`),
+	}},
+	{"a cancellation has an amount of 1", "a transfer to oneself of another amount does not cancel", []removal{
+		inGo(goSettlement, ` && tx.Amount == 1`, ``),
+		inTypeScript("outcome.ts", `amount: 1n`, `amount: tx.amount`),
+		inPython("outcomes.py", ` and tx.amount == 1`, ``),
+	}},
+	{"equal payments have one amount", "a payment that differs only in its amount does not pay the order", []removal{
+		inGo(goSettlement, ` && a.Amount == b.Amount`, ``),
+		inPython("outcomes.py", `b.amount`, `a.amount`),
+	}},
+	{"an expired nonce is used again", "an expired payment leaves no gap before later ones", []removal{
+		inGo(goPayment, `min(next, failed.tx.Nonce)`, `next`),
+		inTypeScript("payment.ts", `Math.min(previous, account.nextNonce)`, `account.nextNonce`),
+		inPython("payment.py", `min(nonce, failed.tx.nonce)`, `nonce`),
+	}},
+	{"a nonce used after the expiry is examined", "an equal payment that takes the nonce just after an expiry is not paid again", []removal{
+		inPython("payment.py", `account.nonce >= failed.tx.nonce`, `False`),
+	}},
+
+	// Refusals and fees.
+	{"a lost answer is no refusal", "a lagging node refuses after a lost answer", []removal{
+		inGo(goNodes+"search.go", `s.submits && !notDelivered(err)`, `false`),
+		inTypeScript("delivery.ts", ` || reply.mayHaveAccepted`, ``),
+		inPython("delivery.py", `self.may_have_accepted |= failure.may_have_accepted`, `pass`),
+	}},
+	{"only some codes prove a refusal", "a lagging node refuses after unavailable without minHeight", []removal{
+		inGo(goNodes+"failures.go", ` && e.Details[api.ParamMinHeight] != nil`, ``),
+		inTypeScript("endpoint.ts", `details?.minHeight !== undefined`, `true`),
+		inPython("failures.py", ` and "minHeight" in details`, ``),
+	}},
+	{"an earlier call may have sent it", "a lagging node refuses what an earlier call sent", []removal{
+		inCLI("payment/settle.go", `case p.refusal != nil:
+			return nil, refusedError(p.refusal)`, `case client.NotAccepted(err):
+			return nil, refusedError(err)`),
+		inGo(goPayment, `&stored{raw: raw, tx: tx}`, `&stored{raw: raw, tx: tx, unaccepted: true}`),
+		inTypeScript("payment.ts", `choseNonce: false, mayBeAccepted: true`, `choseNonce: false, mayBeAccepted: false`),
+		inPython("payment.py", `stored != self._unaccepted`, `False`),
+	}},
+	{"a refusal is withdrawn before a retry", "a refused payment that was sent again is not refused any more", []removal{
+		inCLI("payment/settle.go", `p.State = settlement.Signed // after`, `// after`),
+	}},
+	{"a raise keeps what may have been accepted", "a refusal of the raised fee is unknown if the old one may be accepted", []removal{
+		inGo(goPayment, `own && s.unaccepted`, `own`),
+		inTypeScript("payment.ts", `{ ...stored, signed: found,`, `{ mayBeAccepted: false, signed: found,`),
+		inPython("payment.py", `None if may_have_accepted else signed`, `signed`),
+	}},
+	{"a low fee is raised", "a raised fee replaces the old one in a pool", []removal{
+		inCLI("payment/settle.go", `fee <= old.Fee`, `true`),
+		inGo(goPayment, `s.err != nil || waited`, `waited && false`),
+		inTypeScript("delivery.ts", `if (feeIsOutdated)`, `if (false)`),
+		inPython("delivery.py", `if higher_fee:`, `if False:`),
+	}},
+	{"a raise is at least 10 %", "a raised fee replaces the old one in a pool", []removal{
+		inGo(goSettlement, `max(fee, ReplacementFee(tx.Fee))`, `fee`),
+		inTypeScript("outcome.ts", `minFee > replacing ? minFee : replacing`, `minFee`),
+		inPython("drafts.py", `max(min_fee, fee + (fee + 9) // 10)`, `min_fee`),
+	}},
+
+	// Which answers count.
+	{"answers are of one chain", "another chain reports the payment as replaced", []removal{
+		inGo(goNodes+"failover.go", `genesis != own`, `false`),
+		inTypeScript("chain.ts", `return genesisHash === this.genesisHash`, `return true`),
+		inPython("nodes.py", `genesis_hash != self.genesis_hash`, `False`),
+	}},
+	{"an outcome has the transaction's ID", "the expiry of another transaction is ignored", []removal{
+		inGo(goNodes+"outcome.go", `o.Id != id`, `false`),
+		inTypeScript("outcome.ts", `id === idOf(tx)`, `true`),
+		inPython("outcomes.py", `json["id"] != tx.id`, `False`),
+	}},
+	{"a final outcome names the transaction", "a final outcome with another transaction is ignored", []removal{
+		inGo(goNodes+"outcome.go", ` && o.Transaction.Id == id`, ``),
+		inTypeScript("outcome.ts", `transaction?.id === id && `, ``),
+	}},
+	{"a damaged replacement does not count", "a replacement that has lost its memo is not another payment", []removal{
+		inGo(goSettlement, `o.PayAgain && !Equal(tx, by)`, `!Equal(tx, by)`),
+		inTypeScript("outcome.ts", `idOf(body) === by.id`, `true`),
+		inPython("outcomes.py", `holder.tx.id != holder.id`, `False`),
+	}},
+	{"requests have minHeight", "requests after a payment have its height as minHeight", []removal{
+		inCLI("payment/settle.go", `s.Remember(s.hash, p.Height)`, ``),
+		inGo(goNodes+"visit.go", `v.minHeight == 0 ||`, `true ||`),
+		inTypeScript("chain.ts", `if (minHeight > 0) query`, `if (false) query`),
+		inPython("nodes.py", `not min_height or "minHeight=" in path`, `True`),
+	}},
+	{"a read is not from the past", "a read has the own payment if a proxy drops minHeight", []removal{
+		inGo(goNodes+"visit.go", `height < v.minHeight`, `false`),
+		inTypeScript("chain.ts", `height < minHeight`, `false`),
+		inPython("nodes.py", `height < min_height`, `False`),
+	}},
+	{"synced nodes come first", "a read prefers a synced node", []removal{
+		inGo(goNodes+"search.go", `!v.unsynced ||`, `true ||`),
+		inTypeScript("nodes.ts", `reply.synced || (answered && request.wait)`, `true`),
+		inPython("failover.py", `answer.synced and enough(answer.value)`, `enough(answer.value)`),
+	}},
+	{"a pending payment goes to the next node", "a client does not keep waiting at one node", []removal{
+		inGo(goNodes+"search.go", `s.hold > 0 && v.mayBeCutOff(answer)`, `false`),
+		inTypeScript("delivery.ts", `nodes.after(round.node)`, `round.node`),
+		inPython("delivery.py", `if decides and (answer.synced or waited):`, `if answer.synced or waited:`),
+	}},
+
+	// Commands.
+	{"a refused payment is cancelled unsent", "cancel of a refused payment sends nothing", []removal{
+		inCLI("payment/cancel.go", "p.NeverAccepted() {\n\t\treturn s.cancelRefused", "false {\n\t\treturn s.cancelRefused"),
+	}},
+	{"cancel spares the order that has the nonce", "cancel of an unsent payment does not displace another order", []removal{
+		inCLI("payment/cancel.go", ` || occupant != nil && !own {`, ` || occupant != nil && !own && false {`),
+	}},
+	{"a retry spares the order that has the nonce", "a refused payment that is repeated does not displace another order", []removal{
+		inCLI("payment/settle.go", `outdated && p.NeverAccepted()`, `outdated && false`),
+	}},
+	{"a cancelled name stays in the outbox", "cancel stops the command that waits", []removal{
+		inCLI("payment/tracked.go", `next == settlement.Cancelled || p.Name != "" && next != settlement.Failed`,
+			`p.Name != "" && next == settlement.Final`),
+	}},
+	{"a fee raised by hand keeps validUntil", "a fee raised with the command line pays the order", []removal{
+		inCLI("payment/complete.go", `tx.ValidUntil = original.ValidUntil`, ``),
+	}},
+}
