@@ -35,6 +35,19 @@ class Examples(unittest.TestCase):
         for output in [run.communicate(timeout=PATIENCE)[0] for run in runs]:
             self.assertRegex(output, r"\Apaid in block \d+\norder-4711: 1\.5 POS\n\Z")
 
+    def test_a_transaction_whose_write_failed_is_not_sent(self) -> None:
+        class Unflushed(posnet.SQLiteOutbox):
+            def put(self, name: str, signed: str, old: "str | None") -> None:
+                super().put(name, signed, old)
+                raise OSError("no space left on device")
+
+        net = posnet.connect(self.url, timeout=PATIENCE)
+        customer = posnet.load_key(self.faucet)
+        outbox = Unflushed(":memory:")
+        self.addCleanup(outbox.close)
+        with self.assertRaisesRegex(posnet.OutcomeUnknown, "no space"):
+            net.pay(customer, "order", to=OTHER, amount=5, outbox=outbox)
+
     def test_the_shop_survives_a_tiny_payment_and_hostile_memos(self) -> None:
         key_file = self.directory / "shop.pem"
         subprocess.run([os.environ["POSNET"], "keys", "generate", "--out", key_file], check=True, capture_output=True)

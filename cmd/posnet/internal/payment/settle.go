@@ -152,8 +152,8 @@ func (s *sender) retryRefused(ctx context.Context, p *tracked) error {
 	return nil
 }
 
-// isOutdated reports whether a refused payment needs a new transaction: its nonce has gone to another payment, it has
-// expired, or its fee is not the one that the command asks for.
+// isOutdated reports whether a refused payment needs a new transaction: it could displace another payment that has
+// got its nonce, or its fee is not the one that the command asks for.
 func (s *sender) isOutdated(ctx context.Context, p *tracked) (bool, error) {
 	if !p.NeverAccepted() {
 		return false, nil
@@ -165,7 +165,7 @@ func (s *sender) isOutdated(ctx context.Context, p *tracked) (bool, error) {
 
 	fee, err := s.feeOf(account)
 	otherFee := p.signer != nil && fee != p.Tx().Fee && p.Tx().Kind != chain.TxEnter
-	return otherFee || len(p.Rivals) > 0 || !mayStillHappen(account, p.Tx()), err
+	return mayStillHappen(account, p.Tx()) && (otherFee || len(p.Rivals) > 0), err
 }
 
 // record moves a payment to the state that follows from a node's report.
@@ -243,7 +243,7 @@ func (s *sender) raiseFee(ctx context.Context, p *tracked, tooLow bool) bool {
 func (s *sender) withHigherFee(ctx context.Context, p *tracked, tooLow bool) (tx *chain.Tx, ok bool) {
 	old := p.Tx()
 	mayRaise := p.signer != nil && p.signer.address == old.From && p.State.Pursued() && p.detached == nil
-	if !mayRaise || old.Kind == chain.TxEnter || p.NeverAccepted() {
+	if !mayRaise || old.Kind == chain.TxEnter || p.refusal != nil && p.Name == "" {
 		return nil, false
 	}
 	if o := p.recorded; o != nil && o.By != nil && !p.Has(o.By.Id) {
