@@ -148,16 +148,16 @@ var Properties = map[string]string{
 // NoDecoders are functions that are named like decoders and read nothing from
 // outside, or nothing that a decoder of the list has not read.
 var NoDecoders = map[string]string{
-	"api/v1alpha1.POS.UnmarshalJSON":          "keeps the text, which chain.ParsePOS reads",
-	"node/stake.SetCache.Decode":              "it is DecodeSet with a memory, which a property test holds to what DecodeSet says",
-	"node/ledger.Account.Decode":              "reads two integers that the ledger itself wrote",
-	"node/ledger.ReadAccount":                 "reads two integers that the ledger itself wrote",
-	"node/gossip.ParseAnnounced":              "reads a setting that the owner of the node wrote",
-	"node/chain.UnmarshalShort":               "is reached through the types that use it",
-	"node.ParseUpgrade":                       "reads a setting that the owner of the node wrote",
-	"node.ParseSize":                          "reads a setting that the owner of the node wrote",
-	"node/mempool.Pool.Decoded":               "looks up what Add has decoded",
-	"node/replica.ReadDraw":                   "reads from the store through Load and DecodeSet",
-	"node/replica.ReadProposal":               "cuts in two what this node wrote",
-	"node/chain.ParseDuration":                "reads a few typed letters",
+	"api/v1alpha1.POS.UnmarshalJSON": "keeps the text, which chain.ParsePOS reads",
+	"node/stake.SetCache.Decode":     "it is DecodeSet with a memory, which a property test holds to what DecodeSet says",
+	"node/ledger.Account.Decode":     "reads two integers that the ledger itself wrote",
+	"node/ledger.ReadAccount":        "reads two integers that the ledger itself wrote",
+	"node/gossip.ParseAnnounced":     "reads a setting that the owner of the node wrote",
+	"node/chain.UnmarshalShort":      "is reached through the types that use it",
+	"node.ParseUpgrade":              "reads a setting that the owner of the node wrote",
+	"node.ParseSize":                 "reads a setting that the owner of the node wrote",
+	"node/mempool.Pool.Decoded":      "looks up what Add has decoded",
+	"node/replica.ReadDraw":          "reads from the store through Load and DecodeSet",
+	"node/replica.ReadProposal":      "cuts in two what this node wrote",
+	"node/chain.ParseDuration":       "reads a few typed letters",
 }

@@ -51,6 +51,9 @@ have() {
 # costs time, and would be stripped from the programs.
 GO_FLAGS="-trimpath -buildvcs=false -gcflags=all=-dwarf=false"
 
+# use_build_flags makes later go commands share their compiled packages with the builds and tests.
+use_build_flags() { export CGO_ENABLED=0 GOFLAGS="${GOFLAGS:-} $GO_FLAGS"; }
+
 # go_build ARGS... builds static programs. The compiler is a short process for each package: collecting its garbage costs more than it saves.
 go_build() { CGO_ENABLED=0 GOFLAGS="${GOFLAGS:-} $GO_FLAGS -v" GOGC=off GOMEMLIMIT=1GiB go build "$@"; }
 

@@ -25,7 +25,7 @@ if (($# == 0)) || [[ "$*" == ./... ]]; then
 fi
 
 phase "golangci-lint"
-
+use_build_flags
 nice -n 5 "$(tool golangci-lint)" run --timeout 20m "${@:-./...}"
 if (($# == 0)) || [[ "$*" == ./... ]]; then (cd hack/monitoring && nice -n 5 "$(tool golangci-lint)" run --timeout 20m ./...); fi
 phase_end
