@@ -113,8 +113,11 @@ func (p *payment) create(ctx context.Context, failed *stored) (*stored, error) {
 	if s, err := p.load(ctx, failed); s != nil || err != nil {
 		return s, err
 	}
-	if err := p.affordable(account); err != nil {
-		return nil, err
+	if failed != nil && failed.outcome.Status == client.StatusExpired && account.Nonce >= failed.tx.Nonce {
+		return &stored{raw: failed.raw, tx: failed.tx}, nil // ask again: an equal payment may have used its nonce since
+	}
+	if !p.affords(account) {
+		return nil, p.lackOfFunds(account)
 	}
 
 	tx := &chain.Tx{
@@ -135,7 +138,7 @@ func (p *payment) create(ctx context.Context, failed *stored) (*stored, error) {
 // account reads the payer's account. If the balance is too low, a node with newer blocks may know of more.
 func (p *payment) account(ctx context.Context) (*api.Account, error) {
 	account, err := p.node.Account(ctx, p.from, false)
-	if err != nil || p.affordable(account) == nil {
+	if err != nil || p.affords(account) {
 		return account, err
 	}
 
@@ -143,18 +146,19 @@ func (p *payment) account(ctx context.Context) (*api.Account, error) {
 	return p.node.Account(ctx, p.from, false)
 }
 
-// affordable returns the refusal that a node would give. Nothing is stored for such a payment, so that a later call knows
+func (p *payment) affords(account *api.Account) bool {
+	balance := uint64(account.Balance)
+	return p.Amount <= balance && p.fee(account) <= balance-p.Amount
+}
+
+// lackOfFunds returns the refusal that a node would give. Nothing is stored for such a payment, so that a later call knows
 // that no node has accepted it.
-func (p *payment) affordable(account *api.Account) error {
-	balance, fee := uint64(account.Balance), p.fee(account)
-	if p.Amount <= balance && fee <= balance-p.Amount {
-		return nil
-	}
+func (p *payment) lackOfFunds(account *api.Account) error {
 	return &client.Error{
 		Status: http.StatusUnprocessableEntity,
 		Code:   string(chain.RefusedBalance),
 		Message: fmt.Sprintf("the amount is %s POS and the fee %s POS, but the account %s has %s POS",
-			chain.FormatPOS(p.Amount), chain.FormatPOS(fee), p.from, chain.FormatPOS(balance)),
+			chain.FormatPOS(p.Amount), chain.FormatPOS(p.fee(account)), p.from, chain.FormatPOS(uint64(account.Balance))),
 	}
 }
 
@@ -309,7 +313,7 @@ func (p *payment) raiseFee(ctx context.Context, s *stored) (*stored, error) {
 		return nil, nil //nolint:nilerr // the answer to the transaction explains more
 	}
 	aboutToEnd := client.Code(s.err) != string(chain.RefusedFee) && account.Nonce >= s.tx.Nonce
-	if client.Fee(account, p.net.minFee) <= s.tx.Fee || aboutToEnd || p.affordable(account) != nil {
+	if client.Fee(account, p.net.minFee) <= s.tx.Fee || aboutToEnd || !p.affords(account) {
 		return nil, nil
 	}
 

@@ -23,8 +23,8 @@ var guardScenarios = []scenario{
 		s.expectSent(1)
 	}},
 
-	// The other clients accept the expiry as it is, and sign again with the next nonce.
-	{"an equal payment that takes the nonce just after an expiry is not paid again", []string{"python"}, func(s *scene) {
+	// The command line reports the expiry, and leaves signing again to its caller.
+	{"an equal payment that takes the nonce just after an expiry is not paid again", libraries, func(s *scene) {
 		o := s.order("order-1")
 		resend := func(r *request) { s.byHand(s.transfer(r.tx.Tx.Nonce, o)) }
 		s.front.become(misled(formerTime, on(first(1, submissions), thenDoing(s.honest, resend), s.honest)))

@@ -35,7 +35,7 @@ export interface Evidence {
 export type Verdict =
   | { state: "pending" }
   | { state: "paid"; paid: Paid }
-  | { state: "failed" }
+  | { state: "failed"; expired?: boolean }
   | { state: "cancelled"; by: string }
   /** The node cannot tell which transaction used the nonce. */
   | { state: "no_history" }
@@ -45,7 +45,7 @@ export type Verdict =
 export function judge(tx: Body, outcome: Outcome, evidence: Evidence): Verdict {
   if (outcome.status === "pending") return { state: "pending" };
   if (outcome.status === "final") return { state: "paid", paid: outcome.paid };
-  if (outcome.status === "expired") return { state: "failed" };
+  if (outcome.status === "expired") return { state: "failed", expired: true };
 
   const { by } = outcome;
   if (!by) return { state: "no_history" };

@@ -105,7 +105,7 @@ export class PaymentCall {
           break;
         case "failed":
           if (replacements > 0) await sleep(failurePause);
-          stored = await this.#signNew(stored.signed);
+          stored = await this.#signNew(stored.signed, result.expired);
           break;
       }
 
@@ -133,7 +133,7 @@ export class PaymentCall {
   }
 
   /** The states "new" and "failed": stores a transaction with a nonce that this call chooses. */
-  async #signNew(failed: Signed | undefined): Promise<Stored> {
+  async #signNew(failed: Signed | undefined, expired = false): Promise<Stored> {
     await this.#takeTurn();
     const other = await this.#readSuccessor(failed);
     if (other) return storedByOthers(other);
@@ -141,6 +141,9 @@ export class PaymentCall {
     let signed: Signed | undefined;
     try {
       const account = await this.#accountThatCanPay((minFee) => minFee);
+      // Its nonce was used after it expired, perhaps by an equal payment: the outcome has to be asked for again.
+      if (failed && expired && account.nonce >= failed.body.nonce) return storedByOthers(failed);
+
       signed = await this.#sign({
         kind: "transfer",
         from: this.#from,
