@@ -17,8 +17,11 @@ phase "workflows"
 "$(tool actionlint)" -shellcheck= -pyflakes= .github/workflows/*.yml
 
 if (($# == 0)) || [[ "$*" == ./... ]]; then
-  phase "types of the TypeScript client"
-  if typescript_ready; then npm --prefix "$TYPESCRIPT" run --silent check >&2; fi
+  phase "tsc and oxlint"
+  if typescript_ready; then
+    npm --prefix "$TYPESCRIPT" run --silent check >&2
+    npm --prefix "$TYPESCRIPT" run --silent lint >&2
+  fi
 
   phase "ruff and mypy"
   if python_linters_ready; then lint_python >&2; fi
