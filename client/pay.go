@@ -62,7 +62,9 @@ func (n *Network) PayWith(ctx context.Context, signer crypto.Signer, name string
 	return n.pay(ctx, chain.Address(public), sign, name, p, box)
 }
 
-func (n *Network) pay(ctx context.Context, from chain.Address, signer settlement.Signer, name string, p Payment, box Outbox) (*Receipt, error) {
+func (n *Network) pay(
+	ctx context.Context, from chain.Address, signer settlement.Signer, name string, p Payment, box Outbox,
+) (*Receipt, error) {
 	switch {
 	case strings.TrimSpace(name) == "":
 		return nil, errors.New("the payment has no name: give each one a name of its own, such as order-4711")

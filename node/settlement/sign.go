@@ -52,7 +52,8 @@ func Sign(ctx context.Context, genesis chain.Hash, tx *chain.Tx, signer Signer) 
 
 	signed := &chain.SignedTx{Tx: *tx, Signature: chain.Signature(r.signature)}
 	if !verified(genesis, signed) {
-		return nil, fmt.Errorf("the signer's signature is not valid for %s: check which key it uses, and that it signs the message's bytes", tx.From)
+		return nil, fmt.Errorf("the signer's signature is not valid for %s: check which key it uses, "+
+			"and that it signs the message's bytes", tx.From)
 	}
 	return chain.Encode(signed), nil
 }
@@ -64,7 +65,8 @@ func Verify(genesis chain.Hash, raw []byte) (*chain.Tx, error) {
 		return nil, err
 	}
 	if !verified(genesis, signed) {
-		return nil, errors.New("its signature is not valid on this chain: it is damaged, or was signed for another chain; after a network is reset, use a new outbox")
+		return nil, errors.New("its signature is not valid on this chain: it is damaged, or was signed for another chain; " +
+			"after a network is reset, use a new outbox")
 	}
 	return &signed.Tx, nil
 }

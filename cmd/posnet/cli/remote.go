@@ -44,7 +44,8 @@ func AddRemoteFlags(cmd *cobra.Command) *Remote {
 	f := cmd.PersistentFlags()
 	address := cmp.Or(os.Getenv("POSNET_NODE"), defaultNode)
 	r.Nodes = strings.Split(address, ",")
-	f.Var(&nodeList{nodes: &r.Nodes}, "node", "`URL` of the node to ask, or several with commas: the next one where one does not answer; POSNET_NODE sets the default")
+	f.Var(&nodeList{nodes: &r.Nodes}, "node",
+		"`URL` of the node to ask, or several with commas: the next one where one does not answer; POSNET_NODE sets the default")
 	f.DurationVar(&r.Timeout, "timeout", time.Minute, "how long to try at most")
 	AddOutputFlag(cmd, &r.Output)
 	return r

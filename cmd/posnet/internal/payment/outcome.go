@@ -24,11 +24,13 @@ func (s *sender) report(p *tracked, state settlement.State, err error) (*cli.Sen
 	case state == settlement.Final:
 		return sent, nil
 	case state == settlement.Cancelled:
-		return sent, certain(fmt.Errorf("payment %s was cancelled and did not happen; to make it after all, give it another name", p.Label()))
+		return sent, certain(fmt.Errorf("payment %s was cancelled and did not happen; "+
+			"to make it after all, give it another name", p.Label()))
 	case state == settlement.Superseded:
 		return sent, unknown(fmt.Errorf("payment %s: %w. If so, the payment is made; if not, make it under another name", p.Label(), err))
 	case p.Foreign:
-		return sent, certain(fmt.Errorf("transaction %s has failed without a cancellation, so the program that sent it may sign the payment again", p.ID))
+		return sent, certain(fmt.Errorf("transaction %s has failed without a cancellation, "+
+			"so the program that sent it may sign the payment again", p.ID))
 	case p.Name == "" && errors.Is(p.detached, errGone):
 		return sent, unknown(fmt.Errorf("transaction %s failed, and another command that waited for it may have paid again: "+
 			"see 'posnet query history'", p.ID))
@@ -39,7 +41,8 @@ func (s *sender) report(p *tracked, state settlement.State, err error) (*cli.Sen
 	if s.validUntil.given && sent.Status == client.StatusExpired {
 		next += ", with a later --valid-until; a number without a unit is a block height"
 	}
-	return sent, &cli.ExitError{Code: cli.ExitPayAgain, Err: fmt.Errorf("payment %s did not happen, and cannot any more: %s", p.Label(), next)}
+	err = fmt.Errorf("payment %s did not happen, and cannot any more: %s", p.Label(), next)
+	return sent, &cli.ExitError{Code: cli.ExitPayAgain, Err: err}
 }
 
 // stillPending explains a payment that is not final when the command has to end.

@@ -124,7 +124,8 @@ func (s *sender) find(ctx context.Context, label string) (*tracked, error) {
 	case err != nil:
 		return nil, err
 	}
-	return nil, fmt.Errorf("no payment %q was begun for this chain with the outbox %s, or it has failed; --outbox names another", label, s.box.Dir())
+	return nil, fmt.Errorf("no payment %q was begun for this chain with the outbox %s, "+
+		"or it has failed; --outbox names another", label, s.box.Dir())
 }
 
 func (s *sender) findStored(label string) (*outbox.Entry, error) {

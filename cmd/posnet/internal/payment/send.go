@@ -109,7 +109,8 @@ func (s *sender) begun(r *request) (*tracked, error) {
 		return nil, s.checkOtherClients()
 	}
 	if err := samePayment(e, r); err != nil {
-		return nil, certain(fmt.Errorf("%w; its status is %q. To continue it, repeat its command unchanged; use a new name only for a new payment", err, e.State))
+		return nil, certain(fmt.Errorf("%w; its status is %q. To continue it, repeat its command unchanged; "+
+			"use a new name only for a new payment", err, e.State))
 	}
 	return &tracked{Entry: e, signer: r.signer}, nil
 }
@@ -117,7 +118,8 @@ func (s *sender) begun(r *request) (*tracked, error) {
 // checkOtherClients fails if a library has stored the command's name in the outbox's directory, in its own format.
 func (s *sender) checkOtherClients() error {
 	if file := s.box.FileOfLibrary(s.once); file != "" {
-		return unknown(fmt.Errorf("%s looks like payment %s of the Go or TypeScript client, which posnet tx cannot continue: repeat it in that program", file, s.once))
+		return unknown(fmt.Errorf("%s looks like payment %s of the Go or TypeScript client, "+
+			"which posnet tx cannot continue: repeat it in that program", file, s.once))
 	}
 	return nil
 }
@@ -126,7 +128,8 @@ func (s *sender) checkOtherClients() error {
 func (s *sender) create(ctx context.Context, r *request) (*tracked, error) {
 	release, err := s.lockForNew(func() (func(), error) { return s.box.LockAccount(ctx, r.tx.From) })
 	if errors.Is(err, outbox.ErrBusy) {
-		return nil, fmt.Errorf("nothing was sent: another payment from %s is waiting for its signer or a node: %w", r.tx.From, context.Cause(ctx))
+		return nil, fmt.Errorf("nothing was sent: another payment from %s is waiting for its signer or a node: %w",
+			r.tx.From, context.Cause(ctx))
 	}
 	if err != nil {
 		return nil, err

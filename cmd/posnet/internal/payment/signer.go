@@ -96,7 +96,8 @@ func (s *sender) sign(ctx context.Context, by *signer, tx *chain.Tx) ([]byte, er
 
 // describe shows what is about to be signed.
 func (s *sender) describe(tx *chain.Tx) {
-	fmt.Fprintf(s.cmd.ErrOrStderr(), "posnet: signing a %s of %s POS from %s to %s: memo %q, fee %s POS, nonce %d, valid until %s, chain %s\n",
+	fmt.Fprintf(s.cmd.ErrOrStderr(), "posnet: signing a %s of %s POS from %s to %s: "+
+		"memo %q, fee %s POS, nonce %d, valid until %s, chain %s\n",
 		tx.Kind, chain.FormatPOS(tx.Amount), tx.From, tx.To, tx.Memo, chain.FormatPOS(tx.Fee), tx.Nonce,
 		chain.FormatUntil(tx.ValidUntil), s.hash.Short())
 }

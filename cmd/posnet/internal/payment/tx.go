@@ -52,8 +52,8 @@ The nonce and the fee are found out by asking the node. Amounts are in POS with 
 can be given in place of its address.
 
 Signed transactions are kept on this machine until their outcome is known, so that a lost answer loses no payment: 'posnet tx resume'
-asks again. Exit codes: 0 final (without --wait: accepted), 1 refused, not sent or cancelled, 3 outcome unknown, 4 it did not happen and cannot any
-more, so pay again.`,
+asks again. Exit codes: 0 final (without --wait: accepted), 1 refused, not sent or cancelled, 3 outcome unknown,
+4 it did not happen and cannot any more, so pay again.`,
 		Example: `  posnet tx faucet alice.pem 100 --key-file faucet.pem --wait
   posnet tx transfer pos1… 1.5 --key-file alice.pem --wait --once order-4711`,
 	}
@@ -70,7 +70,9 @@ more, so pay again.`,
 	cli.PathVar(f, &s.outbox, "outbox", "", "`directory` for signed transactions, until their outcome is known (default: posnet/outbox in XDG_STATE_HOME, or in ~/.local/state)")
 	s.addSignerFlags(f)
 
-	for _, paying := range []*cobra.Command{s.transfer(), s.stake(), s.unstake(), s.collect(), s.register(), s.enter(), s.decide(), s.faucet()} {
+	for _, paying := range []*cobra.Command{
+		s.transfer(), s.stake(), s.unstake(), s.collect(), s.register(), s.enter(), s.decide(), s.faucet(),
+	} {
 		paying.RunE = s.paying(paying.RunE)
 		cmd.AddCommand(paying)
 	}
@@ -80,7 +82,8 @@ more, so pay again.`,
 
 // addSignerFlags adds the flags for a key that is elsewhere.
 func (s *txFlags) addSignerFlags(f *pflag.FlagSet) {
-	f.StringVar(&s.signerAddress, "signer", "", "`address` of the key that --signer-command signs with, or its public key file (default: POSNET_SIGNER)")
+	f.StringVar(&s.signerAddress, "signer", "",
+		"`address` of the key that --signer-command signs with, or its public key file (default: POSNET_SIGNER)")
 	f.StringVar(&s.signerCommand, "signer-command", "",
 		"shell `command` that signs the file $POSNET_MESSAGE_FILE with Ed25519 and prints the signature (default: POSNET_SIGNER_COMMAND)")
 }
