@@ -39,7 +39,7 @@ func addTargetFlags(cmd *cobra.Command) *targets {
 	f.StringSliceVar(&t.Nodes, "target", t.Nodes, "`URL` of a node of the network to measure, or several with commas; POSNET_NODE sets the default")
 	f.Lookup("target").DefValue = node.DefValue
 	node.Usage = "the same as --target: the `URL`s of nodes"
-	node.DefValue = "[]" // which help does not show
+	node.DefValue = "" // which help does not show
 	f.Lookup("timeout").Usage = "how long one transfer may take at most"
 	f.BoolVar(&t.quiet, "quiet", false, "no progress")
 	return t
