@@ -90,8 +90,21 @@ func newMuxer(idle time.Duration) *yamux.Transport {
 	return (*yamux.Transport)(&conf)
 }
 
-// listenOn accepts connections over TCP and QUIC on the same port of each address.
+// portAttempts is how often the system may choose a port. It chooses one that is free for TCP, which may be in use for UDP.
+const portAttempts = 5
+
+// listenOn accepts connections over TCP and QUIC on the same port of each address. With port 0 the system chooses it.
 func listenOn(h host.Host, ips []netip.Addr, port int) error {
+	for attempt := 1; ; attempt++ {
+		err := listenOnce(h, ips, port)
+		if err == nil || port != 0 || attempt == portAttempts {
+			return err
+		}
+		h.Network().(*swarm.Swarm).ListenClose(h.Network().ListenAddresses()...)
+	}
+}
+
+func listenOnce(h host.Host, ips []netip.Addr, port int) error {
 	for _, ip := range ips {
 		for _, addr := range []func(netip.Addr, int) ma.Multiaddr{tcpAddr, quicAddr} {
 			on := addr(ip, port)
