@@ -18,7 +18,11 @@ var errChanged = errors.New("the payment has another transaction")
 // settle finds out the outcome of a payment, and keeps it. An error has an exit code, and explains the result that is
 // returned with it, if any. A payment that is stored as final is asked for too: the chain may have been restored.
 func (s *sender) settle(ctx context.Context, p *tracked, wait bool) (*cli.Sent, error) {
-	if err := s.awaitFirstSend(p); err != nil {
+	err := s.awaitFirstSend(p)
+	if errors.Is(err, errGone) && p.Name != "" { // a name leaves the outbox only when its transaction has failed
+		return s.report(p, settlement.Failed, nil)
+	}
+	if err != nil {
 		return nil, s.undecided(p, err)
 	}
 
