@@ -6,7 +6,6 @@ import (
 	"net"
 
 	"github.com/libp2p/go-libp2p/core/peer"
-	ma "github.com/multiformats/go-multiaddr"
 
 	"github.com/posnet/posnet/node/invitation"
 )
@@ -42,11 +41,10 @@ func parseSeed(text string) (seed, error) {
 	if _, _, err := ParseAnnounced(net.JoinHostPort(p.Host, p.Port)); err != nil {
 		return seed{}, err
 	}
-	addr, err := ma.NewMultiaddr(text)
+	s.id, err = peer.Decode(p.ID)
 	if err != nil {
 		return seed{}, err
 	}
-	_, s.id = peer.SplitAddr(addr)
 	if _, err := KeyOf(s.id); err != nil {
 		return seed{}, err
 	}

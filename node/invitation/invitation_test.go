@@ -195,17 +195,21 @@ func genesisJSON(in *invitation.Invitation) string {
 	return string(file)
 }
 
-func TestSplitPeerNamesTheNetworkAndChecksNoPart(t *testing.T) {
+func TestSplitPeerNamesTheNetwork(t *testing.T) {
 	t.Parallel()
+	const id = "12D3KooWDpJ7As7BWAwRMfu1VU2WCqNjvq387JEYKDBj4kx6nXTN"
 	for text, want := range map[string]invitation.Peer{
-		":http":                        {Network: "ip", Port: "http"},
-		"[::1]:8050":                   {Network: "ip", Host: "::1", Port: "8050"},
-		"/dns/a.example/tcp/1/p2p/id":  {Network: "ip", Host: "a.example", Port: "1", ID: "id"},
-		"/dns6/a.example/tcp/1/p2p/id": {Network: "ip6", Host: "a.example", Port: "1", ID: "id"},
-		"/ip4/192.0.2.1/tcp/1/p2p/id":  {Network: "ip4", Host: "192.0.2.1", Port: "1", ID: "id"},
-		"/dns/a.example/tcp/1":         {},
-		"/a:1":                         {},
-		"a.example":                    {},
+		":http":                                {Network: "ip", Port: "http"},
+		"[::1]:8050":                           {Network: "ip", Host: "::1", Port: "8050"},
+		"/dns/a.example/tcp/1/p2p/" + id:       {Network: "ip", Host: "a.example", Port: "1", ID: id},
+		"/dns6/a.example/tcp/1/p2p/" + id:      {Network: "ip6", Host: "a.example", Port: "1", ID: id},
+		"/ip4/192.0.2.1/tcp/1/p2p/" + id:       {Network: "ip4", Host: "192.0.2.1", Port: "1", ID: id},
+		"/dns/a.example/tcp/1":                 {},
+		"/dns/a.example/tcp/1/p2p/" + id + "/": {},
+		"/dns/a.example/tcp/1/ipfs/" + id:      {},
+		"/dnsaddr/a.example/tcp/1/p2p/" + id:   {},
+		"/a:1":                                 {},
+		"a.example":                            {},
 	} {
 		if got, err := invitation.SplitPeer(text); (err != nil) != (want == invitation.Peer{}) || err == nil && got != want {
 			t.Errorf("%s: got %+v, %v; want %+v", text, got, err, want)

@@ -9,22 +9,21 @@ import (
 	"strconv"
 	"strings"
 
+	ma "github.com/multiformats/go-multiaddr"
+
 	"github.com/posnet/posnet/node/textfile"
 )
 
 // MaxPeers is the most peers in an invitation.
 const MaxPeers = 32
 
-var (
-	portPattern      = regexp.MustCompile(`^\d+$`)
-	idPattern        = regexp.MustCompile(`^\w{1,128}$`)
-	ed25519IDPattern = regexp.MustCompile(`^12D3KooW[1-9A-HJ-NP-Za-km-z]{44}$`) // nodes have no other kind of key
-)
+// ed25519IDPattern matches the peer IDs of nodes, which have no other kind of key.
+var ed25519IDPattern = regexp.MustCompile(`^12D3KooW[1-9A-HJ-NP-Za-km-z]{44}$`)
 
 // lookupNetworks has the [Peer.Network] for each protocol that an entry may begin with.
-var lookupNetworks = map[string]string{
-	"dns": "ip", "dns4": "ip4", "dns6": "ip6",
-	"ip": "ip", "ip4": "ip4", "ip6": "ip6",
+var lookupNetworks = map[int]string{
+	ma.P_DNS: "ip", ma.P_DNS4: "ip4", ma.P_DNS6: "ip6",
+	ma.P_IP4: "ip4", ma.P_IP6: "ip6",
 }
 
 var errPeerParts = errors.New("a part is missing or unknown")
@@ -36,7 +35,7 @@ type Peer struct {
 	ID         string // empty: Port is that of the API, not the one for peers
 }
 
-// SplitPeer splits /PROTOCOL/HOST/tcp/PORT/p2p/ID, or whatever [net.SplitHostPort] accepts. It does not check the parts.
+// SplitPeer splits /PROTOCOL/HOST/tcp/PORT/p2p/ID, or whatever [net.SplitHostPort] accepts. See [CheckPeer] for more checks.
 func SplitPeer(text string) (Peer, error) {
 	if strings.HasPrefix(text, "/") {
 		return splitMultiaddr(text)
@@ -45,16 +44,19 @@ func SplitPeer(text string) (Peer, error) {
 	return Peer{Network: "ip", Host: host, Port: port}, err
 }
 
-// splitMultiaddr does without go-multiaddr. That library refuses an address with a wrong part, which the callers want to
-// name in their own errors, and the operator would have to link it with all its hash functions.
 func splitMultiaddr(text string) (Peer, error) {
-	parts := strings.SplitN(text[1:], "/", 6)
-	if len(parts) != 6 || parts[2] != "tcp" || parts[4] != "p2p" {
+	parts, err := ma.NewMultiaddr(text)
+	if err != nil {
+		return Peer{}, err
+	}
+	if len(parts) != 3 || parts[1].Code() != ma.P_TCP || parts[2].Code() != ma.P_P2P {
 		return Peer{}, errPeerParts
 	}
 
-	p := Peer{Network: lookupNetworks[parts[0]], Host: parts[1], Port: parts[3], ID: parts[5]}
-	if p.Network == "" || p.Host == "" || !portPattern.MatchString(p.Port) || !idPattern.MatchString(p.ID) {
+	p := Peer{Network: lookupNetworks[parts[0].Code()], Host: parts[0].Value(), Port: parts[1].Value(), ID: parts[2].Value()}
+	// The library also reads other spellings, such as /ipfs/ or a final slash, which released nodes refuse.
+	usualSpelling := strings.HasSuffix(text, "/p2p/"+p.ID)
+	if p.Network == "" || !usualSpelling {
 		return Peer{}, errPeerParts
 	}
 	return p, nil
