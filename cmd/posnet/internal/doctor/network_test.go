@@ -136,7 +136,8 @@ func TestSeedsAreNodesOfTheSameChain(t *testing.T) {
 
 	_, peer, _ := cfg.KeyFiles()
 	self := serve(t, 0, &fakeNode{Node: api.Node{PeerID: idOf(t, peer), GenesisHash: g.Hash().String()}})
-	good := serve(t, 0, &fakeNode{Node: api.Node{GenesisHash: g.Hash().String(), PeerID: "good"}})
+	const goodID = "12D3KooWPkpUCLLY465dr2SVGiR3ypFuP5ni88BuEAaGtDvKQSZe"
+	good := serve(t, 0, &fakeNode{Node: api.Node{GenesisHash: g.Hash().String(), PeerID: goodID}})
 	waits := serve(t, 0, &fakeNode{Node: api.Node{PeerID: "waits for a genesis"}})
 	other := serve(t, 0, &fakeNode{Node: api.Node{GenesisHash: chain.Hash{1}.String(), ChainID: "devnet"}})
 	walled := serve(t, 0, &fakeNode{Node: api.Node{GenesisHash: g.Hash().String(), P2pPort: freePort(t)}})
@@ -177,10 +178,10 @@ func TestSeedsAreNodesOfTheSameChain(t *testing.T) {
 		"no address":                       {[]string{"nowhere:8050"}, "nowhere:8050: no address", Fault},
 		"one that announces another port":  {[]string{neighbour.address()}, "found 1 other node", OK},
 		"one behind a mapped port":         {[]string{mapped.address()}, "found 1 other node", OK},
-		"one with its peer ID":             {[]string{byID("dns/seed", good.P2pPort, "good")}, "found 1 other node", OK},
-		"one in both forms":                {[]string{byID("ip4/127.0.0.1", good.P2pPort, "good"), good.address()}, "found 1 other node", OK},
-		"a dead one with its peer ID":      {[]string{byID("dns4/seed", shut, "good")}, "connection refused", Fault},
-		"a peer ID without an address":     {[]string{byID("dns/nowhere", shut, "good")}, "no address", Fault},
+		"one with its peer ID":             {[]string{byID("dns/seed", good.P2pPort, goodID)}, "found 1 other node", OK},
+		"one in both forms":                {[]string{byID("ip4/127.0.0.1", good.P2pPort, goodID), good.address()}, "found 1 other node", OK},
+		"a dead one with its peer ID":      {[]string{byID("dns4/seed", shut, goodID)}, "connection refused", Fault},
+		"a peer ID without an address":     {[]string{byID("dns/nowhere", shut, goodID)}, "no address", Fault},
 		"the peer ID of this node":         {[]string{byID("dns/seed", shut, idOf(t, peer))}, "only this node", Warning},
 		"a good one and a bad one":         {[]string{good.address(), other.address()}, "found 1 other node", Warning},
 	} {
