@@ -77,8 +77,8 @@ func example(genesis chain.Hash) (encoded, signature string) {
 		Kind: chain.TxTransfer, From: exampleKey.Public(), Nonce: 1, To: keys.FromSeed(chain.Sum([]byte("posnet example: receiver"))).Public(),
 		Amount: 1000, Fee: 1000, Memo: []byte("thank you"),
 	}
-	sig := chain.Signature(exampleKey.Sign(chain.TxMessage(genesis, &tx)))
-	return hex.EncodeToString(chain.Encode(&chain.SignedTx{Tx: tx, Signature: sig})), hex.EncodeToString(sig[:])
+	raw := chain.SignTx(genesis, &tx, exampleKey.Sign)
+	return hex.EncodeToString(raw), hex.EncodeToString(raw[len(raw)-keys.SignatureSize:]) // the signature comes last
 }
 
 // withExamples is the specification with the examples signed for a network.

@@ -26,12 +26,24 @@ func Sign(ctx context.Context, genesis chain.Hash, tx *chain.Tx, signer Signer) 
 		return nil, err
 	}
 
+	var err error
+	raw := chain.SignTx(genesis, tx, func(message []byte) (signature [keys.SignatureSize]byte) {
+		signature, err = requestSignature(ctx, signer, tx.From, message)
+		return signature
+	})
+	if err != nil {
+		return nil, err
+	}
+	return raw, nil
+}
+
+// requestSignature asks a signer for the signature of an account, and verifies its answer.
+func requestSignature(ctx context.Context, signer Signer, from chain.Address, message []byte) (chain.Signature, error) {
 	type result struct {
 		signature []byte
 		err       error
 	}
 	done := make(chan result, 1)
-	message := chain.TxMessage(genesis, tx)
 	go func() {
 		signature, err := signer(message)
 		done <- result{signature, err}
@@ -44,18 +56,19 @@ func Sign(ctx context.Context, genesis chain.Hash, tx *chain.Tx, signer Signer) 
 		r.err = context.Cause(ctx)
 	}
 	if r.err != nil {
-		return nil, fmt.Errorf("the signer gave no signature: %w", r.err)
+		return chain.Signature{}, fmt.Errorf("the signer gave no signature: %w", r.err)
 	}
 	if len(r.signature) != keys.SignatureSize {
-		return nil, fmt.Errorf("the signer returned %d bytes, and an Ed25519 signature has %d", len(r.signature), keys.SignatureSize)
+		return chain.Signature{}, fmt.Errorf("the signer returned %d bytes, and an Ed25519 signature has %d",
+			len(r.signature), keys.SignatureSize)
 	}
 
-	signed := &chain.SignedTx{Tx: *tx, Signature: chain.Signature(r.signature)}
-	if !verified(genesis, signed) {
-		return nil, fmt.Errorf("the signer's signature is not valid for %s: check which key it uses, "+
-			"and that it signs the message's bytes", tx.From)
+	signature := chain.Signature(r.signature)
+	if !keys.Verify(from, message, signature) {
+		return chain.Signature{}, fmt.Errorf("the signer's signature is not valid for %s: check which key it uses, "+
+			"and that it signs the message's bytes", from)
 	}
-	return chain.Encode(signed), nil
+	return signature, nil
 }
 
 // Verify decodes a stored transaction, and checks that it was signed for this chain.

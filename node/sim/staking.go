@@ -18,8 +18,14 @@ type operator struct {
 	sim     *Simulation
 	r       *rand.Rand
 	nonce   uint64 // of the treasury's last transaction sent
-	pending []*chain.SignedTx
+	pending []sentTx
 	busy    bool // pending is resent regularly
+}
+
+// sentTx is a transaction with its signed encoding.
+type sentTx struct {
+	chain.Tx
+	raw []byte
 }
 
 // resubmit is how long after a transaction the operator resends it.
@@ -27,14 +33,14 @@ const resubmit = 1000
 
 func (o *operator) send(from keys.PrivateKey, tx chain.Tx) {
 	tx.From, tx.Fee = from.Public(), o.sim.Genesis.Params.MinFee
-	signed := &chain.SignedTx{Tx: tx, Signature: from.Sign(chain.TxMessage(o.sim.GenesisHash, &tx))}
-	o.pending = append(o.pending, signed)
-	o.sim.Submit(chain.Encode(signed), o.r)
+	raw := chain.SignTx(o.sim.GenesisHash, &tx, from.Sign)
+	o.pending = append(o.pending, sentTx{tx, raw})
+	o.sim.Submit(raw, o.r)
 	if !o.busy {
 		o.busy = true
 		o.sim.Always(resubmit, func() uint64 {
 			for _, tx := range o.pending {
-				o.sim.Submit(chain.Encode(tx), o.r)
+				o.sim.Submit(tx.raw, o.r)
 			}
 			return resubmit
 		})
@@ -50,8 +56,8 @@ func (o *operator) pay(tx chain.Tx) {
 
 // final drops transactions that need no resending.
 func (o *operator) final(txs []*chain.SignedTx) {
-	o.pending = slices.DeleteFunc(o.pending, func(p *chain.SignedTx) bool {
-		return slices.ContainsFunc(txs, func(tx *chain.SignedTx) bool { return p.Tx.From == tx.Tx.From && p.Tx.Nonce <= tx.Tx.Nonce })
+	o.pending = slices.DeleteFunc(o.pending, func(p sentTx) bool {
+		return slices.ContainsFunc(txs, func(tx *chain.SignedTx) bool { return p.From == tx.Tx.From && p.Nonce <= tx.Tx.Nonce })
 	})
 }
 

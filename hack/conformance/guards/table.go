@@ -43,7 +43,7 @@ var table = []guard{
 		inCLI("payment/settle.go", `p.State == settlement.Final && prunedAfter(err, p.Height)`, `p.State == settlement.Final`),
 	}},
 	{"the signer's signature is verified", "a signer that fails or lies stores nothing", []removal{
-		inGo("node/settlement/sign.go", "!verified(genesis, signed) {\n\t\treturn nil, fmt", "false {\n\t\treturn nil, fmt"),
+		inGo("node/settlement/sign.go", "!keys.Verify(from, message, signature)", "false"),
 		inTypeScript("signed.ts", `!verify(body.from, messageOf(genesisHash, body), hexToBytes(signature))`, `false`),
 		inPython("keys.py", `not verifies(parse_address(tx.sender), message, signature)`, `False`),
 	}},
