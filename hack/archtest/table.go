@@ -69,17 +69,18 @@ var Table = map[string]Rule{
 	"node/keys":         {May: []string{"node/cache", "node/textfile"}},
 	"node/invitation":   {May: []string{"node/chain", "node/keys", "node/textfile"}, Sequential: true, Never: servers},
 	"node/stake":        {May: []string{"node/chain", "node/keys"}, Pure: true, Integers: true, Sequential: true},
-	"node/consensus":    {May: []string{"node/chain", "node/keys", "node/stake"}, Pure: true, Integers: true, Sequential: true},
-	"node/ledger":       {May: []string{"node/chain", "node/keys", "node/stake", "node/ledger/tree"}, Pure: true, Integers: true, Sequential: true},
+	"node/consensus":    {May: []string{"node/chain", "node/keys", "node/stake", "node/stopreason"}, Pure: true, Integers: true, Sequential: true},
+	"node/ledger":       {May: []string{"node/chain", "node/keys", "node/stake", "node/ledger/tree", "node/stopreason"}, Pure: true, Integers: true, Sequential: true},
 	"node/ledger/books": {May: []string{"node/chain", "node/keys", "node/stake"}, Integers: true}, // for tests and the simulator
 	"node/ledger/tree":  {Pure: true, Integers: true},
 	"node/store":        {May: []string{"node/cache", "node/chain", "node/keys", "node/ledger", "node/ledger/tree", "node/wal", "node/volume"}}, // it fills the ledger's port; of wal it needs SyncDir
 	"node/settlement":   {May: []string{"node/chain", "node/keys", "node/httpapi/api"}, Never: servers},
+	"node/stopreason":   {Pure: true, Integers: true, Sequential: true},
 	"node/pause":        {},
 	"node/signals":      {},
 	"node/volume":       {Sequential: true},
 	"node/wal":          {May: []string{"node/volume"}, Sequential: true},
-	"node/replica":      {May: []string{"node/chain", "node/keys", "node/stake", "node/consensus", "node/ledger", "node/mempool", "node/signer", "node/store", "node/wal"}, Sequential: true},
+	"node/replica":      {May: []string{"node/chain", "node/keys", "node/stake", "node/consensus", "node/ledger", "node/mempool", "node/signer", "node/store", "node/wal", "node/stopreason"}, Sequential: true},
 	"node/signer":       {May: []string{"node/chain", "node/keys", "node/wal", "node/volume"}},
 	"node/mempool":      {May: []string{"node/chain", "node/keys"}},
 	"node/gossip":       {May: []string{"node/gossip/...", "node/chain", "node/keys", "node/invitation", "node/listen", "node/pause", "node/telemetry", "node/httpapi/api"}},
@@ -110,9 +111,9 @@ var Table = map[string]Rule{
 	"node/staking":              {May: []string{"node/chain", "node/stake", "node/ledger", "node/httpapi/api"}, Pure: true, Integers: true, Sequential: true},
 	"node/httpapi":              {May: []string{"node/chain", "node/keys", "node/listen", "node/notary", "node/stake", "node/ledger/tree", "node/telemetry", "node/httpapi/api"}},
 	"node/explorer":             {May: []string{"node/chain", "node/keys", "node/listen", "node/notary", "node/stake", "node/httpapi", "node/httpapi/api"}},
-	"node/httpapi/api":          {May: []string{"node/chain", "node/notary"}, Never: peerToPeer}, // generated types; for Echo see neededByStubs
+	"node/httpapi/api":          {May: []string{"node/chain", "node/notary", "node/stopreason"}, Never: peerToPeer}, // generated types; for Echo see neededByStubs
 	"node/httpapi/client":       {May: []string{"node/chain", "node/keys", "node/notary", "node/pause", "node/stake", "node/ledger/...", "node/httpapi/api"}, Never: peerToPeer},
-	"node/telemetry":            {May: []string{"node/listen"}},
+	"node/telemetry":            {May: []string{"node/listen", "node/stopreason"}},
 	"node/sim":                  {May: simulated},
 	"node/sim/...":              {May: simulated},
 	"node/sim/faults":           {May: simulated, Sequential: true},

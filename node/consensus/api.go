@@ -160,7 +160,7 @@ type Report struct{ Evidence *chain.Evidence }
 
 // Halt permanently ends this node's voting: to continue would risk a contradiction.
 type Halt struct {
-	Reason  string // CamelCase: DoubleIdentity, StateDiverged
+	Reason  string // a constant of package stopreason
 	Message string
 }
 

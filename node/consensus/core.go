@@ -3,6 +3,7 @@ package consensus
 import (
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/stake"
+	"github.com/posnet/posnet/node/stopreason"
 )
 
 // futureRounds is how many rounds above its own a node keeps per validator.
@@ -134,7 +135,7 @@ func (c *Core) handle(e Event) {
 	case PeerState:
 		c.onPeerState(e)
 	case KeyUsedElsewhere:
-		c.halt("DoubleIdentity", "a "+e.Message+" is signed with this validator's key, but not by this process: "+
+		c.halt(stopreason.DoubleIdentity, "a "+e.Message+" is signed with this validator's key, but not by this process: "+
 			"stop the other one, and start this one only with the sign-state of the newer")
 	}
 }

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/posnet/posnet/node/chain"
+	"github.com/posnet/posnet/node/stopreason"
 )
 
 // run applies the rules until none fires. Line numbers are those of
@@ -173,7 +174,7 @@ func (c *Core) decideRule() bool {
 			continue
 		}
 		if !valid {
-			c.halt("StateDiverged", "more than two thirds of the stake precommitted a block that this node finds invalid: "+b.err.Error())
+			c.halt(stopreason.StateDiverged, "more than two thirds of the stake precommitted a block that this node finds invalid: "+b.err.Error())
 			continue
 		}
 		c.step = StepDecided

@@ -6,11 +6,8 @@ import (
 
 	"github.com/posnet/posnet/node/consensus"
 	"github.com/posnet/posnet/node/signer"
+	"github.com/posnet/posnet/node/stopreason"
 )
-
-// doubleIdentity is the reason of a halt because another process signs with this
-// node's key; the signer records it under the same word.
-const doubleIdentity = "DoubleIdentity"
 
 // onForeignSignature handles a message for a slot that is signed with this node's key
 // but not by its signer. The stop of the signer is durable before anything else
@@ -31,7 +28,7 @@ func (r *Replica) persistStop() {
 	if r.foreignSlot == (signer.Slot{}) {
 		return
 	}
-	r.writeFailed("record that signing is stopped", r.cfg.Signer.Stop(doubleIdentity, r.foreignSlot))
+	r.writeFailed("record that signing is stopped", r.cfg.Signer.Stop(stopreason.DoubleIdentity, r.foreignSlot))
 }
 
 // restoreHalt halts the core of a node whose signer was stopped before a restart.
@@ -43,7 +40,7 @@ func (r *Replica) restoreHalt() {
 
 // halt records and reports why the node does not vote any more.
 func (r *Replica) halt(h consensus.Halt) {
-	if h.Reason == doubleIdentity {
+	if h.Reason == stopreason.DoubleIdentity {
 		r.persistStop()
 		if r.err != nil || r.diskFull {
 			return

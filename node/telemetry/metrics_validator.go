@@ -3,10 +3,12 @@ package telemetry
 import (
 	"github.com/prometheus/client_golang/prometheus"
 	"github.com/prometheus/client_golang/prometheus/promauto"
+
+	"github.com/posnet/posnet/node/stopreason"
 )
 
 // stopReasons are the known reasons why a node stops signing.
-var stopReasons = []string{"DoubleIdentity", "StateDiverged", "UpgradeNeeded"}
+var stopReasons = []string{stopreason.DoubleIdentity, stopreason.StateDiverged, stopreason.UpgradeNeeded}
 
 // ValidatorMetrics is about this node's own validator; all zero on a full node.
 type ValidatorMetrics struct {

@@ -1,5 +1,7 @@
 package api
 
+import "github.com/posnet/posnet/node/stopreason"
+
 // The values of [Outcome].Status.
 const (
 	OutcomePending  = "pending"  // the transaction may still become final
@@ -33,11 +35,11 @@ const (
 	// ReasonDataDamaged means that the node cannot open its database, and waits for a repair.
 	ReasonDataDamaged = "DataDamaged"
 	// ReasonDoubleIdentity means that the node has stopped because another process signs with its key.
-	ReasonDoubleIdentity = "DoubleIdentity"
+	ReasonDoubleIdentity = stopreason.DoubleIdentity
 	// ReasonStateDiverged means that the node has stopped because a quorum accepted a block that it finds invalid.
-	ReasonStateDiverged = "StateDiverged"
+	ReasonStateDiverged = stopreason.StateDiverged
 	// ReasonUpgradeNeeded means that the node has stopped because its release is too old for the chain.
-	ReasonUpgradeNeeded = "UpgradeNeeded"
+	ReasonUpgradeNeeded = stopreason.UpgradeNeeded
 )
 
 // The values of [Warning].Reason, besides [ReasonListening]. Later releases may add more.
