@@ -123,6 +123,30 @@ func TestAQueueIsPaidBeforeAJailedValidatorReturns(t *testing.T) {
 	}
 }
 
+// Where the time passes after the blocks, the whole queue becomes due at once, and takes several blocks to pay.
+func TestAJailedValidatorDoesNotOvertakeAQueueThatIsDue(t *testing.T) {
+	t.Parallel()
+	w := stakingWorld(t, func(g *chain.Genesis) { g.Params.MaxTxs, g.Params.Staking.Unbonding = 2, day })
+	guilty := people[1]
+	w.block(t, w.stake(people[0], people[2], 10*pos))
+	for left := uint64(9); left > 0; left-- {
+		w.block(t, w.adjust(people[0], people[2], left*pos, 0))
+	}
+	w.block(t, w.adjust(guilty, guilty, pos, 0))
+	w.convict(t, w.contradiction(guilty, w.system.Height-1))
+	before := w.account(guilty.address()).Balance
+
+	w.reach(t, w.system.Height+200, 1)
+	for w.refusal(w.enter(guilty)) != "" {
+		w.reach(t, w.system.Height+1, day)
+	}
+	w.block(t, w.enter(guilty))
+
+	if paid := w.account(guilty.address()).Balance - before; paid != 99*pos*95/100 {
+		t.Errorf("it entered in block %d, with %d paid", w.system.Height, paid)
+	}
+}
+
 func TestABondBecomesWorthItsTarget(t *testing.T) {
 	t.Parallel()
 	w := stakingWorld(t, func(g *chain.Genesis) {
