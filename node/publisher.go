@@ -64,7 +64,7 @@ func (p *publisher) decided(b replica.FinalBlock) {
 	p.changed = true
 
 	p.blockServer.Committed(height) // keeps the state of this height, if a joining node has requested one
-	peers.Expect(p.net, b.Outcome.Next, p.self)
+	peers.ExpectValidators(p.net, b.Outcome.Next, p.self)
 	if p.accountIndex != nil {
 		p.accountIndex.Offer(b.Block, b.Size)
 	}

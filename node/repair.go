@@ -85,6 +85,7 @@ func moveAside(dataDir, dir string) error {
 		return err
 	}
 
+	// The new database needs as much room as the damaged one, and as much again for compactions.
 	if used, free, _ := pruning.DiskSpace(aside); free < 2*used {
 		_ = os.RemoveAll(aside)
 	}

@@ -136,7 +136,7 @@ func (p *process) prepareChain(ctx context.Context, lastErr error) (*chainNode, 
 // connect starts the network, and then lets the API serve the chain.
 func (p *process) connect(c *chainNode) error {
 	p.metrics.Catchup.Base.Set(float64(c.store.Base()))
-	peers.Expect(c.net, c.reader.View().Set, p.identity.Public.Address)
+	peers.ExpectValidators(c.net, c.reader.View().Set, p.identity.Public.Address)
 	if err := c.net.Start(); err != nil {
 		return fmt.Errorf("join the network: %w", err)
 	}

@@ -91,7 +91,8 @@ func (s *servers) serve(l net.Listener, handler http.Handler) {
 func (s *servers) stop(ctx context.Context) (err error) {
 	s.status.stopping.Store(true)
 
-	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), ShutdownTimeout/2)
+	const timeout = ShutdownTimeout / 2 // the other half is for the network and the database
+	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), timeout)
 	defer cancel()
 	for _, shutdown := range s.shutdowns {
 		err = errors.Join(err, shutdown(ctx))
@@ -112,7 +113,7 @@ func (p *process) newAPI() (*httpapi.Server, error) {
 			Rate:          settings.Rate,
 			Burst:         settings.Burst,
 			Streams:       settings.Streams,
-			ClientStreams: settings.Streams / 16,
+			ClientStreams: settings.Streams / 16, // so that one client cannot take them all
 		},
 		Logger:  p.log,
 		Metrics: &p.metrics.HTTP,

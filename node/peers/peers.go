@@ -68,8 +68,8 @@ func NewNetwork(cfg Config) (*gossip.Network, error) {
 	return net, nil
 }
 
-// Expect makes a network look for peers until it has as many as there are other validators in the set.
-func Expect(net *gossip.Network, set *stake.Set, self chain.Address) {
+// ExpectValidators makes a network look for peers until it has as many as there are other validators in the set.
+func ExpectValidators(net *gossip.Network, set *stake.Set, self chain.Address) {
 	others := set.Len()
 	if _, member := set.Index(self); member {
 		others--
