@@ -1,6 +1,7 @@
 package settlement
 
 import (
+	"bytes"
 	"context"
 	"errors"
 	"fmt"
@@ -45,7 +46,7 @@ func requestSignature(ctx context.Context, signer Signer, from chain.Address, me
 	}
 	done := make(chan result, 1)
 	go func() {
-		signature, err := signer(message)
+		signature, err := signer(bytes.Clone(message)) // the signer may change its copy
 		done <- result{signature, err}
 	}()
 
