@@ -226,6 +226,9 @@ func TestWhatIsNoSeedIsRefused(t *testing.T) {
 			t.Error(err)
 		}
 	}
+	if err := CheckSeed("/dns/a/tcp/1/p2p/" + peer.ToCid(mustID(t)).String()); err != nil {
+		t.Error(err)
+	}
 	for _, bad := range []string{
 		"a", "/dns/a/tcp/1", "/dns/a/tcp/0/p2p/ID", "/dns/a/udp/1/p2p/ID", "/ip4/a/tcp/1/p2p/ID", "/ip/192.0.2.1/tcp/1/p2p/ID", "/ip4/0.0.0.0/tcp/1/p2p/ID",
 		"/dns/a/tcp/1/p2p/IDx", "/dns/a/tcp/1/p2p/ID/p2p-circuit",

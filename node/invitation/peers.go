@@ -53,9 +53,12 @@ func splitMultiaddr(text string) (Peer, error) {
 		return Peer{}, errPeerParts
 	}
 
-	p := Peer{Network: lookupNetworks[parts[0].Code()], Host: parts[0].Value(), Port: parts[1].Value(), ID: parts[2].Value()}
+	// The ID stays as it is written: --peers accepts it as a CID too, but an invitation does not.
+	id := text[strings.LastIndex(text, "/")+1:]
+	p := Peer{Network: lookupNetworks[parts[0].Code()], Host: parts[0].Value(), Port: parts[1].Value(), ID: id}
+
 	// The library also reads other spellings, such as /ipfs/ or a final slash, which released nodes refuse.
-	usualSpelling := strings.HasSuffix(text, "/p2p/"+p.ID)
+	usualSpelling := strings.HasSuffix(text, "/p2p/"+id)
 	if p.Network == "" || !usualSpelling {
 		return Peer{}, errPeerParts
 	}
