@@ -70,7 +70,7 @@ var Table = map[string]Rule{
 	"node/invitation":   {May: []string{"node/chain", "node/keys", "node/textfile"}, Sequential: true, Never: servers},
 	"node/stake":        {May: []string{"node/chain", "node/keys"}, Pure: true, Integers: true, Sequential: true},
 	"node/consensus":    {May: []string{"node/chain", "node/keys", "node/stake", "node/stopreason"}, Pure: true, Integers: true, Sequential: true},
-	"node/ledger":       {May: []string{"node/chain", "node/keys", "node/stake", "node/ledger/tree", "node/stopreason"}, Pure: true, Integers: true, Sequential: true},
+	"node/ledger":       {May: []string{"node/chain", "node/keys", "node/stake", "node/ledger/tree"}, Pure: true, Integers: true, Sequential: true},
 	"node/ledger/books": {May: []string{"node/chain", "node/keys", "node/stake"}, Integers: true}, // for tests and the simulator
 	"node/ledger/tree":  {Pure: true, Integers: true},
 	"node/store":        {May: []string{"node/cache", "node/chain", "node/keys", "node/ledger", "node/ledger/tree", "node/wal", "node/volume"}}, // it fills the ledger's port; of wal it needs SyncDir
