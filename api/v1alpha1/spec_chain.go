@@ -59,6 +59,16 @@ type ValidatorsSpec struct {
 	// "N.account.pem", "N.consensus.pem", "N.vrf.pem" and "N.node.pem" (PKCS#8). A validator that has signed before also needs
 	// "N.sign-state". Each node sees only its own keys. Immutable.
 	KeysSecretRef *SecretRef `json:"keysSecretRef,omitempty"`
+
+	// replaceLostAfter is how long the machine with a validator's volume must be gone before the operator deletes the
+	// pod and its volume claim, such as "15m". The new pod gets new keys, and the stake moves to them. The operator
+	// replaces at most one validator in an hour, and only while the others have a quorum and the treasury can pay.
+	// Validators with keysSecretRef are never replaced. Default: no validator is replaced.
+	// +kubebuilder:validation:Type=string
+	// +kubebuilder:validation:MaxLength=32
+	// +kubebuilder:validation:Pattern=`^([0-9]+(\.[0-9]+)?(ms|s|m|h))+$`
+	// +kubebuilder:validation:XValidation:rule="duration(self) > duration('0s')",message="replaceLostAfter is more than 0: remove it to replace no validator"
+	ReplaceLostAfter *metav1.Duration `json:"replaceLostAfter,omitempty"`
 }
 
 // What the operator does about stake that is not as declared.

@@ -1157,6 +1157,19 @@ spec:
                     x-kubernetes-list-map-keys:
                     - ordinal
                     x-kubernetes-list-type: map
+                  replaceLostAfter:
+                    description: |-
+                      replaceLostAfter is how long the machine with a validator's volume must be gone before the operator deletes the
+                      pod and its volume claim, such as "15m". The new pod gets new keys, and the stake moves to them. The operator
+                      replaces at most one validator in an hour, and only while the others have a quorum and the treasury can pay.
+                      Validators with keysSecretRef are never replaced. Default: no validator is replaced.
+                    maxLength: 32
+                    pattern: ^([0-9]+(\.[0-9]+)?(ms|s|m|h))+$
+                    type: string
+                    x-kubernetes-validations:
+                    - message: 'replaceLostAfter is more than 0: remove it to replace
+                        no validator'
+                      rule: duration(self) > duration('0s')
                   replicas:
                     default: 4
                     description: |-
