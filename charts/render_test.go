@@ -70,6 +70,9 @@ func TestRightsEndAtTheWatchedNamespaces(t *testing.T) {
 			t.Errorf("there is no %s", at)
 		}
 	}
+	if rules, _ := yaml.Marshal(objects["Role team-b"]); bytes.Contains(rules, []byte("- nodes")) {
+		t.Error("the Role names nodes, so the administrator of a namespace may not create it")
+	}
 }
 
 // Kubernetes lets users grant only rights that they have. Its role admin has those of the group events.k8s.io from version 1.35 on.

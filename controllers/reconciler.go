@@ -41,6 +41,10 @@ const FieldOwner = "posnet-operator"
 // +kubebuilder:rbac:groups="",resources=events,verbs=list
 // +kubebuilder:rbac:groups=events.k8s.io,resources=events,verbs=create;patch
 //
+// An operator that is limited to namespaces has no right to read machines, and works without it.
+//
+// +kubebuilder:rbac:groups="",resources=nodes,verbs=get
+//
 // The Lease with which operators elect their leader, and its events, are in the operator's own namespace only.
 //
 // +kubebuilder:rbac:groups=coordination.k8s.io,namespace=posnet-system,resources=leases,verbs=get;create;update;patch

@@ -8,9 +8,16 @@
 {{- if eq .kind "Role" }}
 {{- include "posnet.role" (list $ $name $.Release.Namespace $rules) }}
 {{- else }}
+{{- /* A Role cannot grant rights to objects of the cluster, and the administrator of a namespace may not write one that names them. */}}
+{{- $namespaced := list }}
+{{- range $rules }}
+{{- if not (or (has "nodes" .resources) (has "persistentvolumes" .resources)) }}
+{{- $namespaced = append $namespaced . }}
+{{- end }}
+{{- end }}
 {{- range $.Values.watchNamespaces }}
 {{- /* Another name than in earlier charts, which bound a ClusterRole: a binding cannot change its role. */}}
-{{- include "posnet.role" (list $ (printf "%s-networks" $cluster) . $rules) }}
+{{- include "posnet.role" (list $ (printf "%s-networks" $cluster) . $namespaced) }}
 {{- else }}
 {{- include "posnet.role" (list $ $cluster "" $rules) }}
 {{- end }}
