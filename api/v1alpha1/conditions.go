@@ -113,6 +113,11 @@ const (
 	// Deprecated: use [ReasonLargestValidatorCritical].
 	ReasonHeaviestStops = "HeaviestValidatorStops"
 
+	// Degraded: a wait has passed its deadline, reconciles keep failing, or the pod template was edited.
+	ReasonNoProgress       = "NoProgress"
+	ReasonReconcileFailing = "ReconcileFailing"
+	ReasonTemplateChanged  = "TemplateChanged"
+
 	// StakeSynced.
 	ReasonStakeDiffers = "StakeDiffers"
 

@@ -17,6 +17,9 @@ type PoSNetworkStatus struct {
 	// reason summarises the conditions. It names a problem or a change in progress, and is Stable if there is neither.
 	Reason string `json:"reason,omitempty"`
 
+	// progress is set while the operator waits for something that has a deadline.
+	Progress *ProgressStatus `json:"progress,omitempty"`
+
 	// chainID of the chain.
 	ChainID string `json:"chainID,omitempty"`
 
@@ -26,7 +29,7 @@ type PoSNetworkStatus struct {
 	// fingerprint of the invitation in use. Compare it with the one that the inviter sees.
 	Fingerprint string `json:"fingerprint,omitempty"`
 
-	// image the pods of this network are made from.
+	// image in the pod template of the StatefulSet. It differs from the spec after a failed rollout or a manual change.
 	Image string `json:"image,omitempty"`
 
 	// defaultImage is the image that the operator ran when the network was created. Operator upgrades do not change it.
@@ -67,6 +70,15 @@ type PoSNetworkStatus struct {
 	// owners of the chain's validators, if any node has an owner's name.
 	// +listType=atomic
 	Owners []OwnerStatus `json:"owners,omitempty"`
+}
+
+// ProgressStatus is when a wait last made progress. It lets the deadline survive a restart of the operator.
+type ProgressStatus struct {
+	// time of the last progress, accurate to a minute. Five minutes later, the network is Degraded.
+	Time metav1.Time `json:"time"`
+
+	// digest identifies the state that was reached then. Its format may change.
+	Digest string `json:"digest"`
 }
 
 // ProtocolStatus is about versions of the protocol: the rules of a chain, which do not depend on the image alone.

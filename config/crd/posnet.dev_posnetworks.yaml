@@ -1327,7 +1327,8 @@ spec:
                 format: date-time
                 type: string
               image:
-                description: image the pods of this network are made from.
+                description: image in the pod template of the StatefulSet. It differs
+                  from the spec after a failed rollout or a manual change.
                 type: string
               observedGeneration:
                 description: observedGeneration is the metadata.generation that this
@@ -1374,6 +1375,23 @@ spec:
                   type: object
                 type: array
                 x-kubernetes-list-type: atomic
+              progress:
+                description: progress is set while the operator waits for something
+                  that has a deadline.
+                properties:
+                  digest:
+                    description: digest identifies the state that was reached then.
+                      Its format may change.
+                    type: string
+                  time:
+                    description: time of the last progress, accurate to a minute.
+                      Five minutes later, the network is Degraded.
+                    format: date-time
+                    type: string
+                required:
+                - digest
+                - time
+                type: object
               protocol:
                 description: protocol is the version of the chain's rules, and whether
                   a newer one is available. It is refreshed with height.
