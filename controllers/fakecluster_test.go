@@ -138,7 +138,7 @@ func newFakeCluster(t *testing.T, spec string) *fakeCluster {
 			w.mu.Unlock()
 		}
 	}
-	w.api = fake.NewClientBuilder().WithInterceptorFuncs(interceptor.Funcs{
+	w.api = fake.NewClientBuilder().WithInterceptorFuncs(objects.withDirectWrites(interceptor.Funcs{
 		Get: func(_ context.Context, _ client.WithWatch, key client.ObjectKey, o client.Object, _ ...client.GetOption) error {
 			return objects.read(key, o)
 		},
@@ -159,7 +159,7 @@ func newFakeCluster(t *testing.T, spec string) *fakeCluster {
 			defer changed(o)
 			return c.Delete(ctx, o, opts...)
 		},
-	}).WithScheme(testScheme).WithObjectTracker(objects).
+	})).WithScheme(testScheme).WithObjectTracker(objects).
 		WithStatusSubresource(&v1alpha1.PoSNetwork{}, &appsv1.StatefulSet{}, &corev1.Pod{}, &corev1.PersistentVolumeClaim{}).
 		WithIndex(&corev1.Event{}, "involvedObject.uid", func(o client.Object) []string {
 			return []string{string(o.(*corev1.Event).InvolvedObject.UID)}

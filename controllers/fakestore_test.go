@@ -4,49 +4,28 @@ import (
 	"reflect"
 	"slices"
 	"strings"
+	"sync"
 
 	apimeta "k8s.io/apimachinery/pkg/api/meta"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/labels"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/runtime/serializer"
-	"k8s.io/apimachinery/pkg/util/managedfields"
 	clienttesting "k8s.io/client-go/testing"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/client/apiutil"
 )
 
-// store holds the objects of the API in memory. Only server-side apply records managed fields: to compute them takes most of the time of
-// a write. What the operator does with fields that others own is tested on a real API server, see package manager.
+// store holds the objects of the API in memory. It records no managed fields: to compute them takes most of the time of a
+// write.
 type store struct {
 	clienttesting.ObjectTracker
-	scheme *runtime.Scheme
+	scheme  *runtime.Scheme
+	applied sync.Map // the last manifest of server-side apply, by kind and name
 }
 
 func newStore(s *runtime.Scheme) *store {
-	// Types are deduced: merging lists by key, as a real API server does, is for the tests with a real one.
-	return &store{clienttesting.NewFieldManagedObjectTracker(s, serializer.NewCodecFactory(s).UniversalDecoder(), managedfields.NewDeducedTypeConverter()), s}
-}
-
-func (s *store) Create(_ schema.GroupVersionResource, o runtime.Object, _ string, _ ...metav1.CreateOptions) error {
-	kind, err := apiutil.GVKForObject(o, s.scheme)
-	if err != nil {
-		return err
-	}
-	o.GetObjectKind().SetGroupVersionKind(kind) // for the next apply
-	return s.Add(o)
-}
-
-func (s *store) Update(resource schema.GroupVersionResource, o runtime.Object, namespace string, _ ...metav1.UpdateOptions) error {
-	if err := s.Delete(resource, namespace, o.(client.Object).GetName()); err != nil {
-		return err
-	}
-	return s.Create(resource, o, namespace)
-}
-
-func (s *store) Patch(resource schema.GroupVersionResource, o runtime.Object, namespace string, _ ...metav1.PatchOptions) error {
-	return s.Update(resource, o, namespace)
+	return &store{ObjectTracker: clienttesting.NewObjectTracker(s, serializer.NewCodecFactory(s).UniversalDecoder()), scheme: s}
 }
 
 // read and readList copy objects; the client of controller-runtime would encode and decode each one as JSON.
@@ -81,6 +60,9 @@ func (s *store) readList(into client.ObjectList, opts ...client.ListOption) erro
 	found = slices.DeleteFunc(found, func(one runtime.Object) bool {
 		asRead(one)
 		return o.LabelSelector != nil && !o.LabelSelector.Matches(labels.Set(one.(client.Object).GetLabels()))
+	})
+	slices.SortFunc(found, func(a, b runtime.Object) int {
+		return strings.Compare(a.(client.Object).GetName(), b.(client.Object).GetName())
 	})
 	return apimeta.SetList(into, found)
 }
