@@ -190,6 +190,15 @@ func (o *observation) prunes() bool {
 	return o.genesis != nil && o.genesis.configMap.Annotations[desired.PrunesAnnotation] != ""
 }
 
+// hasCurrentDefaults reports whether the pods get the defaults of a new network. An existing network keeps its own.
+func (o *observation) hasCurrentDefaults() bool {
+	if o.set != nil {
+		return o.set.Annotations[desired.DefaultsAnnotation] != ""
+	}
+	// Pods can outlive their StatefulSet, and must not be restarted for it.
+	return every(o.pods, func(v *podView) bool { return desired.HasShutdownDelay(&v.pod.Spec) })
+}
+
 // desiredInput is the input for package desired, apart from the trusted block, which a later step chooses.
 func (d *decision) desiredInput(o *observation, c Config, image string, stake policy.StakeFacts) desired.Input {
 	in := desired.Input{
@@ -198,6 +207,8 @@ func (d *decision) desiredInput(o *observation, c Config, image string, stake po
 		MaxUnavailable:    policy.MaxUnavailable(o.disruptionStake(stake, d.scale.Replicas), o.haltAllowed()),
 		ClusterDomain:     c.ClusterDomain,
 		ClusterAssignsUID: c.ClusterAssignsUID,
+		OperatorNamespace: c.Namespace,
+		CurrentDefaults:   o.hasCurrentDefaults(),
 		VolumeSize:        d.volumes.Largest,
 		Prunes:            o.prunes(),
 		Register:          o.enforcesStake(),

@@ -67,6 +67,8 @@ type Nodes interface {
 type Config struct {
 	// Image is the operator's own image, for networks that name none.
 	Image string
+	// Namespace is where the operator runs; empty outside a cluster.
+	Namespace string
 	// ClusterDomain is the DNS domain of the cluster, such as "cluster.local".
 	ClusterDomain string
 	// PollInterval is how often nodes are queried while nothing changes. At least 1 s.

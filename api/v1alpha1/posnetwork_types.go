@@ -143,7 +143,7 @@ type PoSNetworkSpec struct {
 	// metadata is added to every object of the network, such as pods and volume claims. Changing it restarts nothing.
 	Metadata *MetadataSpec `json:"metadata,omitempty"`
 
-	// podTemplate adds labels, annotations and environment variables to the node pods. Changing it restarts them, one by one.
+	// podTemplate sets labels, annotations, environment variables and the shutdown delay of the node pods. Changing it restarts them, one by one.
 	// +kubebuilder:default={}
 	PodTemplate PodTemplateSpec `json:"podTemplate,omitempty"`
 }

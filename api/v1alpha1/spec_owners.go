@@ -14,6 +14,8 @@ type JoinSpec struct {
 // +kubebuilder:validation:XValidation:rule="self.type != 'NodePort' || has(self.host)",message="host is required with NodePort",fieldPath=".host"
 // +kubebuilder:validation:XValidation:rule="self.type != 'LoadBalancer' || !has(self.host) || self.pods == 1 || self.host.contains('{ordinal}')",message="host needs {ordinal} with several load balancers",fieldPath=".host"
 // +kubebuilder:validation:XValidation:rule="!has(self.externalTrafficPolicy) || self.externalTrafficPolicy != 'Local' || self.type != 'NodePort' || self.pods == 1 || !has(self.host) || self.host.contains('{ordinal}')",message="externalTrafficPolicy Local needs {ordinal} in host with several node ports",fieldPath=".externalTrafficPolicy"
+// +kubebuilder:validation:XValidation:rule="self.type == 'LoadBalancer' || !(has(self.loadBalancerClass) || has(self.loadBalancerSourceRanges))",message="loadBalancerClass and loadBalancerSourceRanges need type LoadBalancer",fieldPath=".type"
+// +kubebuilder:validation:XValidation:rule="self.type != 'LoadBalancer' || oldSelf.type != 'LoadBalancer' || self.?loadBalancerClass == oldSelf.?loadBalancerClass",message="Kubernetes cannot change the class of a load balancer: remove spec.peering first",fieldPath=".loadBalancerClass"
 type PeeringSpec struct {
 	// type of the Services.
 	// +kubebuilder:validation:Enum=LoadBalancer;NodePort
@@ -35,6 +37,8 @@ type PeeringSpec struct {
 	// Local and NodePort, host must lead to the machine that runs the pod. Default: Cluster.
 	// +kubebuilder:validation:Enum=Cluster;Local
 	ExternalTrafficPolicy string `json:"externalTrafficPolicy,omitempty"`
+
+	LoadBalancerOptions `json:",inline"`
 
 	// annotations of the Services. Values can contain "{ordinal}".
 	// +kubebuilder:validation:MaxProperties=32

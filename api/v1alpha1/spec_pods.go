@@ -147,6 +147,8 @@ type TopologySpread struct {
 // ServiceSpec is how the API is exposed.
 //
 // +kubebuilder:validation:XValidation:rule="!has(self.externalTrafficPolicy) || self.type != 'ClusterIP'",message="externalTrafficPolicy needs type NodePort or LoadBalancer",fieldPath=".externalTrafficPolicy"
+// +kubebuilder:validation:XValidation:rule="self.type == 'LoadBalancer' || !(has(self.loadBalancerClass) || has(self.loadBalancerSourceRanges))",message="loadBalancerClass and loadBalancerSourceRanges need type LoadBalancer",fieldPath=".type"
+// +kubebuilder:validation:XValidation:rule="self.type != 'LoadBalancer' || oldSelf.type != 'LoadBalancer' || self.?loadBalancerClass == oldSelf.?loadBalancerClass",message="Kubernetes cannot change the class of a load balancer: set type to ClusterIP first",fieldPath=".loadBalancerClass"
 type ServiceSpec struct {
 	// type of the Service: ClusterIP, NodePort or LoadBalancer. Default ClusterIP.
 	// +kubebuilder:validation:Enum=ClusterIP;NodePort;LoadBalancer
@@ -158,6 +160,8 @@ type ServiceSpec struct {
 	// +kubebuilder:validation:Enum=Cluster;Local
 	ExternalTrafficPolicy string `json:"externalTrafficPolicy,omitempty"`
 
+	LoadBalancerOptions `json:",inline"`
+
 	// annotations of the Service, for load balancers and external DNS.
 	// +kubebuilder:validation:MaxProperties=32
 	Annotations map[string]string `json:"annotations,omitempty"`
@@ -165,13 +169,23 @@ type ServiceSpec struct {
 
 // NetworkPolicySpec limits access to the pods.
 type NetworkPolicySpec struct {
-	// enabled creates a NetworkPolicy. It opens the peer port to pods of this network, the API to everyone, and the private port (metrics,
+	// enabled creates a NetworkPolicy. It opens the peer port to pods of this network, the API as apiFrom says, and the private port (metrics,
 	// logs) to the namespaces in metricsFrom. With spec.peering, the peer port also accepts TCP from everyone. Default true.
 	// +kubebuilder:default=true
 	Enabled *bool `json:"enabled,omitempty"`
 
 	// metricsFrom selects the namespaces whose pods may read metrics. Default: all namespaces of the cluster.
 	MetricsFrom *metav1.LabelSelector `json:"metricsFrom,omitempty"`
+
+	// apiFrom lists who may reach the API, in addition to the network's own pods and the operator. An empty list admits only those.
+	// Default: everyone.
+	// +kubebuilder:validation:MaxItems=64
+	// +listType=atomic
+	APIFrom *[]PolicyPeer `json:"apiFrom,omitempty"`
+
+	// egress allows the connections that nodes need, and denies all others unless another policy allows them. Set it, at least to {},
+	// in a namespace that denies egress. Default: the policy neither allows nor denies egress.
+	Egress *EgressSpec `json:"egress,omitempty"`
 }
 
 // TelemetrySpec adds annotations for monitoring systems.
@@ -250,4 +264,10 @@ type PodTemplateSpec struct {
 	// +listType=map
 	// +listMapKey=name
 	Env []EnvVar `json:"env,omitempty"`
+
+	// shutdownDelaySeconds is how long a deleted pod continues to answer, so that load balancers can stop sending requests to it.
+	// The grace period grows by the same time. Default 5, but 0 for networks created by version 0.3.0 or earlier.
+	// +kubebuilder:validation:Minimum=0
+	// +kubebuilder:validation:Maximum=300
+	ShutdownDelaySeconds *int32 `json:"shutdownDelaySeconds,omitempty"`
 }

@@ -21,7 +21,6 @@ type options struct {
 	metricsAddress   string
 	healthAddress    string
 	leaderElect      bool
-	namespace        string
 	watchNamespaces  []string
 	nodeTimeout      time.Duration
 	workers          int
@@ -69,7 +68,7 @@ func (o *options) bind(f *pflag.FlagSet) {
 	f.StringVar(&o.metricsAddress, "metrics-address", ":8080", "address of /metrics, host:port; 0 turns it off")
 	f.StringVar(&o.healthAddress, "health-address", ":8081", "address of /healthz and /readyz, host:port; 0 turns them off")
 	f.BoolVar(&o.leaderElect, "leader-elect", false, "elect one of several operators as the leader, with a Lease in --namespace")
-	f.StringVar(&o.namespace, "namespace", os.Getenv("POD_NAMESPACE"), "namespace of the operator; empty outside a cluster")
+	f.StringVar(&o.Namespace, "namespace", os.Getenv("POD_NAMESPACE"), "namespace of the operator; empty outside a cluster")
 	f.StringSliceVar(&o.watchNamespaces, "watch-namespaces", nil, "namespaces with the networks to manage, comma-separated; empty: all")
 	f.StringVar(&o.Image, "image", "", "default image of the nodes; usually the operator's own")
 	f.StringVar(&o.ClusterDomain, "cluster-domain", "cluster.local", "DNS domain of the cluster")
@@ -98,7 +97,7 @@ func (o *options) check() error {
 		{o.CanaryPeriod < time.Second, fmt.Sprintf("--canary-period is %s: it must be at least 1s", o.CanaryPeriod)},
 		{o.nodeTimeout <= 0 || o.nodeTimeout > time.Minute, fmt.Sprintf("--node-timeout is %s: it must be above 0 and at most 1m", o.nodeTimeout)},
 		{o.workers < 1, fmt.Sprintf("--workers is %d: it must be at least 1", o.workers)},
-		{o.leaderElect && o.namespace == "", "--leader-elect needs --namespace: the namespace of the Lease"},
+		{o.leaderElect && o.Namespace == "", "--leader-elect needs --namespace: the namespace of the Lease"},
 		{!(o.leaseDuration > o.leaseRenewal && o.leaseRenewal > o.leaseRetry && o.leaseRetry > 0), fmt.Sprintf(
 			"--lease-duration %s, --lease-renewal %s and --lease-retry %s must be each longer than the next", o.leaseDuration, o.leaseRenewal, o.leaseRetry)},
 	} {

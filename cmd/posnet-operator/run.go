@@ -63,7 +63,7 @@ func run(ctx context.Context, o options) error {
 	}
 	build := telemetry.Build()
 	logger.InfoContext(ctx, "operator starts", slog.String("version", build.Version), slog.String("revision", build.Revision),
-		slog.String("image", o.Image), slog.String("namespace", o.namespace))
+		slog.String("image", o.Image), slog.String("namespace", o.Namespace))
 	if err := mgr.Start(ctx); err != nil {
 		return fmt.Errorf("run the operator: %w", err)
 	}
@@ -109,7 +109,7 @@ func newManager(kube *rest.Config, o options) (ctrl.Manager, error) {
 		HealthProbeBindAddress:        o.healthAddress,
 		LeaderElection:                o.leaderElect,
 		LeaderElectionID:              "posnet-operator", // the name of the Lease
-		LeaderElectionNamespace:       o.namespace,
+		LeaderElectionNamespace:       o.Namespace,
 		LeaderElectionReleaseOnCancel: true,
 		LeaseDuration:                 &o.leaseDuration,
 		RenewDeadline:                 &o.leaseRenewal,

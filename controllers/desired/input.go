@@ -29,6 +29,10 @@ type Input struct {
 	ClusterDomain string
 	// ClusterAssignsUID leaves user and group ids to the cluster, as OpenShift requires.
 	ClusterAssignsUID bool
+	// OperatorNamespace is where the operator's pods run; empty if it runs outside the cluster.
+	OperatorNamespace string
+	// CurrentDefaults gives the pods the defaults that version 0.3.0 did not have; see [DefaultsAnnotation].
+	CurrentDefaults bool
 	// FirstConfig: there are pods of version 0.1.0, or there may be after a rollback.
 	FirstConfig bool
 	// PodInputs is the PodInputsAnnotation of the existing StatefulSet; empty before there is one.
@@ -64,7 +68,7 @@ func Objects(in Input) ([]Object, error) {
 		objects = append(objects, FirstConfig(in))
 	}
 	if enabled(n.Spec.NetworkPolicy.Enabled) {
-		objects = append(objects, networkPolicy(n))
+		objects = append(objects, networkPolicy(in))
 	}
 	if want := n.Spec.API.Ingress; want != nil {
 		objects = append(objects, apiIngress(n, want))

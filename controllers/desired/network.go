@@ -46,8 +46,16 @@ func apiService(n *v1alpha1.PoSNetwork) *corev1.Service {
 		Ports: []corev1.ServicePort{port("api", corev1.ProtocolTCP, APIPort)},
 	})
 	s.Spec.ExternalTrafficPolicy = corev1.ServiceExternalTrafficPolicy(n.Spec.Service.ExternalTrafficPolicy)
+	setLoadBalancerOptions(s, n.Spec.Service.LoadBalancerOptions)
 	maps.Copy(s.Annotations, n.Spec.Service.Annotations)
 	return s
+}
+
+func setLoadBalancerOptions(s *corev1.Service, options v1alpha1.LoadBalancerOptions) {
+	s.Spec.LoadBalancerSourceRanges = options.LoadBalancerSourceRanges
+	if options.LoadBalancerClass != "" {
+		s.Spec.LoadBalancerClass = &options.LoadBalancerClass
+	}
 }
 
 // PeeringService leads other owners to one pod, ready or not: it may need them to become ready. It has no UDP port, because some load
@@ -60,6 +68,7 @@ func PeeringService(n *v1alpha1.PoSNetwork, ordinal int32) *corev1.Service {
 		Ports:                    []corev1.ServicePort{port("p2p", corev1.ProtocolTCP, PeerPort)},
 	})
 	s.Spec.Selector[appsv1.StatefulSetPodNameLabel] = PodName(n.Name, ordinal)
+	setLoadBalancerOptions(s, n.Spec.Peering.LoadBalancerOptions)
 	//arch:orderless it fills a map
 	for key, value := range n.Spec.Peering.Annotations {
 		s.Annotations[key] = WithOrdinal(value, ordinal)
@@ -117,34 +126,4 @@ func disruptionBudget(n *v1alpha1.PoSNetwork, maxUnavailable int32) *policyv1.Po
 			UnhealthyPodEvictionPolicy: new(policyv1.AlwaysAllow),
 		},
 	}
-}
-
-// networkPolicy limits access to the pods: the peer port is for pods of the same network (with spec.peering, over TCP for all), the API is
-// open, the private port is for pods that may read metrics (the operator uses the API). Egress is not limited.
-func networkPolicy(n *v1alpha1.PoSNetwork) *networkingv1.NetworkPolicy {
-	private := []networkingv1.NetworkPolicyPeer{{NamespaceSelector: cmp.Or(n.Spec.NetworkPolicy.MetricsFrom, &metav1.LabelSelector{})}}
-	peers := []networkingv1.NetworkPolicyPeer{{PodSelector: podSelector(n.Name)}}
-	policy := &networkingv1.NetworkPolicy{
-		TypeMeta:   metav1.TypeMeta{APIVersion: "networking.k8s.io/v1", Kind: "NetworkPolicy"},
-		ObjectMeta: ownedMeta(n, n.Name),
-		Spec: networkingv1.NetworkPolicySpec{
-			PodSelector: *podSelector(n.Name),
-			PolicyTypes: []networkingv1.PolicyType{networkingv1.PolicyTypeIngress},
-			Ingress: []networkingv1.NetworkPolicyIngressRule{
-				{From: peers, Ports: []networkingv1.NetworkPolicyPort{
-					allowPort(corev1.ProtocolTCP, PeerPort), allowPort(corev1.ProtocolUDP, PeerPort),
-				}},
-				{Ports: []networkingv1.NetworkPolicyPort{allowPort(corev1.ProtocolTCP, APIPort)}},
-				{From: private, Ports: []networkingv1.NetworkPolicyPort{allowPort(corev1.ProtocolTCP, PrivatePort)}},
-			},
-		},
-	}
-	if open := &policy.Spec.Ingress[1]; n.Spec.Peering != nil {
-		open.Ports = append(open.Ports, allowPort(corev1.ProtocolTCP, PeerPort))
-	}
-	return policy
-}
-
-func allowPort(protocol corev1.Protocol, number int32) networkingv1.NetworkPolicyPort {
-	return networkingv1.NetworkPolicyPort{Protocol: &protocol, Port: new(intstr.FromInt32(number))}
 }

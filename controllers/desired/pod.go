@@ -37,7 +37,7 @@ func podTemplate(in Input) (corev1.PodTemplateSpec, error) {
 		ServiceAccountName:            n.Name,
 		AutomountServiceAccountToken:  new(false),
 		EnableServiceLinks:            new(false),
-		TerminationGracePeriodSeconds: new(int64(30)),
+		TerminationGracePeriodSeconds: new(shutdownDelay(in) + shutdownSeconds),
 		SecurityContext: &corev1.PodSecurityContext{
 			RunAsNonRoot:        new(true),
 			FSGroupChangePolicy: new(corev1.FSGroupChangeOnRootMismatch),
@@ -111,6 +111,7 @@ func nodeContainer(in Input) corev1.Container {
 	c.StartupProbe = probe("/healthz", 1, 120)
 	c.LivenessProbe = probe("/healthz", 10, 6)
 	c.ReadinessProbe = probe("/readyz", 1, 3)
+	c.Lifecycle = nodeLifecycle(in)
 	c.VolumeMounts = []corev1.VolumeMount{
 		{Name: dataVolume, MountPath: volumeDir},
 		{Name: "config", MountPath: configDir, ReadOnly: true},

@@ -1,6 +1,7 @@
 package manager_test
 
 import (
+	"cmp"
 	"fmt"
 	"os"
 	"strings"
@@ -53,5 +54,39 @@ func TestClusterSetsAndRemovesTheExternalTrafficPolicy(t *testing.T) {
 			}
 			return nil
 		})
+	}
+}
+
+func TestClusterChangesTheClassOfALoadBalancerOnlyWithItsType(t *testing.T) {
+	t.Parallel()
+	c := onCluster(t)
+	r := operator(c.api)
+	declare := func(service string) error { return c.declare("demo", `{service: {`+service+`}, `+nowhere+`}`) }
+	const ranges = `, loadBalancerSourceRanges: [203.0.113.0/24]`
+
+	for _, step := range []struct{ service, want string }{
+		{`type: LoadBalancer, loadBalancerClass: example.com/a` + ranges, "example.com/a [203.0.113.0/24]"},
+		{`type: ClusterIP`, " []"},
+		{`type: LoadBalancer, loadBalancerClass: example.com/b`, "example.com/b []"},
+	} {
+		c.must(declare(step.service))
+		c.eventually("the Service follows "+step.service, func() error {
+			c.passes(r, "demo", 1)
+			service := &corev1.Service{}
+			if err := c.api.Get(t.Context(), c.key("demo-api"), service); err != nil {
+				return err
+			}
+			got := fmt.Sprintf("%s %v", *cmp.Or(service.Spec.LoadBalancerClass, new("")), service.Spec.LoadBalancerSourceRanges)
+			if got != step.want {
+				return fmt.Errorf("it has %q, want %q", got, step.want)
+			}
+			return nil
+		})
+	}
+
+	for _, service := range []string{`type: LoadBalancer`, `type: LoadBalancer, loadBalancerClass: example.com/a`} {
+		if err := declare(service); err == nil || !strings.Contains(err.Error(), "cannot change the class") {
+			t.Errorf("the API server answers %v to %s", err, service)
+		}
 	}
 }

@@ -313,10 +313,263 @@ spec:
                 description: networkPolicy limits access to the pods, where the cluster's
                   network enforces it.
                 properties:
+                  apiFrom:
+                    description: |-
+                      apiFrom lists who may reach the API, in addition to the network's own pods and the operator. An empty list admits only those.
+                      Default: everyone.
+                    items:
+                      description: PolicyPeer selects pods or addresses, as a peer
+                        of a NetworkPolicy does.
+                      properties:
+                        ipBlock:
+                          description: ipBlock selects addresses, such as those of
+                            a load balancer or of clients outside the cluster.
+                          properties:
+                            cidr:
+                              description: cidr is the range, such as 203.0.113.0/24.
+                              format: cidr
+                              maxLength: 49
+                              type: string
+                          required:
+                          - cidr
+                          type: object
+                        namespaceSelector:
+                          description: 'namespaceSelector selects namespaces. Default:
+                            the network''s own.'
+                          properties:
+                            matchExpressions:
+                              description: matchExpressions is a list of label selector
+                                requirements. The requirements are ANDed.
+                              items:
+                                description: |-
+                                  A label selector requirement is a selector that contains values, a key, and an operator that
+                                  relates the key and values.
+                                properties:
+                                  key:
+                                    description: key is the label key that the selector
+                                      applies to.
+                                    type: string
+                                  operator:
+                                    description: |-
+                                      operator represents a key's relationship to a set of values.
+                                      Valid operators are In, NotIn, Exists and DoesNotExist.
+                                    type: string
+                                  values:
+                                    description: |-
+                                      values is an array of string values. If the operator is In or NotIn,
+                                      the values array must be non-empty. If the operator is Exists or DoesNotExist,
+                                      the values array must be empty. This array is replaced during a strategic
+                                      merge patch.
+                                    items:
+                                      type: string
+                                    type: array
+                                    x-kubernetes-list-type: atomic
+                                required:
+                                - key
+                                - operator
+                                type: object
+                              type: array
+                              x-kubernetes-list-type: atomic
+                            matchLabels:
+                              additionalProperties:
+                                type: string
+                              description: |-
+                                matchLabels is a map of {key,value} pairs. A single {key,value} in the matchLabels
+                                map is equivalent to an element of matchExpressions, whose key field is "key", the
+                                operator is "In", and the values array contains only "value". The requirements are ANDed.
+                              type: object
+                          type: object
+                          x-kubernetes-map-type: atomic
+                        podSelector:
+                          description: 'podSelector selects pods in those namespaces.
+                            Default: all.'
+                          properties:
+                            matchExpressions:
+                              description: matchExpressions is a list of label selector
+                                requirements. The requirements are ANDed.
+                              items:
+                                description: |-
+                                  A label selector requirement is a selector that contains values, a key, and an operator that
+                                  relates the key and values.
+                                properties:
+                                  key:
+                                    description: key is the label key that the selector
+                                      applies to.
+                                    type: string
+                                  operator:
+                                    description: |-
+                                      operator represents a key's relationship to a set of values.
+                                      Valid operators are In, NotIn, Exists and DoesNotExist.
+                                    type: string
+                                  values:
+                                    description: |-
+                                      values is an array of string values. If the operator is In or NotIn,
+                                      the values array must be non-empty. If the operator is Exists or DoesNotExist,
+                                      the values array must be empty. This array is replaced during a strategic
+                                      merge patch.
+                                    items:
+                                      type: string
+                                    type: array
+                                    x-kubernetes-list-type: atomic
+                                required:
+                                - key
+                                - operator
+                                type: object
+                              type: array
+                              x-kubernetes-list-type: atomic
+                            matchLabels:
+                              additionalProperties:
+                                type: string
+                              description: |-
+                                matchLabels is a map of {key,value} pairs. A single {key,value} in the matchLabels
+                                map is equivalent to an element of matchExpressions, whose key field is "key", the
+                                operator is "In", and the values array contains only "value". The requirements are ANDed.
+                              type: object
+                          type: object
+                          x-kubernetes-map-type: atomic
+                      type: object
+                      x-kubernetes-validations:
+                      - message: set either ipBlock, or one or both of namespaceSelector
+                          and podSelector
+                        rule: has(self.ipBlock) != (has(self.namespaceSelector) ||
+                          has(self.podSelector))
+                    maxItems: 64
+                    type: array
+                    x-kubernetes-list-type: atomic
+                  egress:
+                    description: |-
+                      egress allows the connections that nodes need, and denies all others unless another policy allows them. Set it, at least to {},
+                      in a namespace that denies egress. Default: the policy neither allows nor denies egress.
+                    properties:
+                      peers:
+                        description: 'peers are the nodes of other owners. Default:
+                          every address if spec.join or spec.peering is set, otherwise
+                          none.'
+                        items:
+                          description: PolicyPeer selects pods or addresses, as a
+                            peer of a NetworkPolicy does.
+                          properties:
+                            ipBlock:
+                              description: ipBlock selects addresses, such as those
+                                of a load balancer or of clients outside the cluster.
+                              properties:
+                                cidr:
+                                  description: cidr is the range, such as 203.0.113.0/24.
+                                  format: cidr
+                                  maxLength: 49
+                                  type: string
+                              required:
+                              - cidr
+                              type: object
+                            namespaceSelector:
+                              description: 'namespaceSelector selects namespaces.
+                                Default: the network''s own.'
+                              properties:
+                                matchExpressions:
+                                  description: matchExpressions is a list of label
+                                    selector requirements. The requirements are ANDed.
+                                  items:
+                                    description: |-
+                                      A label selector requirement is a selector that contains values, a key, and an operator that
+                                      relates the key and values.
+                                    properties:
+                                      key:
+                                        description: key is the label key that the
+                                          selector applies to.
+                                        type: string
+                                      operator:
+                                        description: |-
+                                          operator represents a key's relationship to a set of values.
+                                          Valid operators are In, NotIn, Exists and DoesNotExist.
+                                        type: string
+                                      values:
+                                        description: |-
+                                          values is an array of string values. If the operator is In or NotIn,
+                                          the values array must be non-empty. If the operator is Exists or DoesNotExist,
+                                          the values array must be empty. This array is replaced during a strategic
+                                          merge patch.
+                                        items:
+                                          type: string
+                                        type: array
+                                        x-kubernetes-list-type: atomic
+                                    required:
+                                    - key
+                                    - operator
+                                    type: object
+                                  type: array
+                                  x-kubernetes-list-type: atomic
+                                matchLabels:
+                                  additionalProperties:
+                                    type: string
+                                  description: |-
+                                    matchLabels is a map of {key,value} pairs. A single {key,value} in the matchLabels
+                                    map is equivalent to an element of matchExpressions, whose key field is "key", the
+                                    operator is "In", and the values array contains only "value". The requirements are ANDed.
+                                  type: object
+                              type: object
+                              x-kubernetes-map-type: atomic
+                            podSelector:
+                              description: 'podSelector selects pods in those namespaces.
+                                Default: all.'
+                              properties:
+                                matchExpressions:
+                                  description: matchExpressions is a list of label
+                                    selector requirements. The requirements are ANDed.
+                                  items:
+                                    description: |-
+                                      A label selector requirement is a selector that contains values, a key, and an operator that
+                                      relates the key and values.
+                                    properties:
+                                      key:
+                                        description: key is the label key that the
+                                          selector applies to.
+                                        type: string
+                                      operator:
+                                        description: |-
+                                          operator represents a key's relationship to a set of values.
+                                          Valid operators are In, NotIn, Exists and DoesNotExist.
+                                        type: string
+                                      values:
+                                        description: |-
+                                          values is an array of string values. If the operator is In or NotIn,
+                                          the values array must be non-empty. If the operator is Exists or DoesNotExist,
+                                          the values array must be empty. This array is replaced during a strategic
+                                          merge patch.
+                                        items:
+                                          type: string
+                                        type: array
+                                        x-kubernetes-list-type: atomic
+                                    required:
+                                    - key
+                                    - operator
+                                    type: object
+                                  type: array
+                                  x-kubernetes-list-type: atomic
+                                matchLabels:
+                                  additionalProperties:
+                                    type: string
+                                  description: |-
+                                    matchLabels is a map of {key,value} pairs. A single {key,value} in the matchLabels
+                                    map is equivalent to an element of matchExpressions, whose key field is "key", the
+                                    operator is "In", and the values array contains only "value". The requirements are ANDed.
+                                  type: object
+                              type: object
+                              x-kubernetes-map-type: atomic
+                          type: object
+                          x-kubernetes-validations:
+                          - message: set either ipBlock, or one or both of namespaceSelector
+                              and podSelector
+                            rule: has(self.ipBlock) != (has(self.namespaceSelector)
+                              || has(self.podSelector))
+                        maxItems: 64
+                        minItems: 1
+                        type: array
+                        x-kubernetes-list-type: atomic
+                    type: object
                   enabled:
                     default: true
                     description: |-
-                      enabled creates a NetworkPolicy. It opens the peer port to pods of this network, the API to everyone, and the private port (metrics,
+                      enabled creates a NetworkPolicy. It opens the peer port to pods of this network, the API as apiFrom says, and the private port (metrics,
                       logs) to the namespaces in metricsFrom. With spec.peering, the peer port also accepts TCP from everyone. Default true.
                     type: boolean
                   metricsFrom:
@@ -722,6 +975,25 @@ spec:
                     maxLength: 253
                     pattern: ^(([a-z0-9]|\{ordinal\})+([-.]+([a-z0-9]|\{ordinal\})+)*|[0-9a-f]*:[0-9a-f]*:[0-9a-f:]+)$
                     type: string
+                  loadBalancerClass:
+                    description: |-
+                      loadBalancerClass selects the controller that provides the load balancer. Default: that of the cloud. As in a Service, it can
+                      change only together with the type.
+                    maxLength: 317
+                    minLength: 1
+                    type: string
+                  loadBalancerSourceRanges:
+                    description: 'loadBalancerSourceRanges are the CIDR ranges from
+                      which the load balancer accepts connections, if it supports
+                      this. Default: all.'
+                    items:
+                      format: cidr
+                      maxLength: 49
+                      type: string
+                    maxItems: 64
+                    minItems: 1
+                    type: array
+                    x-kubernetes-list-type: set
                   pods:
                     default: 2
                     description: pods is how many pods get a Service, from ordinal
@@ -753,10 +1025,21 @@ spec:
                   rule: '!has(self.externalTrafficPolicy) || self.externalTrafficPolicy
                     != ''Local'' || self.type != ''NodePort'' || self.pods == 1 ||
                     !has(self.host) || self.host.contains(''{ordinal}'')'
+                - fieldPath: .type
+                  message: loadBalancerClass and loadBalancerSourceRanges need type
+                    LoadBalancer
+                  rule: self.type == 'LoadBalancer' || !(has(self.loadBalancerClass)
+                    || has(self.loadBalancerSourceRanges))
+                - fieldPath: .loadBalancerClass
+                  message: 'Kubernetes cannot change the class of a load balancer:
+                    remove spec.peering first'
+                  rule: self.type != 'LoadBalancer' || oldSelf.type != 'LoadBalancer'
+                    || self.?loadBalancerClass == oldSelf.?loadBalancerClass
               podTemplate:
                 default: {}
-                description: podTemplate adds labels, annotations and environment
-                  variables to the node pods. Changing it restarts them, one by one.
+                description: podTemplate sets labels, annotations, environment variables
+                  and the shutdown delay of the node pods. Changing it restarts them,
+                  one by one.
                 properties:
                   annotations:
                     additionalProperties:
@@ -794,6 +1077,14 @@ spec:
                     description: labels to add.
                     maxProperties: 32
                     type: object
+                  shutdownDelaySeconds:
+                    description: |-
+                      shutdownDelaySeconds is how long a deleted pod continues to answer, so that load balancers can stop sending requests to it.
+                      The grace period grows by the same time. Default 5, but 0 for networks created by version 0.3.0 or earlier.
+                    format: int32
+                    maximum: 300
+                    minimum: 0
+                    type: integer
                 type: object
               resources:
                 description: resources of the node container. There is no default
@@ -943,6 +1234,25 @@ spec:
                     - Cluster
                     - Local
                     type: string
+                  loadBalancerClass:
+                    description: |-
+                      loadBalancerClass selects the controller that provides the load balancer. Default: that of the cloud. As in a Service, it can
+                      change only together with the type.
+                    maxLength: 317
+                    minLength: 1
+                    type: string
+                  loadBalancerSourceRanges:
+                    description: 'loadBalancerSourceRanges are the CIDR ranges from
+                      which the load balancer accepts connections, if it supports
+                      this. Default: all.'
+                    items:
+                      format: cidr
+                      maxLength: 49
+                      type: string
+                    maxItems: 64
+                    minItems: 1
+                    type: array
+                    x-kubernetes-list-type: set
                   type:
                     default: ClusterIP
                     description: 'type of the Service: ClusterIP, NodePort or LoadBalancer.
@@ -957,6 +1267,16 @@ spec:
                 - fieldPath: .externalTrafficPolicy
                   message: externalTrafficPolicy needs type NodePort or LoadBalancer
                   rule: '!has(self.externalTrafficPolicy) || self.type != ''ClusterIP'''
+                - fieldPath: .type
+                  message: loadBalancerClass and loadBalancerSourceRanges need type
+                    LoadBalancer
+                  rule: self.type == 'LoadBalancer' || !(has(self.loadBalancerClass)
+                    || has(self.loadBalancerSourceRanges))
+                - fieldPath: .loadBalancerClass
+                  message: 'Kubernetes cannot change the class of a load balancer:
+                    set type to ClusterIP first'
+                  rule: self.type != 'LoadBalancer' || oldSelf.type != 'LoadBalancer'
+                    || self.?loadBalancerClass == oldSelf.?loadBalancerClass
               stopped:
                 description: stopped deletes all pods and keeps their data, for example
                   overnight. When you unset it, the pods start and the chain resumes.

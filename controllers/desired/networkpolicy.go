@@ -1,0 +1,114 @@
+package desired
+
+import (
+	"cmp"
+
+	corev1 "k8s.io/api/core/v1"
+	networkingv1 "k8s.io/api/networking/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/util/intstr"
+
+	"github.com/posnet/posnet/api/v1alpha1"
+)
+
+const dnsPort = 53
+
+// networkPolicy limits who reaches the pods and, if the spec asks for it, where they connect to.
+func networkPolicy(in Input) *networkingv1.NetworkPolicy {
+	n := in.Network
+	policy := &networkingv1.NetworkPolicy{
+		TypeMeta:   metav1.TypeMeta{APIVersion: "networking.k8s.io/v1", Kind: "NetworkPolicy"},
+		ObjectMeta: ownedMeta(n, n.Name),
+		Spec: networkingv1.NetworkPolicySpec{
+			PodSelector: *podSelector(n.Name),
+			PolicyTypes: []networkingv1.PolicyType{networkingv1.PolicyTypeIngress},
+			Ingress:     ingressRules(n, in.OperatorNamespace),
+		},
+	}
+	if n.Spec.NetworkPolicy.Egress != nil {
+		policy.Spec.PolicyTypes = append(policy.Spec.PolicyTypes, networkingv1.PolicyTypeEgress)
+		policy.Spec.Egress = egressRules(n)
+	}
+	return policy
+}
+
+// ingressRules open the peer port to the network's pods, the API to its clients, and the private port to the readers
+// of metrics. With spec.peering, the peer port also accepts TCP from every address.
+func ingressRules(n *v1alpha1.PoSNetwork, operatorNamespace string) []networkingv1.NetworkPolicyIngressRule {
+	spec := &n.Spec.NetworkPolicy
+	rules := []networkingv1.NetworkPolicyIngressRule{
+		{From: ownPods(n), Ports: tcpAndUDP(PeerPort)},
+	}
+
+	var openToAll []networkingv1.NetworkPolicyPort
+	if spec.APIFrom == nil {
+		openToAll = tcp(APIPort)
+	} else {
+		rules = append(rules, networkingv1.NetworkPolicyIngressRule{From: apiClients(n, operatorNamespace), Ports: tcp(APIPort)})
+	}
+	if n.Spec.Peering != nil {
+		openToAll = append(openToAll, tcp(PeerPort)...)
+	}
+	if len(openToAll) > 0 { // a rule without ports would open every port
+		rules = append(rules, networkingv1.NetworkPolicyIngressRule{Ports: openToAll})
+	}
+
+	metricsReaders := []networkingv1.NetworkPolicyPeer{{NamespaceSelector: cmp.Or(spec.MetricsFrom, &metav1.LabelSelector{})}}
+	return append(rules, networkingv1.NetworkPolicyIngressRule{From: metricsReaders, Ports: tcp(PrivatePort)})
+}
+
+// apiClients are those of spec.networkPolicy.apiFrom, and those without which the network cannot run: its pods find
+// each other through the API, and the operator observes them there.
+func apiClients(n *v1alpha1.PoSNetwork, operatorNamespace string) []networkingv1.NetworkPolicyPeer {
+	clients := ownPods(n)
+	if operatorNamespace != "" {
+		clients = append(clients, networkingv1.NetworkPolicyPeer{
+			NamespaceSelector: &metav1.LabelSelector{MatchLabels: map[string]string{corev1.LabelMetadataName: operatorNamespace}},
+			PodSelector:       &metav1.LabelSelector{MatchLabels: map[string]string{nameLabel: appName, componentLabel: "operator"}},
+		})
+	}
+	return append(clients, policyPeers(*n.Spec.NetworkPolicy.APIFrom)...)
+}
+
+// egressRules allow DNS, the network's own pods, and the nodes of other owners.
+func egressRules(n *v1alpha1.PoSNetwork) []networkingv1.NetworkPolicyEgressRule {
+	rules := []networkingv1.NetworkPolicyEgressRule{
+		{Ports: tcpAndUDP(dnsPort)}, // the resolver's address differs between clusters, and can be that of the machine
+		{To: ownPods(n), Ports: append(tcpAndUDP(PeerPort), tcp(APIPort)...)},
+	}
+
+	// Other owners choose their own ports.
+	peers := n.Spec.NetworkPolicy.Egress.Peers
+	shared := n.Spec.Join != nil || n.Spec.Peering != nil
+	if shared || len(peers) > 0 {
+		rules = append(rules, networkingv1.NetworkPolicyEgressRule{
+			To:    policyPeers(peers),
+			Ports: []networkingv1.NetworkPolicyPort{{Protocol: new(corev1.ProtocolTCP)}, {Protocol: new(corev1.ProtocolUDP)}},
+		})
+	}
+	return rules
+}
+
+func ownPods(n *v1alpha1.PoSNetwork) []networkingv1.NetworkPolicyPeer {
+	return []networkingv1.NetworkPolicyPeer{{PodSelector: podSelector(n.Name)}}
+}
+
+func policyPeers(peers []v1alpha1.PolicyPeer) (list []networkingv1.NetworkPolicyPeer) {
+	for _, p := range peers {
+		peer := networkingv1.NetworkPolicyPeer{NamespaceSelector: p.NamespaceSelector, PodSelector: p.PodSelector}
+		if p.IPBlock != nil {
+			peer.IPBlock = &networkingv1.IPBlock{CIDR: p.IPBlock.CIDR}
+		}
+		list = append(list, peer)
+	}
+	return list
+}
+
+func tcp(port int32) []networkingv1.NetworkPolicyPort {
+	return []networkingv1.NetworkPolicyPort{{Protocol: new(corev1.ProtocolTCP), Port: new(intstr.FromInt32(port))}}
+}
+
+func tcpAndUDP(port int32) []networkingv1.NetworkPolicyPort {
+	udp := networkingv1.NetworkPolicyPort{Protocol: new(corev1.ProtocolUDP), Port: new(intstr.FromInt32(port))}
+	return append(tcp(port), udp)
+}

@@ -1,0 +1,42 @@
+package desired
+
+import (
+	"slices"
+
+	corev1 "k8s.io/api/core/v1"
+)
+
+const (
+	// defaultShutdownDelay is how many seconds kube-proxy and ingress controllers get to stop sending requests to a pod.
+	defaultShutdownDelay = 5
+	// shutdownSeconds is how long a node may take to exit after SIGTERM.
+	shutdownSeconds = 30
+)
+
+// shutdownDelay is how many seconds a deleted pod continues to run before its node gets SIGTERM.
+func shutdownDelay(in Input) int64 {
+	switch declared := in.Network.Spec.PodTemplate.ShutdownDelaySeconds; {
+	case declared != nil:
+		return int64(*declared)
+	case in.CurrentDefaults:
+		return defaultShutdownDelay
+	default:
+		return 0
+	}
+}
+
+// nodeLifecycle delays SIGTERM. The kubelet does the waiting, so this also works with nodes of older versions.
+func nodeLifecycle(in Input) *corev1.Lifecycle {
+	delay := shutdownDelay(in)
+	if delay == 0 {
+		return nil
+	}
+	return &corev1.Lifecycle{PreStop: &corev1.LifecycleHandler{Sleep: &corev1.SleepAction{Seconds: delay}}}
+}
+
+// HasShutdownDelay reports whether a pod continues to run for a while after its deletion.
+func HasShutdownDelay(pod *corev1.PodSpec) bool {
+	return slices.ContainsFunc(pod.Containers, func(c corev1.Container) bool {
+		return c.Name == NodeContainer && c.Lifecycle != nil
+	})
+}
