@@ -63,6 +63,7 @@ var Table = map[string]Rule{
 	"controllers/chainclient": {May: []string{"node/chain", "node/keys", "node/httpapi/api", "node/httpapi/client"}, Never: peerToPeer},
 
 	"node":              {May: []string{"node/..."}, Never: kubernetes},
+	"node/terminal":     {Sequential: true},
 	"node/textfile":     {Sequential: true},
 	"node/chain":        {May: []string{"node/textfile"}, Sequential: true},
 	"node/cache":        {Sequential: true},
