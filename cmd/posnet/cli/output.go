@@ -62,6 +62,15 @@ func IsTerminal(w io.Writer) bool { return os.Getenv("NO_COLOR") == "" && teleme
 // Time formats a time for a table, with its zone.
 func Time(t time.Time) string { return t.UTC().Format("2006-01-02 15:04:05 UTC") }
 
+// Clock formats a time with milliseconds, and with its date unless it is on the same day as now in UTC.
+func Clock(t, now time.Time) string {
+	t = t.UTC()
+	if t.Format(time.DateOnly) == now.UTC().Format(time.DateOnly) {
+		return t.Format("15:04:05.000 UTC")
+	}
+	return t.Format("2006-01-02 15:04:05.000 UTC")
+}
+
 // POS is an amount with its unit.
 func POS(u api.Units) string { return chain.FormatPOS(uint64(u)) + " POS" }
 

@@ -24,6 +24,9 @@ type cluster struct {
 	run    func(ctx context.Context, stdout io.Writer, args []string) error
 	flags  pflag.FlagSet // passed to every call
 	output string
+
+	timeout    time.Duration // of each call, except those that follow a log
+	atTerminal bool          // standard output is a terminal
 }
 
 // runKubectl runs the kubectl on PATH. If it fails, the error has its exit code and its standard error.
@@ -47,9 +50,22 @@ func runKubectl(ctx context.Context, stdout io.Writer, args []string) error {
 	return &cli.ExitError{Code: max(exit.ExitCode(), 1), Err: errors.New(text)}
 }
 
+// runBounded stops a call after --timeout. kubectl itself waits forever for an API server or a kubelet that does not answer.
+func (c *cluster) runBounded(ctx context.Context, stdout io.Writer, args []string) error {
+	ctx, cancel := context.WithTimeoutCause(ctx, c.timeout,
+		fmt.Errorf("kubectl got no answer within --timeout %s", c.timeout))
+	defer cancel()
+
+	err := c.run(ctx, stdout, args)
+	if err != nil && ctx.Err() != nil {
+		return context.Cause(ctx)
+	}
+	return err
+}
+
 func (c *cluster) kubectl(ctx context.Context, args ...string) ([]byte, error) {
 	var out bytes.Buffer
-	err := c.run(ctx, &out, append(changed(&c.flags), args...))
+	err := c.runBounded(ctx, &out, append(changed(&c.flags), args...))
 	return out.Bytes(), err
 }
 

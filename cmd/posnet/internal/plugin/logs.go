@@ -13,14 +13,9 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/posnet/posnet/cmd/posnet/cli"
 	"github.com/posnet/posnet/node/pause"
 )
-
-type logLine struct {
-	Time time.Time `json:"time"`
-	Pod  string    `json:"pod"`
-	Log  any       `json:"log"` // a string if the line is not JSON
-}
 
 // podLog buffers the output of kubectl logs for one pod.
 type podLog struct {
@@ -57,12 +52,19 @@ func (p *podLog) read(ctx context.Context, c *cluster, tail int, follow bool) er
 	if !p.seen.IsZero() {
 		from = "--since-time=" + p.seen.Format(time.RFC3339)
 	}
-	return c.run(ctx, p, append(changed(&c.flags), "logs", p.pod, "--container=node", "--timestamps", from, fmt.Sprint("--follow=", follow)))
+
+	args := append(changed(&c.flags), "logs", p.pod, "--container=node", "--timestamps", from, fmt.Sprint("--follow=", follow))
+	if follow {
+		return c.run(ctx, p, args)
+	}
+	return c.runBounded(ctx, p, args)
 }
 
 func newLogs(c *cluster) *cobra.Command {
 	cmd := &cobra.Command{
 		Use: "logs [NETWORK | POD]", Short: "Show the logs of all nodes, merged by time",
+		Long: `Show the logs of all nodes, merged by time. A terminal gets time, pod, level, message and attributes.
+A pipe gets the pod's name and the node's JSON. With -o json each line is one JSON object.`,
 		Example: "  kubectl posnet logs -f", Args: cobra.MaximumNArgs(1),
 	}
 	follow := cmd.Flags().BoolP("follow", "f", false, "stream new lines until Ctrl-C, and reconnect to pods that restart")
@@ -89,7 +91,7 @@ func newLogs(c *cluster) *cobra.Command {
 			return err
 		}
 		if err != nil && ctx.Err() == nil {
-			cmd.PrintErrln("retrying:", err)
+			cli.Warn(cmd, "retrying: "+err.Error())
 		}
 		c.follow(ctx, cmd.OutOrStdout(), logs, *tail)
 		return nil
@@ -140,11 +142,14 @@ func (c *cluster) merge(w io.Writer, logs []*podLog) {
 		p.mu.Unlock()
 	}
 	slices.SortStableFunc(lines, func(a, b logLine) int { return a.Time.Compare(b.Time) })
+
+	format := logLine.asLogged
+	if c.output == "json" {
+		format = logLine.asJSON
+	} else if c.atTerminal {
+		format = logLine.asText
+	}
 	for _, l := range lines {
-		if c.output == "json" {
-			_ = json.NewEncoder(w).Encode(l)
-		} else {
-			fmt.Fprintf(w, "%s  %s\n", l.Pod, l.Log)
-		}
+		fmt.Fprintln(w, format(l))
 	}
 }

@@ -5,14 +5,18 @@ package plugin
 import (
 	"errors"
 	"fmt"
+	"os"
 	"path/filepath"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
 	"github.com/posnet/posnet/cmd/posnet/cli"
+	"github.com/posnet/posnet/node/telemetry"
+	"github.com/posnet/posnet/node/terminal"
 )
 
 // Select returns the plugin if program, the first word of the command line, names it, and otherwise the result of fallback.
@@ -20,8 +24,11 @@ func Select(program string, fallback func() *cobra.Command) *cobra.Command {
 	if strings.TrimSuffix(strings.ToLower(filepath.Base(program)), ".exe") != "kubectl-posnet" {
 		return fallback()
 	}
-	return newRoot(&cluster{run: runKubectl})
+	return newRoot(&cluster{run: runKubectl, atTerminal: telemetry.IsTerminal(os.Stdout)})
 }
+
+// defaultTimeout is longer than that of the commands in a pod, whose errors are more precise.
+const defaultTimeout = 90 * time.Second
 
 func newRoot(c *cluster) *cobra.Command {
 	root := &cobra.Command{
@@ -33,6 +40,7 @@ func newRoot(c *cluster) *cobra.Command {
 	c.flags.String("context", "", "kubeconfig context to use")
 	c.flags.String("kubeconfig", "", "path to the kubeconfig file")
 	root.PersistentFlags().AddFlagSet(&c.flags)
+	root.PersistentFlags().DurationVar(&c.timeout, "timeout", defaultTimeout, "how long each call of kubectl may take")
 	cli.AddOutputFlag(root, &c.output)
 	doctor := &cobra.Command{
 		Use: "doctor [NETWORK | POD]", Short: "Run posnet doctor in a pod, and exit with its exit code",
@@ -80,7 +88,11 @@ func (c *cluster) delegate(cmd *cobra.Command, name []string, command ...string)
 	if exit, ok := errors.AsType[*cli.ExitError](err); ok {
 		exit.Answered = len(out) > 0
 	}
-	fmt.Fprintf(cmd.OutOrStdout(), "%s", out)
+	escape := terminal.Lines // the pod may run a release that escapes nothing
+	if c.output == "json" {
+		escape = terminal.JSON
+	}
+	fmt.Fprint(cmd.OutOrStdout(), escape(string(out)))
 	return err
 }
 

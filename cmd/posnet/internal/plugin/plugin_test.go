@@ -39,8 +39,10 @@ func items(networks ...string) string { return `{"items":[` + strings.Join(netwo
 // fakeKubectl maps command lines of kubectl to their output. All others fail.
 type fakeKubectl map[string]string
 
-func (f fakeKubectl) plugin() *cobra.Command {
-	return newRoot(&cluster{run: func(_ context.Context, w io.Writer, args []string) error {
+func (f fakeKubectl) plugin() *cobra.Command { return newRoot(f.cluster()) }
+
+func (f fakeKubectl) cluster() *cluster {
+	return &cluster{run: func(_ context.Context, w io.Writer, args []string) error {
 		out, ok := f[strings.Join(args, " ")]
 		if !ok {
 			return errors.New("forbidden")
@@ -49,7 +51,7 @@ func (f fakeKubectl) plugin() *cobra.Command {
 			_, _ = w.Write([]byte{b})
 		}
 		return nil
-	}})
+	}}
 }
 
 func logsOf(pod int, from string, follow bool) string {
@@ -199,5 +201,45 @@ func TestDrawUsesTheTokenOfThePod(t *testing.T) {
 	manifests, err := os.ReadFile("../../../../controllers/desired/testdata/everything.yaml")
 	if err != nil || !bytes.Contains(manifests, []byte("api-token-file: "+podTokenFile+"\n")) {
 		t.Errorf("pods have no %s: %v", podTokenFile, err)
+	}
+}
+
+func TestLogsAreTextAtATerminalAndJSONInAPipe(t *testing.T) {
+	t.Parallel()
+	const record = `{"timestamp":"x","status":"warn","message":"peer left\n\u001b[2J","service":"posnet","dd.version":"1",` +
+		`"stake":18446744073709551615,"error":{"message":"i/o timeout"},"owner":"a\u202eb"}`
+	kubectl := reachable()
+	kubectl[logsOf(0, "--tail=20", false)] = "2026-01-01T10:00:00.15Z " + strings.Replace(record, `\u202e`, "\u202e", 1) +
+		"\n2026-01-01T10:00:01Z \tmain.go:7 \x1b[8m\n2026-01-01T10:00:02Z [7]\n"
+
+	for atTerminal, want := range map[bool]string{
+		false: "web-0  " + record + "\nweb-0  \tmain.go:7 \\x1b[8m\nweb-0  [7]\n",
+		true: `2026-01-01 10:00:00.150 UTC  web-0  WARN  peer left\n\x1b[2J error.message="i/o timeout" owner=a\u202eb ` +
+			"stake=18446744073709551615\n2026-01-01 10:00:01.000 UTC  web-0  \tmain.go:7 \\x1b[8m\n" +
+			"2026-01-01 10:00:02.000 UTC  web-0  [7]\n",
+	} {
+		c := kubectl.cluster()
+		c.atTerminal = atTerminal
+		if got := clitest.Must(t, newRoot(c), "logs", "web-0"); got != want {
+			t.Errorf("at a terminal %t: got\n%s\nwant\n%s", atTerminal, got, want)
+		}
+	}
+}
+
+func TestNoCommandWaitsForeverForKubectl(t *testing.T) {
+	t.Parallel()
+	for command, hangs := range map[string]string{"status": "get", "logs": "logs", "doctor": "exec", "draw 7": "exec"} {
+		synctest.Test(t, func(t *testing.T) {
+			c := reachable().cluster()
+			answer := c.run
+			c.run = func(ctx context.Context, w io.Writer, args []string) error {
+				if args[0] != hangs {
+					return answer(ctx, w, args)
+				}
+				<-ctx.Done()
+				return ctx.Err()
+			}
+			clitest.Refused(t, newRoot(c), "no answer within --timeout 1m30s", strings.Fields(command)...)
+		})
 	}
 }
