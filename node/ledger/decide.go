@@ -155,7 +155,7 @@ func (x *execution) badParams(p *chain.Params) string {
 	case !p.Authority.IsZero() && keys.CheckPublicKey(p.Authority) != nil:
 		return "authority is not a usable address: name an account, or use zeros for none"
 	}
-	room := maxSetSize(p)
+	room := MaxSetSize(p)
 	for _, s := range x.sets { // their certificates come in the blocks of the next heights
 		if size, _, err := chain.CutArray(s.Set); err != nil || size > uint64(room) { // to decode all of them would cost more than a signature
 			return "the validator set is too large for this maxBytes: choose a higher one"

@@ -52,7 +52,7 @@ func FromGenesis(g *chain.Genesis) (*Outcome, error) {
 	if err != nil {
 		return nil, fmt.Errorf("genesis: %w", err)
 	}
-	if room := maxSetSize(&g.Params); set.Len() > room {
+	if room := MaxSetSize(&g.Params); set.Len() > room {
 		return nil, fmt.Errorf("genesis: %d validators have stake: with these maxBytes and setDelay at most %d may", set.Len(), room)
 	}
 	state.put(SystemKey(), sys)

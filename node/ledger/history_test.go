@@ -98,7 +98,7 @@ func beginHistory(t *rapid.T) *history {
 		rich = 1 << 56
 	}
 	if rapid.IntRange(0, 9).Draw(t, "crowd") == 0 {
-		h.people, p.SetDelay, validators = crowd(), 1000, maxSetSize(&chain.Params{MaxBytes: p.MaxBytes, SetDelay: 1000})
+		h.people, p.SetDelay, validators = crowd(), 1000, MaxSetSize(&chain.Params{MaxBytes: p.MaxBytes, SetDelay: 1000})
 		rich, h.actors = 1000*pos, h.people[validators-4:]
 	}
 	h.world = newWorld(t, func(g *chain.Genesis) {

@@ -16,9 +16,9 @@ func (x *execution) setWeightV1(a chain.Address, v *Validator) error {
 	}
 	if _, member := x.latest.Index(a); !member {
 		if _, joins := x.weights[a]; !joins {
-			if x.joining >= maxSetSize(&x.params)-x.latest.Len() {
+			if x.joining >= MaxSetSize(&x.params)-x.latest.Len() {
 				return chain.Refuse(chain.RefusedNotValidator,
-					"the validator set has its %d members and %s is none of them: bond to one that 'posnet query validators' lists with stake", maxSetSize(&x.params), a)
+					"the validator set has its %d members and %s is none of them: bond to one that 'posnet query validators' lists with stake", MaxSetSize(&x.params), a)
 			}
 			x.joining++
 		}
@@ -106,7 +106,7 @@ func (x *execution) enter(a chain.Address) error {
 		}
 	}
 	all := x.members()
-	if room := maxSetSize(&x.later); len(all) >= room {
+	if room := MaxSetSize(&x.later); len(all) >= room {
 		out := lightest(all)
 		if v.Bonded <= all[out] {
 			return refuse("the validator set has its %d members, and the lightest has %s POS: bond more than that to %s", room, chain.FormatPOS(all[out]), a)

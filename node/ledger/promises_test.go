@@ -115,7 +115,7 @@ func (p *promises) count(h *history) {
 	if sum := now.Sum(); sum.String() != now.Supply.String() {
 		h.Fatalf("height %d: there is %s, and all have %s", now.Height, now.Supply, sum)
 	}
-	room := maxSetSize(&now.Next)
+	room := MaxSetSize(&now.Next)
 	for _, s := range now.Sets {
 		if s.Set.Len() > room {
 			h.Fatalf("height %d: a set of %d, with room for %d", now.Height, s.Set.Len(), room)

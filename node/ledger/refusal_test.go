@@ -177,7 +177,7 @@ func TestSetThatIsFullTakesNoNewMember(t *testing.T) {
 		}
 		g.Sort()
 	})
-	room := maxSetSize(&w.genesis.Params)
+	room := MaxSetSize(&w.genesis.Params)
 	if w.last.Next.Len() != room-1 {
 		t.Fatalf("the genesis has %d members, want one less than the room, %d", w.last.Next.Len(), room)
 	}

@@ -39,9 +39,9 @@ const (
 	memberBytes = 160 // at least what one member adds to an encoded set
 )
 
-// maxSetSize is how many members a set may have: their certificate takes at most
+// MaxSetSize is how many members a set may have: their certificate takes at most
 // half of a block, and all scheduled sets fit into one state value.
-func maxSetSize(p *chain.Params) int {
+func MaxSetSize(p *chain.Params) int {
 	return int(min(stake.MaxValidators, p.MaxBytes/2/signerBytes, maxValueBytes/(p.SetDelay+2)/memberBytes))
 }
 

@@ -64,6 +64,12 @@ func (m *StateView) Supply() (uint64, error) {
 	return s.Supply, m.load(ledger.SystemKey(), &s)
 }
 
+// How the notes of scheduled changes begin. A [Forecast] reads them, also from nodes of other releases: keep the words.
+const (
+	noteLeaves = "it leaves the set with block "
+	noteJoins  = "it joins the set with block "
+)
+
 // Explain fills in the notes of validators: why one is not in the set of the next block, or will soon leave it, and what to do.
 func (m *StateView) Explain(all []api.Validator) error {
 	latest, from, err := m.latest()
@@ -79,9 +85,9 @@ func (m *StateView) Explain(all []api.Validator) error {
 		switch {
 		case now && later:
 		case now:
-			v.Note = fmt.Sprintf("it leaves the set with block %d", from)
+			v.Note = fmt.Sprint(noteLeaves, from)
 		case later:
-			v.Note = fmt.Sprintf("it joins the set with block %d", from)
+			v.Note = fmt.Sprint(noteJoins, from)
 		case m.Params.Version() < 2:
 			v.Note = noteV1(v)
 		default:

@@ -36,6 +36,11 @@ func (s *sender) complete(ctx context.Context, r *request, kept []*outbox.Entry)
 			return nil, err
 		}
 	}
+	if r.changesSet {
+		if err := s.guardQuorum(ctx, account, &tx); err != nil {
+			return nil, err
+		}
+	}
 
 	switch {
 	case s.once != "":

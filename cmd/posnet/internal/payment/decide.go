@@ -51,7 +51,7 @@ with --vote.`,
 			if err != nil {
 				return err
 			}
-			r := request{signer: signer, tx: chain.Tx{Kind: chain.TxDecide}, summary: strings.Join(changes, " ")}
+			r := request{signer: signer, tx: chain.Tx{Kind: chain.TxDecide}, summary: strings.Join(changes, " "), changesSet: true}
 			if vote != "" {
 				r.summary = "vote for " + vote
 			}

@@ -33,6 +33,8 @@ type request struct {
 	// fill adds what depends on the chain, just before the transaction is signed; nil: nothing does. kept are the transactions whose
 	// outcome is unknown.
 	fill func(ctx context.Context, s *sender, a *api.Account, kept []*outbox.Entry, tx *chain.Tx) error
+	// changesSet is set if the transaction can change the validator set, and so must keep the quorum.
+	changesSet bool
 	// advice is shown below the table after a success; nil: there is none.
 	advice func(ctx context.Context, s *sender, from chain.Address) string
 }

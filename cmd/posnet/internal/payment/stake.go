@@ -91,7 +91,8 @@ paid at once.`,
 			advice := func(_ context.Context, _ *sender, from chain.Address) string {
 				return fmt.Sprintf("\nWhen it comes back: posnet query stake %s\n", from)
 			}
-			return s.adjust(cmd, args[0], request{summary: summary, advice: advice}, func(b *api.AccountBond) (uint64, error) {
+			r := request{summary: summary, advice: advice, changesSet: true}
+			return s.adjust(cmd, args[0], r, func(b *api.AccountBond) (uint64, error) {
 				bonded := uint64(b.Bonded)
 				switch {
 				case all:
@@ -210,10 +211,12 @@ no access to its account's key. The key is that of the validator's account. It c
 			if err != nil {
 				return err
 			}
-			return s.send(cmd, request{signer: signer, summary: "enter", tx: chain.Tx{Kind: chain.TxEnter, To: signer.address}, fill: func(_ context.Context, _ *sender, a *api.Account, _ []*outbox.Entry, tx *chain.Tx) error {
+			r := request{signer: signer, summary: "enter", tx: chain.Tx{Kind: chain.TxEnter, To: signer.address}, changesSet: true}
+			r.fill = func(_ context.Context, _ *sender, a *api.Account, _ []*outbox.Entry, tx *chain.Tx) error {
 				tx.Fee = 0
 				return needVersion2(a)
-			}})
+			}
+			return s.send(cmd, r)
 		},
 	}
 }

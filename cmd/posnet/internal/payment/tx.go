@@ -34,6 +34,7 @@ type txFlags struct {
 	nonce         uint64
 	validUntil    until
 	wait          bool
+	force         bool
 	once          string
 	outbox        string
 
@@ -71,7 +72,8 @@ asks again. Exit codes: 0 final (without --wait: accepted), 1 refused, not sent 
 	s.addSignerFlags(f)
 
 	for _, paying := range []*cobra.Command{
-		s.transfer(), s.stake(), s.unstake(), s.collect(), s.register(), s.enter(), s.decide(), s.faucet(),
+		s.transfer(), s.collect(), s.register(), s.faucet(),
+		s.withForce(s.stake()), s.withForce(s.unstake()), s.withForce(s.enter()), s.withForce(s.decide()),
 	} {
 		paying.RunE = s.paying(paying.RunE)
 		cmd.AddCommand(paying)
@@ -154,7 +156,7 @@ later (the network's setDelay); 'posnet query validators' shows when. Of what th
 'posnet query stake' shows it, and 'posnet tx collect' pays it out.`,
 		Example: "  posnet tx stake pos1… 25 --key-file alice.pem --wait",
 		Args:    cobra.ExactArgs(2),
-		RunE:    s.payment(request{tx: chain.Tx{Kind: chain.TxStake}, fill: warnOfStake}),
+		RunE:    s.payment(request{tx: chain.Tx{Kind: chain.TxStake}, fill: warnOfStake, changesSet: true}),
 	}
 }
 

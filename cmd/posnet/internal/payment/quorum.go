@@ -1,0 +1,154 @@
+package payment
+
+import (
+	"context"
+	"fmt"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"github.com/posnet/posnet/cmd/posnet/cli"
+	"github.com/posnet/posnet/node/chain"
+	"github.com/posnet/posnet/node/httpapi/api"
+	"github.com/posnet/posnet/node/settlement"
+	"github.com/posnet/posnet/node/staking"
+)
+
+// Limits of the search for other changes of the validator set in a node's pool. Each page and change may cost a request.
+const (
+	pendingPages   = 10
+	pendingChanges = 32
+)
+
+// offlineNamed is how many offline validators a refusal names.
+const offlineNamed = 5
+
+// withForce adds --force to a command whose request has changesSet.
+func (s *txFlags) withForce(cmd *cobra.Command) *cobra.Command {
+	cmd.Flags().BoolVar(&s.force, "force", false,
+		"send it even if the validators that are online would lose their quorum, which halts the chain")
+	return cmd
+}
+
+// guardQuorum refuses a transaction that would leave the online stake without a quorum. With --force it only warns.
+func (s *sender) guardQuorum(ctx context.Context, a *api.Account, tx *chain.Tx) error {
+	halt, err := s.predictHalt(ctx, a, tx)
+	switch {
+	case err != nil && s.force:
+		s.warn("whether the chain keeps its quorum is not known: %v", err)
+	case err != nil:
+		return fmt.Errorf("check whether the chain keeps its quorum: %w; --force sends the transaction anyway", err)
+	case halt != "" && s.force:
+		s.warn("%s", halt)
+	case halt != "":
+		return fmt.Errorf("nothing was sent: %s. Bring them online first, or accept the halt with --force", halt)
+	}
+	return nil
+}
+
+// predictHalt describes the halt that a transaction would cause, or returns "". Pending transactions may or may not
+// become final before it, so both cases are checked.
+func (s *sender) predictHalt(ctx context.Context, a *api.Account, tx *chain.Tx) (string, error) {
+	// The pool comes first, so that a transaction that becomes final meanwhile is not missed.
+	pending, err := s.pendingSetChanges(ctx, tx)
+	if err != nil {
+		return "", err
+	}
+	all, err := s.client.Validators(ctx, 0)
+	if err != nil {
+		return "", err
+	}
+	params := chain.ParamsV1()
+	if a.Protocol >= 2 {
+		rules, err := s.client.Rules(ctx)
+		if err != nil {
+			return "", err
+		}
+		params = rules.Params
+	}
+
+	after, halts, err := s.forecast(ctx, staking.NewForecast(&params, all.Validators), nil, tx)
+	if err != nil || halts {
+		return describeHalt("this", after), err
+	}
+	if len(pending) == 0 {
+		return "", nil
+	}
+	after, halts, err = s.forecast(ctx, staking.NewForecast(&params, all.Validators), pending, tx)
+	if err != nil || !halts {
+		return "", err
+	}
+	return describeHalt("together with pending transactions, this", after), nil
+}
+
+// forecast applies the earlier transactions and then tx, and reports whether tx halts the chain.
+func (s *sender) forecast(
+	ctx context.Context, f *staking.Forecast, earlier []*chain.Tx, tx *chain.Tx,
+) (after staking.Presence, halts bool, err error) {
+	for _, other := range earlier {
+		if err := s.apply(ctx, f, other); err != nil {
+			return after, false, err
+		}
+	}
+
+	before := f.Presence()
+	if err := s.apply(ctx, f, tx); err != nil {
+		return after, false, err
+	}
+	after = f.Presence()
+	return after, after.Halts(before), nil
+}
+
+// apply adds a transaction to a forecast, with the bond that it adjusts.
+func (s *sender) apply(ctx context.Context, f *staking.Forecast, tx *chain.Tx) error {
+	var bond uint64
+	if tx.Kind == chain.TxAdjust {
+		own, err := s.client.StakeOf(ctx, tx.From)
+		if err != nil {
+			return err
+		}
+		for _, b := range own.Validators {
+			if b.Validator == tx.To {
+				bond = uint64(b.Bonded)
+			}
+		}
+	}
+	f.Apply(tx, bond)
+	return nil
+}
+
+// pendingSetChanges returns the transactions in a node's pool that can change the set, except the one that tx replaces.
+func (s *sender) pendingSetChanges(ctx context.Context, tx *chain.Tx) (changes []*chain.Tx, err error) {
+	cursor := ""
+	for range pendingPages {
+		page, err := s.client.Pool(ctx, cursor, poolPage)
+		if err != nil {
+			return nil, err
+		}
+		for i := range page.Transactions {
+			other := &page.Transactions[i]
+			replaced := other.From == tx.From && other.Nonce == tx.Nonce
+			if staking.Affects(other.Kind) && !replaced && len(changes) < pendingChanges {
+				changes = append(changes, settlement.TxOf(other))
+			}
+		}
+		if page.Next == nil {
+			break
+		}
+		cursor = *page.Next
+	}
+	return changes, nil
+}
+
+func describeHalt(cause string, p staking.Presence) string {
+	var names []string
+	for _, address := range p.Offline[:min(offlineNamed, len(p.Offline))] {
+		names = append(names, cli.Short(address))
+	}
+	if more := len(p.Offline) - len(names); more > 0 {
+		names = append(names, fmt.Sprintf("and %d more", more))
+	}
+	return fmt.Sprintf("%s would halt the chain: %s of %s POS in the validator set would be online, and a quorum is "+
+		"more than two thirds. These validators are offline: %s",
+		cause, chain.FormatPOS(p.Online), chain.FormatPOS(p.Total), strings.Join(names, ", "))
+}
