@@ -112,6 +112,8 @@ var table = slices.Concat(
 			"A stop is only in memory: after a restart the validator signs alongside its duplicate again."},
 		Bug{"claimed-votes-ignored", "node/consensus", `a.State.Height == b && c`, no,
 			"A peer that shows an unknown vote of our own ends the startup listening phase: a copy of the volume votes a second time."},
+		Bug{"ahead-state-ends-listening", "node/consensus Core.onPeerState", `a.State.Height > b`, no,
+			"A vote state of a later height ends the startup listening phase: a copy of the volume signs heights that its original has signed."},
 		Bug{"foreign-vote-of-own-key", "node/replica", `a.isSelf(b...) && !a.signerKnowsVote(c)`, no,
 			"A vote of our key that our sign-state does not know is counted: two nodes with one key continue until they are slashed."},
 		Bug{"halted-votes-on", "node/consensus Core.Voting", `a && !b`, `a`,

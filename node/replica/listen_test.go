@@ -90,3 +90,60 @@ func TestAStoppedValidatorHearsThoseThatShowVotesOfItsDouble(t *testing.T) {
 	}
 	must(t, m.close())
 }
+
+// busyFounder returns a network whose founder needs no votes of the second validator, and its first blocks with their
+// certificates.
+func busyFounder(t *testing.T, second chain.Address) (g *chain.Genesis, blocks, certificates [][]byte) {
+	t.Helper()
+	g = network(func(g *chain.Genesis) {
+		g.Validators = append(g.Validators, chain.GenesisValidator{Address: second, Keys: chain.ValidatorKeys{
+			Consensus: seeded(1, 1).Public(), VRF: seeded(1, 2).Public(), Peer: seeded(1, 3).Public(),
+		}})
+		g.Bonds = append(g.Bonds, chain.GenesisBond{Staker: faucet.Public(), Validator: second, Amount: 1})
+	})
+	founder, err := bootInto(g, newDisk(t), newRecorder(), true)
+	must(t, err)
+	must(t, founder.reach(3))
+
+	for height := uint64(1); height <= 3; height++ {
+		block, err := founder.store.Block(height)
+		must(t, err)
+		certificate, err := founder.store.Certificate(height)
+		must(t, err)
+		blocks = append(blocks, block)
+		certificates = append(certificates, certificate)
+	}
+	must(t, founder.close())
+	return g, blocks, certificates
+}
+
+func TestANodeHearsAFounderWhoseStatesAreAlwaysAhead(t *testing.T) {
+	t.Parallel()
+	second := chain.Address(seeded(1, 0).Public())
+	g, blocks, certificates := busyFounder(t, second)
+
+	for name, self := range map[string]chain.Address{"a newcomer": {}, "a validator": second} {
+		w := newRecorder()
+		w.other = self
+		m, err := bootInto(g, newDisk(t), w, false)
+		must(t, err)
+
+		for i := range blocks {
+			says(t, m, peerKey.Public(), chain.VoteState{Height: m.height() + 3})
+			if v := m.replica.View(); v.HeardQuorum != (v.Height >= 2) {
+				t.Errorf("%s at block %d: heard a quorum: %v; the founder first reported block 2", name, v.Height, v.HeardQuorum)
+			}
+			must(t, m.replica.ApplyCertified(blocks[i], certificates[i]))
+		}
+
+		// An earlier state cannot show what another process with this key has signed since.
+		if m.replica.View().Voting {
+			t.Errorf("%s votes, and every state was ahead of it", name)
+		}
+		says(t, m, peerKey.Public(), chain.VoteState{Height: m.height() + 1})
+		if v := m.replica.View(); v.Voting != (self == second) {
+			t.Errorf("%s: after a state of its own height, voting is %v", name, v.Voting)
+		}
+		must(t, m.close())
+	}
+}

@@ -185,7 +185,9 @@ func (r *Replica) peerState(peer string, key chain.PublicKey, payload []byte) er
 	r.cfg.Ports.PeerHeight(peer, s.Height-1)
 	r.markSeen(key)
 	i, ok := r.core.Rules().Set.ByPeer(key)
-	if !ok {
+	if ok {
+		r.noteClaim(r.core.Rules().Set.At(i).Address, s.Height)
+	} else {
 		i = -1
 	}
 	if !r.diskFull { // events would only pile up

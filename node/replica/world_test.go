@@ -68,6 +68,8 @@ type slot struct {
 // recorder stands for the network: it keeps the time, and records what the
 // validator has sent over all restarts.
 type recorder struct {
+	other chain.Address // the account of a machine that is not the validator; zero: none
+
 	logBytes int64      // the largest consensus log; 0: as usual
 	mu       sync.Mutex // a crash may be found by a goroutine of the store
 	now      uint64
@@ -242,6 +244,8 @@ func bootInto(genesis *chain.Genesis, fsys vfs.FS, w *recorder, self bool) (m *m
 	}
 	if cfg.Signer = m.signer; self {
 		cfg.Self = account.Public()
+	} else {
+		cfg.Self = w.other
 	}
 	cfg.Store = m.store
 	if m.replica, err = replica.Open(cfg); err != nil {
