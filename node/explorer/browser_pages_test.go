@@ -170,7 +170,7 @@ func TestTheFaucetsButtonSends(t *testing.T) {
 	w.Forge()
 	s := open(t, w)
 	s.visit("/")
-	s.do(chromedp.SendKeys(chromedp.CSS("input[name=to]"), w.Spare.String()), chromedp.Click(chromedp.CSS("form[action='/faucet'] button")))
+	s.do(chromedp.SendKeys(chromedp.CSS("input[name=to]"), w.Spare.String()), chromedp.Click(chromedp.CSS("form[action='./faucet'] button")))
 	s.do(chromedp.WaitVisible(chromedp.CSS("#transaction")))
 	w.Forge()
 	s.until(`document.querySelector("dd strong").textContent === "Final"`)

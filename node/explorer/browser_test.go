@@ -2,6 +2,7 @@ package explorer_test
 
 import (
 	"context"
+	"net/http"
 	"net/http/httptest"
 	"net/url"
 	"os"
@@ -66,11 +67,16 @@ var chromium = sync.OnceValues(func() (context.Context, error) {
 // open serves the world and opens a tab. The test fails if a page says anything in the console or asks another host for anything.
 func open(t *testing.T, w *world) *site {
 	t.Helper()
+	return openHandler(t, w.Serve(t, httpapi.Options{}).Handler())
+}
+
+func openHandler(t *testing.T, h http.Handler) *site {
+	t.Helper()
 	browser, err := chromium()
 	if err != nil {
 		t.Skipf("these tests need Chromium (on Debian: apt-get install chromium): %v", err)
 	}
-	server := httptest.NewServer(w.Serve(t, httpapi.Options{}).Handler())
+	server := httptest.NewServer(h)
 	s := &site{t: t, url: server.URL}
 	tab, closeTab := chromedp.NewContext(browser, chromedp.WithNewBrowserContext())
 	ctx, cancel := context.WithTimeout(tab, 2*time.Minute)
@@ -105,7 +111,7 @@ func (s *site) watch(event any) {
 	case *log.EventEntryAdded:
 		s.problems = append(s.problems, "the console says: "+e.Entry.Text+" "+e.Entry.URL)
 	case *network.EventRequestWillBeSent:
-		if !strings.HasPrefix(e.Request.URL, s.url) {
+		if !strings.HasPrefix(e.Request.URL, s.url) && !strings.HasPrefix(e.Request.URL, "data:") {
 			s.problems = append(s.problems, "a request to another host: "+e.Request.URL)
 		}
 	}

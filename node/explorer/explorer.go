@@ -129,7 +129,8 @@ func answer(c echo.Context, status int, html []byte) error {
 	h.Set("Content-Security-Policy", policy)
 	h.Set("Referrer-Policy", "no-referrer")
 	h.Set(echo.HeaderCacheControl, "no-cache")
-	return c.HTMLBlob(status, html)
+	h.Add(echo.HeaderVary, httpapi.HeaderForwardedPrefix)
+	return c.HTMLBlob(status, rebase(html, httpapi.Root(c.Request())))
 }
 
 // ShowError implements [httpapi.Site].

@@ -40,7 +40,7 @@ func shows(t *testing.T, h http.Handler, path string, status int, texts ...strin
 	}
 	if link := asJSON.FindStringSubmatch(got.Body.String()); link != nil {
 		data := httptest.NewRecorder()
-		if h.ServeHTTP(data, httptest.NewRequest(http.MethodGet, link[1], nil)); data.Code != http.StatusOK {
+		if h.ServeHTTP(data, httptest.NewRequest(http.MethodGet, resolve(t, path, link[1]), nil)); data.Code != http.StatusOK {
 			t.Errorf("%s: the same as JSON is said to be at %s, which answers %d", path, link[1], data.Code)
 		}
 	}
@@ -74,7 +74,7 @@ func TestProgramsAreLedToTheDocumentationAndBrowsersSeeTheChain(t *testing.T) {
 	}
 	shows(t, h, "/", 200, "No block yet")
 	w.Forge()
-	shows(t, h, "/", 200, "Block <a href=\"/blocks/1\">1</a> was won by")
+	shows(t, h, "/", 200, "Block <a href=\"./blocks/1\">1</a> was won by")
 }
 
 func TestPagesSayWhatIsThere(t *testing.T) {
@@ -177,9 +177,9 @@ func TestEachViewKnowsMoreOfALongChainUntilItIsAThousandBlocks(t *testing.T) {
 	for range 9 {
 		view(h, "/")
 	}
-	shows(t, h, "/", 200, "Draws won in the last 1,000 blocks", "<a href=\"/blocks/1011\">1,011</a>")
+	shows(t, h, "/", 200, "Draws won in the last 1,000 blocks", "<a href=\"./blocks/1011\">1,011</a>")
 	w.ForgeMany(150)
-	shows(t, h, "/", 200, "Draws won in the last 100 blocks", "<a href=\"/blocks/1161\">1,161</a>")
+	shows(t, h, "/", 200, "Draws won in the last 100 blocks", "<a href=\"./blocks/1161\">1,161</a>")
 }
 
 func TestSearchLeadsToWhatIsNamed(t *testing.T) {
@@ -196,7 +196,7 @@ func TestSearchLeadsToWhatIsNamed(t *testing.T) {
 		"2": "/blocks/2", " #1,234 ": "/blocks/1234", b.Hash.String(): "/blocks/" + b.Hash.String(), strings.ToUpper(b.Hash.String()): "/blocks/" + b.Hash.String(),
 		id.String(): "/transactions/" + id.String(), w.Spare.String(): "/accounts/" + w.Spare.String(), strings.ToUpper(w.Spare.String()): "/accounts/" + w.Spare.String(),
 	} {
-		if got := view(h, "/search?q="+url.QueryEscape(q)); got.Code != http.StatusSeeOther || got.Header().Get("Location") != want {
+		if got := view(h, "/search?q="+url.QueryEscape(q)); got.Code != http.StatusSeeOther || got.Header().Get("Location") != "."+want {
 			t.Errorf("%q leads to %d %s, want %s", q, got.Code, got.Header().Get("Location"), want)
 		}
 	}
@@ -248,7 +248,7 @@ func TestTheFaucetGivesALittleToWhoAsksFromItsPage(t *testing.T) {
 	}
 	w.gifts = w.Faucet
 	h := w.Serve(t, httpapi.Options{}).Handler()
-	shows(t, h, "/", 200, `action="/faucet"`, "Send 10 POS")
+	shows(t, h, "/", 200, `action="./faucet"`, "Send 10 POS")
 	if got := post(h, w.Spare.String(), "cross-site"); got.Code != http.StatusBadRequest {
 		t.Errorf("another site's page gets %d", got.Code)
 	}
@@ -259,7 +259,7 @@ func TestTheFaucetGivesALittleToWhoAsksFromItsPage(t *testing.T) {
 	for range 30 {
 		got := post(h, w.Spare.String(), "same-origin")
 		if got.Code == http.StatusSeeOther {
-			shows(t, h, got.Header().Get("Location"), 200, "10 POS from")
+			shows(t, h, resolve(t, "/faucet", got.Header().Get("Location")), 200, "10 POS from")
 			given++
 		} else if got.Code != http.StatusTooManyRequests {
 			t.Fatalf("%d %s", got.Code, got.Body)
@@ -285,7 +285,7 @@ func TestTheFirstViewIsSmallHoweverManyValidatorsThereAre(t *testing.T) {
 	w.ForgeMany(50)
 	h := w.Serve(t, httpapi.Options{}).Handler()
 	home := view(h, "/").Body.String()
-	total, files := len(home), regexp.MustCompile(`(?:href|src)="(/explorer/[^"]+)"`).FindAllStringSubmatch(home, -1)
+	total, files := len(home), regexp.MustCompile(`(?:href|src)="\.(/explorer/[^"]+)"`).FindAllStringSubmatch(home, -1)
 	for _, file := range files {
 		got := view(h, file[1])
 		if got.Code != http.StatusOK || !strings.Contains(got.Header().Get("Cache-Control"), "immutable") {

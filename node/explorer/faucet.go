@@ -57,7 +57,7 @@ func (f *faucet) serve(c echo.Context) error {
 	if err != nil {
 		return err
 	}
-	return c.Redirect(http.StatusSeeOther, "/transactions/"+id.String())
+	return redirect(c, "/transactions/"+id.String())
 }
 
 func (f *faucet) give(ctx context.Context, to chain.Address) (id chain.Hash, err error) {

@@ -207,12 +207,11 @@ func (e *Explorer) rules(c echo.Context) error {
 // search redirects to the page of a height, a hash, an id or an address.
 func (e *Explorer) search(c echo.Context) error {
 	q := strings.TrimSpace(c.QueryParam("q"))
-	to := func(path string) error { return c.Redirect(http.StatusSeeOther, path) }
 	if height, err := strconv.ParseUint(strings.NewReplacer(",", "", " ", "", "#", "").Replace(q), 10, 64); err == nil && len(q) < 32 {
-		return to("/blocks/" + strconv.FormatUint(height, 10))
+		return redirect(c, "/blocks/"+strconv.FormatUint(height, 10))
 	}
 	if address, err := chain.ParseAddress(q); err == nil {
-		return to("/accounts/" + address.String())
+		return redirect(c, "/accounts/"+address.String())
 	} else if strings.HasPrefix(strings.ToLower(q), "pos1") {
 		return httpapi.Fail(api.CodeBadParameter, err.Error())
 	}
@@ -223,9 +222,9 @@ func (e *Explorer) search(c echo.Context) error {
 	_, err := e.backend.Chain().BlockByHash(c.Request().Context(), hash)
 	switch {
 	case err == nil:
-		return to("/blocks/" + hash.String())
+		return redirect(c, "/blocks/"+hash.String())
 	case errors.Is(err, httpapi.ErrNotFound):
-		return to("/transactions/" + hash.String())
+		return redirect(c, "/transactions/"+hash.String())
 	}
 	return err
 }

@@ -7,6 +7,7 @@ import (
 	"net/http"
 
 	"github.com/labstack/echo/v4"
+	"github.com/swaggest/swgui"
 	"github.com/swaggest/swgui/v5emb"
 
 	"github.com/posnet/posnet/node/chain"
@@ -16,27 +17,49 @@ import (
 //go:embed openapi.yaml
 var specYAML []byte
 
+// docsPath is where the interactive documentation is.
+const docsPath = BasePath + "/docs/"
+
 // GetOpenAPI serves the specification in JSON.
 func (s *Server) GetOpenAPI(c echo.Context) error {
-	spec := s.spec
+	return s.serveSpec(c, forwardedPrefix(c.Request())+BasePath)
+}
+
+// serveSpec serves the specification with the URL of its server.
+func (s *Server) serveSpec(c echo.Context, server string) error {
+	servers := func(url string) []byte { return []byte(`"servers":[{"url":"` + url + `"}]`) }
+	spec := bytes.Replace(s.spec, servers(BasePath), servers(server), 1)
+
 	var genesis chain.Hash
 	if genesis.UnmarshalText([]byte(s.backend.Node().GenesisHash)) == nil { // else there is none yet
 		spec = withExamples(spec, genesis)
 	}
+	c.Response().Header().Add(echo.HeaderVary, HeaderForwardedPrefix)
 	return c.Blob(http.StatusOK, echo.MIMEApplicationJSON, spec)
 }
 
-// docsPage serves the interactive documentation and its assets. A missing asset gets the API's own error, as every unknown path does.
-func docsPage() echo.HandlerFunc {
-	page := v5emb.New("posnet node API", BasePath+"/openapi.json", BasePath+"/docs/")
-	return func(c echo.Context) error {
-		w := &unlessMissing{ResponseWriter: c.Response()}
-		page.ServeHTTP(w, c.Request())
-		if w.missing {
-			return echo.ErrNotFound
-		}
-		return nil
+// serveDocs serves the interactive documentation and its assets. A missing asset gets the API's own error, as every
+// unknown path does.
+func (s *Server) serveDocs(c echo.Context) error {
+	// The page has its own copy of the specification. Its server is relative, and so is right behind any proxy.
+	const spec = "openapi.json"
+	if c.Param("*") == spec {
+		return s.serveSpec(c, "..")
 	}
+
+	page := v5emb.NewHandlerWithConfig(swgui.Config{
+		Title:            "posnet node API",
+		SwaggerJSON:      "./" + spec,
+		BasePath:         Root(c.Request()) + docsPath,
+		InternalBasePath: docsPath,
+	})
+	c.Response().Header().Add(echo.HeaderVary, HeaderForwardedPrefix)
+	w := &unlessMissing{ResponseWriter: c.Response()}
+	page.ServeHTTP(w, c.Request())
+	if w.missing {
+		return echo.ErrNotFound
+	}
+	return nil
 }
 
 // unlessMissing drops an answer with status 404.

@@ -46,7 +46,7 @@ func (s *Server) CreateTransaction(c echo.Context, p api.CreateTransactionParams
 		return e
 	}
 	where := BasePath + "/transactions/" + id.String()
-	c.Response().Header().Set(echo.HeaderLocation, where)
+	c.Response().Header().Set(echo.HeaderLocation, forwardedPrefix(c.Request())+where)
 	if wait == 0 {
 		return c.JSON(http.StatusAccepted, api.Accepted{Id: id, Status: api.Pending})
 	}

@@ -45,9 +45,8 @@ func (s *Server) addRoutes() {
 	v1.GET("/transactions/:id", withQuery(s.GetTransaction))
 	v1.PUT("/transactions/:id", withQuery(s.PutTransaction))
 	v1.GET("/transactions/:id/proof", s.GetTransactionProof)
-	docs := docsPage()
-	v1.GET("/docs", docs)
-	v1.GET("/docs/*", docs)
+	v1.GET("/docs", s.serveDocs)
+	v1.GET("/docs/*", s.serveDocs)
 	s.addSite()
 	for _, r := range s.echo.Routes() {
 		s.routes[route{r.Method, r.Path}] = true

@@ -58,6 +58,26 @@ func TestUnknownPathsAndMethodsHaveTheErrorShape(t *testing.T) {
 	w.read(w.plain(http.MethodGet, "/api/v1/transaction/create/")).fails(api.CodeMethodNotAllowed)
 }
 
+func TestTheSpecificationNamesTheServerBehindAProxy(t *testing.T) {
+	t.Parallel()
+	h := newWorld(t, httpapi.Options{}).server.Handler()
+	for _, c := range []struct{ path, prefix, server string }{
+		{"/api/v1/openapi.json", "", "/api/v1"},
+		{"/api/v1/openapi.json", "/chain/", "/chain/api/v1"},
+		{"/api/v1/docs/openapi.json", "", ".."},
+	} {
+		r := httptest.NewRequest(http.MethodGet, c.path, nil)
+		r.Header.Set(httpapi.HeaderForwardedPrefix, c.prefix)
+		rec := httptest.NewRecorder()
+		h.ServeHTTP(rec, r)
+
+		var doc struct{ Servers []struct{ URL string } }
+		if err := json.Unmarshal(rec.Body.Bytes(), &doc); err != nil || len(doc.Servers) != 1 || doc.Servers[0].URL != c.server {
+			t.Errorf("%s below %q: servers %v (%v), want %s", c.path, c.prefix, doc.Servers, err, c.server)
+		}
+	}
+}
+
 func TestDocumentsAreServedFromTheBinary(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t, httpapi.Options{})
@@ -67,7 +87,7 @@ func TestDocumentsAreServedFromTheBinary(t *testing.T) {
 	for _, path := range []string{"/api/v1/docs", "/api/v1/docs/"} {
 		rec := w.plain(http.MethodGet, path)
 		page := rec.Body.String()
-		if rec.Code != 200 || !strings.Contains(page, "/api/v1/openapi.json") {
+		if rec.Code != 200 || !strings.Contains(page, "./openapi.json") {
 			t.Errorf("%s: %d without the specification", path, rec.Code)
 		}
 		for _, far := range []string{"https://", "http://", "src=\"//"} {

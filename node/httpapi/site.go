@@ -31,7 +31,6 @@ func Fail(code, message string) error { return fail(code, message) }
 
 // addSite adds the pages of Options.Site.
 func (s *Server) addSite() {
-	toDocs := func(c echo.Context) error { return c.Redirect(http.StatusFound, BasePath+"/docs/") }
 	home := toDocs
 	if s.opts.Site != nil {
 		for _, p := range s.opts.Site.Pages() {
@@ -56,6 +55,15 @@ func (s *Server) addSite() {
 		}
 	}
 	s.echo.GET("/", home)
+}
+
+// toDocs redirects to the documentation of the API. Programs get an absolute path.
+func toDocs(c echo.Context) error {
+	root := forwardedPrefix(c.Request())
+	if wantsPage(c.Request()) {
+		root = Root(c.Request())
+	}
+	return c.Redirect(http.StatusFound, root+docsPath)
 }
 
 // wantsPage reports whether a browser requests a page, and not a program data.

@@ -4,6 +4,7 @@
 
 const main = document.querySelector("main[data-live]");
 const bar = document.querySelector(".live");
+const home = document.querySelector(".brand").href; // it may be below a path of a reverse proxy
 const hold = (matchMedia("(hover: hover)").matches ? "[data-hold]:hover, " : "") + "[data-hold]:focus-within"; // a touch hovers until the next
 const longest = 500; // milliseconds between two pages, where blocks come faster than anybody reads
 
@@ -44,7 +45,7 @@ if (main) {
 
   let retry;
   const follow = () => {
-    events = new EventSource("/api/v1/events");
+    events = new EventSource(home + "api/v1/events");
     const heard = (event) => {
       height = JSON.parse(event.data).height;
       refresh();
