@@ -1,6 +1,7 @@
 package controllers
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"maps"
@@ -115,7 +116,7 @@ func (r *Reconciler) freePorts(ctx context.Context, want, live desired.Object) (
 			return have.Name == w.Name || (have.Port == w.Port && have.Protocol == w.Protocol)
 		}
 		if i := slices.IndexFunc(next.Spec.Ports, clashes); i >= 0 {
-			w.NodePort = next.Spec.Ports[i].NodePort
+			w.NodePort = cmp.Or(w.NodePort, next.Spec.Ports[i].NodePort)
 			next.Spec.Ports = append(slices.DeleteFunc(next.Spec.Ports, clashes), w)
 		}
 	}

@@ -41,6 +41,7 @@ func conditionFacts(o *observation, d *decision, out outcome, found problems) po
 		Height:     o.chain.status.Height,
 		TotalStake: o.chain.validators.TotalStake,
 		Online:     o.online(),
+		Topology:   o.topology(),
 		Halted:     o.chain.halted,
 		Why:        chainclient.WhyHalted(&o.chain.status),
 	}

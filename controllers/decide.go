@@ -201,10 +201,11 @@ func (o *observation) hasCurrentDefaults() bool {
 
 // desiredInput is the input for package desired, apart from the trusted block, which a later step chooses.
 func (d *decision) desiredInput(o *observation, c Config, image string, stake policy.StakeFacts) desired.Input {
+	spareStake := policy.MaxUnavailable(o.disruptionStake(stake, d.scale.Replicas), o.haltAllowed())
 	in := desired.Input{
 		Network:           o.net,
 		Image:             image,
-		MaxUnavailable:    policy.MaxUnavailable(o.disruptionStake(stake, d.scale.Replicas), o.haltAllowed()),
+		MaxUnavailable:    o.topology().SpareRelay(spareStake, o.haltAllowed()),
 		ClusterDomain:     c.ClusterDomain,
 		ClusterAssignsUID: c.ClusterAssignsUID,
 		OperatorNamespace: c.Namespace,

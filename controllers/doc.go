@@ -28,7 +28,7 @@
 //	syncPodMetadata       update the metadata of pods, which also makes the kubelet refresh their volumes
 //	replacePods           delete or evict outdated pods, as decided
 //	retryMissingPods      make the StatefulSet controller retry missing pods
-//	syncPeeringServices   apply the Services through which other owners reach pods
+//	syncPeeringServices   apply the Services through which other owners reach pods, and record their addresses
 //
 // While spec.paused is set, checkAccounts is the only step that runs. report.go maps each step to its label in the
 // metric of failed steps.

@@ -69,7 +69,9 @@ func lastSeen(e *corev1.Event) time.Time {
 
 // emitEvents emits an event for each change of a condition that users wait for or must act on.
 func (r *Reconciler) emitEvents(n *v1alpha1.PoSNetwork, old, next *v1alpha1.PoSNetworkStatus) {
-	for _, kind := range []string{v1alpha1.ConditionReady, v1alpha1.ConditionDegraded, v1alpha1.ConditionProgressing} {
+	for _, kind := range []string{
+		v1alpha1.ConditionReady, v1alpha1.ConditionDegraded, v1alpha1.ConditionProgressing, v1alpha1.ConditionFaultTolerant,
+	} {
 		was, is := apimeta.FindStatusCondition(old.Conditions, kind), apimeta.FindStatusCondition(next.Conditions, kind)
 		if is == nil || (was != nil && was.Status == is.Status && was.Reason == is.Reason) {
 			continue
@@ -80,6 +82,10 @@ func (r *Reconciler) emitEvents(n *v1alpha1.PoSNetwork, old, next *v1alpha1.PoSN
 		}
 		level := corev1.EventTypeNormal
 		if kind == v1alpha1.ConditionDegraded || is.Reason == v1alpha1.ReasonScaleDownRefused {
+			level = corev1.EventTypeWarning
+		}
+		if kind == v1alpha1.ConditionFaultTolerant { // no disruption budget protects the only relay
+			noteworthy = is.Reason == v1alpha1.ReasonOnlyRelay
 			level = corev1.EventTypeWarning
 		}
 		if noteworthy {

@@ -24,17 +24,20 @@ type otherNode struct {
 	*disk
 	owner string
 	away  bool
+	// dialsOut: it announces no address. misses are the pods to which it has no connection although they have one.
+	dialsOut bool
+	misses   []int32
 }
 
 const onePOS = 1_000_000
 
-// owners groups the set as a node does; the pods claim spec.owner.
+// owners notes the claim of each member, and groups the set as a node does; the pods claim spec.owner.
 func (w *fakeCluster) owners(validators []chainclient.Validator) (list []api.Owner) {
 	if len(w.others) == 0 {
 		return nil
 	}
 	own := w.network().Spec.Owner
-	for _, v := range validators {
+	for at, v := range validators {
 		if v.Stake == 0 {
 			continue
 		}
@@ -42,6 +45,7 @@ func (w *fakeCluster) owners(validators []chainclient.Validator) (list []api.Own
 		if i := slices.IndexFunc(w.others, func(o *otherNode) bool { return o.account.Public() == v.Address }); i >= 0 {
 			name = w.others[i].owner
 		}
+		validators[at].Owner = name
 		i := slices.IndexFunc(list, func(o api.Owner) bool { return o.Name == name })
 		if i < 0 {
 			i, list = len(list), append(list, api.Owner{Name: name})

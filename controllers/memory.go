@@ -39,6 +39,8 @@ type memory struct {
 	// trusted is the block that joining pods are offered, and trustedSince when it was chosen.
 	trusted      desired.TrustedBlock
 	trustedSince time.Time
+	// zones are those of the machines of the pods, by name.
+	zones map[string]knownZone
 	// carryOver is what the last decision has left for the next one.
 	carryOver carryOver
 	// reasons are the current label values of the condition metric, by condition type.

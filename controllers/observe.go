@@ -33,6 +33,8 @@ func (r *Reconciler) observe(ctx context.Context, n *v1alpha1.PoSNetwork) (*obse
 		r.observeInvitation,
 		r.queryChain,
 		r.queryTreasury,
+		r.queryPeers,
+		r.observeZones,
 		r.observeScheduledUpgrade,
 	} {
 		if err := observePart(ctx, o); err != nil {

@@ -37,7 +37,7 @@ func (o *observation) announced(ordinal int32) string {
 	}
 	host, port := desired.WithOrdinal(want.Host, ordinal), s.Spec.Ports[0].NodePort
 	if s.Spec.Type == corev1.ServiceTypeLoadBalancer {
-		host, port = cmp.Or(host, balancerAddress(s)), desired.PeerPort
+		host, port = cmp.Or(host, balancerAddress(s)), s.Spec.Ports[0].Port
 	}
 	if host == "" || port == 0 {
 		return ""
@@ -62,34 +62,32 @@ func (o *observation) announcements(pods int32) (lines []string) {
 	return lines
 }
 
-// peeringHash identifies what the nodes read about other owners.
-func (o *observation) peeringHash(in desired.Input) string {
-	in.Register = o.enforcesStake() // it depends on the genesis, which may be newer than the input
-	return desired.PeeringHash(in)
-}
-
 // syncPeeringServices removes and applies the Services of spec.peering. They are not part of the workload: a quota of
 // load balancers must not block the pods.
-func (r *Reconciler) syncPeeringServices(
-	ctx context.Context, n *v1alpha1.PoSNetwork, existing map[int32]*corev1.Service, wanted int32,
-) (found problems, err error) {
-	for _, ordinal := range slices.Sorted(maps.Keys(existing)) {
+func (r *Reconciler) syncPeeringServices(ctx context.Context, o *observation, wanted int32) (found problems, err error) {
+	for _, ordinal := range slices.Sorted(maps.Keys(o.peering)) {
 		if ordinal < wanted {
 			continue
 		}
-		if err := r.remove(ctx, n, existing[ordinal].DeepCopy()); err != nil {
+		if err := r.remove(ctx, o.net, o.peering[ordinal].DeepCopy()); err != nil {
 			return nil, err
 		}
 	}
 
+	known := o.knownAddresses()
+	var asObserved []int32
+	var firstErr error // one refused Service does not block the others
 	for ordinal := range wanted {
-		more, err := r.apply(ctx, n, desired.PeeringService(n, ordinal))
-		if err != nil {
-			return found, err
-		}
+		restored, more, err := r.applyPeeringService(ctx, o, ordinal, known.port(ordinal))
 		found = append(found, more...)
+		firstErr = cmp.Or(firstErr, err)
+		if !restored {
+			asObserved = append(asObserved, ordinal)
+		}
 	}
-	return found, nil
+
+	err = r.recordAddresses(ctx, o, asObserved)
+	return found, cmp.Or(firstErr, err)
 }
 
 // diagnosePeeringServices reports the Services of the first pods that have no address.

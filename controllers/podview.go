@@ -20,6 +20,10 @@ type podView struct {
 	pod      *corev1.Pod
 	revision string // of its template
 	node     *chainclient.Node
+	// peers are the connections of its node; nil unless it was asked for them, and answered.
+	peers *chainclient.Peers
+	// zone is that of its machine; empty if it is not known.
+	zone string
 	// previous is the UID of the pod before, if pods of this ordinal are replaced again and again.
 	previous types.UID
 	// pullFailure is why its image cannot be pulled, as an event reports it.

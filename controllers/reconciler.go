@@ -55,6 +55,7 @@ type Nodes interface {
 	Node(ctx context.Context, host string) (chainclient.Node, error)
 	Status(ctx context.Context, host string) (chainclient.Status, error)
 	Validators(ctx context.Context, host string) (chainclient.Validators, error)
+	Peers(ctx context.Context, host, token string) (chainclient.Peers, error)
 	BlockHash(ctx context.Context, host string, height uint64) (chain.Hash, error)
 	Attest(ctx context.Context, host string, secret []byte, networkUID string, ordinal int32) (chain.Identity, error)
 	Genesis(ctx context.Context, host string, want chain.Hash) (*chain.Genesis, error)

@@ -62,6 +62,7 @@ func (o *observation) rolloutFacts(in rolloutInput, templates desired.Templates,
 		ExternalStake: in.stake.ExternalOnline,
 		TotalStake:    in.stake.Total,
 		HaltAllowed:   o.haltAllowed(),
+		Topology:      o.topology(),
 	}
 	halted := o.chain != nil && o.chain.halted
 	if in.upgrade != "" && !facts.HaltAllowed && !halted {

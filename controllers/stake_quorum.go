@@ -112,11 +112,7 @@ func (o *observation) online() (list []policy.Online) {
 		if !v.Online || (pod != nil && pod.node != nil && !pod.participates()) {
 			continue
 		}
-		voter := policy.Online{Stake: v.Stake}
-		if pod != nil {
-			voter.Machine = pod.pod.Spec.NodeName
-		}
-		list = append(list, voter)
+		list = append(list, policy.Online{Address: v.Address, Stake: v.Stake})
 	}
 	return list
 }

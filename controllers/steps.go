@@ -129,7 +129,7 @@ func (r *Reconciler) runMaintenanceSteps(
 		genesisHash:  o.genesis.hash(),
 		trustedBlock: out.trustedBlock,
 		upgrade:      d.upgrade.schedule,
-		peering:      o.peeringHash(d.workload.input),
+		peering:      desired.PeeringHash(d.workload.input),
 	})
 	report.record(stepSyncPodMetadata, nil, err)
 	if report.stopped {
@@ -152,7 +152,7 @@ func (r *Reconciler) runMaintenanceSteps(
 		return evictionWaits
 	}
 
-	found, err = r.syncPeeringServices(ctx, o.net, o.peering, d.peeringPods)
+	found, err = r.syncPeeringServices(ctx, o, d.peeringPods)
 	report.record(stepSyncPeeringServices, found, err)
 	return evictionWaits
 }

@@ -10,7 +10,8 @@ const (
 	ConditionProgressing = "Progressing"
 	// ConditionDegraded: something needs attention; the message explains what to do.
 	ConditionDegraded = "Degraded"
-	// ConditionFaultTolerant: finality would survive the loss of any one validator that is online, and of any one machine.
+	// ConditionFaultTolerant: finality would survive the loss of any one validator that is online, of any one relay, and of any one
+	// machine of the pods. Where there are several owners, or the pods run in several zones, it would also survive the loss of one.
 	ConditionFaultTolerant = "FaultTolerant"
 	// ConditionGenesisReady: the genesis exists and is where the pods find it.
 	ConditionGenesisReady = "GenesisReady"
@@ -102,6 +103,7 @@ const (
 	ReasonInvitationInvalid     = "InvitationInvalid"
 	ReasonInvitationMismatch    = "InvitationMismatch"
 	ReasonInvitationTooOld      = "InvitationTooOld"
+	ReasonAddressChanged        = "AddressChanged"
 
 	// Progressing, on a chain of several owners. WaitingForAddress becomes Degraded after five minutes.
 	ReasonWaitingForInvitation = "WaitingForInvitation"
@@ -110,6 +112,9 @@ const (
 	// FaultTolerant.
 	ReasonLargestValidatorCritical = "HeaviestValidatorStops"
 	ReasonSharedMachine            = "SharedMachine"
+	ReasonSharedZone               = "SharedZone"
+	ReasonOwnerCritical            = "OwnerCritical"
+	ReasonOnlyRelay                = "OnlyRelay"
 	// Deprecated: use [ReasonLargestValidatorCritical].
 	ReasonHeaviestStops = "HeaviestValidatorStops"
 

@@ -43,6 +43,30 @@ type PeeringSpec struct {
 	// annotations of the Services. Values can contain "{ordinal}".
 	// +kubebuilder:validation:MaxProperties=32
 	Annotations map[string]string `json:"annotations,omitempty"`
+
+	// services fixes the addresses of the Services: the first entry is for pod 0, the second for pod 1, and so on.
+	// +kubebuilder:validation:MaxItems=200
+	// +listType=atomic
+	Services []PeeringServiceSpec `json:"services,omitempty"`
+}
+
+// PeeringServiceSpec fixes the address at which other owners reach one pod.
+type PeeringServiceSpec struct {
+	// port that others dial: the node port with NodePort, else the port of the load balancer. Default: 8010 on a load balancer.
+	// Kubernetes chooses a node port, and the operator asks for the same one whenever it creates the Service again.
+	// +kubebuilder:validation:Minimum=1
+	// +kubebuilder:validation:Maximum=65535
+	Port int32 `json:"port,omitempty"`
+
+	// loadBalancerIP is an address that you have reserved for the load balancer. Some clouds take it only as an annotation. It has no
+	// effect with NodePort.
+	// +kubebuilder:validation:MaxLength=45
+	// +kubebuilder:validation:Pattern=`^([0-9]{1,3}(\.[0-9]{1,3}){3}|[0-9a-f]*:[0-9a-f]*:[0-9a-f:]+)$`
+	LoadBalancerIP string `json:"loadBalancerIP,omitempty"`
+
+	// annotations of this Service only. They replace those of spec.peering.annotations with the same key.
+	// +kubebuilder:validation:MaxProperties=32
+	Annotations map[string]string `json:"annotations,omitempty"`
 }
 
 // OwnerStatus is one owner of validators.

@@ -88,7 +88,8 @@ type SchedulingSpec struct {
 	// +kubebuilder:validation:Type=object
 	Affinity *runtime.RawExtension `json:"affinity,omitempty"`
 
-	// topologySpread spreads the pods over the values of a machine label, such as zones.
+	// topologySpread spreads the pods over the values of a machine label. Default: over zones, where the scheduler can; none
+	// in a network that release 0.3.0 or an earlier one created.
 	// +kubebuilder:validation:MaxItems=8
 	// +listType=atomic
 	TopologySpread []TopologySpread `json:"topologySpread,omitempty"`

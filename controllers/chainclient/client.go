@@ -28,8 +28,11 @@ const (
 	maxGenesis    = chain.MaxGenesisBytes
 )
 
-// maxOwners limits the size of a status.
-const maxOwners = 64
+// maxOwners and maxOwnerName, in bytes, limit the size of a status.
+const (
+	maxOwners    = 64
+	maxOwnerName = 32
+)
 
 // Client asks nodes. It is safe for concurrent use.
 type Client struct {
@@ -136,6 +139,7 @@ type Validator struct {
 	Bonded  uint64 // base units bonded now, which count after params.setDelay blocks
 	Shares  uint64 // that Bonded consists of; more than it once a part was burnt
 	Note    string // why it is not in the set; empty if it is
+	Owner   string // the name that its node claims; empty if it claims none
 	Online  bool
 }
 
@@ -162,14 +166,17 @@ func (c *Client) Validators(ctx context.Context, host string) (Validators, error
 		v.Validators = append(v.Validators, *validatorOf(&one))
 	}
 	for _, one := range all.Owners[:min(len(all.Owners), maxOwners)] {
-		one.Name = clip(one.Name, 32)
+		one.Name = clip(one.Name, maxOwnerName)
 		v.Owners = append(v.Owners, one)
 	}
 	return v, nil
 }
 
 func validatorOf(v *api.Validator) *Validator {
-	return &Validator{Address: v.Address, Stake: uint64(v.Stake), Bonded: uint64(v.Bonded), Shares: uint64(v.Shares), Note: clip(v.Note, 256), Online: v.Online}
+	return &Validator{
+		Address: v.Address, Stake: uint64(v.Stake), Bonded: uint64(v.Bonded), Shares: uint64(v.Shares),
+		Note: clip(v.Note, 256), Owner: clip(v.Owner, maxOwnerName), Online: v.Online,
+	}
 }
 
 // Genesis fetches the genesis with this hash and no other.

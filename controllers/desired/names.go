@@ -34,6 +34,9 @@ const (
 	PeersAnnotation       = v1alpha1.Group + "/peers"
 	// PeeringAnnotation on a pod is the value of PeeringHash. It triggers a refresh of the volumes.
 	PeeringAnnotation = v1alpha1.Group + "/peering"
+	// AnnouncedAnnotation on the genesis ConfigMap has the addresses at which other owners know the pods, as a JSON object by
+	// ordinal. Before there is a genesis, it is on the first volume claim.
+	AnnouncedAnnotation = v1alpha1.Group + "/announced"
 	// NetworkUIDAnnotation is the UID of the PoSNetwork that made a genesis, treasury, faucet or volume claim.
 	NetworkUIDAnnotation = v1alpha1.Group + "/network-uid"
 	// AddressAnnotation on a Secret or a volume claim is the account address of the key that it holds.

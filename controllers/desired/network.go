@@ -73,7 +73,22 @@ func PeeringService(n *v1alpha1.PoSNetwork, ordinal int32) *corev1.Service {
 	for key, value := range n.Spec.Peering.Annotations {
 		s.Annotations[key] = WithOrdinal(value, ordinal)
 	}
+	if fixed := n.Spec.Peering.Services; int(ordinal) < len(fixed) {
+		fixAddress(s, fixed[ordinal])
+	}
 	return s
+}
+
+// fixAddress applies an entry of spec.peering.services.
+func fixAddress(s *corev1.Service, fixed v1alpha1.PeeringServiceSpec) {
+	maps.Copy(s.Annotations, fixed.Annotations)
+	p2p := &s.Spec.Ports[0]
+	if s.Spec.Type == corev1.ServiceTypeNodePort {
+		p2p.NodePort = fixed.Port
+		return
+	}
+	p2p.Port = cmp.Or(fixed.Port, PeerPort)
+	s.Spec.LoadBalancerIP = fixed.LoadBalancerIP
 }
 
 // WithOrdinal fills the placeholder in a value of spec.peering.

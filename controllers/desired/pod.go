@@ -46,7 +46,7 @@ func podTemplate(in Input) (corev1.PodTemplateSpec, error) {
 		NodeSelector:              merged(map[string]string{corev1.LabelOSStable: "linux"}, scheduling.NodeSelector),
 		Tolerations:               tolerations(n),
 		Affinity:                  affinity,
-		TopologySpreadConstraints: topologySpread(n),
+		TopologySpreadConstraints: topologySpread(in),
 		PriorityClassName:         scheduling.PriorityClassName,
 		SchedulerName:             scheduling.SchedulerName,
 		Containers:                []corev1.Container{nodeContainer(in)},
@@ -217,8 +217,14 @@ func tolerations(n *v1alpha1.PoSNetwork) (list []corev1.Toleration) {
 	return list
 }
 
-func topologySpread(n *v1alpha1.PoSNetwork) (list []corev1.TopologySpreadConstraint) {
-	for _, t := range n.Spec.Scheduling.TopologySpread {
+// topologySpread is by zones unless the spec has its own. It is a preference, so pods also run where there are no zones.
+func topologySpread(in Input) (list []corev1.TopologySpreadConstraint) {
+	n := in.Network
+	spread := n.Spec.Scheduling.TopologySpread
+	if len(spread) == 0 && in.CurrentDefaults {
+		spread = []v1alpha1.TopologySpread{{TopologyKey: corev1.LabelTopologyZone}}
+	}
+	for _, t := range spread {
 		list = append(list, corev1.TopologySpreadConstraint{
 			MaxSkew: max(1, t.MaxSkew), TopologyKey: t.TopologyKey, LabelSelector: podSelector(n.Name),
 			WhenUnsatisfiable: corev1.UnsatisfiableConstraintAction(cmp.Or(t.WhenUnsatisfiable, "ScheduleAnyway")),

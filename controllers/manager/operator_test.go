@@ -64,6 +64,10 @@ func (silent) Validators(context.Context, string) (chainclient.Validators, error
 	return chainclient.Validators{}, errSilent
 }
 
+func (silent) Peers(context.Context, string, string) (chainclient.Peers, error) {
+	return nil, errSilent
+}
+
 func (silent) BlockHash(context.Context, string, uint64) (chain.Hash, error) {
 	return chain.Hash{}, errSilent
 }

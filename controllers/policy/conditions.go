@@ -39,6 +39,8 @@ type ChainView struct {
 	TotalStake uint64
 	// Online are the validators that vote.
 	Online []Online
+	// Topology is where they run, and how they reach each other.
+	Topology Topology
 	// Halted: work has been due for longer than any round should take, without a block.
 	Halted bool
 	// Why is the reason that the node reports for it.
@@ -312,22 +314,6 @@ func degraded(f Facts) metav1.Condition {
 		return condition(false, v1alpha1.ReasonAsExpected, "nothing needs attention")
 	}
 	return condition(true, reason, "%s", strings.Join(messages, "; "))
-}
-
-func faultTolerant(f Facts) metav1.Condition {
-	if f.Chain == nil {
-		return unknown(v1alpha1.ReasonNotYetKnown, "no node with a chain answers")
-	}
-	validator, machine, heaviest := Survives(f.Chain.Online, f.Chain.TotalStake)
-	switch {
-	case !validator:
-		return condition(false, v1alpha1.ReasonLargestValidatorCritical,
-			"if the heaviest validator online stops, nothing becomes final until it is back: the others would hold 2/3 of stake or less")
-	case !machine:
-		return condition(false, v1alpha1.ReasonSharedMachine,
-			"any one validator may stop, and machine %s may not: too much stake runs on it for the rest to hold more than 2/3", heaviest)
-	}
-	return condition(true, v1alpha1.ReasonSurvivesOneLoss, "any one validator, and any one machine, may stop without stopping finality")
 }
 
 func genesisReady(f Facts) metav1.Condition {

@@ -9,10 +9,10 @@ import (
 	"github.com/posnet/posnet/node/httpapi/api"
 )
 
-// online are validators of equal stake, each on a machine of its own.
+// online are validators of equal stake.
 func online(n int) (list []policy.Online) {
-	for i := range n {
-		list = append(list, policy.Online{Stake: 10, Machine: string(rune('a' + i))})
+	for range n {
+		list = append(list, policy.Online{Stake: 10})
 	}
 	return list
 }
@@ -21,7 +21,7 @@ func online(n int) (list []policy.Online) {
 func healthy() policy.Facts {
 	f := policy.Facts{
 		Scale: policy.ScaleDecision{Replicas: 4}, GenesisHash: "aaaa",
-		Chain: &policy.ChainView{Height: 7, TotalStake: 40, Online: online(4)},
+		Chain: &policy.ChainView{Height: 7, TotalStake: 40, Online: online(4), Topology: alone(4)},
 	}
 	for i := range int32(4) {
 		f.Pods = append(f.Pods, policy.Pod{Ordinal: i, Ready: true, State: api.StateRunning})
@@ -54,6 +54,7 @@ func TestConditions(t *testing.T) {
 		"one validator is away, and payments continue": {func(f *policy.Facts) {
 			f.Pods[1].State, f.Pods[1].Ready = v1alpha1.StatePending, false
 			f.Chain.Online = online(3)
+			f.Chain.Topology.Members[1].Stake = 0
 		}, want{
 			"Ready": "True/Ready", "Available": "True/QuorumOnline", "Progressing": "True/WaitingForPods",
 			"FaultTolerant": "False/HeaviestValidatorStops", "Reconciling": "True/WaitingForPods",
@@ -81,9 +82,9 @@ func TestConditions(t *testing.T) {
 		}, want{"Ready": "False/Progressing", "Available": "False/NotYetKnown", "Progressing": "True/WaitingForPods"}},
 		"three equal validators run, and none may fail": {func(f *policy.Facts) {
 			f.Scale.Replicas, f.Pods = 3, f.Pods[:3]
-			f.Chain = &policy.ChainView{TotalStake: 30, Online: online(3)}
+			f.Chain = &policy.ChainView{TotalStake: 30, Online: online(3), Topology: alone(3)}
 		}, want{"Ready": "True/Ready", "FaultTolerant": "False/HeaviestValidatorStops"}},
-		"two of four share a machine": {func(f *policy.Facts) { f.Chain.Online[1].Machine = "a" }, want{
+		"two of four share a machine": {func(f *policy.Facts) { f.Chain.Topology.Members[1].Machine = "m0" }, want{
 			"Ready": "True/Ready", "FaultTolerant": "False/SharedMachine"}},
 		"shrinking is refused": {func(f *policy.Facts) {
 			f.Scale = policy.ScaleDecision{Replicas: 4, Reason: v1alpha1.ReasonScaleDownRefused, Message: "kept"}

@@ -2,7 +2,6 @@ package policy
 
 import (
 	"fmt"
-	"maps"
 	"slices"
 
 	"github.com/posnet/posnet/api/v1alpha1"
@@ -57,10 +56,10 @@ func (s StakeFacts) TemplateWorks(stake, pods uint64) bool {
 	return Quorum(stake+s.ExternalOnline, s.Total) && (Quorum(stake, own) || own == 0 && Quorum(pods, uint64(len(s.Pods))))
 }
 
-// Online is a validator that takes part, and the machine its pod runs on; empty where that is not known.
+// Online is a validator that takes part.
 type Online struct {
+	Address chain.Address
 	Stake   uint64
-	Machine string
 }
 
 // VotingStake is the stake of these validators.
@@ -69,25 +68,6 @@ func VotingStake(online []Online) (stake uint64) {
 		stake += o.Stake
 	}
 	return stake
-}
-
-// Survives reports whether a quorum of total would remain without the heaviest validator, and without the heaviest machine.
-func Survives(online []Online, total uint64) (validator, machine bool, heaviest string) {
-	var all, most, mostOnOne uint64
-	on := map[string]uint64{}
-	for _, o := range online {
-		all += o.Stake
-		most = max(most, o.Stake)
-		if o.Machine != "" {
-			on[o.Machine] += o.Stake
-		}
-	}
-	for _, name := range slices.Sorted(maps.Keys(on)) {
-		if on[name] > mostOnOne {
-			heaviest, mostOnOne = name, on[name]
-		}
-	}
-	return Quorum(all-most, total), Quorum(all-mostOnOne, total), heaviest
 }
 
 func sum(stakes []uint64) (total uint64) {

@@ -48,6 +48,8 @@ type RolloutFacts struct {
 	HaltAllowed bool
 	// Hold is why no pod that votes may be replaced now; empty: it may.
 	Hold string
+	// Topology tells which pods relay for other owners.
+	Topology Topology
 }
 
 // RolloutDecision is which pods are replaced now.
@@ -69,7 +71,7 @@ type RolloutDecision struct {
 const HaltAllowedAnnotation = "posnet.dev/allow-halt"
 
 // Rollout decides which outdated pods are replaced now: first, all that do not vote, since the new template may fix them; then one voter
-// at a time, the highest ordinal first, while all others vote and have a quorum without it.
+// at a time, the highest ordinal first, while all others vote and have a quorum without it. The last relay stays while the chain needs it.
 func Rollout(f RolloutFacts) RolloutDecision {
 	var broken []int32
 	var voters []RolloutPod
@@ -85,8 +87,7 @@ func Rollout(f RolloutFacts) RolloutDecision {
 	d := failed(f)
 	switch {
 	case len(broken) > 0:
-		d.Delete = broken
-		return d
+		return deleteBroken(f, d, broken)
 	case len(voters) == 0:
 		return d
 	case len(d.Failed) > 0 || f.Hold != "":
@@ -115,7 +116,26 @@ func Rollout(f RolloutFacts) RolloutDecision {
 			"annotate the PoSNetwork with %s=true to accept that",
 			next.Ordinal, chain.FormatPOS(remains), chain.FormatPOS(f.TotalStake), HaltAllowedAnnotation)}
 	}
+	if relay, last := f.Topology.lastRelay(next.Ordinal); last {
+		return f.Topology.keepRelay(relay)
+	}
 	return RolloutDecision{Evict: []int32{next.Ordinal}}
+}
+
+// deleteBroken adds pods that do not vote to a decision. Such a pod may still relay, for example with a full disk.
+func deleteBroken(f RolloutFacts, d RolloutDecision, broken []int32) RolloutDecision {
+	relay, last := f.Topology.lastRelay(broken...)
+	switch {
+	case !last || f.HaltAllowed:
+		d.Delete = broken
+	case len(broken) > 1:
+		d.Delete = slices.DeleteFunc(broken, func(ordinal int32) bool { return ordinal == relay })
+	default:
+		kept := f.Topology.keepRelay(relay)
+		d.Waits = kept.Waits
+		d.NeedsApproval = kept.NeedsApproval
+	}
+	return d
 }
 
 // failed lists the pods that cannot run on the newest template. Then no other pod gets it.

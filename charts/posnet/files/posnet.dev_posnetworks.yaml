@@ -1002,6 +1002,39 @@ spec:
                     maximum: 200
                     minimum: 1
                     type: integer
+                  services:
+                    description: 'services fixes the addresses of the Services: the
+                      first entry is for pod 0, the second for pod 1, and so on.'
+                    items:
+                      description: PeeringServiceSpec fixes the address at which other
+                        owners reach one pod.
+                      properties:
+                        annotations:
+                          additionalProperties:
+                            type: string
+                          description: annotations of this Service only. They replace
+                            those of spec.peering.annotations with the same key.
+                          maxProperties: 32
+                          type: object
+                        loadBalancerIP:
+                          description: |-
+                            loadBalancerIP is an address that you have reserved for the load balancer. Some clouds take it only as an annotation. It has no
+                            effect with NodePort.
+                          maxLength: 45
+                          pattern: ^([0-9]{1,3}(\.[0-9]{1,3}){3}|[0-9a-f]*:[0-9a-f]*:[0-9a-f:]+)$
+                          type: string
+                        port:
+                          description: |-
+                            port that others dial: the node port with NodePort, else the port of the load balancer. Default: 8010 on a load balancer.
+                            Kubernetes chooses a node port, and the operator asks for the same one whenever it creates the Service again.
+                          format: int32
+                          maximum: 65535
+                          minimum: 1
+                          type: integer
+                      type: object
+                    maxItems: 200
+                    type: array
+                    x-kubernetes-list-type: atomic
                   type:
                     description: type of the Services.
                     enum:
@@ -1180,8 +1213,9 @@ spec:
                     type: array
                     x-kubernetes-list-type: atomic
                   topologySpread:
-                    description: topologySpread spreads the pods over the values of
-                      a machine label, such as zones.
+                    description: |-
+                      topologySpread spreads the pods over the values of a machine label. Default: over zones, where the scheduler can; none
+                      in a network that release 0.3.0 or an earlier one created.
                     items:
                       description: TopologySpread keeps the number of pods per value
                         of a machine label even.

@@ -1,0 +1,96 @@
+package controllers
+
+import (
+	"cmp"
+	"context"
+	"slices"
+	"time"
+
+	corev1 "k8s.io/api/core/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+	"sigs.k8s.io/controller-runtime/pkg/log"
+
+	"github.com/posnet/posnet/controllers/chainclient"
+	"github.com/posnet/posnet/controllers/parallel"
+)
+
+// zoneTTL is how long the zone of a machine is remembered. Nodes are not watched: a cluster may have thousands.
+const zoneTTL = 5 * time.Minute
+
+// knownZone is the zone of a machine, and when it was read.
+type knownZone struct {
+	name string // empty if the machine has none, or the operator may not read it
+	read time.Time
+}
+
+// observeZones finds the zone of each pod: in its labels, where newer clusters copy it, else in those of its machine.
+func (r *Reconciler) observeZones(ctx context.Context, o *observation) error {
+	m := r.memoryOf(o.net)
+	zones := map[string]knownZone{}
+	for _, v := range o.pods {
+		machine := v.pod.Spec.NodeName
+		v.zone = v.pod.Labels[corev1.LabelTopologyZone]
+		if v.zone != "" || machine == "" {
+			continue
+		}
+
+		zone := cmp.Or(zones[machine], m.zones[machine])
+		if r.Now().Sub(zone.read) >= zoneTTL {
+			zone = r.readZone(ctx, machine, zone)
+		}
+		zones[machine] = zone
+		v.zone = zone.name
+	}
+	m.zones = zones
+	return nil
+}
+
+// readZone returns last if the request fails. Only a condition needs the zone, so no step fails for it.
+func (r *Reconciler) readZone(ctx context.Context, machine string, last knownZone) knownZone {
+	node := &corev1.Node{}
+	err := r.Reader.Get(ctx, client.ObjectKey{Name: machine}, node)
+	if client.IgnoreNotFound(err) != nil && !apierrors.IsForbidden(err) {
+		log.FromContext(ctx).Error(err, "zone of a machine not read", "machine", machine)
+		return last
+	}
+	return knownZone{name: node.Labels[corev1.LabelTopologyZone], read: r.Now()}
+}
+
+// maxRelaysAsked limits the requests for peers. Further pods with an address are assumed to relay while they vote.
+const maxRelaysAsked = 8
+
+// queryPeers asks for the connections of the pods that others can dial, and of one that only dials out. That one has a
+// direct connection to another owner's node only if the node can be dialled.
+func (r *Reconciler) queryPeers(ctx context.Context, o *observation) error {
+	if len(o.otherValidators()) == 0 {
+		return nil
+	}
+	if o.apiToken == "" {
+		if err := r.observeAPIToken(ctx, o); err != nil {
+			return err
+		}
+	}
+
+	asked := filter(o.withGenesis(), func(v *podView) bool { return o.announced(v.ordinal) != "" })
+	asked = asked[:min(len(asked), maxRelaysAsked)]
+	dialOut := filter(o.withGenesis(), func(v *podView) bool { return o.announced(v.ordinal) == "" })
+	if len(dialOut) > 0 {
+		now := r.Now() // a pod that has just started lacks connections
+		asked = append(asked, slices.MaxFunc(dialOut, func(a, b *podView) int {
+			return cmp.Compare(a.readyFor(now), b.readyFor(now))
+		}))
+	}
+
+	answers := parallel.Map(asked, func(v *podView) *chainclient.Peers {
+		peers, err := r.Nodes.Peers(ctx, v.pod.Status.PodIP, o.apiToken)
+		if !answered(err) {
+			return nil
+		}
+		return &peers
+	})
+	for i, v := range asked {
+		v.peers = answers[i]
+	}
+	return nil
+}
