@@ -106,6 +106,10 @@ func (r *Reconciler) checkAccounts(
 		found.add(v1alpha1.ReasonFaucetMissing,
 			"Secret %s with the key of the faucet is missing; restore it from a backup, the operator creates no new one",
 			desired.FaucetName(n.Name))
+		return found, nil
+	}
+	if _, invalid := accountAddress(faucet); invalid != nil {
+		found.add(v1alpha1.ReasonFaucetMissing, "%v; restore the Secret from a backup", invalid)
 	}
 	return found, nil
 }

@@ -131,7 +131,7 @@ func (r *Reconciler) collectIdentities(
 			pending.problems.add(v1alpha1.ReasonIdentityRefused, "validator %d: %v", ordinal, a.err)
 			pending.waits = fmt.Sprintf("the identity of validator %d is refused", ordinal)
 		case pending.waits == "":
-			pending.waits = fmt.Sprintf("validator %d does not prove its identity yet", ordinal)
+			pending.waits = fmt.Sprintf("validator %d does not prove its identity yet: %s", ordinal, chainclient.Cause(a.err))
 		}
 	}
 	if pending.waits != "" {

@@ -25,6 +25,7 @@ func conditionFacts(o *observation, d *decision, out outcome, found problems) po
 		Changing:       out.templates.changing || o.set != nil && !generationObserved(o.set),
 		RestartWaits:   out.restartWaits,
 		RestartAsks:    d.rollout.NeedsApproval,
+		Wait:           waitFacts(o, d, out),
 	}
 	if f.Joins {
 		f.Waiting = o.invitationWaits(out.ceremonyWaits)

@@ -29,7 +29,9 @@ func (r *Reconciler) diagnose(ctx context.Context, o *observation, d *decision, 
 		diagnoseChangedAddresses(o, d.peeringPods),
 		diagnosePeeringImage(o, out.templates),
 		diagnoseLostKeys(o, movesStake),
+		diagnoseTerminatingPods(o, now),
 		diagnoseMissingPods(o),
+		diagnosePendingResizes(o, now),
 	)
 
 	unbound, err := r.diagnoseUnboundClaims(ctx, o)

@@ -3,7 +3,9 @@ package controllers
 import (
 	"cmp"
 	"context"
+	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
@@ -15,6 +17,57 @@ import (
 
 // creationTimeout is how long creating pods and volumes may take before the reason is looked up.
 const creationTimeout = 5 * time.Second
+
+// terminationTimeout is how long after its grace period a pod may still exist.
+const terminationTimeout = time.Minute
+
+// diagnoseTerminatingPods reports pods whose deletion does not finish. No successor is created until it does.
+func diagnoseTerminatingPods(o *observation, now time.Time) (found problems) {
+	for _, pod := range o.terminating {
+		gracePeriodEnd := pod.DeletionTimestamp.Time
+		if now.Sub(gracePeriodEnd) >= terminationTimeout {
+			found.add(v1alpha1.ReasonPodStuck,
+				"pod %s is still Terminating a minute after its grace period: %s", pod.Name, terminationAdvice(pod))
+		}
+	}
+	return found
+}
+
+// terminationAdvice never suggests a forced deletion: the node may still run, and its successor would sign twice.
+func terminationAdvice(pod *corev1.Pod) string {
+	var advice []string
+	if machine := pod.Spec.NodeName; machine != "" {
+		advice = append(advice, fmt.Sprintf("if machine %[1]s has died, make sure that it is off, and run "+
+			"kubectl taint node %[1]s node.kubernetes.io/out-of-service=nodeshutdown:NoExecute "+
+			"(docs/operations.md#a-machine-that-died)", machine))
+	}
+	if len(pod.Finalizers) > 0 {
+		advice = append(advice, fmt.Sprintf("it has the finalizers %s: if their controller is gone, run "+
+			`kubectl patch pod %s --type merge -p '{"metadata":{"finalizers":null}}'`,
+			strings.Join(pod.Finalizers, ", "), pod.Name))
+	}
+	return cmp.Or(strings.Join(advice, "; "), "kubectl describe pod "+pod.Name+" shows why")
+}
+
+// diagnosePendingResizes reports file systems that do not grow under a running pod. Some storage drivers enlarge one
+// only when they mount it.
+func diagnosePendingResizes(o *observation, now time.Time) (found problems) {
+	for _, v := range filter(o.pods, (*podView).ready) {
+		c := o.claim(v.ordinal)
+		if c == nil || !grownUnmounted(c) {
+			continue
+		}
+
+		since := find(c.Status.Conditions, func(one corev1.PersistentVolumeClaimCondition) bool {
+			return one.Type == corev1.PersistentVolumeClaimFileSystemResizePending
+		}).LastTransitionTime
+		if !since.IsZero() && min(now.Sub(since.Time), v.readyFor(now)) >= progressDeadline {
+			found.add(v1alpha1.ReasonVolumeCannotGrow, "the file system of volume claim %s does not grow while its pod runs: "+
+				"kubectl rollout restart statefulset/%s mounts it again", c.Name, o.net.Name)
+		}
+	}
+	return found
+}
 
 // diagnoseMissingPods reports why pods are not created.
 func diagnoseMissingPods(o *observation) (found problems) {

@@ -44,6 +44,13 @@
 //	failed    the reconcile ends without a status write, and is retried: status must not report what was not observed.
 //	          After a maintenance step, it continues, writes the status, and is then retried.
 //
+// Conflicts and failures that last for a minute become a problem too, see failing.go.
+//
+// # Deadlines
+//
+// Whatever the network waits for has a deadline, unless policy.CurrentWait exempts it. progress.go defines progress, and
+// keeps its time in the status. Failed requests to nodes count as a wait, and are part of its message.
+//
 // # Quorum
 //
 // The StatefulSet controller creates pods and never replaces one. This package does, because it knows which validators

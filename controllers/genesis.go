@@ -103,15 +103,18 @@ func (r *Reconciler) recoverGenesis(ctx context.Context, o *observation, hash st
 		return genesisResult{}, blocked(v1alpha1.ReasonGenesisInvalid, "status.genesisHash: %v", err)
 	}
 
+	var failed []string
 	for _, v := range o.withGenesis() { // all report this one, or there would be a conflict
 		if o.net.Status.GenesisHash == "" {
 			proof := r.attest(ctx, o.net, v, secret)
-			if !answered(proof.err) {
+			if proof.err != nil {
+				failed = append(failed, failedRequest("the identity of "+v.pod.Name, proof.err))
 				continue
 			}
 		}
 		g, err := r.Nodes.Genesis(ctx, v.pod.Status.PodIP, want)
-		if !answered(err) {
+		if err != nil {
+			failed = append(failed, failedRequest("the genesis from "+v.pod.Name, err))
 			continue
 		}
 
@@ -127,7 +130,8 @@ func (r *Reconciler) recoverGenesis(ctx context.Context, o *observation, hash st
 	}
 
 	lost := problem(v1alpha1.ReasonGenesisMissing,
-		"genesis %s is lost, and no node that has it could return it yet; the operator never creates another", hash)
+		"genesis %s is lost, and no node that has it could return it yet; the operator never creates another%s",
+		hash, policy.FirstOf(failed, 2, "; ", " (%s)"))
 	return genesisResult{problems: problems{lost}}, nil
 }
 

@@ -41,6 +41,10 @@ type memory struct {
 	trustedSince time.Time
 	// zones are those of the machines of the pods, by name.
 	zones map[string]knownZone
+	// progress is what the current wait has reached.
+	progress progressLog
+	// failing is set while reconciles fail.
+	failing failureStreak
 	// carryOver is what the last decision has left for the next one.
 	carryOver carryOver
 	// reasons are the current label values of the condition metric, by condition type.

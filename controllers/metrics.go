@@ -89,25 +89,11 @@ func (r *Reconciler) writer(verb string, o client.Object) client.Client {
 
 // updateMetrics exports the status of a network.
 func (r *Reconciler) updateMetrics(o *observation, next *v1alpha1.PoSNetworkStatus) {
-	reasons := r.memoryOf(o.net).reasons
-	set := func(g *prometheus.GaugeVec, value float64, labels ...string) {
-		g.WithLabelValues(append([]string{o.net.Namespace, o.net.Name}, labels...)...).Set(value)
+	r.updateConditionMetrics(o.net, next)
+
+	set := func(g *prometheus.GaugeVec, value float64) {
+		g.WithLabelValues(o.net.Namespace, o.net.Name).Set(value)
 	}
-	truth := func(kind string) float64 {
-		if apimeta.IsStatusConditionTrue(next.Conditions, kind) {
-			return 1
-		}
-		return 0
-	}
-	for _, c := range next.Conditions {
-		if was, ok := reasons[c.Type]; ok && was != c.Reason {
-			networkCondition.DeleteLabelValues(o.net.Namespace, o.net.Name, c.Type, was)
-		}
-		reasons[c.Type] = c.Reason
-		set(networkCondition, truth(c.Type), c.Type, c.Reason)
-	}
-	set(networkReady, truth(v1alpha1.ConditionReady))
-	set(networkDegraded, truth(v1alpha1.ConditionDegraded))
 	declared := desired.Replicas(o.net)
 	if o.net.Spec.Stopped {
 		declared = 0
@@ -122,6 +108,27 @@ func (r *Reconciler) updateMetrics(o *observation, next *v1alpha1.PoSNetworkStat
 	if total := o.chain.validators.TotalStake; total > 0 {
 		set(networkOnline, float64(policy.VotingStake(o.online()))/float64(total))
 	}
+}
+
+// updateConditionMetrics exports the conditions of a network.
+func (r *Reconciler) updateConditionMetrics(n *v1alpha1.PoSNetwork, next *v1alpha1.PoSNetworkStatus) {
+	truth := func(kind string) float64 {
+		if apimeta.IsStatusConditionTrue(next.Conditions, kind) {
+			return 1
+		}
+		return 0
+	}
+
+	reasons := r.memoryOf(n).reasons
+	for _, c := range next.Conditions {
+		if was, ok := reasons[c.Type]; ok && was != c.Reason {
+			networkCondition.DeleteLabelValues(n.Namespace, n.Name, c.Type, was)
+		}
+		reasons[c.Type] = c.Reason
+		networkCondition.WithLabelValues(n.Namespace, n.Name, c.Type, c.Reason).Set(truth(c.Type))
+	}
+	networkReady.WithLabelValues(n.Namespace, n.Name).Set(truth(v1alpha1.ConditionReady))
+	networkDegraded.WithLabelValues(n.Namespace, n.Name).Set(truth(v1alpha1.ConditionDegraded))
 }
 
 func forgetMetrics(n types.NamespacedName) {

@@ -28,6 +28,9 @@ type observation struct {
 	chain     *chainView                      // nil if no node with a chain answers
 	peering   map[int32]*corev1.Service       // the Services of spec.peering, by ordinal
 
+	failedRequests []string      // the requests to nodes that have failed, for messages
+	terminating    []*corev1.Pod // the pods that are being deleted, including those of an earlier StatefulSet
+
 	invitation         *invitation.Invitation // the invitation to this chain; nil if there is none
 	invitationProblems problems               // what is wrong with the ConfigMap that spec.join names
 	foreignGenesis     bool                   // without spec.join, the genesis is that of another network

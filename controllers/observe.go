@@ -68,6 +68,9 @@ func (r *Reconciler) observeStatefulSet(ctx context.Context, o *observation) err
 	for _, pod := range pods.Items {
 		// Labels can be copied; the controller reference is set by UID.
 		ordinal, ok := desired.Ordinal(n.Name, pod.Name)
+		if ok && !pod.DeletionTimestamp.IsZero() {
+			o.terminating = append(o.terminating, &pod)
+		}
 		if !ok || !metav1.IsControlledBy(&pod, set) {
 			continue
 		}
@@ -75,6 +78,7 @@ func (r *Reconciler) observeStatefulSet(ctx context.Context, o *observation) err
 		previous := m.recordPod(ordinal, pod.UID, revision, now)
 		o.pods = append(o.pods, &podView{ordinal: ordinal, pod: &pod, revision: revision, previous: previous})
 	}
+	slices.SortFunc(o.terminating, func(a, b *corev1.Pod) int { return strings.Compare(a.Name, b.Name) })
 	slices.SortFunc(o.pods, func(a, b *podView) int { return int(a.ordinal - b.ordinal) })
 	return nil
 }

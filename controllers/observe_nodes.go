@@ -3,6 +3,7 @@ package controllers
 import (
 	"cmp"
 	"context"
+	"fmt"
 	"slices"
 
 	"github.com/posnet/posnet/controllers/chainclient"
@@ -13,18 +14,38 @@ import (
 // queryNodes asks every running pod for its identity and state. Pods without an answer keep a nil node.
 func (r *Reconciler) queryNodes(ctx context.Context, o *observation) error {
 	running := filter(o.pods, (*podView).running)
-	answers := parallel.Map(running, func(v *podView) *chainclient.Node {
+	type answer struct {
+		node chainclient.Node
+		err  error
+	}
+	answers := parallel.Map(running, func(v *podView) answer {
 		node, err := r.Nodes.Node(ctx, v.pod.Status.PodIP)
-		if err != nil || node.Ordinal != uint64(v.ordinal) { // another pod may have got the address
-			nodeErrors.Inc()
-			return nil
+		if err == nil && node.Ordinal != uint64(v.ordinal) { // another pod may have got the address
+			err = fmt.Errorf("the node at its address has ordinal %d", node.Ordinal)
 		}
-		return &node
+		return answer{node, err}
 	})
+
 	for i, v := range running {
-		v.node = answers[i]
+		if err := answers[i].err; err != nil {
+			v.requestFailure = "it does not answer the operator: " + chainclient.Cause(err)
+			o.recordFailure("the state of "+v.pod.Name, err)
+			continue
+		}
+		v.node = &answers[i].node
 	}
 	return nil
+}
+
+// recordFailure counts a failed request to a node, and keeps its cause for the status.
+func (o *observation) recordFailure(subject string, err error) {
+	o.failedRequests = append(o.failedRequests, failedRequest(subject, err))
+}
+
+// failedRequest counts a failed request to a node, and describes it for the status.
+func failedRequest(subject string, err error) string {
+	nodeErrors.Inc()
+	return fmt.Sprintf("the request for %s fails: %s", subject, chainclient.Cause(err))
 }
 
 // queryChain asks the most advanced node about the chain, and up to two others if it does not answer.
@@ -33,20 +54,24 @@ func (r *Reconciler) queryChain(ctx context.Context, o *observation) error {
 	best := filter(o.withGenesis(), followsChain)
 	slices.SortStableFunc(best, func(a, b *podView) int { return cmp.Compare(b.node.Height, a.node.Height) })
 
+	var failed []string // they matter only if no node answers
 	for _, v := range best[:min(3, len(best))] {
 		host := v.pod.Status.PodIP
 		status, err := r.Nodes.Status(ctx, host)
-		if !answered(err) {
+		if err != nil {
+			failed = append(failed, failedRequest("the chain's status from "+v.pod.Name, err))
 			continue
 		}
 		validators, err := r.Nodes.Validators(ctx, host)
-		if !answered(err) {
+		if err != nil {
+			failed = append(failed, failedRequest("the validators from "+v.pod.Name, err))
 			continue
 		}
 		o.chain = &chainView{status: status, validators: validators, host: host, protocol: o.chainProtocol()}
 		r.recordChain(o.net, o.chain)
 		return nil
 	}
+	o.failedRequests = append(o.failedRequests, failed...)
 	o.chain = r.recentChain(o.net)
 	return nil
 }

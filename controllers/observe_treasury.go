@@ -39,11 +39,14 @@ func (r *Reconciler) queryTreasury(ctx context.Context, o *observation) error {
 
 	params, paramsErr := r.Nodes.Params(ctx, o.chain.host)
 	account, accountErr := r.Nodes.Account(ctx, o.chain.host, o.apiToken, o.treasury)
-	if answered(cmp.Or(paramsErr, accountErr)) { // else the next reconcile asks again
-		o.params = params
-		o.account = account
-		r.queryUnlisted(ctx, o)
+	if failure := cmp.Or(paramsErr, accountErr); failure != nil {
+		o.recordFailure("the chain's rules and the treasury's account", failure)
+		return nil //nolint:nilerr // the rest of the reconcile does without them
 	}
+
+	o.params = params
+	o.account = account
+	r.queryUnlisted(ctx, o)
 	return nil
 }
 
@@ -104,7 +107,11 @@ func (r *Reconciler) queryUnlisted(ctx context.Context, o *observation) {
 	byAddress := func(a, b chain.Address) int { return bytes.Compare(a[:], b[:]) }
 	for _, a := range slices.SortedFunc(maps.Keys(missing), byAddress) {
 		account, err := r.Nodes.Account(ctx, o.chain.host, o.apiToken, a)
-		if answered(err) && account.Own != nil {
+		if err != nil {
+			o.recordFailure("validator "+a.String(), err)
+			continue
+		}
+		if account.Own != nil {
 			o.chain.validators.Validators = append(o.chain.validators.Validators, *account.Own)
 		}
 	}

@@ -28,6 +28,8 @@ type podView struct {
 	previous types.UID
 	// pullFailure is why its image cannot be pulled, as an event reports it.
 	pullFailure string
+	// requestFailure is why node is nil although the pod runs.
+	requestFailure string
 }
 
 // How long a pod may take before that is a problem.

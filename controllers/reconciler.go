@@ -3,7 +3,6 @@ package controllers
 import (
 	"context"
 	"fmt"
-	"slices"
 	"sync"
 	"time"
 
@@ -133,6 +132,7 @@ func (r *Reconciler) Reconcile(ctx context.Context, request reconcile.Request) (
 
 // reconcileNetwork observes, decides, acts and diagnoses, and then writes the status.
 func (r *Reconciler) reconcileNetwork(ctx context.Context, n *v1alpha1.PoSNetwork) (reconcile.Result, error) {
+	started := r.Now()
 	report := &stepReport{}
 	o, d := r.observeAndDecide(ctx, n, report)
 	o, out := r.act(ctx, o, d, report)
@@ -140,36 +140,29 @@ func (r *Reconciler) reconcileNetwork(ctx context.Context, n *v1alpha1.PoSNetwor
 		found, err := r.diagnose(ctx, o, d, out)
 		report.record(stepDiagnose, found, err)
 	}
-
-	if classify(report.fatal) == classConflict {
-		return reconcile.Result{RequeueAfter: conflictRetryDelay}, nil
-	}
 	if report.fatal != nil {
-		if report.fatalStep.kind == requiredWrite { // after a failed read, the metrics would be incomplete
-			r.updateMetricsOnly(ctx, o, d, out, report.problems)
-		}
-		return reconcile.Result{}, report.fatal
+		r.reportFailedStep(ctx, o, d, out, report, started)
+		return retryAfter(report.fatal)
 	}
 
-	status := nextStatus(o, d, out, report.problems, r.Now())
+	status := r.nextStatus(o, d, out, report.problems)
 	r.updateMetrics(o, status)
-	err := r.writeStatus(ctx, n, status)
-	switch {
-	case apierrors.IsConflict(err):
-		return reconcile.Result{RequeueAfter: conflictRetryDelay}, nil
-	case err != nil:
-		return reconcile.Result{}, err
-	case report.nonFatal != nil:
+	if err := r.writeStatus(ctx, n, status); err != nil {
+		r.reportFailedStatusWrite(ctx, n, err, started)
+		return retryAfter(err)
+	}
+	r.memoryOf(n).failing = failureStreak{}
+
+	if report.nonFatal != nil {
 		return reconcile.Result{}, report.nonFatal
 	}
 	return reconcile.Result{RequeueAfter: r.requeueAfter(o, d.scale.Replicas, status)}, nil
 }
 
-// updateMetricsOnly exports the status that a failed reconcile does not write: alerts must work while writes fail.
-func (r *Reconciler) updateMetricsOnly(ctx context.Context, o *observation, d *decision, out outcome, found problems) {
-	diagnosed, err := r.diagnose(ctx, o, d, out)
-	if err != nil {
-		return
+// retryAfter is the result of a reconcile that an error has ended. A conflict is usual, and not worth a log line.
+func retryAfter(err error) (reconcile.Result, error) {
+	if classify(err) == classConflict {
+		return reconcile.Result{RequeueAfter: conflictRetryDelay}, nil
 	}
-	r.updateMetrics(o, nextStatus(o, d, out, slices.Concat(found, diagnosed), r.Now()))
+	return reconcile.Result{}, err
 }

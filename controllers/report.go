@@ -49,7 +49,7 @@ type stepReport struct {
 	problems problems
 	// stopped means that the remaining steps are skipped. Unless fatal is set, the diagnosis still runs.
 	stopped bool
-	// fatal ends the reconcile without a status write. It is the error of fatalStep.
+	// fatal ends the reconcile, and reaches the status only if it persists. It is the error of fatalStep.
 	fatal     error
 	fatalStep step
 	// nonFatal is returned after the status write, so that the operator's own alerts see it.
@@ -76,7 +76,7 @@ func (report *stepReport) record(s step, found problems, err error) {
 		report.stopped = s.kind != maintenance
 		if lacksRight(err) { // the operator's administrator must act, not the network's owner
 			failures.Inc()
-			report.nonFatal = stepErr
+			report.nonFatal = errors.Join(report.nonFatal, stepErr)
 		}
 
 	case class == classFailed && s.kind == maintenance: // such as while a webhook is down
@@ -84,7 +84,7 @@ func (report *stepReport) record(s step, found problems, err error) {
 		temporary.Passes = true
 		report.problems = append(report.problems, temporary)
 		failures.Inc()
-		report.nonFatal = stepErr
+		report.nonFatal = errors.Join(report.nonFatal, stepErr)
 
 	default: // a conflict, or a failure of a step that later ones need
 		failures.Inc()

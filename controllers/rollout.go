@@ -126,7 +126,7 @@ func (r *Reconciler) replacePods(
 		case apierrors.IsNotFound(err) || apierrors.IsConflict(err):
 			// It was replaced already.
 		case apierrors.IsTooManyRequests(err):
-			waits = "the disruption budget allows no eviction now"
+			waits = "the disruption budget allows no eviction now: " + err.Error()
 		case errors.Is(err, context.DeadlineExceeded): // the decision is too old for the remaining pods
 			return "the API server has not allowed the eviction yet", nil
 		case apierrors.IsInternalError(err): // such as two budgets for one pod

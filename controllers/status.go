@@ -62,8 +62,8 @@ func (r *Reconciler) statusChanged(old, next *v1alpha1.PoSNetworkStatus) bool {
 }
 
 // nextStatus computes the status of a network. What was not decided stays as it is.
-func nextStatus(o *observation, d *decision, out outcome, found problems, now time.Time) *v1alpha1.PoSNetworkStatus {
-	n := o.net
+func (r *Reconciler) nextStatus(o *observation, d *decision, out outcome, found problems) *v1alpha1.PoSNetworkStatus {
+	n, now := o.net, r.Now()
 	next := n.Status.DeepCopy()
 	next.ObservedGeneration = n.Generation
 	if o.genesis != nil {
@@ -84,14 +84,22 @@ func nextStatus(o *observation, d *decision, out outcome, found problems, now ti
 	fillChain(o, d, next, now)
 	next.Protocol = cmp.Or(protocolStatus(o.withGenesis(), d.upgrade.waits), next.Protocol)
 
-	for _, c := range policy.Conditions(conditionFacts(o, d, out, found)) {
-		c.Message = truncate(o.nameValidators(c.Message), 1024)
-		c.ObservedGeneration = n.Generation
-		c.LastTransitionTime = metav1.NewTime(now.Truncate(time.Second))
-		apimeta.SetStatusCondition(&next.Conditions, c)
+	facts := conditionFacts(o, d, out, found)
+	next.Progress, facts.Wait.Overdue = r.checkProgress(o, d, facts)
+	for _, c := range policy.Conditions(facts) {
+		c.Message = o.nameValidators(c.Message)
+		setCondition(next, c, now)
 	}
 	next.Reason = policy.Reason(next.Conditions)
 	return next
+}
+
+// setCondition adds or updates a condition. It keeps the time of the last transition unless this is one.
+func setCondition(status *v1alpha1.PoSNetworkStatus, c metav1.Condition, now time.Time) {
+	c.Message = truncate(c.Message, 1024)
+	c.ObservedGeneration = status.ObservedGeneration
+	c.LastTransitionTime = metav1.NewTime(now.Truncate(time.Second))
+	apimeta.SetStatusCondition(&status.Conditions, c)
 }
 
 // nameValidators replaces addresses of validators in the message of a node by the names of their pods.
@@ -165,7 +173,7 @@ func validatorStatus(o *observation, d *decision, v *podView, stake policy.Stake
 		Ordinal: v.ordinal,
 		State:   v.state(),
 		Version: o.recorded(v.ordinal).Version,
-		Message: truncate(cmp.Or(o.nameValidators(v.message()), d.stake.joining(o, v)), 512),
+		Message: truncate(cmp.Or(o.nameValidators(v.message()), d.stake.joining(o, v), v.requestFailure), 512),
 	}
 	if v.node != nil {
 		s.Version = v.node.Version

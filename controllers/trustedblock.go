@@ -58,13 +58,8 @@ func (r *Reconciler) witnessedBlock(
 	}
 
 	height, usable := policy.WitnessHeight(facts)
-	facts.Witnesses = parallel.Map(usable, func(w policy.Witness) policy.Witness {
-		hash, err := r.Nodes.BlockHash(ctx, w.Host, height)
-		if answered(err) {
-			w.Block = hash
-		}
-		return w
-	})
+	var failed []string
+	facts.Witnesses, failed = r.askWitnesses(ctx, usable, height)
 
 	switch hash, ok, disagree := policy.Agreed(facts); {
 	case disagree:
@@ -74,11 +69,38 @@ func (r *Reconciler) witnessedBlock(
 	case ok:
 		block = desired.TrustedBlock{Height: height, Hash: hash}
 	default:
-		return m.trusted, nil // the previous block is still final
+		if len(failed) > 0 {
+			found = append(found, policy.Problem{Reason: v1alpha1.ReasonNodeTrouble, Message: failed[0], Passes: true})
+		}
+		return m.trusted, found // the previous block is still final
 	}
 	m.trusted = block
 	m.trustedSince = now
 	return block, found
+}
+
+// askWitnesses returns the witnesses with their block at a height, and the requests that have failed.
+func (r *Reconciler) askWitnesses(
+	ctx context.Context, witnesses []policy.Witness, height uint64,
+) (asked []policy.Witness, failed []string) {
+	type answer struct {
+		hash chain.Hash
+		err  error
+	}
+	answers := parallel.Map(witnesses, func(w policy.Witness) answer {
+		hash, err := r.Nodes.BlockHash(ctx, w.Host, height)
+		return answer{hash, err}
+	})
+
+	for i, w := range witnesses {
+		if err := answers[i].err; err != nil {
+			failed = append(failed, failedRequest("a trusted block from "+w.Host, err))
+		} else {
+			w.Block = answers[i].hash
+		}
+		asked = append(asked, w)
+	}
+	return asked, failed
 }
 
 // trackJoiningPods records which pods lack blocks. A node restarts to join, so a pod that does not answer still does.

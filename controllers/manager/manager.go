@@ -5,12 +5,14 @@ package manager
 import (
 	"context"
 	"fmt"
+	"time"
 
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
 	networkingv1 "k8s.io/api/networking/v1"
 	policyv1 "k8s.io/api/policy/v1"
 	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/client-go/util/workqueue"
 	ctrl "sigs.k8s.io/controller-runtime"
 	"sigs.k8s.io/controller-runtime/pkg/builder"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -29,6 +31,13 @@ var Owned = []client.Object{
 	&networkingv1.NetworkPolicy{}, &networkingv1.Ingress{}, &corev1.Pod{}, &corev1.PersistentVolumeClaim{},
 }
 
+// The backoff of a reconcile that fails. Nodes are polled and deadlines checked only in reconciles, so its limit is far
+// below the default of 17 minutes.
+const (
+	firstRetryDelay = 5 * time.Millisecond
+	maxRetryDelay   = 30 * time.Second
+)
+
 // Add registers a reconciler of PoSNetworks and its watches. At most workers networks are reconciled concurrently, and no network by two of them.
 func Add(mgr ctrl.Manager, r reconcile.Reconciler, workers int) error {
 	// Pods, volumes and retained objects have no owner reference to the network; their label names it.
@@ -40,8 +49,9 @@ func Add(mgr ctrl.Manager, r reconcile.Reconciler, workers int) error {
 		return []reconcile.Request{{NamespacedName: types.NamespacedName{Namespace: o.GetNamespace(), Name: name}}}
 	})
 	changed := builder.WithPredicates(predicate.ResourceVersionChangedPredicate{})
+	backoff := workqueue.NewTypedItemExponentialFailureRateLimiter[reconcile.Request](firstRetryDelay, maxRetryDelay)
 	b := ctrl.NewControllerManagedBy(mgr).Named("posnetwork").For(&v1alpha1.PoSNetwork{}, changed).
-		WithOptions(controller.Options{MaxConcurrentReconciles: workers})
+		WithOptions(controller.Options{MaxConcurrentReconciles: workers, RateLimiter: backoff})
 	for _, kind := range Owned {
 		b.Watches(kind, byLabel, changed)
 	}

@@ -79,6 +79,8 @@ type Facts struct {
 	// RestartWaits is why outdated pods are not replaced now; empty: they are. RestartAsks: the owner must approve it.
 	RestartWaits string
 	RestartAsks  bool
+	// Wait is about the deadline of whatever the network waits for.
+	Wait WaitFacts
 }
 
 // Conditions computes all conditions of a network without their times, always in the same order.
@@ -91,6 +93,7 @@ func Conditions(f Facts) []metav1.Condition {
 		// Last, since the other problems are likely the cause.
 		f.Problems = append(slices.Clip(f.Problems), Problem{Reason: available.Reason, Message: available.Message})
 	}
+	f.Problems = slices.Concat(f.Problems, overdueWait(f))
 	degraded := degraded(f)
 	stalled := stalled(f, progressing, degraded)
 	typed := func(kind string, c metav1.Condition) metav1.Condition {

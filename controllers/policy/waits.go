@@ -1,0 +1,165 @@
+package policy
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/posnet/posnet/api/v1alpha1"
+	"github.com/posnet/posnet/node/httpapi/api"
+)
+
+// WaitFacts determine whether a wait has a deadline, and what is reported after it.
+type WaitFacts struct {
+	// Network is the name of the PoSNetwork, for commands.
+	Network string
+	// Overdue: the wait has made no progress until its deadline.
+	Overdue bool
+	// OnlyInvitationMissing: the network has done its part to join.
+	OnlyInvitationMissing bool
+	// UpgradeHolds: outdated pods stay until the chain has reached the height of an upgrade.
+	UpgradeHolds bool
+	// StakeBlocked is why the operator cannot make a change of stake now; empty if it can.
+	StakeBlocked string
+	// FailedRequests describes the requests to nodes that have failed.
+	FailedRequests []string
+}
+
+// Wait is what a network waits for.
+type Wait struct {
+	Reason, Cause string
+	// NeedsOwner: the network is Stalled from the start of the wait.
+	NeedsOwner bool
+}
+
+// CurrentWait returns the wait that has a deadline, if there is one. Every wait has one, unless it is exempted here.
+func CurrentWait(f Facts) (w Wait, waits bool) {
+	if f.Paused || f.Stopped && len(f.Pods) == 0 {
+		return Wait{}, false
+	}
+	if f.Wait.UpgradeHolds { // the outdated pods must not hide another wait
+		f.Pods = slices.Clone(f.Pods)
+		for i := range f.Pods {
+			f.Pods[i].Outdated = false
+		}
+	}
+
+	progressing, available := progressing(f), available(f)
+	ready := ready(f, available, progressing, metav1.Condition{})
+	needsOwner := stalled(f, progressing, metav1.Condition{}).Status == metav1.ConditionTrue
+	exempt := progressing.Reason == v1alpha1.ReasonWaitingForInvitation && f.Wait.OnlyInvitationMissing
+	passing := slices.IndexFunc(f.Problems, func(p Problem) bool { return p.Passes })
+
+	switch {
+	case !exempt && (progressing.Status == metav1.ConditionTrue || needsOwner):
+		return Wait{Reason: progressing.Reason, Cause: progressing.Message, NeedsOwner: needsOwner}, true
+	case passing >= 0:
+		return Wait{Reason: f.Problems[passing].Reason, Cause: f.Problems[passing].Message}, true
+	case exempt, available.Reason == v1alpha1.ReasonChainHalted: // a halt is a problem at once
+		return Wait{}, false
+	case available.Status != metav1.ConditionTrue:
+		return Wait{Reason: available.Reason, Cause: available.Message}, true
+	case ready.Status != metav1.ConditionTrue:
+		return Wait{Reason: ready.Reason, Cause: ready.Message}, true
+	case f.Wait.StakeBlocked != "":
+		return Wait{Reason: v1alpha1.ReasonStakeDiffers, Cause: "the stake differs from the spec: " + f.Wait.StakeBlocked}, true
+	case len(f.Wait.FailedRequests) > 0:
+		return Wait{Reason: v1alpha1.ReasonNotYetKnown, Cause: "the operator cannot read all that it needs of the chain"}, true
+	}
+	return Wait{}, false
+}
+
+// overdueWait is the problem of a wait that has passed its deadline; empty if there is none.
+func overdueWait(f Facts) []Problem {
+	w, waits := CurrentWait(f)
+	if !waits || !f.Wait.Overdue {
+		return nil
+	}
+	if w.NeedsOwner { // its reason and its remedy are known already
+		return []Problem{{Reason: w.Reason, Message: w.Cause}}
+	}
+
+	// The remedy comes first, since a long message is cut off.
+	parts := []string{fmt.Sprintf("%s makes no progress: %s", w.Reason, remedy(w.Reason, f)), "cause: " + w.Cause}
+	for _, p := range f.Problems {
+		if p.Passes && p.Message != w.Cause {
+			parts = append(parts, p.Message)
+		}
+	}
+	message := strings.Join(parts, "; ") + FirstOf(f.Wait.FailedRequests, 2, "; ", "; %s")
+	return []Problem{{Reason: v1alpha1.ReasonNoProgress, Message: message}}
+}
+
+// The remedies that several waits share. NETWORK stands for the name of the network, and POD for the pod waited for.
+const (
+	inspectPod = "kubectl describe pod POD and kubectl exec POD -- posnet doctor show why, " +
+		"and kubectl delete pod POD restarts it"
+	inspectStatefulSet = "kubectl describe statefulset NETWORK shows why pods are not created, replaced or deleted"
+	inspectValidators  = "kubectl exec POD -- posnet query validators shows which validators are offline or outside the set: " +
+		"bring them back, or correct spec.validators"
+	inspectAccess = "kubectl get networkpolicies shows what may block the operator from port 8050 of the pods; " +
+		"if a node refuses the token, correct the Secret of spec.api.tokenSecret"
+)
+
+// remedies are what to do about a wait without progress, by its reason.
+var remedies = map[string]string{
+	v1alpha1.ReasonCreating:             inspectStatefulSet,
+	v1alpha1.ReasonScaling:              inspectStatefulSet,
+	v1alpha1.ReasonRestartingPods:       inspectStatefulSet,
+	v1alpha1.ReasonStopped:              inspectStatefulSet,
+	v1alpha1.ReasonWaitingForPods:       inspectPod,
+	v1alpha1.ReasonCollecting:           inspectPod,
+	v1alpha1.ReasonWaitingForGenesis:    inspectPod,
+	v1alpha1.ReasonWaitingForInvitation: inspectPod,
+	v1alpha1.ReasonStartingChain:        inspectPod,
+	v1alpha1.ReasonCatchingUp:           inspectPod,
+	v1alpha1.ReasonNoAPI:                inspectPod,
+	v1alpha1.ReasonLeavingSet:           inspectValidators,
+	v1alpha1.ReasonChangingStake:        inspectValidators,
+	v1alpha1.ReasonStakeDiffers:         inspectValidators,
+	v1alpha1.ReasonNoQuorum:             inspectValidators,
+	v1alpha1.ReasonNotYetKnown:          inspectAccess,
+
+	v1alpha1.ReasonWaitingToRestart: "kubectl get poddisruptionbudgets,pods shows what blocks the restart: " +
+		"bring missing validators back, or accept a halt with kubectl annotate posnet NETWORK " + HaltAllowedAnnotation + "=true",
+	v1alpha1.ReasonWaitingForDeletion: "kubectl describe on that object shows why; if the controller of its finalizer is gone, " +
+		`remove the finalizer with kubectl patch KIND NAME --type merge -p '{"metadata":{"finalizers":null}}'`,
+	v1alpha1.ReasonWaitingForAddress: "kubectl describe services -l posnet.dev/network=NETWORK shows why",
+	v1alpha1.ReasonObjectRefused: "kubectl get validatingwebhookconfigurations,mutatingwebhookconfigurations " +
+		"lists the webhooks that may be down",
+}
+
+func remedy(reason string, f Facts) string {
+	var ordinal int32
+	if i := slices.IndexFunc(f.Pods, func(p Pod) bool { return p.fitsRemedy(reason) }); i >= 0 {
+		ordinal = f.Pods[i].Ordinal
+	}
+	text := cmp.Or(remedies[reason], "kubectl describe posnet NETWORK shows the state of each validator")
+	if text == inspectPod && len(f.Wait.FailedRequests) > 0 {
+		text += "; if the node runs, " + inspectAccess
+	}
+
+	pod := fmt.Sprintf("%s-%d", f.Wait.Network, ordinal)
+	return strings.NewReplacer("NETWORK", f.Wait.Network, "POD", pod).Replace(text)
+}
+
+// fitsRemedy reports whether the remedy for a reason should name this pod.
+func (p Pod) fitsRemedy(reason string) bool {
+	switch {
+	case remedies[reason] == inspectValidators: // any node that answers will do
+		return p.State == api.StateRunning
+	case reason == v1alpha1.ReasonCollecting, reason == v1alpha1.ReasonWaitingForInvitation:
+		return p.State != api.StateAwaitingGenesis
+	}
+	return busy[p.State] == reason || busy[p.State] == "" && !p.Ready
+}
+
+// ProblemConditions are the conditions that a problem determines without any other fact.
+func ProblemConditions(p Problem) []metav1.Condition {
+	all := Conditions(Facts{Problems: []Problem{p}})
+	determined := []string{v1alpha1.ConditionDegraded, v1alpha1.ConditionStalled, v1alpha1.ConditionReconciling}
+	return slices.DeleteFunc(all, func(c metav1.Condition) bool { return !slices.Contains(determined, c.Type) })
+}
