@@ -175,6 +175,11 @@ func (o *observation) decideImage(own string) (image, byDefault string) {
 
 // runningImage is the image that the network runs; empty before its first pod.
 func (o *observation) runningImage() string {
+	return cmp.Or(o.templateImage(), o.net.Status.Image)
+}
+
+// templateImage is the image in the pod template of the StatefulSet; empty without one.
+func (o *observation) templateImage() string {
 	if o.set != nil {
 		for _, c := range o.set.Spec.Template.Spec.Containers {
 			if c.Name == desired.NodeContainer {
@@ -182,7 +187,7 @@ func (o *observation) runningImage() string {
 			}
 		}
 	}
-	return o.net.Status.Image
+	return ""
 }
 
 // prunes reports whether nodes remove old blocks even if spec.storage.keepBlocks is not set. Older networks keep all.

@@ -22,6 +22,7 @@ func (r *Reconciler) diagnose(ctx context.Context, o *observation, d *decision, 
 	movesStake := d.stake.account != nil && o.treasuryKey != nil
 
 	found := slices.Concat(
+		diagnoseTemplateEdit(o, out.templates),
 		diagnoseRollout(out.templates, failingPods, d.rollout.Why),
 		diagnoseNodes(o, d.volumes),
 		diagnoseJoins(o, out.trustedBlock, r.memoryOf(o.net).joining, now),

@@ -28,8 +28,10 @@ type observation struct {
 	chain     *chainView                      // nil if no node with a chain answers
 	peering   map[int32]*corev1.Service       // the Services of spec.peering, by ordinal
 
-	failedRequests []string      // the requests to nodes that have failed, for messages
-	terminating    []*corev1.Pod // the pods that are being deleted, including those of an earlier StatefulSet
+	failedRequests []string                  // the requests to nodes that have failed, for messages
+	terminating    []*corev1.Pod             // the pods that are being deleted, including those of an earlier StatefulSet
+	templateEdit   *templateEdit             // nil unless the pod template was changed by hand
+	declared       desired.DeclaredRevisions // the pod templates as the operator wrote them
 
 	invitation         *invitation.Invitation // the invitation to this chain; nil if there is none
 	invitationProblems problems               // what is wrong with the ConfigMap that spec.join names

@@ -24,6 +24,7 @@ func (r *Reconciler) observe(ctx context.Context, n *v1alpha1.PoSNetwork) (*obse
 	o := &observation{net: n}
 	for _, observePart := range []func(context.Context, *observation) error{
 		r.observeStatefulSet,
+		r.observeTemplateEdit,
 		r.observePullFailures,
 		r.observePodRefusal,
 		r.observeClaims,

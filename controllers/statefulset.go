@@ -34,6 +34,9 @@ func (r *Reconciler) applyStatefulSet(
 	}
 
 	if o.set != nil {
+		if text := o.declared.Text(); text != "" {
+			want.Annotations[desired.DeclaredRevisionsAnnotation] = text
+		}
 		result.Templates, err = r.chooseTemplate(ctx, o, templates, plan.specInvalid, want)
 		if err != nil {
 			return result, claimProblems, err
@@ -44,6 +47,12 @@ func (r *Reconciler) applyStatefulSet(
 		// volumeClaimTemplates are immutable, and another version may render them differently.
 		want.Spec.VolumeClaimTemplates = o.set.Spec.VolumeClaimTemplates
 		result.changing = want.Annotations[desired.PodInputsAnnotation] != o.set.Annotations[desired.PodInputsAnnotation]
+	}
+
+	if result.changing {
+		if err := r.discardTemplateEdit(ctx, o); err != nil {
+			return result, claimProblems, err
+		}
 	}
 
 	found, err := r.apply(ctx, o.net, want)

@@ -76,7 +76,7 @@ func (r *Reconciler) nextStatus(o *observation, d *decision, out outcome, found 
 	}
 	next.GenesisHash = cmp.Or(next.GenesisHash, d.genesisHash(o))
 
-	next.Image = cmp.Or(d.workload.input.Image, next.Image)
+	next.Image = cmp.Or(o.templateImage(), d.workload.input.Image, next.Image)
 	next.DefaultImage = cmp.Or(d.defaultImage, next.DefaultImage)
 	next.Replicas = cmp.Or(d.scale.Replicas, next.Replicas)
 	next.Selector = desired.Selector(n.Name)

@@ -98,6 +98,7 @@ func (r *Reconciler) restoreTemplate(ctx context.Context, o *observation, want *
 	}
 	if !found {
 		log.FromContext(ctx).Info("earlier pod template missing from the history of the StatefulSet", "revision", t.Revision)
+		delete(want.Annotations, desired.DeclaredRevisionsAnnotation) // this version may render it differently
 		return nil
 	}
 

@@ -1,0 +1,104 @@
+package desired
+
+import (
+	"encoding/json"
+	"fmt"
+	"maps"
+	"reflect"
+	"slices"
+	"strings"
+
+	appsv1 "k8s.io/api/apps/v1"
+	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/runtime"
+
+	"github.com/posnet/posnet/api/v1alpha1"
+)
+
+// DeclaredRevisions names the ControllerRevision of each pod template as the operator wrote it, by the template's
+// [PodInputs]. A revision includes what the API server and its webhooks added, and does not depend on the version of the
+// operator. So any later difference is an edit.
+type DeclaredRevisions map[string]string
+
+// DeclaredRevisionsOf reads the annotation. A missing or invalid one is empty: then the live template counts as declared.
+func DeclaredRevisionsOf(set *appsv1.StatefulSet) DeclaredRevisions {
+	var stored DeclaredRevisions
+	if json.Unmarshal([]byte(set.Annotations[DeclaredRevisionsAnnotation]), &stored) != nil || stored == nil {
+		return DeclaredRevisions{}
+	}
+	return stored
+}
+
+// Text is the annotation's value; empty if there is nothing to store.
+func (d DeclaredRevisions) Text() string {
+	if len(d) == 0 {
+		return ""
+	}
+	return encode(json.Marshal, d)
+}
+
+// restartAnnotations are those with which `kubectl rollout restart` and Reloader have pods replaced.
+var restartAnnotations = []string{"kubectl.kubernetes.io/restartedAt", "reloader.stakater.com/last-reloaded-from"}
+
+// EditedFields lists the paths at which a live pod template differs from the declared one, such as
+// "spec.containers[node].image". Requests for a restart and spec.metadata are no edits.
+func EditedFields(n *v1alpha1.PoSNetwork, declared, live *corev1.PodTemplateSpec) ([]string, error) {
+	var fields [2]map[string]any
+	for i, template := range []*corev1.PodTemplateSpec{declared.DeepCopy(), live.DeepCopy()} {
+		InheritMetadata(n, &template.ObjectMeta)
+		for _, key := range restartAnnotations {
+			delete(template.Annotations, key)
+		}
+
+		var err error
+		fields[i], err = runtime.DefaultUnstructuredConverter.ToUnstructured(template)
+		if err != nil {
+			return nil, fmt.Errorf("compare pod templates: %w", err)
+		}
+	}
+	return differences("", fields[0], fields[1]), nil
+}
+
+func differences(path string, a, b any) (paths []string) {
+	if reflect.DeepEqual(a, b) {
+		return nil
+	}
+
+	inA, inB := children(a), children(b)
+	all := maps.Clone(inA)
+	maps.Copy(all, inB)
+	for _, step := range slices.Sorted(maps.Keys(all)) {
+		addedOrRemoved := inA[step] == nil || inB[step] == nil
+		if addedOrRemoved {
+			paths = append(paths, strings.TrimPrefix(path+step, "."))
+			continue
+		}
+		paths = append(paths, differences(path+step, inA[step], inB[step])...)
+	}
+
+	if len(paths) == 0 { // a plain value, or a list in another order
+		return []string{strings.TrimPrefix(path, ".")}
+	}
+	return paths
+}
+
+// children are the fields of an object or the named elements of a list, by their step in a path.
+func children(value any) map[string]any {
+	found := map[string]any{}
+	switch v := value.(type) {
+	case map[string]any:
+		for key, field := range v {
+			if field != nil {
+				found["."+key] = field
+			}
+		}
+	case []any:
+		for _, element := range v {
+			object, _ := element.(map[string]any)
+			if name, named := object["name"].(string); named {
+				found["["+name+"]"] = element
+			}
+		}
+	}
+	return found
+}
