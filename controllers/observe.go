@@ -138,7 +138,7 @@ func (r *Reconciler) observeGenesis(ctx context.Context, o *observation) error {
 	if err != nil || !found {
 		return err
 	}
-	if err := refuseForeign(o.net, stored); err != nil {
+	if err := refuseOtherNetwork(o.net, stored); err != nil {
 		return err
 	}
 

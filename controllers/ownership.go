@@ -25,12 +25,28 @@ func owns(n *v1alpha1.PoSNetwork, o client.Object) bool {
 	return o.GetLabels()[desired.ManagedByLabel] == desired.ManagedBy && o.GetLabels()[desired.NetworkLabel] == n.Name
 }
 
-// refuseForeign refuses an object of another owner.
-func refuseForeign(n *v1alpha1.PoSNetwork, o client.Object) error {
-	if owner := metav1.GetControllerOfNoCopy(o); owner == nil || owner.UID == n.UID {
+// refuseOtherNetwork refuses a Secret or a genesis that another PoSNetwork controls: the garbage collector is about to
+// delete those of an earlier one. Any other controller may supply what the operator only reads.
+func refuseOtherNetwork(n *v1alpha1.PoSNetwork, o client.Object) error {
+	if owner := metav1.GetControllerOfNoCopy(o); owner == nil || owner.Kind != v1alpha1.Kind || owner.UID == n.UID {
 		return nil
 	}
 	return foreign(o)
+}
+
+// How External Secrets and Sealed Secrets mark a Secret that they write without being its owner.
+const (
+	externalSecretsAnnotation = "reconcile.external-secrets.io/data-hash"
+	sealedSecretsAnnotation   = "sealedsecrets.bitnami.com/managed"
+)
+
+// managedElsewhere reports whether another controller writes an object. The operator reads it, and never claims it.
+func managedElsewhere(o client.Object) bool {
+	if owner := metav1.GetControllerOfNoCopy(o); owner != nil && owner.Kind != v1alpha1.Kind {
+		return true
+	}
+	annotations := o.GetAnnotations()
+	return annotations[externalSecretsAnnotation] != "" || annotations[sealedSecretsAnnotation] == "true"
 }
 
 // foreign is the problem of an object that belongs to something else. That of an earlier network of the same name may

@@ -22,7 +22,7 @@ func (r *Reconciler) ensureRetention(
 	addOwner := func(m *metav1.ObjectMeta) {
 		m.OwnerReferences = append(m.OwnerReferences, desired.OwnerReference(n))
 	}
-	if err := r.syncMetadata(ctx, n, ceremony, addOwner); err != nil {
+	if err := r.syncUnlessManagedElsewhere(ctx, n, ceremony, addOwner); err != nil {
 		return err
 	}
 
@@ -37,7 +37,7 @@ func (r *Reconciler) ensureRetention(
 
 	for _, object := range durable {
 		_, isGenesis := object.(*corev1.ConfigMap)
-		err := r.syncMetadata(ctx, n, object, func(m *metav1.ObjectMeta) {
+		err := r.syncUnlessManagedElsewhere(ctx, n, object, func(m *metav1.ObjectMeta) {
 			if !desired.Retained(n) {
 				addOwner(m)
 			}
@@ -51,6 +51,19 @@ func (r *Reconciler) ensureRetention(
 		}
 	}
 	return nil
+}
+
+// syncUnlessManagedElsewhere edits the metadata of a Secret or the genesis. If another controller manages the object,
+// it only removes the network from its owners.
+func (r *Reconciler) syncUnlessManagedElsewhere(
+	ctx context.Context, n *v1alpha1.PoSNetwork, o client.Object, edit func(*metav1.ObjectMeta),
+) error {
+	if !managedElsewhere(o) {
+		return r.syncMetadata(ctx, n, o, edit)
+	}
+	released := o.DeepCopyObject().(client.Object)
+	released.SetOwnerReferences(withoutOwner(released.GetOwnerReferences(), v1alpha1.Kind, n.Name))
+	return r.patchIfChanged(ctx, o, released)
 }
 
 // durableObjects are those that exist of the treasury's Secret, the faucet's Secret and the genesis, in this order.

@@ -21,7 +21,7 @@ func (r *Reconciler) secretNamed(ctx context.Context, n *v1alpha1.PoSNetwork, na
 	if err != nil || !found {
 		return nil, err
 	}
-	return s, refuseForeign(n, s)
+	return s, refuseOtherNetwork(n, s)
 }
 
 // ensureSecret returns the stored Secret of a name, and creates it if there is none. After a crash, or if another

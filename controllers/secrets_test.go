@@ -1,0 +1,69 @@
+package controllers
+
+import (
+	"testing"
+
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/posnet/posnet/api/v1alpha1"
+	"github.com/posnet/posnet/controllers/desired"
+)
+
+func TestWhatASecretStoreManagesIsReadAndNeverClaimed(t *testing.T) {
+	t.Parallel()
+	for name, managed := range map[string]metav1.ObjectMeta{
+		"as its controller": {OwnerReferences: []metav1.OwnerReference{
+			{APIVersion: "bitnami.com/v1alpha1", Kind: "SealedSecret", Name: "store", UID: "store", Controller: new(true)},
+		}},
+		"without owning it": {Annotations: map[string]string{"reconcile.external-secrets.io/data-hash": "0a"}},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			w, r := readyNetwork(t, `{validators: {replicas: 1}, faucet: {enabled: true}}`)
+			objects := map[string]client.Object{
+				desired.TreasuryName(testName): &corev1.Secret{},
+				desired.FaucetName(testName):   &corev1.Secret{},
+				desired.CeremonyName(testName): &corev1.Secret{},
+				desired.GenesisName(testName):  &corev1.ConfigMap{},
+			}
+			for name, o := range objects {
+				w.get(name, o)
+				o.SetLabels(nil)
+				o.SetAnnotations(managed.Annotations)
+				o.SetOwnerReferences(managed.OwnerReferences)
+				w.must(w.api.Update(t.Context(), o))
+			}
+
+			w.edit(func(n *v1alpha1.PoSNetwork) {
+				n.Spec.Validators.Replicas = new(int32(2))
+				n.Spec.Storage.Retention = v1alpha1.DeleteData
+				n.Spec.Metadata = &v1alpha1.MetadataSpec{Labels: map[string]string{"team": "a"}}
+			})
+			w.untilStaked(r, "1000 1000")
+			w.wantNoProblem()
+
+			for name, o := range objects {
+				version := o.GetResourceVersion()
+				if w.get(name, o); o.GetResourceVersion() != version {
+					t.Errorf("%s was written: %v, %v, %v", name, o.GetOwnerReferences(), o.GetLabels(), o.GetAnnotations())
+				}
+			}
+		})
+	}
+}
+
+func TestASecretThatAStoreTakesOverIsReleased(t *testing.T) {
+	t.Parallel()
+	w, r := readyNetwork(t, `{validators: {replicas: 1}, storage: {retention: Delete}}`)
+	treasury := &corev1.Secret{}
+	w.get(desired.TreasuryName(testName), treasury)
+	treasury.Annotations["sealedsecrets.bitnami.com/managed"] = "true"
+	w.must(w.api.Update(t.Context(), treasury))
+
+	w.must(w.reconcile(r))
+	if w.get(treasury.Name, treasury); len(treasury.OwnerReferences) > 0 {
+		t.Errorf("its owners are %v", treasury.OwnerReferences)
+	}
+}
