@@ -25,7 +25,7 @@ type knownAddresses map[int32]string
 // addressHolders are the objects that may record the known addresses, the preferred one first. They outlive the
 // network, and are part of each backup. Owners who begin together exchange addresses before there is a genesis.
 func (o *observation) addressHolders() (holders []client.Object) {
-	if o.genesis != nil {
+	if o.genesis != nil && !managedElsewhere(o.genesis.configMap) {
 		holders = append(holders, o.genesis.configMap)
 	}
 	if c := o.claim(0); bound(c) {
