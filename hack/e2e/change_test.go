@@ -209,6 +209,7 @@ func memoryRaised(n *network) {
 		}
 		return nil
 	})
+	n.reports(v1alpha1.ConditionDegraded, v1alpha1.ReasonTemplateChanged)
 	victim, err := n.getPod(ctx, 0)
 	must(n.t, err)
 	must(n.t, n.api.Delete(ctx, victim))
