@@ -22,7 +22,7 @@ import (
 // knownAddresses are the HOST:PORT at which other owners know the pods, by ordinal.
 type knownAddresses map[int32]string
 
-// addressHolders are the objects that may record the known addresses, the preferred one first. They outlive the
+// addressHolders are the objects that record the known addresses, the preferred one first. They outlive the
 // network, and are part of each backup. Owners who begin together exchange addresses before there is a genesis.
 func (o *observation) addressHolders() (holders []client.Object) {
 	if o.genesis != nil && !managedElsewhere(o.genesis.configMap) {
@@ -95,28 +95,34 @@ func (r *Reconciler) recordAddresses(ctx context.Context, o *observation, ordina
 			known[ordinal] = address
 		}
 	}
-
-	holders := o.addressHolders()
-	if len(known) == 0 || len(holders) == 0 {
+	if len(known) == 0 {
 		return nil
 	}
+
 	text, err := json.Marshal(known)
 	if err != nil {
 		return fmt.Errorf("encode the addresses of the pods: %w", err)
 	}
-	holder := holders[0]
-	if holder.GetAnnotations()[desired.AnnouncedAnnotation] == string(text) {
+	for _, holder := range o.addressHolders() {
+		if err := r.annotateAddresses(ctx, holder, string(text)); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func (r *Reconciler) annotateAddresses(ctx context.Context, holder client.Object, text string) error {
+	if holder.GetAnnotations()[desired.AnnouncedAnnotation] == text {
 		return nil
 	}
-
 	next := holder.DeepCopyObject().(client.Object)
 	annotations := map[string]string{}
 	maps.Copy(annotations, holder.GetAnnotations())
-	annotations[desired.AnnouncedAnnotation] = string(text)
+	annotations[desired.AnnouncedAnnotation] = text
 	next.SetAnnotations(annotations)
 
 	// Without optimistic locking: earlier steps write to the same object, and the patch has only our own key.
-	err = r.writer("patch", next).Patch(ctx, next, client.MergeFrom(holder), client.FieldOwner(FieldOwner))
+	err := r.writer("patch", next).Patch(ctx, next, client.MergeFrom(holder), client.FieldOwner(FieldOwner))
 	if client.IgnoreNotFound(err) != nil {
 		return fmt.Errorf("record the addresses of the pods in %s: %w", objectName(holder), err)
 	}

@@ -77,6 +77,13 @@ func TestTheSpecFixesPortsAndAddresses(t *testing.T) {
 	w.wantRest(r)
 	w.wantAnnounced("0 a.example:30802")
 
+	w.edit(func(n *v1alpha1.PoSNetwork) { n.Spec.Peering.Services = nil })
+	genesis := &corev1.ConfigMap{}
+	w.get(desired.GenesisName(testName), genesis)
+	w.must(w.api.Delete(t.Context(), genesis))
+	w.wantRest(r)
+	w.wantAnnounced("0 a.example:30802")
+
 	w.edit(func(n *v1alpha1.PoSNetwork) {
 		n.Spec.Peering = &v1alpha1.PeeringSpec{
 			Type: "LoadBalancer", Host: "{ordinal}.example", Annotations: map[string]string{"eip": "any"},

@@ -35,7 +35,7 @@ const (
 	// PeeringAnnotation on a pod is the value of PeeringHash. It triggers a refresh of the volumes.
 	PeeringAnnotation = v1alpha1.Group + "/peering"
 	// AnnouncedAnnotation on the genesis ConfigMap has the addresses at which other owners know the pods, as a JSON object by
-	// ordinal. Before there is a genesis, it is on the first volume claim.
+	// ordinal. The first volume claim has a copy, for the time without a genesis.
 	AnnouncedAnnotation = v1alpha1.Group + "/announced"
 	// NetworkUIDAnnotation is the UID of the PoSNetwork that made a genesis, treasury, faucet or volume claim.
 	NetworkUIDAnnotation = v1alpha1.Group + "/network-uid"
