@@ -1,6 +1,7 @@
 package desired_test
 
 import (
+	"fmt"
 	"maps"
 	"testing"
 
@@ -33,5 +34,27 @@ func TestOnlyTheChosenServicesKeepTheAddressesOfClients(t *testing.T) {
 		if !maps.Equal(got, want) {
 			t.Errorf("%s gives the policies %v, want %v", spec, got, want)
 		}
+	}
+}
+
+func TestEachLoadBalancerHasItsOwnClassAndSourceRanges(t *testing.T) {
+	t.Parallel()
+	n := network(t, "demo", `
+service: {type: LoadBalancer, loadBalancerClass: example.com/api, loadBalancerSourceRanges: [10.0.0.0/8]}
+peering: {type: LoadBalancer, loadBalancerClass: example.com/peers, loadBalancerSourceRanges: [203.0.113.0/24]}`)
+	objects, err := desired.Objects(input(n))
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	got := map[string]string{}
+	for _, o := range append(objects, desired.PeeringService(n, 0)) {
+		if s, ok := o.(*corev1.Service); ok && s.Spec.LoadBalancerClass != nil {
+			got[s.Name] = fmt.Sprint(*s.Spec.LoadBalancerClass, s.Spec.LoadBalancerSourceRanges)
+		}
+	}
+	want := map[string]string{"demo-api": "example.com/api[10.0.0.0/8]", "demo-peer-0": "example.com/peers[203.0.113.0/24]"}
+	if !maps.Equal(got, want) {
+		t.Errorf("got %v, want %v", got, want)
 	}
 }
