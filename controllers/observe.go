@@ -152,13 +152,22 @@ func (r *Reconciler) observeGenesis(ctx context.Context, o *observation) error {
 	return nil
 }
 
-// parseStoredGenesis accepts only a file that pods of an older image can read too: plain JSON, with amounts as numbers.
+// parseStoredGenesis accepts only a file that pods of an older image can read too: plain JSON within their limit, with
+// amounts as numbers and sorted lists.
 func parseStoredGenesis(file []byte) (*chain.Genesis, error) {
 	g, err := chain.ParseGenesis(file)
 	if err != nil {
 		return nil, err
 	}
-	if err := json.Unmarshal(file, new(chain.Genesis)); err != nil { // only a check: an older image must read it too
+
+	if len(file) > chain.MaxGenesisBytes {
+		return nil, fmt.Errorf("it has %d bytes, at most %d are allowed", len(file), chain.MaxGenesisBytes)
+	}
+	var asWritten chain.Genesis
+	if err := json.Unmarshal(file, &asWritten); err != nil {
+		return nil, err
+	}
+	if err := asWritten.Check(); err != nil {
 		return nil, err
 	}
 	return g, nil

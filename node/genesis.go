@@ -2,6 +2,7 @@ package node
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"log/slog"
 	"path/filepath"
@@ -10,6 +11,7 @@ import (
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/invitation"
 	"github.com/posnet/posnet/node/pause"
+	"github.com/posnet/posnet/node/textfile"
 )
 
 // filePollInterval is how often a node that waits for a file checks whether it exists.
@@ -20,7 +22,8 @@ const filePollInterval = 250 * time.Millisecond
 func loadGenesis(ctx context.Context, c *Config, log *slog.Logger) (*chain.Genesis, error) {
 	g, fieldWarnings, err := awaitGenesis(ctx, c, log)
 	if fieldWarnings != nil {
-		log.Warn("the genesis file has missing or duplicate fields: a missing field counts as 0, the last duplicate wins",
+		log.Warn("the genesis file has doubtful fields: a missing field counts as 0, the last duplicate wins, "+
+			"and numbers count as JSON reads them",
 			"path", c.Genesis, "fields", fieldWarnings)
 	}
 	if err != nil {
@@ -64,7 +67,7 @@ func awaitGenesis(ctx context.Context, c *Config, log *slog.Logger) (*chain.Gene
 }
 
 // FindGenesis reads the genesis that the node uses: the copy in the data directory, which must equal c.Genesis, or else
-// c.Genesis itself. It is nil where the node has none yet. fieldWarnings are the missing and duplicate fields of
+// c.Genesis itself. It is nil where the node has none yet. fieldWarnings are the doubts of [chain.ReadGenesis] about
 // c.Genesis. It writes nothing, and works while the node runs.
 func (c *Config) FindGenesis() (g *chain.Genesis, fieldWarnings []string, err error) {
 	stored, err := readStoredGenesis(c.DataDir)
@@ -82,7 +85,10 @@ func (c *Config) FindGenesis() (g *chain.Genesis, fieldWarnings []string, err er
 	switch {
 	case err != nil:
 		return nil, nil, err
-	case stored == nil:
+	case stored == nil && given != nil:
+		if err := c.checkFirstGenesis(given); err != nil {
+			return nil, nil, fmt.Errorf("%s: %w", c.Genesis, err)
+		}
 		return given, fieldWarnings, nil
 	case given != nil && given.Hash() != stored.Hash():
 		return stored, fieldWarnings, fmt.Errorf("%s belongs to genesis %s and %s is %s: "+
@@ -93,11 +99,52 @@ func (c *Config) FindGenesis() (g *chain.Genesis, fieldWarnings []string, err er
 	return stored, fieldWarnings, nil
 }
 
+// checkFirstGenesis refuses a genesis before a data directory is bound to it.
+func (c *Config) checkFirstGenesis(g *chain.Genesis) error {
+	// A file may be shorter than what the node stores and serves: it may omit keys, or write 1e12.
+	file, err := g.MarshalFile()
+	if err != nil {
+		return err
+	}
+	if len(file) > chain.MaxGenesisBytes {
+		return fmt.Errorf("with all keys and digits written out, the genesis has %d bytes, at most %d are allowed: "+
+			"list fewer accounts", len(file), chain.MaxGenesisBytes)
+	}
+
+	mayJoin := len(c.Peers) > 0 || c.PeerService != "" || c.TrustHeight > 0 || c.AwaitGenesis
+	if err := g.CheckTime(); err != nil && !mayJoin {
+		return fmt.Errorf("%w; if a chain already runs by this file, leave it as it is and name a node with --peers", err)
+	}
+	return nil
+}
+
 // readStoredGenesis reads the copy of the genesis in a data directory. It returns nil if there is none.
 func readStoredGenesis(dataDir string) (*chain.Genesis, error) {
-	g, _, _, err := invitation.ReadGenesis(filepath.Join(dataDir, genesisFile))
+	path := filepath.Join(dataDir, genesisFile)
+	g, _, _, err := invitation.ReadGenesis(path)
+	if errors.Is(err, chain.ErrTooLarge) {
+		return readExpandedGenesis(path)
+	}
 	if ignoreMissing(err) != nil {
 		return nil, err
+	}
+	return g, nil
+}
+
+// readExpandedGenesis reads a copy that is too large even without its white space. Releases up to 0.3.0 stored one for a
+// file that [Config.checkFirstGenesis] refuses.
+func readExpandedGenesis(path string) (*chain.Genesis, error) {
+	file, err := textfile.Read(path, chain.MaxGenesisFileBytes)
+	if err != nil {
+		return nil, err
+	}
+
+	g := new(chain.Genesis)
+	if _, err := textfile.JSON(file, g); err != nil {
+		return nil, fmt.Errorf("%s: %w", path, err)
+	}
+	if err := g.Check(); err != nil {
+		return nil, fmt.Errorf("%s: %w", path, err)
 	}
 	return g, nil
 }

@@ -25,7 +25,7 @@ import (
 const (
 	maxSmall      = 64 << 10
 	maxValidators = 4 << 20 // as many as a node lists
-	maxGenesis    = chain.MaxGenesisBytes
+	maxGenesis    = chain.MaxGenesisFileBytes
 )
 
 // maxOwners and maxOwnerName, in bytes, limit the size of a status.

@@ -14,8 +14,11 @@ import (
 	"github.com/posnet/posnet/node/textfile"
 )
 
-// MaxGenesisBytes caps a genesis file (JSON).
+// MaxGenesisBytes caps a genesis file (JSON), not counting white space. Releases up to 0.3.0 count that too.
 const MaxGenesisBytes = 512 << 10
+
+// MaxGenesisFileBytes caps a genesis file with its white space.
+const MaxGenesisFileBytes = 4 * MaxGenesisBytes
 
 // Genesis is the initial state of a chain. Its file is JSON; its hash is over
 // the canonical encoding, so white space and field order do not matter.
@@ -54,20 +57,22 @@ type GenesisBond struct {
 // Hash identifies the chain.
 func (g *Genesis) Hash() Hash { return Sum(Encode(g)) }
 
-// ParseGenesis reads and checks a genesis file, whatever editor saved it. A key that
-// is missing is 0, and of one that is written twice the last counts, as a running
-// chain may rely on; [ReadGenesis] reports them.
+// ParseGenesis reads and checks a genesis file, whatever editor saved it, and sorts its
+// lists. A key that is missing is 0, and of one that is written twice the last counts,
+// as a running chain may rely on; [ReadGenesis] reports them.
 func ParseGenesis(b []byte) (*Genesis, error) {
 	g, _, err := ReadGenesis(b)
 	return g, err
 }
 
 // ReadGenesis is ParseGenesis, and returns doubts about the file: missing and repeated
-// keys, each with its line. Programs that make or check a genesis should refuse them.
+// keys and ambiguous numbers, each with its line, and the error of [Genesis.CheckTime].
+// Programs that make or check a genesis should refuse them.
 func ReadGenesis(b []byte) (g *Genesis, doubts []string, err error) {
-	if len(b) > MaxGenesisBytes {
-		return nil, nil, fmt.Errorf("read genesis: %w: %d bytes, at most %d are allowed", ErrTooLarge, len(b), MaxGenesisBytes)
+	if err := checkGenesisSize(b); err != nil {
+		return nil, nil, fmt.Errorf("read genesis: %w", err)
 	}
+
 	g, b = new(Genesis), textfile.Clean(b)
 	err = checkJSON(b, maxGenesisStr)
 	if err == nil || errors.Is(err, io.ErrUnexpectedEOF) { // textfile.JSON reports the line of the latter
@@ -76,26 +81,60 @@ func ReadGenesis(b []byte) (g *Genesis, doubts []string, err error) {
 	if err != nil {
 		return nil, nil, fmt.Errorf("read genesis: %w", err)
 	}
-	if err := g.Check(); err != nil {
+
+	if err := g.checkContent(); err != nil { // before sorting, so that its errors count entries as the file does
 		return nil, nil, fmt.Errorf("genesis: %w", err)
+	}
+	g.Sort()
+	if err := g.CheckTime(); err != nil {
+		doubts = append(doubts, err.Error())
 	}
 	return g, doubts, nil
 }
 
+func checkGenesisSize(file []byte) error {
+	size := len(file)
+	if size > MaxGenesisFileBytes {
+		return fmt.Errorf("%w: %d bytes, at most %d are allowed", ErrTooLarge, size, MaxGenesisFileBytes)
+	}
+
+	for _, space := range []byte(" \t\r\n") {
+		size -= bytes.Count(file, []byte{space})
+	}
+	if size > MaxGenesisBytes {
+		return fmt.Errorf("%w: %d bytes without white space, at most %d are allowed", ErrTooLarge, size, MaxGenesisBytes)
+	}
+	return nil
+}
+
+// CheckTime refuses a time that is evidently in seconds. It is for new chains: one that runs with such a time stays valid.
+func (g *Genesis) CheckTime() error {
+	const year2001, year5138 = 1e9, 1e11 // in seconds
+	if g.Time >= year2001 && g.Time < year5138 {
+		return fmt.Errorf("time %d seems to be in seconds, but it counts milliseconds: write %d", g.Time, g.Time*1000)
+	}
+	return nil
+}
+
 // MarshalFile writes the genesis file as every released node reads it, with amounts
 // as numbers: for data directories, ConfigMaps and the API. See [QuoteAmounts].
+// The file is indented, unless it would then have more than [MaxGenesisBytes].
 func (g *Genesis) MarshalFile() ([]byte, error) {
 	b, err := json.MarshalIndent(g, "", "  ")
+	b = append(b, '\n')
+	if len(b) > MaxGenesisBytes {
+		b, err = json.Marshal(g)
+	}
 	if err != nil {
 		return nil, fmt.Errorf("write genesis: %w", err)
 	}
-	return append(b, '\n'), nil
+	return b, nil
 }
 
 // Inexact is the least amount that JavaScript and jq 1.6 may round.
 const Inexact = 1<<53 + 1
 
-var amountInFile = regexp.MustCompile(`("(?:minFee|blockReward|balance|amount)": )([0-9]+)`)
+var amountInFile = regexp.MustCompile(`("(?:minFee|blockReward|balance|amount)": ?)([0-9]+)`)
 
 // QuoteAmounts writes the amounts of at least least base units in a file of
 // [Genesis.MarshalFile] as strings, which no tool rounds. Nodes up to 0.1.0 refuse
@@ -125,8 +164,8 @@ func (g *Genesis) AdmitAll() {
 
 // Sort puts the lists of a genesis into the order that it must have.
 func (g *Genesis) Sort() {
-	slices.SortFunc(g.Accounts, func(a, b GenesisAccount) int { return bytes.Compare(a.Address[:], b.Address[:]) })
-	slices.SortFunc(g.Validators, func(a, b GenesisValidator) int { return bytes.Compare(a.Address[:], b.Address[:]) })
+	slices.SortFunc(g.Accounts, compareAccounts)
+	slices.SortFunc(g.Validators, compareValidators)
 	slices.SortFunc(g.Bonds, compareBonds)
 }
 
@@ -135,6 +174,23 @@ var chainIDPattern = regexp.MustCompile(`^[a-z0-9]([a-z0-9.-]{0,61}[a-z0-9])?$`)
 // Check refuses a genesis from which no chain could start. It does not check that
 // keys are points of the curve; the ledger does that when it loads the genesis.
 func (g *Genesis) Check() error {
+	if err := g.checkContent(); err != nil {
+		return err
+	}
+
+	switch {
+	case !slices.IsSortedFunc(g.Accounts, compareAccounts):
+		return errors.New("accounts are out of order")
+	case !slices.IsSortedFunc(g.Validators, compareValidators):
+		return errors.New("validators are out of order")
+	case !slices.IsSortedFunc(g.Bonds, compareBonds):
+		return errors.New("bonds are out of order")
+	}
+	return nil
+}
+
+// checkContent is [Genesis.Check] for lists in any order.
+func (g *Genesis) checkContent() error {
 	if !chainIDPattern.MatchString(g.ChainID) {
 		return fmt.Errorf("chainID %q: use 1 to 63 lower-case letters, digits, dots and dashes", g.ChainID)
 	}
@@ -152,19 +208,23 @@ func (g *Genesis) Check() error {
 		supply += v
 		return nil
 	}
+
+	funded := map[Address]bool{}
 	for i, a := range g.Accounts {
-		if i > 0 && bytes.Compare(g.Accounts[i-1].Address[:], a.Address[:]) >= 0 {
-			return fmt.Errorf("accounts[%d]: %s is listed twice or out of order", i, a.Address)
+		if funded[a.Address] {
+			return fmt.Errorf("accounts[%d]: %s is listed twice", i, a.Address)
 		}
+		funded[a.Address] = true
 		if err := grow(a.Balance); err != nil {
 			return err
 		}
 	}
+
 	known := map[Address]bool{}
 	used := map[PublicKey]Address{}
 	for i, v := range g.Validators {
-		if i > 0 && bytes.Compare(g.Validators[i-1].Address[:], v.Address[:]) >= 0 {
-			return fmt.Errorf("validators[%d]: %s is listed twice or out of order", i, v.Address)
+		if known[v.Address] {
+			return fmt.Errorf("validators[%d]: %s is listed twice", i, v.Address)
 		}
 		if err := v.Keys.Distinct(v.Address); err != nil {
 			return fmt.Errorf("validators[%d]: %w", i, err)
@@ -177,11 +237,15 @@ func (g *Genesis) Check() error {
 		}
 		known[v.Address] = true
 	}
+
 	bonded, most := map[Address]uint64{}, uint64(0)
+	pairs := map[[2]Address]bool{}
 	for i, b := range g.Bonds {
-		if i > 0 && compareBonds(g.Bonds[i-1], b) >= 0 {
-			return fmt.Errorf("bonds[%d]: listed twice or out of order", i)
+		pair := [2]Address{b.Validator, b.Staker}
+		if pairs[pair] {
+			return fmt.Errorf("bonds[%d]: listed twice", i)
 		}
+		pairs[pair] = true
 		if !known[b.Validator] {
 			return fmt.Errorf("bonds[%d]: %s is not a validator of this genesis", i, b.Validator)
 		}
@@ -202,6 +266,10 @@ func (g *Genesis) Check() error {
 	}
 	return nil
 }
+
+func compareAccounts(a, b GenesisAccount) int { return bytes.Compare(a.Address[:], b.Address[:]) }
+
+func compareValidators(a, b GenesisValidator) int { return bytes.Compare(a.Address[:], b.Address[:]) }
 
 func compareBonds(a, b GenesisBond) int {
 	return cmp.Or(bytes.Compare(a.Validator[:], b.Validator[:]), bytes.Compare(a.Staker[:], b.Staker[:]))

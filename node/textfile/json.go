@@ -21,8 +21,11 @@ const maxDoubts = 8
 // JSON reads a file with one JSON object, as [Clean] returned it, into the structure that v points to. It may consist of
 // structures, slices of them, strings, uint64 and types that implement [encoding.TextUnmarshaler]. Every error names line and field.
 //
-// doubts are keys that are missing, whose fields stay as they were, and keys that are written twice, of which the last
-// counts. Programs that make or check such a file treat them as errors; a node that starts with one does not.
+// doubts are keys that are missing, whose fields stay as they were; keys that are written twice, of which the last
+// counts; and numbers that [CheckPoint] refuses, whose point counts as a decimal point. Programs that make or check such
+// a file treat them as errors; a node that starts with one does not.
+//
+// A list of structures is refused as soon as it takes more memory than its text.
 func JSON(b []byte, v any) (doubts []string, err error) {
 	for at, letter := range string(b) {
 		if letter == utf8.RuneError && !bytes.HasPrefix(b[at:], []byte("\ufffd")) {
@@ -124,11 +127,7 @@ func (r *jsonReader) value(v reflect.Value) error {
 	case v.Kind() == reflect.String && isText:
 		v.SetString(text)
 	case v.Kind() == reflect.Uint64 && (isText || isNumber):
-		whole, err := ParseUint(cmp.Or(text, number.String()))
-		if err != nil {
-			return r.wrong("%w", err)
-		}
-		v.SetUint(whole)
+		return r.number(v, cmp.Or(text, number.String()))
 	case v.Kind() == reflect.Struct && t == json.Delim('{'):
 		return r.object(v)
 	case v.Kind() == reflect.Slice && t == json.Delim('['):
@@ -144,9 +143,34 @@ var wanted = map[reflect.Kind]string{
 	reflect.String: "text in quotes", reflect.Uint64: "a whole number from 0", reflect.Struct: "an object in braces", reflect.Slice: "a list in brackets",
 }
 
+func (r *jsonReader) number(v reflect.Value, text string) error {
+	whole, err := ParseUint(text)
+	ambiguous := CheckPoint(text)
+	if err != nil {
+		return r.wrong("%w", cmp.Or(ambiguous, err))
+	}
+
+	if ambiguous != nil {
+		r.doubt(r.tokens.InputOffset(), ambiguous.Error())
+	}
+	v.SetUint(whole)
+	return nil
+}
+
+// fewEntries is how many entries a list may have however short they are.
+const fewEntries = 8
+
 func (r *jsonReader) list(v reflect.Value) error {
+	start := r.tokens.InputOffset()
+	entry := v.Type().Elem()
 	v.Set(reflect.MakeSlice(v.Type(), 0, 0))
+
 	for i := 0; r.tokens.More(); i++ {
+		memory := int64(i-fewEntries) * int64(entry.Size())
+		if entry.Kind() == reflect.Struct && memory > r.tokens.InputOffset()-start {
+			return r.wrong("the entries of this list are empty or incomplete")
+		}
+
 		v.Grow(1)
 		v.SetLen(i + 1)
 		r.path = append(r.path, step{index: i})

@@ -12,6 +12,7 @@ import (
 	"fmt"
 	"io"
 	"os"
+	"regexp"
 	"strconv"
 	"strings"
 	"unicode"
@@ -24,20 +25,41 @@ var ErrTooLarge = errors.New("file is too large")
 
 // Read returns the text in a file as [Clean] does, or [ErrTooLarge] if that has more than most bytes.
 func Read(path string, most int) ([]byte, error) {
+	b, err := ReadBytes(path, 2*most+4) // UTF-16 has two bytes for a letter, a mark and an end
+	if errors.Is(err, ErrTooLarge) {
+		return nil, fileTooLarge(path, most)
+	}
+	if err != nil {
+		return nil, err
+	}
+
+	b = Clean(b)
+	if len(b) > most {
+		return nil, fileTooLarge(path, most)
+	}
+	return b, nil
+}
+
+// ReadBytes is [os.ReadFile] with a limit: it returns [ErrTooLarge] as soon as it has read more than most bytes.
+func ReadBytes(path string, most int) ([]byte, error) {
 	f, err := os.Open(path)
 	if err != nil {
 		return nil, err
 	}
 	defer f.Close()
-	b, err := io.ReadAll(io.LimitReader(f, 2*int64(most)+4)) // UTF-16 has two bytes for a letter, a mark and an end
+
+	b, err := io.ReadAll(io.LimitReader(f, int64(most)+1))
 	if err != nil {
 		return nil, err
 	}
-	b = Clean(b)
 	if len(b) > most {
-		return nil, fmt.Errorf("%s: %w: more than %d bytes; is this the right one?", path, ErrTooLarge, most)
+		return nil, fileTooLarge(path, most)
 	}
 	return b, nil
+}
+
+func fileTooLarge(path string, most int) error {
+	return fmt.Errorf("%s: %w: more than %d bytes; is this the right one?", path, ErrTooLarge, most)
 }
 
 // Clean returns text as UTF-8 with \n at the ends of lines: without a byte-order mark, and without the blanks, NULs and
@@ -143,6 +165,21 @@ func ParseUint(s string) (uint64, error) {
 		return 0, fmt.Errorf("%s lost its last digits in a program that rounds large numbers: take the number from the original, and write it in quotes", Quote(s))
 	}
 	return v, nil
+}
+
+var thousandsPoint = regexp.MustCompile(`^[1-9][0-9]{0,2}\.[0-9]{3}$`)
+
+// CheckPoint refuses a number such as 100.000, which is a hundred in some countries and a hundred thousand in others.
+func CheckPoint(s string) error {
+	if !thousandsPoint.MatchString(s) {
+		return nil
+	}
+	asDecimal := strings.TrimSuffix(strings.TrimRight(s, "0"), ".")
+	if asDecimal == s {
+		asDecimal += "0"
+	}
+	return fmt.Errorf("the point in %s may separate thousands or decimals: write %s or %s",
+		s, strings.Replace(s, ".", "", 1), asDecimal)
 }
 
 func notWhole(s string) error { return fmt.Errorf("%s is not a whole number from 0", Quote(s)) }

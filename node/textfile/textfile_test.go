@@ -2,6 +2,7 @@ package textfile_test
 
 import (
 	"encoding/binary"
+	"errors"
 	"os"
 	"path/filepath"
 	"strings"
@@ -60,6 +61,17 @@ func TestAFileAboveItsCapIsRefusedByName(t *testing.T) {
 		if _, err := textfile.Read(path, 99); err == nil || !strings.Contains(err.Error(), "large.txt") {
 			t.Errorf("%s: a byte too much is read: %v", name, err)
 		}
+	}
+}
+
+func TestAFileIsNeverCutOffAtWhiteSpace(t *testing.T) {
+	t.Parallel()
+	path := t.TempDir() + "/file"
+	if err := os.WriteFile(path, []byte("a"+strings.Repeat("\n", 100)+"b"), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	if text, err := textfile.Read(path, 10); !errors.Is(err, textfile.ErrTooLarge) {
+		t.Errorf("read as %q, %v", text, err)
 	}
 }
 

@@ -106,6 +106,10 @@ func (o *createOptions) run(cmd *cobra.Command) error {
 func (o *createOptions) assemble(cmd *cobra.Command) (*invitation.Invitation, error) {
 	g := &o.genesis
 	g.Time = uint64(cmp.Or(o.begins, time.Now()).UnixMilli())
+	if g.CheckTime() != nil {
+		return nil, fmt.Errorf("--time %s looks like seconds that were read as milliseconds: give the day on which the chain begins",
+			o.begins.Format(time.DateOnly))
+	}
 
 	in := &invitation.Invitation{Genesis: g}
 	for _, v := range o.validators {

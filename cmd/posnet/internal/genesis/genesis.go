@@ -38,8 +38,12 @@ func Write(w io.Writer, g *chain.Genesis, out string) error {
 	if err != nil {
 		return err
 	}
+	file = chain.QuoteAmounts(file, chain.Inexact)
+	if _, err := chain.ParseGenesis(file); err != nil {
+		return fmt.Errorf("no node would accept this genesis: %w", err)
+	}
 
-	err = cli.WriteNew(out, chain.QuoteAmounts(file, chain.Inexact), 0o644)
+	err = cli.WriteNew(out, file, 0o644)
 	if errors.Is(err, fs.ErrExist) {
 		return fmt.Errorf("write the genesis: %w; it is never overwritten: choose another --out or move the file away", err)
 	}

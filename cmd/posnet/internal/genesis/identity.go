@@ -14,6 +14,7 @@ import (
 	"github.com/posnet/posnet/node"
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/invitation"
+	"github.com/posnet/posnet/node/textfile"
 	"github.com/posnet/posnet/node/volume"
 )
 
@@ -72,7 +73,7 @@ func InitNode(cfg node.Config) (*chain.Identity, error) {
 		return nil, err
 	}
 	path := filepath.Join(cfg.DataDir, invitation.IdentityKey)
-	there, _ := os.ReadFile(path)
+	there, _ := textfile.ReadBytes(path, invitation.MaxBytes)
 	if before, err := invitation.ParseIdentities(there); err == nil && cfg.Announce == "" {
 		cfg.Announce = before[0].Announce
 	}

@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
-	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -82,8 +81,10 @@ func readAccounts(cmd *cobra.Command, who string) ([]chain.Address, error) {
 		return nil, err
 	}
 	var stakers []chain.Address
+	seen := map[chain.Address]bool{}
 	for _, id := range list {
-		if !slices.Contains(stakers, id.Staker()) {
+		if !seen[id.Staker()] {
+			seen[id.Staker()] = true
 			stakers = append(stakers, id.Staker())
 		}
 	}

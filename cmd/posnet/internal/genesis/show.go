@@ -14,12 +14,13 @@ import (
 	"github.com/posnet/posnet/node/invitation"
 )
 
-// readStrictly also refuses missing and repeated keys: before its chain starts, a genesis can still be corrected.
+// readStrictly also refuses a file with doubts: before its chain starts, a genesis can still be corrected.
 func readStrictly(path string) (*chain.Genesis, *invitation.Invitation, error) {
 	g, doubts, in, err := invitation.ReadGenesis(path)
 	if doubts != nil {
-		return nil, nil, fmt.Errorf("%s: %s; write each key once. (Nodes take a missing one for 0, and of a repeated one "+
-			"the last: a chain that runs by this file has these values)", path, strings.Join(doubts, "; "))
+		return nil, nil, fmt.Errorf("%s: %s. Correct that before the chain starts, and write each key once. "+
+			"(Nodes take a missing one for 0, and of a repeated one the last. "+
+			"If a chain already runs by this file, leave it as it is: its hash is %s)", path, strings.Join(doubts, "; "), g.Hash())
 	}
 	return g, in, err
 }
@@ -52,6 +53,9 @@ func newGenesisShow() *cobra.Command {
 				return err
 			}
 			if in != nil {
+				if err := g.CheckTime(); err != nil {
+					cli.Warn(cmd, "unless this chain already runs: "+err.Error())
+				}
 				shown := shownInvitation{in.Name, in.Fingerprint(), in.Trusted, append([]string{}, in.Peers...), g.Hash(), g}
 				return cli.Render(cmd.OutOrStdout(), output, shown, showInvitation)
 			}
