@@ -6,13 +6,13 @@ import (
 	"context"
 	"maps"
 	"slices"
-	"strings"
 
 	corev1 "k8s.io/api/core/v1"
 
 	"github.com/posnet/posnet/controllers/desired"
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/keys"
+	"github.com/posnet/posnet/node/tokenfile"
 )
 
 // queryTreasury reads the account of the treasury, on chains where stake can be unbonded.
@@ -83,8 +83,7 @@ func (r *Reconciler) observeAPIToken(ctx context.Context, o *observation) error 
 	if _, err := read(ctx, r.Reader, o.net, name, tokens); err != nil {
 		return err
 	}
-	first, _, _ := strings.Cut(strings.TrimSpace(string(tokens.Data[desired.TokenKey])), "\n")
-	o.apiToken = strings.TrimSpace(first)
+	o.apiToken = tokenfile.First(tokens.Data[desired.TokenKey])
 	return nil
 }
 

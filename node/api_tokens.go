@@ -3,14 +3,10 @@ package node
 import (
 	"crypto/sha256"
 	"crypto/subtle"
-	"errors"
-	"fmt"
-	"strings"
 	"sync/atomic"
-)
 
-// minTokenChars is the least length of a token.
-const minTokenChars = 16
+	"github.com/posnet/posnet/node/tokenfile"
+)
 
 // apiTokens are the digests of the tokens that the API accepts: a line each of a file, so that one can be replaced without a restart.
 type apiTokens struct {
@@ -26,22 +22,17 @@ func (t *apiTokens) allows(token string) bool {
 	return found == 1
 }
 
-// set takes the text of the file. Errors never contain a token, since they are logged.
+// set accepts the tokens in the text of the file and no others, also if it returns an error: a mistake in one line must
+// not keep a revoked token valid.
 func (t *apiTokens) set(text string) error {
-	var known [][sha256.Size]byte
-	for i, token := range strings.Split(text, "\n") {
-		token = strings.TrimSpace(token)
-		switch {
-		case token == "":
-			continue
-		case len(token) < minTokenChars || strings.ContainsFunc(token, func(r rune) bool { return r <= ' ' || r > '~' }):
-			return fmt.Errorf("line %d is not a token: write one a line, at least %d characters without spaces, such as openssl rand -hex 32 makes", i+1, minTokenChars)
-		}
-		known = append(known, sha256.Sum256([]byte(token)))
-	}
-	if len(known) == 0 {
-		return errors.New("the file has no token: write one a line, such as openssl rand -hex 32 makes")
+	tokens, err := tokenfile.Parse([]byte(text))
+	known := make([][sha256.Size]byte, len(tokens))
+	for i, token := range tokens {
+		known[i] = sha256.Sum256([]byte(token))
 	}
 	t.known.Store(&known)
-	return nil
+	return err
 }
+
+// revokeAll leaves no token with which a client could use the API.
+func (t *apiTokens) revokeAll() { t.known.Store(new([][sha256.Size]byte)) }

@@ -39,12 +39,28 @@ func TestTokensAreReplacedWhileTheNodeRuns(t *testing.T) {
 		t.Fatal(changed, err)
 	}
 	known(true, true)
-	for _, wrong := range []string{"\n", "short", second + "\ntwo words that are long enough"} {
-		write(wrong)
-		if changed, err := reload(); !changed || err == nil || strings.Contains(err.Error(), "words") || !strings.Contains(err.Error(), "openssl rand") {
-			t.Errorf("%q: %t, %v", wrong, changed, err)
-		}
+	for _, c := range []struct {
+		text          string
+		second, wrong bool
+	}{
+		{"#" + first + "\n" + second, true, false},
+		{second + "\ntwo words that are long enough", true, true},
+		{"", false, true},
+		{"#" + first + "\n#" + second, false, true},
+		{strings.Repeat(second+"\n", 3000), false, true},
+	} {
+		write(first + "\n" + second)
+		live.reload()
 		known(true, true)
+
+		write(c.text)
+		if changed, err := reload(); !changed || (err != nil) != c.wrong || c.wrong && strings.Contains(err.Error(), "words") {
+			t.Errorf("%.60q: %t, %v", c.text, changed, err)
+		}
+		known(false, c.second)
+		if tokens.allows("#" + first) {
+			t.Errorf("%.60q: a comment is a token", c.text)
+		}
 	}
 	write(second)
 	if _, err := reload(); err != nil {
@@ -60,7 +76,7 @@ func TestTokensAreReplacedWhileTheNodeRuns(t *testing.T) {
 	if changed, _ := reload(); changed {
 		t.Error("the same error is reported again")
 	}
-	known(false, true)
+	known(false, false)
 	if _, err := newLiveSettings(cfg); err == nil {
 		t.Error("a node starts without the file of its tokens")
 	}

@@ -18,13 +18,13 @@ import (
 	"github.com/posnet/posnet/node/replica"
 	"github.com/posnet/posnet/node/snapshot"
 	"github.com/posnet/posnet/node/telemetry"
+	"github.com/posnet/posnet/node/tokenfile"
 )
 
 const (
 	reloadInterval = 2 * time.Second // between two checks of the files
 	maxLiveBytes   = 64 << 10        // of the file of a setting, which may have a line for each pod
 	maxLivePeers   = 256
-	maxTokenBytes  = 64 << 10 // of the file of the API's tokens
 )
 
 // liveSettings are the settings that may change while a node runs. They begin with the values of [Config], which files
@@ -39,7 +39,7 @@ type liveSettings struct {
 	peers      atomic.Pointer[[]string]        // seeds, in addition to those of the flag
 	announce   atomic.Pointer[string]          // host:port, or empty
 	owner      atomic.Pointer[string]          // or empty
-	apiTokens  apiTokens                       // without any, the API asks for none
+	apiTokens  apiTokens                       // of [APISettings.TokenFile]
 
 	dir       string // [Config.LiveDir]
 	log       *slog.Logger
@@ -75,7 +75,10 @@ func newLiveSettings(cfg *Config) (*liveSettings, error) {
 
 	// Unlike the other files, that of the tokens must be valid at the start.
 	if path := cfg.API.TokenFile; path != "" {
-		tokens := &liveFile{name: "api-token-file", path: path, limit: maxTokenBytes, secret: true, set: l.apiTokens.set}
+		tokens := &liveFile{
+			name: "api-token-file", path: path, limit: tokenfile.MaxBytes, secret: true,
+			set: l.apiTokens.set, revoke: l.apiTokens.revokeAll,
+		}
 		if _, err := tokens.load(); err != nil {
 			return nil, fmt.Errorf("--api-token-file: %w", err)
 		}
@@ -139,6 +142,8 @@ func (l *liveSettings) reload() {
 		}
 		switch {
 		case !changed:
+		case err != nil && f.revoke != nil:
+			l.log.Warn("only valid lines of the file grant access", "setting", f.name, "file", f.path, "error", err)
 		case err != nil:
 			l.log.Warn("setting not changed", "setting", f.name, "file", f.path, "value", value, "error", err)
 		case !f.last.there:

@@ -15,10 +15,12 @@ type liveFile struct {
 	limit  int  // the largest size of the file, in bytes
 	secret bool // the value is not logged
 
-	// set applies the text of the file, or returns what is wrong with it and changes nothing.
+	// set applies the text of the file, or returns what is wrong with it. Only a file that grants access applies in part.
 	set func(string) error
 	// reset restores the value that the node was started with, once the file is gone. If nil, that is an error.
 	reset func()
+	// revoke is set for a file that grants access. It withdraws all of it when the file is gone, forbidden or too large.
+	revoke func()
 
 	last liveValue // the result of the last reading, to notice a change
 }
@@ -68,6 +70,13 @@ func (f *liveFile) load() (changed bool, err error) {
 		f.reset()
 	case err == nil:
 		err = f.set(string(text))
+	case f.revoke != nil && isLasting(err):
+		f.revoke()
 	}
 	return true, err
+}
+
+// isLasting reports whether an error is that of the file itself, unlike a shortage of file descriptors.
+func isLasting(err error) bool {
+	return errors.Is(err, fs.ErrNotExist) || errors.Is(err, fs.ErrPermission) || errors.Is(err, textfile.ErrTooLarge)
 }

@@ -17,6 +17,7 @@ import (
 	"github.com/posnet/posnet/node/keys"
 	"github.com/posnet/posnet/node/stake"
 	"github.com/posnet/posnet/node/textfile"
+	"github.com/posnet/posnet/node/tokenfile"
 )
 
 // verifiedDraw is a lottery draw that was recomputed from public data.
@@ -58,12 +59,11 @@ and round; and the validator whose lot is nearest is the one that forged the blo
 			}
 			return cli.Ask(r, cmd, func(ctx context.Context, c *client.Client) (*verifiedDraw, error) {
 				if tokenFile != "" {
-					text, err := textfile.Read(tokenFile, 1<<20)
+					text, err := textfile.Read(tokenFile, tokenfile.MaxBytes)
 					if err != nil {
 						return nil, fmt.Errorf("--api-token-file: %w", err)
 					}
-					first, _, _ := strings.Cut(strings.TrimSpace(string(text)), "\n")
-					c.Token = strings.TrimSpace(first)
+					c.Token = tokenfile.First(text)
 				}
 				return computeDraw(ctx, c, height, want)
 			}, showDraw)
