@@ -41,6 +41,10 @@ func MarshalIdentities(list ...Identity) ([]byte, error) {
 // ParseIdentities reads an identity file and verifies the proofs of possession. It returns at least one identity.
 // Errors continue a sentence that begins with the name of the file.
 func ParseIdentities(file []byte) (list []Identity, err error) {
+	if len(file) > MaxBytes {
+		return nil, fmt.Errorf("is not an identity: %w: at most %d bytes are allowed", textfile.ErrTooLarge, MaxBytes)
+	}
+
 	entries := make([]struct { // textfile.JSON reads no embedded structure
 		NetworkUID     string              `json:"networkUID"`
 		Ordinal        uint64              `json:"ordinal"`

@@ -12,8 +12,6 @@ import (
 	"strconv"
 	"strings"
 
-	"go.yaml.in/yaml/v3"
-
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/textfile"
 )
@@ -25,7 +23,8 @@ const (
 	PeersKey   = "peers"
 )
 
-// MaxBytes is the size limit of an invitation: kubectl may print the genesis twice, once in an annotation.
+// MaxBytes is the size limit of an identity file, and of an invitation: kubectl may print its genesis twice, once in an
+// annotation.
 const MaxBytes = 4 * chain.MaxGenesisBytes
 
 // Invitation is what a node needs to join a chain.
@@ -119,28 +118,24 @@ func Parse(file []byte) (*Invitation, error) {
 	if len(file) > MaxBytes {
 		return nil, fmt.Errorf("%w: an invitation has at most %d bytes", textfile.ErrTooLarge, MaxBytes)
 	}
-	var m struct {
-		Kind     string
-		Metadata struct{ Name string }
-		Data     map[string]string
+
+	m, err := readManifest(file)
+	if err != nil {
+		return nil, fmt.Errorf("this is not an invitation, or not all of it: %w", err)
 	}
-	// Text that was copied from a mail or a web page is indented with no-break spaces.
-	if err := yaml.Unmarshal(bytes.ReplaceAll(file, []byte("\u00a0"), []byte(" ")), &m); err != nil {
-		return nil, fmt.Errorf("this is not an invitation, or not all of it: %s", strings.Join(strings.Fields(strings.TrimPrefix(err.Error(), "yaml: ")), " "))
-	}
-	switch m.Kind {
+	switch m.kind {
 	case "ConfigMap":
 	case "":
 		return nil, errors.New("this is not an invitation, or not all of it: 'kind: ConfigMap' is missing; 'posnet invite' writes one")
 	default:
-		return nil, fmt.Errorf("this is a %s, but an invitation is a ConfigMap; 'posnet invite' writes one", textfile.Quote(m.Kind))
+		return nil, fmt.Errorf("this is a %s, but an invitation is a ConfigMap; 'posnet invite' writes one", textfile.Quote(m.kind))
 	}
 
-	i, err := FromData(m.Data)
+	i, err := FromData(m.data)
 	if err != nil {
 		return nil, err
 	}
-	i.Name = m.Metadata.Name
+	i.Name = m.name
 	return i, nil
 }
 
