@@ -75,6 +75,22 @@ func TestRightsEndAtTheWatchedNamespaces(t *testing.T) {
 	}
 }
 
+func TestAnEmptyValueLeavesAProtectionOn(t *testing.T) {
+	t.Parallel()
+	for value, protected := range map[string]bool{"null": true, "false": false} {
+		objects := render(t, "--set", fmt.Sprintf("crds.keep=%[1]s,leaderElection=%[1]s,serviceAccount.create=%[1]s", value))
+		for protection, on := range map[string]bool{
+			"crds.keep":             objects["CustomResourceDefinition "].GetAnnotations()["helm.sh/resource-policy"] == "keep",
+			"leaderElection":        strings.Contains(fmt.Sprint(objects["Deployment team-a"]), "--leader-elect"),
+			"serviceAccount.create": objects["ServiceAccount team-a"] != nil,
+		} {
+			if on != protected {
+				t.Errorf("with %s=%s the protection is on: %t", protection, value, on)
+			}
+		}
+	}
+}
+
 // Kubernetes lets users grant only rights that they have. Its role admin has those of the group events.k8s.io from version 1.35 on.
 func TestWhoAdministersANamespaceHasTheRightsOfTheOperator(t *testing.T) {
 	t.Parallel()

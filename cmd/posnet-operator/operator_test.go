@@ -60,6 +60,34 @@ func TestFlagsComeFromTheEnvironmentUnlessGiven(t *testing.T) {
 	}
 }
 
+func TestAnEmptyValueDoesNotLiftTheLimitToNamespaces(t *testing.T) {
+	t.Parallel()
+	for _, c := range []struct {
+		flag, variable string
+		refused        bool
+	}{
+		{"team-a,", "", true},
+		{",", "", true},
+		{"", "team-a", true},
+		{"", "", false}, // all namespaces, as the help says
+	} {
+		var o options
+		f := pflag.NewFlagSet("test", pflag.ContinueOnError)
+		o.bind(f)
+		if err := f.Parse([]string{"--image=posnet", "--watch-namespaces=" + c.flag}); err != nil {
+			t.Fatal(err)
+		}
+
+		err := fromEnvironment(f, func(name string) (string, bool) { return c.variable, name == envPrefix+"WATCH_NAMESPACES" })
+		if err == nil {
+			err = o.check()
+		}
+		if (err != nil) != c.refused {
+			t.Errorf("%+v: %v", c, err)
+		}
+	}
+}
+
 func newPEM(t *testing.T) []byte {
 	t.Helper()
 	key, err := keys.Generate(nil)

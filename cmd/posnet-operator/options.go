@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"net"
 	"os"
+	"slices"
 	"strings"
 	"time"
 
@@ -12,6 +13,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/posnet/posnet/controllers"
+	"github.com/posnet/posnet/node/flagvalue"
 	"github.com/posnet/posnet/node/telemetry"
 )
 
@@ -84,6 +86,7 @@ func (o *options) bind(f *pflag.FlagSet) {
 	f.DurationVar(&o.leaseDuration, "lease-duration", 15*time.Second, "how long the lease of a lost leader stays valid")
 	f.DurationVar(&o.leaseRenewal, "lease-renewal", 10*time.Second, "how long a leader tries to renew its lease; below --lease-duration")
 	f.DurationVar(&o.leaseRetry, "lease-retry", 2*time.Second, "how often an operator tries to get or renew the lease")
+	flagvalue.Decimal(f)
 }
 
 // check refuses flags that cannot work, each with what to write instead.
@@ -98,6 +101,7 @@ func (o *options) check() error {
 		{o.nodeTimeout <= 0 || o.nodeTimeout > time.Minute, fmt.Sprintf("--node-timeout is %s: it must be above 0 and at most 1m", o.nodeTimeout)},
 		{o.workers < 1, fmt.Sprintf("--workers is %d: it must be at least 1", o.workers)},
 		{o.leaderElect && o.Namespace == "", "--leader-elect needs --namespace: the namespace of the Lease"},
+		{slices.Contains(o.watchNamespaces, ""), "--watch-namespaces has an empty name, which would stand for all namespaces: remove it"},
 		{!(o.leaseDuration > o.leaseRenewal && o.leaseRenewal > o.leaseRetry && o.leaseRetry > 0), fmt.Sprintf(
 			"--lease-duration %s, --lease-renewal %s and --lease-retry %s must be each longer than the next", o.leaseDuration, o.leaseRenewal, o.leaseRetry)},
 	} {
@@ -119,7 +123,14 @@ func fromEnvironment(f *pflag.FlagSet, lookup func(string) (string, bool)) error
 	f.VisitAll(func(flag *pflag.Flag) {
 		name := envPrefix + strings.ToUpper(strings.ReplaceAll(flag.Name, "-", "_"))
 		value, ok := lookup(name)
-		if flag.Changed || !ok || failed != nil {
+		if !ok || failed != nil {
+			return
+		}
+		if flag.Changed {
+			liftsLimit := flag.Name == "watch-namespaces" && flag.Value.String() == "[]" && value != ""
+			if liftsLimit {
+				failed = fmt.Errorf("--%s is empty, and would override %s: remove one of them", flag.Name, name)
+			}
 			return
 		}
 		if err := f.Set(flag.Name, value); err != nil {

@@ -3,8 +3,13 @@
 {{- printf "%s-operator" .Release.Name | trunc 50 | trimSuffix "-" -}}
 {{- end -}}
 
+{{/* "true" unless the value is false. For protections that are on by default: Helm drops the default of a key that is left empty. */}}
+{{- define "posnet.unlessFalse" -}}
+{{- if ne (toString .) "false" -}}true{{- end -}}
+{{- end -}}
+
 {{- define "posnet.serviceAccountName" -}}
-{{- if .Values.serviceAccount.create -}}
+{{- if include "posnet.unlessFalse" .Values.serviceAccount.create -}}
 {{- default (include "posnet.fullname" .) .Values.serviceAccount.name -}}
 {{- else -}}
 {{- default "default" .Values.serviceAccount.name -}}

@@ -3,7 +3,7 @@
 {{- $crd := .Files.Get "files/posnet.dev_posnetworks.yaml" | fromYaml }}
 {{- $meta := get $crd "metadata" }}
 {{- $annotations := get $meta "annotations" }}
-{{- if .Values.crds.keep }}
+{{- if include "posnet.unlessFalse" .Values.crds.keep }}
 {{- $_ := set $annotations "helm.sh/resource-policy" "keep" }}
 {{- end }}
 {{- $_ := set $meta "labels" (include "posnet.labels" . | fromYaml) }}

@@ -60,7 +60,7 @@ spec:
         command: [/usr/local/bin/posnet-operator]
         args:
         - --image={{ default (include "posnet.image" .) .Values.nodeImage }}
-        {{- if .Values.leaderElection }}
+        {{- if include "posnet.unlessFalse" .Values.leaderElection }}
         - --leader-elect
         {{- end }}
         {{- with .Values.watchNamespaces }}

@@ -13,6 +13,7 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
+	"github.com/posnet/posnet/node/flagvalue"
 	"github.com/posnet/posnet/node/httpapi/client"
 	"github.com/posnet/posnet/node/signals"
 	"github.com/posnet/posnet/node/telemetry"
@@ -28,7 +29,17 @@ func Complete(root *cobra.Command) *cobra.Command {
 	})
 	explainErrors(root)
 	simplifyHelp(root)
+	readDecimal(root)
 	return root
+}
+
+// readDecimal applies [flagvalue.Decimal] to a command and those below it.
+func readDecimal(cmd *cobra.Command) {
+	flagvalue.Decimal(cmd.Flags())
+	flagvalue.Decimal(cmd.PersistentFlags())
+	for _, c := range cmd.Commands() {
+		readDecimal(c)
+	}
 }
 
 // Main runs the command that was typed and, if it fails, ends the process with its exit code.

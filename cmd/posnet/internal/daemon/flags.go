@@ -5,6 +5,7 @@ import (
 
 	"github.com/posnet/posnet/cmd/posnet/cli"
 	"github.com/posnet/posnet/node"
+	"github.com/posnet/posnet/node/flagvalue"
 )
 
 // AddFlags adds the flags of a node to f, and returns the groups in which the help lists them.
@@ -73,6 +74,7 @@ func (s *Settings) apiFlags(cfg *node.Config) *pflag.FlagSet {
 	f.IntVar(&cfg.APIPort, "api-port", cfg.APIPort, "`port` of the API, or 0 for a free one")
 	cli.PathVar(f, &cfg.API.TokenFile, "api-token-file", "",
 		"`file` of tokens, one a line, of which a client needs one (default: no token is needed)")
+	flagvalue.RefuseEmpty(f.Lookup("api-token-file"), "open the API to clients without a token")
 	f.Float64Var(&cfg.API.Rate, "api-rate", 2000,
 		"`requests` a second from one client address, or less than 0 for no limit")
 	f.IntVar(&cfg.API.Burst, "api-burst", 4000, "`requests` at once from one client address")

@@ -137,7 +137,7 @@ func (s *Settings) apply(cmd *cobra.Command, cfg *node.Config) error {
 	if err := s.applyInvitation(cmd.Flags(), cfg); err != nil {
 		return fmt.Errorf("--invitation: %w", err)
 	}
-	if file, err := os.ReadFile(filepath.Join(cfg.DataDir, invitation.IdentityKey)); err == nil && !cmd.Flags().Changed("announce") {
+	if file, err := textfile.Read(filepath.Join(cfg.DataDir, invitation.IdentityKey), invitation.MaxBytes); err == nil && !cmd.Flags().Changed("announce") {
 		if own, err := invitation.ParseIdentities(file); err == nil { // a node does not need this file
 			cfg.Announce = own[0].Announce
 		}

@@ -11,6 +11,7 @@ import (
 	"github.com/posnet/posnet/cmd/posnet/internal/genesis"
 	"github.com/posnet/posnet/cmd/posnet/internal/keyfile"
 	"github.com/posnet/posnet/node/chain"
+	"github.com/posnet/posnet/node/flagvalue"
 	"github.com/posnet/posnet/node/httpapi/api"
 	"github.com/posnet/posnet/node/httpapi/client"
 )
@@ -51,6 +52,7 @@ trust with --genesis; without it the node's own is taken, whose hash is shown fo
 	}
 	cmd.Flags().BoolVar(&verify, "verify", false, "prove balance and nonce against the validators' signatures")
 	cli.PathVar(cmd.Flags(), &genesisFile, "genesis", "", "genesis `file` to trust")
+	flagvalue.RefuseEmpty(cmd.Flags().Lookup("genesis"), "trust the genesis of the node")
 	return cmd
 }
 

@@ -73,6 +73,12 @@ func TestOwnersAreShownOnlyIfThereAreAny(t *testing.T) {
 	clitest.Shows(t, query("status"), "owners offline  acme: 1 of 1 validator\n")
 }
 
+func TestAnEmptyGenesisDoesNotMakeTheNodeTrusted(t *testing.T) {
+	t.Parallel()
+	_, url, faucet := clitest.Served(t)
+	clitest.Refused(t, commands.New(), "it is empty", "query", "account", faucet, "--node", url, "--verify", "--genesis", "")
+}
+
 func TestDrawSendsTheFirstTokenOfAFile(t *testing.T) {
 	t.Parallel()
 	solo, _, _ := clitest.Served(t)
@@ -86,7 +92,7 @@ func TestDrawSendsTheFirstTokenOfAFile(t *testing.T) {
 	args := []string{"query", "draw", "1", "--node", web.URL, "--api-token-file", file}
 	clitest.Refused(t, commands.New(), "unauthorized", args[:5]...)
 	clitest.Refused(t, commands.New(), "--api-token-file: open", args...)
-	if err := os.WriteFile(file, []byte("\n first\r\nsecond\n"), 0o600); err != nil {
+	if err := os.WriteFile(file, []byte("\n#revoked\n first\r\nsecond\n"), 0o600); err != nil {
 		t.Fatal(err)
 	}
 	clitest.Shows(t, clitest.Must(t, commands.New(), args...), "would win")
