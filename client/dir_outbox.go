@@ -13,6 +13,7 @@ import (
 	"strings"
 
 	"github.com/posnet/posnet/node/chain"
+	"github.com/posnet/posnet/node/textfile"
 )
 
 // DirOutbox is an [Outbox] in a directory, which Put creates. Several processes may use it at once, and several users if
@@ -22,12 +23,15 @@ import (
 // of the value that it replaces. Only one writer can create a file, so no lock is needed.
 type DirOutbox string
 
+// maxOutboxValue is the size limit of a value in a [DirOutbox], in bytes.
+const maxOutboxValue = 4 << 20
+
 // Get implements [Outbox].
 func (d DirOutbox) Get(_ context.Context, name string) ([]byte, error) {
 	var current []byte
 	for seen := map[string]bool{}; ; {
 		path := d.path(name, current)
-		value, err := os.ReadFile(path)
+		value, err := textfile.ReadBytes(path, maxOutboxValue)
 		switch {
 		case errors.Is(err, fs.ErrNotExist):
 			return current, nil
@@ -43,6 +47,10 @@ func (d DirOutbox) Get(_ context.Context, name string) ([]byte, error) {
 
 // Put implements [Outbox]. A crash leaves the old value or the new one, and perhaps a temporary file.
 func (d DirOutbox) Put(ctx context.Context, name string, signed, old []byte) error {
+	if len(signed) > maxOutboxValue {
+		return fmt.Errorf("a value of %d bytes is too large for the outbox: at most %d are allowed", len(signed), maxOutboxValue)
+	}
+
 	current, err := d.Get(ctx, name)
 	if err != nil || !bytes.Equal(current, old) {
 		return err

@@ -12,6 +12,7 @@ import (
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/keys"
 	"github.com/posnet/posnet/node/signer"
+	"github.com/posnet/posnet/node/textfile"
 )
 
 // Identity has the keys of a node, and what is public of them.
@@ -102,7 +103,7 @@ func createSigner(dataDir, dir string) error {
 // signStateMissing reports whether the validator's keys were imported without their sign-state, so that it is unknown
 // what they have signed. Keys that were generated in this data directory have signed nothing if it is empty.
 func (id *Identity) signStateMissing(dataDir string) bool {
-	name, err := os.ReadFile(filepath.Join(dataDir, generatedKeyFile))
+	name, err := textfile.ReadBytes(filepath.Join(dataDir, generatedKeyFile), keys.MaxPEM)
 	generatedHere := err == nil && string(name) == fmt.Sprintf("%x", id.Signer.ConsensusPublic())
 	return !generatedHere && id.Signer.State() == (signer.Slot{})
 }

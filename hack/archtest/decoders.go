@@ -48,6 +48,9 @@ var Decoders = []Decoder{
 	{"node/keys.ParsePrivatePEM", "user, disk", "node/keys.FuzzParsePrivatePEM"},
 	{"node/keys.ParsePublicPEM", "user, disk", "node/keys.FuzzParsePublicPEM"},
 
+	{"node/textfile.ReadBytes", "user, disk", "cmd/posnet/internal/genesis.FuzzFiles"},
+	{"node/tokenfile.Parse", "user", "node/tokenfile.FuzzTokens"},
+	{"node/yamlfile.Documents", "user", "node/invitation.FuzzFiles"},
 	{"node/invitation.Parse", "user", "node/invitation.FuzzFiles"},
 	{"node/invitation.FromData", "user", "node/invitation.FuzzFiles"},
 	{"node/invitation.ParseBlock", "user", "node/invitation.FuzzFiles"},

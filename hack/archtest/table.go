@@ -42,7 +42,7 @@ var kubeTypes = []string{"k8s.io/apimachinery/", "k8s.io/api/"}
 var Table = map[string]Rule{
 	// node/telemetry: docs/decisions/README.md#2-shared-logging. node/keys: the init container that gives a pod its own brought keys
 	// and no other's checks that they are keys.
-	"cmd/posnet-operator": {May: []string{"controllers/...", "api/...", "node/telemetry", "node/keys", "node/signals"}, Never: peerToPeer},
+	"cmd/posnet-operator": {May: []string{"controllers/...", "api/...", "node/telemetry", "node/keys", "node/signals", "node/flagvalue"}, Never: peerToPeer},
 	"cmd/posnet":          {May: []string{"cmd/posnet/..."}, Never: slices.Concat(kubernetes, laboratory)},
 	"cmd/posnet/...":      {May: []string{"node/...", "config/monitoring"}, Never: slices.Concat(kubernetes, laboratory)},
 	"cmd/posnet-lab":      {May: []string{"cmd/posnet/cli", "cmd/posnet-lab/..."}, Never: kubernetes},
@@ -51,11 +51,11 @@ var Table = map[string]Rule{
 	"api/v1alpha1": {Only: kubeTypes},
 
 	"examples/...": {May: []string{"client", "node/chain", "node/keys"}, Never: servers},
-	"client":       {May: []string{"node/chain", "node/keys", "node/httpapi/api", "node/httpapi/client", "node/settlement"}, Never: servers},
+	"client":       {May: []string{"node/chain", "node/keys", "node/httpapi/api", "node/httpapi/client", "node/settlement", "node/textfile"}, Never: servers},
 
 	"config/monitoring": {},
 
-	"controllers":             {May: []string{"controllers/...", "api/...", "node/chain", "node/keys", "node/invitation", "node/httpapi/api"}, Sequential: true, Never: peerToPeer},
+	"controllers":             {May: []string{"controllers/...", "api/...", "node/chain", "node/keys", "node/invitation", "node/tokenfile", "node/httpapi/api"}, Sequential: true, Never: peerToPeer},
 	"controllers/manager":     {May: []string{"controllers/...", "api/..."}, Never: peerToPeer},
 	"controllers/parallel":    {},
 	"controllers/desired":     {May: []string{"api/...", "node/chain", "node/keys"}, Pure: true, Sequential: true},
@@ -65,10 +65,13 @@ var Table = map[string]Rule{
 	"node":              {May: []string{"node/..."}, Never: kubernetes},
 	"node/terminal":     {Sequential: true},
 	"node/textfile":     {Sequential: true},
+	"node/tokenfile":    {May: []string{"node/textfile"}, Sequential: true},
+	"node/yamlfile":     {May: []string{"node/textfile"}, Sequential: true},
+	"node/flagvalue":    {Sequential: true},
 	"node/chain":        {May: []string{"node/textfile"}, Sequential: true},
 	"node/cache":        {Sequential: true},
 	"node/keys":         {May: []string{"node/cache", "node/textfile"}},
-	"node/invitation":   {May: []string{"node/chain", "node/keys", "node/textfile"}, Sequential: true, Never: servers},
+	"node/invitation":   {May: []string{"node/chain", "node/keys", "node/textfile", "node/yamlfile"}, Sequential: true, Never: servers},
 	"node/stake":        {May: []string{"node/chain", "node/keys"}, Pure: true, Integers: true, Sequential: true},
 	"node/consensus":    {May: []string{"node/chain", "node/keys", "node/stake", "node/stopreason"}, Pure: true, Integers: true, Sequential: true},
 	"node/ledger":       {May: []string{"node/chain", "node/keys", "node/stake", "node/ledger/tree"}, Pure: true, Integers: true, Sequential: true},

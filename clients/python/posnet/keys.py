@@ -16,6 +16,8 @@ from .deadline import Deadline
 from .errors import Refused
 from .transactions import Signed, Transaction
 
+_MAX_KEY_BYTES = 16 << 10
+
 
 @dataclass(frozen=True)
 class Signer:
@@ -35,7 +37,9 @@ Key = Union[Ed25519PrivateKey, Signer]
 def load_key(path: str | os.PathLike[str]) -> Ed25519PrivateKey:
     """Reads a key file, as `posnet keys generate` writes it. Raises OSError or ValueError."""
     with open(path, "rb") as file:
-        pem = file.read()
+        pem = file.read(_MAX_KEY_BYTES + 1)
+    if len(pem) > _MAX_KEY_BYTES:
+        raise ValueError(f"{path} is not a key file: it has more than {_MAX_KEY_BYTES} bytes")
 
     try:
         key = serialization.load_pem_private_key(pem, password=None)

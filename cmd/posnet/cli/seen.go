@@ -15,6 +15,7 @@ import (
 
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/httpapi/client"
+	"github.com/posnet/posnet/node/textfile"
 )
 
 // StateDir is where commands keep this user's state: posnet in XDG_STATE_HOME, or in ~/.local/state.
@@ -44,6 +45,9 @@ const (
 	ownWritesWait = 5 * time.Second
 )
 
+// maxSeenBytes is the size limit of a file with a [Seen].
+const maxSeenBytes = 4 << 10
+
 func (r *Remote) seenFile() (string, error) {
 	dir, err := StateDir()
 	name := chain.Sum([]byte(strings.Join(r.Nodes, ","))).String()[:32]
@@ -57,7 +61,7 @@ func (r *Remote) Recall() Seen {
 	if err != nil {
 		return seen
 	}
-	text, err := os.ReadFile(path)
+	text, err := textfile.ReadBytes(path, maxSeenBytes)
 	if err != nil || json.Unmarshal(text, &seen) != nil {
 		return Seen{}
 	}

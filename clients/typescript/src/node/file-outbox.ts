@@ -5,7 +5,7 @@
 // A crash leaves the old value or the new one, and possibly a file `.tmp-*`, which is never read.
 import { createHash, randomUUID } from "node:crypto";
 import { mkdirSync } from "node:fs";
-import { access, link, open, readdir, readFile, rm } from "node:fs/promises";
+import { access, link, open, readdir, readFile, rm, stat } from "node:fs/promises";
 import { dirname, join, resolve } from "node:path";
 
 import type { Outbox } from "../outbox.js";
@@ -85,9 +85,13 @@ async function findUnescaped(root: string, name: string): Promise<string | undef
   return files.includes(file) ? file : undefined;
 }
 
+const maxFileBytes = 4 << 20;
+
 async function readIfExists(path: string): Promise<string | undefined> {
   let text: string;
   try {
+    const { size } = await stat(path);
+    if (size > maxFileBytes) throw new Error(`${path} has more than ${maxFileBytes} bytes: restore it from a backup`);
     text = await readFile(path, "utf8");
   } catch (error) {
     if (codeOf(error) === "ENOENT") return undefined;

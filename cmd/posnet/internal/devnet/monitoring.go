@@ -2,6 +2,7 @@ package devnet
 
 import (
 	"cmp"
+	"errors"
 	"fmt"
 	"io/fs"
 	"os"
@@ -9,12 +10,18 @@ import (
 	"strings"
 
 	"github.com/posnet/posnet/config/monitoring"
+	"github.com/posnet/posnet/node/textfile"
 )
+
+// maxPrometheusConfig is more bytes than any prometheus.yml of a devnet has.
+const maxPrometheusConfig = 1 << 20
 
 // writeMonitoring writes the configuration for Prometheus and Grafana next to the data, with the alerts and dashboards of a cluster.
 func (d *devnet) writeMonitoring() error {
 	own := filepath.Join(d.dir, "prometheus.yml")
-	if there, err := os.ReadFile(own); err == nil && !strings.HasPrefix(string(there), writtenByDevnet) {
+	there, err := textfile.ReadBytes(own, maxPrometheusConfig)
+	foreign := errors.Is(err, textfile.ErrTooLarge) || err == nil && !strings.HasPrefix(string(there), writtenByDevnet)
+	if foreign {
 		return fmt.Errorf("%s was not written by posnet devnet and is not overwritten", own)
 	}
 	files := map[string][]byte{

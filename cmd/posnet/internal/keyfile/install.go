@@ -13,6 +13,7 @@ import (
 	"github.com/posnet/posnet/cmd/posnet/cli"
 	"github.com/posnet/posnet/node/keys"
 	"github.com/posnet/posnet/node/signer"
+	"github.com/posnet/posnet/node/textfile"
 )
 
 const (
@@ -122,6 +123,9 @@ func checkInstalled(path string, key keys.PrivateKey) error {
 	return nil
 }
 
+// maxSignState is the size limit of a sign-state to install, in bytes.
+const maxSignState = 16 << 20
+
 func installValidator(dir, from string, consensus, vrf keys.PrivateKey) error {
 	if _, err := os.Stat(dir); err == nil {
 		return errors.Join(
@@ -130,7 +134,7 @@ func installValidator(dir, from string, consensus, vrf keys.PrivateKey) error {
 		)
 	}
 
-	state, err := os.ReadFile(filepath.Join(from, signState))
+	state, err := textfile.ReadBytes(filepath.Join(from, signState), maxSignState)
 	if errors.Is(err, fs.ErrNotExist) {
 		return signer.Create(vfs.Default, dir, consensus, vrf)
 	}

@@ -21,6 +21,7 @@ import (
 
 	"github.com/posnet/posnet/cmd/posnet/cli"
 	"github.com/posnet/posnet/node/chain"
+	"github.com/posnet/posnet/node/textfile"
 	"github.com/posnet/posnet/node/wal"
 )
 
@@ -127,10 +128,13 @@ func entries(dir string) (all []*Entry, unreadable error) {
 	return all, unreadable
 }
 
+// maxEntryBytes is the size limit of an entry: room for 50,000 earlier and rival transactions.
+const maxEntryBytes = 4 << 20
+
 // read returns nil where there is no file: another command may have removed the entry.
 func read(dir, file string) (*Entry, error) {
 	path := filepath.Join(dir, file)
-	text, err := os.ReadFile(path)
+	text, err := textfile.ReadBytes(path, maxEntryBytes)
 	switch {
 	case absent(err):
 		return nil, nil

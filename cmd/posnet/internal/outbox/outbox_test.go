@@ -43,6 +43,7 @@ func TestADamagedEntryIsAnErrorAndHidesNoOther(t *testing.T) {
 	for name, damage := range map[string]func([]byte) []byte{
 		"empty":           func([]byte) []byte { return nil },
 		"cut":             func(text []byte) []byte { return text[:len(text)/2] },
+		"above the limit": func(text []byte) []byte { return append(text, bytes.Repeat([]byte(" "), maxEntryBytes)...) },
 		"an empty object": func([]byte) []byte { return []byte("{}") },
 		"null":            func([]byte) []byte { return []byte("null") },
 		"another state":   replace(`"state": "sent"`, `"state": "snet"`),

@@ -113,9 +113,16 @@ func Read(path string, genesis, file chain.Hash) (*notary.Fact, error) {
 // Write writes a proof to a new file.
 func Write(path string, p *notary.Proof) error {
 	text, err := json.MarshalIndent(p, "", "  ")
+	if len(text) > notary.MaxBytes {
+		text, err = json.Marshal(p)
+	}
 	if err != nil {
 		return err
 	}
+	if _, err := notary.Parse(text); err != nil {
+		return fmt.Errorf("'posnet verify' would not read the proof: %w", err)
+	}
+
 	if err := cli.WriteNew(path, append(text, '\n'), 0o644); err != nil {
 		return fmt.Errorf("write the proof: %w; run this again with another --out", err)
 	}
