@@ -34,6 +34,8 @@ func conditionFacts(o *observation, d *decision, out outcome, found problems) po
 		f.Scale.Reason = v1alpha1.ReasonScaleDownRefused
 		f.Scale.Message = out.stake.quorumWaits
 	}
+	f.Replacing = o.replacementProgress(out.stake.waits)
+	f.Stake = d.stake.facts(o, d.scale.Replicas, out.stake)
 	if o.chain == nil {
 		return f
 	}
@@ -45,16 +47,6 @@ func conditionFacts(o *observation, d *decision, out outcome, found problems) po
 		Topology:   o.topology(),
 		Halted:     o.chain.halted,
 		Why:        chainclient.WhyHalted(&o.chain.status),
-	}
-	switch {
-	case d.stake.account != nil:
-		differs := d.stake.differs(o, out.stake.waits)
-		f.StakeChanges = differs != "" && o.treasuryKey != nil && out.stake.waits == ""
-		f.StakeDiffers = cmp.Or(differs, d.stake.keptInSet(o)) // the operator cannot change the second
-	case o.chainProtocol() >= 2:
-		f.StakeUnknown = true
-	default:
-		f.StakeDiffers = stakeDiffersV1(o, d.scale.Replicas)
 	}
 	return f
 }

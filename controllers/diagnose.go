@@ -19,7 +19,6 @@ func (r *Reconciler) diagnose(ctx context.Context, o *observation, d *decision, 
 	if out.restartWaits != "" {
 		failingPods = d.rollout.Failed
 	}
-	movesStake := d.stake.account != nil && o.treasuryKey != nil
 
 	found := slices.Concat(
 		diagnoseTemplateEdit(o, out.templates),
@@ -29,7 +28,8 @@ func (r *Reconciler) diagnose(ctx context.Context, o *observation, d *decision, 
 		diagnosePeeringServices(o, d.peeringPods, now),
 		diagnoseChangedAddresses(o, d.peeringPods),
 		diagnosePeeringImage(o, out.templates),
-		diagnoseLostKeys(o, movesStake),
+		diagnoseLostKeys(o),
+		diagnoseExcluded(o),
 		diagnoseTerminatingPods(o, now),
 		diagnoseMissingPods(o),
 		diagnosePendingResizes(o, now),

@@ -6,12 +6,11 @@ import (
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/controllers/desired"
 	"github.com/posnet/posnet/controllers/policy"
-	"github.com/posnet/posnet/node/chain"
 )
 
 // diagnoseLostKeys reports validators that lost their volume: their pods have generated new keys, without stake. That is
 // no problem if the chain continues and the operator moves the stake.
-func diagnoseLostKeys(o *observation, movesStake bool) (found problems) {
+func diagnoseLostKeys(o *observation) (found problems) {
 	lost := o.ordinals(o.lostKeys)
 	if len(lost) == 0 {
 		return nil
@@ -23,6 +22,7 @@ func diagnoseLostKeys(o *observation, movesStake bool) (found problems) {
 	allAnswer := answers == len(o.pods) && answers >= int(*o.set.Spec.Replicas)
 	allLost := len(lost) == len(o.pods)
 	knowsNoPeer := o.net.Spec.Join == nil && (o.chain == nil || o.chain.status.Height == 0)
+	lacksTreasuryKey := o.chain != nil && o.treasuryKey == nil // the key is read only when there is a view of the chain
 
 	switch {
 	case allLost && !o.shared() && allAnswer && answers >= len(o.genesis.Validators):
@@ -38,7 +38,7 @@ func diagnoseLostKeys(o *observation, movesStake bool) (found problems) {
 		found.add(v1alpha1.ReasonChainLost,
 			"%s lost the volumes with their keys, and what is left is not more than two thirds of the stake: "+
 				"nothing can become final any more, not even new stake; %s", policy.Names(lost), remedy)
-	case !movesStake:
+	case !o.managesStake() || lacksTreasuryKey:
 		found.add(v1alpha1.ReasonValidatorLost,
 			"%s lost the volume with its keys: the pod generated new ones, which have no stake; "+
 				"give them stake, see docs/operations.md#add-a-validator", policy.Names(lost))
@@ -62,19 +62,6 @@ func (o *observation) keysForQuorum() bool {
 		}
 	}
 	return policy.Quorum(max(held, uint64(o.chain.status.OnlineStake)), o.chain.validators.TotalStake)
-}
-
-// lostAddress is the validator that a pod ran before it got other keys, for as long as that validator has stake.
-func (o *observation) lostAddress(ordinal int32) (chain.Address, bool) {
-	now, known := o.address(ordinal)
-	recorded := o.recorded(ordinal)
-	for _, text := range []string{recorded.LostAddress, recorded.Address} {
-		a, err := chain.ParseAddress(text)
-		if err == nil && known && a != now && (o.chain == nil || o.validator(a).Bonded > 0) {
-			return a, true
-		}
-	}
-	return chain.Address{}, false
 }
 
 // lostKeys reports whether a pod runs in place of a validator, with other keys that have no stake.

@@ -189,7 +189,7 @@ func TestTheStatusOfPodsThatCannotJoinNamesTheCause(t *testing.T) {
 	w.invite(g, blockAt(100), seed)
 	all(api.ReasonJoiningBySnapshot, "looking for peers that offer a snapshot, trusting block 100; no peer is connected")
 	w.wantHealthy()
-	w.wantCondition(v1alpha1.ConditionAvailable, metav1.ConditionFalse, v1alpha1.ReasonNotYetKnown, "validator 0: no peer is connected")
+	w.wantCondition(v1alpha1.ConditionAvailable, metav1.ConditionFalse, v1alpha1.ReasonNotYetKnown, "validators 0, 1, 2 and 3: no peer is connected")
 	w.clock = w.clock.Add(joinTimeout)
 	w.rounds(r, 1)
 	w.wantCondition(v1alpha1.ConditionDegraded, metav1.ConditionTrue, v1alpha1.ReasonNodeTrouble, "check the peers of the invitation")

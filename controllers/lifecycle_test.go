@@ -199,7 +199,7 @@ func TestPodsAddedLaterFollowWithoutStakeWhereItIsOnlyReported(t *testing.T) {
 	w.must(w.reconcile(r))
 	w.untilReady(r)
 	status := w.network().Status
-	if len(status.Validators) != 6 || status.Validators[5].Stake != "0" || status.ReadyValidators != "6/6" || w.onlyGenesis() != hash {
+	if len(status.Validators) != 6 || status.Validators[5].Stake != "0" || status.ReadyValidators != "4/6" || w.onlyGenesis() != hash {
 		t.Errorf("status is %+v", status)
 	}
 	if c := w.condition(v1alpha1.ConditionStakeSynced); c.Status != metav1.ConditionFalse || !strings.Contains(c.Message, "2 more validators register; spec.validators.stakePolicy is Report") {

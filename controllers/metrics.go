@@ -35,7 +35,7 @@ var (
 	networkValidators = networkGauge("posnet_operator_network_validators",
 		"Validators that the network declares; 0 while it is stopped.")
 	networkValidatorsReady = networkGauge("posnet_operator_network_validators_ready",
-		"Validators whose pod is ready and has its keys.")
+		"Validators whose pod is ready and votes.")
 
 	apiWrites = register.NewCounterVec(prometheus.CounterOpts{
 		Name: "posnet_operator_api_writes_total",

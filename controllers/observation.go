@@ -26,6 +26,7 @@ type observation struct {
 	refusal   podRefusal                      // why missing pods are not created
 	genesis   *storedGenesis                  // nil if none is stored
 	chain     *chainView                      // nil if no node with a chain answers
+	history   validatorHistory                // the validators that pods run or have run
 	peering   map[int32]*corev1.Service       // the Services of spec.peering, by ordinal
 
 	failedRequests []string                  // the requests to nodes that have failed, for messages
@@ -147,21 +148,29 @@ func (o *observation) answeredAddress(ordinal int32) (chain.Address, bool) {
 	return chain.Address{}, false
 }
 
-// address is the validator address of an ordinal: from its node, else from its volume claim, else from status.
-func (o *observation) address(ordinal int32) (chain.Address, bool) {
+// addressOnVolume is the validator address of an ordinal from its node, else from its volume claim.
+func (o *observation) addressOnVolume(ordinal int32) (chain.Address, bool) {
 	if a, ok := o.answeredAddress(ordinal); ok {
 		return a, true
 	}
-	if c := o.claim(ordinal); c != nil {
-		if a, err := chain.ParseAddress(c.Annotations[desired.AddressAnnotation]); err == nil {
-			return a, true
-		}
+	c := o.claim(ordinal)
+	if c == nil {
+		return chain.Address{}, false
 	}
-	if o.pod(ordinal) == nil {
-		return chain.Address{}, false // no volume is known to have the recorded keys
+	a, err := chain.ParseAddress(c.Annotations[desired.AddressAnnotation])
+	return a, err == nil
+}
+
+// address is the validator address of an ordinal: from its volume, else from status.
+func (o *observation) address(ordinal int32) (chain.Address, bool) {
+	if a, ok := o.addressOnVolume(ordinal); ok {
+		return a, true
 	}
 	a, err := chain.ParseAddress(o.recorded(ordinal).Address)
-	return a, err == nil
+	if err != nil || o.pod(ordinal) == nil || o.history.of(a).Lost {
+		return chain.Address{}, false // no volume is known to have the recorded keys
+	}
+	return a, true
 }
 
 // recorded is what the last status has about an ordinal.

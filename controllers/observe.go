@@ -21,7 +21,7 @@ import (
 // observe reads everything that decisions need. Objects come from caches, except the genesis, the invitation, Secrets
 // and events. With an error it returns what it has read before.
 func (r *Reconciler) observe(ctx context.Context, n *v1alpha1.PoSNetwork) (*observation, error) {
-	o := &observation{net: n}
+	o := &observation{net: n, history: historyInStatus(n)}
 	for _, observePart := range []func(context.Context, *observation) error{
 		r.observeStatefulSet,
 		r.observeTemplateEdit,
@@ -31,8 +31,10 @@ func (r *Reconciler) observe(ctx context.Context, n *v1alpha1.PoSNetwork) (*obse
 		r.observePeering,
 		r.observeGenesis,
 		r.queryNodes,
+		r.observeHistory,
 		r.observeInvitation,
 		r.queryChain,
+		r.abbreviateMessages,
 		r.queryTreasury,
 		r.queryPeers,
 		r.observeZones,

@@ -2,7 +2,6 @@ package controllers
 
 import (
 	"github.com/posnet/posnet/api/v1alpha1"
-	"github.com/posnet/posnet/controllers/desired"
 	"github.com/posnet/posnet/node/chain"
 )
 
@@ -27,12 +26,8 @@ func (o *observation) foreignValidators() map[chain.Address]bool {
 			delete(others, b.Validator)
 		}
 	}
-	for _, c := range o.claims {
-		ordinal, _ := desired.ClaimOrdinal(o.net.Name, c.Name)
-		now, _ := o.address(ordinal)
-		lost, _ := o.lostAddress(ordinal)
-		delete(others, now)
-		delete(others, lost)
+	for _, record := range o.history {
+		delete(others, record.Address)
 	}
 	return others
 }

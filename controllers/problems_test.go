@@ -147,8 +147,8 @@ func TestLostKeysGetNoMoreStake(t *testing.T) {
 	w.rounds(r, 3)
 	w.edit(func(n *v1alpha1.PoSNetwork) { n.Spec.Validators.Stake = "2000" })
 	w.rounds(r, 20)
-	if got := w.network().Status.TotalStake; got != "9000" {
-		t.Errorf("the total stake is %s, want 4 * 2000 + 1000", got)
+	if got := w.network().Status.TotalStake; got != "8000" {
+		t.Errorf("the total stake is %s, want 4 * 2000", got)
 	}
 }
 

@@ -151,6 +151,7 @@ func (r *Reconciler) reconcileNetwork(ctx context.Context, n *v1alpha1.PoSNetwor
 		r.reportFailedStatusWrite(ctx, n, err, started)
 		return retryAfter(err)
 	}
+	r.emitLosses(o, status)
 	r.memoryOf(n).failing = failureStreak{}
 
 	if report.nonFatal != nil {

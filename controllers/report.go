@@ -33,6 +33,7 @@ var (
 	stepApplyWorkload        = step{"workload", requiredWrite}
 	stepEnsureGenesis        = step{"genesis", requiredWrite}
 	stepCheckAccounts        = step{"accounts", readOnly}
+	stepRecordHistory        = step{"history", maintenance}
 	stepSyncStake            = step{"stake", requiredWrite}
 	stepEnsureRetention      = step{"retention", maintenance}
 	stepGrowVolumes          = step{"volumes", maintenance}

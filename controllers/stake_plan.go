@@ -110,7 +110,7 @@ func (o *observation) planPodBonds(declared []uint64) stakePlan {
 
 // expectRegistration adds a pod that has not registered yet.
 func (plan *stakePlan) expectRegistration(o *observation, ordinal int32, stake uint64) {
-	if stake == 0 {
+	if stake == 0 || o.mayReturn(ordinal) {
 		return
 	}
 	plan.laterCost += stake + stakeFee*o.params.MinFee
@@ -121,9 +121,18 @@ func (plan *stakePlan) expectRegistration(o *observation, ordinal int32, stake u
 	}
 }
 
-// planOtherBonds plans the stake of validators that are not pods, such as one that lost its volume. The treasury unbonds
-// from them once every declared validator has joined: until then one may be a pod of unknown address. Stake with
-// validators of other owners stays. It also returns the stake of the members that stay, and the part that is online.
+// mayReturn reports whether the address of an ordinal is unknown now, but its staked validator is not known to be lost.
+func (o *observation) mayReturn(ordinal int32) bool {
+	_, known := o.address(ordinal)
+	return !known && slices.ContainsFunc(o.history, func(record validatorRecord) bool {
+		return record.Ordinal == ordinal && !record.Lost && o.account.Bonds[record.Address] > 0
+	})
+}
+
+// planOtherBonds plans the stake of validators that are not pods. The treasury unbonds at once from those that a pod
+// has lost, and from others once every declared validator has joined: until then one may be a pod of unknown address.
+// Stake with validators of other owners stays. It also returns the stake of the members that stay, and the part that
+// is online.
 func (o *observation) planOtherBonds(declared []uint64) (bonds []policy.Bond, stays, online uint64) {
 	isPod := map[chain.Address]bool{}
 	for ordinal := range int32(len(declared)) {
@@ -137,9 +146,12 @@ func (o *observation) planOtherBonds(declared []uint64) (bonds []policy.Bond, st
 		if isPod[v.Address] {
 			continue
 		}
+		lost := o.history.of(v.Address).Lost
 		switch has := o.account.Bonds[v.Address]; {
-		case has > 0 && mayUnbond && !foreign[v.Address]:
-			bonds = append(bonds, bondOf("validator "+v.Address.String(), &v, has, 0))
+		case has > 0 && (lost || mayUnbond && !foreign[v.Address]):
+			b := bondOf(o.validatorName(v.Address), &v, has, 0)
+			b.Lost = lost
+			bonds = append(bonds, b)
 		case v.Stake > 0:
 			stays += v.Bonded
 			if v.Online {

@@ -86,6 +86,7 @@ func (o *observation) votingOf(s policy.StakeFacts) []uint64 {
 // that serves the API and does not vote, such as a stopped validator, must count as external stake that is offline.
 func (o *observation) disruptionStake(s policy.StakeFacts, replicas int32) policy.StakeFacts {
 	s.Pods = slices.Clone(s.Pods[:replicas])
+	s.External += o.stakeOfSuccessors()
 	for _, v := range o.pods {
 		if v.ordinal < replicas && v.ready() && v.node != nil && !v.participates() {
 			s.External += s.Pods[v.ordinal]

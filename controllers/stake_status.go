@@ -5,23 +5,110 @@ import (
 	"fmt"
 	"slices"
 
+	apimeta "k8s.io/apimachinery/pkg/api/meta"
+
+	"github.com/posnet/posnet/api/v1alpha1"
+	"github.com/posnet/posnet/controllers/chainclient"
 	"github.com/posnet/posnet/controllers/desired"
 	"github.com/posnet/posnet/controllers/policy"
-	"github.com/posnet/posnet/node/httpapi/api"
 )
 
-// differs describes where the stake on the chain differs from the declared one, and what happens next. It is empty if
+// facts is what the conditions report about the stake.
+func (plan *stakePlan) facts(o *observation, replicas int32, result stakeResult) (p policy.StakeProgress) {
+	switch {
+	case o.genesis == nil && o.chain == nil:
+		return p
+	case o.chain == nil:
+		return policy.StakeProgress{Reason: v1alpha1.ReasonNotYetKnown, Message: "no node reports the validator set"}
+	}
+
+	var unsent string // differences that need a transaction
+	switch {
+	case plan.account != nil:
+		unsent = plan.differs(o, result.waits)
+	case o.chainProtocol() >= 2:
+		p.Unknown = true
+	default:
+		unsent = stakeDiffersV1(o, replicas)
+	}
+	notInEffect := o.stakeNotInEffect()
+	p.Differs = cmp.Or(unsent, notInEffect, plan.keptInSet(o)) // the operator cannot change the last
+	p.Unbonding = result.unbonding || unsent == "" && o.waitsOnlyForJailed()
+
+	switch {
+	case unsent != "" && o.managesStake():
+		p.Reason, p.Message = v1alpha1.ReasonChangingStake, unsent
+	case notInEffect != "":
+		p.Reason, p.Message = v1alpha1.ReasonChangingStake, notInEffect
+	case o.account == nil && o.managesStake() && !o.setIsAsDeclared():
+		p.Reason, p.Message = v1alpha1.ReasonNotYetKnown, "no node reports the stake of the treasury: check spec.api.tokenSecret"
+	case o.missingVotes() != "":
+		p.Reason, p.Message = v1alpha1.ReasonWaitingForVotes, o.missingVotes()
+	}
+	if p.Unbonding && p.Reason == v1alpha1.ReasonChangingStake {
+		p.Reason = v1alpha1.ReasonWaitingForUnbonding
+	}
+	return p
+}
+
+// stakeNotInEffect describes where the validator set does not have the stake that is bonded; empty: nowhere.
+func (o *observation) stakeNotInEffect() string {
+	list := o.describeKeptOut(o.outsideOfSet())
+	foreign := o.foreignValidators()
+	for _, v := range o.chain.validators.Validators {
+		ours := o.history.of(v.Address).Address == v.Address || o.managesStake() && !foreign[v.Address]
+		if ours && v.Stake > 0 && v.Stake != v.Bonded && o.treasuryMayHaveChanged(&v) {
+			list = append(list, fmt.Sprintf("%s still counts with %s POS for a few blocks", o.validatorName(v.Address), pos(v.Stake)))
+		}
+	}
+	return policy.FirstOf(list, 3, "; ", "%s")
+}
+
+// treasuryMayHaveChanged reports whether the last change of a validator's stake may be the treasury's. Other accounts
+// stake at any time, and that is no change of the network.
+func (o *observation) treasuryMayHaveChanged(v *chainclient.Validator) bool {
+	var bond uint64
+	if o.account != nil {
+		bond = o.account.Bonds[v.Address]
+	}
+	status := &o.net.Status
+	wasSynced := status.ObservedGeneration == o.net.Generation &&
+		apimeta.IsStatusConditionTrue(status.Conditions, v1alpha1.ConditionStakeSynced)
+	return v.Bonded <= bond+1 || !wasSynced // shares cannot represent every amount
+}
+
+// waitsOnlyForJailed reports whether expected voters are outside of the set, and each has to wait out the unbonding time.
+func (o *observation) waitsOnlyForJailed() bool {
+	outside := o.outsideOfSet()
+	return len(outside) > 0 && every(outside, func(ordinal int32) bool {
+		a, _ := o.address(ordinal)
+		return o.validator(a).Jailed
+	})
+}
+
+// setIsAsDeclared reports whether the set shows by itself that the treasury has nothing to change: each pod has exactly
+// its declared stake, and no other member can have stake of the treasury.
+func (o *observation) setIsAsDeclared() bool {
+	var ofPods uint64
+	for _, v := range o.pods {
+		a, _ := o.address(v.ordinal)
+		stake := o.validator(a).Stake
+		if stake != o.declaredStake(v.ordinal) {
+			return false
+		}
+		ofPods += stake
+	}
+	return o.shared() || ofPods == o.chain.validators.TotalStake
+}
+
+// differs describes where the treasury's stake differs from the declared one, and what happens next. It is empty if
 // there is no difference. waits is why the operator cannot change the stake now.
 func (plan *stakePlan) differs(o *observation, waits string) string {
 	var differ []string
 	for _, b := range plan.bonds {
-		v := o.validator(b.Validator)
-		switch {
-		case b.Differs():
+		if b.Differs() {
 			differ = append(differ,
 				fmt.Sprintf("%s has %s POS of the treasury, and %s are declared", b.Name, pos(b.Has), pos(b.Wanted)))
-		case b.Wanted == 0 && v.Stake > v.Bonded && o.shared(): // an owner that leaves deletes its pods next
-			differ = append(differ, b.Name+" still counts for a few blocks")
 		}
 	}
 	if n := len(plan.newValidators); n > 0 {
@@ -88,22 +175,15 @@ func stakeDiffersV1(o *observation, replicas int32) string {
 			"where it cannot be unbonded: see spec.upgrade")
 }
 
-// joining is the next step of a running pod on its way into the validator set; empty: none.
-func (plan *stakePlan) joining(o *observation, v *podView) string {
-	if plan.account == nil || v.node == nil || v.node.State != api.StateRunning {
-		return ""
-	}
-	a := v.node.Address
-	if slices.Contains(plan.newValidators, a) {
-		return "it registers as a validator"
+// nextStep is how the stake of a running pod changes, or what keeps it from voting; empty: neither.
+func (plan *stakePlan) nextStep(o *observation, v *podView) string {
+	if !v.participates() {
+		return "" // its state says it
 	}
 	for _, b := range plan.bonds {
-		if b.Validator == a && b.Differs() {
+		if b.Validator == v.node.Address && b.Differs() && o.managesStake() {
 			return fmt.Sprintf("its stake changes from %s to %s POS", pos(b.Has), pos(b.Wanted))
 		}
 	}
-	if one := o.validator(a); one.Stake == 0 && one.Bonded > 0 {
-		return cmp.Or(one.Note, "it enters the validator set")
-	}
-	return ""
+	return o.keptOut(v.ordinal)
 }

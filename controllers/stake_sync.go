@@ -21,27 +21,39 @@ const (
 	spareChanges = 10
 )
 
-// stakeResult is why the stake on the chain cannot become the declared one now. Both fields are empty if it can.
+// stakeResult is why the stake on the chain cannot become the declared one now. It is zero if it can.
 type stakeResult struct {
 	waits       string // any reason, for the StakeSynced condition
 	quorumWaits string // the changes that would stop finality; a smaller network waits for them too
+	unbonding   bool   // the treasury can pay once its unbonded stake has returned
 }
 
-// syncStake sends the transactions that change the stake to what is declared. The treasury pays first for the fees of
-// new validators, then for the bonds, and with what is left for the fees of voters.
+// syncStake sends the transactions that change the stake to what is declared. The treasury pays first for withdrawing
+// lost stake, then for the fees of new validators, then for the other bonds, and with what is left for the fees of voters.
 func (r *Reconciler) syncStake(ctx context.Context, o *observation, plan stakePlan) (result stakeResult, found problems) {
 	if plan.account == nil || o.treasuryKey == nil || o.chain.halted {
 		return stakeResult{}, nil
 	}
 
 	budget := &policy.TreasuryBudget{Balance: o.account.Balance, Fee: stakeFee * o.params.MinFee}
+	withdrawals := uint64(len(filter(plan.bonds, func(b policy.Bond) bool { return b.Lost })))
+	reserved := min(budget.Balance, withdrawals*budget.Fee)
+	budget.Balance -= reserved
 	txs, unpaidFees := r.feeTransfers(ctx, o, plan.newValidators, budget)
+	budget.Balance += reserved
 	changes := policy.Stakes(plan.bonds, plan.others, plan.othersOnline, o.params.Staking.MinStake, budget)
-	txs = append(txs, bondAdjustments(changes.Change)...)
+	txs = append(bondAdjustments(changes.Change), txs...)
 	result = stakeResult{waits: changes.Waits, quorumWaits: changes.Waits}
 
 	unpaid := unpaidFees + changes.Missing + plan.laterCost
-	if unpaid > budget.Balance {
+	switch returning := o.returningStake(changes.Change); {
+	case unpaid <= budget.Balance:
+	case unpaid <= budget.Balance+returning:
+		result.unbonding = true
+		result.waits = cmp.Or(result.waits, fmt.Sprintf(
+			"that waits until unbonded stake has returned to the treasury %s, or it is sent %s POS",
+			o.treasury, pos(unpaid-budget.Balance)))
+	default:
 		found = problems{o.treasuryShortfall(unpaid, *budget)}
 		result.waits = cmp.Or(result.waits, "that waits until the treasury has enough POS")
 	}
@@ -62,6 +74,15 @@ func (r *Reconciler) syncStake(ctx context.Context, o *observation, plan stakePl
 		result.waits = fmt.Sprintf("a node refuses the transaction, and the operator tries again: %v", err)
 	}
 	return result, found
+}
+
+// returningStake is what the treasury gets back after the unbonding time, once these bonds have changed too.
+func (o *observation) returningStake(changing []policy.Bond) uint64 {
+	stake := o.account.Leaving
+	for _, b := range changing {
+		stake += b.Has - min(b.Has, b.Wanted)
+	}
+	return stake
 }
 
 // feeTransfers creates transactions that give fees to those of the validators that have none, and takes their cost out

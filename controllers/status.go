@@ -87,7 +87,6 @@ func (r *Reconciler) nextStatus(o *observation, d *decision, out outcome, found 
 	facts := conditionFacts(o, d, out, found)
 	next.Progress, facts.Wait.Overdue = r.checkProgress(o, d, facts)
 	for _, c := range policy.Conditions(facts) {
-		c.Message = o.nameValidators(c.Message)
 		setCondition(next, c, now)
 	}
 	next.Reason = policy.Reason(next.Conditions)
@@ -100,20 +99,6 @@ func setCondition(status *v1alpha1.PoSNetworkStatus, c metav1.Condition, now tim
 	c.ObservedGeneration = status.ObservedGeneration
 	c.LastTransitionTime = metav1.NewTime(now.Truncate(time.Second))
 	apimeta.SetStatusCondition(&status.Conditions, c)
-}
-
-// nameValidators replaces addresses of validators in the message of a node by the names of their pods.
-func (o *observation) nameValidators(message string) string {
-	for _, c := range o.claims {
-		ordinal, _ := desired.ClaimOrdinal(o.net.Name, c.Name)
-		if a, ok := o.address(ordinal); ok {
-			message = strings.ReplaceAll(message, a.String(), desired.PodName(o.net.Name, ordinal))
-		}
-		if a, ok := o.lostAddress(ordinal); ok {
-			message = strings.ReplaceAll(message, a.String(), desired.PodName(o.net.Name, ordinal)+" (lost keys)")
-		}
-	}
-	return message
 }
 
 func fillChain(o *observation, d *decision, next *v1alpha1.PoSNetworkStatus, now time.Time) {
@@ -136,44 +121,40 @@ func fillChain(o *observation, d *decision, next *v1alpha1.PoSNetworkStatus, now
 	}
 }
 
-// readyValidators counts the ready pods with the keys of their validator.
-func (o *observation) readyValidators() int {
-	return len(filter(o.pods, func(v *podView) bool { return v.ready() && !o.lostKeys(v) }))
-}
-
 func fillValidators(o *observation, d *decision, next *v1alpha1.PoSNetworkStatus) {
-	stake, err := o.stakeOf(max(d.scale.Replicas, desired.Replicas(o.net)))
-	if err != nil {
-		return // the condition reports it
-	}
-
 	// Only the entries of missing pods stay, for their addresses: a pod that returns with another has lost its volume.
 	next.Validators = slices.DeleteFunc(next.Validators, func(s v1alpha1.ValidatorStatus) bool {
 		return s.Ordinal >= next.Replicas || o.pod(s.Ordinal) != nil
 	})
 	for i, s := range next.Validators {
-		next.Validators[i] = v1alpha1.ValidatorStatus{
-			Ordinal:     s.Ordinal,
-			Address:     s.Address,
-			LostAddress: s.LostAddress,
-			State:       v1alpha1.StatePending,
-			Message:     "its pod does not exist",
-		}
+		next.Validators[i] = missingValidatorStatus(o, s)
 	}
 
 	for _, v := range o.pods {
-		next.Validators = append(next.Validators, validatorStatus(o, d, v, stake))
+		next.Validators = append(next.Validators, validatorStatus(o, d, v))
 	}
 	slices.SortFunc(next.Validators, func(a, b v1alpha1.ValidatorStatus) int { return cmp.Compare(a.Ordinal, b.Ordinal) })
 	next.ReadyValidators = fmt.Sprintf("%d/%d", o.readyValidators(), desired.Replicas(o.net))
 }
 
-func validatorStatus(o *observation, d *decision, v *podView, stake policy.StakeFacts) v1alpha1.ValidatorStatus {
+// missingValidatorStatus is the entry of an ordinal without a pod, from its last one.
+func missingValidatorStatus(o *observation, last v1alpha1.ValidatorStatus) v1alpha1.ValidatorStatus {
+	s := v1alpha1.ValidatorStatus{Ordinal: last.Ordinal, State: v1alpha1.StatePending, Message: "its pod does not exist"}
+	if a, err := chain.ParseAddress(last.Address); err == nil && !o.history.of(a).Lost {
+		s.Address = last.Address
+	}
+	if a, ok := o.lostAddress(last.Ordinal); ok {
+		s.LostAddress = a.String()
+	}
+	return s
+}
+
+func validatorStatus(o *observation, d *decision, v *podView) v1alpha1.ValidatorStatus {
 	s := v1alpha1.ValidatorStatus{
 		Ordinal: v.ordinal,
 		State:   v.state(),
 		Version: o.recorded(v.ordinal).Version,
-		Message: truncate(cmp.Or(o.nameValidators(v.message()), d.stake.joining(o, v), v.requestFailure), 512),
+		Message: truncate(cmp.Or(v.message(), d.stake.nextStep(o, v), v.requestFailure), 512),
 	}
 	if v.node != nil {
 		s.Version = v.node.Version
@@ -184,11 +165,24 @@ func validatorStatus(o *observation, d *decision, v *podView, stake policy.Stake
 	if a, ok := o.lostAddress(v.ordinal); ok {
 		s.LostAddress = a.String()
 	}
-	if int(v.ordinal) < len(stake.Pods) && d.genesisHash(o) != "" {
-		s.Stake = pos(stake.Pods[v.ordinal])
-		s.Share = share(stake.Pods[v.ordinal], stake.Total)
+	if d.genesisHash(o) != "" {
+		s.Stake, s.Share = o.heldStake(v.ordinal)
 	}
 	return s
+}
+
+// heldStake is the stake with which the validator of an ordinal is in the set, and its share. While no node reports the
+// set, they are the last known ones. Both are empty if the address is unknown.
+func (o *observation) heldStake(ordinal int32) (v1alpha1.POS, string) {
+	a, known := o.address(ordinal)
+	if !known {
+		return "", ""
+	}
+	if last := o.recorded(ordinal); o.chain == nil && last.Address == a.String() && last.Stake != "" {
+		return last.Stake, last.Share
+	}
+	stake, _, total := o.knownStake()
+	return pos(stake[a]), share(stake[a], total)
 }
 
 // percent is part of whole in 1/scale percent, rounded down; 0 if whole is 0.

@@ -104,6 +104,13 @@ func (r *Reconciler) runRequiredSteps(
 		return o, out
 	}
 
+	annotated, err := r.recordHistory(ctx, o, o.nextHistory())
+	o = o.afterGenesis(annotated)
+	report.record(stepRecordHistory, nil, err)
+	if report.stopped {
+		return o, out
+	}
+
 	out.stake, found = r.syncStake(ctx, o, d.stake)
 	report.record(stepSyncStake, found, nil)
 	return o, out

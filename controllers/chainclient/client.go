@@ -89,7 +89,7 @@ func (c *Client) Node(ctx context.Context, host string) (Node, error) {
 	if err != nil {
 		return Node{}, err
 	}
-	n.Version, n.Message, n.Reason = clip(n.Version, 64), clip(n.Message, 256), clip(n.Reason, 64)
+	n.Version, n.Message, n.Reason = clip(n.Version, 64), clip(n.Message, 1024), clip(n.Reason, 64)
 	if d := n.Disk; d != nil && (d.UsedBytes > math.MaxInt64 || d.SizeBytes == 0 || d.SizeBytes > math.MaxInt64 ||
 		d.FullInSeconds != nil && *d.FullInSeconds > math.MaxInt64) {
 		n.Disk = nil
@@ -141,6 +141,8 @@ type Validator struct {
 	Note    string // why it is not in the set; empty if it is
 	Owner   string // the name that its node claims; empty if it claims none
 	Online  bool
+	Jailed  bool // it has signed conflicting messages, and has not entered the set since
+	Barred  bool // it may not enter the set until a decision admits it
 }
 
 // Validators are the registered validators, at most [api.MaxValidators]. Their stakes sum to TotalStake, at most [chain.MaxSupply].
@@ -175,7 +177,7 @@ func (c *Client) Validators(ctx context.Context, host string) (Validators, error
 func validatorOf(v *api.Validator) *Validator {
 	return &Validator{
 		Address: v.Address, Stake: uint64(v.Stake), Bonded: uint64(v.Bonded), Shares: uint64(v.Shares),
-		Note: clip(v.Note, 256), Owner: clip(v.Owner, maxOwnerName), Online: v.Online,
+		Note: clip(v.Note, 256), Owner: clip(v.Owner, maxOwnerName), Online: v.Online, Jailed: v.Jailed, Barred: v.Barred,
 	}
 }
 
@@ -224,6 +226,7 @@ type Account struct {
 	Waiting bool   // transactions of it wait for a block
 	Time    uint64 // Unix ms of the last block, from which a transaction's end is counted
 	Bonds   map[chain.Address]uint64
+	Leaving uint64     // unbonded stake that returns to the balance after the unbonding time
 	Own     *Validator // what it is as a validator; nil if it has not registered
 }
 
@@ -241,6 +244,7 @@ func (c *Client) Account(ctx context.Context, host, token string, a chain.Addres
 		return nil, err
 	}
 	out := &Account{Balance: uint64(answer.Balance), Nonce: answer.Nonce, Waiting: answer.NextNonce > answer.Nonce+1, Bonds: map[chain.Address]uint64{}}
+	out.Leaving = min(uint64(stake.Total.Leaving), chain.MaxSupply)
 	if answer.BlockTime != nil {
 		out.Time = uint64(answer.BlockTime.UnixMilli())
 	}

@@ -220,7 +220,7 @@ func TestReportsAreReadAsTheAPIWritesThem(t *testing.T) {
 			hash, strings.Repeat("long ", 1000), uid, p.id.Address, p.id.Keys.Consensus)
 	})
 	n, err := chainclient.New(time.Minute).Node(t.Context(), node)
-	if err != nil || n.Height != 42 || n.GenesisHash != hash || n.Address != p.id.Address || n.State != "Running" || len(n.Message) > 300 {
+	if err != nil || n.Height != 42 || n.GenesisHash != hash || n.Address != p.id.Address || n.State != "Running" || len(n.Message) > 1100 {
 		t.Errorf("node %+v, error %v", n, err)
 	}
 	status := serve(t, "/status", func(w http.ResponseWriter, _ *http.Request) {

@@ -41,6 +41,8 @@ const (
 	NetworkUIDAnnotation = v1alpha1.Group + "/network-uid"
 	// AddressAnnotation on a Secret or a volume claim is the account address of the key that it holds.
 	AddressAnnotation = v1alpha1.Group + "/address"
+	// ValidatorsAnnotation on the genesis ConfigMap lists the validators that the pods run, and those that they have lost.
+	ValidatorsAnnotation = v1alpha1.Group + "/validators"
 	// PodInputsAnnotation on the StatefulSet identifies what its pod template was made for, see the package comment.
 	PodInputsAnnotation = v1alpha1.Group + "/pod-inputs"
 	// DefaultsAnnotation marks a StatefulSet that was created after version 0.3.0. Only its pods get the defaults added since then.

@@ -66,12 +66,10 @@ type Facts struct {
 	Problems []Problem
 	// Chain is nil while no node with a chain answers.
 	Chain *ChainView
-	// StakeDiffers is where the stake differs from the declared one; empty: nowhere.
-	StakeDiffers string
-	// StakeUnknown: no node reports it now.
-	StakeUnknown bool
-	// StakeChanges: the operator is changing it.
-	StakeChanges bool
+	// Stake is how far the validator set is from the declared one.
+	Stake StakeProgress
+	// Replacing describes the replacement of validators that have lost their keys; empty: there is none.
+	Replacing string
 	// StorageDiffers is what spec.storage declares and the volumes cannot have; empty: nothing.
 	StorageDiffers string
 	// Changing: the StatefulSet has changed, and its controller has not observed that yet.
@@ -199,11 +197,18 @@ func available(f Facts) metav1.Condition {
 
 // absent lists why pods do not vote, as the end of a sentence.
 func absent(pods []Pod) string {
-	var list []string
+	var messages []string
+	saidBy := map[string][]int32{}
 	for _, p := range pods {
-		if p.Message != "" {
-			list = append(list, fmt.Sprintf("validator %d: %s", p.Ordinal, p.Message))
+		if p.Message != "" && saidBy[p.Message] == nil {
+			messages = append(messages, p.Message)
 		}
+		saidBy[p.Message] = append(saidBy[p.Message], p.Ordinal)
+	}
+
+	var list []string
+	for _, message := range messages {
+		list = append(list, Names(saidBy[message])+": "+message)
 	}
 	return FirstOf(list, 3, "; ", " (%s)")
 }
@@ -275,6 +280,8 @@ func progressing(f Facts) metav1.Condition {
 		return condition(true, f.waitingReason(), "%s%s", f.Waiting, because)
 	case f.Scale.Reason != "":
 		return condition(f.Scale.Reason == v1alpha1.ReasonLeavingSet, f.Scale.Reason, "%s", f.Scale.Message)
+	case f.Replacing != "":
+		return condition(true, v1alpha1.ReasonReplacingValidator, "%s", f.Replacing)
 	case f.Changing:
 		return condition(true, v1alpha1.ReasonRestartingPods, "the declaration of the pods has just changed")
 	case len(f.Pods) != int(f.Scale.Replicas):
@@ -289,8 +296,8 @@ func progressing(f Facts) metav1.Condition {
 		return condition(true, v1alpha1.ReasonWaitingToRestart, "%s still on the older template: %s", Names(outdated), f.RestartWaits)
 	case len(outdated) > 0:
 		return condition(true, v1alpha1.ReasonRestartingPods, "%s still on the older template; restarting one at a time", Names(outdated))
-	case f.StakeChanges:
-		return condition(true, v1alpha1.ReasonChangingStake, "%s", f.StakeDiffers)
+	case f.Stake.Reason != "":
+		return condition(true, f.Stake.Reason, "%s", f.Stake.Message)
 	}
 	if i := slices.IndexFunc(f.Problems, func(p Problem) bool { return p.Passes }); i >= 0 {
 		return condition(true, f.Problems[i].Reason, "%s", f.Problems[i].Message)
@@ -334,10 +341,10 @@ func genesisReady(f Facts) metav1.Condition {
 
 func stakeSynced(f Facts) metav1.Condition {
 	switch {
-	case f.Chain == nil || f.StakeUnknown:
+	case f.Chain == nil || f.Stake.Unknown:
 		return unknown(v1alpha1.ReasonNotYetKnown, "no node reports the stake")
-	case f.StakeDiffers != "":
-		return condition(false, v1alpha1.ReasonStakeDiffers, "%s", f.StakeDiffers)
+	case f.Stake.Differs != "":
+		return condition(false, v1alpha1.ReasonStakeDiffers, "%s", f.Stake.Differs)
 	}
 	return condition(true, v1alpha1.ReasonSynced, "the stake on the chain is the declared one")
 }

@@ -124,7 +124,7 @@ func TestConditions(t *testing.T) {
 		}, want{
 			"Progressing": "True/WaitingToRestart", "Stalled": "True/WaitingToRestart", "Reconciling": "False/Stalled"}},
 		"pods are being restarted": {func(f *policy.Facts) { f.Pods[0].Outdated = true }, want{"Progressing": "True/RestartingPods"}},
-		"stake differs from what is declared": {func(f *policy.Facts) { f.StakeDiffers = "validator 4 has 0 POS of 1000" }, want{
+		"stake differs from what is declared": {func(f *policy.Facts) { f.Stake.Differs = "validator 4 has 0 POS of 1000" }, want{
 			"StakeSynced": "False/StakeDiffers", "Ready": "True/Ready"}},
 		"volumes cannot be as declared": {func(f *policy.Facts) { f.StorageDiffers = "data-web-0 asks for 2Gi" }, want{
 			"StorageSynced": "False/StorageDiffers", "Ready": "True/Ready", "Stalled": "False/AsExpected", "Reconciling": "False/Stable"}},

@@ -2,6 +2,7 @@ package policy
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/posnet/posnet/node/chain"
@@ -17,10 +18,28 @@ type Bond struct {
 	Others uint64
 	// Member: the validator is in the set, and Online: it votes.
 	Member, Online bool
+	// Lost: no pod has the validator's keys any more.
+	Lost bool
 }
 
-// Differs reports whether a bond is not as declared. Shares cannot represent every amount.
-func (b *Bond) Differs() bool { return b.Has+1 < b.Wanted || b.Wanted+1 < b.Has }
+// StakeProgress is how far the validator set is from the declared one.
+type StakeProgress struct {
+	// Differs is where the stake differs from the declared one; empty: nowhere.
+	Differs string
+	// Unknown: no node reports the stake now.
+	Unknown bool
+	// Reason and Message are what keeps the network from being Stable; empty: nothing.
+	Reason, Message string
+	// Unbonding: the next step follows when the unbonding time is over, which may take weeks.
+	Unbonding bool
+}
+
+// Differs reports whether a bond is not as declared. Shares cannot represent every amount. Of a lost one nothing stays.
+func (b *Bond) Differs() bool {
+	return b.Has+1 < b.Wanted || b.Wanted+1 < b.Has || b.Lost && b.Has > 0
+}
+
+func (b *Bond) grows() bool { return b.Wanted > b.Has }
 
 // TreasuryBudget is what the treasury can spend, and the fee of each change.
 type TreasuryBudget struct{ Balance, Fee uint64 }
@@ -64,35 +83,49 @@ func Stakes(bonds []Bond, others, online, minStake uint64, budget *TreasuryBudge
 		return false
 	}
 	var waits []string
-	for _, grows := range []bool{true, false} { // what joins first lets more go after it
-		for _, b := range bonds {
-			if !b.Differs() || (b.Wanted > b.Has) != grows {
-				continue
-			}
-			if !b.Member {
-				pays(b)
-				continue
-			}
-			was, is := b.Has+b.Others, b.Wanted+b.Others
-			if is < minStake {
-				is = 0
-			}
-			then, votes := total-was+is, online
-			if b.Online {
-				votes = online - was + is
-			}
-			if helps := b.Online == grows; !helps && !Quorum(votes, then) {
-				waits = append(waits, fmt.Sprintf("%s stays at %s POS and not %s, since those that vote would then have %s of %s POS, and finality needs more than 2/3",
-					b.Name, chain.FormatPOS(b.Has), chain.FormatPOS(b.Wanted), chain.FormatPOS(votes), chain.FormatPOS(then)))
-				continue
-			}
-			if pays(b) {
-				total, online = then, votes
-			}
+	for _, b := range inOrder(bonds) {
+		if !b.Member {
+			pays(b)
+			continue
+		}
+
+		was, is := b.Has+b.Others, b.Wanted+b.Others
+		if is < minStake {
+			is = 0
+		}
+		then, votes := total-was+is, online
+		if b.Online {
+			votes = online - was + is
+		}
+		if helps := b.Online == b.grows(); !helps && !Quorum(votes, then) {
+			waits = append(waits, fmt.Sprintf("%s stays at %s POS and not %s, since those that vote would then have %s of %s POS, and finality needs more than 2/3",
+				b.Name, chain.FormatPOS(b.Has), chain.FormatPOS(b.Wanted), chain.FormatPOS(votes), chain.FormatPOS(then)))
+			continue
+		}
+		if pays(b) {
+			total, online = then, votes
 		}
 	}
 	d.Waits = strings.Join(waits, "; ")
 	return d
+}
+
+// inOrder lists the bonds that differ, in the order in which they change. Lost stake is withdrawn first: that only helps
+// the quorum, and starts its unbonding. Then bonds grow, which lets more go after them.
+func inOrder(bonds []Bond) []Bond {
+	var lost, growing, shrinking []Bond
+	for _, b := range bonds {
+		switch {
+		case !b.Differs():
+		case b.Lost:
+			lost = append(lost, b)
+		case b.grows():
+			growing = append(growing, b)
+		default:
+			shrinking = append(shrinking, b)
+		}
+	}
+	return slices.Concat(lost, growing, shrinking)
 }
 
 // Declared is what a declared stake is worth after a punishment, which is not refilled. bonded is what the validator's shares are worth.

@@ -1,0 +1,106 @@
+package controllers
+
+import (
+	"context"
+	"encoding/json"
+	"fmt"
+	"slices"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/types"
+
+	"github.com/posnet/posnet/api/v1alpha1"
+	"github.com/posnet/posnet/controllers/desired"
+	"github.com/posnet/posnet/node/chain"
+)
+
+// validatorRecord is a validator that a pod of the network runs, or has run.
+type validatorRecord struct {
+	Ordinal int32         `json:"ordinal"`
+	Address chain.Address `json:"address"`
+	// Claim is the volume claim that held its keys; empty if that is unknown.
+	Claim types.UID `json:"claim,omitempty"`
+	// Lost means that its pod has other keys now, or a new volume.
+	Lost bool `json:"lost,omitempty"`
+}
+
+// validatorHistory is stored in an annotation of the genesis ConfigMap, which outlives the PoSNetwork and is part of each
+// backup. Without it, a lost validator on a shared chain would count as another owner's, and keep its stake.
+type validatorHistory []validatorRecord
+
+// of is the record of an address; the zero value if there is none.
+func (h validatorHistory) of(a chain.Address) validatorRecord {
+	return find(h, func(one validatorRecord) bool { return one.Address == a })
+}
+
+// with is a new history in which a record replaces the one of its address, or is the last.
+func (h validatorHistory) with(record validatorRecord) validatorHistory {
+	next := slices.Clone(h)
+	i := slices.IndexFunc(next, func(one validatorRecord) bool { return one.Address == record.Address })
+	if i < 0 {
+		return append(next, record)
+	}
+	next[i] = record
+	return next
+}
+
+// historyInStatus is what the last status has of the history. Older operators have stored it only there.
+func historyInStatus(n *v1alpha1.PoSNetwork) (h validatorHistory) {
+	if n.Status.GenesisHash == "" {
+		return nil // keys have no stake before the chain begins
+	}
+	for _, s := range n.Status.Validators {
+		if a, err := chain.ParseAddress(s.LostAddress); err == nil {
+			h = append(h, validatorRecord{Ordinal: s.Ordinal, Address: a, Lost: true})
+		}
+		if a, err := chain.ParseAddress(s.Address); err == nil {
+			h = append(h, validatorRecord{Ordinal: s.Ordinal, Address: a})
+		}
+	}
+	return h
+}
+
+// storedHistory is empty if the annotation is missing or damaged. The next write replaces it.
+func (g *storedGenesis) storedHistory() (h validatorHistory) {
+	if g == nil {
+		return nil
+	}
+	if err := json.Unmarshal([]byte(g.configMap.Annotations[desired.ValidatorsAnnotation]), &h); err != nil {
+		return nil
+	}
+	return h
+}
+
+// nextHistory is the history without the validators that no longer matter.
+func (o *observation) nextHistory() validatorHistory {
+	seesPresent := o.chain != nil && o.chain.host != "" && int64(o.chain.status.Height) >= o.net.Status.Height
+	if !seesPresent {
+		return o.history
+	}
+	return filter(o.history, func(record validatorRecord) bool {
+		if record.Lost {
+			return !o.isReplaced(record)
+		}
+		removed := record.Ordinal >= desired.Replicas(o.net) && o.pod(record.Ordinal) == nil && o.claim(record.Ordinal) == nil
+		return !removed || o.hasDeadStake(record.Address)
+	})
+}
+
+// recordHistory stores the history if it has changed, and returns the genesis as it is then. It runs before stake or
+// fees are sent to the validators in it, so a crash leaves no payment without its record.
+func (r *Reconciler) recordHistory(ctx context.Context, o *observation, history validatorHistory) (*storedGenesis, error) {
+	if o.genesis == nil || o.foreignGenesis || len(history) == 0 {
+		return nil, nil
+	}
+	text, err := json.Marshal(history)
+	if err != nil {
+		return nil, fmt.Errorf("encode the history of the validators: %w", err)
+	}
+
+	next := o.genesis.configMap.DeepCopy()
+	metav1.SetMetaDataAnnotation(&next.ObjectMeta, desired.ValidatorsAnnotation, string(text))
+	if err := r.patchIfChanged(ctx, o.genesis.configMap, next); err != nil {
+		return nil, err
+	}
+	return &storedGenesis{o.genesis.Genesis, next}, nil
+}

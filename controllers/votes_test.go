@@ -1,0 +1,181 @@
+package controllers
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"strings"
+	"testing"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/posnet/posnet/api/v1alpha1"
+	"github.com/posnet/posnet/controllers/chainclient"
+	"github.com/posnet/posnet/node/chain"
+	"github.com/posnet/posnet/node/httpapi/api"
+)
+
+func TestANetworkIsStableOnlyOnceAChangeOfStakeCounts(t *testing.T) {
+	t.Parallel()
+	w := newFakeCluster(t, `{}`)
+	r := w.operator()
+	w.untilReady(r)
+
+	for _, c := range []struct {
+		replicas int32
+		stake    v1alpha1.POS
+		want     string
+	}{
+		{5, "1000", "1000 1000 1000 1000 1000"},
+		{5, "900", "900 900 900 900 900"},
+		{4, "1200", "1200 1200 1200 1200 -"},
+	} {
+		w.edit(func(n *v1alpha1.PoSNetwork) {
+			n.Spec.Validators.Replicas = &c.replicas
+			n.Spec.Validators.Stake = c.stake
+		})
+		w.reasonsUntilStable(r)
+		if got := w.stakes(); got != c.want {
+			t.Errorf("Stable with the stakes %s, want %s", got, c.want)
+		}
+	}
+}
+
+func TestAJoinerCountsAsValidatorsOnlyPodsThatVote(t *testing.T) {
+	t.Parallel()
+	w := newFakeCluster(t, joinSpec)
+	r, g := w.operator(), w.chainOfOthers()
+	w.invite(g, blockAt(100), seed)
+	w.rounds(r, 1)
+	for _, p := range w.pods() {
+		w.down[p.Status.PodIP] = true
+	}
+	w.rounds(r, 2)
+	for _, s := range w.network().Status.Validators {
+		if s.Stake != "" || s.Share != "" {
+			t.Errorf("a pod that has never answered has %+v", s)
+		}
+	}
+
+	clear(w.down)
+	w.rounds(r, 3)
+	if s := w.network().Status; s.ReadyValidators != "0/4" || s.Validators[0].Message != "it registers as a validator" {
+		t.Errorf("without stake the status is %+v", s)
+	}
+
+	w.sendFrom(w.others[0].disk, chain.Tx{Kind: chain.TxTransfer, To: w.treasuryAddress(), Amount: 6000 * onePOS})
+	w.reasonsUntilStable(r)
+	if got := w.network().Status.ReadyValidators; got != "4/4" || w.stakes() != "1000 1000 1000 1000" {
+		t.Errorf("Stable with %s validators and the stakes %s", got, w.stakes())
+	}
+}
+
+func TestPodsToWhichNothingIsStakedDoNotPreventStable(t *testing.T) {
+	t.Parallel()
+	for why, validators := range map[string]v1alpha1.ValidatorsSpec{
+		"the spec declares no stake for it": {Overrides: []v1alpha1.StakeOverride{{Ordinal: 4, Stake: "0"}}},
+		"the operator gives it none":        {StakePolicy: v1alpha1.StakeReport},
+	} {
+		w := newFakeCluster(t, `{}`)
+		r := w.operator()
+		w.untilReady(r)
+		w.edit(func(n *v1alpha1.PoSNetwork) { n.Spec.Validators = validators })
+		w.scaleTo(5)
+		w.reasonsUntilStable(r)
+		if s := w.network().Status; s.ReadyValidators != "4/5" || !strings.Contains(s.Validators[4].Message, why) {
+			t.Errorf("where %s, there are %s validators, and the last is %+v", why, s.ReadyValidators, s.Validators[4])
+		}
+	}
+}
+
+func TestStakeOfOtherAccountsDoesNotEndStable(t *testing.T) {
+	t.Parallel()
+	w, r, _ := joined(t)
+	w.sendFrom(w.others[0].disk, chain.Tx{Kind: chain.TxStake, To: w.validatorOf(1), Amount: 500 * onePOS})
+	if got := w.reasonsUntilStable(r); len(got) > 0 {
+		t.Errorf("the reasons were %v", got)
+	}
+}
+
+// changedSet changes what nodes report about one validator.
+type changedSet struct {
+	*fakeCluster
+	address chain.Address
+	change  func(*chainclient.Validator)
+}
+
+func (c changedSet) Validators(ctx context.Context, host string) (chainclient.Validators, error) {
+	all, err := c.fakeCluster.Validators(ctx, host)
+	for i := range all.Validators {
+		if all.Validators[i].Address == c.address {
+			c.change(&all.Validators[i])
+		}
+	}
+	return all, err
+}
+
+func TestTheStatusSaysWhatKeepsAValidatorFromVoting(t *testing.T) {
+	t.Parallel()
+	w := newFakeCluster(t, `{validators: {replicas: 7}}`)
+	r := w.operator()
+	w.untilReady(r)
+	a := w.validatorOf(2)
+
+	for _, c := range []struct {
+		reason, text string
+		change       func(*chainclient.Validator)
+	}{
+		{v1alpha1.ReasonWaitingForVotes, "do not hear it", func(v *chainclient.Validator) { v.Online = false }},
+		{v1alpha1.ReasonChangingStake, "set is full", func(v *chainclient.Validator) { v.Stake, v.Note = 0, "the set is full" }},
+		{v1alpha1.ReasonWaitingForUnbonding, "is jailed", func(v *chainclient.Validator) { v.Stake, v.Jailed, v.Note = 0, true, "it is jailed" }},
+		{v1alpha1.ReasonValidatorExcluded, "--admit " + a.String(), func(v *chainclient.Validator) { v.Stake, v.Barred = 0, true }},
+		{v1alpha1.ReasonValidatorExcluded, "slashed", func(v *chainclient.Validator) { v.Stake, v.Bonded = 0, 0 }},
+	} {
+		r.Nodes = changedSet{w, a, c.change}
+		w.must(w.reconcile(r))
+		s := w.network().Status
+		message := w.condition(v1alpha1.ConditionProgressing).Message + w.condition(v1alpha1.ConditionStalled).Message
+		if s.Reason != c.reason || !strings.Contains(message, c.text) || s.ReadyValidators != "6/7" || s.Validators[2].Message == "" {
+			t.Errorf("want %s with %q; the status is %+v", c.reason, c.text, s)
+		}
+	}
+}
+
+func TestAChangeOfStakeThatCannotBeSentIsNotStable(t *testing.T) {
+	t.Parallel()
+	w := newFakeCluster(t, `{}`)
+	r := w.operator()
+	w.untilReady(r)
+	w.edit(func(n *v1alpha1.PoSNetwork) { n.Spec.Validators.Stake = "2000" })
+
+	w.before = func(call string) error {
+		if call == "submit" {
+			return errors.New("the pool is full")
+		}
+		return nil
+	}
+	w.rounds(r, 1)
+	w.wantCondition(v1alpha1.ConditionReconciling, metav1.ConditionTrue, v1alpha1.ReasonChangingStake, "the pool is full")
+
+	r.Nodes = &bent{fakeCluster: w, account: func() error { return errors.New("401") }}
+	w.rounds(r, 1)
+	w.wantCondition(v1alpha1.ConditionReconciling, metav1.ConditionTrue, v1alpha1.ReasonNotYetKnown, "treasury")
+}
+
+func TestAListOfAddressesIsShortAndSaidOnce(t *testing.T) {
+	t.Parallel()
+	w := newFakeCluster(t, joinSpec)
+	r, g := w.operator(), w.chainOfOthers()
+	w.invite(g, blockAt(100), seed)
+	v := g.Validators
+	for ordinal := range int32(4) {
+		w.joins[ordinal] = api.ReasonListening
+		w.says[ordinal] = fmt.Sprintf("not heard since the start: %s, %s, %s; the end", v[0].Address, v[1].Address, v[2].Address)
+	}
+	w.rounds(r, 3)
+
+	got := w.condition(v1alpha1.ConditionAvailable).Message
+	if strings.Count(got, "not heard") != 1 || !strings.HasSuffix(got, "; the end)") || len(got) > 200 {
+		t.Errorf("Available says: %s", got)
+	}
+}
