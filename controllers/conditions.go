@@ -35,6 +35,7 @@ func conditionFacts(o *observation, d *decision, out outcome, found problems) po
 		f.Scale.Message = out.stake.quorumWaits
 	}
 	f.Replacing = o.replacementProgress(out.stake.waits)
+	f.Spare = d.stake.spareFacts(o)
 	f.Stake = d.stake.facts(o, d.scale.Replicas, out.stake)
 	if o.chain == nil {
 		return f

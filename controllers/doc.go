@@ -19,7 +19,8 @@
 //	applyWorkload         apply the objects of package desired that differ; volume claims before their pods
 //	ensureGenesis         use it, recover it from a node, take it from the invitation, or hold the ceremony
 //	checkAccounts         check the keys of the treasury and the faucet
-//	recordHistory         store which validators the pods run and have lost; stake changes even if this fails
+//	planPayments          choose the treasury's transactions: changes of stake, and refills of the pods' fees
+//	recordHistory         store the pods' validators, lost ones and refills; if this fails, only the refills are skipped
 //	syncStake             bring the stake on the chain to what is declared
 //
 // The maintenance steps follow. They do not depend on each other:

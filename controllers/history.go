@@ -22,6 +22,8 @@ type validatorRecord struct {
 	Claim types.UID `json:"claim,omitempty"`
 	// Lost means that its pod has other keys now, or a new volume.
 	Lost bool `json:"lost,omitempty"`
+	// Refills are the last transfers of fees to its account, the oldest first.
+	Refills []refill `json:"refills,omitempty"`
 }
 
 // validatorHistory is stored in an annotation of the genesis ConfigMap, which outlives the PoSNetwork and is part of each
@@ -71,13 +73,18 @@ func (g *storedGenesis) storedHistory() (h validatorHistory) {
 	return h
 }
 
-// nextHistory is the history without the validators that no longer matter.
-func (o *observation) nextHistory() validatorHistory {
+// nextHistory is the history with these refills, and without the validators that no longer matter.
+func (o *observation) nextHistory(refills []validatorRecord) validatorHistory {
+	history := o.history
+	for _, record := range refills {
+		history = history.with(record)
+	}
+
 	seesPresent := o.chain != nil && o.chain.host != "" && int64(o.chain.status.Height) >= o.net.Status.Height
 	if !seesPresent {
-		return o.history
+		return history
 	}
-	return filter(o.history, func(record validatorRecord) bool {
+	return filter(history, func(record validatorRecord) bool {
 		if record.Lost {
 			return !o.isReplaced(record)
 		}
@@ -87,7 +94,7 @@ func (o *observation) nextHistory() validatorHistory {
 }
 
 // recordHistory stores the history if it has changed, and returns the genesis as it is then. It runs before stake or
-// fees are sent to the validators in it, so a crash leaves no payment without its record.
+// fees are sent to the validators in it, so a crash leaves no refill that is not counted.
 func (r *Reconciler) recordHistory(ctx context.Context, o *observation, history validatorHistory) (*storedGenesis, error) {
 	if o.genesis == nil || o.foreignGenesis || len(history) == 0 {
 		return nil, nil

@@ -53,13 +53,14 @@ func TestANetworkWaitsForItsInvitationAndGetsItsStakeFromOneTransfer(t *testing.
 	if s := w.network().Status; w.onlyGenesis() != g.Hash().String() || s.ChainID != "trade" || s.Fingerprint != parsed.Fingerprint() || w.setting(desired.PeersKey) != seed {
 		t.Fatalf("the status is %+v", s)
 	}
-	want := fmt.Sprintf("the treasury %s has 0 POS left and needs 4000.52 for the declared stake: send it some, or declare less", treasury)
+	want := fmt.Sprintf("the treasury %s has 0 POS left and needs 5000.52 for the declared stake and a spare of 1000 POS, "+
+		"with which a lost validator is replaced: send it some, or declare less", treasury)
 	if c := w.condition(v1alpha1.ConditionDegraded); c.Reason != v1alpha1.ReasonTreasuryEmpty || c.Message != want {
 		t.Fatalf("Degraded is %+v", c)
 	}
 	w.wantCondition(v1alpha1.ConditionStakeSynced, metav1.ConditionFalse, v1alpha1.ReasonStakeDiffers, "until the treasury has enough")
 
-	w.sendFrom(w.others[0].disk, chain.Tx{Kind: chain.TxTransfer, To: treasury, Amount: 4000_520_000})
+	w.sendFrom(w.others[0].disk, chain.Tx{Kind: chain.TxTransfer, To: treasury, Amount: 5000_520_000})
 	w.forge(1)
 	for range 6 {
 		w.rounds(r, 1)
@@ -72,7 +73,12 @@ func TestANetworkWaitsForItsInvitationAndGetsItsStakeFromOneTransfer(t *testing.
 		t.Error("the invitation was changed, a second treasury was created, or the identities are left")
 	}
 
-	// That transfer also pays for leaving.
+	// That transfer also pays for a replacement, and for leaving.
+	w.wantCondition(v1alpha1.ConditionSpareStake, metav1.ConditionTrue, v1alpha1.ReasonAsExpected, "at once")
+	w.loseVolume(1)
+	w.untilStaked(r, "1000 1000 1000 1000")
+	w.wantCondition(v1alpha1.ConditionSpareStake, metav1.ConditionFalse, v1alpha1.ReasonSpareMissing, "less than 1000.04 POS")
+	w.wantHealthy()
 	w.edit(func(n *v1alpha1.PoSNetwork) { n.Spec.Validators.Stake = "0" })
 	w.untilStaked(r, "- - - -")
 }
@@ -94,7 +100,7 @@ func TestAJoinSurvivesAnOperatorThatEndsAfterAnyWrite(t *testing.T) {
 		_ = w.reconcile(w.operator())
 		w.kubernetes()
 	}
-	w.wantCondition(v1alpha1.ConditionDegraded, metav1.ConditionTrue, v1alpha1.ReasonTreasuryEmpty, "4000.52")
+	w.wantCondition(v1alpha1.ConditionDegraded, metav1.ConditionTrue, v1alpha1.ReasonTreasuryEmpty, "5000.52")
 	if w.onlyGenesis() != g.Hash().String() || len(w.accounts) != 1 {
 		t.Errorf("there were the treasuries %v", w.accounts)
 	}
@@ -275,5 +281,5 @@ func TestTheGenesisOfAnotherChainLeadsToJoin(t *testing.T) {
 	w.loseStatus() // as if it was created again
 	w.invite(g, "", seed)
 	w.rounds(w.operator(), 3)
-	w.wantCondition(v1alpha1.ConditionDegraded, metav1.ConditionTrue, v1alpha1.ReasonTreasuryEmpty, "4000.52")
+	w.wantCondition(v1alpha1.ConditionDegraded, metav1.ConditionTrue, v1alpha1.ReasonTreasuryEmpty, "5000.52")
 }

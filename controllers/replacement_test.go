@@ -160,6 +160,9 @@ func TestAJoinerWithoutStatusOrSpareHealsOnceItsStakeHasReturned(t *testing.T) {
 		t.Fatalf("the lost validator is in the set: %t, and the stakes are %s", w.inSet(lost), w.stakes())
 	}
 
+	if testing.Short() {
+		return // the unbonding takes more than a thousand blocks
+	}
 	for range 15 {
 		w.ledger.last.System.Time += uint64(24 * time.Hour / time.Millisecond)
 		w.forge(int(w.ledger.last.Params.EvidenceMaxAge/10) + 1)

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"slices"
 
 	corev1 "k8s.io/api/core/v1"
 
@@ -28,52 +29,88 @@ type stakeResult struct {
 	unbonding   bool   // the treasury can pay once its unbonded stake has returned
 }
 
-// syncStake sends the transactions that change the stake to what is declared. The treasury pays first for withdrawing
-// lost stake, then for the fees of new validators, then for the other bonds, and with what is left for the fees of voters.
-func (r *Reconciler) syncStake(ctx context.Context, o *observation, plan stakePlan) (result stakeResult, found problems) {
+// payments are the transactions that the treasury sends in one reconcile.
+type payments struct {
+	bonds []policy.Bond
+	// refills are the records of the pods that get fees, with these refills counted.
+	refills []validatorRecord
+	result  stakeResult
+}
+
+// planPayments chooses the transactions that change the stake to what is declared. The treasury pays first for
+// withdrawing lost stake, then for the fees of new validators, then for the other bonds, and with what is left for the
+// fees of voters.
+func (r *Reconciler) planPayments(ctx context.Context, o *observation, plan stakePlan) (payments, problems) {
 	if plan.account == nil || o.treasuryKey == nil || o.chain.halted {
-		return stakeResult{}, nil
+		return payments{}, nil
 	}
+	newValidators := r.emptyAccounts(ctx, o, plan.newValidators)
+	voters := r.emptyAccounts(ctx, o, plan.voters)
 
 	budget := &policy.TreasuryBudget{Balance: o.account.Balance, Fee: stakeFee * o.params.MinFee}
 	withdrawals := uint64(len(filter(plan.bonds, func(b policy.Bond) bool { return b.Lost })))
 	reserved := min(budget.Balance, withdrawals*budget.Fee)
 	budget.Balance -= reserved
-	txs, unpaidFees := r.feeTransfers(ctx, o, plan.newValidators, budget)
+	refills, unpaidFees := o.payRefills(newValidators, budget)
 	budget.Balance += reserved
 	changes := policy.Stakes(plan.bonds, plan.others, plan.othersOnline, o.params.Staking.MinStake, budget)
-	txs = append(bondAdjustments(changes.Change), txs...)
-	result = stakeResult{waits: changes.Waits, quorumWaits: changes.Waits}
 
 	unpaid := unpaidFees + changes.Missing + plan.laterCost
-	switch returning := o.returningStake(changes.Change); {
-	case unpaid <= budget.Balance:
-	case unpaid <= budget.Balance+returning:
-		result.unbonding = true
-		result.waits = cmp.Or(result.waits, fmt.Sprintf(
-			"that waits until unbonded stake has returned to the treasury %s, or it is sent %s POS",
-			o.treasury, pos(unpaid-budget.Balance)))
-	default:
-		found = problems{o.treasuryShortfall(unpaid, *budget)}
-		result.waits = cmp.Or(result.waits, "that waits until the treasury has enough POS")
-	}
+	result, found := o.explainWaiting(changes, unpaid, *budget)
+	found = append(found, o.cappedRefills(slices.Concat(newValidators, voters))...)
 	if o.account.Waiting {
-		return result, found // the next transaction depends on the last one
+		return payments{result: result}, found // the next transaction depends on the last one
 	}
 	if unpaid == 0 {
-		fees, _ := r.feeTransfers(ctx, o, plan.voters, budget) // a treasury that was shared out is no problem
-		txs = append(txs, fees...)
+		more, _ := o.payRefills(voters, budget) // a treasury that was shared out is no problem
+		refills = append(refills, more...)
+	}
+	return payments{bonds: changes.Change, refills: refills, result: result}, found
+}
+
+// explainWaiting is why changes wait. unpaid is what remains to be paid out of what is left of the budget.
+func (o *observation) explainWaiting(
+	changes policy.StakeDecision, unpaid uint64, left policy.TreasuryBudget,
+) (result stakeResult, found problems) {
+	result = stakeResult{waits: changes.Waits, quorumWaits: changes.Waits}
+	switch {
+	case unpaid <= left.Balance:
+	case unpaid > left.Balance+o.returningStake(changes.Change):
+		found = problems{o.treasuryShortfall(unpaid, left)}
+		result.waits = cmp.Or(result.waits, "that waits until the treasury has enough POS")
+	case changes.Waits == "":
+		result.unbonding = true
+		result.waits = fmt.Sprintf("that waits until unbonded stake has returned to the treasury %s, or it is sent %s POS",
+			o.treasury, pos(unpaid-left.Balance))
+	}
+	return result, found
+}
+
+// syncStake sends the payments.
+func (r *Reconciler) syncStake(ctx context.Context, o *observation, p payments) stakeResult {
+	txs := bondAdjustments(p.bonds)
+	for _, record := range p.refills {
+		txs = append(txs, chain.Tx{Kind: chain.TxTransfer, To: record.Address, Amount: o.refillAmount()})
+	}
+	if len(txs) == 0 {
+		return p.result
 	}
 
 	sent, err := r.sendAsTreasury(ctx, o, txs)
-	if sent > 0 {
+	sentBonds := min(sent, len(p.bonds))
+	if sentBonds > 0 {
 		r.Events.Eventf(o.net, nil, corev1.EventTypeNormal, "StakeChanged", "SyncStake",
-			"Sent %d transactions to bring the stake to what is declared", sent)
+			"Sent %d transactions to bring the stake to what is declared", sentBonds)
 	}
+	for _, record := range p.refills[:sent-sentBonds] {
+		r.emitRefill(o, record)
+	}
+
 	if err != nil {
-		result.waits = fmt.Sprintf("a node refuses the transaction, and the operator tries again: %v", err)
+		p.result.waits = fmt.Sprintf("a node refuses the transaction, and the operator tries again: %v", err)
+		p.result.unbonding = false
 	}
-	return result, found
+	return p.result
 }
 
 // returningStake is what the treasury gets back after the unbonding time, once these bonds have changed too.
@@ -83,28 +120,6 @@ func (o *observation) returningStake(changing []policy.Bond) uint64 {
 		stake += b.Has - min(b.Has, b.Wanted)
 	}
 	return stake
-}
-
-// feeTransfers creates transactions that give fees to those of the validators that have none, and takes their cost out
-// of the budget. unpaid is the cost of those beyond the budget.
-func (r *Reconciler) feeTransfers(
-	ctx context.Context, o *observation, validators []chain.Address, budget *policy.TreasuryBudget,
-) (txs []chain.Tx, unpaid uint64) {
-	amount := feesForPod * o.params.MinFee
-	for _, a := range validators {
-		account, err := r.Nodes.Account(ctx, o.chain.host, o.apiToken, a)
-		if !answered(err) || account.Balance >= o.params.MinFee {
-			continue
-		}
-
-		paid := budget.Pay(amount)
-		if !paid {
-			unpaid += amount + budget.Fee
-			continue
-		}
-		txs = append(txs, chain.Tx{Kind: chain.TxTransfer, To: a, Amount: amount})
-	}
-	return txs, unpaid
 }
 
 // bondAdjustments creates the transactions that set bonds to their declared worth.
@@ -122,12 +137,14 @@ func bondAdjustments(bonds []policy.Bond) (txs []chain.Tx) {
 
 // treasuryShortfall is the problem of a treasury that cannot pay an amount out of what is left of its budget.
 func (o *observation) treasuryShortfall(needed uint64, left policy.TreasuryBudget) policy.Problem {
-	if o.shared() {
-		needed += spareChanges * uint64(desired.Replicas(o.net)) * left.Fee
+	purpose := "the declared stake"
+	if o.shared() { // where only another owner can send more
+		needed += spareChanges*uint64(desired.Replicas(o.net))*left.Fee + o.spareStake()
+		purpose += fmt.Sprintf(" and a spare of %s POS, with which a lost validator is replaced", pos(o.spareStake()))
 	}
 	return problem(v1alpha1.ReasonTreasuryEmpty,
-		"the treasury %s has %s POS left and needs %s for the declared stake: send it some, or declare less",
-		o.treasury, pos(left.Balance), pos(needed))
+		"the treasury %s has %s POS left and needs %s for %s: send it some, or declare less",
+		o.treasury, pos(left.Balance), pos(needed), purpose)
 }
 
 // sendAsTreasury signs and sends transactions in their order, up to the first that the node refuses. It returns how

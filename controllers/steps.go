@@ -104,15 +104,19 @@ func (r *Reconciler) runRequiredSteps(
 		return o, out
 	}
 
-	annotated, err := r.recordHistory(ctx, o, o.nextHistory())
+	due, found := r.planPayments(ctx, o, d.stake)
+	report.record(stepSyncStake, found, nil)
+	annotated, err := r.recordHistory(ctx, o, o.nextHistory(due.refills))
 	o = o.afterGenesis(annotated)
 	report.record(stepRecordHistory, nil, err)
 	if report.stopped {
 		return o, out
 	}
+	if err != nil {
+		due.refills = nil // they would not count towards the cap
+	}
 
-	out.stake, found = r.syncStake(ctx, o, d.stake)
-	report.record(stepSyncStake, found, nil)
+	out.stake = r.syncStake(ctx, o, due)
 	return o, out
 }
 

@@ -15,8 +15,10 @@ const (
 	ConditionFaultTolerant = "FaultTolerant"
 	// ConditionGenesisReady: the genesis exists and is where the pods find it.
 	ConditionGenesisReady = "GenesisReady"
-	// ConditionStakeSynced: the stake on the chain is the stake declared.
+	// ConditionStakeSynced: the validator set has the declared stake.
 	ConditionStakeSynced = "StakeSynced"
+	// ConditionSpareStake: the treasury can stake to the successor of a lost validator at once. False does not block anything.
+	ConditionSpareStake = "SpareStake"
 	// ConditionStorageSynced: size, class and retention of the volumes agree with spec.storage. False does not block other changes.
 	ConditionStorageSynced = "StorageSynced"
 
@@ -103,6 +105,7 @@ const (
 	ReasonVolumePending         = "VolumePending"
 	ReasonVolumeCannotGrow      = "VolumeCannotGrow"
 	ReasonTreasuryEmpty         = "TreasuryEmpty"
+	ReasonFeeRefillsCapped      = "FeeRefillsCapped"
 	ReasonUpgradeRefused        = "UpgradeRefused"
 	ReasonInvitationInvalid     = "InvitationInvalid"
 	ReasonInvitationMismatch    = "InvitationMismatch"
@@ -129,6 +132,9 @@ const (
 
 	// StakeSynced.
 	ReasonStakeDiffers = "StakeDiffers"
+
+	// SpareStake.
+	ReasonSpareMissing = "SpareMissing"
 
 	// StorageSynced.
 	ReasonStorageDiffers = "StorageDiffers"

@@ -11,7 +11,7 @@ import (
 // +kubebuilder:subresource:scale:specpath=.spec.validators.replicas,statuspath=.status.replicas,selectorpath=.status.selector
 // +kubebuilder:resource:path=posnetworks,singular=posnetwork,shortName=posnet;posnets,categories=all
 // +kubebuilder:printcolumn:name="Ready",type=string,JSONPath=`.status.conditions[?(@.type=="Ready")].status`,description="Whether the network runs as declared"
-// +kubebuilder:printcolumn:name="Validators",type=string,JSONPath=`.status.readyValidators`,description="Ready validator pods of those wanted"
+// +kubebuilder:printcolumn:name="Validators",type=string,JSONPath=`.status.readyValidators`,description="Pods that vote, of those wanted"
 // +kubebuilder:printcolumn:name="Online Stake",type=string,JSONPath=`.status.onlineShare`,description="Share of stake whose validators are online"
 // +kubebuilder:printcolumn:name="Height",type=integer,JSONPath=`.status.height`,description="Height of the chain when status was last written"
 // +kubebuilder:printcolumn:name="Reason",type=string,JSONPath=`.status.reason`,description="What needs attention or is in progress: a heading of docs/troubleshooting.md"

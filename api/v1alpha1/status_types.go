@@ -9,12 +9,14 @@ type PoSNetworkStatus struct {
 	// observedGeneration is the metadata.generation that this status describes, or -1 before the first reconcile.
 	ObservedGeneration int64 `json:"observedGeneration,omitempty"`
 
-	// conditions: Ready, Available, Progressing, Degraded, FaultTolerant, GenesisReady, StakeSynced, StorageSynced, Reconciling, Stalled.
+	// conditions: Ready, Available, Progressing, Degraded, FaultTolerant, GenesisReady, StakeSynced, SpareStake, StorageSynced,
+	// Reconciling, Stalled.
 	// +listType=map
 	// +listMapKey=type
 	Conditions []metav1.Condition `json:"conditions,omitempty"`
 
 	// reason summarises the conditions. It names a problem or a change in progress, and is Stable if there is neither.
+	// Then every validator to which the operator stakes is in the validator set and votes.
 	Reason string `json:"reason,omitempty"`
 
 	// progress is set while the operator waits for something that has a deadline.
@@ -41,7 +43,7 @@ type PoSNetworkStatus struct {
 	// selector of the validator pods, for the scale subresource.
 	Selector string `json:"selector,omitempty"`
 
-	// readyValidators is the number of ready and desired pods, such as "3/4". A pod that lost its keys does not count as ready.
+	// readyValidators is the number of pods that vote, and of desired pods, such as "3/4". A pod outside of the validator set has no vote.
 	ReadyValidators string `json:"readyValidators,omitempty"`
 
 	// totalStake of the chain in POS.
@@ -99,7 +101,8 @@ type ValidatorStatus struct {
 	// address of the node's account.
 	Address string `json:"address,omitempty"`
 
-	// lostAddress is the address that the pod had before it lost its volume. It is shown while that address has stake.
+	// lostAddress is the address that the pod had before it lost its volume. It is shown until the successor votes and that
+	// address has no stake.
 	LostAddress string `json:"lostAddress,omitempty"`
 
 	// stake with which the validator votes.
@@ -114,7 +117,7 @@ type ValidatorStatus struct {
 	// state: Pending (no running pod), Unreachable, or what the node reports: AwaitingGenesis, Starting, CatchingUp, Running, Stopped.
 	State string `json:"state,omitempty"`
 
-	// message is why the pod or its node does not run, if known.
+	// message is why the pod does not run or does not vote, if known.
 	// +kubebuilder:validation:MaxLength=512
 	Message string `json:"message,omitempty"`
 }

@@ -68,6 +68,8 @@ type Facts struct {
 	Chain *ChainView
 	// Stake is how far the validator set is from the declared one.
 	Stake StakeProgress
+	// Spare is whether the treasury can pay for a replacement.
+	Spare SpareFacts
 	// Replacing describes the replacement of validators that have lost their keys; empty: there is none.
 	Replacing string
 	// StorageDiffers is what spec.storage declares and the volumes cannot have; empty: nothing.
@@ -106,6 +108,7 @@ func Conditions(f Facts) []metav1.Condition {
 		typed(v1alpha1.ConditionFaultTolerant, faultTolerant(f)),
 		typed(v1alpha1.ConditionGenesisReady, genesisReady(f)),
 		typed(v1alpha1.ConditionStakeSynced, stakeSynced(f)),
+		typed(v1alpha1.ConditionSpareStake, spareStake(f.Spare)),
 		typed(v1alpha1.ConditionStorageSynced, storageSynced(f)),
 		typed(v1alpha1.ConditionReconciling, reconciling(progressing, stalled)),
 		typed(v1alpha1.ConditionStalled, stalled),

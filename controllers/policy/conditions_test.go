@@ -140,8 +140,8 @@ func TestConditions(t *testing.T) {
 					t.Errorf("%s has no message", condition.Type)
 				}
 			}
-			if len(got) != 10 {
-				t.Errorf("%d conditions, want all 10: %v", len(got), got)
+			if len(got) != 11 {
+				t.Errorf("%d conditions, want all 11: %v", len(got), got)
 			}
 			for kind, w := range c.want {
 				if got[kind] != w {
