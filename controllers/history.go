@@ -6,8 +6,10 @@ import (
 	"fmt"
 	"slices"
 
+	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
+	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/controllers/desired"
@@ -62,12 +64,22 @@ func historyInStatus(n *v1alpha1.PoSNetwork) (h validatorHistory) {
 	return h
 }
 
-// storedHistory is empty if the annotation is missing or damaged. The next write replaces it.
-func (g *storedGenesis) storedHistory() (h validatorHistory) {
-	if g == nil {
+// historyHolder is the object that stores the history: the genesis, or the first volume claim if another controller
+// manages the genesis. It is nil if there is none now.
+func (o *observation) historyHolder() client.Object {
+	holders := o.addressHolders()
+	if o.genesis == nil || o.foreignGenesis || len(holders) == 0 {
 		return nil
 	}
-	if err := json.Unmarshal([]byte(g.configMap.Annotations[desired.ValidatorsAnnotation]), &h); err != nil {
+	return holders[0]
+}
+
+// storedHistory is empty if the annotation is missing or damaged. The next write replaces it.
+func storedHistory(holder client.Object) (h validatorHistory) {
+	if holder == nil {
+		return nil
+	}
+	if err := json.Unmarshal([]byte(holder.GetAnnotations()[desired.ValidatorsAnnotation]), &h); err != nil {
 		return nil
 	}
 	return h
@@ -93,10 +105,11 @@ func (o *observation) nextHistory(refills []validatorRecord) validatorHistory {
 	})
 }
 
-// recordHistory stores the history if it has changed, and returns the genesis as it is then. It runs before stake or
-// fees are sent to the validators in it, so a crash leaves no refill that is not counted.
+// recordHistory stores the history if it has changed, and returns the genesis if it has written that. It runs before
+// stake or fees are sent to the validators in it, so a crash leaves no refill that is not counted.
 func (r *Reconciler) recordHistory(ctx context.Context, o *observation, history validatorHistory) (*storedGenesis, error) {
-	if o.genesis == nil || o.foreignGenesis || len(history) == 0 {
+	holder := o.historyHolder()
+	if holder == nil || len(history) == 0 {
 		return nil, nil
 	}
 	text, err := json.Marshal(history)
@@ -104,10 +117,16 @@ func (r *Reconciler) recordHistory(ctx context.Context, o *observation, history 
 		return nil, fmt.Errorf("encode the history of the validators: %w", err)
 	}
 
-	next := o.genesis.configMap.DeepCopy()
-	metav1.SetMetaDataAnnotation(&next.ObjectMeta, desired.ValidatorsAnnotation, string(text))
-	if err := r.patchIfChanged(ctx, o.genesis.configMap, next); err != nil {
+	next := holder.DeepCopyObject().(client.Object)
+	m := metav1.ObjectMeta{Annotations: next.GetAnnotations()}
+	metav1.SetMetaDataAnnotation(&m, desired.ValidatorsAnnotation, string(text))
+	next.SetAnnotations(m.Annotations)
+	if err := r.patchIfChanged(ctx, holder, next); err != nil {
 		return nil, err
 	}
-	return &storedGenesis{o.genesis.Genesis, next}, nil
+
+	if configMap, isGenesis := next.(*corev1.ConfigMap); isGenesis {
+		return &storedGenesis{o.genesis.Genesis, configMap}, nil
+	}
+	return nil, nil
 }

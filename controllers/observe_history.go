@@ -14,7 +14,7 @@ func (*Reconciler) observeHistory(_ context.Context, o *observation) error {
 	if o.genesis == nil && o.net.Status.GenesisHash == "" {
 		return nil
 	}
-	history := o.genesis.storedHistory()
+	history := storedHistory(o.historyHolder())
 	for _, record := range o.history {
 		if history.of(record.Address).Address.IsZero() {
 			history = history.with(record)

@@ -56,11 +56,10 @@ func (r *Reconciler) deadline(o *observation, wait policy.Wait) time.Duration {
 		deadline += r.Config.CanaryPeriod
 	}
 
-	takesEffectLater := func(v *podView) bool {
-		a, _ := o.address(v.ordinal)
-		return o.validator(a).Stake != o.validator(a).Bonded
+	takesEffectLater := func(record validatorRecord) bool {
+		return o.validator(record.Address).Stake != o.validator(record.Address).Bonded
 	}
-	if o.params != nil && slices.ContainsFunc(o.pods, takesEffectLater) {
+	if o.params != nil && slices.ContainsFunc(o.history, takesEffectLater) {
 		deadline += time.Duration(o.params.SetDelay) * slowBlock
 	}
 	return deadline

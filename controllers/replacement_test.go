@@ -87,9 +87,9 @@ func TestAReplacementIsReportedUntilTheSuccessorVotesAndTheLostStakeIsGone(t *te
 }
 
 func (w *fakeCluster) recordedHistory() validatorHistory {
-	stored := &storedGenesis{configMap: &corev1.ConfigMap{}}
-	w.get(desired.GenesisName(testName), stored.configMap)
-	return stored.storedHistory()
+	stored := &corev1.ConfigMap{}
+	w.get(desired.GenesisName(testName), stored)
+	return storedHistory(stored)
 }
 
 func TestLostStakeIsWithdrawnBeforeTheSuccessorRuns(t *testing.T) {
@@ -153,8 +153,10 @@ func TestAJoinerWithoutStatusOrSpareHealsOnceItsStakeHasReturned(t *testing.T) {
 		w.rounds(r, 1)
 		w.wantHealthy()
 	}
-	w.clock = w.clock.Add(24 * time.Hour)
-	w.rounds(r, 1)
+	for range 2 { // this wait has no deadline
+		w.clock = w.clock.Add(24 * time.Hour)
+		w.rounds(r, 1)
+	}
 	w.wantCondition(v1alpha1.ConditionReconciling, metav1.ConditionTrue, v1alpha1.ReasonReplacingValidator, "unbonded stake has returned")
 	if w.inSet(lost) || w.stakes() != "1000 - 1000 1000" {
 		t.Fatalf("the lost validator is in the set: %t, and the stakes are %s", w.inSet(lost), w.stakes())

@@ -6,6 +6,7 @@ import (
 	"testing"
 	"time"
 
+	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/posnet/posnet/api/v1alpha1"
@@ -54,6 +55,26 @@ func TestRefillsOfFeesHaveACapThatSurvivesTheOperatorAndTheStatus(t *testing.T) 
 	w.wantHealthy()
 	if !w.spendFees() {
 		t.Error("there is no refill after a week")
+	}
+}
+
+func TestRefillsHaveTheirCapWhileAnotherControllerManagesTheGenesis(t *testing.T) {
+	t.Parallel()
+	w := newFakeCluster(t, `{owner: acme, validators: {replicas: 1}}`)
+	w.untilReady(w.operator())
+	stored := &corev1.ConfigMap{}
+	w.get(desired.GenesisName(testName), stored)
+	stored.Annotations[sealedSecretsAnnotation] = "true"
+	w.must(w.api.Update(t.Context(), stored))
+
+	for range 5 {
+		w.spendFees()
+		w.rounds(w.operator(), 1)
+	}
+	w.wantCondition(v1alpha1.ConditionDegraded, metav1.ConditionTrue, v1alpha1.ReasonFeeRefillsCapped, "")
+	now := &corev1.ConfigMap{}
+	if w.get(stored.Name, now); now.ResourceVersion != stored.ResourceVersion {
+		t.Error("the genesis was changed")
 	}
 }
 

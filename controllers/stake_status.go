@@ -41,7 +41,7 @@ func (plan *stakePlan) facts(o *observation, replicas int32, result stakeResult)
 	case notInEffect != "":
 		p.Reason, p.Message = v1alpha1.ReasonChangingStake, notInEffect
 	case o.account == nil && o.managesStake() && !o.setIsAsDeclared():
-		p.Reason, p.Message = v1alpha1.ReasonNotYetKnown, "no node reports the stake of the treasury: check spec.api.tokenSecret"
+		p.Reason, p.Message = v1alpha1.ReasonNotYetKnown, "no node reports the stake of the treasury"
 	case o.missingVotes() != "":
 		p.Reason, p.Message = v1alpha1.ReasonWaitingForVotes, o.missingVotes()
 	}

@@ -112,7 +112,7 @@ func (r *Reconciler) runRequiredSteps(
 	if report.stopped {
 		return o, out
 	}
-	if err != nil {
+	if err != nil || o.historyHolder() == nil {
 		due.refills = nil // they would not count towards the cap
 	}
 

@@ -46,6 +46,11 @@ func CurrentWait(f Facts) (w Wait, waits bool) {
 			f.Pods[i].Outdated = false
 		}
 	}
+	if f.Stake.Unbonding { // that takes weeks, and must not hide another wait either
+		f.Replacing = ""
+		f.Stake = StakeProgress{}
+		f.Wait.StakeBlocked = ""
+	}
 
 	progressing, available := progressing(f), available(f)
 	ready := ready(f, available, progressing, metav1.Condition{})
@@ -119,6 +124,8 @@ var remedies = map[string]string{
 	v1alpha1.ReasonNoAPI:                inspectPod,
 	v1alpha1.ReasonLeavingSet:           inspectValidators,
 	v1alpha1.ReasonChangingStake:        inspectValidators,
+	v1alpha1.ReasonReplacingValidator:   inspectValidators,
+	v1alpha1.ReasonWaitingForVotes:      inspectValidators,
 	v1alpha1.ReasonStakeDiffers:         inspectValidators,
 	v1alpha1.ReasonNoQuorum:             inspectValidators,
 	v1alpha1.ReasonNotYetKnown:          inspectAccess,

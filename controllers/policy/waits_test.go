@@ -53,7 +53,7 @@ func stalledBy(t *testing.T, f policy.Facts) string {
 
 func TestEveryReasonOfProgressingHasADeadlineAndARemedy(t *testing.T) {
 	t.Parallel()
-	noDeadline := []string{v1alpha1.ReasonPaused}
+	noDeadline := []string{v1alpha1.ReasonPaused, v1alpha1.ReasonWaitingForUnbonding}
 	ownRemedy := []string{v1alpha1.ReasonScaleDownRefused} // Stalled from the start
 
 	for _, reason := range reasonsOfProgressing(t) {
