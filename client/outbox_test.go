@@ -45,6 +45,22 @@ func TestOneOfSeveralWritersReplacesAValueOfADirOutbox(t *testing.T) {
 	}
 }
 
+func TestADirOutboxStoresNothingThatItWouldNotRead(t *testing.T) {
+	t.Parallel()
+	box := client.DirOutbox(t.TempDir())
+	large := make([]byte, 4<<20+1)
+	if err := box.Put(t.Context(), "large", large, nil); err == nil {
+		t.Error("a value above the limit is stored")
+	}
+
+	if err := os.WriteFile(filepath.Join(string(box), "large"), large, 0o600); err != nil {
+		t.Fatal(err)
+	}
+	if _, err := box.Get(t.Context(), "large"); err == nil {
+		t.Error("a file above the limit is read")
+	}
+}
+
 func TestADirOutboxKeepsAllNamesApartAndInside(t *testing.T) {
 	t.Parallel()
 	parent := t.TempDir()

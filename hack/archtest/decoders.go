@@ -48,7 +48,6 @@ var Decoders = []Decoder{
 	{"node/keys.ParsePrivatePEM", "user, disk", "node/keys.FuzzParsePrivatePEM"},
 	{"node/keys.ParsePublicPEM", "user, disk", "node/keys.FuzzParsePublicPEM"},
 
-	{"node/textfile.ReadBytes", "user, disk", "cmd/posnet/internal/genesis.FuzzFiles"},
 	{"node/tokenfile.Parse", "user", "node/tokenfile.FuzzTokens"},
 	{"node/yamlfile.Documents", "user", "node/invitation.FuzzFiles"},
 	{"node/invitation.Parse", "user", "node/invitation.FuzzFiles"},
@@ -155,6 +154,7 @@ var NoDecoders = map[string]string{
 	"node/stake.SetCache.Decode":     "it is DecodeSet with a memory, which a property test holds to what DecodeSet says",
 	"node/ledger.Account.Decode":     "reads two integers that the ledger itself wrote",
 	"node/ledger.ReadAccount":        "reads two integers that the ledger itself wrote",
+	"node/textfile.ReadBytes":        "returns the bytes of a file as they are",
 	"node/gossip.ParseAnnounced":     "reads a setting that the owner of the node wrote",
 	"node/chain.UnmarshalShort":      "is reached through the types that use it",
 	"node.ParseUpgrade":              "reads a setting that the owner of the node wrote",

@@ -8,6 +8,8 @@ import (
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
+
+	"github.com/posnet/posnet/node/textfile"
 )
 
 // explainErrors replaces cobra's errors in every command below cmd: cobra counts arguments without naming them, and shows help for
@@ -76,15 +78,16 @@ func ExplainFlag(err error) error {
 		return err
 	}
 	f := invalid.GetFlag()
+	value := textfile.Quote(invalid.GetValue())
 	good, known := valueHints[f.Value.Type()]
 	_, explains := f.Value.(*MillisFlag) // its own error is more precise
 	switch {
 	case errors.Is(err, strconv.ErrRange) || overflows(f.Value.Type(), invalid.GetValue()):
-		return fmt.Errorf("--%s %q is too large a number", f.Name, invalid.GetValue())
+		return fmt.Errorf("--%s %s is too large a number", f.Name, value)
 	case !known || explains:
-		return fmt.Errorf("--%s %q: %w", f.Name, invalid.GetValue(), invalid.Unwrap())
+		return fmt.Errorf("--%s %s: %w", f.Name, value, invalid.Unwrap())
 	}
-	return fmt.Errorf("--%s %q %s", f.Name, invalid.GetValue(), good)
+	return fmt.Errorf("--%s %s %s", f.Name, value, good)
 }
 
 // overflows reports whether a value is too large for a numeric type of flag. The errors of pflag do not tell.

@@ -66,11 +66,12 @@ func TestASettingHasTheValueThatWasMeant(t *testing.T) {
 func TestASettingThatIsAmbiguousOrLiftsAProtectionIsRefused(t *testing.T) {
 	t.Parallel()
 	for c, says := range map[configuration]string{
-		{file: "keep-blocks: 100.000"}:              "line 1, setting keep-blocks: the point in 100.000",
-		{file: "disk-size: 500.000"}:                "write 500000 or 500",
-		{variable: "POSNET_API_RATE=2.500"}:         "write 2500 or 2.5",
-		{file: "log-level: info\n---\nowner: acme"}: "line 3: a second YAML document",
-		{file: "log-level: info\n---\n[: acme"}:     "write one setting a line",
+		{file: "keep-blocks: 100.000"}:                  "line 1, setting keep-blocks: the point in 100.000",
+		{file: "api-port: " + strings.Repeat("1", 200)}: `1…" is too large a number`,
+		{file: "disk-size: 500.000"}:                    "write 500000 or 500",
+		{variable: "POSNET_API_RATE=2.500"}:             "write 2500 or 2.5",
+		{file: "log-level: info\n---\nowner: acme"}:     "line 3: a second YAML document",
+		{file: "log-level: info\n---\n[: acme"}:         "write one setting a line",
 
 		{flag: "--api-token-file="}:                                              "it is empty",
 		{variable: "POSNET_API_TOKEN_FILE= "}:                                    "POSNET_API_TOKEN_FILE",
