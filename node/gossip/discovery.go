@@ -49,6 +49,7 @@ type discoveryConfig struct {
 //	service.go     the nodes behind the service
 //	candidates.go  recent peers, and those that other peers report
 //	known.go       peers that were connected at some time, also before a restart
+//	knownnames.go  the host names of those
 //	direct.go      the own addresses of relayed peers
 type discovery struct {
 	discoveryConfig

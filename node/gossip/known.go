@@ -1,6 +1,7 @@
 package gossip
 
 import (
+	"cmp"
 	"net/netip"
 	"slices"
 	"time"
@@ -22,12 +23,19 @@ type knownPeer struct {
 	attempts
 	Addresses []netip.AddrPort `json:"addresses,omitempty"` // for TCP: a dial of QUIC does not fail before its timeout
 	Owner     string           `json:"owner,omitempty"`
+	Name      string           `json:"name,omitempty"` // host:port, for when the addresses have changed; 0.3.0 ignores it
+
+	lookup nameLookup
 }
 
 // remember updates the entry of a connected peer, or adds one if there is room.
 func (d *discovery) remember(l *link) {
 	claimed := l.claims.Load()
 	endpoints := d.endpointsOf(l.id, claimed)
+	var dialled netip.AddrPort
+	if !d.peers.hasDialled(l.id) {
+		dialled = address.TCPEndpoint(d.peers.addrOf(l.id))
+	}
 
 	d.mu.Lock()
 	defer d.mu.Unlock()
@@ -48,6 +56,7 @@ func (d *discovery) remember(l *link) {
 	if claimed != nil {
 		k.Owner = claimed.owner
 	}
+	k.Name = cmp.Or(d.nameOf(l, dialled), k.Name)
 }
 
 // endpointsOf returns where a connected peer may be dialled later, the best first. claimed is nil for a node of an older
@@ -104,6 +113,7 @@ func (d *discovery) dialKnown() {
 		}
 		givenUp := k.failures >= maxKnownFailures && !d.gate.Prefer(key) && !alone
 		if !givenUp {
+			d.startLookup(k, now)
 			ready = append(ready, pendingDial{&k.attempts, peer.AddrInfo{ID: id, Addrs: k.multiaddrs()}})
 		}
 	}
@@ -111,7 +121,7 @@ func (d *discovery) dialKnown() {
 }
 
 func (k *knownPeer) multiaddrs() (addrs []ma.Multiaddr) {
-	for _, at := range k.Addresses {
+	for _, at := range slices.Concat(k.lookup.endpoints, k.Addresses) {
 		addrs = append(addrs, address.TCP(at.Addr(), int(at.Port())))
 	}
 	return addrs

@@ -54,7 +54,8 @@ func readKnown(b []byte) (map[chain.PublicKey]*knownPeer, error) {
 
 func (k *knownPeer) valid() bool {
 	validAddresses := len(k.Addresses) <= maxKnownAddrs && !slices.Contains(k.Addresses, netip.AddrPort{})
-	return validAddresses && CheckOwner(k.Owner) == nil
+	validName := k.Name == "" || isNamed(k.Name)
+	return validAddresses && validName && CheckOwner(k.Owner) == nil
 }
 
 // loadKnown takes over the peers that an earlier process has saved, unless the file is damaged.
@@ -68,6 +69,7 @@ func (d *discovery) loadKnown() {
 		return
 	}
 	maps.Copy(d.known, peers)
+	maps.DeleteFunc(d.known, func(key chain.PublicKey, _ *knownPeer) bool { return IDOf(key) == d.self }) // saved under another key
 }
 
 // saveKnown writes the known peers whenever they have changed, and a last time when the network closes.
