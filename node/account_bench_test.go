@@ -179,7 +179,7 @@ func idleNode(t testing.TB) (*process, []chain.Address) {
 	g.Sort()
 	must(os.MkdirAll(filepath.Join(cfg.DataDir, databaseDir), 0o700))
 	must(os.MkdirAll(filepath.Join(cfg.DataDir, walDir), 0o700))
-	c, err := s.openChain(t.Context(), g, 0)
+	c, err := s.openChain(t.Context(), g, 0, nil)
 	must(err)
 	t.Cleanup(func() { must(c.close()) })
 	must(s.connect(c))

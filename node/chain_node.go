@@ -29,6 +29,7 @@ type chainNode struct {
 	pruner       *pruning.Pruner
 
 	net         *gossip.Network
+	peerKey     *peerKeyWatcher
 	blockServer peers.BlockServer
 	catchup     *catchup.Catchup
 

@@ -32,9 +32,10 @@ type testNet struct {
 }
 
 type testNode struct {
-	ports  node.Ports
-	cancel context.CancelFunc
-	done   chan error
+	ports   node.Ports
+	started chan node.Ports // gets the ports again if the node starts again by itself
+	cancel  context.CancelFunc
+	done    chan error
 }
 
 func quiet() *telemetry.Logging {
@@ -101,7 +102,7 @@ func (network *testNet) start(i int) {
 	ready := make(chan node.Ports, 1)
 	cfg.Started = func(p node.Ports) { ready <- p }
 	ctx, cancel := context.WithCancel(context.Background())
-	n := &testNode{cancel: cancel, done: make(chan error, 1)}
+	n := &testNode{started: ready, cancel: cancel, done: make(chan error, 1)}
 	go func() { n.done <- node.Run(ctx, cfg) }()
 	select {
 	case n.ports = <-ready:

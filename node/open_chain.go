@@ -24,8 +24,10 @@ import (
 )
 
 // openChain opens the database, creates the parts of the node, and lets the replica recover. No part runs yet, and the
-// network is not started. trustedTime is the result of [process.joinBySnapshot].
-func (p *process) openChain(ctx context.Context, genesis *chain.Genesis, trustedTime uint64) (_ *chainNode, err error) {
+// network is not started. trustedTime is the result of [process.joinBySnapshot], and lastErr has ended the previous run.
+func (p *process) openChain(
+	ctx context.Context, genesis *chain.Genesis, trustedTime uint64, lastErr error,
+) (_ *chainNode, err error) {
 	file, err := genesis.MarshalFile()
 	if err != nil {
 		return nil, err
@@ -49,7 +51,7 @@ func (p *process) openChain(ctx context.Context, genesis *chain.Genesis, trusted
 	}
 	c.blockServer = peers.NewBlockServer(c.store, p.log)
 
-	if err := p.addNetwork(c); err != nil {
+	if err := p.addNetwork(c, lastErr); err != nil {
 		return nil, err
 	}
 	c.accountIndex, err = p.openAccountIndex(c.store)
@@ -66,10 +68,14 @@ func (p *process) openChain(ctx context.Context, genesis *chain.Genesis, trusted
 }
 
 // addNetwork creates the network and the catch-up, which pass frames and blocks to the loop.
-func (p *process) addNetwork(c *chainNode) (err error) {
+func (p *process) addNetwork(c *chainNode, lastErr error) (err error) {
+	key, mode := choosePeerKey(p.identity, lastErr)
+	config := p.gossipConfig(c.genesisHash)
+	config.Key = key
+
 	admissions := measure.Admissions{Metrics: &p.metrics.Mempool}
 	c.net, err = peers.NewNetwork(peers.Config{
-		Gossip:    p.gossipConfig(c.genesisHash),
+		Gossip:    config,
 		View:      c.loop.view,
 		Deliver:   c.loop.enqueue,
 		Connected: c.loop.peerUp,
@@ -81,6 +87,14 @@ func (p *process) addNetwork(c *chainNode) (err error) {
 	})
 	if err != nil {
 		return err
+	}
+	c.peerKey = &peerKeyWatcher{
+		mode:    mode,
+		self:    &p.identity.Public,
+		started: time.Now(),
+		halt:    c.halt,
+		view:    c.loop.view,
+		peers:   c.net.Peers,
 	}
 
 	trust, err := p.cfg.trust()
@@ -228,6 +242,7 @@ func (p *process) openReplica(c *chainNode) (err error) {
 		warnings:     c.warnings,
 		halt:         c.halt,
 		net:          c.net,
+		peerKey:      c.peerKey,
 		blockServer:  c.blockServer,
 		accountIndex: c.accountIndex,
 		changed:      true, // so that the first view is published

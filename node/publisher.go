@@ -26,6 +26,7 @@ type publisher struct {
 	warnings     *warnings.Monitor
 	halt         *halt
 	net          *gossip.Network
+	peerKey      *peerKeyWatcher
 	blockServer  peers.BlockServer
 	accountIndex *history.Index // nil if the node keeps no history of accounts
 
@@ -72,6 +73,7 @@ func (p *publisher) decided(b replica.FinalBlock) {
 		p.reader.Timed(height, b.Took)
 	}
 	p.recorder.Decided(&b)
+	p.peerKey.decided(&b)
 
 	p.final = append(p.final, &b)
 }

@@ -26,17 +26,22 @@ func Run(ctx context.Context, cfg Config) error {
 		cfg.Log.Logger.Warn("the node starts again", "reason", err)
 		err = runOnce(ctx, &cfg, err)
 	}
-	if errors.Is(err, join.ErrReplaceState) {
+	if asksForRestart(err) {
 		return nil // ctx has ended before the node could start again
 	}
 	return err
 }
 
 // startsAgain reports whether a run that ended with err is followed by another: one that waits for the repair of
-// damaged data, or one that replaces the state by a snapshot.
+// damaged data, or one that the run has asked for.
 func startsAgain(cfg *Config, err error) bool {
 	awaitsRepair := cfg.AwaitRepair && damagedDir(err) != ""
-	return awaitsRepair || errors.Is(err, join.ErrReplaceState)
+	return awaitsRepair || asksForRestart(err)
+}
+
+// asksForRestart reports whether a run has ended to replace its state by a snapshot, or to change its peer ID.
+func asksForRestart(err error) bool {
+	return errors.Is(err, join.ErrReplaceState) || errors.Is(err, errChangePeerKey)
 }
 
 // process is what all stages of one run share. Its fields are set before the first server listens, and do not change.
@@ -130,7 +135,7 @@ func (p *process) prepareChain(ctx context.Context, lastErr error) (*chainNode, 
 		return nil, err
 	}
 
-	return p.openChain(ctx, genesis, trustedTime)
+	return p.openChain(ctx, genesis, trustedTime, lastErr)
 }
 
 // connect starts the network, and then lets the API serve the chain.
@@ -155,6 +160,7 @@ func (p *process) runParts(ctx context.Context, c *chainNode) error {
 		c.warnings.Run,
 		c.blockServer.Run,
 		c.entrant.run,
+		c.peerKey.run,
 		func(ctx context.Context) error { return removeDamaged(ctx, p.cfg.DataDir, p.status.isReady) },
 		func(ctx context.Context) error { return c.pruner.RunState(ctx, p.cfg.KeepVersions) },
 	}

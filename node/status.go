@@ -105,6 +105,7 @@ func (s *status) describeRunning(info *api.Node, c *chainNode) {
 		info.Stake = api.Units(v.Set.At(i).Stake)
 	}
 
+	info.PeerID = c.net.ID().String() // it may be a temporary one
 	info.ListenPort = c.net.Port()
 	for _, ip := range c.net.IPs(s.cfg.Addresses) {
 		info.Addresses = append(info.Addresses, ip.String())

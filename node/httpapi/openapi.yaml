@@ -1104,7 +1104,7 @@ components:
         consensusKey: {$ref: "#/components/schemas/PublicKey"}
         vrfKey: {$ref: "#/components/schemas/PublicKey"}
         peerKey: {$ref: "#/components/schemas/PublicKey"}
-        peerID: {type: string, description: The libp2p peer id.}
+        peerID: {type: string, description: The libp2p peer id. It is a temporary one while the node is stopped for `DoubleIdentity`.}
         p2pPort: {type: integer, minimum: 0, maximum: 65535, description: "The port for peers, as others reach it (`--announce`)."}
         listenPort: {type: integer, minimum: 0, maximum: 65535, x-go-type-skip-optional-pointer: true, description: "The port on which it listens for peers. Absent from older nodes."}
         announced: {type: string, x-go-type-skip-optional-pointer: true, description: "The `HOST:PORT` at which peers outside its network reach it (`--announce`). Absent if it announces none."}

@@ -428,7 +428,7 @@ type Node struct {
 	// P2pPort The port for peers, as others reach it (`--announce`).
 	P2pPort int `json:"p2pPort"`
 
-	// PeerID The libp2p peer id.
+	// PeerID The libp2p peer id. It is a temporary one while the node is stopped for `DoubleIdentity`.
 	PeerID  string    `json:"peerID"`
 	PeerKey PublicKey `json:"peerKey"`
 

@@ -100,7 +100,7 @@ func (s *subject) askSeed(at string, service bool) seedAnswer {
 		return seedAnswer{Finding: fault("start that node, or correct --peers; if it runs, allow the port of its API in firewalls and NetworkPolicies", "%s: %s", at, short(err))}
 	case err != nil:
 		return seedAnswer{Finding: fault("correct the port in --peers: it is that of the API (8050), not that for peers (8010)", "%s is not the API of a node: %s", at, short(err))}
-	case s.isSelf(n.PeerID):
+	case s.answersAsSelf(n.Node):
 		return seedAnswer{}
 	}
 	a := seedAnswer{id: n.PeerID, node: n}

@@ -36,7 +36,7 @@ func (s *subject) findSelf() self {
 	if err != nil {
 		return me
 	}
-	if !s.isSelf(answer.PeerID) {
+	if !s.answersAsSelf(answer.Node) {
 		me.other = answer.Node
 		return me
 	}
@@ -45,6 +45,11 @@ func (s *subject) findSelf() self {
 		me.metrics, _ = cli.Metrics(s.ctx, direct, "http://"+localAddress(s.cfg.PrivateIP, s.cfg.PrivatePort)+"/metrics")
 	}
 	return me
+}
+
+// answersAsSelf reports whether a node has the key in the data directory. One that has stopped may have a temporary peer ID.
+func (s *subject) answersAsSelf(n *api.Node) bool {
+	return s.isSelf(n.PeerID) || s.isSelf(gossip.IDOf(n.PeerKey).String())
 }
 
 // isSelf reports whether a peer ID is that of the key in the data directory. If this user may not read the key, it assumes so.

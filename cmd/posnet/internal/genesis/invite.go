@@ -12,6 +12,7 @@ import (
 
 	"github.com/posnet/posnet/cmd/posnet/cli"
 	"github.com/posnet/posnet/node/chain"
+	"github.com/posnet/posnet/node/gossip"
 	"github.com/posnet/posnet/node/httpapi/api"
 	"github.com/posnet/posnet/node/httpapi/client"
 	"github.com/posnet/posnet/node/invitation"
@@ -116,7 +117,8 @@ func addAnnounced(ctx context.Context, c *client.Client, in *invitation.Invitati
 		return err
 	}
 	slices.SortFunc(others.Peers, func(a, b api.Peer) int { return cmp.Compare(b.Validator, a.Validator) })
-	for _, p := range slices.Insert(others.Peers, 0, api.Peer{PeerID: self.PeerID, Announced: self.Announced}) {
+	lasting := gossip.IDOf(self.PeerKey).String() // self.PeerID is temporary while the node is stopped
+	for _, p := range slices.Insert(others.Peers, 0, api.Peer{PeerID: lasting, Announced: self.Announced}) {
 		if peer, err := invitation.PeerAddress(p.Announced, p.PeerID); err == nil && len(in.Peers) < invitation.MaxPeers && !slices.Contains(in.Peers, peer) {
 			in.Peers = append(in.Peers, peer)
 		}
