@@ -104,6 +104,14 @@ func TestANewTemplateFromTheSpecDiscardsAChangeByHand(t *testing.T) {
 	w.editTemplate(addHostAlias)
 	w.rounds(r, 3)
 
+	// A real API server keeps fields that another client has added, whatever the operator applies.
+	w.before = func(call string) error {
+		if call == "apply" && w.set().Spec.Template.Spec.HostAliases != nil {
+			w.before = nil
+			t.Error("the new template is applied on top of the change")
+		}
+		return nil
+	}
 	w.edit(func(n *v1alpha1.PoSNetwork) { n.Spec.Image.Tag = "v2" })
 	w.rounds(r, 4)
 	w.wantNoProblem()
