@@ -82,15 +82,21 @@ func (r *Reconciler) queryPeers(ctx context.Context, o *observation) error {
 		}))
 	}
 
-	answers := parallel.Map(asked, func(v *podView) *chainclient.Peers {
+	type answer struct {
+		peers chainclient.Peers
+		err   error
+	}
+	answers := parallel.Map(asked, func(v *podView) answer {
 		peers, err := r.Nodes.Peers(ctx, v.pod.Status.PodIP, o.apiToken)
-		if !answered(err) {
-			return nil
-		}
-		return &peers
+		return answer{peers, err}
 	})
+
 	for i, v := range asked {
-		v.peers = answers[i]
+		if err := answers[i].err; err != nil {
+			o.recordFailure("the peers of "+v.pod.Name, err)
+			continue
+		}
+		v.peers = &answers[i].peers
 	}
 	return nil
 }

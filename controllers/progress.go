@@ -30,8 +30,18 @@ func waitFacts(o *observation, d *decision, out outcome) policy.WaitFacts {
 		OnlyInvitationMissing: o.invitation == nil && out.ceremonyWaits == "",
 		UpgradeHolds:          d.upgrade.schedule != "" && !o.haltAllowed(),
 		StakeBlocked:          out.stake.waits,
-		FailedRequests:        o.failedRequests,
+		FailedRequests:        slices.Concat(o.failedRequests, out.stake.failedRequests),
+		SilentMembers:         o.silentMembers(),
 	}
+}
+
+// silentMembers describes the expected voters that are in the set and do not vote; empty if there are none.
+func (o *observation) silentMembers() string {
+	outside := o.outsideOfSet()
+	silent := filter(o.expectedVoters(), func(ordinal int32) bool {
+		return !o.votes(ordinal) && !slices.Contains(outside, ordinal)
+	})
+	return policy.FirstOf(o.describeKeptOut(silent), 3, "; ", "%s")
 }
 
 // checkProgress returns when the current wait last made progress, and whether its deadline has passed. Without a wait

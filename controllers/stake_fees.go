@@ -37,16 +37,22 @@ type emptyAccount struct {
 }
 
 // emptyAccounts asks a node which of these validators cannot pay a fee.
-func (r *Reconciler) emptyAccounts(ctx context.Context, o *observation, validators []chain.Address) (empty []emptyAccount) {
+func (r *Reconciler) emptyAccounts(
+	ctx context.Context, o *observation, validators []chain.Address,
+) (empty []emptyAccount, failed []string) {
 	for _, a := range validators {
 		account, err := r.Nodes.Account(ctx, o.chain.host, o.apiToken, a)
-		if answered(err) && account.Balance < o.params.MinFee {
+		if err != nil {
+			failed = append(failed, failedRequest("the account of "+a.String(), err))
+			continue
+		}
+		if account.Balance < o.params.MinFee {
 			record := o.history.of(a)
 			record.Address = a
 			empty = append(empty, nextRefill(record, account.Nonce, r.Now()))
 		}
 	}
-	return empty
+	return empty, failed
 }
 
 // nextRefill counts a refill for an empty account with this nonce, if the cap allows one.

@@ -9,6 +9,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"github.com/posnet/posnet/api/v1alpha1"
+	"github.com/posnet/posnet/controllers/chainclient"
 	"github.com/posnet/posnet/controllers/desired"
 	"github.com/posnet/posnet/controllers/policy"
 	"github.com/posnet/posnet/node/chain"
@@ -27,6 +28,8 @@ type stakeResult struct {
 	waits       string // any reason, for the StakeSynced condition
 	quorumWaits string // the changes that would stop finality; a smaller network waits for them too
 	unbonding   bool   // the treasury can pay once its unbonded stake has returned
+
+	failedRequests []string // the requests to nodes that have failed, for messages
 }
 
 // payments are the transactions that the treasury sends in one reconcile.
@@ -44,8 +47,8 @@ func (r *Reconciler) planPayments(ctx context.Context, o *observation, plan stak
 	if plan.account == nil || o.treasuryKey == nil || o.chain.halted {
 		return payments{}, nil
 	}
-	newValidators := r.emptyAccounts(ctx, o, plan.newValidators)
-	voters := r.emptyAccounts(ctx, o, plan.voters)
+	newValidators, failedForNew := r.emptyAccounts(ctx, o, plan.newValidators)
+	voters, failedForVoters := r.emptyAccounts(ctx, o, plan.voters)
 
 	budget := &policy.TreasuryBudget{Balance: o.account.Balance, Fee: stakeFee * o.params.MinFee}
 	withdrawals := uint64(len(filter(plan.bonds, func(b policy.Bond) bool { return b.Lost })))
@@ -57,6 +60,7 @@ func (r *Reconciler) planPayments(ctx context.Context, o *observation, plan stak
 
 	unpaid := unpaidFees + changes.Missing + plan.laterCost
 	result, found := o.explainWaiting(changes, unpaid, *budget)
+	result.failedRequests = slices.Concat(failedForNew, failedForVoters)
 	found = append(found, o.cappedRefills(slices.Concat(newValidators, voters))...)
 	if o.account.Waiting {
 		return payments{result: result}, found // the next transaction depends on the last one
@@ -107,7 +111,7 @@ func (r *Reconciler) syncStake(ctx context.Context, o *observation, p payments) 
 	}
 
 	if err != nil {
-		p.result.waits = fmt.Sprintf("a node refuses the transaction, and the operator tries again: %v", err)
+		p.result.waits = "a node refuses the transaction, and the operator tries again: " + chainclient.Cause(err)
 		p.result.unbonding = false
 	}
 	return p.result

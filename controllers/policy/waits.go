@@ -24,6 +24,8 @@ type WaitFacts struct {
 	UpgradeHolds bool
 	// StakeBlocked is why the operator cannot make a change of stake now; empty if it can.
 	StakeBlocked string
+	// SilentMembers describes the validators of pods that are in the set and do not vote; empty if there are none.
+	SilentMembers string
 	// FailedRequests describes the requests to nodes that have failed.
 	FailedRequests []string
 }
@@ -50,6 +52,9 @@ func CurrentWait(f Facts) (w Wait, waits bool) {
 		f.Replacing = ""
 		f.Stake = StakeProgress{}
 		f.Wait.StakeBlocked = ""
+		if f.Wait.SilentMembers != "" {
+			f.Stake = StakeProgress{Reason: v1alpha1.ReasonWaitingForVotes, Message: f.Wait.SilentMembers}
+		}
 	}
 
 	progressing, available := progressing(f), available(f)

@@ -79,6 +79,9 @@ func TestWhichWaitsHaveADeadline(t *testing.T) {
 	joins := func(f *policy.Facts) {
 		f.Joins, f.GenesisHash, f.Chain, f.Waiting = true, "", nil, "the invitation is missing"
 	}
+	unbonds := func(f *policy.Facts) {
+		f.Stake = policy.StakeProgress{Reason: v1alpha1.ReasonWaitingForUnbonding, Message: "weeks", Unbonding: true}
+	}
 	heldByUpgrade := func(f *policy.Facts) {
 		f.Pods[1].Outdated, f.RestartWaits, f.Wait.UpgradeHolds = true, "the chain switches first", true
 	}
@@ -92,7 +95,9 @@ func TestWhichWaitsHaveADeadline(t *testing.T) {
 		"a stopped network":     {func(f *policy.Facts) { f.Stopped, f.Pods = true, nil }, ""},
 		"an invitation":         {func(f *policy.Facts) { joins(f); f.Wait.OnlyInvitationMissing = true }, ""},
 		"an upgrade height":     {heldByUpgrade, ""},
+		"unbonding":             {unbonds, ""},
 
+		"a vote behind unbonding": {func(f *policy.Facts) { unbonds(f); f.Wait.SilentMembers = "not heard" }, "not heard"},
 		"a reason that is added later": {func(f *policy.Facts) {
 			f.Problems = []policy.Problem{{Reason: "Future", Message: "why", Passes: true}}
 		}, "Future makes no progress: kubectl"},
