@@ -15,7 +15,7 @@ type JoinSpec struct {
 // +kubebuilder:validation:XValidation:rule="self.type != 'LoadBalancer' || !has(self.host) || self.pods == 1 || self.host.contains('{ordinal}')",message="host needs {ordinal} with several load balancers",fieldPath=".host"
 // +kubebuilder:validation:XValidation:rule="!has(self.externalTrafficPolicy) || self.externalTrafficPolicy != 'Local' || self.type != 'NodePort' || self.pods == 1 || !has(self.host) || self.host.contains('{ordinal}')",message="externalTrafficPolicy Local needs {ordinal} in host with several node ports",fieldPath=".externalTrafficPolicy"
 // +kubebuilder:validation:XValidation:rule="self.type == 'LoadBalancer' || !(has(self.loadBalancerClass) || has(self.loadBalancerSourceRanges))",message="loadBalancerClass and loadBalancerSourceRanges need type LoadBalancer",fieldPath=".type"
-// +kubebuilder:validation:XValidation:rule="self.type != 'LoadBalancer' || oldSelf.type != 'LoadBalancer' || self.?loadBalancerClass == oldSelf.?loadBalancerClass",message="Kubernetes cannot change the class of a load balancer: remove spec.peering first",fieldPath=".loadBalancerClass"
+// +kubebuilder:validation:XValidation:rule="self.type != 'LoadBalancer' || oldSelf.type != 'LoadBalancer' || (has(self.loadBalancerClass) ? has(oldSelf.loadBalancerClass) && self.loadBalancerClass == oldSelf.loadBalancerClass : !has(oldSelf.loadBalancerClass))",message="Kubernetes cannot change the class of a load balancer: remove spec.peering first",fieldPath=".loadBalancerClass"
 type PeeringSpec struct {
 	// type of the Services.
 	// +kubebuilder:validation:Enum=LoadBalancer;NodePort

@@ -24,7 +24,7 @@ spec:
       jsonPath: .status.conditions[?(@.type=="Ready")].status
       name: Ready
       type: string
-    - description: Ready validator pods of those wanted
+    - description: Pods that vote, of those wanted
       jsonPath: .status.readyValidators
       name: Validators
       type: string
@@ -175,6 +175,10 @@ spec:
                       public endpoints listed in docs/api.md. Changes to the Secret apply within two minutes, without a restart. Use it with TLS.
                     maxLength: 253
                     type: string
+                    x-kubernetes-validations:
+                    - message: 'an empty name would open the API to everyone: remove
+                        the field if you want that'
+                      rule: self != '' || oldSelf == ''
                   trustedProxies:
                     description: |-
                       trustedProxies are the CIDR ranges of proxies whose X-Forwarded-For header is trusted. Set it only for an HTTP
@@ -1066,8 +1070,9 @@ spec:
                 - fieldPath: .loadBalancerClass
                   message: 'Kubernetes cannot change the class of a load balancer:
                     remove spec.peering first'
-                  rule: self.type != 'LoadBalancer' || oldSelf.type != 'LoadBalancer'
-                    || self.?loadBalancerClass == oldSelf.?loadBalancerClass
+                  rule: 'self.type != ''LoadBalancer'' || oldSelf.type != ''LoadBalancer''
+                    || (has(self.loadBalancerClass) ? has(oldSelf.loadBalancerClass)
+                    && self.loadBalancerClass == oldSelf.loadBalancerClass : !has(oldSelf.loadBalancerClass))'
               podTemplate:
                 default: {}
                 description: podTemplate sets labels, annotations, environment variables
@@ -1309,8 +1314,9 @@ spec:
                 - fieldPath: .loadBalancerClass
                   message: 'Kubernetes cannot change the class of a load balancer:
                     set type to ClusterIP first'
-                  rule: self.type != 'LoadBalancer' || oldSelf.type != 'LoadBalancer'
-                    || self.?loadBalancerClass == oldSelf.?loadBalancerClass
+                  rule: 'self.type != ''LoadBalancer'' || oldSelf.type != ''LoadBalancer''
+                    || (has(self.loadBalancerClass) ? has(oldSelf.loadBalancerClass)
+                    && self.loadBalancerClass == oldSelf.loadBalancerClass : !has(oldSelf.loadBalancerClass))'
               stopped:
                 description: stopped deletes all pods and keeps their data, for example
                   overnight. When you unset it, the pods start and the chain resumes.
@@ -1598,9 +1604,9 @@ spec:
                 description: chainID of the chain.
                 type: string
               conditions:
-                description: 'conditions: Ready, Available, Progressing, Degraded,
-                  FaultTolerant, GenesisReady, StakeSynced, StorageSynced, Reconciling,
-                  Stalled.'
+                description: |-
+                  conditions: Ready, Available, Progressing, Degraded, FaultTolerant, GenesisReady, StakeSynced, SpareStake, StorageSynced,
+                  Reconciling, Stalled.
                 items:
                   description: Condition contains details for one aspect of the current
                     state of this API Resource.
@@ -1763,12 +1769,14 @@ spec:
                 - version
                 type: object
               readyValidators:
-                description: readyValidators is the number of ready and desired pods,
-                  such as "3/4". A pod that lost its keys does not count as ready.
+                description: readyValidators is the number of pods that vote, and
+                  of desired pods, such as "3/4". A pod outside of the validator set
+                  has no vote.
                 type: string
               reason:
-                description: reason summarises the conditions. It names a problem
-                  or a change in progress, and is Stable if there is neither.
+                description: |-
+                  reason summarises the conditions. It names a problem or a change in progress, and is Stable if there is neither.
+                  Then every validator to which the operator stakes is in the validator set and votes.
                 type: string
               replicas:
                 description: replicas is the number of validators, even while the
@@ -1795,12 +1803,13 @@ spec:
                       description: address of the node's account.
                       type: string
                     lostAddress:
-                      description: lostAddress is the address that the pod had before
-                        it lost its volume. It is shown while that address has stake.
+                      description: |-
+                        lostAddress is the address that the pod had before it lost its volume. It is shown until the successor votes and that
+                        address has no stake.
                       type: string
                     message:
-                      description: message is why the pod or its node does not run,
-                        if known.
+                      description: message is why the pod does not run or does not
+                        vote, if known.
                       maxLength: 512
                       type: string
                     ordinal:
