@@ -52,7 +52,10 @@ type owner struct {
 }
 
 // notable lists the conditions that status explains, as type=status. The others repeat these or are healthy.
-var notable = []string{"Available=False", "Progressing=True", "Degraded=True", "FaultTolerant=False", "StakeSynced=False", "StorageSynced=False"}
+var notable = []string{
+	"Available=False", "Progressing=True", "Degraded=True", "FaultTolerant=False",
+	"StakeSynced=False", "SpareStake=False", "StorageSynced=False",
+}
 
 func newStatus(c *cluster) *cobra.Command {
 	return &cobra.Command{
@@ -98,6 +101,9 @@ func (c *cluster) refresh(ctx context.Context, s *status, pod string) {
 		s.Owners = append(s.Owners, owner{o.Name, o.Share + "%", o.Validators, o.Online})
 	}
 	for i, v := range s.Validators {
+		if v.Stake != "" { // it has none unless the node lists it
+			s.Validators[i].Stake, s.Validators[i].Share = "0", "0.00%"
+		}
 		if at := slices.IndexFunc(live.Validators, func(l api.Validator) bool { return l.Address == v.Address }); at >= 0 {
 			s.Validators[i].Stake, s.Validators[i].Share = chain.FormatPOS(uint64(live.Validators[at].Stake)), live.Validators[at].Share+"%"
 		}
@@ -125,10 +131,12 @@ func (c *cluster) nextSteps(n *network) (steps []string) {
 }
 
 func showStatus(w io.Writer, s *status) {
+	referToRepetitions(s.shownMessages())
+
 	cli.Row(w, "network", s.Namespace+"/"+s.Name)
 	cli.Row(w, "height", fmt.Sprintf("%d, from %s", s.Height, cmp.Or(s.LiveFrom, "the operator's last record ("+s.LiveError+")")))
 	for _, k := range s.Conditions {
-		if k.Type == "Ready" || k.Type == "Progressing" || slices.Contains(notable, k.Type+"="+k.Status) {
+		if isShown(k.Type, k.Status) {
 			cli.Row(w, k.Type, fmt.Sprintf("%s (%s) since %s\n\t  %s", k.Status, k.Reason, cli.Time(k.Since), k.Message))
 		}
 	}
