@@ -46,6 +46,10 @@ func TestTheChainHasTheDeclaredStake(t *testing.T) {
 		}
 		return nil
 	})
+	n.ready()
+	if s := n.get().Status; s.ReadyValidators != "7/7" || s.OnlineShare != "100%" || s.Validators[6].LostAddress != "" {
+		t.Errorf("the replacement is reported as finished too early: %+v", s)
+	}
 	n.validate(7, declared)
 
 	n.scale(4)
