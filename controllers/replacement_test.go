@@ -2,6 +2,7 @@ package controllers
 
 import (
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 	"testing"
@@ -110,6 +111,24 @@ func TestLostStakeIsWithdrawnBeforeTheSuccessorRuns(t *testing.T) {
 	if k := w.maxUnavailable(); k != 0 {
 		t.Errorf("%d pods may be evicted, although the chain needs all three", k)
 	}
+}
+
+func TestValidatorsWhoseVolumesAreRestoredAfterAHaltKeepTheirStake(t *testing.T) {
+	t.Parallel()
+	w := newFakeCluster(t, `{}`)
+	r := w.operator()
+	w.untilReady(r)
+	original := maps.Clone(w.disks)
+	w.loseVolume(1)
+	w.loseVolume(2)
+	w.rounds(r, 3)
+
+	w.disks = original
+	w.rounds(r, 2)
+	if unbonded := w.leaving(w.treasuryAddress()); unbonded > 0 {
+		t.Errorf("%s POS were withdrawn", pos(unbonded))
+	}
+	w.wantCondition(v1alpha1.ConditionProgressing, metav1.ConditionFalse, v1alpha1.ReasonStable, "")
 }
 
 func TestAClaimForExistingDataLosesNoStake(t *testing.T) {

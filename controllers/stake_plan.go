@@ -141,6 +141,8 @@ func (o *observation) planOtherBonds(declared []uint64) (bonds []policy.Bond, st
 	}
 	mayUnbond := o.allDeclaredJoined(declared)
 	foreign := o.foreignValidators()
+	// Without a quorum, a withdrawal would wait in the pool, and take effect just when lost volumes are restored.
+	hasQuorum := policy.Quorum(policy.VotingStake(o.online()), o.chain.validators.TotalStake)
 
 	for _, v := range o.chain.validators.Validators { // in the order of their addresses
 		if isPod[v.Address] {
@@ -148,7 +150,7 @@ func (o *observation) planOtherBonds(declared []uint64) (bonds []policy.Bond, st
 		}
 		lost := o.history.of(v.Address).Lost
 		switch has := o.account.Bonds[v.Address]; {
-		case has > 0 && (lost || mayUnbond && !foreign[v.Address]):
+		case has > 0 && (lost && hasQuorum || mayUnbond && !foreign[v.Address]):
 			b := bondOf(o.validatorName(v.Address), &v, has, 0)
 			b.Lost = lost
 			bonds = append(bonds, b)
