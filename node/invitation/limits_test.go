@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/posnet/posnet/hack/testing/hostile"
 	"github.com/posnet/posnet/node/chain"
@@ -86,5 +87,37 @@ func TestASecondInvitationInAFileIsRefused(t *testing.T) {
 	}
 	if _, err := invitation.Parse([]byte(file + "---\nRegards: Ann: [Acme")); err != nil {
 		t.Errorf("with the end of a mail: %v", err)
+	}
+}
+
+// Each of these takes less than a second. Work that grows with the square of the size would take minutes.
+func TestAWrongFileNearTheLimitIsRefusedWithLittleCPUTime(t *testing.T) { // measures CPU time: not in parallel
+	if testing.Short() {
+		t.Skip("parses files of megabytes")
+	}
+	const head, limit = "kind: ConfigMap\ndata:\n", 30 * time.Second
+	for name, file := range map[string]string{
+		"a repeated key":      head + strings.Repeat("  note: a\n", 79_000),
+		"many keys":           head + numbered("  key%d: a\n", 79_000),
+		"many documents":      strings.Repeat("---\nkind: a\n", 39_000),
+		"many comments":       strings.Repeat("# note\n\n", 79_000),
+		"deep nesting":        strings.Repeat("[", 79_000),
+		"one long line":       "kind: " + strings.Repeat("a ", 1_000_000),
+		"empty identities":    "[" + strings.Repeat("{},", 600_000) + "{}]",
+		"repeated JSON keys":  "{" + strings.Repeat(`"time":1,`, 55_000) + `"time":1}`,
+		"repeated validators": `{"validators":[` + strings.Repeat("{},", 170_000) + "{}]}",
+	} {
+		used := hostile.CPUTime(func() {
+			_, asInvitation := invitation.Parse([]byte(file))
+			_, asIdentities := invitation.ParseIdentities([]byte(file))
+			_, asGenesis := chain.ParseGenesis([]byte(file))
+			if asInvitation == nil || asIdentities == nil || asGenesis == nil {
+				t.Errorf("%s is accepted", name)
+			}
+		})
+		t.Logf("%s: %s", name, used)
+		if used > limit {
+			t.Errorf("%s: %d bytes take %s of CPU time, want at most %s", name, len(file), used, limit)
+		}
 	}
 }
