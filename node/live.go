@@ -40,6 +40,9 @@ type liveSettings struct {
 	announce   atomic.Pointer[string]          // host:port, or empty
 	owner      atomic.Pointer[string]          // or empty
 	apiTokens  apiTokens                       // of [APISettings.TokenFile]
+	resume     atomic.Uint64                   // see [liveSettings.permissionToResume]
+
+	resumeAtStart uint64 // the value of resume when the node started
 
 	dir       string // [Config.LiveDir]
 	log       *slog.Logger
@@ -72,6 +75,7 @@ func newLiveSettings(cfg *Config) (*liveSettings, error) {
 		l.files = l.filesInDir(cfg)
 	}
 	l.reload()
+	l.resumeAtStart = l.resume.Load()
 
 	// Unlike the other files, that of the tokens must be valid at the start.
 	if path := cfg.API.TokenFile; path != "" {
@@ -112,6 +116,9 @@ func (l *liveSettings) filesInDir(cfg *Config) []*liveFile {
 		}),
 		newLiveFile("owner", l.owner.Load, l.owner.Store, func(value string) (*string, error) {
 			return new(cmp.Or(value, cfg.Owner)), gossip.CheckOwner(value)
+		}),
+		newLiveFile("resume-above", l.resume.Load, l.resume.Store, func(value string) (uint64, error) {
+			return parseResumeAbove(value, cfg.Ordinal)
 		}),
 		newLiveFile("log-level", cfg.Log.Level.Level, cfg.Log.Level.Set, telemetry.ParseLevel),
 	}
@@ -161,6 +168,15 @@ func (l *liveSettings) forPeers() gossip.Settings {
 
 // wantsUpgrade returns the version of the protocol that the node votes for now, and from which height on.
 func (l *liveSettings) wantsUpgrade() replica.Upgrade { return *l.upgrade.Load() }
+
+// permissionToResume returns the height above which a validator that has stopped with DoubleIdentity may sign again, or
+// 0. A permission that was there at the start does not count: it may be meant for the process whose volume was lost.
+func (l *liveSettings) permissionToResume() uint64 {
+	if above := l.resume.Load(); above != l.resumeAtStart {
+		return above
+	}
+	return 0
+}
 
 // blocksToKeep is how many of the newest blocks stay; ok is false while the node removes none.
 func (l *liveSettings) blocksToKeep() (keep uint64, ok bool) {

@@ -260,10 +260,11 @@ func (p *process) openReplica(c *chainNode) (err error) {
 		Pool: mempool.Config{
 			OnDrop: func(tx *mempool.Tx, why chain.RefusalCode) { reader.NotifyDropped(tx.ID, why) },
 		},
-		Ports:    replicaPorts(c.loop, c.net, c.catchup.Hint),
-		Upgrade:  p.live.wantsUpgrade,
-		Observer: c.loop.publisher.observer(),
-		Logger:   p.log,
+		Ports:       replicaPorts(c.loop, c.net, c.catchup.Hint),
+		Upgrade:     p.live.wantsUpgrade,
+		ResumeAbove: p.live.permissionToResume,
+		Observer:    c.loop.publisher.observer(),
+		Logger:      p.log,
 	})
 	if err != nil {
 		return err

@@ -126,6 +126,22 @@ func parseAnnounce(text string, ordinal uint64) (own string, err error) {
 	return own, err
 }
 
+// parseResumeAbove returns the height for an ordinal from lines of "ORDINAL HEIGHT", or 0 if there is none.
+func parseResumeAbove(text string, ordinal uint64) (own uint64, err error) {
+	for line := range strings.Lines(text) {
+		first, second, _ := strings.Cut(strings.TrimSpace(line), " ")
+		whose, ordinalErr := strconv.ParseUint(first, 10, 64)
+		height, heightErr := strconv.ParseUint(second, 10, 64)
+		if ordinalErr != nil || heightErr != nil {
+			return 0, fmt.Errorf("%q is not ORDINAL HEIGHT", strings.TrimSpace(line))
+		}
+		if whose == ordinal {
+			own = height
+		}
+	}
+	return own, nil
+}
+
 func (s *APISettings) proxies() (all []netip.Prefix, err error) {
 	for _, text := range s.TrustedProxies {
 		p, err := netip.ParsePrefix(text)

@@ -11,6 +11,7 @@ import (
 
 	"github.com/posnet/posnet/node/join"
 	"github.com/posnet/posnet/node/peers"
+	"github.com/posnet/posnet/node/replica"
 	"github.com/posnet/posnet/node/telemetry"
 )
 
@@ -39,9 +40,9 @@ func startsAgain(cfg *Config, err error) bool {
 	return awaitsRepair || asksForRestart(err)
 }
 
-// asksForRestart reports whether a run has ended to replace its state by a snapshot, or to change its peer ID.
+// asksForRestart reports whether a run has ended to replace its state by a snapshot, to change its peer ID, or to vote again.
 func asksForRestart(err error) bool {
-	return errors.Is(err, join.ErrReplaceState) || errors.Is(err, errChangePeerKey)
+	return errors.Is(err, join.ErrReplaceState) || errors.Is(err, errChangePeerKey) || errors.Is(err, replica.ErrResumed)
 }
 
 // process is what all stages of one run share. Its fields are set before the first server listens, and do not change.

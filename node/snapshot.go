@@ -8,7 +8,9 @@ import (
 
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/gossip"
+	"github.com/posnet/posnet/node/httpapi/api"
 	"github.com/posnet/posnet/node/join"
+	"github.com/posnet/posnet/node/signer"
 	"github.com/posnet/posnet/node/snapshot"
 	"github.com/posnet/posnet/node/store"
 )
@@ -44,9 +46,21 @@ func (p *process) joinBySnapshot(ctx context.Context, genesis *chain.Genesis, re
 		ReplaceState:     replaceState,
 		Self:             &p.identity.Public,
 		SignStateMissing: func() bool { return p.identity.signStateMissing(p.cfg.DataDir) },
+		StopSigning:      p.stopSigningForSnapshot(),
 		Network:          func() gossip.Config { return p.gossipConfig(genesis.Hash()) },
 		OnProgress:       func(s snapshot.Stats) { p.status.download.Store(&s) },
 		Metrics:          p.metrics.Catchup,
 		Log:              p.log,
 	})
+}
+
+// stopSigningForSnapshot returns [join.Config].StopSigning. In a pod, a validator without its sign-state follows the
+// chain as if it had found its signature in the snapshot's block, so that the operator can resume it.
+func (p *process) stopSigningForSnapshot() func(height uint64) error {
+	if p.cfg.NetworkUID == "" {
+		return nil
+	}
+	return func(height uint64) error {
+		return p.identity.Signer.Stop(api.ReasonDoubleIdentity, signer.Slot{Height: height, Kind: signer.Precommit})
+	}
 }

@@ -47,6 +47,9 @@ type Config struct {
 	Self *chain.Identity
 	// SignStateMissing reports whether the validator's keys were imported without their sign-state.
 	SignStateMissing func() bool
+	// StopSigning durably stops a validator whose sign-state is missing, before it gets the state of a height. If it is
+	// nil, such a validator is refused the snapshot.
+	StopSigning func(height uint64) error
 
 	// Network returns the key, addresses and seeds for the connections to peers. Run sets the handlers.
 	Network func() gossip.Config

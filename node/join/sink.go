@@ -27,9 +27,10 @@ var errImportedKey = errors.New("this node's validator keys are registered on th
 type sink struct {
 	*store.Import
 	genesis          *chain.Genesis
-	proofRecords     []store.KV   // the records for proofs that are taken over from a replaced database
-	cancelled        func() error // returns an error once the import must stop
-	signStateMissing func() bool  // see [Config.SignStateMissing]
+	proofRecords     []store.KV                // the records for proofs that are taken over from a replaced database
+	cancelled        func() error              // returns an error once the import must stop
+	signStateMissing func() bool               // see [Config.SignStateMissing]
+	stopSigning      func(height uint64) error // see [Config.StopSigning]
 
 	ownKeys    [][]byte // the keys that the state has if this node's validator is registered
 	registered bool     // the state has one of ownKeys
@@ -48,6 +49,7 @@ func newSink(ctx context.Context, cfg *Config, proofRecords []store.KV) (snapsho
 		proofRecords:     proofRecords,
 		cancelled:        ctx.Err,
 		signStateMissing: cfg.SignStateMissing,
+		stopSigning:      cfg.StopSigning,
 		ownKeys: [][]byte{
 			ledger.OwnerKey(cfg.Self.Keys.Consensus),
 			ledger.OwnerKey(cfg.Self.Keys.VRF),
@@ -72,7 +74,12 @@ func (s *sink) Build(height uint64) (chain.Hash, error) {
 // Commit implements snapshot.Sink.
 func (s *sink) Commit(r snapshot.Result) error {
 	if s.registered && s.signStateMissing() {
-		return errImportedKey
+		if s.stopSigning == nil {
+			return errImportedKey
+		}
+		if err := s.stopSigning(r.Height); err != nil { // a crash after it leaves a stopped validator without a state
+			return err
+		}
 	}
 
 	file, err := s.genesis.MarshalFile()

@@ -14,6 +14,7 @@ import (
 // happens, since queued events may request signatures.
 func (r *Replica) onForeignSignature(s signer.Slot) {
 	r.foreignSlot = s
+	r.resume.noteForeign(s.Height)
 	r.persistStop()
 	r.handle(usedElsewhere(s))
 }

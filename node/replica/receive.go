@@ -190,6 +190,7 @@ func (r *Replica) peerState(peer string, key chain.PublicKey, payload []byte) er
 	} else {
 		i = -1
 	}
+	r.noteStateForResume(i, s)
 	if !r.diskFull { // events would only pile up
 		r.handle(consensus.PeerState{Peer: peer, Validator: i, State: *s, Now: r.cfg.Ports.Now()})
 		r.noteListened()
@@ -241,6 +242,7 @@ func (r *Replica) Tick() {
 	r.noteUpgrade()
 	r.retryBuild()
 	r.startHeightIfDue()
+	r.resumeIfPermitted()
 	if r.cannotSign() {
 		return // so that others do not count this node as online
 	}

@@ -63,8 +63,8 @@ func (s *Signer) Stopped() (Stop, bool) {
 	return *s.state.stop, true
 }
 
-// Resume lifts a stop. Only an operator who knows that no other process uses the key may decide that, never a program. The record of what was
-// signed stays as it is, without what the other process signed.
+// Resume lifts a stop. A node never decides that by itself: a person, or the Kubernetes operator, must know that no other
+// process uses the key. The record of what was signed stays as it is, without what the other process signed.
 //
 // A crash in Resume leaves the signer stopped or not; after it returned nil it is not. Resuming what is not stopped does
 // nothing. Errors: ErrNoSpace, ErrFailed, ErrClosed; the signer then is stopped as before.
