@@ -21,7 +21,7 @@ func conditionFacts(o *observation, d *decision, out outcome, found problems) po
 		Waiting:        out.ceremonyWaits,
 		Joins:          o.net.Spec.Join != nil,
 		Problems:       found,
-		StorageDiffers: cmp.Or(o.retentionDiffers(), o.storageDiffers()),
+		StorageDiffers: cmp.Or(o.retentionDiffers(), o.storageDiffers(), o.reclaimPolicyDiffers()),
 		Changing:       out.templates.changing || o.set != nil && !generationObserved(o.set),
 		RestartWaits:   out.restartWaits,
 		RestartAsks:    d.rollout.NeedsApproval,

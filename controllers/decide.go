@@ -24,6 +24,8 @@ type decision struct {
 	defaultImage string            // supplies the parts of the image that the spec leaves out
 	peeringPods  int32             // how many pods have a Service for other owners
 	workload     workloadPlan
+	lost         lostDecision
+	resume       resumeDecision
 
 	// acceptedInvitation is kept in the metadata of the genesis; nil if there is none to keep.
 	acceptedInvitation *invitation.Invitation
@@ -57,7 +59,7 @@ func decide(o *observation, last carryOver, c Config, now time.Time) (*decision,
 	if err != nil {
 		return d, found, err
 	}
-	d.scale = o.decideScale(stake, d.genesis.Exists())
+	d.scale = o.keepProtectedPods(o.decideScale(stake, d.genesis.Exists()))
 	replicas := d.scale.Replicas
 
 	var stakeProblems, upgradeProblems problems
@@ -78,7 +80,10 @@ func decide(o *observation, last carryOver, c Config, now time.Time) (*decision,
 			upgrade:      d.upgrade.schedule,
 			canaryPeriod: c.CanaryPeriod,
 		}, now)
+		d.rollout = o.spareProtectedPods(d.rollout)
 	}
+	d.lost = o.decideLost(now)
+	d.resume = o.decideResume(now)
 
 	var image string
 	image, d.defaultImage = o.decideImage(c.Image)
@@ -109,7 +114,7 @@ func (o *observation) decideStopped() bool {
 	if o.net.Spec.Paused {
 		return o.set != nil && *o.set.Spec.Replicas == 0
 	}
-	return o.net.Spec.Stopped
+	return o.net.Spec.Stopped && len(o.protectedPods()) == 0
 }
 
 // currentReplicas is the size of the network before this reconcile.
@@ -217,6 +222,8 @@ func (d *decision) desiredInput(o *observation, c Config, image string, stake po
 		CurrentDefaults:   o.hasCurrentDefaults(),
 		VolumeSize:        d.volumes.Largest,
 		Prunes:            o.prunes(),
+		NoEvictions:       len(o.protectedPods()) > 0,
+		ResumeAbove:       d.resume.permits,
 		Register:          o.enforcesStake(),
 		Upgrade:           d.upgrade.schedule,
 		Announce:          o.announcements(d.peeringPods),

@@ -23,7 +23,7 @@ func (r *Reconciler) diagnose(ctx context.Context, o *observation, d *decision, 
 	found := slices.Concat(
 		diagnoseTemplateEdit(o, out.templates),
 		diagnoseRollout(out.templates, failingPods, d.rollout.Why),
-		diagnoseNodes(o, d.volumes),
+		diagnoseNodes(o, d.volumes, d.resume),
 		diagnoseJoins(o, out.trustedBlock, r.memoryOf(o.net).joining, now),
 		diagnosePeeringServices(o, d.peeringPods, now),
 		diagnoseChangedAddresses(o, d.peeringPods),
@@ -33,6 +33,7 @@ func (r *Reconciler) diagnose(ctx context.Context, o *observation, d *decision, 
 		diagnoseTerminatingPods(o, now),
 		diagnoseMissingPods(o),
 		diagnosePendingResizes(o, now),
+		d.lost.waits,
 	)
 
 	unbound, err := r.diagnoseUnboundClaims(ctx, o)
@@ -68,9 +69,12 @@ func diagnoseRollout(templates templateResult, failingPods []int32, why string) 
 }
 
 // diagnoseNodes reports what nodes say about themselves.
-func diagnoseNodes(o *observation, volumes policy.VolumeDecision) (found problems) {
+func diagnoseNodes(o *observation, volumes policy.VolumeDecision, resume resumeDecision) (found problems) {
 	for _, v := range o.pods {
+		afterLostVolume, explained := resume.stops[v.ordinal]
 		switch {
+		case explained:
+			found = append(found, afterLostVolume)
 		case v.inState(api.StateStopped):
 			found.add(v1alpha1.ReasonNodeStopped, "validator %d stopped: %s", v.ordinal, v.node.Message)
 		case v.hasReason(api.ReasonDataDamaged):

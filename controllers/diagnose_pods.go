@@ -82,7 +82,7 @@ func (r *Reconciler) diagnoseUnboundClaims(ctx context.Context, o *observation) 
 	now := r.Now()
 	for _, v := range o.pods {
 		c := o.claim(v.ordinal)
-		if c == nil || bound(c) || now.Sub(c.CreationTimestamp.Time) < creationTimeout {
+		if c == nil || bound(c) || o.claimRisk(v.ordinal) != claimSafe || now.Sub(c.CreationTimestamp.Time) < creationTimeout {
 			continue
 		}
 		why, _, err := r.lastWarning(ctx, o.net.Namespace, c.UID, anyReason)

@@ -31,6 +31,8 @@
 //	replacePods           delete or evict outdated pods, as decided
 //	retryMissingPods      make the StatefulSet controller retry missing pods
 //	syncPeeringServices   apply the Services through which other owners reach pods, and record their addresses
+//	replaceLost           delete the claim and the pod of a validator whose machine is gone, as decided
+//	storeSignerRecords    record where brought keys sign, and which stopped validators may resume
 //
 // While spec.paused is set, checkAccounts is the only step that runs. report.go maps each step to its label in the
 // metric of failed steps.

@@ -22,6 +22,8 @@ type validatorRecord struct {
 	Address chain.Address `json:"address"`
 	// Claim is the volume claim that held its keys; empty if that is unknown.
 	Claim types.UID `json:"claim,omitempty"`
+	// Volume is the PersistentVolume of that claim; empty if that is unknown.
+	Volume string `json:"volume,omitempty"`
 	// Lost means that its pod has other keys now, or a new volume.
 	Lost bool `json:"lost,omitempty"`
 	// Refills are the last transfers of fees to its account, the oldest first.

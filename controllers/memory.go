@@ -32,6 +32,8 @@ type memory struct {
 	writes map[string][]time.Time
 	// growing is since when volume claims grow, by name.
 	growing map[string]time.Time
+	// volumes are the PersistentVolumes of the claims, by name.
+	volumes map[string]volumeReading
 	// refusedGrowth is the last growth of a volume that the API server has refused.
 	refusedGrowth refusedGrowth
 	// joining is since when pods need a trusted block, by ordinal.

@@ -3,6 +3,7 @@ package controllers
 import (
 	"context"
 	"fmt"
+	"strconv"
 
 	"k8s.io/apimachinery/pkg/api/equality"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -40,6 +41,7 @@ type podAnnotations struct {
 	trustedBlock desired.TrustedBlock // zero if none is offered
 	upgrade      string               // empty if none is scheduled
 	peering      string               // a hash; empty without other owners
+	resumeAbove  map[int32]uint64     // the permissions of stopped validators, by ordinal
 }
 
 // addTo annotates a pod if its node has something new to read.
@@ -49,6 +51,9 @@ func (a podAnnotations) addTo(m *metav1.ObjectMeta, v *podView) {
 	}
 	if a.trustedBlock.Height > 0 && v.joinsBySnapshot() {
 		metav1.SetMetaDataAnnotation(m, desired.TrustedBlockAnnotation, a.trustedBlock.String())
+	}
+	if above, permitted := a.resumeAbove[v.ordinal]; permitted {
+		metav1.SetMetaDataAnnotation(m, desired.ResumeAboveAnnotation, strconv.FormatUint(above, 10))
 	}
 	if a.upgrade != "" {
 		metav1.SetMetaDataAnnotation(m, desired.UpgradeAnnotation, a.upgrade)

@@ -29,6 +29,9 @@ type observation struct {
 	history   validatorHistory                // the validators that pods run or have run
 	peering   map[int32]*corev1.Service       // the Services of spec.peering, by ordinal
 
+	// volumes are the PersistentVolumes of the claims, by ordinal; nil where the operator cannot read one.
+	volumes map[int32]*corev1.PersistentVolume
+
 	failedRequests []string                  // the requests to nodes that have failed, for messages
 	terminating    []*corev1.Pod             // the pods that are being deleted, including those of an earlier StatefulSet
 	templateEdit   *templateEdit             // nil unless the pod template was changed by hand

@@ -28,6 +28,9 @@ func (r *Reconciler) observe(ctx context.Context, n *v1alpha1.PoSNetwork) (*obse
 		r.observePullFailures,
 		r.observePodRefusal,
 		r.observeClaims,
+		r.observeRemovedClaims,
+		r.observeVolumes,
+		r.observeLostMachines,
 		r.observePeering,
 		r.observeGenesis,
 		r.queryNodes,
@@ -38,6 +41,7 @@ func (r *Reconciler) observe(ctx context.Context, n *v1alpha1.PoSNetwork) (*obse
 		r.queryTreasury,
 		r.queryPeers,
 		r.observeZones,
+		r.observeResume,
 		r.observeScheduledUpgrade,
 	} {
 		if err := observePart(ctx, o); err != nil {
@@ -119,9 +123,14 @@ func (r *Reconciler) observePodRefusal(ctx context.Context, o *observation) erro
 
 // observeClaims lists the volume claims of all validators, including those that were scaled away.
 func (r *Reconciler) observeClaims(ctx context.Context, o *observation) error {
+	var from client.Reader = r.Client
+	if o.mayEndPods() {
+		from = r.Reader // the cache may not show yet that a claim is deleted
+	}
+
 	var claims corev1.PersistentVolumeClaimList
 	mine := client.MatchingLabels{desired.NetworkLabel: o.net.Name}
-	if err := r.Client.List(ctx, &claims, client.InNamespace(o.net.Namespace), mine); err != nil {
+	if err := from.List(ctx, &claims, client.InNamespace(o.net.Namespace), mine); err != nil {
 		return fmt.Errorf("list volume claims: %w", err)
 	}
 	for _, c := range claims.Items {

@@ -30,6 +30,13 @@ type podView struct {
 	pullFailure string
 	// requestFailure is why node is nil although the pod runs.
 	requestFailure string
+	// claimRemoved means that the pod runs although its volume claim is gone.
+	claimRemoved bool
+	// lostSince is since when no machine can mount its volume. It is set only with spec.validators.replaceLostAfter.
+	lostSince time.Time
+	// predecessor and resumeHeight are set only if the node has stopped on a new volume; see observeResume.
+	predecessor  predecessorState
+	resumeHeight uint64
 }
 
 // How long a pod may take before that is a problem.

@@ -144,7 +144,7 @@ func (v *podView) catchUpProgress() string {
 	case v.hasReason(api.ReasonJoiningBySnapshot):
 		progress, _, _ := strings.Cut(v.node.Message, "; ") // before the trouble
 		return progress
-	case v.inState(api.StateCatchingUp, api.StateStarting):
+	case v.inState(api.StateCatchingUp, api.StateStarting), v.stoppedAsDouble() && !v.ready():
 		return fmt.Sprint(v.node.Height)
 	}
 	return ""

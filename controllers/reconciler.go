@@ -40,9 +40,10 @@ const FieldOwner = "posnet-operator"
 // +kubebuilder:rbac:groups="",resources=events,verbs=list
 // +kubebuilder:rbac:groups=events.k8s.io,resources=events,verbs=create;patch
 //
-// An operator that is limited to namespaces has no right to read machines, and works without it.
+// An operator that is limited to namespaces has no rights to machines and volumes, and works without them.
 //
-// +kubebuilder:rbac:groups="",resources=nodes,verbs=get
+// +kubebuilder:rbac:groups="",resources=nodes,verbs=get;list
+// +kubebuilder:rbac:groups="",resources=persistentvolumes,verbs=get;patch
 //
 // The Lease with which operators elect their leader, and its events, are in the operator's own namespace only.
 //
@@ -98,8 +99,9 @@ type Reconciler struct {
 	Config Config
 	Now    func() time.Time
 
-	mu       sync.Mutex
-	memories map[types.NamespacedName]*memory
+	mu        sync.Mutex
+	memories  map[types.NamespacedName]*memory
+	endedPods map[types.UID]time.Time // see [Reconciler.PodDeleted]
 }
 
 // New returns a reconciler on the manager's clients.

@@ -138,9 +138,12 @@ func TestAClaimForExistingDataLosesNoStake(t *testing.T) {
 		annotations map[string]string
 		spec        corev1.PersistentVolumeClaimSpec
 		keys        *v1alpha1.SecretRef
+		age         time.Duration
 		lost        bool
 	}{
-		"a new claim":              {lost: true},
+		"a new claim": {age: time.Minute, lost: true},
+		"a claim that may still get a saved volume": {},
+		"a saved volume":           {annotations: bound, spec: corev1.PersistentVolumeClaimSpec{VolumeName: "saved"}},
 		"a new claim, once bound":  {annotations: bound, spec: corev1.PersistentVolumeClaimSpec{VolumeName: "pv"}, lost: true},
 		"a retained volume":        {spec: corev1.PersistentVolumeClaimSpec{VolumeName: "pv"}},
 		"a snapshot":               {spec: corev1.PersistentVolumeClaimSpec{DataSource: &corev1.TypedLocalObjectReference{}}},
@@ -150,7 +153,7 @@ func TestAClaimForExistingDataLosesNoStake(t *testing.T) {
 		n.Spec.Validators.KeysSecretRef = c.keys
 		meta := metav1.ObjectMeta{Name: desired.ClaimName(testName, 0), UID: "new", Annotations: c.annotations}
 		o := &observation{net: n, claims: []*corev1.PersistentVolumeClaim{{ObjectMeta: meta, Spec: c.spec}}}
-		if got := o.hasNewVolume(validatorRecord{Claim: "old"}); got != c.lost {
+		if got := o.hasNewVolume(validatorRecord{Claim: "old", Volume: "saved"}, time.Time{}.Add(c.age)); got != c.lost {
 			t.Errorf("%s: the keys count as lost: %t", name, got)
 		}
 	}

@@ -41,6 +41,8 @@ var (
 	stepReplacePods          = step{"replace", maintenance}
 	stepRetryMissingPods     = step{"nudge", maintenance}
 	stepSyncPeeringServices  = step{"peering", maintenance}
+	stepReplaceLost          = step{"lost", maintenance}
+	stepStoreSignerRecords   = step{"signers", maintenance}
 	stepDiagnose             = step{"diagnose", readOnly}
 )
 

@@ -37,7 +37,9 @@ type payments struct {
 	bonds []policy.Bond
 	// refills are the records of the pods that get fees, with these refills counted.
 	refills []validatorRecord
-	result  stakeResult
+	// admissions let barred successors into the validator set.
+	admissions []chain.Tx
+	result     stakeResult
 }
 
 // planPayments chooses the transactions that change the stake to what is declared. The treasury pays first for
@@ -69,7 +71,12 @@ func (r *Reconciler) planPayments(ctx context.Context, o *observation, plan stak
 		more, _ := o.payRefills(voters, budget) // a treasury that was shared out is no problem
 		refills = append(refills, more...)
 	}
-	return payments{bonds: changes.Change, refills: refills, result: result}, found
+
+	due := payments{bonds: changes.Change, refills: refills, result: result}
+	if successor, barred := o.successorToAdmit(); barred && budget.Balance >= budget.Fee {
+		due.admissions = []chain.Tx{{Kind: chain.TxDecide, To: successor, Payload: chain.BarredPayload(false)}}
+	}
+	return due, found
 }
 
 // explainWaiting is why changes wait. unpaid is what remains to be paid out of what is left of the budget.
@@ -96,6 +103,7 @@ func (r *Reconciler) syncStake(ctx context.Context, o *observation, p payments) 
 	for _, record := range p.refills {
 		txs = append(txs, chain.Tx{Kind: chain.TxTransfer, To: record.Address, Amount: o.refillAmount()})
 	}
+	txs = append(txs, p.admissions...)
 	if len(txs) == 0 {
 		return p.result
 	}
@@ -106,7 +114,7 @@ func (r *Reconciler) syncStake(ctx context.Context, o *observation, p payments) 
 		r.Events.Eventf(o.net, nil, corev1.EventTypeNormal, "StakeChanged", "SyncStake",
 			"Sent %d transactions to bring the stake to what is declared", sentBonds)
 	}
-	for _, record := range p.refills[:sent-sentBonds] {
+	for _, record := range p.refills[:min(sent-sentBonds, len(p.refills))] {
 		r.emitRefill(o, record)
 	}
 

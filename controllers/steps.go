@@ -16,7 +16,7 @@ func (r *Reconciler) observeAndDecide(
 	ctx context.Context, n *v1alpha1.PoSNetwork, report *stepReport,
 ) (*observation, *decision) {
 	o, err := r.observe(ctx, n)
-	report.record(stepObserve, nil, err)
+	report.record(stepObserve, diagnoseKeysAtRisk(o), err) // before all other problems, since it is the most urgent
 	if report.stopped {
 		return o, &decision{templates: o.templates}
 	}
@@ -141,6 +141,7 @@ func (r *Reconciler) runMaintenanceSteps(
 		trustedBlock: out.trustedBlock,
 		upgrade:      d.upgrade.schedule,
 		peering:      desired.PeeringHash(d.workload.input),
+		resumeAbove:  d.resume.permits,
 	})
 	report.record(stepSyncPodMetadata, nil, err)
 	if report.stopped {
@@ -165,5 +166,17 @@ func (r *Reconciler) runMaintenanceSteps(
 
 	found, err = r.syncPeeringServices(ctx, o, d.peeringPods)
 	report.record(stepSyncPeeringServices, found, err)
+	if report.stopped {
+		return evictionWaits
+	}
+
+	err = r.replaceLost(ctx, o, d.lost.replace)
+	report.record(stepReplaceLost, nil, err)
+	if report.stopped {
+		return evictionWaits
+	}
+
+	err = r.storeSignerRecords(ctx, o, d.resume.records)
+	report.record(stepStoreSignerRecords, nil, err)
 	return evictionWaits
 }

@@ -144,8 +144,9 @@ func diagnoseExcluded(o *observation) (found problems) {
 func (o *observation) whyExcluded(ordinal int32) string {
 	a, _ := o.address(ordinal)
 	one := o.validator(a)
+	successor, admitted := o.successorToAdmit()
 	switch {
-	case one.Stake > 0:
+	case one.Stake > 0, admitted && a == successor:
 		return ""
 	case one.Barred:
 		return "is barred from the set, or new on a closed chain: the authority, or validators with more than 2/3 " +

@@ -180,6 +180,8 @@ const (
 	RegisterKey = "register"
 	// UpgradeKey is a version of the protocol and the height from which nodes want it. Omitted where none is to come.
 	UpgradeKey = "upgrade"
+	// ResumeAboveKey has lines of "ORDINAL HEIGHT" from [Input].ResumeAbove. Omitted if there are none.
+	ResumeAboveKey = "resume-above"
 	// PeersKey and AnnounceKey have the lines of the same fields of [Input], and OwnerKey is spec.owner. Each is omitted if it is empty.
 	PeersKey    = "peers"
 	AnnounceKey = "announce"
@@ -190,14 +192,15 @@ const (
 func LiveConfig(in Input) *corev1.ConfigMap {
 	n, declared := in.Network, VolumeSize(in.Network)
 	data := map[string]string{
-		LogLevelKey:   logLevel(n),
-		DiskSizeKey:   decimal(cmp.Or(in.VolumeSize, declared.Value())),
-		KeepBlocksKey: decimal(KeepBlocks(n, in.Prunes)),
-		ArchivesKey:   decimal(int64(n.Spec.Storage.Archives)),
-		UpgradeKey:    in.Upgrade,
-		PeersKey:      strings.Join(in.Peers, "\n"),
-		AnnounceKey:   strings.Join(in.Announce, "\n"),
-		OwnerKey:      n.Spec.Owner,
+		LogLevelKey:    logLevel(n),
+		DiskSizeKey:    decimal(cmp.Or(in.VolumeSize, declared.Value())),
+		KeepBlocksKey:  decimal(KeepBlocks(n, in.Prunes)),
+		ArchivesKey:    decimal(int64(n.Spec.Storage.Archives)),
+		UpgradeKey:     in.Upgrade,
+		PeersKey:       strings.Join(in.Peers, "\n"),
+		AnnounceKey:    strings.Join(in.Announce, "\n"),
+		OwnerKey:       n.Spec.Owner,
+		ResumeAboveKey: heightsByOrdinal(in.ResumeAbove),
 	}
 	if in.TrustedBlock != (TrustedBlock{}) {
 		data[TrustedBlockKey] = in.TrustedBlock.String()
@@ -207,6 +210,14 @@ func LiveConfig(in Input) *corev1.ConfigMap {
 	}
 	maps.DeleteFunc(data, func(_, value string) bool { return value == "" })
 	return configMap(ownedMeta(n, LiveName(n.Name)), data)
+}
+
+func heightsByOrdinal(heights map[int32]uint64) string {
+	var lines []string
+	for _, ordinal := range slices.Sorted(maps.Keys(heights)) {
+		lines = append(lines, fmt.Sprintf("%d %d", ordinal, heights[ordinal]))
+	}
+	return strings.Join(lines, "\n")
 }
 
 // PeeringHash changes with the live settings that nodes need to work with other owners; empty: there are none.

@@ -25,6 +25,8 @@ type Input struct {
 	// Replicas is how many pods to run; it differs from the spec while scaling is refused, and is 0 while the network is stopped.
 	Replicas       int32
 	MaxUnavailable int32
+	// NoEvictions overrides MaxUnavailable: no pod may be evicted, not even one that is not ready.
+	NoEvictions bool
 	// ClusterDomain is the cluster's DNS domain, such as "cluster.local".
 	ClusterDomain string
 	// ClusterAssignsUID leaves user and group ids to the cluster, as OpenShift requires.
@@ -45,6 +47,8 @@ type Input struct {
 	Register bool
 	// Upgrade is what nodes read of the next version of the protocol, VERSION@HEIGHT; empty: none.
 	Upgrade string
+	// ResumeAbove has the heights above which stopped validators may sign again, by ordinal.
+	ResumeAbove map[int32]uint64
 	// TrustedBlock is a final block, for nodes that join by snapshot; zero while none does.
 	TrustedBlock TrustedBlock
 	// Peers are those of the invitation, and Announce the addresses of pods as "ORDINAL HOST:PORT".
@@ -73,7 +77,7 @@ func Objects(in Input) ([]Object, error) {
 	if want := n.Spec.API.Ingress; want != nil {
 		objects = append(objects, apiIngress(n, want))
 	}
-	return append(objects, disruptionBudget(n, in.MaxUnavailable), set), nil
+	return append(objects, disruptionBudget(in), set), nil
 }
 
 // enabled is the value of a switch that is on unless the spec turns it off.

@@ -37,6 +37,12 @@ const (
 	// AnnouncedAnnotation on the genesis ConfigMap has the addresses at which other owners know the pods, as a JSON object by
 	// ordinal. The first volume claim has a copy, for the time without a genesis.
 	AnnouncedAnnotation = v1alpha1.Group + "/announced"
+	// SignersAnnotation on the genesis ConfigMap records the pod and the volume claim with which brought keys last signed.
+	SignersAnnotation = v1alpha1.Group + "/signers"
+	// ResumeAboveAnnotation on a pod is its height in ResumeAboveKey. It triggers a refresh of the volumes.
+	ResumeAboveAnnotation = v1alpha1.Group + "/resume-above"
+	// LastReplacementAnnotation on the genesis ConfigMap records the last use of spec.validators.replaceLostAfter.
+	LastReplacementAnnotation = v1alpha1.Group + "/last-replacement"
 	// NetworkUIDAnnotation is the UID of the PoSNetwork that made a genesis, treasury, faucet or volume claim.
 	NetworkUIDAnnotation = v1alpha1.Group + "/network-uid"
 	// AddressAnnotation on a Secret or a volume claim is the account address of the key that it holds.

@@ -131,14 +131,19 @@ func apiIngress(n *v1alpha1.PoSNetwork, want *v1alpha1.IngressSpec) *networkingv
 
 // disruptionBudget allows as many evictions at once as the chain can bear. Unhealthy pods may always be evicted: they do not
 // vote, and keeping them would block the drain of a broken machine.
-func disruptionBudget(n *v1alpha1.PoSNetwork, maxUnavailable int32) *policyv1.PodDisruptionBudget {
+func disruptionBudget(in Input) *policyv1.PodDisruptionBudget {
+	n := in.Network
+	maxUnavailable, unhealthy := in.MaxUnavailable, policyv1.AlwaysAllow
+	if in.NoEvictions {
+		maxUnavailable, unhealthy = 0, policyv1.IfHealthyBudget
+	}
 	return &policyv1.PodDisruptionBudget{
 		TypeMeta:   metav1.TypeMeta{APIVersion: "policy/v1", Kind: "PodDisruptionBudget"},
 		ObjectMeta: ownedMeta(n, n.Name),
 		Spec: policyv1.PodDisruptionBudgetSpec{
 			MaxUnavailable:             new(intstr.FromInt32(maxUnavailable)),
 			Selector:                   podSelector(n.Name),
-			UnhealthyPodEvictionPolicy: new(policyv1.AlwaysAllow),
+			UnhealthyPodEvictionPolicy: &unhealthy,
 		},
 	}
 }

@@ -63,7 +63,7 @@ func podTemplate(in Input) (corev1.PodTemplateSpec, error) {
 	}
 	if ref := n.Spec.Validators.KeysSecretRef; ref != nil {
 		spec.InitContainers = keyContainers(in)
-		spec.Volumes = append(spec.Volumes, secretVolume("brought-keys", ref.Name))
+		spec.Volumes = append(spec.Volumes, secretVolume(broughtKeysVolume, ref.Name))
 	}
 	if secret := n.Spec.API.TokenSecret; secret != "" {
 		node := &spec.Containers[0]
@@ -122,13 +122,20 @@ func nodeContainer(in Input) corev1.Container {
 	return c
 }
 
+const broughtKeysVolume = "brought-keys"
+
+// HasBroughtKeys reports whether pods of this spec get their keys from spec.validators.keysSecretRef.
+func HasBroughtKeys(pod *corev1.PodSpec) bool {
+	return slices.ContainsFunc(pod.Volumes, func(v corev1.Volume) bool { return v.Name == broughtKeysVolume })
+}
+
 // keyContainers give a validator its own keys and no others. All pods of a StatefulSet mount the same Secret, so the first
 // container picks the files of its ordinal and the second installs them; the node container does not mount the Secret. The files
 // pass through the validator's volume, because an emptyDir would make `kubectl drain` refuse the pod.
 func keyContainers(in Input) []corev1.Container {
 	data := corev1.VolumeMount{Name: dataVolume, MountPath: volumeDir}
 	pick := container(in, "pick-keys", "/usr/local/bin/posnet-operator", "pick-keys", "--from="+broughtDir, "--to="+volumeDir)
-	pick.VolumeMounts = []corev1.VolumeMount{{Name: "brought-keys", MountPath: broughtDir, ReadOnly: true}, data}
+	pick.VolumeMounts = []corev1.VolumeMount{{Name: broughtKeysVolume, MountPath: broughtDir, ReadOnly: true}, data}
 	install := container(in, "install-keys", "/usr/local/bin/posnet", "keys", "install", "--from="+volumeDir, "--data-dir="+dataDir)
 	install.VolumeMounts = []corev1.VolumeMount{data}
 	pick.Env, install.Env = []corev1.EnvVar{podNameEnv()}, []corev1.EnvVar{podNameEnv()}

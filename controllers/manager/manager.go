@@ -17,6 +17,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/builder"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/controller"
+	"sigs.k8s.io/controller-runtime/pkg/event"
 	"sigs.k8s.io/controller-runtime/pkg/handler"
 	"sigs.k8s.io/controller-runtime/pkg/predicate"
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
@@ -38,6 +39,21 @@ const (
 	maxRetryDelay   = 30 * time.Second
 )
 
+// podWatcher is a reconciler that needs the last state of deleted pods.
+type podWatcher interface {
+	PodDeleted(*corev1.Pod)
+}
+
+func deletedPods(watcher podWatcher) handler.EventHandler {
+	return handler.Funcs{
+		DeleteFunc: func(_ context.Context, e event.DeleteEvent, _ workqueue.TypedRateLimitingInterface[reconcile.Request]) {
+			if pod, ok := e.Object.(*corev1.Pod); ok {
+				watcher.PodDeleted(pod)
+			}
+		},
+	}
+}
+
 // Add registers a reconciler of PoSNetworks and its watches. At most workers networks are reconciled concurrently, and no network by two of them.
 func Add(mgr ctrl.Manager, r reconcile.Reconciler, workers int) error {
 	// Pods, volumes and retained objects have no owner reference to the network; their label names it.
@@ -54,6 +70,9 @@ func Add(mgr ctrl.Manager, r reconcile.Reconciler, workers int) error {
 		WithOptions(controller.Options{MaxConcurrentReconciles: workers, RateLimiter: backoff})
 	for _, kind := range Owned {
 		b.Watches(kind, byLabel, changed)
+	}
+	if watcher, ok := r.(podWatcher); ok {
+		b.Watches(&corev1.Pod{}, deletedPods(watcher))
 	}
 	if err := b.Complete(r); err != nil {
 		return fmt.Errorf("set up the PoSNetwork controller: %w", err)

@@ -274,6 +274,7 @@ func progressing(f Facts) metav1.Condition {
 		}
 	}
 	waiting, starting, behind := pods[v1alpha1.ReasonWaitingForPods], pods[v1alpha1.ReasonStartingChain], pods[v1alpha1.ReasonCatchingUp]
+	resuming := slices.ContainsFunc(f.Problems, func(p Problem) bool { return p.Reason == v1alpha1.ReasonResumingValidator })
 	switch {
 	case f.Paused:
 		return condition(false, v1alpha1.ReasonPaused, "spec.paused is set: nothing of the network is changed")
@@ -299,7 +300,7 @@ func progressing(f Facts) metav1.Condition {
 		return condition(true, v1alpha1.ReasonWaitingToRestart, "%s still on the older template: %s", Names(outdated), f.RestartWaits)
 	case len(outdated) > 0:
 		return condition(true, v1alpha1.ReasonRestartingPods, "%s still on the older template; restarting one at a time", Names(outdated))
-	case f.Stake.Reason != "":
+	case f.Stake.Reason != "" && !resuming: // a validator that resumes explains its missing vote better
 		return condition(true, f.Stake.Reason, "%s", f.Stake.Message)
 	}
 	if i := slices.IndexFunc(f.Problems, func(p Problem) bool { return p.Passes }); i >= 0 {

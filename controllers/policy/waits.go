@@ -139,6 +139,8 @@ var remedies = map[string]string{
 		"bring missing validators back, or accept a halt with kubectl annotate posnet NETWORK " + HaltAllowedAnnotation + "=true",
 	v1alpha1.ReasonWaitingForDeletion: "kubectl describe on that object shows why; if the controller of its finalizer is gone, " +
 		`remove the finalizer with kubectl patch KIND NAME --type merge -p '{"metadata":{"finalizers":null}}'`,
+	v1alpha1.ReasonResumingValidator: "kubectl exec POD -- posnet query validators shows which validators are offline: " +
+		"bring them back, or send transactions if the chain is idle",
 	v1alpha1.ReasonWaitingForAddress: "kubectl describe services -l posnet.dev/network=NETWORK shows why",
 	v1alpha1.ReasonObjectRefused: "kubectl get validatingwebhookconfigurations,mutatingwebhookconfigurations " +
 		"lists the webhooks that may be down",

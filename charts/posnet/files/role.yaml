@@ -30,6 +30,14 @@ rules:
   - nodes
   verbs:
   - get
+  - list
+- apiGroups:
+  - ""
+  resources:
+  - persistentvolumes
+  verbs:
+  - get
+  - patch
 - apiGroups:
   - ""
   resources:
