@@ -4,7 +4,6 @@ import (
 	"encoding/json"
 	"fmt"
 	"maps"
-	"reflect"
 	"slices"
 	"strings"
 
@@ -60,7 +59,7 @@ func EditedFields(n *v1alpha1.PoSNetwork, declared, live *corev1.PodTemplateSpec
 }
 
 func differences(path string, a, b any) (paths []string) {
-	if reflect.DeepEqual(a, b) {
+	if encode(json.Marshal, a) == encode(json.Marshal, b) {
 		return nil
 	}
 
@@ -87,7 +86,7 @@ func children(value any) map[string]any {
 	found := map[string]any{}
 	switch v := value.(type) {
 	case map[string]any:
-		for key, field := range v {
+		for key, field := range v { //arch:orderless it fills a map
 			if field != nil {
 				found["."+key] = field
 			}
