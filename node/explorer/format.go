@@ -18,7 +18,8 @@ var functions = template.FuncMap{
 	"finality": finality, "share": func(part, whole any) float64 { return float64(unsigned(part)) / float64(unsigned(whole)) },
 	"is":       func(b *bool) bool { return *b }, // to a template, every pointer is true
 	"unsigned": unsigned, "short": short, "pos": pos, "count": count, "percent": percent, "clock": clock, "minute": minute, "bytes": size, "memo": memo,
-	"add": func(a, b uint64) uint64 { return a + b }, "sub": func(a, b uint64) uint64 { return a - b },
+	"when": func(t time.Time) string { return when(t, time.Now()) },
+	"add":  func(a, b uint64) uint64 { return a + b }, "sub": func(a, b uint64) uint64 { return a - b },
 }
 
 // short keeps enough of an address to distinguish it from others.
@@ -81,6 +82,15 @@ func percent(part float64) string {
 
 // minute writes a time for a column of a table whose head names the zone.
 func minute(t time.Time) string { return t.UTC().Format("2006-01-02 15:04") }
+
+// when writes a time with its date, unless it is on the same day as now in UTC.
+func when(t, now time.Time) string {
+	t = t.UTC()
+	if t.Format(time.DateOnly) == now.UTC().Format(time.DateOnly) {
+		return t.Format(time.TimeOnly)
+	}
+	return t.Format(time.DateTime)
+}
 
 func clock(t time.Time) string { return t.UTC().Format("2006-01-02 15:04:05.000 UTC") }
 

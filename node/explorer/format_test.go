@@ -1,6 +1,9 @@
 package explorer
 
-import "testing"
+import (
+	"testing"
+	"time"
+)
 
 func TestAMemoCannotLookLikeAnother(t *testing.T) {
 	t.Parallel()
@@ -10,6 +13,16 @@ func TestAMemoCannotLookLikeAnother(t *testing.T) {
 	} {
 		if got := memo([]byte(text)); got != want {
 			t.Errorf("%q is shown as %q, want %q", text, got, want)
+		}
+	}
+}
+
+func TestATimeHasItsDateUnlessItIsOfToday(t *testing.T) {
+	t.Parallel()
+	now := time.Date(2026, 3, 2, 0, 30, 0, 0, time.UTC)
+	for ago, want := range map[time.Duration]string{time.Minute: "00:29:00", time.Hour: "2026-03-01 23:30:00"} {
+		if got := when(now.Add(-ago), now); got != want {
+			t.Errorf("%s ago: got %s, want %s", ago, got, want)
 		}
 	}
 }
