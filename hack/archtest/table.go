@@ -42,7 +42,7 @@ var kubeTypes = []string{"k8s.io/apimachinery/", "k8s.io/api/"}
 var Table = map[string]Rule{
 	// node/telemetry: docs/decisions/README.md#2-shared-logging. node/keys: the init container that gives a pod its own brought keys
 	// and no other's checks that they are keys.
-	"cmd/posnet-operator": {May: []string{"controllers/...", "api/...", "node/telemetry", "node/keys", "node/signals", "node/flagvalue"}, Never: peerToPeer},
+	"cmd/posnet-operator": {May: []string{"controllers/...", "api/...", "node/telemetry", "node/keys", "node/signals", "node/flagvalue", "node/terminal"}, Never: peerToPeer},
 	"cmd/posnet":          {May: []string{"cmd/posnet/..."}, Never: slices.Concat(kubernetes, laboratory)},
 	"cmd/posnet/...":      {May: []string{"node/...", "config/monitoring"}, Never: slices.Concat(kubernetes, laboratory)},
 	"cmd/posnet-lab":      {May: []string{"cmd/posnet/cli", "cmd/posnet-lab/..."}, Never: kubernetes},
@@ -70,7 +70,7 @@ var Table = map[string]Rule{
 	"node/flagvalue":    {Sequential: true},
 	"node/chain":        {May: []string{"node/textfile"}, Sequential: true},
 	"node/cache":        {Sequential: true},
-	"node/keys":         {May: []string{"node/cache", "node/textfile"}},
+	"node/keys":         {May: []string{"node/cache", "node/textfile", "node/terminal"}},
 	"node/invitation":   {May: []string{"node/chain", "node/keys", "node/textfile", "node/yamlfile"}, Sequential: true, Never: servers},
 	"node/stake":        {May: []string{"node/chain", "node/keys"}, Pure: true, Integers: true, Sequential: true},
 	"node/consensus":    {May: []string{"node/chain", "node/keys", "node/stake", "node/stopreason"}, Pure: true, Integers: true, Sequential: true},
@@ -82,7 +82,7 @@ var Table = map[string]Rule{
 	"node/stopreason":   {Pure: true, Integers: true, Sequential: true},
 	"node/pause":        {},
 	"node/signals":      {},
-	"node/volume":       {Sequential: true},
+	"node/volume":       {May: []string{"node/terminal"}, Sequential: true},
 	"node/wal":          {May: []string{"node/volume"}, Sequential: true},
 	"node/replica":      {May: []string{"node/chain", "node/keys", "node/stake", "node/consensus", "node/ledger", "node/mempool", "node/signer", "node/store", "node/wal", "node/stopreason"}, Sequential: true},
 	"node/signer":       {May: []string{"node/chain", "node/keys", "node/wal", "node/volume"}},
@@ -116,8 +116,8 @@ var Table = map[string]Rule{
 	"node/httpapi":              {May: []string{"node/chain", "node/keys", "node/listen", "node/notary", "node/stake", "node/ledger/tree", "node/telemetry", "node/httpapi/api"}},
 	"node/explorer":             {May: []string{"node/chain", "node/keys", "node/listen", "node/notary", "node/stake", "node/httpapi", "node/httpapi/api"}},
 	"node/httpapi/api":          {May: []string{"node/chain", "node/notary", "node/stopreason"}, Never: peerToPeer}, // generated types; for Echo see neededByStubs
-	"node/httpapi/client":       {May: []string{"node/chain", "node/keys", "node/notary", "node/pause", "node/stake", "node/ledger/...", "node/httpapi/api"}, Never: peerToPeer},
-	"node/telemetry":            {May: []string{"node/listen", "node/stopreason"}},
+	"node/httpapi/client":       {May: []string{"node/chain", "node/keys", "node/notary", "node/pause", "node/stake", "node/ledger/...", "node/httpapi/api", "node/terminal"}, Never: peerToPeer},
+	"node/telemetry":            {May: []string{"node/listen", "node/stopreason", "node/terminal"}},
 	"node/sim":                  {May: simulated},
 	"node/sim/...":              {May: simulated},
 	"node/sim/faults":           {May: simulated, Sequential: true},

@@ -24,6 +24,7 @@ import (
 
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/httpapi/api"
+	"github.com/posnet/posnet/node/terminal"
 )
 
 // maxAnswer is the default of [Client.MaxAnswer]: a page of the largest
@@ -35,6 +36,8 @@ type Client struct {
 	MaxAnswer int64  // bytes; a longer answer is an error
 	UserAgent string // sent with each request; "" is Go's own
 	Token     string // for nodes that ask for one; [New] takes it from POSNET_API_TOKEN
+	// CallTimeout limits each call, with its retries, after which it fails with [ErrCallTimeout]. 0: only its context does.
+	CallTimeout time.Duration
 	// Retrying, if set, is called with the reason when no node has answered, before each retry. Only a client of [NewFailover] retries.
 	Retrying func(error)
 
@@ -55,8 +58,11 @@ type Error struct {
 	RetryAfter time.Duration // 0: unknown
 }
 
-// Error is the message and, for programs and bug reports, the code.
-func (e *Error) Error() string { return fmt.Sprintf("%s (%s)", e.Message, e.Code) }
+// Error is the message and, for programs and bug reports, the code, as one line without control characters.
+func (e *Error) Error() string { return terminal.Line(fmt.Sprintf("%s (%s)", e.Message, e.Code)) }
+
+// ErrCallTimeout means that a call has reached [Client.CallTimeout].
+var ErrCallTimeout = errors.New("no answer in time")
 
 // Code is the API's code of an error from this package, "" if it has none.
 func Code(err error) string {

@@ -38,6 +38,11 @@ type question[T any] struct {
 
 // answer returns the answer of the client's node. A client of several nodes searches for one that counts.
 func (q question[T]) answer(ctx context.Context, c *Client) (*T, error) {
+	if c.CallTimeout > 0 {
+		var cancel context.CancelFunc
+		ctx, cancel = context.WithTimeoutCause(ctx, c.CallTimeout, ErrCallTimeout)
+		defer cancel()
+	}
 	if c.failover == nil {
 		return q.ask(ctx, c)
 	}
