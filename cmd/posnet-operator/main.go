@@ -14,13 +14,14 @@ import (
 	ctrl "sigs.k8s.io/controller-runtime"
 
 	"github.com/posnet/posnet/node/signals"
+	"github.com/posnet/posnet/node/terminal"
 )
 
 func main() {
 	ctx, stop := signals.Context(ctrl.SetupSignalHandler()) // which ends the program at once with the second Ctrl-C
 	defer stop()
 	if err := newCommand().ExecuteContext(ctx); err != nil {
-		fmt.Fprintln(os.Stderr, "posnet-operator: "+err.Error())
+		fmt.Fprintln(os.Stderr, "posnet-operator: "+terminal.Message(err.Error()))
 		stop()
 		os.Exit(1) //nolint:gocritic // stop was called above
 	}

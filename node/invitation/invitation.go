@@ -73,7 +73,7 @@ var namePattern = regexp.MustCompile(`^[a-z0-9]([a-z0-9-]*[a-z0-9])?(\.[a-z0-9](
 func (i *Invitation) Marshal() ([]byte, error) {
 	name, _, _ := strings.Cut(i.Genesis.ChainID, ".")
 	name = cmp.Or(i.Name, strings.TrimRight(name, "-"))
-	if len(name) > 253 || !namePattern.MatchString(name) {
+	if !IsName(name) {
 		return nil, fmt.Errorf("%s is not a name for a ConfigMap: use lower-case letters, digits and inner dashes", textfile.Quote(name))
 	}
 	genesis, err := i.Genesis.MarshalFile()

@@ -12,6 +12,7 @@ import (
 	"path/filepath"
 	"runtime"
 
+	"github.com/posnet/posnet/node/terminal"
 	"github.com/posnet/posnet/node/textfile"
 )
 
@@ -148,8 +149,12 @@ func LoadPrivateFile(path string) (key PrivateKey, warning string, err error) {
 	if err != nil {
 		return PrivateKey{}, "", fmt.Errorf("key file %s: %w", path, err)
 	}
-	if mode := info.Mode().Perm(); mode&0o077 != 0 && runtime.GOOS != "windows" { // Windows has ACLs instead
-		warning = fmt.Sprintf("key file %s can be read by others (mode %04o); run `chmod 600 %s`", path, mode, path)
+
+	mode := info.Mode()
+	hasMode := mode.IsRegular() && runtime.GOOS != "windows" // a pipe keeps no key, and Windows has ACLs instead
+	if hasMode && mode.Perm()&0o077 != 0 {
+		warning = fmt.Sprintf("key file %s can be read by others (mode %04o); run `%s`",
+			terminal.Line(path), mode.Perm(), terminal.Command("chmod", "600", terminal.Path(path)))
 	}
 	return key, warning, nil
 }

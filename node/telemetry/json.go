@@ -4,6 +4,8 @@ import (
 	"io"
 	"log/slog"
 	"time"
+
+	"github.com/posnet/posnet/node/terminal"
 )
 
 // The keys that the pipeline itself writes at the top of a line. An attribute of the same name would make a JSON object with a duplicate
@@ -19,7 +21,7 @@ const reservedPrefix = "attr."
 
 // newJSONHandler writes one JSON object a line with Datadog's reserved keys.
 func newJSONHandler(w io.Writer, level slog.Leveler, identity []slog.Attr) slog.Handler {
-	return slog.NewJSONHandler(w, &slog.HandlerOptions{
+	return slog.NewJSONHandler(terminal.Filter(w, terminal.JSON), &slog.HandlerOptions{
 		Level: level,
 		ReplaceAttr: func(groups []string, a slog.Attr) slog.Attr {
 			if len(groups) > 0 {

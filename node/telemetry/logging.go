@@ -14,6 +14,8 @@ import (
 	"github.com/go-logr/logr"
 	"github.com/prometheus/client_golang/prometheus"
 	slogmulti "github.com/samber/slog-multi"
+
+	"github.com/posnet/posnet/node/terminal"
 )
 
 // Format is how log lines are written to the output.
@@ -97,7 +99,7 @@ func NewLogging(o LogOptions) *Logging {
 	identity := o.identity()
 	output := newJSONHandler(o.Output, l.Level, identity)
 	if o.Format == FormatText || (o.Format != FormatJSON && IsTerminal(o.Output)) {
-		output = slog.NewTextHandler(o.Output, &slog.HandlerOptions{Level: l.Level})
+		output = slog.NewTextHandler(terminal.Filter(o.Output, terminal.Lines), &slog.HandlerOptions{Level: l.Level})
 	}
 	sinks := slogmulti.Fanout(output, newJSONHandler(l.Ring, l.Level, identity))
 	written := repeatHandler{Handler: sinks, messages: l.Messages, seen: &seenLines{lines: map[string]seenLine{}}}

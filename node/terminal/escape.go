@@ -1,7 +1,7 @@
 // Package terminal prepares text for a terminal.
 //
 // Text from a file, a peer or the chain can move the cursor, hide or reorder what follows, or begin a line that seems to be
-// the program's own. [Line], [Lines] and [JSON] replace the characters that do this with visible escapes. [Command] and [Path]
+// the program's own. [Line] and its variants replace the characters that do this with visible escapes. [Command] and [Path]
 // write commands that can be pasted into a shell.
 package terminal
 
@@ -22,6 +22,10 @@ func Line(text string) string { return escape(text, "", goEscape) }
 
 // Lines is [Line] for text whose layout is the program's own: it keeps line feeds and tabs.
 func Lines(text string) string { return escape(text, "\n\t", goEscape) }
+
+// Message is [Lines] for an error, which may have several lines of any origin. It indents all but the first, so that none
+// seems to be another message.
+func Message(text string) string { return strings.ReplaceAll(Lines(text), "\n", "\n    ") }
 
 // JSON is [Lines] for valid JSON, whose value stays the same. Encoders leave most of these characters unescaped.
 func JSON(text string) string { return escape(text, "\n\t\r", jsonEscape) }

@@ -8,10 +8,13 @@ import (
 	"io"
 	"io/fs"
 	"os"
+	"strconv"
 	"strings"
 	"syscall"
 
 	"github.com/cockroachdb/pebble/v2/vfs"
+
+	"github.com/posnet/posnet/node/terminal"
 )
 
 var (
@@ -62,7 +65,8 @@ func ExplainPermission(err error, dir string) error {
 	}
 	owner, ok := ownerOf(info)
 	if uid := os.Getuid(); ok && owner != uid {
-		return fmt.Errorf("%w: the directory %s belongs to user %d, and posnet runs as user %d: make it the owner with `chown -R %d %s`", err, dir, owner, uid, uid, dir)
+		return fmt.Errorf("%w: the directory %s belongs to user %d, and posnet runs as user %d: make it the owner with `%s`",
+			err, dir, owner, uid, terminal.Command("chown", "-R", strconv.Itoa(uid), terminal.Path(dir)))
 	}
 	return err
 }
