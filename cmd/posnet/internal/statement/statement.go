@@ -10,14 +10,15 @@ import (
 	"io"
 	"math"
 	"net/url"
+	"regexp"
 	"slices"
 	"strconv"
-	"strings"
 	"time"
 
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/httpapi/api"
 	"github.com/posnet/posnet/node/httpapi/client"
+	"github.com/posnet/posnet/node/terminal"
 )
 
 // Line is one change of the balance, in base units.
@@ -235,7 +236,8 @@ func (l *Line) fields(balance string) []string {
 		memo = fmt.Sprintf("blocks: %d", l.Blocks)
 	}
 	return []string{
-		api.TimeOf(l.Time).String(), strconv.FormatUint(l.Height, 10), l.Kind, formatChange(l.Change), fee, balance, l.With.String(), id, asText(memo),
+		api.TimeOf(l.Time).String(), strconv.FormatUint(l.Height, 10), asText(l.Kind), formatChange(l.Change), fee, balance,
+		l.With.String(), id, asText(memo),
 	}
 }
 
@@ -246,10 +248,21 @@ func formatChange(units int64) string {
 	return chain.FormatPOS(uint64(units))
 }
 
-// asText keeps a spreadsheet from running a memo, which anyone may have written, as a formula.
-func asText(memo string) string {
-	if strings.IndexAny(memo, "=+-@\t\r") == 0 {
-		return "'" + memo
+// Spreadsheets run a cell that begins with one of these characters, also in its full-width form, as a formula.
+const formulaSigns = `=+\-@＝＋－＠`
+
+var (
+	formulaAtStart = regexp.MustCompile(`^[\s\pZ]*[` + formulaSigns + `]`)
+	// A spreadsheet that splits at another separator than the comma does not see the quotes around a field. It begins a cell
+	// within the text, and takes a quote there for the opening one.
+	formulaAfterSeparator = regexp.MustCompile(`([;|])([\s\pZ]*["` + formulaSigns + `])`)
+)
+
+// asText keeps a spreadsheet from running text that anyone may have written as a formula. Tabs and line ends become escapes.
+func asText(text string) string {
+	text = formulaAfterSeparator.ReplaceAllString(terminal.Line(text), "$1'$2")
+	if formulaAtStart.MatchString(text) {
+		return "'" + text
 	}
-	return memo
+	return text
 }
