@@ -46,7 +46,13 @@ With '-o json', errors are also written as JSON. 'POSNET_NODE' sets the default 
 [key that signs elsewhere](signers.md).
 
 Commands retry an unreachable node until '--timeout' ends, by default for one minute. A health check needs a shorter one:
-'posnet query status --timeout 3s'.
+'posnet query status --timeout 3s'. For 'query history', 'query blocks' and 'query account', it limits each request instead.
+
+A key can come from a pipe wherever a key file is accepted: '--key-file <(openssl pkey -in locked.pem)', or '/dev/stdin'.
+
+Text from files, nodes and the chain cannot control the terminal. Line ends, escape sequences and invisible characters, such as those
+that reverse the direction of writing, are shown as escapes: '\n', '\x1b', '\u202e'. JSON output has the exact values.
+Times are in UTC, and may omit the date of today.
 `)
 	for _, group := range root.Groups() {
 		fmt.Fprintf(&b, "\n## %s\n\n", strings.TrimSuffix(group.Title, ":"))

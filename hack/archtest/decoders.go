@@ -125,7 +125,7 @@ var Decoders = []Decoder{
 
 	{"cmd/posnet/internal/daemon.readSettings", "user", "cmd/posnet/internal/daemon.FuzzSettings"},
 	{"cmd/posnet/internal/keyfile.parseImported", "user", "cmd/posnet/internal/keyfile.FuzzKeys"},
-	{"cmd/posnet/internal/keyfile.readPublic", "user", "cmd/posnet/internal/keyfile.FuzzKeys"},
+	{"cmd/posnet/cli.LoadPublicKey", "user", "cmd/posnet/internal/keyfile.FuzzKeys"},
 	{"cmd/posnet/internal/keyfile.ReadAddress", "user", "cmd/posnet/internal/keyfile.FuzzKeys"},
 	{"cmd/posnet/internal/genesis.Read", "user", "cmd/posnet/internal/genesis.FuzzFiles"},
 	{"cmd/posnet/internal/genesis.addValidator", "user", "cmd/posnet/internal/genesis.FuzzFiles"},

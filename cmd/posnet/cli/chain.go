@@ -5,8 +5,7 @@ import (
 	"fmt"
 	"io"
 	"strconv"
-
-	"github.com/spf13/cobra"
+	"time"
 
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/httpapi/api"
@@ -34,8 +33,9 @@ func LastBlocks(ctx context.Context, c *client.Client, n int) ([]api.BlockSummar
 // ShowBlocks is the table of blocks.
 func ShowBlocks(w io.Writer, blocks []api.BlockSummary) {
 	Row(w, "HEIGHT", "HASH", "FORGER", "ROUND", "TXS", "TIME", "FINAL AFTER")
+	now := time.Now()
 	for _, b := range blocks {
-		Row(w, b.Height, b.Hash.Short(), Short(b.Forger), b.Round, b.TxCount, b.Time.UTC().Format("15:04:05.000 UTC"), Finality(b.FinalityMs))
+		Row(w, b.Height, b.Hash.Short(), Short(b.Forger), b.Round, b.TxCount, Clock(b.Time.Time, now), Finality(b.FinalityMs))
 	}
 }
 
@@ -65,13 +65,6 @@ func Amount(t *api.Tx) string {
 		return "to " + POS(*t.Target)
 	}
 	return POS(t.Amount)
-}
-
-// LoadKey reads a private key, and prints the warning about it, if any.
-func LoadKey(cmd *cobra.Command, path string) (keys.PrivateKey, error) {
-	key, warning, err := keys.LoadPrivateFile(path)
-	Warn(cmd, warning)
-	return key, err
 }
 
 // Sent is a transaction that a node accepted.

@@ -7,7 +7,6 @@ import (
 	"io"
 	"os"
 	"strconv"
-	"strings"
 	"text/tabwriter"
 	"time"
 
@@ -16,6 +15,7 @@ import (
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/httpapi/api"
 	"github.com/posnet/posnet/node/telemetry"
+	"github.com/posnet/posnet/node/terminal"
 )
 
 // FormatCSV is a third value of --output, for commands that have an annotation of this name.
@@ -33,27 +33,41 @@ func AddOutputFlag(cmd *cobra.Command, into *string) {
 	}
 }
 
-// Render writes v as JSON, or as the table that show makes.
+// Render writes v as JSON, or as the table that show makes. Neither has characters that a terminal obeys.
 func Render[T any](w io.Writer, output string, v T, show func(io.Writer, T)) error {
 	if output == "json" {
-		e := json.NewEncoder(w)
+		e := json.NewEncoder(terminal.Filter(w, terminal.JSON))
 		e.SetIndent("", "  ")
 		return e.Encode(v)
 	}
 	t := tabwriter.NewWriter(w, 0, 8, 2, ' ', 0)
-	show(t, v)
+	show(terminal.Filter(t, terminal.Lines), v)
 	return t.Flush()
 }
 
-// Row writes one line of a table.
+// Row writes one line of a table. A cell may hold any text: it cannot begin another cell or line.
 func Row(w io.Writer, cells ...any) {
 	for i, c := range cells {
 		if i > 0 {
 			fmt.Fprint(w, "\t")
 		}
-		fmt.Fprint(w, c)
+		fmt.Fprint(w, terminal.Line(fmt.Sprint(c)))
 	}
 	fmt.Fprintln(w)
+}
+
+// Rows writes a line of a table for each value, with the label in the first one.
+func Rows(w io.Writer, label string, values ...string) {
+	for _, value := range values {
+		Row(w, label, value)
+		label = ""
+	}
+}
+
+// Printf writes one line outside of a table. Its values may hold any text.
+func Printf(w io.Writer, format string, values ...any) error {
+	_, err := fmt.Fprintln(w, terminal.Line(fmt.Sprintf(format, values...)))
+	return err
 }
 
 // IsTerminal reports whether w is one that may be written to in colour.
@@ -115,7 +129,7 @@ func NewProgress(out io.Writer, quiet bool) *Progress {
 // Show replaces the line.
 func (p *Progress) Show(text string) {
 	if p.live {
-		fmt.Fprint(p.out, "\r\x1b[K"+text)
+		fmt.Fprint(p.out, "\r\x1b[K"+terminal.Line(text))
 	}
 }
 
@@ -123,27 +137,12 @@ func (p *Progress) Show(text string) {
 func (p *Progress) Note(text string) {
 	p.Clear()
 	if !p.quiet {
-		fmt.Fprintln(p.out, text)
+		fmt.Fprintln(p.out, terminal.Line(text))
 	}
 }
 
 // Clear removes the line.
 func (p *Progress) Clear() { p.Show("") }
-
-// plainInShell are the characters that need no quotes in a shell.
-const plainInShell = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789_-+=:,./@%"
-
-// ShellCommand writes a command and its arguments so that people can paste it into a shell.
-func ShellCommand(args ...string) string {
-	words := make([]string, len(args))
-	for i, arg := range args {
-		words[i] = arg
-		if arg == "" || strings.Trim(arg, plainInShell) != "" {
-			words[i] = "'" + strings.ReplaceAll(arg, "'", `'\''`) + "'"
-		}
-	}
-	return strings.Join(words, " ")
-}
 
 // WriteNew writes a file that must not exist yet, and syncs it. After a failure there is none.
 func WriteNew(path string, text []byte, mode os.FileMode) error {

@@ -1,35 +1,30 @@
 package cli
 
 import (
-	"os/exec"
+	"strings"
 	"testing"
+	"time"
 
-	"pgregory.net/rapid"
+	"github.com/posnet/posnet/node/httpapi/api"
 )
 
-// The only judge of what a shell understands is a shell.
-func TestAShellReadsTheArgumentsThatWerePrinted(t *testing.T) {
+func TestATimeHasItsDateUnlessItIsOfToday(t *testing.T) {
 	t.Parallel()
-	sh, err := exec.LookPath("sh")
-	if err != nil {
-		t.Skip("there is no sh here")
+	now := time.Date(2026, 3, 2, 0, 30, 0, 0, time.UTC)
+	for at, want := range map[time.Time]string{
+		now.Add(-time.Minute):                "00:29:00.000 UTC",
+		now.In(time.FixedZone("", -5*60*60)): "00:30:00.000 UTC",
+		now.Add(-time.Hour):                  "2026-03-01 23:30:00.000 UTC",
+		now.AddDate(-1, 0, 0):                "2025-03-02 00:30:00.000 UTC",
+	} {
+		if got := Clock(at, now); got != want {
+			t.Errorf("%s: got %s, want %s", at, got, want)
+		}
 	}
-	check := func(args ...string) error {
-		got, err := exec.CommandContext(t.Context(), sh, "-c", ShellCommand(append([]string{"printf", "%s\n"}, args...)...)).Output()
-		want := ""
-		for _, arg := range args {
-			want += arg + "\n"
-		}
-		if err != nil || string(got) != want {
-			t.Errorf("%q became %q: %v", args, got, err)
-		}
-		return err
+
+	var table strings.Builder
+	ShowBlocks(&table, []api.BlockSummary{{Time: api.TimeOf(now.AddDate(-6, 0, 0))}})
+	if !strings.Contains(table.String(), "2020-03-02 00:30:00.000 UTC") {
+		t.Errorf("an old block has no date:\n%s", &table)
 	}
-	_ = check("", "My Net", "it's", "~", "a\nb", "$HOME", "`x`", "ä", "a\\b", "#1", "a&b", "plain/path-1.pem", "!!")
-	rapid.Check(t, func(t *rapid.T) {
-		arg := rapid.StringMatching(`[ -~\n]{0,20}`).Draw(t, "arg")
-		if check(arg) != nil {
-			t.Fatal("see above")
-		}
-	})
 }

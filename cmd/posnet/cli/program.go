@@ -17,6 +17,7 @@ import (
 	"github.com/posnet/posnet/node/httpapi/client"
 	"github.com/posnet/posnet/node/signals"
 	"github.com/posnet/posnet/node/telemetry"
+	"github.com/posnet/posnet/node/terminal"
 )
 
 // Complete adds to a root command that has all its subcommands what both programs share: the version, two spellings of each flag, and
@@ -74,7 +75,7 @@ func (e *ExitError) Unwrap() error { return e.Err }
 
 // Report shows the error of a command, with --output json also as JSON where its answer would be, and returns its exit code.
 func Report(cmd *cobra.Command, err error) (code int) {
-	fmt.Fprintln(cmd.ErrOrStderr(), "posnet: "+err.Error())
+	notify(cmd, err.Error())
 	exit := &ExitError{Code: 1}
 	errors.As(err, &exit)
 	if f := cmd.Flag("output"); f != nil && f.Value.String() == "json" && !exit.Answered {
@@ -82,7 +83,13 @@ func Report(cmd *cobra.Command, err error) (code int) {
 			Code    string `json:"code,omitempty"`
 			Message string `json:"message"`
 		}
-		_ = json.NewEncoder(cmd.OutOrStdout()).Encode(map[string]body{"error": {client.Code(err), err.Error()}})
+		_ = json.NewEncoder(terminal.Filter(cmd.OutOrStdout(), terminal.JSON)).
+			Encode(map[string]body{"error": {client.Code(err), err.Error()}})
 	}
 	return exit.Code
+}
+
+// notify writes a message to standard error.
+func notify(cmd *cobra.Command, text string) {
+	fmt.Fprintln(cmd.ErrOrStderr(), "posnet: "+terminal.Message(text))
 }

@@ -39,6 +39,10 @@ type Remote struct {
 
 const defaultNode = "http://127.0.0.1:8050"
 
+// TimeoutPerRequest is the annotation of a command whose number of requests grows with the chain. Its --timeout limits each
+// request instead of the whole command.
+const TimeoutPerRequest = "timeout-per-request"
+
 // AddRemoteFlags adds them to a command and its subcommands.
 func AddRemoteFlags(cmd *cobra.Command) *Remote {
 	r := &Remote{}
@@ -64,7 +68,7 @@ func (r *Remote) AddAnswerFlags(cmd *cobra.Command) *Remote {
 // Warn writes a warning, if there is one.
 func Warn(cmd *cobra.Command, text string) {
 	if text != "" {
-		fmt.Fprintln(cmd.ErrOrStderr(), "posnet: warning: "+text)
+		notify(cmd, "warning: "+text)
 	}
 }
 
@@ -102,9 +106,14 @@ func (r *Remote) Dial(cmd *cobra.Command) (c *client.Client, ctx context.Context
 		var once sync.Once
 		r.client.Retrying = func(err error) {
 			once.Do(func() {
-				fmt.Fprintf(cmd.ErrOrStderr(), "posnet: %v; trying again for up to %s (--timeout)\n", Advise(err), r.Timeout)
+				notify(cmd, fmt.Sprintf("%v; trying again for up to %s (--timeout)", Advise(err), r.Timeout))
 			})
 		}
+	}
+
+	if cmd.Annotations[TimeoutPerRequest] != "" && r.Timeout > 0 {
+		r.client.CallTimeout = r.Timeout
+		return r.client, cmd.Context(), r.client.Close, nil
 	}
 	ctx, cancel := context.WithTimeoutCause(cmd.Context(), r.Timeout,
 		fmt.Errorf("no answer within --timeout %s", r.Timeout))
@@ -121,6 +130,8 @@ func Advise(err error) error {
 	switch {
 	case errors.Is(err, syscall.ECONNREFUSED):
 		return fmt.Errorf("%w; does a node run there? --node URL or POSNET_NODE names another", err)
+	case errors.Is(err, client.ErrCallTimeout):
+		return fmt.Errorf("%w; --timeout sets the limit of each request", err)
 	case client.Code(err) == api.CodeNotFound:
 		return fmt.Errorf("%w; the node is too old for this command: update it, or ask another with --node", err)
 	}

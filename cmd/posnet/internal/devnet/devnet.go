@@ -29,6 +29,7 @@ import (
 	"github.com/posnet/posnet/node/httpapi/api"
 	"github.com/posnet/posnet/node/httpapi/client"
 	"github.com/posnet/posnet/node/keys"
+	"github.com/posnet/posnet/node/terminal"
 )
 
 // devnet is a network on loopback: one process of this binary for each node.
@@ -136,7 +137,7 @@ func (d *devnet) run(ctx context.Context) (err error) {
 	if running, err := d.ready(ctx); err == nil {
 		d.restart.Store(true)
 		if err := d.writeMonitoring(); err != nil { // the network runs without it
-			fmt.Fprintf(d.out, "continuing without monitoring: %v\n", err)
+			_ = cli.Printf(d.out, "continuing without monitoring: %v", err)
 		}
 		d.printSummary(running, time.Since(began))
 	} else if ctx.Err() == nil {
@@ -168,7 +169,7 @@ func (d *devnet) open() error {
 		if d.nodes == 0 {
 			return fmt.Errorf("%s has a genesis but no nodes", d.dir)
 		}
-		fmt.Fprintf(d.out, "continuing with the %s of %s; its rules are in its genesis\n", cli.Plural(d.nodes, "node"), d.dir)
+		_ = cli.Printf(d.out, "continuing with the %s of %s; its rules are in its genesis", cli.Plural(d.nodes, "node"), d.dir)
 		return nil
 	}
 	ids := make([]*chain.Identity, d.nodes)
@@ -278,7 +279,7 @@ func (d *devnet) printSummary(nodes []*api.Node, took time.Duration) {
 	_ = w.Flush()
 	var try strings.Builder
 	add := func(at []string, args ...string) { // quoted, to be pasted into a shell
-		fmt.Fprintf(&try, "  %s\n", cli.ShellCommand(slices.Concat([]string{os.Args[0]}, args, at)...))
+		fmt.Fprintf(&try, "  %s\n", terminal.Command(slices.Concat([]string{os.Args[0]}, args, at)...))
 	}
 	var at []string
 	if d.apiPort != 8050 {
@@ -289,13 +290,14 @@ func (d *devnet) printSummary(nodes []*api.Node, took time.Duration) {
 	if inPairs {
 		add(nil, "sample", "--faucet-key", d.faucet(), "--node", strings.Join(urls, ","))
 	} else {
-		add(at, "tx", "faucet", filepath.Join(d.dir, "n0", "account.pem"), "100", "--key-file", d.faucet(), "--wait")
+		add(at, "tx", "faucet", terminal.Path(filepath.Join(d.dir, "n0", "account.pem")), "100", "--key-file", d.faucet(), "--wait")
 		add(at, "notarise", "FILE", "--key-file", d.faucet())
 	}
 	add(at, "query", "draw", "1")
 	if !inPairs { // it sends one transfer at a time, and a block needs two
 		add(nil, "bench", "--key-file", d.faucet(), "--target", strings.Join(urls, ","))
 	}
+	dir := terminal.Line(d.dir)
 	fmt.Fprintf(d.out, `
 data        %s
 logs        %s/n*.log
@@ -307,5 +309,5 @@ Try:
 Look at it: %s
 
 Ctrl-C stops the network.
-`, d.dir, d.dir, d.dir, d.faucet(), &try, d.url(0))
+`, dir, dir, dir, terminal.Line(d.faucet()), &try, d.url(0))
 }

@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"github.com/posnet/posnet/config/monitoring"
+	"github.com/posnet/posnet/node/terminal"
 	"github.com/posnet/posnet/node/textfile"
 )
 
@@ -48,7 +49,7 @@ const writtenByDevnet = "# Written by each start of posnet devnet."
 
 // prometheusConfig labels the nodes as in a cluster, so that dashboards and alerts work.
 func (d *devnet) prometheusConfig() []byte {
-	b := fmt.Appendf(nil, writtenByDevnet+` With Prometheus on this machine: prometheus --config.file=%s
+	b := fmt.Appendf(nil, writtenByDevnet+` With Prometheus on this machine: %s
 global:
   scrape_interval: 5s
   evaluation_interval: 5s
@@ -56,7 +57,7 @@ rule_files: [alerts.yaml]
 scrape_configs:
 - job_name: posnet-node
   static_configs:
-`, filepath.Join(d.dir, "prometheus.yml"))
+`, terminal.Command("prometheus", "--config.file="+filepath.Join(d.dir, "prometheus.yml")))
 	for i := range d.nodes {
 		b = fmt.Appendf(b, "  - targets: [\"127.0.0.1:%d\"]\n    labels: {namespace: devnet, network: devnet, pod: n%d}\n", d.privatePort+i, i)
 	}

@@ -16,6 +16,7 @@ import (
 	"github.com/posnet/posnet/cmd/posnet/cli"
 	"github.com/posnet/posnet/node"
 	"github.com/posnet/posnet/node/pause"
+	"github.com/posnet/posnet/node/terminal"
 )
 
 // A node that ends is restarted after restartDelay, as a pod would be. One that fails within crashLoopTime of its start would
@@ -92,7 +93,7 @@ func (d *devnet) copyLog(i int, file io.Writer, from io.Reader) (last string) {
 		last = strings.TrimSpace(line)
 		_, _ = io.WriteString(file, line)
 		if d.logs {
-			d.print(name + " | " + strings.TrimRight(line, "\n") + "\n")
+			d.print(name + " | " + terminal.Lines(strings.TrimRight(line, "\n")) + "\n")
 		}
 	}
 }

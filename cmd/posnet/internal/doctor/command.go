@@ -9,7 +9,6 @@ import (
 	"path/filepath"
 	"strings"
 	"time"
-	"unicode"
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
@@ -125,19 +124,9 @@ func (r *report) err() error {
 // show writes a line for each check, and below it what to do.
 func show(w io.Writer, r *report) {
 	for _, f := range r.Checks {
-		cli.Row(w, f.Result, f.Check, printable(f.Found))
+		cli.Row(w, f.Result, f.Check, f.Found)
 		if f.Do != "" {
-			cli.Row(w, "", "", "-> "+printable(f.Do))
+			cli.Row(w, "", "", "-> "+f.Do)
 		}
 	}
-}
-
-// printable removes control characters, since text may come from any server that runs at the address of a seed.
-func printable(text string) string {
-	return strings.Map(func(r rune) rune {
-		if unicode.IsPrint(r) {
-			return r
-		}
-		return ' '
-	}, text)
 }

@@ -79,6 +79,7 @@ type subject struct {
 	ctx     context.Context // ends after --timeout
 	cfg     node.Config
 	genesis func() genesis
+	account func() loadedKey // read once, since it may come from a pipe
 	self    func() self
 	seeds   func() seeds
 }
@@ -95,6 +96,10 @@ func newSubject(ctx context.Context, m machine, cfg *node.Config) *subject {
 	s.genesis = sync.OnceValue(func() (g genesis) {
 		g.Genesis, g.doubts, g.err = s.cfg.FindGenesis()
 		return g
+	})
+	s.account = sync.OnceValue(func() loadedKey {
+		file, _, _ := s.cfg.KeyFiles()
+		return loadKey(file)
 	})
 	s.self = sync.OnceValue(s.findSelf)
 	s.seeds = sync.OnceValue(s.findSeeds)

@@ -131,7 +131,7 @@ func TestTheReportSaysBelowEachLineWhatToDo(t *testing.T) {
 	r := newReport([]Finding{{Check: "clock", Found: "as the others"}, {"seeds", Fault, "on chain \x1b[31mred", "correct --peers"}})
 	var b bytes.Buffer
 	show(&b, r)
-	if got := b.String(); got != "ok\tclock\tas the others\nfault\tseeds\ton chain  [31mred\n\t\t-> correct --peers\n" {
+	if got := b.String(); got != "ok\tclock\tas the others\nfault\tseeds\ton chain \\x1b[31mred\n\t\t-> correct --peers\n" {
 		t.Errorf("%q", got)
 	}
 	if err := r.err(); r.Result != Fault || err == nil || !strings.Contains(err.Error(), "1 fault found") {

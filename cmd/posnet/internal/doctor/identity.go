@@ -9,7 +9,20 @@ import (
 
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/keys"
+	"github.com/posnet/posnet/node/terminal"
 )
+
+// loadedKey is the result of [keys.LoadPrivateFile].
+type loadedKey struct {
+	key     keys.PrivateKey
+	warning string
+	err     error
+}
+
+func loadKey(file string) loadedKey {
+	key, warning, err := keys.LoadPrivateFile(file)
+	return loadedKey{key, warning, err}
+}
 
 // checkKeys checks that this user can read all keys, and no other user can.
 func checkKeys(s *subject) Finding {
@@ -18,7 +31,11 @@ func checkKeys(s *subject) Finding {
 	var bad []Finding
 	missing := 0
 	for _, file := range files {
-		_, warning, err := keys.LoadPrivateFile(file)
+		loaded := s.account()
+		if file != account {
+			loaded = loadKey(file)
+		}
+		warning, err := loaded.warning, loaded.err
 		switch {
 		case errors.Is(err, fs.ErrNotExist) && (file != account || s.cfg.KeyFile == ""):
 			missing++
@@ -30,7 +47,7 @@ func checkKeys(s *subject) Finding {
 		case err != nil:
 			bad = append(bad, fault("give the right file, or restore it from a copy", "%v", err))
 		case warning != "" && s.cfg.NetworkUID == "": // in a pod the kubelet sets the modes, and there is no other user
-			bad = append(bad, warn("chmod 600 "+file, "others can read %s", file))
+			bad = append(bad, warn(terminal.Command("chmod", "600", terminal.Path(file)), "others can read %s", file))
 		}
 	}
 	switch {
@@ -62,12 +79,12 @@ func checkGenesis(s *subject) Finding {
 		return fault("give one with --invitation FILE, or with --genesis FILE as 'posnet genesis create' makes it", "%s has none", s.cfg.DataDir)
 	}
 	text := fmt.Sprintf("%s (%.8s)", g.ChainID, g.Hash())
-	account, _, validator := s.cfg.KeyFiles()
-	own, _, err := keys.LoadPrivateFile(account)
-	if err != nil {
+	_, _, validator := s.cfg.KeyFiles()
+	own := s.account()
+	if own.err != nil {
 		return ok("%s", text)
 	}
-	i := slices.IndexFunc(g.Validators, func(v chain.GenesisValidator) bool { return v.Address == own.Public() })
+	i := slices.IndexFunc(g.Validators, func(v chain.GenesisValidator) bool { return v.Address == own.key.Public() })
 	if i < 0 {
 		return ok("%s; this node is not a validator of it", text)
 	}

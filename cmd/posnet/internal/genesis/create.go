@@ -163,6 +163,5 @@ func writeInvitation(cmd *cobra.Command, in *invitation.Invitation, path string)
 	if len(in.Peers) == 0 {
 		cli.Warn(cmd, "no identity has an address for others: use 'posnet init --announce' or spec.peering, or add peers to the file")
 	}
-	_, err = fmt.Fprintf(cmd.OutOrStdout(), "%s: fingerprint %s\n", path, in.Fingerprint())
-	return err
+	return cli.Printf(cmd.OutOrStdout(), "%s: fingerprint %s", path, in.Fingerprint())
 }

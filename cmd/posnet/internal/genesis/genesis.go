@@ -50,8 +50,7 @@ func Write(w io.Writer, g *chain.Genesis, out string) error {
 	if err != nil {
 		return fmt.Errorf("write the genesis: %w", err)
 	}
-	_, err = fmt.Fprintf(w, "%s: genesis %s\n", out, g.Hash())
-	return err
+	return cli.Printf(w, "%s: genesis %s", out, g.Hash())
 }
 
 // Read reads the genesis of an existing chain, as its nodes read it: from its file, or from an invitation.

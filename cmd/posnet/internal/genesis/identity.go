@@ -45,9 +45,8 @@ held. 'posnet genesis create' takes these identities; the keys stay where they a
 			if err != nil {
 				return err
 			}
-			_, err = fmt.Fprintf(cmd.OutOrStdout(), "%s: keys of %s; the genesis needs %s\n",
+			return cli.Printf(cmd.OutOrStdout(), "%s: keys of %s; the genesis needs %s",
 				cfg.DataDir, id.Address, filepath.Join(cfg.DataDir, invitation.IdentityKey))
-			return err
 		},
 	}
 	f := cmd.Flags()

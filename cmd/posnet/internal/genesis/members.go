@@ -91,10 +91,10 @@ func readAccounts(cmd *cobra.Command, who string) ([]chain.Address, error) {
 	return stakers, nil
 }
 
-// mayHoldIdentities reports whether path exists and is not named like a key file.
+// mayHoldIdentities reports whether path exists, is not named like a key file, and can be read again.
 func mayHoldIdentities(path string) bool {
 	_, err := os.Stat(path)
-	return err == nil && filepath.Ext(path) != ".pem"
+	return err == nil && filepath.Ext(path) != ".pem" && !cli.IsPipe(path)
 }
 
 // readIdentities reads an identity file, or that of a data directory.

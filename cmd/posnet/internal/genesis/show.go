@@ -76,6 +76,9 @@ type shownInvitation struct {
 }
 
 func showInvitation(w io.Writer, in shownInvitation) {
+	if in.Name != "" && !invitation.IsName(in.Name) {
+		in.Name = "(its name is not valid)" // spaces could wrap it into a line with another fingerprint
+	}
 	cli.Row(w, "invitation", in.Name)
 	cli.Row(w, "fingerprint", in.Fingerprint)
 	if in.Trusted != nil {

@@ -7,6 +7,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/posnet/posnet/cmd/posnet/cli"
 	"github.com/posnet/posnet/hack/testing/hostile"
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/keys"
@@ -33,7 +34,7 @@ func FuzzKeys(f *testing.F) {
 		if err := os.WriteFile(path, in, 0o600); err != nil {
 			t.Fatal(err)
 		}
-		if pub, err := readPublic(cmd, path); err == nil && keys.CheckPublicKey(pub) != nil {
+		if pub, err := cli.LoadPublicKey(cmd, path); err == nil && keys.CheckPublicKey(pub) != nil {
 			t.Fatalf("%q holds a key that cannot be used: %x", in, pub)
 		}
 		if len(in) < 200 { // a name that a person types

@@ -42,8 +42,7 @@ Safe to repeat: keys that are installed already stay unchanged, with their sign-
 			if another {
 				done += "; never start a node in " + from + " again: where two sign with the same keys, their stake is slashed"
 			}
-			_, err = fmt.Fprintln(cmd.OutOrStdout(), done)
-			return err
+			return cli.Printf(cmd.OutOrStdout(), "%s", done)
 		},
 	}
 	cli.PathVar(cmd.Flags(), &from, "from", "", "`directory` with the keys")

@@ -24,6 +24,8 @@ func NewCommand() *cobra.Command {
 
   openssl genpkey -algorithm ed25519 -out alice.pem
 
+A key can also come from a pipe: give /dev/stdin or <(COMMAND) in place of its file.
+
 An account's address is its public key, so the same file gives the same address everywhere. No command here ever prints a
 private key.`,
 		Example: `  posnet keys generate --out alice.pem
@@ -81,7 +83,7 @@ func newKeysShow(output *string) *cobra.Command {
   posnet query account $(posnet keys show alice.pem --address)`,
 		Args: cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			pub, err := readPublic(cmd, args[0])
+			pub, err := cli.LoadPublicKey(cmd, args[0])
 			if err != nil {
 				return err
 			}
@@ -96,20 +98,6 @@ func newKeysShow(output *string) *cobra.Command {
 	return cmd
 }
 
-// readPublic accepts a file with a private or a public key.
-func readPublic(cmd *cobra.Command, path string) ([32]byte, error) {
-	if b, err := textfile.Read(path, keys.MaxPEM); err == nil {
-		if pub, err := keys.ParsePublicPEM(b); err == nil {
-			return pub, nil
-		}
-	}
-	key, err := cli.LoadKey(cmd, path)
-	if err != nil {
-		return [32]byte{}, err
-	}
-	return key.Public(), nil
-}
-
 // ReadAddress accepts an address, or a key file in its place.
 func ReadAddress(cmd *cobra.Command, arg string) (chain.Address, error) {
 	addr, err := chain.ParseAddress(arg)
@@ -119,7 +107,7 @@ func ReadAddress(cmd *cobra.Command, arg string) (chain.Address, error) {
 	if _, statErr := os.Stat(arg); statErr != nil {
 		return chain.Address{}, fmt.Errorf("%w; nor is it a key file here", err)
 	}
-	return readPublic(cmd, arg)
+	return cli.LoadPublicKey(cmd, arg)
 }
 
 func newKeysImport(output *string) *cobra.Command {

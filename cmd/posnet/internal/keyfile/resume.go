@@ -10,6 +10,7 @@ import (
 
 	"github.com/posnet/posnet/cmd/posnet/cli"
 	"github.com/posnet/posnet/node/signer"
+	"github.com/posnet/posnet/node/terminal"
 )
 
 // resumeFlag is long on purpose, so that it is not set without reading it.
@@ -41,7 +42,7 @@ If the node meets such a message again, it stops again.`,
 			if err != nil {
 				return fmt.Errorf("resume signing: %w", err)
 			}
-			_, err = fmt.Fprintln(cmd.OutOrStdout(), report)
+			_, err = fmt.Fprintln(cmd.OutOrStdout(), terminal.Lines(report))
 			return err
 		},
 	}

@@ -20,6 +20,9 @@ import (
 	"github.com/posnet/posnet/node/notary"
 )
 
+// proofSuffix is appended to the name of a file for that of its proof.
+const proofSuffix = ".proof.json"
+
 // NewNotariseCommand returns posnet notarise.
 func NewNotariseCommand() *cobra.Command {
 	cmd := &cobra.Command{
@@ -29,7 +32,9 @@ func NewNotariseCommand() *cobra.Command {
 the file existed at that time, and in that form: offline, without an account, and also when the chain is gone.
 
 The file stays on this machine; the hash is public. After any failure run the same command again: it continues where it stopped, and pays
-nothing twice. Exit code 3: it was begun and is not finished. An account pays the least fee for this. On a devnet use the faucet's key, whose path it prints.`,
+nothing twice. Exit code 3: it was begun and is not finished. An account pays the least fee for this. On a devnet use the faucet's key, whose path it prints.
+
+If the account has notarised the file before, the command says so, writes that older proof again, and pays nothing.`,
 		Example: `  posnet notarise contract.pdf --key-file alice.pem
   posnet verify contract.pdf contract.pdf.proof.json --genesis-hash 3f1c…`,
 		Args: cobra.ExactArgs(1),
@@ -43,7 +48,7 @@ nothing twice. Exit code 3: it was begun and is not finished. An account pays th
 	s.addSignerFlags(f)
 	cmd.RunE = s.paying(func(cmd *cobra.Command, args []string) error {
 		if proofFile == "" {
-			proofFile = args[0] + ".proof.json"
+			proofFile = args[0] + proofSuffix
 		}
 		hash, err := proof.HashFile(cmd, args[0])
 		if err != nil {
@@ -70,34 +75,57 @@ type notarised struct {
 	*notary.Fact
 	GenesisHash chain.Hash `json:"genesisHash"`
 	Proof       string     `json:"proof"` // the file with it
+	// Older means that the proof is of an earlier notarisation.
+	Older bool `json:"older,omitempty"`
 }
 
 // notarise goes from wherever it stopped to a proof in a file.
 func (s *sender) notarise(ctx context.Context, file chain.Hash, name, to string, payer func() (*signer, error)) error {
 	fact, err := proof.Read(to, s.hash, file)
+	older := true
 	switch {
 	case errors.Is(err, fs.ErrNotExist):
-		if fact, err = s.makeProof(ctx, file, to, payer); err != nil {
+		if fact, older, err = s.obtainProof(ctx, file, to, payer); err != nil {
 			return err
 		}
+		s.warnOfOlderFile(name, file, fact)
 	case err != nil:
 		return fmt.Errorf("%s exists and is never overwritten: move it away, or choose another name with --out; it does not prove this file: %w", to, err)
 	}
-	return cli.Render(s.cmd.OutOrStdout(), s.Output, &notarised{notary.Memo(file), fact, s.hash, to}, func(w io.Writer, n *notarised) {
+
+	return cli.Render(s.cmd.OutOrStdout(), s.Output, &notarised{notary.Memo(file), fact, s.hash, to, older}, func(w io.Writer, n *notarised) {
 		cli.Row(w, "existed at", n.Time)
 		cli.Row(w, "hash", n.File)
 		cli.Row(w, "block", fmt.Sprintf("%d of %s", n.Height, n.ChainID))
 		cli.Row(w, "proof", n.Proof)
-		cli.Row(w, "to check it", cli.ShellCommand("posnet", "verify", name, n.Proof, "--genesis-hash", n.GenesisHash.String()))
+		if n.Older {
+			cli.Row(w, "note", "the file was already notarised: this is the older proof, and nothing was paid")
+		}
+		cli.Row(w, "to check it", proof.VerifyCommand(name, n.Proof, n.GenesisHash))
 	})
 }
 
-// makeProof puts the hash on the chain, unless that was begun before, and writes the proof.
-func (s *sender) makeProof(ctx context.Context, file chain.Hash, to string, payer func() (*signer, error)) (*notary.Fact, error) {
+// obtainProof writes the proof of an earlier notarisation, or else of a new one.
+func (s *sender) obtainProof(
+	ctx context.Context, file chain.Hash, to string, payer func() (*signer, error),
+) (fact *notary.Fact, older bool, err error) {
 	signer, err := payer()
 	if err != nil {
-		return nil, err
+		return nil, false, err
 	}
+
+	if !s.mayHaveHappened(s.named()) { // otherwise makeProof finishes what an earlier command began
+		if p, fact := s.olderProof(ctx, file, signer.address); p != nil {
+			return fact, true, proof.Write(to, p)
+		}
+	}
+
+	fact, err = s.makeProof(ctx, file, to, signer)
+	return fact, false, err
+}
+
+// makeProof puts the hash on the chain, unless that was begun before, and writes the proof.
+func (s *sender) makeProof(ctx context.Context, file chain.Hash, to string, signer *signer) (*notary.Fact, error) {
 	self := signer.address
 	tx := chain.Tx{Kind: chain.TxTransfer, From: self, To: self, Amount: 1, Memo: []byte(notary.Memo(file))}
 	s.hint = "run this again"

@@ -103,3 +103,53 @@ func TestWhoeverCannotPayIsToldWhatToDo(t *testing.T) {
 	clitest.Refused(t, commands.New(), "posnet keys generate", append(notarise, "--key-file", "")...)
 	clitest.Refused(t, commands.New(), "posnet tx faucet pos1", append(notarise, "--key-file", key)...)
 }
+
+func TestNotarisingAgainGivesTheOlderProof(t *testing.T) {
+	t.Parallel()
+	solo, direct, faucet := clitest.Served(t)
+	node := forging(t, solo, direct, new(atomic.Pointer[string]))
+	file := filepath.Join(t.TempDir(), "contract.txt")
+	if err := os.WriteFile(file, []byte("We agree."), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	notarise := func(flags ...string) string {
+		t.Helper()
+		args := []string{"notarise", file, "--key-file", faucet, "--node", node, "--outbox", t.TempDir()}
+		return clitest.Must(t, commands.New(), append(args, flags...)...)
+	}
+
+	if out := notarise(); strings.Contains(out, "older") {
+		t.Errorf("the first time:\n%s", out)
+	}
+	clitest.Shows(t, notarise(), "older proof")
+	if err := os.Remove(file + ".proof.json"); err != nil {
+		t.Fatal(err)
+	}
+	clitest.Shows(t, notarise(), "older proof", "1 of solo")
+	clitest.Must(t, commands.New(), "verify", file, file+".proof.json", "--genesis-hash", solo.GenesisHash().String())
+	if a, err := solo.Account(t.Context(), solo.Faucet.Public(), false); err != nil || a.Nonce != 1 {
+		t.Errorf("%d transactions for one file, %v", a.Nonce, err)
+	}
+
+	other := filepath.Join(t.TempDir(), "other.pem")
+	clitest.Must(t, commands.New(), "keys", "generate", "--out", other)
+	exits(t, 0, "tx", "transfer", other, "1", "--key-file", faucet, "--node", direct, "--outbox", t.TempDir())
+	solo.Forge()
+	clitest.Shows(t, notarise("--key-file", other, "--out", file+".second"), file+".proof.json is an older proof")
+}
+
+func TestTheSuggestedCommandChecksAFileOfAnyName(t *testing.T) {
+	solo, direct, faucet := clitest.Served(t)
+	node := forging(t, solo, direct, new(atomic.Pointer[string]))
+	t.Chdir(t.TempDir())
+	if err := os.WriteFile("-r my.pdf", nil, 0o600); err != nil {
+		t.Fatal(err)
+	}
+
+	genesis := solo.GenesisHash().String()
+	suggested := "posnet verify './-r my.pdf' './-r my.pdf.proof.json' --genesis-hash " + genesis
+	clitest.Shows(t, exits(t, 0, "notarise", "--key-file", faucet, "--node", node, "--outbox", "box", "--", "-r my.pdf"), suggested)
+	exits(t, 0, "verify", "./-r my.pdf", "./-r my.pdf.proof.json", "--genesis-hash", genesis)
+	clitest.Refused(t, commands.New(), "swapped: give the file first, then its proof: "+suggested,
+		"verify", "--genesis-hash", genesis, "--", "-r my.pdf.proof.json", "-r my.pdf")
+}

@@ -15,6 +15,7 @@ import (
 	"github.com/posnet/posnet/node/httpapi/api"
 	"github.com/posnet/posnet/node/httpapi/client"
 	"github.com/posnet/posnet/node/settlement"
+	"github.com/posnet/posnet/node/terminal"
 )
 
 // report explains the outcome of a payment that is not open any more. err is that of its last answer.
@@ -104,7 +105,7 @@ func (s *sender) resumeCommand(e *outbox.Entry) string {
 	if strings.HasPrefix(e.Label(), "-") {
 		args = append(args, "--")
 	}
-	return cli.ShellCommand(append(args, e.Label())...)
+	return terminal.Command(append(args, e.Label())...)
 }
 
 // show writes the outcome of a payment, and passes on the error that explains it.

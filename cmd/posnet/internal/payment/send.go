@@ -14,6 +14,7 @@ import (
 	"github.com/posnet/posnet/node/httpapi/api"
 	"github.com/posnet/posnet/node/httpapi/client"
 	"github.com/posnet/posnet/node/settlement"
+	"github.com/posnet/posnet/node/terminal"
 )
 
 // lockedCall is how long the nodes may take for an answer while other commands wait for this one.
@@ -76,7 +77,7 @@ func (s *txFlags) send(cmd *cobra.Command, r request) error {
 func (s *sender) advise(r *request) {
 	ctx, cancel := context.WithTimeout(s.cmd.Context(), s.Timeout)
 	defer cancel()
-	fmt.Fprint(s.cmd.OutOrStdout(), r.advice(ctx, s, r.tx.From))
+	fmt.Fprint(s.cmd.OutOrStdout(), terminal.Lines(r.advice(ctx, s, r.tx.From)))
 }
 
 // staleNonces is how often a nonce is asked for that is used already: a node that has just started may be behind.

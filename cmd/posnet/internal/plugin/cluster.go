@@ -17,6 +17,7 @@ import (
 
 	"github.com/posnet/posnet/cmd/posnet/cli"
 	"github.com/posnet/posnet/node/httpapi/api"
+	"github.com/posnet/posnet/node/terminal"
 )
 
 // cluster is a namespace that is reached through kubectl.
@@ -80,7 +81,7 @@ func (c *cluster) kubectlJSON(ctx context.Context, into any, args ...string) err
 
 // hint returns a command of the plugin for the same cluster and namespace.
 func (c *cluster) hint(args ...string) string {
-	return "kubectl posnet " + cli.ShellCommand(append(args, changed(&c.flags)...)...)
+	return "kubectl posnet " + terminal.Command(append(args, changed(&c.flags)...)...)
 }
 
 // find returns the network that args names, or the only one if args is empty. If args names a pod, it also returns

@@ -137,18 +137,24 @@ func showStatus(w io.Writer, s *status) {
 	cli.Row(w, "height", fmt.Sprintf("%d, from %s", s.Height, cmp.Or(s.LiveFrom, "the operator's last record ("+s.LiveError+")")))
 	for _, k := range s.Conditions {
 		if isShown(k.Type, k.Status) {
-			cli.Row(w, k.Type, fmt.Sprintf("%s (%s) since %s\n\t  %s", k.Status, k.Reason, cli.Time(k.Since), k.Message))
+			cli.Rows(w, k.Type, fmt.Sprintf("%s (%s) since %s", k.Status, k.Reason, cli.Time(k.Since)), "  "+k.Message)
 		}
 	}
-	cli.Row(w, "\nPOD", "VALIDATOR", "STAKE", "SHARE", "STATE")
+	cli.Row(w)
+	cli.Row(w, "POD", "VALIDATOR", "STAKE", "SHARE", "STATE")
 	for _, v := range s.Validators {
 		cli.Row(w, v.Pod, cli.Short(v.Address), cmp.Or(v.Stake, "0")+" POS", cmp.Or(v.Share, "-"), strings.TrimSuffix(v.State+": "+v.Message, ": "))
 	}
 	if len(s.Owners) > 0 {
-		cli.Row(w, "\nCLAIMED OWNER", "SHARE", "ONLINE")
+		cli.Row(w)
+		cli.Row(w, "CLAIMED OWNER", "SHARE", "ONLINE")
 	}
 	for _, o := range s.Owners {
 		cli.Row(w, cmp.Or(o.Name, "(unnamed)"), o.Share, fmt.Sprintf("%d of %d", o.Online, o.Validators))
 	}
-	cli.Row(w, "\nnext", cmp.Or(strings.Join(s.Next, "\n\t"), "no action needed"))
+	cli.Row(w)
+	if len(s.Next) == 0 {
+		cli.Row(w, "next", "no action needed")
+	}
+	cli.Rows(w, "next", s.Next...)
 }

@@ -9,6 +9,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"io/fs"
 	"os"
 
 	"github.com/spf13/cobra"
@@ -16,6 +17,7 @@ import (
 	"github.com/posnet/posnet/cmd/posnet/cli"
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/notary"
+	"github.com/posnet/posnet/node/terminal"
 	"github.com/posnet/posnet/node/textfile"
 )
 
@@ -50,10 +52,7 @@ query status -o json' on a node of your own shows it, too. The sender of the pro
 		}
 		fact, err := Read(args[1], hash, file)
 		if err != nil {
-			if ends := provenWithOtherLineEnds(args[0], args[1], hash); ends != "" {
-				return fmt.Errorf("NOT PROVEN: only the line ends differ: the proof is of this text with line ends of %s, which Git and editors change", ends)
-			}
-			return fmt.Errorf("NOT PROVEN: %w", err)
+			return fmt.Errorf("NOT PROVEN: %w", explain(err, args[0], args[1], hash))
 		}
 		return cli.Render(cmd.OutOrStdout(), output, fact, func(w io.Writer, f *notary.Fact) {
 			cli.Row(w, fmt.Sprintf("%s existed at %s, in this form.", args[0], f.Time))
@@ -62,6 +61,33 @@ query status -o json' on a node of your own shows it, too. The sender of the pro
 		})
 	}
 	return cmd
+}
+
+// VerifyCommand is the command that checks a proof.
+func VerifyCommand(file, proof string, genesis chain.Hash) string {
+	return terminal.Command("posnet", "verify", terminal.Path(file), terminal.Path(proof), "--genesis-hash", genesis.String())
+}
+
+// explain replaces the error of a proof if a common mistake has caused it.
+func explain(err error, file, proof string, genesis chain.Hash) error {
+	if cli.IsPipe(file) || cli.IsPipe(proof) { // they cannot be read again
+		return err
+	}
+
+	// Swapped arguments are not accepted: a script would take the exit code for a statement about its first argument.
+	if isProof(file) && !isProof(proof) && !errors.Is(err, fs.ErrNotExist) {
+		return fmt.Errorf("the arguments are swapped: give the file first, then its proof: %s", VerifyCommand(proof, file, genesis))
+	}
+	if ends := provenWithOtherLineEnds(file, proof, genesis); ends != "" {
+		return fmt.Errorf("only the line ends differ: the proof is of this text with line ends of %s, which Git and editors change", ends)
+	}
+	return err
+}
+
+// isProof reports whether a file has the form of a proof.
+func isProof(path string) bool {
+	_, err := parse(path)
+	return err == nil
 }
 
 // HashFile returns the SHA-256 of a file of any size, and shows its progress on a terminal.
@@ -99,15 +125,19 @@ func HashFile(cmd *cobra.Command, path string) (sum chain.Hash, err error) {
 
 // Read reads the proof of a file and checks it.
 func Read(path string, genesis, file chain.Hash) (*notary.Fact, error) {
-	text, err := textfile.Read(path, notary.MaxBytes)
-	if err != nil {
-		return nil, err
-	}
-	p, err := notary.Parse(text)
+	p, err := parse(path)
 	if err != nil {
 		return nil, err
 	}
 	return p.Check(genesis, file)
+}
+
+func parse(path string) (*notary.Proof, error) {
+	text, err := textfile.Read(path, notary.MaxBytes)
+	if err != nil {
+		return nil, err
+	}
+	return notary.Parse(text)
 }
 
 // Write writes a proof to a new file.

@@ -35,7 +35,8 @@ block, more than two thirds of the stake signed that block, and the validators f
 trust with --genesis; without it the node's own is taken, whose hash is shown for you to compare.`,
 		Example: `  posnet query account pos1…
   posnet query account alice.pem --verify --genesis genesis.json`,
-		Args: cobra.ExactArgs(1),
+		Annotations: map[string]string{cli.TimeoutPerRequest: "yes"},
+		Args:        cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			addr, err := keyfile.ReadAddress(cmd, args[0])
 			if err != nil {

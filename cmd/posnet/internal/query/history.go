@@ -17,6 +17,7 @@ import (
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/httpapi/api"
 	"github.com/posnet/posnet/node/httpapi/client"
+	"github.com/posnet/posnet/node/terminal"
 )
 
 // history are the flags of the command.
@@ -38,11 +39,13 @@ with --since it lists, now or later and at any node, exactly what came after it.
 
 Income from blocks that the account forged is only in --output csv. That is for the books: it writes every change of the balance in a
 period, oldest first, with the balance afterwards, and begins with the balance brought forward. The column change includes the fee; an adjust is an
-unstake or a collect; blocks that the account forged one after the other on one day are one line.`,
+unstake or a collect; blocks that the account forged one after the other on one day are one line.
+
+--timeout limits each request, not the whole command.`,
 		Example: `  posnet query history alice.pem --direction in
   posnet query history alice.pem --since 2026-01-01 --until 2027-01-01 -o csv > 2026.csv
   posnet query history pos1… --since 812.3.c1571854`,
-		Annotations: map[string]string{cli.FormatCSV: "yes"},
+		Annotations: map[string]string{cli.FormatCSV: "yes", cli.TimeoutPerRequest: "yes"},
 		Args:        cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			addr, err := keyfile.ReadAddress(cmd, args[0])
@@ -201,13 +204,13 @@ func showHistory(w io.Writer, who chain.Address, p *historyPage, oldest bool) {
 		fmt.Fprintf(w, "This node has transactions from block %d on.\n", p.FirstHeight)
 	}
 	if p.Next != nil {
-		order := ""
+		flags := terminal.Command("--cursor", *p.Next)
 		if oldest {
-			order = "--oldest "
+			flags = "--oldest " + flags
 		}
-		fmt.Fprintf(w, "There are more: %s--cursor %s\n", order, *p.Next)
+		cli.Row(w, "There are more: "+flags)
 	}
-	fmt.Fprintf(w, "What comes later: --since %s\n", p.Resume)
+	cli.Row(w, "What comes later: "+terminal.Command("--since", p.Resume))
 }
 
 // csv writes the statement of a period.

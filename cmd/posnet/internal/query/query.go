@@ -141,6 +141,7 @@ func queryBlocks(r *cli.Remote) *cobra.Command {
 		func(c *client.Client, ctx context.Context) ([]api.BlockSummary, error) {
 			return cli.LastBlocks(ctx, c, limit)
 		}, cli.ShowBlocks)
+	cmd.Annotations = map[string]string{cli.TimeoutPerRequest: "yes"}
 	cmd.Flags().IntVar(&limit, "limit", 10, "how many at most")
 	return cmd
 }

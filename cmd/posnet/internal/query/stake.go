@@ -58,7 +58,8 @@ func showStake(w io.Writer, s *api.StakeOfAccount) {
 		}
 		for _, b := range s.Validators {
 			if b.Note != "" && b.Bonded > 0 {
-				fmt.Fprintf(w, "\n%s: %s\n", b.Validator, b.Note)
+				cli.Row(w)
+				cli.Row(w, b.Validator.String()+": "+b.Note)
 			}
 		}
 	}

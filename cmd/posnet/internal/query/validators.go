@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"io"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -41,14 +40,16 @@ func showValidators(w io.Writer, v *api.Validators) {
 		row(x.Address, cli.POS(x.Stake), x.Share+" %", cli.POS(x.Bonded), x.Forged, yes(x.Online), yes(x.Jailed), x.Missed, cmp.Or(x.Owner, "-"))
 	}
 	if len(v.Owners) > 0 {
-		cli.Row(w, "\nOWNER", "STAKE", "SHARE", "ONLINE")
+		cli.Row(w)
+		cli.Row(w, "OWNER", "STAKE", "SHARE", "ONLINE")
 	}
 	for _, o := range v.Owners {
 		cli.Row(w, cmp.Or(o.Name, unnamed), cli.POS(o.Stake), o.Share+" %", fmt.Sprintf("%d of %d", o.Online, o.Validators))
 	}
 	for _, x := range v.Validators {
 		if x.Note != "" {
-			fmt.Fprintf(w, "\n%s: %s\n", x.Address, x.Note)
+			cli.Row(w)
+			cli.Row(w, x.Address.String()+": "+x.Note)
 		}
 	}
 }
@@ -61,9 +62,10 @@ func showOffline(w io.Writer, owners []api.Owner) {
 			offline = append(offline, fmt.Sprintf("%s: %d of %s", cmp.Or(o.Name, unnamed), o.Validators-o.Online, cli.Plural(o.Validators, "validator")))
 		}
 	}
-	if len(owners) > 0 {
-		cli.Row(w, "owners offline", cmp.Or(strings.Join(offline, "\n\t"), "none"))
+	if len(owners) > 0 && len(offline) == 0 {
+		offline = []string{"none"}
 	}
+	cli.Rows(w, "owners offline", offline...)
 }
 
 func queryPeers(r *cli.Remote) *cobra.Command {
