@@ -157,10 +157,13 @@ func (s *sender) retryRefused(ctx context.Context, p *tracked) error {
 }
 
 // isOutdated reports whether a refused payment needs a new transaction: it could displace another payment that has
-// got its nonce, or its fee is not the one that the command asks for.
+// got its nonce, its fee is not the one that the command asks for, or its amount depends on the balance.
 func (s *sender) isOutdated(ctx context.Context, p *tracked) (bool, error) {
 	if !p.NeverAccepted() {
 		return false, nil
+	}
+	if p.signer != nil && transfersAll(p.Entry) {
+		return true, nil
 	}
 	account, err := s.client.Account(ctx, p.Tx().From, false)
 	if err != nil {

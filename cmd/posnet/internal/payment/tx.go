@@ -139,11 +139,19 @@ func (s *txFlags) memoBytes() ([]byte, error) {
 
 func (s *txFlags) transfer() *cobra.Command {
 	return &cobra.Command{
-		Use:     "transfer ADDRESS|KEYFILE POS",
-		Short:   "Send POS to an address",
-		Example: "  posnet tx transfer pos1… 1.5 --key-file alice.pem --wait",
-		Args:    cobra.ExactArgs(2),
-		RunE:    s.payment(request{tx: chain.Tx{Kind: chain.TxTransfer}}),
+		Use:   "transfer ADDRESS|KEYFILE POS|all",
+		Short: "Send POS to an address",
+		Long: `Send POS to an address. The amount all is the balance, less the fee and the cost of the account's pending
+transactions. It does not include stake.`,
+		Example: `  posnet tx transfer pos1… 1.5 --key-file alice.pem --wait
+  posnet tx transfer pos1… all --key-file alice.pem --wait`,
+		Args: cobra.ExactArgs(2),
+		RunE: func(cmd *cobra.Command, args []string) error {
+			if args[1] == "all" {
+				return s.transferAll(cmd, args[0])
+			}
+			return s.payment(request{tx: chain.Tx{Kind: chain.TxTransfer}})(cmd, args)
+		},
 	}
 }
 
@@ -179,7 +187,7 @@ where its faucet key is; a PoSNetwork NAME with spec.faucet keeps it in the Secr
 					return fmt.Errorf("POSNET_FAUCET_KEY: %w", err)
 				}
 			}
-			return s.transfer().RunE(cmd, args)
+			return s.payment(request{tx: chain.Tx{Kind: chain.TxTransfer}})(cmd, args)
 		},
 	}
 }

@@ -1,0 +1,91 @@
+package payment
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"github.com/posnet/posnet/cmd/posnet/cli"
+	"github.com/posnet/posnet/cmd/posnet/internal/keyfile"
+	"github.com/posnet/posnet/cmd/posnet/internal/outbox"
+	"github.com/posnet/posnet/node/chain"
+	"github.com/posnet/posnet/node/httpapi/api"
+	"github.com/posnet/posnet/node/settlement"
+)
+
+// transferAllSummary begins the request that an outbox stores. A repeated command is recognised by that request and not by
+// its amount, which depends on the balance.
+const transferAllSummary = "transfer all to "
+
+// transfersAll reports whether a payment was meant to empty its account.
+func transfersAll(e *outbox.Entry) bool { return strings.HasPrefix(e.Request, transferAllSummary) }
+
+// transferAll sends the balance, less the fee and the cost of pending transactions.
+func (s *txFlags) transferAll(cmd *cobra.Command, recipient string) error {
+	to, err := keyfile.ReadAddress(cmd, recipient)
+	if err != nil {
+		return err
+	}
+	memo, err := s.memoBytes()
+	if err != nil {
+		return err
+	}
+	signer, err := s.signer(cmd)
+	if err != nil {
+		return err
+	}
+
+	summary := transferAllSummary + to.String()
+	if len(memo) > 0 {
+		summary += fmt.Sprintf(" with the memo %+q", memo)
+	}
+	return s.send(cmd, request{signer: signer, tx: chain.Tx{Kind: chain.TxTransfer, To: to}, summary: summary, fill: fillAll})
+}
+
+func fillAll(ctx context.Context, s *sender, a *api.Account, kept []*outbox.Entry, tx *chain.Tx) error {
+	free := uint64(a.Balance)
+	for nonce := a.Nonce + 1; nonce < tx.Nonce; nonce++ {
+		cost, err := s.pendingCost(ctx, a, kept, nonce)
+		if err != nil {
+			return err
+		}
+		free -= min(cost, free)
+	}
+	if free <= tx.Fee {
+		return fmt.Errorf("nothing to send: the account has %s POS that no pending transaction needs, and the fee is %s POS",
+			chain.FormatPOS(free), chain.FormatPOS(tx.Fee))
+	}
+	tx.Amount = free - tx.Fee
+
+	if staked := a.Stake.Bonded + a.Stake.Earned; staked > 0 {
+		s.warn("%s stay at stake: to take them back, the account needs POS for a fee again", cli.POS(staked))
+	}
+	if a.Stake.Leaving > 0 {
+		s.warn("%s of unstaked POS come back to this account later", cli.POS(a.Stake.Leaving))
+	}
+	return nil
+}
+
+// pendingCost is what the transaction with a nonce takes from an account when it becomes final.
+func (s *sender) pendingCost(ctx context.Context, a *api.Account, kept []*outbox.Entry, nonce uint64) (uint64, error) {
+	pending, err := s.pendingWithNonce(ctx, a.Address, nonce)
+	if err != nil {
+		return 0, err
+	}
+	if pending != nil {
+		return settlement.TxOf(pending).Cost(), nil
+	}
+
+	// It has become final since the account was read, or only another node has it.
+	i := slices.IndexFunc(kept, func(e *outbox.Entry) bool {
+		return e.State == settlement.Sent && e.Tx().Nonce == nonce && mayStillHappen(a, e.Tx())
+	})
+	if i < 0 {
+		return 0, fmt.Errorf("nothing was sent: the cost of transaction %d of this account is unknown; "+
+			"run this again when that is final", nonce)
+	}
+	return kept[i].Tx().Cost(), nil
+}
