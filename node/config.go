@@ -102,6 +102,8 @@ type Config struct {
 	// Started once it has its genesis and connects to peers, which is before it is ready.
 	Listening func(api string)
 	Started   func(Ports)
+
+	resumeAtStart uint64 // see [liveSettings.permissionToResume]
 }
 
 // APISettings are what clients of the API may do. Zero values are the defaults of [httpapi.Limits].

@@ -42,7 +42,7 @@ type liveSettings struct {
 	apiTokens  apiTokens                       // of [APISettings.TokenFile]
 	resume     atomic.Uint64                   // see [liveSettings.permissionToResume]
 
-	resumeAtStart uint64 // the value of resume when the node started
+	resumeAtStart uint64 // the value of resume when the process started
 
 	dir       string // [Config.LiveDir]
 	log       *slog.Logger
@@ -75,7 +75,6 @@ func newLiveSettings(cfg *Config) (*liveSettings, error) {
 		l.files = l.filesInDir(cfg)
 	}
 	l.reload()
-	l.resumeAtStart = l.resume.Load()
 
 	// Unlike the other files, that of the tokens must be valid at the start.
 	if path := cfg.API.TokenFile; path != "" {

@@ -69,7 +69,15 @@ func TestAValidatorThatLostItsSignStateVotesAgainWithAPermission(t *testing.T) {
 				cfg.LiveDir, cfg.NetworkUID, cfg.Ordinal = live, "of-an-operator", 3
 			}
 			network.start(3)
-			network.eventually("it stops", func() bool {
+			startsAgain := func(why string) {
+				n := network.nodes[3]
+				network.eventually(why, func() bool { return len(n.started) > 0 })
+				n.ports = <-n.started
+			}
+			if !bySnapshot {
+				startsAgain("it stops, and changes its peer ID")
+			}
+			network.eventually("it has stopped", func() bool {
 				var n api.Node
 				network.get(3, "node", &n)
 				return n.Reason == api.ReasonDoubleIdentity
@@ -79,7 +87,7 @@ func TestAValidatorThatLostItsSignStateVotesAgainWithAPermission(t *testing.T) {
 			if err := os.WriteFile(filepath.Join(live, "resume-above"), permission, 0o600); err != nil {
 				t.Fatal(err)
 			}
-			network.eventually("it starts again", func() bool { return len(network.nodes[3].started) > 0 })
+			startsAgain("it resumes")
 
 			network.stop(2)
 			goal := network.height(0) + 3

@@ -69,6 +69,11 @@ func runOnce(ctx context.Context, cfg *Config, lastErr error) (err error) {
 	if err != nil {
 		return err
 	}
+	if lastErr == nil {
+		cfg.resumeAtStart = live.resume.Load() // the later runs are the same process
+	}
+	live.resumeAtStart = cfg.resumeAtStart
+
 	reloadCtx, stopReloading := context.WithCancel(ctx)
 	defer stopReloading()
 	go live.run(reloadCtx)

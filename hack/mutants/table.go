@@ -106,7 +106,7 @@ var table = slices.Concat(
 	breaks("A second process is found",
 		Bug{"resumed-beside-a-double", "node/replica resumeGate.open", `a.highestForeign > b`, no,
 			"A validator resumes although another process has signed above the permitted height: both sign, and its stake is slashed."},
-		Bug{"resumed-at-an-open-height", "node/replica resumeGate.open", `max(a, b.quorumHeardAt+1)`, `a`,
+		Bug{"resumed-at-an-open-height", "node/replica resumeGate.open", `a.Quorum(b)`, yes,
 			"A validator resumes at a height from a node that lags: it may contradict a vote from before it lost its sign-state."},
 		Bug{"two-processes-one-key", "node/volume", `a.Lock(b)`, `a.Create(b, vfs.WriteCategoryUnspecified)`,
 			"The validator directory is not locked: two processes sign with one key."},

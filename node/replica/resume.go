@@ -25,43 +25,38 @@ const quietHeights = 2
 //   - The height may come from a node that lags. If a quorum of the other validators has been at height h or below
 //     since this process started, block h+1 was not final before, and the other process has signed at most at h+1.
 type resumeGate struct {
-	highestForeign uint64                 // the highest height at which another process is known to have signed
-	heard          map[chain.Address]bool // the other validators that were not ahead of this node
-	quorumHeardAt  uint64                 // the open height at which those became a quorum; 0: not yet
+	highestForeign uint64                   // the highest height at which another process is known to have signed
+	reported       map[chain.Address]uint64 // the lowest open height that each other validator has reported
 }
 
 func (g *resumeGate) noteForeign(height uint64) {
 	g.highestForeign = max(g.highestForeign, height)
 }
 
-// noteState records that another validator is at peerHeight, while this node is at ownHeight with the given set.
-func (g *resumeGate) noteState(set *stake.Set, from chain.Address, peerHeight, ownHeight uint64) {
-	if g.quorumHeardAt != 0 || peerHeight > ownHeight {
-		return
+func (g *resumeGate) noteReport(validator chain.Address, height uint64) {
+	if g.reported == nil {
+		g.reported = map[chain.Address]uint64{}
 	}
-	if g.heard == nil {
-		g.heard = map[chain.Address]bool{}
-	}
-	g.heard[from] = true
-
-	var sum uint64
-	for i := range set.Len() {
-		if v := set.At(i); g.heard[v.Address] {
-			sum += v.Stake
-		}
-	}
-	if set.Quorum(sum) {
-		g.quorumHeardAt = ownHeight
+	if earlier, ok := g.reported[validator]; !ok || height < earlier {
+		g.reported[validator] = height
 	}
 }
 
 // open reports whether a node at tip may use a permission to sign above a height. Height 0 is no permission.
-func (g *resumeGate) open(above, tip uint64) bool {
-	if above == 0 || g.highestForeign > above || g.quorumHeardAt == 0 {
+func (g *resumeGate) open(set *stake.Set, above, tip uint64) bool {
+	if above == 0 || g.highestForeign > above || tip < quietHeights {
 		return false
 	}
-	lastUnsafe := max(above, g.quorumHeardAt+1)
-	return tip >= lastUnsafe && tip-lastUnsafe >= quietHeights
+	settled := tip - quietHeights // the other process must have signed at or below this height
+
+	var confirming uint64
+	for i := range set.Len() {
+		v := set.At(i)
+		if height, ok := g.reported[v.Address]; ok && height < settled {
+			confirming += v.Stake
+		}
+	}
+	return above <= settled && set.Quorum(confirming)
 }
 
 // noteStateForResume passes the vote state of the validator at position i of the set to the gate; i is -1 for others.
@@ -69,9 +64,8 @@ func (r *Replica) noteStateForResume(i int, s *chain.VoteState) {
 	if i < 0 || !r.core.Halted() {
 		return
 	}
-	set := r.core.Rules().Set
-	if from := set.At(i).Address; from != r.cfg.Self {
-		r.resume.noteState(set, from, s.Height, r.core.Height())
+	if from := r.core.Rules().Set.At(i).Address; from != r.cfg.Self {
+		r.resume.noteReport(from, s.Height)
 	}
 }
 
@@ -88,7 +82,7 @@ func (r *Replica) resumeIfPermitted() {
 
 	r.resume.noteForeign(stop.Seen.Height) // it may be from before this process
 	above := r.cfg.ResumeAbove()
-	if !r.resume.open(above, r.tip.height) {
+	if !r.resume.open(r.tip.set, above, r.tip.height) {
 		return
 	}
 

@@ -20,10 +20,9 @@ func TestAPermissionToResumeIsUsedOnlyAboveAllThatAnotherProcessMayHaveSigned(t 
 		t.Fatal(err)
 	}
 
-	const ownHeight = 10
 	for _, x := range []struct {
 		name                string
-		peers               []uint64 // the heights of the other validators, heard at ownHeight
+		peers               []uint64 // the heights that the other validators have reported
 		foreign, above, tip uint64
 		want                bool
 	}{
@@ -33,7 +32,7 @@ func TestAPermissionToResumeIsUsedOnlyAboveAllThatAnotherProcessMayHaveSigned(t 
 		{"too few blocks show that the key is silent", []uint64{10, 10, 10}, 5, 20, 21, false},
 		{"another process has signed above the height", []uint64{10, 10, 10}, 21, 20, 99, false},
 		{"too few validators were heard", []uint64{10, 10}, 5, 20, 99, false},
-		{"a validator of the quorum is ahead", []uint64{10, 10, 11}, 5, 20, 99, false},
+		{"a validator of the quorum is far ahead", []uint64{10, 10, 100}, 5, 20, 99, false},
 		{"the height is from a node that lags", []uint64{10, 10, 10}, 5, 6, 12, false},
 		{"the chain has passed the quorum's height too", []uint64{10, 10, 10}, 5, 6, 13, true},
 		{"the height is the largest number", []uint64{10, 10, 10}, 5, math.MaxUint64, 99, false},
@@ -42,9 +41,10 @@ func TestAPermissionToResumeIsUsedOnlyAboveAllThatAnotherProcessMayHaveSigned(t 
 		g.noteForeign(x.foreign)
 		g.noteForeign(0)
 		for i, height := range x.peers {
-			g.noteState(set, members[i].Address, height, ownHeight)
+			g.noteReport(members[i].Address, height)
+			g.noteReport(members[i].Address, x.tip+2) // a busy chain is always ahead
 		}
-		if got := g.open(x.above, x.tip); got != x.want {
+		if got := g.open(set, x.above, x.tip); got != x.want {
 			t.Errorf("%s: resumes %t, want %t", x.name, got, x.want)
 		}
 	}
