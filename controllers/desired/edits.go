@@ -86,9 +86,9 @@ func children(value any) map[string]any {
 	found := map[string]any{}
 	switch v := value.(type) {
 	case map[string]any:
-		for key, field := range v { //arch:orderless it fills a map
-			if field != nil {
-				found["."+key] = field
+		for _, key := range slices.Sorted(maps.Keys(v)) {
+			if v[key] != nil {
+				found["."+key] = v[key]
 			}
 		}
 	case []any:
