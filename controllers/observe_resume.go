@@ -127,7 +127,11 @@ func (r *Reconciler) currentHeight(ctx context.Context, o *observation, v *podVi
 		return 0
 	}
 	status, err := r.Nodes.Status(ctx, v.pod.Status.PodIP)
-	if !answered(err) || status.CatchingUp || !policy.Quorum(uint64(status.OnlineStake), uint64(status.TotalStake)) {
+	if err != nil {
+		o.recordFailure("the chain's status from "+v.pod.Name, err)
+		return 0
+	}
+	if status.CatchingUp || !policy.Quorum(uint64(status.OnlineStake), uint64(status.TotalStake)) {
 		return 0
 	}
 
