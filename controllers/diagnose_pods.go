@@ -82,7 +82,8 @@ func (r *Reconciler) diagnoseUnboundClaims(ctx context.Context, o *observation) 
 	now := r.Now()
 	for _, v := range o.pods {
 		c := o.claim(v.ordinal)
-		if c == nil || bound(c) || o.claimRisk(v.ordinal) != claimSafe || now.Sub(c.CreationTimestamp.Time) < creationTimeout {
+		hadVolume := c != nil && (bound(c) || c.Status.Phase == corev1.ClaimLost) // KeysAtRisk covers a lost one
+		if c == nil || hadVolume || now.Sub(c.CreationTimestamp.Time) < creationTimeout {
 			continue
 		}
 		why, _, err := r.lastWarning(ctx, o.net.Namespace, c.UID, anyReason)

@@ -147,9 +147,25 @@ func TestTheNetworkStopsOnceItsKeysAreSaved(t *testing.T) {
 	w.wantCondition(v1alpha1.ConditionDegraded, metav1.ConditionTrue, v1alpha1.ReasonKeysAtRisk, "saved now")
 
 	claim := w.claimAt(1)
+	claim.Status.Phase = corev1.ClaimLost // as Kubernetes answers the patch
+	w.must(w.api.Status().Update(t.Context(), claim))
+	w.warn(claim.UID, "ClaimMisbound", "Two claims are bound to the same volume")
+	pod := &w.pods()[1]
+	pod.Finalizers = []string{"example.org/kubelet"}
+	w.must(w.api.Update(t.Context(), pod))
+	w.must(w.api.Delete(t.Context(), pod))
+	w.clock = w.clock.Add(creationTimeout)
+	w.must(w.reconcile(r))
+	if c := w.condition(v1alpha1.ConditionDegraded); c.Status != metav1.ConditionFalse {
+		t.Errorf("following the advice leads to a problem: %s", c.Message)
+	}
+
+	w.get(pod.Name, pod)
+	pod.Finalizers = nil
+	w.must(w.api.Update(t.Context(), pod))
+	claim = w.claimAt(1)
 	claim.Finalizers = nil
 	w.must(w.api.Update(t.Context(), claim))
-	w.must(w.api.Delete(t.Context(), &w.pods()[1]))
 	w.runFor(r, 2, time.Second)
 	if pods := w.pods(); len(pods) != 0 {
 		t.Errorf("%d pods still run", len(pods))
