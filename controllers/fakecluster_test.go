@@ -6,8 +6,11 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"io"
 	"os"
+	"runtime/debug"
 	"slices"
+	"strings"
 	"sync"
 	"testing"
 	"time"
@@ -83,6 +86,10 @@ type fakeCluster struct {
 	others   []*otherNode      // of other owners
 	specs    map[string]string // what the spec of the StatefulSet was, for its generation
 
+	objects        *store    // behind api
+	entropy        io.Reader // for the keys of nodes; nil: they are random
+	blocksPerRound int       // that each call of kubernetes forges
+
 	// History, for properties that hold over all time.
 	stored   map[string]bool // hashes of all geneses that were ever in the ConfigMap
 	recorded string          // the last of them, as it was there
@@ -104,6 +111,7 @@ const (
 
 func TestMain(m *testing.M) {
 	ctrl.SetLogger(logr.Discard())
+	debug.SetGCPercent(400) // the heap is small, and nearly all of it is garbage
 	os.Exit(m.Run())
 }
 
@@ -131,6 +139,8 @@ func newFakeCluster(t *testing.T, spec string) *fakeCluster {
 		stored: map[string]bool{}, adopted: map[string]bool{}, accounts: map[string]bool{},
 	}
 	objects := newStore(testScheme)
+	w.objects = objects
+	w.blocksPerRound = 10 // more than the default set delay
 	changed := func(o client.Object) {
 		if _, ok := o.(*corev1.Pod); ok {
 			w.mu.Lock()
@@ -208,7 +218,7 @@ func (w *fakeCluster) hooks() interceptor.Funcs {
 			w.writes++
 		}
 		err := do()
-		if write {
+		if write && (name == "apply" || strings.Contains(name, "StatefulSet")) {
 			w.countGeneration()
 		}
 		if err == nil && w.after != nil {
@@ -367,7 +377,7 @@ func (w *fakeCluster) record() {
 func (w *fakeCluster) newDisk() *disk {
 	d := &disk{}
 	for _, k := range []*keys.PrivateKey{&d.account, &d.consensus, &d.vrf, &d.peer} {
-		key, err := keys.Generate(nil)
+		key, err := keys.Generate(w.entropy)
 		w.must(err)
 		*k = key
 	}

@@ -69,7 +69,7 @@ func (s *store) replace(o client.Object, subresource string) bool {
 	version, err := strconv.Atoi(stored.GetResourceVersion())
 	current := err == nil && o.GetResourceVersion() == stored.GetResourceVersion()
 	startsDeletion := !o.GetDeletionTimestamp().Equal(stored.GetDeletionTimestamp())
-	endsDeletion := o.GetDeletionTimestamp() != nil && len(o.GetFinalizers()) == 0
+	endsDeletion := o.GetDeletionTimestamp() != nil && len(o.GetFinalizers()) == 0 && len(stored.GetFinalizers()) > 0
 	if !current || startsDeletion || endsDeletion {
 		return false
 	}
