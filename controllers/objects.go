@@ -24,6 +24,9 @@ func read(
 // patchIfChanged patches the difference between two versions of an object, if there is one. A concurrent change is a
 // conflict.
 func (r *Reconciler) patchIfChanged(ctx context.Context, old, next client.Object) error {
+	if reflect.DeepEqual(old, next) { // as at rest, and much faster than computing a patch
+		return nil
+	}
 	plain, err := client.MergeFrom(old).Data(next)
 	if err != nil {
 		return fmt.Errorf("compare two versions of %s: %w", old.GetName(), err)
