@@ -126,7 +126,7 @@ func diagnoseKeysAtRisk(o *observation) (found problems) {
 	last := &found[len(found)-1]
 	last.Message += "; see docs/troubleshooting.md#keysatrisk"
 	if len(o.protectedPods()) > 0 {
-		last.Message += "; until then, spec.stopped, scaling down, rollouts and drains wait"
+		last.Message += "; until then, spec.stopped, scaling down, changes of stake, rollouts and drains wait"
 	}
 	return found
 }

@@ -58,10 +58,12 @@ func (r *Reconciler) planPayments(ctx context.Context, o *observation, plan stak
 	budget.Balance -= reserved
 	refills, unpaidFees := o.payRefills(newValidators, budget)
 	budget.Balance += reserved
-	changes := policy.Stakes(plan.bonds, plan.others, plan.othersOnline, o.params.Staking.MinStake, budget)
+	bonds, heldBecause := o.holdForEndingVoters(plan.bonds)
+	changes := policy.Stakes(bonds, plan.others, plan.othersOnline, o.params.Staking.MinStake, budget)
 
 	unpaid := unpaidFees + changes.Missing + plan.laterCost
 	result, found := o.explainWaiting(changes, unpaid, *budget)
+	result.waits = cmp.Or(heldBecause, result.waits)
 	result.failedRequests = slices.Concat(failedForNew, failedForVoters)
 	found = append(found, o.cappedRefills(slices.Concat(newValidators, voters))...)
 	if o.account.Waiting {

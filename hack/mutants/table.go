@@ -348,6 +348,8 @@ var table = slices.Concat(
 			"A replacement ends while the lost validator still counts: the next reset of a pod may end the chain."},
 		Bug{"stable-before-stake-counts", "controllers observation.stakeNotInEffect", `a.Stake != a.Bonded`, no,
 			"A change of stake is reported as done before it is in effect: the next change starts from another set than its author thinks."},
+		Bug{"stake-counts-on-ending-keys", "controllers observation.holdForEndingVoters", `a.Differs() && !a.Lost`, no,
+			"Stake changes while a pod with a deleted claim still votes: a third of it may stay with keys that no longer exist."},
 		Bug{"refills-without-cap", "controllers nextRefill", `len(a) >= maxRefills`, no,
 			"A pod's account is refilled without limit: the key on its volume can empty the treasury."},
 	),

@@ -1,0 +1,50 @@
+package controllers
+
+import (
+	"testing"
+	"time"
+
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/posnet/posnet/api/v1alpha1"
+	"github.com/posnet/posnet/controllers/desired"
+)
+
+// Each change would leave validator 1 with a third of the stake or more.
+func TestNoChangeOfStakeCountsOnKeysThatAreAboutToBeLost(t *testing.T) {
+	t.Parallel()
+	for name, x := range map[string]struct {
+		podEnds bool
+		change  func(*v1alpha1.ValidatorsSpec)
+	}{
+		"scaling down during a reset": {true, func(v *v1alpha1.ValidatorsSpec) { v.Replicas = new(int32(2)) }},
+		"more stake for a pod whose claim is deleted": {false, func(v *v1alpha1.ValidatorsSpec) {
+			v.Overrides = []v1alpha1.StakeOverride{{Ordinal: 1, Stake: "5000"}}
+		}},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			w := newFakeCluster(t, `{}`)
+			r := w.operator()
+			w.untilReady(r)
+
+			w.deleteClaimInUse(1)
+			if x.podEnds {
+				pod := &corev1.Pod{}
+				w.get(desired.PodName(testName, 1), pod)
+				pod.Finalizers = []string{"example.com/grace-period"}
+				w.must(w.api.Update(t.Context(), pod))
+				w.killPod(1)
+			}
+			w.edit(func(n *v1alpha1.PoSNetwork) { x.change(&n.Spec.Validators) })
+			w.runFor(r, 2, time.Second)
+
+			if got := w.stakes(); got != "1000 1000 1000 1000" {
+				t.Errorf("the stakes are %s", got)
+			}
+			w.wantCondition(v1alpha1.ConditionStakeSynced, metav1.ConditionFalse, v1alpha1.ReasonStakeDiffers,
+				"the keys of validator 1 are about to be lost")
+		})
+	}
+}
