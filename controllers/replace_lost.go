@@ -3,6 +3,7 @@ package controllers
 import (
 	"context"
 	"fmt"
+	"slices"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
@@ -86,12 +87,22 @@ func (o *observation) whyNotReplace(v *podView, now time.Time) string {
 	switch {
 	case last.Claim == o.claim(v.ordinal).UID:
 		return "" // its replacement was interrupted
-	case o.replacing():
+	case o.awaitsSuccessor():
 		return "another validator is being replaced"
 	case now.Before(next):
 		return "it replaces one validator in an hour, the next at " + next.UTC().Format(time.RFC3339)
 	}
 	return ""
+}
+
+// awaitsSuccessor reports whether a replacement is under way that can end. One whose successor has lost its machine too
+// ends only when that pod is replaced again.
+func (o *observation) awaitsSuccessor() bool {
+	return slices.ContainsFunc(o.lostValidators(), func(lost validatorRecord) bool {
+		successor := o.pod(lost.Ordinal)
+		stranded := successor != nil && !successor.lostSince.IsZero()
+		return !stranded || o.hasDeadStake(lost.Address)
+	})
 }
 
 // whyChainNeeds is why the chain may still need the keys of a validator; empty if it does not.

@@ -202,3 +202,21 @@ func TestATerminatingPodIsReplacedOnlyWhenItsNodeIsGone(t *testing.T) {
 		t.Error("the next operator does not finish the replacement")
 	}
 }
+
+func TestASuccessorThatLosesItsMachineIsReplacedToo(t *testing.T) {
+	t.Parallel()
+	w := newFakeCluster(t, `{validators: {replaceLostAfter: 15m}}`)
+	r := w.operator()
+	w.untilReady(r)
+	w.loseVolume(2)
+	w.runFor(r, 2, time.Second)
+	w.wantCondition(v1alpha1.ConditionReconciling, metav1.ConditionTrue, v1alpha1.ReasonReplacingValidator, "does not vote yet")
+
+	w.strand(2, affinityConflict)
+	claim := w.claimAt(2)
+	w.runFor(r, 3, 8*time.Minute)
+	if w.stillHas(claim) {
+		t.Fatalf("the successor is not replaced: %s", w.condition(v1alpha1.ConditionDegraded).Message)
+	}
+	w.untilStaked(r, "1000 1000 1000 1000")
+}
