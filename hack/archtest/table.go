@@ -132,6 +132,7 @@ var Table = map[string]Rule{
 	"hack/mutants":              {},
 	"hack/namespaces":           {},
 	"hack/testing/...":          {May: []string{"node/...", "cmd/posnet/cli"}}, // only tests import them
+	"hack/testing/scenario":     {May: []string{"api/...", "node/chain"}},
 	"hack/e2e":                  {May: []string{"..."}},
 	"hack/e2e/...":              {May: []string{"..."}},
 
