@@ -45,14 +45,15 @@ func (r *Reconciler) holdCeremony(ctx context.Context, o *observation, secret []
 		return pending, ctx.Err()
 	}
 
-	created, err := r.createGenesis(ctx, n, version, identities)
+	created, err := r.createGenesis(ctx, o, version, identities)
 	return genesisResult{created: created}, err
 }
 
 // createGenesis creates the keys of the treasury and the faucet, and then the genesis that funds them.
 func (r *Reconciler) createGenesis(
-	ctx context.Context, n *v1alpha1.PoSNetwork, version uint64, identities []chain.Identity,
+	ctx context.Context, o *observation, version uint64, identities []chain.Identity,
 ) (*storedGenesis, error) {
+	n := o.net
 	accounts, err := r.ensureAccounts(ctx, n)
 	if err != nil {
 		return nil, err
@@ -61,7 +62,7 @@ func (r *Reconciler) createGenesis(
 	if err != nil {
 		return nil, blocked(v1alpha1.ReasonInvalidSpec, "%v", err)
 	}
-	created, err := r.storeGenesis(ctx, n, g, true)
+	created, err := r.storeGenesis(ctx, o, g, true)
 	if err != nil {
 		return nil, err
 	}

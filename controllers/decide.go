@@ -104,6 +104,11 @@ func (o *observation) decideGenesis() policy.GenesisDecision {
 	return policy.Genesis(facts)
 }
 
+// genesisInConflict reports whether the nodes, the ConfigMap and the status disagree about which chain this is.
+func (o *observation) genesisInConflict() bool {
+	return o.decideGenesis().Reason == v1alpha1.ReasonGenesisConflict
+}
+
 // genesisHash is the hash of the genesis, even while its ConfigMap is lost; empty before there is one.
 func (d *decision) genesisHash(o *observation) string {
 	return cmp.Or(o.genesis.hash(), d.genesis.Hash)
@@ -202,11 +207,13 @@ func (o *observation) prunes() bool {
 
 // hasCurrentDefaults reports whether the pods get the defaults of a new network. An existing network keeps its own.
 func (o *observation) hasCurrentDefaults() bool {
-	if o.set != nil {
+	switch {
+	case o.set != nil:
 		return o.set.Annotations[desired.DefaultsAnnotation] != ""
+	case o.genesis != nil: // pods can outlive their StatefulSet, and must not be restarted for it
+		return o.genesis.configMap.Annotations[desired.DefaultsAnnotation] != ""
 	}
-	// Pods can outlive their StatefulSet, and must not be restarted for it.
-	return every(o.pods, func(v *podView) bool { return desired.HasShutdownDelay(&v.pod.Spec) })
+	return o.net.Status.GenesisHash == ""
 }
 
 // desiredInput is the input for package desired, apart from the trusted block, which a later step chooses.

@@ -68,7 +68,7 @@ func (o *observation) keysForQuorum() bool {
 func (o *observation) lostKeys(v *podView) bool {
 	joins := o.net.Spec.Join != nil
 	knowsValidators := o.genesis != nil && !o.foreignGenesis && (!joins || o.chain != nil)
-	if !knowsValidators || !v.reportsAddress() {
+	if !knowsValidators || !v.reportsAddress() || o.mayBeStranger(v) {
 		return false
 	}
 

@@ -119,7 +119,7 @@ func (r *Reconciler) recoverGenesis(ctx context.Context, o *observation, hash st
 		}
 
 		// Whether nodes pruned by default is unknown; keeping all blocks loses nothing.
-		created, err := r.storeGenesis(ctx, o.net, g, false)
+		created, err := r.storeGenesis(ctx, o, g, false)
 		if err != nil {
 			return genesisResult{}, err
 		}
@@ -153,7 +153,7 @@ func (r *Reconciler) recreateGenesis(ctx context.Context, o *observation, hash s
 		if err != nil || g.Hash().String() != hash {
 			continue
 		}
-		created, err := r.storeGenesis(ctx, n, g, true)
+		created, err := r.storeGenesis(ctx, o, g, true)
 		if err != nil {
 			return genesisResult{}, err
 		}
@@ -167,9 +167,7 @@ func (r *Reconciler) recreateGenesis(ctx context.Context, o *observation, hash s
 
 // storeGenesis creates the genesis ConfigMap, once. Of two operators, the Create of one fails, and its next reconcile
 // reads what is stored. A crash leaves a complete genesis, or none. newChain means that no node has a block yet.
-func (r *Reconciler) storeGenesis(
-	ctx context.Context, n *v1alpha1.PoSNetwork, g *chain.Genesis, newChain bool,
-) (*storedGenesis, error) {
+func (r *Reconciler) storeGenesis(ctx context.Context, o *observation, g *chain.Genesis, newChain bool) (*storedGenesis, error) {
 	file, err := g.MarshalFile() // not as a node gave it: pods of an older image may not read that form
 	if err != nil {
 		return nil, err
@@ -180,7 +178,10 @@ func (r *Reconciler) storeGenesis(
 			len(file), chain.MaxGenesisBytes)
 	}
 
-	configMap := desired.GenesisConfigMap(n, file, g.Hash().String(), newChain)
+	configMap := desired.GenesisConfigMap(o.net, file, g.Hash().String(), newChain)
+	if o.hasCurrentDefaults() {
+		configMap.Annotations[desired.DefaultsAnnotation] = desired.DefaultsVersion
+	}
 	if err := r.create(ctx, configMap); err != nil {
 		return nil, err
 	}

@@ -86,7 +86,7 @@ func (r *Reconciler) joinChain(
 		}
 	}
 
-	created, err := r.storeGenesis(ctx, o.net, o.invitation.Genesis, true)
+	created, err := r.storeGenesis(ctx, o, o.invitation.Genesis, true)
 	if err != nil {
 		return genesisResult{}, err
 	}

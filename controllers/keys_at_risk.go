@@ -125,6 +125,10 @@ func diagnoseKeysAtRisk(o *observation) (found problems) {
 
 	last := &found[len(found)-1]
 	last.Message += "; see docs/troubleshooting.md#keysatrisk"
+	if len(o.protectedPods()) > 0 && o.net.Spec.Paused {
+		last.Message += "; spec.paused is set, so the operator does not block evictions: drain no machine"
+		return found
+	}
 	if len(o.protectedPods()) > 0 {
 		last.Message += "; until then, spec.stopped, scaling down, changes of stake, rollouts and drains wait"
 	}

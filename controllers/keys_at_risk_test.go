@@ -198,3 +198,14 @@ func TestAVolumeThatIsNotRetainedLikeTheOthersIsReported(t *testing.T) {
 		t.Errorf("each reconcile reads the volumes: %v", calls)
 	}
 }
+
+func TestAPausedNetworkDoesNotClaimThatDrainsWait(t *testing.T) {
+	t.Parallel()
+	w := newFakeCluster(t, `{}`)
+	r := w.operator()
+	w.untilReady(r)
+	w.edit(func(n *v1alpha1.PoSNetwork) { n.Spec.Paused = true })
+	w.deleteClaimInUse(1)
+	w.must(w.reconcile(r))
+	w.wantCondition(v1alpha1.ConditionDegraded, metav1.ConditionTrue, v1alpha1.ReasonKeysAtRisk, "does not block evictions")
+}

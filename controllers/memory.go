@@ -43,6 +43,8 @@ type memory struct {
 	trustedSince time.Time
 	// zones are those of the machines of the pods, by name.
 	zones map[string]knownZone
+	// steadyBonds is since when the treasury's bonds are unchanged.
+	steadyBonds steadyBonds
 	// progress is what the current wait has reached.
 	progress progressLog
 	// failing is set while reconciles fail.

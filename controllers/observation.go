@@ -46,6 +46,7 @@ type observation struct {
 	// The following fields are set only on a chain of version 2 of the protocol.
 	params      *chain.Params
 	account     *chainclient.Account // the treasury's account; nil if unknown
+	steadyBonds steadyBonds          // nil if the account is unknown
 	treasuryKey *keys.PrivateKey     // nil if the operator changes no stake
 	apiToken    string               // the token for the nodes' API; empty if it asks for none
 }
@@ -143,9 +144,25 @@ func (o *observation) pod(ordinal int32) *podView {
 	return find(o.pods, func(v *podView) bool { return v.ordinal == ordinal })
 }
 
+// knownGenesisHash is the hash of the genesis with which the network began; empty if there is none.
+func (o *observation) knownGenesisHash() string {
+	return cmp.Or(o.net.Status.GenesisHash, o.genesis.hash())
+}
+
+// mayBeStranger reports whether the answer for a pod may be that of another network's node, which has got its IP address.
+// A node without a genesis is believed only until its volume claim records an address.
+func (o *observation) mayBeStranger(v *podView) bool {
+	known := o.knownGenesisHash()
+	if known == "" || v.node.GenesisHash == known {
+		return false
+	}
+	c := o.claim(v.ordinal)
+	return v.node.GenesisHash != "" || c != nil && c.Annotations[desired.AddressAnnotation] != ""
+}
+
 // answeredAddress is the validator address that the node of an ordinal reports.
 func (o *observation) answeredAddress(ordinal int32) (chain.Address, bool) {
-	if v := o.pod(ordinal); v != nil && v.reportsAddress() {
+	if v := o.pod(ordinal); v != nil && v.reportsAddress() && !o.mayBeStranger(v) {
 		return v.node.Address, true
 	}
 	return chain.Address{}, false

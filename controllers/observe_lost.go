@@ -19,8 +19,14 @@ import (
 // Only the scheduler's message shows why it refuses a pod. Kubernetes 1.33 changed the wording of the conflict.
 var (
 	volumeAffinityConflicts = []string{"had volume node affinity conflict", "didn't match PersistentVolume's node affinity"}
-	// signsOfLiveMachine are refusals by a machine that is cordoned or full, which may be the one with the volume.
-	signsOfLiveMachine = []string{"were unschedulable", "Insufficient ", "Too many pods"}
+	// taintsOfOtherMachines mark a machine that is down, or one that runs no validators. Any other refusal may come from
+	// a working machine that has the volume.
+	taintsOfOtherMachines = []string{
+		corev1.TaintNodeUnreachable,
+		corev1.TaintNodeNotReady,
+		corev1.TaintNodeOutOfService,
+		"node-role.kubernetes.io/control-plane",
+	}
 )
 
 // blockedSince is since when the pod has been unschedulable or past its grace period; zero if it is neither.
@@ -102,13 +108,31 @@ func (r *Reconciler) lostSince(ctx context.Context, v *podView, volume *corev1.P
 
 // lostSinceByScheduler is [Reconciler.lostSince] for an operator that may read neither volumes nor machines.
 func (v *podView) lostSinceByScheduler() time.Time {
-	message := v.podCondition(corev1.PodScheduled).Message
-	mentions := func(phrase string) bool { return strings.Contains(message, phrase) }
-	onlyConflicts := slices.ContainsFunc(volumeAffinityConflicts, mentions) && !slices.ContainsFunc(signsOfLiveMachine, mentions)
-	if !v.unschedulable() || !onlyConflicts {
+	refusals := schedulerRefusals(v.podCondition(corev1.PodScheduled).Message)
+	fitsLoss := func(refusal string) bool { return isVolumeConflict(refusal) || isTaintOfOtherMachine(refusal) }
+	if !v.unschedulable() || !slices.ContainsFunc(refusals, isVolumeConflict) || !every(refusals, fitsLoss) {
 		return time.Time{}
 	}
 	return v.blockedSince()
+}
+
+// schedulerRefusals splits a message such as "0/3 nodes are available: 1 node(s) A, 2 node(s) B. preemption: C."
+// into "1 node(s) A" and "2 node(s) B".
+func schedulerRefusals(message string) []string {
+	_, list, _ := strings.Cut(message, " nodes are available: ")
+	list, _, _ = strings.Cut(list, ". ")
+	return strings.Split(strings.TrimSuffix(list, "."), ", ")
+}
+
+func isVolumeConflict(refusal string) bool {
+	return slices.ContainsFunc(volumeAffinityConflicts, func(phrase string) bool { return strings.HasSuffix(refusal, phrase) })
+}
+
+// isTaintOfOtherMachine is false if the scheduler does not name the taint.
+func isTaintOfOtherMachine(refusal string) bool {
+	_, taint, _ := strings.Cut(refusal, "had untolerated taint {")
+	key, _, _ := strings.Cut(taint, ":")
+	return slices.Contains(taintsOfOtherMachines, key)
 }
 
 // machinesMatching lists the Nodes that match a selector, and more if it has other requirements than "label in values".

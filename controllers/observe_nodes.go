@@ -50,7 +50,9 @@ func failedRequest(subject string, err error) string {
 
 // queryChain asks the most advanced node about the chain, and up to two others if it does not answer.
 func (r *Reconciler) queryChain(ctx context.Context, o *observation) error {
-	followsChain := func(v *podView) bool { return v.node.State != api.StateStopped && !o.stillJoins(v) }
+	followsChain := func(v *podView) bool {
+		return v.node.State != api.StateStopped && !o.stillJoins(v) && !o.mayBeStranger(v)
+	}
 	best := filter(o.withGenesis(), followsChain)
 	slices.SortStableFunc(best, func(a, b *podView) int { return cmp.Compare(b.node.Height, a.node.Height) })
 

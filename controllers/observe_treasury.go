@@ -9,6 +9,7 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 
+	"github.com/posnet/posnet/controllers/chainclient"
 	"github.com/posnet/posnet/controllers/desired"
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/keys"
@@ -47,7 +48,35 @@ func (r *Reconciler) queryTreasury(ctx context.Context, o *observation) error {
 	o.params = params
 	o.account = account
 	r.queryUnlisted(ctx, o)
+
+	m := r.memoryOf(o.net)
+	m.steadyBonds = m.steadyBonds.next(o.chain, account)
+	o.steadyBonds = m.steadyBonds
 	return nil
+}
+
+// steadyBonds are the treasury's bonds with the members of the set.
+type steadyBonds map[chain.Address]steadyBond
+
+type steadyBond struct {
+	worth uint64
+	since uint64 // the height at which the operator first saw that worth
+}
+
+// next is the record after another look at the chain and the treasury's account.
+func (last steadyBonds) next(c *chainView, treasury *chainclient.Account) steadyBonds {
+	next := steadyBonds{}
+	for _, v := range c.validators.Validators {
+		if v.Stake == 0 {
+			continue
+		}
+		bond, known := last[v.Address]
+		if worth := treasury.Bonds[v.Address]; !known || worth != bond.worth {
+			bond = steadyBond{worth: worth, since: c.status.Height}
+		}
+		next[v.Address] = bond
+	}
+	return next
 }
 
 // observeTreasuryKey reads the key of the treasury. That of a network that joins is whichever its Secret holds.

@@ -32,6 +32,7 @@ func waitFacts(o *observation, d *decision, out outcome) policy.WaitFacts {
 		StakeBlocked:          out.stake.waits,
 		FailedRequests:        slices.Concat(o.failedRequests, out.stake.failedRequests),
 		SilentMembers:         o.silentMembers(),
+		ReplacementRemedy:     o.replacementRemedy(),
 	}
 }
 

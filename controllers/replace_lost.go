@@ -73,6 +73,10 @@ func (o *observation) whyNotReplace(v *podView, now time.Time) string {
 		return "it replaces the validator at " + due.UTC().Format(time.RFC3339)
 	case o.genesis == nil || o.chain == nil || o.chain.host == "":
 		return "no node reports the state of the chain"
+	case o.genesisInConflict():
+		return "the genesis is in conflict"
+	case managedElsewhere(o.genesis.configMap):
+		return "it cannot record a replacement, since another controller manages the genesis ConfigMap, so reset the pod by hand"
 	}
 
 	if why := o.whyChainNeeds(v, now); why != "" {

@@ -135,6 +135,9 @@ func TestALostValidatorIsReplacedOnlyIfEveryConditionHolds(t *testing.T) {
 		"namespaced": {spec: enabled, message: affinityConflict, prepare: (*fakeCluster).limitToNamespace, replaced: true},
 		"namespaced, cordoned": {spec: enabled, prepare: (*fakeCluster).limitToNamespace,
 			message: "0/4 nodes are available: 1 node(s) were unschedulable, 3 node(s) had volume node affinity conflict."},
+		"genesis of another controller": {spec: enabled, says: "another controller manages", prepare: func(w *fakeCluster) {
+			w.editGenesisAnnotations(func(a map[string]string) { a[sealedSecretsAnnotation] = "true" })
+		}},
 		"namespaced, other cause": {spec: enabled, prepare: (*fakeCluster).limitToNamespace, message: "0/4 nodes are available"},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -154,6 +157,46 @@ func TestALostValidatorIsReplacedOnlyIfEveryConditionHolds(t *testing.T) {
 				t.Errorf("Degraded does not say %q: %s", x.says, message)
 			}
 		})
+	}
+}
+
+func (w *fakeCluster) editGenesisAnnotations(edit func(map[string]string)) {
+	w.t.Helper()
+	genesis := &corev1.ConfigMap{}
+	w.get(desired.GenesisName(testName), genesis)
+	edit(genesis.Annotations)
+	w.must(w.api.Update(w.t.Context(), genesis))
+}
+
+func TestTheSchedulerShowsALossOnlyIfNoWorkingMachineMayHaveTheVolume(t *testing.T) {
+	t.Parallel()
+	const preemption = " preemption: 0/4 nodes are available: 1 No preemption victims found for incoming pod, 3 Preemption is not helpful."
+	for refusal, want := range map[string]bool{
+		"node(s) didn't match PersistentVolume's node affinity":                           true,
+		"node(s) had untolerated taint {node.kubernetes.io/unreachable: }":                true,
+		"node(s) had untolerated taint {node.kubernetes.io/not-ready: }":                  true,
+		"node(s) had untolerated taint {node.kubernetes.io/out-of-service: nodeshutdown}": true,
+		"node(s) had untolerated taint {node-role.kubernetes.io/control-plane: }":         true,
+		"node(s) had untolerated taint {node.kubernetes.io/disk-pressure: }":              false,
+		"node(s) had untolerated taint {maintenance: true}":                               false,
+		"node(s) had untolerated taint(s)":                                                false,
+		"node(s) didn't match pod anti-affinity rules":                                    false,
+		"node(s) didn't match Pod's node affinity/selector":                               false,
+		"Insufficient cpu": false,
+	} {
+		for _, format := range []string{
+			"0/4 nodes are available: 1 %s, 3 node(s) had volume node affinity conflict.",
+			"0/4 nodes are available: 3 node(s) had volume node affinity conflict, 1 %s." + preemption,
+		} {
+			refused := corev1.PodCondition{
+				Type: corev1.PodScheduled, Status: corev1.ConditionFalse, Reason: corev1.PodReasonUnschedulable,
+				Message: fmt.Sprintf(format, refusal), LastTransitionTime: metav1.Unix(1, 0),
+			}
+			v := &podView{pod: &corev1.Pod{Status: corev1.PodStatus{Conditions: []corev1.PodCondition{refused}}}}
+			if lost := !v.lostSinceByScheduler().IsZero(); lost != want {
+				t.Errorf("lost: %t, with %s", lost, refused.Message)
+			}
+		}
 	}
 }
 

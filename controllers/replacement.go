@@ -98,6 +98,18 @@ func (o *observation) withdrawalProgress(a chain.Address) string {
 		"or by posnet tx decide --bar %s", pos(v.Bonded), a)
 }
 
+// replacementRemedy is how to end a replacement that only stake of other accounts holds up; empty if there is none.
+func (o *observation) replacementRemedy() string {
+	for _, lost := range o.lostValidators() {
+		a := lost.Address
+		if o.account != nil && o.account.Bonds[a] == 0 && o.validator(a).Bonded > 0 && o.hasDeadStake(a) {
+			return fmt.Sprintf("ask the accounts that have staked to the lost validator to unstake, or have the authority, "+
+				"or validators with more than 2/3 of the stake, run posnet tx decide --bar %s", a)
+		}
+	}
+	return ""
+}
+
 // stakeOfSuccessors is the stake that successors will have, where the lost validator has already left the set. For the
 // disruption budget it counts as offline, as the lost stake did: the smaller set is not the declared one.
 func (o *observation) stakeOfSuccessors() (stake uint64) {

@@ -1,6 +1,7 @@
 package controllers
 
 import (
+	"context"
 	"fmt"
 	"maps"
 	"slices"
@@ -13,6 +14,7 @@ import (
 	"k8s.io/client-go/tools/events"
 
 	"github.com/posnet/posnet/api/v1alpha1"
+	"github.com/posnet/posnet/controllers/chainclient"
 	"github.com/posnet/posnet/controllers/desired"
 	"github.com/posnet/posnet/node/chain"
 )
@@ -203,4 +205,66 @@ func TestAReplacementLastsWhileOtherAccountsKeepTheLostValidatorInTheSet(t *test
 	w.rounds(r, 6)
 	w.wantCondition(v1alpha1.ConditionProgressing, metav1.ConditionTrue, v1alpha1.ReasonReplacingValidator,
 		"posnet tx decide --bar "+lost.String()+", and its successor votes")
+
+	w.runFor(r, 3, 10*time.Minute)
+	w.wantStalled(v1alpha1.ReasonNoProgress, "makes no progress: ask the accounts", "run posnet tx decide --bar "+lost.String())
+}
+
+func TestStakeOfOtherAccountsDoesNotProlongAChange(t *testing.T) {
+	t.Parallel()
+	w, r, _ := joined(t)
+	validator, blocks := w.validatorOf(1), max(int(w.ledger.last.Params.SetDelay), 10)
+	w.fromTreasury(chain.Tx{Kind: chain.TxStake, To: validator, Amount: onePOS}) // the operator takes it back
+
+	for round := range 6 {
+		w.forge(blocks)
+		w.sendFrom(w.others[0].disk, chain.Tx{Kind: chain.TxStake, To: validator, Amount: 10 * onePOS})
+		w.forge(1)
+		w.clock = w.clock.Add(time.Duration(blocks+1) * time.Second)
+		w.must(w.reconcile(r))
+		if round == 1 { // the treasury's bond has just changed
+			w.wantCondition(v1alpha1.ConditionProgressing, metav1.ConditionTrue, v1alpha1.ReasonChangingStake, "still counts")
+		}
+	}
+	w.wantCondition(v1alpha1.ConditionProgressing, metav1.ConditionFalse, v1alpha1.ReasonStable, "")
+}
+
+// strangerAt answers for validator 2 as the node of another network does.
+type strangerAt struct {
+	*fakeCluster
+	genesisHash string
+}
+
+func (w strangerAt) Node(ctx context.Context, host string) (chainclient.Node, error) {
+	n, err := w.fakeCluster.Node(ctx, host)
+	if n.Ordinal == 2 {
+		n.Address, n.GenesisHash = chain.Address{1}, w.genesisHash
+	}
+	return n, err
+}
+
+func TestAnAnswerFromAnotherNetworkLosesNoValidator(t *testing.T) {
+	t.Parallel()
+	for name, hash := range map[string]string{"another genesis": chain.Hash{1}.String(), "no genesis": ""} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			w := newFakeCluster(t, `{}`)
+			r := w.operator()
+			w.untilReady(r)
+			w.runFor(r, 1, time.Second)
+			if hash != "" { // in a conflict, not even a declared change is paid for
+				w.fromTreasury(chain.Tx{Kind: chain.TxStake, To: w.validatorOf(0), Amount: onePOS})
+				w.forge(1)
+			}
+
+			r.Nodes = strangerAt{w, hash}
+			w.must(w.reconcile(r))
+			if sent := len(w.ledger.pool); sent > 0 {
+				t.Errorf("the treasury has sent %d transactions", sent)
+			}
+			if history := w.recordedHistory(); len(history) != 4 || history.of(w.validatorOf(2)).Lost {
+				t.Errorf("the history is %+v", history)
+			}
+		})
+	}
 }

@@ -129,7 +129,7 @@ func (o *observation) nextSignerRecord(v *podView, last signerRecord, now time.T
 	}
 
 	here := signerRecord{Claim: claim.UID, Pod: v.pod.UID, Machine: v.pod.Spec.NodeName}
-	mayPermit := v.stoppedAsDouble() && v.resumeHeight != 0
+	mayPermit := v.stoppedAsDouble() && v.resumeHeight != 0 && !o.net.Spec.Paused
 	permission := resumePermission{
 		Above:   max(v.resumeHeight+resumeMargin, last.Permission.Above+1), // the node has to see a change
 		Process: v.process(),

@@ -175,3 +175,25 @@ func TestAValidatorIsResumedOnlyIfItsPreviousProcessHasEnded(t *testing.T) {
 		})
 	}
 }
+
+func TestAPodThatMovesDuringAPauseIsTheOneThatMustHaveEnded(t *testing.T) {
+	t.Parallel()
+	w := newBroughtKeys(t)
+	w.setMachineReady(2, corev1.ConditionTrue)
+	w.edit(func(n *v1alpha1.PoSNetwork) { n.Spec.Paused = true })
+	w.must(w.api.Delete(t.Context(), &w.pods()[2]))
+	w.kubernetes()
+	moved := &w.pods()[2]
+	moved.Spec.NodeName = "machine-7"
+	w.must(w.api.Update(t.Context(), moved))
+	w.runFor(w.r, 2, time.Second)
+
+	w.setMachineReady(7, corev1.ConditionUnknown)
+	w.loseVolume(false)
+	w.edit(func(n *v1alpha1.PoSNetwork) { n.Spec.Paused = false })
+	w.runFor(w.r, 3, 2*time.Minute)
+	if got := w.permission(); got != "" {
+		t.Errorf("the permission %q rests on the end of an earlier pod", got)
+	}
+	w.wantCondition(v1alpha1.ConditionDegraded, metav1.ConditionTrue, v1alpha1.ReasonNodeStopped, "may still run on machine machine-7")
+}

@@ -37,3 +37,21 @@ func TestOnlyNewNetworksDelayTheirShutdownByDefault(t *testing.T) {
 	w.rounds(r, 2)
 	expect("as declared", 60, 90)
 }
+
+func TestANetworkKeepsItsDefaultsWhenItsStatefulSetIsCreatedAgain(t *testing.T) {
+	t.Parallel()
+	for name, isNew := range map[string]bool{"a new network": true, "a network of version 0.3.0": false} {
+		w := newFakeCluster(t, `{validators: {replicas: 1}}`)
+		r := w.operator()
+		w.untilReady(r)
+		if !isNew {
+			w.editGenesisAnnotations(func(a map[string]string) { delete(a, desired.DefaultsAnnotation) })
+		}
+
+		w.must(w.api.Delete(t.Context(), w.set()))
+		w.must(w.reconcile(r))
+		if delays := w.set().Spec.Template.Spec.Containers[0].Lifecycle != nil; delays != isNew {
+			t.Errorf("%s has the default delay: %t", name, delays)
+		}
+	}
+}

@@ -31,7 +31,7 @@ func (o *observation) enforcesStake() bool {
 
 // stakePlan is the current and the declared stake of the treasury.
 type stakePlan struct {
-	// account is the treasury's. It is nil if it is unknown, or if the declared stake is refused.
+	// account is the treasury's. It is nil if it is unknown, the genesis is in conflict, or the declared stake is refused.
 	account *chainclient.Account
 	// bonds are those with the pods' validators, then those to unbond from other validators.
 	bonds []policy.Bond
@@ -47,7 +47,7 @@ type stakePlan struct {
 
 // decideStake lists the current and the declared stake of the treasury with each validator.
 func (o *observation) decideStake(replicas int32) (stakePlan, problems) {
-	if o.account == nil {
+	if o.account == nil || o.genesisInConflict() {
 		return stakePlan{}, nil
 	}
 

@@ -11,6 +11,7 @@ import (
 	"github.com/posnet/posnet/controllers/chainclient"
 	"github.com/posnet/posnet/controllers/desired"
 	"github.com/posnet/posnet/controllers/policy"
+	"github.com/posnet/posnet/node/chain"
 )
 
 // facts is what the conditions report about the stake.
@@ -74,7 +75,15 @@ func (o *observation) treasuryMayHaveChanged(v *chainclient.Validator) bool {
 	status := &o.net.Status
 	wasSynced := status.ObservedGeneration == o.net.Generation &&
 		apimeta.IsStatusConditionTrue(status.Conditions, v1alpha1.ConditionStakeSynced)
-	return v.Bonded <= bond+1 || !wasSynced // shares cannot represent every amount
+	onlyTreasury := v.Bonded <= bond+1 // shares cannot represent every amount
+	return onlyTreasury || !wasSynced && !o.bondIsInEffect(v.Address)
+}
+
+// bondIsInEffect reports whether the treasury's bond with a member has been the same for longer than a change needs.
+func (o *observation) bondIsInEffect(a chain.Address) bool {
+	const margin = 10 // blocks that may follow between the requests for the height and for the bonds
+	bond, known := o.steadyBonds[a]
+	return known && o.chain.status.Height >= bond.since+o.params.SetDelay+margin
 }
 
 // waitsOnlyForJailed reports whether expected voters are outside of the set, and each has to wait out the unbonding time.

@@ -48,6 +48,10 @@ func (r *Reconciler) act(ctx context.Context, o *observation, d *decision, repor
 	if o.net.Spec.Paused {
 		found, err := r.checkAccounts(ctx, o, d.genesis, nil)
 		report.record(stepCheckAccounts, found, err)
+
+		// Pods move during a pause too. With an outdated record, the end of an earlier pod would count as proof.
+		err = r.storeSignerRecords(ctx, o, d.resume.records)
+		report.record(stepStoreSignerRecords, nil, err)
 		return o, out
 	}
 

@@ -42,6 +42,7 @@ patches:
             - name: POSNET_OPERATOR_WATCH_NAMESPACES
               valueFrom: {fieldRef: {fieldPath: metadata.namespace}}
 # One Role instead of the ClusterRole and the Role: it gets what the latter has, for the election of a leader.
+# It loses the rules for nodes and persistentvolumes, which the admin of a namespace cannot grant.
 - patch: |
     apiVersion: rbac.authorization.k8s.io/v1
     kind: Role
@@ -56,6 +57,10 @@ patches:
   options: {allowKindChange: true}
   patch: |
     - {op: replace, path: /kind, value: Role}
+    - {op: test, path: /rules/3/resources, value: [persistentvolumes]}
+    - {op: remove, path: /rules/3}
+    - {op: test, path: /rules/2/resources, value: [nodes]}
+    - {op: remove, path: /rules/2}
     - {op: add, path: /rules/-, value: {apiGroups: [coordination.k8s.io], resources: [leases], verbs: [create, get, patch, update]}}
     - {op: add, path: /rules/-, value: {apiGroups: [""], resources: [events], verbs: [create, patch]}}
 - target: {kind: ClusterRoleBinding}

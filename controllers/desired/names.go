@@ -51,8 +51,11 @@ const (
 	ValidatorsAnnotation = v1alpha1.Group + "/validators"
 	// PodInputsAnnotation on the StatefulSet identifies what its pod template was made for, see the package comment.
 	PodInputsAnnotation = v1alpha1.Group + "/pod-inputs"
-	// DefaultsAnnotation marks a StatefulSet that was created after version 0.3.0. Only its pods get the defaults added since then.
+	// DefaultsAnnotation marks the StatefulSet of a network that was created after version 0.3.0. Only its pods get the defaults
+	// added since then. The genesis ConfigMap has a copy, which outlives the StatefulSet.
 	DefaultsAnnotation = v1alpha1.Group + "/defaults"
+	// DefaultsVersion is the value of DefaultsAnnotation.
+	DefaultsVersion = "2"
 	// RetriggeredAnnotation on the StatefulSet is when its controller was last asked to retry.
 	RetriggeredAnnotation = v1alpha1.Group + "/nudged"
 	// InheritedAnnotation lists the metadata that an object has from spec.metadata, where the object is not applied as a whole.

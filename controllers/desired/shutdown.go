@@ -1,10 +1,6 @@
 package desired
 
-import (
-	"slices"
-
-	corev1 "k8s.io/api/core/v1"
-)
+import corev1 "k8s.io/api/core/v1"
 
 const (
 	// defaultShutdownDelay is how many seconds kube-proxy and ingress controllers get to stop sending requests to a pod.
@@ -32,11 +28,4 @@ func nodeLifecycle(in Input) *corev1.Lifecycle {
 		return nil
 	}
 	return &corev1.Lifecycle{PreStop: &corev1.LifecycleHandler{Sleep: &corev1.SleepAction{Seconds: delay}}}
-}
-
-// HasShutdownDelay reports whether a pod continues to run for a while after its deletion.
-func HasShutdownDelay(pod *corev1.PodSpec) bool {
-	return slices.ContainsFunc(pod.Containers, func(c corev1.Container) bool {
-		return c.Name == NodeContainer && c.Lifecycle != nil
-	})
 }

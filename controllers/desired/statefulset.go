@@ -23,7 +23,7 @@ func StatefulSet(in Input) (*appsv1.StatefulSet, error) {
 	meta := ownedMeta(n, n.Name)
 	meta.Annotations[PodInputsAnnotation] = PodInputs(in)
 	if in.CurrentDefaults {
-		meta.Annotations[DefaultsAnnotation] = "2"
+		meta.Annotations[DefaultsAnnotation] = DefaultsVersion
 	}
 	InheritMetadata(n, &template.ObjectMeta)
 	claim := Claim(n, 0, VolumeSize(n))

@@ -26,6 +26,8 @@ type WaitFacts struct {
 	StakeBlocked string
 	// SilentMembers describes the validators of pods that are in the set and do not vote; empty if there are none.
 	SilentMembers string
+	// ReplacementRemedy is what ends the replacement of a validator; empty if the general remedy applies.
+	ReplacementRemedy string
 	// FailedRequests describes the requests to nodes that have failed.
 	FailedRequests []string
 }
@@ -147,6 +149,10 @@ var remedies = map[string]string{
 }
 
 func remedy(reason string, f Facts) string {
+	if reason == v1alpha1.ReasonReplacingValidator && f.Wait.ReplacementRemedy != "" {
+		return f.Wait.ReplacementRemedy
+	}
+
 	var ordinal int32
 	if i := slices.IndexFunc(f.Pods, func(p Pod) bool { return p.fitsRemedy(reason) }); i >= 0 {
 		ordinal = f.Pods[i].Ordinal
