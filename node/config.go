@@ -103,7 +103,10 @@ type Config struct {
 	Listening func(api string)
 	Started   func(Ports)
 
-	resumeAtStart uint64 // see [liveSettings.permissionToResume]
+	// What the runs of one process share.
+	resumeAtStart uint64   // see [liveSettings.permissionToResume]
+	restarted     bool     // this is not the first run
+	givenKeys     keyCache // of KeyFile and FaucetKeyFile
 }
 
 // APISettings are what clients of the API may do. Zero values are the defaults of [httpapi.Limits].

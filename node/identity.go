@@ -76,7 +76,7 @@ func ensureValidatorKeys(c *Config, dir string, log *slog.Logger) error {
 
 func loadAccountKey(c *Config, log *slog.Logger) (keys.PrivateKey, error) {
 	if c.KeyFile != "" {
-		return loadKey(c.KeyFile, log)
+		return c.givenKeys.load(c.KeyFile, log)
 	}
 	return loadOrGenerate(c, accountFile, log)
 }
@@ -106,6 +106,22 @@ func (id *Identity) signStateMissing(dataDir string) bool {
 	name, err := textfile.ReadBytes(filepath.Join(dataDir, generatedKeyFile), keys.MaxPEM)
 	generatedHere := err == nil && string(name) == fmt.Sprintf("%x", id.Signer.ConsensusPublic())
 	return !generatedHere && id.Signer.State() == (signer.Slot{})
+}
+
+// keyCache has the keys that a process has read, by path. A file may be a pipe, which can be read only once.
+type keyCache map[string]keys.PrivateKey
+
+// load reads a key that is not in the cache. A nil cache reads it every time.
+func (c keyCache) load(path string, log *slog.Logger) (keys.PrivateKey, error) {
+	if k, ok := c[path]; ok {
+		return k, nil
+	}
+
+	k, err := loadKey(path, log)
+	if err == nil && c != nil {
+		c[path] = k
+	}
+	return k, err
 }
 
 func loadKey(path string, log *slog.Logger) (keys.PrivateKey, error) {

@@ -76,18 +76,37 @@ func newLiveSettings(cfg *Config) (*liveSettings, error) {
 	}
 	l.reload()
 
-	// Unlike the other files, that of the tokens must be valid at the start.
-	if path := cfg.API.TokenFile; path != "" {
-		tokens := &liveFile{
-			name: "api-token-file", path: path, limit: tokenfile.MaxBytes, secret: true,
-			set: l.apiTokens.set, revoke: l.apiTokens.revokeAll,
+	if cfg.API.TokenFile != "" {
+		if err := l.addTokenFile(cfg); err != nil {
+			return nil, err
 		}
-		if _, err := tokens.load(); err != nil {
-			return nil, fmt.Errorf("--api-token-file: %w", err)
-		}
-		l.files = append(l.files, tokens)
 	}
 	return l, nil
+}
+
+// addTokenFile reads the tokens of the API. Unlike the other files, theirs must be valid when the process starts. A
+// later run treats it as a running node does.
+func (l *liveSettings) addTokenFile(cfg *Config) error {
+	tokens := &liveFile{
+		name: "api-token-file", path: cfg.API.TokenFile, limit: tokenfile.MaxBytes, secret: true,
+		set: l.apiTokens.set, revoke: l.apiTokens.revokeAll,
+	}
+	l.files = append(l.files, tokens)
+	l.apiTokens.revokeAll()
+
+	_, err := tokens.load()
+	switch {
+	case err == nil:
+	case cfg.restarted:
+		l.warnOfAccess(tokens, err)
+	default:
+		return fmt.Errorf("--api-token-file: %w", err)
+	}
+	return nil
+}
+
+func (l *liveSettings) warnOfAccess(f *liveFile, err error) {
+	l.log.Warn("only valid lines of the file grant access", "setting", f.name, "file", f.path, "error", err)
 }
 
 // filesInDir lists the settings of [Config.LiveDir]. Other files there are for newer nodes.
@@ -149,7 +168,7 @@ func (l *liveSettings) reload() {
 		switch {
 		case !changed:
 		case err != nil && f.revoke != nil:
-			l.log.Warn("only valid lines of the file grant access", "setting", f.name, "file", f.path, "error", err)
+			l.warnOfAccess(f, err)
 		case err != nil:
 			l.log.Warn("setting not changed", "setting", f.name, "file", f.path, "value", value, "error", err)
 		case !f.last.there:

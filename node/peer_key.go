@@ -10,6 +10,7 @@ import (
 
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/gossip"
+	"github.com/posnet/posnet/node/join"
 	"github.com/posnet/posnet/node/keys"
 	"github.com/posnet/posnet/node/pause"
 	"github.com/posnet/posnet/node/replica"
@@ -91,6 +92,15 @@ func (w *peerKeyWatcher) check(now time.Time) error {
 		}
 	}
 	return nil
+}
+
+// carryOver completes the error that has ended a run. A node that was cut off with a temporary key keeps its own for
+// the download of a snapshot, during which no watcher runs.
+func (w *peerKeyWatcher) carryOver(err error) error {
+	if w.mode == regainedPeerKey && errors.Is(err, join.ErrReplaceState) {
+		return errors.Join(err, errRegainPeerKey)
+	}
+	return err
 }
 
 func (w *peerKeyWatcher) noteContact(now time.Time) {

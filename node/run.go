@@ -22,6 +22,7 @@ func Run(ctx context.Context, cfg Config) error {
 		return err
 	}
 
+	cfg.givenKeys = keyCache{}
 	err := runOnce(ctx, &cfg, nil)
 	for ctx.Err() == nil && startsAgain(&cfg, err) {
 		cfg.Log.Logger.Warn("the node starts again", "reason", err)
@@ -65,11 +66,12 @@ func newProcess(cfg Config, live *liveSettings, identity *Identity) *process {
 // runOnce takes a node through its stages, until ctx ends or something fails. lastErr is the error that ended the
 // previous run, or nil in the first.
 func runOnce(ctx context.Context, cfg *Config, lastErr error) (err error) {
+	cfg.restarted = lastErr != nil
 	live, err := newLiveSettings(cfg)
 	if err != nil {
 		return err
 	}
-	if lastErr == nil {
+	if !cfg.restarted {
 		cfg.resumeAtStart = live.resume.Load() // the later runs are the same process
 	}
 	live.resumeAtStart = cfg.resumeAtStart
@@ -115,7 +117,7 @@ func runOnce(ctx context.Context, cfg *Config, lastErr error) (err error) {
 	}
 
 	if err := p.runParts(ctx, c); err != nil {
-		return err
+		return c.peerKey.carryOver(err)
 	}
 	p.log.Info("node stopped")
 	return nil
@@ -135,8 +137,7 @@ func (p *process) prepareChain(ctx context.Context, lastErr error) (*chainNode, 
 		}
 	}
 
-	replaceState := errors.Is(lastErr, join.ErrReplaceState)
-	trustedTime, err := p.joinBySnapshot(ctx, genesis, replaceState)
+	trustedTime, err := p.joinBySnapshot(ctx, genesis, lastErr)
 	if err != nil {
 		return nil, err
 	}

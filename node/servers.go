@@ -138,7 +138,7 @@ func (p *process) loadFaucetKey() (keys.PrivateKey, error) {
 	if p.cfg.FaucetKeyFile == "" {
 		return keys.PrivateKey{}, nil
 	}
-	key, err := loadKey(p.cfg.FaucetKeyFile, p.log)
+	key, err := p.cfg.givenKeys.load(p.cfg.FaucetKeyFile, p.log)
 	if err != nil {
 		return keys.PrivateKey{}, fmt.Errorf("read the faucet's key: %w", err)
 	}

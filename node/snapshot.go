@@ -2,6 +2,7 @@ package node
 
 import (
 	"context"
+	"errors"
 	"path/filepath"
 
 	"github.com/cockroachdb/pebble/v2/vfs"
@@ -17,7 +18,7 @@ import (
 
 // joinBySnapshot downloads the state of a recent height, if a block is trusted and the node needs one. It returns the
 // time of the trusted block in milliseconds, or 0 if the node keeps its state.
-func (p *process) joinBySnapshot(ctx context.Context, genesis *chain.Genesis, replaceState bool) (uint64, error) {
+func (p *process) joinBySnapshot(ctx context.Context, genesis *chain.Genesis, lastErr error) (uint64, error) {
 	dir := filepath.Join(p.cfg.DataDir, databaseDir)
 	if err := store.ClearImport(vfs.Default, dir); err != nil {
 		return 0, err
@@ -43,15 +44,23 @@ func (p *process) joinBySnapshot(ctx context.Context, genesis *chain.Genesis, re
 		Trust:            *trust,
 		CurrentTrust:     p.live.trusted.Load,
 		PreferSnapshot:   fromFlag || invitedToJoin,
-		ReplaceState:     replaceState,
+		ReplaceState:     errors.Is(lastErr, join.ErrReplaceState),
 		Self:             &p.identity.Public,
 		SignStateMissing: func() bool { return p.identity.signStateMissing(p.cfg.DataDir) },
 		StopSigning:      p.stopSigningForSnapshot(),
-		Network:          func() gossip.Config { return p.gossipConfig(genesis.Hash()) },
+		Network:          func() gossip.Config { return p.downloadNetwork(genesis.Hash(), lastErr) },
 		OnProgress:       func(s snapshot.Stats) { p.status.download.Store(&s) },
 		Metrics:          p.metrics.Catchup,
 		Log:              p.log,
 	})
+}
+
+// downloadNetwork returns [join.Config].Network. A copy of a validator must not take the connections of its original
+// during the download either.
+func (p *process) downloadNetwork(genesis chain.Hash, lastErr error) gossip.Config {
+	config := p.gossipConfig(genesis)
+	config.Key, _ = choosePeerKey(p.identity, lastErr)
+	return config
 }
 
 // stopSigningForSnapshot returns [join.Config].StopSigning. In a pod, a validator without its sign-state follows the
