@@ -18,6 +18,18 @@ import (
 // maxDoubts is how many doubts about a file are listed.
 const maxDoubts = 8
 
+// How the doubts about keys end.
+const (
+	doubtNull     = "it is null"
+	doubtRepeated = "it is written twice, and the last counts"
+	doubtMissing  = "it is missing"
+)
+
+// IsAboutKey reports whether a doubt of [JSON] is that a key has no value or several.
+func IsAboutKey(doubt string) bool {
+	return strings.HasSuffix(doubt, doubtNull) || strings.HasSuffix(doubt, doubtRepeated) || strings.HasSuffix(doubt, doubtMissing)
+}
+
 // JSON reads a file with one JSON object, as [Clean] returned it, into the structure that v points to. It may consist of
 // structures, slices of them, strings, uint64 and types that implement [encoding.TextUnmarshaler]. Every error names line and field.
 //
@@ -117,7 +129,7 @@ func (r *jsonReader) value(v reflect.Value) error {
 	case t == nil && v.Kind() == reflect.Slice: // the usual form of an empty list
 		v.SetZero()
 	case t == nil:
-		r.doubt(r.tokens.InputOffset(), "it is null")
+		r.doubt(r.tokens.InputOffset(), doubtNull)
 	case readsItself && isText:
 		if err := into.UnmarshalText([]byte(text)); err != nil {
 			return r.wrong("%w", err)
@@ -199,7 +211,7 @@ func (r *jsonReader) object(v reflect.Value) error {
 		}
 		r.path = append(r.path, step{name: keys[field]})
 		if seen[field] {
-			r.doubt(r.tokens.InputOffset(), "it is written twice, and the last counts")
+			r.doubt(r.tokens.InputOffset(), doubtRepeated)
 		}
 		seen[field] = true
 		if err := r.value(v.Field(field)); err != nil {
@@ -210,7 +222,7 @@ func (r *jsonReader) object(v reflect.Value) error {
 	for i, there := range seen {
 		if keys[i] != "" && !there && !strings.HasSuffix(v.Type().Field(i).Tag.Get("json"), ",omitzero") {
 			r.path = append(r.path, step{name: keys[i]})
-			r.doubt(start, "it is missing")
+			r.doubt(start, doubtMissing)
 			r.path = r.path[:len(r.path)-1]
 		}
 	}

@@ -3,6 +3,7 @@ package genesis_test
 import (
 	"os"
 	"path/filepath"
+	"regexp"
 	"strings"
 	"testing"
 
@@ -57,6 +58,22 @@ func TestNetworkIsSetUpByHand(t *testing.T) {
 		}
 		clitest.Refused(t, commands.New(), says, "genesis", "hash", at("edited.json"))
 		clitest.Refused(t, commands.New(), says, "genesis", "show", at("edited.json"))
+	}
+	// A chain may run with a doubtful value, and scripts need its hash.
+	for change, with := range map[string]string{`"minFee": 2000`: `"minFee": 100.000`, `"time": *"?\d+"?`: `"time": 1767571200`} {
+		edited := regexp.MustCompile(change).ReplaceAll(text, []byte(with))
+		running, err := chain.ParseGenesis(edited)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if err := os.WriteFile(at("edited.json"), edited, 0o600); err != nil {
+			t.Fatal(err)
+		}
+		shown := clitest.Must(t, commands.New(), "genesis", "hash", at("edited.json"))
+		if !strings.HasPrefix(shown, running.Hash().String()+"\nposnet: warning: ") {
+			t.Errorf("with %s, want the hash and a warning:\n%s", with, shown)
+		}
+		clitest.Refused(t, commands.New(), "Correct that", "genesis", "show", at("edited.json"))
 	}
 	// A number that JavaScript would round is written so that it cannot.
 	clitest.Must(t, commands.New(), "genesis", "create", "--validator", at("n0")+"=25", "--account", at("faucet.pem")+"=10000000000.000001", "--out", at("rich.json"))

@@ -12,17 +12,22 @@ import (
 	"github.com/posnet/posnet/cmd/posnet/cli"
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/invitation"
+	"github.com/posnet/posnet/node/textfile"
 )
 
 // readStrictly also refuses a file with doubts: before its chain starts, a genesis can still be corrected.
 func readStrictly(path string) (*chain.Genesis, *invitation.Invitation, error) {
 	g, doubts, in, err := invitation.ReadGenesis(path)
 	if doubts != nil {
-		return nil, nil, fmt.Errorf("%s: %s. Correct that before the chain starts, and write each key once. "+
-			"(Nodes take a missing one for 0, and of a repeated one the last. "+
-			"If a chain already runs by this file, leave it as it is: its hash is %s)", path, strings.Join(doubts, "; "), g.Hash())
+		return nil, nil, doubtful(path, g, doubts)
 	}
 	return g, in, err
+}
+
+func doubtful(path string, g *chain.Genesis, doubts []string) error {
+	return fmt.Errorf("%s: %s. Correct that before the chain starts, and write each key once. "+
+		"(Nodes take a missing one for 0, and of a repeated one the last. "+
+		"If a chain already runs by this file, leave it as it is: its hash is %s)", path, strings.Join(doubts, "; "), g.Hash())
 }
 
 func newGenesisHash() *cobra.Command {
@@ -30,10 +35,16 @@ func newGenesisHash() *cobra.Command {
 		Use: "hash FILE", Short: "Show the hash that identifies the chain", Args: cobra.ExactArgs(1),
 		Example: "  posnet genesis hash genesis.json",
 		RunE: func(cmd *cobra.Command, args []string) error {
-			g, _, err := readStrictly(args[0])
-			if err != nil {
+			g, doubts, _, err := invitation.ReadGenesis(args[0])
+			switch {
+			case err != nil:
 				return err
+			case slices.ContainsFunc(doubts, textfile.IsAboutKey):
+				return doubtful(args[0], g, doubts)
+			case doubts != nil: // scripts need the hash of a chain that runs with a doubtful value
+				cli.Warn(cmd, doubtful(args[0], g, doubts).Error())
 			}
+
 			_, err = fmt.Fprintln(cmd.OutOrStdout(), g.Hash())
 			return err
 		},
