@@ -172,3 +172,22 @@ func (p Presence) Halts(before Presence) bool {
 	highBefore, lowBefore := bits.Mul64(before.Online, p.Total)
 	return high < highBefore || high == highBefore && low < lowBefore
 }
+
+// Uncertain reports whether a change of the set from before to p, which [Presence.Halts] passes, may halt the chain if
+// more validators are online than the node hears. It may then remove stake that the quorum needs.
+func (p Presence) Uncertain(before Presence) bool {
+	changesUnheard := p.Total-p.Online != before.Total-before.Online
+	return changesUnheard && p.Total > 0 && !stake.Quorum(p.Online, p.Total)
+}
+
+// HearsQuorum reports whether a node hears a quorum of the set of the next block, by the validators that it reports.
+func HearsQuorum(all []api.Validator) bool {
+	var online, total uint64
+	for i := range all {
+		total += uint64(all[i].Stake)
+		if all[i].Online {
+			online += uint64(all[i].Stake)
+		}
+	}
+	return stake.Quorum(online, total)
+}

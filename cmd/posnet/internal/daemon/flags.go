@@ -11,6 +11,7 @@ import (
 // AddFlags adds the flags of a node to f, and returns the groups in which the help lists them.
 func (s *Settings) AddFlags(f *pflag.FlagSet, cfg *node.Config) []cli.FlagGroup {
 	cli.PathVar(f, &s.config, "config", "", "YAML `file` with settings, whose keys are the names of these flags")
+	flagvalue.RefuseEmpty(f.Lookup("config"), "run without a settings file")
 	cli.PathVar(f, &cfg.LiveDir, "live-dir", "",
 		"`directory` of files, named after flags, that change settings while the node runs")
 

@@ -130,3 +130,11 @@ func TestAPodTellsItsAddressUnlessItIsNone(t *testing.T) {
 		}
 	}
 }
+
+func TestAnEmptyNameOfTheSettingsFileIsRefused(t *testing.T) {
+	t.Parallel()
+	err := NewCommand().ParseFlags([]string{"--config", ""})
+	if err == nil || !strings.Contains(err.Error(), "it is empty") {
+		t.Errorf("got %v, want an error about the empty value", err)
+	}
+}

@@ -97,3 +97,12 @@ func TestANameInTheOutboxOfALibraryIsNotPaidAgain(t *testing.T) {
 	}
 	exits(t, cli.ExitUnknown, "tx", "transfer", solo.Spare.String(), "5", "--once", "a", "--node", node, "--outbox", box, "--key-file", faucet)
 }
+
+func TestAnEmptyOutboxIsRefused(t *testing.T) {
+	t.Parallel()
+	solo, node, faucet := clitest.Served(t)
+	for _, command := range [][]string{{"tx", "transfer", solo.Spare.String(), "5"}, {"tx", "resume"}, {"notarise", faucet}} {
+		args := slices.Concat(command, []string{"--node", node, "--key-file", faucet, "--outbox", ""})
+		clitest.Refused(t, commands.New(), "leave it out to use the default outbox", args...)
+	}
+}

@@ -44,7 +44,7 @@ If the account has notarised the file before, the command says so, writes that o
 	var proofFile string
 	cli.PathVar(f, &s.keyFile, "key-file", os.Getenv("POSNET_KEY_FILE"), "account key `file` that pays the fee (PKCS#8 PEM); else POSNET_FAUCET_KEY")
 	cli.PathVar(f, &proofFile, "out", "", "`file` for the proof, which must not exist (default: FILE.proof.json)")
-	cli.PathVar(f, &s.outbox, "outbox", "", "`directory` for what is signed, as of 'posnet tx'")
+	s.addOutboxFlag(f, "`directory` for what is signed, as of 'posnet tx'")
 	s.addSignerFlags(f)
 	cmd.RunE = s.paying(func(cmd *cobra.Command, args []string) error {
 		if proofFile == "" {

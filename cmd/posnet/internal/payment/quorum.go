@@ -2,7 +2,9 @@ package payment
 
 import (
 	"context"
+	"errors"
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -23,7 +25,12 @@ const (
 // offlineNamed is how many offline validators a refusal names.
 const offlineNamed = 5
 
-// withForce adds --force to a command whose request has changesSet.
+// errNoQuorumHeard means that the node cannot tell which validators are online. Either it is cut off from some, or the
+// chain has halted, and then no transaction becomes final before they are back.
+var errNoQuorumHeard = errors.New("the node does not hear a quorum of the validators: " +
+	"ask another one with --node, or bring the validators online")
+
+// withForce adds --force to a command that may send a change of the validator set.
 func (s *txFlags) withForce(cmd *cobra.Command) *cobra.Command {
 	cmd.Flags().BoolVar(&s.force, "force", false,
 		"send it even if the validators that are online would lose their quorum, which halts the chain")
@@ -42,6 +49,29 @@ func (s *sender) guardQuorum(ctx context.Context, a *api.Account, tx *chain.Tx) 
 		s.warn("%s", halt)
 	case halt != "":
 		return fmt.Errorf("nothing was sent: %s. Bring them online first, or accept the halt with --force", halt)
+	}
+	return nil
+}
+
+// heldBackError is the error of [sender.guardQuorum] for a stored payment, which stays refused.
+type heldBackError struct{ error }
+
+// guardRefused is [sender.guardQuorum] for a refused payment that is about to be sent again.
+func (s *sender) guardRefused(ctx context.Context, p *tracked) error {
+	tx := p.Tx()
+	if !staking.Affects(tx.Kind) {
+		return nil
+	}
+	account, err := s.client.Account(ctx, tx.From, false)
+	if err != nil {
+		return err
+	}
+	if !mayStillHappen(account, tx) {
+		return nil // sending it only asks for its outcome
+	}
+
+	if err := s.guardQuorum(ctx, account, tx); err != nil {
+		return heldBackError{err}
 	}
 	return nil
 }
@@ -67,14 +97,14 @@ func (s *sender) predictHalt(ctx context.Context, a *api.Account, tx *chain.Tx) 
 		params = rules.Params
 	}
 
-	after, halts, err := s.forecast(ctx, staking.NewForecast(&params, all.Validators), nil, tx)
+	after, halts, err := s.forecast(ctx, &params, all.Validators, nil, tx)
 	if err != nil || halts {
 		return describeHalt("this", after), err
 	}
 	if len(pending) == 0 {
 		return "", nil
 	}
-	after, halts, err = s.forecast(ctx, staking.NewForecast(&params, all.Validators), pending, tx)
+	after, halts, err = s.forecast(ctx, &params, all.Validators, pending, tx)
 	if err != nil || !halts {
 		return "", err
 	}
@@ -83,8 +113,9 @@ func (s *sender) predictHalt(ctx context.Context, a *api.Account, tx *chain.Tx) 
 
 // forecast applies the earlier transactions and then tx, and reports whether tx halts the chain.
 func (s *sender) forecast(
-	ctx context.Context, f *staking.Forecast, earlier []*chain.Tx, tx *chain.Tx,
+	ctx context.Context, params *chain.Params, all []api.Validator, earlier []*chain.Tx, tx *chain.Tx,
 ) (after staking.Presence, halts bool, err error) {
+	f := staking.NewForecast(params, all)
 	for _, other := range earlier {
 		if err := s.apply(ctx, f, other); err != nil {
 			return after, false, err
@@ -96,7 +127,12 @@ func (s *sender) forecast(
 		return after, false, err
 	}
 	after = f.Presence()
-	return after, after.Halts(before), nil
+	halts = after.Halts(before)
+	keepsSoleMember := before.Online == 0 && len(before.Offline) == 1 && slices.Equal(before.Offline, after.Offline)
+	if !halts && !keepsSoleMember && after.Uncertain(before) && !staking.HearsQuorum(all) {
+		return after, false, errNoQuorumHeard
+	}
+	return after, halts, nil
 }
 
 // apply adds a transaction to a forecast, with the bond that it adjusts.

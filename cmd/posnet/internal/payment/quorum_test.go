@@ -103,3 +103,37 @@ func TestAValidatorThatIsOfflineDoesNotEnterWithAThird(t *testing.T) {
 	old.by("faucet", "stake SPARE 12")
 	old.refused("faucet", "stake SPARE 0.5", wouldHalt)
 }
+
+func TestANodeThatHearsNoQuorumCannotTellWhatIsSafe(t *testing.T) {
+	t.Parallel()
+	s := withOfflineSpare(t)
+	v := *s.solo.View()
+	v.OnlineBy = map[chain.Address]bool{s.solo.Spare: true}
+	s.solo.Publish(&v)
+
+	const unheard = "does not hear a quorum"
+	s.refused("validator", "unstake VALIDATOR 10", unheard)
+	s.submit("faucet", "stake SPARE 1") // more stake for a validator that is heard is always safe
+	clitest.Shows(t, s.submit("validator", "unstake VALIDATOR 10 --force"), unheard)
+}
+
+func TestARefusedStakeIsCheckedBeforeItIsSentAgain(t *testing.T) {
+	t.Parallel()
+	s := withOfflineSpare(t)
+	const stake = "stake SPARE 6 --once a"
+	s.refused("spare", stake+" --force", "the transaction was refused")
+	s.by("faucet", "transfer SPARE 5")
+	s.disconnectSpare()
+
+	s.refused("spare", stake, wouldHalt)
+	s.refused("spare", "resume a", wouldHalt)
+	exits(t, 1, s.args("spare", stake)...)
+	clitest.Shows(t, clitest.Must(t, commands.New(), "query", "pool", "--node", s.remote[1]), "0 transactions")
+
+	clitest.Shows(t, s.by("spare", "resume a --force"), "warning: this "+wouldHalt)
+	s.disconnectSpare()
+	s.by("spare", stake)
+	if bonded := s.stake("spare").Total.Bonded; bonded != 6_000_000 {
+		t.Errorf("%d are bonded, want 6 POS", bonded)
+	}
+}

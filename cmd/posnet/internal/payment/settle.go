@@ -37,14 +37,18 @@ func (s *sender) settle(ctx context.Context, p *tracked, wait bool) (*cli.Sent, 
 		}
 
 		stuck := err != nil || hold || !p.fresh
-		if stuck && s.raiseFee(ctx, p, client.Code(err) == string(chain.RefusedFee)) {
+		notRetried := err != nil && isRefused(p.Entry) && p.refusal == nil // a higher fee would send it unchecked
+		if stuck && !notRetried && s.raiseFee(ctx, p, client.Code(err) == string(chain.RefusedFee)) {
 			hold = false
 			continue
 		}
 
+		_, heldBack := errors.AsType[heldBackError](err)
 		switch {
 		case p.refusal != nil:
 			return nil, refusedError(p.refusal)
+		case heldBack && p.NeverAccepted():
+			return nil, certain(err)
 		case errors.Is(err, settlement.ErrNoHistory):
 			return sentOf(p, state), unknown(fmt.Errorf("%w: ask another one with --node", err))
 		case client.Garbled(err) && ctx.Err() == nil: // ask again
@@ -132,6 +136,10 @@ func (s *sender) retryRefused(ctx context.Context, p *tracked) error {
 	if err != nil {
 		return err
 	}
+	var objection error
+	if !outdated { // a new transaction is checked before it is signed
+		objection = s.guardRefused(ctx, p)
+	}
 
 	release, changed := s.lock(p)
 	defer release()
@@ -140,6 +148,9 @@ func (s *sender) retryRefused(ctx context.Context, p *tracked) error {
 	}
 	if !isRefused(p.Entry) {
 		return nil
+	}
+	if objection != nil { // only now: another command may have sent the payment during the check
+		return objection
 	}
 
 	p.wasRefused = true

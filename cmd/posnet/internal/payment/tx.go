@@ -18,6 +18,7 @@ import (
 	"github.com/posnet/posnet/cmd/posnet/cli"
 	"github.com/posnet/posnet/cmd/posnet/internal/keyfile"
 	"github.com/posnet/posnet/node/chain"
+	"github.com/posnet/posnet/node/flagvalue"
 	"github.com/posnet/posnet/node/httpapi/api"
 	"github.com/posnet/posnet/node/httpapi/client"
 )
@@ -68,7 +69,7 @@ asks again. Exit codes: 0 final (without --wait: accepted), 1 refused, not sent 
 	f.Func("valid-until", "how long it may wait for a block: a `time` such as 2h, or the last height; 0: unlimited (default: an hour, or 20000 to 53000 blocks where the chain knows no times)", s.validUntil.set)
 	f.StringVar(&s.once, "once", "", "`name` of this payment, such as order-4711: the same command again shows its outcome, and never pays twice")
 	f.BoolVarP(&s.wait, "wait", "w", false, "wait until it is final")
-	cli.PathVar(f, &s.outbox, "outbox", "", "`directory` for signed transactions, until their outcome is known (default: posnet/outbox in XDG_STATE_HOME, or in ~/.local/state)")
+	s.addOutboxFlag(f, "`directory` for signed transactions, until their outcome is known (default: posnet/outbox in XDG_STATE_HOME, or in ~/.local/state)")
 	s.addSignerFlags(f)
 
 	for _, paying := range []*cobra.Command{
@@ -78,8 +79,14 @@ asks again. Exit codes: 0 final (without --wait: accepted), 1 refused, not sent 
 		paying.RunE = s.paying(paying.RunE)
 		cmd.AddCommand(paying)
 	}
-	cmd.AddCommand(s.resume(), s.cancel())
+	cmd.AddCommand(s.withForce(s.resume()), s.cancel())
 	return cmd
+}
+
+// addOutboxFlag adds --outbox. It must not be empty: the default outbox lacks the names that were paid with another one.
+func (s *txFlags) addOutboxFlag(f *pflag.FlagSet, usage string) {
+	cli.PathVar(f, &s.outbox, "outbox", "", usage)
+	flagvalue.RefuseEmpty(f.Lookup("outbox"), "use the default outbox")
 }
 
 // addSignerFlags adds the flags for a key that is elsewhere.
