@@ -199,8 +199,8 @@ func memoryRaised(n *network) {
 	set := &appsv1.StatefulSet{}
 	must(n.t, n.api.Get(ctx, n.key(n.name), set))
 	old := set.DeepCopy()
-	set.Spec.Template.Spec.Containers[0].Resources.Limits[corev1.ResourceMemory] = resource.MustParse("12Mi")
-	set.Spec.Template.Spec.Containers[0].Resources.Requests[corev1.ResourceMemory] = resource.MustParse("12Mi")
+	set.Spec.Template.Spec.Containers[0].Resources.Limits[corev1.ResourceMemory] = resource.MustParse("8Mi")
+	set.Spec.Template.Spec.Containers[0].Resources.Requests[corev1.ResourceMemory] = resource.MustParse("8Mi")
 	must(n.t, n.api.Patch(ctx, set, client.MergeFrom(old)))
 	eventually(n.t, "the StatefulSet has its newest revision", func(ctx context.Context) error {
 		must(n.t, n.api.Get(ctx, n.key(n.name), set))
