@@ -61,9 +61,9 @@ func foreign(o client.Object) error {
 
 func earlierOwner(o client.Object) policy.Problem {
 	return policy.Problem{
-		Reason:  v1alpha1.ReasonWaitingForDeletion,
-		Message: objectName(o) + " of an earlier owner is still being deleted",
-		Passes:  true,
+		Reason:    v1alpha1.ReasonWaitingForDeletion,
+		Message:   objectName(o) + " of an earlier owner is still being deleted",
+		Transient: true,
 	}
 }
 

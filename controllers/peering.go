@@ -106,7 +106,7 @@ func diagnosePeeringServices(o *observation, pods int32, now time.Time) (found p
 			continue
 		}
 		found = append(found, policy.Problem{
-			Reason: v1alpha1.ReasonWaitingForAddress, Message: "Service " + name + " has no address yet", Passes: true,
+			Reason: v1alpha1.ReasonWaitingForAddress, Message: "Service " + name + " has no address yet", Transient: true,
 		})
 	}
 	return found

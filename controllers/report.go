@@ -84,7 +84,7 @@ func (report *stepReport) record(s step, found problems, err error) {
 
 	case class == classFailed && s.kind == maintenance: // such as while a webhook is down
 		temporary := refusedRequest(err)
-		temporary.Passes = true
+		temporary.Transient = true
 		report.problems = append(report.problems, temporary)
 		failures.Inc()
 		report.nonFatal = errors.Join(report.nonFatal, stepErr)

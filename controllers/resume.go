@@ -180,7 +180,7 @@ func explainResume(v *podView, record signerRecord, now time.Time) policy.Proble
 	}
 
 	progress := problem(v1alpha1.ReasonResumingValidator, "%s: it resumes when %s", stopped, waitsFor)
-	progress.Passes = true
+	progress.Transient = true
 	return progress
 }
 

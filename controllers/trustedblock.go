@@ -70,7 +70,7 @@ func (r *Reconciler) witnessedBlock(
 		block = desired.TrustedBlock{Height: height, Hash: hash}
 	default:
 		if len(failed) > 0 {
-			found = append(found, policy.Problem{Reason: v1alpha1.ReasonNodeTrouble, Message: failed[0], Passes: true})
+			found = append(found, policy.Problem{Reason: v1alpha1.ReasonNodeTrouble, Message: failed[0], Transient: true})
 		}
 		return m.trusted, found // the previous block is still final
 	}

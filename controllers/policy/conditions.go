@@ -16,8 +16,8 @@ import (
 // Problem is something that needs attention.
 type Problem struct {
 	Reason, Message string
-	// Passes: it ends without the owner.
-	Passes bool
+	// Transient is set for a problem that ends without action by the owner.
+	Transient bool
 }
 
 // Pod is one validator pod.
@@ -303,7 +303,7 @@ func progressing(f Facts) metav1.Condition {
 	case f.Stake.Reason != "" && !resuming: // a validator that resumes explains its missing vote better
 		return condition(true, f.Stake.Reason, "%s", f.Stake.Message)
 	}
-	if i := slices.IndexFunc(f.Problems, func(p Problem) bool { return p.Passes }); i >= 0 {
+	if i := slices.IndexFunc(f.Problems, func(p Problem) bool { return p.Transient }); i >= 0 {
 		return condition(true, f.Problems[i].Reason, "%s", f.Problems[i].Message)
 	}
 	return condition(false, v1alpha1.ReasonStable, "nothing is in progress")
@@ -320,7 +320,7 @@ func degraded(f Facts) metav1.Condition {
 	reason := ""
 	var messages []string
 	for _, p := range f.Problems {
-		if !p.Passes {
+		if !p.Transient {
 			reason, messages = cmp.Or(reason, p.Reason), append(messages, p.Message)
 		}
 	}

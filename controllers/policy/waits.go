@@ -63,7 +63,7 @@ func CurrentWait(f Facts) (w Wait, waits bool) {
 	ready := ready(f, available, progressing, metav1.Condition{})
 	needsOwner := stalled(f, progressing, metav1.Condition{}).Status == metav1.ConditionTrue
 	exempt := progressing.Reason == v1alpha1.ReasonWaitingForInvitation && f.Wait.OnlyInvitationMissing
-	passing := slices.IndexFunc(f.Problems, func(p Problem) bool { return p.Passes })
+	passing := slices.IndexFunc(f.Problems, func(p Problem) bool { return p.Transient })
 
 	switch {
 	case !exempt && (progressing.Status == metav1.ConditionTrue || needsOwner):
@@ -97,7 +97,7 @@ func overdueWait(f Facts) []Problem {
 	// The remedy comes first, since a long message is cut off.
 	parts := []string{fmt.Sprintf("%s makes no progress: %s", w.Reason, remedy(w.Reason, f)), "cause: " + w.Cause}
 	for _, p := range f.Problems {
-		if p.Passes && p.Message != w.Cause {
+		if p.Transient && p.Message != w.Cause {
 			parts = append(parts, p.Message)
 		}
 	}

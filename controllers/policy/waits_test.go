@@ -61,7 +61,7 @@ func TestEveryReasonOfProgressingHasADeadlineAndARemedy(t *testing.T) {
 			continue
 		}
 		f := healthy()
-		f.Problems = []policy.Problem{{Reason: reason, Message: "the cause", Passes: true}}
+		f.Problems = []policy.Problem{{Reason: reason, Message: "the cause", Transient: true}}
 
 		message := stalledBy(t, f)
 		if !strings.Contains(message, "the cause") {
@@ -99,7 +99,7 @@ func TestWhichWaitsHaveADeadline(t *testing.T) {
 
 		"a vote behind unbonding": {func(f *policy.Facts) { unbonds(f); f.Wait.SilentMembers = "not heard" }, "not heard"},
 		"a reason that is added later": {func(f *policy.Facts) {
-			f.Problems = []policy.Problem{{Reason: "Future", Message: "why", Passes: true}}
+			f.Problems = []policy.Problem{{Reason: "Future", Message: "why", Transient: true}}
 		}, "Future makes no progress: kubectl"},
 		"the identities for an invitation": {joins, "WaitingForInvitation"},
 		"stake behind an upgrade height": {func(f *policy.Facts) {
@@ -117,7 +117,7 @@ func TestWhichWaitsHaveADeadline(t *testing.T) {
 		}, "annotate it"},
 		"an error behind another wait": {func(f *policy.Facts) {
 			f.Pods[1].Outdated = true
-			f.Problems = []policy.Problem{{Reason: v1alpha1.ReasonObjectRefused, Message: "webhook is down", Passes: true}}
+			f.Problems = []policy.Problem{{Reason: v1alpha1.ReasonObjectRefused, Message: "webhook is down", Transient: true}}
 		}, "webhook is down"},
 	} {
 		t.Run(name, func(t *testing.T) {
