@@ -27,8 +27,9 @@ func TestKeysAreSavedAndALostValidatorIsReplaced(t *testing.T) {
 	e := cluster(t)
 	s := sample(t, "demo.yaml")
 	s.Spec.Validators.ReplaceLostAfter = &metav1.Duration{Duration: 20 * time.Second}
+	s.Spec.Params.MaxIdle = &metav1.Duration{Duration: time.Second} // a replacement needs blocks
 	n := e.apply(t, e.namespace(t), s)
-	n.ready()
+	n.becomesStable()
 	declared := pos(t, string(n.get().Spec.Validators.Stake))
 	address, volume := n.addressOf(last), n.volumeOf(last)
 	t.Cleanup(func() {
@@ -41,7 +42,7 @@ func TestKeysAreSavedAndALostValidatorIsReplaced(t *testing.T) {
 	n.reports(v1alpha1.ConditionDegraded, v1alpha1.ReasonKeysAtRisk)
 	save := scripts(t, "troubleshooting.md", "### KeysAtRisk")[0]
 	n.typed(t.TempDir(), strings.Replace(save, "0 1 2 3", strconv.Itoa(last), 1))
-	n.ready()
+	n.becomesStable()
 	if now := n.addressOf(last); now != address {
 		t.Fatalf("the validator was %s and is %s", address, now)
 	}
@@ -60,7 +61,7 @@ func TestKeysAreSavedAndALostValidatorIsReplaced(t *testing.T) {
 		return nil
 	})
 	n.validate(last+1, declared)
-	n.ready()
+	n.becomesStable()
 
 	must(t, e.api.Get(t.Context(), client.ObjectKeyFromObject(volume), volume))
 	if policy := volume.Spec.PersistentVolumeReclaimPolicy; policy != corev1.PersistentVolumeReclaimRetain {

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
+	apimeta "k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/posnet/posnet/api/v1alpha1"
@@ -68,7 +69,7 @@ func (n *network) take(step scenario.Step) {
 	case scenario.DeletePod:
 		n.deletePod(int(step.Pod))
 	case scenario.ResetPod:
-		if stable := n.becomesStable(); scenario.AllowsReset(stable) {
+		if allowsReset(n.becomesStable()) {
 			n.resetPod(int(step.Pod))
 		} else {
 			n.t.Log("the status allows no reset")
@@ -84,6 +85,13 @@ func (n *network) take(step scenario.Step) {
 			}
 		})
 	}
+}
+
+// allowsReset is scenario.AllowsReset for a cluster of few machines, where FaultTolerant is never True. Its reason names
+// a machine only if any one validator may stop.
+func allowsReset(stable *v1alpha1.PoSNetwork) bool {
+	tolerant := apimeta.FindStatusCondition(stable.Status.Conditions, v1alpha1.ConditionFaultTolerant)
+	return scenario.AllowsReset(stable) || tolerant.Reason == v1alpha1.ReasonSharedMachine
 }
 
 // deletePod deletes a pod as soon as it exists, and waits until it is gone.
@@ -201,6 +209,7 @@ func (n *network) askNodes(ctx context.Context, pods int) (newest *api.Validator
 	for ordinal, node := range n.all(pods) {
 		set, setErr := node.Validators(ctx, 0)
 		who, whoErr := node.Node(ctx)
+		node.Close() // each poll has new clients
 		if err := errors.Join(setErr, whoErr); err != nil {
 			failed = err
 			continue
