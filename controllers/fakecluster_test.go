@@ -250,8 +250,12 @@ func (w *fakeCluster) hooks() interceptor.Funcs {
 				if sub == "eviction" && !w.mayEvict(o.GetName()) {
 					return apierrors.NewTooManyRequests("Cannot evict pod as it would violate the pod's disruption budget.", 10)
 				}
+				options := &client.DeleteOptions{Preconditions: body.(*policyv1.Eviction).DeleteOptions.Preconditions}
+				if err := w.api.Delete(ctx, o, options); err != nil {
+					return err
+				}
 				w.evicted = append(w.evicted, o.GetName())
-				return w.api.Delete(ctx, o)
+				return nil
 			})
 		},
 		SubResourcePatch: func(ctx context.Context, c client.Client, sub string, o client.Object, p client.Patch, opts ...client.SubResourcePatchOption) error {

@@ -63,11 +63,10 @@ func (a podAnnotations) addTo(m *metav1.ObjectMeta, v *podView) {
 	}
 }
 
-// syncPodMetadata adds the operator's annotations, spec.metadata and missing Datadog annotations to the pods. It
-// returns the ordinals of those that have changed since they were observed.
+// syncPodMetadata adds the operator's annotations, spec.metadata and missing Datadog annotations to the pods.
 func (r *Reconciler) syncPodMetadata(
 	ctx context.Context, n *v1alpha1.PoSNetwork, pods []*podView, annotations podAnnotations,
-) (changed []int32, err error) {
+) error {
 	for _, v := range pods {
 		if !v.pod.DeletionTimestamp.IsZero() {
 			continue
@@ -83,11 +82,8 @@ func (r *Reconciler) syncPodMetadata(
 		// Without optimistic locking: the kubelet often writes to a starting pod, and the patch has only our own keys.
 		err := r.writer("patch", next).Patch(ctx, next, client.MergeFrom(v.pod), client.FieldOwner(FieldOwner))
 		if client.IgnoreNotFound(err) != nil {
-			return changed, fmt.Errorf("annotate pod %s: %w", v.pod.Name, err)
-		}
-		if next.ResourceVersion != v.pod.ResourceVersion {
-			changed = append(changed, v.ordinal)
+			return fmt.Errorf("annotate pod %s: %w", v.pod.Name, err)
 		}
 	}
-	return changed, nil
+	return nil
 }

@@ -142,14 +142,15 @@ func (r *Reconciler) replacePods(
 // not yet observed. By then the decision to evict is too old, and the next reconcile makes a new one.
 const evictionTimeout = 8 * time.Second
 
-// evict removes a pod through the eviction API, so that the disruption budget applies as for a drain.
+// evict removes a pod through the eviction API, so that the disruption budget applies as for a drain. It names no
+// resource version: the API server charges the budget before it checks that, so any change to the pod since it was
+// observed would block the rollout and every drain for two minutes.
 func (r *Reconciler) evict(ctx context.Context, pod *corev1.Pod) error {
 	ctx, cancel := context.WithTimeout(ctx, evictionTimeout)
 	defer cancel()
 
-	unchanged := &metav1.Preconditions{UID: &pod.UID, ResourceVersion: &pod.ResourceVersion}
 	return r.writer("create-eviction", pod).SubResource("eviction").Create(ctx, pod, &policyv1.Eviction{
 		ObjectMeta:    metav1.ObjectMeta{Name: pod.Name, Namespace: pod.Namespace},
-		DeleteOptions: &metav1.DeleteOptions{Preconditions: unchanged},
+		DeleteOptions: &metav1.DeleteOptions{Preconditions: &metav1.Preconditions{UID: &pod.UID}},
 	})
 }

@@ -3,7 +3,6 @@ package controllers
 import (
 	"cmp"
 	"context"
-	"slices"
 
 	corev1 "k8s.io/api/core/v1"
 
@@ -141,7 +140,7 @@ func (r *Reconciler) runMaintenanceSteps(
 		return ""
 	}
 
-	annotated, err := r.syncPodMetadata(ctx, o.net, o.pods, podAnnotations{
+	err = r.syncPodMetadata(ctx, o.net, o.pods, podAnnotations{
 		genesisHash:  o.genesis.hash(),
 		trustedBlock: out.trustedBlock,
 		upgrade:      d.upgrade.schedule,
@@ -153,9 +152,7 @@ func (r *Reconciler) runMaintenanceSteps(
 		return ""
 	}
 
-	// The eviction of a pod that has changed fails, and still blocks the disruption budget for two minutes.
 	rollout := d.rollout
-	rollout.Evict = filter(rollout.Evict, func(ordinal int32) bool { return !slices.Contains(annotated, ordinal) })
 	if out.templates.changing {
 		rollout = policy.RolloutDecision{} // the decision was about the previous template
 	}

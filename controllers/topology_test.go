@@ -137,23 +137,3 @@ func TestOnlyNewNetworksSpreadOverZones(t *testing.T) {
 		t.Error("the next template of an older network has the new default")
 	}
 }
-
-// The API server charges the disruption budget for two minutes even if it then refuses an outdated resource version.
-func TestAPodIsNotEvictedRightAfterItWasAnnotated(t *testing.T) {
-	t.Parallel()
-	w := newFakeCluster(t, `{}`)
-	r := w.operator()
-	w.untilReady(r)
-	w.edit(func(n *v1alpha1.PoSNetwork) { n.Spec.Image.Tag = "v2" })
-	w.rounds(r, 1)
-
-	w.edit(func(n *v1alpha1.PoSNetwork) { n.Spec.Owner = "acme" })
-	w.rounds(r, 1)
-	if len(w.evicted) > 0 {
-		t.Fatalf("%v was evicted as it was before its annotation", w.evicted)
-	}
-	w.rounds(r, 1)
-	if len(w.evicted) != 1 {
-		t.Errorf("the next reconcile has evicted %v", w.evicted)
-	}
-}
