@@ -2,6 +2,7 @@ package e2e
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"os"
 	"slices"
@@ -100,25 +101,18 @@ func firstApplyCorrected(n *network) {
 	n.ready()
 }
 
-// template waits until all pods satisfy a condition of their spec.
+// template waits until all pods satisfy a condition of their spec. Each pod gets its own time limit, in the order of a rollout.
 func (n *network) template(what string, has func(*corev1.PodSpec) bool) {
 	n.t.Helper()
-	eventually(n.t, "all pods have "+what, func(ctx context.Context) error {
-		var old []int
-		for i := range 4 {
+	for i := 3; i >= 0; i-- {
+		eventually(n.t, n.pod(i)+" has "+what, func(ctx context.Context) error {
 			p, err := n.getPod(ctx, i)
-			if err != nil {
-				return err
+			if err == nil && !has(&p.Spec) {
+				err = errors.New("it has an older template")
 			}
-			if !has(&p.Spec) {
-				old = append(old, i)
-			}
-		}
-		if len(old) > 0 {
-			return fmt.Errorf("validators %v have not", old)
-		}
-		return nil
-	})
+			return err
+		})
+	}
 	n.ready()
 }
 

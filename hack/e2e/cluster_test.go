@@ -222,6 +222,9 @@ func (e *env) namespace(t *testing.T) string {
 	}}
 	must(t, e.api.Create(t.Context(), n))
 	t.Cleanup(func() {
+		if t.Failed() {
+			describeNamespace(t, n.Name)
+		}
 		if t.Failed() && os.Getenv("POSNET_E2E_KEEP") != "" {
 			t.Logf("kept namespace %s", n.Name)
 			return
