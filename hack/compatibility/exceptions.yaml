@@ -79,14 +79,22 @@
 - surface: crd
   releases: [0.3.0]
   differences:
-    - "v1alpha1.spec.peering: review the rules d52b48"
-  reason: The new rule applies only if the new field externalTrafficPolicy is set.
+    - "v1alpha1.spec.peering: review the rules 8668cd"
+  reason: The new rules apply only if one of the new fields externalTrafficPolicy, loadBalancerClass and loadBalancerSourceRanges is set.
 
 - surface: crd
   releases: [0.1.0, 0.2.0, 0.3.0]
   differences:
-    - "v1alpha1.spec.service: review the rules 2c0009"
-  reason: The new rule applies only if the new field externalTrafficPolicy is set.
+    - "v1alpha1.spec.service: review the rules a015b0"
+  reason: The new rules apply only if one of the new fields externalTrafficPolicy, loadBalancerClass and loadBalancerSourceRanges is set.
+
+- surface: crd
+  releases: [0.2.0, 0.3.0]
+  differences:
+    - "v1alpha1.spec.api.tokenSecret: review the rules 968ca7"
+  reason: >-
+    Refuses only an update that replaces the name with an empty one, as an unset variable of a template does. That opened
+    the API to everyone. Removing the field still does so, and every stored PoSNetwork stays valid.
 
 - surface: crd
   releases: [0.1.0, 0.2.0]
