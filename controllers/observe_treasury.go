@@ -42,7 +42,7 @@ func (r *Reconciler) queryTreasury(ctx context.Context, o *observation) error {
 	account, accountErr := r.Nodes.Account(ctx, o.chain.host, o.apiToken, o.treasury)
 	if failure := cmp.Or(paramsErr, accountErr); failure != nil {
 		o.recordFailure("the chain's rules and the treasury's account", failure)
-		return nil //nolint:nilerr // the rest of the reconcile does without them
+		return nil // the rest of the reconcile does without them
 	}
 
 	o.params = params

@@ -36,7 +36,7 @@ func refuseOtherNetwork(n *v1alpha1.PoSNetwork, o client.Object) error {
 
 // How External Secrets and Sealed Secrets mark a Secret that they write without being its owner.
 const (
-	externalSecretsAnnotation = "reconcile.external-secrets.io/data-hash"
+	externalSecretsAnnotation = "reconcile.external-secrets.io/data-hash" //nolint:gosec // the name of an annotation
 	sealedSecretsAnnotation   = "sealedsecrets.bitnami.com/managed"
 )
 

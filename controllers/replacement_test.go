@@ -164,7 +164,7 @@ func TestAClaimForExistingDataLosesNoStake(t *testing.T) {
 // A backup has no status, and on a shared chain an unknown validator is another owner's.
 func TestAJoinerWithoutStatusOrSpareHealsOnceItsStakeHasReturned(t *testing.T) {
 	t.Parallel()
-	w, r, _ := joined(t)
+	w, _, _ := joined(t)
 	surplus := w.balance(w.treasuryAddress()) - onePOS
 	w.fromTreasury(chain.Tx{Kind: chain.TxTransfer, To: w.others[0].account.Public(), Amount: surplus})
 	w.forge(1)
@@ -172,7 +172,7 @@ func TestAJoinerWithoutStatusOrSpareHealsOnceItsStakeHasReturned(t *testing.T) {
 	w.loseVolume(1)
 	w.loseStatus()
 
-	r = w.operator()
+	r := w.operator()
 	for range 5 {
 		w.rounds(r, 1)
 		w.wantHealthy()

@@ -257,10 +257,10 @@ var busy = map[string]string{
 	api.StateCatchingUp: v1alpha1.ReasonCatchingUp,
 }
 
-func progressing(f Facts) metav1.Condition {
-	pods, because := map[string][]int32{}, "" // by reason
-	var outdated []int32
-	for _, p := range f.Pods {
+// busyPods returns the ordinals of pods by the reason for which the network waits for them, and the first explanation that one of them gives.
+func busyPods(all []Pod) (pods map[string][]int32, because string) {
+	pods = map[string][]int32{}
+	for _, p := range all {
 		if because == "" && p.Message != "" && p.State != api.StateStopped {
 			because = fmt.Sprintf(" (validator %d: %s)", p.Ordinal, p.Message)
 		}
@@ -269,10 +269,18 @@ func progressing(f Facts) metav1.Condition {
 			reason = v1alpha1.ReasonWaitingForPods
 		}
 		pods[reason] = append(pods[reason], p.Ordinal)
+	}
+	return pods, because
+}
+
+func progressing(f Facts) metav1.Condition {
+	var outdated []int32
+	for _, p := range f.Pods {
 		if p.Outdated {
 			outdated = append(outdated, p.Ordinal)
 		}
 	}
+	pods, because := busyPods(f.Pods)
 	waiting, starting, behind := pods[v1alpha1.ReasonWaitingForPods], pods[v1alpha1.ReasonStartingChain], pods[v1alpha1.ReasonCatchingUp]
 	resuming := slices.ContainsFunc(f.Problems, func(p Problem) bool { return p.Reason == v1alpha1.ReasonResumingValidator })
 	switch {

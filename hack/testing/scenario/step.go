@@ -71,8 +71,9 @@ func (s Step) Edit(spec *v1alpha1.PoSNetworkSpec) {
 		spec.Validators.Stake = stake
 		spec.Validators.Overrides = nil
 	case SetPodStake:
-		others := slices.DeleteFunc(spec.Validators.Overrides, func(o v1alpha1.StakeOverride) bool { return o.Ordinal == s.Pod })
-		spec.Validators.Overrides = append(others, v1alpha1.StakeOverride{Ordinal: s.Pod, Stake: stake})
+		overrides := slices.DeleteFunc(spec.Validators.Overrides, func(o v1alpha1.StakeOverride) bool { return o.Ordinal == s.Pod })
+		overrides = append(overrides, v1alpha1.StakeOverride{Ordinal: s.Pod, Stake: stake})
+		spec.Validators.Overrides = overrides
 	case ChangeTemplate:
 		spec.Image.Tag = ""
 		memory := resource.MustParse(fmt.Sprintf("%dMi", s.Value))
