@@ -11,7 +11,12 @@ import (
 	"github.com/posnet/posnet/api/v1alpha1"
 )
 
-const dnsPort = 53
+const (
+	dnsPort = 53
+	// A policy applies to the port of the pod behind a Service, and the resolver of OpenShift listens on another one.
+	openShiftDNSNamespace = "openshift-dns"
+	openShiftDNSPort      = 5353
+)
 
 // networkPolicy limits who reaches the pods and, if the spec asks for it, where they connect to.
 func networkPolicy(in Input) *networkingv1.NetworkPolicy {
@@ -72,8 +77,10 @@ func apiClients(n *v1alpha1.PoSNetwork, operatorNamespace string) []networkingv1
 
 // egressRules allow DNS, the network's own pods, and the nodes of other owners.
 func egressRules(n *v1alpha1.PoSNetwork) []networkingv1.NetworkPolicyEgressRule {
+	openShiftDNS := &metav1.LabelSelector{MatchLabels: map[string]string{corev1.LabelMetadataName: openShiftDNSNamespace}}
 	rules := []networkingv1.NetworkPolicyEgressRule{
 		{Ports: tcpAndUDP(dnsPort)}, // the resolver's address differs between clusters, and can be that of the machine
+		{To: []networkingv1.NetworkPolicyPeer{{NamespaceSelector: openShiftDNS}}, Ports: tcpAndUDP(openShiftDNSPort)},
 		{To: ownPods(n), Ports: append(tcpAndUDP(PeerPort), tcp(APIPort)...)},
 	}
 

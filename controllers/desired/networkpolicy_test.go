@@ -28,11 +28,12 @@ var (
 		"neighbour": {namespace: "default", labels: desired.SelectorLabels("other")},
 		"operator":  {namespace: "posnet-system", labels: operatorLabels},
 		"impostor":  {namespace: "other", labels: operatorLabels},
+		"resolver":  {namespace: "openshift-dns"},
 		"shop":      {namespace: "shop"},
 		"partner":   {address: "203.0.113.7"},
 		"stranger":  {address: "198.51.100.1"},
 	}
-	everyone = []string{"impostor", "neighbour", "operator", "own", "partner", "shop", "stranger"}
+	everyone = []string{"impostor", "neighbour", "operator", "own", "partner", "resolver", "shop", "stranger"}
 )
 
 // selectedBy follows the Kubernetes documentation of a NetworkPolicyPeer.
@@ -113,6 +114,7 @@ func TestTheNetworkPolicyAllowsWhatTheSpecSays(t *testing.T) {
 		{peering + `networkPolicy: {apiFrom: []}`, in, 8010, everyone},
 
 		{`networkPolicy: {egress: {}}`, out, 53, everyone},
+		{`networkPolicy: {egress: {}}`, out, 5353, []string{"resolver"}},
 		{`networkPolicy: {egress: {}}`, out, 8010, []string{"own"}},
 		{`networkPolicy: {egress: {}}`, out, 8050, []string{"own"}},
 		{`networkPolicy: {egress: {}}`, out, 443, nil},
