@@ -70,7 +70,11 @@ func (r *Reconciler) syncUnlessManagedElsewhere(
 func (r *Reconciler) durableObjects(
 	ctx context.Context, n *v1alpha1.PoSNetwork, genesis *storedGenesis,
 ) (durable []client.Object, err error) {
-	for _, name := range []string{desired.TreasuryName(n.Name), desired.FaucetName(n.Name)} {
+	names := []string{desired.TreasuryName(n.Name)}
+	if n.Spec.Faucet.Enabled {
+		names = append(names, desired.FaucetName(n.Name))
+	}
+	for _, name := range names {
 		s, err := r.secretNamed(ctx, n, name)
 		if err != nil {
 			return nil, err

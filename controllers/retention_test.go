@@ -51,3 +51,18 @@ func TestClaimsThatAnOlderOperatorGaveToTheStatefulSetAreNotRetained(t *testing.
 	w.rounds(r, 2)
 	w.wantCondition(v1alpha1.ConditionStorageSynced, metav1.ConditionFalse, v1alpha1.ReasonStorageDiffers, "data-demo-0")
 }
+
+func TestANetworkWithoutAFaucetDoesNotAskForItsSecret(t *testing.T) {
+	t.Parallel()
+	w := newFakeCluster(t, `{}`)
+	r := w.operator()
+	w.untilReady(r)
+
+	w.before = func(call string) error {
+		if strings.Contains(call, "demo-faucet") {
+			t.Errorf("the operator calls %s", call)
+		}
+		return nil
+	}
+	w.must(w.reconcile(r))
+}
