@@ -117,7 +117,7 @@ func (r *Reconciler) diagnoseStuckPods(
 		if err != nil {
 			return found, err
 		}
-		found.add(v1alpha1.ReasonPodStuck, "validator %d does not run: %s", v.ordinal, why)
+		found.add(v1alpha1.ReasonPodStuck, "validator %d does not run: %s%s", v.ordinal, why, o.adviceForStrandedVolume(v))
 	}
 	return found, nil
 }
