@@ -40,6 +40,8 @@ func reference(root *cobra.Command) []byte {
 
 'posnet COMMAND --help' shows flags and examples. 'make generate' writes this page.
 
+'bench', 'sample' and 'sim' need the program 'posnet-lab', next to 'posnet' or on 'PATH'. 'make build' builds both.
+
 Commands exit with 0 on success and 1 on failure. Commands that send transactions have [two more exit codes](payments.md).
 With '-o json', errors are also written as JSON. 'POSNET_NODE' sets the default for '--node', and 'POSNET_KEY_FILE' for '--key-file'.
 'POSNET_FAUCET_KEY' names the key file of the faucet, and 'POSNET_SIGNER' with 'POSNET_SIGNER_COMMAND' a

@@ -28,6 +28,7 @@ func simplifyHelp(root *cobra.Command) {
 // FlagGroup is a section of a command's help.
 type FlagGroup struct {
 	Title string // "Storage" gives the heading "Storage Flags:"
+	Note  string // an optional line between the heading and the flags
 	Flags *pflag.FlagSet
 }
 
@@ -46,7 +47,11 @@ func GroupFlags(cmd *cobra.Command, groups []FlagGroup) {
 		w := cmd.OutOrStderr()
 		fmt.Fprintf(w, "Usage:\n  %s\n\nExamples:\n%s\n", cmd.UseLine(), cmd.Example)
 		for _, g := range slices.Concat(groups, []FlagGroup{other}) {
-			fmt.Fprintf(w, "\n%s Flags:\n%s", g.Title, withoutSwitchValues(g.Flags.FlagUsages()))
+			fmt.Fprintf(w, "\n%s Flags:\n", g.Title)
+			if g.Note != "" {
+				fmt.Fprintf(w, "  %s\n", g.Note)
+			}
+			fmt.Fprint(w, withoutSwitchValues(g.Flags.FlagUsages()))
 		}
 		return nil
 	})

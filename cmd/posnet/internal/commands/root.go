@@ -41,7 +41,10 @@ transactions and queries.
 Try it:
   posnet devnet                      a network of four validators on this machine
   posnet query status                how it is doing
-  posnet query draw 1                who won the first lottery, and why`,
+  posnet query draw 1                who won the first lottery, and why
+
+The commands bench, sample and sim need the program posnet-lab, next to posnet or on PATH. The container image has it,
+and 'make build' in a checkout of posnet builds both into bin/.`,
 	}
 	root.AddGroup(&cobra.Group{ID: everyday, Title: "Commands:"}, &cobra.Group{ID: laboratory, Title: "To measure and test posnet itself:"})
 	add := func(group string, commands ...*cobra.Command) {
@@ -123,8 +126,9 @@ func runLab() error {
 		program, err = exec.LookPath(name)
 	}
 	if err != nil {
-		return errors.New("this command needs the program posnet-lab, next to posnet or on PATH: install it with " +
-			"'go install github.com/posnet/posnet/cmd/posnet-lab@VERSION' or, in a checkout, with 'make build'; the image has both")
+		return errors.New("this command needs the program posnet-lab, next to posnet or on PATH: " +
+			"run 'make build' in a checkout of posnet, or 'go install github.com/posnet/posnet/cmd/posnet-lab@VERSION' " +
+			"with the version that 'posnet version' shows; the container image has both programs")
 	}
 	return syscall.Exec(program, append([]string{program}, os.Args[1:]...), os.Environ()) //nolint:gosec // the arguments are the user's own
 }

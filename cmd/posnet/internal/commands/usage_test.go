@@ -64,7 +64,8 @@ func TestTheHelpOfANodeListsEachFlagOnceInGroups(t *testing.T) {
 	root := commands.New()
 	help := clitest.Must(t, root, "node", "--help")
 	clitest.Shows(t, help, "Usage:", "Examples:",
-		"Identity Flags:", "Peer Flags:", "API Flags:", "Storage Flags:", "Log Flags:", "Other Flags:")
+		"Identity Flags:", "Peer Flags:", "API Flags:", "Storage Flags:", "Monitoring Flags:",
+		"Kubernetes Operator Flags:\n  The operator sets these", "Other Flags:")
 
 	node, _, err := root.Find([]string{"node"})
 	if err != nil {

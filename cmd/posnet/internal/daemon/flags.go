@@ -20,7 +20,11 @@ func (s *Settings) AddFlags(f *pflag.FlagSet, cfg *node.Config) []cli.FlagGroup 
 		{Title: "Peer", Flags: peerFlags(cfg)},
 		{Title: "API", Flags: s.apiFlags(cfg)},
 		{Title: "Storage", Flags: s.storageFlags(cfg)},
-		{Title: "Log", Flags: s.logFlags(cfg)},
+		{Title: "Monitoring", Flags: s.monitoringFlags(cfg)},
+		{
+			Title: "Kubernetes Operator", Flags: s.operatorFlags(cfg),
+			Note: "The operator sets these in its pods. A node that you start yourself needs none of them.",
+		},
 	}
 	for _, g := range groups {
 		f.AddFlagSet(g.Flags)
@@ -34,20 +38,13 @@ func (s *Settings) identityFlags(cfg *node.Config) *pflag.FlagSet {
 	cli.PathVar(f, &cfg.Genesis, "genesis", "", "genesis `file`, needed at the first start and checked at later ones")
 	cli.PathVar(f, &s.invitation, "invitation", "",
 		"`file` of 'posnet invite', which supplies the genesis, peers and a trusted block")
-	f.BoolVar(&cfg.AwaitGenesis, "await-genesis", false,
-		"wait for the genesis file to appear, and show the node's identity meanwhile")
 	cli.PathVar(f, &cfg.KeyFile, "key-file", "",
 		"account key `file` in PKCS#8 PEM (default: one made in the data directory)")
 	f.BoolVar(&cfg.Register, "register", false,
 		"register the node's account as a validator as soon as it can pay the fee")
 	f.StringVar(&cfg.Owner, "owner", "", "`name` of the node's owner, which is shown to others but not verified")
 	f.StringVar(&cfg.Upgrade, "upgrade", "",
-		"signal support for the next protocol version from `VERSION@HEIGHT` on, such as 2@10000")
-	f.StringVar(&cfg.NetworkUID, "network-uid", "", "UID of the PoSNetwork, which is part of the identity")
-	f.Uint64Var(&cfg.Ordinal, "ordinal", 0,
-		"number of this node in its identity (default: the end of POSNET_POD_NAME, or 0)")
-	cli.PathVar(f, &s.secretFile, "ceremony-secret-file", "",
-		"`file` with the secret under which the node attests its identity")
+		"vote to switch the chain to a new protocol version at a block: `VERSION@HEIGHT`, such as 2@10000")
 	return f
 }
 
@@ -74,7 +71,7 @@ func (s *Settings) apiFlags(cfg *node.Config) *pflag.FlagSet {
 	f := &pflag.FlagSet{SortFlags: false}
 	f.IntVar(&cfg.APIPort, "api-port", cfg.APIPort, "`port` of the API, or 0 for a free one")
 	cli.PathVar(f, &cfg.API.TokenFile, "api-token-file", "",
-		"`file` of tokens, one a line, of which a client needs one (default: no token is needed)")
+		"`file` of the tokens that clients may use, one per line, with # for comments (default: no token is needed)")
 	flagvalue.RefuseEmpty(f.Lookup("api-token-file"), "open the API to clients without a token")
 	f.Float64Var(&cfg.API.Rate, "api-rate", 2000,
 		"`requests` a second from one client address, or less than 0 for no limit")
@@ -106,8 +103,8 @@ func (s *Settings) storageFlags(cfg *node.Config) *pflag.FlagSet {
 	return f
 }
 
-// logFlags configure logs, metrics, health checks and profiles.
-func (s *Settings) logFlags(cfg *node.Config) *pflag.FlagSet {
+// monitoringFlags configure logs, metrics, health checks and profiles.
+func (s *Settings) monitoringFlags(cfg *node.Config) *pflag.FlagSet {
 	f := &pflag.FlagSet{SortFlags: false}
 	f.StringVar(&s.logLevel, "log-level", "info", "lowest level to log: debug, info, warn or error")
 	f.StringVar(&s.logFormat, "log-format", "auto", "json, text, or auto for text at a terminal and json elsewhere")
@@ -116,5 +113,18 @@ func (s *Settings) logFlags(cfg *node.Config) *pflag.FlagSet {
 		"`port` of metrics, health and logs, 0 for a free one or -1 for none")
 	f.StringVar(&cfg.DebugAddress, "debug-address", "",
 		"loopback `host:port` for profiles (/debug/pprof/) and the log level (default: off)")
+	return f
+}
+
+// operatorFlags configure how a pod takes part in the genesis that the operator creates.
+func (s *Settings) operatorFlags(cfg *node.Config) *pflag.FlagSet {
+	f := &pflag.FlagSet{SortFlags: false}
+	f.BoolVar(&cfg.AwaitGenesis, "await-genesis", false,
+		"wait for the genesis file to appear, and show the node's identity meanwhile")
+	f.StringVar(&cfg.NetworkUID, "network-uid", "", "UID of the PoSNetwork, which is part of the identity")
+	f.Uint64Var(&cfg.Ordinal, "ordinal", 0,
+		"number of this node in its identity (default: the end of POSNET_POD_NAME, or 0)")
+	cli.PathVar(f, &s.secretFile, "ceremony-secret-file", "",
+		"`file` with the secret by which the node proves its identity to the operator")
 	return f
 }
