@@ -104,9 +104,11 @@ type Config struct {
 	Started   func(Ports)
 
 	// What the runs of one process share.
-	resumeAtStart uint64   // see [liveSettings.permissionToResume]
-	restarted     bool     // this is not the first run
-	givenKeys     keyCache // of KeyFile and FaucetKeyFile
+	resumeAtStart uint64       // see [liveSettings.permissionToResume]
+	restarted     bool         // this is not the first run
+	givenKeys     keyCache     // of KeyFile and FaucetKeyFile
+	givenGenesis  genesisCache // of Genesis, and of an invitation
+	pipedTokens   []byte       // the text of API.TokenFile, if that is a pipe
 }
 
 // APISettings are what clients of the API may do. Zero values are the defaults of [httpapi.Limits].
@@ -134,6 +136,14 @@ func DefaultConfig() Config {
 		DataDir: "posnet-data", IP: "0.0.0.0", APIPort: 8050, PeerPort: 8010,
 		PrivateIP: "127.0.0.1", PrivatePort: 9464, KeepVersions: 1000,
 		CacheBytes: 64 << 20,
+	}
+}
+
+// cacheFiles makes c, and its later copies, read each given key and genesis only once, since a file may be a pipe.
+func (c *Config) cacheFiles() {
+	if c.givenKeys == nil {
+		c.givenKeys = keyCache{}
+		c.givenGenesis = genesisCache{}
 	}
 }
 

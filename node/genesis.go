@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io/fs"
 	"log/slog"
 	"path/filepath"
 	"time"
@@ -78,7 +79,8 @@ func (c *Config) FindGenesis() (g *chain.Genesis, fieldWarnings []string, err er
 		return stored, nil, nil
 	}
 
-	given, fieldWarnings, _, err := invitation.ReadGenesis(c.Genesis)
+	file := c.givenGenesis.load(c.Genesis)
+	given, fieldWarnings, err := file.genesis, file.doubts, file.err
 	if c.AwaitGenesis {
 		err = ignoreMissing(err)
 	}
@@ -97,6 +99,40 @@ func (c *Config) FindGenesis() (g *chain.Genesis, fieldWarnings []string, err er
 			c.DataDir, stored.Hash(), c.Genesis, given.Hash())
 	}
 	return stored, fieldWarnings, nil
+}
+
+// ReadGenesis reads a genesis or an invitation, which may be a pipe: the node uses the same result instead of reading
+// the file again. The invitation is nil for a plain genesis.
+func (c *Config) ReadGenesis(path string) (*chain.Genesis, *invitation.Invitation, error) {
+	c.cacheFiles()
+	file := c.givenGenesis.load(path)
+	return file.genesis, file.from, file.err
+}
+
+// loadedGenesis is the result of [invitation.ReadGenesis].
+type loadedGenesis struct {
+	genesis *chain.Genesis
+	doubts  []string
+	from    *invitation.Invitation
+	err     error
+}
+
+// genesisCache has the genesis files and invitations that a process has read, by path.
+type genesisCache map[string]loadedGenesis
+
+// load reads a file that is not in the cache. A nil cache reads it every time.
+func (c genesisCache) load(path string) loadedGenesis {
+	if file, ok := c[path]; ok {
+		return file
+	}
+
+	var file loadedGenesis
+	file.genesis, file.doubts, file.from, file.err = invitation.ReadGenesis(path)
+	mayAppear := errors.Is(file.err, fs.ErrNotExist)
+	if c != nil && !mayAppear {
+		c[path] = file
+	}
+	return file
 }
 
 // checkFirstGenesis refuses a genesis before a data directory is bound to it.

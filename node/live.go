@@ -18,6 +18,7 @@ import (
 	"github.com/posnet/posnet/node/replica"
 	"github.com/posnet/posnet/node/snapshot"
 	"github.com/posnet/posnet/node/telemetry"
+	"github.com/posnet/posnet/node/textfile"
 	"github.com/posnet/posnet/node/tokenfile"
 )
 
@@ -87,6 +88,13 @@ func newLiveSettings(cfg *Config) (*liveSettings, error) {
 // addTokenFile reads the tokens of the API. Unlike the other files, theirs must be valid when the process starts. A
 // later run treats it as a running node does.
 func (l *liveSettings) addTokenFile(cfg *Config) error {
+	if cfg.pipedTokens != nil || textfile.IsPipe(cfg.API.TokenFile) {
+		if err := l.setPipedTokens(cfg); err != nil {
+			return fmt.Errorf("--api-token-file: %w", err)
+		}
+		return nil
+	}
+
 	tokens := &liveFile{
 		name: "api-token-file", path: cfg.API.TokenFile, limit: tokenfile.MaxBytes, secret: true,
 		set: l.apiTokens.set, revoke: l.apiTokens.revokeAll,
@@ -103,6 +111,18 @@ func (l *liveSettings) addTokenFile(cfg *Config) error {
 		return fmt.Errorf("--api-token-file: %w", err)
 	}
 	return nil
+}
+
+// setPipedTokens accepts the tokens of a pipe until the process ends. Reading it again would block, or revoke them.
+func (l *liveSettings) setPipedTokens(cfg *Config) error {
+	if cfg.pipedTokens == nil {
+		text, err := textfile.Read(cfg.API.TokenFile, tokenfile.MaxBytes)
+		if err != nil {
+			return err
+		}
+		cfg.pipedTokens = text
+	}
+	return l.apiTokens.set(string(cfg.pipedTokens))
 }
 
 func (l *liveSettings) warnOfAccess(f *liveFile, err error) {

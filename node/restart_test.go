@@ -23,7 +23,7 @@ func awaitingGenesis(t *testing.T) *Config {
 	cfg.IP, cfg.APIPort, cfg.PeerPort, cfg.PrivatePort = "127.0.0.1", 0, 0, -1
 	cfg.DataDir, cfg.Genesis, cfg.AwaitGenesis = t.TempDir(), filepath.Join(t.TempDir(), "genesis.json"), true
 	cfg.Log = telemetry.NewLogging(telemetry.LogOptions{Output: io.Discard})
-	cfg.givenKeys = keyCache{}
+	cfg.cacheFiles()
 	return &cfg
 }
 

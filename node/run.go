@@ -22,7 +22,7 @@ func Run(ctx context.Context, cfg Config) error {
 		return err
 	}
 
-	cfg.givenKeys = keyCache{}
+	cfg.cacheFiles()
 	err := runOnce(ctx, &cfg, nil)
 	for ctx.Err() == nil && startsAgain(&cfg, err) {
 		cfg.Log.Logger.Warn("the node starts again", "reason", err)

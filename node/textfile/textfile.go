@@ -58,6 +58,12 @@ func ReadBytes(path string, most int) ([]byte, error) {
 	return b, nil
 }
 
+// IsPipe reports whether a file can be read only once: a pipe, a socket or a terminal.
+func IsPipe(path string) bool {
+	info, err := os.Stat(path)
+	return err == nil && !info.Mode().IsRegular() && !info.IsDir()
+}
+
 func fileTooLarge(path string, most int) error {
 	return fmt.Errorf("%s: %w: more than %d bytes; is this the right one?", path, ErrTooLarge, most)
 }

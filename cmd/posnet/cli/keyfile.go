@@ -14,7 +14,7 @@ import (
 
 // LoadKey reads a private key from a file or a pipe, and prints the warning about it, if any.
 func LoadKey(cmd *cobra.Command, path string) (keys.PrivateKey, error) {
-	if !IsPipe(path) {
+	if !textfile.IsPipe(path) {
 		key, warning, err := keys.LoadPrivateFile(path)
 		Warn(cmd, warning)
 		return key, err
@@ -34,7 +34,7 @@ func LoadKey(cmd *cobra.Command, path string) (keys.PrivateKey, error) {
 // LoadPublicKey is [LoadKey] for a file or a pipe with a private or a public key.
 func LoadPublicKey(cmd *cobra.Command, path string) ([keys.PublicSize]byte, error) {
 	var text []byte // LoadKey reports why it cannot be read
-	if IsPipe(path) {
+	if textfile.IsPipe(path) {
 		text, _ = readKeyPipe(cmd, path)
 	} else {
 		text, _ = textfile.Read(path, keys.MaxPEM)
@@ -48,12 +48,6 @@ func LoadPublicKey(cmd *cobra.Command, path string) ([keys.PublicSize]byte, erro
 		return [keys.PublicSize]byte{}, err
 	}
 	return key.Public(), nil
-}
-
-// IsPipe reports whether a file can be read only once: a pipe, a socket or a terminal.
-func IsPipe(path string) bool {
-	info, err := os.Stat(path)
-	return err == nil && !info.Mode().IsRegular() && !info.IsDir()
 }
 
 // keyPipe is a pipe that a command has read.

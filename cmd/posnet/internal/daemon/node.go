@@ -154,14 +154,14 @@ func (s *Settings) applyInvitation(flags *pflag.FlagSet, cfg *node.Config) error
 		return nil
 	}
 	cfg.Genesis = cmp.Or(cfg.Genesis, s.invitation)
-	g, _, in, err := invitation.ReadGenesis(s.invitation)
+	g, in, err := cfg.ReadGenesis(s.invitation)
 	if err != nil {
 		return err
 	}
 	if in == nil {
 		return fmt.Errorf("%s is a genesis, not an invitation: use --genesis and --peers, or ask for the file of 'posnet invite'", s.invitation)
 	}
-	if given, _, _, err := invitation.ReadGenesis(cfg.Genesis); err == nil && given.Hash() != g.Hash() {
+	if given, _, err := cfg.ReadGenesis(cfg.Genesis); err == nil && given.Hash() != g.Hash() {
 		return fmt.Errorf("%s is of chain %s, --genesis %s of %s: leave one of them out", s.invitation, g.Hash().Short(), cfg.Genesis, given.Hash().Short())
 	}
 	if len(cfg.Peers) == 0 {

@@ -94,7 +94,7 @@ func readAccounts(cmd *cobra.Command, who string) ([]chain.Address, error) {
 // mayHoldIdentities reports whether path exists, is not named like a key file, and can be read again.
 func mayHoldIdentities(path string) bool {
 	_, err := os.Stat(path)
-	return err == nil && filepath.Ext(path) != ".pem" && !cli.IsPipe(path)
+	return err == nil && filepath.Ext(path) != ".pem" && !textfile.IsPipe(path)
 }
 
 // readIdentities reads an identity file, or that of a data directory.

@@ -70,7 +70,7 @@ func VerifyCommand(file, proof string, genesis chain.Hash) string {
 
 // explain replaces the error of a proof if a common mistake has caused it.
 func explain(err error, file, proof string, genesis chain.Hash) error {
-	if cli.IsPipe(file) || cli.IsPipe(proof) { // they cannot be read again
+	if textfile.IsPipe(file) || textfile.IsPipe(proof) { // they cannot be read again
 		return err
 	}
 
