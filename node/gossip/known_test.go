@@ -83,13 +83,15 @@ func TestKnownPeersAreNotWrittenAtRest(t *testing.T) {
 
 func TestVersion1OfTheKnownPeersIsReadAndWrittenUnchanged(t *testing.T) {
 	t.Parallel()
-	file := bytes.TrimSpace(must(os.ReadFile("testdata/peers-v1.json")))
-	peers, err := readKnown(file)
-	if err != nil || len(peers) != 2 {
-		t.Fatalf("%d peers: %v", len(peers), err)
-	}
-	if again := must(json.Marshal(knownFile{knownVersion, peers})); !bytes.Equal(again, file) {
-		t.Errorf("written as %s", again)
+	for _, path := range []string{"testdata/peers-v1.json", "testdata/peers-v1-names.json"} {
+		file := bytes.TrimSpace(must(os.ReadFile(path)))
+		peers, err := readKnown(file)
+		if err != nil || len(peers) != 2 {
+			t.Fatalf("%s: %d peers: %v", path, len(peers), err)
+		}
+		if again := must(json.Marshal(knownFile{knownVersion, peers})); !bytes.Equal(again, file) {
+			t.Errorf("%s is written as %s", path, again)
+		}
 	}
 }
 

@@ -1,0 +1,72 @@
+package controllers
+
+import (
+	"encoding/json"
+	"os"
+	"reflect"
+	"strings"
+	"testing"
+
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"sigs.k8s.io/yaml"
+
+	"github.com/posnet/posnet/api/v1alpha1"
+	"github.com/posnet/posnet/controllers/desired"
+)
+
+func TestStoredRecordsAreReadAndWrittenUnchanged(t *testing.T) {
+	t.Parallel()
+	file, err := os.ReadFile("testdata/genesis-annotations.yaml")
+	if err != nil {
+		t.Fatal(err)
+	}
+	genesis := &storedGenesis{configMap: &corev1.ConfigMap{}}
+	if err := yaml.Unmarshal(file, &genesis.configMap.Annotations); err != nil {
+		t.Fatal(err)
+	}
+	stored := genesis.configMap.Annotations
+
+	for annotation, record := range map[string]any{
+		desired.AnnouncedAnnotation:       genesisRecord[knownAddresses](genesis, desired.AnnouncedAnnotation),
+		desired.LastReplacementAnnotation: genesisRecord[lastReplacement](genesis, desired.LastReplacementAnnotation),
+		desired.SignersAnnotation:         genesisRecord[signerRecords](genesis, desired.SignersAnnotation),
+		desired.ValidatorsAnnotation:      storedHistory(genesis.configMap),
+	} {
+		want := strings.ReplaceAll(stored[annotation], " ", "") // YAML folds lines into spaces
+		if got, err := json.Marshal(record); err != nil || string(got) != want {
+			t.Errorf("%s is written as %s (%v), want %s", annotation, got, err, want)
+		}
+	}
+	if stored[desired.DefaultsAnnotation] == "" {
+		t.Errorf("%s is not the annotation that was stored", desired.DefaultsAnnotation)
+	}
+}
+
+func TestAGenesisWithoutRecordsIsTakenOver(t *testing.T) {
+	t.Parallel()
+	w := newFakeCluster(t, `{validators: {replicas: 1}}`)
+	w.untilReady(w.operator())
+	template := w.set().Spec.Template
+
+	// Version 0.3.0 wrote none of these.
+	w.editGenesisAnnotations(func(a map[string]string) {
+		delete(a, desired.AnnouncedAnnotation)
+		delete(a, desired.DefaultsAnnotation)
+		delete(a, desired.LastReplacementAnnotation)
+		delete(a, desired.SignersAnnotation)
+		delete(a, desired.ValidatorsAnnotation)
+	})
+	w.rounds(w.operator(), 2)
+
+	w.wantCondition(v1alpha1.ConditionProgressing, metav1.ConditionFalse, v1alpha1.ReasonStable, "")
+	if !reflect.DeepEqual(w.set().Spec.Template, template) {
+		t.Error("the pod template has changed")
+	}
+
+	genesis := &corev1.ConfigMap{}
+	w.get(desired.GenesisName(testName), genesis)
+	if history := storedHistory(genesis); len(history) != 1 || history[0].Lost {
+		t.Errorf("the history is %+v, want the running validator", history)
+	}
+}
