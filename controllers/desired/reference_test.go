@@ -92,13 +92,17 @@ func element(t reflect.Type) reflect.Type {
 	return t
 }
 
-// fields are those of a Go type by their JSON names, in the order in which it declares them.
+// fields are those of a Go type by their JSON names, in the order in which it declares them. The fields of an inlined
+// struct take its place.
 func fields(t reflect.Type) func(yield func(string, reflect.Type) bool) {
 	t = element(t)
 	return func(yield func(string, reflect.Type) bool) {
-		for i := range t.NumField() {
-			name, _, _ := strings.Cut(t.Field(i).Tag.Get("json"), ",")
-			if !yield(name, t.Field(i).Type) {
+		for _, field := range reflect.VisibleFields(t) {
+			if field.Anonymous {
+				continue
+			}
+			name, _, _ := strings.Cut(field.Tag.Get("json"), ",")
+			if !yield(name, field.Type) {
 				return
 			}
 		}
@@ -142,11 +146,19 @@ func describeFields(b *bytes.Buffer, indent string, s fieldSchema, object reflec
 		for _, r := range s.Rules {
 			if r.FieldPath == "."+name && !strings.Contains(r.Message, "cannot change") { // descriptions say what is immutable
 				rule := regexp.MustCompile(`^(\w+\.)?`+name+` (is )?`).ReplaceAllString(r.Message, "")
-				of.Description += "\n" + strings.ToUpper(rule[:1]) + rule[1:] + "."
+				of.Description += "\n" + sentence(rule)
 			}
 		}
 		describe(b, indent, name, of, field)
 	}
+}
+
+// sentence makes a sentence of a message. A field name in camel case keeps its first letter.
+func sentence(message string) string {
+	if first, _, _ := strings.Cut(message, " "); first != strings.ToLower(first) {
+		return message + "."
+	}
+	return strings.ToUpper(message[:1]) + message[1:] + "."
 }
 
 // kind is the type of a field, with the values that it may have.
