@@ -43,9 +43,7 @@ func (r *Reconciler) deleteEmptyClaims(
 // isEmptyClaim reports whether a claim has never had a volume and does not wait for data. Claims of snapshots wait, and
 // so do those with a selector, such as Velero's while it restores a volume.
 func isEmptyClaim(c *corev1.PersistentVolumeClaim) bool {
-	spec := &c.Spec
-	waitsForData := spec.VolumeName != "" || spec.Selector != nil || spec.DataSource != nil || spec.DataSourceRef != nil
-	return c.Status.Phase == corev1.ClaimPending && !waitsForData
+	return c.Status.Phase == corev1.ClaimPending && c.Spec.VolumeName == "" && !restoresData(c)
 }
 
 // isOutdatedClaim reports whether a claim was created for an earlier network of this name, or for another spec.storage.

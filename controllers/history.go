@@ -2,12 +2,9 @@ package controllers
 
 import (
 	"context"
-	"encoding/json"
-	"fmt"
 	"slices"
 
 	corev1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
@@ -76,17 +73,6 @@ func (o *observation) historyHolder() client.Object {
 	return holders[0]
 }
 
-// storedHistory is empty if the annotation is missing or damaged. The next write replaces it.
-func storedHistory(holder client.Object) (h validatorHistory) {
-	if holder == nil {
-		return nil
-	}
-	if err := json.Unmarshal([]byte(holder.GetAnnotations()[desired.ValidatorsAnnotation]), &h); err != nil {
-		return nil
-	}
-	return h
-}
-
 // nextHistory is the history with these refills, and without the validators that no longer matter.
 func (o *observation) nextHistory(refills []validatorRecord) validatorHistory {
 	history := o.history
@@ -114,16 +100,8 @@ func (r *Reconciler) recordHistory(ctx context.Context, o *observation, history 
 	if holder == nil || len(history) == 0 {
 		return nil, nil
 	}
-	text, err := json.Marshal(history)
+	next, err := r.storeRecord(ctx, holder, desired.ValidatorsAnnotation, history)
 	if err != nil {
-		return nil, fmt.Errorf("encode the history of the validators: %w", err)
-	}
-
-	next := holder.DeepCopyObject().(client.Object)
-	m := metav1.ObjectMeta{Annotations: next.GetAnnotations()}
-	metav1.SetMetaDataAnnotation(&m, desired.ValidatorsAnnotation, string(text))
-	next.SetAnnotations(m.Annotations)
-	if err := r.patchIfChanged(ctx, holder, next); err != nil {
 		return nil, err
 	}
 

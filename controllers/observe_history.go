@@ -15,7 +15,7 @@ func (r *Reconciler) observeHistory(_ context.Context, o *observation) error {
 	if o.genesis == nil && o.net.Status.GenesisHash == "" {
 		return nil
 	}
-	history := storedHistory(o.historyHolder())
+	history := readRecord[validatorHistory](o.historyHolder(), desired.ValidatorsAnnotation)
 	for _, record := range o.history {
 		if history.of(record.Address).Address.IsZero() {
 			history = history.with(record)

@@ -2,7 +2,6 @@ package controllers
 
 import (
 	"context"
-	"encoding/json"
 	"fmt"
 	"maps"
 	"net"
@@ -37,9 +36,7 @@ func (o *observation) addressHolders() (holders []client.Object) {
 // knownAddresses reads the record. An invalid one is ignored, and written again.
 func (o *observation) knownAddresses() knownAddresses {
 	for _, holder := range o.addressHolders() {
-		var known knownAddresses
-		err := json.Unmarshal([]byte(holder.GetAnnotations()[desired.AnnouncedAnnotation]), &known)
-		if err == nil && known != nil {
+		if known := readRecord[knownAddresses](holder, desired.AnnouncedAnnotation); known != nil {
 			return known
 		}
 	}
@@ -99,30 +96,22 @@ func (r *Reconciler) recordAddresses(ctx context.Context, o *observation, ordina
 		return nil
 	}
 
-	text, err := json.Marshal(known)
-	if err != nil {
-		return fmt.Errorf("encode the addresses of the pods: %w", err)
-	}
 	for _, holder := range o.addressHolders() {
-		if err := r.annotateAddresses(ctx, holder, string(text)); err != nil {
+		if err := r.annotateAddresses(ctx, holder, known); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-func (r *Reconciler) annotateAddresses(ctx context.Context, holder client.Object, text string) error {
-	if holder.GetAnnotations()[desired.AnnouncedAnnotation] == text {
-		return nil
+func (r *Reconciler) annotateAddresses(ctx context.Context, holder client.Object, known knownAddresses) error {
+	next, err := withRecord(holder, desired.AnnouncedAnnotation, known)
+	if err != nil || maps.Equal(next.GetAnnotations(), holder.GetAnnotations()) {
+		return err
 	}
-	next := holder.DeepCopyObject().(client.Object)
-	annotations := map[string]string{}
-	maps.Copy(annotations, holder.GetAnnotations())
-	annotations[desired.AnnouncedAnnotation] = text
-	next.SetAnnotations(annotations)
 
 	// Without optimistic locking: earlier steps write to the same object, and the patch has only our own key.
-	err := r.writer("patch", next).Patch(ctx, next, client.MergeFrom(holder), client.FieldOwner(FieldOwner))
+	err = r.writer("patch", next).Patch(ctx, next, client.MergeFrom(holder), client.FieldOwner(FieldOwner))
 	if client.IgnoreNotFound(err) != nil {
 		return fmt.Errorf("record the addresses of the pods in %s: %w", objectName(holder), err)
 	}

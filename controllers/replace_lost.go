@@ -165,7 +165,7 @@ func (r *Reconciler) replaceLost(ctx context.Context, o *observation, v *podView
 	if last := genesisRecord[lastReplacement](o.genesis, desired.LastReplacementAnnotation); last.Claim != claim.UID {
 		address, _ := o.address(v.ordinal)
 		record := lastReplacement{Time: metav1.NewTime(r.Now()), Ordinal: v.ordinal, Address: address, Claim: claim.UID}
-		if err := r.storeGenesisRecord(ctx, o.genesis, desired.LastReplacementAnnotation, record); err != nil {
+		if _, err := r.storeRecord(ctx, o.genesis.configMap, desired.LastReplacementAnnotation, record); err != nil {
 			return err
 		}
 	}

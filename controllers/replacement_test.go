@@ -92,7 +92,7 @@ func TestAReplacementIsReportedUntilTheSuccessorVotesAndTheLostStakeIsGone(t *te
 func (w *fakeCluster) recordedHistory() validatorHistory {
 	stored := &corev1.ConfigMap{}
 	w.get(desired.GenesisName(testName), stored)
-	return storedHistory(stored)
+	return readRecord[validatorHistory](stored, desired.ValidatorsAnnotation)
 }
 
 func TestLostStakeIsWithdrawnBeforeTheSuccessorRuns(t *testing.T) {

@@ -190,7 +190,7 @@ func (r *Reconciler) storeSignerRecords(ctx context.Context, o *observation, rec
 	if records == nil || maps.Equal(records, stored) {
 		return nil
 	}
-	err := r.storeGenesisRecord(ctx, o.genesis, desired.SignersAnnotation, signerRecords{o.net.UID, records})
+	_, err := r.storeRecord(ctx, o.genesis.configMap, desired.SignersAnnotation, signerRecords{o.net.UID, records})
 	if err != nil {
 		return err
 	}
