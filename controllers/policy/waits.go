@@ -109,11 +109,14 @@ func overdueWait(f Facts) []Problem {
 const (
 	inspectPod = "kubectl describe pod POD and kubectl exec POD -- posnet doctor show why, " +
 		"and kubectl delete pod POD restarts it"
-	inspectStatefulSet = "kubectl describe statefulset NETWORK shows why pods are not created, replaced or deleted"
-	inspectValidators  = "kubectl exec POD -- posnet query validators shows which validators are offline or outside the set: " +
-		"bring them back, or correct spec.validators"
-	inspectAccess = "kubectl get networkpolicies shows what may block the operator from port 8050 of the pods; " +
-		"if a node refuses the token, correct the Secret of spec.api.tokenSecret"
+	inspectStatefulSet = "kubectl describe statefulset NETWORK shows why pods are not created, replaced or deleted: " +
+		"raise a quota with kubectl edit resourcequota, or meet an admission policy with kubectl edit posnet NETWORK; " +
+		"if it shows no cause, check kube-controller-manager"
+	restartValidators = "kubectl exec POD -- posnet query validators shows which validators are offline or outside the set: " +
+		"restart validator N with kubectl delete pod NETWORK-N, ask other owners to start theirs"
+	inspectValidators = restartValidators + ", or correct spec.validators with kubectl edit posnet NETWORK"
+	inspectAccess     = "allow the operator to reach port 8050 of the pods with kubectl edit networkpolicy NAME, " +
+		"or correct a refused token with kubectl edit secret NAME (spec.api.tokenSecret)"
 )
 
 // remedies are what to do about a wait without progress, by its reason.
@@ -141,14 +144,19 @@ var remedies = map[string]string{
 		"bring missing validators back, or accept a halt with kubectl annotate posnet NETWORK " + HaltAllowedAnnotation + "=true",
 	v1alpha1.ReasonWaitingForDeletion: "kubectl describe on that object shows why; if the controller of its finalizer is gone, " +
 		`remove the finalizer with kubectl patch KIND NAME --type merge -p '{"metadata":{"finalizers":null}}'`,
-	v1alpha1.ReasonResumingValidator: "kubectl exec POD -- posnet query validators shows which validators are offline: " +
-		"bring them back, or send transactions if the chain is idle",
-	v1alpha1.ReasonWaitingForAddress: "kubectl describe services -l posnet.dev/network=NETWORK shows why",
+	v1alpha1.ReasonResumingValidator: restartValidators + ", or send transactions if the chain is idle",
+	v1alpha1.ReasonWaitingForAddress: "kubectl describe services -l posnet.dev/network=NETWORK shows why; " +
+		"if the cluster has no load balancer left, lower spec.peering.pods, or set its type to NodePort and its host, " +
+		"with kubectl edit posnet NETWORK",
 	v1alpha1.ReasonObjectRefused: "kubectl get validatingwebhookconfigurations,mutatingwebhookconfigurations " +
-		"lists the webhooks that may be down",
+		"lists the webhooks that may be down: restart the server of one with kubectl rollout restart deployment NAME -n NAMESPACE, " +
+		"or, if it was uninstalled, remove its configuration with kubectl delete KIND NAME",
 }
 
 func remedy(reason string, f Facts) string {
+	if slices.ContainsFunc(f.Problems, func(p Problem) bool { return p.Reason == v1alpha1.ReasonKeysAtRisk }) {
+		return "save the keys first, and delete no pod until then" // most remedies restart one
+	}
 	if reason == v1alpha1.ReasonReplacingValidator && f.Wait.ReplacementRemedy != "" {
 		return f.Wait.ReplacementRemedy
 	}

@@ -56,7 +56,13 @@ func TestEveryReasonOfProgressingHasADeadlineAndARemedy(t *testing.T) {
 	noDeadline := []string{v1alpha1.ReasonPaused, v1alpha1.ReasonWaitingForUnbonding}
 	ownRemedy := []string{v1alpha1.ReasonScaleDownRefused} // Stalled from the start
 
-	for _, reason := range reasonsOfProgressing(t) {
+	cure := regexp.MustCompile(`kubectl (annotate|delete|edit|patch|rollout) `)
+	ofOtherConditions := []string{
+		v1alpha1.ReasonNoAPI, v1alpha1.ReasonNoQuorum, v1alpha1.ReasonNotYetKnown, v1alpha1.ReasonObjectRefused,
+		v1alpha1.ReasonStakeDiffers, v1alpha1.ReasonWaitingForAddress,
+	}
+
+	for _, reason := range slices.Concat(reasonsOfProgressing(t), ofOtherConditions) {
 		if slices.Contains(noDeadline, reason) {
 			continue
 		}
@@ -67,10 +73,19 @@ func TestEveryReasonOfProgressingHasADeadlineAndARemedy(t *testing.T) {
 		if !strings.Contains(message, "the cause") {
 			t.Errorf("%s ends in %q after its deadline", reason, message)
 		}
-		hasRemedy := strings.Contains(message, "kubectl ") && !strings.Contains(message, "kubectl describe posnet")
-		if !hasRemedy && !slices.Contains(ownRemedy, reason) {
-			t.Errorf("%s has no entry in the remedies of waits.go: %q", reason, message)
+		if !cure.MatchString(message) && !slices.Contains(ownRemedy, reason) {
+			t.Errorf("%s has no cure in the remedies of waits.go: %q", reason, message)
 		}
+	}
+}
+
+func TestNoRemedyDeletesAPodWhileKeysAreAtRisk(t *testing.T) {
+	t.Parallel()
+	f := healthy()
+	f.Pods[2].Ready = false
+	f.Problems = []policy.Problem{{Reason: v1alpha1.ReasonKeysAtRisk, Message: "a claim is being deleted"}}
+	if message := stalledBy(t, f); strings.Contains(message, "kubectl delete pod") {
+		t.Errorf("after the deadline it reports %q", message)
 	}
 }
 
