@@ -34,7 +34,7 @@
 //	replaceLost           delete the claim and the pod of a validator whose machine is gone, as decided
 //	storeSignerRecords    record where brought keys sign, and which stopped validators may resume
 //
-// While spec.paused is set, checkAccounts is the only step that runs. report.go maps each step to its label in the
+// While spec.paused is set, only checkAccounts and storeSignerRecords run. report.go maps each step to its label in the
 // metric of failed steps.
 //
 // # Problems and errors

@@ -39,7 +39,7 @@ const (
 	ReasonGenesisReady    = "GenesisReady"
 	ReasonSynced          = "Synced"
 
-	// ReasonNotYetKnown: no node has answered yet.
+	// ReasonNotYetKnown: no node has answered yet, or the request for a fact that the condition needs has failed.
 	ReasonNotYetKnown = "NotYetKnown"
 
 	// ReasonStopped: spec.stopped is set, and no pod runs.

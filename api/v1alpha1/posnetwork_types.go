@@ -137,7 +137,8 @@ type PoSNetworkSpec struct {
 	// stopped deletes all pods and keeps their data, for example overnight. When you unset it, the pods start and the chain resumes.
 	Stopped bool `json:"stopped,omitempty"`
 
-	// paused suspends reconciliation, for manual repairs. The operator only updates the status, and the chain continues.
+	// paused suspends reconciliation, for manual repairs. The chain continues. The operator only updates the status and,
+	// with validators.keysSecretRef, the annotation of the genesis ConfigMap that records where each validator votes.
 	Paused bool `json:"paused,omitempty"`
 
 	// metadata is added to every object of the network, such as pods and volume claims. Changing it restarts nothing.

@@ -268,6 +268,7 @@ type PodTemplateSpec struct {
 
 	// shutdownDelaySeconds is how long a deleted pod continues to answer, so that load balancers can stop sending requests to it.
 	// The grace period grows by the same time. Default 5, but 0 for networks created by version 0.3.0 or earlier.
+	// A network keeps its default as long as its StatefulSet or its genesis ConfigMap exists.
 	// +kubebuilder:validation:Minimum=0
 	// +kubebuilder:validation:Maximum=300
 	ShutdownDelaySeconds *int32 `json:"shutdownDelaySeconds,omitempty"`

@@ -950,8 +950,9 @@ spec:
                   rule: '!has(self.clockDrift) || (duration(self.clockDrift) >= duration(''100ms'')
                     && duration(self.clockDrift) <= duration(''24h''))'
               paused:
-                description: paused suspends reconciliation, for manual repairs. The
-                  operator only updates the status, and the chain continues.
+                description: |-
+                  paused suspends reconciliation, for manual repairs. The chain continues. The operator only updates the status and,
+                  with validators.keysSecretRef, the annotation of the genesis ConfigMap that records where each validator votes.
                 type: boolean
               peering:
                 description: |-
@@ -1119,6 +1120,7 @@ spec:
                     description: |-
                       shutdownDelaySeconds is how long a deleted pod continues to answer, so that load balancers can stop sending requests to it.
                       The grace period grows by the same time. Default 5, but 0 for networks created by version 0.3.0 or earlier.
+                      A network keeps its default as long as its StatefulSet or its genesis ConfigMap exists.
                     format: int32
                     maximum: 300
                     minimum: 0
