@@ -22,7 +22,7 @@ func (r *Reconciler) diagnose(ctx context.Context, o *observation, d *decision, 
 
 	found := slices.Concat(
 		diagnoseTemplateEdit(o, out.templates),
-		diagnoseRollout(out.templates, failingPods, d.rollout.Why),
+		diagnoseRollout(o, out.templates, failingPods, d.rollout.Why),
 		diagnoseNodes(o, d.volumes, d.resume),
 		diagnoseJoins(o, out.trustedBlock, r.memoryOf(o.net).joining, now),
 		diagnosePeeringServices(o, d.peeringPods, now),
@@ -55,10 +55,15 @@ func (r *Reconciler) diagnose(ctx context.Context, o *observation, d *decision, 
 }
 
 // diagnoseRollout reports a template that has failed, or pods that fail on the newest one for the reason why.
-func diagnoseRollout(templates templateResult, failingPods []int32, why string) (found problems) {
+func diagnoseRollout(o *observation, templates templateResult, failingPods []int32, why string) (found problems) {
 	switch {
 	case templates.changing:
 		// The new template is tried at once.
+	case templates.Failed != nil && o.set != nil && o.liveTemplate().Inputs == templates.Failed.Inputs:
+		// The network is paused, or the history of the StatefulSet lacks the last template that worked.
+		found.add(v1alpha1.ReasonRolloutBlocked,
+			"%s; the StatefulSet could not be reverted, so each new pod gets this template: "+
+				"drain no machine, and correct the spec, or fix what keeps the pod from running", templates.Failed.Why)
 	case templates.Failed != nil:
 		found.add(v1alpha1.ReasonRolloutBlocked,
 			"%s; the other pods stay on the last template that worked, and so does one that is drained: "+

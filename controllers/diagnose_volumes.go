@@ -36,12 +36,17 @@ func diagnoseTerminatingClaims(o *observation, now time.Time) (found problems) {
 	return found
 }
 
-// adviceForStrandedVolume is the end of the message about a pod that the scheduler refuses for the place of its volume.
-// It is empty for any other pod, and where replaceLostAfter explains what happens next.
+// adviceForStrandedVolume is the end of the message about a pod whose machine is down, or that the scheduler refuses for
+// the place of its volume. It is empty for any other pod, and where replaceLostAfter explains what happens next.
 func (o *observation) adviceForStrandedVolume(v *podView) string {
 	refusals := schedulerRefusals(v.podCondition(corev1.PodScheduled).Message)
-	if !v.unschedulable() || !slices.ContainsFunc(refusals, isVolumeConflict) || !v.lostSince.IsZero() {
+	stranded := v.machineDown || v.unschedulable() && slices.ContainsFunc(refusals, isVolumeConflict)
+	if !stranded || !v.lostSince.IsZero() {
 		return ""
+	}
+
+	if !v.unschedulable() { // it may still run there
+		return "; the machine with its volume is down: bring it back, or see docs/operations.md#a-machine-that-died"
 	}
 
 	hasQuorum := o.chain != nil && policy.Quorum(policy.VotingStake(o.online()), o.chain.validators.TotalStake)

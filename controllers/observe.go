@@ -34,6 +34,7 @@ func (r *Reconciler) observe(ctx context.Context, n *v1alpha1.PoSNetwork) (*obse
 		r.observePeering,
 		r.observeGenesis,
 		r.queryNodes,
+		r.observeDownMachines,
 		r.observeHistory,
 		r.observeInvitation,
 		r.queryChain,

@@ -65,6 +65,39 @@ func (r *Reconciler) observeLostMachines(ctx context.Context, o *observation) (e
 	return nil
 }
 
+// observeDownMachines finds the stuck pods that no template would make run.
+func (r *Reconciler) observeDownMachines(ctx context.Context, o *observation) (err error) {
+	for _, v := range o.pods {
+		v.machineDown, err = r.stuckForMachine(ctx, o, v)
+		if err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// stuckForMachine is the value of podView.machineDown. It is false where the operator cannot tell.
+func (r *Reconciler) stuckForMachine(ctx context.Context, o *observation, v *podView) (bool, error) {
+	why, unschedulable := v.stuck(r.Now())
+	switch {
+	case why == "":
+		return false, nil
+	case unschedulable && bound(o.claim(v.ordinal)):
+		since, err := r.lostSince(ctx, v, o.volumes[v.ordinal])
+		return !since.IsZero(), err
+	case v.failure() != nil || v.previous != "" || v.pod.Spec.NodeName == "":
+		return false, nil // it has another cause
+	}
+
+	machine := &corev1.Node{}
+	err := r.Reader.Get(ctx, client.ObjectKey{Name: v.pod.Spec.NodeName}, machine)
+	if client.IgnoreNotFound(err) != nil && !apierrors.IsForbidden(err) { // Kubernetes soon removes the pods of a deleted Node
+		return false, fmt.Errorf("get Node %s: %w", v.pod.Spec.NodeName, err)
+	}
+	ready := readyCondition(machine).Status
+	return ready == corev1.ConditionFalse || ready == corev1.ConditionUnknown, nil
+}
+
 // lostSince is since when a blocked pod has had no machine for its volume; zero if it has one, or that is unknown.
 // volume is nil if it could not be read.
 func (r *Reconciler) lostSince(ctx context.Context, v *podView, volume *corev1.PersistentVolume) (time.Time, error) {

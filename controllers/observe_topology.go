@@ -3,13 +3,13 @@ package controllers
 import (
 	"cmp"
 	"context"
+	"fmt"
 	"slices"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"sigs.k8s.io/controller-runtime/pkg/client"
-	"sigs.k8s.io/controller-runtime/pkg/log"
 
 	"github.com/posnet/posnet/controllers/chainclient"
 	"github.com/posnet/posnet/controllers/parallel"
@@ -22,6 +22,10 @@ const zoneTTL = 5 * time.Minute
 type knownZone struct {
 	name string // empty if the machine has none, or the operator may not read it
 	read time.Time
+	// forbidden means that the operator may not read Nodes, which is normal if it is limited to namespaces.
+	forbidden bool
+	// failure is why the zone has not been read yet; empty once it has.
+	failure string
 }
 
 // observeZones finds the zone of each pod: in its labels, where newer clusters copy it, else in those of its machine.
@@ -30,8 +34,8 @@ func (r *Reconciler) observeZones(ctx context.Context, o *observation) error {
 	zones := map[string]knownZone{}
 	for _, v := range o.pods {
 		machine := v.pod.Spec.NodeName
-		v.zone = v.pod.Labels[corev1.LabelTopologyZone]
-		if v.zone != "" || machine == "" {
+		v.zone = knownZone{name: v.pod.Labels[corev1.LabelTopologyZone]}
+		if v.zone.name != "" || machine == "" {
 			continue
 		}
 
@@ -40,21 +44,25 @@ func (r *Reconciler) observeZones(ctx context.Context, o *observation) error {
 			zone = r.readZone(ctx, machine, zone)
 		}
 		zones[machine] = zone
-		v.zone = zone.name
+		v.zone = zone
 	}
 	m.zones = zones
 	return nil
 }
 
-// readZone returns last if the request fails. Only a condition needs the zone, so no step fails for it.
+// readZone keeps an earlier answer if the request fails. Only a condition needs the zone, so no step fails for it.
 func (r *Reconciler) readZone(ctx context.Context, machine string, last knownZone) knownZone {
 	node := &corev1.Node{}
 	err := r.Reader.Get(ctx, client.ObjectKey{Name: machine}, node)
-	if client.IgnoreNotFound(err) != nil && !apierrors.IsForbidden(err) {
-		log.FromContext(ctx).Error(err, "zone of a machine not read", "machine", machine)
-		return last
+	forbidden := apierrors.IsForbidden(err)
+	if client.IgnoreNotFound(err) == nil || forbidden {
+		return knownZone{name: node.Labels[corev1.LabelTopologyZone], read: r.Now(), forbidden: forbidden}
 	}
-	return knownZone{name: node.Labels[corev1.LabelTopologyZone], read: r.Now()}
+
+	if last != (knownZone{}) {
+		return last // an earlier failure too: each new text would be a write of status
+	}
+	return knownZone{failure: fmt.Sprintf("the zone of machine %s cannot be read: %v", machine, err)}
 }
 
 // maxRelaysAsked limits the requests for peers. Further pods with an address are assumed to relay while they vote.

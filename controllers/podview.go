@@ -22,8 +22,8 @@ type podView struct {
 	node     *chainclient.Node
 	// peers are the connections of its node; nil unless it was asked for them, and answered.
 	peers *chainclient.Peers
-	// zone is that of its machine; empty if it is not known.
-	zone string
+	// zone is that of its machine, as far as it is known.
+	zone knownZone
 	// previous is the UID of the pod before, if pods of this ordinal are replaced again and again.
 	previous types.UID
 	// pullFailure is why its image cannot be pulled, as an event reports it.
@@ -34,6 +34,8 @@ type podView struct {
 	claimRemoved bool
 	// lostSince is since when no machine can mount its volume. It is set only with spec.validators.replaceLostAfter.
 	lostSince time.Time
+	// machineDown means that the pod is stuck because its machine, or each that can mount its volume, is down or gone.
+	machineDown bool
 	// predecessor and resumeHeight are set only if the node has stopped on a new volume; see observeResume.
 	predecessor  predecessorState
 	resumeHeight uint64

@@ -90,6 +90,9 @@ func (o *observation) rolloutFacts(in rolloutInput, templates desired.Templates,
 
 func (v *podView) rolloutPod(outdated, idle bool, now time.Time) policy.RolloutPod {
 	failed, unschedulable := v.stuck(now)
+	if v.machineDown {
+		failed = "" // the template is not the cause
+	}
 	return policy.RolloutPod{
 		Ordinal:       v.ordinal,
 		Outdated:      outdated,

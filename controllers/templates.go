@@ -148,6 +148,10 @@ func (o *observation) failedTemplate(t desired.Templates, rollout policy.Rollout
 	}
 
 	failed := t.Failed
+	if failed != nil && o.hasOnlyPodsThat(failed, func(v *podView) bool { return v.machineDown }) {
+		failed = nil // it was blamed before the machine was known to be down
+	}
+
 	// After `kubectl rollout restart` the owner's choice is the same, and there is nothing to roll back to.
 	canRollBack := t.Good != nil && t.Good.Inputs != live.Inputs
 	if hasGenesis && live.Why != "" && canRollBack {

@@ -1,6 +1,7 @@
 package controllers
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/posnet/posnet/controllers/chainclient"
@@ -32,7 +33,10 @@ func (o *observation) topology() policy.Topology {
 	}
 
 	for _, v := range o.pods {
-		pod := policy.Member{Pod: true, Ordinal: v.ordinal, Machine: v.pod.Spec.NodeName, Zone: v.zone}
+		t.ZonesForbidden = t.ZonesForbidden || v.zone.forbidden
+		t.ZoneFailure = cmp.Or(t.ZoneFailure, v.zone.failure)
+
+		pod := policy.Member{Pod: true, Ordinal: v.ordinal, Machine: v.pod.Spec.NodeName, Zone: v.zone.name}
 		if a, ok := o.address(v.ordinal); ok {
 			pod.Stake = voting[a]
 			delete(voting, a)

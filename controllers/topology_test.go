@@ -49,9 +49,35 @@ func TestFaultToleranceKnowsZonesWhereItMayReadThem(t *testing.T) {
 	w.rounds(w.operator(), 3)
 	w.wantHealthy()
 	w.wantCondition(tolerant, metav1.ConditionTrue, v1alpha1.ReasonSurvivesOneLoss, "any one machine, may stop")
+	w.wantCondition(tolerant, metav1.ConditionTrue, v1alpha1.ReasonSurvivesOneLoss, "may not read the zones")
 	if reads != 4 {
 		t.Errorf("four machines were read %d times", reads)
 	}
+}
+
+func TestFaultToleranceIsUnknownWhileAZoneCannotBeRead(t *testing.T) {
+	t.Parallel()
+	w := newFakeCluster(t, `{}`)
+	w.addMachines("a", "b", "c", "a")
+	failNodeReads := func(call string) error {
+		if strings.HasPrefix(call, "get *v1.Node ") {
+			return errDown
+		}
+		return nil
+	}
+	w.before = failNodeReads
+	r := w.operator()
+	w.untilReady(r)
+	w.wantHealthy()
+	w.wantCondition(tolerant, metav1.ConditionUnknown, v1alpha1.ReasonNotYetKnown, "machine-0 cannot be read: "+errDown.Error())
+
+	w.before = nil
+	w.rounds(r, 1)
+	w.wantCondition(tolerant, metav1.ConditionFalse, v1alpha1.ReasonSharedZone, "zone a")
+
+	w.before = failNodeReads // a zone that is known stays known
+	w.runFor(r, 2, zoneTTL)
+	w.wantCondition(tolerant, metav1.ConditionFalse, v1alpha1.ReasonSharedZone, "zone a")
 }
 
 // relaying is a network whose first pods are the only nodes that three other owners can dial.

@@ -35,6 +35,10 @@ func faultTolerant(f Facts) metav1.Condition {
 	case !t.survives(func(m Member) bool { return m.Foreign && m.Owner == "" }):
 		return unknown(v1alpha1.ReasonOwnerCritical,
 			"the chain needs validators that name no owner, and they may all have the same one: ask their owners to set a name")
+	case t.ZoneFailure != "":
+		return unknown(v1alpha1.ReasonNotYetKnown, t.ZoneFailure)
+	case t.ZonesForbidden:
+		return condition(true, v1alpha1.ReasonSurvivesOneLoss, "%s; the operator may not read the zones of machines", t.tolerated())
 	}
 	return condition(true, v1alpha1.ReasonSurvivesOneLoss, "%s", t.tolerated())
 }

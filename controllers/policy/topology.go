@@ -30,6 +30,10 @@ type Topology struct {
 	Total uint64
 	// RelaysUnknown: other owners may have relays that Members lacks.
 	RelaysUnknown bool
+	// ZonesForbidden: the operator may not read the zone of a machine.
+	ZonesForbidden bool
+	// ZoneFailure is the error that hides the zone of a machine; empty if there is none.
+	ZoneFailure string
 }
 
 func (m Member) name() string {
