@@ -31,7 +31,7 @@ func TestStoredRecordsAreReadAndWrittenUnchanged(t *testing.T) {
 		desired.AnnouncedAnnotation:       genesisRecord[knownAddresses](genesis, desired.AnnouncedAnnotation),
 		desired.LastReplacementAnnotation: genesisRecord[lastReplacement](genesis, desired.LastReplacementAnnotation),
 		desired.SignersAnnotation:         genesisRecord[signerRecords](genesis, desired.SignersAnnotation),
-		desired.ValidatorsAnnotation:      storedHistory(genesis.configMap),
+		desired.ValidatorsAnnotation:      readRecord[validatorHistory](genesis.configMap, desired.ValidatorsAnnotation),
 	} {
 		want := strings.ReplaceAll(stored[annotation], " ", "") // YAML folds lines into spaces
 		if got, err := json.Marshal(record); err != nil || string(got) != want {
@@ -66,7 +66,7 @@ func TestAGenesisWithoutRecordsIsTakenOver(t *testing.T) {
 
 	genesis := &corev1.ConfigMap{}
 	w.get(desired.GenesisName(testName), genesis)
-	if history := storedHistory(genesis); len(history) != 1 || history[0].Lost {
+	if history := readRecord[validatorHistory](genesis, desired.ValidatorsAnnotation); len(history) != 1 || history[0].Lost {
 		t.Errorf("the history is %+v, want the running validator", history)
 	}
 }
