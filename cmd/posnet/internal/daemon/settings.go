@@ -20,6 +20,10 @@ func envName(flag string) string {
 // fillFlags sets flags that are not on the command line from the environment, and those that are not there either from a YAML
 // file. Every error names its source. doubts are lines of the file that a later one overrides.
 func fillFlags(flags *pflag.FlagSet, file string, getenv func(string) (string, bool)) (doubts []string, err error) {
+	file, err = settingsFile(flags, file, getenv)
+	if err != nil {
+		return nil, err
+	}
 	settings, doubts, err := readSettings(flags, file)
 	if err != nil {
 		return nil, err
@@ -40,6 +44,21 @@ func fillFlags(flags *pflag.FlagSet, file string, getenv func(string) (string, b
 		err = fillFlag(flags, f, values)
 	})
 	return doubts, err
+}
+
+// settingsFile returns the path of the settings file: the one that is given, else that of the environment.
+func settingsFile(flags *pflag.FlagSet, given string, getenv func(string) (string, bool)) (string, error) {
+	variable := envName("config")
+	path, set := getenv(variable)
+	if given != "" || !set {
+		return given, nil
+	}
+
+	config := flags.Lookup("config")
+	if err := setFlag(flags, config, strings.TrimSpace(path)); err != nil {
+		return "", fmt.Errorf("environment variable %s: %w", variable, err)
+	}
+	return config.Value.String(), nil
 }
 
 // sourcedValue is a value for a flag, with the place where it was given.

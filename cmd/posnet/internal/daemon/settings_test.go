@@ -70,6 +70,29 @@ func TestFlagWinsOverEnvironmentOverFileOverDefault(t *testing.T) {
 	}
 }
 
+func TestAVariableNamesTheSettingsFile(t *testing.T) {
+	t.Parallel()
+	file := filepath.Join(t.TempDir(), "node.yaml")
+	if err := os.WriteFile(file, []byte("api-token-file: tokens\n"), 0o600); err != nil {
+		t.Fatal(err)
+	}
+
+	for name, c := range map[string]struct{ flag, variable, tokens, says string }{
+		"the file is read":          {variable: file, tokens: "tokens"},
+		"the flag wins":             {flag: file, variable: "missing.yaml", tokens: "tokens"},
+		"an empty variable refuses": {says: "environment variable POSNET_CONFIG"},
+	} {
+		flags := NewCommand().Flags()
+		_, err := fillFlags(flags, c.flag, func(name string) (string, bool) { return c.variable, name == "POSNET_CONFIG" })
+		if (err != nil) != (c.says != "") || !strings.Contains(fmt.Sprint(err), c.says) {
+			t.Errorf("%s: %v, want %q", name, err, c.says)
+		}
+		if got := flags.Lookup("api-token-file").Value.String(); got != c.tokens {
+			t.Errorf("%s: --api-token-file is %q, want %q", name, got, c.tokens)
+		}
+	}
+}
+
 func TestASettingCountsByWhateverNameItPasses(t *testing.T) {
 	t.Parallel()
 	file := filepath.Join(t.TempDir(), "node.yaml")
