@@ -95,3 +95,24 @@ func TestNetworkIsSetUpByHand(t *testing.T) {
 	}
 	clitest.Refused(t, commands.New(), "was altered", "genesis", "create", "--validator", at("forged.json")+"=1", "--out", at("g2.json"))
 }
+
+func TestAFileNameMayContainAnEqualsSign(t *testing.T) {
+	t.Parallel()
+	dir := t.TempDir()
+	staked, unstaked, out := filepath.Join(dir, "zone=1"), filepath.Join(dir, "zone=b"), filepath.Join(dir, "genesis.json")
+	clitest.Must(t, commands.New(), "init", "--data-dir", staked)
+	clitest.Must(t, commands.New(), "init", "--data-dir", unstaked)
+
+	clitest.Must(t, commands.New(), "genesis", "create", "--out", out,
+		"--validator", staked+"=25", "--validator", unstaked, "--account", unstaked+"=3")
+	g, err := genesis.Read(out)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if len(g.Validators) != 2 || len(g.Bonds) != 1 || len(g.Accounts) != 1 {
+		t.Fatalf("genesis %+v, want two validators, a bond and an account", g)
+	}
+	if g.Bonds[0].Amount != 25*chain.UnitsPerPOS || g.Accounts[0].Balance != 3*chain.UnitsPerPOS {
+		t.Errorf("bond %+v and account %+v, want 25 and 3 POS", g.Bonds[0], g.Accounts[0])
+	}
+}

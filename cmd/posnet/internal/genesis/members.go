@@ -113,13 +113,22 @@ func readIdentities(path string) ([]invitation.Identity, error) {
 	return list, nil
 }
 
-// cutAmount reads PATH=POS. Without the = the amount is 0, and given is false.
+// cutAmount reads PATH=POS, where the path may contain = too. Without an amount, units is 0 and given is false.
 func cutAmount(arg string) (path string, units uint64, given bool, err error) {
-	path, amount, given := strings.Cut(arg, "=")
-	path, err = cli.ExpandHome(path)
-	if err != nil || !given {
-		return path, 0, given, err
+	whole, err := cli.ExpandHome(arg)
+	last := strings.LastIndex(arg, "=")
+	if err != nil || last < 0 {
+		return whole, 0, false, err
 	}
-	units, err = chain.ParsePOS(amount)
+
+	units, err = chain.ParsePOS(arg[last+1:])
+	if err != nil {
+		if _, statErr := os.Stat(whole); statErr == nil {
+			return whole, 0, false, nil
+		}
+		return "", 0, true, err
+	}
+
+	path, err = cli.ExpandHome(arg[:last])
 	return path, units, true, err
 }
