@@ -78,3 +78,11 @@ func TestAFileThatIsNoKeyIsRefusedByName(t *testing.T) {
 		}
 	}
 }
+
+func TestADashIsAnsweredWithThePathOfStandardInput(t *testing.T) {
+	t.Parallel()
+	_, _, err := keys.LoadPrivateFile("-")
+	if !errors.Is(err, fs.ErrNotExist) || !strings.Contains(err.Error(), "/dev/stdin") {
+		t.Errorf("%v, want advice to write /dev/stdin", err)
+	}
+}

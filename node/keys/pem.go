@@ -128,6 +128,9 @@ func trimLines(text []byte) []byte {
 func LoadPrivateFile(path string) (key PrivateKey, warning string, err error) {
 	f, err := os.Open(path)
 	if err != nil {
+		if path == "-" {
+			return PrivateKey{}, "", fmt.Errorf("open key file: %w; for the standard input, write /dev/stdin", err)
+		}
 		if errors.Is(err, os.ErrNotExist) {
 			return PrivateKey{}, "", fmt.Errorf("open key file: %w; is it the right path? For a new account, %s", err, hintGenerate)
 		}
