@@ -104,6 +104,7 @@ func TestPeersAddressAndOwnerFollowTheirFiles(t *testing.T) {
 		{"peers", "a:8050\r\n\r\nb:8050\r\n", "{[a:8050 b:8050] flag:1 acme}"},
 		{"peers", "c:8050\n/dns/d", "{[a:8050 b:8050] flag:1 acme}"},
 		{"peers", strings.Repeat("c:1\n", maxLivePeers+1), "{[a:8050 b:8050] flag:1 acme}"},
+		{"peers", "# seeds\n  #a:8050\nb:8050 # acme\n", "{[b:8050] flag:1 acme}"},
 		{"peers", "", "{[] flag:1 acme}"},
 	} {
 		if err := os.WriteFile(filepath.Join(dir, c.name), []byte(c.value), 0o600); err != nil {

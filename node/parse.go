@@ -6,6 +6,7 @@ import (
 	"math"
 	"net/netip"
 	"net/url"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -14,6 +15,7 @@ import (
 	"github.com/posnet/posnet/node/invitation"
 	"github.com/posnet/posnet/node/replica"
 	"github.com/posnet/posnet/node/snapshot"
+	"github.com/posnet/posnet/node/textfile"
 )
 
 // MinKeepBlocks is the least that may be kept when old blocks make room: nodes that were away for a moment need them.
@@ -92,9 +94,9 @@ func ParseUpgrade(value string) (replica.Upgrade, error) {
 	return replica.Upgrade{Version: version, Height: height}, nil
 }
 
-// parsePeers reads seeds, one a line.
+// parsePeers reads seeds, one a line; # begins a comment.
 func parsePeers(text string) (*[]string, error) {
-	seeds := strings.Fields(text)
+	seeds := slices.Collect(textfile.Words(text))
 	if len(seeds) > maxLivePeers {
 		return nil, fmt.Errorf("%d peers are too many: list at most %d", len(seeds), maxLivePeers)
 	}

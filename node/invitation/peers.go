@@ -106,16 +106,13 @@ func CheckPeer(peer string) error {
 
 // parsePeers reads peers between white space; # begins a comment.
 func parsePeers(text string) (peers []string, err error) {
-	for line := range strings.Lines(text) {
-		line, _, _ = strings.Cut(line, "#")
-		for peer := range strings.FieldsSeq(line) {
-			if err := CheckPeer(peer); err != nil {
-				return nil, err
-			}
-			peers = append(peers, peer)
-			if len(peers) > MaxPeers {
-				return nil, fmt.Errorf("there are more than %d: a few are enough, a node learns the others from them", MaxPeers)
-			}
+	for peer := range textfile.Words(text) {
+		if err := CheckPeer(peer); err != nil {
+			return nil, err
+		}
+		peers = append(peers, peer)
+		if len(peers) > MaxPeers {
+			return nil, fmt.Errorf("there are more than %d: a few are enough, a node learns the others from them", MaxPeers)
 		}
 	}
 	return peers, nil

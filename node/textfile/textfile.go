@@ -11,6 +11,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"iter"
 	"os"
 	"regexp"
 	"strconv"
@@ -119,6 +120,20 @@ func StripWhitespace(s string) string {
 		}
 		return -1
 	}, s)
+}
+
+// Words returns the words of a list, which white space separates. A # begins a comment that ends with its line.
+func Words(text string) iter.Seq[string] {
+	return func(yield func(string) bool) {
+		for row := range strings.Lines(text) {
+			row, _, _ = strings.Cut(row, "#")
+			for word := range strings.FieldsSeq(row) {
+				if !yield(word) {
+					return
+				}
+			}
+		}
+	}
 }
 
 // line is the number of the line that holds the byte at offset.
