@@ -178,7 +178,9 @@ spec:
                     x-kubernetes-validations:
                     - message: 'an empty name would open the API to everyone: remove
                         the field if you want that'
-                      rule: self != '' || oldSelf == ''
+                      optionalOldSelf: true
+                      rule: self != '' || (oldSelf.hasValue() && oldSelf.value() ==
+                        '')
                   trustedProxies:
                     description: |-
                       trustedProxies are the CIDR ranges of proxies whose X-Forwarded-For header is trusted. Set it only for an HTTP

@@ -31,6 +31,7 @@ func TestClusterRefusesSpecsThatCannotWork(t *testing.T) {
 		"a digest without its digits":        {"a", `{image: {repository: posnet@sha256, tag: v1}}`, "64 digits"},
 		"a metric by its name in Datadog":    {"a", `{telemetry: {datadog: {extraMetrics: [posnet.peers]}}}`, "should match"},
 		"an owner in capitals":               {"a", `{owner: ACME}`, "spec.owner"},
+		"an empty name for the tokens":       {"a", `{api: {tokenSecret: ""}}`, "would open the API"},
 		"no stake at all":                    {"a", `{validators: {stake: "0"}}`, "at least one validator needs stake"},
 		"a fraction without quotes":          {"a", `{validators: {stake: 0.5}}`, "must be of type integer,string"},
 		"a word as a resource":               {"a", `{resources: {limits: {cpu: lots}}}`, "spec.resources.limits.cpu"},

@@ -91,10 +91,10 @@
 - surface: crd
   releases: [0.2.0, 0.3.0]
   differences:
-    - "v1alpha1.spec.api.tokenSecret: review the rules 968ca7"
+    - "v1alpha1.spec.api.tokenSecret: review the rules cec042"
   reason: >-
-    Refuses only an update that replaces the name with an empty one, as an unset variable of a template does. That opened
-    the API to everyone. Removing the field still does so, and every stored PoSNetwork stays valid.
+    Refuses only a new empty name, as an unset variable of a template gives. That opened the API to everyone. Omitting the
+    field still does so, and every stored PoSNetwork stays valid.
 
 - surface: crd
   releases: [0.1.0, 0.2.0]
