@@ -177,6 +177,11 @@ func (s *simulation) loseMachine(ordinal int32) {
 	}
 }
 
+// hasMachineLeft reports whether any pod of the StatefulSet has a machine that is not lost.
+func (s *simulation) hasMachineLeft() bool {
+	return slices.ContainsFunc(s.machines[:s.askedReplicas()], func(m machine) bool { return !m.lost })
+}
+
 func (s *simulation) startMachines() {
 	for ordinal := range int32(maxSimulatedPods) {
 		m := &s.machines[ordinal]

@@ -53,6 +53,16 @@ func TestRandomSequencesKeepTheChainAndATrueStatus(t *testing.T) {
 	}
 }
 
+// The operator once unstaked a validator of a halted chain that was only offline, while another one was lost.
+func TestScalingDownAHaltedChainKeepsTheKeysOfAQuorum(t *testing.T) {
+	t.Parallel()
+	runScenario(t, scenario.Scenario{Seed: 742, Replicas: 4, SetDelay: 8, ReplacesLost: true, Steps: []scenario.Step{
+		{Action: scenario.StopMachine, Pod: 2},
+		{Action: scenario.Scale, Value: 1},
+		{Action: scenario.LoseMachine, Pod: 0, Rounds: 5},
+	}})
+}
+
 // runScenario starts a network, takes the steps, and lets it settle. A failure ends the test.
 func runScenario(t *testing.T, plan scenario.Scenario) *simulation {
 	s := newSimulation(t, plan)
@@ -165,10 +175,12 @@ func (s *simulation) repair() (curable bool) {
 		metav1.SetMetaDataAnnotation(&n.ObjectMeta, policy.HaltAllowedAnnotation, "true")
 	})
 
+	// The operator sees the chain only through its own pods, and replaces no validator without it.
+	replacesLost := s.plan.ReplacesLost && s.hasMachineLeft()
 	for ordinal := range int32(maxSimulatedPods) {
 		switch {
 		case s.machines[ordinal].lost:
-			if !s.plan.ReplacesLost {
+			if !replacesLost {
 				s.deleteClaim(ordinal)
 			}
 			s.forceDeletePod(ordinal)

@@ -72,7 +72,7 @@ func (o *observation) whyNotReplace(v *podView, now time.Time) string {
 	case now.Before(due):
 		return "it replaces the validator at " + due.UTC().Format(time.RFC3339)
 	case o.genesis == nil || o.chain == nil || o.chain.host == "":
-		return "no node reports the state of the chain"
+		return "no node reports the state of the chain; if all pods are lost and other owners continue it, reset them by hand"
 	case o.genesisInConflict():
 		return "the genesis is in conflict"
 	case managedElsewhere(o.genesis.configMap):

@@ -41,6 +41,15 @@ func (b *Bond) Differs() bool {
 
 func (b *Bond) grows() bool { return b.Wanted > b.Has }
 
+// alwaysHelps reports whether the change is safe even if no quorum votes afterwards. Less stake for a validator that is
+// only offline is not: it may be the one that returns, while another is lost.
+func (b *Bond) alwaysHelps() bool {
+	if b.Online {
+		return b.grows()
+	}
+	return b.Lost && !b.grows()
+}
+
 // TreasuryBudget is what the treasury can spend, and the fee of each change.
 type TreasuryBudget struct{ Balance, Fee uint64 }
 
@@ -97,7 +106,7 @@ func Stakes(bonds []Bond, others, online, minStake uint64, budget *TreasuryBudge
 		if b.Online {
 			votes = online - was + is
 		}
-		if helps := b.Online == b.grows(); !helps && !Quorum(votes, then) {
+		if !b.alwaysHelps() && !Quorum(votes, then) {
 			waits = append(waits, fmt.Sprintf("%s stays at %s POS and not %s, since those that vote would then have %s of %s POS, and finality needs more than 2/3",
 				b.Name, chain.FormatPOS(b.Has), chain.FormatPOS(b.Wanted), chain.FormatPOS(votes), chain.FormatPOS(then)))
 			continue

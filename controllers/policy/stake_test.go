@@ -83,3 +83,15 @@ func TestNothingGoesForStakeThatIsNotPaid(t *testing.T) {
 		}
 	}
 }
+
+func TestWithoutAQuorumOnlyLostStakeIsWithdrawn(t *testing.T) {
+	t.Parallel()
+	const others, online = 3000, 2000
+	for _, lost := range []bool{false, true} {
+		offline := Bond{Name: "validator 2", Has: 1000, Member: true, Lost: lost}
+		d := Stakes([]Bond{offline}, others, online, 1, &TreasuryBudget{Balance: 1})
+		if withdrawn := len(d.Change) == 1; withdrawn != lost {
+			t.Errorf("lost: %t, decision: %+v", lost, d)
+		}
+	}
+}

@@ -346,6 +346,8 @@ var table = slices.Concat(
 	breaks("The operator keeps the chain and the treasury",
 		Bug{"replaced-with-dead-stake", "controllers observation.hasDeadStake", `a > 0 || b > c || d`, no,
 			"A replacement ends while the lost validator still counts: the next reset of a pod may end the chain."},
+		Bug{"unstaked-while-halted", "controllers/policy Bond.alwaysHelps", `a.Lost && !a.grows()`, yes,
+			"A halted chain loses the stake of a validator that is only offline: when it returns, the keys that are left have no quorum."},
 		Bug{"stable-before-stake-counts", "controllers observation.stakeNotInEffect", `a.Stake != a.Bonded`, no,
 			"A change of stake is reported as done before it is in effect: the next change starts from another set than its author thinks."},
 		Bug{"stake-counts-on-ending-keys", "controllers observation.holdForEndingVoters", `a.Differs() && !a.Lost`, no,
