@@ -12,6 +12,12 @@ import (
 // no problem if the chain continues and the operator moves the stake.
 func diagnoseLostKeys(o *observation) (found problems) {
 	lost := o.ordinals(o.lostKeys)
+	if o.chain == nil { // a pod whose keys are not in the genesis may be an earlier successor, with stake
+		lost = filter(lost, func(ordinal int32) bool {
+			_, recorded := o.lostAddress(ordinal)
+			return recorded
+		})
+	}
 	if len(lost) == 0 {
 		return nil
 	}
@@ -38,7 +44,7 @@ func diagnoseLostKeys(o *observation) (found problems) {
 		found.add(v1alpha1.ReasonChainLost,
 			"%s lost the volumes with their keys, and what is left is not more than two thirds of the stake: "+
 				"nothing can become final any more, not even new stake; %s", policy.Names(lost), remedy)
-	case !o.managesStake() || lacksTreasuryKey:
+	case !o.enforcesStake() || o.chain != nil && !o.managesStake() || lacksTreasuryKey:
 		found.add(v1alpha1.ReasonValidatorLost,
 			"%s lost the volume with its keys: the pod generated new ones, which have no stake; "+
 				"give them stake, see docs/operations.md#add-a-validator", policy.Names(lost))

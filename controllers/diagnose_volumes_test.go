@@ -22,7 +22,7 @@ func TestAPodThatCannotReachItsVolumeIsResetOnlyWithAQuorum(t *testing.T) {
 	w.strand(3, affinityConflict)
 	w.runFor(r, 1, unschedulableTimeout)
 	w.wantCondition(v1alpha1.ConditionDegraded, metav1.ConditionTrue, v1alpha1.ReasonPodStuck, "the chain may need its keys")
-	if message := w.condition(v1alpha1.ConditionDegraded).Message; strings.Contains(message, "kubectl delete pvc") {
+	if message := w.condition(v1alpha1.ConditionDegraded).Message; strings.Contains(message, "delete pvc") {
 		t.Errorf("the advice loses the chain: %s", message)
 	}
 }
@@ -39,7 +39,7 @@ func TestAClaimThatStaysTerminatingIsReported(t *testing.T) {
 	w.must(w.api.Delete(t.Context(), claim))
 	w.clock = w.claimAt(2).DeletionTimestamp.Add(terminationTimeout)
 	w.must(w.reconcile(r))
-	if message := w.condition(v1alpha1.ConditionDegraded).Message; strings.Contains(message, "kubectl patch pvc") {
+	if message := w.condition(v1alpha1.ConditionDegraded).Message; strings.Contains(message, "patch pvc") {
 		t.Errorf("the advice takes the volume from a running pod: %s", message)
 	}
 

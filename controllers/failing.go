@@ -94,7 +94,7 @@ func (r *Reconciler) lastStatusWith(n *v1alpha1.PoSNetwork, p policy.Problem) *v
 	next.ObservedGeneration = n.Generation
 	next.Reason = p.Reason
 	for _, c := range policy.ProblemConditions(p) {
-		setCondition(next, c, r.Now())
+		setCondition(next, n.Namespace, c, r.Now())
 	}
 	return next
 }
@@ -112,6 +112,6 @@ func (r *Reconciler) writeFailure(
 	r.updateConditionMetrics(n, status)
 	if err := r.writeStatus(ctx, n, status); err != nil {
 		log.FromContext(ctx).Error(err, "failure not reported in status")
-		r.Events.Eventf(n, nil, corev1.EventTypeWarning, failing.Reason, "Reconcile", "%s", failing.Message)
+		r.Events.Eventf(n, nil, corev1.EventTypeWarning, failing.Reason, "Reconcile", "%s", withNamespace(failing.Message, n.Namespace))
 	}
 }

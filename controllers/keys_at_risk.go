@@ -116,8 +116,8 @@ func diagnoseKeysAtRisk(o *observation) (found problems) {
 			"if the PersistentVolume still exists, save it at once", o.claimsAre(removed))
 	}
 	if lost := atRisk[claimLost]; len(lost) > 0 {
-		found.add(v1alpha1.ReasonKeysAtRisk, "%s Lost, and no new pod can mount the keys: "+
-			"create the PersistentVolume again for the same disk, or reset one pod at a time", o.claimsAre(lost))
+		found.add(v1alpha1.ReasonKeysAtRisk, "%s Lost, and no new pod can mount the keys: %s",
+			o.claimsAre(lost), o.adviceForLostClaims(lost))
 	}
 	if len(found) == 0 {
 		return nil
@@ -147,8 +147,41 @@ func (o *observation) claimsAre(ordinals []int32) string {
 	return policy.FirstOf(names, 4, ", ", "volume claims %s are")
 }
 
+func (o *observation) adviceForLostClaims(ordinals []int32) string {
+	var claims []string
+	for _, ordinal := range ordinals {
+		claims = append(claims, desired.ClaimName(o.net.Name, ordinal))
+	}
+	if len(claims) > maxNamedVolumes {
+		claims = []string{"-l", desired.NetworkLabel + "=" + o.net.Name}
+	}
+
+	advice := fmt.Sprintf("if the volume still exists, run kubectl annotate pvc %s pv.kubernetes.io/bind-completed- "+
+		"to bind it again; otherwise create the PersistentVolume again for the same disk", strings.Join(claims, " "))
+	if every(ordinals, o.hasQuorumWithout) {
+		advice += ", or reset one pod at a time"
+	}
+	return advice
+}
+
+// hasQuorumWithout reports whether the validators that vote are known to have a quorum without that of an ordinal.
+func (o *observation) hasQuorumWithout(ordinal int32) bool {
+	a, _ := o.address(ordinal)
+	others := filter(o.online(), func(v policy.Online) bool { return v.Address != a })
+	return o.chain != nil && policy.Quorum(policy.VotingStake(others), o.chain.validators.TotalStake)
+}
+
 func (o *observation) adviceForDeletedClaims(ordinals []int32) string {
-	const restart = "delete one pod at a time, and it gets its volume back"
+	var pods []string
+	for _, ordinal := range ordinals {
+		pods = append(pods, desired.PodName(o.net.Name, ordinal))
+	}
+	restart := "delete pod " + pods[0] + ", and it gets its volume back"
+	if len(pods) > 1 {
+		restart = policy.FirstOf(pods, 4, ", ", "delete pods %s one at a time: ") +
+			"each gets its volume back, and must be ready and vote again before you delete the next"
+	}
+
 	var volumes []string
 	for _, ordinal := range ordinals {
 		if name := o.claim(ordinal).Spec.VolumeName; name != "" && !reservedForNextClaim(o.volumes[ordinal]) {

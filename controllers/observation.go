@@ -10,6 +10,7 @@ import (
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/controllers/chainclient"
 	"github.com/posnet/posnet/controllers/desired"
+	"github.com/posnet/posnet/controllers/policy"
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/invitation"
 	"github.com/posnet/posnet/node/keys"
@@ -103,6 +104,17 @@ type chainView struct {
 	host       string // the node that answered; empty if the view is from an earlier reconcile
 	protocol   uint64 // the chain's version of the protocol
 	halted     bool   // work is due and the height does not change
+}
+
+// hearsQuorum reports whether the validators that the node reports as online have a quorum.
+func (c *chainView) hearsQuorum() bool {
+	var online uint64
+	for _, v := range c.validators.Validators {
+		if v.Online {
+			online += v.Stake
+		}
+	}
+	return policy.Quorum(online, c.validators.TotalStake)
 }
 
 // allRunning reports whether there are pods and every wanted one runs, so that only the nodes are waited for.

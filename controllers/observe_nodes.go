@@ -48,16 +48,23 @@ func failedRequest(subject string, err error) string {
 	return fmt.Sprintf("the request for %s fails: %s", subject, chainclient.Cause(err))
 }
 
-// queryChain asks the most advanced node about the chain, and up to two others if it does not answer.
+// queryChain asks the most advanced node about the chain, and up to two others if it does not answer or hears no
+// quorum. A node that has just started has not heard the others yet.
 func (r *Reconciler) queryChain(ctx context.Context, o *observation) error {
 	followsChain := func(v *podView) bool {
 		return v.node.State != api.StateStopped && !o.stillJoins(v) && !o.mayBeStranger(v)
 	}
 	best := filter(o.withGenesis(), followsChain)
-	slices.SortStableFunc(best, func(a, b *podView) int { return cmp.Compare(b.node.Height, a.node.Height) })
+	now := r.Now()
+	slices.SortStableFunc(best, func(a, b *podView) int {
+		return cmp.Or(cmp.Compare(b.node.Height, a.node.Height), cmp.Compare(b.readyFor(now), a.readyFor(now)))
+	})
 
 	var failed []string // they matter only if no node answers
 	for _, v := range best[:min(3, len(best))] {
+		if o.chain != nil && (o.chain.hearsQuorum() || !v.participates()) {
+			continue
+		}
 		host := v.pod.Status.PodIP
 		status, err := r.Nodes.Status(ctx, host)
 		if err != nil {
@@ -69,7 +76,13 @@ func (r *Reconciler) queryChain(ctx context.Context, o *observation) error {
 			failed = append(failed, failedRequest("the validators from "+v.pod.Name, err))
 			continue
 		}
-		o.chain = &chainView{status: status, validators: validators, host: host, protocol: o.chainProtocol()}
+		view := &chainView{status: status, validators: validators, host: host, protocol: o.chainProtocol()}
+		if o.chain == nil || view.hearsQuorum() {
+			o.chain = view
+		}
+	}
+
+	if o.chain != nil {
 		r.recordChain(o.net, o.chain)
 		return nil
 	}

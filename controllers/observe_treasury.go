@@ -48,6 +48,7 @@ func (r *Reconciler) queryTreasury(ctx context.Context, o *observation) error {
 	o.params = params
 	o.account = account
 	r.queryUnlisted(ctx, o)
+	r.queryRemainingStake(ctx, o)
 
 	m := r.memoryOf(o.net)
 	m.steadyBonds = m.steadyBonds.next(o.chain, account)
@@ -114,6 +115,28 @@ func (r *Reconciler) observeAPIToken(ctx context.Context, o *observation) error 
 	}
 	o.apiToken = tokenfile.First(tokens.Data[desired.TokenKey])
 	return nil
+}
+
+// queryRemainingStake asks again for lost and leaving validators that seem to have only stake of other accounts. The
+// list of validators is older than the treasury's account, and may still include stake that the treasury has withdrawn.
+func (r *Reconciler) queryRemainingStake(ctx context.Context, o *observation) {
+	for i, v := range o.chain.validators.Validators {
+		record := o.history.of(v.Address)
+		leaves := record.Address == v.Address && (record.Lost || o.declaredStake(record.Ordinal) == 0)
+		if !leaves || v.Bonded == 0 || o.account.Bonds[v.Address] > 0 {
+			continue
+		}
+
+		account, err := r.Nodes.Account(ctx, o.chain.host, o.apiToken, v.Address)
+		if err != nil {
+			o.recordFailure("validator "+v.Address.String(), err)
+			continue
+		}
+		if own := account.Own; own != nil {
+			v.Bonded, v.Shares = own.Bonded, own.Shares
+			o.chain.validators.Validators[i] = v
+		}
+	}
 }
 
 // queryUnlisted asks for those validators of the pods and of the treasury that a full list lacks, since others have

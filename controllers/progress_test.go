@@ -161,7 +161,7 @@ func TestTheErrorOfANodeReachesTheStatus(t *testing.T) {
 			w, r := readyNetwork(t, onePod)
 			r.Nodes = nodes(w)
 			w.everyMinute(r, 6)
-			w.wantStalled(v1alpha1.ReasonNoProgress, errDown.Error(), "kubectl ")
+			w.wantStalled(v1alpha1.ReasonNoProgress, errDown.Error(), "kubectl -n default ")
 		})
 	}
 }

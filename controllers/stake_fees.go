@@ -91,7 +91,8 @@ func (o *observation) refillAmount() uint64 { return feesForPod * o.params.MinFe
 // cappedRefills is the problem of pods that cannot pay a fee and get no more.
 func (o *observation) cappedRefills(empty []emptyAccount) (found problems) {
 	var list []string
-	for _, account := range filter(empty, func(account emptyAccount) bool { return account.capped }) {
+	capped := filter(empty, func(account emptyAccount) bool { return account.capped })
+	for _, account := range capped {
 		next := time.Unix(account.record.Refills[0].Time, 0).Add(refillWindow)
 		list = append(list, fmt.Sprintf("the account %s of validator %d is empty, and gets no more fees until %s",
 			account.record.Address, account.record.Ordinal, next.UTC().Format(time.RFC3339)))
@@ -99,14 +100,16 @@ func (o *observation) cappedRefills(empty []emptyAccount) (found problems) {
 	if len(list) > 0 {
 		found.add(v1alpha1.ReasonFeeRefillsCapped,
 			"%s: the operator refills it at most %d times in %d days; find out what has spent them with "+
-				"posnet query history ADDRESS, and send POS to it if that was intended",
-			policy.FirstOf(list, 3, "; ", "%s"), maxRefills, refillDays)
+				"posnet query history %s, and send POS to it if that was intended",
+			policy.FirstOf(list, 3, "; ", "%s"), maxRefills, refillDays, capped[0].record.Address)
 	}
 	return found
 }
 
+// emitRefill numbers the action: Kubernetes merges events that differ only in their message.
 func (r *Reconciler) emitRefill(o *observation, record validatorRecord) {
-	r.Events.Eventf(o.net, o.relatedPod(record.Ordinal), corev1.EventTypeNormal, "FeesRefilled", "RefillFees",
+	action := fmt.Sprintf("RefillFees%d", len(record.Refills))
+	r.Events.Eventf(o.net, o.relatedPod(record.Ordinal), corev1.EventTypeNormal, "FeesRefilled", action,
 		"Sent %s POS for fees to the account of pod %s: refill %d of at most %d in %d days",
 		pos(o.refillAmount()), desired.PodName(o.net.Name, record.Ordinal), len(record.Refills), maxRefills, refillDays)
 }

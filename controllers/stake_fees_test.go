@@ -46,7 +46,7 @@ func TestRefillsOfFeesHaveACapThatSurvivesTheOperatorAndTheStatus(t *testing.T) 
 	if refills != 3 {
 		t.Errorf("%d refills were spent, want 3", refills)
 	}
-	w.wantCondition(v1alpha1.ConditionDegraded, metav1.ConditionTrue, v1alpha1.ReasonFeeRefillsCapped, w.validatorOf(0).String())
+	w.wantCondition(v1alpha1.ConditionDegraded, metav1.ConditionTrue, v1alpha1.ReasonFeeRefillsCapped, "history "+w.validatorOf(0).String())
 
 	w.clock = w.clock.Add(7 * 24 * time.Hour)
 	w.ledger.last.System.Time = uint64(w.clock.UnixMilli())

@@ -121,7 +121,7 @@ func (plan *stakePlan) differs(o *observation, waits string) string {
 		}
 	}
 	if n := len(plan.newValidators); n > 0 {
-		differ = append(differ, fmt.Sprintf("%d more validators register", n))
+		differ = append(differ, counted(n, "more validator registers", "more validators register"))
 	}
 
 	next := "the operator is changing that"

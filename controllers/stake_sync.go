@@ -114,7 +114,7 @@ func (r *Reconciler) syncStake(ctx context.Context, o *observation, p payments) 
 	sentBonds := min(sent, len(p.bonds))
 	if sentBonds > 0 {
 		r.Events.Eventf(o.net, nil, corev1.EventTypeNormal, "StakeChanged", "SyncStake",
-			"Sent %d transactions to bring the stake to what is declared", sentBonds)
+			"Sent %s to bring the stake to what is declared", counted(sentBonds, "transaction", "transactions"))
 	}
 	for _, record := range p.refills[:min(sent-sentBonds, len(p.refills))] {
 		r.emitRefill(o, record)

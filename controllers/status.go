@@ -87,15 +87,15 @@ func (r *Reconciler) nextStatus(o *observation, d *decision, out outcome, found 
 	facts := conditionFacts(o, d, out, found)
 	next.Progress, facts.Wait.Overdue = r.checkProgress(o, d, facts)
 	for _, c := range policy.Conditions(facts) {
-		setCondition(next, c, now)
+		setCondition(next, n.Namespace, c, now)
 	}
 	next.Reason = policy.Reason(next.Conditions)
 	return next
 }
 
 // setCondition adds or updates a condition. It keeps the time of the last transition unless this is one.
-func setCondition(status *v1alpha1.PoSNetworkStatus, c metav1.Condition, now time.Time) {
-	c.Message = truncate(c.Message, 1024)
+func setCondition(status *v1alpha1.PoSNetworkStatus, namespace string, c metav1.Condition, now time.Time) {
+	c.Message = truncate(withNamespace(c.Message, namespace), 1024)
 	c.ObservedGeneration = status.ObservedGeneration
 	c.LastTransitionTime = metav1.NewTime(now.Truncate(time.Second))
 	apimeta.SetStatusCondition(&status.Conditions, c)
@@ -150,11 +150,12 @@ func missingValidatorStatus(o *observation, last v1alpha1.ValidatorStatus) v1alp
 }
 
 func validatorStatus(o *observation, d *decision, v *podView) v1alpha1.ValidatorStatus {
+	message := cmp.Or(v.message(), d.stake.nextStep(o, v), v.requestFailure)
 	s := v1alpha1.ValidatorStatus{
 		Ordinal: v.ordinal,
 		State:   v.state(),
 		Version: o.recorded(v.ordinal).Version,
-		Message: truncate(cmp.Or(v.message(), d.stake.nextStep(o, v), v.requestFailure), 512),
+		Message: truncate(withNamespace(message, o.net.Namespace), 512),
 	}
 	if v.node != nil {
 		s.Version = v.node.Version

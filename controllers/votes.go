@@ -3,6 +3,7 @@ package controllers
 import (
 	"cmp"
 	"fmt"
+	"strings"
 
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/controllers/desired"
@@ -99,7 +100,8 @@ func (o *observation) keptOut(ordinal int32) string {
 	case one.Bonded == 0:
 		return "it waits for its stake"
 	}
-	return cmp.Or(one.Note, "it enters the validator set")
+	note := strings.TrimSuffix(one.Note, ", once its node runs and has caught up") // this one does
+	return cmp.Or(note, "it enters the validator set")
 }
 
 // describeKeptOut lists why each of these pods does not vote.

@@ -301,7 +301,7 @@ func progressing(f Facts) metav1.Condition {
 	case len(waiting) > 0:
 		return condition(true, v1alpha1.ReasonWaitingForPods, "waiting for %s to answer and be ready%s", Names(waiting), because)
 	case len(starting) > 0:
-		return condition(true, v1alpha1.ReasonStartingChain, "waiting for %s to start from the genesis", Names(starting))
+		return condition(true, v1alpha1.ReasonStartingChain, "waiting for %s to start", Names(starting))
 	case len(behind) > 0:
 		return condition(true, v1alpha1.ReasonCatchingUp, "%s catching up", Names(behind))
 	case len(outdated) > 0 && f.RestartWaits != "":

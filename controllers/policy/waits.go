@@ -149,7 +149,7 @@ var remedies = map[string]string{
 		"if the cluster has no load balancer left, lower spec.peering.pods, or set its type to NodePort and its host, " +
 		"with kubectl edit posnet NETWORK",
 	v1alpha1.ReasonObjectRefused: "kubectl get validatingwebhookconfigurations,mutatingwebhookconfigurations " +
-		"lists the webhooks that may be down: restart the server of one with kubectl rollout restart deployment NAME -n NAMESPACE, " +
+		"lists the webhooks that may be down: restart the server of one with kubectl -n NAMESPACE rollout restart deployment NAME, " +
 		"or, if it was uninstalled, remove its configuration with kubectl delete KIND NAME",
 }
 

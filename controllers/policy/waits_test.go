@@ -56,7 +56,7 @@ func TestEveryReasonOfProgressingHasADeadlineAndARemedy(t *testing.T) {
 	noDeadline := []string{v1alpha1.ReasonPaused, v1alpha1.ReasonWaitingForUnbonding}
 	ownRemedy := []string{v1alpha1.ReasonScaleDownRefused} // Stalled from the start
 
-	cure := regexp.MustCompile(`kubectl (annotate|delete|edit|patch|rollout) `)
+	cure := regexp.MustCompile(`kubectl (-n NAMESPACE )?(annotate|delete|edit|patch|rollout) `)
 	ofOtherConditions := []string{
 		v1alpha1.ReasonNoAPI, v1alpha1.ReasonNoQuorum, v1alpha1.ReasonNotYetKnown, v1alpha1.ReasonObjectRefused,
 		v1alpha1.ReasonStakeDiffers, v1alpha1.ReasonWaitingForAddress,
