@@ -31,7 +31,8 @@ type PolicyPeer struct {
 	// podSelector selects pods in those namespaces. Default: all.
 	PodSelector *metav1.LabelSelector `json:"podSelector,omitempty"`
 
-	// ipBlock selects addresses, such as those of a load balancer or of clients outside the cluster.
+	// ipBlock selects addresses, such as those of a load balancer or of clients outside the cluster. "except" is
+	// not supported.
 	IPBlock *IPBlock `json:"ipBlock,omitempty"`
 }
 
@@ -45,7 +46,8 @@ type IPBlock struct {
 
 // EgressSpec is where the pods may connect to.
 type EgressSpec struct {
-	// peers are the nodes of other owners. Default: every address if spec.join or spec.peering is set, otherwise none.
+	// peers are the nodes of other owners, on all TCP and UDP ports. An empty list is refused. Default: every address
+	// if spec.join or spec.peering is set, otherwise none.
 	// +kubebuilder:validation:MinItems=1
 	// +kubebuilder:validation:MaxItems=64
 	// +listType=atomic

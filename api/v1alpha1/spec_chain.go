@@ -63,7 +63,8 @@ type ValidatorsSpec struct {
 	// replaceLostAfter is how long the machine with a validator's volume must be gone before the operator deletes the
 	// pod and its volume claim, such as "15m". The new pod gets new keys, and the stake moves to them. The operator
 	// replaces at most one validator in an hour, and only while the others have a quorum and the treasury can pay.
-	// Validators with keysSecretRef are never replaced. Default: no validator is replaced.
+	// Validators with keysSecretRef are never replaced, and with stakePolicy Report the field has no effect.
+	// Default: no validator is replaced.
 	// +kubebuilder:validation:Type=string
 	// +kubebuilder:validation:MaxLength=32
 	// +kubebuilder:validation:Pattern=`^([0-9]+(\.[0-9]+)?(ms|s|m|h))+$`

@@ -17,7 +17,7 @@ type JoinSpec struct {
 // +kubebuilder:validation:XValidation:rule="self.type == 'LoadBalancer' || !(has(self.loadBalancerClass) || has(self.loadBalancerSourceRanges))",message="loadBalancerClass and loadBalancerSourceRanges need type LoadBalancer",fieldPath=".type"
 // +kubebuilder:validation:XValidation:rule="self.type != 'LoadBalancer' || oldSelf.type != 'LoadBalancer' || (has(self.loadBalancerClass) ? has(oldSelf.loadBalancerClass) && self.loadBalancerClass == oldSelf.loadBalancerClass : !has(oldSelf.loadBalancerClass))",message="Kubernetes cannot change the class of a load balancer: remove spec.peering first",fieldPath=".loadBalancerClass"
 type PeeringSpec struct {
-	// type of the Services.
+	// type of the Services. Required.
 	// +kubebuilder:validation:Enum=LoadBalancer;NodePort
 	Type string `json:"type"`
 

@@ -185,7 +185,8 @@ type NetworkPolicySpec struct {
 	APIFrom *[]PolicyPeer `json:"apiFrom,omitempty"`
 
 	// egress allows the connections that nodes need, and denies all others unless another policy allows them. Set it, at least to {},
-	// in a namespace that denies egress. Default: the policy neither allows nor denies egress.
+	// in a namespace that denies egress. DNS stays open to every address, and peers on all ports.
+	// Default: the policy neither allows nor denies egress.
 	Egress *EgressSpec `json:"egress,omitempty"`
 }
 

@@ -328,8 +328,9 @@ spec:
                         of a NetworkPolicy does.
                       properties:
                         ipBlock:
-                          description: ipBlock selects addresses, such as those of
-                            a load balancer or of clients outside the cluster.
+                          description: |-
+                            ipBlock selects addresses, such as those of a load balancer or of clients outside the cluster. "except" is
+                            not supported.
                           properties:
                             cidr:
                               description: cidr is the range, such as 203.0.113.0/24.
@@ -445,19 +446,21 @@ spec:
                   egress:
                     description: |-
                       egress allows the connections that nodes need, and denies all others unless another policy allows them. Set it, at least to {},
-                      in a namespace that denies egress. Default: the policy neither allows nor denies egress.
+                      in a namespace that denies egress. DNS stays open to every address, and peers on all ports.
+                      Default: the policy neither allows nor denies egress.
                     properties:
                       peers:
-                        description: 'peers are the nodes of other owners. Default:
-                          every address if spec.join or spec.peering is set, otherwise
-                          none.'
+                        description: |-
+                          peers are the nodes of other owners, on all TCP and UDP ports. An empty list is refused. Default: every address
+                          if spec.join or spec.peering is set, otherwise none.
                         items:
                           description: PolicyPeer selects pods or addresses, as a
                             peer of a NetworkPolicy does.
                           properties:
                             ipBlock:
-                              description: ipBlock selects addresses, such as those
-                                of a load balancer or of clients outside the cluster.
+                              description: |-
+                                ipBlock selects addresses, such as those of a load balancer or of clients outside the cluster. "except" is
+                                not supported.
                               properties:
                                 cidr:
                                   description: cidr is the range, such as 203.0.113.0/24.
@@ -1043,7 +1046,7 @@ spec:
                     type: array
                     x-kubernetes-list-type: atomic
                   type:
-                    description: type of the Services.
+                    description: type of the Services. Required.
                     enum:
                     - LoadBalancer
                     - NodePort
@@ -1526,7 +1529,8 @@ spec:
                       replaceLostAfter is how long the machine with a validator's volume must be gone before the operator deletes the
                       pod and its volume claim, such as "15m". The new pod gets new keys, and the stake moves to them. The operator
                       replaces at most one validator in an hour, and only while the others have a quorum and the treasury can pay.
-                      Validators with keysSecretRef are never replaced. Default: no validator is replaced.
+                      Validators with keysSecretRef are never replaced, and with stakePolicy Report the field has no effect.
+                      Default: no validator is replaced.
                     maxLength: 32
                     pattern: ^([0-9]+(\.[0-9]+)?(ms|s|m|h))+$
                     type: string
