@@ -56,6 +56,10 @@ func (l logLine) asText() string {
 	for _, key := range omittedKeys {
 		delete(record, key)
 	}
+	number, _ := record["duration"].(json.Number)
+	if nanoseconds, err := number.Int64(); err == nil {
+		record["duration"] = time.Duration(nanoseconds).String()
+	}
 	words = append(words, attributes("", record)...)
 	return prefix + terminal.Line(strings.Join(words, " "))
 }
