@@ -12,9 +12,10 @@ import (
 
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/controllers/chainclient"
+	"github.com/posnet/posnet/node/httpapi/api"
 )
 
-// otherView is a cluster whose nodes report the validators differently, or fail to.
+// otherView is a cluster whose nodes report the validators differently.
 type otherView struct {
 	*fakeCluster
 	change func(host string, all []chainclient.Validator) error
@@ -26,6 +27,19 @@ func (v otherView) Validators(ctx context.Context, host string) (chainclient.Val
 		return all, err
 	}
 	return all, v.change(host, all.Validators)
+}
+
+// startingNodes is a cluster whose nodes know their addresses, and have not opened the chain yet.
+type startingNodes struct{ *fakeCluster }
+
+func (s startingNodes) Node(ctx context.Context, host string) (chainclient.Node, error) {
+	n, err := s.fakeCluster.Node(ctx, host)
+	n.State, n.Height, n.Protocol = api.StateStarting, 0, nil
+	return n, err
+}
+
+func (startingNodes) Status(context.Context, string) (chainclient.Status, error) {
+	return chainclient.Status{}, errDown
 }
 
 func TestANodeThatHasNotHeardTheOthersYetDoesNotEndReady(t *testing.T) {
@@ -42,7 +56,7 @@ func TestANodeThatHasNotHeardTheOthersYetDoesNotEndReady(t *testing.T) {
 		return err
 	}}
 	w.must(w.reconcile(r))
-	w.wantHealthy()
+	w.wantCondition(v1alpha1.ConditionReady, metav1.ConditionTrue, v1alpha1.ReasonReady, "")
 }
 
 func TestASuccessorIsNotReportedAsLostWhileItsStakeIsUnknown(t *testing.T) {
@@ -58,7 +72,7 @@ func TestASuccessorIsNotReportedAsLostWhileItsStakeIsUnknown(t *testing.T) {
 
 	w.loseStatus()
 	r = w.operator()
-	r.Nodes = otherView{w, func(string, []chainclient.Validator) error { return errDown }}
+	r.Nodes = startingNodes{w}
 	w.must(w.reconcile(r))
 	if warnings := eventsWith(r, "Warning "); len(warnings) > 0 {
 		t.Errorf("the warnings are %q", warnings)
