@@ -3,13 +3,17 @@ package controllers
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"maps"
 	"slices"
 	"strings"
 
 	corev1 "k8s.io/api/core/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/runtime/schema"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/log"
 
@@ -24,6 +28,14 @@ const appliedAnnotation = v1alpha1.Group + "/applied"
 
 // apply writes o by server-side apply if the object in the cluster differs. An object of another owner is not changed.
 func (r *Reconciler) apply(ctx context.Context, n *v1alpha1.PoSNetwork, o desired.Object) (problems, error) {
+	return r.applyOver(ctx, n, o, nil)
+}
+
+// applyOver is apply for an object that has parts of an earlier read of itself, the base. It fails with a conflict
+// instead of reverting what was written since. With a nil base, it applies over any version.
+func (r *Reconciler) applyOver(
+	ctx context.Context, n *v1alpha1.PoSNetwork, o desired.Object, base *metav1.ObjectMeta,
+) (problems, error) {
 	manifest, hash, err := hashedManifest(o)
 	if err != nil {
 		return nil, err
@@ -35,6 +47,8 @@ func (r *Reconciler) apply(ctx context.Context, n *v1alpha1.PoSNetwork, o desire
 	switch {
 	case err != nil:
 		return nil, err
+	case live == nil && base != nil:
+		return nil, apierrors.NewConflict(schema.GroupResource{Resource: kind}, o.GetName(), errors.New("it was deleted"))
 	case live == nil:
 		return nil, r.serverSideApply(ctx, n, manifest, writeKey)
 	case !owns(n, live) && live.GetDeletionTimestamp() != nil: // not an error: the pods can run without it
@@ -67,6 +81,10 @@ func (r *Reconciler) apply(ctx context.Context, n *v1alpha1.PoSNetwork, o desire
 		return nil, err
 	}
 	manifest.SetResourceVersion(live.GetResourceVersion()) // fail if the object has changed since it was read
+	if base != nil {
+		manifest.SetResourceVersion(base.ResourceVersion)
+		manifest.SetUID(base.UID) // the resource version alone would let the API server create a deleted object again
+	}
 	return nil, r.serverSideApply(ctx, n, manifest, writeKey)
 }
 

@@ -237,7 +237,11 @@ func (w *fakeCluster) hooks() interceptor.Funcs {
 			return call(fmt.Sprintf("create %T %s", o, o.GetName()), true, func() error { return c.Create(ctx, o, opts...) })
 		},
 		Patch: func(ctx context.Context, c client.WithWatch, o client.Object, p client.Patch, opts ...client.PatchOption) error {
-			return call(fmt.Sprintf("patch %T %s", o, o.GetName()), true, func() error { return c.Patch(ctx, o, p, opts...) })
+			err := call(fmt.Sprintf("patch %T %s", o, o.GetName()), true, func() error { return c.Patch(ctx, o, p, opts...) })
+			if _, isSet := o.(*appsv1.StatefulSet); isSet && err == nil {
+				w.get(o.GetName(), o) // the API server counts the generation in the same write
+			}
+			return err
 		},
 		Apply: func(ctx context.Context, c client.WithWatch, o runtime.ApplyConfiguration, opts ...client.ApplyOption) error {
 			return call("apply", true, func() error { return c.Apply(ctx, o, opts...) })

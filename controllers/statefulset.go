@@ -33,29 +33,35 @@ func (r *Reconciler) applyStatefulSet(
 		return result, nil, err
 	}
 
-	if o.set != nil {
-		if text := o.declared.Text(); text != "" {
-			want.Annotations[desired.DeclaredRevisionsAnnotation] = text
-		}
-		result.Templates, err = r.chooseTemplate(ctx, o, templates, plan.specInvalid, want)
+	if o.set == nil {
+		found, err := r.apply(ctx, o.net, want)
+		return result, slices.Concat(claimProblems, found), err
+	}
+
+	if text := o.declared.Text(); text != "" {
+		want.Annotations[desired.DeclaredRevisionsAnnotation] = text
+	}
+	result.Templates, err = r.chooseTemplate(ctx, o, templates, plan.specInvalid, want)
+	if err != nil {
+		return result, claimProblems, err
+	}
+	if text := result.Text(); text != "" {
+		want.Annotations[desired.TemplatesAnnotation] = text
+	}
+	// volumeClaimTemplates are immutable, and another version may render them differently.
+	want.Spec.VolumeClaimTemplates = o.set.Spec.VolumeClaimTemplates
+	result.changing = want.Annotations[desired.PodInputsAnnotation] != o.set.Annotations[desired.PodInputsAnnotation]
+
+	base := o.set
+	if result.changing {
+		base, err = r.discardTemplateEdit(ctx, o)
 		if err != nil {
 			return result, claimProblems, err
 		}
-		if text := result.Text(); text != "" {
-			want.Annotations[desired.TemplatesAnnotation] = text
-		}
-		// volumeClaimTemplates are immutable, and another version may render them differently.
-		want.Spec.VolumeClaimTemplates = o.set.Spec.VolumeClaimTemplates
-		result.changing = want.Annotations[desired.PodInputsAnnotation] != o.set.Annotations[desired.PodInputsAnnotation]
 	}
 
-	if result.changing {
-		if err := r.discardTemplateEdit(ctx, o); err != nil {
-			return result, claimProblems, err
-		}
-	}
-
-	found, err := r.apply(ctx, o.net, want)
+	// The template and the records in want come from a read that may be seconds old.
+	found, err := r.applyOver(ctx, o.net, want, &base.ObjectMeta)
 	return result, slices.Concat(claimProblems, found), err
 }
 

@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 
+	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
 
 	"github.com/posnet/posnet/api/v1alpha1"
@@ -20,14 +21,14 @@ type templateEdit struct {
 }
 
 // discardTemplateEdit restores the original template before a new one is applied. Server-side apply would keep the
-// fields that the edit has added, and they would then count as declared.
-func (r *Reconciler) discardTemplateEdit(ctx context.Context, o *observation) error {
+// fields that the edit has added, and they would then count as declared. It returns the StatefulSet as it is then.
+func (r *Reconciler) discardTemplateEdit(ctx context.Context, o *observation) (*appsv1.StatefulSet, error) {
 	if o.templateEdit == nil || o.templateEdit.original == nil {
-		return nil
+		return o.set, nil
 	}
 	restored := o.set.DeepCopy()
 	restored.Spec.Template = *o.templateEdit.original
-	return r.patchIfChanged(ctx, o.set, restored)
+	return restored, r.patchIfChanged(ctx, o.set, restored)
 }
 
 // diagnoseTemplateEdit reports a pod template that was changed by hand.
@@ -37,13 +38,14 @@ func diagnoseTemplateEdit(o *observation, templates templateResult) (found probl
 		return nil
 	}
 
-	undo := fmt.Sprintf("kubectl rollout undo statefulset/%s --to-revision=%d", name, edit.revision)
+	target := fmt.Sprintf("%s -n %s", name, o.net.Namespace)
+	undo := fmt.Sprintf("kubectl rollout undo statefulset/%s --to-revision=%d", target, edit.revision)
 	if edit.original == nil {
-		undo = fmt.Sprintf("kubectl delete statefulset %s --cascade=orphan", name)
+		undo = fmt.Sprintf("kubectl delete statefulset %s --cascade=orphan", target)
 	}
 	found.add(v1alpha1.ReasonTemplateChanged,
 		"the pod template of StatefulSet %s was changed by hand%s, so the pods do not follow the spec: "+
 			"undo that with %s, or declare it in the PoSNetwork, or accept it with kubectl annotate statefulset %s %s-",
-		name, policy.FirstOf(edit.fields, 3, ", ", " (%s)"), undo, name, desired.DeclaredRevisionsAnnotation)
+		name, policy.FirstOf(edit.fields, 3, ", ", " (%s)"), undo, target, desired.DeclaredRevisionsAnnotation)
 	return found
 }

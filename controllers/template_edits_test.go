@@ -1,6 +1,7 @@
 package controllers
 
 import (
+	"slices"
 	"testing"
 
 	corev1 "k8s.io/api/core/v1"
@@ -55,7 +56,8 @@ func TestATemplateChangedByHandIsReportedUntilItIsUndone(t *testing.T) {
 
 			w.rounds(r, 3)
 			w.rounds(w.operator(), 1)
-			w.wantStalled(v1alpha1.ReasonTemplateChanged, "("+field+")", "kubectl rollout undo statefulset/demo --to-revision=")
+			w.wantStalled(v1alpha1.ReasonTemplateChanged, "("+field+")", "kubectl rollout undo statefulset/demo -n default --to-revision=",
+				"kubectl annotate statefulset demo -n default ")
 			if got := w.network().Status.Image; got != image {
 				t.Errorf("status.image is %s, and the template has %s", got, image)
 			}
@@ -128,5 +130,83 @@ func TestStatusHasTheImageThatWasRolledBackTo(t *testing.T) {
 	w.rounds(r, 5)
 	if got, want := w.network().Status.Image, w.set().Spec.Template.Spec.Containers[0].Image; got != want || got != "posnet:v1" {
 		t.Errorf("status.image is %s, and the template has %s", got, want)
+	}
+}
+
+// whileReconciling makes a change after the operator has observed the StatefulSet, and before it applies it.
+func (w *fakeCluster) whileReconciling(r *Reconciler, change func()) {
+	w.t.Helper()
+	w.before = func(call string) error {
+		if call == "get *v1.Service "+desired.APIServiceName(testName) {
+			w.before = nil
+			change()
+		}
+		return nil
+	}
+	w.must(w.reconcile(r))
+	if w.before != nil {
+		w.t.Fatal("the change was not made")
+	}
+}
+
+func setFoo(value string) func(*corev1.PodTemplateSpec) {
+	return func(p *corev1.PodTemplateSpec) {
+		node := &p.Spec.Containers[0]
+		node.Env = slices.DeleteFunc(node.Env, func(v corev1.EnvVar) bool { return v.Name == "FOO" })
+		node.Env = append(node.Env, corev1.EnvVar{Name: "FOO", Value: value})
+	}
+}
+
+func TestAnUndoDuringAReconcileIsKept(t *testing.T) {
+	t.Parallel()
+	w, r := restartableNetwork(t)
+	w.editTemplate(setFoo("accepted"))
+	set := w.set()
+	delete(set.Annotations, desired.DeclaredRevisionsAnnotation)
+	w.must(w.api.Update(t.Context(), set))
+	w.rounds(r, 3)
+	w.editTemplate(setFoo("reported"))
+	w.rounds(r, 3)
+	w.edit(func(n *v1alpha1.PoSNetwork) { n.Spec.Image.Tag = "v2" })
+	w.rounds(r, 4)
+
+	original := w.set().Spec.Template
+	w.noImage["posnet:typo"] = true
+	w.editTemplate(func(p *corev1.PodTemplateSpec) { p.Spec.Containers[0].Image = "posnet:typo" })
+	w.rounds(r, 4)
+
+	w.whileReconciling(r, func() { w.editTemplate(func(p *corev1.PodTemplateSpec) { *p = original }) })
+	w.rounds(r, 4)
+	if got := w.tags(); got != "v2" {
+		t.Fatalf("after the undo the pod has %s", got)
+	}
+	w.wantNoProblem()
+}
+
+func TestARestartDuringAReconcileIsKept(t *testing.T) {
+	t.Parallel()
+	const restartedAt = "kubectl.kubernetes.io/restartedAt"
+	w, r := restartableNetwork(t)
+	w.editTemplate(func(p *corev1.PodTemplateSpec) { p.Annotations[restartedAt] = "first" })
+
+	w.whileReconciling(r, func() {
+		w.editTemplate(func(p *corev1.PodTemplateSpec) { p.Annotations[restartedAt] = "second" })
+	})
+	w.wantNoProblem()
+	w.rounds(r, 1)
+	if got := w.set().Spec.Template.Annotations[restartedAt]; got != "second" {
+		t.Errorf("the template has the %s restart", got)
+	}
+}
+
+func TestAStatefulSetDeletedDuringAReconcileLosesItsChangeByHand(t *testing.T) {
+	t.Parallel()
+	w, r := restartableNetwork(t)
+	w.editTemplate(addHostAlias)
+
+	w.whileReconciling(r, func() { w.must(w.api.Delete(t.Context(), w.set())) })
+	w.rounds(r, 1)
+	if got := w.set().Spec.Template.Spec.HostAliases; got != nil {
+		t.Errorf("the new StatefulSet has the aliases %v", got)
 	}
 }

@@ -354,6 +354,8 @@ var table = slices.Concat(
 			"Stake changes while a pod with a deleted claim still votes: a third of it may stay with keys that no longer exist."},
 		Bug{"refills-without-cap", "controllers nextRefill", `len(a) >= maxRefills`, no,
 			"A pod's account is refilled without limit: the key on its volume can empty the treasury."},
+		Bug{"template-from-stale-read", "controllers Reconciler.applyStatefulSet", `a.applyOver(b, c, d, e)`, `a.apply(b, c, d)`,
+			"The operator reverts a pod template that was written during a reconcile: a broken one returns after its undo."},
 	),
 	breaks("A proof of a file is true",
 		Bug{"proof-vouched-by-a-third", "node/notary step.vouchesFor", `a.set.Quorum(b)`, `a.set.BlockingMinority(b)`,
