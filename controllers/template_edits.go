@@ -38,14 +38,13 @@ func diagnoseTemplateEdit(o *observation, templates templateResult) (found probl
 		return nil
 	}
 
-	target := fmt.Sprintf("%s -n %s", name, o.net.Namespace)
-	undo := fmt.Sprintf("kubectl rollout undo statefulset/%s --to-revision=%d", target, edit.revision)
+	undo := fmt.Sprintf("kubectl rollout undo statefulset/%s --to-revision=%d", name, edit.revision)
 	if edit.original == nil {
-		undo = fmt.Sprintf("kubectl delete statefulset %s --cascade=orphan", target)
+		undo = fmt.Sprintf("kubectl delete statefulset %s --cascade=orphan", name)
 	}
 	found.add(v1alpha1.ReasonTemplateChanged,
 		"the pod template of StatefulSet %s was changed by hand%s, so the pods do not follow the spec: "+
 			"undo that with %s, or declare it in the PoSNetwork, or accept it with kubectl annotate statefulset %s %s-",
-		name, policy.FirstOf(edit.fields, 3, ", ", " (%s)"), undo, target, desired.DeclaredRevisionsAnnotation)
+		name, policy.FirstOf(edit.fields, 3, ", ", " (%s)"), undo, name, desired.DeclaredRevisionsAnnotation)
 	return found
 }

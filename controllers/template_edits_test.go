@@ -56,8 +56,8 @@ func TestATemplateChangedByHandIsReportedUntilItIsUndone(t *testing.T) {
 
 			w.rounds(r, 3)
 			w.rounds(w.operator(), 1)
-			w.wantStalled(v1alpha1.ReasonTemplateChanged, "("+field+")", "kubectl rollout undo statefulset/demo -n default --to-revision=",
-				"kubectl annotate statefulset demo -n default ")
+			w.wantStalled(v1alpha1.ReasonTemplateChanged, "("+field+")", "kubectl rollout undo statefulset/demo --to-revision=",
+				"kubectl annotate statefulset demo ")
 			if got := w.network().Status.Image; got != image {
 				t.Errorf("status.image is %s, and the template has %s", got, image)
 			}

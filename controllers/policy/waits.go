@@ -142,7 +142,7 @@ var remedies = map[string]string{
 
 	v1alpha1.ReasonWaitingToRestart: "kubectl get poddisruptionbudgets,pods shows what blocks the restart: " +
 		"bring missing validators back, or accept a halt with kubectl annotate posnet NETWORK " + HaltAllowedAnnotation + "=true",
-	v1alpha1.ReasonWaitingForDeletion: "kubectl describe on that object shows why; if the controller of its finalizer is gone, " +
+	v1alpha1.ReasonWaitingForDeletion: "kubectl describe KIND NAME shows why; if the controller of its finalizer is gone, " +
 		`remove the finalizer with kubectl patch KIND NAME --type merge -p '{"metadata":{"finalizers":null}}'`,
 	v1alpha1.ReasonResumingValidator: restartValidators + ", or send transactions if the chain is idle",
 	v1alpha1.ReasonWaitingForAddress: "kubectl describe services -l posnet.dev/network=NETWORK shows why; " +
