@@ -8,8 +8,6 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/chromedp/chromedp"
-
 	"github.com/posnet/posnet/node/httpapi"
 )
 
@@ -116,6 +114,12 @@ func TestABrowserFollowsTheChainBelowThePathOfAProxy(t *testing.T) {
 		return // the documentation loads megabytes of scripts
 	}
 	s.visit(prefix + "/api/v1/docs#/chain/getStatus")
-	s.do(chromedp.Click(chromedp.CSS(".try-out__btn")), chromedp.Click(chromedp.CSS("button.execute")))
+	// The page scrolls to the operation and renders it again, so a single click of the mouse can miss its button.
+	s.until(`(() => {
+		document.querySelector(".try-out__btn:not(.cancel)")?.click();
+		const execute = document.querySelector("button.execute");
+		execute?.click();
+		return execute !== null;
+	})()`)
 	s.until(`document.querySelector(".live-responses-table tbody .response-col_status")?.textContent === "200"`)
 }
