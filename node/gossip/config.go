@@ -42,6 +42,8 @@ type Config struct {
 
 	// Prefer reports whether a peer is admitted beyond the number of others; nil: none is.
 	Prefer func(chain.PublicKey) bool
+	// Privacy makes the node private: only members and guests receive anything of the chain. nil: every peer does.
+	Privacy *Privacy
 
 	// OnFrame receives a consensus frame of which only the size is checked. It must return at once; false means that a queue
 	// is full, and the frame is dropped and counted. Frames of one peer come in its order, those of several concurrently.
@@ -80,6 +82,9 @@ type Settings struct {
 	// name up regularly.
 	Announce string
 	Owner    string // that this node claims to have; see [CheckOwner]
+	// Guests are the node keys that this node admits to a private chain, at most [MaxGuests]; see [ParseGuest]. Other
+	// nodes admit them too while this one is a member, also if it is not private itself.
+	Guests []chain.PublicKey
 }
 
 // ErrHeld means that exactly this transaction is in the pool already, and so was verified.
@@ -99,6 +104,8 @@ func (c Config) withDefaults() (_ Config, err error) {
 		return c, errors.New("gossip: no genesis hash")
 	case c.OnFrame == nil || c.OnPeer == nil || c.Admit == nil || c.Pending == nil:
 		return c, errors.New("gossip: OnFrame, OnPeer, Admit and Pending are all needed")
+	case c.Privacy != nil && (c.Privacy.Standing == nil || c.Privacy.Searching == nil):
+		return c, errors.New("gossip: a private node needs both Standing and Searching")
 	case c.Port < 0 || c.Port > 65535:
 		return c, fmt.Errorf("gossip: port %d is out of range", c.Port)
 	}

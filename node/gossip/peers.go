@@ -31,6 +31,14 @@ type Peer struct {
 
 	// Claims of the peer that are valid by [CheckOwner] and [ParseAnnounced], or empty.
 	Owner, Announced string
+
+	Admission Admission // empty if this node is not private
+	Hosts     []PeerID  // of a guest: the members that list it, and this node if it does; ordered
+	Guests    []PeerID  // that the peer lists; they count only while it is a member
+	Private   bool      // the peer claims to be private
+	// Open means that this node is private and admits the peer, which is known not to claim privacy: it serves anyone.
+	// Right after connecting, a peer is neither Private nor Open.
+	Open bool
 }
 
 // Peers lists the connected peers, ordered by peer id.
