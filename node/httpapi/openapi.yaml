@@ -1109,6 +1109,7 @@ components:
         listenPort: {type: integer, minimum: 0, maximum: 65535, x-go-type-skip-optional-pointer: true, description: "The port on which it listens for peers. Absent from older nodes."}
         announced: {type: string, x-go-type-skip-optional-pointer: true, description: "The `HOST:PORT` at which peers outside its network reach it (`--announce`). Absent if it announces none."}
         owner: {type: string, x-go-type-skip-optional-pointer: true, description: "The owner that it claims (`--owner`). Absent if it claims none."}
+        private: {type: boolean, x-go-type-skip-optional-pointer: true, description: "It serves only the members of the chain and their guests (`--private-chain`). Absent if it serves any peer."}
         height: {type: integer, format: int64, x-go-type: uint64}
         firstHeight:
           type: integer
@@ -1150,8 +1151,8 @@ components:
         reason:
           type: string
           description: >-
-            A CamelCase word: `ChainHalted` (a block has been due for long), `Listening`, `ClocksDiffer` or `NoPeers`. There may be
-            more in future.
+            A CamelCase word: `ChainHalted` (a block has been due for long), `Listening`, `ClocksDiffer`, `NoPeers` or
+            `PeerNotPrivate` (a peer that this private node admits serves any peer). There may be more in future.
         message: {type: string, description: The same for a person.}
     AttestRequest:
       type: object
@@ -1216,7 +1217,18 @@ components:
         idle: {type: boolean, description: It waits for work; no block is due.}
         version: {type: string, x-go-type-skip-optional-pointer: true, description: Of the node's program. Absent from older nodes.}
         owners: {$ref: "#/components/schemas/Owners"}
+        privacy: {$ref: "#/components/schemas/Privacy"}
         warnings: {$ref: "#/components/schemas/Warnings"}
+    Privacy:
+      type: object
+      description: The connected peers of a private node (`--private-chain`), by admission. Absent if the node is not private.
+      additionalProperties: false
+      required: [members, guests, strangers, notPrivate]
+      properties:
+        members: {type: integer}
+        guests: {type: integer}
+        strangers: {type: integer, description: They receive nothing.}
+        notPrivate: {type: integer, description: The members and guests that serve any peer.}
     MempoolSize:
       type: object
       additionalProperties: false
@@ -1804,3 +1816,19 @@ components:
         owner: {type: string, x-go-type-skip-optional-pointer: true, description: "The owner that it claims (`--owner`); the chain does not check it. Absent if it claims none."}
         announced: {type: string, x-go-type-skip-optional-pointer: true, description: "The `HOST:PORT` that it announces (`--announce`). Absent if it announces none."}
         relayed: {type: boolean, x-go-type-skip-optional-pointer: true, description: "The connection goes through another peer, because neither side can dial the other. Absent if it is direct."}
+        admission:
+          type: string
+          enum: [member, guest, stranger]
+          x-go-type: string
+          x-go-type-skip-optional-pointer: true
+          description: What a private node takes the peer for. A stranger receives nothing. Absent if this node is not private.
+        guestOf:
+          type: array
+          items: {type: string}
+          description: The peer ids of the nodes that list this guest, which may include this node. Absent unless it is a guest.
+        guests:
+          type: array
+          items: {type: string}
+          description: The peer ids that the peer lists as its guests. They count while it is a member. Absent if it lists none.
+        private: {type: boolean, x-go-type-skip-optional-pointer: true, description: "It claims to serve only members and guests (`--private-chain`). Absent if it does not."}
+        notPrivate: {type: boolean, x-go-type-skip-optional-pointer: true, description: "This private node admits it, and it has not claimed privacy in time: it raises `PeerNotPrivate`. Absent otherwise."}

@@ -432,6 +432,9 @@ type Node struct {
 	PeerID  string    `json:"peerID"`
 	PeerKey PublicKey `json:"peerKey"`
 
+	// Private It serves only the members of the chain and their guests (`--private-chain`). Absent if it serves any peer.
+	Private bool `json:"private,omitempty"`
+
 	// Protocol Versions of the protocol. Absent from older nodes, which know version 1 only.
 	Protocol *Protocol `json:"protocol,omitempty"`
 
@@ -523,16 +526,31 @@ type Peer struct {
 	// Address Its multiaddr.
 	Address string `json:"address"`
 
+	// Admission What a private node takes the peer for. A stranger receives nothing. Absent if this node is not private.
+	Admission string `json:"admission,omitempty"`
+
 	// Announced The `HOST:PORT` that it announces (`--announce`). Absent if it announces none.
-	Announced      string  `json:"announced,omitempty"`
-	ConnectedSince Time    `json:"connectedSince"`
-	Direction      string  `json:"direction"`
-	Height         uint64  `json:"height"`
-	LatencyMs      float64 `json:"latencyMs"`
+	Announced      string `json:"announced,omitempty"`
+	ConnectedSince Time   `json:"connectedSince"`
+	Direction      string `json:"direction"`
+
+	// GuestOf The peer ids of the nodes that list this guest, which may include this node. Absent unless it is a guest.
+	GuestOf *[]string `json:"guestOf,omitempty"`
+
+	// Guests The peer ids that the peer lists as its guests. They count while it is a member. Absent if it lists none.
+	Guests    *[]string `json:"guests,omitempty"`
+	Height    uint64    `json:"height"`
+	LatencyMs float64   `json:"latencyMs"`
+
+	// NotPrivate This private node admits it, and it has not claimed privacy in time: it raises `PeerNotPrivate`. Absent otherwise.
+	NotPrivate bool `json:"notPrivate,omitempty"`
 
 	// Owner The owner that it claims (`--owner`); the chain does not check it. Absent if it claims none.
 	Owner  string `json:"owner,omitempty"`
 	PeerID string `json:"peerID"`
+
+	// Private It claims to serve only members and guests (`--private-chain`). Absent if it does not.
+	Private bool `json:"private,omitempty"`
 
 	// Relayed The connection goes through another peer, because neither side can dial the other. Absent if it is direct.
 	Relayed bool `json:"relayed,omitempty"`
@@ -564,6 +582,18 @@ type PoolPage struct {
 	// Total How many wait in all.
 	Total        int  `json:"total"`
 	Transactions []Tx `json:"transactions"`
+}
+
+// Privacy The connected peers of a private node (`--private-chain`), by admission. Absent if the node is not private.
+type Privacy struct {
+	Guests  int `json:"guests"`
+	Members int `json:"members"`
+
+	// NotPrivate The members and guests that serve any peer.
+	NotPrivate int `json:"notPrivate"`
+
+	// Strangers They receive nothing.
+	Strangers int `json:"strangers"`
 }
 
 // Proof Bytes are base64 here, of the protocol's canonical encodings.
@@ -670,6 +700,9 @@ type Status struct {
 	// Owners The members of the set by the owner that they claim, largest stake first. Absent if no member claims an owner.
 	Owners Owners `json:"owners,omitempty"`
 	Peers  int    `json:"peers"`
+
+	// Privacy The connected peers of a private node (`--private-chain`), by admission. Absent if the node is not private.
+	Privacy *Privacy `json:"privacy,omitempty"`
 
 	// Round Of the height that is being decided.
 	Round uint64 `json:"round"`
@@ -863,7 +896,7 @@ type Warning struct {
 	// Message The same for a person.
 	Message string `json:"message"`
 
-	// Reason A CamelCase word: `ChainHalted` (a block has been due for long), `Listening`, `ClocksDiffer` or `NoPeers`. There may be more in future.
+	// Reason A CamelCase word: `ChainHalted` (a block has been due for long), `Listening`, `ClocksDiffer`, `NoPeers` or `PeerNotPrivate` (a peer that this private node admits serves any peer). There may be more in future.
 	Reason string `json:"reason"`
 }
 

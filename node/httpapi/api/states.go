@@ -10,6 +10,13 @@ const (
 	OutcomeReplaced = "replaced" // another transaction has used its nonce
 )
 
+// The values of [Peer].Admission, which is empty unless the node is private.
+const (
+	AdmissionMember   = "member"   // the chain's state admits the peer
+	AdmissionGuest    = "guest"    // this node or a member lists it
+	AdmissionStranger = "stranger" // it receives nothing
+)
+
 // The values of [Node].State.
 const (
 	StateAwaitingGenesis = "AwaitingGenesis" // the node has keys and waits for its genesis
@@ -52,6 +59,8 @@ const (
 	WarningClocksDiffer = "ClocksDiffer"
 	// WarningNoPeers means that the node cannot connect to its seeds.
 	WarningNoPeers = "NoPeers"
+	// WarningPeerNotPrivate means that a private node admits a peer that serves the chain to any peer.
+	WarningPeerNotPrivate = "PeerNotPrivate"
 	// WarningTrustTooOld means that the node joined from a block that is older than the unbonding time.
 	WarningTrustTooOld = "TrustTooOld"
 )
