@@ -4,6 +4,8 @@
 // `make namespaces-test` runs them, and `make owners-test` the large one, which also needs iptables. By hand:
 //
 //	POSNET              absolute path of the posnet program
+//	POSNET_RELEASED     the directories that `hack/scripts/released.sh --programs` prints, separated like PATH;
+//	                    enables the test with an owner on the last release
 //	POSNET_TEST_OWNERS  1 enables the test of 16 validators
 //
 // The test program first restarts itself in new network, mount and PID namespaces. These have no link to the machine, and all that is

@@ -20,6 +20,7 @@ type Host struct {
 	Thread int
 
 	t     *testing.T
+	env   []string // of its programs, besides PATH and HOME
 	work  chan func()
 	ended chan struct{}
 }
@@ -64,7 +65,7 @@ func (h *Host) inside(f func() error) error {
 func (h *Host) command(ctx context.Context, program string, args ...string) *exec.Cmd {
 	c := exec.CommandContext(ctx, program, args...)
 	c.Dir, c.SysProcAttr = h.Dir, endsWithThread()
-	c.Env = []string{"PATH=" + os.Getenv("PATH"), "HOME=" + h.Dir}
+	c.Env = append([]string{"PATH=" + os.Getenv("PATH"), "HOME=" + h.Dir}, h.env...)
 	return c
 }
 

@@ -2,6 +2,7 @@ package machines
 
 import (
 	"context"
+	"crypto/rand"
 	"net/http"
 	"os"
 	"path/filepath"
@@ -20,6 +21,9 @@ const (
 	AccountFile  = "posnet-data/account.pem"
 	IdentityFile = "posnet-data/identity.json"
 )
+
+// TokenFile is the file that [Machine.CreateToken] writes, for --api-token-file.
+const TokenFile = "tokens"
 
 // Machine is a host that runs posnet commands and one node, with the default ports and data directory.
 type Machine struct {
@@ -70,10 +74,25 @@ func (m *Machine) Posnet(args ...string) (stdout, stderr string) {
 	return m.run(m.program, args...)
 }
 
-// Send runs `posnet tx` with the machine's own account, and waits until the transaction is final.
-func (m *Machine) Send(args ...string) {
+// Install replaces the posnet program with the one at this path. A running node keeps the old one until its next start.
+func (m *Machine) Install(program string) { m.program = program }
+
+// CreateToken writes a new API token to [TokenFile]. The machine's client and commands send it from then on.
+func (m *Machine) CreateToken() {
 	m.t.Helper()
-	m.Posnet(slices.Concat([]string{"tx"}, args, []string{"--key-file", AccountFile, "--wait", "--timeout", patience.String()})...)
+	token := rand.Text()
+	m.Write(TokenFile, token+"\n")
+	m.Client.Token = token
+	m.env = append(m.env, "POSNET_API_TOKEN="+token)
+}
+
+// Send runs `posnet tx` with the machine's own account, and waits until the transaction is final. It returns the
+// command's standard error, which has its warnings.
+func (m *Machine) Send(args ...string) (stderr string) {
+	m.t.Helper()
+	own := []string{"--key-file", AccountFile, "--wait", "--timeout", patience.String()}
+	_, stderr = m.Posnet(slices.Concat([]string{"tx"}, args, own)...)
+	return stderr
 }
 
 // Read returns a file of the machine.
