@@ -1,38 +1,46 @@
 package node
 
 import (
-	"crypto/sha256"
-	"crypto/subtle"
-	"sync/atomic"
+	"cmp"
+	"crypto/rand"
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
 
 	"github.com/posnet/posnet/node/tokenfile"
 )
 
-// apiTokens are the digests of the tokens that the API accepts: a line each of a file, so that one can be replaced without a restart.
-type apiTokens struct {
-	known atomic.Pointer[[][sha256.Size]byte]
-}
-
-// allows compares digests, so that its duration shows neither the length nor the first letters of a token.
-func (t *apiTokens) allows(token string) bool {
-	got, found := sha256.Sum256([]byte(token)), 0
-	for _, want := range *t.known.Load() {
-		found |= subtle.ConstantTimeCompare(got[:], want[:])
-	}
-	return found == 1
-}
-
-// set accepts the tokens in the text of the file and no others, also if it returns an error: a mistake in one line must
-// not keep a revoked token valid.
-func (t *apiTokens) set(text string) error {
+// setAPITokens accepts the tokens in the text of the file and no others, also if it returns an error: a mistake in one
+// line must not keep a revoked token valid.
+func (l *liveSettings) setAPITokens(text string) error {
 	tokens, err := tokenfile.Parse([]byte(text))
-	known := make([][sha256.Size]byte, len(tokens))
-	for i, token := range tokens {
-		known[i] = sha256.Sum256([]byte(token))
-	}
-	t.known.Store(&known)
+	l.apiTokens.Set(tokens...)
 	return err
 }
 
-// revokeAll leaves no token with which a client could use the API.
-func (t *apiTokens) revokeAll() { t.known.Store(new([][sha256.Size]byte)) }
+// useOwnAPITokens gives a node without a token file the one in its data directory, which it creates with one token if
+// it is missing. After a crash the file is complete or missing.
+func (c *Config) useOwnAPITokens() error {
+	own := filepath.Join(c.DataDir, apiTokensFile)
+	c.API.TokenFile = cmp.Or(c.API.TokenFile, own)
+	if filepath.Clean(c.API.TokenFile) != own { // POSNET_API_TOKEN_FILE, set for commands, may name it too
+		return nil
+	}
+
+	_, err := os.Lstat(c.API.TokenFile)
+	if !errors.Is(err, os.ErrNotExist) {
+		return nil // reading the file reports any other error
+	}
+	if err := os.MkdirAll(c.DataDir, directoryMode); err != nil {
+		return fmt.Errorf("create the data directory: %w", err)
+	}
+
+	var secret [32]byte
+	rand.Read(secret[:]) // it never fails
+	if err := writeDurably(c.API.TokenFile, fmt.Appendf(nil, "%x\n", secret)); err != nil {
+		return fmt.Errorf("create the API's token: %w", err)
+	}
+	c.Log.Logger.Info("API token generated", "file", c.API.TokenFile)
+	return nil
+}

@@ -29,8 +29,8 @@ func TestTokensAreReplacedWhileTheNodeRuns(t *testing.T) {
 	tokens, reload := &live.apiTokens, live.files[0].load
 	known := func(wantFirst, wantSecond bool) {
 		t.Helper()
-		if tokens.allows(first) != wantFirst || tokens.allows(second) != wantSecond || tokens.allows("") || tokens.allows(first+"\n") {
-			t.Errorf("first %t, second %t", tokens.allows(first), tokens.allows(second))
+		if tokens.Accepts(first) != wantFirst || tokens.Accepts(second) != wantSecond || tokens.Accepts("") || tokens.Accepts(first+"\n") {
+			t.Errorf("first %t, second %t", tokens.Accepts(first), tokens.Accepts(second))
 		}
 	}
 	known(true, false)
@@ -58,7 +58,7 @@ func TestTokensAreReplacedWhileTheNodeRuns(t *testing.T) {
 			t.Errorf("%.60q: %t, %v", c.text, changed, err)
 		}
 		known(false, c.second)
-		if tokens.allows("#" + first) {
+		if tokens.Accepts("#" + first) {
 			t.Errorf("%.60q: a comment is a token", c.text)
 		}
 	}

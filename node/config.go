@@ -61,6 +61,9 @@ type Config struct {
 	Announce string
 	// Owner is the name of the node's owner, which it reports to peers and clients ([gossip.CheckOwner]): a claim, no rule of the chain. Empty: none.
 	Owner string
+	// PrivateChain makes the node serve only the members of the chain and their guests, and its API need tokens. DataDir
+	// remembers it: see [Config.IsPrivate].
+	PrivateChain bool
 	// TrustHeight and TrustHash are the height and the hash, in hexadecimal, of a block from a trusted source, such as another node of the
 	// same owner. With them a node without a state downloads that of a recent height from its peers, verified from this block on,
 	// instead of executing all blocks since the genesis; it then has no blocks of lower heights. A node with a state keeps it, and ends
@@ -109,6 +112,8 @@ type Config struct {
 	givenKeys     keyCache     // of KeyFile and FaucetKeyFile
 	givenGenesis  genesisCache // of Genesis, and of an invitation
 	pipedTokens   []byte       // the text of API.TokenFile, if that is a pipe
+
+	certificate *apiCertificate // of API.TLSCert, once a run has read it
 }
 
 // APISettings are what clients of the API may do. Zero values are the defaults of [httpapi.Limits].
@@ -118,7 +123,9 @@ type APISettings struct {
 	Rate           float64  // requests a second of one client address
 	Burst          int      // and at once
 	Streams        int      // of events open at once, a sixteenth of them for one address
-	TokenFile      string   // tokens of which clients need one, one a line; empty: they need none
+	TokenFile      string   // tokens of which clients need one; empty: they need none, unless the chain is private
+	TLSCert        string   // PEM file of the certificate and its chain; empty: the API serves plain HTTP
+	TLSKey         string   // PEM file of the certificate's key
 }
 
 // Ports are the TCP ports a node listens on.

@@ -22,6 +22,7 @@ const (
 	databaseDir       = "db"
 	generatedKeyFile  = "made-here"  // names the consensus key that was generated in this directory
 	knownPeersFile    = "peers.json" // lists the peers that were connected, and may be deleted at any time
+	apiTokensFile     = "api-tokens" // has the tokens of a private node without --api-token-file
 	repairRequestFile = "repair"     // requests a repair by its presence
 	asideDir          = "damaged"    // has what a repair has moved aside
 )

@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/posnet/posnet/node/gossip"
+	"github.com/posnet/posnet/node/httpapi"
 	"github.com/posnet/posnet/node/invitation"
 	"github.com/posnet/posnet/node/pause"
 	"github.com/posnet/posnet/node/replica"
@@ -40,7 +41,7 @@ type liveSettings struct {
 	peers      atomic.Pointer[[]string]        // seeds, in addition to those of the flag
 	announce   atomic.Pointer[string]          // host:port, or empty
 	owner      atomic.Pointer[string]          // or empty
-	apiTokens  apiTokens                       // of [APISettings.TokenFile]
+	apiTokens  httpapi.Tokens                  // of [APISettings.TokenFile]
 	resume     atomic.Uint64                   // see [liveSettings.permissionToResume]
 
 	resumeAtStart uint64 // the value of resume when the process started
@@ -49,6 +50,8 @@ type liveSettings struct {
 	log       *slog.Logger
 	reloading sync.Mutex
 	files     []*liveFile
+
+	certificate *apiCertificate // nil: the API has no TLS
 }
 
 // newLiveSettings reads the settings for the first time.
@@ -77,11 +80,24 @@ func newLiveSettings(cfg *Config) (*liveSettings, error) {
 	}
 	l.reload()
 
+	if cfg.PrivateChain && !cfg.restarted {
+		if err := cfg.useOwnAPITokens(); err != nil {
+			return nil, err
+		}
+	}
 	if cfg.API.TokenFile != "" {
 		if err := l.addTokenFile(cfg); err != nil {
 			return nil, err
 		}
 	}
+
+	if cfg.API.TLSCert != "" && cfg.certificate == nil {
+		cfg.certificate, err = loadAPICertificate(&cfg.API)
+		if err != nil {
+			return nil, err
+		}
+	}
+	l.certificate = cfg.certificate
 	return l, nil
 }
 
@@ -97,10 +113,9 @@ func (l *liveSettings) addTokenFile(cfg *Config) error {
 
 	tokens := &liveFile{
 		name: "api-token-file", path: cfg.API.TokenFile, limit: tokenfile.MaxBytes, secret: true,
-		set: l.apiTokens.set, revoke: l.apiTokens.revokeAll,
+		set: l.setAPITokens, revoke: func() { l.apiTokens.Set() },
 	}
 	l.files = append(l.files, tokens)
-	l.apiTokens.revokeAll()
 
 	_, err := tokens.load()
 	switch {
@@ -122,7 +137,7 @@ func (l *liveSettings) setPipedTokens(cfg *Config) error {
 		}
 		cfg.pipedTokens = text
 	}
-	return l.apiTokens.set(string(cfg.pipedTokens))
+	return l.setAPITokens(string(cfg.pipedTokens))
 }
 
 func (l *liveSettings) warnOfAccess(f *liveFile, err error) {
@@ -196,6 +211,10 @@ func (l *liveSettings) reload() {
 		default:
 			l.log.Info("setting changed", "setting", f.name, "value", value)
 		}
+	}
+
+	if l.certificate != nil {
+		l.certificate.reload(l.log)
 	}
 }
 

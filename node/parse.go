@@ -159,6 +159,9 @@ func (s *APISettings) proxies() (all []netip.Prefix, err error) {
 }
 
 func (s *APISettings) check() error {
+	if (s.TLSCert == "") != (s.TLSKey == "") {
+		return errors.New("set both --api-tls-cert and --api-tls-key, or neither")
+	}
 	for _, origin := range s.CORSOrigins {
 		u, err := url.Parse(origin)
 		if origin != "*" && (err != nil || u.Scheme == "" || u.Host == "" || u.Path != "") {

@@ -55,7 +55,7 @@ func TestTokensFromAPipeLastForAllRuns(t *testing.T) {
 		}
 
 		live.reload()
-		if !live.apiTokens.allows(token) || live.apiTokens.allows("") {
+		if !live.apiTokens.Accepts(token) || live.apiTokens.Accepts("") {
 			t.Errorf("run %d does not accept exactly the token of the pipe", run)
 		}
 	}

@@ -74,7 +74,7 @@ func TestOnlyTheFirstRunNeedsAToken(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if live.apiTokens.allows("") {
+	if live.apiTokens.Accepts("") {
 		t.Error("the API is open")
 	}
 }

@@ -54,8 +54,7 @@ func (p *process) listen(ctx context.Context) (_ *servers, err error) {
 			return nil, fmt.Errorf("listen for metrics and health: %w (choose another --private-port)", err)
 		}
 		s.ports.Private = private.Addr().(*net.TCPAddr).Port
-		handler := telemetry.PrivateHandler(p.metrics.Registry, p.status.healthy, p.status.ready, p.cfg.Log.Ring, p.log)
-		s.serve(private, handler)
+		s.serve(private, p.privatePortHandler())
 	}
 	p.log.Info("node listening", "api", public.Addr().String(), "address", p.identity.Public.Address.String(),
 		"peer_id", p.status.peerID, "version", telemetry.Build().Version)
@@ -72,6 +71,21 @@ func (p *process) listen(ctx context.Context) (_ *servers, err error) {
 		p.cfg.Listening(public.Addr().String())
 	}
 	return s, nil
+}
+
+// privatePortHandler serves the private port. On a private chain, only probes and scrapes need no token.
+func (p *process) privatePortHandler() http.Handler {
+	handler := telemetry.PrivateHandler(p.metrics.Registry, p.status.healthy, p.status.ready, p.cfg.Log.Ring, p.log)
+	if !p.cfg.PrivateChain {
+		return handler
+	}
+
+	guarded := http.NewServeMux()
+	guarded.Handle("/", p.live.apiTokens.Require(handler))
+	for _, public := range []string{"/metrics", "/healthz", "/readyz"} {
+		guarded.Handle(public, handler)
+	}
+	return guarded
 }
 
 // serve starts a server other than the API.
@@ -109,6 +123,7 @@ func (p *process) newAPI() (*httpapi.Server, error) {
 	options := httpapi.Options{
 		CORSOrigins:    settings.CORSOrigins,
 		TrustedProxies: proxies,
+		PrivateChain:   p.cfg.PrivateChain,
 		Limits: httpapi.Limits{
 			Rate:          settings.Rate,
 			Burst:         settings.Burst,
@@ -120,10 +135,14 @@ func (p *process) newAPI() (*httpapi.Server, error) {
 		Ready:   p.status.isReady,
 	}
 
-	switch {
-	case settings.TokenFile != "": // no explorer, which has no way to ask a browser for a token
-		options.Allow = p.live.apiTokens.allows
-	case !p.cfg.NoExplorer:
+	if settings.TokenFile != "" {
+		options.Tokens = &p.live.apiTokens
+	}
+	if p.live.certificate != nil {
+		options.Certificate = p.live.certificate.current.Load
+	}
+
+	if !p.cfg.NoExplorer {
 		faucet, err := p.loadFaucetKey()
 		if err != nil {
 			return nil, err
@@ -133,9 +152,9 @@ func (p *process) newAPI() (*httpapi.Server, error) {
 	return httpapi.New(p.status, options)
 }
 
-// loadFaucetKey returns the zero key if the node has no faucet.
+// loadFaucetKey returns the zero key if the node has no faucet. One with tokens has none, because browsers only read there.
 func (p *process) loadFaucetKey() (keys.PrivateKey, error) {
-	if p.cfg.FaucetKeyFile == "" {
+	if p.cfg.FaucetKeyFile == "" || p.cfg.API.TokenFile != "" {
 		return keys.PrivateKey{}, nil
 	}
 	key, err := p.cfg.givenKeys.load(p.cfg.FaucetKeyFile, p.log)

@@ -81,7 +81,7 @@ func (e *Explorer) Pages() []httpapi.Page {
 		{Method: http.MethodGet, Path: "/rules", Costs: 4, Serve: e.rules},
 		{Method: http.MethodGet, Path: "/search", Costs: 1, Serve: e.search},
 		{Method: http.MethodGet, Path: "/proofs", Costs: 1, Serve: e.askForProof},
-		{Method: http.MethodPost, Path: "/proofs", Costs: 16, Serve: e.checkProof}, // it verifies signatures
+		{Method: http.MethodPost, Path: "/proofs", Costs: 16, OnlyReads: true, Serve: e.checkProof}, // it verifies signatures
 		{Method: http.MethodGet, Path: httpapi.AssetsPath + "/*", Costs: 1, Serve: e.asset},
 	}
 	if e.faucet != nil {

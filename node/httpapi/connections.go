@@ -1,6 +1,7 @@
 package httpapi
 
 import (
+	"crypto/tls"
 	"net"
 	"net/http"
 	"net/netip"
@@ -90,6 +91,10 @@ func (c *connection) Close() error {
 
 // watchConnection is the [http.Server.ConnState] callback.
 func watchConnection(conn net.Conn, state http.ConnState) {
+	if secure, ok := conn.(*tls.Conn); ok {
+		conn = secure.NetConn()
+	}
+
 	c, ok := conn.(*connection)
 	switch {
 	case !ok:

@@ -10,4 +10,10 @@
 // client input is bounded before it is read: bodies, pages, waits, the number
 // of waiters, requests per client and connections ([Limits]). Every error has
 // one shape and a stable code, panics included.
+//
+// # Who may ask
+//
+// With [Options.Tokens], a route needs a token unless authorize.go lists it as
+// public, and one whose method is not GET refuses read-only tokens. A new route
+// is therefore protected without further code.
 package httpapi

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"log/slog"
+	"net/http"
 
 	"github.com/labstack/echo/v4"
 
@@ -99,10 +100,13 @@ func (s *Server) writeError(err error, c echo.Context) {
 	if wait := retryAfter[e.body.Code]; wait != "" && header.Get(echo.HeaderRetryAfter) == "" {
 		header.Set(echo.HeaderRetryAfter, wait)
 	}
-	if status := api.StatusOf(e.body.Code); s.opts.Site != nil && wantsPage(c.Request()) {
-		err = s.opts.Site.ShowError(c, status, e.body.Message)
-	} else {
+	switch status := api.StatusOf(e.body.Code); {
+	case s.opts.Site == nil || !wantsPage(c.Request()):
 		err = c.JSON(status, api.Error{Error: e.body})
+	case status == http.StatusUnauthorized: // each asset of a page would ask for the token again
+		err = c.String(status, e.body.Message)
+	default:
+		err = s.opts.Site.ShowError(c, status, e.body.Message)
 	}
 	if err != nil {
 		s.opts.Logger.LogAttrs(c.Request().Context(), slog.LevelDebug, "error answer not written", telemetry.Err(err))

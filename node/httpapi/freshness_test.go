@@ -67,7 +67,7 @@ func idOf(raw []byte) string { return chain.Sum(chain.BodyOf(raw)).String() }
 func TestEveryResponseDescribesTheNode(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t, httpapi.Options{
-		Allow: func(string) bool { return false }, CORSOrigins: []string{"*"}, Limits: httpapi.Limits{Rate: 1e-9, Burst: 3},
+		Tokens: httpapitest.Tokens(), CORSOrigins: []string{"*"}, Limits: httpapi.Limits{Rate: 1e-9, Burst: 3},
 	})
 	w.Forge()
 

@@ -5,13 +5,12 @@ import (
 	"net/http"
 	"testing"
 
+	"github.com/posnet/posnet/hack/testing/httpapitest"
 	"github.com/posnet/posnet/node/httpapi"
 	"github.com/posnet/posnet/node/httpapi/api"
 )
 
 const googleAgent = "GoogleHC/1.0"
-
-func refuseAllTokens(string) bool { return false }
 
 // answersAgent checks the status with which a request without a token is answered.
 func (w *world) answersAgent(agent, method, path string, want int) {
@@ -23,7 +22,7 @@ func (w *world) answersAgent(agent, method, path string, want int) {
 
 func TestHealthChecksOfLoadBalancersNeedNoTokenAndHaveNoRateLimit(t *testing.T) {
 	t.Parallel()
-	for _, opts := range []httpapi.Options{{}, {Allow: refuseAllTokens}, {Limits: httpapi.Limits{Rate: 1e-9, Burst: 1}}} {
+	for _, opts := range []httpapi.Options{{}, {Tokens: httpapitest.Tokens()}, {Limits: httpapi.Limits{Rate: 1e-9, Burst: 1}}} {
 		w := newWorld(t, opts)
 		for _, agent := range []string{
 			googleAgent, "ELB-HealthChecker/2.0", "Microsoft-Azure-Application-LB/AGC", "Edge Health Probe", "Load Balancer Agent",
@@ -37,7 +36,7 @@ func TestHealthChecksOfLoadBalancersNeedNoTokenAndHaveNoRateLimit(t *testing.T) 
 func TestAHealthCheckLearnsOnlyWhetherTheNodeIsReady(t *testing.T) {
 	t.Parallel()
 	ready := true
-	w := newWorld(t, httpapi.Options{Allow: refuseAllTokens, Ready: func(context.Context) bool { return ready }})
+	w := newWorld(t, httpapi.Options{Tokens: httpapitest.Tokens(), Ready: func(context.Context) bool { return ready }})
 	check := func(when string, want int) {
 		t.Helper()
 		rec := w.plain(http.MethodGet, "/", "User-Agent", googleAgent, "Accept", "text/html")
@@ -59,7 +58,7 @@ func TestAHealthCheckLearnsOnlyWhetherTheNodeIsReady(t *testing.T) {
 
 func TestOtherProgramsAreRedirectedOrRefusedAtTheRoot(t *testing.T) {
 	t.Parallel()
-	open, closed := newWorld(t, httpapi.Options{}), newWorld(t, httpapi.Options{Allow: refuseAllTokens})
+	open, closed := newWorld(t, httpapi.Options{}), newWorld(t, httpapi.Options{Tokens: httpapitest.Tokens()})
 	for _, agent := range []string{"", "curl/8.5.0", "Go-http-client/1.1", "Googlebot/2.1"} {
 		open.answersAgent(agent, http.MethodGet, "/", http.StatusFound)
 		closed.answersAgent(agent, http.MethodGet, "/", http.StatusUnauthorized)

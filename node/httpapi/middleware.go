@@ -55,6 +55,9 @@ func (s *Server) access(next echo.HandlerFunc) echo.HandlerFunc {
 			const longest = 256
 			url := c.Request().RequestURI
 			attrs := telemetry.HTTPRequest(method, url[:min(longest, len(url))], code, took)
+			if name, ok := c.Get(tokenName).(string); ok {
+				attrs = append(attrs, slog.String(tokenName, name))
+			}
 			s.opts.Logger.LogAttrs(ctx, level, what, append(attrs, telemetry.Err(failed))...)
 		}
 		return nil
@@ -166,27 +169,4 @@ func (s *Server) needChain() error {
 	}
 	s.open.Store(true)
 	return nil
-}
-
-// routesWithoutToken are public: those of probes, seeds and the operator, and the documentation. They show the nodes and the state of the
-// chain, but no accounts and transactions.
-var routesWithoutToken = map[string]bool{
-	"/ping": true, BasePath + "/ping": true, BasePath + "/node": true, BasePath + "/node/attest": true, BasePath + "/status": true,
-	BasePath + "/validators": true, BasePath + "/genesis": true, BasePath + "/params": true, BasePath + "/blockchain": true,
-	BasePath + "/openapi.json": true, BasePath + "/docs": true, BasePath + "/docs/*": true,
-}
-
-// requireToken refuses requests without a valid token, if [Options.Allow] is set.
-func (s *Server) requireToken(next echo.HandlerFunc) echo.HandlerFunc {
-	return func(c echo.Context) error {
-		if s.opts.Allow == nil || routesWithoutToken[c.Path()] {
-			return next(c)
-		}
-		scheme, token, _ := strings.Cut(c.Request().Header.Get(echo.HeaderAuthorization), " ")
-		if !strings.EqualFold(scheme, "Bearer") || !s.opts.Allow(strings.TrimSpace(token)) {
-			c.Response().Header().Set(echo.HeaderWWWAuthenticate, "Bearer")
-			return fail(api.CodeUnauthorized, "this node requires a valid token: send it as Authorization: Bearer TOKEN; posnet commands take it from POSNET_API_TOKEN")
-		}
-		return next(c)
-	}
 }

@@ -32,7 +32,8 @@ info:
     | status | codes | retry? |
     |---|---|---|
     | 400 | `malformed` `unknown_kind` `bad_request` `bad_parameter` | no |
-    | 401 | `unauthorized` | with a token, where the node asks for one (`--api-token-file`): `Authorization: Bearer …` |
+    | 401 | `unauthorized` | with a token, where the node asks for one (`--api-token-file`, `--private-chain`): `Authorization: Bearer …` |
+    | 403 | `read_only` | with a bearer token that is not `read-only` |
     | 404 | `not_found` `block_not_found` `tx_not_found` `no_genesis` `no_ceremony` | when it may exist later |
     | 405 | `method_not_allowed` | no |
     | 408 | `wait_timeout` | yes; the transaction may still become final |
@@ -144,7 +145,6 @@ paths:
     get:
       tags: [chain]
       operationId: getGenesis
-      security: []
       summary: The genesis file of this chain
       description: Byte for byte what a new node needs as `--genesis`. Its hash is over the canonical encoding, not over these bytes.
       parameters:
@@ -158,6 +158,7 @@ paths:
           content:
             application/json:
               schema: {type: object, additionalProperties: true}
+        "401": {$ref: "#/components/responses/TokenRequired"}
         "404": {$ref: "#/components/responses/NotFound"}
         "429": {$ref: "#/components/responses/TooManyRequests"}
         default: {$ref: "#/components/responses/Error"}
@@ -165,7 +166,6 @@ paths:
     get:
       tags: [chain]
       operationId: getStatus
-      security: []
       summary: How the chain is doing, as this node sees it
       parameters:
         - $ref: "#/components/parameters/MinHeight"
@@ -192,6 +192,7 @@ paths:
                 peers: 3
                 mempool: {transactions: 1, bytes: 240}
                 idle: false
+        "401": {$ref: "#/components/responses/TokenRequired"}
         "429": {$ref: "#/components/responses/TooManyRequests"}
         "503": {$ref: "#/components/responses/Unavailable"}
         default: {$ref: "#/components/responses/Error"}
@@ -199,7 +200,6 @@ paths:
     get:
       tags: [chain]
       operationId: listBlocks
-      security: []
       summary: The chain, newest block first
       description: One page of blocks without their transactions; [`/blocks/{id}`](#/chain/getBlock) has those. The cursor is a height.
       parameters:
@@ -213,6 +213,7 @@ paths:
             application/json:
               schema: {$ref: "#/components/schemas/BlockPage"}
         "400": {$ref: "#/components/responses/BadRequest"}
+        "401": {$ref: "#/components/responses/TokenRequired"}
         "429": {$ref: "#/components/responses/TooManyRequests"}
         "503": {$ref: "#/components/responses/Unavailable"}
         default: {$ref: "#/components/responses/Error"}
@@ -509,7 +510,6 @@ paths:
     get:
       tags: [accounts]
       operationId: listValidators
-      security: []
       summary: The validators and their stake
       description: |
         The set of one height, and those that are registered and not in it; `note` says why, and what to do. Stake bonded now counts some blocks later
@@ -527,6 +527,7 @@ paths:
             application/json:
               schema: {$ref: "#/components/schemas/Validators"}
         "400": {$ref: "#/components/responses/BadRequest"}
+        "401": {$ref: "#/components/responses/TokenRequired"}
         "404": {$ref: "#/components/responses/NotFound"}
         "410": {$ref: "#/components/responses/Pruned"}
         "429": {$ref: "#/components/responses/TooManyRequests"}
@@ -556,7 +557,6 @@ paths:
     get:
       tags: [chain]
       operationId: getParams
-      security: []
       summary: The rules of the chain as they are now, and what is voted on
       description: |
         A chain begins with the parameters of its genesis, and decisions change them. Of a decision for which validators have voted, and not yet with more than two
@@ -569,6 +569,7 @@ paths:
           content:
             application/json:
               schema: {$ref: "#/components/schemas/Rules"}
+        "401": {$ref: "#/components/responses/TokenRequired"}
         "429": {$ref: "#/components/responses/TooManyRequests"}
         "503": {$ref: "#/components/responses/Unavailable"}
         default: {$ref: "#/components/responses/Error"}
@@ -642,6 +643,7 @@ paths:
               schema: {$ref: "#/components/schemas/Accepted"}
         "400": {$ref: "#/components/responses/BadRequest"}
         "401": {$ref: "#/components/responses/TokenRequired"}
+        "403": {$ref: "#/components/responses/ReadOnly"}
         "408": {$ref: "#/components/responses/NotFinal"}
         "409": {$ref: "#/components/responses/Conflict"}
         "413": {$ref: "#/components/responses/TooLarge"}
@@ -689,6 +691,7 @@ paths:
               example: {accepted: 1, refused: [{index: 1, code: malformed, message: "the transaction is no CBOR array"}]}
         "400": {$ref: "#/components/responses/BadRequest"}
         "401": {$ref: "#/components/responses/TokenRequired"}
+        "403": {$ref: "#/components/responses/ReadOnly"}
         "413": {$ref: "#/components/responses/TooLarge"}
         "429": {$ref: "#/components/responses/TooManyRequests"}
         default: {$ref: "#/components/responses/Error"}
@@ -790,6 +793,7 @@ paths:
               schema: {$ref: "#/components/schemas/Outcome"}
         "400": {$ref: "#/components/responses/BadRequest"}
         "401": {$ref: "#/components/responses/TokenRequired"}
+        "403": {$ref: "#/components/responses/ReadOnly"}
         "409": {$ref: "#/components/responses/Conflict"}
         "410": {$ref: "#/components/responses/Pruned"}
         "413": {$ref: "#/components/responses/TooLarge"}
@@ -846,7 +850,10 @@ components:
     token:
       type: http
       scheme: bearer
-      description: Needed only if the node runs with `--api-token-file`. Operations without a security requirement never need it.
+      description: |
+        Needed only if the node runs with `--api-token-file` or `--private-chain`. Operations without a security requirement never need it.
+        `/genesis`, `/status`, `/blockchain/`, `/validators` and `/params` need it only on a private chain.
+        For reading, the token may also be the password of HTTP Basic authentication.
   parameters:
     Cursor:
       name: cursor
@@ -895,6 +902,9 @@ components:
           example: {error: {code: malformed, message: 'tx.amount: "1.5" is not an amount: write base units as a string of digits; 1.5 POS is "1500000"'}}
     TokenRequired:
       description: This node requires a token, and the request has no valid one.
+      content: {application/json: {schema: {$ref: "#/components/schemas/Error"}}}
+    ReadOnly:
+      description: The token is read-only, or was sent by HTTP Basic authentication. The node has not taken any transaction.
       content: {application/json: {schema: {$ref: "#/components/schemas/Error"}}}
     TooManyRequests:
       description: This address has exceeded its rate limit. `Retry-After` says how many seconds to wait.
@@ -1024,6 +1034,7 @@ components:
         - not_found
         - method_not_allowed
         - unauthorized
+        - read_only
         - block_not_found
         - pruned
         - other_chain

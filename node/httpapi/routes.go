@@ -50,6 +50,7 @@ func (s *Server) addRoutes() {
 	s.addSite()
 	for _, r := range s.echo.Routes() {
 		s.routes[route{r.Method, r.Path}] = true
+		s.submitting[route{r.Method, r.Path}] = r.Method != http.MethodGet && !s.pageOnlyReads(r.Method, r.Path)
 		s.opts.Metrics.Answers(r.Method, r.Path, http.StatusInternalServerError) // from zero on, so that a rate sees the first failure
 	}
 }

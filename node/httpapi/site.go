@@ -2,6 +2,7 @@ package httpapi
 
 import (
 	"net/http"
+	"slices"
 	"strings"
 
 	"github.com/labstack/echo/v4"
@@ -23,7 +24,9 @@ type Page struct {
 	Method, Path string // in Echo's form
 	// Costs is how many requests a view counts for at the rate limit.
 	Costs int
-	Serve echo.HandlerFunc
+	// OnlyReads lets read-only tokens and HTTP Basic authentication use a page whose method is not GET.
+	OnlyReads bool
+	Serve     echo.HandlerFunc
 }
 
 // Fail is an error that is answered with a code of package api, its status, and the message.
@@ -55,6 +58,13 @@ func (s *Server) addSite() {
 		}
 	}
 	s.echo.GET("/", home)
+}
+
+// pageOnlyReads reports whether a route is that of a page with [Page.OnlyReads].
+func (s *Server) pageOnlyReads(method, pattern string) bool {
+	return s.opts.Site != nil && slices.ContainsFunc(s.opts.Site.Pages(), func(p Page) bool {
+		return p.OnlyReads && p.Method == method && p.Path == pattern
+	})
 }
 
 // toDocs redirects to the documentation of the API. Programs get an absolute path.

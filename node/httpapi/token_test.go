@@ -5,6 +5,7 @@ import (
 	"regexp"
 	"testing"
 
+	"github.com/posnet/posnet/hack/testing/httpapitest"
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/httpapi"
 	"github.com/posnet/posnet/node/httpapi/api"
@@ -12,7 +13,7 @@ import (
 
 func TestAccountsAndTransactionsNeedAToken(t *testing.T) {
 	t.Parallel()
-	w := newWorld(t, httpapi.Options{CORSOrigins: []string{"https://shop.example"}, Allow: func(token string) bool { return token == "right" }})
+	w := newWorld(t, httpapi.Options{CORSOrigins: []string{"https://shop.example"}, Tokens: httpapitest.Tokens("right")})
 	account := "/api/v1/accounts/" + chain.Address(w.Validator.Public()).String()
 	for _, header := range []string{"", "right", "Basic right", "Bearer", "Bearer wrong", "Bearer right right"} {
 		rec := w.plain(http.MethodGet, account, "Authorization", header, "Origin", "https://shop.example")
@@ -37,7 +38,7 @@ func TestAccountsAndTransactionsNeedAToken(t *testing.T) {
 
 func TestSeedsProbesAndTheOperatorNeedNoToken(t *testing.T) {
 	t.Parallel()
-	w := newWorld(t, httpapi.Options{Allow: func(string) bool { return false }})
+	w := newWorld(t, httpapi.Options{Tokens: httpapitest.Tokens()})
 	for _, path := range []string{
 		"/ping", "/api/v1/ping/", "/api/v1/node", "/api/v1/status", "/api/v1/validators", "/api/v1/genesis", "/api/v1/blockchain/?cursor=1&limit=1", "/api/v1/docs/",
 	} {
@@ -50,7 +51,7 @@ func TestSeedsProbesAndTheOperatorNeedNoToken(t *testing.T) {
 
 func TestTheSpecificationSaysWhichOperationsNeedAToken(t *testing.T) {
 	t.Parallel()
-	w := newWorld(t, httpapi.Options{Allow: refuseAllTokens})
+	w := newWorld(t, httpapi.Options{Tokens: httpapitest.Tokens(), PrivateChain: true})
 	doc, _ := spec() // newWorld has checked it
 	if len(doc.Security) != 2 || len(doc.Security[0]) != 0 {
 		t.Errorf("by default the token must be optional, got %v", doc.Security)

@@ -22,6 +22,7 @@ const (
 	CodeBadParameter     = "bad_parameter"
 	CodeBodyTooLarge     = "body_too_large"
 	CodeUnauthorized     = "unauthorized"
+	CodeReadOnly         = "read_only"
 	CodeNotFound         = "not_found"
 	CodeMethodNotAllowed = "method_not_allowed"
 	CodeBlockNotFound    = "block_not_found"
@@ -71,7 +72,7 @@ var statuses = map[string]int{
 	string(chain.RefusedKeyInUse):     409,
 	string(chain.RefusedPoolFull):     503,
 
-	CodeBadRequest: 400, CodeBadParameter: 400, CodeBodyTooLarge: 413, CodeUnauthorized: 401,
+	CodeBadRequest: 400, CodeBadParameter: 400, CodeBodyTooLarge: 413, CodeUnauthorized: 401, CodeReadOnly: 403,
 	CodeNotFound: 404, CodeBlockNotFound: 404, CodeTxNotFound: 404, CodeNoGenesis: 404, CodeNoCeremony: 404,
 	CodeMethodNotAllowed: 405, CodeWaitTimeout: 408, CodeOtherChain: 409, CodeCursorAhead: 409,
 	CodePruned: 410, CodeRateLimited: 429,

@@ -17,7 +17,6 @@ import (
 	"io"
 	"net/http"
 	"net/url"
-	"os"
 	"strconv"
 	"strings"
 	"time"
@@ -35,7 +34,7 @@ const maxAnswer = 32 << 20
 type Client struct {
 	MaxAnswer int64  // bytes; a longer answer is an error
 	UserAgent string // sent with each request; "" is Go's own
-	Token     string // for nodes that ask for one; [New] takes it from POSNET_API_TOKEN
+	Token     string // for nodes that ask for one; [New] takes it from POSNET_API_TOKEN or POSNET_API_TOKEN_FILE
 	// CallTimeout limits each call, with its retries, after which it fails with [ErrCallTimeout]. 0: only its context does.
 	CallTimeout time.Duration
 	// Retrying, if set, is called with the reason when no node has answered, before each retry. Only a client of [NewFailover] retries.
@@ -43,6 +42,7 @@ type Client struct {
 
 	base     string        // with /api/v1, without a trailing slash
 	user     *url.Userinfo // from the node's URL; nil: it has none
+	tokenErr error         // why POSNET_API_TOKEN_FILE gave no token, for when a node asks for one
 	http     *http.Client
 	failover *failover // nil: there is one node, and base is where
 	once     bool      // see [Client.TryingOnce]
@@ -77,6 +77,15 @@ func Code(err error) string {
 // authentication, instead of the token. It connects to nothing yet. A nil h gets a client
 // of its own without a time limit: bound the calls with their contexts.
 func New(address string, h *http.Client) (*Client, error) {
+	c, err := newWithoutToken(address, h)
+	if err != nil {
+		return nil, err
+	}
+	c.Token, c.tokenErr = tokenFromEnvironment()
+	return c, nil
+}
+
+func newWithoutToken(address string, h *http.Client) (*Client, error) {
 	if !strings.Contains(address, "://") {
 		address = "http://" + address
 	}
@@ -96,8 +105,7 @@ func New(address string, h *http.Client) (*Client, error) {
 		}}
 	}
 	base := strings.TrimSuffix(strings.TrimRight(u.Scheme+"://"+u.Host+u.Path, "/"), "/api/v1")
-	token := strings.TrimSpace(os.Getenv("POSNET_API_TOKEN"))
-	return &Client{base: base + "/api/v1", user: u.User, http: h, MaxAnswer: maxAnswer, Token: token}, nil
+	return &Client{base: base + "/api/v1", user: u.User, http: h, MaxAnswer: maxAnswer}, nil
 }
 
 // Redact returns the address of a node without the user and password that it may have, also if it is malformed.
@@ -216,7 +224,7 @@ func (c *Client) exchange(ctx context.Context, method, path string, query url.Va
 		return fmt.Errorf("the answer of %s is larger than %d bytes", c.Address(), c.MaxAnswer)
 	}
 	if res.StatusCode >= 300 {
-		return refused(c.Address(), res, answer)
+		return c.explainMissingToken(refused(c.Address(), res, answer))
 	}
 	if raw, ok := out.(*[]byte); ok {
 		*raw = answer
@@ -249,11 +257,16 @@ type unexpectedResponse struct {
 	text    string
 	err     error // nil: the status is explanation enough
 	cut     bool  // it is the first part of something
+
+	needsTLS bool // it is what Go's HTTPS servers answer to plain HTTP
 }
 
 func (e *unexpectedResponse) Error() string {
 	if e.code == http.StatusUnauthorized {
 		return fmt.Sprintf("%s answered %s; a proxy may require user:password@ in the URL", e.address, e.text)
+	}
+	if e.needsTLS {
+		return fmt.Sprintf("%s answers only over TLS: write its URL with https://", e.address)
 	}
 	text := fmt.Sprintf("%s answered %s; is it a posnet node?", e.address, e.text)
 	if e.err != nil {
@@ -277,7 +290,8 @@ func (e *unexpectedResponse) passes() bool {
 func refused(address string, res *http.Response, answer []byte) error {
 	var shape api.Error
 	if err := decode(answer, &shape); err != nil || shape.Error.Code == "" {
-		return &unexpectedResponse{address: address, code: res.StatusCode, text: res.Status}
+		needsTLS := bytes.HasPrefix(answer, []byte("Client sent an HTTP request to an HTTPS server"))
+		return &unexpectedResponse{address: address, code: res.StatusCode, text: res.Status, needsTLS: needsTLS}
 	}
 	e := &Error{Status: res.StatusCode, Code: shape.Error.Code, Message: shape.Error.Message, Details: shape.Error.Details}
 	if s, err := strconv.Atoi(res.Header.Get("Retry-After")); err == nil && s > 0 {

@@ -222,7 +222,7 @@ func TestWaitingEndsWithTheContext(t *testing.T) {
 func TestTheTokenOfTheEnvironmentIsSent(t *testing.T) { // not parallel: it sets a variable
 	t.Setenv("POSNET_API_TOKEN", " a-token\n")
 	solo := httpapitest.New(t)
-	s, err := httpapi.New(solo, httpapi.Options{Allow: func(token string) bool { return token == "a-token" }})
+	s, err := httpapi.New(solo, httpapi.Options{Tokens: httpapitest.Tokens("a-token")})
 	if err != nil {
 		t.Fatal(err)
 	}

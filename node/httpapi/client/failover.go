@@ -45,7 +45,7 @@ func NewFailover(h *http.Client, addresses ...string) (*Client, error) {
 	f := &failover{}
 	for _, address := range addresses {
 		var err error
-		c, err = New(address, h)
+		c, err = newWithoutToken(address, h)
 		if err != nil {
 			return nil, err
 		}
@@ -55,6 +55,7 @@ func NewFailover(h *http.Client, addresses ...string) (*Client, error) {
 	}
 
 	c.base, c.user = "", nil
+	c.Token, c.tokenErr = tokenFromEnvironment() // once, because the file may be a pipe
 	c.failover = f
 	return c, nil
 }

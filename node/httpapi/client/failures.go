@@ -70,7 +70,8 @@ func notDelivered(err error) bool {
 // rejecting are the codes that a node sends only if it has not taken a transaction. A gateway may send others, such as
 // bad_request, after it has passed the request on.
 var rejecting = map[string]bool{
-	api.CodeUnauthorized: true, api.CodeRateLimited: true, api.CodeTooManyWaiters: true, api.CodeAwaitingGenesis: true,
+	api.CodeUnauthorized: true, api.CodeReadOnly: true,
+	api.CodeRateLimited: true, api.CodeTooManyWaiters: true, api.CodeAwaitingGenesis: true,
 
 	string(chain.RefusedMalformed): true, string(chain.RefusedUnknownKind): true, string(chain.RefusedTooLarge): true,
 	string(chain.RefusedSignature): true, string(chain.RefusedBalance): true, string(chain.RefusedFee): true,

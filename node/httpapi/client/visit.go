@@ -30,7 +30,7 @@ type visit struct {
 // client returns a client of this node with the settings of c.
 func (v *visit) client(c *Client) *Client {
 	return &Client{
-		MaxAnswer: c.MaxAnswer, UserAgent: c.UserAgent, Token: c.Token,
+		MaxAnswer: c.MaxAnswer, UserAgent: c.UserAgent, Token: c.Token, tokenErr: c.tokenErr,
 		base: v.node.base, user: v.node.user, http: c.http, visit: v,
 	}
 }

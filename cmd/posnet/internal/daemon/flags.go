@@ -71,8 +71,12 @@ func (s *Settings) apiFlags(cfg *node.Config) *pflag.FlagSet {
 	f := &pflag.FlagSet{SortFlags: false}
 	f.IntVar(&cfg.APIPort, "api-port", cfg.APIPort, "`port` of the API, or 0 for a free one")
 	cli.PathVar(f, &cfg.API.TokenFile, "api-token-file", "",
-		"`file` of the tokens that clients may use, one per line, with # for comments (default: no token is needed)")
+		"`file` of tokens, in lines of TOKEN [NAME [read-only]] (default: none, or DATA-DIR/api-tokens if private)")
 	flagvalue.RefuseEmpty(f.Lookup("api-token-file"), "open the API to clients without a token")
+	cli.PathVar(f, &cfg.API.TLSCert, "api-tls-cert", "",
+		"PEM `file` of the certificate with which the API serves only HTTPS (default: plain HTTP)")
+	flagvalue.RefuseEmpty(f.Lookup("api-tls-cert"), "serve the API without TLS")
+	cli.PathVar(f, &cfg.API.TLSKey, "api-tls-key", "", "PEM `file` of that certificate's key")
 	f.Float64Var(&cfg.API.Rate, "api-rate", 2000,
 		"`requests` a second from one client address, or less than 0 for no limit")
 	f.IntVar(&cfg.API.Burst, "api-burst", 4000, "`requests` at once from one client address")

@@ -16,7 +16,6 @@ import (
 	"github.com/posnet/posnet/node/httpapi/client"
 	"github.com/posnet/posnet/node/keys"
 	"github.com/posnet/posnet/node/stake"
-	"github.com/posnet/posnet/node/textfile"
 	"github.com/posnet/posnet/node/tokenfile"
 )
 
@@ -59,11 +58,11 @@ and round; and the validator whose lot is nearest is the one that forged the blo
 			}
 			return cli.Ask(r, cmd, func(ctx context.Context, c *client.Client) (*verifiedDraw, error) {
 				if tokenFile != "" {
-					text, err := textfile.Read(tokenFile, tokenfile.MaxBytes)
+					token, err := tokenfile.ReadFirst(tokenFile)
 					if err != nil {
 						return nil, fmt.Errorf("--api-token-file: %w", err)
 					}
-					c.Token = tokenfile.First(text)
+					c.Token = token
 				}
 				return computeDraw(ctx, c, height, want)
 			}, showDraw)

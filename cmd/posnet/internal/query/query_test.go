@@ -12,6 +12,7 @@ import (
 
 	"github.com/posnet/posnet/cmd/posnet/internal/commands"
 	"github.com/posnet/posnet/hack/testing/clitest"
+	"github.com/posnet/posnet/hack/testing/httpapitest"
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/httpapi"
 	"github.com/posnet/posnet/node/httpapi/api"
@@ -82,7 +83,7 @@ func TestAnEmptyGenesisDoesNotMakeTheNodeTrusted(t *testing.T) {
 func TestDrawSendsTheFirstTokenOfAFile(t *testing.T) {
 	t.Parallel()
 	solo, _, _ := clitest.Served(t)
-	s, err := httpapi.New(solo, httpapi.Options{Allow: func(token string) bool { return token == "first" }})
+	s, err := httpapi.New(solo, httpapi.Options{Tokens: httpapitest.Tokens("first")})
 	if err != nil {
 		t.Fatal(err)
 	}
