@@ -1,12 +1,10 @@
 package gossip
 
 import (
-	"bufio"
 	"context"
 	"fmt"
 	"regexp"
 
-	"github.com/libp2p/go-libp2p/core/network"
 	ma "github.com/multiformats/go-multiaddr"
 
 	"github.com/posnet/posnet/node/chain"
@@ -52,16 +50,14 @@ func (a *claimsAsk) valid(id PeerID, local bool) *claims {
 	return c
 }
 
-func (n *Network) serveClaims(s network.Stream, ask *claimsAsk, _ *bufio.Writer) error {
-	if l := n.link(s.Conn().RemotePeer()); l != nil {
-		l.claims.Store(ask.valid(l.id, n.isLocal(l.id)))
-		n.discovery.remember(l)
-		n.discovery.endDirectBackoff(l) // it may have a new address
-	}
+func (n *Network) receiveClaims(l *link, ask *claimsAsk) error {
+	l.claims.Store(ask.valid(l.id, n.isLocal(l.id)))
+	n.discovery.remember(l)
+	n.discovery.endDirectBackoff(l) // it may have a new address
 	return nil
 }
 
-// sendClaims sends this node's claims to the peers that do not have them yet.
+// sendClaims sends this node's claims to the admitted peers that do not have them yet.
 func (n *Network) sendClaims() {
 	settings := n.cfg.Live()
 	own := &claimsAsk{Owner: settings.Owner, Announced: settings.Announce}
@@ -72,7 +68,7 @@ func (n *Network) sendClaims() {
 	}
 
 	encoded := string(chain.Encode(own))
-	for _, l := range n.peerLinks() {
+	for _, l := range n.admittedLinks(n.roster) {
 		sent := l.sentClaims.Swap(encoded)
 		if sent == encoded {
 			continue

@@ -26,6 +26,8 @@ type dialer struct {
 	self          PeerID
 	peers         *peerTable
 	gate          *admission.Gate
+	roster        *roster
+	seedPeers     *seedPeers
 	relayProtocol protocol.ID
 	circuits      *relay.Client // nil before Start
 	log           *slog.Logger

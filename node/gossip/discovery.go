@@ -31,9 +31,11 @@ type discoveryConfig struct {
 	self    PeerID
 	genesis chain.Hash
 
-	peers  *peerTable
-	gate   *admission.Gate
-	dialer *dialer
+	peers     *peerTable
+	gate      *admission.Gate
+	roster    *roster
+	dialer    *dialer
+	seedPeers *seedPeers // discovery fills it, and the gate reads it
 
 	// Where peers are found.
 	seeds      func() []string
@@ -138,7 +140,7 @@ func (d *discovery) needsPeers() bool {
 	if want == 0 {
 		want = len(d.seedAddresses())
 	}
-	return len(d.peers.peerIDs()) < max(1, want)
+	return len(d.peers.admittedLinks(d.roster)) < max(1, want)
 }
 
 // isAlone reports whether this node has no peer at all.

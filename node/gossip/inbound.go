@@ -104,6 +104,7 @@ func (n *Network) onHello(l *link, processID [processIDBytes]byte, conn network.
 	before := l.processID
 	l.processID = processID
 	l.mu.Unlock()
+	l.guests.sent.Store(nil) // the peer may have received the list on a link that has ended since
 	if before == [processIDBytes]byte{} {
 		return
 	}

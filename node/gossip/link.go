@@ -49,6 +49,9 @@ type link struct {
 	claims     atomic.Pointer[claims] // nil until the peer has sent them
 	sentClaims atomic.Value           // the encoded claims of this node that the peer has, as a string
 
+	guests   guestExchange
+	admitted atomic.Bool // at the last review; see [Network.reviewAdmission]
+
 	// State of relaying and discovery that ends with the connection.
 	relay    *relay.Peer
 	direct   attempts                        // direct dials while the peer is relayed; guarded by discovery.mu
@@ -79,6 +82,11 @@ func newLink(ctx context.Context, id PeerID) *link {
 // ensureLink returns the link of a peer, and makes one if there is none; nil if the network is not running. The link may
 // be one that is ending; [Network.endLink] then makes the next one.
 func (n *Network) ensureLink(id PeerID) *link {
+	if l := n.link(id); l != nil {
+		return l
+	}
+	admitted := n.roster.admitsPeer(id) // without the lock, as it calls the node
+
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	if l := n.links[id]; l != nil || !n.running() {
@@ -86,6 +94,7 @@ func (n *Network) ensureLink(id PeerID) *link {
 	}
 
 	l := newLink(n.ctx, id)
+	l.admitted.Store(admitted)
 	n.links[id] = l
 	n.wg.Go(func() { n.runLink(l) })
 	return l

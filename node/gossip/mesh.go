@@ -24,6 +24,8 @@ const (
 	maxQueuedBytes = 4 << 20
 	// maxSendBurst is how many messages are sent together; the queues of gossipsub hold four times as many.
 	maxSendBurst = 16
+	// searchPollInterval is how often a searching node with unsent transactions checks whether its search has ended.
+	searchPollInterval = 100 * time.Millisecond
 
 	meshPerSecond, maxReceiveBurst = 500, 2000 // messages from one peer
 )
@@ -48,7 +50,7 @@ func (m *mesh) join() error {
 	params.HeartbeatInterval = time.Second
 	// Messages stay in memory for so many heartbeats. Older transactions are final, or found by comparing pools.
 	params.HistoryLength, params.HistoryGossip = 2, 1
-	ps, err := pubsub.NewGossipSub(n.ctx, n.host,
+	ps, err := pubsub.NewGossipSub(n.ctx, meshHost{n.host, n.roster},
 		pubsub.WithGossipSubParams(params),
 		pubsub.WithGossipSubProtocols([]protocol.ID{n.protos.mesh}, func(f pubsub.GossipSubFeature, p protocol.ID) bool {
 			return p == n.protos.mesh && (f == pubsub.GossipSubFeatureMesh || f == pubsub.GossipSubFeatureIdontwant)
@@ -85,9 +87,12 @@ func (m *mesh) join() error {
 	return nil
 }
 
-// inspect drops messages of peers that send too many.
+// inspect drops the subscriptions and messages of strangers, and those of peers that send too many.
 func (m *mesh) inspect(id PeerID, _ *pubsub.RPC) error {
 	l := m.net.ensureLink(id)
+	if !m.net.roster.admitsPeer(id) {
+		return errStranger
+	}
 	if l == nil || !l.mesh.Allow() {
 		m.net.cfg.Metrics.Dropped("transaction", "in")
 		return errors.New("too many messages")
@@ -116,6 +121,8 @@ func (m *mesh) validate(_ context.Context, from PeerID, msg *pubsub.Message) pub
 		n.Misbehaved(from, offence)
 		m.publish(fresh...) // every node rejects this message, so its valid transactions need another one
 		return pubsub.ValidationReject
+	case n.roster.isSearching():
+		return pubsub.ValidationIgnore
 	case len(fresh) > 0 && len(fresh)+held == len(raws):
 		return pubsub.ValidationAccept
 	}
@@ -154,7 +161,7 @@ func refusalOf(err error) chain.RefusalCode {
 }
 
 // PublishTxs sends transactions that the pool admitted from clients to all peers. It never blocks: when the queue is full, the
-// rest reaches peers when pools are next compared. Before Start they are only queued.
+// rest reaches peers when pools are next compared. Before Start, and while the node is searching, they are only queued.
 func (n *Network) PublishTxs(raws ...[]byte) { n.mesh.publish(raws...) }
 
 func (m *mesh) publish(raws ...[]byte) {
@@ -183,6 +190,9 @@ func (m *mesh) run() {
 		case <-m.wake:
 		}
 		for burst := range slices.Chunk(batches(m.drain()), maxSendBurst) {
+			if !m.awaitEndOfSearch() {
+				return
+			}
 			for _, msg := range burst {
 				err := m.topic.Publish(m.net.ctx, msg)
 				if err == nil {
@@ -194,6 +204,17 @@ func (m *mesh) run() {
 			}
 		}
 	}
+}
+
+// awaitEndOfSearch waits while the node is searching, as its state may admit former members. It reports whether the
+// network still runs.
+func (m *mesh) awaitEndOfSearch() bool {
+	for m.net.roster.isSearching() {
+		if !pauseAbout(m.net.ctx, searchPollInterval) {
+			return false
+		}
+	}
+	return true
 }
 
 func (m *mesh) drain() [][]byte {

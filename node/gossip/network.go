@@ -43,13 +43,16 @@ type Network struct {
 	dialer    *dialer
 	gate      *admission.Gate
 	relay     *relay.Service
+	roster    *roster
+	seedPeers *seedPeers
 
-	announced    *announced
-	mesh         *mesh
-	missingSyncs *rate.Limiter // pool comparisons that a peer's request causes
-	requestSlots *listen.Slots // requests of all peers that are served at the same time
-	relayedSlots *listen.Slots // instead of requestSlots, for relayed peers that are not preferred
-	retries      *retries
+	announced     *announced
+	mesh          *mesh
+	missingSyncs  *rate.Limiter // pool comparisons that a peer's request causes
+	requestSlots  *listen.Slots // requests of all peers that are served at the same time
+	relayedSlots  *listen.Slots // instead of requestSlots, for relayed peers that are not preferred
+	strangerSlots *listen.Slots // instead of both, for the strangers of a private node
+	retries       *retries
 }
 
 // New makes a network that neither listens nor dials until [Network.Start].
@@ -60,16 +63,19 @@ func New(cfg Config) (*Network, error) {
 	}
 
 	n := &Network{
-		cfg:          cfg,
-		log:          cfg.Log,
-		id:           IDOf(cfg.Key.Public()),
-		protos:       protocolsOf(cfg.Genesis),
-		peerTable:    &peerTable{onLoopback: cfg.listenIP.IsLoopback(), links: map[PeerID]*link{}},
-		announced:    &announced{live: cfg.Live},
-		missingSyncs: rate.NewLimiter(rate.Every(cfg.poolInterval), 1),
-		requestSlots: listen.NewSlots(maxRequests, listen.MaxPerClient(maxRequests)),
-		relayedSlots: listen.NewSlots(maxRequestsPerPeer, maxRequestsPerPeer),
-		retries:      &retries{slots: listen.NewSlots(maxRetries, listen.MaxPerClient(maxRetries))},
+		cfg:           cfg,
+		log:           cfg.Log,
+		id:            IDOf(cfg.Key.Public()),
+		protos:        protocolsOf(cfg.Genesis),
+		peerTable:     &peerTable{onLoopback: cfg.listenIP.IsLoopback(), links: map[PeerID]*link{}},
+		roster:        newRoster(cfg),
+		seedPeers:     &seedPeers{at: map[target]PeerID{}},
+		announced:     &announced{live: cfg.Live},
+		missingSyncs:  rate.NewLimiter(rate.Every(cfg.poolInterval), 1),
+		requestSlots:  listen.NewSlots(maxRequests, listen.MaxPerClient(maxRequests)),
+		relayedSlots:  listen.NewSlots(maxRequestsPerPeer, maxRequestsPerPeer),
+		strangerSlots: listen.NewSlots(maxRequestsPerPeer, listen.MaxPerClient(maxRequestsPerPeer)),
+		retries:       &retries{slots: listen.NewSlots(maxRetries, listen.MaxPerClient(maxRetries))},
 	}
 	rand.Read(n.processID[:]) // never fails
 	n.ctx, n.cancel = context.WithCancel(context.Background())
@@ -79,12 +85,21 @@ func New(cfg Config) (*Network, error) {
 		MaxPeers:  cfg.maxPeers,
 		Prefer:    cfg.Prefer,
 		Bans:      admission.NewBans(time.Now),
+		Allows:    n.mayConnect,
 		HasPlace:  n.hasLink,
 		Connected: n.linkIDs,
 		AddrOf:    n.addrOf,
 	}
 	n.relay = relay.NewService(n.relayConfig())
-	n.dialer = &dialer{self: n.id, peers: n.peerTable, gate: n.gate, relayProtocol: n.protos.relay, log: n.log}
+	n.dialer = &dialer{
+		self:          n.id,
+		peers:         n.peerTable,
+		gate:          n.gate,
+		roster:        n.roster,
+		seedPeers:     n.seedPeers,
+		relayProtocol: n.protos.relay,
+		log:           n.log,
+	}
 	n.discovery = newDiscovery(discoveryConfig{
 		ctx:        n.ctx,
 		background: n.background,
@@ -93,7 +108,9 @@ func New(cfg Config) (*Network, error) {
 		genesis:    cfg.Genesis,
 		peers:      n.peerTable,
 		gate:       n.gate,
+		roster:     n.roster,
 		dialer:     n.dialer,
+		seedPeers:  n.seedPeers,
 		seeds:      cfg.seeds,
 		service:    cfg.Service,
 		resolve:    cfg.resolve,
@@ -133,7 +150,8 @@ func (n *Network) start() error {
 	n.handleStreams(n.protos.consensus, n.acceptConsensus)
 	serve(n, n.protos.pool, maxRequestBytes, n.servePool)
 	serve(n, n.protos.peers, 16, n.servePeers)
-	serve(n, n.protos.claims, maxClaimsBytes, n.serveClaims)
+	receive(n, n.protos.claims, maxClaimsBytes, n.receiveClaims)
+	receive(n, n.protos.guests, maxGuestsBytes, n.receiveGuests)
 	n.serveHistory()
 	changes, err := h.EventBus().Subscribe(new(event.EvtPeerConnectednessChanged))
 	if err != nil {

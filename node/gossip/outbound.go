@@ -12,8 +12,8 @@ import (
 	"github.com/posnet/posnet/node/gossip/internal/deadline"
 )
 
-// Broadcast queues a frame for every peer. It never blocks: when the queue of a slow peer is full, frames are dropped and
-// counted, and sent again after the next exchange of vote states. Before Start it does nothing.
+// Broadcast queues a frame for every peer except strangers. It never blocks: when the queue of a slow peer is full, frames
+// are dropped and counted, and sent again after the next exchange of vote states. Before Start it does nothing.
 func (n *Network) Broadcast(kind FrameKind, payload []byte) {
 	n.mu.Lock()
 	all := slices.Collect(maps.Values(n.links))
@@ -31,6 +31,9 @@ func (n *Network) Send(id PeerID, kind FrameKind, payload []byte) {
 }
 
 func (n *Network) queue(l *link, f frame) {
+	if !n.roster.admits(l.key) {
+		return
+	}
 	queued := l.out.put(f)
 	if !queued {
 		n.cfg.Metrics.Dropped(f.kind.String(), "out")

@@ -33,6 +33,7 @@ func libp2pKey(k keys.PrivateKey) crypto.PrivKey {
 type protocols struct {
 	consensus, pool, blocks, peers, mesh protocol.ID
 	snapshot, headers, base, claims      protocol.ID
+	guests                               protocol.ID
 	relay, relayed                       protocol.ID // to a relay, and from it
 	topic                                string
 }
@@ -49,6 +50,7 @@ func protocolsOf(genesis chain.Hash) protocols {
 		headers:   protocol.ID(base + "/headers/1"),
 		base:      protocol.ID(base + "/base/1"),
 		claims:    protocol.ID(base + "/claims/1"),
+		guests:    protocol.ID(base + "/guests/1"),
 		relay:     protocol.ID(base + "/relay/1"),
 		relayed:   protocol.ID(base + "/relayed/1"),
 		topic:     base + "/tx/1",

@@ -2,6 +2,7 @@ package gossip
 
 import (
 	"context"
+	"slices"
 	"strings"
 	"time"
 
@@ -47,7 +48,7 @@ func (n *Network) Peers() []Peer {
 	for _, l := range n.peerLinks() {
 		addr := n.addrOf(l.id)
 		claimed := l.claimed()
-		out = append(out, Peer{
+		p := Peer{
 			ID:        l.id,
 			Key:       l.key,
 			Addr:      addr.String(),
@@ -60,9 +61,34 @@ func (n *Network) Peers() []Peer {
 			Version:   n.versionOf(l.id),
 			Owner:     claimed.owner,
 			Announced: claimed.announced,
-		})
+		}
+		n.describeAdmission(&p, l)
+		out = append(out, p)
 	}
 	return out
+}
+
+// describeAdmission sets the fields of a peer that are about private chains.
+func (n *Network) describeAdmission(p *Peer, l *link) {
+	admission, hosts := n.roster.judge(l.key)
+	p.Admission = admission
+	p.Hosts = sortedIDs(hosts)
+
+	list := l.guests.received.Load()
+	if list == nil {
+		return
+	}
+	p.Guests = sortedIDs(list.guests)
+	p.Private = list.private
+	p.Open = !list.private && (admission == Member || admission == Guest)
+}
+
+func sortedIDs(keys []chain.PublicKey) (ids []PeerID) {
+	for _, key := range keys {
+		ids = append(ids, IDOf(key))
+	}
+	slices.Sort(ids)
+	return slices.Compact(ids)
 }
 
 // userAgent is the name and version of this program that peers receive.
@@ -93,8 +119,10 @@ func (n *Network) SetPeerHeight(id PeerID, height uint64) {
 // maintainLinks does what is due for each peer, once a second.
 func (n *Network) maintainLinks() {
 	for pauseAbout(n.ctx, discoveryInterval) {
+		n.reviewAdmissions()
 		n.sendClaims()
 		for _, l := range n.peerLinks() {
+			n.sendGuests(l)
 			n.discovery.remember(l)
 			n.discovery.preferDirect(l)
 		}
@@ -103,6 +131,9 @@ func (n *Network) maintainLinks() {
 
 // syncNewPeer asks a new peer for its first height, its pending transactions and its peers, and measures the latency.
 func (n *Network) syncNewPeer(ctx context.Context, id PeerID) {
+	if l := n.link(id); l != nil {
+		n.sendGuests(l)
+	}
 	n.sendClaims()
 	n.askBase(ctx, id)
 	// With relay: peers that are not connected to this one would otherwise wait for a comparison of pools.

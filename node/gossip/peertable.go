@@ -69,6 +69,11 @@ func (t *peerTable) peerIDs() (ids []PeerID) {
 	return ids
 }
 
+// admittedLinks is peerLinks without strangers.
+func (t *peerTable) admittedLinks(r *roster) []*link {
+	return slices.DeleteFunc(t.peerLinks(), func(l *link) bool { return !r.admits(l.key) })
+}
+
 // directLinks lists the peers that are connected without a relay, in random order.
 func (t *peerTable) directLinks() []*link {
 	links := slices.DeleteFunc(t.peerLinks(), func(l *link) bool { return !t.isDirect(l.id) })

@@ -50,6 +50,7 @@ func shortID(salt []byte, id chain.Hash) uint64 {
 }
 
 // servePool sends the transactions that the peer lacks. Each part of the answer is encoded as a message of the mesh is.
+// A searching node sends none.
 func (n *Network) servePool(s network.Stream, ask *poolAsk, w *bufio.Writer) error {
 	id := s.Conn().RemotePeer()
 	if len(ask.Salt) != 8 || len(ask.Have)%8 != 0 {
@@ -57,6 +58,10 @@ func (n *Network) servePool(s network.Stream, ask *poolAsk, w *bufio.Writer) err
 		return errMalformed
 	}
 	n.syncMissing(id, len(ask.Have)/8)
+	if n.roster.isSearching() {
+		return nil
+	}
+
 	have := make(map[uint64]bool, len(ask.Have)/8)
 	for b := ask.Have; len(b) > 0; b = b[8:] {
 		have[binary.BigEndian.Uint64(b)] = true
@@ -82,6 +87,10 @@ func (n *Network) servePool(s network.Stream, ask *poolAsk, w *bufio.Writer) err
 // syncPool fetches the transactions that are only in the pool of a peer, at most 1 MiB of them, and returns how many were
 // admitted. With relay, they are published to other peers.
 func (n *Network) syncPool(ctx context.Context, id PeerID, relay bool) (admitted int, err error) {
+	if !n.roster.admitsPeer(id) {
+		return 0, errStranger
+	}
+
 	ask := poolAsk{Salt: make([]byte, 8)}
 	rand.Read(ask.Salt) // never fails
 	for _, p := range n.cfg.Pending(true, maxPoolIDs) {
@@ -129,7 +138,7 @@ func (n *Network) reconcilePools() {
 	step := n.cfg.poolInterval
 	for interval, since := step, time.Duration(0); pauseAbout(n.ctx, step); {
 		since += step
-		peers := n.peerIDs()
+		peers := n.admittedLinks(n.roster)
 		if len(peers) == 0 {
 			continue
 		}
@@ -139,7 +148,7 @@ func (n *Network) reconcilePools() {
 		}
 
 		ctx, cancel := context.WithTimeout(n.ctx, requestTimeout)
-		found, _ := n.syncPool(ctx, peers[mrand.IntN(len(peers))], false)
+		found, _ := n.syncPool(ctx, peers[mrand.IntN(len(peers))].id, false)
 		cancel()
 		since = 0
 		if found > 0 {

@@ -18,6 +18,7 @@ func (n *Network) relayConfig() relay.Config {
 		ToRelay:          n.protos.relay,
 		FromRelay:        n.protos.relayed,
 		Gate:             n.gate,
+		Serves:           n.roster.admits,
 		HandshakeTimeout: dialTimeout,
 		OpenStream:       n.openStream,
 		Peer:             func(id PeerID) *relay.Peer { return relayPeer(n.link(id)) },
@@ -47,9 +48,7 @@ func (n *Network) startRelaying() error {
 // relaysTo chooses peers through which another may be reached: first those that reported it, and of equals the preferred
 // ones. Otherwise the order is random, which spreads the load and gets past a relay that does not work.
 func (d *dialer) relaysTo(id PeerID) []*link {
-	relays := slices.DeleteFunc(d.peers.directLinks(), func(l *link) bool {
-		return !d.peers.supports(l.id, d.relayProtocol) // a node of an older version
-	})
+	relays := slices.DeleteFunc(d.peers.directLinks(), func(l *link) bool { return !d.mayRelay(l, id) })
 	rank := func(l *link) (r int) {
 		if !l.hasReported(id) {
 			r += 2
@@ -61,6 +60,15 @@ func (d *dialer) relaysTo(id PeerID) []*link {
 	}
 	slices.SortStableFunc(relays, func(a, b *link) int { return rank(a) - rank(b) })
 	return relays[:min(len(relays), maxRelaysTried)]
+}
+
+// mayRelay reports whether a direct peer may be asked for a circuit to another. The request names the target, so a
+// stranger gets it only if it is a seed or knows the target already.
+func (d *dialer) mayRelay(l *link, target PeerID) bool {
+	if !d.peers.supports(l.id, d.relayProtocol) { // a node of an older version
+		return false
+	}
+	return d.roster.admits(l.key) || d.seedPeers.has(l.id) || l.hasReported(target)
 }
 
 // hasReported reports whether the peer named another as its direct peer when it was asked last.

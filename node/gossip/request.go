@@ -32,10 +32,29 @@ type handler[T any] func(s network.Stream, request *T, w *bufio.Writer) error
 var errNotServed = errors.New("the request is not served")
 
 // serve answers the requests of a protocol, of at most limit bytes each. If the answer fails, the stream is reset, so
-// that the peer knows that it is incomplete.
+// that the peer knows that it is incomplete. So is the stream of a stranger.
 func serve[T any](n *Network, proto protocol.ID, limit int, answer handler[T]) {
 	n.handleStreams(proto, func(s network.Stream) {
-		err := n.withinLimits(s, func() error { return answerRequest(n, s, limit, answer) })
+		if !n.roster.admitsPeer(s.Conn().RemotePeer()) {
+			_ = s.Reset()
+			return
+		}
+		err := n.withinLimits(s, func(*link) error { return answerRequest(n, s, limit, answer) })
+		if err != nil {
+			_ = s.Reset()
+		}
+	})
+}
+
+// receive is serve for a protocol whose answer is empty. It takes the requests of strangers too, which may be members
+// that the state of this node does not have yet.
+func receive[T any](n *Network, proto protocol.ID, limit int, take func(*link, *T) error) {
+	n.handleStreams(proto, func(s network.Stream) {
+		err := n.withinLimits(s, func(l *link) error {
+			return answerRequest(n, s, limit, func(_ network.Stream, request *T, _ *bufio.Writer) error {
+				return take(l, request)
+			})
+		})
 		if err != nil {
 			_ = s.Reset()
 		}
@@ -43,7 +62,7 @@ func serve[T any](n *Network, proto protocol.ID, limit int, answer handler[T]) {
 }
 
 // withinLimits calls answer if the limits on requests allow it, both those of the stream's peer and those of all peers.
-func (n *Network) withinLimits(s network.Stream, answer func() error) error {
+func (n *Network) withinLimits(s network.Stream, answer func(*link) error) error {
 	l := n.ensureLink(s.Conn().RemotePeer())
 	if l == nil {
 		return errNotServed
@@ -57,7 +76,10 @@ func (n *Network) withinLimits(s network.Stream, answer func() error) error {
 
 	from := s.Conn().RemoteMultiaddr()
 	slots := n.requestSlots
-	if n.gate.HidesOrigin(l.id, from) {
+	switch {
+	case !n.roster.admits(l.key):
+		slots = n.strangerSlots
+	case n.gate.HidesOrigin(l.id, from):
 		slots = n.relayedSlots
 	}
 	client := address.Client(from)
@@ -65,7 +87,7 @@ func (n *Network) withinLimits(s network.Stream, answer func() error) error {
 		return errNotServed // not the peer's fault
 	}
 	defer slots.Release(client)
-	return answer()
+	return answer(l)
 }
 
 // answerRequest reads one request, writes its answer and closes the stream.
@@ -83,7 +105,7 @@ func answerRequest[T any](n *Network, s network.Stream, limit int, answer handle
 		return err
 	}
 
-	w := bufio.NewWriterSize(deadline.Writer(s), 4096)
+	w := bufio.NewWriterSize(admittedWriter{deadline.Writer(s), n.roster, s.Conn().RemotePeer()}, 4096)
 	if err := answer(s, request, w); err != nil {
 		return err
 	}

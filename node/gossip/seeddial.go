@@ -42,6 +42,7 @@ func (d *discovery) dialByID(ctx context.Context, t target) error {
 	if t.id == d.self {
 		return nil
 	}
+	d.seedPeers.set(t, t.id)
 	port, _ := strconv.Atoi(t.port) // checked by parseSeed
 	err := d.dialer.dial(ctx, peer.AddrInfo{ID: t.id, Addrs: []ma.Multiaddr{address.TCP(t.ip, port)}})
 
@@ -67,6 +68,7 @@ func (d *discovery) dialByAPI(ctx context.Context, t target) (PeerID, error) {
 		return "", err
 	}
 
+	d.seedPeers.set(t, node.id)
 	err = d.dialIdentified(ctx, node, t.ip)
 	switch {
 	case err == nil:

@@ -94,6 +94,7 @@ func (d *discovery) resolveSeeds() {
 		}
 	}
 	maps.DeleteFunc(d.targets, func(_ target, state *seedState) bool { return time.Since(state.lastResolved) > time.Minute })
+	d.seedPeers.keepOnly(d.targets)
 }
 
 // resolveSeed looks a seed up. New addresses are dialled at once, and not in the next round.

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"net/netip"
 
+	"github.com/libp2p/go-libp2p/core/peer"
 	ma "github.com/multiformats/go-multiaddr"
 	manet "github.com/multiformats/go-multiaddr/net"
 
@@ -49,6 +50,15 @@ func isQUIC(a ma.Multiaddr) bool {
 
 // IsRelayed reports whether an address is that of a connection through another peer.
 func IsRelayed(a ma.Multiaddr) bool { return len(a) > 0 && a[len(a)-1].Code() == ma.P_CIRCUIT }
+
+// Relay returns the peer through which a relayed connection runs, and "" for any other address.
+func Relay(a ma.Multiaddr) peer.ID {
+	if !IsRelayed(a) {
+		return ""
+	}
+	_, id := peer.SplitAddr(a[:len(a)-1])
+	return id
+}
 
 // TCPEndpoint returns the IP and port of an address with TCP, and the zero value for any other.
 func TCPEndpoint(a ma.Multiaddr) netip.AddrPort {

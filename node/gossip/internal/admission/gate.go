@@ -19,7 +19,7 @@ import (
 	"github.com/posnet/posnet/node/listen"
 )
 
-// Gate refuses banned peers, peers without an Ed25519 key, and peers for which there is no place. All fields are
+// Gate refuses peers that are banned, are not allowed, have no Ed25519 key, or for which there is no place. All fields are
 // required, and the functions must be safe for concurrent use.
 type Gate struct {
 	// MaxPeers is the number of places for peers that are not preferred. There are twice as many in all.
@@ -27,6 +27,8 @@ type Gate struct {
 	// Prefer reports whether the peer with a node key is preferred, as validators are.
 	Prefer func(chain.PublicKey) bool
 	Bans   *Bans
+	// Allows reports whether a peer may be connected at all. A private node allows few.
+	Allows func(peer.ID) bool
 
 	// HasPlace reports whether a peer is connected, and so occupies a place.
 	HasPlace func(peer.ID) bool
@@ -41,7 +43,7 @@ type Gate struct {
 func (g *Gate) Admits(id peer.ID, from ma.Multiaddr) bool {
 	key, err := peerid.Key(id)
 	switch {
-	case err != nil || g.Bans.Banned(id):
+	case err != nil || g.Bans.Banned(id) || !g.Allows(id):
 		return false
 	case g.HasPlace(id):
 		return true
@@ -92,10 +94,10 @@ func (g *Gate) countOthers(from ma.Multiaddr) (others occupancy) {
 	return others
 }
 
-// Wants reports whether this node should dial a peer that is not connected: it is not banned, and there is room for it.
-// Other peers cannot take the room of preferred ones.
+// Wants reports whether this node should dial a peer that is not connected: it is allowed and not banned, and there is
+// room for it. Other peers cannot take the room of preferred ones.
 func (g *Gate) Wants(id peer.ID) bool {
-	if g.Bans.Banned(id) {
+	if g.Bans.Banned(id) || !g.Allows(id) {
 		return false
 	}
 	places := g.MaxPeers

@@ -30,6 +30,7 @@ func gateWith(followers int, from ma.Multiaddr) *Gate {
 		connected[peerid.Of(chain.PublicKey{0, byte(i)})] = from
 	}
 	return &Gate{
+		Allows:    func(peer.ID) bool { return true },
 		MaxPeers:  8,
 		Prefer:    func(key chain.PublicKey) bool { return key[0] == 1 },
 		Bans:      NewBans(time.Now),

@@ -56,9 +56,11 @@ func start(t *testing.T) *node {
 			MaxPeers:  8,
 			Prefer:    func(chain.PublicKey) bool { return false },
 			Bans:      admission.NewBans(time.Now),
+			Allows:    func(peer.ID) bool { return true },
 			HasPlace:  func(peer.ID) bool { return false },
 			Connected: func() []peer.ID { return nil },
 		},
+		Serves:           func(chain.PublicKey) bool { return true },
 		HandshakeTimeout: time.Minute,
 		OpenStream: func(ctx context.Context, id peer.ID, proto protocol.ID) (network.Stream, error) {
 			return h.NewStream(network.WithNoDial(ctx, "test"), id, proto)

@@ -27,6 +27,9 @@ type Config struct {
 	ToRelay, FromRelay protocol.ID
 	// Gate admits relayed connections as it does direct ones, and knows the preferred peers.
 	Gate *admission.Gate
+	// Serves reports whether this node carries circuits with an end at the peer that has a node key. A circuit ends when
+	// that changes.
+	Serves func(chain.PublicKey) bool
 	// HandshakeTimeout limits the handshake of a circuit that another peer has opened.
 	HandshakeTimeout time.Duration
 

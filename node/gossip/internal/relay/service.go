@@ -82,6 +82,9 @@ func (s *Service) Serve(in network.Stream) {
 	}
 
 	c := &carried{source: source, target: target, in: in, client: address.Client(in.Conn().RemoteMultiaddr())}
+	if !s.servesBothEnds(c) {
+		return
+	}
 	added := s.add(c)
 	if !added {
 		return
@@ -131,10 +134,17 @@ func (s *Service) forward(ctx context.Context, c *carried, sender *Peer, from, t
 		if err := s.classOf(c).bytes.WaitN(ctx, size); err != nil {
 			return
 		}
+		if !s.servesBothEnds(c) {
+			return
+		}
 		if _, err := w.Write(buffer[:size]); err != nil {
 			return
 		}
 	}
+}
+
+func (s *Service) servesBothEnds(c *carried) bool {
+	return s.cfg.Serves(c.source.key) && s.cfg.Serves(c.target.key)
 }
 
 // classOf returns the class of a circuit, which changes when a peer becomes a validator.
