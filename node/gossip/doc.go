@@ -21,6 +21,7 @@
 //	snapshots          request and response, for snapshot sync                           /snapshot/1, /headers/1
 //	first height       request and response: the oldest block that the peer still has                    /base/1
 //	claims             request: the sender's owner and addresses, again when they change                 /claims/1
+//	guests             request: the sender's privacy and guests, again when they change                  /guests/1
 //	circuits           a connection of two peers that cannot dial each other, through a third            /relay/1, /relayed/1
 //
 // All run over libp2p: TCP or QUIC, TLS or Noise, so that a peer id is proven and nothing in between can read or change
@@ -42,6 +43,23 @@
 // and reached through a relay if that fails. A node dials as soon as it starts: after its address has changed it
 // reconnects in moments, however long a name service keeps the old one. Where all nodes may change theirs at the same time,
 // there is the service: one address behind which any node answers with its own addresses.
+//
+// # Private chains
+//
+// With [Config.Privacy], the roster judges each peer as a member, a guest or a stranger. A stranger receives nothing of the
+// chain. That is checked where data leaves, so it does not depend on when a connection closes:
+//
+//	frames         Network.queue
+//	answers        serve, and admittedWriter for each part of a long answer
+//	transactions   meshStream and Network.syncPool; mesh.inspect drops those that a stranger sends
+//	circuits       relay.Config.Serves, for both ends and each buffer
+//
+// The gate refuses a stranger unless this node needs it (Network.mayConnect): it is a seed, it carries a circuit of this
+// node, or this node is searching. The node then takes its frames and fetches from it, as votes and blocks prove
+// themselves. So the most advanced node admits every validator that the next block needs, and these accept it however old
+// their state is. A searching node passes on no transactions, because its state may admit former members.
+//
+// A new protocol needs a row in the test that a stranger receives nothing, which fails without one.
 //
 // # Everything a peer sends is hostile
 //

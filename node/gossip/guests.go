@@ -105,10 +105,11 @@ func (n *Network) owesGuestList(l *link) bool {
 // guestListFor returns what this node tells a peer. A stranger gets an empty list.
 func (n *Network) guestListFor(l *link) *guestsAsk {
 	own := &guestsAsk{Private: n.roster.isPrivate()}
+	guests := n.roster.ownGuests()
 	if !n.roster.admits(l.key) {
 		return own
 	}
-	for _, key := range n.roster.ownGuests() {
+	for _, key := range guests {
 		own.Guests = append(own.Guests, key[:]...)
 	}
 	return own

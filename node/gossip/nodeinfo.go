@@ -34,6 +34,7 @@ type identity struct {
 	listenPort int          // where that is not the port that it announces; else 0
 	ips        []netip.Addr // none from nodes of older versions
 	starting   bool         // it may not listen yet
+	private    bool         // it accepts only members and guests
 }
 
 // seedClient asks seeds, which may be behind a proxy that redirects. serviceClient asks the service, which is the nodes themselves. Each request
@@ -93,6 +94,7 @@ func readIdentity(body []byte, genesis chain.Hash) (identity, error) {
 		P2PPort     int      `json:"p2pPort"`
 		ListenPort  int      `json:"listenPort"`
 		Addresses   []string `json:"addresses"`
+		Private     bool     `json:"private"`
 	}
 	if err := json.Unmarshal(body, &node); err != nil {
 		return identity{}, fmt.Errorf("identify node: %w", err)
@@ -111,7 +113,7 @@ func readIdentity(body []byte, genesis chain.Hash) (identity, error) {
 	case node.P2PPort < 1 || node.P2PPort > 65535:
 		return identity{}, fmt.Errorf("identify node: it reports peer port %d", node.P2PPort)
 	}
-	out := identity{id: id, port: node.P2PPort, starting: node.State == api.StateStarting}
+	out := identity{id: id, port: node.P2PPort, starting: node.State == api.StateStarting, private: node.Private}
 	if node.ListenPort > 0 && node.ListenPort <= 65535 && node.ListenPort != node.P2PPort {
 		out.listenPort = node.ListenPort
 	}

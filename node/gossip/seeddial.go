@@ -54,6 +54,8 @@ func (d *discovery) dialByID(ctx context.Context, t target) error {
 		return wrongNode("is on another chain")
 	case mismatch:
 		return wrongNode(fmt.Sprintf("is another node, %s: correct the peer id, or ask for a new invitation", other.Actual))
+	case d.roster.isPrivate() && !d.isDirectPeer(t.id):
+		return d.notAdmitted("does not accept this node")
 	case err != nil || len(protocols) == 0:
 		return wrongNode("does not accept this node: no node runs there, this is not its port for peers (8010 by default), " +
 			"a firewall is in the way, it is on another chain, or it has peers enough")
@@ -70,14 +72,23 @@ func (d *discovery) dialByAPI(ctx context.Context, t target) (PeerID, error) {
 
 	d.seedPeers.set(t, node.id)
 	err = d.dialIdentified(ctx, node, t.ip)
+	refused := node.private && node.id != d.self && !d.isDirectPeer(node.id) // after the handshake, so err may be nil
 	switch {
-	case err == nil:
+	case err == nil && !refused:
 		return node.id, nil
 	case node.starting:
 		return "", wrongNode("is still starting")
+	case refused:
+		return "", d.notAdmitted("is private, and does not accept this node")
 	}
 	return "", wrongNode(fmt.Sprintf("answers, but does not accept this node at its port for peers, %d: "+
 		"a firewall is in the way, or it has peers enough", node.port))
+}
+
+// notAdmitted explains the refusal by a seed on a private chain.
+func (d *discovery) notAdmitted(refusal string) error {
+	return wrongNode(fmt.Sprintf("%s: ask an owner to list %s as a guest; if this node is admitted already, "+
+		"check that the seed runs and that no firewall blocks its port for peers", refusal, d.self))
 }
 
 // dialIdentified dials a node at the IP of its API, and then at the other addresses that it reports: behind a load
