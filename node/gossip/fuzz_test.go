@@ -78,6 +78,14 @@ func cborReaders() []hostile.Reader {
 			Use: func(v any) { v.(*claimsAsk).valid(PeerID(some[0].ID), true) },
 		},
 		{
+			Name: "guests", Write: chain.Encode, Samples: [][]byte{chain.Encode(&guestsAsk{Private: true, Guests: make([]byte, 3*keyBytes)})},
+			Read: func(b []byte) (any, error) {
+				v := new(guestsAsk)
+				return v, chain.Decode(b, v, maxGuestsBytes)
+			},
+			Use: func(v any) { _, _ = v.(*guestsAsk).list() },
+		},
+		{
 			Name: "peers", Write: chain.Encode, Samples: [][]byte{chain.Encode(some), chain.Encode(some[:1])},
 			Read: func(b []byte) (any, error) {
 				var answer []known
