@@ -16,11 +16,13 @@ import (
 	"github.com/posnet/posnet/node/textfile"
 )
 
-// The keys of an invitation's data. The last two are also names of files in a node's --live-dir, with the same format.
+// The keys of an invitation's data. TrustedKey and PeersKey are also names of files in a node's --live-dir, with the
+// same format.
 const (
 	GenesisKey = "genesis.json"
 	TrustedKey = "trusted-block"
 	PeersKey   = "peers"
+	PrivateKey = "private"
 )
 
 // MaxBytes is the size limit of an identity file, and of an invitation: kubectl may print its genesis twice, once in an
@@ -33,6 +35,7 @@ type Invitation struct {
 	Genesis *chain.Genesis
 	Trusted *Block   // nil: the node starts from the genesis
 	Peers   []string // as --peers takes them
+	Private bool     // the chain is private, and so must be the nodes that join it
 }
 
 // Block names a final block.
@@ -58,7 +61,8 @@ func ParseBlock(text string) (*Block, error) {
 }
 
 // Fingerprint is what people compare by phone, such as 3f9c-81aa-04d2-77be-19f0: 80 bits of a hash of the genesis hash and the trusted
-// block. It does not cover the name or the peers, which prove themselves and may be edited.
+// block. It does not cover the name or the peers, which prove themselves and may be edited. Nor does it cover Private,
+// so that releases without private chains show the same one.
 func (i *Invitation) Fingerprint() string {
 	genesis, block := i.Genesis.Hash(), cmp.Or(i.Trusted, &Block{})
 	sum := chain.Sum(bytes.Join([][]byte{[]byte("posnet/invitation/v1"), genesis[:], chain.Uint64(block.Height), block.Hash[:]}, nil))
@@ -84,6 +88,9 @@ func (i *Invitation) Marshal() ([]byte, error) {
 		"apiVersion: v1\nkind: ConfigMap\nmetadata:\n  name: %q\ndata:\n", name)
 	if i.Trusted != nil {
 		file = fmt.Appendf(file, "  %s: %s\n", TrustedKey, i.Trusted)
+	}
+	if i.Private {
+		file = fmt.Appendf(file, "  %s: \"true\"\n", PrivateKey)
 	}
 	const indent = "\n    "
 	file = fmt.Appendf(file, "  %s: |%s\n", PeersKey, strings.Join(append([]string{""}, i.Peers...), indent))
@@ -155,6 +162,12 @@ func FromData(data map[string]string) (_ *Invitation, err error) {
 	}
 	if i.Peers, err = parsePeers(data[PeersKey]); err != nil {
 		return nil, fmt.Errorf("%s: %w", PeersKey, err)
+	}
+	if text := strings.TrimSpace(data[PrivateKey]); text != "" {
+		i.Private, err = strconv.ParseBool(text)
+		if err != nil {
+			return nil, fmt.Errorf("%s: %s is neither true nor false", PrivateKey, textfile.Quote(text))
+		}
 	}
 	return i, nil
 }
