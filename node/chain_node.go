@@ -32,6 +32,7 @@ type chainNode struct {
 	peerKey     *peerKeyWatcher
 	blockServer peers.BlockServer
 	catchup     *catchup.Catchup
+	search      *search // nil unless the chain is private
 
 	loop    *loop
 	halt    *halt

@@ -64,6 +64,10 @@ type Config struct {
 	// PrivateChain makes the node serve only the members of the chain and their guests, and its API need tokens. DataDir
 	// remembers it: see [Config.IsPrivate].
 	PrivateChain bool
+	// ForgetPrivacy opens a node whose DataDir remembers PrivateChain, unless that is set too.
+	ForgetPrivacy bool
+	// Guests are the peer ids that this node admits to a private chain, at most [gossip.MaxGuests].
+	Guests []string
 	// TrustHeight and TrustHash are the height and the hash, in hexadecimal, of a block from a trusted source, such as another node of the
 	// same owner. With them a node without a state downloads that of a recent height from its peers, verified from this block on,
 	// instead of executing all blocks since the genesis; it then has no blocks of lower heights. A node with a state keeps it, and ends
@@ -198,6 +202,9 @@ func (c *Config) Check() error {
 		if err := gossip.CheckSeed(s); err != nil {
 			return fmt.Errorf("--peers %w", err)
 		}
+	}
+	if _, err := parseGuests(c.Guests); err != nil {
+		return fmt.Errorf("--guests: %w", err)
 	}
 	if err := gossip.CheckOwner(c.Owner); err != nil {
 		return fmt.Errorf("--owner %w", err)

@@ -24,6 +24,7 @@ const (
 	knownPeersFile    = "peers.json" // lists the peers that were connected, and may be deleted at any time
 	apiTokensFile     = "api-tokens" // has the tokens of a private node without --api-token-file
 	repairRequestFile = "repair"     // requests a repair by its presence
+	privateFile       = "private"    // makes the node private by its presence
 	asideDir          = "damaged"    // has what a repair has moved aside
 )
 

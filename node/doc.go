@@ -23,6 +23,7 @@
 //	publisher         passes what the replica does to the other parts            publisher.go
 //	applier           has the replica commit the blocks that catch-up fetches    applier.go
 //	entrant           registers the validator, and enters the set                enter.go
+//	search            tells when a private node connects to strangers            privacy.go
 //	package peers     connects gossip to the loop, the pool and the store
 //	package query     answers the API
 //	package measure   updates the metrics

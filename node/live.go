@@ -12,6 +12,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/gossip"
 	"github.com/posnet/posnet/node/httpapi"
 	"github.com/posnet/posnet/node/invitation"
@@ -32,17 +33,18 @@ const (
 // liveSettings are the settings that may change while a node runs. They begin with the values of [Config], which files
 // then override.
 type liveSettings struct {
-	keepBlocks atomic.Uint64                   // the newest blocks that stay when there is no room; 0: all
-	diskSize   atomic.Uint64                   // bytes that the data directory may take; 0: what the file system has
-	archive    atomic.Bool                     // this node keeps all blocks, whatever keepBlocks is
-	trusted    atomic.Pointer[snapshot.Trust]  // the block that may replace the node's state; nil: none
-	upgrade    atomic.Pointer[replica.Upgrade] // the version of the protocol that the node votes for
-	register   atomic.Bool                     // register the account as a validator
-	peers      atomic.Pointer[[]string]        // seeds, in addition to those of the flag
-	announce   atomic.Pointer[string]          // host:port, or empty
-	owner      atomic.Pointer[string]          // or empty
-	apiTokens  httpapi.Tokens                  // of [APISettings.TokenFile]
-	resume     atomic.Uint64                   // see [liveSettings.permissionToResume]
+	keepBlocks atomic.Uint64                     // the newest blocks that stay when there is no room; 0: all
+	diskSize   atomic.Uint64                     // bytes that the data directory may take; 0: what the file system has
+	archive    atomic.Bool                       // this node keeps all blocks, whatever keepBlocks is
+	trusted    atomic.Pointer[snapshot.Trust]    // the block that may replace the node's state; nil: none
+	upgrade    atomic.Pointer[replica.Upgrade]   // the version of the protocol that the node votes for
+	register   atomic.Bool                       // register the account as a validator
+	peers      atomic.Pointer[[]string]          // seeds, in addition to those of the flag
+	guests     atomic.Pointer[[]chain.PublicKey] // those of the flag and of the file
+	announce   atomic.Pointer[string]            // host:port, or empty
+	owner      atomic.Pointer[string]            // or empty
+	apiTokens  httpapi.Tokens                    // of [APISettings.TokenFile]
+	resume     atomic.Uint64                     // see [liveSettings.permissionToResume]
 
 	resumeAtStart uint64 // the value of resume when the process started
 
@@ -64,6 +66,10 @@ func newLiveSettings(cfg *Config) (*liveSettings, error) {
 	if err != nil {
 		return nil, err
 	}
+	guests, err := parseGuests(cfg.Guests)
+	if err != nil {
+		return nil, err
+	}
 
 	l := &liveSettings{dir: cfg.LiveDir, log: cfg.Log.Logger}
 	l.keepBlocks.Store(cfg.KeepBlocks)
@@ -72,6 +78,7 @@ func newLiveSettings(cfg *Config) (*liveSettings, error) {
 	l.upgrade.Store(&upgrade)
 	l.register.Store(cfg.Register)
 	l.peers.Store(new([]string))
+	l.guests.Store(&guests)
 	l.announce.Store(new(cfg.Announce))
 	l.owner.Store(new(cfg.Owner))
 
@@ -163,6 +170,7 @@ func (l *liveSettings) filesInDir(cfg *Config) []*liveFile {
 		}),
 		newLiveFile("register", l.register.Load, l.register.Store, strconv.ParseBool),
 		newLiveFile("peers", l.peers.Load, l.peers.Store, parsePeers),
+		l.guestsFile(cfg.Guests),
 		newLiveFile("announce", l.announce.Load, l.announce.Store, func(value string) (*string, error) {
 			own, err := parseAnnounce(value, cfg.Ordinal)
 			return new(cmp.Or(own, cfg.Announce)), err
@@ -220,7 +228,12 @@ func (l *liveSettings) reload() {
 
 // forPeers returns the settings of the network of peers.
 func (l *liveSettings) forPeers() gossip.Settings {
-	return gossip.Settings{Seeds: *l.peers.Load(), Announce: *l.announce.Load(), Owner: *l.owner.Load()}
+	return gossip.Settings{
+		Seeds:    *l.peers.Load(),
+		Announce: *l.announce.Load(),
+		Owner:    *l.owner.Load(),
+		Guests:   *l.guests.Load(),
+	}
 }
 
 // wantsUpgrade returns the version of the protocol that the node votes for now, and from which height on.

@@ -72,6 +72,12 @@ func (p *process) addNetwork(c *chainNode, lastErr error) (err error) {
 	key, mode := choosePeerKey(p.identity, lastErr)
 	config := p.gossipConfig(c.genesisHash)
 	config.Key = key
+	if p.cfg.PrivateChain {
+		roster := peers.NewRoster(c.loop.view, c.store.StateReader())
+		c.search = &search{view: c.loop.view}
+		config.Privacy = &gossip.Privacy{Standing: roster.Standing, Searching: c.search.active}
+		p.logAdmission(key)
+	}
 
 	admissions := measure.Admissions{Metrics: &p.metrics.Mempool}
 	c.net, err = peers.NewNetwork(peers.Config{
@@ -89,12 +95,13 @@ func (p *process) addNetwork(c *chainNode, lastErr error) (err error) {
 		return err
 	}
 	c.peerKey = &peerKeyWatcher{
-		mode:    mode,
-		self:    &p.identity.Public,
-		started: time.Now(),
-		halt:    c.halt,
-		view:    c.loop.view,
-		peers:   c.net.Peers,
+		mode:     mode,
+		patience: cutOffPatience(p.cfg.PrivateChain, lastErr),
+		self:     &p.identity.Public,
+		started:  time.Now(),
+		halt:     c.halt,
+		view:     c.loop.view,
+		peers:    c.net.Peers,
 	}
 
 	trust, err := p.cfg.trust()
@@ -115,7 +122,14 @@ func (p *process) addNetwork(c *chainNode, lastErr error) (err error) {
 		Apply:   blocks.apply,
 		Log:     p.log,
 	})
-	return err
+	if err != nil {
+		return err
+	}
+
+	if c.search != nil {
+		c.search.progress = c.catchup.Progress
+	}
+	return nil
 }
 
 // gossipConfig has the key, addresses and seeds of the node, for the download of a snapshot and for the running chain.
@@ -175,6 +189,7 @@ func (p *process) addReporting(c *chainNode, trustedTime uint64) {
 		Accounts: c.accountIndex,
 		Network:  c.net,
 		Self:     self.Keys.Peer,
+		Private:  p.cfg.PrivateChain,
 		Now:      time.Now,
 		SyncTarget: func() (uint64, bool) {
 			at := progress()
@@ -197,6 +212,7 @@ func (p *process) addReporting(c *chainNode, trustedTime uint64) {
 		Upgrade:       p.live.wantsUpgrade,
 		Owners:        c.reader.Owners,
 		Peers:         c.net.Peers,
+		Privacy:       c.reader.Privacy,
 	})
 }
 

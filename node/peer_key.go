@@ -22,16 +22,21 @@ import (
 //
 // There may be no other process, as after the restore of an old backup. Peers that can only dial this node by its peer
 // ID would then lose it. So a node that is cut off returns to its own key, until the other process signs again.
+//
+// On a private chain a temporary key is a stranger's, so the node is always cut off with it. Once it has seen the other
+// process sign, it waits much longer before it takes that process's connections again.
 
 var (
 	errChangePeerKey = errors.New("the node changes its peer ID")
 	errYieldPeerKey  = fmt.Errorf("%w to a temporary one, because another process uses its keys", errChangePeerKey)
+	errYieldAgain    = fmt.Errorf("%w and still signs", errYieldPeerKey)
 	errRegainPeerKey = fmt.Errorf("%w back to its own, because it is cut off from the chain", errChangePeerKey)
 )
 
 const (
-	peerKeyInterval = 100 * time.Millisecond
-	cutOffAfter     = 20 * time.Second // without a block, a quorum or a connection to the other process
+	peerKeyInterval    = 100 * time.Millisecond
+	cutOffAfter        = 20 * time.Second // without a block, a quorum or a connection to the other process
+	privateCutOffAfter = 10 * time.Minute // the same on a private chain, after errYieldAgain
 )
 
 // peerKeyMode is which node key a run connects with, and why.
@@ -55,14 +60,23 @@ func choosePeerKey(id *Identity, lastErr error) (keys.PrivateKey, peerKeyMode) {
 	return newKey(), temporaryPeerKey
 }
 
+// cutOffPatience returns how long a run stays cut off with a temporary key. lastErr has ended the previous run.
+func cutOffPatience(private bool, lastErr error) time.Duration {
+	if private && errors.Is(lastErr, errYieldAgain) {
+		return privateCutOffAfter
+	}
+	return cutOffAfter
+}
+
 // peerKeyWatcher ends a run that has the wrong node key.
 type peerKeyWatcher struct {
-	mode    peerKeyMode
-	self    *chain.Identity
-	started time.Time
-	halt    *halt
-	view    func() *replica.View
-	peers   func() []gossip.Peer
+	mode     peerKeyMode
+	patience time.Duration // see [cutOffPatience]
+	self     *chain.Identity
+	started  time.Time
+	halt     *halt
+	view     func() *replica.View
+	peers    func() []gossip.Peer
 
 	signedElsewhere atomic.Bool // a block of this run has the validator's signature; only with regainedPeerKey
 
@@ -83,12 +97,12 @@ func (w *peerKeyWatcher) check(now time.Time) error {
 		}
 	case temporaryPeerKey:
 		w.noteContact(now)
-		if now.Sub(w.lastContact) >= cutOffAfter {
+		if now.Sub(w.lastContact) >= w.patience {
 			return errRegainPeerKey
 		}
 	case regainedPeerKey:
 		if w.signedElsewhere.Load() {
-			return errYieldPeerKey
+			return errYieldAgain
 		}
 	}
 	return nil

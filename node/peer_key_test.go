@@ -24,7 +24,7 @@ func watchedValidator(t *testing.T, mode peerKeyMode) (*peerKeyWatcher, *replica
 
 	v := &replica.View{Set: set}
 	return &peerKeyWatcher{
-		mode: mode, self: self, started: time.UnixMilli(1000),
+		mode: mode, patience: cutOffAfter, self: self, started: time.UnixMilli(1000),
 		view: func() *replica.View { return v }, peers: func() []gossip.Peer { return nil },
 	}, v
 }
@@ -69,6 +69,27 @@ func TestANodeYieldsItsKeyAgainWhenTheOtherProcessSignsANewBlock(t *testing.T) {
 		})
 		if err := w.check(w.started); !errors.Is(err, c.want) {
 			t.Errorf("after a block of time %d with signers %b: %v, want %v", c.time, c.signers, err, c.want)
+		}
+	}
+}
+
+func TestACopyOnAPrivateChainRarelyTakesTheConnectionsOfAnOriginalThatSigns(t *testing.T) {
+	t.Parallel()
+	regained, _ := watchedValidator(t, regainedPeerKey)
+	regained.signedElsewhere.Store(true)
+	yielded := regained.check(regained.started)
+
+	for name, c := range map[string]struct {
+		private bool
+		lastErr error
+		want    time.Duration
+	}{
+		"the original signs":            {true, yielded, privateCutOffAfter},
+		"there may be no other process": {true, errYieldPeerKey, cutOffAfter},
+		"the chain is open":             {false, yielded, cutOffAfter},
+	} {
+		if got := cutOffPatience(c.private, c.lastErr); got != c.want {
+			t.Errorf("%s: it waits %s, want %s", name, got, c.want)
 		}
 	}
 }

@@ -23,6 +23,7 @@ func Run(ctx context.Context, cfg Config) error {
 	}
 
 	cfg.cacheFiles()
+	cfg.PrivateChain = cfg.IsPrivate()
 	err := runOnce(ctx, &cfg, nil)
 	for ctx.Err() == nil && startsAgain(&cfg, err) {
 		cfg.Log.Logger.Warn("the node starts again", "reason", err)
@@ -85,6 +86,9 @@ func runOnce(ctx context.Context, cfg *Config, lastErr error) (err error) {
 		return err
 	}
 	defer func() { err = errors.Join(err, identity.Close()) }()
+	if err := recordPrivacy(cfg); err != nil {
+		return err
+	}
 	p := newProcess(*cfg, live, identity)
 
 	// Read the stored genesis before the API listens: if no node reports one, the operator may create a second.
@@ -170,6 +174,9 @@ func (p *process) runParts(ctx context.Context, c *chainNode) error {
 		c.peerKey.run,
 		func(ctx context.Context) error { return removeDamaged(ctx, p.cfg.DataDir, p.status.isReady) },
 		func(ctx context.Context) error { return c.pruner.RunState(ctx, p.cfg.KeepVersions) },
+	}
+	if c.search != nil {
+		parts = append(parts, c.search.run)
 	}
 	if c.accountIndex != nil {
 		parts = append(parts, c.accountIndex.Run)

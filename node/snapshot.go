@@ -60,6 +60,13 @@ func (p *process) joinBySnapshot(ctx context.Context, genesis *chain.Genesis, la
 func (p *process) downloadNetwork(genesis chain.Hash, lastErr error) gossip.Config {
 	config := p.gossipConfig(genesis)
 	config.Key, _ = choosePeerKey(p.identity, lastErr)
+	if p.cfg.PrivateChain {
+		config.Privacy = &gossip.Privacy{ // without a state, it knows no member
+			Standing:  func(chain.PublicKey) gossip.Standing { return gossip.StandingBarred },
+			Searching: func() bool { return true },
+		}
+		p.logAdmission(config.Key)
+	}
 	return config
 }
 

@@ -8,6 +8,7 @@ import (
 	"github.com/posnet/posnet/node/httpapi/api"
 	"github.com/posnet/posnet/node/join"
 	"github.com/posnet/posnet/node/replica"
+	"github.com/posnet/posnet/node/snapshot"
 	"github.com/posnet/posnet/node/telemetry"
 	"github.com/posnet/posnet/node/warnings"
 )
@@ -32,7 +33,11 @@ func (s *status) startDelay() *telemetry.Reason {
 	if download.TooOld && (s.cfg.Invited || s.live.hasInvitation()) {
 		code = api.ReasonTrustedBlockTooOld
 	}
-	return &telemetry.Reason{Code: code, Message: join.Describe(download)}
+	message := join.Describe(download)
+	if s.cfg.PrivateChain && download.Phase == snapshot.Discovering {
+		message += "; " + admissionAdvice(s.peerID)
+	}
+	return &telemetry.Reason{Code: code, Message: message}
 }
 
 // conditions are what may keep a node that has its chain from working normally.
@@ -94,5 +99,11 @@ func (c *chainNode) unheard(v *replica.View) string {
 	if missing == "" {
 		return ""
 	}
-	return strings.Join(append([]string{missing}, c.net.SeedErrors()...), "; ")
+
+	causes := append([]string{missing}, c.net.SeedErrors()...)
+	mayBeRefused := c.search != nil && !v.Validator
+	if mayBeRefused {
+		causes = append(causes, admissionAdvice(c.net.ID().String()))
+	}
+	return strings.Join(causes, "; ")
 }

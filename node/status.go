@@ -2,6 +2,7 @@ package node
 
 import (
 	"cmp"
+	"slices"
 	"sync/atomic"
 	"time"
 
@@ -60,6 +61,7 @@ func (s *status) Node() api.Node {
 		ListenPort:   s.cfg.PeerPort,
 		Announced:    settings.Announce,
 		Owner:        settings.Owner,
+		Private:      s.cfg.PrivateChain,
 		Protocol:     &api.Protocol{Known: chain.HeaderVersion},
 		Signed:       new(uint64),
 	}
@@ -111,8 +113,13 @@ func (s *status) describeRunning(info *api.Node, c *chainNode) {
 		info.Addresses = append(info.Addresses, ip.String())
 	}
 
-	info.Warnings = c.warnings.Current()
+	info.Warnings = publicWarnings(c.warnings.Current())
 	info.State, info.Reason, info.Message = c.conditions(v).state()
+}
+
+// publicWarnings omits the warning that would tell a stranger where to copy a private chain: /node needs no token.
+func publicWarnings(all []api.Warning) []api.Warning {
+	return slices.DeleteFunc(slices.Clone(all), func(w api.Warning) bool { return w.Reason == api.WarningPeerNotPrivate })
 }
 
 // describeDisk returns nil until the disk has been measured.

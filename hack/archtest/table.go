@@ -100,7 +100,8 @@ var Table = map[string]Rule{
 		"node/chain", "node/gossip", "node/ledger", "node/pause", "node/replica", "node/snapshot", "node/store", "node/telemetry",
 	}},
 	"node/peers": {Sequential: true, May: []string{
-		"node/catchup", "node/chain", "node/gossip", "node/mempool", "node/pause", "node/replica", "node/snapshot", "node/stake", "node/store",
+		"node/catchup", "node/chain", "node/gossip", "node/ledger", "node/mempool", "node/pause", "node/replica", "node/snapshot",
+		"node/stake", "node/store",
 	}},
 	"node/measure": {Sequential: true, May: []string{
 		"node/chain", "node/consensus", "node/gossip", "node/httpapi/api", "node/ledger", "node/mempool", "node/replica", "node/signer",

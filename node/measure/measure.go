@@ -33,9 +33,10 @@ type Config struct {
 	SyncTarget func() uint64          // the height to which the node catches up
 	Upgrade    func() replica.Upgrade // the version of the protocol that the node votes for
 
-	// Owners and Peers take locks of the network, so each scrape calls them, and the event loop does not.
-	Owners func() []api.Owner
-	Peers  func() []gossip.Peer
+	// These take locks of the network, so each scrape calls them, and the event loop does not.
+	Owners  func() []api.Owner
+	Peers   func() []gossip.Peer
+	Privacy func() *api.Privacy // returns nil if the node is not private
 }
 
 // Recorder updates the metrics of a node. Only the event loop may call its methods, except for SignedBlocks.

@@ -90,6 +90,14 @@ func (r *Recorder) sample() (s telemetry.Sample) {
 			s.RelayedPeers++
 		}
 	}
+	if p := r.cfg.Privacy(); p != nil {
+		s.Admissions = &telemetry.Admissions{
+			Members:    p.Members,
+			Guests:     p.Guests,
+			Strangers:  p.Strangers,
+			NotPrivate: p.NotPrivate,
+		}
+	}
 	return s
 }
 

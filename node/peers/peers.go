@@ -5,6 +5,7 @@
 //	transactions           to and from the pool       pool.go
 //	requests of peers      answered from the store    block_server.go
 //	blocks that it lacks   fetched by the catch-up    catchup.go
+//	who is a member        read from the state        roster.go
 package peers
 
 import (

@@ -26,6 +26,7 @@ type Sources struct {
 	Accounts *history.Index // nil: the node keeps no history of accounts
 	Network  Network
 	Self     chain.PublicKey // of this node, among its peers
+	Private  bool            // the node serves only members and guests
 
 	Now        func() time.Time
 	SyncTarget func() (height uint64, behind bool) // to which the node catches up, if it is behind
@@ -103,7 +104,7 @@ func (c *Chain) Status() api.Status {
 		CatchingUp: behind, SyncTarget: max(target, v.Height),
 		Validators: v.Set.Len(), TotalStake: api.Units(v.Set.Total()), OnlineStake: api.Units(v.Online), FaultTolerant: v.Set.FaultTolerant(v.OnlineBy),
 		Peers: len(c.from.Network.Peers()), Mempool: api.MempoolSize{Transactions: pool.Transactions, Bytes: pool.Bytes},
-		Warnings: c.from.Warnings(),
+		Privacy: c.Privacy(), Warnings: c.from.Warnings(),
 		// A single validator's view is always taken between two blocks, so its step is idle even when transactions wait.
 		Idle: v.Step == consensus.StepIdle && uint64(c.from.Pool().Executable()) < v.Params.MinTxs,
 	}
@@ -164,26 +165,6 @@ func (c *Chain) Draw(_ context.Context, height, round uint64) (*httpapi.Draw, er
 // WaitBlock implements httpapi.Chain.
 func (c *Chain) WaitBlock(ctx context.Context, height uint64) error {
 	return c.heightWaiters.wait(ctx, height)
-}
-
-// Peers implements httpapi.Chain.
-func (c *Chain) Peers() []api.Peer {
-	set, peers := c.view.Load().Set, c.from.Network.Peers()
-	out := make([]api.Peer, len(peers))
-	for i, p := range peers {
-		out[i] = api.Peer{
-			PeerID: p.ID.String(), Address: p.Addr, Direction: "outbound", Height: p.Height,
-			ConnectedSince: api.TimeOf(p.Since), LatencyMs: float64(p.Latency.Microseconds()) / 1000, Version: p.Version,
-			Owner: p.Owner, Announced: p.Announced, Relayed: p.Relayed,
-		}
-		if p.Inbound {
-			out[i].Direction = "inbound"
-		}
-		if member, ok := set.ByPeer(p.Key); ok {
-			out[i].Validator = set.At(member).Address.String()
-		}
-	}
-	return out
 }
 
 // absent converts an error of the store for a height to that of the API.

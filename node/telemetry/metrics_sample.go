@@ -12,6 +12,13 @@ import (
 type Sample struct {
 	Owners       []OwnerStake // at most one for each validator of the set
 	RelayedPeers int
+	Admissions   *Admissions // nil if the node is not private
+}
+
+// Admissions counts the connected peers of a private node.
+type Admissions struct {
+	Members, Guests, Strangers int
+	NotPrivate                 int // the members and guests that serve any peer
 }
 
 // OwnerStake is the stake of the validators that claim an owner, in base units. Name is empty for those that claim none.
@@ -29,6 +36,11 @@ var (
 		"The part of posnet_owner_stake whose votes this node has seen lately, in base units.", []string{"owner"}, nil)
 	relayedPeers = prometheus.NewDesc("posnet_peers_relayed",
 		"Connected peers whose connection runs through another peer.", nil, nil)
+	admittedPeers = prometheus.NewDesc("posnet_peers_by_admission",
+		"Connected peers, by admission (member, guest, stranger). Absent if the node is not private.",
+		[]string{"admission"}, nil)
+	openPeers = prometheus.NewDesc("posnet_peers_not_private",
+		"Connected members and guests that serve the chain to any peer. Absent if the node is not private.", nil, nil)
 )
 
 // sampler is a [prometheus.Collector] of samples.
@@ -41,6 +53,8 @@ func (s *sampler) Describe(out chan<- *prometheus.Desc) {
 	out <- ownerStake
 	out <- ownerOnline
 	out <- relayedPeers
+	out <- admittedPeers
+	out <- openPeers
 }
 
 func (s *sampler) Collect(out chan<- prometheus.Metric) {
@@ -53,5 +67,12 @@ func (s *sampler) Collect(out chan<- prometheus.Metric) {
 		name := cmp.Or(o.Name, "no_owner") // a claimed name has no underscore
 		out <- prometheus.MustNewConstMetric(ownerStake, prometheus.GaugeValue, float64(o.Total), name)
 		out <- prometheus.MustNewConstMetric(ownerOnline, prometheus.GaugeValue, float64(o.Online), name)
+	}
+
+	if a := now.Admissions; a != nil {
+		out <- prometheus.MustNewConstMetric(admittedPeers, prometheus.GaugeValue, float64(a.Members), "member")
+		out <- prometheus.MustNewConstMetric(admittedPeers, prometheus.GaugeValue, float64(a.Guests), "guest")
+		out <- prometheus.MustNewConstMetric(admittedPeers, prometheus.GaugeValue, float64(a.Strangers), "stranger")
+		out <- prometheus.MustNewConstMetric(openPeers, prometheus.GaugeValue, float64(a.NotPrivate))
 	}
 }

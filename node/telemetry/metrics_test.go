@@ -20,7 +20,9 @@ var update = flag.Bool("update", false, "rewrite the golden files")
 func touch(m *telemetry.Metrics) {
 	m.Peers.Message("vote", "in", 120)
 	m.Peers.Dropped("vote", "out")
-	m.SampleFrom(func() telemetry.Sample { return telemetry.Sample{Owners: []telemetry.OwnerStake{{Name: "acme"}}} })
+	m.SampleFrom(func() telemetry.Sample {
+		return telemetry.Sample{Owners: []telemetry.OwnerStake{{Name: "acme"}}, Admissions: &telemetry.Admissions{}}
+	})
 	m.HTTP.Request("GET", "/api/v1/status", 200, time.Millisecond)
 }
 

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/posnet/posnet/node/chain"
+	"github.com/posnet/posnet/node/gossip"
 	"github.com/posnet/posnet/node/replica"
 	"github.com/posnet/posnet/node/stake"
 )
@@ -93,6 +94,33 @@ func differentVersions(v *replica.View) string {
 		"and version %d is proposed by %s. It continues when more than two thirds of the stake want the same: "+
 		"set or remove the upgrade on some nodes, see \"Upgrade the protocol\" in docs/operations.md",
 		v.Version, otherVersion, heaviest(others))
+}
+
+// namedPeers is how many peers are named in a message.
+const namedPeers = 3
+
+// openPeers names the members and guests that are not private, or returns "" if there are none.
+func openPeers(peers []gossip.Peer) string {
+	var names []string
+	for _, p := range peers {
+		if !p.Open {
+			continue
+		}
+		role := string(p.Admission)
+		if p.Owner != "" {
+			role += ", owner " + p.Owner
+		}
+		names = append(names, fmt.Sprintf("%s (%s)", p.ID, role))
+	}
+	if len(names) == 0 {
+		return ""
+	}
+
+	text := strings.Join(names[:min(len(names), namedPeers)], ", ")
+	if len(names) > namedPeers {
+		text += fmt.Sprintf(" and %d more", len(names)-namedPeers)
+	}
+	return "anyone can copy the chain from " + text + ": every node needs --private-chain or spec.private"
 }
 
 // namedValidators is how many validators are named in a message.

@@ -92,6 +92,7 @@ func (m *Monitor) check() []api.Warning {
 	add(api.ReasonListening, MissingValidators(v))
 	add(api.WarningClocksDiffer, m.cfg.Network.ClockDifference())
 	add(api.WarningTrustTooOld, oldTrust(m.cfg.TrustedTime, uint64(time.Now().UnixMilli()), v.Params.Staking.Unbonding))
+	add(api.WarningPeerNotPrivate, openPeers(m.cfg.Network.Peers()))
 	add(api.WarningNoPeers, strings.Join(m.cfg.Network.SeedErrors(), "; "))
 	return found
 }

@@ -137,6 +137,7 @@ func (s *Settings) apply(cmd *cobra.Command, cfg *node.Config) error {
 	if err := s.applyInvitation(cmd.Flags(), cfg); err != nil {
 		return fmt.Errorf("--invitation: %w", err)
 	}
+	s.applyPrivacy(cmd.Flags(), cfg)
 	if file, err := textfile.Read(filepath.Join(cfg.DataDir, invitation.IdentityKey), invitation.MaxBytes); err == nil && !cmd.Flags().Changed("announce") {
 		if own, err := invitation.ParseIdentities(file); err == nil { // a node does not need this file
 			cfg.Announce = own[0].Announce
@@ -171,6 +172,24 @@ func (s *Settings) applyInvitation(flags *pflag.FlagSet, cfg *node.Config) error
 		cfg.TrustHeight, cfg.TrustHash, cfg.Invited = in.Trusted.Height, in.Trusted.Hash.String(), true
 	}
 	return nil
+}
+
+// applyPrivacy follows --private-chain if that is given, and otherwise an invitation, also one in place of the genesis.
+func (s *Settings) applyPrivacy(flags *pflag.FlagSet, cfg *node.Config) {
+	if flags.Changed("private-chain") {
+		cfg.ForgetPrivacy = !cfg.PrivateChain
+		return
+	}
+
+	file := s.invitation
+	if file == "" && !cfg.AwaitGenesis {
+		file = cfg.Genesis
+	}
+	if file == "" {
+		return
+	}
+	_, in, err := cfg.ReadGenesis(file) // the node reports the error
+	cfg.PrivateChain = err == nil && in != nil && in.Private
 }
 
 // podAddress is the address that the node announces to peers. POD_IP is a common variable of other tools, so a bad value is only a warning.

@@ -27,6 +27,7 @@ type createOptions struct {
 	accounts       []string      // each ACCOUNT=POS
 	genesisFile    string
 	invitationFile string // empty: no invitation is written
+	private        bool   // the invitation is that of a private chain
 }
 
 func newGenesisCreate() *cobra.Command {
@@ -53,6 +54,7 @@ To begin together, all owners run the same command with --time and --invitation,
 	cli.PathVar(f, &o.genesisFile, "out", "genesis.json", "`file` to make; an existing one is never overwritten")
 	cli.PathVar(f, &o.invitationFile, "invitation", "",
 		"make this invitation `file`, with the addresses that the identities announce; --out is then made only if it is given")
+	f.BoolVar(&o.private, "private-chain", false, "make the nodes that start with the invitation private")
 	f.TimeVar(&o.begins, "time", time.Time{}, []string{time.RFC3339, time.DateOnly},
 		"`time` of the genesis, such as 2026-01-05T09:00:00Z, or a day in UTC (default: now)")
 	f.StringArrayVar(&o.validators, "validator", nil,
@@ -72,6 +74,10 @@ func (o *createOptions) run(cmd *cobra.Command) error {
 	if invites && !flags.Changed("time") {
 		return fmt.Errorf("--invitation needs --time, so that all owners compute the same genesis: agree on one, such as %s",
 			time.Now().UTC().Format(time.DateOnly))
+	}
+	if o.private && !invites {
+		return errors.New("--private-chain needs --invitation, since a genesis does not record privacy: " +
+			"add that, or start every node with --private-chain")
 	}
 
 	in, err := o.assemble(cmd)
@@ -111,7 +117,7 @@ func (o *createOptions) assemble(cmd *cobra.Command) (*invitation.Invitation, er
 			o.begins.Format(time.DateOnly))
 	}
 
-	in := &invitation.Invitation{Genesis: g}
+	in := &invitation.Invitation{Genesis: g, Private: o.private}
 	for _, v := range o.validators {
 		if err := addValidator(in, v); err != nil {
 			return nil, fmt.Errorf("--validator %s: %w", v, err)

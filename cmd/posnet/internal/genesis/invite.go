@@ -28,7 +28,9 @@ func newInviteCommand(lookup lookupFunc) *cobra.Command {
 		Short: "Write the file with which another owner joins this chain",
 		Long: `Write an invitation to the standard output: a ConfigMap with the genesis, the newest block and the addresses that the node
 and its peers announce. 'posnet node --invitation' and spec.join of a PoSNetwork take it. It holds no secret and admits
-no validator: stake does. The other owner compares the fingerprint of 'posnet genesis show' with yours, for example by phone.`,
+no validator: stake does. The other owner compares the fingerprint of 'posnet genesis show' with yours, for example by phone.
+
+The invitation of a private node makes the newcomer's nodes private. They receive the chain once you list them as guests.`,
 		Example: "  posnet invite --name trade > trade.yaml\n  kubectl exec trade-0 -- posnet invite > trade.yaml",
 		Args:    cobra.NoArgs,
 	}
@@ -56,6 +58,10 @@ no validator: stake does. The other owner compares the fingerprint of 'posnet ge
 			return err
 		}
 		fmt.Fprintln(cmd.ErrOrStderr(), "fingerprint", in.Fingerprint())
+		if in.Private {
+			fmt.Fprintln(cmd.ErrOrStderr(), "the chain is private: ask for the peer ids of the newcomer's nodes, "+
+				"and list them in spec.guests, or in the file guests of --live-dir")
+		}
 
 		// Last, because a lookup may take many seconds.
 		if allPrivate(ctx, in.Peers, lookup) {
@@ -83,6 +89,7 @@ func invite(ctx context.Context, cmd *cobra.Command, c *client.Client, in *invit
 	if status.Height > 0 {
 		in.Trusted = &invitation.Block{Height: status.Height, Hash: status.BlockHash}
 	}
+	in.Private = status.Privacy != nil
 	if err := addAnnounced(ctx, c, in); err != nil {
 		return err
 	}
@@ -116,6 +123,7 @@ func addAnnounced(ctx context.Context, c *client.Client, in *invitation.Invitati
 	if err != nil {
 		return err
 	}
+	others.Peers = slices.DeleteFunc(others.Peers, func(p api.Peer) bool { return p.Admission == api.AdmissionStranger })
 	slices.SortFunc(others.Peers, func(a, b api.Peer) int { return cmp.Compare(b.Validator, a.Validator) })
 	lasting := gossip.IDOf(self.PeerKey).String() // self.PeerID is temporary while the node is stopped
 	for _, p := range slices.Insert(others.Peers, 0, api.Peer{PeerID: lasting, Announced: self.Announced}) {

@@ -67,7 +67,10 @@ func newGenesisShow() *cobra.Command {
 				if err := g.CheckTime(); err != nil {
 					cli.Warn(cmd, "unless this chain already runs: "+err.Error())
 				}
-				shown := shownInvitation{in.Name, in.Fingerprint(), in.Trusted, append([]string{}, in.Peers...), g.Hash(), g}
+				shown := shownInvitation{
+					Name: in.Name, Fingerprint: in.Fingerprint(), Private: in.Private, Trusted: in.Trusted,
+					Peers: append([]string{}, in.Peers...), GenesisHash: g.Hash(), Genesis: g,
+				}
 				return cli.Render(cmd.OutOrStdout(), output, shown, showInvitation)
 			}
 			return cli.Render(cmd.OutOrStdout(), output, g, showGenesis)
@@ -80,6 +83,7 @@ func newGenesisShow() *cobra.Command {
 type shownInvitation struct {
 	Name        string            `json:"name"`
 	Fingerprint string            `json:"fingerprint"`
+	Private     bool              `json:"private,omitempty"`
 	Trusted     *invitation.Block `json:"trustedBlock,omitempty"`
 	Peers       []string          `json:"peers"`
 	GenesisHash chain.Hash        `json:"genesisHash"`
@@ -92,6 +96,9 @@ func showInvitation(w io.Writer, in shownInvitation) {
 	}
 	cli.Row(w, "invitation", in.Name)
 	cli.Row(w, "fingerprint", in.Fingerprint)
+	if in.Private {
+		cli.Row(w, "private", "yes: an owner must list the nodes that join as guests")
+	}
 	if in.Trusted != nil {
 		cli.Row(w, "trusted block", fmt.Sprintf("%s; what follows is the genesis, and may have changed since", in.Trusted))
 	}

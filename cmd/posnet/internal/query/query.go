@@ -75,6 +75,7 @@ func showStatus(w io.Writer, s *api.Status) {
 	showOffline(w, s.Owners)
 	cli.Row(w, "fault tolerant", yes(s.FaultTolerant))
 	cli.Row(w, "peers", s.Peers)
+	showPrivacy(w, s.Privacy)
 	cli.Row(w, "waiting", cli.Plural(s.Mempool.Transactions, "transaction"))
 	cli.Row(w, "node version", cmp.Or(s.Version, "unknown"))
 	showWarnings(w, s.Warnings)
@@ -113,6 +114,9 @@ func showNode(w io.Writer, n *api.Node) {
 	}
 	if n.Owner != "" {
 		cli.Row(w, "owner", n.Owner)
+	}
+	if n.Private {
+		cli.Row(w, "private", "yes")
 	}
 	showWarnings(w, slices.DeleteFunc(n.Warnings, func(w api.Warning) bool { return strings.Contains(n.Message, w.Message) })) // those that the message already has
 }

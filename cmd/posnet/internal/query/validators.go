@@ -6,12 +6,10 @@ import (
 	"fmt"
 	"io"
 	"slices"
-	"time"
 
 	"github.com/spf13/cobra"
 
 	"github.com/posnet/posnet/cmd/posnet/cli"
-	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/httpapi/api"
 	"github.com/posnet/posnet/node/httpapi/client"
 )
@@ -66,22 +64,6 @@ func showOffline(w io.Writer, owners []api.Owner) {
 		offline = []string{"none"}
 	}
 	cli.Rows(w, "owners offline", offline...)
-}
-
-func queryPeers(r *cli.Remote) *cobra.Command {
-	cmd := ask(r, "peers", "The nodes a node is connected to", "", (*client.Client).Peers, showPeers)
-	cmd.Long = cmd.Short + ". A relayed connection runs through another peer.\n" + ownerHelp
-	return cmd
-}
-
-func showPeers(w io.Writer, p *api.Peers) {
-	row := table(w, 8, slices.ContainsFunc(p.Peers, func(x api.Peer) bool { return x.Owner != "" || x.Relayed }))
-	row("PEER", "ADDRESS", "DIRECTION", "HEIGHT", "CONNECTED", "LATENCY", "VALIDATOR", "VERSION", "OWNER", "RELAYED")
-	for _, x := range p.Peers {
-		validator, _ := chain.ParseAddress(x.Validator) // zero if it is none
-		row(x.PeerID, x.Address, x.Direction, x.Height, time.Since(x.ConnectedSince.Time).Round(time.Second), fmt.Sprintf("%.1f ms", x.LatencyMs),
-			cli.Short(validator), cmp.Or(x.Version, "-"), cmp.Or(x.Owner, "-"), yes(x.Relayed))
-	}
 }
 
 // table returns a function that writes a row: only its first columns, unless wide is set.
