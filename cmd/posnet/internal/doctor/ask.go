@@ -2,6 +2,7 @@ package doctor
 
 import (
 	"context"
+	"crypto/tls"
 	"errors"
 	"net"
 	"net/http"
@@ -33,10 +34,24 @@ type nodeAnswer struct {
 
 // askNode asks the API at host:port who it is.
 func (s *subject) askNode(address string) (nodeAnswer, error) {
+	return s.askAt("http://"+address, direct.Transport)
+}
+
+// askSelf asks the examined node. Its certificate names a public address, so its key identifies it instead.
+func (s *subject) askSelf() (nodeAnswer, error) {
+	address := localAddress(s.cfg.IP, s.cfg.APIPort)
+	if s.cfg.API.TLSCert == "" {
+		return s.askNode(address)
+	}
+	unverified := &tls.Config{InsecureSkipVerify: true} //nolint:gosec // a local address, and no token is sent
+	return s.askAt("https://"+address, &http.Transport{DisableKeepAlives: true, TLSClientConfig: unverified})
+}
+
+func (s *subject) askAt(base string, transport http.RoundTripper) (nodeAnswer, error) {
 	ctx, cancel := context.WithTimeout(s.ctx, patience)
 	defer cancel()
-	noted := &dateNoter{RoundTripper: direct.Transport}
-	c, err := client.New("http://"+address, &http.Client{Transport: noted})
+	noted := &dateNoter{RoundTripper: transport}
+	c, err := client.New(base, &http.Client{Transport: noted})
 	if err != nil {
 		return nodeAnswer{}, err
 	}

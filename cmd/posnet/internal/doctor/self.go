@@ -32,7 +32,7 @@ func (s *subject) findSelf() self {
 	if s.cfg.APIPort == 0 {
 		return me
 	}
-	answer, err := s.askNode(localAddress(s.cfg.IP, s.cfg.APIPort))
+	answer, err := s.askSelf()
 	if err != nil {
 		return me
 	}
@@ -73,6 +73,7 @@ func localAddress(ip string, port int) string {
 func checkNode(s *subject) Finding {
 	me := s.self()
 	const log = "its log has details (kubectl logs, or its terminal)"
+	open := int(me.metrics["posnet_peers_not_private"]) // its warning needs a token
 	switch n := me.node; {
 	case n != nil && n.State == api.StateStopped:
 		return fault("follow its message; docs/troubleshooting.md#nodestopped has the steps", "it no longer signs: %s: %s", n.Reason, n.Message)
@@ -82,6 +83,9 @@ func checkNode(s *subject) Finding {
 		return warn(log, "it runs, height %d: %s: %s", n.Height, n.Reason, n.Message)
 	case n != nil && len(n.Warnings) > 0:
 		return warn(log, "it runs, height %d: %s", n.Height, n.Warnings[0].Message)
+	case n != nil && open > 0:
+		return warn("posnet query peers names them: ask their owners to set --private-chain or spec.private",
+			"it runs, height %d: anyone can copy the chain from %s", n.Height, cli.Plural(open, "peer"))
 	case n != nil && n.State != api.StateRunning:
 		return ok("it runs, height %d: %s %s", n.Height, n.State, n.Message)
 	case n != nil:

@@ -156,12 +156,13 @@ func voteOf(rules *api.Rules, voter chain.Address) *api.Decision {
 }
 
 // warnOfDecision warns of side effects of a decision or vote: an earlier vote of the same validator ends, validators leave the set,
-// rewards can be minted.
+// rewards can be minted, a barred relay stays in use.
 func (s *sender) warnOfDecision(ctx context.Context, rules *api.Rules, tx *chain.Tx) error {
 	if d := voteOf(rules, tx.From); d != nil && d.Id != chain.Sum(tx.To[:], tx.Payload) {
 		s.warn("a validator has one vote at a time: this one replaces yours for %s", d.Id.Short())
 	}
 	if !tx.To.IsZero() {
+		s.warnOfLastRelay(ctx, tx)
 		return nil
 	}
 	_, becomes, err := tx.ParamsChange()
