@@ -49,6 +49,8 @@ var judges = map[string][]string{
 	"node/store":     {"node/store", "node/replica"},
 	"node/replica":   {"node/replica", "node/sim"},
 	"node/catchup":   {"node/catchup", "node/sim"},
+
+	"node/gossip/internal/relay": {"node/gossip/internal/relay", "node/gossip"},
 }
 
 // try plants one mutant and lets tests or the simulator judge it.

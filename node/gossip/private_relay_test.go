@@ -32,7 +32,6 @@ func relayedMembers(t *testing.T) (relay, a, b privateNode) {
 
 func TestMembersKeepABarredRelayWhileTheyNeedIt(t *testing.T) {
 	t.Parallel()
-	skipIfShort(t)
 	relay, a, b := relayedMembers(t)
 
 	for _, n := range []privateNode{a, b} {

@@ -5,6 +5,7 @@ import (
 	"context"
 	"encoding/binary"
 	"io"
+	"slices"
 	"strings"
 	"sync"
 	"testing"
@@ -17,6 +18,7 @@ import (
 	"github.com/libp2p/go-libp2p/core/protocol"
 	"github.com/libp2p/go-libp2p/p2p/net/swarm"
 	ma "github.com/multiformats/go-multiaddr"
+	"golang.org/x/time/rate"
 	"google.golang.org/protobuf/proto"
 
 	"github.com/posnet/posnet/node/chain"
@@ -131,12 +133,17 @@ func (s *spy) connect(t *testing.T, transport string, via *node) {
 	}))
 
 	var stream network.Stream
+	again := rate.Sometimes{Interval: 2 * time.Second} // a second circuit would end the first before the host has it
 	eventually(t, "the spy is connected", func() bool {
 		if !s.isConnected() {
-			_ = s.dial(t.Context(), transport, via)
+			again.Do(func() { _ = s.dial(t.Context(), transport, via) })
+			return false
+		}
+		if !slices.Contains(s.target.peerIDs(), s.ID()) {
+			return false
 		}
 		stream, _ = s.open(t.Context(), s.target.ID(), s.target.protos.mesh)
-		return stream != nil && s.target.peer(s.ID()).ID != ""
+		return stream != nil
 	})
 	writeAll(stream, append(binary.AppendUvarint(nil, uint64(len(rpc))), rpc...))
 }

@@ -40,6 +40,8 @@ var secretGuest = chain.PublicKey(chain.Sum([]byte("a secret guest")))
 func (s *spying) exposures() map[protocol.ID]exposure {
 	p := s.n.protos
 	hello := append(appendHead(nil, frameHello, processIDBytes), s.n.processID[:]...)
+	askBase := chain.Encode(&baseAsk{}) // the node sends these two requests to a stranger, too
+	askPeers := chain.Encode(&peersAsk{Max: maxKnown})
 	return map[protocol.ID]exposure{
 		p.consensus: {secret: []byte("secret vote"), public: hello},
 		p.mesh:      {secret: []byte("tx secret")},
@@ -51,8 +53,8 @@ func (s *spying) exposures() map[protocol.ID]exposure {
 		p.blocks:    {request: chain.Encode(&blocksAsk{From: 5, Max: 1}), secret: []byte("block 5")},
 		p.headers:   {request: chain.Encode(&headersAsk{From: 5, Max: 1}), secret: []byte("header 5")},
 		p.snapshot:  {request: chain.Encode(&partAsk{Part: PartChunk, Height: 8}), secret: []byte("chunk 0 of 8")},
-		p.base:      {request: chain.Encode(&baseAsk{}), secret: chain.Encode(&baseAnswer{Base: 5})},
-		p.peers:     {request: chain.Encode(&peersAsk{Max: maxKnown}), secret: []byte(s.member.ID())},
+		p.base:      {request: askBase, secret: chain.Encode(&baseAnswer{Base: 5}), public: askBase},
+		p.peers:     {request: askPeers, secret: []byte(s.member.ID()), public: askPeers},
 	}
 }
 
