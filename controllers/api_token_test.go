@@ -9,17 +9,19 @@ import (
 	"github.com/posnet/posnet/controllers/desired"
 )
 
-func TestTheOperatorSendsTheFirstTokenThatIsNotCommentedOut(t *testing.T) {
+func TestTheOperatorSendsTheFirstTokenThatIsNeitherCommentedOutNorReadOnly(t *testing.T) {
 	t.Parallel()
 	const want = "kept-0123456789abcdef"
+	const file = "\ufeff#old-0123456789abcdef\r\naudit-0123456789abcdef audit read-only\r\n" + want + " operator\r\n"
 	w := newFakeCluster(t, `{api: {tokenSecret: tokens}}`)
-	o := &observation{net: w.network()}
+	o := &observation{net: w.network(), pods: []*podView{{pod: &corev1.Pod{}}}}
 	w.must(w.api.Create(t.Context(), &corev1.Secret{
 		ObjectMeta: metav1.ObjectMeta{Namespace: o.net.Namespace, Name: "tokens"},
-		Data:       map[string][]byte{desired.TokenKey: []byte("\ufeff#old-0123456789abcdef\r\n" + want + "\r\n")},
+		Data:       map[string][]byte{desired.TokenKey: []byte(file)},
 	}))
 
-	if err := w.operator().observeAPIToken(t.Context(), o); err != nil || o.apiToken != want {
-		t.Errorf("the token is %q (%v), want %q", o.apiToken, err, want)
+	w.must(w.operator().observeTokens(t.Context(), o))
+	if got := o.pods[0].token.value; got != want {
+		t.Errorf("the token is %q, want %q", got, want)
 	}
 }

@@ -84,6 +84,9 @@ func (o *observation) ceremonyBlockers() string {
 	if wanted := desired.Replicas(o.net); len(o.pods) != int(wanted) {
 		return fmt.Sprintf("%d of %d validator pods exist", len(o.pods), wanted)
 	}
+	if o.wouldStartOpen() {
+		return waitsForPrivatePods
+	}
 	var missing []string
 	for i, v := range o.pods {
 		switch {

@@ -234,6 +234,8 @@ func (d *decision) desiredInput(o *observation, c Config, image string, stake po
 		Register:          o.enforcesStake(),
 		Upgrade:           d.upgrade.schedule,
 		Announce:          o.announcements(d.peeringPods),
+		Private:           o.private,
+		PodIDs:            o.podIDs,
 	}
 	if !d.stopped {
 		in.Replicas = d.scale.Replicas

@@ -35,6 +35,7 @@ func (r *Reconciler) diagnose(ctx context.Context, o *observation, d *decision, 
 		diagnoseMissingPods(o),
 		diagnosePendingResizes(o, now),
 		d.lost.waits,
+		diagnoseOpenPeers(o),
 	)
 
 	unbound, err := r.diagnoseUnboundClaims(ctx, o)

@@ -14,6 +14,7 @@
 // the earlier ones to have succeeded:
 //
 //	ensureCeremonySecret  create the secret with which pods attest that they belong to this network
+//	ensureTokenSecret     create the API token of a private network
 //	deleteEmptyClaims     delete volume claims without a volume that were created for another spec
 //	chooseTrustedBlock    find the block from which nodes join by snapshot, when one needs to
 //	applyWorkload         apply the objects of package desired that differ; volume claims before their pods
@@ -69,6 +70,12 @@
 // it is immutable and outlives the network; and the genesis depends only on the network, its accounts and the pods'
 // identities, so a second ceremony with the same pods would create the same one. A network with spec.join holds no
 // ceremony, and ignores an invitation to another chain.
+//
+// # Private networks
+//
+// A node remembers that it is private, so a network stays private until spec.private is false. Its pods are guests of
+// each other, which admits a new one before it has stake. The operator lists only a peer id that a pod has attested
+// with the ceremony secret: any program may answer at a pod's address.
 //
 // # At rest
 //

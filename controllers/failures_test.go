@@ -337,8 +337,8 @@ func TestCatchingUpIsNotWrittenBlockByBlock(t *testing.T) {
 // early are nodes whose clock is behind the operator's.
 type early struct{ *fakeCluster }
 
-func (e early) Status(ctx context.Context, host string) (chainclient.Status, error) {
-	s, err := e.fakeCluster.Status(ctx, host)
+func (e early) Status(ctx context.Context, host, token string) (chainclient.Status, error) {
+	s, err := e.fakeCluster.Status(ctx, host, token)
 	s.BlockTime.Time = s.BlockTime.Add(-45 * time.Second)
 	return s, err
 }

@@ -446,6 +446,7 @@ func (w *fakeCluster) Node(_ context.Context, host string) (chainclient.Node, er
 		return chainclient.Node{}, err
 	}
 	n := chainclient.Node{Version: "v1", State: api.StateAwaitingGenesis, Ordinal: uint64(ordinal), Address: d.account.Public()}
+	n.PeerKey = d.peer.Public()
 	if !w.released[ordinal] {
 		n.Protocol, n.ListenPort = &api.Protocol{Known: chain.HeaderVersion}, desired.PeerPort
 	}
@@ -509,7 +510,7 @@ func (w *fakeCluster) online(genesis chain.Hash) map[chain.Address]bool {
 	return online
 }
 
-func (w *fakeCluster) Validators(_ context.Context, host string) (chainclient.Validators, error) {
+func (w *fakeCluster) Validators(_ context.Context, host, _ string) (chainclient.Validators, error) {
 	d, _, err := w.host(host)
 	if err != nil || d.genesis == nil {
 		return chainclient.Validators{}, errors.Join(err, errDown)
@@ -527,8 +528,8 @@ func (w *fakeCluster) Validators(_ context.Context, host string) (chainclient.Va
 	return v, nil
 }
 
-func (w *fakeCluster) Status(ctx context.Context, host string) (chainclient.Status, error) {
-	v, err := w.Validators(ctx, host)
+func (w *fakeCluster) Status(ctx context.Context, host, token string) (chainclient.Status, error) {
+	v, err := w.Validators(ctx, host, token)
 	if err != nil {
 		return chainclient.Status{}, err
 	}
@@ -541,7 +542,7 @@ func (w *fakeCluster) Status(ctx context.Context, host string) (chainclient.Stat
 	return s, nil
 }
 
-func (w *fakeCluster) BlockHash(_ context.Context, host string, height uint64) (chain.Hash, error) {
+func (w *fakeCluster) BlockHash(_ context.Context, host, _ string, height uint64) (chain.Hash, error) {
 	d, ordinal, err := w.host(host)
 	if err != nil || d.genesis == nil || w.joins[ordinal] != "" || height > w.height() || height < w.first {
 		return chain.Hash{}, errors.Join(err, errDown)
@@ -575,7 +576,7 @@ func (w *fakeCluster) Attest(ctx context.Context, host string, secret []byte, ne
 	return a.Identity, nil
 }
 
-func (w *fakeCluster) Genesis(_ context.Context, host string, want chain.Hash) (*chain.Genesis, error) {
+func (w *fakeCluster) Genesis(_ context.Context, host, _ string, want chain.Hash) (*chain.Genesis, error) {
 	d, _, err := w.host(host)
 	if err != nil || d.genesis == nil || d.hash != want {
 		return nil, errors.Join(err, errDown)

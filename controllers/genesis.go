@@ -112,7 +112,7 @@ func (r *Reconciler) recoverGenesis(ctx context.Context, o *observation, hash st
 				continue
 			}
 		}
-		g, err := r.Nodes.Genesis(ctx, v.pod.Status.PodIP, want)
+		g, err := r.Nodes.Genesis(ctx, v.pod.Status.PodIP, v.token.value, want)
 		if err != nil {
 			failed = append(failed, failedRequest("the genesis from "+v.pod.Name, err))
 			continue

@@ -79,6 +79,8 @@ func (r *Reconciler) joinChain(
 		return r.publishIdentities(ctx, o, secret, treasury, peeringPods)
 	case o.invitation == nil || o.genesis != nil || d.Reason == v1alpha1.ReasonGenesisConflict:
 		return r.followGenesisDecision(ctx, o, d, secret)
+	case !d.Exists() && o.wouldStartOpen():
+		return genesisResult{waits: waitsForPrivatePods}, nil
 	case !d.Exists():
 		confirmed, err := r.confirmNoGenesis(ctx, o.net)
 		if err != nil || !confirmed {

@@ -11,6 +11,7 @@ import (
 
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/controllers/desired"
+	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/httpapi/api"
 )
 
@@ -41,6 +42,7 @@ type podAnnotations struct {
 	trustedBlock desired.TrustedBlock // zero if none is offered
 	upgrade      string               // empty if none is scheduled
 	peering      string               // a hash; empty without other owners
+	guests       []string             // the peer ids that the nodes list
 	resumeAbove  map[int32]uint64     // the permissions of stopped validators, by ordinal
 }
 
@@ -61,6 +63,23 @@ func (a podAnnotations) addTo(m *metav1.ObjectMeta, v *podView) {
 	if a.peering != m.Annotations[desired.PeeringAnnotation] {
 		metav1.SetMetaDataAnnotation(m, desired.PeeringAnnotation, a.peering)
 	}
+	if access := accessHash(v, a.guests); access != m.Annotations[desired.AccessAnnotation] {
+		metav1.SetMetaDataAnnotation(m, desired.AccessAnnotation, access)
+	}
+}
+
+// accessHash changes with the guests and, in a private pod, with the Secret of the tokens; empty if there are neither.
+func accessHash(v *podView, guests []string) string {
+	private := desired.IsPrivate(&v.pod.Spec)
+	if !private && len(guests) == 0 {
+		return ""
+	}
+
+	text := fmt.Append(nil, guests)
+	if private {
+		text = append(text, v.token.version...)
+	}
+	return chain.Sum(text).Short()
 }
 
 // syncPodMetadata adds the operator's annotations, spec.metadata and missing Datadog annotations to the pods.

@@ -44,12 +44,14 @@ type observation struct {
 	treasury           chain.Address          // the account that bonds the declared stake; zero if unknown
 	scheduledUpgrade   string                 // what nodes read as VERSION@HEIGHT; set only while spec.upgrade is pending
 
+	private bool           // the nodes are to be private
+	podIDs  desired.PodIDs // the peer ids that the pods have attested; empty unless private
+
 	// The following fields are set only on a chain of version 2 of the protocol.
 	params      *chain.Params
 	account     *chainclient.Account // the treasury's account; nil if unknown
 	steadyBonds steadyBonds          // nil if the account is unknown
 	treasuryKey *keys.PrivateKey     // nil if the operator changes no stake
-	apiToken    string               // the token for the nodes' API; empty if it asks for none
 }
 
 // afterClaims is the observation with the volume claims that a step has left.

@@ -37,6 +37,8 @@ func (r *Reconciler) observe(ctx context.Context, n *v1alpha1.PoSNetwork) (*obse
 		r.observeDownMachines,
 		r.observeHistory,
 		r.observeInvitation,
+		r.observePrivacy,
+		r.observeTokens,
 		r.queryChain,
 		r.abbreviateMessages,
 		r.queryTreasury,

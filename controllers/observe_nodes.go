@@ -66,12 +66,12 @@ func (r *Reconciler) queryChain(ctx context.Context, o *observation) error {
 			continue
 		}
 		host := v.pod.Status.PodIP
-		status, err := r.Nodes.Status(ctx, host)
+		status, err := r.Nodes.Status(ctx, host, o.tokenFor(host))
 		if err != nil {
 			failed = append(failed, failedRequest("the chain's status from "+v.pod.Name, err))
 			continue
 		}
-		validators, err := r.Nodes.Validators(ctx, host)
+		validators, err := r.Nodes.Validators(ctx, host, o.tokenFor(host))
 		if err != nil {
 			failed = append(failed, failedRequest("the validators from "+v.pod.Name, err))
 			continue

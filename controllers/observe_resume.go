@@ -126,7 +126,7 @@ func (r *Reconciler) currentHeight(ctx context.Context, o *observation, v *podVi
 	if !v.ready() {
 		return 0
 	}
-	status, err := r.Nodes.Status(ctx, v.pod.Status.PodIP)
+	status, err := r.Nodes.Status(ctx, v.pod.Status.PodIP, v.token.value)
 	if err != nil {
 		o.recordFailure("the chain's status from "+v.pod.Name, err)
 		return 0

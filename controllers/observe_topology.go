@@ -13,6 +13,7 @@ import (
 
 	"github.com/posnet/posnet/controllers/chainclient"
 	"github.com/posnet/posnet/controllers/parallel"
+	"github.com/posnet/posnet/node/httpapi/api"
 )
 
 // zoneTTL is how long the zone of a machine is remembered. Nodes are not watched: a cluster may have thousands.
@@ -69,20 +70,21 @@ func (r *Reconciler) readZone(ctx context.Context, machine string, last knownZon
 const maxRelaysAsked = 8
 
 // queryPeers asks for the connections of the pods that others can dial, and of one that only dials out. That one has a
-// direct connection to another owner's node only if the node can be dialled.
+// direct connection to another owner's node only if the node can be dialled. On a private network, the answers also show
+// whether the pods are admitted, and which peers are not private.
 func (r *Reconciler) queryPeers(ctx context.Context, o *observation) error {
-	if len(o.otherValidators()) == 0 {
+	if len(o.otherValidators()) == 0 && !o.private {
 		return nil
 	}
-	if o.apiToken == "" {
-		if err := r.observeAPIToken(ctx, o); err != nil {
-			return err
-		}
+
+	candidates := o.withGenesis()
+	if o.private { // a node does not list its peers while it starts, and a newcomer may start for long
+		candidates = filter(candidates, func(v *podView) bool { return !v.inState(api.StateStarting) })
 	}
 
-	asked := filter(o.withGenesis(), func(v *podView) bool { return o.announced(v.ordinal) != "" })
+	asked := filter(candidates, func(v *podView) bool { return o.announced(v.ordinal) != "" })
 	asked = asked[:min(len(asked), maxRelaysAsked)]
-	dialOut := filter(o.withGenesis(), func(v *podView) bool { return o.announced(v.ordinal) == "" })
+	dialOut := filter(candidates, func(v *podView) bool { return o.announced(v.ordinal) == "" })
 	if len(dialOut) > 0 {
 		now := r.Now() // a pod that has just started lacks connections
 		asked = append(asked, slices.MaxFunc(dialOut, func(a, b *podView) int {
@@ -95,7 +97,7 @@ func (r *Reconciler) queryPeers(ctx context.Context, o *observation) error {
 		err   error
 	}
 	answers := parallel.Map(asked, func(v *podView) answer {
-		peers, err := r.Nodes.Peers(ctx, v.pod.Status.PodIP, o.apiToken)
+		peers, err := r.Nodes.Peers(ctx, v.pod.Status.PodIP, v.token.value)
 		return answer{peers, err}
 	})
 

@@ -7,13 +7,10 @@ import (
 	"maps"
 	"slices"
 
-	corev1 "k8s.io/api/core/v1"
-
 	"github.com/posnet/posnet/controllers/chainclient"
 	"github.com/posnet/posnet/controllers/desired"
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/keys"
-	"github.com/posnet/posnet/node/tokenfile"
 )
 
 // queryTreasury reads the account of the treasury, on chains where stake can be unbonded.
@@ -28,18 +25,12 @@ func (r *Reconciler) queryTreasury(ctx context.Context, o *observation) error {
 	if err := r.observeTreasuryKey(ctx, o); err != nil {
 		return err
 	}
-	if o.treasury.IsZero() {
-		return nil
-	}
-	if err := r.observeAPIToken(ctx, o); err != nil {
-		return err
-	}
-	if o.chain.host == "" {
+	if o.treasury.IsZero() || o.chain.host == "" {
 		return nil
 	}
 
-	params, paramsErr := r.Nodes.Params(ctx, o.chain.host)
-	account, accountErr := r.Nodes.Account(ctx, o.chain.host, o.apiToken, o.treasury)
+	params, paramsErr := r.Nodes.Params(ctx, o.chain.host, o.tokenFor(o.chain.host))
+	account, accountErr := r.Nodes.Account(ctx, o.chain.host, o.tokenFor(o.chain.host), o.treasury)
 	if failure := cmp.Or(paramsErr, accountErr); failure != nil {
 		o.recordFailure("the chain's rules and the treasury's account", failure)
 		return nil // the rest of the reconcile does without them
@@ -103,20 +94,6 @@ func (r *Reconciler) observeTreasuryKey(ctx context.Context, o *observation) err
 	return nil
 }
 
-// observeAPIToken reads the first token of spec.api.tokenSecret. If the Secret is missing, the pods' events report that.
-func (r *Reconciler) observeAPIToken(ctx context.Context, o *observation) error {
-	name := o.net.Spec.API.TokenSecret
-	if name == "" {
-		return nil
-	}
-	tokens := &corev1.Secret{}
-	if _, err := read(ctx, r.Reader, o.net, name, tokens); err != nil {
-		return err
-	}
-	o.apiToken = tokenfile.First(tokens.Data[desired.TokenKey])
-	return nil
-}
-
 // queryRemainingStake asks again for lost and leaving validators that seem to have only stake of other accounts. The
 // list of validators is older than the treasury's account, and may still include stake that the treasury has withdrawn.
 func (r *Reconciler) queryRemainingStake(ctx context.Context, o *observation) {
@@ -127,7 +104,7 @@ func (r *Reconciler) queryRemainingStake(ctx context.Context, o *observation) {
 			continue
 		}
 
-		account, err := r.Nodes.Account(ctx, o.chain.host, o.apiToken, v.Address)
+		account, err := r.Nodes.Account(ctx, o.chain.host, o.tokenFor(o.chain.host), v.Address)
 		if err != nil {
 			o.recordFailure("validator "+v.Address.String(), err)
 			continue
@@ -157,7 +134,7 @@ func (r *Reconciler) queryUnlisted(ctx context.Context, o *observation) {
 
 	byAddress := func(a, b chain.Address) int { return bytes.Compare(a[:], b[:]) }
 	for _, a := range slices.SortedFunc(maps.Keys(missing), byAddress) {
-		account, err := r.Nodes.Account(ctx, o.chain.host, o.apiToken, a)
+		account, err := r.Nodes.Account(ctx, o.chain.host, o.tokenFor(o.chain.host), a)
 		if err != nil {
 			o.recordFailure("validator "+a.String(), err)
 			continue

@@ -22,6 +22,8 @@ type podView struct {
 	node     *chainclient.Node
 	// peers are the connections of its node; nil unless it was asked for them, and answered.
 	peers *chainclient.Peers
+	// token is the one that its node accepts; zero if the node asks for none.
+	token apiToken
 	// zone is that of its machine, as far as it is known.
 	zone knownZone
 	// previous is the UID of the pod before, if pods of this ordinal are replaced again and again.
@@ -122,6 +124,11 @@ func (v *podView) stoppedVoting() bool {
 // joinsBySnapshot reports whether the node needs the state of others to continue, or is downloading it.
 func (v *podView) joinsBySnapshot() bool {
 	return v.hasReason(api.ReasonHistoryMissing, api.ReasonJoiningBySnapshot, api.ReasonTrustedBlockTooOld)
+}
+
+// seeksSnapshot reports whether the node has found no peer that offers it a snapshot.
+func (v *podView) seeksSnapshot() bool {
+	return v.hasReason(api.ReasonJoiningBySnapshot) && strings.HasPrefix(v.node.Message, "looking for peers")
 }
 
 // joinTrouble is what keeps the node from downloading a snapshot, such as a peer that does not answer; empty: nothing.

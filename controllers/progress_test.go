@@ -145,7 +145,7 @@ func TestWaitingForAnInvitationHasNoDeadline(t *testing.T) {
 // failingStatus are nodes that report on themselves, but not on the chain.
 type failingStatus struct{ *fakeCluster }
 
-func (failingStatus) Status(context.Context, string) (chainclient.Status, error) {
+func (failingStatus) Status(context.Context, string, string) (chainclient.Status, error) {
 	return chainclient.Status{}, errDown
 }
 

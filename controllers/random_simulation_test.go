@@ -191,8 +191,8 @@ func (s *simulation) Node(ctx context.Context, host string) (chainclient.Node, e
 }
 
 // Status is the answer of the fake cluster. Without a quorum, the next empty block is overdue.
-func (s *simulation) Status(ctx context.Context, host string) (chainclient.Status, error) {
-	status, err := s.fakeCluster.Status(ctx, host)
+func (s *simulation) Status(ctx context.Context, host, token string) (chainclient.Status, error) {
+	status, err := s.fakeCluster.Status(ctx, host, token)
 	status.Height = s.chainHeight()
 	status.Idle = 3*status.OnlineStake > 2*status.TotalStake
 	if !status.Idle {

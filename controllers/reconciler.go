@@ -53,13 +53,13 @@ const FieldOwner = "posnet-operator"
 // Nodes is the operator's access to nodes; [chainclient.Client] implements it over HTTP.
 type Nodes interface {
 	Node(ctx context.Context, host string) (chainclient.Node, error)
-	Status(ctx context.Context, host string) (chainclient.Status, error)
-	Validators(ctx context.Context, host string) (chainclient.Validators, error)
+	Status(ctx context.Context, host, token string) (chainclient.Status, error)
+	Validators(ctx context.Context, host, token string) (chainclient.Validators, error)
 	Peers(ctx context.Context, host, token string) (chainclient.Peers, error)
-	BlockHash(ctx context.Context, host string, height uint64) (chain.Hash, error)
+	BlockHash(ctx context.Context, host, token string, height uint64) (chain.Hash, error)
 	Attest(ctx context.Context, host string, secret []byte, networkUID string, ordinal int32) (chain.Identity, error)
-	Genesis(ctx context.Context, host string, want chain.Hash) (*chain.Genesis, error)
-	Params(ctx context.Context, host string) (*chain.Params, error)
+	Genesis(ctx context.Context, host, token string, want chain.Hash) (*chain.Genesis, error)
+	Params(ctx context.Context, host, token string) (*chain.Params, error)
 	Account(ctx context.Context, host, token string, a chain.Address) (*chainclient.Account, error)
 	Submit(ctx context.Context, host, token string, raw []byte) error
 }

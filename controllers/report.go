@@ -26,8 +26,10 @@ const (
 // The steps, in their order. Each variable is named after the step's function; its label may differ.
 var (
 	stepObserve              = step{"observe", readOnly}
+	stepDiagnoseAdmission    = step{"observe", readOnly}
 	stepDecide               = step{"decide", readOnly}
 	stepEnsureCeremonySecret = step{"secrets", requiredWrite}
+	stepEnsureTokenSecret    = step{"secrets", requiredWrite}
 	stepDeleteEmptyClaims    = step{"claims", requiredWrite}
 	stepChooseTrustedBlock   = step{"trust", requiredWrite}
 	stepApplyWorkload        = step{"workload", requiredWrite}

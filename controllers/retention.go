@@ -15,10 +15,11 @@ import (
 )
 
 // ensureRetention makes the network the owner of its durable objects only if its data is to be deleted with it. The
-// genesis also keeps the accepted invitation. Both may be nil.
+// genesis also records whether the network is private, and the accepted invitation, which may be nil.
 func (r *Reconciler) ensureRetention(
-	ctx context.Context, n *v1alpha1.PoSNetwork, ceremony *corev1.Secret, genesis *storedGenesis, accepted *invitation.Invitation,
+	ctx context.Context, o *observation, ceremony *corev1.Secret, accepted *invitation.Invitation,
 ) error {
+	n := o.net
 	addOwner := func(m *metav1.ObjectMeta) {
 		m.OwnerReferences = append(m.OwnerReferences, desired.OwnerReference(n))
 	}
@@ -26,7 +27,7 @@ func (r *Reconciler) ensureRetention(
 		return err
 	}
 
-	durable, err := r.durableObjects(ctx, n, genesis)
+	durable, err := r.durableObjects(ctx, o)
 	if err != nil {
 		return err
 	}
@@ -42,6 +43,9 @@ func (r *Reconciler) ensureRetention(
 				addOwner(m)
 			}
 			desired.DisablePruning(m)
+			if isGenesis {
+				recordPrivacy(o.private, m)
+			}
 			if isGenesis && accepted != nil {
 				recordInvitation(accepted, m)
 			}
@@ -66,14 +70,18 @@ func (r *Reconciler) syncUnlessManagedElsewhere(
 	return r.patchIfChanged(ctx, o, released)
 }
 
-// durableObjects are those that exist of the treasury's Secret, the faucet's Secret and the genesis, in this order.
-func (r *Reconciler) durableObjects(
-	ctx context.Context, n *v1alpha1.PoSNetwork, genesis *storedGenesis,
-) (durable []client.Object, err error) {
+// durableObjects are those that exist of the Secrets of the treasury, the faucet and the API, and the genesis, in this
+// order.
+func (r *Reconciler) durableObjects(ctx context.Context, o *observation) (durable []client.Object, err error) {
+	n := o.net
 	names := []string{desired.TreasuryName(n.Name)}
 	if n.Spec.Faucet.Enabled {
 		names = append(names, desired.FaucetName(n.Name))
 	}
+	if o.generatesToken() {
+		names = append(names, desired.TokenName(n.Name))
+	}
+
 	for _, name := range names {
 		s, err := r.secretNamed(ctx, n, name)
 		if err != nil {
@@ -83,8 +91,8 @@ func (r *Reconciler) durableObjects(
 			durable = append(durable, s)
 		}
 	}
-	if genesis != nil {
-		durable = append(durable, genesis.configMap)
+	if o.genesis != nil {
+		durable = append(durable, o.genesis.configMap)
 	}
 	return durable, nil
 }

@@ -55,11 +55,16 @@ func (r *Reconciler) ensureCeremonySecret(ctx context.Context, n *v1alpha1.PoSNe
 		return ceremonySecret{}, err
 	}
 
-	value, err := base64.StdEncoding.DecodeString(string(stored.Data[desired.CeremonyKey]))
-	if err != nil || len(value) < ceremonyBytes {
+	value, valid := decodeCeremonySecret(stored)
+	if !valid {
 		return ceremonySecret{}, blocked(v1alpha1.ReasonCeremonySecretInvalid,
 			"Secret %s does not hold %d random bytes as base64 under %q: delete it, and the operator creates a new one",
 			name, ceremonyBytes, desired.CeremonyKey)
 	}
 	return ceremonySecret{object: stored, value: value}, nil
+}
+
+func decodeCeremonySecret(stored *corev1.Secret) (value []byte, valid bool) {
+	value, err := base64.StdEncoding.DecodeString(string(stored.Data[desired.CeremonyKey]))
+	return value, err == nil && len(value) >= ceremonyBytes
 }

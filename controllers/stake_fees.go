@@ -41,7 +41,7 @@ func (r *Reconciler) emptyAccounts(
 	ctx context.Context, o *observation, validators []chain.Address,
 ) (empty []emptyAccount, failed []string) {
 	for _, a := range validators {
-		account, err := r.Nodes.Account(ctx, o.chain.host, o.apiToken, a)
+		account, err := r.Nodes.Account(ctx, o.chain.host, o.tokenFor(o.chain.host), a)
 		if err != nil {
 			failed = append(failed, failedRequest("the account of "+a.String(), err))
 			continue

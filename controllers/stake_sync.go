@@ -172,7 +172,7 @@ func (r *Reconciler) sendAsTreasury(ctx context.Context, o *observation, txs []c
 		tx.ValidUntil = validUntil
 
 		raw := chain.SignTx(o.genesis.Hash(), &tx, o.treasuryKey.Sign)
-		if err := r.Nodes.Submit(ctx, o.chain.host, o.apiToken, raw); err != nil {
+		if err := r.Nodes.Submit(ctx, o.chain.host, o.tokenFor(o.chain.host), raw); err != nil {
 			return i, err
 		}
 	}

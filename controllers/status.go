@@ -140,6 +140,7 @@ func fillValidators(o *observation, d *decision, next *v1alpha1.PoSNetworkStatus
 // missingValidatorStatus is the entry of an ordinal without a pod, from its last one.
 func missingValidatorStatus(o *observation, last v1alpha1.ValidatorStatus) v1alpha1.ValidatorStatus {
 	s := v1alpha1.ValidatorStatus{Ordinal: last.Ordinal, State: v1alpha1.StatePending, Message: "its pod does not exist"}
+	s.PeerID = o.podIDs[last.Ordinal]
 	if a, err := chain.ParseAddress(last.Address); err == nil && !o.history.of(a).Lost {
 		s.Address = last.Address
 	}
@@ -153,6 +154,7 @@ func validatorStatus(o *observation, d *decision, v *podView) v1alpha1.Validator
 	message := cmp.Or(v.message(), d.stake.nextStep(o, v), v.requestFailure)
 	s := v1alpha1.ValidatorStatus{
 		Ordinal: v.ordinal,
+		PeerID:  o.podIDs[v.ordinal],
 		State:   v.state(),
 		Version: o.recorded(v.ordinal).Version,
 		Message: truncate(withNamespace(message, o.net.Namespace), 512),

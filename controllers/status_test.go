@@ -21,8 +21,8 @@ type otherView struct {
 	change func(host string, all []chainclient.Validator) error
 }
 
-func (v otherView) Validators(ctx context.Context, host string) (chainclient.Validators, error) {
-	all, err := v.fakeCluster.Validators(ctx, host)
+func (v otherView) Validators(ctx context.Context, host, token string) (chainclient.Validators, error) {
+	all, err := v.fakeCluster.Validators(ctx, host, token)
 	if err != nil {
 		return all, err
 	}
@@ -38,7 +38,7 @@ func (s startingNodes) Node(ctx context.Context, host string) (chainclient.Node,
 	return n, err
 }
 
-func (startingNodes) Status(context.Context, string) (chainclient.Status, error) {
+func (startingNodes) Status(context.Context, string, string) (chainclient.Status, error) {
 	return chainclient.Status{}, errDown
 }
 

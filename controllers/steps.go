@@ -21,6 +21,12 @@ func (r *Reconciler) observeAndDecide(
 		return o, &decision{templates: o.templates}
 	}
 
+	found, err := r.diagnoseAdmission(ctx, o) // before the problems that it causes
+	report.record(stepDiagnoseAdmission, found, err)
+	if report.stopped {
+		return o, &decision{templates: o.templates}
+	}
+
 	m := r.memoryOf(n)
 	d, found, err := decide(o, m.carryOver, r.Config, r.Now())
 	m.carryOver = d.carryOver
@@ -71,6 +77,12 @@ func (r *Reconciler) runRequiredSteps(
 	secret, err := r.ensureCeremonySecret(ctx, o.net)
 	out.ceremonySecret = secret.object
 	report.record(stepEnsureCeremonySecret, nil, err)
+	if report.stopped {
+		return o, out
+	}
+
+	err = r.ensureTokenSecret(ctx, o)
+	report.record(stepEnsureTokenSecret, nil, err)
 	if report.stopped {
 		return o, out
 	}
@@ -128,7 +140,7 @@ func (r *Reconciler) runRequiredSteps(
 func (r *Reconciler) runMaintenanceSteps(
 	ctx context.Context, o *observation, d *decision, out outcome, report *stepReport,
 ) (evictionWaits string) {
-	err := r.ensureRetention(ctx, o.net, out.ceremonySecret, o.genesis, d.acceptedInvitation)
+	err := r.ensureRetention(ctx, o, out.ceremonySecret, d.acceptedInvitation)
 	report.record(stepEnsureRetention, nil, err)
 	if report.stopped {
 		return ""
@@ -145,6 +157,7 @@ func (r *Reconciler) runMaintenanceSteps(
 		trustedBlock: out.trustedBlock,
 		upgrade:      d.upgrade.schedule,
 		peering:      desired.PeeringHash(d.workload.input),
+		guests:       desired.Guests(d.workload.input),
 		resumeAbove:  d.resume.permits,
 	})
 	report.record(stepSyncPodMetadata, nil, err)

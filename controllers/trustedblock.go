@@ -59,7 +59,7 @@ func (r *Reconciler) witnessedBlock(
 
 	height, usable := policy.WitnessHeight(facts)
 	var failed []string
-	facts.Witnesses, failed = r.askWitnesses(ctx, usable, height)
+	facts.Witnesses, failed = r.askWitnesses(ctx, o, usable, height)
 
 	switch hash, ok, disagree := policy.Agreed(facts); {
 	case disagree:
@@ -81,14 +81,14 @@ func (r *Reconciler) witnessedBlock(
 
 // askWitnesses returns the witnesses with their block at a height, and the requests that have failed.
 func (r *Reconciler) askWitnesses(
-	ctx context.Context, witnesses []policy.Witness, height uint64,
+	ctx context.Context, o *observation, witnesses []policy.Witness, height uint64,
 ) (asked []policy.Witness, failed []string) {
 	type answer struct {
 		hash chain.Hash
 		err  error
 	}
 	answers := parallel.Map(witnesses, func(w policy.Witness) answer {
-		hash, err := r.Nodes.BlockHash(ctx, w.Host, height)
+		hash, err := r.Nodes.BlockHash(ctx, w.Host, o.tokenFor(w.Host), height)
 		return answer{hash, err}
 	})
 

@@ -104,8 +104,8 @@ type changedSet struct {
 	change  func(*chainclient.Validator)
 }
 
-func (c changedSet) Validators(ctx context.Context, host string) (chainclient.Validators, error) {
-	all, err := c.fakeCluster.Validators(ctx, host)
+func (c changedSet) Validators(ctx context.Context, host, token string) (chainclient.Validators, error) {
+	all, err := c.fakeCluster.Validators(ctx, host, token)
 	for i := range all.Validators {
 		if all.Validators[i].Address == c.address {
 			c.change(&all.Validators[i])

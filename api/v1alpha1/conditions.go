@@ -114,6 +114,10 @@ const (
 	ReasonInvitationTooOld      = "InvitationTooOld"
 	ReasonAddressChanged        = "AddressChanged"
 
+	// Degraded, on a private chain.
+	ReasonNotAdmitted    = "NotAdmitted"
+	ReasonPeerNotPrivate = "PeerNotPrivate"
+
 	// Progressing, on a chain of several owners. WaitingForAddress becomes Degraded after five minutes.
 	ReasonWaitingForInvitation = "WaitingForInvitation"
 	ReasonWaitingForAddress    = "WaitingForAddress"

@@ -75,6 +75,19 @@ type PoSNetworkSpec struct {
 	// +kubebuilder:validation:Pattern=`^[a-z0-9]([-a-z0-9]*[a-z0-9])?$`
 	Owner string `json:"owner,omitempty"`
 
+	// private makes the nodes serve the chain only to its validators and their guests, and makes the API require a token.
+	// Changing it restarts the pods, one by one. Images up to 0.3.0 do not support it. Default: true if the network is
+	// private already or its invitation is, so only false opens a private network.
+	Private *bool `json:"private,omitempty"`
+
+	// guests are the peer ids of the newcomers and followers that this network admits to a private chain. The operator
+	// adds the network's own pods; together they can be 256. Changing it restarts nothing.
+	// +kubebuilder:validation:MaxItems=255
+	// +kubebuilder:validation:items:MaxLength=52
+	// +kubebuilder:validation:items:Pattern=`^12D3KooW[1-9A-HJ-NP-Za-km-z]{44}$`
+	// +listType=set
+	Guests []string `json:"guests,omitempty"`
+
 	// validators declares the validator pods and their stake.
 	// +kubebuilder:default={}
 	Validators ValidatorsSpec `json:"validators,omitempty"`

@@ -105,6 +105,9 @@ type ValidatorStatus struct {
 	// address has no stake.
 	LostAddress string `json:"lostAddress,omitempty"`
 
+	// peerID of the node, which another owner lists to admit it. It is set only on a private network.
+	PeerID string `json:"peerID,omitempty"`
+
 	// stake with which the validator votes.
 	Stake POS `json:"stake,omitempty"`
 

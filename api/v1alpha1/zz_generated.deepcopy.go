@@ -484,6 +484,16 @@ func (in *PoSNetworkSpec) DeepCopyInto(out *PoSNetworkSpec) {
 		*out = new(PeeringSpec)
 		(*in).DeepCopyInto(*out)
 	}
+	if in.Private != nil {
+		in, out := &in.Private, &out.Private
+		*out = new(bool)
+		**out = **in
+	}
+	if in.Guests != nil {
+		in, out := &in.Guests, &out.Guests
+		*out = make([]string, len(*in))
+		copy(*out, *in)
+	}
 	in.Validators.DeepCopyInto(&out.Validators)
 	in.Params.DeepCopyInto(&out.Params)
 	if in.Upgrade != nil {

@@ -111,8 +111,8 @@ func clip(s string, n int) string {
 }
 
 // Status asks a node about its chain.
-func (c *Client) Status(ctx context.Context, host string) (Status, error) {
-	s, err := ask(c, host, "", maxSmall, func(node *client.Client) (*Status, error) { return node.Status(ctx) })
+func (c *Client) Status(ctx context.Context, host, token string) (Status, error) {
+	s, err := ask(c, host, token, maxSmall, func(node *client.Client) (*Status, error) { return node.Status(ctx) })
 	if err != nil {
 		return Status{}, err
 	}
@@ -154,8 +154,10 @@ type Validators struct {
 }
 
 // Validators asks a node for the registered validators. It refuses stakes that could overflow when they are added up.
-func (c *Client) Validators(ctx context.Context, host string) (Validators, error) {
-	all, err := ask(c, host, "", maxValidators, func(node *client.Client) (*api.Validators, error) { return node.Validators(ctx, 0) })
+func (c *Client) Validators(ctx context.Context, host, token string) (Validators, error) {
+	all, err := ask(c, host, token, maxValidators, func(node *client.Client) (*api.Validators, error) {
+		return node.Validators(ctx, 0)
+	})
 	if err != nil {
 		return Validators{}, err
 	}
@@ -182,8 +184,8 @@ func validatorOf(v *api.Validator) *Validator {
 }
 
 // Genesis fetches the genesis with this hash and no other.
-func (c *Client) Genesis(ctx context.Context, host string, want chain.Hash) (*chain.Genesis, error) {
-	g, err := ask(c, host, "", maxGenesis, func(node *client.Client) (*chain.Genesis, error) {
+func (c *Client) Genesis(ctx context.Context, host, token string, want chain.Hash) (*chain.Genesis, error) {
+	g, err := ask(c, host, token, maxGenesis, func(node *client.Client) (*chain.Genesis, error) {
 		g, _, err := node.Genesis(ctx)
 		return g, err
 	})
@@ -197,9 +199,9 @@ func (c *Client) Genesis(ctx context.Context, host string, want chain.Hash) (*ch
 }
 
 // BlockHash asks a node for the hash of its final block at a height.
-func (c *Client) BlockHash(ctx context.Context, host string, height uint64) (chain.Hash, error) {
-	page, err := ask(c, host, "", maxSmall, func(node *client.Client) (*api.BlockPage, error) {
-		return node.Blocks(ctx, strconv.FormatUint(height, 10), 1) // unlike the block itself, this needs no token
+func (c *Client) BlockHash(ctx context.Context, host, token string, height uint64) (chain.Hash, error) {
+	page, err := ask(c, host, token, maxSmall, func(node *client.Client) (*api.BlockPage, error) {
+		return node.Blocks(ctx, strconv.FormatUint(height, 10), 1) // unlike the block itself, this is small
 	})
 	if err != nil {
 		return chain.Hash{}, err
@@ -211,8 +213,8 @@ func (c *Client) BlockHash(ctx context.Context, host string, height uint64) (cha
 }
 
 // Params asks a node for the parameters of its chain as they are now.
-func (c *Client) Params(ctx context.Context, host string) (*chain.Params, error) {
-	rules, err := ask(c, host, "", maxSmall, func(node *client.Client) (*api.Rules, error) { return node.Rules(ctx) })
+func (c *Client) Params(ctx context.Context, host, token string) (*chain.Params, error) {
+	rules, err := ask(c, host, token, maxSmall, func(node *client.Client) (*api.Rules, error) { return node.Rules(ctx) })
 	if err != nil {
 		return nil, err
 	}

@@ -205,7 +205,7 @@ func TestRequestsEndWithTheirContext(t *testing.T) {
 	t.Parallel()
 	ctx, cancel := context.WithCancel(t.Context())
 	host := serve(t, "/status", func(_ http.ResponseWriter, r *http.Request) { cancel(); <-r.Context().Done() })
-	if _, err := chainclient.New(time.Minute).Status(ctx, host); !errors.Is(err, context.Canceled) {
+	if _, err := chainclient.New(time.Minute).Status(ctx, host, ""); !errors.Is(err, context.Canceled) {
 		t.Errorf("error %v, want the context's", err)
 	}
 }
@@ -226,7 +226,7 @@ func TestReportsAreReadAsTheAPIWritesThem(t *testing.T) {
 	status := serve(t, "/status", func(w http.ResponseWriter, _ *http.Request) {
 		_, _ = fmt.Fprint(w, `{"height":7,"totalStake":"40","onlineStake":"30","peers":3,"catchingUp":false}`)
 	})
-	s, err := chainclient.New(time.Minute).Status(t.Context(), status)
+	s, err := chainclient.New(time.Minute).Status(t.Context(), status, "")
 	if err != nil || s.Height != 7 || s.TotalStake != 40 || s.OnlineStake != 30 {
 		t.Errorf("status %+v, error %v", s, err)
 	}
@@ -234,14 +234,14 @@ func TestReportsAreReadAsTheAPIWritesThem(t *testing.T) {
 	validators := serve(t, "/validators", func(w http.ResponseWriter, _ *http.Request) {
 		_, _ = fmt.Fprintf(w, `{"height":7,"totalStake":"999","validators":[%s,%s]}`, one, one)
 	})
-	v, err := chainclient.New(time.Minute).Validators(t.Context(), validators)
+	v, err := chainclient.New(time.Minute).Validators(t.Context(), validators, "")
 	if err != nil || len(v.Validators) != 2 || v.TotalStake != 20 || v.Validators[0].Bonded != 12 || !v.Validators[1].Online {
 		t.Errorf("validators %+v, error %v; the total is added up here, not believed", v, err)
 	}
 	many := serve(t, "/validators", func(w http.ResponseWriter, _ *http.Request) {
 		_, _ = fmt.Fprintf(w, `{"height":7,"validators":[%s%s]}`, one, strings.Repeat(","+one, api.MaxValidators-1))
 	})
-	if all, err := chainclient.New(time.Minute).Validators(t.Context(), many); err != nil || !all.Full || v.Full {
+	if all, err := chainclient.New(time.Minute).Validators(t.Context(), many, ""); err != nil || !all.Full || v.Full {
 		t.Errorf("a list of %d is full: %t, one of 2: %t, error %v", len(all.Validators), all.Full, v.Full, err)
 	}
 }
@@ -254,7 +254,7 @@ func TestStakesThatWouldOverflowAreRefused(t *testing.T) {
 			_, _ = fmt.Fprintf(w, `{"validators":[{"address":%q,"stake":"%d","bonded":"0"},{"address":%q,"stake":"%d","bonded":"0"}]}`,
 				address, stakes[0], address, stakes[1])
 		})
-		if v, err := chainclient.New(time.Minute).Validators(t.Context(), host); err == nil {
+		if v, err := chainclient.New(time.Minute).Validators(t.Context(), host, ""); err == nil {
 			t.Errorf("stakes %v are accepted: %+v", stakes, v)
 		}
 	}
@@ -275,11 +275,11 @@ func TestGenesisIsTheOneAskedForOrNone(t *testing.T) {
 	}
 	host := serve(t, "/genesis", func(w http.ResponseWriter, _ *http.Request) { _, _ = w.Write(file) })
 	c := chainclient.New(time.Minute)
-	got, err := c.Genesis(t.Context(), host, g.Hash())
+	got, err := c.Genesis(t.Context(), host, "", g.Hash())
 	if err != nil || got.Hash() != g.Hash() {
 		t.Errorf("genesis %+v, error %v", got, err)
 	}
-	if _, err := c.Genesis(t.Context(), host, chain.Sum([]byte("another"))); err == nil || !strings.Contains(err.Error(), "asked for was") {
+	if _, err := c.Genesis(t.Context(), host, "", chain.Sum([]byte("another"))); err == nil || !strings.Contains(err.Error(), "asked for was") {
 		t.Errorf("another genesis is accepted: %v", err)
 	}
 }
@@ -290,10 +290,10 @@ func TestABlockHashIsThatOfTheHeightAskedFor(t *testing.T) {
 	host := serve(t, "/blockchain/", func(w http.ResponseWriter, _ *http.Request) {
 		_, _ = fmt.Fprintf(w, `{"height":9,"blocks":[{"height":7,"hash":%q,"round":0}],"next":"6"}`, hash)
 	})
-	if got, err := chainclient.New(time.Minute).BlockHash(t.Context(), host, 7); err != nil || got != hash {
+	if got, err := chainclient.New(time.Minute).BlockHash(t.Context(), host, "", 7); err != nil || got != hash {
 		t.Errorf("hash %s, error %v", got, err)
 	}
-	if got, err := chainclient.New(time.Minute).BlockHash(t.Context(), host, 8); err == nil {
+	if got, err := chainclient.New(time.Minute).BlockHash(t.Context(), host, "", 8); err == nil {
 		t.Errorf("block 7 passes for block 8: %s", got)
 	}
 }

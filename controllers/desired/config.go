@@ -3,6 +3,7 @@ package desired
 import (
 	"bytes"
 	"cmp"
+	"encoding/json"
 	"fmt"
 	"maps"
 	"slices"
@@ -32,6 +33,7 @@ const (
 	ceremonyDir = "/etc/posnet/ceremony"
 	liveDir     = "/etc/posnet/live"
 	accessDir   = "/etc/posnet/api-token"
+	tokenFile   = accessDir + "/" + TokenKey
 	broughtDir  = "/etc/posnet/brought-keys"
 	volumeDir   = "/var/lib/posnet"
 	dataDir     = volumeDir + "/node"
@@ -86,8 +88,11 @@ func nodeSettings(in Input) map[string]any {
 	if api.Streams != nil {
 		s["api-streams"] = *api.Streams
 	}
-	if api.TokenSecret != "" {
-		s["api-token-file"] = accessDir + "/" + TokenKey
+	if tokenSecret(in) != "" {
+		s["api-token-file"] = tokenFile
+	}
+	if in.Private {
+		s["private-chain"] = true // an image without private chains refuses to start, instead of serving any peer
 	}
 	return s
 }
@@ -186,6 +191,8 @@ const (
 	PeersKey    = "peers"
 	AnnounceKey = "announce"
 	OwnerKey    = "owner"
+	// GuestsKey has the lines of [Guests]. Omitted if there are none.
+	GuestsKey = "guests"
 )
 
 // LiveConfig is the ConfigMap with the settings that change while nodes run.
@@ -200,6 +207,7 @@ func LiveConfig(in Input) *corev1.ConfigMap {
 		PeersKey:       strings.Join(in.Peers, "\n"),
 		AnnounceKey:    strings.Join(in.Announce, "\n"),
 		OwnerKey:       n.Spec.Owner,
+		GuestsKey:      strings.Join(Guests(in), "\n"),
 		ResumeAboveKey: heightsByOrdinal(in.ResumeAbove),
 	}
 	if in.TrustedBlock != (TrustedBlock{}) {
@@ -209,7 +217,12 @@ func LiveConfig(in Input) *corev1.ConfigMap {
 		data[RegisterKey] = "true"
 	}
 	maps.DeleteFunc(data, func(_, value string) bool { return value == "" })
-	return configMap(ownedMeta(n, LiveName(n.Name)), data)
+
+	meta := ownedMeta(n, LiveName(n.Name))
+	if len(in.PodIDs) > 0 {
+		meta.Annotations[PodIDsAnnotation] = encode(json.Marshal, in.PodIDs)
+	}
+	return configMap(meta, data)
 }
 
 func heightsByOrdinal(heights map[int32]uint64) string {

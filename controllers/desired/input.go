@@ -53,6 +53,10 @@ type Input struct {
 	TrustedBlock TrustedBlock
 	// Peers are those of the invitation, and Announce the addresses of pods as "ORDINAL HOST:PORT".
 	Peers, Announce []string
+	// Private makes the nodes private. It can be set although spec.private is omitted.
+	Private bool
+	// PodIDs are the peer ids that the pods of a private network have attested.
+	PodIDs PodIDs
 }
 
 // Objects are all objects that the operator applies, in order: what pods need comes before the pods.

@@ -40,6 +40,10 @@ func SpecProblems(n *v1alpha1.PoSNetwork, hasGenesis bool) (list []string) {
 				o.Ordinal, replicas, replicas-1)
 		}
 	}
+	if guests := len(n.Spec.Guests); guests+int(replicas) > maxGuests {
+		add("spec.guests has %d entries, and a node lists at most %d, including the %d pods: remove some, or have another owner list them",
+			guests, maxGuests, replicas)
+	}
 	for _, v := range n.Spec.PodTemplate.Env {
 		if slices.ContainsFunc(nodeEnv(Input{Network: n}), func(own corev1.EnvVar) bool { return own.Name == v.Name }) {
 			add("spec.podTemplate.env sets %s, which the operator sets itself", v.Name)

@@ -34,6 +34,12 @@ const (
 	PeersAnnotation       = v1alpha1.Group + "/peers"
 	// PeeringAnnotation on a pod is the value of PeeringHash. It triggers a refresh of the volumes.
 	PeeringAnnotation = v1alpha1.Group + "/peering"
+	// AccessAnnotation on a pod changes with its guests and, if it is private, its tokens. It triggers a refresh of the volumes.
+	AccessAnnotation = v1alpha1.Group + "/access"
+	// PrivateAnnotation on the genesis ConfigMap marks a private network. It outlives the pod template, as the volumes do.
+	PrivateAnnotation = v1alpha1.Group + "/private"
+	// PodIDsAnnotation on the live ConfigMap has [PodIDs] as a JSON object.
+	PodIDsAnnotation = v1alpha1.Group + "/peer-ids"
 	// AnnouncedAnnotation on the genesis ConfigMap has the addresses at which other owners know the pods, as a JSON object by
 	// ordinal. The first volume claim has a copy, for the time without a genesis.
 	AnnouncedAnnotation = v1alpha1.Group + "/announced"
@@ -108,6 +114,9 @@ func GenesisName(name string) string { return name + "-genesis" }
 
 // CeremonyName is the Secret with which pods attest that they belong to the network.
 func CeremonyName(name string) string { return name + "-ceremony" }
+
+// TokenName is the Secret with the API's tokens of a private network whose spec names none.
+func TokenName(name string) string { return name + "-api-token" }
 
 // TreasuryName is the Secret with the treasury's key.
 func TreasuryName(name string) string { return name + "-treasury" }

@@ -65,10 +65,10 @@ func podTemplate(in Input) (corev1.PodTemplateSpec, error) {
 		spec.InitContainers = keyContainers(in)
 		spec.Volumes = append(spec.Volumes, secretVolume(broughtKeysVolume, ref.Name))
 	}
-	if secret := n.Spec.API.TokenSecret; secret != "" {
+	if secret := tokenSecret(in); secret != "" {
 		node := &spec.Containers[0]
-		spec.Volumes = append(spec.Volumes, secretVolume("api-token", secret, corev1.KeyToPath{Key: TokenKey, Path: TokenKey}))
-		node.VolumeMounts = append(node.VolumeMounts, corev1.VolumeMount{Name: "api-token", MountPath: accessDir, ReadOnly: true})
+		spec.Volumes = append(spec.Volumes, secretVolume(tokenVolume, secret, corev1.KeyToPath{Key: TokenKey, Path: TokenKey}))
+		node.VolumeMounts = append(node.VolumeMounts, corev1.VolumeMount{Name: tokenVolume, MountPath: accessDir, ReadOnly: true})
 	}
 	return corev1.PodTemplateSpec{ObjectMeta: metav1.ObjectMeta{Labels: labels, Annotations: annotations}, Spec: spec}, nil
 }
@@ -147,7 +147,7 @@ func nodeEnv(in Input) []corev1.EnvVar {
 	n := in.Network
 	env := []corev1.EnvVar{
 		podNameEnv(),
-		{Name: "POSNET_NETWORK_UID", Value: string(n.UID)},
+		{Name: networkUIDEnv, Value: string(n.UID)},
 		fieldEnv("POD_IP", "status.podIP"),
 		{Name: "POSNET_PEER_SERVICE", Value: serviceAddress(BootstrapServiceName(n.Name), n.Namespace, in.ClusterDomain)},
 		{Name: "POSNET_LIVE_DIR", Value: liveDir},
@@ -156,7 +156,7 @@ func nodeEnv(in Input) []corev1.EnvVar {
 			LocalObjectReference: corev1.LocalObjectReference{Name: LiveName(n.Name)}, Key: LogLevelKey, Optional: new(true),
 		}}},
 	}
-	return append(env, datadogEnv(in)...)
+	return slices.Concat(env, privacyEnv(in), datadogEnv(in))
 }
 
 func podNameEnv() corev1.EnvVar { return fieldEnv("POSNET_POD_NAME", "metadata.name") }

@@ -71,6 +71,11 @@ func RevisionTemplate(r *appsv1.ControllerRevision) (*corev1.PodTemplateSpec, er
 // API must be omitted from its JSON while unset, or the hash of every network changes with that version.
 func PodInputs(in Input) string {
 	s := in.Network.Spec
+	if in.Private {
+		s.Private = new(true) // the same choice, whether or not the spec still has it
+	}
+	declared := s
+
 	if s.Telemetry.Datadog.Env == "" && in.PodInputs != "" {
 		// Version 0.1.0 replaced an empty env by "dev", so for its pods both are the same choice.
 		s.Telemetry.Datadog.Env = "dev"
@@ -78,7 +83,7 @@ func PodInputs(in Input) string {
 			return first
 		}
 	}
-	return podInputs(in.Image, in.Network.Spec)
+	return podInputs(in.Image, declared)
 }
 
 func podInputs(image string, s v1alpha1.PoSNetworkSpec) string {
@@ -93,6 +98,10 @@ func podInputs(image string, s v1alpha1.PoSNetworkSpec) string {
 		Telemetry   v1alpha1.TelemetrySpec   `json:"telemetry"`
 		PodTemplate v1alpha1.PodTemplateSpec `json:"podTemplate"`
 		API         v1alpha1.APISpec         `json:"api,omitzero"`
-	}{image, s.Image.PullPolicy, s.Image.PullSecrets, s.Validators.KeysSecretRef, s.Resources, s.Scheduling, s.Telemetry, s.PodTemplate, s.API})
+		Private     *bool                    `json:"private,omitempty"`
+	}{
+		image, s.Image.PullPolicy, s.Image.PullSecrets, s.Validators.KeysSecretRef, s.Resources, s.Scheduling, s.Telemetry,
+		s.PodTemplate, s.API, s.Private,
+	})
 	return chain.Sum([]byte(text)).String()[:16]
 }

@@ -56,11 +56,11 @@ func (silent) Node(context.Context, string) (chainclient.Node, error) {
 	return chainclient.Node{}, errSilent
 }
 
-func (silent) Status(context.Context, string) (chainclient.Status, error) {
+func (silent) Status(context.Context, string, string) (chainclient.Status, error) {
 	return chainclient.Status{}, errSilent
 }
 
-func (silent) Validators(context.Context, string) (chainclient.Validators, error) {
+func (silent) Validators(context.Context, string, string) (chainclient.Validators, error) {
 	return chainclient.Validators{}, errSilent
 }
 
@@ -68,7 +68,7 @@ func (silent) Peers(context.Context, string, string) (chainclient.Peers, error) 
 	return nil, errSilent
 }
 
-func (silent) BlockHash(context.Context, string, uint64) (chain.Hash, error) {
+func (silent) BlockHash(context.Context, string, string, uint64) (chain.Hash, error) {
 	return chain.Hash{}, errSilent
 }
 
@@ -76,11 +76,11 @@ func (silent) Attest(context.Context, string, []byte, string, int32) (chain.Iden
 	return chain.Identity{}, errSilent
 }
 
-func (silent) Genesis(context.Context, string, chain.Hash) (*chain.Genesis, error) {
+func (silent) Genesis(context.Context, string, string, chain.Hash) (*chain.Genesis, error) {
 	return nil, errSilent
 }
 
-func (silent) Params(context.Context, string) (*chain.Params, error) { return nil, errSilent }
+func (silent) Params(context.Context, string, string) (*chain.Params, error) { return nil, errSilent }
 
 func (silent) Account(context.Context, string, string, chain.Address) (*chainclient.Account, error) {
 	return nil, errSilent

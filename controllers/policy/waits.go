@@ -116,7 +116,7 @@ const (
 		"restart validator N with kubectl delete pod NETWORK-N, ask other owners to start theirs"
 	inspectValidators = restartValidators + ", or correct spec.validators with kubectl edit posnet NETWORK"
 	inspectAccess     = "allow the operator to reach port 8050 of the pods with kubectl edit networkpolicy NAME, " +
-		"or correct a refused token with kubectl edit secret NAME (spec.api.tokenSecret)"
+		"or correct a refused token with kubectl edit secret NAME (spec.api.tokenSecret, or NETWORK-api-token)"
 )
 
 // remedies are what to do about a wait without progress, by its reason.

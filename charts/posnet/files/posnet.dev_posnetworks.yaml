@@ -173,6 +173,7 @@ spec:
                     description: |-
                       tokenSecret names a Secret whose key "token" contains bearer tokens, one per line. The API then requires a token, except on the
                       public endpoints listed in docs/api.md. Changes to the Secret apply within two minutes, without a restart. Use it with TLS.
+                      Default: none, or on a private network "<name>-api-token", which the operator creates if it is missing.
                     maxLength: 253
                     type: string
                     x-kubernetes-validations:
@@ -226,6 +227,17 @@ spec:
                   rule: '!has(self.enabled) || (self.enabled == oldSelf.enabled &&
                     (!self.enabled || quantity(string(self.balance)).compareTo(quantity(string(oldSelf.balance)))
                     == 0))'
+              guests:
+                description: |-
+                  guests are the peer ids of the newcomers and followers that this network admits to a private chain. The operator
+                  adds the network's own pods; together they can be 256. Changing it restarts nothing.
+                items:
+                  maxLength: 52
+                  pattern: ^12D3KooW[1-9A-HJ-NP-Za-km-z]{44}$
+                  type: string
+                maxItems: 255
+                type: array
+                x-kubernetes-list-type: set
               image:
                 default: {}
                 description: image is the container image of the nodes.
@@ -1131,6 +1143,12 @@ spec:
                     minimum: 0
                     type: integer
                 type: object
+              private:
+                description: |-
+                  private makes the nodes serve the chain only to its validators and their guests, and makes the API require a token.
+                  Changing it restarts the pods, one by one. Images up to 0.3.0 do not support it. Default: true if the network is
+                  private already or its invitation is, so only false opens a private network.
+                type: boolean
               resources:
                 description: resources of the node container. There is no default
                   CPU limit, because a throttled validator misses votes.
@@ -1824,6 +1842,10 @@ spec:
                       description: ordinal of the pod.
                       format: int32
                       type: integer
+                    peerID:
+                      description: peerID of the node, which another owner lists to
+                        admit it. It is set only on a private network.
+                      type: string
                     share:
                       description: share of all stake in percent, with two decimals.
                       type: string

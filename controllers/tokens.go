@@ -1,0 +1,61 @@
+package controllers
+
+import (
+	"cmp"
+	"context"
+	"encoding/hex"
+
+	corev1 "k8s.io/api/core/v1"
+
+	"github.com/posnet/posnet/controllers/desired"
+	"github.com/posnet/posnet/node/tokenfile"
+)
+
+// apiToken is what the operator sends to a node's API.
+type apiToken struct {
+	value   string
+	version string // of its Secret
+}
+
+// observeTokens reads the token of each pod from the Secret that the pod mounts: during a rollout, they may differ. If a
+// Secret is missing, the pods' events report that.
+func (r *Reconciler) observeTokens(ctx context.Context, o *observation) error {
+	bySecret := map[string]apiToken{"": {}}
+	for _, v := range o.pods {
+		name := cmp.Or(desired.TokenSecretOf(&v.pod.Spec), o.net.Spec.API.TokenSecret)
+		if _, known := bySecret[name]; !known {
+			secret := &corev1.Secret{}
+			if _, err := read(ctx, r.Reader, o.net, name, secret); err != nil {
+				return err
+			}
+			bySecret[name] = apiToken{value: tokenfile.First(secret.Data[desired.TokenKey]), version: secret.ResourceVersion}
+		}
+		v.token = bySecret[name]
+	}
+	return nil
+}
+
+// tokenFor returns the token for the node at an IP address, or "" if it asks for none.
+func (o *observation) tokenFor(host string) string {
+	v := find(o.pods, func(v *podView) bool { return v.running() && v.pod.Status.PodIP == host })
+	if v == nil {
+		return ""
+	}
+	return v.token.value
+}
+
+// generatesToken reports whether the API needs a token that the spec does not supply.
+func (o *observation) generatesToken() bool {
+	return o.private && o.net.Spec.API.TokenSecret == ""
+}
+
+// ensureTokenSecret creates the token of a private network, once. The owner may edit the Secret, or create it first.
+func (r *Reconciler) ensureTokenSecret(ctx context.Context, o *observation) error {
+	if !o.generatesToken() {
+		return nil
+	}
+	_, err := r.ensureSecret(ctx, o.net, desired.TokenName(o.net.Name), func(random [32]byte) *corev1.Secret {
+		return desired.TokenSecret(o.net, hex.EncodeToString(random[:]))
+	})
+	return err
+}
