@@ -560,6 +560,29 @@ tests:
     exp_samples:
     - {labels: 'ALERTS{alertname="PosnetClocksDiffer",alertstate="firing",severity="warning",namespace="shop",network="web"}', value: 1}
 
+- name: a peer of a private chain stays open
+  interval: 1m
+  input_series:
+  - {series: 'up{job="posnet-operator",namespace="posnet-system",pod="operator-0"}', values: '1x30'}
+  - {series: 'posnet_operator_network_condition{job="posnet-operator",namespace="shop",name="web",type="Stalled",reason="PeerNotPrivate"}', values: '1x30'}
+  - {series: 'posnet_peers_not_private{job="posnet-node",namespace="shop",network="web",pod="web-0"}', values: '0x30'}
+  - {series: 'posnet_peers_not_private{job="posnet-node",namespace="shop",network="web",pod="web-1"}', values: '1x30'}
+  promql_expr_test:
+  - eval_time: 15m
+    expr: ALERTS{alertstate="firing"}
+    exp_samples:
+    - {labels: 'ALERTS{alertname="PosnetPeerNotPrivate",alertstate="firing",severity="warning",namespace="shop",network="web"}', value: 1}
+
+- name: the pods become private one by one
+  interval: 1m
+  input_series:
+  - {series: 'up{job="posnet-operator",namespace="posnet-system",pod="operator-0"}', values: '1x30'}
+  - {series: 'posnet_peers_not_private{job="posnet-node",namespace="shop",network="web",pod="web-3"}', values: '3 3 2 2 1 1 0x24'}
+  promql_expr_test:
+  - eval_time: 12m
+    expr: ALERTS{alertstate="firing"}
+    exp_samples: []
+
 # --- The operator --------------------------------------------------------------------------------------------------------------------
 
 - name: the operator fails for good with one network

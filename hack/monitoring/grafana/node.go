@@ -58,6 +58,11 @@ func peers(p *page) {
 		chart("Banned peers", "Bans between one point of the chart and the next, by reason. Should be 0; a peer of your own that is banned runs another version, "+
 			"or another chain.", "none",
 			series{"{{pod}} {{reason}}", q(`sum by (pod, reason) (increase(posnet_peer_bans_total{$S}[$R]))` + counted("posnet_peer_bans_total", "reason"))}),
+		chart("Peers of a private chain", "The most that one node has, by admission. Strangers receive nothing. Not private: "+
+			"admitted peers that serve the chain to anyone; should be 0. 0 on an open chain.", "none",
+			series{"{{admission}}", q(`max by (admission) (posnet_peers_by_admission{$S})
+or on () label_replace(vector(0), "admission", "open chain", "", "")`)},
+			series{"not private", q(`max(posnet_peers_not_private{$S}) or vector(0)`)}),
 	)
 }
 

@@ -133,6 +133,18 @@ groups:
       description: Transfers become final as before. Beyond spec.params.clockDrift a validator's blocks are refused, and it adds nothing to finality.
       runbook: docs/troubleshooting.md#posnetclocksdiffer
 
+  # Only private nodes have this metric. The delay leaves time for a rollout that makes the pods private.
+  - alert: PosnetPeerNotPrivate
+    expr: |
+      max by (namespace, network) (posnet_peers_not_private) > 0
+    for: 10m
+    labels:
+      severity: warning
+    annotations:
+      summary: '{{ $labels.namespace }}/{{ $labels.network }}: admitted peers that are not private: {{ $value }}'
+      description: Anyone who reaches such a peer can copy the chain. Transfers become final as before.
+      runbook: docs/troubleshooting.md#posnetpeernotprivate
+
 - name: posnet-node
   rules:
   # If the operator knows what is the matter, PosnetActionNeeded says it.
@@ -140,7 +152,7 @@ groups:
     expr: |
       max by (namespace, network, pod) (up{job="posnet-node"}) == 0
       unless on (namespace, network) label_replace(
-        posnet_operator_network_condition{type="Stalled", reason!~"ChainHalted|DiskFull|DiskNearlyFull|NodeStopped"} == 1, "network", "$1", "name", "(.+)")
+        posnet_operator_network_condition{type="Stalled", reason!~"ChainHalted|DiskFull|DiskNearlyFull|NodeStopped|PeerNotPrivate"} == 1, "network", "$1", "name", "(.+)")
     for: 15m
     labels:
       severity: warning
