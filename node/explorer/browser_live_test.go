@@ -8,6 +8,9 @@ import (
 
 	"github.com/chromedp/cdproto/emulation"
 	"github.com/chromedp/chromedp"
+
+	"github.com/posnet/posnet/hack/testing/httpapitest"
+	"github.com/posnet/posnet/node/httpapi"
 )
 
 const headline = `document.querySelector("h1").textContent`
@@ -38,6 +41,22 @@ func TestABlockAppearsWhenItIsFinal(t *testing.T) {
 	if got := eval[[]string](s, `[...document.querySelectorAll("tr[id^=b]")].map(r => r.id)`); len(got) != 12 || got[11] != "b15" {
 		t.Errorf("the list is %v", got)
 	}
+}
+
+func TestABrowserIsAskedForATokenOnceAndThenFollowsTheChain(t *testing.T) {
+	t.Parallel()
+	const token = "secret-of-a-colleague"
+	w := newWorld(t, 25)
+	w.Forge()
+	s := openHandler(t, w.Serve(t, httpapi.Options{PrivateChain: true, Tokens: httpapitest.Tokens(token)}).Handler())
+
+	// The browser answers a challenge with the password of the URL, and remembers it as one from its dialog.
+	s.do(chromedp.Navigate(strings.Replace(s.url, "//", "//ann:"+token+"@", 1) + "/proofs"))
+
+	s.visit("/")
+	s.until(`document.querySelector("[role=status]").textContent === "Live"`)
+	w.Forge()
+	s.until(headline + `.startsWith("Block 2 was won by")`)
 }
 
 func TestAPausedPageStaysAsItIs(t *testing.T) {

@@ -20,6 +20,7 @@ func views(t *testing.T, w *world) map[string]string {
 	return map[string]string{
 		"home": "/", "block": "/blocks/1", "transaction": "/transactions/" + id.String(), "validators": "/validators",
 		"account": "/accounts/" + chain.Address(w.Faucet.Public()).String(), "missing": "/blocks/999", "proofs": "/proofs", "rules": "/rules",
+		"peers": "/peers",
 	}
 }
 
@@ -42,6 +43,7 @@ func TestEveryPageIsAccessible(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t, unequal(30)...)
 	w.gifts = w.Faucet
+	w.MakePrivate()
 	paths := views(t, w)
 	s := open(t, w)
 	for name, path := range paths {

@@ -7,6 +7,7 @@ import (
 	"net/url"
 	"os"
 	"os/exec"
+	"regexp"
 	"strings"
 	"sync"
 	"testing"
@@ -99,6 +100,9 @@ func openHandler(t *testing.T, h http.Handler) *site {
 	return s
 }
 
+// userInfo matches the scheme of a URL with its user and password.
+var userInfo = regexp.MustCompile(`^(http://)[^/@]*@`)
+
 // watch notes what a page must not do.
 func (s *site) watch(event any) {
 	s.mu.Lock()
@@ -111,7 +115,8 @@ func (s *site) watch(event any) {
 	case *log.EventEntryAdded:
 		s.problems = append(s.problems, "the console says: "+e.Entry.Text+" "+e.Entry.URL)
 	case *network.EventRequestWillBeSent:
-		if !strings.HasPrefix(e.Request.URL, s.url) && !strings.HasPrefix(e.Request.URL, "data:") {
+		target := userInfo.ReplaceAllString(e.Request.URL, "$1")
+		if !strings.HasPrefix(target, s.url) && !strings.HasPrefix(target, "data:") {
 			s.problems = append(s.problems, "a request to another host: "+e.Request.URL)
 		}
 	}

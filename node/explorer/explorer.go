@@ -63,7 +63,7 @@ func New(backend httpapi.Backend, faucetKey keys.PrivateKey) *Explorer {
 	}
 	shared := template.New("").Funcs(functions).Funcs(template.FuncMap{"asset": func(name string) string { return links[name] }})
 	template.Must(shared.ParseFS(templateFiles, "templates/layout.html", "templates/parts.html"))
-	for _, name := range []string{"home", "block", "transaction", "account", "validators", "rules", "proofs", "error"} {
+	for _, name := range []string{"home", "block", "transaction", "account", "validators", "peers", "rules", "proofs", "error"} {
 		file := name + ".html"
 		e.pages[file] = template.Must(template.Must(shared.Clone()).ParseFS(templateFiles, "templates/"+file))
 	}
@@ -78,6 +78,7 @@ func (e *Explorer) Pages() []httpapi.Page {
 		{Method: http.MethodGet, Path: "/transactions/:id", Costs: 1, Serve: e.transaction},
 		{Method: http.MethodGet, Path: "/accounts/:address", Costs: 4, Serve: e.account},
 		{Method: http.MethodGet, Path: "/validators", Costs: 4, Serve: e.validators},
+		{Method: http.MethodGet, Path: "/peers", Costs: 4, Serve: e.peers},
 		{Method: http.MethodGet, Path: "/rules", Costs: 4, Serve: e.rules},
 		{Method: http.MethodGet, Path: "/search", Costs: 1, Serve: e.search},
 		{Method: http.MethodGet, Path: "/proofs", Costs: 1, Serve: e.askForProof},
@@ -95,6 +96,7 @@ type page struct {
 	Title   string
 	ChainID string
 	Version string
+	Private bool   // the node is private
 	Query   string // in the search field
 	Live    bool   // the page may change with the next block
 	Height  uint64 // that it shows, if Live
@@ -114,6 +116,7 @@ func (e *Explorer) show(c echo.Context, status int, name string, p page) error {
 func (e *Explorer) render(name string, p page) ([]byte, error) {
 	n := e.backend.Node()
 	p.ChainID, p.Version = n.ChainID, n.Version
+	p.Private = n.Private
 	if e.faucet != nil {
 		p.Gift = faucetAmount
 	}

@@ -27,6 +27,7 @@ type homePage struct {
 // homeState is what decides whether the page has changed.
 type homeState struct {
 	Halted     string // why no block comes, if one is due
+	NotPrivate int    // the peers that this private node admits, and that serve any peer
 	SyncTarget uint64 // where the chain is, while this node is behind; else 0
 	Height     uint64 // of the newest block here
 }
@@ -52,6 +53,9 @@ func (e *Explorer) renderHome(ctx context.Context) ([]byte, error) {
 	s := ch.Status()
 	if s.CatchingUp {
 		body.SyncTarget = s.SyncTarget
+	}
+	if s.Privacy != nil {
+		body.NotPrivate = s.Privacy.NotPrivate
 	}
 	for _, w := range s.Warnings {
 		if w.Reason == api.WarningChainHalted {

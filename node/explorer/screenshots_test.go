@@ -70,13 +70,23 @@ func TestScreenshots(t *testing.T) {
 	}
 }
 
+func TestScreenshotsOfAPrivateNode(t *testing.T) {
+	if *screenshots == "" {
+		t.Skip("no -screenshots DIRECTORY")
+	}
+	w := newWorld(t, 40, 25, 25, 10)
+	w.MakePrivate()
+	w.ForgeMany(30)
+	open(t, w).pictures(t, "private", map[string]string{"home": "/", "peers": "/peers"})
+}
+
 // pictures writes one of each page for each width and scheme of colours.
 func (s *site) pictures(t *testing.T, world string, paths map[string]string) {
 	t.Helper()
 	for page, path := range paths {
-		for _, width := range []int64{320, 768, 1280} {
+		for _, width := range []int64{320, 390, 768, 1280} {
 			for _, scheme := range []string{"light", "dark"} {
-				if scheme == "dark" && width == 768 {
+				if scheme == "dark" && (width == 390 || width == 768) {
 					continue
 				}
 				s.prefer("prefers-color-scheme", scheme)

@@ -25,6 +25,7 @@ type world struct {
 	LateEvery uint64
 	owners    []string        // of the first validators of Set
 	gifts     keys.PrivateKey // of the explorer's faucet; zero: it has none
+	peers     []api.Peer      // of a private node; nil: the node is not private
 
 	mu     sync.Mutex
 	blocks []*httpapi.Block
@@ -105,6 +106,7 @@ func (w *world) Chain() httpapi.Chain { return w }
 func (w *world) Node() api.Node {
 	n := w.Solo.Node()
 	n.ChainID = "demo"
+	n.Private = w.peers != nil
 	return n
 }
 
@@ -142,6 +144,7 @@ func (w *world) Status() api.Status {
 	s := w.Solo.Status()
 	total := api.Units(w.Set.Total())
 	s.Validators, s.TotalStake, s.OnlineStake = w.Set.Len(), total, total
+	s.Privacy = w.privacy()
 	return s
 }
 
