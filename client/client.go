@@ -10,7 +10,8 @@
 //
 // [Network.PayWith] signs with a key that is elsewhere, such as in a KMS or an HSM.
 //
-// Nodes that require a token get the one in the environment variable POSNET_API_TOKEN. A URL may have user:password@ instead.
+// Nodes that require a token get the one in the environment variable POSNET_API_TOKEN, or one of the file that
+// POSNET_API_TOKEN_FILE names. A URL may have user:password@ instead.
 //
 // Every node answers every request, so a call continues at the next node when one does not answer. A node may lie about balances:
 // package node/httpapi/client has proofs, and all other requests.

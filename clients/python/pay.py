@@ -208,7 +208,7 @@ _connections: dict[tuple[str, ...], _Connection] = {}
 
 
 def _identity(urls: tuple[str, ...]) -> tuple[str, ...]:
-    return (os.environ.get("POSNET_API_TOKEN", ""), *urls)
+    return (os.environ.get("POSNET_API_TOKEN", ""), os.environ.get("POSNET_API_TOKEN_FILE", ""), *urls)
 
 
 def _connection(urls: tuple[str, ...]) -> _Connection:

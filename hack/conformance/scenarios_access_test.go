@@ -28,6 +28,16 @@ var accessScenarios = []scenario{
 		s.expectBalance(c.balance(o.to), o.amount)
 	}},
 
+	{"a token comes from a file, and a read-only one pays nothing", allClients, func(s *scene) {
+		s.ownChain()
+		s.requireToken()
+		o := s.order("order-1")
+		s.expect(s.caller(func(to *settings) { to.Token = readOnlyToken }).pay(o), refused)
+
+		c := s.caller(func(to *settings) { to.env = []string{"POSNET_API_TOKEN_FILE=" + s.tokenFile()} })
+		s.expect(c.pay(o), paid)
+	}},
+
 	{"a password goes to its own URL in place of the token", allClients, func(s *scene) {
 		token := rand.Text()
 		proxy := s.gateway(on(hasPassword, on(submissions, s.chain.withholding, s.honest), func(r *request) *answer {
@@ -68,15 +78,19 @@ func hasPassword(r *request) bool {
 	return gotUser == user && gotPassword == password
 }
 
-// requireToken restarts the scene's own chain with a token.
+const readOnlyToken = "secret-of-the-auditor"
+
+func (s *scene) tokenFile() string { return filepath.Join(s.dir, "tokens") }
+
+// requireToken restarts the scene's own chain with [readOnlyToken] and a token that may submit, which it returns.
 func (s *scene) requireToken() string {
 	n := s.chain
 	n.stop()
 	n.token = rand.Text() + rand.Text()
-	file := filepath.Join(s.dir, "tokens")
-	s.must(os.WriteFile(file, []byte(n.token+"\n"), 0o600))
+	lines := "# the first token may not submit\n" + readOnlyToken + " auditor read-only\n" + n.token + " shop # until May\n"
+	s.must(os.WriteFile(s.tokenFile(), []byte(lines), 0o600))
 
-	n.flags = append(n.flags, "--api-token-file", file)
+	n.flags = append(n.flags, "--api-token-file", s.tokenFile())
 	s.must(n.start())
 	s.must(n.reach(1))
 	return n.token

@@ -4,7 +4,7 @@
     posnet-pay follow pos1...
 
 Both commands can be stopped at any time and run again: they keep their state in --database.
-If the nodes require a token, set POSNET_API_TOKEN.
+If the nodes require a token, set POSNET_API_TOKEN or POSNET_API_TOKEN_FILE.
 
 Exit codes of pay: 0 paid, 1 refused or cancelled, 2 wrong usage, 3 outcome not known (repeat the command).
 """

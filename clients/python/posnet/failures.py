@@ -33,7 +33,7 @@ _REFUSALS = {
 }
 
 # The codes with which a node rejects a request before it looks at the transaction.
-_REJECTIONS = {"unauthorized", "rate_limited", "too_many_waiters", "awaiting_genesis"}
+_REJECTIONS = {"unauthorized", "read_only", "rate_limited", "too_many_waiters", "awaiting_genesis"}
 
 # For how many consecutive rounds the nodes are asked if their answers are not conclusive.
 _DOUBTFUL_ROUNDS = 5

@@ -26,8 +26,9 @@ def connect(
 ) -> Network:
     """Waits until a node answers, and returns the network. Raises Unreachable, Refused or ValueError.
 
-    `token` defaults to POSNET_API_TOKEN. Only nodes with `genesis_hash` count; the default is the chain of the first
-    listed node that answers. `timeout` is the limit in seconds of this call and of each later one; None is no limit.
+    `token` defaults to POSNET_API_TOKEN, else to a token of the file POSNET_API_TOKEN_FILE.
+    Only nodes with `genesis_hash` count; the default is the chain of the first listed node that answers.
+    `timeout` is the limit in seconds of this call and of each later one; None is no limit.
     """
     nodes = Nodes(urls, token, genesis_hash)
     reads.greet(nodes, Deadline(timeout))

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import logging
-import os
 import re
 import threading
 from collections.abc import Callable, Iterable
@@ -13,6 +12,7 @@ from typing import Any, Generic, TypeVar
 from .deadline import Deadline
 from .failures import Failure, Kind
 from .fields import MALFORMED
+from .tokens import token_from_environment
 from .transport import Endpoint, NoAnswer, Response
 
 T = TypeVar("T")
@@ -52,7 +52,7 @@ class Nodes:
 
     def __init__(self, urls: str | Iterable[str], token: str | None = None, genesis_hash: str | None = None) -> None:
         if token is None:
-            token = os.environ.get("POSNET_API_TOKEN", "")
+            token = token_from_environment()
         self._endpoints = [Endpoint(url, token.strip()) for url in ([urls] if isinstance(urls, str) else urls)]
         if not self._endpoints:
             raise ValueError("give the URL of at least one node")

@@ -10,7 +10,7 @@ const transactionRefusals = [
 ];
 
 /** The codes with which a node rejects a request before it reads the transaction. */
-const requestRefusals = ["unauthorized", "rate_limited", "too_many_waiters", "awaiting_genesis"];
+const requestRefusals = ["unauthorized", "read_only", "rate_limited", "too_many_waiters", "awaiting_genesis"];
 
 /** A request that gave no usable answer. */
 export interface Failure {

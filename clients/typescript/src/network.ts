@@ -7,12 +7,13 @@ import type { Outbox } from "./outbox.js";
 import type { Paid } from "./outcome.js";
 import { type Connection, type Payment, PaymentCall } from "./payment.js";
 import type { Signer } from "./signed.js";
+import { tokenFromEnvironment } from "./token.js";
 import { Turns } from "./turns.js";
 
 export interface ConnectOptions {
   /** How long each call tries, in milliseconds. The default is 60,000. */
   timeout?: number | undefined;
-  /** The API token. The default is the environment variable POSNET_API_TOKEN, where there is one. */
+  /** The API token. The default comes from the environment: POSNET_API_TOKEN, else the file POSNET_API_TOKEN_FILE. */
   token?: string | undefined;
   /** The chain to use, as 64 hexadecimal digits. The default is that of the first listed node that answers. */
   genesisHash?: string | undefined;
@@ -35,11 +36,6 @@ export async function connect(urls: string[], options: ConnectOptions = {}): Pro
     deadline: Date.now() + timeout,
   });
   return new Network({ nodes, turns: new Turns(), genesisFee, timeout });
-}
-
-function tokenFromEnvironment(): string {
-  const { process } = globalThis as { process?: { env?: Record<string, string | undefined> } };
-  return process?.env?.POSNET_API_TOKEN ?? "";
 }
 
 export class Network {
