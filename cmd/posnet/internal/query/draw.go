@@ -69,7 +69,8 @@ and round; and the validator whose lot is nearest is the one that forged the blo
 		},
 	}
 	cmd.Flags().Int64Var(&round, "round", -1, "another `round` of that height")
-	cli.PathVar(cmd.Flags(), &tokenFile, "api-token-file", "", "`file` whose first token is sent to the node (default: POSNET_API_TOKEN)")
+	cli.PathVar(cmd.Flags(), &tokenFile, "api-token-file", "",
+		"`file` whose first token is sent to the node (default: POSNET_API_TOKEN or POSNET_API_TOKEN_FILE)")
 	return cmd
 }
 
