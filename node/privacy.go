@@ -63,7 +63,7 @@ func (p *process) logAdmission(key keys.PrivateKey) {
 
 // admissionAdvice tells the owner of a private node what to do if its peers refuse it.
 func admissionAdvice(peerID string) string {
-	return "the chain is private: unless this node is a member, ask an owner to list the guest " + peerID
+	return "the chain is private: unless this node is a member, ask an owner to list " + peerID + " as a guest"
 }
 
 // searchInterval is how often a private node checks whether it is behind.

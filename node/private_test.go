@@ -5,6 +5,7 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"strings"
 	"testing"
 
 	"github.com/posnet/posnet/node"
@@ -67,11 +68,12 @@ func TestOneOwnerAdmitsAGuestAndAllSeeThat(t *testing.T) {
 		return *network.status(other).Privacy == api.Privacy{Members: 1, Guests: 1}
 	})
 
-	refused := network.info(stranger)
-	if refused.Height != 0 {
-		t.Errorf("the stranger has block %d", refused.Height)
+	network.eventually("the stranger says how it is admitted", func() bool {
+		return strings.Contains(network.info(stranger).Message, "list "+network.owners[stranger].peerID+" as a guest")
+	})
+	if height := network.info(stranger).Height; height != 0 {
+		t.Errorf("the stranger has block %d", height)
 	}
-	mustContain(t, refused.Message, "list the guest "+refused.PeerID)
 }
 
 func TestAChainBecomesPrivateWithoutAHalt(t *testing.T) {

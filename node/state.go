@@ -100,10 +100,10 @@ func (c *chainNode) unheard(v *replica.View) string {
 		return ""
 	}
 
-	causes := append([]string{missing}, c.net.SeedErrors()...)
-	mayBeRefused := c.search != nil && !v.Validator
-	if mayBeRefused {
-		causes = append(causes, admissionAdvice(c.net.ID().String()))
+	causes := c.net.SeedErrors() // that of a seed that refuses this node has the advice too
+	mayBeStranger := c.search != nil && !v.Validator
+	if mayBeStranger && len(causes) == 0 {
+		causes = []string{admissionAdvice(c.net.ID().String())}
 	}
-	return strings.Join(causes, "; ")
+	return strings.Join(append([]string{missing}, causes...), "; ")
 }
