@@ -372,7 +372,7 @@ var table = slices.Concat(
 			"The operator reverts a pod template that was written during a reconcile: a broken one returns after its undo."},
 		Bug{"genesis-for-open-pods", "controllers observation.wouldStartOpen", `a || b`, no,
 			"Pods get the genesis of a private chain before they are private: they serve its blocks to any peer."},
-		Bug{"privacy-forgotten", "controllers observation.wantsPrivacy", `a.wasPrivate()`, no,
+		Bug{"template-forgets-privacy", "controllers observation.wantsPrivacy", `a.wasPrivate()`, no,
 			"A network whose spec omits private gets an open template: its next new pod serves the chain to any peer."},
 	),
 	breaks("Strangers receive nothing of a private chain",
