@@ -195,7 +195,8 @@ func (network *privateNet) register(at, i int) {
 
 func (network *privateNet) stake(at, i int, amount uint64) {
 	network.t.Helper()
-	network.commit(at, network.faucet, chain.Tx{Kind: chain.TxAdjust, To: network.address(i), Payload: chain.TargetPayload(amount)})
+	adjust := chain.Tx{Kind: chain.TxAdjust, To: network.address(i), Amount: amount, Payload: chain.TargetPayload(amount)}
+	network.commit(at, network.faucet, adjust)
 }
 
 func (network *privateNet) bar(at, i int, barred bool) {
