@@ -157,6 +157,7 @@ var NoDecoders = map[string]string{
 	"node/textfile.ReadBytes":        "returns the bytes of a file as they are",
 	"node/tokenfile.ReadFirst":       "passes a file to Parse",
 	"node/gossip.ParseAnnounced":     "reads a setting that the owner of the node wrote",
+	"node/gossip.ParseGuest":         "reads a setting that the owner of the node wrote",
 	"node/chain.UnmarshalShort":      "is reached through the types that use it",
 	"node.Config.ReadGenesis":        "keeps the result of invitation.ReadGenesis",
 	"node.ParseUpgrade":              "reads a setting that the owner of the node wrote",
