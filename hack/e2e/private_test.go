@@ -206,7 +206,7 @@ func (h *host) admits(newcomer *network) {
 func (h *host) removes(owner *network) {
 	validator := owner.get().Status.Validators[0]
 	h.edit(func(o *v1alpha1.PoSNetwork) { o.Spec.Guests = []string{validator.PeerID} })
-	h.send("treasury", "decide", "closed=true")
+	h.send("treasury", "decide", "closed=yes")
 	h.send("treasury", "decide", "--bar", validator.Address)
 	h.hasOwners("acme 4/4")
 
@@ -253,12 +253,11 @@ func (h *host) send(account string, args ...string) {
 	h.t.Helper()
 	secret := &corev1.Secret{}
 	must(h.t, h.api.Get(h.t.Context(), h.key(h.name+"-"+account), secret))
-	dir := h.t.TempDir()
-	keyFile, tokenFile := filepath.Join(dir, "account.pem"), filepath.Join(dir, "token")
+	keyFile := filepath.Join(h.t.TempDir(), "account.pem")
 	must(h.t, os.WriteFile(keyFile, secret.Data["account.pem"], 0o600))
-	must(h.t, os.WriteFile(tokenFile, []byte(h.token), 0o600))
 
-	flags := []string{"--node", h.address, "--api-token-file", tokenFile, "--key-file", keyFile, "--outbox", h.t.TempDir(), "--wait"}
-	_, err := run(h.t.Context(), h.posnet, slices.Concat([]string{"tx"}, args, flags)...)
+	command := []string{"POSNET_API_TOKEN=" + h.token, h.posnet, "tx"}
+	flags := []string{"--node", h.address, "--key-file", keyFile, "--outbox", h.t.TempDir(), "--wait"}
+	_, err := run(h.t.Context(), "env", slices.Concat(command, args, flags)...)
 	must(h.t, err)
 }
