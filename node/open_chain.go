@@ -128,6 +128,7 @@ func (p *process) addNetwork(c *chainNode, lastErr error) (err error) {
 
 	if c.search != nil {
 		c.search.progress = c.catchup.Progress
+		c.search.confirmed = func() bool { return peers.ConfirmHeight(c.net.Peers(), c.loop.view(), key.Public()) }
 	}
 	return nil
 }

@@ -55,6 +55,19 @@ func recordPrivacy(c *Config) error {
 	return wal.SyncDir(vfs.Default, c.DataDir)
 }
 
+// checkInvitedPrivacy refuses to run an open node with the invitation to a private chain, unless that is explicit. The
+// invitation may have appeared after the start, when the API was open already.
+func (c *Config) checkInvitedPrivacy() error {
+	if c.Genesis == "" || c.PrivateChain || c.ForgetPrivacy {
+		return nil
+	}
+	in := c.givenGenesis.load(c.Genesis).from
+	if in != nil && in.Private {
+		return fmt.Errorf("%s invites to a private chain: start the node with --private-chain", c.Genesis)
+	}
+	return nil
+}
+
 // logAdmission logs what a newcomer sends to the owner that admits it. key is the node key with which it connects.
 func (p *process) logAdmission(key keys.PrivateKey) {
 	p.log.Info("the chain is private: peers admit this node if it is a member, or if an owner lists it as a guest",
@@ -71,22 +84,37 @@ const searchInterval = 250 * time.Millisecond
 
 // search decides when a private node connects to strangers, since its state may be too old to know today's members.
 type search struct {
-	view     func() *replica.View
-	progress func() catchup.Progress
+	view func() *replica.View
 
-	behind atomic.Bool // the result of the last check: progress takes locks of the network, which calls active
+	// These take locks of the network, which calls active. So only check calls them.
+	progress  func() catchup.Progress
+	confirmed func() bool // see [peers.ConfirmHeight]
+
+	current atomic.Bool // the result of the last check
 }
 
 // active is [gossip.Privacy].Searching.
 func (s *search) active() bool {
 	v := s.view()
-	return !v.Set.Quorum(v.Online) || s.behind.Load()
+	return !v.Set.Quorum(v.Online) || !s.current.Load()
 }
 
-// run checks whether the node is behind, until ctx ends.
+// run checks the state of the node regularly, until ctx ends.
 func (s *search) run(ctx context.Context) error {
 	return pause.Every(ctx, searchInterval, func() error {
-		s.behind.Store(behind(s.progress()))
+		s.check()
 		return nil
 	})
+}
+
+// check begins or ends a search. Ending one needs a confirmation: a node hears a quorum before it counts as behind, and
+// would meanwhile send new transactions to former members.
+func (s *search) check() {
+	v := s.view()
+	switch {
+	case behind(s.progress()) || !v.Set.Quorum(v.Online):
+		s.current.Store(false)
+	case !s.current.Load():
+		s.current.Store(s.confirmed())
+	}
 }

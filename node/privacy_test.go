@@ -7,26 +7,50 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
+	"github.com/posnet/posnet/node/catchup"
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/gossip"
 	"github.com/posnet/posnet/node/replica"
 	"github.com/posnet/posnet/node/telemetry"
 )
 
-func TestANodeSearchesWhileItIsBehindOrHearsNoQuorum(t *testing.T) {
+func TestANodeSearchesUntilAQuorumConfirmsItsHeight(t *testing.T) {
 	t.Parallel()
 	_, v := watchedValidator(t, ownPeerKey)
+	level := catchup.Progress{Height: 1, Target: 1}
+	justBehind := catchup.Progress{Height: 1, Target: 1000, Since: time.Now().Add(time.Hour)}
+	longBehind := catchup.Progress{Height: 1, Target: 1000}
+
 	s := &search{view: func() *replica.View { return v }}
-	for _, c := range []struct {
-		online       uint64
-		behind, want bool
-	}{{online: 10}, {online: 10, behind: true, want: true}, {online: 6, want: true}} {
-		v.Online = c.online
-		s.behind.Store(c.behind)
-		if got := s.active(); got != c.want {
-			t.Errorf("with %d of 10 online and behind %t, searching is %t", c.online, c.behind, got)
+	for _, step := range []struct {
+		name            string
+		online          uint64
+		progress        catchup.Progress
+		confirmed, want bool
+	}{
+		{"it has just heard a quorum that is far ahead", 10, justBehind, false, true},
+		{"it has caught up", 10, level, true, false},
+		{"it lags for a moment", 10, justBehind, false, false},
+		{"it stays behind", 10, longBehind, false, true},
+		{"it has caught up again", 10, level, true, false},
+		{"it hears no quorum", 6, level, false, true},
+		{"the quorum is back, and far ahead", 10, justBehind, false, true},
+		{"it has caught up once more", 10, level, true, false},
+	} {
+		v.Online = step.online
+		s.progress = func() catchup.Progress { return step.progress }
+		s.confirmed = func() bool { return step.confirmed }
+		s.check()
+		if got := s.active(); got != step.want {
+			t.Errorf("%s: searching is %t", step.name, got)
 		}
+	}
+
+	v.Online = 6
+	if !s.active() {
+		t.Error("without a quorum, the search waits for the next check")
 	}
 }
 

@@ -1,6 +1,7 @@
 package node_test
 
 import (
+	"context"
 	"net/http"
 	"os"
 	"path/filepath"
@@ -11,6 +12,8 @@ import (
 	"github.com/posnet/posnet/node"
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/httpapi/api"
+	"github.com/posnet/posnet/node/invitation"
+	"github.com/posnet/posnet/node/signer"
 )
 
 func skipIfShort(t *testing.T) {
@@ -45,6 +48,23 @@ func TestANodeStaysPrivateUntilItIsExplicitlyOpened(t *testing.T) {
 			t.Errorf("%s: private is %t, and the need of a token %t", run.name, private, needsToken)
 		}
 		network.stop(0)
+	}
+}
+
+func TestAnOpenNodeRefusesAnAwaitedInvitationToAPrivateChain(t *testing.T) {
+	t.Parallel()
+	network := newPrivateNet(t, 1, 0, nil)
+	file, err := (&invitation.Invitation{Name: "trade", Genesis: network.genesis, Private: true}).Marshal()
+	network.must(err)
+	cfg := alone(t, network.dirs[0])
+	cfg.Genesis, cfg.AwaitGenesis = filepath.Join(t.TempDir(), "trade.yaml"), true
+	network.must(os.WriteFile(cfg.Genesis, file, 0o600))
+
+	ctx, cancel := context.WithCancel(t.Context())
+	defer cancel()
+	cfg.Started = func(node.Ports) { cancel() }
+	if err := node.Run(ctx, cfg); err == nil || !strings.Contains(err.Error(), "--private-chain") {
+		t.Errorf("the error is %v, want one that names --private-chain", err)
 	}
 }
 
@@ -202,6 +222,51 @@ func TestAGuestJoinsAPrivateChainBySnapshot(t *testing.T) {
 	if first := network.info(guest).FirstHeight; first < trusted.Height {
 		t.Errorf("the guest has blocks from %d on: it was to join by snapshot", first)
 	}
+}
+
+func TestAStoppedValidatorGetsASnapshotOfAPrivateChain(t *testing.T) {
+	t.Parallel()
+	skipIfShort(t)
+	const seed, stopped = 0, 3
+	network := newPrivateNet(t, 4, 0, nil)
+	for i := range stopped {
+		network.run(i)
+	}
+	network.eventually("there are some blocks", func() bool { return network.info(seed).Height > 8 })
+
+	cfg := alone(t, network.dirs[stopped])
+	id, err := node.OpenIdentity(&cfg, cfg.Log.Logger)
+	network.must(err)
+	network.must(id.Signer.Stop(api.ReasonDoubleIdentity, signer.Slot{Height: 1, Kind: signer.Precommit}))
+	network.must(id.Close())
+
+	trusted := network.status(seed)
+	network.run(stopped, func(cfg *node.Config) {
+		cfg.TrustHeight, cfg.TrustHash = trusted.Height, trusted.BlockHash.String()
+	})
+	network.follows(stopped, seed)
+}
+
+func TestAPrivateChainResumesAfterAllItsNodesRestart(t *testing.T) {
+	t.Parallel()
+	skipIfShort(t)
+	const host, guest = 1, 3
+	network := newPrivateNet(t, 3, 1, nil)
+	network.list(host, guest)
+	for i := range guest + 1 {
+		network.run(i)
+	}
+	network.follows(guest, host)
+
+	for i := range guest + 1 {
+		network.stop(i)
+	}
+	network.run(guest)
+	for i := range guest {
+		network.run(i)
+	}
+	network.eventually("the guest is ready", func() bool { return network.ready(guest).status == http.StatusOK })
+	network.commit(guest, network.faucet, network.oneUnit())
 }
 
 func TestANewcomerJoinsAClosedPrivateChainOnceItIsAdmitted(t *testing.T) {

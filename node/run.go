@@ -133,6 +133,9 @@ func (p *process) prepareChain(ctx context.Context, lastErr error) (*chainNode, 
 	if err != nil {
 		return nil, err
 	}
+	if err := p.cfg.checkInvitedPrivacy(); err != nil {
+		return nil, err
+	}
 	p.status.genesis.Store(genesis)
 
 	if dir := damagedDir(lastErr); dir != "" {

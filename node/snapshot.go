@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"path/filepath"
+	"time"
 
 	"github.com/cockroachdb/pebble/v2/vfs"
 
@@ -37,7 +38,14 @@ func (p *process) joinBySnapshot(ctx context.Context, genesis *chain.Genesis, la
 	fromFlag := p.cfg.TrustHeight != 0
 	invitedToJoin := p.live.hasInvitation() && !p.live.archive.Load()
 
-	return join.Run(ctx, join.Config{
+	ctx, cancel := context.WithCancelCause(ctx)
+	defer cancel(nil)
+	if _, mode := choosePeerKey(p.identity, lastErr); mode == temporaryPeerKey && p.cfg.PrivateChain {
+		watch := time.AfterFunc(cutOffPatience(true, lastErr), func() { p.regainKeyIfCutOff(cancel) })
+		defer watch.Stop()
+	}
+
+	trustedTime, err := join.Run(ctx, join.Config{
 		Genesis:          genesis,
 		DataDir:          p.cfg.DataDir,
 		DatabaseDir:      dir,
@@ -53,6 +61,27 @@ func (p *process) joinBySnapshot(ctx context.Context, genesis *chain.Genesis, la
 		Metrics:          p.metrics.Catchup,
 		Log:              p.log,
 	})
+	if err != nil && errors.Is(context.Cause(ctx), errRegainPeerKey) {
+		return 0, regainForDownload(lastErr)
+	}
+	return trustedTime, err
+}
+
+// regainKeyIfCutOff ends a download that has found no snapshot. On a private chain a temporary key is a stranger's, and
+// no [peerKeyWatcher] runs yet.
+func (p *process) regainKeyIfCutOff(cancel context.CancelCauseFunc) {
+	download := p.status.download.Load()
+	if download == nil || download.Phase == snapshot.Discovering {
+		cancel(errRegainPeerKey)
+	}
+}
+
+// regainForDownload returns the error after which the next run repeats a download with the node's own key.
+func regainForDownload(lastErr error) error {
+	if errors.Is(lastErr, join.ErrReplaceState) {
+		return errors.Join(join.ErrReplaceState, errRegainPeerKey)
+	}
+	return errRegainPeerKey
 }
 
 // downloadNetwork returns [join.Config].Network. A copy of a validator must not take the connections of its original

@@ -8,6 +8,7 @@ import (
 	"slices"
 
 	"github.com/posnet/posnet/node/catchup"
+	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/gossip"
 	"github.com/posnet/posnet/node/replica"
 	"github.com/posnet/posnet/node/stake"
@@ -69,4 +70,26 @@ func targetHeight(peers []gossip.Peer, set *stake.Set) uint64 {
 		}
 	}
 	return 0
+}
+
+// ConfirmHeight reports whether validators with more than two thirds of the stake are online, and claim to be at most
+// one block ahead of a view. self is the node key of this node, which counts too.
+func ConfirmHeight(peers []gossip.Peer, v *replica.View, self chain.PublicKey) bool {
+	heights := map[chain.PublicKey]uint64{self: v.Height}
+	for _, p := range peers {
+		hasClaimed := p.Height > 0 || v.Height == 0 // a new connection begins with 0
+		if hasClaimed {
+			heights[p.Key] = p.Height
+		}
+	}
+
+	var confirming uint64
+	for i := range v.Set.Len() {
+		validator := v.Set.At(i)
+		height, known := heights[validator.Keys.Peer]
+		if known && height <= v.Height+1 && v.OnlineBy[validator.Address] {
+			confirming += validator.Stake
+		}
+	}
+	return v.Set.Quorum(confirming)
 }

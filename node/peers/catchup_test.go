@@ -5,13 +5,15 @@ import (
 
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/gossip"
+	"github.com/posnet/posnet/node/replica"
 	"github.com/posnet/posnet/node/stake"
 )
 
-func TestTheTargetIsClaimedByMoreThanAThirdOfTheStake(t *testing.T) {
-	t.Parallel()
+// equalValidators returns a set whose addresses and keys are the numbers from 1 to count.
+func equalValidators(t *testing.T, count byte) *stake.Set {
+	t.Helper()
 	var validators []stake.Validator
-	for n := byte(1); n <= 3; n++ {
+	for n := byte(1); n <= count; n++ {
 		v := stake.Validator{Address: chain.Address{n}, Stake: chain.UnitsPerPOS}
 		v.Keys = chain.ValidatorKeys{Consensus: chain.PublicKey{n}, VRF: chain.PublicKey{n}, Peer: chain.PublicKey{n}}
 		validators = append(validators, v)
@@ -20,9 +22,16 @@ func TestTheTargetIsClaimedByMoreThanAThirdOfTheStake(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	peer := func(key byte, height uint64) gossip.Peer {
-		return gossip.Peer{Key: chain.PublicKey{key}, Height: height}
-	}
+	return set
+}
+
+func peer(key byte, height uint64) gossip.Peer {
+	return gossip.Peer{Key: chain.PublicKey{key}, Height: height}
+}
+
+func TestTheTargetIsClaimedByMoreThanAThirdOfTheStake(t *testing.T) {
+	t.Parallel()
+	set := equalValidators(t, 3)
 
 	for name, c := range map[string]struct {
 		peers []gossip.Peer
@@ -36,6 +45,31 @@ func TestTheTargetIsClaimedByMoreThanAThirdOfTheStake(t *testing.T) {
 	} {
 		if got := targetHeight(c.peers, set); got != c.want {
 			t.Errorf("%s: got %d, want %d", name, got, c.want)
+		}
+	}
+}
+
+func TestOnlyAQuorumThatIsNotAheadConfirmsAHeight(t *testing.T) {
+	t.Parallel()
+	const self, offline = 1, 4
+	view := &replica.View{
+		Height:   10,
+		Set:      equalValidators(t, 4),
+		OnlineBy: map[chain.Address]bool{{1}: true, {2}: true, {3}: true},
+	}
+
+	for name, c := range map[string]struct {
+		peers []gossip.Peer
+		want  bool
+	}{
+		"they are level, or one block ahead": {peers: []gossip.Peer{peer(2, 10), peer(3, 11)}, want: true},
+		"one is further ahead":               {peers: []gossip.Peer{peer(2, 10), peer(3, 12)}},
+		"one has just reconnected":           {peers: []gossip.Peer{peer(2, 10), peer(3, 0)}},
+		"one is offline":                     {peers: []gossip.Peer{peer(2, 10), peer(offline, 10)}},
+		"one is no validator":                {peers: []gossip.Peer{peer(2, 10), peer(9, 10)}},
+	} {
+		if got := ConfirmHeight(c.peers, view, chain.PublicKey{self}); got != c.want {
+			t.Errorf("%s: got %t", name, got)
 		}
 	}
 }
