@@ -1842,4 +1842,4 @@ components:
           items: {type: string}
           description: The peer ids that the peer lists as its guests. They count while it is a member. Absent if it lists none.
         private: {type: boolean, x-go-type-skip-optional-pointer: true, description: "It claims to serve only members and guests (`--private-chain`). Absent if it does not."}
-        notPrivate: {type: boolean, x-go-type-skip-optional-pointer: true, description: "This private node admits it, and it has not claimed privacy in time: it raises `PeerNotPrivate`. Absent otherwise."}
+        notPrivate: {type: boolean, x-go-type-skip-optional-pointer: true, description: "This private node admits it, although it is not private: it raises `PeerNotPrivate`. Absent otherwise."}

@@ -542,7 +542,7 @@ type Peer struct {
 	Height    uint64    `json:"height"`
 	LatencyMs float64   `json:"latencyMs"`
 
-	// NotPrivate This private node admits it, and it has not claimed privacy in time: it raises `PeerNotPrivate`. Absent otherwise.
+	// NotPrivate This private node admits it, although it is not private: it raises `PeerNotPrivate`. Absent otherwise.
 	NotPrivate bool `json:"notPrivate,omitempty"`
 
 	// Owner The owner that it claims (`--owner`); the chain does not check it. Absent if it claims none.
