@@ -64,6 +64,9 @@ func (p *process) openChain(
 	if err := p.openReplica(c); err != nil {
 		return nil, err
 	}
+	if err := p.markPrivacy(c.store); err != nil {
+		return nil, err
+	}
 	return c, nil
 }
 

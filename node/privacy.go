@@ -16,6 +16,7 @@ import (
 	"github.com/posnet/posnet/node/keys"
 	"github.com/posnet/posnet/node/pause"
 	"github.com/posnet/posnet/node/replica"
+	"github.com/posnet/posnet/node/store"
 	"github.com/posnet/posnet/node/wal"
 )
 
@@ -53,6 +54,16 @@ func recordPrivacy(c *Config) error {
 	}
 	c.Log.Logger.Warn("the node is no longer private, and serves the chain to any peer")
 	return wal.SyncDir(vfs.Default, c.DataDir)
+}
+
+// markPrivacy makes releases without private chains refuse the database of one. A full disk does not stop the start.
+func (p *process) markPrivacy(db *store.Store) error {
+	err := db.MarkPrivate(p.cfg.PrivateChain)
+	if errors.Is(err, store.ErrNoSpace) {
+		p.log.Warn("the disk is full: the next start records in the database whether the chain is private")
+		return nil
+	}
+	return err
 }
 
 // checkInvitedPrivacy refuses to run an open node with the invitation to a private chain, unless that is explicit. The

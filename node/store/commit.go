@@ -108,7 +108,7 @@ func (s *Store) Commit(c Commit) error {
 	b.deleteOrphans(s.orphanVersions) // before b.part: this range delete would also remove the recomputed nodes
 	b.part(p)
 	if s.needsMigration {
-		b.set(formatKey, []byte{format})
+		b.set(formatKey, encodeFormat(format, s.private))
 	}
 	tip = Tip{Height: c.Height, Hash: c.BlockHash}
 	b.set(tipKey, encodeTip(tip))

@@ -42,7 +42,7 @@ const (
 )
 
 var (
-	formatKey      = metaKey("format")       // format, one byte
+	formatKey      = metaKey("format")       // format, one byte, and perhaps privateMark
 	genesisHashKey = metaKey("genesis-hash") // 32 bytes
 	genesisKey     = metaKey("genesis")      // the genesis as the caller gave it
 	tipKey         = metaKey("tip")          // height ‖ block hash

@@ -34,6 +34,8 @@ type Store struct {
 	orphanVersions [2]uint64
 	spilling       *tableWriter // of a generation of the tree that gets files of its own; guarded by write
 
+	private bool // see [Store.MarkPrivate]; guarded by write
+
 	write      sync.Mutex // held by Initialize, Commit and Close
 	pruning    sync.Mutex // held by Prune, DropBlocks, Close and ingest
 	prunedUpTo uint64     // there is no stale record of a version below this
@@ -148,7 +150,8 @@ func (s *Store) checkMeta() error {
 	if err != nil {
 		return wrap("read the format", err)
 	}
-	if len(version) != 1 || version[0] < oldestFormat || version[0] > format {
+	s.private = len(version) == 2 && version[1] == privateMark
+	if (len(version) != 1 && !s.private) || version[0] < oldestFormat || version[0] > format {
 		return fmt.Errorf("%s has format %x, this program knows %d to %d: %w", s.dir, version, oldestFormat, format, ErrFormat)
 	}
 	if len(stored) != 32 {
