@@ -108,6 +108,7 @@ func pinnedConfig(in Input) *corev1.ConfigMap {
 
 // FirstConfig is the ConfigMap that pods of version 0.1.0 read at startup. Others read the log level from [LiveConfig].
 func FirstConfig(in Input) *corev1.ConfigMap {
+	in.Private = false // those pods mount no tokens, and their image may not know privacy: they would not start again
 	settings := nodeSettings(in)
 	settings["log-level"] = logLevel(in.Network)
 	return nodeConfig(in, settings)
