@@ -137,6 +137,9 @@ func (o *observation) decideScale(stake policy.StakeFacts, hasGenesis bool) poli
 	if !hasGenesis {
 		return policy.ScaleDecision{Replicas: wanted}
 	}
+	if current := o.currentReplicas(); wanted < current && o.lockedOut() {
+		return policy.ScaleDecision{Replicas: current, Reason: v1alpha1.ReasonScaleDownRefused, Message: lockedOutMessage}
+	}
 	return policy.Scale(policy.ScaleFacts{
 		StakeFacts:    stake,
 		Voting:        o.votingOf(stake),
@@ -219,6 +222,10 @@ func (o *observation) hasCurrentDefaults() bool {
 // desiredInput is the input for package desired, apart from the trusted block, which a later step chooses.
 func (d *decision) desiredInput(o *observation, c Config, image string, stake policy.StakeFacts) desired.Input {
 	spareStake := policy.MaxUnavailable(o.disruptionStake(stake, d.scale.Replicas), o.haltAllowed())
+	if o.lockedOut() {
+		spareStake = 0
+	}
+
 	in := desired.Input{
 		Network:           o.net,
 		Image:             image,

@@ -2,6 +2,7 @@ package controllers
 
 import (
 	"context"
+	"net/http"
 	"slices"
 
 	corev1 "k8s.io/api/core/v1"
@@ -9,6 +10,8 @@ import (
 	"github.com/posnet/posnet/controllers/chainclient"
 	"github.com/posnet/posnet/controllers/desired"
 	"github.com/posnet/posnet/node/chain"
+	"github.com/posnet/posnet/node/httpapi/api"
+	"github.com/posnet/posnet/node/httpapi/client"
 	"github.com/posnet/posnet/node/tokenfile"
 )
 
@@ -21,6 +24,8 @@ type privateNodes struct {
 	unattested bool
 	// remember makes all nodes private, as by their data directories.
 	remember bool
+	// refuses makes the nodes that mount the Secret of this name refuse the operator's token.
+	refuses string
 }
 
 func (w *fakeCluster) privateOperator() (*Reconciler, *privateNodes) {
@@ -68,6 +73,9 @@ func (p *privateNodes) Peers(ctx context.Context, host, token string) (chainclie
 }
 
 func (p *privateNodes) Status(ctx context.Context, host, token string) (chainclient.Status, error) {
+	if p.refuses != "" && p.refuses == desired.TokenSecretOf(p.specAt(host)) {
+		return chainclient.Status{}, &client.Error{Status: http.StatusUnauthorized, Code: api.CodeUnauthorized}
+	}
 	p.checkToken(host, token)
 	return p.fakeCluster.Status(ctx, host, token)
 }

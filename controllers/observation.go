@@ -44,8 +44,9 @@ type observation struct {
 	treasury           chain.Address          // the account that bonds the declared stake; zero if unknown
 	scheduledUpgrade   string                 // what nodes read as VERSION@HEIGHT; set only while spec.upgrade is pending
 
-	private bool           // the nodes are to be private
-	podIDs  desired.PodIDs // the peer ids that the pods have attested; empty unless private
+	private      bool           // the nodes are to be private
+	tokenRefused bool           // a node has refused to describe the chain to the operator
+	podIDs       desired.PodIDs // the peer ids that the pods have attested; empty unless private
 
 	// The following fields are set only on a chain of version 2 of the protocol.
 	params      *chain.Params

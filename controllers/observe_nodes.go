@@ -49,7 +49,8 @@ func failedRequest(subject string, err error) string {
 }
 
 // queryChain asks the most advanced node about the chain, and up to two others if it does not answer or hears no
-// quorum. A node that has just started has not heard the others yet.
+// quorum. A node that has just started has not heard the others yet. One that refuses its token does not count: the
+// only pod with another Secret may be the newest.
 func (r *Reconciler) queryChain(ctx context.Context, o *observation) error {
 	followsChain := func(v *podView) bool {
 		return v.node.State != api.StateStopped && !o.stillJoins(v) && !o.mayBeStranger(v)
@@ -61,12 +62,20 @@ func (r *Reconciler) queryChain(ctx context.Context, o *observation) error {
 	})
 
 	var failed []string // they matter only if no node answers
-	for _, v := range best[:min(3, len(best))] {
+	attempts := 3
+	for i, v := range best {
+		if i >= attempts {
+			break
+		}
 		if o.chain != nil && (o.chain.hearsQuorum() || !v.participates()) {
 			continue
 		}
 		host := v.pod.Status.PodIP
 		status, err := r.Nodes.Status(ctx, host, o.tokenFor(host))
+		if chainclient.TokenRefused(err) {
+			o.tokenRefused = true
+			attempts++
+		}
 		if err != nil {
 			failed = append(failed, failedRequest("the chain's status from "+v.pod.Name, err))
 			continue

@@ -199,6 +199,61 @@ func TestEachPodIsSentTheTokenThatItMounts(t *testing.T) {
 	}
 }
 
+// lockOut makes the nodes refuse the operator's token, for longer than it remembers the chain.
+func (w *fakeCluster) lockOut(r *Reconciler, nodes *privateNodes) {
+	nodes.refuses = desired.TokenName(testName)
+	w.clock = w.clock.Add(time.Minute)
+	w.rounds(r, 1)
+}
+
+func TestNoValidatorIsRemovedWhileTheTokenIsRefused(t *testing.T) {
+	t.Parallel()
+	w := newFakeCluster(t, `{private: true, validators: {stakePolicy: Report}}`)
+	r, nodes := w.privateOperator()
+	w.untilReady(r)
+
+	w.lockOut(r, nodes)
+	if got := w.maxUnavailable(); got != 0 {
+		t.Errorf("a drain may evict %d pods, although the stake is not known", got)
+	}
+
+	w.edit(func(n *v1alpha1.PoSNetwork) { n.Spec.Validators.Replicas = new(int32(3)) })
+	w.rounds(r, 3)
+	if got := *w.set().Spec.Replicas; got != 4 {
+		t.Errorf("the network is scaled to %d pods, although the stake is not known", got)
+	}
+	w.wantCondition(v1alpha1.ConditionStalled, metav1.ConditionTrue, v1alpha1.ReasonScaleDownRefused, "refuse")
+
+	nodes.refuses = ""
+	w.rounds(r, 3)
+	if got := *w.set().Spec.Replicas; got != 3 {
+		t.Errorf("with a valid token the network has %d pods, want 3", got)
+	}
+}
+
+func TestARolloutWaitsUntilOnePodAcceptsItsToken(t *testing.T) {
+	t.Parallel()
+	w := newFakeCluster(t, `{private: true}`)
+	r, nodes := w.privateOperator()
+	w.untilReady(r)
+	w.must(w.api.Create(t.Context(), &corev1.Secret{
+		ObjectMeta: metav1.ObjectMeta{Namespace: testNamespace, Name: "tokens"},
+		Data:       map[string][]byte{desired.TokenKey: []byte("other-0123456789abcdef")},
+	}))
+
+	w.lockOut(r, nodes)
+	w.edit(func(n *v1alpha1.PoSNetwork) { n.Spec.API.TokenSecret = "tokens" })
+	w.rounds(r, 4)
+	if len(w.evicted) > 0 {
+		t.Errorf("%v were evicted, although the stake is not known", w.evicted)
+	}
+	w.wantCondition(v1alpha1.ConditionProgressing, metav1.ConditionTrue, v1alpha1.ReasonWaitingToRestart, "refuse")
+
+	w.must(w.api.Delete(t.Context(), &w.pods()[3]))
+	w.rounds(r, 3)
+	w.untilRolledOut(r)
+}
+
 func TestAPrivateInvitationMakesThePodsPrivateAndTheyAskToBeAdmitted(t *testing.T) {
 	t.Parallel()
 	w := newFakeCluster(t, `{join: {invitation: demo}, validators: {replicas: 2}}`)

@@ -68,6 +68,9 @@ func (o *observation) rolloutFacts(in rolloutInput, templates desired.Templates,
 	if in.upgrade != "" && !facts.HaltAllowed && !halted {
 		facts.Hold = fmt.Sprintf("the chain switches to another version of the protocol first (%s)", in.upgrade)
 	}
+	if o.lockedOut() {
+		facts.Hold = lockedOutMessage
+	}
 
 	idle := o.chain == nil || o.chain.status.Idle
 	for _, v := range o.pods {

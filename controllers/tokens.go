@@ -44,6 +44,16 @@ func (o *observation) tokenFor(host string) string {
 	return v.token.value
 }
 
+// lockedOutMessage is why no validator is taken down while [observation.lockedOut].
+const lockedOutMessage = "the nodes refuse the operator's token, so it does not know whether the chain can spare a " +
+	"validator: correct the Secret that the pods mount, or delete one pod so that it mounts the declared one"
+
+// lockedOut reports whether the nodes run but do not tell the operator who has stake and who is online. The genesis is
+// no substitute then: the set may have changed, and other owners may be down.
+func (o *observation) lockedOut() bool {
+	return o.tokenRefused && o.chain == nil && !o.haltAllowed()
+}
+
 // generatesToken reports whether the API needs a token that the spec does not supply.
 func (o *observation) generatesToken() bool {
 	return o.private && o.net.Spec.API.TokenSecret == ""

@@ -372,6 +372,8 @@ var table = slices.Concat(
 			"A pod's account is refilled without limit: the key on its volume can empty the treasury."},
 		Bug{"template-from-stale-read", "controllers Reconciler.applyStatefulSet", `a.applyOver(b, c, d, e)`, `a.apply(b, c, d)`,
 			"The operator reverts a pod template that was written during a reconcile: a broken one returns after its undo."},
+		Bug{"blind-operator-evicts", "controllers observation.lockedOut", `a.tokenRefused`, no,
+			"With a refused token the operator takes validators down by the stake of the genesis: the chain can halt."},
 		Bug{"genesis-for-open-pods", "controllers observation.wouldStartOpen", `a || b`, no,
 			"Pods get the genesis of a private chain before they are private: they serve its blocks to any peer."},
 		Bug{"template-forgets-privacy", "controllers observation.wantsPrivacy", `a.wasPrivate()`, no,
