@@ -52,7 +52,7 @@ func recordPrivacy(c *Config) error {
 	if err := os.Remove(path); err != nil {
 		return fmt.Errorf("record that the chain is open: %w", err)
 	}
-	c.Log.Logger.Warn("the node is no longer private, and serves the chain to any peer")
+	c.Log.Logger.Warn("the node is no longer private: it serves the chain to any peer, and its API needs a token only with --api-token-file")
 	return wal.SyncDir(vfs.Default, c.DataDir)
 }
 
@@ -87,7 +87,8 @@ func (p *process) logAdmission(key keys.PrivateKey) {
 
 // admissionAdvice tells the owner of a private node what to do if its peers refuse it.
 func admissionAdvice(peerID string) string {
-	return "the chain is private: unless this node is a member, ask an owner to list " + peerID + " as a guest"
+	return "the chain is private: unless this node is a member, ask an owner to list " + peerID + " as a guest; " +
+		"a validator that is barred, as a new one on a closed chain is, also needs `posnet tx decide --admit`"
 }
 
 // searchInterval is how often a private node checks whether it is behind.

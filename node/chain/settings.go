@@ -216,8 +216,11 @@ func (u unit) parse(s string) (uint64, error) {
 		}
 		return 0, fmt.Errorf("%s: write a part of the whole like 10%% or 2.5%%, with one digit after the point at most", textfile.Quote(s))
 	case unitBool:
-		if v := slices.Index([]string{"no", "yes"}, s); v >= 0 {
-			return uint64(v), nil
+		switch s {
+		case "no", "false":
+			return 0, nil
+		case "yes", "true":
+			return 1, nil
 		}
 		return 0, fmt.Errorf("%s: write yes or no", textfile.Quote(s))
 	}

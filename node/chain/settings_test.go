@@ -57,6 +57,15 @@ func TestSettingsAreShort(t *testing.T) {
 	}
 }
 
+func TestASwitchTakesTheWordsOfFlagsToo(t *testing.T) {
+	t.Parallel()
+	for word, want := range map[string]uint64{"yes": 1, "true": 1, "no": 0, "false": 0} {
+		if got, err := unitBool.parse(word); err != nil || got != want {
+			t.Errorf("%s is %d, %v", word, got, err)
+		}
+	}
+}
+
 func TestAWrongSettingIsExplained(t *testing.T) {
 	t.Parallel()
 	v1, v2 := ParamsV1(), DefaultParams()

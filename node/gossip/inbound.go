@@ -106,6 +106,7 @@ func (n *Network) onHello(l *link, processID [processIDBytes]byte, conn network.
 	l.mu.Unlock()
 	l.guests.sent.Store(nil) // the peer may have received the list on a link that has ended since
 	if before == [processIDBytes]byte{} {
+		n.logPeer(l, true)
 		return
 	}
 	l.sentClaims.Store("") // the peer forgets them with its connection, also without a restart

@@ -147,13 +147,16 @@ func (n *Network) endLink(l *link) {
 	delete(n.links, l.id)
 	n.mu.Unlock()
 
+	if l.hasHello() {
+		n.logPeer(l, false)
+	}
 	if n.isConnected(l.id) && !n.gate.Bans.Banned(l.id) {
 		n.ensureLink(l.id)
 	}
 	n.discovery.peerLost()
 }
 
-// peerChanged reports to the callback, metrics and log that a peer has connected or disconnected.
+// peerChanged reports to the callback and the metrics that a peer has connected or disconnected.
 func (n *Network) peerChanged(l *link, up bool) {
 	n.cfg.OnPeer(l.id, up)
 
@@ -172,8 +175,25 @@ func (n *Network) peerChanged(l *link, up bool) {
 	n.cfg.Metrics.SetConnected(in, out) // while locked, so that the newest count is set last
 	n.mu.Unlock()
 
-	n.log.Info("peers changed", slog.Int("connected", in+out), slog.String("peer", l.id.String()), slog.Bool("up", up))
 	if up {
 		n.background(3*requestTimeout, func(ctx context.Context) { n.syncNewPeer(ctx, l.id) })
 	}
+}
+
+// logPeer logs that a peer has connected or disconnected. Only a peer that has sent its hello counts: one that refuses
+// this node does so after the handshake, on every attempt.
+func (n *Network) logPeer(l *link, up bool) {
+	connected := 0
+	for _, id := range n.linkIDs() {
+		if other := n.link(id); other != nil && other.hasHello() {
+			connected++
+		}
+	}
+	n.log.Info("peers changed", slog.Int("connected", connected), slog.String("peer", l.id.String()), slog.Bool("up", up))
+}
+
+func (l *link) hasHello() bool {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	return l.processID != [processIDBytes]byte{}
 }

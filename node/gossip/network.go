@@ -86,6 +86,7 @@ func New(cfg Config) (*Network, error) {
 		Prefer:    cfg.Prefer,
 		Bans:      admission.NewBans(time.Now),
 		Allows:    n.mayConnect,
+		OnRefusal: newRefusalLog(n.log).add,
 		HasPlace:  n.hasLink,
 		Connected: n.linkIDs,
 		AddrOf:    n.addrOf,

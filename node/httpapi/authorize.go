@@ -100,7 +100,8 @@ func challenge(header http.Header, r *http.Request) *apiError {
 			"and enter any user name and the token as the password.")
 	}
 	return fail(api.CodeUnauthorized, "this node requires a valid token: send it as Authorization: Bearer TOKEN; "+
-		"posnet commands take it from POSNET_API_TOKEN, or from the file that POSNET_API_TOKEN_FILE names")
+		"posnet commands take it from POSNET_API_TOKEN, or from the file that POSNET_API_TOKEN_FILE names, "+
+		"such as api-tokens in the data directory of a private node")
 }
 
 // mayAskForPassword reports whether a browser makes such a request for a person: for a page, its assets and its events,

@@ -99,8 +99,8 @@ func (m *Monitor) check() []api.Warning {
 
 // halted describes the halt of the chain, or returns "" if the next block is not overdue.
 func (m *Monitor) halted(v *replica.View) string {
-	isolated := !v.HeardQuorum && len(m.cfg.Network.Peers()) == 0
-	if isolated {
+	alone := len(m.cfg.Network.Peers()) == 0
+	if alone && !v.HeardQuorum {
 		return "" // the node cannot know whether the chain has halted
 	}
 
@@ -112,5 +112,10 @@ func (m *Monitor) halted(v *replica.View) string {
 	if lasts < haltedAfter {
 		return ""
 	}
-	return haltedChain(v, time.Now().Add(-lasts))
+
+	text := haltedChain(v, time.Now().Add(-lasts))
+	if alone && !v.Set.Quorum(v.Online) {
+		text += perhapsCutOff(m.cfg.Network.ID())
+	}
+	return text
 }

@@ -29,6 +29,8 @@ type Gate struct {
 	Bans   *Bans
 	// Allows reports whether a peer may be connected at all. A private node allows few.
 	Allows func(peer.ID) bool
+	// OnRefusal receives a peer that has dialled this node and is not allowed.
+	OnRefusal func(peer.ID)
 
 	// HasPlace reports whether a peer is connected, and so occupies a place.
 	HasPlace func(peer.ID) bool
@@ -142,10 +144,14 @@ func (*Gate) InterceptAccept(network.ConnMultiaddrs) bool { return true }
 
 // InterceptSecured implements connmgr.ConnectionGater.
 func (g *Gate) InterceptSecured(dir network.Direction, id peer.ID, c network.ConnMultiaddrs) bool {
-	if dir == network.DirInbound {
-		return g.Admits(id, c.RemoteMultiaddr())
+	if dir != network.DirInbound {
+		return g.Admits(id, nil)
 	}
-	return g.Admits(id, nil)
+	if !g.Allows(id) {
+		g.OnRefusal(id)
+		return false
+	}
+	return g.Admits(id, c.RemoteMultiaddr())
 }
 
 // InterceptUpgraded implements connmgr.ConnectionGater.
