@@ -6,6 +6,8 @@ import codecs
 import itertools
 import os
 
+_MAX_FILE_BYTES = 64 << 10
+
 
 def token_from_environment() -> str:
     """Returns POSNET_API_TOKEN, else a token of the file that POSNET_API_TOKEN_FILE names, else ""."""
@@ -16,9 +18,11 @@ def token_from_environment() -> str:
 
     try:
         with open(path, "rb") as file:
-            data = file.read()
+            data = file.read(_MAX_FILE_BYTES + 1)
     except OSError as error:
         raise ValueError(f"POSNET_API_TOKEN_FILE: {error}") from error
+    if len(data) > _MAX_FILE_BYTES:
+        raise ValueError(f"POSNET_API_TOKEN_FILE: {path} is larger than {_MAX_FILE_BYTES >> 10} KiB")
 
     encoding = "utf-16" if data.startswith(codecs.BOM_UTF16_LE) else "utf-8-sig"  # PowerShell writes UTF-16
     token = _first_token(data.decode(encoding, errors="replace"))

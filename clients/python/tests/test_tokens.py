@@ -31,3 +31,7 @@ class TokenFile(unittest.TestCase):
         self.file.write_text("# none\n")
         self.assertRaisesRegex(ValueError, "has no token", self.token)
         self.assertEqual(self.token("right"), "right")
+
+    def test_a_file_that_is_too_large_is_an_error(self) -> None:
+        self.file.write_text("token\n" * 20_000)
+        self.assertRaisesRegex(ValueError, "larger than 64 KiB", self.token)

@@ -1,9 +1,17 @@
 // The API token of the environment. Browsers have none.
 
+const maxFileBytes = 64 << 10;
+
 /** The parts of Node's `process` that are used here. An import of node:fs would break the bundles for browsers. */
 interface Process {
   env?: Record<string, string | undefined>;
-  getBuiltinModule?(name: "node:fs"): { readFileSync(path: string): Uint8Array };
+  getBuiltinModule?(name: "node:fs"): FileSystem;
+}
+
+interface FileSystem {
+  openSync(path: string, flags: "r"): number;
+  readSync(file: number, into: Uint8Array): number;
+  closeSync(file: number): void;
 }
 
 /** POSNET_API_TOKEN, else a token of the file that POSNET_API_TOKEN_FILE names, else "". */
@@ -15,7 +23,7 @@ export function tokenFromEnvironment(): string {
 
   let bytes: Uint8Array;
   try {
-    bytes = process.getBuiltinModule("node:fs").readFileSync(path);
+    bytes = readLimited(process.getBuiltinModule("node:fs"), path);
   } catch (cause) {
     throw new TypeError(`POSNET_API_TOKEN_FILE: ${(cause as Error).message}`, { cause });
   }
@@ -24,6 +32,23 @@ export function tokenFromEnvironment(): string {
   const first = firstToken(new TextDecoder(encoding).decode(bytes));
   if (!first) throw new TypeError(`POSNET_API_TOKEN_FILE: ${path} has no token`);
   return first;
+}
+
+/** Reads a file or a pipe of at most maxFileBytes. */
+function readLimited(fs: FileSystem, path: string): Uint8Array {
+  const bytes = new Uint8Array(maxFileBytes + 1);
+  const file = fs.openSync(path, "r");
+  try {
+    let length = 0;
+    while (length < bytes.length) {
+      const read = fs.readSync(file, bytes.subarray(length));
+      if (read === 0) return bytes.subarray(0, length);
+      length += read;
+    }
+    throw new RangeError(`${path} is larger than ${maxFileBytes >> 10} KiB`);
+  } finally {
+    fs.closeSync(file);
+  }
 }
 
 /** Of lines `TOKEN [NAME [read-only]]`, the first token that may submit, else the first. */
