@@ -933,6 +933,9 @@ type NotFound = Error
 // Pruned defines model for Pruned.
 type Pruned = Error
 
+// ReadOnly defines model for ReadOnly.
+type ReadOnly = Error
+
 // Refused defines model for Refused.
 type Refused = Error
 
