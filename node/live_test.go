@@ -110,8 +110,10 @@ func TestPeersAddressAndOwnerFollowTheirFiles(t *testing.T) {
 		if err := os.WriteFile(filepath.Join(dir, c.name), []byte(c.value), 0o600); err != nil {
 			t.Fatal(err)
 		}
-		if l.reload(); fmt.Sprint(l.forPeers()) != c.want {
-			t.Errorf("%s %.40q: %v, want %s", c.name, c.value, l.forPeers(), c.want)
+		l.reload()
+		settings := l.forPeers()
+		if got := fmt.Sprintf("{%v %s %s}", settings.Seeds, settings.Announce, settings.Owner); got != c.want {
+			t.Errorf("%s %.40q: %s, want %s", c.name, c.value, got, c.want)
 		}
 	}
 }
