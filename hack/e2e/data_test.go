@@ -64,6 +64,7 @@ func (n *network) remembers(height uint64, who chain.Address) memory {
 
 // What was retained is used again, whether the PoSNetwork was stopped or deleted, or the whole namespace.
 func TestRetainedDataIsUsedAgain(t *testing.T) {
+	onlyInFull(t)
 	t.Parallel()
 	e := cluster(t)
 	n := e.apply(t, e.namespace(t), small(t, v1alpha1.RetainData))

@@ -65,6 +65,7 @@ func TestVolumesGrow(t *testing.T) {
 
 // What was declared about storage can be taken back: a class that does not exist, and a size together with the rest of the spec.
 func TestStorageCanBeReverted(t *testing.T) {
+	onlyInFull(t)
 	t.Parallel()
 	e := cluster(t)
 	if os.Getenv("POSNET_E2E_LOCALKUBE") == "" {
