@@ -279,7 +279,7 @@ spec:
     - alert: PosnetActionNeeded
       expr: |
         max by (namespace, name, reason) (
-          posnet_operator_network_condition{type="Stalled", reason!~"ChainHalted|DiskFull|DiskNearlyFull|NodeStopped"}) == 1
+          posnet_operator_network_condition{type="Stalled", reason!~"ChainHalted|DiskFull|DiskNearlyFull|NodeStopped|PeerNotPrivate"}) == 1
       for: 5m
       labels:
         severity: warning
