@@ -23,6 +23,7 @@ import (
 // A network is changed all day, by people who make mistakes, under a light load. Each part begins where the one before
 // ended, and is judged from the chain: it makes transfers final all the time.
 func TestADayOfChanges(t *testing.T) {
+	onlyInFull(t)
 	t.Parallel()
 	e := cluster(t)
 	s := sample(t, "demo.yaml")
