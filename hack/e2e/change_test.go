@@ -35,24 +35,20 @@ func TestADayOfChanges(t *testing.T) {
 	}
 	for _, part := range []struct {
 		name string
-		long bool
 		run  func(*network)
 	}{
-		{"a bad image stops at one pod, and the good one goes everywhere", false, badImageThenGood},
-		{"the API server refuses new pods, and one that dies comes back", false, refusedThenOneDies},
-		{"a validator that needs more memory gets it first", true, memoryRaised},
-		{"machines are drained while a roll is on", true, drainedWhileRolling},
-		{"operators are killed in the middle of a roll", true, operatorKilled},
-		{"two operators look after it for a while", true, twoOperators},
-		{"the network is orphaned and applied again", false, orphaned},
-		{"a fifth validator joins, and leaves again", false, scaledUpAndDown},
-		{"a validator that is away counts when others are to leave", false, scaledDownWithAQuorum},
-		{"a validator that is evicted again and again is reported", true, evictedAgain},
+		{"a bad image stops at one pod, and the good one goes everywhere", badImageThenGood},
+		{"the API server refuses new pods, and one that dies comes back", refusedThenOneDies},
+		{"a validator that needs more memory gets it first", memoryRaised},
+		{"machines are drained while a roll is on", drainedWhileRolling},
+		{"operators are killed in the middle of a roll", operatorKilled},
+		{"two operators look after it for a while", twoOperators},
+		{"the network is orphaned and applied again", orphaned},
+		{"a fifth validator joins, and leaves again", scaledUpAndDown},
+		{"a validator that is away counts when others are to leave", scaledDownWithAQuorum},
+		{"a validator that is evicted again and again is reported", evictedAgain},
 	} {
 		if !t.Run(part.name, func(t *testing.T) {
-			if part.long {
-				onlyInFull(t)
-			}
 			m := n.within(t)
 			steady := m.steady()
 			part.run(m)
@@ -86,7 +82,7 @@ func (n *network) quick(ordinal int, from uint64) {
 	for h := max(from, 1); h <= n.height(ordinal); h++ {
 		b, err := c.Block(n.t.Context(), fmt.Sprint(h))
 		must(n.t, err)
-		if worst = max(worst, b.Round); b.Round > 2 && !testing.Short() {
+		if worst = max(worst, b.Round); b.Round > 2 {
 			n.t.Errorf("block %d needed round %d", h, b.Round)
 		}
 	}
