@@ -80,6 +80,11 @@ type Chain interface {
 	// WaitEvents returns nil once there may be events after a page that is complete up to its height, or the error of ctx. In both cases it
 	// moves the end of the page past blocks without events.
 	WaitEvents(ctx context.Context, q EventQuery, page *EventPage) error
+	// Entries lists changes of balances. It has the errors of History, and an [OtherBlock]. A page may be short or
+	// empty while More is set.
+	Entries(ctx context.Context, q api.EntryQuery) (*api.EntryPage, error)
+	// Balances lists balances at the last final height. An unknown cursor is [ErrBadCursor].
+	Balances(ctx context.Context, q api.BalanceQuery) (*api.BalancePage, error)
 	// Peers lists the connected peers.
 	Peers() []api.Peer
 

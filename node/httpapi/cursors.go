@@ -7,6 +7,7 @@ import (
 
 	"github.com/labstack/echo/v4"
 
+	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/httpapi/api"
 )
 
@@ -24,6 +25,18 @@ type CursorAhead struct {
 
 // Error names the missing block.
 func (e CursorAhead) Error() string { return fmt.Sprintf("the cursor needs block %d", e.Height) }
+
+// OtherBlock means that the last block before a cursor is not the one that the client has read. The cursor was made
+// before the chain was restored from an older copy.
+type OtherBlock struct {
+	Height uint64
+	Hash   chain.Hash // of the block that the chain has
+}
+
+// Error names the block.
+func (e OtherBlock) Error() string {
+	return fmt.Sprintf("the chain has another block at height %d, with hash %s", e.Height, e.Hash)
+}
 
 // restoredAdvice ends the message of cursor_ahead.
 const restoredAdvice = "the chain may have been restored from an older copy: " +

@@ -506,6 +506,135 @@ paths:
         "429": {$ref: "#/components/responses/TooManyRequests"}
         "503": {$ref: "#/components/responses/Unavailable"}
         default: {$ref: "#/components/responses/Error"}
+  /entries:
+    get:
+      tags: [accounts]
+      operationId: listEntries
+      summary: Every change of a balance
+      description: |
+        An entry is one change of one account's balance of one asset. Between any two heights, an account's entries sum to the change of its balance,
+        fees and stake included. Pass through kinds that you do not know: their amounts count like all others.
+
+        A page spans many blocks, and never splits a transaction or the payouts of a block. It may be short, or empty, while `more` is true.
+        Cursors are positions, as in the history of an account: `812.0.c1571854` is the start of block 812. A cursor before `firstHeight` gets `pruned`, and
+        a cursor ahead of the node is treated as by `/events`. A damaged block is an error, never a gap.
+
+        To follow the chain, store `next` and `blockHash` with what you did for a page, and pass them as `cursor` and `blockHash`, to this node or another.
+
+        With `Accept: text/event-stream` the answer is a stream of server-sent events, as that of `/events`. The data of each event is a page, and its `id`
+        is the page's `next`.
+
+        | event | page |
+        |---|---|
+        | `entries` | has entries |
+        | `position` | is empty: first, and every 15 seconds while nothing else comes |
+      parameters:
+        - $ref: "#/components/parameters/Accounts"
+        - $ref: "#/components/parameters/Assets"
+        - name: since
+          in: query
+          description: Only blocks of this time or later, RFC 3339.
+          schema: {type: string}
+          example: "2026-12-01T00:00:00Z"
+        - name: until
+          in: query
+          description: Only blocks before this time.
+          schema: {type: string}
+        - name: order
+          in: query
+          description: "`desc`: the exact reverse, newest first, from before the cursor. Not with `wait`, and not for a stream."
+          schema: {type: string, enum: [asc, desc], default: asc, x-go-type: string}
+        - name: cursor
+          in: query
+          description: |
+            A position to begin at, or `now` for the position behind the last final block. Without it, a page begins at `firstHeight`, or with `order=desc`
+            at the newest block. A stream without `cursor` and `since` begins at `now`.
+          schema: {type: string, maxLength: 256}
+        - name: blockHash
+          in: query
+          description: |
+            The `blockHash` of the page whose `next` is the cursor; not with `order=desc`. If the chain has another block there, as after a restore from
+            copies, the answer is `cursor_ahead`.
+          schema: {type: string}
+        - name: limit
+          in: query
+          description: The page ends with the transaction, or the payouts of a block, with which it reaches this number of entries.
+          schema: {type: integer, minimum: 1, maximum: 5000, default: 100}
+        - name: wait
+          in: query
+          description: "`final`: hold an empty page until there is an entry, or until `timeout`."
+          schema: {type: string, enum: [final], x-go-type: string}
+        - $ref: "#/components/parameters/WaitTimeout"
+        - $ref: "#/components/parameters/MinHeight"
+      responses:
+        "200":
+          description: A page.
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/EntryPage"}
+              example:
+                entries:
+                  - id: 812-3-1-c1571854
+                    position: 812.3.c1571854
+                    height: 812
+                    time: "2026-03-01T12:00:00.250Z"
+                    transaction: 3f1c0a7be2d94c1f8d7a5e6b4c3d2e1f0a9b8c7d6e5f4a3b2c1d0e9f8a7b6c5d
+                    account: pos1ds6uc3r6t5qrw86yqfc79mxzgl5g675xafcmcnf74u8ceklqsysskwvsav
+                    counterparty: pos1gz0c9k9h5pdz6vl0wqh66hu9mwuec6te2pdtlx3cts8y0mr9u0yq5tushu
+                    asset: POS
+                    amount: "1500000"
+                    kind: received
+                    memo: order 1042
+                next: 816.0.c1571854
+                more: false
+                firstHeight: 1
+                height: 815
+                blockHash: 7d5e6b4c3d2e1f0a9b8c7d6e5f4a3b2c1d0e9f8a7b6c5d3f1c0a7be2d94c1f8d
+            text/event-stream:
+              schema: {type: string}
+        "400": {$ref: "#/components/responses/BadRequest"}
+        "401": {$ref: "#/components/responses/TokenRequired"}
+        "409": {$ref: "#/components/responses/Conflict"}
+        "410": {$ref: "#/components/responses/Pruned"}
+        "429": {$ref: "#/components/responses/TooManyRequests"}
+        "503": {$ref: "#/components/responses/Unavailable"}
+        default: {$ref: "#/components/responses/Error"}
+  /balances:
+    get:
+      tags: [accounts]
+      operationId: listBalances
+      summary: The balances of some accounts, or of all
+      description: |
+        Balances are ordered by the bytes of the address, then by asset. One that is not listed is 0. The balance of POS of an account in `accounts`
+        is always listed. Stake is not balance.
+
+        Each page is read at its own `height`. An opening balance is a balance minus the account's entries up to that height.
+      parameters:
+        - $ref: "#/components/parameters/Accounts"
+        - $ref: "#/components/parameters/Assets"
+        - $ref: "#/components/parameters/Cursor"
+        - name: limit
+          in: query
+          description: Most balances to return.
+          schema: {type: integer, minimum: 1, maximum: 5000, default: 100}
+        - $ref: "#/components/parameters/MinHeight"
+      responses:
+        "200":
+          description: A page.
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/BalancePage"}
+              example:
+                balances:
+                  - {account: pos1gz0c9k9h5pdz6vl0wqh66hu9mwuec6te2pdtlx3cts8y0mr9u0yq5tushu, asset: POS, amount: "74999000"}
+                height: 815
+                blockHash: 7d5e6b4c3d2e1f0a9b8c7d6e5f4a3b2c1d0e9f8a7b6c5d3f1c0a7be2d94c1f8d
+                time: "2026-03-01T12:00:00.250Z"
+        "400": {$ref: "#/components/responses/BadRequest"}
+        "401": {$ref: "#/components/responses/TokenRequired"}
+        "429": {$ref: "#/components/responses/TooManyRequests"}
+        "503": {$ref: "#/components/responses/Unavailable"}
+        default: {$ref: "#/components/responses/Error"}
   /validators:
     get:
       tags: [accounts]
@@ -865,6 +994,16 @@ components:
       in: query
       description: Most items to return.
       schema: {type: integer, minimum: 1, maximum: 100, default: 20}
+    Accounts:
+      name: accounts
+      in: query
+      description: Addresses, with commas between them, at most 100. Without it, or with `*`, all accounts.
+      schema: {type: string}
+    Assets:
+      name: asset
+      in: query
+      description: Assets, with commas between them, at most 100; `*` for all. You get no asset that you did not name.
+      schema: {type: string, default: POS}
     MinHeight:
       name: minHeight
       in: query
@@ -980,6 +1119,12 @@ components:
       pattern: "^(0|[1-9][0-9]{0,19})$"
       example: "1500000"
       x-go-type: Units
+    SignedAmount:
+      type: string
+      description: Base units of an asset, with a minus sign if negative; 1 POS is 1000000.
+      pattern: "^(0|-?[1-9][0-9]{0,18})$"
+      example: "-1500000"
+      x-go-type: SignedUnits
     Hex:
       type: string
       description: Bytes in hexadecimal.
@@ -1507,6 +1652,64 @@ components:
         amount: {$ref: "#/components/schemas/Amount"}
         validator: {$ref: "#/components/schemas/Address"}
         transaction: {$ref: "#/components/schemas/Hash"}
+    Entry:
+      type: object
+      description: One change of one account's balance of one asset.
+      additionalProperties: false
+      required: [id, position, height, time, account, asset, amount, kind, memo]
+      properties:
+        id: {type: string, x-go-name: ID, description: "Height, index, line and chain, such as `812-3-0-c1571854`. The same on every node."}
+        position: {type: string, description: "That of its transaction, or behind the last one for the payouts of the block itself."}
+        height: {type: integer, format: int64, x-go-type: uint64}
+        time: {$ref: "#/components/schemas/Time"}
+        transaction: {allOf: [{$ref: "#/components/schemas/Hash"}], description: Absent for the payouts of the block itself.}
+        account: {$ref: "#/components/schemas/Address"}
+        counterparty: {allOf: [{$ref: "#/components/schemas/Address"}], description: "The other account; for stake, the validator. Absent for `fee` and `forged`."}
+        asset: {type: string, description: "`POS`, or the full name of another asset. Compare all of it."}
+        amount: {$ref: "#/components/schemas/SignedAmount"}
+        kind:
+          type: string
+          description: |
+            `sent` and `received`: a transfer to another account; `staked`: what was bonded, after any refund; `fee`; `earned`: what stake has earned,
+            paid out; `returned`: stake that came back, less any penalty; `forged`: the forger's part of the fees and the reward of a block.
+            Later versions of the protocol add kinds.
+        memo: {type: string, description: "Text; empty if the memo is not UTF-8 (then see `memoHex`). It may contain any character, also NUL."}
+        memoHex: {allOf: [{$ref: "#/components/schemas/Hex"}], x-go-type-skip-optional-pointer: true, description: Only if the memo is not UTF-8.}
+        approvedBy:
+          type: array
+          items: {$ref: "#/components/schemas/Address"}
+          x-go-type-skip-optional-pointer: true
+          description: The keys that signed for this account, written as addresses. Absent if it did not sign.
+    EntryPage:
+      type: object
+      additionalProperties: false
+      required: [entries, more, firstHeight, height, blockHash]
+      properties:
+        entries: {type: array, items: {$ref: "#/components/schemas/Entry"}}
+        next: {type: string, x-go-type-skip-optional-pointer: true, description: "The position to continue at. Absent only on the last page of `order=desc`."}
+        more: {type: boolean, description: "Whether the page ends before the end of the list as it is now. If so, ask for the next one at once."}
+        firstHeight: {type: integer, format: int64, x-go-type: uint64, description: "The first block whose entries this node has. Above 1 after pruning, a snapshot join, or an update from a release that kept no payouts."}
+        height: {type: integer, format: int64, x-go-type: uint64, description: "The highest block at which the page has looked. If `more` is true, `next` may be within it."}
+        blockHash: {allOf: [{$ref: "#/components/schemas/Hash"}], description: "Of the block at `height`; the genesis hash at height 0."}
+    Balance:
+      type: object
+      description: What an account has of one asset, without stake.
+      additionalProperties: false
+      required: [account, asset, amount]
+      properties:
+        account: {$ref: "#/components/schemas/Address"}
+        asset: {type: string}
+        amount: {$ref: "#/components/schemas/SignedAmount"}
+    BalancePage:
+      type: object
+      additionalProperties: false
+      required: [balances, height, blockHash, time]
+      properties:
+        balances: {type: array, items: {$ref: "#/components/schemas/Balance"}}
+        next: {type: string, x-go-type-skip-optional-pointer: true, description: Cursor of the next page; absent on the last.}
+        height: {type: integer, format: int64, x-go-type: uint64, description: The balances are those at the end of this block.}
+        blockHash: {allOf: [{$ref: "#/components/schemas/Hash"}], description: "Of the block at `height`; the genesis hash at height 0."}
+        time: {allOf: [{$ref: "#/components/schemas/Time"}], description: Of that block.}
     InclusionProof:
       type: object
       description: Shows that `transaction` is item `index` of `count` under `txRoot` (RFC 9162, section 2.1.3).

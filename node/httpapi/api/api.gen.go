@@ -135,6 +135,30 @@ type AttestRequest struct {
 // Attestation defines model for Attestation.
 type Attestation = chain.Attestation
 
+// Balance What an account has of one asset, without stake.
+type Balance struct {
+	Account Address      `json:"account"`
+	Amount  SignedAmount `json:"amount"`
+	Asset   string       `json:"asset"`
+}
+
+// BalancePage defines model for BalancePage.
+type BalancePage struct {
+	Balances []Balance `json:"balances"`
+
+	// BlockHash Of the block at `height`; the genesis hash at height 0.
+	BlockHash Hash `json:"blockHash"`
+
+	// Height The balances are those at the end of this block.
+	Height uint64 `json:"height"`
+
+	// Next Cursor of the next page; absent on the last.
+	Next string `json:"next,omitempty"`
+
+	// Time Of that block.
+	Time Time `json:"time"`
+}
+
 // BatchResult defines model for BatchResult.
 type BatchResult struct {
 	// Accepted How many wait for a block now.
@@ -272,6 +296,62 @@ type Draw struct {
 	// Total Lots on the ring.
 	Total  Amount  `json:"total"`
 	Winner Address `json:"winner"`
+}
+
+// Entry One change of one account's balance of one asset.
+type Entry struct {
+	Account Address      `json:"account"`
+	Amount  SignedAmount `json:"amount"`
+
+	// ApprovedBy The keys that signed for this account, written as addresses. Absent if it did not sign.
+	ApprovedBy []Address `json:"approvedBy,omitempty"`
+
+	// Asset `POS`, or the full name of another asset. Compare all of it.
+	Asset string `json:"asset"`
+
+	// Counterparty The other account; for stake, the validator. Absent for `fee` and `forged`.
+	Counterparty *Address `json:"counterparty,omitempty"`
+	Height       uint64   `json:"height"`
+
+	// ID Height, index, line and chain, such as `812-3-0-c1571854`. The same on every node.
+	ID string `json:"id"`
+
+	// Kind `sent` and `received`: a transfer to another account; `staked`: what was bonded, after any refund; `fee`; `earned`: what stake has earned,
+	// paid out; `returned`: stake that came back, less any penalty; `forged`: the forger's part of the fees and the reward of a block.
+	// Later versions of the protocol add kinds.
+	Kind string `json:"kind"`
+
+	// Memo Text; empty if the memo is not UTF-8 (then see `memoHex`). It may contain any character, also NUL.
+	Memo string `json:"memo"`
+
+	// MemoHex Only if the memo is not UTF-8.
+	MemoHex Hex `json:"memoHex,omitempty"`
+
+	// Position That of its transaction, or behind the last one for the payouts of the block itself.
+	Position string `json:"position"`
+	Time     Time   `json:"time"`
+
+	// Transaction Absent for the payouts of the block itself.
+	Transaction *Hash `json:"transaction,omitempty"`
+}
+
+// EntryPage defines model for EntryPage.
+type EntryPage struct {
+	// BlockHash Of the block at `height`; the genesis hash at height 0.
+	BlockHash Hash    `json:"blockHash"`
+	Entries   []Entry `json:"entries"`
+
+	// FirstHeight The first block whose entries this node has. Above 1 after pruning, a snapshot join, or an update from a release that kept no payouts.
+	FirstHeight uint64 `json:"firstHeight"`
+
+	// Height The highest block at which the page has looked. If `more` is true, `next` may be within it.
+	Height uint64 `json:"height"`
+
+	// More Whether the page ends before the end of the list as it is now. If so, ask for the next one at once.
+	More bool `json:"more"`
+
+	// Next The position to continue at. Absent only on the last page of `order=desc`.
+	Next string `json:"next,omitempty"`
 }
 
 // Error defines model for Error.
@@ -649,6 +729,9 @@ type Rules struct {
 // Signature defines model for Signature.
 type Signature = chain.Signature
 
+// SignedAmount defines model for SignedAmount.
+type SignedAmount = SignedUnits
+
 // StakeOfAccount defines model for StakeOfAccount.
 type StakeOfAccount struct {
 	Address Address `json:"address"`
@@ -903,6 +986,12 @@ type Warning struct {
 // Warnings What a person should know or do. Absent if there is nothing, and from older nodes.
 type Warnings = []Warning
 
+// Accounts defines model for Accounts.
+type Accounts = string
+
+// Assets defines model for Assets.
+type Assets = string
+
 // BlockID defines model for BlockID.
 type BlockID = string
 
@@ -981,6 +1070,21 @@ type ListAccountTransactionsParams struct {
 	Limit *Limit `form:"limit,omitempty" json:"limit,omitempty"`
 }
 
+// ListBalancesParams defines parameters for ListBalances.
+type ListBalancesParams struct {
+	// Accounts Addresses, with commas between them, at most 100. Without it, or with `*`, all accounts.
+	Accounts *Accounts `form:"accounts,omitempty" json:"accounts,omitempty"`
+
+	// Asset Assets, with commas between them, at most 100; `*` for all. You get no asset that you did not name.
+	Asset *Assets `form:"asset,omitempty" json:"asset,omitempty"`
+
+	// Cursor Where to continue; `next` of the page before. Without it, from the beginning.
+	Cursor *Cursor `form:"cursor,omitempty" json:"cursor,omitempty"`
+
+	// Limit Most balances to return.
+	Limit *int `form:"limit,omitempty" json:"limit,omitempty"`
+}
+
 // ListBlocksParams defines parameters for ListBlocks.
 type ListBlocksParams struct {
 	// Cursor Where to continue; `next` of the page before. Without it, from the beginning.
@@ -1008,6 +1112,41 @@ type GetDrawParams struct {
 // GetRawBlockParams defines parameters for GetRawBlock.
 type GetRawBlockParams struct {
 	// Wait `final`: answer when the block of this height is final.
+	Wait *string `form:"wait,omitempty" json:"wait,omitempty"`
+
+	// Timeout How long to wait at most, such as `500ms` or `30s`; at most `60s`. Only with `wait`.
+	Timeout *WaitTimeout `form:"timeout,omitempty" json:"timeout,omitempty"`
+}
+
+// ListEntriesParams defines parameters for ListEntries.
+type ListEntriesParams struct {
+	// Accounts Addresses, with commas between them, at most 100. Without it, or with `*`, all accounts.
+	Accounts *Accounts `form:"accounts,omitempty" json:"accounts,omitempty"`
+
+	// Asset Assets, with commas between them, at most 100; `*` for all. You get no asset that you did not name.
+	Asset *Assets `form:"asset,omitempty" json:"asset,omitempty"`
+
+	// Since Only blocks of this time or later, RFC 3339.
+	Since *string `form:"since,omitempty" json:"since,omitempty"`
+
+	// Until Only blocks before this time.
+	Until *string `form:"until,omitempty" json:"until,omitempty"`
+
+	// Order `desc`: the exact reverse, newest first, from before the cursor. Not with `wait`, and not for a stream.
+	Order *string `form:"order,omitempty" json:"order,omitempty"`
+
+	// Cursor A position to begin at, or `now` for the position behind the last final block. Without it, a page begins at `firstHeight`, or with `order=desc`
+	// at the newest block. A stream without `cursor` and `since` begins at `now`.
+	Cursor *string `form:"cursor,omitempty" json:"cursor,omitempty"`
+
+	// BlockHash The `blockHash` of the page whose `next` is the cursor; not with `order=desc`. If the chain has another block there, as after a restore from
+	// copies, the answer is `cursor_ahead`.
+	BlockHash *string `form:"blockHash,omitempty" json:"blockHash,omitempty"`
+
+	// Limit The page ends with the transaction, or the payouts of a block, with which it reaches this number of entries.
+	Limit *int `form:"limit,omitempty" json:"limit,omitempty"`
+
+	// Wait `final`: hold an empty page until there is an entry, or until `timeout`.
 	Wait *string `form:"wait,omitempty" json:"wait,omitempty"`
 
 	// Timeout How long to wait at most, such as `500ms` or `30s`; at most `60s`. Only with `wait`.

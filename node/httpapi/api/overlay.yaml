@@ -5,6 +5,8 @@ info: {title: Go types of the API, version: 1.0.0}
 actions:
   - {target: $.components.schemas.Amount.description, remove: true}
   - {target: $.components.schemas.Amount.example, remove: true}
+  - {target: $.components.schemas.SignedAmount.description, remove: true}
+  - {target: $.components.schemas.SignedAmount.example, remove: true}
   - {target: $.components.schemas.Time.description, remove: true}
   - {target: $.components.schemas.Time.example, remove: true}
   - {target: $.components.schemas.Address.description, remove: true}

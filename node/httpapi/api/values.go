@@ -40,6 +40,25 @@ func (u *Units) UnmarshalJSON(b []byte) error {
 	return &ValueError{fmt.Sprintf(`%q is not an amount: write base units as a string of digits, at most %d`, clip(s), chain.MaxSupply)}
 }
 
+// SignedUnits is an amount in base units that may be negative. In JSON it is a string, as [Units] is.
+type SignedUnits int64
+
+// String is the JSON form without its quotes.
+func (u SignedUnits) String() string { return strconv.FormatInt(int64(u), 10) }
+
+// MarshalText writes digits, after a minus sign if the amount is negative.
+func (u SignedUnits) MarshalText() ([]byte, error) { return strconv.AppendInt(nil, int64(u), 10), nil }
+
+// UnmarshalText reads exactly what MarshalText writes.
+func (u *SignedUnits) UnmarshalText(b []byte) error {
+	v, err := strconv.ParseInt(string(b), 10, 64)
+	if err != nil || SignedUnits(v).String() != string(b) {
+		return &ValueError{fmt.Sprintf(`%q is not an amount in base units, such as "-1500000"`, clip(string(b)))}
+	}
+	*u = SignedUnits(v)
+	return nil
+}
+
 // Bytes is hexadecimal in JSON.
 type Bytes []byte
 

@@ -153,6 +153,8 @@ func heightOf(answer any) (height uint64, ok bool) {
 		return a.Height, true
 	case *api.HistoryPage:
 		return a.Height, true
+	case *api.BalancePage:
+		return a.Height, true
 	case *api.Rules:
 		return a.Height, true
 	case *api.Status:

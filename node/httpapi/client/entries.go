@@ -1,0 +1,75 @@
+package client
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"maps"
+	"net/url"
+	"strings"
+	"time"
+
+	"github.com/posnet/posnet/node/chain"
+	"github.com/posnet/posnet/node/httpapi/api"
+)
+
+// ErrNoEntries means that the node is of a release without entries and balances. The error that wraps it has the code
+// [api.CodeNotFound].
+var ErrNoEntries = errors.New("the node is of a release without entries and balances, and needs an update")
+
+// Entries is a page of changes of balances. It may be short or empty while More is set; [api.EntryQuery.After] asks
+// for the next one.
+func (c *Client) Entries(ctx context.Context, q api.EntryQuery) (*api.EntryPage, error) {
+	return c.WaitEntries(ctx, q, 0)
+}
+
+// WaitEntries is [Client.Entries] for an ascending query, except that the node holds an empty page until there is an
+// entry, for at most wait and a minute.
+func (c *Client) WaitEntries(ctx context.Context, q api.EntryQuery, wait time.Duration) (*api.EntryPage, error) {
+	query := selection(q.Accounts, q.Assets, q.Cursor, q.Limit)
+	maps.Copy(query, waitFor(min(wait, time.Minute)))
+	if !q.Since.IsZero() {
+		query.Set("since", q.Since.UTC().Format(time.RFC3339Nano))
+	}
+	if !q.Until.IsZero() {
+		query.Set("until", q.Until.UTC().Format(time.RFC3339Nano))
+	}
+	if q.Descending {
+		query.Set("order", "desc")
+	}
+	if !q.BlockHash.IsZero() {
+		query.Set("blockHash", q.BlockHash.String())
+	}
+
+	page, err := get[api.EntryPage](ctx, c, "/entries", query)
+	return page, explainNoEntries(err)
+}
+
+// Balances is a page of the balances of some accounts, or of all, at the page's own height.
+func (c *Client) Balances(ctx context.Context, q api.BalanceQuery) (*api.BalancePage, error) {
+	page, err := get[api.BalancePage](ctx, c, "/balances", selection(q.Accounts, q.Assets, q.Cursor, q.Limit))
+	return page, explainNoEntries(err)
+}
+
+// selection returns the parameters that entries and balances share.
+func selection(accounts []chain.Address, assets []string, cursor string, limit int) url.Values {
+	query := page(cursor, limit)
+	if len(accounts) > 0 {
+		addresses := make([]string, len(accounts))
+		for i, account := range accounts {
+			addresses[i] = account.String()
+		}
+		query.Set("accounts", strings.Join(addresses, ","))
+	}
+	if len(assets) > 0 {
+		query.Set("asset", strings.Join(assets, ","))
+	}
+	return query
+}
+
+func explainNoEntries(err error) error {
+	if Code(err) == api.CodeNotFound {
+		return fmt.Errorf("%w: %w", ErrNoEntries, err)
+	}
+	return err
+}
