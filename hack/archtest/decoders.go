@@ -166,4 +166,6 @@ var NoDecoders = map[string]string{
 	"node/replica.ReadDraw":          "reads from the store through Load and DecodeSet",
 	"node/replica.ReadProposal":      "cuts in two what this node wrote",
 	"node/chain.ParseDuration":       "reads a few typed letters",
+	"node/statement.ParseMonth":      "passes its text to time.Parse",
+	"node/statement.Reader.Read":     "adds up entries that are decoded already",
 }

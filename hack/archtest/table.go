@@ -113,6 +113,7 @@ var Table = map[string]Rule{
 	"node/catchup":              {May: []string{"node/fetch"}},
 	"node/snapshot":             {May: []string{"node/fetch", "node/chain", "node/keys", "node/stake", "node/consensus", "node/ledger", "node/store"}},
 	"node/notary":               {May: []string{"node/chain", "node/stake"}, Sequential: true, Never: append(peerToPeer, kubernetes...)},
+	"node/statement":            {May: []string{"node/chain", "node/httpapi/api", "node/terminal"}, Sequential: true, Never: peerToPeer},
 	"node/staking":              {May: []string{"node/chain", "node/stake", "node/ledger", "node/httpapi/api"}, Pure: true, Integers: true, Sequential: true},
 	"node/httpapi":              {May: []string{"node/chain", "node/keys", "node/listen", "node/notary", "node/stake", "node/ledger/tree", "node/telemetry", "node/tokenfile", "node/httpapi/api"}},
 	"node/explorer":             {May: []string{"node/chain", "node/keys", "node/listen", "node/notary", "node/stake", "node/httpapi", "node/httpapi/api"}},

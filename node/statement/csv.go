@@ -1,0 +1,94 @@
+package statement
+
+import (
+	"encoding/csv"
+	"fmt"
+	"io"
+	"regexp"
+	"strconv"
+	"time"
+
+	"github.com/posnet/posnet/node/httpapi/api"
+	"github.com/posnet/posnet/node/terminal"
+)
+
+// CSVType is the media type of what [Statement.WriteCSV] writes.
+const CSVType = "text/csv; charset=utf-8"
+
+// The kinds of the first and the last row of the CSV.
+const (
+	KindOpening = "opening"
+	KindClosing = "closing"
+)
+
+// byteOrderMark makes spreadsheets read a file as UTF-8.
+const byteOrderMark = "\ufeff"
+
+var csvHeader = []string{
+	"time (UTC)", "kind", "amount", "balance", "asset", "counterparty", "memo", "account", "height", "transaction", "id",
+}
+
+// WriteCSV writes the statement for a spreadsheet: a header, the opening balance, the rows, and the closing balance.
+// The two balances have no amount, so that the sum of that column is their difference.
+func (s *Statement) WriteCSV(to io.Writer) error {
+	if _, err := io.WriteString(to, byteOrderMark); err != nil {
+		return fmt.Errorf("write the statement: %w", err)
+	}
+
+	w := csv.NewWriter(to) // it keeps its first error
+	w.UseCRLF = true
+	_ = w.Write(csvHeader)
+	_ = w.Write(s.balanceCells(KindOpening, s.Start, s.Opening))
+	for i := range s.Rows {
+		_ = w.Write(s.rowCells(&s.Rows[i]))
+	}
+	_ = w.Write(s.balanceCells(KindClosing, s.End, s.Closing))
+
+	w.Flush()
+	if err := w.Error(); err != nil {
+		return fmt.Errorf("write the statement: %w", err)
+	}
+	return nil
+}
+
+func (s *Statement) balanceCells(kind string, at api.Timestamp, balance api.SignedUnits) []string {
+	return []string{timeCell(at), kind, "", s.Format(balance), TextCell(s.Asset), "", "", s.Account.String(), "", "", ""}
+}
+
+func (s *Statement) rowCells(r *Row) []string {
+	var counterparty, transaction string
+	if r.Counterparty != nil {
+		counterparty = r.Counterparty.String()
+	}
+	if r.Transaction != nil {
+		transaction = r.Transaction.String()
+	}
+
+	return []string{
+		timeCell(r.Time), TextCell(r.Kind), s.Format(r.Amount), s.Format(r.Balance), TextCell(s.Asset), counterparty,
+		TextCell(r.Text()), s.Account.String(), strconv.FormatUint(r.Height, 10), transaction, TextCell(r.ID),
+	}
+}
+
+// timeCell has no zone, because spreadsheets take a time with one for text.
+func timeCell(t api.Timestamp) string { return t.UTC().Format(time.DateTime) }
+
+// Spreadsheets run a cell that begins with one of these characters, also in its full-width form, as a formula.
+const formulaSigns = `=+\-@＝＋－＠`
+
+var (
+	formulaAtStart = regexp.MustCompile(`^[\s\pZ]*[` + formulaSigns + `]`)
+	// A spreadsheet that splits at another separator than the comma does not see the quotes around a field. It begins
+	// a cell within the text, and takes a quote there for the opening one.
+	formulaAfterSeparator = regexp.MustCompile(`([;|])([\s\pZ]*["` + formulaSigns + `])`)
+)
+
+// TextCell keeps a spreadsheet from running text that anyone may have written as a formula. Tabs and line ends become
+// escapes.
+func TextCell(text string) string {
+	text = formulaAfterSeparator.ReplaceAllString(terminal.Line(text), "$1'$2")
+	if formulaAtStart.MatchString(text) {
+		return "'" + text
+	}
+	return text
+}

@@ -1,0 +1,11 @@
+// Package statement makes the statement of an account for one asset and one period: the opening balance, the entries
+// with a running balance, and the closing balance. The command line and the explorer both use it.
+//
+// A node knows only current balances. So [Reader.Read] takes the account's balance, and subtracts its entries from the
+// newest back to the start of the period. Its cost grows with the number of entries since that start, wherever the
+// period ends. A statement that reaches back to block 1 must open with the balance of the genesis.
+//
+// Kinds and assets are only text here. An entry of an unknown kind counts like any other.
+//
+// All days and months are those of UTC.
+package statement

@@ -1,0 +1,212 @@
+package statement
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/posnet/posnet/node/chain"
+	"github.com/posnet/posnet/node/httpapi/api"
+)
+
+// Node has entries and balances. Both the client of the API and the chain behind the API are one.
+type Node interface {
+	Entries(ctx context.Context, q api.EntryQuery) (*api.EntryPage, error)
+	Balances(ctx context.Context, q api.BalanceQuery) (*api.BalancePage, error)
+}
+
+// Reader makes statements. It keeps no state, so that many goroutines can use one.
+type Reader struct {
+	Node      Node
+	Genesis   *chain.Genesis // of the node's chain
+	BlockTime BlockTime
+
+	// MaxEntries ends reading with the block that reaches so many entries, counted from the newest. 0 is no limit.
+	MaxEntries int
+	// Progress, if set, is called after each page with the number of entries that have been read.
+	Progress func(entries int)
+}
+
+// Errors of [Reader.Read].
+var (
+	// ErrNotOneAsset means that the asset is a list or a wildcard.
+	ErrNotOneAsset = errors.New("a statement is of one asset")
+	// ErrTooLong means that the limit of entries was reached before the end of the period.
+	ErrTooLong = errors.New("the account has too many entries after this period")
+	// ErrMismatch means that the node's entries and balances contradict each other, or the genesis.
+	ErrMismatch = errors.New("the entries do not add up to the balance")
+	// ErrPrunedMeanwhile means that the node has removed blocks that were being read.
+	ErrPrunedMeanwhile = errors.New("the node removed blocks while they were read: try again")
+)
+
+// Read makes the statement of an account. An empty asset is POS. Besides the errors above and those of the node, it
+// fails with an [*UnknownPeriodError].
+func (r *Reader) Read(ctx context.Context, account chain.Address, asset string, period Period) (*Statement, error) {
+	asset = cmp.Or(asset, api.AssetPOS)
+	if strings.ContainsAny(asset, ","+api.AllAssets) {
+		return nil, fmt.Errorf("%q: %w", asset, ErrNotOneAsset)
+	}
+
+	now, err := r.Node.Balances(ctx, api.BalanceQuery{Accounts: []chain.Address{account}, Assets: []string{asset}})
+	if err != nil {
+		return nil, fmt.Errorf("read the balance: %w", err)
+	}
+	w := &walk{account: account, asset: asset, period: period, height: now.Height}
+	if len(now.Balances) > 0 {
+		w.balance = now.Balances[0].Amount
+	}
+
+	if err := r.walkBack(ctx, w); err != nil {
+		return nil, err
+	}
+	if err := r.check(w); err != nil {
+		return nil, err
+	}
+
+	s := w.statement()
+	if err := r.setStart(ctx, s, w); err != nil {
+		return nil, err
+	}
+	s.setEnd(period, now.Time.Time)
+
+	s.OtherAssets, err = r.otherAssets(ctx, account, asset)
+	if err != nil {
+		return nil, err
+	}
+	return s, nil
+}
+
+// walkBack subtracts entries until the start of the period, the node's first block, or the limit.
+func (r *Reader) walkBack(ctx context.Context, w *walk) error {
+	q := api.EntryQuery{
+		Accounts:   []chain.Address{w.account},
+		Assets:     []string{w.asset},
+		Since:      w.period.Since,
+		Descending: true,
+		Cursor:     api.CursorAt(r.Genesis.Hash(), w.height+1), // later blocks are not in the balance
+		Limit:      PageSize,
+	}
+	for {
+		page, err := r.Node.Entries(ctx, q)
+		if err != nil {
+			return fmt.Errorf("read entries: %w", err)
+		}
+		if w.count > 0 && page.FirstHeight > w.oldest.Height {
+			return ErrPrunedMeanwhile
+		}
+		w.firstHeight = page.FirstHeight
+
+		for i := range page.Entries {
+			entry := &page.Entries[i]
+			full := r.MaxEntries > 0 && w.count >= r.MaxEntries
+			if full && entry.Height != w.oldest.Height {
+				w.shortened = true
+				return nil
+			}
+			w.subtract(entry)
+		}
+
+		if r.Progress != nil {
+			r.Progress(w.count)
+		}
+		if !page.More {
+			return nil
+		}
+		q = q.After(page)
+	}
+}
+
+// PageSize is how many entries one request asks for. The node may have to read a block for each.
+const PageSize = 1000
+
+// check fails if the opening balance is impossible.
+func (r *Reader) check(w *walk) error {
+	if w.asset == api.AssetPOS && w.balance < 0 {
+		return fmt.Errorf("%w: they lead back to %d base units", ErrMismatch, w.balance)
+	}
+
+	fromGenesis := w.firstHeight <= 1 && !w.shortened && !w.period.Since.After(r.genesisTime())
+	if !fromGenesis {
+		return nil
+	}
+	want := r.genesisBalance(w.account, w.asset)
+	if w.balance != want {
+		return fmt.Errorf("%w: they lead back to %d base units, and the genesis has %d", ErrMismatch, w.balance, want)
+	}
+	return nil
+}
+
+func (r *Reader) genesisTime() time.Time { return time.UnixMilli(int64(r.Genesis.Time)) }
+
+func (r *Reader) genesisBalance(account chain.Address, asset string) api.SignedUnits {
+	i := slices.IndexFunc(r.Genesis.Accounts, func(a chain.GenesisAccount) bool { return a.Address == account })
+	if i < 0 || asset != api.AssetPOS {
+		return 0
+	}
+	return api.SignedUnits(r.Genesis.Accounts[i].Balance)
+}
+
+// setStart dates the opening balance. It fails if that is after the period.
+func (r *Reader) setStart(ctx context.Context, s *Statement, w *walk) error {
+	if w.shortened {
+		s.Start = w.oldest.Time
+		if w.period.EndsBy(s.Start.Time) {
+			return fmt.Errorf("%w: more than %d", ErrTooLong, r.MaxEntries)
+		}
+		return nil
+	}
+
+	stored := min(w.firstHeight, w.height) // right after an update, the first block with entries is yet to come
+	gap, err := FindGap(ctx, r.BlockTime, stored, w.firstHeight, w.period.Since)
+	switch {
+	case err != nil:
+		return err
+	case gap != nil && gap.Covers(w.period):
+		return &UnknownPeriodError{Gap: gap}
+	case gap != nil:
+		s.Gap = gap
+		s.Start = gap.End
+	case w.period.Since.Before(r.genesisTime()):
+		s.Start = api.TimeOf(r.genesisTime())
+	default:
+		s.Start = api.TimeOf(w.period.Since)
+	}
+	return nil
+}
+
+// setEnd dates the closing balance, given the time of the last final block.
+func (s *Statement) setEnd(period Period, last time.Time) {
+	s.Provisional = !period.EndsBy(last)
+	s.End = api.TimeOf(last)
+	if !s.Provisional {
+		s.End = api.TimeOf(period.Until.Add(-time.Nanosecond))
+	}
+	if s.End.Before(s.Start.Time) {
+		s.End = s.Start
+	}
+}
+
+func (r *Reader) otherAssets(ctx context.Context, account chain.Address, asset string) ([]string, error) {
+	others := []string{}
+	q := api.BalanceQuery{Accounts: []chain.Address{account}, Assets: []string{api.AllAssets}, Limit: PageSize}
+	for {
+		page, err := r.Node.Balances(ctx, q)
+		if err != nil {
+			return nil, fmt.Errorf("read the account's other assets: %w", err)
+		}
+		for _, balance := range page.Balances {
+			if balance.Asset != asset && balance.Amount != 0 {
+				others = append(others, balance.Asset)
+			}
+		}
+
+		if page.Next == "" {
+			return others, nil
+		}
+		q.Cursor = page.Next
+	}
+}
