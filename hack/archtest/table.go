@@ -94,7 +94,7 @@ var Table = map[string]Rule{
 	"node/pruning":      {May: []string{"node/pause", "node/volume", "node/replica", "node/store", "node/telemetry", "node/snapshot", "node/chain", "node/ledger/tree"}, Sequential: true}, // the last three in tests
 	"node/query": {May: []string{
 		"node/chain", "node/keys", "node/stake", "node/staking", "node/ledger", "node/ledger/tree", "node/store", "node/history", "node/mempool", "node/gossip",
-		"node/notary", "node/consensus", "node/replica", "node/httpapi", "node/httpapi/api",
+		"node/notary", "node/consensus", "node/replica", "node/entries", "node/httpapi", "node/httpapi/api",
 	}},
 	"node/join": {May: []string{
 		"node/chain", "node/gossip", "node/ledger", "node/pause", "node/replica", "node/snapshot", "node/store", "node/telemetry",
@@ -114,6 +114,7 @@ var Table = map[string]Rule{
 	"node/snapshot":             {May: []string{"node/fetch", "node/chain", "node/keys", "node/stake", "node/consensus", "node/ledger", "node/store"}},
 	"node/notary":               {May: []string{"node/chain", "node/stake"}, Sequential: true, Never: append(peerToPeer, kubernetes...)},
 	"node/statement":            {May: []string{"node/chain", "node/httpapi/api", "node/terminal"}, Sequential: true, Never: peerToPeer},
+	"node/entries":              {May: []string{"node/chain", "node/ledger", "node/httpapi/api"}, Pure: true, Integers: true, Sequential: true},
 	"node/staking":              {May: []string{"node/chain", "node/stake", "node/ledger", "node/httpapi/api"}, Pure: true, Integers: true, Sequential: true},
 	"node/httpapi":              {May: []string{"node/chain", "node/keys", "node/listen", "node/notary", "node/stake", "node/ledger/tree", "node/telemetry", "node/tokenfile", "node/httpapi/api"}},
 	"node/explorer":             {May: []string{"node/chain", "node/keys", "node/listen", "node/notary", "node/stake", "node/httpapi", "node/httpapi/api"}},

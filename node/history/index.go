@@ -27,6 +27,9 @@ const (
 // ErrBehind means that the index is being made, and does not have the newest blocks yet.
 var ErrBehind = errors.New("the history of accounts is being made")
 
+// leftOut is the account that the index lists as the forger of each damaged block. No real account has this address.
+var leftOut chain.Address
+
 // Index knows the transactions of every account, back to the first block that the store has. Make it with [Open]; it is safe for concurrent use.
 type Index struct {
 	store *store.Store
@@ -156,6 +159,7 @@ func (x *Index) add() error {
 	}
 	if errors.Is(err, store.ErrCorrupt) { // the node does without this block, and so does the history
 		x.log.Error("a damaged block is left out of the history of accounts", "height", x.next, "error", err)
+		keys = []store.Place{store.AccountTxOf(&leftOut, store.Forged, At(x.next, 0).TxLocation)}
 	} else if err != nil {
 		return fmt.Errorf("index block %d by accounts: %w", x.next, err)
 	}
@@ -247,4 +251,17 @@ func (x *Index) Find(who chain.Address, d store.Direction, from, to Position, li
 		places[i] = keys[i].Location()
 	}
 	return places, nil
+}
+
+// CheckComplete fails with [store.ErrCorrupt] if [Index.Find] may miss something from a position to below another,
+// because a block was damaged when it was indexed.
+func (x *Index) CheckComplete(from, to Position) error {
+	damaged, err := x.Find(leftOut, store.Forged, At(from.Height, 0), to, 1, false)
+	if err != nil {
+		return err
+	}
+	if len(damaged) > 0 {
+		return fmt.Errorf("block %d is missing from the history of accounts: %w", damaged[0].Height, store.ErrCorrupt)
+	}
+	return nil
 }

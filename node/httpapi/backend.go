@@ -83,6 +83,9 @@ type Chain interface {
 	// Entries lists changes of balances. It has the errors of History, and an [OtherBlock]. A page may be short or
 	// empty while More is set.
 	Entries(ctx context.Context, q api.EntryQuery) (*api.EntryPage, error)
+	// WaitEntries returns nil once there may be entries after an ascending page without More, or the error of ctx. In
+	// both cases it returns the cursor at which to continue, which is past the blocks without entries.
+	WaitEntries(ctx context.Context, q api.EntryQuery, page *api.EntryPage) (cursor string, err error)
 	// Balances lists balances at the last final height. An unknown cursor is [ErrBadCursor].
 	Balances(ctx context.Context, q api.BalanceQuery) (*api.BalancePage, error)
 	// Peers lists the connected peers.

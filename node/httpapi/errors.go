@@ -38,6 +38,7 @@ func asAPIError(err error) *apiError {
 		known   *apiError
 		refusal *chain.Refusal
 		before  BeforeHistory
+		other   OtherBlock
 	)
 	switch {
 	case errors.As(err, &known):
@@ -56,6 +57,9 @@ func asAPIError(err error) *apiError {
 		return fail(api.CodeOtherChain, "cursor: it is a position in another chain, perhaps one that was here before: begin without it")
 	case errors.Is(err, ErrCursorPastBlock):
 		return fail(api.CodeCursorAhead, "cursor: its block has fewer transactions; "+restoredAdvice)
+	case errors.As(err, &other):
+		text := "blockHash: " + other.Error() + "; " + restoredAdvice
+		return fail(api.CodeCursorAhead, text).with("height", other.Height).with("blockHash", other.Hash)
 	case errors.Is(err, ErrBadCursor):
 		return fail(api.CodeBadParameter, "cursor: pass the `next` of a page of this same list, or nothing")
 	case errors.Is(err, ErrUnavailable):

@@ -42,7 +42,9 @@ const (
 
 // wantsStream reports whether a request is for a stream of events.
 func wantsStream(r *http.Request) bool {
-	return trimSlash(r.URL.Path) == BasePath+"/events" && strings.Contains(r.Header.Get(echo.HeaderAccept), eventStream)
+	path := trimSlash(r.URL.Path)
+	canStream := path == BasePath+"/events" || path == BasePath+"/entries"
+	return canStream && strings.Contains(r.Header.Get(echo.HeaderAccept), eventStream)
 }
 
 // ListEvents follows the chain: as a stream of server-sent events, or one page at a time.
@@ -102,8 +104,13 @@ func answerEvents(c echo.Context, page *EventPage) error {
 
 // waitEvents returns when there may be more events after a page, at the earliest after a pause. It fails when ctx ends or the node stops.
 func (s *Server) waitEvents(ctx context.Context, q EventQuery, page *EventPage) error {
+	return s.pace(ctx, page.More, func(ctx context.Context) error { return s.backend.Chain().WaitEvents(ctx, q, page) })
+}
+
+// pace pauses between two reads of a client that follows the chain. Unless there is more to read, it also calls wait.
+func (s *Server) pace(ctx context.Context, more bool, wait func(context.Context) error) error {
 	least := eventPause
-	if page.More {
+	if more {
 		least = catchUpPause
 	}
 	ctx, cancel := context.WithCancel(ctx)
@@ -111,8 +118,8 @@ func (s *Server) waitEvents(ctx context.Context, q EventQuery, page *EventPage) 
 	defer context.AfterFunc(s.closing, cancel)()
 	pause := time.NewTimer(least)
 	defer pause.Stop()
-	if !page.More {
-		if err := s.backend.Chain().WaitEvents(ctx, q, page); err != nil {
+	if !more {
+		if err := wait(ctx); err != nil {
 			return err
 		}
 	}
@@ -158,6 +165,11 @@ func (s *Server) streamEvents(c echo.Context, q EventQuery) error {
 	if err != nil {
 		return err
 	}
+	return s.stream(c, func(w *eventWriter) error { return s.follow(c.Request().Context(), w, q, first) })
+}
+
+// stream makes the response a stream, to which send writes, if there is a slot for it.
+func (s *Server) stream(c echo.Context, send func(*eventWriter) error) error {
 	w := newEventWriter(c)
 	release, err := acquire(c, s.streamSlots, "too many streams of events are open")
 	if err != nil {
@@ -167,7 +179,7 @@ func (s *Server) streamEvents(c echo.Context, q EventQuery) error {
 	s.opts.Metrics.Streams.Inc()
 	defer s.opts.Metrics.Streams.Dec()
 	_ = w.control.SetReadDeadline(time.Time{}) // fails without a connection, in tests
-	err = s.follow(c.Request().Context(), w, q, first)
+	err = send(w)
 	if errors.Is(err, context.Canceled) || c.Response().Committed {
 		return nil // the client has disconnected
 	}

@@ -5,7 +5,6 @@ import (
 	"net/http"
 	"slices"
 	"strings"
-	"time"
 
 	"github.com/labstack/echo/v4"
 
@@ -95,19 +94,11 @@ func historyQuery(account chain.Address, p *api.ListAccountTransactionsParams) (
 	default:
 		return q, fail(api.CodeBadParameter, "order: it must be asc or desc")
 	}
-	for _, t := range []struct {
-		name  string
-		given *string
-		into  *time.Time
-	}{{"since", p.Since, &q.Since}, {"until", p.Until, &q.Until}} {
-		if t.given == nil {
-			continue
-		}
-		if *t.into, err = time.Parse(time.RFC3339, *t.given); err != nil {
-			return q, fail(api.CodeBadParameter, t.name+": write a time such as 2026-12-01T00:00:00Z")
-		}
+	if q.Since, err = timeParam("since", p.Since); err != nil {
+		return q, err
 	}
-	return q, nil
+	q.Until, err = timeParam("until", p.Until)
+	return q, err
 }
 
 func describeFinal(t *HistoryTx) (api.HistoryTx, error) {

@@ -28,8 +28,8 @@ type Limits struct {
 	Batches int
 	// BatchTime is how long the body of a batch may take to arrive. Default 10 s.
 	BatchTime time.Duration
-	// RawBlocks is how many raw blocks are sent at once, up to 8 MiB in memory each; the next is refused with
-	// Retry-After. Default 16.
+	// RawBlocks is how many raw blocks and large pages of entries are sent at once, up to 8 MiB in memory each; the
+	// next is refused with Retry-After. Default 16.
 	RawBlocks int
 	// Wait is the longest `wait=final`. Default and maximum 60 s.
 	Wait time.Duration

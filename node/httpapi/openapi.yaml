@@ -519,15 +519,17 @@ paths:
         Cursors are positions, as in the history of an account: `812.0.c1571854` is the start of block 812. A cursor before `firstHeight` gets `pruned`, and
         a cursor ahead of the node is treated as by `/events`. A damaged block is an error, never a gap.
 
+        A node sends few pages with a `limit` above 500 at once, and answers `too_many_waiters` to more.
+
         To follow the chain, store `next` and `blockHash` with what you did for a page, and pass them as `cursor` and `blockHash`, to this node or another.
 
         With `Accept: text/event-stream` the answer is a stream of server-sent events, as that of `/events`. The data of each event is a page, and its `id`
-        is the page's `next`.
+        is the page's `next`. A stream takes no `until`, and its `limit` is at most 500.
 
         | event | page |
         |---|---|
         | `entries` | has entries |
-        | `position` | is empty: first, and every 15 seconds while nothing else comes |
+        | `position` | is empty: at the start, unless there are entries already, and every 15 seconds while nothing else comes |
       parameters:
         - $ref: "#/components/parameters/Accounts"
         - $ref: "#/components/parameters/Assets"

@@ -36,6 +36,8 @@ func (s *Server) addRoutes() {
 	v1.GET("/accounts/:address", withQuery(s.GetAccount))
 	v1.GET("/accounts/:address/stake", s.GetAccountStake)
 	v1.GET("/accounts/:address/transactions", withQuery(s.ListAccountTransactions))
+	v1.GET("/entries", withQuery(s.ListEntries))
+	v1.GET("/balances", withQuery(s.ListBalances))
 	v1.GET("/validators", withQuery(s.ListValidators))
 	v1.GET("/stake", withQuery(s.ListStake))
 	v1.GET("/params", s.GetParams)

@@ -80,9 +80,21 @@ func (c *Chain) Publish(v *replica.View) {
 func (c *Chain) NotifyFinal(final []*replica.FinalBlock) {
 	for _, d := range final {
 		c.newest.Store(d.Block)
-		c.followers.look(d.Block.Header.Height, d.Outcome.Txs)
+		c.followers.look(d.Block.Header.Height, d.Outcome.Txs, paidBy(d)...)
 		c.txWaiters.notify(nil, d.Outcome.TxIDs...)
 	}
+}
+
+// paidBy lists the accounts that got a payout in a block.
+func paidBy(d *replica.FinalBlock) (accounts []chain.Address) {
+	paid := &d.Outcome.Payouts
+	if paid.Forged > 0 {
+		accounts = append(accounts, d.Block.Header.Forger)
+	}
+	for i := range paid.Stake {
+		accounts = append(accounts, paid.Stake[i].To)
+	}
+	return accounts
 }
 
 // View is what was published last; nil before.

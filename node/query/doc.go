@@ -1,3 +1,3 @@
-// Package query answers the queries of the API about a chain: blocks, accounts, stake, histories and events. It reads the store and what the node
-// published last, so nothing here waits for consensus.
+// Package query answers the queries of the API about a chain: blocks, accounts, stake, histories, events, entries and balances. It reads the
+// store and what the node published last, so nothing here waits for consensus.
 package query

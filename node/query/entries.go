@@ -1,91 +1,162 @@
 package query
 
 import (
-	"fmt"
+	"cmp"
+	"context"
 
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/history"
 	"github.com/posnet/posnet/node/httpapi"
 	"github.com/posnet/posnet/node/httpapi/api"
-	"github.com/posnet/posnet/node/ledger"
-	"github.com/posnet/posnet/node/store"
 )
 
-// entryAt returns the entry of a place in a block: a transaction with its payouts, or behind the last one the payouts
-// of the block itself. It is empty if the query excludes it, or if it is of another address with the same beginning.
-func (c *Chain) entryAt(q *httpapi.HistoryQuery, b *chain.Block, at store.TxLocation) (httpapi.HistoryEntry, error) {
+// Entries implements httpapi.Chain.
+func (c *Chain) Entries(ctx context.Context, q api.EntryQuery) (*api.EntryPage, error) {
+	if len(q.Accounts) > 0 && c.from.Accounts == nil {
+		return nil, httpapi.ErrNoHistory
+	}
+	q.Limit = cmp.Or(q.Limit, api.DefaultEntries)
+
+	// Pruning removes entries from the index, which then reports no error. A page counts only if none was removed.
+	for ctx.Err() == nil {
+		first := c.from.Store.PayoutsFrom()
+		page, lowest, err := c.readEntries(ctx, &q, first)
+
+		base := c.from.Store.Base()
+		if base <= max(first, lowest) {
+			return page, err
+		}
+	}
+	return nil, ctx.Err()
+}
+
+// readEntries reads a page from the blocks from first on. It also returns the lowest height that the page covers, or 0
+// with an error.
+func (c *Chain) readEntries(ctx context.Context, q *api.EntryQuery, first uint64) (*api.EntryPage, uint64, error) {
+	view, err := c.from.Store.View()
+	if err != nil {
+		return nil, 0, err
+	}
+	defer view.Close()
+	tip, err := view.Tip()
+	if err != nil {
+		return nil, 0, err
+	}
+
+	blocks := &paidBlocks{of: c, view: view, tip: tip, first: first}
+	whole, err := c.spanOf(q, blocks)
+	if err != nil {
+		return nil, 0, err
+	}
+	scan := newEntryScan(q, blocks, whole)
+	if len(q.Accounts) == 0 {
+		err = scan.readAll(ctx)
+	} else {
+		err = scan.readIndexed(ctx, c.from.Accounts)
+	}
+	if err != nil {
+		return nil, 0, err
+	}
+
+	page := &api.EntryPage{Entries: scan.found, More: !scan.rest.isEmpty(), FirstHeight: first}
+	covered := span{from: whole.from, to: scan.rest.from}
 	switch {
-	case int(at.Index) < len(b.Txs):
-		return c.transactionEntry(q, b, at)
-	case int(at.Index) == len(b.Txs):
-		return c.blockEntry(q, b, at)
+	case !q.Descending:
+		page.Next = covered.to.Text(c.from.Hash)
+	case page.More:
+		covered = span{from: scan.rest.to, to: whole.to}
+		page.Next = covered.from.Text(c.from.Hash)
+	default:
+		covered = whole
 	}
-	return httpapi.HistoryEntry{}, fmt.Errorf("transaction %d of block %d: %w", at.Index, at.Height, store.ErrCorrupt)
+	page.Height, page.BlockHash, err = blocks.lastBefore(covered.to)
+	if err != nil {
+		return nil, 0, err
+	}
+	return page, covered.from.Height, nil
 }
 
-// transactionEntry returns a transaction, and what it paid out of the account's stake.
-func (c *Chain) transactionEntry(q *httpapi.HistoryQuery, b *chain.Block, at store.TxLocation) (httpapi.HistoryEntry, error) {
-	var entry httpapi.HistoryEntry
-	signed, err := chain.DecodeTx(b.Txs[at.Index])
-	if err != nil {
-		return entry, err
-	}
+// span is the positions from one to before another.
+type span struct{ from, to history.Position }
 
-	tx := &signed.Tx
-	sent := tx.From == q.Account
-	received := tx.Kind == chain.TxTransfer && tx.To == q.Account
-	if q.Sent && sent || q.Received && received {
-		entry.Tx = c.historyTx(b, at)
-	}
+func (s span) isEmpty() bool { return s.from.Compare(s.to.TxLocation) >= 0 }
 
-	changesOwnStake := sent && (tx.Kind == chain.TxStake || tx.Kind == chain.TxAdjust)
-	if !q.Received || !q.Staking || !changesOwnStake {
-		return entry, nil
-	}
-	paid, err := c.from.Store.Payouts(at.Height)
-	if err != nil {
-		return entry, err
-	}
-	for _, p := range paid.Stake {
-		byThisTx := p.Kind != ledger.PayoutReturned && p.Tx == uint64(at.Index)
-		if p.To == q.Account && byThisTx {
-			payout := c.payout(b, at, p.Kind, p.Amount, p.Validator)
-			payout.Transaction = new(tx.ID())
-			entry.Payouts = append(entry.Payouts, payout)
+// spanOf returns the positions that a query is about.
+func (c *Chain) spanOf(q *api.EntryQuery, blocks *paidBlocks) (span, error) {
+	s := span{from: history.At(blocks.first, 0), to: history.At(blocks.tip.Height+1, 0)}
+
+	if q.Cursor != "" {
+		cursor, err := c.entryCursor(q, blocks)
+		if err != nil {
+			return s, err
+		}
+		if q.Descending {
+			s.to = cursor
+		} else {
+			s.from = cursor
 		}
 	}
-	return entry, nil
-}
 
-// blockEntry returns what a block itself paid to the account: stake that came back, and the income of its forger.
-func (c *Chain) blockEntry(q *httpapi.HistoryQuery, b *chain.Block, at store.TxLocation) (httpapi.HistoryEntry, error) {
-	var entry httpapi.HistoryEntry
-	if !q.Received {
-		return entry, nil
+	if !q.Since.IsZero() {
+		start, err := c.startOf(q.Since, s.from.Height, blocks.tip.Height)
+		if err != nil {
+			return s, err
+		}
+		s.from = later(s.from, start)
 	}
-	paid, err := c.from.Store.Payouts(at.Height)
-	if err != nil {
-		return entry, err
-	}
-
-	for _, p := range paid.Stake {
-		if q.Staking && p.To == q.Account && p.Kind == ledger.PayoutReturned {
-			entry.Payouts = append(entry.Payouts, c.payout(b, at, p.Kind, p.Amount, p.Validator))
+	if !q.Until.IsZero() {
+		end, err := c.startOf(q.Until, s.from.Height, blocks.tip.Height)
+		if err != nil {
+			return s, err
+		}
+		if end.Compare(s.to.TxLocation) < 0 {
+			s.to = end
 		}
 	}
-	if q.Forging && b.Header.Forger == q.Account && paid.Forged > 0 {
-		entry.Payouts = append(entry.Payouts, c.payout(b, at, ledger.PayoutForged, paid.Forged, q.Account))
-	}
-	return entry, nil
+	return s, nil
 }
 
-func (c *Chain) payout(b *chain.Block, at store.TxLocation, kind ledger.PayoutKind, amount uint64, validator chain.Address) api.Payout {
-	return api.Payout{
-		Position:  history.Position{TxLocation: at}.Text(c.from.Hash),
-		Height:    at.Height,
-		Time:      api.TimeOfMillis(b.Header.Time),
-		Kind:      kind.String(),
-		Amount:    api.Units(amount),
-		Validator: validator,
+// entryCursor returns the position of a query's cursor. It fails unless the node has the entries from there on, and the
+// block before it is the one that the client has read.
+func (c *Chain) entryCursor(q *api.EntryQuery, blocks *paidBlocks) (history.Position, error) {
+	if q.Cursor == api.CursorNow {
+		return history.At(blocks.tip.Height+1, 0), nil
 	}
+
+	at, err := c.position(q.Cursor)
+	if err != nil {
+		return at, err
+	}
+	at = later(at, history.At(1, 0)) // the genesis has no entries
+	if at.Height < blocks.first {
+		return at, httpapi.BeforeHistory{First: blocks.first}
+	}
+	if err := c.checkPosition(at, blocks.tip.Height); err != nil {
+		return at, err
+	}
+
+	if q.BlockHash == (chain.Hash{}) {
+		return at, nil
+	}
+	height, hash, err := blocks.lastBefore(at)
+	if err != nil {
+		return at, err
+	}
+	if hash != q.BlockHash {
+		return at, httpapi.OtherBlock{Height: height, Hash: hash}
+	}
+	return at, nil
+}
+
+// WaitEntries implements httpapi.Chain.
+func (c *Chain) WaitEntries(ctx context.Context, q api.EntryQuery, page *api.EntryPage) (cursor string, err error) {
+	if len(q.Accounts) == 0 {
+		return page.Next, c.heightWaiters.wait(ctx, page.Height+1)
+	}
+
+	quiet, err := c.followers.wait(ctx, q.Accounts, page.Height)
+	if quiet == page.Height {
+		return page.Next, err
+	}
+	return history.At(quiet+1, 0).Text(c.from.Hash), err
 }

@@ -87,7 +87,8 @@ func (b *heightWaiters) wait(ctx context.Context, height uint64) error {
 	}
 }
 
-// followers are the readers of events that follow accounts. Each sleeps until a block has a transaction of one of its accounts.
+// followers are the readers of events and entries that follow accounts. Each sleeps until a block has a transaction or
+// a payout of one of its accounts.
 type followers struct {
 	mu     sync.Mutex
 	height uint64 // of the last block that was looked at
@@ -101,22 +102,30 @@ type follower struct {
 
 func newFollowers() *followers { return &followers{of: map[chain.Address]map[*follower]struct{}{}} }
 
-// look wakes the followers of the senders and receivers of the next block.
-func (f *followers) look(height uint64, txs []*chain.SignedTx) {
+// look wakes the followers of the senders and receivers of the next block, and of the accounts that it has paid.
+func (f *followers) look(height uint64, txs []*chain.SignedTx, paid ...chain.Address) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	f.height = height
 	if len(f.of) == 0 {
 		return
 	}
+
 	for _, tx := range txs {
-		for _, account := range [...]*chain.Address{&tx.Tx.From, &tx.Tx.To} {
-			for w := range f.of[*account] {
-				if w.touched == 0 {
-					w.touched = height
-					close(w.awake)
-				}
-			}
+		f.wake(tx.Tx.From)
+		f.wake(tx.Tx.To)
+	}
+	for _, account := range paid {
+		f.wake(account)
+	}
+}
+
+// wake wakes the followers of an account. The caller holds f.mu.
+func (f *followers) wake(account chain.Address) {
+	for w := range f.of[account] {
+		if w.touched == 0 {
+			w.touched = f.height
+			close(w.awake)
 		}
 	}
 }

@@ -121,6 +121,20 @@ func (s *Store) Payouts(height uint64) (*ledger.Payouts, error) {
 	return p, wrap(fmt.Sprintf("read the payouts of block %d", height), err)
 }
 
+// Payouts are those of a block from [Store.PayoutsFrom] on. Unlike [Store.Payouts], it fails if they are missing.
+func (v *View) Payouts(height uint64) (*ledger.Payouts, error) {
+	b, err := v.get(heightKey(payoutSpace, height), "the payouts of block %d", height)
+	if err != nil {
+		return nil, err
+	}
+
+	p := &ledger.Payouts{}
+	if err := chain.Decode(b, p, len(b)); err != nil {
+		return nil, fmt.Errorf("read the payouts of block %d: %w: %w", height, ErrCorrupt, err)
+	}
+	return p, nil
+}
+
 // PayoutsFrom is the first height from which on the payouts of every block are stored; that of the next block if there are none.
 func (s *Store) PayoutsFrom() uint64 {
 	tip, _ := s.tip()

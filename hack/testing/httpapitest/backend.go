@@ -3,9 +3,11 @@ package httpapitest
 import (
 	"context"
 	"slices"
+	"time"
 
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/gossip"
+	"github.com/posnet/posnet/node/history"
 	"github.com/posnet/posnet/node/httpapi"
 	"github.com/posnet/posnet/node/httpapi/api"
 )
@@ -78,6 +80,31 @@ func (s *Solo) History(ctx context.Context, q httpapi.HistoryQuery) (*httpapi.Hi
 		e.Payouts = slices.DeleteFunc(e.Payouts, func(p api.Payout) bool { return p.Height < s.PayoutsFrom })
 	}
 	page.Entries = slices.DeleteFunc(page.Entries, func(e httpapi.HistoryEntry) bool { return e.Tx == nil && len(e.Payouts) == 0 })
+	return page, nil
+}
+
+// Entries implements httpapi.Chain.
+func (s *Solo) Entries(ctx context.Context, q api.EntryQuery) (*api.EntryPage, error) {
+	if s.PayoutsFrom <= s.store.PayoutsFrom() {
+		return s.reader.Entries(ctx, q)
+	}
+	if at, err := history.ParsePosition(q.Cursor, s.hash); err == nil && at.Height < s.PayoutsFrom {
+		return nil, httpapi.BeforeHistory{First: s.PayoutsFrom}
+	}
+
+	first := time.UnixMilli(int64(s.View().Time) + 1)
+	if b, err := s.BlockAt(ctx, s.PayoutsFrom); err == nil {
+		first = time.UnixMilli(int64(b.Block.Header.Time))
+	}
+	if q.Since.Before(first) {
+		q.Since = first
+	}
+
+	page, err := s.reader.Entries(ctx, q)
+	if err != nil {
+		return nil, err
+	}
+	page.FirstHeight = s.PayoutsFrom
 	return page, nil
 }
 

@@ -53,6 +53,8 @@ type Solo struct {
 	Warnings []api.Warning
 	// Owner is what the validator and the first peer claim.
 	Owner string
+	// Damage: the blocks that are forged meanwhile cannot be read from the store.
+	Damage bool
 	// Pace is how many milliseconds a block is later than the one before.
 	Pace uint64
 
@@ -245,8 +247,12 @@ func (s *Solo) Forge() uint64 {
 	b.Signature = s.consensus.Sign(chain.HeaderMessage(s.hash, hash))
 	s.must(b.Check())
 	s.certificate = s.certify(tip.Set, h, hash)
+	stored := chain.Encode(b)
+	if s.Damage {
+		stored = stored[:len(stored)-1]
+	}
 	s.must(s.store.Commit(store.Commit{
-		Height: h, BlockHash: hash, Block: chain.Encode(b), Certificate: chain.Encode(s.certificate), TxIDs: out.TxIDs, State: out.Changes,
+		Height: h, BlockHash: hash, Block: stored, Certificate: chain.Encode(s.certificate), TxIDs: out.TxIDs, State: out.Changes,
 		Local: append(replica.DrawRecords(h, tip.Seed, tip.Set), replica.DecisionRecords(out.Txs)...), Tree: out.Tree, Payouts: out.Payouts,
 	}))
 	s.pool.SetParams(out.Params)

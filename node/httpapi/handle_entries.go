@@ -1,0 +1,202 @@
+package httpapi
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"net/http"
+	"time"
+
+	"github.com/labstack/echo/v4"
+
+	"github.com/posnet/posnet/node/chain"
+	"github.com/posnet/posnet/node/httpapi/api"
+)
+
+const (
+	// smallPage is the highest limit of a page of entries that needs no slot for large answers, and of a page in a stream.
+	smallPage = 500
+	// rowsPerRequest is how many entries or balances count as one request to the rate limit. The default limit then
+	// allows several times the entries of a chain at its peak.
+	rowsPerRequest = 64
+)
+
+// ListEntries serves changes of balances: one page at a time, or as a stream of server-sent events.
+func (s *Server) ListEntries(c echo.Context, p api.ListEntriesParams) error {
+	err := onlyParameters(c, "accounts", "asset", "since", "until", "order", "cursor", "blockHash", "limit", "wait", "timeout")
+	if err != nil {
+		return err
+	}
+	q, err := entryQuery(&p)
+	if err != nil {
+		return err
+	}
+	if wantsStream(c.Request()) {
+		return s.streamEntries(c, q)
+	}
+
+	wait, err := s.waitTime(p.Wait, p.Timeout)
+	if err != nil {
+		return err
+	}
+	if wait == 0 {
+		_, err = s.answerEntries(c, q, false)
+		return err
+	}
+	if q.Descending {
+		return fail(api.CodeBadParameter, "wait: new entries come at the end of the list, so use order=asc")
+	}
+	return s.awaitEntries(c, q, wait)
+}
+
+// awaitEntries answers with the first page that has entries, or with an empty one when the time is over.
+func (s *Server) awaitEntries(c echo.Context, q api.EntryQuery, wait time.Duration) error {
+	release, err := s.acquireWaiter(c)
+	if err != nil {
+		return err
+	}
+	defer release()
+	ctx, cancel := context.WithTimeout(c.Request().Context(), wait)
+	defer cancel()
+
+	for mayWait := true; ; {
+		held, err := s.answerEntries(c, q, mayWait)
+		if held == nil {
+			return err
+		}
+		q, err = s.waitEntries(ctx, q, held)
+		mayWait = err == nil
+	}
+}
+
+// answerEntries reads a page and sends it. With mayWait, it returns an empty page instead if entries can still follow.
+func (s *Server) answerEntries(c echo.Context, q api.EntryQuery, mayWait bool) (held *api.EntryPage, err error) {
+	if q.Limit > smallPage {
+		release, err := acquire(c, s.rawBlockSlots, "too many large answers are being sent; retry, or lower the limit")
+		if err != nil {
+			return nil, err
+		}
+		defer release()
+	}
+
+	reader := s.backend.Chain()
+	tip := reader.Tip()
+	page, err := reader.Entries(c.Request().Context(), q)
+	if err != nil {
+		return nil, err
+	}
+
+	reachedUntil := !page.More && page.Height < tip
+	if mayWait && len(page.Entries) == 0 && !reachedUntil {
+		return page, nil
+	}
+	s.charge(c, len(page.Entries)/rowsPerRequest+countBlocks(page.Entries)/historyRowsPerRequest)
+	return nil, c.JSON(http.StatusOK, page)
+}
+
+// countBlocks returns how many blocks the entries of a page are from.
+func countBlocks(entries []api.Entry) (n int) {
+	for i := range entries {
+		if i == 0 || entries[i].Height != entries[i-1].Height {
+			n++
+		}
+	}
+	return n
+}
+
+// waitEntries returns when there may be entries after a page, and fails when ctx ends or the node stops. In both cases
+// it returns the query that continues, past the blocks without entries: the node may remove those meanwhile.
+func (s *Server) waitEntries(ctx context.Context, q api.EntryQuery, page *api.EntryPage) (api.EntryQuery, error) {
+	q.Cursor = page.Next
+	q.BlockHash = chain.Hash{} // it was compared, and the blocks of a running node do not change
+
+	err := s.pace(ctx, page.More, func(ctx context.Context) (err error) {
+		q.Cursor, err = s.backend.Chain().WaitEntries(ctx, q, page)
+		return err
+	})
+	return q, err
+}
+
+// streamEntries sends pages until the client disconnects or stalls, or the node stops.
+func (s *Server) streamEntries(c echo.Context, q api.EntryQuery) error {
+	if q.Descending || !q.Until.IsZero() {
+		return fail(api.CodeBadParameter, "a stream has no end: leave out until and order=desc, or ask for pages")
+	}
+	q.Limit = min(q.Limit, smallPage)
+	if last := c.Request().Header.Get(lastEventID); last != "" {
+		q.Cursor = last
+		q.BlockHash = chain.Hash{} // it belongs to the cursor in the URL
+	}
+	if q.Cursor == "" && q.Since.IsZero() {
+		q.Cursor = api.CursorNow
+	}
+
+	first, err := s.backend.Chain().Entries(c.Request().Context(), q) // so that a bad cursor is an ordinary error
+	if err != nil {
+		return err
+	}
+	return s.stream(c, func(w *eventWriter) error { return s.followEntries(c.Request().Context(), w, q, first) })
+}
+
+func (s *Server) followEntries(ctx context.Context, w *eventWriter, q api.EntryQuery, page *api.EntryPage) error {
+	var nextBeat time.Time
+	for {
+		if len(page.Entries) > 0 || !time.Now().Before(nextBeat) {
+			if err := w.entries(page); err != nil {
+				return err
+			}
+			nextBeat = time.Now().Add(heartbeat)
+		}
+		page.Entries = nil // frees them during the wait
+
+		beat, cancel := context.WithDeadline(ctx, nextBeat)
+		next, err := s.waitEntries(beat, q, page)
+		cancel()
+		if ctx.Err() != nil || s.closing.Err() != nil {
+			return context.Canceled
+		}
+		if err != nil && !errors.Is(err, context.DeadlineExceeded) {
+			return err
+		}
+
+		page, err = s.backend.Chain().Entries(ctx, next)
+		if err != nil {
+			return err
+		}
+	}
+}
+
+// entries sends a page as one event, so that a client that resumes gets no part of a transaction twice.
+func (w *eventWriter) entries(page *api.EntryPage) error {
+	data, err := json.Marshal(page)
+	if err != nil {
+		return err
+	}
+	event := api.Event{Id: page.Next, Event: "entries", Data: data}
+	if len(page.Entries) == 0 {
+		event.Event = "position"
+	}
+
+	if err := w.event(event); err != nil {
+		return err
+	}
+	return w.control.Flush()
+}
+
+// ListBalances serves a page of the balances of some accounts, or of all.
+func (s *Server) ListBalances(c echo.Context, p api.ListBalancesParams) error {
+	if err := onlyParameters(c, "accounts", "asset", "cursor", "limit"); err != nil {
+		return err
+	}
+	q, err := balanceQuery(&p)
+	if err != nil {
+		return err
+	}
+
+	page, err := s.backend.Chain().Balances(c.Request().Context(), q)
+	if err != nil {
+		return err
+	}
+	s.charge(c, len(page.Balances)/rowsPerRequest)
+	return c.JSON(http.StatusOK, page)
+}

@@ -1,0 +1,120 @@
+package httpapi
+
+import (
+	"fmt"
+	"regexp"
+	"strings"
+	"time"
+
+	"github.com/posnet/posnet/node/chain"
+	"github.com/posnet/posnet/node/httpapi/api"
+)
+
+// maxAssets is how many assets a query may name.
+const maxAssets = 100
+
+func entryQuery(p *api.ListEntriesParams) (q api.EntryQuery, err error) {
+	q.Cursor = text(p.Cursor)
+	if q.Accounts, err = accountList(p.Accounts); err != nil {
+		return q, err
+	}
+	if q.Assets, err = assetList(p.Asset); err != nil {
+		return q, err
+	}
+	if q.Since, err = timeParam("since", p.Since); err != nil {
+		return q, err
+	}
+	if q.Until, err = timeParam("until", p.Until); err != nil {
+		return q, err
+	}
+	if q.Limit, err = pageSize(p.Limit, api.DefaultEntries, api.MaxEntries); err != nil {
+		return q, err
+	}
+
+	switch text(p.Order) {
+	case "", "asc":
+	case "desc":
+		q.Descending = true
+	default:
+		return q, fail(api.CodeBadParameter, "order: it must be asc or desc")
+	}
+
+	if text(p.BlockHash) == "" {
+		return q, nil
+	}
+	if err := q.BlockHash.UnmarshalText([]byte(*p.BlockHash)); err != nil {
+		return q, fail(api.CodeBadParameter, "blockHash: a block's hash is 64 hexadecimal digits")
+	}
+	if q.Descending || q.Cursor == "" || q.Cursor == api.CursorNow {
+		return q, fail(api.CodeBadParameter, "blockHash: pass it with the `next` of the same page as cursor, and with order=asc")
+	}
+	return q, nil
+}
+
+func balanceQuery(p *api.ListBalancesParams) (q api.BalanceQuery, err error) {
+	q.Cursor = text(p.Cursor)
+	if q.Accounts, err = accountList(p.Accounts); err != nil {
+		return q, err
+	}
+	if q.Assets, err = assetList(p.Asset); err != nil {
+		return q, err
+	}
+	q.Limit, err = pageSize(p.Limit, api.DefaultEntries, api.MaxEntries)
+	return q, err
+}
+
+// accountList reads ?accounts=; nil stands for all accounts.
+func accountList(given *string) (accounts []chain.Address, err error) {
+	list := text(given)
+	if list == "" || list == "*" {
+		return nil, nil
+	}
+	if strings.Count(list, ",") >= api.MaxAccounts {
+		return nil, fail(api.CodeBadParameter, fmt.Sprintf("accounts: at most %d in one request; leave it out for all", api.MaxAccounts))
+	}
+
+	for address := range strings.SplitSeq(list, ",") {
+		account, err := chain.ParseAddress(address)
+		if err != nil {
+			return nil, fail(api.CodeBadParameter, "accounts: "+err.Error())
+		}
+		accounts = append(accounts, account)
+	}
+	return accounts, nil
+}
+
+// assetName matches POS, and the full name of another asset: name, height and index.
+var assetName = regexp.MustCompile(`^(POS|[A-Za-z0-9]{1,32}\.[0-9]{1,15}\.[0-9]{1,5})$`)
+
+// assetList reads ?asset=; nil stands for POS. It refuses a short or misspelt name, for which the list would stay empty.
+func assetList(given *string) ([]string, error) {
+	list := text(given)
+	switch {
+	case list == "":
+		return nil, nil
+	case list == api.AllAssets:
+		return []string{api.AllAssets}, nil
+	case strings.Count(list, ",") >= maxAssets:
+		return nil, fail(api.CodeBadParameter, fmt.Sprintf("asset: at most %d in one request; * stands for all", maxAssets))
+	}
+
+	assets := strings.Split(list, ",")
+	for _, asset := range assets {
+		if !assetName.MatchString(asset) {
+			return nil, fail(api.CodeBadParameter, "asset: write POS or the full name of an asset, with commas between several, or * for all")
+		}
+	}
+	return assets, nil
+}
+
+// timeParam reads a time; it is zero if the parameter is left out.
+func timeParam(name string, given *string) (time.Time, error) {
+	if given == nil {
+		return time.Time{}, nil
+	}
+	t, err := time.Parse(time.RFC3339, *given)
+	if err != nil {
+		return t, fail(api.CodeBadParameter, name+": write a time such as 2026-12-01T00:00:00Z")
+	}
+	return t, nil
+}
