@@ -34,6 +34,9 @@ var servers = slices.Concat(peerToPeer, kubernetes)
 // laboratory is what loads and attacks networks. The program that runs validators must not contain it.
 var laboratory = []string{Module + "/cmd/posnet-lab", Module + "/node/sim", Module + "/node/ledger/books"}
 
+// databases is what a node must never reach: only posnet export connects to one.
+var databases = []string{"github.com/jackc/"}
+
 // kubeTypes is what the API types may need: shapes, not clients.
 var kubeTypes = []string{"k8s.io/apimachinery/", "k8s.io/api/"}
 
@@ -47,6 +50,8 @@ var Table = map[string]Rule{
 	"cmd/posnet/...":      {May: []string{"node/...", "config/monitoring"}, Never: slices.Concat(kubernetes, laboratory)},
 	"cmd/posnet-lab":      {May: []string{"cmd/posnet/cli", "cmd/posnet-lab/..."}, Never: kubernetes},
 	"cmd/posnet-lab/...":  {May: []string{"cmd/posnet/cli", "node/..."}, Never: kubernetes},
+
+	"cmd/posnet/internal/daemon": {May: []string{"cmd/posnet/...", "node/..."}, Never: slices.Concat(kubernetes, laboratory, databases)},
 
 	"api/v1alpha1": {Only: kubeTypes},
 
@@ -62,7 +67,7 @@ var Table = map[string]Rule{
 	"controllers/policy":      {May: []string{"api/...", "node/chain", "node/keys", "node/httpapi/api"}, Pure: true, Sequential: true},
 	"controllers/chainclient": {May: []string{"node/chain", "node/keys", "node/httpapi/api", "node/httpapi/client"}, Never: peerToPeer},
 
-	"node":              {May: []string{"node/..."}, Never: kubernetes},
+	"node":              {May: []string{"node/..."}, Never: slices.Concat(kubernetes, databases)},
 	"node/terminal":     {Sequential: true},
 	"node/textfile":     {Sequential: true},
 	"node/tokenfile":    {May: []string{"node/textfile"}, Sequential: true},

@@ -2,16 +2,19 @@ package compatibility
 
 import (
 	"context"
+	"errors"
 	"fmt"
+	"io/fs"
 	"os"
 	"regexp"
 	"strings"
 )
 
-// Unit tests keep these lists equal to what the node and the operator register.
+// Unit tests keep these lists equal to what the node, the operator and the exporter register.
 const (
 	nodeMetrics     = "node/telemetry/testdata/metrics.golden"
 	operatorMetrics = "controllers/testdata/metrics.golden"
+	exportMetrics   = "cmd/posnet/internal/export/testdata/metrics.golden"
 )
 
 var (
@@ -22,6 +25,11 @@ var (
 func readMetrics(_ context.Context, tree Tree) (inventory, error) {
 	metrics := inventory{}
 	if err := addListedMetrics(metrics, tree.path(nodeMetrics)); err != nil {
+		return nil, err
+	}
+
+	err := addListedMetrics(metrics, tree.path(exportMetrics))
+	if err != nil && !errors.Is(err, fs.ErrNotExist) { // releases up to 0.3.0 have no exporter
 		return nil, err
 	}
 

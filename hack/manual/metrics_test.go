@@ -15,11 +15,11 @@ var update = flag.Bool("update", false, "rewrite docs/metrics.md")
 // repository is the root directory, from the directory of this package.
 const repository = "../.."
 
-// metricsPage takes the table of the nodes and the table of the operator.
+// metricsPage takes the tables of the nodes, the operator and the exporter.
 const metricsPage = `# Metrics
 
 [Monitoring](monitoring.md) explains how to scrape these metrics, and what Datadog calls them. Their names, types and
-labels are [stable](compatibility.md). Both programs also export the usual metrics of the Go runtime and the process.
+labels are [stable](compatibility.md). All programs also export the usual metrics of the Go runtime and the process.
 
 This page is generated: ~make generate~ writes it from the programs' help texts.
 
@@ -33,15 +33,21 @@ Nodes serve ~/metrics~ on port 9464.
 The operator serves ~/metrics~ on port 8080, together with the metrics of controller-runtime. The labels ~name~ and
 ~namespace~ identify the PoSNetwork.
 
+%s
+## Exporter
+
+[~posnet export~](books.md#export-to-postgresql) serves ~/metrics~ at its ~--metrics-address~.
+
 %s`
 
-// The tests of the node and the operator keep the golden files current. hack/scripts/generate.sh runs this with -update.
+// The tests of the node, the operator and the exporter keep the golden files current. hack/scripts/generate.sh runs this with -update.
 func TestTheReferenceOfMetricsIsUpToDate(t *testing.T) {
 	t.Parallel()
 	const page = "docs/metrics.md"
 	nodes := metricsTable(t, "node/telemetry/testdata/metrics.golden")
 	operator := metricsTable(t, "controllers/testdata/metrics.golden")
-	want := fmt.Sprintf(strings.ReplaceAll(metricsPage, "~", "`"), nodes, operator)
+	exporter := metricsTable(t, "cmd/posnet/internal/export/testdata/metrics.golden")
+	want := fmt.Sprintf(strings.ReplaceAll(metricsPage, "~", "`"), nodes, operator, exporter)
 
 	if *update {
 		if err := os.WriteFile(filepath.Join(repository, page), []byte(want), 0o644); err != nil {

@@ -176,6 +176,12 @@ apt_install() {
   heartbeat "apt-get install" env DEBIAN_FRONTEND=noninteractive apt-get install -y -q --no-install-recommends "$@"
 }
 
+# need_postgresql installs PostgreSQL if it is missing and this is root on Debian. Without it, the tests of the export are skipped.
+need_postgresql() {
+  if have initdb || compgen -G '/usr/lib/postgresql/*/bin/initdb' >/dev/null; then return 0; fi
+  if have apt-get && [[ "$(id -u)" == 0 ]]; then apt_install postgresql; fi
+}
+
 # conda_install TEXT PREFIX ARGUMENT... replaces PREFIX with packages of conda-forge. It fails without a package manager.
 conda_install() {
   local text="$1" prefix="$2" manager

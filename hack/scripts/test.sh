@@ -28,6 +28,7 @@ choose_cluster
 phase "preparing"
 have go || die "go is not on PATH; install the version that go.mod names"
 if [[ "$CLUSTER" == embedded ]]; then install_packages; fi
+if [[ "${1:-}" == all && "$CLUSTER" == embedded ]]; then need_postgresql; fi
 need_jq
 need_c_compiler
 if [[ "$CLUSTER" == embedded ]]; then build_localkube; fi

@@ -621,3 +621,56 @@ tests:
     expr: ALERTS{alertstate="firing"}
     exp_samples:
     - {labels: 'ALERTS{alertname="PosnetOperatorDown",alertstate="firing",severity="warning",namespace="posnet-system"}', value: 1}
+
+# --- The export ----------------------------------------------------------------------------------------------------------------------
+
+- name: an exporter restarts, and a second one waits for its lock
+  interval: 1m
+  input_series:
+  - {series: 'posnet_export_synced_timestamp_seconds{job="posnet-export",namespace="shop",database="books",schema="posnet",pod="export-a"}', values: '0+60x10 0x1 780+60x47'}
+  - {series: 'posnet_export_check_due_timestamp_seconds{job="posnet-export",namespace="shop",database="books",schema="posnet",pod="export-a"}', values: '86400x60'}
+  - {series: 'posnet_export_differences{job="posnet-export",namespace="shop",database="books",schema="posnet",pod="export-a"}', values: '0x60'}
+  - {series: 'posnet_export_synced_timestamp_seconds{job="posnet-export",namespace="shop",database="books",schema="posnet",pod="export-b"}', values: '0x60'}
+  - {series: 'posnet_export_check_due_timestamp_seconds{job="posnet-export",namespace="shop",database="books",schema="posnet",pod="export-b"}', values: '0x60'}
+  promql_expr_test:
+  - {eval_time: 1h, expr: 'count_over_time(ALERTS{alertstate="firing"}[1h])', exp_samples: []}
+
+- name: an exporter stops
+  interval: 1m
+  input_series:
+  - {series: 'posnet_export_synced_timestamp_seconds{job="posnet-export",namespace="shop",database="books",schema="posnet",pod="export-a"}', values: '0+60x10 stale'}
+  promql_expr_test:
+  - {eval_time: 15m, expr: 'ALERTS{alertstate="firing"}', exp_samples: []}
+  - eval_time: 17m
+    expr: ALERTS{alertstate="firing"}
+    exp_samples:
+    - {labels: 'ALERTS{alertname="PosnetExportBehind",alertstate="firing",severity="warning",namespace="shop",database="books",schema="posnet"}', value: 1}
+  - eval_time: 5h
+    expr: ALERTS{alertstate="firing"}
+    exp_samples:
+    - {labels: 'ALERTS{alertname="PosnetExportBehind",alertstate="firing",severity="warning",namespace="shop",database="books",schema="posnet"}', value: 1}
+
+- name: a balance differs, and is repaired
+  interval: 1m
+  input_series:
+  - {series: 'posnet_export_synced_timestamp_seconds{job="posnet-export",namespace="shop",database="books",schema="posnet",pod="export-a"}', values: '0+60x60'}
+  - {series: 'posnet_export_differences{job="posnet-export",namespace="shop",database="books",schema="posnet",pod="export-a"}', values: '0x10 2x10 0x38'}
+  promql_expr_test:
+  - {eval_time: 10m, expr: 'ALERTS{alertstate="firing"}', exp_samples: []}
+  - eval_time: 13m
+    expr: ALERTS{alertstate="firing"}
+    exp_samples:
+    - {labels: 'ALERTS{alertname="PosnetExportCheckFailed",alertstate="firing",severity="warning",namespace="shop",database="books",schema="posnet"}', value: 1}
+  - {eval_time: 35m, expr: 'ALERTS{alertstate="firing"}', exp_samples: []}
+
+- name: a check never ends
+  interval: 2m
+  input_series:
+  - {series: 'posnet_export_synced_timestamp_seconds{job="posnet-export",namespace="shop",database="books",schema="posnet",pod="export-a"}', values: '0+120x780'}
+  - {series: 'posnet_export_check_due_timestamp_seconds{job="posnet-export",namespace="shop",database="books",schema="posnet",pod="export-a"}', values: '600x780'}
+  promql_expr_test:
+  - {eval_time: 24h, expr: 'ALERTS{alertstate="firing"}', exp_samples: []}
+  - eval_time: 25h
+    expr: ALERTS{alertstate="firing"}
+    exp_samples:
+    - {labels: 'ALERTS{alertname="PosnetExportCheckFailed",alertstate="firing",severity="warning",namespace="shop",database="books",schema="posnet"}', value: 1}

@@ -303,3 +303,30 @@ groups:
       summary: 'no posnet operator in {{ $labels.namespace }} answers'
       description: Networks keep running. Nothing is repaired, changed or scaled, and the alerts that rely on the operator are silent.
       runbook: docs/troubleshooting.md#posnetoperatordown
+
+# An exporter that waits for the lock reports 0, and one that has stopped reports nothing: so take the maximum, also over time.
+- name: posnet-export
+  rules:
+  - alert: PosnetExportBehind
+    expr: |
+      time() - max by (namespace, database, schema) (max_over_time(posnet_export_synced_timestamp_seconds[3d])) > 300
+    for: 1m
+    labels:
+      severity: warning
+    annotations:
+      summary: '{{ $labels.namespace }}: the export to {{ $labels.database }}.{{ $labels.schema }} is more than five minutes behind'
+      description: Recent payments are missing in the database. The export resumes without loss as long as a node keeps the blocks.
+      runbook: docs/troubleshooting.md#posnetexportbehind
+
+  - alert: PosnetExportCheckFailed
+    expr: |
+      max by (namespace, database, schema) (max_over_time(posnet_export_differences[10m])) > 0
+      or
+      time() - max by (namespace, database, schema) (posnet_export_check_due_timestamp_seconds > 0) > 86400
+    for: 1m
+    labels:
+      severity: warning
+    annotations:
+      summary: '{{ $labels.namespace }}: the books in {{ $labels.database }}.{{ $labels.schema }} have not passed their check'
+      description: A balance in the database differs from the chain, or the check is a day overdue. The exporter corrects nothing.
+      runbook: docs/troubleshooting.md#posnetexportcheckfailed

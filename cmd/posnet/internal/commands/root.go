@@ -16,6 +16,7 @@ import (
 	"github.com/posnet/posnet/cmd/posnet/internal/daemon"
 	"github.com/posnet/posnet/cmd/posnet/internal/devnet"
 	"github.com/posnet/posnet/cmd/posnet/internal/doctor"
+	"github.com/posnet/posnet/cmd/posnet/internal/export"
 	"github.com/posnet/posnet/cmd/posnet/internal/genesis"
 	"github.com/posnet/posnet/cmd/posnet/internal/keyfile"
 	"github.com/posnet/posnet/cmd/posnet/internal/payment"
@@ -55,7 +56,8 @@ and 'make build' in a checkout of posnet builds both into bin/.`,
 	}
 	add(everyday, unixOnly(daemon.NewCommand()), unixOnly(devnet.NewCommand()), unixOnly(genesis.NewInitCommand()),
 		genesis.NewCommand(), genesis.NewInviteCommand(), keyfile.NewCommand(), payment.NewCommand(),
-		payment.NewNotariseCommand(), proof.NewCommand(), query.NewCommand(), doctor.NewCommand(), newVersionCommand())
+		payment.NewNotariseCommand(), proof.NewCommand(), query.NewCommand(), export.NewCommand(),
+		doctor.NewCommand(), newVersionCommand())
 	add(laboratory,
 		newLabCommand("bench", "Measure a running network: the time to finality of a transfer, or transfers a second"),
 		newLabCommand("sample", "Send seven sample transactions"),

@@ -1,0 +1,178 @@
+package export
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"log/slog"
+	"net"
+	"net/http"
+	"os"
+	"strings"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"github.com/posnet/posnet/cmd/posnet/cli"
+	"github.com/posnet/posnet/cmd/posnet/internal/export/database"
+	"github.com/posnet/posnet/node/chain"
+	"github.com/posnet/posnet/node/httpapi/api"
+	"github.com/posnet/posnet/node/httpapi/client"
+	"github.com/posnet/posnet/node/telemetry"
+)
+
+const (
+	// targetVariable names the database. It is not a flag, because other users can read a command line.
+	targetVariable = "POSNET_EXPORT_TO"
+
+	pollInterval = time.Second
+	// pageSize makes the cost of a commit small, and keeps two pages in a few MiB.
+	pageSize = 2000
+)
+
+// options are the flags of the command.
+type options struct {
+	remote         *cli.Remote
+	genesisHash    string
+	schema         string
+	accounts       []string
+	from           uint64
+	checkEvery     time.Duration
+	metricsAddress string
+	logFormat      string
+}
+
+// NewCommand returns posnet export.
+func NewCommand() *cobra.Command {
+	o := &options{}
+	cmd := &cobra.Command{
+		Use:   "export",
+		Short: "Keep the entries and balances of a chain in PostgreSQL",
+		Long: `Export writes every change of a balance to PostgreSQL, exactly once, and follows the chain until it is stopped.
+It creates its schema, resumes after any interruption, and compares the books with the chain's balances every day.
+
+POSNET_EXPORT_TO names the database, as in postgres://user:password@host/database. It needs PostgreSQL 14 or newer.
+The exporter trusts its node, so use your own. A read-only token in POSNET_API_TOKEN suffices.`,
+		Example: `  export POSNET_EXPORT_TO=postgres://user:password@db/books
+  posnet export --genesis-hash "$(posnet query status -o json | jq -r .genesisHash)"
+  posnet export --node http://web-api:8050 --genesis-hash $HASH --schema web --accounts $SHOP,$TREASURY`,
+		Args:        cobra.NoArgs,
+		Annotations: map[string]string{cli.TimeoutPerRequest: "true"},
+		RunE:        func(cmd *cobra.Command, _ []string) error { return o.run(cmd) },
+	}
+
+	o.remote = cli.AddRemoteFlags(cmd)
+	cmd.PersistentFlags().Lookup("timeout").Usage = "how long to try one request before connecting again"
+	cmd.PersistentFlags().Lookup("output").Usage = "table or json, for the error that ends the command"
+
+	f := cmd.Flags()
+	f.StringVar(&o.genesisHash, "genesis-hash", "", "`hash` of the chain (required); nodes of other chains are ignored")
+	f.StringVar(&o.schema, "schema", "posnet", "`name` of the schema that holds the books")
+	f.StringSliceVar(&o.accounts, "accounts", nil, "`addresses` to export, with commas, at most 100 (default: all accounts)")
+	f.Uint64Var(&o.from, "from", 0, "`height` of the first block of a new export (default: 1, or else the node's first block)")
+	f.DurationVar(&o.checkEvery, "check-every", 24*time.Hour, "time between comparisons with the chain's balances")
+	f.StringVar(&o.metricsAddress, "metrics-address", "", "`host:port` at which to serve /metrics and /healthz, such as :9464 (default: none)")
+	f.StringVar(&o.logFormat, "log-format", "auto", "json, text, or auto for text at a terminal and json elsewhere")
+	return cmd
+}
+
+func (o *options) run(cmd *cobra.Command) error {
+	scope, err := o.scope()
+	if err != nil {
+		return err
+	}
+	if o.checkEvery <= 0 || o.remote.Timeout <= 0 {
+		return errors.New("--check-every and --timeout must be above 0")
+	}
+	format, err := telemetry.ParseFormat(o.logFormat)
+	if err != nil {
+		return err
+	}
+	target, err := o.target()
+	if err != nil {
+		return err
+	}
+
+	logging := telemetry.NewLogging(telemetry.LogOptions{Output: cmd.ErrOrStderr(), Format: format, Service: "posnet-export"})
+	e := &exporter{
+		target: target, scope: scope, dial: o.dialer(cmd, scope.Genesis, logging.Logger),
+		checkEvery: o.checkEvery, interval: pollInterval, pageSize: pageSize,
+		log: logging.Logger, metrics: newMetrics(target),
+	}
+
+	if o.metricsAddress != "" {
+		server, err := serveMetrics(cmd.Context(), o.metricsAddress, e.metrics, logging)
+		if err != nil {
+			return err
+		}
+		defer func() { _ = server.Close() }()
+	}
+	return e.run(cmd.Context())
+}
+
+func (o *options) scope() (database.Scope, error) {
+	scope := database.Scope{From: o.from}
+	if o.genesisHash == "" {
+		return scope, errors.New("--genesis-hash is required: 'posnet query status -o json' shows it as genesisHash")
+	}
+	if err := scope.Genesis.UnmarshalText([]byte(o.genesisHash)); err != nil {
+		return scope, fmt.Errorf("--genesis-hash: %w", err)
+	}
+
+	if o.accounts != nil && len(o.accounts) == 0 {
+		return scope, errors.New("--accounts is empty: give addresses, or omit it to export all accounts")
+	}
+	if len(o.accounts) > api.MaxAccounts {
+		return scope, fmt.Errorf("--accounts takes at most %d addresses: omit it to export all accounts", api.MaxAccounts)
+	}
+	for _, text := range o.accounts {
+		account, err := chain.ParseAddress(text)
+		if err != nil {
+			return scope, fmt.Errorf("--accounts: %w", err)
+		}
+		scope.Accounts = append(scope.Accounts, account)
+	}
+	return scope, nil
+}
+
+func (o *options) target() (database.Target, error) {
+	connection := strings.TrimSpace(os.Getenv(targetVariable))
+	if connection == "" {
+		return database.Target{}, fmt.Errorf("set %s to the database, like postgres://user:password@host/database", targetVariable)
+	}
+	return database.NewTarget(connection, o.schema)
+}
+
+// dialer returns a function that makes a new client of the nodes.
+func (o *options) dialer(cmd *cobra.Command, genesis chain.Hash, log *slog.Logger) func() (*client.Client, error) {
+	token := ""
+	return func() (*client.Client, error) {
+		remote := *o.remote // a Remote keeps its first client
+		node, _, _, err := remote.Dial(cmd)
+		if err != nil {
+			return nil, err
+		}
+
+		token = cmp.Or(node.Token, token) // a pipe can be read only once
+		node.Token = token
+		node.Expect(genesis)
+		node.Retrying = func(err error) { log.Warn("no node answers", "error", cli.Advise(err)) }
+		return node, nil
+	}
+}
+
+// serveMetrics starts the private port. Its probes always succeed: a restart cures no failure of node or database, and
+// an exporter that waits for the lock must be ready for a rolling update to stop the other one.
+func serveMetrics(ctx context.Context, address string, m *metrics, logging *telemetry.Logging) (*http.Server, error) {
+	listener, err := new(net.ListenConfig).Listen(ctx, "tcp", address)
+	if err != nil {
+		return nil, fmt.Errorf("--metrics-address: %w", err)
+	}
+
+	healthy := func(context.Context) []telemetry.Reason { return nil }
+	handler := telemetry.PrivateHandler(m.registry, healthy, healthy, logging.Ring, logging.Logger)
+	server := telemetry.NewServer(handler, logging.Logger)
+	go func() { _ = server.Serve(listener) }() // it ends when the server is closed
+	return server, nil
+}

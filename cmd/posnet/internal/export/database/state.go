@@ -1,0 +1,118 @@
+package database
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/jackc/pgx/v5"
+
+	"github.com/posnet/posnet/node/chain"
+)
+
+// Scope is what an export covers. It never changes.
+type Scope struct {
+	Genesis  chain.Hash
+	Accounts []chain.Address // none: all accounts
+	From     uint64          // the first block; [Books.Load] accepts any for 0
+}
+
+// addresses returns the accounts as sorted text without duplicates, and nil for all accounts.
+func (s Scope) addresses() []string {
+	var all []string
+	for _, account := range s.Accounts {
+		all = append(all, account.String())
+	}
+	slices.Sort(all)
+	return slices.Compact(all)
+}
+
+// check describes how a stored scope differs from the wanted one.
+func (s Scope) check(want Scope) error {
+	switch {
+	case s.Genesis != want.Genesis:
+		return fmt.Errorf("holds another chain, with genesis hash %s", s.Genesis)
+	case !slices.Equal(s.addresses(), want.addresses()):
+		return fmt.Errorf("holds other accounts (%s)", s.describeAccounts())
+	case want.From != 0 && s.From != want.From:
+		return fmt.Errorf("begins at block %d, not at block %d", s.From, want.From)
+	}
+	return nil
+}
+
+func (s Scope) describeAccounts() string {
+	if len(s.Accounts) == 0 {
+		return "all"
+	}
+	return strings.Join(s.addresses(), ",")
+}
+
+// State is how far an export has come.
+type State struct {
+	Scope
+
+	Cursor    string     // of the next page of entries
+	BlockHash chain.Hash // of the page that ended at Cursor; zero before the first page
+	Height    uint64     // the last block whose entries are all stored
+
+	Complete    bool      // the first pass over the balances has ended, so all openings are stored
+	PassCursor  string    // of the next page of balances; "": no pass is under way
+	PassAfter   Key       // the last balance that the pass has compared
+	CheckedAt   time.Time // when the last pass ended; before that, when the export was created
+	Differences int       // balances that differed from the chain when they were last compared
+}
+
+// State returns the state after the last write of this connection.
+func (b *Books) State() State { return b.state }
+
+func readState(ctx context.Context, tx pgx.Tx) (State, error) {
+	var (
+		s                  State
+		genesis, blockHash string
+		accounts           []string
+		passKey            []byte
+	)
+	err := tx.QueryRow(ctx, `
+		SELECT genesis_hash, accounts, from_height, cursor, coalesce(block_hash, ''), height,
+		       complete, pass_cursor, pass_key, pass_asset, coalesce(checked_at, created_at),
+		       (SELECT count(*) FROM difference_rows)
+		FROM export_state`,
+	).Scan(&genesis, &accounts, &s.From, &s.Cursor, &blockHash, &s.Height,
+		&s.Complete, &s.PassCursor, &passKey, &s.PassAfter.Asset, &s.CheckedAt, &s.Differences)
+	if err != nil {
+		return s, fmt.Errorf("read the state of the export: %w", err)
+	}
+
+	copy(s.PassAfter.Account[:], passKey)
+	err = s.Genesis.UnmarshalText([]byte(genesis))
+	if blockHash != "" {
+		err = errors.Join(err, s.BlockHash.UnmarshalText([]byte(blockHash)))
+	}
+	for _, text := range accounts {
+		account, invalid := chain.ParseAddress(text)
+		err = errors.Join(err, invalid)
+		s.Accounts = append(s.Accounts, account)
+	}
+	if err != nil {
+		return s, fmt.Errorf("%w: the table export_state is damaged: %w", ErrRefused, err)
+	}
+	return s, nil
+}
+
+// errMoved means that the stored cursor is not the one that this connection has read.
+var errMoved = errors.New("another process has changed the state of the export")
+
+// advance runs an update of export_state whose condition is the old cursor.
+func advance(ctx context.Context, tx pgx.Tx, update string, args ...any) error {
+	result, err := tx.Exec(ctx, update, args...)
+	if err != nil {
+		return err
+	}
+	if result.RowsAffected() != 1 {
+		return errMoved
+	}
+	return nil
+}

@@ -1,0 +1,120 @@
+package export
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"strconv"
+	"time"
+
+	"github.com/posnet/posnet/cmd/posnet/internal/export/database"
+	"github.com/posnet/posnet/node/chain"
+	"github.com/posnet/posnet/node/httpapi/api"
+	"github.com/posnet/posnet/node/httpapi/client"
+	"github.com/posnet/posnet/node/pause"
+)
+
+// open takes the lock of the schema, and loads its export or begins one.
+func (s *session) open(ctx context.Context) error {
+	if err := s.awaitLock(ctx); err != nil {
+		return err
+	}
+
+	err := s.books.Load(ctx, s.scope)
+	if errors.Is(err, database.ErrNoBooks) {
+		err = s.create(ctx)
+	}
+	if err != nil {
+		return err
+	}
+
+	s.publishState()
+	s.log.Info("exporting", "database", s.target.Database, "schema", s.target.Schema, "cursor", s.books.State().Cursor)
+	return nil
+}
+
+// awaitLock polls, because a statement that waits would keep the database from vacuuming.
+func (s *session) awaitLock(ctx context.Context) error {
+	for attempt := 0; ; attempt++ {
+		locked, err := s.books.TryLock(ctx)
+		if locked || err != nil {
+			return err
+		}
+
+		if attempt == 0 {
+			s.log.Info("waiting for another exporter to release the schema", "schema", s.target.Schema)
+		}
+		pause.For(ctx, s.interval)
+	}
+}
+
+// create begins an export. It first asks the node, so that a wrong flag leaves nothing in the database.
+func (s *session) create(ctx context.Context) error {
+	from, err := s.firstBlock(ctx)
+	if err != nil {
+		return err
+	}
+	opening, err := s.timeBefore(ctx, from)
+	if err != nil {
+		return nodeFailure(err)
+	}
+
+	scope := s.scope
+	scope.From = from
+	return s.books.Create(ctx, scope, opening)
+}
+
+// firstBlock is the block of --from. The default is block 1 if any node has its entries, and else a node's first block.
+func (s *session) firstBlock(ctx context.Context) (uint64, error) {
+	status, err := s.node.Status(ctx)
+	if err != nil {
+		return 0, nodeFailure(err)
+	}
+	from := max(s.scope.From, 1)
+	if from > max(status.Height, 1) {
+		return 0, stopError{fmt.Errorf("--from %d: the chain ends at block %d", from, status.Height)}
+	}
+
+	_, err = s.node.Entries(ctx, s.probe(from, chain.Hash{}))
+	if err == nil {
+		return from, nil
+	}
+	if client.Code(err) != api.CodePruned {
+		return 0, nodeFailure(err)
+	}
+
+	page, err := s.fetch(ctx, api.EntryQuery{Limit: 1})
+	if err != nil {
+		return 0, err
+	}
+	if s.scope.From != 0 {
+		return 0, stopError{fmt.Errorf("--from %d: no node has the entries of that block; those of %s begin at block %d",
+			from, s.node.Address(), page.FirstHeight)}
+	}
+	s.log.Warn("no node has the first blocks, so the books open later", "from", page.FirstHeight)
+	return page.FirstHeight, nil
+}
+
+// probe is a small query that fails unless a node has the entries of a block, after a block with this hash if it is set.
+func (s *session) probe(height uint64, previous chain.Hash) api.EntryQuery {
+	query := s.entriesFrom(api.CursorAt(s.scope.Genesis, height), previous)
+	query.Limit = 1
+	return query
+}
+
+// timeBefore is the time of the opening balances: that of the genesis, or the millisecond before the first block.
+func (s *session) timeBefore(ctx context.Context, first uint64) (api.Timestamp, error) {
+	if first == 1 {
+		genesis, _, err := s.node.Genesis(ctx)
+		if err != nil {
+			return api.Timestamp{}, err
+		}
+		return api.TimeOfMillis(genesis.Time), nil
+	}
+
+	block, err := s.node.Block(ctx, strconv.FormatUint(first, 10))
+	if err != nil {
+		return api.Timestamp{}, err
+	}
+	return api.TimeOf(block.Time.Add(-time.Millisecond)), nil
+}
