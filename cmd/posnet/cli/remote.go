@@ -65,6 +65,9 @@ func (r *Remote) AddAnswerFlags(cmd *cobra.Command) *Remote {
 	return r
 }
 
+// GenesisHash is the value of --genesis-hash, or zero.
+func (r *Remote) GenesisHash() chain.Hash { return r.genesis }
+
 // Warn writes a warning, if there is one.
 func Warn(cmd *cobra.Command, text string) {
 	if text != "" {

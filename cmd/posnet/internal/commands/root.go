@@ -17,6 +17,7 @@ import (
 	"github.com/posnet/posnet/cmd/posnet/internal/devnet"
 	"github.com/posnet/posnet/cmd/posnet/internal/doctor"
 	"github.com/posnet/posnet/cmd/posnet/internal/export"
+	"github.com/posnet/posnet/cmd/posnet/internal/follow"
 	"github.com/posnet/posnet/cmd/posnet/internal/genesis"
 	"github.com/posnet/posnet/cmd/posnet/internal/keyfile"
 	"github.com/posnet/posnet/cmd/posnet/internal/payment"
@@ -56,7 +57,7 @@ and 'make build' in a checkout of posnet builds both into bin/.`,
 	}
 	add(everyday, unixOnly(daemon.NewCommand()), unixOnly(devnet.NewCommand()), unixOnly(genesis.NewInitCommand()),
 		genesis.NewCommand(), genesis.NewInviteCommand(), keyfile.NewCommand(), payment.NewCommand(),
-		payment.NewNotariseCommand(), proof.NewCommand(), query.NewCommand(), export.NewCommand(),
+		payment.NewNotariseCommand(), proof.NewCommand(), query.NewCommand(), export.NewCommand(), follow.NewCommand(),
 		doctor.NewCommand(), newVersionCommand())
 	add(laboratory,
 		newLabCommand("bench", "Measure a running network: the time to finality of a transfer, or transfers a second"),

@@ -1,0 +1,159 @@
+// Package follow is 'posnet follow': it prints each new entry, or posts it to a receiver as a Standard Webhook.
+//
+// Entries are delivered one at a time, in the order of the chain. The cursor file advances only behind a transaction
+// whose entries have all been delivered, so a crash repeats at most one transaction and never skips an entry.
+package follow
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+
+	"github.com/spf13/cobra"
+
+	"github.com/posnet/posnet/cmd/posnet/cli"
+	"github.com/posnet/posnet/cmd/posnet/internal/keyfile"
+	"github.com/posnet/posnet/node/chain"
+	"github.com/posnet/posnet/node/httpapi/api"
+	"github.com/posnet/posnet/node/httpapi/client"
+)
+
+type options struct {
+	remote     *cli.Remote
+	accounts   []string
+	assets     []string
+	from       uint64
+	post       string
+	secretFile string
+	cursorFile string
+}
+
+// NewCommand returns posnet follow.
+func NewCommand() *cobra.Command {
+	o := &options{}
+	cmd := &cobra.Command{
+		Use:   "follow",
+		Short: "Print each change of a balance, or post it as a webhook",
+		Long: `Print each entry as it becomes final. An entry is one change of one account's balance of one asset.
+
+With --post, send each entry to a URL instead, in order, as a signed Standard Webhook. A failed request is repeated
+with growing delays, and never skipped. Redirects are not followed, and the status 410 stops the command. After a crash,
+the entries of one transaction may arrive again, so the receiver must store each webhook-id together with its effect.
+
+The command runs until it is stopped. It fails if no node has the blocks at its cursor, or if the chain has other
+blocks than those that it has read, as after a restore from copies.`,
+		Example: `  posnet follow --accounts shop.pem
+  posnet follow --from 1 -o json
+  posnet follow --accounts pos1… --post https://erp.example/posnet --secret-file secret --cursor-file cursor`,
+		Args:        cobra.NoArgs,
+		Annotations: map[string]string{cli.TimeoutPerRequest: "true"},
+		RunE: func(cmd *cobra.Command, _ []string) error {
+			err := o.run(cmd)
+			if ctx := cmd.Context(); ctx.Err() != nil && errors.Is(err, context.Cause(ctx)) {
+				return nil // a signal is the normal end
+			}
+			return err
+		},
+	}
+
+	o.remote = cli.AddRemoteFlags(cmd).AddAnswerFlags(cmd)
+	cmd.Flag("timeout").Usage = "how long a node or the receiver may take before the request is repeated"
+
+	f := cmd.Flags()
+	f.StringSliceVar(&o.accounts, "accounts", nil, "`addresses` or key files, with commas (default: all accounts)")
+	f.StringSliceVar(&o.assets, "asset", []string{api.AssetPOS}, "`assets`, with commas, or * for all")
+	f.Uint64Var(&o.from, "from", 0, "begin at the block of this `height`, unless the cursor file exists (default: now)")
+	f.StringVar(&o.post, "post", "", "send each entry to this `URL`; needs --secret-file and --cursor-file")
+	cli.PathVar(f, &o.secretFile, "secret-file", "", "`file` with the secret that signs requests: whsec_ and base64")
+	cli.PathVar(f, &o.cursorFile, "cursor-file", "", "`file` that keeps the position between runs; it is created")
+	return cmd
+}
+
+func (o *options) run(cmd *cobra.Command) error {
+	if err := o.check(cmd); err != nil {
+		return err
+	}
+	accounts, err := o.addresses(cmd)
+	if err != nil {
+		return err
+	}
+
+	f := &follower{
+		query:   api.EntryQuery{Accounts: accounts, Assets: o.assets, Limit: pageSize},
+		hold:    min(client.LongPoll, o.remote.Timeout/2),
+		deliver: printer(cmd.OutOrStdout(), o.remote.Output),
+		warn:    func(text string) { cli.Warn(cmd, text) },
+	}
+	if o.post != "" {
+		hook, err := newWebhook(o.post, o.secretFile, o.remote.Timeout, f.warn)
+		if err != nil {
+			return err
+		}
+		defer hook.close()
+		f.deliver = hook.deliver
+	}
+
+	f.cursor, err = openCursor(o.cursorFile)
+	if err != nil {
+		return err
+	}
+	defer f.cursor.close()
+
+	node, ctx, done, err := o.remote.Dial(cmd)
+	if err != nil {
+		return err
+	}
+	defer done()
+	f.node = node
+
+	start, err := f.findStart(ctx, o.remote.GenesisHash(), o.from)
+	if err != nil {
+		return err
+	}
+	cli.NewProgress(cmd.ErrOrStderr(), false).Note("posnet: following from position " + start.Cursor)
+	return f.run(ctx, start)
+}
+
+// check refuses flags that contradict each other, and the empty values that an unset shell variable leaves.
+func (o *options) check(cmd *cobra.Command) error {
+	given := cmd.Flags().Changed
+	switch {
+	case given("accounts") && len(o.accounts) == 0:
+		return errors.New("--accounts is empty: name addresses, or omit the flag to follow all accounts")
+	case len(o.assets) == 0 || slices.Contains(o.assets, ""):
+		return errors.New("--asset is empty: name assets such as POS, or * for all")
+	case given("from") && o.from == 0:
+		return errors.New("--from 0: the first block has height 1")
+	case given("post") && o.post == "":
+		return errors.New("--post is empty: give the URL of the receiver")
+	case given("cursor-file") && o.cursorFile == "":
+		return errors.New("--cursor-file is empty: give the name of a file")
+	case o.post != "" && o.secretFile == "":
+		return fmt.Errorf("--post needs --secret-file; %s", secretAdvice)
+	case o.post != "" && o.cursorFile == "":
+		return errors.New("--post needs --cursor-file, so that no entry is missed after a restart")
+	case o.post == "" && given("secret-file"):
+		return errors.New("--secret-file needs --post")
+	case o.remote.Timeout <= 0:
+		return errors.New("--timeout must be above 0")
+	}
+	return nil
+}
+
+// addresses returns the accounts to follow. None stands for all.
+func (o *options) addresses(cmd *cobra.Command) ([]chain.Address, error) {
+	if slices.Equal(o.accounts, []string{"*"}) {
+		return nil, nil
+	}
+
+	var addresses []chain.Address
+	for _, account := range o.accounts {
+		address, err := keyfile.ReadAddress(cmd, account)
+		if err != nil {
+			return nil, fmt.Errorf("--accounts: %w", err)
+		}
+		addresses = append(addresses, address)
+	}
+	return addresses, nil
+}

@@ -1,0 +1,115 @@
+package follow
+
+import (
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"io/fs"
+	"os"
+	"path/filepath"
+
+	"github.com/cockroachdb/pebble/v2/vfs"
+
+	"github.com/posnet/posnet/cmd/posnet/cli"
+	"github.com/posnet/posnet/node/chain"
+	"github.com/posnet/posnet/node/textfile"
+	"github.com/posnet/posnet/node/volume"
+	"github.com/posnet/posnet/node/wal"
+)
+
+const maxCursorBytes = 4 << 10
+
+// bookmark is the content of a cursor file. Later releases must be able to read it.
+type bookmark struct {
+	GenesisHash chain.Hash `json:"genesisHash"`
+	// Cursor is the position before which every entry has been delivered.
+	Cursor string `json:"cursor"`
+	// PageEnd is the position behind the page that is being delivered. It is empty between two pages.
+	PageEnd string `json:"pageEnd,omitempty"`
+	// BlockHash is that of the last block that was read: the one before PageEnd, or else before Cursor.
+	BlockHash chain.Hash `json:"blockHash"`
+}
+
+// cursorFile keeps a bookmark between runs. Without a path it keeps nothing.
+type cursorFile struct {
+	path   string
+	lock   io.Closer
+	stored bookmark // zero while the file does not exist
+}
+
+// openCursor locks a cursor file against other processes, and reads it if it exists.
+func openCursor(path string) (*cursorFile, error) {
+	if path == "" {
+		return &cursorFile{}, nil
+	}
+
+	lock, err := volume.Lock(vfs.Default, path+".lock")
+	if errors.Is(err, volume.ErrInUse) {
+		return nil, fmt.Errorf("another 'posnet follow' is using %s: stop it, or give each its own cursor file", path)
+	}
+	if err != nil {
+		return nil, fmt.Errorf("lock the cursor file: %w", err)
+	}
+
+	c := &cursorFile{path: path, lock: lock}
+	if err := c.load(); err != nil {
+		c.close()
+		return nil, err
+	}
+	return c, nil
+}
+
+func (c *cursorFile) load() error {
+	text, err := textfile.Read(c.path, maxCursorBytes)
+	if errors.Is(err, fs.ErrNotExist) {
+		return nil
+	}
+	if err != nil {
+		return fmt.Errorf("read the cursor file: %w", err)
+	}
+
+	err = json.Unmarshal(text, &c.stored)
+	incomplete := c.stored.Cursor == "" || c.stored.GenesisHash.IsZero() || c.stored.BlockHash.IsZero()
+	if err != nil || incomplete {
+		return fmt.Errorf("%s is damaged, or is not a cursor file: restore it from a backup, "+
+			"or begin with --from HEIGHT and a file that does not exist yet", c.path)
+	}
+	return nil
+}
+
+// store replaces the bookmark, which is durable afterwards. A crash leaves the old bookmark or the new one, and at most
+// a temporary file that the next call removes.
+func (c *cursorFile) store(b bookmark) error {
+	if c.path == "" || b == c.stored {
+		return nil
+	}
+	if err := c.write(b); err != nil {
+		return fmt.Errorf("store the cursor: %w", err)
+	}
+	c.stored = b
+	return nil
+}
+
+func (c *cursorFile) write(b bookmark) error {
+	text, err := json.Marshal(b)
+	if err != nil {
+		return err
+	}
+
+	temporary := c.path + ".tmp"
+	_ = os.Remove(temporary) // if it remains, WriteNew says so
+	if err := cli.WriteNew(temporary, append(text, '\n'), 0o600); err != nil {
+		return err
+	}
+	if err := os.Rename(temporary, c.path); err != nil {
+		return err
+	}
+	return wal.SyncDir(vfs.Default, filepath.Dir(c.path))
+}
+
+func (c *cursorFile) close() {
+	if c.lock != nil {
+		_ = c.lock.Close()
+	}
+}

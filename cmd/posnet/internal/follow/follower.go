@@ -1,0 +1,163 @@
+package follow
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"time"
+
+	"github.com/posnet/posnet/cmd/posnet/cli"
+	"github.com/posnet/posnet/node/chain"
+	"github.com/posnet/posnet/node/httpapi/api"
+	"github.com/posnet/posnet/node/httpapi/client"
+)
+
+// pageSize is how many entries one request asks for.
+const pageSize = 1000
+
+// follower reads entries from the nodes, delivers them, and records how far it has come.
+type follower struct {
+	node   *client.Client
+	query  api.EntryQuery // without a cursor
+	hold   time.Duration  // for how long a node may keep a request while nothing is new
+	cursor *cursorFile
+	// deliver returns nil when the entry has arrived. Any error ends the command.
+	deliver func(context.Context, *api.Entry) error
+	warn    func(text string)
+}
+
+// findStart returns the stored bookmark, or else one at the height from, or at the current position if that is 0.
+// A genesis hash of zero is any chain.
+func (f *follower) findStart(ctx context.Context, genesis chain.Hash, from uint64) (bookmark, error) {
+	if stored := f.cursor.stored; stored.Cursor != "" {
+		if !genesis.IsZero() && genesis != stored.GenesisHash {
+			return bookmark{}, fmt.Errorf("%s belongs to chain %s, but --genesis-hash names chain %s",
+				f.cursor.path, stored.GenesisHash.Short(), genesis.Short())
+		}
+		f.node.Expect(stored.GenesisHash)
+		return stored, nil
+	}
+
+	status, err := persist(ctx, f, func() (*api.Status, error) { return f.node.Status(ctx) })
+	if err != nil {
+		return bookmark{}, err
+	}
+	if from > status.Height+1 {
+		return bookmark{}, fmt.Errorf("--from %d: the chain ends at block %d", from, status.Height)
+	}
+	if from > 0 {
+		return bookmark{GenesisHash: status.GenesisHash, Cursor: api.CursorAt(status.GenesisHash, from)}, nil
+	}
+
+	now, err := f.read(ctx, api.CursorNow, chain.Hash{}, 0)
+	if err != nil {
+		return bookmark{}, err
+	}
+	start := bookmark{GenesisHash: status.GenesisHash, Cursor: now.Next, BlockHash: now.BlockHash}
+	return start, f.cursor.store(start)
+}
+
+// run delivers the entries behind a bookmark until an error occurs or ctx ends.
+func (f *follower) run(ctx context.Context, at bookmark) error {
+	for ctx.Err() == nil {
+		page, err := f.nextPage(ctx, at)
+		if err != nil {
+			return explain(err, at)
+		}
+
+		at = bookmark{GenesisHash: at.GenesisHash, Cursor: page.Next, BlockHash: page.BlockHash}
+		if err := f.deliverPage(ctx, page, at); err != nil {
+			return err
+		}
+	}
+	return context.Cause(ctx)
+}
+
+// nextPage returns the entries behind a bookmark, if the chain still has the blocks that were read before.
+func (f *follower) nextPage(ctx context.Context, at bookmark) (*api.EntryPage, error) {
+	if at.PageEnd == "" {
+		return f.read(ctx, at.Cursor, at.BlockHash, f.hold)
+	}
+
+	// An earlier run ended within a page. The hash is compared last, so that a restore in between is noticed too.
+	page, err := f.read(ctx, at.Cursor, chain.Hash{}, 0)
+	if err != nil {
+		return nil, err
+	}
+	if _, err := f.read(ctx, at.PageEnd, at.BlockHash, 0); err != nil {
+		return nil, err
+	}
+	return page, nil
+}
+
+// deliverPage delivers the entries of a page, and stores the bookmark end behind them.
+func (f *follower) deliverPage(ctx context.Context, page *api.EntryPage, end bookmark) error {
+	for i := range page.Entries {
+		entry := &page.Entries[i]
+
+		// The page's hash is stored before its first entry leaves: a restored chain uses the same ids for other entries.
+		beginsTransaction := i == 0 || entry.Position != page.Entries[i-1].Position
+		if beginsTransaction {
+			within := end
+			within.Cursor = entry.Position
+			within.PageEnd = end.Cursor
+			if err := f.cursor.store(within); err != nil {
+				return err
+			}
+		}
+
+		if err := f.deliver(ctx, entry); err != nil {
+			return err
+		}
+	}
+	return f.cursor.store(end)
+}
+
+// read asks for the page at a cursor. Unless blockHash is zero, the node compares it with the block before the cursor.
+func (f *follower) read(ctx context.Context, cursor string, blockHash chain.Hash, hold time.Duration) (*api.EntryPage, error) {
+	query := f.query
+	query.Cursor = cursor
+	query.BlockHash = blockHash
+
+	page, err := persist(ctx, f, func() (*api.EntryPage, error) { return f.node.WaitEntries(ctx, query, hold) })
+	if err != nil {
+		return nil, err
+	}
+	if page.Next == "" || page.BlockHash.IsZero() {
+		return nil, fmt.Errorf("%s sent a page without a position: is it a posnet node?", f.node.Address())
+	}
+	return page, nil
+}
+
+// persist repeats a call for as long as no node answers. It warns at the first failure, and after each --timeout.
+func persist[T any](ctx context.Context, f *follower, call func() (T, error)) (T, error) {
+	warn := func(err error) { f.warn(fmt.Sprintf("%v; trying again", cli.Advise(err))) }
+	f.node.Retrying = func(err error) {
+		f.node.Retrying = nil
+		warn(err)
+	}
+
+	for {
+		answer, err := call()
+		if ctx.Err() != nil {
+			return answer, context.Cause(ctx)
+		}
+		if !errors.Is(err, client.ErrCallTimeout) {
+			return answer, err
+		}
+		warn(err)
+	}
+}
+
+// explain says what to do if no node can continue at a bookmark.
+func explain(err error, at bookmark) error {
+	switch client.Code(err) {
+	case api.CodeCursorAhead:
+		return fmt.Errorf("stopped at position %s, because the chain lacks blocks that were read before: %w; "+
+			"after you have reconciled, begin with --from HEIGHT and a new cursor file", at.Cursor, err)
+	case api.CodePruned:
+		return fmt.Errorf("stopped at position %s, so that no entry is skipped: %w; "+
+			"add a node that has these blocks to --node", at.Cursor, err)
+	}
+	return err
+}

@@ -1,0 +1,41 @@
+package follow
+
+import (
+	"context"
+	"encoding/json"
+	"io"
+
+	"github.com/posnet/posnet/cmd/posnet/cli"
+	"github.com/posnet/posnet/node/chain"
+	"github.com/posnet/posnet/node/httpapi/api"
+	"github.com/posnet/posnet/node/terminal"
+)
+
+// printer returns a function that writes an entry as one line, in the format that --output names.
+func printer(w io.Writer, output string) func(context.Context, *api.Entry) error {
+	if output == "json" {
+		lines := json.NewEncoder(terminal.Filter(w, terminal.JSON))
+		return func(_ context.Context, e *api.Entry) error { return lines.Encode(e) }
+	}
+
+	return func(_ context.Context, e *api.Entry) error {
+		var counterparty chain.Address
+		if e.Counterparty != nil {
+			counterparty = *e.Counterparty
+		}
+		return cli.Printf(w, "%s  %s  %-8s  %18s  %-14s  %s  %q",
+			cli.Time(e.Time.Time), cli.Short(e.Account), e.Kind, amountOf(e), cli.Short(counterparty), e.ID, e.MemoBytes())
+	}
+}
+
+// amountOf shows an amount with its sign and asset. The decimals of other assets than POS are not known here.
+func amountOf(e *api.Entry) string {
+	switch {
+	case e.Asset != api.AssetPOS:
+		return e.Amount.String() + " base units of " + e.Asset
+	case e.Amount < 0:
+		return "-" + cli.POS(api.Units(-e.Amount))
+	default:
+		return "+" + cli.POS(api.Units(e.Amount))
+	}
+}
