@@ -8,6 +8,8 @@
 // the same bytes until their outcome is known. [Network.Follow] gives each event a position; stored with what the program did for
 // it, no event is missed or counted twice, whatever restarts.
 //
+// [Network.Entries], [Network.FollowEntries] and [Network.Balances] read the books: every change of a balance, and its result.
+//
 // [Network.PayWith] signs with a key that is elsewhere, such as in a KMS or an HSM.
 //
 // Nodes that require a token get the one in the environment variable POSNET_API_TOKEN, or one of the file that

@@ -25,7 +25,14 @@ class Driver:
 
     def serve(self, request: dict[str, Any]) -> None:
         end = time.monotonic() + self._timeout
-        operation = {"pay": self._pay, "balance": self._balance, "follow": self._follow}[request["op"]]
+        operation = {
+            "pay": self._pay,
+            "balance": self._balance,
+            "follow": self._follow,
+            "entries": self._entries,
+            "followEntries": self._entries,
+            "balances": self._balances,
+        }[request["op"]]
         try:
             answer = operation(self._connect(end), request, end)
         except (posnet.PosnetError, ValueError) as error:
@@ -97,6 +104,33 @@ class Driver:
         if len(events) < request.get("count", 0):
             return {"result": "error", "code": "timeout", "message": "too few events in time", "events": list(events)}
         return {"result": "ok", "events": list(events)}
+
+    def _entries(self, net: posnet.Network, request: dict[str, Any], end: float) -> dict[str, Any]:
+        options = {**_selection(request, end), "cursor": request.get("cursor"), "block_hash": request.get("blockHash")}
+        follows = request["op"] == "followEntries"
+        pages = net.follow_entries(**options) if follows else net.entries(order=request.get("order", "asc"), **options)
+
+        rows: list[dict[str, str]] = []
+        for page in pages:
+            rows += [{"id": entry.id, "kind": entry.kind, **_row(entry)} for entry in page.entries]
+            if follows and len(rows) >= request.get("count", 0):
+                break
+            if time.monotonic() > end:
+                return {"result": "error", "code": "timeout", "message": "too few entries in time"}
+        return {"result": "ok", "rows": rows, "cursor": page.next, "blockHash": page.block_hash}
+
+    def _balances(self, net: posnet.Network, request: dict[str, Any], end: float) -> dict[str, Any]:
+        pages = net.balances(**_selection(request, end))
+        return {"result": "ok", "rows": [_row(balance) for page in pages for balance in page.balances]}
+
+
+def _selection(request: dict[str, Any], end: float) -> dict[str, Any]:
+    given: dict[str, Any] = {name: request[name] for name in ("accounts", "assets", "limit") if name in request}
+    return {**given, "timeout": end - time.monotonic()}
+
+
+def _row(item: posnet.BookEntry | posnet.Balance) -> dict[str, str]:
+    return {"account": item.account, "asset": item.asset, "amount": str(item.amount)}
 
 
 def _failure(result: str, error: Exception) -> dict[str, Any]:

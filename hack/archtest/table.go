@@ -132,7 +132,7 @@ var Table = map[string]Rule{
 	"hack/archtest":             {},
 	"hack/archtest/testlist":    {May: []string{"hack/archtest"}},
 	"hack/conformance":          {},
-	"hack/conformance/godriver": {May: []string{"client", "node/chain", "node/keys", "node/httpapi/client"}},
+	"hack/conformance/godriver": {May: []string{"client", "node/chain", "node/keys", "node/httpapi/api", "node/httpapi/client"}},
 	"hack/manual":               {},
 	"hack/released":             {},
 	"hack/linearizable":         {},

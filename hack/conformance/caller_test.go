@@ -54,6 +54,12 @@ type operation struct {
 	Cursor  string `json:"cursor,omitempty"`
 	Count   int    `json:"count,omitempty"`
 
+	Accounts  []chain.Address `json:"accounts,omitempty"`
+	Assets    []string        `json:"assets,omitempty"`
+	BlockHash string          `json:"blockHash,omitempty"`
+	Limit     int             `json:"limit,omitempty"`
+	Order     string          `json:"order,omitempty"`
+
 	flags []string // for the command line
 }
 
@@ -66,7 +72,14 @@ type report struct {
 	Events  []followed `json:"events"`
 	Code    string     `json:"code"`
 	Message string     `json:"message"`
+
+	Rows      []row  `json:"rows"`
+	Cursor    string `json:"cursor"`
+	BlockHash string `json:"blockHash"`
 }
+
+// row is an entry, or a balance, which has no ID and no kind.
+type row struct{ ID, Kind, Account, Asset, Amount string }
 
 type followed struct {
 	Cursor string `json:"cursor"`
@@ -214,4 +227,10 @@ func (c *caller) balance(of chain.Address) *call {
 func (c *caller) follow(account chain.Address, cursor string, count int) *call {
 	op := operation{Op: "follow", Address: account.String(), Cursor: cursor, Count: count}
 	return c.start("follow from "+cursor, nil, func() report { return c.perform(op) })
+}
+
+// read starts one of the operations entries, followEntries and balances, which only the libraries have.
+func (c *caller) read(name string, op operation) *call {
+	op.Op = name
+	return c.start(name, nil, func() report { return c.perform(op) })
 }

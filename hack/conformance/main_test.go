@@ -103,7 +103,7 @@ type scenario struct {
 
 var scenarios = slices.Concat(
 	nameScenarios, replacementScenarios, refusalScenarios, feeScenarios, outboxScenarios, failoverScenarios,
-	chainScenarios, readScenarios, accessScenarios, signerScenarios, commandScenarios, guardScenarios,
+	chainScenarios, readScenarios, bookScenarios, accessScenarios, signerScenarios, commandScenarios, guardScenarios,
 )
 
 func TestScenarios(t *testing.T) {

@@ -10,6 +10,7 @@ The section "Pay once" of docs/api.md has the rules.
 
 from .addresses import format_address, parse_address
 from .amounts import format_amount, parse_amount
+from .book_pages import Balance, BalancePage, BookEntry, EntryPage
 from .database import open_database
 from .errors import Cancelled, InvalidPayment, OutcomeUnknown, PosnetError, Refused, Unreachable
 from .inbox import receive
@@ -22,8 +23,12 @@ from .transactions import Transaction
 
 __all__ = [
     "Account",
+    "Balance",
+    "BalancePage",
+    "BookEntry",
     "Cancelled",
     "Entry",
+    "EntryPage",
     "Event",
     "History",
     "InvalidPayment",

@@ -15,6 +15,13 @@ def number(value: object) -> int:
     return value
 
 
+def signed(value: object) -> int:
+    """Returns an amount that may be negative, which JSON has as a string."""
+    if isinstance(value, str) and value.startswith("-"):
+        return -number(value[1:])
+    return number(value)
+
+
 def text(value: object) -> str:
     """Returns a string that is not empty."""
     if not isinstance(value, str) or not value:

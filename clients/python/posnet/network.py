@@ -2,10 +2,12 @@
 
 from __future__ import annotations
 
+import datetime
 from collections.abc import Callable, Iterable, Iterator, Mapping
 from typing import Any, Literal
 
-from . import drafts, events, reads
+from . import books, drafts, events, reads
+from .book_pages import BalancePage, EntryPage
 from .deadline import Deadline
 from .keys import Key, address_of
 from .nodes import Nodes
@@ -119,6 +121,69 @@ class Network:
             yield Event(page.next)
             cursor = page.next
             wait = True
+
+    def entries(
+        self,
+        accounts: str | Iterable[str] = "*",
+        *,
+        assets: str | Iterable[str] = "POS",
+        since: datetime.datetime | None = None,
+        until: datetime.datetime | None = None,
+        order: Literal["asc", "desc"] = "asc",
+        from_height: int | None = None,
+        cursor: str | None = None,
+        block_hash: str | None = None,
+        limit: int | None = None,
+        timeout: float | None = None,
+    ) -> Iterator[EntryPage]:
+        """Yields pages of the changes of balances that are final now, fees and stake included. "*" stands for all.
+
+        `cursor` and `block_hash` are the `next` and `block_hash` of an earlier page; "desc" takes no hash. Without a
+        cursor, an ascending list begins at `from_height`, else at `since`, else at block 1. Times need a time zone.
+
+        Raises Refused with the code pruned if no node has the first block, and with cursor_ahead if the chain has
+        another block at the cursor. Raises Unreachable if a page takes longer than `timeout`.
+        """
+        query = books.selection(accounts, assets, limit)
+        query.update(since=books.format_time(since), until=books.format_time(until), order=order)
+
+        if from_height is None and order == "asc" and since is None:
+            from_height = 1  # a node that has pruned would begin at its own first block
+        if cursor is None and from_height is not None:
+            cursor = books.cursor_at(self.genesis_hash, from_height)
+        return books.entries(self._nodes, query, cursor, block_hash, lambda: self._deadline(timeout))
+
+    def follow_entries(
+        self,
+        accounts: str | Iterable[str] = "*",
+        *,
+        assets: str | Iterable[str] = "POS",
+        from_height: int | None = None,
+        cursor: str | None = None,
+        block_hash: str | None = None,
+        limit: int | None = None,
+        timeout: float | None = None,
+    ) -> Iterator[EntryPage]:
+        """Yields pages of entries as they become final: after `cursor`, else from `from_height`, else from now on.
+
+        The first page comes at once, and an empty one only advances the cursor. It raises what `entries` raises, but
+        the default of `timeout` is no limit.
+        """
+        if cursor is None:
+            cursor = "now" if from_height is None else books.cursor_at(self.genesis_hash, from_height)
+        query = books.selection(accounts, assets, limit)
+        return books.follow(self._nodes, query, cursor, block_hash, lambda: Deadline(timeout))
+
+    def balances(
+        self,
+        accounts: str | Iterable[str] = "*",
+        *,
+        assets: str | Iterable[str] = "POS",
+        limit: int | None = None,
+        timeout: float | None = None,
+    ) -> Iterator[BalancePage]:
+        """Yields pages of balances, each at its own height. Raises Unreachable or Refused."""
+        return books.balances(self._nodes, books.selection(accounts, assets, limit), lambda: self._deadline(timeout))
 
     def _deadline(self, timeout: float | None) -> Deadline:
         return Deadline(self._timeout if timeout is None else timeout)

@@ -33,7 +33,7 @@ export function isCount(value: unknown): value is number {
   return Number.isSafeInteger(value) && (value as number) >= 0;
 }
 
-function isCursor(value: unknown): value is string {
+export function isCursor(value: unknown): value is string {
   return typeof value === "string" && value !== "";
 }
 

@@ -4,7 +4,7 @@ import type { Endpoint } from "./endpoint.js";
 import type { Nodes } from "./nodes.js";
 
 /** How long a node holds a request, in milliseconds. A node that is cut off delays events by this much. */
-const hold = 5_000;
+export const hold = 5_000;
 
 export interface FollowOptions {
   /** Addresses whose transactions you want, at most 100, or "*" for all. Without it: blocks. */

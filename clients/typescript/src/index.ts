@@ -1,5 +1,7 @@
 export { pos, units } from "./amount.js";
 export type { Account, Event, HistoryTx, Tx } from "./answers.js";
+export type { Balance, BalancePage, Entry, EntryPage } from "./book-pages.js";
+export type { BalanceOptions, EntryOptions, FollowEntriesOptions } from "./books.js";
 export { PosnetError } from "./errors.js";
 export type { FollowOptions } from "./follow.js";
 export type { HistoryOptions } from "./history.js";

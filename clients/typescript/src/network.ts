@@ -1,5 +1,7 @@
 import { parseAddress } from "./address.js";
 import { type Account, accountQuestion, type Event, type HistoryTx } from "./answers.js";
+import type { BalancePage, EntryPage } from "./book-pages.js";
+import * as books from "./books.js";
 import { follow, type FollowOptions } from "./follow.js";
 import { history, type HistoryOptions } from "./history.js";
 import { Nodes } from "./nodes.js";
@@ -70,5 +72,20 @@ export class Network {
   /** Events as they become final, without gaps: when a node fails, the next one continues at the same position. */
   follow(options: FollowOptions = {}): AsyncGenerator<Event, never, void> {
     return follow(this.#connection.nodes, options);
+  }
+
+  /** Pages of the changes of balances that are final now, fees and stake included. */
+  entries(options: books.EntryOptions = {}): AsyncGenerator<EntryPage, void, void> {
+    return books.entries(this.#connection.nodes, this.#connection.timeout, options);
+  }
+
+  /** Pages of entries as they become final. The first comes at once, and an empty one only advances the cursor. */
+  followEntries(options: books.FollowEntriesOptions = {}): AsyncGenerator<Required<EntryPage>, never, void> {
+    return books.followEntries(this.#connection.nodes, options);
+  }
+
+  /** Pages of balances, each at its own height. */
+  balances(options: books.BalanceOptions = {}): AsyncGenerator<BalancePage, void, void> {
+    return books.balances(this.#connection.nodes, this.#connection.timeout, options);
   }
 }

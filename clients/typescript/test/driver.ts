@@ -2,7 +2,7 @@
 import { readFileSync } from "node:fs";
 import { createInterface } from "node:readline";
 
-import { connect, Key, type Network, PosnetError, type Signer } from "@posnet/client";
+import { connect, type EntryPage, Key, type Network, PosnetError, type Signer } from "@posnet/client";
 import { fileOutbox } from "@posnet/client/node";
 
 interface Config {
@@ -19,7 +19,17 @@ interface Config {
 type Pay = { op: "pay"; name: string; to: string; amount: string; memo?: string };
 type Balance = { op: "balance"; address: string };
 type Follow = { op: "follow"; address: string; cursor?: string; count: number };
-type Request = { id: number } & (Pay | Balance | Follow);
+type Books = {
+  op: "entries" | "followEntries" | "balances";
+  accounts?: string[];
+  assets?: string[];
+  cursor?: string;
+  blockHash?: string;
+  limit?: number;
+  order?: "desc";
+  count?: number;
+};
+type Request = { id: number } & (Pay | Balance | Follow | Books);
 
 const config = JSON.parse(process.argv[2]!) as Config;
 const outbox = fileOutbox(config.outbox);
@@ -83,6 +93,26 @@ async function follow(net: Network, { address, cursor, count }: Follow): Promise
   }
 }
 
+async function entries(pages: AsyncIterable<EntryPage>, count = Infinity): Promise<object> {
+  const rows: object[] = [];
+  let last: EntryPage | undefined;
+  for await (last of pages) {
+    for (const { id, kind, account, asset, amount } of last.entries) {
+      rows.push({ id, kind, account, asset, amount: String(amount) });
+    }
+    if (rows.length >= count) break;
+  }
+  return { result: "ok", rows, cursor: last?.next, blockHash: last?.blockHash };
+}
+
+async function balances(net: Network, request: Books): Promise<object> {
+  const rows: object[] = [];
+  for await (const page of net.balances(request)) {
+    for (const { account, asset, amount } of page.balances) rows.push({ account, asset, amount: String(amount) });
+  }
+  return { result: "ok", rows };
+}
+
 async function run(request: Request): Promise<object> {
   try {
     const net = await network();
@@ -93,6 +123,14 @@ async function run(request: Request): Promise<object> {
         return await balance(net, request);
       case "follow":
         return await follow(net, request);
+      case "entries":
+        return await entries(net.entries(request));
+      case "followEntries": {
+        const signal = AbortSignal.timeout(config.timeoutMs);
+        return await entries(net.followEntries({ ...request, signal }), request.count ?? 0);
+      }
+      case "balances":
+        return await balances(net, request);
     }
   } catch (error) {
     return { result: request.op === "pay" ? "unknown" : "error", ...describe(error) };

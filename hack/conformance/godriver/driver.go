@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"math"
 	"sync"
 
 	"github.com/posnet/posnet/client"
@@ -47,6 +48,12 @@ func (d *driver) perform(ctx context.Context, r request) response {
 		return balance(ctx, net, r)
 	case r.Op == "follow":
 		return follow(ctx, net, r)
+	case r.Op == "entries":
+		return entries(net.Entries(ctx, r.entryQuery()), math.MaxInt)
+	case r.Op == "followEntries":
+		return entries(net.FollowEntries(ctx, r.entryQuery()), r.Count)
+	case r.Op == "balances":
+		return balances(ctx, net, r)
 	default:
 		return failure("error", fmt.Errorf("unknown operation %q", r.Op))
 	}

@@ -36,6 +36,12 @@ type request struct {
 	Address chain.Address `json:"address"`
 	Cursor  string        `json:"cursor"`
 	Count   int           `json:"count"`
+
+	Accounts  []chain.Address `json:"accounts"`
+	Assets    []string        `json:"assets"`
+	BlockHash chain.Hash      `json:"blockHash"`
+	Limit     int             `json:"limit"`
+	Order     string          `json:"order"`
 }
 
 type response struct {
@@ -47,6 +53,10 @@ type response struct {
 	Events  []event    `json:"events,omitempty"`
 	Code    string     `json:"code,omitempty"`
 	Message string     `json:"message,omitempty"`
+
+	Rows      []row      `json:"rows,omitempty"`
+	Cursor    string     `json:"cursor,omitempty"`
+	BlockHash chain.Hash `json:"blockHash,omitzero"`
 }
 
 type event struct {

@@ -165,6 +165,18 @@ var table = []guard{
 		inPython("delivery.py", `if decides and (answer.synced or waited):`, `if answer.synced or waited:`),
 	}},
 
+	// Entries.
+	{"entries begin at block 1", "entries come from a node that has the first block", []removal{
+		inGo("client/books.go", `q.Cursor = api.CursorAt(n.genesis, 1)`, ``),
+		inTypeScript("books.ts", `cursor ??= cursorAt(nodes, 1)`, `cursor ??= undefined`),
+		inPython("network.py", `from_height = 1`, `pass`),
+	}},
+	{"a page continues the block of the one before", "each page of entries is checked against the block of the one before", []removal{
+		inGo("node/httpapi/api/entries.go", `q.BlockHash = p.BlockHash`, ``),
+		inTypeScript("books.ts", `if (ascending) blockHash = page.blockHash;`, ``),
+		inPython("books.py", "if ascending:\n", "if False:\n"),
+	}},
+
 	// Commands.
 	{"a refused payment is cancelled unsent", "cancel of a refused payment sends nothing", []removal{
 		inCLI("payment/cancel.go", "p.NeverAccepted() {\n\t\treturn s.cancelRefused", "false {\n\t\treturn s.cancelRefused"),

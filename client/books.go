@@ -1,0 +1,90 @@
+package client
+
+import (
+	"context"
+	"errors"
+	"iter"
+	"time"
+
+	"github.com/posnet/posnet/node/httpapi/api"
+	"github.com/posnet/posnet/node/httpapi/client"
+)
+
+var errNoPosition = errors.New("the node sent a page of entries without a position")
+
+// Entries yields pages of the changes of balances that are final now, fees and stake included. A page never splits a
+// transaction, and may be empty. An error ends the sequence.
+//
+// An ascending query without Cursor and Since begins at block 1. If no node has the block at which a query begins, the
+// error has the code pruned. With Since or Descending, FirstHeight tells from which block on a page is complete.
+func (n *Network) Entries(ctx context.Context, q api.EntryQuery) iter.Seq2[*api.EntryPage, error] {
+	if q.Cursor == "" && q.Since.IsZero() && !q.Descending {
+		q.Cursor = api.CursorAt(n.genesis, 1) // a node that has pruned would begin at its own first block
+	}
+
+	return func(yield func(*api.EntryPage, error) bool) {
+		for q := q; ; {
+			page, err := n.entryPage(ctx, q, 0)
+			wantsMore := yield(page, err)
+			if !wantsMore || err != nil || !page.More {
+				return
+			}
+			q = q.After(page)
+		}
+	}
+}
+
+// FollowEntries yields pages of entries as they become final. A query without Cursor and Since begins now. The first
+// page comes at once, and an empty one only advances the cursor.
+//
+// Store a page's Next and BlockHash together with what you do for its entries, and resume with them as Cursor and
+// BlockHash: then each entry counts exactly once. The sequence ends with an error: that of ctx, one with the code
+// pruned or other_chain, or one with the code cursor_ahead if the chain was restored and has other blocks.
+func (n *Network) FollowEntries(ctx context.Context, q api.EntryQuery) iter.Seq2[*api.EntryPage, error] {
+	if q.Cursor == "" && q.Since.IsZero() {
+		q.Cursor = api.CursorNow
+	}
+
+	return func(yield func(*api.EntryPage, error) bool) {
+		if q.Descending || !q.Until.IsZero() {
+			yield(nil, errors.New("entries are followed oldest first and without an end: use Entries for Descending and Until"))
+			return
+		}
+
+		var wait time.Duration
+		for q := q; ; {
+			page, err := n.entryPage(ctx, q, wait)
+			wantsMore := yield(page, err)
+			if !wantsMore || err != nil {
+				return
+			}
+			q = q.After(page)
+			wait = client.LongPoll
+		}
+	}
+}
+
+func (n *Network) entryPage(ctx context.Context, q api.EntryQuery, wait time.Duration) (*api.EntryPage, error) {
+	page, err := n.RetryingNode().WaitEntries(ctx, q, wait)
+	if err != nil {
+		return nil, err
+	}
+	if page.Next == "" && (page.More || !q.Descending) {
+		return nil, errNoPosition // the next request would start over
+	}
+	return page, nil
+}
+
+// Balances yields pages of balances, each at its own height. An error ends the sequence.
+func (n *Network) Balances(ctx context.Context, q api.BalanceQuery) iter.Seq2[*api.BalancePage, error] {
+	return func(yield func(*api.BalancePage, error) bool) {
+		for q := q; ; {
+			page, err := n.RetryingNode().Balances(ctx, q)
+			wantsMore := yield(page, err)
+			if !wantsMore || err != nil || page.Next == "" {
+				return
+			}
+			q.Cursor = page.Next
+		}
+	}
+}

@@ -1,0 +1,121 @@
+"""Lists and follows entries, and lists balances, page by page. Any node can continue where another one stopped."""
+
+from __future__ import annotations
+
+import datetime
+import functools
+import urllib.parse
+from collections.abc import Callable, Iterable, Iterator, Mapping
+from typing import TypeVar
+
+from .addresses import parse_address
+from .book_pages import BalancePage, EntryPage
+from .deadline import Deadline
+from .errors import Refused
+from .failover import read
+from .nodes import WAIT, Nodes, Request
+
+T = TypeVar("T")
+
+
+def selection(accounts: str | Iterable[str], assets: str | Iterable[str], limit: int | None) -> dict[str, object]:
+    """Returns the parameters that entries and balances share."""
+    addresses = _names(accounts)
+    if addresses != ["*"]:
+        for address in addresses:
+            parse_address(address)
+    return {"accounts": ",".join(addresses), "asset": ",".join(_names(assets)), "limit": limit}
+
+
+def format_time(time: datetime.datetime | None) -> str | None:
+    """Returns a time in RFC 3339. One without a zone is refused, because it would depend on the machine."""
+    if time is None:
+        return None
+    if time.utcoffset() is None:
+        raise ValueError(f"{time} has no time zone: give one, such as tzinfo=datetime.timezone.utc")
+    return time.astimezone(datetime.timezone.utc).isoformat()
+
+
+def cursor_at(genesis_hash: str, height: int) -> str:
+    """Returns the position at the start of a block."""
+    return f"{height}.0.{genesis_hash[:8]}"
+
+
+def entries(
+    nodes: Nodes,
+    query: Mapping[str, object],
+    cursor: str | None,
+    block_hash: str | None,
+    deadline: Callable[[], Deadline],
+) -> Iterator[EntryPage]:
+    """Yields the pages of a list of entries. Each has its own deadline."""
+    ascending = query["order"] != "desc"
+    parse = functools.partial(EntryPage.from_json, ascending=ascending)
+    while True:
+        path = _path("/entries", query, cursor, block_hash)
+        page = _read(nodes, Request(path, parse), deadline())
+        yield page
+        if not page.more:
+            return
+
+        cursor = page.next
+        if ascending:
+            block_hash = page.block_hash
+
+
+def follow(
+    nodes: Nodes,
+    query: Mapping[str, object],
+    cursor: str | None,
+    block_hash: str | None,
+    deadline: Callable[[], Deadline],
+) -> Iterator[EntryPage]:
+    """Yields pages of entries without end."""
+    wait = 0.0  # the first answer comes at once, so that the caller has a position
+    while True:
+        # With minHeight, a restored chain would look like a lagging node until it has passed the cursor.
+        path = _path("/entries", query, cursor, block_hash)
+        page = _read(nodes, Request(path, EntryPage.from_json, wait=wait, allow_past=cursor != "now"), deadline())
+        yield page
+
+        cursor = page.next
+        block_hash = page.block_hash
+        wait = WAIT
+
+
+def balances(nodes: Nodes, query: Mapping[str, object], deadline: Callable[[], Deadline]) -> Iterator[BalancePage]:
+    """Yields the pages of a list of balances. Each has its own deadline."""
+    cursor = None
+    while True:
+        request = Request(_path("/balances", query, cursor), BalancePage.from_json, height=lambda page: page.height)
+        page = _read(nodes, request, deadline())
+        yield page
+        if not page.next:
+            return
+        cursor = page.next
+
+
+def _names(given: str | Iterable[str]) -> list[str]:
+    names = [given] if isinstance(given, str) else list(given)
+    if not names or not all(names):  # the API would take an empty list for its default
+        raise ValueError('name at least one account and one asset, or "*" for all')
+    return names
+
+
+def _path(route: str, query: Mapping[str, object], cursor: str | None, block_hash: str | None = None) -> str:
+    if cursor == "":
+        raise ValueError("the cursor is empty: give the `next` of a page, or None")
+
+    parameters = {**query, "cursor": cursor, "blockHash": block_hash}
+    given = {name: value for name, value in parameters.items() if value is not None}
+    return f"{route}?{urllib.parse.urlencode(given)}"
+
+
+def _read(nodes: Nodes, request: Request[T], deadline: Deadline) -> T:
+    try:
+        return read(nodes, request, deadline, unanimous=True).value
+    except Refused as error:
+        if error.code != "not_found":
+            raise
+        message = "the node is of a release without entries and balances, and needs an update"
+        raise Refused(message, code=error.code) from error

@@ -1,0 +1,147 @@
+// Lists and follows entries, and lists balances, page by page. Any node can continue where another one stopped.
+import { parseAddress } from "./address.js";
+import { type BalancePage, type EntryPage, readAscendingPage, readBalancePage, readEntryPage } from "./book-pages.js";
+import type { Endpoint } from "./endpoint.js";
+import { hasCode, PosnetError } from "./errors.js";
+import { hold } from "./follow.js";
+import type { Nodes, Request } from "./nodes.js";
+
+export interface BalanceOptions {
+  /** Addresses, at most 100. The default is "*", all accounts. */
+  accounts?: string[] | "*" | undefined;
+  /** Full names of assets, or "*" for all. The default is POS: you get no asset that you did not name. */
+  assets?: string[] | "*" | undefined;
+  /** The size of a page, at most 5,000. A page of entries may exceed it, because it never splits a transaction. */
+  limit?: number | undefined;
+}
+
+interface StartOptions {
+  /** Where to resume: the `next` of a page. */
+  cursor?: string | undefined;
+  /** The `blockHash` of that page, unless the order is `desc`. Another block there fails with `cursor_ahead`. */
+  blockHash?: string | undefined;
+  /** The block at whose start to begin if there is no cursor. */
+  fromHeight?: number | undefined;
+}
+
+/** An ascending list without `cursor`, `fromHeight` and `since` begins at block 1, or fails with `pruned`. */
+export interface EntryOptions extends BalanceOptions, StartOptions {
+  /** `asc`, oldest first, if left out. */
+  order?: "asc" | "desc" | undefined;
+  since?: Date | undefined;
+  until?: Date | undefined;
+}
+
+/** Without `cursor` and `fromHeight`, following begins now. */
+export interface FollowEntriesOptions extends BalanceOptions, StartOptions {
+  signal?: AbortSignal | undefined;
+}
+
+export async function* entries(
+  nodes: Nodes,
+  timeout: number,
+  options: EntryOptions,
+): AsyncGenerator<EntryPage, void, void> {
+  const { order, since, until } = options;
+  const ascending = order !== "desc";
+  const query = { ...selection(options), order, since: since?.toISOString(), until: until?.toISOString() };
+
+  let cursor = startOf(nodes, options);
+  if (ascending && !since) cursor ??= cursorAt(nodes, 1); // a node that has pruned would begin at its own first block
+  let blockHash = options.blockHash;
+
+  for (;;) {
+    const { answer: page } = await ask<EntryPage>(nodes, {
+      path: "/entries",
+      query: { ...query, cursor, blockHash },
+      read: ascending ? readAscendingPage : readEntryPage,
+      deadline: Date.now() + timeout,
+    });
+    cursor = page.next;
+    if (ascending) blockHash = page.blockHash;
+
+    yield page;
+    if (!page.more) return;
+  }
+}
+
+export async function* followEntries(
+  nodes: Nodes,
+  options: FollowEntriesOptions,
+): AsyncGenerator<Required<EntryPage>, never, void> {
+  const query = selection(options);
+  let cursor = startOf(nodes, options) ?? "now";
+  let blockHash = options.blockHash;
+  let first: Endpoint | undefined;
+  let wait = 0; // the first answer comes at once, so that the caller has a position
+
+  for (;;) {
+    const { answer: page, node, synced } = await ask(nodes, {
+      path: "/entries",
+      query: { ...query, cursor, blockHash },
+      read: readAscendingPage,
+      resumes: cursor !== "now",
+      deadline: Infinity,
+      signal: options.signal,
+      first,
+      wait,
+    });
+    cursor = page.next;
+    blockHash = page.blockHash;
+    first = synced ? node : nodes.after(node);
+    wait = hold;
+
+    yield page;
+  }
+}
+
+export async function* balances(
+  nodes: Nodes,
+  timeout: number,
+  options: BalanceOptions,
+): AsyncGenerator<BalancePage, void, void> {
+  const query = selection(options);
+  let cursor: string | undefined;
+  do {
+    const { answer: page }: { answer: BalancePage } = await ask(nodes, {
+      path: "/balances",
+      query: { ...query, cursor },
+      read: readBalancePage,
+      heightOf: ({ height }) => height,
+      deadline: Date.now() + timeout,
+    });
+    cursor = page.next;
+    yield page;
+  } while (cursor);
+}
+
+/** The parameters that entries and balances share. */
+function selection({ accounts = "*", assets, limit }: BalanceOptions): Record<string, string | undefined> {
+  // The API would take an empty list for its default.
+  if (accounts.length === 0 || assets?.length === 0) {
+    throw new TypeError('name at least one account and one asset, or "*" for all');
+  }
+  if (accounts !== "*") accounts.forEach((account) => parseAddress(account));
+
+  return { accounts: accounts.toString(), asset: assets?.toString(), limit: limit?.toString() };
+}
+
+function startOf(nodes: Nodes, { cursor, fromHeight }: StartOptions): string | undefined {
+  if (cursor) return cursor;
+  return fromHeight === undefined ? undefined : cursorAt(nodes, fromHeight);
+}
+
+/** The position at the start of a block. */
+function cursorAt(nodes: Nodes, height: number): string {
+  return `${height}.0.${nodes.chain.genesisHash.slice(0, 8)}`;
+}
+
+async function ask<T>(nodes: Nodes, request: Request<T>): Promise<{ answer: T; node: Endpoint; synced: boolean }> {
+  try {
+    return await nodes.ask(request);
+  } catch (cause) {
+    if (!hasCode(cause, "not_found")) throw cause;
+    const message = "the node is of a release without entries and balances, and needs an update";
+    throw new PosnetError("not_found", message, { cause });
+  }
+}
