@@ -423,7 +423,7 @@ var table = slices.Concat(
 		Bug{"webhook-follows-redirects", "cmd/posnet/internal/follow newWebhook", `http.ErrUseLastResponse`, `nil`,
 			"Redirects are followed: a login page answers 200, and the entry is lost."},
 		Bug{"cursor-after-the-page", "cmd/posnet/internal/follow follower.deliverPage", `a.Position != b.Position`, no,
-			"The cursor waits for the end of a page: a crash repeats up to a thousand entries, not one transaction."},
+			"The cursor waits for the end of a page: a crash repeats hundreds of entries, not one transaction."},
 		Bug{"hash-stored-after-delivery", "cmd/posnet/internal/follow follower.deliverPage", `a == 0 || b`, `a != 0 && b`,
 			"An entry leaves before its block's hash is stored: after a crash and a restore, its id stands for another entry."},
 		Bug{"follower-ignores-the-block-hash", "cmd/posnet/internal/follow follower.read", `a.BlockHash = b`, `_ = b`,

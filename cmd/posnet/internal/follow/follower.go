@@ -12,8 +12,8 @@ import (
 	"github.com/posnet/posnet/node/httpapi/client"
 )
 
-// pageSize is how many entries one request asks for.
-const pageSize = 1000
+// pageSize is how many entries one request asks for. Nodes limit how many larger pages they send at once.
+const pageSize = 500
 
 // follower reads entries from the nodes, delivers them, and records how far it has come.
 type follower struct {
