@@ -48,7 +48,8 @@ With '-o json', errors are also written as JSON. 'POSNET_NODE' sets the default 
 [key that signs elsewhere](signers.md).
 
 Commands retry an unreachable node until '--timeout' ends, by default for one minute. A health check needs a shorter one:
-'posnet query status --timeout 3s'. For 'query history', 'query blocks' and 'query account', it limits each request instead.
+'posnet query status --timeout 3s'. For 'query statement', 'query history', 'query blocks' and 'query account', it limits
+each request instead.
 
 A key can come from a pipe wherever a key file is accepted: '--key-file <(openssl pkey -in locked.pem)', or '/dev/stdin'.
 

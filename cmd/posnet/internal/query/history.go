@@ -12,11 +12,12 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/posnet/posnet/cmd/posnet/cli"
+	"github.com/posnet/posnet/cmd/posnet/internal/changes"
 	"github.com/posnet/posnet/cmd/posnet/internal/keyfile"
-	"github.com/posnet/posnet/cmd/posnet/internal/statement"
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/httpapi/api"
 	"github.com/posnet/posnet/node/httpapi/client"
+	"github.com/posnet/posnet/node/statement"
 	"github.com/posnet/posnet/node/terminal"
 )
 
@@ -37,9 +38,10 @@ func queryHistory(r *cli.Remote) *cobra.Command {
 		Long: `What an account sent and was paid, what its stake has earned and what came back, newest first. The last line is a position:
 with --since it lists, now or later and at any node, exactly what came after it.
 
-Income from blocks that the account forged is only in --output csv. That is for the books: it writes every change of the balance in a
+Income from blocks that the account forged is only in --output csv. That writes every change of the balance in a
 period, oldest first, with the balance afterwards, and begins with the balance brought forward. The column change includes the fee; an adjust is an
-unstake or a collect; blocks that the account forged one after the other on one day are one line.
+unstake or a collect; blocks that the account forged one after the other on one day are one line. 'posnet query statement' has a row for each
+entry instead, and a closing balance.
 
 --timeout limits each request, not the whole command.`,
 		Example: `  posnet query history alice.pem --direction in
@@ -95,6 +97,8 @@ func parseTime(s string) (t time.Time, err error) {
 	}
 	return t, fmt.Errorf("%q is not a time: write it like 2026-12-24 or 2026-12-24T18:00:00Z", s)
 }
+
+func (h *history) period() statement.Period { return statement.Period{Since: h.from, Until: h.to} }
 
 // query is what the flags ask the API for.
 func (h *history) query() url.Values {
@@ -160,8 +164,8 @@ func readHistory(ctx context.Context, c *client.Client, addr chain.Address, q ur
 	if !oldest || q.Has("direction") {
 		return out, nil
 	}
-	s, err := statement.Read(ctx, c, addr, time.Time{}, time.Time{}, shortHistory, func(int) {})
-	if errors.Is(err, statement.ErrTooLong) {
+	s, err := changes.Read(ctx, c, changes.Request{Account: addr, Most: shortHistory})
+	if errors.Is(err, changes.ErrTooLong) {
 		return out, nil
 	}
 	if err == nil && s.Opening > 0 {
@@ -172,7 +176,7 @@ func readHistory(ctx context.Context, c *client.Client, addr chain.Address, q ur
 
 func showHistory(w io.Writer, who chain.Address, p *historyPage, oldest bool) {
 	cli.Row(w, "POSITION", "TIME", "KIND", "FROM", "TO", "AMOUNT", "MEMO")
-	entries, opening := statement.Entries(p.HistoryPage, !oldest), p.Opening
+	entries, opening := changes.Items(p.HistoryPage, !oldest), p.Opening
 	showOpening := func() {
 		if opening != nil {
 			cli.Row(w, "-", "-", "balance brought forward", "-", "-", cli.POS(opening.Balance), fmt.Sprintf("before block %d", opening.Height))
@@ -213,7 +217,7 @@ func showHistory(w io.Writer, who chain.Address, p *historyPage, oldest bool) {
 	cli.Row(w, "What comes later: "+terminal.Command("--since", p.Resume))
 }
 
-// csv writes the statement of a period.
+// csv writes the changes of a period.
 func (h *history) csv(cmd *cobra.Command, addr chain.Address) error {
 	for _, name := range []string{"cursor", "limit", "direction", "oldest"} {
 		if cmd.Flags().Changed(name) {
@@ -230,7 +234,11 @@ func (h *history) csv(cmd *cobra.Command, addr chain.Address) error {
 	}
 	defer done()
 	progress := cli.NewProgress(cmd.ErrOrStderr(), false)
-	s, err := statement.Read(ctx, c, addr, h.from, h.to, 0, func(changes int) { progress.Show(fmt.Sprintf("%d changes read", changes)) })
+	s, err := changes.Read(ctx, c, changes.Request{
+		Account:  addr,
+		Period:   h.period(),
+		Progress: func(count int) { progress.Show(fmt.Sprintf("%d changes read", count)) },
+	})
 	progress.Clear()
 	if client.Code(err) == api.CodeBadParameter {
 		return fmt.Errorf("%w; the node is too old for --output csv: ask another with --node, or update it", err)
@@ -240,8 +248,8 @@ func (h *history) csv(cmd *cobra.Command, addr chain.Address) error {
 	}
 
 	if s.Gap != nil {
-		if s.Gap.Covers(h.to) && len(s.Incomplete) == 0 {
-			return fmt.Errorf("no statement of this period: %s", s.Gap)
+		if s.Gap.Covers(h.period()) && len(s.Incomplete) == 0 {
+			return adviseOnStatement(&statement.UnknownPeriodError{Gap: s.Gap})
 		}
 		warnOfGap(cmd, s.Gap)
 	}
@@ -258,11 +266,11 @@ func (h *history) checkStart(ctx context.Context, cmd *cobra.Command, c *client.
 		return nil
 	}
 
-	gap, err := statement.FindGap(ctx, c, page.FirstHeight, page.FirstHeight, h.from)
+	gap, err := statement.FindGap(ctx, changes.BlockTime(c), page.FirstHeight, page.FirstHeight, h.from)
 	if err != nil || gap == nil {
 		return err
 	}
-	if gap.Covers(h.to) {
+	if gap.Covers(h.period()) {
 		page.Opening = nil // it is the balance of a later time
 	}
 	warnOfGap(cmd, gap)
@@ -270,5 +278,5 @@ func (h *history) checkStart(ctx context.Context, cmd *cobra.Command, c *client.
 }
 
 func warnOfGap(cmd *cobra.Command, gap *statement.Gap) {
-	fmt.Fprintf(cmd.ErrOrStderr(), "posnet: warning: the history is incomplete: %s\n", gap)
+	fmt.Fprintf(cmd.ErrOrStderr(), "posnet: warning: the history is incomplete: %s; %s\n", gap, askForEarlier)
 }

@@ -34,7 +34,8 @@ func NewCommand() *cobra.Command {
 	cmd.AddCommand(
 		ask(r, "status", "How the chain is doing", "", (*client.Client).Status, showStatus),
 		ask(r, "node", "Who the node is and what it is doing", " --node http://127.0.0.1:8051", (*client.Client).Node, showNode),
-		queryPeers(r), queryBlocks(r), queryBlock(r), queryDraw(r), queryAccount(r), queryHistory(r), queryStake(r), queryValidators(r), queryParams(r), queryTx(r),
+		queryPeers(r), queryBlocks(r), queryBlock(r), queryDraw(r), queryAccount(r), queryHistory(r),
+		queryStatement(r), queryStake(r), queryValidators(r), queryParams(r), queryTx(r),
 		ask(r, "pool", "The transactions that wait for a block", "",
 			func(c *client.Client, ctx context.Context) (*api.PoolPage, error) { return c.Pool(ctx, "", 100) }, showPool),
 	)

@@ -14,7 +14,7 @@ import (
 
 func TestTheTimeoutOfALongQueryLimitsEachRequest(t *testing.T) {
 	t.Parallel()
-	for name, perRequest := range map[string]bool{"history": true, "blocks": true, "account": true, "tx": false} {
+	for name, perRequest := range map[string]bool{"history": true, "statement": true, "blocks": true, "account": true, "tx": false} {
 		synctest.Test(t, func(t *testing.T) {
 			cmd, _, err := NewCommand().Find([]string{name})
 			if err != nil {

@@ -1,0 +1,166 @@
+package changes
+
+import (
+	"cmp"
+	"context"
+	"net/url"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/posnet/posnet/node/chain"
+	"github.com/posnet/posnet/node/httpapi/api"
+	"github.com/posnet/posnet/node/httpapi/client"
+	"github.com/posnet/posnet/node/statement"
+)
+
+// place is a position in the chain, in a form that can be compared.
+type place struct{ height, index uint64 }
+
+// placeOf reads the index from a position such as 812.3.c1571854.
+func placeOf(height uint64, position string) place {
+	_, rest, _ := strings.Cut(position, ".")
+	digits, _, _ := strings.Cut(rest, ".")
+	index, _ := strconv.ParseUint(digits, 10, 64) // a wrong one cannot change the sum of a block
+	return place{height, index}
+}
+
+func (p place) compare(other place) int {
+	return cmp.Or(cmp.Compare(p.height, other.height), cmp.Compare(p.index, other.index))
+}
+
+// step is what a transaction did to an account, or what a block itself paid to it.
+type step struct {
+	place
+	tx      *api.HistoryTx // nil if the history has none here
+	entries []api.Entry    // in the order of the chain
+}
+
+// steps merges the history and the entries of an account, newest first.
+type steps struct {
+	client     *client.Client
+	account    chain.Address
+	hasEntries bool
+
+	history      []step     // read and not returned yet
+	historyQuery url.Values // for the next page; nil after the last one
+
+	entries    []step          // read and not returned yet
+	entryQuery *api.EntryQuery // for the next page; nil after the last one
+
+	firstBlock uint64 // the first block that the node has
+	complete   uint64 // the first block of which it knows all changes
+}
+
+func newSteps(c *client.Client, request Request, hasEntries bool) *steps {
+	s := &steps{client: c, account: request.Account, hasEntries: hasEntries}
+
+	since := request.Period.Since
+	s.historyQuery = url.Values{"payouts": {"all"}, "limit": {"100"}}
+	if !since.IsZero() {
+		s.historyQuery.Set("since", since.Format(time.RFC3339Nano))
+	}
+
+	if hasEntries {
+		s.historyQuery.Set("payouts", "stake") // forged blocks are far more, and entries have larger pages
+		s.entryQuery = &api.EntryQuery{
+			Accounts: []chain.Address{request.Account}, Since: since, Descending: true, Limit: statement.PageSize,
+		}
+	}
+	return s
+}
+
+// next returns the next older step, or nil after the oldest.
+func (s *steps) next(ctx context.Context) (*step, error) {
+	if err := s.readHistory(ctx); err != nil {
+		return nil, err
+	}
+	if err := s.readEntries(ctx); err != nil {
+		return nil, err
+	}
+
+	var order int // above 0: the step of the history is newer
+	switch {
+	case len(s.history) == 0 && len(s.entries) == 0:
+		return nil, nil
+	case len(s.entries) == 0:
+		order = 1
+	case len(s.history) == 0:
+		order = -1
+	default:
+		order = s.history[0].compare(s.entries[0].place)
+	}
+
+	var listed, counted step
+	if order >= 0 {
+		listed = s.history[0]
+		s.history = s.history[1:]
+	}
+	if order <= 0 {
+		counted = s.entries[0]
+		s.entries = s.entries[1:]
+	}
+
+	at := cmp.Or(listed.place, counted.place)
+	if !s.hasEntries || at.height < s.complete {
+		return &step{place: at, tx: listed.tx, entries: listed.entries}, nil
+	}
+	return &step{place: at, tx: listed.tx, entries: counted.entries}, nil
+}
+
+// readHistory reads pages until there is a step, or the history has ended.
+func (s *steps) readHistory(ctx context.Context) error {
+	for len(s.history) == 0 && s.historyQuery != nil {
+		page, err := s.client.History(ctx, s.account, s.historyQuery)
+		if err != nil {
+			return err
+		}
+		s.firstBlock = page.FirstHeight
+		s.complete = max(s.complete, page.FirstHeight, page.PayoutsFrom)
+		s.history = stepsOfHistory(page, s.account)
+
+		if page.Next == nil {
+			s.historyQuery = nil
+			break
+		}
+		s.historyQuery.Set("cursor", *page.Next)
+	}
+	return nil
+}
+
+// readEntries reads pages until there is a step, or the entries have ended.
+func (s *steps) readEntries(ctx context.Context) error {
+	for len(s.entries) == 0 && s.entryQuery != nil {
+		page, err := s.client.Entries(ctx, *s.entryQuery)
+		if err != nil {
+			return err
+		}
+		s.complete = max(s.complete, page.FirstHeight)
+		s.entries = stepsOfEntries(page.Entries)
+
+		if !page.More {
+			s.entryQuery = nil
+			break
+		}
+		*s.entryQuery = s.entryQuery.After(page)
+	}
+	return nil
+}
+
+// stepsOfEntries groups a page, newest first, by position. No position is in two pages.
+func stepsOfEntries(entries []api.Entry) []step {
+	var all []step
+	for len(entries) > 0 {
+		first := entries[0]
+		n := 1
+		for n < len(entries) && entries[n].Position == first.Position {
+			n++
+		}
+
+		slices.Reverse(entries[:n])
+		all = append(all, step{place: placeOf(first.Height, first.Position), entries: entries[:n]})
+		entries = entries[n:]
+	}
+	return all
+}

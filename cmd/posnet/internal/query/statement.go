@@ -1,0 +1,148 @@
+package query
+
+import (
+	"errors"
+	"fmt"
+
+	"github.com/spf13/cobra"
+
+	"github.com/posnet/posnet/cmd/posnet/cli"
+	"github.com/posnet/posnet/cmd/posnet/internal/changes"
+	"github.com/posnet/posnet/cmd/posnet/internal/keyfile"
+	"github.com/posnet/posnet/node/chain"
+	"github.com/posnet/posnet/node/flagvalue"
+	"github.com/posnet/posnet/node/httpapi/api"
+	"github.com/posnet/posnet/node/statement"
+)
+
+// statementFlags are the flags of the command.
+type statementFlags struct {
+	*cli.Remote
+	asset, month, since, until string
+}
+
+func queryStatement(r *cli.Remote) *cobra.Command {
+	flags := &statementFlags{Remote: r}
+	cmd := &cobra.Command{
+		Use:   "statement ADDRESS|KEYFILE",
+		Short: "Opening balance, every entry and closing balance of an account, by month",
+		Long: `The statement of an account for one asset: the opening balance, every entry with the balance after it, and the
+closing balance, by month. Fees and stake have their own entries, so the rows add up. Blocks that the account forged one
+after the other on one day are one row. Days and months are those of UTC.
+
+Without a period, the statement begins at the node's first block. --output csv writes it for a spreadsheet.
+
+The command reads all entries from the start of the period until now. --timeout limits each request, not the whole command.`,
+		Example: `  posnet query statement alice.pem --month 2026-03
+  posnet query statement pos1… --since 2026-01-01 --until 2027-01-01 -o csv > 2026.csv`,
+		Annotations: map[string]string{cli.FormatCSV: "yes", cli.TimeoutPerRequest: "yes"},
+		Args:        cobra.ExactArgs(1),
+		RunE:        flags.run,
+	}
+
+	f := cmd.Flags()
+	f.StringVar(&flags.asset, "asset", api.AssetPOS, "full `name` of the asset")
+	f.StringVar(&flags.month, "month", "", "the period is this `month`, such as 2026-03")
+	f.StringVar(&flags.since, "since", "", "the period begins at this `time`, such as 2026-12-24 (UTC) or 2026-12-24T18:00:00Z")
+	f.StringVar(&flags.until, "until", "", "the period ends before this `time`")
+	flagvalue.RefuseEmpty(f.Lookup("asset"), "get the statement of POS")
+	flagvalue.RefuseEmpty(f.Lookup("month"), "get all months")
+	flagvalue.RefuseEmpty(f.Lookup("since"), "begin at the node's first block")
+	flagvalue.RefuseEmpty(f.Lookup("until"), "end at the last block")
+	return cmd
+}
+
+func (f *statementFlags) run(cmd *cobra.Command, args []string) error {
+	account, err := keyfile.ReadAddress(cmd, args[0])
+	if err != nil {
+		return err
+	}
+	period, err := f.period()
+	if err != nil {
+		return err
+	}
+
+	s, err := f.read(cmd, account, period)
+	if err != nil {
+		return adviseOnStatement(err)
+	}
+
+	if s.Gap != nil {
+		cli.Warn(cmd, fmt.Sprintf("the statement is incomplete: %s; %s", s.Gap, askForEarlier))
+	}
+	if f.Output != cli.FormatCSV {
+		return cli.Render(cmd.OutOrStdout(), f.Output, s, showStatement)
+	}
+	if s.InBaseUnits() {
+		cli.Warn(cmd, fmt.Sprintf("the decimals of %s are unknown: amounts are in base units", s.Asset))
+	}
+	return s.WriteCSV(cmd.OutOrStdout())
+}
+
+func (f *statementFlags) period() (statement.Period, error) {
+	var p statement.Period
+	var err error
+	if f.month != "" {
+		if f.since != "" || f.until != "" {
+			return p, errors.New("name the period with --month, or with --since and --until, not both")
+		}
+		p, err = statement.ParseMonth(f.month)
+		if err != nil {
+			return p, fmt.Errorf("--month: %w", err)
+		}
+		return p, nil
+	}
+
+	p.Since, err = parseTime(f.since)
+	if err != nil {
+		return p, fmt.Errorf("--since: %w", err)
+	}
+	p.Until, err = parseTime(f.until)
+	if err != nil {
+		return p, fmt.Errorf("--until: %w", err)
+	}
+	if p.EndsBy(p.Since) {
+		return p, fmt.Errorf("--until %s is not after --since %s", f.until, f.since)
+	}
+	return p, nil
+}
+
+func (f *statementFlags) read(cmd *cobra.Command, account chain.Address, p statement.Period) (*statement.Statement, error) {
+	c, ctx, done, err := f.Connect(cmd)
+	if err != nil {
+		return nil, err
+	}
+	defer done()
+
+	genesis, _, err := c.Genesis(ctx)
+	if err != nil {
+		return nil, err
+	}
+
+	progress := cli.NewProgress(cmd.ErrOrStderr(), false)
+	defer progress.Clear()
+	reader := statement.Reader{
+		Node:      c,
+		Genesis:   genesis,
+		BlockTime: changes.BlockTime(c),
+		Progress:  func(entries int) { progress.Show(fmt.Sprintf("%d entries read", entries)) },
+	}
+	return reader.Read(ctx, account, f.asset, p)
+}
+
+// askForEarlier is the advice after the description of a gap.
+const askForEarlier = "for earlier ones, ask another with --node"
+
+// adviseOnStatement adds to an error what to do about it.
+func adviseOnStatement(err error) error {
+	_, unknownPeriod := errors.AsType[*statement.UnknownPeriodError](err)
+	switch {
+	case unknownPeriod:
+		return fmt.Errorf("%w; %s", err, askForEarlier)
+	case errors.Is(err, statement.ErrMismatch):
+		return fmt.Errorf("%w; ask another node with --node", err)
+	case errors.Is(err, statement.ErrNotOneAsset):
+		return fmt.Errorf("--asset %w", err)
+	}
+	return err
+}
