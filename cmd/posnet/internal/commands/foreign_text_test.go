@@ -67,7 +67,9 @@ func TestTextOfANodeStaysText(t *testing.T) {
 	solo.Forge()
 	node = hostileNode(t, node)
 
-	for _, query := range [][]string{{"status"}, {"node"}, {"validators"}, {"block", "1"}, {"history", faucet}, {"statement", faucet}, {"block", "99"}} {
+	for _, query := range [][]string{
+		{"status"}, {"node"}, {"validators"}, {"block", "1"}, {"history", faucet}, {"statement", faucet}, {"block", "99"},
+	} {
 		for _, output := range []string{"table", "json"} {
 			out, err := clitest.Run(t, commands.New(), append([]string{"query", "--node", node, "-o", output}, query...)...)
 			if err != nil {

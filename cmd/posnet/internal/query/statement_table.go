@@ -40,7 +40,8 @@ func showStatement(w io.Writer, s *statement.Statement) {
 }
 
 func showMonth(w io.Writer, m *statement.Month, numbers numberColumn) {
-	cli.Row(w, "TIME", "KIND", "COUNTERPARTY", numbers.pad("AMOUNT"), numbers.pad("BALANCE")+"  MEMO")
+	const counterpartyTitle = "COUNTERPARTY  " // as wide as a short address, so that all months line up
+	cli.Row(w, "TIME", "KIND", counterpartyTitle, numbers.pad("AMOUNT"), numbers.pad("BALANCE")+"  MEMO")
 	cli.Row(w, m.Name, "opening balance", "", "", numbers.cell(m.Opening))
 
 	for i := range m.Rows {
