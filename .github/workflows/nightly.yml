@@ -26,6 +26,8 @@ jobs:
       - uses: actions/setup-node@v7
         with:
           node-version: 20
+      - name: Install the spreadsheet that opens statements
+        run: sudo apt-get update -q && sudo apt-get install -y -q --no-install-recommends libreoffice-calc
       - name: All tests, with seeds of their own each night
         run: make test-all SEED="$GITHUB_RUN_ID" SUDO=1
 

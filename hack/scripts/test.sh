@@ -10,7 +10,7 @@ need_modern_bash
 
 OLDER_KUBERNETES=1.33.4
 
-# install_packages installs what the tests need and this Debian machine lacks.
+# install_packages [all] installs what the tests need and this Debian machine lacks.
 install_packages() {
   local missing=()
   have gcc || missing+=(gcc libc6-dev) # for the race detector
@@ -20,6 +20,7 @@ install_packages() {
     have chromium || missing+=(chromium)
     have softhsm2-util pkcs11-tool || missing+=(softhsm2 opensc)
   fi
+  if [[ "${1:-}" == all ]]; then have localc || missing+=(libreoffice-calc); fi # it opens the CSV of a statement
   if ((${#missing[@]})); then apt_install "${missing[@]}"; fi
 }
 
@@ -27,7 +28,7 @@ install_packages() {
 choose_cluster
 phase "preparing"
 have go || die "go is not on PATH; install the version that go.mod names"
-if [[ "$CLUSTER" == embedded ]]; then install_packages; fi
+if [[ "$CLUSTER" == embedded ]]; then install_packages "$@"; fi
 if [[ "${1:-}" == all && "$CLUSTER" == embedded ]]; then need_postgresql; fi
 need_jq
 need_c_compiler
