@@ -102,6 +102,7 @@ func continueReleased(t *testing.T, archive string) {
 		}
 	}
 	network.eventually("the chain continues", func() bool { return network.height(0) > want.Height+2 })
+	network.entriesAddUp(want.Height)
 	network.stop(0)
 
 	network.tune = func(_ int, cfg *node.Config) { cfg.KeepBlocks, cfg.DiskBytes = node.MinKeepBlocks, 1 }

@@ -114,6 +114,7 @@ var Decoders = []Decoder{
 	{"node/httpapi.Server.Attest", "pod", "node/httpapi.FuzzAttest"},
 	{"node/explorer.Explorer.Pages", "user", "node/explorer.FuzzViews"},
 	{"node/httpapi/api.Units.UnmarshalJSON", "user, node", "node/httpapi/api.FuzzValues"},
+	{"node/httpapi/api.SignedUnits.UnmarshalText", "node", "node/httpapi/api.FuzzValues"},
 	{"node/httpapi/api.Bytes.UnmarshalText", "user, node", "node/httpapi/api.FuzzValues"},
 	{"node/httpapi/api.Timestamp.UnmarshalJSON", "node", "node/httpapi/api.FuzzValues"},
 	{"node/httpapi/client.Client.exchange", "node", "node/httpapi/client.FuzzAnswers"},

@@ -49,6 +49,9 @@ var judges = map[string][]string{
 	"node/store":     {"node/store", "node/replica"},
 	"node/replica":   {"node/replica", "node/sim"},
 	"node/catchup":   {"node/catchup", "node/sim"},
+	"node/entries":   {"node/entries", "node/ledger"},
+	"node/history":   {"node/history", "node/httpapi"},
+	"node/query":     {"node/query", "node/httpapi"},
 
 	"node/gossip/internal/relay": {"node/gossip/internal/relay", "node/gossip"},
 }

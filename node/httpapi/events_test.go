@@ -16,7 +16,13 @@ import (
 // stream opens a stream of events and gives their lines, without empty ones.
 func (w *world) stream(url, query string, header map[string]string) <-chan string {
 	w.t.Helper()
-	req, err := http.NewRequestWithContext(w.t.Context(), http.MethodGet, url+httpapi.BasePath+"/events"+query, nil)
+	return w.streamOf(url, "/events"+query, header)
+}
+
+// streamOf is stream for any path.
+func (w *world) streamOf(url, target string, header map[string]string) <-chan string {
+	w.t.Helper()
+	req, err := http.NewRequestWithContext(w.t.Context(), http.MethodGet, url+httpapi.BasePath+target, nil)
 	if err != nil {
 		w.t.Fatal(err)
 	}

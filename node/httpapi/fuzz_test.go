@@ -97,6 +97,7 @@ var targets = []string{
 	"/blockchain?cursor=1&limit=5", "/blocks/latest", "/blocks/1", "/blocks/1/raw", "/blocks/1/draw?round=2",
 	"/transactions/", "/transactions/1/proof", "/transaction/transaction_pool?cursor=x&limit=2", "/accounts/%s?proof=true", "/accounts/%s/transactions?cursor=1&limit=2",
 	"/validators?height=1", "/stake?cursor=pos1&limit=2",
+	"/entries?accounts=%s&asset=POS,EURB.1.0&order=desc&limit=2", "/entries?cursor=now&since=2026-01-01T00:00:00Z", "/balances?cursor=%s",
 }
 
 // FuzzTargets asks for any path and query: never a fault of the server, and what

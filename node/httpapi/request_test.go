@@ -36,6 +36,7 @@ func TestEveryPathOfTheSpecificationAnswersAsSpecified(t *testing.T) {
 		"/accounts/{address}/transactions": "/accounts/" + w.Spare.String() + "/transactions",
 		"/accounts/{address}/stake":        "/accounts/" + chain.Address(w.Validator.Public()).String() + "/stake", "/params": "/params",
 		"/validators": "/validators", "/stake": "/stake", "/peers": "/peers", "/openapi.json": "/openapi.json", "/events": "/events",
+		"/entries": "/entries", "/balances": "/balances",
 		"/transaction/transaction_pool/": "/transaction/transaction_pool/", "/transactions/{id}": "/transactions/" + id.String(),
 		"/transactions/{id}/proof": "/transactions/" + id.String() + "/proof",
 	}

@@ -27,7 +27,10 @@ func TestAccountsAndTransactionsNeedAToken(t *testing.T) {
 			t.Errorf("%q: %d %s", header, rec.Code, rec.Body)
 		}
 	}
-	for _, path := range []string{"/", "/api/v1/blocks/latest", "/api/v1/events", "/api/v1/stake", "/api/v1/peers", "/api/v1/transaction/transaction_pool/"} {
+	for _, path := range []string{
+		"/", "/api/v1/blocks/latest", "/api/v1/events", "/api/v1/stake", "/api/v1/peers", "/api/v1/transaction/transaction_pool/",
+		"/api/v1/entries", "/api/v1/balances",
+	} {
 		w.read(w.plain(http.MethodGet, path)).fails(api.CodeUnauthorized)
 	}
 	w.read(w.plain(http.MethodPost, "/api/v1/transaction/create/")).fails(api.CodeUnauthorized)

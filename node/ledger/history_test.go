@@ -246,6 +246,7 @@ func (h *history) add(b *chain.Block) {
 	h.compare()
 	h.hold(h, before, b)
 	h.explain(before, b, out)
+	h.addUp(before, b, out)
 }
 
 func code(err error) chain.RefusalCode {

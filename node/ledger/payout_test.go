@@ -31,3 +31,29 @@ func (h *history) explain(before *books.ReferenceLedger, b *chain.Block, out *Ou
 		}
 	}
 }
+
+// SumEntries returns the sum of each account's entries in a block. entries_test.go sets it.
+var SumEntries func(*chain.Block, *Payouts) (map[chain.Address]int64, error)
+
+// addUp checks that each account's entries in a block sum to the change of its balance. If they do in every block,
+// they do between any two heights.
+func (h *history) addUp(before *books.ReferenceLedger, b *chain.Block, out *Outcome) {
+	sums, err := SumEntries(b, &out.Payouts)
+	if err != nil {
+		h.Fatalf("block %d: %v", b.Header.Height, err)
+	}
+
+	for who, account := range h.books.Accounts {
+		change := int64(account.Balance.Uint64())
+		if old := before.Accounts[who]; old != nil {
+			change -= int64(old.Balance.Uint64())
+		}
+		if sums[who] != change {
+			h.Fatalf("block %d: the balance of %s changes by %d, and its entries sum to %d", b.Header.Height, who, change, sums[who])
+		}
+		delete(sums, who)
+	}
+	if len(sums) > 0 {
+		h.Fatalf("block %d has entries of accounts that do not exist: %v", b.Header.Height, sums)
+	}
+}

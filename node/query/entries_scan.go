@@ -78,7 +78,7 @@ func (s *entryScan) readIndexed(ctx context.Context, index *history.Index) error
 	if s.rest.isEmpty() {
 		return nil
 	}
-	places, searched, err := s.findPlaces(index)
+	places, searched, err := s.findPlaces(ctx, index)
 	if err != nil {
 		return historyError(err)
 	}
@@ -105,11 +105,15 @@ func (s *entryScan) readIndexed(ctx context.Context, index *history.Index) error
 
 // findPlaces returns the first positions of the accounts, as many as the limit, in the order of the query. The span has
 // no other position of them.
-func (s *entryScan) findPlaces(index *history.Index) (places []store.TxLocation, searched span, err error) {
+func (s *entryScan) findPlaces(ctx context.Context, index *history.Index) ([]store.TxLocation, span, error) {
 	limit, descending := s.query.Limit, s.query.Descending
-	searched = s.rest
+	searched := s.rest
 
+	var places []store.TxLocation
 	for _, account := range s.query.Accounts {
+		if err := ctx.Err(); err != nil {
+			return nil, searched, err
+		}
 		for _, direction := range []store.Direction{store.Sent, store.Received, store.Staked, store.Forged} {
 			some, err := index.Find(account, direction, searched.from, searched.to, limit+1, descending)
 			if err != nil {

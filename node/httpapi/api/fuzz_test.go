@@ -27,6 +27,13 @@ func valueReaders() []hostile.Reader {
 		timestamp,
 		reader("units", func() json.Unmarshaler { return new(api.Units) }, `"1500000"`, `"0"`),
 		{
+			Name: "signed units", Spoil: hostile.SpoilBytes, Samples: [][]byte{[]byte("-1500000"), []byte("0")},
+			Read: func(b []byte) (any, error) {
+				v := new(api.SignedUnits)
+				return v, v.UnmarshalText(b)
+			},
+		},
+		{
 			Name: "hexadecimal", Spoil: hostile.SpoilBytes, Samples: [][]byte{[]byte("00ff10")},
 			Read: func(b []byte) (any, error) {
 				v := new(api.Bytes)
