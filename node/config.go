@@ -10,6 +10,7 @@ import (
 	"github.com/posnet/posnet/node/gossip"
 	"github.com/posnet/posnet/node/pruning"
 	"github.com/posnet/posnet/node/telemetry"
+	"github.com/posnet/posnet/node/textfile"
 )
 
 // Config is the configuration of a node: its identity, its data directory, its addresses. The rules of the chain are in the genesis.
@@ -86,6 +87,9 @@ type Config struct {
 	NoHistory bool
 	// NoExplorer turns the explorer off; "/" of the API then leads browsers to its documentation.
 	NoExplorer bool
+	// AccountNamesFile has lines of "ADDRESS NAME", which the explorer shows. The node reads it again when it changes.
+	// Empty: none.
+	AccountNamesFile string
 	// FaucetKeyFile is the key of an account whose POS the explorer gives away to every visitor, 10 at a time, in a test network. Empty:
 	// none.
 	FaucetKeyFile string
@@ -171,6 +175,8 @@ func (c *Config) Check() error {
 		return fmt.Errorf("a cache of %d MiB is too small: at least %d (--cache-mib)", c.CacheBytes>>20, MinCacheBytes>>20)
 	case c.KeepVersions < 1:
 		return errors.New("at least one version of the state must be kept")
+	case textfile.IsPipe(c.AccountNamesFile):
+		return errors.New("--account-names-file must be a regular file, because the node reads it again when it changes")
 	}
 	for _, p := range []struct {
 		flag string

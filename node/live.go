@@ -46,6 +46,8 @@ type liveSettings struct {
 	apiTokens  httpapi.Tokens                    // of [APISettings.TokenFile]
 	resume     atomic.Uint64                     // see [liveSettings.permissionToResume]
 
+	accountNames accountNames
+
 	resumeAtStart uint64 // the value of resume when the process started
 
 	dir       string // [Config.LiveDir]
@@ -84,6 +86,9 @@ func newLiveSettings(cfg *Config) (*liveSettings, error) {
 
 	if cfg.LiveDir != "" {
 		l.files = l.filesInDir(cfg)
+	}
+	if cfg.AccountNamesFile != "" {
+		l.files = append(l.files, l.accountNames.flagFile(cfg.AccountNamesFile))
 	}
 	l.reload()
 
@@ -171,6 +176,7 @@ func (l *liveSettings) filesInDir(cfg *Config) []*liveFile {
 		newLiveFile("register", l.register.Load, l.register.Store, strconv.ParseBool),
 		newLiveFile("peers", l.peers.Load, l.peers.Store, parsePeers),
 		l.guestsFile(cfg.Guests),
+		l.accountNames.liveDirFile(),
 		newLiveFile("announce", l.announce.Load, l.announce.Store, func(value string) (*string, error) {
 			own, err := parseAnnounce(value, cfg.Ordinal)
 			return new(cmp.Or(own, cfg.Announce)), err
@@ -212,6 +218,8 @@ func (l *liveSettings) reload() {
 		case !changed:
 		case err != nil && f.revoke != nil:
 			l.warnOfAccess(f, err)
+		case err != nil && f.skipsBadLines && f.last.fault == "":
+			l.log.Warn("invalid lines of the file are ignored", "setting", f.name, "file", f.path, "error", err)
 		case err != nil:
 			l.log.Warn("setting not changed", "setting", f.name, "file", f.path, "value", value, "error", err)
 		case !f.last.there:

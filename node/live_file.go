@@ -15,7 +15,9 @@ type liveFile struct {
 	limit  int  // the largest size of the file, in bytes
 	secret bool // the value is not logged
 
-	// set applies the text of the file, or returns what is wrong with it. Only a file that grants access applies in part.
+	skipsBadLines bool // set applies the valid lines even if it returns an error
+
+	// set applies the text of the file, or returns what is wrong with it. A file that grants access applies in part.
 	set func(string) error
 	// reset restores the value that the node was started with, once the file is gone. If nil, that is an error.
 	reset func()

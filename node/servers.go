@@ -147,7 +147,7 @@ func (p *process) newAPI() (*httpapi.Server, error) {
 		if err != nil {
 			return nil, err
 		}
-		options.Site = explorer.New(p.status, faucet)
+		options.Site = explorer.New(p.status, explorer.Options{FaucetKey: faucet, Names: p.live.accountNames.current.Load})
 	}
 	return httpapi.New(p.status, options)
 }

@@ -157,6 +157,7 @@ var NoDecoders = map[string]string{
 	"node/ledger.ReadAccount":        "reads two integers that the ledger itself wrote",
 	"node/textfile.ReadBytes":        "returns the bytes of a file as they are",
 	"node/tokenfile.ReadFirst":       "passes a file to Parse",
+	"node/explorer.ParseNames":       "reads a setting that the owner of the node wrote",
 	"node/gossip.ParseAnnounced":     "reads a setting that the owner of the node wrote",
 	"node/gossip.ParseGuest":         "reads a setting that the owner of the node wrote",
 	"node/chain.UnmarshalShort":      "is reached through the types that use it",

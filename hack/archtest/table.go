@@ -122,7 +122,7 @@ var Table = map[string]Rule{
 	"node/entries":              {May: []string{"node/chain", "node/ledger", "node/httpapi/api"}, Pure: true, Integers: true, Sequential: true},
 	"node/staking":              {May: []string{"node/chain", "node/stake", "node/ledger", "node/httpapi/api"}, Pure: true, Integers: true, Sequential: true},
 	"node/httpapi":              {May: []string{"node/chain", "node/keys", "node/listen", "node/notary", "node/stake", "node/ledger/tree", "node/telemetry", "node/tokenfile", "node/httpapi/api"}},
-	"node/explorer":             {May: []string{"node/chain", "node/keys", "node/listen", "node/notary", "node/stake", "node/httpapi", "node/httpapi/api"}},
+	"node/explorer":             {May: []string{"node/chain", "node/keys", "node/listen", "node/notary", "node/stake", "node/statement", "node/httpapi", "node/httpapi/api"}},
 	"node/httpapi/api":          {May: []string{"node/chain", "node/notary", "node/stopreason"}, Never: peerToPeer}, // generated types; for Echo see neededByStubs
 	"node/httpapi/client":       {May: []string{"node/chain", "node/keys", "node/notary", "node/pause", "node/stake", "node/ledger/...", "node/httpapi/api", "node/terminal", "node/tokenfile"}, Never: peerToPeer},
 	"node/telemetry":            {May: []string{"node/listen", "node/stopreason", "node/terminal"}},

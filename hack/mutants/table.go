@@ -280,6 +280,8 @@ var table = slices.Concat(
 			"A peer may answer with any number of blocks: memory runs out."},
 		Bug{"larger-answer-than-the-cap", "node/catchup", `a > MaxAnswerBytes`, `a > MaxAnswerBytes<<20`,
 			"A peer may answer with any number of bytes: memory runs out."},
+		Bug{"statements-without-bound", "node/explorer Explorer.beginLongRead", `!a.TryAcquire(b)`, no,
+			"The explorer reads any number of long statements at once: memory runs out."},
 	),
 	breaks("No innocent validator is accused",
 		Bug{"the-same-message-twice", "node/chain Evidence.Claims", `string(a.Message) == string(b.Message)`, no,

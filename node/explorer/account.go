@@ -1,69 +1,115 @@
 package explorer
 
 import (
-	"fmt"
+	"cmp"
+	"errors"
 	"net/http"
 
 	"github.com/labstack/echo/v4"
 
-	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/httpapi"
 	"github.com/posnet/posnet/node/httpapi/api"
+	"github.com/posnet/posnet/node/statement"
 )
 
-// accountPage is an account, what it has at stake, and its transactions.
+// accountPage is an account, what it has at stake, and either its statement or a list of its entries.
 type accountPage struct {
 	*api.Account
 	Staking *api.StakeOfAccount
 	Total   api.Units // stake of all validators
-	History []accountEntry
-	Next    string
-	Cursor  string
-	First   uint64 // where the node's history begins
-}
 
-// accountEntry is a change of an account: a transaction, or what its stake brought.
-type accountEntry struct {
-	*shownTx      // nil: it is not one
-	In       bool // paid to the account
-	Time     api.Time
-	Payout   *api.Payout // nil: it is a transaction
+	Filter    *filter
+	Months    []month // that the filter offers
+	Statement *shownStatement
+	List      *entryList
+	TooLong   bool   // List replaces a statement that would take too long
+	Missing   string // why there is neither
 }
 
 func (e *Explorer) account(c echo.Context) error {
 	ctx, ch := c.Request().Context(), e.backend.Chain()
-	address, err := chain.ParseAddress(c.Param("address"))
-	if err != nil {
-		return httpapi.Fail(api.CodeBadParameter, err.Error())
-	}
-	a, err := ch.Account(ctx, address, false)
+	f, err := filterOf(c)
 	if err != nil {
 		return err
 	}
-	body := accountPage{Account: a, Total: ch.Status().TotalStake, Cursor: c.QueryParam("cursor")}
-	if body.Staking, err = ch.Stake(ctx, address); err != nil {
+	genesis, err := e.genesis()
+	if err != nil {
 		return err
 	}
-	history, err := ch.History(ctx, httpapi.HistoryQuery{
-		Account: address, Sent: true, Received: true, Staking: true, Descending: true, Cursor: body.Cursor, Limit: pageHistory,
+
+	status := ch.Status()
+	body := accountPage{Total: status.TotalStake, Filter: f}
+	body.Months = f.choices(api.TimeOfMillis(genesis.Time).Time, status.BlockTime.Time)
+	body.Account, err = ch.Account(ctx, f.account, false)
+	if err != nil {
+		return err
+	}
+	body.Staking, err = ch.Stake(ctx, f.account)
+	if err != nil {
+		return err
+	}
+
+	err = e.addEntries(c, &body)
+	_, unknownPeriod := errors.AsType[*statement.UnknownPeriodError](err)
+	if unknownPeriod || errors.Is(err, httpapi.ErrNoHistory) {
+		body.Missing = err.Error()
+	} else if err != nil {
+		return err
+	}
+
+	return e.show(c, http.StatusOK, "account.html", page{
+		Title:  cmp.Or(e.names().Of(f.account), "Account "+short(f.account)),
+		Live:   f.isLatest(),
+		Height: body.Height,
+		JSON:   "/accounts/" + f.account.String(),
+		Body:   &body,
 	})
-	if err != nil {
-		return err
-	}
-	body.Next, body.First = history.Next, history.FirstHeight
-	for i := range history.Entries {
-		h := &history.Entries[i]
-		for j := range h.Payouts {
-			body.History = append(body.History, accountEntry{Time: h.Payouts[j].Time, Payout: &h.Payouts[j]})
-		}
-		if h.Tx == nil {
-			continue
-		}
-		t, err := shownTxOf(&h.Tx.Tx)
+}
+
+// addEntries adds the statement or the list that the page's filter asks for.
+func (e *Explorer) addEntries(c echo.Context, body *accountPage) error {
+	ctx, f := c.Request().Context(), body.Filter
+	limit := latestEntries
+	if !f.isLatest() {
+		release, err := e.beginLongRead(c)
 		if err != nil {
-			return fmt.Errorf("history of %s: %w", address, err)
+			return err
 		}
-		body.History = append(body.History, accountEntry{shownTx: t, In: t.To == address && t.From != address, Time: api.TimeOfMillis(h.Tx.Time)})
+		defer release()
+		limit = e.maxEntries
 	}
-	return e.show(c, http.StatusOK, "account.html", page{Title: "Account " + short(address), Live: body.Cursor == "", Height: a.Height, JSON: "/accounts/" + address.String(), Body: &body})
+
+	if f.wantsStatement() {
+		s, err := e.readStatement(ctx, f, limit)
+		if err == nil {
+			body.alignWith(s)
+			body.Statement, err = statementPage(s, f, e.backend.Chain().Status().GenesisHash)
+			return err
+		}
+		if !errors.Is(err, statement.ErrTooLong) {
+			return err
+		}
+		body.TooLong = true
+	}
+
+	list, err := listEntries(ctx, e.backend.Chain(), f, limit)
+	body.List = list
+	return err
+}
+
+// alignWith makes the headline agree with the closing balance, if a block became final between reading the two.
+func (p *accountPage) alignWith(s *statement.Statement) {
+	if s.Provisional && s.Asset == api.AssetPOS {
+		p.Balance = api.Units(s.Closing)
+		p.Height = s.Height
+	}
+}
+
+// beginLongRead limits how many requests read many entries at the same time.
+func (e *Explorer) beginLongRead(c echo.Context) (release func(), err error) {
+	client := clientOf(c)
+	if !e.longReads.TryAcquire(client) {
+		return nil, httpapi.Fail(api.CodeUnavailable, "the node is reading other statements: try again in a moment")
+	}
+	return func() { e.longReads.Release(client) }, nil
 }

@@ -99,4 +99,5 @@ func TestPagesAreCompleteWithoutAScript(t *testing.T) {
 	if got := s.path(); got != "/blocks/7" {
 		t.Errorf("the search leads to %s", got)
 	}
+	s.do(chromedp.WaitNotVisible(chromedp.CSS(".copy")))
 }

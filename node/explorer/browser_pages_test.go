@@ -20,7 +20,7 @@ func views(t *testing.T, w *world) map[string]string {
 	return map[string]string{
 		"home": "/", "block": "/blocks/1", "transaction": "/transactions/" + id.String(), "validators": "/validators",
 		"account": "/accounts/" + chain.Address(w.Faucet.Public()).String(), "missing": "/blocks/999", "proofs": "/proofs", "rules": "/rules",
-		"peers": "/peers",
+		"peers": "/peers", "blocks": "/blocks",
 	}
 }
 

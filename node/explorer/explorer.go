@@ -8,10 +8,13 @@ import (
 	"fmt"
 	"html/template"
 	"net/http"
+	"net/netip"
+	"sync"
 
 	"github.com/labstack/echo/v4"
 	"golang.org/x/time/rate"
 
+	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/httpapi"
 	"github.com/posnet/posnet/node/httpapi/api"
 	"github.com/posnet/posnet/node/keys"
@@ -31,12 +34,17 @@ const policy = "default-src 'none'; script-src 'self'; style-src 'self'; img-src
 // Explorer is a [httpapi.Site]. Make it with [New].
 type Explorer struct {
 	backend httpapi.Backend
+	names   func() *Names
 	pages   map[string]*template.Template
 	assets  map[string]asset
 	recent  recent
 	home    homeCache
+	genesis func() (*chain.Genesis, error)
 	faucet  *faucet       // nil: none
 	proofs  *listen.Slots // for checking proofs at the same time
+
+	longReads  *listen.Slots // for statements and searches at the same time
+	maxEntries int           // that one of them reads
 }
 
 var _ httpapi.Site = (*Explorer)(nil)
@@ -47,23 +55,57 @@ type asset struct {
 	data []byte
 }
 
-// New returns the explorer of a node. faucetKey is the key of an account of a test network whose POS it gives away to every visitor; zero: it has no
-// faucet.
-func New(backend httpapi.Backend, faucetKey keys.PrivateKey) *Explorer {
-	e := &Explorer{backend: backend, pages: map[string]*template.Template{}, assets: map[string]asset{}, proofs: listen.NewSlots(4, 2)}
-	if !faucetKey.IsZero() {
-		e.faucet = &faucet{key: faucetKey, backend: backend, gifts: rate.NewLimiter(faucetRate, faucetBurst)}
+// assetKinds has the media type of each file in the directory assets.
+var assetKinds = map[string]string{
+	"style.css": "text/css; charset=utf-8",
+	"live.js":   "text/javascript; charset=utf-8",
+	"copy.js":   "text/javascript; charset=utf-8",
+	"proofs.js": "text/javascript; charset=utf-8",
+	"icon.svg":  "image/svg+xml",
+}
+
+// Options are the optional parts of an explorer.
+type Options struct {
+	// FaucetKey is the key of an account of a test network whose POS the explorer gives away to every visitor. Zero: it
+	// has no faucet.
+	FaucetKey keys.PrivateKey
+	// Names returns the current names of accounts. It must be cheap. Nil: no account has a name.
+	Names func() *Names
+}
+
+// New returns the explorer of a node.
+func New(backend httpapi.Backend, o Options) *Explorer {
+	e := &Explorer{
+		backend:    backend,
+		names:      o.Names,
+		pages:      map[string]*template.Template{},
+		assets:     map[string]asset{},
+		proofs:     listen.NewSlots(4, 2),
+		genesis:    sync.OnceValues(func() (*chain.Genesis, error) { return chain.ParseGenesis(backend.Genesis()) }),
+		longReads:  listen.NewSlots(2, 1),
+		maxEntries: maxEntries,
 	}
+	if e.names == nil {
+		e.names = func() *Names { return nil }
+	}
+	if !o.FaucetKey.IsZero() {
+		e.faucet = &faucet{key: o.FaucetKey, backend: backend, gifts: rate.NewLimiter(faucetRate, faucetBurst)}
+	}
+
 	links := map[string]string{}
-	for name, kind := range map[string]string{"style.css": "text/css; charset=utf-8", "live.js": "text/javascript; charset=utf-8", "proofs.js": "text/javascript; charset=utf-8", "icon.svg": "image/svg+xml"} {
+	for name, kind := range assetKinds {
 		data, _ := assetFiles.ReadFile("assets/" + name) // it is embedded
 		sum := sha256.Sum256(data)
 		at := hex.EncodeToString(sum[:4]) + "-" + name
 		e.assets[at], links[name] = asset{kind, data}, httpapi.AssetsPath+"/"+at
 	}
-	shared := template.New("").Funcs(functions).Funcs(template.FuncMap{"asset": func(name string) string { return links[name] }})
+
+	shared := template.New("").Funcs(functions).Funcs(template.FuncMap{
+		"asset": func(name string) string { return links[name] },
+		"name":  func(a chain.Address) string { return e.names().Of(a) },
+	})
 	template.Must(shared.ParseFS(templateFiles, "templates/layout.html", "templates/parts.html"))
-	for _, name := range []string{"home", "block", "transaction", "account", "validators", "peers", "rules", "proofs", "error"} {
+	for _, name := range []string{"home", "blocks", "block", "transaction", "account", "validators", "peers", "rules", "proofs", "error"} {
 		file := name + ".html"
 		e.pages[file] = template.Must(template.Must(shared.Clone()).ParseFS(templateFiles, "templates/"+file))
 	}
@@ -74,9 +116,11 @@ func New(backend httpapi.Backend, faucetKey keys.PrivateKey) *Explorer {
 func (e *Explorer) Pages() []httpapi.Page {
 	pages := []httpapi.Page{
 		{Method: http.MethodGet, Path: "/", Costs: 1, Serve: e.showHome},
+		{Method: http.MethodGet, Path: "/blocks", Costs: pageBlocks, Serve: e.blocks},
 		{Method: http.MethodGet, Path: "/blocks/:id", Costs: 4, Serve: e.block},
 		{Method: http.MethodGet, Path: "/transactions/:id", Costs: 1, Serve: e.transaction},
-		{Method: http.MethodGet, Path: "/accounts/:address", Costs: 4, Serve: e.account},
+		{Method: http.MethodGet, Path: "/accounts/:address", Costs: 16, Serve: e.account},
+		{Method: http.MethodGet, Path: "/accounts/:address" + csvPath, Costs: 64, Serve: e.statementCSV},
 		{Method: http.MethodGet, Path: "/validators", Costs: 4, Serve: e.validators},
 		{Method: http.MethodGet, Path: "/peers", Costs: 4, Serve: e.peers},
 		{Method: http.MethodGet, Path: "/rules", Costs: 4, Serve: e.rules},
@@ -134,6 +178,12 @@ func answer(c echo.Context, status int, html []byte) error {
 	h.Set(echo.HeaderCacheControl, "no-cache")
 	h.Add(echo.HeaderVary, httpapi.HeaderForwardedPrefix)
 	return c.HTMLBlob(status, rebase(html, httpapi.Root(c.Request())))
+}
+
+// clientOf identifies the sender of a request for [listen.Slots].
+func clientOf(c echo.Context) netip.Prefix {
+	address, _ := netip.ParseAddr(c.RealIP())
+	return listen.Client(address)
 }
 
 // ShowError implements [httpapi.Site].

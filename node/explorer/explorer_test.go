@@ -26,6 +26,8 @@ func view(h http.Handler, path string) *httptest.ResponseRecorder {
 	return ask(h, httptest.NewRequest(http.MethodGet, path, nil))
 }
 
+func accountPath(of chain.Address) string { return "/accounts/" + of.String() }
+
 var asJSON = regexp.MustCompile(`<a href="([^"]+)">This page as JSON`)
 
 // shows fails unless a page has a status and contains texts.
@@ -94,7 +96,7 @@ func TestPagesSayWhatIsThere(t *testing.T) {
 	shows(t, h, "/transactions/"+id.String(), 200, "123.45 POS from", "<strong>Final</strong>", "order 4711")
 	shows(t, h, "/transactions/"+waiting.String(), 200, "<strong>Waits</strong>", "data-live")
 	shows(t, h, "/accounts/"+faucet.String(), 200, "876.549 POS", "−123.45", "order 4711")
-	shows(t, h, "/accounts/"+w.Spare.String(), 200, "+123.45")
+	shows(t, h, "/accounts/"+w.Spare.String(), 200, "&#43;123.45")
 	shows(t, h, "/accounts/"+w.Set.At(0).Address.String(), 200, " of the draws")
 	shows(t, h, "/validators", 200, "4 validators, 100 POS at stake", "away", "Draws won in the last 40 blocks")
 }
@@ -104,9 +106,8 @@ func TestStakeAndRulesAreShownInWords(t *testing.T) {
 	w := newWorld(t, 40, 25, 25, 10)
 	ids := w.Stakes()
 	h := w.Serve(t, httpapi.Options{}).Handler()
-	address := func(of chain.Address) string { return "/accounts/" + of.String() }
-	shows(t, h, address(w.Faucet.Public()), 200, "<dt>Staked</dt><dd>370 POS", "to be collected", "<dt>Coming back</dt><dd>30 POS", "any moment", "= 70")
-	shows(t, h, address(w.Spare), 200, "not in the set: ", "joins the validator set")
+	shows(t, h, accountPath(w.Faucet.Public()), 200, "<dt>Staked</dt><dd>370 POS", "to be collected", "<dt>Coming back</dt><dd>30 POS", "any moment", "Staked with")
+	shows(t, h, accountPath(w.Spare), 200, "not in the set: ")
 	shows(t, h, "/validators", 200, "It keeps 10.0 % of what its blocks earn", "Not in the set", "posnet tx decide --admit")
 	shows(t, h, "/rules", 200, "unbonding</td><td class=\"memo\">7d", "minFee from 0.001 POS to 0.002 POS", "posnet tx decide --vote")
 	for kind, says := range map[string]string{
@@ -293,7 +294,7 @@ func TestTheFirstViewIsSmallHoweverManyValidatorsThereAre(t *testing.T) {
 		}
 		total += got.Body.Len()
 	}
-	if total > 100_000 || len(files) != 3 {
+	if total > 100_000 || len(files) != 4 {
 		t.Errorf("%d files and the page have %d bytes", len(files), total)
 	}
 	t.Logf("%d bytes", total)

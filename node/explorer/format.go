@@ -11,6 +11,7 @@ import (
 	"unicode/utf8"
 
 	"github.com/posnet/posnet/node/chain"
+	"github.com/posnet/posnet/node/httpapi/api"
 )
 
 var functions = template.FuncMap{
@@ -18,8 +19,16 @@ var functions = template.FuncMap{
 	"finality": finality, "share": func(part, whole any) float64 { return float64(unsigned(part)) / float64(unsigned(whole)) },
 	"is":       func(b *bool) bool { return *b }, // to a template, every pointer is true
 	"unsigned": unsigned, "short": short, "pos": pos, "count": count, "percent": percent, "clock": clock, "minute": minute, "bytes": size, "memo": memo,
-	"when": func(t time.Time) string { return when(t, time.Now()) },
-	"add":  func(a, b uint64) uint64 { return a + b }, "sub": func(a, b uint64) uint64 { return a - b },
+	"when":   func(t time.Time) string { return when(t, time.Now()) },
+	"amount": amount, "change": change,
+	"copyable": func(what string, value any) copyable { return copyable{what, value} },
+	"add":      func(a, b uint64) uint64 { return a + b }, "sub": func(a, b uint64) uint64 { return a - b },
+}
+
+// copyable is what a copy button needs.
+type copyable struct {
+	What  string // for screen readers, such as "the address"
+	Value any
 }
 
 // short keeps enough of an address to distinguish it from others.
@@ -38,6 +47,26 @@ func pos(units any) string {
 	text := chain.FormatPOS(unsigned(units))
 	whole, _, _ := strings.Cut(text, ".")
 	return group(whole) + text[len(whole):]
+}
+
+// amount writes a signed amount of an asset: in POS, or in base units if the asset's decimals are unknown.
+func amount(asset string, units api.SignedUnits) string {
+	sign, size := "", uint64(units)
+	if units < 0 {
+		sign, size = "−", uint64(-units)
+	}
+	if asset == api.AssetPOS {
+		return sign + pos(size)
+	}
+	return sign + count(size)
+}
+
+// change is [amount] with a plus sign before what is positive.
+func change(asset string, units api.SignedUnits) string {
+	if units > 0 {
+		return "+" + amount(asset, units)
+	}
+	return amount(asset, units)
 }
 
 // count writes 31415 as "31,415".

@@ -8,14 +8,13 @@ import (
 
 	"github.com/posnet/posnet/node/explorer"
 	"github.com/posnet/posnet/node/httpapi"
-	"github.com/posnet/posnet/node/keys"
 )
 
 // FuzzViews asks for any path and query. Whatever they are, the node is not at fault, and what they say is no markup.
 func FuzzViews(f *testing.F) {
 	w := newWorld(&testing.T{}, 25, 10) // it belongs to no test: that of a fuzz target may not be touched while it runs
 	w.ForgeMany(3)
-	site := explorer.New(w, keys.PrivateKey{})
+	site := explorer.New(w, explorer.Options{})
 	server, err := httpapi.New(w, httpapi.Options{Site: site, Limits: httpapi.Limits{Rate: -1}})
 	if err != nil {
 		f.Fatal(err)
@@ -27,6 +26,9 @@ func FuzzViews(f *testing.F) {
 	f.Add("/blocks/2", "round=18446744073709551615")
 	f.Add("/search", "q=<fuzz>")
 	f.Add("/accounts/"+w.Spare.String(), "cursor=<fuzz>")
+	f.Add("/accounts/"+w.Spare.String(), "memo=<fuzz>&month=2026-01&asset=POS")
+	f.Add("/accounts/"+w.Spare.String()+"/statement.csv", "month=2026-01&asset=A.1.0")
+	f.Add("/blocks", "before=2")
 	f.Fuzz(func(t *testing.T, path, query string) {
 		r := httptest.NewRequest(http.MethodGet, "/", nil)
 		r.URL.Path, r.URL.RawQuery = "/"+strings.TrimPrefix(path, "/"), query

@@ -16,12 +16,17 @@ const (
 	homeRows   = 10 // validators
 )
 
-// homePage has the newest block, those before it, and how often each validator won.
+// homePage has the newest block, those before it, the latest payments, and how often each validator won.
 type homePage struct {
 	homeState
 	Blocks   []*summary // newest first; none before the first
+	Older    uint64     // the height of the last of Blocks, if the node has older ones; else 0
 	Lottery  *lottery
 	Fairness *fairness
+
+	Payments   []payment // newest first
+	Searching  bool      // older blocks have not been searched for payments yet
+	Unreadable bool      // the search for payments has failed
 }
 
 // homeState is what decides whether the page has changed.
@@ -30,13 +35,16 @@ type homeState struct {
 	NotPrivate int    // the peers that this private node admits, and that serve any peer
 	SyncTarget uint64 // where the chain is, while this node is behind; else 0
 	Height     uint64 // of the newest block here
+	Tolerance  tolerance
+	names      *Names
 }
 
 // homeCache is the first page as of one block. Every visitor requests it with every block, and it is rendered once.
 type homeCache struct {
-	mu   sync.Mutex
-	of   homeState
-	html []byte
+	mu       sync.Mutex
+	of       homeState
+	html     []byte
+	payments latestPayments
 }
 
 func (e *Explorer) showHome(c echo.Context) error {
@@ -49,8 +57,8 @@ func (e *Explorer) showHome(c echo.Context) error {
 
 func (e *Explorer) renderHome(ctx context.Context) ([]byte, error) {
 	ch := e.backend.Chain()
-	body := homePage{homeState: homeState{Height: ch.Tip()}}
 	s := ch.Status()
+	body := homePage{homeState: homeState{Height: s.Height, Tolerance: toleranceOf(&s), names: e.names()}}
 	if s.CatchingUp {
 		body.SyncTarget = s.SyncTarget
 	}
@@ -80,12 +88,21 @@ func (e *Explorer) renderHome(ctx context.Context) ([]byte, error) {
 		}
 		body.Height, body.Lottery = newest.Height, lotteryOf(d, true, homeRows)
 		body.Blocks = blocks[:min(homeBlocks, len(blocks))]
+		if len(blocks) > homeBlocks {
+			body.Older = blocks[homeBlocks-1].Height
+		}
 	}
+
+	payments := &e.home.payments
+	body.Unreadable = payments.update(ctx, ch, &s) != nil // the rest of the page matters most when a node is in trouble
+	body.Payments = payments.found
+	body.Searching = !payments.isComplete()
+
 	html, err := e.render("home.html", page{Live: true, Height: body.Height, JSON: "/blockchain", Body: &body})
 	if err != nil {
 		return nil, err
 	}
-	if all {
+	if all && !body.Searching && !body.Unreadable {
 		e.home.of, e.home.html = body.homeState, html
 	}
 	return html, nil

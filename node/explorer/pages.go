@@ -23,7 +23,6 @@ import (
 const (
 	pageLots     = 200
 	pageTxs      = 50
-	pageHistory  = 25
 	pageFairness = 200
 )
 
@@ -171,7 +170,14 @@ type validatorsPage struct {
 	Members, Others []api.Validator
 	Fairness        *fairness
 	More, MoreOut   int // that are not listed
+	status          api.Status
 }
+
+// Tolerance says whether the chain survives one more failure.
+func (p *validatorsPage) Tolerance() tolerance { return toleranceOf(&p.status) }
+
+// Needs reports whether the chain halts if a validator stops.
+func (p *validatorsPage) Needs(v *api.Validator) bool { return isIndispensable(v, &p.status) }
 
 func (e *Explorer) validators(c echo.Context) error {
 	ctx, ch := c.Request().Context(), e.backend.Chain()
@@ -185,7 +191,7 @@ func (e *Explorer) validators(c echo.Context) error {
 	}
 	slices.SortStableFunc(v.Validators, func(a, b api.Validator) int { return cmp.Compare(b.Stake, a.Stake) })
 	members := sort.Search(len(v.Validators), func(i int) bool { return v.Validators[i].Stake == 0 })
-	body := validatorsPage{Validators: v, Fairness: fairnessOf(blocks, pageFairness)}
+	body := validatorsPage{Validators: v, Fairness: fairnessOf(blocks, pageFairness), status: ch.Status()}
 	body.Members, body.More = upTo(pageLots, v.Validators[:members])
 	body.Others, body.MoreOut = upTo(pageLots, v.Validators[members:])
 	return e.show(c, http.StatusOK, "validators.html", page{Title: "Validators", Live: true, Height: v.Height - 1, JSON: "/validators", Body: &body})
@@ -204,11 +210,17 @@ func (e *Explorer) rules(c echo.Context) error {
 	return e.show(c, http.StatusOK, "rules.html", page{Title: "Rules", Live: true, Height: r.Height, JSON: "/params", Body: r})
 }
 
-// search redirects to the page of a height, a hash, an id or an address.
+// search redirects to the page of a height, a hash, an id, an address or the name of an account.
 func (e *Explorer) search(c echo.Context) error {
 	q := strings.TrimSpace(c.QueryParam("q"))
 	if height, err := strconv.ParseUint(strings.NewReplacer(",", "", " ", "", "#", "").Replace(q), 10, 64); err == nil && len(q) < 32 {
 		return redirect(c, "/blocks/"+strconv.FormatUint(height, 10))
+	}
+	switch named := e.names().accountsNamed(q); {
+	case len(named) == 1:
+		return redirect(c, "/accounts/"+named[0].String())
+	case len(named) > 1:
+		return httpapi.Fail(api.CodeBadParameter, "several accounts have this name: search for the address")
 	}
 	if address, err := chain.ParseAddress(q); err == nil {
 		return redirect(c, "/accounts/"+address.String())
@@ -217,7 +229,8 @@ func (e *Explorer) search(c echo.Context) error {
 	}
 	var hash chain.Hash
 	if hash.UnmarshalText([]byte(strings.ToLower(q))) != nil {
-		return httpapi.Fail(api.CodeBadParameter, "search for the height or the hash of a block, the id of a transaction, or an address, which begins with pos1")
+		return httpapi.Fail(api.CodeBadParameter, "search for the height or the hash of a block, the id of a transaction, "+
+			"or the name or address of an account; a memo is found on its account's page")
 	}
 	_, err := e.backend.Chain().BlockByHash(c.Request().Context(), hash)
 	switch {

@@ -4,7 +4,6 @@ import (
 	"errors"
 	"io"
 	"net/http"
-	"net/netip"
 	"strings"
 
 	"github.com/labstack/echo/v4"
@@ -12,7 +11,6 @@ import (
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/httpapi"
 	"github.com/posnet/posnet/node/httpapi/api"
-	"github.com/posnet/posnet/node/listen"
 	"github.com/posnet/posnet/node/notary"
 )
 
@@ -33,8 +31,7 @@ func (e *Explorer) askForProof(c echo.Context) error {
 }
 
 func (e *Explorer) checkProof(c echo.Context) error {
-	address, _ := netip.ParseAddr(c.RealIP())
-	client := listen.Client(address)
+	client := clientOf(c)
 	if !e.proofs.TryAcquire(client) { // before the body takes memory
 		return httpapi.Fail(api.CodeUnavailable, "the node is checking proofs of other visitors: try again in a moment")
 	}

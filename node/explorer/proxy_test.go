@@ -59,7 +59,7 @@ func TestEveryLinkStaysBelowThePathOfAProxy(t *testing.T) {
 		proxy := belowPrefix(node, announce)
 		pages := []string{
 			"/", "/blocks/1", "/blocks/2/", "/transactions/" + id.String(), "/accounts/" + w.Spare.String(), "/validators/",
-			"/rules", "/proofs", "/no/such/page", "/api/v1/docs", "/api/v1/docs/",
+			"/blocks", "/rules", "/proofs", "/no/such/page", "/api/v1/docs", "/api/v1/docs/",
 		}
 		if announce {
 			pages = append(pages, "") // only the header tells that the browser has no slash after the prefix

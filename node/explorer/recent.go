@@ -29,6 +29,19 @@ type summary struct {
 	set           *stake.Set
 }
 
+// summaryOf has what a block says itself: neither Drawn nor the set.
+func summaryOf(b *httpapi.Block) *summary {
+	h := &b.Block.Header
+	return &summary{
+		Height:     h.Height,
+		Round:      h.Round,
+		Forger:     h.Forger,
+		Time:       time.UnixMilli(int64(h.Time)),
+		Txs:        len(b.Block.Txs),
+		FinalityMs: b.FinalityMs,
+	}
+}
+
 // recent remembers the newest blocks. They are final and never change, so each is read once and not with every view.
 type recent struct {
 	mu     sync.Mutex
@@ -68,10 +81,8 @@ func (r *recent) read(ctx context.Context, c httpapi.Chain, height uint64) (*sum
 		return nil, err
 	}
 	h := &b.Block.Header
-	s := &summary{
-		Height: height, Round: h.Round, Forger: h.Forger, Drawn: h.Forger, Time: time.UnixMilli(int64(h.Time)), Txs: len(b.Block.Txs),
-		FinalityMs: b.FinalityMs,
-	}
+	s := summaryOf(b)
+	s.Drawn = h.Forger
 	if same := r.set != nil && r.set.Hash() == h.Set; !same || h.Round > 0 { // otherwise its forger is the winner of round 0
 		d, err := c.Draw(ctx, height, 0)
 		if err != nil {

@@ -6,10 +6,12 @@ import (
 	"os"
 	"path/filepath"
 	"testing"
+	"time"
 
 	"github.com/chromedp/cdproto/emulation"
 	"github.com/chromedp/chromedp"
 
+	"github.com/posnet/posnet/hack/testing/httpapitest"
 	"github.com/posnet/posnet/node/chain"
 )
 
@@ -68,6 +70,41 @@ func TestScreenshots(t *testing.T) {
 		}
 		s.problems = nil
 	}
+}
+
+func TestScreenshotsOfBooks(t *testing.T) {
+	if *screenshots == "" {
+		t.Skip("no -screenshots DIRECTORY")
+	}
+	w := newWorld(t, 25, 25, 25, 25)
+	w.away = nil
+	w.Name(t, map[chain.Address]string{
+		w.Faucet.Public(): "Acme payments", w.Spare: "Müller & Söhne Logistik GmbH", w.Set.At(0).Address: "Acme validator",
+	})
+	w.Pace = uint64((77 * time.Hour).Milliseconds())
+	memos := []string{"Invoice 2026-0117", "", "Order 4711: two pallets of coffee, to be delivered to the Hamburg warehouse"}
+	var id chain.Hash
+	for i := range uint64(14) {
+		tx := chain.Tx{Kind: chain.TxTransfer, Nonce: i + 1, To: w.Spare, Amount: (i*i + 3) * 730_000, Fee: 1000}
+		tx.Memo = []byte(memos[i%3])
+		if i%2 == 1 {
+			tx.To = httpapitest.Key(byte(20 + i)).Public()
+		}
+		var err error
+		if id, err = w.Submit(t.Context(), w.Sign(w.Faucet, tx)); err != nil {
+			t.Fatal(err)
+		}
+		if i < 10 {
+			w.ForgeMany(2)
+		}
+	}
+	height := w.Forge()
+
+	account := accountPath(w.Faucet.Public())
+	open(t, w).pictures(t, "books", map[string]string{
+		"home": "/", "blocks": "/blocks", "block": fmt.Sprint("/blocks/", height), "transaction": "/transactions/" + id.String(),
+		"account": account, "month": account + "?month=2026-02", "search": account + "?memo=invoice",
+	})
 }
 
 func TestScreenshotsOfAPrivateNode(t *testing.T) {

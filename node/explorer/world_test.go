@@ -4,6 +4,7 @@ import (
 	"context"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"testing"
 
 	"github.com/posnet/posnet/hack/testing/httpapitest"
@@ -22,10 +23,18 @@ type world struct {
 	*httpapitest.Solo
 	Set *stake.Set
 	// LateEvery has every so many heights decided in round 1 instead of 0. 0: none.
-	LateEvery uint64
-	owners    []string        // of the first validators of Set
-	gifts     keys.PrivateKey // of the explorer's faucet; zero: it has none
-	peers     []api.Peer      // of a private node; nil: the node is not private
+	LateEvery  uint64
+	owners     []string // of the first validators of Set
+	away       []int    // the positions in Set of the validators that are offline
+	catchingUp bool
+	gifts      keys.PrivateKey // of the explorer's faucet; zero: it has none
+	peers      []api.Peer      // of a private node; nil: the node is not private
+
+	names        atomic.Pointer[explorer.Names]
+	maxEntries   int          // that a request reads; 0: the default
+	otherBalance *api.Balance // of an asset that the chain does not have; nil: none
+	// entries replaces those of the chain, unless it is nil.
+	entries func(context.Context, api.EntryQuery) (*api.EntryPage, error)
 
 	mu     sync.Mutex
 	blocks []*httpapi.Block
@@ -50,13 +59,17 @@ func newWorld(t testing.TB, stakes ...uint64) *world {
 	if err != nil {
 		t.Fatalf("make the validators: %v", err)
 	}
-	return &world{Solo: httpapitest.New(t), Set: set}
+	return &world{Solo: httpapitest.New(t), Set: set, away: []int{1}}
 }
 
 // Serve makes the API with the explorer on it.
 func (w *world) Serve(t testing.TB, o httpapi.Options) *httpapi.Server {
 	t.Helper()
-	o.Site = explorer.New(w, w.gifts)
+	site := explorer.New(w, explorer.Options{FaucetKey: w.gifts, Names: w.names.Load})
+	if w.maxEntries > 0 {
+		site.LimitEntries(w.maxEntries)
+	}
+	o.Site = site
 	s, err := httpapi.New(w, o)
 	if err != nil {
 		t.Fatal(err)
@@ -144,6 +157,16 @@ func (w *world) Status() api.Status {
 	s := w.Solo.Status()
 	total := api.Units(w.Set.Total())
 	s.Validators, s.TotalStake, s.OnlineStake = w.Set.Len(), total, total
+	online := map[chain.Address]bool{}
+	for i := range w.Set.Len() {
+		v := w.Set.At(i)
+		online[v.Address] = !slices.Contains(w.away, i)
+		if !online[v.Address] {
+			s.OnlineStake -= api.Units(v.Stake)
+		}
+	}
+	s.FaultTolerant = w.Set.FaultTolerant(online)
+	s.CatchingUp = w.catchingUp
 	s.Privacy = w.privacy()
 	return s
 }
@@ -166,7 +189,7 @@ func (w *world) Validators(ctx context.Context, height uint64) (*api.Validators,
 func (w *world) member(i int) api.Validator {
 	v := w.Set.At(i)
 	out := staking.Describe(v.Address, &ledger.Validator{Keys: v.Keys, Bonded: v.Stake}, w.Set)
-	out.PeerID, out.Online = httpapitest.PeerID, i != 1
+	out.PeerID, out.Online = httpapitest.PeerID, !slices.Contains(w.away, i)
 	if i < len(w.owners) {
 		out.Owner = w.owners[i]
 	}
@@ -181,6 +204,23 @@ func (w *world) Stake(ctx context.Context, addr chain.Address) (*api.StakeOfAcco
 		out.Own = &own
 	}
 	return out, err
+}
+
+// Entries implements [httpapi.Chain].
+func (w *world) Entries(ctx context.Context, q api.EntryQuery) (*api.EntryPage, error) {
+	if w.entries != nil {
+		return w.entries(ctx, q)
+	}
+	return w.Solo.Entries(ctx, q)
+}
+
+// Balances implements [httpapi.Chain].
+func (w *world) Balances(ctx context.Context, q api.BalanceQuery) (*api.BalancePage, error) {
+	page, err := w.Solo.Balances(ctx, q)
+	if err == nil && w.otherBalance != nil && !slices.Contains(q.Assets, api.AssetPOS) {
+		page.Balances = append(page.Balances, *w.otherBalance)
+	}
+	return page, err
 }
 
 // Events implements [httpapi.Chain].

@@ -32,7 +32,7 @@ func newPrivateWorld(t *testing.T, opts httpapi.Options) (*world, *httpapi.Token
 	opts.PrivateChain = true
 	opts.Tokens = &httpapi.Tokens{}
 	opts.Tokens.Set(shopToken, auditorToken)
-	opts.Site = explorer.New(w.Solo, w.Faucet)
+	opts.Site = explorer.New(w.Solo, explorer.Options{FaucetKey: w.Faucet})
 	opts.Limits = httpapi.Limits{Rate: 1e6, Burst: 1e6}
 	w.serve(opts)
 	return w, opts.Tokens

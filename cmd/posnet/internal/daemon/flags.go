@@ -89,6 +89,8 @@ func (s *Settings) apiFlags(cfg *node.Config) *pflag.FlagSet {
 	f.StringSliceVar(&cfg.API.TrustedProxies, "trusted-proxy", nil,
 		"`network` of proxies whose X-Forwarded-For names the client, such as 10.0.0.0/8")
 	f.BoolVar(&s.explorer, "explorer", true, "show blocks, lottery and accounts to browsers at / of the API")
+	cli.PathVar(f, &cfg.AccountNamesFile, "account-names-file", "",
+		"`file` of names that the explorer shows for accounts, in lines of ADDRESS NAME")
 	cli.PathVar(f, &cfg.FaucetKeyFile, "faucet-key-file", "",
 		"key `file` of an account whose POS the explorer gives away, for test networks")
 	return f
