@@ -134,6 +134,13 @@ type PoSNetworkSpec struct {
 	// +kubebuilder:default={}
 	API APISpec `json:"api,omitempty"`
 
+	// accountNames are the names that this network's explorer shows instead of addresses, to everyone who can open it.
+	// They are not stored on the chain. Running nodes apply a change within two minutes, without a restart.
+	// +kubebuilder:validation:MaxItems=1000
+	// +listType=map
+	// +listMapKey=address
+	AccountNames []AccountName `json:"accountNames,omitempty"`
+
 	// networkPolicy limits access to the pods, where the cluster's network enforces it.
 	// +kubebuilder:default={}
 	NetworkPolicy NetworkPolicySpec `json:"networkPolicy,omitempty"`

@@ -58,3 +58,14 @@ type IngressSpec struct {
 	// +kubebuilder:validation:MaxProperties=32
 	Annotations map[string]string `json:"annotations,omitempty"`
 }
+
+// AccountName is the name of an account in the explorer.
+type AccountName struct {
+	// address of the account, "pos1…". If it has a typing error, the nodes log a warning and ignore this name.
+	Address AccountAddress `json:"address"`
+
+	// name has 1 to 48 printable characters, such as "Acme payroll".
+	// +kubebuilder:validation:MaxLength=48
+	// +kubebuilder:validation:Pattern=`^[^\p{C}\p{Z}]\P{C}*$`
+	Name string `json:"name"`
+}

@@ -74,6 +74,34 @@ spec:
           spec:
             description: spec declares the network.
             properties:
+              accountNames:
+                description: |-
+                  accountNames are the names that this network's explorer shows instead of addresses, to everyone who can open it.
+                  They are not stored on the chain. Running nodes apply a change within two minutes, without a restart.
+                items:
+                  description: AccountName is the name of an account in the explorer.
+                  properties:
+                    address:
+                      description: address of the account, "pos1…". If it has a typing
+                        error, the nodes log a warning and ignore this name.
+                      maxLength: 62
+                      pattern: ^pos1[02-9ac-hj-np-z]{58}$
+                      type: string
+                    name:
+                      description: name has 1 to 48 printable characters, such as
+                        "Acme payroll".
+                      maxLength: 48
+                      pattern: ^[^\p{C}\p{Z}]\P{C}*$
+                      type: string
+                  required:
+                  - address
+                  - name
+                  type: object
+                maxItems: 1000
+                type: array
+                x-kubernetes-list-map-keys:
+                - address
+                x-kubernetes-list-type: map
               allocations:
                 description: allocations are the opening balances of additional accounts.
                   Immutable.

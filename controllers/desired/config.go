@@ -194,22 +194,25 @@ const (
 	OwnerKey    = "owner"
 	// GuestsKey has the lines of [Guests]. Omitted if there are none.
 	GuestsKey = "guests"
+	// AccountNamesKey has lines of "ADDRESS NAME" from spec.accountNames. Omitted if there are none.
+	AccountNamesKey = "account-names"
 )
 
 // LiveConfig is the ConfigMap with the settings that change while nodes run.
 func LiveConfig(in Input) *corev1.ConfigMap {
 	n, declared := in.Network, VolumeSize(in.Network)
 	data := map[string]string{
-		LogLevelKey:    logLevel(n),
-		DiskSizeKey:    decimal(cmp.Or(in.VolumeSize, declared.Value())),
-		KeepBlocksKey:  decimal(KeepBlocks(n, in.Prunes)),
-		ArchivesKey:    decimal(int64(n.Spec.Storage.Archives)),
-		UpgradeKey:     in.Upgrade,
-		PeersKey:       strings.Join(in.Peers, "\n"),
-		AnnounceKey:    strings.Join(in.Announce, "\n"),
-		OwnerKey:       n.Spec.Owner,
-		GuestsKey:      strings.Join(Guests(in), "\n"),
-		ResumeAboveKey: heightsByOrdinal(in.ResumeAbove),
+		LogLevelKey:     logLevel(n),
+		DiskSizeKey:     decimal(cmp.Or(in.VolumeSize, declared.Value())),
+		KeepBlocksKey:   decimal(KeepBlocks(n, in.Prunes)),
+		ArchivesKey:     decimal(int64(n.Spec.Storage.Archives)),
+		UpgradeKey:      in.Upgrade,
+		PeersKey:        strings.Join(in.Peers, "\n"),
+		AnnounceKey:     strings.Join(in.Announce, "\n"),
+		OwnerKey:        n.Spec.Owner,
+		GuestsKey:       strings.Join(Guests(in), "\n"),
+		ResumeAboveKey:  heightsByOrdinal(in.ResumeAbove),
+		AccountNamesKey: namesByAddress(n.Spec.AccountNames),
 	}
 	if in.TrustedBlock != (TrustedBlock{}) {
 		data[TrustedBlockKey] = in.TrustedBlock.String()
@@ -230,6 +233,14 @@ func heightsByOrdinal(heights map[int32]uint64) string {
 	var lines []string
 	for _, ordinal := range slices.Sorted(maps.Keys(heights)) {
 		lines = append(lines, fmt.Sprintf("%d %d", ordinal, heights[ordinal]))
+	}
+	return strings.Join(lines, "\n")
+}
+
+func namesByAddress(names []v1alpha1.AccountName) string {
+	var lines []string
+	for _, account := range names {
+		lines = append(lines, fmt.Sprintf("%s %s", account.Address, account.Name))
 	}
 	return strings.Join(lines, "\n")
 }

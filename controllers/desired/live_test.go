@@ -29,6 +29,8 @@ func TestLiveSettingsAreWhatNodesRead(t *testing.T) {
 			map[string]string{"log-level": "info", "disk-size": "500000000", "keep-blocks": "100"}},
 		"as declared": {`{logLevel: debug, storage: {keepBlocks: 50000, archives: 2}}`, func(in *desired.Input) { in.Prunes = true },
 			map[string]string{"log-level": "debug", "disk-size": "10737418240", "keep-blocks": "50000", "archives": "2"}},
+		"accounts have names": {`{accountNames: [{address: pos1a, name: "Shop #2"}, {address: pos1b, name: Müller}]}`, func(*desired.Input) {},
+			map[string]string{"log-level": "info", "disk-size": "10737418240", "account-names": "pos1a Shop #2\npos1b Müller"}},
 		"volumes have grown, and a pod joins": {`{}`, func(in *desired.Input) {
 			in.VolumeSize, in.TrustedBlock = 15<<30, desired.TrustedBlock{Height: 1234567, Hash: block}
 		}, map[string]string{"log-level": "info", "disk-size": "16106127360", "trusted-block": "1234567 " + hash}},
@@ -59,6 +61,21 @@ func TestDisksAreNoMatterOfThePods(t *testing.T) {
 	}
 	if !equality.Semantic.DeepEqual(set.Spec.Template, plain.Spec.Template) {
 		t.Error("the pod template is another")
+	}
+}
+
+func TestNamesOfAccountsRestartNoPod(t *testing.T) {
+	t.Parallel()
+	plain, err := desired.StatefulSet(input(network(t, "demo", `{}`)))
+	if err != nil {
+		t.Fatal(err)
+	}
+	named, err := desired.StatefulSet(input(network(t, "demo", `{accountNames: [{address: pos1a, name: Shop}]}`)))
+	if err != nil {
+		t.Fatal(err)
+	}
+	if !equality.Semantic.DeepEqual(named, plain) {
+		t.Error("the StatefulSet has changed")
 	}
 }
 

@@ -33,6 +33,7 @@ func TestClusterRefusesSpecsThatCannotWork(t *testing.T) {
 		"an owner in capitals":               {"a", `{owner: ACME}`, "spec.owner"},
 		"an empty name for the tokens":       {"a", `{api: {tokenSecret: ""}}`, "would open the API"},
 		"an address as a guest":              {"a", `{guests: [pos1x]}`, "spec.guests[0]"},
+		"two lines in an account's name":     {"a", `{accountNames: [{address: pos1` + strings.Repeat("q", 58) + `, name: "a\nb"}]}`, "spec.accountNames[0].name"},
 		"no stake at all":                    {"a", `{validators: {stake: "0"}}`, "at least one validator needs stake"},
 		"a fraction without quotes":          {"a", `{validators: {stake: 0.5}}`, "must be of type integer,string"},
 		"a word as a resource":               {"a", `{resources: {limits: {cpu: lots}}}`, "spec.resources.limits.cpu"},
@@ -77,6 +78,7 @@ func TestClusterAcceptsUncommonSpecsThatWork(t *testing.T) {
 		"one-local-node-port": `{peering: {type: NodePort, pods: 1, host: a.example, externalTrafficPolicy: Local}}`,
 		"local-load-balancer": `{service: {type: LoadBalancer, externalTrafficPolicy: Local}}`,
 		"private-with-guest":  `{private: true, guests: [12D3KooWBtg3aaRMjxwedh83aGiUkwSxDwUZkzuJcfaqUmo7R3pq]}`,
+		"named-account":       `{accountNames: [{address: pos1` + strings.Repeat("q", 58) + `, name: "Müller & Söhne #2"}]}`,
 		"extra-metrics":       `{telemetry: {datadog: {extraMetrics: [posnet_http_requests_total]}}}`,
 	} {
 		if err := c.declare(name, spec); err != nil {
