@@ -20,7 +20,7 @@ var functions = template.FuncMap{
 	"is":       func(b *bool) bool { return *b }, // to a template, every pointer is true
 	"unsigned": unsigned, "short": short, "pos": pos, "count": count, "percent": percent, "clock": clock, "minute": minute, "bytes": size, "memo": memo,
 	"when":   func(t time.Time) string { return when(t, time.Now()) },
-	"amount": amount, "change": change,
+	"amount": amount, "change": change, "ending": ending,
 	"copyable": func(what string, value any) copyable { return copyable{what, value} },
 	"add":      func(a, b uint64) uint64 { return a + b }, "sub": func(a, b uint64) uint64 { return a - b },
 }
@@ -35,6 +35,12 @@ type copyable struct {
 func short(a chain.Address) string {
 	s := a.String()
 	return s[:9] + "…" + s[len(s)-4:]
+}
+
+// ending is the end of an address, which labels its arc of the ring.
+func ending(a chain.Address) string {
+	s := a.String()
+	return s[len(s)-4:]
 }
 
 // unsigned reads an integer of any type, such as an amount of the API, or a pointer to one.

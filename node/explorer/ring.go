@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"math"
 	"slices"
-	"strings"
 
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/httpapi"
@@ -104,7 +103,7 @@ func (l *lot) arc(from, to float64) arc {
 	a := arc{Path: arcPath(from, to), Won: l.Won}
 	if to-from >= leastLabel {
 		x, y := at(labelAt, (from+to)/2)
-		_, a.Label, _ = strings.Cut(short(l.Validator), "…") // there is room for the end only
+		a.Label = ending(l.Validator) // there is room for the end only
 		a.X, a.Y = fmt.Sprintf("%.1f", x), fmt.Sprintf("%.1f", y*1.02)
 		switch {
 		case x > labelAt/5:
