@@ -2,7 +2,6 @@ package httpapi
 
 import (
 	"context"
-	"encoding/json"
 	"errors"
 	"net/http"
 	"time"
@@ -91,7 +90,7 @@ func (s *Server) answerEntries(c echo.Context, q api.EntryQuery, mayWait bool) (
 		return page, nil
 	}
 	s.charge(c, len(page.Entries)/rowsPerRequest+countBlocks(page.Entries)/historyRowsPerRequest)
-	return nil, c.JSON(http.StatusOK, page)
+	return nil, c.JSONBlob(http.StatusOK, encodeEntryPage(page))
 }
 
 // countBlocks returns how many blocks the entries of a page are from.
@@ -168,11 +167,7 @@ func (s *Server) followEntries(ctx context.Context, w *eventWriter, q api.EntryQ
 
 // entries sends a page as one event, so that a client that resumes gets no part of a transaction twice.
 func (w *eventWriter) entries(page *api.EntryPage) error {
-	data, err := json.Marshal(page)
-	if err != nil {
-		return err
-	}
-	event := api.Event{Id: page.Next, Event: "entries", Data: data}
+	event := api.Event{Id: page.Next, Event: "entries", Data: encodeEntryPage(page)}
 	if len(page.Entries) == 0 {
 		event.Event = "position"
 	}
