@@ -30,7 +30,7 @@ func TestNamesOfAccountsFollowTheirFiles(t *testing.T) {
 		{"the live file overrides it", ofLiveDir, "BANK Our reserve", "Our shop, Our reserve", "setting changed"},
 		{"a line is invalid", ofFlag, "pos1x Typo\nSHOP Our store\nBANK Our bank", "Our store, Our reserve", "ignored"},
 		{"the live file is removed", ofLiveDir, "", "Our store, Our bank", "setting reset"},
-		{"the flag's file is removed", ofFlag, "", "Our store, Our bank", "setting not changed"},
+		{"the flag's file is removed", ofFlag, "", "Our store, Our bank", ""}, // the log drops the repeated warning
 	} {
 		if step.text == "" {
 			err = os.Remove(step.file)
