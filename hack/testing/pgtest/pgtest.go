@@ -3,22 +3,17 @@
 package pgtest
 
 import (
-	"context"
 	"crypto/rand"
 	"fmt"
 	"net/netip"
-	"net/url"
 	"os"
 	"os/exec"
 	"os/user"
 	"path/filepath"
 	"strconv"
-	"strings"
 	"syscall"
 	"testing"
 	"time"
-
-	"github.com/jackc/pgx/v5"
 )
 
 const (
@@ -28,14 +23,16 @@ const (
 	superuser = "posnet"
 )
 
+// socketOnly has no IP address. Its port only names the socket.
+var socketOnly = netip.AddrPortFrom(netip.Addr{}, 5432)
+
 // Server is a running PostgreSQL. It listens on a Unix socket, and stops with the test.
 type Server struct {
+	Database // the one that every server has
+
 	t        testing.TB
-	programs string // the directory of initdb, postgres and psql
-	dir      string
 	owner    *syscall.Credential // nil: the user of the test
 	password string
-	port     uint16
 	listen   string // an IP address; "": none
 
 	process *exec.Cmd // nil: it is down
@@ -45,22 +42,34 @@ type Server struct {
 // New starts a server. It skips the test with -short, and outside CI if PostgreSQL is not installed.
 func New(t testing.TB) *Server {
 	t.Helper()
-	return NewAt(t, netip.AddrPortFrom(netip.Addr{}, 5432))
+	return NewAt(t, socketOnly)
 }
 
 // NewAt is [New] for a server that also accepts TCP connections at an address.
 func NewAt(t testing.TB, address netip.AddrPort) *Server {
 	t.Helper()
-	s := &Server{t: t, programs: findPrograms(t), password: rand.Text(), port: address.Port()}
+	s := newServer(t, address)
+	t.Cleanup(s.remove)
+	s.initialize()
+	s.Start()
+	return s
+}
+
+func newServer(t testing.TB, address netip.AddrPort) *Server {
+	t.Helper()
+	s := &Server{t: t, password: rand.Text()}
+	s.Database = Database{name: "postgres", programs: findPrograms(t), port: address.Port()}
 	if address.Addr().IsValid() {
 		s.listen = address.Addr().String()
 	}
 
 	s.makeDirectory()
-	s.initialize()
-	t.Cleanup(func() { s.Stop() })
-	s.Start()
 	return s
+}
+
+func (s *Server) remove() {
+	s.Stop()
+	_ = os.RemoveAll(s.dir)
 }
 
 func findPrograms(t testing.TB) string {
@@ -98,7 +107,6 @@ func (s *Server) makeDirectory() {
 	var err error
 	s.dir, err = os.MkdirTemp("", "posnet-pg-")
 	s.must(err)
-	s.t.Cleanup(func() { _ = os.RemoveAll(s.dir) })
 	if os.Geteuid() != 0 {
 		return
 	}
@@ -136,60 +144,8 @@ func (s *Server) command(program string, args ...string) *exec.Cmd {
 	return cmd
 }
 
-// URL is the connection string of a database, over the Unix socket.
-func (s *Server) URL(database string) string {
-	return fmt.Sprintf("postgres://%s@/%s?host=%s&port=%d", superuser, database, url.QueryEscape(s.dir), s.port)
-}
-
-// NetworkURL is the connection string of a database, at the address of [NewAt].
-func (s *Server) NetworkURL(database string) string {
+// NetworkURL is the connection string at the address of [NewAt].
+func (s *Server) NetworkURL() string {
 	address := netip.AddrPortFrom(netip.MustParseAddr(s.listen), s.port)
-	return fmt.Sprintf("postgres://%s:%s@%s/%s", superuser, s.password, address, database)
-}
-
-// Psql returns the command psql for a database.
-func (s *Server) Psql(ctx context.Context, database string, args ...string) *exec.Cmd {
-	args = append([]string{"--no-psqlrc", "--set", "ON_ERROR_STOP=1", "--dbname", s.URL(database)}, args...)
-	return exec.CommandContext(ctx, filepath.Join(s.programs, "psql"), args...)
-}
-
-// Query runs SQL on a connection of its own, and returns the rows of its last statement. A row is its values as text, with
-// "|" between them. NULL is "NULL".
-func (s *Server) Query(ctx context.Context, database, sql string) ([]string, error) {
-	conn, err := pgx.Connect(ctx, s.URL(database))
-	if err != nil {
-		return nil, err
-	}
-	defer func() { _ = conn.Close(ctx) }()
-
-	results, err := conn.PgConn().Exec(ctx, sql).ReadAll()
-	if err != nil {
-		return nil, err
-	}
-
-	var rows []string
-	for _, row := range results[len(results)-1].Rows {
-		values := make([]string, len(row))
-		for i, value := range row {
-			values[i] = string(value)
-			if value == nil {
-				values[i] = "NULL"
-			}
-		}
-		rows = append(rows, strings.Join(values, "|"))
-	}
-	return rows, nil
-}
-
-// Database is the database that every server has.
-const Database = "postgres"
-
-// Must is [Server.Query] in [Database], for SQL that has to succeed.
-func (s *Server) Must(t testing.TB, sql string) []string {
-	t.Helper()
-	rows, err := s.Query(t.Context(), Database, sql)
-	if err != nil {
-		t.Fatalf("%s: %v", sql, err)
-	}
-	return rows
+	return fmt.Sprintf("postgres://%s:%s@%s/%s", superuser, s.password, address, s.name)
 }

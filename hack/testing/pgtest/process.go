@@ -22,7 +22,7 @@ func (s *Server) Start() {
 		if !s.isRunning() {
 			s.launch()
 		}
-		_, err := s.Query(ctx, Database, "SELECT")
+		_, err := s.Query(ctx, "SELECT")
 		if err == nil {
 			return
 		}

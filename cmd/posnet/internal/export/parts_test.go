@@ -1,0 +1,224 @@
+package export
+
+import (
+	"bytes"
+	"errors"
+	"flag"
+	"fmt"
+	"log/slog"
+	"maps"
+	"net/http"
+	"net/http/httptest"
+	"os"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/prometheus/client_golang/prometheus/testutil"
+
+	"github.com/posnet/posnet/cmd/posnet/internal/export/database"
+	"github.com/posnet/posnet/hack/testing/clitest"
+	"github.com/posnet/posnet/node/chain"
+	"github.com/posnet/posnet/node/httpapi"
+	"github.com/posnet/posnet/node/httpapi/api"
+	"github.com/posnet/posnet/node/httpapi/client"
+)
+
+var update = flag.Bool("update", false, "rewrite the golden files")
+
+func golden(t *testing.T, file, got string) {
+	t.Helper()
+	if *update {
+		must(t, os.WriteFile(file, []byte(got), 0o644))
+	}
+	want, err := os.ReadFile(file)
+	must(t, err)
+	if got != string(want) {
+		t.Errorf("%s differs from this, which -update writes:\n%s", file, got)
+	}
+}
+
+func TestTheListOfMetricsIsTheGoldenOne(t *testing.T) {
+	t.Parallel()
+	registry := newMetrics(database.Target{Database: "books", Schema: "posnet"}).registry
+	families, err := registry.Gather()
+	must(t, err)
+
+	var list strings.Builder
+	var names []string
+	for _, f := range families {
+		if !strings.HasPrefix(f.GetName(), "posnet_") {
+			continue
+		}
+		var labels []string
+		for _, label := range f.GetMetric()[0].GetLabel() {
+			labels = append(labels, label.GetName())
+		}
+		names = append(names, f.GetName())
+		fmt.Fprintf(&list, "%s{%s} %s\n    %s\n",
+			f.GetName(), strings.Join(labels, ","), strings.ToLower(f.GetType().String()), f.GetHelp())
+	}
+	golden(t, "testdata/metrics.golden", list.String())
+
+	if problems, err := testutil.GatherAndLint(registry, names...); err != nil || len(problems) > 0 {
+		t.Errorf("the metrics break conventions: %v %v", problems, err)
+	}
+}
+
+func TestWrongFlagsAreExplained(t *testing.T) {
+	const nowhere = "postgres:///books?host=/nonexistent"
+	hash := "--genesis-hash=" + chain.Hash{1}.String()
+	tooMany := strings.Repeat(addressOf(1).String()+",", api.MaxAccounts) + addressOf(2).String()
+
+	for _, c := range []struct {
+		says, database string
+		args           []string
+	}{
+		{"--genesis-hash is required", nowhere, nil},
+		{"--genesis-hash:", nowhere, []string{"--genesis-hash=abc"}},
+		{"set POSNET_EXPORT_TO", "", []string{hash}},
+		{"percent-encode", "postgres://me:hunter2%@db/books", []string{hash}},
+		{"lower-case letters", nowhere, []string{hash, "--schema=my books"}},
+		{"--accounts is empty", nowhere, []string{hash, "--accounts="}},
+		{"--accounts:", nowhere, []string{hash, "--accounts=alice"}},
+		{"at most 100", nowhere, []string{hash, "--accounts=" + tooMany}},
+		{"must be above 0", nowhere, []string{hash, "--check-every=0"}},
+		{"--metrics-address:", nowhere, []string{hash, "--metrics-address=9464"}},
+		{"--node is empty", nowhere, []string{hash, "--node="}},
+	} {
+		t.Setenv(targetVariable, c.database)
+		out, err := clitest.Run(t, NewCommand(), c.args...)
+		if said := fmt.Sprint(out, err); !strings.Contains(said, c.says) || strings.Contains(said, "hunter2") {
+			t.Errorf("export %v says %q, want %q and no password", c.args, said, c.says)
+		}
+	}
+}
+
+func key(account byte) database.Key {
+	return database.Key{Account: chain.Address{account}, Asset: api.AssetPOS}
+}
+
+func TestEveryBalanceThatIsNotTheSumOfItsRowsDiffers(t *testing.T) {
+	t.Parallel()
+	balances := units{key(1): 5, key(2): 5, key(3): 5, key(6): 0}
+	sums := units{key(1): 3, key(2): 4, key(4): 1, key(5): -2}
+	openings := units{key(1): 2, key(5): 2, key(7): 9}
+
+	got := map[database.Key][2]int64{}
+	for _, d := range differences(balances, sums, openings) {
+		got[d.Key] = [2]int64{d.Chain, d.Books}
+	}
+	want := map[database.Key][2]int64{key(2): {5, 4}, key(3): {5, 0}, key(4): {0, 1}, key(7): {0, 9}}
+	if !maps.Equal(got, want) {
+		t.Errorf("got %v, want %v", got, want)
+	}
+}
+
+func TestThePagesOfAPassCoverEachBalanceOnce(t *testing.T) {
+	t.Parallel()
+	pages := []*api.BalancePage{
+		{Balances: []api.Balance{{Account: chain.Address{2}, Asset: api.AssetPOS}}, Next: "2"},
+		{Next: "3"},
+		{Balances: []api.Balance{{Account: chain.Address{4}, Asset: "EURB.1.0"}}, Next: "4"},
+		{Balances: []api.Balance{{Account: chain.Address{5}, Asset: api.AssetPOS}}},
+	}
+
+	var covered [7]int
+	var after database.Key
+	for _, page := range pages {
+		span := spanOf(page, after)
+		for account := range covered {
+			if span.Contains(key(byte(account))) {
+				covered[account]++
+			}
+		}
+		if span.Last != nil {
+			after = *span.Last
+		}
+	}
+	if covered != [7]int{1, 1, 1, 1, 1, 1, 1} {
+		t.Errorf("the accounts are covered %v times, want once each", covered)
+	}
+}
+
+func TestANodeThatMayLackBlocksDoesNotMakeTheExportSynced(t *testing.T) {
+	t.Parallel()
+	for name, c := range map[string]struct {
+		status api.Status
+		want   bool
+	}{
+		"it hears a quorum": {api.Status{OnlineStake: 3, TotalStake: 4}, true},
+		"it is cut off":     {api.Status{OnlineStake: 2, TotalStake: 3}, false},
+		"it is catching up": {api.Status{OnlineStake: 4, TotalStake: 4, CatchingUp: true}, false},
+	} {
+		if got := knowsNewestBlock(&c.status); got != c.want {
+			t.Errorf("%s: got %v, want %v", name, got, c.want)
+		}
+	}
+}
+
+// sessionAt is a session without a database.
+func sessionAt(t *testing.T, url string) *session {
+	c, err := client.NewFailover(nil, url)
+	must(t, err)
+	t.Cleanup(c.Close)
+	return &session{exporter: &exporter{}, node: c}
+}
+
+func TestAnotherBlockAtTheCursorNeedsAPerson(t *testing.T) {
+	t.Parallel()
+	n := newNode(t, httpapi.Options{})
+	n.Forge()
+
+	s := sessionAt(t, n.url)
+	_, err := s.fetch(t.Context(), s.entriesFrom(api.CursorAt(n.GenesisHash(), 2), chain.Hash{1}))
+	if client.Code(err) != api.CodeCursorAhead || !isPermanent(err) {
+		t.Errorf("got %v, want a permanent cursor_ahead", err)
+	}
+	if silence := nodeFailure(client.ErrCallTimeout); isPermanent(silence) {
+		t.Error("a node that does not answer ends the export")
+	}
+}
+
+func TestANodeOfAnEarlierReleaseNeedsAnUpdate(t *testing.T) {
+	t.Parallel()
+	old := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+		http.Error(w, `{"error":{"code":"not_found","message":"no such path"}}`, http.StatusNotFound)
+	}))
+	defer old.Close()
+
+	_, err := sessionAt(t, old.URL).fetch(t.Context(), api.EntryQuery{})
+	if !errors.Is(err, client.ErrNoEntries) || !isPermanent(err) {
+		t.Errorf("got %v, want a permanent ErrNoEntries", err)
+	}
+}
+
+func TestOnlyALongCatchUpShowsProgress(t *testing.T) {
+	t.Parallel()
+	var out bytes.Buffer
+	withoutTime := func(_ []string, a slog.Attr) slog.Attr {
+		if a.Key == slog.TimeKey {
+			return slog.Attr{}
+		}
+		return a
+	}
+	log := slog.New(slog.NewTextHandler(&out, &slog.HandlerOptions{ReplaceAttr: withoutTime}))
+	pageAt := func(height uint64) *api.EntryPage {
+		return &api.EntryPage{Height: height, Entries: make([]api.Entry, 50)}
+	}
+	began := time.Now()
+
+	short := newProgress(log, 100, 102, began)
+	short.add(pageAt(101), began.Add(time.Second))
+	short.finish(pageAt(102))
+
+	long := newProgress(log, 100, 200, began)
+	long.add(pageAt(110), began.Add(4*time.Second))
+	long.add(pageAt(125), began.Add(5*time.Second))
+	long.add(pageAt(150), began.Add(9*time.Second))
+	long.finish(pageAt(200))
+
+	equalLines(t, strings.TrimSpace(out.String()),
+		`level=INFO msg="catching up" height=125 chain_height=200 percent=25 entries_per_second=20 remaining=15s`,
+		`level=INFO msg="caught up" height=200 entries=200`)
+}
