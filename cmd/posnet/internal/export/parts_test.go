@@ -74,7 +74,7 @@ func TestWrongFlagsAreExplained(t *testing.T) {
 		says, database string
 		args           []string
 	}{
-		{"--genesis-hash is required", nowhere, nil},
+		{"--genesis-hash is required", nowhere, []string{"--schema=web"}},
 		{"--genesis-hash:", nowhere, []string{"--genesis-hash=abc"}},
 		{"set POSNET_EXPORT_TO", "", []string{hash}},
 		{"percent-encode", "postgres://me:hunter2%@db/books", []string{hash}},

@@ -104,7 +104,9 @@ func (n *node) trade() {
 	n.Forge()
 
 	n.submit(person(0), chain.Tx{Kind: chain.TxTransfer, To: addressOf(5), Amount: pos - fee})
-	n.submit(n.Faucet, chain.Tx{Kind: chain.TxAdjust, To: n.Validator.Public(), Payload: chain.TargetPayload(0)})
+	n.submit(n.Faucet, chain.Tx{
+		Kind: chain.TxAdjust, To: n.Validator.Public(), Payload: chain.TargetPayload(0), ValidUntil: httpapitest.Time + 60_000,
+	})
 	for range 6 {
 		n.Forge()
 	}
