@@ -26,7 +26,7 @@ func TestProcessExportCatchesUpInUnder100MiB(t *testing.T) {
 	db := pgtest.New(t)
 	n := newProcessNet(t, filepath.Join(t.TempDir(), "net"), 1)
 	n.above(n.nodes[0], 1, patience)
-	n.load(setting(t, "POSNET_EXPORT_TRANSFERS", "20000"))
+	n.makeTransfers(setting(t, "POSNET_EXPORT_TRANSFERS", "20000"))
 	height := n.nodes[0].height(t.Context())
 
 	db.Stop() // its CPU time counts from a start
@@ -74,8 +74,8 @@ func TestProcessExportCatchesUpInUnder100MiB(t *testing.T) {
 	}
 }
 
-// load makes about so many transfers, including those that fund a tenth as many accounts.
-func (n *processNet) load(transfers uint64) {
+// makeTransfers makes about so many transfers, including those that fund a tenth as many accounts.
+func (n *processNet) makeTransfers(transfers uint64) {
 	n.t.Helper()
 	accounts := min(transfers/10, 100_000)
 	bench := exec.CommandContext(n.t.Context(), n.bin, "bench", "load", "--target", n.url(0), "--key-file", n.faucetFile(),
