@@ -15,7 +15,8 @@ import (
 	"github.com/posnet/posnet/node/store"
 )
 
-// Balances implements httpapi.Chain. A cursor is the account with which its page begins.
+// Balances implements httpapi.Chain. A cursor is the last account of the page before. If it were the first of the next
+// page, an account that is created between the two would be on neither.
 func (c *Chain) Balances(_ context.Context, q api.BalanceQuery) (*api.BalancePage, error) {
 	var from chain.Address
 	if q.Cursor != "" && from.UnmarshalText([]byte(q.Cursor)) != nil {
@@ -44,8 +45,11 @@ func (c *Chain) Balances(_ context.Context, q api.BalanceQuery) (*api.BalancePag
 
 	limit := cmp.Or(q.Limit, api.DefaultEntries)
 	add := func(account chain.Address, units uint64) (wantsMore bool) {
+		if q.Cursor != "" && account == from {
+			return true
+		}
 		if len(page.Balances) == limit {
-			page.Next = account.String()
+			page.Next = page.Balances[limit-1].Account.String()
 			return false
 		}
 		page.Balances = append(page.Balances, api.Balance{Account: account, Asset: api.AssetPOS, Amount: api.SignedUnits(units)})

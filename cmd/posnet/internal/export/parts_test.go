@@ -10,6 +10,7 @@ import (
 	"net/http"
 	"net/http/httptest"
 	"os"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -138,6 +139,29 @@ func TestThePagesOfAPassCoverEachBalanceOnce(t *testing.T) {
 	}
 	if covered != [7]int{1, 1, 1, 1, 1, 1, 1} {
 		t.Errorf("the accounts are covered %v times, want once each", covered)
+	}
+}
+
+// The exporter takes a balance that no page lists for 0.
+func TestAnAccountCreatedBetweenTwoPagesOfBalancesIsOnTheSecond(t *testing.T) {
+	t.Parallel()
+	n := newNode(t, httpapi.Options{})
+	first, err := n.Balances(t.Context(), api.BalanceQuery{Limit: 1})
+	must(t, err)
+
+	for i := range byte(40) {
+		n.pay(addressOf(i), 1, "")
+	}
+	n.Forge()
+	all, err := n.Balances(t.Context(), api.BalanceQuery{})
+	must(t, err)
+	second, err := n.Balances(t.Context(), api.BalanceQuery{Cursor: first.Next})
+	must(t, err)
+
+	listed := slices.IndexFunc(all.Balances, func(b api.Balance) bool { return b.Account == first.Balances[0].Account })
+	want := all.Balances[listed+1:]
+	if !slices.Equal(second.Balances, want) {
+		t.Errorf("the second page has %d balances, want all %d after the first page", len(second.Balances), len(want))
 	}
 }
 
