@@ -37,10 +37,10 @@ func TestOneMemberAdmitsAGuestToAllUntilItIsBarred(t *testing.T) {
 func TestAListCountsWhileItsSenderIsAwayAndUntilItIsWithdrawn(t *testing.T) {
 	t.Parallel()
 	skipIfShort(t)
-	host, other, guest := startPrivate(t), startPrivate(t), mustID(t)
-	host.list(guest)
+	host, guest := startHost(t)
+	other := startPrivate(t)
 	join(t, host, other)
-	eventually(t, "the guest is admitted", func() bool { return other.roster.admitsPeer(guest) })
+	waitAdmitted(t, other, guest)
 
 	_ = host.Close()
 	eventually(t, "the host is gone", func() bool { return !other.hasLink(host.ID()) })
@@ -56,15 +56,15 @@ func TestAListCountsWhileItsSenderIsAwayAndUntilItIsWithdrawn(t *testing.T) {
 func TestARestartedNodeGetsTheListsAgain(t *testing.T) {
 	t.Parallel()
 	skipIfShort(t)
-	host, other, guest := startPrivate(t), startPrivate(t), mustID(t)
-	host.list(guest)
+	host, guest := startHost(t)
+	other := startPrivate(t)
 	join(t, other, host)
-	eventually(t, "the guest is admitted", func() bool { return other.roster.admitsPeer(guest) })
+	waitAdmitted(t, other, guest)
 
 	_ = other.Close()
 	restarted := startPrivateAs(t, other.key)
 	join(t, restarted, host)
-	eventually(t, "the guest is admitted again", func() bool { return restarted.roster.admitsPeer(guest) })
+	waitAdmitted(t, restarted, guest)
 
 	host.list()
 	eventually(t, "the guest is removed", func() bool { return !restarted.roster.admitsPeer(guest) })

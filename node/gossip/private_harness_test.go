@@ -78,6 +78,20 @@ func startPrivateAs(t *testing.T, key keys.PrivateKey) privateNode {
 	return privateNode{startAs(t, key, state.configure), state}
 }
 
+// startHost runs a private node that lists a guest, which does not run.
+func startHost(t *testing.T) (host privateNode, guest PeerID) {
+	t.Helper()
+	host = startPrivate(t)
+	guest = mustID(t)
+	host.list(guest)
+	return host, guest
+}
+
+func waitAdmitted(t *testing.T, n privateNode, guest PeerID) {
+	t.Helper()
+	eventually(t, "the guest is admitted", func() bool { return n.roster.admitsPeer(guest) })
+}
+
 // addSeed gives a running node one more seed.
 func (n privateNode) addSeed(seed string) {
 	n.change(func(live *Settings) { live.Seeds = append(slices.Clone(live.Seeds), seed) })
