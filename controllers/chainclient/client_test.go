@@ -279,7 +279,8 @@ func TestGenesisIsTheOneAskedForOrNone(t *testing.T) {
 	if err != nil || got.Hash() != g.Hash() {
 		t.Errorf("genesis %+v, error %v", got, err)
 	}
-	if _, err := c.Genesis(t.Context(), host, "", chain.Sum([]byte("another"))); err == nil || !strings.Contains(err.Error(), "asked for was") {
+	_, err = c.Genesis(t.Context(), host, "", chain.Sum([]byte("another")))
+	if err == nil || !strings.Contains(err.Error(), "asked for was") {
 		t.Errorf("another genesis is accepted: %v", err)
 	}
 }

@@ -64,10 +64,12 @@ func answerReaders() []hostile.Reader {
 	const scalars = 32
 	return []hostile.Reader{
 		reader("node", scalars, Node{GenesisHash: chain.Hash{1}.String(), Address: address}, func() error { _, err := c.Node(ctx, "192.0.2.1"); return err }),
-		reader("status", scalars, Status{ChainID: "demo", Height: 3}, func() error { _, err := c.Status(ctx, "192.0.2.1", ""); return err }),
+		reader("status", scalars, Status{ChainID: "demo", Height: 3},
+			func() error { _, err := c.Status(ctx, "192.0.2.1", ""); return err }),
 		reader("validators", scalars, api.Validators{Height: 3, TotalStake: 5, Validators: []api.Validator{validator, validator}},
 			func() error { _, err := c.Validators(ctx, "192.0.2.1", ""); return err }),
-		reader("block", scalars, api.BlockPage{Height: 3, Blocks: []api.BlockSummary{{Height: 3, Hash: chain.Hash{1}}}}, func() error { _, err := c.BlockHash(ctx, "192.0.2.1", "", 3); return err }),
+		reader("block", scalars, api.BlockPage{Height: 3, Blocks: []api.BlockSummary{{Height: 3, Hash: chain.Hash{1}}}},
+			func() error { _, err := c.BlockHash(ctx, "192.0.2.1", "", 3); return err }),
 		reader("genesis", scalars, file, func() error { _, err := c.Genesis(ctx, "192.0.2.1", "", genesis.Hash()); return err }),
 		{
 			Name: "error", Spoil: hostile.SpoilJSON, Factor: scalars, Fixed: 16 << 10,

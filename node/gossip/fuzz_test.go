@@ -78,7 +78,8 @@ func cborReaders() []hostile.Reader {
 			Use: func(v any) { v.(*claimsAsk).valid(PeerID(some[0].ID), true) },
 		},
 		{
-			Name: "guests", Write: chain.Encode, Samples: [][]byte{chain.Encode(&guestsAsk{Private: true, Guests: make([]byte, 3*keyBytes)})},
+			Name: "guests", Write: chain.Encode,
+			Samples: [][]byte{chain.Encode(&guestsAsk{Private: true, Guests: make([]byte, 3*keyBytes)})},
 			Read: func(b []byte) (any, error) {
 				v := new(guestsAsk)
 				return v, chain.Decode(b, v, maxGuestsBytes)

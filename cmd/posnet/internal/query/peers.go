@@ -29,7 +29,9 @@ func showPeers(w io.Writer, p *api.Peers) {
 	row("PEER", "ADDRESS", "DIRECTION", "HEIGHT", "CONNECTED", "LATENCY", "VALIDATOR", "VERSION", "OWNER", "RELAYED")
 	for _, x := range p.Peers {
 		validator, _ := chain.ParseAddress(x.Validator) // zero if it is none
-		row(x.PeerID, x.Address, x.Direction, x.Height, time.Since(x.ConnectedSince.Time).Round(time.Second), fmt.Sprintf("%.1f ms", x.LatencyMs),
+		connected := time.Since(x.ConnectedSince.Time).Round(time.Second)
+		latency := fmt.Sprintf("%.1f ms", x.LatencyMs)
+		row(x.PeerID, x.Address, x.Direction, x.Height, connected, latency,
 			cli.Short(validator), cmp.Or(x.Version, "-"), cmp.Or(x.Owner, "-"), yes(x.Relayed))
 	}
 
