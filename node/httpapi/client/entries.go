@@ -41,8 +41,11 @@ func (c *Client) WaitEntries(ctx context.Context, q api.EntryQuery, wait time.Du
 		query.Set("blockHash", q.BlockHash.String())
 	}
 
-	page, err := get[api.EntryPage](ctx, c, "/entries", query)
-	return page, explainNoEntries(err)
+	page, err := get[entryPageJSON](ctx, c, "/entries", query)
+	if err != nil {
+		return nil, explainNoEntries(err)
+	}
+	return page.parse()
 }
 
 // Balances is a page of the balances of some accounts, or of all, at the page's own height.
