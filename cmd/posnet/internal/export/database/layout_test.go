@@ -1,0 +1,50 @@
+package database
+
+import (
+	"os"
+	"testing"
+	"time"
+
+	"github.com/posnet/posnet/hack/testing/pgtest"
+	"github.com/posnet/posnet/node/chain"
+	"github.com/posnet/posnet/node/httpapi/api"
+)
+
+func TestAStoredExportOfLayout1IsContinued(t *testing.T) {
+	t.Parallel()
+	var genesis chain.Hash
+	var account chain.Address
+	must(t, genesis.UnmarshalText([]byte("53725235161565085ffa9d2b95850aca8025993fec3473d2eec84d4ebec5031c")))
+	must(t, account.UnmarshalText([]byte("pos1kzmlfsn925p3dsy7xqjh48eslvdrmcs2k4etvm2hfjw8th35jptskraxl9")))
+
+	dump, err := os.ReadFile("testdata/layout-1.sql")
+	must(t, err)
+	db := pgtest.NewDatabase(t)
+	db.Must(t, string(dump))
+
+	target, err := NewTarget(db.URL(), "posnet")
+	must(t, err)
+	books, err := Connect(t.Context(), target)
+	must(t, err)
+	t.Cleanup(books.Close)
+	must(t, books.Load(t.Context(), Scope{Genesis: genesis, Accounts: []chain.Address{account}, From: 60}))
+
+	entry := api.Entry{
+		ID: "83-0-1-53725235", Height: 83, Kind: api.EntryReceived,
+		Account: account, Counterparty: &chain.Address{3}, Asset: api.AssetPOS, Amount: 500_000,
+	}
+	page := &api.EntryPage{Entries: []api.Entry{entry}, Height: 83, Next: api.CursorAt(genesis, 84), BlockHash: chain.Hash{2}}
+	must(t, books.Append(t.Context(), page, time.Time{}))
+
+	shows(t, db, `SELECT height, kind, amount, memo FROM posnet.entries ORDER BY height, index, line`,
+		"59|opening|86.004542|NULL", "60|sent|-1.000000|later2", "60|fee|-0.001000|later2", "83|received|0.500000|NULL")
+	shows(t, db, `SELECT amount, complete FROM posnet.balances`, "85.503542|t")
+
+	// A change of a released layout would reach only new exports.
+	const columns = `
+		SELECT table_name, column_name, data_type, is_nullable FROM information_schema.columns
+		WHERE table_schema = 'posnet' ORDER BY table_name, ordinal_position`
+	created := pgtest.NewDatabase(t)
+	connect(t, created)
+	shows(t, db, columns, created.Must(t, columns)...)
+}

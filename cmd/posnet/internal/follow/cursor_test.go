@@ -1,0 +1,43 @@
+package follow
+
+import (
+	"os"
+	"path/filepath"
+	"testing"
+
+	"github.com/posnet/posnet/node/chain"
+)
+
+// The files in testdata were written by posnet follow. Never change them: every later release must read them.
+func TestStoredCursorFilesAreRead(t *testing.T) {
+	t.Parallel()
+	hash := func(text string) (h chain.Hash) {
+		must(t, h.UnmarshalText([]byte(text)))
+		return h
+	}
+	genesis := hash("53725235161565085ffa9d2b95850aca8025993fec3473d2eec84d4ebec5031c")
+
+	for name, want := range map[string]bookmark{
+		"cursor-between-pages.json": {
+			GenesisHash: genesis,
+			Cursor:      "61.0.53725235",
+			BlockHash:   hash("42c8141a74d548485f6b7a1ffb01720545938f0aa58040700f92a10e5e1d2d82"),
+		},
+		"cursor-within-page.json": {
+			GenesisHash: genesis,
+			Cursor:      "5.0.53725235",
+			PageEnd:     "45.0.53725235",
+			BlockHash:   hash("e1328de65e8c8d195602234305a001a6f998d740e0f50acc5d9fd70374dbce7a"),
+		},
+	} {
+		text, err := os.ReadFile(filepath.Join("testdata", name))
+		must(t, err)
+		file, err := openCursor(writeFile(t, string(text)))
+		must(t, err)
+		file.close()
+
+		if file.stored != want {
+			t.Errorf("%s is read as %+v, want %+v", name, file.stored, want)
+		}
+	}
+}
