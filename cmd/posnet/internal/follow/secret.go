@@ -4,6 +4,7 @@ import (
 	"crypto/hmac"
 	"crypto/sha256"
 	"encoding/base64"
+	"errors"
 	"fmt"
 	"strings"
 
@@ -25,6 +26,9 @@ type secrets [][]byte
 // loadSecrets reads a file with one secret on each line. Its errors never show a secret.
 func loadSecrets(path string) (secrets, error) {
 	text, err := textfile.Read(path, maxSecretFileBytes)
+	if err != nil && strings.HasPrefix(path, secretPrefix) {
+		return nil, errors.New("cannot read the file: give the name of a file that has the secret, not the secret itself")
+	}
 	if err != nil {
 		return nil, err
 	}
