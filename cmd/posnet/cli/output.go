@@ -26,10 +26,14 @@ func AddOutputFlag(cmd *cobra.Command, into *string) {
 	cmd.PersistentFlags().StringVarP(into, "output", "o", "table", "table or json")
 	_ = cmd.RegisterFlagCompletionFunc("output", cobra.FixedCompletions([]string{"table", "json"}, cobra.ShellCompDirectiveNoFileComp))
 	cmd.PersistentPreRunE = func(cmd *cobra.Command, _ []string) error {
-		if *into != "table" && *into != "json" && (*into != FormatCSV || cmd.Annotations[FormatCSV] == "") {
-			return fmt.Errorf("--output %q: use table or json", *into)
+		writesCSV := cmd.Annotations[FormatCSV] != ""
+		switch {
+		case *into == "table", *into == "json", *into == FormatCSV && writesCSV:
+			return nil
+		case writesCSV:
+			return fmt.Errorf("--output %q: use table, json or csv", *into)
 		}
-		return nil
+		return fmt.Errorf("--output %q: use table or json", *into)
 	}
 }
 

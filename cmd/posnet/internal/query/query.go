@@ -31,6 +31,7 @@ func NewCommand() *cobra.Command {
   posnet query blocks --node http://127.0.0.1:8051 -o json`,
 	}
 	r := cli.AddRemoteFlags(cmd).AddAnswerFlags(cmd)
+	cmd.PersistentFlags().Lookup("output").Usage = "table or json; for a statement or a history also csv"
 	cmd.AddCommand(
 		ask(r, "status", "How the chain is doing", "", (*client.Client).Status, showStatus),
 		ask(r, "node", "Who the node is and what it is doing", " --node http://127.0.0.1:8051", (*client.Client).Node, showNode),

@@ -3,6 +3,7 @@ package query
 import (
 	"errors"
 	"fmt"
+	"strings"
 
 	"github.com/spf13/cobra"
 
@@ -12,6 +13,7 @@ import (
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/flagvalue"
 	"github.com/posnet/posnet/node/httpapi/api"
+	"github.com/posnet/posnet/node/httpapi/client"
 	"github.com/posnet/posnet/node/statement"
 )
 
@@ -69,6 +71,9 @@ func (f *statementFlags) run(cmd *cobra.Command, args []string) error {
 
 	if s.Gap != nil {
 		cli.Warn(cmd, fmt.Sprintf("the statement is incomplete: %s; %s", s.Gap, askForEarlier))
+	}
+	if period.EndsBy(s.Start.Time) {
+		cli.Warn(cmd, "the period ends before the chain began: the statement shows the balance in the genesis")
 	}
 	if f.Output != cli.FormatCSV {
 		return cli.Render(cmd.OutOrStdout(), f.Output, s, showStatement)
@@ -136,7 +141,12 @@ const askForEarlier = "for earlier ones, ask another with --node"
 // adviseOnStatement adds to an error what to do about it.
 func adviseOnStatement(err error) error {
 	_, unknownPeriod := errors.AsType[*statement.UnknownPeriodError](err)
+	refusal, refused := errors.AsType[*client.Error](err)
+	badAsset := refused && refusal.Code == api.CodeBadParameter && strings.HasPrefix(refusal.Message, "asset:")
+
 	switch {
+	case badAsset: // the node's message offers lists and *, which a statement does not take
+		return errors.New("--asset: write POS in capitals, or the full name of another asset")
 	case unknownPeriod:
 		return fmt.Errorf("%w; %s", err, askForEarlier)
 	case errors.Is(err, statement.ErrMismatch):

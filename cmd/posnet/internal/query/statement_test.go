@@ -76,6 +76,17 @@ func TestAStatementSaysThatItsPeriodStartsBeforeTheNodesFirstBlock(t *testing.T)
 	b.refused("no statement of this period", "statement", b.validator, "--until", timeOfBlock(2))
 }
 
+func TestAStatementSaysThatItsPeriodEndsBeforeTheChainBegan(t *testing.T) {
+	t.Parallel()
+	b := newBooks(t)
+	const warning = "the period ends before the chain began"
+
+	clitest.Shows(t, b.query("statement", b.customer, "--month", "2016-01"), warning)
+	if output := b.query("statement", b.customer, "--month", "2026-01"); strings.Contains(output, warning) {
+		t.Errorf("the chain has this month:\n%s", output)
+	}
+}
+
 func TestAStatementOfAnotherAssetHasNoPOS(t *testing.T) {
 	t.Parallel()
 	b := newBooks(t)
@@ -100,6 +111,8 @@ func TestAStatementExplainsWhyItCannotBeMade(t *testing.T) {
 		"--until noon":                          "is not a time",
 		"--since 2026-02-01 --until 2026-02-01": "is not after",
 		"--asset *":                             "is of one asset",
+		"--asset pos":                           "--asset: write POS in capitals",
+		"--output xlsx":                         "use table, json or csv",
 	} {
 		b.refused(says, append([]string{"statement", b.customer}, strings.Fields(flags)...)...)
 	}
