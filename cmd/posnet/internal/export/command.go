@@ -46,7 +46,7 @@ type options struct {
 // NewCommand returns posnet export.
 func NewCommand() *cobra.Command {
 	o := &options{}
-	cmd := &cobra.Command{
+	cmd := &cobra.Command{ //nolint:gosec // the URL in the help is an example
 		Use:   "export",
 		Short: "Keep the entries and balances of a chain in PostgreSQL",
 		Long: `Export writes every change of a balance to PostgreSQL, exactly once, and follows the chain until it is stopped.

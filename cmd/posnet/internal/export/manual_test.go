@@ -71,8 +71,8 @@ func TestTheManualsStatementAndBalancesAddUp(t *testing.T) {
 	w := newWorld(t)
 	n := w.node
 	shop, supplier, faucet := addressOf(1), addressOf(2), chain.Address(n.Faucet.Public())
-	forgeAfter := func(days time.Duration) {
-		n.Pace = uint64((days * 24 * time.Hour).Milliseconds())
+	forgeAfter := func(days int) {
+		n.Pace = uint64((time.Duration(days) * 24 * time.Hour).Milliseconds())
 		n.Forge()
 	}
 
