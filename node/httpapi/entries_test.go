@@ -357,6 +357,7 @@ func TestWrongParametersOfEntriesAndBalancesAreRefused(t *testing.T) {
 	shared := []string{
 		"account=" + w.Spare.String(), "accounts=mum", "accounts=" + strings.Repeat(w.Spare.String()+",", 100) + w.Spare.String(),
 		"asset=pos", "asset=EURB", "asset=POS,", "asset=" + strings.Repeat("POS,", 100) + "POS", "cursor=x", "limit=0", "limit=5001",
+		"accounts=",
 	}
 	ofEntries := []string{
 		"order=up", "since=today", "until=2026-12-01", "wait=final&order=desc", "timeout=1s", "blockHash=x&cursor=" + w.Start(),

@@ -63,13 +63,16 @@ func balanceQuery(p *api.ListBalancesParams) (q api.BalanceQuery, err error) {
 	return q, err
 }
 
-// accountList reads ?accounts=; nil stands for all accounts.
+// accountList reads ?accounts=; nil stands for all accounts. It refuses an empty list, which often comes from an unset
+// variable: the caller would take the entries of everyone for its own.
 func accountList(given *string) (accounts []chain.Address, err error) {
 	list := text(given)
-	if list == "" || list == "*" {
+	switch {
+	case given == nil || list == "*":
 		return nil, nil
-	}
-	if strings.Count(list, ",") >= api.MaxAccounts {
+	case list == "":
+		return nil, fail(api.CodeBadParameter, "accounts: the list is empty; name at least one address, or * for all")
+	case strings.Count(list, ",") >= api.MaxAccounts:
 		return nil, fail(api.CodeBadParameter, fmt.Sprintf("accounts: at most %d in one request; leave it out for all", api.MaxAccounts))
 	}
 
