@@ -324,6 +324,11 @@ func TestADamagedBlockIsAnErrorAndNeverAGap(t *testing.T) {
 	if !errors.Is(err, store.ErrCorrupt) {
 		t.Errorf("got %v, want %v", err, store.ErrCorrupt)
 	}
+
+	_, err = w.Entries(t.Context(), api.EntryQuery{Cursor: w.position(2, 1)})
+	if err == nil || !strings.Contains(err.Error(), "block 2") {
+		t.Errorf("a cursor within the damaged block: got %v, want an error that names the block", err)
+	}
 }
 
 func TestACursorOfARestoredChainIsRefused(t *testing.T) {

@@ -2,6 +2,7 @@ package query
 
 import (
 	"bytes"
+	"fmt"
 
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/history"
@@ -19,7 +20,11 @@ func readBlock(from blockSource, height uint64) (*chain.Block, error) {
 	if err != nil {
 		return nil, err
 	}
-	return chain.DecodeBlock(raw, chain.MaxBlockBytes)
+	block, err := chain.DecodeBlock(raw, chain.MaxBlockBytes)
+	if err != nil {
+		return nil, fmt.Errorf("decode block %d: %w", height, err)
+	}
+	return block, nil
 }
 
 // readHeader reads no more than the header of a block.

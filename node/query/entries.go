@@ -49,9 +49,12 @@ func (c *Chain) readEntries(ctx context.Context, q *api.EntryQuery, first uint64
 		return nil, 0, err
 	}
 	scan := newEntryScan(q, blocks, whole)
-	if len(q.Accounts) == 0 {
+	switch {
+	case !includesAsset(q.Assets, api.AssetPOS): // blocks have no other asset, and an empty page is free of charge
+		scan.skip(whole)
+	case len(q.Accounts) == 0:
 		err = scan.readAll(ctx)
-	} else {
+	default:
 		err = scan.readIndexed(ctx, c.from.Accounts)
 	}
 	if err != nil {

@@ -95,12 +95,19 @@ func (s *entryScan) readIndexed(ctx context.Context, index *history.Index) error
 		}
 	}
 
-	if s.query.Descending {
-		s.rest.to = searched.from
-	} else {
-		s.rest.from = searched.to
-	}
+	s.skip(searched)
 	return nil
+}
+
+// skip removes a span that has no further entries from the start of the rest, in the order of the query.
+func (s *entryScan) skip(done span) {
+	switch {
+	case done.isEmpty():
+	case s.query.Descending:
+		s.rest.to = done.from
+	default:
+		s.rest.from = done.to
+	}
 }
 
 // findPlaces returns the first positions of the accounts, as many as the limit, in the order of the query. The span has
