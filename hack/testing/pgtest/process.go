@@ -4,6 +4,7 @@ import (
 	"context"
 	"os"
 	"path/filepath"
+	"runtime"
 	"strconv"
 	"syscall"
 	"time"
@@ -56,13 +57,20 @@ func (s *Server) launch() {
 	process := s.command("postgres", "-D", "data", "-k", s.dir, "-h", s.listen, "-p", strconv.Itoa(int(s.port)))
 	process.Stdout = log
 	process.Stderr = log
-	s.must(process.Start())
 
+	started := make(chan error)
 	ended := make(chan struct{})
 	go func() {
+		// The server ends with the thread that starts it, so no other goroutine may take that thread and end it.
+		runtime.LockOSThread()
+		defer runtime.UnlockOSThread()
+
+		started <- process.Start()
 		_ = process.Wait() // a killed server has no exit code of interest
 		close(ended)
 	}()
+	s.must(<-started)
+
 	s.process = process
 	s.ended = ended
 }
