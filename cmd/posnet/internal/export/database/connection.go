@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"hash/fnv"
 	"regexp"
+	"strings"
 	"time"
 
 	"github.com/jackc/pgx/v5"
@@ -39,7 +40,7 @@ func NewTarget(connection, schema string) (Target, error) {
 	}
 
 	config, err := pgx.ParseConfig(connection)
-	if err != nil {
+	if err != nil || isMisread(config, connection) {
 		// The error of pgx quotes the string, and cannot hide the password in a malformed one.
 		return Target{}, errors.New("the address of the database is invalid, or names a file that cannot be read: " +
 			"write it like postgres://user:password@host/database, and percent-encode the special characters of a password")
@@ -49,6 +50,30 @@ func NewTarget(connection, schema string) (Target, error) {
 	config.RuntimeParams["client_encoding"] = "UTF8"
 
 	return Target{Database: cmp.Or(config.Database, config.User), Schema: schema, config: config}, nil
+}
+
+// isMisread reports whether a part of a password may have been taken for a host, a database or a setting, which logs and
+// metrics show. That happens to a password with an unencoded @ or /, and to a URL with another scheme.
+func isMisread(config *pgx.ConnConfig, connection string) bool {
+	hosts := []string{config.Host}
+	for _, fallback := range config.Fallbacks {
+		hosts = append(hosts, fallback.Host)
+	}
+	for _, host := range hosts {
+		isSocket := strings.HasPrefix(host, "/")
+		if !isSocket && strings.Contains(host, "@") {
+			return true
+		}
+	}
+
+	for setting := range config.RuntimeParams {
+		if strings.ContainsAny(setting, "@:/") {
+			return true
+		}
+	}
+
+	isUnencoded := strings.Contains(connection, "/"+config.Database)
+	return isUnencoded && strings.Contains(config.Database, "@")
 }
 
 // Books is a connection to a schema. It is not safe for concurrent use.

@@ -56,6 +56,28 @@ func firstBlock(ids ...string) *api.EntryPage {
 	return page
 }
 
+func TestAPasswordNeverBecomesTheNameOfAHostOrDatabase(t *testing.T) {
+	t.Parallel()
+	for connection, isValid := range map[string]bool{
+		"postgres://me:a@hunter2@db/books":                          false,
+		"postgres://me:a@b,hunter2@db/books":                        false,
+		"postgres://me:a@b/hunter2@db/books":                        false,
+		"postgres://me:12/hunter2@db/books":                         false,
+		"postgres://me:/hunter2@db/books":                           false,
+		"postgres://me:a@b?hunter2@db/books?sslmode=disable":        false,
+		"postgresql+psycopg://me:hunter2@db/books?sslmode=disable":  false,
+		`"postgres://me:hunter2@db/books?sslmode=disable"`:          false,
+		"postgres://me%40shop:a%40%2Fhunter2@db,db2/books%40shop":   true,
+		"postgres://db/books?user=me@shop&password=a@/hunter2":      true,
+		"host=/run/postgresql@15 dbname=b@c password='a@b/hunter2'": true,
+	} {
+		_, err := NewTarget(connection, "posnet")
+		if (err == nil) != isValid || err != nil && strings.Contains(err.Error(), "hunter2") {
+			t.Errorf("%s: got %v, want valid = %v and no password", connection, err, isValid)
+		}
+	}
+}
+
 func TestRowsAndCursorChangeTogetherOrNotAtAll(t *testing.T) {
 	t.Parallel()
 	db := pgtest.NewDatabase(t)
