@@ -108,6 +108,14 @@ func (c *Client) AtLeast(height uint64) {
 	}
 }
 
+// ForgetHeight makes a client of [NewFailover] accept nodes below the heights that it has seen or was given, as those of
+// a restored chain are. Call it while no other call is running.
+func (c *Client) ForgetHeight() {
+	if c.failover != nil {
+		c.failover.height.Store(0)
+	}
+}
+
 func (f *failover) raise(height uint64) {
 	for {
 		old := f.height.Load()

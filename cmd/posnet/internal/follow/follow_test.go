@@ -117,6 +117,22 @@ func TestARunningCommandNoticesARestore(t *testing.T) {
 	run.expectFailure("another block")
 }
 
+func TestARunningCommandNoticesARestoreWhileTheChainIsShorter(t *testing.T) {
+	t.Parallel()
+	if testing.Short() {
+		t.Skip("waits for --timeout, which must be longer than the node waits for a missing block")
+	}
+	s := newScene(t)
+	s.chain.block(t, 1)
+	restored := newChain(t, httpapi.Options{})
+
+	run := start(t, s.posting("--from", "1", "--accounts", s.chain.Spare.String(), "--timeout", "5s"))
+	held := s.receiver.next()
+	s.serve(restored)
+	held.status <- http.StatusOK
+	run.expectFailure("the chain lacks blocks that were read before")
+}
+
 func TestPrunedBlocksComeFromAnotherNodeOrStopTheCommand(t *testing.T) {
 	t.Parallel()
 	s := newScene(t)

@@ -24,6 +24,8 @@ type follower struct {
 	// deliver returns nil when the entry has arrived. Any error ends the command.
 	deliver func(context.Context, *api.Entry) error
 	warn    func(text string)
+
+	hasStarted bool // the first position is known
 }
 
 // findStart returns the stored bookmark, or else one at the height from, or at the current position if that is 0.
@@ -59,6 +61,8 @@ func (f *follower) findStart(ctx context.Context, genesis chain.Hash, from uint6
 
 // run delivers the entries behind a bookmark until an error occurs or ctx ends.
 func (f *follower) run(ctx context.Context, at bookmark) error {
+	f.hasStarted = true
+
 	for ctx.Err() == nil {
 		page, err := f.nextPage(ctx, at)
 		if err != nil {
@@ -146,6 +150,11 @@ func persist[T any](ctx context.Context, f *follower, call func() (T, error)) (T
 			return answer, err
 		}
 		warn(err)
+
+		// A restored chain lacks the highest block that was seen. The cursor and its hash still prevent a step back.
+		if f.hasStarted {
+			f.node.ForgetHeight()
+		}
 	}
 }
 
