@@ -1,7 +1,6 @@
 package export
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -144,18 +143,16 @@ func (o *options) target() (database.Target, error) {
 	return database.NewTarget(connection, o.schema)
 }
 
-// dialer returns a function that makes a new client of the nodes.
+// dialer returns a function that prepares the client of the nodes for a session. It is the same client each time, because
+// its token may have come from a pipe.
 func (o *options) dialer(cmd *cobra.Command, genesis chain.Hash, log *slog.Logger) func() (*client.Client, error) {
-	token := ""
 	return func() (*client.Client, error) {
-		remote := *o.remote // a Remote keeps its first client
-		node, _, _, err := remote.Dial(cmd)
+		node, _, _, err := o.remote.Dial(cmd)
 		if err != nil {
 			return nil, err
 		}
 
-		token = cmp.Or(node.Token, token) // a pipe can be read only once
-		node.Token = token
+		node.ForgetHeight()
 		node.Expect(genesis)
 		node.Retrying = func(err error) { log.Warn("no node answers", "error", cli.Advise(err)) }
 		return node, nil

@@ -280,6 +280,8 @@ func TestASecondExporterWaitsForTheFirst(t *testing.T) {
 	waiting := lineSignal{"waiting for another exporter", make(chan struct{}, 1)}
 	second := *w.exporter
 	second.log = slog.New(slog.NewTextHandler(waiting, nil))
+	second.metrics = newMetrics(w.target)
+	second.metrics.differences.Set(1) // from a time when it had the lock
 	background(t, second.run)
 	select {
 	case <-waiting.seen:
@@ -287,6 +289,9 @@ func TestASecondExporterWaitsForTheFirst(t *testing.T) {
 		t.Fatal("the second exporter does not wait")
 	}
 	w.shows(entriesSQL)
+	if got := testutil.ToFloat64(second.metrics.differences); got != 0 {
+		t.Errorf("the waiting exporter reports %v differences, want 0", got)
+	}
 
 	first.books.Close()
 	w.awaitRow(`SELECT height, complete FROM posnet.export`, "10|t")

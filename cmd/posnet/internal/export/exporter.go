@@ -17,7 +17,7 @@ import (
 type exporter struct {
 	target database.Target
 	scope  database.Scope
-	// dial returns a new client. An old one would wait for heights that a restored chain no longer has.
+	// dial returns a client that knows no height. Otherwise it would wait for blocks that a restored chain no longer has.
 	dial func() (*client.Client, error)
 
 	checkEvery time.Duration // from the end of one check to the start of the next

@@ -51,6 +51,9 @@ func newMetrics(target database.Target) *metrics {
 
 func (m *metrics) setSynced(at time.Time) { m.synced.Set(float64(at.Unix())) }
 
+// clearState forgets the state of books that another exporter has taken over. An old difference would keep its alert firing.
+func (m *metrics) clearState() { m.setState(database.State{}, time.Unix(0, 0)) }
+
 func (m *metrics) setState(state database.State, checkDue time.Time) {
 	complete := 0.0
 	if state.Complete {

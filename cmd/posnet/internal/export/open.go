@@ -42,6 +42,7 @@ func (s *session) awaitLock(ctx context.Context) error {
 		}
 
 		if attempt == 0 {
+			s.metrics.clearState()
 			s.log.Info("waiting for another exporter to release the schema", "schema", s.target.Schema)
 		}
 		pause.For(ctx, s.interval)
@@ -90,6 +91,9 @@ func (s *session) firstBlock(ctx context.Context) (uint64, error) {
 	if s.scope.From != 0 {
 		return 0, stopError{fmt.Errorf("--from %d: no node has the entries of that block; those of %s begin at block %d",
 			from, s.node.Address(), page.FirstHeight)}
+	}
+	if page.FirstHeight > page.Height { // the page is empty, and ends at the newest block
+		return 0, fmt.Errorf("the entries of %s begin with its next block, %d", s.node.Address(), page.FirstHeight)
 	}
 	s.log.Warn("no node has the first blocks, so the books open later", "from", page.FirstHeight)
 	return page.FirstHeight, nil

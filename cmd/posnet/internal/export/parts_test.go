@@ -17,6 +17,7 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus/testutil"
 
+	"github.com/posnet/posnet/cmd/posnet/cli"
 	"github.com/posnet/posnet/cmd/posnet/internal/export/database"
 	"github.com/posnet/posnet/hack/testing/clitest"
 	"github.com/posnet/posnet/node/chain"
@@ -202,6 +203,46 @@ func TestAnotherBlockAtTheCursorNeedsAPerson(t *testing.T) {
 	if silence := nodeFailure(client.ErrCallTimeout); isPermanent(silence) {
 		t.Error("a node that does not answer ends the export")
 	}
+}
+
+// That is the state of a node after a snapshot join, or after an update from a release without payouts.
+func TestANewExportWaitsForTheFirstBlockWithEntries(t *testing.T) {
+	t.Parallel()
+	n := newNode(t, httpapi.Options{})
+	n.Forge()
+	n.Forge()
+	n.Prune(2)
+	n.editEntries = func(page *api.EntryPage) { page.FirstHeight = 3 }
+
+	s := sessionAt(t, n.url)
+	s.scope.Genesis = n.GenesisHash()
+	_, err := s.firstBlock(t.Context())
+	if err == nil || isPermanent(err) {
+		t.Errorf("got %v, want a temporary error", err)
+	}
+}
+
+func TestANewSessionKeepsTheTokenAndAcceptsAShorterChain(t *testing.T) {
+	n := newNode(t, httpapi.Options{})
+	o := &options{remote: &cli.Remote{Nodes: []string{n.url}, Timeout: patience}}
+	cmd := NewCommand()
+	cmd.SetContext(t.Context())
+	dial := o.dialer(cmd, n.GenesisHash(), slog.New(slog.DiscardHandler))
+
+	t.Setenv("POSNET_API_TOKEN", "first")
+	first, err := dial()
+	must(t, err)
+	first.AtLeast(9)
+
+	t.Setenv("POSNET_API_TOKEN", "second")
+	second, err := dial()
+	must(t, err)
+	defer second.Close()
+	if second.Token != "first" {
+		t.Error("the token was read again, which blocks if it comes from a named pipe")
+	}
+	_, err = second.Status(t.Context())
+	must(t, err)
 }
 
 func TestANodeOfAnEarlierReleaseNeedsAnUpdate(t *testing.T) {
