@@ -37,6 +37,7 @@ var datadogMetrics = []string{
 	"owner_online_stake",
 	"owner_stake",
 	"peers",
+	"peers_not_private",
 	"proposal_time_offset_seconds",
 	"proposals_missed",
 	"protocol_upgrade_height",

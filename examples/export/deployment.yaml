@@ -17,6 +17,8 @@ spec:
       labels:
         app.kubernetes.io/name: posnet
         app.kubernetes.io/component: export
+      annotations: # only the Datadog agent reads this
+        ad.datadoghq.com/export.checks: '{"openmetrics":{"init_config":{},"instances":[{"openmetrics_endpoint":"http://%%host%%:9464/metrics","namespace":"posnet","raw_metric_prefix":"posnet_","metrics":["export_differences","export_synced_timestamp_seconds"],"tag_by_endpoint":false}]}}'
     spec:
       automountServiceAccountToken: false
       enableServiceLinks: false

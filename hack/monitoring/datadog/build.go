@@ -22,6 +22,7 @@ var (
 	eachNetwork = []string{"kube_namespace", "posnet_network"}
 	eachOwner   = []string{"kube_namespace", "posnet_network", "posnet_owner"}
 	eachPod     = []string{"kube_namespace", "posnet_network", "pod_name"}
+	eachExport  = []string{"kube_namespace", "database", "schema"}
 )
 
 // term is a metric in an expression, as in "max:online_stake / max:total_stake". A counter is named with .count, for how many

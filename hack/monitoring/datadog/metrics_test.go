@@ -36,6 +36,7 @@ func TestQueriesAskForWhatTheAgentSends(t *testing.T) {
 	metrics := map[string]*sent{}
 	arrives(t, metrics, "controllers/desired/testdata/defaults.yaml", "node/telemetry/testdata/metrics.golden")
 	arrives(t, metrics, "config/manager/deployment.yaml", "controllers/testdata/metrics.golden")
+	arrives(t, metrics, "examples/export/deployment.yaml", "cmd/posnet/internal/export/testdata/metrics.golden")
 
 	all := files(t)
 	choices := variables(t, all["dashboard.json"])

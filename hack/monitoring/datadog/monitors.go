@@ -1,6 +1,7 @@
 package datadog
 
 import (
+	"slices"
 	"strconv"
 	"strings"
 )
@@ -12,7 +13,7 @@ const (
 	why        = "Its conditions say why: `kubectl describe posnet {{posnet_network.name}} -n {{kube_namespace.name}}`"
 )
 
-// alert is a monitor that looks at each network or pod by itself.
+// alert is a monitor that looks at each network, pod or export by itself.
 type alert struct {
 	heading    string // of the runbook; empty: its beginning, which tells how to read a network's conditions
 	name       string
@@ -23,6 +24,7 @@ type alert struct {
 	by         []string
 	comparator string
 	threshold  float64
+	noData     int // minutes without data after which it alerts; 0: never
 }
 
 var alerts = []alert{
@@ -80,6 +82,32 @@ var alerts = []alert{
 		message: "The condition Degraded is True. " + why,
 		window:  "min(last_5m)", expression: "max:operator_network_degraded", by: eachNetwork, comparator: ">=", threshold: 1,
 	},
+	{
+		// Only private nodes have this metric. The window leaves time for a rollout that makes the pods private.
+		heading: "PosnetPeerNotPrivate", priority: 2, name: "An admitted peer is not private",
+		message: "Anyone who reaches that peer can copy the chain.",
+		window:  "min(last_10m)", expression: "max:peers_not_private", by: eachNetwork, comparator: ">=", threshold: 1,
+	},
+	{
+		// A query cannot read the clock, so it asks whether the timestamp advances. An exporter that has stopped sends nothing.
+		heading: "PosnetExportBehind", priority: 2, name: "An export is behind",
+		message: "It has not caught up for five minutes, so recent payments are missing in the database.",
+		window:  "max(last_5m)", expression: "diff(max:export_synced_timestamp_seconds)", by: eachExport,
+		comparator: "<=", threshold: 0, noData: 10,
+	},
+	{
+		heading: "PosnetExportCheckFailed", priority: 2, name: "The books differ from the chain",
+		message: "A balance in the database differs from the chain. The exporter corrects nothing.",
+		window:  "max(last_10m)", expression: "max:export_differences", by: eachExport, comparator: ">=", threshold: 1,
+	},
+}
+
+// subject names the network or the export in a message.
+func (a alert) subject() string {
+	if slices.Equal(a.by, eachExport) {
+		return "{{database.name}}.{{schema.name}}"
+	}
+	return "{{posnet_network.name}}"
 }
 
 func monitors() []object {
@@ -92,12 +120,15 @@ func monitors() []object {
 		// Who is new has five minutes to begin.
 		options := object{
 			"thresholds": object{"critical": a.threshold}, "include_tags": true, "require_full_window": false,
-			"notify_no_data": false, "new_group_delay": 300,
+			"notify_no_data": a.noData > 0, "new_group_delay": 300,
+		}
+		if a.noData > 0 {
+			options["no_data_timeframe"] = a.noData
 		}
 		out = append(out, object{
 			"type": "query alert", "name": "posnet: " + a.name, "priority": a.priority, "tags": []string{monitorTag}, "options": options,
 			"query": a.window + ":" + inline(a.expression, all, a.by) + " " + a.comparator + " " + strconv.FormatFloat(a.threshold, 'f', -1, 64),
-			"message": "{{posnet_network.name}} in {{kube_namespace.name}}: " + a.message +
+			"message": a.subject() + " in {{kube_namespace.name}}: " + a.message +
 				"\n\nWhat to do: " + link + " in the repository of posnet.",
 		})
 	}
