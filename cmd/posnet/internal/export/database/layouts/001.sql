@@ -196,4 +196,4 @@ CREATE FUNCTION balance_at(account text, asset text, "time" timestamptz) RETURNS
           AND x.complete
           AND (x.from_height = 1 OR x.opening_time < balance_at.time)
           AND (x.accounts IS NULL OR balance_at.account = ANY (x.accounts)));
-COMMENT ON FUNCTION balance_at IS 'The sum of the entries before a time. NULL if these books do not cover the account, the asset or the time, or are not complete yet.';
+COMMENT ON FUNCTION balance_at IS 'The sum of the entries before a time. It can still change until export.exported_until has passed that time. NULL if these books begin later, lack the account or the asset, or are not complete yet.';
