@@ -250,13 +250,13 @@ func TestWhatDoesNotExistHasAnErrorOfItsOwn(t *testing.T) {
 	w.Prune(2)
 	none := chain.Hash{1}.String()
 	for path, code := range map[string]string{
-		"/blocks/3":                             api.CodeBlockNotFound,
-		"/blocks/" + none:                       api.CodeBlockNotFound,
-		"/blocks/1":                             api.CodePruned,
-		"/blocks/4/draw":                        api.CodeBlockNotFound,
-		"/validators?height=99":                 api.CodeBlockNotFound,
-		"/transactions/" + none:                 api.CodeTxNotFound,
-		"/transactions/" + none + "?wait=final": api.CodeTxNotFound,
+		"/blocks/3":             api.CodeBlockNotFound,
+		"/blocks/" + none:       api.CodeBlockNotFound,
+		"/blocks/1":             api.CodePruned,
+		"/blocks/4/draw":        api.CodeBlockNotFound,
+		"/validators?height=99": api.CodeBlockNotFound,
+		"/transactions/" + none: api.CodeTxNotFound,
+		"/transactions/" + none + "?wait=final&timeout=1ms": api.CodeTxNotFound,
 	} {
 		w.get(path).fails(code)
 	}
