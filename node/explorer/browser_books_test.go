@@ -3,6 +3,7 @@ package explorer_test
 import (
 	"testing"
 
+	"github.com/chromedp/cdproto/page"
 	"github.com/chromedp/chromedp"
 
 	"github.com/posnet/posnet/node/chain"
@@ -27,9 +28,25 @@ func TestABookkeeperWorksOnAPhone(t *testing.T) {
 	s.do(chromedp.SendKeys(chromedp.CSS("input[name=memo]"), "4711\r"))
 	s.do(chromedp.WaitVisible(chromedp.CSS("input[name=memo][value='4711']")))
 	s.keepsSenderAndMemo("the search", sender)
+	if at := eval[string](s, "location.hash"); at != "#statement" {
+		t.Errorf("the search opens at %q, want its results", at)
+	}
 
 	s.visit("/transactions/" + id.String())
 	s.copiesWithAndWithoutHTTPS(id.String())
+
+	s.rechecksWhoIsOnlineWithoutABlock()
+}
+
+// rechecksWhoIsOnlineWithoutABlock makes the first page stale, and runs its timer instead of waiting for it.
+func (s *site) rechecksWhoIsOnlineWithoutABlock() {
+	s.t.Helper()
+	call(s, page.AddScriptToEvaluateOnNewDocument, page.AddScriptToEvaluateOnNewDocumentParams{Source: `
+		window.setInterval = (tick) => { window.tick = tick; };
+		window.EventSource = class { addEventListener() {} close() {} };`})
+	s.visit("/")
+	s.do(chromedp.Evaluate[chromedp.Void](`document.querySelector("#tolerance strong").textContent = "Stale"; tick()`))
+	s.until(`document.querySelector("#tolerance").textContent.startsWith("One more failure can halt the chain")`)
 }
 
 func (s *site) keepsSenderAndMemo(page string, sender chain.Address) {

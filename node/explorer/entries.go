@@ -60,7 +60,7 @@ func listEntries(ctx context.Context, ch httpapi.Chain, f *filter, limit int) (*
 		Cursor:     f.cursor,
 		Limit:      min(listStep, limit),
 	}
-	wanted := strings.ToLower(f.Memo)
+	wanted := strings.ToLower(memo([]byte(f.Memo))) // as it is shown, so that a no-break space matches too
 
 	list := &entryList{}
 	for asked := 0; asked < limit && len(list.Rows) < listRows; asked += q.Limit {

@@ -10,6 +10,7 @@ import (
 	"net/http"
 	"net/netip"
 	"sync"
+	"time"
 
 	"github.com/labstack/echo/v4"
 	"golang.org/x/time/rate"
@@ -35,6 +36,7 @@ const policy = "default-src 'none'; script-src 'self'; style-src 'self'; img-src
 type Explorer struct {
 	backend httpapi.Backend
 	names   func() *Names
+	now     func() time.Time
 	pages   map[string]*template.Template
 	assets  map[string]asset
 	recent  recent
@@ -78,6 +80,7 @@ func New(backend httpapi.Backend, o Options) *Explorer {
 	e := &Explorer{
 		backend:    backend,
 		names:      o.Names,
+		now:        time.Now,
 		pages:      map[string]*template.Template{},
 		assets:     map[string]asset{},
 		proofs:     listen.NewSlots(4, 2),
@@ -103,6 +106,7 @@ func New(backend httpapi.Backend, o Options) *Explorer {
 	shared := template.New("").Funcs(functions).Funcs(template.FuncMap{
 		"asset": func(name string) string { return links[name] },
 		"name":  func(a chain.Address) string { return e.names().Of(a) },
+		"when":  func(t time.Time) string { return when(t, e.now()) },
 	})
 	template.Must(shared.ParseFS(templateFiles, "templates/layout.html", "templates/parts.html"))
 	for _, name := range []string{"home", "blocks", "block", "transaction", "account", "validators", "peers", "rules", "proofs", "error"} {

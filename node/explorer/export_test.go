@@ -1,4 +1,9 @@
 package explorer
 
+import "time"
+
 // LimitEntries lowers the number of entries that one request reads.
 func (e *Explorer) LimitEntries(n int) { e.maxEntries = n }
+
+// SetClock replaces the source of the current time.
+func (e *Explorer) SetClock(now func() time.Time) { e.now = now }

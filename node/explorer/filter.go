@@ -75,6 +75,9 @@ func (f *filter) link(below string, parameters map[string]string) string {
 		}
 	}
 	link := url.URL{Path: "/accounts/" + f.account.String() + below, RawQuery: query.Encode()}
+	if below == "" {
+		link.Fragment = "statement" // on a phone, it begins below the first screen
+	}
 	return link.String()
 }
 

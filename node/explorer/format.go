@@ -19,7 +19,6 @@ var functions = template.FuncMap{
 	"finality": finality, "share": func(part, whole any) float64 { return float64(unsigned(part)) / float64(unsigned(whole)) },
 	"is":       func(b *bool) bool { return *b }, // to a template, every pointer is true
 	"unsigned": unsigned, "short": short, "pos": pos, "count": count, "percent": percent, "clock": clock, "minute": minute, "bytes": size, "memo": memo,
-	"when":   func(t time.Time) string { return when(t, time.Now()) },
 	"amount": amount, "change": change, "ending": ending,
 	"copyable": func(what string, value any) copyable { return copyable{what, value} },
 	"add":      func(a, b uint64) uint64 { return a + b }, "sub": func(a, b uint64) uint64 { return a - b },

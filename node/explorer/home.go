@@ -4,6 +4,7 @@ import (
 	"context"
 	"net/http"
 	"sync"
+	"time"
 
 	"github.com/labstack/echo/v4"
 
@@ -37,6 +38,7 @@ type homeState struct {
 	Height     uint64 // of the newest block here
 	Tolerance  tolerance
 	names      *Names
+	today      string // in UTC; the page omits this date from its times
 }
 
 // homeCache is the first page as of one block. Every visitor requests it with every block, and it is rendered once.
@@ -59,6 +61,7 @@ func (e *Explorer) renderHome(ctx context.Context) ([]byte, error) {
 	ch := e.backend.Chain()
 	s := ch.Status()
 	body := homePage{homeState: homeState{Height: s.Height, Tolerance: toleranceOf(&s), names: e.names()}}
+	body.today = e.now().UTC().Format(time.DateOnly)
 	if s.CatchingUp {
 		body.SyncTarget = s.SyncTarget
 	}

@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/httpapi"
@@ -95,4 +96,19 @@ func TestTheFirstPageWorksWhilePaymentsCannotBeRead(t *testing.T) {
 	shows(t, h, "/", http.StatusOK, "was won by", "cannot read all payments")
 	w.entries = nil
 	wantPayments(t, h, 1, 1)
+}
+
+func TestYesterdaysPaymentsGetTheirDateWithoutANewBlock(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t, 25)
+	payMany(t, w, 1, 1)
+	w.Forge()
+	paid := w.Status().BlockTime.UTC()
+	now := paid
+	w.now = func() time.Time { return now }
+	h := w.Serve(t, httpapi.Options{}).Handler()
+
+	shows(t, h, "/", http.StatusOK, ">"+paid.Format(time.TimeOnly)+"</a>")
+	now = paid.AddDate(0, 0, 1)
+	shows(t, h, "/", http.StatusOK, ">"+paid.Format(time.DateTime)+"</a>")
 }

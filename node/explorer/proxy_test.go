@@ -45,7 +45,7 @@ func resolve(t *testing.T, page, link string) string {
 	return target.RequestURI()
 }
 
-var anyLink = regexp.MustCompile(`(href|src|action)="([^"#]+)"`)
+var anyLink = regexp.MustCompile(`(href|src|action)="([^"#]+)["#]`)
 
 func TestEveryLinkStaysBelowThePathOfAProxy(t *testing.T) {
 	t.Parallel()

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"html"
 	"net/http"
+	"net/url"
 	"regexp"
 	"slices"
 	"strings"
@@ -218,6 +219,30 @@ func TestSearchFindsAMemoWithinAnAccount(t *testing.T) {
 	wantRows(t, allEntriesFrom(t, h, shop+"?memo=order&month=2026-03"), march)
 	wantRows(t, allEntriesFrom(t, h, accountPath(chain.Address{1})+"?memo=order"))
 	shows(t, h, shop+"?memo=4711", http.StatusOK, "Older entries have not been searched yet")
+}
+
+func TestSearchFindsAMemoWithAnInvisibleCharacterAsPastedAndAsShown(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t, 25)
+	pay(t, w, 1, "Order\u00a04711")
+	w.Forge()
+	h := w.Serve(t, httpapi.Options{}).Handler()
+
+	for _, text := range []string{"order\u00a04711", `order\u00a04711`} {
+		shows(t, h, accountPath(w.Spare)+"?memo="+url.QueryEscape(text), http.StatusOK, "123.45</td>")
+	}
+}
+
+func TestAmountsAreAlignedAtTheDecimalPoint(t *testing.T) {
+	t.Parallel()
+	w := newQuarter(t)
+	h := w.Serve(t, httpapi.Options{}).Handler()
+	account := accountPath(w.Faucet.Public())
+
+	sent := `data-pad="0" class="number amount">−123.45<`
+	fee := `data-pad="" class="number amount">−0.001<`
+	shows(t, h, account, http.StatusOK, sent, fee, `data-pad=".000" class="number balance">1,000<`)
+	shows(t, h, account+"?memo=order", http.StatusOK, sent, fee)
 }
 
 func TestADaysForgedBlocksAreOneRow(t *testing.T) {

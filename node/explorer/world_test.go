@@ -6,6 +6,7 @@ import (
 	"sync"
 	"sync/atomic"
 	"testing"
+	"time"
 
 	"github.com/posnet/posnet/hack/testing/httpapitest"
 	"github.com/posnet/posnet/node/chain"
@@ -31,8 +32,9 @@ type world struct {
 	peers      []api.Peer      // of a private node; nil: the node is not private
 
 	names        atomic.Pointer[explorer.Names]
-	maxEntries   int          // that a request reads; 0: the default
-	otherBalance *api.Balance // of an asset that the chain does not have; nil: none
+	maxEntries   int              // that a request reads; 0: the default
+	otherBalance *api.Balance     // of an asset that the chain does not have; nil: none
+	now          func() time.Time // the explorer's clock; nil: the real one
 	// entries replaces those of the chain, unless it is nil.
 	entries func(context.Context, api.EntryQuery) (*api.EntryPage, error)
 
@@ -68,6 +70,9 @@ func (w *world) Serve(t testing.TB, o httpapi.Options) *httpapi.Server {
 	site := explorer.New(w, explorer.Options{FaucetKey: w.gifts, Names: w.names.Load})
 	if w.maxEntries > 0 {
 		site.LimitEntries(w.maxEntries)
+	}
+	if w.now != nil {
+		site.SetClock(w.now)
 	}
 	o.Site = site
 	s, err := httpapi.New(w, o)

@@ -7,6 +7,7 @@ const bar = document.querySelector(".live");
 const home = document.querySelector(".brand").href; // it may be below a path of a reverse proxy
 const hold = (matchMedia("(hover: hover)").matches ? "[data-hold]:hover, " : "") + "[data-hold]:focus-within"; // a touch hovers until the next
 const longest = 500; // milliseconds between two pages, where blocks come faster than anybody reads
+const recheck = 10000; // milliseconds between two looks at who is online
 
 if (main) {
   const state = bar.querySelector("[role=status]");
@@ -77,6 +78,10 @@ if (main) {
     stop();
     if (!document.hidden && !paused) follow();
   });
+  // A halted chain has no block to announce that validators have stopped.
+  setInterval(() => {
+    if (events && main.querySelector("#tolerance")) refresh();
+  }, recheck);
   bar.hidden = false;
   if (!document.hidden) follow();
 }

@@ -1,0 +1,57 @@
+package explorer
+
+import (
+	"strings"
+
+	"github.com/posnet/posnet/node/httpapi/api"
+)
+
+// decimals is the width of the longest fraction in a column of amounts, with its point: 4 for 0.001.
+type decimals int
+
+// Padding returns the characters that an amount lacks to fill the column. The style sheet leaves room for them, which
+// aligns the decimal points.
+func (d decimals) Padding(asset string, units api.SignedUnits) string {
+	const zeros = ".000000"
+	own := decimalsOf(asset, units)
+	return zeros[own:max(own, d)]
+}
+
+func decimalsOf(asset string, units api.SignedUnits) decimals {
+	_, fraction, found := strings.Cut(amount(asset, units), ".")
+	if !found {
+		return 0
+	}
+	return decimals(1 + len(fraction))
+}
+
+// Decimals is the width of the fractions in both columns of the account's entries.
+func (p *accountPage) Decimals() decimals {
+	var widest decimals
+	fit := func(units api.SignedUnits) { widest = max(widest, decimalsOf(p.Filter.Asset, units)) }
+
+	if p.List != nil {
+		for _, row := range p.List.Rows {
+			fit(row.Amount)
+		}
+	}
+	if p.Statement != nil {
+		for i := range p.Statement.Parts {
+			part := &p.Statement.Parts[i]
+			fit(part.Opening.Balance) // no later balance has more decimals than this one and the amounts
+			for _, row := range part.Rows {
+				fit(row.Amount)
+			}
+		}
+	}
+	return widest
+}
+
+// Decimals is the width of the fractions of the latest payments.
+func (p *homePage) Decimals() decimals {
+	var widest decimals
+	for i := range p.Payments {
+		widest = max(widest, decimalsOf(api.AssetPOS, p.Payments[i].Amount))
+	}
+	return widest
+}
