@@ -60,15 +60,25 @@ func TestScreenshots(t *testing.T) {
 			s.problems = nil
 		}
 		s.pictures(t, name, paths)
-		if name == "4" { // the picture in the README
-			s.prefer("prefers-color-scheme", "light")
-			s.do(chromedp.EmulateViewport(1120, 545, chromedp.EmulateScale(1.5)), chromedp.Navigate(s.url))
-			if err := os.WriteFile(filepath.Join(*screenshots, "explorer.png"), inTab(s, chromedp.CaptureScreenshot()), 0o600); err != nil {
-				t.Fatal(err)
-			}
-			s.expect("404")
-		}
 		s.problems = nil
+	}
+}
+
+// TestScreenshotsForTheREADME takes docs/explorer.png. It needs the font Inter (on Debian: fonts-inter).
+func TestScreenshotsForTheREADME(t *testing.T) {
+	if *screenshots == "" {
+		t.Skip("no -screenshots DIRECTORY")
+	}
+	w := newWorld(t, 30, 25, 25, 20)
+	w.away = nil
+	w.ForgeMany(1013)
+
+	s := open(t, w)
+	s.prefer("prefers-color-scheme", "light")
+	s.do(chromedp.EmulateViewport(1120, 575, chromedp.EmulateScale(1.5)), chromedp.Navigate(s.url))
+	png := inTab(s, chromedp.CaptureScreenshot())
+	if err := os.WriteFile(filepath.Join(*screenshots, "explorer.png"), png, 0o600); err != nil {
+		t.Fatal(err)
 	}
 }
 
