@@ -51,9 +51,12 @@ func (e *Explorer) account(c echo.Context) error {
 
 	err = e.addEntries(c, &body)
 	_, unknownPeriod := errors.AsType[*statement.UnknownPeriodError](err)
-	if unknownPeriod || errors.Is(err, httpapi.ErrNoHistory) {
+	switch {
+	case unknownPeriod:
 		body.Missing = err.Error()
-	} else if err != nil {
+	case errors.Is(err, httpapi.ErrNoHistory):
+		body.Missing = httpapi.ErrNoHistory.Error()
+	case err != nil:
 		return err
 	}
 

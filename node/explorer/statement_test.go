@@ -282,7 +282,7 @@ func TestANodeWithoutHistoryStillShowsTheBalance(t *testing.T) {
 	w := newWorld(t, 25)
 	w.entries = func(context.Context, api.EntryQuery) (*api.EntryPage, error) { return nil, httpapi.ErrNoHistory }
 	h := w.Serve(t, httpapi.Options{}).Handler()
-	shows(t, h, accountPath(w.Faucet.Public()), http.StatusOK, "1,000 POS", "keeps no history")
+	shows(t, h, accountPath(w.Faucet.Public()), http.StatusOK, "1,000 POS", ">this node keeps no history")
 }
 
 func TestAClientReadsOneLongStatementAtATime(t *testing.T) {
