@@ -124,6 +124,21 @@ var replacementScenarios = []scenario{
 		s.expectAll(paid, s.caller().pay(o), s.caller().pay(o))
 	}},
 
+	{"a payment that another caller has signed again is paid", libraries, func(s *scene) {
+		o := s.order("order-1")
+		s.front.become(misled(formerTime, s.honest))
+		s.interrupted(o, s.chain.withholding)
+
+		sending, release := newEvent(), newEvent()
+		slowNode := s.gateway(on(submissions, held(sending, release, s.honest), s.honest))
+		slow := s.caller(via(slowNode)).pay(o)
+		s.await(sending, slow)
+
+		s.expect(s.caller().pay(o), paid)
+		release.fire()
+		s.expect(slow, paid)
+	}},
+
 	{"a payment that always expires ends", allClients, func(s *scene) {
 		sent := newEvent()
 		s.front.become(on(submissions, firing(sent, s.honest), showing(formerTime, s.honest)))

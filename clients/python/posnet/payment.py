@@ -83,6 +83,11 @@ class Payment:
 
         if isinstance(result, RaiseFee):
             return self._raise_fee(stored, result.min_fee, delivery.may_have_accepted)
+        if result.verdict is Verdict.AMBIGUOUS:
+            self.claim.release()
+            successor = self._load(stored)
+            if successor and successor != stored:
+                return successor  # another caller has signed the payment again: the equal payment may be that one
         if result.verdict is not Verdict.FAILED:
             return self._conclude(result)
 

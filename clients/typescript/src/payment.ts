@@ -96,7 +96,8 @@ export class PaymentCall {
         case "cancelled":
           throw new PosnetError("cancelled", `"${this.#name}" was cancelled by transaction ${result.by}`);
         case "ambiguous":
-          throw ambiguous(this.#name, result.by);
+          stored = await this.#afterEqualPayment(stored, result.by);
+          break;
         case "undecided":
           stored = await this.#giveUp(stored, result.error);
           break;
@@ -202,6 +203,13 @@ export class PaymentCall {
 
     if (stored.mayBeAccepted) throw unknownOutcome(this.#name, reason(error), error);
     throw error;
+  }
+
+  /** Throws "unknown", unless another caller has signed the payment again: the equal payment may be that one. */
+  async #afterEqualPayment(stored: Stored, by: string): Promise<Stored> {
+    const successor = await this.#readSuccessor(stored.signed);
+    if (!successor) throw ambiguous(this.#name, by);
+    return storedByOthers(successor);
   }
 
   /** Reads the outbox, and refuses a name that belongs to a different payment. */

@@ -35,6 +35,10 @@ var table = []guard{
 	{"a write replaces only what was read", "a late signature does not replace what another caller has signed again", []removal{
 		inPython("outbox.py", `AND signed = ?"`, `AND ? IS NOT NULL"`),
 	}},
+	{"the outbox is read after an equal payment", "a payment that another caller has signed again is paid", []removal{
+		inTypeScript("payment.ts", `if (!successor) throw ambiguous(`, `if (!successor || by) throw ambiguous(`),
+		inPython("payment.py", `if successor and successor != stored:`, `if False:`),
+	}},
 	{"an entry does not disappear", "an entry that disappears makes the outcome unknown", []removal{
 		inGo(goPayment, `len(raw) == 0 && old != nil`, `false`),
 		inTypeScript("payment.ts", `previous && !signed`, `false`),
