@@ -23,7 +23,7 @@ import (
 	"github.com/posnet/posnet/node/keys"
 )
 
-// A chain becomes private, replaces a pod's keys, admits an owner and removes it again. No transfer fails meanwhile.
+// A chain becomes private, replaces a pod's keys, adds a pod, admits an owner and removes it. No transfer fails meanwhile.
 func TestAChainBecomesPrivateAdmitsAnOwnerAndRemovesIt(t *testing.T) {
 	onlyInFull(t)
 	t.Parallel()
@@ -42,6 +42,7 @@ func TestAChainBecomesPrivateAdmitsAnOwnerAndRemovesIt(t *testing.T) {
 
 	acme.becomesPrivate()
 	acme.resetsPod(last)
+	acme.addsPod()
 	acme.admits(globex)
 	acme.removes(globex)
 	stopPaying()
@@ -175,6 +176,15 @@ func (h *host) resetsPod(ordinal int) {
 	h.votes(ordinal)
 }
 
+// addsPod scales the network up. The new pod is a guest of the others until it has stake.
+func (h *host) addsPod() {
+	const added = last + 1
+	h.scale(added + 1)
+	h.settles("has another validator", func(s *v1alpha1.PoSNetworkStatus) bool { return len(s.Validators) > added })
+	h.isPrivate(added)
+	h.votes(added)
+}
+
 var admissionRequest = regexp.MustCompile(`(12D3KooW\w+).* treasury (pos1\w+)`)
 
 // admits does what the manual says, with only the newcomer's status to go by.
@@ -198,7 +208,7 @@ func (h *host) admits(newcomer *network) {
 	h.send("faucet", "transfer", request[2], "2100")
 	newcomer.votes(0)
 	h.edit(func(o *v1alpha1.PoSNetwork) { o.Spec.Guests = nil })
-	h.hasOwners("acme 4/4", "globex 1/1")
+	h.hasOwners("acme 5/5", "globex 1/1")
 	newcomer.ready()
 }
 
@@ -208,7 +218,7 @@ func (h *host) removes(owner *network) {
 	h.edit(func(o *v1alpha1.PoSNetwork) { o.Spec.Guests = []string{validator.PeerID} })
 	h.send("treasury", "decide", "closed=yes")
 	h.send("treasury", "decide", "--bar", validator.Address)
-	h.hasOwners("acme 4/4")
+	h.hasOwners("acme 5/5")
 
 	c := h.client(h.token)
 	eventually(h.t, "the owner is not admitted", func(ctx context.Context) error {
