@@ -71,7 +71,8 @@ The exporter trusts its node, so use your own. A read-only token in POSNET_API_T
 	f.StringSliceVar(&o.accounts, "accounts", nil, "`addresses` to export, with commas, at most 100 (default: all accounts)")
 	f.Uint64Var(&o.from, "from", 0, "`height` of the first block of a new export (default: 1, or else the node's first block)")
 	f.DurationVar(&o.checkEvery, "check-every", 24*time.Hour, "time between comparisons with the chain's balances")
-	f.StringVar(&o.metricsAddress, "metrics-address", "", "`host:port` at which to serve /metrics and /healthz, such as :9464 (default: none)")
+	f.StringVar(&o.metricsAddress, "metrics-address", "",
+		"`host:port` at which to serve /metrics and /healthz, such as :9464 (default: none)")
 	f.StringVar(&o.logFormat, "log-format", "auto", "json, text, or auto for text at a terminal and json elsewhere")
 	return cmd
 }

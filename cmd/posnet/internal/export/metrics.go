@@ -37,8 +37,9 @@ func newMetrics(target database.Target) *metrics {
 		entries:  counter("posnet_export_entries_total", "Entries that this process has stored, without openings."),
 		failures: counter("posnet_export_failures_total", "Failures of the database or of all nodes, after which the export resumed."),
 
-		height:      gauge("posnet_export_height", "The last block whose entries are all stored."),
-		chainHeight: gauge("posnet_export_chain_height", "The block up to which the exporter is working: the node's newest when it last asked."),
+		height: gauge("posnet_export_height", "The last block whose entries are all stored."),
+		chainHeight: gauge("posnet_export_chain_height",
+			"The block up to which the exporter is working: the node's newest when it last asked."),
 		synced: gauge("posnet_export_synced_timestamp_seconds",
 			"Unix time before which every final block is stored. 0 until this process has caught up with a node that hears a quorum."),
 

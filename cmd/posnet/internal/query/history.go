@@ -39,9 +39,9 @@ func queryHistory(r *cli.Remote) *cobra.Command {
 with --since it lists, now or later and at any node, exactly what came after it.
 
 Income from blocks that the account forged is only in --output csv. That writes every change of the balance in a
-period, oldest first, with the balance afterwards, and begins with the balance brought forward. The column change includes the fee; an adjust is an
-unstake or a collect; blocks that the account forged one after the other on one day are one line. 'posnet query statement' has a row for each
-entry instead, and a closing balance.
+period, oldest first, with the balance afterwards, and begins with the balance brought forward. The column change
+includes the fee; an adjust is an unstake or a collect; blocks that the account forged one after the other on one
+day are one line. 'posnet query statement' has a row for each entry instead, and a closing balance.
 
 --timeout limits each request, not the whole command.`,
 		Example: `  posnet query history alice.pem --direction in
