@@ -607,8 +607,8 @@ paths:
       operationId: listBalances
       summary: The balances of some accounts, or of all
       description: |
-        Balances are ordered by the bytes of the address, then by asset. One that is not listed is 0. The balance of POS of an account in `accounts`
-        is always listed. Stake is not balance.
+        Balances are ordered by the bytes of the address. Within an account, POS comes first, then other assets in the order of their issue.
+        A balance that is not listed is 0. The balance of POS of an account in `accounts` is always listed. Stake is not balance.
 
         Each page is read at its own `height`. An opening balance is a balance minus the account's entries up to that height.
       parameters:

@@ -5,6 +5,7 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"strconv"
 	"strings"
 	"time"
 
@@ -19,9 +20,25 @@ type Key struct {
 	Asset   string
 }
 
-// Compare orders keys as GET /balances does. The zero Key comes before every balance.
+// Compare orders keys as GET /balances does: by account, then POS, then the other assets in the order of their issue.
+// The zero Key comes before every balance.
 func (k Key) Compare(other Key) int {
-	return cmp.Or(bytes.Compare(k.Account[:], other.Account[:]), strings.Compare(k.Asset, other.Asset))
+	if k.Account != other.Account {
+		return bytes.Compare(k.Account[:], other.Account[:])
+	}
+
+	height, index := issuedAt(k.Asset)
+	otherHeight, otherIndex := issuedAt(other.Asset)
+	return cmp.Or(cmp.Compare(height, otherHeight), cmp.Compare(index, otherIndex), strings.Compare(k.Asset, other.Asset))
+}
+
+// issuedAt returns the numbers in the name of an asset, such as EURB.812.3. They are 0 for POS.
+func issuedAt(asset string) (height, index uint64) {
+	_, numbers, _ := strings.Cut(asset, ".")
+	heightText, indexText, _ := strings.Cut(numbers, ".")
+	height, _ = strconv.ParseUint(heightText, 10, 64)
+	index, _ = strconv.ParseUint(indexText, 10, 64)
+	return height, index
 }
 
 // Span is the range of keys that a page of balances covers. A balance in it that the page does not list is 0.
@@ -35,32 +52,29 @@ func (s Span) Contains(k Key) bool {
 	return s.After.Compare(k) < 0 && (s.Last == nil || k.Compare(*s.Last) <= 0)
 }
 
-// inSpan is [Span.Contains] in SQL, for the tables account_numbers a and asset_numbers s and the arguments of
-// [Span.args]. Its first condition lets the query use an index.
-const inSpan = `a.public_key BETWEEN $1 AND $3 AND (a.public_key, s.asset) > ($1, $2)
-	AND ($4::text IS NULL OR (a.public_key, s.asset) <= ($3, $4))`
-
-func (s Span) args() []any {
+// accounts returns the public keys of the first and the last account of the span. Queries select by them, and leave
+// the order of assets to [Span.Contains].
+func (s Span) accounts() (first, last []byte) {
 	if s.Last == nil {
-		highest := bytes.Repeat([]byte{0xff}, len(chain.Address{}))
-		return []any{s.After.Account[:], s.After.Asset, highest, nil}
+		return s.After.Account[:], bytes.Repeat([]byte{0xff}, len(chain.Address{}))
 	}
-	return []any{s.After.Account[:], s.After.Asset, s.Last.Account[:], s.Last.Asset}
+	return s.After.Account[:], s.Last.Account[:]
 }
 
 // Sums returns the sums of the entries in a span up to the end of a block, in base units. It omits those that are 0.
 func (b *Books) Sums(ctx context.Context, span Span, height uint64) (map[Key]int64, error) {
+	first, last := span.accounts()
 	rows, _ := b.conn.Query(ctx, `
 		SELECT a.public_key, s.asset, e.units
 		FROM account_numbers a
 		CROSS JOIN LATERAL (
 			SELECT asset, CAST(sum(units) AS bigint) AS units
 			FROM entry_rows
-			WHERE account = a.number AND height <= $5
+			WHERE account = a.number AND height <= $3
 			GROUP BY asset
 		) e
 		JOIN asset_numbers s ON s.number = e.asset
-		WHERE e.units <> 0 AND `+inSpan, append(span.args(), height)...)
+		WHERE e.units <> 0 AND a.public_key BETWEEN $1 AND $2`, first, last, height)
 
 	sums := map[Key]int64{}
 	var (
@@ -69,7 +83,9 @@ func (b *Books) Sums(ctx context.Context, span Span, height uint64) (map[Key]int
 		units   int64
 	)
 	_, err := pgx.ForEachRow(rows, []any{&account, &asset, &units}, func() error {
-		sums[Key{chain.Address(account), asset}] = units
+		if key := (Key{chain.Address(account), asset}); span.Contains(key) {
+			sums[key] = units
+		}
 		return nil
 	})
 	if err != nil {
@@ -169,9 +185,7 @@ func (b *Books) addOpenings(ctx context.Context, tx pgx.Tx, openings map[Key]int
 }
 
 func (b *Books) replaceDifferences(ctx context.Context, tx pgx.Tx, c *Comparison) error {
-	_, err := tx.Exec(ctx, `
-		DELETE FROM difference_rows d USING account_numbers a, asset_numbers s
-		WHERE a.number = d.account AND s.number = d.asset AND `+inSpan, c.Span.args()...)
+	err := deleteDifferences(ctx, tx, c.Span)
 	if err != nil || len(c.Differences) == 0 {
 		return err
 	}
@@ -182,5 +196,37 @@ func (b *Books) replaceDifferences(ctx context.Context, tx pgx.Tx, c *Comparison
 	})
 	columns := []string{"account", "asset", "height", "chain_units", "export_units"}
 	_, err = tx.CopyFrom(ctx, pgx.Identifier{"difference_rows"}, columns, rows)
+	return err
+}
+
+func deleteDifferences(ctx context.Context, tx pgx.Tx, span Span) error {
+	first, last := span.accounts()
+	rows, _ := tx.Query(ctx, `
+		SELECT a.public_key, s.asset, d.account, d.asset
+		FROM difference_rows d
+		JOIN account_numbers a ON a.number = d.account
+		JOIN asset_numbers s ON s.number = d.asset
+		WHERE a.public_key BETWEEN $1 AND $2`, first, last)
+
+	var (
+		publicKey        []byte
+		name             string
+		account, asset   int32
+		accounts, assets []int32
+	)
+	_, err := pgx.ForEachRow(rows, []any{&publicKey, &name, &account, &asset}, func() error {
+		if span.Contains(Key{chain.Address(publicKey), name}) {
+			accounts = append(accounts, account)
+			assets = append(assets, asset)
+		}
+		return nil
+	})
+	if err != nil || len(accounts) == 0 {
+		return err
+	}
+
+	_, err = tx.Exec(ctx, `
+		DELETE FROM difference_rows d USING unnest($1::integer[], $2::integer[]) AS gone (account, asset)
+		WHERE d.account = gone.account AND d.asset = gone.asset`, accounts, assets)
 	return err
 }
