@@ -33,8 +33,8 @@ func testKey(use string, i int) keys.PrivateKey {
 		return k.(keys.PrivateKey)
 	}
 	k := keys.FromSeed(chain.Sum([]byte(name)))
+	made.Store(chain.PublicKey(k.Public()), k) // first: a parallel test that finds the name signs with the key at once
 	made.Store(name, k)
-	made.Store(chain.PublicKey(k.Public()), k)
 	return k
 }
 
