@@ -83,8 +83,10 @@ if own_cluster && is_up; then
 fi
 tool gotestsum >/dev/null
 
+others=(process namespaces clients conformance hack monitoring)
 if [[ "${1:-}" == all ]]; then
-  compute=(race full sim darwin)
+  compute=(race sim darwin)
+  others+=(full) # its networks run in real time: at a low priority beside conformance, their nodes get too little CPU time
 else
   export SHORT=1
   compute=(unit)
@@ -96,12 +98,12 @@ computing() {
   lane "${compute[@]}"
 }
 
-phase "testing side by side: ${compute[*]}; controllers and e2e; process, namespaces, clients, conformance, hack and monitoring"
+phase "testing side by side: ${compute[*]}; controllers and e2e; ${others[*]}"
 background computing
 lanes=("$!")
 background on_the_cluster
 lanes+=("$!")
-background lane process namespaces clients conformance hack monitoring
+background lane "${others[@]}"
 lanes+=("$!")
 for pid in "${lanes[@]}"; do wait "$pid" || echo "a lane ended early" >"$results/lanes.failed"; done
 phase_end
