@@ -12,6 +12,7 @@ info:
     ### Conventions
     - Every path answers with and without a trailing slash. `HEAD` works wherever `GET` does.
     - **Amounts** are JSON *strings* of base units: `"1500000"` is 1.5 POS (1 POS = 1 000 000). A 64-bit number would lose its last digits in a browser.
+    - **Assets** are written in full: `POS`, or name, height and index of the issue, as in `EURB.812.3`. Anyone can issue an asset of any name, so compare all of it.
     - Heights, counts and milliseconds are numbers. Hashes, keys and signatures are lower-case hexadecimal; addresses are bech32m, `pos1…`; times are RFC 3339 in UTC with milliseconds.
     - **Final means final**: a block that is listed here was executed by this node, is certified by more than two thirds of the stake, and is on its disk. There are no forks and no reorganisations.
     - Lists come in pages: pass `next` of one page as `cursor` of the next until there is no `next`.
@@ -34,7 +35,7 @@ info:
     | 400 | `malformed` `unknown_kind` `bad_request` `bad_parameter` | no |
     | 401 | `unauthorized` | with a token, where the node asks for one (`--api-token-file`, `--private-chain`): `Authorization: Bearer …` |
     | 403 | `read_only` | with a bearer token that is not `read-only` |
-    | 404 | `not_found` `block_not_found` `tx_not_found` `no_genesis` `no_ceremony` | when it may exist later |
+    | 404 | `not_found` `block_not_found` `tx_not_found` `asset_not_found` `no_genesis` `no_ceremony` | when it may exist later |
     | 405 | `method_not_allowed` | no |
     | 408 | `wait_timeout` | yes; the transaction may still become final |
     | 409 | `bad_nonce` `nonce_gap` `duplicate` `already_registered` `key_in_use` | first ask with [`PUT /transactions/{id}`](#/transactions/putTransaction) what became of the transaction: a new nonce may be a second payment |
@@ -42,7 +43,7 @@ info:
     | 409 | `cursor_ahead` | at another node; if all say so, the chain was restored from an older copy |
     | 410 | `pruned` | on a node that keeps more |
     | 413 | `too_large` `body_too_large` | no |
-    | 422 | `wrong_signature` `insufficient_balance` `fee_too_low` `expired` `not_a_validator` `bad_key` `bad_proof` `supply` `last_validator` `no_entry` `not_entitled` `bad_params` | after changing the transaction |
+    | 422 | `wrong_signature` `insufficient_balance` `fee_too_low` `expired` `not_a_validator` `bad_key` `bad_proof` `supply` `last_validator` `no_entry` `not_entitled` `bad_params` `not_agreed` `no_asset` `frozen` | after changing the transaction |
     | 429 | `rate_limited` | after `Retry-After` |
     | 500 | `internal` | report it, with the request id |
     | 503 | `awaiting_genesis` `pool_full` `too_many_waiters` `shutting_down` `unavailable` | after `Retry-After` |
@@ -58,7 +59,7 @@ tags:
   - name: transactions
     description: Sending transactions, watching them become final, and what waits.
   - name: accounts
-    description: Balances and stake, with proofs.
+    description: Balances, assets, keys and stake, with proofs.
   - name: network
     description: This node, its peers and its identity.
 paths:
@@ -225,7 +226,7 @@ paths:
       description: |
         `id` is a height, a block hash, or `latest`. `header` is exactly what the hash covers and `certificate` is the proof that the block is final;
         both are in the protocol's own JSON form (bytes without a fixed length are base64 there), so that they can be checked.
-        A large block's transactions come in pages: pass `nextTxs` as `cursor`.
+        A large block's transactions come in pages: pass `nextTxs` as `cursor`. A page of large transactions may be shorter than `limit`.
       parameters:
         - $ref: "#/components/parameters/BlockID"
         - $ref: "#/components/parameters/Cursor"
@@ -331,7 +332,7 @@ paths:
       tags: [accounts]
       operationId: getAccount
       summary: Balance, nonce and stake of an account
-      description: An unused address is an empty account, not an error. Sign your next transaction with `nextNonce`.
+      description: An unused address is an empty account, not an error. Sign your next transaction with `nextNonce`. `balance` is that of POS; `/balances` has other assets.
       parameters:
         - name: address
           in: path
@@ -399,6 +400,47 @@ paths:
         "429": {$ref: "#/components/responses/TooManyRequests"}
         "503": {$ref: "#/components/responses/Unavailable"}
         default: {$ref: "#/components/responses/Error"}
+  /accounts/{address}/tickets/{ticket}:
+    get:
+      tags: [accounts]
+      operationId: getTicket
+      summary: Whether an account has used a ticket
+      description: |
+        A ticket is a nonce from 2^52 to 2^53 - 1, which an account can use once, in any order (protocol 3). The record of a used ticket is never pruned.
+        `unused` does not prove that no signed transaction has this ticket: it is safe to sign again with the same ticket, and with no other.
+      parameters:
+        - name: address
+          in: path
+          required: true
+          schema: {type: string}
+          example: pos1gz0c9k9h5pdz6vl0wqh66hu9mwuec6te2pdtlx3cts8y0mr9u0yq5tushu
+        - name: ticket
+          in: path
+          required: true
+          schema: {type: string}
+          example: "4503599627370513"
+        - name: proof
+          in: query
+          description: Add a proof of the record, or that there is none, against the state root of a final block.
+          schema: {type: boolean, default: false}
+        - $ref: "#/components/parameters/MinHeight"
+      responses:
+        "200":
+          description: The ticket.
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/Ticket"}
+              example:
+                account: pos1gz0c9k9h5pdz6vl0wqh66hu9mwuec6te2pdtlx3cts8y0mr9u0yq5tushu
+                ticket: 4503599627370513
+                status: used
+                height: 815
+                usedBy: {id: 7d5e6b4c3d2e1f0a9b8c7d6e5f4a3b2c1d0e9f8a7b6c5d3f1c0a7be2d94c1f8d, height: 42}
+        "400": {$ref: "#/components/responses/BadRequest"}
+        "401": {$ref: "#/components/responses/TokenRequired"}
+        "429": {$ref: "#/components/responses/TooManyRequests"}
+        "503": {$ref: "#/components/responses/Unavailable"}
+        default: {$ref: "#/components/responses/Error"}
   /accounts/{address}/transactions:
     get:
       tags: [accounts]
@@ -407,6 +449,8 @@ paths:
       description: |
         Everything that the account sent, and all payments to it; with `payouts` also what it got without a transfer. Transactions and payouts together, with `payouts=all`,
         explain every change of its balance from `payoutsFrom` on: older releases did not keep payouts.
+
+        Without `kinds=all`, the list omits the kinds of protocol 3 (`deal`, `issue`, `keys`, `freeze`, `take`), with their fees and any POS that they move. `/entries` has every change of a balance.
 
         A position is a place between two final transactions, such as `812.3.c1571854`: the next one to read is the fourth of block 812. It means the same
         on every node of a chain, permanently; on another chain, such as a test network that was created again, it is refused with `other_chain`. Keep `resume`, and
@@ -422,6 +466,12 @@ paths:
           in: query
           description: "`in`: payments to the account; `out`: what it sent. Both if left out."
           schema: {type: string, enum: [in, out], x-go-type: string}
+        - name: kinds
+          in: query
+          description: >-
+            `all`: also the kinds of protocol 3. Such a transaction is `out` for its `from` and for accounts that give in a part, and `in` for its `to` and
+            for accounts that receive in a part.
+          schema: {type: string, enum: [all], x-go-type: string}
         - name: payouts
           in: query
           description: "`stake`: also what stake has earned and what came back; `all`: also the fees and rewards of the blocks that the account forged. None if left out."
@@ -478,7 +528,7 @@ paths:
       parameters:
         - name: accounts
           in: query
-          description: The addresses, with commas between them, whose transactions you want, at most 100; `*` for all transactions.
+          description: The addresses, with commas between them, whose transactions you want, at most 100, without the kinds of protocol 3; `*` for all transactions of all kinds.
           schema: {type: string}
         - name: blocks
           in: query
@@ -608,7 +658,8 @@ paths:
       summary: The balances of some accounts, or of all
       description: |
         Balances are ordered by the bytes of the address. Within an account, POS comes first, then other assets in the order of their issue.
-        A balance that is not listed is 0. The balance of POS of an account in `accounts` is always listed. Stake is not balance.
+        A balance that is not listed is 0. The balance of POS of an account in `accounts` is always listed, and so is its balance of an existing asset that
+        `asset` names. Stake is not balance. An issuer's balance is minus the outstanding amount, so the balances of an asset sum to 0.
 
         Each page is read at its own `height`. An opening balance is a balance minus the account's entries up to that height.
       parameters:
@@ -628,12 +679,54 @@ paths:
               schema: {$ref: "#/components/schemas/BalancePage"}
               example:
                 balances:
-                  - {account: pos1gz0c9k9h5pdz6vl0wqh66hu9mwuec6te2pdtlx3cts8y0mr9u0yq5tushu, asset: POS, amount: "74999000"}
+                  - {account: pos1gz0c9k9h5pdz6vl0wqh66hu9mwuec6te2pdtlx3cts8y0mr9u0yq5tushu, asset: POS, amount: "74999000", decimals: 6, frozen: false}
+                  - {account: pos1gz0c9k9h5pdz6vl0wqh66hu9mwuec6te2pdtlx3cts8y0mr9u0yq5tushu, asset: EURB.812.3, amount: "100000", decimals: 2, frozen: false}
                 height: 815
                 blockHash: 7d5e6b4c3d2e1f0a9b8c7d6e5f4a3b2c1d0e9f8a7b6c5d3f1c0a7be2d94c1f8d
                 time: "2026-03-01T12:00:00.250Z"
         "400": {$ref: "#/components/responses/BadRequest"}
         "401": {$ref: "#/components/responses/TokenRequired"}
+        "429": {$ref: "#/components/responses/TooManyRequests"}
+        "503": {$ref: "#/components/responses/Unavailable"}
+        default: {$ref: "#/components/responses/Error"}
+  /assets/{asset}:
+    get:
+      tags: [accounts]
+      operationId: getAsset
+      summary: An asset, its issuer, and what the issuer can do
+      description: Everything but `outstanding` is fixed when the asset is issued. POS has no issuer and no record; its decimals are 6.
+      parameters:
+        - name: asset
+          in: path
+          required: true
+          description: The full name, or the number that encoded transactions have. A wrong name is refused with `asset_not_found`.
+          schema: {type: string}
+          example: EURB.812.3
+        - name: proof
+          in: query
+          description: Add a proof of the record against the state root of a final block. It does not cover `outstanding`.
+          schema: {type: boolean, default: false}
+        - $ref: "#/components/parameters/MinHeight"
+      responses:
+        "200":
+          description: The asset.
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/Asset"}
+              example:
+                asset: EURB.812.3
+                number: 53215235
+                name: EURB
+                issuer: pos1gz0c9k9h5pdz6vl0wqh66hu9mwuec6te2pdtlx3cts8y0mr9u0yq5tushu
+                decimals: 2
+                limit: "1152921504606846976"
+                control: freeze
+                about: Euros held at Example Bank
+                outstanding: "100000"
+                height: 815
+        "400": {$ref: "#/components/responses/BadRequest"}
+        "401": {$ref: "#/components/responses/TokenRequired"}
+        "404": {$ref: "#/components/responses/NotFound"}
         "429": {$ref: "#/components/responses/TooManyRequests"}
         "503": {$ref: "#/components/responses/Unavailable"}
         default: {$ref: "#/components/responses/Error"}
@@ -727,7 +820,8 @@ paths:
       operationId: createTransaction
       summary: Send a signed transaction
       description: |
-        Either `transaction`, the hexadecimal canonical CBOR encoding of a signed transaction, or `tx` and `signature`.
+        Either `transaction`, the hexadecimal canonical CBOR encoding of a signed transaction, or `tx` with `signature`, `approvals` or both.
+        The encoding has at most 16,384 bytes from protocol 3 on, and 2,048 before.
         `202` means that this node checked it against the current state and passes it on; `?wait=final` answers `200` once it is in a final block.
         Sending the same transaction again is safe: it answers `409 duplicate` with the id, and never pays twice.
         `POSNET_NODE=http://localhost:8050 posnet tx transfer` builds, signs and sends in one command.
@@ -893,8 +987,11 @@ paths:
         | `pending` | it waits for a block, or the time is over | false |
         | `final` | it is in a block: see `transaction` | false |
         | `expired` | its `validUntil` has passed, and nothing has its nonce | true: sign the next payment with the same nonce |
-        | `replaced` | another transaction has its nonce: see `by` | true, unless that one paid the same amount to the same account with the same memo |
+        | `replaced` | another transaction has its nonce: see `by` | true, unless the two share a payment: sender, receiver, asset, amount and memo |
         | `replaced`, without `by` | the nonce is used, and this node has no history that shows by what | false |
+        | `replaced`, with `usedBy` | another transaction has used its ticket | false |
+
+        A transaction with a ticket is `final` also after its block is pruned; the answer then has `usedBy` instead of `transaction`. It never has `by`.
 
         An error says that this node did not take it. It never means that you may pay again.
       parameters:
@@ -908,7 +1005,7 @@ paths:
         - $ref: "#/components/parameters/WaitTimeout"
         - name: proof
           in: query
-          description: With `expired` and `replaced`, add the account with its proof, which shows whether the nonce is used.
+          description: With `expired` and `replaced`, add the account with its proof, which shows whether the nonce is used. `/accounts/{address}/tickets/{ticket}` proves the same for a ticket.
           schema: {type: boolean, default: false}
         - $ref: "#/components/parameters/MinHeight"
       requestBody:
@@ -1140,7 +1237,7 @@ components:
       x-go-type: Timestamp
     TxKind:
       type: string
-      enum: [transfer, register, stake, adjust, enter, decide]
+      enum: [transfer, register, stake, adjust, enter, decide, deal, issue, keys, freeze, take]
       x-go-type: chain.TxKind
       x-go-type-import: {path: github.com/posnet/posnet/node/chain}
     Pong:
@@ -1174,6 +1271,9 @@ components:
         - no_entry
         - not_entitled
         - bad_params
+        - not_agreed
+        - no_asset
+        - frozen
         - unknown_kind
         - bad_request
         - bad_parameter
@@ -1187,6 +1287,7 @@ components:
         - other_chain
         - cursor_ahead
         - tx_not_found
+        - asset_not_found
         - no_genesis
         - no_ceremony
         - wait_timeout
@@ -1214,7 +1315,9 @@ components:
               description: For a person. What is wrong, and what to do.
             details:
               type: object
-              description: What a program may use, by code.
+              description: >-
+                What a program may use, by code. `not_agreed` has `missing`, a list of `MissingApprovals`. The refusal of a deal because of one of its
+                parts has `part`, the position of that part from 0.
               additionalProperties: true
     NodeState:
       type: string
@@ -1492,7 +1595,109 @@ components:
         target: {allOf: [{$ref: "#/components/schemas/Amount"}], description: "Of an adjust: what the sender's bond to the validator `to` shall be worth."}
         barred: {type: boolean, description: "Of a decide about the validator `to`: whether it is kept out of the validator set."}
         params: {$ref: "#/components/schemas/Params"}
+        parts: {type: array, items: {$ref: "#/components/schemas/Part"}, description: "Of a deal: its payments. `amount` is 0 in all kinds of protocol 3."}
+        issue: {$ref: "#/components/schemas/Issue"}
+        asset: {type: string, x-go-type-skip-optional-pointer: true, description: "Of a freeze or a take, and of an issue once it is final: the full name of the asset."}
+        frozen: {type: boolean, description: "Of a freeze: whether the holding of `to` becomes frozen or unfrozen."}
+        taken: {allOf: [{$ref: "#/components/schemas/Amount"}], description: "Of a take: the base units of `asset` that move from `to` to the issuer."}
+        keys: {$ref: "#/components/schemas/Keys"}
         signature: {$ref: "#/components/schemas/Signature"}
+        approvals: {type: array, items: {$ref: "#/components/schemas/Approval"}, description: "Absent if there are none. If there are any, `signature` may be all zeros."}
+    Approval:
+      type: object
+      description: One key's signature for one account.
+      additionalProperties: false
+      required: [account, key, signature]
+      properties:
+        account: {$ref: "#/components/schemas/Address"}
+        key: {allOf: [{$ref: "#/components/schemas/Address"}], description: "The public key, written as an address."}
+        signature: {$ref: "#/components/schemas/Signature"}
+    Part:
+      type: object
+      description: One payment of a deal.
+      additionalProperties: false
+      required: [from, to, asset, amount, memo]
+      properties:
+        from: {$ref: "#/components/schemas/Address"}
+        to: {$ref: "#/components/schemas/Address"}
+        asset: {type: string, description: "`POS`, or the full name of another asset. In a pending transaction, an asset that does not exist has the name `?`."}
+        amount: {$ref: "#/components/schemas/Amount"}
+        memo: {type: string, description: "Its own memo. If this and `memoHex` are empty, that of the transaction applies."}
+        memoHex: {allOf: [{$ref: "#/components/schemas/Hex"}], x-go-type-skip-optional-pointer: true, description: Only if the memo is not UTF-8.}
+    Issue:
+      type: object
+      description: The asset that an issue creates.
+      additionalProperties: false
+      required: [name, decimals, limit, control]
+      properties:
+        name: {type: string, description: It is not unique.}
+        decimals: {type: integer, minimum: 0, maximum: 12}
+        limit: {allOf: [{$ref: "#/components/schemas/Amount"}], description: The highest outstanding amount.}
+        control: {$ref: "#/components/schemas/Control"}
+    Control:
+      type: string
+      description: "`none`: the issuer cannot touch holdings; `freeze`: it can freeze and take them; `allowlist`: they also start frozen."
+      enum: [none, freeze, allowlist]
+      x-go-type: string
+    Keys:
+      type: object
+      description: The keys that speak for an account. An account starts with its own key, serial 0 and both thresholds 1.
+      additionalProperties: false
+      required: [serial, pay, admin, keys]
+      properties:
+        serial: {type: integer, format: int64, x-go-type: uint64, description: The number of changes of the account's keys. The next change has this plus 1.}
+        pay: {type: integer, minimum: 1, maximum: 8, description: How many of the keys must approve a payment.}
+        admin: {type: integer, minimum: 1, maximum: 8, description: "How many must approve to change the keys, mint, issue, freeze, take, register or decide."}
+        keys: {type: array, items: {$ref: "#/components/schemas/Address"}, description: "Public keys, written as addresses, ascending by their bytes."}
+    MissingApprovals:
+      type: object
+      description: An account that must agree to a transaction, and has not.
+      additionalProperties: false
+      required: [account, more, keys]
+      properties:
+        account: {$ref: "#/components/schemas/Address"}
+        more: {type: integer, minimum: 1, description: How many more of `keys` must approve.}
+        keys: {type: array, items: {$ref: "#/components/schemas/Address"}, description: "The keys that can approve and have not, written as addresses."}
+    Asset:
+      type: object
+      description: A unit that one account has issued.
+      additionalProperties: false
+      required: [asset, number, name, issuer, decimals, limit, control, about, outstanding, height]
+      properties:
+        asset: {type: string, description: The full name.}
+        number: {type: integer, format: int64, x-go-type: uint64, description: "What encoded transactions have: the height of its issue times 65,536, plus the index."}
+        name: {type: string, description: It is not unique.}
+        issuer: {$ref: "#/components/schemas/Address"}
+        decimals: {type: integer, minimum: 0, maximum: 12}
+        limit: {allOf: [{$ref: "#/components/schemas/Amount"}], description: The highest outstanding amount.}
+        control: {$ref: "#/components/schemas/Control"}
+        about: {type: string, description: "The memo of its issue, which nobody has checked; empty if it is not UTF-8 (then see `aboutHex`)."}
+        aboutHex: {allOf: [{$ref: "#/components/schemas/Hex"}], x-go-type-skip-optional-pointer: true, description: Only if the memo is not UTF-8.}
+        outstanding: {allOf: [{$ref: "#/components/schemas/Amount"}], description: What all other accounts hold together.}
+        height: {type: integer, format: int64, x-go-type: uint64, description: The height this was read at.}
+        proof: {$ref: "#/components/schemas/AccountProof"}
+    Ticket:
+      type: object
+      description: The state of one ticket of one account.
+      additionalProperties: false
+      required: [account, ticket, status, height]
+      properties:
+        account: {$ref: "#/components/schemas/Address"}
+        ticket: {type: integer, format: int64, x-go-type: uint64}
+        status: {type: string, enum: [unused, pending, used], x-go-type: string, description: "`pending`: it is unused, and a transaction with it waits at this node."}
+        height: {type: integer, format: int64, x-go-type: uint64, description: The height this was read at.}
+        usedBy: {$ref: "#/components/schemas/UsedBy"}
+        pending: {$ref: "#/components/schemas/Transaction"}
+        proof: {$ref: "#/components/schemas/AccountProof"}
+    UsedBy:
+      type: object
+      description: The final transaction that has used a ticket. `transaction` is absent if this node does not have its block.
+      additionalProperties: false
+      required: [id, height]
+      properties:
+        id: {$ref: "#/components/schemas/Hash"}
+        height: {type: integer, format: int64, x-go-type: uint64, description: Of its block.}
+        transaction: {$ref: "#/components/schemas/Transaction"}
     TxFields:
       type: object
       description: The body of a transaction to send. What is left out is zero or empty.
@@ -1522,10 +1727,10 @@ components:
           allOf: [{$ref: "#/components/schemas/Hex"}]
           x-go-type: Bytes
           x-go-type-skip-optional-pointer: true
-          description: What a register, adjust or decide transaction is about, encoded.
+          description: What a transaction of another kind than transfer, stake or enter is about, encoded.
     CreateRequest:
       type: object
-      description: Either `transaction`, or `tx` and `signature`.
+      description: Either `transaction`, or `tx` with `signature`, `approvals` or both.
       additionalProperties: false
       properties:
         transaction:
@@ -1534,6 +1739,7 @@ components:
           pattern: "^([0-9a-fA-F]{2})*$"
         tx: {$ref: "#/components/schemas/TxFields"}
         signature: {$ref: "#/components/schemas/Signature"}
+        approvals: {type: array, maxItems: 16, items: {$ref: "#/components/schemas/Approval"}, description: In any order. From protocol 3 on.}
     BatchResult:
       type: object
       additionalProperties: false
@@ -1556,6 +1762,7 @@ components:
         id: {$ref: "#/components/schemas/Hash"}
         code: {$ref: "#/components/schemas/ErrorCode"}
         message: {type: string}
+        details: {type: object, additionalProperties: true, description: As in an error.}
     Accepted:
       type: object
       additionalProperties: false
@@ -1578,6 +1785,7 @@ components:
         index: {type: integer, description: Its position in the block; absent while pending.}
         blockHash: {$ref: "#/components/schemas/Hash"}
         proof: {$ref: "#/components/schemas/InclusionProof"}
+        asset: {type: string, x-go-type-skip-optional-pointer: true, description: "Of a final issue: the full name of the new asset."}
         missingNonces: {$ref: "#/components/schemas/MissingNonces"}
     MissingNonces:
       type: array
@@ -1597,6 +1805,7 @@ components:
         height: {type: integer, format: int64, x-go-type: uint64, description: The last final height that the answer considers.}
         transaction: {$ref: "#/components/schemas/Transaction"}
         by: {$ref: "#/components/schemas/Transaction"}
+        usedBy: {$ref: "#/components/schemas/UsedBy"}
         account: {$ref: "#/components/schemas/Account"}
         missingNonces: {$ref: "#/components/schemas/MissingNonces"}
     EventPage:
@@ -1672,8 +1881,9 @@ components:
         kind:
           type: string
           description: |
-            `sent` and `received`: a transfer to another account; `staked`: what was bonded, after any refund; `fee`; `earned`: what stake has earned,
+            `sent` and `received`: a transfer to another account, or a part of a deal; `staked`: what was bonded, after any refund; `fee`; `earned`: what stake has earned,
             paid out; `returned`: stake that came back, less any penalty; `forged`: the forger's part of the fees and the reward of a block.
+            `taken`: what an issuer took, for the holder and for the issuer; `keys`, `frozen` and `unfrozen` have amount 0.
             Later versions of the protocol add kinds.
         memo: {type: string, description: "Text; empty if the memo is not UTF-8 (then see `memoHex`). It may contain any character, also NUL."}
         memoHex: {allOf: [{$ref: "#/components/schemas/Hex"}], x-go-type-skip-optional-pointer: true, description: Only if the memo is not UTF-8.}
@@ -1702,6 +1912,8 @@ components:
         account: {$ref: "#/components/schemas/Address"}
         asset: {type: string}
         amount: {$ref: "#/components/schemas/SignedAmount"}
+        decimals: {type: integer, minimum: 0, maximum: 12, x-go-type-skip-optional-pointer: true, x-omitempty: false, description: "Of the asset. Absent from older nodes, which have only POS, with 6."}
+        frozen: {type: boolean, x-go-type-skip-optional-pointer: true, x-omitempty: false, description: The account can neither give nor receive the asset. Absent from older nodes.}
     BalancePage:
       type: object
       additionalProperties: false
@@ -1814,7 +2026,9 @@ components:
         minFee: {allOf: [{$ref: "#/components/schemas/Amount"}], description: "The least that the next transaction pays. Decisions change it. Absent from older nodes, as are the next two."}
         blockTime: {allOf: [{$ref: "#/components/schemas/Time"}], description: Of the last block.}
         protocol: {type: integer, format: int64, x-go-type: uint64, x-go-type-skip-optional-pointer: true, description: "The version of the protocol that the next transaction is under. From 2 on its `validUntil` may be a time: an hour after `blockTime`, or after your own clock if that is later, is a good one."}
+        keys: {allOf: [{$ref: "#/components/schemas/Keys"}], description: Absent before protocol 3.}
         proof: {$ref: "#/components/schemas/AccountProof"}
+        keysProof: {allOf: [{$ref: "#/components/schemas/AccountProof"}], description: "With `proof`, if the serial is above 0: that of the keys, at the same height."}
     AccountStake:
       type: object
       additionalProperties: false
@@ -1869,7 +2083,7 @@ components:
         maxIdleMs: {type: integer, format: int64, description: "A block is due this long after the last, empty if need be; 0: never."}
         maxBytes: {type: integer, format: int64, description: Most bytes of a block.}
         minFee: {type: integer, format: int64}
-        blockReward: {type: integer, format: int64, description: Made for each block.}
+        blockReward: {type: integer, format: int64, description: "Made for each block; from protocol 3 on, the most that ten seconds bring."}
         setDelay: {type: integer, format: int64, description: Blocks after which a change of stake counts.}
         clockDriftMs: {type: integer, format: int64}
         proposeTimeoutMs: {type: integer, format: int64}
@@ -1927,7 +2141,7 @@ components:
     AccountProof:
       type: object
       description: |
-        Shows the account's value (or that there is none) in the state of a final block: `tree` leads from SHA-256 of the account's state key to `stateRoot`,
+        Shows the record of an account, its keys, a ticket or an asset (or that there is none) in the state of a final block: `tree` leads from SHA-256 of the state key to `stateRoot`,
         which is in `header`, whose hash `certificate` certifies.
       additionalProperties: false
       required: [height, stateRoot, header, certificate, tree, value]
@@ -1937,7 +2151,7 @@ components:
         header: {$ref: "#/components/schemas/Header"}
         certificate: {$ref: "#/components/schemas/Certificate"}
         tree: {$ref: "#/components/schemas/Hex"}
-        value: {allOf: [{$ref: "#/components/schemas/Hex"}], description: The encoded account; empty if it does not exist.}
+        value: {allOf: [{$ref: "#/components/schemas/Hex"}], description: The encoded record; empty if it does not exist.}
     Validators:
       type: object
       additionalProperties: false

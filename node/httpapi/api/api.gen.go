@@ -45,6 +45,12 @@ type Account struct {
 	// Height The height this was read at.
 	Height uint64 `json:"height"`
 
+	// Keys Absent before protocol 3.
+	Keys *Keys `json:"keys,omitempty"`
+
+	// KeysProof With `proof`, if the serial is above 0: that of the keys, at the same height.
+	KeysProof *AccountProof `json:"keysProof,omitempty"`
+
 	// MinFee The least that the next transaction pays. Decisions change it. Absent from older nodes, as are the next two.
 	MinFee *Amount `json:"minFee,omitempty"`
 
@@ -54,7 +60,7 @@ type Account struct {
 	// Nonce Of the last applied transaction.
 	Nonce uint64 `json:"nonce"`
 
-	// Proof Shows the account's value (or that there is none) in the state of a final block: `tree` leads from SHA-256 of the account's state key to `stateRoot`,
+	// Proof Shows the record of an account, its keys, a ticket or an asset (or that there is none) in the state of a final block: `tree` leads from SHA-256 of the state key to `stateRoot`,
 	// which is in `header`, whose hash `certificate` certifies.
 	Proof *AccountProof `json:"proof,omitempty"`
 
@@ -77,7 +83,7 @@ type AccountBond struct {
 	Validator Address `json:"validator"`
 }
 
-// AccountProof Shows the account's value (or that there is none) in the state of a final block: `tree` leads from SHA-256 of the account's state key to `stateRoot`,
+// AccountProof Shows the record of an account, its keys, a ticket or an asset (or that there is none) in the state of a final block: `tree` leads from SHA-256 of the state key to `stateRoot`,
 // which is in `header`, whose hash `certificate` certifies.
 type AccountProof struct {
 	// Certificate The proof of finality: precommits of validators with more than two thirds of the stake, in the protocol's own JSON form.
@@ -89,7 +95,7 @@ type AccountProof struct {
 	StateRoot Hash   `json:"stateRoot"`
 	Tree      Hex    `json:"tree"`
 
-	// Value The encoded account; empty if it does not exist.
+	// Value The encoded record; empty if it does not exist.
 	Value Hex `json:"value"`
 }
 
@@ -111,6 +117,15 @@ type Address = chain.Address
 // Amount defines model for Amount.
 type Amount = Units
 
+// Approval One key's signature for one account.
+type Approval struct {
+	Account Address `json:"account"`
+
+	// Key The public key, written as an address.
+	Key       Address   `json:"key"`
+	Signature Signature `json:"signature"`
+}
+
 // Arc defines model for Arc.
 type Arc struct {
 	Address Address `json:"address"`
@@ -124,6 +139,42 @@ type Arc struct {
 
 	// Start First lot.
 	Start Amount `json:"start"`
+}
+
+// Asset A unit that one account has issued.
+type Asset struct {
+	// About The memo of its issue, which nobody has checked; empty if it is not UTF-8 (then see `aboutHex`).
+	About string `json:"about"`
+
+	// AboutHex Only if the memo is not UTF-8.
+	AboutHex Hex `json:"aboutHex,omitempty"`
+
+	// Asset The full name.
+	Asset string `json:"asset"`
+
+	// Control `none`: the issuer cannot touch holdings; `freeze`: it can freeze and take them; `allowlist`: they also start frozen.
+	Control  Control `json:"control"`
+	Decimals int     `json:"decimals"`
+
+	// Height The height this was read at.
+	Height uint64  `json:"height"`
+	Issuer Address `json:"issuer"`
+
+	// Limit The highest outstanding amount.
+	Limit Amount `json:"limit"`
+
+	// Name It is not unique.
+	Name string `json:"name"`
+
+	// Number What encoded transactions have: the height of its issue times 65,536, plus the index.
+	Number uint64 `json:"number"`
+
+	// Outstanding What all other accounts hold together.
+	Outstanding Amount `json:"outstanding"`
+
+	// Proof Shows the record of an account, its keys, a ticket or an asset (or that there is none) in the state of a final block: `tree` leads from SHA-256 of the state key to `stateRoot`,
+	// which is in `header`, whose hash `certificate` certifies.
+	Proof *AccountProof `json:"proof,omitempty"`
 }
 
 // AttestRequest defines model for AttestRequest.
@@ -140,6 +191,12 @@ type Balance struct {
 	Account Address      `json:"account"`
 	Amount  SignedAmount `json:"amount"`
 	Asset   string       `json:"asset"`
+
+	// Decimals Of the asset. Absent from older nodes, which have only POS, with 6.
+	Decimals int `json:"decimals"`
+
+	// Frozen The account can neither give nor receive the asset. Absent from older nodes.
+	Frozen bool `json:"frozen"`
 }
 
 // BalancePage defines model for BalancePage.
@@ -229,9 +286,14 @@ type Bond struct {
 // Certificate The proof of finality: precommits of validators with more than two thirds of the stake, in the protocol's own JSON form.
 type Certificate = chain.Certificate
 
-// CreateRequest Either `transaction`, or `tx` and `signature`.
+// Control `none`: the issuer cannot touch holdings; `freeze`: it can freeze and take them; `allowlist`: they also start frozen.
+type Control = string
+
+// CreateRequest Either `transaction`, or `tx` with `signature`, `approvals` or both.
 type CreateRequest struct {
-	Signature *Signature `json:"signature,omitempty"`
+	// Approvals In any order. From protocol 3 on.
+	Approvals *[]Approval `json:"approvals,omitempty"`
+	Signature *Signature  `json:"signature,omitempty"`
 
 	// Transaction The canonical CBOR encoding of the signed transaction, in hexadecimal.
 	Transaction *string `json:"transaction,omitempty"`
@@ -316,8 +378,9 @@ type Entry struct {
 	// ID Height, index, line and chain, such as `812-3-0-c1571854`. The same on every node.
 	ID string `json:"id"`
 
-	// Kind `sent` and `received`: a transfer to another account; `staked`: what was bonded, after any refund; `fee`; `earned`: what stake has earned,
+	// Kind `sent` and `received`: a transfer to another account, or a part of a deal; `staked`: what was bonded, after any refund; `fee`; `earned`: what stake has earned,
 	// paid out; `returned`: stake that came back, less any penalty; `forged`: the forger's part of the fees and the reward of a block.
+	// `taken`: what an issuer took, for the holder and for the issuer; `keys`, `frozen` and `unfrozen` have amount 0.
 	// Later versions of the protocol add kinds.
 	Kind string `json:"kind"`
 
@@ -438,6 +501,34 @@ type InclusionProof struct {
 	TxRoot      Hash   `json:"txRoot"`
 }
 
+// Issue The asset that an issue creates.
+type Issue struct {
+	// Control `none`: the issuer cannot touch holdings; `freeze`: it can freeze and take them; `allowlist`: they also start frozen.
+	Control  Control `json:"control"`
+	Decimals int     `json:"decimals"`
+
+	// Limit The highest outstanding amount.
+	Limit Amount `json:"limit"`
+
+	// Name It is not unique.
+	Name string `json:"name"`
+}
+
+// Keys The keys that speak for an account. An account starts with its own key, serial 0 and both thresholds 1.
+type Keys struct {
+	// Admin How many must approve to change the keys, mint, issue, freeze, take, register or decide.
+	Admin int `json:"admin"`
+
+	// Keys Public keys, written as addresses, ascending by their bytes.
+	Keys []Address `json:"keys"`
+
+	// Pay How many of the keys must approve a payment.
+	Pay int `json:"pay"`
+
+	// Serial The number of changes of the account's keys. The next change has this plus 1.
+	Serial uint64 `json:"serial"`
+}
+
 // LeavingStake defines model for LeavingStake.
 type LeavingStake struct {
 	// Amount What comes back as things are.
@@ -463,6 +554,17 @@ type LeavingStake struct {
 type MempoolSize struct {
 	Bytes        int `json:"bytes"`
 	Transactions int `json:"transactions"`
+}
+
+// MissingApprovals An account that must agree to a transaction, and has not.
+type MissingApprovals struct {
+	Account Address `json:"account"`
+
+	// Keys The keys that can approve and have not, written as addresses.
+	Keys []Address `json:"keys"`
+
+	// More How many more of `keys` must approve.
+	More int `json:"more"`
 }
 
 // MissingNonces Of a pending transaction: the nonces of its sender that come before it and of which this node has no transaction. It waits for them. Absent if there are none, and from older nodes.
@@ -558,6 +660,9 @@ type Outcome struct {
 	PayAgain    bool         `json:"payAgain"`
 	Status      string       `json:"status"`
 	Transaction *Transaction `json:"transaction,omitempty"`
+
+	// UsedBy The final transaction that has used a ticket. `transaction` is absent if this node does not have its block.
+	UsedBy *UsedBy `json:"usedBy,omitempty"`
 }
 
 // Owner The members of the set whose nodes claim the same owner (`--owner`). The chain does not check the claim: any node can use any name, and one party can use several.
@@ -584,6 +689,22 @@ type Owners = []Owner
 
 // Params The parameters of a chain, as in its genesis file; amounts are numbers of base units here. A chain of protocol 1 has no `staking`.
 type Params = chain.Params
+
+// Part One payment of a deal.
+type Part struct {
+	Amount Amount `json:"amount"`
+
+	// Asset `POS`, or the full name of another asset. In a pending transaction, an asset that does not exist has the name `?`.
+	Asset string  `json:"asset"`
+	From  Address `json:"from"`
+
+	// Memo Its own memo. If this and `memoHex` are empty, that of the transaction applies.
+	Memo string `json:"memo"`
+
+	// MemoHex Only if the memo is not UTF-8.
+	MemoHex Hex     `json:"memoHex,omitempty"`
+	To      Address `json:"to"`
+}
 
 // Payout An amount that an account got without a transfer.
 type Payout struct {
@@ -698,7 +819,10 @@ type PublicKey = chain.PublicKey
 type RefusedTx struct {
 	// Code What went wrong. A code never changes its meaning; new ones may come.
 	Code ErrorCode `json:"code"`
-	Id   *Hash     `json:"id,omitempty"`
+
+	// Details As in an error.
+	Details *map[string]any `json:"details,omitempty"`
+	Id      *Hash           `json:"id,omitempty"`
 
 	// Index Its position in the batch, from 0.
 	Index   int    `json:"index"`
@@ -805,12 +929,34 @@ type Status struct {
 	Warnings Warnings `json:"warnings,omitempty"`
 }
 
+// Ticket The state of one ticket of one account.
+type Ticket struct {
+	Account Address `json:"account"`
+
+	// Height The height this was read at.
+	Height  uint64       `json:"height"`
+	Pending *Transaction `json:"pending,omitempty"`
+
+	// Proof Shows the record of an account, its keys, a ticket or an asset (or that there is none) in the state of a final block: `tree` leads from SHA-256 of the state key to `stateRoot`,
+	// which is in `header`, whose hash `certificate` certifies.
+	Proof *AccountProof `json:"proof,omitempty"`
+
+	// Status `pending`: it is unused, and a transaction with it waits at this node.
+	Status string `json:"status"`
+	Ticket uint64 `json:"ticket"`
+
+	// UsedBy The final transaction that has used a ticket. `transaction` is absent if this node does not have its block.
+	UsedBy *UsedBy `json:"usedBy,omitempty"`
+}
+
 // Time defines model for Time.
 type Time = Timestamp
 
 // Transaction defines model for Transaction.
 type Transaction struct {
-	BlockHash *Hash `json:"blockHash,omitempty"`
+	// Asset Of a final issue: the full name of the new asset.
+	Asset     string `json:"asset,omitempty"`
+	BlockHash *Hash  `json:"blockHash,omitempty"`
 
 	// Height Of its block; absent while pending.
 	Height uint64 `json:"height,omitempty"`
@@ -834,12 +980,27 @@ type Transaction struct {
 type Tx struct {
 	Amount Amount `json:"amount"`
 
+	// Approvals Absent if there are none. If there are any, `signature` may be all zeros.
+	Approvals *[]Approval `json:"approvals,omitempty"`
+
+	// Asset Of a freeze or a take, and of an issue once it is final: the full name of the asset.
+	Asset string `json:"asset,omitempty"`
+
 	// Barred Of a decide about the validator `to`: whether it is kept out of the validator set.
 	Barred *bool   `json:"barred,omitempty"`
 	Fee    Amount  `json:"fee"`
 	From   Address `json:"from"`
-	Id     Hash    `json:"id"`
-	Kind   TxKind  `json:"kind"`
+
+	// Frozen Of a freeze: whether the holding of `to` becomes frozen or unfrozen.
+	Frozen *bool `json:"frozen,omitempty"`
+	Id     Hash  `json:"id"`
+
+	// Issue The asset that an issue creates.
+	Issue *Issue `json:"issue,omitempty"`
+
+	// Keys The keys that speak for an account. An account starts with its own key, serial 0 and both thresholds 1.
+	Keys *Keys  `json:"keys,omitempty"`
+	Kind TxKind `json:"kind"`
 
 	// Memo Text; empty if the memo is not UTF-8 (then see `memoHex`).
 	Memo    string `json:"memo"`
@@ -847,9 +1008,15 @@ type Tx struct {
 	Nonce   uint64 `json:"nonce"`
 
 	// Params The parameters of a chain, as in its genesis file; amounts are numbers of base units here. A chain of protocol 1 has no `staking`.
-	Params    *Params   `json:"params,omitempty"`
+	Params *Params `json:"params,omitempty"`
+
+	// Parts Of a deal: its payments. `amount` is 0 in all kinds of protocol 3.
+	Parts     *[]Part   `json:"parts,omitempty"`
 	Payload   *Hex      `json:"payload,omitempty"`
 	Signature Signature `json:"signature"`
+
+	// Taken Of a take: the base units of `asset` that move from `to` to the issuer.
+	Taken *Amount `json:"taken,omitempty"`
 
 	// Target Of an adjust: what the sender's bond to the validator `to` shall be worth.
 	Target *Amount `json:"target,omitempty"`
@@ -879,7 +1046,7 @@ type TxFields struct {
 	MemoHex Bytes  `json:"memoHex,omitempty"`
 	Nonce   uint64 `json:"nonce"`
 
-	// Payload What a register, adjust or decide transaction is about, encoded.
+	// Payload What a transaction of another kind than transfer, stake or enter is about, encoded.
 	Payload Bytes   `json:"payload,omitempty"`
 	To      Address `json:"to"`
 
@@ -892,6 +1059,14 @@ type TxKind = chain.TxKind
 
 // TxStatus defines model for TxStatus.
 type TxStatus string
+
+// UsedBy The final transaction that has used a ticket. `transaction` is absent if this node does not have its block.
+type UsedBy struct {
+	// Height Of its block.
+	Height      uint64       `json:"height"`
+	Id          Hash         `json:"id"`
+	Transaction *Transaction `json:"transaction,omitempty"`
+}
 
 // Validator A registered validator.
 type Validator struct {
@@ -1046,10 +1221,19 @@ type GetAccountParams struct {
 	Proof *bool `form:"proof,omitempty" json:"proof,omitempty"`
 }
 
+// GetTicketParams defines parameters for GetTicket.
+type GetTicketParams struct {
+	// Proof Add a proof of the record, or that there is none, against the state root of a final block.
+	Proof *bool `form:"proof,omitempty" json:"proof,omitempty"`
+}
+
 // ListAccountTransactionsParams defines parameters for ListAccountTransactions.
 type ListAccountTransactionsParams struct {
 	// Direction `in`: payments to the account; `out`: what it sent. Both if left out.
 	Direction *string `form:"direction,omitempty" json:"direction,omitempty"`
+
+	// Kinds `all`: also the kinds of protocol 3. Such a transaction is `out` for its `from` and for accounts that give in a part, and `in` for its `to` and for accounts that receive in a part.
+	Kinds *string `form:"kinds,omitempty" json:"kinds,omitempty"`
 
 	// Payouts `stake`: also what stake has earned and what came back; `all`: also the fees and rewards of the blocks that the account forged. None if left out.
 	Payouts *string `form:"payouts,omitempty" json:"payouts,omitempty"`
@@ -1068,6 +1252,12 @@ type ListAccountTransactionsParams struct {
 
 	// Limit Most items to return.
 	Limit *Limit `form:"limit,omitempty" json:"limit,omitempty"`
+}
+
+// GetAssetParams defines parameters for GetAsset.
+type GetAssetParams struct {
+	// Proof Add a proof of the record against the state root of a final block. It does not cover `outstanding`.
+	Proof *bool `form:"proof,omitempty" json:"proof,omitempty"`
 }
 
 // ListBalancesParams defines parameters for ListBalances.
@@ -1155,7 +1345,7 @@ type ListEntriesParams struct {
 
 // ListEventsParams defines parameters for ListEvents.
 type ListEventsParams struct {
-	// Accounts The addresses, with commas between them, whose transactions you want, at most 100; `*` for all transactions.
+	// Accounts The addresses, with commas between them, whose transactions you want, at most 100, without the kinds of protocol 3; `*` for all transactions of all kinds.
 	Accounts *string `form:"accounts,omitempty" json:"accounts,omitempty"`
 
 	// Blocks Whether you want blocks. True if `accounts` is left out, else false.
@@ -1221,7 +1411,7 @@ type PutTransactionParams struct {
 	// Timeout How long to wait at most, such as `500ms` or `30s`; at most `60s`. Only with `wait`.
 	Timeout *WaitTimeout `form:"timeout,omitempty" json:"timeout,omitempty"`
 
-	// Proof With `expired` and `replaced`, add the account with its proof, which shows whether the nonce is used.
+	// Proof With `expired` and `replaced`, add the account with its proof, which shows whether the nonce is used. `/accounts/{address}/tickets/{ticket}` proves the same for a ticket.
 	Proof *bool `form:"proof,omitempty" json:"proof,omitempty"`
 }
 

@@ -18,6 +18,12 @@ const (
 	EntryEarned   = "earned"
 	EntryReturned = "returned"
 	EntryForged   = "forged"
+
+	// From protocol version 3 on. All but EntryTaken have amount 0.
+	EntryTaken    = "taken"
+	EntryKeys     = "keys"
+	EntryFrozen   = "frozen"
+	EntryUnfrozen = "unfrozen"
 )
 
 const (

@@ -30,6 +30,7 @@ const (
 	CodeOtherChain       = "other_chain"
 	CodeCursorAhead      = "cursor_ahead"
 	CodeTxNotFound       = "tx_not_found"
+	CodeAssetNotFound    = "asset_not_found"
 	CodeNoGenesis        = "no_genesis"
 	CodeNoCeremony       = "no_ceremony"
 	CodeWaitTimeout      = "wait_timeout"
@@ -40,6 +41,12 @@ const (
 	CodeUnavailable      = "unavailable"
 	CodeTimeout          = "timeout"
 	CodeInternal         = "internal"
+)
+
+// The details of a refused transaction, in [ErrorBody].Details.
+const (
+	DetailMissing = "missing" // a list of [MissingApprovals]
+	DetailPart    = "part"    // the position of the refused part in its deal, from 0
 )
 
 // StatusOf is the HTTP status that each code is served with. The table in
@@ -74,7 +81,7 @@ var statuses = map[string]int{
 
 	CodeBadRequest: 400, CodeBadParameter: 400, CodeBodyTooLarge: 413, CodeUnauthorized: 401, CodeReadOnly: 403,
 	CodeNotFound: 404, CodeBlockNotFound: 404, CodeTxNotFound: 404, CodeNoGenesis: 404, CodeNoCeremony: 404,
-	CodeMethodNotAllowed: 405, CodeWaitTimeout: 408, CodeOtherChain: 409, CodeCursorAhead: 409,
+	CodeAssetNotFound: 404, CodeMethodNotAllowed: 405, CodeWaitTimeout: 408, CodeOtherChain: 409, CodeCursorAhead: 409,
 	CodePruned: 410, CodeRateLimited: 429,
 	CodeAwaitingGenesis: 503, CodeTooManyWaiters: 503, CodeShuttingDown: 503, CodeUnavailable: 503,
 	CodeTimeout: 504, CodeInternal: 500,

@@ -79,6 +79,7 @@ var rejecting = map[string]bool{
 	string(chain.RefusedRegistered): true, string(chain.RefusedKeyInUse): true, string(chain.RefusedBadKey): true,
 	string(chain.RefusedBadProof): true, string(chain.RefusedSupply): true, string(chain.RefusedLast): true,
 	string(chain.RefusedNoEntry): true, string(chain.RefusedNotEntitled): true, string(chain.RefusedBadParams): true,
+	"not_agreed": true, "no_asset": true, "frozen": true,
 }
 
 // belowMinHeight reports whether the node has not reached the height that the request asked for.
@@ -95,7 +96,7 @@ func isBehind(err error) bool {
 // onlyThisNode reports whether another node may answer, while a retry at this one is pointless.
 func onlyThisNode(err error) bool {
 	switch Code(err) {
-	case api.CodePruned, api.CodeTxNotFound, api.CodeBlockNotFound, api.CodeCursorAhead:
+	case api.CodePruned, api.CodeTxNotFound, api.CodeBlockNotFound, api.CodeAssetNotFound, api.CodeCursorAhead:
 		return true
 	}
 	if strange, ok := errors.AsType[*unexpectedResponse](err); ok {

@@ -30,7 +30,7 @@ const (
 
 // Put submits a signed transaction and returns its outcome, for which it waits at most for wait, and a minute. It may be
 // repeated, at any node. An error is no outcome: the transaction may have been accepted, unless [NotAccepted] reports
-// otherwise.
+// otherwise. If a transaction with a ticket is final and its block is pruned, the outcome has UsedBy instead of Transaction.
 func (c *Client) Put(ctx context.Context, raw []byte, wait time.Duration) (*api.Outcome, error) {
 	out, _, err := c.submit(ctx, raw, waitFor(min(wait, time.Minute)))
 	return out, err
@@ -60,7 +60,7 @@ func (c *Client) submit(ctx context.Context, raw []byte, query url.Values) (_ *a
 		}
 		delivered = delivered || !notDelivered(err)
 
-		if err == nil && out.Status == api.OutcomeReplaced && out.By == nil {
+		if err == nil && isUnexplained(out) {
 			unexplained = out
 			return nil, errNoHistory
 		}
@@ -72,6 +72,12 @@ func (c *Client) submit(ctx context.Context, raw []byte, query url.Values) (_ *a
 		return unexplained, earlier, nil
 	}
 	return out, earlier, err
+}
+
+// isUnexplained reports whether an outcome lacks the transaction that has replaced it, which another node may have.
+func isUnexplained(o *api.Outcome) bool {
+	hasTicketUser := o.UsedBy != nil && o.UsedBy.Transaction != nil
+	return o.Status == api.OutcomeReplaced && o.By == nil && !hasTicketUser
 }
 
 // put is Put at one node.
@@ -115,6 +121,9 @@ func plausible(o *api.Outcome, tx *chain.Tx) bool {
 	if o.Id != id {
 		return false
 	}
+	if o.UsedBy != nil {
+		return plausibleWithUsedTicket(o, tx)
+	}
 
 	switch o.Status {
 	case api.OutcomePending:
@@ -125,9 +134,20 @@ func plausible(o *api.Outcome, tx *chain.Tx) bool {
 		return o.PayAgain && o.Transaction == nil
 	case api.OutcomeReplaced:
 		tookNonce := o.By == nil || o.By.Id != id && o.By.Tx.From == tx.From && o.By.Tx.Nonce == tx.Nonce
-		return tookNonce && o.Transaction == nil
+		return tookNonce && o.Transaction == nil && tx.Nonce < 1<<52
 	}
 	return false
+}
+
+// plausibleWithUsedTicket is plausible for an outcome that has the record of a ticket.
+func plausibleWithUsedTicket(o *api.Outcome, tx *chain.Tx) bool {
+	if tx.Nonce < 1<<52 || o.PayAgain || o.By != nil || o.Transaction != nil || !hasUsed(o.UsedBy, tx.From, tx.Nonce) {
+		return false
+	}
+	if o.UsedBy.Id == o.Id {
+		return o.Status == api.OutcomeFinal
+	}
+	return o.Status == api.OutcomeReplaced
 }
 
 // postInstead is Put without the method PUT.

@@ -155,6 +155,10 @@ func heightOf(answer any) (height uint64, ok bool) {
 		return a.Height, true
 	case *api.BalancePage:
 		return a.Height, true
+	case *api.Asset:
+		return a.Height, true
+	case *api.Ticket:
+		return a.Height, true
 	case *api.Rules:
 		return a.Height, true
 	case *api.Status:
@@ -174,6 +178,8 @@ func timeless(answer any) bool {
 		return true
 	case *api.Outcome:
 		return a.Status != api.OutcomePending
+	case *api.Ticket:
+		return a.Status == api.TicketUsed
 	case *api.Transaction:
 		return a.Status == api.Final
 	}

@@ -1,0 +1,65 @@
+package client
+
+import (
+	"context"
+	"errors"
+	"net/http"
+	"strconv"
+
+	"github.com/posnet/posnet/node/chain"
+	"github.com/posnet/posnet/node/httpapi/api"
+)
+
+// Ticket reports whether an account has used a ticket, or a transaction with it waits at the node. If a node has pruned
+// the transaction that used it, a client of several nodes asks the others.
+func (c *Client) Ticket(ctx context.Context, account chain.Address, ticket uint64, proof bool) (*api.Ticket, error) {
+	path := "/accounts/" + account.String() + "/tickets/" + strconv.FormatUint(ticket, 10)
+
+	var pruned *api.Ticket
+	ask := func(ctx context.Context, node *Client) (*api.Ticket, error) {
+		out := new(api.Ticket)
+		if err := node.request(ctx, http.MethodGet, path, withProof(proof), nil, out); err != nil {
+			return nil, err
+		}
+		if !plausibleTicket(out, account, ticket) {
+			return nil, &unexpectedResponse{address: node.Address(), code: http.StatusOK, text: "GET of a ticket without its state"}
+		}
+		if out.UsedBy != nil && out.UsedBy.Transaction == nil {
+			pruned = out
+			return nil, errNoHistory
+		}
+		return out, nil
+	}
+
+	out, err := question[api.Ticket]{ask: ask}.answer(ctx, c)
+	if errors.Is(err, errNoHistory) { // no other node knows more
+		return pruned, nil
+	}
+	return out, err
+}
+
+// plausibleTicket reports whether an answer is the state of a ticket. Anything else must not count as an unused one.
+func plausibleTicket(t *api.Ticket, account chain.Address, ticket uint64) bool {
+	if t.Account != account || t.Ticket != ticket {
+		return false
+	}
+
+	switch t.Status {
+	case api.TicketUnused:
+		return t.UsedBy == nil && t.Pending == nil
+	case api.TicketPending:
+		return t.UsedBy == nil && t.Pending != nil && t.Pending.Tx.From == account && t.Pending.Tx.Nonce == ticket
+	case api.TicketUsed:
+		return t.UsedBy != nil && hasUsed(t.UsedBy, account, ticket)
+	}
+	return false
+}
+
+// hasUsed reports whether a record can be that of an account's ticket.
+func hasUsed(by *api.UsedBy, account chain.Address, ticket uint64) bool {
+	if by.Id.IsZero() || by.Height == 0 {
+		return false
+	}
+	tx := by.Transaction
+	return tx == nil || tx.Id == by.Id && tx.Tx.From == account && tx.Tx.Nonce == ticket
+}
