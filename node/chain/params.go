@@ -13,7 +13,7 @@ type Params struct {
 	MaxIdle     uint64 `json:"maxIdleMs"`
 	MaxBytes    uint64 `json:"maxBytes"`    // most bytes of an encoded block
 	MinFee      uint64 `json:"minFee"`      // base units a transaction pays at least
-	BlockReward uint64 `json:"blockReward"` // base units minted to the forger of each block
+	BlockReward uint64 `json:"blockReward"` // base units minted for each block; from version 3 on, for ten seconds
 	// SetDelay: changes of stake in block h act from height h + SetDelay.
 	SetDelay uint64 `json:"setDelay"`
 	// ClockDrift: how far a fresh block's time may be from a voter's clock.
@@ -49,7 +49,8 @@ type StakingParams struct {
 	Unbonding uint64 `json:"unbondingMs"`
 }
 
-// Version is the version of the rules: only from version 2 on there are rules of stake.
+// Version is the first version that has these parameters: 2 with rules of stake, otherwise 1. Version 3 has the parameters of version 2,
+// so read a chain's version from its newest header.
 func (p *Params) Version() uint64 {
 	if p.Staking == (StakingParams{}) {
 		return 1

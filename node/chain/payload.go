@@ -2,7 +2,8 @@ package chain
 
 import "fmt"
 
-// A register has a [Registration] as its payload; transfer, stake and enter have none.
+// A register has a [Registration] as its payload; transfer, stake and enter have none. The payloads of version 3 are in deal.go,
+// asset.go, control.go and accountkeys.go.
 
 // maxPayloadBytes is more than any payload below has.
 const maxPayloadBytes = 1 << 10

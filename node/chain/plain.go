@@ -102,13 +102,14 @@ func (t *Tx) append(dst []byte) []byte {
 
 // cutTxHeads takes the heads of a signed transaction and of its body off b. The rest is empty if they are not there.
 func cutTxHeads(b []byte) []byte {
-	if len(b) < 2 || b[0] != majorArray|2 || b[1] != majorArray|9 {
+	if len(b) < 2 || (b[0] != headWithoutApprovals && b[0] != headWithApprovals) || b[1] != majorArray|9 {
 		return nil
 	}
 	return b[2:]
 }
 
 // Parties reads kind, sender and receiver of an encoded transaction of a block, and skips the rest. Where ok is false, use [DecodeTx].
+// The accounts of a deal are in its payload: see [Tx.Accounts].
 func Parties(b []byte) (kind TxKind, from, to Address, ok bool) {
 	number, b, kindErr := CutUint(cutTxHeads(b))
 	b, hasFrom := cutFixed(from[:], b)
@@ -119,6 +120,7 @@ func Parties(b []byte) (kind TxKind, from, to Address, ok bool) {
 
 // cut reads the encoding of a signed transaction, and reports whether it is one.
 func (t *SignedTx) cut(b []byte) bool {
+	hasApprovals := len(b) > 0 && b[0] == headWithApprovals
 	b = cutTxHeads(b)
 	x := &t.Tx
 	integer := func(into *uint64) (ok bool) {
@@ -131,12 +133,15 @@ func (t *SignedTx) cut(b []byte) bool {
 		return ok
 	}
 	bytes := func(into *[]byte) bool {
-		item, rest, err := CutBytes(b, MaxTxBytes)
+		item, rest, err := CutBytes(b, MaxTxBytesV3)
 		*into, b = append([]byte{}, item...), rest
 		return err == nil
 	}
 	ok := integer((*uint64)(&x.Kind)) && fixed(x.From[:]) && integer(&x.Nonce) && fixed(x.To[:]) && integer(&x.Amount) && integer(&x.Fee) &&
 		integer(&x.ValidUntil) && bytes(&x.Memo) && bytes(&x.Payload) && fixed(t.Signature[:])
+	if ok && hasApprovals {
+		t.Approvals, b, ok = cutApprovals(b)
+	}
 	return ok && len(b) == 0
 }
 

@@ -29,12 +29,32 @@ const (
 	RefusedNoEntry      RefusalCode = "no_entry"
 	RefusedNotEntitled  RefusalCode = "not_entitled"
 	RefusedBadParams    RefusalCode = "bad_params"
+	RefusedNotAgreed    RefusalCode = "not_agreed"
+	RefusedNoAsset      RefusalCode = "no_asset"
+	RefusedFrozen       RefusalCode = "frozen"
 )
 
 // Refusal is the error for a transaction that cannot be accepted as it is.
 type Refusal struct {
 	Code    RefusalCode
-	Message string // for a person: what was wrong, and what to do
+	Message string          // for a person: what was wrong, and what to do
+	Details *RefusalDetails // for a program; nil if there are none
+}
+
+// RefusalDetails locate the cause of a refusal.
+type RefusalDetails struct {
+	Part    *int      `json:"part,omitempty"`    // index, from 0, of the part of a deal that is refused
+	Missing []Missing `json:"missing,omitempty"` // with [RefusedNotAgreed]: who has yet to agree
+}
+
+// InPart returns a copy of the refusal that names a part of a deal by its index. The message counts parts from 1.
+func (r *Refusal) InPart(index int) *Refusal {
+	var details RefusalDetails
+	if r.Details != nil {
+		details = *r.Details
+	}
+	details.Part = &index
+	return &Refusal{Code: r.Code, Message: fmt.Sprintf("part %d: %s", index+1, r.Message), Details: &details}
 }
 
 // Error is the message.

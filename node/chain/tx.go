@@ -21,10 +21,17 @@ const (
 	TxAdjust TxKind = 4 // make what From bonded to the validator To worth the target of Payload
 	TxEnter  TxKind = 5 // join the validator set
 	TxDecide TxKind = 6 // change the parameters, or whether the validator To is barred
+	// From version 3 on.
+	TxDeal   TxKind = 7  // make all payments of Payload, or none
+	TxIssue  TxKind = 8  // create an asset whose issuer is From
+	TxKeys   TxKind = 9  // replace the keys of the account To
+	TxFreeze TxKind = 10 // freeze or unfreeze a holding of To
+	TxTake   TxKind = 11 // move units from a holding of To back to their issuer
 )
 
 var txKindNames = map[TxKind]string{
 	TxTransfer: "transfer", TxRegister: "register", TxStake: "stake", TxAdjust: "adjust", TxEnter: "enter", TxDecide: "decide",
+	TxDeal: "deal", TxIssue: "issue", TxKeys: "keys", TxFreeze: "freeze", TxTake: "take",
 }
 
 // String is the word used in the API and the CLI.
@@ -40,18 +47,21 @@ func (k TxKind) MarshalText() ([]byte, error) { return []byte(k.String()), nil }
 
 // UnmarshalText reads the word.
 func (k *TxKind) UnmarshalText(b []byte) error {
-	for c := TxTransfer; c <= TxDecide; c++ {
+	for c := TxTransfer; c <= TxTake; c++ {
 		if c.String() == string(b) {
 			*k = c
 			return nil
 		}
 	}
-	return fmt.Errorf("%s is not a kind of transaction: use transfer, register, stake, adjust, enter or decide", textfile.Quote(string(b[:min(len(b), maxTextBytes)])))
+	return fmt.Errorf("%s is not a kind of transaction: use transfer, register, stake, adjust, enter, decide, "+
+		"deal, issue, keys, freeze or take", textfile.Quote(string(b[:min(len(b), maxTextBytes)])))
 }
 
 const (
-	// MaxTxBytes caps a signed transaction.
+	// MaxTxBytes caps a signed transaction in versions 1 and 2.
 	MaxTxBytes = 2048
+	// MaxTxBytesV3 caps a signed transaction from version 3 on, and so wherever the version is not known.
+	MaxTxBytesV3 = 16384
 	// MaxMemoBytes caps a memo.
 	MaxMemoBytes = 128
 )
@@ -61,7 +71,7 @@ type Tx struct {
 	_          struct{} `cbor:",toarray"`
 	Kind       TxKind   `json:"kind"`
 	From       Address  `json:"from"`       // pays, and signs
-	Nonce      uint64   `json:"nonce"`      // the account's next: its first transaction has 1
+	Nonce      uint64   `json:"nonce"`      // the account's next: its first transaction has 1. Or a ticket: see [IsTicket]
 	To         Address  `json:"to"`         // receiver or validator; From itself in register
 	Amount     uint64   `json:"amount"`     // 0 in register
 	Fee        uint64   `json:"fee"`        // at least Params.MinFee; goes to the forger
@@ -74,11 +84,13 @@ type Tx struct {
 // Version 1 has heights only.
 const FirstTime = 1 << 40
 
-// SignedTx is a transaction with the signature of From over [TxMessage].
+// SignedTx is a transaction with the signature of From over [TxMessage]. From version 3 on it can have approvals, and the
+// signature can be all zeros.
 type SignedTx struct {
 	_         struct{} `cbor:",toarray"`
 	Tx        Tx
 	Signature Signature
+	Approvals []Approval `json:",omitempty"` // ascending by account, then key; not encoded if empty
 }
 
 // ID is the hash of the unsigned body: it does not change with the signature,
@@ -101,7 +113,7 @@ func SignTx(genesis Hash, t *Tx, sign func(message []byte) [64]byte) []byte {
 
 const txDomain = "posnet/tx/v1"
 
-// signedEnd is what follows the unsigned body in the encoding of a signed transaction: the signature and its head.
+// signedEnd is what follows the unsigned body in the encoding of a transaction without approvals: the signature and its head.
 const signedEnd = 2 + len(Signature{})
 
 // BodyOf is the encoding of the unsigned body within that of a signed transaction, and empty in what is too short to be
@@ -110,7 +122,15 @@ func BodyOf(raw []byte) []byte {
 	if len(raw) < 1+signedEnd {
 		return nil
 	}
-	return raw[1 : len(raw)-signedEnd]
+	if raw[0] != headWithApprovals {
+		return raw[1 : len(raw)-signedEnd]
+	}
+
+	body := form{b: raw, at: 1}
+	if body.item(1) != "" {
+		return nil
+	}
+	return raw[1:body.at]
 }
 
 // AppendTxMessage appends what From signs in a transaction of this encoding, which [DecodeTx] has read.
@@ -118,22 +138,29 @@ func AppendTxMessage(dst []byte, genesis Hash, raw []byte) []byte {
 	return append(append(append(dst, txDomain...), genesis[:]...), BodyOf(raw)...)
 }
 
-// DecodeTx reads a signed transaction and checks what needs no state.
+// DecodeTx reads a signed transaction and checks what needs no state. It reads those of all versions: before a transaction
+// enters a pool or a block, it must also pass [SignedTx.CheckVersion].
 func DecodeTx(b []byte) (*SignedTx, error) {
 	t := new(SignedTx)
-	if len(b) > MaxTxBytes || !t.cut(b) {
+	if len(b) > MaxTxBytesV3 || !t.cut(b) {
 		*t = SignedTx{}
-		if err := Decode(b, t, MaxTxBytes); err != nil { // its error explains what is wrong
+		if err := Decode(b, t, MaxTxBytesV3); err != nil { // its error explains what is wrong
 			return nil, fmt.Errorf("read transaction: %w", err)
 		}
 	}
 	if err := t.Tx.Check(); err != nil {
 		return nil, err
 	}
+	if len(t.Approvals) > 0 {
+		if err := t.checkApprovals(); err != nil {
+			return nil, err
+		}
+	}
 	return t, nil
 }
 
-// Cost is what the transaction takes from its sender's balance, in base units. The sum fits: Check bounds both by the largest supply.
+// Cost is what the transaction takes from its sender's balance, in base units, without the parts of a deal. The sum fits: Check
+// bounds both by the largest supply.
 func (t *Tx) Cost() uint64 { return t.Amount + t.Fee }
 
 // Check refuses transactions that are invalid in any state.
@@ -168,6 +195,8 @@ func (t *Tx) Check() error {
 		}
 	case TxAdjust, TxEnter, TxDecide:
 		return t.checkV2()
+	case TxDeal, TxIssue, TxKeys, TxFreeze, TxTake:
+		return t.checkV3()
 	default:
 		return fmt.Errorf("unknown kind of transaction %d", uint64(t.Kind))
 	}
