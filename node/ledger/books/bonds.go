@@ -112,9 +112,7 @@ func (b *ReferenceLedger) over(height uint64) bool {
 
 // earn distributes the income of a block: section 12.
 func (b *ReferenceLedger) earn(forger chain.Address) {
-	reward := least(N(b.Params.BlockReward), maxSupply.Minus(b.Supply))
-	b.Supply = b.Supply.Plus(reward)
-	income, v := b.fees.Plus(reward), b.Validators[forger]
+	income, v := b.fees.Plus(b.reward()), b.Validators[forger]
 	v.Forged++
 	if b.Version == 1 || v.Shares.IsZero() {
 		b.pay(forger, income)

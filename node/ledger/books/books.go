@@ -34,7 +34,15 @@ type ReferenceLedger struct {
 
 	Votes map[chain.Address]Vote // for decisions, by voter; nil before the first
 
+	// From version 3 on.
+	Pot      Int                          // minted, and not yet the income of a block
+	Keys     map[chain.Address]chain.Keys // of the accounts that have changed theirs
+	Tickets  map[Ticket]TicketUse
+	Assets   map[chain.AssetID]Asset
+	Holdings map[Holder]Holding
+
 	genesis  chain.Hash
+	periods  uint64 // of ten seconds, for which the block at hand mints
 	fees     Int    // of the transactions of the block at hand
 	evidence uint64 // the first height of which the block at hand takes evidence: E
 }
@@ -42,7 +50,8 @@ type ReferenceLedger struct {
 // Account is what an account has.
 type Account struct {
 	Balance Int
-	Nonce   uint64 // of its last transaction
+	Nonce   uint64 // of its last transaction without a ticket
+	Serial  uint64 // how often its keys were changed
 }
 
 // Validator is the state of a registered validator.
@@ -93,6 +102,8 @@ func Open(g *chain.Genesis) (*ReferenceLedger, error) {
 		genesis: g.Hash(), Version: 1, Time: g.Time, Seed: stake.GenesisSeed(g.Hash()), Params: g.Params, Next: g.Params,
 		Accounts: map[chain.Address]*Account{}, Validators: map[chain.Address]*Validator{},
 		Bonds: map[Bonding]*Bond{}, Members: map[chain.Address]bool{}, MarkTime: g.Time,
+		Keys: map[chain.Address]chain.Keys{}, Tickets: map[Ticket]TicketUse{},
+		Assets: map[chain.AssetID]Asset{}, Holdings: map[Holder]Holding{},
 	}
 	if g.Params.Staking != (chain.StakingParams{}) {
 		b.Version = 2
@@ -136,11 +147,7 @@ func (b *ReferenceLedger) Add(block *chain.Block) error {
 		}
 	}
 	for i, raw := range block.Txs {
-		t, err := chain.DecodeTx(raw)
-		if err != nil {
-			return err
-		}
-		if err := b.apply(&t.Tx); err != nil {
+		if err := b.apply(raw, i); err != nil {
 			return fmt.Errorf("block %d, transaction %d: %w", b.Height, i, err)
 		}
 	}
@@ -168,6 +175,11 @@ func (b *ReferenceLedger) draw(h *chain.Header) error {
 // open begins a block with its header fields and its parameters.
 func (b *ReferenceLedger) open(h *chain.Header) {
 	upgraded := b.Version == 1 && h.Version == 2
+	b.periods = 0
+	if b.Version >= 3 { // and so the parent is a block of version 3
+		b.periods = h.Time/10_000 - b.Time/10_000
+	}
+
 	b.Version, b.Height, b.Time, b.fees = h.Version, h.Height, h.Time, N(0)
 	b.Params = b.Next
 	if upgraded {
@@ -210,9 +222,9 @@ func (b *ReferenceLedger) account(a chain.Address) *Account {
 	return b.Accounts[a]
 }
 
-// Sum adds up all money: balances, bonded stake, income due, and the queue. It always equals Supply.
+// Sum adds up all money: balances, bonded stake, income due, the queue and the pot. It always equals Supply.
 func (b *ReferenceLedger) Sum() Int {
-	sum := N(0)
+	sum := b.Pot
 	for _, a := range b.Accounts {
 		sum = sum.Plus(a.Balance)
 	}

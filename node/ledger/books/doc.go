@@ -4,5 +4,5 @@
 // Package sim compares it with the state of every node after every block, and a property test does so over random histories.
 //
 // The input is decided blocks alone. Add refuses what violates sections 5, 7 and 11 to 13; the rest, above all signatures, must be verified
-// before.
+// before: every signature that is not all zeros is taken as valid.
 package books

@@ -17,7 +17,7 @@ func (b *ReferenceLedger) Value(key []byte) []byte {
 	switch key[0] {
 	case 'a':
 		if a := b.Accounts[chain.Address(about)]; a != nil {
-			return chain.Encode([]any{a.Balance.Uint64(), a.Nonce})
+			return a.encode()
 		}
 	case 'v':
 		if v := b.Validators[chain.Address(about)]; v != nil {
@@ -45,18 +45,18 @@ func (b *ReferenceLedger) Value(key []byte) []byte {
 			}
 		}
 	case 's':
-		return chain.Encode([]any{b.Height, b.Time, b.Seed, b.Supply.Uint64()})
+		return b.system()
 	case 'p':
 		return chain.Encode(b.Next)
 	case 't':
 		return b.sets()
 	}
-	return nil
+	return b.valueV3(key[0], about)
 }
 
 // State is all of the state, by key.
 func (b *ReferenceLedger) State() map[string][]byte {
-	keys := []string{"q", "d", "s", "p", "t"}
+	keys := append(b.keysV3(), "q", "d", "s", "p", "t")
 	for a := range b.Accounts {
 		keys = append(keys, "a"+string(a[:]))
 	}
@@ -81,7 +81,23 @@ func (b *ReferenceLedger) State() map[string][]byte {
 	return state
 }
 
-// Fields of version 2 are omitted while all of them are 0.
+// Fields of versions 2 and 3 are omitted while all of them are 0.
+
+func (a *Account) encode() []byte {
+	fields := []any{a.Balance.Uint64(), a.Nonce}
+	if a.Serial != 0 {
+		fields = append(fields, a.Serial)
+	}
+	return chain.Encode(fields)
+}
+
+func (b *ReferenceLedger) system() []byte {
+	fields := []any{b.Height, b.Time, b.Seed, b.Supply.Uint64()}
+	if b.Version >= 3 {
+		fields = append(fields, []any{b.Version, b.Pot.Uint64()})
+	}
+	return chain.Encode(fields)
+}
 
 func (v *Validator) encode() []byte {
 	fields := []any{v.Keys, v.Bonded.Uint64(), v.Shares.Uint64(), v.Registered, v.JailedAt, v.Forged}

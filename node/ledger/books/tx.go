@@ -7,28 +7,85 @@ import (
 	"github.com/posnet/posnet/node/keys"
 )
 
-// apply applies a transaction: section 5.
-func (b *ReferenceLedger) apply(t *chain.Tx) error {
+// apply applies the transaction with this index in its block, with the checks in the order of section 5.
+func (b *ReferenceLedger) apply(raw []byte, index int) error {
+	signed, err := chain.DecodeTx(raw)
+	if err != nil {
+		return err
+	}
+	if err := b.checkForm(signed, len(raw)); err != nil {
+		return err
+	}
+
+	t := &signed.Tx
 	if keys.CheckPublicKey(t.From) != nil {
 		return chain.Refuse(chain.RefusedBadKey, "the sender is not a valid key")
 	}
-	from, cost := b.account(t.From), N(t.Amount).Plus(N(t.Fee))
-	switch {
-	case t.Nonce <= from.Nonce:
-		return chain.Refuse(chain.RefusedNonceUsed, "nonce %d was used: the last was %d", t.Nonce, from.Nonce)
-	case t.Nonce > from.Nonce+1:
-		return chain.Refuse(chain.RefusedNonceGap, "nonce %d is ahead: the last was %d", t.Nonce, from.Nonce)
-	case t.Kind != chain.TxEnter && t.Fee < b.Params.MinFee:
-		return chain.Refuse(chain.RefusedFee, "the fee is %d, and at least %d is needed", t.Fee, b.Params.MinFee)
-	case b.expired(t.ValidUntil):
-		return chain.Refuse(chain.RefusedExpired, "it was valid until %d", t.ValidUntil)
-	case from.Balance.Less(cost):
-		return chain.Refuse(chain.RefusedBalance, "it needs %s, and the account has %s", cost, from.Balance)
+	if err := b.useNonce(t); err != nil {
+		return err
 	}
-	from.Nonce = t.Nonce
-	from.Balance = from.Balance.Minus(cost)
-	b.fees = b.fees.Plus(N(t.Fee))
+	if err := b.checkFee(signed); err != nil {
+		return err
+	}
+	if b.expired(t.ValidUntil) {
+		return chain.Refuse(chain.RefusedExpired, "it was valid until %d", t.ValidUntil)
+	}
+	if err := b.checkAgreement(signed); err != nil {
+		return err
+	}
 
+	if err := b.charge(t.From, N(t.Amount).Plus(N(t.Fee))); err != nil {
+		return err
+	}
+	b.fees = b.fees.Plus(N(t.Fee))
+	return b.effect(t, index)
+}
+
+// checkForm makes the checks of form that depend on the version.
+func (b *ReferenceLedger) checkForm(s *chain.SignedTx, size int) error {
+	t := &s.Tx
+	switch old := b.Version < 3; {
+	case old && (t.Kind >= 7 || len(s.Approvals) > 0):
+		return chain.Refuse(chain.RefusedUnknownKind, "version %d has neither approvals nor kinds from 7 on", b.Version)
+	case old && size > 2048:
+		return chain.Refuse(chain.RefusedTooLarge, "it has %d bytes", size)
+	case old && s.Signature == chain.Signature{}:
+		return chain.Refuse(chain.RefusedSignature, "it is not signed")
+	case !old && t.Nonce >= 1<<53:
+		return chain.Refuse(chain.RefusedMalformed, "nonce %d is above all tickets", t.Nonce)
+	case b.isTicket(t.Nonce) && t.ValidUntil == 0:
+		return chain.Refuse(chain.RefusedMalformed, "it has a ticket and does not expire")
+	}
+	return nil
+}
+
+// checkFee requires the least fee for each unit of weight.
+func (b *ReferenceLedger) checkFee(s *chain.SignedTx) error {
+	parts, err := partsOf(&s.Tx)
+	if err != nil {
+		return err
+	}
+
+	weight := uint64(max(1, len(parts)) + len(s.Approvals))
+	needed := N(b.Params.MinFee).Times(N(weight))
+	if s.Tx.Kind != chain.TxEnter && N(s.Tx.Fee).Less(needed) {
+		return chain.Refuse(chain.RefusedFee, "the fee is %d, and at least %s is needed", s.Tx.Fee, needed)
+	}
+	return nil
+}
+
+// charge takes POS from a balance. Even an amount of 0 creates the account.
+func (b *ReferenceLedger) charge(account chain.Address, amount Int) error {
+	a := b.account(account)
+	if a.Balance.Less(amount) {
+		return chain.Refuse(chain.RefusedBalance, "it needs %s, and the account has %s", amount, a.Balance)
+	}
+	a.Balance = a.Balance.Minus(amount)
+	return nil
+}
+
+// effect does what the kind is for.
+func (b *ReferenceLedger) effect(t *chain.Tx, index int) error {
 	if t.Kind > chain.TxStake && b.Version == 1 {
 		return chain.Refuse(chain.RefusedUnknownKind, "version 1 has no transactions of kind %s", t.Kind)
 	}
@@ -49,6 +106,16 @@ func (b *ReferenceLedger) apply(t *chain.Tx) error {
 		return b.enter(t.From)
 	case chain.TxDecide:
 		return b.decide(t)
+	case chain.TxDeal:
+		return b.deal(t)
+	case chain.TxIssue:
+		return b.issue(t, index)
+	case chain.TxKeys:
+		return b.changeKeys(t)
+	case chain.TxFreeze:
+		return b.freeze(t)
+	case chain.TxTake:
+		return b.take(t)
 	}
 	return chain.Refuse(chain.RefusedUnknownKind, "there are no transactions of kind %s", t.Kind)
 }
