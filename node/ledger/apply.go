@@ -26,11 +26,11 @@ type Input struct {
 	// Certificate is that of the parent; nil at height 1.
 	Certificate *chain.Certificate
 	// Decoded returns the transaction of these signed bytes and its id, if it was
-	// decoded and its signature verified at admission. Nil: none was.
+	// decoded and all its signatures verified at admission. Nil: none was.
 	Decoded func(signed []byte) (*chain.SignedTx, chain.Hash, bool)
 	// Cached, if set, calls found for any of some accounts that exist, with exactly
 	// the values that the Reader has. Which ones does not change the outcome.
-	Cached func(some []chain.Address, found func(i int, balance, nonce uint64))
+	Cached func(some []chain.Address, found func(i int, balance, nonce, serial uint64))
 	// Sets caches decoded validator sets; nil: no cache.
 	Sets *stake.SetCache
 	// Signatures caches valid signatures; nil: no cache.
@@ -75,13 +75,23 @@ type Outcome struct {
 	Changes []KV // values to write, ascending by key
 	Tree    tree.Change
 	Payouts Payouts
+	Income  uint64 // fees and reward, which the forger and its stakers share
 	System  System
 	Params  chain.Params // from the next height
 	Next    *stake.Set   // of the next height
 	Pending bool         // another set is scheduled after the next height
+
+	others []chain.Address // affected by a transaction that another account sent
 }
 
-// Senders lists the sender of each transaction. No other account has a new nonce or a lower balance.
+// Version is the version of the protocol after the block.
+func (o *Outcome) Version() uint64 { return Version(&o.Params, &o.System) }
+
+// Affected lists the senders, and the other accounts that were debited, frozen, unfrozen or given new keys. It may
+// repeat them. No other account can spend less than before the block.
+func (o *Outcome) Affected() []chain.Address { return append(o.Senders(), o.others...) }
+
+// Senders lists the sender of each transaction. No other account has used a nonce or a ticket.
 func (o *Outcome) Senders() []chain.Address {
 	senders := make([]chain.Address, len(o.Txs))
 	for i, tx := range o.Txs {
@@ -143,6 +153,7 @@ func (x *execution) try(t openTx) error {
 		return x.tx(t)
 	}
 	block, fees, payouts := x.state, x.fees, x.payouts
+	others := x.others
 	if x.trial == nil {
 		x.trial = newOverlay(block, 2)
 	}
@@ -153,6 +164,7 @@ func (x *execution) try(t openTx) error {
 		block.merge(x.state)
 	} else {
 		x.fees, x.payouts = fees, payouts
+		x.others = others
 	}
 	x.state = block
 	return err
@@ -198,7 +210,11 @@ type execution struct {
 	latest    *stake.Set               // the last one that is scheduled, before this block
 	weights   map[chain.Address]uint64 // changes of this block to it; 0: removed
 	joining   int                      // members of weights that are not in latest; for version 1
+	assets    assetCache
+	others    []chain.Address // see Outcome
+	upgraded  bool            // this is the first block of its version
 	fees      uint64
+	income    uint64
 	payouts   Payouts
 	results   [][]byte
 	ids       []chain.Hash
@@ -271,7 +287,7 @@ func (x *execution) finish(t tree.Reader, txs []*chain.SignedTx) (*Outcome, erro
 	}
 	out := &Outcome{
 		Results: chain.MerkleRoot(x.results), TxIDs: x.ids, Txs: txs, Changes: x.state.changes(), Payouts: x.payouts,
-		System: x.system, Params: x.later, Next: next,
+		Income: x.income, System: x.system, Params: x.later, Next: next, others: x.others,
 		Pending: x.sets[len(x.sets)-1].From > x.in.Height+1,
 	}
 	root, change, err := tree.Apply(t, x.in.Height-1, x.in.Height, updates(out.Changes))

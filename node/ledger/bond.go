@@ -129,7 +129,7 @@ func (x *execution) stake(t *chain.Tx) error {
 func (x *execution) adjust(t *chain.Tx) error {
 	target, err := t.Target()
 	if err != nil {
-		return chain.Refuse(chain.RefusedMalformed, "%v", err)
+		return malformed(err)
 	}
 	s, err := loadBond(x.state, t.From, t.To)
 	if err != nil {

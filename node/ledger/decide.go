@@ -63,7 +63,7 @@ func (x *execution) decision(t *chain.Tx) (act func() error, err error) {
 	if !t.To.IsZero() {
 		barred, err := t.Barred()
 		if err != nil {
-			return nil, chain.Refuse(chain.RefusedMalformed, "%v", err)
+			return nil, malformed(err)
 		}
 		var v Validator
 		known, err := Load(x.state, ValidatorKey(t.To), &v)
@@ -77,7 +77,7 @@ func (x *execution) decision(t *chain.Tx) (act func() error, err error) {
 	}
 	replaces, p, err := t.ParamsChange()
 	if err != nil {
-		return nil, chain.Refuse(chain.RefusedMalformed, "%v", err)
+		return nil, malformed(err)
 	}
 	if replaces != x.later.Hash() {
 		return nil, chain.Refuse(chain.RefusedBadParams, "the parameters have changed since this was proposed: read them again, and repeat the proposal")

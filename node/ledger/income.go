@@ -7,15 +7,15 @@ import (
 	"github.com/posnet/posnet/node/chain"
 )
 
-// reward distributes the income of the block: the fees, and the block reward as far as the largest supply allows. In version 1 all of it
-// goes to the forger. From version 2 on the forger gets the commission, and the rest is divided equally among the shares of its stake.
+// reward distributes the income of the block: the fees and its reward. In version 1 all of it goes to the forger. From
+// version 2 on the forger gets the commission, and the rest is divided equally among the shares of its stake.
 func (x *execution) reward() error {
-	mint := min(x.params.BlockReward, chain.MaxSupply-x.system.Supply)
-	x.system.Supply += mint
-	income, err := chain.Add(x.fees, mint)
+	income, err := chain.Add(x.fees, x.drawReward())
 	if err != nil {
 		return err
 	}
+	x.income = income
+
 	var v Validator
 	found, err := Load(x.state, ValidatorKey(x.in.Forger), &v)
 	if err != nil {

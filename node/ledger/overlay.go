@@ -67,6 +67,10 @@ func accountOf(key []byte) (a chain.Address, ok bool) {
 
 func (o *overlay) put(key []byte, v any) { o.changed[string(key)] = chain.Encode(v) }
 
+func (o *overlay) putHolding(a chain.Address, asset chain.AssetID, h Holding) {
+	o.changed[string(HoldingKey(a, asset))] = h.encode()
+}
+
 // getAccount is [findAccount] without encoding and decoding.
 func (o *overlay) getAccount(a chain.Address) (acc Account, found bool, err error) {
 	if i, ok := o.index[a]; ok {

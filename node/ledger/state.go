@@ -1,6 +1,7 @@
 package ledger
 
 import (
+	"encoding/binary"
 	"fmt"
 
 	"github.com/posnet/posnet/node/chain"
@@ -17,6 +18,7 @@ type Account struct {
 	_       struct{} `cbor:",toarray"`
 	Balance uint64   // base units
 	Nonce   uint64   // of the last applied transaction; the next has one more
+	Serial  uint64   // number of changes of its keys; 0: only its own key speaks for it
 }
 
 // Validator is a registered validator.
@@ -83,7 +85,28 @@ type System struct {
 	Height uint64
 	Time   uint64     // of the block, Unix milliseconds
 	Seed   chain.Hash // seed(Height)
-	Supply uint64     // sum of all balances and bonds, of what leaves and of what is due
+	Supply uint64     // sum of all balances and bonds, of what leaves, of what is due, and of the pot
+
+	Protocol Protocol // zero before version 3
+}
+
+// Protocol is the part of [System] that version 3 added.
+type Protocol struct {
+	_       struct{} `cbor:",toarray"`
+	Version uint64
+	Pot     uint64 // base units that are minted and not paid out yet
+}
+
+// MarshalCBOR leaves out the field that versions 1 and 2 do not have.
+func (s System) MarshalCBOR() ([]byte, error) {
+	type all System
+	return chain.MarshalShort(all(s), s.Protocol)
+}
+
+// UnmarshalCBOR reads the records of all versions.
+func (s *System) UnmarshalCBOR(b []byte) error {
+	type all System
+	return chain.UnmarshalShort(b, (*all)(s), 5, s.Protocol)
 }
 
 // SetEntry is a validator set and the height it acts from.
@@ -102,6 +125,34 @@ func AccountKey(a chain.Address) []byte {
 
 // accountPrefix is the lowest letter of all.
 const accountPrefix = 'a'
+
+// KeysKey is the key of the [chain.Keys] of an account whose serial is above 0.
+func KeysKey(a chain.Address) []byte { return append([]byte{'m'}, a[:]...) }
+
+// TicketKey is the key of a [Ticket].
+func TicketKey(a chain.Address, nonce uint64) []byte { return numberedKey('n', a, nonce) }
+
+// AssetKey is the key of an [Asset].
+func AssetKey(asset chain.AssetID) []byte {
+	return binary.BigEndian.AppendUint64([]byte{AssetPrefix}, uint64(asset))
+}
+
+// AssetPrefix begins the keys of assets.
+const AssetPrefix = 'i'
+
+// HoldingKey is the key of a [Holding].
+func HoldingKey(a chain.Address, asset chain.AssetID) []byte {
+	return numberedKey(HoldingPrefix, a, uint64(asset))
+}
+
+// HoldingPrefix begins the keys of holdings.
+const HoldingPrefix = 'h'
+
+func numberedKey(prefix byte, a chain.Address, n uint64) []byte {
+	key := make([]byte, 0, 1+len(a)+8)
+	key = append(append(key, prefix), a[:]...)
+	return binary.BigEndian.AppendUint64(key, n)
+}
 
 // ValidatorKey is the key of a [Validator].
 func ValidatorKey(a chain.Address) []byte { return append([]byte{'v'}, a[:]...) }
@@ -187,17 +238,32 @@ func findAccount(r Reader, a chain.Address) (acc Account, found bool, err error)
 }
 
 // maxAccountBytes is the longest encoding of an account.
-const maxAccountBytes = 1 + 9 + 9
+const maxAccountBytes = 1 + 9 + 9 + 9
 
 // encode appends the canonical encoding, by hand: two accounts change with every transfer.
 func (a *Account) encode(dst []byte) []byte {
-	return chain.AppendUint(chain.AppendUint(chain.AppendArray(dst, 2), a.Balance), a.Nonce)
+	if a.Serial == 0 {
+		return chain.AppendUint(chain.AppendUint(chain.AppendArray(dst, 2), a.Balance), a.Nonce)
+	}
+	dst = chain.AppendUint(chain.AppendUint(chain.AppendArray(dst, 3), a.Balance), a.Nonce)
+	return chain.AppendUint(dst, a.Serial)
+}
+
+// MarshalCBOR leaves out a serial of 0.
+func (a Account) MarshalCBOR() ([]byte, error) { return a.encode(nil), nil }
+
+// UnmarshalCBOR reads the records of all versions.
+func (a *Account) UnmarshalCBOR(b []byte) error {
+	if !a.Decode(b) {
+		return fmt.Errorf("%x is not an account", b)
+	}
+	return nil
 }
 
 // Decode reads the canonical encoding, and reports whether it is one.
 func (a *Account) Decode(b []byte) bool {
 	n, b, err := chain.CutArray(b)
-	if err != nil || n != 2 {
+	if err != nil || n != 2 && n != 3 {
 		return false
 	}
 	a.Balance, b, err = chain.CutUint(b)
@@ -205,5 +271,13 @@ func (a *Account) Decode(b []byte) bool {
 		return false
 	}
 	a.Nonce, b, err = chain.CutUint(b)
-	return err == nil && len(b) == 0
+	if err != nil {
+		return false
+	}
+	if n == 2 {
+		a.Serial = 0
+		return len(b) == 0
+	}
+	a.Serial, b, err = chain.CutUint(b)
+	return err == nil && len(b) == 0 && a.Serial != 0
 }

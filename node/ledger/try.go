@@ -17,8 +17,8 @@ type DryRunner struct {
 	next   *execution // is only copied
 }
 
-// Try returns an error unless the effect of a transaction is possible on the decided state. It checks neither nonce and balance of its
-// sender nor its signatures, which a pool checks itself.
+// Try returns an error unless the effect of a transaction is possible on the decided state. It checks neither nonce, fee and amount of its
+// sender nor its signatures and who agrees, which a pool checks itself.
 func (m *DryRunner) Try(r Reader, genesis chain.Hash, t *chain.Tx) error {
 	x, err := m.begin(r, genesis)
 	if err != nil {

@@ -37,30 +37,3 @@ func CheckRoots(h *chain.Header, o *Outcome) error {
 	}
 	return nil
 }
-
-// setVersion checks the version of the block, and upgrades the state to it: version 2 begins with the first block that has it.
-func (x *execution) setVersion() error {
-	current := x.params.Version()
-	x.version = max(x.in.Version, 1)
-	if x.in.Version == 0 {
-		x.version = current
-	}
-	if x.version != current && x.version != current+1 || x.version > chain.HeaderVersion {
-		return fmt.Errorf("block %d has version %d after one of version %d", x.in.Height, x.version, current)
-	}
-	x.stored = x.unbonding
-	if x.version > current {
-		x.beginV2()
-	}
-	x.later = x.params
-	return nil
-}
-
-// beginV2 gives a chain of version 1 parameters under which nothing changes except that stake can leave.
-func (x *execution) beginV2() {
-	x.unbonding.Past = x.in.Height
-	from := x.evidenceFrom()
-	x.params.Staking = chain.UpgradedStaking()
-	x.state.put(ParamsKey(), x.params)
-	x.unbonding = Unbonding{Past: from, Mark: x.in.Height, MarkTime: x.in.Time}
-}

@@ -133,10 +133,10 @@ func (w *world) apply(in Input) (*Outcome, error) {
 		plain.Refused = func(int, error) {}
 	}
 	want, wantErr := Apply(w, nodes(w.nodes), plain)
-	in.Cached = func(some []chain.Address, found func(i int, balance, nonce uint64)) {
+	in.Cached = func(some []chain.Address, found func(i int, balance, nonce, serial uint64)) {
 		for i, address := range some {
 			if a := new(Account); (uint64(address[0])+in.Height)%2 == 0 && a.Decode(w.values[string(AccountKey(address))]) {
-				found(i, a.Balance, a.Nonce)
+				found(i, a.Balance, a.Nonce, a.Serial)
 			}
 		}
 	}

@@ -255,10 +255,10 @@ func TestACachedAccountDoesNotVouchForAnother(t *testing.T) {
 	state := newLedger()
 	state.balance[ann.addr], state.balance[bob.addr], state.nonce[bob.addr] = 1000, 50, 4
 	p := newPool(t, state, func(c *mempool.Config) {
-		c.Cached = func(some []chain.Address, found func(i int, balance, nonce uint64)) {
+		c.Cached = func(some []chain.Address, found func(i int, balance, nonce, serial uint64)) {
 			for i, a := range some {
 				if state.balance[a] > 0 {
-					found(i, state.balance[a], state.nonce[a])
+					found(i, state.balance[a], state.nonce[a], 0)
 				}
 			}
 		}

@@ -34,7 +34,7 @@ type Config struct {
 	Now   func() uint64
 	State StateReader
 	// Cached, if set, calls found for those of some accounts that exist in State and are at hand.
-	Cached     func(some []chain.Address, found func(i int, balance, nonce uint64))
+	Cached     func(some []chain.Address, found func(i int, balance, nonce, serial uint64))
 	PublicKeys *keys.SignatureCache // public keys found good before, which the pool adds to; nil: check all
 	// Signatures are those of transactions found good before, which the pool adds to. Only pools of one process that share it
 	// gain from it: a pool knows what it admitted. Nil: check all.

@@ -32,10 +32,10 @@ func TestAPoolHoldsItsPromisesWhateverHappens(t *testing.T) {
 		p, err := mempool.New(mempool.Config{
 			Genesis: genesis, Params: params(), State: state,
 			MaxTxs: smallTxs, MaxPerAccount: smallPerAccount, MaxBytes: smallBytes,
-			Cached: func(some []chain.Address, found func(i int, balance, nonce uint64)) {
+			Cached: func(some []chain.Address, found func(i int, balance, nonce, serial uint64)) {
 				for i, a := range some {
 					if state.balance[a]%2 == 1 { // so that each account is cached at some times only
-						found(i, state.balance[a], state.nonce[a])
+						found(i, state.balance[a], state.nonce[a], 0)
 					}
 				}
 			},

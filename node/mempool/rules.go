@@ -32,7 +32,7 @@ func (p *Pool) readCached(results []Result) {
 			txs, parties = append(txs, r.Tx), append(parties, r.Tx.Body.From, r.Tx.Body.To)
 		}
 	}
-	p.cfg.Cached(parties, func(i int, balance, nonce uint64) {
+	p.cfg.Cached(parties, func(i int, balance, nonce, _ uint64) {
 		if tx := txs[i/2]; i%2 == 0 {
 			tx.fromExists, tx.precheckedAt.balance, tx.precheckedAt.nonce = true, balance, nonce
 		} else {

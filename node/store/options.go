@@ -42,6 +42,7 @@ type Options struct {
 	TreeFileBytes int64
 
 	// StateCacheBytes bounds the cache of state values at the tip; 0 means 32 MiB, some 400,000 accounts.
+	// On a chain with assets, their holdings may take half as much again.
 	StateCacheBytes int64
 
 	// Logger takes Pebble's messages and the store's own; nil discards them.

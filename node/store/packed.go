@@ -28,7 +28,8 @@ const (
 	packedNextSet byte = 1 << iota
 	packedProof
 	packedParent
-	packedVersion2 // without it the block has version 1
+	packedVersion2 // without this and the next, the block has version 1
+	packedVersion3
 )
 
 func isPacked(stored []byte) bool { return len(stored) > 0 && stored[0] == packedForm }
@@ -105,7 +106,8 @@ func (s *dictionary) pack(raw []byte, height uint64) (stored []byte, b *chain.Bl
 func (s *dictionary) append(dst []byte, b *chain.Block) ([]byte, error) {
 	h := &b.Header
 	has := byte(0)
-	for flag, is := range []bool{h.NextSet != h.Set, len(h.VRFProof) > 0, b.Certificate != nil, h.Version == 2} { // as the constants
+	flags := []bool{h.NextSet != h.Set, len(h.VRFProof) > 0, b.Certificate != nil, h.Version == 2, h.Version == 3}
+	for flag, is := range flags { // in the order of the constants
 		if is {
 			has |= 1 << flag
 		}
@@ -168,13 +170,16 @@ func (s *dictionary) expand(stored []byte, height uint64) ([]byte, error) {
 func (s *dictionary) unpack(stored []byte, height uint64) (*chain.Block, error) {
 	u := unpacker{rest: stored}
 	form, has := u.take(1), u.take(1)
-	if u.truncated || form[0] != packedForm || has[0]&^(packedNextSet|packedProof|packedParent|packedVersion2) != 0 {
+	if u.truncated || form[0] != packedForm || has[0]&^(packedNextSet|packedProof|packedParent|packedVersion2|packedVersion3) != 0 {
 		return nil, errPacked
 	}
 	b := &chain.Block{Header: chain.Header{Version: 1, Genesis: s.genesis, Height: height, VRFProof: []byte{}}}
 	h := &b.Header
 	if has[0]&packedVersion2 != 0 {
 		h.Version = 2
+	}
+	if has[0]&packedVersion3 != 0 {
+		h.Version = 3
 	}
 	h.Round, h.Time = u.number(), u.number()
 	h.Forger, h.Set = chain.Address(u.name(s)), u.name(s)

@@ -2,6 +2,7 @@ package store
 
 import (
 	"math"
+	"slices"
 	"sync"
 
 	"github.com/posnet/posnet/node/cache"
@@ -11,36 +12,58 @@ import (
 
 // stateCache holds the values of accounts at the tip that were recently written or read: an account is read when its transaction
 // arrives, when that is executed and when the pool is updated, and a read of the database costs more than checking the signature. Of the
-// rest of the state a block reads only a few values.
+// rest of the state a block reads only a few values, except for holdings and assets, which each part of a deal reads.
 type stateCache struct {
 	mu     sync.Mutex
 	height uint64 // of the tip whose values these are
-	values *cache.Cache[accountKey, accountValue]
+	values *cache.Cache[accountKey, shortValue]
+
+	holdings *cache.Cache[holdingKey, shortValue]
+	assets   *cache.Cache[assetKey, []byte] // only those that exist; they never change
 }
 
 // Nearly all keys of the state are those of accounts. Others of the same length have longer values.
 const (
-	accountKeySize   = 1 + 32
-	accountValueSize = 22
+	accountKeySize = 1 + 32
+	shortValueSize = 22
 
 	// cacheEntryBytes is what an entry takes, with its share of the index.
 	cacheEntryBytes = 80
 )
 
-type accountKey [accountKeySize]byte
+const (
+	holdingKeySize = 1 + 32 + 8
+	assetKeySize   = 1 + 8
 
-type accountValue struct {
+	cachedAssets = 4096 // of at most 200 bytes each
+)
+
+type (
+	accountKey [accountKeySize]byte
+	holdingKey [holdingKeySize]byte
+	assetKey   [assetKeySize]byte
+)
+
+func isHolding(key []byte) bool { return len(key) == holdingKeySize && key[0] == ledger.HoldingPrefix }
+func isAsset(key []byte) bool   { return len(key) == assetKeySize && key[0] == ledger.AssetPrefix }
+
+type shortValue struct {
 	size  uint8 // or one of the following
-	bytes [accountValueSize]byte
+	bytes [shortValueSize]byte
 }
 
 const (
-	noAccount = 255 // the state has no such key
-	tooLong   = 254 // the value does not fit
+	noValue = 255 // the state has no such key
+	tooLong = 254 // the value does not fit
 )
 
 func newStateCache(bytes int64) *stateCache {
-	return &stateCache{values: cache.New[accountKey, accountValue](int(bytes / cacheEntryBytes))}
+	entries := int(bytes / cacheEntryBytes)
+	return &stateCache{
+		values:   cache.New[accountKey, shortValue](entries),
+		holdings: cache.New[holdingKey, shortValue](entries / 2),
+		assets:   cache.New[assetKey, []byte](cachedAssets),
+	}
 }
 
 // anyHeight stands for the tip, whatever its height.
@@ -50,16 +73,32 @@ const anyHeight = math.MaxUint64
 func (c *stateCache) get(key []byte, height uint64) (value []byte, known bool) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if len(key) != accountKeySize || height != anyHeight && height != c.height {
+	if height != anyHeight && height != c.height {
 		return nil, false
 	}
-	switch v := c.values.Get(accountKey(key)); {
+
+	switch {
+	case len(key) == accountKeySize:
+		return c.values.Get(accountKey(key)).value()
+	case isHolding(key):
+		return c.holdings.Get(holdingKey(key)).value()
+	case isAsset(key):
+		if record := c.assets.Get(assetKey(key)); record != nil {
+			return slices.Clone(*record), true
+		}
+	}
+	return nil, false
+}
+
+// value returns a copy of the value, nil for none, and whether the cache knows it. v may be nil.
+func (v *shortValue) value() (value []byte, known bool) {
+	switch {
 	case v == nil || v.size == tooLong:
 		return nil, false
-	case v.size == noAccount:
+	case v.size == noValue:
 		return nil, true
 	default:
-		return append(make([]byte, 0, accountValueSize), v.bytes[:v.size]...), true
+		return append(make([]byte, 0, shortValueSize), v.bytes[:v.size]...), true
 	}
 }
 
@@ -78,31 +117,40 @@ func (c *stateCache) apply(changes []KV, height uint64) {
 	defer c.mu.Unlock()
 	c.height = height
 	key := func(i int) (key accountKey) { copy(key[:], changes[i].Key); return key }
-	c.values.GetAll(len(changes), key, func(i int, _ *accountValue) { c.set(changes[i].Key, changes[i].Value) })
+	c.values.GetAll(len(changes), key, func(i int, _ *shortValue) { c.set(changes[i].Key, changes[i].Value) })
 }
 
 // CachedAccounts calls found for those of some accounts that exist at the tip and are cached, which is much faster than to read them one
 // by one. found must not call the store.
-func (s *Store) CachedAccounts(some []chain.Address, found func(i int, balance, nonce uint64)) {
+func (s *Store) CachedAccounts(some []chain.Address, found func(i int, balance, nonce, serial uint64)) {
 	s.state.mu.Lock()
 	defer s.state.mu.Unlock()
 	key := func(i int) accountKey { return accountKey(ledger.AccountKey(some[i])) }
-	s.state.values.GetAll(len(some), key, func(i int, v *accountValue) {
-		if a := new(ledger.Account); v != nil && v.size <= accountValueSize && a.Decode(v.bytes[:v.size]) {
-			found(i, a.Balance, a.Nonce)
+	s.state.values.GetAll(len(some), key, func(i int, v *shortValue) {
+		if a := new(ledger.Account); v != nil && v.size <= shortValueSize && a.Decode(v.bytes[:v.size]) {
+			found(i, a.Balance, a.Nonce, a.Serial)
 		}
 	})
 }
 
 func (c *stateCache) set(key, value []byte) {
-	v := accountValue{size: tooLong}
 	switch {
-	case len(key) != accountKeySize:
-		return
+	case len(key) == accountKeySize:
+		c.values.Put(accountKey(key), shortValueOf(value))
+	case isHolding(key):
+		c.holdings.Put(holdingKey(key), shortValueOf(value))
+	case isAsset(key) && value != nil:
+		c.assets.Put(assetKey(key), slices.Clone(value))
+	}
+}
+
+func shortValueOf(value []byte) shortValue {
+	v := shortValue{size: tooLong}
+	switch {
 	case value == nil:
-		v.size = noAccount
-	case len(value) <= accountValueSize:
+		v.size = noValue
+	case len(value) <= shortValueSize:
 		v.size = uint8(copy(v.bytes[:], value))
 	}
-	c.values.Put(accountKey(key), v)
+	return v
 }

@@ -43,7 +43,7 @@ func TestTheCacheOfStateGivesTheLatestValueOrNone(t *testing.T) {
 				for _, k := range rapid.SliceOfNDistinct(key, 0, 4, rapid.ID[string]).Draw(t, "keys") {
 					kv := KV{Key: []byte(k)}
 					if rapid.IntRange(0, 4).Draw(t, "deleted") > 0 {
-						size := rapid.SampledFrom([]int{0, 1, accountValueSize, accountValueSize + 1, 30}).Draw(t, "size")
+						size := rapid.SampledFrom([]int{0, 1, shortValueSize, shortValueSize + 1, 30}).Draw(t, "size")
 						kv.Value = bytes.Repeat([]byte{byte(len(tips))}, size)
 					}
 					next[k] = kv.Value
@@ -84,10 +84,10 @@ func TestTheCacheOfStateFollowsAValueThatGrows(t *testing.T) {
 	t.Parallel()
 	c := newStateCache(1 << 20)
 	key := make([]byte, accountKeySize)
-	for i, size := range []int{1, accountValueSize, accountValueSize + 1, 100, 2, 50} {
+	for i, size := range []int{1, shortValueSize, shortValueSize + 1, 100, 2, 50} {
 		value := bytes.Repeat([]byte{byte(i)}, size)
 		c.apply([]KV{{Key: key, Value: value}}, uint64(i))
-		if v, known := c.get(key, anyHeight); known != (size <= accountValueSize) || known && !bytes.Equal(v, value) {
+		if v, known := c.get(key, anyHeight); known != (size <= shortValueSize) || known && !bytes.Equal(v, value) {
 			t.Errorf("of %d bytes the value is %x, %v, want %x", size, v, known, value)
 		}
 	}
@@ -121,7 +121,7 @@ func TestOnlyAccountsThatExistAreReportedAsCached(t *testing.T) {
 		{Key: ledger.ValidatorKey(unknown), Value: chain.Encode(ledger.Account{Balance: 1})},
 	}, 1)
 	var got [][3]uint64
-	s.CachedAccounts([]chain.Address{deleted, exists, damaged, unknown, exists}, func(i int, balance, nonce uint64) {
+	s.CachedAccounts([]chain.Address{deleted, exists, damaged, unknown, exists}, func(i int, balance, nonce, _ uint64) {
 		got = append(got, [3]uint64{uint64(i), balance, nonce})
 	})
 	if want := [][3]uint64{{1, 1 << 60, 7}, {4, 1 << 60, 7}}; !slices.Equal(got, want) {
