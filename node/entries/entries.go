@@ -17,10 +17,10 @@ import (
 // ErrMismatch means that payouts or a position do not belong to a block.
 var ErrMismatch = errors.New("it does not fit the block")
 
-// Of returns all entries of a block.
-func Of(b *chain.Block, paid *ledger.Payouts) (all []api.Entry, err error) {
+// Of returns all entries of a block. names may be nil if the block has no asset but POS.
+func Of(b *chain.Block, paid *ledger.Payouts, names Names) (all []api.Entry, err error) {
 	for index := range len(b.Txs) + 1 {
-		all, err = Append(all, b, paid, index)
+		all, err = Append(all, b, paid, index, names)
 		if err != nil {
 			return nil, err
 		}
@@ -30,8 +30,9 @@ func Of(b *chain.Block, paid *ledger.Payouts) (all []api.Entry, err error) {
 
 // Append appends the entries of one position in a block: those of the transaction with an index, or with the index
 // len(b.Txs) those of the block's own payouts. The entries do not keep the block in memory.
-func Append(dst []api.Entry, b *chain.Block, paid *ledger.Payouts, index int) ([]api.Entry, error) {
+func Append(dst []api.Entry, b *chain.Block, paid *ledger.Payouts, index int, names Names) ([]api.Entry, error) {
 	at := newPosition(dst, &b.Header, index)
+	at.names = names
 
 	var err error
 	switch {
@@ -67,7 +68,10 @@ type position struct {
 	entries []api.Entry
 	lines   int       // how many of the entries are of this position
 	shared  api.Entry // the fields that all lines have in common
-	signer  []chain.Address
+	names   Names
+
+	signer    []chain.Address                   // the sender, if the transaction has no approvals
+	approvers map[chain.Address][]chain.Address // else the keys that signed, by account
 
 	idPrefix, idSuffix string // around the number of the line
 }
@@ -91,22 +95,36 @@ func newPosition(dst []api.Entry, h *chain.Header, index int) position {
 
 // add adds a line, unless its amount is 0.
 func (p *position) add(kind string, account chain.Address, counterparty *chain.Address, amount int64) {
-	if amount == 0 {
-		return
+	if amount != 0 {
+		p.addLine(kind, account, counterparty, amount)
 	}
+}
 
+func (p *position) addLine(kind string, account chain.Address, counterparty *chain.Address, amount int64) {
 	entry := p.shared
 	entry.ID = p.idPrefix + strconv.Itoa(p.lines) + p.idSuffix
 	entry.Kind = kind
 	entry.Account = account
 	entry.Counterparty = counterparty
 	entry.Amount = api.SignedUnits(amount)
+	entry.ApprovedBy = p.approvers[account]
 	if slices.Contains(p.signer, account) {
 		entry.ApprovedBy = p.signer
 	}
 
 	p.entries = append(p.entries, entry)
 	p.lines++
+}
+
+// setMemo sets the memo of the lines that follow.
+func (p *position) setMemo(memo []byte) {
+	p.shared.Memo = ""
+	p.shared.MemoHex = nil
+	if utf8.Valid(memo) {
+		p.shared.Memo = string(memo)
+	} else {
+		p.shared.MemoHex = slices.Clone(memo)
+	}
 }
 
 func (p *position) addTransaction(raw []byte, paid []ledger.Payout) error {
@@ -116,14 +134,13 @@ func (p *position) addTransaction(raw []byte, paid []ledger.Payout) error {
 	}
 	tx := &signed.Tx
 	from, to := tx.From, tx.To
-	amount := int64(tx.Amount) // amounts are below the largest supply, 2^60
 
 	p.shared.Transaction = new(tx.ID())
-	p.signer = []chain.Address{from}
-	if utf8.Valid(tx.Memo) {
-		p.shared.Memo = string(tx.Memo)
+	p.setMemo(tx.Memo)
+	if len(signed.Approvals) == 0 {
+		p.signer = []chain.Address{from}
 	} else {
-		p.shared.MemoHex = slices.Clone(tx.Memo)
+		p.approvers = approvers(signed)
 	}
 
 	var refunded, earned int64
@@ -139,20 +156,39 @@ func (p *position) addTransaction(raw []byte, paid []ledger.Payout) error {
 		}
 	}
 
+	if err := p.addEffect(tx, refunded); err != nil {
+		return err
+	}
+	p.shared.Asset = api.AssetPOS
+	p.add(api.EntryFee, from, nil, -int64(tx.Fee))
+	p.add(api.EntryEarned, from, &to, earned)
+	return nil
+}
+
+// addEffect adds the lines that come before the fee.
+func (p *position) addEffect(tx *chain.Tx, refunded int64) error {
+	amount := int64(tx.Amount) // amounts are at most the largest supply, 2^60
+
 	switch tx.Kind {
 	case chain.TxTransfer:
-		if from != to {
-			p.add(api.EntrySent, from, &to, -amount)
-			p.add(api.EntryReceived, to, &from, amount)
+		if tx.From != tx.To {
+			p.add(api.EntrySent, tx.From, new(tx.To), -amount)
+			p.add(api.EntryReceived, tx.To, new(tx.From), amount)
 		}
 	case chain.TxStake, chain.TxAdjust:
-		p.add(api.EntryStaked, from, &to, refunded-amount)
-	case chain.TxRegister, chain.TxEnter, chain.TxDecide: // they move no amount
+		p.add(api.EntryStaked, tx.From, new(tx.To), refunded-amount)
+	case chain.TxDeal:
+		return p.addDeal(tx)
+	case chain.TxTake:
+		return p.addTake(tx)
+	case chain.TxFreeze:
+		return p.addFreeze(tx)
+	case chain.TxKeys:
+		p.addKeys(tx)
+	case chain.TxRegister, chain.TxEnter, chain.TxDecide, chain.TxIssue: // they move no amount
 	default:
 		return fmt.Errorf("no entries are defined for a transaction of kind %s", tx.Kind)
 	}
-	p.add(api.EntryFee, from, nil, -int64(tx.Fee))
-	p.add(api.EntryEarned, from, &to, earned)
 	return nil
 }
 

@@ -86,11 +86,13 @@ func TestEntriesAreThoseOfTheGoldenFiles(t *testing.T) {
 			),
 			ledger.Payouts{},
 		},
+		"deals":  {deals(), ledger.Payouts{Forged: 1030}},
+		"issuer": {issuer(), ledger.Payouts{}},
 		"reward": {block(), ledger.Payouts{Forged: 1_000_000}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			all, err := entries.Of(c.block, &c.paid)
+			all, err := entries.Of(c.block, &c.paid, nameOf)
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -125,7 +127,7 @@ func TestPayoutsThatDoNotFitTheBlockAreAnError(t *testing.T) {
 		"to another account than the sender":    payout(ledger.PayoutEarned, 0, bob, 1),
 		"of an unknown kind":                    payout(99, 0, alice, 1),
 	} {
-		_, err := entries.Of(block(adjust(0, 0)), &ledger.Payouts{Stake: []ledger.Payout{wrong}})
+		_, err := entries.Of(block(adjust(0, 0)), &ledger.Payouts{Stake: []ledger.Payout{wrong}}, nil)
 		if !errors.Is(err, entries.ErrMismatch) {
 			t.Errorf("a payout %s: got %v, want %v", name, err, entries.ErrMismatch)
 		}
@@ -137,7 +139,7 @@ func TestATransactionThatCannotBeReadIsAnError(t *testing.T) {
 	b := block(transfer(bob, 1, 0, ""))
 	b.Txs[0] = b.Txs[0][1:]
 
-	if all, err := entries.Of(b, &ledger.Payouts{}); err == nil {
+	if all, err := entries.Of(b, &ledger.Payouts{}, nil); err == nil {
 		t.Errorf("got %v, want an error", all)
 	}
 }

@@ -164,7 +164,7 @@ func (s *entryScan) read(ctx context.Context, at store.TxLocation) error {
 	}
 
 	before := len(s.found)
-	s.found, err = entries.Append(s.found, b, paid, int(at.Index))
+	s.found, err = entries.Append(s.found, b, paid, int(at.Index), nil)
 	if err != nil {
 		return err
 	}
