@@ -58,6 +58,17 @@ func (w *world) open() {
 func (w *world) someone() chain.Address { return chain.Address{byte(1 + w.random.IntN(8))} }
 
 func (w *world) forge() {
+	var txs []chain.Tx
+	for i := range uint32(w.random.IntN(5)) {
+		at := store.TxLocation{Height: w.height + 1, Index: i}
+		tx := chain.Tx{Kind: chain.TxTransfer, From: w.someone(), Nonce: at.Height<<8 | uint64(i), To: w.someone(), Amount: 1}
+		w.sent[tx.From], w.got[tx.To] = append(w.sent[tx.From], at), append(w.got[tx.To], at)
+		txs = append(txs, tx)
+	}
+	w.commit(txs...)
+}
+
+func (w *world) commit(txs ...chain.Tx) {
 	w.height++
 	b := &chain.Block{Evidence: [][]byte{}, Header: chain.Header{Version: chain.HeaderVersion, Height: w.height, VRFProof: make([]byte, chain.VRFProofBytes)}}
 	if w.height > 1 {
@@ -65,11 +76,8 @@ func (w *world) forge() {
 		b.Header.Parent, b.Header.Certificate = b.Certificate.BlockHash, b.Certificate.Hash()
 	}
 	var ids []chain.Hash
-	for i := range uint32(w.random.IntN(5)) {
-		tx := chain.Tx{Kind: chain.TxTransfer, From: w.someone(), Nonce: w.height<<8 | uint64(i), To: w.someone(), Amount: 1}
+	for _, tx := range txs {
 		b.Txs, ids = append(b.Txs, chain.Encode(&chain.SignedTx{Tx: tx})), append(ids, tx.ID())
-		at := store.TxLocation{Height: w.height, Index: i}
-		w.sent[tx.From], w.got[tx.To] = append(w.sent[tx.From], at), append(w.got[tx.To], at)
 	}
 	b.Header.TxRoot, b.Header.Evidence = chain.MerkleRoot(b.Txs), chain.MerkleRoot(nil)
 	_, change, err := tree.Apply(w.store.TreeReader(), w.height-1, w.height, []tree.Update{{Key: tree.Hash{1}, ValueHash: tree.Hash{byte(w.height), 3}}})

@@ -24,13 +24,23 @@ const (
 	Forged   Direction = forgedSpace // it forged the block, and was paid for it
 )
 
+// The directions of version 3. Tickets are apart from ordinary nonces, so that those ascend within [Sent] and within
+// [Dealt]. The new kinds are apart from the others, so that a list without them skips nothing.
+const (
+	SentWithTicket Direction = ticketSpace // as Sent, with a ticket
+	Dealt          Direction = dealtSpace  // it sent a new kind with an ordinary nonce
+	Gave           Direction = gaveSpace   // it sent a new kind with a ticket, or gives in a part
+	Got            Direction = gotSpace    // it is the `to` of a new kind, or receives in a part
+	Moved          Direction = movedSpace  // of an [AssetSubject]: the transaction has entries of the asset
+)
+
 // AccountTxOf is the index entry by which an account finds one of its final transactions or payouts. Package history writes these
 // entries some blocks late, many at once and sorted, which costs a third of writing each with its block.
 func AccountTxOf(account *chain.Address, d Direction, at TxLocation) Place {
 	return placeOf(byte(d), (*[32]byte)(account), at)
 }
 
-// AccountTxsOf are the index entries of all accounts for a block that is in the store, in no order.
+// AccountTxsOf are the index entries of all accounts for a block that is in the store, in no order. Some may occur twice.
 func (s *Store) AccountTxsOf(b *chain.Block) ([]Place, error) {
 	paid, err := s.Payouts(b.Header.Height)
 	if err != nil {
@@ -49,18 +59,9 @@ func (s *Store) AccountTxsOf(b *chain.Block) ([]Place, error) {
 		all = append(all, AccountTxOf(&p.To, Staked, at))
 	}
 	for i, raw := range b.Txs {
-		kind, from, to, ok := chain.Parties(raw)
-		if !ok {
-			tx, err := chain.DecodeTx(raw)
-			if err != nil {
-				return nil, errors.Join(ErrCorrupt, err)
-			}
-			kind, from, to = tx.Tx.Kind, tx.Tx.From, tx.Tx.To
-		}
-		at := TxLocation{Height: b.Header.Height, Index: uint32(i)}
-		all = append(all, AccountTxOf(&from, Sent, at))
-		if kind == chain.TxTransfer {
-			all = append(all, AccountTxOf(&to, Received, at))
+		all, err = appendParties(all, raw, TxLocation{Height: b.Header.Height, Index: uint32(i)})
+		if err != nil {
+			return nil, errors.Join(ErrCorrupt, err)
 		}
 	}
 	return all, nil
@@ -158,7 +159,7 @@ func (s *Store) DropAccountTxs() error {
 	b := newBatch(s.db, 64)
 	b.transfers = true
 	b.deleteRange([]byte{sentSpace}, []byte{receivedSpace + 1})
-	b.deleteRange([]byte{stakedSpace}, []byte{forgedSpace + 1})
+	b.deleteRange([]byte{stakedSpace}, []byte{movedSpace + 1})
 	b.delete(accountTxsKey)
 	return s.finish(b, "delete the index of accounts", pebble.NoSync)
 }
@@ -197,7 +198,8 @@ func (b *batch) dropAccountTxs(s *Store, block []byte) {
 	if err != nil {
 		return
 	}
-	entries, b.transfers = SortedPlaces(entries), true
+	entries = slices.Compact(SortedPlaces(entries))
+	b.transfers = true
 	for i := range entries {
 		b.delete(entries[i][:]) // not singleDelete: they may have been written, deleted and written again
 	}

@@ -31,6 +31,13 @@ const (
 	payoutSpace      = 0x10 // height -> ledger.Payouts
 	stakedSpace      = 0x11 // [Place] of a payout for stake, by its receiver -> nothing
 	forgedSpace      = 0x12 // the same, of a payout to the forger
+
+	// From protocol version 3 on; see [Direction].
+	ticketSpace = 0x13 // [Place] of a transaction of an earlier kind with a ticket, by its sender -> nothing
+	dealtSpace  = 0x14 // [Place] of a transaction of a new kind with an ordinary nonce, by its sender -> nothing
+	gaveSpace   = 0x15 // the same with any nonce, by those who give in it
+	gotSpace    = 0x16 // the same, by those who receive in it
+	movedSpace  = 0x17 // the same, by asset
 )
 
 // format is the layout that this package writes. Those from oldestFormat on open too; all others are refused.
