@@ -5,8 +5,14 @@
 - surface: go
   releases: [0.1.0]
   differences:
-    - "node/chain: HeaderVersion: value changed from 1 to 2"
-  reason: The constant is the newest version, and 0.2.0 released it as 2. Only programs that build block headers are affected.
+    - "node/chain: HeaderVersion: value changed from 1 to 3"
+  reason: The constant is the newest version of the protocol. Only programs that build block headers are affected.
+
+- surface: go
+  releases: [0.2.0, 0.3.0]
+  differences:
+    - "node/chain: HeaderVersion: value changed from 2 to 3"
+  reason: The constant is the newest version of the protocol. Only programs that build block headers are affected.
 
 - surface: go
   releases: [0.1.0]
