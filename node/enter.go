@@ -83,7 +83,7 @@ func (e *entrant) submitNextTx(ctx context.Context) {
 	var raw []byte
 	step := "enter the validator set"
 	err := e.loop.call(ctx, func() {
-		raw = e.loop.replica.Enter(e.identity.Account)
+		raw = e.loop.replica.Enter(e.identity.Account, e.identity.Peer)
 		if raw == nil && e.register() {
 			step = "register"
 			raw = e.loop.replica.Register(e.identity.Account, e.identity.Registration(e.genesis))

@@ -96,7 +96,7 @@ func (s *status) describeRunning(info *api.Node, c *chainNode) {
 	info.FirstHeight = c.store.Base()
 	info.Disk = describeDisk(c.pruner.Usage())
 
-	info.Protocol.Version = v.Params.Version()
+	info.Protocol.Version = v.Protocol
 	if u := s.live.wantsUpgrade(); u.Version > info.Protocol.Version {
 		info.Protocol.Upgrade = u.Height
 	}

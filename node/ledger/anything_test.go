@@ -75,7 +75,7 @@ func (h *history) anything(b *chain.Block) []byte {
 			tx.Fee = 0
 		}
 	}
-	return chain.Encode(&chain.SignedTx{Tx: tx})
+	return chain.Encode(&chain.SignedTx{Tx: tx, Signature: unverified})
 }
 
 // bondedBy lists the validators to which an account has bonds.

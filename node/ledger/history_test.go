@@ -47,6 +47,9 @@ func TestLedgerAndBooksAgreeOnEveryHistory(t *testing.T) {
 	})
 }
 
+// unverified stands for a signature in a history, where nothing verifies one.
+var unverified = chain.Signature{1}
+
 const day = 24 * 60 * 60 * 1000
 
 // crowd is more people than a set may have members, where sets act after the longest delay.

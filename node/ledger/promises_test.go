@@ -157,7 +157,7 @@ func (h *history) settle() {
 		b.Certificate = h.certificate(^uint64(0))
 		for _, one := range h.people {
 			tx := chain.Tx{Kind: chain.TxEnter, From: one.address(), To: one.address(), ValidUntil: b.Header.Height, Nonce: h.account(one.address()).Nonce + 1}
-			b.Txs = append(b.Txs, chain.Encode(&chain.SignedTx{Tx: tx}))
+			b.Txs = append(b.Txs, chain.Encode(&chain.SignedTx{Tx: tx, Signature: unverified}))
 		}
 		h.add(b)
 		entered += len(b.Txs)

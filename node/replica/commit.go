@@ -41,7 +41,7 @@ func (r *Replica) commit(b *chain.Block, raw []byte, hash chain.Hash, cert *chai
 	r.observeDecision(b, len(raw), hash, cert, out)
 	r.tip = tip{
 		height: b.Header.Height, hash: hash, time: b.Header.Time, cert: cert,
-		params: out.Params, seed: out.System.Seed, set: out.Next, pending: out.Pending,
+		params: out.Params, version: out.Version(), seed: out.System.Seed, set: out.Next, pending: out.Pending,
 	}
 	r.begin(nil)
 }

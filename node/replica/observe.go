@@ -69,6 +69,7 @@ type View struct {
 	Set       *stake.Set // of the next height
 	Seed      chain.Hash // seed(Height)
 	Params    chain.Params
+	Protocol  uint64 // version in force; Params tell only version 1 from the later ones
 	Online    uint64 // stake seen in the last OnlineWindow, own included unless it cannot sign
 	OnlineBy  map[chain.Address]bool
 	Due       bool // there is a reason for the next block
@@ -96,7 +97,7 @@ const OnlineWindow = 3000
 func (r *Replica) View() View {
 	v := View{
 		Height: r.tip.height, Hash: r.tip.hash, Time: r.tip.time, Round: r.core.Round(), Step: r.core.StepName(),
-		Voting: r.core.Voting(), Set: r.tip.set, Seed: r.tip.seed, Params: r.tip.params,
+		Voting: r.core.Voting(), Set: r.tip.set, Seed: r.tip.seed, Params: r.tip.params, Protocol: r.tip.version,
 		Due: r.hasWork(), DiskFull: r.diskFull, OnlineBy: map[chain.Address]bool{},
 	}
 	v.Version = r.signalledVersion

@@ -80,6 +80,7 @@ func (r *Replica) loadTip() error {
 		}
 	}
 	r.tip.height, r.tip.time, r.tip.seed = at.Height, sys.Time, sys.Seed
+	r.tip.version = ledger.Version(&r.tip.params, &sys)
 	r.tip.pending = sets[len(sets)-1].From > at.Height+1
 	if r.tip.set, err = ledger.SetAt(sets, at.Height+1, &r.sets); err != nil {
 		return err

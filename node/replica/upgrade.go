@@ -12,7 +12,7 @@ import (
 type Upgrade struct{ Version, Height uint64 }
 
 func (r *Replica) wantedVersion() uint64 {
-	version := r.tip.params.Version()
+	version := r.tip.version
 	if u := r.cfg.Upgrade(); u.Version == version+1 && u.Version <= chain.HeaderVersion && r.tip.height+1 >= u.Height {
 		return u.Version
 	}

@@ -146,7 +146,7 @@ func (n *Node) enterSet(life int) {
 		if v := n.Replica.View(); v.Validator || !v.HeardQuorum || n.behind(&v) {
 			return
 		}
-		if raw := n.Replica.Enter(n.Account); raw != nil {
+		if raw := n.Replica.Enter(n.Account, n.Peer); raw != nil {
 			n.Logf("%s asks to join the set", n.Name)
 			n.SubmitTo(n, raw)
 		}
