@@ -23,6 +23,9 @@ func TestAnAccountIsWrittenAsEncodingJSONWritesIt(t *testing.T) {
 			MinFee: new(units("least fee")), Protocol: 1 + rapid.Uint64Max(1).Draw(t, "protocol"),
 			BlockTime: new(api.TimeOfMillis(rapid.Uint64Max(1<<47).Draw(t, "time"))),
 		}
+		if rapid.Bool().Draw(t, "version 3") {
+			a.Keys = api.KeysOf(chain.OwnKeys(a.Address), 0)
+		}
 		want, err := json.Marshal(a)
 		if err != nil {
 			t.Fatal(err)

@@ -86,8 +86,18 @@ type Chain interface {
 	// WaitEntries returns nil once there may be entries after an ascending page without More, or the error of ctx. In
 	// both cases it returns the cursor at which to continue, which is past the blocks without entries.
 	WaitEntries(ctx context.Context, q api.EntryQuery, page *api.EntryPage) (cursor string, err error)
-	// Balances lists balances at the last final height. An unknown cursor is [ErrBadCursor].
+	// Balances lists balances at the last final height. An unknown cursor is [ErrBadCursor]. Here and in Entries, a
+	// wrong name of an existing asset is a [NoAsset].
 	Balances(ctx context.Context, q api.BalanceQuery) (*api.BalancePage, error)
+	// Asset is the asset with a full name or a decimal number, or fails with a [NoAsset]. proof: fill Proof.
+	Asset(ctx context.Context, name string, proof bool) (*api.Asset, error)
+	// AssetName is the full name of the asset with a number, with the same error.
+	AssetName(number chain.AssetID) (string, error)
+	// AssetsNamed lists at most limit assets with a short name in any case, oldest first. It searches only the first
+	// 20,000 assets of the chain.
+	AssetsNamed(ctx context.Context, name string, limit int) ([]api.Asset, error)
+	// Ticket is the state of an account's ticket at the last final height. proof: fill Proof.
+	Ticket(ctx context.Context, account chain.Address, ticket uint64, proof bool) (*Ticket, error)
 	// Peers lists the connected peers.
 	Peers() []api.Peer
 
@@ -178,6 +188,7 @@ type HistoryQuery struct {
 	Sent, Received bool
 	Staking        bool // also what stake has earned and returned to the account, if Received
 	Forging        bool // also fees and rewards of the blocks that the account forged, if Received
+	AllKinds       bool // also the kinds of version 3
 	Descending     bool
 	Since, Until   time.Time // of their blocks: from Since to before Until; zero: open
 	Cursor         string    // "" is the beginning
@@ -239,11 +250,13 @@ func (e *Event) Height() uint64 {
 	return e.Block.Block.Header.Height
 }
 
-// Outcome is the status of a transaction at a height. By is the transaction that used its nonce.
+// Outcome is the status of a transaction at a height. By is the transaction that used its ordinary nonce, or another
+// one that waits with its nonce or ticket.
 type Outcome struct {
 	Status string // such as [api.OutcomeFinal]
 	Height uint64
 	By     *Tx
+	UsedBy *UsedBy // the record of its ticket, if that is used
 }
 
 // Tx is a transaction and its place.

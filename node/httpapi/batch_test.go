@@ -84,7 +84,7 @@ func TestABatchThatCannotBeReadIsRefusedWhole(t *testing.T) {
 		"empty lines":             {"application/x-ndjson", "\n\n", "bad_request", "empty"},
 		"half an item":            {"application/cbor-seq", sequence(raw)[:50], "bad_request", "item 0"},
 		"no byte string":          {"application/cbor-seq", sequence(raw) + "\x01", "bad_request", "item 1"},
-		"too large a transaction": {"application/cbor-seq", sequence(raw, make([]byte, chain.MaxTxBytes+1)), "bad_request", "item 1"},
+		"too large a transaction": {"application/cbor-seq", sequence(raw, make([]byte, chain.MaxTxBytesV3+1)), "bad_request", "item 1"},
 		"too large a body":        {"application/cbor-seq", strings.Repeat("x", 64<<10+1), "body_too_large", "65536"},
 		"no JSON":                 {"application/x-ndjson", line + "\nx\n", "bad_request", "line 2"},
 		"a field too many":        {"application/x-ndjson", line + "\n" + `{"other":1}`, "bad_request", "line 2"},

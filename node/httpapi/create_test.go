@@ -246,7 +246,7 @@ func TestEveryRefusalHasItsStatusInTheSpecification(t *testing.T) {
 		chain.RefusedMalformed, chain.RefusedTooLarge, chain.RefusedSignature, chain.RefusedNonceUsed, chain.RefusedNonceGap,
 		chain.RefusedBalance, chain.RefusedFee, chain.RefusedExpired, chain.RefusedDuplicate, chain.RefusedPoolFull,
 		chain.RefusedNotValidator, chain.RefusedRegistered, chain.RefusedKeyInUse, chain.RefusedBadKey, chain.RefusedBadProof,
-		chain.RefusedSupply, chain.RefusedUnknownKind,
+		chain.RefusedSupply, chain.RefusedUnknownKind, chain.RefusedNotAgreed, chain.RefusedNoAsset, chain.RefusedFrozen,
 	} {
 		s, err := httpapi.New(refusing{w.Solo, fmt.Errorf("pool: %w", chain.Refuse(code, "because"))}, httpapi.Options{})
 		if err != nil {

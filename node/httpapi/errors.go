@@ -32,6 +32,22 @@ func (e *apiError) with(key string, value any) *apiError {
 	return e
 }
 
+// refusalError converts the refusal of a transaction, with its details.
+func refusalError(refusal *chain.Refusal) *apiError {
+	e := fail(string(refusal.Code), refusal.Message)
+	if refusal.Details == nil {
+		return e
+	}
+
+	if part := refusal.Details.Part; part != nil {
+		e = e.with(api.DetailPart, *part)
+	}
+	if missing := refusal.Details.Missing; len(missing) > 0 {
+		e = e.with(api.DetailMissing, missing)
+	}
+	return e
+}
+
 // asAPIError converts any error. Unknown ones are internal errors, whose text only the log gets.
 func asAPIError(err error) *apiError {
 	var (
@@ -39,12 +55,15 @@ func asAPIError(err error) *apiError {
 		refusal *chain.Refusal
 		before  BeforeHistory
 		other   OtherBlock
+		noAsset NoAsset
 	)
 	switch {
 	case errors.As(err, &known):
 		return known
 	case errors.As(err, &refusal):
-		return fail(string(refusal.Code), refusal.Message)
+		return refusalError(refusal)
+	case errors.As(err, &noAsset) && noAsset.Other != "":
+		return fail(api.CodeBadParameter, "asset: "+noAsset.Error())
 	case errors.As(err, &before):
 		return fail(api.CodePruned, before.Error()).with("firstHeight", before.First)
 	case errors.Is(err, ErrNoHistory):

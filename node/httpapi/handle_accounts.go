@@ -23,7 +23,7 @@ func (s *Server) GetAccount(c echo.Context, p api.GetAccountParams) error {
 	if err != nil {
 		return s.blockError(1, err) // only a proof can be missing: before the first block there is none
 	}
-	if a.Proof != nil {
+	if a.Proof != nil || a.Keys != nil && a.Keys.Serial > 0 {
 		return c.JSON(http.StatusOK, a)
 	}
 	text := strings.ToLower(pathParam(c, "address"))
@@ -33,14 +33,18 @@ func (s *Server) GetAccount(c echo.Context, p api.GetAccountParams) error {
 	return c.Blob(http.StatusOK, echo.MIMEApplicationJSON, accountJSON(text, a))
 }
 
-// accountJSON is an [api.Account] without a proof, byte for byte as encoding/json writes it. It is written by hand because this is
-// the most frequent request. address is the text of a.Address, which takes long to make.
+// accountJSON is an [api.Account] without a proof or changed keys, byte for byte as encoding/json writes it. It is written by
+// hand because this is the most frequent request. address is the text of a.Address, which takes long to make.
 func accountJSON(address string, a *api.Account) []byte {
-	b := append(make([]byte, 0, 384), `{"address":"`...)
+	b := append(make([]byte, 0, 512), `{"address":"`...)
 	b = append(b, address...)
 	b = strconv.AppendUint(append(b, `","balance":"`...), uint64(a.Balance), 10)
 	b = append(append(b, `","blockTime":"`...), a.BlockTime.String()...)
 	b = strconv.AppendUint(append(b, `","height":`...), a.Height, 10)
+	if a.Keys != nil {
+		b = append(append(b, `,"keys":{"admin":1,"keys":["`...), address...)
+		b = append(b, `"],"pay":1,"serial":0}`...)
+	}
 	b = strconv.AppendUint(append(b, `,"minFee":"`...), uint64(*a.MinFee), 10)
 	b = strconv.AppendUint(append(b, `","nextNonce":`...), a.NextNonce, 10)
 	b = strconv.AppendUint(append(b, `,"nonce":`...), a.Nonce, 10)

@@ -88,6 +88,9 @@ func (s *Server) CreateTransactions(c echo.Context) error {
 		if !r.ID.IsZero() {
 			refused.Id = &r.ID
 		}
+		if e.body.Details != nil {
+			refused.Details = &e.body.Details
+		}
 		out.Refused = append(out.Refused, refused)
 	}
 	s.charge(c, wrong)
@@ -131,7 +134,7 @@ func splitSequence(body []byte) (raws [][]byte, err error) {
 			return nil, tooMany()
 		}
 		var raw []byte
-		if raw, rest, err = chain.CutBytes(rest, chain.MaxTxBytes); err != nil {
+		if raw, rest, err = chain.CutBytes(rest, chain.MaxTxBytesV3); err != nil {
 			return nil, fail(api.CodeBadRequest, fmt.Sprintf("item %d of the CBOR sequence: %v", len(raws), err))
 		}
 		raws = append(raws, raw)

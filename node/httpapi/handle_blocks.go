@@ -70,14 +70,15 @@ func (s *Server) GetBlock(c echo.Context, p api.GetBlockParams) error {
 		Header: *hd, Signature: b.Block.Signature, Txs: []api.Tx{}, Evidence: len(b.Block.Evidence), Certificate: *b.Certificate,
 	}
 	count := uint64(len(b.Block.Txs))
-	from = min(from, count)
-	to := min(from+uint64(limit), count)
-	for _, raw := range b.Block.Txs[from:to] {
-		tx, err := describe(raw)
+	to := min(from, count)
+	for size := 0; to < count && len(out.Txs) < limit && size < MaxPageBytes; to++ {
+		raw := b.Block.Txs[to]
+		tx, err := Describe(s.backend.Chain(), &Tx{Raw: raw, Final: true, Height: hd.Height, Index: int(to)})
 		if err != nil {
 			return fmt.Errorf("block %d: %w", hd.Height, err)
 		}
 		out.Txs = append(out.Txs, tx)
+		size += len(raw)
 	}
 	if to < count {
 		out.NextTxs = new(strconv.FormatUint(to, 10))

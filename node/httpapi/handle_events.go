@@ -84,16 +84,16 @@ func (s *Server) ListEvents(c echo.Context, p api.ListEventsParams) error {
 			return err
 		}
 		if len(page.Events) > 0 || wait == 0 || s.waitEvents(ctx, q, page) != nil {
-			return answerEvents(c, page)
+			return s.answerEvents(c, page)
 		}
 		q.Cursor = page.Next
 	}
 }
 
-func answerEvents(c echo.Context, page *EventPage) error {
+func (s *Server) answerEvents(c echo.Context, page *EventPage) error {
 	out := api.EventPage{Events: make([]api.Event, 0, len(page.Events)), Next: page.Next}
 	for i := range page.Events {
-		e, err := describeEvent(&page.Events[i])
+		e, err := s.describeEvent(&page.Events[i])
 		if err != nil {
 			return err
 		}
@@ -193,7 +193,7 @@ func (s *Server) follow(ctx context.Context, w *eventWriter, q EventQuery, page 
 	wrote := time.Now()
 	for {
 		for i := range page.Events {
-			e, err := describeEvent(&page.Events[i])
+			e, err := s.describeEvent(&page.Events[i])
 			if err != nil {
 				return err
 			}
@@ -227,14 +227,14 @@ func (s *Server) follow(ctx context.Context, w *eventWriter, q EventQuery, page 
 	}
 }
 
-func describeEvent(e *Event) (out api.Event, err error) {
+func (s *Server) describeEvent(e *Event) (out api.Event, err error) {
 	out.Id = e.Position
 	if e.Tx == nil {
 		out.Event = "block"
 		out.Data, err = json.Marshal(summaryOf(e.Block))
 		return out, err
 	}
-	row, err := describeFinal(e.Tx)
+	row, err := s.describeFinal(e.Tx)
 	if err != nil {
 		return out, err
 	}

@@ -17,7 +17,7 @@ const historyRowsPerRequest = 8
 
 // ListAccountTransactions serves a page of the final transactions of an account.
 func (s *Server) ListAccountTransactions(c echo.Context, p api.ListAccountTransactionsParams) error {
-	if err := onlyParameters(c, "direction", "payouts", "order", "since", "until", "cursor", "limit"); err != nil {
+	if err := onlyParameters(c, "direction", "kinds", "payouts", "order", "since", "until", "cursor", "limit"); err != nil {
 		return err
 	}
 	account, err := addressParam(c)
@@ -45,7 +45,7 @@ func (s *Server) ListAccountTransactions(c echo.Context, p api.ListAccountTransa
 	for i := range page.Entries {
 		e := &page.Entries[i]
 		if t := e.Tx; t != nil {
-			row, err := describeFinal(t)
+			row, err := s.describeFinal(t)
 			if err != nil {
 				return fmt.Errorf("history of %s: %w", account, err)
 			}
@@ -78,6 +78,13 @@ func historyQuery(account chain.Address, p *api.ListAccountTransactionsParams) (
 	default:
 		return q, fail(api.CodeBadParameter, "direction: it must be in or out, or left out for both")
 	}
+	switch text(p.Kinds) {
+	case "":
+	case "all":
+		q.AllKinds = true
+	default:
+		return q, fail(api.CodeBadParameter, "kinds: it must be all, or left out for the kinds before protocol version 3")
+	}
 	switch text(p.Payouts) {
 	case "":
 	case "stake":
@@ -101,8 +108,8 @@ func historyQuery(account chain.Address, p *api.ListAccountTransactionsParams) (
 	return q, err
 }
 
-func describeFinal(t *HistoryTx) (api.HistoryTx, error) {
-	fields, err := describe(t.Raw)
+func (s *Server) describeFinal(t *HistoryTx) (api.HistoryTx, error) {
+	fields, err := Describe(s.backend.Chain(), &t.Tx)
 	return api.HistoryTx{Position: t.Position, Height: t.Height, Time: api.TimeOfMillis(t.Time), Tx: fields}, err
 }
 

@@ -1,6 +1,7 @@
 package httpapi
 
 import (
+	"bytes"
 	"context"
 	"errors"
 	"fmt"
@@ -28,7 +29,7 @@ func (s *Server) PutTransaction(c echo.Context, p api.PutTransactionParams) erro
 	}
 	tx, err := chain.DecodeTx(raw)
 	if err != nil {
-		return fail(string(chain.RefusedMalformed), err.Error())
+		return undecodable(err)
 	}
 	if body := tx.Tx.ID(); body != id {
 		return fail(api.CodeBadParameter, fmt.Sprintf("id: the transaction in the body is %s", body))
@@ -47,6 +48,15 @@ func (s *Server) PutTransaction(c echo.Context, p api.PutTransactionParams) erro
 	}
 	out, err := s.describeOutcome(ctx, id, tx, outcome, p.Proof != nil && *p.Proof)
 	return respond(c, out, err)
+}
+
+// undecodable converts the error of decoding a transaction. It keeps the part that the error may name.
+func undecodable(err error) error {
+	refusal := &chain.Refusal{Code: chain.RefusedMalformed, Message: err.Error()}
+	if cause, ok := errors.AsType[*chain.Refusal](err); ok {
+		refusal.Details = cause.Details
+	}
+	return refusal
 }
 
 // settle submits a transaction until its status is known or the time is over. An error means that this node did not accept it.
@@ -135,34 +145,66 @@ func (s *Server) waitForNews(ctx context.Context, id chain.Hash, taken bool, hei
 // describeOutcome makes the answer, with its proofs.
 func (s *Server) describeOutcome(ctx context.Context, id chain.Hash, tx *chain.SignedTx, o *Outcome, proof bool) (*api.Outcome, error) {
 	out := &api.Outcome{Id: id, Status: o.Status, Height: o.Height, PayAgain: o.Status == api.OutcomeExpired}
-	if o.By != nil {
-		other, err := chain.DecodeTx(o.By.Raw)
-		if err != nil {
-			return nil, err
-		}
-		by, err := s.describeTx(ctx, other.Tx.ID(), o.By)
-		if err != nil {
-			return nil, err
-		}
-		if o.Status == api.OutcomeFinal {
-			out.Transaction = by
-		} else {
-			out.By = by
-			out.PayAgain = o.Status == api.OutcomeReplaced && !samePayment(&tx.Tx, &other.Tx)
-		}
+
+	var err error
+	switch {
+	case o.UsedBy != nil:
+		err = s.addTicketUser(ctx, out, o.UsedBy)
+	case o.By != nil && !chain.IsTicket(tx.Tx.Nonce): // clients of earlier releases pay again when they see `by`
+		err = s.addNonceUser(ctx, out, &tx.Tx, o.By)
 	}
+	if err != nil {
+		return nil, err
+	}
+
 	if o.Status == api.OutcomePending {
 		out.MissingNonces = s.backend.Chain().MissingNonces(id)
 	}
 	if proof && (o.Status == api.OutcomeExpired || o.Status == api.OutcomeReplaced) {
-		var err error
 		out.Account, err = s.backend.Chain().Account(ctx, tx.Tx.From, true)
 		return out, err
 	}
 	return out, nil
 }
 
-// samePayment reports whether two transactions are the same payment for the receiver.
-func samePayment(a, b *chain.Tx) bool {
-	return a.Kind == b.Kind && a.To == b.To && a.Amount == b.Amount && string(a.Memo) == string(b.Memo) && string(a.Payload) == string(b.Payload)
+// addTicketUser adds the transaction that has used the ticket to an outcome.
+func (s *Server) addTicketUser(ctx context.Context, out *api.Outcome, user *UsedBy) error {
+	usedBy, err := s.describeUser(ctx, user)
+	if err != nil {
+		return err
+	}
+
+	if out.Status == api.OutcomeFinal && usedBy.Transaction != nil {
+		out.Transaction = usedBy.Transaction
+	} else {
+		out.UsedBy = usedBy
+	}
+	return nil
+}
+
+// addNonceUser adds the transaction that has the ordinary nonce of tx to its outcome.
+func (s *Server) addNonceUser(ctx context.Context, out *api.Outcome, tx *chain.Tx, user *Tx) error {
+	by, err := s.describeTx(ctx, user)
+	if err != nil {
+		return err
+	}
+	if out.Status == api.OutcomeFinal {
+		out.Transaction = by
+		return nil
+	}
+
+	other, err := chain.DecodeTx(user.Raw)
+	if err != nil {
+		return err
+	}
+	out.By = by
+	out.PayAgain = out.Status == api.OutcomeReplaced && !overlap(tx, &other.Tx)
+	return nil
+}
+
+// overlap reports whether two transactions do the same, or share a payment.
+func overlap(a, b *chain.Tx) bool {
+	sameFields := a.Kind == b.Kind && a.To == b.To && a.Amount == b.Amount
+	same := sameFields && bytes.Equal(a.Memo, b.Memo) && bytes.Equal(a.Payload, b.Payload)
+	return same || chain.SharePayment(a, b)
 }

@@ -144,7 +144,7 @@ func (s *Server) ListPool(c echo.Context, p api.ListPoolParams) error {
 			out.Next = new(strconv.FormatUint(page.Txs[i-1].Seq, 10))
 			break
 		}
-		row, err := describe(tx.Raw)
+		row, err := Describe(s.backend.Chain(), &Tx{Raw: tx.Raw})
 		if err != nil {
 			return fmt.Errorf("pool: %w", err)
 		}
@@ -199,17 +199,22 @@ func (s *Server) answerTx(c echo.Context, id chain.Hash) error {
 	if err != nil {
 		return err
 	}
-	out, err := s.describeTx(ctx, id, tx)
+	out, err := s.describeTx(ctx, tx)
 	return respond(c, out, err)
 }
 
 // describeTx is a transaction with its proof when it is final.
-func (s *Server) describeTx(ctx context.Context, id chain.Hash, tx *Tx) (*api.Transaction, error) {
-	fields, err := describe(tx.Raw)
+func (s *Server) describeTx(ctx context.Context, tx *Tx) (*api.Transaction, error) {
+	fields, err := Describe(s.backend.Chain(), tx)
 	if err != nil {
-		return nil, fmt.Errorf("transaction %s: %w", id, err)
+		return nil, fmt.Errorf("describe a transaction: %w", err)
 	}
+
+	id := fields.Id
 	out := &api.Transaction{Id: id, Status: api.Pending, Tx: fields}
+	if fields.Kind == chain.TxIssue {
+		out.Asset = fields.Asset
+	}
 	if !tx.Final {
 		out.MissingNonces = s.backend.Chain().MissingNonces(id)
 		return out, nil

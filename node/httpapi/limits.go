@@ -18,8 +18,8 @@ import (
 // defaults suit a node without a proxy. One client address gets at most three
 // quarters of each limit on concurrent things.
 type Limits struct {
-	// Body is the most bytes of a request body. Default 64 KiB, far above the
-	// largest transaction.
+	// Body is the most bytes of a request body. Default 64 KiB: the largest
+	// transaction takes about half of that.
 	Body int64
 	// Batch is the most bytes of a batch of transactions. Default 4 MiB, some 20 000 transfers.
 	Batch int64

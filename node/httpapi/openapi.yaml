@@ -661,7 +661,7 @@ paths:
         A balance that is not listed is 0. The balance of POS of an account in `accounts` is always listed, and so is its balance of an existing asset that
         `asset` names. Stake is not balance. An issuer's balance is minus the outstanding amount, so the balances of an asset sum to 0.
 
-        Each page is read at its own `height`. An opening balance is a balance minus the account's entries up to that height.
+        A page may be short, or empty, and still have `next`. Each page is read at its own `height`. An opening balance is a balance minus the account's entries up to that height.
       parameters:
         - $ref: "#/components/parameters/Accounts"
         - $ref: "#/components/parameters/Assets"
@@ -1653,9 +1653,11 @@ components:
       type: object
       description: An account that must agree to a transaction, and has not.
       additionalProperties: false
-      required: [account, more, keys]
+      required: [account, level, more, keys]
       properties:
         account: {$ref: "#/components/schemas/Address"}
+        level: {type: string, enum: [pay, admin], x-go-type: string, description: The threshold that applies.}
+        new: {type: boolean, x-go-type-skip-optional-pointer: true, description: "`keys` are of those that the transaction sets. Absent if they are the account's present ones."}
         more: {type: integer, minimum: 1, description: How many more of `keys` must approve.}
         keys: {type: array, items: {$ref: "#/components/schemas/Address"}, description: "The keys that can approve and have not, written as addresses."}
     Asset:

@@ -12,7 +12,6 @@ import (
 	"os"
 	"strconv"
 	"time"
-	"unicode/utf8"
 
 	"github.com/labstack/echo/v4"
 
@@ -93,17 +92,20 @@ func decodeTransaction(body []byte) ([]byte, error) {
 		Transaction *string
 		Tx          *rawTx
 		Signature   json.RawMessage
+		Approvals   []rawApproval
 	}
 	if err := decodeJSON(body, &req); err != nil {
 		return nil, err
 	}
 	switch {
 	case (req.Transaction == nil) == (req.Tx == nil):
-		return nil, malformed("send either `transaction`, the hexadecimal encoding, or `tx` and `signature`")
+		return nil, malformed("send either `transaction`, the hexadecimal encoding, or `tx` and `signature` or `approvals`")
 	case req.Tx != nil:
-		return req.Tx.encode(req.Signature)
+		return req.Tx.encode(req.Signature, req.Approvals)
 	case req.Signature != nil:
 		return nil, malformed("`transaction` is signed already: leave `signature` out")
+	case req.Approvals != nil:
+		return nil, malformed("`transaction` has its approvals already: leave `approvals` out")
 	}
 	raw, err := hex.DecodeString(*req.Transaction)
 	if err != nil {
@@ -112,7 +114,7 @@ func decodeTransaction(body []byte) ([]byte, error) {
 	return raw, nil
 }
 
-func (r *rawTx) encode(signature json.RawMessage) ([]byte, error) {
+func (r *rawTx) encode(signature json.RawMessage, approvals []rawApproval) ([]byte, error) {
 	var (
 		t           chain.SignedTx
 		amount, fee api.Units
@@ -136,7 +138,7 @@ func (r *rawTx) encode(signature json.RawMessage) ([]byte, error) {
 		{"tx.memo", r.Memo, &memo, false},
 		{"tx.memoHex", r.MemoHex, &memoHex, false},
 		{"tx.payload", r.Payload, &payload, false},
-		{"signature", signature, &t.Signature, true},
+		{"signature", signature, &t.Signature, len(approvals) == 0},
 	} {
 		if f.raw == nil {
 			if f.required {
@@ -153,6 +155,12 @@ func (r *rawTx) encode(signature json.RawMessage) ([]byte, error) {
 	}
 	t.Tx.Memo = append([]byte(memo), memoHex...)
 	t.Tx.Amount, t.Tx.Fee, t.Tx.Payload = uint64(amount), uint64(fee), payload
+
+	var err error
+	t.Approvals, err = readApprovals(approvals)
+	if err != nil {
+		return nil, err
+	}
 	return chain.Encode(&t), nil
 }
 
@@ -187,44 +195,6 @@ func readField(name string, raw json.RawMessage, into any) error {
 
 func malformed(format string, args ...any) error {
 	return chain.Refuse(chain.RefusedMalformed, format, args...)
-}
-
-// describe converts an encoded transaction to its API type.
-func describe(raw []byte) (api.Tx, error) {
-	t, err := chain.DecodeTx(raw)
-	if err != nil {
-		return api.Tx{}, err
-	}
-	out := api.Tx{
-		Id: t.Tx.ID(), Kind: t.Tx.Kind, From: t.Tx.From, Nonce: t.Tx.Nonce, To: t.Tx.To,
-		Amount: api.Units(t.Tx.Amount), Fee: api.Units(t.Tx.Fee), ValidUntil: t.Tx.ValidUntil, Signature: t.Signature,
-	}
-	if t.Tx.ValidUntil > 1<<53 {
-		out.ValidUntilString = new(strconv.FormatUint(t.Tx.ValidUntil, 10))
-	}
-	if utf8.Valid(t.Tx.Memo) {
-		out.Memo = string(t.Tx.Memo)
-	} else {
-		out.MemoHex = (*api.Hex)(&t.Tx.Memo)
-	}
-	if until, ok := chain.TimeUntil(t.Tx.ValidUntil); ok {
-		out.ValidUntilTime = new(api.TimeOf(until))
-	}
-	if len(t.Tx.Payload) > 0 {
-		out.Payload = (*api.Hex)(&t.Tx.Payload)
-	}
-	switch {
-	case t.Tx.Kind == chain.TxAdjust:
-		target, err := t.Tx.Target()
-		out.Target = new(api.Units(target))
-		return out, err
-	case t.Tx.Kind == chain.TxDecide && t.Tx.To.IsZero():
-		out.Params, err = t.Tx.Params()
-	case t.Tx.Kind == chain.TxDecide:
-		out.Barred = new(bool)
-		*out.Barred, err = t.Tx.Barred()
-	}
-	return out, err
 }
 
 // pageSize reads ?limit=.

@@ -36,6 +36,8 @@ func (s *Server) addRoutes() {
 	v1.GET("/accounts/:address", withQuery(s.GetAccount))
 	v1.GET("/accounts/:address/stake", s.GetAccountStake)
 	v1.GET("/accounts/:address/transactions", withQuery(s.ListAccountTransactions))
+	v1.GET("/accounts/:address/tickets/:ticket", withQuery(s.GetTicket))
+	v1.GET("/assets/:asset", withQuery(s.GetAsset))
 	v1.GET("/entries", withQuery(s.ListEntries))
 	v1.GET("/balances", withQuery(s.ListBalances))
 	v1.GET("/validators", withQuery(s.ListValidators))

@@ -10,21 +10,27 @@ import (
 	"github.com/posnet/posnet/node/httpapi/api"
 	"github.com/posnet/posnet/node/ledger"
 	"github.com/posnet/posnet/node/ledger/tree"
+	"github.com/posnet/posnet/node/staking"
 	"github.com/posnet/posnet/node/store"
 )
 
-// proofTries bounds how often an account is read again because blocks overtook its proof.
+// proofTries bounds how often a record is read again because blocks overtook its proof.
 const proofTries = 5
 
-// Account implements httpapi.Chain.
-func (c *Chain) Account(_ context.Context, addr chain.Address, proof bool) (out *api.Account, err error) {
+// readProven calls a function that may make a proof, and again if blocks have overtaken that.
+func readProven[T any](read func() (*T, error)) (out *T, err error) {
 	for range proofTries {
-		out, err = c.account(addr, proof)
+		out, err = read()
 		if !errors.Is(err, tree.ErrMissing) {
 			break
 		}
 	}
 	return out, err
+}
+
+// Account implements httpapi.Chain.
+func (c *Chain) Account(_ context.Context, addr chain.Address, proof bool) (*api.Account, error) {
+	return readProven(func() (*api.Account, error) { return c.account(addr, proof) })
 }
 
 func (c *Chain) account(addr chain.Address, proof bool) (*api.Account, error) {
@@ -43,7 +49,15 @@ func (c *Chain) account(addr chain.Address, proof bool) (*api.Account, error) {
 	}
 	out := &api.Account{
 		Address: addr, Balance: api.Units(acc.Balance), Nonce: acc.Nonce, Stake: atStake.Total,
-		Height: m.Height, BlockTime: new(api.TimeOfMillis(m.Time)), MinFee: new(api.Units(m.Params.MinFee)), Protocol: m.Params.Version(),
+		Height: m.Height, BlockTime: new(api.TimeOfMillis(m.Time)), MinFee: new(api.Units(m.Params.MinFee)),
+	}
+	if out.Protocol, err = c.versionOf(m); err != nil {
+		return nil, err
+	}
+	if out.Protocol >= chain.Version3 {
+		if out.Keys, err = keysOf(m.State, addr, acc.Serial); err != nil {
+			return nil, err
+		}
 	}
 	if out.NextNonce, err = c.from.Pool().NextNonce(addr); err != nil {
 		return nil, err
@@ -51,16 +65,45 @@ func (c *Chain) account(addr chain.Address, proof bool) (*api.Account, error) {
 	if !proof {
 		return out, nil
 	}
-	out.Proof, err = proveAccount(view, m.Height, addr)
+
+	out.Proof, err = prove(view, m.Height, ledger.AccountKey(addr))
+	if err == nil && acc.Serial > 0 {
+		out.KeysProof, err = prove(view, m.Height, ledger.KeysKey(addr))
+	}
 	return out, err
 }
 
-// proveAccount proves the record of an account, or that there is none, in the state after a block.
-func proveAccount(view *store.View, height uint64, addr chain.Address) (*api.AccountProof, error) {
+// keysOf returns the keys of an account with a serial. Most accounts have their own key, which takes no read.
+func keysOf(state ledger.Reader, addr chain.Address, serial uint64) (*api.Keys, error) {
+	if serial == 0 {
+		return api.KeysOf(chain.OwnKeys(addr), 0), nil
+	}
+	keys, _, err := ledger.ReadKeys(state, addr)
+	return api.KeysOf(keys, serial), err
+}
+
+// knownVersion is the protocol version of the state at a height.
+type knownVersion struct{ height, version uint64 }
+
+// versionOf returns the protocol version of a state. It reads that once for each height, since every account has it.
+func (c *Chain) versionOf(state *staking.StateView) (uint64, error) {
+	if known := c.version.Load(); known != nil && known.height == state.Height {
+		return known.version, nil
+	}
+
+	version, err := ledger.ReadVersion(state.State)
+	if err != nil {
+		return 0, err
+	}
+	c.version.Store(&knownVersion{height: state.Height, version: version})
+	return version, nil
+}
+
+// prove proves the record of a key, or that there is none, in the state after a block.
+func prove(view *store.View, height uint64, key []byte) (*api.AccountProof, error) {
 	if height == 0 {
 		return nil, fmt.Errorf("%w: proofs need a certificate, and the chain has no block yet", httpapi.ErrUnavailable)
 	}
-	key := ledger.AccountKey(addr)
 	value, err := view.State(key)
 	if err != nil && !errors.Is(err, store.ErrNotFound) {
 		return nil, err

@@ -1,28 +1,21 @@
 package query
 
 import (
-	"bytes"
 	"cmp"
 	"context"
-	"errors"
-	"fmt"
 	"slices"
+	"strconv"
+	"strings"
 
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/httpapi"
 	"github.com/posnet/posnet/node/httpapi/api"
-	"github.com/posnet/posnet/node/ledger"
 	"github.com/posnet/posnet/node/store"
 )
 
-// Balances implements httpapi.Chain. A cursor is the last account of the page before. If it were the first of the next
-// page, an account that is created between the two would be on neither.
+// Balances implements httpapi.Chain. A cursor is the last slot of the page before. If it were the first of the next
+// page, a balance that is created between the two would be on neither.
 func (c *Chain) Balances(_ context.Context, q api.BalanceQuery) (*api.BalancePage, error) {
-	var from chain.Address
-	if q.Cursor != "" && from.UnmarshalText([]byte(q.Cursor)) != nil {
-		return nil, httpapi.ErrBadCursor
-	}
-
 	view, state, err := c.latest()
 	if err != nil {
 		return nil, err
@@ -33,75 +26,101 @@ func (c *Chain) Balances(_ context.Context, q api.BalanceQuery) (*api.BalancePag
 		return nil, err
 	}
 
-	page := &api.BalancePage{
-		Balances:  []api.Balance{},
-		Height:    tip.Height,
-		BlockHash: c.hashOfTip(tip),
-		Time:      api.TimeOfMillis(state.Time),
-	}
-	if !includesAsset(q.Assets, api.AssetPOS) {
-		return page, nil
-	}
-
-	limit := cmp.Or(q.Limit, api.DefaultEntries)
-	add := func(account chain.Address, units uint64) (wantsMore bool) {
-		if q.Cursor != "" && account == from {
-			return true
-		}
-		if len(page.Balances) == limit {
-			page.Next = page.Balances[limit-1].Account.String()
-			return false
-		}
-		page.Balances = append(page.Balances, api.Balance{Account: account, Asset: api.AssetPOS, Amount: api.SignedUnits(units)})
-		return true
+	scan, err := newBalanceScan(view, &q)
+	if err != nil {
+		return nil, err
 	}
 	if len(q.Accounts) == 0 {
-		return page, scanBalances(view, from, add)
+		err = scan.readAll()
+	} else {
+		err = scan.readAccounts(q.Accounts)
 	}
-	return page, readBalances(view, q.Accounts, from, add)
+	if err != nil {
+		return nil, err
+	}
+
+	page := &api.BalancePage{Height: tip.Height, BlockHash: c.hashOfTip(tip), Time: api.TimeOfMillis(state.Time)}
+	return page, scan.fill(page)
 }
 
-// scanBalances passes the balance of every account from one on to add, until that returns false.
-func scanBalances(view *store.View, from chain.Address, add func(chain.Address, uint64) bool) error {
-	prefix := bytes.TrimSuffix(ledger.AccountKey(from), from[:])
-
-	var damaged error
-	err := view.ScanState(prefix, from[:], func(key, value []byte) bool {
-		var account ledger.Account
-		address := key[len(prefix):]
-		if len(address) != len(from) || !account.Decode(value) {
-			damaged = fmt.Errorf("account %x: %w", address, store.ErrCorrupt)
-			return false
-		}
-		return add(chain.Address(address), account.Balance)
-	})
-	return errors.Join(err, damaged)
+// slot is an account and an asset: the place of a balance in the list.
+type slot struct {
+	account chain.Address
+	asset   chain.AssetID
 }
 
-// readBalances is scanBalances for some accounts, whether or not they have a record.
-func readBalances(view *store.View, accounts []chain.Address, from chain.Address, add func(chain.Address, uint64) bool) error {
-	compare := func(a, b chain.Address) int { return bytes.Compare(a[:], b[:]) }
-	sorted := slices.Compact(slices.SortedFunc(slices.Values(accounts), compare))
-	first, _ := slices.BinarySearchFunc(sorted, from, compare)
+func (s slot) compare(other slot) int {
+	return cmp.Or(s.account.Compare(other.account), cmp.Compare(s.asset, other.asset))
+}
 
-	for _, address := range sorted[first:] {
-		account, err := ledger.ReadAccount(view.StateReader(), address)
+// cursor is the text of a slot. For POS it is the address alone, as in earlier releases.
+func (s slot) cursor() string {
+	if s.asset == chain.POS {
+		return s.account.String()
+	}
+	return s.account.String() + cursorSeparator + strconv.FormatUint(uint64(s.asset), 10)
+}
+
+func parseSlot(cursor string) (s slot, err error) {
+	account, digits, hasAsset := strings.Cut(cursor, cursorSeparator)
+	if s.account.UnmarshalText([]byte(account)) != nil {
+		return s, httpapi.ErrBadCursor
+	}
+	if !hasAsset {
+		return s, nil
+	}
+
+	number, err := strconv.ParseUint(digits, 10, 64)
+	if err != nil {
+		return s, httpapi.ErrBadCursor
+	}
+	s.asset = chain.AssetID(number)
+	return s, nil
+}
+
+// fill sets the balances and the cursor of a page.
+func (s *balanceScan) fill(page *api.BalancePage) error {
+	rows := s.rows
+	slices.SortFunc(rows, func(a, b balanceRow) int { return a.compare(b.slot) })
+	if s.searchedTo != nil {
+		rows = slices.DeleteFunc(rows, func(row balanceRow) bool { return row.compare(*s.searchedTo) > 0 })
+		page.Next = s.searchedTo.cursor()
+	}
+	if len(rows) > s.limit {
+		rows = rows[:s.limit]
+		page.Next = rows[s.limit-1].cursor()
+	}
+
+	page.Balances = make([]api.Balance, len(rows))
+	for i := range rows {
+		balance, err := s.describe(&rows[i])
 		if err != nil {
 			return err
 		}
-		if !add(address, account.Balance) {
-			break
-		}
+		page.Balances[i] = balance
 	}
 	return nil
 }
 
-// includesAsset reports whether the assets of a query include one.
-func includesAsset(assets []string, asset string) bool {
-	if len(assets) == 0 {
-		return asset == api.AssetPOS
+func (s *balanceScan) describe(row *balanceRow) (api.Balance, error) {
+	balance := api.Balance{
+		Account: row.account, Asset: api.AssetPOS, Decimals: chain.POSDecimals,
+		Amount: api.SignedUnits(row.Amount), Frozen: row.Frozen,
 	}
-	return slices.Contains(assets, asset) || slices.Contains(assets, api.AllAssets)
+	if row.asset == chain.POS {
+		return balance, nil
+	}
+
+	held, err := s.assets.read(row.asset)
+	if err != nil {
+		return balance, err
+	}
+	balance.Asset = held.fullName
+	balance.Decimals = int(held.Decimals)
+	if row.account == held.Issuer {
+		balance.Amount = -balance.Amount
+	}
+	return balance, nil
 }
 
 // hashOfTip is the hash of the last block, or the genesis hash before the first.

@@ -52,6 +52,8 @@ type Chain struct {
 	published     atomic.Pointer[time.Time] // when view was stored
 	lastSyncCheck atomic.Pointer[syncCheck] // nil before the first
 
+	version atomic.Pointer[knownVersion] // that was read last; nil: none yet
+
 	txWaiters     *waiters
 	heightWaiters *heightWaiters
 	followers     *followers

@@ -49,15 +49,7 @@ func (c *Chain) readEntries(ctx context.Context, q *api.EntryQuery, first uint64
 		return nil, 0, err
 	}
 	scan := newEntryScan(q, blocks, whole)
-	switch {
-	case !includesAsset(q.Assets, api.AssetPOS): // blocks have no other asset, and an empty page is free of charge
-		scan.skip(whole)
-	case len(q.Accounts) == 0:
-		err = scan.readAll(ctx)
-	default:
-		err = scan.readIndexed(ctx, c.from.Accounts)
-	}
-	if err != nil {
+	if err := scan.fill(ctx, c.from.Accounts); err != nil {
 		return nil, 0, err
 	}
 

@@ -22,17 +22,56 @@ type entryScan struct {
 	query    *api.EntryQuery
 	accounts map[chain.Address]bool // of the query; empty: all
 	blocks   *paidBlocks
+	assets   *assets
 
 	found []api.Entry
 	rest  span // what is not read yet
 }
 
 func newEntryScan(q *api.EntryQuery, blocks *paidBlocks, whole span) *entryScan {
-	s := &entryScan{query: q, accounts: map[chain.Address]bool{}, blocks: blocks, found: []api.Entry{}, rest: whole}
+	s := &entryScan{
+		query: q, accounts: map[chain.Address]bool{}, blocks: blocks, assets: newAssets(blocks.view),
+		found: []api.Entry{}, rest: whole,
+	}
 	for _, account := range q.Accounts {
 		s.accounts[account] = true
 	}
 	return s
+}
+
+// The directions of the index in which an account has entries: of any asset, and of one other than POS.
+var (
+	allDirections = []store.Direction{
+		store.Sent, store.Received, store.Staked, store.Forged, store.SentWithTicket, store.Dealt, store.Gave, store.Got,
+	}
+	assetDirections = []store.Direction{store.Dealt, store.Gave, store.Got}
+)
+
+// fill reads the page, through the index where that finds the positions. index is nil if the node has none.
+func (s *entryScan) fill(ctx context.Context, index *history.Index) error {
+	filter, err := s.assets.filter(s.query.Assets)
+	if err != nil {
+		return err
+	}
+
+	hasAccounts := len(s.query.Accounts) > 0
+	switch {
+	case !filter.pos && len(filter.named) == 0: // none of the assets exists
+		s.skip(s.rest)
+		return nil
+	case hasAccounts && filter.pos:
+		return s.readIndexed(ctx, index, s.query.Accounts, allDirections)
+	case hasAccounts:
+		return s.readIndexed(ctx, index, s.query.Accounts, assetDirections)
+	case filter.pos || index == nil:
+		return s.readAll(ctx)
+	}
+
+	subjects := make([]chain.Address, len(filter.named))
+	for i, number := range filter.named {
+		subjects[i] = store.AssetSubject(number)
+	}
+	return s.readIndexed(ctx, index, subjects, []store.Direction{store.Moved})
 }
 
 func (s *entryScan) isFull() bool {
@@ -73,12 +112,12 @@ func (s *entryScan) nextPosition() (store.TxLocation, error) {
 	return store.TxLocation{Height: end.Height - 1, Index: uint32(len(b.Txs))}, nil
 }
 
-// readIndexed reads the positions that the index has for the accounts, so blocks without them cost nothing.
-func (s *entryScan) readIndexed(ctx context.Context, index *history.Index) error {
+// readIndexed reads the positions that the index has for some accounts or assets, so blocks without them cost nothing.
+func (s *entryScan) readIndexed(ctx context.Context, index *history.Index, subjects []chain.Address, in []store.Direction) error {
 	if s.rest.isEmpty() {
 		return nil
 	}
-	places, searched, err := s.findPlaces(ctx, index)
+	places, searched, err := s.findPlaces(ctx, index, subjects, in)
 	if err != nil {
 		return historyError(err)
 	}
@@ -110,19 +149,21 @@ func (s *entryScan) skip(done span) {
 	}
 }
 
-// findPlaces returns the first positions of the accounts, as many as the limit, in the order of the query. The span has
+// findPlaces returns the first positions of the subjects, as many as the limit, in the order of the query. The span has
 // no other position of them.
-func (s *entryScan) findPlaces(ctx context.Context, index *history.Index) ([]store.TxLocation, span, error) {
+func (s *entryScan) findPlaces(
+	ctx context.Context, index *history.Index, subjects []chain.Address, in []store.Direction,
+) ([]store.TxLocation, span, error) {
 	limit, descending := s.query.Limit, s.query.Descending
 	searched := s.rest
 
 	var places []store.TxLocation
-	for _, account := range s.query.Accounts {
+	for _, subject := range subjects {
 		if err := ctx.Err(); err != nil {
 			return nil, searched, err
 		}
-		for _, direction := range []store.Direction{store.Sent, store.Received, store.Staked, store.Forged} {
-			some, err := index.Find(account, direction, searched.from, searched.to, limit+1, descending)
+		for _, direction := range in {
+			some, err := index.Find(subject, direction, searched.from, searched.to, limit+1, descending)
 			if err != nil {
 				return nil, searched, err
 			}
@@ -164,7 +205,7 @@ func (s *entryScan) read(ctx context.Context, at store.TxLocation) error {
 	}
 
 	before := len(s.found)
-	s.found, err = entries.Append(s.found, b, paid, int(at.Index), nil)
+	s.found, err = entries.Append(s.found, b, paid, int(at.Index), s.assets.name)
 	if err != nil {
 		return err
 	}

@@ -73,7 +73,7 @@ func (c *Chain) WaitEvents(ctx context.Context, q httpapi.EventQuery, page *http
 
 // blockEvents adds blocks and, if the query is for all accounts, their transactions, and returns where the next page begins.
 func (c *Chain) blockEvents(ctx context.Context, blocks *blockReader, q httpapi.EventQuery, page *httpapi.EventPage, from, end history.Position) (history.Position, error) {
-	held := 0
+	held, sent := 0, 0
 	for height := from.Height; height < end.Height; height++ {
 		if len(page.Events) >= q.Limit || held >= maxEventBytes || ctx.Err() != nil {
 			return history.At(height, 0), ctx.Err()
@@ -87,9 +87,14 @@ func (c *Chain) blockEvents(ctx context.Context, blocks *blockReader, q httpapi.
 		}
 		for i := range b.Txs {
 			at := store.TxLocation{Height: height, Index: uint32(i)}
-			if q.AllAccounts && at.Compare(from.TxLocation) >= 0 {
-				page.Events = append(page.Events, c.txEvent(b, at))
+			if !q.AllAccounts || at.Compare(from.TxLocation) < 0 {
+				continue
 			}
+			if sent >= httpapi.MaxPageBytes {
+				return history.Position{TxLocation: at}, nil
+			}
+			page.Events = append(page.Events, c.txEvent(b, at))
+			sent += len(b.Txs[i])
 		}
 		if q.Blocks {
 			block, err := c.BlockAt(ctx, height)
@@ -110,7 +115,7 @@ func (c *Chain) accountEvents(blocks *blockReader, q httpapi.EventQuery, page *h
 	}
 	var places []store.TxLocation
 	for _, account := range q.Accounts {
-		for _, d := range []store.Direction{store.Sent, store.Received} {
+		for _, d := range []store.Direction{store.Sent, store.SentWithTicket, store.Received} {
 			some, err := c.from.Accounts.Find(account, d, from, end, q.Limit+1, false)
 			if err != nil {
 				return end, historyError(err)

@@ -84,6 +84,11 @@ func (c *Chain) findPlaces(q *httpapi.HistoryQuery, from, to history.Position) (
 		store.Received: q.Received,
 		store.Staked:   q.Received && q.Staking,
 		store.Forged:   q.Received && q.Forging,
+
+		store.SentWithTicket: q.Sent,
+		store.Dealt:          q.Sent && q.AllKinds,
+		store.Gave:           q.Sent && q.AllKinds,
+		store.Got:            q.Received && q.AllKinds,
 	} {
 		if !wanted {
 			continue

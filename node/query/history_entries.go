@@ -32,9 +32,9 @@ func (c *Chain) transactionEntry(q *httpapi.HistoryQuery, b *chain.Block, at sto
 	}
 
 	tx := &signed.Tx
-	sent := tx.From == q.Account
-	received := tx.Kind == chain.TxTransfer && tx.To == q.Account
-	if q.Sent && sent || q.Received && received {
+	sent, received := rolesOf(q.Account, tx)
+	isListed := q.AllKinds || tx.Kind.Version() < chain.Version3 // clients of earlier releases fail on other kinds
+	if isListed && (q.Sent && sent || q.Received && received) {
 		entry.Tx = c.historyTx(b, at)
 	}
 
@@ -55,6 +55,17 @@ func (c *Chain) transactionEntry(q *httpapi.HistoryQuery, b *chain.Block, at sto
 		}
 	}
 	return entry, nil
+}
+
+// rolesOf reports whether an account sends a transaction or gives in it, and whether it receives or is affected.
+func rolesOf(account chain.Address, tx *chain.Tx) (sent, received bool) {
+	sent = tx.From == account
+	received = tx.To == account && tx.Kind.Version() >= chain.Version3
+	for _, payment := range tx.Payments() {
+		sent = sent || payment.From == account
+		received = received || payment.To == account
+	}
+	return sent, received
 }
 
 // blockEntry returns what a block itself paid to the account: stake that came back, and the income of its forger.

@@ -10,6 +10,7 @@ import (
 	"github.com/posnet/posnet/node/httpapi"
 	"github.com/posnet/posnet/node/httpapi/api"
 	"github.com/posnet/posnet/node/ledger"
+	"github.com/posnet/posnet/node/staking"
 	"github.com/posnet/posnet/node/store"
 )
 
@@ -22,21 +23,19 @@ func (c *Chain) Outcome(_ context.Context, tx *chain.SignedTx) (*httpapi.Outcome
 	defer view.Close()
 
 	from, nonce := tx.Tx.From, tx.Tx.Nonce
+	if chain.IsTicket(nonce) {
+		return c.ticketOutcome(m, &tx.Tx)
+	}
+
 	account, err := ledger.ReadAccount(m.State, from)
 	if err != nil {
 		return nil, err
 	}
-
-	out := &httpapi.Outcome{Height: m.Height, Status: api.OutcomePending}
 	if account.Nonce < nonce {
-		if m.Params.Expired(tx.Tx.ValidUntil, m.Height+1, m.Time+1) {
-			out.Status = api.OutcomeExpired
-		} else if rival := c.from.Pool().WithNonce(from, nonce); rival != nil && rival.ID != tx.Tx.ID() {
-			out.By = &httpapi.Tx{Raw: rival.Raw}
-		}
-		return out, nil
+		return c.openOutcome(m, &tx.Tx), nil
 	}
 
+	out := &httpapi.Outcome{Height: m.Height}
 	found, err := finalTx(c.from.Store, tx.Tx.ID())
 	switch {
 	case err == nil:
@@ -57,14 +56,38 @@ func (c *Chain) Outcome(_ context.Context, tx *chain.SignedTx) (*httpapi.Outcome
 	return out, err
 }
 
-// sentWithNonce finds the final transaction of an account with a nonce that is used. An account's nonces ascend, so a few are read.
+// openOutcome is the outcome of a transaction whose nonce or ticket is unused.
+func (c *Chain) openOutcome(state *staking.StateView, tx *chain.Tx) *httpapi.Outcome {
+	out := &httpapi.Outcome{Height: state.Height, Status: api.OutcomePending}
+	if state.Params.Expired(tx.ValidUntil, state.Height+1, state.Time+1) {
+		out.Status = api.OutcomeExpired
+	} else if rival := c.from.Pool().WithNonce(tx.From, tx.Nonce); rival != nil && rival.ID != tx.ID() {
+		out.By = &httpapi.Tx{Raw: rival.Raw}
+	}
+	return out
+}
+
+// sentWithNonce finds the final transaction of an account with an ordinary nonce that is used.
 func (c *Chain) sentWithNonce(from chain.Address, nonce, tip uint64) (*httpapi.Tx, error) {
-	first := max(c.from.Store.Base(), 1)
-	low, high := history.At(first, 0), history.At(tip+1, 0)
+	for _, direction := range []store.Direction{store.Sent, store.Dealt} {
+		found, err := c.searchNonce(from, direction, nonce, tip)
+		if err != nil || found != nil {
+			return found, err
+		}
+	}
+	if first := c.from.Store.Base(); first > 1 {
+		return nil, httpapi.BeforeHistory{First: first}
+	}
+	return nil, fmt.Errorf("nonce %d of %s is used, and no block has it: %w", nonce, from, store.ErrCorrupt)
+}
+
+// searchNonce is sentWithNonce in one direction of the index; nil if it is not there. The nonces ascend, so a few are read.
+func (c *Chain) searchNonce(from chain.Address, d store.Direction, nonce, tip uint64) (found *httpapi.Tx, err error) {
+	low, high := history.At(max(c.from.Store.Base(), 1), 0), history.At(tip+1, 0)
 	blocks := blockReader{of: c}
 	for low.Compare(high.TxLocation) < 0 {
 		middle := low.Middle(high)
-		at, tx, err := c.nextSent(&blocks, from, middle, high)
+		at, tx, err := c.nextSent(&blocks, from, d, middle, high)
 		switch {
 		case err != nil:
 			return nil, err
@@ -76,16 +99,15 @@ func (c *Chain) sentWithNonce(from chain.Address, nonce, tip uint64) (*httpapi.T
 			return txAt(blocks.last, at), nil
 		}
 	}
-	if first > 1 {
-		return nil, httpapi.BeforeHistory{First: first}
-	}
-	return nil, fmt.Errorf("nonce %d of %s is used, and no block has it: %w", nonce, from, store.ErrCorrupt)
+	return found, nil
 }
 
 // nextSent is the first transaction that an account sent, from a position to below another; nil if there is none.
-func (c *Chain) nextSent(blocks *blockReader, from chain.Address, low, high history.Position) (at store.TxLocation, tx *chain.SignedTx, err error) {
+func (c *Chain) nextSent(
+	blocks *blockReader, from chain.Address, d store.Direction, low, high history.Position,
+) (at store.TxLocation, tx *chain.SignedTx, err error) {
 	for {
-		places, err := c.from.Accounts.Find(from, store.Sent, low, high, 1, false)
+		places, err := c.from.Accounts.Find(from, d, low, high, 1, false)
 		if err != nil || len(places) == 0 {
 			return at, nil, historyError(err)
 		}

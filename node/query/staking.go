@@ -203,8 +203,12 @@ func (c *Chain) Rules(context.Context) (*api.Rules, error) {
 	if err != nil {
 		return nil, err
 	}
+	version, err := c.versionOf(m)
+	if err != nil {
+		return nil, err
+	}
 	out := &api.Rules{
-		Height: m.Height, Protocol: m.Params.Version(), Params: m.Params, TotalStake: api.Units(m.Set.Total()), Supply: new(api.Units(supply)),
+		Height: m.Height, Protocol: version, Params: m.Params, TotalStake: api.Units(m.Set.Total()), Supply: new(api.Units(supply)),
 		Decisions: []api.Decision{},
 	}
 	for _, d := range proposals {

@@ -102,7 +102,7 @@ type follower struct {
 
 func newFollowers() *followers { return &followers{of: map[chain.Address]map[*follower]struct{}{}} }
 
-// look wakes the followers of the senders and receivers of the next block, and of the accounts that it has paid.
+// look wakes the followers of the accounts that the transactions of the next block name, and of those that it has paid.
 func (f *followers) look(height uint64, txs []*chain.SignedTx, paid ...chain.Address) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
@@ -114,6 +114,9 @@ func (f *followers) look(height uint64, txs []*chain.SignedTx, paid ...chain.Add
 	for _, tx := range txs {
 		f.wake(tx.Tx.From)
 		f.wake(tx.Tx.To)
+		if tx.Tx.Kind == chain.TxDeal {
+			paid = append(paid, tx.Tx.Accounts()...)
+		}
 	}
 	for _, account := range paid {
 		f.wake(account)

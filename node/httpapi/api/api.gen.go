@@ -563,8 +563,14 @@ type MissingApprovals struct {
 	// Keys The keys that can approve and have not, written as addresses.
 	Keys []Address `json:"keys"`
 
+	// Level The threshold that applies.
+	Level string `json:"level"`
+
 	// More How many more of `keys` must approve.
 	More int `json:"more"`
+
+	// New `keys` are of those that the transaction sets. Absent if they are the account's present ones.
+	New bool `json:"new,omitempty"`
 }
 
 // MissingNonces Of a pending transaction: the nonces of its sender that come before it and of which this node has no transaction. It waits for them. Absent if there are none, and from older nodes.

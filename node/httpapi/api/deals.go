@@ -43,7 +43,12 @@ func (p *Part) MemoBytes() []byte {
 // CurrentKeys returns the keys that speak for the account. Before protocol version 3, that is its own key.
 func (a *Account) CurrentKeys() Keys {
 	if a.Keys == nil {
-		return Keys{Pay: 1, Admin: 1, Keys: []chain.Address{a.Address}}
+		return *KeysOf(chain.OwnKeys(a.Address), 0)
 	}
 	return *a.Keys
+}
+
+// KeysOf converts the keys that an account has after a number of changes.
+func KeysOf(keys chain.Keys, serial uint64) *Keys {
+	return &Keys{Serial: serial, Pay: int(keys.Pay), Admin: int(keys.Admin), Keys: keys.Keys}
 }

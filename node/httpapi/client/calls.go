@@ -100,11 +100,7 @@ func (c *Client) Draw(ctx context.Context, id string, round *uint64) (*api.Draw,
 
 // Account is the balance, nonce and stake of an address.
 func (c *Client) Account(ctx context.Context, addr chain.Address, proof bool) (*api.Account, error) {
-	q := url.Values{}
-	if proof {
-		q.Set("proof", "true")
-	}
-	return get[api.Account](ctx, c, "/accounts/"+addr.String(), q)
+	return get[api.Account](ctx, c, "/accounts/"+addr.String(), withProof(proof))
 }
 
 // StakeOf is what an account has with each validator, and what comes back when.

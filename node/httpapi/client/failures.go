@@ -79,7 +79,7 @@ var rejecting = map[string]bool{
 	string(chain.RefusedRegistered): true, string(chain.RefusedKeyInUse): true, string(chain.RefusedBadKey): true,
 	string(chain.RefusedBadProof): true, string(chain.RefusedSupply): true, string(chain.RefusedLast): true,
 	string(chain.RefusedNoEntry): true, string(chain.RefusedNotEntitled): true, string(chain.RefusedBadParams): true,
-	"not_agreed": true, "no_asset": true, "frozen": true,
+	string(chain.RefusedNotAgreed): true, string(chain.RefusedNoAsset): true, string(chain.RefusedFrozen): true,
 }
 
 // belowMinHeight reports whether the node has not reached the height that the request asked for.

@@ -134,14 +134,14 @@ func plausible(o *api.Outcome, tx *chain.Tx) bool {
 		return o.PayAgain && o.Transaction == nil
 	case api.OutcomeReplaced:
 		tookNonce := o.By == nil || o.By.Id != id && o.By.Tx.From == tx.From && o.By.Tx.Nonce == tx.Nonce
-		return tookNonce && o.Transaction == nil && tx.Nonce < 1<<52
+		return tookNonce && o.Transaction == nil && !chain.IsTicket(tx.Nonce)
 	}
 	return false
 }
 
 // plausibleWithUsedTicket is plausible for an outcome that has the record of a ticket.
 func plausibleWithUsedTicket(o *api.Outcome, tx *chain.Tx) bool {
-	if tx.Nonce < 1<<52 || o.PayAgain || o.By != nil || o.Transaction != nil || !hasUsed(o.UsedBy, tx.From, tx.Nonce) {
+	if !chain.IsTicket(tx.Nonce) || o.PayAgain || o.By != nil || o.Transaction != nil || !hasUsed(o.UsedBy, tx.From, tx.Nonce) {
 		return false
 	}
 	if o.UsedBy.Id == o.Id {

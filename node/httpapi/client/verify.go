@@ -8,7 +8,6 @@ import (
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/httpapi/api"
 	"github.com/posnet/posnet/node/ledger"
-	"github.com/posnet/posnet/node/ledger/tree"
 	"github.com/posnet/posnet/node/stake"
 )
 
@@ -98,29 +97,8 @@ func CheckHeader(genesis chain.Hash, set *stake.Set, height uint64, h *chain.Hea
 // height. It returns what is proven, which is what to use.
 func VerifyAccount(genesis chain.Hash, set *stake.Set, a *api.Account) (ledger.Account, error) {
 	var acc ledger.Account
-	p := a.Proof
-	if p == nil {
-		return acc, fmt.Errorf("account %s: the answer has no proof", a.Address)
-	}
-	if err := CheckHeader(genesis, set, p.Height, &p.Header, &p.Certificate); err != nil {
-		return acc, err
-	}
-	var tp tree.Proof
-	if err := tp.UnmarshalBinary(p.Tree); err != nil {
-		return acc, fmt.Errorf("account %s: read its proof: %w", a.Address, err)
-	}
-	key := ledger.TreeKey(ledger.AccountKey(a.Address))
-	if len(p.Value) == 0 {
-		if err := tree.VerifyAbsence(p.Header.State, key, tp); err != nil {
-			return acc, fmt.Errorf("account %s is not proven to be empty: %w", a.Address, err)
-		}
-		return acc, nil
-	}
-	if err := tree.VerifyInclusion(p.Header.State, key, chain.Sum(p.Value), tp); err != nil {
-		return acc, fmt.Errorf("account %s is not proven: %w", a.Address, err)
-	}
-	if err := chain.Decode(p.Value, &acc, 1024); err != nil {
-		return acc, fmt.Errorf("account %s: read its proven value: %w", a.Address, err)
+	if _, err := verifyRecord(genesis, set, a.Proof, ledger.AccountKey(a.Address), &acc); err != nil {
+		return acc, fmt.Errorf("account %s: %w", a.Address, err)
 	}
 	return acc, nil
 }

@@ -1,0 +1,101 @@
+package client
+
+import (
+	"bytes"
+	"errors"
+	"fmt"
+
+	"github.com/posnet/posnet/node/chain"
+	"github.com/posnet/posnet/node/httpapi/api"
+	"github.com/posnet/posnet/node/ledger"
+	"github.com/posnet/posnet/node/ledger/tree"
+	"github.com/posnet/posnet/node/stake"
+)
+
+// maxRecordBytes is more than any record of the state that a proof shows.
+const maxRecordBytes = 1024
+
+// VerifyKeys checks the proofs of an account, as [VerifyAccount] does, and returns the keys that speak for it.
+func VerifyKeys(genesis chain.Hash, set *stake.Set, a *api.Account) (*api.Keys, error) {
+	account, err := VerifyAccount(genesis, set, a)
+	if err != nil {
+		return nil, err
+	}
+	if account.Serial == 0 {
+		return api.KeysOf(chain.OwnKeys(a.Address), 0), nil
+	}
+
+	var keys chain.Keys
+	found, err := verifyRecord(genesis, set, a.KeysProof, ledger.KeysKey(a.Address), &keys)
+	switch {
+	case err != nil:
+		return nil, fmt.Errorf("the keys of account %s: %w", a.Address, err)
+	case !found || a.KeysProof.Height != a.Proof.Height: // keys of an earlier height may have been replaced
+		return nil, fmt.Errorf("the keys of account %s are not proven at the height of the account", a.Address)
+	}
+	return api.KeysOf(keys, account.Serial), nil
+}
+
+// VerifyAsset checks that an answer describes the asset in the state of a block that the set made final. set must be
+// that of the proof's height. The proof does not cover Outstanding.
+func VerifyAsset(genesis chain.Hash, set *stake.Set, a *api.Asset) error {
+	name := chain.AssetName{Name: a.Name, ID: chain.AssetID(a.Number)}
+	var record ledger.Asset
+	found, err := verifyRecord(genesis, set, a.Proof, ledger.AssetKey(name.ID), &record)
+	if err != nil {
+		return fmt.Errorf("asset %q: %w", a.Asset, err)
+	}
+
+	about := append([]byte(a.About), a.AboutHex...)
+	sameName := a.Name == string(record.Name) && a.Asset == name.String()
+	sameUnits := a.Decimals == int(record.Decimals) && uint64(a.Limit) == record.Limit
+	sameIssuer := a.Issuer == record.Issuer && a.Control == record.Control.String() && bytes.Equal(about, record.About)
+	if !found || !sameName || !sameUnits || !sameIssuer {
+		return fmt.Errorf("asset %q is not what its proof shows", a.Asset)
+	}
+	return nil
+}
+
+// VerifyTicket checks that a ticket is unused, or used by the id and height of the answer, in the state of a block that
+// the set made final. set must be that of the proof's height. [VerifyTransaction] checks the transaction itself.
+func VerifyTicket(genesis chain.Hash, set *stake.Set, t *api.Ticket) error {
+	var record ledger.Ticket
+	found, err := verifyRecord(genesis, set, t.Proof, ledger.TicketKey(t.Account, t.Ticket), &record)
+	if err != nil {
+		return fmt.Errorf("ticket %d of %s: %w", t.Ticket, t.Account, err)
+	}
+
+	sameStatus := found == (t.Status == api.TicketUsed) && found == (t.UsedBy != nil) && t.Height == t.Proof.Height
+	if !sameStatus || found && (t.UsedBy.Id != record.ID || t.UsedBy.Height != record.Height) {
+		return fmt.Errorf("ticket %d of %s is not what its proof shows", t.Ticket, t.Account)
+	}
+	return nil
+}
+
+// verifyRecord checks the proof of a key of the state, and decodes its value. found is false if there provably is none.
+func verifyRecord(genesis chain.Hash, set *stake.Set, p *api.AccountProof, key []byte, into any) (found bool, err error) {
+	if p == nil {
+		return false, errors.New("the answer has no proof")
+	}
+	if err := CheckHeader(genesis, set, p.Height, &p.Header, &p.Certificate); err != nil {
+		return false, err
+	}
+	var path tree.Proof
+	if err := path.UnmarshalBinary(p.Tree); err != nil {
+		return false, fmt.Errorf("read its proof: %w", err)
+	}
+
+	if len(p.Value) == 0 {
+		if err := tree.VerifyAbsence(p.Header.State, ledger.TreeKey(key), path); err != nil {
+			return false, fmt.Errorf("it is not proven to be empty: %w", err)
+		}
+		return false, nil
+	}
+	if err := tree.VerifyInclusion(p.Header.State, ledger.TreeKey(key), chain.Sum(p.Value), path); err != nil {
+		return false, fmt.Errorf("it is not proven: %w", err)
+	}
+	if err := chain.Decode(p.Value, into, maxRecordBytes); err != nil {
+		return false, fmt.Errorf("read its proven value: %w", err)
+	}
+	return true, nil
+}
