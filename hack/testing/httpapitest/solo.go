@@ -57,6 +57,8 @@ type Solo struct {
 	Damage bool
 	// Pace is how many milliseconds a block is later than the one before.
 	Pace uint64
+	// Version is the protocol version of the blocks that are forged; 0 is that of the block before.
+	Version uint64
 
 	genesis   *chain.Genesis
 	hash      chain.Hash
@@ -76,7 +78,7 @@ type Solo struct {
 // Time is that of the genesis, Unix milliseconds; block h is h times Pace later.
 const Time = 1_767_225_600_000
 
-// New makes the chain, of the newest protocol unless changes of the genesis set another one.
+// New makes the chain, of protocol version 2 unless changes of the genesis set another one.
 func New(t testing.TB, changes ...func(*chain.Genesis)) *Solo {
 	t.Helper()
 	s := &Solo{
@@ -220,23 +222,37 @@ func (s *Solo) Forge() uint64 {
 	if s.closed {
 		return 0
 	}
+
+	var raws [][]byte
+	for _, tx := range s.pool.Select(100, 1<<20) {
+		raws = append(raws, tx.Raw)
+	}
+	return s.forge(raws)
+}
+
+// ForgeWith is [Solo.Forge] with valid transactions that have not been submitted, as another forger's block has them.
+func (s *Solo) ForgeWith(raws [][]byte) uint64 {
+	s.t.Helper()
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return s.forge(raws)
+}
+
+func (s *Solo) forge(raws [][]byte) uint64 {
+	s.t.Helper()
 	tip := s.View()
 	h := tip.Height + 1
 	proof := keys.VRFProve(s.vrf, stake.VRFInput(s.hash, tip.Seed, h))
 	beta, err := keys.VRFHash(proof)
 	s.must(err)
-	var raws [][]byte
-	for _, tx := range s.pool.Select(100, 1<<20) {
-		raws = append(raws, tx.Raw)
-	}
 	in := ledger.Input{
 		Genesis: s.hash, Height: h, Time: tip.Time + s.Pace, Forger: s.Validator.Public(),
-		Seed: stake.NextSeed(tip.Seed, beta[:]), Txs: raws, Certificate: s.certificate,
+		Seed: stake.NextSeed(tip.Seed, beta[:]), Txs: raws, Certificate: s.certificate, Version: s.Version,
 	}
 	out, err := ledger.Apply(state{s.store}, s.store.TreeReader(), in)
 	s.must(err)
 	b := &chain.Block{Txs: raws, Certificate: s.certificate, Header: chain.Header{
-		Version: out.Params.Version(), Genesis: s.hash, Height: h, Forger: in.Forger, Time: in.Time, Parent: tip.Hash,
+		Version: out.Version(), Genesis: s.hash, Height: h, Forger: in.Forger, Time: in.Time, Parent: tip.Hash,
 		TxRoot: chain.MerkleRoot(raws), Evidence: chain.MerkleRoot(nil), State: out.State, Results: out.Results,
 		Set: tip.Set.Hash(), NextSet: out.Next.Hash(), VRFProof: proof[:],
 	}}
