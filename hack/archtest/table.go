@@ -56,7 +56,7 @@ var Table = map[string]Rule{
 	"api/v1alpha1": {Only: kubeTypes},
 
 	"examples/...": {May: []string{"client", "node/chain", "node/keys"}, Never: servers},
-	"client":       {May: []string{"node/chain", "node/keys", "node/httpapi/api", "node/httpapi/client", "node/settlement", "node/textfile"}, Never: servers},
+	"client":       {May: []string{"node/approval", "node/chain", "node/keys", "node/httpapi/api", "node/httpapi/client", "node/settlement", "node/textfile"}, Never: servers},
 
 	"config/monitoring": {},
 
@@ -83,6 +83,7 @@ var Table = map[string]Rule{
 	"node/ledger/books": {May: []string{"node/chain", "node/keys", "node/stake"}, Integers: true}, // for tests and the simulator
 	"node/ledger/tree":  {Pure: true, Integers: true},
 	"node/store":        {May: []string{"node/cache", "node/chain", "node/keys", "node/ledger", "node/ledger/tree", "node/wal", "node/volume"}}, // it fills the ledger's port; of wal it needs SyncDir
+	"node/approval":     {May: []string{"node/chain", "node/keys", "node/httpapi/api", "node/httpapi/client", "node/settlement", "node/textfile"}, Never: servers},
 	"node/settlement":   {May: []string{"node/chain", "node/keys", "node/httpapi/api"}, Never: servers},
 	"node/stopreason":   {Pure: true, Integers: true, Sequential: true},
 	"node/pause":        {},
@@ -144,7 +145,7 @@ var Table = map[string]Rule{
 	"hack/archtest":             {},
 	"hack/archtest/testlist":    {May: []string{"hack/archtest"}},
 	"hack/conformance":          {},
-	"hack/conformance/godriver": {May: []string{"client", "node/chain", "node/keys", "node/httpapi/api", "node/httpapi/client"}},
+	"hack/conformance/godriver": {May: []string{"client", "node/approval", "node/chain", "node/keys", "node/httpapi/api", "node/httpapi/client"}},
 	"hack/manual":               {},
 	"hack/released":             {},
 	"hack/linearizable":         {},

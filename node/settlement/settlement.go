@@ -24,7 +24,7 @@ const (
 	Final      State = "final"
 	Cancelled  State = "cancelled"  // it did not happen, as its owner wanted
 	Failed     State = "failed"     // it did not happen and cannot any more: the payment may be signed again
-	Superseded State = "superseded" // an equal payment used its nonce, and may have been sent in its place
+	Superseded State = "superseded" // an equal payment used its nonce, or another payment its ticket
 )
 
 // Open reports whether the transaction may still happen.
@@ -61,7 +61,8 @@ type Evidence struct {
 	CameFirst bool
 }
 
-// After returns the state that follows when a node reports the outcome o of tx. With an error, the outcome is unknown.
+// After returns the state that follows when a node reports the outcome o of tx. With an error, the outcome is unknown,
+// unless it is a [*TicketUsedError]. A transaction with a ticket that has failed is signed again with the same ticket.
 func (s State) After(tx *chain.Tx, o *api.Outcome, known Evidence) (State, error) {
 	next, err := decide(tx, o, known)
 	switch {
@@ -73,6 +74,8 @@ func (s State) After(tx *chain.Tx, o *api.Outcome, known Evidence) (State, error
 		return Superseded, err
 	case s == Cancelling && next == Sent:
 		return Cancelling, nil
+	case s == Cancelling && next == Failed && chain.IsTicket(tx.Nonce):
+		return Cancelling, nil // anyone with the key can still use the ticket
 	case s == Cancelling && next == Failed:
 		return Cancelled, nil
 	}
@@ -88,6 +91,9 @@ func decide(tx *chain.Tx, o *api.Outcome, known Evidence) (State, error) {
 		return Final, nil
 	case api.OutcomeExpired:
 		return Failed, nil
+	}
+	if o.UsedBy != nil {
+		return JudgeTicket(tx, o.UsedBy)
 	}
 	if o.By == nil {
 		return "", ErrNoHistory
@@ -109,12 +115,24 @@ func decide(tx *chain.Tx, o *api.Outcome, known Evidence) (State, error) {
 	return "", &EqualPaymentError{o.By.Id}
 }
 
-// Paid is the final transaction that made the payment, for an outcome that leads to [Final].
+// Paid is the final transaction that made the payment, for an outcome that leads to [Final]. It is nil if a ticket's
+// block is pruned: see [PaidBy].
 func Paid(o *api.Outcome) *api.Transaction {
-	if o.Transaction != nil {
+	switch {
+	case o.Transaction != nil:
 		return o.Transaction
+	case o.UsedBy != nil:
+		return o.UsedBy.Transaction
 	}
 	return o.By
+}
+
+// PaidBy is the ID and the height of the transaction that made the payment, for an outcome that leads to [Final].
+func PaidBy(o *api.Outcome) (id chain.Hash, height uint64) {
+	if paid := Paid(o); paid != nil {
+		return paid.Id, paid.Height
+	}
+	return o.UsedBy.Id, o.UsedBy.Height
 }
 
 // TxOf converts a transaction in an answer.

@@ -38,7 +38,48 @@ func Sign(ctx context.Context, genesis chain.Hash, tx *chain.Tx, signer Signer) 
 	return raw, nil
 }
 
-// requestSignature asks a signer for the signature of an account, and verifies its answer.
+// SignFor is [Sign] by any key of the sender. The result has one approval in place of the signature if the key is not
+// the sender's own, or the kind is of version 3: an approval's message is short enough for every key service.
+func SignFor(ctx context.Context, genesis chain.Hash, tx *chain.Tx, key chain.Address, signer Signer) ([]byte, error) {
+	if !needsApproval(tx, key) {
+		return Sign(ctx, genesis, tx, signer)
+	}
+
+	approval, err := Approve(ctx, genesis, tx, tx.From, key, signer)
+	if err != nil {
+		return nil, err
+	}
+	return chain.Encode(&chain.SignedTx{Tx: *tx, Approvals: []chain.Approval{approval}}), nil
+}
+
+// WeightFor is the weight of what [SignFor] makes of a transaction. Its least fee is minFee times that.
+func WeightFor(tx *chain.Tx, key chain.Address) uint64 {
+	if needsApproval(tx, key) {
+		return tx.Weight(1)
+	}
+	return tx.Weight(0)
+}
+
+func needsApproval(tx *chain.Tx, key chain.Address) bool {
+	return key != tx.From || tx.Kind.Version() >= chain.Version3
+}
+
+// Approve returns the verified approval of tx by a key for an account. It abandons the signer when ctx ends.
+func Approve(
+	ctx context.Context, genesis chain.Hash, tx *chain.Tx, account, key chain.Address, signer Signer,
+) (chain.Approval, error) {
+	if err := tx.Check(); err != nil {
+		return chain.Approval{}, err
+	}
+
+	signature, err := requestSignature(ctx, signer, key, chain.ApprovalMessage(genesis, account, tx.ID()))
+	if err != nil {
+		return chain.Approval{}, err
+	}
+	return chain.Approval{Account: account, Key: key, Signature: signature}, nil
+}
+
+// requestSignature asks a signer for the signature of a key, and verifies its answer.
 func requestSignature(ctx context.Context, signer Signer, from chain.Address, message []byte) (chain.Signature, error) {
 	type result struct {
 		signature []byte
@@ -85,6 +126,11 @@ func Verify(genesis chain.Hash, raw []byte) (*chain.Tx, error) {
 	return &signed.Tx, nil
 }
 
+// verified reports whether a transaction has a signature or an approval, and all of them are valid.
 func verified(genesis chain.Hash, signed *chain.SignedTx) bool {
-	return keys.Verify(signed.Tx.From, chain.TxMessage(genesis, &signed.Tx), signed.Signature)
+	valid := len(signed.Signers()) > 0
+	signed.EachSignature(genesis, signed.Tx.ID(), func(by chain.Signer, message []byte, signature chain.Signature) {
+		valid = valid && keys.Verify(by.Key, message, signature)
+	})
+	return valid
 }

@@ -1,0 +1,80 @@
+package settlement
+
+import (
+	"fmt"
+
+	"github.com/posnet/posnet/node/chain"
+	"github.com/posnet/posnet/node/httpapi/api"
+)
+
+// TicketUsedError is the error of a payment whose ticket was used for something else. The payment can never happen
+// under this name.
+type TicketUsedError struct {
+	ID     chain.Hash // of the transaction that used the ticket
+	Height uint64
+}
+
+func (e *TicketUsedError) Error() string {
+	return fmt.Sprintf("transaction %s in block %d has used its ticket for something else", e.ID, e.Height)
+}
+
+// UnreadableTicketError is the error of a payment whose ticket was used by a transaction that no node shows. The payment
+// may have happened. The error is an [ErrNoHistory].
+type UnreadableTicketError struct {
+	ID     chain.Hash // of the transaction that used the ticket
+	Height uint64
+}
+
+func (e *UnreadableTicketError) Error() string {
+	return fmt.Sprintf("transaction %s in block %d has used its ticket, and no node that was asked shows what it paid", e.ID, e.Height)
+}
+
+// Is makes the error an [ErrNoHistory].
+func (e *UnreadableTicketError) Is(target error) bool { return target == ErrNoHistory }
+
+// JudgeTicket returns what has become of the payment want, whose ticket is used: [Final], [Cancelled], a
+// [*TicketUsedError] or an [*UnreadableTicketError]. want needs no fee and no expiry.
+func JudgeTicket(want *chain.Tx, used *api.UsedBy) (State, error) {
+	if used.Id == want.ID() {
+		return Final, nil
+	}
+
+	unreadable := &UnreadableTicketError{ID: used.Id, Height: used.Height}
+	if used.Transaction == nil {
+		return "", unreadable
+	}
+
+	by := TxOf(&used.Transaction.Tx)
+	switch {
+	case by.ID() != used.Id: // the answer lacks a part of it
+		return "", unreadable
+	case SamePayments(want, by):
+		return Final, nil
+	case CancelsTicket(by):
+		return Cancelled, nil
+	}
+	return "", &TicketUsedError{ID: used.Id, Height: used.Height}
+}
+
+// SamePayments reports whether two transactions of one sender have the same effect, whatever their fees and expiries.
+// The order of a deal's parts does not matter, and a transfer equals a deal with that part alone.
+func SamePayments(a, b *chain.Tx) bool {
+	return a.From == b.From && (Equal(a, b) || chain.SamePayments(a, b))
+}
+
+// TicketCancellation is the transaction that uses up a ticket. The ticket is cancelled only when it is final.
+func TicketCancellation(from chain.Address, ticket, validUntil, fee uint64) *chain.Tx {
+	return Cancellation(&chain.Tx{From: from, Nonce: ticket, ValidUntil: validUntil}, fee)
+}
+
+// CancelsTicket reports whether a transaction is a transfer to its own sender.
+func CancelsTicket(tx *chain.Tx) bool { return tx.Kind == chain.TxTransfer && tx.To == tx.From }
+
+// CancellationFee is the fee for a cancellation of this weight. pending is the transaction that waits with the ticket,
+// or nil. The fee replaces it in a pool, unless it is a cancellation too.
+func CancellationFee(minFee, weight uint64, pending *api.Transaction) uint64 {
+	if pending == nil || CancelsTicket(TxOf(&pending.Tx)) {
+		return minFee * weight
+	}
+	return max(minFee, ReplacementFee(uint64(pending.Tx.Fee))) * weight
+}
