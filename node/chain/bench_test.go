@@ -102,3 +102,16 @@ func BenchmarkVote(b *testing.B) {
 		}
 	})
 }
+
+// BenchmarkDecodeDeal reads and checks a deal of 100 parts, and then lists the parts.
+func BenchmarkDecodeDeal(b *testing.B) {
+	raw := Encode(&SignedTx{Tx: *deal(payroll(MaxParts)...), Signature: Signature{1}})
+	b.SetBytes(int64(len(raw)))
+	b.ReportAllocs()
+	for b.Loop() {
+		signed, err := DecodeTx(raw)
+		if err != nil || len(signed.Tx.Payments()) != MaxParts {
+			b.Fatal(err)
+		}
+	}
+}

@@ -19,20 +19,20 @@ func TestTransactionsThatNoStateCouldMakeValid(t *testing.T) {
 		*x = Tx{Kind: TxRegister, From: x.From, To: x.From, Nonce: 1, Payload: Encode(sampleRegistration())}
 	}
 	for why, change := range map[string]func(x *Tx){
-		"memo has 129 bytes":            func(x *Tx) { x.Memo = make([]byte, 129) },
-		"from is missing":               func(x *Tx) { x.From = Address{} },
-		"nonce is 0":                    func(x *Tx) { x.Nonce = 0 },
-		"to is missing":                 func(x *Tx) { x.To = Address{} },
-		"amount is 0":                   func(x *Tx) { x.Amount = 0 },
-		"amount or fee is above":        func(x *Tx) { x.Amount = MaxSupply + 1 },
-		"above the largest supply":      func(x *Tx) { x.Fee = 1<<64 - 1 },
-		"a transfer has no payload":     func(x *Tx) { x.Payload = []byte{1} },
-		"a stake has no payload":        func(x *Tx) { x.Kind, x.Payload = TxStake, []byte{1} },
-		"unknown kind of transaction 0": func(x *Tx) { x.Kind = 0 },
-		"unknown kind of transaction 7": func(x *Tx) { x.Kind = 7 },
-		"names its own account":         func(x *Tx) { register(x); x.To = Address{1} },
-		"moves no amount":               func(x *Tx) { register(x); x.Amount = 1 },
-		"read registration":             func(x *Tx) { register(x); x.Payload = nil },
+		"memo has 129 bytes":             func(x *Tx) { x.Memo = make([]byte, 129) },
+		"from is missing":                func(x *Tx) { x.From = Address{} },
+		"nonce is 0":                     func(x *Tx) { x.Nonce = 0 },
+		"to is missing":                  func(x *Tx) { x.To = Address{} },
+		"amount is 0":                    func(x *Tx) { x.Amount = 0 },
+		"amount or fee is above":         func(x *Tx) { x.Amount = MaxSupply + 1 },
+		"above the largest supply":       func(x *Tx) { x.Fee = 1<<64 - 1 },
+		"a transfer has no payload":      func(x *Tx) { x.Payload = []byte{1} },
+		"a stake has no payload":         func(x *Tx) { x.Kind, x.Payload = TxStake, []byte{1} },
+		"unknown kind of transaction 0":  func(x *Tx) { x.Kind = 0 },
+		"unknown kind of transaction 12": func(x *Tx) { x.Kind = 12 },
+		"names its own account":          func(x *Tx) { register(x); x.To = Address{1} },
+		"moves no amount":                func(x *Tx) { register(x); x.Amount = 1 },
+		"read registration":              func(x *Tx) { register(x); x.Payload = nil },
 	} {
 		s := sampleTx()
 		change(&s.Tx)
@@ -52,7 +52,7 @@ func TestTransactionsThatNoStateCouldMakeValid(t *testing.T) {
 func TestBlocksThatContradictThemselves(t *testing.T) {
 	t.Parallel()
 	for why, change := range map[string]func(b *Block){
-		"version 3":                     func(b *Block) { b.Header.Version = 3 },
+		"version 4":                     func(b *Block) { b.Header.Version = 4 },
 		"out of range":                  func(b *Block) { b.Header.Height = 0 },
 		"round 4294967297 is out":       func(b *Block) { b.Header.Round = MaxRound + 1 },
 		"too many":                      func(b *Block) { b.Evidence = make([][]byte, MaxBlockEvidence+1) },

@@ -105,7 +105,7 @@ func TestNothingAboveItsCapIsRead(t *testing.T) {
 		size int
 		read func([]byte) error
 	}{
-		"transaction":  {MaxTxBytes, func(b []byte) error { _, err := DecodeTx(b); return err }},
+		"transaction":  {MaxTxBytesV3, func(b []byte) error { _, err := DecodeTx(b); return err }},
 		"registration": {MaxTxBytes, func(b []byte) error { _, err := DecodeRegistration(b); return err }},
 		"vote state":   {MaxVoteStateBytes, func(b []byte) error { _, err := DecodeVoteState(b); return err }},
 		"evidence":     {MaxEvidenceBytes, func(b []byte) error { _, err := DecodeEvidence(b); return err }},

@@ -9,7 +9,7 @@ import (
 // readers are the decoders of this package that take binary encodings.
 func readers() []hostile.Reader {
 	var out []hostile.Reader
-	for _, s := range samples() {
+	for _, s := range append(samples(), samplesV3()...) {
 		r := hostile.Reader{Name: s.name, Read: s.read, Write: Encode, Use: exercise, Samples: [][]byte{Encode(s.value)}}
 		out = append(out, r)
 	}
@@ -45,9 +45,15 @@ func textReaders() []hostile.Reader {
 		unmarshal("public key", new(PublicKey), PublicKey(fill(0xab)).String()),
 		unmarshal("signature", new(Signature), Signature{1}.String()),
 		unmarshal("address", new(Address), Address(fill(1)).String()),
-		unmarshal("kind of transaction", new(TxKind), "transfer", "register", "stake"),
+		unmarshal("kind of transaction", new(TxKind), "transfer", "register", "stake", "deal"),
+		unmarshal("asset", new(AssetName), "POS", "EURB.812.3"),
+		unmarshal("control", new(Control), "none", "allowlist"),
 	}
 	return append(out,
+		hostile.Reader{
+			Name: "ParseAmount", Spoil: hostile.SpoilBytes, Samples: [][]byte{[]byte("1.05")},
+			Read: func(b []byte) (any, error) { return ParseAmount(string(b), 2) },
+		},
 		hostile.Reader{
 			Name: "ParseAddress", Spoil: hostile.SpoilBytes, Samples: [][]byte{[]byte(Address(fill(1)).String())},
 			Read: func(b []byte) (any, error) { return ParseAddress(string(b)) },
@@ -85,6 +91,12 @@ func exercise(v any) {
 	switch v := v.(type) {
 	case *SignedTx:
 		_ = v.Tx.ID()
+		_ = v.Weight()
+		_ = v.Tx.Accounts()
+		_ = v.CheckVersion(Version3, 0)
+		if agreement, err := v.Tx.Agreement(sampleDirectory()); err == nil {
+			_ = agreement.Check(v.Signers())
+		}
 	case *Certificate:
 		for n := range 20 {
 			_, _ = v.Indices(n)

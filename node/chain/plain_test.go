@@ -114,18 +114,22 @@ func FuzzTxByHand(f *testing.F) {
 		f.Add(Encode(&SignedTx{Tx: Tx{Kind: 1, From: Address{1}, Nonce: 300, To: Address{2}, Amount: 1 << 40, Fee: 24, Memo: make([]byte, n)}}))
 	}
 	f.Add([]byte{0x82, 0x89, 0x18, 0x01})
+	f.Add(Encode(sampleApproved()))
 	f.Fuzz(func(t *testing.T, b []byte) {
-		if len(b) > MaxTxBytes {
+		if len(b) > MaxTxBytesV3 {
 			return
 		}
 		var byHand, byLibrary SignedTx
 		ok := byHand.cut(b)
-		err := Decode(b, &byLibrary, MaxTxBytes)
+		err := Decode(b, &byLibrary, MaxTxBytesV3)
 		if ok != (err == nil) {
 			t.Fatalf("by hand %v, by the library %v", ok, err)
 		}
 		if ok && !reflect.DeepEqual(byHand, byLibrary) {
 			t.Fatalf("by hand %+v, by the library %+v", byHand, byLibrary)
+		}
+		if ok && !bytes.Equal(BodyOf(b), Encode(&byHand.Tx)) {
+			t.Fatalf("%+v has the body %x", byHand, BodyOf(b))
 		}
 	})
 }

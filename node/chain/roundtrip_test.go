@@ -15,10 +15,13 @@ func TestEveryStructureComesBackAsItWas(t *testing.T) {
 	t.Parallel()
 	rapid.Check(t, func(t *rapid.T) {
 		rng := rand.New(rand.NewPCG(rapid.Uint64().Draw(t, "seed"), 3))
-		for _, s := range samples() {
+		for _, s := range append(samples(), samplesV3()...) {
 			kind := reflect.TypeOf(s.value).Elem()
 			v, back := reflect.New(kind), reflect.New(kind)
 			fillRandomly(rng, v.Elem())
+			if signed, ok := v.Interface().(*SignedTx); ok && len(signed.Approvals) == 0 {
+				signed.Approvals = nil // the list is not encoded
+			}
 			raw := Encode(v.Interface())
 			if err := Decode(raw, back.Interface(), MaxProposalBytes); err != nil {
 				t.Fatalf("%s: %v\n%+v", s.name, err, v.Elem())

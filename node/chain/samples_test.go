@@ -174,7 +174,7 @@ func h(v Hash) []byte { return v[:] }
 
 func TestDecodingGivesBackWhatWasEncoded(t *testing.T) {
 	t.Parallel()
-	for _, s := range samples() {
+	for _, s := range append(samples(), samplesV3()...) {
 		got, err := s.read(Encode(s.value))
 		if err != nil {
 			t.Errorf("%s: %v", s.name, err)
@@ -193,6 +193,7 @@ func TestNoDomainBeginsAnother(t *testing.T) {
 	t.Parallel()
 	domains := []string{
 		"posnet/tx/v1", "posnet/register/v1", "posnet/header/v1", "posnet/vote/v1", "posnet/proposal/v1", "posnet/identity/v1", "posnet/ceremony/v1", "posnet/lottery/v1", "posnet/seed/v1",
+		"posnet/approval/v1", "posnet/ticket/v1",
 	}
 	for i, a := range domains {
 		for j, b := range domains {

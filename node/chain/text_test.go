@@ -133,13 +133,13 @@ func TestTextForms(t *testing.T) {
 		t.Fatalf("%s: %v", b, err)
 	}
 	for _, bad := range []string{
-		`{"H":"01"}`, `{"H":"` + strings.Repeat("0", 65) + `"}`, `{"H":"` + strings.Repeat("g", 64) + `"}`, `{"K":""}`, `{"S":"00"}`, `{"A":"pos1"}`, `{"T":"mint"}`, `{"T":"kind(9)"}`, `{"T":1}`,
+		`{"H":"01"}`, `{"H":"` + strings.Repeat("0", 65) + `"}`, `{"H":"` + strings.Repeat("g", 64) + `"}`, `{"K":""}`, `{"S":"00"}`, `{"A":"pos1"}`, `{"T":"mint"}`, `{"T":"kind(12)"}`, `{"T":1}`,
 	} {
 		if err := json.Unmarshal([]byte(bad), &got); err == nil {
 			t.Errorf("%s is read", bad)
 		}
 	}
-	if TxKind(9).String() != "kind(9)" || VoteKind(9).String() != "vote(9)" || Prevote.String() != "prevote" || Precommit.String() != "precommit" {
+	if TxKind(12).String() != "kind(12)" || VoteKind(9).String() != "vote(9)" || Prevote.String() != "prevote" || Precommit.String() != "precommit" {
 		t.Error("names of kinds")
 	}
 	if fill(0xab).Short() != "abababab" {
