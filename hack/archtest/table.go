@@ -124,17 +124,20 @@ var Table = map[string]Rule{
 		"node/chain", "node/keys", "node/notary", "node/pause", "node/stake", "node/ledger/...",
 		"node/httpapi/api", "node/terminal", "node/tokenfile",
 	}},
-	"node/catchup":   {May: []string{"node/fetch"}},
-	"node/snapshot":  {May: []string{"node/fetch", "node/chain", "node/keys", "node/stake", "node/consensus", "node/ledger", "node/store"}},
-	"node/notary":    {May: []string{"node/chain", "node/stake"}, Sequential: true, Never: append(peerToPeer, kubernetes...)},
-	"node/statement": {May: []string{"node/chain", "node/httpapi/api", "node/terminal"}, Sequential: true, Never: peerToPeer},
+	"node/catchup":  {May: []string{"node/fetch"}},
+	"node/snapshot": {May: []string{"node/fetch", "node/chain", "node/keys", "node/stake", "node/consensus", "node/ledger", "node/store"}},
+	"node/notary":   {May: []string{"node/chain", "node/stake"}, Sequential: true, Never: append(peerToPeer, kubernetes...)},
+	"node/assets":   {May: []string{"node/chain", "node/httpapi/api"}, Sequential: true, Never: peerToPeer},
+	"node/statement": {
+		May: []string{"node/assets", "node/chain", "node/httpapi/api", "node/terminal"}, Sequential: true, Never: peerToPeer,
+	},
 	"node/entries": {
 		May:  []string{"node/chain", "node/ledger", "node/httpapi/api"},
 		Pure: true, Integers: true, Sequential: true,
 	},
 	"node/staking": {May: []string{"node/chain", "node/stake", "node/ledger", "node/httpapi/api"}, Pure: true, Integers: true, Sequential: true},
 	"node/explorer": {May: []string{
-		"node/chain", "node/keys", "node/listen", "node/notary", "node/stake", "node/statement",
+		"node/assets", "node/chain", "node/keys", "node/listen", "node/notary", "node/stake", "node/statement",
 		"node/httpapi", "node/httpapi/api",
 	}},
 	"node/httpapi/api":          {May: []string{"node/chain", "node/notary", "node/stopreason"}, Never: peerToPeer}, // generated types; for Echo see neededByStubs

@@ -7,19 +7,23 @@ import (
 
 	"github.com/labstack/echo/v4"
 
+	"github.com/posnet/posnet/node/assets"
 	"github.com/posnet/posnet/node/httpapi"
 	"github.com/posnet/posnet/node/httpapi/api"
 	"github.com/posnet/posnet/node/statement"
 )
 
-// accountPage is an account, what it has at stake, and either its statement or a list of its entries.
+// accountPage is an account, its assets, what it has at stake, and either its statement or a list of its entries.
 type accountPage struct {
 	*api.Account
 	Staking *api.StakeOfAccount
 	Total   api.Units // stake of all validators
 
+	Holdings *holdings // nil: it has only POS
+
 	Filter    *filter
-	Months    []month // that the filter offers
+	Unit      assets.Unit // of the filter's asset
+	Months    []month     // that the filter offers
 	Statement *shownStatement
 	List      *entryList
 	TooLong   bool   // List replaces a statement that would take too long
@@ -45,6 +49,15 @@ func (e *Explorer) account(c echo.Context) error {
 		return err
 	}
 	body.Staking, err = ch.Stake(ctx, f.account)
+	if err != nil {
+		return err
+	}
+
+	body.Unit, err = assets.NewCatalog(ch).Unit(ctx, f.Asset)
+	if err != nil {
+		return explainNoAsset(err, f.Asset)
+	}
+	body.Holdings, err = readHoldings(ctx, ch, f.account, c.QueryParam("holdings"))
 	if err != nil {
 		return err
 	}

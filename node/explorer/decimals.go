@@ -3,6 +3,8 @@ package explorer
 import (
 	"strings"
 
+	"github.com/posnet/posnet/node/assets"
+	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/httpapi/api"
 )
 
@@ -11,14 +13,14 @@ type decimals int
 
 // Padding returns the characters that an amount lacks to fill the column. The style sheet leaves room for them, which
 // aligns the decimal points.
-func (d decimals) Padding(asset string, units api.SignedUnits) string {
-	const zeros = ".000000"
-	own := decimalsOf(asset, units)
+func (d decimals) Padding(unit assets.Unit, units api.SignedUnits) string {
+	zeros := "." + strings.Repeat("0", chain.MaxDecimals)
+	own := decimalsOf(unit, units)
 	return zeros[own:max(own, d)]
 }
 
-func decimalsOf(asset string, units api.SignedUnits) decimals {
-	_, fraction, found := strings.Cut(amount(asset, units), ".")
+func decimalsOf(unit assets.Unit, units api.SignedUnits) decimals {
+	_, fraction, found := strings.Cut(amount(unit, units), ".")
 	if !found {
 		return 0
 	}
@@ -28,7 +30,7 @@ func decimalsOf(asset string, units api.SignedUnits) decimals {
 // Decimals is the width of the fractions in both columns of the account's entries.
 func (p *accountPage) Decimals() decimals {
 	var widest decimals
-	fit := func(units api.SignedUnits) { widest = max(widest, decimalsOf(p.Filter.Asset, units)) }
+	fit := func(units api.SignedUnits) { widest = max(widest, decimalsOf(p.Unit, units)) }
 
 	if p.List != nil {
 		for _, row := range p.List.Rows {
@@ -51,7 +53,7 @@ func (p *accountPage) Decimals() decimals {
 func (p *homePage) Decimals() decimals {
 	var widest decimals
 	for i := range p.Payments {
-		widest = max(widest, decimalsOf(api.AssetPOS, p.Payments[i].Amount))
+		widest = max(widest, decimalsOf(p.Payments[i].Unit, p.Payments[i].Amount))
 	}
 	return widest
 }

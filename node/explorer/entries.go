@@ -32,10 +32,22 @@ var entryWords = map[string]string{
 	api.EntryEarned:   "Earned by stake with",
 	api.EntryReturned: "Stake back from",
 	api.EntryForged:   "Forged",
+	api.EntryKeys:     "Keys changed",
+	api.EntryFrozen:   "Frozen by",
+	api.EntryUnfrozen: "Unfrozen by",
 }
 
 // Words describes the kind of the entry. An unknown kind is shown as it is.
 func (e shownEntry) Words() string {
+	switch {
+	case e.Kind == api.EntryTaken && e.Amount < 0:
+		return "Taken by"
+	case e.Kind == api.EntryTaken:
+		return "Taken from"
+	case e.Kind == api.EntryKeys && e.Counterparty != nil:
+		return "Keys changed, fee paid by"
+	}
+
 	if words, known := entryWords[e.Kind]; known {
 		return words
 	}

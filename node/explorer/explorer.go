@@ -26,7 +26,7 @@ import (
 var templateFiles embed.FS
 
 //go:embed assets
-var assetFiles embed.FS
+var staticFiles embed.FS
 
 // policy restricts a page to this node.
 const policy = "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self'; connect-src 'self'; " +
@@ -38,7 +38,7 @@ type Explorer struct {
 	names   func() *Names
 	now     func() time.Time
 	pages   map[string]*template.Template
-	assets  map[string]asset
+	files   map[string]staticFile
 	recent  recent
 	home    homeCache
 	genesis func() (*chain.Genesis, error)
@@ -51,14 +51,14 @@ type Explorer struct {
 
 var _ httpapi.Site = (*Explorer)(nil)
 
-// asset is a file that pages load. Its name has its hash, so that browsers cache it permanently.
-type asset struct {
+// staticFile is a file that pages load. Its name has its hash, so that browsers cache it permanently.
+type staticFile struct {
 	kind string
 	data []byte
 }
 
-// assetKinds has the media type of each file in the directory assets.
-var assetKinds = map[string]string{
+// fileKinds has the media type of each file in the directory assets.
+var fileKinds = map[string]string{
 	"style.css": "text/css; charset=utf-8",
 	"live.js":   "text/javascript; charset=utf-8",
 	"copy.js":   "text/javascript; charset=utf-8",
@@ -82,7 +82,7 @@ func New(backend httpapi.Backend, o Options) *Explorer {
 		names:      o.Names,
 		now:        time.Now,
 		pages:      map[string]*template.Template{},
-		assets:     map[string]asset{},
+		files:      map[string]staticFile{},
 		proofs:     listen.NewSlots(4, 2),
 		genesis:    sync.OnceValues(func() (*chain.Genesis, error) { return chain.ParseGenesis(backend.Genesis()) }),
 		longReads:  listen.NewSlots(2, 1),
@@ -96,20 +96,23 @@ func New(backend httpapi.Backend, o Options) *Explorer {
 	}
 
 	links := map[string]string{}
-	for name, kind := range assetKinds {
-		data, _ := assetFiles.ReadFile("assets/" + name) // it is embedded
+	for name, kind := range fileKinds {
+		data, _ := staticFiles.ReadFile("assets/" + name) // it is embedded
 		sum := sha256.Sum256(data)
 		at := hex.EncodeToString(sum[:4]) + "-" + name
-		e.assets[at], links[name] = asset{kind, data}, httpapi.AssetsPath+"/"+at
+		e.files[at] = staticFile{kind, data}
+		links[name] = httpapi.AssetsPath + "/" + at
 	}
 
 	shared := template.New("").Funcs(functions).Funcs(template.FuncMap{
-		"asset": func(name string) string { return links[name] },
-		"name":  func(a chain.Address) string { return e.names().Of(a) },
-		"when":  func(t time.Time) string { return when(t, e.now()) },
+		"file": func(name string) string { return links[name] },
+		"name": func(a chain.Address) string { return e.names().Of(a) },
+		"when": func(t time.Time) string { return when(t, e.now()) },
 	})
 	template.Must(shared.ParseFS(templateFiles, "templates/layout.html", "templates/parts.html"))
-	for _, name := range []string{"home", "blocks", "block", "transaction", "account", "validators", "peers", "rules", "proofs", "error"} {
+	for _, name := range []string{
+		"home", "blocks", "block", "transaction", "account", "asset", "namesakes", "validators", "peers", "rules", "proofs", "error",
+	} {
 		file := name + ".html"
 		e.pages[file] = template.Must(template.Must(shared.Clone()).ParseFS(templateFiles, "templates/"+file))
 	}
@@ -125,13 +128,14 @@ func (e *Explorer) Pages() []httpapi.Page {
 		{Method: http.MethodGet, Path: "/transactions/:id", Costs: 1, Serve: e.transaction},
 		{Method: http.MethodGet, Path: "/accounts/:address", Costs: 16, Serve: e.account},
 		{Method: http.MethodGet, Path: "/accounts/:address" + csvPath, Costs: 64, Serve: e.statementCSV},
+		{Method: http.MethodGet, Path: "/assets/:name", Costs: 1, Serve: e.showAsset},
 		{Method: http.MethodGet, Path: "/validators", Costs: 4, Serve: e.validators},
 		{Method: http.MethodGet, Path: "/peers", Costs: 4, Serve: e.peers},
 		{Method: http.MethodGet, Path: "/rules", Costs: 4, Serve: e.rules},
-		{Method: http.MethodGet, Path: "/search", Costs: 1, Serve: e.search},
+		{Method: http.MethodGet, Path: "/search", Costs: 4, Serve: e.search},
 		{Method: http.MethodGet, Path: "/proofs", Costs: 1, Serve: e.askForProof},
 		{Method: http.MethodPost, Path: "/proofs", Costs: 16, OnlyReads: true, Serve: e.checkProof}, // it verifies signatures
-		{Method: http.MethodGet, Path: httpapi.AssetsPath + "/*", Costs: 1, Serve: e.asset},
+		{Method: http.MethodGet, Path: httpapi.AssetsPath + "/*", Costs: 1, Serve: e.serveFile},
 	}
 	if e.faucet != nil {
 		pages = append(pages, httpapi.Page{Method: http.MethodPost, Path: "/faucet", Costs: 4, Serve: e.faucet.serve})
@@ -198,8 +202,8 @@ func (e *Explorer) ShowError(c echo.Context, status int, message string) error {
 	return e.show(c, status, "error.html", page{Title: http.StatusText(status), Query: c.QueryParam("q"), Body: message})
 }
 
-func (e *Explorer) asset(c echo.Context) error {
-	a, ok := e.assets[c.Param("*")]
+func (e *Explorer) serveFile(c echo.Context) error {
+	a, ok := e.files[c.Param("*")]
 	if !ok {
 		return httpapi.Fail(api.CodeNotFound, "there is no such file")
 	}

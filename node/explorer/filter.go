@@ -3,7 +3,6 @@ package explorer
 import (
 	"cmp"
 	"net/url"
-	"regexp"
 	"slices"
 	"strings"
 	"time"
@@ -19,12 +18,9 @@ import (
 // maxMonths is how many months the form of an account offers. Older ones can be named in the URL.
 const maxMonths = 120
 
-// assetName matches the name of one asset. It is safe in a file name and in a command.
-var assetName = regexp.MustCompile(`^\w[\w.]{0,63}$`)
-
 // filter is the part of an account's entries that a request asks for.
 type filter struct {
-	Asset string
+	Asset string // a full name, which is safe in a file name and in a command
 	Month month  // "": all months
 	Memo  string // a part of the memos to search for; "": no search
 
@@ -35,18 +31,18 @@ type filter struct {
 }
 
 func filterOf(c echo.Context) (*filter, error) {
+	asset, err := chain.ParseAssetName(cmp.Or(c.QueryParam("asset"), api.AssetPOS))
+	if err != nil {
+		return nil, httpapi.Fail(api.CodeBadParameter, "asset must be the full name of one asset, such as POS or EURB.812.3")
+	}
+
 	f := &filter{
-		Asset:  cmp.Or(c.QueryParam("asset"), api.AssetPOS),
+		Asset:  asset.String(),
 		Month:  month(c.QueryParam("month")),
 		Memo:   strings.TrimSpace(c.QueryParam("memo")),
 		from:   c.QueryParam("from"),
 		cursor: c.QueryParam("cursor"),
 	}
-	if !assetName.MatchString(f.Asset) {
-		return nil, httpapi.Fail(api.CodeBadParameter, "asset must be the full name of one asset, such as POS")
-	}
-
-	var err error
 	f.account, err = chain.ParseAddress(c.Param("address"))
 	if err == nil && f.Month != "" {
 		f.period, err = statement.ParseMonth(string(f.Month))

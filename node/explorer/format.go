@@ -10,6 +10,7 @@ import (
 	"unicode"
 	"unicode/utf8"
 
+	"github.com/posnet/posnet/node/assets"
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/httpapi/api"
 )
@@ -19,7 +20,7 @@ var functions = template.FuncMap{
 	"finality": finality, "share": func(part, whole any) float64 { return float64(unsigned(part)) / float64(unsigned(whole)) },
 	"is":       func(b *bool) bool { return *b }, // to a template, every pointer is true
 	"unsigned": unsigned, "short": short, "pos": pos, "count": count, "percent": percent, "clock": clock, "minute": minute, "bytes": size, "memo": memo,
-	"amount": amount, "change": change, "ending": ending,
+	"amount": amount, "units": inUnit, "thresholds": assets.Thresholds, "change": change, "ending": ending,
 	"copyable": func(what string, value any) copyable { return copyable{what, value} },
 	"add":      func(a, b uint64) uint64 { return a + b }, "sub": func(a, b uint64) uint64 { return a - b },
 }
@@ -48,30 +49,29 @@ func unsigned(n any) uint64 {
 }
 
 // pos writes base units as POS: 1234500000 is "1,234.5".
-func pos(units any) string {
-	text := chain.FormatPOS(unsigned(units))
+func pos(units any) string { return inUnit(assets.POS(), units) }
+
+// inUnit writes base units with the decimals of their asset.
+func inUnit(unit assets.Unit, units any) string {
+	text := chain.FormatAmount(unsigned(units), uint64(unit.Decimals))
 	whole, _, _ := strings.Cut(text, ".")
 	return group(whole) + text[len(whole):]
 }
 
-// amount writes a signed amount of an asset: in POS, or in base units if the asset's decimals are unknown.
-func amount(asset string, units api.SignedUnits) string {
-	sign, size := "", uint64(units)
+// amount is [inUnit] for an amount that may be negative.
+func amount(unit assets.Unit, units api.SignedUnits) string {
 	if units < 0 {
-		sign, size = "−", uint64(-units)
+		return "−" + inUnit(unit, -units)
 	}
-	if asset == api.AssetPOS {
-		return sign + pos(size)
-	}
-	return sign + count(size)
+	return inUnit(unit, units)
 }
 
 // change is [amount] with a plus sign before what is positive.
-func change(asset string, units api.SignedUnits) string {
+func change(unit assets.Unit, units api.SignedUnits) string {
 	if units > 0 {
-		return "+" + amount(asset, units)
+		return "+" + amount(unit, units)
 	}
-	return amount(asset, units)
+	return amount(unit, units)
 }
 
 // count writes 31415 as "31,415".

@@ -9,11 +9,10 @@ import (
 	"slices"
 	"sort"
 	"strconv"
-	"strings"
-	"time"
 
 	"github.com/labstack/echo/v4"
 
+	"github.com/posnet/posnet/node/assets"
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/httpapi"
 	"github.com/posnet/posnet/node/httpapi/api"
@@ -60,8 +59,9 @@ func (e *Explorer) block(c echo.Context) error {
 	count := len(b.Block.Txs)
 	body.From = min(int(from), count)
 	to := min(body.From+pageTxs, count)
+	catalog := assets.NewCatalog(ch)
 	for i, raw := range b.Block.Txs[body.From:to] {
-		t, err := shownTxOf(&httpapi.Tx{Raw: raw, Final: true, Height: h.Height, Index: body.From + i})
+		t, err := shownTxOf(ctx, catalog, &httpapi.Tx{Raw: raw, Final: true, Height: h.Height, Index: body.From + i}, 1)
 		if err != nil {
 			return fmt.Errorf("block %d: %w", h.Height, err)
 		}
@@ -108,62 +108,6 @@ func number(c echo.Context, name string, normal, most uint64) (uint64, error) {
 	return n, nil
 }
 
-// shownTx is a transaction and where it is.
-type shownTx struct {
-	chain.Tx
-	ID     chain.Hash
-	Final  bool
-	Height uint64
-	Index  int
-	Size   int
-}
-
-func shownTxOf(tx *httpapi.Tx) (*shownTx, error) {
-	t, err := chain.DecodeTx(tx.Raw)
-	if err != nil {
-		return nil, err
-	}
-	return &shownTx{Tx: t.Tx, ID: t.Tx.ID(), Final: tx.Final, Height: tx.Height, Index: tx.Index, Size: len(tx.Raw)}, nil
-}
-
-// txPage is a transaction. While it waits, Missing are the nonces that its sender has to use first.
-type txPage struct {
-	shownTx
-	Missing []uint64
-	Made    time.Time // its block; zero while it waits
-}
-
-func (e *Explorer) transaction(c echo.Context) error {
-	ctx, ch := c.Request().Context(), e.backend.Chain()
-	var id chain.Hash
-	if id.UnmarshalText([]byte(c.Param("id"))) != nil {
-		return httpapi.Fail(api.CodeBadParameter, "a transaction is named by its id of 64 hexadecimal digits")
-	}
-	height := ch.Tip()
-	tx, err := ch.Tx(ctx, id)
-	if errors.Is(err, httpapi.ErrNotFound) {
-		return httpapi.Fail(api.CodeTxNotFound, "this node knows no transaction with this id: it may not have arrived yet, was refused, or is older than what the node keeps")
-	}
-	if err != nil {
-		return err
-	}
-	t, err := shownTxOf(tx)
-	if err != nil {
-		return fmt.Errorf("transaction %s: %w", id, err)
-	}
-	body := txPage{shownTx: *t}
-	if !t.Final {
-		body.Missing = ch.MissingNonces(id)
-	} else {
-		b, err := ch.BlockAt(ctx, t.Height)
-		if err != nil {
-			return err
-		}
-		body.Made = time.UnixMilli(int64(b.Block.Header.Time))
-	}
-	return e.show(c, http.StatusOK, "transaction.html", page{Title: "Transaction " + id.Short(), Live: !t.Final, Height: height, JSON: "/transactions/" + id.String(), Body: &body})
-}
-
 // validatorsPage has the validators of the next block, the others with the reason, and their luck.
 type validatorsPage struct {
 	*api.Validators
@@ -208,36 +152,4 @@ func (e *Explorer) rules(c echo.Context) error {
 		return err
 	}
 	return e.show(c, http.StatusOK, "rules.html", page{Title: "Rules", Live: true, Height: r.Height, JSON: "/params", Body: r})
-}
-
-// search redirects to the page of a height, a hash, an id, an address or the name of an account.
-func (e *Explorer) search(c echo.Context) error {
-	q := strings.TrimSpace(c.QueryParam("q"))
-	if height, err := strconv.ParseUint(strings.NewReplacer(",", "", " ", "", "#", "").Replace(q), 10, 64); err == nil && len(q) < 32 {
-		return redirect(c, "/blocks/"+strconv.FormatUint(height, 10))
-	}
-	switch named := e.names().accountsNamed(q); {
-	case len(named) == 1:
-		return redirect(c, "/accounts/"+named[0].String())
-	case len(named) > 1:
-		return httpapi.Fail(api.CodeBadParameter, "several accounts have this name: search for the address")
-	}
-	if address, err := chain.ParseAddress(q); err == nil {
-		return redirect(c, "/accounts/"+address.String())
-	} else if strings.HasPrefix(strings.ToLower(q), "pos1") {
-		return httpapi.Fail(api.CodeBadParameter, err.Error())
-	}
-	var hash chain.Hash
-	if hash.UnmarshalText([]byte(strings.ToLower(q))) != nil {
-		return httpapi.Fail(api.CodeBadParameter, "search for the height or the hash of a block, the id of a transaction, "+
-			"or the name or address of an account; a memo is found on its account's page")
-	}
-	_, err := e.backend.Chain().BlockByHash(c.Request().Context(), hash)
-	switch {
-	case err == nil:
-		return redirect(c, "/blocks/"+hash.String())
-	case errors.Is(err, httpapi.ErrNotFound):
-		return redirect(c, "/transactions/"+hash.String())
-	}
-	return err
 }

@@ -3,8 +3,10 @@ package explorer
 import (
 	"context"
 	"errors"
+	"slices"
 	"time"
 
+	"github.com/posnet/posnet/node/assets"
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/httpapi"
 	"github.com/posnet/posnet/node/httpapi/api"
@@ -17,13 +19,19 @@ const (
 	paymentPages = 4
 )
 
-// payment is a transfer of POS. It has no memo: anyone can write one, and every visitor sees the first page.
+// payment is a transfer, or a part of a deal. It has no memo: anyone can write one, and every visitor sees the first page.
 type payment struct {
 	ID          string // of its entry
 	Transaction chain.Hash
 	Time        time.Time
 	From, To    chain.Address
 	Amount      api.SignedUnits
+	Unit        assets.Unit
+}
+
+// HasAssets reports whether a payment on the page is of another asset than POS.
+func (p *homePage) HasAssets() bool {
+	return slices.ContainsFunc(p.Payments, func(paid payment) bool { return !paid.Unit.IsPOS() })
 }
 
 // latestPayments remembers the newest payments, so that the empty blocks after them are read only once. The lock of
@@ -77,6 +85,9 @@ func findPayments(
 	ctx context.Context, ch httpapi.Chain, q api.EntryQuery, above uint64,
 ) (found []payment, rest string, err error) {
 	q.Descending = true
+	q.Assets = []string{api.AllAssets}
+	catalog := assets.NewCatalog(ch)
+
 	for range paymentPages {
 		page, err := ch.Entries(ctx, q)
 		if errors.Is(err, httpapi.ErrPruned) {
@@ -91,9 +102,15 @@ func findPayments(
 			if entry.Height <= above {
 				return found, "", nil
 			}
-			if entry.Kind == api.EntryReceived && entry.Transaction != nil && entry.Counterparty != nil {
-				found = append(found, paymentOf(entry))
+			if entry.Kind != api.EntryReceived || entry.Transaction == nil || entry.Counterparty == nil {
+				continue
 			}
+
+			unit, err := catalog.Unit(ctx, entry.Asset)
+			if err != nil {
+				return nil, "", err
+			}
+			found = append(found, paymentOf(entry, unit))
 		}
 		if !page.More {
 			return found, "", nil
@@ -107,7 +124,7 @@ func findPayments(
 	return found, q.Cursor, nil
 }
 
-func paymentOf(received *api.Entry) payment {
+func paymentOf(received *api.Entry, unit assets.Unit) payment {
 	return payment{
 		ID:          received.ID,
 		Transaction: *received.Transaction,
@@ -115,5 +132,6 @@ func paymentOf(received *api.Entry) payment {
 		From:        *received.Counterparty,
 		To:          received.Account,
 		Amount:      received.Amount,
+		Unit:        unit,
 	}
 }

@@ -1,6 +1,7 @@
 package explorer
 
 import (
+	"bytes"
 	"context"
 	"errors"
 	"fmt"
@@ -21,6 +22,8 @@ const (
 	latestEntries = 50
 	// maxEntries is how many entries any other request reads. Each may cost a block's reading, and 0.5 kB of memory.
 	maxEntries = 50_000
+	// sparePages is how many more pages a request reads than its entries need, because others are of other assets.
+	sparePages = 4
 	// pageRows is how many rows of a statement a page has.
 	pageRows = 200
 
@@ -59,12 +62,15 @@ func (e *Explorer) readStatement(ctx context.Context, f *filter, limit int) (*st
 		return nil, err
 	}
 
-	reader := statement.Reader{Node: e.backend.Chain(), Genesis: genesis, BlockTime: e.blockTime, MaxEntries: limit}
+	reader := statement.Reader{
+		Node: e.backend.Chain(), Genesis: genesis, BlockTime: e.blockTime,
+		MaxEntries: limit, MaxPages: limit/statement.PageSize + sparePages, OmitOtherAssets: true,
+	}
 	s, err := reader.Read(ctx, f.account, f.Asset, f.period)
 	if errors.Is(err, statement.ErrPrunedMeanwhile) {
 		return nil, httpapi.Fail(api.CodeUnavailable, err.Error())
 	}
-	return s, err
+	return s, explainNoAsset(err, f.Asset)
 }
 
 func (e *Explorer) blockTime(ctx context.Context, height uint64) (time.Time, error) {
@@ -94,7 +100,7 @@ func statementPage(s *statement.Statement, f *filter, genesis chain.Hash) (*show
 	case s.Shortened && f.isLatest():
 		shown.OlderMonth = monthOf(s.Start.Time)
 	case s.Shortened:
-		shown.OlderListed = f.listLink(api.CursorAt(genesis, s.Rows[0].Height))
+		shown.OlderListed = f.listLink(api.CursorAt(genesis, s.StartHeight))
 	}
 	return shown, nil
 }
@@ -143,7 +149,8 @@ func partOf(s *statement.Statement, m *statement.Month, begin, end int) shownMon
 	}
 
 	for i := range slices.Backward(rows) {
-		repeatsMemo := i > 0 && rows[i].Kind == api.EntryFee && rows[i-1].Position == rows[i].Position
+		followsItsPayment := i > 0 && rows[i].Kind == api.EntryFee && rows[i-1].Position == rows[i].Position
+		repeatsMemo := followsItsPayment && bytes.Equal(rows[i-1].MemoBytes(), rows[i].MemoBytes())
 		part.Rows = append(part.Rows, shownEntry{Row: &rows[i], HidesMemo: repeatsMemo})
 	}
 	return part

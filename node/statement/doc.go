@@ -5,7 +5,8 @@
 // newest back to the start of the period. Its cost grows with the number of entries since that start, wherever the
 // period ends. A statement that reaches back to block 1 must open with the balance of the genesis.
 //
-// Kinds and assets are only text here. An entry of an unknown kind counts like any other.
+// Kinds are only text here. An entry of an unknown kind counts like any other. Fees are in the statement of POS, whatever
+// their transaction moved. An issuer's balance of its own asset is minus the outstanding amount.
 //
 // All days and months are those of UTC.
 package statement

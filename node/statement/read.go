@@ -6,15 +6,18 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"strconv"
 	"strings"
 	"time"
 
+	"github.com/posnet/posnet/node/assets"
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/httpapi/api"
 )
 
-// Node has entries and balances. Both the client of the API and the chain behind the API are one.
+// Node has entries, balances and assets. Both the client of the API and the chain behind the API are one.
 type Node interface {
+	assets.Node
 	Entries(ctx context.Context, q api.EntryQuery) (*api.EntryPage, error)
 	Balances(ctx context.Context, q api.BalanceQuery) (*api.BalancePage, error)
 }
@@ -27,6 +30,11 @@ type Reader struct {
 
 	// MaxEntries ends reading with the block that reaches so many entries, counted from the newest. 0 is no limit.
 	MaxEntries int
+	// MaxPages ends reading with the block that so many pages reach. It bounds the search for the entries of one asset
+	// among many of other assets. 0 is no limit.
+	MaxPages int
+	// OmitOtherAssets leaves [Statement.OtherAssets] empty. Strangers can make that list as long as they like.
+	OmitOtherAssets bool
 	// Progress, if set, is called after each page with the number of entries that have been read.
 	Progress func(entries int)
 }
@@ -35,7 +43,7 @@ type Reader struct {
 var (
 	// ErrNotOneAsset means that the asset is a list or a wildcard.
 	ErrNotOneAsset = errors.New("a statement is of one asset")
-	// ErrTooLong means that the limit of entries was reached before the end of the period.
+	// ErrTooLong means that a limit of the reader was reached before the end of the period.
 	ErrTooLong = errors.New("the account has too many entries after this period")
 	// ErrMismatch means that the node's entries and balances contradict each other, or the genesis.
 	ErrMismatch = errors.New("the entries do not add up to the balance")
@@ -50,6 +58,12 @@ func (r *Reader) Read(ctx context.Context, account chain.Address, asset string, 
 	if strings.ContainsAny(asset, ","+api.AllAssets) {
 		return nil, fmt.Errorf("%q: %w", asset, ErrNotOneAsset)
 	}
+
+	unit, err := assets.NewCatalog(r.Node).Unit(ctx, asset)
+	if err != nil {
+		return nil, err
+	}
+	asset = unit.Asset
 
 	now, err := r.Node.Balances(ctx, api.BalanceQuery{Accounts: []chain.Address{account}, Assets: []string{asset}})
 	if err != nil {
@@ -68,11 +82,15 @@ func (r *Reader) Read(ctx context.Context, account chain.Address, asset string, 
 	}
 
 	s := w.statement()
+	s.Decimals = unit.Decimals
 	if err := r.setStart(ctx, s, w); err != nil {
 		return nil, err
 	}
 	s.setEnd(period, now.Time.Time)
 
+	if r.OmitOtherAssets {
+		return s, nil
+	}
 	s.OtherAssets, err = r.otherAssets(ctx, account, asset)
 	if err != nil {
 		return nil, err
@@ -90,7 +108,7 @@ func (r *Reader) walkBack(ctx context.Context, w *walk) error {
 		Cursor:     api.CursorAt(r.Genesis.Hash(), w.height+1), // later blocks are not in the balance
 		Limit:      PageSize,
 	}
-	for {
+	for pages := 1; ; pages++ {
 		page, err := r.Node.Entries(ctx, q)
 		if err != nil {
 			return fmt.Errorf("read entries: %w", err)
@@ -102,12 +120,14 @@ func (r *Reader) walkBack(ctx context.Context, w *walk) error {
 
 		for i := range page.Entries {
 			entry := &page.Entries[i]
-			full := r.MaxEntries > 0 && w.count >= r.MaxEntries
-			if full && entry.Height != w.oldest.Height {
+			if entry.Height < w.lowest {
 				w.shortened = true
 				return nil
 			}
 			w.subtract(entry)
+			if w.count == r.MaxEntries {
+				w.lowest = entry.Height
+			}
 		}
 
 		if r.Progress != nil {
@@ -116,8 +136,24 @@ func (r *Reader) walkBack(ctx context.Context, w *walk) error {
 		if !page.More {
 			return nil
 		}
+
+		if r.MaxPages > 0 && pages >= r.MaxPages {
+			reached := heightOf(page.Next)
+			if reached < w.lowest {
+				w.shortened = true
+				return nil
+			}
+			w.lowest = reached
+		}
 		q = q.After(page)
 	}
+}
+
+// heightOf returns the height in a position such as 812.3.c1571854.
+func heightOf(position string) uint64 {
+	digits, _, _ := strings.Cut(position, ".")
+	height, _ := strconv.ParseUint(digits, 10, 64) // the node refuses a wrong position in the next request
+	return height
 }
 
 // PageSize is how many entries one request asks for. The node may have to read a block for each.
@@ -153,11 +189,7 @@ func (r *Reader) genesisBalance(account chain.Address, asset string) api.SignedU
 // setStart dates the opening balance. It fails if that is after the period.
 func (r *Reader) setStart(ctx context.Context, s *Statement, w *walk) error {
 	if w.shortened {
-		s.Start = w.oldest.Time
-		if w.period.EndsBy(s.Start.Time) {
-			return fmt.Errorf("%w: more than %d", ErrTooLong, r.MaxEntries)
-		}
-		return nil
+		return r.setShortenedStart(ctx, s, w)
 	}
 
 	stored := min(w.firstHeight, w.height) // right after an update, the first block with entries is yet to come
@@ -175,6 +207,21 @@ func (r *Reader) setStart(ctx context.Context, s *Statement, w *walk) error {
 	default:
 		s.Start = api.TimeOf(w.period.Since)
 	}
+	return nil
+}
+
+// setShortenedStart begins a statement with the oldest block that was read.
+func (r *Reader) setShortenedStart(ctx context.Context, s *Statement, w *walk) error {
+	start, err := r.BlockTime(ctx, w.lowest)
+	if err != nil {
+		return fmt.Errorf("find where the statement begins: %w", err)
+	}
+	if w.period.EndsBy(start) {
+		return ErrTooLong
+	}
+
+	s.Start = api.TimeOf(start)
+	s.StartHeight = w.lowest
 	return nil
 }
 

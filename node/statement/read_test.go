@@ -152,7 +152,7 @@ func TestAStatementNamesTheOtherAssets(t *testing.T) {
 		t.Errorf("of POS: %+v", s)
 	}
 	s, err := n.reader().Read(t.Context(), alice, euro, statement.Period{})
-	if err != nil || s.Format(s.Closing) != "-1500" || !slices.Equal(s.OtherAssets, []string{api.AssetPOS}) {
+	if err != nil || s.Format(s.Closing) != "-15" || !slices.Equal(s.OtherAssets, []string{api.AssetPOS}) {
 		t.Errorf("of %s: %+v, %v", euro, s, err)
 	}
 }

@@ -3,6 +3,7 @@ package statement
 import (
 	"fmt"
 
+	"github.com/posnet/posnet/node/assets"
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/httpapi/api"
 	"github.com/posnet/posnet/node/terminal"
@@ -10,8 +11,9 @@ import (
 
 // Statement is what happened to one balance in a period. Opening and the amounts of all rows add up to Closing.
 type Statement struct {
-	Account chain.Address `json:"account"`
-	Asset   string        `json:"asset"`
+	Account  chain.Address `json:"account"`
+	Asset    string        `json:"asset"`
+	Decimals int           `json:"decimals"` // of the asset; all amounts are in base units
 
 	// Start is the first millisecond that the statement covers. It is later than the start of the period if that is
 	// before the genesis, if there is a Gap, or if the statement is Shortened.
@@ -33,8 +35,10 @@ type Statement struct {
 	OtherAssets []string `json:"otherAssets"`
 	// Gap is the beginning of the period that the node lacks, or nil.
 	Gap *Gap `json:"gap,omitempty"`
-	// Shortened means that [Reader.MaxEntries] was reached, and the entries before Start were not read.
+	// Shortened means that a limit of the [Reader] was reached, and the entries before Start were not read.
 	Shortened bool `json:"shortened,omitempty"`
+	// StartHeight is the first block of a Shortened statement.
+	StartHeight uint64 `json:"-"`
 }
 
 // Row is an entry with the balance after it. The balance is exact in the last row of each block.
@@ -86,21 +90,8 @@ func byMonth(rows []Row) []Month {
 	return months
 }
 
-// InBaseUnits reports whether the asset's decimals are unknown, so that [Statement.Format] writes base units.
-func (s *Statement) InBaseUnits() bool { return s.Asset != api.AssetPOS }
+// Unit returns the statement's asset with its decimals.
+func (s *Statement) Unit() assets.Unit { return assets.Unit{Asset: s.Asset, Decimals: s.Decimals} }
 
 // Format writes an amount of the statement's asset as a decimal number, such as -1.5.
-func (s *Statement) Format(units api.SignedUnits) string {
-	if s.InBaseUnits() {
-		return units.String()
-	}
-	return FormatPOS(units)
-}
-
-// FormatPOS is [chain.FormatPOS] for an amount that may be negative.
-func FormatPOS(units api.SignedUnits) string {
-	if units < 0 {
-		return "-" + chain.FormatPOS(uint64(-units))
-	}
-	return chain.FormatPOS(uint64(units))
-}
+func (s *Statement) Format(units api.SignedUnits) string { return s.Unit().Number(units) }

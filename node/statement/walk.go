@@ -20,6 +20,7 @@ type walk struct {
 	rows    []Row           // those of the period, newest first
 
 	firstHeight uint64 // the node's first block with entries
+	lowest      uint64 // the oldest block to read, once a limit of the reader is reached; 0 before that
 	shortened   bool   // older entries of the period were not read
 }
 

@@ -68,6 +68,13 @@ func (n *node) balanceBefore(asset string, t time.Time) api.SignedUnits {
 	return sum
 }
 
+func (n *node) Asset(_ context.Context, name string, _ bool) (*api.Asset, error) {
+	if name != euro {
+		return nil, errors.New("no such asset")
+	}
+	return &api.Asset{Asset: euro, Decimals: 2}, nil
+}
+
 func (n *node) Balances(_ context.Context, q api.BalanceQuery) (*api.BalancePage, error) {
 	page := &api.BalancePage{Height: n.height(), Time: api.TimeOf(n.times[n.height()])}
 	asset := q.Assets[0]

@@ -90,6 +90,7 @@ if (main) {
 // are the same wherever they stand. What somebody is pointing at does not move away.
 function morph(a, b) {
   if (a.matches(hold)) return;
+  if (a.nodeName === "DETAILS") b.toggleAttribute("open", a.open); // the reader has chosen that
   for (const { name, value } of [...b.attributes]) if (a.getAttribute(name) !== value) a.setAttribute(name, value);
   for (const { name } of [...a.attributes]) if (!b.hasAttribute(name)) a.removeAttribute(name);
   let at = a.firstChild;

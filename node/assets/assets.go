@@ -1,0 +1,91 @@
+// Package assets shows amounts of assets to people. Entries and transactions have only an asset's full name and base
+// units, so a [Catalog] asks a node for its decimals.
+package assets
+
+import (
+	"context"
+	"fmt"
+
+	"github.com/posnet/posnet/node/chain"
+	"github.com/posnet/posnet/node/httpapi/api"
+)
+
+// Unit is what an amount is counted in.
+type Unit struct {
+	Asset    string // the full name
+	Decimals int
+}
+
+// POS returns the unit of fees and stake.
+func POS() Unit { return Unit{Asset: api.AssetPOS, Decimals: chain.POSDecimals} }
+
+// UnitOf returns the unit of an asset.
+func UnitOf(asset *api.Asset) Unit { return Unit{Asset: asset.Asset, Decimals: asset.Decimals} }
+
+// UnitOfBalance returns the unit of a balance. Nodes of earlier releases have only POS, and send no decimals.
+func UnitOfBalance(balance *api.Balance) Unit {
+	if balance.Asset == api.AssetPOS {
+		return POS()
+	}
+	return Unit{Asset: balance.Asset, Decimals: balance.Decimals}
+}
+
+// IsPOS reports whether the unit is the chain's own.
+func (u Unit) IsPOS() bool { return u.Asset == api.AssetPOS }
+
+// Number writes base units as a decimal number without trailing zeros, such as -1.5.
+func (u Unit) Number(units api.SignedUnits) string {
+	if units < 0 {
+		return "-" + chain.FormatAmount(uint64(-units), uint64(u.Decimals))
+	}
+	return chain.FormatAmount(uint64(units), uint64(u.Decimals))
+}
+
+// Amount writes base units with the asset's full name, such as -1.5 EURB.812.3.
+func (u Unit) Amount(units api.SignedUnits) string { return u.Number(units) + " " + u.Asset }
+
+// Change is [Unit.Amount] with a plus sign before what is positive.
+func (u Unit) Change(units api.SignedUnits) string {
+	if units > 0 {
+		return "+" + u.Amount(units)
+	}
+	return u.Amount(units)
+}
+
+// Node has the records of assets. Both the client of the API and the chain behind the API are one.
+type Node interface {
+	Asset(ctx context.Context, name string, proof bool) (*api.Asset, error)
+}
+
+// maxRemembered bounds a catalog, because anyone can issue assets.
+const maxRemembered = 10_000
+
+// Catalog looks up units, and remembers them because assets never change. It is not safe for concurrent use.
+type Catalog struct {
+	node  Node
+	known map[string]Unit
+}
+
+// NewCatalog returns an empty catalog of a node's assets.
+func NewCatalog(node Node) *Catalog { return &Catalog{node: node, known: map[string]Unit{}} }
+
+// Unit returns the unit of the asset with a full name or a decimal number. For POS it does not ask the node.
+func (c *Catalog) Unit(ctx context.Context, name string) (Unit, error) {
+	if name == api.AssetPOS {
+		return POS(), nil
+	}
+	if unit, ok := c.known[name]; ok {
+		return unit, nil
+	}
+
+	asset, err := c.node.Asset(ctx, name, false)
+	if err != nil {
+		return Unit{}, fmt.Errorf("look up asset %s: %w", name, err)
+	}
+
+	if len(c.known) >= maxRemembered {
+		clear(c.known)
+	}
+	c.known[name] = UnitOf(asset)
+	return c.known[name], nil
+}

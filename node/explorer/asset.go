@@ -1,0 +1,94 @@
+package explorer
+
+import (
+	"errors"
+	"net/http"
+
+	"github.com/labstack/echo/v4"
+
+	"github.com/posnet/posnet/node/assets"
+	"github.com/posnet/posnet/node/chain"
+	"github.com/posnet/posnet/node/httpapi"
+	"github.com/posnet/posnet/node/httpapi/api"
+)
+
+// pageAssets is how many assets a page lists.
+const pageAssets = 100
+
+// shownAsset is the record of an asset.
+type shownAsset struct{ *api.Asset }
+
+// Unit is what its amounts are counted in.
+func (a shownAsset) Unit() assets.Unit { return assets.UnitOf(a.Asset) }
+
+// Issued is the height of the block that issued it.
+func (a shownAsset) Issued() uint64 { return chain.AssetID(a.Number).Height() }
+
+// Description is the memo of its issue, as it was signed.
+func (a shownAsset) Description() []byte {
+	if len(a.AboutHex) > 0 {
+		return a.AboutHex
+	}
+	return []byte(a.About)
+}
+
+// Terms is what never changes about it.
+func (a shownAsset) Terms() *terms {
+	return &terms{Unit: a.Unit(), Limit: uint64(a.Limit), Control: a.Control}
+}
+
+// terms are the rules of an asset.
+type terms struct {
+	Unit    assets.Unit
+	Limit   uint64 // in base units
+	Control api.Control
+}
+
+// HasLimit reports whether the limit is lower than that of the protocol.
+func (t *terms) HasLimit() bool { return t.Limit < chain.MaxSupply }
+
+// Powers says what the issuer can do to holdings.
+func (t *terms) Powers() string { return assets.Powers(t.Control) }
+
+func (e *Explorer) showAsset(c echo.Context) error {
+	name, err := chain.ParseAssetName(c.Param("name"))
+	if err != nil {
+		return httpapi.Fail(api.CodeBadParameter, err.Error())
+	}
+	if name.ID == chain.POS {
+		return redirect(c, "/rules")
+	}
+
+	asset, err := e.backend.Chain().Asset(c.Request().Context(), name.String(), false)
+	if err != nil {
+		return explainNoAsset(err, name.String())
+	}
+	return e.show(c, http.StatusOK, "asset.html", page{
+		Title: asset.Asset, Live: true, Height: asset.Height, JSON: "/assets/" + asset.Asset, Body: shownAsset{asset},
+	})
+}
+
+// explainNoAsset makes a page of the error that there is no asset of a name, and returns other errors as they are.
+func explainNoAsset(err error, name string) error {
+	if missing, ok := errors.AsType[httpapi.NoAsset](err); ok {
+		return httpapi.Fail(api.CodeAssetNotFound, "asset "+name+": "+missing.Error())
+	}
+	return err
+}
+
+// namesakesPage lists the assets with a short name.
+type namesakesPage struct {
+	Name   string
+	Assets []shownAsset // oldest first
+	More   bool
+}
+
+// showNamesakes never redirects, not even to the only asset: the visitor must see that a short name proves nothing.
+func (e *Explorer) showNamesakes(c echo.Context, name string, found []api.Asset) error {
+	listed, more := upTo(pageAssets, found)
+	body := namesakesPage{Name: name, More: more > 0}
+	for i := range listed {
+		body.Assets = append(body.Assets, shownAsset{&listed[i]})
+	}
+	return e.show(c, http.StatusOK, "namesakes.html", page{Title: "Assets named " + name, Query: name, Body: &body})
+}
