@@ -6,6 +6,7 @@ import (
 	"io"
 	"strconv"
 
+	"github.com/posnet/posnet/node/assets"
 	"github.com/posnet/posnet/node/httpapi/api"
 	"github.com/posnet/posnet/node/statement"
 )
@@ -19,7 +20,7 @@ func (l *List) WriteCSV(to io.Writer) error {
 	}
 	_ = w.Write(l.openingFields())
 	for i := range l.Lines {
-		_ = w.Write(l.Lines[i].fields(statement.FormatPOS(l.Lines[i].Balance)))
+		_ = w.Write(l.Lines[i].fields(assets.POS().Number(l.Lines[i].Balance)))
 	}
 
 	w.Flush()
@@ -37,7 +38,7 @@ func (l *List) openingFields() []string {
 	case !l.Since.IsZero():
 		since, height = api.TimeOf(l.Since).String(), ""
 	}
-	return []string{since, height, "balance brought forward", "", "", statement.FormatPOS(l.Opening), "", "", ""}
+	return []string{since, height, "balance brought forward", "", "", assets.POS().Number(l.Opening), "", "", ""}
 }
 
 func (l *Line) fields(balance string) []string {
@@ -46,7 +47,7 @@ func (l *Line) fields(balance string) []string {
 		id = l.Tx.String()
 	}
 	if l.Fee > 0 {
-		fee = statement.FormatPOS(l.Fee)
+		fee = assets.POS().Number(l.Fee)
 	}
 	if l.Blocks > 0 {
 		memo = fmt.Sprintf("blocks: %d", l.Blocks)
@@ -54,6 +55,6 @@ func (l *Line) fields(balance string) []string {
 
 	return []string{
 		api.TimeOf(l.Time).String(), strconv.FormatUint(l.Height, 10), statement.TextCell(l.Kind),
-		statement.FormatPOS(l.Change), fee, balance, l.With.String(), id, statement.TextCell(memo),
+		assets.POS().Number(l.Change), fee, balance, l.With.String(), id, statement.TextCell(memo),
 	}
 }

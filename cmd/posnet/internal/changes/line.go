@@ -21,9 +21,6 @@ type Line struct {
 	Memo    string
 }
 
-// kindDeal is that of a transaction that has entries of POS, and is not in the account's history.
-const kindDeal = "deal"
-
 // lines are the changes that a step made to the balance of an account, newest first.
 func (s *step) lines(account chain.Address) []Line {
 	var all []Line
@@ -39,12 +36,14 @@ func (s *step) lines(account chain.Address) []Line {
 
 	var line Line
 	switch {
-	case s.tx != nil:
+	case s.tx != nil && s.tx.Tx.Kind.Version() < chain.Version3:
 		line = transactionLine(s.tx, account)
-	case len(ofTransaction) > 0:
-		line = s.dealLine(ofTransaction)
-	default:
+	case len(ofTransaction) == 0: // nothing, or only other assets than POS
 		return all
+	case s.tx != nil && s.tx.Tx.Kind != chain.TxDeal:
+		line = transactionLine(s.tx, account)
+	default:
+		line = s.dealLine(ofTransaction)
 	}
 
 	for _, entry := range ofTransaction {
@@ -81,7 +80,7 @@ func transactionLine(final *api.HistoryTx, account chain.Address) Line {
 
 // dealLine returns a line without amounts. It has the first counterparty and the first memo of the entries.
 func (s *step) dealLine(entries []api.Entry) Line {
-	line := Line{Time: entries[0].Time.Time, Height: s.height, Kind: kindDeal, Tx: entries[0].Transaction}
+	line := Line{Time: entries[0].Time.Time, Height: s.height, Kind: chain.TxDeal.String(), Tx: entries[0].Transaction}
 	for _, entry := range entries {
 		if line.With.IsZero() && entry.Counterparty != nil {
 			line.With = *entry.Counterparty

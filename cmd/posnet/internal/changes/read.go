@@ -83,7 +83,7 @@ func read(ctx context.Context, c *client.Client, request Request, hasEntries boo
 		list:    List{Since: request.Period.Since},
 	}
 
-	s := newSteps(c, request, hasEntries)
+	s := newSteps(c, request, account.Protocol, hasEntries)
 	for {
 		next, err := s.next(ctx)
 		if err != nil {

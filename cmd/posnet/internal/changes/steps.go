@@ -53,7 +53,7 @@ type steps struct {
 	complete   uint64 // the first block of which it knows all changes
 }
 
-func newSteps(c *client.Client, request Request, hasEntries bool) *steps {
+func newSteps(c *client.Client, request Request, protocol uint64, hasEntries bool) *steps {
 	s := &steps{client: c, account: request.Account, hasEntries: hasEntries}
 
 	since := request.Period.Since
@@ -62,6 +62,9 @@ func newSteps(c *client.Client, request Request, hasEntries bool) *steps {
 		s.historyQuery.Set("since", since.Format(time.RFC3339Nano))
 	}
 
+	if protocol >= chain.Version3 {
+		s.historyQuery.Set("kinds", "all")
+	}
 	if hasEntries {
 		s.historyQuery.Set("payouts", "stake") // forged blocks are far more, and entries have larger pages
 		s.entryQuery = &api.EntryQuery{

@@ -10,6 +10,7 @@ import (
 	"github.com/posnet/posnet/cmd/posnet/cli"
 	"github.com/posnet/posnet/cmd/posnet/internal/genesis"
 	"github.com/posnet/posnet/cmd/posnet/internal/keyfile"
+	"github.com/posnet/posnet/node/assets"
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/flagvalue"
 	"github.com/posnet/posnet/node/httpapi/api"
@@ -27,10 +28,11 @@ func queryAccount(r *cli.Remote) *cobra.Command {
 	var genesisFile string
 	cmd := &cobra.Command{
 		Use:   "account ADDRESS|KEYFILE",
-		Short: "Balance, nonce and stake of an account",
-		Long: `Balance, nonce and stake of an account, as the node reports them.
+		Short: "Balance, nonce, stake and keys of an account",
+		Long: `Balance of POS, nonce and stake of an account, as the node reports them, and its keys if they were ever changed.
+'posnet query balances' shows its other assets.
 
-With --verify balance and nonce are proven: a Merkle proof leads from the account to the state root of a
+With --verify balance, nonce and keys are proven: a Merkle proof leads from the account to the state root of a
 block, more than two thirds of the stake signed that block, and the validators follow from the genesis. Give the genesis you
 trust with --genesis; without it the node's own is taken, whose hash is shown for you to compare.`,
 		Example: `  posnet query account pos1…
@@ -68,9 +70,19 @@ func showAccount(w io.Writer, a account) {
 		cli.Row(w, "coming back", cli.POS(a.Stake.Leaving)+"; 'posnet query stake' shows when")
 	}
 	cli.Row(w, "nonce", fmt.Sprintf("%d (next %d)", a.Nonce, a.NextNonce))
+	if a.Keys != nil && a.Keys.Serial > 0 {
+		showKeys(w, a.Keys)
+	}
 	cli.Row(w, "at height", a.Height)
 	if a.Verified != "" {
 		cli.Row(w, "verified", a.Verified)
+	}
+}
+
+func showKeys(w io.Writer, keys *api.Keys) {
+	cli.Row(w, "keys", assets.Thresholds(keys))
+	for _, key := range keys.Keys {
+		cli.Row(w, "", key)
 	}
 }
 
@@ -105,6 +117,15 @@ func verifiedAccount(ctx context.Context, cmd *cobra.Command, c *client.Client, 
 		return account{}, err
 	}
 	a.Balance, a.Nonce, a.Height = api.Units(proven.Balance), proven.Nonce, a.Proof.Height
-	return account{Account: a, Verified: fmt.Sprintf("balance and nonce, by %s on block %d of genesis %s",
-		cli.Plural(len(a.Proof.Certificate.Signatures), "signature"), a.Proof.Height, g.Hash())}, nil
+
+	what := "balance and nonce"
+	if a.Keys != nil || proven.Serial > 0 { // a node must not hide that the keys were changed
+		what = "balance, nonce and keys"
+		a.Keys, err = client.VerifyKeys(g.Hash(), set, a)
+		if err != nil {
+			return account{}, err
+		}
+	}
+	return account{Account: a, Verified: fmt.Sprintf("%s, by %s on block %d of genesis %s",
+		what, cli.Plural(len(a.Proof.Certificate.Signatures), "signature"), a.Proof.Height, g.Hash())}, nil
 }

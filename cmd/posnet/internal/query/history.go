@@ -36,12 +36,13 @@ func queryHistory(r *cli.Remote) *cobra.Command {
 		Use:   "history ADDRESS|KEYFILE",
 		Short: "The final transactions of an account, and what its stake has earned",
 		Long: `What an account sent and was paid, what its stake has earned and what came back, newest first. The last line is a position:
-with --since it lists, now or later and at any node, exactly what came after it.
+with --since it lists, now or later and at any node, exactly what came after it. A deal has a line for each part in which the
+account gives or receives.
 
-Income from blocks that the account forged is only in --output csv. That writes every change of the balance in a
+Income from blocks that the account forged is only in --output csv. That writes every change of the balance of POS in a
 period, oldest first, with the balance afterwards, and begins with the balance brought forward. The column change
 includes the fee; an adjust is an unstake or a collect; blocks that the account forged one after the other on one
-day are one line. 'posnet query statement' has a row for each entry instead, and a closing balance.
+day are one line. 'posnet query statement' has a row for each entry instead, a closing balance, and other assets.
 
 --timeout limits each request, not the whole command.`,
 		Example: `  posnet query history alice.pem --direction in
@@ -65,13 +66,15 @@ day are one line. 'posnet query statement' has a row for each entry instead, and
 				return h.csv(cmd, addr)
 			}
 			q := h.query()
-			return cli.Ask(r, cmd, func(ctx context.Context, c *client.Client) (*historyPage, error) {
+			request := func(ctx context.Context, c *client.Client) (*historyPage, error) {
 				page, err := readHistory(ctx, c, addr, q)
 				if err != nil {
 					return nil, h.wantTime(err)
 				}
 				return page, h.checkStart(ctx, cmd, c, page, q)
-			}, func(w io.Writer, p *historyPage) { showHistory(w, addr, p, q.Get("order") == "asc") })
+			}
+			show := func(u units, w io.Writer, p *historyPage) { u.showHistory(w, addr, p, q.Get("order") == "asc") }
+			return askWithUnits(r, cmd, request, (*historyPage).txs, show)
 		},
 	}
 	f := cmd.Flags()
@@ -102,7 +105,7 @@ func (h *history) period() statement.Period { return statement.Period{Since: h.f
 
 // query is what the flags ask the API for.
 func (h *history) query() url.Values {
-	q := url.Values{"limit": {strconv.Itoa(h.limit)}, "payouts": {"stake"}}
+	q := url.Values{"limit": {strconv.Itoa(h.limit)}, "payouts": {"stake"}, "kinds": {"all"}}
 	for name, value := range map[string]string{"direction": h.direction, "cursor": h.cursor} {
 		if value != "" {
 			q.Set(name, value)
@@ -129,6 +132,14 @@ type historyPage struct {
 	Opening *opening `json:"broughtForward,omitempty"`
 }
 
+func (p *historyPage) txs() []api.Tx {
+	txs := make([]api.Tx, len(p.Transactions))
+	for i := range p.Transactions {
+		txs[i] = p.Transactions[i].Tx
+	}
+	return txs
+}
+
 // opening is the balance before the first block of which all changes are known.
 type opening struct {
 	Balance api.Units `json:"balance"`
@@ -149,10 +160,13 @@ func (h *history) wantTime(err error) error {
 
 func readHistory(ctx context.Context, c *client.Client, addr chain.Address, q url.Values) (*historyPage, error) {
 	page, err := c.History(ctx, addr, q)
-	if client.Code(err) == api.CodeBadParameter && q.Has("payouts") { // an older node, or another parameter is wrong
-		q.Del("payouts")
-		page, err = c.History(ctx, addr, q)
+	for _, newer := range []string{"kinds", "payouts"} {
+		if client.Code(err) == api.CodeBadParameter { // an older node, or another parameter is wrong
+			q.Del(newer)
+			page, err = c.History(ctx, addr, q)
+		}
 	}
+
 	out := &historyPage{HistoryPage: page}
 	if err != nil || !q.Has("payouts") {
 		return out, err
@@ -174,7 +188,7 @@ func readHistory(ctx context.Context, c *client.Client, addr chain.Address, q ur
 	return out, err
 }
 
-func showHistory(w io.Writer, who chain.Address, p *historyPage, oldest bool) {
+func (u units) showHistory(w io.Writer, who chain.Address, p *historyPage, oldest bool) {
 	cli.Row(w, "POSITION", "TIME", "KIND", "FROM", "TO", "AMOUNT", "MEMO")
 	entries, opening := changes.Items(p.HistoryPage, !oldest), p.Opening
 	showOpening := func() {
@@ -188,15 +202,8 @@ func showHistory(w io.Writer, who chain.Address, p *historyPage, oldest bool) {
 		if opening != nil && (e.Height() >= opening.Height) == oldest {
 			showOpening()
 		}
-		if t := e.Tx; t != nil {
-			sign := "-"
-			switch {
-			case t.Tx.To == who && t.Tx.From != who:
-				sign = "+"
-			case t.Tx.Target != nil || t.Tx.Amount == 0 || t.Tx.Kind == chain.TxTransfer && t.Tx.To == who:
-				sign = ""
-			}
-			cli.Row(w, t.Position, cli.Time(t.Time.Time), t.Tx.Kind, cli.Short(t.Tx.From), cli.Short(t.Tx.To), sign+cli.Amount(&t.Tx), strconv.Quote(t.Tx.Memo))
+		if e.Tx != nil {
+			u.showHistoryTx(w, who, e.Tx)
 		}
 		for j := range e.Payouts {
 			o := &e.Payouts[j]

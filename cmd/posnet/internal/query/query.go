@@ -14,7 +14,6 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/posnet/posnet/cmd/posnet/cli"
-	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/httpapi/api"
 	"github.com/posnet/posnet/node/httpapi/client"
 )
@@ -36,9 +35,8 @@ func NewCommand() *cobra.Command {
 		ask(r, "status", "How the chain is doing", "", (*client.Client).Status, showStatus),
 		ask(r, "node", "Who the node is and what it is doing", " --node http://127.0.0.1:8051", (*client.Client).Node, showNode),
 		queryPeers(r), queryBlocks(r), queryBlock(r), queryDraw(r), queryAccount(r), queryHistory(r),
-		queryStatement(r), queryStake(r), queryValidators(r), queryParams(r), queryTx(r),
-		ask(r, "pool", "The transactions that wait for a block", "",
-			func(c *client.Client, ctx context.Context) (*api.PoolPage, error) { return c.Pool(ctx, "", 100) }, showPool),
+		queryBalances(r), queryAsset(r), queryStatement(r), queryStake(r), queryValidators(r), queryParams(r),
+		queryTx(r), queryPool(r),
 	)
 	return cmd
 }
@@ -161,12 +159,13 @@ func queryBlock(r *cli.Remote) *cobra.Command {
 			if len(args) > 0 {
 				id = args[0]
 			}
-			return cli.Ask(r, cmd, func(ctx context.Context, c *client.Client) (*api.Block, error) { return c.Block(ctx, id) }, showBlock)
+			request := func(ctx context.Context, c *client.Client) (*api.Block, error) { return c.Block(ctx, id) }
+			return askWithUnits(r, cmd, request, func(b *api.Block) []api.Tx { return b.Txs }, units.showBlock)
 		},
 	}
 }
 
-func showBlock(w io.Writer, b *api.Block) {
+func (u units) showBlock(w io.Writer, b *api.Block) {
 	cli.Row(w, "height", b.Height)
 	cli.Row(w, "hash", b.Hash)
 	cli.Row(w, "forger", b.Forger)
@@ -177,42 +176,23 @@ func showBlock(w io.Writer, b *api.Block) {
 	cli.Row(w, "parent", b.Header.Parent)
 	cli.Row(w, "state root", b.Header.State)
 	cli.Row(w, "transactions", b.TxCount)
-	cli.ShowTxs(w, b.Txs)
+	u.showTxs(w, b.Txs)
 }
 
-func queryTx(r *cli.Remote) *cobra.Command {
-	var wait bool
-	cmd := &cobra.Command{
-		Use: "tx ID", Short: "The outcome of a transaction", Args: cobra.ExactArgs(1),
-		Example: "  posnet query tx 7d5e… --wait",
-		RunE: func(cmd *cobra.Command, args []string) error {
-			var id chain.Hash
-			if err := id.UnmarshalText([]byte(args[0])); err != nil {
-				return fmt.Errorf("a transaction's id: %w", err)
-			}
-			return cli.Ask(r, cmd, func(ctx context.Context, c *client.Client) (*api.Transaction, error) {
-				if wait {
-					return c.WaitFinal(ctx, id)
-				}
-				return c.Transaction(ctx, id)
-			}, func(w io.Writer, t *api.Transaction) {
-				cli.Row(w, "status", cli.TxStatus(string(t.Status), t.MissingNonces))
-				if t.Status == api.Final {
-					cli.Row(w, "block", t.Height)
-				}
-				cli.Row(w, "valid until", chain.FormatUntil(t.Tx.ValidUntil))
-				showPayload(w, &t.Tx)
-				cli.ShowTxs(w, []api.Tx{t.Tx})
-			})
+func queryPool(r *cli.Remote) *cobra.Command {
+	return &cobra.Command{
+		Use: "pool", Short: "The transactions that wait for a block", Args: cobra.NoArgs,
+		Example: "  posnet query pool",
+		RunE: func(cmd *cobra.Command, _ []string) error {
+			request := func(ctx context.Context, c *client.Client) (*api.PoolPage, error) { return c.Pool(ctx, "", 100) }
+			return askWithUnits(r, cmd, request, func(p *api.PoolPage) []api.Tx { return p.Transactions }, units.showPool)
 		},
 	}
-	cmd.Flags().BoolVarP(&wait, "wait", "w", false, "wait until it is final")
-	return cmd
 }
 
-func showPool(w io.Writer, p *api.PoolPage) {
+func (u units) showPool(w io.Writer, p *api.PoolPage) {
 	cli.Row(w, cli.Plural(p.Total, "transaction")+" waiting, "+cli.Plural(p.Bytes, "byte"))
-	cli.ShowTxs(w, p.Transactions)
+	u.showTxs(w, p.Transactions)
 }
 
 func yes(b bool) string {

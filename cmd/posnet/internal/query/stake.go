@@ -155,6 +155,10 @@ func showPayload(w io.Writer, t *api.Tx) {
 	switch {
 	case t.Target != nil:
 		cli.Row(w, "stake with it", cli.POS(*t.Target)+" from then on")
+	case t.Issue != nil:
+		showTerms(w, t.Issue)
+	case t.Keys != nil:
+		showKeys(w, t.Keys)
 	case t.Barred != nil:
 		cli.Row(w, "decides", "to "+admission(*t.Barred, t.To))
 	case t.Params != nil:

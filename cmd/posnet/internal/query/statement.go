@@ -3,7 +3,6 @@ package query
 import (
 	"errors"
 	"fmt"
-	"strings"
 
 	"github.com/spf13/cobra"
 
@@ -13,7 +12,6 @@ import (
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/flagvalue"
 	"github.com/posnet/posnet/node/httpapi/api"
-	"github.com/posnet/posnet/node/httpapi/client"
 	"github.com/posnet/posnet/node/statement"
 )
 
@@ -32,10 +30,13 @@ func queryStatement(r *cli.Remote) *cobra.Command {
 closing balance, by month. Fees and stake have their own entries, so the rows add up. Blocks that the account forged one
 after the other on one day are one row. Days and months are those of UTC.
 
+Fees are in the statement of POS, also those for paying another asset. An issuer's balance is minus the outstanding amount.
+
 Without a period, the statement begins at the node's first block. --output csv writes it for a spreadsheet.
 
 The command reads all entries from the start of the period until now. --timeout limits each request, not the whole command.`,
 		Example: `  posnet query statement alice.pem --month 2026-03
+  posnet query statement alice.pem --asset EURB.812.3
   posnet query statement pos1… --since 2026-01-01 --until 2027-01-01 -o csv > 2026.csv`,
 		Annotations: map[string]string{cli.FormatCSV: "yes", cli.TimeoutPerRequest: "yes"},
 		Args:        cobra.ExactArgs(1),
@@ -64,6 +65,10 @@ func (f *statementFlags) run(cmd *cobra.Command, args []string) error {
 		return err
 	}
 
+	if _, err := chain.ParseAssetName(f.asset); err != nil {
+		return fmt.Errorf("--asset: a statement is of one asset: %w", err)
+	}
+
 	s, err := f.read(cmd, account, period)
 	if err != nil {
 		return adviseOnStatement(err)
@@ -77,9 +82,6 @@ func (f *statementFlags) run(cmd *cobra.Command, args []string) error {
 	}
 	if f.Output != cli.FormatCSV {
 		return cli.Render(cmd.OutOrStdout(), f.Output, s, showStatement)
-	}
-	if s.InBaseUnits() {
-		cli.Warn(cmd, fmt.Sprintf("the decimals of %s are unknown: amounts are in base units", s.Asset))
 	}
 	return s.WriteCSV(cmd.OutOrStdout())
 }
@@ -141,18 +143,11 @@ const askForEarlier = "for earlier ones, ask another with --node"
 // adviseOnStatement adds to an error what to do about it.
 func adviseOnStatement(err error) error {
 	_, unknownPeriod := errors.AsType[*statement.UnknownPeriodError](err)
-	refusal, refused := errors.AsType[*client.Error](err)
-	badAsset := refused && refusal.Code == api.CodeBadParameter && strings.HasPrefix(refusal.Message, "asset:")
-
 	switch {
-	case badAsset: // the node's message offers lists and *, which a statement does not take
-		return errors.New("--asset: write POS in capitals, or the full name of another asset")
 	case unknownPeriod:
 		return fmt.Errorf("%w; %s", err, askForEarlier)
 	case errors.Is(err, statement.ErrMismatch):
 		return fmt.Errorf("%w; ask another node with --node", err)
-	case errors.Is(err, statement.ErrNotOneAsset):
-		return fmt.Errorf("--asset %w", err)
 	}
 	return err
 }

@@ -12,17 +12,13 @@ import (
 )
 
 func showStatement(w io.Writer, s *statement.Statement) {
-	asset := s.Asset
-	if s.InBaseUnits() {
-		asset += ", in base units"
-	}
 	end := cli.Time(s.End.Time)
 	if s.Provisional {
 		end += fmt.Sprintf(" (so far: block %d)", s.Height)
 	}
 
 	cli.Row(w, "account", s.Account)
-	cli.Row(w, "asset", asset)
+	cli.Row(w, "asset", s.Asset)
 	cli.Rows(w, "other assets", s.OtherAssets...)
 	cli.Row(w, "from", cli.Time(s.Start.Time))
 	cli.Row(w, "to", end)

@@ -1,0 +1,71 @@
+package query
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"strconv"
+
+	"github.com/spf13/cobra"
+
+	"github.com/posnet/posnet/cmd/posnet/cli"
+	"github.com/posnet/posnet/node/assets"
+	"github.com/posnet/posnet/node/chain"
+	"github.com/posnet/posnet/node/httpapi/api"
+	"github.com/posnet/posnet/node/httpapi/client"
+)
+
+func queryAsset(r *cli.Remote) *cobra.Command {
+	return &cobra.Command{
+		Use:   "asset NAME",
+		Short: "The issuer of an asset, what it can do, and the outstanding amount",
+		Long: `The issuer of an asset, what it can do to holdings, and the outstanding amount. Only that amount ever changes.
+
+NAME is the full name, as 'posnet tx issue' and 'posnet query balances' print it. Anyone can issue an asset with the
+same letters and description, so compare the issuer.`,
+		Example: "  posnet query asset EURB.812.3",
+		Args:    cobra.ExactArgs(1),
+		RunE: func(cmd *cobra.Command, args []string) error {
+			name, err := chain.ParseAssetName(args[0])
+			if err != nil {
+				return err
+			}
+			if name.ID == chain.POS {
+				return errors.New("POS has no issuer: 'posnet query params' shows its supply")
+			}
+			return cli.Ask(r, cmd, func(ctx context.Context, c *client.Client) (*api.Asset, error) {
+				return c.Asset(ctx, name.String(), false)
+			}, showAsset)
+		},
+	}
+}
+
+func showAsset(w io.Writer, a *api.Asset) {
+	unit := assets.UnitOf(a)
+	about := a.About
+	if len(a.AboutHex) > 0 {
+		about = string(a.AboutHex)
+	}
+
+	cli.Row(w, "asset", a.Asset)
+	cli.Row(w, "issuer", a.Issuer)
+	if about != "" {
+		cli.Row(w, "about", strconv.Quote(about))
+	}
+	cli.Row(w, "outstanding", unit.Number(api.SignedUnits(a.Outstanding)))
+	showTerms(w, &api.Issue{Name: a.Name, Decimals: a.Decimals, Limit: a.Limit, Control: a.Control})
+	cli.Row(w, "at height", a.Height)
+}
+
+// showTerms writes what never changes about an asset.
+func showTerms(w io.Writer, terms *api.Issue) {
+	limit := "none"
+	if uint64(terms.Limit) < chain.MaxSupply {
+		limit = chain.FormatAmount(uint64(terms.Limit), uint64(terms.Decimals))
+	}
+
+	cli.Row(w, "limit", limit)
+	cli.Row(w, "decimals", terms.Decimals)
+	cli.Row(w, "control", fmt.Sprintf("%s: %s", terms.Control, assets.Powers(terms.Control)))
+}

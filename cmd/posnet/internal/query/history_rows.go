@@ -1,0 +1,62 @@
+package query
+
+import (
+	"io"
+	"strconv"
+
+	"github.com/posnet/posnet/cmd/posnet/cli"
+	"github.com/posnet/posnet/node/chain"
+	"github.com/posnet/posnet/node/httpapi/api"
+)
+
+// historyRow is a line in the history of an account. The sign of its amount is that of the change for this account.
+type historyRow struct {
+	from, to     chain.Address
+	amount, memo string
+}
+
+func (u units) showHistoryTx(w io.Writer, who chain.Address, t *api.HistoryTx) {
+	for _, row := range u.historyRows(who, &t.Tx) {
+		cli.Row(w, t.Position, cli.Time(t.Time.Time), t.Tx.Kind, cli.Short(row.from), cli.Short(row.to),
+			row.amount, strconv.Quote(row.memo))
+	}
+}
+
+// historyRows returns a row for each part of a deal that concerns an account, and one row for any other transaction.
+func (u units) historyRows(who chain.Address, t *api.Tx) []historyRow {
+	var rows []historyRow
+	for _, part := range t.PartList() {
+		row := historyRow{from: part.From, to: part.To, memo: memoOfPart(t, &part)}
+		switch who {
+		case part.From:
+			row.amount = "-" + u.amount(part.Asset, part.Amount)
+		case part.To:
+			row.amount = "+" + u.amount(part.Asset, part.Amount)
+		default:
+			continue
+		}
+		rows = append(rows, row)
+	}
+	if len(rows) > 0 {
+		return rows
+	}
+
+	return []historyRow{{from: t.From, to: t.To, amount: signOf(who, t) + u.summary(t), memo: t.Memo}}
+}
+
+// signOf is the sign before the summary of a transaction in the history of an account.
+func signOf(who chain.Address, t *api.Tx) string {
+	switch {
+	case t.Taken != nil && t.To == who:
+		return "-"
+	case t.Taken != nil:
+		return "+"
+	case t.Kind.Version() >= chain.Version3:
+		return ""
+	case t.To == who && t.From != who:
+		return "+"
+	case t.Target != nil || t.Amount == 0 || t.Kind == chain.TxTransfer && t.To == who:
+		return ""
+	}
+	return "-"
+}
