@@ -14,6 +14,7 @@ import (
 
 	"github.com/posnet/posnet/cmd/posnet/cli"
 	"github.com/posnet/posnet/cmd/posnet/internal/keyfile"
+	"github.com/posnet/posnet/node/assets"
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/httpapi/api"
 	"github.com/posnet/posnet/node/httpapi/client"
@@ -36,6 +37,7 @@ func NewCommand() *cobra.Command {
 		Use:   "follow",
 		Short: "Print each change of a balance, or post it as a webhook",
 		Long: `Print each entry as it becomes final. An entry is one change of one account's balance of one asset.
+Only entries of POS are delivered, unless --asset names others. Anyone can send an asset of their own to any account.
 
 With --post, send each entry to a URL instead, in order, as a signed Standard Webhook. A failed request is repeated
 with growing delays, and never skipped. Redirects are not followed, and the status 410 stops the command. After a crash,
@@ -44,6 +46,7 @@ the entries of one transaction may arrive again, so the receiver must store each
 The command runs until it is stopped. It fails if no node has the blocks at its cursor, or if the chain has other
 blocks than those that it has read, as after a restore from copies.`,
 		Example: `  posnet follow --accounts shop.pem
+  posnet follow --accounts shop.pem --asset POS,EURB.812.3
   posnet follow --from 1 -o json
   posnet follow --accounts pos1… --post https://erp.example/posnet --secret-file secret --cursor-file cursor`,
 		Args:        cobra.NoArgs,
@@ -62,7 +65,7 @@ blocks than those that it has read, as after a restore from copies.`,
 
 	f := cmd.Flags()
 	f.StringSliceVar(&o.accounts, "accounts", nil, "`addresses` or key files, with commas (default: all accounts)")
-	f.StringSliceVar(&o.assets, "asset", []string{api.AssetPOS}, "`assets`, with commas, or * for all")
+	f.StringSliceVar(&o.assets, "asset", []string{api.AssetPOS}, "full names of `assets`, with commas, or * for all")
 	f.Uint64Var(&o.from, "from", 0, "begin at the block of this `height`, unless the cursor file exists (default: now)")
 	f.StringVar(&o.post, "post", "", "send each entry to this `URL`; needs --secret-file and --cursor-file")
 	cli.PathVar(f, &o.secretFile, "secret-file", "", "`file` with the secret that signs requests: whsec_ and base64")
@@ -74,16 +77,18 @@ func (o *options) run(cmd *cobra.Command) error {
 	if err := o.check(cmd); err != nil {
 		return err
 	}
+	if err := o.checkAssets(); err != nil {
+		return err
+	}
 	accounts, err := o.addresses(cmd)
 	if err != nil {
 		return err
 	}
 
 	f := &follower{
-		query:   api.EntryQuery{Accounts: accounts, Assets: o.assets, Limit: pageSize},
-		hold:    min(client.LongPoll, o.remote.Timeout/2),
-		deliver: printer(cmd.OutOrStdout(), o.remote.Output),
-		warn:    func(text string) { cli.Warn(cmd, text) },
+		query: api.EntryQuery{Accounts: accounts, Assets: o.assets, Limit: pageSize},
+		hold:  min(client.LongPoll, o.remote.Timeout/2),
+		warn:  func(text string) { cli.Warn(cmd, text) },
 	}
 	if o.post != "" {
 		hook, err := newWebhook(o.post, o.secretFile, o.remote.Timeout, f.warn)
@@ -106,11 +111,19 @@ func (o *options) run(cmd *cobra.Command) error {
 	}
 	defer done()
 	f.node = node
+	f.catalog = assets.NewCatalog(node)
+	if o.post == "" {
+		f.deliver = f.printer(cmd.OutOrStdout(), o.remote.Output)
+	}
 
 	start, err := f.findStart(ctx, o.remote.GenesisHash(), o.from)
 	if err != nil {
 		return err
 	}
+	if err := f.findAssets(ctx); err != nil {
+		return err
+	}
+
 	cli.NewProgress(cmd.ErrOrStderr(), false).Note("posnet: following from position " + start.Cursor)
 	return f.run(ctx, start)
 }
@@ -137,6 +150,19 @@ func (o *options) check(cmd *cobra.Command) error {
 		return errors.New("--secret-file needs --post")
 	case o.remote.Timeout <= 0:
 		return errors.New("--timeout must be above 0")
+	}
+	return nil
+}
+
+// checkAssets refuses a name that is not a full one: anyone can issue an asset with the same letters.
+func (o *options) checkAssets() error {
+	for _, asset := range o.assets {
+		if asset == api.AllAssets {
+			continue
+		}
+		if _, err := chain.ParseAssetName(asset); err != nil {
+			return fmt.Errorf("--asset: %w", err)
+		}
 	}
 	return nil
 }

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/posnet/posnet/cmd/posnet/cli"
+	"github.com/posnet/posnet/node/assets"
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/httpapi/api"
 	"github.com/posnet/posnet/node/httpapi/client"
@@ -17,10 +18,11 @@ const pageSize = 500
 
 // follower reads entries from the nodes, delivers them, and records how far it has come.
 type follower struct {
-	node   *client.Client
-	query  api.EntryQuery // without a cursor
-	hold   time.Duration  // for how long a node may keep a request while nothing is new
-	cursor *cursorFile
+	node    *client.Client
+	query   api.EntryQuery // without a cursor
+	hold    time.Duration  // for how long a node may keep a request while nothing is new
+	cursor  *cursorFile
+	catalog *assets.Catalog
 	// deliver returns nil when the entry has arrived. Any error ends the command.
 	deliver func(context.Context, *api.Entry) error
 	warn    func(text string)
@@ -57,6 +59,24 @@ func (f *follower) findStart(ctx context.Context, genesis chain.Hash, from uint6
 	}
 	start := bookmark{GenesisHash: status.GenesisHash, Cursor: now.Next, BlockHash: now.BlockHash}
 	return start, f.cursor.store(start)
+}
+
+// findAssets fails if an asset of the query does not exist. With a mistyped name, the cursor would pass the entries of
+// the asset that was meant.
+func (f *follower) findAssets(ctx context.Context) error {
+	for _, asset := range f.query.Assets {
+		if asset == api.AllAssets {
+			continue
+		}
+		if _, err := f.unitOf(ctx, asset); err != nil {
+			return fmt.Errorf("--asset: %w", err)
+		}
+	}
+	return nil
+}
+
+func (f *follower) unitOf(ctx context.Context, asset string) (assets.Unit, error) {
+	return persist(ctx, f, func() (assets.Unit, error) { return f.catalog.Unit(ctx, asset) })
 }
 
 // run delivers the entries behind a bookmark until an error occurs or ctx ends.

@@ -12,30 +12,24 @@ import (
 )
 
 // printer returns a function that writes an entry as one line, in the format that --output names.
-func printer(w io.Writer, output string) func(context.Context, *api.Entry) error {
+func (f *follower) printer(w io.Writer, output string) func(context.Context, *api.Entry) error {
 	if output == "json" {
 		lines := json.NewEncoder(terminal.Filter(w, terminal.JSON))
 		return func(_ context.Context, e *api.Entry) error { return lines.Encode(e) }
 	}
 
-	return func(_ context.Context, e *api.Entry) error {
+	return func(ctx context.Context, e *api.Entry) error {
+		unit, err := f.unitOf(ctx, e.Asset)
+		if err != nil {
+			return err
+		}
+
 		var counterparty chain.Address
 		if e.Counterparty != nil {
 			counterparty = *e.Counterparty
 		}
 		return cli.Printf(w, "%s  %s  %-8s  %18s  %-14s  %s  %q",
-			cli.Time(e.Time.Time), cli.Short(e.Account), e.Kind, amountOf(e), cli.Short(counterparty), e.ID, e.MemoBytes())
-	}
-}
-
-// amountOf shows an amount with its sign and asset. The decimals of other assets than POS are not known here.
-func amountOf(e *api.Entry) string {
-	switch {
-	case e.Asset != api.AssetPOS:
-		return e.Amount.String() + " base units of " + e.Asset
-	case e.Amount < 0:
-		return "-" + cli.POS(api.Units(-e.Amount))
-	default:
-		return "+" + cli.POS(api.Units(e.Amount))
+			cli.Time(e.Time.Time), cli.Short(e.Account), e.Kind, unit.Change(e.Amount),
+			cli.Short(counterparty), e.ID, e.MemoBytes())
 	}
 }
