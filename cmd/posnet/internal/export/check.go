@@ -46,6 +46,11 @@ func (s *session) checkPage(ctx context.Context) error {
 		Span: span, Height: page.Height, Next: page.Next, Time: time.Now(),
 		Openings: openings, Differences: differences(balances, sums, openings),
 	}
+	for key := range openings {
+		if err := s.describe(ctx, key.Asset); err != nil {
+			return err
+		}
+	}
 	if err := s.books.Record(ctx, comparison); err != nil {
 		return err
 	}

@@ -27,6 +27,9 @@ func (s *session) open(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
+	if err := s.describeStored(ctx); err != nil {
+		return err
+	}
 
 	s.publishState()
 	s.log.Info("exporting", "database", s.target.Database, "schema", s.target.Schema, "cursor", s.books.State().Cursor)

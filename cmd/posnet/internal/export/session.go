@@ -20,7 +20,8 @@ type session struct {
 	node  *client.Client
 	books *database.Books
 
-	genesis *chain.Genesis // kept only while the openings of an export from block 1 are written
+	genesis   *chain.Genesis  // kept only while the openings of an export from block 1 are written
+	described map[string]bool // the assets that this session has looked up
 }
 
 // step exports up to the newest block, and compares one page of balances if a check is due.
@@ -119,6 +120,11 @@ func (s *session) storeAndFetch(ctx context.Context, page *api.EntryPage, query 
 func (s *session) store(ctx context.Context, page *api.EntryPage, until time.Time) error {
 	if page.Next == s.books.State().Cursor {
 		return nil
+	}
+	for i := range page.Entries {
+		if err := s.describe(ctx, page.Entries[i].Asset); err != nil {
+			return err
+		}
 	}
 	if err := s.books.Append(ctx, page, until); err != nil {
 		return err

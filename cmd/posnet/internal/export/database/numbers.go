@@ -70,7 +70,7 @@ func (n *numbers) loadAccounts(ctx context.Context, tx pgx.Tx, accounts []chain.
 	return nil
 }
 
-// loadAssets does the same for assets. One that the layout does not list has unknown decimals.
+// loadAssets does the same for assets. A new one has no decimals before [Books.Describe].
 func (n *numbers) loadAssets(ctx context.Context, tx pgx.Tx, assets []string) error {
 	if len(n.assets) > maxRemembered {
 		clear(n.assets)
