@@ -47,12 +47,12 @@ func (c *Core) MemoryUse() MemoryUse {
 // Holds reports whether a block is among the proposed ones that are kept.
 func (c *Core) Holds(hash chain.Hash) bool { return c.blocks[hash] != nil }
 
-// ProposedBefore lists the numbers of transactions of the blocks that were proposed in the rounds before one.
-func (c *Core) ProposedBefore(round uint64) (txs []int) {
+// ProposedBefore lists the blocks that were proposed in the rounds before one.
+func (c *Core) ProposedBefore(round uint64) (blocks []*chain.Block) {
 	for _, n := range c.sortedRounds() {
 		if p := c.rounds[n].proposal; p != nil && n < round {
-			txs = append(txs, len(p.block.Txs))
+			blocks = append(blocks, p.block)
 		}
 	}
-	return txs
+	return blocks
 }

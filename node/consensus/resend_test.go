@@ -62,7 +62,11 @@ func TestProposedBeforeListsTheBlocksOfFailedRounds(t *testing.T) {
 		c.Step(ProposalReceived{p})
 	}
 	for round, want := range [][]int{nil, {200}, {200}, {200, 0}, {200, 0, 7}} {
-		if got := c.ProposedBefore(uint64(round)); !slices.Equal(got, want) {
+		var got []int
+		for _, b := range c.ProposedBefore(uint64(round)) {
+			got = append(got, len(b.Txs))
+		}
+		if !slices.Equal(got, want) {
 			t.Errorf("before round %d: %v, want %v", round, got, want)
 		}
 	}

@@ -52,7 +52,7 @@ type Config struct {
 	OnPeer func(id PeerID, up bool)
 
 	// Admit offers transactions of a peer to the pool, which must not keep the slices. It returns for each of them nil,
-	// [ErrHeld], a [*chain.Refusal], or an error of this node.
+	// [ErrHeld], a [*chain.Refusal], possibly joined with [ErrForNow], or an error of this node.
 	Admit func(from PeerID, raws [][]byte) []error
 	// Pending lists at most limit transactions of the pool, those of an account in their order: all of them, or only those of some
 	// seconds ago, which peers should have by now.
@@ -89,6 +89,10 @@ type Settings struct {
 
 // ErrHeld means that exactly this transaction is in the pool already, and so was verified.
 var ErrHeld = errors.New("the pool holds this transaction")
+
+// ErrForNow accompanies a refusal that depends on the state. It is no offence whatever its code: an approval that does not count
+// here may count for a peer that is before or after a change of keys.
+var ErrForNow = errors.New("the transaction is refused in this node's state")
 
 // Pending is a transaction in the pool.
 type Pending struct {

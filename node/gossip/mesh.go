@@ -140,8 +140,9 @@ func (n *Network) admit(from PeerID, raws [][]byte) (fresh [][]byte, held int, o
 			fresh = append(fresh, raw)
 		case errors.Is(errs[i], ErrHeld):
 			held++
-		case worthRetrying(code):
+		case worthRetrying(errs[i]):
 			early = append(early, raw)
+		case errors.Is(errs[i], ErrForNow):
 		case code == chain.RefusedMalformed, code == chain.RefusedTooLarge:
 			offence = OffenceMalformed
 		case code == chain.RefusedSignature, code == chain.RefusedBadProof, code == chain.RefusedBadKey:

@@ -3,6 +3,7 @@ package gossip
 import (
 	"bytes"
 	"context"
+	"errors"
 	"net/netip"
 	"sync"
 	"time"
@@ -21,10 +22,13 @@ const (
 
 // worthRetrying reports whether the next block may make a refused transaction valid. An unknown kind is one of a later
 // version.
-func worthRetrying(code chain.RefusalCode) bool {
-	switch code {
-	case chain.RefusedBalance, chain.RefusedNonceGap, chain.RefusedNotValidator, chain.RefusedNoEntry, chain.RefusedUnknownKind:
+func worthRetrying(err error) bool {
+	switch refusalOf(err) {
+	case chain.RefusedBalance, chain.RefusedNonceGap, chain.RefusedNotValidator, chain.RefusedNoEntry, chain.RefusedUnknownKind,
+		chain.RefusedNoAsset, chain.RefusedFrozen, chain.RefusedSupply, chain.RefusedNotAgreed:
 		return true
+	case chain.RefusedSignature, chain.RefusedBadKey: // the next block may change the account's keys
+		return errors.Is(err, ErrForNow)
 	}
 	return false
 }
@@ -67,7 +71,7 @@ func (n *Network) retry(from PeerID, early [][]byte) {
 // wait, and releases the places of all others.
 func (n *Network) offerAgain(from PeerID, client netip.Prefix, raws [][]byte) (waiting [][]byte) {
 	for i, err := range n.cfg.Admit(from, raws) {
-		if worthRetrying(refusalOf(err)) {
+		if worthRetrying(err) {
 			waiting = append(waiting, raws[i])
 			continue
 		}

@@ -15,7 +15,7 @@ func (r *Recorder) Published(v *replica.View) {
 		r.cfg.Metrics.SampleFrom(r.sample) // not earlier: it needs a published view
 	}
 	r.recordStake(v)
-	r.recordRules(&v.Params)
+	r.recordRules(&v.Params, v.Protocol)
 	r.recordPool()
 
 	target := r.cfg.SyncTarget()
@@ -48,8 +48,7 @@ func (r *Recorder) recordMembership(v *replica.View) {
 }
 
 // recordRules sets the gauges of the protocol and of its parameters, and logs a change of the version.
-func (r *Recorder) recordRules(p *chain.Params) {
-	version := p.Version()
+func (r *Recorder) recordRules(p *chain.Params, version uint64) {
 	if r.version != 0 && r.version != version {
 		r.cfg.Log.Info("the chain has a new version of the protocol", "version", version)
 	}

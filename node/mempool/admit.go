@@ -2,7 +2,6 @@ package mempool
 
 import (
 	"bytes"
-	"fmt"
 	"slices"
 
 	"github.com/posnet/posnet/node/chain"
@@ -22,9 +21,17 @@ type Result struct {
 	ID  chain.Hash // zero if the bytes are not a transaction
 	Tx  *Tx
 	Err error
+	// ForNow is set if Err depends on the pool or on the decided state, whatever its code. An honest peer at another height
+	// may have admitted the transaction: with other keys of an account, say.
+	ForNow bool
 }
 
 func (r *Result) refuse(err error) { r.Tx, r.Err = nil, err }
+
+func (r *Result) refuseForNow(err error) {
+	r.refuse(err)
+	r.ForNow = true
+}
 
 // AddAll is [Pool.Add] for several transactions from one client or peer, in their order. Their signatures are verified in one
 // batch, which costs about half.
@@ -55,6 +62,7 @@ func (p *Pool) addAll(raws [][]byte, own bool) []Result {
 	}
 	limitPerNonce(results)
 	p.verify(results)
+	p.checkReceiverKeys(results)
 	for some := range slices.Chunk(results, chunkSize) {
 		p.admit(some, own)
 	}
@@ -63,23 +71,6 @@ func (p *Pool) addAll(raws [][]byte, own bool) []Result {
 
 // chunkSize is how many transactions are checked before the lock is released for others, the replica above all.
 const chunkSize = 256
-
-// open decodes a transaction, without a look at the state or its signature.
-func open(raw []byte) (*Tx, error) {
-	if len(raw) > chain.MaxTxBytes {
-		return nil, chain.Refuse(chain.RefusedTooLarge,
-			"the transaction has %d bytes, at most %d are allowed: shorten the memo", len(raw), chain.MaxTxBytes)
-	}
-	signed, err := chain.DecodeTx(raw)
-	if err != nil {
-		return nil, chain.Refuse(chain.RefusedMalformed, "%v", err)
-	}
-	return &Tx{ID: chain.Sum(chain.BodyOf(raw)), Body: &signed.Tx, Raw: raw, signed: signed, expiryIndex: -1}, nil
-}
-
-func stateError(addr chain.Address, err error) error {
-	return fmt.Errorf("look up account %s for the transaction pool: %w", addr, err)
-}
 
 // admit inserts the verified transactions of results into the pool, and replaces those that it refuses by the reason.
 func (p *Pool) admit(results []Result, own bool) {
@@ -91,7 +82,7 @@ func (p *Pool) admit(results []Result, own bool) {
 			continue
 		}
 		if err := p.insert(results[i].Tx, own); err != nil {
-			results[i].refuse(err)
+			results[i].refuseForNow(err)
 			continue
 		}
 		admitted = true
@@ -109,32 +100,92 @@ func (p *Pool) insert(tx *Tx, own bool) error {
 	if p.nearCapacity(len(tx.Raw), own) {
 		p.orderTails()
 	}
-	if err := p.checkRoom(tx, own); err != nil {
-		return err
-	}
-	a, err := p.account(tx)
+	a, err := p.sender(tx)
 	if err != nil {
 		return err
 	}
-	if err := p.checkAccount(tx, a); err != nil {
+	old := p.withNonce(a, tx.Body.Nonce)
+	if err := p.checkRoom(tx, old, own); err != nil {
+		return err
+	}
+	if err := p.checkAgainstWaiting(tx, old, a); err != nil {
+		return err
+	}
+
+	if old != nil {
+		p.drop(old)
+	}
+	if err := p.makeRoom(tx, a); err != nil {
+		if old != nil {
+			p.put(a, old)
+		}
+		return err
+	}
+	if old != nil {
+		p.notifyDropped(old, chain.RefusedFee)
+	}
+
+	p.seq++
+	tx.Seq, tx.Raw = p.seq, bytes.Clone(tx.Raw) // it may be a part of a large buffer
+	p.put(a, tx)
+	return nil
+}
+
+// sender returns the record of tx's sender, with its decided state. It repeats the part of the precheck that a block since
+// then may have changed. A block whose Committed call is still to come needs no care: that call rechecks tx.
+func (p *Pool) sender(tx *Tx) (a *account, err error) {
+	a, known := p.accounts[tx.Body.From]
+	decided := tx.precheckedAt.sender
+	outdated := tx.precheckedAt.height != p.height
+	if known || outdated {
+		if decided, err = p.readAccount(tx.Body.From); err != nil {
+			return nil, err
+		}
+	}
+	if outdated {
+		if err := p.checkUse(tx, decided.Serial); err != nil {
+			return nil, err
+		}
+	}
+
+	if !known {
+		a = newAccount(tx.Body.From)
+		a.nonce = decided.Nonce
+	}
+	if a.nonce != decided.Nonce {
+		p.advance(a, decided.Nonce, false)
+	}
+	// Until that call, the pool cannot tell which tickets and deals of others the block has executed. They stay reserved,
+	// and so the balance stays as it was before.
+	onlyNonces := len(a.tickets) == 0 && len(a.foreign) == 0
+	if onlyNonces || decided.Balance > a.pos.available {
+		a.pos.available = decided.Balance
+	}
+	return a, nil
+}
+
+// checkAgainstWaiting checks tx against the decided state and all that waits. old is what it would replace, or nil.
+func (p *Pool) checkAgainstWaiting(tx, old *Tx, a *account) error {
+	if err := p.checkNonce(tx, a.nonce); err != nil {
+		return err
+	}
+	if tx.isShared() && !p.readyWith(tx, a) {
+		const gap = "nonce %d is ahead, and a deal in which another account gives cannot wait for earlier ones: send those first, or use a ticket"
+		return chain.Refuse(chain.RefusedNonceGap, gap, tx.Body.Nonce)
+	}
+	if err := p.checkPlace(tx, old, a, a.nonce); err != nil {
+		return err
+	}
+
+	waiting := a.pos.reserved - old.takes(source{account: a.addr})
+	if err := checkBalance(tx, a.pos.available, waiting); err != nil {
 		return err
 	}
 	if err := p.checkState(tx); err != nil {
 		return err
 	}
-	if i, there := a.find(tx.Body.Nonce); there {
-		old := a.txs[i]
-		p.drop(old)
-		if err := p.makeRoom(tx, a); err != nil {
-			p.put(a, old)
-			return err
-		}
-		p.notifyDropped(old, chain.RefusedFee)
-	} else if err := p.makeRoom(tx, a); err != nil {
+	if err := p.checkDebits(tx, old); err != nil {
 		return err
 	}
-	p.seq++
-	tx.Seq, tx.Raw = p.seq, bytes.Clone(tx.Raw) // it may be a part of a large buffer
-	p.put(a, tx)
-	return nil
+	return p.checkReceivers(tx)
 }

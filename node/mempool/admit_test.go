@@ -54,7 +54,7 @@ func TestWhatCannotBeAcceptedIsRefusedWithItsReason(t *testing.T) {
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			t.Parallel()
-			state := newLedger()
+			state := newModel()
 			state.balance[ann.addr], state.nonce[ann.addr] = 1000, 3
 			state.balance[identity] = 1000
 			p := newPool(t, state, func(c *mempool.Config) { c.Height = 7 })
@@ -71,7 +71,7 @@ func TestWhatCannotBeAcceptedIsRefusedWithItsReason(t *testing.T) {
 func TestADuplicateIsRefusedWhateverItsSignature(t *testing.T) {
 	t.Parallel()
 	ann, bob := newUser(1), newUser(2)
-	state := newLedger()
+	state := newModel()
 	state.balance[ann.addr] = 1000
 	p := newPool(t, state, nil)
 	raw := ann.sign(transfer(ann, bob, 1, 100, 10))
@@ -90,7 +90,7 @@ func TestADuplicateIsRefusedWhateverItsSignature(t *testing.T) {
 func TestWaitingTransactionsOfAnAccountNeverExceedItsBalance(t *testing.T) {
 	t.Parallel()
 	ann, bob := newUser(1), newUser(2)
-	state := newLedger()
+	state := newModel()
 	state.balance[ann.addr] = 220
 	p := newPool(t, state, nil)
 	mustAdd(t, p, ann.sign(transfer(ann, bob, 1, 100, 10)))
@@ -105,7 +105,7 @@ func TestWaitingTransactionsOfAnAccountNeverExceedItsBalance(t *testing.T) {
 func TestAGapIsQueuedUntilItIsFilled(t *testing.T) {
 	t.Parallel()
 	ann, bob := newUser(1), newUser(2)
-	state := newLedger()
+	state := newModel()
 	state.balance[ann.addr] = 10_000
 	p := newPool(t, state, nil)
 	mustAdd(t, p, ann.sign(transfer(ann, bob, 3, 1, 10)))
@@ -125,7 +125,7 @@ func TestAGapIsQueuedUntilItIsFilled(t *testing.T) {
 func TestReplacingCostsATenthMore(t *testing.T) {
 	t.Parallel()
 	ann, bob := newUser(1), newUser(2)
-	state := newLedger()
+	state := newModel()
 	state.balance[ann.addr] = 1000
 	var dropped []chain.RefusalCode
 	p := newPool(t, state, func(c *mempool.Config) {
@@ -146,7 +146,7 @@ func TestReplacingCostsATenthMore(t *testing.T) {
 func TestAStoreThatFailsIsNotTheSendersFault(t *testing.T) {
 	t.Parallel()
 	ann, bob := newUser(1), newUser(2)
-	state := newLedger()
+	state := newModel()
 	state.broken = errors.New("disk on fire")
 	p := newPool(t, state, nil)
 	_, err := p.Add(ann.sign(transfer(ann, bob, 1, 1, 10)))
@@ -159,7 +159,7 @@ func TestAStoreThatFailsIsNotTheSendersFault(t *testing.T) {
 func TestTheStatesOwnRulesAreAsked(t *testing.T) {
 	t.Parallel()
 	ann, bob := newUser(1), newUser(2)
-	state := newLedger()
+	state := newModel()
 	state.balance[ann.addr] = 1000
 	p := newPool(t, state, func(c *mempool.Config) {
 		c.Check = func(tx *chain.Tx) error {
@@ -201,7 +201,7 @@ func TestARegistrationMustProveEachKey(t *testing.T) {
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			t.Parallel()
-			state := newLedger()
+			state := newModel()
 			state.balance[ann.addr] = 10
 			p := newPool(t, state, nil)
 			_, err := p.Add(register(c.change))
@@ -215,7 +215,7 @@ func TestARegistrationMustProveEachKey(t *testing.T) {
 func TestADecisionOnTheParametersIsAdmitted(t *testing.T) {
 	t.Parallel()
 	ann := newUser(1)
-	state := newLedger()
+	state := newModel()
 	state.balance[ann.addr] = 1 << 20
 	p, params := newPool(t, state, nil), chain.DefaultParams()
 	mustAdd(t, p, ann.sign(chain.Tx{Kind: chain.TxDecide, From: ann.addr, Nonce: 1, Fee: 1000, ValidUntil: 100, Payload: chain.ParamsPayload(&params, &params)}))
@@ -224,7 +224,7 @@ func TestADecisionOnTheParametersIsAdmitted(t *testing.T) {
 func TestABatchIsJudgedOneByOne(t *testing.T) {
 	t.Parallel()
 	ann, bob := newUser(1), newUser(2)
-	state := newLedger()
+	state := newModel()
 	state.balance[ann.addr] = 1000
 	p := newPool(t, state, nil)
 	first := ann.sign(transfer(ann, bob, 1, 1, 10))
@@ -252,7 +252,7 @@ func TestABatchIsJudgedOneByOne(t *testing.T) {
 func TestACachedAccountDoesNotVouchForAnother(t *testing.T) {
 	t.Parallel()
 	ann, bob, unusable := newUser(1), newUser(2), user{addr: chain.Address{1}}
-	state := newLedger()
+	state := newModel()
 	state.balance[ann.addr], state.balance[bob.addr], state.nonce[bob.addr] = 1000, 50, 4
 	p := newPool(t, state, func(c *mempool.Config) {
 		c.Cached = func(some []chain.Address, found func(i int, balance, nonce, serial uint64)) {

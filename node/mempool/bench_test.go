@@ -41,15 +41,15 @@ func BenchmarkSelectAndCommit(b *testing.B) {
 		for _, tx := range p.Select(1000, 1<<20) {
 			touched = append(touched, tx.Body.From, tx.Body.To)
 		}
-		if err := p.Committed(0, 0, nil, touched); err != nil {
+		if err := committed(p, 0, 0, nil, touched); err != nil {
 			b.Fatal(err)
 		}
 	}
 }
 
-func many(n int) ([][]byte, *ledger) {
+func many(n int) ([][]byte, *model) {
 	const each = 20
-	state, to := newLedger(), newUser(1<<40)
+	state, to := newModel(), newUser(1<<40)
 	raws := make([][]byte, 0, n)
 	var from user
 	for i := range n {

@@ -2,51 +2,131 @@ package mempool
 
 import (
 	"errors"
+	"maps"
+	"slices"
 
 	"github.com/posnet/posnet/node/chain"
+	"github.com/posnet/posnet/node/ledger"
 )
 
-// Committed reports that the block of this height and time is decided and in the state: ids are its transactions, touched the accounts
-// whose nonce it changed or whose balance it lowered (duplicates are allowed). The block's transactions and expired ones leave the pool, and those of
-// touched accounts are checked against the new state.
+// Committed reports that the block with this outcome is decided and in the state. Its transactions and expired ones leave
+// the pool. Those of the accounts that it debited, froze or gave new keys are checked against the new state.
 //
-// An error is a failure of the store; the pool stays consistent, and calling again with the same arguments is right.
-func (p *Pool) Committed(height, time uint64, ids []chain.Hash, touched []chain.Address) error {
+// Waiting transactions that pay less than a raised minimum fee leave with the next block that affects their sender, or when
+// a block's execution refuses them.
+//
+// An error is a failure of the store; the pool stays consistent, and calling again with the same outcome is right.
+func (p *Pool) Committed(block *ledger.Outcome) error {
 	p.mu.Lock()
 	defer p.mu.Unlock()
+
 	before := p.ready
-	p.height, p.time = max(p.height, height), max(p.time, time)
-	var look []*account
-	visit := func(a *account) {
-		if a != nil && !a.visited {
-			a.visited = true
-			look = append(look, a)
-		}
+	p.height, p.time = max(p.height, block.System.Height), max(p.time, block.System.Time)
+	p.cfg.Params, p.cfg.Version = block.Params, block.Version()
+
+	// All that the block has used leaves first, so that it is not counted against the funds again.
+	affected := p.markIncluded(block)
+	p.dropUsedTickets(block.Txs)
+	if err := p.readAffected(affected); err != nil {
+		return err
 	}
-	for _, id := range ids {
-		switch tx := p.byID[id]; {
-		case tx == nil:
-		case len(tx.account.txs) == 1: // nothing is left to check against the new state
-			p.drop(tx)
-		default:
-			tx.included = true
-			visit(tx.account)
-		}
+
+	errs := []error{p.recheckOverridden(block.Txs)}
+	for _, a := range affected {
+		p.dropQueuedDeals(a)
+		errs = append(errs, p.recheckFunds(a))
 	}
-	for _, addr := range touched {
-		visit(p.accounts[addr])
-	}
-	var errs []error
-	for _, a := range look {
-		a.visited = false
-		errs = append(errs, p.refresh(a, true))
-	}
+
 	p.expire()
 	p.releaseTails()
 	if p.ready != before {
 		p.notify()
 	}
 	return errors.Join(errs...)
+}
+
+// markIncluded marks or drops the transactions of a block, and returns the records that it affects, once each.
+func (p *Pool) markIncluded(block *ledger.Outcome) (affected []*account) {
+	visit := func(a *account) {
+		if a != nil && !a.visited {
+			a.visited = true
+			affected = append(affected, a)
+		}
+	}
+
+	for _, id := range block.TxIDs {
+		switch tx := p.byID[id]; {
+		case tx == nil:
+		case tx.account.sent() == 1: // the record most likely goes with it, and need not be read
+			p.drop(tx)
+		default:
+			tx.included = true
+			visit(tx.account)
+		}
+	}
+	for _, addr := range block.Affected() {
+		visit(p.accounts[addr])
+	}
+
+	for _, a := range affected {
+		a.visited = false
+	}
+	return affected
+}
+
+// dropUsedTickets drops the transactions whose tickets others have used.
+func (p *Pool) dropUsedTickets(block []*chain.SignedTx) {
+	if len(p.byTicket) == 0 {
+		return
+	}
+	for _, used := range block {
+		if tx := p.byTicket[senderNonce{used.Tx.From, used.Tx.Nonce}]; tx != nil && !tx.included {
+			p.expel(tx, chain.RefusedNonceUsed)
+		}
+	}
+}
+
+func (p *Pool) readAffected(affected []*account) error {
+	for _, a := range affected {
+		decided, err := p.readAccount(a.addr)
+		if err != nil {
+			return err
+		}
+		a.pos.available = decided.Balance
+		p.advance(a, decided.Nonce, true)
+	}
+	return nil
+}
+
+// recheckOverridden drops what the changes of keys and the freezes of a block have made impossible. Frozen givers are left
+// to recheckFunds.
+func (p *Pool) recheckOverridden(block []*chain.SignedTx) error {
+	var rekeyed []*account
+	var frozen map[chain.AssetID]map[chain.Address]bool
+	for _, signed := range block {
+		switch tx := &signed.Tx; tx.Kind {
+		case chain.TxKeys:
+			if a := p.accounts[tx.To]; a != nil && !slices.Contains(rekeyed, a) {
+				rekeyed = append(rekeyed, a)
+			}
+		case chain.TxFreeze:
+			order, err := tx.Freeze()
+			if err != nil {
+				return err
+			}
+			frozen = with(frozen, order.Asset, with(frozen[order.Asset], tx.To, order.Frozen)) // the last one counts
+		}
+	}
+
+	for _, asset := range slices.Sorted(maps.Keys(frozen)) {
+		p.recheckReceivers(asset, frozen[asset])
+	}
+	for _, a := range rekeyed {
+		if err := p.recheckKeys(a); err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 // Expire drops what has expired since the last block.
@@ -59,21 +139,18 @@ func (p *Pool) Expire() {
 func (p *Pool) expire() {
 	for i := range p.expiring {
 		for e := &p.expiring[i]; len(e.items) > 0 && p.expired(e.items[0]); {
-			tx := e.items[0]
-			p.drop(tx)
-			p.notifyDropped(tx, chain.RefusedExpired)
+			p.expel(e.items[0], chain.RefusedExpired)
 		}
 	}
 }
 
-// Remove drops a transaction that a block's execution refused, for the reason it gave. Later ones of the same account stay, queued
-// behind the gap.
+// Remove drops a transaction that a block's execution refused, for the reason it gave. Later ones of the same account stay,
+// queued behind the gap, except for deals in which another account gives.
 func (p *Pool) Remove(why chain.RefusalCode, id chain.Hash) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	if tx := p.byID[id]; tx != nil {
-		p.drop(tx)
-		p.notifyDropped(tx, why)
+		p.expel(tx, why)
 		p.notify()
 	}
 }

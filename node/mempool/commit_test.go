@@ -4,13 +4,14 @@ import (
 	"testing"
 
 	"github.com/posnet/posnet/node/chain"
+	"github.com/posnet/posnet/node/ledger"
 	"github.com/posnet/posnet/node/mempool"
 )
 
 func TestABlockTakesItsTransactionsAway(t *testing.T) {
 	t.Parallel()
 	ann, bob := newUser(1), newUser(2)
-	state := newLedger()
+	state := newModel()
 	state.balance[ann.addr] = 1000
 	p := newPool(t, state, nil)
 	one := mustAdd(t, p, ann.sign(transfer(ann, bob, 1, 100, 10)))
@@ -18,7 +19,7 @@ func TestABlockTakesItsTransactionsAway(t *testing.T) {
 	if err := state.apply(one.Body); err != nil {
 		t.Fatal(err)
 	}
-	if err := p.Committed(1, 0, []chain.Hash{one.ID}, []chain.Address{ann.addr, bob.addr}); err != nil {
+	if err := committed(p, 1, 0, []chain.Hash{one.ID}, []chain.Address{ann.addr, bob.addr}); err != nil {
 		t.Fatal(err)
 	}
 	if p.Get(one.ID) != nil || p.Get(two.ID) == nil || p.Executable() != 1 {
@@ -31,7 +32,7 @@ func TestABlockTakesItsTransactionsAway(t *testing.T) {
 func TestWhatABlockMakesImpossibleLeavesWithItsReason(t *testing.T) {
 	t.Parallel()
 	ann, bob := newUser(1), newUser(2)
-	state := newLedger()
+	state := newModel()
 	state.balance[ann.addr] = 1000
 	why := map[uint64]chain.RefusalCode{}
 	p := newPool(t, state, func(c *mempool.Config) {
@@ -45,7 +46,7 @@ func TestWhatABlockMakesImpossibleLeavesWithItsReason(t *testing.T) {
 	if err := state.apply(&spent); err != nil {
 		t.Fatal(err)
 	}
-	if err := p.Committed(1, 0, []chain.Hash{spent.ID()}, []chain.Address{ann.addr, bob.addr}); err != nil {
+	if err := committed(p, 1, 0, []chain.Hash{spent.ID()}, []chain.Address{ann.addr, bob.addr}); err != nil {
 		t.Fatal(err)
 	}
 	if s := p.Stats(); s.Transactions != 1 || s.Executable != 1 {
@@ -61,7 +62,7 @@ func TestWhatABlockMakesImpossibleLeavesWithItsReason(t *testing.T) {
 func TestAReceiverCanSpendWhatABlockPaidAlthoughOnlySendersAreReported(t *testing.T) {
 	t.Parallel()
 	ann, bob := newUser(1), newUser(2)
-	state := newLedger()
+	state := newModel()
 	state.balance[ann.addr], state.balance[bob.addr] = 1000, 110
 	p := newPool(t, state, nil)
 	mustAdd(t, p, bob.sign(transfer(bob, ann, 1, 100, 10)))
@@ -73,7 +74,7 @@ func TestAReceiverCanSpendWhatABlockPaidAlthoughOnlySendersAreReported(t *testin
 	if err := state.apply(paid.Body); err != nil {
 		t.Fatal(err)
 	}
-	if err := p.Committed(1, 0, []chain.Hash{paid.ID}, []chain.Address{ann.addr}); err != nil {
+	if err := committed(p, 1, 0, []chain.Hash{paid.ID}, []chain.Address{ann.addr}); err != nil {
 		t.Fatal(err)
 	}
 	if mustAdd(t, p, second); p.Executable() != 2 {
@@ -84,7 +85,7 @@ func TestAReceiverCanSpendWhatABlockPaidAlthoughOnlySendersAreReported(t *testin
 func TestWhatExpiredLeavesAndWhatFollowsItWaits(t *testing.T) {
 	t.Parallel()
 	ann, bob := newUser(1), newUser(2)
-	state := newLedger()
+	state := newModel()
 	state.balance[ann.addr] = 1000
 	p := newPool(t, state, nil)
 	brief := transfer(ann, bob, 1, 1, 10)
@@ -92,11 +93,11 @@ func TestWhatExpiredLeavesAndWhatFollowsItWaits(t *testing.T) {
 	mustAdd(t, p, ann.sign(brief))
 	mustAdd(t, p, ann.sign(transfer(ann, bob, 2, 1, 10)))
 	for height, want := range map[uint64]int{4: 2} {
-		if err := p.Committed(height, 0, nil, nil); err != nil || p.Executable() != want {
+		if err := committed(p, height, 0, nil, nil); err != nil || p.Executable() != want {
 			t.Fatalf("after height %d want %d executable, got %d, %v", height, want, p.Executable(), err)
 		}
 	}
-	if err := p.Committed(5, 0, nil, nil); err != nil {
+	if err := committed(p, 5, 0, nil, nil); err != nil {
 		t.Fatal(err)
 	}
 	if s := p.Stats(); s.Transactions != 1 || s.Executable != 0 {
@@ -113,7 +114,7 @@ func TestATransactionMayExpireAtATime(t *testing.T) {
 		params chain.Params
 		left   int
 	}{{chain.DefaultParams(), 0}, {chain.ParamsV1(), 1}} { // version 1 takes it for a height
-		state := newLedger()
+		state := newModel()
 		state.balance[ann.addr] = 1 << 20
 		p := newPool(t, state, func(cfg *mempool.Config) { cfg.Params = c.params })
 		tx := transfer(ann, bob, 1, 1, 1000)
@@ -124,7 +125,8 @@ func TestATransactionMayExpireAtATime(t *testing.T) {
 			if at == 4999 {
 				want = 1
 			}
-			if err := p.Committed(9, chain.FirstTime+at, nil, nil); err != nil || p.Stats().Transactions != want {
+			block := ledger.Outcome{Params: c.params, System: ledger.System{Height: 9, Time: chain.FirstTime + at}}
+			if err := p.Committed(&block); err != nil || p.Stats().Transactions != want {
 				t.Errorf("version %d, at %d: %d transactions wait, want %d (%v)", c.params.Version(), at, p.Stats().Transactions, want, err)
 			}
 		}
@@ -135,7 +137,7 @@ func TestATransactionMayExpireAtATime(t *testing.T) {
 func TestAnEnterGoesFirst(t *testing.T) {
 	t.Parallel()
 	ann, bob, validator := newUser(1), newUser(2), newUser(3)
-	state := newLedger()
+	state := newModel()
 	state.balance[ann.addr], state.balance[bob.addr] = 1<<20, 1<<20
 	p := newPool(t, state, func(cfg *mempool.Config) { cfg.MaxTxs = 2 })
 	mustAdd(t, p, ann.sign(transfer(ann, bob, 1, 1, 5000)))
@@ -153,7 +155,7 @@ func TestAnEnterGoesFirst(t *testing.T) {
 func TestAnAdmissionBetweenTheStateAndCommittedSeesTheNewState(t *testing.T) {
 	t.Parallel()
 	ann, bob := newUser(1), newUser(2)
-	state := newLedger()
+	state := newModel()
 	state.balance[ann.addr] = 1000
 	p := newPool(t, state, func(c *mempool.Config) {
 		c.OnDrop = func(*mempool.Tx, chain.RefusalCode) { t.Error("a transaction was lost") }
@@ -163,7 +165,7 @@ func TestAnAdmissionBetweenTheStateAndCommittedSeesTheNewState(t *testing.T) {
 		t.Fatal(err)
 	}
 	mustAdd(t, p, ann.sign(transfer(ann, bob, 2, 480, 10))) // affordable only if the first is not counted twice
-	if err := p.Committed(1, 0, []chain.Hash{one.ID}, []chain.Address{ann.addr, bob.addr}); err != nil {
+	if err := committed(p, 1, 0, []chain.Hash{one.ID}, []chain.Address{ann.addr, bob.addr}); err != nil {
 		t.Fatal(err)
 	}
 	if s := p.Stats(); s.Transactions != 1 || s.Executable != 1 {
@@ -174,7 +176,7 @@ func TestAnAdmissionBetweenTheStateAndCommittedSeesTheNewState(t *testing.T) {
 func TestChangesAreAnnouncedOnce(t *testing.T) {
 	t.Parallel()
 	ann, bob := newUser(1), newUser(2)
-	state := newLedger()
+	state := newModel()
 	state.balance[ann.addr] = 1000
 	p := newPool(t, state, nil)
 	announced := func() bool {
@@ -196,7 +198,7 @@ func TestChangesAreAnnouncedOnce(t *testing.T) {
 	if _, err := p.Add(one.Raw); err == nil || announced() {
 		t.Fatal("a refusal is no change")
 	}
-	if err := p.Committed(1, 0, nil, []chain.Address{bob.addr}); err != nil || announced() {
+	if err := committed(p, 1, 0, nil, []chain.Address{bob.addr}); err != nil || announced() {
 		t.Fatal("a block that touched nothing here is no change")
 	}
 	p.Remove(chain.RefusedSupply, one.ID)
@@ -208,7 +210,7 @@ func TestChangesAreAnnouncedOnce(t *testing.T) {
 func TestListPagesInOrderOfArrival(t *testing.T) {
 	t.Parallel()
 	bob := newUser(100)
-	state := newLedger()
+	state := newModel()
 	p := newPool(t, state, nil)
 	for i := range uint64(7) {
 		u := newUser(i + 1)
@@ -242,7 +244,7 @@ func TestListPagesInOrderOfArrival(t *testing.T) {
 func TestSelectKeepsToItsLimits(t *testing.T) {
 	t.Parallel()
 	ann, bob := newUser(1), newUser(2)
-	state := newLedger()
+	state := newModel()
 	state.balance[ann.addr], state.balance[bob.addr] = 1000, 1000
 	p := newPool(t, state, nil)
 	big := transfer(ann, bob, 1, 1, 90)
@@ -270,7 +272,7 @@ func TestSelectKeepsToItsLimits(t *testing.T) {
 // A block of chosen transactions is never larger than what was asked for, and nothing that fits is left out.
 func TestWhatIsChosenFitsAsABlockEncodesIt(t *testing.T) {
 	t.Parallel()
-	l := newLedger()
+	l := newModel()
 	to := newUser(99)
 	p := newPool(t, l, nil)
 	var all [][]byte

@@ -3,28 +3,39 @@
 // # What is in the pool
 //
 // The pool keeps, per account, the transactions in order of nonce. Those that follow the account's decided nonce without a
-// gap are executable; those behind a gap are queued until it is filled. All of an account's transactions together, amounts
-// and fees, never exceed its decided balance: what waits can be paid, whatever order blocks include it in. Money that another
-// waiting transaction would bring does not count.
+// gap are executable; those behind a gap are queued until it is filled. A transaction with a ticket is executable at once.
 //
-// So executing what [Pool.Select] returns, in its order, never meets a wrong nonce or a missing balance. Checks that only the
-// ledger can do (is the receiver of stake registered?) come in through [Config.Check]; a transaction whose execution fails
-// nevertheless is removed with [Pool.Remove].
+// The pool reserves what waiting transactions take from each account and asset, whoever sent them. Together they never exceed
+// the decided balance, or what an issuer's limit leaves: what waits can be paid, whatever order blocks include it in. Money that
+// another waiting transaction would bring does not count. A deal in which another account gives is never queued, because it
+// would hold that account's units at no cost.
+//
+// So executing what [Pool.Select] returns, in its order, never meets a wrong nonce or a missing balance. The exception is what
+// follows a change of keys, a freeze or a take, which no waiting transaction may keep out. Checks that only the ledger can do (is
+// the receiver of stake registered?) come in through [Config.Check]; a transaction whose execution fails nevertheless is removed
+// with [Pool.Remove].
+//
+// After a block, the pool reads the funds of the accounts that the block affected, and drops transactions only if one is
+// overdrawn. It checks agreement again for accounts with new keys, and receivers for assets with a freeze.
 //
 // # Limits and eviction
 //
-// The pool is bounded in transactions and bytes, and each account in transactions. A full pool evicts the lowest priority: first
-// a queued last transaction of an account, which no block can include now, then the executable last one with the lowest fee.
-// The new transaction must be executable itself and pay strictly more than all the executable ones that it evicts together, so
-// evicting costs more than waiting. Evicting from the end of an account never opens a gap.
-// A waiting transaction is replaced by one of the same account and nonce that pays at least a tenth more.
+// The pool is bounded in transactions and bytes, and each sender in transactions. A transaction's price is its fee per weight. A
+// full pool evicts the lowest priority: first a queued last transaction of an account, which no block can include now, then the
+// executable last one or ticket with the lowest price. The new transaction must be executable itself, have a higher price than
+// each executable one that it evicts, and pay more than their prices together, so evicting costs more than waiting. Evicting from
+// the end of an account never opens a gap.
+// A waiting transaction is replaced by one of the same account and nonce or ticket that pays at least a tenth more.
 //
-// Selection is by fee, then by arrival: the same arrivals give the same selection.
+// Selection is by price, then by arrival: the same arrivals give the same selection.
 //
 // # Cost of a hostile transaction
 //
-// Cheapest check first: size and canonical encoding, duplicate, fee and expiry, nonce and balance, and only then public keys
-// and signatures (ZIP-215, in batches in [Pool.AddAll]). A client without a funded account never reaches the signature check.
+// Cheapest check first: size and canonical encoding, duplicate, fee and expiry, room, nonce, who must agree, the fee of a
+// replacement and balances. Only then come public keys and signatures (ZIP-215, in batches in [Pool.AddAll]), and last the
+// receivers of a deal. A client without a funded account never reaches the signature check.
+//
+// The id does not cover approvals, which a relay can alter. So the pool remembers no refusal, and vouches only for exact bytes.
 //
 // A Pool is safe for concurrent use and starts no goroutine. Reads of the state happen under its lock, so that an
 // admission and [Pool.Committed] cannot interleave.

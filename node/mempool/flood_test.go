@@ -14,7 +14,7 @@ import (
 func TestForgedTransactionsOfOneNonceCostTwoVerifications(t *testing.T) {
 	t.Parallel()
 	rich, to := newUser(1), newUser(2)
-	state := newLedger()
+	state := newModel()
 	state.balance[rich.addr] = 1 << 40
 	p := newPool(t, state, nil)
 	forge := func(fee, n uint64) []byte {
@@ -46,7 +46,7 @@ func TestForgedTransactionsOfOneNonceCostTwoVerifications(t *testing.T) {
 func TestWhatTheStateRefusesCostsNoVerification(t *testing.T) {
 	t.Parallel()
 	ann, bob := newUser(1), newUser(2)
-	state := newLedger()
+	state := newModel()
 	state.balance[ann.addr] = 1000
 	p := newPool(t, state, func(c *mempool.Config) {
 		c.Check = func(*chain.Tx) error { return chain.Refuse(chain.RefusedRegistered, "it is a validator already") }
@@ -60,7 +60,7 @@ func TestWhatTheStateRefusesCostsNoVerification(t *testing.T) {
 func TestALongBatchIsLetInWithPauses(t *testing.T) {
 	t.Parallel()
 	ann, bob := newUser(1), newUser(2)
-	state := newLedger()
+	state := newModel()
 	state.balance[ann.addr] = 1 << 40
 	const n = 600
 	var p *mempool.Pool
@@ -96,7 +96,7 @@ func TestALongBatchIsLetInWithPauses(t *testing.T) {
 func TestAValidatorAsksOnceToEnter(t *testing.T) {
 	t.Parallel()
 	ann := newUser(1)
-	state := newLedger()
+	state := newModel()
 	p := newPool(t, state, nil)
 	enter := func(nonce uint64) []byte {
 		return ann.sign(chain.Tx{Kind: chain.TxEnter, From: ann.addr, To: ann.addr, Nonce: nonce, ValidUntil: 1000})

@@ -16,7 +16,7 @@ func FuzzAdd(f *testing.F) {
 	f.Add(good[:len(good)/2])
 	f.Add(ann.sign(chain.Tx{Kind: chain.TxRegister, From: ann.addr, To: ann.addr, Nonce: 1, Fee: 10, Payload: chain.Encode(&chain.Registration{})}))
 	f.Fuzz(func(t *testing.T, raw []byte) {
-		state := newLedger()
+		state := newModel()
 		state.balance[ann.addr] = 1000
 		p := newPool(t, state, nil)
 		tx, err := p.Add(raw)

@@ -1,7 +1,6 @@
 package mempool
 
 import (
-	"cmp"
 	"slices"
 
 	"github.com/posnet/posnet/node/chain"
@@ -15,11 +14,12 @@ func (p *Pool) Get(id chain.Hash) *Tx {
 }
 
 // MissingNonces lists the nonces that the sender of a waiting transaction has to use before it, and of which no transaction is here.
+// A ticket has none.
 func (p *Pool) MissingNonces(id chain.Hash) (missing []uint64) {
 	p.mu.RLock()
 	defer p.mu.RUnlock()
 	tx := p.byID[id]
-	if tx == nil {
+	if tx == nil || tx.ticket {
 		return nil
 	}
 	next := tx.account.nonce + 1
@@ -46,7 +46,7 @@ func (p *Pool) List(after uint64, limit int) []*Tx {
 			all = append(all, tx)
 		}
 	}
-	slices.SortFunc(all, func(a, b *Tx) int { return cmp.Compare(a.Seq, b.Seq) })
+	slices.SortFunc(all, byArrival)
 	return all[:min(max(limit, 0), len(all))]
 }
 
@@ -58,7 +58,7 @@ func (p *Pool) Arrived() uint64 {
 }
 
 // Waiting returns at most limit executable transactions up to a sequence number, those of an account in the order of their nonces. An
-// account's are left out from the first that arrived later on.
+// account's ordinary nonces are left out from the first that arrived later on.
 func (p *Pool) Waiting(until uint64, limit int) []*Tx {
 	p.mu.RLock()
 	defer p.mu.RUnlock()
@@ -73,6 +73,14 @@ func (p *Pool) Waiting(until uint64, limit int) []*Tx {
 			}
 			out = append(out, tx)
 		}
+		for _, tx := range a.tickets {
+			if len(out) >= limit {
+				return out
+			}
+			if tx.Seq <= until {
+				out = append(out, tx)
+			}
+		}
 	}
 	return out
 }
@@ -80,7 +88,8 @@ func (p *Pool) Waiting(until uint64, limit int) []*Tx {
 // Stats is the size of a pool at one moment.
 type Stats struct {
 	Transactions, Executable  int
-	Special                   int // other than transfers: only these can be refused by a block although their sender can pay
+	Special                   int // other than transfers and deals: a block may refuse these although all that they take is there
+	Overriding                int // changes of keys, freezes and takes: after one of these, a block may refuse any transaction
 	Bytes                     int // of encoded transactions
 	MaxTransactions, MaxBytes int
 }
@@ -90,18 +99,28 @@ func (p *Pool) Stats() Stats {
 	p.mu.RLock()
 	defer p.mu.RUnlock()
 	return Stats{
-		Transactions: len(p.byID), Executable: p.ready, Special: p.special, Bytes: p.bytes, MaxTransactions: p.cfg.MaxTxs, MaxBytes: p.cfg.MaxBytes,
+		Transactions: len(p.byID), Executable: p.ready, Special: p.special, Overriding: p.overriding,
+		Bytes: p.bytes, MaxTransactions: p.cfg.MaxTxs, MaxBytes: p.cfg.MaxBytes,
 	}
 }
 
-// WithNonce returns the waiting transaction of an account with a nonce, or nil.
+// WithNonce returns the waiting transaction of an account with an ordinary nonce or a ticket, or nil.
 func (p *Pool) WithNonce(from chain.Address, nonce uint64) *Tx {
 	p.mu.RLock()
 	defer p.mu.RUnlock()
-	if a := p.accounts[from]; a != nil {
-		if i, there := a.find(nonce); there {
-			return a.txs[i]
-		}
+	return p.withNonce(p.accounts[from], nonce)
+}
+
+// withNonce is [Pool.WithNonce] for a record, which may be nil.
+func (p *Pool) withNonce(a *account, nonce uint64) *Tx {
+	if a == nil {
+		return nil
+	}
+	if chain.IsTicket(nonce) {
+		return p.byTicket[senderNonce{a.addr, nonce}]
+	}
+	if i, there := a.find(nonce); there {
+		return a.txs[i]
 	}
 	return nil
 }

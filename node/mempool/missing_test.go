@@ -9,7 +9,7 @@ import (
 
 func TestATransactionNamesTheNoncesItWaitsFor(t *testing.T) {
 	t.Parallel()
-	state, a, b := newLedger(), newUser(1), newUser(2)
+	state, a, b := newModel(), newUser(1), newUser(2)
 	state.balance[a.addr], state.nonce[a.addr] = 1_000_000, 3
 	p := newPool(t, state, nil)
 	for _, c := range []struct {

@@ -11,7 +11,7 @@ import (
 // small returns a pool with room for 8, half of it for this node's clients, and users with money.
 func small(t *testing.T) (p *mempool.Pool, users []user) {
 	t.Helper()
-	state := newLedger()
+	state := newModel()
 	for i := range uint64(4) {
 		u := newUser(i + 1)
 		state.balance[u.addr] = 1_000_000

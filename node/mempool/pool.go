@@ -7,6 +7,7 @@ import (
 
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/keys"
+	"github.com/posnet/posnet/node/ledger"
 )
 
 // Bounds that apply where [Config] leaves a field 0.
@@ -16,23 +17,17 @@ const (
 	DefaultMaxPerAccount = 1024
 )
 
-// StateReader reads the decided state. Its errors are failures of the store, never "no such account": an account that was never
-// paid has balance 0 and nonce 0.
-type StateReader interface {
-	// Account returns the balance in base units and the nonce of the last transaction applied (0: none yet).
-	Account(addr chain.Address) (balance, nonce uint64, err error)
-}
-
 // Config is the chain of a pool, its limits, and its callbacks.
 type Config struct {
 	Genesis chain.Hash // the network transactions are signed for
 	Params  chain.Params
+	Version uint64 // of the protocol, which the decided state follows at the start
 	Height  uint64 // the last decided height at the start,
 	Time    uint64 // and the time of its block
 	// Now is the clock, in Unix milliseconds, by which transactions expire that are valid until a time; nil: only the time of the last
 	// block counts.
 	Now   func() uint64
-	State StateReader
+	State ledger.Reader // the decided state
 	// Cached, if set, calls found for those of some accounts that exist in State and are at hand.
 	Cached     func(some []chain.Address, found func(i int, balance, nonce, serial uint64))
 	PublicKeys *keys.SignatureCache // public keys found good before, which the pool adds to; nil: check all
@@ -41,35 +36,19 @@ type Config struct {
 	Signatures *keys.SignatureCache
 
 	// MaxTxs and MaxBytes bound the whole pool; bytes are those of encoded signed transactions. What the pool needs in
-	// memory is about MaxBytes plus 1 KiB for each transaction.
+	// memory is about MaxBytes plus 1 KiB for each transaction, and three times MaxBytes if it is full of deals.
 	MaxTxs   int
 	MaxBytes int
-	// MaxPerAccount bounds the transactions of one account, and so how far ahead of its decided nonce it may send.
+	// MaxPerAccount bounds the transactions of one sender, with or without tickets, and how far ahead of its decided nonce it may send.
 	MaxPerAccount int
 
 	// Check, if set, refuses a transaction (with a [*chain.Refusal]) that the decided state does not allow, such as stake for an
 	// account that is not a validator. It is called under the pool's lock, before the signatures are verified and again on
-	// admission: it must be quick, and not call back.
+	// admission: it must be quick, and not call back. It is not called for deals.
 	Check func(*chain.Tx) error
 	// OnDrop, if set, is called for each transaction that leaves without being in a block: evicted, replaced, expired, no
-	// longer affordable, or its nonce used by another. It is called under the pool's lock and must not call back.
+	// longer affordable or agreed to, or its nonce used by another. It is called under the pool's lock and must not call back.
 	OnDrop func(tx *Tx, why chain.RefusalCode)
-}
-
-// Tx is a transaction in the pool. It does not change: share it freely, and modify nothing in it.
-type Tx struct {
-	ID   chain.Hash // of the unsigned body
-	Body *chain.Tx
-	Raw  []byte // the canonical signed encoding, as a block carries it
-	Seq  uint64 // order of arrival at this node, from 1
-
-	signed      *chain.SignedTx // whose body is Body
-	account     *account
-	expiryIndex int  // position in Pool.expiring, -1 when it never expires
-	included    bool // in the block that Committed was called for
-
-	precheckedAt         struct{ height, balance, nonce uint64 } // of the sender, at the precheck
-	fromExists, toExists bool                                    // they were cached then, so the ledger has checked their keys
 }
 
 // Pool is the set of transactions that wait for a block. Make one with [New].
@@ -78,17 +57,19 @@ type Pool struct {
 	changed  chan struct{}
 	verifier *keys.Verifier
 
-	mu       sync.RWMutex
-	height   uint64 // last decided,
-	time     uint64 // and the time of its block
-	seq      uint64
-	byID     map[chain.Hash]*Tx
-	accounts map[chain.Address]*account
-	tails    indexedHeap[*account] // the account whose last transaction is evicted first at the beginning; empty until the pool is near its capacity
-	expiring [2]indexedHeap[*Tx]   // the earliest validUntil first: heights, and times
-	bytes    int
-	ready    int // executable transactions
-	special  int // transactions other than transfers
+	mu                  sync.RWMutex
+	height              uint64 // last decided,
+	time                uint64 // and the time of its block
+	seq                 uint64
+	byID                map[chain.Hash]*Tx
+	byTicket            map[senderNonce]*Tx
+	byAsset             map[chain.AssetID]map[*Tx]bool // deals
+	accounts            map[chain.Address]*account
+	tails               indexedHeap[*account] // the account whose last transaction is evicted first at the beginning; empty until the pool is near its capacity
+	expiring            [2]indexedHeap[*Tx]   // the earliest validUntil first: heights, and times
+	bytes               int
+	ready               int // executable transactions
+	special, overriding int // see [Stats]
 }
 
 // New makes an empty pool.
@@ -113,6 +94,8 @@ func New(cfg Config) (*Pool, error) {
 		height:   cfg.Height,
 		time:     cfg.Time,
 		byID:     map[chain.Hash]*Tx{},
+		byTicket: map[senderNonce]*Tx{},
+		byAsset:  map[chain.AssetID]map[*Tx]bool{},
 		accounts: map[chain.Address]*account{},
 		tails:    indexedHeap[*account]{before: lowerPriority, moved: func(a *account, i int) { a.tailIndex = i }},
 		expiring: [2]indexedHeap[*Tx]{expiring, expiring},
@@ -140,22 +123,6 @@ func (p *Pool) expired(tx *Tx) bool {
 		next = max(next, p.cfg.Now()+soon)
 	}
 	return p.cfg.Params.Expired(tx.Body.ValidUntil, p.height+1, next)
-}
-
-// price is what a transaction offers for its place: to let a validator in is free, and goes first.
-func (tx *Tx) price() uint64 {
-	if tx.Body.Kind == chain.TxEnter {
-		return chain.MaxSupply
-	}
-	return tx.Body.Fee
-}
-
-// SetParams takes the parameters that apply from the next height. Waiting transactions that pay less than a raised
-// minimum fee leave with the next [Pool.Committed] that touches their account, or when a block's execution refuses them.
-func (p *Pool) SetParams(params chain.Params) {
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	p.cfg.Params = params
 }
 
 // Changed delivers a token after transactions were admitted or the number of executable ones changed. Tokens do not add

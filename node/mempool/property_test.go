@@ -25,7 +25,7 @@ func TestAPoolHoldsItsPromisesWhateverHappens(t *testing.T) {
 		users[i] = newUser(uint64(i + 1))
 	}
 	rapid.Check(t, func(t *rapid.T) {
-		state := newLedger()
+		state := newModel()
 		for _, u := range users {
 			state.balance[u.addr] = rapid.Uint64Range(0, 400).Draw(t, "balance")
 		}
@@ -74,7 +74,7 @@ func TestAPoolHoldsItsPromisesWhateverHappens(t *testing.T) {
 				apply(&others[i])
 			}
 			height++
-			if err := p.Committed(height, 0, ids, touched); err != nil {
+			if err := committed(p, height, 0, ids, touched); err != nil {
 				t.Fatal(err)
 			}
 		}
@@ -121,7 +121,7 @@ func TestAPoolHoldsItsPromisesWhateverHappens(t *testing.T) {
 	})
 }
 
-func check(t *rapid.T, p *mempool.Pool, state *ledger, height uint64) {
+func check(t *rapid.T, p *mempool.Pool, state *model, height uint64) {
 	all, stats := p.List(0, 1<<30), p.Stats()
 	bytes, cost, last := 0, map[chain.Address]uint64{}, uint64(0)
 	count := map[chain.Address]int{}

@@ -11,7 +11,7 @@ import (
 func TestManyCanUseAPoolAtOnce(t *testing.T) {
 	t.Parallel()
 	const users, each = 4, 20
-	state := newLedger()
+	state := newModel()
 	var senders []user
 	for i := range uint64(users) {
 		u := newUser(i + 1)
@@ -34,7 +34,7 @@ func TestManyCanUseAPoolAtOnce(t *testing.T) {
 	}
 	wg.Go(func() {
 		for h := range uint64(50) {
-			if err := p.Committed(h+1, 0, []chain.Hash{{byte(h)}}, []chain.Address{senders[0].addr}); err != nil {
+			if err := committed(p, h+1, 0, []chain.Hash{{byte(h)}}, []chain.Address{senders[0].addr}); err != nil {
 				t.Error(err)
 			}
 		}

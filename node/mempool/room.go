@@ -19,23 +19,21 @@ func (p *Pool) halfReached(bytes int) bool {
 
 // checkRoom refuses, before the signature is verified, what makeRoom would not make room for, and what would take from the
 // reserved half without paying more than others.
-func (p *Pool) checkRoom(tx *Tx, own bool) error {
+func (p *Pool) checkRoom(tx, old *Tx, own bool) error {
+	if old != nil { // a replacement needs no room
+		return nil
+	}
 	if !p.nearCapacity(len(tx.Raw), own) || len(p.tails.items) == 0 { // without their order, admission decides
 		return nil
 	}
-	if a := p.accounts[tx.Body.From]; a != nil {
-		if _, replaces := a.find(tx.Body.Nonce); replaces { // which needs no room
-			return nil
-		}
-	}
 	worst, least := p.tails.items[0], p.cfg.Params.MinFee
-	switch gap := worst.ready < len(worst.txs); {
+	switch gap := worst.hasQueued(); {
 	case gap && !(own && p.halfReached(len(tx.Raw))): // queued ones are evicted
 		return nil
 	case !gap: // the fee of a queued one has no meaning for executable ones
-		least = worst.tail().price()
+		least = worst.tailPrice
 	}
-	if tx.price() > least {
+	if tx.price > least {
 		return nil
 	}
 	return chain.Refuse(chain.RefusedPoolFull, "too many transactions are waiting: send it again later, or with a fee above %s POS",
@@ -49,16 +47,16 @@ func (p *Pool) makeRoom(tx *Tx, a *account) error {
 		return nil
 	}
 	var victims []*Tx
-	price := uint64(0) // fees of the executable victims
+	price := uint64(0) // the sum of the prices of the executable victims
 	for ok := p.readyWith(tx, a); ok && !p.fits(tx) && len(p.tails.items) > 0; {
 		worst := p.tails.items[0]
 		if worst == a {
 			break // evicting a's own last transaction for another of a's gains nothing, and may leave a gap before tx
 		}
 		victim := worst.tail()
-		if worst.ready == len(worst.txs) {
-			price += victim.price() // cannot overflow: it stops growing once it reaches tx's fee
-			ok = tx.price() > price
+		if !worst.hasQueued() {
+			price += victim.price // cannot overflow: it stops growing once it reaches tx's offer
+			ok = tx.price > victim.price && tx.offer() > price
 		}
 		if ok {
 			victims = append(victims, victim)
@@ -87,6 +85,9 @@ func (p *Pool) fits(tx *Tx) bool {
 
 // readyWith reports whether tx, not yet in a, would be executable there.
 func (p *Pool) readyWith(tx *Tx, a *account) bool {
+	if tx.ticket {
+		return true
+	}
 	i, _ := a.find(tx.Body.Nonce)
 	return tx.Body.Nonce == a.nonce+1+uint64(i)
 }

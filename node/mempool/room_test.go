@@ -8,9 +8,9 @@ import (
 )
 
 // full returns a pool of 3 transactions that is full: ann's two for 50 and 20, bob's for 30.
-func full(t *testing.T) (p *mempool.Pool, ann, bob, eve user, state *ledger) {
+func full(t *testing.T) (p *mempool.Pool, ann, bob, eve user, state *model) {
 	ann, bob, eve = newUser(1), newUser(2), newUser(3)
-	state = newLedger()
+	state = newModel()
 	for _, u := range []user{ann, bob, eve} {
 		state.balance[u.addr] = 10_000
 	}
@@ -41,7 +41,7 @@ func TestAFullPoolDropsWhatIsQueuedBehindAGapFirst(t *testing.T) {
 	joe := newUser(4)
 	state.balance[joe.addr] = 10_000
 	mustAdd(t, p, eve.sign(transfer(eve, ann, 1, 1, 40)))
-	if err := p.Committed(1, 0, nil, nil); err != nil {
+	if err := committed(p, 1, 0, nil, nil); err != nil {
 		t.Fatal(err)
 	}
 	_, err := p.Add(joe.sign(transfer(joe, ann, 2, 1, 9000)))
@@ -55,7 +55,7 @@ func TestAFullPoolDropsWhatIsQueuedBehindAGapFirst(t *testing.T) {
 }
 
 // newTiny is an executable transaction of a new account with the lowest fee.
-func newTiny(t *testing.T, state *ledger, p *mempool.Pool) []byte {
+func newTiny(t *testing.T, state *model, p *mempool.Pool) []byte {
 	t.Helper()
 	u := newUser(77)
 	state.balance[u.addr] = 100
@@ -64,7 +64,7 @@ func newTiny(t *testing.T, state *ledger, p *mempool.Pool) []byte {
 
 func TestOneLargeTransactionPaysForAllItDisplaces(t *testing.T) {
 	t.Parallel()
-	state := newLedger()
+	state := newModel()
 	users := make([]user, 6)
 	for i := range users {
 		users[i] = newUser(uint64(i + 1))
@@ -97,7 +97,7 @@ func TestOneLargeTransactionPaysForAllItDisplaces(t *testing.T) {
 func TestAnAccountDoesNotDisplaceItself(t *testing.T) {
 	t.Parallel()
 	ann, bob := newUser(1), newUser(2)
-	state := newLedger()
+	state := newModel()
 	state.balance[ann.addr] = 10_000
 	p := newPool(t, state, func(c *mempool.Config) { c.MaxTxs = 2 })
 	mustAdd(t, p, ann.sign(transfer(ann, bob, 1, 1, 10)))

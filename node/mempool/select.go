@@ -3,59 +3,86 @@ package mempool
 import (
 	"bytes"
 	"container/heap"
+	"math"
 
 	"github.com/posnet/posnet/node/chain"
 )
 
 // blockOverhead is what a transaction adds to a block beyond its bytes: the head of a CBOR byte string of up to
-// [chain.MaxTxBytes].
+// [chain.MaxTxBytesV3].
 const blockOverhead = 3
 
-// Select returns executable transactions for the next block: at most maxTxs, and at most maxBytes in the block's
-// encoding. Applied in this order to the decided state, each finds its nonce next and its balance there. Among accounts
-// the higher fee goes first, then the earlier arrival. The pool keeps them until [Pool.Committed].
+// Limits bound the transactions of a block.
+type Limits struct {
+	Txs   int
+	Bytes int // in the block's encoding
+	// Weight bounds the sum of their weights, except that MinTxs transactions, and at least one, may have any.
+	Weight, MinTxs int
+}
+
+// Select is [Pool.SelectWithin] without a limit on the weight.
 func (p *Pool) Select(maxTxs, maxBytes int) []*Tx {
+	return p.SelectWithin(Limits{Txs: maxTxs, Bytes: maxBytes, Weight: math.MaxInt})
+}
+
+// SelectWithin returns executable transactions for the next block. Applied in this order to the decided state, each finds its
+// nonce next or its ticket unused, and unless [Stats].Overriding ones are among them, all that it takes. The higher fee per weight
+// goes first, then the earlier arrival. The pool keeps them until [Pool.Committed].
+func (p *Pool) SelectWithin(left Limits) []*Tx {
 	p.mu.RLock()
 	defer p.mu.RUnlock()
-	next := indexedHeap[candidate]{items: make([]candidate, 0, len(p.accounts)), before: candidate.before, moved: func(candidate, int) {}}
-	for _, a := range p.accounts { // the heap's order is total, so the map's does not matter
-		if a.ready > 0 {
-			next.items = append(next.items, a.candidate(0))
-		}
-	}
-	heap.Init(&next)
-	out := make([]*Tx, 0, max(0, min(maxTxs, p.ready)))
-	for len(next.items) > 0 && len(out) < maxTxs {
-		t := &next.items[0]
-		tx := t.a.txs[t.i]
+
+	next := p.candidates()
+	out := make([]*Tx, 0, max(0, min(left.Txs, p.ready)))
+	for len(next.items) > 0 && len(out) < left.Txs {
+		first := &next.items[0]
+		tx := first.txs[0]
 		size := len(tx.Raw) + blockOverhead
-		fits := size <= maxBytes
+		lightEnough := tx.weight <= left.Weight || len(out) < max(left.MinTxs, 1)
+		fits := size <= left.Bytes && lightEnough
 		if fits {
-			maxBytes -= size
+			left.Bytes -= size
+			left.Weight -= tx.weight
 			out = append(out, tx)
 		}
-		if fits && t.i+1 < t.a.ready {
-			*t = t.a.candidate(t.i + 1)
-			heap.Fix(&next, 0)
-		} else { // later ones of this account need the one that does not fit
-			heap.Pop(&next)
+
+		if len(first.txs) > 1 && (fits || tx.ticket) { // later ordinary nonces need the one that does not fit
+			*first = candidateOf(first.txs[1:])
+			heap.Fix(next, 0)
+		} else {
+			heap.Pop(next)
 		}
 	}
 	return out
 }
 
-// candidate is the next transaction of an account during selection. It has copies of what orders it: each pointer would be a cache miss.
+// candidates are the executable ordinary nonces and the tickets of each account, the best first.
+func (p *Pool) candidates() *indexedHeap[candidate] {
+	all := &indexedHeap[candidate]{items: make([]candidate, 0, len(p.accounts)), before: candidate.before, moved: func(candidate, int) {}}
+	for _, a := range p.accounts { // the heap's order is total, so the map's does not matter
+		if a.ready > 0 {
+			all.items = append(all.items, candidateOf(a.txs[:a.ready]))
+		}
+		if len(a.tickets) > 0 {
+			all.items = append(all.items, candidateOf(a.tickets))
+		}
+	}
+	heap.Init(all)
+	return all
+}
+
+// candidate is transactions of an account that are selected in their order. It has copies of what ranks the first: each
+// pointer would be a cache miss.
 type candidate struct {
 	price, seq uint64
-	a          *account
-	i          int
+	txs        []*Tx
 }
 
-func (a *account) candidate(i int) candidate {
-	return candidate{price: a.txs[i].price(), seq: a.txs[i].Seq, a: a, i: i}
+func candidateOf(txs []*Tx) candidate {
+	return candidate{price: txs[0].price, seq: txs[0].Seq, txs: txs}
 }
 
-// before orders by fee, then by arrival.
+// before orders by price, then by arrival.
 func (t candidate) before(other candidate) bool {
 	if t.price != other.price {
 		return t.price > other.price
@@ -83,14 +110,15 @@ func (p *Pool) Decoded(raw []byte) (*chain.SignedTx, chain.Hash, bool) {
 }
 
 // NextNonce returns the nonce of the next transaction of addr: after the decided ones and those that wait without a gap.
+// Tickets do not count.
 func (p *Pool) NextNonce(addr chain.Address) (uint64, error) {
 	p.mu.RLock()
 	defer p.mu.RUnlock()
-	_, nonce, err := p.cfg.State.Account(addr)
+	decided, err := p.readAccount(addr)
 	if err != nil {
-		return 0, stateError(addr, err)
+		return 0, err
 	}
-	next := nonce + 1
+	next := decided.Nonce + 1
 	if a := p.accounts[addr]; a != nil {
 		for _, tx := range a.txs {
 			if tx.Body.Nonce == next {

@@ -17,7 +17,9 @@ func (p *Pool) verify(results []Result) {
 	for i := range results {
 		if r := &results[i]; r.Err == nil {
 			from := len(messages)
-			messages = chain.AppendTxMessage(messages, p.cfg.Genesis, r.Tx.Raw)
+			if !r.Tx.signed.Signature.IsZero() {
+				messages = chain.AppendTxMessage(messages, p.cfg.Genesis, r.Tx.Raw)
+			}
 			sigs, r.Err = p.gather(sigs, r.Tx, messages[from:])
 			if r.Err != nil {
 				r.Tx = nil
@@ -29,8 +31,8 @@ func (p *Pool) verify(results []Result) {
 	valid := p.verifyBatch(sigs)
 	from := 0
 	for i, end := range ends {
-		if err := judge(valid[from:end]); err != nil {
-			results[i].refuse(err)
+		if wrong := slices.Index(valid[from:end], false); wrong >= 0 {
+			results[i].refuse(wrongSignature(results[i].Tx.signed, wrong))
 		}
 		from = end
 	}
@@ -57,7 +59,8 @@ func (p *Pool) verifyBatch(sigs []keys.Signature) []bool {
 	return each
 }
 
-// gather checks the keys in tx and appends the signatures it needs: the sender's, of message, then any proofs of possession.
+// gather checks the keys in tx and appends the signatures it needs: the sender's, of message, unless that is
+// zero, then the approvals, then any proofs of possession.
 func (p *Pool) gather(sigs []keys.Signature, tx *Tx, message []byte) ([]keys.Signature, error) {
 	genesis, from := p.cfg.Genesis, tx.Body.From
 	if !tx.fromExists {
@@ -65,20 +68,70 @@ func (p *Pool) gather(sigs []keys.Signature, tx *Tx, message []byte) ([]keys.Sig
 			return sigs, chain.Refuse(chain.RefusedBadKey, "from: %v: no such account can exist", err)
 		}
 	}
-	own := keys.Signature{Key: from, Message: message, Value: tx.signed.Signature}
-	if tx.Body.Kind == chain.TxRegister {
-		proofs, err := possession(genesis, from, tx.Body.Payload)
-		if err != nil {
+	var proofs []keys.Signature
+	to := tx.Body.To
+	switch {
+	case tx.Body.Kind == chain.TxRegister:
+		var err error
+		if proofs, err = possession(genesis, from, tx.Body.Payload); err != nil {
 			return sigs, err
 		}
-		return append(append(sigs, own), proofs...), nil
-	}
-	if !tx.toExists && tx.Body.To != from && tx.Body.Kind != chain.TxDecide { // which has no receiver, and on the parameters names no account
-		if err := p.cfg.PublicKeys.CheckPublicKey(tx.Body.To); err != nil {
-			return sigs, chain.Refuse(chain.RefusedBadKey, "to: %v: what is sent there would be lost", err)
+	case tx.toExists, to == from, to.IsZero(), tx.Body.Kind == chain.TxDecide: // a decision has no receiver
+	default:
+		if err := p.checkReceiverKey(to); err != nil {
+			return sigs, err
 		}
 	}
-	return append(sigs, own), nil
+
+	if !tx.signed.Signature.IsZero() {
+		sigs = append(sigs, keys.Signature{Key: from, Message: message, Value: tx.signed.Signature})
+	}
+	for _, a := range tx.signed.Approvals {
+		sigs = append(sigs, keys.Signature{Key: a.Key, Message: chain.ApprovalMessage(genesis, a.Account, tx.ID), Value: a.Signature})
+	}
+	return append(sigs, proofs...), nil
+}
+
+func (p *Pool) checkReceiverKey(to chain.Address) *chain.Refusal {
+	if err := p.cfg.PublicKeys.CheckPublicKey(to); err != nil {
+		return chain.Refuse(chain.RefusedBadKey, "to: %v: what is sent there would be lost", err)
+	}
+	return nil
+}
+
+// checkReceiverKeys refuses the deals of results that pay an unusable key. A hundred keys cost more than a signature, so
+// this follows verify.
+func (p *Pool) checkReceiverKeys(results []Result) {
+	for i := range results {
+		r := &results[i]
+		if r.Err != nil || r.Tx.Body.Kind != chain.TxDeal {
+			continue
+		}
+		if err := p.checkCredits(r.Tx.terms.credits); err != nil {
+			r.refuse(err)
+		}
+	}
+}
+
+func (p *Pool) checkCredits(credits []credit) error {
+	var exists [chain.MaxParts]bool // so the ledger has checked the key
+	if p.cfg.Cached != nil {
+		receivers := make([]chain.Address, len(credits))
+		for part, c := range credits {
+			receivers[part] = c.to
+		}
+		p.cfg.Cached(receivers, func(part int, _, _, _ uint64) { exists[part] = true })
+	}
+
+	for part, c := range credits {
+		if exists[part] {
+			continue
+		}
+		if refusal := p.checkReceiverKey(c.to); refusal != nil {
+			return refusal.InPart(part)
+		}
+	}
+	return nil
 }
 
 // proven names the keys of a registration, in the order of their proofs.
@@ -107,15 +160,17 @@ func possession(genesis chain.Hash, account chain.Address, payload []byte) ([]ke
 	return proofs, nil
 }
 
-// judge returns why a transaction is refused, from the validity of the signatures that gather added for it.
-func judge(valid []bool) error {
-	switch i := slices.Index(valid, false); {
-	case i == 0:
+// wrongSignature is the refusal of a transaction for the i-th of the signatures that gather added for it.
+func wrongSignature(tx *chain.SignedTx, i int) error {
+	signers := tx.Signers()
+	switch {
+	case i >= len(signers):
+		return chain.Refuse(chain.RefusedBadProof,
+			"the registration does not prove that its %s key is held by who registers it", proven[i-len(signers)])
+	case i == 0 && !tx.Signature.IsZero():
 		return chain.Refuse(chain.RefusedSignature,
 			"the signature is not one by the sender's key for this network: sign the transaction again with its genesis hash")
-	case i > 0:
-		return chain.Refuse(chain.RefusedBadProof,
-			"the registration does not prove that its %s key is held by who registers it", proven[i-1])
 	}
-	return nil
+	return chain.Refuse(chain.RefusedSignature,
+		"the approval of key %s for %s is not one of this transaction on this network: approve it again", signers[i].Key, signers[i].Account)
 }

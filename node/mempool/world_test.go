@@ -7,6 +7,7 @@ import (
 
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/keys"
+	"github.com/posnet/posnet/node/ledger"
 	"github.com/posnet/posnet/node/mempool"
 )
 
@@ -25,22 +26,35 @@ func newUser(n uint64) user {
 	return user{key, key.Public()}
 }
 
-// ledger is a model of the decided state: balances, nonces and transfers.
-type ledger struct {
+// model is the decided state: balances, nonces and transfers.
+type model struct {
 	balance, nonce map[chain.Address]uint64
 	broken         error
 }
 
-func newLedger() *ledger {
-	return &ledger{balance: map[chain.Address]uint64{}, nonce: map[chain.Address]uint64{}}
+func newModel() *model {
+	return &model{balance: map[chain.Address]uint64{}, nonce: map[chain.Address]uint64{}}
 }
 
-func (l *ledger) Account(a chain.Address) (balance, nonce uint64, err error) {
-	return l.balance[a], l.nonce[a], l.broken
+func (l *model) Get(key []byte) ([]byte, error) {
+	if len(key) != len(ledger.AccountKey(chain.Address{})) {
+		return nil, l.broken
+	}
+	a := chain.Address(key[1:])
+	return chain.Encode(ledger.Account{Balance: l.balance[a], Nonce: l.nonce[a]}), l.broken
 }
 
-func (l *ledger) clone() *ledger {
-	c := newLedger()
+// committed reports a block with the transactions of ids, in which some accounts have sent.
+func committed(p *mempool.Pool, height, time uint64, ids []chain.Hash, senders []chain.Address) error {
+	block := ledger.Outcome{TxIDs: ids, Params: params(), System: ledger.System{Height: height, Time: time}}
+	for _, from := range senders {
+		block.Txs = append(block.Txs, &chain.SignedTx{Tx: chain.Tx{Kind: chain.TxTransfer, From: from}})
+	}
+	return p.Committed(&block)
+}
+
+func (l *model) clone() *model {
+	c := newModel()
 	for a, v := range l.balance {
 		c.balance[a] = v
 	}
@@ -51,7 +65,7 @@ func (l *ledger) clone() *ledger {
 }
 
 // apply executes a transfer, or says what is wrong with it.
-func (l *ledger) apply(tx *chain.Tx) error {
+func (l *model) apply(tx *chain.Tx) error {
 	if tx.Nonce != l.nonce[tx.From]+1 {
 		return errors.New("nonce is not next")
 	}
@@ -70,7 +84,7 @@ func params() chain.Params {
 	return p
 }
 
-func newPool(t testing.TB, state mempool.StateReader, change func(*mempool.Config)) *mempool.Pool {
+func newPool(t testing.TB, state ledger.Reader, change func(*mempool.Config)) *mempool.Pool {
 	t.Helper()
 	cfg := mempool.Config{Genesis: genesis, Params: params(), State: state}
 	if change != nil {

@@ -33,8 +33,11 @@ func (h *poolHandler) admit(_ gossip.PeerID, raws [][]byte) []error {
 		}
 		h.refused(r.Err)
 		errs[i] = r.Err
-		if isHeld(pool, raws[i], r.Err) {
+		switch {
+		case isHeld(pool, raws[i], r.Err):
 			errs[i] = gossip.ErrHeld
+		case r.ForNow:
+			errs[i] = errors.Join(gossip.ErrForNow, r.Err)
 		}
 	}
 	h.accepted(accepted)

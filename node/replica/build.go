@@ -4,11 +4,13 @@ import (
 	"bytes"
 	"errors"
 	"fmt"
+	"math"
 	"slices"
 
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/consensus"
 	"github.com/posnet/posnet/node/ledger"
+	"github.com/posnet/posnet/node/mempool"
 	"github.com/posnet/posnet/node/stake"
 )
 
@@ -65,7 +67,7 @@ func (r *Replica) build(b *consensus.Build, time uint64) (*chain.Block, *ledger.
 		return nil, nil
 	}
 	for r.err == nil {
-		evidence, raws := r.choose(r.sizer.maxTxs(b.Round, p))
+		evidence, raws := r.choose(r.sizer.maxTxs(b.Round, p), r.sizer.maxWeight(b.Round, p))
 		if ledger.Due(p, &h, len(raws), len(evidence), r.tip.time, r.tip.pending) != nil {
 			return nil, nil
 		}
@@ -94,13 +96,14 @@ func (r *Replica) build(b *consensus.Build, time uint64) (*chain.Block, *ledger.
 
 // choose selects the evidence and transactions of a block. Evidence gets at most
 // half of the bytes, so that it cannot crowd out transactions.
-func (r *Replica) choose(maxTxs int) (evidence, txs [][]byte) {
+func (r *Replica) choose(maxTxs, maxWeight int) (evidence, txs [][]byte) {
 	room := r.maxBodyBytes()
 	evidence = r.usableEvidence(room / 2)
 	for _, e := range evidence {
 		room -= len(e) + encodedLength
 	}
-	for _, tx := range r.pool.Select(maxTxs, room) {
+	limits := mempool.Limits{Txs: maxTxs, Bytes: room, Weight: maxWeight, MinTxs: int(r.tip.params.MinTxs)}
+	for _, tx := range r.pool.SelectWithin(limits) {
 		txs = append(txs, tx.Raw)
 	}
 	return evidence, txs
@@ -206,17 +209,20 @@ func (r *Replica) startHeightIfDue() {
 	}
 }
 
-// applicable executes the transactions of the pool on trial, if the height would start for other than transfers. With transactions that
+// applicable executes the transactions of the pool on trial, if the height would start for other than payments. With transactions that
 // no block can have, such as two registrations of one key, every round would fail.
 func (r *Replica) applicable() bool {
-	if pool := r.pool.Stats(); pool.Special == 0 || uint64(pool.Executable) >= r.tip.params.MinTxs+uint64(pool.Special) {
+	pool, least := r.pool.Stats(), r.tip.params.MinTxs
+	enoughPayments := uint64(pool.Executable) >= least+uint64(pool.Special)
+	paymentsAreSafe := pool.Overriding == 0 || least == 1 // what overrides a payment is in the block itself
+	if pool.Special == 0 || enoughPayments && paymentsAreSafe {
 		return true
 	}
 	h := chain.Header{
 		Version: r.wantedVersion(), Height: r.tip.height + 1, Forger: r.tip.set.At(0).Address,
 		Time: max(r.cfg.Ports.Now(), r.tip.time+1),
 	}
-	_, txs := r.choose(int(r.tip.params.MaxTxs))
+	_, txs := r.choose(int(r.tip.params.MaxTxs), math.MaxInt)
 	if err := r.dropRefused(&h, r.tip.seed, txs, nil); err != nil {
 		r.log.Error("trying the transactions of the pool failed", "height", h.Height, "error", err)
 	}

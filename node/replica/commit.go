@@ -31,12 +31,11 @@ func (r *Replica) commit(b *chain.Block, raw []byte, hash chain.Hash, cert *chai
 		r.fail(fmt.Errorf("clear the consensus log: %w", err))
 		return
 	}
-	r.pool.SetParams(out.Params)
-	if err := r.pool.Committed(b.Header.Height, b.Header.Time, out.TxIDs, out.Senders()); err != nil {
+	if err := r.pool.Committed(out); err != nil {
 		r.fail(fmt.Errorf("update the pool: %w", err))
 		return
 	}
-	r.sizer.decided(len(b.Txs), r.core.ProposedBefore(cert.Round), &r.tip.params)
+	r.sizer.decided(weightOf(out.Txs), proposedWeights(r.core.ProposedBefore(cert.Round)), &r.tip.params)
 	r.prevSet = r.tip.set
 	r.observeDecision(b, len(raw), hash, cert, out)
 	r.tip = tip{

@@ -9,15 +9,6 @@ import (
 	"github.com/posnet/posnet/node/store"
 )
 
-// poolState is the decided state as the pool reads it.
-type poolState struct{ ledger.Reader }
-
-// Account returns the balance and the last applied nonce of an address.
-func (s poolState) Account(a chain.Address) (balance, nonce uint64, err error) {
-	acc, err := ledger.ReadAccount(s.Reader, a)
-	return acc.Balance, acc.Nonce, err
-}
-
 // check refuses transactions for reasons that lie in the state, such as stake for an account that is not a validator, or registrations
 // with keys in use. The pool calls it under its lock, and checks signatures itself.
 func (r *Replica) check(t *chain.Tx) error {

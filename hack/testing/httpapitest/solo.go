@@ -125,7 +125,7 @@ func (s *Solo) open() {
 	s.must(err)
 	s.must(s.store.Initialize(store.Genesis{Hash: s.hash, Bytes: s.Genesis(), State: out.Changes, Tree: out.Tree}))
 	s.pool, err = mempool.New(mempool.Config{
-		Genesis: s.hash, Params: s.genesis.Params, State: state{s.store},
+		Genesis: s.hash, Params: s.genesis.Params, Version: s.genesis.Params.Version(), State: state{s.store},
 		OnDrop: func(tx *mempool.Tx, why chain.RefusalCode) { s.NotifyDropped(tx.ID, why) },
 		Check: func(t *chain.Tx) error {
 			if t.Kind == chain.TxTransfer {
@@ -271,8 +271,7 @@ func (s *Solo) forge(raws [][]byte) uint64 {
 		Height: h, BlockHash: hash, Block: stored, Certificate: chain.Encode(s.certificate), TxIDs: out.TxIDs, State: out.Changes,
 		Local: append(replica.DrawRecords(h, tip.Seed, tip.Set), replica.DecisionRecords(out.Txs)...), Tree: out.Tree, Payouts: out.Payouts,
 	}))
-	s.pool.SetParams(out.Params)
-	s.must(s.pool.Committed(h, in.Time, out.TxIDs, nil))
+	s.must(s.pool.Committed(out))
 	s.Timed(h, 12)
 	s.publish(hash, out)
 	s.NotifyFinal([]*replica.FinalBlock{{Block: b, Outcome: out}})
@@ -302,10 +301,4 @@ func (s state) Get(key []byte) ([]byte, error) {
 		return nil, nil
 	}
 	return value, err
-}
-
-// Account implements mempool.StateReader.
-func (s state) Account(a chain.Address) (balance, nonce uint64, err error) {
-	acc, err := ledger.ReadAccount(s, a)
-	return acc.Balance, acc.Nonce, err
 }

@@ -1,0 +1,138 @@
+package mempool
+
+import (
+	"fmt"
+
+	"github.com/posnet/posnet/node/chain"
+	"github.com/posnet/posnet/node/ledger"
+)
+
+// supply is what the decided state lets a source give.
+type supply struct {
+	amount uint64
+	short  chain.RefusalCode // why more is refused
+	asset  *ledger.Asset     // nil for POS
+}
+
+// readSupply reads a source. The error is a refusal if there is no such asset.
+func (p *Pool) readSupply(from source) (supply, error) {
+	if from.asset == chain.POS && !from.forced {
+		decided, err := p.readAccount(from.account)
+		return supply{amount: decided.Balance, short: chain.RefusedBalance}, err
+	}
+
+	asset, err := p.readAsset(from.asset)
+	if err != nil {
+		return supply{}, err
+	}
+	holding, err := ledger.ReadHolding(p.cfg.State, from.account, from.asset, asset)
+	switch {
+	case err != nil:
+		return supply{}, stateError(from.account, err)
+	case from.account == asset.Issuer:
+		return supply{amount: asset.Limit - holding.Amount, short: chain.RefusedSupply, asset: asset}, nil
+	case holding.Frozen && !from.forced:
+		return supply{short: chain.RefusedFrozen, asset: asset}, nil
+	}
+	return supply{amount: holding.Amount, short: chain.RefusedBalance, asset: asset}, nil
+}
+
+func (p *Pool) readAsset(id chain.AssetID) (*ledger.Asset, error) {
+	asset, err := ledger.ReadAsset(p.cfg.State, id)
+	switch {
+	case err != nil:
+		return nil, fmt.Errorf("look up asset %s for the transaction pool: %w", id, err)
+	case asset == nil:
+		return nil, chain.Refuse(chain.RefusedNoAsset, "%s is not an issued asset", id)
+	}
+	return asset, nil
+}
+
+// checkDebits refuses a transaction that takes more from a source than the waiting ones leave. old is the one that it
+// replaces, or nil.
+func (p *Pool) checkDebits(tx, old *Tx) error {
+	if tx.terms == nil {
+		return nil
+	}
+
+	for i := range tx.terms.debits {
+		d := &tx.terms.debits[i]
+		has, err := p.readSupply(d.source)
+		if err != nil {
+			return err
+		}
+
+		reserved := uint64(0)
+		if f := p.accounts[d.account].fund(d.source); f != nil && has.short != chain.RefusedFrozen {
+			has.amount = max(has.amount, f.available)
+			reserved = f.reserved - old.takes(d.source)
+		}
+		if reserved+d.amount > has.amount {
+			return d.refusal(has, reserved)
+		}
+		d.available = has.amount
+	}
+	return nil
+}
+
+// refusal says why a supply, of which some is reserved, does not cover the debit.
+func (d *debit) refusal(has supply, reserved uint64) error {
+	name, decimals := chain.AssetName{}, uint64(chain.POSDecimals)
+	if has.asset != nil {
+		name, decimals = chain.AssetName{Name: string(has.asset.Name), ID: d.asset}, has.asset.Decimals
+	}
+	units := func(amount uint64) string { return chain.FormatAmount(amount, decimals) }
+
+	refusal := chain.Refuse(has.short, "%s has %s %s and needs %s", d.account, units(has.amount), name, units(d.amount))
+	switch has.short {
+	case chain.RefusedFrozen:
+		refusal = frozen(d.account, "give", d.asset, has.asset)
+	case chain.RefusedSupply:
+		refusal.Message = fmt.Sprintf("%s is limited to %s: its issuer can give at most %s more",
+			name, units(has.asset.Limit), units(has.amount))
+	}
+	if reserved > 0 {
+		refusal.Message += fmt.Sprintf(", and waiting transactions take %s", units(reserved))
+	}
+
+	if d.forced {
+		return refusal
+	}
+	return refusal.InPart(d.part)
+}
+
+// checkReceivers refuses a deal that pays into a frozen holding.
+func (p *Pool) checkReceivers(tx *Tx) error {
+	if tx.terms == nil {
+		return nil
+	}
+
+	for _, id := range tx.terms.assets {
+		asset, err := p.readAsset(id)
+		if err != nil {
+			return err
+		}
+		if asset.Control == chain.ControlNone {
+			continue
+		}
+
+		for part, c := range tx.terms.credits {
+			if c.asset != id {
+				continue
+			}
+			holding, err := ledger.ReadHolding(p.cfg.State, c.to, id, asset)
+			if err != nil {
+				return stateError(c.to, err)
+			}
+			if holding.Frozen {
+				return frozen(c.to, "receive", id, asset).InPart(part)
+			}
+		}
+	}
+	return nil
+}
+
+func frozen(holder chain.Address, verb string, id chain.AssetID, asset *ledger.Asset) *chain.Refusal {
+	return chain.Refuse(chain.RefusedFrozen, "%s cannot %s %s: its holding is frozen, and only the issuer, %s, can unfreeze it",
+		holder, verb, chain.AssetName{Name: string(asset.Name), ID: id}, asset.Issuer)
+}

@@ -1,0 +1,126 @@
+package mempool
+
+import (
+	"fmt"
+
+	"github.com/posnet/posnet/node/chain"
+	"github.com/posnet/posnet/node/ledger"
+)
+
+// precheck refuses what the pool and the decided state rule out already, before signatures are verified.
+func (p *Pool) precheck(results []Result, own bool) {
+	p.mu.RLock()
+	defer p.mu.RUnlock()
+	p.readCached(results)
+	for i := range results {
+		r := &results[i]
+		if r.Err != nil {
+			continue
+		}
+		if err := r.Tx.signed.CheckVersion(p.cfg.Version, len(r.Tx.Raw)); err != nil {
+			r.refuse(err)
+			continue
+		}
+		if err := p.precheckTx(r.Tx, own); err != nil {
+			r.refuseForNow(err)
+		}
+	}
+}
+
+// readCached reads the cached senders and receivers all at once.
+func (p *Pool) readCached(results []Result) {
+	if p.cfg.Cached == nil {
+		return
+	}
+	txs, parties := make([]*Tx, 0, chunkSize), make([]chain.Address, 0, 2*len(results))
+	for _, r := range results {
+		if r.Err == nil {
+			txs, parties = append(txs, r.Tx), append(parties, r.Tx.Body.From, r.Tx.Body.To)
+		}
+	}
+	p.cfg.Cached(parties, func(i int, balance, nonce, serial uint64) {
+		if tx := txs[i/2]; i%2 == 0 {
+			tx.fromExists = true
+			tx.precheckedAt.sender = ledger.Account{Balance: balance, Nonce: nonce, Serial: serial}
+		} else {
+			tx.toExists = true
+		}
+	})
+}
+
+func (p *Pool) precheckTx(tx *Tx, own bool) (err error) {
+	tx.ticket = p.cfg.Version >= chain.Version3 && chain.IsTicket(tx.Body.Nonce)
+	if err := p.checkBasics(tx); err != nil {
+		return err
+	}
+	waiting := p.accounts[tx.Body.From]
+	old := p.withNonce(waiting, tx.Body.Nonce)
+	if err := p.checkRoom(tx, old, own); err != nil {
+		return err
+	}
+
+	at := &tx.precheckedAt
+	at.height = p.height
+	if !tx.fromExists {
+		if at.sender, err = p.readAccount(tx.Body.From); err != nil {
+			return err
+		}
+	}
+	if err := p.checkNonce(tx, at.sender.Nonce); err != nil {
+		return err
+	}
+	if err := p.checkUse(tx, at.sender.Serial); err != nil {
+		return err
+	}
+	if err := p.checkPlace(tx, old, waiting, at.sender.Nonce); err != nil {
+		return err
+	}
+
+	// The POS that waiting transactions take count only at admission: a block may have executed some of them.
+	if err := checkBalance(tx, at.sender.Balance, 0); err != nil {
+		return err
+	}
+	if err := p.checkState(tx); err != nil {
+		return err
+	}
+	return p.checkDebits(tx, old)
+}
+
+// checkUse refuses a used ticket, and a transaction whose signers are not those who must agree. serial is the sender's.
+func (p *Pool) checkUse(tx *Tx, serial uint64) error {
+	if tx.ticket {
+		used, err := ledger.ReadTicket(p.cfg.State, tx.Body.From, tx.Body.Nonce)
+		if err != nil {
+			return stateError(tx.Body.From, err)
+		}
+		if used != nil {
+			return chain.Refuse(chain.RefusedNonceUsed, "ticket %d is used: by transaction %s in block %d",
+				tx.Body.Nonce, used.ID, used.Height)
+		}
+	}
+
+	if ledger.IsPlain(tx.signed, serial) {
+		return nil
+	}
+	return ledger.CheckAgreement(p.cfg.State, tx.signed)
+}
+
+// checkState asks [Config.Check]. For a deal, the pool has all the checks itself.
+func (p *Pool) checkState(tx *Tx) error {
+	if p.cfg.Check == nil || tx.Body.Kind == chain.TxDeal {
+		return nil
+	}
+	return p.cfg.Check(tx.Body)
+}
+
+func (p *Pool) readAccount(addr chain.Address) (ledger.Account, error) {
+	decided, err := ledger.ReadAccount(p.cfg.State, addr)
+	if err != nil {
+		return ledger.Account{}, stateError(addr, err)
+	}
+	return decided, nil
+}
+
+func stateError(addr chain.Address, err error) error {
+	return fmt.Errorf("look up account %s for the transaction pool: %w", addr, err)
+}

@@ -1,0 +1,119 @@
+package mempool
+
+import (
+	"errors"
+	"maps"
+	"slices"
+
+	"github.com/posnet/posnet/node/chain"
+	"github.com/posnet/posnet/node/ledger"
+)
+
+// advance gives a its decided nonce, and removes its included transactions and those with used nonces. block: called
+// for a committed block. Otherwise they are most likely in the block whose Committed call follows, and none is reported.
+func (p *Pool) advance(a *account, nonce uint64, block bool) {
+	leaves := func(tx *Tx) bool {
+		var why chain.RefusalCode
+		switch {
+		case tx.included, tx.Body.Nonce <= nonce && !block:
+		case tx.Body.Nonce <= nonce:
+			why = chain.RefusedNonceUsed
+		case block && tx.price < p.cfg.Params.MinFee:
+			why = chain.RefusedFee
+		default:
+			return false
+		}
+
+		p.unindex(tx)
+		if why != "" {
+			p.notifyDropped(tx, why)
+		}
+		return true
+	}
+
+	a.nonce = nonce
+	a.txs = slices.DeleteFunc(a.txs, leaves)
+	a.tickets = slices.DeleteFunc(a.tickets, leaves)
+	p.recount(a)
+}
+
+// recheckFunds drops transactions until a's decided funds cover the rest. Unless one is overdrawn, it reads each fund
+// once and looks at no transaction.
+func (p *Pool) recheckFunds(a *account) error {
+	var short map[source]chain.RefusalCode
+	if a.pos.isOverdrawn() {
+		short = with(short, source{account: a.addr}, chain.RefusedBalance)
+	}
+	for from, f := range a.assets {
+		has, err := p.readSupply(from)
+		if err != nil {
+			return err
+		}
+		f.available = has.amount
+		if f.isOverdrawn() {
+			short = with(short, from, has.short)
+		}
+	}
+	if len(short) == 0 {
+		return nil
+	}
+
+	for _, tx := range a.involved() {
+		if !p.holds(tx) {
+			continue
+		}
+		if from, found := a.overdrawnBy(tx); found {
+			p.expel(tx, short[from])
+		}
+	}
+	return nil
+}
+
+// overdrawnBy returns an overdrawn source of a on which tx draws. An account's own transactions all draw on its POS.
+func (a *account) overdrawnBy(tx *Tx) (from source, found bool) {
+	if tx.account == a && a.pos.isOverdrawn() {
+		return source{account: a.addr}, true
+	}
+	if tx.terms == nil {
+		return source{}, false
+	}
+
+	for _, d := range tx.terms.debits {
+		if d.owner == a && d.fund.isOverdrawn() {
+			return d.source, true
+		}
+	}
+	return source{}, false
+}
+
+// recheckKeys drops the transactions to which a, with its new keys, no longer agrees.
+func (p *Pool) recheckKeys(a *account) error {
+	for _, tx := range a.involved() {
+		if !p.holds(tx) {
+			continue
+		}
+
+		err := ledger.CheckAgreement(p.cfg.State, tx.signed)
+		if err == nil && tx.Body.Kind == chain.TxKeys {
+			err = p.checkState(tx) // its serial may be used
+		}
+		refusal, refused := errors.AsType[*chain.Refusal](err)
+		switch {
+		case refused:
+			p.expel(tx, refusal.Code)
+		case err != nil:
+			return stateError(a.addr, err)
+		}
+	}
+	return nil
+}
+
+// recheckReceivers drops the deals in an asset that pay one of the holders that a block has frozen.
+func (p *Pool) recheckReceivers(asset chain.AssetID, isFrozen map[chain.Address]bool) {
+	paysFrozen := func(c credit) bool { return c.asset == asset && isFrozen[c.to] }
+	for _, tx := range slices.SortedFunc(maps.Keys(p.byAsset[asset]), byArrival) {
+		if p.holds(tx) && slices.ContainsFunc(tx.terms.credits, paysFrozen) {
+			p.expel(tx, chain.RefusedFrozen)
+		}
+	}
+}
