@@ -31,6 +31,12 @@ type vectors struct {
 	BadAmounts    []badText      `json:"badAmounts"`
 	Transactions  []txVector     `json:"transactions"`
 	BadSignatures []badSignature `json:"badSignatures"`
+
+	Tickets          []ticketVector   `json:"tickets"`
+	Assets           []assetVector    `json:"assets"`
+	BadAssets        []badText        `json:"badAssets"`
+	Approved         []approvedVector `json:"approvedTransactions"`
+	BadApprovalFiles []badText        `json:"badApprovalFiles"`
 }
 
 type keyVector struct {
@@ -135,6 +141,10 @@ func makeVectors(t *testing.T) *vectors {
 	}
 	v.Transactions = transactions(t, alice, bob.Public())
 	v.BadSignatures = badSignatures(t, alice, bob, v.Transactions)
+	v.Tickets = tickets(t)
+	v.Assets, v.BadAssets = assets(t)
+	v.Approved = approvedTransactions(t)
+	v.BadApprovalFiles = badApprovalFiles(t, v.Approved)
 	return v
 }
 

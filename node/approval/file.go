@@ -31,7 +31,7 @@ type File struct {
 
 // stored is the JSON of a [File].
 type stored struct {
-	Version   int              `json:"version"`
+	Version   uint64           `json:"version"`
 	Genesis   chain.Hash       `json:"genesisHash"`
 	Tx        string           `json:"tx"` // the unsigned encoding, in hexadecimal
 	Approvals []chain.Approval `json:"approvals"`
