@@ -8,6 +8,10 @@
 // the same bytes until their outcome is known. [Network.Follow] gives each event a position; stored with what the program did for
 // it, no event is missed or counted twice, whatever restarts.
 //
+// From protocol version 3 on, [Payment.Ticket] lets the chain itself pay a name once, without a shared outbox.
+// [Network.PayDeal] makes several payments at once, in POS or other assets. [Network.Propose], [Network.Approve] and
+// [Network.Send] collect the signatures of several people or accounts. [Network.Cancel] ends a name.
+//
 // [Network.Entries], [Network.FollowEntries] and [Network.Balances] read the books: every change of a balance, and its result.
 //
 // [Network.PayWith] signs with a key that is elsewhere, such as in a KMS or an HSM.
@@ -34,6 +38,7 @@ type Network struct {
 	minFee  uint64 // of the genesis, for nodes that do not report the current one
 
 	accounts sync.Map // of chain.Address to *nonces
+	inFlight inFlight
 }
 
 // Connect finds out which network the nodes at these URLs belong to: that of the first one that answers. Nodes of other

@@ -3,11 +3,8 @@ package client
 import (
 	"context"
 	"crypto"
-	"crypto/ed25519"
-	"crypto/rand"
 	"errors"
 	"fmt"
-	"strings"
 
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/keys"
@@ -20,6 +17,15 @@ type Payment struct {
 	Amount uint64
 	Memo   string // at most 128 bytes, public; it need not be text
 	Fee    uint64 // 0: the lowest that the network accepts
+
+	// Ticket makes the chain itself pay the name once for the account, from any machine, and the outbox may be nil. It
+	// needs protocol version 3. The chain does not know names that were paid without a ticket.
+	Ticket bool
+	// Asset is a full name such as EURB.812.3, and Amount is in its base units. "" is POS. Any other asset implies Ticket.
+	Asset string
+	// For is the account that pays, if it is not the key's own. That implies Ticket. The key alone must suffice for the
+	// account; otherwise see [Network.Propose].
+	For chain.Address
 }
 
 // Receipt is the position of a payment on the chain.
@@ -28,7 +34,8 @@ type Receipt struct {
 	Height uint64
 }
 
-// Errors of [Network.Pay]. Any other error means that the payment was refused or not sent: no node has accepted it.
+// Errors of [Network.Pay], [Network.PayDeal] and [Network.Send]. Any other error means that the payment was refused or
+// not sent: no node has accepted it.
 var (
 	// ErrOutcomeUnknown means that the payment may have happened, or may still happen. Call Pay again with the same name.
 	ErrOutcomeUnknown = errors.New("its outcome is unknown")
@@ -43,44 +50,77 @@ var (
 // pay under a new name.
 type EqualPaymentError = settlement.EqualPaymentError
 
+// TicketUsedError comes with [ErrOtherPayment] and [ErrPaid], and names the transaction that used the name's ticket.
+type TicketUsedError = settlement.TicketUsedError
+
+// UnreadableTicketError comes with [ErrOutcomeUnknown] when the nodes have pruned the transaction that used the name's
+// ticket. Ask a node that has its block.
+type UnreadableTicketError = settlement.UnreadableTicketError
+
 // Pay makes the payment of this name happen once and returns when it is final. Call it again with the same name after
-// any error, also in another process: it continues. Calls at the same time are one payment too, if they share the outbox.
+// any error, also in another process: it continues. Calls at the same time are one payment too, if they share the outbox
+// or use a ticket. A payment that the outbox holds keeps its kind of nonce, whatever p.Ticket says.
 func (n *Network) Pay(ctx context.Context, key keys.PrivateKey, name string, p Payment, box Outbox) (*Receipt, error) {
-	return n.pay(ctx, key.Public(), settlement.KeySigner(key), name, p, box)
+	return n.PayWith(ctx, KeySigner(key), name, p, box)
 }
 
 // PayWith is [Network.Pay] with an Ed25519 key that is elsewhere, such as in a KMS or an HSM. The signer gets the whole
 // message, with [crypto.Hash] 0. It is abandoned when ctx ends. Nothing is stored or sent if it fails or its signature
 // is wrong. A stored payment is resent without it, unless the network has raised its minimum fee.
 func (n *Network) PayWith(ctx context.Context, signer crypto.Signer, name string, p Payment, box Outbox) (*Receipt, error) {
-	public, ok := signer.Public().(ed25519.PublicKey)
-	if !ok || len(public) != ed25519.PublicKeySize {
-		return nil, fmt.Errorf("payment %s: the signer's key is a %T, not an Ed25519 key", name, signer.Public())
-	}
-
-	sign := func(message []byte) ([]byte, error) { return signer.Sign(rand.Reader, message, crypto.Hash(0)) }
-	return n.pay(ctx, chain.Address(public), sign, name, p, box)
-}
-
-func (n *Network) pay(
-	ctx context.Context, from chain.Address, signer settlement.Signer, name string, p Payment, box Outbox,
-) (*Receipt, error) {
-	switch {
-	case strings.TrimSpace(name) == "":
-		return nil, errors.New("the payment has no name: give each one a name of its own, such as order-4711")
-	case strings.HasPrefix(name, indexPrefix):
-		return nil, fmt.Errorf("payment %s: names that begin with %s are reserved", name, indexPrefix)
-	}
-
-	call := &payment{
-		Payment: p, name: name, from: from, signer: signer, box: box,
-		net: n, node: n.RetryingNode(), nonces: n.noncesOf(from),
-	}
-	defer call.nonces.release(call)
-
-	receipt, err := call.run(ctx)
+	key, err := keyOf(signer)
 	if err != nil {
 		return nil, fmt.Errorf("payment %s: %w", name, err)
 	}
+
+	from := orElse(p.For, key.address)
+	o, err := n.paymentOrder(from, name, p)
+	if err != nil {
+		return nil, err
+	}
+
+	withTicket := p.Ticket || !isPOS(p.Asset) || from != key.address
+	if !withTicket && box == nil {
+		return nil, fmt.Errorf("payment %s: it needs an outbox or a ticket", name)
+	}
+	return n.pay(ctx, key, o, withTicket, box)
+}
+
+// errOtherNonce means that the outbox holds the name with the other kind of nonce.
+var errOtherNonce = fmt.Errorf("%w: the outbox holds it with another kind of nonce", ErrOutcomeUnknown)
+
+// pay pays an order with the kind of nonce that is asked for, unless the outbox holds it with the other kind.
+func (n *Network) pay(ctx context.Context, key signingKey, o *order, withTicket bool, box Outbox) (*Receipt, error) {
+	asked, other := n.payWithNonce, n.payWithTicket
+	if withTicket {
+		asked, other = other, asked
+	}
+
+	receipt, err := asked(ctx, key, o, box)
+	if errors.Is(err, errOtherNonce) {
+		receipt, err = other(ctx, key, o, box)
+	}
+	if err != nil {
+		return nil, fmt.Errorf("payment %s: %w", o.name, err)
+	}
 	return receipt, nil
+}
+
+func (n *Network) payWithNonce(ctx context.Context, key signingKey, o *order, box Outbox) (*Receipt, error) {
+	if o.want.Kind != chain.TxTransfer { // the outbox has a transfer
+		return nil, ErrOtherPayment
+	}
+
+	call := &payment{
+		Payment: Payment{To: o.want.To, Amount: o.want.Amount, Memo: string(o.want.Memo), Fee: o.fee},
+		name:    o.name, from: o.want.From, key: key, weight: settlement.WeightFor(&o.want, key.address), box: box,
+		net: n, node: n.RetryingNode(), nonces: n.noncesOf(o.want.From),
+	}
+	defer call.nonces.release(call)
+	return call.run(ctx)
+}
+
+func (n *Network) payWithTicket(ctx context.Context, key signingKey, o *order, box Outbox) (*Receipt, error) {
+	call := &ticketCall{order: o, key: &key, box: box, net: n, node: n.RetryingNode()}
+	return call.run(ctx)
 }

@@ -14,12 +14,13 @@ import (
 	"github.com/posnet/posnet/node/settlement"
 )
 
-// payment is one call of Pay: the state machine of docs/api.md, "Pay once".
+// payment is one call of Pay with an ordinary nonce: the state machine of docs/api.md, "Pay once".
 type payment struct {
 	Payment
 	name   string
 	from   chain.Address
-	signer settlement.Signer
+	key    signingKey
+	weight uint64 // of its transaction
 	box    Outbox
 	// unstored is a transaction whose write has failed. The outbox may return it and still lose it, so it is not sent.
 	unstored []byte
@@ -40,6 +41,15 @@ type stored struct {
 	sent       bool         // a request for it has ended, with outcome or err
 	outcome    *api.Outcome // the last answer
 	err        error
+}
+
+// weight is what the least fee of the transaction is a multiple of.
+func (s *stored) weight() uint64 { return decoded(s.raw).Weight() }
+
+// decoded reads a transaction that has been signed or verified.
+func decoded(raw []byte) *chain.SignedTx {
+	signed, _ := chain.DecodeTx(raw)
+	return signed
 }
 
 // run returns the receipt, or an error that tells the caller what is known.
@@ -117,7 +127,7 @@ func (p *payment) create(ctx context.Context, failed *stored) (*stored, error) {
 		return &stored{raw: failed.raw, tx: failed.tx}, nil // ask again: an equal payment may have used its nonce since
 	}
 	if !p.affords(account) {
-		return nil, p.lackOfFunds(account)
+		return nil, lackOfFunds(account, p.Amount, p.fee(account))
 	}
 
 	tx := &chain.Tx{
@@ -147,23 +157,27 @@ func (p *payment) account(ctx context.Context) (*api.Account, error) {
 }
 
 func (p *payment) affords(account *api.Account) bool {
+	return affords(account, p.Amount, p.fee(account))
+}
+
+func affords(account *api.Account, amount, fee uint64) bool {
 	balance := uint64(account.Balance)
-	return p.Amount <= balance && p.fee(account) <= balance-p.Amount
+	return amount <= balance && fee <= balance-amount
 }
 
 // lackOfFunds returns the refusal that a node would give. Nothing is stored for such a payment, so that a later call knows
 // that no node has accepted it.
-func (p *payment) lackOfFunds(account *api.Account) error {
+func lackOfFunds(account *api.Account, amount, fee uint64) error {
 	return &client.Error{
 		Status: http.StatusUnprocessableEntity,
 		Code:   string(chain.RefusedBalance),
 		Message: fmt.Sprintf("the amount is %s POS and the fee %s POS, but the account %s has %s POS",
-			chain.FormatPOS(p.Amount), chain.FormatPOS(p.fee(account)), p.from, chain.FormatPOS(uint64(account.Balance))),
+			chain.FormatPOS(amount), chain.FormatPOS(fee), account.Address, chain.FormatPOS(uint64(account.Balance))),
 	}
 }
 
 func (p *payment) fee(account *api.Account) uint64 {
-	return max(p.Fee, client.Fee(account, p.net.minFee))
+	return max(p.Fee, client.Fee(account, p.net.minFee)*p.weight)
 }
 
 // nonce chooses the nonce. That of an expired transaction is used again, since later payments wait for it.
@@ -179,7 +193,7 @@ func (p *payment) nonce(account *api.Account, failed *stored) uint64 {
 // signAndStore stores tx in place of old, which may be nil. It returns what the outbox has afterwards, and whether that
 // is tx.
 func (p *payment) signAndStore(ctx context.Context, tx *chain.Tx, old *stored) (s *stored, own bool, err error) {
-	raw, err := settlement.Sign(ctx, p.net.genesis, tx, p.signer)
+	raw, err := settlement.SignFor(ctx, p.net.genesis, tx, p.key.address, p.key.sign)
 	if err != nil {
 		return nil, false, err
 	}
@@ -220,6 +234,9 @@ func (p *payment) load(ctx context.Context, old *stored) (*stored, error) {
 	tx, err := settlement.Verify(p.net.genesis, raw)
 	if err != nil {
 		return nil, unknown(fmt.Errorf("the outbox has an unusable transaction for it: %w", err))
+	}
+	if chain.IsTicket(tx.Nonce) {
+		return nil, errOtherNonce
 	}
 	if tx.From != p.from || tx.To != p.To || tx.Amount != p.Amount || string(tx.Memo) != p.Memo {
 		return nil, fmt.Errorf("%w, of %s POS to %s", ErrOtherPayment, chain.FormatPOS(tx.Amount), tx.To)
@@ -313,7 +330,7 @@ func (p *payment) raiseFee(ctx context.Context, s *stored) (*stored, error) {
 		return nil, nil //nolint:nilerr // the answer to the transaction explains more
 	}
 	aboutToEnd := client.Code(s.err) != string(chain.RefusedFee) && account.Nonce >= s.tx.Nonce
-	if client.Fee(account, p.net.minFee) <= s.tx.Fee || aboutToEnd || !p.affords(account) {
+	if client.Fee(account, p.net.minFee)*s.weight() <= s.tx.Fee || aboutToEnd || !p.affords(account) {
 		return nil, nil
 	}
 

@@ -2,9 +2,11 @@ package main
 
 import (
 	"context"
+	"crypto"
 	"errors"
 	"fmt"
 	"math"
+	"slices"
 	"sync"
 
 	"github.com/posnet/posnet/client"
@@ -38,12 +40,24 @@ func (d *driver) connect(ctx context.Context) (_ *client.Network, err error) {
 func (d *driver) perform(ctx context.Context, r request) response {
 	net, err := d.connect(ctx)
 	switch {
-	case err != nil && r.Op == "pay":
+	case err != nil && slices.Contains([]string{"pay", "deal", "cancel", "send"}, r.Op):
 		return failure("unknown", err)
 	case err != nil:
 		return failure("error", err)
 	case r.Op == "pay":
-		return d.pay(ctx, net, r)
+		return outcome(d.pay(ctx, net, r))
+	case r.Op == "deal":
+		return outcome(d.deal(ctx, net, r))
+	case r.Op == "send":
+		return outcome(send(ctx, net, r))
+	case r.Op == "cancel":
+		return d.cancel(ctx, net, r)
+	case r.Op == "propose":
+		return d.propose(ctx, net, r)
+	case r.Op == "approve":
+		return d.approve(ctx, net, r)
+	case r.Op == "asset":
+		return asset(ctx, net, r)
 	case r.Op == "balance":
 		return balance(ctx, net, r)
 	case r.Op == "follow":
@@ -63,8 +77,7 @@ func failure(result string, err error) response {
 	return response{Result: result, Code: nodes.Code(err), Message: err.Error()}
 }
 
-func (d *driver) pay(ctx context.Context, net *client.Network, r request) response {
-	receipt, err := d.send(ctx, net, r.Name, client.Payment{To: r.To, Amount: r.Amount, Memo: r.Memo})
+func outcome(receipt *client.Receipt, err error) response {
 	switch {
 	case err == nil:
 		return response{Result: "paid", TxID: receipt.ID, Height: receipt.Height}
@@ -77,17 +90,28 @@ func (d *driver) pay(ctx context.Context, net *client.Network, r request) respon
 	}
 }
 
-func (d *driver) send(ctx context.Context, net *client.Network, name string, p client.Payment) (*client.Receipt, error) {
-	box := client.DirOutbox(d.Outbox)
-	if d.SignerURL != "" {
-		return net.PayWith(ctx, remoteSigner{address: d.Address, url: d.SignerURL}, name, p, box)
-	}
-
-	key, _, err := keys.LoadPrivateFile(d.KeyFile)
+func (d *driver) pay(ctx context.Context, net *client.Network, r request) (*client.Receipt, error) {
+	signer, err := d.signer()
 	if err != nil {
 		return nil, err
 	}
-	return net.Pay(ctx, key, name, p, box)
+	p := client.Payment{To: r.To, Amount: r.Amount, Memo: r.Memo, Ticket: r.Ticket, Asset: r.Asset, For: r.For.Address}
+	return net.PayWith(ctx, signer, r.Name, p, d.outbox())
+}
+
+func (d *driver) signer() (crypto.Signer, error) {
+	if d.SignerURL != "" {
+		return remoteSigner{address: d.Address, url: d.SignerURL}, nil
+	}
+	key, _, err := keys.LoadPrivateFile(d.KeyFile)
+	return client.KeySigner(key), err
+}
+
+func (d *driver) outbox() client.Outbox {
+	if d.Outbox == "" {
+		return nil
+	}
+	return client.DirOutbox(d.Outbox)
 }
 
 func balance(ctx context.Context, net *client.Network, r request) response {

@@ -37,6 +37,12 @@ type request struct {
 	Cursor  string        `json:"cursor"`
 	Count   int           `json:"count"`
 
+	Ticket bool            `json:"ticket"`
+	Asset  string          `json:"asset"`
+	For    optionalAddress `json:"for"`
+	Parts  []part          `json:"parts"`
+	File   string          `json:"file"`
+
 	Accounts  []chain.Address `json:"accounts"`
 	Assets    []string        `json:"assets"`
 	BlockHash chain.Hash      `json:"blockHash"`
@@ -53,6 +59,11 @@ type response struct {
 	Events  []event    `json:"events,omitempty"`
 	Code    string     `json:"code,omitempty"`
 	Message string     `json:"message,omitempty"`
+
+	File     string        `json:"file,omitempty"`
+	Missing  uint64        `json:"missing"`
+	Address  chain.Address `json:"address,omitzero"`
+	Decimals int           `json:"decimals"`
 
 	Rows      []row      `json:"rows,omitempty"`
 	Cursor    string     `json:"cursor,omitempty"`

@@ -10,7 +10,7 @@ var table = []guard{
 	// Names and the outbox.
 	{"a name is not empty", "an empty name is refused", []removal{
 		inCLI("payment/tx.go", `strings.TrimSpace(s.once) == ""`, `strings.TrimSpace(s.once) == "-"`),
-		inGo("client/pay.go", `strings.TrimSpace(name) == ""`, `false`),
+		inGo("client/order.go", `strings.TrimSpace(name) == ""`, `false`),
 		inTypeScript("payment.ts", `name.trim() === ""`, `false`),
 		inPython("drafts.py", `not str(name).strip()`, `False`),
 	}},

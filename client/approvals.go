@@ -1,0 +1,182 @@
+package client
+
+import (
+	"context"
+	"crypto"
+	"errors"
+	"fmt"
+	"time"
+
+	"github.com/posnet/posnet/node/approval"
+	"github.com/posnet/posnet/node/chain"
+	"github.com/posnet/posnet/node/httpapi/client"
+	"github.com/posnet/posnet/node/settlement"
+)
+
+// ErrExpired means that an approval file can no longer become final. Propose it again under the same name.
+var ErrExpired = errors.New("it has expired")
+
+// Propose returns the file in which a deal collects its approvals, without any. d.For is its sender. Pass the file on
+// with its method Marshal and [approval.Parse]; the command line and the other clients read it too.
+//
+// A validFor of 0 is seven days, or an hour if another account gives. Of all files and payments of one sender and name,
+// at most one becomes final.
+func (n *Network) Propose(ctx context.Context, name string, d Deal, validFor time.Duration) (*approval.File, error) {
+	o, err := n.dealOrder(d.For, name, d)
+	if err != nil {
+		return nil, err
+	}
+
+	file, err := n.propose(ctx, o, validFor)
+	if err != nil {
+		return nil, fmt.Errorf("propose %s: %w", name, err)
+	}
+	return file, nil
+}
+
+// ProposeCancellation is [Network.Cancel] for an account that needs several signatures. The name is cancelled when
+// [Network.Send] returns a receipt or [ErrCancelled] for the file.
+func (n *Network) ProposeCancellation(ctx context.Context, name string, account chain.Address) (*approval.File, error) {
+	o, err := n.cancellationOrder(account, name)
+	if err != nil {
+		return nil, err
+	}
+
+	file, err := n.propose(ctx, o, 0)
+	if err != nil {
+		return nil, fmt.Errorf("propose to cancel %s: %w", name, err)
+	}
+	return file, nil
+}
+
+func (n *Network) propose(ctx context.Context, o *order, validFor time.Duration) (*approval.File, error) {
+	switch {
+	case o.want.From.IsZero():
+		return nil, errors.New("its sender is missing: set For")
+	case validFor < 0:
+		return nil, fmt.Errorf("its validity of %s is negative", validFor)
+	case validFor == 0:
+		validFor = approval.Validity(&o.want)
+	}
+	if err := o.check(); err != nil {
+		return nil, err
+	}
+
+	node := n.RetryingNode()
+	account, err := node.Account(ctx, o.want.From, false)
+	if err != nil {
+		return nil, err
+	}
+	if account.Protocol < chain.Version3 {
+		return nil, errNoTickets
+	}
+
+	tx := o.want
+	tx.ValidUntil = client.Until(account, validFor)
+	tx.Fee, err = feeOfFile(ctx, node, o, client.Fee(account, n.minFee))
+	if err != nil {
+		return nil, err
+	}
+	return approval.New(n.genesis, &tx)
+}
+
+// feeOfFile is the fee for the most approvals that an order can need. That of a cancellation outbids a pending payment.
+func feeOfFile(ctx context.Context, node *client.Client, o *order, minFee uint64) (uint64, error) {
+	if err := o.confirmAssets(ctx, node); err != nil {
+		return 0, err
+	}
+	agreement, err := approval.ReadAgreement(ctx, node, &o.want)
+	if err != nil {
+		return 0, err
+	}
+
+	weight := o.want.Weight(agreement.MostApprovals())
+	if !settlement.CancelsTicket(&o.want) {
+		return max(o.fee, minFee*weight), nil
+	}
+	ticket, err := node.Ticket(ctx, o.want.From, o.want.Nonce, false)
+	if err != nil {
+		return 0, err
+	}
+	return settlement.CancellationFee(minFee, weight, ticket.Pending), nil
+}
+
+// Missing lists who has yet to approve a file, by the keys that the accounts have now. It is empty for a complete file.
+func (n *Network) Missing(ctx context.Context, file *approval.File) ([]chain.Missing, error) {
+	agreement, err := n.agreement(ctx, file)
+	if err != nil {
+		return nil, err
+	}
+	return file.Missing(agreement), nil
+}
+
+// ApproveOptions are the settings of [Network.Approve].
+type ApproveOptions struct {
+	// For is the account for which the key approves. Zero is the key's own.
+	For chain.Address
+	// ValidUntil accepts an expiry up to this time. Without it, an account does not give in another account's deal that
+	// is valid for more than two hours: the error is [approval.ErrLongExpiry].
+	ValidUntil time.Time
+}
+
+// Approve adds a key's approval to a file if it is still missing, drops approvals that no longer count, and returns who
+// has yet to approve. It sends nothing. The error is [approval.ErrNotAsked] if the key does not count.
+//
+// It signs whatever the file says, so check file.Tx and its Payments first.
+func (n *Network) Approve(
+	ctx context.Context, signer crypto.Signer, file *approval.File, options ApproveOptions,
+) ([]chain.Missing, error) {
+	key, err := keyOf(signer)
+	if err != nil {
+		return nil, err
+	}
+	agreement, err := n.agreement(ctx, file)
+	if err != nil {
+		return nil, err
+	}
+
+	account := orElse(options.For, key.address)
+	accepted := uint64(max(options.ValidUntil.UnixMilli(), 0))
+	if err := approval.CheckExpiry(&file.Tx, account, time.Now(), accepted); err != nil {
+		return nil, err
+	}
+	if _, err := file.Approve(ctx, agreement, account, key.address, key.sign); err != nil {
+		return nil, err
+	}
+	return file.Missing(agreement), nil
+}
+
+func (n *Network) agreement(ctx context.Context, file *approval.File) (chain.Agreement, error) {
+	if err := n.checkChain(file); err != nil {
+		return nil, err
+	}
+	return approval.ReadAgreement(ctx, n.RetryingNode(), &file.Tx)
+}
+
+func (n *Network) checkChain(file *approval.File) error {
+	if file.Genesis != n.genesis {
+		return fmt.Errorf("the file is for the chain %s, and the nodes belong to %s", file.Genesis.Short(), n.genesis.Short())
+	}
+	return nil
+}
+
+// Send sends a complete file and returns when its payments are final, with the results of [Network.Pay]. Anyone may call
+// it, any number of times. An incomplete file is refused with the code not_agreed, and an old one with [ErrExpired].
+//
+// Whoever holds a refused file can still make it final until it expires. Only [Network.Cancel] prevents that.
+func (n *Network) Send(ctx context.Context, file *approval.File) (*Receipt, error) {
+	if err := n.checkChain(file); err != nil {
+		return nil, err
+	}
+	if _, err := approval.Parse(file.Marshal()); err != nil { // the caller may have changed its fields
+		return nil, err
+	}
+
+	held := &stored{raw: file.Signed(), tx: &file.Tx, unaccepted: true}
+	call := &ticketCall{order: &order{want: file.Tx}, held: held, net: n, node: n.RetryingNode()}
+	receipt, err := call.run(ctx)
+	if err != nil {
+		return nil, fmt.Errorf("transaction %s: %w", file.Tx.ID(), err)
+	}
+	return receipt, nil
+}

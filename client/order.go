@@ -1,0 +1,124 @@
+package client
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/posnet/posnet/node/chain"
+	"github.com/posnet/posnet/node/httpapi/client"
+)
+
+// order is what a caller wants to happen under a name.
+type order struct {
+	name   string
+	want   chain.Tx // with the name's ticket, and without fee and expiry
+	assets []string // the full names of its assets other than POS; only a node can confirm them
+	fee    uint64   // the least that the caller wants to pay
+}
+
+// newOrder completes a transaction with the ticket of a name.
+func (n *Network) newOrder(name string, want chain.Tx, fee uint64) (*order, error) {
+	switch {
+	case strings.TrimSpace(name) == "":
+		return nil, errors.New("the payment has no name: give each one a name of its own, such as order-4711")
+	case strings.HasPrefix(name, indexPrefix):
+		return nil, fmt.Errorf("payment %s: names that begin with %s are reserved", name, indexPrefix)
+	}
+
+	ticket, err := chain.TicketFor(n.genesis, name)
+	if err != nil {
+		return nil, err
+	}
+	want.Nonce = ticket
+	return &order{name: name, want: want, fee: fee}, nil
+}
+
+// paymentOrder is the order of one payment.
+func (n *Network) paymentOrder(from chain.Address, name string, p Payment) (*order, error) {
+	if !isPOS(p.Asset) {
+		part := Part{To: p.To, Asset: p.Asset, Amount: p.Amount}
+		return n.dealOrder(from, name, Deal{Parts: []Part{part}, Memo: p.Memo, Fee: p.Fee})
+	}
+	return n.newOrder(name, chain.Tx{Kind: chain.TxTransfer, From: from, To: p.To, Amount: p.Amount, Memo: []byte(p.Memo)}, p.Fee)
+}
+
+// dealOrder is the order of a deal. A single payment of POS by the sender is a transfer, which every program can read.
+func (n *Network) dealOrder(from chain.Address, name string, d Deal) (*order, error) {
+	parts, assets, err := encodeParts(from, d.Parts)
+	if err != nil {
+		return nil, fmt.Errorf("payment %s: %w", name, err)
+	}
+
+	want := chain.Tx{Kind: chain.TxDeal, From: from, Memo: []byte(d.Memo), Payload: chain.DealPayload(parts)}
+	if paid := want.Payments(); len(paid) == 1 && paid[0].Asset == chain.POS && paid[0].From == from {
+		want = chain.Tx{Kind: chain.TxTransfer, From: from, To: paid[0].To, Amount: paid[0].Amount, Memo: paid[0].Memo}
+	}
+
+	o, err := n.newOrder(name, want, d.Fee)
+	if err != nil {
+		return nil, err
+	}
+	o.assets = assets
+	return o, nil
+}
+
+// encodeParts returns the parts as the chain has them, and the names of their assets other than POS.
+func encodeParts(sender chain.Address, parts []Part) (encoded []chain.Part, assets []string, err error) {
+	for i, p := range parts {
+		var asset chain.AssetName
+		if !isPOS(p.Asset) {
+			asset, err = chain.ParseAssetName(p.Asset)
+			if err != nil {
+				return nil, nil, fmt.Errorf("part %d: %w", i+1, err)
+			}
+		}
+		if asset.ID != chain.POS && !slices.Contains(assets, asset.String()) {
+			assets = append(assets, asset.String())
+		}
+
+		part := chain.Part{From: orElse(p.From, sender), To: p.To, Asset: asset.ID, Amount: p.Amount, Memo: []byte(p.Memo)}
+		encoded = append(encoded, part)
+	}
+	return encoded, assets, nil
+}
+
+func isPOS(asset string) bool { return asset == "" || asset == chain.POS.String() }
+
+// orElse returns an address, or its default if it is zero.
+func orElse(address, fallback chain.Address) chain.Address {
+	if address.IsZero() {
+		return fallback
+	}
+	return address
+}
+
+// check refuses an order that no chain accepts.
+func (o *order) check() error {
+	tx := o.want
+	tx.ValidUntil = 1
+	tx.Fee = o.fee
+	return tx.Check()
+}
+
+// confirmAssets fails unless each asset has the name that the caller gave.
+func (o *order) confirmAssets(ctx context.Context, node *client.Client) error {
+	for _, name := range o.assets {
+		if _, err := node.Asset(ctx, name, false); err != nil {
+			return fmt.Errorf("read the asset %s: %w", name, err)
+		}
+	}
+	return nil
+}
+
+// spends is how much POS the order takes from its sender, without the fee.
+func (o *order) spends() (amount uint64) {
+	for _, p := range o.want.Payments() {
+		if p.From == o.want.From && p.Asset == chain.POS {
+			amount += p.Amount
+		}
+	}
+	return amount
+}

@@ -1,0 +1,43 @@
+package client
+
+import (
+	"crypto"
+	"crypto/ed25519"
+	"crypto/rand"
+	"fmt"
+	"io"
+
+	"github.com/posnet/posnet/node/chain"
+	"github.com/posnet/posnet/node/keys"
+	"github.com/posnet/posnet/node/settlement"
+)
+
+// KeySigner is the signer of a key in this process, for the methods that take a [crypto.Signer].
+func KeySigner(key keys.PrivateKey) crypto.Signer { return keySigner{key} }
+
+type keySigner struct{ key keys.PrivateKey }
+
+func (s keySigner) Public() crypto.PublicKey {
+	public := s.key.Public()
+	return ed25519.PublicKey(public[:])
+}
+
+func (s keySigner) Sign(_ io.Reader, message []byte, _ crypto.SignerOpts) ([]byte, error) {
+	return settlement.KeySigner(s.key)(message)
+}
+
+// signingKey is a public key, and the way to get its signatures.
+type signingKey struct {
+	address chain.Address
+	sign    settlement.Signer
+}
+
+func keyOf(signer crypto.Signer) (signingKey, error) {
+	public, ok := signer.Public().(ed25519.PublicKey)
+	if !ok || len(public) != ed25519.PublicKeySize {
+		return signingKey{}, fmt.Errorf("the signer's key is a %T, not an Ed25519 key", signer.Public())
+	}
+
+	sign := func(message []byte) ([]byte, error) { return signer.Sign(rand.Reader, message, crypto.Hash(0)) }
+	return signingKey{address: chain.Address(public), sign: sign}, nil
+}
