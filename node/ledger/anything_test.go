@@ -12,18 +12,10 @@ func (h *history) anybody(as string) person {
 }
 
 // anything is a transaction for a block, most often one that applies.
-func (h *history) anything(b *chain.Block) []byte {
+func (h *history) anything(b *chain.Block) chain.Tx {
 	from, to := h.anybody("from"), h.anybody("to").address()
-	tx := chain.Tx{From: from.address(), To: to, Fee: h.books.Params.MinFee, Nonce: 1}
-	balance := uint64(0)
-	if a := h.books.Accounts[tx.From]; a != nil {
-		tx.Nonce, balance = a.Nonce+1, a.Balance.Uint64()
-	}
-	for _, raw := range b.Txs { // as if all before it applied
-		if kind, sender, _, _ := chain.Parties(raw); sender == tx.From && kind != 0 {
-			tx.Nonce++
-		}
-	}
+	tx := chain.Tx{From: from.address(), To: to, Fee: h.books.Params.MinFee, Nonce: h.nextNonce(b, from.address())}
+	balance := h.account(tx.From).Balance
 	amount := func(label string) uint64 {
 		return rapid.OneOf(rapid.Uint64Range(1, 10), rapid.Uint64Range(1, 300*pos), rapid.Uint64Range(1, max(1, min(balance, chain.MaxSupply))),
 			rapid.Just(max(1, balance/2)), rapid.Just[uint64](chain.MaxSupply)).Draw(h.T, label)
@@ -75,7 +67,18 @@ func (h *history) anything(b *chain.Block) []byte {
 			tx.Fee = 0
 		}
 	}
-	return chain.Encode(&chain.SignedTx{Tx: tx, Signature: unverified})
+	return tx
+}
+
+// nextNonce is that of an account if all transactions that a block has so far apply.
+func (h *history) nextNonce(b *chain.Block, from chain.Address) uint64 {
+	nonce := h.account(from).Nonce + 1
+	for _, raw := range b.Txs {
+		if s, err := chain.DecodeTx(raw); err == nil && s.Tx.From == from && s.Tx.Nonce < chain.FirstTicket {
+			nonce++
+		}
+	}
+	return nonce
 }
 
 // bondedBy lists the validators to which an account has bonds.

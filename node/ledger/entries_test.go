@@ -4,16 +4,27 @@ import (
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/entries"
 	"github.com/posnet/posnet/node/ledger"
+	"github.com/posnet/posnet/node/ledger/books"
 )
 
 // Package entries imports the ledger, so only an external test can hand it to the random histories.
 func init() {
-	ledger.SumEntries = func(b *chain.Block, paid *ledger.Payouts) (map[chain.Address]int64, error) {
-		all, err := entries.Of(b, paid, nil)
-		sums := map[chain.Address]int64{}
-		for _, entry := range all {
-			sums[entry.Account] += int64(entry.Amount)
+	ledger.SumEntries = func(b *chain.Block, paid *ledger.Payouts) (map[books.Holder]int64, error) {
+		all, err := entries.Of(b, paid, func(id chain.AssetID) (string, error) {
+			return chain.AssetName{Name: "any", ID: id}.String(), nil
+		})
+		if err != nil {
+			return nil, err
 		}
-		return sums, err
+
+		sums := map[books.Holder]int64{}
+		for _, entry := range all {
+			asset, err := chain.ParseAssetName(entry.Asset)
+			if err != nil {
+				return nil, err
+			}
+			sums[books.Holder{Account: entry.Account, Asset: asset.ID}] += int64(entry.Amount)
+		}
+		return sums, nil
 	}
 }

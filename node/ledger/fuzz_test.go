@@ -26,6 +26,18 @@ func valueReader[T any](name string, key []byte, sample *T) hostile.Reader {
 	}
 }
 
+func holdingReader() hostile.Reader {
+	return hostile.Reader{
+		Name:    "holding",
+		Samples: [][]byte{(&Holding{Amount: 1 << 50, Frozen: true}).encode()},
+		Write:   func(v any) []byte { return v.(*Holding).encode() },
+		Read: func(b []byte) (any, error) {
+			h, err := ReadHolding(one(append([]byte{}, b...)), chain.Address{}, 1, &Asset{})
+			return &h, err
+		},
+	}
+}
+
 // valueReaders read what the store gives back.
 func valueReaders() []hostile.Reader {
 	var a chain.Address
@@ -44,6 +56,12 @@ func valueReaders() []hostile.Reader {
 		valueReader("leaving", UnbondingEntryKey(7), &UnbondingEntry{Height: 9, Staker: a, Validator: a, Amount: 1 << 50}),
 		valueReader("votes", BallotsKey(), &votes),
 		valueReader("system", SystemKey(), &System{Height: 9, Time: 1 << 40, Seed: chain.Hash{1}, Supply: 1 << 59}),
+		valueReader("account of version 3", AccountKey(a), &Account{Balance: 1 << 40, Nonce: 7, Serial: 300}),
+		valueReader("system of version 3", SystemKey(), &System{Height: 9, Protocol: Protocol{Version: 3, Pot: 1 << 40}}),
+		valueReader("keys", KeysKey(a), &chain.Keys{Pay: 1, Admin: 2, Keys: []chain.Address{{1}, {2}}}),
+		valueReader("ticket", TicketKey(a, chain.FirstTicket), &Ticket{ID: chain.Hash{1}, Height: 1 << 33}),
+		valueReader("asset", AssetKey(1<<16), &Asset{Issuer: a, Name: []byte("EURB"), Decimals: 2, Limit: 1 << 60, Control: 2}),
+		holdingReader(),
 		valueReader("params", ParamsKey(), &params),
 		valueReader("params of version 1", ParamsKey(), &first),
 		valueReader("sets", SetsKey(), &sets),

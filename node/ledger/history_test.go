@@ -26,6 +26,7 @@ type history struct {
 	people  []person
 	actors  []person // those of them who do things
 	upgrade uint64   // the height from which on blocks have version 2
+	third   uint64   // the same for version 3; 0: never
 	paces   int      // how many kinds of pause between two blocks there are
 	motion  chain.Tx // the last decision that was proposed
 	promises
@@ -124,7 +125,7 @@ func beginHistory(t *rapid.T) *history {
 		t.Fatalf("books: %v", err)
 	}
 	h.paces = rapid.SampledFrom([]int{5, 10}).Draw(t, "paces") // much at once leaves, or it does in turn
-	h.promises = promises{times: map[uint64]uint64{0: h.genesis.Time}, unbonding: map[uint64]uint64{}}
+	h.promises = promises{times: map[uint64]uint64{0: h.genesis.Time}, unbonding: map[uint64]uint64{}, used: map[books.Ticket]bool{}}
 	h.compare()
 	return h
 }
@@ -140,7 +141,11 @@ func (h *history) next() {
 		b.Evidence = append(b.Evidence, chain.Encode(h.contradiction(h.anybody("guilty"), b.Header.Height-old)))
 	}
 	for range rapid.IntRange(0, 5).Draw(h.T, "transactions") {
-		b.Txs = append(b.Txs, h.anything(b))
+		if h.third != 0 {
+			b.Txs = append(b.Txs, h.anythingOfVersion3(b))
+			continue
+		}
+		b.Txs = append(b.Txs, chain.Encode(&chain.SignedTx{Tx: h.anything(b), Signature: unverified}))
 	}
 	h.add(b)
 }
@@ -152,6 +157,9 @@ func (h *history) header(wait, round uint64) *chain.Block {
 	}}
 	if b.Header.Height >= h.upgrade {
 		b.Header.Version = 2
+	}
+	if h.third != 0 && b.Header.Height >= h.third {
+		b.Header.Version = 3
 	}
 	set := h.books.SetOf(b.Header.Height)
 	b.Header.Forger = set.At(set.Winner(h.system.Seed, b.Header.Height, round)).Address
@@ -208,7 +216,7 @@ func (h *history) add(b *chain.Block) {
 		with := *b
 		with.Evidence = append(slices.Clone(b.Evidence), e)
 		_, err := h.apply(h.inputOf(&with))
-		if other := cloneBooks(h.books).Add(&with); (err == nil) != (other == nil) {
+		if other := h.books.Clone().Add(&with); (err == nil) != (other == nil) {
 			h.Fatalf("block %d, evidence: the ledger says %v, the books %v", b.Header.Height, err, other)
 		}
 		if err == nil {
@@ -229,7 +237,7 @@ func (h *history) add(b *chain.Block) {
 	for i, tx := range txs {
 		with := *b
 		with.Txs = append(slices.Clone(b.Txs), tx)
-		err := cloneBooks(h.books).Add(&with)
+		err := h.books.Clone().Add(&with)
 		if why, bad := refused[i]; bad != (err != nil) || code(err) != why {
 			h.Fatalf("block %d, transaction %d: the ledger says %q, the books %v", b.Header.Height, i, why, err)
 		}
@@ -238,10 +246,11 @@ func (h *history) add(b *chain.Block) {
 		}
 	}
 	out, err := h.apply(h.inputOf(b))
-	if err != nil || out.State != chosen.State || !reflect.DeepEqual(out.Payouts, chosen.Payouts) {
+	if err != nil || out.State != chosen.State || !reflect.DeepEqual(out.Payouts, chosen.Payouts) ||
+		!slices.Equal(out.Affected(), chosen.Affected()) {
 		h.Fatalf("block %d: without what was refused it is another: %v", b.Header.Height, err)
 	}
-	before := cloneBooks(h.books)
+	before := h.books.Clone()
 	if err := h.books.Add(b); err != nil {
 		h.Fatalf("block %d: %v", b.Header.Height, err)
 	}
@@ -250,6 +259,7 @@ func (h *history) add(b *chain.Block) {
 	h.hold(h, before, b)
 	h.explain(before, b, out)
 	h.addUp(before, b, out)
+	h.holdForAssets(before, out)
 }
 
 func code(err error) chain.RefusalCode {
@@ -277,22 +287,3 @@ func (h *history) compare() {
 }
 
 func name(key string) string { return fmt.Sprintf("%c %x", key[0], key[1:]) }
-
-// cloneBooks is an independent copy.
-func cloneBooks(b *books.ReferenceLedger) *books.ReferenceLedger {
-	c := *b
-	c.Accounts, c.Validators, c.Bonds = copied(b.Accounts), copied(b.Validators), copied(b.Bonds)
-	c.Members, c.Votes = maps.Clone(b.Members), maps.Clone(b.Votes)
-	c.Sets, c.Queue = slices.Clone(b.Sets), slices.Clone(b.Queue)
-	return &c
-}
-
-// copied copies a map and its records. An [books.Int] never changes.
-func copied[K comparable, V any](m map[K]*V) map[K]*V {
-	out := make(map[K]*V, len(m))
-	for k, v := range m {
-		record := *v
-		out[k] = &record
-	}
-	return out
-}

@@ -26,8 +26,8 @@ func TestHoleMintingByAnExchange(t *testing.T) {
 		if kind >= chain.TxAdjust && kind <= chain.TxDecide { // which version 1 does not know
 			tx.ValidUntil, tx.Payload, tx.Amount = 100, chain.TargetPayload(1), 0
 		}
-		if kind == chain.TxEnter {
-			continue // it has no fee: see the tests of version 2
+		if kind == chain.TxEnter || kind >= chain.TxDeal && kind <= chain.TxTake {
+			continue // they have no fee, or no amount: see the tests of their versions
 		}
 		raw := w.sign(people[4], tx)
 		_, err := w.apply(w.input(raw))

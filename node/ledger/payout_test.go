@@ -17,6 +17,12 @@ func (h *history) explain(before *books.ReferenceLedger, b *chain.Block, out *Ou
 		if t.Kind == chain.TxTransfer {
 			want[t.To] = want[t.To].Plus(books.N(t.Amount))
 		}
+		for _, p := range t.Payments() {
+			if t.Kind == chain.TxDeal && p.Asset == chain.POS {
+				want[p.From] = want[p.From].Minus(books.N(p.Amount))
+				want[p.To] = want[p.To].Plus(books.N(p.Amount))
+			}
+		}
 	}
 	for _, p := range out.Payouts.Stake {
 		want[p.To] = want[p.To].Plus(books.N(p.Amount))
@@ -33,7 +39,7 @@ func (h *history) explain(before *books.ReferenceLedger, b *chain.Block, out *Ou
 }
 
 // SumEntries returns the sum of each account's entries in a block. entries_test.go sets it.
-var SumEntries func(*chain.Block, *Payouts) (map[chain.Address]int64, error)
+var SumEntries func(*chain.Block, *Payouts) (map[books.Holder]int64, error)
 
 // addUp checks that each account's entries in a block sum to the change of its balance. If they do in every block,
 // they do between any two heights.
@@ -43,17 +49,29 @@ func (h *history) addUp(before *books.ReferenceLedger, b *chain.Block, out *Outc
 		h.Fatalf("block %d: %v", b.Header.Height, err)
 	}
 
-	for who, account := range h.books.Accounts {
-		change := int64(account.Balance.Uint64())
-		if old := before.Accounts[who]; old != nil {
-			change -= int64(old.Balance.Uint64())
-		}
-		if sums[who] != change {
-			h.Fatalf("block %d: the balance of %s changes by %d, and its entries sum to %d", b.Header.Height, who, change, sums[who])
+	old := balances(before)
+	for who, balance := range balances(h.books) {
+		if change := balance - old[who]; sums[who] != change {
+			h.Fatalf("block %d: the balance %v changes by %d, and its entries sum to %d", b.Header.Height, who, change, sums[who])
 		}
 		delete(sums, who)
 	}
 	if len(sums) > 0 {
-		h.Fatalf("block %d has entries of accounts that do not exist: %v", b.Header.Height, sums)
+		h.Fatalf("block %d has entries of balances that do not exist: %v", b.Header.Height, sums)
 	}
+}
+
+// balances lists all that have a record. An issuer's is minus the outstanding amount.
+func balances(b *books.ReferenceLedger) map[books.Holder]int64 {
+	all := map[books.Holder]int64{}
+	for who, account := range b.Accounts {
+		all[books.Holder{Account: who}] = int64(account.Balance.Uint64())
+	}
+	for who, holding := range b.Holdings {
+		all[who] = int64(holding.Amount.Uint64())
+		if b.Assets[who.Asset].Issuer == who.Account {
+			all[who] = -all[who]
+		}
+	}
+	return all
 }

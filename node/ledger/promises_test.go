@@ -7,9 +7,10 @@ import (
 
 // promises is what people may rely on whatever happens, and what must be remembered to see it.
 type promises struct {
-	times     map[uint64]uint64 // of blocks, by height
-	unbonding map[uint64]uint64 // the least time in force in a block
-	faults    []fault           // that were punished
+	times     map[uint64]uint64     // of blocks, by height
+	unbonding map[uint64]uint64     // the least time in force in a block
+	faults    []fault               // that were punished
+	used      map[books.Ticket]bool // nonces and tickets
 }
 
 // fault is a contradiction in a height, for which a validator was punished in a block.
@@ -41,10 +42,24 @@ func (p *promises) hold(h *history, before *books.ReferenceLedger, b *chain.Bloc
 		burnt = burnt.Plus(before.Validators[f.who].Bonded.Permille(now.Params.SlashPermille))
 	}
 	minted := now.Supply.Plus(burnt).Minus(before.Supply)
-	if room := books.N(chain.MaxSupply).Minus(before.Supply).Plus(burnt); minted.String() != least(books.N(now.Params.BlockReward), room).String() {
+	if room := books.N(chain.MaxSupply).Minus(before.Supply).Plus(burnt); minted.String() != least(due(before, now), room).String() {
 		h.Fatalf("block %d: %s burnt, and %s came into the world", height, burnt, minted)
 	}
 	p.count(h)
+}
+
+// due is what a block mints if the largest supply allows it.
+func due(before, now *books.ReferenceLedger) books.Int {
+	reward := books.N(now.Params.BlockReward)
+	if now.Version < 3 {
+		return reward
+	}
+
+	full := reward.Times(books.N(1000))
+	if before.Version < 3 || full.Less(before.Pot) {
+		return books.N(0)
+	}
+	return least(reward.Times(books.N(now.Time/10_000-before.Time/10_000)), full.Minus(before.Pot))
 }
 
 func faultIn(h *history, evidence []byte) fault {

@@ -14,7 +14,7 @@ import (
 	"github.com/posnet/posnet/node/stake"
 )
 
-var rewrite = flag.Bool("rewrite", false, "write the worked example into docs/protocol.md")
+var rewrite = flag.Bool("rewrite", false, "write the worked example into docs/protocol.md, and the files of testdata")
 
 const (
 	protocolPage = "../../docs/protocol.md"
@@ -147,7 +147,7 @@ func workedExample(t *testing.T) string {
 		t.Fatal(err)
 	}
 	h := chain.Header{
-		Version: chain.HeaderVersion, Genesis: w.hash, Height: 1, Forger: forger, Time: g.Time + 500, TxRoot: chain.MerkleRoot([][]byte{raw}), Evidence: chain.MerkleRoot(nil),
+		Version: g.Params.Version(), Genesis: w.hash, Height: 1, Forger: forger, Time: g.Time + 500, TxRoot: chain.MerkleRoot([][]byte{raw}), Evidence: chain.MerkleRoot(nil),
 		State: out.State, Results: out.Results, Set: set.Hash(), NextSet: out.Next.Hash(), VRFProof: proof[:],
 	}
 	p.title("Block 1, 500 ms after the genesis")

@@ -64,7 +64,7 @@ func ReadHolding(r Reader, a chain.Address, number chain.AssetID, asset *Asset) 
 
 	var h Holding
 	if !h.Decode(b) {
-		return Holding{}, fmt.Errorf("read a holding of %s: %w: %x is none", a, chain.ErrEncoding, b)
+		return Holding{}, fmt.Errorf("read a holding of %s: %w", a, chain.ErrEncoding)
 	}
 	return h, nil
 }
@@ -86,7 +86,7 @@ func ScanHoldings(s Scanner, a chain.Address, from chain.AssetID, fn func(asset 
 	err := s.ScanState(prefix, first[len(prefix):], func(key, value []byte) bool {
 		var h Holding
 		if len(key) != len(first) || !h.Decode(value) {
-			damaged = fmt.Errorf("read the holdings of %s: %w: %x is none", a, chain.ErrEncoding, value)
+			damaged = fmt.Errorf("read the holdings of %s: %w", a, chain.ErrEncoding)
 			return false
 		}
 		return fn(chain.AssetID(binary.BigEndian.Uint64(key[len(prefix):])), h)

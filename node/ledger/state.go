@@ -2,6 +2,7 @@ package ledger
 
 import (
 	"encoding/binary"
+	"errors"
 	"fmt"
 
 	"github.com/posnet/posnet/node/chain"
@@ -255,7 +256,7 @@ func (a Account) MarshalCBOR() ([]byte, error) { return a.encode(nil), nil }
 // UnmarshalCBOR reads the records of all versions.
 func (a *Account) UnmarshalCBOR(b []byte) error {
 	if !a.Decode(b) {
-		return fmt.Errorf("%x is not an account", b)
+		return errors.New("not an account")
 	}
 	return nil
 }
