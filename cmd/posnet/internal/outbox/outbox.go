@@ -3,6 +3,8 @@
 //
 // Each entry is a file. The outcome of a payment that has a name or was cancelled is kept permanently, in the directory
 // done, so that it never pays again. Every user who may write to the outbox's directory may use its files.
+//
+// Names that are paid with a ticket have a [Ticket] instead of an entry.
 package outbox
 
 import (
@@ -157,7 +159,19 @@ func absent(err error) bool { return errors.Is(err, fs.ErrNotExist) || errors.Is
 // Put writes an entry, which is durable afterwards. A crash while it moves between the directories leaves it in both,
 // and the unfinished one counts.
 func (b *Box) Put(e *Entry) error {
-	text, err := json.MarshalIndent(e, "", "  ")
+	dir, other := b.dir, filepath.Join(b.dir, done)
+	if !e.Open() {
+		dir, other = other, dir
+	}
+	if err := b.write(dir, e.file(), e); err != nil {
+		return err
+	}
+	return removeFile(other, e.file())
+}
+
+// write replaces a file by the JSON of a value, atomically and durably.
+func (b *Box) write(dir, file string, value any) error {
+	text, err := json.MarshalIndent(value, "", "  ")
 	if err != nil {
 		return err
 	}
@@ -167,17 +181,10 @@ func (b *Box) Put(e *Entry) error {
 	}
 	b.share(temporary)
 
-	dir, other := b.dir, filepath.Join(b.dir, done)
-	if !e.Open() {
-		dir, other = other, dir
-	}
-	if err := os.Rename(temporary, filepath.Join(dir, e.file())); err != nil {
+	if err := os.Rename(temporary, filepath.Join(dir, file)); err != nil {
 		return errors.Join(err, os.Remove(temporary))
 	}
-	if err := wal.SyncDir(vfs.Default, dir); err != nil {
-		return err
-	}
-	return removeFile(other, e.file())
+	return wal.SyncDir(vfs.Default, dir)
 }
 
 // Remove forgets an entry, so that its name may pay again.

@@ -1,0 +1,141 @@
+package outbox
+
+import (
+	"encoding/hex"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"strings"
+
+	"github.com/posnet/posnet/node/chain"
+	"github.com/posnet/posnet/node/settlement"
+	"github.com/posnet/posnet/node/textfile"
+)
+
+// tickets is the directory of the [Ticket] files. Releases without tickets do not read it.
+const tickets = "tickets"
+
+// Ticket records that an account has signed for a name with a ticket. The chain pays such a name once without this
+// record. The record keeps the name from moving to another nonce, and lets 'posnet tx resume' find the transaction.
+type Ticket struct {
+	Name    string        `json:"name"`
+	Genesis chain.Hash    `json:"genesisHash"`
+	Account chain.Address `json:"account"` // whose name it is
+	// From and Nonce are those of the transaction. From is not Account if the account approved another one's transaction.
+	From  chain.Address `json:"from"`
+	Nonce uint64        `json:"nonce"`
+
+	// State and Transaction are empty while the transaction is only in a file.
+	State settlement.State `json:"state,omitempty"`
+	// Transaction is the signed encoding that was sent last, in hexadecimal.
+	Transaction string `json:"transaction,omitempty"`
+	// Request is what was asked for, if the transaction does not show it.
+	Request string `json:"request,omitempty"`
+}
+
+// Signed returns the transaction that was sent last, or nil.
+func (t *Ticket) Signed() *chain.SignedTx {
+	raw, _ := hex.DecodeString(t.Transaction) // parseTicket has checked both
+	signed, _ := chain.DecodeTx(raw)
+	return signed
+}
+
+// SetSigned replaces the transaction that was sent last.
+func (t *Ticket) SetSigned(signed *chain.SignedTx) {
+	t.Transaction = hex.EncodeToString(chain.Encode(signed))
+}
+
+// MayHaveHappened reports whether it would be wrong to call the payment refused.
+func (t *Ticket) MayHaveHappened() bool { return t.State != "" && t.State.MayHaveHappened() }
+
+func (t *Ticket) file() string { return fileOfName(t.Genesis, string(t.Account[:])+t.Name) }
+
+// FindTicket returns the record of an account's name on a chain, or nil.
+func (b *Box) FindTicket(genesis chain.Hash, account chain.Address, name string) (*Ticket, error) {
+	wanted := Ticket{Name: name, Genesis: genesis, Account: account}
+	return b.readTicket(wanted.file())
+}
+
+// Tickets returns the records of all chains. The error lists the files that cannot be read; the other records are
+// returned with it.
+func (b *Box) Tickets() (all []*Ticket, unreadable error) {
+	files, err := os.ReadDir(filepath.Join(b.dir, tickets))
+	if absent(err) {
+		return nil, nil
+	}
+	if err != nil {
+		return nil, err
+	}
+
+	for _, f := range files {
+		if !strings.HasSuffix(f.Name(), suffix) {
+			continue
+		}
+		t, err := b.readTicket(f.Name())
+		unreadable = errors.Join(unreadable, err)
+		if t != nil {
+			all = append(all, t)
+		}
+	}
+	return all, unreadable
+}
+
+// PutTicket writes a record, which is durable afterwards. A crash leaves the old record or the new one.
+func (b *Box) PutTicket(t *Ticket) error {
+	dir := filepath.Join(b.dir, tickets)
+	if err := os.Mkdir(dir, 0o700); err != nil && !errors.Is(err, fs.ErrExist) {
+		return err
+	}
+	b.share(dir)
+	return b.write(dir, t.file(), t)
+}
+
+func (b *Box) readTicket(file string) (*Ticket, error) {
+	path := filepath.Join(b.dir, tickets, file)
+	text, err := textfile.ReadBytes(path, maxEntryBytes)
+	if absent(err) {
+		return nil, nil
+	}
+	if err != nil {
+		return nil, err
+	}
+
+	t, err := parseTicket(file, text)
+	if err != nil {
+		return nil, fmt.Errorf("%s is damaged (%w): move it away, and repeat the payment's command with --ticket", path, err)
+	}
+	return t, nil
+}
+
+// parseTicket reads the content of a file, and checks that its parts agree.
+func parseTicket(file string, text []byte) (*Ticket, error) {
+	t := new(Ticket)
+	if err := json.Unmarshal(text, t); err != nil {
+		return nil, err
+	}
+	if t.file() != file {
+		return nil, errors.New("its name is not that of its content")
+	}
+	if t.State == "" && t.Transaction == "" {
+		return t, nil
+	}
+
+	if !t.State.Valid() {
+		return nil, fmt.Errorf("%q is not a state", t.State)
+	}
+	raw, err := hex.DecodeString(t.Transaction)
+	if err != nil {
+		return nil, err
+	}
+	tx, err := settlement.Verify(t.Genesis, raw)
+	if err != nil {
+		return nil, err
+	}
+	if tx.From != t.From || tx.Nonce != t.Nonce {
+		return nil, errors.New("its transaction has another sender or nonce")
+	}
+	return t, nil
+}
