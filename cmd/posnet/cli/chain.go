@@ -84,6 +84,18 @@ type Sent struct {
 	PayAgain bool `json:"payAgain,omitempty"` // it failed permanently, so that paying again is safe
 	// MissingNonces are those of earlier transactions that the node does not have.
 	MissingNonces []uint64 `json:"missingNonces,omitempty"`
+	// Asset is the full name of the asset that a final issue has created.
+	Asset string `json:"asset,omitempty"`
+
+	Tx *chain.Tx `json:"-"`
+}
+
+// SentOf describes a transaction that has a status.
+func SentOf(tx *chain.Tx, status string) *Sent {
+	return &Sent{
+		ID: tx.ID(), Status: status, From: tx.From, To: tx.To,
+		Amount: api.Units(tx.Amount), Nonce: tx.Nonce, Fee: api.Units(tx.Fee), Tx: tx,
+	}
 }
 
 // TxStatus is a status, with the missing earlier transactions that it waits for.

@@ -19,7 +19,7 @@ import (
 
 func (s *txFlags) cancel() *cobra.Command {
 	return &cobra.Command{
-		Use:   "cancel NAME|ID",
+		Use:   "cancel NAME|ID|FILE",
 		Short: "Stop a payment that still waits",
 		Long: `Stop a payment that still waits: its nonce is used for a payment of the smallest amount to yourself, with a higher fee. Which
 of the two happens is certain only when one is final: with --wait, or by 'posnet tx resume'. The name of a payment that was cancelled never
@@ -28,27 +28,69 @@ pays again.
 A payment that a program has sent is named by its ID, which 'posnet query pool' shows. Another payment that has taken the
 nonce meanwhile is not displaced, if the outbox or the node has it.
 
+A transaction with a ticket is cancelled by its sender, from any machine: give its file, or its name. A name that neither the outbox
+nor the node knows needs --ticket. If one key is not enough, --out writes the cancellation to a file for 'posnet tx approve'.
+
 Exit codes: 0 cancelled (without --wait: the cancellation has begun), 1 not cancelled, as when the payment is final, 3 outcome unknown.`,
-		Example: "  posnet tx cancel order-4711 --key-file alice.pem --wait",
-		Args:    cobra.ExactArgs(1),
+		Example: `  posnet tx cancel order-4711 --key-file alice.pem --wait
+  posnet tx cancel invoice-17.json --for acme.pem --key-file alice.pem --out cancel-17.json`,
+		Args: cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, labels []string) error {
 			signer, err := s.signer(cmd)
 			if err != nil {
 				return err
 			}
+			if err := s.checkOut(); err != nil {
+				return err
+			}
+			s.byTicket = s.ticket || isFile(labels[0])
 			err = s.with(cmd, called(labels), func(ctx context.Context, out *sender) error {
-				p, err := out.find(ctx, labels[0])
-				if err != nil {
-					return err
-				}
-				if from := p.Tx().From; from != signer.address {
-					return certain(fmt.Errorf("the payment is by %s: give its key with --key-file", from))
-				}
-				return out.stop(ctx, p, signer)
+				return out.cancelLabelled(ctx, labels[0], signer)
 			})
 			return s.withExitCode(err, called(labels))
 		},
 	}
+}
+
+// cancelLabelled cancels the payment of a name, an ID or a file.
+func (s *sender) cancelLabelled(ctx context.Context, label string, signer *signer) error {
+	p, t, err := s.findToCancel(ctx, label, signer.account)
+	switch {
+	case err != nil:
+		return err
+	case t != nil:
+		return s.cancelTicket(ctx, t, signer)
+	case p.Tx().From != signer.account:
+		return certain(fmt.Errorf("the payment is by %s: give its key with --key-file", p.Tx().From))
+	case s.out != "":
+		return certain(fmt.Errorf("--out: payment %s has no ticket, so its cancellation cannot wait in a file", p.Label()))
+	}
+	return s.stop(ctx, p, signer)
+}
+
+// findToCancel returns either the payment with an ordinary nonce that a label names, or the ticket.
+func (s *sender) findToCancel(ctx context.Context, label string, account chain.Address) (*tracked, *ticket, error) {
+	var id chain.Hash
+	isID := id.UnmarshalText([]byte(label)) == nil
+	stored, err := s.findStored(label)
+	maybeStored := stored != nil || err != nil && !errors.Is(err, errNoOutbox)
+
+	if !maybeStored && (!isID || s.ticket) {
+		t, err := s.ticketToCancel(ctx, label, account)
+		if t != nil || err != nil {
+			return nil, t, err
+		}
+	}
+
+	p, err := s.find(ctx, label)
+	switch {
+	case err != nil && s.hasVersion3:
+		return nil, nil, fmt.Errorf("%w; to use up the ticket of this name all the same, add --ticket", err)
+	case err != nil || !hasTicket(p):
+		return p, nil, err
+	}
+	t, err := s.openTicket(ctx, *ticketOfFetched(p), label)
+	return nil, t, err
 }
 
 // stop cancels a payment, and shows its outcome.
@@ -131,10 +173,14 @@ func (s *sender) signCancellation(ctx context.Context, p *tracked, account *api.
 		displaced = occupant.Fee
 	}
 
-	least := max(client.Fee(account, s.genesisFee), settlement.ReplacementFee(displaced))
+	if err := s.checkSuffices(ctx, account, signer, settlement.Cancellation(p.Tx(), 0)); err != nil {
+		return nil, certain(fmt.Errorf("payment %s is not cancelled: %w", p.Label(), err))
+	}
+	weight := settlement.WeightFor(settlement.Cancellation(p.Tx(), 0), signer.address)
+	least := max(client.Fee(account, s.genesisFee)*weight, settlement.ReplacementFee(displaced))
 	fee := least
 	if s.fee != "" {
-		if fee, err = s.feeOf(account); err != nil {
+		if fee, err = s.feeOf(account, weight); err != nil {
 			return nil, certain(err)
 		}
 	}

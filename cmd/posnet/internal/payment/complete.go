@@ -21,25 +21,18 @@ func (s *sender) complete(ctx context.Context, r *request, kept []*outbox.Entry)
 	if err != nil {
 		return nil, err
 	}
-	if tx.Fee, err = s.feeOf(account); err != nil {
+	if err := s.refuseTicketed(ctx, account); err != nil {
 		return nil, err
 	}
-	if tx.ValidUntil, err = s.validUntil.of(account); err != nil {
+	if err := s.completeAlone(ctx, account, r, &tx); err != nil {
 		return nil, err
 	}
 	tx.Nonce = s.nonce
 	if tx.Nonce == 0 {
 		tx.Nonce = s.nextNonce(ctx, account, kept)
 	}
-	if r.fill != nil {
-		if err := r.fill(ctx, s, account, kept, &tx); err != nil {
-			return nil, err
-		}
-	}
-	if r.changesSet {
-		if err := s.guardQuorum(ctx, account, &tx); err != nil {
-			return nil, err
-		}
+	if err := s.fillIn(ctx, account, r, kept, &tx); err != nil {
+		return nil, err
 	}
 
 	switch {
@@ -52,10 +45,51 @@ func (s *sender) complete(ctx context.Context, r *request, kept []*outbox.Entry)
 	return &tx, nil
 }
 
-// feeOf is --fee, or else the least that the network accepts.
-func (s *sender) feeOf(account *api.Account) (uint64, error) {
+// completeAlone sets the fee and the expiry of a transaction that one key signs. It fails if that key is not enough.
+func (s *sender) completeAlone(ctx context.Context, account *api.Account, r *request, tx *chain.Tx) (err error) {
+	s.hasVersion3 = account.Protocol >= chain.Version3
+	if err := s.checkSuffices(ctx, account, r.signer, tx); err != nil {
+		return err
+	}
+	if tx.Fee, err = s.feeOf(account, settlement.WeightFor(tx, r.signer.address)); err != nil {
+		return err
+	}
+
+	expiry := s.validUntil.of
+	if chain.IsTicket(tx.Nonce) || tx.Kind.Version() >= chain.Version3 {
+		expiry = s.validUntil.limited
+	}
+	if tx.ValidUntil, err = expiry(account); err != nil {
+		return err
+	}
+	return s.warnOfRegrets(ctx, tx)
+}
+
+// fillIn adds what a request takes from the state of the chain, and guards the quorum.
+func (s *sender) fillIn(ctx context.Context, account *api.Account, r *request, kept []*outbox.Entry, tx *chain.Tx) error {
+	if r.fill != nil {
+		if err := r.fill(ctx, s, account, kept, tx); err != nil {
+			return err
+		}
+	}
+	if r.changesSet {
+		return s.guardQuorum(ctx, account, tx)
+	}
+	return nil
+}
+
+// endOfEarlier is the first nonce after the pending transactions that may precede tx.
+func endOfEarlier(account *api.Account, tx *chain.Tx) uint64 {
+	if chain.IsTicket(tx.Nonce) {
+		return account.NextNonce
+	}
+	return tx.Nonce
+}
+
+// feeOf is --fee, or else the least that the network accepts for a transaction of a weight.
+func (s *sender) feeOf(account *api.Account, weight uint64) (uint64, error) {
 	if s.fee == "" {
-		return client.Fee(account, s.genesisFee), nil
+		return client.Fee(account, s.genesisFee) * weight, nil
 	}
 	fee, err := chain.ParsePOS(s.fee)
 	if err != nil {

@@ -39,13 +39,14 @@ If the account has notarised the file before, the command says so, writes that o
   posnet verify contract.pdf contract.pdf.proof.json --genesis-hash 3f1c…`,
 		Args: cobra.ExactArgs(1),
 	}
-	s := &txFlags{Remote: cli.AddRemoteFlags(cmd).AddAnswerFlags(cmd), wait: true}
+	s := &txFlags{Remote: cli.AddRemoteFlags(cmd).AddAnswerFlags(cmd), wait: true, ignoresTickets: true}
 	f := cmd.Flags()
 	var proofFile string
 	cli.PathVar(f, &s.keyFile, "key-file", os.Getenv("POSNET_KEY_FILE"), "account key `file` that pays the fee (PKCS#8 PEM); else POSNET_FAUCET_KEY")
 	cli.PathVar(f, &proofFile, "out", "", "`file` for the proof, which must not exist (default: FILE.proof.json)")
 	s.addOutboxFlag(f, "`directory` for what is signed, as of 'posnet tx'")
 	s.addSignerFlags(f)
+	f.BoolVar(&s.byTicket, "ticket", false, "let the chain take the fee for this file only once, from any machine and without an outbox")
 	cmd.RunE = s.paying(func(cmd *cobra.Command, args []string) error {
 		if proofFile == "" {
 			proofFile = args[0] + proofSuffix
@@ -130,11 +131,7 @@ func (s *sender) makeProof(ctx context.Context, file chain.Hash, to string, sign
 	tx := chain.Tx{Kind: chain.TxTransfer, From: self, To: self, Amount: 1, Memo: []byte(notary.Memo(file))}
 	s.hint = "run this again"
 	for {
-		e, err := s.begin(ctx, &request{signer: signer, tx: tx})
-		if err != nil {
-			return nil, err
-		}
-		sent, err := s.settle(ctx, e, true)
+		sent, forget, err := s.settleNotarisation(ctx, &request{signer: signer, tx: tx})
 		if client.Code(err) == string(chain.RefusedBalance) {
 			return nil, fmt.Errorf("%w; the operator of the network can send it some, with 'posnet tx faucet %s 1 --key-file FAUCET.pem'", err, self)
 		}
@@ -148,8 +145,8 @@ func (s *sender) makeProof(ctx context.Context, file chain.Hash, to string, sign
 		p, err := s.proof(ctx, id)
 		switch code := client.Code(err); {
 		case code == api.CodeTxNotFound && s.blockRemoved(ctx, sent.Height):
-			s.forget(e)
-			return nil, fmt.Errorf("the hash is on the chain, in transaction %s, and no node has a proof any more: %w; run this again to notarise the file once more", id, err)
+			forget()
+			return nil, fmt.Errorf("the hash is on the chain, in transaction %s, and no node has a proof any more: %w; run this again to notarise the file once more, without --ticket", id, err)
 		case code == api.CodePruned || code == api.CodeNotFound: // older releases give no proofs
 			return nil, unknown(fmt.Errorf("the hash is on the chain, and this node cannot prove it: %w; run this again with another --node, which costs nothing more", err))
 		case err != nil:
@@ -162,9 +159,24 @@ func (s *sender) makeProof(ctx context.Context, file chain.Hash, to string, sign
 		if err := proof.Write(to, p); err != nil {
 			return nil, unknown(err)
 		}
-		s.forget(e)
+		forget()
 		return fact, nil
 	}
+}
+
+// settleNotarisation waits for the outcome of a notarisation. forget lets its name pay again, unless that has a ticket.
+func (s *sender) settleNotarisation(ctx context.Context, r *request) (sent *cli.Sent, forget func(), err error) {
+	if s.byTicket && !s.hasOrdinaryNonce(r.tx.From) {
+		sent, err = s.settleByTicket(ctx, s.once, r, true)
+		return sent, func() {}, err
+	}
+
+	p, err := s.begin(ctx, r)
+	if err != nil {
+		return nil, nil, err
+	}
+	sent, err = s.settle(ctx, p, true)
+	return sent, func() { s.forget(p) }, err
 }
 
 // blockRemoved reports whether the nodes had a block, and have made room since.

@@ -11,6 +11,7 @@ import (
 
 	"github.com/posnet/posnet/cmd/posnet/cli"
 	"github.com/posnet/posnet/cmd/posnet/internal/outbox"
+	"github.com/posnet/posnet/cmd/posnet/internal/review"
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/httpapi/api"
 	"github.com/posnet/posnet/node/httpapi/client"
@@ -48,11 +49,16 @@ func (s *sender) report(p *tracked, state settlement.State, err error) (*cli.Sen
 
 // stillPending explains a payment that is not final when the command has to end.
 func (s *sender) stillPending(ctx context.Context, p *tracked) error {
+	return s.notFinal(ctx, p.ID, s.nextStep(p.Entry))
+}
+
+// notFinal explains a transaction that is pending when the command has to end, and names the next step.
+func (s *sender) notFinal(ctx context.Context, id chain.Hash, next string) error {
 	ended := "interrupted"
 	if errors.Is(ctx.Err(), context.DeadlineExceeded) {
 		ended = fmt.Sprintf("not final within --timeout %s", s.Timeout)
 	}
-	return unknown(fmt.Errorf("%s; %s; %s", ended, s.client.WhyPending(ctx, p.ID), s.nextStep(p.Entry)))
+	return unknown(fmt.Errorf("%s; %s; %s", ended, s.client.WhyPending(ctx, id), next))
 }
 
 // undecided explains an error of the nodes for a payment that one of them may have accepted.
@@ -66,17 +72,16 @@ func (s *sender) undecided(p *tracked, err error) error {
 
 // sentOf describes a payment by its last answer.
 func sentOf(p *tracked, state settlement.State) *cli.Sent {
-	tx := p.Tx()
-	sent := &cli.Sent{
-		Name: p.Name, Request: p.Request, ID: p.ID, Status: string(state),
-		From: tx.From, To: tx.To, Amount: api.Units(tx.Amount), Nonce: tx.Nonce, Fee: api.Units(tx.Fee),
-	}
+	sent := cli.SentOf(p.Tx(), string(state))
+	sent.Name = p.Name
+	sent.Request = p.Request
 
 	o := p.recorded
 	switch {
 	case state == settlement.Final && o != nil && o.Status != api.OutcomePending:
 		paid := settlement.Paid(o)
 		sent.ID, sent.Height, sent.Fee = paid.Id, paid.Height, paid.Tx.Fee
+		sent.Asset = paid.Asset
 	case state == settlement.Final:
 		sent.Height = p.Height
 	case o != nil && state != settlement.Cancelled && state != settlement.Cancelling:
@@ -113,7 +118,28 @@ func (s *sender) show(sent *cli.Sent, err error) error {
 	if sent == nil {
 		return err
 	}
-	return answered(cli.Render(s.cmd.OutOrStdout(), s.Output, sent, showSent), err)
+	return answered(cli.Render(s.cmd.OutOrStdout(), s.Output, s.withEffect(sent), showSent), err)
+}
+
+// shown is an outcome with the payload of a kind of protocol version 3.
+type shown struct {
+	*cli.Sent
+	*review.Effect
+}
+
+// withEffect has a time limit of its own, since the transaction may have used up that of the command.
+func (s *sender) withEffect(sent *cli.Sent) shown {
+	if sent.Tx.Kind.Version() < chain.Version3 {
+		return shown{Sent: sent}
+	}
+
+	ctx, cancel := context.WithTimeout(s.cmd.Context(), min(lockedCall, s.Timeout))
+	defer cancel()
+	effect, err := review.EffectOf(ctx, s.assets, sent.Tx)
+	if err != nil {
+		s.warn("what transaction %s does cannot be shown: %v", sent.ID, err)
+	}
+	return shown{Sent: sent, Effect: effect}
 }
 
 // answered marks an error as one whose answer was shown.
@@ -124,7 +150,7 @@ func answered(shown, err error) error {
 	return errors.Join(shown, err)
 }
 
-func showSent(w io.Writer, o *cli.Sent) {
+func showSent(w io.Writer, o shown) {
 	if o.Name != "" {
 		cli.Row(w, "payment", o.Name)
 	}
@@ -141,7 +167,15 @@ func showSent(w io.Writer, o *cli.Sent) {
 		cli.Row(w, "to", o.To)
 		cli.Row(w, "amount", cli.POS(o.Amount))
 	}
-	cli.Row(w, "nonce", o.Nonce)
+	if o.Effect != nil {
+		o.Show(w)
+	}
+	if o.Asset != "" {
+		cli.Row(w, "asset", o.Asset)
+	} else if o.Tx.Kind == chain.TxIssue && o.Status == api.OutcomePending {
+		cli.Row(w, "asset", "gets its full name when this is final: posnet tx resume --wait "+o.ID.String())
+	}
+	cli.Row(w, review.NonceLabel(o.Nonce), o.Nonce)
 	cli.Row(w, "fee", cli.POS(o.Fee))
 }
 

@@ -76,6 +76,17 @@ func (s *sender) guardRefused(ctx context.Context, p *tracked) error {
 	return nil
 }
 
+// guardUnsent is [sender.guardQuorum] for a transaction with a ticket that was signed earlier, and that no node has.
+func (s *sender) guardUnsent(ctx context.Context, t *ticket, tx *chain.Tx) error {
+	if t.doubt || !staking.Affects(tx.Kind) {
+		return nil
+	}
+	if err := s.guardQuorum(ctx, t.payer, tx); err != nil {
+		return certain(err)
+	}
+	return nil
+}
+
 // predictHalt describes the halt that a transaction would cause, or returns "". Pending transactions may or may not
 // become final before it, so both cases are checked.
 func (s *sender) predictHalt(ctx context.Context, a *api.Account, tx *chain.Tx) (string, error) {

@@ -46,7 +46,7 @@ running node joins the validator set automatically.`,
 				tx.Payload = chain.Encode(r)
 				return nil
 			}
-			return s.send(cmd, request{signer: account, tx: chain.Tx{Kind: chain.TxRegister, To: account.address}, fill: prove, advice: afterRegister})
+			return s.send(cmd, request{signer: account, tx: chain.Tx{Kind: chain.TxRegister, To: account.account}, fill: prove, advice: afterRegister})
 		},
 	}
 	cli.PathVar(cmd.Flags(), &dataDir, "data-dir", "posnet-data", "data `directory` of the node")

@@ -27,6 +27,9 @@ With the payer's key, a fee that is below the network's minimum or below --fee i
 		Example: "  posnet tx resume --wait",
 		Args:    cobra.ArbitraryArgs,
 		RunE: func(cmd *cobra.Command, labels []string) error {
+			if err := refuseFlags(cmd, "it sends what was signed before", "out"); err != nil {
+				return err
+			}
 			err := s.with(cmd, called(labels), func(ctx context.Context, out *sender) error { return out.resumeAll(ctx, labels) })
 			return s.withExitCode(err, called(labels))
 		},
@@ -35,37 +38,67 @@ With the payer's key, a fee that is below the network's minimum or below --fee i
 
 // resumeAll sends all payments before it waits for any, since one may wait for the nonce of another.
 func (s *sender) resumeAll(ctx context.Context, labels []string) error {
-	payments, worst := s.selected(ctx, labels)
+	payments, worst := s.resumable(ctx, labels)
 	if len(payments) == 0 && worst != nil {
 		return worst
 	}
-	signer := s.optionalSigner()
 
-	all := make([]*cli.Sent, 0, len(payments))
+	all := make([]shown, 0, len(payments))
 	note := func(sent *cli.Sent, err error) {
 		if sent != nil {
-			all = append(all, sent)
+			all = append(all, s.withEffect(sent))
 		}
 		worst = joinBySeverity(worst, err)
 	}
 
-	var pending []*tracked
-	for _, p := range payments {
-		p.signer = signer
-		sent, err := s.settle(ctx, p, false)
+	var pending []settler
+	for _, settle := range payments {
+		sent, err := settle(false)
 		if s.wait && err == nil && sent.Status != string(settlement.Final) {
-			pending = append(pending, p)
+			pending = append(pending, settle)
 		} else {
 			note(sent, err)
 		}
 	}
-	for _, p := range pending {
-		note(s.settle(ctx, p, true))
+	for _, settle := range pending {
+		note(settle(true))
 	}
 	if len(all) == 0 && worst != nil && s.Output == "table" {
 		return worst
 	}
 	return answered(cli.Render(s.cmd.OutOrStdout(), s.Output, all, showAll), worst)
+}
+
+// settler finds out the outcome of one payment.
+type settler func(wait bool) (*cli.Sent, error)
+
+// resumable is [sender.selected] with the payments that have tickets.
+func (s *sender) resumable(ctx context.Context, labels []string) (all []settler, _ error) {
+	tickets, others, worst := s.selectedTickets(labels)
+
+	var payments []*tracked
+	if len(labels) == 0 || len(others) > 0 {
+		var err error
+		payments, err = s.selected(ctx, others)
+		if err != nil && len(labels) > 0 {
+			return nil, err
+		}
+		worst = joinBySeverity(worst, err)
+	}
+
+	signer := s.optionalSigner()
+	for _, p := range payments {
+		if hasTicket(p) {
+			tickets = append(tickets, ticketOfFetched(p))
+			continue
+		}
+		p.signer = signer
+		all = append(all, func(wait bool) (*cli.Sent, error) { return s.settle(ctx, p, wait) })
+	}
+	for _, t := range tickets {
+		all = append(all, func(wait bool) (*cli.Sent, error) { return s.resumeTicket(ctx, t, wait) })
+	}
+	return all, worst
 }
 
 // optionalSigner is the signer of the flags, or nil.
@@ -151,7 +184,7 @@ func (s *sender) fetch(ctx context.Context, id chain.Hash) (*tracked, error) {
 		return nil, unknown(fmt.Errorf("transaction %s is not in the outbox, and its outcome is unknown: %w", id, err))
 	}
 
-	raw := chain.Encode(&chain.SignedTx{Tx: *settlement.TxOf(&found.Tx), Signature: found.Tx.Signature})
+	raw := chain.Encode(signedOf(&found.Tx))
 	tx, err := settlement.Verify(s.hash, raw)
 	if err != nil || tx.ID() != id {
 		return nil, unknown(fmt.Errorf("the node at %s answered with another transaction than %s", s.client.Address(), id))
@@ -169,7 +202,7 @@ func joinBySeverity(a, b error) error {
 	return errors.Join(a, b)
 }
 
-func showAll(w io.Writer, all []*cli.Sent) {
+func showAll(w io.Writer, all []shown) {
 	if len(all) == 0 {
 		cli.Row(w, "no payment is unfinished")
 	}

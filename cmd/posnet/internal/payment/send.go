@@ -31,6 +31,8 @@ type request struct {
 	tx     chain.Tx
 	// summary describes a request whose transaction depends on the state of the chain; "" for a payment.
 	summary string
+	// prepare completes a request of protocol version 3 with what it looks up, before it is compared with an earlier one.
+	prepare func(ctx context.Context, s *sender, r *request) error
 	// fill adds what depends on the chain, just before the transaction is signed; nil: nothing does. kept are the transactions whose
 	// outcome is unknown.
 	fill func(ctx context.Context, s *sender, a *api.Account, kept []*outbox.Entry, tx *chain.Tx) error
@@ -46,30 +48,29 @@ func (s *txFlags) send(cmd *cobra.Command, r request) error {
 	if err != nil {
 		return err
 	}
-	r.tx.From = r.signer.address
 	r.tx.Memo = memo
+	if r.tx.From.IsZero() {
+		r.tx.From = r.signer.account
+	}
+	if err := s.chooseNonce(&r); err != nil {
+		return err
+	}
 
 	return s.with(cmd, s.named(), func(ctx context.Context, out *sender) error {
-		out.sweep(ctx)
-		for try := 1; ; try++ {
-			p, err := out.begin(ctx, &r)
-			if err != nil {
-				return err
-			}
-			sent, err := out.settle(ctx, p, s.wait)
-			if p.lostNonce() && try < staleNonces {
-				continue
-			}
-			if err == nil && p.State == settlement.Cancelling {
-				err = unknown(fmt.Errorf("payment %s is being cancelled; %s", p.Label(), out.nextStep(p.Entry)))
-			}
-
-			err = out.show(sent, err)
-			if err == nil && r.advice != nil && s.Output == "table" {
-				out.advise(&r)
-			}
+		if s.out != "" {
+			err := out.writeRequest(ctx, &r)
+			out.notePayer(&r, err)
 			return err
 		}
+
+		out.sweep(ctx)
+		sent, err := out.transact(ctx, &r)
+		out.notePayer(&r, err)
+		err = out.show(sent, err)
+		if err == nil && r.advice != nil && s.Output == "table" {
+			out.advise(&r)
+		}
+		return err
 	})
 }
 
@@ -109,6 +110,9 @@ func (s *sender) begun(r *request) (*tracked, error) {
 		return nil, err
 	}
 	if e == nil {
+		if err := s.refuseStoredTicket(r.tx.From); err != nil {
+			return nil, err
+		}
 		return nil, s.checkOtherClients()
 	}
 	if err := samePayment(e, r); err != nil {
@@ -310,6 +314,9 @@ func samePayment(e *outbox.Entry, r *request) error {
 	}
 	sameParties := old.From == tx.From && old.To == tx.To
 	sameContent := old.Kind == tx.Kind && old.Amount == tx.Amount && string(old.Memo) == string(tx.Memo)
+	if old.Kind.Version() >= chain.Version3 {
+		sameContent = sameEffect(old, tx)
+	}
 	if r.summary != "" || !sameParties || !sameContent {
 		return fmt.Errorf("--once %s: this name was given to another payment, of %s POS from %s to %s with the memo %q",
 			e.Name, chain.FormatPOS(old.Amount), old.From, old.To, old.Memo)

@@ -4,11 +4,13 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io"
 	"slices"
 
 	"github.com/spf13/cobra"
 
 	"github.com/posnet/posnet/cmd/posnet/cli"
+	"github.com/posnet/posnet/cmd/posnet/internal/amounts"
 	"github.com/posnet/posnet/cmd/posnet/internal/outbox"
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/httpapi/client"
@@ -23,7 +25,9 @@ type sender struct {
 	genesisFee uint64      // of a transaction, for nodes that do not report the present one
 	hash       chain.Hash  // of the genesis
 	box        *outbox.Box // nil: nothing can be stored
-	hint       string      // how to continue after a failure; "": with posnet tx resume
+	assets     *amounts.Catalog
+	stdout     io.Writer // of the command, as it was given
+	hint       string    // how to continue after a failure; "": with posnet tx resume
 }
 
 // subject selects the stored payments that a command is about. nil selects none: the command makes a new payment.
@@ -62,8 +66,9 @@ func (s *txFlags) with(cmd *cobra.Command, about subject, do func(context.Contex
 		return err
 	}
 	defer done()
+	s.dialled = true
 
-	out := &sender{txFlags: s, cmd: cmd, client: c}
+	out := &sender{txFlags: s, cmd: cmd, client: c, assets: amounts.NewCatalog(c), stdout: cmd.OutOrStdout()}
 	out.surviveLostOutput()
 	if err := out.openOutbox(); err != nil {
 		return err
@@ -98,7 +103,9 @@ func (s *sender) openOutbox() error {
 	return nil
 }
 
-func (s *txFlags) needsOutbox() bool { return s.once != "" || s.outbox != "" }
+func (s *txFlags) needsOutbox() bool {
+	return s.once != "" && !s.byTicket || s.keepsName || s.outbox != ""
+}
 
 // outboxUnavailable continues without an outbox that cannot be written, unless the command line relies on it.
 func (s *sender) outboxUnavailable(why error) error {
@@ -175,6 +182,10 @@ func (s *txFlags) withExitCode(err error, about subject) error {
 }
 
 func (s *txFlags) mayHaveHappened(about subject) bool {
+	paidElsewhere := s.byTicket && !s.ticketRead && s.dialled && s.out == "" // only a node could rule that out
+	if paidElsewhere || s.ticketMayHaveHappened(about) {
+		return true
+	}
 	if s.once == "" || s.connectedTo.IsZero() {
 		payments, unreadable := s.stored(about)
 		return len(payments) > 0 || unreadable != nil

@@ -181,7 +181,7 @@ func (s *sender) isOutdated(ctx context.Context, p *tracked) (bool, error) {
 		return false, err
 	}
 
-	fee, err := s.feeOf(account)
+	fee, err := s.feeOf(account, p.weight())
 	otherFee := p.signer != nil && fee != p.Tx().Fee && p.Tx().Kind != chain.TxEnter
 	return mayStillHappen(account, p.Tx()) && (otherFee || len(p.Rivals) > 0), err
 }
@@ -260,7 +260,7 @@ func (s *sender) raiseFee(ctx context.Context, p *tracked, tooLow bool) bool {
 // withHigherFee returns the transaction that should replace that of a payment, if there is one.
 func (s *sender) withHigherFee(ctx context.Context, p *tracked, tooLow bool) (tx *chain.Tx, ok bool) {
 	old := p.Tx()
-	mayRaise := p.signer != nil && p.signer.address == old.From && p.State.Pursued() && p.detached == nil
+	mayRaise := p.signer != nil && p.signer.account == old.From && p.State.Pursued() && p.detached == nil
 	if !mayRaise || old.Kind == chain.TxEnter || p.refusal != nil && p.Name == "" {
 		return nil, false
 	}
@@ -272,7 +272,7 @@ func (s *sender) withHigherFee(ctx context.Context, p *tracked, tooLow bool) (tx
 	if err != nil || !tooLow && !mayStillHappen(account, old) {
 		return nil, false
 	}
-	fee, err := s.feeOf(account)
+	fee, err := s.feeOf(account, p.weight())
 	if err != nil || fee <= old.Fee {
 		return nil, false
 	}

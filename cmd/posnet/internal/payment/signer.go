@@ -20,6 +20,8 @@ import (
 
 	"github.com/posnet/posnet/cmd/posnet/cli"
 	"github.com/posnet/posnet/cmd/posnet/internal/keyfile"
+	"github.com/posnet/posnet/cmd/posnet/internal/review"
+	"github.com/posnet/posnet/node/approval"
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/keys"
 	"github.com/posnet/posnet/node/settlement"
@@ -27,7 +29,8 @@ import (
 
 // signer signs for an account, with a key in this process or by a command.
 type signer struct {
-	address chain.Address
+	address chain.Address   // of the key
+	account chain.Address   // for which it signs
 	key     keys.PrivateKey // zero if there is a command
 	command string
 }
@@ -38,8 +41,24 @@ var errNoKey = errors.New("no key to sign with: give --key-file FILE, or set POS
 // signer is the one that the flags name.
 func (s *txFlags) signer(cmd *cobra.Command) (*signer, error) { return s.signerOr(cmd, s.keyFile) }
 
-// signerOr is the signer command, if there is one, or else the key in a file. A flag takes precedence over a variable.
+// signerOr is [txFlags.keyOr] for the account of --for, or else for the key's own.
 func (s *txFlags) signerOr(cmd *cobra.Command, keyFile string) (*signer, error) {
+	by, err := s.keyOr(cmd, keyFile)
+	if err != nil {
+		return nil, err
+	}
+
+	by.account = by.address
+	if s.account != "" {
+		if by.account, err = keyfile.ReadAddress(cmd, s.account); err != nil {
+			return nil, fmt.Errorf("--for: %w", err)
+		}
+	}
+	return by, nil
+}
+
+// keyOr is the signer command, if there is one, or else the key in a file. A flag takes precedence over a variable.
+func (s *txFlags) keyOr(cmd *cobra.Command, keyFile string) (*signer, error) {
 	flags := cmd.Flags()
 	byFlag := flags.Changed("signer") || flags.Changed("signer-command")
 	byVariable := os.Getenv("POSNET_SIGNER_COMMAND") != "" && !flags.Changed("key-file")
@@ -74,15 +93,31 @@ func (s *txFlags) commandSigner(cmd *cobra.Command) (*signer, error) {
 	return &signer{address: address, command: command}, nil
 }
 
-// sign returns the encoding of a transaction with a verified signature.
+// sign returns the encoding of a transaction with a verified signature for its sender.
 func (s *sender) sign(ctx context.Context, by *signer, tx *chain.Tx) ([]byte, error) {
+	ctx, sign := s.signing(ctx, by, tx.From, tx)
+	return settlement.SignFor(ctx, s.hash, tx, by.address, sign)
+}
+
+// addApproval adds a verified approval for an account to a file.
+func (s *sender) addApproval(ctx context.Context, file *approval.File, account chain.Address, by *signer) error {
+	ctx, sign := s.signing(ctx, by, account, &file.Tx)
+	return file.Sign(ctx, account, by.address, sign)
+}
+
+// signing returns the function that signs tx for an account, and the context in which to wait for it.
+func (s *sender) signing(
+	ctx context.Context, by *signer, account chain.Address, tx *chain.Tx,
+) (context.Context, settlement.Signer) {
 	if by.command == "" {
-		return settlement.Sign(ctx, s.hash, tx, settlement.KeySigner(by.key))
+		return ctx, settlement.KeySigner(by.key)
 	}
 
 	// The command is stopped when ctx ends, and must be gone with its files before this process exits.
-	return settlement.Sign(context.WithoutCancel(ctx), s.hash, tx, func(message []byte) ([]byte, error) {
-		s.describe(tx)
+	return context.WithoutCancel(ctx), func(message []byte) ([]byte, error) {
+		if err := s.describe(ctx, account, tx); err != nil {
+			return nil, err
+		}
 		output, err := s.runSigner(ctx, by.command, message, chain.Encode(tx))
 		if ctx.Err() != nil {
 			return nil, context.Cause(ctx)
@@ -91,11 +126,25 @@ func (s *sender) sign(ctx context.Context, by *signer, tx *chain.Tx) ([]byte, er
 			return nil, fmt.Errorf("--signer-command: %w", err)
 		}
 		return parseSignature(output)
-	})
+	}
 }
 
 // describe shows what is about to be signed.
-func (s *sender) describe(tx *chain.Tx) {
+func (s *sender) describe(ctx context.Context, account chain.Address, tx *chain.Tx) error {
+	if tx.Kind.Version() < chain.Version3 {
+		s.describeInLine(tx)
+		return nil
+	}
+
+	described, err := review.Of(ctx, s.client, s.assets, tx)
+	if err != nil {
+		return err
+	}
+	fmt.Fprintf(s.cmd.ErrOrStderr(), "posnet: signing for %s on chain %s:\n", account, s.hash.Short())
+	return cli.Render(s.cmd.ErrOrStderr(), "table", described, func(w io.Writer, t *review.Transaction) { t.Show(w) })
+}
+
+func (s *sender) describeInLine(tx *chain.Tx) {
 	fmt.Fprintf(s.cmd.ErrOrStderr(), "posnet: signing a %s of %s POS from %s to %s: "+
 		"memo %q, fee %s POS, nonce %d, valid until %s, chain %s\n",
 		tx.Kind, chain.FormatPOS(tx.Amount), tx.From, tx.To, tx.Memo, chain.FormatPOS(tx.Fee), tx.Nonce,

@@ -183,7 +183,7 @@ func (s *sender) ensureNonePending(a *api.Account, kept []*outbox.Entry, tx *cha
 			return fmt.Errorf("another change of this stake is in progress: wait for it, then run this again: %s", s.resumeCommand(e))
 		}
 	}
-	for nonce := a.Nonce + 1; nonce < tx.Nonce; nonce++ {
+	for nonce := a.Nonce + 1; nonce < endOfEarlier(a, tx); nonce++ {
 		if !harmless[nonce] {
 			return fmt.Errorf("transaction %d of this account was sent from elsewhere and is not final: it may change this stake, so run this again when it is", nonce)
 		}
@@ -211,7 +211,7 @@ no access to its account's key. The key is that of the validator's account. It c
 			if err != nil {
 				return err
 			}
-			r := request{signer: signer, summary: "enter", tx: chain.Tx{Kind: chain.TxEnter, To: signer.address}, changesSet: true}
+			r := request{signer: signer, summary: "enter", tx: chain.Tx{Kind: chain.TxEnter, To: signer.account}, changesSet: true}
 			r.fill = func(_ context.Context, _ *sender, a *api.Account, _ []*outbox.Entry, tx *chain.Tx) error {
 				tx.Fee = 0
 				return needVersion2(a)

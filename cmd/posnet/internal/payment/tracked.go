@@ -47,6 +47,14 @@ func (p *tracked) lostNonce() bool {
 	return o.By.Id == p.cameFirst || uint64(o.By.Tx.Fee) <= p.Tx().Fee
 }
 
+// weight is that of the payment's transaction if its signer signs it again.
+func (p *tracked) weight() uint64 {
+	if p.signer == nil {
+		return 1
+	}
+	return settlement.WeightFor(p.Tx(), p.signer.address)
+}
+
 // openState is what is known of the payment without an answer.
 func (p *tracked) openState() settlement.State {
 	if p.Open() {

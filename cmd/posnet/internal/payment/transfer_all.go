@@ -47,7 +47,7 @@ func (s *txFlags) transferAll(cmd *cobra.Command, recipient string) error {
 
 func fillAll(ctx context.Context, s *sender, a *api.Account, kept []*outbox.Entry, tx *chain.Tx) error {
 	free := uint64(a.Balance)
-	for nonce := a.Nonce + 1; nonce < tx.Nonce; nonce++ {
+	for nonce := a.Nonce + 1; nonce < endOfEarlier(a, tx); nonce++ {
 		cost, err := s.pendingCost(ctx, a, kept, nonce)
 		if err != nil {
 			return err

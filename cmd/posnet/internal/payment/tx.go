@@ -38,8 +38,19 @@ type txFlags struct {
 	force         bool
 	once          string
 	outbox        string
+	account       string // of --for
+	ticket        bool
+	out           string
+	yes           bool
 
+	byTicket       bool // the command asks for a ticket, so that the chain knows its outcome and it needs no outbox
+	keepsName      bool // it needs an outbox even so
+	ignoresTickets bool // its name gets an ordinary nonce even if the name's ticket is used
+
+	dialled     bool       // the command line was valid, and the nodes were asked
 	connectedTo chain.Hash // the genesis hash of the nodes, once it is known
+	hasVersion3 bool       // the chain is known to have protocol version 3
+	ticketRead  bool       // a node has reported the state of the ticket
 }
 
 // NewCommand returns posnet tx with its subcommands.
@@ -52,6 +63,10 @@ For a key that is elsewhere, as in a KMS or an HSM, give --signer and --signer-c
 
 The nonce and the fee are found out by asking the node. Amounts are in POS with at most six decimals. A key file
 can be given in place of its address.
+
+From protocol version 3 on, accounts can issue assets and have several keys. --for names the account for which a key signs. If one key
+is not enough, --out writes the transaction to a file, which the others sign with 'posnet tx approve'. With --ticket, the chain itself
+pays the name of --once only once, from any machine. --for, --out and the kinds of version 3 imply it for a transaction with a name.
 
 Signed transactions are kept on this machine until their outcome is known, so that a lost answer loses no payment: 'posnet tx resume'
 asks again. Exit codes: 0 final (without --wait: accepted), 1 refused, not sent or cancelled, 3 outcome unknown,
@@ -71,15 +86,17 @@ asks again. Exit codes: 0 final (without --wait: accepted), 1 refused, not sent 
 	f.BoolVarP(&s.wait, "wait", "w", false, "wait until it is final")
 	s.addOutboxFlag(f, "`directory` for signed transactions, until their outcome is known (default: posnet/outbox in XDG_STATE_HOME, or in ~/.local/state)")
 	s.addSignerFlags(f)
+	s.addApprovalFlags(f)
 
 	for _, paying := range []*cobra.Command{
 		s.transfer(), s.collect(), s.register(), s.faucet(),
 		s.withForce(s.stake()), s.withForce(s.unstake()), s.withForce(s.enter()), s.withForce(s.decide()),
+		s.issue(), s.deal(), s.keys(), s.freeze(), s.unfreeze(), s.take(), s.withForce(s.approve()),
 	} {
 		paying.RunE = s.paying(paying.RunE)
 		cmd.AddCommand(paying)
 	}
-	cmd.AddCommand(s.withForce(s.resume()), s.cancel())
+	cmd.AddCommand(s.withForce(s.resume()), s.cancel(), s.showCommand())
 	return cmd
 }
 
@@ -95,6 +112,15 @@ func (s *txFlags) addSignerFlags(f *pflag.FlagSet) {
 		"`address` of the key that --signer-command signs with, or its public key file (default: POSNET_SIGNER)")
 	f.StringVar(&s.signerCommand, "signer-command", "",
 		"shell `command` that signs the file $POSNET_MESSAGE_FILE with Ed25519 and prints the signature (default: POSNET_SIGNER_COMMAND)")
+}
+
+// addApprovalFlags adds the flags for tickets and for accounts with several keys.
+func (s *txFlags) addApprovalFlags(f *pflag.FlagSet) {
+	f.BoolVar(&s.ticket, "ticket", false, "let the chain pay the name of --once only once, from any machine and without an outbox")
+	f.StringVar(&s.account, "for", "", "`address` or key file of the account for which the key signs (default: the key's own)")
+	cli.PathVar(f, &s.out, "out", "", "send nothing, and write the signed transaction to this new `file` for 'posnet tx approve'")
+	flagvalue.RefuseEmpty(f.Lookup("for"), "sign for the key's own account")
+	flagvalue.RefuseEmpty(f.Lookup("out"), "send the transaction")
 }
 
 // paying wraps a command that makes a payment: it checks the name, and decides the exit code of errors.
@@ -145,21 +171,29 @@ func (s *txFlags) memoBytes() ([]byte, error) {
 }
 
 func (s *txFlags) transfer() *cobra.Command {
-	return &cobra.Command{
-		Use:   "transfer ADDRESS|KEYFILE POS|all",
-		Short: "Send POS to an address",
-		Long: `Send POS to an address. The amount all is the balance, less the fee and the cost of the account's pending
-transactions. It does not include stake.`,
+	var asset string
+	cmd := &cobra.Command{
+		Use:   "transfer ADDRESS|KEYFILE AMOUNT|all",
+		Short: "Send POS or another asset to an address",
+		Long: `Send POS to an address, or with --asset another asset. What its issuer sends is minted, and what it receives is burnt.
+
+The amount all is the balance of POS, less the fee and the cost of the account's pending transactions. It does not include stake.`,
 		Example: `  posnet tx transfer pos1… 1.5 --key-file alice.pem --wait
-  posnet tx transfer pos1… all --key-file alice.pem --wait`,
+  posnet tx transfer pos1… all --key-file alice.pem --wait
+  posnet tx transfer pos1… 70 --asset EURB.812.3 --once invoice-17 --for acme.pem --key-file alice.pem --out 17.json`,
 		Args: cobra.ExactArgs(2),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			if args[1] == "all" {
+			switch {
+			case asset != api.AssetPOS:
+				return s.transferAsset(cmd, args[0], args[1], asset)
+			case args[1] == "all":
 				return s.transferAll(cmd, args[0])
 			}
 			return s.payment(request{tx: chain.Tx{Kind: chain.TxTransfer}})(cmd, args)
 		},
 	}
+	cmd.Flags().StringVar(&asset, "asset", api.AssetPOS, "full `name` of the asset, such as EURB.812.3")
+	return cmd
 }
 
 func (s *txFlags) stake() *cobra.Command {
@@ -250,4 +284,13 @@ func (u *until) of(a *api.Account) (uint64, error) {
 		return client.Until(a, u.after), nil
 	}
 	return u.number, nil
+}
+
+// limited is [until.of] for a transaction that must expire.
+func (u *until) limited(a *api.Account) (uint64, error) {
+	validUntil, err := u.of(a)
+	if err == nil && validUntil == 0 {
+		return 0, errors.New("--valid-until 0: a transaction with a ticket, or of a kind of protocol version 3, must expire")
+	}
+	return validUntil, err
 }

@@ -1,0 +1,88 @@
+package review
+
+import (
+	"fmt"
+	"io"
+	"strconv"
+
+	"github.com/posnet/posnet/cmd/posnet/cli"
+	"github.com/posnet/posnet/node/assets"
+	"github.com/posnet/posnet/node/chain"
+)
+
+// Show writes rows of a table with two columns. Addresses are complete, because a lookalike of a short form is easy to make.
+func (e *Effect) Show(w io.Writer) {
+	e.showParts(w)
+	if e.Issue != nil {
+		e.Issue.show(w)
+	}
+	if e.Keys != nil {
+		e.Keys.show(w)
+	}
+	if e.Holding != nil {
+		e.showHolding(w)
+	}
+}
+
+func (e *Effect) showParts(w io.Writer) {
+	for i, p := range e.Parts {
+		lines := []string{e.asset(p.Asset).Format(uint64(p.Amount)), "from " + p.From.String(), "to   " + p.To.String()}
+		if p.Text != "" {
+			lines = append(lines, "memo "+strconv.Quote(p.Text))
+		}
+		cli.Rows(w, fmt.Sprintf("part %d", i+1), lines...)
+	}
+
+	var totals []string
+	for _, total := range e.Totals {
+		asset := e.asset(total.Asset)
+		verb := "gives"
+		if asset.Issuer == total.Account {
+			verb = "mints"
+		}
+		totals = append(totals, fmt.Sprintf("%s %s %s", total.Account, verb, asset.Format(uint64(total.Amount))))
+	}
+	cli.Rows(w, "total", totals...)
+}
+
+func (i *Issue) show(w io.Writer) {
+	cli.Row(w, "name", i.Name)
+	cli.Row(w, "decimals", i.Decimals)
+	cli.Row(w, "limit", chain.FormatAmount(uint64(i.Limit), i.Decimals))
+	cli.Row(w, "control", fmt.Sprintf("%s: %s", i.Control, assets.Powers(i.Control.String())))
+}
+
+func (k *Keys) show(w io.Writer) {
+	var keys []string
+	for _, key := range k.Keys.Keys {
+		keys = append(keys, key.String())
+	}
+
+	cli.Row(w, "account", k.Account)
+	cli.Rows(w, "new keys", keys...)
+	cli.Row(w, "needed", assets.Thresholds(k.Keys))
+	cli.Row(w, "serial", k.Serial)
+}
+
+func (e *Effect) showHolding(w io.Writer) {
+	h := e.Holding
+	switch {
+	case h.Frozen == nil:
+		cli.Row(w, "takes", e.asset(h.Asset).Format(uint64(h.Taken)))
+	case *h.Frozen:
+		cli.Row(w, "freezes", h.Asset)
+	default:
+		cli.Row(w, "unfreezes", h.Asset)
+	}
+	cli.Row(w, "holder", h.Account)
+}
+
+func (e *Effect) showAssets(w io.Writer) {
+	for _, asset := range e.Assets {
+		lines := []string{asset.Name, "issued by " + asset.Issuer.String(), assets.Powers(asset.Control)}
+		if asset.About != "" {
+			lines = append(lines, "its issuer says "+strconv.Quote(asset.About))
+		}
+		cli.Rows(w, "asset", lines...)
+	}
+}

@@ -1,0 +1,75 @@
+package review
+
+import (
+	"context"
+	"fmt"
+	"io"
+	"strconv"
+
+	"github.com/posnet/posnet/cmd/posnet/cli"
+	"github.com/posnet/posnet/cmd/posnet/internal/amounts"
+	"github.com/posnet/posnet/node/chain"
+	"github.com/posnet/posnet/node/httpapi/api"
+	"github.com/posnet/posnet/node/httpapi/client"
+)
+
+// Transaction is all that a signature agrees to.
+type Transaction struct {
+	ID         chain.Hash    `json:"id"`
+	From       chain.Address `json:"from"`
+	To         chain.Address `json:"to,omitzero"`
+	Amount     api.Units     `json:"amount,omitempty"`
+	Nonce      uint64        `json:"nonce"`
+	Fee        api.Units     `json:"fee"`
+	ValidUntil uint64        `json:"validUntil"`
+	Memo
+	*Effect
+	// Does describes, in words, a transaction about validators or rules, and a cancellation.
+	Does []string `json:"does,omitempty"`
+}
+
+// Of describes a checked transaction.
+func Of(ctx context.Context, nodes *client.Client, catalog *amounts.Catalog, tx *chain.Tx) (*Transaction, error) {
+	effect, err := EffectOf(ctx, catalog, tx)
+	if err != nil {
+		return nil, err
+	}
+	does, err := inWords(ctx, nodes, tx)
+	if err != nil {
+		return nil, err
+	}
+
+	return &Transaction{
+		ID: tx.ID(), From: tx.From, To: tx.To, Amount: api.Units(tx.Amount), Nonce: tx.Nonce, Fee: api.Units(tx.Fee),
+		ValidUntil: tx.ValidUntil, Memo: memoOf(tx.Memo), Effect: effect, Does: does,
+	}, nil
+}
+
+// Show writes rows of a table with two columns.
+func (t *Transaction) Show(w io.Writer) {
+	cli.Row(w, "transaction", t.ID)
+	cli.Row(w, "kind", t.Kind)
+	cli.Row(w, "from", t.From)
+	if t.Amount > 0 {
+		cli.Row(w, "to", t.To)
+		cli.Row(w, "amount", cli.POS(t.Amount))
+	}
+	cli.Rows(w, "effect", t.Does...)
+	t.Effect.Show(w)
+	t.showAssets(w)
+
+	if t.Text != "" {
+		cli.Row(w, "memo", strconv.Quote(t.Text))
+	}
+	cli.Row(w, "fee", fmt.Sprintf("%s, paid by %s", cli.POS(t.Fee), t.From))
+	cli.Row(w, NonceLabel(t.Nonce), t.Nonce)
+	cli.Row(w, "valid until", chain.FormatUntil(t.ValidUntil))
+}
+
+// NonceLabel is what a table calls a nonce.
+func NonceLabel(nonce uint64) string {
+	if chain.IsTicket(nonce) {
+		return "ticket"
+	}
+	return "nonce"
+}
