@@ -2,6 +2,7 @@
 # in the cache that goes at the end ($work), starts and ends of nodes with their data in $data, and rows that become JSON.
 #
 #   POSNET=FILE        the program to measure (default: built from this tree)
+#   UPGRADE=3@1        the nodes' --upgrade (default: none, because released programs know only version 2)
 #   API=28050 PEER=28010 PRIVATE=29464   first ports
 # shellcheck shell=bash
 source "$(dirname "${BASH_SOURCE[0]}")/lib.sh"
@@ -77,7 +78,7 @@ start() {
   shift
   if ((n > 0)); then peers=(--peers "127.0.0.1:$API"); fi
   "$POSNET" node --ip 127.0.0.1 --data-dir "$data/n$n" --genesis "$data/genesis.json" --api-port $((API + n)) --node-port $((PEER + n)) \
-    --private-port $((PRIVATE + n)) "${peers[@]}" "$@" >>"$data/n$n.log" 2>&1 &
+    --private-port $((PRIVATE + n)) ${UPGRADE:+--upgrade "$UPGRADE"} "${peers[@]}" "$@" >>"$data/n$n.log" 2>&1 &
   pids[n]=$!
 }
 

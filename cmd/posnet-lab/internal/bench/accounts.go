@@ -30,6 +30,14 @@ type payer struct {
 	account *api.Account // before the measurement
 	hash    chain.Hash   // of the genesis
 	params  chain.Params // of today
+	sent    uint64       // transactions signed since account was read
+}
+
+// takeNonce returns the nonce of the payer's next transaction.
+func (p *payer) takeNonce() uint64 {
+	nonce := p.account.NextNonce + p.sent
+	p.sent++
+	return nonce
 }
 
 // whereFaucets describes where to find the key of an account with money.
@@ -66,6 +74,9 @@ type accountSet struct {
 	root   [keys.SignatureSize]byte
 	keys   []keys.PrivateKey
 	nonces []uint64 // next nonce of each account
+
+	parts int           // of each deal; 0: the load consists of transfers of POS
+	asset chain.AssetID // what the deals pay
 }
 
 // derive makes the accounts from the payer's key and nonce, so that the owner of the key can derive them again.
@@ -117,7 +128,7 @@ func (s *sender) fund(ctx context.Context, budget uint64) error {
 	err := s.deliverAll(ctx, s.clients[:1], heads, "accounts that fund the others", func(stream, batch int) (txs [][]byte) {
 		for h := 0; h < heads && stream == 0 && batch == 0; h++ {
 			children := uint64(min(fundingFanout, n-h*fundingFanout))
-			txs = append(txs, a.transfer(a.key, a.account.NextNonce+uint64(h), a.address(h*fundingFanout), children*(budget+a.params.MinFee)+budget))
+			txs = append(txs, a.transfer(a.key, a.takeNonce(), a.address(h*fundingFanout), children*(budget+a.params.MinFee)+budget))
 		}
 		return txs
 	})

@@ -44,9 +44,13 @@ counts the blocks of the first node, within --duration after --warmup. The time 
 spent in the pool. --in-flight limits how many are sent and not yet seen in a block, and with that the length of the queue.
 A load of two minutes or more is also reported by the minute, to compare the last with the first.
 
+With --parts, the key issues an asset, and each transaction is a deal that pays it to so many random accounts. The other flags and
+the result then count deals, and the default of --batch is divided by the parts. The chain needs protocol version 3.
+
 The accounts are derived from the key and its nonce, and funded by it first for their transfers and fees. They keep the rest.`,
 		Example: `  posnet bench load --key-file /tmp/posnet-devnet-…/faucet.pem --target http://127.0.0.1:8050,http://127.0.0.1:8051
   posnet bench load --key-file faucet.pem --in-flight 10000
+  posnet bench load --key-file faucet.pem --parts 100 --in-flight 400
   posnet bench load --key-file faucet.pem --rate 2000 --duration 5m
   posnet bench load --key-file faucet.pem --in-flight 10000 --transfers 10000000 --duration 2h
   posnet bench load --key-file faucet.pem --accounts 1000 --output json`,
@@ -58,6 +62,7 @@ The accounts are derived from the key and its nonce, and funded by it first for 
 	f.DurationVar(&l.warmup, "warmup", 10*time.Second, "how long to send before counting")
 	f.DurationVar(&l.duration, "duration", time.Minute, "how long to count")
 	f.Uint64Var(&l.total, "transfers", 0, "end when so many are final, if that comes before --duration is over; 0: continue until then")
+	f.IntVar(&l.set.parts, "parts", 0, "send deals with so many payments each, 1 to 100; 0: transfers of POS")
 	f.IntVar(&l.streams, "streams", 2, "concurrent requests to each node")
 	f.IntVar(&l.inFlight, "in-flight", 0, "most transfers sent and not yet seen in a block, --batch or more; 0: as many as the pools take")
 	f.IntVar(&l.ahead, "signed-ahead", 0, "transfers to sign before sending, 0.3 kB each in memory; 0: as many as --rate takes, or 20000 a second, but not above 2000000. What is missing is signed on the way, at the cost of the load")
@@ -93,6 +98,9 @@ type loadResult struct {
 	cpuUse
 	Interrupted bool     `json:"interrupted,omitempty"` // ended early; the figures are valid until then
 	Waiting     *backlog `json:"leftWaiting,omitempty"` // in the pools some seconds after the end
+
+	Parts             int     `json:"parts,omitempty"` // of each deal; 0: transfers
+	PaymentsPerSecond float64 `json:"paymentsPerSecond"`
 }
 
 func showLoad(w io.Writer, r *loadResult) {
@@ -105,6 +113,9 @@ func showLoad(w io.Writer, r *loadResult) {
 	cli.Row(w, "final", fmt.Sprintf("%d in %.1f s and %s: %.0f a second", r.Final, r.Seconds, cli.Plural(int(r.Blocks), "block"), r.TxPerSecond))
 	if r.Final > r.Submitted {
 		cli.Row(w, "", "more than were taken: some were taken before the counting began")
+	}
+	if r.Parts > 0 {
+		cli.Row(w, "payments", fmt.Sprintf("%.0f a second, %d in each deal", r.PaymentsPerSecond, r.Parts))
 	}
 	cli.Row(w, "time to finality", fmt.Sprintf("p50 %.1f ms, p90 %.1f ms, p99 %.1f ms, max %.1f ms", r.Finality.P50, r.Finality.P90, r.Finality.P99, r.Finality.Max))
 	showMinutes(w, r.Minutes)
@@ -131,7 +142,12 @@ const (
 )
 
 func (l *load) check(cmd *cobra.Command) error {
+	if !cmd.Flags().Changed("batch") {
+		l.batch /= l.set.payments()
+	}
+
 	err := cmp.Or(
+		checkCount("parts", l.set.parts, 0, chain.MaxParts),
 		checkRate("rate", l.rate), checkPause("warmup", l.warmup), checkDuration("duration", l.duration), checkCount("accounts", l.accounts, 2, maxLoadAccounts),
 		checkCount("batch", l.batch, 1, maxLoadBatch), checkCount("streams", l.streams, 1, 64), checkCount("signed-ahead", l.ahead, 0, maxAhead),
 	)
@@ -146,7 +162,7 @@ func (l *load) check(cmd *cobra.Command) error {
 
 func (l *load) run(cmd *cobra.Command) error {
 	return l.withAccounts(cmd.Context(), func(ctx context.Context) error {
-		ahead := cmp.Or(l.ahead, int(min(defaultAhead, l.expected())))
+		ahead := cmp.Or(l.ahead, int(min(float64(defaultAhead/l.set.payments()), l.expected())))
 		if ahead >= reportedAhead {
 			l.progress.Note(fmt.Sprintf("signing %d transfers before the first is sent, %.1f GB in memory", ahead, float64(ahead)*aheadBytes/1e9))
 		}
@@ -154,6 +170,8 @@ func (l *load) run(cmd *cobra.Command) error {
 		l.chain.limit = l.inFlight
 		result := &loadResult{network: l.network(), Accounts: l.accounts, Rate: l.rate, InFlight: l.inFlight}
 		l.measure(ctx, result)
+		result.Parts = l.set.parts
+		result.PaymentsPerSecond = result.TxPerSecond * float64(l.set.payments())
 		if result.Final == 0 {
 			return cmp.Or(context.Cause(ctx), errors.New("nothing became final while it was counted: choose a longer --duration, or a smaller --batch for a low --rate"))
 		}
@@ -177,6 +195,11 @@ func (l *load) withAccounts(ctx context.Context, measure func(context.Context) e
 	defer l.fail(nil)
 	watching.Go(func() { l.fail(l.chain.run(ctx)) })
 	l.strict = true
+	if l.set.parts > 0 {
+		if err := l.distributeAsset(ctx); err != nil {
+			return fmt.Errorf("issue and mint an asset: %w", err)
+		}
+	}
 	if err := l.fund(ctx, budget); err != nil {
 		return fmt.Errorf("fund the accounts: %w", err)
 	}
@@ -206,10 +229,11 @@ func (l *load) budget(ctx context.Context) (uint64, error) {
 	each := uint64(min(max(l.expected(), float64(l.ahead)), maxExpected))/uint64(l.accounts) + 1
 	each = 4*each + 64                          // random choice is uneven, and more may be signed while sending
 	each += 2 * (l.idle/uint64(l.accounts) + 1) // streams share the idle accounts unevenly
-	need := (each + 2) * (1 + p.params.MinFee)
+	cost := 1 + p.params.MinFee*uint64(l.set.payments())
+	need := (each + 2) * cost
 	if have := uint64(p.account.Balance); have/need < uint64(l.accounts) {
 		return 0, fmt.Errorf("%s has %s: %d accounts need %s each; use fewer --accounts, or a shorter --duration",
 			chain.Address(p.key.Public()), cli.POS(p.account.Balance), l.accounts, chain.FormatPOS(need))
 	}
-	return each * (1 + p.params.MinFee), nil
+	return each * cost, nil
 }

@@ -24,8 +24,8 @@ type txQueue struct {
 
 // plannedTx is a transfer that is not signed yet.
 type plannedTx struct {
-	from, to int
-	nonce    uint64
+	from  int
+	nonce uint64
 }
 
 // sequence is a signed batch: a CBOR sequence of byte strings. It has no pointers, which the garbage collector would follow.
@@ -33,7 +33,7 @@ type sequence []byte
 
 func (s sequence) split() (txs [][]byte) {
 	for len(s) > 0 {
-		_, rest, err := chain.CutBytes(s, chain.MaxTxBytes)
+		_, rest, err := chain.CutBytes(s, chain.MaxTxBytesV3)
 		if err != nil {
 			panic(err) // it was encoded here
 		}
@@ -66,11 +66,8 @@ func (s *txQueue) waitUntilDue(ctx context.Context, began time.Time, rate float6
 // plan plans the next batch of a stream.
 func (s *txQueue) plan(stream int) (orders []plannedTx) {
 	for range s.size {
-		from, to := stream+s.streams()*rand.IntN(s.accountsOf(stream)), rand.IntN(len(s.accounts.keys)-1)
-		if to >= from {
-			to++ // any other account
-		}
-		orders = append(orders, plannedTx{from, to, s.accounts.nonces[from]})
+		from := stream + s.streams()*rand.IntN(s.accountsOf(stream))
+		orders = append(orders, plannedTx{from, s.accounts.nonces[from]})
 		s.accounts.nonces[from]++
 	}
 	return orders
@@ -78,7 +75,7 @@ func (s *txQueue) plan(stream int) (orders []plannedTx) {
 
 func (s *txQueue) sign(orders []plannedTx) (batch sequence) {
 	for _, o := range orders {
-		batch = append(batch, s.accounts.transfer(s.accounts.keys[o.from], o.nonce, s.accounts.address(o.to), 1)...)
+		batch = append(batch, s.accounts.randomPayment(o.from, o.nonce)...)
 	}
 	return batch
 }
