@@ -128,19 +128,12 @@ func guide(t *testing.T, page string) (scripts []string, typed func(script strin
 			t.Skip(err)
 		}
 	}
-	text, err := os.ReadFile("../../docs/" + page)
-	if err != nil {
-		t.Fatal(err)
-	}
 	root, err := filepath.Abs("../..")
 	if err != nil {
 		t.Fatal(err)
 	}
-	dir, bin := t.TempDir(), t.TempDir()
+	dir, bin := t.TempDir(), posnetDir(t)
 	d := startDevnet(t, filepath.Join(dir, "net"), 4)
-	if err := os.WriteFile(filepath.Join(bin, "posnet"), []byte("#!/bin/sh\n"+clitest.AsPosnet+"=1 exec "+os.Args[0]+` "$@"`+"\n"), 0o700); err != nil {
-		t.Fatal(err)
-	}
 	typed = func(script string) *exec.Cmd {
 		script = strings.NewReplacer("http://127.0.0.1:8050", d.urls[0], "go run ./examples/shop", "go run -C "+root+" ./examples/shop --nodes "+d.urls[0],
 			"--key-file shop.pem --supplier", "--key-file "+dir+"/shop.pem --supplier", "--data shop-data", "--data "+dir+"/shop-data",
@@ -153,13 +146,36 @@ func guide(t *testing.T, page string) (scripts []string, typed func(script strin
 		c.Env = append(os.Environ(), "PATH="+bin+":"+os.Getenv("PATH"), "POSNET_NODE="+d.urls[0], "XDG_STATE_HOME="+dir)
 		return c
 	}
-	for _, block := range strings.Split(string(text), "\n```sh\n")[1:] {
-		script, _, _ := strings.Cut(block, "\n```")
+	for _, script := range codeBlocks(t, page, "sh") {
 		if !strings.HasPrefix(script, "posnet devnet") { // which runs already
 			scripts = append(scripts, script)
 		}
 	}
 	return scripts, typed
+}
+
+// codeBlocks returns the blocks of a page of the manual that are in one language.
+func codeBlocks(t *testing.T, page, language string) (blocks []string) {
+	t.Helper()
+	text, err := os.ReadFile("../../docs/" + page)
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, rest := range strings.Split(string(text), "\n```"+language+"\n")[1:] {
+		block, _, _ := strings.Cut(rest, "\n```")
+		blocks = append(blocks, block)
+	}
+	return blocks
+}
+
+// posnetDir returns a directory for PATH, in which the test program is named posnet.
+func posnetDir(t *testing.T) string {
+	t.Helper()
+	bin := t.TempDir()
+	if err := os.WriteFile(filepath.Join(bin, "posnet"), []byte("#!/bin/sh\n"+clitest.AsPosnet+"=1 exec "+os.Args[0]+` "$@"`+"\n"), 0o700); err != nil {
+		t.Fatal(err)
+	}
+	return bin
 }
 
 // sellsWhileItRuns starts the shop, pays it, and waits until it reports the payment.

@@ -1,0 +1,85 @@
+//go:build !race || full
+
+package main
+
+import (
+	"context"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"strconv"
+	"strings"
+	"syscall"
+	"testing"
+	"time"
+
+	"github.com/posnet/posnet/hack/testing/clitest"
+	"github.com/posnet/posnet/hack/testing/pgtest"
+)
+
+// All commands of the guide run in one shell. Only the ports and the address of the database differ.
+func TestTheGuideToInvoicesWorks(t *testing.T) {
+	t.Parallel()
+	database := pgtest.New(t)
+	ports := freePorts(t, 8)
+	script := strings.NewReplacer(
+		"8010", strconv.Itoa(ports),
+		"8050", strconv.Itoa(ports+4),
+		"postgres://user:password@localhost/books", "'"+database.URL()+"'",
+	).Replace(strings.Join(codeBlocks(t, "invoices.md", "sh"), "\n"))
+
+	psql := database.Psql(t.Context()).Path
+	said := runWithJobs(t, script, posnetDir(t), filepath.Dir(psql))
+
+	words := func(text string) string { return strings.Join(strings.Fields(text), " ") }
+	clitest.Shows(t, words(said), "closing balance 6349.50", words(codeBlocks(t, "invoices.md", "text")[0]))
+
+	balances := database.Must(t, "SELECT units FROM posnet.balances WHERE asset <> 'POS' ORDER BY asset, units")
+	if got, want := strings.Join(balances, " "), "-1000000 57050 308000 634950 -5 5"; got != want {
+		t.Errorf("the balances of euros and steel are %s, want %s", got, want)
+	}
+}
+
+func TestTheExampleOfTheREADMEWorks(t *testing.T) {
+	t.Parallel()
+	if testing.Short() {
+		t.Skip("starts a devnet")
+	}
+	const accounts = `for name in bank acme mill; do
+  posnet keys generate --out $name.pem
+  posnet tx transfer $name.pem 1 --key-file net/faucet.pem --wait
+done
+`
+	const balances = `
+posnet query balances acme.pem -o json | jq -c '[.balances[] | select(.asset != "POS") | .amount]'`
+
+	scripts, typed := guide(t, "../README.md")
+	out, err := typed(accounts + scripts[0] + balances).CombinedOutput()
+	if err != nil {
+		t.Fatalf("%v\n%s", err, out)
+	}
+	clitest.Shows(t, string(out), `["90000","5"]`)
+}
+
+// runWithJobs runs a script in an empty directory, with more directories on PATH, and then ends its background jobs.
+func runWithJobs(t *testing.T, script string, path ...string) string {
+	t.Helper()
+	ctx, cancel := context.WithTimeout(t.Context(), 5*patience)
+	defer cancel()
+
+	shell := exec.CommandContext(ctx, "bash", "-euo", "pipefail", "-c", script)
+	shell.Dir = t.TempDir()
+	shell.Env = append(os.Environ(), "PATH="+strings.Join(path, ":")+":"+os.Getenv("PATH"), "XDG_STATE_HOME="+shell.Dir)
+	shell.SysProcAttr = &syscall.SysProcAttr{Setpgid: true}
+	shell.WaitDelay = time.Second
+
+	out, err := shell.CombinedOutput()
+	if shell.Process != nil {
+		_ = syscall.Kill(-shell.Process.Pid, syscall.SIGKILL) // after a success, no job is left
+	}
+	t.Logf("%s", out)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return string(out)
+}
