@@ -32,6 +32,7 @@ func (s *scene) audit() {
 	}
 	s.auditSignatures()
 	s.deliverLate()
+	s.auditDeals()
 	final := s.finalTransactions()
 	s.auditAtMostOnce(payments, final)
 	for _, c := range payments {
@@ -48,8 +49,11 @@ func (s *scene) audit() {
 
 func (s *scene) auditSignatures() {
 	for _, seen := range s.journal.sightings() {
-		tx := seen.tx
-		if !ed25519.Verify(tx.Tx.From[:], chain.TxMessage(s.genesis, &tx.Tx), tx.Signature[:]) {
+		valid := len(seen.tx.Signers()) > 0
+		seen.tx.EachSignature(s.genesis, seen.id, func(by chain.Signer, message []byte, signature chain.Signature) {
+			valid = valid && ed25519.Verify(by.Key[:], message, signature[:])
+		})
+		if !valid {
 			s.t.Errorf("transaction %s was sent with a signature that is invalid on this chain", seen.id)
 		}
 	}

@@ -60,6 +60,12 @@ type operation struct {
 	Limit     int             `json:"limit,omitempty"`
 	Order     string          `json:"order,omitempty"`
 
+	Ticket bool   `json:"ticket,omitempty"`
+	Asset  string `json:"asset,omitempty"`
+	For    string `json:"for,omitempty"`
+	Parts  []part `json:"parts,omitempty"`
+	File   string `json:"file,omitempty"`
+
 	flags []string // for the command line
 }
 
@@ -72,6 +78,10 @@ type report struct {
 	Events  []followed `json:"events"`
 	Code    string     `json:"code"`
 	Message string     `json:"message"`
+
+	File    string `json:"file"`
+	Missing uint64 `json:"missing"`
+	Address string `json:"address"`
 
 	Rows      []row  `json:"rows"`
 	Cursor    string `json:"cursor"`
@@ -122,6 +132,7 @@ type call struct {
 	what         string
 	from         chain.Address
 	order        *order // nil unless it pays
+	deal         *deal  // nil unless it makes a deal
 	began, ended time.Time
 	done         chan struct{}
 }
@@ -213,9 +224,16 @@ func (c *caller) start(what string, o *order, do func() report) *call {
 
 // pay starts a payment. Only the command line takes flags.
 func (c *caller) pay(o order, flags ...string) *call {
-	op := operation{
-		Op: "pay", Name: o.name, To: o.to.String(), Amount: strconv.FormatUint(o.amount, 10), Memo: o.memo, flags: flags,
-	}
+	return c.payWith(o, operation{flags: flags})
+}
+
+// payWith starts a payment with the options in op.
+func (c *caller) payWith(o order, op operation) *call {
+	op.Op = "pay"
+	op.Name = o.name
+	op.To = o.to.String()
+	op.Amount = strconv.FormatUint(o.amount, 10)
+	op.Memo = o.memo
 	return c.start(fmt.Sprintf("pay %q", o.name), &o, func() report { return c.perform(op) })
 }
 

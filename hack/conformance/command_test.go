@@ -4,6 +4,7 @@ package conformance
 
 import (
 	"bytes"
+	"cmp"
 	"encoding/json"
 	"fmt"
 	"os"
@@ -13,7 +14,6 @@ import (
 	"strings"
 	"time"
 
-	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/httpapi/api"
 )
 
@@ -34,10 +34,14 @@ type output struct {
 // performCommand does with the command line what a driver does with a library.
 func (c *caller) performCommand(op operation) report {
 	switch op.Op {
-	case "pay":
+	case "pay", "deal":
 		return c.payByCommand(op)
 	case "balance":
 		return c.run("query", "account", op.Address).report(succeeded, errored)
+	case "cancel":
+		return c.runTx("cancel", op.Name, "--ticket", "--wait").report(cancelled, refused)
+	case "propose", "approve", "send":
+		return c.fileByCommand(op)
 	default:
 		return c.followByCommand(op)
 	}
@@ -46,8 +50,7 @@ func (c *caller) performCommand(op operation) report {
 func (c *caller) timeout() time.Duration { return time.Duration(c.TimeoutMs) * time.Millisecond }
 
 func (c *caller) payByCommand(op operation) report {
-	amount, _ := strconv.ParseUint(op.Amount, 10, 64)
-	args := []string{"transfer", op.To, chain.FormatPOS(amount), "--once", op.Name, "--memo", op.Memo, "--wait"}
+	args := append(op.paymentArguments(), "--wait")
 	deadline := time.Now().Add(c.timeout())
 	for {
 		out := c.runTx(append(args, op.flags...)...)
@@ -135,14 +138,18 @@ func (c *caller) run(args ...string) output {
 // report translates a command's output, given the results that exit codes 0 and 1 stand for.
 func (out output) report(success, failure string) report {
 	var shown struct {
-		ID, Status, Balance string
-		Height              uint64
-		Error               struct{ Code string }
+		ID, UsedBy, Status, Balance string
+		Missing                     []struct{ More uint64 }
+		Height                      uint64
+		Error                       struct{ Code string }
 	}
 	_ = json.Unmarshal([]byte(out.stdout), &shown) // the exit code decides
 	r := report{
-		TxID: shown.ID, Balance: shown.Balance, Height: shown.Height, Code: shown.Error.Code,
+		TxID: cmp.Or(shown.UsedBy, shown.ID), Balance: shown.Balance, Height: shown.Height, Code: shown.Error.Code,
 		Message: strings.TrimSpace(out.stderr),
+	}
+	for _, account := range shown.Missing {
+		r.Missing += account.More
 	}
 
 	switch {

@@ -149,9 +149,10 @@ func submitted(body []byte) *chain.SignedTx {
 			From, To                       chain.Address
 			Nonce, Amount, Fee, ValidUntil json.Number
 			Memo                           string
-			MemoHex                        api.Bytes
+			MemoHex, Payload               api.Bytes
 		}
 		Signature chain.Signature
+		Approvals []chain.Approval
 	}
 	if json.Unmarshal(body, &form) != nil {
 		return nil
@@ -166,8 +167,8 @@ func submitted(body []byte) *chain.SignedTx {
 		return value
 	}
 	f := form.Tx
-	return &chain.SignedTx{Signature: form.Signature, Tx: chain.Tx{
+	return &chain.SignedTx{Signature: form.Signature, Approvals: form.Approvals, Tx: chain.Tx{
 		Kind: f.Kind, From: f.From, Nonce: number(f.Nonce), To: f.To, Amount: number(f.Amount), Fee: number(f.Fee),
-		ValidUntil: number(f.ValidUntil), Memo: append([]byte(f.Memo), f.MemoHex...),
+		ValidUntil: number(f.ValidUntil), Memo: append([]byte(f.Memo), f.MemoHex...), Payload: f.Payload,
 	}}
 }

@@ -104,7 +104,16 @@ type scenario struct {
 var scenarios = slices.Concat(
 	nameScenarios, replacementScenarios, refusalScenarios, feeScenarios, outboxScenarios, failoverScenarios,
 	chainScenarios, readScenarios, bookScenarios, accessScenarios, signerScenarios, commandScenarios, guardScenarios,
+	sampled(ticketScenarios), sampled(ticketFaultScenarios), sampled(dealScenarios), sampled(approvalScenarios),
 )
+
+// sampled keeps only the first scenario of a list if SHORT is set, unless RUN selects tests.
+func sampled(list []scenario) []scenario {
+	if os.Getenv("SHORT") != "" && os.Getenv("RUN") == "" {
+		return list[:1]
+	}
+	return list
+}
 
 func TestScenarios(t *testing.T) {
 	t.Parallel()

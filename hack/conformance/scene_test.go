@@ -91,8 +91,10 @@ func (s *scene) use(validator *node) {
 }
 
 // ownChain moves the scene to a new chain, which it may stop and change.
-func (s *scene) ownChain() {
-	validator, err := found(s.dir, "own", append(funding(s.payer), "--max-idle", "250ms")...)
+func (s *scene) ownChain() { s.foundChain(nil, "--max-idle", "250ms") }
+
+func (s *scene) foundChain(nodeFlags []string, genesisFlags ...string) {
+	validator, err := found(s.dir, "own", nodeFlags, append(funding(s.payer), genesisFlags...)...)
 	if validator != nil {
 		s.t.Cleanup(validator.stop)
 	}

@@ -27,13 +27,14 @@ const (
 // world has the nodes that all tests share. No test changes them, other than by the transactions of its own accounts.
 type world struct {
 	dir    string
-	payers chan keys.PrivateKey // unused accounts, with funds in the genesis of both chains
+	payers chan keys.PrivateKey // unused accounts, with funds in the genesis of every chain
 
-	main      *node // the only validator
+	main      *node // the only validator of a chain of protocol version 2
 	noHistory *node // follows main without an index of accounts
 	cutOff    *node // has no peers, and so stays at the genesis
 	foreign   *node // the validator of another chain
 	unborn    *node // waits for its genesis
+	version3  *node // the validator of a chain of protocol version 3, whose blocks follow the clock
 }
 
 func (w *world) start(accounts int) (err error) {
@@ -52,17 +53,20 @@ func (w *world) start(accounts int) (err error) {
 
 	// Blocks are a day ahead of the clock. A client that is not shown the time of the last block therefore signs a
 	// transaction that has expired already. Such a chain also makes no empty blocks.
-	tomorrow := time.Now().Add(24 * time.Hour).UTC().Format(time.RFC3339)
-	flags := slices.Concat(funded, []string{"--time", tomorrow})
-	w.main, err = found(w.dir, "main", flags...)
+	flags := slices.Concat(funded, dayAhead())
+	w.main, err = found(w.dir, "main", nil, flags...)
 	if err != nil {
 		return err
 	}
-	w.foreign, err = found(w.dir, "foreign", flags...)
+	w.foreign, err = found(w.dir, "foreign", nil, flags...)
 	if err != nil {
 		return err
 	}
 	w.foreign.foreign = true
+	w.version3, err = found(w.dir, "version3", withVersion3, funded...)
+	if err != nil {
+		return err
+	}
 
 	w.noHistory = w.main.sibling(w.dir, "no-history", "--history=false", "--peers", w.main.address)
 	w.cutOff = w.main.sibling(w.dir, "cut-off")
@@ -78,7 +82,7 @@ func (w *world) start(accounts int) (err error) {
 }
 
 func (w *world) close() {
-	for _, n := range []*node{w.main, w.noHistory, w.cutOff, w.foreign, w.unborn} {
+	for _, n := range []*node{w.main, w.noHistory, w.cutOff, w.foreign, w.unborn, w.version3} {
 		if n != nil {
 			n.stop()
 		}
@@ -86,10 +90,18 @@ func (w *world) close() {
 	os.RemoveAll(w.dir)
 }
 
+// withVersion3 are the flags of a node whose chain begins with protocol version 3.
+var withVersion3 = []string{"--upgrade", "3@1"}
+
+// dayAhead are the flags of `posnet genesis create` for a chain that begins tomorrow.
+func dayAhead() []string {
+	return []string{"--time", time.Now().Add(24 * time.Hour).UTC().Format(time.RFC3339)}
+}
+
 // found starts a chain with one validator.
-func found(dir, name string, genesisFlags ...string) (*node, error) {
+func found(dir, name string, nodeFlags []string, genesisFlags ...string) (*node, error) {
 	n := &node{name: name, dir: filepath.Join(dir, name)}
-	n.flags = []string{"--genesis", n.genesisFile()}
+	n.flags = append([]string{"--genesis", n.genesisFile()}, nodeFlags...)
 	if err := runPosnet("init", "--data-dir", n.dir); err != nil {
 		return nil, err
 	}
