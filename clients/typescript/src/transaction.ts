@@ -8,7 +8,10 @@ import type * as api from "./api.js";
 const expiry = 3_600_000;
 const expiryBlocks = 20_000;
 
-const kinds = { transfer: 1n, register: 2n, stake: 3n, adjust: 4n, enter: 5n, decide: 6n };
+const kinds = {
+  transfer: 1n, register: 2n, stake: 3n, adjust: 4n, enter: 5n, decide: 6n,
+  deal: 7n, issue: 8n, keys: 9n, freeze: 10n, take: 11n,
+};
 
 /** The unsigned body of a transaction; amounts are in base units. */
 export interface Body {
