@@ -163,7 +163,7 @@ func (n *Network) checkChain(file *approval.File) error {
 // Send sends a complete file and returns when its payments are final, with the results of [Network.Pay]. Anyone may call
 // it, any number of times. An incomplete file is refused with the code not_agreed, and an old one with [ErrExpired].
 //
-// Whoever holds a refused file can still make it final until it expires. Only [Network.Cancel] prevents that.
+// Anyone who holds a refused file can still make it final until it expires. Only [Network.Cancel] prevents that.
 func (n *Network) Send(ctx context.Context, file *approval.File) (*Receipt, error) {
 	if err := n.checkChain(file); err != nil {
 		return nil, err

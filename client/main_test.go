@@ -26,6 +26,9 @@ func (e eager) Submit(ctx context.Context, raw []byte) (chain.Hash, error) {
 	return id, err
 }
 
+// nodeURL is a chain of protocol version 3 for the examples, on which customer.pem has funds too.
+var nodeURL string
+
 // The example runs as it is read, so it finds a node and a key where a program would.
 func TestMain(m *testing.M) {
 	code, err := run(m)
@@ -58,5 +61,13 @@ func run(m *testing.M) (int, error) {
 	if err := os.Setenv("POSNET_NODE", web.URL); err != nil {
 		return 0, err
 	}
+
+	version3, err := httpapi.New(eager{httpapitest.NewVersion3(&testing.T{})}, httpapi.Options{})
+	if err != nil {
+		return 0, err
+	}
+	second := httptest.NewServer(version3.Handler())
+	defer second.Close()
+	nodeURL = second.URL
 	return m.Run(), nil
 }

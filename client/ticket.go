@@ -152,7 +152,7 @@ func (c *ticketCall) send(ctx context.Context) (*api.UsedBy, error) {
 	return nil, nil
 }
 
-// failure is the error of a call that cannot go on. It is a refusal only if no transaction with the ticket is known
+// failure is the error of a call that cannot continue. It is a refusal only if no transaction with the ticket is known
 // that may still become final.
 func (c *ticketCall) failure(cause error) error {
 	heldMayHappen := c.held != nil && !c.held.unaccepted && !c.expired

@@ -26,7 +26,7 @@ func (c *ticketCall) prepare(ctx context.Context, state ticketState) error {
 	case err != nil:
 		return c.abandon(ctx, err)
 	case tx == nil && c.refusal != nil:
-		return c.failure(c.refusal)
+		return c.awaitEqual(ctx, state.Pending)
 	case tx == nil:
 		return nil
 	}
@@ -43,11 +43,31 @@ func (c *ticketCall) prepare(ctx context.Context, state ticketState) error {
 	return nil
 }
 
+// awaitEqual ends a refused call, unless another machine's transaction with the same payments is pending: a pool holds
+// only one transaction for a ticket. It then waits for one answer about that transaction, and the call continues.
+func (c *ticketCall) awaitEqual(ctx context.Context, pending *api.Transaction) error {
+	if !c.isMadeBy(pending) {
+		return c.failure(c.refusal)
+	}
+
+	_, err := c.node.Poll(ctx, chain.Encode(settlement.SignedOf(&pending.Tx)))
+	if err != nil {
+		return unknown(fmt.Errorf("wait for transaction %s, which has its ticket: %w", pending.Id, err))
+	}
+	c.refusal = nil
+	return nil
+}
+
+// isMadeBy reports whether a pending transaction, which may be nil, makes the order's payments.
+func (o *order) isMadeBy(pending *api.Transaction) bool {
+	return pending != nil && settlement.SamePayments(settlement.TxOf(&pending.Tx), &o.want)
+}
+
 var errNoTickets = errors.New("tickets, assets and deals need protocol version 3, which this chain has not reached")
 
 // otherPayment is the error of an order whose name the outbox holds for another one.
 func (c *ticketCall) otherPayment(pending *api.Transaction) error {
-	if pending != nil && settlement.SamePayments(settlement.TxOf(&pending.Tx), &c.want) {
+	if c.isMadeBy(pending) {
 		return unknown(errors.New("it is pending, but the outbox holds its name for another payment"))
 	}
 	return ErrOtherPayment

@@ -29,6 +29,16 @@ var ticketScenarios = []scenario{
 		s.expect(s.machine().payByTicket(o), paid)
 	})},
 
+	{"a ticket that another machine has pending is awaited", allClients, onVersion3(func(s *scene) {
+		o := s.order("order-1")
+		id := s.byHand(s.ticketTransfer(o))
+		rivals := func(r *request) bool { return submissions(r) && r.tx.Tx.ID() != id }
+		pool := on(rivals, s.chain.refusing(lowFee), s.honest)
+		s.front.become(on(first(3, ticketReads), edited(s.honest, pendingTicket), pool))
+
+		s.expect(s.machine().payByTicket(o), paid)
+	})},
+
 	{"a ticket that another payment uses first is refused", allClients, onVersion3(func(s *scene) {
 		o := s.order("order-1")
 		other := s.ticketTransfer(o)

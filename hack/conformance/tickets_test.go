@@ -108,6 +108,14 @@ func prunedTicket(body object) {
 	}
 }
 
+// pendingTicket edits the record of a used ticket as if its transaction still waited in the pool.
+func pendingTicket(ticket object) {
+	final := ticket["usedBy"].(object)["transaction"].(object)
+	delete(ticket, "usedBy")
+	ticket["status"] = "pending"
+	ticket["pending"] = object{"id": final["id"], "status": "pending", "tx": final["tx"]}
+}
+
 // expectOnlyTicket fails if a transaction was sent without the ticket of a name.
 func (s *scene) expectOnlyTicket(name string) {
 	s.t.Helper()

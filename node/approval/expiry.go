@@ -17,7 +17,7 @@ const (
 )
 
 // ErrLongExpiry means that an account would give under an expiry that it has not accepted. Only the sender can cancel a
-// transaction, and whoever holds the complete file can send it until then.
+// transaction, and any holder of the complete file can send it until then.
 var ErrLongExpiry = errors.New("the transaction is valid for more than two hours, and only its sender can cancel it")
 
 // Validity is for how long a new file should be valid: seven days, or an hour if an account other than the sender gives.
@@ -36,7 +36,7 @@ func CheckExpiry(tx *chain.Tx, account chain.Address, now time.Time, accepted ui
 		return nil
 	}
 
-	isTime := tx.ValidUntil >= chain.FirstTime // nobody can tell when a height is reached
+	isTime := tx.ValidUntil >= chain.FirstTime // the time of a future height is unknown
 	soon := isTime && tx.ValidUntil <= uint64(now.Add(longestOption).UnixMilli())
 	covered := isTime == (accepted >= chain.FirstTime) && tx.ValidUntil <= accepted
 	if tx.ValidUntil != 0 && (soon || covered) {

@@ -1,7 +1,7 @@
 // Package approval reads, writes and completes the file in which a transaction collects its approvals.
 //
-// The file holds a genesis hash, the encoded transaction and the signatures, and nothing that describes them: whoever
-// shows a file must show its bytes. docs/api.md, "Approval files", specifies the format for all clients.
+// The file holds a genesis hash, the encoded transaction and the signatures, and nothing that describes them: a program
+// that shows a file must show its bytes. docs/api.md, "Approval files", specifies the format for all clients.
 package approval
 
 import (

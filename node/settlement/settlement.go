@@ -150,6 +150,15 @@ func TxOf(described *api.Tx) *chain.Tx {
 	return tx
 }
 
+// SignedOf is [TxOf] with the signature and the approvals, which it does not verify.
+func SignedOf(described *api.Tx) *chain.SignedTx {
+	signed := &chain.SignedTx{Tx: *TxOf(described), Signature: described.Signature}
+	for _, a := range described.ApprovalList() {
+		signed.Approvals = append(signed.Approvals, chain.Approval{Account: a.Account, Key: a.Key, Signature: a.Signature})
+	}
+	return signed
+}
+
 // Equal reports whether two transactions are the same payment for the recipient.
 func Equal(a, b *chain.Tx) bool {
 	return a.Kind == b.Kind && a.To == b.To && a.Amount == b.Amount && bytes.Equal(a.Memo, b.Memo) && bytes.Equal(a.Payload, b.Payload)
