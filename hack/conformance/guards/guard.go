@@ -1,5 +1,7 @@
 package main
 
+import "slices"
+
 const (
 	typeScriptDir = "clients/typescript/"
 	pythonDir     = "clients/python/"
@@ -42,7 +44,7 @@ type row struct {
 }
 
 func allRows() (rows []row) {
-	for _, g := range table {
+	for _, g := range slices.Concat(table, ticketGuards) {
 		for _, r := range g.removals {
 			rows = append(rows, row{g.name, g.scenario, r})
 		}
