@@ -255,3 +255,23 @@ func TestThePoolFollowsTheUpgradeToVersion3(t *testing.T) {
 	m.commit(encodings(m.selected())...)
 	m.selects()
 }
+
+// On a chain without idle blocks, a selection below minTxs makes no block, and the deals would never pay their fees.
+func TestLargeDealsLeaveRoomForTheLeastNumberOfTransactions(t *testing.T) {
+	t.Parallel()
+	m := newMarket(t, plenty, mempool.Config{})
+	large := deal(acme, slices.Repeat([]chain.Part{part(acme, mill, chain.POS, 1)}, chain.MaxParts)...)
+	first := m.add(large)
+	second := m.add(large)
+	m.add(large)
+
+	limits := mempool.Limits{Txs: 10, Bytes: 2*len(first.Raw) + 100, Weight: 1000, MinTxs: 3}
+	if got := m.pool.SelectWithin(limits); !slices.Equal(got, []*mempool.Tx{first, second}) {
+		t.Errorf("got the nonces %v, want the two deals that fit", nonces(got))
+	}
+
+	want := []*mempool.Tx{first, m.add(transfer(mill, shop, 1, 1, 10)), m.add(transfer(mill, shop, 2, 1, 10))}
+	if got := m.pool.SelectWithin(limits); !slices.Equal(got, want) {
+		t.Errorf("got the nonces %v, want %v", nonces(got), nonces(want))
+	}
+}

@@ -28,10 +28,27 @@ func (p *Pool) Select(maxTxs, maxBytes int) []*Tx {
 // SelectWithin returns executable transactions for the next block. Applied in this order to the decided state, each finds its
 // nonce next or its ticket unused, and unless [Stats].Overriding ones are among them, all that it takes. The higher fee per weight
 // goes first, then the earlier arrival. The pool keeps them until [Pool.Committed].
-func (p *Pool) SelectWithin(left Limits) []*Tx {
+func (p *Pool) SelectWithin(limits Limits) []*Tx {
 	p.mu.RLock()
 	defer p.mu.RUnlock()
 
+	best := p.selectReserving(limits, 0)
+	if len(best) >= min(limits.MinTxs, p.ready) {
+		return best
+	}
+
+	// A few large deals fill the block. If it needs MinTxs to be valid, they would stop the chain at no cost.
+	if more := p.selectReserving(limits, transferBytes); len(more) >= limits.MinTxs {
+		return more
+	}
+	return best
+}
+
+// transferBytes is enough for any plain transfer in a block.
+const transferBytes = 200 + chain.MaxMemoBytes
+
+// selectReserving keeps reserve bytes for each transaction that is still missing to MinTxs.
+func (p *Pool) selectReserving(left Limits, reserve int) []*Tx {
 	next := p.candidates()
 	out := make([]*Tx, 0, max(0, min(left.Txs, p.ready)))
 	for len(next.items) > 0 && len(out) < left.Txs {
@@ -39,7 +56,8 @@ func (p *Pool) SelectWithin(left Limits) []*Tx {
 		tx := first.txs[0]
 		size := len(tx.Raw) + blockOverhead
 		lightEnough := tx.weight <= left.Weight || len(out) < max(left.MinTxs, 1)
-		fits := size <= left.Bytes && lightEnough
+		leavesRoom := size <= reserve || size+reserve*(left.MinTxs-len(out)-1) <= left.Bytes
+		fits := size <= left.Bytes && lightEnough && leavesRoom
 		if fits {
 			left.Bytes -= size
 			left.Weight -= tx.weight
