@@ -12,6 +12,9 @@ const hold = 2_000;
 /** The least time between two waiting requests, in case a node or a proxy does not wait. */
 const shortestHold = 100;
 
+/** A transaction, and the JSON that submits it. */
+export type Sendable = Pick<Signed, "id" | "body"> & { request: object };
+
 /** What a delivery needs from its payment. */
 export interface Sender {
   nodes: Nodes;
@@ -40,11 +43,11 @@ export class Delivery {
   /** Whether a node may have accepted the payment. It never becomes false again. */
   mayBeAccepted: boolean;
 
-  readonly #signed: Signed;
+  readonly #signed: Sendable;
   readonly #sender: Sender;
   #firstReply: Reply<Outcome> | undefined;
 
-  constructor(signed: Signed, sender: Sender) {
+  constructor(signed: Sendable, sender: Sender) {
     this.#signed = signed;
     this.#sender = sender;
     this.mayBeAccepted = sender.mayBeAccepted;

@@ -6,7 +6,7 @@ import { PosnetError, reason } from "./errors.js";
 const transactionRefusals = [
   "malformed", "too_large", "wrong_signature", "bad_nonce", "nonce_gap", "insufficient_balance", "fee_too_low",
   "expired", "pool_full", "not_a_validator", "already_registered", "key_in_use", "bad_key", "bad_proof", "supply",
-  "last_validator", "no_entry", "not_entitled", "bad_params", "unknown_kind",
+  "last_validator", "no_entry", "not_entitled", "bad_params", "unknown_kind", "not_agreed", "no_asset", "frozen",
 ];
 
 /** The codes with which a node rejects a request before it reads the transaction. */

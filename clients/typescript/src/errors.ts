@@ -13,6 +13,10 @@ export class PosnetError extends Error {
      * - `other_payment`: the name belongs to a different payment.
      * - `bad_outbox`: the outbox did not keep what it was given.
      * - `signer_failed`: the signer threw an error, was too late, or returned an invalid signature.
+     * - `already_paid`: a payment has used the ticket that was to be cancelled.
+     * - `no_ticket`: the outbox holds the name with an ordinary nonce, which `cancel` cannot stop.
+     * - `not_asked`: the approval would not count.
+     * - `long_expiry`: the account would give under an expiry that it has not accepted.
      */
     readonly code:
       | ErrorCode
@@ -21,7 +25,11 @@ export class PosnetError extends Error {
       | "cancelled"
       | "other_payment"
       | "bad_outbox"
-      | "signer_failed",
+      | "signer_failed"
+      | "already_paid"
+      | "no_ticket"
+      | "not_asked"
+      | "long_expiry",
     message: string,
     options?: ErrorOptions,
   ) {
@@ -41,6 +49,18 @@ export function reason(error: unknown): string {
 
 /** The error for a payment whose outcome is unknown. */
 export function unknownOutcome(name: string, why: string, cause?: unknown): PosnetError {
-  const advice = "call pay again with the same name and outbox";
+  const advice = "repeat the call with the same name and outbox";
   return new PosnetError("not_known", `it is not known yet whether "${name}" is paid (${why}): ${advice}`, { cause });
+}
+
+/** The outbox holds a name with a ticket where an ordinary nonce was asked for, or the reverse. */
+export class OtherNonce extends PosnetError {
+  constructor(name: string) {
+    super("not_known", unknownOutcome(name, "the outbox holds it with another kind of nonce").message);
+  }
+}
+
+export function noTickets(): PosnetError {
+  const message = "tickets, assets and deals need protocol version 3, which this chain has not reached";
+  return new PosnetError("unknown_kind", message);
 }

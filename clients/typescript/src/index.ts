@@ -1,5 +1,9 @@
-export { pos, units } from "./amount.js";
+export { formatUnits, parseUnits, pos, units } from "./amount.js";
 export type { Account, Event, HistoryTx, Tx } from "./answers.js";
+export type { Approval, MissingApprovals } from "./api.js";
+export { ApprovalFile } from "./approval-file.js";
+export type { ApproveOptions, ProposedPart, ProposeOptions } from "./approvals.js";
+export type { Asset } from "./asset.js";
 export type { Balance, BalancePage, Entry, EntryPage } from "./book-pages.js";
 export type { BalanceOptions, EntryOptions, FollowEntriesOptions } from "./books.js";
 export { PosnetError } from "./errors.js";
@@ -7,6 +11,7 @@ export type { FollowOptions } from "./follow.js";
 export type { HistoryOptions } from "./history.js";
 export { Key } from "./key.js";
 export { connect, type ConnectOptions, type Network } from "./network.js";
+export type { Deal, Name, Part } from "./order.js";
 export type { Outbox } from "./outbox.js";
 export type { Paid } from "./outcome.js";
 export type { Payment } from "./payment.js";

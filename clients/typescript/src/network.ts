@@ -1,13 +1,20 @@
 import { parseAddress } from "./address.js";
 import { type Account, accountQuestion, type Event, type HistoryTx } from "./answers.js";
+import type { MissingApprovals } from "./api.js";
+import type { ApprovalFile } from "./approval-file.js";
+import * as approvals from "./approvals.js";
+import { type Asset, assetNumber, assetQuestion } from "./asset.js";
 import type { BalancePage, EntryPage } from "./book-pages.js";
 import * as books from "./books.js";
 import { follow, type FollowOptions } from "./follow.js";
 import { history, type HistoryOptions } from "./history.js";
+import { InFlight } from "./in-flight.js";
 import { Nodes } from "./nodes.js";
+import { cancellationOrder, type Deal, dealOrder, type Name } from "./order.js";
 import type { Outbox } from "./outbox.js";
 import type { Paid } from "./outcome.js";
-import { type Connection, type Payment, PaymentCall } from "./payment.js";
+import { cancel, pay, payDeal } from "./pay.js";
+import type { Connection, Payment } from "./payment.js";
 import type { Signer } from "./signed.js";
 import { tokenFromEnvironment } from "./token.js";
 import { Turns } from "./turns.js";
@@ -37,7 +44,7 @@ export async function connect(urls: string[], options: ConnectOptions = {}): Pro
     read: (json) => BigInt((json as { params: { minFee: number } }).params.minFee),
     deadline: Date.now() + timeout,
   });
-  return new Network({ nodes, turns: new Turns(), genesisFee, timeout });
+  return new Network({ nodes, turns: new Turns(), inFlight: new InFlight(), genesisFee, timeout });
 }
 
 export class Network {
@@ -51,9 +58,70 @@ export class Network {
   /**
    * Pays, and returns when the payment is final. After the error `not_known`, call it again with the same name and
    * outbox. After `cancelled`, the name never pays. Any other error means that no node has accepted the payment.
+   *
+   * With a ticket, the outbox is optional. A payment that the outbox holds keeps its kind of nonce.
    */
-  async pay(signer: Signer, payment: Payment, outbox: Outbox): Promise<Paid> {
-    return new PaymentCall(this.#connection, signer, payment, outbox).run();
+  pay(signer: Signer, payment: Payment, outbox?: Outbox): Promise<Paid>;
+  // The last signature is what `Parameters<Network["pay"]>` gives, and is that of earlier releases.
+  pay(signer: Signer, payment: Payment, outbox: Outbox): Promise<Paid>;
+  async pay(signer: Signer, payment: Payment, outbox?: Outbox): Promise<Paid> {
+    return pay(this.#connection, signer, payment, outbox);
+  }
+
+  /** `pay` with a ticket, for a deal in which only the sender gives. Other deals begin with `propose`. */
+  async payDeal(signer: Signer, deal: Deal, outbox?: Outbox): Promise<Paid> {
+    return payDeal(this.#connection, signer, deal, outbox);
+  }
+
+  /**
+   * Uses up the ticket of a name, and returns when that is final. It throws `already_paid` if a payment was first, and
+   * `not_known` if it should be called again. The outbox is only read, to refuse a name that has no ticket there.
+   */
+  async cancel(signer: Signer, name: Name, outbox?: Outbox): Promise<void> {
+    return cancel(this.#connection, signer, name, outbox);
+  }
+
+  /** The file in which a deal collects its approvals, without any. */
+  async propose(deal: Deal & { for: string }, options: approvals.ProposeOptions = {}): Promise<ApprovalFile> {
+    const order = dealOrder(this.#connection.nodes.chain.genesisHash, deal.for, deal);
+    return approvals.propose(this.#connection, order, options);
+  }
+
+  /** `cancel` for several signatures. The name is cancelled when `send` returns or throws `cancelled` for the file. */
+  async proposeCancellation(name: Name & { for: string }): Promise<ApprovalFile> {
+    const order = cancellationOrder(this.#connection.nodes.chain.genesisHash, name.for, name.once);
+    return approvals.propose(this.#connection, order, {});
+  }
+
+  /** What a file pays, with the full names of its assets. It throws unless the file is a transfer or a deal. */
+  async parts(file: ApprovalFile): Promise<approvals.ProposedPart[]> {
+    return approvals.parts(this.#connection, file);
+  }
+
+  /** Who has yet to approve, by the keys that the accounts have now. It is empty for a complete file. */
+  async missing(file: ApprovalFile): Promise<MissingApprovals[]> {
+    return approvals.missing(this.#connection, file);
+  }
+
+  /**
+   * Returns the file with the signer's approval if that was missing, and without approvals that no longer count.
+   * It sends nothing. It signs whatever the file says, so check `parts` and `file.tx` first.
+   */
+  async approve(signer: Signer, file: ApprovalFile, options: approvals.ApproveOptions = {}): Promise<ApprovalFile> {
+    return approvals.approve(this.#connection, signer, file, options);
+  }
+
+  /** Sends a complete file, with the results of `pay`. Any holder of a refused file can send it until it expires. */
+  async send(file: ApprovalFile): Promise<Paid> {
+    return approvals.send(this.#connection, file);
+  }
+
+  /** The record of the asset with a full name, such as "EURB.812.3". It throws `asset_not_found` if there is none. */
+  async asset(name: string): Promise<Asset> {
+    assetNumber(name);
+    const { nodes, timeout } = this.#connection;
+    const { answer } = await nodes.ask({ ...assetQuestion(name), deadline: Date.now() + timeout });
+    return answer;
   }
 
   /** Balance and stake of an account, including every block that this connection has seen. An unused one is empty. */

@@ -1,6 +1,8 @@
 // The table "Outcomes" of docs/api.md, as pure functions.
 import { expect, isCount } from "./answers.js";
 import type * as api from "./api.js";
+import { paymentsOf, sharePayment } from "./parts.js";
+import { isTicket, readUsedBy, type UsedBy } from "./ticket.js";
 import { type Body, bodyOf, equalContents, idOf } from "./transaction.js";
 
 export interface Paid {
@@ -21,7 +23,7 @@ export type Outcome = { height: number } & (
   | { status: "pending"; by?: Rival }
   | { status: "final"; by?: never; paid: Paid }
   | { status: "expired"; by?: never }
-  | { status: "replaced"; by?: Rival & Paid }
+  | { status: "replaced"; by?: Rival & Paid; usedBy?: UsedBy }
 );
 
 /** What the caller knows about the transaction in `by`. */
@@ -37,6 +39,8 @@ export type Verdict =
   | { state: "paid"; paid: Paid }
   | { state: "failed"; expired?: boolean }
   | { state: "cancelled"; by: string }
+  /** Another transaction has used its ticket. */
+  | { state: "ticket_used"; usedBy: UsedBy }
   /** The node cannot tell which transaction used the nonce. */
   | { state: "no_history" }
   /** An equal payment used the nonce. It may have been sent in place of this one. */
@@ -47,7 +51,8 @@ export function judge(tx: Body, outcome: Outcome, evidence: Evidence): Verdict {
   if (outcome.status === "final") return { state: "paid", paid: outcome.paid };
   if (outcome.status === "expired") return { state: "failed", expired: true };
 
-  const { by } = outcome;
+  const { by, usedBy } = outcome;
+  if (usedBy) return { state: "ticket_used", usedBy };
   if (!by) return { state: "no_history" };
 
   const equal = equalContents(tx, by.body);
@@ -57,6 +62,9 @@ export function judge(tx: Body, outcome: Outcome, evidence: Evidence): Verdict {
 
   const separate = evidence.hasOtherName || (evidence.wasThereFirst && by.body.fee <= tx.fee);
   if (equal && !separate) return { state: "ambiguous", by: by.id };
+
+  const inDeal = by.body.kind === "deal" && sharePayment(tx, by.body);
+  if (inDeal && !separate) return { state: "ambiguous", by: by.id };
   return { state: "failed" };
 }
 
@@ -72,7 +80,7 @@ export function raisedFee(fee: bigint, minFee: bigint): bigint {
 
 /** Converts a node's answer about `tx`. It throws if the answer is malformed, or about another transaction. */
 export function readOutcome(json: unknown, tx: Body): Outcome {
-  const { id, status, height, transaction, by } = json as api.Outcome;
+  const { id, status, height, transaction, by, usedBy } = json as api.Outcome;
   expect(id === idOf(tx), "transaction ID");
   expect(isCount(height), "height");
 
@@ -80,11 +88,16 @@ export function readOutcome(json: unknown, tx: Body): Outcome {
     case "pending":
       return by ? { status, height, by: readRival(by, tx) } : { status, height };
     case "final":
+      if (!transaction && usedBy && isTicket(tx.nonce)) {
+        expect(usedBy.id === id && isCount(usedBy.height), "record of the ticket");
+        return { status, height, paid: { id, height: usedBy.height } };
+      }
       expect(transaction?.id === id && isCount(transaction.height), "final transaction");
       return { status, height, paid: { id, height: transaction.height } };
     case "expired":
       return { status, height };
     case "replaced":
+      if (isTicket(tx.nonce)) return usedBy ? { status, height, usedBy: readUsedBy(usedBy, tx) } : { status, height };
       if (!by) return { status, height };
       expect(isCount(by.height), "height in `by`");
       return { status, height, by: { ...readRival(by, tx), height: by.height } };
@@ -99,6 +112,6 @@ function readRival(by: api.Transaction, tx: Body): Rival {
 
   // A missing field would make an equal payment look different. Later protocols may add other kinds.
   expect(typeof body.kind === "string", "kind in `by`");
-  expect(body.kind !== "transfer" || idOf(body) === by.id, "ID in `by`");
+  expect(paymentsOf(body).length === 0 || idOf(body) === by.id, "ID in `by`");
   return { id: by.id, body };
 }

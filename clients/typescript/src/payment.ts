@@ -1,38 +1,48 @@
-// The state machine of one call of `pay`. The rules are in "Pay once" in docs/api.md.
+// The state machine of one call of `pay` with an ordinary nonce. The rules are in "Pay once" in docs/api.md.
 import { utf8ToBytes } from "@noble/hashes/utils.js";
 
 import { parseAddress } from "./address.js";
 import { pos, units } from "./amount.js";
 import { type Account, accountQuestion } from "./answers.js";
 import { Delivery, type Result } from "./delivery.js";
-import { PosnetError, reason, unknownOutcome } from "./errors.js";
+import { OtherNonce, PosnetError, reason, unknownOutcome } from "./errors.js";
+import type { InFlight } from "./in-flight.js";
 import type { Nodes } from "./nodes.js";
+import type { Order } from "./order.js";
 import { Entry, indexPrefix, type Outbox } from "./outbox.js";
 import { type Paid, raisedFee } from "./outcome.js";
-import { sign, type Signed, type Signer } from "./signed.js";
+import { weightOf } from "./parts.js";
+import { needsApproval, sign, type Signed, type Signer } from "./signed.js";
+import { isTicket } from "./ticket.js";
 import { sleep } from "./time.js";
-import { type Contents, equalContents, validUntil } from "./transaction.js";
+import { type Body, type Contents, equalContents, fieldsOf, validUntil } from "./transaction.js";
 import type { Turns } from "./turns.js";
 
-const longestMemo = 128;
 /** The pause before a payment that has failed repeatedly is signed again, in milliseconds. */
 const failurePause = 50;
 
 export interface Payment {
   /** The address that is paid. */
   to: string;
-  /** A string is in POS, such as "1.5"; a bigint is in base units, as in answers. */
+  /** A string is in POS, such as "1.5"; a bigint is in base units, as in answers. Other assets need a bigint. */
   amount: string | bigint;
   /** At most 128 bytes. */
   memo?: string | undefined;
   /** The name of this payment in your outbox, such as "order-4711". It is paid once, however often you ask. */
   once: string;
+  /** Makes the chain itself pay the name once for the account, so that no outbox is needed. It needs protocol 3. */
+  ticket?: boolean | undefined;
+  /** A full name, such as "EURB.812.3". The default is "POS". Any other asset implies `ticket`. */
+  asset?: string | undefined;
+  /** The account that pays, if it is not the signer's address. That implies `ticket`. The key alone must suffice. */
+  for?: string | undefined;
 }
 
 /** What the payments of one connection share. */
 export interface Connection {
   nodes: Nodes;
   turns: Turns;
+  inFlight: InFlight;
   /** The `minFee` of the genesis, for nodes that do not report the current one. */
   genesisFee: bigint;
   /** How long a call tries, in milliseconds. */
@@ -53,25 +63,19 @@ export class PaymentCall {
   readonly #signer: Signer;
   readonly #from: string;
   readonly #name: string;
-  readonly #memo: string;
-  readonly #contents: Contents;
+  readonly #contents: Body;
   readonly #deadline: number;
   readonly #entry: Entry;
   #endTurn = () => {};
 
-  /** It throws a TypeError or a RangeError if an argument is invalid. */
-  constructor(connection: Connection, signer: Signer, payment: Payment, outbox: Outbox) {
-    parseAddress(signer.address);
-    checkName(payment.once);
-
+  constructor(connection: Connection, signer: Signer, { name, want }: Order, outbox: Outbox) {
     this.#connection = connection;
     this.#signer = signer;
-    this.#from = signer.address.toLowerCase();
-    this.#name = payment.once;
-    this.#memo = payment.memo ?? "";
-    this.#contents = contentsOf(payment);
+    this.#from = want.from;
+    this.#name = name;
+    this.#contents = want;
     this.#deadline = Date.now() + connection.timeout;
-    this.#entry = new Entry(outbox, payment.once, connection.nodes.chain.genesisHash, this.#deadline);
+    this.#entry = new Entry(outbox, name, connection.nodes.chain.genesisHash, this.#deadline);
   }
 
   async run(): Promise<Paid> {
@@ -98,6 +102,8 @@ export class PaymentCall {
         case "ambiguous":
           stored = await this.#afterEqualPayment(stored, result.by);
           break;
+        case "ticket_used":
+          throw new OtherNonce(this.#name);
         case "undecided":
           stored = await this.#giveUp(stored, result.error);
           break;
@@ -146,14 +152,10 @@ export class PaymentCall {
       if (failed && expired && account.nonce >= failed.body.nonce) return storedByOthers(failed);
 
       signed = await this.#sign({
-        kind: "transfer",
-        from: this.#from,
+        ...fieldsOf(this.#contents),
         nonce: chooseNonce(account, failed),
         fee: String(this.#minFee(account)),
         validUntil: validUntil(account),
-        to: this.#contents.to,
-        amount: String(this.#contents.amount),
-        memo: this.#memo,
       });
       await this.#entry.write(signed, failed);
     } catch (error) {
@@ -216,6 +218,7 @@ export class PaymentCall {
   async #read(): Promise<Signed | undefined> {
     const signed = await this.#entry.read();
     if (!signed) return undefined;
+    if (isTicket(signed.body.nonce)) throw new OtherNonce(this.#name);
 
     const { from, to, amount } = signed.body;
     if (from !== this.#from || !equalContents(signed.body, this.#contents)) {
@@ -264,7 +267,8 @@ export class PaymentCall {
   }
 
   #minFee(account: Account): bigint {
-    return BigInt(account.minFee ?? this.#connection.genesisFee);
+    const approvals = needsApproval(this.#contents, this.#signer.address.toLowerCase()) ? 1 : 0;
+    return BigInt(account.minFee ?? this.#connection.genesisFee) * weightOf(this.#contents, approvals);
   }
 
   #sign(tx: Signed["request"]["tx"]): Promise<Signed> {
@@ -283,7 +287,7 @@ function chooseNonce(account: Account, failed: Signed | undefined): number {
   return previous > account.nonce ? Math.min(previous, account.nextNonce) : account.nextNonce;
 }
 
-function checkName(name: string): void {
+export function checkName(name: string): void {
   if (typeof name !== "string" || name.trim() === "") {
     throw new TypeError('give the payment a name of its own in `once`, such as "order-4711"');
   }
@@ -292,16 +296,13 @@ function checkName(name: string): void {
   }
 }
 
-function contentsOf({ to, amount, memo }: Payment): Contents {
+export function contentsOf({ to, amount, memo }: Payment): Contents {
   parseAddress(to);
 
   const value = units(amount);
   if (value === 0n) throw new RangeError("the amount is 0: pay at least 0.000001 POS");
 
-  const bytes = utf8ToBytes(memo ?? "");
-  if (bytes.length > longestMemo) throw new RangeError(`the memo has more than ${longestMemo} bytes: shorten it`);
-
-  return { kind: "transfer", to: to.toLowerCase(), amount: value, memo: bytes };
+  return { kind: "transfer", to: to.toLowerCase(), amount: value, memo: utf8ToBytes(memo ?? "") };
 }
 
 function ambiguous(name: string, by: string): PosnetError {

@@ -65,7 +65,8 @@ export function checkProof(text: string, genesisHash: string, fileHash: string):
 
   const tx = base64(proof.transaction?.bytes);
   if (merkleRoot(tx, proof.transaction) !== last.txRoot) throw new Error("this proof is forged or damaged: its transaction is not in its block");
-  const memo = bytes(list(list(decode(tx), 2)[0], 9)[7]);
+  const [body] = list(decode(tx)); // the signature and any approvals follow
+  const memo = bytes(list(body, 9)[7]);
   if (bytesToHex(memo) !== bytesToHex(utf8ToBytes(file))) throw new Error("this proof was changed: its transaction names another file");
   const time = new Date(Number(last.time)).toISOString();
   if (proof.time !== time) throw new Error(`this proof was changed: the time of its block is ${time}, not ${quote(proof.time)}`);

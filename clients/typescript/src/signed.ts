@@ -1,13 +1,17 @@
 // Signed transactions, in the format of outboxes: the JSON body of the request that submits them.
-import { bytesToHex, hexToBytes } from "@noble/hashes/utils.js";
+import { bytesToHex, concatBytes, hexToBytes, utf8ToBytes } from "@noble/hashes/utils.js";
 
+import { parseAddress } from "./address.js";
 import type * as api from "./api.js";
 import { PosnetError, reason } from "./errors.js";
 import { verify } from "./key.js";
 import { until } from "./time.js";
 import { type Body, bodyOf, idOf, messageOf } from "./transaction.js";
 
-/** Signs for one account. A `Key` is a signer; so is a function that calls a key service. */
+/** The signature of a transaction that has approvals instead. */
+const noSignature = "00".repeat(64);
+
+/** Signs with one key. A `Key` is a signer; so is a function that calls a key service. */
 export interface Signer {
   readonly address: string;
   /** Returns the 64 bytes of the Ed25519 signature of `message`. */
@@ -20,25 +24,74 @@ export interface Signed {
   text: string;
   id: string;
   body: Body;
-  request: { tx: api.TxFields; signature: string };
+  request: { tx: api.TxFields; signature: string; approvals?: api.Approval[] };
 }
 
 /** Signs a transaction and verifies the signature, because an invalid one in the outbox would block the name. */
 export async function sign(signer: Signer, genesisHash: string, tx: api.TxFields, deadline: number): Promise<Signed> {
+  if (needsApproval(tx, signer.address.toLowerCase())) {
+    const approval = await signApproval(signer, genesisHash, tx.from, idOf(bodyOf(tx)), deadline);
+    return decode(JSON.stringify({ tx, signature: noSignature, approvals: [approval] }), genesisHash);
+  }
+
   try {
     const signature = await until(deadline, signer.sign(messageOf(genesisHash, bodyOf(tx))));
     return decode(JSON.stringify({ tx, signature: bytesToHex(signature) }), genesisHash);
   } catch (cause) {
-    throw new PosnetError("signer_failed", `the signer of ${tx.from} failed: ${reason(cause)}`, { cause });
+    throw signerFailed(tx.from, cause);
   }
 }
 
-/** Decodes a stored transaction. It throws unless the sender has signed it for this chain. */
+/** Decodes a stored transaction. It throws unless it is signed for this chain. */
 export function decode(text: string, genesisHash: string): Signed {
-  const { tx, signature } = JSON.parse(text) as Signed["request"];
+  const { tx, signature, approvals } = JSON.parse(text) as Signed["request"];
   const body = bodyOf(tx);
+  if (signature === noSignature && approvals?.length) {
+    const id = idOf(body);
+    for (const approval of approvals) checkApproval(genesisHash, id, approval);
+    return { text, id, body, request: { tx, signature, approvals } };
+  }
+
   if (!verify(body.from, messageOf(genesisHash, body), hexToBytes(signature))) {
     throw new Error("the signature is not valid for this account and chain");
   }
   return { text, id: idOf(body), body, request: { tx, signature } };
+}
+
+/** Whether a key signs with an approval. Unlike a deal, an approval's message is short enough for key services. */
+export function needsApproval(tx: Pick<Body, "kind" | "from">, key: string): boolean {
+  return key !== tx.from || tx.kind === "deal";
+}
+
+/** Returns the signer's verified approval, for an account, of the transaction with this ID. */
+export async function signApproval(
+  signer: Signer,
+  genesisHash: string,
+  account: string,
+  id: string,
+  deadline: number,
+): Promise<api.Approval> {
+  const key = signer.address.toLowerCase();
+  try {
+    const signature = await until(deadline, signer.sign(approvalMessage(genesisHash, account, id)));
+    const approval = { account, key, signature: bytesToHex(signature) };
+    checkApproval(genesisHash, id, approval);
+    return approval;
+  } catch (cause) {
+    throw signerFailed(key, cause);
+  }
+}
+
+export function checkApproval(genesisHash: string, id: string, { account, key, signature }: api.Approval): void {
+  if (!verify(key, approvalMessage(genesisHash, account, id), hexToBytes(signature))) {
+    throw new Error(`the signature of key ${key} for ${account} is not of this transaction and chain`);
+  }
+}
+
+function approvalMessage(genesisHash: string, account: string, id: string): Uint8Array {
+  return concatBytes(utf8ToBytes("posnet/approval/v1"), hexToBytes(genesisHash), parseAddress(account), hexToBytes(id));
+}
+
+function signerFailed(key: string, cause: unknown): PosnetError {
+  return new PosnetError("signer_failed", `the signer of ${key} failed: ${reason(cause)}`, { cause });
 }

@@ -1,12 +1,20 @@
 import { sha256 } from "@noble/hashes/sha2.js";
 import { bytesToHex, concatBytes, hexToBytes, utf8ToBytes } from "@noble/hashes/utils.js";
 
-import { parseAddress } from "./address.js";
+import { formatAddress, parseAddress } from "./address.js";
+import { largest } from "./amount.js";
 import type * as api from "./api.js";
+import * as cbor from "./cbor.js";
 
 /** How long a payment is valid: in milliseconds, and in blocks on chains of protocol 1, which have no expiry times. */
 const expiry = 3_600_000;
 const expiryBlocks = 20_000;
+
+const longestMemo = 128;
+/** The lowest `validUntil` that is a time. */
+export const firstTime = 1n << 40n;
+/** The `to` of kinds that have none. */
+export const noAddress = formatAddress(new Uint8Array(32));
 
 const kinds = {
   transfer: 1n, register: 2n, stake: 3n, adjust: 4n, enter: 5n, decide: 6n,
@@ -27,33 +35,56 @@ export interface Body {
   payload?: Uint8Array;
 }
 
-/** The first bytes of a CBOR item: its type, and a number in its shortest form. */
-function head(type: number, n: bigint): Uint8Array {
-  if (n < 24n) return Uint8Array.of((type << 5) | Number(n));
-  const size = n < 1n << 8n ? 0 : n < 1n << 16n ? 1 : n < 1n << 32n ? 2 : 3;
-  const out = new Uint8Array(1 + 2 ** size);
-  out[0] = (type << 5) | (24 + size);
-  for (let i = out.length - 1; i > 0; i--, n >>= 8n) out[i] = Number(n & 255n);
-  return out;
-}
-
-const number = (n: bigint) => head(0, n);
-const bytes = (b: Uint8Array) => concatBytes(head(2, BigInt(b.length)), b);
-
 /** The canonical encoding of the unsigned body. */
 export function encode(tx: Body): Uint8Array {
-  return concatBytes(
-    head(4, 9n),
-    number(kinds[tx.kind]),
-    bytes(parseAddress(tx.from)),
-    number(tx.nonce),
-    bytes(parseAddress(tx.to)),
-    number(tx.amount),
-    number(tx.fee),
-    number(tx.validUntil),
-    bytes(tx.memo),
-    bytes(tx.payload ?? new Uint8Array()),
-  );
+  return cbor.encode([
+    kinds[tx.kind],
+    parseAddress(tx.from),
+    tx.nonce,
+    parseAddress(tx.to),
+    tx.amount,
+    tx.fee,
+    tx.validUntil,
+    tx.memo,
+    tx.payload ?? new Uint8Array(),
+  ]);
+}
+
+/** The reverse of `encode`. It throws if the encoding is not canonical. */
+export function decodeBody(encoding: Uint8Array): Body {
+  const [number, from, nonce, to, amount, fee, until, memo, payload] = cbor.list(cbor.decode(encoding), 9);
+  const kind = (Object.keys(kinds) as Body["kind"][]).find((name) => kinds[name] === number);
+  if (!kind) throw new TypeError("the kind of transaction is unknown: update this client");
+
+  return {
+    kind,
+    from: addressIn(from),
+    nonce: cbor.integer(nonce),
+    to: addressIn(to),
+    amount: cbor.integer(amount),
+    fee: cbor.integer(fee),
+    validUntil: cbor.integer(until),
+    memo: cbor.bytes(memo),
+    payload: cbor.bytes(payload),
+  };
+}
+
+export function addressIn(item: cbor.Item | undefined): string {
+  return formatAddress(cbor.bytes(item, 32));
+}
+
+/** Refuses fields that no chain accepts. It does not decode the payload. */
+export function checkBody({ kind, from, to, amount, fee, memo, payload }: Body): void {
+  if (memo.length > longestMemo) throw new RangeError(`the memo has more than ${longestMemo} bytes: shorten it`);
+  if (amount > largest || fee > largest) throw new RangeError("the amount or the fee is above 2^60 base units");
+  if (from === noAddress) throw new RangeError("the sender is the zero address");
+
+  if (kind === "transfer" && (to === noAddress || amount === 0n || payload?.length)) {
+    throw new RangeError("a transfer has a recipient, an amount and no payload");
+  }
+  if (kind === "deal" && (to !== noAddress || amount !== 0n)) {
+    throw new RangeError("a deal has recipients and amounts only in its parts");
+  }
 }
 
 /** The id of a transaction, in hexadecimal. It does not change with the signature. */
@@ -78,6 +109,21 @@ export function bodyOf(tx: api.TxFields & { validUntilString?: string }): Body {
     validUntil: BigInt(tx.validUntilString ?? tx.validUntil ?? 0),
     memo: tx.memoHex ? hexToBytes(tx.memoHex) : utf8ToBytes(tx.memo ?? ""),
     payload: hexToBytes(tx.payload ?? ""),
+  };
+}
+
+/** Converts a transaction that this client has drafted to JSON. Its memo is text. */
+export function fieldsOf(tx: Body): api.TxFields {
+  return {
+    kind: tx.kind,
+    from: tx.from,
+    nonce: Number(tx.nonce),
+    fee: String(tx.fee),
+    validUntil: Number(tx.validUntil),
+    to: tx.to,
+    amount: String(tx.amount),
+    memo: new TextDecoder("utf-8", { ignoreBOM: true }).decode(tx.memo),
+    ...(tx.payload?.length ? { payload: bytesToHex(tx.payload) } : {}),
   };
 }
 

@@ -2,12 +2,13 @@
 import { readFileSync } from "node:fs";
 import { createInterface } from "node:readline";
 
-import { connect, type EntryPage, Key, type Network, PosnetError, type Signer } from "@posnet/client";
+import { ApprovalFile, connect, Key, PosnetError } from "@posnet/client";
+import type { Deal, EntryPage, Network, Paid, Signer } from "@posnet/client";
 import { fileOutbox } from "@posnet/client/node";
 
 interface Config {
   nodes: string[];
-  outbox: string;
+  outbox?: string;
   keyFile?: string;
   address: string;
   signerURL?: string;
@@ -16,7 +17,12 @@ interface Config {
   timeoutMs: number;
 }
 
-type Pay = { op: "pay"; name: string; to: string; amount: string; memo?: string };
+type Part = { from?: string; to: string; asset?: string; amount: string; memo?: string };
+type Named = { name: string; for?: string; memo?: string; parts?: Part[] };
+type Pay = { op: "pay"; ticket?: boolean } & Named & Part;
+type Deals = { op: "deal" | "cancel" | "propose" } & Named;
+type Files = { op: "approve" | "send"; file: string; for?: string };
+type Asset = { op: "asset"; asset: string };
 type Balance = { op: "balance"; address: string };
 type Follow = { op: "follow"; address: string; cursor?: string; count: number };
 type Books = {
@@ -29,10 +35,10 @@ type Books = {
   order?: "desc";
   count?: number;
 };
-type Request = { id: number } & (Pay | Balance | Follow | Books);
+type Request = { id: number } & (Pay | Deals | Files | Asset | Balance | Follow | Books);
 
 const config = JSON.parse(process.argv[2]!) as Config;
-const outbox = fileOutbox(config.outbox);
+const outbox = config.outbox ? fileOutbox(config.outbox) : undefined;
 let connection: Promise<Network> | undefined;
 
 /** Connects at the first request, and again at the next one if that failed. */
@@ -63,15 +69,30 @@ function describe(error: unknown): { code: string; message: string } {
   return { code: error instanceof PosnetError ? error.code : "", message: String(error) };
 }
 
-async function pay(net: Network, { name, to, amount, memo }: Pay): Promise<object> {
+function partOf({ from, to, asset, amount, memo }: Part): Deal["parts"][number] {
+  return { from: from || undefined, to, asset: asset || undefined, amount: BigInt(amount), memo };
+}
+
+function dealOf(request: Named): Deal {
+  return { once: request.name, for: request.for || undefined, memo: request.memo, parts: request.parts?.map(partOf) ?? [] };
+}
+
+/** Reports the result of a payment, or of a cancellation, which returns nothing. */
+async function outcome(call: () => Promise<Paid | void>): Promise<object> {
   try {
-    const paid = await net.pay(signer(), { once: name, to, amount: BigInt(amount), memo }, outbox);
-    return { result: "paid", txId: paid.id };
+    const paid = await call();
+    return paid ? { result: "paid", txId: paid.id, height: paid.height } : { result: "cancelled" };
   } catch (error) {
     const failure = describe(error);
     const results: Record<string, string> = { not_known: "unknown", cancelled: "cancelled" };
     return { result: results[failure.code] ?? "refused", ...failure };
   }
+}
+
+async function approve(net: Network, request: Files): Promise<object> {
+  const file = await net.approve(signer(), ApprovalFile.parse(request.file), { for: request.for || undefined });
+  const missing = (await net.missing(file)).reduce((sum, { more }) => sum + more, 0);
+  return { result: "ok", file: String(file), missing };
 }
 
 async function balance(net: Network, { address }: Balance): Promise<object> {
@@ -117,8 +138,26 @@ async function run(request: Request): Promise<object> {
   try {
     const net = await network();
     switch (request.op) {
-      case "pay":
-        return await pay(net, request);
+      case "pay": {
+        const name = { once: request.name, for: request.for || undefined, ticket: request.ticket };
+        return await outcome(() => net.pay(signer(), { ...name, ...partOf(request) }, outbox));
+      }
+      case "deal":
+        return await outcome(() => net.payDeal(signer(), dealOf(request), outbox));
+      case "cancel":
+        return await outcome(() => net.cancel(signer(), dealOf(request), outbox));
+      case "send":
+        return await outcome(() => net.send(ApprovalFile.parse(request.file)));
+      case "propose": {
+        const file = await net.propose({ ...dealOf(request), for: request.for || config.address });
+        return { result: "ok", file: String(file) };
+      }
+      case "approve":
+        return await approve(net, request);
+      case "asset": {
+        const { issuer, decimals } = await net.asset(request.asset);
+        return { result: "ok", address: issuer, decimals };
+      }
       case "balance":
         return await balance(net, request);
       case "follow":
@@ -133,7 +172,8 @@ async function run(request: Request): Promise<object> {
         return await balances(net, request);
     }
   } catch (error) {
-    return { result: request.op === "pay" ? "unknown" : "error", ...describe(error) };
+    const sends = ["pay", "deal", "cancel", "send"].includes(request.op);
+    return { result: sends ? "unknown" : "error", ...describe(error) };
   }
 }
 

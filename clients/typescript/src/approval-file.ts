@@ -1,0 +1,102 @@
+// The file in which a transaction collects its approvals. "Approval files" in docs/api.md specifies it.
+import { bytesToHex, hexToBytes } from "@noble/hashes/utils.js";
+
+import { parseAddress } from "./address.js";
+import type { Approval } from "./api.js";
+import * as cbor from "./cbor.js";
+import { reason } from "./errors.js";
+import { normalised } from "./order.js";
+import { paymentsOf } from "./parts.js";
+import { checkApproval } from "./signed.js";
+import { isTicket } from "./ticket.js";
+import { type Body, checkBody, decodeBody, encode, idOf } from "./transaction.js";
+
+export const mostApprovals = 16;
+const version = 1;
+const longestFile = 64 * 1024;
+
+/** A transaction with a ticket, and its verified approvals so far. It never changes. */
+export class ApprovalFile {
+  readonly genesisHash: string;
+  /** Of the transaction. */
+  readonly id: string;
+  /** Ascending by account, then key. */
+  readonly approvals: readonly Readonly<Approval>[];
+  readonly #encoding: Uint8Array;
+
+  /** Use `Network.propose` or `ApprovalFile.parse`. */
+  constructor(genesisHash: string, tx: Body, approvals: readonly Approval[]) {
+    if (!/^[0-9a-f]{64}$/.test(genesisHash)) throw new TypeError("the genesis hash is invalid");
+    if (!isTicket(tx.nonce)) throw new TypeError("the transaction has no ticket");
+    if (tx.validUntil === 0n) throw new TypeError("the transaction has no expiry");
+    if (approvals.length > mostApprovals) throw new TypeError(`at most ${mostApprovals} approvals are allowed`);
+    checkBody(tx);
+    paymentsOf(tx); // throws for a malformed deal
+
+    this.genesisHash = genesisHash;
+    this.id = idOf(tx);
+    this.approvals = Object.freeze(approvals.map((approval) => Object.freeze({ ...approval })));
+    this.#encoding = encode(tx);
+
+    for (const [i, approval] of approvals.entries()) {
+      const ascends = i === 0 || compareApprovals(approvals[i - 1]!, approval) < 0;
+      if (!ascends) throw new TypeError(`approval ${i + 1} is out of order or repeated`);
+      checkApproval(genesisHash, this.id, approval);
+    }
+  }
+
+  /** Reads a file of any client or of the command line, and verifies its signatures. It throws a TypeError. */
+  static parse(text: string): ApprovalFile {
+    try {
+      return read(text);
+    } catch (cause) {
+      throw new TypeError(`this is not a valid approval file: ${reason(cause)}`, { cause });
+    }
+  }
+
+  /** The transaction, decoded from the bytes that are approved. */
+  get tx(): Body {
+    return decodeBody(this.#encoding);
+  }
+
+  /** The encoding that nodes accept once no approval is missing. */
+  signed(): Uint8Array {
+    const fields = [cbor.decode(this.#encoding), new Uint8Array(64)];
+    const approvals = this.approvals.map((a) => [parseAddress(a.account), parseAddress(a.key), hexToBytes(a.signature)]);
+    return cbor.encode(approvals.length > 0 ? [...fields, approvals] : fields);
+  }
+
+  toJSON(): object {
+    return { version, genesisHash: this.genesisHash, tx: bytesToHex(this.#encoding), approvals: this.approvals };
+  }
+
+  /** The text of the file. */
+  toString(): string {
+    return `${JSON.stringify(this, undefined, 2)}\n`;
+  }
+}
+
+/** Orders approvals by the bytes of the account, then of the key. */
+export function compareApprovals(a: Approval, b: Approval): number {
+  const rank = ({ account, key }: Approval) => bytesToHex(parseAddress(account)) + bytesToHex(parseAddress(key));
+  return Number(rank(a) > rank(b)) - Number(rank(a) < rank(b));
+}
+
+function read(text: string): ApprovalFile {
+  if (text.length > longestFile) throw new Error(`it has more than ${longestFile} bytes`);
+
+  const stored = JSON.parse(text.trim()) as { version: number; genesisHash: string; tx: string; approvals: Approval[] };
+  if (stored.version > version) throw new Error("it is of a later version: update this client");
+  if (stored.version !== version) throw new Error(`version must be ${version}`);
+
+  // No valid value has a colon. JSON.parse hides a repeated field, which another program could read differently.
+  const fields = text.split(":").length - 1;
+  if (fields !== 4 + 3 * stored.approvals?.length) throw new Error("a field is missing, unknown or repeated");
+
+  const approvals = stored.approvals.map(({ account, key, signature }) => ({
+    account: normalised(account),
+    key: normalised(key),
+    signature: signature.toLowerCase(),
+  }));
+  return new ApprovalFile(stored.genesisHash.toLowerCase(), decodeBody(hexToBytes(stored.tx)), approvals);
+}

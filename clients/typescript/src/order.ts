@@ -1,0 +1,101 @@
+// What a caller wants to happen under a name, as a transaction with the name's ticket.
+import { utf8ToBytes } from "@noble/hashes/utils.js";
+
+import { formatAddress, parseAddress } from "./address.js";
+import { units } from "./amount.js";
+import { assetNumber } from "./asset.js";
+import { raisedFee } from "./outcome.js";
+import { type EncodedPart, encodeParts, paymentsOf } from "./parts.js";
+import { checkName, contentsOf, type Payment } from "./payment.js";
+import { cancelsTicket, ticketFor } from "./ticket.js";
+import { type Body, checkBody, type Contents, noAddress } from "./transaction.js";
+
+/** One payment of a deal. */
+export interface Part {
+  /** The default is the deal's sender. */
+  from?: string | undefined;
+  to: string;
+  /** A full name, such as "EURB.812.3". The default is "POS". */
+  asset?: string | undefined;
+  /** A bigint is in the asset's base units. Only POS also takes a string, such as "1.5". */
+  amount: string | bigint;
+  /** At most 40 bytes. The default is the deal's memo. */
+  memo?: string | undefined;
+}
+
+/** A name of one account. At most one transaction with its ticket becomes final. */
+export interface Name {
+  once: string;
+  /** The sender, who pays the fee and owns the name. The default is the signer's address. */
+  for?: string | undefined;
+}
+
+/** 1 to 100 payments, of which all happen or none. */
+export interface Deal extends Name {
+  parts: Part[];
+  /** At most 128 bytes. */
+  memo?: string | undefined;
+}
+
+export interface Order {
+  name: string;
+  /** Its fee and expiry are not chosen yet. */
+  want: Body;
+  /** The full names of its assets other than POS, which only a node can confirm. */
+  assets: string[];
+  /** A cancellation must outbid a pending payment. */
+  cancels?: boolean;
+}
+
+export function paymentOrder(genesisHash: string, from: string, payment: Payment): Order {
+  const { once, to, asset = "POS", amount, memo } = payment;
+  if (asset === "POS") return newOrder(genesisHash, from, once, contentsOf(payment));
+  return dealOrder(genesisHash, from, { once, memo, parts: [{ to, asset, amount }] });
+}
+
+/** A single payment of POS by the sender becomes a transfer, which every program can read. */
+export function dealOrder(genesisHash: string, from: string, { once, parts, memo = "" }: Deal): Order {
+  const payload = encodeParts(parts.map((part) => encodedPart(from, part)));
+  const contents: Contents = { kind: "deal", to: noAddress, amount: 0n, memo: utf8ToBytes(memo), payload };
+  const order = newOrder(genesisHash, from, once, contents);
+
+  const first = paymentsOf(order.want)[0]!;
+  if (parts.length === 1 && first.asset === 0n && first.from === order.want.from) {
+    return newOrder(genesisHash, from, once, { kind: "transfer", to: first.to, amount: first.amount, memo: first.memo });
+  }
+
+  const assets = new Set(parts.map(({ asset = "POS" }) => asset));
+  assets.delete("POS");
+  return { ...order, assets: [...assets] };
+}
+
+export function cancellationOrder(genesisHash: string, from: string, name: string): Order {
+  const contents: Contents = { kind: "transfer", to: normalised(from), amount: 1n, memo: new Uint8Array() };
+  return { ...newOrder(genesisHash, from, name, contents), cancels: true };
+}
+
+/** The fee per weight of an order, while `pending` waits with its ticket. */
+export function feeRate(order: Order, minFee: bigint, pending: Body | undefined): bigint {
+  const outbids = order.cancels && pending && !cancelsTicket(pending);
+  return outbids ? raisedFee(pending.fee, minFee) : minFee;
+}
+
+/** An address in small letters. It throws if the text is not an address. */
+export function normalised(address: string): string {
+  return formatAddress(parseAddress(address));
+}
+
+function newOrder(genesisHash: string, from: string, name: string, contents: Contents): Order {
+  checkName(name);
+  const want = { ...contents, from: normalised(from), nonce: ticketFor(genesisHash, name), fee: 0n, validUntil: 0n };
+  checkBody(want);
+  return { name, want, assets: [] };
+}
+
+function encodedPart(sender: string, { from = sender, to, asset = "POS", amount, memo = "" }: Part): EncodedPart {
+  const number = assetNumber(asset);
+  if (number !== 0n && typeof amount !== "bigint") {
+    throw new TypeError(`give the amount of ${asset} as a bigint of base units: parseUnits converts text`);
+  }
+  return { from, to, asset: number, amount: units(amount), memo: utf8ToBytes(memo) };
+}

@@ -1,0 +1,87 @@
+// The payments that a transaction makes: the parts of a deal, or a transfer as one part.
+import { bytesToHex } from "@noble/hashes/utils.js";
+
+import { parseAddress } from "./address.js";
+import { largest } from "./amount.js";
+import * as cbor from "./cbor.js";
+import { addressIn, type Body, equalContents, noAddress } from "./transaction.js";
+
+const mostParts = 100;
+const longestPartMemo = 40;
+
+/** A part as the chain has it. */
+export interface EncodedPart {
+  from: string;
+  to: string;
+  asset: bigint;
+  amount: bigint;
+  memo: Uint8Array;
+}
+
+export function encodeParts(parts: EncodedPart[]): Uint8Array {
+  return cbor.encode(parts.map((p) => [parseAddress(p.from), parseAddress(p.to), p.asset, p.amount, p.memo]));
+}
+
+/** What a transaction pays, each part with its effective memo. It throws for a deal that no chain accepts. */
+export function paymentsOf(tx: Body): EncodedPart[] {
+  if (tx.kind === "transfer") return [{ from: tx.from, to: tx.to, asset: 0n, amount: tx.amount, memo: tx.memo }];
+  if (tx.kind !== "deal") return [];
+
+  const parts = cbor.list(cbor.decode(tx.payload ?? new Uint8Array())).map(decodePart);
+  checkParts(parts);
+  return parts.map((part) => (part.memo.length > 0 ? part : { ...part, memo: tx.memo }));
+}
+
+/** How many times a transaction with this number of approvals pays `minFee`. */
+export function weightOf(tx: Body, approvals: number): bigint {
+  return BigInt(Math.max(paymentsOf(tx).length, 1) + approvals);
+}
+
+/** Whether two transactions of one sender have the same effect. The order of parts does not matter. */
+export function samePayments(a: Body, b: Body): boolean {
+  if (a.from !== b.from) return false;
+
+  const ofA = fingerprints(a);
+  return equalContents(a, b) || (ofA.length > 0 && ofA.join() === fingerprints(b).join());
+}
+
+/** Whether some payment is made by both transactions. */
+export function sharePayment(a: Body, b: Body): boolean {
+  const ofA = new Set(fingerprints(a));
+  return fingerprints(b).some((payment) => ofA.has(payment));
+}
+
+function fingerprints(tx: Body): string[] {
+  return paymentsOf(tx).map((part) => bytesToHex(encodeParts([part]))).sort();
+}
+
+function decodePart(item: cbor.Item): EncodedPart {
+  const [from, to, asset, amount, memo] = cbor.list(item, 5);
+  return {
+    from: addressIn(from),
+    to: addressIn(to),
+    asset: cbor.integer(asset),
+    amount: cbor.integer(amount),
+    memo: cbor.bytes(memo),
+  };
+}
+
+function checkParts(parts: EncodedPart[]): void {
+  if (parts.length === 0 || parts.length > mostParts) {
+    throw new RangeError(`a deal has 1 to ${mostParts} parts, and this one has ${parts.length}`);
+  }
+
+  const given = new Map<string, bigint>();
+  for (const [i, { from, to, asset, amount, memo }] of parts.entries()) {
+    const invalid = (why: string) => new RangeError(`part ${i + 1}: ${why}`);
+    if (from === noAddress || to === noAddress) throw invalid("it has the zero address");
+    if (from === to) throw invalid("from and to are the same account");
+    if (amount === 0n) throw invalid("the amount must be at least one base unit");
+    if (memo.length > longestPartMemo) throw invalid(`the memo has more than ${longestPartMemo} bytes`);
+
+    const holding = `${from} ${asset}`;
+    const total = (given.get(holding) ?? 0n) + amount;
+    if (total > largest) throw invalid(`${from} gives more than 2^60 base units of one asset`);
+    given.set(holding, total);
+  }
+}
