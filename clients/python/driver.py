@@ -13,12 +13,15 @@ from typing import Any
 
 import posnet
 
+_SENDING = ("pay", "deal", "cancel", "send")
+
 
 class Driver:
     def __init__(self, config: dict[str, Any]) -> None:
         self._config = config
         self._timeout = config["timeoutMs"] / 1000
-        self._outbox = posnet.SQLiteOutbox(pathlib.Path(config["outbox"], "posnet.db"))
+        directory = config.get("outbox")
+        self._outbox = posnet.SQLiteOutbox(pathlib.Path(directory, "posnet.db")) if directory else None
         self._network: posnet.Network | None = None
         self._connecting = threading.Lock()
         self._printing = threading.Lock()
@@ -26,7 +29,10 @@ class Driver:
     def serve(self, request: dict[str, Any]) -> None:
         end = time.monotonic() + self._timeout
         operation = {
-            "pay": self._pay,
+            **dict.fromkeys(_SENDING, self._outcome),
+            "propose": self._propose,
+            "approve": self._approve,
+            "asset": self._asset,
             "balance": self._balance,
             "follow": self._follow,
             "entries": self._entries,
@@ -36,7 +42,7 @@ class Driver:
         try:
             answer = operation(self._connect(end), request, end)
         except (posnet.PosnetError, ValueError) as error:
-            answer = _failure("unknown" if request["op"] == "pay" else "error", error)
+            answer = _failure("unknown" if request["op"] in _SENDING else "error", error)
 
         with self._printing:
             print(json.dumps({"id": request["id"], **answer}), flush=True)
@@ -52,24 +58,57 @@ class Driver:
                 )
             return self._network
 
-    def _pay(self, net: posnet.Network, request: dict[str, Any], end: float) -> dict[str, Any]:
-        remote = self._config.get("signerURL")
-        key = posnet.Signer(self._config["address"], self._sign) if remote else posnet.load_key(self._config["keyFile"])
+    def _outcome(self, net: posnet.Network, request: dict[str, Any], end: float) -> dict[str, Any]:
         try:
-            receipt = net.pay(
-                key,
-                request.get("name", ""),
-                to=request["to"],
-                amount=int(request["amount"]),
-                memo=request.get("memo", ""),
-                outbox=self._outbox,
-                timeout=end - time.monotonic(),
-            )
+            receipt = self._send(net, request, end - time.monotonic())
         except posnet.Cancelled as error:
             return _failure("cancelled", error)
-        except posnet.Refused as error:
+        except (posnet.Refused, ValueError) as error:
             return _failure("refused", error)
-        return {"result": "paid", "txId": receipt.id}
+        return {"result": "paid", "txId": receipt.id, "height": receipt.height} if receipt else {"result": "cancelled"}
+
+    def _send(self, net: posnet.Network, request: dict[str, Any], timeout: float) -> posnet.Receipt | None:
+        if request["op"] == "send":
+            return net.send(posnet.ApprovalFile.parse(request["file"]), timeout=timeout)
+
+        name = request.get("name", "")
+        options: dict[str, Any] = {"outbox": self._outbox, "account": request.get("for") or None, "timeout": timeout}
+        if request["op"] == "cancel":
+            net.cancel(self._key(), name, **options)
+            return None
+
+        options["memo"] = request.get("memo", "")
+        if request["op"] == "deal":
+            return net.pay_deal(self._key(), name, map(_part, request.get("parts", [])), **options)
+
+        part = _part(request)
+        ticket = request.get("ticket", False)
+        return net.pay(self._key(), name, to=part.to, amount=part.amount, asset=part.asset, ticket=ticket, **options)
+
+    def _propose(self, net: posnet.Network, request: dict[str, Any], end: float) -> dict[str, Any]:
+        file = net.propose(
+            request.get("for") or self._config["address"],
+            request.get("name", ""),
+            map(_part, request.get("parts", [])),
+            memo=request.get("memo", ""),
+            timeout=end - time.monotonic(),
+        )
+        return {"result": "ok", "file": str(file)}
+
+    def _approve(self, net: posnet.Network, request: dict[str, Any], end: float) -> dict[str, Any]:
+        file = posnet.ApprovalFile.parse(request["file"])
+        file = net.approve(self._key(), file, account=request.get("for") or None, timeout=end - time.monotonic())
+        missing = net.missing(file, timeout=end - time.monotonic())
+        return {"result": "ok", "file": str(file), "missing": sum(quorum.more for quorum in missing)}
+
+    def _asset(self, net: posnet.Network, request: dict[str, Any], end: float) -> dict[str, Any]:
+        record = net.asset(request["asset"], timeout=end - time.monotonic())
+        return {"result": "ok", "address": record.issuer, "decimals": record.decimals}
+
+    def _key(self) -> posnet.Key:
+        if self._config.get("signerURL"):
+            return posnet.Signer(self._config["address"], self._sign)
+        return posnet.load_key(self._config["keyFile"])
 
     def _sign(self, message: bytes) -> bytes:
         with urllib.request.urlopen(self._config["signerURL"], message) as response:
@@ -122,6 +161,11 @@ class Driver:
     def _balances(self, net: posnet.Network, request: dict[str, Any], end: float) -> dict[str, Any]:
         pages = net.balances(**_selection(request, end))
         return {"result": "ok", "rows": [_row(balance) for page in pages for balance in page.balances]}
+
+
+def _part(row: dict[str, Any]) -> posnet.Part:
+    asset = row.get("asset") or "POS"
+    return posnet.Part(row["to"], int(row.get("amount", 0)), asset, row.get("memo", ""), row.get("from") or None)
 
 
 def _selection(request: dict[str, Any], end: float) -> dict[str, Any]:

@@ -9,9 +9,13 @@ The section "Pay once" of docs/api.md has the rules.
 """
 
 from .addresses import format_address, parse_address
-from .amounts import format_amount, parse_amount
+from .agreement import Missing
+from .amounts import format_amount, format_units, parse_amount, parse_units
+from .approval_file import ApprovalFile
+from .assets import Asset
 from .book_pages import Balance, BalancePage, BookEntry, EntryPage
 from .database import open_database
+from .deals import Part
 from .errors import Cancelled, InvalidPayment, OutcomeUnknown, PosnetError, Refused, Unreachable
 from .inbox import receive
 from .keys import Key, Signer, address_of, load_key
@@ -19,10 +23,13 @@ from .memos import escape, memo_of
 from .network import Network, connect
 from .outbox import Outbox, SQLiteOutbox
 from .records import Account, Entry, Event, History, Receipt
-from .transactions import Transaction
+from .transactions import Approval, Transaction
 
 __all__ = [
     "Account",
+    "Approval",
+    "ApprovalFile",
+    "Asset",
     "Balance",
     "BalancePage",
     "BookEntry",
@@ -33,9 +40,11 @@ __all__ = [
     "History",
     "InvalidPayment",
     "Key",
+    "Missing",
     "Network",
     "Outbox",
     "OutcomeUnknown",
+    "Part",
     "PosnetError",
     "Receipt",
     "Refused",
@@ -48,10 +57,12 @@ __all__ = [
     "escape",
     "format_address",
     "format_amount",
+    "format_units",
     "load_key",
     "memo_of",
     "open_database",
     "parse_address",
     "parse_amount",
+    "parse_units",
     "receive",
 ]

@@ -78,11 +78,19 @@ class Balance:
 
     account: str
     asset: str
-    amount: int
+    amount: int  # for the issuer, minus the outstanding amount
+    decimals: int = 6
+    frozen: bool = False
 
     @classmethod
     def from_json(cls, row: Mapping[str, Any]) -> Balance:
-        return cls(text(row["account"]), text(row["asset"]), signed(row["amount"]))
+        return cls(
+            account=text(row["account"]),
+            asset=text(row["asset"]),
+            amount=signed(row["amount"]),
+            decimals=number(row.get("decimals", 6)),
+            frozen=bool(row.get("frozen")),
+        )
 
 
 @dataclass(frozen=True)

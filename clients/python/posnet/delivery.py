@@ -14,6 +14,7 @@ from .failures import Failure, Kind, Patience, most_relevant
 from .nodes import WAIT, Answer, Nodes, Request
 from .nonces import Claim
 from .outcomes import Holder, Outcome, Verdict, equal, judge, parse_outcome
+from .parts import weight_of
 from .transactions import Signed
 from .transport import Endpoint
 
@@ -153,5 +154,7 @@ class Delivery:
 
     def _higher_fee(self) -> RaiseFee | None:
         tx = self.signed.tx
-        account = reads.account(self.nodes, tx.sender, self.deadline, lambda found: found.min_fee > tx.fee)
-        return RaiseFee(account.min_fee, account.balance) if account.min_fee > tx.fee else None
+        weight = weight_of(tx, len(self.signed.approvals))
+        account = reads.account(self.nodes, tx.sender, self.deadline, lambda found: found.min_fee * weight > tx.fee)
+        least = account.min_fee * weight
+        return RaiseFee(least, account.balance) if least > tx.fee else None

@@ -42,3 +42,11 @@ class Unreachable(PosnetError):
     """No node gave a usable answer before the deadline. A payment never ends with this error."""
 
     code = "unreachable"
+
+
+class OtherNonce(OutcomeUnknown):
+    """The outbox holds a name with a ticket where an ordinary nonce was asked for, or the reverse."""
+
+
+def unknown_outcome(name: str, reason: str) -> OutcomeUnknown:
+    return OutcomeUnknown(f"the outcome of payment {name!r} is not known: {reason}. Repeat it with the same name")

@@ -14,7 +14,8 @@ from cryptography.hazmat.primitives.asymmetric.ed25519 import Ed25519PrivateKey,
 from .addresses import format_address, parse_address
 from .deadline import Deadline
 from .errors import Refused
-from .transactions import Signed, Transaction
+from .parts import weight_of
+from .transactions import NO_SIGNATURE, Approval, Signed, Transaction
 
 _MAX_KEY_BYTES = 16 << 10
 
@@ -68,12 +69,47 @@ def verifies(public_key: bytes, message: bytes, signature: bytes) -> bool:
 
 def sign(key: Key, tx: Transaction, genesis_hash: str, deadline: Deadline) -> Signed:
     """Signs a transaction and verifies the signature. Raises Refused if the signer fails, hangs or is wrong."""
-    message = tx.message(genesis_hash)
+    if _needs_approval(key, tx):
+        return Signed.approved(tx, (approve(key, tx.sender, tx, genesis_hash, deadline),))
+    return Signed.of(tx, _signature(key, tx.message(genesis_hash), deadline))
+
+
+def weight_for(key: Key, tx: Transaction) -> int:
+    """Returns the weight of what `sign` makes of a transaction."""
+    return weight_of(tx, 1 if _needs_approval(key, tx) else 0)
+
+
+def approve(key: Key, account: str, tx: Transaction, genesis_hash: str, deadline: Deadline) -> Approval:
+    """Returns the key's verified approval for an account. It raises what `sign` raises."""
+    signature = _signature(key, tx.approval_message(genesis_hash, account), deadline)
+    return Approval(account, address_of(key), signature.hex())
+
+
+def approves(approval: Approval, tx: Transaction, genesis_hash: str) -> bool:
+    """Reports whether an approval is valid. Raises one of `fields.MALFORMED`."""
+    message = tx.approval_message(genesis_hash, approval.account)
+    return verifies(parse_address(approval.key), message, bytes.fromhex(approval.signature))
+
+
+def is_signed(signed: Signed, genesis_hash: str) -> bool:
+    """Reports whether a stored transaction was signed for this chain. Raises one of `fields.MALFORMED`."""
+    if signed.approvals:
+        return signed.signature == NO_SIGNATURE and all(approves(a, signed.tx, genesis_hash) for a in signed.approvals)
+    return verifies(parse_address(signed.tx.sender), signed.tx.message(genesis_hash), signed.signature)
+
+
+def _needs_approval(key: Key, tx: Transaction) -> bool:
+    """Unlike a deal, an approval's message is short enough for key services."""
+    return address_of(key) != tx.sender or tx.kind == "deal"
+
+
+def _signature(key: Key, message: bytes, deadline: Deadline) -> bytes:
     try:
         signature = bytes(memoryview(deadline.run(lambda: key.sign(message))))
     except Exception as error:
         raise Refused(f"the signer failed: {error}", code="signer_failed") from error
 
-    if not verifies(parse_address(tx.sender), message, signature):
-        raise Refused(f"the signer did not return a signature of {tx.sender}: check its key", code="signer_failed")
-    return Signed.of(tx, signature)
+    address = address_of(key)
+    if not verifies(parse_address(address), message, signature):
+        raise Refused(f"the signer did not return a signature of {address}: check its key", code="signer_failed")
+    return signature

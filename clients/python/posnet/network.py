@@ -6,14 +6,18 @@ import datetime
 from collections.abc import Callable, Iterable, Iterator, Mapping
 from typing import Any, Literal
 
-from . import books, drafts, events, reads
+from . import approvals, books, drafts, events, reads
+from .agreement import Missing
+from .approval_file import ApprovalFile
+from .assets import Asset, read_asset
 from .book_pages import BalancePage, EntryPage
 from .deadline import Deadline
+from .deals import Intent, Part
+from .errors import InvalidPayment
 from .keys import Key, address_of
 from .nodes import Nodes
-from .nonces import Claim, Sequence
 from .outbox import Outbox
-from .payment import Payment
+from .payer import Payer
 from .records import Account, Event, History, Receipt
 
 DEFAULT_TIMEOUT = 60.0
@@ -52,8 +56,7 @@ class Network:
     ) -> None:
         self._nodes = nodes
         self._timeout = timeout
-        self._valid_until = valid_until
-        self._sequences: dict[str, Sequence] = {}
+        self._payer = Payer(nodes, valid_until)
 
     @property
     def genesis_hash(self) -> str:
@@ -68,17 +71,115 @@ class Network:
         to: str,
         amount: int,
         memo: str | bytes = "",
-        outbox: Outbox,
+        outbox: Outbox | None = None,
+        ticket: bool = False,
+        asset: str = "POS",
+        account: str | None = None,
         timeout: float | None = None,
     ) -> Receipt:
         """Pays `amount` base units once for this name, and returns when the payment is final.
 
         Raises Refused if no node may have accepted the payment, Cancelled if it was cancelled, and OutcomeUnknown in
         every other case. It is always safe to call it again with the same name and outbox.
+
+        With `ticket`, the chain itself pays the name once, and the outbox is optional. Another asset than POS implies
+        that, and so does an `account` other than the key's own. A payment in the outbox keeps its kind of nonce.
         """
-        order = drafts.Order.checked(name, address_of(key), to, amount, memo)
-        claim = Claim(self._sequences.setdefault(order.sender, Sequence()))
-        return Payment(self._nodes, outbox, key, order, claim, self._deadline(timeout), self._valid_until).run()
+        sender = _sender(key, account)
+        if asset == "POS":
+            order = Intent.transfer(drafts.Order.checked(name, sender, to, amount, memo))
+        else:
+            order = Intent.deal(name, sender, [Part(to, amount, asset)], memo)
+
+        ticket = ticket or asset != "POS" or sender != address_of(key)
+        return self._payer.pay(key, order, outbox, self._deadline(timeout), ticket=ticket)
+
+    def pay_deal(
+        self,
+        key: Key,
+        name: str,
+        parts: Iterable[Part],
+        *,
+        memo: str | bytes = "",
+        outbox: Outbox | None = None,
+        account: str | None = None,
+        timeout: float | None = None,
+    ) -> Receipt:
+        """`pay` with a ticket, for 1 to 100 parts of which all happen or none. Only the sender may give."""
+        order = Intent.deal(name, _sender(key, account), parts, memo)
+        if order.others_give():
+            raise InvalidPayment("the deal needs the approval of another account: use propose")
+        return self._payer.pay(key, order, outbox, self._deadline(timeout), ticket=True)
+
+    def cancel(
+        self,
+        key: Key,
+        name: str,
+        *,
+        outbox: Outbox | None = None,
+        account: str | None = None,
+        timeout: float | None = None,
+    ) -> None:
+        """Uses up the ticket of a name, and returns when that is final.
+
+        Raises OutcomeUnknown if it should be called again, and Refused with the code already_paid if a payment was
+        first. The outbox is only read, to refuse a name that has no ticket there.
+        """
+        self._payer.cancel(key, Intent.cancellation(name, _sender(key, account)), outbox, self._deadline(timeout))
+
+    def propose(
+        self,
+        account: str,
+        name: str,
+        parts: Iterable[Part],
+        *,
+        memo: str | bytes = "",
+        valid_for: float | None = None,
+        timeout: float | None = None,
+    ) -> ApprovalFile:
+        """Returns the file in which a deal collects its approvals, without any.
+
+        `account` pays the fee and owns the name. `valid_for` is in seconds; the default is seven days, or an hour if
+        another account gives.
+        """
+        order = Intent.deal(name, account, parts, memo)
+        return approvals.propose(self._nodes, order, valid_for, self._deadline(timeout))
+
+    def propose_cancellation(self, account: str, name: str, *, timeout: float | None = None) -> ApprovalFile:
+        """`cancel` for several signatures. The name is cancelled when `send` returns or raises Cancelled."""
+        return approvals.propose(self._nodes, Intent.cancellation(name, account), None, self._deadline(timeout))
+
+    def parts(self, file: ApprovalFile, *, timeout: float | None = None) -> list[Part]:
+        """Returns what a file pays, with all fields set. Raises ValueError unless it is a transfer or a deal."""
+        return approvals.parts(self._nodes, file, self._deadline(timeout))
+
+    def missing(self, file: ApprovalFile, *, timeout: float | None = None) -> list[Missing]:
+        """Returns who has yet to approve, by the keys that the accounts have now. It is empty for a complete file."""
+        return approvals.missing(self._nodes, file, self._deadline(timeout))
+
+    def approve(
+        self,
+        key: Key,
+        file: ApprovalFile,
+        *,
+        account: str | None = None,
+        valid_until: datetime.datetime | None = None,
+        timeout: float | None = None,
+    ) -> ApprovalFile:
+        """Returns the file with the key's approval if that was missing, and without approvals that no longer count.
+
+        It sends nothing. It signs whatever the file says, so check `parts` and `file.tx` first. To give in another
+        account's deal that is valid for more than two hours, `valid_until` must cover its expiry.
+        """
+        return approvals.approve(self._nodes, key, file, _sender(key, account), valid_until, self._deadline(timeout))
+
+    def send(self, file: ApprovalFile, *, timeout: float | None = None) -> Receipt:
+        """Sends a complete file, with the results of `pay`. A refused file can still become final until it expires."""
+        return approvals.send(self._nodes, self._payer.in_flight, file, self._deadline(timeout))
+
+    def asset(self, name: str, *, timeout: float | None = None) -> Asset:
+        """Reads the asset with a full name, such as EURB.812.3. Raises Unreachable, Refused or ValueError."""
+        return read_asset(self._nodes, name, self._deadline(timeout))
 
     def account(self, address: str, *, timeout: float | None = None) -> Account:
         """Reads an account. Raises Unreachable or Refused."""
@@ -187,3 +288,7 @@ class Network:
 
     def _deadline(self, timeout: float | None) -> Deadline:
         return Deadline(self._timeout if timeout is None else timeout)
+
+
+def _sender(key: Key, account: str | None) -> str:
+    return address_of(key) if account is None else account

@@ -7,6 +7,8 @@ from dataclasses import dataclass
 from typing import Any
 
 from .fields import number, text
+from .parts import payments_of, share_payment
+from .tickets import UsedBy, is_ticket, parse_used_by
 from .transactions import KINDS, Transaction
 
 
@@ -15,6 +17,7 @@ class Verdict(enum.Enum):
     PAID = enum.auto()
     CANCELLED = enum.auto()
     FAILED = enum.auto()  # the transaction can never become final, so the payment may be signed again
+    TICKET_USED = enum.auto()  # by another transaction
     NO_HISTORY = enum.auto()  # this node cannot tell, but another may
     AMBIGUOUS = enum.auto()  # an equal payment may have been sent in place of this one
 
@@ -35,6 +38,7 @@ class Outcome:
     status: str
     height: int = 0
     by: Holder | None = None
+    used_by: UsedBy | None = None  # in place of `by`, for a ticket
 
 
 def parse_outcome(tx: Transaction, json: Any) -> Outcome:
@@ -44,6 +48,8 @@ def parse_outcome(tx: Transaction, json: Any) -> Outcome:
         raise ValueError("it is about another transaction")
     if status not in ("pending", "final", "expired", "replaced"):
         raise ValueError(f"{status!r} is not a status")
+    if is_ticket(tx.nonce):
+        return Outcome(status, number(json["height"]), used_by=_parse_record(tx, json))
 
     row = json["transaction"] if status == "final" else json.get("by")
     by = None if row is None else _parse_holder(row)
@@ -68,6 +74,8 @@ def judge(tx: Transaction, outcome: Outcome, *, of_other_name: bool = False, fir
         return Verdict.PAID
     if outcome.status == "expired":
         return Verdict.FAILED
+    if outcome.used_by:
+        return Verdict.TICKET_USED
     if outcome.by is None:
         return Verdict.NO_HISTORY
 
@@ -77,7 +85,9 @@ def judge(tx: Transaction, outcome: Outcome, *, of_other_name: bool = False, fir
         return Verdict.PAID
     if _is_cancellation(by) and same_expiry:
         return Verdict.CANCELLED
-    if not equal(tx, by):
+
+    in_deal = by.kind == "deal" and share_payment(tx, by)
+    if not equal(tx, by) and not in_deal:
         return Verdict.FAILED
 
     came_first = outcome.by.id == first_by and by.fee <= tx.fee
@@ -93,10 +103,24 @@ def _is_cancellation(tx: Transaction) -> bool:
     return tx.kind == "transfer" and tx.to == tx.sender and tx.amount == 1 and not tx.memo
 
 
+def _parse_record(tx: Transaction, json: Any) -> UsedBy | None:
+    """Reads what has used the ticket of `tx`. A final answer has only `usedBy` once the block is pruned."""
+    if json["status"] == "replaced" and json.get("usedBy"):
+        return parse_used_by(tx, json["usedBy"])
+    if json["status"] != "final":
+        return None
+
+    record = json.get("transaction") or json["usedBy"]
+    if record["id"] != tx.id:
+        raise ValueError("it is final, but names another transaction")
+    return UsedBy(tx.id, number(record["height"]), tx)
+
+
 def _parse_holder(row: Any) -> Holder:
     holder = Holder(text(row["id"]), Transaction.from_json(row["tx"]), number(row.get("height", 0)))
 
     # With a field lost or changed, an equal payment would look like another one. A newer kind cannot be encoded.
     if holder.tx.kind in KINDS and holder.tx.id != holder.id:
         raise ValueError("it names a transaction whose contents do not match its ID")
+    payments_of(holder.tx)  # raises for a malformed deal
     return holder

@@ -1,4 +1,4 @@
-"""The table "States" of docs/api.md: one call that pays once."""
+"""The table "States" of docs/api.md: one call that pays once with an ordinary nonce."""
 
 from __future__ import annotations
 
@@ -9,12 +9,11 @@ from dataclasses import dataclass
 from typing import Any
 
 from . import keys, reads
-from .addresses import parse_address
 from .amounts import format_amount
 from .deadline import Deadline
 from .delivery import Decision, Delivery, RaiseFee
 from .drafts import Order, raised_fee
-from .errors import Cancelled, OutcomeUnknown, PosnetError, Refused
+from .errors import Cancelled, OtherNonce, OutcomeUnknown, PosnetError, Refused, unknown_outcome
 from .failover import pause
 from .fields import MALFORMED
 from .nodes import Nodes
@@ -22,6 +21,7 @@ from .nonces import Claim
 from .outbox import Outbox
 from .outcomes import Verdict
 from .records import Account, Receipt
+from .tickets import is_ticket
 from .transactions import Signed, Transaction
 
 # How often one call signs a payment again. This ends a call that has no deadline.
@@ -77,7 +77,7 @@ class Payment:
         try:
             result = delivery.run()
             if isinstance(result, RaiseFee):
-                _require_balance(result.balance, stored.tx.amount + raised_fee(stored.tx.fee, result.min_fee))
+                require_balance(result.balance, stored.tx.amount + raised_fee(stored.tx.fee, result.min_fee))
         except PosnetError as error:
             return self._after_error(stored, error, delivery.may_have_accepted)
 
@@ -122,12 +122,12 @@ class Payment:
                 self.claim.end_turn()
                 return failed  # its nonce was used meanwhile, perhaps by an equal payment: ask again
 
-            _require_balance(self.claim.spendable(account), self.order.amount + account.min_fee)
+            require_balance(self.claim.spendable(account), self.order.amount + self._fee(account))
             nonce = self.claim.next_nonce(account)
             if failed and expired:
                 nonce = min(nonce, failed.tx.nonce)  # a higher one would leave a gap
 
-            signed = self._sign(self.order.draft(nonce, account.min_fee, self.valid_until(account.json)))
+            signed = self._sign(self.order.draft(nonce, self._fee(account), self.valid_until(account.json)))
             self._new = signed
             self._unaccepted = signed
             return self._store(signed, failed)
@@ -158,7 +158,10 @@ class Payment:
         raise Refused(f"payment {self.order.name!r} was not sent: {error}", code=error.code) from error
 
     def _affords(self, account: Account) -> bool:
-        return self.claim.spendable(account) >= self.order.amount + account.min_fee
+        return self.claim.spendable(account) >= self.order.amount + self._fee(account)
+
+    def _fee(self, account: Account) -> int:
+        return account.min_fee * keys.weight_for(self.key, self.order.draft(nonce=0, fee=0, valid_until=0))
 
     def _sign(self, tx: Transaction) -> Signed:
         return keys.sign(self.key, tx, reads.genesis_hash(self.nodes, self.deadline), self.deadline)
@@ -194,8 +197,7 @@ class Payment:
     def _verify(self, stored: Signed) -> None:
         """Checks the signature first: a damaged amount must not look like another payment."""
         try:
-            message = stored.tx.message(reads.genesis_hash(self.nodes, self.deadline))
-            valid = keys.verifies(parse_address(stored.tx.sender), message, stored.signature)
+            valid = keys.is_signed(stored, reads.genesis_hash(self.nodes, self.deadline))
         except PosnetError as error:
             raise self._unknown(str(error)) from error
         except MALFORMED:
@@ -204,6 +206,8 @@ class Payment:
         if not valid:
             hint = "after a network is reset, use a new outbox"
             raise self._unknown(f"its transaction in the outbox is damaged, or was signed for another chain; {hint}")
+        if is_ticket(stored.tx.nonce):
+            raise OtherNonce(f"the outbox holds payment {self.order.name!r} with a ticket")
         if not self.order.matches(stored.tx):
             other = f"of {stored.tx.amount} base units from {stored.tx.sender} to {stored.tx.to}"
             advice = "use a new name only for a new payment"
@@ -217,12 +221,10 @@ class Payment:
         return name is not None and name != self.order.name
 
     def _unknown(self, reason: str) -> OutcomeUnknown:
-        return OutcomeUnknown(
-            f"the outcome of payment {self.order.name!r} is not known: {reason}. Repeat it with the same name"
-        )
+        return unknown_outcome(self.order.name, reason)
 
 
-def _require_balance(balance: int, cost: int) -> None:
+def require_balance(balance: int, cost: int) -> None:
     if balance < cost:
         message = f"the payment costs {format_amount(cost)} POS, but {format_amount(max(balance, 0))} POS are available"
         raise Refused(f"insufficient_balance: {message}", code="insufficient_balance")

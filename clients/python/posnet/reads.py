@@ -1,4 +1,4 @@
-"""Reads of the chain: its identity, an account, and an account's history."""
+"""Reads of the chain: its identity, an account, its tickets and its history."""
 
 from __future__ import annotations
 
@@ -13,6 +13,8 @@ from .failover import read
 from .fields import number, text
 from .nodes import Nodes, Request
 from .records import Account, History, parse_time
+from .tickets import Ticket, parse_ticket
+from .transactions import Transaction
 
 
 def genesis_hash(nodes: Nodes, deadline: Deadline) -> str:
@@ -42,6 +44,18 @@ def account(
     # On nodes that do not report the fee, it is still that of the genesis.
     genesis = Request("/genesis", lambda json: number(json["params"]["minFee"]))
     return dataclasses.replace(found, min_fee=read(nodes, genesis, deadline).value)
+
+
+def ticket(
+    nodes: Nodes,
+    tx: Transaction,
+    deadline: Deadline,
+    enough: Callable[[Ticket], bool] = lambda _: True,
+) -> Ticket:
+    """Reads the ticket of a transaction. If `enough` does not hold for an answer, the other nodes are asked too."""
+    path = f"/accounts/{tx.sender}/tickets/{tx.nonce}"
+    request = Request(path, lambda json: parse_ticket(tx, json), height=lambda found: found.height)
+    return read(nodes, request, deadline, enough=enough).value
 
 
 def history(nodes: Nodes, address: str, query: Mapping[str, object], deadline: Deadline) -> History:

@@ -5,26 +5,32 @@ from __future__ import annotations
 import hashlib
 import json
 from collections.abc import Mapping
-from dataclasses import dataclass
+from dataclasses import asdict, dataclass
 from typing import Any
 
-from .addresses import parse_address
+from . import cbor
+from .addresses import format_address, parse_address
+from .cbor import head as head
 from .fields import number, text
 from .memos import memo_fields, memo_of
 
-KINDS = {"transfer": 1, "register": 2, "stake": 3, "adjust": 4, "enter": 5, "decide": 6}
+KINDS = {
+    "transfer": 1,
+    "register": 2,
+    "stake": 3,
+    "adjust": 4,
+    "enter": 5,
+    "decide": 6,
+    "deal": 7,
+    "issue": 8,
+    "keys": 9,
+    "freeze": 10,
+    "take": 11,
+}
 
-_INTEGER = 0
-_BYTES = 2
-_ARRAY = 4
-
-
-def head(kind: int, number: int) -> bytes:
-    """Returns the shortest CBOR head of a major type and its argument."""
-    if number < 24:
-        return bytes([kind << 5 | number])
-    size = next(size for size in range(4) if number < 1 << (8 << size))
-    return bytes([kind << 5 | 24 + size]) + number.to_bytes(1 << size, "big")
+FIRST_TIME = 1 << 40  # the lowest expiry that is a time
+NO_ADDRESS = format_address(bytes(32))  # the recipient of kinds that have none
+NO_SIGNATURE = bytes(64)  # of a transaction that has approvals instead
 
 
 @dataclass(frozen=True)
@@ -74,7 +80,7 @@ class Transaction:
 
     def encode(self) -> bytes:
         """Returns the canonical encoding."""
-        fields: list[int | bytes] = [
+        fields: list[cbor.Item] = [
             KINDS[self.kind],
             parse_address(self.sender),
             self.nonce,
@@ -85,8 +91,27 @@ class Transaction:
             self.memo,
             self.payload,
         ]
-        items = (head(_INTEGER, f) if isinstance(f, int) else head(_BYTES, len(f)) + f for f in fields)
-        return head(_ARRAY, len(fields)) + b"".join(items)
+        return cbor.encode(fields)
+
+    @classmethod
+    def decode(cls, encoding: bytes) -> Transaction:
+        """The reverse of `encode`. Raises ValueError if the encoding is not canonical."""
+        code, sender, nonce, to, amount, fee, valid_until, memo, payload = cbor.as_list(cbor.decode(encoding), 9)
+        kind = next((name for name in KINDS if KINDS[name] == code), None)
+        if kind is None:
+            raise ValueError("the kind of transaction is unknown: update this client")
+
+        return cls(
+            kind=kind,
+            sender=cbor.as_address(sender),
+            nonce=cbor.as_int(nonce),
+            to=cbor.as_address(to),
+            amount=cbor.as_int(amount),
+            fee=cbor.as_int(fee),
+            valid_until=cbor.as_int(valid_until),
+            memo=cbor.as_bytes(memo),
+            payload=cbor.as_bytes(payload),
+        )
 
     @property
     def id(self) -> str:
@@ -97,6 +122,23 @@ class Transaction:
         """Returns what the sender signs for one chain."""
         return b"posnet/tx/v1" + bytes.fromhex(genesis_hash) + self.encode()
 
+    def approval_message(self, genesis_hash: str, account: str) -> bytes:
+        """Returns what a key signs to approve for an account."""
+        return b"posnet/approval/v1" + bytes.fromhex(genesis_hash) + parse_address(account) + bytes.fromhex(self.id)
+
+
+@dataclass(frozen=True)
+class Approval:
+    """One key's signature for one account."""
+
+    account: str
+    key: str  # written as an address
+    signature: str  # in hexadecimal
+
+    def rank(self) -> bytes:
+        """Returns the value by which the approvals of a transaction ascend."""
+        return parse_address(self.account) + parse_address(self.key)
+
 
 @dataclass(frozen=True)
 class Signed:
@@ -105,13 +147,20 @@ class Signed:
     tx: Transaction
     signature: bytes
     text: str
+    approvals: tuple[Approval, ...] = ()
 
     @classmethod
     def of(cls, tx: Transaction, signature: bytes) -> Signed:
         return cls(tx, signature, json.dumps({"tx": tx.to_json(), "signature": signature.hex()}))
 
     @classmethod
+    def approved(cls, tx: Transaction, approvals: tuple[Approval, ...]) -> Signed:
+        document = {"tx": tx.to_json(), "signature": NO_SIGNATURE.hex(), "approvals": [asdict(a) for a in approvals]}
+        return cls(tx, NO_SIGNATURE, json.dumps(document), approvals)
+
+    @classmethod
     def parse(cls, stored: str) -> Signed:
         """Reads what an outbox stores, without verifying the signature. Raises one of `fields.MALFORMED`."""
         document = json.loads(text(stored))
-        return cls(Transaction.from_json(document["tx"]), bytes.fromhex(document["signature"]), stored)
+        approvals = tuple(Approval(**row) for row in document.get("approvals", ()))
+        return cls(Transaction.from_json(document["tx"]), bytes.fromhex(document["signature"]), stored, approvals)

@@ -49,7 +49,7 @@ var table = []guard{
 	{"the signer's signature is verified", "a signer that fails or lies stores nothing", []removal{
 		inGo("node/settlement/sign.go", "!keys.Verify(from, message, signature)", "false"),
 		inTypeScript("signed.ts", `!verify(body.from, messageOf(genesisHash, body), hexToBytes(signature))`, `false`),
-		inPython("keys.py", `not verifies(parse_address(tx.sender), message, signature)`, `False`),
+		inPython("keys.py", `not verifies(parse_address(address), message, signature)`, `False`),
 	}},
 
 	// Outcomes.

@@ -1,0 +1,114 @@
+"""Proposes, shows, approves and sends approval files. Durations are in seconds."""
+
+from __future__ import annotations
+
+import datetime
+import time
+from dataclasses import replace
+
+from . import keys, reads
+from .agreement import Missing, counts, read_agreement, read_assets, still_missing
+from .approval_file import MAX_APPROVALS, ApprovalFile
+from .assets import read_asset
+from .deadline import Deadline
+from .deals import Intent, Part
+from .errors import InvalidPayment, Refused
+from .in_flight import InFlight
+from .nodes import Nodes
+from .parts import payments_of, weight_of
+from .records import Receipt, parse_time
+from .ticket_call import Held, TicketCall
+from .tickets import has_tickets, no_tickets
+from .transactions import FIRST_TIME, Approval, Signed, Transaction
+
+_HOUR = 3600
+_USUAL_VALIDITY = 7 * 24 * _HOUR
+_EXCHANGE_VALIDITY = _HOUR
+_LONGEST_VALIDITY = 1 << 40
+_LONGEST_OPTION = 2 * _HOUR  # for which an account lets another one decide whether it gives, unless it accepts more
+
+
+def propose(nodes: Nodes, order: Intent, valid_for: float | None, deadline: Deadline) -> ApprovalFile:
+    if valid_for is None:
+        valid_for = _EXCHANGE_VALIDITY if order.others_give() else _USUAL_VALIDITY
+    if not 0 < valid_for < _LONGEST_VALIDITY:
+        raise InvalidPayment("valid_for must be a number of seconds above 0 and below 2^40")
+
+    genesis_hash = reads.genesis_hash(nodes, deadline)
+    want = order.on_chain(genesis_hash).want
+    account = reads.account(nodes, want.sender, deadline)
+    if not has_tickets(account):
+        raise no_tickets()
+    for asset in order.assets:
+        read_asset(nodes, asset, deadline)
+
+    needed = sum(quorum.more for quorum in read_agreement(nodes, want, deadline))
+    pending = reads.ticket(nodes, want, deadline).pending if order.cancels else None
+    fee = order.fee_rate(account.min_fee, pending) * weight_of(want, min(needed, MAX_APPROVALS))
+
+    now = max(parse_time(account.json["blockTime"]).timestamp(), time.time())
+    return ApprovalFile(genesis_hash, replace(want, fee=fee, valid_until=int(1000 * (now + valid_for))))
+
+
+def parts(nodes: Nodes, file: ApprovalFile, deadline: Deadline) -> list[Part]:
+    _check_chain(nodes, file)
+    payments = payments_of(file.tx)
+    if not payments:  # an empty list would pass a check of each part, and the file could replace the account's keys
+        raise ValueError(f"the file is of kind {file.tx.kind}: read it with 'posnet tx show'")
+
+    assets = read_assets(nodes, file.tx, deadline)
+    return [Part(p.to, p.amount, assets[p.asset].asset if p.asset else "POS", p.memo, p.sender) for p in payments]
+
+
+def missing(nodes: Nodes, file: ApprovalFile, deadline: Deadline) -> list[Missing]:
+    _check_chain(nodes, file)
+    return still_missing(read_agreement(nodes, file.tx, deadline), file.approvals)
+
+
+def approve(
+    nodes: Nodes,
+    key: keys.Key,
+    file: ApprovalFile,
+    account: str,
+    accepted: datetime.datetime | None,
+    deadline: Deadline,
+) -> ApprovalFile:
+    _check_chain(nodes, file)
+    check_expiry(file.tx, account, accepted)
+
+    signer = keys.address_of(key)
+    agreement = read_agreement(nodes, file.tx, deadline)
+    if not counts(agreement, account, signer):
+        raise Refused(f"{account} need not agree, or {signer} is not one of its keys", code="not_asked")
+
+    # A spare approval would raise the transaction's weight above its fee.
+    approvals = [approval for approval in file.approvals if counts(agreement, approval.account, approval.key)]
+    if counts(still_missing(agreement, approvals), account, signer):
+        approvals.append(keys.approve(key, account, file.tx, file.genesis_hash, deadline))
+    return replace(file, approvals=tuple(sorted(approvals, key=Approval.rank)))
+
+
+def send(nodes: Nodes, in_flight: InFlight, file: ApprovalFile, deadline: Deadline) -> Receipt:
+    _check_chain(nodes, file)
+    held = Held(Signed.approved(file.tx, file.approvals), may_happen=False)
+    return TicketCall(nodes, in_flight, Intent(file.tx.id, file.tx), deadline, held=held).run()
+
+
+def check_expiry(tx: Transaction, account: str, accepted: datetime.datetime | None) -> None:
+    """Only the sender can cancel a transaction, and any holder of the complete file can send it until it expires."""
+    if accepted and accepted.utcoffset() is None:
+        raise ValueError(f"{accepted} has no time zone: give one, such as tzinfo=datetime.timezone.utc")
+    gives = any(part.sender == account for part in payments_of(tx))
+    if account == tx.sender or not gives:
+        return
+
+    latest = max(time.time() + _LONGEST_OPTION, accepted.timestamp() if accepted else 0)
+    if not FIRST_TIME <= tx.valid_until <= round(1000 * latest):  # the time of a future height is unknown
+        fact = "the file may be valid for more than two hours, and only its sender can cancel it"
+        raise Refused(f"{fact}: ask for a shorter validity, or accept it with valid_until", code="long_expiry")
+
+
+def _check_chain(nodes: Nodes, file: ApprovalFile) -> None:
+    if file.genesis_hash != nodes.genesis_hash:
+        message = f"the file is for the chain {file.genesis_hash}, and the nodes belong to {nodes.genesis_hash}"
+        raise Refused(message, code="other_chain")

@@ -1,0 +1,69 @@
+"""Assets: their full names, their numbers, and their records."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Mapping
+from dataclasses import dataclass, field
+from typing import Any
+
+from .deadline import Deadline
+from .failover import read
+from .fields import number, text
+from .nodes import Nodes, Request
+
+_FULL_NAME = re.compile(r"([A-Za-z0-9]{1,12})\.([1-9][0-9]{0,14})\.(0|[1-9][0-9]{0,4})")
+
+
+@dataclass(frozen=True)
+class Asset:
+    """The record of an asset at `height`. Amounts are in its base units."""
+
+    asset: str  # the full name, such as EURB.812.3
+    issuer: str
+    decimals: int
+    limit: int
+    control: str  # none, freeze or allowlist
+    about: bytes  # the memo of its issue, which is untrusted
+    outstanding: int
+    height: int
+    json: Mapping[str, Any] = field(repr=False, compare=False)
+
+    @classmethod
+    def from_json(cls, row: Mapping[str, Any]) -> Asset:
+        return cls(
+            asset=text(row["asset"]),
+            issuer=text(row["issuer"]),
+            decimals=number(row["decimals"]),
+            limit=number(row["limit"]),
+            control=text(row["control"]),
+            about=bytes.fromhex(row.get("aboutHex", "")) or str.encode(row["about"]),
+            outstanding=number(row["outstanding"]),
+            height=number(row["height"]),
+            json=row,
+        )
+
+
+def asset_number(asset: str) -> int:
+    """Returns the number of an asset, or 0 for POS. Only a node can confirm that the asset has this name."""
+    if asset == "POS":
+        return 0
+
+    match = _FULL_NAME.fullmatch(asset)
+    if not match or match[1].upper() == "POS" or int(match[2]) >= 1 << 48 or int(match[3]) >= 1 << 16:
+        raise ValueError(f"{asset!r} is not an asset: write POS, or a full name such as EURB.812.3")
+    return int(match[2]) << 16 | int(match[3])
+
+
+def read_asset(nodes: Nodes, asset: str | int, deadline: Deadline) -> Asset:
+    """Reads an asset by its full name or its number."""
+    if isinstance(asset, str):
+        asset_number(asset)
+
+    def parse(json: Any) -> Asset:
+        record = Asset.from_json(json)
+        if asset not in (record.asset, asset_number(record.asset)):
+            raise ValueError("it is about another asset")
+        return record
+
+    return read(nodes, Request(f"/assets/{asset}", parse, height=lambda record: record.height), deadline).value

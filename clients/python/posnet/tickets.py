@@ -1,0 +1,94 @@
+"""Tickets: how a name gives one, and what a node reports about it."""
+
+from __future__ import annotations
+
+import hashlib
+from dataclasses import dataclass
+from typing import Any
+
+from .errors import Refused
+from .fields import MALFORMED, number, text
+from .parts import check_form
+from .records import Account
+from .transactions import Transaction
+
+_FIRST_TICKET = 1 << 52
+
+
+@dataclass(frozen=True)
+class UsedBy:
+    """The final transaction that has used a ticket. `tx` is None if the node does not show all of it."""
+
+    id: str
+    height: int
+    tx: Transaction | None
+
+
+@dataclass(frozen=True)
+class Ticket:
+    """The state of a ticket at `height`. `pending` waits with it in the node's pool."""
+
+    height: int
+    used_by: UsedBy | None = None
+    pending: Transaction | None = None
+
+
+def is_ticket(nonce: int) -> bool:
+    return _FIRST_TICKET <= nonce < 2 * _FIRST_TICKET
+
+
+def ticket_for(genesis_hash: str, name: str) -> int:
+    encoded = str(name).encode(errors="surrogateescape")
+    digest = hashlib.sha256(b"posnet/ticket/v1" + bytes.fromhex(genesis_hash) + encoded).digest()
+    return _FIRST_TICKET + int.from_bytes(digest[:8], "big") % _FIRST_TICKET
+
+
+def cancels_ticket(tx: Transaction) -> bool:
+    return tx.kind == "transfer" and tx.to == tx.sender
+
+
+def has_tickets(account: Account) -> bool:
+    return number(account.json.get("protocol", 1)) >= 3
+
+
+def no_tickets() -> Refused:
+    message = "tickets, assets and deals need protocol version 3, which this chain has not reached"
+    return Refused(message, code="unknown_kind")
+
+
+def parse_ticket(tx: Transaction, json: Any) -> Ticket:
+    """Reads the answer for the ticket of `tx`. Raises one of `fields.MALFORMED` if it is about anything else."""
+    if (json["account"], number(json["ticket"])) != (tx.sender, tx.nonce):
+        raise ValueError("it is about another account or ticket")
+
+    height = number(json["height"])
+    if json["status"] == "used":
+        return Ticket(height, used_by=parse_used_by(tx, json["usedBy"]))
+    if json["status"] == "pending":
+        return Ticket(height, pending=_parse_transaction(json["pending"]))
+    if json["status"] != "unused" or json.get("usedBy"):
+        raise ValueError("its status is not valid")
+    return Ticket(height)
+
+
+def parse_used_by(tx: Transaction, json: Any) -> UsedBy:
+    """Reads the record of the ticket of `tx`. Raises one of `fields.MALFORMED`."""
+    by = _intact_transaction(json)
+    if by and (by.sender, by.nonce) != (tx.sender, tx.nonce):
+        raise ValueError("it names a transaction of another sender or ticket")
+    return UsedBy(text(json["id"]), number(json["height"]), by)
+
+
+def _intact_transaction(record: Any) -> Transaction | None:
+    """With a field lost or changed, the same payment would look like another one."""
+    try:
+        by = _parse_transaction(record["transaction"])
+        return by if by.id == record["id"] else None
+    except MALFORMED:
+        return None
+
+
+def _parse_transaction(row: Any) -> Transaction:
+    tx = Transaction.from_json(row["tx"])
+    check_form(tx)
+    return tx
