@@ -26,6 +26,12 @@ func (s *Simulation) build() (err error) {
 	for i := range Clients {
 		fund(s.Client(i), 1<<46)
 	}
+	for i := range s.traders {
+		s.traders[i] = s.key("trader", i)
+		if s.cfg.Version3 > 0 {
+			fund(s.traders[i], 1<<46)
+		}
+	}
 	if s.cfg.Authority {
 		g.Params.Authority = s.Client(0).Public()
 	}

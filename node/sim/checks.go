@@ -73,6 +73,10 @@ func (s *Simulation) firstDecision(d replica.FinalBlock) {
 	for _, tx := range d.Outcome.Txs {
 		s.result.Kinds[tx.Tx.Kind.String()]++
 	}
+	if h.Version == 2 && s.version2From == 0 {
+		s.version2From = h.Height
+	}
+	s.checkOrders(h.Height, d.Outcome.Txs)
 	s.load.final(d.Outcome.Txs)
 	s.Logf("height %d is final: block %s of round %d, decided in round %d, %d transactions, %d pieces of evidence",
 		h.Height, d.Hash.Short(), h.Round, d.Certificate.Round, len(d.Block.Txs), len(d.Block.Evidence))
@@ -192,10 +196,13 @@ func (n *Node) signerOf(p *chain.SignedProposal) *Node {
 func (n *Node) checkBooks(d replica.FinalBlock) {
 	b, height := n.Books, d.Block.Header.Height
 	if height == b.Height+1 {
+		before := *b
 		if err := b.Add(d.Block); err != nil {
 			n.ReportViolation("books: %v", err)
 		} else if sum := b.Sum(); sum.String() != b.Supply.String() {
 			n.ReportViolation("books: after height %d the accounts, bonds and queue add up to %s, not to the supply %s", height, sum, b.Supply)
+		} else {
+			n.checkAssets(&before)
 		}
 	}
 	if height != b.Height {

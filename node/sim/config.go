@@ -38,6 +38,9 @@ type Config struct {
 	// Upgrade is the height from which the nodes of a chain of version 1 request version 2; 0: never. Each learns of it within UpgradeWithin
 	// milliseconds, and all before the faults end.
 	Upgrade, UpgradeWithin uint64
+	// Version3 is the height from which nodes that have version 2 request version 3; 0: never. UpgradeWithin applies.
+	// Traders then send its kinds of transaction, one for each transfer on average.
+	Version3 uint64
 	// Authority lets the first of the clients decide alone.
 	Authority bool
 	// Log, when set, is called with a line for each event.

@@ -39,6 +39,10 @@ type Simulation struct {
 	result                   Result
 	mentions                 map[string]*mention // by fault, for the log
 	recent                   []string            // the last messages, for the log
+
+	traders      [Traders]keys.PrivateKey
+	paidAt       map[string]uint64 // the height of each final order of a trader, by its memo
+	version2From uint64            // the first height of version 2; 0: none is decided
 }
 
 // Run simulates a network: first with faults, until every honest node has decided cfg.Heights blocks, then without, for
@@ -48,6 +52,7 @@ func Run(cfg Config) (result Result, err error) {
 		timeline: &timeline{Now: epoch, random: Stream(cfg.Seed, "world"), trace: sha256.New(), events: map[uint64][]func(){}},
 		cfg:      cfg, byName: map[string]*Node{}, signatures: keys.NewSignatureCache(1 << 14), Faulty: true,
 		blocks: map[uint64]chain.Hash{}, mentions: map[string]*mention{}, slots: map[slot]chain.Hash{}, lottery: lottery{won: map[chain.Address]share{}},
+		paidAt: map[string]uint64{},
 		result: Result{Seed: cfg.Seed, Profile: cfg.Profile, Nodes: cfg.Nodes, Totals: Totals{Fired: map[string]int{}, Kinds: map[string]int{}}, Faults: []string{}, Violations: []string{}},
 	}
 	began := time.Now()
@@ -71,6 +76,7 @@ func Run(cfg Config) (result Result, err error) {
 		f.Plan(s, Stream(cfg.Seed, f.Name))
 	}
 	s.load = newLoad(s)
+	s.openMarket()
 	for _, n := range slices.Clone(s.Nodes) {
 		if n.wait > 0 { // a follower
 			n.After(n.wait, func() { n.wait = 0; n.restart() })

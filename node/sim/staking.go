@@ -164,11 +164,16 @@ func (n *Node) behind(v *replica.View) bool {
 	return v.Set.BlockingMinority(ahead)
 }
 
-// upgrade is the protocol version that the node's owner has requested. Some learn of version 2 later than others, but all before the
+// upgrade is the protocol version that the node's owner has requested. Some learn of it later than others, but all before the
 // faults end.
 func (n *Node) upgrade() replica.Upgrade {
-	if n.cfg.Upgrade == 0 || n.Faulty && n.Now < n.upgradeAt {
-		return replica.Upgrade{}
+	hasVersion2 := n.Genesis.Params.Version() >= 2 || n.version2From > 0 && n.Height >= n.version2From
+	switch {
+	case n.Faulty && n.Now < n.upgradeAt:
+	case n.cfg.Version3 > 0 && hasVersion2:
+		return replica.Upgrade{Version: chain.Version3, Height: n.cfg.Version3}
+	case n.cfg.Upgrade > 0:
+		return replica.Upgrade{Version: 2, Height: n.cfg.Upgrade}
 	}
-	return replica.Upgrade{Version: 2, Height: n.cfg.Upgrade}
+	return replica.Upgrade{}
 }

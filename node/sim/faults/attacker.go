@@ -302,7 +302,7 @@ func (t *turn) block() *chain.Block { return t.forge(t.honestBody(t.round)) }
 func (t *turn) forge(d body) *chain.Block {
 	v := t.view
 	h := chain.Header{
-		Version: v.Params.Version(), Genesis: t.GenesisHash, Height: v.Height + 1, Round: d.round, Forger: t.Address(),
+		Version: v.Protocol, Genesis: t.GenesisHash, Height: v.Height + 1, Round: d.round, Forger: t.Address(),
 		Time: d.time, Parent: v.Hash, Set: v.Set.Hash(), TxRoot: chain.MerkleRoot(d.txs), Evidence: chain.MerkleRoot(nil),
 	}
 	b := &chain.Block{Txs: d.txs}

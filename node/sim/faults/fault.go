@@ -24,6 +24,7 @@ const (
 	disksGroup     = "disks"
 	podsGroup      = "pods"
 	stakeGroup     = "stake"
+	assetsGroup    = "assets"
 	byzantineGroup = "byzantine"
 	peersGroup     = "peers" // of a node that catches up
 )
@@ -51,7 +52,7 @@ func group(name string, all ...sim.Fault) []sim.Fault {
 
 // All lists every fault, by group.
 func All() []sim.Fault {
-	return slices.Concat(network, clocks, pods, stakes, crashes, disks, peers, byzantineVotes, byzantineBlocks, byzantineLoad, staking, relays)
+	return slices.Concat(network, clocks, pods, stakes, crashes, disks, peers, byzantineVotes, byzantineBlocks, byzantineLoad, staking, relays, assets)
 }
 
 // Find returns the fault of a name.

@@ -28,6 +28,7 @@ var Profiles = []Profile{
 	{stakeGroup, "stake moves and validators join while other things go wrong", 4},
 	{peersGroup, "peers send false data to nodes that catch up", 4},
 	{byzantineGroup, "less than a third of the stake attacks the others", 4},
+	{assetsGroup, "thieves attack assets, approvals and tickets while other things go wrong", 3},
 	{"chaos", "all of the above", 7},
 }
 
@@ -64,6 +65,13 @@ func source(seed uint64, what string) *rand.Rand {
 
 // Scenario is the run that follows from a profile and a seed. Everything in it may be changed.
 func (p Profile) Scenario(seed uint64) sim.Config {
+	cfg := p.ScenarioBeforeVersion3(seed)
+	planVersion3(&cfg)
+	return cfg
+}
+
+// ScenarioBeforeVersion3 is [Profile.Scenario] with a chain that ends with version 1 or 2.
+func (p Profile) ScenarioBeforeVersion3(seed uint64) sim.Config {
 	cfg := sim.Config{
 		Seed: seed, Profile: p.Name,
 		Nodes:   4 + source(seed, "nodes").IntN(4),
@@ -91,6 +99,10 @@ func (p Profile) Scenario(seed uint64) sim.Config {
 	cfg.Faults = p.draw(source(seed, "faults"))
 	if p.has(relays[0]) && source(seed, "relays").IntN(5) == 0 {
 		cfg.Faults = append(cfg.Faults, relays[0])
+	}
+	if p.Name == assetsGroup {
+		others := Profile{Name: "chaos", most: 3}.draw(source(seed, "other faults"))
+		cfg.Faults = append(cfg.Faults, slices.DeleteFunc(others, ofAssets)...)
 	}
 	ofStake := func(f sim.Fault) bool { return f.Group == stakeGroup }
 	if r := source(seed, "patience"); slices.ContainsFunc(cfg.Faults, ofStake) && r.IntN(4) > 0 { // stake is paid back after seconds, not blocks
@@ -130,6 +142,30 @@ func rules(seed uint64, cfg *sim.Config) chain.Params {
 		p.Staking.AbsentLimit = []uint64{0, 1000, 1000, sim.Between(r, 1, 10)}[r.IntN(4)]
 	}
 	return p
+}
+
+func ofAssets(f sim.Fault) bool { return f.Group == assetsGroup }
+
+// planVersion3 lets half of the runs, and all whose faults need it, begin with version 3 or upgrade to it.
+func planVersion3(cfg *sim.Config) {
+	r := source(cfg.Seed, "version 3")
+	needed := slices.ContainsFunc(cfg.Faults, ofAssets)
+	if !needed && r.IntN(2) == 0 {
+		return
+	}
+
+	if cfg.Params.Version() == 1 {
+		cfg.Upgrade = sim.Between(r, 1, 5)
+	}
+	cfg.Version3 = 1
+	if r.IntN(2) == 0 {
+		cfg.Version3 = sim.Between(r, 2, 15)
+		cfg.UpgradeWithin = []uint64{0, 1000, 5000}[r.IntN(3)]
+	}
+	if needed { // assets must exist before they can be attacked
+		cfg.FaultLeast = max(cfg.FaultLeast, 15_000)
+		cfg.TxEvery = cfg.FaultLeast / sim.Between(r, 30, 80)
+	}
 }
 
 // level reduces the largest weight until no validator has a third.

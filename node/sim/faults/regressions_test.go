@@ -38,7 +38,7 @@ func TestSeedsThatOnceFailedStayGreen(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			cfg := p.Scenario(c.seed)
+			cfg := p.ScenarioBeforeVersion3(c.seed)
 			cfg.Faults = nil
 			for name := range strings.FieldsSeq(c.faults) {
 				cfg.Faults = append(cfg.Faults, find(t, name))

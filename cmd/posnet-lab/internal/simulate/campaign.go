@@ -145,6 +145,8 @@ func showCampaign(w io.Writer, c *campaign) {
 	cli.Row(w, "final", fmt.Sprintf("%d transactions, %d pieces of evidence", c.Transfers, c.Evidence))
 	cli.Row(w, "stake", fmt.Sprintf("%d times staked, %d adjusted, %d paid back; %d registered, %d entered, %d decisions and votes; %d chains ended with version 1",
 		c.Kinds["stake"], c.Kinds["adjust"], c.Unbonded, c.Kinds["register"], c.Kinds["enter"], c.Kinds["decide"], c.Versions[1]))
+	cli.Row(w, "assets", fmt.Sprintf("%d issued, %d deals, %d changes of keys, %d freezes, %d takes; %d chains ended with version 3",
+		c.Kinds["issue"], c.Kinds["deal"], c.Kinds["keys"], c.Kinds["freeze"], c.Kinds["take"], c.Versions[3]))
 	cli.Row(w, "happened", fmt.Sprintf("%d crashes, %d events", c.Crashes, c.Events))
 	cli.Row(w, "time", fmt.Sprintf("%.0f s simulated in %.0f s", c.SimSeconds, c.WallSeconds))
 	for _, f := range c.Failed {

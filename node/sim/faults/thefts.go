@@ -1,0 +1,107 @@
+package faults
+
+import (
+	"slices"
+
+	"github.com/posnet/posnet/node/chain"
+	"github.com/posnet/posnet/node/sim"
+)
+
+// thief makes one transaction that breaks a rule of version 3.
+type thief struct {
+	*sim.Simulation
+	asset         chain.AssetID // of the bank, which can freeze it
+	bank, suspect chain.Address
+	stolen        chain.Signer // enough for the bank to pay, but not to administer
+	tx            chain.Tx     // of the bank, with a ticket and the memo of an attack
+}
+
+var thefts = []struct {
+	name string
+	sign func(*thief) *chain.SignedTx // nil: the state does not allow the attempt
+}{
+	{"a part without its giver's approval", func(t *thief) *chain.SignedTx {
+		return t.Approve(t.deal(1, chain.Part{From: t.suspect, To: t.bank, Amount: 1}), t.stolen)
+	}},
+	{"an approval for another account", func(t *thief) *chain.SignedTx {
+		signed := t.Approve(t.payment(1), chain.Signer{Account: t.suspect, Key: t.stolen.Key})
+		signed.Approvals[0].Account = t.bank
+		return signed
+	}},
+	{"one approval twice", func(t *thief) *chain.SignedTx { return t.Approve(t.mint(), t.stolen, t.stolen) }},
+	{"a mint with a pay key", func(t *thief) *chain.SignedTx { return t.Approve(t.mint(), t.stolen) }},
+	{"a change of keys with a pay key", func(t *thief) *chain.SignedTx {
+		return t.Approve(t.changeKeys(t.Serial(t.bank)+1, t.stolen.Key), t.stolen)
+	}},
+	{"a new key that has not approved", func(t *thief) *chain.SignedTx {
+		tx := t.changeKeys(t.Serial(t.bank)+1, t.Nodes[0].Address())
+		signers := t.Signers(&tx)
+		return t.Approve(tx, signers[:len(signers)-1]...)
+	}},
+	{"an abandoned change of keys", func(t *thief) *chain.SignedTx {
+		return t.agreed(t.changeKeys(t.Serial(t.bank), t.stolen.Key))
+	}},
+	{"a used ticket", func(t *thief) *chain.SignedTx {
+		t.tx.Nonce = 0
+		for used := range t.Books.Tickets { // the maximum does not depend on the order
+			if used.Account == t.bank {
+				t.tx.Nonce = max(t.tx.Nonce, used.Nonce)
+			}
+		}
+		if t.tx.Nonce == 0 {
+			return nil
+		}
+		return t.agreed(t.payment(1))
+	}},
+	{"parts whose sum overflows", func(t *thief) *chain.SignedTx {
+		tx := t.tx
+		tx.Kind = chain.TxDeal
+		parts := make([]chain.Part, 16)
+		for i := range parts {
+			parts[i] = chain.Part{From: t.bank, To: t.Genesis.Accounts[i].Address, Amount: chain.MaxSupply}
+			if parts[i].To == t.bank {
+				parts[i].To = t.suspect
+			}
+		}
+		tx.Payload = chain.DealPayload(parts)
+		return t.Approve(tx, t.stolen)
+	}},
+	{"a frozen unit", func(t *thief) *chain.SignedTx {
+		if !t.Books.HoldingOf(t.suspect, t.asset).Frozen {
+			return nil
+		}
+		return t.agreed(t.deal(1, chain.Part{From: t.suspect, To: t.bank, Asset: t.asset, Amount: 1}))
+	}},
+	{"a hundred parts for one fee", func(t *thief) *chain.SignedTx {
+		t.tx.Fee = 2 * t.Books.Next.MinFee // for one part and the approval
+		if t.tx.Fee == 0 {
+			return nil
+		}
+		return t.agreed(t.payment(chain.MaxParts))
+	}},
+}
+
+func (t *thief) agreed(tx chain.Tx) *chain.SignedTx { return t.Approve(tx, t.Signers(&tx)...) }
+
+func (t *thief) deal(times int, part chain.Part) chain.Tx {
+	tx := t.tx
+	tx.Kind = chain.TxDeal
+	tx.Payload = chain.DealPayload(slices.Repeat([]chain.Part{part}, times))
+	return tx
+}
+
+func (t *thief) payment(parts int) chain.Tx {
+	return t.deal(parts, chain.Part{From: t.bank, To: t.suspect, Amount: 1})
+}
+
+func (t *thief) mint() chain.Tx {
+	return t.deal(1, chain.Part{From: t.bank, To: t.Nodes[0].Address(), Asset: t.asset, Amount: 1})
+}
+
+func (t *thief) changeKeys(serial uint64, key chain.Address) chain.Tx {
+	tx := t.tx
+	tx.Kind = chain.TxKeys
+	tx.To = t.bank
+	tx.Payload = chain.KeysPayload(serial, chain.OwnKeys(key))
+	return tx
+}
