@@ -148,3 +148,22 @@ func TestSettlingLosesNothing(t *testing.T) {
 		t.Error(err)
 	}
 }
+
+func TestBlocksOfEveryVersionArePacked(t *testing.T) {
+	t.Parallel()
+	s := dictionary{genesis: genesisHash}
+	_, b := s.pack(block(3), 3)
+	for version := uint64(1); version <= chain.HeaderVersion; version++ {
+		b.Header.Version = version
+		raw := chain.Encode(b)
+		stored, packed := s.pack(raw, 3)
+		if packed == nil {
+			t.Fatalf("a block of version %d is not packed", version)
+		}
+
+		got, err := s.expand(stored, 3)
+		if err != nil || !bytes.Equal(got, raw) {
+			t.Errorf("a block of version %d differs after packing (%v)", version, err)
+		}
+	}
+}

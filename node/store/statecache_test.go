@@ -18,8 +18,14 @@ import (
 	"github.com/posnet/posnet/node/ledger"
 )
 
-// cacheKey is one of eight keys: some as long as an account's, some not.
+// cacheKey is one of twelve keys: those of holdings, of a ticket, some as long as an account's, and short ones.
 func cacheKey(i int) string {
+	if i == 8 {
+		return string(ledger.TicketKey(chain.Address{}, 9))
+	}
+	if i > 8 {
+		return string(ledger.HoldingKey(chain.Address{}, chain.AssetID(i)))
+	}
 	if i%3 == 0 {
 		return string([]byte{'k', byte(i)})
 	}
@@ -32,7 +38,7 @@ func TestTheCacheOfStateGivesTheLatestValueOrNone(t *testing.T) {
 		c := newStateCache(rapid.Int64Range(0, 10).Draw(t, "entries") * cacheEntryBytes)
 		type versions []map[string][]byte // by height; nil values: nothing is there
 		tips := versions{{}}
-		key := rapid.Map(rapid.IntRange(0, 7), cacheKey)
+		key := rapid.Map(rapid.IntRange(0, 11), cacheKey)
 		t.Repeat(map[string]func(*rapid.T){
 			"a block is committed": func(t *rapid.T) {
 				next := map[string][]byte{}
@@ -176,5 +182,48 @@ func TestTheSharesOfTheCachesAreThoseOfTheDefaults(t *testing.T) {
 	if got.CacheBytes != want.CacheBytes || got.TreeCacheBytes != want.TreeCacheBytes || got.StateCacheBytes != want.StateCacheBytes {
 		t.Errorf("%d, %d and %d bytes; the defaults are %d, %d and %d", got.CacheBytes, got.TreeCacheBytes, got.StateCacheBytes,
 			want.CacheBytes, want.TreeCacheBytes, want.StateCacheBytes)
+	}
+}
+
+// An account that lost its serial in the cache would accept its replaced key again.
+func TestACachedAccountHasItsSerial(t *testing.T) {
+	t.Parallel()
+	s := &Store{state: newStateCache(1 << 20)}
+	owner := chain.Address{1}
+	for i, want := range []ledger.Account{
+		{Balance: 1},
+		{Balance: 1, Serial: 1},
+		{Balance: 1 << 60, Nonce: 1 << 40, Serial: 1 << 16}, // too long for the cache
+		{Balance: 1, Nonce: 1 << 40, Serial: 1 << 16},
+	} {
+		value := chain.Encode(want)
+		s.state.apply([]KV{{Key: ledger.AccountKey(owner), Value: value}}, uint64(i))
+		if len(value) > shortValueSize {
+			want = ledger.Account{}
+		}
+
+		var got ledger.Account
+		s.CachedAccounts([]chain.Address{owner}, func(_ int, balance, nonce, serial uint64) {
+			got = ledger.Account{Balance: balance, Nonce: nonce, Serial: serial}
+		})
+		if got != want {
+			t.Errorf("got %+v, want %+v", got, want)
+		}
+	}
+}
+
+func TestTheCacheOfStateLearnsOfNewAssetsAndHoldings(t *testing.T) {
+	t.Parallel()
+	for _, key := range [][]byte{ledger.AssetKey(1 << 16), ledger.HoldingKey(chain.Address{1}, 1<<16)} {
+		c := newStateCache(1 << 20)
+		c.add(key, nil, 0)
+		c.apply([]KV{{Key: key, Value: []byte("new")}}, 1)
+
+		if v, _ := c.get(key, 1); string(v) != "new" {
+			t.Errorf("record %c is %q, want the new value", key[0], v)
+		}
+		if v, known := c.get(key, 0); known {
+			t.Errorf("record %c is %q before it exists", key[0], v)
+		}
 	}
 }
