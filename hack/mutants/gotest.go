@@ -25,10 +25,11 @@ type verdict struct {
 	output  string
 }
 
-// goTest runs the tests of one package in root with the flags given, until one fails.
-func goTest(ctx context.Context, root, pkg string, flags ...string) (verdict, error) {
+// goTest runs the tests of one package in root with the flags given, until one fails. See [Mutant].Tests.
+func goTest(ctx context.Context, root, tests string, flags ...string) (verdict, error) {
+	pkg, pattern, _ := strings.Cut(tests, " ")
 	args := append([]string{"test", "-vet=off", "-short", "-count=1", "-failfast", "-timeout", limit.String()}, flags...)
-	args = append(args, "./"+pkg)
+	args = append(args, "-ldflags=-s", "-run", pattern, "./"+pkg)
 	if uses, err := usesRapid(filepath.Join(root, filepath.FromSlash(pkg))); err != nil {
 		return verdict{}, err
 	} else if uses {

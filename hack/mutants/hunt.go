@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"strings"
 	"sync"
 	"time"
 )
@@ -80,6 +81,9 @@ func (h *hunt) judge(ctx context.Context, r *Result) error {
 	if packages == nil {
 		packages = []string{r.pkg()}
 	}
+	if r.Tests != "" {
+		packages = []string{r.Tests}
+	}
 	for _, pkg := range packages {
 		if err := h.green(ctx, pkg); err != nil {
 			return err
@@ -96,7 +100,8 @@ func (h *hunt) judge(ctx context.Context, r *Result) error {
 		case !v.passed && v.test == "":
 			return fmt.Errorf("%s: the run failed, and no test did:\n%s", pkg, v.output)
 		case !v.passed:
-			r.Outcome, r.By = killed, pkg+" "+v.test
+			dir, _, _ := strings.Cut(pkg, " ")
+			r.Outcome, r.By = killed, dir+" "+v.test
 			return nil
 		}
 	}

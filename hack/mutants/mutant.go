@@ -28,12 +28,22 @@ type Bug struct {
 type Mutant struct {
 	Promise string
 	Bug
+	// Tests, if set, are its only judges: a package and a pattern for -run, such as "node/ledger Ticket|Keys".
+	Tests string
 }
 
 func breaks(promise string, bugs ...Bug) []Mutant {
 	ms := make([]Mutant, len(bugs))
 	for i, b := range bugs {
-		ms[i] = Mutant{promise, b}
+		ms[i] = Mutant{Promise: promise, Bug: b}
+	}
+	return ms
+}
+
+// judgedBy sets the tests of some mutants.
+func judgedBy(tests string, ms []Mutant) []Mutant {
+	for i := range ms {
+		ms[i].Tests = tests
 	}
 	return ms
 }
