@@ -12,34 +12,54 @@ var ticketGuards = []guard{
 	{"a used ticket is compared with the order", "a corrected deal is refused under the same name", []removal{
 		inCLI("payment/ticket_outcome.go", `case isMadeBy(by):`, `case true:`),
 		inGo(goJudgement, `case SamePayments(want, by):`, `case true:`),
+		inTypeScript("ticket-call.ts", `samePayments(want, body)`, `true`),
+		inPython("ticket_call.py", `same_payments(self.order.want, by)`, `True`),
 	}},
 	{"a pruned ticket is not a refusal", "a ticket whose transaction is pruned is unknown", []removal{
 		inCLI("payment/ticket_outcome.go", `unknown(fmt.Errorf("transaction %s has used`, `certain(fmt.Errorf("transaction %s has used`),
 		inGo(goTicket, `case errors.Is(err, settlement.ErrNoHistory):`, `case errors.Is(err, ErrPaid):`),
+		inTypeScript("ticket-call.ts", `if (!body) throw this.#unknown(`, `if (!body) throw new Error(`),
+		inPython("ticket_call.py", `raise self._unknown(f"{fact}`, `raise Refused(f"{fact}`),
 	}},
 	{"an accepted ticket is not refused", "a ticket that is refused after it was accepted is unknown", []removal{
 		inGo(goTicket, ` || c.net.inFlight.get(c.ticket()) != 0`, ``),
+		inTypeScript("ticket-call.ts", `mayHappen ? this.#unknown(cause) : cause`, `cause`),
+		inPython("ticket_call.py", `self._held_may_happen() or self.in_flight.has(self.order.want)`, `False`),
 	}},
 	{"a pending ticket is awaited", "a ticket that another machine has pending is awaited", []removal{
 		inGo(goTicketSign, `!c.isMadeBy(pending)`, `true`),
+		inTypeScript("ticket-call.ts", ` && !isPending`, ``),
+		inPython("ticket_call.py", ` and not is_pending`, ``),
 	}},
 	{"a stored nonce gets no ticket", "a stored ordinary nonce does not become a ticket", []removal{
 		inCLI("payment/route.go", ` && !s.hasOrdinaryNonce(r.tx.From)`, ``),
 		inGo(goTicketSign, `return errOtherNonce`, `return nil`),
+		inTypeScript("ticket-call.ts", `throw new OtherNonce(this.#order.name)`, `return`),
+		inPython("payer.py", `run(not ticket)`, `self._with_ticket(key, order, None, deadline).run()`),
 	}},
 	{"a deal may contain the payment", "an ordinary nonce that a deal with the payment took is unknown", []removal{
 		inGo(goSettlement, `o.PayAgain && `, ``),
+		inTypeScript("outcome.ts", `inDeal && !separate`, `false`),
+		inPython("outcomes.py", ` and not in_deal`, ``),
 	}},
 	{"a deal's asset names are confirmed", "a deal with a wrong name of an asset is refused", []removal{
 		inGo("client/order.go", `range o.assets`, `range o.assets[:0]`),
+		inTypeScript("order.ts", `[...assets]`, `[]`),
+		inPython("ticket_call.py", `in self.order.assets`, `in ()`),
 	}},
 	{"void approvals are dropped", "the approval of a replaced key is dropped", []removal{
 		inGo(goApprove, `f.DropVoid(agreement)`, ``),
+		inTypeScript("approvals.ts", `counts(agreement, approval)`, `true`),
+		inPython("approvals.py", ` if counts(agreement, approval.account, approval.key)`, ``),
 	}},
 	{"a file's approvals are verified", "an altered file is not approved", []removal{
 		inGo("node/approval/file.go", `!keys.Verify(`, `false && !keys.Verify(`),
+		inTypeScript("approval-file.ts", `checkApproval(genesisHash, this.id, approval);`, ``),
+		inPython("approval_file.py", `not approves(approval, self.tx, self.genesis_hash)`, `False`),
 	}},
 	{"a long exchange is not approved", "an exchange that is valid for days is not approved", []removal{
 		inGo("node/approval/expiry.go", `2 * time.Hour`, `200 * time.Hour`),
+		inTypeScript("approvals.ts", `2 * hour`, `200 * hour`),
+		inPython("approvals.py", `2 * _HOUR`, `200 * _HOUR`),
 	}},
 }
