@@ -104,15 +104,15 @@ type scenario struct {
 var scenarios = slices.Concat(
 	nameScenarios, replacementScenarios, refusalScenarios, feeScenarios, outboxScenarios, failoverScenarios,
 	chainScenarios, readScenarios, bookScenarios, accessScenarios, signerScenarios, commandScenarios, guardScenarios,
-	sampled(ticketScenarios), sampled(ticketFaultScenarios), sampled(dealScenarios), sampled(approvalScenarios),
+	sampled(ticketScenarios, ticketFaultScenarios), sampled(approvalScenarios, dealScenarios),
 )
 
-// sampled keeps only the first scenario of a list if SHORT is set, unless RUN selects tests.
-func sampled(list []scenario) []scenario {
+// sampled joins lists, and keeps only the first scenario if SHORT is set, unless RUN selects tests.
+func sampled(lists ...[]scenario) []scenario {
 	if os.Getenv("SHORT") != "" && os.Getenv("RUN") == "" {
-		return list[:1]
+		return lists[0][:1]
 	}
-	return list
+	return slices.Concat(lists...)
 }
 
 func TestScenarios(t *testing.T) {
