@@ -166,7 +166,7 @@ func TestBrokenTransactionsAreRefusedWithTheFieldAtFault(t *testing.T) {
 		"signature cut":          {strings.Replace(fields(t, raw, nil), `"signature":"`, `"signature":"0`, 1), "malformed", "signature"},
 		"memo beyond its cap":    {set("memo", strings.Repeat("x", 129)), "malformed", "memo"},
 		"a body beyond its cap":  {`{"transaction":"` + strings.Repeat("0", 70<<10) + `"}`, "body_too_large", "65536"},
-		"a transaction too long": {`{"transaction":"` + strings.Repeat("0", 6000) + `"}`, "too_large", "2048"},
+		"a transaction too long": {`{"transaction":"` + strings.Repeat("0", 6000) + `"}`, "too_large", "3000 bytes"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			a := w.post("/transaction/create/", c.body)

@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"github.com/posnet/posnet/hack/testing/hostile"
+	"github.com/posnet/posnet/hack/testing/httpapitest"
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/httpapi"
 	"github.com/posnet/posnet/node/httpapi/api"
@@ -98,12 +99,20 @@ var targets = []string{
 	"/transactions/", "/transactions/1/proof", "/transaction/transaction_pool?cursor=x&limit=2", "/accounts/%s?proof=true", "/accounts/%s/transactions?cursor=1&limit=2",
 	"/validators?height=1", "/stake?cursor=pos1&limit=2",
 	"/entries?accounts=%s&asset=POS,EURB.1.0&order=desc&limit=2", "/entries?cursor=now&since=2026-01-01T00:00:00Z", "/balances?cursor=%s",
+	"/assets/EURB.3.0?proof=true", "/assets/196608", "/accounts/%s/tickets/4503599627370496?proof=true",
+	"/accounts/%s/transactions?kinds=all", "/balances?asset=*&cursor=%s~196608", "/entries?asset=EURB.3.0,BOLT.4.0",
 }
 
 // FuzzTargets asks for any path and query: never a fault of the server, and what
 // is refused is refused in the shape of the API.
 func FuzzTargets(f *testing.F) {
 	w, ask := requests(f, "")
+	w.Upgrade()
+	euro, _ := w.Issue(w.Faucet, "EURB", 2, chain.ControlNone)
+	mint := httpapitest.Deal(chain.Part{From: w.Faucet.Public(), To: w.Spare, Asset: euro, Amount: 1})
+	mint.Nonce = chain.FirstTicket
+	w.Commit(w.Approve(mint, httpapitest.Signer{Key: w.Faucet}))
+
 	for _, target := range targets {
 		f.Add(strings.Replace(target, "%s", chain.Address(w.Faucet.Public()).String(), 1))
 	}

@@ -71,7 +71,7 @@ func (s *Server) settle(ctx context.Context, id chain.Hash, tx *chain.SignedTx, 
 			return out, err
 		}
 		taken, err := s.take(ctx, raw, out.By != nil)
-		if isFeeRefusal(err) && s.hasRival(ctx, tx) { // it has arrived since the outcome was read
+		if s.isOvertaken(ctx, tx, err) {
 			continue
 		}
 		if err != nil {
@@ -111,15 +111,19 @@ func (s *Server) take(ctx context.Context, raw []byte, rival bool) (taken bool, 
 	return false, err
 }
 
-func isFeeRefusal(err error) bool {
-	refusal, ok := errors.AsType[*chain.Refusal](err)
-	return ok && refusal.Code == chain.RefusedFee
-}
+// isOvertaken reports whether a refusal is out of date: since the outcome was read, a block has decided it, or a rival
+// with a higher fee has arrived. A transaction that has just become final must not be reported as refused.
+func (s *Server) isOvertaken(ctx context.Context, tx *chain.SignedTx, submitErr error) bool {
+	refusal, ok := errors.AsType[*chain.Refusal](submitErr)
+	if !ok {
+		return false
+	}
 
-// hasRival reports whether another transaction, pending or final, has the nonce of tx.
-func (s *Server) hasRival(ctx context.Context, tx *chain.SignedTx) bool {
 	out, err := s.backend.Chain().Outcome(ctx, tx)
-	return err == nil && (out.By != nil || out.Status == api.OutcomeReplaced)
+	if err != nil {
+		return false
+	}
+	return out.Status != api.OutcomePending || out.By != nil && refusal.Code == chain.RefusedFee
 }
 
 // waitForNews returns when the status of a transaction may have changed, or the time is over.

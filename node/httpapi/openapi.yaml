@@ -1319,6 +1319,9 @@ components:
                 What a program may use, by code. `not_agreed` has `missing`, a list of `MissingApprovals`. The refusal of a deal because of one of its
                 parts has `part`, the position of that part from 0.
               additionalProperties: true
+              properties:
+                missing: {type: array, items: {$ref: "#/components/schemas/MissingApprovals"}}
+                part: {type: integer, minimum: 0}
     NodeState:
       type: string
       description: |
@@ -1673,7 +1676,7 @@ components:
         decimals: {type: integer, minimum: 0, maximum: 12}
         limit: {allOf: [{$ref: "#/components/schemas/Amount"}], description: The highest outstanding amount.}
         control: {$ref: "#/components/schemas/Control"}
-        about: {type: string, description: "The memo of its issue, which nobody has checked; empty if it is not UTF-8 (then see `aboutHex`)."}
+        about: {type: string, description: "The memo of its issue, which is not verified; empty if it is not UTF-8 (then see `aboutHex`)."}
         aboutHex: {allOf: [{$ref: "#/components/schemas/Hex"}], x-go-type-skip-optional-pointer: true, description: Only if the memo is not UTF-8.}
         outstanding: {allOf: [{$ref: "#/components/schemas/Amount"}], description: What all other accounts hold together.}
         height: {type: integer, format: int64, x-go-type: uint64, description: The height this was read at.}

@@ -2,7 +2,6 @@ package httpapi
 
 import (
 	"fmt"
-	"regexp"
 	"strings"
 	"time"
 
@@ -86,8 +85,11 @@ func accountList(given *string) (accounts []chain.Address, err error) {
 	return accounts, nil
 }
 
-// assetName matches POS, and the full name of another asset: name, height and index.
-var assetName = regexp.MustCompile(`^(POS|[A-Za-z0-9]{1,32}\.[0-9]{1,15}\.[0-9]{1,5})$`)
+// isAssetName reports whether a text is exactly POS, or a full name that an asset can have.
+func isAssetName(text string) bool {
+	name, err := chain.ParseAssetName(text)
+	return err == nil && name.String() == text
+}
 
 // assetList reads ?asset=; nil stands for POS. It refuses a short or misspelt name, for which the list would stay empty.
 func assetList(given *string) ([]string, error) {
@@ -103,7 +105,7 @@ func assetList(given *string) ([]string, error) {
 
 	assets := strings.Split(list, ",")
 	for _, asset := range assets {
-		if !assetName.MatchString(asset) {
+		if !isAssetName(asset) {
 			return nil, fail(api.CodeBadParameter, "asset: write POS or the full name of an asset, with commas between several, or * for all")
 		}
 	}

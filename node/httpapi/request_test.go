@@ -26,7 +26,8 @@ func TestEveryPathOfTheSpecificationAnswersAsSpecified(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	w.Forge()
+	w.Upgrade()
+	_, asset := w.Issue(w.Validator, "EURB", 2, chain.ControlNone)
 	if _, err := w.Submit(t.Context(), w.Transfer(2, 5)); err != nil {
 		t.Fatal(err)
 	}
@@ -36,8 +37,9 @@ func TestEveryPathOfTheSpecificationAnswersAsSpecified(t *testing.T) {
 		"/accounts/{address}/transactions": "/accounts/" + w.Spare.String() + "/transactions",
 		"/accounts/{address}/stake":        "/accounts/" + chain.Address(w.Validator.Public()).String() + "/stake", "/params": "/params",
 		"/validators": "/validators", "/stake": "/stake", "/peers": "/peers", "/openapi.json": "/openapi.json", "/events": "/events",
-		"/entries": "/entries", "/balances": "/balances",
-		"/transaction/transaction_pool/": "/transaction/transaction_pool/", "/transactions/{id}": "/transactions/" + id.String(),
+		"/entries": "/entries", "/balances": "/balances", "/assets/{asset}": "/assets/" + asset,
+		"/accounts/{address}/tickets/{ticket}": ticketPath(w.Spare, chain.FirstTicket),
+		"/transaction/transaction_pool/":       "/transaction/transaction_pool/", "/transactions/{id}": "/transactions/" + id.String(),
 		"/transactions/{id}/proof": "/transactions/" + id.String() + "/proof",
 	}
 	doc, err := spec()

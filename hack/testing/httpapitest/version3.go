@@ -1,6 +1,7 @@
 package httpapitest
 
 import (
+	"context"
 	"testing"
 
 	"github.com/posnet/posnet/node/chain"
@@ -66,14 +67,14 @@ func (s Signer) account() chain.Address {
 // Commit submits transactions, forges a block and returns its height. The test fails unless the block has them all.
 func (s *Solo) Commit(raws ...[]byte) uint64 {
 	s.t.Helper()
-	submitted := s.SubmitAll(s.t.Context(), raws)
+	submitted := s.SubmitAll(context.Background(), raws)
 	for _, result := range submitted {
 		s.must(result.Err)
 	}
 
 	height := s.Forge()
 	for _, result := range submitted {
-		tx, err := s.Tx(s.t.Context(), result.ID)
+		tx, err := s.Tx(context.Background(), result.ID)
 		if err != nil || !tx.Final {
 			s.t.Fatalf("solo chain: block %d lacks transaction %s: %v", height, result.ID, err)
 		}

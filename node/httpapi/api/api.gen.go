@@ -143,7 +143,7 @@ type Arc struct {
 
 // Asset A unit that one account has issued.
 type Asset struct {
-	// About The memo of its issue, which nobody has checked; empty if it is not UTF-8 (then see `aboutHex`).
+	// About The memo of its issue, which is not verified; empty if it is not UTF-8 (then see `aboutHex`).
 	About string `json:"about"`
 
 	// AboutHex Only if the memo is not UTF-8.

@@ -7,6 +7,7 @@ import (
 	"net/url"
 	"strconv"
 
+	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/httpapi/api"
 )
 
@@ -19,6 +20,10 @@ func (c *Client) Asset(ctx context.Context, name string, proof bool) (*api.Asset
 	}
 	if asset.Asset != name && strconv.FormatUint(asset.Number, 10) != name {
 		text := fmt.Sprintf("GET of the asset %q with another asset", name)
+		return nil, &unexpectedResponse{address: c.Address(), code: http.StatusOK, text: text}
+	}
+	if asset.Decimals < 0 || asset.Decimals > chain.MaxDecimals {
+		text := fmt.Sprintf("GET of the asset %q with %d decimals", name, asset.Decimals)
 		return nil, &unexpectedResponse{address: c.Address(), code: http.StatusOK, text: text}
 	}
 	return asset, nil

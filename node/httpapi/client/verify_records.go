@@ -1,7 +1,6 @@
 package client
 
 import (
-	"bytes"
 	"errors"
 	"fmt"
 
@@ -46,11 +45,12 @@ func VerifyAsset(genesis chain.Hash, set *stake.Set, a *api.Asset) error {
 		return fmt.Errorf("asset %q: %w", a.Asset, err)
 	}
 
-	about := append([]byte(a.About), a.AboutHex...)
+	hasOneAbout := a.About == "" || len(a.AboutHex) == 0 // readers show only one of them
+	sameAbout := hasOneAbout && a.About+string(a.AboutHex) == string(record.About)
 	sameName := a.Name == string(record.Name) && a.Asset == name.String()
 	sameUnits := a.Decimals == int(record.Decimals) && uint64(a.Limit) == record.Limit
-	sameIssuer := a.Issuer == record.Issuer && a.Control == record.Control.String() && bytes.Equal(about, record.About)
-	if !found || !sameName || !sameUnits || !sameIssuer {
+	sameIssuer := a.Issuer == record.Issuer && a.Control == record.Control.String()
+	if !found || !sameName || !sameUnits || !sameIssuer || !sameAbout {
 		return fmt.Errorf("asset %q is not what its proof shows", a.Asset)
 	}
 	return nil

@@ -128,7 +128,7 @@ func TestHostileMemosAndLookalikesNeitherStopTheExportNorPayAnOrder(t *testing.T
 		for i := range page.Entries {
 			switch e := &page.Entries[i]; e.Memo {
 			case "other asset":
-				e.Asset = "POS.1.0"
+				e.Asset = "P0S.1.0"
 			case "other kind":
 				e.Kind = "taken"
 			}
@@ -151,7 +151,7 @@ func TestHostileMemosAndLookalikesNeitherStopTheExportNorPayAnOrder(t *testing.T
 	received := `SELECT %s FROM posnet.entries WHERE kind = 'received' ORDER BY height, index LIMIT %d`
 	w.shows(fmt.Sprintf(received, `encode(memo_bytes, 'hex')`, len(hostile)), signed...)
 	w.shows(fmt.Sprintf(received, `memo`, 5), "NULL", "NULL", "NULL", "NULL", "open ")
-	w.shows(`SELECT units, amount FROM posnet.entries WHERE asset = 'POS.1.0' AND kind = 'received'`, "1000000|NULL")
+	w.shows(`SELECT units, amount FROM posnet.entries WHERE asset = 'P0S.1.0' AND kind = 'received'`, "1000000|NULL")
 }
 
 func TestQueriesByAccountMemoAndTimeUseAnIndex(t *testing.T) {
