@@ -33,15 +33,24 @@ func UnitOfBalance(balance *api.Balance) Unit {
 // IsPOS reports whether the unit is the chain's own.
 func (u Unit) IsPOS() bool { return u.Asset == api.AssetPOS }
 
-// Number writes base units as a decimal number without trailing zeros, such as -1.5.
+// Number writes base units as a decimal number, such as -1.50. POS has no trailing zeros, and any other asset has all
+// its decimals.
 func (u Unit) Number(units api.SignedUnits) string {
 	if units < 0 {
-		return "-" + chain.FormatAmount(uint64(-units), uint64(u.Decimals))
+		return "-" + u.Unsigned(uint64(-units))
 	}
-	return chain.FormatAmount(uint64(units), uint64(u.Decimals))
+	return u.Unsigned(uint64(units))
 }
 
-// Amount writes base units with the asset's full name, such as -1.5 EURB.812.3.
+// Unsigned is [Unit.Number] for an amount without a sign.
+func (u Unit) Unsigned(units uint64) string {
+	if u.IsPOS() {
+		return chain.FormatAmount(units, chain.POSDecimals)
+	}
+	return chain.FormatAmountFixed(units, uint64(u.Decimals))
+}
+
+// Amount writes base units with the asset's full name, such as -1.50 EURB.812.3.
 func (u Unit) Amount(units api.SignedUnits) string { return u.Number(units) + " " + u.Asset }
 
 // Change is [Unit.Amount] with a plus sign before what is positive.

@@ -53,7 +53,7 @@ func pos(units any) string { return inUnit(assets.POS(), units) }
 
 // inUnit writes base units with the decimals of their asset.
 func inUnit(unit assets.Unit, units any) string {
-	text := chain.FormatAmount(unsigned(units), uint64(unit.Decimals))
+	text := unit.Unsigned(unsigned(units))
 	whole, _, _ := strings.Cut(text, ".")
 	return group(whole) + text[len(whole):]
 }

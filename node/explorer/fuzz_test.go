@@ -29,6 +29,8 @@ func FuzzViews(f *testing.F) {
 	f.Add("/accounts/"+w.Spare.String(), "memo=<fuzz>&month=2026-01&asset=POS")
 	f.Add("/accounts/"+w.Spare.String()+"/statement.csv", "month=2026-01&asset=A.1.0")
 	f.Add("/blocks", "before=2")
+	f.Add("/assets/A.1.0", "")
+	f.Add("/accounts/"+w.Spare.String(), "holdings="+w.Spare.String()+"~65536")
 	f.Fuzz(func(t *testing.T, path, query string) {
 		r := httptest.NewRequest(http.MethodGet, "/", nil)
 		r.URL.Path, r.URL.RawQuery = "/"+strings.TrimPrefix(path, "/"), query

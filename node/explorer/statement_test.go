@@ -255,26 +255,22 @@ func TestADaysForgedBlocksAreOneRow(t *testing.T) {
 	shows(t, w.Serve(t, httpapi.Options{}).Handler(), accountPath(w.Validator.Public()), http.StatusOK, "Forged 3 blocks")
 }
 
-func TestAStatementShowsKindsAndAssetsOfLaterVersions(t *testing.T) {
+func TestAStatementShowsKindsOfLaterVersions(t *testing.T) {
 	t.Parallel()
-	const asset = "EURB.812.3"
 	w := newWorld(t, 25)
+	pay(t, w, 1, "")
 	w.Forge()
-	w.otherBalance = &api.Balance{Account: w.Spare, Asset: asset, Amount: -2500}
 	w.entries = func(ctx context.Context, q api.EntryQuery) (*api.EntryPage, error) {
 		page, err := w.Solo.Entries(ctx, q)
-		if err == nil && slices.Contains(q.Assets, asset) {
-			at := w.Status().BlockTime
-			page.Entries = []api.Entry{{Account: w.Spare, Asset: asset, Amount: -2500, Kind: "taken", Height: 1, Time: at}}
+		if err == nil {
+			page.Entries[0].Kind = "granted"
+			page.Entries[0].Counterparty = nil
 		}
 		return page, err
 	}
-	h := w.Serve(t, httpapi.Options{}).Handler()
 
-	path := accountPath(w.Spare)
-	path = linkTo(t, path, view(h, path).Body.String(), asset)
-	shows(t, h, path, http.StatusOK, "Statement of "+asset+", in base units", "statement.csv?asset="+asset)
-	wantRows(t, allEntriesFrom(t, h, path)[1:2], "2026-01-01 00:00|taken|−2,500|−2,500")
+	h := w.Serve(t, httpapi.Options{}).Handler()
+	wantRows(t, allEntriesFrom(t, h, accountPath(w.Spare))[1:2], "2026-01-01 00:00|granted|+123.45|123.45")
 }
 
 func TestANodeWithoutHistoryStillShowsTheBalance(t *testing.T) {

@@ -31,10 +31,9 @@ type world struct {
 	gifts      keys.PrivateKey // of the explorer's faucet; zero: it has none
 	peers      []api.Peer      // of a private node; nil: the node is not private
 
-	names        atomic.Pointer[explorer.Names]
-	maxEntries   int              // that a request reads; 0: the default
-	otherBalance *api.Balance     // of an asset that the chain does not have; nil: none
-	now          func() time.Time // the explorer's clock; nil: the real one
+	names      atomic.Pointer[explorer.Names]
+	maxEntries int              // that a request reads; 0: the default
+	now        func() time.Time // the explorer's clock; nil: the real one
 	// entries replaces those of the chain, unless it is nil.
 	entries func(context.Context, api.EntryQuery) (*api.EntryPage, error)
 
@@ -217,15 +216,6 @@ func (w *world) Entries(ctx context.Context, q api.EntryQuery) (*api.EntryPage, 
 		return w.entries(ctx, q)
 	}
 	return w.Solo.Entries(ctx, q)
-}
-
-// Balances implements [httpapi.Chain].
-func (w *world) Balances(ctx context.Context, q api.BalanceQuery) (*api.BalancePage, error) {
-	page, err := w.Solo.Balances(ctx, q)
-	if err == nil && w.otherBalance != nil && !slices.Contains(q.Assets, api.AssetPOS) {
-		page.Balances = append(page.Balances, *w.otherBalance)
-	}
-	return page, err
 }
 
 // Events implements [httpapi.Chain].

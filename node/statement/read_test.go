@@ -44,10 +44,11 @@ func TestAStatementHasTheTrueBalancesOfItsDatesAndAddsUp(t *testing.T) {
 		asset := rapid.SampledFrom([]string{api.AssetPOS, euro}).Draw(t, "asset")
 		r := n.reader()
 		r.MaxEntries = rapid.IntRange(0, 6).Draw(t, "limit")
+		r.MaxPages = rapid.IntRange(0, 6).Draw(t, "pages")
 
 		s, err := r.Read(t.Context(), alice, asset, period)
 		_, unknown := errors.AsType[*statement.UnknownPeriodError](err)
-		if unknown && n.first > 1 || errors.Is(err, statement.ErrTooLong) && r.MaxEntries > 0 {
+		if unknown && n.first > 1 || errors.Is(err, statement.ErrTooLong) && r.MaxEntries+r.MaxPages > 0 {
 			return
 		}
 		if err != nil {
@@ -152,7 +153,7 @@ func TestAStatementNamesTheOtherAssets(t *testing.T) {
 		t.Errorf("of POS: %+v", s)
 	}
 	s, err := n.reader().Read(t.Context(), alice, euro, statement.Period{})
-	if err != nil || s.Format(s.Closing) != "-15" || !slices.Equal(s.OtherAssets, []string{api.AssetPOS}) {
+	if err != nil || s.Format(s.Closing) != "-15.00" || !slices.Equal(s.OtherAssets, []string{api.AssetPOS}) {
 		t.Errorf("of %s: %+v, %v", euro, s, err)
 	}
 }
@@ -226,6 +227,18 @@ func TestPruningOfWhatWasReadIsAnError(t *testing.T) {
 
 	if s, err := n.read(statement.Period{}); !errors.Is(err, statement.ErrPrunedMeanwhile) {
 		t.Errorf("got %+v, %v", s, err)
+	}
+}
+
+func TestTheSearchForARareAssetEndsAtTheLimitOfPages(t *testing.T) {
+	t.Parallel()
+	n := daily(5)
+	r := n.reader()
+	r.MaxPages = 2
+
+	s, err := r.Read(t.Context(), alice, euro, statement.Period{})
+	if err != nil || !s.Shortened || s.StartHeight != 4 || !s.Start.Equal(n.times[4]) {
+		t.Errorf("got %+v, %v, want a statement from block 4", s, err)
 	}
 }
 

@@ -3,12 +3,10 @@ package follow
 import (
 	"bytes"
 	"encoding/json"
-	"maps"
 	"net/http"
 	"net/http/httptest"
 	"os"
 	"strings"
-	"sync/atomic"
 	"testing"
 
 	"github.com/posnet/posnet/hack/testing/clitest"
@@ -208,50 +206,6 @@ func TestTheTokenGoesToTheNodeOnly(t *testing.T) {
 	}))
 	t.Cleanup(receiver.Close)
 	start(t, s.posting("--from", "1", "--post", receiver.URL)).expectFailure("410 Gone")
-}
-
-func TestAssetsAreNamedAndUnknownOnesPassThrough(t *testing.T) {
-	t.Parallel()
-	s := newScene(t)
-	s.chain.block(t, 1_500_000)
-
-	// The node answers as one of a later version would.
-	var asked atomic.Value
-	s.serve(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		query := r.URL.Query()
-		if query.Has("asset") {
-			asked.Store(query.Get("asset"))
-		}
-		query.Del("asset")
-		r.URL.RawQuery = query.Encode()
-		r.Header.Del("Accept-Encoding")
-
-		answer := httptest.NewRecorder()
-		s.chain.ServeHTTP(answer, r)
-		maps.Copy(w.Header(), answer.Header())
-		w.Header().Del("Content-Length")
-		w.WriteHeader(answer.Code)
-		strings.NewReplacer(`"POS"`, `"EURB.812.3"`, `"received"`, `"taken"`).WriteString(w, answer.Body.String())
-	}))
-
-	for want, flags := range map[string][]string{
-		"POS":            nil,
-		"*":              {"--asset", "*"},
-		"POS,EURB.812.3": {"--asset", "POS,EURB.812.3"},
-	} {
-		run := start(t, s.printing(append(flags, "--from", "1")...))
-		run.await(run.stdout, "taken     1500000 base units of EURB.812.3")
-		run.stop()
-		if asked.Load() != want {
-			t.Errorf("with %v the node was asked for %v, want %s", flags, asked.Load(), want)
-		}
-	}
-
-	later := s.chain.entries(t, s.chain.Spare)[0]
-	later.Kind = "taken"
-	later.Asset = "EURB.812.3"
-	start(t, s.posting("--from", "1", "--asset", "*", "--accounts", s.chain.Spare.String()))
-	s.receiver.accept(later)
 }
 
 func TestEachEntryIsPrintedAsOneHarmlessLine(t *testing.T) {

@@ -62,7 +62,7 @@ func showAsset(w io.Writer, a *api.Asset) {
 func showTerms(w io.Writer, terms *api.Issue) {
 	limit := "none"
 	if uint64(terms.Limit) < chain.MaxSupply {
-		limit = chain.FormatAmount(uint64(terms.Limit), uint64(terms.Decimals))
+		limit = chain.FormatAmountFixed(uint64(terms.Limit), uint64(terms.Decimals))
 	}
 
 	cli.Row(w, "limit", limit)

@@ -87,18 +87,6 @@ func TestAStatementSaysThatItsPeriodEndsBeforeTheChainBegan(t *testing.T) {
 	}
 }
 
-func TestAStatementOfAnotherAssetHasNoPOS(t *testing.T) {
-	t.Parallel()
-	b := newBooks(t)
-
-	s := b.statement(b.customer, "--asset", "EURB.812.3")
-	if s.Asset != "EURB.812.3" || s.Closing != 0 || len(s.Months) != 0 {
-		t.Errorf("%+v", s)
-	}
-	clitest.Shows(t, b.query("statement", b.customer, "--asset", "EURB.812.3"), "in base units", "other assets     POS")
-	clitest.Shows(t, b.query("statement", b.customer, "--asset", "EURB.812.3", "-o", "csv"), "amounts are in base units")
-}
-
 func TestAStatementExplainsWhyItCannotBeMade(t *testing.T) {
 	t.Parallel()
 	b := newBooks(t)
@@ -111,7 +99,8 @@ func TestAStatementExplainsWhyItCannotBeMade(t *testing.T) {
 		"--until noon":                          "is not a time",
 		"--since 2026-02-01 --until 2026-02-01": "is not after",
 		"--asset *":                             "is of one asset",
-		"--asset pos":                           "--asset: write POS in capitals",
+		"--asset pos":                           "write POS, or the full name",
+		"--asset EURB.812.3":                    "there is no such asset",
 		"--output xlsx":                         "use table, json or csv",
 	} {
 		b.refused(says, append([]string{"statement", b.customer}, strings.Fields(flags)...)...)
