@@ -94,3 +94,43 @@ func TestTheBlockSizeKeepsToTheParameters(t *testing.T) {
 		}
 	})
 }
+
+func TestBlocksOfDealsGrowAndShrinkByWeight(t *testing.T) {
+	t.Parallel()
+	params := chain.DefaultParams()
+	const dealWeight = chain.MaxParts + 1
+
+	s := blockSizer{limit: smallBlock}
+	for range 60 {
+		s.decided(s.maxWeight(0, &params)/dealWeight*dealWeight, nil, &params)
+	}
+	grown := s.maxWeight(0, &params)
+	if grown < 2*int(params.MaxTxs) || s.maxTxs(0, &params) != int(params.MaxTxs) {
+		t.Fatalf("full blocks of whole deals lead to a weight of %d and %d transactions", grown, s.maxTxs(0, &params))
+	}
+	if got := s.maxWeight(1, &params); got != grown/2 {
+		t.Errorf("round 1 allows a weight of %d, want %d", got, grown/2)
+	}
+
+	s.decided(grown/2, []int{grown}, &params)
+	if got := s.maxWeight(0, &params); got != grown/2 {
+		t.Errorf("after a failed round the weight is %d, want %d", got, grown/2)
+	}
+}
+
+func TestABlockWeighsItsPartsAndApprovals(t *testing.T) {
+	t.Parallel()
+	part := chain.Part{From: chain.Address{1}, To: chain.Address{2}, Amount: 1}
+	payload := chain.DealPayload([]chain.Part{part, part})
+	deal := &chain.SignedTx{
+		Tx:        chain.Tx{Kind: chain.TxDeal, From: part.From, Nonce: 1, ValidUntil: 1, Payload: payload},
+		Approvals: []chain.Approval{{Account: part.From, Key: part.From}},
+	}
+
+	if got := weightOf([]*chain.SignedTx{deal, deal}); got != 6 {
+		t.Errorf("two deals weigh %d, want 6", got)
+	}
+	if got := proposedWeights([]*chain.Block{{Txs: [][]byte{chain.Encode(deal), {0}}}}); got[0] != 4 {
+		t.Errorf("a deal and a malformed transaction weigh %d, want 4", got[0])
+	}
+}

@@ -127,7 +127,7 @@ func (w *payers) block(n int) {
 	}
 	w.txs += n
 	h := chain.Header{
-		Version: chain.HeaderVersion, Genesis: r.genesis, Height: r.tip.height + 1, Forger: w.forges[w.rnd.IntN(4)], Time: r.tip.time + 14,
+		Version: r.tip.version, Genesis: r.genesis, Height: r.tip.height + 1, Forger: w.forges[w.rnd.IntN(4)], Time: r.tip.time + 14,
 		Parent: r.tip.hash, TxRoot: chain.MerkleRoot(raws), Evidence: chain.MerkleRoot(nil), Set: r.tip.set.Hash(), VRFProof: w.random(chain.VRFProofBytes),
 	}
 	if r.tip.cert != nil {

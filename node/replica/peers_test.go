@@ -247,7 +247,7 @@ func (s state) Get(key []byte) ([]byte, error) {
 func (c *scriptedPeers) forge(m *machine, i int, round uint64) (*chain.Block, error) {
 	v := m.replica.View()
 	h := chain.Header{
-		Version: chain.HeaderVersion, Genesis: c.hash, Height: c.height, Round: round, Forger: c.others[i],
+		Version: v.Protocol, Genesis: c.hash, Height: c.height, Round: round, Forger: c.others[i],
 		Time: max(c.w.clock(), v.Time+1), Parent: v.Hash, Set: c.set.Hash(),
 	}
 	b := &chain.Block{}

@@ -71,7 +71,7 @@ func TestAnOwnPrecommitInACertificateThatTheSignerDoesNotKnowStopsTheValidator(t
 	var c certified
 	h := &c.block.Header
 	*h = chain.Header{
-		Version: chain.HeaderVersion, Genesis: g.Hash(), Height: 1, Forger: set.At(0).Address, Time: epoch,
+		Version: g.Params.Version(), Genesis: g.Hash(), Height: 1, Forger: set.At(0).Address, Time: epoch,
 		TxRoot: chain.MerkleRoot(nil), Evidence: chain.MerkleRoot(nil), Set: set.Hash(), NextSet: set.Hash(),
 	}
 	var vrf keys.PrivateKey

@@ -18,7 +18,7 @@ func forgedByTheOther(t *testing.T, g *chain.Genesis, other keys.PrivateKey, see
 	tx := chain.Tx{Kind: chain.TxTransfer, From: faucet.Public(), Nonce: 1, To: account.Public(), Amount: 7, Fee: g.Params.MinFee}
 	txs := [][]byte{chain.Encode(&chain.SignedTx{Tx: tx, Signature: faucet.Sign(chain.TxMessage(g.Hash(), &tx))})}
 	b := &chain.Block{Txs: txs, Header: chain.Header{
-		Version: chain.HeaderVersion, Genesis: g.Hash(), Height: 1, Forger: set.At(0).Address, Time: epoch,
+		Version: g.Params.Version(), Genesis: g.Hash(), Height: 1, Forger: set.At(0).Address, Time: epoch,
 		TxRoot: chain.MerkleRoot(txs), Evidence: chain.MerkleRoot(nil), Set: set.Hash(), NextSet: set.Hash(),
 	}}
 	for n := range 256 { // the other's VRF key is that of its number
