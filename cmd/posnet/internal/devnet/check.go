@@ -57,6 +57,9 @@ func (d *devnet) checkExisting() error {
 	rules := pflag.NewFlagSet("", pflag.ContinueOnError)
 	genesis.AddParamFlags(rules, &g.Params)
 	rules.VisitAll(func(f *pflag.Flag) { is[f.Name] = f.Value.String() })
+	if beganWithVersion3(d.data) {
+		is["protocol"] = "3"
+	}
 	var all []error
 	d.flags.Visit(func(f *pflag.Flag) {
 		if has, fixed := is[f.Name]; fixed && has != f.Value.String() {

@@ -38,6 +38,7 @@ type devnet struct {
 	data, ip                                  string
 	stake                                     uint64
 	upgrade                                   string
+	protocol                                  protocolFlag
 	params                                    chain.Params
 	seedRoles, logs                           bool
 	apiPort, peerPort, privatePort, debugPort int
@@ -78,7 +79,12 @@ make a block when two transactions wait, and never an empty one. 'posnet sample'
 			if d.seedRoles {
 				d.setSeedRoles()
 			}
-			cli.Warn(cmd, d.params.Warning())
+			if d.upgrade != "" && !d.flags.Changed("protocol") {
+				d.protocol.version3 = false // the chain gets it at the given height
+			}
+			if !d.protocol.version3 {
+				cli.Warn(cmd, d.params.Warning())
+			}
 			return d.run(cmd.Context())
 		},
 	}
@@ -89,13 +95,14 @@ make a block when two transactions wait, and never an empty one. 'posnet sample'
 	f.Var((*cli.AmountFlag)(&d.stake), "stake", "`POS` each validator begins with at stake")
 	f.BoolVar(&d.seedRoles, "seed-roles", false, "run the three nodes and the rules that 'posnet sample' is written for")
 	f.BoolVar(&d.logs, "logs", false, "show the nodes' log lines, each with its node's name")
-	f.StringVar(&d.upgrade, "upgrade", "", "`VERSION@HEIGHT`, such as 2@1000: move a chain that is kept to the next version of the protocol from that height on")
+	f.StringVar(&d.upgrade, "upgrade", "", "`VERSION@HEIGHT`, such as 3@1000: move a chain that is kept to the next version of the protocol from that height on")
 	f.StringVar(&d.ip, "ip", "127.0.0.1", "`address` to listen on: 127.0.0.1, or 0.0.0.0 in a container, which exposes all ports and the faucet")
 	f.IntVar(&d.apiPort, "api-port", 8050, "first `port` of the APIs")
 	f.IntVar(&d.peerPort, "node-port", 8010, "first `port` for peers")
 	f.IntVar(&d.privatePort, "private-port", 9464, "first `port` of metrics and health")
 	f.IntVar(&d.debugPort, "debug-port", 0, "first `port` of profiles (/debug/pprof/); 0: none")
 	genesis.AddParamFlags(f, &d.params)
+	d.protocol.extend(f.Lookup("protocol"))
 	return cmd
 }
 
@@ -186,6 +193,9 @@ func (d *devnet) open() error {
 	if err := errors.Join(errs...); err != nil {
 		return err
 	}
+	if err := d.recordProtocol(); err != nil {
+		return err
+	}
 	return d.makeGenesis(ids)
 }
 
@@ -239,6 +249,7 @@ func (d *devnet) ready(ctx context.Context) ([]*api.Node, error) {
 	if err != nil {
 		return nil, err
 	}
+	needsBlock := beganWithVersion3(d.dir) && g.Params.MaxIdle > 0 // nodes accept the new kinds only after block 1
 	own, nodes := g.Hash(), make([]*api.Node, d.nodes)
 	for i := range nodes {
 		c, err := client.New(d.url(i), nil)
@@ -254,6 +265,8 @@ func (d *devnet) ready(ctx context.Context) ([]*api.Node, error) {
 				return fmt.Errorf("a node of another network, %s, answers at %s: choose another --api-port", s.ChainID, d.url(i))
 			case s.Peers < d.nodes-1:
 				return fmt.Errorf("it has found %d of %d peers", s.Peers, d.nodes-1)
+			case needsBlock && s.Height == 0:
+				return errors.New("it has no block yet")
 			}
 			nodes[i], err = c.Node(ctx)
 			return err

@@ -131,8 +131,8 @@ func (d *devnet) arguments(i int) []string {
 	if i == 0 { // one node: two would sign different gifts with the same nonce
 		args = append(args, "--faucet-key-file", d.faucet())
 	}
-	if d.upgrade != "" {
-		args = append(args, "--upgrade", d.upgrade)
+	if upgrade := d.nodeUpgrade(); upgrade != "" {
+		args = append(args, "--upgrade", upgrade)
 	}
 	if d.debugPort > 0 {
 		args = append(args, "--debug-address", "127.0.0.1:"+port(d.debugPort))

@@ -27,9 +27,9 @@ func AddParamFlags(f *pflag.FlagSet, p *chain.Params) {
 
 // CheckParamFlags refuses impossible rules, and names their flags.
 func CheckParamFlags(f *pflag.FlagSet, p *chain.Params) error {
-	v, _ := f.Lookup("protocol").Value.(*protocol) // of AddParamFlags
+	first := f.Lookup("protocol").Value.String() == "1"
 	for _, name := range []string{"unbonding", "min-stake"} {
-		if v.first && f.Changed("protocol") && f.Changed(name) {
+		if first && f.Changed("protocol") && f.Changed(name) {
 			return fmt.Errorf("--%s: protocol version 1 does not have this rule: leave it out, or leave out --protocol 1", name)
 		}
 	}
@@ -59,8 +59,14 @@ type protocol struct {
 	first bool // version 1 was asked for
 }
 
-func (v *protocol) String() string { return strconv.FormatUint(v.p.Version(), 10) }
-func (v *protocol) Type() string   { return "version" }
+func (v *protocol) String() string {
+	if v.first {
+		return "1"
+	}
+	return strconv.FormatUint(v.p.Version(), 10)
+}
+
+func (v *protocol) Type() string { return "version" }
 func (v *protocol) Set(s string) error {
 	v.first = s == "1"
 	switch first := chain.ParamsV1(); s {
@@ -68,7 +74,7 @@ func (v *protocol) Set(s string) error {
 		v.p.Staking, v.p.EvidenceMaxAge = first.Staking, first.EvidenceMaxAge
 	case "2":
 	default:
-		return fmt.Errorf("there are the versions 1 and %d", chain.HeaderVersion)
+		return errors.New("a genesis has version 1 or 2; to begin with version 3, start the nodes with --upgrade 3@1")
 	}
 	return nil
 }
