@@ -70,7 +70,7 @@ func (r *Reconciler) createGenesis(
 	ceremonies.Inc()
 	r.Events.Eventf(n, created.configMap, corev1.EventTypeNormal, "GenesisCreated", "HoldCeremony",
 		"Created the genesis of %d validators: %s", len(identities), g.Hash())
-	if warning := g.Params.Warning(); warning != "" {
+	if warning := g.Params.Warning(); warning != "" && !o.beginsWithVersion3() {
 		r.Events.Eventf(n, nil, corev1.EventTypeWarning, "RulesAtRisk", "HoldCeremony", "spec.params: %s", warning)
 	}
 	return created, nil

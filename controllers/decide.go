@@ -239,7 +239,7 @@ func (d *decision) desiredInput(o *observation, c Config, image string, stake po
 		NoEvictions:       len(o.protectedPods()) > 0,
 		ResumeAbove:       d.resume.permits,
 		Register:          o.enforcesStake(),
-		Upgrade:           d.upgrade.schedule,
+		Upgrade:           cmp.Or(d.upgrade.schedule, o.initialUpgrade()),
 		Announce:          o.announcements(d.peeringPods),
 		Private:           o.private,
 		PodIDs:            o.podIDs,

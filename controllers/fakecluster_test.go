@@ -95,6 +95,8 @@ type fakeCluster struct {
 	recorded string          // the last of them, as it was there
 	adopted  map[string]bool // hashes of all geneses that any node ever started from
 	accounts map[string]bool // addresses of all keys ever stored as treasury
+
+	keysChanged bool // no account can pay with its original key
 }
 
 // disk is what survives of a node on its volume.
@@ -452,7 +454,7 @@ func (w *fakeCluster) Node(_ context.Context, host string) (chainclient.Node, er
 	}
 	if d.genesis != nil {
 		if n.Protocol != nil {
-			n.Protocol.Version = w.ledgerOf(d).last.Params.Version()
+			n.Protocol.Version = w.ledgerOf(d).version()
 		}
 		n.State, n.GenesisHash, n.ChainID, n.Height = api.StateRunning, d.hash.String(), d.genesis.ChainID, w.height()
 		n.Validator = true

@@ -182,6 +182,9 @@ func (r *Reconciler) storeGenesis(ctx context.Context, o *observation, g *chain.
 	if o.hasCurrentDefaults() {
 		configMap.Annotations[desired.DefaultsAnnotation] = desired.DefaultsVersion
 	}
+	if o.beginsWithVersion3() {
+		configMap.Annotations[desired.InitialProtocolAnnotation] = "3"
+	}
 	if err := r.create(ctx, configMap); err != nil {
 		return nil, err
 	}

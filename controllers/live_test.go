@@ -60,14 +60,14 @@ func TestOnlyNewNetworksRemoveBlocksUnasked(t *testing.T) {
 // The owners of a chain put it there by hand, see docs/operations.md#upgrade-the-protocol.
 func TestAnUpgradeOfTheProtocolSetByHandStays(t *testing.T) {
 	t.Parallel()
-	w := newFakeCluster(t, `{}`)
+	w := newFakeCluster(t, `{initialProtocol: 2}`)
 	w.untilReady(w.operator())
-	patch := client.RawPatch(types.MergePatchType, []byte(`{"data":{"upgrade":"2@1000"}}`))
+	patch := client.RawPatch(types.MergePatchType, []byte(`{"data":{"upgrade":"3@1000"}}`))
 	live := &corev1.ConfigMap{ObjectMeta: metav1.ObjectMeta{Name: desired.LiveName(testName), Namespace: testNamespace}}
 	w.must(w.api.Patch(t.Context(), live, patch, client.FieldOwner("kubectl-patch")))
 	w.edit(func(n *v1alpha1.PoSNetwork) { n.Spec.LogLevel = "debug" })
 	w.untilReady(w.operator())
-	if w.setting(desired.LogLevelKey) != "debug" || w.setting("upgrade") != "2@1000" {
+	if w.setting(desired.LogLevelKey) != "debug" || w.setting("upgrade") != "3@1000" {
 		t.Errorf("the live settings have log level %q and upgrade %q", w.setting(desired.LogLevelKey), w.setting("upgrade"))
 	}
 }

@@ -36,7 +36,8 @@ func TestAChainBeginsWithTheNewestProtocolThatAllItsPodsKnow(t *testing.T) {
 	if p := w.params(); p.Version() != 2 || p.Authority.String() != string(treasury.Data[desired.AddressKey]) {
 		t.Errorf("the parameters are %+v, want those of version 2 and the treasury %s as authority", p, treasury.Data[desired.AddressKey])
 	}
-	w.wantProtocol(2, "the newest that the nodes support")
+	w.rounds(w.operator(), 2)
+	w.wantProtocol(3, "the newest that the nodes support")
 
 	w = newFakeCluster(t, `{}`)
 	w.released[2] = true

@@ -49,6 +49,11 @@ func (r *Reconciler) planPayments(ctx context.Context, o *observation, plan stak
 	if plan.account == nil || o.treasuryKey == nil || o.chain.halted {
 		return payments{}, nil
 	}
+	if o.account.NeedsOtherKeys {
+		result := stakeResult{waits: "that waits until the operator's key can pay for the treasury"}
+		return payments{result: result}, problems{o.treasuryKeysChanged()}
+	}
+
 	newValidators, failedForNew := r.emptyAccounts(ctx, o, plan.newValidators)
 	voters, failedForVoters := r.emptyAccounts(ctx, o, plan.voters)
 
@@ -147,6 +152,13 @@ func bondAdjustments(bonds []policy.Bond) (txs []chain.Tx) {
 		})
 	}
 	return txs
+}
+
+// treasuryKeysChanged is the problem of a treasury for which the operator cannot sign.
+func (o *observation) treasuryKeysChanged() policy.Problem {
+	return problem(v1alpha1.ReasonTreasuryKeysChanged,
+		"the keys of the treasury %s were changed, and the operator's key cannot pay alone: "+
+			"list it again with posnet tx keys --need 1, or set spec.validators.stakePolicy to Report", o.treasury)
 }
 
 // treasuryShortfall is the problem of a treasury that cannot pay an amount out of what is left of its budget.

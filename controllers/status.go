@@ -42,11 +42,14 @@ func (r *Reconciler) writeStatus(ctx context.Context, n *v1alpha1.PoSNetwork, ne
 }
 
 // statusChanged reports whether next is worth a write. The height changes all the time, so a new height alone counts
-// only every HeightInterval. The protocol alone never counts: a newer operator may merely describe it otherwise.
+// only every HeightInterval. Of the protocol, only a higher version counts: a newer operator may describe it otherwise.
 func (r *Reconciler) statusChanged(old, next *v1alpha1.PoSNetworkStatus) bool {
 	frozen := next.DeepCopy()
 	frozen.Height, frozen.HeightTime, frozen.Protocol = old.Height, old.HeightTime, old.Protocol
 	if !equality.Semantic.DeepEqual(old, frozen) {
+		return true
+	}
+	if old.Protocol != nil && next.Protocol != nil && next.Protocol.Version > old.Protocol.Version {
 		return true
 	}
 	if next.Height == old.Height {

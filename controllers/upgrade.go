@@ -38,7 +38,10 @@ type paceSample struct {
 // upgradePending reports whether spec.upgrade asks for a newer version of the protocol than the chain has.
 func (o *observation) upgradePending() bool {
 	want := o.net.Spec.Upgrade
-	return want != nil && o.decideGenesis().Exists() && o.chainProtocol() < uint64(want.Version)
+	if want == nil || want.Version <= chain.Version3 && o.beginsWithVersion3() {
+		return false
+	}
+	return o.decideGenesis().Exists() && o.chainProtocol() < uint64(want.Version)
 }
 
 // decideUpgrade chooses the height from which nodes vote for a newer version of the protocol. Once scheduled it stays,
@@ -65,7 +68,8 @@ func (o *observation) decideUpgrade(pace paceSample, now time.Time) (d upgradeDe
 		d.waits = why
 	case why != "":
 		found.add(v1alpha1.ReasonUpgradeRefused,
-			"the chain stays at version %d of the protocol: %s; see docs/operations.md#upgrade-the-protocol", want.Version-1, why)
+			"the chain stays at version %d of the protocol: %s; see docs/operations.md#upgrade-the-protocol",
+			o.chainProtocol(), why)
 	case want.Height > 0:
 		d.schedule = upgradeSchedule(want.Version, uint64(want.Height))
 	case pace.at.IsZero() || now.Sub(pace.at) > time.Hour:
@@ -133,6 +137,8 @@ func (o *observation) upgradeRefused(want *v1alpha1.UpgradeSpec) (why string, pa
 		return "waiting for " + policy.Names(changing) + " to answer on the newest template", true
 	case len(o.pods) < wanted:
 		return fmt.Sprintf("only %d of %d pods exist", len(o.pods), wanted), true
+	case o.chainProtocol()+1 < uint64(want.Version):
+		return fmt.Sprintf("it cannot skip a version: set spec.upgrade.version to %d first", o.chainProtocol()+1), false
 	case len(tooOld) > 0:
 		return fmt.Sprintf("the image of %s does not support version %d: give them a newer one",
 			policy.Names(tooOld), want.Version), false

@@ -137,6 +137,7 @@ func (p *process) prepareChain(ctx context.Context, lastErr error) (*chainNode, 
 		return nil, err
 	}
 	p.status.genesis.Store(genesis)
+	p.live.reload() // an invitation or an upgrade at height 1 may have arrived with the genesis
 
 	if dir := damagedDir(lastErr); dir != "" {
 		if err := p.awaitRepair(ctx, dir); err != nil {

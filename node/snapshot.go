@@ -25,9 +25,6 @@ func (p *process) joinBySnapshot(ctx context.Context, genesis *chain.Genesis, la
 		return 0, err
 	}
 
-	if p.live.trusted.Load() == nil && p.live.hasInvitation() {
-		p.live.reload() // the files came with the genesis, and have not been read yet
-	}
 	trust := p.live.trusted.Load()
 	if trust == nil {
 		return 0, nil

@@ -107,6 +107,7 @@ const (
 	ReasonVolumePending         = "VolumePending"
 	ReasonVolumeCannotGrow      = "VolumeCannotGrow"
 	ReasonTreasuryEmpty         = "TreasuryEmpty"
+	ReasonTreasuryKeysChanged   = "TreasuryKeysChanged"
 	ReasonFeeRefillsCapped      = "FeeRefillsCapped"
 	ReasonUpgradeRefused        = "UpgradeRefused"
 	ReasonInvitationInvalid     = "InvitationInvalid"

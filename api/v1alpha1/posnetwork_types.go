@@ -97,6 +97,13 @@ type PoSNetworkSpec struct {
 	// +kubebuilder:default={}
 	Params ParamsSpec `json:"params,omitempty"`
 
+	// initialProtocol is the newest version of the protocol that a new chain may begin with. Set 2 if nodes or programs
+	// of release 0.3.0 or older must read its blocks. It has no effect with join, or once the genesis exists: use upgrade.
+	// Default: the newest version that every pod supports.
+	// +kubebuilder:validation:Minimum=2
+	// +kubebuilder:validation:Maximum=3
+	InitialProtocol int64 `json:"initialProtocol,omitempty"`
+
 	// upgrade moves the chain to a newer version of the protocol while it runs.
 	Upgrade *UpgradeSpec `json:"upgrade,omitempty"`
 

@@ -45,7 +45,7 @@ type ValidatorsSpec struct {
 	// stakePolicy applies when the treasury's stake on the chain differs from this spec. With Enforce, the operator corrects the stake of
 	// each pod and unstakes from all other validators. On a chain with other owners, it unstakes only from validators that this
 	// network once ran. It does not replace slashed stake. With Report, it only sets the condition StakeSynced.
-	// Enforce requires protocol version 2. Default: Enforce if the chain began with version 2, otherwise Report.
+	// Enforce requires protocol version 2 or later. Default: Report if the chain began with version 1, otherwise Enforce.
 	// +kubebuilder:validation:Enum=Enforce;Report
 	StakePolicy string `json:"stakePolicy,omitempty"`
 
@@ -81,8 +81,9 @@ const (
 // UpgradeSpec moves a chain to a newer version of the protocol.
 type UpgradeSpec struct {
 	// version of the protocol. The nodes switch to it at one height, without a restart; it cannot be undone.
+	// A chain of version 1 must reach version 2 before version 3.
 	// +kubebuilder:validation:Minimum=2
-	// +kubebuilder:validation:Maximum=2
+	// +kubebuilder:validation:Maximum=3
 	Version int64 `json:"version"`
 
 	// height of the first block with that version. Default: about a minute ahead, and at least 50 blocks. If the chain has validators
@@ -156,8 +157,8 @@ type ParamsSpec struct {
 	// +kubebuilder:validation:XValidation:rule="quantity(string(self)).compareTo(quantity(string(oldSelf))) == 0",message="minFee is part of the genesis and cannot change"
 	MinFee POS `json:"minFee,omitempty"`
 
-	// blockReward is minted with each block for its forger and the forger's stakers. Leave it at "0": any transaction triggers a block, so
-	// a staker could mint rewards by sending cheap transfers to itself.
+	// blockReward is minted for forgers and their stakers: every ten seconds in protocol version 3, and with each block before.
+	// In versions 1 and 2, leave it at "0": a staker could mint rewards by sending cheap transfers to itself.
 	// +kubebuilder:default="0"
 	// +kubebuilder:validation:XValidation:rule="quantity(string(self)).compareTo(quantity(string(oldSelf))) == 0",message="blockReward is part of the genesis and cannot change"
 	BlockReward POS `json:"blockReward,omitempty"`

@@ -312,6 +312,15 @@ spec:
                   message: the tag or digest belongs in spec.image.tag
                   rule: '!has(self.repository) || !self.repository.matches('':[^/]*$'')
                     || (has(self.tag) && self.tag.startsWith(''sha256:''))'
+              initialProtocol:
+                description: |-
+                  initialProtocol is the newest version of the protocol that a new chain may begin with. Set 2 if nodes or programs
+                  of release 0.3.0 or older must read its blocks. It has no effect with join, or once the genesis exists: use upgrade.
+                  Default: the newest version that every pod supports.
+                format: int64
+                maximum: 3
+                minimum: 2
+                type: integer
               join:
                 description: |-
                   join makes this network one of several owners of a chain. Its genesis comes from an invitation, so params and treasury
@@ -691,8 +700,8 @@ spec:
                   blockReward:
                     default: "0"
                     description: |-
-                      blockReward is minted with each block for its forger and the forger's stakers. Leave it at "0": any transaction triggers a block, so
-                      a staker could mint rewards by sending cheap transfers to itself.
+                      blockReward is minted for forgers and their stakers: every ten seconds in protocol version 3, and with each block before.
+                      In versions 1 and 2, leave it at "0": a staker could mint rewards by sending cheap transfers to itself.
                     maxLength: 20
                     pattern: ^(0|[1-9][0-9]{0,12})(\.[0-9]{1,6})?$
                     x-kubernetes-int-or-string: true
@@ -1515,10 +1524,11 @@ spec:
                     minimum: 1
                     type: integer
                   version:
-                    description: version of the protocol. The nodes switch to it at
-                      one height, without a restart; it cannot be undone.
+                    description: |-
+                      version of the protocol. The nodes switch to it at one height, without a restart; it cannot be undone.
+                      A chain of version 1 must reach version 2 before version 3.
                     format: int64
-                    maximum: 2
+                    maximum: 3
                     minimum: 2
                     type: integer
                 required:
@@ -1614,7 +1624,7 @@ spec:
                       stakePolicy applies when the treasury's stake on the chain differs from this spec. With Enforce, the operator corrects the stake of
                       each pod and unstakes from all other validators. On a chain with other owners, it unstakes only from validators that this
                       network once ran. It does not replace slashed stake. With Report, it only sets the condition StakeSynced.
-                      Enforce requires protocol version 2. Default: Enforce if the chain began with version 2, otherwise Report.
+                      Enforce requires protocol version 2 or later. Default: Report if the chain began with version 1, otherwise Enforce.
                     enum:
                     - Enforce
                     - Report

@@ -13,6 +13,7 @@ import (
 	"math"
 	"net"
 	"net/http"
+	"slices"
 	"strconv"
 	"time"
 
@@ -230,6 +231,9 @@ type Account struct {
 	Bonds   map[chain.Address]uint64
 	Leaving uint64     // unbonded stake that returns to the balance after the unbonding time
 	Own     *Validator // what it is as a validator; nil if it has not registered
+
+	// NeedsOtherKeys means that the account's keys were changed, and its original key cannot pay alone.
+	NeedsOtherKeys bool
 }
 
 // Account asks a node for an account. The bonds are read after the nonce: if they have changed since, the nonce is used, and a
@@ -247,6 +251,9 @@ func (c *Client) Account(ctx context.Context, host, token string, a chain.Addres
 	}
 	out := &Account{Balance: uint64(answer.Balance), Nonce: answer.Nonce, Waiting: answer.NextNonce > answer.Nonce+1, Bonds: map[chain.Address]uint64{}}
 	out.Leaving = min(uint64(stake.Total.Leaving), chain.MaxSupply)
+	if k := answer.Keys; k != nil {
+		out.NeedsOtherKeys = k.Pay > 1 || !slices.Contains(k.Keys, a)
+	}
 	if answer.BlockTime != nil {
 		out.Time = uint64(answer.BlockTime.UnixMilli())
 	}

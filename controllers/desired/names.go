@@ -25,6 +25,9 @@ const (
 	// PrunesAnnotation on the genesis ConfigMap marks a network whose nodes remove old blocks by default. Networks made by older
 	// versions do not have it. It is stored with the genesis, so that it outlives the PoSNetwork together with the data.
 	PrunesAnnotation = v1alpha1.Group + "/prunes"
+	// InitialProtocolAnnotation on the genesis ConfigMap is "3" if the chain begins with that version of the protocol,
+	// which a genesis cannot express.
+	InitialProtocolAnnotation = v1alpha1.Group + "/initial-protocol"
 	// UpgradeAnnotation on a pod is the value of UpgradeKey. It triggers a refresh of the volumes.
 	UpgradeAnnotation = v1alpha1.Group + "/upgrade"
 	// TrustedBlockAnnotation on a pod that joins by snapshot is the trusted block for it. It triggers a refresh of the volumes.

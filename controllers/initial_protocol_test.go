@@ -1,0 +1,98 @@
+package controllers
+
+import (
+	"testing"
+	"time"
+
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/posnet/posnet/api/v1alpha1"
+	"github.com/posnet/posnet/controllers/desired"
+)
+
+func (w *fakeCluster) wantLiveUpgrade(want string) {
+	w.t.Helper()
+	live := &corev1.ConfigMap{}
+	w.get(desired.LiveName(testName), live)
+	if got := live.Data[desired.UpgradeKey]; got != want {
+		w.t.Errorf("the nodes read the upgrade %q, want %q", got, want)
+	}
+}
+
+func TestNodesReadOfVersion3AsSoonAsThereIsAGenesis(t *testing.T) {
+	t.Parallel()
+	w := newFakeCluster(t, `{}`)
+	for i := 0; i < 10 && len(w.stored) == 0; i++ {
+		w.kubernetes()
+		w.must(w.reconcile(w.operator()))
+	}
+	w.wantLiveUpgrade("3@1")
+
+	w.edit(func(n *v1alpha1.PoSNetwork) { n.Spec.InitialProtocol = 2 })
+	w.untilReady(w.operator())
+	w.wantLiveUpgrade("3@1")
+}
+
+func TestAChainGetsVersion3OnlyByAnUpgradeOnceItExists(t *testing.T) {
+	t.Parallel()
+	w := newFakeCluster(t, `{initialProtocol: 2}`)
+	r := w.operator()
+	w.untilReady(r)
+
+	w.edit(func(n *v1alpha1.PoSNetwork) { n.Spec.InitialProtocol = 0 })
+	genesis := &corev1.ConfigMap{}
+	w.get(desired.GenesisName(testName), genesis)
+	w.must(w.api.Delete(t.Context(), genesis))
+	for range 3 {
+		w.rounds(r, 1)
+		w.wantLiveUpgrade("")
+	}
+	w.wantProtocol(2, "the nodes support version 3")
+
+	height := w.height() + 50
+	w.edit(func(n *v1alpha1.PoSNetwork) {
+		n.Spec.Upgrade = &v1alpha1.UpgradeSpec{Version: 3, Height: int64(height)}
+	})
+	w.rounds(r, 1)
+	w.wantLiveUpgrade(upgradeSchedule(3, height))
+
+	w.clock = w.clock.Add(20 * time.Minute)
+	w.rounds(r, 3)
+	w.wantProtocol(3, "the newest")
+	if len(w.evicted) != 0 {
+		t.Errorf("%v were evicted", w.evicted)
+	}
+}
+
+func TestVersion3IsRefusedOnAChainOfVersion1(t *testing.T) {
+	t.Parallel()
+	w := newFakeCluster(t, `{}`)
+	w.released[0] = true
+	r := w.operator()
+	w.untilReady(r)
+
+	w.released[0] = false
+	w.edit(func(n *v1alpha1.PoSNetwork) { n.Spec.Upgrade = &v1alpha1.UpgradeSpec{Version: 3, Height: 5} })
+	w.rounds(r, 2)
+	w.wantCondition(v1alpha1.ConditionDegraded, metav1.ConditionTrue, v1alpha1.ReasonUpgradeRefused,
+		"stays at version 1 of the protocol: it cannot skip a version")
+	w.wantLiveUpgrade("")
+}
+
+func TestATreasuryWithChangedKeysIsReported(t *testing.T) {
+	t.Parallel()
+	w := newFakeCluster(t, `{}`)
+	r := w.operator()
+	w.untilReady(r)
+
+	w.keysChanged = true
+	w.rounds(r, 1)
+	w.wantCondition(v1alpha1.ConditionDegraded, metav1.ConditionTrue, v1alpha1.ReasonTreasuryKeysChanged, "--need 1")
+
+	w.keysChanged = false
+	w.rounds(r, 1)
+	if c := w.condition(v1alpha1.ConditionDegraded); c.Status != metav1.ConditionFalse {
+		t.Errorf("Degraded is %+v after the key is listed again", c)
+	}
+}
