@@ -108,6 +108,7 @@ func TestANewOperatorRestartsNothing(t *testing.T) {
 	t.Parallel()
 	w := newFakeCluster(t, `{}`)
 	w.untilReady(w.operator())
+	w.must(w.reconcile(w.operator())) // status shows the protocol of the first block
 	writes, template := w.writes, w.set().Spec.Template.Spec.Containers[0].Image
 	newer := w.operator()
 	newer.Config.Image = "posnet:v2"
