@@ -49,4 +49,71 @@ func TestAReleasedChainMovesToVersion2(t *testing.T) {
 	if network.get(0, "accounts/"+chain.Address(network.faucet.Public()).String(), &staker); staker.Stake.Bonded != "40" {
 		t.Errorf("of 100 bonded %s stay, want 40", staker.Stake.Bonded)
 	}
+
+	if testing.Short() {
+		return
+	}
+	if err := os.WriteFile(filepath.Join(live, "upgrade"), []byte("3@1"), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	network.reachesProtocol(0, chain.Version3)
+	network.payWithTicket(0, 1)
+}
+
+// Four owners agree on a height. One of them is offline then, and never sets it.
+func TestAChainOfFourOwnersMovesToVersion3(t *testing.T) {
+	t.Parallel()
+	if testing.Short() {
+		t.Skip("runs four nodes")
+	}
+	const height, late = 3, 3
+	network := newTestNet(t, 4, func(p *chain.Params) { p.MaxIdle = 0 }) // one block for each transfer
+	network.tune = func(i int, cfg *node.Config) {
+		cfg.Owner = fmt.Sprint("owner-", i)
+		if i != late {
+			cfg.Upgrade = fmt.Sprint("3@", height)
+		}
+	}
+	for i := range 4 {
+		network.start(i)
+	}
+
+	network.transfer(0, 1)
+	network.stop(late)
+	network.transfer(0, 2)
+	network.transfer(0, 3)
+	network.reachesProtocol(0, chain.Version3)
+	network.payWithTicket(0, 1)
+
+	// Without the first owner, the quorum needs the late one.
+	network.start(late)
+	network.reachesProtocol(late, chain.Version3)
+	network.stop(0)
+	network.payWithTicket(late, 2)
+
+	for at, want := range map[uint64]uint64{height - 1: 2, height: 3} {
+		var b struct{ Header struct{ Version uint64 } }
+		network.get(late, fmt.Sprint("blocks/", at), &b)
+		if b.Header.Version != want {
+			t.Errorf("block %d has version %d, want %d", at, b.Header.Version, want)
+		}
+	}
+}
+
+func (network *testNet) reachesProtocol(i int, version uint64) {
+	network.t.Helper()
+	network.eventually(fmt.Sprintf("node %d has protocol version %d", i, version), func() bool {
+		var n struct{ Protocol struct{ Version uint64 } }
+		network.get(i, "node", &n)
+		return n.Protocol.Version == version
+	})
+}
+
+// payWithTicket waits until a transfer is final that only protocol version 3 accepts.
+func (network *testNet) payWithTicket(i int, ticket uint64) {
+	network.t.Helper()
+	network.sign(i, chain.Tx{
+		Kind: chain.TxTransfer, Nonce: 1<<52 + ticket, ValidUntil: chain.FirstTime << 4,
+		To: network.genesis.Validators[0].Address, Amount: 1,
+	}, "?wait=final")
 }

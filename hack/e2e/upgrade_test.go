@@ -158,10 +158,14 @@ func upgrade(t *testing.T, e *env, released string) {
 	if who.Protocol == nil {
 		t.Fatalf("node 0 names no version of the protocol: %+v", who)
 	}
-	if who.Protocol.Version == 1 {
+	switch who.Protocol.Version {
+	case 1:
 		n.staysAsItBegan()
-	} else {
+	case 2:
+		n.upgradesProtocol(3)
 		n.followsItsSpec()
+	default:
+		t.Errorf("the chain has version %d of the protocol, and its spec requests no upgrade", who.Protocol.Version)
 	}
 }
 
@@ -190,7 +194,7 @@ func (n *network) staysAsItBegan() {
 		n.t.Errorf("its nodes are told to keep %q blocks, want 100", keeps)
 	}
 	n.ready()
-	n.upgradesProtocol()
+	n.upgradesProtocol(2)
 
 	// Its operator only reports stake, and people add validators by hand.
 	n.scale(5)
@@ -205,7 +209,7 @@ func (n *network) staysAsItBegan() {
 	n.validate(5, pos(n.t, string(n.get().Spec.Validators.Stake)))
 }
 
-// followsItsSpec is about a network of protocol version 2: it removes old blocks, and a new validator gets the declared stake.
+// followsItsSpec is about a network that began with protocol version 2: it removes old blocks, and a new validator gets the declared stake.
 func (n *network) followsItsSpec() {
 	n.t.Helper()
 	if keeps := n.kept(); keeps != "100" {
@@ -217,18 +221,18 @@ func (n *network) followsItsSpec() {
 	n.ready()
 }
 
-// upgradesProtocol takes a chain of version 1 to version 2, as the manual says. Pods read the height at different times, and finality
+// upgradesProtocol takes a chain to its next version, as the manual says. Pods read the height at different times, and finality
 // waits for them.
-func (n *network) upgradesProtocol() {
+func (n *network) upgradesProtocol(version uint64) {
 	n.t.Helper()
 	pods, stop := n.pods(), n.traffic(0)
 	for _, script := range scripts(n.t, "operations.md", "## Upgrade the protocol") {
-		n.typed(n.t.TempDir(), strings.Replace(script, "AHEAD=1000", "AHEAD=20", 1))
+		n.typed(n.t.TempDir(), strings.Replace(script, `"version":3`, fmt.Sprintf(`"version":%d`, version), 1))
 	}
 	for i, c := range n.all(4) {
-		eventually(n.t, n.pod(i)+" has version 2 of the protocol", func(ctx context.Context) error {
+		eventually(n.t, fmt.Sprintf("%s has version %d of the protocol", n.pod(i), version), func(ctx context.Context) error {
 			who, err := c.Node(ctx)
-			if err == nil && (who.Protocol == nil || who.Protocol.Version != 2) {
+			if err == nil && (who.Protocol == nil || who.Protocol.Version != version) {
 				err = fmt.Errorf("it has %+v", who.Protocol)
 			}
 			return err

@@ -22,6 +22,7 @@ import (
 type network struct {
 	url    string
 	faucet string // key file
+	asset  string // issued by the faucet; empty before protocol version 3
 }
 
 func startNetwork(t *testing.T, flags ...string) *network {
@@ -42,6 +43,38 @@ func startNetwork(t *testing.T, flags ...string) *network {
 	n := &network{url: "http://127.0.0.1:" + ports[0], faucet: filepath.Join(dir, "faucet.pem")}
 	n.balance(t, newAddress(t)) // the command waits until the node is ready
 	return n
+}
+
+// send has the current command line send a transaction of the faucet, and returns its JSON when it is final.
+func (n *network) send(t *testing.T, args ...string) []byte {
+	t.Helper()
+	t.Setenv("XDG_STATE_HOME", t.TempDir()) // for the outbox
+	args = append(args, "--key-file", n.faucet, "--node", n.url, "--wait", "-o", "json")
+	return []byte(run(t, "", os.Getenv("POSNET"), args...))
+}
+
+func (n *network) issueAsset(t *testing.T) {
+	t.Helper()
+	n.send(t, "tx", "transfer", newAddress(t), "1") // version 3 begins with the first block
+
+	var issued struct{ Asset string }
+	must(t, json.Unmarshal(n.send(t, "tx", "issue", "EURB", "--decimals", "6"), &issued))
+	if issued.Asset == "" {
+		t.Fatal("the issue names no asset")
+	}
+	n.asset = issued.Asset
+
+	n.send(t, "tx", "transfer", newAddress(t), "1", "--ticket", "--once", "with-a-ticket")
+}
+
+// newReceiver returns an account without POS. If the network has an asset, a deal has paid the account some of it.
+func (n *network) newReceiver(t *testing.T) string {
+	t.Helper()
+	receiver := newAddress(t)
+	if n.asset != "" {
+		n.send(t, "tx", "transfer", receiver, "7", "--asset", n.asset)
+	}
+	return receiver
 }
 
 // balance reads with the current command line.

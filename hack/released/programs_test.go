@@ -63,10 +63,13 @@ func TestReleasedProgramsPayAndReadOnANewNetwork(t *testing.T) {
 				flags = []string{"--protocol", "1"}
 			}
 			n := startNetwork(t, flags...)
+			if r.version != first {
+				n.issueAsset(t)
+			}
 
 			for name, pay := range r.programs(t) {
 				t.Run(name, func(t *testing.T) {
-					receiver := newAddress(t)
+					receiver := n.newReceiver(t)
 					if read := pay(t, n, receiver); read != paid {
 						t.Errorf("the program reads a balance of %q, want %s", read, paid)
 					}
@@ -76,6 +79,19 @@ func TestReleasedProgramsPayAndReadOnANewNetwork(t *testing.T) {
 				})
 			}
 		})
+	}
+}
+
+func TestReleasedCommandLinesPayAndReadOnProtocol2(t *testing.T) {
+	all := releases(t)
+	n := startNetwork(t, "--protocol", "2")
+	for _, r := range all {
+		if r.version == first {
+			continue
+		}
+		if read := r.commandLine(t, n, newAddress(t)); read != paid {
+			t.Errorf("%s reads a balance of %q, want %s", r.version, read, paid)
+		}
 	}
 }
 
@@ -95,7 +111,17 @@ func (r release) commandLine(t *testing.T, n *network, receiver string) string {
 
 	posnet("query", "status")
 	posnet("query", "validators")
-	posnet("query", "block", "latest")
+	posnet("query", "block", "latest") // the last one with a deal precedes the transfer
+	if r.version != first {
+		posnet("query", "history", n.faucet)
+		var history struct {
+			Transactions []struct{ Tx struct{ Amount string } }
+		}
+		must(t, json.Unmarshal([]byte(posnet("query", "history", receiver, "-o", "json")), &history))
+		if got := history.Transactions; len(got) != 1 || got[0].Tx.Amount != paid {
+			t.Errorf("the receiver's history is %+v, want only the payment of POS", got)
+		}
+	}
 	posnet("query", "account", receiver, "--verify")
 	var account struct{ Balance string }
 	must(t, json.Unmarshal([]byte(posnet("query", "account", receiver, "-o", "json")), &account))
@@ -122,6 +148,9 @@ const stored = new Map();
 const outbox = { get: (name) => stored.get(name) ?? null, put: (name, signed) => void stored.set(name, signed) };
 await net.pay(key, { to, amount: "1.5", once: "order" }, outbox);
 await net.pay(key, { to, amount: "1.5", once: "order" }, outbox);
+const amounts = [];
+for await (const row of net.history(to)) amounts.push(row.tx.amount);
+if (amounts.join() !== "1500000") throw new Error("the history has the amounts " + amounts);
 console.log(String((await net.account(to)).balance));
 `
 
@@ -150,6 +179,8 @@ node, key_file, to, database = sys.argv[1:]
 db = pay.open_database(database)
 for _ in range(2):
     pay.pay([node], db, pay.load_key(key_file), "order", to, pay.parse_amount("1.5"), "")
+history = pay.ask([node], "/accounts/" + to + "/transactions")["transactions"]
+assert [row["tx"]["amount"] for row in history] == ["1500000"], history
 print(pay.ask([node], "/accounts/" + to)["balance"])
 `
 

@@ -51,6 +51,14 @@ func run(ctx context.Context, node, keyFile, receiver string) error {
 		}
 	}
 
+	history, err := network.Node().History(ctx, to, nil)
+	if err != nil {
+		return err
+	}
+	if len(history.Transactions) != 1 {
+		return fmt.Errorf("the history is %+v, want only the payment", history.Transactions)
+	}
+
 	account, err := network.Node().Account(ctx, to, true)
 	if err != nil {
 		return err
