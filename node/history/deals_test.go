@@ -49,7 +49,7 @@ func (w *world) written() (keys []string) {
 func (w *world) indexAll() {
 	w.t.Helper()
 	w.open()
-	_, err := w.index.extend(maxBlocks)
+	_, err := w.index.extend()
 	w.must(err)
 	w.must(w.index.Close())
 }

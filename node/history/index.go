@@ -94,7 +94,7 @@ func (x *Index) Run(ctx context.Context) error {
 	for {
 		for more := true; more && ctx.Err() == nil; {
 			var err error
-			more, err = x.extend(maxBlocks)
+			more, err = x.extend()
 			switch {
 			case errors.Is(err, store.ErrNoSpace): // the keys stay in memory until there is
 				more = false
@@ -122,15 +122,15 @@ func (x *Index) height() uint64 {
 	return x.next - 1
 }
 
-// extend indexes at most so many more blocks, and reports whether there are still more.
-func (x *Index) extend(blocks int) (more bool, err error) {
+// extend indexes at most maxBlocks more blocks, and reports whether there are still more.
+func (x *Index) extend() (more bool, err error) {
 	tip, err := x.store.Tip()
 	if err != nil || x.height() >= tip.Height {
 		return false, err
 	}
 	x.mu.Lock()
 	defer x.mu.Unlock()
-	for range blocks {
+	for range maxBlocks {
 		if x.next > tip.Height {
 			return false, nil
 		}
@@ -213,7 +213,7 @@ func (x *Index) Close() error {
 func (x *Index) Find(who chain.Address, d store.Direction, from, to Position, limit int, descending bool) ([]store.TxLocation, error) {
 	for more, tries := true, 0; more; tries++ {
 		var err error
-		if more, err = x.extend(maxBlocks); err != nil {
+		if more, err = x.extend(); err != nil {
 			return nil, err
 		}
 		if more && tries == maxLag/maxBlocks {

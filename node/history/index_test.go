@@ -171,7 +171,7 @@ func TestRunWritesNothingOfWhatWasDropped(t *testing.T) {
 	for range maxBlocks + 50 {
 		w.forge()
 	}
-	if _, err := w.index.extend(maxBlocks); err != nil {
+	if _, err := w.index.extend(); err != nil {
 		t.Fatal(err)
 	}
 	for w.store.Base() < 100 {
