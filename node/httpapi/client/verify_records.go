@@ -65,7 +65,9 @@ func VerifyTicket(genesis chain.Hash, set *stake.Set, t *api.Ticket) error {
 		return fmt.Errorf("ticket %d of %s: %w", t.Ticket, t.Account, err)
 	}
 
-	sameStatus := found == (t.Status == api.TicketUsed) && found == (t.UsedBy != nil) && t.Height == t.Proof.Height
+	saysUsed := t.Status == api.TicketUsed
+	namesUser := t.UsedBy != nil
+	sameStatus := saysUsed == found && namesUser == found && t.Height == t.Proof.Height
 	if !sameStatus || found && (t.UsedBy.Id != record.ID || t.UsedBy.Height != record.Height) {
 		return fmt.Errorf("ticket %d of %s is not what its proof shows", t.Ticket, t.Account)
 	}
