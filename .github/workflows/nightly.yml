@@ -188,11 +188,16 @@ jobs:
       matrix:
         include: # short worlds: what is rare shows in many of them sooner than in long ones
           - profile: chaos
+            seeds: 20000
             flags: --heights 10 --fault-least 15000 --tx-every 3000
+          - profile: assets
+            seeds: 2000
+            flags: --nodes 4
           - profile: stake
+            seeds: 20000
             flags: --heights 10 --fault-least 15000 --tx-every 3000 --nodes 4
     steps:
       - uses: actions/checkout@v7
       - uses: ./.github/actions/setup-go
       - name: No promise is broken
-        run: make soak PROFILE=${{ matrix.profile }} SEEDS=20000 FLAGS="${{ matrix.flags }}"
+        run: make soak PROFILE=${{ matrix.profile }} SEEDS=${{ matrix.seeds }} FLAGS="${{ matrix.flags }}"
