@@ -95,10 +95,7 @@ func (r *Recorder) recordOwnValidator(b *replica.FinalBlock) {
 
 // recordRewards counts the income of a block of this node's validator.
 func (r *Recorder) recordRewards(out *ledger.Outcome) {
-	income := float64(out.Params.BlockReward) // out has the parameters of the next block, which rarely differ
-	for _, tx := range out.Txs {
-		income += float64(tx.Tx.Fee)
-	}
+	income := float64(out.Income)
 	commission := income * (float64(staking.Commission(&out.Params)) / 1000)
 
 	rewards := r.cfg.Metrics.Validator.Rewards
