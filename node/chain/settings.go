@@ -42,7 +42,7 @@ var settings = []setting{
 	{"maxIdle", "maxIdleMs", timeUnit, 0, maxMillis, func(p *Params) *uint64 { return &p.MaxIdle }, "a block is due this long after the last, empty if need be; 0s: never"},
 	{"maxBytes", "maxBytes", unitCount, 64 << 10, MaxBlockBytes, func(p *Params) *uint64 { return &p.MaxBytes }, "most bytes of a block"},
 	{"minFee", "minFee", posUnit, 0, MaxSupply, func(p *Params) *uint64 { return &p.MinFee }, "least fee of a transaction"},
-	{"blockReward", "blockReward", posUnit, 0, MaxSupply, func(p *Params) *uint64 { return &p.BlockReward }, "made for each block"},
+	{"blockReward", "blockReward", posUnit, 0, MaxSupply, func(p *Params) *uint64 { return &p.BlockReward }, "minted every ten seconds; before version 3, for each block"},
 	{"setDelay", "setDelay", unitCount, 2, 1000, func(p *Params) *uint64 { return &p.SetDelay }, "blocks after which a change of stake counts; cannot be changed"},
 	{"clockDrift", "clockDriftMs", timeUnit, 100, maxMillis, func(p *Params) *uint64 { return &p.ClockDrift }, "how far the time of a new block may be from a validator's clock"},
 	{"proposeTimeout", "proposeTimeoutMs", timeUnit, 10, maxMillis, func(p *Params) *uint64 { return &p.ProposeTimeout }, "for which a new block is waited for"},
@@ -93,7 +93,8 @@ func (p *Params) Warning() string {
 	if p.BlockReward == 0 {
 		return ""
 	}
-	return "blockReward is above 0, so an account that sends transfers to itself makes blocks, and mints the reward of each for a small fee: leave it at 0, where stakers are paid from fees"
+	return "blockReward is above 0, so before protocol version 3 an account that sends transfers to itself makes blocks, " +
+		"and mints the reward of each for a small fee: leave it at 0, where stakers are paid from fees"
 }
 
 // Change is a parameter that differs.

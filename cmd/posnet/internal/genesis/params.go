@@ -17,7 +17,7 @@ func AddParamFlags(f *pflag.FlagSet, p *chain.Params) {
 	f.Uint64Var(&p.MaxTxs, "max-txs", p.MaxTxs, "most transactions in a block")
 	f.Var((*cli.MillisFlag)(&p.MaxIdle), "max-idle", "a block is due this long after the last, empty if need be; 0: never")
 	f.Var((*cli.AmountFlag)(&p.MinFee), "min-fee", "least fee of a transaction, in `POS`")
-	f.Var((*cli.AmountFlag)(&p.BlockReward), "block-reward", "`POS` minted per block, for its forger and stakers")
+	f.Var((*cli.AmountFlag)(&p.BlockReward), "block-reward", "`POS` minted for forgers and stakers: every ten seconds, or per block before protocol version 3")
 	f.Uint64Var(&p.SetDelay, "set-delay", p.SetDelay, "`blocks` after which a change of stake counts")
 	f.Var((*cli.MillisFlag)(&p.Staking.Unbonding), "unbonding",
 		"stake that leaves can be punished for this long, and comes back after it, at the latest after twice as long")

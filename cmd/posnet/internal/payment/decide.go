@@ -169,7 +169,7 @@ func (s *sender) warnOfDecision(ctx context.Context, rules *api.Rules, tx *chain
 	if err != nil {
 		return err
 	}
-	if becomes.BlockReward != rules.Params.BlockReward {
+	if becomes.BlockReward != rules.Params.BlockReward && rules.Protocol < chain.Version3 {
 		cli.Warn(s.cmd, becomes.Warning())
 	}
 	return s.warnOfLeavers(ctx, rules.Params.Staking.MinStake, becomes.Staking.MinStake)
