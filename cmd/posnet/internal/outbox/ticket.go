@@ -34,6 +34,9 @@ type Ticket struct {
 	Transaction string `json:"transaction,omitempty"`
 	// Request is what was asked for, if the transaction does not show it.
 	Request string `json:"request,omitempty"`
+
+	// KeyOnly means that Account is only the key that signed for From, whose own record describes the payment.
+	KeyOnly bool `json:"keyOnly,omitempty"`
 }
 
 // Signed returns the transaction that was sent last, or nil.
@@ -59,8 +62,8 @@ func (b *Box) FindTicket(genesis chain.Hash, account chain.Address, name string)
 	return b.readTicket(wanted.file())
 }
 
-// Tickets returns the records of all chains. The error lists the files that cannot be read; the other records are
-// returned with it.
+// Tickets returns the records of all chains, except those that are KeyOnly. The error lists the files that cannot be
+// read; the other records are returned with it.
 func (b *Box) Tickets() (all []*Ticket, unreadable error) {
 	files, err := os.ReadDir(filepath.Join(b.dir, tickets))
 	if absent(err) {
@@ -76,7 +79,7 @@ func (b *Box) Tickets() (all []*Ticket, unreadable error) {
 		}
 		t, err := b.readTicket(f.Name())
 		unreadable = errors.Join(unreadable, err)
-		if t != nil {
+		if t != nil && !t.KeyOnly {
 			all = append(all, t)
 		}
 	}

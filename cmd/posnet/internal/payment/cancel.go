@@ -73,9 +73,11 @@ func (s *sender) findToCancel(ctx context.Context, label string, account chain.A
 	var id chain.Hash
 	isID := id.UnmarshalText([]byte(label)) == nil
 	stored, err := s.findStored(label)
-	maybeStored := stored != nil || err != nil && !errors.Is(err, errNoOutbox)
+	isMeant := stored != nil && (s.account == "" || stored.Tx().From == account)
+	maybeStored := isMeant || err != nil && !errors.Is(err, errNoOutbox)
 
-	if !maybeStored && (!isID || s.ticket) {
+	isName := !isID || s.ticket && !s.isKnownID(ctx, id)
+	if !maybeStored && isName {
 		t, err := s.ticketToCancel(ctx, label, account)
 		if t != nil || err != nil {
 			return nil, t, err

@@ -120,6 +120,10 @@ func (s *sender) signIntoFile(ctx context.Context, t *ticket, tx *chain.Tx, by *
 		if err := s.signAsAuthor(ctx, view, by); err != nil {
 			return s.ticketFailed(t, err)
 		}
+		if err := s.reserveNameOfKey(t, by); err != nil {
+			return s.ticketFailed(t, err)
+		}
+		t.dropUnaccepted()
 	}
 	if err := s.storeTicket(t); err != nil {
 		return s.ticketFailed(t, err)

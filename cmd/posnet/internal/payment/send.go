@@ -109,11 +109,13 @@ func (s *sender) begun(r *request) (*tracked, error) {
 	if err != nil {
 		return nil, err
 	}
-	if e == nil {
+	if e == nil || !e.State.MayHaveHappened() {
 		if err := s.refuseStoredTicket(r.tx.From); err != nil {
 			return nil, err
 		}
-		return nil, s.checkOtherClients()
+	}
+	if e == nil {
+		return nil, s.checkOtherClients(s.once)
 	}
 	if err := samePayment(e, r); err != nil {
 		return nil, certain(fmt.Errorf("%w; its status is %q. To continue it, repeat its command unchanged; "+
@@ -122,11 +124,11 @@ func (s *sender) begun(r *request) (*tracked, error) {
 	return &tracked{Entry: e, signer: r.signer}, nil
 }
 
-// checkOtherClients fails if a library has stored the command's name in the outbox's directory, in its own format.
-func (s *sender) checkOtherClients() error {
-	if file := s.box.FileOfLibrary(s.once); file != "" {
+// checkOtherClients fails if a library has stored a name in the outbox's directory, in its own format.
+func (s *sender) checkOtherClients(name string) error {
+	if file := s.box.FileOfLibrary(name); file != "" {
 		return unknown(fmt.Errorf("%s looks like payment %s of the Go or TypeScript client, "+
-			"which posnet tx cannot continue: repeat it in that program", file, s.once))
+			"which posnet tx cannot continue: repeat it in that program", file, name))
 	}
 	return nil
 }

@@ -70,19 +70,25 @@ func (s *sender) loadTicket(t *ticket) error {
 		return nil
 	}
 
+	if err := s.checkOtherClients(t.Name); err != nil {
+		return err
+	}
+
 	entry, err := s.box.Find(s.hash, t.Name)
 	if err != nil {
 		return unknown(err)
-	}
-	if entry != nil && entry.Tx().From == t.Account {
-		return certain(fmt.Errorf("the name %s was given to a payment without a ticket, whose status is %q: "+
-			"see %s", t.Name, entry.State, s.resumeCommand(entry)))
 	}
 
 	stored, err := s.box.FindTicket(s.hash, t.Account, t.Name)
 	switch {
 	case err != nil:
 		return unknown(err)
+	case stored != nil && stored.KeyOnly && stored.From != t.From:
+		return unknown(fmt.Errorf("this key has signed the name %s for the account %s: add --for %s to continue it, "+
+			"and use a new name only for a new payment", t.Name, stored.From, stored.From))
+	case entry != nil && entry.Tx().From == t.Account:
+		return certain(fmt.Errorf("the name %s was given to a payment without a ticket, whose status is %q: "+
+			"see %s", t.Name, entry.State, s.resumeCommand(entry)))
 	case stored == nil:
 		return nil
 	case stored.From != t.From || stored.Nonce != t.Nonce:
@@ -90,6 +96,7 @@ func (s *sender) loadTicket(t *ticket) error {
 			"both could become final, so use a new name only for a new payment", t.Name, stored.From, stored.Nonce))
 	}
 	t.Ticket = *stored
+	t.KeyOnly = false // the key's own account takes part now
 	return nil
 }
 
@@ -100,6 +107,15 @@ func (t *ticket) stored() *chain.SignedTx {
 		return nil
 	}
 	return signed
+}
+
+// dropUnaccepted forgets a stored transaction that was refused or has expired, so that it is not resumed in place of
+// its successor.
+func (t *ticket) dropUnaccepted() {
+	if !t.MayHaveHappened() {
+		t.State = ""
+		t.Transaction = ""
+	}
 }
 
 // pending returns the transaction that waits with the ticket at the node, or nil.

@@ -38,7 +38,12 @@ func (s *sender) ticketToCancel(ctx context.Context, label string, account chain
 		}
 		return s.ticketOfFile(ctx, file, label, outbox.Ticket{})
 	case s.ticket:
-		return s.readTicket(ctx, account, label)
+		t, err := s.readTicket(ctx, account, label)
+		if err == nil && !t.doubt {
+			s.warn("no payment of %s is known by the name %q. This cancels only that name: "+
+				"it stops no transaction with this ID, and no file with this path", account, label)
+		}
+		return t, err
 	}
 
 	payer, err := s.client.Account(ctx, account, false)
@@ -156,4 +161,10 @@ func (s *sender) reportCancellation(t *ticket, used *api.UsedBy) (*cli.Sent, err
 		return sent, nil
 	}
 	return sent, certain(fmt.Errorf("payment %s is final since block %d, and cannot be cancelled", t.label, sent.Height))
+}
+
+// isKnownID reports whether the nodes have a transaction. A name can look like an ID.
+func (s *sender) isKnownID(ctx context.Context, id chain.Hash) bool {
+	_, err := s.fetch(ctx, id)
+	return err == nil
 }

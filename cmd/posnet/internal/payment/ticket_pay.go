@@ -98,6 +98,10 @@ func (s *sender) signWithTicket(ctx context.Context, t *ticket, r *request) (*ch
 		return nil, err
 	}
 
+	if err := s.reserveNameOfKey(t, r.signer); err != nil {
+		return nil, err
+	}
+
 	raw, err := s.sign(ctx, r.signer, &tx)
 	if err != nil {
 		return nil, err
@@ -174,9 +178,10 @@ func (s *sender) pursue(
 	}
 }
 
-// ticketRefused records that no node has accepted the stored transaction. An earlier one takes its place again.
+// ticketRefused records that no node has accepted the stored transaction. An earlier one takes its place again if a
+// node may have accepted that.
 func (s *sender) ticketRefused(t *ticket, earlier settlement.State, earlierTx string, refusal error) error {
-	if earlierTx == "" {
+	if earlierTx == "" || !earlier.MayHaveHappened() {
 		s.advanceTicket(t, settlement.Refused)
 	} else {
 		t.State = earlier
