@@ -96,9 +96,9 @@ func (s *txFlags) controlling(
 func checkControl(asset amounts.Asset, by, holder chain.Address) error {
 	switch {
 	case asset.ID == chain.POS:
-		return errors.New("POS have no issuer: nobody can freeze or take them")
+		return errors.New("POS have no issuer: they cannot be frozen or taken")
 	case asset.Control == api.ControlNone:
-		return fmt.Errorf("%s was issued with --control none: nobody can freeze or take it", asset.Name)
+		return fmt.Errorf("%s was issued with --control none: it cannot be frozen or taken", asset.Name)
 	case by != asset.Issuer:
 		return fmt.Errorf("only the issuer of %s can freeze or take it, which is %s and not %s: "+
 			"give its key, or one of its keys with --for", asset.Name, asset.Issuer, by)

@@ -8,6 +8,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/posnet/posnet/cmd/posnet/cli"
 	"github.com/posnet/posnet/cmd/posnet/internal/keyfile"
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/textfile"
@@ -15,6 +16,8 @@ import (
 
 func (s *txFlags) deal() *cobra.Command {
 	var parts []string
+	var file string
+	var dryRun bool
 	cmd := &cobra.Command{
 		Use:   "deal",
 		Short: "Make several payments, all or none",
@@ -22,20 +25,37 @@ func (s *txFlags) deal() *cobra.Command {
 approve. If that is not only yours, write the deal to a file with --once and --out, and let the others run 'posnet tx approve'.
 
 A part is FROM,TO,AMOUNT,ASSET[,MEMO]. FROM and TO are addresses or key files, and ASSET is POS or a full name such as EURB.812.3.
-A memo has at most 40 bytes; a part without one has that of --memo. Your account pays the fee, and need not occur in any part.`,
+A memo has at most 40 bytes; a part without one has that of --memo. Your account pays the fee, and need not occur in any part.
+
+--parts pays a payroll: a CSV file with one part in each row, all from your account. It checks every row and the sum, and then pays deals
+of 100 rows, named NAME#1, NAME#2 and so on. It waits for each, up to --timeout. The same command continues an interrupted payroll,
+from any machine. With --out, it writes the next unpaid deal to a file.`,
 		Example: `  posnet tx deal --part acme.pem,mill.pem,100,EURB.812.3 --part mill.pem,acme.pem,5,BOLT.815.0 \
-    --once trade-1 --key-file acme.pem --out trade.json`,
+    --once trade-1 --key-file acme.pem --out trade.json
+  posnet tx deal --parts wages.csv --once wages-2027-01 --key-file acme.pem`,
 		Args: cobra.NoArgs,
-		RunE: func(cmd *cobra.Command, _ []string) error { return s.dealOf(cmd, parts) },
+		RunE: func(cmd *cobra.Command, _ []string) error {
+			switch {
+			case file != "" && len(parts) > 0:
+				return errors.New("give --part or --parts, not both")
+			case file != "":
+				return s.payFile(cmd, file, dryRun)
+			case dryRun:
+				return errors.New("--dry-run needs --parts")
+			}
+			return s.dealOf(cmd, parts)
+		},
 	}
 	cmd.Flags().StringArrayVar(&parts, "part", nil, "a payment, as `FROM,TO,AMOUNT,ASSET[,MEMO]`; repeat the flag for each")
+	cli.PathVar(cmd.Flags(), &file, "parts", "", "CSV `file` with one payment in each row; needs --once")
+	cmd.Flags().BoolVar(&dryRun, "dry-run", false, "check the file of --parts and show its totals, without signing")
 	return cmd
 }
 
 // dealOf sends the deal of the values of --part.
 func (s *txFlags) dealOf(cmd *cobra.Command, texts []string) error {
 	if len(texts) == 0 {
-		return errors.New("a deal needs parts: give --part FROM,TO,AMOUNT,ASSET for each payment")
+		return errors.New("a deal needs parts: give --part FROM,TO,AMOUNT,ASSET for each payment, or --parts FILE")
 	}
 	if len(texts) > chain.MaxParts {
 		return fmt.Errorf("a deal has at most %d parts, not %d", chain.MaxParts, len(texts))
@@ -89,6 +109,10 @@ func parsePart(cmd *cobra.Command, text string) (part writtenPart, err error) {
 // dealRequest asks for payments whose assets the nodes have yet to describe.
 func dealRequest(by *signer, written []writtenPart) request {
 	prepare := func(ctx context.Context, s *sender, r *request) error {
+		if err := s.refusePayrollName(ctx, r.tx.From); err != nil {
+			return err
+		}
+
 		parts := make([]chain.Part, len(written))
 		for i, w := range written {
 			var err error

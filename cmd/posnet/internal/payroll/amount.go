@@ -1,0 +1,47 @@
+package payroll
+
+import (
+	"fmt"
+	"regexp"
+	"strings"
+
+	"github.com/posnet/posnet/node/textfile"
+)
+
+var (
+	// notations match a number's whole part and its fraction.
+	notations = []*regexp.Regexp{
+		regexp.MustCompile(`^(\d+)(?:[.,](\d+))?$`),
+		regexp.MustCompile(`^([1-9]\d{0,2}(?:,\d{3})+)(?:\.(\d+))?$`),
+		regexp.MustCompile(`^([1-9]\d{0,2}(?:\.\d{3})+)(?:,(\d+))?$`),
+		regexp.MustCompile(`^([1-9]\d{0,2}(?:[ '’\x{a0}\x{202f}]\d{3})+)(?:[.,](\d+))?$`),
+	}
+	ambiguous = regexp.MustCompile(`^[1-9]\d{0,2}[.,]\d{3}$`)
+	nonDigit  = regexp.MustCompile(`\D`)
+)
+
+// normalise never consults other rows, so that editing one row cannot change the meaning of another.
+func normalise(amount string) (string, error) {
+	if ambiguous.MatchString(amount) {
+		return "", fmt.Errorf("the amount %s is ambiguous: write %s for thousands, or %s0 for decimals",
+			amount, nonDigit.ReplaceAllString(amount, ""), amount)
+	}
+
+	plain, ok := plainNumber(amount)
+	if !ok {
+		return "", fmt.Errorf("%s is not an amount such as 1234.50 or 1234,50", textfile.Quote(amount))
+	}
+	return plain, nil
+}
+
+// plainNumber rewrites a number with a decimal point, and without separators or trailing zeros in its fraction.
+func plainNumber(text string) (string, bool) {
+	for _, notation := range notations {
+		if match := notation.FindStringSubmatch(text); match != nil {
+			whole := nonDigit.ReplaceAllString(match[1], "")
+			fraction := strings.TrimRight(match[2], "0")
+			return strings.TrimSuffix(whole+"."+fraction, "."), true
+		}
+	}
+	return "", false
+}

@@ -1,0 +1,77 @@
+package payroll
+
+import (
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+)
+
+var sameRow = map[string]string{
+	"commas":          "\na,b,1234.50,POS,May\n",
+	"a header":        "\ufeffFrom;To;Amount;Asset;Memo\r\na;b;1.234,50;POS;May;;\r\n;;;\r\n",
+	"tabs":            "\na\tb\t1 234,5\tPOS\tMay",
+	"quotes":          "sep=,\na, b, \"1,234.50\",POS,\"May\"",
+	"another order":   "memo;amount;to;from;asset\rMay;1234,5000;b;a;POS",
+	"UTF-16":          "\xff\xfe" + strings.Join(strings.Split("\na\tb\t1234,5\tPOS\tMay", ""), "\x00") + "\x00",
+	"Swiss thousands": "\na;b;1'234.50;POS;May",
+}
+
+func TestEveryWayOfSavingGivesTheSameRow(t *testing.T) {
+	t.Parallel()
+	want := []Row{{Line: 2, From: "a", To: "b", Amount: "1234.5", Asset: "POS", Memo: "May"}}
+	for name, text := range sameRow {
+		got, err := Parse([]byte(text))
+		if err != nil || !slices.Equal(got, want) {
+			t.Errorf("%s: got %v, %v; want %v", name, got, err, want)
+		}
+	}
+}
+
+func TestAWrongFileIsRefusedByLine(t *testing.T) {
+	t.Parallel()
+	for text, want := range map[string]string{
+		"to,amount,asset":                   "no payments",
+		"a;b;1,234;POS\n\na;b;1.234;POS":    "line 3: the amount 1.234 is ambiguous",
+		"a;b;100,000;POS":                   "line 1: the amount 100,000 is ambiguous",
+		"a,b,12,50,POS":                     `line 1: "12,50" is ambiguous`,
+		"to,asset,amount,memo\nb,POS,12,50": `line 2: "12,50" is ambiguous`,
+		"a,b,1O,POS\na,b,1,POS":             `line 1: "1O" is not an amount`,
+		"a;b;1,23E+11;POS":                  "not an amount",
+		"a;b;-1;POS":                        "not an amount",
+		"a;b;1.23,4;POS":                    "not an amount",
+		"a,b,1":                             "line 1: expected the fields",
+		"a,b,1,POS,x,y":                     "line 1: expected the fields",
+		"a,b,1,POS,\"x\na,b,2,POS,y\"":      "line 1: a field contains a line break",
+		"to,amount,asset,mmeo":              `"mmeo" is unknown`,
+		"to,amount,amount,asset":            "repeated",
+		"to,amount":                         `no column "asset"`,
+		strings.Repeat(",", 5000):           "line 1 has more than",
+	} {
+		rows, err := Parse([]byte(text))
+		if rows != nil || err == nil || !strings.Contains(err.Error(), want) {
+			t.Errorf("%.50q: got %v, %v; want %q", text, rows, err, want)
+		}
+	}
+}
+
+func FuzzParse(f *testing.F) {
+	for _, text := range sameRow {
+		f.Add([]byte(text))
+	}
+	plain := regexp.MustCompile(`^\d+(\.\d*[1-9])?$`)
+
+	f.Fuzz(func(t *testing.T, content []byte) {
+		rows, err := Parse(content)
+		if (err == nil) != (len(rows) > 0) {
+			t.Fatalf("%d rows, and the error %v", len(rows), err)
+		}
+		last := 0
+		for _, row := range rows {
+			if row.Line <= last || row.To == "" || !plain.MatchString(row.Amount) {
+				t.Fatalf("accepted %+v after line %d", row, last)
+			}
+			last = row.Line
+		}
+	})
+}
