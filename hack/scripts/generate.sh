@@ -6,6 +6,7 @@ source "$(dirname "${BASH_SOURCE[0]}")/lib.sh"
 
 PATH="$("$ROOT/hack/scripts/tool.sh" --dir controller-gen oapi-codegen):$PATH"
 export PATH
+use_build_flags # with other flags, Go would compile every dependency a second time
 
 # Every file that some generator here writes.
 generated() {
