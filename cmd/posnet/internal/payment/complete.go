@@ -67,6 +67,10 @@ func (s *sender) completeAlone(ctx context.Context, account *api.Account, r *req
 
 // fillIn adds what a request takes from the state of the chain, and guards the quorum.
 func (s *sender) fillIn(ctx context.Context, account *api.Account, r *request, kept []*outbox.Entry, tx *chain.Tx) error {
+	if err := s.refuseStoredPayroll(tx.From); err != nil {
+		return err
+	}
+
 	if r.fill != nil {
 		if err := r.fill(ctx, s, account, kept, tx); err != nil {
 			return err

@@ -81,7 +81,7 @@ func (s *sender) resumable(ctx context.Context, labels []string) (all []settler,
 		var err error
 		payments, err = s.selected(ctx, others)
 		if err != nil && len(labels) > 0 {
-			return nil, err
+			return nil, s.explainPayrolls(others, err)
 		}
 		worst = joinBySeverity(worst, err)
 	}

@@ -38,7 +38,7 @@ func (s *sender) ticketToCancel(ctx context.Context, label string, account chain
 		}
 		return s.ticketOfFile(ctx, file, label, outbox.Ticket{})
 	case s.ticket:
-		t, err := s.readTicket(ctx, account, label)
+		t, err := s.readTicketToCancel(ctx, account, label)
 		if err == nil && !t.doubt {
 			s.warn("no payment of %s is known by the name %q. This cancels only that name: "+
 				"it stops no transaction with this ID, and no file with this path", account, label)
@@ -50,11 +50,20 @@ func (s *sender) ticketToCancel(ctx context.Context, label string, account chain
 	if err != nil || payer.Protocol < chain.Version3 {
 		return nil, err
 	}
-	t, err := s.readTicket(ctx, account, label)
+	t, err := s.readTicketToCancel(ctx, account, label)
 	if err != nil || !t.doubt {
 		return nil, err
 	}
 	return t, nil
+}
+
+// readTicketToCancel refuses the name of a payroll, whose deals have other tickets.
+func (s *sender) readTicketToCancel(ctx context.Context, account chain.Address, name string) (*ticket, error) {
+	t, err := s.readTicket(ctx, account, name)
+	if err != nil {
+		return nil, err
+	}
+	return t, s.refusePayroll(ctx, t)
 }
 
 // cancelTicket uses up a ticket by a transfer to its own account, and shows the outcome.

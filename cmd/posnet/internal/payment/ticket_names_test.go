@@ -102,3 +102,22 @@ func TestANameOfALibraryGetsNoTicket(t *testing.T) {
 	c.pay(3, "7", "rent", "--for", c.faucet, "--out", filepath.Join(t.TempDir(), "rent.json"))
 	c.tx(3, "cancel", "rent", "--ticket", "--for", c.faucet)
 }
+
+func TestTheNameOfAPayrollDoesNotLookUnused(t *testing.T) {
+	t.Parallel()
+	c := newClerk(t)
+	rows, file := filepath.Join(t.TempDir(), "wages.csv"), filepath.Join(t.TempDir(), "wages.json")
+	if err := os.WriteFile(rows, []byte("to,amount,asset\n"+c.solo.Spare.String()+",7,POS\n"), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	c.tx(0, "deal", "--parts", rows, "--once", "wages", "--for", c.faucet, "--out", file)
+	c.asOwner("approve", file)
+
+	c.tx(3, "resume", "wages")
+	c.pay(3, "7", "wages", "--for", c.faucet)
+	c.pay(3, "7", "wages")
+
+	c.box = t.TempDir()
+	c.tx(3, "cancel", "wages", "--for", c.faucet)
+	c.tx(3, "cancel", "wages", "--for", c.faucet, "--ticket")
+}
