@@ -131,6 +131,7 @@ var Decoders = []Decoder{
 	{"node/httpapi/api.Timestamp.UnmarshalJSON", "node", "node/httpapi/api.FuzzValues"},
 	{"node/httpapi/client.Client.exchange", "node", "node/httpapi/client.FuzzAnswers"},
 	{"cmd/posnet/internal/outbox.parse", "disk", "cmd/posnet/internal/outbox.FuzzEntry"},
+	{"cmd/posnet/internal/outbox.parseTicket", "disk", "cmd/posnet/internal/outbox.FuzzTicket"},
 	{"cmd/posnet/internal/payroll.Parse", "user", "cmd/posnet/internal/payroll.FuzzParse"},
 	{"cmd/posnet/internal/payment.parseSignature", "user", "cmd/posnet/internal/payment.FuzzASignatureIsReadInEveryForm"},
 	{"node/httpapi/client.refused", "node", "node/httpapi/client.FuzzAnswers"},

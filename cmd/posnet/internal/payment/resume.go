@@ -184,7 +184,7 @@ func (s *sender) fetch(ctx context.Context, id chain.Hash) (*tracked, error) {
 		return nil, unknown(fmt.Errorf("transaction %s is not in the outbox, and its outcome is unknown: %w", id, err))
 	}
 
-	raw := chain.Encode(signedOf(&found.Tx))
+	raw := chain.Encode(settlement.SignedOf(&found.Tx))
 	tx, err := settlement.Verify(s.hash, raw)
 	if err != nil || tx.ID() != id {
 		return nil, unknown(fmt.Errorf("the node at %s answered with another transaction than %s", s.client.Address(), id))

@@ -123,16 +123,7 @@ func (t *ticket) pending() *chain.SignedTx {
 	if t.onChain.Pending == nil {
 		return nil
 	}
-	return signedOf(&t.onChain.Pending.Tx)
-}
-
-// signedOf converts a transaction in an answer, with its signatures.
-func signedOf(described *api.Tx) *chain.SignedTx {
-	signed := &chain.SignedTx{Tx: *settlement.TxOf(described), Signature: described.Signature}
-	for _, a := range described.ApprovalList() {
-		signed.Approvals = append(signed.Approvals, chain.Approval{Account: a.Account, Key: a.Key, Signature: a.Signature})
-	}
-	return signed
+	return settlement.SignedOf(&t.onChain.Pending.Tx)
 }
 
 // storeTicket writes the record of a name before its transaction leaves this process.

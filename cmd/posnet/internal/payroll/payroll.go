@@ -60,7 +60,7 @@ func Parse(content []byte) ([]Row, error) {
 			continue
 		}
 
-		if len(rows) == 0 && len(wrong) == 0 && isHeader(fields) {
+		if len(rows) == 0 && isHeader(fields) {
 			layout, err = columnsOf(fields)
 			if err != nil {
 				return nil, fmt.Errorf("line %d: %w", line, err)
