@@ -44,7 +44,8 @@ var plants = map[string][]plant{
 		{devnetCommand, `f.BoolVar\(&d.seedRoles, .*`, `$0; f.Lookup("seed-roles").Deprecated = "no"`, ""},
 		{devnetCommand, `f.StringVar\(&d.upgrade, .*`, `f.Int("upgrade", 0, "")`,
 			"--upgrade: now requires a value of type int"},
-		{queryCommand, `"wait", "w"`, `"wait", ""`, "posnet query tx --wait: no longer supports the short name -w"},
+		{"cmd/posnet/internal/query/tx.go", `"wait", "w"`, `"wait", ""`,
+			"posnet query tx --wait: no longer supports the short name -w"},
 		{queryCommand, `ask\(r, "pool"`, `ask(r, "mempool"`, "posnet query pool"},
 		{queryCommand, `Aliases: \[\]string\{"q"\}`, `Hidden: true`, "posnet q: removed"}, // posnet query still counts
 		{simCommand, `"minimise", false`, `"shrink", false`, "posnet sim --minimise: removed"},
