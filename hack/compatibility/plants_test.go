@@ -46,7 +46,7 @@ var plants = map[string][]plant{
 			"--upgrade: now requires a value of type int"},
 		{"cmd/posnet/internal/query/tx.go", `"wait", "w"`, `"wait", ""`,
 			"posnet query tx --wait: no longer supports the short name -w"},
-		{queryCommand, `ask\(r, "pool"`, `ask(r, "mempool"`, "posnet query pool"},
+		{queryCommand, `Use: "pool"`, `Use: "mempool"`, "posnet query pool"},
 		{queryCommand, `Aliases: \[\]string\{"q"\}`, `Hidden: true`, "posnet q: removed"}, // posnet query still counts
 		{simCommand, `"minimise", false`, `"shrink", false`, "posnet sim --minimise: removed"},
 		{simCommand, `f.BoolVarP\(&s.verbose, .*`, `$0; f.Lookup("verbose").ShorthandDeprecated = "no"`, ""},
