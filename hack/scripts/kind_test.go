@@ -13,8 +13,10 @@ var withKind = map[string]string{
 	"kubectl":         forwardingKubectl,
 	"helm":            `if [ "$1" = version ]; then echo v4.2.0; else echo "$*" >>"$HOME/helm"; fi`,
 	"df":              `printf 'header\ndisk 0 0 99000000\n'`,
-	"exported-posnet": "exit 0",
+	"exported-posnet": issuingPosnet,
 }
+
+const issuingPosnet = `if [ "$1 $2" = "tx issue" ]; then echo '{"asset": "EURB.5.0"}'; fi`
 
 const forwardingKubectl = `case "$*" in
   *port-forward*) echo "Forwarding from 127.0.0.1:1 -> 8050" ;;
@@ -64,9 +66,10 @@ func TestUpWaitsForTheAPIWhenReadyIsStale(t *testing.T) {
 	t.Parallel()
 	restarting := map[string]string{"exported-posnet": `case "$1" in
   query | tx) [ -f "$HOME/asked" ] || { touch "$HOME/asked"; echo "connection refused" >&2; exit 1; } ;;
-esac`}
+esac
+` + issuingPosnet}
 	out, said := succeeds(t, `touch "$HOME/up"; hack/scripts/up.sh`, nil, withKind, restarting)
-	contains(t, said, "the API does not answer yet: connection refused")
+	contains(t, said, "the API does not answer yet: connection refused", "issued the asset EURB.5.0")
 	contains(t, out, "Three commands to try next")
 }
 
