@@ -2,7 +2,6 @@ package payment
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"slices"
 
@@ -39,7 +38,7 @@ func (p *payrollRun) plan(ctx context.Context, rows []payroll.Row) error {
 				wrong.Add(row.Line, err)
 			}
 			if wrong.Full() {
-				return errors.Join(wrong...)
+				return wrong.Err()
 			}
 			deal.parts = append(deal.parts, part)
 		}
@@ -48,7 +47,7 @@ func (p *payrollRun) plan(ctx context.Context, rows []payroll.Row) error {
 		deal.request.setPayments(deal.parts)
 		p.deals = append(p.deals, deal)
 	}
-	return errors.Join(wrong...)
+	return wrong.Err()
 }
 
 // addRow returns the payment of a row, and adds it to the totals.
@@ -164,7 +163,7 @@ func (p *payrollRun) compareDeal(ctx context.Context, deal *payrollDeal) error {
 
 func (d *payrollDeal) differsFrom(tx *chain.Tx, state string) error {
 	if settlement.CancelsTicket(tx) {
-		return certain(fmt.Errorf("nothing was signed: a cancellation of %s %s. Once it is final, "+
+		return certain(fmt.Errorf("nothing was signed: a cancellation of %s %s. A final cancellation ends this payroll: "+
 			"pay only the rows from line %d under a new name", d.Name, state, d.FirstLine))
 	}
 	return certain(fmt.Errorf("nothing was signed: lines %d to %d differ from deal %s, which %s: see 'posnet query tx %s'. "+

@@ -97,6 +97,6 @@ func (s *sender) prepare(ctx context.Context, r *request) error {
 func (s *sender) notePayer(r *request, err error) {
 	lacksFunds := client.Code(err) == string(chain.RefusedBalance)
 	if s.account == "" && r.tx.From == r.signer.address && (s.out != "" && err == nil || lacksFunds && s.hasVersion3) {
-		_ = cli.Printf(s.cmd.ErrOrStderr(), "posnet: the paying account is the key's own, %s; --for names another", r.tx.From)
+		_ = cli.Printf(s.cmd.ErrOrStderr(), "posnet: note: the paying account is the key's own, %s; --for names another", r.tx.From)
 	}
 }

@@ -59,7 +59,10 @@ func (c columns) row(fields []string, separator rune) (Row, error) {
 			return Row{}, fmt.Errorf("%s is ambiguous, as one amount or two fields: write the amount like 1234.50", textfile.Quote(joined))
 		}
 	}
-	if len(fields) > len(c) || row.To == "" || row.Asset == "" {
+	if row.To == "" || row.Asset == "" {
+		return Row{}, fmt.Errorf("expected the fields %s; to and asset must not be empty", strings.Join(c, ", "))
+	}
+	if len(fields) > len(c) {
 		return Row{}, fmt.Errorf("expected the fields %s; quote a field that contains %q", strings.Join(c, ", "), separator)
 	}
 	if slices.ContainsFunc(fields, func(field string) bool { return strings.Contains(field, "\n") }) {

@@ -36,6 +36,15 @@ func (e *Errors) Add(line int, err error) { *e = append(*e, fmt.Errorf("line %d:
 // Full reports whether there are enough errors to stop reading.
 func (e *Errors) Full() bool { return len(*e) >= maxErrors }
 
+// Err joins the errors, and is nil if there are none.
+func (e *Errors) Err() error {
+	err := errors.Join(*e...)
+	if e.Full() {
+		return fmt.Errorf("%w\nlater lines were not checked", err)
+	}
+	return err
+}
+
 // Parse returns the rows of a file's content, at least one. An error names the wrong lines.
 func Parse(content []byte) ([]Row, error) {
 	reader, err := newReader(string(textfile.Clean(content)))
@@ -78,7 +87,7 @@ func Parse(content []byte) ([]Row, error) {
 	}
 
 	if len(wrong) > 0 {
-		return nil, errors.Join(wrong...)
+		return nil, wrong.Err()
 	}
 	if len(rows) == 0 {
 		return nil, errors.New("the file has no payments")
