@@ -115,7 +115,7 @@ func approvedTransactions(t *testing.T) []approvedVector {
 	return []approvedVector{
 		approved(t, "a payment of an asset", deal("invoice-17", euros), byAlice),
 		approved(t, "an exchange", deal("trade-1", euros, bolts), byAlice, approver{bob, bobKey}),
-		approved(t, "an exchange that nobody has approved", deal("trade-1", euros, bolts)),
+		approved(t, "an exchange without approvals", deal("trade-1", euros, bolts)),
 		approved(t, "a transfer that two other keys approve", transfer, approver{alice, carolKey}, approver{alice, bobKey}),
 		approved(t, "one key for two accounts", deal("", euros, bolts), approver{bob, carolKey}, approver{alice, carolKey}),
 		approved(t, "the largest part", deal("", largest), byAlice),

@@ -46,7 +46,7 @@ func TestWhoMustAgree(t *testing.T) {
 		signers []Signer
 		want    RefusalCode
 	}{
-		"nobody signs":                    {transfer, nil, RefusedNotAgreed},
+		"no key signs":                    {transfer, nil, RefusedNotAgreed},
 		"more keys than needed":           {transfer, []Signer{ofAcme, {acme, bob}, {acme, carol}}, ""},
 		"the replaced key":                {transfer, []Signer{{acme, acme}}, RefusedSignature},
 		"the receiver signs too":          {transfer, []Signer{ofAcme, ofMill}, RefusedSignature},

@@ -15,7 +15,7 @@ const (
 	POSDecimals = 6
 )
 
-// Issue is the payload of an issue: what an asset is, for good. The transaction's memo describes it.
+// Issue is the payload of an issue: the permanent properties of an asset. The transaction's memo describes it.
 type Issue struct {
 	Name     string  // see [CheckAssetName]
 	Decimals uint64  // one whole unit is 10^Decimals base units

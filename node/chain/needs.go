@@ -8,7 +8,7 @@ import (
 // Level says which of an account's two thresholds applies.
 type Level string
 
-// The levels of agreement. Whoever reaches LevelAdmin also reaches LevelPay.
+// The levels of agreement. Keys that reach LevelAdmin also reach LevelPay.
 const (
 	LevelPay   Level = "pay"
 	LevelAdmin Level = "admin"

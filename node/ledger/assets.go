@@ -87,7 +87,7 @@ func (x *execution) controlledHolding(t *chain.Tx, id chain.AssetID) (heldAsset,
 	case h.asset.Issuer != t.From:
 		return h, chain.Refuse(chain.RefusedNotEntitled, "only the issuer of %s, %s, can %s", h.name(), h.asset.Issuer, t.Kind)
 	case h.asset.Control == chain.ControlNone:
-		return h, chain.Refuse(chain.RefusedNotEntitled, "%s was issued without control: nobody can %s", h.name(), t.Kind)
+		return h, chain.Refuse(chain.RefusedNotEntitled, "%s was issued without control: no account can %s", h.name(), t.Kind)
 	}
 	return h, x.checkHolder(t.To, id)
 }

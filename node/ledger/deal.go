@@ -6,7 +6,7 @@ import (
 	"github.com/posnet/posnet/node/chain"
 )
 
-// deal debits all parts and then credits all parts, so that nobody gives what it gets in the same deal.
+// deal debits all parts and then credits all parts, so that no account gives what it gets in the same deal.
 func (x *execution) deal(t *chain.Tx) error {
 	parts, err := t.Parts()
 	if err != nil {

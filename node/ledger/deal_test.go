@@ -17,7 +17,7 @@ func TestAllPartsOfADealHappenOrNone(t *testing.T) {
 		return w.approve(dealOf(part(acme, mill, chain.POS, pos), part(mill, acme, eurb, price)), eve.own(), acme.own(), mill.own())
 	}
 
-	// A forger goes on without the deal, of which the first part was possible.
+	// A forger continues without the deal, of which the first part was possible.
 	var refusal *chain.Refusal
 	in := w.input(exchange(71))
 	in.Refused = func(_ int, err error) { errors.As(err, &refusal) }

@@ -5,7 +5,7 @@
 // The pool keeps, per account, the transactions in order of nonce. Those that follow the account's decided nonce without a
 // gap are executable; those behind a gap are queued until it is filled. A transaction with a ticket is executable at once.
 //
-// The pool reserves what waiting transactions take from each account and asset, whoever sent them. Together they never exceed
+// The pool reserves what waiting transactions take from each account and asset, from any sender. Together they never exceed
 // the decided balance, or what an issuer's limit leaves: what waits can be paid, whatever order blocks include it in. Money that
 // another waiting transaction would bring does not count. A deal in which another account gives is never queued, because it
 // would hold that account's units at no cost.

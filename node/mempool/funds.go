@@ -2,7 +2,7 @@ package mempool
 
 import "github.com/posnet/posnet/node/chain"
 
-// fund is what one account can give of one asset, and how much of that waiting transactions take, whoever sent them.
+// fund is what one account can give of one asset, and how much of that waiting transactions take, from any sender.
 type fund struct {
 	// available is the decided amount; for an issuer, what the limit leaves. Credits raise it when they are next read.
 	// Between the commit of a block and [Pool.Committed] it does not fall, as the block's transactions are still reserved.

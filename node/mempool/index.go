@@ -29,7 +29,7 @@ func (p *Pool) put(a *account, tx *Tx) {
 	p.recount(a)
 }
 
-// drop removes tx from every index, and tells nobody.
+// drop removes tx from every index, without a notification.
 func (p *Pool) drop(tx *Tx) {
 	list, i := tx.account.place(tx)
 	*list = slices.Delete(*list, i, i+1)
