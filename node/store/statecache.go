@@ -44,6 +44,7 @@ type (
 	assetKey   [assetKeySize]byte
 )
 
+func isAccount(key []byte) bool { return len(key) == accountKeySize }
 func isHolding(key []byte) bool { return len(key) == holdingKeySize && key[0] == ledger.HoldingPrefix }
 func isAsset(key []byte) bool   { return len(key) == assetKeySize && key[0] == ledger.AssetPrefix }
 
@@ -78,7 +79,7 @@ func (c *stateCache) get(key []byte, height uint64) (value []byte, known bool) {
 	}
 
 	switch {
-	case len(key) == accountKeySize:
+	case isAccount(key):
 		return c.values.Get(accountKey(key)).value()
 	case isHolding(key):
 		return c.holdings.Get(holdingKey(key)).value()
@@ -116,8 +117,45 @@ func (c *stateCache) apply(changes []KV, height uint64) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.height = height
-	key := func(i int) (key accountKey) { copy(key[:], changes[i].Key); return key }
-	c.values.GetAll(len(changes), key, func(i int, _ *shortValue) { c.set(changes[i].Key, changes[i].Value) })
+
+	// Changes ascend by key, so those of one kind are adjacent.
+	for len(changes) > 0 {
+		accounts := leading(changes, isAccount)
+		holdings := leading(changes, isHolding)
+		switch {
+		case len(accounts) > 0:
+			putAll(c.values, accounts)
+			changes = changes[len(accounts):]
+		case len(holdings) > 0:
+			putAll(c.holdings, holdings)
+			changes = changes[len(holdings):]
+		default:
+			c.set(changes[0].Key, changes[0].Value)
+			changes = changes[1:]
+		}
+	}
+}
+
+// leading returns the changes up to the first whose key does not match.
+func leading(changes []KV, matches func(key []byte) bool) []KV {
+	for i := range changes {
+		if !matches(changes[i].Key) {
+			return changes[:i]
+		}
+	}
+	return changes
+}
+
+// putAll writes changes with keys of one kind, and searches only once for those that are cached.
+func putAll[K accountKey | holdingKey](into *cache.Cache[K, shortValue], changes []KV) {
+	key := func(i int) K { return K(changes[i].Key) }
+	into.GetAll(len(changes), key, func(i int, cached *shortValue) {
+		if cached == nil {
+			into.Put(key(i), shortValueOf(changes[i].Value))
+			return
+		}
+		*cached = shortValueOf(changes[i].Value)
+	})
 }
 
 // CachedAccounts calls found for those of some accounts that exist at the tip and are cached, which is much faster than to read them one
@@ -135,7 +173,7 @@ func (s *Store) CachedAccounts(some []chain.Address, found func(i int, balance, 
 
 func (c *stateCache) set(key, value []byte) {
 	switch {
-	case len(key) == accountKeySize:
+	case isAccount(key):
 		c.values.Put(accountKey(key), shortValueOf(value))
 	case isHolding(key):
 		c.holdings.Put(holdingKey(key), shortValueOf(value))
