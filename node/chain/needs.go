@@ -52,7 +52,8 @@ func (k TxKind) senderLevel() Level {
 
 // withGivers adds the accounts that give in a deal.
 func (t *Tx) withGivers(needs []Need, issuer func(AssetID) (Address, error)) ([]Need, error) {
-	parts, err := t.Parts()
+	var room [MaxParts]Part // on the stack: every node asks this twice for each deal
+	parts, err := t.readParts(room[:0])
 	if err != nil {
 		return nil, err
 	}
