@@ -16,6 +16,7 @@ type account struct {
 	assets map[source]*fund // those of which something is reserved
 
 	txs     []*Tx        // its own with ordinary nonces: ascending, all above nonce
+	first   [1]*Tx       // the array of txs until that grows: most accounts have one transaction
 	ready   int          // how many of txs follow nonce without a gap
 	tickets []*Tx        // its own with tickets, in the order of selection
 	foreign map[*Tx]bool // those of other senders that involve it
@@ -23,10 +24,16 @@ type account struct {
 	tailIndex int  // position in Pool.tails, -1 when not there
 	visited   bool // Committed has it in its list already
 
-	tailPrice, tailSeq uint64 // of the tail: following the pointers would miss the CPU's cache in each comparison
+	// Copies of what ranks the tail: reading the originals would miss the CPU's cache in each comparison.
+	tailQueued         bool
+	tailPrice, tailSeq uint64
 }
 
-func newAccount(addr chain.Address) *account { return &account{addr: addr, tailIndex: -1} }
+func newAccount(addr chain.Address) *account {
+	a := &account{addr: addr, tailIndex: -1}
+	a.txs = a.first[:0]
+	return a
+}
 
 // sent is how many transactions of its own wait.
 func (a *account) sent() int { return len(a.txs) + len(a.tickets) }
@@ -87,8 +94,8 @@ func byArrival(a, b *Tx) int { return cmp.Compare(a.Seq, b.Seq) }
 // lowerPriority orders accounts by the priority of their tail, the one to evict first at the beginning.
 func lowerPriority(a, b *account) bool {
 	switch {
-	case a.hasQueued() != b.hasQueued():
-		return a.hasQueued()
+	case a.tailQueued != b.tailQueued:
+		return a.tailQueued
 	case a.tailPrice != b.tailPrice:
 		return a.tailPrice < b.tailPrice
 	}

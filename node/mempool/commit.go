@@ -24,6 +24,10 @@ func (p *Pool) Committed(block *ledger.Outcome) error {
 	p.height, p.time = max(p.height, block.System.Height), max(p.time, block.System.Time)
 	p.cfg.Params, p.cfg.Version = block.Params, block.Version()
 
+	if 4*len(block.TxIDs) > len(p.tails.items) {
+		p.clearTails() // ordering the rest again costs less than removing so many
+	}
+
 	// All that the block has used leaves first, so that it is not counted against the funds again.
 	affected := p.markIncluded(block)
 	p.dropUsedTickets(block.Txs)
@@ -38,7 +42,7 @@ func (p *Pool) Committed(block *ledger.Outcome) error {
 	}
 
 	p.expire()
-	p.releaseTails()
+	p.adjustTails()
 	if p.ready != before {
 		p.notify()
 	}

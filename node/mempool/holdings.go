@@ -37,17 +37,6 @@ func (p *Pool) readSupply(from source) (supply, error) {
 	return supply{amount: holding.Amount, short: chain.RefusedBalance, asset: asset}, nil
 }
 
-func (p *Pool) readAsset(id chain.AssetID) (*ledger.Asset, error) {
-	asset, err := ledger.ReadAsset(p.cfg.State, id)
-	switch {
-	case err != nil:
-		return nil, fmt.Errorf("look up asset %s for the transaction pool: %w", id, err)
-	case asset == nil:
-		return nil, chain.Refuse(chain.RefusedNoAsset, "%s is not an issued asset", id)
-	}
-	return asset, nil
-}
-
 // checkDebits refuses a transaction that takes more from a source than the waiting ones leave. old is the one that it
 // replaces, or nil.
 func (p *Pool) checkDebits(tx, old *Tx) error {

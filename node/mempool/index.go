@@ -11,6 +11,9 @@ import (
 func (p *Pool) put(a *account, tx *Tx) {
 	list, i := a.place(tx)
 	*list = slices.Insert(*list, i, tx)
+	if cap(a.txs) > len(a.first) {
+		clear(a.first[:]) // it would keep a transaction in memory
+	}
 	a.pos.reserved += tx.cost
 	tx.account, tx.expiryIndex = a, -1
 
@@ -88,6 +91,7 @@ func (p *Pool) recount(a *account) {
 	}
 
 	tail := a.tail()
+	a.tailQueued = a.hasQueued()
 	a.tailPrice, a.tailSeq = tail.price, tail.Seq
 	switch {
 	case len(p.tails.items) == 0:
@@ -111,16 +115,23 @@ func (p *Pool) orderTails() {
 	}
 	for _, a := range p.accounts { // the order is total, so the map's does not matter
 		if a.sent() > 0 {
-			heap.Push(&p.tails, a)
+			p.tails.Push(a)
 		}
+	}
+	heap.Init(&p.tails)
+}
+
+// adjustTails fills the order of tails if the pool is near its capacity, and empties it once three quarters are free.
+func (p *Pool) adjustTails() {
+	switch {
+	case p.nearCapacity(0, true):
+		p.orderTails()
+	case 4*len(p.byID) <= p.cfg.MaxTxs && 4*p.bytes <= p.cfg.MaxBytes:
+		p.clearTails()
 	}
 }
 
-// releaseTails empties the order of tails once three quarters of the pool are free.
-func (p *Pool) releaseTails() {
-	if 4*len(p.byID) > p.cfg.MaxTxs || 4*p.bytes > p.cfg.MaxBytes {
-		return
-	}
+func (p *Pool) clearTails() {
 	for _, a := range p.tails.items {
 		a.tailIndex = -1
 	}

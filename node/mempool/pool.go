@@ -56,6 +56,7 @@ type Pool struct {
 	cfg      Config
 	changed  chan struct{}
 	verifier *keys.Verifier
+	assets   *assetCache
 
 	mu                  sync.RWMutex
 	height              uint64 // last decided,
@@ -91,6 +92,7 @@ func New(cfg Config) (*Pool, error) {
 		cfg:      cfg,
 		changed:  make(chan struct{}, 1),
 		verifier: keys.NewVerifier(cfg.PublicKeys),
+		assets:   newAssetCache(),
 		height:   cfg.Height,
 		time:     cfg.Time,
 		byID:     map[chain.Hash]*Tx{},

@@ -93,9 +93,9 @@ func replacementFee(old uint64) uint64 { return old + max(1, (old+9)/10) }
 
 // nonceLimit counts the transactions of one call with the same sender and nonce, of which one at most can be admitted.
 type nonceLimit struct {
-	first chain.Hash // id
-	n     int        // how many have their signatures verified
-	fee   uint64     // the highest of them
+	first *Tx    // id
+	n     int    // how many have their signatures verified
+	fee   uint64 // the highest of them
 }
 
 type senderNonce struct {
@@ -123,9 +123,9 @@ func limitPerNonce(results []Result) {
 		s, there := slots[at]
 		switch {
 		case !there:
-			s.first = tx.ID
+			s.first = tx
 		case s.n < maxPerNonce || tx.Body.Fee >= replacementFee(s.fee):
-		case tx.ID == s.first:
+		case tx.ID == s.first.ID:
 			results[i].refuse(chain.Refuse(chain.RefusedDuplicate, "transaction %s comes several times in one batch: no need to send it again", tx.ID))
 			continue
 		default:

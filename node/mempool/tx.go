@@ -25,8 +25,8 @@ type Tx struct {
 	ticket      bool // its nonce is a ticket, and the chain has version 3
 	included    bool // in the block that Committed was called for
 
-	precheckedAt         snapshot
 	fromExists, toExists bool // they were cached at the precheck, so the ledger has checked their keys
+	precheckedAt         snapshot
 }
 
 // snapshot is the sender's account as it was when the pool had this height.
