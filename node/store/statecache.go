@@ -124,10 +124,10 @@ func (c *stateCache) apply(changes []KV, height uint64) {
 		holdings := leading(changes, isHolding)
 		switch {
 		case len(accounts) > 0:
-			putAll(c.values, accounts)
+			putAll(c.values, accounts, func(i int) accountKey { return accountKey(accounts[i].Key) })
 			changes = changes[len(accounts):]
 		case len(holdings) > 0:
-			putAll(c.holdings, holdings)
+			putAll(c.holdings, holdings, func(i int) holdingKey { return holdingKey(holdings[i].Key) })
 			changes = changes[len(holdings):]
 		default:
 			c.set(changes[0].Key, changes[0].Value)
@@ -147,8 +147,7 @@ func leading(changes []KV, matches func(key []byte) bool) []KV {
 }
 
 // putAll writes changes with keys of one kind, and searches only once for those that are cached.
-func putAll[K accountKey | holdingKey](into *cache.Cache[K, shortValue], changes []KV) {
-	key := func(i int) K { return K(changes[i].Key) }
+func putAll[K comparable](into *cache.Cache[K, shortValue], changes []KV, key func(i int) K) {
 	into.GetAll(len(changes), key, func(i int, cached *shortValue) {
 		if cached == nil {
 			into.Put(key(i), shortValueOf(changes[i].Value))
