@@ -59,17 +59,13 @@ func TestTheBooksFollowARealChain(t *testing.T) {
 	}
 }
 
-type noTree struct{}
-
-func (noTree) Get(tree.NodeKey) (*tree.Node, error) { return nil, tree.ErrMissing }
-
 func rootOf(t *testing.T, state map[string][]byte) chain.Hash {
 	t.Helper()
 	var all []tree.Update
 	for key, value := range state {
 		all = append(all, tree.Update{Key: ledger.TreeKey([]byte(key)), ValueHash: sha256.Sum256(value)})
 	}
-	root, _, err := tree.Apply(noTree{}, tree.NoVersion, 0, all)
+	root, _, err := tree.NewFlat(nil).Apply(tree.NoVersion, 0, all)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -90,7 +90,7 @@ var Table = map[string]Rule{
 	"node/signals":      {},
 	"node/volume":       {May: []string{"node/terminal"}, Sequential: true},
 	"node/wal":          {May: []string{"node/volume"}, Sequential: true},
-	"node/replica":      {May: []string{"node/chain", "node/keys", "node/stake", "node/consensus", "node/ledger", "node/mempool", "node/signer", "node/store", "node/wal", "node/stopreason"}, Sequential: true},
+	"node/replica":      {May: []string{"node/chain", "node/keys", "node/stake", "node/consensus", "node/ledger", "node/ledger/tree", "node/mempool", "node/signer", "node/store", "node/wal", "node/stopreason"}, Sequential: true},
 	"node/signer":       {May: []string{"node/chain", "node/keys", "node/wal", "node/volume"}},
 	"node/mempool":      {May: []string{"node/cache", "node/chain", "node/keys", "node/ledger"}},
 	"node/gossip":       {May: []string{"node/gossip/...", "node/chain", "node/keys", "node/invitation", "node/listen", "node/pause", "node/telemetry", "node/httpapi/api"}},

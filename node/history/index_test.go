@@ -42,7 +42,7 @@ func newWorld(t *testing.T, seed uint64) *world {
 	var err error
 	w.store, err = store.Open(w.fs, "db", store.Options{})
 	w.must(err)
-	_, change, err := tree.Apply(w.store.TreeReader(), tree.NoVersion, 0, []tree.Update{{Key: tree.Hash{1}, ValueHash: tree.Hash{2}}})
+	_, change, err := w.store.Tree().Apply(tree.NoVersion, 0, []tree.Update{{Key: tree.Hash{1}, ValueHash: tree.Hash{2}}})
 	w.must(err)
 	w.must(w.store.Initialize(store.Genesis{Hash: chain.Hash{1}, Bytes: []byte("g"), Tree: change}))
 	w.open()
@@ -80,7 +80,7 @@ func (w *world) commit(txs ...chain.Tx) {
 		b.Txs, ids = append(b.Txs, chain.Encode(&chain.SignedTx{Tx: tx})), append(ids, tx.ID())
 	}
 	b.Header.TxRoot, b.Header.Evidence = chain.MerkleRoot(b.Txs), chain.MerkleRoot(nil)
-	_, change, err := tree.Apply(w.store.TreeReader(), w.height-1, w.height, []tree.Update{{Key: tree.Hash{1}, ValueHash: tree.Hash{byte(w.height), 3}}})
+	_, change, err := w.store.Tree().Apply(w.height-1, w.height, []tree.Update{{Key: tree.Hash{1}, ValueHash: tree.Hash{byte(w.height), 3}}})
 	w.must(err)
 	w.must(w.store.Commit(store.Commit{
 		Height: w.height, BlockHash: b.Header.Hash(), Block: chain.Encode(b), Certificate: []byte("c"), TxIDs: ids, Tree: change,

@@ -73,7 +73,7 @@ type Outcome struct {
 	TxIDs   []chain.Hash
 	Txs     []*chain.SignedTx
 	Changes []KV // values to write, ascending by key
-	Tree    tree.Change
+	Tree    *tree.Delta
 	Payouts Payouts
 	Income  uint64 // fees and reward, which the forger and its stakers share
 	System  System
@@ -103,7 +103,7 @@ func (o *Outcome) Senders() []chain.Address {
 // Apply executes a block on the decided state and returns the outcome, or why
 // the block is invalid. A [*chain.Refusal] in the error's chain names the
 // transaction's fault.
-func Apply(r Reader, t tree.Reader, in Input) (*Outcome, error) {
+func Apply(r Reader, t Tree, in Input) (*Outcome, error) {
 	if in.Height == 0 {
 		return nil, errors.New("block 0: heights begin at 1")
 	}
@@ -269,7 +269,7 @@ func SetAt(sets []SetEntry, height uint64, memo *stake.SetCache) (*stake.Set, er
 	return nil, fmt.Errorf("no validator set for height %d", height)
 }
 
-func (x *execution) finish(t tree.Reader, txs []*chain.SignedTx) (*Outcome, error) {
+func (x *execution) finish(t Tree, txs []*chain.SignedTx) (*Outcome, error) {
 	if err := x.scheduleSet(); err != nil {
 		return nil, err
 	}
@@ -290,10 +290,10 @@ func (x *execution) finish(t tree.Reader, txs []*chain.SignedTx) (*Outcome, erro
 		Income: x.income, System: x.system, Params: x.later, Next: next, others: x.others,
 		Pending: x.sets[len(x.sets)-1].From > x.in.Height+1,
 	}
-	root, change, err := tree.Apply(t, x.in.Height-1, x.in.Height, updates(out.Changes))
+	root, delta, err := t.Apply(x.in.Height-1, x.in.Height, updates(out.Changes))
 	if err != nil {
 		return nil, fmt.Errorf("block %d: update the state tree: %w", x.in.Height, err)
 	}
-	out.State, out.Tree = root, change
+	out.State, out.Tree = root, delta
 	return out, nil
 }

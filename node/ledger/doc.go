@@ -3,7 +3,7 @@
 //
 // # Pure
 //
-// [Apply] reads the state through two small ports (values, and the nodes of
+// [Apply] reads the state through two small ports (values, and
 // the authenticated tree) and returns an [Outcome]: what to write, and the
 // roots the header must carry. It writes nothing itself, so executing a block
 // that is never decided leaves no trace.

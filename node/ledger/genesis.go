@@ -62,7 +62,7 @@ func FromGenesis(g *chain.Genesis) (*Outcome, error) {
 		state.put(UnbondingKey(), Unbonding{MarkTime: g.Time})
 	}
 	out := &Outcome{Changes: state.changes(), System: sys, Params: g.Params, Next: set}
-	out.State, out.Tree, err = tree.Apply(nil, tree.NoVersion, 0, updates(out.Changes)) // the empty tree has nothing to read
+	out.State, out.Tree, err = tree.NewFlat(nil).Apply(tree.NoVersion, 0, updates(out.Changes))
 	if err != nil {
 		return nil, fmt.Errorf("genesis: %w", err)
 	}

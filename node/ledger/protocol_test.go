@@ -11,6 +11,7 @@ import (
 
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/keys"
+	"github.com/posnet/posnet/node/ledger/tree"
 	"github.com/posnet/posnet/node/stake"
 )
 
@@ -100,7 +101,7 @@ func workedExample(t *testing.T) string {
 	if err != nil {
 		t.Fatal(err)
 	}
-	w := &world{genesis: g, hash: g.Hash(), values: map[string][]byte{}, nodes: nodes{}}
+	w := &world{genesis: g, hash: g.Hash(), values: map[string][]byte{}, tree: tree.NewFlat(nil)}
 	w.store(first)
 	p.title("Genesis: 100 POS to each account, default parameters, time %d", g.Time)
 	p.hex("encoding", chain.Encode(g))

@@ -6,12 +6,19 @@ import (
 	"fmt"
 
 	"github.com/posnet/posnet/node/chain"
+	"github.com/posnet/posnet/node/ledger/tree"
 )
 
 // Reader is the decided state: the port to the store.
 type Reader interface {
 	// Get returns the value of key, or nil if there is none.
 	Get(key []byte) ([]byte, error)
+}
+
+// Tree is the authenticated tree of the decided state: the other port to the store.
+type Tree interface {
+	// Apply is [tree.Flat.Apply]: it changes nothing.
+	Apply(base, version tree.Version, updates []tree.Update) (tree.Hash, *tree.Delta, error)
 }
 
 // Account is the account of an address.

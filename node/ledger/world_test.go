@@ -48,22 +48,13 @@ type world struct {
 	genesis *chain.Genesis
 	hash    chain.Hash
 	values  map[string][]byte
-	nodes   map[tree.NodeKey]*tree.Node
+	tree    *tree.Flat
 	root    chain.Hash
 	system  System
 	last    *Outcome
 }
 
 func (w *world) Get(key []byte) ([]byte, error) { return w.values[string(key)], nil }
-
-type nodes map[tree.NodeKey]*tree.Node
-
-func (n nodes) Get(k tree.NodeKey) (*tree.Node, error) {
-	if b, ok := n[k]; ok {
-		return b, nil
-	}
-	return nil, tree.ErrMissing
-}
 
 // people of every test: 0 to 3 are validators of the genesis (3 without stake),
 // all have 1000 POS.
@@ -106,7 +97,7 @@ func newWorld(t failer, change ...func(g *chain.Genesis)) *world {
 	if err != nil {
 		t.Fatalf("genesis: %v", err)
 	}
-	w := &world{genesis: g, hash: g.Hash(), values: map[string][]byte{}, nodes: nodes{}}
+	w := &world{genesis: g, hash: g.Hash(), values: map[string][]byte{}, tree: tree.NewFlat(nil)}
 	w.store(out)
 	return w
 }
@@ -116,8 +107,8 @@ func (w *world) store(o *Outcome) {
 	for _, kv := range o.Changes {
 		w.values[string(kv.Key)] = kv.Value
 	}
-	for _, n := range o.Tree.New {
-		w.nodes[n.Key()] = n
+	if _, err := w.tree.Commit(o.Tree); err != nil {
+		panic(err)
 	}
 	w.root, w.system, w.last = o.State, o.System, o
 }
@@ -132,7 +123,7 @@ func (w *world) apply(in Input) (*Outcome, error) {
 	if in.Refused != nil {
 		plain.Refused = func(int, error) {}
 	}
-	want, wantErr := Apply(w, nodes(w.nodes), plain)
+	want, wantErr := Apply(w, w.tree, plain)
 	in.Cached = func(some []chain.Address, found func(i int, balance, nonce, serial uint64)) {
 		for i, address := range some {
 			if a := new(Account); (uint64(address[0])+in.Height)%2 == 0 && a.Decode(w.values[string(AccountKey(address))]) {
@@ -140,7 +131,7 @@ func (w *world) apply(in Input) (*Outcome, error) {
 			}
 		}
 	}
-	got, err := Apply(w, nodes(w.nodes), in)
+	got, err := Apply(w, w.tree, in)
 	if (err == nil) != (wantErr == nil) || err == nil && !reflect.DeepEqual(got.Changes, want.Changes) {
 		panic(fmt.Sprintf("block %d has another outcome with cached accounts: %v and %v", in.Height, err, wantErr))
 	}

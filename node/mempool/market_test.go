@@ -29,19 +29,10 @@ type market struct {
 	genesis    chain.Hash
 	version    uint64 // of the next block
 	values     map[string][]byte
-	nodes      treeNodes
+	tree       *tree.Flat
 	last       *ledger.Outcome
 	signatures *keys.SignatureCache
 	tickets    uint64 // how many sign has used
-}
-
-type treeNodes map[tree.NodeKey]*tree.Node
-
-func (n treeNodes) Get(key tree.NodeKey) (*tree.Node, error) {
-	if n[key] == nil {
-		return nil, tree.ErrMissing
-	}
-	return n[key], nil
 }
 
 func (m *market) Get(key []byte) ([]byte, error) { return m.values[string(key)], nil }
@@ -59,7 +50,7 @@ func marketOfVersion2(t *testing.T, balance uint64, cfg mempool.Config) *market 
 	g.Sort()
 
 	m := &market{
-		T: t, genesis: g.Hash(), version: 2, values: map[string][]byte{}, nodes: treeNodes{},
+		T: t, genesis: g.Hash(), version: 2, values: map[string][]byte{}, tree: tree.NewFlat(nil),
 		dropped: map[chain.Hash]chain.RefusalCode{}, signatures: keys.NewSignatureCache(1 << 10),
 	}
 	first, err := ledger.FromGenesis(g)
@@ -116,7 +107,7 @@ func (m *market) account(addr chain.Address) ledger.Account {
 // execute returns the outcome of the next block. Without onRefusal, all transactions must apply.
 func (m *market) execute(txs [][]byte, onRefusal func(int, error)) *ledger.Outcome {
 	m.Helper()
-	out, err := ledger.Apply(m, m.nodes, ledger.Input{
+	out, err := ledger.Apply(m, m.tree, ledger.Input{
 		Genesis: m.genesis, Version: m.version, Height: m.last.System.Height + 1, Time: m.last.System.Time + 1000,
 		Forger: forger.addr, Txs: txs, Decoded: m.pool.Decoded, Refused: onRefusal,
 	})
@@ -129,8 +120,8 @@ func (m *market) store(out *ledger.Outcome) {
 	for _, kv := range out.Changes {
 		m.values[string(kv.Key)] = kv.Value
 	}
-	for _, n := range out.Tree.New {
-		m.nodes[n.Key()] = n
+	if _, err := m.tree.Commit(out.Tree); err != nil {
+		m.Fatal(err)
 	}
 	m.last = out
 }

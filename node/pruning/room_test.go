@@ -27,7 +27,7 @@ func noisy(t *testing.T, dir string, height uint64) *store.Store {
 	last := tree.NoVersion
 	for h := range height + 1 {
 		key, value := []byte("k"), chain.Uint64(h)
-		_, change, err := tree.Apply(s.TreeReader(), last, h, []tree.Update{{Key: sha256.Sum256(key), ValueHash: sha256.Sum256(value)}})
+		_, change, err := s.Tree().Apply(last, h, []tree.Update{{Key: sha256.Sum256(key), ValueHash: sha256.Sum256(value)}})
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -9,32 +9,17 @@ import (
 	"github.com/posnet/posnet/node/httpapi"
 	"github.com/posnet/posnet/node/httpapi/api"
 	"github.com/posnet/posnet/node/ledger"
-	"github.com/posnet/posnet/node/ledger/tree"
 	"github.com/posnet/posnet/node/staking"
 	"github.com/posnet/posnet/node/store"
 )
 
-// proofTries bounds how often a record is read again because blocks overtook its proof.
-const proofTries = 5
-
-// readProven calls a function that may make a proof, and again if blocks have overtaken that.
-func readProven[T any](read func() (*T, error)) (out *T, err error) {
-	for range proofTries {
-		out, err = read()
-		if !errors.Is(err, tree.ErrMissing) {
-			break
-		}
-	}
-	return out, err
-}
-
 // Account implements httpapi.Chain.
 func (c *Chain) Account(_ context.Context, addr chain.Address, proof bool) (*api.Account, error) {
-	return readProven(func() (*api.Account, error) { return c.account(addr, proof) })
-}
-
-func (c *Chain) account(addr chain.Address, proof bool) (*api.Account, error) {
-	view, m, err := c.latest()
+	var proven [][]byte
+	if proof {
+		proven = [][]byte{ledger.AccountKey(addr), ledger.KeysKey(addr)}
+	}
+	view, m, err := c.latest(proven...)
 	if err != nil {
 		return nil, err
 	}
@@ -99,7 +84,7 @@ func (c *Chain) versionOf(state *staking.StateView) (uint64, error) {
 	return version, nil
 }
 
-// prove proves the record of a key, or that there is none, in the state after a block.
+// prove proves the record of a key, or that there is none, in the state after a block. The view must be opened for the key.
 func prove(view *store.View, height uint64, key []byte) (*api.AccountProof, error) {
 	if height == 0 {
 		return nil, fmt.Errorf("%w: proofs need a certificate, and the chain has no block yet", httpapi.ErrUnavailable)
@@ -108,7 +93,7 @@ func prove(view *store.View, height uint64, key []byte) (*api.AccountProof, erro
 	if err != nil && !errors.Is(err, store.ErrNotFound) {
 		return nil, err
 	}
-	p, err := tree.Prove(view, height, ledger.TreeKey(key))
+	p, err := view.Prove(key)
 	if err != nil {
 		return nil, err
 	}

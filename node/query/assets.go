@@ -20,11 +20,11 @@ const maxScanned = 20_000
 
 // Asset implements httpapi.Chain.
 func (c *Chain) Asset(_ context.Context, name string, proof bool) (*api.Asset, error) {
-	return readProven(func() (*api.Asset, error) { return c.asset(name, proof) })
-}
-
-func (c *Chain) asset(name string, proof bool) (*api.Asset, error) {
-	view, state, err := c.latest()
+	var proven [][]byte
+	if number, _, err := assetNumber(name); proof && err == nil {
+		proven = [][]byte{ledger.AssetKey(number)}
+	}
+	view, state, err := c.latest(proven...)
 	if err != nil {
 		return nil, err
 	}

@@ -50,19 +50,27 @@ func (r *assets) name(number chain.AssetID) (string, error) {
 
 // find returns the asset of a full name or of a decimal number, or an [httpapi.NoAsset].
 func (r *assets) find(name string) (*asset, error) {
-	if number, err := strconv.ParseUint(name, 10, 64); err == nil {
-		return r.read(chain.AssetID(number))
-	}
-
-	parsed, err := chain.ParseAssetName(name)
+	number, isFullName, err := assetNumber(name)
 	if err != nil {
-		return nil, httpapi.NoAsset{}
+		return nil, err
 	}
-	found, err := r.read(parsed.ID)
-	if err == nil && found.fullName != name {
+	found, err := r.read(number)
+	if err == nil && isFullName && found.fullName != name {
 		return nil, httpapi.NoAsset{Other: found.fullName}
 	}
 	return found, err
+}
+
+// assetNumber returns the number of an asset that is given by its number or by its full name.
+func assetNumber(name string) (number chain.AssetID, isFullName bool, err error) {
+	if plain, err := strconv.ParseUint(name, 10, 64); err == nil {
+		return chain.AssetID(plain), false, nil
+	}
+	parsed, err := chain.ParseAssetName(name)
+	if err != nil {
+		return 0, false, httpapi.NoAsset{}
+	}
+	return parsed.ID, true, nil
 }
 
 // assetFilter is the assets that a query asks for.

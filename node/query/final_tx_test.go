@@ -25,7 +25,7 @@ func TestATransactionIsFoundAmongIDsThatBeginAlike(t *testing.T) {
 			t.Error(err)
 		}
 	}()
-	_, change, err := tree.Apply(s.TreeReader(), tree.NoVersion, 0, []tree.Update{{Key: tree.Hash{1}, ValueHash: tree.Hash{2}}})
+	_, change, err := s.Tree().Apply(tree.NoVersion, 0, []tree.Update{{Key: tree.Hash{1}, ValueHash: tree.Hash{2}}})
 	if err == nil {
 		err = s.Initialize(store.Genesis{Hash: chain.Hash{1}, Bytes: []byte("g"), Tree: change})
 	}
@@ -44,7 +44,7 @@ func TestATransactionIsFoundAmongIDsThatBeginAlike(t *testing.T) {
 	alike[31]++
 	absent[30]++
 	block := &chain.Block{Header: chain.Header{Version: chain.HeaderVersion, Height: 1, TxRoot: chain.MerkleRoot(raws), Evidence: chain.MerkleRoot(nil), VRFProof: make([]byte, chain.VRFProofBytes)}, Txs: raws}
-	_, change, err = tree.Apply(s.TreeReader(), 0, 1, []tree.Update{{Key: tree.Hash{1}, ValueHash: tree.Hash{3}}})
+	_, change, err = s.Tree().Apply(0, 1, []tree.Update{{Key: tree.Hash{1}, ValueHash: tree.Hash{3}}})
 	if err == nil {
 		err = s.Commit(store.Commit{
 			Height: 1, BlockHash: chain.Hash{2}, Block: chain.Encode(block), Certificate: []byte("c"),

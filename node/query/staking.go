@@ -18,9 +18,9 @@ import (
 	"github.com/posnet/posnet/node/store"
 )
 
-// latest returns a view of the store, which the caller closes, with the chain as of it.
-func (c *Chain) latest() (view *store.View, m *staking.StateView, err error) {
-	if view, err = c.from.Store.View(); err != nil {
+// latest returns a view of the store, which the caller closes, with the chain as of it. The view can prove the given keys.
+func (c *Chain) latest(proven ...[]byte) (view *store.View, m *staking.StateView, err error) {
+	if view, err = c.from.Store.ViewProving(proven...); err != nil {
 		return nil, nil, err
 	}
 	if m, err = c.stateView(view); err != nil {

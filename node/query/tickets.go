@@ -13,13 +13,14 @@ import (
 
 // Ticket implements httpapi.Chain.
 func (c *Chain) Ticket(_ context.Context, account chain.Address, ticket uint64, proof bool) (*httpapi.Ticket, error) {
-	return readProven(func() (*httpapi.Ticket, error) { return c.ticket(account, ticket, proof) })
-}
+	var proven [][]byte
+	if proof {
+		proven = [][]byte{ledger.TicketKey(account, ticket)}
+	}
 
-func (c *Chain) ticket(account chain.Address, ticket uint64, proof bool) (*httpapi.Ticket, error) {
 	// The pool is read first: a transaction that leaves it for a block is then in the state.
 	waiting := c.from.Pool().WithNonce(account, ticket)
-	view, state, err := c.latest()
+	view, state, err := c.latest(proven...)
 	if err != nil {
 		return nil, err
 	}

@@ -153,13 +153,13 @@ func (r *Replica) input(h *chain.Header, seed chain.Hash, txs, evidence [][]byte
 
 func (r *Replica) applyInput(in ledger.Input) (*ledger.Outcome, error) {
 	start := r.cfg.Observer.start()
-	var readErr error
-	out, err := ledger.Apply(watch(r.cfg.Store.StateReader().Get, &readErr), watch(r.cfg.Store.TreeReader().Get, &readErr), in)
+	state := &watchedStore{values: r.cfg.Store.StateReader(), tree: r.cfg.Store.Tree()}
+	out, err := ledger.Apply(state, state, in)
 	if o := &r.cfg.Observer; o.Executed != nil && o.Clock != nil {
 		o.Executed(o.Clock().Sub(start))
 	}
-	if readErr != nil { // a fault of this node's disk, and not of the block
-		r.fail(fmt.Errorf("read the state to execute a block: %w", readErr))
+	if state.err != nil { // a fault of this node's disk, and not of the block
+		r.fail(fmt.Errorf("read the state to execute a block: %w", state.err))
 		return nil, r.err
 	}
 	return out, err

@@ -133,7 +133,7 @@ func (w *payers) block(n int) {
 	if r.tip.cert != nil {
 		h.Certificate = r.tip.cert.Hash()
 	}
-	out, err := ledger.Apply(r.cfg.Store.StateReader(), r.cfg.Store.TreeReader(), ledger.Input{
+	out, err := ledger.Apply(r.cfg.Store.StateReader(), r.cfg.Store.Tree(), ledger.Input{
 		Genesis: r.genesis, Height: h.Height, Time: h.Time, Forger: h.Forger, Seed: stake.NextSeed(r.tip.seed, h.VRFProof), Txs: raws, Sets: &r.sets,
 		Decoded: func(signed []byte) (*chain.SignedTx, chain.Hash, bool) {
 			tx := opened[string(signed)]

@@ -237,10 +237,7 @@ func (x *trial) goesOn(on *disk.Disk, w *recorder) (err error) {
 // block at the tip says, value by value for those that every block changes.
 func rooted(m *machine) error {
 	at := m.height()
-	root, err := tree.Root(m.store.TreeReader(), at)
-	if err != nil {
-		return fmt.Errorf("the state root of height %d: %w", at, err)
-	}
+	root := m.store.Root()
 	if at > 0 {
 		raw, err := m.store.Block(at)
 		if err != nil {
@@ -250,8 +247,8 @@ func rooted(m *machine) error {
 		if err != nil {
 			return err
 		}
-		if block.Header.State != chain.Hash(root) {
-			return fmt.Errorf("the state root of height %d is %s, its block says %s", at, chain.Hash(root).Short(), block.Header.State.Short())
+		if block.Header.State != root {
+			return fmt.Errorf("the state root of height %d is %s, its block says %s", at, root.Short(), block.Header.State.Short())
 		}
 	}
 	for _, key := range [][]byte{ledger.SystemKey(), ledger.SetsKey(), ledger.AccountKey(faucet.Public()), ledger.ValidatorKey(account.Public())} {
@@ -259,7 +256,12 @@ func rooted(m *machine) error {
 		if err != nil {
 			return fmt.Errorf("read %q of height %d: %w", key, at, err)
 		}
-		proof, err := tree.Prove(m.store.TreeReader(), at, ledger.TreeKey(key))
+		view, err := m.store.ViewProving(key)
+		if err != nil {
+			return err
+		}
+		proof, err := view.Prove(key)
+		view.Close()
 		if err != nil {
 			return err
 		}

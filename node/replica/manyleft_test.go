@@ -46,7 +46,7 @@ func TestAForgerContinuesAfterManyHaveLeft(t *testing.T) {
 		if last != nil {
 			b.Header.Certificate = last.Hash()
 		}
-		out, err := ledger.Apply(m.store.StateReader(), m.store.TreeReader(), ledger.Input{
+		out, err := ledger.Apply(m.store.StateReader(), m.store.Tree(), ledger.Input{
 			Genesis: g.Hash(), Version: 2, Height: h, Round: round, Time: b.Header.Time, Forger: b.Header.Forger,
 			Seed: stake.NextSeed(v.Seed, nil), Txs: txs, Certificate: last,
 		})

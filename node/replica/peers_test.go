@@ -267,7 +267,7 @@ func (c *scriptedPeers) forge(m *machine, i int, round uint64) (*chain.Block, er
 	for _, tx := range m.replica.Pool().Select(100, 1<<16) {
 		b.Txs = append(b.Txs, tx.Raw)
 	}
-	out, err := ledger.Apply(state{m.store}, m.store.TreeReader(), ledger.Input{
+	out, err := ledger.Apply(state{m.store}, m.store.Tree(), ledger.Input{
 		Genesis: c.hash, Height: h.Height, Round: h.Round, Time: h.Time, Forger: h.Forger, Seed: seed, Txs: b.Txs, Certificate: b.Certificate,
 	})
 	if err != nil {

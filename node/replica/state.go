@@ -1,11 +1,13 @@
 package replica
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/ledger"
+	"github.com/posnet/posnet/node/ledger/tree"
 	"github.com/posnet/posnet/node/store"
 )
 
@@ -20,23 +22,26 @@ func (r *Replica) check(t *chain.Tx) error {
 	return r.tries.Try(r.cfg.Store.StateReader(), r.genesis, t)
 }
 
-// watched is a reader that records the first read error, to distinguish a fault of
-// this node's disk from an invalid block.
-type watched[Key, Value any] struct {
-	get   func(Key) (Value, error)
-	first *error
+// watchedStore is the ledger's two ports. It records the first read error, to distinguish a fault of this node's disk
+// from an invalid block.
+type watchedStore struct {
+	values ledger.Reader
+	tree   ledger.Tree
+	err    error
 }
 
-func watch[Key, Value any](get func(Key) (Value, error), first *error) watched[Key, Value] {
-	return watched[Key, Value]{get, first}
+// Get implements [ledger.Reader].
+func (w *watchedStore) Get(key []byte) ([]byte, error) {
+	value, err := w.values.Get(key)
+	w.err = cmp.Or(w.err, err)
+	return value, err
 }
 
-func (w watched[Key, Value]) Get(key Key) (Value, error) {
-	v, err := w.get(key)
-	if err != nil && *w.first == nil {
-		*w.first = err
-	}
-	return v, err
+// Apply implements [ledger.Tree].
+func (w *watchedStore) Apply(base, version tree.Version, updates []tree.Update) (tree.Hash, *tree.Delta, error) {
+	root, delta, err := w.tree.Apply(base, version, updates)
+	w.err = cmp.Or(w.err, err)
+	return root, delta, err
 }
 
 // loadTip reads the last decided block and its state, or writes the genesis at the first start.
@@ -111,12 +116,8 @@ func (r *Replica) checkTree() error {
 	if err != nil {
 		return err
 	}
-	root, err := r.cfg.Store.Root(r.tip.height)
-	if err != nil {
-		return fmt.Errorf("read the state tree of height %d: %w", r.tip.height, err)
-	}
-	if root != b.Header.State {
-		return fmt.Errorf("the state tree of height %d has root %x, its header has %s: %w", r.tip.height, root, b.Header.State, store.ErrCorrupt)
+	if root := r.cfg.Store.Root(); root != b.Header.State {
+		return fmt.Errorf("the state tree of height %d has root %s, its header has %s: %w", r.tip.height, root, b.Header.State, store.ErrCorrupt)
 	}
 	return nil
 }

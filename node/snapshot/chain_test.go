@@ -123,7 +123,7 @@ func (c *testChain) forge(h uint64, set *stake.Set, parent chain.Hash, parentCer
 	if round == 0 {
 		b.Header.VRFProof, next = c.prove(forger, h, seed)
 	}
-	out, err := ledger.Apply(c.store.StateReader(), c.store.TreeReader(), ledger.Input{
+	out, err := ledger.Apply(c.store.StateReader(), c.store.Tree(), ledger.Input{
 		Genesis: c.genesis, Height: h, Time: time, Forger: forger, Seed: next, Txs: txs,
 	})
 	c.must(err)

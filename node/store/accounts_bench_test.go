@@ -20,7 +20,7 @@ func BenchmarkAccountTxs(b *testing.B) {
 	if err != nil {
 		b.Fatal(err)
 	}
-	_, change, err := tree.Apply(s.TreeReader(), tree.NoVersion, 0, updates([]KV{benchAccount(0, 0)}))
+	_, change, err := s.Tree().Apply(tree.NoVersion, 0, updates([]KV{benchAccount(0, 0)}))
 	if err != nil {
 		b.Fatal(err)
 	}

@@ -27,7 +27,7 @@ func benchBlock(b *testing.B, s *Store, rnd *rand.Rand, height uint64, txs, acco
 			}
 		}
 	}
-	_, change, err := tree.Apply(s.TreeReader(), height-1, height, updates(c.State))
+	_, change, err := s.Tree().Apply(height-1, height, updates(c.State))
 	if err != nil {
 		b.Fatal(err)
 	}
@@ -49,7 +49,7 @@ func benchStore(b *testing.B, accounts int) *Store {
 	for i := range accounts {
 		kvs = append(kvs, benchAccount(i, 0))
 	}
-	_, change, err := tree.Apply(s.TreeReader(), tree.NoVersion, 0, updates(kvs))
+	_, change, err := s.Tree().Apply(tree.NoVersion, 0, updates(kvs))
 	if err != nil {
 		b.Fatal(err)
 	}
@@ -111,7 +111,7 @@ func BenchmarkTreeOverStore(b *testing.B) {
 					us[i] = tree.Update{Key: chain.Sum(benchAccount(rnd.IntN(accounts), 0).Key), ValueHash: sum("v", rnd.Int())}
 				}
 				b.StartTimer()
-				if _, _, err := tree.Apply(s.TreeReader(), 0, 1, us); err != nil {
+				if _, _, err := s.Tree().Apply(0, 1, us); err != nil {
 					b.Fatal(err)
 				}
 			}

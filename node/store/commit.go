@@ -20,7 +20,7 @@ type Genesis struct {
 	Hash  chain.Hash
 	Bytes []byte      // its encoding, stored for reference
 	State []KV        // the state at height 0
-	Tree  tree.Change // of version 0
+	Tree  *tree.Delta // of version 0
 }
 
 // Commit is everything that one final block changes.
@@ -32,7 +32,7 @@ type Commit struct {
 	TxIDs       []chain.Hash // of the block's transactions, in their order
 	State       []KV
 	Local       []KV        // node-local values, which are in no tree
-	Tree        tree.Change // from version Height-1 to version Height
+	Tree        *tree.Delta // from version Height-1 to version Height, computed by [Store.Tree]
 	Payouts     ledger.Payouts
 }
 
@@ -56,19 +56,27 @@ func (s *Store) Initialize(g Genesis) error {
 	if err := s.checkFreeSpace(MinFree); err != nil {
 		return err
 	}
+	first := tree.NewFlat(s.loadNodes)
+	if _, err := first.Commit(g.Tree); err != nil {
+		return fmt.Errorf("write the genesis: %w", err)
+	}
+
 	b := newBatch(s.db, 4096+len(g.Bytes))
 	b.genesis(g.Hash, g.Bytes, 0)
 	b.state(g.State)
 	b.stakers(g.State)
-	b.nodes(g.Tree.New)
+	b.nodes(first.Since(0))
 	tip := Tip{Height: 0, Hash: g.Hash}
 	b.set(tipKey, encodeTip(tip))
 	if err := s.finish(b, "write the genesis", pebble.Sync); err != nil {
 		return err
 	}
 	s.dict.genesis = g.Hash
-	s.buffer.begin(0, g.Tree)
 	s.state.apply(g.State, 0)
+
+	s.buffer.mu.Lock()
+	defer s.buffer.mu.Unlock()
+	s.buffer.flat = first
 	s.publish(&tip)
 	return nil
 }
@@ -90,6 +98,9 @@ func (s *Store) Commit(c Commit) error {
 	}
 	if len(c.TxIDs) > chain.MaxBlockTxs {
 		return fmt.Errorf("commit block %d: %d transactions, at most %d", c.Height, len(c.TxIDs), chain.MaxBlockTxs)
+	}
+	if err := s.buffer.flat.Check(c.Tree); err != nil {
+		return fmt.Errorf("commit block %d: %w", c.Height, err)
 	}
 	p := s.buffer.part()
 	size := 4096 + len(c.Block) + 24*len(c.TxIDs) + 96*len(c.State) + 24*len(p.stale) + int(sizeOf(p.nodes)) // about
@@ -118,10 +129,14 @@ func (s *Store) Commit(c Commit) error {
 	s.needsMigration, s.orphanVersions = false, [2]uint64{}
 	s.dict.add(names)
 	s.payoutsFrom.CompareAndSwap(0, c.Height)
-	s.buffer.apply(c.Height, c.Tree, p)
 	s.state.apply(c.State, c.Height)
 	s.state.apply(c.Local, c.Height)
-	s.publish(&tip)
+	if err := s.advance(tip, c.Tree); err != nil {
+		return s.fail(fmt.Sprintf("update the state tree with block %d", c.Height), err)
+	}
+
+	s.buffer.wrote(p)
+	s.buffer.endBlocks(1)
 	// The block is already durable, so an error of the tree must not fail Commit. OnFatal and the next call report a failed disk.
 	if err := s.spill(); err != nil {
 		s.log.Debug("nodes of the state tree wait in memory", "error", err)
@@ -203,7 +218,7 @@ func (s *Store) checkFreeSpace(need uint64) error {
 	return nil // also where the file system does not report its free space
 }
 
-// sizeOf is how many bytes nodes take, somewhat more than what is written of them.
+// sizeOf is an upper bound of the bytes that are written for nodes.
 func sizeOf(nodes []*tree.Node) (n uint64) {
 	for _, node := range nodes {
 		n += uint64(node.Size())

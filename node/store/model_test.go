@@ -182,7 +182,7 @@ func compute(height uint64) (map[string]string, chain.Hash) {
 	for _, k := range slices.Sorted(maps.Keys(state)) {
 		kvs = append(kvs, KV{Key: []byte(k), Value: []byte(state[k])})
 	}
-	root, _, err := tree.Apply(nil, tree.NoVersion, 0, updates(kvs))
+	root, _, err := tree.NewFlat(nil).Apply(tree.NoVersion, 0, updates(kvs))
 	if err != nil {
 		panic(err)
 	}
@@ -195,7 +195,7 @@ var (
 )
 
 func initialize(s *Store) error {
-	_, change, err := tree.Apply(s.TreeReader(), tree.NoVersion, 0, updates(changes(0)))
+	_, change, err := tree.NewFlat(nil).Apply(tree.NoVersion, 0, updates(changes(0)))
 	if err != nil {
 		return err
 	}
@@ -205,7 +205,7 @@ func initialize(s *Store) error {
 // next is the commit of a height on the store's tree.
 func next(s *Store, height uint64) (Commit, error) {
 	kvs := changes(height)
-	_, change, err := tree.Apply(s.TreeReader(), height-1, height, updates(kvs))
+	_, change, err := s.Tree().Apply(height-1, height, updates(kvs))
 	return Commit{
 		Height: height, BlockHash: blockHash(height), Block: block(height),
 		Certificate: certificate(height), TxIDs: txIDs(height), State: kvs, Tree: change,
@@ -233,7 +233,7 @@ var errDifferent = errors.New("not as committed")
 
 // check compares everything in the store with the script.
 func check(s *Store) error {
-	v, err := s.View()
+	v, err := viewProvingAll(s)
 	if err != nil {
 		return err
 	}
@@ -311,11 +311,12 @@ func check(s *Store) error {
 		numbers, err := v.LeavingOf(staker, 2, 3)
 		expect(fmt.Sprintf("what of %x leaves", staker[:2]), numbers, leaves, err)
 	}
-	errs = append(errs, checkTree(v, tip.Height, state, root))
+	expect("root", s.Root(), root, nil)
+	errs = append(errs, checkProofs(v.Prove, state, root))
 	// The version that is written is whole on the disk.
 	written := s.buffer.written
 	state, root = content(written)
-	errs = append(errs, checkTree(storedTree{s}, written, state, root))
+	errs = append(errs, checkStoredTree(s, written, state, root))
 	return errors.Join(errs...)
 }
 
@@ -338,16 +339,59 @@ func checkGone(s *Store, h uint64) error {
 	return nil
 }
 
-// checkTree compares a version of the tree with the state and the root it should have: every leaf can be reached.
-func checkTree(r tree.Reader, version tree.Version, state map[string]string, want chain.Hash) error {
-	root, err := tree.Root(r, version)
-	if err != nil || root != want {
-		return fmt.Errorf("the root of version %d is %x (%w), want %s", version, root, errors.Join(err, errDifferent), want)
+// viewProvingAll opens a view that can prove every account of the script.
+func viewProvingAll(s *Store) (*View, error) {
+	var keys [][]byte
+	for i := range accounts {
+		keys = append(keys, account(i))
 	}
+	return s.ViewProving(keys...)
+}
+
+// storedRoot is the root of a version on the disk.
+func storedRoot(s *Store, version tree.Version) (chain.Hash, error) {
+	stored, err := tree.OpenFlat(s.loadNodes, version)
+	if err != nil {
+		return chain.Hash{}, err
+	}
+	return stored.Root(), nil
+}
+
+// nodesOf is how many stored nodes the tree of a state has.
+func nodesOf(t *testing.T, state map[string]string) int {
+	t.Helper()
+	var kvs []KV
+	for k, v := range state {
+		kvs = append(kvs, KV{Key: []byte(k), Value: []byte(v)})
+	}
+	fresh := tree.NewFlat(nil)
+	_, delta, err := fresh.Apply(tree.NoVersion, 0, updates(kvs))
+	if err != nil {
+		t.Fatal(err)
+	}
+	change, err := fresh.Commit(delta)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return change.Made
+}
+
+// checkStoredTree compares a version of the tree on the disk with the state and the root it should have.
+func checkStoredTree(s *Store, version tree.Version, state map[string]string, want chain.Hash) error {
+	root, err := storedRoot(s, version)
+	if err != nil || root != want {
+		return fmt.Errorf("the root of version %d is %s (%w), want %s", version, root, errors.Join(err, errDifferent), want)
+	}
+	prove := func(key []byte) (tree.Proof, error) { return tree.Prove(storedTree{s.db}, version, chain.Sum(key)) }
+	return checkProofs(prove, state, root)
+}
+
+// checkProofs verifies the proof of every account of the script, present or not.
+func checkProofs(prove func(key []byte) (tree.Proof, error), state map[string]string, root chain.Hash) error {
 	var errs []error
 	for i := range accounts {
 		value, present := state[string(account(i))]
-		p, err := tree.Prove(r, version, chain.Sum(account(i)))
+		p, err := prove(account(i))
 		if err == nil && present {
 			err = tree.VerifyInclusion(root, chain.Sum(account(i)), chain.Sum([]byte(value)), p)
 		} else if err == nil {
@@ -392,9 +436,9 @@ func mustClose(t *testing.T, s *Store) {
 // hot is a store of one account, which every block changes.
 func hot(t *testing.T, fs vfs.FS, opts Options) (s *Store, commit func(*Store, uint64)) {
 	t.Helper()
-	change := func(s *Store, base, h uint64) ([]KV, tree.Change) {
+	change := func(s *Store, base, h uint64) ([]KV, *tree.Delta) {
 		kvs := []KV{{Key: account(1), Value: fmt.Append(nil, h)}, {Key: account(2 + int(h)%20), Value: fmt.Append(nil, h)}}
-		_, c, err := tree.Apply(s.TreeReader(), base, h, updates(kvs))
+		_, c, err := s.Tree().Apply(base, h, updates(kvs))
 		if err != nil {
 			t.Fatal(err)
 		}

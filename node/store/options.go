@@ -25,13 +25,13 @@ type Options struct {
 	// CacheBytes bounds Pebble's cache of file blocks, without its memtables; 0 means 8 MiB. It fills only as reads happen.
 	CacheBytes int64
 
-	// TreeCacheBytes bounds the nodes of the state tree in memory, without those that are not written yet; 0 means 24 MiB,
-	// more than the whole tree of 100,000 accounts. It fills as blocks change the state, and evicts what did not change for
-	// longest. A node that is not there costs a read of the database, ten times as much.
+	// TreeCacheBytes bounds the nodes of the state tree in memory, except that those which are not written yet stay; 0 means 32 MiB,
+	// the whole tree of 175,000 accounts. It fills as blocks change the state, and evicts what has not changed since the last
+	// written generation. A node that is not there costs a read of the database, ten times as much.
 	TreeCacheBytes int64
 
 	// TreeBufferBytes and TreeBufferHeights bound the nodes of the state tree that are in memory only: after so many bytes, or
-	// heights, they begin to be written; meanwhile as many again gather. 0 means 24 MiB and 4096 heights, of which large blocks take no
+	// heights, they begin to be written; meanwhile as many again gather. 0 means 32 MiB and 4096 heights, of which large blocks take no
 	// more than 256 ([treeBuffer]). More means fewer bytes written, many fewer where the whole tree of the accounts in use fits, and a
 	// longer start after a crash. Close writes all.
 	TreeBufferBytes   int64
@@ -41,7 +41,7 @@ type Options struct {
 	// its log; 0 means 1 MiB. Smaller ones go with the batches of commits, to avoid thousands of tiny files.
 	TreeFileBytes int64
 
-	// StateCacheBytes bounds the cache of state values at the tip; 0 means 32 MiB, some 400,000 accounts.
+	// StateCacheBytes bounds the cache of state values at the tip; 0 means 24 MiB, some 300,000 accounts.
 	// On a chain with assets, their holdings may take half as much again.
 	StateCacheBytes int64
 
@@ -57,11 +57,13 @@ type Options struct {
 // flush and compact what is already acknowledged.
 const MinFree = 64 << 20
 
-// WithCaches bounds the caches by so many bytes together, in the shares that the defaults have of 64 MiB: half for state values,
-// three eighths for the state tree, an eighth for blocks of files. Up to 256 MiB of the tree may also wait to be written: more would
+// WithCaches bounds the caches by so many bytes together, in the shares that the defaults have of 64 MiB: half for the state tree,
+// three eighths for state values, an eighth for blocks of files. Up to 256 MiB of the tree may also wait to be written: more would
 // make a start after a crash too slow.
 func (o Options) WithCaches(bytes int64) Options {
-	o.StateCacheBytes, o.TreeCacheBytes, o.CacheBytes = bytes/2, bytes/8*3, bytes/8
+	o.TreeCacheBytes = bytes / 2
+	o.StateCacheBytes = bytes / 8 * 3
+	o.CacheBytes = bytes / 8
 	o.TreeBufferBytes = min(o.TreeCacheBytes, 256<<20)
 	return o
 }
@@ -69,11 +71,11 @@ func (o Options) WithCaches(bytes int64) Options {
 func (o Options) withDefaults() Options {
 	o.MemTableBytes = cmp.Or(o.MemTableBytes, 12<<20)
 	o.CacheBytes = cmp.Or(o.CacheBytes, 8<<20)
-	o.TreeCacheBytes = cmp.Or(o.TreeCacheBytes, 24<<20)
-	o.TreeBufferBytes = cmp.Or(o.TreeBufferBytes, 24<<20)
+	o.TreeCacheBytes = cmp.Or(o.TreeCacheBytes, 32<<20)
+	o.TreeBufferBytes = cmp.Or(o.TreeBufferBytes, 32<<20)
 	o.TreeBufferHeights = cmp.Or(o.TreeBufferHeights, 4096)
 	o.TreeFileBytes = cmp.Or(o.TreeFileBytes, 1<<20)
-	o.StateCacheBytes = cmp.Or(o.StateCacheBytes, 32<<20)
+	o.StateCacheBytes = cmp.Or(o.StateCacheBytes, 24<<20)
 	o.Logger = cmp.Or(o.Logger, slog.New(slog.DiscardHandler))
 	return o
 }

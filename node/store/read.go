@@ -6,7 +6,6 @@ import (
 
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/ledger"
-	"github.com/posnet/posnet/node/ledger/tree"
 )
 
 // The methods below read from the current tip: two calls may see different ones. Readers that need one tip take a View.
@@ -125,25 +124,3 @@ func (s *Store) ScanState(prefix, from []byte, fn func(key, value []byte) bool) 
 
 // StateReader is the state at the current tip, as the ledger reads it. It may be used from any goroutine until Close.
 func (s *Store) StateReader() ledger.Reader { return stateReader(s.State) }
-
-// TreeReader reads the state tree of the tip, of the one before it, and of those versions on the disk that are not pruned. It may be used
-// from any goroutine until Close.
-func (s *Store) TreeReader() tree.Reader { return treeReader{s} }
-
-// Root is the root of the state tree of a version that TreeReader reads, the tip's above all.
-func (s *Store) Root(version tree.Version) (chain.Hash, error) {
-	root, err := tree.Root(s.TreeReader(), version)
-	return root, wrap("read the root of the state tree", err)
-}
-
-type treeReader struct{ s *Store }
-
-func (r treeReader) Get(key tree.NodeKey) (*tree.Node, error) {
-	if key.Depth == 0 {
-		if n := r.s.buffer.root(key.Version); n != nil {
-			return n, nil
-		}
-	}
-	// Past the snapshot, as nodes never change; the view keeps the database open.
-	return read(r.s, func(*View) (*tree.Node, error) { return treeNode(r.s.db, key) })
-}

@@ -7,10 +7,7 @@ import (
 	"errors"
 	"fmt"
 	"maps"
-	"runtime"
 	"slices"
-	"sync"
-	"sync/atomic"
 
 	"github.com/cockroachdb/pebble/v2"
 
@@ -55,8 +52,8 @@ func (s *Store) recoverTree(tip Tip) error {
 		return err
 	}
 	s.buffer.written = written
-	s.buffer.retention.from = written + 1
-	if _, err := (storedTree{s}).Get(tree.RootKey(written)); err != nil { // Pebble may take a damaged manifest for the end of it
+	s.buffer.flat, err = tree.OpenFlat(s.loadNodes, written)
+	if err != nil { // Pebble may take a damaged manifest for the end of it
 		return corruptIfMissing(fmt.Sprintf("read the state tree of height %d", written), err)
 	}
 	if written == tip.Height {
@@ -70,54 +67,42 @@ func (s *Store) recoverTree(tip Tip) error {
 	if err != nil {
 		return wrap("read the state to make its tree", err)
 	}
-	var run func(n int, do func(i int))
-	if workers := recoveryWorkers(len(updates)); workers > 1 {
-		run = func(n int, do func(i int)) { inParallel(workers, n, do) }
-	}
-	_, change, err := tree.ApplyParts(storedTree{s}, written, tip.Height, updates, run)
-	if err != nil {
+	if err := s.applyRecovered(updates, tip.Height); err != nil {
 		return corruptIfMissing(fmt.Sprintf("make the state tree of height %d from that of %d", tip.Height, written), err)
 	}
-	s.buffer.recovered(tip.Height, written, change)
+	s.buffer.recovered(tip.Height - written)
 	s.orphanVersions = [2]uint64{written + 1, tip.Height + 1}
 	return nil
 }
 
-// recoveryWorkers is how many goroutines read so many keys after a crash: the reads are random, and more of them at once are faster.
-// For few keys goroutines do not pay.
-func recoveryWorkers(keys int) int {
-	return max(1, min(runtime.GOMAXPROCS(0), maxRecoveryWorkers, keys/minKeysPerWorker))
-}
+// recoveryBatch is about how many updates a start applies at once. A delta of all of them would double the memory of the tree.
+const recoveryBatch = 4096
 
-const (
-	maxRecoveryWorkers = 8
-	minKeysPerWorker   = 256
-)
+// applyRecovered brings the tree from the written version to a height, in batches by ranges of keys. Each batch takes one of the
+// versions in between. No reader sees those, as only the last one is ever complete.
+func (s *Store) applyRecovered(updates []tree.Update, height uint64) error {
+	slices.SortFunc(updates, func(a, b tree.Update) int { return bytes.Compare(a.Key[:], b.Key[:]) })
 
-// inParallel makes n calls, up to so many at a time.
-func inParallel(workers, n int, do func(i int)) {
-	var next atomic.Int64
-	var all sync.WaitGroup
-	for range min(workers, n) {
-		all.Go(func() {
-			for i := int(next.Add(1)) - 1; i < n; i = int(next.Add(1)) - 1 {
-				do(i)
-			}
-		})
+	t := s.buffer
+	batches := int(min(uint64(1+len(updates)/recoveryBatch), height-t.written))
+	for i := range batches {
+		batch := updates[i*len(updates)/batches : (i+1)*len(updates)/batches]
+		_, delta, err := t.flat.Apply(t.flat.Version(), height-uint64(batches-1-i), batch)
+		if err != nil {
+			return err
+		}
+		if err := t.commit(delta); err != nil {
+			return err
+		}
 	}
-	all.Wait()
+	return nil
 }
 
 // updatesOf returns for each key, in ascending order, the update to its value at the tip.
 func (s *Store) updatesOf(keys []string) ([]tree.Update, error) {
 	updates := make([]tree.Update, len(keys))
-	readers := recoveryWorkers(len(keys))
-	errs := make([]error, readers)
-	inParallel(readers, readers, func(i int) {
-		from, to := i*len(keys)/readers, (i+1)*len(keys)/readers
-		errs[i] = s.readUpdates(updates[from:to], keys[from:to])
-	})
-	return updates, errors.Join(errs...)
+	err := readInParts(len(keys), func(from, to int) error { return s.readUpdates(updates[from:to], keys[from:to]) })
+	return updates, err
 }
 
 // readUpdates is updatesOf for some of its keys.
@@ -160,8 +145,3 @@ func (s *Store) changedSince(height, tip uint64) ([]string, error) {
 	}
 	return slices.Sorted(maps.Keys(keys)), nil
 }
-
-// storedTree reads the nodes that are on the disk.
-type storedTree struct{ s *Store }
-
-func (r storedTree) Get(key tree.NodeKey) (*tree.Node, error) { return treeNode(r.s.db, key) }

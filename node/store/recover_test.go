@@ -33,12 +33,12 @@ func wide(height uint64) (kvs []KV) {
 // A start after a crash of a node with many accounts, which several goroutines read, comes to the same tree.
 func TestAStartAfterACrashMakesALargeTreeAgain(t *testing.T) {
 	t.Parallel()
-	if n := recoveryWorkers(3000); n < min(2, runtime.GOMAXPROCS(0)) {
+	if n := readers(3000); n < min(2, runtime.GOMAXPROCS(0)) {
 		t.Fatalf("%d readers", n)
 	}
 	fs := vfs.NewCrashableMem()
 	s := mustOpen(t, fs, Options{})
-	base, change, err := tree.Apply(s.TreeReader(), tree.NoVersion, 0, updates(wide(0)))
+	base, change, err := s.Tree().Apply(tree.NoVersion, 0, updates(wide(0)))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -46,7 +46,7 @@ func TestAStartAfterACrashMakesALargeTreeAgain(t *testing.T) {
 		t.Fatal(err)
 	}
 	for h := uint64(1); h <= 8; h++ {
-		if base, change, err = tree.Apply(s.TreeReader(), h-1, h, updates(wide(h))); err != nil {
+		if base, change, err = s.Tree().Apply(h-1, h, updates(wide(h))); err != nil {
 			t.Fatal(err)
 		}
 		if err := s.Commit(Commit{Height: h, BlockHash: blockHash(h), State: wide(h), Tree: change}); err != nil {
@@ -60,9 +60,8 @@ func TestAStartAfterACrashMakesALargeTreeAgain(t *testing.T) {
 	if again.buffer.written != 0 {
 		t.Fatalf("the tree of height %d was written: nothing to make again", again.buffer.written)
 	}
-	root, err := tree.Root(again.TreeReader(), 8)
-	if err != nil || root != base {
-		t.Errorf("root %x (%v), want %x", root, err, base)
+	if root := again.Root(); root != base {
+		t.Errorf("root %s, want %x", root, base)
 	}
 }
 

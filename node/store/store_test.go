@@ -5,6 +5,8 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"sync"
+	"sync/atomic"
 	"testing"
 
 	"github.com/cockroachdb/pebble/v2"
@@ -46,7 +48,7 @@ func TestWhatIsNotThereIsNotFound(t *testing.T) {
 			t.Errorf("read %d gave %v, want %v", i+1, err, ErrNotFound)
 		}
 	}
-	if _, err := s.TreeReader().Get(tree.RootKey(3)); !errors.Is(err, tree.ErrMissing) {
+	if _, err := storedRoot(s, 3); !errors.Is(err, tree.ErrMissing) {
 		t.Errorf("a tree node above the tip gave %v, want %v", err, tree.ErrMissing)
 	}
 }
@@ -134,7 +136,7 @@ func TestOpenRefuses(t *testing.T) {
 func TestAViewStaysAsItIs(t *testing.T) {
 	t.Parallel()
 	s := mustRun(t, vfs.NewMem(), Options{TreeCacheBytes: 1}, 3)
-	v, err := s.View()
+	v, err := viewProvingAll(s)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -144,10 +146,10 @@ func TestAViewStaysAsItIs(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	if err := checkTree(v, 3, state, root); err != nil {
+	if err := checkProofs(v.Prove, state, root); err != nil {
 		t.Errorf("the tree, eight commits later: %v", err)
 	}
-	if _, err := tree.Root(s.TreeReader(), 3); !errors.Is(err, tree.ErrMissing) {
+	if _, err := storedRoot(s, 3); !errors.Is(err, tree.ErrMissing) {
 		t.Errorf("version 3 was never written, but reading it without the view gave %v", err)
 	}
 	if _, err := s.Prune(0); err != nil {
@@ -231,7 +233,7 @@ func TestPruneKeepsTheLastVersionsAndNothingElse(t *testing.T) {
 	kept, oldest := 0, uint64(0)
 	for h := uint64(120); h > 0; h-- {
 		_, want := content(h)
-		switch got, err := tree.Root(s.TreeReader(), h); {
+		switch got, err := storedRoot(s, h); {
 		case errors.Is(err, tree.ErrMissing):
 		case err != nil || got != want:
 			t.Errorf("version %d: %x (%v)", h, got, err)
@@ -262,7 +264,7 @@ func TestPruneKeepsExactlyAsManyVersions(t *testing.T) {
 		if h > 0 {
 			base = h - 1
 		}
-		_, change, err := tree.Apply(s.TreeReader(), base, h, updates(kvs))
+		_, change, err := s.Tree().Apply(base, h, updates(kvs))
 		if err == nil && h == 0 {
 			err = s.Initialize(Genesis{Hash: genesisHash, State: kvs, Tree: change})
 		} else if err == nil {
@@ -279,7 +281,7 @@ func TestPruneKeepsExactlyAsManyVersions(t *testing.T) {
 		}
 	}
 	for h := uint64(0); h <= 40; h++ {
-		if _, err := tree.Root(s.TreeReader(), h); errors.Is(err, tree.ErrMissing) != (h < 35) {
+		if _, err := storedRoot(s, h); errors.Is(err, tree.ErrMissing) != (h < 35 || h == 40) { // the tip is in memory
 			t.Errorf("version %d with 5 kept below 40: %v", h, err)
 		}
 	}
@@ -360,5 +362,45 @@ func TestBlocksOfFilesStayInTheCache(t *testing.T) {
 	after := s.db.Metrics().BlockCache
 	if hits := after.Hits - before.Hits; hits < reads-1 {
 		t.Errorf("%d reads of one key found %d blocks in the cache, and missed %d", reads, hits, after.Misses-before.Misses)
+	}
+}
+
+// The tree in memory moves on with each commit. A proof must still be one of the state that its view shows.
+func TestProofsMatchTheirViewsWhileBlocksAreCommitted(t *testing.T) {
+	t.Parallel()
+	const last = 40
+	s := mustRun(t, vfs.NewMem(), Options{TreeCacheBytes: 1, TreeBufferHeights: 2}, 1)
+	defer mustClose(t, s)
+
+	var writer sync.WaitGroup
+	defer writer.Wait()
+	var ended atomic.Bool
+	writer.Go(func() {
+		defer ended.Store(true)
+		for h := uint64(2); h <= last; h++ {
+			err := commitNext(s, h)
+			if err == nil {
+				_, err = s.Prune(0)
+			}
+			if err != nil {
+				t.Error(err)
+				return
+			}
+		}
+	})
+
+	for more := true; more; {
+		more = !ended.Load()
+		v, err := viewProvingAll(s)
+		if err != nil {
+			t.Fatal(err)
+		}
+		tip, err := v.Tip()
+		state, root := content(tip.Height)
+		err = errors.Join(err, checkProofs(v.Prove, state, root))
+		v.Close()
+		if err != nil {
+			t.Fatalf("height %d: %v", tip.Height, err)
+		}
 	}
 }

@@ -6,8 +6,7 @@ import (
 	"github.com/posnet/posnet/node/ledger/tree"
 )
 
-// treeBuffer holds the recently changed part of the state tree in memory: the root of the tip, which leads to the nodes of recent
-// versions ([tree.Node]). Older ones are read from the disk.
+// treeBuffer holds the recently changed part of the tip's state tree in memory ([tree.Flat]). The rest is read from the disk.
 //
 // It also decides which nodes are written when. Each block replaces the nodes above the accounts it touches, which would be most of
 // its writes, and the next block replaces many of them again. So only the nodes that are left after a whole generation of blocks are
@@ -17,22 +16,23 @@ type treeBuffer struct {
 	maxBytes     int64  // bytes of a generation after which the next begins
 	maxHeights   uint64 // and heights
 	minFileBytes int64  // bytes from which on one is written to files
+	cacheBytes   int64  // of the tree in memory; nodes that are not on the disk yet stay beyond that
 
 	// Commits only, of which there is one at a time.
-	written   tree.Version // the newest version that is complete on the disk
-	open      *generation
-	closed    *generation // is being written; nil: nothing is
-	retention nodeRetention
+	written tree.Version // the newest version that is complete on the disk
+	open    *generation
+	closed  *generation // is being written; nil: nothing is
 
-	mu    sync.RWMutex
-	roots [2]*tree.Node // of the tip, and of the version before it
+	applying sync.Mutex   // held with a read lock of mu while a delta is computed
+	mu       sync.RWMutex // guards flat, which only commits change. While it is free, flat has the version of the published tip.
+	flat     *tree.Flat
 }
 
 // generation is the nodes that some consecutive blocks made.
 type generation struct {
 	nodes     []*tree.Node // of a closed generation: those that its last version has, in the order of their keys
 	made      int          // nodes, with those that its later blocks replaced, which are never written
-	bytes     int64        // of the others
+	left      int          // the others
 	heights   uint64
 	last      tree.Version
 	stale     []tree.NodeKey // of older generations, which it replaced
@@ -46,20 +46,9 @@ type generation struct {
 func newTreeBuffer(opts *Options) *treeBuffer {
 	return &treeBuffer{
 		maxBytes: opts.TreeBufferBytes, maxHeights: opts.TreeBufferHeights, minFileBytes: opts.TreeFileBytes,
-		open: &generation{}, retention: nodeRetention{maxBytes: opts.TreeCacheBytes, versions: map[tree.Version]int64{}},
+		cacheBytes: opts.TreeCacheBytes,
+		open:       &generation{}, flat: tree.NewFlat(nil),
 	}
-}
-
-// root returns the root of a version, nil if it is not in memory.
-func (t *treeBuffer) root(version tree.Version) *tree.Node {
-	t.mu.RLock()
-	defer t.mu.RUnlock()
-	for _, n := range t.roots {
-		if n != nil && n.Key().Version == version {
-			return n
-		}
-	}
-	return nil
 }
 
 // part is what of a closed generation one commit writes.
@@ -100,14 +89,45 @@ func (t *treeBuffer) part() (p part) {
 	return p
 }
 
-// apply adds the change of a durable commit, which wrote p.
-func (t *treeBuffer) apply(height tree.Version, c tree.Change, p part) {
-	t.wrote(p)
-	t.add(height, c)
-	t.publish(c.New[0])
-	if g := t.open; t.closed == nil && (g.bytes >= t.maxBytes || g.heights >= t.maxHeights || g.heights >= maxHeightsOfMany && g.made >= manyNodes) {
+// commit applies a delta to the tree, and adds its nodes to the open generation. The caller holds mu.
+func (t *treeBuffer) commit(d *tree.Delta) error {
+	change, err := t.flat.Commit(d)
+	if err != nil {
+		return err
+	}
+
+	g, first := t.open, t.written+1 // first is the first version of the open generation
+	if t.closed != nil {
+		first = t.closed.last + 1
+	}
+	g.made += change.Made
+	g.left += change.Made
+	g.last = t.flat.Version()
+	for _, key := range change.Stale {
+		if key.Version >= first {
+			g.left--
+		} else {
+			g.stale = append(g.stale, key) // it is on the disk, or will be
+		}
+	}
+	return nil
+}
+
+// endBlocks counts some committed blocks, closes the open generation if it is full, and evicts what does not fit.
+func (t *treeBuffer) endBlocks(blocks uint64) {
+	t.open.heights += blocks
+	if t.closed == nil && t.isFull(t.open) {
 		t.close()
 	}
+
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	t.flat.Evict(t.written, t.cacheBytes)
+}
+
+func (t *treeBuffer) isFull(g *generation) bool {
+	hasLargeBlocks := g.heights >= maxHeightsOfMany && g.made >= manyNodes
+	return int64(g.left)*t.flat.BytesPerNode() >= t.maxBytes || g.heights >= t.maxHeights || hasLargeBlocks
 }
 
 // wrote records that p is durable.
@@ -132,13 +152,12 @@ func (t *treeBuffer) nextUnwritten() (p part, more bool) {
 	return t.part(), true
 }
 
-// recovered adds the change of all blocks above a written version. They count as that many heights: a node that restarts before a
-// generation is full must still write one at some time, or each start would have more to compute. If it did not even live to write
-// all parts, the next commit writes them together.
-func (t *treeBuffer) recovered(height, written tree.Version, c tree.Change) {
-	blocks := height - written
-	t.open.heights, t.open.recovered = blocks-1, true
-	t.apply(height, c, part{})
+// recovered ends the blocks above the written version, whose changes a start has committed again. They count as that many
+// heights: a node that restarts before a generation is full must still write one at some time, or each start would have more to
+// compute. If it did not even live to write all parts, the next commit writes them together.
+func (t *treeBuffer) recovered(blocks uint64) {
+	t.open.recovered = true
+	t.endBlocks(blocks)
 	if t.closed != nil && blocks > generationsInMemory*t.maxHeights+partsOfGeneration {
 		t.closed.perPart = len(t.closed.nodes)
 	}
@@ -147,78 +166,14 @@ func (t *treeBuffer) recovered(height, written tree.Version, c tree.Change) {
 // generationsInMemory is how many generations are in memory at most: the open one, and one that is being written.
 const generationsInMemory = 2
 
-// begin starts with a version that is complete on the disk.
-func (t *treeBuffer) begin(height tree.Version, c tree.Change) {
-	t.written = height
-	t.retention.count(height, c.Bytes)
-	t.publish(c.New[0])
-}
-
-// publish sets the root of the tip.
-func (t *treeBuffer) publish(root *tree.Node) {
-	t.retention.trim(t.written)
-	root.Keep(t.retention.from)
-	t.mu.Lock()
-	defer t.mu.Unlock()
-	t.roots = [2]*tree.Node{root, t.roots[0]}
-}
-
-// add adds the change of a version to the open generation.
-func (t *treeBuffer) add(height tree.Version, c tree.Change) {
-	g, first := t.open, t.written+1 // first is the first version of the open generation
-	if t.closed != nil {
-		first = t.closed.last + 1
-	}
-	g.bytes += c.Bytes
-	t.retention.count(height, c.Bytes)
-	for _, n := range c.Stale {
-		t.retention.count(n.Version, -n.Bytes)
-		if n.Version >= first { // of this generation
-			g.bytes -= n.Bytes
-			continue
-		}
-		g.stale = append(g.stale, n.Key()) // it is on the disk, or will be
-	}
-	g.made += len(c.New)
-	g.last, g.heights = height, g.heights+1
-}
-
 // close ends the open generation. The one before it must be written.
 func (t *treeBuffer) close() {
 	g := t.open
-	g.nodes = t.roots[0].Since(t.written + 1)
+	g.nodes = t.flat.Since(t.written + 1)
 	parts := max(partsOfGeneration, int(g.heights/blocksPerPart))
 	g.perPart = len(g.nodes)/parts + 1
 	// Recovered nodes have the versions that the next commit deletes first. A file of them would overlap with that deletion, and to
 	// ingest it above the deletion Pebble would have to begin a new log, which it cannot undo when the disk fails.
-	g.files = len(g.nodes) > 0 && g.bytes >= t.minFileBytes && !g.recovered
+	g.files = len(g.nodes) > 0 && sizeOf(g.nodes) >= uint64(t.minFileBytes) && !g.recovered
 	t.closed, t.open = g, &generation{}
-}
-
-// nodeRetention decides from which version on nodes stay in memory. It counts the bytes that are left of each version and releases the oldest
-// versions first, whose nodes did not change for longest.
-type nodeRetention struct {
-	maxBytes int64 // nodes that are not on the disk yet stay beyond that
-	from     tree.Version
-	bytes    int64                  // of all versions
-	versions map[tree.Version]int64 // the bytes of each from from on, if it has any left
-}
-
-func (m *nodeRetention) count(version tree.Version, bytes int64) {
-	if version < m.from {
-		return // it was read from the disk
-	}
-	m.bytes += bytes
-	m.versions[version] += bytes
-	if m.versions[version] == 0 {
-		delete(m.versions, version)
-	}
-}
-
-// trim releases the oldest versions that are on the disk until the rest fits.
-func (m *nodeRetention) trim(written tree.Version) {
-	for ; m.bytes > m.maxBytes && m.from <= written; m.from++ {
-		m.bytes -= m.versions[m.from]
-		delete(m.versions, m.from)
-	}
 }

@@ -11,12 +11,11 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 	"pgregory.net/rapid"
 
-	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/ledger/tree"
 )
 
-// However little may stay in memory: what is not on the disk does, what changed last goes last, and the count is right.
-func TestTheTreeInMemoryIsWhatChangedLast(t *testing.T) {
+// However little may stay in memory: what is not on the disk does, every account has its proof, and the count is right.
+func TestTheTreeInMemoryKeepsToItsLimit(t *testing.T) {
 	t.Parallel()
 	rapid.Check(t, func(t *rapid.T) {
 		opts := Options{
@@ -50,82 +49,83 @@ func TestTheTreeInMemoryIsWhatChangedLast(t *testing.T) {
 
 func checkMemory(s *Store, height uint64) error {
 	state, root := content(height)
-	m := &s.buffer.retention
-	v, err := s.View()
+	v, err := viewProvingAll(s)
 	if err != nil {
 		return err
 	}
 	defer v.Close()
-	if err := checkTree(onlyBelow{v, m.from, height}, height, state, root); err != nil {
+	if err := checkProofs(v.Prove, state, root); err != nil {
 		return err
 	}
-	var sum int64
-	for version, bytes := range m.versions {
-		if sum += bytes; version < m.from || bytes <= 0 {
-			return fmt.Errorf("%d bytes are counted of version %d, with those from %d on in memory", bytes, version, m.from)
-		}
+
+	b := s.buffer
+	first := b.written + 1
+	if b.closed != nil {
+		first = b.closed.last + 1
 	}
-	if sum != m.bytes {
-		return fmt.Errorf("%d bytes are counted, the versions have %d", m.bytes, sum)
+	if open := len(b.flat.Since(first)); open != b.open.left {
+		return fmt.Errorf("the open generation has %d nodes, and %d are counted", open, b.open.left)
 	}
-	if m.bytes > m.maxBytes && m.from <= s.buffer.written {
-		return fmt.Errorf("%d bytes are in memory, at most %d should, and version %d is on the disk", m.bytes, m.maxBytes, m.from)
+
+	const maxNodeBytes = 15*88 + 16*64 // forks and leaves
+	unwritten := int64(1+len(b.flat.Since(b.written+1))) * maxNodeBytes
+	if bytes := b.flat.Bytes(); bytes > max(b.cacheBytes, unwritten) {
+		return fmt.Errorf("%d bytes are in memory, with a limit of %d and at most %d unwritten", bytes, b.cacheBytes, unwritten)
 	}
-	if m.from > 0 {
-		return nil
-	}
-	// All of the tree is in memory: it counts as much as one that is made at once.
-	var kvs []KV
-	for k, v := range state {
-		kvs = append(kvs, KV{Key: []byte(k), Value: []byte(v)})
-	}
-	_, fresh, err := tree.Apply(nil, tree.NoVersion, 0, updates(kvs))
-	for _, n := range fresh.New {
-		sum -= n.Size()
-	}
-	if err == nil && sum != 0 {
-		err = fmt.Errorf("%d bytes are counted, the tree has %d", m.bytes, m.bytes-sum)
-	}
-	return err
+	return nil
 }
 
-// onlyBelow reads the tree of a view, and nothing of the versions that should be in memory but its root.
-type onlyBelow struct {
-	v    *View
-	from tree.Version
-	tip  uint64
-}
-
-func (o onlyBelow) Get(key tree.NodeKey) (*tree.Node, error) {
-	if key.Version >= o.from && key != tree.RootKey(o.tip) {
-		return nil, fmt.Errorf("node %v is asked for, with those from %d on in memory: %w", key, o.from, tree.ErrMissing)
-	}
-	return o.v.Get(key)
-}
-
-// Versions of which nothing is left are not counted forever: an idle chain makes one with each block.
-func TestVersionsOfWhichNothingIsLeftAreForgotten(t *testing.T) {
+// A large state is read as blocks need it, and leaves the memory again.
+func TestATreeLargerThanItsCacheIsLoadedOnDemand(t *testing.T) {
 	t.Parallel()
-	s := mustOpen(t, vfs.NewMem(), Options{})
+	const limit = 180 << 10 // a third of the tree
+	s := mustOpen(t, vfs.NewMem(), Options{TreeCacheBytes: limit, TreeBufferHeights: 2})
 	defer mustClose(t, s)
-	for h := uint64(0); h <= 100; h++ {
-		kvs := []KV{{Key: account(1), Value: fmt.Append(nil, h)}}
-		base := tree.NoVersion
+	whole := tree.NewFlat(nil)
+
+	for h := range uint64(100) {
+		kvs := wide(h)
 		if h > 0 {
-			base = h - 1
+			kvs = kvs[10*(h-1) : 10*h]
 		}
-		_, change, err := tree.Apply(s.TreeReader(), base, h, updates(kvs))
+		want, delta, err := whole.Apply(h-1, h, updates(kvs))
+		if err == nil {
+			_, err = whole.Commit(delta)
+		}
+		if err == nil {
+			_, delta, err = s.Tree().Apply(h-1, h, updates(kvs))
+		}
 		if err == nil && h == 0 {
-			err = s.Initialize(Genesis{Hash: genesisHash, State: kvs, Tree: change})
+			err = s.Initialize(Genesis{Hash: genesisHash, State: kvs, Tree: delta})
 		} else if err == nil {
-			err = s.Commit(Commit{Height: h, BlockHash: chain.Sum([]byte{byte(h)}), State: kvs, Tree: change})
+			err = s.Commit(Commit{Height: h, BlockHash: blockHash(h), State: kvs, Tree: delta})
 		}
-		if err != nil {
-			t.Fatal(err)
+
+		if err != nil || s.Root() != want {
+			t.Fatalf("height %d: root %s (%v), want %x", h, s.Root(), err, want)
 		}
-		if n, kept := len(s.buffer.retention.versions), len(s.buffer.root(h).Since(s.buffer.written+1)); n > 3 || kept > 3 {
-			t.Fatalf("after %d blocks of one account %d versions are counted, and %d nodes are to be written", h, n, kept)
+		if bytes := s.buffer.flat.Bytes(); h > 0 && bytes > limit {
+			t.Fatalf("height %d: %d of the tree's %d bytes are in memory", h, bytes, whole.Bytes())
 		}
+	}
+}
+
+// The tree is changed in place, so a delta of another block must be refused before anything is written.
+func TestACommitWithAnOutdatedDeltaWritesNothing(t *testing.T) {
+	t.Parallel()
+	s := mustRun(t, vfs.NewMem(), Options{}, 2)
+	defer mustClose(t, s)
+	rival, err := next(s, 3)
+	if err := errors.Join(err, commitNext(s, 3)); err != nil {
+		t.Fatal(err)
+	}
+
+	rival.Height = 4
+	if err := s.Commit(rival); !errors.Is(err, tree.ErrVersion) {
+		t.Errorf("got %v, want %v", err, tree.ErrVersion)
+	}
+	if err := errors.Join(check(s), commitNext(s, 4), check(s)); err != nil {
+		t.Error(err)
 	}
 }
 
@@ -210,8 +210,8 @@ func TestAGenerationOfLargeBlocksIsShorter(t *testing.T) {
 		heights := uint64(0)
 		for b.closed == nil {
 			heights++
-			b.open.made += made - 1
-			b.apply(heights, tree.Change{New: []*tree.Node{{}}}, part{})
+			b.open.made += made
+			b.endBlocks(1)
 		}
 		if heights != want {
 			t.Errorf("with %d nodes a block a generation has %d heights, want %d", made, heights, want)
@@ -292,17 +292,9 @@ func TestNothingIsLeftOfOldVersions(t *testing.T) {
 					t.Fatal(err)
 				}
 			}
-			state, root := content(s.buffer.written)
-			var kvs []KV
-			for k, v := range state {
-				kvs = append(kvs, KV{Key: []byte(k), Value: []byte(v)})
-			}
-			r, fresh, err := tree.Apply(nil, tree.NoVersion, 0, updates(kvs))
-			if err != nil || r != root {
-				t.Fatal(err)
-			}
-			if got := count(t, s, treeSpace); got != len(fresh.New) {
-				t.Errorf("%d nodes are stored, a fresh tree of the same content has %d", got, len(fresh.New))
+			state, _ := content(s.buffer.written)
+			if got, fresh := count(t, s, treeSpace), nodesOf(t, state); got != fresh {
+				t.Errorf("%d nodes are stored, a fresh tree of the same content has %d", got, fresh)
 			}
 			if got := count(t, s, staleSpace); got != 0 {
 				t.Errorf("%d stale records are left", got)

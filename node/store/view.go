@@ -18,24 +18,20 @@ import (
 type View struct {
 	s      *Store
 	shared *sharedView
-	key    []byte // scratch
+	key    []byte               // scratch
+	paths  map[string]tree.Path // by the keys that [Store.ViewProving] was given
 }
 
 // sharedView is the snapshot of one tip and the number of its users, of which the store itself is one while it is current.
 type sharedView struct {
 	snapshot *pebble.Snapshot
-	tip      *Tip       // nil before the genesis
-	root     *tree.Node // of its tree; nil if it is not in memory
-	users    int        // guarded by Store.reads
+	tip      *Tip // nil before the genesis
+	users    int  // guarded by Store.reads
 }
 
 // publish makes a durable tip what readers see.
 func (s *Store) publish(tip *Tip) {
-	next := &sharedView{snapshot: s.db.NewSnapshot(), tip: tip, users: 1}
-	if tip != nil {
-		next.root = s.buffer.root(tip.Height)
-	}
-	s.setCurrent(next)
+	s.setCurrent(&sharedView{snapshot: s.db.NewSnapshot(), tip: tip, users: 1})
 }
 
 // setCurrent replaces the view that readers get; nil: they get ErrClosed.
@@ -80,7 +76,7 @@ func (v *View) Fork() *View {
 	defer v.s.reads.Unlock()
 	v.shared.users++
 	v.s.open.Add(1)
-	return &View{s: v.s, shared: v.shared}
+	return &View{s: v.s, shared: v.shared, paths: v.paths}
 }
 
 // Close ends the view. Closing twice does nothing.
@@ -233,27 +229,6 @@ func (read stateReader) Get(key []byte) ([]byte, error) {
 		return nil, nil
 	}
 	return b, err
-}
-
-// Get implements [tree.Reader] for the tree of the view's tip.
-func (v *View) Get(key tree.NodeKey) (*tree.Node, error) {
-	if root := v.shared.root; root != nil && key == root.Key() {
-		return root, nil
-	}
-	return treeNode(v.shared.snapshot, key)
-}
-
-func treeNode(r pebble.Reader, key tree.NodeKey) (*tree.Node, error) {
-	var buf [1 + tree.MaxNodeKeySize]byte
-	value, closer, err := r.Get(appendTreeKey(buf[:0], key))
-	switch {
-	case errors.Is(err, pebble.ErrNotFound):
-		return nil, tree.ErrMissing
-	case err != nil:
-		return nil, wrap(fmt.Sprintf("read tree node %v", key), err)
-	}
-	n, err := tree.Decode(key, value)
-	return n, errors.Join(err, closer.Close())
 }
 
 // get reads one key, and names what it stands for when that fails.

@@ -249,7 +249,7 @@ func (s *Solo) forge(raws [][]byte) uint64 {
 		Genesis: s.hash, Height: h, Time: tip.Time + s.Pace, Forger: s.Validator.Public(),
 		Seed: stake.NextSeed(tip.Seed, beta[:]), Txs: raws, Certificate: s.certificate, Version: s.Version,
 	}
-	out, err := ledger.Apply(state{s.store}, s.store.TreeReader(), in)
+	out, err := ledger.Apply(state{s.store}, s.store.Tree(), in)
 	s.must(err)
 	b := &chain.Block{Txs: raws, Certificate: s.certificate, Header: chain.Header{
 		Version: out.Version(), Genesis: s.hash, Height: h, Forger: in.Forger, Time: in.Time, Parent: tip.Hash,

@@ -3,11 +3,8 @@ package tree
 import (
 	"encoding/hex"
 	"errors"
-	"fmt"
-	"math/rand/v2"
 	"reflect"
 	"slices"
-	"sync"
 	"testing"
 
 	"pgregory.net/rapid"
@@ -181,7 +178,6 @@ func TestVersionsFollowTheRuleAndPrune(t *testing.T) {
 		base, version := NoVersion, uint64(0)
 		roots := map[Version]Hash{}
 		staleSince := map[Version][]NodeKey{}
-		linked := &tip{}
 		for range rapid.IntRange(1, 6).Draw(t, "batches") {
 			version += rapid.Uint64Range(1, 300).Draw(t, "step")
 			updates := drawBatch(t)
@@ -193,15 +189,6 @@ func TestVersionsFollowTheRuleAndPrune(t *testing.T) {
 			if err != nil || root2 != root || !reflect.DeepEqual(write(change), write(change2)) {
 				t.Fatalf("the same batch gave another change")
 			}
-			// In memory nodes lead to others, as far back as Keep says, and what is asked for is older.
-			linked.stored = m
-			root3, change3, err := Apply(linked, base, version, updates)
-			if err != nil || root3 != root || !reflect.DeepEqual(write(change), write(change3)) {
-				t.Fatalf("the same batch in memory gave root %x (%v) and another change", root3, err)
-			}
-			linked.root = change3.New[0]
-			linked.keep = rapid.Uint64Range(linked.keep, version).Draw(t, "keep")
-			linked.root.Keep(linked.keep)
 			if err := m.store(version, change); err != nil {
 				t.Fatal(err)
 			}
@@ -237,23 +224,6 @@ func TestVersionsFollowTheRuleAndPrune(t *testing.T) {
 	})
 }
 
-// tip has the root of the tip in memory, and all other nodes written down.
-type tip struct {
-	root   *Node
-	keep   Version // of the root
-	stored memory
-}
-
-func (l *tip) Get(key NodeKey) (*Node, error) {
-	switch {
-	case l.root != nil && key == l.root.Key():
-		return l.root, nil
-	case l.root != nil && key.Version >= l.keep:
-		return nil, fmt.Errorf("node %v is asked for, with those from %d on kept", key, l.keep)
-	}
-	return l.stored.Get(key)
-}
-
 // reach collects every node below key.
 func reach(t *rapid.T, m memory, key NodeKey, path Hash, seen memory) {
 	stored, err := load(m, key)
@@ -269,72 +239,5 @@ func reach(t *rapid.T, m memory, key NodeKey, path Hash, seen memory) {
 			below[key.Depth/2] |= byte(i) << (4 * (1 - key.Depth%2))
 			reach(t, m, keyAt(n.children[i].version, int(key.Depth)+1, &below), below, seen)
 		}
-	}
-}
-
-// inAnyOrder runs everything at once, begun in an order of its own.
-func inAnyOrder(seed uint64) func(n int, do func(i int)) {
-	return func(n int, do func(i int)) {
-		var all sync.WaitGroup
-		for _, i := range rand.New(rand.NewPCG(seed, 0)).Perm(n) {
-			all.Go(func() { do(i) })
-		}
-		all.Wait()
-	}
-}
-
-// What goroutines share out among them comes to the same root, the same nodes in the same order, and the same stale ones.
-func TestPartsInAnyOrderMakeTheSameTree(t *testing.T) {
-	t.Parallel()
-	rapid.Check(t, func(t *rapid.T) {
-		m := memory{}
-		key := rapid.Custom(func(t *rapid.T) Hash {
-			k := numbered("key", rapid.IntRange(0, 400).Draw(t, "key"))
-			k[0] &= rapid.SampledFrom([]byte{0xff, 0x13, 0x01}).Draw(t, "crowd") // some slots of the root hold many, some a leaf, some nothing
-			return k
-		})
-		update := rapid.Custom(func(t *rapid.T) Update {
-			return Update{Key: key.Draw(t, "at"), ValueHash: numbered("value", rapid.IntRange(0, 3).Draw(t, "value")), Delete: rapid.IntRange(0, 3).Draw(t, "delete") == 0}
-		})
-		base := NoVersion
-		for version := range Version(rapid.IntRange(1, 5).Draw(t, "versions")) {
-			updates := rapid.SliceOfN(update, 0, 300).Draw(t, "updates")
-			root, change, err := Apply(m, base, version, updates)
-			if err != nil {
-				t.Fatal(err)
-			}
-			shared, also, err := ApplyParts(m, base, version, updates, inAnyOrder(rapid.Uint64().Draw(t, "order")))
-			if err != nil {
-				t.Fatal(err)
-			}
-			if shared != root || !reflect.DeepEqual(write(also), write(change)) {
-				t.Fatalf("version %d: root %x and %d nodes, %d stale; alone %x and %d, %d", version, shared, len(also.New), len(also.Stale), root, len(change.New), len(change.Stale))
-			}
-			if err := m.store(version, change); err != nil {
-				t.Fatal(err)
-			}
-			base = version
-		}
-	})
-}
-
-func TestAPartThatCannotBeReadIsHeard(t *testing.T) {
-	t.Parallel()
-	m := memory{}
-	var updates []Update
-	for i := range 1000 {
-		updates = append(updates, set1(numbered("key", i), numbered("value", 0)))
-	}
-	mustApply(t, m, NoVersion, 0, updates)
-	for key := range m {
-		if key.Depth == 1 && key.Path[0] == 0x70 {
-			delete(m, key)
-		}
-	}
-	for i := range updates {
-		updates[i].ValueHash = numbered("value", 1)
-	}
-	if _, _, err := ApplyParts(m, 0, 1, updates, inAnyOrder(4)); !errors.Is(err, ErrMissing) {
-		t.Errorf("error %v, want %v", err, ErrMissing)
 	}
 }

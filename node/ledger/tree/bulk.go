@@ -7,7 +7,7 @@ import (
 )
 
 // Builder makes the whole tree of one version from all its leaves, given in ascending order of their keys, in one pass and
-// with one node per depth in memory, for a state that was imported instead of computed. The nodes and the root are those that [Apply]
+// with one node per depth in memory, for a state that was imported instead of computed. The nodes and the root are those that [Flat.Apply]
 // would make of the same leaves on the empty tree.
 type Builder struct {
 	version Version
@@ -62,7 +62,7 @@ func (b *Builder) Finish() (Hash, error) {
 	b.err = errFinished
 	root := b.nodes[0]
 	top := root.reduce()
-	return top.hash, b.emit(root.node(RootKey(b.version), NoVersion))
+	return top.hash, b.emit(root.node(RootKey(b.version)))
 }
 
 var errFinished = fmt.Errorf("the tree is finished already: %w", ErrVersion)
@@ -82,12 +82,12 @@ func (b *Builder) place(shared int) error {
 	for b.open > shared {
 		n := b.nodes[b.open]
 		top := n.reduce()
-		made := n.node(keyAt(b.version, b.open, &b.key), NoVersion)
+		made := n.node(keyAt(b.version, b.open, &b.key))
 		if err := b.emit(made); err != nil {
 			return err
 		}
 		b.open--
-		b.nodes[b.open].setInner(nibble(&b.key, b.open), made, &top.hash)
+		b.nodes[b.open].setInner(nibble(&b.key, b.open), b.version, &top.hash)
 	}
 	return nil
 }

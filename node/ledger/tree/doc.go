@@ -29,18 +29,20 @@
 // a log-structured store. The root node is stored at every version, changed or
 // not, so a version is found by its number alone.
 //
-// In memory a node leads to those of its children that changed recently ([Node]), so that a batch asks its [Reader] only for older
-// nodes, and those of recent versions need no index.
-//
 // Two things differ from the paper. Leaves live inside the node above them
 // instead of in records of their own, which halves the records written. And a
 // node keeps the hashes of its four quarters, so that changing one child of a
 // full node costs six hashes instead of fifteen.
 //
+// # In memory
+//
+// A [Flat] holds the newest version as a binary tree in two arrays, of forks and of leaves, which are changed in place.
+// A batch therefore hashes each changed position once, and leaves almost nothing to the garbage collector. Only a part
+// of the tree need be in memory: a link can name a stored node instead, which is loaded when a batch passes through it.
+//
 // # Use
 //
-// [Apply] computes a [Change] and writes nothing; the caller stores Change.New,
-// and remembers Change.Stale until the version before is no longer needed. Several
-// changes may be computed over one base (rival proposals of one height), but
-// only one may be stored.
+// [Flat.Apply] computes a [Delta] and changes nothing. Several may be computed over one base (rival proposals of one
+// height), and [Flat.Commit] applies one of them. From time to time the caller stores the nodes of [Flat.Since], after
+// which [Flat.Evict] may release them. It remembers Change.Stale until the version before is no longer needed.
 package tree

@@ -4,9 +4,9 @@ import "errors"
 
 var (
 	// ErrMissing means that a node is not in the store. A [Reader] returns it
-	// (wrapped or not) for a key it does not hold. From Prove and Root it means
-	// that the version was never made or is already pruned; from Apply, on a base
-	// that was stored, that the store has lost data.
+	// (wrapped or not) for a key it does not hold. From Prove and OpenFlat it means
+	// that the version was never made or is already pruned; from Apply, that the
+	// store has lost data.
 	ErrMissing = errors.New("tree node is not stored")
 
 	// ErrCorrupt means that stored bytes are not what this package writes.

@@ -75,7 +75,7 @@ func FuzzNode(f *testing.F) {
 		var w node
 		w.open(n)
 		w.reduce()
-		if again := w.node(key, NoVersion).AppendTo(nil); !bytes.Equal(again, b) {
+		if again := w.node(key).AppendTo(nil); !bytes.Equal(again, b) {
 			t.Fatalf("%x is opened to a node that encodes to %x", b, again)
 		}
 	})

@@ -43,10 +43,19 @@ func keyAt(version Version, depth int, key *Hash) NodeKey {
 	return k
 }
 
+// child is the key of the node of a version in one slot of k's node.
+func (k NodeKey) child(slot int, version Version) NodeKey {
+	if k.Depth%2 == 0 {
+		slot <<= 4
+	}
+	k.Path[k.Depth/2] |= byte(slot)
+	return NodeKey{Version: version, Path: k.Path, Depth: k.Depth + 1}
+}
+
 // AppendTo appends the encoding of k to dst: the version as 8 bytes big-endian,
 // the depth as one byte, then the nibbles, two a byte, the last half byte zero
 // when the depth is odd. Encodings sort by version, then depth, then path, which
-// is the order of [Change].New.
+// is the order of [Flat.Since].
 func (k NodeKey) AppendTo(dst []byte) []byte {
 	dst = binary.BigEndian.AppendUint64(dst, k.Version)
 	dst = append(dst, k.Depth)

@@ -57,26 +57,20 @@ func (m memory) Get(key NodeKey) (*Node, error) {
 type plain struct {
 	New   []string // key and bytes of each node
 	Stale []NodeKey
-	Bytes int64
 }
 
-func write(c Change) (p plain) {
-	p.Bytes = c.Bytes
+func write(c copied) (p plain) {
 	for _, n := range c.New {
 		p.New = append(p.New, n.Key().String()+": "+string(n.AppendTo(nil)))
 	}
-	for _, n := range c.Stale {
-		p.Stale = append(p.Stale, n.Key())
-	}
+	p.Stale = c.Stale
 	return p
 }
 
 // store writes a change as a real store would, and checks what a change promises.
-func (m memory) store(version Version, c Change) error {
+func (m memory) store(version Version, c copied) error {
 	var last string
-	bytes := int64(0)
 	for _, n := range c.New {
-		bytes += n.Size()
 		if n.Key().Version != version {
 			return fmt.Errorf("new node %v is not of version %d", n.Key(), version)
 		}
@@ -90,14 +84,7 @@ func (m memory) store(version Version, c Change) error {
 		last = enc
 		m[n.Key()] = n.AppendTo(nil)
 	}
-	if c.Bytes != bytes {
-		return fmt.Errorf("the change counts %d bytes, its new nodes have %d", c.Bytes, bytes)
-	}
-	for _, n := range c.Stale {
-		k := n.Key()
-		if n.Version != k.Version || n.Bytes != n.Size() {
-			return fmt.Errorf("stale node %v of %d bytes is listed with version %d and %d bytes", k, n.Size(), n.Version, n.Bytes)
-		}
+	for _, k := range c.Stale {
 		if _, ok := m[k]; !ok || k.Version == version {
 			return fmt.Errorf("stale node %v is not stored by an earlier version", k)
 		}
@@ -110,7 +97,7 @@ func numbered(kind string, i int) Hash {
 	return sha256.Sum256(fmt.Append(nil, kind, i))
 }
 
-func mustApply(t testing.TB, m memory, base, version Version, updates []Update) (Hash, Change) {
+func mustApply(t testing.TB, m memory, base, version Version, updates []Update) (Hash, copied) {
 	t.Helper()
 	root, change, err := Apply(m, base, version, updates)
 	if err != nil {

@@ -14,14 +14,13 @@ const (
 
 // child is one of the 16 subtrees below a node; the node knows of what kind.
 type child struct {
-	node    *Node   // inner: its node, if that is in memory
 	version Version // inner: where its node is stored
 	hash    Hash    // inner
 	key     Hash    // leaf
 	value   Hash    // leaf: the hash of its value
 }
 
-// node is a [Node] in the form Apply works on. It is large (2 KiB) and
+// node is a [Node] with its children by slot. It is large (2 KiB) and
 // is meant to be reused. Slot i of a bit set is bit i, the lowest being slot 0.
 type node struct {
 	used     uint16 // slots that are not empty
@@ -46,12 +45,6 @@ func (n *node) kind(slot int) kind {
 // touch makes the quarter of a slot be hashed again.
 func (n *node) touch(slot int) { n.known &^= 1 << (slot >> 2) }
 
-func (n *node) setEmpty(slot int) {
-	n.used &^= 1 << slot
-	n.leaves &^= 1 << slot
-	n.touch(slot)
-}
-
 func (n *node) setLeaf(slot int, key, value *Hash) {
 	n.used |= 1 << slot
 	n.leaves |= 1 << slot
@@ -59,18 +52,18 @@ func (n *node) setLeaf(slot int, key, value *Hash) {
 	n.children[slot].key, n.children[slot].value = *key, *value
 }
 
-func (n *node) setInner(slot int, below *Node, hash *Hash) {
+func (n *node) setInner(slot int, version Version, hash *Hash) {
 	n.used |= 1 << slot
 	n.leaves &^= 1 << slot
 	n.touch(slot)
 	c := &n.children[slot]
-	c.node, c.version, c.hash = below, below.key.Version, *hash
+	c.version, c.hash = version, *hash
 }
 
 // open fills n from a node.
 func (n *node) open(from *Node) {
 	n.used, n.leaves, n.known = from.used, from.leaves, from.inner()
-	hashes, under := from.hashes, from.below
+	hashes, versions := from.hashes, from.versions
 	for set := from.used; set != 0; set &= set - 1 {
 		c := &n.children[bits.TrailingZeros16(set)]
 		if from.leaves&(set&-set) != 0 {
@@ -78,8 +71,8 @@ func (n *node) open(from *Node) {
 			hashes = hashes[2:]
 			continue
 		}
-		c.node, c.version, c.hash = under[0].node, under[0].version, hashes[0]
-		hashes, under = hashes[1:], under[1:]
+		c.version, c.hash = versions[0], hashes[0]
+		hashes, versions = hashes[1:], versions[1:]
 	}
 	for set := n.known; set != 0; set &= set - 1 {
 		n.quarter[bits.TrailingZeros8(set)] = hashes[0]
@@ -87,11 +80,10 @@ func (n *node) open(from *Node) {
 	}
 }
 
-// node makes the node to keep of one whose hash has been computed. It leads in memory to those of its children whose versions
-// are not below keep.
-func (n *node) node(key NodeKey, keep Version) *Node {
+// node makes the node to store of one that has the hashes of its quarters.
+func (n *node) node(key NodeKey) *Node {
 	out := newNode(key, n.used, n.leaves)
-	hashes, under := out.hashes, out.below
+	hashes, versions := out.hashes, out.versions
 	for set := n.used; set != 0; set &= set - 1 {
 		c := &n.children[bits.TrailingZeros16(set)]
 		if n.leaves&(set&-set) != 0 {
@@ -99,11 +91,8 @@ func (n *node) node(key NodeKey, keep Version) *Node {
 			hashes = hashes[2:]
 			continue
 		}
-		hashes[0], under[0].version = c.hash, c.version
-		if c.version >= keep {
-			under[0].node = c.node
-		}
-		hashes, under = hashes[1:], under[1:]
+		hashes[0], versions[0] = c.hash, c.version
+		hashes, versions = hashes[1:], versions[1:]
 	}
 	for set := out.inner(); set != 0; set &= set - 1 {
 		hashes[0] = n.quarter[bits.TrailingZeros8(set)]

@@ -3,6 +3,7 @@ package tree
 import (
 	"encoding/binary"
 	"fmt"
+	"slices"
 )
 
 // Leaf is one pair of the set.
@@ -22,30 +23,67 @@ type Proof struct {
 	End *Leaf
 }
 
-// Prove makes the proof that key is, or is not, in the stored version. It fails
-// with [ErrMissing] when the version was never stored or has been pruned.
-func Prove(r Reader, version Version, key Hash) (Proof, error) {
-	var p Proof
-	n, below := new(node), (*Node)(nil)
-	for depth := 0; depth <= maxDepth; depth++ {
-		if below == nil {
-			var err error
-			if below, err = load(r, keyAt(version, depth, &key)); err != nil {
-				return Proof{}, fmt.Errorf("prove %x at version %d: %w", key, version, err)
-			}
-		}
-		n.open(below)
-		end, done := n.descend(nibble(&key, depth), depth == 0, &p)
-		if done {
-			if end.kind == leaf {
-				c := &n.children[end.slot]
-				p.End = &Leaf{Key: c.key, ValueHash: c.value}
-			}
-			return p, nil
-		}
-		version, below = n.children[end.slot].version, n.children[end.slot].node
+// Path is the part of a proof that a [Flat] has in memory. It stays as it is when the tree changes.
+type Path struct {
+	key   Hash
+	proof Proof
+	next  *NodeKey // the stored node in which it continues; nil: the proof is complete
+}
+
+// Path begins the proof that key is, or is not, in the tree. It reads no stored node.
+func (f *Flat) Path(key Hash) Path {
+	p := Path{key: key}
+	l := f.root.link
+	for l.tag() == toFork {
+		sides := &f.forks.at(l.slot()).sides
+		side := bit(&key, len(p.proof.Siblings))
+		p.proof.Siblings = append(p.proof.Siblings, sides[1-side].hash)
+		l = sides[side].link
 	}
-	return Proof{}, fmt.Errorf("prove %x: subtree below depth %d: %w", key, maxDepth, ErrCorrupt)
+
+	switch l.tag() {
+	case toLeaf:
+		p.proof.End = new(*f.leaves.at(l.slot()))
+	case toStored:
+		p.next = new(keyAt(l.version(), len(p.proof.Siblings)/bitsPerNode, &key))
+	}
+	return p
+}
+
+// Prove completes the proof with stored nodes. It fails with [ErrMissing] when the version of the path has been pruned.
+func (p Path) Prove(r Reader) (Proof, error) {
+	if p.next == nil {
+		return p.proof, nil
+	}
+
+	proof := Proof{Siblings: slices.Clone(p.proof.Siblings)}
+	version := p.next.Version
+	n := new(node)
+	for depth := int(p.next.Depth); depth <= maxDepth; depth++ {
+		stored, err := load(r, keyAt(version, depth, &p.key))
+		if err != nil {
+			return Proof{}, fmt.Errorf("prove %x: %w", p.key, err)
+		}
+		n.open(stored)
+
+		end, done := n.descend(nibble(&p.key, depth), depth == 0, &proof)
+		c := &n.children[end.slot]
+		if !done {
+			version = c.version
+			continue
+		}
+		if end.kind == leaf {
+			proof.End = &Leaf{Key: c.key, ValueHash: c.value}
+		}
+		return proof, nil
+	}
+	return Proof{}, fmt.Errorf("prove %x: subtree below depth %d: %w", p.key, maxDepth, ErrCorrupt)
+}
+
+// Prove makes the proof that key is, or is not, in a stored version. It fails with [ErrMissing] when the version was
+// never stored or has been pruned.
+func Prove(r Reader, version Version, key Hash) (Proof, error) {
+	return Path{key: key, next: new(RootKey(version))}.Prove(r)
 }
 
 // descend follows the four bits of slot through the node, adding siblings to p,

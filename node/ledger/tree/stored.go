@@ -3,90 +3,52 @@ package tree
 import (
 	"encoding/binary"
 	"fmt"
-	"maps"
 	"math/bits"
-	"slices"
 )
 
-// Node is a node of a version, in memory. Its contents never change, and all versions that have it share it. It points to those
-// of its children that were in memory when it was made, so that Apply reaches recent changes without reading.
+// Reader is the stored tree: the port through which proofs read nodes.
+type Reader interface {
+	// Get returns the node of a key. For a key that is not stored it returns an
+	// error that is [ErrMissing].
+	Get(key NodeKey) (*Node, error)
+}
+
+// load reads the node named by key.
+func load(r Reader, key NodeKey) (*Node, error) {
+	n, err := r.Get(key)
+	if err != nil {
+		return nil, fmt.Errorf("read tree node %v: %w", key, err)
+	}
+	return n, nil
+}
+
+// Node is a stored node, on its way to or from a store. Its contents never change.
 type Node struct {
 	key    NodeKey
 	used   uint16 // slots that are not empty
 	leaves uint16 // slots that are leaves
-	keep   Version
 	// hashes are those of the children that are not empty, in their order: of a leaf its key and the hash of its value, of an inner
-	// one its hash; then those of the quarters that are inner subtrees. They have no pointers for the garbage collector.
-	hashes []Hash
-	below  []below // the children that are inner, in their order
+	// one its hash; then those of the quarters that are inner subtrees.
+	hashes   []Hash
+	versions []Version // of the children that are inner, in their order
 }
 
-// below is a child that has a node of its own.
-type below struct {
-	version Version // where it is stored
-	node    *Node   // or nil
-}
-
-// nodeOverhead and belowSize are the bytes in memory of a node without children, and of what leads to one.
-const (
-	nodeOverhead = 112
-	belowSize    = 16
-)
-
-// newNode allocates a node with these slots. Most nodes have two or three leaves and nothing else. Their hashes follow them in
-// memory, which saves a cache miss, and an object that each garbage collection would visit.
-func newNode(key NodeKey, used, leaves uint16) (n *Node) {
-	switch count := hashCount(used, leaves); {
-	case count <= 4:
-		both := new(withRoom[[4]Hash])
-		n, both.hashes = &both.Node, both.room[:count]
-	case count <= 6:
-		both := new(withRoom[[6]Hash])
-		n, both.hashes = &both.Node, both.room[:count]
-	default:
-		n = &Node{hashes: make([]Hash, count)}
+// newNode allocates a node with these slots.
+func newNode(key NodeKey, used, leaves uint16) *Node {
+	return &Node{
+		key: key, used: used, leaves: leaves,
+		hashes:   make([]Hash, hashCount(used, leaves)),
+		versions: make([]Version, bits.OnesCount16(used&^leaves)),
 	}
-	n.key, n.used, n.leaves, n.below = key, used, leaves, make([]below, bits.OnesCount16(used&^leaves))
-	return n
-}
-
-type withRoom[R any] struct {
-	Node
-	room R
 }
 
 // Key names the node.
 func (n *Node) Key() NodeKey { return n.key }
 
-// Size is about how many bytes of memory the node takes, without those it leads to.
+// Size is an upper bound of the bytes of the node's key and stored form.
 func (n *Node) Size() int64 {
-	return nodeOverhead + int64(len(Hash{}))*int64(cap(n.hashes)) + belowSize*int64(len(n.below))
+	return int64(MaxNodeKeySize + nodeHeadSize + len(Hash{})*len(n.hashes) + binary.MaxVarintLen64*len(n.versions))
 }
-
-// Since returns the nodes of a root's tree that version from and later ones made, in the order of their keys. They must be in memory: see
-// [Node.Keep].
-func (n *Node) Since(from Version) []*Node {
-	byVersion := map[Version][]*Node{}
-	queue := []*Node{n}
-	for i := 0; i < len(queue); i++ { // breadth first, which is by depth and path
-		next := queue[i]
-		byVersion[next.key.Version] = append(byVersion[next.key.Version], next)
-		for _, b := range next.below {
-			if b.version >= from {
-				queue = append(queue, b.node)
-			}
-		}
-	}
-	sorted := queue[:0]
-	for _, v := range slices.Sorted(maps.Keys(byVersion)) {
-		sorted = append(sorted, byVersion[v]...)
-	}
-	return sorted
-}
-
-// Keep sets, for the root of a version, to which children the nodes that Apply makes on it point in memory: to those of version from
-// and later ones. The others can be read. At first that is 0. Call it before the root is shared.
-func (n *Node) Keep(from Version) { n.keep = from }
 
 // inner returns the quarters that are inner subtrees, as a set of bits.
 func (n *Node) inner() uint8 { return innerQuarters(n.used, n.leaves) }
@@ -99,6 +61,9 @@ func hashCount(used, leaves uint16) int {
 // nodeFormat is the first byte of every stored node.
 const nodeFormat = 1
 
+// nodeHeadSize is the bytes of a stored node before its children.
+const nodeHeadSize = 5
+
 // AppendTo appends the stored form of a node:
 //
 //	format (1 byte) ‖ slots in use (16 bits, slot 0 lowest) ‖ slots that are leaves
@@ -110,16 +75,16 @@ func (n *Node) AppendTo(b []byte) []byte {
 	b = append(b, nodeFormat)
 	b = binary.BigEndian.AppendUint16(b, n.used)
 	b = binary.BigEndian.AppendUint16(b, n.leaves)
-	hashes, under := n.hashes, n.below
+	hashes, versions := n.hashes, n.versions
 	for set := n.used; set != 0; set &= set - 1 {
 		if n.leaves&(set&-set) != 0 {
 			b = append(append(b, hashes[0][:]...), hashes[1][:]...)
 			hashes = hashes[2:]
 			continue
 		}
-		b = binary.AppendUvarint(b, n.key.Version-under[0].version)
+		b = binary.AppendUvarint(b, n.key.Version-versions[0])
 		b = append(b, hashes[0][:]...)
-		hashes, under = hashes[1:], under[1:]
+		hashes, versions = hashes[1:], versions[1:]
 	}
 	for i := range hashes {
 		b = append(b, hashes[i][:]...)
@@ -130,19 +95,19 @@ func (n *Node) AppendTo(b []byte) []byte {
 // Decode reads the stored bytes of the node named by key, and keeps nothing of them. It fails with [ErrCorrupt] on anything that
 // AppendTo cannot have written.
 func Decode(key NodeKey, b []byte) (*Node, error) {
-	if len(b) < 5 || b[0] != nodeFormat {
+	if len(b) < nodeHeadSize || b[0] != nodeFormat {
 		return nil, fmt.Errorf("node %v: not a node of format %d: %w", key, nodeFormat, ErrCorrupt)
 	}
 	n := &Node{key: key, used: binary.BigEndian.Uint16(b[1:]), leaves: binary.BigEndian.Uint16(b[3:])}
 	if n.leaves&^n.used != 0 || key.Depth > 0 && (n.used == 0 || n.used == n.leaves && n.used&(n.used-1) == 0) {
 		return nil, fmt.Errorf("node %v: slots %016b with leaves %016b cannot be: %w", key, n.used, n.leaves, ErrCorrupt)
 	}
-	b = b[5:]
+	b = b[nodeHeadSize:]
 	if len(b) < 33*bits.OnesCount16(n.used) {
 		return nil, truncated(key)
 	}
 	n.hashes = make([]Hash, 0, hashCount(n.used, n.leaves))
-	n.below = make([]below, 0, bits.OnesCount16(n.used&^n.leaves))
+	n.versions = make([]Version, 0, bits.OnesCount16(n.used&^n.leaves))
 	for set := n.used; set != 0; set &= set - 1 {
 		if n.leaves&(set&-set) != 0 {
 			if len(b) < 64 {
@@ -156,7 +121,8 @@ func Decode(key NodeKey, b []byte) (*Node, error) {
 		if size != uvarintSize(age) || len(b) < size+32 || age > key.Version {
 			return nil, truncated(key)
 		}
-		n.hashes, n.below = append(n.hashes, Hash(b[size:size+32])), append(n.below, below{version: key.Version - age})
+		n.hashes = append(n.hashes, Hash(b[size:size+32]))
+		n.versions = append(n.versions, key.Version-age)
 		b = b[size+32:]
 	}
 	for len(n.hashes) < cap(n.hashes) {

@@ -323,7 +323,7 @@ func (t *turn) forge(d body) *chain.Block {
 		}
 		h.VRFProof, seed = slices.Clone(proof[:]), stake.NextSeed(v.Seed, beta[:])
 	}
-	out, err := ledger.Apply(t.Store.StateReader(), t.Store.TreeReader(), ledger.Input{
+	out, err := ledger.Apply(t.Store.StateReader(), t.Store.Tree(), ledger.Input{
 		Genesis: t.GenesisHash, Height: h.Height, Round: h.Round, Time: h.Time, Forger: h.Forger, Seed: seed, Txs: d.txs, Certificate: b.Certificate,
 		Decoded: unchecked, Refused: func(int, error) {},
 	})
