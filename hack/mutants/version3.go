@@ -121,7 +121,7 @@ var version3 = slices.Concat(
 			"A few large deals keep every block below minTxs."},
 	)),
 	judgedBy("node/store CachedAccount", breaks("Units move only by agreement",
-		Bug{"v3-cache-forgets-serial", "node/store Store.CachedAccounts", `a.Serial`, `0`,
+		Bug{"v3-cache-forgets-serial", "node/store Store.CachedAccounts", `found(a, b)`, `found(a, ledger.Account{Balance: b.Balance, Nonce: b.Nonce})`,
 			"A replaced key pays again while its account is cached."},
 	)),
 	judgedBy("node/store FuzzParties", breaks("Assets are conserved",

@@ -18,7 +18,10 @@ type Cache[K comparable, V any] struct {
 	used   []uint64 // a bit for each entry: used since the hand passed
 	n      int      // entries
 	hand   int
-	read   entry[K, V] // by prefetch, so that the compiler keeps its reads
+
+	// What prefetch has read, so that the compiler keeps its reads.
+	read     entry[K, V]
+	readLink link
 }
 
 // perChunk is how many entries are allocated at once: the number of bits in a word of Cache.used.
@@ -40,15 +43,20 @@ func New[K comparable, V any](room int) *Cache[K, V] {
 	return &Cache[K, V]{room: min(max(room, 1), 1<<29), seed: maphash.MakeSeed(), index: make([]link, 2)}
 }
 
-// Get returns the value of a key, or nil. It is valid until the next Put.
-func (c *Cache[K, V]) Get(key K) *V { return c.get(key, c.hash(key)) }
+// Slot is the position of an entry plus one; 0 is none. An entry keeps its slot until it is replaced.
+type Slot = uint32
 
-func (c *Cache[K, V]) get(key K, hash uint32) *V {
-	l := c.index[c.find(key, hash)]
-	if l.number == 0 {
+// Get returns the value of a key, or nil. It is valid until the next Put.
+func (c *Cache[K, V]) Get(key K) *V { return c.use(c.search(key, c.hash(key))) }
+
+func (c *Cache[K, V]) search(key K, hash uint32) Slot { return c.index[c.find(key, hash)].number }
+
+// use returns the value in a slot, nil for none, and marks it as used.
+func (c *Cache[K, V]) use(slot Slot) *V {
+	if slot == 0 {
 		return nil
 	}
-	i := int(l.number - 1)
+	i := int(slot - 1)
 	c.used[i/perChunk] |= 1 << (i % perChunk)
 	return &c.entry(i).value
 }
@@ -69,27 +77,54 @@ const group = 64
 
 // GetAll is Get for n keys, at about a third of the time for each. visit may call Put.
 func (c *Cache[K, V]) GetAll(n int, key func(i int) K, visit func(i int, value *V)) {
+	c.GetAllAt(n, func(i int) (K, Slot) { return key(i), 0 }, func(i int, _ Slot, value *V) { visit(i, value) })
+}
+
+// GetAllAt is GetAll for keys that come with the slot in which they were seen last, or 0. It searches only for a key that
+// is not in that slot, so any slot gives the right value. visit also gets the slot that the key has now.
+func (c *Cache[K, V]) GetAllAt(n int, key func(i int) (K, Slot), visit func(i int, slot Slot, value *V)) {
+	var keys [group]K
+	var links [group]link
 	for from := 0; from < n; from += group {
-		links := make([]link, 0, group)
-		for i := from; i < min(from+group, n); i++ {
-			links = append(links, link{hash: c.hash(key(i))})
+		size := min(group, n-from)
+		for i := range size {
+			var slot Slot
+			keys[i], slot = key(from + i)
+			if slot == 0 || slot > Slot(c.n) {
+				links[i] = link{hash: c.hash(keys[i])}
+			} else {
+				links[i] = link{number: slot}
+			}
 		}
-		c.prefetch(links)
-		for i, l := range links {
-			visit(from+i, c.get(key(from+i), l.hash))
+		c.prefetch(links[:size])
+
+		for i, l := range links[:size] {
+			slot := l.number
+			if slot == 0 || c.entry(int(slot-1)).key != keys[i] {
+				slot = c.search(keys[i], c.hash(keys[i]))
+			}
+			visit(from+i, slot, c.use(slot))
 		}
 	}
 }
 
-// prefetch reads the entries with some hashes. The reads within each loop do not depend on each other, so the CPU overlaps them.
+// prefetch reads the entries of some links. For a link without a number it first takes that of an entry with its hash. The
+// reads within each loop do not depend on each other, so the CPU overlaps them.
 func (c *Cache[K, V]) prefetch(links []link) {
-	for i, l := range links {
-		links[i].number = c.index[c.wrap(l.hash)].number
+	for _, l := range links {
+		if l.number == 0 {
+			c.readLink = c.index[c.wrap(l.hash)]
+		}
 	}
 	for i, l := range links {
-		for at := c.wrap(l.hash); links[i].number != 0 && c.index[at].hash != l.hash; links[i].number = c.index[at].number {
+		if l.number != 0 {
+			continue
+		}
+		at := c.wrap(l.hash)
+		for c.index[at].number != 0 && c.index[at].hash != l.hash {
 			at = c.wrap(at + 1)
 		}
+		links[i].number = c.index[at].number
 	}
 	for _, l := range links {
 		if l.number != 0 {

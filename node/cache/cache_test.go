@@ -79,3 +79,44 @@ func TestKeysInUseStayWhileOthersComeAndGo(t *testing.T) {
 		t.Error("the oldest unused key is still there")
 	}
 }
+
+// Slots are hints from an earlier time: entries may have been replaced since, also during the call.
+func TestAnySlotGivesTheValueOfTheKey(t *testing.T) {
+	t.Parallel()
+	rapid.Check(t, func(t *rapid.T) {
+		c := New[int, int](rapid.IntRange(1, 100).Draw(t, "room"))
+		keys := rapid.SliceOfN(rapid.IntRange(0, 150), 1, 200).Draw(t, "keys")
+		slots := rapid.SliceOfN(rapid.Uint32Range(0, 120), len(keys), len(keys)).Draw(t, "slots")
+
+		for range 3 {
+			c.GetAllAt(len(keys), func(i int) (int, Slot) { return keys[i], slots[i] }, func(i int, slot Slot, value *int) {
+				if want := c.Get(keys[i]); value != want || (slot == 0) != (want == nil) {
+					t.Fatalf("key %d with slot %d: entry %p in slot %d, want %p", keys[i], slots[i], value, slot, want)
+				}
+				if value == nil {
+					c.Put(keys[i], i)
+					return
+				}
+				slots[i] = slot
+			})
+		}
+	})
+}
+
+func TestAKeyInItsSlotTakesNoSearch(t *testing.T) {
+	t.Parallel()
+	c := New[int, int](1000)
+	for key := range 1000 {
+		c.Put(key, -key)
+	}
+	slots := make([]Slot, 1000)
+	key := func(i int) (int, Slot) { return i, slots[i] }
+	c.GetAllAt(len(slots), key, func(i int, slot Slot, _ *int) { slots[i] = slot })
+
+	clear(c.index) // no search can find anything now
+	c.GetAllAt(len(slots), key, func(i int, _ Slot, value *int) {
+		if value == nil || *value != -i {
+			t.Fatalf("key %d was not found in slot %d", i, slots[i])
+		}
+	})
+}

@@ -25,12 +25,10 @@ type Input struct {
 	Evidence [][]byte   // encodings of chain.Evidence
 	// Certificate is that of the parent; nil at height 1.
 	Certificate *chain.Certificate
-	// Decoded returns the transaction of these signed bytes and its id, if it was
-	// decoded and all its signatures verified at admission. Nil: none was.
-	Decoded func(signed []byte) (*chain.SignedTx, chain.Hash, bool)
-	// Cached, if set, calls found for any of some accounts that exist, with exactly
-	// the values that the Reader has. Which ones does not change the outcome.
-	Cached func(some []chain.Address, found func(i int, balance, nonce, serial uint64))
+	// Decoded returns the transaction of these signed bytes, if it was admitted. Nil: none was.
+	Decoded func(signed []byte) (Admitted, bool)
+	// Cached may be nil. Which accounts it has does not change the outcome.
+	Cached AccountCache
 	// Sets caches decoded validator sets; nil: no cache.
 	Sets *stake.SetCache
 	// Signatures caches valid signatures; nil: no cache.
@@ -72,7 +70,8 @@ type Outcome struct {
 	Results chain.Hash // Merkle root over the results
 	TxIDs   []chain.Hash
 	Txs     []*chain.SignedTx
-	Changes []KV // values to write, ascending by key
+	Changes []KV   // values to write, ascending by key
+	Slots   []Slot // of the accounts, which are the first of Changes
 	Tree    *tree.Delta
 	Payouts Payouts
 	Income  uint64 // fees and reward, which the forger and its stakers share
@@ -149,6 +148,7 @@ func Apply(r Reader, t Tree, in Input) (*Outcome, error) {
 // try applies one transaction. If the block continues without a refused one, its
 // changes are undone.
 func (x *execution) try(t openTx) error {
+	x.state.parties = t.places
 	if x.in.Refused == nil {
 		return x.tx(t)
 	}
@@ -286,10 +286,11 @@ func (x *execution) finish(t Tree, txs []*chain.SignedTx) (*Outcome, error) {
 		return nil, err
 	}
 	out := &Outcome{
-		Results: chain.MerkleRoot(x.results), TxIDs: x.ids, Txs: txs, Changes: x.state.changes(), Payouts: x.payouts,
+		Results: chain.MerkleRoot(x.results), TxIDs: x.ids, Txs: txs, Payouts: x.payouts,
 		Income: x.income, System: x.system, Params: x.later, Next: next, others: x.others,
 		Pending: x.sets[len(x.sets)-1].From > x.in.Height+1,
 	}
+	out.Changes, out.Slots = x.state.changes()
 	root, delta, err := t.Apply(x.in.Height-1, x.in.Height, updates(out.Changes))
 	if err != nil {
 		return nil, fmt.Errorf("block %d: update the state tree: %w", x.in.Height, err)

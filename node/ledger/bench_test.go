@@ -47,9 +47,9 @@ func BenchmarkApply(b *testing.B) {
 			b.Run(fmt.Sprintf("txs=%d/seen=%v", n, seen), func(b *testing.B) {
 				in := w.input(txs...)
 				if seen {
-					in.Decoded = func(raw []byte) (*chain.SignedTx, chain.Hash, bool) {
+					in.Decoded = func(raw []byte) (Admitted, bool) {
 						tx := opened[string(raw)]
-						return tx, tx.Tx.ID(), true
+						return Admitted{Tx: tx, ID: tx.Tx.ID()}, true
 					}
 				}
 				b.ReportAllocs()

@@ -61,7 +61,8 @@ func FromGenesis(g *chain.Genesis) (*Outcome, error) {
 	if g.Params.Version() > 1 {
 		state.put(UnbondingKey(), Unbonding{MarkTime: g.Time})
 	}
-	out := &Outcome{Changes: state.changes(), System: sys, Params: g.Params, Next: set}
+	out := &Outcome{System: sys, Params: g.Params, Next: set}
+	out.Changes, out.Slots = state.changes()
 	out.State, out.Tree, err = tree.NewFlat(nil).Apply(tree.NoVersion, 0, updates(out.Changes))
 	if err != nil {
 		return nil, fmt.Errorf("genesis: %w", err)

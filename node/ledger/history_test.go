@@ -198,12 +198,12 @@ func (h *history) inputOf(b *chain.Block) Input {
 	return Input{
 		Genesis: h.hash, Version: x.Version, Height: x.Height, Round: x.Round, Time: x.Time, Forger: x.Forger, Seed: seed,
 		Txs: b.Txs, Evidence: b.Evidence, Certificate: b.Certificate,
-		Decoded: func(raw []byte) (*chain.SignedTx, chain.Hash, bool) { // nothing is signed
+		Decoded: func(raw []byte) (Admitted, bool) { // nothing is signed
 			tx, err := chain.DecodeTx(raw)
 			if err != nil {
-				return nil, chain.Hash{}, false
+				return Admitted{}, false
 			}
-			return tx, tx.Tx.ID(), true
+			return Admitted{Tx: tx, ID: tx.Tx.ID()}, true
 		},
 	}
 }

@@ -112,12 +112,12 @@ func TestHoleTransactionsInABlockNotSignatureChecked(t *testing.T) {
 	good, bad := w.transfer(people[4], people[5], 1), w.transfer(people[6], people[5], 1)
 	bad[len(bad)-1] ^= 1
 	in := w.input(good, bad)
-	in.Decoded = func(raw []byte) (*chain.SignedTx, chain.Hash, bool) {
+	in.Decoded = func(raw []byte) (Admitted, bool) {
 		tx, err := chain.DecodeTx(raw)
 		if err != nil || !bytes.Equal(raw, good) {
-			return nil, chain.Hash{}, false
+			return Admitted{}, false
 		}
-		return tx, tx.Tx.ID(), true
+		return Admitted{Tx: tx, ID: tx.Tx.ID()}, true
 	}
 	_, err := w.apply(in)
 	wantError(t, err, "transaction 1: the signature is not of")

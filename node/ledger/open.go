@@ -11,6 +11,10 @@ type openTx struct {
 	signed *chain.SignedTx
 	id     chain.Hash
 	size   int
+
+	// Of its sender and its receiver.
+	slots  [2]Slot
+	places [2]int // in the overlay of the block, if they were cached
 }
 
 // openTxs decodes the transactions of a block and verifies, in one batch, every signature and approval that was not
@@ -26,8 +30,8 @@ func openTxs(in Input) ([]openTx, error) {
 	var origins []origin // of the signatures in the batch
 	for i, raw := range in.Txs {
 		if in.Decoded != nil {
-			if tx, id, ok := in.Decoded(raw); ok {
-				txs[i] = openTx{tx, id, len(raw)}
+			if known, ok := in.Decoded(raw); ok {
+				txs[i] = openTx{signed: known.Tx, id: known.ID, size: len(raw), slots: [2]Slot{known.From, known.To}}
 				continue
 			}
 		}
@@ -36,7 +40,7 @@ func openTxs(in Input) ([]openTx, error) {
 		if err != nil {
 			return nil, &TxError{Index: i, Err: err}
 		}
-		txs[i] = openTx{tx, tx.Tx.ID(), len(raw)}
+		txs[i] = openTx{signed: tx, id: tx.Tx.ID(), size: len(raw)}
 		tx.EachSignature(in.Genesis, txs[i].id, func(by chain.Signer, message []byte, signature chain.Signature) {
 			batch.Add(by.Key, message, signature)
 			origins = append(origins, origin{i, by.Key})
@@ -56,11 +60,11 @@ func (x *execution) preload(txs []openTx) {
 		return
 	}
 
-	parties := make([]chain.Address, 0, 2*len(txs))
+	parties := make([]Party, 0, 2*len(txs))
 	for _, tx := range txs {
-		parties = append(parties, tx.signed.Tx.From, tx.signed.Tx.To)
+		parties = append(parties, Party{tx.signed.Tx.From, tx.slots[0]}, Party{tx.signed.Tx.To, tx.slots[1]})
 	}
-	x.in.Cached(parties, func(i int, balance, nonce, serial uint64) {
-		x.state.own(parties[i], Account{Balance: balance, Nonce: nonce, Serial: serial})
+	x.in.Cached(parties, func(i int, a Account) {
+		txs[i/2].places[i%2] = x.state.own(parties[i], a)
 	})
 }

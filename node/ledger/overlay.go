@@ -21,11 +21,13 @@ type overlay struct {
 	changed map[string][]byte     // but for accounts
 	index   map[chain.Address]int // in accounts
 	account []ownAccount
+	parties [2]int // where the sender and the receiver of the current transaction probably are in account
 }
 
 // ownAccount is an account that a block has changed, or read in advance.
 type ownAccount struct {
 	address chain.Address
+	slot    Slot
 	changed bool
 	Account
 }
@@ -48,7 +50,7 @@ func (o *overlay) clear() {
 // Get makes the overlay a [Reader].
 func (o *overlay) Get(key []byte) ([]byte, error) {
 	if a, ok := accountOf(key); ok {
-		if i, ok := o.index[a]; ok {
+		if i, ok := o.find(a); ok {
 			return o.account[i].encode(nil), nil
 		}
 	} else if v, ok := o.changed[string(key)]; ok {
@@ -73,7 +75,7 @@ func (o *overlay) putHolding(a chain.Address, asset chain.AssetID, h Holding) {
 
 // getAccount is [findAccount] without encoding and decoding.
 func (o *overlay) getAccount(a chain.Address) (acc Account, found bool, err error) {
-	if i, ok := o.index[a]; ok {
+	if i, ok := o.find(a); ok {
 		return o.account[i].Account, true, nil
 	}
 	if below, ok := o.base.(*overlay); ok {
@@ -82,16 +84,32 @@ func (o *overlay) getAccount(a chain.Address) (acc Account, found bool, err erro
 	return findAccount(o.base, a)
 }
 
-func (o *overlay) putAccount(a chain.Address, acc Account) { *o.own(a, acc) = ownAccount{a, true, acc} }
+func (o *overlay) putAccount(a chain.Address, acc Account) {
+	own := &o.account[o.own(Party{Address: a}, acc)]
+	own.Account = acc
+	own.changed = true
+}
 
-// own returns the overlay's record of an account. If there is none yet, it adds acc as an unchanged one.
-func (o *overlay) own(a chain.Address, acc Account) *ownAccount {
-	i, ok := o.index[a]
-	if !ok {
-		i, o.index[a] = len(o.account), len(o.account)
-		o.account = append(o.account, ownAccount{a, false, acc})
+// find returns the place of an account in the overlay. The parties of the current transaction take no search.
+func (o *overlay) find(a chain.Address) (place int, found bool) {
+	for _, place := range o.parties {
+		if place < len(o.account) && o.account[place].address == a {
+			return place, true
+		}
 	}
-	return &o.account[i]
+	place, found = o.index[a]
+	return place, found
+}
+
+// own returns the place of an account in the overlay. If it has none yet, it adds acc as an unchanged one.
+func (o *overlay) own(p Party, acc Account) int {
+	place, found := o.find(p.Address)
+	if !found {
+		place = len(o.account)
+		o.index[p.Address] = place
+		o.account = append(o.account, ownAccount{address: p.Address, slot: p.Slot, Account: acc})
+	}
+	return place
 }
 
 // merge adds the changes of another overlay, which has read nothing in advance.
@@ -103,19 +121,22 @@ func (o *overlay) merge(of *overlay) {
 }
 
 // changes lists what was written, in the order of the keys. Accounts come first: no other key begins with a lower letter.
-func (o *overlay) changes() []KV {
+// It also returns their slots.
+func (o *overlay) changes() ([]KV, []Slot) {
+	slots := make([]Slot, 0, len(o.account))
 	out := make([]KV, 0, len(o.changed)+len(o.account))
 	keys, values := make([]byte, 0, len(o.account)*(1+len(chain.Address{}))), make([]byte, 0, len(o.account)*maxAccountBytes)
 	for _, r := range o.sorted() {
 		a, k, v := &o.account[r.place], len(keys), len(values)
 		keys = append(append(keys, accountPrefix), a.address[:]...)
 		values = a.encode(values)
+		slots = append(slots, a.slot)
 		out = append(out, KV{Key: keys[k:len(keys):len(keys)], Value: values[v:len(values):len(values)]})
 	}
 	for _, k := range slices.Sorted(maps.Keys(o.changed)) {
 		out = append(out, KV{Key: []byte(k), Value: o.changed[k]})
 	}
-	return out
+	return out, slots
 }
 
 // ref points to an account of an overlay.

@@ -124,10 +124,11 @@ func (w *world) apply(in Input) (*Outcome, error) {
 		plain.Refused = func(int, error) {}
 	}
 	want, wantErr := Apply(w, w.tree, plain)
-	in.Cached = func(some []chain.Address, found func(i int, balance, nonce, serial uint64)) {
-		for i, address := range some {
+	in.Cached = func(some []Party, found func(i int, a Account)) {
+		for i, party := range some {
+			address := party.Address
 			if a := new(Account); (uint64(address[0])+in.Height)%2 == 0 && a.Decode(w.values[string(AccountKey(address))]) {
-				found(i, a.Balance, a.Nonce, a.Serial)
+				found(i, *a)
 			}
 		}
 	}

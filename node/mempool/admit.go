@@ -138,7 +138,7 @@ func (p *Pool) sender(tx *Tx) (a *account, err error) {
 	decided := tx.precheckedAt.sender
 	outdated := tx.precheckedAt.height != p.height
 	if known || outdated {
-		if decided, err = p.readAccount(tx.Body.From); err != nil {
+		if decided, err = p.readAgain(tx.Body.From, tx.fromSlot); err != nil {
 			return nil, err
 		}
 	}
@@ -152,6 +152,7 @@ func (p *Pool) sender(tx *Tx) (a *account, err error) {
 		a = newAccount(tx.Body.From)
 		a.nonce = decided.Nonce
 	}
+	a.slot = tx.fromSlot
 	if a.nonce != decided.Nonce {
 		p.advance(a, decided.Nonce, false)
 	}

@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"github.com/posnet/posnet/node/chain"
+	"github.com/posnet/posnet/node/ledger"
 	"github.com/posnet/posnet/node/mempool"
 )
 
@@ -255,10 +256,12 @@ func TestACachedAccountDoesNotVouchForAnother(t *testing.T) {
 	state := newModel()
 	state.balance[ann.addr], state.balance[bob.addr], state.nonce[bob.addr] = 1000, 50, 4
 	p := newPool(t, state, func(c *mempool.Config) {
-		c.Cached = func(some []chain.Address, found func(i int, balance, nonce, serial uint64)) {
-			for i, a := range some {
+		c.Cached = func(some []ledger.Party, found func(i int, a ledger.Account)) {
+			for i := range some {
+				a := some[i].Address
 				if state.balance[a] > 0 {
-					found(i, state.balance[a], state.nonce[a], 0)
+					some[i].Slot = 1
+					found(i, ledger.Account{Balance: state.balance[a], Nonce: state.nonce[a]})
 				}
 			}
 		}

@@ -88,12 +88,14 @@ func (m *market) must(err error) {
 }
 
 // cached knows each account at every other height.
-func (m *market) cached(some []chain.Address, found func(i int, balance, nonce, serial uint64)) {
-	for i, addr := range some {
+func (m *market) cached(some []ledger.Party, found func(i int, a ledger.Account)) {
+	for i := range some {
+		addr := some[i].Address
 		var a ledger.Account
 		exists := a.Decode(m.values[string(ledger.AccountKey(addr))])
 		if exists && (uint64(addr[0])+m.last.System.Height)%2 == 0 {
-			found(i, a.Balance, a.Nonce, a.Serial)
+			some[i].Slot = 1
+			found(i, a)
 		}
 	}
 }

@@ -28,8 +28,8 @@ type Config struct {
 	// block counts.
 	Now   func() uint64
 	State ledger.Reader // the decided state
-	// Cached, if set, calls found for those of some accounts that exist in State and are at hand.
-	Cached     func(some []chain.Address, found func(i int, balance, nonce, serial uint64))
+	// Cached, if set, has those accounts of State that are at hand.
+	Cached     ledger.AccountCache
 	PublicKeys *keys.SignatureCache // public keys found good before, which the pool adds to; nil: check all
 	// Signatures are those of transactions found good before, which the pool adds to. Only pools of one process that share it
 	// gain from it: a pool knows what it admitted. Nil: check all.

@@ -32,18 +32,22 @@ func (p *Pool) readCached(results []Result) {
 	if p.cfg.Cached == nil {
 		return
 	}
-	txs, parties := make([]*Tx, 0, chunkSize), make([]chain.Address, 0, 2*len(results))
+
+	txs := make([]*Tx, 0, chunkSize)
+	parties := make([]ledger.Party, 0, 2*len(results))
 	for _, r := range results {
 		if r.Err == nil {
-			txs, parties = append(txs, r.Tx), append(parties, r.Tx.Body.From, r.Tx.Body.To)
+			txs = append(txs, r.Tx)
+			parties = append(parties, ledger.Party{Address: r.Tx.Body.From}, ledger.Party{Address: r.Tx.Body.To})
 		}
 	}
-	p.cfg.Cached(parties, func(i int, balance, nonce, serial uint64) {
+
+	p.cfg.Cached(parties, func(i int, a ledger.Account) {
 		if tx := txs[i/2]; i%2 == 0 {
-			tx.fromExists = true
-			tx.precheckedAt.sender = ledger.Account{Balance: balance, Nonce: nonce, Serial: serial}
+			tx.fromExists, tx.fromSlot = true, parties[i].Slot
+			tx.precheckedAt.sender = a
 		} else {
-			tx.toExists = true
+			tx.toExists, tx.toSlot = true, parties[i].Slot
 		}
 	})
 }
@@ -111,6 +115,20 @@ func (p *Pool) checkState(tx *Tx) error {
 		return nil
 	}
 	return p.cfg.Check(tx.Body)
+}
+
+// readAgain is readAccount for an account that was in a slot of the cache before, or 0.
+func (p *Pool) readAgain(addr chain.Address, slot ledger.Slot) (ledger.Account, error) {
+	if slot == 0 {
+		return p.readAccount(addr)
+	}
+
+	var cached *ledger.Account
+	p.cfg.Cached([]ledger.Party{{Address: addr, Slot: slot}}, func(_ int, a ledger.Account) { cached = &a })
+	if cached == nil {
+		return p.readAccount(addr)
+	}
+	return *cached, nil
 }
 
 func (p *Pool) readAccount(addr chain.Address) (ledger.Account, error) {

@@ -7,6 +7,7 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/posnet/posnet/node/chain"
+	"github.com/posnet/posnet/node/ledger"
 	"github.com/posnet/posnet/node/mempool"
 )
 
@@ -32,10 +33,12 @@ func TestAPoolHoldsItsPromisesWhateverHappens(t *testing.T) {
 		p, err := mempool.New(mempool.Config{
 			Genesis: genesis, Params: params(), State: state,
 			MaxTxs: smallTxs, MaxPerAccount: smallPerAccount, MaxBytes: smallBytes,
-			Cached: func(some []chain.Address, found func(i int, balance, nonce, serial uint64)) {
-				for i, a := range some {
+			Cached: func(some []ledger.Party, found func(i int, a ledger.Account)) {
+				for i := range some {
+					a := some[i].Address
 					if state.balance[a]%2 == 1 { // so that each account is cached at some times only
-						found(i, state.balance[a], state.nonce[a], 0)
+						some[i].Slot = 1
+						found(i, ledger.Account{Balance: state.balance[a], Nonce: state.nonce[a]})
 					}
 				}
 			},

@@ -6,6 +6,7 @@ import (
 	"math"
 
 	"github.com/posnet/posnet/node/chain"
+	"github.com/posnet/posnet/node/ledger"
 )
 
 // blockOverhead is what a transaction adds to a block beyond its bytes: the head of a CBOR byte string of up to
@@ -115,16 +116,16 @@ func (p *Pool) Executable() int {
 	return p.ready
 }
 
-// Decoded returns the decoded transaction of these signed bytes, and its id, if the pool holds exactly them. Its signatures are
+// Decoded returns the decoded transaction of these signed bytes, if the pool holds exactly them. Its signatures are
 // verified, so that executing a block need not do it again. Change nothing in it.
-func (p *Pool) Decoded(raw []byte) (*chain.SignedTx, chain.Hash, bool) {
+func (p *Pool) Decoded(raw []byte) (ledger.Admitted, bool) {
 	id := chain.Sum(chain.BodyOf(raw))
 	p.mu.RLock()
 	defer p.mu.RUnlock()
 	if tx := p.byID[id]; tx != nil && bytes.Equal(tx.Raw, raw) {
-		return tx.signed, id, true
+		return ledger.Admitted{Tx: tx.signed, ID: id, From: tx.fromSlot, To: tx.toSlot}, true
 	}
-	return nil, chain.Hash{}, false
+	return ledger.Admitted{}, false
 }
 
 // NextNonce returns the nonce of the next transaction of addr: after the decided ones and those that wait without a gap.

@@ -6,6 +6,7 @@ import (
 
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/keys"
+	"github.com/posnet/posnet/node/ledger"
 )
 
 // verify refuses the transactions of results that have a wrong signature, or a key that cannot be used.
@@ -116,11 +117,11 @@ func (p *Pool) checkReceiverKeys(results []Result) {
 func (p *Pool) checkCredits(credits []credit) error {
 	var exists [chain.MaxParts]bool // so the ledger has checked the key
 	if p.cfg.Cached != nil {
-		receivers := make([]chain.Address, len(credits))
+		receivers := make([]ledger.Party, len(credits))
 		for part, c := range credits {
-			receivers[part] = c.to
+			receivers[part].Address = c.to
 		}
-		p.cfg.Cached(receivers, func(part int, _, _, _ uint64) { exists[part] = true })
+		p.cfg.Cached(receivers, func(part int, _ ledger.Account) { exists[part] = true })
 	}
 
 	for part, c := range credits {

@@ -25,7 +25,8 @@ type Tx struct {
 	ticket      bool // its nonce is a ticket, and the chain has version 3
 	included    bool // in the block that Committed was called for
 
-	fromExists, toExists bool // they were cached at the precheck, so the ledger has checked their keys
+	fromExists, toExists bool        // they were cached at the precheck, so the ledger has checked their keys
+	fromSlot, toSlot     ledger.Slot // where they were cached
 	precheckedAt         snapshot
 }
 

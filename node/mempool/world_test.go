@@ -139,7 +139,8 @@ func nonces(txs []*mempool.Tx) []uint64 {
 
 // opened reports whether the pool says that it knows these bytes. What it then gives must be what they say.
 func opened(t interface{ Errorf(string, ...any) }, p *mempool.Pool, raw []byte) bool {
-	tx, id, ok := p.Decoded(raw)
+	held, ok := p.Decoded(raw)
+	tx, id := held.Tx, held.ID
 	if ok && (id != tx.Tx.ID() || string(chain.Encode(tx)) != string(raw)) {
 		t.Errorf("the pool gives another transaction for %x", raw)
 	}

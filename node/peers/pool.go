@@ -50,7 +50,7 @@ func isHeld(pool *mempool.Pool, raw []byte, err error) bool {
 	if !ok || refusal.Code != chain.RefusedDuplicate {
 		return false
 	}
-	_, _, held := pool.Decoded(raw)
+	_, held := pool.Decoded(raw)
 	return held
 }
 

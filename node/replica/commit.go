@@ -49,7 +49,7 @@ func (r *Replica) write(b *chain.Block, raw []byte, hash chain.Hash, cert *chain
 	return r.cfg.Store.Commit(store.Commit{
 		Height: b.Header.Height, BlockHash: hash, Block: raw, Certificate: chain.Encode(cert),
 		TxIDs: out.TxIDs, State: out.Changes, Local: append(r.drawRecords(len(raw)), DecisionRecords(out.Txs)...), Tree: out.Tree,
-		Payouts: out.Payouts,
+		Slots: out.Slots, Payouts: out.Payouts,
 	})
 }
 

@@ -135,9 +135,9 @@ func (w *payers) block(n int) {
 	}
 	out, err := ledger.Apply(r.cfg.Store.StateReader(), r.cfg.Store.Tree(), ledger.Input{
 		Genesis: r.genesis, Height: h.Height, Time: h.Time, Forger: h.Forger, Seed: stake.NextSeed(r.tip.seed, h.VRFProof), Txs: raws, Sets: &r.sets,
-		Decoded: func(signed []byte) (*chain.SignedTx, chain.Hash, bool) {
+		Decoded: func(signed []byte) (ledger.Admitted, bool) {
 			tx := opened[string(signed)]
-			return tx, tx.Tx.ID(), true
+			return ledger.Admitted{Tx: tx, ID: tx.Tx.ID()}, true
 		},
 	})
 	w.must(err)

@@ -31,8 +31,9 @@ type Commit struct {
 	Certificate []byte       // the encoded certificate of this block
 	TxIDs       []chain.Hash // of the block's transactions, in their order
 	State       []KV
-	Local       []KV        // node-local values, which are in no tree
-	Tree        *tree.Delta // from version Height-1 to version Height, computed by [Store.Tree]
+	Slots       []ledger.Slot // of the first changes of State; may be nil
+	Local       []KV          // node-local values, which are in no tree
+	Tree        *tree.Delta   // from version Height-1 to version Height, computed by [Store.Tree]
 	Payouts     ledger.Payouts
 }
 
@@ -129,7 +130,7 @@ func (s *Store) Commit(c Commit) error {
 	s.needsMigration, s.orphanVersions = false, [2]uint64{}
 	s.dict.add(names)
 	s.payoutsFrom.CompareAndSwap(0, c.Height)
-	s.state.apply(c.State, c.Height)
+	s.state.applyAt(c.State, c.Slots, c.Height)
 	s.state.apply(c.Local, c.Height)
 	if err := s.advance(tip, c.Tree); err != nil {
 		return s.fail(fmt.Sprintf("update the state tree with block %d", c.Height), err)

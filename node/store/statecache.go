@@ -6,7 +6,6 @@ import (
 	"sync"
 
 	"github.com/posnet/posnet/node/cache"
-	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/ledger"
 )
 
@@ -113,7 +112,10 @@ func (c *stateCache) add(key, value []byte, height uint64) {
 }
 
 // apply makes the changes of a commit, which makes height the tip's.
-func (c *stateCache) apply(changes []KV, height uint64) {
+func (c *stateCache) apply(changes []KV, height uint64) { c.applyAt(changes, nil, height) }
+
+// applyAt is apply with the slots of the first changes.
+func (c *stateCache) applyAt(changes []KV, slots []ledger.Slot, height uint64) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.height = height
@@ -124,15 +126,16 @@ func (c *stateCache) apply(changes []KV, height uint64) {
 		holdings := leading(changes, isHolding)
 		switch {
 		case len(accounts) > 0:
-			putAll(c.values, accounts, func(i int) accountKey { return accountKey(accounts[i].Key) })
+			putAll(c.values, accounts, slots, func(i int) accountKey { return accountKey(accounts[i].Key) })
 			changes = changes[len(accounts):]
 		case len(holdings) > 0:
-			putAll(c.holdings, holdings, func(i int) holdingKey { return holdingKey(holdings[i].Key) })
+			putAll(c.holdings, holdings, nil, func(i int) holdingKey { return holdingKey(holdings[i].Key) })
 			changes = changes[len(holdings):]
 		default:
 			c.set(changes[0].Key, changes[0].Value)
 			changes = changes[1:]
 		}
+		slots = nil
 	}
 }
 
@@ -146,9 +149,15 @@ func leading(changes []KV, matches func(key []byte) bool) []KV {
 	return changes
 }
 
-// putAll writes changes with keys of one kind, and searches only once for those that are cached.
-func putAll[K comparable](into *cache.Cache[K, shortValue], changes []KV, key func(i int) K) {
-	into.GetAll(len(changes), key, func(i int, cached *shortValue) {
+// putAll writes changes with keys of one kind. It searches only for those that are not in their slots.
+func putAll[K comparable](into *cache.Cache[K, shortValue], changes []KV, slots []cache.Slot, key func(i int) K) {
+	keyAndSlot := func(i int) (K, cache.Slot) {
+		if i < len(slots) {
+			return key(i), slots[i]
+		}
+		return key(i), 0
+	}
+	into.GetAllAt(len(changes), keyAndSlot, func(i int, _ cache.Slot, cached *shortValue) {
 		if cached == nil {
 			into.Put(key(i), shortValueOf(changes[i].Value))
 			return
@@ -157,15 +166,25 @@ func putAll[K comparable](into *cache.Cache[K, shortValue], changes []KV, key fu
 	})
 }
 
-// CachedAccounts calls found for those of some accounts that exist at the tip and are cached, which is much faster than to read them one
-// by one. found must not call the store.
-func (s *Store) CachedAccounts(some []chain.Address, found func(i int, balance, nonce, serial uint64)) {
+// CachedAccounts is the [ledger.AccountCache] of the tip, which is much faster than to read accounts one by one. found must not
+// call the store.
+func (s *Store) CachedAccounts(some []ledger.Party, found func(i int, a ledger.Account)) {
 	s.state.mu.Lock()
 	defer s.state.mu.Unlock()
-	key := func(i int) accountKey { return accountKey(ledger.AccountKey(some[i])) }
-	s.state.values.GetAll(len(some), key, func(i int, v *shortValue) {
-		if a := new(ledger.Account); v != nil && v.size <= shortValueSize && a.Decode(v.bytes[:v.size]) {
-			found(i, a.Balance, a.Nonce, a.Serial)
+
+	key := func(i int) (accountKey, cache.Slot) {
+		return accountKey(ledger.AccountKey(some[i].Address)), some[i].Slot
+	}
+	s.state.values.GetAllAt(len(some), key, func(i int, slot cache.Slot, v *shortValue) {
+		some[i].Slot = slot
+		if v == nil || v.size > shortValueSize {
+			return
+		}
+
+		var a ledger.Account
+		valid := a.Decode(v.bytes[:v.size])
+		if valid {
+			found(i, a)
 		}
 	})
 }

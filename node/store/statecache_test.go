@@ -127,8 +127,8 @@ func TestOnlyAccountsThatExistAreReportedAsCached(t *testing.T) {
 		{Key: ledger.ValidatorKey(unknown), Value: chain.Encode(ledger.Account{Balance: 1})},
 	}, 1)
 	var got [][3]uint64
-	s.CachedAccounts([]chain.Address{deleted, exists, damaged, unknown, exists}, func(i int, balance, nonce, _ uint64) {
-		got = append(got, [3]uint64{uint64(i), balance, nonce})
+	s.CachedAccounts([]ledger.Party{{Address: deleted}, {Address: exists}, {Address: damaged}, {Address: unknown}, {Address: exists}}, func(i int, a ledger.Account) {
+		got = append(got, [3]uint64{uint64(i), a.Balance, a.Nonce})
 	})
 	if want := [][3]uint64{{1, 1 << 60, 7}, {4, 1 << 60, 7}}; !slices.Equal(got, want) {
 		t.Errorf("got %v, want %v", got, want)
@@ -203,9 +203,7 @@ func TestACachedAccountHasItsSerial(t *testing.T) {
 		}
 
 		var got ledger.Account
-		s.CachedAccounts([]chain.Address{owner}, func(_ int, balance, nonce, serial uint64) {
-			got = ledger.Account{Balance: balance, Nonce: nonce, Serial: serial}
-		})
+		s.CachedAccounts([]ledger.Party{{Address: owner}}, func(_ int, a ledger.Account) { got = a })
 		if got != want {
 			t.Errorf("got %+v, want %+v", got, want)
 		}

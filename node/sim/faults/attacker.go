@@ -336,12 +336,12 @@ func (t *turn) forge(d body) *chain.Block {
 }
 
 // unchecked decodes transactions without verifying signatures.
-func unchecked(raw []byte) (*chain.SignedTx, chain.Hash, bool) {
+func unchecked(raw []byte) (ledger.Admitted, bool) {
 	tx, err := chain.DecodeTx(raw)
 	if err != nil {
-		return nil, chain.Hash{}, false
+		return ledger.Admitted{}, false
 	}
-	return tx, tx.Tx.ID(), true
+	return ledger.Admitted{Tx: tx, ID: tx.Tx.ID()}, true
 }
 
 func (a *attacker) anyHash() chain.Hash { return chain.Sum(chain.Uint64(a.Uint64())) }

@@ -1,0 +1,74 @@
+package mempool_test
+
+import (
+	"maps"
+	"testing"
+
+	"github.com/posnet/posnet/node/chain"
+	"github.com/posnet/posnet/node/ledger"
+	"github.com/posnet/posnet/node/mempool"
+)
+
+// searches is a cache with every account of a state. It counts how often each is looked up without its slot.
+type searches struct {
+	state ledger.Reader
+	slots map[chain.Address]ledger.Slot
+	count map[chain.Address]int
+}
+
+func (s *searches) Get(key []byte) ([]byte, error) {
+	for addr := range s.slots {
+		if string(key) == string(ledger.AccountKey(addr)) {
+			s.count[addr]++
+		}
+	}
+	return s.state.Get(key)
+}
+
+func (s *searches) cached(some []ledger.Party, found func(i int, a ledger.Account)) {
+	for i, party := range some {
+		if party.Slot != s.slots[party.Address] {
+			s.count[party.Address]++
+		}
+		some[i].Slot = s.slots[party.Address]
+		if a, err := ledger.ReadAccount(s.state, party.Address); err == nil {
+			found(i, a)
+		}
+	}
+}
+
+func TestEachPartyOfATransferIsLookedUpOnceFromAdmissionToCommit(t *testing.T) {
+	t.Parallel()
+	m := newMarket(t, 1000, mempool.Config{})
+	s := &searches{state: m, slots: map[chain.Address]ledger.Slot{acme.addr: 7, mill.addr: 9}, count: map[chain.Address]int{}}
+	pool, err := mempool.New(mempool.Config{
+		Genesis: m.genesis, Params: m.last.Params, Version: m.version, Height: m.last.System.Height, State: s, Cached: s.cached,
+	})
+	m.must(err)
+
+	// The second stays in the pool, so the pool reads its sender again after the block.
+	nonce := m.account(acme.addr).Nonce
+	first := acme.signFor(m.genesis, transfer(acme, mill, nonce+1, 5, m.last.Params.MinFee))
+	mustAdd(t, pool, first)
+	mustAdd(t, pool, acme.signFor(m.genesis, transfer(acme, mill, nonce+2, 5, m.last.Params.MinFee)))
+	out, err := ledger.Apply(s, m.tree, ledger.Input{
+		Genesis: m.genesis, Height: m.last.System.Height + 1, Time: m.last.System.Time + 1000, Forger: forger.addr,
+		Txs: [][]byte{first}, Decoded: pool.Decoded, Cached: s.cached,
+	})
+	m.must(err)
+	m.store(out)
+	m.must(pool.Committed(out))
+
+	if want := map[chain.Address]int{acme.addr: 2, mill.addr: 2}; !maps.Equal(s.count, want) {
+		t.Errorf("lookups for two transfers: %v, want %v", s.count, want)
+	}
+	forCommit := map[chain.Address]ledger.Slot{}
+	for i, slot := range out.Slots {
+		if slot != 0 {
+			forCommit[chain.Address(out.Changes[i].Key[1:])] = slot
+		}
+	}
+	if !maps.Equal(forCommit, s.slots) {
+		t.Errorf("the commit gets the slots %v, want %v", forCommit, s.slots)
+	}
+}
