@@ -33,9 +33,10 @@ func TestMain(m *testing.M) {
 
 // site is an explorer on loopback and a tab of Chromium that looks at it.
 type site struct {
-	t   *testing.T
-	url string
-	tab context.Context
+	t     *testing.T
+	url   string
+	tab   context.Context
+	stuck *time.Timer // cancels tab
 
 	mu       sync.Mutex
 	problems []string // what the console said, and requests to other hosts
@@ -80,9 +81,11 @@ func openHandler(t *testing.T, h http.Handler) *site {
 	server := httptest.NewServer(h)
 	s := &site{t: t, url: server.URL}
 	tab, closeTab := chromedp.NewContext(browser, chromedp.WithNewBrowserContext())
-	ctx, cancel := context.WithTimeout(tab, 2*time.Minute)
+	ctx, cancel := context.WithCancel(tab)
 	s.tab = ctx
+	s.stuck = time.AfterFunc(pageTimeout, cancel)
 	t.Cleanup(func() {
+		s.stuck.Stop()
 		cancel()
 		closeTab()
 		server.CloseClientConnections() // a stream would keep it open
@@ -99,6 +102,9 @@ func openHandler(t *testing.T, h http.Handler) *site {
 	call(s, network.Enable, network.EnableParams{})
 	return s
 }
+
+// pageTimeout ends a test that is stuck. It begins again with each page, since a busy machine is slow with many pages.
+const pageTimeout = 2 * time.Minute
 
 // userInfo matches the scheme of a URL with its user and password.
 var userInfo = regexp.MustCompile(`^(http://)[^/@]*@`)
@@ -164,6 +170,7 @@ func call[P, R any](s *site, command cdp.Command[P, R], params P) {
 
 func (s *site) visit(path string) {
 	s.t.Helper()
+	s.stuck.Reset(pageTimeout)
 	s.do(chromedp.Navigate(s.url + path))
 }
 
