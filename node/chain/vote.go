@@ -117,7 +117,7 @@ type VoteState struct {
 type RoundState struct {
 	_          struct{} `cbor:",toarray"`
 	Round      uint64
-	Proposal   bool
+	Proposal   bool // the node does not want it from the receiver: it holds it, or requests it elsewhere
 	Prevotes   []byte
 	Precommits []byte
 }

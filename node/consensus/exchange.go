@@ -16,7 +16,7 @@ func (c *Core) State() chain.VoteState {
 	for _, r := range c.reportedRounds() {
 		rs := c.rounds[r]
 		s.Rounds = append(s.Rounds, chain.RoundState{
-			Round: r, Proposal: rs.proposal != nil && !c.lacksQuorumBlock(rs),
+			Round: r, Proposal: !c.LacksProposal(r),
 			Prevotes: rs.prevotes.bitmap(), Precommits: rs.precommits.bitmap(),
 		})
 	}
@@ -35,6 +35,12 @@ func (c *Core) reportedRounds() []uint64 {
 		drop--
 		return true
 	})
+}
+
+// LacksProposal reports whether a peer could help this node with the proposal of a round.
+func (c *Core) LacksProposal(round uint64) bool {
+	r := c.rounds[round]
+	return r == nil || r.proposal == nil || c.lacksQuorumBlock(r)
 }
 
 // lacksQuorumBlock reports whether a quorum of a round voted for a block that this
@@ -127,12 +133,13 @@ func (c *Core) claimsUnknownOwn(s *chain.VoteState) bool {
 // delay is constant while timeouts grow with the round, so from some round on a
 // message that was lost arrives within half of a timeout, which liveness needs.
 func (c *Core) isInTransit(received, now uint64) bool {
-	return received <= now && now-received < c.resendAfter()
+	return received <= now && now-received < c.ResendAfter()
 }
 
-// resendAfter is a third of the shortest step: of the timeout of proposals, and of
-// those of votes, which are half as long by default.
-func (c *Core) resendAfter() uint64 {
+// ResendAfter is how many milliseconds a message counts as in transit. It is a third
+// of the shortest step: of the timeout of proposals, and of those of votes, which are
+// half as long by default.
+func (c *Core) ResendAfter() uint64 {
 	p := &c.rules.Params
 	return min(p.ProposeTimeout, 2*p.PrevoteTimeout, 2*p.PrecommitTimeout) / 3
 }

@@ -60,6 +60,7 @@ func (r *Replica) vote(peer string, key chain.PublicKey, payload []byte) error {
 		return nil
 	}
 	if r.core.Has(&v) {
+		r.noteHolder(peer, key, &v)
 		return nil
 	}
 	verified, err := r.core.Rules().VerifyVote(&v, r.cfg.Ports.Now())
@@ -70,6 +71,7 @@ func (r *Replica) vote(peer string, key chain.PublicKey, payload []byte) error {
 		r.onForeignSignature(signer.Slot{Height: v.Vote.Height, Round: v.Vote.Round, Kind: voteSlot(v.Vote.Kind)})
 		return nil
 	}
+	r.noteHolder(peer, key, &v)
 	r.handle(consensus.VoteReceived{Vote: verified})
 	return nil
 }
@@ -220,8 +222,7 @@ func (r *Replica) markSeen(key chain.PublicKey) {
 
 // PeerUp sends the vote state to a peer that has just connected.
 func (r *Replica) PeerUp(peer string) {
-	s := r.core.State()
-	r.cfg.Ports.Send(peer, FrameState, chain.Encode(&s))
+	r.cfg.Ports.Send(peer, FrameState, r.voteState(peer))
 }
 
 const (
@@ -246,6 +247,11 @@ func (r *Replica) Tick() {
 	if r.cannotSign() {
 		return // so that others do not count this node as online
 	}
+	r.broadcastStateIfDue()
+	r.requestProposals() // last: the transport sends a peer only the newest state
+}
+
+func (r *Replica) broadcastStateIfDue() {
 	every := uint64(stateInterval)
 	if r.core.StepName() == consensus.StepIdle {
 		every = idleStateInterval
@@ -258,6 +264,5 @@ func (r *Replica) Tick() {
 		return
 	}
 	r.lastStateSent = now
-	s := r.core.State()
-	r.cfg.Ports.Broadcast(FrameState, chain.Encode(&s))
+	r.cfg.Ports.Broadcast(FrameState, r.voteState(allPeers))
 }

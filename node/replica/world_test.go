@@ -194,10 +194,11 @@ type machine struct {
 	signer  *signer.Signer
 	replica *replica.Replica
 	timers  []alarm
-	given   []byte // the kinds of frames that went to one peer alone
-	halted  string // the reason,
-	message string // and the same for people
-	bulk    int    // how many transfers pay makes; 0: one
+	given   []byte   // the kinds of frames that went to one peer alone
+	givenTo []string // and those peers
+	halted  string   // the reason,
+	message string   // and the same for people
+	bulk    int      // how many transfers pay makes; 0: one
 
 	executions int
 }
@@ -225,7 +226,8 @@ func bootInto(genesis *chain.Genesis, fsys vfs.FS, w *recorder, self bool) (m *m
 		Uptime:    w.clock,
 		SetTimer:  func(t consensus.Timer, after uint64) { m.timers = append(m.timers, alarm{w.clock() + after, t}) },
 		Broadcast: w.record,
-		Send: func(_ string, kind byte, payload []byte) {
+		Send: func(peer string, kind byte, payload []byte) {
+			m.givenTo = append(m.givenTo, peer)
 			m.given = append(m.given, kind)
 			w.record(kind, payload)
 		},

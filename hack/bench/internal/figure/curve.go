@@ -30,6 +30,12 @@ func (t Traffic) Consensus() (messages, bytes float64) {
 	return messages, bytes
 }
 
+// BlockCopies is how often a block travels to each node but its forger: as a proposal, or by catching up.
+func (t Traffic) BlockCopies(nodes int) float64 {
+	sent := t.Messages["proposal"] + t.Messages["block"]
+	return sent * float64(nodes) / float64(max(nodes-1, 1))
+}
+
 // Point is a network of one size.
 type Point struct {
 	Validators       int
@@ -54,7 +60,7 @@ func (c *Curve) Table(w io.Writer) error {
 	var b strings.Builder
 	fmt.Fprintf(&b, "posnet %s on %s (%s), %s; all validators on loopback\n\n", c.Version, count(c.Machine.Cores, "core"), c.Machine.CPU, c.Machine.Filesystem)
 	t := tabwriter.NewWriter(&b, 0, 8, 2, ' ', 0)
-	fmt.Fprintln(t, "VALIDATORS\tREADY s\tIDLE p50 ms\tp99 ms\tPEAK tx/s\tp50 ms\tp99 ms\tMEMORY MiB\tA NODE\tIDLE MESSAGES\tEACH PEER\tBYTES\tEACH PEER\tPEAK MESSAGES\tBYTES")
+	fmt.Fprintln(t, "VALIDATORS\tREADY s\tIDLE p50 ms\tp99 ms\tPEAK tx/s\tp50 ms\tp99 ms\tMEMORY MiB\tA NODE\tIDLE MESSAGES\tEACH PEER\tBYTES\tEACH PEER\tPEAK MESSAGES\tBYTES\tBLOCK COPIES")
 	for _, p := range c.Points {
 		peers := float64(max(p.Validators-1, 1))
 		messages, bytes := p.Quiet.Consensus()
@@ -64,7 +70,7 @@ func (c *Curve) Table(w io.Writer) error {
 			number(p.Peak.TxPerSecond(), 0), number(p.Peak.P50, 0), number(p.Peak.P99, 0),
 			number(p.Peak.MemoryMax/mebibyte, 0), number(p.Peak.MemoryMax/mebibyte/float64(p.Validators), 0),
 			number(messages, 1), number(messages/peers, 2), number(bytes, 0), number(bytes/peers, 0),
-			number(busy, 1), number(busyBytes, 0),
+			number(busy, 1), number(busyBytes, 0), number(p.Busy.BlockCopies(p.Validators), 2),
 		}
 		if p.Peak.Final == 0 {
 			for _, of := range [][]string{cells[4:9], cells[13:]} {
@@ -79,6 +85,7 @@ func (c *Curve) Table(w io.Writer) error {
 		return err
 	}
 	b.WriteString("\nmessages and bytes are what one node sends for one block, transactions left out: idle with one transfer in a block, and at the peak\n")
+	b.WriteString("block copies are how often a block reaches each node at the peak, on average\n")
 	_, err := io.WriteString(w, b.String())
 	return err
 }

@@ -24,7 +24,7 @@ func TestACurveIsTold(t *testing.T) {
 	if err := c.Table(&table); err != nil {
 		t.Fatal(err)
 	}
-	for _, want := range []string{"2 cores (cpu), ext4", "VALIDATORS", "7.0", "2.33", "1,600", "13.0", "2,200"} {
+	for _, want := range []string{"2 cores (cpu), ext4", "VALIDATORS", "7.0", "2.33", "1,600", "13.0", "2,200", "BLOCK COPIES", "1.33"} {
 		if !strings.Contains(table.String(), want) {
 			t.Errorf("no %q in\n%s", want, table.String())
 		}
@@ -66,7 +66,7 @@ func TestAPointWithoutAPeakHasDashes(t *testing.T) {
 			row = l
 		}
 	}
-	if got := strings.Fields(row); len(got) != 15 || got[2] != "479.0" || got[4] != "-" || got[8] != "-" || got[13] != "-" || got[14] != "-" {
+	if got := strings.Fields(row); len(got) != 16 || got[2] != "479.0" || got[4] != "-" || got[8] != "-" || got[13] != "-" || got[14] != "-" {
 		t.Errorf("the row is %q", row)
 	}
 	if err := c.JSON(&line); err != nil || !json.Valid(line.Bytes()) {
