@@ -136,6 +136,8 @@ func samples() []sample {
 		{"Params", ptr(ParamsV1()), into[Params](1024)},
 		{"Identity", sampleIdentity(), into[Identity](4096)},
 		{"Params-2", ptr(DefaultParams()), into[Params](1024)},
+		{"Draft", &Draft{Height: 42, Block: []byte{1, 2, 3}}, into[Draft](MaxProposalBytes)},
+		{"Seal", &Seal{Height: 1 << 63, BlockHash: fill(0xbb), Signature: Signature{6}}, into[Seal](MaxSealBytes)},
 	}
 }
 

@@ -17,8 +17,8 @@ type Vote struct {
 }
 
 // Proposal is a proposal whose signatures, lottery and VRF proof have been
-// checked; its transactions have not been applied. Only [VerifyProposal]
-// makes one.
+// checked; its transactions have not been applied. Only [Rules.VerifyProposal]
+// and [Rules.VerifyFresh] make one.
 type Proposal struct {
 	signed   chain.SignedProposal
 	block    *chain.Block
@@ -99,6 +99,21 @@ func (r *Rules) VerifyProposal(p *chain.SignedProposal, receivedAt uint64) (Prop
 		}
 	}
 	return Proposal{signed: *p, block: block, received: receivedAt}, nil
+}
+
+// VerifyFresh is [Rules.VerifyProposal] for the fresh proposal of a block that is known to pass [chain.Block.Check]:
+// this node has forged it, or decoded it as a draft. Its transactions are not hashed again.
+func (r *Rules) VerifyFresh(b *chain.Block, receivedAt uint64) (Proposal, error) {
+	if err := r.VerifyHeader(b); err != nil {
+		return Proposal{}, err
+	}
+
+	h := &b.Header
+	p := chain.SignedProposal{Height: h.Height, Round: h.Round, ValidRound: -1, BlockHash: h.Hash(), Block: chain.Encode(b)}
+	if limit := r.Params.MaxBytes; uint64(len(p.Block)) > limit {
+		return Proposal{}, fmt.Errorf("block %d: it has %d bytes, at most %d are allowed", h.Height, len(p.Block), limit)
+	}
+	return Proposal{signed: p, block: b, received: receivedAt}, nil
 }
 
 // VerifyHeader checks that a block belongs to this height of this network, was

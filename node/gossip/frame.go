@@ -19,6 +19,8 @@ const (
 	FrameVote      FrameKind = 2 // chain.SignedVote, at most MaxVoteBytes
 	FrameVoteState FrameKind = 3 // chain.VoteState
 	FrameEvidence  FrameKind = 4 // chain.Evidence
+	FrameDraft     FrameKind = 5 // chain.Draft; peers with only /consensus/1 are not sent it
+	FrameSeal      FrameKind = 6 // chain.Seal; see [Network.BroadcastSeal]
 
 	// frameHello is the first frame of a stream: the process id of the sender.
 	frameHello FrameKind = 0
@@ -27,7 +29,14 @@ const (
 // MaxVoteBytes caps an encoded vote.
 const MaxVoteBytes = 1 << 10
 
-var frameNames = map[FrameKind]string{FrameProposal: "proposal", FrameVote: "vote", FrameVoteState: "vote_state", FrameEvidence: "evidence"}
+var frameNames = map[FrameKind]string{
+	FrameProposal:  "proposal",
+	FrameVote:      "vote",
+	FrameVoteState: "vote_state",
+	FrameEvidence:  "evidence",
+	FrameDraft:     "proposal", // it carries the block of one
+	FrameSeal:      "seal",
+}
 
 // String is the label in metrics.
 func (k FrameKind) String() string { return frameNames[k] }
@@ -36,6 +45,7 @@ func (k FrameKind) String() string { return frameNames[k] }
 var frameLimits = map[FrameKind]int{
 	frameHello: processIDBytes, FrameProposal: chain.MaxProposalBytes, FrameVote: MaxVoteBytes,
 	FrameVoteState: chain.MaxVoteStateBytes, FrameEvidence: chain.MaxEvidenceBytes,
+	FrameDraft: chain.MaxProposalBytes, FrameSeal: chain.MaxSealBytes,
 }
 
 var (

@@ -33,7 +33,7 @@ func frameReader() hostile.Reader {
 				if err != nil {
 					return out, err
 				}
-				out = append(out[:0], frame{kind, body})
+				out = append(out[:0], frame{kind: kind, payload: body})
 			}
 		},
 	}

@@ -128,7 +128,7 @@ func (n *node) onFrame(from PeerID, kind FrameKind, payload []byte) bool {
 	if n.busy {
 		return false
 	}
-	n.frames = append(n.frames, receivedFrame{from, frame{kind, payload}})
+	n.frames = append(n.frames, receivedFrame{from, frame{kind: kind, payload: payload}})
 	return true
 }
 

@@ -149,6 +149,7 @@ func (n *Network) start() error {
 		return err
 	}
 	n.handleStreams(n.protos.consensus, n.acceptConsensus)
+	n.handleStreams(n.protos.consensusWithDrafts, n.acceptConsensus)
 	serve(n, n.protos.pool, maxRequestBytes, n.servePool)
 	serve(n, n.protos.peers, 16, n.servePeers)
 	receive(n, n.protos.claims, maxClaimsBytes, n.receiveClaims)

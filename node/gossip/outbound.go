@@ -15,18 +15,28 @@ import (
 // Broadcast queues a frame for every peer except strangers. It never blocks: when the queue of a slow peer is full, frames
 // are dropped and counted, and sent again after the next exchange of vote states. Before Start it does nothing.
 func (n *Network) Broadcast(kind FrameKind, payload []byte) {
+	n.queueForAll(frame{kind: kind, payload: payload})
+}
+
+// BroadcastSeal is [Network.Broadcast] of the seal of the last draft. A peer that was not sent the draft gets the
+// proposal instead.
+func (n *Network) BroadcastSeal(seal, proposal []byte) {
+	n.queueForAll(frame{kind: FrameSeal, payload: seal, whole: proposal})
+}
+
+func (n *Network) queueForAll(f frame) {
 	n.mu.Lock()
 	all := slices.Collect(maps.Values(n.links))
 	n.mu.Unlock()
 	for _, l := range all {
-		n.queue(l, frame{kind, payload})
+		n.queue(l, f)
 	}
 }
 
 // Send queues a frame for one peer as [Network.Broadcast] does, if it is connected.
 func (n *Network) Send(id PeerID, kind FrameKind, payload []byte) {
 	if l := n.link(id); l != nil {
-		n.queue(l, frame{kind, payload})
+		n.queue(l, frame{kind: kind, payload: payload})
 	}
 }
 
@@ -52,11 +62,16 @@ func (n *Network) writeFrames(l *link, s network.Stream) error {
 	})
 
 	w := bufio.NewWriterSize(deadline.Writer(s), 4096)
-	if err := writeFrame(w, frame{frameHello, n.processID[:]}); err != nil {
+	if err := writeFrame(w, frame{kind: frameHello, payload: n.processID[:]}); err != nil {
 		return err
 	}
+	drafts := draftFilter{supported: s.Protocol() == n.protos.consensusWithDrafts}
 	for {
-		for _, f := range l.out.drain() {
+		for _, queued := range l.out.drain() {
+			f, ok := drafts.translate(queued)
+			if !ok {
+				continue
+			}
 			if err := writeFrame(w, f); err != nil {
 				return err
 			}
@@ -74,6 +89,29 @@ func (n *Network) writeFrames(l *link, s network.Stream) error {
 			return nil
 		}
 	}
+}
+
+// draftFilter decides how one stream carries the proposals of this node: as draft and seal, or whole.
+type draftFilter struct {
+	supported  bool // by the protocol of the stream; a peer without it takes both frames for malformed
+	awaitsSeal bool // the stream has carried a draft, and neither a seal nor a proposal since
+}
+
+// translate returns the frame to write for a queued one, or false if there is none.
+func (d *draftFilter) translate(f frame) (frame, bool) {
+	hasDraft := d.awaitsSeal
+	if f.kind == FrameSeal || f.kind == FrameProposal {
+		d.awaitsSeal = false
+	}
+
+	switch {
+	case f.kind == FrameDraft:
+		d.awaitsSeal = d.supported
+		return f, d.supported
+	case f.kind == FrameSeal && !hasDraft:
+		return frame{kind: FrameProposal, payload: f.whole}, true
+	}
+	return f, true
 }
 
 func writeFrame(w *bufio.Writer, f frame) error {

@@ -8,13 +8,16 @@ import (
 // Limits of the unsent frames of one peer. The outboxes share the bytes of a broadcast.
 const (
 	maxOutboxItems = 4096
-	outboxOverhead = 1 << 20 // bytes in addition to two proposals of the largest size
+	outboxOverhead = 1 << 20 // bytes in addition to two of the largest proposals; a draft and its seal count as two
 )
 
 type frame struct {
 	kind    FrameKind
 	payload []byte
+	whole   []byte // of a seal: the proposal, for a peer without the draft
 }
+
+func (f *frame) size() int { return len(f.payload) + len(f.whole) }
 
 // outbox is the bounded queue of frames for one peer, and its newest vote state. That goes first: it makes the peer
 // send again what was lost.
@@ -36,13 +39,13 @@ func newOutbox(maxItems, maxBytes int) *outbox {
 func (o *outbox) put(f frame) bool {
 	o.mu.Lock()
 	defer o.mu.Unlock()
-	hasRoom := len(o.items) < o.maxItems && o.bytes+len(f.payload) <= o.maxBytes
+	hasRoom := len(o.items) < o.maxItems && o.bytes+f.size() <= o.maxBytes
 	switch {
 	case f.kind == FrameVoteState:
 		o.voteState = []frame{f}
 	case hasRoom:
 		o.items = append(o.items, f)
-		o.bytes += len(f.payload)
+		o.bytes += f.size()
 	default:
 		return false
 	}

@@ -43,8 +43,8 @@ func FuzzFrames(f *testing.F) {
 
 func TestAnOutboxKeepsToItsBounds(t *testing.T) {
 	t.Parallel()
-	vote := func(s string) frame { return frame{FrameVote, []byte(s)} }
-	state := func(s string) frame { return frame{FrameVoteState, []byte(s)} }
+	vote := func(s string) frame { return frame{kind: FrameVote, payload: []byte(s)} }
+	state := func(s string) frame { return frame{kind: FrameVoteState, payload: []byte(s)} }
 	for _, c := range []struct {
 		name    string
 		put     []frame

@@ -32,6 +32,7 @@ func libp2pKey(k keys.PrivateKey) crypto.PrivKey {
 // protocol in common.
 type protocols struct {
 	consensus, pool, blocks, peers, mesh protocol.ID
+	consensusWithDrafts                  protocol.ID
 	snapshot, headers, base, claims      protocol.ID
 	guests                               protocol.ID
 	relay, relayed                       protocol.ID // to a relay, and from it
@@ -54,5 +55,7 @@ func protocolsOf(genesis chain.Hash) protocols {
 		relay:     protocol.ID(base + "/relay/1"),
 		relayed:   protocol.ID(base + "/relayed/1"),
 		topic:     base + "/tx/1",
+
+		consensusWithDrafts: protocol.ID(base + "/consensus/2"),
 	}
 }

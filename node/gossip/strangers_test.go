@@ -55,6 +55,8 @@ func (s *spying) exposures() map[protocol.ID]exposure {
 		p.snapshot:  {request: chain.Encode(&partAsk{Part: PartChunk, Height: 8}), secret: []byte("chunk 0 of 8")},
 		p.base:      {request: askBase, secret: chain.Encode(&baseAnswer{Base: 5}), public: askBase},
 		p.peers:     {request: askPeers, secret: []byte(s.member.ID()), public: askPeers},
+
+		p.consensusWithDrafts: {secret: []byte("secret vote"), public: hello},
 	}
 }
 

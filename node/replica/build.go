@@ -43,7 +43,7 @@ func (r *Replica) retryBuild() {
 	}
 	r.building = nil
 	r.keepOutcome(block.Header.Hash(), outcome)
-	r.noteFirstSeen(block.Header.Hash())
+	r.noteFirstSeen(block.Header.Hash(), r.cfg.Ports.Uptime())
 	r.handle(consensus.Built{Height: b.Height, Round: b.Round, Block: block})
 }
 
@@ -71,6 +71,11 @@ func (r *Replica) build(b *consensus.Build, time uint64) (*chain.Block, *ledger.
 		if ledger.Due(p, &h, len(raws), len(evidence), r.tip.time, r.tip.pending) != nil {
 			return nil, nil
 		}
+		block := &chain.Block{Header: h, Txs: raws, Evidence: evidence, Certificate: r.tip.cert}
+		block.Header.TxRoot = chain.MerkleRoot(raws)
+		block.Header.Evidence = chain.MerkleRoot(evidence)
+		drafted := r.sendDraft(block)
+
 		out, err := r.applyInput(r.input(&h, seed, raws, evidence, r.tip.cert))
 		if badEvidence, ok := errors.AsType[*ledger.EvidenceError](err); ok {
 			r.log.Warn("evidence dropped", "error", badEvidence)
@@ -87,9 +92,12 @@ func (r *Replica) build(b *consensus.Build, time uint64) (*chain.Block, *ledger.
 			r.log.Error("forging failed", "height", h.Height, "error", err)
 			return nil, nil
 		}
-		h.TxRoot, h.Evidence = chain.MerkleRoot(raws), chain.MerkleRoot(evidence)
-		h.State, h.Results, h.NextSet = out.State, out.Results, out.Next.Hash()
-		return &chain.Block{Header: h, Txs: raws, Evidence: evidence, Certificate: r.tip.cert}, out
+
+		setExecutionRoots(&block.Header, out)
+		if drafted {
+			r.draft.hash = block.Header.Hash()
+		}
+		return block, out
 	}
 	return nil, nil
 }
@@ -169,34 +177,40 @@ func (r *Replica) applyInput(in ledger.Input) (*ledger.Outcome, error) {
 // the outcome for the commit. When the state cannot be read the replica stops, and
 // the error is not about the block.
 func (r *Replica) execute(b *chain.Block, hash chain.Hash) error {
-	h := &b.Header
 	if r.outcomes[hash] != nil {
-		return nil // forged here, or proposed before
+		return nil // forged here, executed as a draft, or proposed before
 	}
-	if h.Parent != r.tip.hash {
-		return errors.New("its parent is not the last decided block")
-	}
-	if h.Height > 1 {
-		if err := r.prevSet.VerifyCertificate(r.genesis, r.tip.height, r.tip.hash, b.Certificate, r.cfg.Signatures); err != nil {
-			return err
-		}
-	}
-	if err := ledger.Due(&r.tip.params, h, len(b.Txs), len(b.Evidence), r.tip.time, r.tip.pending); err != nil {
-		return err
-	}
-	seed, err := r.core.Rules().NextSeed(h)
+	out, err := r.outcomeOf(b)
 	if err != nil {
 		return err
 	}
-	out, err := r.applyInput(r.input(h, seed, b.Txs, b.Evidence, b.Certificate))
-	if err != nil {
-		return err
-	}
-	if err := ledger.CheckRoots(h, out); err != nil {
+	if err := ledger.CheckRoots(&b.Header, out); err != nil {
 		return err
 	}
 	r.keepOutcome(hash, out)
 	return nil
+}
+
+// outcomeOf makes all checks of [Replica.execute], except that of the roots which the execution gives.
+func (r *Replica) outcomeOf(b *chain.Block) (*ledger.Outcome, error) {
+	h := &b.Header
+	if h.Parent != r.tip.hash {
+		return nil, errors.New("its parent is not the last decided block")
+	}
+	if h.Height > 1 {
+		err := r.prevSet.VerifyCertificate(r.genesis, r.tip.height, r.tip.hash, b.Certificate, r.cfg.Signatures)
+		if err != nil {
+			return nil, err
+		}
+	}
+	if err := ledger.Due(&r.tip.params, h, len(b.Txs), len(b.Evidence), r.tip.time, r.tip.pending); err != nil {
+		return nil, err
+	}
+	seed, err := r.core.Rules().NextSeed(h)
+	if err != nil {
+		return nil, err
+	}
+	return r.applyInput(r.input(h, seed, b.Txs, b.Evidence, b.Certificate))
 }
 
 func (r *Replica) startHeightIfDue() {

@@ -63,6 +63,7 @@ func (r *Replica) rules() consensus.Rules {
 func (r *Replica) begin(rec *consensus.Recovery) {
 	r.outcomes, r.firstSeen = map[chain.Hash]*ledger.Outcome{}, map[chain.Hash]uint64{}
 	r.building = nil
+	r.draft = draft{}
 	r.requests = [requestedRounds]proposalRequest{}
 	r.heightOpened = true
 	height := r.tip.height + 1

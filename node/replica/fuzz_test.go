@@ -29,6 +29,8 @@ func FuzzFrame(f *testing.F) {
 		replica.FrameVote: {&vote, &own, &chain.SignedVote{Vote: chain.Vote{Kind: 1, Height: 2}, Validator: account.Public()}},
 		replica.FrameProposal: {&chain.SignedProposal{Height: 1, ValidRound: -1, BlockHash: block.Header.Hash(), Block: chain.Encode(block)},
 			&chain.SignedProposal{Height: 2, Round: 3, ValidRound: 1, Block: []byte{1}}},
+		replica.FrameDraft:    {&chain.Draft{Height: 1, Block: chain.Encode(block)}, &chain.Draft{Height: 2}},
+		replica.FrameSeal:     {&chain.Seal{Height: 1, BlockHash: block.Header.Hash()}, &chain.Seal{Height: 1}},
 		replica.FrameState:    {&chain.VoteState{Height: 1, Round: 1 << 32, Rounds: []chain.RoundState{{Round: 1 << 32, Prevotes: []byte{0xff}}}}, &chain.VoteState{Height: 1<<64 - 1}},
 		replica.FrameEvidence: {chain.NewEvidence(chain.EvidenceVotes, account.Public(), chain.Encode(&vote), chain.Encode(&own)), &chain.Evidence{Kind: 9}},
 	} {

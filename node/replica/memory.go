@@ -21,15 +21,15 @@ func (r *Replica) keepOutcome(hash chain.Hash, out *ledger.Outcome) {
 	r.outcomes[hash] = out
 }
 
-// noteFirstSeen records when a block was first proposed, for as many blocks as the core may hold.
-func (r *Replica) noteFirstSeen(hash chain.Hash) {
+// noteFirstSeen records the Uptime at which a block first came, for as many blocks as the core may hold.
+func (r *Replica) noteFirstSeen(hash chain.Hash, at uint64) {
 	if _, known := r.firstSeen[hash]; known {
 		return
 	}
 	if len(r.firstSeen) >= maxOutcomes {
 		maps.DeleteFunc(r.firstSeen, func(h chain.Hash, _ uint64) bool { return !r.core.Holds(h) })
 	}
-	r.firstSeen[hash] = r.cfg.Ports.Uptime()
+	r.firstSeen[hash] = at
 }
 
 // MemoryUse counts what a replica keeps in memory, which is bounded whatever peers do.

@@ -32,7 +32,7 @@ type FinalBlock struct {
 	Seed        chain.Hash // of the previous height, the input of the lottery
 	Size        int        // bytes of the encoded block
 	Proposed    bool       // the block came as a proposal, and not by catching up
-	Took        uint64     // milliseconds since its first proposal came, if it did
+	Took        uint64     // milliseconds since its draft or first proposal came, if it did
 }
 
 func (o *Observer) start() time.Time {

@@ -135,19 +135,23 @@ func (r *Replica) signProposal(e consensus.SignProposal) {
 	if !ok {
 		return
 	}
+
+	var own consensus.Proposal
+	var err error
 	if e.ValidRound < 0 {
 		block.Signature = sig
+		own, err = r.core.Rules().VerifyFresh(&block, r.cfg.Ports.Now())
 	} else {
 		p.Signature = sig
+		p.Block = chain.Encode(&block)
+		own, err = r.core.Rules().VerifyProposal(&p, r.cfg.Ports.Now())
 	}
-	p.Block = chain.Encode(&block)
-	own, err := r.core.Rules().VerifyProposal(&p, r.cfg.Ports.Now())
 	if err != nil {
 		r.fail(fmt.Errorf("own proposal does not verify: %w", err))
 		return
 	}
 	r.log.Debug("proposal sent", "height", p.Height, "round", p.Round, "block", p.BlockHash.Short(), "txs", len(block.Txs), "valid_round", p.ValidRound)
-	r.cfg.Ports.Broadcast(FrameProposal, chain.Encode(&p))
+	r.broadcastProposal(&own)
 	for i := range e.Proof {
 		r.cfg.Ports.Broadcast(FrameVote, chain.Encode(&e.Proof[i]))
 	}

@@ -4,6 +4,7 @@ import (
 	"crypto/sha256"
 	"errors"
 	"maps"
+	"slices"
 
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/consensus"
@@ -16,7 +17,7 @@ import (
 var ErrHostile = errors.New("hostile frame")
 
 // Bounds of the frames that are kept for the next height: in total, of one
-// validator, and of proposals, which are large.
+// validator, and of proposals and drafts, which are large.
 const (
 	maxEarly          = 1 << 10
 	maxEarlyOfOne     = 1 << 6
@@ -30,6 +31,8 @@ type frame struct {
 	kind    byte
 	payload []byte
 }
+
+func (f *frame) hasBlock() bool { return f.kind == FrameProposal || f.kind == FrameDraft }
 
 // HandleFrame handles a message from a peer. key is the peer's node key, which the
 // transport has authenticated.
@@ -46,6 +49,10 @@ func (r *Replica) HandleFrame(peer string, key chain.PublicKey, kind byte, paylo
 		return r.vote(peer, key, payload)
 	case FrameProposal:
 		return r.proposal(peer, key, payload)
+	case FrameDraft:
+		return r.peerDraft(peer, key, payload)
+	case FrameSeal:
+		return r.peerSeal(peer, key, payload)
 	}
 	return errors.Join(ErrHostile, errors.New("unknown kind of frame"))
 }
@@ -131,13 +138,19 @@ func (r *Replica) proposal(peer string, key chain.PublicKey, payload []byte) err
 	if err != nil {
 		return errors.Join(ErrHostile, err)
 	}
+	r.acceptProposal(verified)
+	return nil
+}
+
+// acceptProposal passes a peer's proposal to the core.
+func (r *Replica) acceptProposal(verified consensus.Proposal) {
+	p := verified.Signed()
 	if r.signedElsewhere(&verified) {
 		r.onForeignSignature(signer.Slot{Height: p.Height, Round: p.Round, Kind: signer.Proposal})
-		return nil
+		return
 	}
-	r.noteFirstSeen(p.BlockHash)
+	r.noteFirstSeen(p.BlockHash, r.cfg.Ports.Uptime())
 	r.handle(consensus.ProposalReceived{Proposal: verified})
-	return nil
 }
 
 // keepEarly keeps frames of the next height, since peers may be one height ahead.
@@ -150,16 +163,20 @@ func (r *Replica) keepEarly(height uint64, f frame) {
 	if _, validator := r.core.Rules().Set.ByPeer(f.key); !validator {
 		return
 	}
+	if f.kind == FrameProposal { // the forger has found its draft invalid
+		r.early = slices.DeleteFunc(r.early, func(e frame) bool { return e.kind == FrameDraft && e.key == f.key })
+	}
+
 	same, proposals := 0, 0
 	for _, e := range r.early {
 		if e.key == f.key {
 			same++
 		}
-		if e.kind != FrameProposal {
+		if !e.hasBlock() {
 			continue
 		}
 		proposals++
-		if f.kind == FrameProposal && (e.key == f.key || proposals >= maxEarlyProposals) {
+		if f.hasBlock() && (e.key == f.key || proposals >= maxEarlyProposals) {
 			return
 		}
 	}

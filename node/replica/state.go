@@ -117,7 +117,8 @@ func (r *Replica) checkTree() error {
 		return err
 	}
 	if root := r.cfg.Store.Root(); root != b.Header.State {
-		return fmt.Errorf("the state tree of height %d has root %s, its header has %s: %w", r.tip.height, root, b.Header.State, store.ErrCorrupt)
+		return fmt.Errorf("the state tree of height %d has root %s, its header has %s: %w",
+			r.tip.height, root, b.Header.State, store.ErrCorrupt)
 	}
 	return nil
 }

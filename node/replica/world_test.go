@@ -222,10 +222,11 @@ func bootInto(genesis *chain.Genesis, fsys vfs.FS, w *recorder, self bool) (m *m
 	cfg := replica.Config{Genesis: genesis, FS: fsys, WALDir: "wal", WALBytes: w.logBytes, Logger: slog.New(slog.DiscardHandler)}
 	cfg.Signatures, cfg.Upgrade = known, noUpgrade
 	cfg.Ports = replica.Ports{
-		Now:       func() uint64 { return w.clock() - w.setBack },
-		Uptime:    w.clock,
-		SetTimer:  func(t consensus.Timer, after uint64) { m.timers = append(m.timers, alarm{w.clock() + after, t}) },
-		Broadcast: w.record,
+		Now:           func() uint64 { return w.clock() - w.setBack },
+		Uptime:        w.clock,
+		SetTimer:      func(t consensus.Timer, after uint64) { m.timers = append(m.timers, alarm{w.clock() + after, t}) },
+		Broadcast:     w.record,
+		BroadcastSeal: func(_, proposal []byte) { w.record(replica.FrameProposal, proposal) },
 		Send: func(peer string, kind byte, payload []byte) {
 			m.givenTo = append(m.givenTo, peer)
 			m.given = append(m.given, kind)

@@ -54,6 +54,7 @@ type Node struct {
 	engine       *catchup.Engine
 	ticking      uint64            // instant of the engine's next tick, when planned
 	claims       map[string]uint64 // by peer: the height it claims to have decided
+	draftDelays  map[*Node]uint64  // by peer: how long its last draft took
 	life         int               // counts starts, so that events of an earlier process are dropped
 	up           bool
 	crashed      *disk.Disk // what a crash within the current event left
@@ -183,14 +184,13 @@ func (n *Node) ports(life int) replica.Ports {
 			})
 		},
 		Broadcast: func(kind byte, payload []byte) {
-			if !n.alive(life) {
-				return
+			if n.alive(life) {
+				n.broadcast(kind, payload)
 			}
-			n.released(kind, payload)
-			for _, to := range n.Nodes {
-				if to != n && to.twinOf != n && n.twinOf != to {
-					n.transmit(n, to, kind, payload)
-				}
+		},
+		BroadcastSeal: func(seal, proposal []byte) {
+			if n.alive(life) {
+				n.broadcastSeal(seal, proposal)
 			}
 		},
 		Send: func(peer string, kind byte, payload []byte) {

@@ -16,6 +16,7 @@ type Message struct {
 	From, To *Node
 	Kind     byte
 	Payload  []byte
+	Sealed   []byte // of a seal: the proposal that it stands for, for faults to read
 	Delay    uint64 // milliseconds
 	Copies   int    // 0: it is lost
 	Spread   uint64 // most milliseconds between the first copy and the others
@@ -37,11 +38,14 @@ func (s *Simulation) hop() uint64 {
 }
 
 func (s *Simulation) transmit(from, to *Node, kind byte, payload []byte) {
-	m := Message{From: from, To: to, Kind: kind, Payload: payload, Delay: s.hop(), Copies: 1}
+	s.filterAndDispatch(&Message{From: from, To: to, Kind: kind, Payload: payload, Delay: s.hop(), Copies: 1})
+}
+
+func (s *Simulation) filterAndDispatch(m *Message) {
 	for _, f := range s.filters {
-		f(&m)
+		f(m)
 	}
-	s.dispatch(&m)
+	s.dispatch(m)
 }
 
 func (s *Simulation) dispatch(m *Message) {

@@ -49,10 +49,15 @@ type proposal struct {
 	block *chain.Block
 }
 
-// proposalIn is the proposal in a message, or nil.
+// proposalIn is the proposal that a message carries or seals, or nil.
 func proposalIn(m *sim.Message) *proposal {
+	raw := m.Sealed
+	if m.Kind == replica.FrameProposal {
+		raw = m.Payload
+	}
+
 	var p proposal
-	if m.Kind != replica.FrameProposal || chain.Decode(m.Payload, &p.SignedProposal, chain.MaxProposalBytes) != nil {
+	if raw == nil || chain.Decode(raw, &p.SignedProposal, chain.MaxProposalBytes) != nil {
 		return nil
 	}
 	var err error
@@ -274,8 +279,23 @@ func (a *attacker) sendBlock(b *chain.Block) {
 
 // propose sends a block to some nodes, with votes for it: in this round, whichever the block names.
 func (t *turn) propose(to []*sim.Node, b *chain.Block) {
-	t.send(to, replica.FrameProposal, t.signed(b, t.view.Height+1, t.round))
+	whole := t.signed(b, t.view.Height+1, t.round)
+	if t.round == 0 && t.chance(0.5) { // so every invalid block is tried as a draft too
+		t.sendDraft(to, b)
+	}
+	t.send(to, replica.FrameProposal, whole)
 	t.send(to, replica.FrameVote, t.votes(t.view.Height+1, t.round, b.Header.Hash())...)
+}
+
+// sendDraft sends a signed block as a draft and its seal, which arrive before any other frame that is sent now.
+func (t *turn) sendDraft(to []*sim.Node, b *chain.Block) {
+	height := t.view.Height + 1
+	draft := chain.Encode(&chain.Draft{Height: height, Block: chain.Encode(b)})
+	seal := chain.Encode(&chain.Seal{Height: height, BlockHash: b.Header.Hash(), Signature: b.Signature})
+	for _, n := range to {
+		t.Deliver(t.Node, n, replica.FrameDraft, draft, 0)
+		t.Deliver(t.Node, n, replica.FrameSeal, seal, 0)
+	}
 }
 
 // body is what a forger chooses of a block.

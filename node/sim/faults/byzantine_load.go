@@ -63,9 +63,16 @@ var byzantineLoad = group(byzantineGroup,
 	}),
 
 	byzantine("oversized-frames", "frames of the largest size and above, with lists that are shorter than they claim, or deeply nested", func(a *attacker) {
-		caps := map[byte]int{replica.FrameProposal: chain.MaxProposalBytes, replica.FrameVote: 1024, replica.FrameState: chain.MaxVoteStateBytes, replica.FrameEvidence: chain.MaxEvidenceBytes}
+		caps := map[byte]int{
+			replica.FrameProposal: chain.MaxProposalBytes,
+			replica.FrameVote:     1024,
+			replica.FrameState:    chain.MaxVoteStateBytes,
+			replica.FrameEvidence: chain.MaxEvidenceBytes,
+			replica.FrameDraft:    chain.MaxProposalBytes,
+			replica.FrameSeal:     chain.MaxSealBytes,
+		}
 		a.repeat(200, func(replica.View) {
-			kind := byte(1 + a.IntN(4))
+			kind := byte(1 + a.IntN(len(caps)))
 			size := min(caps[kind], 64<<10) // of the largest, one is enough
 			if a.chance(0.02) {
 				size = caps[kind]

@@ -188,7 +188,7 @@ var byzantineVotes = group(byzantineGroup,
 	}),
 
 	byzantine("stale-votes", "old votes and proposals of all validators, of earlier heights and rounds, arrive again", func(a *attacker) {
-		old := a.collect(512, func(m *sim.Message) bool { return m.Kind == replica.FrameVote || m.Kind == replica.FrameProposal })
+		old := a.collect(512, func(m *sim.Message) bool { return m.Kind != replica.FrameState && m.Kind != replica.FrameEvidence })
 		a.repeat(50, func(replica.View) {
 			for range min(len(*old), 4) {
 				m := (*old)[a.IntN(len(*old))]

@@ -48,7 +48,7 @@ var network = group(networkGroup,
 			case 1:
 				b = append(b, byte(f.Uint32()))
 			case 2:
-				m.Kind = byte(f.IntN(6))
+				m.Kind = byte(f.IntN(int(replica.FrameSeal) + 2))
 			default:
 				for range 1 + f.IntN(4) {
 					b[f.IntN(len(b))] ^= 1 << f.IntN(8)
@@ -148,7 +148,9 @@ var network = group(networkGroup,
 
 	define("votes-only-loss", "votes are lost, and nothing else", func(f *injector) { f.loseKind(replica.FrameVote) }),
 
-	define("proposals-only-loss", "proposals are lost, and nothing else", func(f *injector) { f.loseKind(replica.FrameProposal) }),
+	define("proposals-only-loss", "proposals are lost, and nothing else", func(f *injector) {
+		f.loseKind(replica.FrameProposal, replica.FrameDraft, replica.FrameSeal)
+	}),
 
 	define("lost-broadcast-to-some", "proposals and votes reach only some of the nodes", func(f *injector) {
 		type source struct {
@@ -162,7 +164,7 @@ var network = group(networkGroup,
 		partial, share := f.scale(0.1, 1), 0.2+0.6*f.Float64()
 		latest := map[source]broadcast{}
 		f.lose(func(m *sim.Message) bool {
-			if m.Kind != replica.FrameProposal && m.Kind != replica.FrameVote || len(m.Payload) == 0 {
+			if m.Kind == replica.FrameState || m.Kind == replica.FrameEvidence || len(m.Payload) == 0 {
 				return false
 			}
 			key := source{m.From, m.Kind}
@@ -224,9 +226,9 @@ func (f *injector) lose(match func(*sim.Message) bool) {
 	f.change(match, func(m *sim.Message) { m.Copies = 0 })
 }
 
-func (f *injector) loseKind(kind byte) {
+func (f *injector) loseKind(kinds ...byte) {
 	p := 0.1 + 0.7*f.Float64()
-	f.lose(func(m *sim.Message) bool { return m.Kind == kind && m.Copies > 0 && f.chance(p) })
+	f.lose(func(m *sim.Message) bool { return slices.Contains(kinds, m.Kind) && m.Copies > 0 && f.chance(p) })
 }
 
 // sever loses all messages between two nodes while cut reports true, also responses to a node that catches up.

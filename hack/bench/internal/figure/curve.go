@@ -60,7 +60,8 @@ func (c *Curve) Table(w io.Writer) error {
 	var b strings.Builder
 	fmt.Fprintf(&b, "posnet %s on %s (%s), %s; all validators on loopback\n\n", c.Version, count(c.Machine.Cores, "core"), c.Machine.CPU, c.Machine.Filesystem)
 	t := tabwriter.NewWriter(&b, 0, 8, 2, ' ', 0)
-	fmt.Fprintln(t, "VALIDATORS\tREADY s\tIDLE p50 ms\tp99 ms\tPEAK tx/s\tp50 ms\tp99 ms\tMEMORY MiB\tA NODE\tIDLE MESSAGES\tEACH PEER\tBYTES\tEACH PEER\tPEAK MESSAGES\tBYTES\tBLOCK COPIES")
+	fmt.Fprintln(t, "VALIDATORS\tREADY s\tIDLE p50 ms\tp99 ms\tPEAK tx/s\tp50 ms\tp99 ms\tMEMORY MiB\tA NODE\t"+
+		"IDLE MESSAGES\tEACH PEER\tBYTES\tEACH PEER\tPEAK MESSAGES\tBYTES\tBLOCK COPIES")
 	for _, p := range c.Points {
 		peers := float64(max(p.Validators-1, 1))
 		messages, bytes := p.Quiet.Consensus()
