@@ -47,7 +47,9 @@ var builtPosnet = sync.OnceValues(func() (string, error) {
 	}
 	builtDir = dir // removed when all tests have ended: see TestMain
 	bin := filepath.Join(dir, "posnet")
-	out, err := exec.Command("go", "build", "-o", dir, ".", "../posnet-lab").CombinedOutput()
+	build := exec.Command("go", "build", "-o", dir, ".", "../posnet-lab")
+	build.Env = append(os.Environ(), "CGO_ENABLED=0") // as released; with the cgo of a race test, it would compile all again
+	out, err := build.CombinedOutput()
 	if err != nil {
 		return "", errors.Join(fmt.Errorf("build posnet: %w: %s", err, out), os.RemoveAll(dir))
 	}
