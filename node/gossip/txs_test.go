@@ -135,10 +135,11 @@ func TestAnEarlyTransactionWaitsOnceHoweverOftenItComes(t *testing.T) {
 func TestWhatStaysImpossibleIsForgottenAndBounded(t *testing.T) {
 	t.Parallel()
 	n := start(t, nil)
-	id := mustID(t)
+	var early [][]byte
 	for i := range 2 * maxRetries {
-		n.admit(id, [][]byte{fmt.Appendf(nil, "early %d", i)})
+		early = append(early, fmt.Appendf(nil, "early %d", i))
 	}
+	n.admit(mustID(t), early) // in one message, so that no retry ends and frees its place before the last transaction arrives
 	client := netip.Prefix{} // the peer is not connected
 	eventually(t, "all are forgotten", func() bool {
 		free := 0
@@ -161,8 +162,8 @@ func TestWhatStaysImpossibleIsForgottenAndBounded(t *testing.T) {
 			again++
 		}
 	}
-	if again > listen.MaxPerClient(maxRetries) {
-		t.Errorf("%d transactions of one peer were offered again", again)
+	if want := listen.MaxPerClient(maxRetries); again != want {
+		t.Errorf("%d transactions of one peer were offered again, want %d", again, want)
 	}
 }
 
