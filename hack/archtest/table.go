@@ -96,11 +96,17 @@ var Table = map[string]Rule{
 	}, Sequential: true},
 	"node/signer":  {May: []string{"node/chain", "node/keys", "node/wal", "node/volume"}},
 	"node/mempool": {May: []string{"node/cache", "node/chain", "node/keys", "node/ledger"}},
-	"node/gossip":  {May: []string{"node/gossip/...", "node/chain", "node/keys", "node/invitation", "node/listen", "node/pause", "node/telemetry", "node/httpapi/api"}},
+	"node/gossip": {May: []string{
+		"node/gossip/...", "node/chain", "node/keys", "node/invitation", "node/listen", "node/pause", "node/telemetry",
+		"node/httpapi/api",
+	}},
 	"node/listen":  {},
 	"node/fetch":   {},
 	"node/history": {May: []string{"node/chain", "node/pause", "node/store"}, Sequential: true},
-	"node/pruning": {May: []string{"node/pause", "node/volume", "node/replica", "node/store", "node/telemetry", "node/snapshot", "node/chain", "node/ledger/tree"}, Sequential: true}, // the last three in tests
+	"node/pruning": {May: []string{
+		"node/pause", "node/volume", "node/replica", "node/store", "node/telemetry",
+		"node/snapshot", "node/chain", "node/ledger/tree", // in tests
+	}, Sequential: true},
 	"node/query": {May: []string{
 		"node/chain", "node/keys", "node/stake", "node/staking", "node/ledger", "node/ledger/tree", "node/store", "node/history", "node/mempool", "node/gossip",
 		"node/notary", "node/consensus", "node/replica", "node/entries", "node/httpapi", "node/httpapi/api",

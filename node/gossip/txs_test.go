@@ -139,7 +139,9 @@ func TestWhatStaysImpossibleIsForgottenAndBounded(t *testing.T) {
 	for i := range 2 * maxRetries {
 		early = append(early, fmt.Appendf(nil, "early %d", i))
 	}
-	n.admit(mustID(t), early) // in one message, so that no retry ends and frees its place before the last transaction arrives
+	// In one message, so that no retry ends and frees its place before the last transaction arrives.
+	n.admit(mustID(t), early)
+
 	client := netip.Prefix{} // the peer is not connected
 	eventually(t, "all are forgotten", func() bool {
 		free := 0
