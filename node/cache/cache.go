@@ -49,6 +49,17 @@ type Slot = uint32
 // Get returns the value of a key, or nil. It is valid until the next Put.
 func (c *Cache[K, V]) Get(key K) *V { return c.use(c.search(key, c.hash(key))) }
 
+// GetAt is Get for a key that was last seen in a slot, or 0. It searches only if the key is not there.
+func (c *Cache[K, V]) GetAt(key K, slot Slot) *V { return c.use(c.locate(key, slot)) }
+
+// locate returns the slot that a key has now.
+func (c *Cache[K, V]) locate(key K, last Slot) Slot {
+	if last != 0 && last <= Slot(c.n) && c.entry(int(last-1)).key == key {
+		return last
+	}
+	return c.search(key, c.hash(key))
+}
+
 func (c *Cache[K, V]) search(key K, hash uint32) Slot { return c.index[c.find(key, hash)].number }
 
 // use returns the value in a slot, nil for none, and marks it as used.
@@ -62,20 +73,29 @@ func (c *Cache[K, V]) use(slot Slot) *V {
 }
 
 // Put sets the value of a key.
-func (c *Cache[K, V]) Put(key K, value V) {
-	if old := c.Get(key); old != nil {
+func (c *Cache[K, V]) Put(key K, value V) { c.PutAt(key, 0, value) }
+
+// PutAt is Put for a key that was last seen in a slot, or 0.
+func (c *Cache[K, V]) PutAt(key K, slot Slot, value V) {
+	if old := c.GetAt(key, slot); old != nil {
 		*old = value
 		return
 	}
+	c.Add(key, value)
+}
+
+// Add is Put for a key that is not in the cache. It returns the key's slot.
+func (c *Cache[K, V]) Add(key K, value V) Slot {
 	i, hash := c.free(), c.hash(key)
 	*c.entry(i) = entry[K, V]{key, value}
 	c.insert(link{hash, uint32(i + 1)})
+	return Slot(i + 1)
 }
 
 // group is how many entries are prefetched at a time: the CPU keeps them until they are used.
 const group = 64
 
-// GetAll is Get for n keys, at about a third of the time for each. visit may call Put.
+// GetAll is Get for n keys, at about a third of the time for each. visit may add entries.
 func (c *Cache[K, V]) GetAll(n int, key func(i int) K, visit func(i int, value *V)) {
 	c.GetAllAt(n, func(i int) (K, Slot) { return key(i), 0 }, func(i int, _ Slot, value *V) { visit(i, value) })
 }
@@ -99,10 +119,7 @@ func (c *Cache[K, V]) GetAllAt(n int, key func(i int) (K, Slot), visit func(i in
 		c.prefetch(links[:size])
 
 		for i, l := range links[:size] {
-			slot := l.number
-			if slot == 0 || c.entry(int(slot-1)).key != keys[i] {
-				slot = c.search(keys[i], c.hash(keys[i]))
-			}
+			slot := c.locate(keys[i], l.number)
 			visit(from+i, slot, c.use(slot))
 		}
 	}

@@ -114,8 +114,14 @@ func TestAKeyInItsSlotTakesNoSearch(t *testing.T) {
 	c.GetAllAt(len(slots), key, func(i int, slot Slot, _ *int) { slots[i] = slot })
 
 	clear(c.index) // no search can find anything now
+	for i, slot := range slots {
+		c.PutAt(i, slot, 2*i)
+		if value := c.GetAt(i, slot); value == nil || *value != 2*i {
+			t.Fatalf("key %d was not changed in slot %d", i, slot)
+		}
+	}
 	c.GetAllAt(len(slots), key, func(i int, _ Slot, value *int) {
-		if value == nil || *value != -i {
+		if value == nil || *value != 2*i {
 			t.Fatalf("key %d was not found in slot %d", i, slots[i])
 		}
 	})

@@ -148,7 +148,8 @@ func Apply(r Reader, t Tree, in Input) (*Outcome, error) {
 // try applies one transaction. If the block continues without a refused one, its
 // changes are undone.
 func (x *execution) try(t openTx) error {
-	x.state.parties = t.places
+	x.state.parties = t.parties()
+	x.state.places = t.places
 	if x.in.Refused == nil {
 		return x.tx(t)
 	}

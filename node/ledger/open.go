@@ -17,6 +17,11 @@ type openTx struct {
 	places [2]int // in the overlay of the block, if they were cached
 }
 
+// parties returns the sender and the receiver.
+func (t *openTx) parties() [2]Party {
+	return [2]Party{{t.signed.Tx.From, t.slots[0]}, {t.signed.Tx.To, t.slots[1]}}
+}
+
 // openTxs decodes the transactions of a block and verifies, in one batch, every signature and approval that was not
 // verified before. Whether they are enough depends on the state, and is checked later.
 func openTxs(in Input) ([]openTx, error) {
@@ -54,7 +59,7 @@ func openTxs(in Input) ([]openTx, error) {
 	return txs, nil
 }
 
-// preload reads the cached senders and receivers all at once.
+// preload reads the cached senders and receivers all at once, and records the slots of the others.
 func (x *execution) preload(txs []openTx) {
 	if x.in.Cached == nil {
 		return
@@ -62,9 +67,13 @@ func (x *execution) preload(txs []openTx) {
 
 	parties := make([]Party, 0, 2*len(txs))
 	for _, tx := range txs {
-		parties = append(parties, Party{tx.signed.Tx.From, tx.slots[0]}, Party{tx.signed.Tx.To, tx.slots[1]})
+		both := tx.parties()
+		parties = append(parties, both[:]...)
 	}
 	x.in.Cached(parties, func(i int, a Account) {
 		txs[i/2].places[i%2] = x.state.own(parties[i], a)
 	})
+	for i := range parties {
+		txs[i/2].slots[i%2] = parties[i].Slot
+	}
 }

@@ -21,7 +21,10 @@ type overlay struct {
 	changed map[string][]byte     // but for accounts
 	index   map[chain.Address]int // in accounts
 	account []ownAccount
-	parties [2]int // where the sender and the receiver of the current transaction probably are in account
+
+	// The sender and the receiver of the current transaction, and where they probably are in account.
+	parties [2]Party
+	places  [2]int
 }
 
 // ownAccount is an account that a block has changed, or read in advance.
@@ -81,18 +84,28 @@ func (o *overlay) getAccount(a chain.Address) (acc Account, found bool, err erro
 	if below, ok := o.base.(*overlay); ok {
 		return below.getAccount(a)
 	}
-	return findAccount(o.base, a)
+	return findAccount(o.base, o.party(a))
 }
 
 func (o *overlay) putAccount(a chain.Address, acc Account) {
-	own := &o.account[o.own(Party{Address: a}, acc)]
+	own := &o.account[o.own(o.party(a), acc)]
 	own.Account = acc
 	own.changed = true
 }
 
+// party returns an address with its slot, which is known for the parties of the current transaction.
+func (o *overlay) party(a chain.Address) Party {
+	for _, p := range o.parties {
+		if p.Address == a {
+			return p
+		}
+	}
+	return Party{Address: a}
+}
+
 // find returns the place of an account in the overlay. The parties of the current transaction take no search.
 func (o *overlay) find(a chain.Address) (place int, found bool) {
-	for _, place := range o.parties {
+	for _, place := range o.places {
 		if place < len(o.account) && o.account[place].address == a {
 			return place, true
 		}

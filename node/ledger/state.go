@@ -226,21 +226,20 @@ func Load(r Reader, key []byte, v any) (bool, error) {
 
 // ReadAccount is the account of an address; an unknown one is empty.
 func ReadAccount(r Reader, a chain.Address) (Account, error) {
-	acc, _, err := findAccount(r, a)
-	return acc, err
+	return ReadParty(r, Party{Address: a})
 }
 
-// findAccount is [ReadAccount], and reports whether there is such an account.
-func findAccount(r Reader, a chain.Address) (acc Account, found bool, err error) {
-	b, err := r.Get(AccountKey(a))
+// findAccount is [ReadParty], and reports whether there is such an account.
+func findAccount(r Reader, p Party) (acc Account, found bool, err error) {
+	b, err := p.read(r)
 	if err != nil {
-		return Account{}, false, fmt.Errorf("read account %s: %w", a, err)
+		return Account{}, false, fmt.Errorf("read account %s: %w", p.Address, err)
 	}
 	if b == nil {
 		return Account{}, false, nil
 	}
 	if !acc.Decode(b) {
-		return Account{}, false, fmt.Errorf("read account %s: %w: %x is none", a, chain.ErrEncoding, b)
+		return Account{}, false, fmt.Errorf("read account %s: %w: %x is none", p.Address, chain.ErrEncoding, b)
 	}
 	return acc, true, nil
 }

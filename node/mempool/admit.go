@@ -138,7 +138,7 @@ func (p *Pool) sender(tx *Tx) (a *account, err error) {
 	decided := tx.precheckedAt.sender
 	outdated := tx.precheckedAt.height != p.height
 	if known || outdated {
-		if decided, err = p.readAgain(tx.Body.From, tx.fromSlot); err != nil {
+		if decided, err = p.readAccount(tx.Body.From, tx.fromSlot); err != nil {
 			return nil, err
 		}
 	}

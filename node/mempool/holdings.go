@@ -17,7 +17,7 @@ type supply struct {
 // readSupply reads a source. The error is a refusal if there is no such asset.
 func (p *Pool) readSupply(from source) (supply, error) {
 	if from.asset == chain.POS && !from.forced {
-		decided, err := p.readAccount(from.account)
+		decided, err := p.readAccount(from.account, 0)
 		return supply{amount: decided.Balance, short: chain.RefusedBalance}, err
 	}
 

@@ -27,7 +27,7 @@ func (p *Pool) precheck(results []Result, own bool) {
 	}
 }
 
-// readCached reads the cached senders and receivers all at once.
+// readCached reads the cached senders and receivers all at once, and records the slot of each, cached or not.
 func (p *Pool) readCached(results []Result) {
 	if p.cfg.Cached == nil {
 		return
@@ -44,12 +44,16 @@ func (p *Pool) readCached(results []Result) {
 
 	p.cfg.Cached(parties, func(i int, a ledger.Account) {
 		if tx := txs[i/2]; i%2 == 0 {
-			tx.fromExists, tx.fromSlot = true, parties[i].Slot
+			tx.fromExists = true
 			tx.precheckedAt.sender = a
 		} else {
-			tx.toExists, tx.toSlot = true, parties[i].Slot
+			tx.toExists = true
 		}
 	})
+	for i, tx := range txs {
+		tx.fromSlot = parties[2*i].Slot
+		tx.toSlot = parties[2*i+1].Slot
+	}
 }
 
 func (p *Pool) precheckTx(tx *Tx, own bool) (err error) {
@@ -66,7 +70,7 @@ func (p *Pool) precheckTx(tx *Tx, own bool) (err error) {
 	at := &tx.precheckedAt
 	at.height = p.height
 	if !tx.fromExists {
-		if at.sender, err = p.readAccount(tx.Body.From); err != nil {
+		if at.sender, err = p.readAccount(tx.Body.From, tx.fromSlot); err != nil {
 			return err
 		}
 	}
@@ -117,22 +121,9 @@ func (p *Pool) checkState(tx *Tx) error {
 	return p.cfg.Check(tx.Body)
 }
 
-// readAgain is readAccount for an account that was in a slot of the cache before, or 0.
-func (p *Pool) readAgain(addr chain.Address, slot ledger.Slot) (ledger.Account, error) {
-	if slot == 0 {
-		return p.readAccount(addr)
-	}
-
-	var cached *ledger.Account
-	p.cfg.Cached([]ledger.Party{{Address: addr, Slot: slot}}, func(_ int, a ledger.Account) { cached = &a })
-	if cached == nil {
-		return p.readAccount(addr)
-	}
-	return *cached, nil
-}
-
-func (p *Pool) readAccount(addr chain.Address) (ledger.Account, error) {
-	decided, err := ledger.ReadAccount(p.cfg.State, addr)
+// readAccount reads an account of the decided state. slot is 0 if it is unknown.
+func (p *Pool) readAccount(addr chain.Address, slot ledger.Slot) (ledger.Account, error) {
+	decided, err := ledger.ReadParty(p.cfg.State, ledger.Party{Address: addr, Slot: slot})
 	if err != nil {
 		return ledger.Account{}, stateError(addr, err)
 	}

@@ -133,7 +133,7 @@ func (p *Pool) Decoded(raw []byte) (ledger.Admitted, bool) {
 func (p *Pool) NextNonce(addr chain.Address) (uint64, error) {
 	p.mu.RLock()
 	defer p.mu.RUnlock()
-	decided, err := p.readAccount(addr)
+	decided, err := p.readAccount(addr, 0)
 	if err != nil {
 		return 0, err
 	}

@@ -26,7 +26,7 @@ type Tx struct {
 	included    bool // in the block that Committed was called for
 
 	fromExists, toExists bool        // they were cached at the precheck, so the ledger has checked their keys
-	fromSlot, toSlot     ledger.Slot // where they were cached
+	fromSlot, toSlot     ledger.Slot // their places in the cache, also if they were not read yet
 	precheckedAt         snapshot
 }
 

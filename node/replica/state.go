@@ -25,14 +25,17 @@ func (r *Replica) check(t *chain.Tx) error {
 // watchedStore is the ledger's two ports. It records the first read error, to distinguish a fault of this node's disk
 // from an invalid block.
 type watchedStore struct {
-	values ledger.Reader
+	values ledger.SlotReader
 	tree   ledger.Tree
 	err    error
 }
 
 // Get implements [ledger.Reader].
-func (w *watchedStore) Get(key []byte) ([]byte, error) {
-	value, err := w.values.Get(key)
+func (w *watchedStore) Get(key []byte) ([]byte, error) { return w.GetAt(key, 0) }
+
+// GetAt implements [ledger.SlotReader].
+func (w *watchedStore) GetAt(key []byte, slot ledger.Slot) ([]byte, error) {
+	value, err := w.values.GetAt(key, slot)
 	w.err = cmp.Or(w.err, err)
 	return value, err
 }

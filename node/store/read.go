@@ -94,11 +94,14 @@ func (s *Store) Tx(id chain.Hash) ([]TxLocation, error) {
 }
 
 // State returns the value of one of the ledger's keys at the tip.
-func (s *Store) State(key []byte) ([]byte, error) {
+func (s *Store) State(key []byte) ([]byte, error) { return s.stateAt(key, 0) }
+
+// stateAt is State with the slot of an account, or 0.
+func (s *Store) stateAt(key []byte, slot ledger.Slot) ([]byte, error) {
 	if err := s.usable(); err != nil {
 		return nil, err
 	}
-	if value, known := s.state.get(key, anyHeight); known && value != nil {
+	if value, known := s.state.getAt(key, slot, anyHeight); known && value != nil {
 		return value, nil
 	} else if known {
 		return nil, ErrNotFound // frequent, so it is not wrapped
@@ -108,9 +111,9 @@ func (s *Store) State(key []byte) ([]byte, error) {
 		if err != nil {
 			return nil, err
 		}
-		value, err := v.State(key)
+		value, err := v.storedState(key)
 		if err == nil || errors.Is(err, ErrNotFound) {
-			s.state.add(key, value, tip.Height)
+			s.state.add(key, value, slot, tip.Height)
 		}
 		return value, err
 	})
@@ -123,4 +126,14 @@ func (s *Store) ScanState(prefix, from []byte, fn func(key, value []byte) bool) 
 }
 
 // StateReader is the state at the current tip, as the ledger reads it. It may be used from any goroutine until Close.
-func (s *Store) StateReader() ledger.Reader { return stateReader(s.State) }
+func (s *Store) StateReader() ledger.SlotReader { return tipState{s} }
+
+type tipState struct{ s *Store }
+
+// Get implements [ledger.Reader].
+func (t tipState) Get(key []byte) ([]byte, error) { return t.GetAt(key, 0) }
+
+// GetAt implements [ledger.SlotReader].
+func (t tipState) GetAt(key []byte, slot ledger.Slot) ([]byte, error) {
+	return nilIfMissing(t.s.stateAt(key, slot))
+}

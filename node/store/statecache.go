@@ -54,7 +54,7 @@ type shortValue struct {
 
 const (
 	noValue = 255 // the state has no such key
-	tooLong = 254 // the value does not fit
+	onDisk  = 254 // the value was not read yet, or does not fit
 )
 
 func newStateCache(bytes int64) *stateCache {
@@ -71,6 +71,11 @@ const anyHeight = math.MaxUint64
 
 // get returns the value of a key at a height, nil for none, and whether the cache knows it. It may be ahead of a reader.
 func (c *stateCache) get(key []byte, height uint64) (value []byte, known bool) {
+	return c.getAt(key, 0, height)
+}
+
+// getAt is get with the slot of an account, or 0.
+func (c *stateCache) getAt(key []byte, slot ledger.Slot, height uint64) (value []byte, known bool) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if height != anyHeight && height != c.height {
@@ -79,7 +84,7 @@ func (c *stateCache) get(key []byte, height uint64) (value []byte, known bool) {
 
 	switch {
 	case isAccount(key):
-		return c.values.Get(accountKey(key)).value()
+		return c.values.GetAt(accountKey(key), slot).value()
 	case isHolding(key):
 		return c.holdings.Get(holdingKey(key)).value()
 	case isAsset(key):
@@ -93,7 +98,7 @@ func (c *stateCache) get(key []byte, height uint64) (value []byte, known bool) {
 // value returns a copy of the value, nil for none, and whether the cache knows it. v may be nil.
 func (v *shortValue) value() (value []byte, known bool) {
 	switch {
-	case v == nil || v.size == tooLong:
+	case v == nil || v.size == onDisk:
 		return nil, false
 	case v.size == noValue:
 		return nil, true
@@ -103,11 +108,11 @@ func (v *shortValue) value() (value []byte, known bool) {
 }
 
 // add caches a value that was read at the tip of a height, if that is still the tip.
-func (c *stateCache) add(key, value []byte, height uint64) {
+func (c *stateCache) add(key, value []byte, slot ledger.Slot, height uint64) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if c.height == height {
-		c.set(key, value)
+		c.set(key, value, slot)
 	}
 }
 
@@ -132,7 +137,7 @@ func (c *stateCache) applyAt(changes []KV, slots []ledger.Slot, height uint64) {
 			putAll(c.holdings, holdings, nil, func(i int) holdingKey { return holdingKey(holdings[i].Key) })
 			changes = changes[len(holdings):]
 		default:
-			c.set(changes[0].Key, changes[0].Value)
+			c.set(changes[0].Key, changes[0].Value, 0)
 			changes = changes[1:]
 		}
 		slots = nil
@@ -159,7 +164,7 @@ func putAll[K comparable](into *cache.Cache[K, shortValue], changes []KV, slots 
 	}
 	into.GetAllAt(len(changes), keyAndSlot, func(i int, _ cache.Slot, cached *shortValue) {
 		if cached == nil {
-			into.Put(key(i), shortValueOf(changes[i].Value))
+			into.Add(key(i), shortValueOf(changes[i].Value))
 			return
 		}
 		*cached = shortValueOf(changes[i].Value)
@@ -168,6 +173,9 @@ func putAll[K comparable](into *cache.Cache[K, shortValue], changes []KV, slots 
 
 // CachedAccounts is the [ledger.AccountCache] of the tip, which is much faster than to read accounts one by one. found must not
 // call the store.
+//
+// An account that is not cached gets an empty slot, which the first read of it fills. Reading it here would cost a disk access
+// even for a transaction that is refused for another reason.
 func (s *Store) CachedAccounts(some []ledger.Party, found func(i int, a ledger.Account)) {
 	s.state.mu.Lock()
 	defer s.state.mu.Unlock()
@@ -176,8 +184,14 @@ func (s *Store) CachedAccounts(some []ledger.Party, found func(i int, a ledger.A
 		return accountKey(ledger.AccountKey(some[i].Address)), some[i].Slot
 	}
 	s.state.values.GetAllAt(len(some), key, func(i int, slot cache.Slot, v *shortValue) {
+		if v == nil {
+			missing, _ := key(i)
+			some[i].Slot = s.state.values.Add(missing, shortValue{size: onDisk})
+			return
+		}
+
 		some[i].Slot = slot
-		if v == nil || v.size > shortValueSize {
+		if v.size > shortValueSize {
 			return
 		}
 
@@ -189,10 +203,10 @@ func (s *Store) CachedAccounts(some []ledger.Party, found func(i int, a ledger.A
 	})
 }
 
-func (c *stateCache) set(key, value []byte) {
+func (c *stateCache) set(key, value []byte, slot ledger.Slot) {
 	switch {
 	case isAccount(key):
-		c.values.Put(accountKey(key), shortValueOf(value))
+		c.values.PutAt(accountKey(key), slot, shortValueOf(value))
 	case isHolding(key):
 		c.holdings.Put(holdingKey(key), shortValueOf(value))
 	case isAsset(key) && value != nil:
@@ -201,7 +215,7 @@ func (c *stateCache) set(key, value []byte) {
 }
 
 func shortValueOf(value []byte) shortValue {
-	v := shortValue{size: tooLong}
+	v := shortValue{size: onDisk}
 	switch {
 	case value == nil:
 		v.size = noValue

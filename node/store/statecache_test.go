@@ -16,9 +16,10 @@ import (
 
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/ledger"
+	"github.com/posnet/posnet/node/ledger/tree"
 )
 
-// cacheKey is one of twelve keys: those of holdings, of a ticket, some as long as an account's, and short ones.
+// cacheKey is one of twelve keys: those of holdings, of a ticket, of accounts, and short ones.
 func cacheKey(i int) string {
 	if i == 8 {
 		return string(ledger.TicketKey(chain.Address{}, 9))
@@ -29,7 +30,7 @@ func cacheKey(i int) string {
 	if i%3 == 0 {
 		return string([]byte{'k', byte(i)})
 	}
-	return string(append(make([]byte, accountKeySize-1), byte(i)))
+	return string(ledger.AccountKey(chain.Address{byte(i)}))
 }
 
 func TestTheCacheOfStateGivesTheLatestValueOrNone(t *testing.T) {
@@ -39,6 +40,7 @@ func TestTheCacheOfStateGivesTheLatestValueOrNone(t *testing.T) {
 		type versions []map[string][]byte // by height; nil values: nothing is there
 		tips := versions{{}}
 		key := rapid.Map(rapid.IntRange(0, 11), cacheKey)
+		slot := rapid.Uint32Range(0, 12)
 		t.Repeat(map[string]func(*rapid.T){
 			"a block is committed": func(t *rapid.T) {
 				next := map[string][]byte{}
@@ -61,12 +63,20 @@ func TestTheCacheOfStateGivesTheLatestValueOrNone(t *testing.T) {
 			"a reader brings what it read, maybe before the last commits": func(t *rapid.T) {
 				height := max(0, len(tips)-1-rapid.IntRange(0, 2).Draw(t, "commits since"))
 				k := key.Draw(t, "key")
-				c.add([]byte(k), tips[height][k], uint64(height))
+				c.add([]byte(k), tips[height][k], slot.Draw(t, "slot"), uint64(height))
+			},
+			"the pool looks accounts up": func(t *rapid.T) {
+				var some []ledger.Party
+				for _, i := range rapid.SliceOfN(rapid.ByteRange(0, 7), 0, 6).Draw(t, "accounts") {
+					some = append(some, ledger.Party{Address: chain.Address{i}, Slot: slot.Draw(t, "slot")})
+				}
+				(&Store{state: c}).CachedAccounts(some, func(int, ledger.Account) {})
 			},
 			"a key is asked for": func(t *rapid.T) {
 				k := key.Draw(t, "key")
 				want := tips[len(tips)-1][k]
-				if v, known := c.get([]byte(k), anyHeight); known && (string(v) != string(want) || (v == nil) != (want == nil)) {
+				v, known := c.getAt([]byte(k), slot.Draw(t, "slot"), anyHeight)
+				if known && (string(v) != string(want) || (v == nil) != (want == nil)) {
 					t.Fatalf("the cache gives %q for %q, the tip has %q", v, k, want)
 				}
 			},
@@ -79,7 +89,7 @@ func TestTheCacheOfStateTakesNoValueOfAnEarlierHeight(t *testing.T) {
 	key := func(i int) []byte { return append(make([]byte, accountKeySize-1), byte(i)) }
 	c := newStateCache(1 << 20)
 	c.apply([]KV{{Key: key(0), Value: []byte("v2")}}, 2)
-	c.add(key(9), []byte("old"), 1)
+	c.add(key(9), []byte("old"), 0, 1)
 	if v, known := c.get(key(9), anyHeight); known {
 		t.Errorf("the cache took %q, which was read at height 1, at height 2", v)
 	}
@@ -106,7 +116,7 @@ func TestTheCacheOfStateKeepsWhatIsUsed(t *testing.T) {
 	key := func(i int) []byte { return append(make([]byte, accountKeySize-2), byte(i>>8), byte(i)) }
 	c.apply([]KV{{Key: key(0), Value: []byte("v")}}, 1)
 	for i := 1; i < 300; i++ {
-		c.add(key(i), []byte("x"), 1)
+		c.add(key(i), []byte("x"), 0, 1)
 		if v, known := c.get(key(0), anyHeight); !known || string(v) != "v" {
 			t.Fatalf("after %d others a value that is used all the time is %q, %v", i, v, known)
 		}
@@ -132,6 +142,38 @@ func TestOnlyAccountsThatExistAreReportedAsCached(t *testing.T) {
 	})
 	if want := [][3]uint64{{1, 1 << 60, 7}, {4, 1 << 60, 7}}; !slices.Equal(got, want) {
 		t.Errorf("got %v, want %v", got, want)
+	}
+}
+
+func TestAnUncachedAccountIsReadIntoTheSlotThatItWasGiven(t *testing.T) {
+	t.Parallel()
+	s := mustOpen(t, vfs.NewMem(), Options{})
+	defer mustClose(t, s)
+	owner, want := chain.Address{1}, ledger.Account{Balance: 5}
+	state := []KV{{Key: ledger.AccountKey(owner), Value: chain.Encode(want)}}
+	_, delta, err := s.Tree().Apply(tree.NoVersion, 0, updates(state))
+	if err != nil {
+		t.Fatal(err)
+	}
+	if err := s.Initialize(Genesis{Hash: genesisHash, State: state, Tree: delta}); err != nil {
+		t.Fatal(err)
+	}
+	s.state = newStateCache(1 << 20) // as after a restart
+
+	first := []ledger.Party{{Address: owner}, {Address: owner}}
+	s.CachedAccounts(first, func(int, ledger.Account) { t.Error("an account is reported before it was read") })
+	if first[0].Slot == 0 || first[1] != first[0] {
+		t.Fatalf("the account has the slots %d and %d, want one slot", first[0].Slot, first[1].Slot)
+	}
+	if got, err := ledger.ReadParty(s.StateReader(), first[0]); err != nil || got != want {
+		t.Fatalf("read %+v, %v; want %+v", got, err, want)
+	}
+
+	var cached ledger.Account
+	again := []ledger.Party{{Address: owner}}
+	s.CachedAccounts(again, func(_ int, a ledger.Account) { cached = a })
+	if cached != want || again[0] != first[0] {
+		t.Errorf("the cache has %+v in slot %d, want %+v in slot %d", cached, again[0].Slot, want, first[0].Slot)
 	}
 }
 
@@ -214,7 +256,7 @@ func TestTheCacheOfStateLearnsOfNewAssetsAndHoldings(t *testing.T) {
 	t.Parallel()
 	for _, key := range [][]byte{ledger.AssetKey(1 << 16), ledger.HoldingKey(chain.Address{1}, 1<<16)} {
 		c := newStateCache(1 << 20)
-		c.add(key, nil, 0)
+		c.add(key, nil, 0, 0)
 		c.apply([]KV{{Key: key, Value: []byte("new")}}, 1)
 
 		if v, _ := c.get(key, 1); string(v) != "new" {

@@ -182,6 +182,11 @@ func (v *View) State(key []byte) ([]byte, error) {
 			return nil, ErrNotFound
 		}
 	}
+	return v.storedState(key)
+}
+
+// storedState is State without the cache.
+func (v *View) storedState(key []byte) ([]byte, error) {
 	v.key = appendStateKey(v.key[:0], key)
 	b, err := get(v.shared.snapshot, v.key)
 	switch {
@@ -217,14 +222,15 @@ func successor(prefix []byte) []byte {
 }
 
 // StateReader is the view as the ledger reads it.
-func (v *View) StateReader() ledger.Reader { return stateReader(v.State) }
+func (v *View) StateReader() ledger.Reader { return viewState{v} }
 
-// stateReader is a method State as the ledger reads it: nil for what is not there.
-type stateReader func(key []byte) ([]byte, error)
+type viewState struct{ v *View }
 
 // Get implements [ledger.Reader].
-func (read stateReader) Get(key []byte) ([]byte, error) {
-	b, err := read(key)
+func (r viewState) Get(key []byte) ([]byte, error) { return nilIfMissing(r.v.State(key)) }
+
+// nilIfMissing converts the result of a read for the ledger, to which a missing key is no error.
+func nilIfMissing(b []byte, err error) ([]byte, error) {
 	if errors.Is(err, ErrNotFound) {
 		return nil, nil
 	}
