@@ -46,7 +46,7 @@ func New[K comparable, V any](room int) *Cache[K, V] {
 // Slot is the position of an entry plus one; 0 is none. An entry keeps its slot until it is replaced.
 type Slot = uint32
 
-// Get returns the value of a key, or nil. It is valid until the next Put.
+// Get returns the value of a key, or nil. It is valid until an entry is added.
 func (c *Cache[K, V]) Get(key K) *V { return c.use(c.search(key, c.hash(key))) }
 
 // GetAt is Get for a key that was last seen in a slot, or 0. It searches only if the key is not there.

@@ -11,20 +11,41 @@ import (
 func (p *Pool) precheck(results []Result, own bool) {
 	p.mu.RLock()
 	defer p.mu.RUnlock()
+
+	// The checks that need no account come first: what they refuse must not take room in the cache.
+	queues := make([]senderQueue, len(results))
+	for i := range results {
+		r := &results[i]
+		if r.Err != nil {
+			continue
+		}
+		err := r.Tx.signed.CheckVersion(p.cfg.Version, len(r.Tx.Raw))
+		if err != nil {
+			r.refuse(err)
+			continue
+		}
+		queues[i], err = p.precheckPool(r.Tx, own)
+		if err != nil {
+			r.refuseForNow(err)
+		}
+	}
+
 	p.readCached(results)
 	for i := range results {
 		r := &results[i]
 		if r.Err != nil {
 			continue
 		}
-		if err := r.Tx.signed.CheckVersion(p.cfg.Version, len(r.Tx.Raw)); err != nil {
-			r.refuse(err)
-			continue
-		}
-		if err := p.precheckTx(r.Tx, own); err != nil {
+		if err := p.precheckState(r.Tx, queues[i].waiting, queues[i].old); err != nil {
 			r.refuseForNow(err)
 		}
 	}
+}
+
+// senderQueue is what the pool already holds of a transaction's sender.
+type senderQueue struct {
+	waiting *account // nil: nothing
+	old     *Tx      // has the same nonce; nil: none
 }
 
 // readCached reads the cached senders and receivers all at once, and records the slot of each, cached or not.
@@ -56,17 +77,20 @@ func (p *Pool) readCached(results []Result) {
 	}
 }
 
-func (p *Pool) precheckTx(tx *Tx, own bool) (err error) {
+// precheckPool does the checks that do not read the decided state.
+func (p *Pool) precheckPool(tx *Tx, own bool) (senderQueue, error) {
 	tx.ticket = p.cfg.Version >= chain.Version3 && chain.IsTicket(tx.Body.Nonce)
 	if err := p.checkBasics(tx); err != nil {
-		return err
-	}
-	waiting := p.accounts[tx.Body.From]
-	old := p.withNonce(waiting, tx.Body.Nonce)
-	if err := p.checkRoom(tx, old, own); err != nil {
-		return err
+		return senderQueue{}, err
 	}
 
+	waiting := p.accounts[tx.Body.From]
+	old := p.withNonce(waiting, tx.Body.Nonce)
+	return senderQueue{waiting: waiting, old: old}, p.checkRoom(tx, old, own)
+}
+
+// precheckState does the checks that read the decided state.
+func (p *Pool) precheckState(tx *Tx, waiting *account, old *Tx) (err error) {
 	at := &tx.precheckedAt
 	at.height = p.height
 	if !tx.fromExists {

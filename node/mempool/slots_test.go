@@ -104,3 +104,23 @@ func (c lookupCase) run(t *testing.T) {
 		t.Errorf("the commit gets the slots %v, want %v", forCommit, s.slots)
 	}
 }
+
+// A lookup gives an uncached account a slot, and so evicts another one.
+func TestATransactionThatThePoolAloneRefusesIsNotLookedUp(t *testing.T) {
+	t.Parallel()
+	state := newModel()
+	state.balance[acme.addr] = 1000
+	lookups := 0
+	p := newPool(t, state, func(c *mempool.Config) {
+		c.Cached = func(some []ledger.Party, _ func(int, ledger.Account)) { lookups += len(some) }
+	})
+	admitted := acme.sign(transfer(acme, mill, 1, 5, 10))
+	mustAdd(t, p, admitted)
+
+	results := p.AddAll([][]byte{admitted, acme.sign(transfer(acme, shop, 2, 5, 0))})
+	refused(t, results[0].Err, chain.RefusedDuplicate)
+	refused(t, results[1].Err, chain.RefusedFee)
+	if lookups != 2 {
+		t.Errorf("%d lookups, want only the two of the admitted transfer", lookups)
+	}
+}
