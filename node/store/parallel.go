@@ -2,19 +2,18 @@ package store
 
 import (
 	"errors"
-	"runtime"
 	"sync"
 )
 
-// readers is how many goroutines read so many keys: the reads are random, and more of them at once are faster. For few keys
-// goroutines do not pay.
+// readers is how many goroutines read so many keys: the reads are random, and a disk serves more of them at once than a node has
+// cores. For few keys goroutines do not pay.
 func readers(keys int) int {
-	return max(1, min(runtime.GOMAXPROCS(0), maxReaders, keys/minKeysPerReader))
+	return max(1, min(maxReaders, keys/minKeysPerReader))
 }
 
 const (
-	maxReaders       = 8
-	minKeysPerReader = 256
+	maxReaders       = 16
+	minKeysPerReader = 64
 )
 
 // readInParts calls read for consecutive ranges of so many keys, concurrently if there are many.

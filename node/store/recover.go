@@ -4,12 +4,9 @@ import (
 	"bytes"
 	"crypto/sha256"
 	"encoding/binary"
-	"errors"
 	"fmt"
 	"maps"
 	"slices"
-
-	"github.com/cockroachdb/pebble/v2"
 
 	"github.com/posnet/posnet/node/ledger"
 	"github.com/posnet/posnet/node/ledger/tree"
@@ -63,7 +60,7 @@ func (s *Store) recoverTree(tip Tip) error {
 	if err != nil {
 		return err
 	}
-	updates, err := s.updatesOf(keys)
+	updates, err := s.updatesOf(keys, tip.Height)
 	if err != nil {
 		return wrap("read the state to make its tree", err)
 	}
@@ -98,37 +95,34 @@ func (s *Store) applyRecovered(updates []tree.Update, height uint64) error {
 	return nil
 }
 
-// updatesOf returns for each key, in ascending order, the update to its value at the tip.
-func (s *Store) updatesOf(keys []string) ([]tree.Update, error) {
+// updatesOf returns for each key the update to its value at the tip. It also caches the values, because the next blocks most
+// likely use the same accounts.
+//
+// It uses no iterator, which would read every level of the database: these values are recent, and a read of a single key stops
+// at the first level that has it.
+func (s *Store) updatesOf(keys []string, tip uint64) ([]tree.Update, error) {
 	updates := make([]tree.Update, len(keys))
-	err := readInParts(len(keys), func(from, to int) error { return s.readUpdates(updates[from:to], keys[from:to]) })
-	return updates, err
-}
-
-// readUpdates is updatesOf for some of its keys.
-func (s *Store) readUpdates(updates []tree.Update, keys []string) (err error) {
-	values, err := s.db.NewIter(&pebble.IterOptions{LowerBound: []byte{stateSpace}, UpperBound: []byte{stateSpace + 1}})
-	if err != nil {
-		return err
-	}
-	defer func() { err = errors.Join(err, values.Close()) }()
-	var at []byte
-	for i, k := range keys {
-		at = append(append(at[:0], stateSpace), k...)
-		u := tree.Update{Key: ledger.TreeKey(at[1:]), Delete: true}
-		if values.SeekGE(at) && bytes.Equal(values.Key(), at) {
-			value, err := values.ValueAndErr()
+	values := make([][]byte, len(keys))
+	err := readInParts(len(keys), func(from, to int) error {
+		for i := from; i < to; i++ {
+			key := []byte(keys[i])
+			value, err := find(s.db, appendStateKey(nil, key))
 			if err != nil {
 				return err
 			}
-			u.ValueHash, u.Delete = sha256.Sum256(value), false
+			values[i] = value
+			updates[i] = tree.Update{Key: ledger.TreeKey(key), ValueHash: sha256.Sum256(value), Delete: value == nil}
 		}
-		if err := values.Error(); err != nil {
-			return err
-		}
-		updates[i] = u
+		return nil
+	})
+	if err != nil {
+		return nil, err
 	}
-	return nil
+
+	for i, key := range keys { // in a fixed order, so that a simulation can be repeated
+		s.state.add([]byte(key), values[i], 0, tip)
+	}
+	return updates, nil
 }
 
 // changedSince reads the keys that the blocks above a height up to the tip changed, in ascending order.

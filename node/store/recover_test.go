@@ -4,7 +4,7 @@ import (
 	"encoding/binary"
 	"errors"
 	"fmt"
-	"runtime"
+	"slices"
 	"strings"
 	"sync/atomic"
 	"testing"
@@ -12,6 +12,8 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 	"github.com/cockroachdb/pebble/v2/vfs/errorfs"
 
+	"github.com/posnet/posnet/node/chain"
+	"github.com/posnet/posnet/node/ledger"
 	"github.com/posnet/posnet/node/ledger/tree"
 )
 
@@ -33,26 +35,16 @@ func wide(height uint64) (kvs []KV) {
 // A start after a crash of a node with many accounts, which several goroutines read, comes to the same tree.
 func TestAStartAfterACrashMakesALargeTreeAgain(t *testing.T) {
 	t.Parallel()
-	if n := readers(3000); n < min(2, runtime.GOMAXPROCS(0)) {
+	if n := readers(3000); n < 2 {
 		t.Fatalf("%d readers", n)
 	}
 	fs := vfs.NewCrashableMem()
 	s := mustOpen(t, fs, Options{})
-	base, change, err := s.Tree().Apply(tree.NoVersion, 0, updates(wide(0)))
-	if err != nil {
-		t.Fatal(err)
-	}
-	if err := s.Initialize(Genesis{Hash: genesisHash, State: wide(0), Tree: change}); err != nil {
-		t.Fatal(err)
-	}
+	mustInitialize(t, s, wide(0))
 	for h := uint64(1); h <= 8; h++ {
-		if base, change, err = s.Tree().Apply(h-1, h, updates(wide(h))); err != nil {
-			t.Fatal(err)
-		}
-		if err := s.Commit(Commit{Height: h, BlockHash: blockHash(h), State: wide(h), Tree: change}); err != nil {
-			t.Fatal(err)
-		}
+		mustCommitState(t, s, h, wide(h))
 	}
+	base := s.Root()
 	crashed := fs.CrashClone(vfs.CrashCloneCfg{})
 	mustClose(t, s)
 	again := mustOpen(t, crashed, Options{})
@@ -61,7 +53,7 @@ func TestAStartAfterACrashMakesALargeTreeAgain(t *testing.T) {
 		t.Fatalf("the tree of height %d was written: nothing to make again", again.buffer.written)
 	}
 	if root := again.Root(); root != base {
-		t.Errorf("root %s, want %x", root, base)
+		t.Errorf("root %s, want %s", root, base)
 	}
 }
 
@@ -92,4 +84,80 @@ func TestAReadThatFailsAtAStartIsNoDamage(t *testing.T) {
 		t.Error("no read failed")
 	}
 	mustClose(t, s)
+}
+
+// An iterator that seeks a missing node stops at another one, which must not be taken for it.
+func TestNodesAreLoadedInTheOrderOfTheRequestOrReportedAsMissing(t *testing.T) {
+	t.Parallel()
+	s := mustOpen(t, vfs.NewMem(), Options{})
+	defer mustClose(t, s)
+	mustInitialize(t, s, wide(0))
+	want := s.buffer.flat.Since(0)
+	slices.Reverse(want)
+	var keys []tree.NodeKey
+	for _, n := range want {
+		keys = append(keys, n.Key())
+	}
+
+	got, err := s.loadNodes(keys)
+	if err != nil {
+		t.Fatal(err)
+	}
+	for i := range want {
+		if !slices.Equal(got[i].AppendTo(nil), want[i].AppendTo(nil)) {
+			t.Fatalf("result %d is not the node %v", i, keys[i])
+		}
+	}
+
+	for _, gone := range []tree.NodeKey{keys[len(keys)/2], keys[0]} {
+		if err := s.db.Delete(appendTreeKey(nil, gone), nil); err != nil {
+			t.Fatal(err)
+		}
+		if _, err := s.loadNodes([]tree.NodeKey{tree.RootKey(0), gone}); !errors.Is(err, tree.ErrMissing) {
+			t.Errorf("loading the deleted node %v: %v, want %v", gone, err, tree.ErrMissing)
+		}
+	}
+}
+
+func TestAStartAfterACrashCachesTheLatestValuesOfRecentAccounts(t *testing.T) {
+	t.Parallel()
+	fs := vfs.NewCrashableMem()
+	s := mustOpen(t, fs, Options{})
+	defer mustClose(t, s)
+	key := ledger.AccountKey(chain.Address{1})
+	state := func(height uint64) []KV { return []KV{{Key: key, Value: fmt.Append(nil, height)}} }
+	mustInitialize(t, s, state(0))
+	for h := uint64(1); h <= 2; h++ {
+		mustCommitState(t, s, h, state(h))
+	}
+
+	again := mustOpen(t, fs.CrashClone(vfs.CrashCloneCfg{}), Options{})
+	defer mustClose(t, again)
+	if value, known := again.state.get(key, 2); !known || string(value) != "2" {
+		t.Errorf("the cache has %q (known: %t), want the value of block 2", value, known)
+	}
+}
+
+// mustInitialize gives a new store a genesis with this state.
+func mustInitialize(t *testing.T, s *Store, state []KV) {
+	t.Helper()
+	_, delta, err := s.Tree().Apply(tree.NoVersion, 0, updates(state))
+	if err != nil {
+		t.Fatal(err)
+	}
+	if err := s.Initialize(Genesis{Hash: genesisHash, State: state, Tree: delta}); err != nil {
+		t.Fatal(err)
+	}
+}
+
+// mustCommitState commits a block with these changes.
+func mustCommitState(t *testing.T, s *Store, height uint64, changes []KV) {
+	t.Helper()
+	_, delta, err := s.Tree().Apply(height-1, height, updates(changes))
+	if err != nil {
+		t.Fatal(err)
+	}
+	if err := s.Commit(Commit{Height: height, BlockHash: blockHash(height), State: changes, Tree: delta}); err != nil {
+		t.Fatal(err)
+	}
 }

@@ -16,7 +16,6 @@ import (
 
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/ledger"
-	"github.com/posnet/posnet/node/ledger/tree"
 )
 
 // cacheKey is one of twelve keys: those of holdings, of a ticket, of accounts, and short ones.
@@ -150,14 +149,7 @@ func TestAnUncachedAccountIsReadIntoTheSlotThatItWasGiven(t *testing.T) {
 	s := mustOpen(t, vfs.NewMem(), Options{})
 	defer mustClose(t, s)
 	owner, want := chain.Address{1}, ledger.Account{Balance: 5}
-	state := []KV{{Key: ledger.AccountKey(owner), Value: chain.Encode(want)}}
-	_, delta, err := s.Tree().Apply(tree.NoVersion, 0, updates(state))
-	if err != nil {
-		t.Fatal(err)
-	}
-	if err := s.Initialize(Genesis{Hash: genesisHash, State: state, Tree: delta}); err != nil {
-		t.Fatal(err)
-	}
+	mustInitialize(t, s, []KV{{Key: ledger.AccountKey(owner), Value: chain.Encode(want)}})
 	s.state = newStateCache(1 << 20) // as after a restart
 
 	first := []ledger.Party{{Address: owner}, {Address: owner}}

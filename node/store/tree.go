@@ -1,8 +1,11 @@
 package store
 
 import (
+	"bytes"
+	"cmp"
 	"errors"
 	"fmt"
+	"slices"
 
 	"github.com/cockroachdb/pebble/v2"
 
@@ -83,16 +86,54 @@ func (v *View) Prove(key []byte) (tree.Proof, error) {
 
 // loadNodes is the [tree.Loader] of the tree. It reads past the views, as stored nodes never change.
 func (s *Store) loadNodes(keys []tree.NodeKey) ([]*tree.Node, error) {
+	// In the order of the files, an iterator reads each of their blocks once, and reads ahead where the nodes are dense.
+	order := make([]int, len(keys))
+	for i := range order {
+		order[i] = i
+	}
+	slices.SortFunc(order, func(a, b int) int { return keys[a].Compare(keys[b]) })
+
 	nodes := make([]*tree.Node, len(keys))
 	err := readInParts(len(keys), func(from, to int) (err error) {
-		for i := from; i < to; i++ {
-			if nodes[i], err = (storedTree{s.db}).Get(keys[i]); err != nil {
+		it, err := s.db.NewIter(&pebble.IterOptions{LowerBound: []byte{treeSpace}, UpperBound: []byte{treeSpace + 1}})
+		if err != nil {
+			return wrap("read tree nodes", err)
+		}
+		defer func() { err = cmp.Or(err, wrap("read tree nodes", it.Close())) }()
+
+		for _, i := range order[from:to] {
+			nodes[i], err = seekNode(it, keys[i])
+			if err != nil {
 				return err
 			}
 		}
 		return nil
 	})
 	return nodes, err
+}
+
+// seekNode is [storedTree.Get] with an iterator.
+func seekNode(it *pebble.Iterator, key tree.NodeKey) (*tree.Node, error) {
+	var buf [1 + tree.MaxNodeKeySize]byte
+	want := appendTreeKey(buf[:0], key)
+	found := it.SeekGE(want) && bytes.Equal(it.Key(), want)
+	if !found {
+		return nil, nodeError(key, cmp.Or(it.Error(), pebble.ErrNotFound))
+	}
+
+	value, err := it.ValueAndErr()
+	if err != nil {
+		return nil, nodeError(key, err)
+	}
+	return tree.Decode(key, value)
+}
+
+// nodeError describes the database's error for a node that was not read.
+func nodeError(key tree.NodeKey, err error) error {
+	if errors.Is(err, pebble.ErrNotFound) {
+		return fmt.Errorf("read tree node %v: %w", key, tree.ErrMissing)
+	}
+	return wrap(fmt.Sprintf("read tree node %v", key), err)
 }
 
 // storedTree reads the nodes that are on the disk.
@@ -102,11 +143,8 @@ type storedTree struct{ from pebble.Reader }
 func (r storedTree) Get(key tree.NodeKey) (*tree.Node, error) {
 	var buf [1 + tree.MaxNodeKeySize]byte
 	value, closer, err := r.from.Get(appendTreeKey(buf[:0], key))
-	switch {
-	case errors.Is(err, pebble.ErrNotFound):
-		return nil, fmt.Errorf("read tree node %v: %w", key, tree.ErrMissing)
-	case err != nil:
-		return nil, wrap(fmt.Sprintf("read tree node %v", key), err)
+	if err != nil {
+		return nil, nodeError(key, err)
 	}
 
 	n, err := tree.Decode(key, value)

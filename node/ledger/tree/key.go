@@ -1,6 +1,8 @@
 package tree
 
 import (
+	"bytes"
+	"cmp"
 	"encoding/binary"
 	"encoding/hex"
 	"fmt"
@@ -60,6 +62,14 @@ func (k NodeKey) AppendTo(dst []byte) []byte {
 	dst = binary.BigEndian.AppendUint64(dst, k.Version)
 	dst = append(dst, k.Depth)
 	return append(dst, k.Path[:(int(k.Depth)+1)>>1]...)
+}
+
+// Compare orders keys as their encodings sort.
+func (k NodeKey) Compare(other NodeKey) int {
+	if order := cmp.Or(cmp.Compare(k.Version, other.Version), cmp.Compare(k.Depth, other.Depth)); order != 0 {
+		return order
+	}
+	return bytes.Compare(k.Path[:], other.Path[:])
 }
 
 // ParseNodeKey reads what AppendTo wrote and returns the bytes after it. It

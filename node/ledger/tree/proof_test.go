@@ -201,6 +201,21 @@ func TestNodeAndStaleKeysRoundTrip(t *testing.T) {
 	})
 }
 
+func TestNodeKeysCompareAsTheirEncodings(t *testing.T) {
+	t.Parallel()
+	draw := rapid.Custom(func(t *rapid.T) NodeKey {
+		k := drawKey(t)
+		return keyAt(rapid.Uint64Range(255, 256).Draw(t, "version"), rapid.IntRange(2, 3).Draw(t, "depth"), &k)
+	})
+	rapid.Check(t, func(t *rapid.T) {
+		a := draw.Draw(t, "a")
+		b := draw.Draw(t, "b")
+		if got, want := a.Compare(b), bytes.Compare(a.AppendTo(nil), b.AppendTo(nil)); got != want {
+			t.Fatalf("%v compared with %v is %d, want %d", a, b, got, want)
+		}
+	})
+}
+
 func TestNodeKeysThatCannotBeAreRefused(t *testing.T) {
 	t.Parallel()
 	version := make([]byte, 8)
