@@ -5,8 +5,8 @@ import (
 	"slices"
 )
 
-// Delta is what a batch changes in a [Flat]: the new top of the tree. Its links lead to its own forks and leaves, and to
-// the subtrees of the Flat that the batch leaves alone.
+// Delta is what a batch changes in a [Flat]: the new top of the tree. Its links lead to its own forks and leaves where
+// these are new, and otherwise to the slots of the Flat, some of which it overwrites.
 type Delta struct {
 	arrays
 	top fork // lies above the tree: its left side is the root
@@ -15,10 +15,26 @@ type Delta struct {
 	changes       uint64 // of tree, when the delta was computed
 	base, version Version
 
-	freed      []link // forks and leaves of the Flat that it replaces
+	forkWrites []forkWrite
+	leafWrites []leafWrite
+
+	freed      []link // forks and leaves of the Flat that it removes
 	freedNodes int64  // how many of these forks begin a node
 	made       int    // see [Change]
 	stale      []NodeKey
+}
+
+// forkWrite overwrites a fork of the Flat with one of the delta. Forks keep their slots, so those of one node stay
+// close to each other in memory, and a commit follows no links to find them.
+type forkWrite struct {
+	from, to uint32 // the slot in the delta, and the slot in the Flat
+	depth    int16
+}
+
+// leafWrite gives a leaf of the Flat a new value.
+type leafWrite struct {
+	slot      uint32
+	valueHash Hash
 }
 
 // Apply computes the root after a batch of updates, and the delta that leads there. It does not change the tree, so that
@@ -65,6 +81,8 @@ type walk struct {
 	updates []Update
 	order   []ref
 	visits  []visit // by depth; the first is that of Delta.top
+
+	prefetched uint64 // a sum of what was prefetched, so that the compiler keeps those reads
 }
 
 // visit is a position that updates pass through.
@@ -89,6 +107,10 @@ func (w *walk) down() error {
 			return err
 		}
 		for i := first; i < end; i++ {
+			if (i-first)%prefetchGroup == 0 {
+				w.prefetchLeaves(nextGroup(w.visits[i:end]))
+			}
+
 			from, to := w.visits[i].from, w.visits[i].to
 			middle := w.firstOnRight(&w.visits[i])
 			w.route(i, 0, from, middle)
@@ -108,12 +130,16 @@ func (w *walk) open(level []visit) error {
 	var waiting []*visit
 	var missing []NodeKey
 	for i := range level {
+		if i%prefetchGroup == 0 {
+			w.prefetchForks(nextGroup(level[i:]))
+		}
+
 		v := &level[i]
 		switch l := v.place.link; {
 		case l.tag() == toStored:
 			waiting = append(waiting, v)
 			missing = append(missing, w.nodeKey(v, l.version()))
-		case l.tag() == toFork && l.isResident():
+		case l.isResidentFork():
 			v.slot, v.fork = w.delta.forks.add()
 			*v.fork = *w.tree.forks.at(l.slot())
 		case l.tag() == toFork: // a part of a node that this batch has loaded
@@ -194,13 +220,16 @@ func (w *walk) set(place *subtree, u *Update) bool {
 		return false
 	}
 
-	if place.link.isResident() {
-		w.delta.freed = append(w.delta.freed, place.link)
-	}
-	if u.Delete {
+	d := w.delta
+	switch {
+	case u.Delete:
+		d.free(place.link)
 		*place = subtree{}
-	} else {
-		*place = w.delta.addLeaf(&u.Key, &u.ValueHash)
+	case place.link.isResident():
+		d.leafWrites = append(d.leafWrites, leafWrite{slot: place.link.slot(), valueHash: u.ValueHash})
+		place.hash = hashLeaf(&u.Key, &u.ValueHash)
+	default:
+		*place = d.addLeaf(&u.Key, &u.ValueHash)
 	}
 	return true
 }
@@ -214,36 +243,48 @@ func (w *walk) up() {
 			continue // also a node that was loaded in vain stays out of the tree
 		}
 		w.visits[v.parent].changed = true
-		w.retire(v)
+		if v.place.link.isInner() && beginsNode(int(v.depth)) {
+			d.stale = append(d.stale, w.nodeKey(v, v.fork.version))
+		}
 
 		if only, ok := v.fork.collapsed(); ok {
-			*v.place = only
-			continue
-		}
-		v.fork.version = d.version
-		*v.place = subtree{hash: v.fork.hash(), link: inDelta | toFork | link(v.slot)}
-		if beginsNode(int(v.depth)) {
-			d.made++
+			d.collapse(v, only)
+		} else {
+			d.setFork(v)
 		}
 	}
 }
 
-// retire records that the fork which was at a changed position is no longer needed, if there was one.
-func (w *walk) retire(v *visit) {
-	d, old := w.delta, v.place.link
-	if !old.isInner() {
-		return
+// setFork puts the changed fork of a visit in its place.
+func (d *Delta) setFork(v *visit) {
+	v.fork.version = d.version
+	v.place.hash = v.fork.hash()
+	if beginsNode(int(v.depth)) {
+		d.made++
 	}
 
-	if old.isResident() {
-		d.freed = append(d.freed, old)
+	if old := v.place.link; old.isResidentFork() {
+		d.forkWrites = append(d.forkWrites, forkWrite{from: v.slot, to: old.slot(), depth: v.depth})
+	} else {
+		v.place.link = inDelta | toFork | link(v.slot)
 	}
-	if !beginsNode(int(v.depth)) {
-		return
+}
+
+// collapse puts a leaf, or nothing, in the place of a visit that needs no fork.
+func (d *Delta) collapse(v *visit, only subtree) {
+	if old := v.place.link; old.isResidentFork() {
+		d.free(old)
+		if beginsNode(int(v.depth)) {
+			d.freedNodes++
+		}
 	}
-	d.stale = append(d.stale, w.nodeKey(v, v.fork.version))
-	if old.isResident() {
-		d.freedNodes++
+	*v.place = only
+}
+
+// free records that a fork or a leaf is removed, if the Flat holds it.
+func (d *Delta) free(l link) {
+	if l.isResident() {
+		d.freed = append(d.freed, l)
 	}
 }
 

@@ -90,6 +90,7 @@ func (f *Flat) Commit(d *Delta) (Change, error) {
 		f.remove(l)
 	}
 	f.nodes -= d.freedNodes
+	f.overwrite(d)
 	f.root = d.top.sides[0]
 	f.install(d, &f.root, 0)
 	f.version = d.version
@@ -100,6 +101,22 @@ func (f *Flat) Commit(d *Delta) (Change, error) {
 		f.recycle(d)
 	}
 	return change, nil
+}
+
+// overwrite changes the forks and leaves that keep their slots, and installs what is new below them.
+func (f *Flat) overwrite(d *Delta) {
+	for _, w := range d.forkWrites {
+		changed := d.forks.at(w.from)
+		for side := range changed.sides {
+			if s := &changed.sides[side]; s.link&inDelta != 0 {
+				f.install(d, s, int(w.depth)+1)
+			}
+		}
+		*f.forks.at(w.to) = *changed
+	}
+	for _, w := range d.leafWrites {
+		f.leaves.at(w.slot).ValueHash = w.valueHash
+	}
 }
 
 // install copies the forks and leaves of a delta that a subtree leads to into the arrays, and links it to the copies.
@@ -137,9 +154,11 @@ const maxSpare = 1 << 17
 // recycle keeps the memory of a committed delta for the next one.
 func (f *Flat) recycle(d *Delta) {
 	f.spare = Delta{
-		arrays: arrays{forks: d.forks.emptied(maxSpare), leaves: d.leaves.emptied(maxSpare / 4)},
-		freed:  d.freed[:0],
-		stale:  d.stale[:0],
+		arrays:     arrays{forks: d.forks.emptied(maxSpare), leaves: d.leaves.emptied(maxSpare / 4)},
+		forkWrites: d.forkWrites[:0],
+		leafWrites: d.leafWrites[:0],
+		freed:      d.freed[:0],
+		stale:      d.stale[:0],
 	}
 	*d = Delta{base: d.base}
 }

@@ -3,7 +3,8 @@ package tree
 // slab is an array that grows in chunks, so that its elements never move. Elements without pointers cost the garbage
 // collector nothing. The zero value is empty.
 type slab[T any] struct {
-	chunks []*[perChunk]T
+	// Slices, not pointers to arrays: Go checks a pointer for nil by reading from it, which costs a second cache miss.
+	chunks [][]T
 	length uint32   // of the array, with the free slots
 	free   []uint32 // slots to use again
 }
@@ -22,7 +23,7 @@ func (s *slab[T]) add() (uint32, *T) {
 
 	slot := s.length
 	if int(slot/perChunk) == len(s.chunks) {
-		s.chunks = append(s.chunks, new([perChunk]T))
+		s.chunks = append(s.chunks, make([]T, perChunk))
 	}
 	s.length++
 	return slot, s.at(slot)

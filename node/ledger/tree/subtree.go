@@ -44,6 +44,9 @@ func (l link) isInner() bool { return l&toFork != 0 }
 // isResident reports whether the link names a slot of the [Flat].
 func (l link) isResident() bool { return l&inDelta == 0 && (l.tag() == toLeaf || l.tag() == toFork) }
 
+// isResidentFork reports whether the link names a fork of the [Flat].
+func (l link) isResidentFork() bool { return l&inDelta == 0 && l.tag() == toFork }
+
 // bitsPerNode is how many levels of the binary tree make one stored node.
 const bitsPerNode = 4
 
