@@ -122,7 +122,7 @@ func (s *Settings) apply(cmd *cobra.Command, cfg *node.Config) error {
 		}
 	}
 	if s.cacheMiB > maxCache>>20 || s.cacheMiB > 0 && s.cacheMiB < node.MinCacheBytes>>20 {
-		return fmt.Errorf("--cache-mib %d: from %d to %d", s.cacheMiB, node.MinCacheBytes>>20, maxCache>>20)
+		return fmt.Errorf("--cache-mib %d: from %d to %d MiB", s.cacheMiB, node.MinCacheBytes>>20, maxCache>>20)
 	}
 	if s.diskSize != "" {
 		if cfg.DiskBytes, err = node.ParseSize(s.diskSize); err != nil {
