@@ -170,6 +170,7 @@ var NoDecoders = map[string]string{
 	"node/stake.SetCache.Decode":     "it is DecodeSet with a memory, which a property test holds to what DecodeSet says",
 	"node/ledger.Account.Decode":     "reads two integers that the ledger itself wrote",
 	"node/ledger.ReadAccount":        "reads two integers that the ledger itself wrote",
+	"node/ledger.ReadParty":          "reads two integers that the ledger itself wrote",
 	"node/textfile.ReadBytes":        "returns the bytes of a file as they are",
 	"node/tokenfile.ReadFirst":       "passes a file to Parse",
 	"node/explorer.ParseNames":       "reads a setting that the owner of the node wrote",
