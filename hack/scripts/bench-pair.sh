@@ -7,11 +7,17 @@
 #   OTHER=4ce9d12      the commit or the program to compare with (default: the last release)
 #   DURATION=45s       of each of the two loads
 #   ROUNDS=1           how often each program has each place
+#   PARTS=100          send deals of so many parts in an asset; only the percentage is meaningful then (default: transfers)
 #   PROTOCOL=1         version of the protocol of the chain, for an OTHER that knows no newer one
 #   POSNET, API, PEER, PRIVATE           as nodes.sh tells
 source "$(dirname "${BASH_SOURCE[0]}")/nodes.sh"
 
 DURATION="${DURATION:-45s}" ROUNDS="${ROUNDS:-1}"
+load=(--in-flight 10000)
+if [[ -n "${PARTS:-}" ]]; then
+  load=(--parts "$PARTS" --in-flight 600)
+  UPGRADE=3@1
+fi
 begin pair
 find_other
 this="$POSNET"
@@ -27,14 +33,14 @@ turn() {
   done
   all_ready "$since"
   for n in 0 1 2 3; do before[n]="$(ticks "$n")"; done
-  measure --target "$urls" --accounts 100000 --in-flight 10000 --duration "$DURATION"
+  measure --target "$urls" --accounts 100000 "${load[@]}" --duration "$DURATION"
   for n in 0 1 2 3; do
     used="$(ticks "$n")" became="$(final "$n")" memory="$(awk '/^VmRSS:/ {print $2 / 1024}' "/proc/${pids[n]}/status")"
     [[ -n "$used" && -n "$became" && -n "$memory" ]] || die "node $n does not answer: see what it said last: $(tail -n 1 "$data/n$n.log")"
     echo "${programs[n]} $((used - before[n])) $became $memory"
   done >"$work/turn"
   cat "$work/turn" >>"$work/times"
-  note "$(value txPerSecond <<<"$out") transfers a second; this against the other: $(percent "$work/turn") %"
+  note "$(value txPerSecond <<<"$out") transactions a second; this against the other: $(percent "$work/turn") %"
   stop
   rm -rf "$data"
 }
