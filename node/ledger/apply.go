@@ -71,7 +71,7 @@ type Outcome struct {
 	TxIDs   []chain.Hash
 	Txs     []*chain.SignedTx
 	Changes []KV   // values to write, ascending by key
-	Slots   []Slot // of the accounts, which are the first of Changes
+	Slots   []Slot // one for each of Changes
 	Tree    *tree.Delta
 	Payouts Payouts
 	Income  uint64 // fees and reward, which the forger and its stakers share
@@ -148,8 +148,7 @@ func Apply(r Reader, t Tree, in Input) (*Outcome, error) {
 // try applies one transaction. If the block continues without a refused one, its
 // changes are undone.
 func (x *execution) try(t openTx) error {
-	x.state.parties = t.parties()
-	x.state.places = t.places
+	x.state.beginTx(&t)
 	if x.in.Refused == nil {
 		return x.tx(t)
 	}
@@ -157,6 +156,7 @@ func (x *execution) try(t openTx) error {
 	others := x.others
 	if x.trial == nil {
 		x.trial = newOverlay(block, 2)
+		x.trial.slots = block.slots
 	}
 	x.state = x.trial
 	x.trial.clear()

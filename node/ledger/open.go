@@ -15,11 +15,13 @@ type openTx struct {
 	// Of its sender and its receiver.
 	slots  [2]Slot
 	places [2]int // in the overlay of the block, if they were cached
+
+	others []Party // see Admitted
 }
 
 // parties returns the sender and the receiver.
 func (t *openTx) parties() [2]Party {
-	return [2]Party{{t.signed.Tx.From, t.slots[0]}, {t.signed.Tx.To, t.slots[1]}}
+	return [2]Party{{Address: t.signed.Tx.From, Slot: t.slots[0]}, {Address: t.signed.Tx.To, Slot: t.slots[1]}}
 }
 
 // openTxs decodes the transactions of a block and verifies, in one batch, every signature and approval that was not
@@ -36,7 +38,7 @@ func openTxs(in Input) ([]openTx, error) {
 	for i, raw := range in.Txs {
 		if in.Decoded != nil {
 			if known, ok := in.Decoded(raw); ok {
-				txs[i] = openTx{signed: known.Tx, id: known.ID, size: len(raw), slots: [2]Slot{known.From, known.To}}
+				txs[i] = openTx{signed: known.Tx, id: known.ID, size: len(raw), slots: [2]Slot{known.From, known.To}, others: known.Others}
 				continue
 			}
 		}

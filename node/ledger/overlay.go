@@ -18,13 +18,19 @@ type KV struct{ Key, Value []byte }
 // once in a block.
 type overlay struct {
 	base    Reader
-	changed map[string][]byte     // but for accounts
+	changed map[string]change     // but for accounts
 	index   map[chain.Address]int // in accounts
 	account []ownAccount
 
-	// The sender and the receiver of the current transaction, and where they probably are in account.
-	parties [2]Party
-	places  [2]int
+	// Of the current transaction.
+	slots  *slotList
+	places [2]int // where its sender and its receiver probably are in account
+}
+
+// change is a new value of the state.
+type change struct {
+	value []byte
+	slot  Slot
 }
 
 // ownAccount is an account that a block has changed, or read in advance.
@@ -38,9 +44,17 @@ type ownAccount struct {
 // newOverlay makes one over r, with room for so many accounts before it grows.
 func newOverlay(r Reader, accounts int) *overlay {
 	return &overlay{
-		base: r, changed: map[string][]byte{},
+		base: r, changed: map[string]change{}, slots: &slotList{},
 		index: make(map[chain.Address]int, accounts), account: make([]ownAccount, 0, accounts),
 	}
+}
+
+// beginTx makes t the current transaction.
+func (o *overlay) beginTx(t *openTx) {
+	both := t.parties()
+	o.slots.parties = append(o.slots.parties[:0], both[:]...)
+	o.slots.parties = append(o.slots.parties, t.others...)
+	o.places = t.places
 }
 
 // clear forgets all changes.
@@ -56,10 +70,10 @@ func (o *overlay) Get(key []byte) ([]byte, error) {
 		if i, ok := o.find(a); ok {
 			return o.account[i].encode(nil), nil
 		}
-	} else if v, ok := o.changed[string(key)]; ok {
-		return v, nil
+	} else if c, ok := o.changed[string(key)]; ok {
+		return c.value, nil
 	}
-	return o.base.Get(key)
+	return getAt(o.base, key, o.slots.ofKey(key))
 }
 
 // accountOf returns the address of a key, if it is that of an account.
@@ -70,10 +84,18 @@ func accountOf(key []byte) (a chain.Address, ok bool) {
 	return chain.Address(key[1:]), true
 }
 
-func (o *overlay) put(key []byte, v any) { o.changed[string(key)] = chain.Encode(v) }
+// holdingOf returns the account and the asset of a key, if it is that of a holding.
+func holdingOf(key []byte) (a chain.Address, asset chain.AssetID, ok bool) {
+	if len(key) != 1+len(a)+8 || key[0] != HoldingPrefix {
+		return a, 0, false
+	}
+	return chain.Address(key[1:]), chain.AssetID(binary.BigEndian.Uint64(key[1+len(a):])), true
+}
+
+func (o *overlay) put(key []byte, v any) { o.changed[string(key)] = change{value: chain.Encode(v)} }
 
 func (o *overlay) putHolding(a chain.Address, asset chain.AssetID, h Holding) {
-	o.changed[string(HoldingKey(a, asset))] = h.encode()
+	o.changed[string(HoldingKey(a, asset))] = change{value: h.encode(), slot: o.slots.of(a, asset)}
 }
 
 // getAccount is [findAccount] without encoding and decoding.
@@ -84,26 +106,17 @@ func (o *overlay) getAccount(a chain.Address) (acc Account, found bool, err erro
 	if below, ok := o.base.(*overlay); ok {
 		return below.getAccount(a)
 	}
-	return findAccount(o.base, o.party(a))
+	return findAccount(o.base, a, o.slots.of(a, chain.POS))
 }
 
 func (o *overlay) putAccount(a chain.Address, acc Account) {
-	own := &o.account[o.own(o.party(a), acc)]
+	place := o.own(Party{Address: a, Slot: o.slots.of(a, chain.POS)}, acc)
+	own := &o.account[place]
 	own.Account = acc
 	own.changed = true
 }
 
-// party returns an address with its slot, which is known for the parties of the current transaction.
-func (o *overlay) party(a chain.Address) Party {
-	for _, p := range o.parties {
-		if p.Address == a {
-			return p
-		}
-	}
-	return Party{Address: a}
-}
-
-// find returns the place of an account in the overlay. The parties of the current transaction take no search.
+// find returns the place of an account in the overlay. The sender and the receiver of the current transaction take no search.
 func (o *overlay) find(a chain.Address) (place int, found bool) {
 	for _, place := range o.places {
 		if place < len(o.account) && o.account[place].address == a {
@@ -134,9 +147,9 @@ func (o *overlay) merge(of *overlay) {
 }
 
 // changes lists what was written, in the order of the keys. Accounts come first: no other key begins with a lower letter.
-// It also returns their slots.
+// It also returns the slot of each.
 func (o *overlay) changes() ([]KV, []Slot) {
-	slots := make([]Slot, 0, len(o.account))
+	slots := make([]Slot, 0, len(o.changed)+len(o.account))
 	out := make([]KV, 0, len(o.changed)+len(o.account))
 	keys, values := make([]byte, 0, len(o.account)*(1+len(chain.Address{}))), make([]byte, 0, len(o.account)*maxAccountBytes)
 	for _, r := range o.sorted() {
@@ -147,7 +160,9 @@ func (o *overlay) changes() ([]KV, []Slot) {
 		out = append(out, KV{Key: keys[k:len(keys):len(keys)], Value: values[v:len(values):len(values)]})
 	}
 	for _, k := range slices.Sorted(maps.Keys(o.changed)) {
-		out = append(out, KV{Key: []byte(k), Value: o.changed[k]})
+		c := o.changed[k]
+		slots = append(slots, c.slot)
+		out = append(out, KV{Key: []byte(k), Value: c.value})
 	}
 	return out, slots
 }

@@ -54,7 +54,13 @@ type Holding struct {
 // ReadHolding is the holding of an account in the asset of this number and record. One without a record is empty, and
 // frozen if the asset has an allowlist.
 func ReadHolding(r Reader, a chain.Address, number chain.AssetID, asset *Asset) (Holding, error) {
-	b, err := r.Get(HoldingKey(a, number))
+	return ReadHoldingAt(r, Party{Address: a, Asset: number}, asset)
+}
+
+// ReadHoldingAt is [ReadHolding] for a holding that was last seen in a slot.
+func ReadHoldingAt(r Reader, p Party, asset *Asset) (Holding, error) {
+	a := p.Address
+	b, err := getAt(r, HoldingKey(a, p.Asset), p.Slot)
 	if err != nil {
 		return Holding{}, fmt.Errorf("read a holding of %s: %w", a, err)
 	}

@@ -226,20 +226,20 @@ func Load(r Reader, key []byte, v any) (bool, error) {
 
 // ReadAccount is the account of an address; an unknown one is empty.
 func ReadAccount(r Reader, a chain.Address) (Account, error) {
-	return ReadParty(r, Party{Address: a})
+	return ReadAccountAt(r, a, 0)
 }
 
-// findAccount is [ReadParty], and reports whether there is such an account.
-func findAccount(r Reader, p Party) (acc Account, found bool, err error) {
-	b, err := p.read(r)
+// findAccount is [ReadAccountAt], and reports whether there is such an account.
+func findAccount(r Reader, a chain.Address, slot Slot) (acc Account, found bool, err error) {
+	b, err := getAt(r, AccountKey(a), slot)
 	if err != nil {
-		return Account{}, false, fmt.Errorf("read account %s: %w", p.Address, err)
+		return Account{}, false, fmt.Errorf("read account %s: %w", a, err)
 	}
 	if b == nil {
 		return Account{}, false, nil
 	}
 	if !acc.Decode(b) {
-		return Account{}, false, fmt.Errorf("read account %s: %w: %x is none", p.Address, chain.ErrEncoding, b)
+		return Account{}, false, fmt.Errorf("read account %s: %w: %x is none", a, chain.ErrEncoding, b)
 	}
 	return acc, true, nil
 }

@@ -5,15 +5,13 @@ import (
 	"slices"
 
 	"github.com/posnet/posnet/node/chain"
-	"github.com/posnet/posnet/node/ledger"
 )
 
 // account is the pool's record of an address that sends, approves or loses units in a waiting transaction. One without
 // any is not kept.
 type account struct {
 	addr   chain.Address
-	slot   ledger.Slot // of the sender of its newest transaction
-	nonce  uint64      // decided, as of the last read
+	nonce  uint64 // decided, as of the last read
 	pos    fund
 	assets map[source]*fund // those of which something is reserved
 

@@ -152,7 +152,7 @@ func (p *Pool) sender(tx *Tx) (a *account, err error) {
 		a = newAccount(tx.Body.From)
 		a.nonce = decided.Nonce
 	}
-	a.slot = tx.fromSlot
+	a.pos.slot = tx.fromSlot
 	if a.nonce != decided.Nonce {
 		p.advance(a, decided.Nonce, false)
 	}

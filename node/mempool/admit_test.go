@@ -163,7 +163,7 @@ func TestTheStatesOwnRulesAreAsked(t *testing.T) {
 	state := newModel()
 	state.balance[ann.addr] = 1000
 	p := newPool(t, state, func(c *mempool.Config) {
-		c.Check = func(tx *chain.Tx) error {
+		c.Check = func(_ ledger.Reader, tx *chain.Tx) error {
 			if tx.Kind == chain.TxStake {
 				return chain.Refuse(chain.RefusedNotValidator, "no such validator")
 			}

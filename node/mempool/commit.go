@@ -92,7 +92,7 @@ func (p *Pool) dropUsedTickets(block []*chain.SignedTx) {
 
 func (p *Pool) readAffected(affected []*account) error {
 	for _, a := range affected {
-		decided, err := p.readAccount(a.addr, a.slot)
+		decided, err := p.readAccount(a.addr, a.pos.slot)
 		if err != nil {
 			return err
 		}

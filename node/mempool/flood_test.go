@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"github.com/posnet/posnet/node/chain"
+	"github.com/posnet/posnet/node/ledger"
 	"github.com/posnet/posnet/node/mempool"
 )
 
@@ -49,7 +50,9 @@ func TestWhatTheStateRefusesCostsNoVerification(t *testing.T) {
 	state := newModel()
 	state.balance[ann.addr] = 1000
 	p := newPool(t, state, func(c *mempool.Config) {
-		c.Check = func(*chain.Tx) error { return chain.Refuse(chain.RefusedRegistered, "it is a validator already") }
+		c.Check = func(ledger.Reader, *chain.Tx) error {
+			return chain.Refuse(chain.RefusedRegistered, "it is a validator already")
+		}
 	})
 	reg := chain.Registration{Keys: chain.ValidatorKeys{Consensus: newUser(3).key.Public(), VRF: newUser(4).key.Public(), Peer: newUser(5).key.Public()}}
 	_, err := p.Add(bob.sign(chain.Tx{Kind: chain.TxRegister, From: ann.addr, To: ann.addr, Nonce: 1, Fee: 10, Payload: chain.Encode(&reg)}))
@@ -67,7 +70,7 @@ func TestALongBatchIsLetInWithPauses(t *testing.T) {
 	asked, told := 0, 0
 	p = newPool(t, state, func(c *mempool.Config) {
 		c.MaxPerAccount = n
-		c.Check = func(*chain.Tx) error {
+		c.Check = func(ledger.Reader, *chain.Tx) error {
 			if asked++; asked > n { // at the admission, which tells at the end of each turn
 				select {
 				case <-p.Changed():
@@ -80,7 +83,9 @@ func TestALongBatchIsLetInWithPauses(t *testing.T) {
 	})
 	var raws [][]byte
 	for i := range uint64(n) {
-		raws = append(raws, ann.sign(transfer(ann, bob, i+1, 1, 10)))
+		stake := transfer(ann, bob, i+1, 1, 10)
+		stake.Kind = chain.TxStake
+		raws = append(raws, ann.sign(stake))
 	}
 	for i, r := range p.AddAll(raws) {
 		if r.Err != nil {

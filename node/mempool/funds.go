@@ -1,6 +1,9 @@
 package mempool
 
-import "github.com/posnet/posnet/node/chain"
+import (
+	"github.com/posnet/posnet/node/chain"
+	"github.com/posnet/posnet/node/ledger"
+)
 
 // fund is what one account can give of one asset, and how much of that waiting transactions take, from any sender.
 type fund struct {
@@ -8,6 +11,7 @@ type fund struct {
 	// Between the commit of a block and [Pool.Committed] it does not fall, as the block's transactions are still reserved.
 	available uint64
 	reserved  uint64
+	slot      ledger.Slot // of the account or the holding, as of the newest transaction that involves it
 }
 
 func (f *fund) isOverdrawn() bool { return f.reserved > f.available }
@@ -54,6 +58,7 @@ func (p *Pool) bind(tx *Tx) {
 			p.accounts[addr] = newAccount(addr)
 		}
 		t.records[i] = p.accounts[addr]
+		t.records[i].pos.slot = tx.slotOf(addr, chain.POS)
 	}
 
 	for i := range t.debits {
@@ -64,6 +69,7 @@ func (p *Pool) bind(tx *Tx) {
 			d.fund = &fund{}
 		}
 		d.fund.available = max(d.fund.available, d.available)
+		d.fund.slot = tx.slotOf(d.account, d.asset)
 	}
 }
 

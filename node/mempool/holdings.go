@@ -14,10 +14,10 @@ type supply struct {
 	asset  *ledger.Asset     // nil for POS
 }
 
-// readSupply reads a source. The error is a refusal if there is no such asset.
-func (p *Pool) readSupply(from source) (supply, error) {
+// readSupply reads a source from its slot. The error is a refusal if there is no such asset.
+func (p *Pool) readSupply(from source, slot ledger.Slot) (supply, error) {
 	if from.asset == chain.POS && !from.forced {
-		decided, err := p.readAccount(from.account, 0)
+		decided, err := p.readAccount(from.account, slot)
 		return supply{amount: decided.Balance, short: chain.RefusedBalance}, err
 	}
 
@@ -25,7 +25,7 @@ func (p *Pool) readSupply(from source) (supply, error) {
 	if err != nil {
 		return supply{}, err
 	}
-	holding, err := ledger.ReadHolding(p.cfg.State, from.account, from.asset, asset)
+	holding, err := ledger.ReadHoldingAt(p.cfg.State, ledger.Party{Address: from.account, Asset: from.asset, Slot: slot}, asset)
 	switch {
 	case err != nil:
 		return supply{}, stateError(from.account, err)
@@ -46,7 +46,7 @@ func (p *Pool) checkDebits(tx, old *Tx) error {
 
 	for i := range tx.terms.debits {
 		d := &tx.terms.debits[i]
-		has, err := p.readSupply(d.source)
+		has, err := p.readSupply(d.source, tx.slotOf(d.account, d.asset))
 		if err != nil {
 			return err
 		}
@@ -106,15 +106,15 @@ func (p *Pool) checkReceivers(tx *Tx) error {
 		}
 
 		for part, c := range tx.terms.credits {
-			if c.asset != id {
+			if c.Asset != id {
 				continue
 			}
-			holding, err := ledger.ReadHolding(p.cfg.State, c.to, id, asset)
+			holding, err := ledger.ReadHoldingAt(p.cfg.State, c, asset)
 			if err != nil {
-				return stateError(c.to, err)
+				return stateError(c.Address, err)
 			}
 			if holding.Frozen {
-				return frozen(c.to, "receive", id, asset).InPart(part)
+				return frozen(c.Address, "receive", id, asset).InPart(part)
 			}
 		}
 	}

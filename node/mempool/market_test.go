@@ -64,7 +64,7 @@ func marketOfVersion2(t *testing.T, balance uint64, cfg mempool.Config) *market 
 	cfg.State = m
 	cfg.Cached = m.cached
 	cfg.PublicKeys = m.signatures
-	cfg.Check = func(tx *chain.Tx) error { return dry.Try(m, m.genesis, tx) }
+	cfg.Check = func(state ledger.Reader, tx *chain.Tx) error { return dry.Try(state, m.genesis, tx) }
 	cfg.OnDrop = func(tx *mempool.Tx, why chain.RefusalCode) { m.dropped[tx.ID] = why }
 	m.pool, err = mempool.New(cfg)
 	m.must(err)
@@ -87,17 +87,31 @@ func (m *market) must(err error) {
 	}
 }
 
-// cached knows each account at every other height.
+// cached knows each account and holding at every other height.
 func (m *market) cached(some []ledger.Party, found func(i int, a ledger.Account)) {
 	for i := range some {
 		addr := some[i].Address
-		var a ledger.Account
-		exists := a.Decode(m.values[string(ledger.AccountKey(addr))])
+		a, exists := m.party(some[i])
 		if exists && (uint64(addr[0])+m.last.System.Height)%2 == 0 {
 			some[i].Slot = 1
 			found(i, a)
 		}
 	}
+}
+
+// party is what a cache reports of an account or a holding.
+func (m *market) party(p ledger.Party) (a ledger.Account, exists bool) {
+	if p.Asset == chain.POS {
+		a = m.account(p.Address)
+	}
+	return a, m.values[keyOf(p)] != nil
+}
+
+func keyOf(p ledger.Party) string {
+	if p.Asset == chain.POS {
+		return string(ledger.AccountKey(p.Address))
+	}
+	return string(ledger.HoldingKey(p.Address, p.Asset))
 }
 
 func (m *market) account(addr chain.Address) ledger.Account {

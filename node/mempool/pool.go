@@ -28,7 +28,7 @@ type Config struct {
 	// block counts.
 	Now   func() uint64
 	State ledger.Reader // the decided state
-	// Cached, if set, has those accounts of State that are at hand.
+	// Cached, if set, has those accounts and holdings of State that are at hand.
 	Cached     ledger.AccountCache
 	PublicKeys *keys.SignatureCache // public keys found good before, which the pool adds to; nil: check all
 	// Signatures are those of transactions found good before, which the pool adds to. Only pools of one process that share it
@@ -44,8 +44,8 @@ type Config struct {
 
 	// Check, if set, refuses a transaction (with a [*chain.Refusal]) that the decided state does not allow, such as stake for an
 	// account that is not a validator. It is called under the pool's lock, before the signatures are verified and again on
-	// admission: it must be quick, and not call back. It is not called for deals.
-	Check func(*chain.Tx) error
+	// admission: it must be quick, and not call back. It is not called for transfers and deals.
+	Check func(state ledger.Reader, tx *chain.Tx) error
 	// OnDrop, if set, is called for each transaction that leaves without being in a block: evicted, replaced, expired, no
 	// longer affordable or agreed to, or its nonce used by another. It is called under the pool's lock and must not call back.
 	OnDrop func(tx *Tx, why chain.RefusalCode)

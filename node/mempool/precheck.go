@@ -48,35 +48,6 @@ type senderQueue struct {
 	old     *Tx      // has the same nonce; nil: none
 }
 
-// readCached reads the cached senders and receivers all at once, and records the slot of each, cached or not.
-func (p *Pool) readCached(results []Result) {
-	if p.cfg.Cached == nil {
-		return
-	}
-
-	txs := make([]*Tx, 0, chunkSize)
-	parties := make([]ledger.Party, 0, 2*len(results))
-	for _, r := range results {
-		if r.Err == nil {
-			txs = append(txs, r.Tx)
-			parties = append(parties, ledger.Party{Address: r.Tx.Body.From}, ledger.Party{Address: r.Tx.Body.To})
-		}
-	}
-
-	p.cfg.Cached(parties, func(i int, a ledger.Account) {
-		if tx := txs[i/2]; i%2 == 0 {
-			tx.fromExists = true
-			tx.precheckedAt.sender = a
-		} else {
-			tx.toExists = true
-		}
-	})
-	for i, tx := range txs {
-		tx.fromSlot = parties[2*i].Slot
-		tx.toSlot = parties[2*i+1].Slot
-	}
-}
-
 // precheckPool does the checks that do not read the decided state.
 func (p *Pool) precheckPool(tx *Tx, own bool) (senderQueue, error) {
 	tx.ticket = p.cfg.Version >= chain.Version3 && chain.IsTicket(tx.Body.Nonce)
@@ -101,6 +72,8 @@ func (p *Pool) precheckState(tx *Tx, waiting *account, old *Tx) (err error) {
 	if err := p.checkNonce(tx, at.sender.Nonce); err != nil {
 		return err
 	}
+
+	p.lookUpOthers(tx)
 	if err := p.checkUse(tx, at.sender.Serial); err != nil {
 		return err
 	}
@@ -134,20 +107,20 @@ func (p *Pool) checkUse(tx *Tx, serial uint64) error {
 	if ledger.IsPlain(tx.signed, serial) {
 		return nil
 	}
-	return ledger.CheckAgreement(p.cfg.State, tx.signed)
+	return ledger.CheckAgreement(p.stateFor(tx), tx.signed)
 }
 
-// checkState asks [Config.Check]. For a deal, the pool has all the checks itself.
+// checkState asks [Config.Check]. For a transfer or a deal, the pool has all the checks itself.
 func (p *Pool) checkState(tx *Tx) error {
-	if p.cfg.Check == nil || tx.Body.Kind == chain.TxDeal {
+	if p.cfg.Check == nil || !tx.isSpecial() {
 		return nil
 	}
-	return p.cfg.Check(tx.Body)
+	return p.cfg.Check(p.stateFor(tx), tx.Body)
 }
 
 // readAccount reads an account of the decided state. slot is 0 if it is unknown.
 func (p *Pool) readAccount(addr chain.Address, slot ledger.Slot) (ledger.Account, error) {
-	decided, err := ledger.ReadParty(p.cfg.State, ledger.Party{Address: addr, Slot: slot})
+	decided, err := ledger.ReadAccountAt(p.cfg.State, addr, slot)
 	if err != nil {
 		return ledger.Account{}, stateError(addr, err)
 	}

@@ -45,7 +45,7 @@ func (p *Pool) recheckFunds(a *account) error {
 		short = with(short, source{account: a.addr}, chain.RefusedBalance)
 	}
 	for from, f := range a.assets {
-		has, err := p.readSupply(from)
+		has, err := p.readSupply(from, f.slot)
 		if err != nil {
 			return err
 		}
@@ -93,7 +93,7 @@ func (p *Pool) recheckKeys(a *account) error {
 			continue
 		}
 
-		err := ledger.CheckAgreement(p.cfg.State, tx.signed)
+		err := ledger.CheckAgreement(p.stateFor(tx), tx.signed)
 		if err == nil && tx.Body.Kind == chain.TxKeys {
 			err = p.checkState(tx) // its serial may be used
 		}
@@ -110,7 +110,7 @@ func (p *Pool) recheckKeys(a *account) error {
 
 // recheckReceivers drops the deals in an asset that pay one of the holders that a block has frozen.
 func (p *Pool) recheckReceivers(asset chain.AssetID, isFrozen map[chain.Address]bool) {
-	paysFrozen := func(c credit) bool { return c.asset == asset && isFrozen[c.to] }
+	paysFrozen := func(c ledger.Party) bool { return c.Asset == asset && isFrozen[c.Address] }
 	for _, tx := range slices.SortedFunc(maps.Keys(p.byAsset[asset]), byArrival) {
 		if p.holds(tx) && slices.ContainsFunc(tx.terms.credits, paysFrozen) {
 			p.expel(tx, chain.RefusedFrozen)

@@ -123,7 +123,7 @@ func (p *Pool) Decoded(raw []byte) (ledger.Admitted, bool) {
 	p.mu.RLock()
 	defer p.mu.RUnlock()
 	if tx := p.byID[id]; tx != nil && bytes.Equal(tx.Raw, raw) {
-		return ledger.Admitted{Tx: tx.signed, ID: id, From: tx.fromSlot, To: tx.toSlot}, true
+		return tx.admitted(), true
 	}
 	return ledger.Admitted{}, false
 }

@@ -6,7 +6,6 @@ import (
 
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/keys"
-	"github.com/posnet/posnet/node/ledger"
 )
 
 // verify refuses the transactions of results that have a wrong signature, or a key that cannot be used.
@@ -108,27 +107,19 @@ func (p *Pool) checkReceiverKeys(results []Result) {
 		if r.Err != nil || r.Tx.Body.Kind != chain.TxDeal {
 			continue
 		}
-		if err := p.checkCredits(r.Tx.terms.credits); err != nil {
+		if err := p.checkCredits(r.Tx); err != nil {
 			r.refuse(err)
 		}
 	}
 }
 
-func (p *Pool) checkCredits(credits []credit) error {
-	var exists [chain.MaxParts]bool // so the ledger has checked the key
-	if p.cfg.Cached != nil {
-		receivers := make([]ledger.Party, len(credits))
-		for part, c := range credits {
-			receivers[part].Address = c.to
-		}
-		p.cfg.Cached(receivers, func(part int, _ ledger.Account) { exists[part] = true })
-	}
-
-	for part, c := range credits {
+func (p *Pool) checkCredits(tx *Tx) error {
+	exists := p.lookUpCredits(tx) // so the ledger has checked the key
+	for part, c := range tx.terms.credits {
 		if exists[part] {
 			continue
 		}
-		if refusal := p.checkReceiverKey(c.to); refusal != nil {
+		if refusal := p.checkReceiverKey(c.Address); refusal != nil {
 			return refusal.InPart(part)
 		}
 	}

@@ -1,7 +1,7 @@
 package mempool_test
 
 import (
-	"maps"
+	"fmt"
 	"testing"
 
 	"github.com/posnet/posnet/node/chain"
@@ -9,99 +9,129 @@ import (
 	"github.com/posnet/posnet/node/mempool"
 )
 
-// searches is a cache in front of a state. It counts how often each account is looked up without its slot.
+// searches is a cache in front of a market. It counts how often each key is looked up without its slot.
 type searches struct {
-	state ledger.Reader
-	cold  bool // it has slots for the accounts, but not their values
-	slots map[chain.Address]ledger.Slot
-	count map[chain.Address]int
+	state *market
+	cold  bool // it has slots, but no values
+	slots map[string]ledger.Slot
+	count map[string]int
+}
+
+// watchSearches gives a market a new pool, which reads through the returned cache.
+func watchSearches(m *market, cold bool) *searches {
+	s := &searches{state: m, cold: cold, slots: map[string]ledger.Slot{}, count: map[string]int{}}
+	var dry ledger.DryRunner
+	pool, err := mempool.New(mempool.Config{
+		Genesis: m.genesis, Params: m.last.Params, Version: m.version, Height: m.last.System.Height, State: s, Cached: s.cached,
+		Check: func(state ledger.Reader, tx *chain.Tx) error { return dry.Try(state, m.genesis, tx) },
+	})
+	m.must(err)
+	m.pool = pool
+	return s
+}
+
+// locate returns the slot of a key, and counts a search unless that is the given one.
+func (s *searches) locate(key string, given ledger.Slot) ledger.Slot {
+	if s.slots[key] == 0 {
+		s.slots[key] = ledger.Slot(len(s.slots) + 1)
+	}
+	if given != s.slots[key] {
+		s.count[key]++
+	}
+	return s.slots[key]
 }
 
 func (s *searches) Get(key []byte) ([]byte, error) { return s.GetAt(key, 0) }
 
 func (s *searches) GetAt(key []byte, slot ledger.Slot) ([]byte, error) {
-	for addr, own := range s.slots {
-		if slot != own && string(key) == string(ledger.AccountKey(addr)) {
-			s.count[addr]++
-		}
-	}
+	s.locate(string(key), slot)
 	return s.state.Get(key)
 }
 
 func (s *searches) cached(some []ledger.Party, found func(i int, a ledger.Account)) {
 	for i, party := range some {
-		if party.Slot != s.slots[party.Address] {
-			s.count[party.Address]++
-		}
-		some[i].Slot = s.slots[party.Address]
-
-		a, err := ledger.ReadAccount(s.state, party.Address)
-		if err == nil && a.Balance > 0 && !s.cold {
+		some[i].Slot = s.locate(keyOf(party), party.Slot)
+		if a, exists := s.state.party(party); exists && !s.cold {
 			found(i, a)
 		}
 	}
 }
 
-func TestEachPartyOfATransferIsLookedUpOnceFromAdmissionToCommit(t *testing.T) {
-	t.Parallel()
-	for name, c := range map[string]lookupCase{
-		"cached accounts":                 {to: mill},
-		"uncached accounts":               {to: mill, cold: true},
-		"a new receiver":                  {to: newUser(200)},
-		"cached accounts on the forger":   {to: mill, forging: true},
-		"uncached accounts on the forger": {to: mill, cold: true, forging: true},
-		"a new receiver on the forger":    {to: newUser(200), forging: true},
-	} {
-		t.Run(name, c.run)
-	}
-}
-
-type lookupCase struct {
-	to            user
-	cold, forging bool
-}
-
-func (c lookupCase) run(t *testing.T) {
-	t.Parallel()
-	m := newMarket(t, 1000, mempool.Config{})
-	s := &searches{
-		state: m, cold: c.cold,
-		slots: map[chain.Address]ledger.Slot{acme.addr: 7, c.to.addr: 9}, count: map[chain.Address]int{},
-	}
-	pool, err := mempool.New(mempool.Config{
-		Genesis: m.genesis, Params: m.last.Params, Version: m.version, Height: m.last.System.Height, State: s, Cached: s.cached,
-	})
-	m.must(err)
-
-	// The second stays in the pool, so the pool reads its sender again after the block.
-	nonce := m.account(acme.addr).Nonce
-	first := acme.signFor(m.genesis, transfer(acme, c.to, nonce+1, 5, m.last.Params.MinFee))
-	mustAdd(t, pool, first)
-	mustAdd(t, pool, acme.signFor(m.genesis, transfer(acme, c.to, nonce+2, 5, m.last.Params.MinFee)))
-
+// commit executes and commits a block with one transaction.
+func (s *searches) commit(tx *mempool.Tx, forging bool) {
+	m := s.state
 	in := ledger.Input{
 		Genesis: m.genesis, Height: m.last.System.Height + 1, Time: m.last.System.Time + 1000, Forger: forger.addr,
-		Txs: [][]byte{first}, Decoded: pool.Decoded, Cached: s.cached,
+		Txs: [][]byte{tx.Raw}, Decoded: m.pool.Decoded, Cached: s.cached,
 	}
-	if c.forging {
-		in.Refused = func(_ int, err error) { t.Error(err) }
+	if forging {
+		in.Refused = func(_ int, err error) { m.Error(err) }
 	}
 	out, err := ledger.Apply(s, m.tree, in)
 	m.must(err)
-	m.store(out)
-	m.must(pool.Committed(out))
 
-	if want := map[chain.Address]int{acme.addr: 2, c.to.addr: 2}; !maps.Equal(s.count, want) {
-		t.Errorf("lookups for two transfers: %v, want %v", s.count, want)
+	for i, change := range out.Changes {
+		s.locate(string(change.Key), out.Slots[i])
 	}
-	forCommit := map[chain.Address]ledger.Slot{}
-	for i, slot := range out.Slots {
-		if slot != 0 {
-			forCommit[chain.Address(out.Changes[i].Key[1:])] = slot
+	m.store(out)
+	m.must(m.pool.Committed(out))
+}
+
+func TestEachAccountAndHoldingIsLookedUpOnceFromAdmissionToCommit(t *testing.T) {
+	t.Parallel()
+	newcomer := newUser(200)
+	for name, tx := range map[string]chain.Tx{
+		"transfer":                  transfer(acme, mill, 0, 5, 0),
+		"transfer to a new account": transfer(acme, newcomer, 0, 5, 0),
+		"stake":                     {Kind: chain.TxStake, From: acme.addr, To: forger.addr, Amount: 1 << 32},
+		"payroll in POS":            deal(acme, part(acme, mill, chain.POS, 1), part(acme, newcomer, chain.POS, 1)),
+		"payroll in an asset":       deal(acme, part(acme, mill, euro, 1), part(acme, newcomer, euro, 1), part(acme, bank, euro, 1)),
+		"exchange":                  deal(acme, part(acme, mill, euro, 1), part(mill, acme, chain.POS, 1)),
+		"exchange between others":   deal(shop, part(acme, mill, bolt, 1), part(mill, acme, chain.POS, 1)),
+		"issue":                     issue(acme, chain.ControlNone),
+		"freeze":                    freeze(acme, true),
+		"take":                      take(acme, 1),
+		"keys":                      newMarket(t, 1000, mempool.Config{}).rekey(shop, acme, 1, mill),
+	} {
+		for _, c := range []struct{ cold, forging bool }{{false, false}, {false, true}, {true, false}, {true, true}} {
+			t.Run(fmt.Sprintf("%s %+v", name, c), func(t *testing.T) {
+				t.Parallel()
+				m := newMarket(t, 1<<40, mempool.Config{})
+				s := watchSearches(m, c.cold)
+
+				// The second stays in the pool, so the pool reads its parties again after the block.
+				first := m.add(tx)
+				m.add(tx)
+				s.commit(first, c.forging)
+
+				for i, u := range []user{bank, acme, mill, shop, newcomer} {
+					for _, asset := range []chain.AssetID{chain.POS, euro, bolt} {
+						n, involved := s.count[keyOf(ledger.Party{Address: u.addr, Asset: asset})]
+						if involved && n != 2 {
+							t.Errorf("user %d, asset %d: %d lookups for two transactions, want 2", i, asset, n)
+						}
+					}
+				}
+				if s.count[keyOf(ledger.Party{Address: tx.From})] == 0 {
+					t.Error("no lookup of the sender was counted")
+				}
+			})
 		}
 	}
-	if !maps.Equal(forCommit, s.slots) {
-		t.Errorf("the commit gets the slots %v, want %v", forCommit, s.slots)
+}
+
+func TestTheReceiversOfABadlySignedDealAreNotLookedUp(t *testing.T) {
+	t.Parallel()
+	m := newMarket(t, 1000, mempool.Config{})
+	s := watchSearches(m, false)
+	raw := m.sign(deal(acme, part(acme, mill, euro, 1), part(acme, mill, chain.POS, 1)))
+	raw[len(raw)-10] ^= 1
+
+	m.refuses(raw, chain.RefusedSignature)
+	for _, asset := range []chain.AssetID{chain.POS, euro} {
+		if n := s.count[keyOf(ledger.Party{Address: mill.addr, Asset: asset})]; n != 0 {
+			t.Errorf("%d lookups of the receiver of asset %d, want none", n, asset)
+		}
 	}
 }
 

@@ -4,12 +4,14 @@ import (
 	"slices"
 
 	"github.com/posnet/posnet/node/chain"
+	"github.com/posnet/posnet/node/ledger"
 )
 
 // terms are what a transaction involves besides its sender's POS. They are decoded once, when it arrives.
 type terms struct {
 	debits  []debit
-	credits []credit        // the parts of a deal
+	parties []ledger.Party  // its holdings, and its accounts other than the sender and the receiver
+	credits []ledger.Party  // the end of parties: what receives in each part of a deal
 	assets  []chain.AssetID // those of credits, once each, without POS
 	others  []chain.Address // the accounts other than the sender that approve or lose units, once each
 	ownPart int             // the first part in which the sender gives POS
@@ -38,16 +40,14 @@ type debit struct {
 	fund  *fund
 }
 
-// credit is the receiving side of a part.
-type credit struct {
-	to    chain.Address
-	asset chain.AssetID
-}
+// beforeCredits returns the parties without the receivers of a deal.
+func (t *terms) beforeCredits() []ledger.Party { return t.parties[:len(t.parties)-len(t.credits)] }
 
 // readTerms sets the terms of a transaction that has any, and adds the sender's parts in POS to its cost.
 func (tx *Tx) readTerms() error {
 	body := tx.Body
-	if body.Kind != chain.TxDeal && body.Kind != chain.TxTake && len(tx.signed.Approvals) == 0 {
+	hasHoldings := body.Kind == chain.TxDeal || body.Kind == chain.TxTake || body.Kind == chain.TxFreeze
+	if !hasHoldings && len(tx.signed.Approvals) == 0 {
 		return nil
 	}
 
@@ -61,6 +61,8 @@ func (tx *Tx) readTerms() error {
 		return tx.readDeal()
 	case chain.TxTake:
 		return tx.readTake()
+	case chain.TxFreeze:
+		return tx.readFreeze()
 	}
 	return nil
 }
@@ -72,11 +74,6 @@ func (tx *Tx) readDeal() error {
 	}
 
 	t := tx.terms
-	t.credits = make([]credit, len(parts))
-	for i := range parts {
-		t.credits[i] = credit{to: parts[i].To, asset: parts[i].Asset}
-	}
-
 	for _, d := range chain.Debits(parts) {
 		if d.Asset != chain.POS && !slices.Contains(t.assets, d.Asset) {
 			t.assets = append(t.assets, d.Asset)
@@ -90,7 +87,15 @@ func (tx *Tx) readDeal() error {
 			continue
 		}
 		t.debits = append(t.debits, debit{source: source{account: d.Account, asset: d.Asset}, amount: d.Amount, part: d.Part})
+		t.addHolding(d.Account, d.Asset)
 	}
+
+	first := len(t.parties)
+	t.parties = slices.Grow(t.parties, len(parts))
+	for i := range parts {
+		t.parties = append(t.parties, ledger.Party{Address: parts[i].To, Asset: parts[i].Asset})
+	}
+	t.credits = t.parties[first:]
 	return nil
 }
 
@@ -102,12 +107,37 @@ func (tx *Tx) readTake() error {
 
 	tx.involve(tx.Body.To)
 	tx.terms.debits = []debit{{source: source{account: tx.Body.To, asset: take.Asset, forced: true}, amount: take.Amount}}
+	tx.terms.addHolding(tx.Body.To, take.Asset)
+	tx.terms.addHolding(tx.Body.From, take.Asset)
+	return nil
+}
+
+func (tx *Tx) readFreeze() error {
+	order, err := tx.Body.Freeze()
+	if err != nil {
+		return err
+	}
+
+	tx.terms.addHolding(tx.Body.To, order.Asset)
 	return nil
 }
 
 func (tx *Tx) involve(addr chain.Address) {
-	if addr != tx.Body.From && !slices.Contains(tx.terms.others, addr) {
-		tx.terms.others = append(tx.terms.others, addr)
+	t := tx.terms
+	if addr == tx.Body.From || slices.Contains(t.others, addr) {
+		return
+	}
+
+	t.others = append(t.others, addr)
+	if addr != tx.Body.To {
+		t.parties = append(t.parties, ledger.Party{Address: addr})
+	}
+}
+
+// addHolding adds a holding to the parties. POS has none: it is in the account.
+func (t *terms) addHolding(addr chain.Address, asset chain.AssetID) {
+	if asset != chain.POS {
+		t.parties = append(t.parties, ledger.Party{Address: addr, Asset: asset})
 	}
 }
 

@@ -56,7 +56,7 @@ func (r *Replica) complete(tx *chain.Tx, account chain.Address) bool {
 	if r.tip.version >= 2 {
 		tx.ValidUntil = max(r.tip.time, r.cfg.Ports.Now()) + ownWithin
 	}
-	if r.check(tx) != nil {
+	if r.check(r.cfg.Store.StateReader(), tx) != nil {
 		return false
 	}
 

@@ -13,13 +13,10 @@ import (
 
 // check refuses transactions for reasons that lie in the state, such as stake for an account that is not a validator, or registrations
 // with keys in use. The pool calls it under its lock, and checks signatures itself.
-func (r *Replica) check(t *chain.Tx) error {
-	if t.Kind == chain.TxTransfer {
-		return nil
-	}
+func (r *Replica) check(state ledger.Reader, t *chain.Tx) error {
 	r.tries.Lock()
 	defer r.tries.Unlock()
-	return r.tries.Try(r.cfg.Store.StateReader(), r.genesis, t)
+	return r.tries.Try(state, r.genesis, t)
 }
 
 // watchedStore is the ledger's two ports. It records the first read error, to distinguish a fault of this node's disk

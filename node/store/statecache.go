@@ -6,6 +6,7 @@ import (
 	"sync"
 
 	"github.com/posnet/posnet/node/cache"
+	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/ledger"
 )
 
@@ -74,7 +75,7 @@ func (c *stateCache) get(key []byte, height uint64) (value []byte, known bool) {
 	return c.getAt(key, 0, height)
 }
 
-// getAt is get with the slot of an account, or 0.
+// getAt is get with the slot of an account or a holding, or 0.
 func (c *stateCache) getAt(key []byte, slot ledger.Slot, height uint64) (value []byte, known bool) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -86,7 +87,7 @@ func (c *stateCache) getAt(key []byte, slot ledger.Slot, height uint64) (value [
 	case isAccount(key):
 		return c.values.GetAt(accountKey(key), slot).value()
 	case isHolding(key):
-		return c.holdings.Get(holdingKey(key)).value()
+		return c.holdings.GetAt(holdingKey(key), slot).value()
 	case isAsset(key):
 		if record := c.assets.Get(assetKey(key)); record != nil {
 			return slices.Clone(*record), true
@@ -129,18 +130,19 @@ func (c *stateCache) applyAt(changes []KV, slots []ledger.Slot, height uint64) {
 	for len(changes) > 0 {
 		accounts := leading(changes, isAccount)
 		holdings := leading(changes, isHolding)
+		done := 1
 		switch {
 		case len(accounts) > 0:
 			putAll(c.values, accounts, slots, func(i int) accountKey { return accountKey(accounts[i].Key) })
-			changes = changes[len(accounts):]
+			done = len(accounts)
 		case len(holdings) > 0:
-			putAll(c.holdings, holdings, nil, func(i int) holdingKey { return holdingKey(holdings[i].Key) })
-			changes = changes[len(holdings):]
+			putAll(c.holdings, holdings, slots, func(i int) holdingKey { return holdingKey(holdings[i].Key) })
+			done = len(holdings)
 		default:
 			c.set(changes[0].Key, changes[0].Value, 0)
-			changes = changes[1:]
 		}
-		slots = nil
+		changes = changes[done:]
+		slots = slots[min(done, len(slots)):]
 	}
 }
 
@@ -174,31 +176,60 @@ func putAll[K comparable](into *cache.Cache[K, shortValue], changes []KV, slots 
 // CachedAccounts is the [ledger.AccountCache] of the tip, which is much faster than to read accounts one by one. found must not
 // call the store.
 //
-// An account that is not cached gets an empty slot, which the first read of it fills. Reading it here would cost a disk access
+// A party that is not cached gets an empty slot, which the first read of it fills. Reading it here would cost a disk access
 // even for a transaction that is refused for another reason.
 func (s *Store) CachedAccounts(some []ledger.Party, found func(i int, a ledger.Account)) {
 	s.state.mu.Lock()
 	defer s.state.mu.Unlock()
 
-	key := func(i int) (accountKey, cache.Slot) {
-		return accountKey(ledger.AccountKey(some[i].Address)), some[i].Slot
+	// Accounts and holdings have separate caches, so each run of one kind is looked up by itself.
+	for from := 0; from < len(some); {
+		run := sameKind(some[from:])
+		if run[0].Asset == chain.POS {
+			lookUp(s.state.values, run, accountKeyOf, func(i int, value []byte) {
+				var a ledger.Account
+				valid := a.Decode(value)
+				if valid {
+					found(from+i, a)
+				}
+			})
+		} else {
+			lookUp(s.state.holdings, run, holdingKeyOf, func(i int, _ []byte) { found(from+i, ledger.Account{}) })
+		}
+		from += len(run)
 	}
-	s.state.values.GetAllAt(len(some), key, func(i int, slot cache.Slot, v *shortValue) {
+}
+
+func accountKeyOf(p *ledger.Party) accountKey { return accountKey(ledger.AccountKey(p.Address)) }
+func holdingKeyOf(p *ledger.Party) holdingKey {
+	return holdingKey(ledger.HoldingKey(p.Address, p.Asset))
+}
+
+// sameKind returns the first parties that are all accounts, or all holdings.
+func sameKind(parties []ledger.Party) []ledger.Party {
+	accounts := parties[0].Asset == chain.POS
+	for i := range parties {
+		if (parties[i].Asset == chain.POS) != accounts {
+			return parties[:i]
+		}
+	}
+	return parties
+}
+
+// lookUp gives each party a slot, and calls found for those that have a cached value.
+func lookUp[K comparable](
+	in *cache.Cache[K, shortValue], parties []ledger.Party, key func(*ledger.Party) K, found func(i int, value []byte),
+) {
+	keyAndSlot := func(i int) (K, cache.Slot) { return key(&parties[i]), parties[i].Slot }
+	in.GetAllAt(len(parties), keyAndSlot, func(i int, slot cache.Slot, v *shortValue) {
 		if v == nil {
-			missing, _ := key(i)
-			some[i].Slot = s.state.values.Add(missing, shortValue{size: onDisk})
+			parties[i].Slot = in.Add(key(&parties[i]), shortValue{size: onDisk})
 			return
 		}
 
-		some[i].Slot = slot
-		if v.size > shortValueSize {
-			return
-		}
-
-		var a ledger.Account
-		valid := a.Decode(v.bytes[:v.size])
-		if valid {
-			found(i, a)
+		parties[i].Slot = slot
+		if v.size <= shortValueSize {
+			found(i, v.bytes[:v.size])
 		}
 	})
 }
@@ -208,7 +239,7 @@ func (c *stateCache) set(key, value []byte, slot ledger.Slot) {
 	case isAccount(key):
 		c.values.PutAt(accountKey(key), slot, shortValueOf(value))
 	case isHolding(key):
-		c.holdings.Put(holdingKey(key), shortValueOf(value))
+		c.holdings.PutAt(holdingKey(key), slot, shortValueOf(value))
 	case isAsset(key) && value != nil:
 		c.assets.Put(assetKey(key), slices.Clone(value))
 	}

@@ -57,17 +57,22 @@ func TestTheCacheOfStateGivesTheLatestValueOrNone(t *testing.T) {
 					changes = append(changes, kv)
 				}
 				tips = append(tips, next)
-				c.apply(changes, uint64(len(tips)-1))
+				c.applyAt(changes, rapid.SliceOfN(slot, 0, len(changes)).Draw(t, "slots"), uint64(len(tips)-1))
 			},
 			"a reader brings what it read, maybe before the last commits": func(t *rapid.T) {
 				height := max(0, len(tips)-1-rapid.IntRange(0, 2).Draw(t, "commits since"))
 				k := key.Draw(t, "key")
 				c.add([]byte(k), tips[height][k], slot.Draw(t, "slot"), uint64(height))
 			},
-			"the pool looks accounts up": func(t *rapid.T) {
+			"the pool looks accounts and holdings up": func(t *rapid.T) {
 				var some []ledger.Party
-				for _, i := range rapid.SliceOfN(rapid.ByteRange(0, 7), 0, 6).Draw(t, "accounts") {
-					some = append(some, ledger.Party{Address: chain.Address{i}, Slot: slot.Draw(t, "slot")})
+				for _, i := range rapid.SliceOfN(rapid.ByteRange(0, 11), 0, 6).Draw(t, "parties") {
+					party := ledger.Party{Address: chain.Address{i}}
+					if i > 8 {
+						party = ledger.Party{Asset: chain.AssetID(i)}
+					}
+					party.Slot = slot.Draw(t, "slot")
+					some = append(some, party)
 				}
 				(&Store{state: c}).CachedAccounts(some, func(int, ledger.Account) {})
 			},
@@ -144,6 +149,33 @@ func TestOnlyAccountsThatExistAreReportedAsCached(t *testing.T) {
 	}
 }
 
+func TestAccountsAndHoldingsAreLookedUpInAnyOrder(t *testing.T) {
+	t.Parallel()
+	s := &Store{state: newStateCache(1 << 20)}
+	ann, bob := chain.Address{1}, chain.Address{2}
+	s.state.apply([]KV{
+		{Key: ledger.AccountKey(ann), Value: chain.Encode(ledger.Account{Balance: 5})},
+		{Key: ledger.HoldingKey(ann, 7)},
+		{Key: ledger.HoldingKey(bob, 7), Value: []byte("held")},
+	}, 1)
+
+	parties := []ledger.Party{
+		{Address: bob}, {Address: ann, Asset: 7}, {Address: bob, Asset: 7}, {Address: ann}, {Address: bob, Asset: 8},
+	}
+	var found []int
+	s.CachedAccounts(parties, func(i int, _ ledger.Account) { found = append(found, i) })
+	if want := []int{2, 3}; !slices.Equal(found, want) {
+		t.Errorf("found the parties %v, want %v", found, want)
+	}
+
+	// Each cache numbers its entries in the order of their arrival.
+	for i, want := range []ledger.Slot{2, 1, 2, 1, 3} {
+		if parties[i].Slot != want {
+			t.Errorf("party %d has slot %d, want %d", i, parties[i].Slot, want)
+		}
+	}
+}
+
 func TestAnUncachedAccountIsReadIntoTheSlotThatItWasGiven(t *testing.T) {
 	t.Parallel()
 	s := mustOpen(t, vfs.NewMem(), Options{})
@@ -157,7 +189,7 @@ func TestAnUncachedAccountIsReadIntoTheSlotThatItWasGiven(t *testing.T) {
 	if first[0].Slot == 0 || first[1] != first[0] {
 		t.Fatalf("the account has the slots %d and %d, want one slot", first[0].Slot, first[1].Slot)
 	}
-	if got, err := ledger.ReadParty(s.StateReader(), first[0]); err != nil || got != want {
+	if got, err := ledger.ReadAccountAt(s.StateReader(), owner, first[0].Slot); err != nil || got != want {
 		t.Fatalf("read %+v, %v; want %+v", got, err, want)
 	}
 
