@@ -73,7 +73,7 @@ func (p *Pool) precheckState(tx *Tx, waiting *account, old *Tx) (err error) {
 		return err
 	}
 
-	p.lookUpOthers(tx)
+	p.lookUpApprovers(tx)
 	if err := p.checkUse(tx, at.sender.Serial); err != nil {
 		return err
 	}
@@ -85,6 +85,8 @@ func (p *Pool) precheckState(tx *Tx, waiting *account, old *Tx) (err error) {
 	if err := checkBalance(tx, at.sender.Balance, 0); err != nil {
 		return err
 	}
+
+	p.lookUpHoldings(tx)
 	if err := p.checkState(tx); err != nil {
 		return err
 	}

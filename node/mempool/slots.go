@@ -8,8 +8,8 @@ import (
 )
 
 // Each account and holding of a transaction is looked up in the store's cache once, and read from its slot afterwards.
-// A lookup can evict another entry, so each waits until a check needs it: senders and receivers come first, then the other
-// accounts that agree and the holdings that give, and the receivers of a deal only after its signatures are verified.
+// A lookup can evict another entry, so each waits until a check needs it. The order is: the sender and the receiver, the
+// accounts that approve, the holdings that give, and after the signatures are verified the receivers of a deal.
 
 // readCached reads the cached senders and receivers all at once, and records the slot of each, cached or not.
 func (p *Pool) readCached(results []Result) {
@@ -40,10 +40,23 @@ func (p *Pool) readCached(results []Result) {
 	}
 }
 
-// lookUpOthers records the slots of the other parties, except for the receivers of a deal.
-func (p *Pool) lookUpOthers(tx *Tx) {
-	if p.cfg.Cached != nil && tx.terms != nil {
-		p.cfg.Cached(tx.terms.beforeCredits(), func(int, ledger.Account) {})
+// lookUpApprovers records the slots of the other accounts that approve.
+func (p *Pool) lookUpApprovers(tx *Tx) {
+	if t := tx.terms; t != nil {
+		p.lookUp(t.parties[:t.approvers])
+	}
+}
+
+// lookUpHoldings records the slots of the holdings, except for those that receive in a deal.
+func (p *Pool) lookUpHoldings(tx *Tx) {
+	if t := tx.terms; t != nil {
+		p.lookUp(t.beforeCredits()[t.approvers:])
+	}
+}
+
+func (p *Pool) lookUp(parties []ledger.Party) {
+	if p.cfg.Cached != nil && len(parties) > 0 {
+		p.cfg.Cached(parties, func(int, ledger.Account) {})
 	}
 }
 

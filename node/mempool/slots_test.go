@@ -135,6 +135,17 @@ func TestTheReceiversOfABadlySignedDealAreNotLookedUp(t *testing.T) {
 	}
 }
 
+func TestTheHoldingsOfADealWhoseSenderCannotPayAreNotLookedUp(t *testing.T) {
+	t.Parallel()
+	m := newMarket(t, 1000, mempool.Config{})
+	s := watchSearches(m, false)
+
+	m.refuses(m.sign(withFee(deal(acme, part(acme, mill, euro, 1)), 2000)), chain.RefusedBalance)
+	if n := s.count[keyOf(ledger.Party{Address: acme.addr, Asset: euro})]; n != 0 {
+		t.Errorf("%d lookups of the sender's holding, want none", n)
+	}
+}
+
 // A lookup gives an uncached account a slot, and so evicts another one.
 func TestATransactionThatThePoolAloneRefusesIsNotLookedUp(t *testing.T) {
 	t.Parallel()

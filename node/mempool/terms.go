@@ -10,12 +10,15 @@ import (
 // terms are what a transaction involves besides its sender's POS. They are decoded once, when it arrives.
 type terms struct {
 	debits  []debit
-	parties []ledger.Party  // its holdings, and its accounts other than the sender and the receiver
-	credits []ledger.Party  // the end of parties: what receives in each part of a deal
 	assets  []chain.AssetID // those of credits, once each, without POS
 	others  []chain.Address // the accounts other than the sender that approve or lose units, once each
 	ownPart int             // the first part in which the sender gives POS
 	shared  bool            // it is a deal in which another account gives
+
+	// parties are the accounts that approve, other than the sender and the receiver, then the holdings, and then credits.
+	parties   []ledger.Party
+	approvers int            // how many parties are accounts that approve
+	credits   []ledger.Party // what receives in each part of a deal
 
 	records []*account // of others, from the first admission on
 }
@@ -55,6 +58,12 @@ func (tx *Tx) readTerms() error {
 	for _, approval := range tx.signed.Approvals {
 		tx.involve(approval.Account)
 	}
+	for _, addr := range tx.terms.others {
+		if addr != body.To {
+			tx.terms.parties = append(tx.terms.parties, ledger.Party{Address: addr})
+		}
+	}
+	tx.terms.approvers = len(tx.terms.parties)
 
 	switch body.Kind {
 	case chain.TxDeal:
@@ -123,14 +132,8 @@ func (tx *Tx) readFreeze() error {
 }
 
 func (tx *Tx) involve(addr chain.Address) {
-	t := tx.terms
-	if addr == tx.Body.From || slices.Contains(t.others, addr) {
-		return
-	}
-
-	t.others = append(t.others, addr)
-	if addr != tx.Body.To {
-		t.parties = append(t.parties, ledger.Party{Address: addr})
+	if addr != tx.Body.From && !slices.Contains(tx.terms.others, addr) {
+		tx.terms.others = append(tx.terms.others, addr)
 	}
 }
 
