@@ -7,7 +7,8 @@
 #   OTHER=4ce9d12      the commit or the program to compare with (default: the last release)
 #   DURATION=45s       of each of the two loads
 #   ROUNDS=1           how often each program has each place
-#   PARTS=100          send deals of so many parts in an asset; only the percentage is meaningful then (default: transfers)
+#   PARTS=100          send deals of so many parts instead of transfers. OTHER must know protocol version 3, and only the
+#                      percentage is meaningful
 #   PROTOCOL=1         version of the protocol of the chain, for an OTHER that knows no newer one
 #   POSNET, API, PEER, PRIVATE           as nodes.sh tells
 source "$(dirname "${BASH_SOURCE[0]}")/nodes.sh"
