@@ -127,11 +127,8 @@ func (s *Solo) open() {
 	s.pool, err = mempool.New(mempool.Config{
 		Genesis: s.hash, Params: s.genesis.Params, Version: s.genesis.Params.Version(), State: state{s.store},
 		OnDrop: func(tx *mempool.Tx, why chain.RefusalCode) { s.NotifyDropped(tx.ID, why) },
-		Check: func(t *chain.Tx) error {
-			if t.Kind == chain.TxTransfer {
-				return nil
-			}
-			return new(ledger.DryRunner).Try(state{s.store}, s.hash, t)
+		Check: func(decided ledger.Reader, t *chain.Tx) error {
+			return new(ledger.DryRunner).Try(decided, s.hash, t)
 		},
 	})
 	s.must(err)
