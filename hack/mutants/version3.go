@@ -121,7 +121,7 @@ var version3 = slices.Concat(
 			"A few large deals keep every block below minTxs."},
 	)),
 	judgedBy("node/store CachedAccount", breaks("Units move only by agreement",
-		Bug{"v3-cache-forgets-serial", "node/store Store.CachedAccounts", `if valid { found(a, b) }`,
+		Bug{"v3-cache-forgets-serial", "node/store Store.CachedParties", `if valid { found(a, b) }`,
 			`if valid { found(a, ledger.Account{Balance: b.Balance, Nonce: b.Nonce}) }`,
 			"A replaced key pays again while its account is cached."},
 	)),

@@ -28,7 +28,7 @@ type Input struct {
 	// Decoded returns the transaction of these signed bytes, if it was admitted. Nil: none was.
 	Decoded func(signed []byte) (Admitted, bool)
 	// Cached may be nil. Which accounts it has does not change the outcome.
-	Cached AccountCache
+	Cached PartyCache
 	// Sets caches decoded validator sets; nil: no cache.
 	Sets *stake.SetCache
 	// Signatures caches valid signatures; nil: no cache.

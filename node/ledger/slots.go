@@ -15,12 +15,12 @@ type Party struct {
 	Slot    Slot
 }
 
-// AccountCache calls found for any of some parties that exist in the decided state: with exactly the account of that state,
+// PartyCache calls found for any of some parties that exist in the decided state: with exactly the account of that state,
 // or with a zero one for a holding. It may update the slots in some, also of the parties that it does not report, and does so
 // before it calls found.
-type AccountCache func(some []Party, found func(i int, a Account))
+type PartyCache func(some []Party, found func(i int, a Account))
 
-// SlotReader is a [Reader] that uses the slots of an [AccountCache].
+// SlotReader is a [Reader] that uses the slots of a [PartyCache].
 type SlotReader interface {
 	Reader
 	// GetAt is Get for a key that was last seen in a slot. The result is the same with any slot.
@@ -54,6 +54,12 @@ type partyReader struct {
 // Get implements [Reader].
 func (r *partyReader) Get(key []byte) ([]byte, error) {
 	return getAt(r.state, key, r.slots.ofKey(key))
+}
+
+// SlotAmong returns the slot of an account or a holding, or 0 if it is not one of the parties.
+func SlotAmong(parties []Party, a chain.Address, asset chain.AssetID) Slot {
+	slots := slotList{parties: parties}
+	return slots.of(a, asset)
 }
 
 // slotList has the slots of the parties of one transaction.

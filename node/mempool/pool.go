@@ -29,7 +29,7 @@ type Config struct {
 	Now   func() uint64
 	State ledger.Reader // the decided state
 	// Cached, if set, has those accounts and holdings of State that are at hand.
-	Cached     ledger.AccountCache
+	Cached     ledger.PartyCache
 	PublicKeys *keys.SignatureCache // public keys found good before, which the pool adds to; nil: check all
 	// Signatures are those of transactions found good before, which the pool adds to. Only pools of one process that share it
 	// gain from it: a pool knows what it admitted. Nil: check all.

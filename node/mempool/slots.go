@@ -81,14 +81,9 @@ func (tx *Tx) slotOf(addr chain.Address, asset chain.AssetID) ledger.Slot {
 		return tx.fromSlot
 	case asset == chain.POS && addr == tx.Body.To:
 		return tx.toSlot
+	default:
+		return ledger.SlotAmong(tx.terms.beforeCredits(), addr, asset)
 	}
-
-	for _, party := range tx.terms.beforeCredits() {
-		if party.Asset == asset && party.Address == addr {
-			return party.Slot
-		}
-	}
-	return 0
 }
 
 // stateFor is the decided state, with the slots of all parties of a transaction except for the receivers of a deal.

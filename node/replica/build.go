@@ -155,7 +155,7 @@ func (r *Replica) input(h *chain.Header, seed chain.Hash, txs, evidence [][]byte
 	return ledger.Input{
 		Genesis: r.genesis, Version: h.Version, Height: h.Height, Round: h.Round, Time: h.Time, Forger: h.Forger, Seed: seed,
 		Certificate: cert, Txs: txs, Evidence: evidence,
-		Decoded: r.pool.Decoded, Cached: r.cfg.Store.CachedAccounts, Signatures: r.cfg.Signatures, Sets: &r.sets,
+		Decoded: r.pool.Decoded, Cached: r.cfg.Store.CachedParties, Signatures: r.cfg.Signatures, Sets: &r.sets,
 	}
 }
 

@@ -173,12 +173,12 @@ func putAll[K comparable](into *cache.Cache[K, shortValue], changes []KV, slots 
 	})
 }
 
-// CachedAccounts is the [ledger.AccountCache] of the tip, which is much faster than to read accounts one by one. found must not
+// CachedParties is the [ledger.PartyCache] of the tip, which is much faster than to read accounts one by one. found must not
 // call the store.
 //
 // A party that is not cached gets an empty slot, which the first read of it fills. Reading it here would cost a disk access
 // even for a transaction that is refused for another reason.
-func (s *Store) CachedAccounts(some []ledger.Party, found func(i int, a ledger.Account)) {
+func (s *Store) CachedParties(some []ledger.Party, found func(i int, a ledger.Account)) {
 	s.state.mu.Lock()
 	defer s.state.mu.Unlock()
 

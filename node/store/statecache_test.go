@@ -74,7 +74,7 @@ func TestTheCacheOfStateGivesTheLatestValueOrNone(t *testing.T) {
 					party.Slot = slot.Draw(t, "slot")
 					some = append(some, party)
 				}
-				(&Store{state: c}).CachedAccounts(some, func(int, ledger.Account) {})
+				(&Store{state: c}).CachedParties(some, func(int, ledger.Account) {})
 			},
 			"a key is asked for": func(t *rapid.T) {
 				k := key.Draw(t, "key")
@@ -141,7 +141,7 @@ func TestOnlyAccountsThatExistAreReportedAsCached(t *testing.T) {
 		{Key: ledger.ValidatorKey(unknown), Value: chain.Encode(ledger.Account{Balance: 1})},
 	}, 1)
 	var got [][3]uint64
-	s.CachedAccounts([]ledger.Party{{Address: deleted}, {Address: exists}, {Address: damaged}, {Address: unknown}, {Address: exists}}, func(i int, a ledger.Account) {
+	s.CachedParties([]ledger.Party{{Address: deleted}, {Address: exists}, {Address: damaged}, {Address: unknown}, {Address: exists}}, func(i int, a ledger.Account) {
 		got = append(got, [3]uint64{uint64(i), a.Balance, a.Nonce})
 	})
 	if want := [][3]uint64{{1, 1 << 60, 7}, {4, 1 << 60, 7}}; !slices.Equal(got, want) {
@@ -163,7 +163,7 @@ func TestAccountsAndHoldingsAreLookedUpInAnyOrder(t *testing.T) {
 		{Address: bob}, {Address: ann, Asset: 7}, {Address: bob, Asset: 7}, {Address: ann}, {Address: bob, Asset: 8},
 	}
 	var found []int
-	s.CachedAccounts(parties, func(i int, _ ledger.Account) { found = append(found, i) })
+	s.CachedParties(parties, func(i int, _ ledger.Account) { found = append(found, i) })
 	if want := []int{2, 3}; !slices.Equal(found, want) {
 		t.Errorf("found the parties %v, want %v", found, want)
 	}
@@ -185,7 +185,7 @@ func TestAnUncachedAccountIsReadIntoTheSlotThatItWasGiven(t *testing.T) {
 	s.state = newStateCache(1 << 20) // as after a restart
 
 	first := []ledger.Party{{Address: owner}, {Address: owner}}
-	s.CachedAccounts(first, func(int, ledger.Account) { t.Error("an account is reported before it was read") })
+	s.CachedParties(first, func(int, ledger.Account) { t.Error("an account is reported before it was read") })
 	if first[0].Slot == 0 || first[1] != first[0] {
 		t.Fatalf("the account has the slots %d and %d, want one slot", first[0].Slot, first[1].Slot)
 	}
@@ -195,7 +195,7 @@ func TestAnUncachedAccountIsReadIntoTheSlotThatItWasGiven(t *testing.T) {
 
 	var cached ledger.Account
 	again := []ledger.Party{{Address: owner}}
-	s.CachedAccounts(again, func(_ int, a ledger.Account) { cached = a })
+	s.CachedParties(again, func(_ int, a ledger.Account) { cached = a })
 	if cached != want || again[0] != first[0] {
 		t.Errorf("the cache has %+v in slot %d, want %+v in slot %d", cached, again[0].Slot, want, first[0].Slot)
 	}
@@ -269,7 +269,7 @@ func TestACachedAccountHasItsSerial(t *testing.T) {
 		}
 
 		var got ledger.Account
-		s.CachedAccounts([]ledger.Party{{Address: owner}}, func(_ int, a ledger.Account) { got = a })
+		s.CachedParties([]ledger.Party{{Address: owner}}, func(_ int, a ledger.Account) { got = a })
 		if got != want {
 			t.Errorf("got %+v, want %+v", got, want)
 		}
