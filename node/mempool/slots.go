@@ -10,6 +10,7 @@ import (
 // Each account and holding of a transaction is looked up in the store's cache once, and read from its slot afterwards.
 // A lookup can evict another entry, so each waits until a check needs it. The order is: the sender and the receiver, the
 // accounts that approve, the holdings that give, and after the signatures are verified the receivers of a deal.
+// A giver that has not approved gets no slot: its account is read only to tell the sender which approvals are missing.
 
 // readCached reads the cached senders and receivers all at once, and records the slot of each, cached or not.
 func (p *Pool) readCached(results []Result) {
