@@ -32,7 +32,8 @@ type cell struct {
 	Repeats int    `xml:"number-columns-repeated,attr"`
 }
 
-// calc is LibreOffice Calc, with a profile of its own.
+// calc is LibreOffice Calc, with a profile of its own. Its tests are not parallel, because instances that run as root
+// still write to one shared cache of extensions.
 type calc struct {
 	t            *testing.T
 	program, dir string
@@ -125,7 +126,6 @@ func importOptions(separators string) string {
 }
 
 func TestLibreOfficeFindsNoFormulaInHostileMemos(t *testing.T) {
-	t.Parallel()
 	c := newCalc(t)
 	escaped := csvWithMemos(t, hostileMemos...)
 	unescaped := strings.ReplaceAll(escaped, "'", "")
@@ -150,7 +150,6 @@ func TestLibreOfficeFindsNoFormulaInHostileMemos(t *testing.T) {
 }
 
 func TestLibreOfficeReadsNumbersDatesAndText(t *testing.T) {
-	t.Parallel()
 	const memo = `Müller, "rent"; 株`
 	rows := newCalc(t).open(importOptions("44"), csvWithMemos(t, memo))[0]
 
