@@ -18,7 +18,7 @@ const modulePrefix = "github.com/posnet/posnet/"
 
 // stablePackages are those that docs/compatibility.md names.
 var stablePackages = []string{
-	"api/v1alpha1", "client", "node/chain", "node/httpapi/api", "node/httpapi/client", "node/keys",
+	"api/v1alpha1", "client", "node/approval", "node/chain", "node/httpapi/api", "node/httpapi/client", "node/keys",
 }
 
 // exportData is the compiler's description of each stable package that a tree has.

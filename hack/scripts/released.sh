@@ -13,6 +13,7 @@ RELEASED=(
   "e4dae95f3c5b96c5e0dccdcd123cd3b4beabe3b2 0.1.0"
   "4ce9d12bdfc2904e072ffc860885a9f66283aca8 0.2.0"
   "5c456ac862cee8688d1003dafb407de5fc5080a5 0.3.0"
+  "c51b1267957e22f0e55b784bb6110fa891ef8177 0.4.0"
 )
 
 building=""
