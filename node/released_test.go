@@ -177,15 +177,19 @@ func unpackReleased(t *testing.T, archive, dir string) {
 	}
 }
 
-// makeReleased has a released program run a chain of one validator for some hundred blocks, and packs what it leaves.
-func makeReleased(t *testing.T, release string) {
+// readRelease returns the version and the program in the directory of a release.
+func readRelease(t *testing.T, release string) (version, program string) {
+	t.Helper()
 	text, err := os.ReadFile(filepath.Join(release, "version"))
 	if err != nil {
 		t.Fatal(err)
 	}
-	version := strings.TrimSpace(string(text))
-	program := filepath.Join(release, "bin", "posnet")
+	return strings.TrimSpace(string(text)), filepath.Join(release, "bin", "posnet")
+}
 
+// makeReleased has a released program run a chain of one validator for some hundred blocks, and packs what it leaves.
+func makeReleased(t *testing.T, release string) {
+	version, program := readRelease(t, release)
 	dir := t.TempDir()
 	placeReleasedKeys(t, dir, true)
 	cfg := node.DefaultConfig()

@@ -85,6 +85,17 @@ class Released(unittest.TestCase):
         self.assertEqual(self.node.sent, [self.stored("order-1")])
         self.assertEqual({line for line in self.db.iterdump() if "outbox_index" not in line}, before)
 
+    def test_a_stored_ticket_and_the_index_are_read(self) -> None:
+        path = self.directory / "tickets.db"
+        with contextlib.closing(sqlite3.connect(path)) as db:
+            db.executescript((CLIENT / "tests/released-0.4.0.sql").read_text(encoding="utf-8"))
+        deal = (CLIENT / "tests/stored_deal.json").read_text(encoding="utf-8").strip()
+        replaced = self.stored("order-1")  # only the index still names it
+
+        with contextlib.closing(posnet.SQLiteOutbox(path)) as outbox:
+            self.assertEqual(outbox.get("invoice-17"), deal)
+            self.assertEqual(outbox.name_of(replaced.id), "invoice-17")
+
     def test_a_new_row_has_the_released_form(self) -> None:
         self.pay("order-3", pay.Signer(SENDER, KEY.sign))
         old, new = (json.loads(pay.kept(self.db, name)) for name in ("order-1", "order-3"))

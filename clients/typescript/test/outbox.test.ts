@@ -112,6 +112,14 @@ test("fileOutbox opens the files of the outbox in the released README", async (t
   }
 });
 
+// Under each name, release 0.4.0 stored the transfer and then replaced it with a deal that has a ticket.
+test("fileOutbox finds the latest values in the directory of a release", async () => {
+  const outbox = fileOutbox("test/testdata/outbox-0.4.0");
+  const deal = readFileSync("test/testdata/stored-deal.json", "utf8").trim();
+
+  for (const name of ["invoice-17", "Invoice 17"]) assert.equal(await outbox.get(name), deal, name);
+});
+
 test("fileOutbox reports an empty file, an unreadable file and a missing directory as errors", async (t) => {
   const directory = temporaryDirectory(t);
   const outbox = fileOutbox(directory);

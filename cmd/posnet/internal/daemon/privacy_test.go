@@ -2,33 +2,18 @@ package daemon
 
 import (
 	"io"
-	"os"
-	"path/filepath"
 	"strings"
 	"testing"
 
 	"github.com/spf13/cobra"
 
 	"github.com/posnet/posnet/node"
-	"github.com/posnet/posnet/node/invitation"
 )
 
 func TestAnInvitationMakesANodePrivateUnlessTheFlagIsGiven(t *testing.T) {
 	t.Parallel()
 	const open = "../genesis/testdata/0.3.0/invitation.yaml"
-	_, _, in, err := invitation.ReadGenesis(open)
-	if err != nil {
-		t.Fatal(err)
-	}
-	in.Private = true
-	file, err := in.Marshal()
-	if err != nil {
-		t.Fatal(err)
-	}
-	private := filepath.Join(t.TempDir(), "private.yaml")
-	if err := os.WriteFile(private, file, 0o600); err != nil {
-		t.Fatal(err)
-	}
+	const private = "../genesis/testdata/0.4.0/private-invitation.yaml"
 
 	for _, c := range []struct {
 		args            []string

@@ -26,3 +26,11 @@ func TestADevnetKeepsTheProtocolThatItBeganWith(t *testing.T) {
 		clitest.Refused(t, NewCommand(), "has "+c.first+", which stays", "--data", dir, "--protocol", c.later)
 	}
 }
+
+func TestADevnetOfAReleaseKeepsVersion3(t *testing.T) {
+	t.Parallel()
+	d := &devnet{dir: "testdata/0.4.0"}
+	if got := d.nodeUpgrade(); got != "3@1" {
+		t.Errorf("its nodes get the upgrade %q, want 3@1", got)
+	}
+}

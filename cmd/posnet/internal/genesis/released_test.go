@@ -25,6 +25,12 @@ func TestAReleasedInvitationKeepsItsFingerprintAndPeers(t *testing.T) {
 	)
 }
 
+func TestAReleasedInvitationToAPrivateChainSaysSo(t *testing.T) {
+	t.Parallel()
+	clitest.Shows(t, clitest.Must(t, commands.New(), "genesis", "show", "testdata/0.4.0/private-invitation.yaml"),
+		releasedGenesisHash, "4e6d-3467-8317-ead6-0ab0", "/dns/c.acme.example/tcp/8010/", "yes: an owner must list")
+}
+
 // Owners who begin together may run different releases.
 func TestReleasedIdentitiesGiveTheGenesisThatTheReleaseComputed(t *testing.T) {
 	t.Parallel()
