@@ -158,6 +158,9 @@ func upgrade(t *testing.T, e *env, released string) {
 	if who.Protocol == nil {
 		t.Fatalf("node 0 names no version of the protocol: %+v", who)
 	}
+	if want := initialProtocol(filepath.Base(released)); who.Protocol.Version != want {
+		t.Fatalf("the chain has version %d of the protocol, want %d: its spec requests no upgrade", who.Protocol.Version, want)
+	}
 	switch who.Protocol.Version {
 	case 1:
 		n.staysAsItBegan()
@@ -165,7 +168,19 @@ func upgrade(t *testing.T, e *env, released string) {
 		n.upgradesProtocol(3)
 		n.followsItsSpec()
 	default:
-		t.Errorf("the chain has version %d of the protocol, and its spec requests no upgrade", who.Protocol.Version)
+		n.followsItsSpec()
+	}
+}
+
+// initialProtocol returns the protocol version of a new network in the release of a commit.
+func initialProtocol(commit string) uint64 {
+	switch commit[:7] {
+	case "e4dae95":
+		return 1
+	case "4ce9d12", "5c456ac":
+		return 2
+	default:
+		return 3
 	}
 }
 
@@ -209,7 +224,8 @@ func (n *network) staysAsItBegan() {
 	n.validate(5, pos(n.t, string(n.get().Spec.Validators.Stake)))
 }
 
-// followsItsSpec is about a network that began with protocol version 2: it removes old blocks, and a new validator gets the declared stake.
+// followsItsSpec is about a network that began with protocol version 2 or later: it removes old blocks, and a new
+// validator gets the declared stake.
 func (n *network) followsItsSpec() {
 	n.t.Helper()
 	if keeps := n.kept(); keeps != "100" {

@@ -73,9 +73,10 @@ func TestAPrivateChainOutlivesBarringItsOnlyRelay(t *testing.T) {
 	w.sameChain(initech, globex, umbrella)
 }
 
-// Three of four equal owners make their running chain private. The fourth still runs the last release.
-func TestAPrivateChainKeepsAnOwnerOnTheLastReleaseAndReportsIt(t *testing.T) {
-	released := lastRelease(t)
+// Three of four equal owners make their running chain private. The fourth still runs the last release
+// without private chains.
+func TestAPrivateChainKeepsAnOwnerOnAnOldReleaseAndReportsIt(t *testing.T) {
+	released := releasedPosnet(t, "0.3.0")
 	w := newWorld(t)
 	all := w.fourOwners()
 	updated, late := all[:3], all[3]
@@ -135,14 +136,25 @@ func (w *world) fourOwners() (all []*machine) {
 	return all
 }
 
-// lastRelease returns the path of its posnet program, or skips the test.
-func lastRelease(t *testing.T) string {
+// releasedPosnet returns the path of the program of a release, or skips the test.
+func releasedPosnet(t *testing.T, version string) string {
 	t.Helper()
 	dirs := filepath.SplitList(os.Getenv("POSNET_RELEASED"))
 	if len(dirs) == 0 {
 		t.Skip("POSNET_RELEASED is not set: run make namespaces-test")
 	}
-	return filepath.Join(dirs[len(dirs)-1], "bin", "posnet")
+
+	for _, dir := range dirs {
+		text, err := os.ReadFile(filepath.Join(dir, "version"))
+		if err != nil {
+			t.Fatal(err)
+		}
+		if strings.TrimSpace(string(text)) == version {
+			return filepath.Join(dir, "bin", "posnet")
+		}
+	}
+	t.Fatalf("POSNET_RELEASED lacks release %s", version)
+	return ""
 }
 
 // cutOff checks that the chain of the members continues, and that its new blocks do not reach the strangers.
