@@ -12,8 +12,8 @@ import (
 // Committed reports that the block with this outcome is decided and in the state. Its transactions and expired ones leave
 // the pool. Those of the accounts that it debited, froze or gave new keys are checked against the new state.
 //
-// Waiting transactions that pay less than a raised minimum fee leave with the next block that affects their sender, or when
-// a block's execution refuses them.
+// So are all fees if the minimum has risen, and the kinds that [Config.Check] judges. Only the pool can find those at a
+// node that does not forge.
 //
 // An error is a failure of the store; the pool stays consistent, and calling again with the same outcome is right.
 func (p *Pool) Committed(block *ledger.Outcome) error {
@@ -22,6 +22,7 @@ func (p *Pool) Committed(block *ledger.Outcome) error {
 
 	before := p.ready
 	p.height, p.time = max(p.height, block.System.Height), max(p.time, block.System.Time)
+	p.feesUnchecked = p.feesUnchecked || block.Params.MinFee > p.cfg.Params.MinFee
 	p.cfg.Params, p.cfg.Version = block.Params, block.Version()
 
 	if 4*len(block.TxIDs) > len(p.tails.items) {
@@ -35,11 +36,13 @@ func (p *Pool) Committed(block *ledger.Outcome) error {
 		return err
 	}
 
+	p.recheckFees()
 	errs := []error{p.recheckOverridden(block.Txs)}
 	for _, a := range affected {
 		p.dropQueuedDeals(a)
 		errs = append(errs, p.recheckFunds(a))
 	}
+	p.recheckSpecial()
 
 	p.expire()
 	p.adjustTails()

@@ -16,7 +16,8 @@
 // with [Pool.Remove].
 //
 // After a block, the pool reads the funds of the accounts that the block affected, and drops transactions only if one is
-// overdrawn. It checks agreement again for accounts with new keys, and receivers for assets with a freeze.
+// overdrawn. It checks agreement again for accounts with new keys, and receivers for assets with a freeze. It checks all fees
+// when the minimum rises, and asks [Config.Check] again. So a node that never forges drops what the forgers would refuse.
 //
 // # Limits and eviction
 //

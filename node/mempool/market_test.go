@@ -40,6 +40,7 @@ func (m *market) Get(key []byte) ([]byte, error) { return m.values[string(key)],
 // marketOfVersion2 has no block yet. Each trader has the balance, and the least fee is 10.
 func marketOfVersion2(t *testing.T, balance uint64, cfg mempool.Config) *market {
 	g := &chain.Genesis{ChainID: "market", Time: 1_800_000_000_000, Params: params()}
+	g.Params.Authority = bank.addr
 	for _, u := range traders {
 		g.Accounts = append(g.Accounts, chain.GenesisAccount{Address: u.addr, Balance: balance})
 	}

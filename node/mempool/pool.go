@@ -43,8 +43,8 @@ type Config struct {
 	MaxPerAccount int
 
 	// Check, if set, refuses a transaction (with a [*chain.Refusal]) that the decided state does not allow, such as stake for an
-	// account that is not a validator. It is called under the pool's lock, before the signatures are verified and again on
-	// admission: it must be quick, and not call back. It is not called for transfers and deals.
+	// account that is not a validator. It is called under the pool's lock, before the signatures are verified, again on
+	// admission, and after blocks: it must be quick, and not call back. It is not called for transfers and deals.
 	Check func(state ledger.Reader, tx *chain.Tx) error
 	// OnDrop, if set, is called for each transaction that leaves without being in a block: evicted, replaced, expired, no
 	// longer affordable or agreed to, or its nonce used by another. It is called under the pool's lock and must not call back.
@@ -69,8 +69,9 @@ type Pool struct {
 	tails               indexedHeap[*account] // the account whose last transaction is evicted first at the beginning; empty until the pool is near its capacity
 	expiring            [2]indexedHeap[*Tx]   // the earliest validUntil first: heights, and times
 	bytes               int
-	ready               int // executable transactions
-	special, overriding int // see [Stats]
+	ready               int  // executable transactions
+	special, overriding int  // see [Stats]
+	feesUnchecked       bool // the minimum fee has risen, and some transactions may pay less
 }
 
 // New makes an empty pool.

@@ -18,8 +18,6 @@ func (p *Pool) advance(a *account, nonce uint64, block bool) {
 		case tx.included, tx.Body.Nonce <= nonce && !block:
 		case tx.Body.Nonce <= nonce:
 			why = chain.RefusedNonceUsed
-		case block && tx.price < p.cfg.Params.MinFee:
-			why = chain.RefusedFee
 		default:
 			return false
 		}
@@ -116,4 +114,60 @@ func (p *Pool) recheckReceivers(asset chain.AssetID, isFrozen map[chain.Address]
 			p.expel(tx, chain.RefusedFrozen)
 		}
 	}
+}
+
+// recheckFees drops the transactions that pay less than a minimum fee that has risen.
+func (p *Pool) recheckFees() {
+	if !p.feesUnchecked {
+		return
+	}
+	p.feesUnchecked = false
+
+	underpays := func(tx *Tx) bool { return tx.price < p.cfg.Params.MinFee }
+	for _, tx := range slices.Backward(p.matching(underpays)) { // the newest first, since a gap would be reported instead
+		if p.holds(tx) {
+			p.expel(tx, chain.RefusedFee)
+		}
+	}
+}
+
+// maxStillValid is how many transactions may pass [Pool.recheckSpecial] before it ends. It bounds the work that every
+// block repeats.
+const maxStillValid = 256
+
+// recheckSpecial drops the executable transactions that [Config.Check] no longer allows, such as a vote on parameters
+// that have changed. They would hold up the later nonces of their senders. It begins with the oldest, because blocks
+// take the valid ones away.
+//
+// Any other error is left to the next execution: here, it would let one transaction stop every node.
+func (p *Pool) recheckSpecial() {
+	if p.special == 0 {
+		return
+	}
+
+	kept := 0
+	for _, tx := range p.matching((*Tx).isSpecial) {
+		if !p.holds(tx) || !tx.isExecutable() {
+			continue
+		}
+		if refusal, refused := errors.AsType[*chain.Refusal](p.checkState(tx)); refused {
+			p.expel(tx, refusal.Code)
+			continue
+		}
+		kept++
+		if kept == maxStillValid {
+			return
+		}
+	}
+}
+
+// matching lists some of the waiting transactions in order of arrival.
+func (p *Pool) matching(wanted func(*Tx) bool) (txs []*Tx) {
+	for _, tx := range p.byID {
+		if wanted(tx) {
+			txs = append(txs, tx)
+		}
+	}
+	slices.SortFunc(txs, byArrival)
+	return txs
 }

@@ -91,3 +91,8 @@ func (tx *Tx) isSpecial() bool {
 func (tx *Tx) isOverriding() bool {
 	return tx.Body.Kind == chain.TxKeys || tx.Body.Kind == chain.TxFreeze || tx.Body.Kind == chain.TxTake
 }
+
+// isExecutable reports whether no gap lies before a transaction that waits.
+func (tx *Tx) isExecutable() bool {
+	return tx.ticket || tx.Body.Nonce <= tx.account.nonce+uint64(tx.account.ready)
+}
