@@ -63,6 +63,8 @@ func (r *Replica) rules() consensus.Rules {
 func (r *Replica) begin(rec *consensus.Recovery) {
 	r.outcomes, r.firstSeen = map[chain.Hash]*ledger.Outcome{}, map[chain.Hash]uint64{}
 	r.building = nil
+	r.workReported = false
+	r.attempts = attempts{}
 	r.draft = draft{}
 	r.requests = [requestedRounds]proposalRequest{}
 	r.heightOpened = true

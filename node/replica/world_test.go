@@ -15,6 +15,7 @@ import (
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/consensus"
 	"github.com/posnet/posnet/node/keys"
+	"github.com/posnet/posnet/node/mempool"
 	"github.com/posnet/posnet/node/replica"
 	"github.com/posnet/posnet/node/signer"
 	"github.com/posnet/posnet/node/store"
@@ -68,7 +69,8 @@ type slot struct {
 // recorder stands for the network: it keeps the time, and records what the
 // validator has sent over all restarts.
 type recorder struct {
-	other chain.Address // the account of a machine that is not the validator; zero: none
+	other   chain.Address // the account of a machine that is not the validator; zero: none
+	upgrade replica.Upgrade
 
 	logBytes int64      // the largest consensus log; 0: as usual
 	mu       sync.Mutex // a crash may be found by a goroutine of the store
@@ -200,7 +202,27 @@ type machine struct {
 	message string   // and the same for people
 	bulk    int      // how many transfers pay makes; 0: one
 
-	executions int
+	executions      int
+	duringExecution func() // stands for the goroutines that fill the pool; may be nil
+	drops           []drop
+}
+
+// drop is a transaction that has left the pool without being in a block.
+type drop struct {
+	why     chain.RefusalCode
+	decided uint64 // the height of the store then
+}
+
+func (m *machine) executed(time.Duration) {
+	m.executions++
+	if m.duringExecution != nil {
+		m.duringExecution()
+	}
+}
+
+func (m *machine) dropped(_ *mempool.Tx, why chain.RefusalCode) {
+	tip, _ := m.store.Tip() // 0 if the disk fails
+	m.drops = append(m.drops, drop{why: why, decided: tip.Height})
 }
 
 type alarm struct {
@@ -220,7 +242,9 @@ func bootInto(genesis *chain.Genesis, fsys vfs.FS, w *recorder, self bool) (m *m
 	m = &machine{w: w, genesis: genesis}
 	m.at(w.clock() + 321) // a later life forges other blocks, even of the same transactions
 	cfg := replica.Config{Genesis: genesis, FS: fsys, WALDir: "wal", WALBytes: w.logBytes, Logger: slog.New(slog.DiscardHandler)}
-	cfg.Signatures, cfg.Upgrade = known, noUpgrade
+	cfg.Signatures = known
+	cfg.Upgrade = func() replica.Upgrade { return w.upgrade }
+	cfg.Pool.OnDrop = m.dropped
 	cfg.Ports = replica.Ports{
 		Now:           func() uint64 { return w.clock() - w.setBack },
 		Uptime:        w.clock,
@@ -235,7 +259,7 @@ func bootInto(genesis *chain.Genesis, fsys vfs.FS, w *recorder, self bool) (m *m
 		PeerHeight: func(string, uint64) {},
 	}
 	cfg.Observer = replica.Observer{
-		Clock: time.Now, Executed: func(time.Duration) { m.executions++ },
+		Clock: time.Now, Executed: m.executed,
 		Decided: w.durable, Equivocated: func(*chain.Evidence) {}, Halted: func(reason, message string) { m.halted, m.message = reason, message },
 	}
 	m.store, err = store.Open(fsys, "db", store.Options{Genesis: genesis.Hash(), MemTableBytes: 64 << 10, CacheBytes: 1 << 20, TreeCacheBytes: 1 << 20, TreeBufferHeights: 2})

@@ -1,0 +1,72 @@
+package replica
+
+import (
+	"errors"
+	"fmt"
+
+	"github.com/posnet/posnet/node/chain"
+	"github.com/posnet/posnet/node/ledger"
+)
+
+// input is a block for the ledger. Its certificate is that in the block: others may hold other signatures of the same parent.
+func (r *Replica) input(h *chain.Header, seed chain.Hash, txs, evidence [][]byte, cert *chain.Certificate) ledger.Input {
+	return ledger.Input{
+		Genesis: r.genesis, Version: h.Version, Height: h.Height, Round: h.Round, Time: h.Time, Forger: h.Forger, Seed: seed,
+		Certificate: cert, Txs: txs, Evidence: evidence,
+		Decoded: r.pool.Decoded, Cached: r.cfg.Store.CachedParties, Signatures: r.cfg.Signatures, Sets: &r.sets,
+	}
+}
+
+func (r *Replica) applyInput(in ledger.Input) (*ledger.Outcome, error) {
+	start := r.cfg.Observer.start()
+	state := &watchedStore{values: r.cfg.Store.StateReader(), tree: r.cfg.Store.Tree()}
+	out, err := ledger.Apply(state, state, in)
+	if o := &r.cfg.Observer; o.Executed != nil && o.Clock != nil {
+		o.Executed(o.Clock().Sub(start))
+	}
+	if state.err != nil { // a fault of this node's disk, and not of the block
+		r.fail(fmt.Errorf("read the state to execute a block: %w", state.err))
+		return nil, r.err
+	}
+	return out, err
+}
+
+// execute checks another validator's block against the decided state, and keeps
+// the outcome for the commit. When the state cannot be read the replica stops, and
+// the error is not about the block.
+func (r *Replica) execute(b *chain.Block, hash chain.Hash) error {
+	if r.outcomes[hash] != nil {
+		return nil // forged here, executed as a draft, or proposed before
+	}
+	out, err := r.outcomeOf(b)
+	if err != nil {
+		return err
+	}
+	if err := ledger.CheckRoots(&b.Header, out); err != nil {
+		return err
+	}
+	r.keepOutcome(hash, out)
+	return nil
+}
+
+// outcomeOf makes all checks of [Replica.execute], except that of the roots which the execution gives.
+func (r *Replica) outcomeOf(b *chain.Block) (*ledger.Outcome, error) {
+	h := &b.Header
+	if h.Parent != r.tip.hash {
+		return nil, errors.New("its parent is not the last decided block")
+	}
+	if h.Height > 1 {
+		err := r.prevSet.VerifyCertificate(r.genesis, r.tip.height, r.tip.hash, b.Certificate, r.cfg.Signatures)
+		if err != nil {
+			return nil, err
+		}
+	}
+	if err := ledger.Due(&r.tip.params, h, len(b.Txs), len(b.Evidence), r.tip.time, r.tip.pending); err != nil {
+		return nil, err
+	}
+	seed, err := r.core.Rules().NextSeed(h)
+	if err != nil {
+		return nil, err
+	}
+	return r.applyInput(r.input(h, seed, b.Txs, b.Evidence, b.Certificate))
+}
