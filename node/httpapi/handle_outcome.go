@@ -136,14 +136,27 @@ func (s *Server) waitForNews(ctx context.Context, id chain.Hash, taken bool, hei
 	} else {
 		err = s.backend.Chain().WaitBlock(ctx, height+1)
 	}
-	var refusal *chain.Refusal
+	if _, dropped := errors.AsType[*chain.Refusal](err); dropped {
+		err = s.pauseAfterDrop(ctx, height)
+	}
+
 	switch {
-	case err == nil, errors.As(err, &refusal), errors.Is(err, context.DeadlineExceeded):
+	case err == nil, errors.Is(err, context.DeadlineExceeded):
 		return nil
 	case s.closing.Err() != nil:
 		return shuttingDown().with("id", id)
 	}
 	return err
+}
+
+// resubmitAfter is the longest pause before a transaction that the pool has dropped is submitted again.
+const resubmitAfter = time.Second
+
+// pauseAfterDrop waits for a block above a height. Until then the pool may admit the transaction only to drop it again.
+func (s *Server) pauseAfterDrop(ctx context.Context, height uint64) error {
+	ctx, cancel := context.WithTimeout(ctx, resubmitAfter)
+	defer cancel()
+	return s.backend.Chain().WaitBlock(ctx, height+1)
 }
 
 // describeOutcome makes the answer, with its proofs.
