@@ -111,10 +111,16 @@ func (s *Simulation) SubmitTo(first *Node, raw []byte) {
 	}
 }
 
-// offer adds a transaction to a node's pool some milliseconds from now, if its process still runs then.
+// offer adds a transaction to a node's pool some milliseconds from now, if its process still runs then. It arrives
+// earlier if the node executes a block meanwhile, unless the run measures with links of a fixed delay.
 func (n *Node) offer(raw []byte, after uint64) {
+	tx := &arrival{raw: raw}
+	if n.cfg.Link == 0 {
+		tx = n.arrivals.expect(raw)
+	}
 	n.schedule(n.life, after, func() {
-		if _, err := n.Replica.Pool().Add(raw); err == nil {
+		admitted := n.deliver(tx)
+		if admitted {
 			n.Replica.PoolChanged()
 		}
 	})

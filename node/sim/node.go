@@ -52,6 +52,7 @@ type Node struct {
 
 	signer       *signer.Signer
 	engine       *catchup.Engine
+	arrivals     arrivals
 	ticking      uint64            // instant of the engine's next tick, when planned
 	claims       map[string]uint64 // by peer: the height it claims to have decided
 	draftDelays  map[*Node]uint64  // by peer: how long its last draft took
@@ -91,6 +92,8 @@ func (n *Node) open() (err error) {
 	}
 	pool := n.Pool
 	pool.Signatures = known
+	pool.OnDrop = n.arrivals.dropped
+	n.arrivals = arrivals{}
 	n.Replica, err = replica.Open(replica.Config{
 		Genesis: n.Genesis, Self: n.public.Address, Key: n.public.Keys.Consensus, Signer: n.signer, Store: n.Store, FS: n.Disk, WALDir: "wal",
 		Logger: slog.New(slog.DiscardHandler), Signatures: known, Pool: pool, Ports: n.ports(life), Observer: n.observer(life), Upgrade: n.upgrade,
@@ -217,6 +220,8 @@ func (n *Node) observer(life int) replica.Observer {
 				n.decided(d)
 			}
 		},
+		Clock:       func() time.Time { return time.Time{} }, // an execution takes no time
+		Executed:    n.executed,
 		Equivocated: n.checkAccusation,
 		Halted: func(reason, message string) {
 			n.Logf("%s stops voting: %s: %s", n.Name, reason, message)

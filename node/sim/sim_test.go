@@ -65,3 +65,12 @@ func TestTheSameSeedGivesTheSameTrace(t *testing.T) {
 		t.Error("another seed gives the same trace: the trace does not see the run")
 	}
 }
+
+// With this load, freezes, takes and changes of keys often share a block with the payments that they exclude.
+func TestForgingEndsWhileTransactionsArrive(t *testing.T) {
+	t.Parallel()
+	res := run(t, sim.Config{Seed: 1, Nodes: 4, Heights: 60, CalmHeights: 5, TxEvery: 3, Version3: 1})
+	if res.Kinds[chain.TxFreeze.String()] == 0 {
+		t.Errorf("no freeze became final: %v", res.Kinds)
+	}
+}
