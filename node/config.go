@@ -75,6 +75,9 @@ type Config struct {
 	// if the chain has another block at this height. 0 and "": none.
 	TrustHeight uint64
 	TrustHash   string
+	// ChainBegun states that block 1 is final. A validator that has never signed then signs nothing at height 1, so that
+	// a quorum on empty data directories cannot start a second chain. A trusted block implies it.
+	ChainBegun bool
 	// Invited: the trusted block is that of an invitation.
 	Invited bool
 	// KeepVersions is the number of recent heights whose versions of the state tree stay on the disk, as far as they were written: one of

@@ -38,6 +38,7 @@ type liveSettings struct {
 	archive    atomic.Bool                       // this node keeps all blocks, whatever keepBlocks is
 	trusted    atomic.Pointer[snapshot.Trust]    // the block that may replace the node's state; nil: none
 	upgrade    atomic.Pointer[replica.Upgrade]   // the version of the protocol that the node votes for
+	begun      atomic.Bool                       // see [Config.ChainBegun]
 	register   atomic.Bool                       // register the account as a validator
 	peers      atomic.Pointer[[]string]          // seeds, in addition to those of the flag
 	guests     atomic.Pointer[[]chain.PublicKey] // those of the flag and of the file
@@ -78,6 +79,7 @@ func newLiveSettings(cfg *Config) (*liveSettings, error) {
 	l.diskSize.Store(cfg.DiskBytes)
 	l.trusted.Store(trust)
 	l.upgrade.Store(&upgrade)
+	l.begun.Store(cfg.ChainBegun)
 	l.register.Store(cfg.Register)
 	l.peers.Store(new([]string))
 	l.guests.Store(&guests)
@@ -173,6 +175,7 @@ func (l *liveSettings) filesInDir(cfg *Config) []*liveFile {
 			u, err := ParseUpgrade(value)
 			return &u, err
 		}),
+		l.begunFile(cfg.ChainBegun),
 		newLiveFile("register", l.register.Load, l.register.Store, strconv.ParseBool),
 		newLiveFile("peers", l.peers.Load, l.peers.Store, parsePeers),
 		l.guestsFile(cfg.Guests),

@@ -283,6 +283,7 @@ func (p *process) openReplica(c *chainNode) (err error) {
 		Ports:       replicaPorts(c.loop, c.net, c.catchup.Hint),
 		Upgrade:     p.live.wantsUpgrade,
 		ResumeAbove: p.live.permissionToResume,
+		ChainBegun:  p.live.chainHasBegun,
 		Observer:    c.loop.publisher.observer(),
 		Logger:      p.log,
 	})

@@ -46,6 +46,9 @@ func (s *status) ready(context.Context) []telemetry.Reason {
 	}
 
 	v := c.reader.View()
+	if v.AwaitsChain {
+		return []telemetry.Reason{awaitingChain}
+	}
 	if v.HeardQuorum {
 		return nil
 	}

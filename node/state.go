@@ -44,6 +44,7 @@ func (s *status) startDelay() *telemetry.Reason {
 type conditions struct {
 	halted       *telemetry.Reason // why the node does not vote until a person acts, or nil
 	diskFull     bool
+	awaitsChain  bool
 	catchingUp   string // how far a node that is behind has come, or ""
 	missingBlock string // which block no peer has, or ""
 	unheard      string // which validators the node waits for, or ""
@@ -53,6 +54,7 @@ func (c *chainNode) conditions(v *replica.View) conditions {
 	return conditions{
 		halted:       c.halt.reason(),
 		diskFull:     v.DiskFull,
+		awaitsChain:  v.AwaitsChain,
 		catchingUp:   describeCatchingUp(c.catchup.Progress()),
 		missingBlock: c.missingBlock.Missing(),
 		unheard:      c.unheard(v),
@@ -79,6 +81,8 @@ func (c conditions) state() (state, reason, message string) {
 		return api.StateCatchingUp, "", c.catchingUp
 	case c.missingBlock != "":
 		return api.StateRunning, api.ReasonHistoryMissing, withUnheard(c.missingBlock)
+	case c.awaitsChain:
+		return api.StateRunning, awaitingChain.Code, withUnheard(awaitingChain.Message)
 	case c.unheard != "":
 		return api.StateRunning, api.ReasonListening, c.unheard
 	}

@@ -76,6 +76,8 @@ type View struct {
 	DiskFull  bool // paused until there is space
 	Validator bool // in the set of the next height
 
+	AwaitsChain bool // the chain has begun, and this node signs nothing until it has block 1
+
 	JustOnline uint64 // the part of Online that was seen in the last half of OnlineWindow
 
 	Version       uint64                   // of the protocol, that this node wants of the next block
@@ -100,6 +102,8 @@ func (r *Replica) View() View {
 		Voting: r.core.Voting(), Set: r.tip.set, Seed: r.tip.seed, Params: r.tip.params, Protocol: r.tip.version,
 		Due: r.hasWork(), DiskFull: r.diskFull, OnlineBy: map[chain.Address]bool{},
 	}
+	v.AwaitsChain = r.awaitsChain()
+	v.Voting = v.Voting && !v.AwaitsChain
 	v.Version = r.signalledVersion
 	if v.Round > 0 { // else it may still be decided
 		v.OtherVersions = r.core.OtherVersions()

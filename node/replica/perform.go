@@ -80,7 +80,7 @@ func (r *Replica) flush() {
 // signs nothing for that slot, which is always safe. It also reports false when the
 // disk is full: then the replica stalls.
 func (r *Replica) sign(kind signer.Kind, height, round uint64, msg []byte) (chain.Signature, bool) {
-	if r.signingDisabled {
+	if r.signingDisabled || r.awaitsChain() {
 		return chain.Signature{}, false
 	}
 	_, stored := r.cfg.Signer.Signed(kind, height, round)

@@ -37,7 +37,7 @@ func (f *frame) hasBlock() bool { return f.kind == FrameProposal || f.kind == Fr
 // HandleFrame handles a message from a peer. key is the peer's node key, which the
 // transport has authenticated.
 func (r *Replica) HandleFrame(peer string, key chain.PublicKey, kind byte, payload []byte) error {
-	if running := r.err == nil && (!r.diskFull || kind == FrameState); !running {
+	if running := r.err == nil && (!r.isPaused() || kind == FrameState); !running {
 		return nil // not the sender's fault, and peers resend what is missing
 	}
 	switch kind {
@@ -210,7 +210,7 @@ func (r *Replica) peerState(peer string, key chain.PublicKey, payload []byte) er
 		i = -1
 	}
 	r.noteStateForResume(i, s)
-	if !r.diskFull { // events would only pile up
+	if !r.isPaused() {
 		r.handle(consensus.PeerState{Peer: peer, Validator: i, State: *s, Now: r.cfg.Ports.Now()})
 		r.noteListened()
 	}
@@ -239,6 +239,9 @@ func (r *Replica) markSeen(key chain.PublicKey) {
 
 // PeerUp sends the vote state to a peer that has just connected.
 func (r *Replica) PeerUp(peer string) {
+	if r.awaitsChain() {
+		return // the peer must not count this node as a validator that it has heard
+	}
 	r.cfg.Ports.Send(peer, FrameState, r.voteState(peer))
 }
 
@@ -248,7 +251,10 @@ const (
 )
 
 // cannotSign reports whether this node signs nothing until an operator intervenes.
-func (r *Replica) cannotSign() bool { return r.diskFull || r.core.Halted() }
+func (r *Replica) cannotSign() bool { return r.isPaused() || r.core.Halted() }
+
+// isPaused reports whether the core gets no messages of peers. On a full disk they would only pile up.
+func (r *Replica) isPaused() bool { return r.diskFull || r.awaitsChain() }
 
 // Tick is called about every 50 ms. It sends the vote state regularly, so that peers
 // resend lost messages, and starts a height that is due.

@@ -13,7 +13,7 @@ func (r *Replica) startHeightIfDue() {
 		return
 	}
 	r.pool.Expire()
-	if r.workReported || !r.hasWork() {
+	if r.workReported || r.awaitsChain() || !r.hasWork() {
 		return
 	}
 

@@ -71,6 +71,7 @@ type slot struct {
 type recorder struct {
 	other   chain.Address // the account of a machine that is not the validator; zero: none
 	upgrade replica.Upgrade
+	begun   bool // the setting --chain-begun
 
 	logBytes int64      // the largest consensus log; 0: as usual
 	mu       sync.Mutex // a crash may be found by a goroutine of the store
@@ -244,6 +245,7 @@ func bootInto(genesis *chain.Genesis, fsys vfs.FS, w *recorder, self bool) (m *m
 	cfg := replica.Config{Genesis: genesis, FS: fsys, WALDir: "wal", WALBytes: w.logBytes, Logger: slog.New(slog.DiscardHandler)}
 	cfg.Signatures = known
 	cfg.Upgrade = func() replica.Upgrade { return w.upgrade }
+	cfg.ChainBegun = func() bool { return w.begun }
 	cfg.Pool.OnDrop = m.dropped
 	cfg.Ports = replica.Ports{
 		Now:           func() uint64 { return w.clock() - w.setBack },

@@ -20,6 +20,9 @@ import (
 // absent validator takes seconds.
 const haltedAfter = 30 * time.Second
 
+const noPeerHasChain = "the chain has begun (--chain-begun), and no peer has sent its blocks: start a node that has " +
+	"them. Remove the setting only if this genesis has never had a block"
+
 // Config is what a [Monitor] needs.
 type Config struct {
 	Self         chain.Address // the address of this node's validator
@@ -85,7 +88,11 @@ func (m *Monitor) check() []api.Warning {
 	}
 
 	v := m.cfg.View()
-	if !m.cfg.Behind() {
+	switch {
+	case m.cfg.Behind():
+	case v.AwaitsChain:
+		add(api.ReasonAwaitingChain, noPeerHasChain)
+	default:
 		add(api.WarningChainHalted, m.halted(v))
 		add(api.WarningCannotSign, cannotSign(v, m.cfg.Self, m.cfg.SignedHeight))
 	}

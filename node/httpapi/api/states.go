@@ -31,6 +31,8 @@ const (
 	// ReasonListening means that, since its start, the node has not heard validators with more than two thirds of
 	// the stake. It is also the reason of a [Warning].
 	ReasonListening = "Listening"
+	// ReasonAwaitingChain means that the chain has begun, and the node signs nothing until a peer has sent it block 1.
+	ReasonAwaitingChain = "AwaitingChain"
 	// ReasonDiskFull means that the node signs and commits nothing until its disk has room.
 	ReasonDiskFull = "DiskFull"
 	// ReasonHistoryMissing means that no peer has the next block that the node needs.
@@ -49,7 +51,7 @@ const (
 	ReasonUpgradeNeeded = stopreason.UpgradeNeeded
 )
 
-// The values of [Warning].Reason, besides [ReasonListening]. Later releases may add more.
+// The values of [Warning].Reason, besides [ReasonListening] and [ReasonAwaitingChain]. Later releases may add more.
 const (
 	// WarningChainHalted means that a block is long overdue.
 	WarningChainHalted = "ChainHalted"

@@ -40,6 +40,8 @@ func (s *Settings) identityFlags(cfg *node.Config) *pflag.FlagSet {
 		"`file` of 'posnet invite', which supplies the genesis, peers and a trusted block")
 	cli.PathVar(f, &cfg.KeyFile, "key-file", "",
 		"account key `file` in PKCS#8 PEM (default: one made in the data directory)")
+	f.BoolVar(&cfg.ChainBegun, "chain-begun", false,
+		"never start a second chain from an empty data directory; set it once the first block is final")
 	f.BoolVar(&cfg.Register, "register", false,
 		"register the node's account as a validator as soon as it can pay the fee")
 	f.StringVar(&cfg.Owner, "owner", "", "`name` of the node's owner, which is shown to others but not verified")

@@ -91,5 +91,19 @@ func checkGenesis(s *subject) Finding {
 	if key, _, err := keys.LoadPrivateFile(validator[0]); err == nil && key.Public() != g.Validators[i].Keys.Consensus {
 		return fault("start with the data directory whose keys are in the genesis: this one cannot sign for the validator", "%s names this account with another consensus key", text)
 	}
-	return ok("%s; this node is a validator of it", text)
+
+	validates := ok("%s; this node is a validator of it", text)
+	if s.lacksChainBegun() { // no warning: without a copy of its keys, a validator does not outlive its data directory
+		validates.Do = "once the chain has a block, add --chain-begun: " +
+			"without it, copies of the keys in empty data directories can start a second chain"
+	}
+	return validates
+}
+
+// lacksChainBegun reports whether a node has run before without that setting, and has no operator that sets it.
+func (s *subject) lacksChainBegun() bool {
+	if s.cfg.NetworkUID != "" || s.cfg.KnowsChainBegun() {
+		return false
+	}
+	return s.cfg.HasJoined()
 }

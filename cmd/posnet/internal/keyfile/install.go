@@ -21,6 +21,9 @@ const (
 	signState    = "sign-state" // in a validator directory
 )
 
+const begunAdvice = "once the chain has a block, always start the node with --chain-begun: " +
+	"without it, these keys in an empty data directory can start a second chain"
+
 func newKeysInstall() *cobra.Command {
 	var from, dataDir string
 	cmd := &cobra.Command{
@@ -42,7 +45,7 @@ Safe to repeat: keys that are installed already stay unchanged, with their sign-
 			if another {
 				done += "; never start a node in " + from + " again: where two sign with the same keys, their stake is slashed"
 			}
-			return cli.Printf(cmd.OutOrStdout(), "%s", done)
+			return cli.Printf(cmd.OutOrStdout(), "%s; %s", done, begunAdvice)
 		},
 	}
 	cli.PathVar(cmd.Flags(), &from, "from", "", "`directory` with the keys")

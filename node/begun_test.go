@@ -1,0 +1,87 @@
+package node_test
+
+import (
+	"net/http"
+	"os"
+	"path/filepath"
+	"testing"
+
+	"github.com/posnet/posnet/node"
+	"github.com/posnet/posnet/node/httpapi/api"
+)
+
+func TestAQuorumOnEmptyVolumesWaitsForTheNodeThatHasTheChain(t *testing.T) {
+	t.Parallel()
+	network := newTestNet(t, 4, nil)
+	for i := range network.nodes {
+		network.start(i)
+	}
+	network.transfer(0, 1)
+	var first, again struct{ Hash string }
+	network.get(0, "blocks/1", &first)
+	for i := range network.nodes {
+		network.stop(i)
+	}
+
+	live := liveDirWithBegun(t, "true")
+	network.tune = func(_ int, cfg *node.Config) { cfg.LiveDir = live }
+	emptied := []int{1, 2, 3}
+	for _, i := range emptied {
+		network.dirs[i] = withKeysOnly(t, network.dirs[i])
+		network.start(i)
+	}
+	network.submit(1, 1)
+	for _, i := range emptied {
+		network.eventually("the emptied nodes share a transaction", func() bool {
+			var s api.Status
+			network.get(i, "status", &s)
+			return s.Mempool.Transactions == 1 || s.Height > 0
+		})
+		if self := network.self(i); self.Reason != api.ReasonAwaitingChain || network.ready(i).status == http.StatusOK {
+			t.Fatalf("node %d does not wait for the chain: %+v", i, self)
+		}
+	}
+
+	network.start(0)
+	for _, i := range emptied {
+		network.eventually("it has block 1", func() bool { return network.height(i) > 0 })
+		network.get(i, "blocks/1", &again)
+		if again.Hash == "" || again != first {
+			t.Errorf("block 1 of node %d is %q, want %q", i, again.Hash, first.Hash)
+		}
+	}
+}
+
+func TestAValidatorThatMissedTheFirstBlockOfABegunChainVotes(t *testing.T) {
+	t.Parallel()
+	network := newTestNet(t, 4, nil)
+	for i := range 3 {
+		network.start(i)
+	}
+	network.transfer(1, 1)
+	network.stop(0)
+
+	network.tune = func(_ int, cfg *node.Config) { cfg.ChainBegun = true }
+	network.start(3)
+
+	network.transfer(1, 2) // which needs its vote
+}
+
+func liveDirWithBegun(t *testing.T, text string) string {
+	t.Helper()
+	dir := t.TempDir()
+	if err := os.WriteFile(filepath.Join(dir, "chain-begun"), []byte(text), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	return dir
+}
+
+func TestOnlyAnExplicitFalseInTheFileSaysThatTheChainHasNotBegun(t *testing.T) {
+	t.Parallel()
+	for text, want := range map[string]bool{"true\r\n": true, "": true, "yes": true, "false\n": false} {
+		cfg := node.Config{LiveDir: liveDirWithBegun(t, text)}
+		if got := cfg.KnowsChainBegun(); got != want {
+			t.Errorf("%q: %t, want %t", text, got, want)
+		}
+	}
+}
