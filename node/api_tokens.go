@@ -8,8 +8,47 @@ import (
 	"os"
 	"path/filepath"
 
+	"github.com/posnet/posnet/node/textfile"
 	"github.com/posnet/posnet/node/tokenfile"
 )
+
+// addTokenFile reads the tokens of the API. Unlike the other files, theirs must exist and have an entry when the process
+// starts. An invalid line only grants no access: a running node accepts it too, so it would otherwise stop each validator
+// at its next restart.
+func (l *liveSettings) addTokenFile(cfg *Config) (err error) {
+	tokens := &liveFile{
+		name: "api-token-file", path: cfg.API.TokenFile, limit: tokenfile.MaxBytes, secret: true,
+		set: l.setAPITokens, revoke: func() { l.apiTokens.Set() },
+	}
+	if cfg.pipedTokens != nil || textfile.IsPipe(tokens.path) {
+		err = l.setPipedTokens(cfg)
+	} else {
+		l.files = append(l.files, tokens)
+		_, err = tokens.load()
+	}
+
+	_, invalidLine := errors.AsType[*tokenfile.LineError](err)
+	switch {
+	case err == nil:
+	case invalidLine, cfg.restarted:
+		l.warnOfAccess(tokens, err)
+	default:
+		return fmt.Errorf("--api-token-file: %w", err)
+	}
+	return nil
+}
+
+// setPipedTokens accepts the tokens of a pipe until the process ends. Reading it again would block, or revoke them.
+func (l *liveSettings) setPipedTokens(cfg *Config) error {
+	if cfg.pipedTokens == nil {
+		text, err := textfile.Read(cfg.API.TokenFile, tokenfile.MaxBytes)
+		if err != nil {
+			return err
+		}
+		cfg.pipedTokens = text
+	}
+	return l.setAPITokens(string(cfg.pipedTokens))
+}
 
 // setAPITokens accepts the tokens in the text of the file and no others, also if it returns an error: a mistake in one
 // line must not keep a revoked token valid.

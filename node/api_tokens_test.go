@@ -110,3 +110,29 @@ func TestTokensAreReplacedWhileTheNodeRuns(t *testing.T) {
 		t.Error("a node starts without the file of its tokens")
 	}
 }
+
+func TestANodeStartsWithTheValidLinesOfItsTokenFile(t *testing.T) {
+	t.Parallel()
+	const valid, mistyped = "first-token-0123456789", "second-token-0123456789"
+	for _, firstLine := range []string{valid, "# none"} {
+		file := filepath.Join(t.TempDir(), "tokens")
+		if err := os.WriteFile(file, []byte(firstLine+"\n"+mistyped+" reports readonly\n"), 0o600); err != nil {
+			t.Fatal(err)
+		}
+
+		var log strings.Builder
+		cfg := &Config{API: APISettings{TokenFile: file}, Log: telemetry.NewLogging(telemetry.LogOptions{Output: &log})}
+		live, err := newLiveSettings(cfg)
+		if err != nil {
+			t.Fatalf("%s: %v", firstLine, err)
+		}
+
+		tokens := &live.apiTokens
+		if tokens.Accepts(valid) != (firstLine == valid) || tokens.Accepts(mistyped) || tokens.Accepts("") {
+			t.Errorf("%s: other tokens than those of the valid lines are accepted", firstLine)
+		}
+		if !strings.Contains(log.String(), "line 2") || strings.Contains(log.String(), mistyped) {
+			t.Errorf("%s: the log must name the line without quoting it: %s", firstLine, log.String())
+		}
+	}
+}

@@ -20,8 +20,6 @@ import (
 	"github.com/posnet/posnet/node/replica"
 	"github.com/posnet/posnet/node/snapshot"
 	"github.com/posnet/posnet/node/telemetry"
-	"github.com/posnet/posnet/node/textfile"
-	"github.com/posnet/posnet/node/tokenfile"
 )
 
 const (
@@ -113,45 +111,6 @@ func newLiveSettings(cfg *Config) (*liveSettings, error) {
 	}
 	l.certificate = cfg.certificate
 	return l, nil
-}
-
-// addTokenFile reads the tokens of the API. Unlike the other files, theirs must be valid when the process starts. A
-// later run treats it as a running node does.
-func (l *liveSettings) addTokenFile(cfg *Config) error {
-	if cfg.pipedTokens != nil || textfile.IsPipe(cfg.API.TokenFile) {
-		if err := l.setPipedTokens(cfg); err != nil {
-			return fmt.Errorf("--api-token-file: %w", err)
-		}
-		return nil
-	}
-
-	tokens := &liveFile{
-		name: "api-token-file", path: cfg.API.TokenFile, limit: tokenfile.MaxBytes, secret: true,
-		set: l.setAPITokens, revoke: func() { l.apiTokens.Set() },
-	}
-	l.files = append(l.files, tokens)
-
-	_, err := tokens.load()
-	switch {
-	case err == nil:
-	case cfg.restarted:
-		l.warnOfAccess(tokens, err)
-	default:
-		return fmt.Errorf("--api-token-file: %w", err)
-	}
-	return nil
-}
-
-// setPipedTokens accepts the tokens of a pipe until the process ends. Reading it again would block, or revoke them.
-func (l *liveSettings) setPipedTokens(cfg *Config) error {
-	if cfg.pipedTokens == nil {
-		text, err := textfile.Read(cfg.API.TokenFile, tokenfile.MaxBytes)
-		if err != nil {
-			return err
-		}
-		cfg.pipedTokens = text
-	}
-	return l.setAPITokens(string(cfg.pipedTokens))
 }
 
 func (l *liveSettings) warnOfAccess(f *liveFile, err error) {

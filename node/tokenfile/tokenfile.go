@@ -38,6 +38,17 @@ var (
 	errNotLine = errors.New("is not TOKEN [NAME [read-only]]: a name has up to 30 letters, digits and . _ - @")
 )
 
+// LineError is an invalid line of a list.
+type LineError struct {
+	Number int // from 1
+	Err    error
+}
+
+func (e *LineError) Error() string { return fmt.Sprintf("line %d %v", e.Number, e.Err) }
+
+// Unwrap returns what is wrong with the line.
+func (e *LineError) Unwrap() error { return e.Err }
+
 // Token is an entry of a list.
 type Token struct {
 	Secret   string // what a client sends
@@ -48,7 +59,7 @@ type Token struct {
 // Parse returns the tokens of a list, whatever editor saved it. A token on several lines is returned once, and is
 // read-only if any of them says so.
 //
-// The error names the first invalid line, or says that there is no token; the tokens of the other lines are returned
+// The error is the first [*LineError], or says that there is no token; the tokens of the other lines are returned
 // with it. It never quotes the file.
 func Parse(file []byte) (tokens []Token, err error) {
 	text := string(textfile.Clean(file))
@@ -67,7 +78,7 @@ func Parse(file []byte) (tokens []Token, err error) {
 
 		token, lineErr := parseLine(words)
 		if lineErr != nil {
-			err = cmp.Or(err, fmt.Errorf("line %d %w", number, lineErr))
+			err = cmp.Or(err, error(&LineError{Number: number, Err: lineErr}))
 			continue
 		}
 		if i, repeated := positions[token.Secret]; repeated {
