@@ -102,7 +102,8 @@ type search struct {
 	progress  func() catchup.Progress
 	confirmed func() bool // see [peers.ConfirmHeight]
 
-	current atomic.Bool // the result of the last check
+	current   atomic.Bool // the result of the last check
+	isolation isolation
 }
 
 // active is [gossip.Privacy].Searching.
@@ -113,8 +114,10 @@ func (s *search) active() bool {
 
 // run checks the state of the node regularly, until ctx ends.
 func (s *search) run(ctx context.Context) error {
+	s.isolation.heardAt = uptime()
 	return pause.Every(ctx, searchInterval, func() error {
 		s.check()
+		s.isolation.update(s.view(), uptime())
 		return nil
 	})
 }

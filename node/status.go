@@ -40,7 +40,7 @@ func newStatus(cfg *Config, live *liveSettings, self *chain.Identity) *status {
 // Chain implements httpapi.Backend.
 func (s *status) Chain() httpapi.Chain {
 	if c := s.chain.Load(); c != nil {
-		return c.reader
+		return c.served
 	}
 	return nil // the API does not use it before the node runs
 }

@@ -76,7 +76,7 @@ func (s *Server) CreateTransactions(c echo.Context) error {
 		}
 		e := asAPIError(fmt.Errorf("submit transaction %d of a batch: %w", i, r.Err))
 		switch e.body.Code {
-		case api.CodeInternal:
+		case api.CodeInternal, api.CodeUnavailable:
 			return r.Err
 		case string(chain.RefusedSignature), string(chain.RefusedBadProof): // the most expensive checks
 			wrong++

@@ -264,12 +264,28 @@ func (c *Client) WhyPending(ctx context.Context, id chain.Hash) string {
 			return api.WaitsFor(tx.MissingNonces)
 		}
 		if s, err := c.Status(ctx); err == nil {
-			for _, w := range s.Warnings {
-				if w.Reason == api.WarningChainHalted {
-					return "it waits for the chain, which has halted: " + w.Message
-				}
-			}
+			return pendingAt(s)
 		}
 	}
-	return "it still waits and may become final"
+	return stillWaits
+}
+
+const stillWaits = "it still waits and may become final"
+
+// pendingAt describes what any transaction waits for at a node with this status.
+func pendingAt(s *api.Status) string {
+	for _, w := range s.Warnings {
+		switch w.Reason {
+		case api.WarningChainHalted:
+			return "it waits for the chain, which has halted: " + w.Message
+		case api.ReasonAwaitingChain:
+			return "it waits at a node without blocks: " + w.Message
+		}
+	}
+
+	hearsQuorum := s.OnlineStake > 2*(s.TotalStake-s.OnlineStake)
+	if s.Privacy != nil && !hearsQuorum {
+		return "it waits at a private node, which passes it on only when it hears a quorum of validators"
+	}
+	return stillWaits
 }
