@@ -86,3 +86,24 @@ func TestADashIsAnsweredWithThePathOfStandardInput(t *testing.T) {
 		t.Errorf("%v, want advice to write /dev/stdin", err)
 	}
 }
+
+func TestAKeyInASecretVolumeDrawsNoAdviceToChangeItsMode(t *testing.T) {
+	t.Parallel()
+	const version = "..2030_01_02_03_04_05.123"
+	volume := t.TempDir()
+	path := filepath.Join(volume, "account.pem")
+	err := errors.Join(
+		os.Mkdir(filepath.Join(volume, version), 0o700),
+		os.WriteFile(filepath.Join(volume, version, "account.pem"), []byte(rfc8410Private), 0o600),
+		os.Symlink(version, filepath.Join(volume, "..data")),
+		os.Symlink("..data/account.pem", path),
+		os.Chmod(path, 0o644),
+	)
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	if _, warning, err := keys.LoadPrivateFile(path); warning != "" || err != nil {
+		t.Errorf("warning %q, error %v", warning, err)
+	}
+}

@@ -11,6 +11,7 @@ import (
 	"os"
 	"path/filepath"
 	"runtime"
+	"strings"
 
 	"github.com/posnet/posnet/node/terminal"
 	"github.com/posnet/posnet/node/textfile"
@@ -155,11 +156,18 @@ func LoadPrivateFile(path string) (key PrivateKey, warning string, err error) {
 
 	mode := info.Mode()
 	hasMode := mode.IsRegular() && runtime.GOOS != "windows" // a pipe keeps no key, and Windows has ACLs instead
-	if hasMode && mode.Perm()&0o077 != 0 {
+	if hasMode && mode.Perm()&0o077 != 0 && !isMountedSecret(path) {
 		warning = fmt.Sprintf("key file %s can be read by others (mode %04o); run `%s`",
 			terminal.Line(path), mode.Perm(), terminal.Command("chmod", "600", terminal.Path(path)))
 	}
 	return key, warning, nil
+}
+
+// isMountedSecret reports whether a file is in the Secret volume of a pod. The kubelet sets its mode, and no user outside
+// the pod can reach it. Such a file is a link into a directory that is named by two dots and a time.
+func isMountedSecret(path string) bool {
+	target, err := filepath.EvalSymlinks(path)
+	return err == nil && strings.Contains("/"+target, "/..20")
 }
 
 // SavePrivateFile writes key to a new file at path that only its owner can read. It never overwrites: an existing file is
