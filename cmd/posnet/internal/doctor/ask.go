@@ -29,7 +29,8 @@ var direct = &http.Client{Transport: &http.Transport{DisableKeepAlives: true}}
 // nodeAnswer is what a node reports about itself.
 type nodeAnswer struct {
 	*api.Node
-	ahead time.Duration // by how much its clock is ahead of this one; negative: behind
+	client *client.Client // for further questions, without a token
+	ahead  time.Duration  // by how much its clock is ahead of this one; negative: behind
 }
 
 // askNode asks the API at host:port who it is.
@@ -58,7 +59,7 @@ func (s *subject) askAt(base string, transport http.RoundTripper) (nodeAnswer, e
 	c.MaxAnswer, c.Token = maxAnswer, "" // seeds may belong to other operators
 	began := s.now()
 	n, err := c.Node(ctx)
-	return nodeAnswer{n, clockAhead(noted.date, began, s.now())}, err
+	return nodeAnswer{n, c, clockAhead(noted.date, began, s.now())}, err
 }
 
 // dateNoter records the Date header of an answer, which nodes of every version send.

@@ -132,6 +132,7 @@ var checks = []check{
 	{"open files", checkOpenFiles, lateNetwork},
 	{"keys", checkKeys, lateDisk},
 	{"genesis", checkGenesis, lateDisk},
+	{"blocks", checkBlocks, lateNetwork},
 }
 
 // grace is the time that checks have after --timeout, to sum up what they found and to remove their files.

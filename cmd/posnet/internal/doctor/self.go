@@ -16,12 +16,14 @@ import (
 	"github.com/posnet/posnet/cmd/posnet/cli"
 	"github.com/posnet/posnet/node/gossip"
 	"github.com/posnet/posnet/node/httpapi/api"
+	"github.com/posnet/posnet/node/httpapi/client"
 	"github.com/posnet/posnet/node/keys"
 )
 
 // self is what was found of the examined node, if it runs.
 type self struct {
 	node    *api.Node          // its own answer; nil: it gave none
+	client  *client.Client     // of that answer
 	other   *api.Node          // the answer of another node at its port
 	process int                // id of the one that uses the data directory; 0: none
 	metrics map[string]float64 // of the private port, those without labels; nil: none
@@ -40,7 +42,7 @@ func (s *subject) findSelf() self {
 		me.other = answer.Node
 		return me
 	}
-	me.node = answer.Node
+	me.node, me.client = answer.Node, answer.client
 	if s.cfg.PrivatePort > 0 {
 		me.metrics, _ = cli.Metrics(s.ctx, direct, "http://"+localAddress(s.cfg.PrivateIP, s.cfg.PrivatePort)+"/metrics")
 	}
