@@ -24,6 +24,7 @@ import (
 	"github.com/posnet/posnet/cmd/posnet/cli"
 	"github.com/posnet/posnet/cmd/posnet/internal/commands"
 	"github.com/posnet/posnet/hack/testing/clitest"
+	"github.com/posnet/posnet/hack/testing/process"
 	"github.com/posnet/posnet/node/httpapi/api"
 )
 
@@ -39,7 +40,7 @@ type testDevnet struct {
 // startDevnet starts a devnet and waits until it is ready.
 func startDevnet(t *testing.T, dir string, nodes int, args ...string) *testDevnet {
 	t.Helper()
-	base := freePorts(t, 3*nodes)
+	base := process.Ports(t, 3*nodes)
 	d := &testDevnet{t: t, dir: dir}
 	for i := range nodes {
 		d.urls = append(d.urls, fmt.Sprintf("http://127.0.0.1:%d", base+i))
@@ -248,7 +249,7 @@ func TestDevnetWithoutDataLeavesNothingBehind(t *testing.T) {
 func leavesNothingBehind(t *testing.T, end func(*exec.Cmd, io.Closer) error) {
 	t.Helper()
 	tmp := t.TempDir()
-	base := freePorts(t, 6)
+	base := process.Ports(t, 6)
 	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
 	defer cancel()
 	cmd := exec.CommandContext(ctx, os.Args[0], "devnet", "--nodes", "2", "--logs", "--api-port", fmt.Sprint(base),
@@ -283,7 +284,7 @@ func leavesNothingBehind(t *testing.T, end func(*exec.Cmd, io.Closer) error) {
 func TestTheNodesOfAnotherNetworkAreNotTakenForOnesOwn(t *testing.T) {
 	t.Parallel()
 	other := startDevnet(t, filepath.Join(t.TempDir(), "net"), 2)
-	base := freePorts(t, 4)
+	base := process.Ports(t, 4)
 	cmd := exec.CommandContext(t.Context(), os.Args[0], "devnet", "--nodes", "2", "--api-port", other.urls[0][strings.LastIndex(other.urls[0], ":")+1:],
 		"--node-port", fmt.Sprint(base), "--private-port", fmt.Sprint(base+2))
 	cmd.Env = append(os.Environ(), clitest.AsPosnet+"=1", "TMPDIR="+t.TempDir())
@@ -295,7 +296,7 @@ func TestTheNodesOfAnotherNetworkAreNotTakenForOnesOwn(t *testing.T) {
 
 func TestADevnetWhosePortIsTakenSaysSo(t *testing.T) {
 	t.Parallel()
-	base := freePorts(t, 3)
+	base := process.Ports(t, 3)
 	l, err := net.Listen("tcp", fmt.Sprintf("127.0.0.1:%d", base))
 	if err != nil {
 		t.Fatal(err)

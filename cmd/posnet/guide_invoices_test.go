@@ -15,13 +15,14 @@ import (
 
 	"github.com/posnet/posnet/hack/testing/clitest"
 	"github.com/posnet/posnet/hack/testing/pgtest"
+	"github.com/posnet/posnet/hack/testing/process"
 )
 
 // All commands of the guide run in one shell. Only the ports and the address of the database differ.
 func TestTheGuideToInvoicesWorks(t *testing.T) {
 	t.Parallel()
 	database := pgtest.New(t)
-	ports := freePorts(t, 8)
+	ports := process.Ports(t, 8)
 	script := strings.NewReplacer(
 		"8010", strconv.Itoa(ports),
 		"8050", strconv.Itoa(ports+4),

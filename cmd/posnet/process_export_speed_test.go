@@ -14,6 +14,7 @@ import (
 
 	"github.com/posnet/posnet/cmd/posnet/cli"
 	"github.com/posnet/posnet/hack/testing/pgtest"
+	"github.com/posnet/posnet/hack/testing/process"
 )
 
 // This is `make bench-export`: one exporter catches up with POSNET_EXPORT_TRANSFERS transfers between a tenth as many
@@ -25,14 +26,14 @@ func TestProcessExportCatchesUpInUnder100MiB(t *testing.T) {
 	}
 	db := pgtest.New(t)
 	n := newProcessNet(t, filepath.Join(t.TempDir(), "net"), 1)
-	n.above(n.nodes[0], 1, patience)
+	n.above(n.Nodes[0], 1, patience)
 	n.makeTransfers(setting(t, "POSNET_EXPORT_TRANSFERS", "20000"))
-	height := n.nodes[0].height(t.Context())
+	height := n.height(t.Context(), n.Nodes[0])
 
 	db.Stop() // its CPU time counts from a start
 	db.Start()
-	metricsAddress := fmt.Sprint("127.0.0.1:", freePorts(t, 1))
-	nodeAddress := fmt.Sprint("127.0.0.1:", n.nodes[0].privatePort)
+	metricsAddress := fmt.Sprint("127.0.0.1:", process.Ports(t, 1))
+	nodeAddress := n.Nodes[0].PrivateAddress()
 	nodeBefore := metric(t, nodeAddress, "process_cpu_seconds_total")
 
 	began := time.Now()
@@ -78,7 +79,7 @@ func TestProcessExportCatchesUpInUnder100MiB(t *testing.T) {
 func (n *processNet) makeTransfers(transfers uint64) {
 	n.t.Helper()
 	accounts := min(transfers/10, 100_000)
-	bench := exec.CommandContext(n.t.Context(), n.bin, "bench", "load", "--target", n.url(0), "--key-file", n.faucetFile(),
+	bench := exec.CommandContext(n.t.Context(), n.Program, "bench", "load", "--target", n.Nodes[0].URL(), "--key-file", n.faucetFile(),
 		"--accounts", fmt.Sprint(accounts), "--transfers", fmt.Sprint(transfers-accounts),
 		"--signed-ahead", "20000", "--in-flight", "10000", "--warmup", "0s", "--duration", "1h")
 	if out, err := bench.CombinedOutput(); err != nil {

@@ -45,8 +45,8 @@ func (n *processNet) export(db *pgtest.Server, schema string, flags ...string) *
 }
 
 func (p *exportProcess) start() {
-	args := []string{"export", "--node", p.net.url(0), "--genesis-hash", p.net.hash.String(), "--schema", p.schema}
-	cmd := exec.Command(p.net.bin, append(args, p.flags...)...)
+	args := []string{"export", "--node", p.net.Nodes[0].URL(), "--genesis-hash", p.net.hash.String(), "--schema", p.schema}
+	cmd := exec.Command(p.net.Program, append(args, p.flags...)...)
 	cmd.Env = append(devnet.NodeEnvironment(os.Environ()), "POSNET_EXPORT_TO="+p.db.URL())
 	cmd.SysProcAttr = devnet.ChildAttributes()
 	cmd.Stderr = &p.log
@@ -72,7 +72,7 @@ func (p *exportProcess) end(signal syscall.Signal) *os.ProcessState {
 // await waits until a condition on the view export holds.
 func (p *exportProcess) await(limit time.Duration, condition string) {
 	p.net.t.Helper()
-	p.net.until(limit, p.schema+" has "+condition, func(ctx context.Context) error {
+	p.net.Until(limit, p.schema+" has "+condition, func(ctx context.Context) error {
 		select {
 		case err := <-p.ended:
 			p.cmd = nil
@@ -92,8 +92,8 @@ func (p *exportProcess) await(limit time.Duration, condition string) {
 // payMany sends transfers to new accounts, and returns the height of the last one.
 func (n *processNet) payMany(count int) (height uint64) {
 	n.t.Helper()
-	node := n.nodes[0].client
-	n.until(patience, "the transfers are final", func(ctx context.Context) error {
+	node := n.Nodes[0].Client
+	n.Until(patience, "the transfers are final", func(ctx context.Context) error {
 		account, err := node.Account(ctx, n.faucet.Public(), false)
 		if err != nil {
 			return err
@@ -129,7 +129,7 @@ func TestProcessExportIsTheSameAfterExporterDatabaseAndNodeWereKilled(t *testing
 	db := pgtest.New(t)
 	rng := rand.New(rand.NewPCG(setting(t, "POSNET_KILL_SEED", "1"), 11))
 	n := newProcessNet(t, filepath.Join(t.TempDir(), "net"), 1)
-	node := n.nodes[0]
+	node := n.Nodes[0]
 
 	// The books begin after the genesis, with several pages of openings to compute.
 	var height uint64
@@ -154,8 +154,8 @@ func TestProcessExportIsTheSameAfterExporterDatabaseAndNodeWereKilled(t *testing
 			db.Kill()
 			db.Start()
 		case "node":
-			node.kill()
-			node.start()
+			node.Kill()
+			n.Start(node)
 		}
 
 		// The first kills hit the creation of the schema and the openings. The later ones hit an exporter that has recovered.

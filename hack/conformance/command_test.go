@@ -14,6 +14,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/posnet/posnet/hack/testing/process"
 	"github.com/posnet/posnet/node/httpapi/api"
 )
 
@@ -114,7 +115,7 @@ func (c *caller) run(args ...string) output {
 		common = append(common, "--genesis-hash", c.GenesisHash)
 	}
 
-	cmd := command(c.ctx, slices.Concat(c.client.command, args, common)...)
+	cmd := process.Command(c.ctx, slices.Concat(c.client.command, args, common)...)
 	cmd.Env = append(cmd.Env, "XDG_STATE_HOME="+filepath.Join(c.scene.dir, "state"))
 	cmd.Env = append(cmd.Env, c.env...)
 	if c.Token != "" {

@@ -10,6 +10,8 @@ import (
 	"path/filepath"
 	"slices"
 	"sync"
+
+	"github.com/posnet/posnet/hack/testing/process"
 )
 
 // driver is the process through which the suite calls a library.
@@ -28,7 +30,7 @@ func (c *caller) startDriver() *driver {
 	s.must(err)
 
 	var complaints bytes.Buffer
-	cmd := command(c.ctx, slices.Concat(c.client.command, []string{string(argument)})...)
+	cmd := process.Command(c.ctx, slices.Concat(c.client.command, []string{string(argument)})...)
 	// Python compiles its modules once for all drivers, and outside the checkout.
 	cmd.Env = append(cmd.Env, "PYTHONDONTWRITEBYTECODE=", "PYTHONPYCACHEPREFIX="+filepath.Join(shared.dir, "bytecode"))
 	cmd.Env = append(cmd.Env, c.env...)

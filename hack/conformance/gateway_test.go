@@ -14,6 +14,7 @@ import (
 	"strings"
 	"sync"
 
+	"github.com/posnet/posnet/hack/testing/process"
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/httpapi/api"
 )
@@ -94,7 +95,7 @@ func (s *scene) down() *gateway {
 	port, release, err := closedPort()
 	s.must(err)
 	s.t.Cleanup(release)
-	return &gateway{url: "http://" + loopback(port)}
+	return &gateway{url: "http://" + process.Loopback(port)}
 }
 
 // become changes the answers to all later requests.

@@ -10,53 +10,15 @@ import (
 	"fmt"
 	"io"
 	"net/http"
-	"os"
-	"os/exec"
-	"slices"
-	"strconv"
-	"strings"
-	"syscall"
-	"time"
 
+	"github.com/posnet/posnet/hack/testing/process"
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/httpapi/api"
 )
 
-// command prepares a process that is free of the user's settings, and that is killed with its children when ctx ends.
-func command(ctx context.Context, args ...string) *exec.Cmd {
-	cmd := exec.CommandContext(ctx, args[0], args[1:]...)
-	cmd.Env = slices.DeleteFunc(os.Environ(), func(v string) bool {
-		name, _, _ := strings.Cut(strings.ToUpper(v), "=")
-		slowsStart := name == "NODE_EXTRA_CA_CERTS" // no test uses TLS
-		return strings.HasPrefix(name, "POSNET_") || strings.HasSuffix(name, "_PROXY") || slowsStart
-	})
-	cmd.SysProcAttr = ownGroup()
-	cmd.Cancel = func() error { return syscall.Kill(-cmd.Process.Pid, syscall.SIGKILL) }
-	cmd.WaitDelay = time.Second // a child of another group may hold the output open
-	return cmd
-}
-
-// runPosnet runs a command that prepares a test.
-func runPosnet(args ...string) error {
-	out, err := command(context.Background(), append([]string{posnet}, args...)...).CombinedOutput()
-	if err != nil {
-		return fmt.Errorf("posnet %s: %w: %s", args[0], err, out)
-	}
-	return nil
-}
-
 // poll repeats a check until it succeeds, and otherwise returns its last error.
 func poll(check func() error) error {
-	deadline := time.Now().Add(patience)
-	tick := time.NewTicker(40 * time.Millisecond)
-	defer tick.Stop()
-	for {
-		err := check()
-		if err == nil || time.Now().After(deadline) {
-			return err
-		}
-		<-tick.C
-	}
+	return process.Poll(context.Background(), patience, func(context.Context) error { return check() })
 }
 
 // node is a `posnet node` process. The suite uses plain HTTP, so that its verdict depends on none of the clients.
@@ -67,70 +29,46 @@ type node struct {
 	foreign bool   // it belongs to another chain than the payments
 	token   string // for the suite's own requests
 
-	address string // of the API
-	kill    func()
-	exited  chan struct{}
+	running *process.Node // nil before the first start
 }
 
 // start runs the node until stop. It tries other ports if another program took one in the meantime.
 func (n *node) start() (err error) {
+	flags := append([]string{"--log-level", "warn", "--api-rate", "-1", "--private-port", "-1"}, n.flags...)
 	for range 3 {
-		if err = n.launch(); err == nil {
+		n.running, err = process.NewNode(posnet, n.dir, flags...)
+		if err != nil {
+			return err
+		}
+		err = n.launch()
+		if err == nil {
 			return nil
 		}
 		n.stop()
 	}
-	log, _ := os.ReadFile(n.dir + ".log")
-	return fmt.Errorf("start node %s: %w\n%s", n.name, err, log)
+	return fmt.Errorf("start node %s: %w\n%s", n.name, err, n.running.Log())
 }
 
 func (n *node) launch() error {
-	apiPort, apiErr := freePort()
-	peerPort, peerErr := freePort()
-	log, logErr := os.Create(n.dir + ".log")
-	if err := errors.Join(apiErr, peerErr, logErr); err != nil {
-		return err
-	}
-	defer log.Close()
-
-	ctx, kill := context.WithCancel(context.Background())
-	cmd := command(ctx, append([]string{
-		posnet, "node", "--data-dir", n.dir, "--ip", "127.0.0.1", "--log-level", "warn", "--api-rate", "-1",
-		"--api-port", strconv.Itoa(apiPort), "--node-port", strconv.Itoa(peerPort), "--private-port", "-1",
-	}, n.flags...)...)
-	cmd.Stdout = log
-	cmd.Stderr = log
-	if err := cmd.Start(); err != nil {
-		kill()
+	if err := n.running.Start(); err != nil {
 		return err
 	}
 
-	exited := make(chan struct{})
-	n.address = loopback(apiPort)
-	n.kill = kill
-	n.exited = exited
-	go func() {
-		defer close(exited)
-		_ = cmd.Wait()
-	}()
-
+	var crash error
 	err := poll(func() error {
-		if isClosed(exited) {
-			return nil
-		}
 		_, err := n.ask(http.MethodGet, "/ping", nil)
-		return err
+		crash = n.running.Crashed()
+		if crash == nil {
+			return err
+		}
+		return nil
 	})
-	if isClosed(exited) {
-		return errors.New("it exited")
-	}
-	return err
+	return errors.Join(crash, err)
 }
 
 func (n *node) stop() {
-	if n.kill != nil {
-		n.kill()
-		<-n.exited
+	if n.running != nil {
+		n.running.Kill()
 	}
 }
 
@@ -138,7 +76,7 @@ var nodeHTTP = &http.Client{Transport: &http.Transport{MaxIdleConnsPerHost: 64, 
 
 // exchange sends one request.
 func (n *node) exchange(ctx context.Context, method, uri string, header http.Header, body []byte) (*answer, error) {
-	r, err := http.NewRequestWithContext(ctx, method, "http://"+n.address+uri, bytes.NewReader(body))
+	r, err := http.NewRequestWithContext(ctx, method, n.running.URL()+uri, bytes.NewReader(body))
 	if err != nil {
 		return nil, err
 	}

@@ -5,6 +5,8 @@ package conformance
 import (
 	"net/http"
 	"os"
+
+	"github.com/posnet/posnet/hack/testing/process"
 )
 
 var chainScenarios = []scenario{
@@ -108,7 +110,7 @@ func (s *scene) backUp() (restore func()) {
 	n := s.chain
 	backup := n.dir + "-backup"
 	n.stop()
-	s.must(command(s.t.Context(), "cp", "-pR", n.dir, backup).Run())
+	s.must(process.Command(s.t.Context(), "cp", "-pR", n.dir, backup).Run())
 	s.must(n.start())
 	s.must(n.reach(1))
 

@@ -9,6 +9,8 @@ import (
 	"slices"
 	"strconv"
 	"syscall"
+
+	"github.com/posnet/posnet/hack/testing/process"
 )
 
 var commandScenarios = []scenario{
@@ -108,7 +110,7 @@ var commandScenarios = []scenario{
 		s.must(os.Chmod(s.outbox, 0o770|os.ModeSetgid))
 
 		program := filepath.Join(s.dir, "posnet") // the checkout may be private
-		s.must(command(s.t.Context(), "install", "-m", "755", s.client.command[0], program).Run())
+		s.must(process.Command(s.t.Context(), "install", "-m", "755", s.client.command[0], program).Run())
 		groupWritable := &client{name: "cli", command: []string{"sh", "-c", `umask 007; exec "$0" "$@"`, program}}
 
 		for _, uid := range []int{61001, 61002} {

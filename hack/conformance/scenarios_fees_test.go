@@ -7,6 +7,8 @@ import (
 	"net/http"
 	"path/filepath"
 	"strconv"
+
+	"github.com/posnet/posnet/hack/testing/process"
 )
 
 var feeScenarios = []scenario{
@@ -81,9 +83,9 @@ var feeScenarios = []scenario{
 
 // doubleMinFee lets the validator of the scene's own chain decide it.
 func (s *scene) doubleMinFee() {
-	decide := command(s.t.Context(),
+	decide := process.Command(s.t.Context(),
 		posnet, "tx", "decide", "minFee=0.002", "--key-file", filepath.Join(s.chain.dir, "account.pem"),
-		"--node", "http://"+s.chain.address, "--wait", "--timeout", patience.String(),
+		"--node", s.chain.running.URL(), "--wait", "--timeout", patience.String(),
 	)
 	decide.Env = append(decide.Env, "XDG_STATE_HOME="+s.newOutbox())
 	if out, err := decide.CombinedOutput(); err != nil {

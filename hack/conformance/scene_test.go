@@ -104,7 +104,7 @@ func (s *scene) foundChain(nodeFlags []string, genesisFlags ...string) {
 
 // join starts another node of the scene's chain.
 func (s *scene) join(name string, flags ...string) *node {
-	n := s.chain.sibling(s.dir, name, append(flags, "--peers", s.chain.address)...)
+	n := s.chain.sibling(s.dir, name, append(flags, "--peers", s.chain.running.Address())...)
 	s.must(n.start())
 	s.t.Cleanup(n.stop)
 	return n

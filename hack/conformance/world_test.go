@@ -11,6 +11,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/posnet/posnet/hack/testing/process"
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/keys"
 )
@@ -68,7 +69,7 @@ func (w *world) start(accounts int) (err error) {
 		return err
 	}
 
-	w.noHistory = w.main.sibling(w.dir, "no-history", "--history=false", "--peers", w.main.address)
+	w.noHistory = w.main.sibling(w.dir, "no-history", "--history=false", "--peers", w.main.running.Address())
 	w.cutOff = w.main.sibling(w.dir, "cut-off")
 	w.unborn = &node{
 		name:  "unborn",
@@ -102,15 +103,8 @@ func dayAhead() []string {
 func found(dir, name string, nodeFlags []string, genesisFlags ...string) (*node, error) {
 	n := &node{name: name, dir: filepath.Join(dir, name)}
 	n.flags = append([]string{"--genesis", n.genesisFile()}, nodeFlags...)
-	if err := runPosnet("init", "--data-dir", n.dir); err != nil {
-		return nil, err
-	}
-
-	create := []string{
-		"genesis", "create", "--chain-id", name, "--out", n.genesisFile(),
-		"--validator", n.dir + "=25", "--account", n.dir + "=10",
-	}
-	if err := runPosnet(append(create, genesisFlags...)...); err != nil {
+	genesisFlags = append([]string{"--chain-id", name, "--account", n.dir + "=10"}, genesisFlags...)
+	if err := process.CreateChain(posnet, n.genesisFile(), []string{n.dir}, genesisFlags...); err != nil {
 		return nil, err
 	}
 

@@ -10,6 +10,7 @@ import (
 	"testing"
 
 	"github.com/posnet/posnet/client"
+	"github.com/posnet/posnet/hack/testing/process"
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/keys"
 )
@@ -31,7 +32,7 @@ func TestTransfersAndReadsBehindABalancerAreLinearizable(t *testing.T) {
 		funded[i] = senders[i].Public()
 	}
 	network := startNetwork(t, program, funded)
-	workloads := newWorkloads(t, network.url)
+	workloads := newWorkloads(t, network)
 
 	var running sync.WaitGroup
 	stopping := make(chan struct{})
@@ -52,10 +53,11 @@ func TestTransfersAndReadsBehindABalancerAreLinearizable(t *testing.T) {
 	}
 }
 
-func newWorkloads(t *testing.T, url string) []*workload {
+func newWorkloads(t *testing.T, network *network) []*workload {
 	t.Helper()
+	url := network.url
 	connect := func() (reader goReader) {
-		until(t, "the client connects", func(ctx context.Context) (err error) {
+		network.Until(process.Patience, "the client connects", func(ctx context.Context) (err error) {
 			reader.net, err = client.Connect(ctx, url)
 			return err
 		})
@@ -77,17 +79,28 @@ func newWorkloads(t *testing.T, url string) []*workload {
 // disturb kills each node and pauses each node, one at a time. It returns the number of phases.
 func disturb(t *testing.T, w *network, workloads []*workload) (phases int) {
 	t.Helper()
+	kill := func(n *process.Node) error {
+		n.Kill()
+		return nil
+	}
 	faults := []struct {
 		name       string
-		begin, end func(*node)
-	}{{"killed", w.kill, w.start}, {"paused", w.pause, w.resume}}
+		begin, end func(*process.Node) error
+	}{
+		{"killed", kill, (*process.Node).Start},
+		{"paused", (*process.Node).Pause, (*process.Node).Resume},
+	}
 
-	for _, n := range w.nodes {
+	for _, n := range w.Nodes {
 		for _, fault := range faults {
-			fault.begin(n)
-			awaitProgress(t, workloads, "while "+n.name+" is "+fault.name)
-			fault.end(n)
-			awaitProgress(t, workloads, "after "+n.name+" was "+fault.name)
+			if err := fault.begin(n); err != nil {
+				t.Fatal(err)
+			}
+			awaitProgress(t, w, workloads, "while "+n.Name+" is "+fault.name)
+			if err := fault.end(n); err != nil {
+				t.Fatal(err)
+			}
+			awaitProgress(t, w, workloads, "after "+n.Name+" was "+fault.name)
 			w.awaitHealthy()
 			phases += 2
 		}
@@ -96,14 +109,14 @@ func disturb(t *testing.T, w *network, workloads []*workload) (phases int) {
 }
 
 // awaitProgress waits until every workload has completed the operations of one more phase.
-func awaitProgress(t *testing.T, workloads []*workload, when string) {
+func awaitProgress(t *testing.T, network *network, workloads []*workload, when string) {
 	t.Helper()
 	before := make([]counts, len(workloads))
 	for i, w := range workloads {
 		before[i] = count(w.history.snapshot())
 	}
 
-	until(t, "callers make progress "+when, func(context.Context) error {
+	network.Until(process.Patience, "callers make progress "+when, func(context.Context) error {
 		for i, w := range workloads {
 			now := count(w.history.snapshot())
 			transfers := now.transfers - before[i].transfers

@@ -11,6 +11,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/posnet/posnet/hack/testing/process"
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/keys"
 )
@@ -96,7 +97,7 @@ func (w *workload) read(ctx context.Context, ownHeight uint64) error {
 
 // retry repeats a call until it succeeds, so that the history has no operation with an unknown outcome.
 func (w *workload) retry(ctx context.Context, call func(context.Context) error) error {
-	ctx, cancel := context.WithTimeout(ctx, patience)
+	ctx, cancel := context.WithTimeout(ctx, process.Patience)
 	defer cancel()
 	tick := time.NewTicker(pace)
 	defer tick.Stop()

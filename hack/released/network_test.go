@@ -5,15 +5,13 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
-	"net"
 	"os"
 	"os/exec"
-	"path/filepath"
-	"strconv"
 	"strings"
 	"testing"
 	"time"
 
+	"github.com/posnet/posnet/hack/testing/process"
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/keys"
 )
@@ -27,20 +25,8 @@ type network struct {
 
 func startNetwork(t *testing.T, flags ...string) *network {
 	t.Helper()
-	dir := filepath.Join(t.TempDir(), "net")
-	ports := freePorts(t, 3)
-	args := []string{
-		"devnet", "--nodes", "1", "--data", dir,
-		"--api-port", ports[0], "--node-port", ports[1], "--private-port", ports[2],
-	}
-
-	devnet := exec.CommandContext(t.Context(), os.Getenv("POSNET"), append(args, flags...)...)
-	devnet.Cancel = func() error { return devnet.Process.Signal(os.Interrupt) }
-	devnet.Stderr = t.Output()
-	must(t, devnet.Start())
-	t.Cleanup(func() { _ = devnet.Wait() })
-
-	n := &network{url: "http://127.0.0.1:" + ports[0], faucet: filepath.Join(dir, "faucet.pem")}
+	url, faucet := process.StartDevnet(t, os.Getenv("POSNET"), flags...)
+	n := &network{url: url, faucet: faucet}
 	n.balance(t, newAddress(t)) // the command waits until the node is ready
 	return n
 }
@@ -84,17 +70,6 @@ func (n *network) balance(t *testing.T, address string) string {
 	var account struct{ Balance string }
 	must(t, json.Unmarshal([]byte(out), &account))
 	return account.Balance
-}
-
-func freePorts(t *testing.T, count int) (ports []string) {
-	t.Helper()
-	for range count {
-		l, err := net.Listen("tcp", "127.0.0.1:0")
-		must(t, err)
-		defer l.Close()
-		ports = append(ports, strconv.Itoa(l.Addr().(*net.TCPAddr).Port))
-	}
-	return ports
 }
 
 func newAddress(t *testing.T) string {

@@ -12,6 +12,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/posnet/posnet/hack/testing/process"
 	"github.com/posnet/posnet/node"
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/httpapi/api"
@@ -93,7 +94,7 @@ func TestEachFamilyOfAddressesIsTried(t *testing.T) {
 
 	_, peer, _ := cfg.KeyFiles()
 	n := serve(t, cfg.APIPort, &fakeNode{Node: api.Node{PeerID: idOf(t, peer)}}) // over IPv4 only
-	n.ListenPort, n.P2pPort = n.P2pPort, freePort(t)                             // it announces another port
+	n.ListenPort, n.P2pPort = n.P2pPort, process.Ports(t, 1)                     // it announces another port
 	expect(t, checkAddresses, m, cfg, Warning, "[::1]:"+strconv.Itoa(cfg.APIPort))
 	m.addresses = m.addresses[1:]
 	expect(t, checkAddresses, m, cfg, Fault, "[::1]:"+strconv.Itoa(cfg.APIPort))
@@ -103,7 +104,7 @@ func TestNamesOfSeedsAreLookedUpAndTimed(t *testing.T) {
 	t.Parallel()
 	m, cfg := newMachine(), newConfig(t)
 	expect(t, checkNames, m, cfg, OK, "no name")
-	away := strconv.Itoa(freePort(t))
+	away := strconv.Itoa(process.Ports(t, 1))
 	m.names = map[string]fakeName{
 		"quick":  {ips: []netip.Addr{loopback}},
 		"slow":   {ips: []netip.Addr{loopback}, after: 3 * time.Second},
@@ -140,7 +141,7 @@ func TestSeedsAreNodesOfTheSameChain(t *testing.T) {
 	good := serve(t, 0, &fakeNode{Node: api.Node{GenesisHash: g.Hash().String(), PeerID: goodID}})
 	waits := serve(t, 0, &fakeNode{Node: api.Node{PeerID: "waits for a genesis"}})
 	other := serve(t, 0, &fakeNode{Node: api.Node{GenesisHash: chain.Hash{1}.String(), ChainID: "devnet"}})
-	walled := serve(t, 0, &fakeNode{Node: api.Node{GenesisHash: g.Hash().String(), P2pPort: freePort(t)}})
+	walled := serve(t, 0, &fakeNode{Node: api.Node{GenesisHash: g.Hash().String(), P2pPort: process.Ports(t, 1)}})
 	noAPI, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
 		t.Fatal(err)
@@ -157,7 +158,7 @@ func TestSeedsAreNodesOfTheSameChain(t *testing.T) {
 		}
 	}()
 	m.names = map[string]fakeName{"seed": {ips: []netip.Addr{loopback}}}
-	shut := freePort(t)
+	shut := process.Ports(t, 1)
 	neighbour := serve(t, 0, &fakeNode{Node: api.Node{PeerID: "neighbour", ListenPort: good.P2pPort, P2pPort: shut}})
 	mapped := serve(t, 0, &fakeNode{Node: api.Node{PeerID: "mapped", ListenPort: shut, P2pPort: good.P2pPort}})
 	byID := func(host string, port int, id string) string { return fmt.Sprintf("/%s/tcp/%d/p2p/%s", host, port, id) }
@@ -171,7 +172,7 @@ func TestSeedsAreNodesOfTheSameChain(t *testing.T) {
 		"one under two addresses":          {[]string{good.address(), "seed:" + strconv.Itoa(good.port)}, "found 1 other node", OK},
 		"one that waits for its genesis":   {[]string{waits.address()}, "found 1 other node", OK},
 		"only this node":                   {[]string{self.address()}, "only this node", Warning},
-		"a dead one":                       {[]string{net.JoinHostPort("127.0.0.1", strconv.Itoa(freePort(t)))}, "connection refused", Fault},
+		"a dead one":                       {[]string{net.JoinHostPort("127.0.0.1", strconv.Itoa(process.Ports(t, 1)))}, "connection refused", Fault},
 		"one of another chain":             {[]string{other.address()}, "is on chain devnet (01000000), this node on web", Fault},
 		"one whose port for peers is shut": {[]string{walled.address()}, "peers at port", Fault},
 		"the port for peers":               {[]string{noAPI.Addr().String()}, "is not the API of a node", Fault},
@@ -258,7 +259,7 @@ func TestAGapIsWhatTheMeasurementCannotExplain(t *testing.T) {
 
 func TestAnErrorIsShort(t *testing.T) {
 	t.Parallel()
-	if got := short(accepts(t.Context(), net.JoinHostPort("127.0.0.1", strconv.Itoa(freePort(t))))); got != "connection refused" {
+	if got := short(accepts(t.Context(), net.JoinHostPort("127.0.0.1", strconv.Itoa(process.Ports(t, 1))))); got != "connection refused" {
 		t.Error(got)
 	}
 	if got := short(errors.New("as it is")); got != "as it is" {

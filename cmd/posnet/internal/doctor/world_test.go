@@ -20,6 +20,7 @@ import (
 
 	"github.com/cockroachdb/pebble/v2/vfs"
 
+	"github.com/posnet/posnet/hack/testing/process"
 	"github.com/posnet/posnet/node"
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/gossip"
@@ -80,7 +81,7 @@ func newConfig(t *testing.T) *node.Config {
 	t.Helper()
 	cfg := node.DefaultConfig()
 	cfg.DataDir, cfg.IP = filepath.Join(t.TempDir(), "n0"), loopback.String()
-	cfg.APIPort, cfg.PeerPort, cfg.PrivatePort = freePort(t), freePort(t), freePort(t)
+	cfg.APIPort, cfg.PeerPort, cfg.PrivatePort = process.Ports(t, 1), process.Ports(t, 1), process.Ports(t, 1)
 	id, err := node.OpenIdentity(&cfg, slog.New(slog.DiscardHandler))
 	if err != nil {
 		t.Fatal(err)
@@ -89,21 +90,6 @@ func newConfig(t *testing.T) *node.Config {
 		t.Fatal(err)
 	}
 	return &cfg
-}
-
-var nextPort atomic.Int64
-
-// freePort is below the ports that the kernel gives to connections, which could take it before it is used.
-func freePort(t *testing.T) int {
-	t.Helper()
-	for range 1000 {
-		number := 11000 + (os.Getpid()*97+int(nextPort.Add(1)))%8000 // two test runs at once begin apart
-		if portIsFree(t.Context(), port{ip: "127.0.0.1", number: number, udp: true}).Result == OK {
-			return number
-		}
-	}
-	t.Fatal("no free port")
-	return 0
 }
 
 func keyOf(t *testing.T, file string) chain.PublicKey {
