@@ -50,7 +50,7 @@ func TestAWrongFileIsRefusedInLinearMemoryAndInFewWords(t *testing.T) { // measu
 		file := []byte(c.file)
 		limit := uint64(c.perByte*len(file) + 64<<10)
 		var err error
-		if used := hostile.Allocated(func() { err = c.read(file) }, limit); used > limit {
+		if used := hostile.Allocated(t, func() { err = c.read(file) }, limit); used > limit {
 			t.Errorf("%s: %d bytes take %d, want at most %d", name, len(file), used, limit)
 		}
 		if err == nil || len(err.Error()) > 500 {

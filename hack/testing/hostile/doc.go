@@ -14,5 +14,6 @@
 //
 // The constant covers what does not grow with the input: error texts, the first buffer of a library, short lists. All allocations count, also
 // freed ones, which is an upper bound of the memory in use. The minimum of several runs is taken, as other goroutines only add to
-// a run. Under the race detector nothing is measured, because sync.Pool then drops items at random.
+// a run. The race detector makes sync.Pool drop items at random, so tests that measure are skipped under it. `make test` and
+// `make test-all` run them without it.
 package hostile

@@ -4,6 +4,7 @@ import (
 	"runtime"
 	"runtime/debug"
 	"runtime/metrics"
+	"testing"
 )
 
 // runs is how often a measurement above the limit is repeated.
@@ -11,12 +12,11 @@ const runs = 5
 
 // Allocated returns how many bytes f allocates: the minimum of a few runs, of which
 // one at or below limit is the last. Tests that use it must not be parallel, as the
-// allocations of others would count. Under the race detector it returns 0.
-func Allocated(f func(), limit uint64) uint64 {
-	if !measured {
-		f()
-		return 0
-	}
+// allocations of others would count. Under the race detector it skips the test.
+func Allocated(t testing.TB, f func(), limit uint64) uint64 {
+	t.Helper()
+	skipUnlessMeasured(t)
+
 	runtime.LockOSThread()
 	defer runtime.UnlockOSThread()
 	defer debug.SetGCPercent(debug.SetGCPercent(-1)) // a collection would empty pools, and filling them again would count
@@ -31,6 +31,14 @@ func Allocated(f func(), limit uint64) uint64 {
 		}
 	}
 	return least
+}
+
+// skipUnlessMeasured keeps a test from passing without a measurement.
+func skipUnlessMeasured(t testing.TB) {
+	t.Helper()
+	if !measured {
+		t.Skip("memory cannot be measured under the race detector: run make unit")
+	}
 }
 
 // estimateAllocated measures one run without stopping the world. It may miss a few

@@ -55,16 +55,19 @@ func (r *Reader) All() []Case {
 }
 
 // Check checks the reader with every input of [Reader.All]. The test must not be
-// parallel. With -short it measures as [Reader.Fuzz] does.
-func (r *Reader) Check(t *testing.T) {
+// parallel. With -short it measures as [Reader.Fuzz] does. Under the race detector
+// it skips the test.
+func (r *Reader) Check(t testing.TB) {
 	t.Helper()
+	skipUnlessMeasured(t)
+
 	for _, s := range r.Samples {
 		if _, err := r.Read(s); err != nil {
 			t.Errorf("%s: a valid sample is refused: %v", r.Name, err)
 		}
 	}
 	for _, c := range r.All() {
-		if measured && (!testing.Short() || r.nearLimit(c.Bytes)) {
+		if !testing.Short() || r.nearLimit(c.Bytes) {
 			r.measure(t, c.Name, c.Bytes)
 		}
 		r.check(t, c.Name, c.Bytes)
@@ -85,16 +88,16 @@ func (r *Reader) nearLimit(in []byte) bool {
 	return estimateAllocated(func() { _, _ = r.Read(in) }) > r.limit(len(in), false)/2
 }
 
-func (r *Reader) measure(t *testing.T, name string, in []byte) {
+func (r *Reader) measure(t testing.TB, name string, in []byte) {
 	t.Helper()
 	_, err := r.Read(in)
 	limit := r.limit(len(in), err == nil)
-	if got := Allocated(func() { _, _ = r.Read(in) }, limit); got > limit {
+	if got := Allocated(t, func() { _, _ = r.Read(in) }, limit); got > limit {
 		t.Errorf("%s, %s: reading %d bytes allocates %d, at most %d are allowed: %.40x", r.Name, name, len(in), got, limit, in)
 	}
 }
 
-func (r *Reader) check(t *testing.T, name string, in []byte) bool {
+func (r *Reader) check(t testing.TB, name string, in []byte) bool {
 	t.Helper()
 	given := bytes.Clone(in)
 	v, err := r.Read(in)

@@ -163,7 +163,8 @@ func TestAnswersHoldAgainstHostileInput(t *testing.T) { // measures memory: not 
 			r.Spoil = func([]byte) []hostile.Case { return hostile.Values() }
 		}
 		for _, c := range r.All() {
-			if got, most := hostile.Allocated(func() { _, _ = r.Read(c.Bytes) }, uint64(r.Factor*len(c.Bytes)+r.Fixed)), uint64(r.Factor*len(c.Bytes)+r.Fixed); got > most {
+			most := uint64(r.Factor*len(c.Bytes) + r.Fixed)
+			if got := hostile.Allocated(t, func() { _, _ = r.Read(c.Bytes) }, most); got > most {
 				t.Errorf("%s, %s: reading %d bytes allocates %d, at most %d are allowed", name, c.Name, len(c.Bytes), got, most)
 			}
 		}

@@ -99,7 +99,7 @@ func TestASettingsFileTakesLinearMemory(t *testing.T) { // measures memory: not 
 		"above the limit":        {strings.Repeat("#", 4*maxSettings), 3},
 	} {
 		limit := uint64(c.perByte * len(c.file))
-		if used := hostile.Allocated(func() { _, _ = configuration{file: c.file}.load(t) }, limit); used > limit {
+		if used := hostile.Allocated(t, func() { _, _ = configuration{file: c.file}.load(t) }, limit); used > limit {
 			t.Errorf("%s: %d bytes take %d, want at most %d", name, len(c.file), used, limit)
 		}
 	}
