@@ -53,13 +53,22 @@ jobs:
       - uses: actions/setup-node@v7
         with:
           node-version: 20 # the oldest that the TypeScript client supports
-      - name: All that a change must pass
+      - name: Unit tests, real processes, clients, and end to end
         run: make test SUDO=1 # for the tests in network namespaces
       - name: From nothing to final transactions, twice
         run: |
           make up
           make up
           make down
+
+  race:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 45
+    steps:
+      - uses: actions/checkout@v7
+      - uses: ./.github/actions/setup-go
+      - name: Unit tests with the race detector
+        run: make race
 
   govulncheck:
     runs-on: ubuntu-24.04

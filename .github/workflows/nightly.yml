@@ -44,6 +44,31 @@ jobs:
       - name: Every payment happens once
         run: make conformance POSNET_CONFORMANCE_SEED="${GITHUB_RUN_ID}000" POSNET_CONFORMANCE_HISTORIES=500
 
+  endurance:
+    name: Every kind of transaction, on nodes that are killed and paused
+    runs-on: ubuntu-24.04
+    timeout-minutes: 80
+    steps:
+      - uses: actions/checkout@v7
+      - uses: ./.github/actions/setup-go
+      - name: The chain continues, and accounts for every accepted transaction
+        run: make endurance POSNET_ENDURANCE_DURATION=30m POSNET_ENDURANCE_SEED="$GITHUB_RUN_ID"
+
+  fuzz:
+    name: Fresh inputs for every decoder
+    runs-on: ubuntu-24.04
+    timeout-minutes: 120
+    steps:
+      - uses: actions/checkout@v7
+      - uses: ./.github/actions/setup-go
+      - run: make fuzz
+      - name: Keep the inputs that failed
+        if: failure()
+        uses: actions/upload-artifact@v7
+        with:
+          name: fuzz
+          path: "**/testdata/fuzz"
+
   guards:
     name: Payment clients without their guards
     runs-on: ubuntu-24.04
@@ -87,12 +112,24 @@ jobs:
       - name: A release installs as its notes describe
         run: sudo env "PATH=$PATH" CI=true CLUSTER=embedded hack/scripts/gotest.sh release
 
+  localkube:
+    name: The embedded cluster itself
+    runs-on: ubuntu-24.04 # has conda
+    timeout-minutes: 60
+    steps:
+      - uses: actions/checkout@v7
+      - uses: ./.github/actions/setup-go
+        with:
+          cache: false # root has its own
+      - name: It starts, recovers, and leaves nothing behind
+        run: sudo env "PATH=$PATH" go -C hack/localkube test -tags smoke -count=1 -timeout 40m -v ./smoke
+
   # The versions that upstream supports. Each node image was published with the release of kind below, and is named by
   # digest, as the notes of that release ask.
   kind:
     name: kind (Kubernetes ${{ matrix.kubernetes }})
     runs-on: ubuntu-24.04
-    timeout-minutes: 60
+    timeout-minutes: 120
     strategy:
       fail-fast: false
       matrix:

@@ -34,11 +34,11 @@ func TestTheTreeFollowsItsDesign(t *testing.T) {
 		t.Fatal(err)
 	}
 	report(t, elapsed)
-	tests, err := archtest.FindTests(os.DirFS(root))
+	concurrent, err := archtest.Concurrent(os.DirFS(root))
 	if err != nil {
 		t.Fatal(err)
 	}
-	report(t, archtest.CheckSequential(tests.Race, archtest.Table))
+	report(t, archtest.CheckSequential(concurrent, archtest.Table))
 }
 
 func TestPurePackagesOnlyCompute(t *testing.T) {

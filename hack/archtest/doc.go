@@ -14,8 +14,8 @@
 //
 // The form. A file has at most 600 lines, a package has a doc comment, and none is named after nothing (util, common).
 //
-// Goroutines. [Concurrent] finds the packages that start goroutines: `make test` tests these with the race detector, and
-// `go run ./hack/archtest/testlist race` lists them for it. Packages with long tests are declared as sequential in the table, and held to it.
+// Goroutines. [Concurrent] finds the packages that start goroutines: `make race` tests these with the race detector, and
+// `go run ./hack/archtest/testlist` lists them for it. Packages with long tests are declared as sequential in the table, and held to it.
 //
 // The clock. How long something takes is not measured with the time of day, which people set.
 //

@@ -13,19 +13,11 @@ import (
 	"strings"
 )
 
-// Tests says how `make test` tests the packages of a module, by their import paths, sorted. A package can be in both lists.
-type Tests struct {
-	// Race are the packages that start goroutines, in their own files or in their tests: those for the race detector.
-	Race []string
-	// Plain are the others, and those with test files that only compute: "//go:build !race || full" leaves these files out where the
-	// detector would make them six to nine times slower and find nothing.
-	Plain []string
-}
-
-// FindTests looks at the module below tree. It reads syntax only, so anything else that has the name of a function that starts
-// goroutines counts too.
-func FindTests(tree fs.FS) (Tests, error) {
-	concurrent, computing := map[string]bool{}, map[string]bool{}
+// Concurrent returns the sorted import paths of the packages below tree that start goroutines, in their own files or in
+// their tests. It ignores files that the race detector skips ("//go:build !race || full"). It reads syntax only, so
+// anything else that has the name of a function that starts goroutines counts too.
+func Concurrent(tree fs.FS) ([]string, error) {
+	concurrent := map[string]bool{}
 	err := fs.WalkDir(tree, ".", func(name string, d fs.DirEntry, err error) error {
 		switch {
 		case err != nil:
@@ -43,24 +35,12 @@ func FindTests(tree fs.FS) (Tests, error) {
 		if err != nil {
 			return err
 		}
-		dir := path.Join(Module, path.Dir(name))
-		if bytes.HasPrefix(src, []byte("//go:build !race")) {
-			computing[dir] = true
-		} else {
-			concurrent[dir] = concurrent[dir] || startsGoroutines(file)
+		if !bytes.HasPrefix(src, []byte("//go:build !race")) && startsGoroutines(file) {
+			concurrent[path.Join(Module, path.Dir(name))] = true
 		}
 		return nil
 	})
-	var t Tests
-	for _, dir := range slices.Sorted(maps.Keys(concurrent)) {
-		if concurrent[dir] {
-			t.Race = append(t.Race, dir)
-		}
-		if !concurrent[dir] || computing[dir] {
-			t.Plain = append(t.Plain, dir)
-		}
-	}
-	return t, err
+	return slices.Sorted(maps.Keys(concurrent)), err
 }
 
 // notOfModule knows the folders that the go command skips, and those of other modules.
@@ -104,7 +84,7 @@ func CheckSequential(concurrent []string, table map[string]Rule) []string {
 		name := strings.TrimPrefix(p, Module+"/")
 		if rule, _ := ruleOf(name, table); rule.Sequential {
 			wrong = append(wrong, fmt.Sprintf("%s: starts goroutines, in its own files or in its tests, and the table declares it as sequential: "+
-				"move that part into a package of its own, or change the table, and `make test` runs all its tests with the race detector", name))
+				"move that part into a package of its own, or change the table, and `make race` runs all its tests with the race detector", name))
 		}
 	}
 	return wrong

@@ -181,13 +181,13 @@ func TestADurationFromTheTimeOfDayIsFound(t *testing.T) {
 func TestPackagesThatStartGoroutinesAreTestedWithTheRaceDetector(t *testing.T) {
 	t.Parallel()
 	src := func(body string) *fstest.MapFile { return &fstest.MapFile{Data: []byte("package p\n" + body)} }
-	got, err := archtest.FindTests(fstest.MapFS{
+	got, err := archtest.Concurrent(fstest.MapFS{
 		"statement/a.go":         src("func f() { go f() }"),
 		"group/a.go":             src("func f(g group) { g.tasks.Go(func() {}) }"),
 		"timer/a.go":             src("func f() { time.AfterFunc(0, f) }"),
 		"server/a.go":            src(""),
 		"server/a_test.go":       src("func f() { httptest.NewServer(nil) }"),
-		"server/a_long_test.go":  {Data: []byte("//go:build !race || full\n\npackage p\nfunc f() { go f() }")},
+		"none/a_long_test.go":    {Data: []byte("//go:build !race || full\n\npackage p\nfunc f() { go f() }")},
 		"workers/a.go":           src("var o = controller.Options{MaxConcurrentReconciles: 4}"),
 		"none/a.go":              src("// go f()\nfunc f() { defer f(); telemetry.NewServer() }"),
 		"none/testdata/a.go":     src("func f() { go f() }"),
@@ -201,8 +201,8 @@ func TestPackagesThatStartGoroutinesAreTestedWithTheRaceDetector(t *testing.T) {
 		}
 		return list
 	}
-	want := archtest.Tests{Race: paths("group", "server", "statement", "timer", "workers"), Plain: paths("none", "server")}
-	if err != nil || !slices.Equal(got.Race, want.Race) || !slices.Equal(got.Plain, want.Plain) {
+	want := paths("group", "server", "statement", "timer", "workers")
+	if err != nil || !slices.Equal(got, want) {
 		t.Errorf("found %q, %v; want %q", got, err, want)
 	}
 }

@@ -24,6 +24,17 @@ typescript_ready() {
   fi
 }
 
+# build_typescript compiles the TypeScript client and its tests, unless no file has changed since it last did.
+build_typescript() {
+  local stamp="$TYPESCRIPT/dist-test/.built" changed
+  changed="$(find "$TYPESCRIPT"/{src,test,dist,*.json} node/httpapi/openapi.yaml -newer "$stamp" 2>/dev/null)" || changed=missing
+  if [[ -z "$changed" ]]; then return 0; fi
+
+  rm -f "$stamp"
+  npm --prefix "$TYPESCRIPT" run --silent check >&2 || return
+  touch "$stamp"
+}
+
 # python_ready sets PYTHON to one that has what clients/python needs: python3 itself, or a virtual environment in the cache.
 python_ready() {
   PYTHON=python3

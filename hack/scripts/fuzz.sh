@@ -15,7 +15,8 @@ log="$(mktemp)"
 on_exit() { rm -f "$log"; }
 failed=() tried=()
 for package in "${packages[@]}"; do
-  targets="$(go test "$package" -list '^Fuzz' </dev/null | grep '^Fuzz' || true)"
+  listed="$(go test "$package" -list '^Fuzz' </dev/null)" || die "cannot list the fuzz targets of $package: $listed"
+  targets="$(grep '^Fuzz' <<<"$listed" || true)"
   for target in $targets; do
     phase "$package $target for $for_each"
     # shellcheck disable=SC2086
@@ -24,6 +25,7 @@ for package in "${packages[@]}"; do
   done
 done
 phase_end
+((${#tried[@]})) || die "no fuzz target in: ${packages[*]}"
 printf '%12s  %s\n' inputs target
 for line in "${tried[@]}"; do printf '%12s  %s\n' "${line%% *}" "${line#* }"; done
 ((${#failed[@]} == 0)) || die "found something in: ${failed[*]}; the input is in that package's testdata/fuzz"

@@ -60,12 +60,15 @@ need_modern_bash() {
   fi
 }
 
-# need_jq and need_c_compiler end the script if that program is missing.
+# need_jq ends the script if that program is missing.
 need_jq() { have jq || die "the end-to-end tests need jq: install it"; }
+
+# need_c_compiler installs gcc if there is no compiler and this is root on Debian. Elsewhere, it then ends the script.
 need_c_compiler() {
   local compiler="${CC:-cc}"
-  have "${compiler%% *}" ||
-    die "the race detector needs a C compiler: install gcc, or on macOS run xcode-select --install"
+  if have "${compiler%% *}"; then return 0; fi
+  can_apt_install || die "the race detector needs a C compiler: install gcc, or on macOS run xcode-select --install"
+  apt_install gcc libc6-dev
 }
 
 # The Kubernetes of a new kind cluster, and of the kubectl that is fetched for it. The tests have run on this version,
@@ -100,8 +103,11 @@ GO_FLAGS="-trimpath -buildvcs=false -gcflags=all=-dwarf=false"
 # use_build_flags makes later go commands share their compiled packages with the builds and tests.
 use_build_flags() { export CGO_ENABLED=0 GOFLAGS="${GOFLAGS:-} $GO_FLAGS"; }
 
-# go_build ARGS... builds static programs. The compiler is a short process for each package: collecting its garbage costs more than it saves.
-go_build() { CGO_ENABLED=0 GOFLAGS="${GOFLAGS:-} $GO_FLAGS -v" GOGC=off GOMEMLIMIT=1GiB go build "$@"; }
+# The compiler is a short process for each package: collecting its garbage costs more than it saves.
+COMPILER_ENV=(GOGC=off GOMEMLIMIT=1GiB)
+
+# go_build ARGS... builds static programs.
+go_build() { env CGO_ENABLED=0 GOFLAGS="${GOFLAGS:-} $GO_FLAGS -v" "${COMPILER_ENV[@]}" go build "$@"; }
 
 # sha256 [FILE] prints the sum of a file or of the standard input.
 sha256() {
@@ -169,6 +175,9 @@ heartbeat() {
   if [[ -z "${LOG:-}" ]]; then rm -f "$log"; fi
 }
 
+# can_apt_install succeeds if this is root on Debian.
+can_apt_install() { have apt-get && [[ "$(id -u)" == 0 ]]; }
+
 # apt_install PACKAGE... installs packages of Debian, which needs root.
 apt_install() {
   note "installing $*"
@@ -179,7 +188,7 @@ apt_install() {
 # need_postgresql installs PostgreSQL if it is missing and this is root on Debian. Without it, the tests of the export are skipped.
 need_postgresql() {
   if have initdb || compgen -G '/usr/lib/postgresql/*/bin/initdb' >/dev/null; then return 0; fi
-  if have apt-get && [[ "$(id -u)" == 0 ]]; then apt_install postgresql; fi
+  if can_apt_install; then apt_install postgresql; fi
 }
 
 # conda_install TEXT PREFIX ARGUMENT... replaces PREFIX with packages of conda-forge. It fails without a package manager.

@@ -22,7 +22,7 @@ phase "workflows"
 if [[ -n "$whole_tree" ]]; then
   phase "tsc and oxlint"
   if typescript_ready; then
-    npm --prefix "$TYPESCRIPT" run --silent check >&2
+    build_typescript
     npm --prefix "$TYPESCRIPT" run --silent lint >&2
   fi
 

@@ -30,7 +30,7 @@ shellcheck_ready() {
   if have shellcheck; then return 0; fi
 
   if conda_install "installing shellcheck (once)" "$prefix" "shellcheck==$SHELLCHECK_VERSION"; then return 0; fi
-  if have apt-get && [[ "$(id -u)" == 0 ]] && apt_install shellcheck; then return 0; fi
+  if can_apt_install && apt_install shellcheck; then return 0; fi
 
   left_out "shellcheck could not be installed: install it, or micromamba, mamba or conda"
   return 1

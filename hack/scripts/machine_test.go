@@ -17,8 +17,8 @@ const repository = "../.."
 
 // commonPrograms are taken from the machine that runs the tests.
 var commonPrograms = []string{
-	"awk", "base64", "bash", "cat", "chmod", "cut", "dirname", "env", "git", "grep", "gzip", "head", "ln", "mkdir",
-	"mktemp", "mv", "ps", "rm", "rmdir", "sed", "sleep", "sort", "tail", "tar", "touch", "tr", "uname", "xargs",
+	"awk", "base64", "bash", "cat", "chmod", "cut", "dirname", "env", "find", "getconf", "git", "grep", "gzip", "head", "ln",
+	"mkdir", "mktemp", "mv", "ps", "rm", "rmdir", "sed", "sleep", "sort", "tail", "tar", "touch", "tr", "uname", "xargs",
 }
 
 // sourced runs bash commands after cluster.sh, in a tree with a copy of the scripts, on a machine that has the given

@@ -72,7 +72,7 @@ var recordingGo = map[string]string{
 
 func TestAMacSkipsVisiblyWhatNeedsLinux(t *testing.T) {
 	t.Parallel()
-	for _, kind := range []string{"hack", "linearizable"} {
+	for _, kind := range []string{"hack", "linearizable", "endurance"} {
 		out, said := succeeds(t, modulesAndGo+"hack/scripts/gotest.sh "+kind, nil, macOS, recordingGo)
 		lacks(t, out, "tested")
 		contains(t, said, "skipped: ", "needs Linux")
@@ -91,7 +91,7 @@ func TestMissingProgramsAreNamedBeforeTheClusterIsTouched(t *testing.T) {
 	t.Parallel()
 	for want, has := range map[string]string{"need jq": "cc", "needs a C compiler": "jq"} {
 		programs := map[string]string{"go": "exit 0", has: "exit 0"}
-		commands := `touch "$HOME/up"; hack/scripts/test.sh || cat "$HOME/up"`
+		commands := `touch "$HOME/up"; hack/scripts/test.sh all || cat "$HOME/up"`
 		_, said := succeeds(t, commands, nil, macOS, withKind, programs)
 		contains(t, said, want)
 	}

@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # The tests of the project, from a clean clone on a fresh machine: it installs the system packages that it needs, runs side by side what mostly
 # computes and what mostly waits, and ends with one line that counts.
-#   test.sh       what every change must pass
+#   test.sh       what every change must pass, apart from the race detector: the tree is compiled once
 #   test.sh all   everything: the race detector everywhere, slow tests whole, upgrades from every release, monitoring with real waits, two
 #                 versions of Kubernetes, building and installing a release, and a comparison of speed with the last release
 # KEEP_CLUSTER=1 uses the cluster that is up, and leaves it up.
@@ -13,7 +13,6 @@ OLDER_KUBERNETES=1.33.4
 # install_packages [all] installs what the tests need and this Debian machine lacks.
 install_packages() {
   local missing=()
-  have gcc || missing+=(gcc libc6-dev) # for the race detector
   have openssl || missing+=(openssl)
   have jq || missing+=(jq) # the scripts of docs/backup.md use it
   if [[ -n "${CI:-}" ]]; then # elsewhere, the tests that need these are skipped
@@ -31,7 +30,7 @@ have go || die "go is not on PATH; install the version that go.mod names"
 if [[ "$CLUSTER" == embedded ]]; then install_packages "$@"; fi
 if [[ "${1:-}" == all && "$CLUSTER" == embedded ]]; then need_postgresql; fi
 need_jq
-need_c_compiler
+if [[ "${1:-}" == all ]]; then need_c_compiler; fi
 if [[ "$CLUSTER" == embedded ]]; then build_localkube; fi
 
 results="$(mktemp -d)"
@@ -82,10 +81,11 @@ if own_cluster && is_up; then
   cluster_down >&2 || die "the cluster that is up cannot be removed; see above"
 fi
 tool gotestsum >/dev/null
+hack/scripts/build.sh # lanes that start with an empty cache would each compile the same packages
 
 others=(process namespaces clients conformance hack monitoring)
 if [[ "${1:-}" == all ]]; then
-  compute=(race sim darwin)
+  compute=(race-all sim darwin)
   others+=(full) # its networks run in real time: at a low priority beside conformance, their nodes get too little CPU time
 else
   export SHORT=1
@@ -95,6 +95,7 @@ fi
 # What computes gives way to the cluster, whose tests wait for it.
 computing() {
   renice -n 10 -p "$BASHPID" >/dev/null
+  export POSNET="$ROOT/bin/posnet" # otherwise the tests of cmd/posnet link it again
   lane "${compute[@]}"
 }
 
@@ -114,6 +115,9 @@ if [[ -z "${SHORT:-}" ]]; then
 
   phase "checking linearizability"
   lane linearizable
+
+  phase "testing endurance"
+  lane endurance
   phase_end
 
   phase "comparing speed and memory with the last release (a report: it fails nothing)"

@@ -133,3 +133,12 @@ func TestGitHubRunsTheTestsThatNeedABrowserOrTheEmbeddedCluster(t *testing.T) {
 	}
 	contains(t, readYAML[workflow](t, "workflows/nightly.yml").commands("embedded"), "CLUSTER=embedded make e2e")
 }
+
+func TestCIRunsTheTestsWithAndWithoutTheRaceDetector(t *testing.T) {
+	t.Parallel()
+	ci := readYAML[workflow](t, "workflows/ci.yml")
+	for _, target := range []string{"test", "race"} {
+		contains(t, read(t, repository+"/.ci/run"), "\nmake "+target+"\n")
+		contains(t, ci.commands(target), "make "+target)
+	}
+}

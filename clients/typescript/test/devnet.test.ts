@@ -18,7 +18,7 @@ import { type Devnet, LossyProxy, randomFrom, startDevnet } from "./devnet.js";
 import { temporaryDirectory } from "./directory.js";
 
 const posnet = process.env.POSNET;
-const options = posnet ? { timeout: 300_000 } : { skip: "POSNET names no posnet program; clients/test.sh builds one" };
+const options = posnet ? { timeout: 300_000 } : { skip: "POSNET names no posnet program; make clients-test builds one" };
 const seed = Number(process.env.SEED || 1);
 const orders = 105; // more than a page of history has
 

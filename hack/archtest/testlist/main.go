@@ -1,8 +1,9 @@
-// Command testlist prints the import paths of the packages that `make test` tests with the race detector (testlist race) or without it
-// (testlist plain), one a line. It runs at the root of the module.
+// Command testlist prints the import paths of the packages that `make race` tests, one a line. It runs at the root of
+// the module.
 package main
 
 import (
+	"errors"
 	"fmt"
 	"os"
 
@@ -10,16 +11,15 @@ import (
 )
 
 func main() {
-	tests, err := archtest.FindTests(os.DirFS("."))
-	lists := map[string][]string{"race": tests.Race, "plain": tests.Plain}
-	if err == nil && (len(os.Args) != 2 || lists[os.Args[1]] == nil) {
-		err = fmt.Errorf("usage: testlist race|plain")
+	concurrent, err := archtest.Concurrent(os.DirFS("."))
+	if err == nil && len(concurrent) == 0 {
+		err = errors.New("no package starts goroutines: run it at the root of the module")
 	}
 	if err != nil {
 		fmt.Fprintf(os.Stderr, "testlist: %v\n", err)
 		os.Exit(1)
 	}
-	for _, p := range lists[os.Args[1]] {
+	for _, p := range concurrent {
 		fmt.Println(p)
 	}
 }

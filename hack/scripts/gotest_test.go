@@ -1,0 +1,104 @@
+package scripts_test
+
+import (
+	"os/exec"
+	"regexp"
+	"strings"
+	"testing"
+)
+
+// toyModule prepares a tree for toyGo. The package decoder measures memory and starts goroutines.
+const toyModule = modulesAndGo + `mkdir decoder slow plain
+echo '"toy/hack/testing/'hostile'"' >decoder/a_test.go
+echo 'testing.'Short'()' >slow/a_test.go
+touch plain/a_test.go
+`
+
+// toyGo prints the arguments of go test, and reports one test that has ended with $ACTION.
+var toyGo = map[string]string{
+	"cc": "exit 0",
+	"go": `case "$1 $2" in
+		"list -m") echo toy ;;
+		list*) printf 'toy/%s\n' decoder slow plain hack/endurance ;;
+		run*) printf 'toy/%s\n' decoder hack/endurance ;;
+		test*) exit 1 ;;
+		esac`,
+	"gotestsum": `while [ "$1" != --jsonfile-timing-events ]; do shift; done
+		echo '{"Action":"pass","Package":"toy"}' >"$2"
+		echo '{"Action":"'"${ACTION:-pass}"'","Package":"toy","Test":"TestA"}' >>"$2"
+		shift 2
+		echo "$@"`,
+}
+
+// Memory is measured only without the race detector: by unit in `make test`, and by full in `make test-all`.
+func TestEachKindTestsItsPackages(t *testing.T) {
+	t.Parallel()
+	for kind, want := range map[string]string{
+		"unit":     "-short toy/decoder toy/slow toy/plain",
+		"full":     "toy/decoder toy/slow",
+		"race":     "-short -race toy/decoder",
+		"race-all": "-short -race toy/decoder toy/slow toy/plain",
+	} {
+		out, _ := succeeds(t, toyModule+"hack/scripts/gotest.sh "+kind, nil, toyGo)
+		selected := regexp.MustCompile(`-short|-race|toy/\S+`).FindAllString(out, -1)
+		if got := strings.Join(selected, " "); got != want {
+			t.Errorf("%s runs %q, want %q", kind, got, want)
+		}
+	}
+}
+
+func TestAKindFailsIfNoTestHasRun(t *testing.T) {
+	t.Parallel()
+	for variables, fails := range map[string]bool{
+		"ACTION=none":         true,
+		"ACTION=skip":         false,
+		"ACTION=skip CI=true": true,
+		"ACTION=pass CI=true": false,
+	} {
+		_, said, err := sourced(t, t.TempDir(), toyModule+"hack/scripts/gotest.sh unit", strings.Fields(variables), toyGo)
+		if (err != nil) != fails || strings.Contains(said, "no test of unit has run") != fails {
+			t.Errorf("%s: got %v, want a failure: %t\n%s", variables, err, fails, said)
+		}
+	}
+}
+
+func TestFuzzingFailsOnAPackageThatDoesNotCompile(t *testing.T) {
+	t.Parallel()
+	_, said := succeeds(t, "! hack/scripts/fuzz.sh 1s ./decoder", nil, toyGo)
+	contains(t, said, "cannot list the fuzz targets of ./decoder")
+}
+
+// For go test, a pattern that matches nothing is no error.
+func TestEveryTestThatAScriptNamesExists(t *testing.T) {
+	t.Parallel()
+	grep := func(pattern string, files ...string) string {
+		args := append([]string{"-C", repository, "grep", "--untracked", "-ohE", pattern, "--"}, files...)
+		out, err := exec.CommandContext(t.Context(), "git", args...).Output()
+		must(t, err) // also if nothing matches
+		return string(out)
+	}
+
+	declared := grep(`^func Test[[:alnum:]]+`, "*_test.go")
+	for name := range strings.FieldsSeq(grep(`Test[A-Z][[:alnum:]]+`, "Makefile", "*.sh", ".github")) {
+		if !strings.Contains(declared, "func "+name) {
+			t.Errorf("a script selects %s, and no test begins with that name", name)
+		}
+	}
+}
+
+func TestTheTypeScriptClientIsBuiltAgainOnlyAfterAChange(t *testing.T) {
+	t.Parallel()
+	const commands = `source hack/scripts/clients.sh
+mkdir -p node/httpapi "$TYPESCRIPT"/{src,test,dist,dist-test}
+touch node/httpapi/openapi.yaml "$TYPESCRIPT"/{package.json,src/a.ts}
+build_typescript
+build_typescript
+echo changed >&2
+touch -t 209901010000 "$TYPESCRIPT/src/a.ts"
+build_typescript`
+
+	const want = "built\nchanged\nbuilt\n"
+	if _, said := succeeds(t, commands, nil, map[string]string{"npm": "echo built"}); said != want {
+		t.Errorf("got %q, want %q", said, want)
+	}
+}
