@@ -65,7 +65,7 @@ func (p *Pool) count(tx *Tx, n int) {
 	if tx.isSpecial() {
 		p.special += n
 	}
-	if tx.isOverriding() {
+	if IsOverriding(tx.Body.Kind) {
 		p.overriding += n
 	}
 }

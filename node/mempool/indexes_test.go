@@ -87,7 +87,7 @@ func (p *Pool) derived() tally {
 		if tx.isSpecial() {
 			t.add("special", nil, nil, 1)
 		}
-		if tx.isOverriding() {
+		if IsOverriding(tx.Body.Kind) {
 			t.add("overriding", nil, nil, 1)
 		}
 		if tx.terms == nil {

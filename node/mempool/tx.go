@@ -87,9 +87,9 @@ func (tx *Tx) isSpecial() bool {
 	return tx.Body.Kind != chain.TxTransfer && tx.Body.Kind != chain.TxDeal
 }
 
-// isOverriding reports whether the transaction can make those of other senders impossible.
-func (tx *Tx) isOverriding() bool {
-	return tx.Body.Kind == chain.TxKeys || tx.Body.Kind == chain.TxFreeze || tx.Body.Kind == chain.TxTake
+// IsOverriding reports whether a kind of transaction can make those of other senders impossible.
+func IsOverriding(kind chain.TxKind) bool {
+	return kind == chain.TxKeys || kind == chain.TxFreeze || kind == chain.TxTake
 }
 
 // isExecutable reports whether no gap lies before a transaction that waits.

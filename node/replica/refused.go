@@ -7,6 +7,7 @@ import (
 
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/ledger"
+	"github.com/posnet/posnet/node/mempool"
 )
 
 // refusedTx is a transaction of the pool that an execution has refused.
@@ -16,7 +17,7 @@ type refusedTx struct {
 }
 
 // applySelection executes a block that this node forges, and removes from its body what the state refuses. It never
-// selects again, so it takes at most two executions, whatever reaches the pool meanwhile.
+// selects again, so it takes at most three executions, whatever reaches the pool meanwhile.
 func (r *Replica) applySelection(b *chain.Block, seed chain.Hash) (*ledger.Outcome, []refusedTx, error) {
 	// Nearly all selections are valid, and an execution that need not undo a transaction is faster.
 	out, err := r.applyInput(r.input(&b.Header, seed, b.Txs, b.Evidence, b.Certificate))
@@ -27,12 +28,48 @@ func (r *Replica) applySelection(b *chain.Block, seed chain.Hash) (*ledger.Outco
 			return bytes.Equal(chain.Encode(e), b.Evidence[bad.Index])
 		})
 		b.Evidence = b.Evidence[:bad.Index] // these were valid, and the others wait for the next block
-		return r.applyWithoutRefused(b, seed)
+		return r.applyEnough(b, seed)
 	}
 	if errors.As(err, new(*ledger.TxError)) {
-		return r.applyWithoutRefused(b, seed)
+		return r.applyEnough(b, seed)
 	}
 	return out, nil, err
+}
+
+// applyEnough is applyWithoutRefused. If that leaves too few transactions for a valid block, it tries once more with
+// the overriding ones last: otherwise a freeze and the payments that it excludes would wait for each other.
+func (r *Replica) applyEnough(b *chain.Block, seed chain.Hash) (*ledger.Outcome, []refusedTx, error) {
+	reordered := *b
+	out, refused, err := r.applyWithoutRefused(b, seed)
+	if err != nil || r.isDue(b) || !slices.ContainsFunc(b.Txs, overrides) {
+		return out, refused, err
+	}
+
+	reordered.Txs = overridingLast(reordered.Txs)
+	otherOut, otherRefused, err := r.applyWithoutRefused(&reordered, seed)
+	evaded := slices.ContainsFunc(otherRefused, func(tx refusedTx) bool { return overrides(tx.raw) })
+	if err != nil || evaded || !r.isDue(&reordered) {
+		return out, refused, err
+	}
+	*b = reordered
+	return otherOut, otherRefused, nil
+}
+
+func overrides(raw []byte) bool {
+	kind, _, _, ok := chain.Parties(raw)
+	return ok && mempool.IsOverriding(kind)
+}
+
+func overridingLast(txs [][]byte) [][]byte {
+	var others, overriding [][]byte
+	for _, raw := range txs {
+		if overrides(raw) {
+			overriding = append(overriding, raw)
+		} else {
+			others = append(others, raw)
+		}
+	}
+	return append(others, overriding...)
 }
 
 // applyWithoutRefused executes a block once, and removes the transactions that the state refuses from its body. The

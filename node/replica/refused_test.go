@@ -77,9 +77,12 @@ func freezeOfCustomer() chain.Tx {
 	return chain.Tx{Kind: chain.TxFreeze, To: customer.Public(), Payload: chain.FreezePayload(euro, true)}
 }
 
+func takeOfAll() chain.Tx {
+	return chain.Tx{Kind: chain.TxTake, To: customer.Public(), Payload: chain.TakePayload(euro, 1000)}
+}
+
 func TestABlockTakesTwoExecutionsWhileRefusedPaymentsKeepArriving(t *testing.T) {
 	t.Parallel()
-	take := chain.Tx{Kind: chain.TxTake, To: customer.Public(), Payload: chain.TakePayload(euro, 1000)}
 	rekey := chain.Tx{Kind: chain.TxKeys, To: customer.Public(), Payload: chain.KeysPayload(1, chain.OwnKeys(account.Public()))}
 	for name, c := range map[string]struct {
 		from   keys.PrivateKey
@@ -89,7 +92,7 @@ func TestABlockTakesTwoExecutionsWhileRefusedPaymentsKeepArriving(t *testing.T) 
 	}{
 		"a freeze":                     {faucet, freezeOfCustomer(), 1, chain.RefusedFrozen},
 		"a freeze that leaves too few": {faucet, freezeOfCustomer(), 2, chain.RefusedFrozen},
-		"a take":                       {faucet, take, 1, chain.RefusedBalance},
+		"a take":                       {faucet, takeOfAll(), 1, chain.RefusedBalance},
 		"a change of keys":             {customer, rekey, 1, chain.RefusedSignature},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -121,11 +124,25 @@ func TestABlockTakesTwoExecutionsWhileRefusedPaymentsKeepArriving(t *testing.T) 
 	}
 }
 
-func TestAPoolThatGivesNoValidBlockIsExecutedOnceASecond(t *testing.T) {
+func TestAFreezeComesLastIfTheBlockNeedsThePaymentsOfItsHolder(t *testing.T) {
+	t.Parallel()
+	b := newBank(t, 2, 0)
+	next := b.height() + 1
+	b.customerPays()
+	b.urgent(faucet, freezeOfCustomer())
+
+	b.replica.PoolChanged()
+
+	if waiting := b.replica.Pool().Executable(); b.height() != next || waiting > 0 || len(b.drops) > 0 {
+		t.Errorf("at height %d of %d, %d transactions wait and %d were dropped", b.height(), next, waiting, len(b.drops))
+	}
+}
+
+func TestAPoolThatGivesNoValidBlockIsTriedOnceASecond(t *testing.T) {
 	t.Parallel()
 	b := newBank(t, 2, 0)
 	before := b.height()
-	b.urgent(faucet, freezeOfCustomer())
+	b.urgent(faucet, takeOfAll()) // which no payment may evade
 
 	const seconds = 5
 	for range seconds * 20 {
@@ -133,7 +150,7 @@ func TestAPoolThatGivesNoValidBlockIsExecutedOnceASecond(t *testing.T) {
 		b.replica.PoolChanged()
 		b.pass(50)
 	}
-	if b.height() != before || b.executions > 2+seconds {
+	if b.height() != before || b.executions > 2*(2+seconds) {
 		t.Errorf("%d blocks and %d executions in %d s", b.height()-before, b.executions, seconds)
 	}
 

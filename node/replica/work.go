@@ -63,7 +63,7 @@ func (r *Replica) tryPool() bool {
 		Time: max(r.cfg.Ports.Now(), r.tip.time+1),
 	}}
 	_, trial.Txs = r.choose(int(r.tip.params.MaxTxs), math.MaxInt)
-	_, refused, err := r.applyWithoutRefused(trial, r.tip.seed)
+	_, refused, err := r.applyEnough(trial, r.tip.seed)
 	if err == nil && uint64(len(trial.Txs)) >= r.tip.params.MinTxs {
 		return true
 	}

@@ -14,7 +14,7 @@ import (
 const (
 	maxArrivals = 64 // during one execution
 
-	// maxExecutions bounds the executions of one height within one event. A forger needs three, and a node may have the
+	// maxExecutions bounds the executions of one height within one event. A forger needs up to five, and a node may have the
 	// proposals of several rounds to check.
 	maxExecutions = 20
 )
