@@ -18,12 +18,14 @@ var awaitingChain = telemetry.Reason{
 		"it signs nothing until a peer sends them",
 }
 
-// begunFile can only add to the flag. Any text but an explicit false counts as true: a mistake must not allow a second chain.
+// begunFile can only add to the flag. Anything but an explicit false counts as true: a mistake must not allow a second chain.
 func (l *liveSettings) begunFile(flag bool) *liveFile {
-	return newLiveFile(begunSetting, l.begun.Load, l.begun.Store, func(value string) (bool, error) {
+	file := newLiveFile(begunSetting, l.begun.Load, l.begun.Store, func(value string) (bool, error) {
 		begun, err := strconv.ParseBool(value)
 		return flag || begun || err != nil, nil
 	})
+	file.unreadable = func() { l.begun.Store(true) }
+	return file
 }
 
 // chainHasBegun reports whether the settings show that block 1 is final.
@@ -42,6 +44,6 @@ func (c *Config) KnowsChainBegun() bool {
 	var live liveSettings
 	file := live.begunFile(false)
 	file.path = filepath.Join(c.LiveDir, file.name)
-	_, err := file.load()
-	return err == nil && live.begun.Load()
+	_, _ = file.load() // the node logs the error
+	return live.begun.Load()
 }

@@ -23,6 +23,8 @@ type liveFile struct {
 	reset func()
 	// revoke is set for a file that grants access. It withdraws all of it when the file is gone, forbidden or too large.
 	revoke func()
+	// unreadable, if set, is called for a file that exists and cannot be read.
+	unreadable func()
 
 	last liveValue // the result of the last reading, to notice a change
 }
@@ -74,6 +76,8 @@ func (f *liveFile) load() (changed bool, err error) {
 		err = f.set(string(text))
 	case f.revoke != nil && isLasting(err):
 		f.revoke()
+	case f.unreadable != nil && exists(f.path):
+		f.unreadable()
 	}
 	return true, err
 }
