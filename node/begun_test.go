@@ -8,6 +8,7 @@ import (
 
 	"github.com/posnet/posnet/node"
 	"github.com/posnet/posnet/node/httpapi/api"
+	"github.com/posnet/posnet/node/httpapi/client"
 )
 
 func TestAQuorumOnEmptyVolumesWaitsForTheNodeThatHasTheChain(t *testing.T) {
@@ -17,7 +18,7 @@ func TestAQuorumOnEmptyVolumesWaitsForTheNodeThatHasTheChain(t *testing.T) {
 		network.start(i)
 	}
 	network.transfer(0, 1)
-	var first, again struct{ Hash string }
+	var first struct{ Hash string }
 	network.get(0, "blocks/1", &first)
 	for i := range network.nodes {
 		network.stop(i)
@@ -30,12 +31,14 @@ func TestAQuorumOnEmptyVolumesWaitsForTheNodeThatHasTheChain(t *testing.T) {
 		network.dirs[i] = withKeysOnly(t, network.dirs[i])
 		network.start(i)
 	}
-	network.submit(1, 1)
+	if _, err := network.client(1).Put(t.Context(), network.payment(1), 0); client.Code(err) != api.CodeUnavailable {
+		t.Errorf("a node without the chain judges a payment: %v", err)
+	}
 	for _, i := range emptied {
-		network.eventually("the emptied nodes share a transaction", func() bool {
+		network.eventually("the emptied nodes are connected", func() bool {
 			var s api.Status
 			network.get(i, "status", &s)
-			return s.Mempool.Transactions == 1 || s.Height > 0
+			return s.Peers == 2
 		})
 		if self := network.self(i); self.Reason != api.ReasonAwaitingChain || network.ready(i).status == http.StatusOK {
 			t.Fatalf("node %d does not wait for the chain: %+v", i, self)
@@ -44,11 +47,14 @@ func TestAQuorumOnEmptyVolumesWaitsForTheNodeThatHasTheChain(t *testing.T) {
 
 	network.start(0)
 	for _, i := range emptied {
-		network.eventually("it has block 1", func() bool { return network.height(i) > 0 })
-		network.get(i, "blocks/1", &again)
-		if again.Hash == "" || again != first {
-			t.Errorf("block 1 of node %d is %q, want %q", i, again.Hash, first.Hash)
-		}
+		network.eventually("it has the original block 1", func() bool {
+			select {
+			case network.nodes[i].ports = <-network.nodes[i].started: // it restarts when it finds its old signature
+			default:
+			}
+			again, err := network.client(i).Block(t.Context(), "1")
+			return err == nil && again.Hash.String() == first.Hash
+		})
 	}
 }
 
@@ -83,5 +89,19 @@ func TestOnlyAnExplicitFalseInTheFileSaysThatTheChainHasNotBegun(t *testing.T) {
 		if got := cfg.KnowsChainBegun(); got != want {
 			t.Errorf("%q: %t, want %t", text, got, want)
 		}
+	}
+}
+
+func TestAnUnreadableFileSaysThatTheChainHasBegun(t *testing.T) {
+	t.Parallel()
+	cfg := node.Config{LiveDir: t.TempDir()}
+	if cfg.KnowsChainBegun() {
+		t.Error("it has begun without a file")
+	}
+	if err := os.Mkdir(filepath.Join(cfg.LiveDir, "chain-begun"), 0o700); err != nil { // as a wrong bind mount does
+		t.Fatal(err)
+	}
+	if !cfg.KnowsChainBegun() {
+		t.Error("it has not begun")
 	}
 }

@@ -8,7 +8,6 @@ import (
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/gossip"
 	"github.com/posnet/posnet/node/history"
-	"github.com/posnet/posnet/node/httpapi"
 	"github.com/posnet/posnet/node/join"
 	"github.com/posnet/posnet/node/measure"
 	"github.com/posnet/posnet/node/peers"
@@ -39,8 +38,8 @@ type chainNode struct {
 	halt    *halt
 	entrant *entrant
 
-	reader       *query.Chain  // answers the API
-	served       httpapi.Chain // the reader, with the restrictions of a private node
+	reader       *query.Chain // answers the API
+	served       *servedChain
 	recorder     *measure.Recorder
 	warnings     *warnings.Monitor
 	missingBlock *join.Watcher

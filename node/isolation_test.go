@@ -22,8 +22,11 @@ func TestANodeIsIsolatedIfItHearsNoValidatorOrTheChainContinuesUnheard(t *testin
 		{"the chain has halted", time.Hour, 6, 8, false},
 		{"the chain continues, and it hears no quorum", 2 * time.Hour, 6, 9, true},
 		{"it hears a quorum again", 3 * time.Hour, 10, 9, false},
+		{"the validators restart", 3*time.Hour + time.Minute, 0, 9, false},
+		{"they stay silent", 4 * time.Hour, 0, 9, true},
 	} {
 		v.Online, v.Height = step.online, step.height
+		v.HeardQuorum = step.height > 0
 		i.update(v, step.at)
 		if got := i.isolated.Load(); got != step.want {
 			t.Errorf("%s: isolated is %t", step.name, got)

@@ -203,10 +203,7 @@ func (p *process) addReporting(c *chainNode, trustedTime uint64) {
 		Accepted: admissions.Accepted,
 		Refused:  admissions.Refused,
 	})
-	c.served = c.reader
-	if c.search != nil {
-		c.served = &privateChain{Chain: c.reader, isolation: &c.search.isolation, peerID: c.net.ID().String()}
-	}
+	c.served = &servedChain{Chain: c.reader, search: c.search, peerID: c.net.ID().String()}
 
 	c.recorder = measure.NewRecorder(measure.Config{
 		Metrics:       p.metrics,

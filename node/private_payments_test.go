@@ -10,8 +10,7 @@ import (
 	"github.com/posnet/posnet/node/chain"
 )
 
-// refusesAsIsolated reports whether node i answers a request with 503 and the peer id to list.
-func (network *privateNet) refusesAsIsolated(i int, method, path, body string) bool {
+func (network *privateNet) request(i int, method, path, body string) (status int, text string) {
 	network.t.Helper()
 	request, err := http.NewRequest(method, "http://"+network.apiAddress(i)+"/api/v1"+path, strings.NewReader(body))
 	network.must(err)
@@ -23,7 +22,22 @@ func (network *privateNet) refusesAsIsolated(i int, method, path, body string) b
 
 	answer, err := io.ReadAll(response.Body)
 	network.must(err)
-	return response.StatusCode == http.StatusServiceUnavailable && strings.Contains(string(answer), network.owners[i].peerID)
+	return response.StatusCode, string(answer)
+}
+
+// refusesAsIsolated reports whether node i answers a request with 503 and the peer id to list.
+func (network *privateNet) refusesAsIsolated(i int, method, path, body string) bool {
+	network.t.Helper()
+	status, text := network.request(i, method, path, body)
+	return status == http.StatusServiceUnavailable && strings.Contains(text, network.owners[i].peerID)
+}
+
+// firstPayment returns the path and the body for a PUT.
+func (network *privateNet) firstPayment() (path, body string) {
+	tx := network.oneUnit()
+	tx.From, tx.Nonce = network.faucet.Public(), 1
+	raw := chain.SignTx(network.genesis.Hash(), &tx, network.faucet.Sign)
+	return "/transactions/" + tx.ID().String(), `{"transaction":"` + hex.EncodeToString(raw) + `"}`
 }
 
 func TestTheGuestOfAGuestAcceptsNoPaymentsUntilAMemberListsIt(t *testing.T) {
@@ -36,10 +50,7 @@ func TestTheGuestOfAGuestAcceptsNoPaymentsUntilAMemberListsIt(t *testing.T) {
 	network.run(1)
 	network.run(2, network.seed(1))
 
-	tx := network.oneUnit()
-	tx.From, tx.Nonce = network.faucet.Public(), 1
-	encoded := `"` + hex.EncodeToString(chain.SignTx(network.genesis.Hash(), &tx, network.faucet.Sign)) + `"`
-	single, path := `{"transaction":`+encoded+`}`, "/transactions/"+tx.ID().String()
+	path, single := network.firstPayment()
 	network.eventually("PUT is refused", func() bool { return network.refusesAsIsolated(2, http.MethodPut, path, single) })
 	network.follows(2, 0)
 
@@ -48,10 +59,6 @@ func TestTheGuestOfAGuestAcceptsNoPaymentsUntilAMemberListsIt(t *testing.T) {
 	}
 	if !network.refusesAsIsolated(2, http.MethodPost, "/transaction/batch", single) {
 		t.Error("a batch is not refused")
-	}
-	acceptedEarly := network.status(2).Mempool.Transactions > 0
-	if acceptedEarly && !network.refusesAsIsolated(2, http.MethodGet, path+"?wait=final&timeout=1s", "") {
-		t.Error("a client that waits is not told why the transaction is not final")
 	}
 
 	network.list(0, 1, 2)
@@ -64,9 +71,14 @@ func TestAPrivateValidatorKeepsAPaymentThroughAHaltAndSaysWhy(t *testing.T) {
 	network := newPrivateNet(t, 2, 0, nil)
 	network.run(0)
 
-	wait := network.offer(0, network.faucet, network.oneUnit())
-	mustContain(t, network.ask(0).WhyPending(t.Context(), chain.Hash{}), "hears a quorum")
+	const why, wait = "only when it hears a quorum", "?wait=final&timeout=1s"
+	path, body := network.firstPayment()
+	_, answer := network.request(0, http.MethodPost, "/transaction/create"+wait, body)
+	mustContain(t, answer, "wait_timeout", why)
+	_, answer = network.request(0, http.MethodPut, path+wait, body)
+	mustContain(t, answer, "pending", why)
+	mustContain(t, network.ask(0).WhyPending(t.Context(), chain.Hash{}), why)
 
 	network.run(1)
-	wait()
+	network.commit(0, network.faucet, network.oneUnit()) // which has the next nonce
 }

@@ -47,6 +47,9 @@ func (s *Server) PutTransaction(c echo.Context, p api.PutTransactionParams) erro
 		return err
 	}
 	out, err := s.describeOutcome(ctx, id, tx, outcome, p.Proof != nil && *p.Proof)
+	if err == nil && wait > 0 && out.Status == api.OutcomePending {
+		out.Delay = s.delay()
+	}
 	return respond(c, out, err)
 }
 

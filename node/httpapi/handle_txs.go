@@ -175,6 +175,9 @@ func (s *Server) waitFinal(ctx context.Context, id chain.Hash, wait time.Duratio
 		return shuttingDown().with("id", id)
 	case errors.Is(err, context.DeadlineExceeded):
 		text := fmt.Sprintf("not final within %s; it still waits and may become final: ask for it by its id", wait)
+		if delay := s.delay(); delay != "" {
+			text += "; " + delay
+		}
 		missing := s.backend.Chain().MissingNonces(id)
 		if len(missing) == 0 {
 			return fail(api.CodeWaitTimeout, text).with("id", id)
@@ -182,6 +185,12 @@ func (s *Server) waitFinal(ctx context.Context, id chain.Hash, wait time.Duratio
 		return fail(api.CodeWaitTimeout, text+"; "+api.WaitsFor(missing)).with("id", id).with("missingNonces", missing)
 	}
 	return err
+}
+
+// delay is why no transaction becomes final through this node, or "".
+func (s *Server) delay() string {
+	status := s.backend.Chain().Status()
+	return status.Delay()
 }
 
 func (s *Server) findTx(ctx context.Context, id chain.Hash) (*Tx, error) {

@@ -1813,6 +1813,7 @@ components:
         usedBy: {$ref: "#/components/schemas/UsedBy"}
         account: {$ref: "#/components/schemas/Account"}
         missingNonces: {$ref: "#/components/schemas/MissingNonces"}
+        delay: {type: string, x-go-type-skip-optional-pointer: true, description: "For people: why the transaction is still pending after the wait, if the node knows."}
     EventPage:
       type: object
       additionalProperties: false

@@ -655,6 +655,9 @@ type Outcome struct {
 	Account *Account     `json:"account,omitempty"`
 	By      *Transaction `json:"by,omitempty"`
 
+	// Delay For people: why the transaction is still pending after the wait, if the node knows.
+	Delay string `json:"delay,omitempty"`
+
 	// Height The last final height that the answer considers.
 	Height uint64 `json:"height"`
 	Id     Hash   `json:"id"`

@@ -263,29 +263,9 @@ func (c *Client) WhyPending(ctx context.Context, id chain.Hash) string {
 		if tx, err := c.Transaction(ctx, id); err == nil && len(tx.MissingNonces) > 0 {
 			return api.WaitsFor(tx.MissingNonces)
 		}
-		if s, err := c.Status(ctx); err == nil {
-			return pendingAt(s)
+		if s, err := c.Status(ctx); err == nil && s.Delay() != "" {
+			return s.Delay()
 		}
 	}
-	return stillWaits
-}
-
-const stillWaits = "it still waits and may become final"
-
-// pendingAt describes what any transaction waits for at a node with this status.
-func pendingAt(s *api.Status) string {
-	for _, w := range s.Warnings {
-		switch w.Reason {
-		case api.WarningChainHalted:
-			return "it waits for the chain, which has halted: " + w.Message
-		case api.ReasonAwaitingChain:
-			return "it waits at a node without blocks: " + w.Message
-		}
-	}
-
-	hearsQuorum := s.OnlineStake > 2*(s.TotalStake-s.OnlineStake)
-	if s.Privacy != nil && !hearsQuorum {
-		return "it waits at a private node, which passes it on only when it hears a quorum of validators"
-	}
-	return stillWaits
+	return "it still waits and may become final"
 }
