@@ -73,12 +73,11 @@ func (s *Store) Initialize(g Genesis) error {
 		return err
 	}
 	s.dict.genesis = g.Hash
-	s.state.apply(g.State, 0)
 
 	s.buffer.mu.Lock()
 	defer s.buffer.mu.Unlock()
 	s.buffer.flat = first
-	s.publish(&tip)
+	s.publishChanges(tip, g.State, nil, nil)
 	return nil
 }
 
@@ -130,9 +129,7 @@ func (s *Store) Commit(c Commit) error {
 	s.needsMigration, s.orphanVersions = false, [2]uint64{}
 	s.dict.add(names)
 	s.payoutsFrom.CompareAndSwap(0, c.Height)
-	s.state.applyAt(c.State, c.Slots, c.Height)
-	s.state.apply(c.Local, c.Height)
-	if err := s.advance(tip, c.Tree); err != nil {
+	if err := s.advance(tip, &c); err != nil {
 		return s.fail(fmt.Sprintf("update the state tree with block %d", c.Height), err)
 	}
 

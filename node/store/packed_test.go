@@ -127,7 +127,7 @@ func TestABlockIsFoundByItsWholeHash(t *testing.T) {
 	if err := errors.Join(b.err, b.commit(pebble.Sync)); err != nil {
 		t.Fatal(err)
 	}
-	s.publish(&Tip{Height: 4, Hash: blockHash(4)})
+	s.publishChanges(Tip{Height: 4, Hash: blockHash(4)}, nil, nil, nil)
 	if h, err := s.HeightOf(hash); err != nil || h != 3 {
 		t.Errorf("height %d (%v), want 3", h, err)
 	}

@@ -105,12 +105,12 @@ func (s *Store) DropBlocks(below uint64, h History) (dropped uint64, err error) 
 	if !ok {
 		return dropped, err // it is being closed
 	}
-	s.publish(&tip) // otherwise readers would see the view from before, which also keeps the space, until the next commit
 	gone := make([]KV, 0, s.Base()-first+1)
 	for height := first; height < s.Base(); height++ {
 		gone = append(gone, KV{Key: h.LocalKey(height)})
 	}
-	s.state.apply(append(gone, records...), tip.Height) // readers of the view from before cannot cache what they saw
+	// Otherwise readers would see the view from before, which also keeps the space, until the next commit.
+	s.publishChanges(tip, nil, nil, append(gone, records...))
 	return dropped, err
 }
 

@@ -8,7 +8,8 @@ import (
 	"github.com/posnet/posnet/node/ledger"
 )
 
-// The methods below read from the current tip: two calls may see different ones. Readers that need one tip take a View.
+// The methods below read from the current tip: a later call may see a later tip, but never an earlier one.
+// Readers that need one tip take a View.
 
 // tip is for writers, which hold s.write.
 func (s *Store) tip() (Tip, bool) {

@@ -117,13 +117,11 @@ func (c *stateCache) add(key, value []byte, slot ledger.Slot, height uint64) {
 	}
 }
 
-// apply makes the changes of a commit, which makes height the tip's.
+// apply makes the changes of a commit, which makes height the tip's. The caller holds mu.
 func (c *stateCache) apply(changes []KV, height uint64) { c.applyAt(changes, nil, height) }
 
 // applyAt is apply with the slots of the first changes.
 func (c *stateCache) applyAt(changes []KV, slots []ledger.Slot, height uint64) {
-	c.mu.Lock()
-	defer c.mu.Unlock()
 	c.height = height
 
 	// Changes ascend by key, so those of one kind are adjacent.

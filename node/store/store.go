@@ -117,7 +117,7 @@ func (s *Store) load() error {
 		return wrap("read the tip", err)
 	}
 	if raw == nil { // it is a new directory
-		s.publish(nil)
+		s.current = s.newView(nil)
 		return nil
 	}
 	tip, err := decodeTip(raw)
@@ -136,7 +136,7 @@ func (s *Store) load() error {
 			return err
 		}
 	}
-	s.publish(&tip)
+	s.current = s.newView(&tip)
 	return nil
 }
 
@@ -211,7 +211,7 @@ func (s *Store) Close() error {
 	s.pruning.Lock()
 	defer s.pruning.Unlock()
 	s.closing.Store(true)
-	s.setCurrent(nil)
+	s.release(s.swapView(nil))
 	s.open.Wait()
 	if err := s.fatal.Load(); err != nil {
 		if errors.Is(*err, ErrCorrupt) { // else Pebble would try to compact the damaged files again and again

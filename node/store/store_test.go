@@ -302,7 +302,7 @@ func TestIDsThatBeginAlikeHaveSeveralPlaces(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	s.publish(&Tip{})
+	s.publishChanges(Tip{}, nil, nil, nil)
 	want := []TxLocation{{1, 0}, {3, 1}, {3, 2}}
 	for _, id := range []chain.Hash{id, alike} {
 		if got, err := s.Tx(id); err != nil || !slices.Equal(got, want) {

@@ -37,13 +37,13 @@ func (t tipTree) Apply(base, version tree.Version, updates []tree.Update) (tree.
 }
 
 // advance applies the delta of a durable block to the tree and publishes its tip. Readers of the tree see both or neither.
-func (s *Store) advance(tip Tip, d *tree.Delta) error {
+func (s *Store) advance(tip Tip, c *Commit) error {
 	s.buffer.mu.Lock()
 	defer s.buffer.mu.Unlock()
-	if err := s.buffer.commit(d); err != nil {
+	if err := s.buffer.commit(c.Tree); err != nil {
 		return err
 	}
-	s.publish(&tip)
+	s.publishChanges(tip, c.State, c.Slots, c.Local)
 	return nil
 }
 

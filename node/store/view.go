@@ -29,20 +29,34 @@ type sharedView struct {
 	users    int  // guarded by Store.reads
 }
 
-// publish makes a durable tip what readers see.
-func (s *Store) publish(tip *Tip) {
-	s.setCurrent(&sharedView{snapshot: s.db.NewSnapshot(), tip: tip, users: 1})
+// newView is a view of the database as it is now, with a durable tip.
+func (s *Store) newView(tip *Tip) *sharedView {
+	return &sharedView{snapshot: s.db.NewSnapshot(), tip: tip, users: 1}
 }
 
-// setCurrent replaces the view that readers get; nil: they get ErrClosed.
-func (s *Store) setCurrent(next *sharedView) {
+// publishChanges makes a durable tip what readers see. The changes are those since the last view, as in [Commit].
+//
+// The cache and the view change under the cache's lock. A reader of the tip takes some values from each, and once it has
+// seen one change of a block, it must find the others.
+func (s *Store) publishChanges(tip Tip, state []KV, slots []ledger.Slot, local []KV) {
+	next := s.newView(&tip)
+
+	s.state.mu.Lock()
+	s.state.applyAt(state, slots, tip.Height)
+	s.state.apply(local, tip.Height)
+	last := s.swapView(next)
+	s.state.mu.Unlock()
+
+	s.release(last)
+}
+
+// swapView replaces the view that readers get; nil: they get ErrClosed. The caller releases the one that it returns.
+func (s *Store) swapView(next *sharedView) *sharedView {
 	s.reads.Lock()
+	defer s.reads.Unlock()
 	last := s.current
 	s.current = next
-	s.reads.Unlock()
-	if last != nil {
-		s.release(last)
-	}
+	return last
 }
 
 func (s *Store) release(v *sharedView) {
