@@ -109,7 +109,12 @@ func (p *Pruner) makeRoom(ctx context.Context, u Usage) error {
 }
 
 // RunState removes old versions of the state tree until ctx ends, a bounded piece at a time, and keeps the newest ones.
+// First it has the store count its records, if their number is unknown.
 func (p *Pruner) RunState(ctx context.Context, keep uint64) error {
+	if err := p.Store.CountRecords(ctx); err != nil && ctx.Err() == nil {
+		p.Log.Error("records of the state not counted; its growth cannot be predicted", "error", err)
+	}
+
 	for pause.For(ctx, 10*time.Second) {
 		for more := true; more && ctx.Err() == nil; {
 			var err error

@@ -33,12 +33,25 @@ func (p *Pruner) measure() Usage {
 	if given := p.Size(); given > 0 {
 		u.Size = min(u.Size, given)
 	}
+	p.Metrics.Storage.DiskLimit.Set(float64(u.Size))
+	p.measureState()
+
 	p.growth.add(time.Now(), used)
 	if _, ok := p.Keep(); !ok || p.noMoreToDrop.Load() {
 		u.FullIn = p.growth.fullIn(u)
 	}
 	p.usage.Store(&u)
 	return u
+}
+
+// measureState sets the metrics of what pruning cannot free.
+func (p *Pruner) measureState() {
+	if records, known := p.Store.Records(); known {
+		p.Metrics.Storage.StateRecords.Set(float64(records))
+	}
+	if size, err := p.Store.StateBytes(); err == nil { // it fails only when the store is closed
+		p.Metrics.Storage.StateBytes.Set(float64(size))
+	}
 }
 
 // DiskSpace is what the files below dir take, what is left for more, and the size of the file system. It ignores files that come and go

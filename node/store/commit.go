@@ -121,6 +121,9 @@ func (s *Store) Commit(c Commit) error {
 	if s.needsMigration {
 		b.set(formatKey, encodeFormat(format, s.private))
 	}
+	if records, known := s.Records(); known {
+		b.recordCount(c.Height, records+c.Tree.Growth())
+	}
 	tip = Tip{Height: c.Height, Hash: c.BlockHash}
 	b.set(tipKey, encodeTip(tip))
 	if err := s.finish(b, fmt.Sprintf("commit block %d", c.Height), pebble.Sync); err != nil {
@@ -128,6 +131,7 @@ func (s *Store) Commit(c Commit) error {
 	}
 	s.needsMigration, s.orphanVersions = false, [2]uint64{}
 	s.dict.add(names)
+	s.records.added.Add(c.Tree.Growth())
 	s.payoutsFrom.CompareAndSwap(0, c.Height)
 	if err := s.advance(tip, &c); err != nil {
 		return s.fail(fmt.Sprintf("update the state tree with block %d", c.Height), err)

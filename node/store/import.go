@@ -170,7 +170,7 @@ func (i *Import) Commit(b Base) error {
 	if err := i.s.indexStakers(); err != nil {
 		return err
 	}
-	if err := i.s.writeBase(b); err != nil {
+	if err := i.s.writeBase(b, int64(i.pairs)); err != nil {
 		return err
 	}
 	err := i.s.Close()
@@ -203,7 +203,7 @@ func (i *Import) moveOldStoreAside() error {
 }
 
 // writeBase writes the records with which a store of imported values begins at a height, in one synced batch.
-func (s *Store) writeBase(base Base) error {
+func (s *Store) writeBase(base Base, records int64) error {
 	b := newBatch(s.db, 4096+len(base.GenesisFile)+len(base.Block)+len(base.Certificate))
 	b.genesis(base.Genesis, base.GenesisFile, base.Height)
 	b.set(baseKey, encodeHeight(base.Height))
@@ -211,6 +211,7 @@ func (s *Store) writeBase(base Base) error {
 	b.set(heightKey(certificateSpace, base.Height), base.Certificate)
 	b.index(&base.BlockHash, base.Height, base.TxIDs)
 	b.state(base.Local)
+	b.recordCount(base.Height, records)
 	b.set(tipKey, encodeTip(Tip{Height: base.Height, Hash: base.BlockHash}))
 	return s.finish(b, "make the imported state durable", pebble.Sync)
 }

@@ -56,6 +56,7 @@ var (
 	writtenKey     = metaKey("written")      // the newest complete version of the tree, 8 bytes
 	baseKey        = metaKey("base")         // the first height whose block is stored; missing: 1
 	accountTxsKey  = metaKey("account-txs")  // up to which height accounts are indexed; missing: not at all
+	recordsKey     = metaKey("records")      // height ‖ number of records in its state; optional, see [recordCount]
 	payoutsFromKey = metaKey("payouts-from") // the first height with payouts, if the tip has some; otherwise no height has any
 )
 

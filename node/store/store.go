@@ -25,7 +25,8 @@ type Store struct {
 	db    *pebble.DB
 	state *stateCache
 
-	dict dictionary // of packed blocks
+	dict    dictionary // of packed blocks
+	records recordCount
 
 	buffer *treeBuffer
 	// What the next commit corrects, guarded by write: the directory has an older format; nodes of these versions, from the first to
@@ -126,6 +127,9 @@ func (s *Store) load() error {
 	}
 	s.state.height = tip.Height
 	if err := s.loadPayouts(tip); err != nil {
+		return err
+	}
+	if err := s.loadRecordCount(tip); err != nil {
 		return err
 	}
 	if err := s.recoverTree(tip); err != nil {

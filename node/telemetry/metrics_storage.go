@@ -18,6 +18,10 @@ type StorageMetrics struct {
 	DiskUsed prometheus.Gauge
 	DiskFree prometheus.Gauge
 	DiskSize prometheus.Gauge
+
+	DiskLimit    prometheus.Gauge
+	StateBytes   prometheus.Gauge
+	StateRecords prometheus.Gauge
 }
 
 func newStorageMetrics(factory promauto.Factory) StorageMetrics {
@@ -48,6 +52,18 @@ func newStorageMetrics(factory promauto.Factory) StorageMetrics {
 		DiskSize: factory.NewGauge(prometheus.GaugeOpts{
 			Name: "posnet_disk_size_bytes",
 			Help: "Bytes that the file system of the data directory holds, free or not.",
+		}),
+		DiskLimit: factory.NewGauge(prometheus.GaugeOpts{
+			Name: "posnet_disk_limit_bytes",
+			Help: "Bytes that the data directory may take: what its file system allows, or --disk-size if that is less.",
+		}),
+		StateBytes: factory.NewGauge(prometheus.GaugeOpts{
+			Name: "posnet_state_bytes",
+			Help: "Bytes that the state and its tree take in the tables of the database. Pruning blocks does not free them.",
+		}),
+		StateRecords: factory.NewGauge(prometheus.GaugeOpts{
+			Name: "posnet_state_records",
+			Help: "Records in the state, such as accounts, holdings and used tickets; 0 until they are counted.",
 		}),
 	}
 

@@ -22,7 +22,12 @@ type Delta struct {
 	freedNodes int64  // how many of these forks begin a node
 	made       int    // see [Change]
 	stale      []NodeKey
+
+	growth int64 // see [Delta.Growth]
 }
+
+// Growth is the number of keys that the delta adds, less those that it deletes. It is valid until the delta is committed.
+func (d *Delta) Growth() int64 { return d.growth }
 
 // forkWrite overwrites a fork of the Flat with one of the delta. Forks keep their slots, so those of one node stay
 // close to each other in memory, and a commit follows no links to find them.
@@ -221,8 +226,12 @@ func (w *walk) set(place *subtree, u *Update) bool {
 	}
 
 	d := w.delta
+	if !exists {
+		d.growth++
+	}
 	switch {
 	case u.Delete:
+		d.growth--
 		d.free(place.link)
 		*place = subtree{}
 	case place.link.isResident():
