@@ -5,12 +5,14 @@
 #   ROUNDS=3           how often each load runs
 #   DURATION=20s       of each load
 #   ACCOUNTS=100000    that pay each other
+#   TICKETS=false      true: each deal has a ticket, as those of the clients do
 #   POSNET, API, PEER, PRIVATE           see nodes.sh
 source "$(dirname "${BASH_SOURCE[0]}")/nodes.sh"
 
 ROUNDS="${ROUNDS:-3}"
 DURATION="${DURATION:-20s}"
 ACCOUNTS="${ACCOUNTS:-100000}"
+TICKETS="${TICKETS:-false}"
 UPGRADE=3@1
 begin deals
 
@@ -32,8 +34,8 @@ turn() {
 for ((round = 1; round <= ROUNDS; round++)); do
   phase "round $round of $ROUNDS"
   turn transfers --in-flight 10000
-  turn deals_1 --parts 1 --in-flight 10000
-  turn deals_100 --parts 100 --in-flight 600
+  turn deals_1 --parts 1 --tickets="$TICKETS" --in-flight 10000
+  turn deals_100 --parts 100 --tickets="$TICKETS" --in-flight 600
 done
 phase_end
 

@@ -75,8 +75,9 @@ type accountSet struct {
 	keys   []keys.PrivateKey
 	nonces []uint64 // next nonce of each account
 
-	parts int           // of each deal; 0: the load consists of transfers of POS
-	asset chain.AssetID // what the deals pay
+	parts   int           // of each deal; 0: the load consists of transfers of POS
+	asset   chain.AssetID // what the deals pay
+	tickets bool          // the load uses tickets instead of nonces
 }
 
 // derive makes the accounts from the payer's key and nonce, so that the owner of the key can derive them again.

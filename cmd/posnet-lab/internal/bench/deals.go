@@ -32,6 +32,9 @@ func (a *accountSet) otherThan(account int) int {
 
 // randomPayment is a transaction of the load: a transfer to a random account, or a deal that pays several.
 func (a *accountSet) randomPayment(from int, nonce uint64) []byte {
+	if a.tickets {
+		nonce = chain.FirstTicket + rand.Uint64N(chain.LastTicket-chain.FirstTicket) // in no order, like those of names
+	}
 	if a.parts == 0 {
 		return a.transfer(a.keys[from], nonce, a.address(a.otherThan(from)), 1)
 	}

@@ -38,6 +38,33 @@ func TestALoadOfDealsCountsTheirParts(t *testing.T) {
 	}
 }
 
+func TestALoadOfDealsCanUseTickets(t *testing.T) {
+	t.Parallel()
+	solo, url, faucet := busy(t)
+	solo.Upgrade()
+	args := []string{
+		"load", "--key-file", faucet, "--node", url, "--accounts", "4", "--tickets", "--warmup", "0", "--transfers", "20",
+		"--duration", "1h", "--batch", "5", "--in-flight", "10", "-o", "json",
+	}
+	if _, err := clitest.Run(t, NewCommand(), args...); err == nil || !strings.Contains(err.Error(), "needs --parts") {
+		t.Errorf("without --parts: %v", err)
+	}
+
+	text := clitest.Must(t, NewCommand(), append(args, "--parts", "1")...)
+	var got loadResult
+	if err := json.Unmarshal([]byte(text), &got); err != nil || got.Refused != 0 || got.Final < 20 {
+		t.Fatalf("want at least 20 deals and no refusal, got %s (%v)", text, err)
+	}
+	last, err := solo.BlockAt(t.Context(), got.LastBlock)
+	if err != nil {
+		t.Fatal(err)
+	}
+	deal, err := chain.DecodeTx(last.Block.Txs[0])
+	if err != nil || !chain.IsTicket(deal.Tx.Nonce) {
+		t.Errorf("want a deal with a ticket, got %+v (%v)", deal, err)
+	}
+}
+
 func TestALoadOfDealsIsRefusedBeforeItSpendsAnything(t *testing.T) {
 	t.Parallel()
 	solo, url, faucet := busy(t)

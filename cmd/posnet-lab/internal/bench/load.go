@@ -63,6 +63,7 @@ The accounts are derived from the key and its nonce, and funded by it first for 
 	f.DurationVar(&l.duration, "duration", time.Minute, "how long to count")
 	f.Uint64Var(&l.total, "transfers", 0, "end when so many are final, if that comes before --duration is over; 0: continue until then")
 	f.IntVar(&l.set.parts, "parts", 0, "send deals with so many payments each, 1 to 100; 0: transfers of POS")
+	f.BoolVar(&l.set.tickets, "tickets", false, "give each deal a ticket, as the clients do; each adds a permanent record to the state")
 	f.IntVar(&l.streams, "streams", 2, "concurrent requests to each node")
 	f.IntVar(&l.inFlight, "in-flight", 0, "most transfers sent and not yet seen in a block, --batch or more; 0: as many as the pools take")
 	f.IntVar(&l.ahead, "signed-ahead", 0, "transfers to sign before sending, 0.3 kB each in memory; 0: as many as --rate takes, or 20000 a second, but not above 2000000. What is missing is signed on the way, at the cost of the load")
@@ -151,6 +152,9 @@ func (l *load) check(cmd *cobra.Command) error {
 		checkRate("rate", l.rate), checkPause("warmup", l.warmup), checkDuration("duration", l.duration), checkCount("accounts", l.accounts, 2, maxLoadAccounts),
 		checkCount("batch", l.batch, 1, maxLoadBatch), checkCount("streams", l.streams, 1, 64), checkCount("signed-ahead", l.ahead, 0, maxAhead),
 	)
+	if err == nil && l.set.tickets && l.set.parts == 0 {
+		err = errors.New("--tickets needs --parts, such as --parts 1")
+	}
 	if err == nil && l.idle > maxIdleAccounts {
 		err = fmt.Errorf("--idle-accounts %d: at most %d", l.idle, maxIdleAccounts)
 	}
