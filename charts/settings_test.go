@@ -89,7 +89,7 @@ func TestEveryAlertLinksToItsRunbook(t *testing.T) {
 		for _, a := range alerts {
 			want := ""
 			if c.page != "" {
-				want = c.page + "#" + strings.ToLower(a.Alert)
+				want = c.page + strings.TrimPrefix(a.Annotations["runbook"], "docs/troubleshooting.md")
 			}
 			if a.Annotations["runbook_url"] != want || a.Annotations["runbook"] == "" {
 				t.Errorf("%s: %s has the annotations %v, want the link %q", name, a.Alert, a.Annotations, want)

@@ -674,3 +674,115 @@ tests:
     expr: ALERTS{alertstate="firing"}
     exp_samples:
     - {labels: 'ALERTS{alertname="PosnetExportCheckFailed",alertstate="firing",severity="warning",namespace="shop",database="books",schema="posnet"}', value: 1}
+
+# --- The state grows ------------------------------------------------------------------------------------------------------------------
+
+- name: 100 tickets a second fill 10 GB, the pod gets a new address after 10 hours, and its volume grows after 20
+  interval: 4m
+  input_series:
+  - {series: 'posnet_state_bytes{job="posnet-node",namespace="shop",network="web",pod="web-0",instance="a"}', values: '15e6+36e5x150'}
+  - {series: 'posnet_state_records{job="posnet-node",namespace="shop",network="web",pod="web-0",instance="a"}', values: '1e5+24e3x150'}
+  - {series: 'posnet_disk_limit_bytes{job="posnet-node",namespace="shop",network="web",pod="web-0",instance="a"}', values: '1e10x150'}
+  - {series: 'posnet_last_block_timestamp_seconds{job="posnet-node",namespace="shop",network="web",pod="web-0",instance="a"}', values: '0+240x150'}
+  - {series: 'posnet_state_bytes{job="posnet-node",namespace="shop",network="web",pod="web-0",instance="b"}', values: '_x151 5586e5+36e5x170'}
+  - {series: 'posnet_state_records{job="posnet-node",namespace="shop",network="web",pod="web-0",instance="b"}', values: '_x151 3724e3+24e3x170'}
+  - {series: 'posnet_disk_limit_bytes{job="posnet-node",namespace="shop",network="web",pod="web-0",instance="b"}', values: '_x151 1e10x150 1e11x19'}
+  - {series: 'posnet_last_block_timestamp_seconds{job="posnet-node",namespace="shop",network="web",pod="web-0",instance="b"}', values: '_x151 36240+240x170'}
+  promql_expr_test:
+  - {eval_time: 16h, expr: 'count_over_time(ALERTS{alertstate="firing"}[16h])', exp_samples: []}
+  - eval_time: 18h
+    expr: ALERTS{alertstate="firing"}
+    exp_samples:
+    - {labels: 'ALERTS{alertname="PosnetStateFillsDisk",alertstate="firing",severity="warning",namespace="shop",network="web",pod="web-0"}', value: 1}
+  - {eval_time: 21h, expr: 'ALERTS{alertstate="firing"}', exp_samples: []}
+
+- name: the state of an idle chain takes more than half of --disk-size, on a large file system
+  interval: 4m
+  input_series:
+  - {series: 'posnet_state_bytes{job="posnet-node",namespace="shop",network="web",pod="web-0"}', values: '6e8x30'}
+  - {series: 'posnet_state_records{job="posnet-node",namespace="shop",network="web",pod="web-0"}', values: '4e6x30'}
+  - {series: 'posnet_disk_limit_bytes{job="posnet-node",namespace="shop",network="web",pod="web-0"}', values: '1e9x30'}
+  - {series: 'posnet_last_block_timestamp_seconds{job="posnet-node",namespace="shop",network="web",pod="web-0"}', values: '-1e6x30'}
+  - {series: 'posnet_disk_size_bytes{job="posnet-node",namespace="shop",network="web",pod="web-0"}', values: '1e12x30'}
+  - {series: 'posnet_disk_free_bytes{job="posnet-node",namespace="shop",network="web",pod="web-0"}', values: '9e11x30'}
+  promql_expr_test:
+  - {eval_time: 50m, expr: 'count_over_time(ALERTS{alertstate="firing"}[50m])', exp_samples: []}
+  - eval_time: 70m
+    expr: ALERTS{alertstate="firing"}
+    exp_samples:
+    - {labels: 'ALERTS{alertname="PosnetStateFillsDisk",alertstate="firing",severity="warning",namespace="shop",network="web",pod="web-0"}', value: 1}
+
+- name: the size of the state changes for harmless reasons
+  interval: 4m
+  input_series:
+  # Replaced values wait for compactions.
+  - {series: 'posnet_state_bytes{job="posnet-node",namespace="shop",network="busy",pod="busy-0"}', values: '1e9+1e8x25 1e9+2e8x23 1e9x10'}
+  - {series: 'posnet_state_records{job="posnet-node",namespace="shop",network="busy",pod="busy-0"}', values: '6e6x60'}
+  - {series: 'posnet_disk_limit_bytes{job="posnet-node",namespace="shop",network="busy",pod="busy-0"}', values: '1e10x60'}
+  - {series: 'posnet_last_block_timestamp_seconds{job="posnet-node",namespace="shop",network="busy",pod="busy-0"}', values: '0+240x60'}
+  # A new node executes years of blocks.
+  - {series: 'posnet_state_bytes{job="posnet-node",namespace="shop",network="behind",pod="behind-0"}', values: '0+1e8x30 3e9x29'}
+  - {series: 'posnet_state_records{job="posnet-node",namespace="shop",network="behind",pod="behind-0"}', values: '10+7e5x30 21000010x29'}
+  - {series: 'posnet_disk_limit_bytes{job="posnet-node",namespace="shop",network="behind",pod="behind-0"}', values: '1e10x60'}
+  - {series: 'posnet_last_block_timestamp_seconds{job="posnet-node",namespace="shop",network="behind",pod="behind-0"}', values: '-9e7+2e6x30 7440+240x29'}
+  # A node has measured nothing at first, and then counts its records.
+  - {series: 'posnet_state_bytes{job="posnet-node",namespace="shop",network="upgraded",pod="upgraded-0"}', values: '0x3 3e9x56'}
+  - {series: 'posnet_state_records{job="posnet-node",namespace="shop",network="upgraded",pod="upgraded-0"}', values: '0x6 2e7x53'}
+  - {series: 'posnet_disk_limit_bytes{job="posnet-node",namespace="shop",network="upgraded",pod="upgraded-0"}', values: '0x3 1e10x56'}
+  - {series: 'posnet_last_block_timestamp_seconds{job="posnet-node",namespace="shop",network="upgraded",pod="upgraded-0"}', values: '0+240x60'}
+  # A new network opens a million accounts in 20 minutes.
+  - {series: 'posnet_state_bytes{job="posnet-node",namespace="shop",network="young",pod="young-0"}', values: '0+3e7x5 15e7x54'}
+  - {series: 'posnet_state_records{job="posnet-node",namespace="shop",network="young",pod="young-0"}', values: '10+2e5x5 1000010x54'}
+  - {series: 'posnet_disk_limit_bytes{job="posnet-node",namespace="shop",network="young",pod="young-0"}', values: '1e10x60'}
+  - {series: 'posnet_last_block_timestamp_seconds{job="posnet-node",namespace="shop",network="young",pod="young-0"}', values: '0+240x60'}
+  promql_expr_test:
+  - {eval_time: 4h, expr: 'count_over_time(ALERTS{alertstate="firing"}[4h])', exp_samples: []}
+
+# --- The chain is split or lost -------------------------------------------------------------------------------------------------------
+
+- name: pods disagree about a block for a quarter of an hour, and each looks healthy
+  interval: 1m
+  input_series:
+  - {series: 'up{job="posnet-node",namespace="shop",network="web",pod="web-0"}', values: '1x30'}
+  - {series: 'posnet_online_stake{job="posnet-node",namespace="shop",network="web",pod="web-0"}', values: '4000x30'}
+  - {series: 'posnet_total_stake{job="posnet-node",namespace="shop",network="web",pod="web-0"}', values: '4000x30'}
+  - {series: 'posnet_chain_height{job="posnet-node",namespace="shop",network="web",pod="web-0"}', values: '7+10x30'}
+  - {series: 'posnet_block_due{job="posnet-node",namespace="shop",network="web",pod="web-0"}', values: '0x30'}
+  - {series: 'posnet_validator_active{job="posnet-node",namespace="shop",network="web",pod="web-0"}', values: '1x30'}
+  - {series: 'posnet_validator_signing{job="posnet-node",namespace="shop",network="web",pod="web-0"}', values: '1x30'}
+  - {series: 'posnet_operator_network_condition{job="posnet-operator",namespace="shop",name="web",type="Degraded",reason="NodesDisagree"}', values: '_x5 1x15 stale'}
+  - {series: 'posnet_operator_network_condition{job="posnet-operator",namespace="shop",name="web",type="Stalled",reason="NodesDisagree"}', values: '_x5 1x15 stale'}
+  promql_expr_test:
+  - {eval_time: 4m, expr: 'count_over_time(ALERTS{alertstate="firing"}[4m])', exp_samples: []}
+  - eval_time: 6m
+    expr: ALERTS{alertstate="firing"}
+    exp_samples:
+    - {labels: 'ALERTS{alertname="PosnetNodesDisagree",alertstate="firing",severity="critical",namespace="shop",name="web"}', value: 1}
+  - eval_time: 20m
+    expr: ALERTS{alertstate="firing"}
+    exp_samples:
+    - {labels: 'ALERTS{alertname="PosnetNodesDisagree",alertstate="firing",severity="critical",namespace="shop",name="web"}', value: 1}
+  - {eval_time: 22m, expr: 'ALERTS{alertstate="firing"}', exp_samples: []}
+
+- name: all nodes start on empty volumes, hear each other and sign nothing
+  interval: 1m
+  input_series:
+  - {series: 'up{job="posnet-node",namespace="shop",network="web",pod="web-0"}', values: '1x30'}
+  - {series: 'posnet_online_stake{job="posnet-node",namespace="shop",network="web",pod="web-0"}', values: '4000x30'}
+  - {series: 'posnet_total_stake{job="posnet-node",namespace="shop",network="web",pod="web-0"}', values: '4000x30'}
+  - {series: 'posnet_chain_height{job="posnet-node",namespace="shop",network="web",pod="web-0"}', values: '0x30'}
+  - {series: 'posnet_block_due{job="posnet-node",namespace="shop",network="web",pod="web-0"}', values: '0x30'}
+  - {series: 'posnet_validator_active{job="posnet-node",namespace="shop",network="web",pod="web-0"}', values: '1x30'}
+  - {series: 'posnet_validator_signing{job="posnet-node",namespace="shop",network="web",pod="web-0"}', values: '0x30'}
+  - {series: 'posnet_operator_network_condition{job="posnet-operator",namespace="shop",name="web",type="Degraded",reason="ChainLost"}', values: '1x30'}
+  - {series: 'posnet_operator_network_condition{job="posnet-operator",namespace="shop",name="web",type="Stalled",reason="ChainLost"}', values: '1x30'}
+  promql_expr_test:
+  - {eval_time: 1m, expr: 'count_over_time(ALERTS{alertstate="firing"}[1m])', exp_samples: []}
+  - eval_time: 3m
+    expr: ALERTS{alertstate="firing"}
+    exp_samples:
+    - {labels: 'ALERTS{alertname="PosnetChainLost",alertstate="firing",severity="critical",namespace="shop",name="web"}', value: 1}
+  - eval_time: 20m
+    expr: ALERTS{alertstate="firing"}
+    exp_samples:
+    - {labels: 'ALERTS{alertname="PosnetChainLost",alertstate="firing",severity="critical",namespace="shop",name="web"}', value: 1}

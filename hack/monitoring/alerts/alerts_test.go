@@ -1,6 +1,7 @@
 package alerts
 
 import (
+	"cmp"
 	"log/slog"
 	"os"
 	"path/filepath"
@@ -38,7 +39,7 @@ func load(t *testing.T) map[string]rulefmt.Rule {
 	return alerts
 }
 
-// runbooks reads the sections of the manual that are about alerts, by their heading.
+// runbooks reads the sections of the manual, by their heading.
 func runbooks(t *testing.T) map[string]string {
 	t.Helper()
 	page, err := os.ReadFile(filepath.Join(root, manual))
@@ -48,11 +49,16 @@ func runbooks(t *testing.T) map[string]string {
 	sections := map[string]string{}
 	for _, section := range strings.Split(string(page), "\n### ")[1:] {
 		name, text, _ := strings.Cut(section, "\n")
-		if strings.HasPrefix(name, "Posnet") {
-			sections[name] = text
-		}
+		sections[name] = text
 	}
 	return sections
+}
+
+// reasons are the headings for alerts that share the runbook of a condition's reason.
+var reasons = map[string]string{
+	"PosnetChainLost":      "ChainLost",
+	"PosnetNodesDisagree":  "NodesDisagree",
+	"PosnetStateFillsDisk": "DiskNearlyFull",
 }
 
 func TestEveryAlertTellsWhatItMeansAndLeadsToItsRunbook(t *testing.T) {
@@ -68,10 +74,11 @@ func TestEveryAlertTellsWhatItMeansAndLeadsToItsRunbook(t *testing.T) {
 		if s := r.Annotations["description"]; !strings.HasSuffix(s, ".") {
 			t.Errorf("%s: its description is no sentence: %q", name, s)
 		}
-		if got, want := r.Annotations["runbook"], manual+"#"+strings.ToLower(name); got != want {
+		heading := cmp.Or(reasons[name], name)
+		if got, want := r.Annotations["runbook"], manual+"#"+strings.ToLower(heading); got != want {
 			t.Errorf("%s: its runbook is at %q, want %q", name, got, want)
 		}
-		if !strings.Contains(books[name], "\n```sh\n") {
+		if !strings.Contains(books[heading], "```sh\n") && !strings.Contains(books[heading], "`kubectl ") {
 			t.Errorf("%s has no section in %s, or one without a command", name, manual)
 		}
 	}
@@ -81,7 +88,7 @@ func TestEveryRunbookHasItsAlert(t *testing.T) {
 	t.Parallel()
 	alerts := load(t)
 	for name := range runbooks(t) {
-		if _, ok := alerts[name]; !ok {
+		if _, ok := alerts[name]; !ok && strings.HasPrefix(name, "Posnet") {
 			t.Errorf("%s has a section for %s, and there is no such alert", manual, name)
 		}
 	}

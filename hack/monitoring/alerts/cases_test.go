@@ -102,6 +102,12 @@ func TestEveryAlertFiresInATestAndIsSilentInAnother(t *testing.T) {
 // promtool does what Prometheus does: it reads the rules, and evaluates them over time.
 func TestPromtoolAgrees(t *testing.T) {
 	t.Parallel()
+	runPromtool(t, "check", "rules", "--lint-fatal", rules)
+	runPromtool(t, "test", "rules", cases)
+}
+
+func runPromtool(t *testing.T, args ...string) {
+	t.Helper()
 	promtool := os.Getenv("POSNET_PROMTOOL")
 	if promtool == "" {
 		const missing = "POSNET_PROMTOOL names no promtool: make monitoring-test builds one"
@@ -110,9 +116,7 @@ func TestPromtoolAgrees(t *testing.T) {
 		}
 		t.Fatal(missing)
 	}
-	for _, args := range [][]string{{"check", "rules", "--lint-fatal", rules}, {"test", "rules", cases}} {
-		if out, err := exec.CommandContext(t.Context(), promtool, args...).CombinedOutput(); err != nil {
-			t.Errorf("promtool %v: %v\n%s", args, err, out)
-		}
+	if out, err := exec.CommandContext(t.Context(), promtool, args...).CombinedOutput(); err != nil {
+		t.Errorf("promtool %v: %v\n%s", args, err, out)
 	}
 }

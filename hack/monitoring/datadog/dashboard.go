@@ -24,10 +24,17 @@ func alive() widget {
 	network := func(name, expression string, formats ...object) series {
 		return series{name: name, expression: expression, by: eachNetwork, formats: formats}
 	}
+	condition := func(name, tags string) series {
+		s := network(name, "max:operator_network_condition", red(">", 0))
+		s.scope = chosen + "," + tags
+		return s
+	}
 	return group("Is it alive, and may one more fail?",
 		table(8, 4, "Networks",
 			network("stake online, %", "100 * max:online_stake / max:total_stake", red("<=", quorum), yellow("<=", 75), green(">", 75)),
 			network("one more may fail", "max:fault_tolerant", yellow("<", 1), green(">=", 1)),
+			condition("nodes disagreed", nodesDisagree),
+			condition("chain was lost", chainLost),
 			network("validators", "max:validators"),
 			network("offline", "min:validators_offline", yellow(">", 0)),
 			network("stopped permanently", "sum:node_stopped", red(">", 0)),

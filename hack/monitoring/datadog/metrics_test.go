@@ -80,6 +80,7 @@ func (m *sent) answers(t *testing.T, q []string, choices map[string]string) {
 		if choice, is := strings.CutPrefix(tag, "$"); is {
 			tag = choices[choice]
 		}
+		tag, _, _ = strings.Cut(tag, ":")
 		if tag != "" && tag != "*" && !slices.Contains(m.tags, tag) {
 			t.Errorf("%s has no tag %q: %s", q[2], tag, q[0])
 		}

@@ -1,6 +1,7 @@
 package datadog
 
 import (
+	"cmp"
 	"slices"
 	"strconv"
 	"strings"
@@ -20,12 +21,19 @@ type alert struct {
 	message    string
 	priority   int // 1 pages someone, 2 is for today, 3 for this week
 	window     string
-	expression string // never without a value while the group lives: a monitor without data stays as it was
+	expression string // without a scope, it has a value while the group lives: a monitor without data stays as it was
 	by         []string
 	comparator string
 	threshold  float64
-	noData     int // minutes without data after which it alerts; 0: never
+	noData     int    // minutes without data after which it alerts; 0: never
+	scope      string // tags that its series have only during the problem, so that it resolves without data; empty: all series
 }
+
+// Tags of the operator's conditions. Datadog converts them to lower case.
+const (
+	nodesDisagree = "type:degraded,reason:nodesdisagree"
+	chainLost     = "type:degraded,reason:chainlost"
+)
 
 var alerts = []alert{
 	{
@@ -48,6 +56,18 @@ var alerts = []alert{
 		message: "The operator has not seen it Ready for ten minutes. " + why,
 		window:  "max(last_10m)", expression: "max:operator_network_ready - clamp_max(max:operator_network_validators, 1)",
 		by: eachNetwork, comparator: "<", threshold: 0,
+	},
+	{
+		heading: "NodesDisagree", priority: 1, name: "Pods disagree about a block",
+		message: "A payment may be final at one pod and unknown at another. Stop payments, and delete no volume. " + why,
+		window:  "max(last_5m)", expression: "max:operator_network_condition", scope: nodesDisagree, by: eachNetwork,
+		comparator: ">=", threshold: 1,
+	},
+	{
+		heading: "ChainLost", priority: 1, name: "Too many volumes are lost",
+		message: "Nothing becomes final. Delete nothing, because a recovery needs the surviving volumes. " + why,
+		window:  "max(last_5m)", expression: "max:operator_network_condition", scope: chainLost, by: eachNetwork,
+		comparator: ">=", threshold: 1,
 	},
 	{
 		heading: "PosnetNodeStopped", priority: 2, name: "A node has stopped signing permanently",
@@ -125,9 +145,15 @@ func monitors() []object {
 		if a.noData > 0 {
 			options["no_data_timeframe"] = a.noData
 		}
+		if a.scope != "" {
+			options["on_missing_data"] = "resolve"
+			options["new_group_delay"] = 0    // the group is new when the problem begins
+			delete(options, "notify_no_data") // on_missing_data replaces it
+		}
+		expression := inline(a.expression, cmp.Or(a.scope, all), a.by)
 		out = append(out, object{
 			"type": "query alert", "name": "posnet: " + a.name, "priority": a.priority, "tags": []string{monitorTag}, "options": options,
-			"query": a.window + ":" + inline(a.expression, all, a.by) + " " + a.comparator + " " + strconv.FormatFloat(a.threshold, 'f', -1, 64),
+			"query": a.window + ":" + expression + " " + a.comparator + " " + strconv.FormatFloat(a.threshold, 'f', -1, 64),
 			"message": a.subject() + " in {{kube_namespace.name}}: " + a.message +
 				"\n\nWhat to do: " + link + " in the repository of posnet.",
 		})

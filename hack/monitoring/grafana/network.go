@@ -13,16 +13,23 @@ func network() (dashboard.Dashboard, error) {
 	rewards(p)
 	consensus(p)
 	transactions(p)
+	growth(p, oneNetwork)
 	return p.on(board("posnet-network", "posnet / Network", "Is a network alive, may one more validator fail, and which one is in trouble?").
 		Variables(ofNodes()).Link(others()).
 		Annotation(starts(from(oneNetwork)(`max by (pod) (process_start_time_seconds{$S})`))).Annotation(alerts(oneNetwork)))
 }
 
+// degraded selects the condition Degraded of the chosen network.
+const degraded = `namespace="$namespace", name="$network", type="Degraded"`
+
 // life gives one number for how a network is. The first line that is true counts; the others have no value then, or the same
 // labels. A height that stands is a halt only if work has waited all the time. The alert knows that sooner, and who comes from it
 // should not read that all is well. What was two minutes ago counts only while a node answers.
 // Without any pod there is no "up" either, and the alert has it from the operator.
-const life = `0 * (max(posnet_total_stake{$S}) == 0) + 5
+// Only the operator knows that a chain is split or lost: the nodes look alive or idle then.
+const life = `0 * max(posnet_operator_network_condition{` + degraded + `, reason="NodesDisagree"} == 1) + 6
+or 0 * max(posnet_operator_network_condition{` + degraded + `, reason="ChainLost"} == 1) + 7
+or 0 * (max(posnet_total_stake{$S}) == 0) + 5
 or 0 * (max(posnet_online_stake{$S}) <= 2/3 * max(posnet_total_stake{$S})) + 1
 or 0 * max(ALERTS{alertname="PosnetChainHalted", alertstate="firing", $S}) + 2
 or 0 * (max(max_over_time(posnet_chain_height{$S}[2m])) > max(min_over_time(posnet_chain_height{$S}[2m])) and max(posnet_chain_height{$S})) + 3
@@ -36,10 +43,12 @@ func alive(p *page) {
 	p.row("Is it alive?")
 	p.add(6, 5, verdict("State",
 		"Alive: blocks follow each other. Idle: nothing waits, which is well. Halted: work waits and no block comes. "+
-			"No quorum: a third of the stake or more is away, or the nodes here are cut off from it. Down: no node here answers.",
+			"No quorum: a third of the stake or more is away, or the nodes here are cut off from it. Down: no node here answers. "+
+			"Nodes disagree: pods have different blocks at one height. Chain lost: too many volumes are gone.",
 		q(life),
 		word{"0", "Down", "red"}, word{"1", "No quorum", "red"}, word{"2", "Halted", "red"},
-		word{"3", "Alive", "green"}, word{"4", "Idle", "green"}, word{"5", "No genesis yet", "blue"}).NoValue("Not scraped"))
+		word{"3", "Alive", "green"}, word{"4", "Idle", "green"}, word{"5", "No genesis yet", "blue"},
+		word{"6", "Nodes disagree", "red"}, word{"7", "Chain lost", "red"}).NoValue("Not scraped"))
 	p.add(6, 5, verdict("May one more validator fail?",
 		"Yes: any one of those online may stop, and transfers still become final. No: bring back who is away before you restart anybody. "+
 			"Fewer than four equal validators never survive a failure. Whether a machine with several of them may fail: FaultTolerant in posnet / Operator.",

@@ -9,6 +9,7 @@ func node() (dashboard.Dashboard, error) {
 	p.row("Validators")
 	p.add(width, 6, history("State", stateMeans, stateWords, series{"{{pod}}", q(state)}))
 	disk(p)
+	growth(p, someNodes)
 	peers(p)
 	catchUp(p)
 	api(p)

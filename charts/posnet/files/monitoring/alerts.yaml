@@ -253,8 +253,57 @@ groups:
       description: Below 64 MiB the node signs nothing. The volumes of the other nodes fill as fast, and then nothing becomes final.
       runbook: docs/troubleshooting.md#posnetdiskfillsup
 
+  # The state takes half of the space, or will take 70 % after seven more days like the last one: then pruning frees nothing more.
+  # Growth is counted in records of 150 bytes, because compactions change the bytes. Only nodes with a recent block count: one that
+  # catches up adds years of records within hours. A history of less than a day is not extrapolated.
+  - alert: PosnetStateFillsDisk
+    expr: |
+      max by (namespace, network, pod) (
+        posnet_state_bytes / (posnet_disk_limit_bytes > 0)
+        and (
+          posnet_state_bytes > 0.5 * posnet_disk_limit_bytes
+          or
+          posnet_state_bytes + on (namespace, network) group_left () 7 * 150 * (
+            max by (namespace, network) (posnet_state_records)
+            - min_over_time(max by (namespace, network) (
+              posnet_state_records > 0 and time() - posnet_last_block_timestamp_seconds < 3600
+            )[1d:10m])
+          ) > 0.7 * posnet_disk_limit_bytes
+        )
+      )
+    for: 1h
+    labels:
+      severity: warning
+    annotations:
+      summary: '{{ $labels.namespace }}/{{ $labels.network }}: the state is filling the disk of {{ $labels.pod }}, and takes {{ $value | humanizePercentage }} now'
+      description: The state takes half of the space, or will take 70 % within a week. Pruning cannot free it, so enlarge the volumes of all nodes, or raise --disk-size.
+      runbook: docs/troubleshooting.md#disknearlyfull
+
 - name: posnet-operator
   rules:
+  # Each node looks healthy on its own chain. Only the operator compares their blocks.
+  - alert: PosnetNodesDisagree
+    expr: |
+      max by (namespace, name) (posnet_operator_network_condition{type="Degraded", reason="NodesDisagree"}) == 1
+    labels:
+      severity: critical
+    annotations:
+      summary: '{{ $labels.namespace }}/{{ $labels.name }}: pods have different blocks at the same height'
+      description: A payment may be final at one pod and unknown at another. Stop payments, and delete no volume.
+      runbook: docs/troubleshooting.md#nodesdisagree
+
+  # Nodes on empty volumes answer and may hear each other, so the alerts about stake and blocks can stay silent.
+  - alert: PosnetChainLost
+    expr: |
+      max by (namespace, name) (posnet_operator_network_condition{type="Degraded", reason="ChainLost"}) == 1
+    for: 2m
+    labels:
+      severity: critical
+    annotations:
+      summary: '{{ $labels.namespace }}/{{ $labels.name }}: too many volumes are lost to continue the chain'
+      description: Nothing becomes final. Delete nothing, because a recovery needs the surviving volumes.
+      runbook: docs/troubleshooting.md#chainlost
+
   - alert: PosnetNoAPI
     expr: |
       max by (namespace, name) (posnet_operator_network_condition{type="Ready", reason="NoAPI"}) == 0
@@ -270,7 +319,7 @@ groups:
   - alert: PosnetActionNeeded
     expr: |
       max by (namespace, name, reason) (
-        posnet_operator_network_condition{type="Stalled", reason!~"ChainHalted|DiskFull|DiskNearlyFull|NodeStopped|PeerNotPrivate"}) == 1
+        posnet_operator_network_condition{type="Stalled", reason!~"ChainHalted|ChainLost|DiskFull|DiskNearlyFull|NodesDisagree|NodeStopped|PeerNotPrivate"}) == 1
     for: 5m
     labels:
       severity: warning
