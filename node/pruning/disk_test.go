@@ -8,7 +8,6 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus/testutil"
 
-	"github.com/posnet/posnet/node/pause"
 	"github.com/posnet/posnet/node/telemetry"
 )
 
@@ -26,15 +25,14 @@ func TestTheMetricsShowTheStateAndTheSpaceThatItMayTake(t *testing.T) {
 	}
 	m := &p.Metrics.Storage
 
-	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
-	ended := make(chan error)
-	go func() { ended <- p.RunState(ctx, 1000) }()
-	for testutil.ToFloat64(m.StateRecords) == 0 && pause.For(ctx, time.Millisecond) {
+	// RunState counts first, and then runs until its context ends. A slow machine gets more time.
+	for wait := time.Millisecond; wait < time.Minute && testutil.ToFloat64(m.StateRecords) == 0; wait *= 2 {
+		ctx, cancel := context.WithTimeout(t.Context(), wait)
+		if err := p.RunState(ctx, 1000); err != nil {
+			t.Error(err)
+		}
+		cancel()
 		p.measure()
-	}
-	cancel()
-	if err := <-ended; err != nil {
-		t.Error(err)
 	}
 
 	if got := testutil.ToFloat64(m.StateRecords); got != 1 {
