@@ -235,6 +235,7 @@ func (d *decision) desiredInput(o *observation, c Config, image string, stake po
 		OperatorNamespace: c.Namespace,
 		CurrentDefaults:   o.hasCurrentDefaults(),
 		VolumeSize:        d.volumes.Largest,
+		Begun:             o.begun,
 		Prunes:            o.prunes(),
 		NoEvictions:       len(o.protectedPods()) > 0,
 		ResumeAbove:       d.resume.permits,

@@ -21,6 +21,7 @@ func (r *Reconciler) diagnose(ctx context.Context, o *observation, d *decision, 
 	}
 
 	found := slices.Concat(
+		diagnoseContinuity(o),
 		diagnoseTemplateEdit(o, out.templates),
 		diagnoseRollout(o, out.templates, failingPods, d.rollout.Why),
 		diagnoseNodes(o, d.volumes, d.resume),
@@ -44,7 +45,7 @@ func (r *Reconciler) diagnose(ctx context.Context, o *observation, d *decision, 
 	}
 	found = append(found, unbound...)
 
-	explainsStuckPods := len(unbound) > 0 || hasReason(found, v1alpha1.ReasonChainLost)
+	explainsStuckPods := len(unbound) > 0 || hasReason(found, v1alpha1.ReasonChainLost) || o.check.disagreement != ""
 	if !explainsStuckPods {
 		stuck, err := r.diagnoseStuckPods(ctx, o, out.templates, failingPods)
 		found = append(found, stuck...)
@@ -52,7 +53,10 @@ func (r *Reconciler) diagnose(ctx context.Context, o *observation, d *decision, 
 			return found, err
 		}
 	}
-	return append(found, diagnoseDisks(o, d.volumes)...), nil // last, since it is a prediction
+
+	// The predictions come last.
+	nextStart, err := r.diagnoseNextStart(ctx, o, d)
+	return slices.Concat(found, nextStart, diagnoseDisks(o, d.volumes)), err
 }
 
 // diagnoseRollout reports a template that has failed, or pods that fail on the newest one for the reason why.
@@ -80,6 +84,8 @@ func diagnoseNodes(o *observation, volumes policy.VolumeDecision, resume resumeD
 	for _, v := range o.pods {
 		afterLostVolume, explained := resume.stops[v.ordinal]
 		switch {
+		case v.stoppedAsDouble() && o.check.loss != "":
+			// ChainLost covers it.
 		case explained:
 			found = append(found, afterLostVolume)
 		case v.inState(api.StateStopped):
@@ -90,7 +96,7 @@ func diagnoseNodes(o *observation, volumes policy.VolumeDecision, resume resumeD
 		case v.hasReason(api.ReasonDiskFull):
 			found.add(v1alpha1.ReasonDiskFull, "validator %d has no room on its volume %s and does not vote until it has: %s",
 				v.ordinal, desired.ClaimName(o.net.Name, v.ordinal), o.diskAdvice(volumes))
-		case v.hasReason(api.ReasonListening), v.joinsBySnapshot():
+		case v.hasReason(api.ReasonListening), v.awaitsChain(), v.joinsBySnapshot():
 			// These usually end by themselves. Other diagnoses report them if they last.
 		case v.inState(api.StateRunning) && v.node.Reason != "":
 			found.add(v1alpha1.ReasonNodeTrouble, "validator %d: %s: %s", v.ordinal, v.node.Reason, v.node.Message)
@@ -100,6 +106,9 @@ func diagnoseNodes(o *observation, volumes policy.VolumeDecision, resume resumeD
 }
 
 func (o *observation) repairAdvice(v *podView) string {
+	if o.check.inDoubt {
+		return "keep its volume as it is, since the other pods may not have its data"
+	}
 	if len(o.pods) == 1 && !o.shared() {
 		return "no other pod has its data, see docs/troubleshooting.md#datadamaged"
 	}

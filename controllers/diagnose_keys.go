@@ -22,8 +22,7 @@ func diagnoseLostKeys(o *observation) (found problems) {
 		return nil
 	}
 
-	const remedy = "if you have copies of the volumes, see docs/backup.md#copies-of-volumes; " +
-		"a new chain begins as in docs/troubleshooting.md#chainlost"
+	const remedy = "keep every volume, and see docs/troubleshooting.md#chainlost"
 	answers := len(filter(o.pods, (*podView).reportsAddress))
 	allAnswer := answers == len(o.pods) && answers >= int(*o.set.Spec.Replicas)
 	allLost := len(lost) == len(o.pods)

@@ -81,6 +81,7 @@ func TestADiskThatWillBeFullIsReportedInTime(t *testing.T) {
 	w := newFakeCluster(t, `{}`)
 	r := w.operator()
 	w.untilReady(r)
+	w.runFor(r, 1, time.Second) // the first block is recorded once
 	w.fill(1, 6, 10, 20)
 	w.fill(3, 6, 10, 20)
 	w.must(w.reconcile(r))

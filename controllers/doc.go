@@ -13,6 +13,7 @@
 // steps.go calls the steps, and is the only place where the result of one reaches another. Each required step needs
 // the earlier ones to have succeeded:
 //
+//	recordBegun           record that the chain has had a block; if this fails, the other steps still run
 //	ensureCeremonySecret  create the secret with which pods attest that they belong to this network
 //	ensureTokenSecret     create the API token of a private network
 //	deleteEmptyClaims     delete volume claims without a volume that were created for another spec
@@ -35,8 +36,8 @@
 //	replaceLost           delete the claim and the pod of a validator whose machine is gone, as decided
 //	storeSignerRecords    record where brought keys sign, and which stopped validators may resume
 //
-// While spec.paused is set, only checkAccounts and storeSignerRecords run. report.go maps each step to its label in the
-// metric of failed steps.
+// While spec.paused is set, only recordBegun, checkAccounts and storeSignerRecords run. report.go maps each step to its
+// label in the metric of failed steps.
 //
 // # Problems and errors
 //
@@ -71,6 +72,11 @@
 // identities, so a second ceremony with the same pods would create the same one. A network with spec.join holds no
 // ceremony, and ignores an invitation to another chain.
 //
+// # One chain
+//
+// Validators with brought keys and empty volumes could finalise a second chain on the same genesis. begun.go tells the
+// nodes that the chain has begun, so that they wait. observe_continuity.go finds a lost or forked chain.
+//
 // # Private networks
 //
 // A node remembers that it is private, so a network stays private until spec.private is false. Its pods are guests of
@@ -80,5 +86,5 @@
 // # At rest
 //
 // Reconciling a network that is as declared writes nothing. Its height changes all the time, and is written only
-// together with another change, or every five minutes.
+// together with another change, after a transaction, or every five minutes.
 package controllers

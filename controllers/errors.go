@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"regexp"
 	"slices"
+	"strings"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 
@@ -52,6 +53,12 @@ var missingRight = regexp.MustCompile(
 func lacksRight(err error) bool {
 	var refusal apierrors.APIStatus
 	return errors.As(err, &refusal) && missingRight.MatchString(refusal.Status().Message)
+}
+
+// ownerKindUnknown reports whether the admission plugin OwnerReferencesPermissionEnforcement has refused an object
+// because the CRD is new. The plugin reloads the kinds every 30 s. Only the message shows this cause.
+func ownerKindUnknown(err error) bool {
+	return apierrors.IsForbidden(err) && strings.Contains(err.Error(), "because cannot find RESTMapping")
 }
 
 // blockedError ends the steps of a reconcile with a problem.

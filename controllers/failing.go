@@ -92,8 +92,9 @@ func (r *Reconciler) reportFailedStatusWrite(ctx context.Context, n *v1alpha1.Po
 func (r *Reconciler) lastStatusWith(n *v1alpha1.PoSNetwork, p policy.Problem) *v1alpha1.PoSNetworkStatus {
 	next := n.Status.DeepCopy()
 	next.ObservedGeneration = n.Generation
-	next.Reason = p.Reason
-	for _, c := range policy.ProblemConditions(p) {
+	found := append(lastChainCheck(&n.Status).problems(), p)
+	next.Reason = found[0].Reason
+	for _, c := range policy.ProblemConditions(found...) {
 		setCondition(next, n.Namespace, c, r.Now())
 	}
 	return next
@@ -110,7 +111,7 @@ func (r *Reconciler) writeFailure(
 	defer cancel()
 
 	r.updateConditionMetrics(n, status)
-	if err := r.writeStatus(ctx, n, status); err != nil {
+	if err := r.writeStatus(ctx, n, status, false); err != nil {
 		log.FromContext(ctx).Error(err, "failure not reported in status")
 		r.Events.Eventf(n, nil, corev1.EventTypeWarning, failing.Reason, "Reconcile", "%s", withNamespace(failing.Message, n.Namespace))
 	}

@@ -96,6 +96,9 @@ type fakeCluster struct {
 	adopted  map[string]bool // hashes of all geneses that any node ever started from
 	accounts map[string]bool // addresses of all keys ever stored as treasury
 
+	paidAt  uint64         // the height of the last block with a transaction
+	brought map[int32]disk // the keys in spec.validators.keysSecretRef, by ordinal
+
 	keysChanged bool // no account can pay with its original key
 }
 
@@ -183,6 +186,9 @@ func newFakeCluster(t *testing.T, spec string) *fakeCluster {
 		t.Fatalf("read the spec of the test: %v", err)
 	}
 	w.must(w.api.Create(t.Context(), n))
+	if ref := n.Spec.Validators.KeysSecretRef; ref != nil {
+		w.bringKeys(ref.Name, desired.Replicas(n))
+	}
 	return w
 }
 
@@ -536,6 +542,7 @@ func (w *fakeCluster) Status(ctx context.Context, host, token string) (chainclie
 		return chainclient.Status{}, err
 	}
 	s := chainclient.Status{Height: w.height(), TotalStake: api.Units(v.TotalStake), Idle: !w.stuck && !w.busy, BlockTime: api.TimeOf(w.clock)}
+	s.BlockHash, _ = w.BlockHash(ctx, host, token, s.Height)
 	for _, one := range v.Validators {
 		if one.Online {
 			s.OnlineStake += api.Units(one.Stake)
@@ -553,6 +560,10 @@ func (w *fakeCluster) BlockHash(_ context.Context, host, _ string, height uint64
 		height += 1000
 	}
 	return chain.Sum(fmt.Appendf(nil, "block %d", height)), nil
+}
+
+func (w *fakeCluster) HasTransactions(_ context.Context, _, _ string, after, tip uint64) (bool, error) {
+	return after < w.paidAt && w.paidAt <= tip, nil
 }
 
 // Attest answers as a node does and checks as chainclient does.

@@ -20,3 +20,34 @@ func TestTheHeightIsWrittenAlsoAfterTheClockWasSetBack(t *testing.T) {
 		}
 	}
 }
+
+func TestOnlyTransactionsRefreshTheHeightEarly(t *testing.T) {
+	t.Parallel()
+	w := newFakeCluster(t, `{}`)
+	r := w.operator()
+	w.untilReady(r)
+	w.runFor(r, 2, HeightInterval)
+
+	w.paidAt = w.height() + 1
+	w.runFor(r, 1, r.Config.PollInterval)
+	if got := w.network().Status.Height; got < int64(w.paidAt) {
+		t.Errorf("the height is %d after a payment in block %d", got, w.paidAt)
+	}
+
+	before := w.writes
+	for range time.Hour / r.Config.PollInterval {
+		w.runFor(w.operator(), 1, r.Config.PollInterval)
+	}
+	if got := w.writes - before; got != 12 {
+		t.Errorf("%d writes in an idle hour, want 12", got)
+	}
+
+	before = w.writes
+	for range 60 {
+		w.paidAt = w.height() + 1
+		w.runFor(r, 1, time.Second)
+	}
+	if got, want := w.writes-before, int(time.Minute/busyHeightInterval); got != want {
+		t.Errorf("%d writes in a busy minute, want %d", got, want)
+	}
+}

@@ -80,8 +80,9 @@ func (o *observation) nextHistory(refills []validatorRecord) validatorHistory {
 		history = history.with(record)
 	}
 
-	seesPresent := o.chain != nil && o.chain.host != "" && int64(o.chain.status.Height) >= o.net.Status.Height
-	if !seesPresent {
+	reached := max(o.net.Status.Height, highestBlock(&o.net.Status).Height)
+	seesPresent := o.chain != nil && o.chain.host != "" && int64(o.chain.status.Height) >= reached
+	if !seesPresent || o.check.inDoubt {
 		return history
 	}
 	return filter(history, func(record validatorRecord) bool {

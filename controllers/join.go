@@ -56,7 +56,7 @@ func (o *observation) invitedBlock() desired.TrustedBlock {
 // stillJoins reports whether a node of a network that joins has only a past state of the chain, from which no status or
 // transaction may follow.
 func (o *observation) stillJoins(v *podView) bool {
-	begun := o.invitedBlock().Height > 0 || o.net.Status.Height > 0
+	begun := o.invitedBlock().Height > 0 || o.begun != ""
 	return o.net.Spec.Join != nil && (v.node.State == api.StateCatchingUp || v.node.Height == 0 && begun)
 }
 

@@ -84,7 +84,7 @@ func TestAtRestNothingIsWritten(t *testing.T) {
 	w := newFakeCluster(t, `{faucet: {enabled: true}, service: {annotations: {a: b}}}`)
 	r := w.operator()
 	w.untilReady(r)
-	w.must(w.reconcile(r))
+	w.runFor(r, 1, time.Second) // the first block is recorded once
 	version, writes := w.network().ResourceVersion, w.writes
 	for range 50 {
 		w.clock = w.clock.Add(5 * time.Second) // the height moves by 5

@@ -9,6 +9,7 @@ import (
 
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/controllers/desired"
+	"github.com/posnet/posnet/controllers/internal/continuity"
 	"github.com/posnet/posnet/node/chain"
 )
 
@@ -22,6 +23,10 @@ type memory struct {
 	chainSeen time.Time
 	// dueSince is since when work is due at the chain's height; zero if none is.
 	dueSince time.Time
+	// loss is since when the chain seems lost.
+	loss continuity.Tracker
+	// emptyUpTo is the height up to which the blocks above that in the status are known to be empty.
+	emptyUpTo uint64
 	// missingSince is since when pods are missing; zero if none is.
 	missingSince time.Time
 	// retriggered is when the StatefulSet controller was last asked to create missing pods.

@@ -30,6 +30,11 @@ type observation struct {
 	history   validatorHistory                // the validators that pods run or have run
 	peering   map[int32]*corev1.Service       // the Services of spec.peering, by ordinal
 
+	live            *corev1.ConfigMap // the settings that nodes reload; nil if the network has none
+	begun           string            // the hash of the genesis, once its chain has had a block
+	check           chainCheck        // whether the pods still have that chain
+	newTransactions bool              // a transaction is final above the height in the status
+
 	// volumes are the PersistentVolumes of the claims, by ordinal; nil where the operator cannot read one.
 	volumes map[int32]*corev1.PersistentVolume
 

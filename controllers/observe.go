@@ -21,7 +21,7 @@ import (
 // observe reads everything that decisions need. Objects come from caches, except the genesis, the invitation, Secrets
 // and events. With an error it returns what it has read before.
 func (r *Reconciler) observe(ctx context.Context, n *v1alpha1.PoSNetwork) (*observation, error) {
-	o := &observation{net: n, history: historyInStatus(n)}
+	o := &observation{net: n, history: historyInStatus(n), check: lastChainCheck(&n.Status)}
 	for _, observePart := range []func(context.Context, *observation) error{
 		r.observeStatefulSet,
 		r.observeTemplateEdit,
@@ -34,6 +34,7 @@ func (r *Reconciler) observe(ctx context.Context, n *v1alpha1.PoSNetwork) (*obse
 		r.observePeering,
 		r.observeGenesis,
 		r.queryNodes,
+		r.observeBegun,
 		r.observeDownMachines,
 		r.observeHistory,
 		r.observeInvitation,
@@ -44,6 +45,8 @@ func (r *Reconciler) observe(ctx context.Context, n *v1alpha1.PoSNetwork) (*obse
 		r.queryTreasury,
 		r.queryPeers,
 		r.observeZones,
+		r.observeContinuity,
+		r.observeTransactions,
 		r.observeResume,
 		r.observeScheduledUpgrade,
 	} {

@@ -99,3 +99,25 @@ func (r *Reconciler) queryChain(ctx context.Context, o *observation) error {
 	o.chain = r.recentChain(o.net)
 	return nil
 }
+
+// observeTransactions finds out whether a transaction has become final above the height in the status. A request that
+// fails is repeated by the next reconcile.
+func (r *Reconciler) observeTransactions(ctx context.Context, o *observation) error {
+	status, m := &o.net.Status, r.memoryOf(o.net)
+	justWritten := status.HeightTime != nil && r.Now().Sub(status.HeightTime.Time) < busyHeightInterval
+	if o.chain == nil || o.chain.host == "" || justWritten {
+		return nil
+	}
+
+	tip := o.chain.status.Height
+	if m.emptyUpTo > tip {
+		m.emptyUpTo = 0 // the height has fallen
+	}
+	after := max(uint64(status.Height), m.emptyUpTo)
+	found, err := r.Nodes.HasTransactions(ctx, o.chain.host, o.tokenFor(o.chain.host), after, tip)
+	if answered(err) && !found {
+		m.emptyUpTo = tip
+	}
+	o.newTransactions = found
+	return nil
+}

@@ -100,8 +100,11 @@ func (v *podView) reportsAddress() bool {
 
 // participates reports whether the node runs and votes, by its own report.
 func (v *podView) participates() bool {
-	return v.inState(api.StateRunning) && !v.hasReason(api.ReasonListening, api.ReasonDiskFull)
+	return v.inState(api.StateRunning) && !v.hasReason(api.ReasonListening, api.ReasonDiskFull) && !v.awaitsChain()
 }
+
+// awaitsChain reports whether the node has no block of a chain that has begun, and waits for a peer with one.
+func (v *podView) awaitsChain() bool { return v.hasReason(api.ReasonAwaitingChain) }
 
 func (v *podView) voting() bool { return v.ready() && v.participates() }
 
@@ -156,6 +159,8 @@ func (v *podView) message() string {
 		return t
 	}
 	switch v.node.Reason {
+	case api.ReasonAwaitingChain:
+		return "it has no blocks, and waits for a peer that has the chain"
 	case api.ReasonHistoryMissing:
 		return "it needs blocks that the other nodes have removed"
 	case api.ReasonJoiningBySnapshot:

@@ -194,6 +194,7 @@ func (s *simulation) Node(ctx context.Context, host string) (chainclient.Node, e
 func (s *simulation) Status(ctx context.Context, host, token string) (chainclient.Status, error) {
 	status, err := s.fakeCluster.Status(ctx, host, token)
 	status.Height = s.chainHeight()
+	status.BlockHash, _ = s.BlockHash(ctx, host, token, status.Height)
 	status.Idle = 3*status.OnlineStake > 2*status.TotalStake
 	if !status.Idle {
 		status.BlockTime = api.TimeOf(s.blockTime)

@@ -40,10 +40,12 @@ const FieldOwner = "posnet-operator"
 // +kubebuilder:rbac:groups="",resources=events,verbs=list
 // +kubebuilder:rbac:groups=events.k8s.io,resources=events,verbs=create;patch
 //
-// An operator that is limited to namespaces has no rights to machines and volumes, and works without them.
+// An operator that is limited to namespaces has no rights to machines, volumes and classes, and works without them.
 //
 // +kubebuilder:rbac:groups="",resources=nodes,verbs=get;list
 // +kubebuilder:rbac:groups="",resources=persistentvolumes,verbs=get;patch
+// +kubebuilder:rbac:groups=scheduling.k8s.io,resources=priorityclasses,verbs=get
+// +kubebuilder:rbac:groups=node.k8s.io,resources=runtimeclasses,verbs=get
 //
 // The Lease with which operators elect their leader, and its events, are in the operator's own namespace only.
 //
@@ -57,6 +59,7 @@ type Nodes interface {
 	Validators(ctx context.Context, host, token string) (chainclient.Validators, error)
 	Peers(ctx context.Context, host, token string) (chainclient.Peers, error)
 	BlockHash(ctx context.Context, host, token string, height uint64) (chain.Hash, error)
+	HasTransactions(ctx context.Context, host, token string, after, tip uint64) (bool, error)
 	Attest(ctx context.Context, host string, secret []byte, networkUID string, ordinal int32) (chain.Identity, error)
 	Genesis(ctx context.Context, host, token string, want chain.Hash) (*chain.Genesis, error)
 	Params(ctx context.Context, host, token string) (*chain.Params, error)
@@ -79,9 +82,6 @@ type Config struct {
 	// ClusterAssignsUID leaves the user ids of pods to the cluster, as OpenShift requires.
 	ClusterAssignsUID bool
 }
-
-// HeightInterval is how often status is written when only the height has changed.
-const HeightInterval = 5 * time.Minute
 
 // reconcileTimeout ends a reconcile that hangs, such as in a read from a cache that cannot be filled, and so frees its
 // worker. It leaves time to ask 200 nodes that do not answer.
@@ -149,7 +149,7 @@ func (r *Reconciler) reconcileNetwork(ctx context.Context, n *v1alpha1.PoSNetwor
 
 	status := r.nextStatus(o, d, out, report.problems)
 	r.updateMetrics(o, status)
-	if err := r.writeStatus(ctx, n, status); err != nil {
+	if err := r.writeStatus(ctx, n, status, o.newTransactions); err != nil {
 		r.reportFailedStatusWrite(ctx, n, err, started)
 		return retryAfter(err)
 	}

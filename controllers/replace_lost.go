@@ -67,6 +67,8 @@ func (o *observation) decideLost(now time.Time) (d lostDecision) {
 func (o *observation) whyNotReplace(v *podView, now time.Time) string {
 	due := v.lostSince.Add(o.net.Spec.Validators.ReplaceLostAfter.Duration)
 	switch {
+	case o.check.inDoubt:
+		return "its volume may hold the only true ledger"
 	case o.net.Spec.Validators.KeysSecretRef != nil:
 		return "it never replaces a validator with keysSecretRef, so make sure that the machine is off, and reset the pod"
 	case now.Before(due):

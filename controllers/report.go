@@ -28,6 +28,7 @@ var (
 	stepObserve              = step{"observe", readOnly}
 	stepDiagnoseAdmission    = step{"observe", readOnly}
 	stepDecide               = step{"decide", readOnly}
+	stepRecordBegun          = step{"history", maintenance}
 	stepEnsureCeremonySecret = step{"secrets", requiredWrite}
 	stepEnsureTokenSecret    = step{"secrets", requiredWrite}
 	stepDeleteEmptyClaims    = step{"claims", requiredWrite}
@@ -75,6 +76,12 @@ func (report *stepReport) record(s step, found problems, err error) {
 		blocked, _ := errors.AsType[*blockedError](err)
 		report.problems = append(report.problems, blocked.Problem)
 		report.stopped = true
+
+	case ownerKindUnknown(err):
+		waiting := problem(v1alpha1.ReasonCreating, "the API server's admission does not know the kind PoSNetwork yet")
+		waiting.Transient = true
+		report.problems = append(report.problems, waiting)
+		report.stopped = s.kind != maintenance
 
 	case class == classRefused:
 		report.problems = append(report.problems, refusedRequest(err))

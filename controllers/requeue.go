@@ -31,6 +31,9 @@ func (r *Reconciler) requeueAfter(o *observation, replicas int32, status *v1alph
 	case turnedWithin(v1alpha1.ConditionReady, metav1.ConditionFalse, 10*time.Minute):
 		delay = min(delay, 2*time.Second)
 	}
+	if turnedWithin(v1alpha1.ConditionGenesisReady, metav1.ConditionTrue, time.Minute) {
+		delay = min(delay, time.Second) // nothing prevents a second chain until the first block is seen
+	}
 	if o.net.Spec.Join != nil {
 		delay = min(delay, invitationInterval)
 	}

@@ -106,7 +106,8 @@ func (o *observation) decideResume(now time.Time) resumeDecision {
 		}
 		d.records[v.ordinal] = record
 
-		if above := record.Permission.Above; above != 0 && above == stored[v.ordinal].Permission.Above {
+		above := record.Permission.Above
+		if above != 0 && above == stored[v.ordinal].Permission.Above && !o.check.inDoubt {
 			d.permits[v.ordinal] = above
 		}
 		if v.stoppedAsDouble() && !o.net.Spec.Paused {
@@ -129,7 +130,7 @@ func (o *observation) nextSignerRecord(v *podView, last signerRecord, now time.T
 	}
 
 	here := signerRecord{Claim: claim.UID, Pod: v.pod.UID, Machine: v.pod.Spec.NodeName}
-	mayPermit := v.stoppedAsDouble() && v.resumeHeight != 0 && !o.net.Spec.Paused
+	mayPermit := v.stoppedAsDouble() && v.resumeHeight != 0 && !o.net.Spec.Paused && !o.check.inDoubt
 	permission := resumePermission{
 		Above:   max(v.resumeHeight+resumeMargin, last.Permission.Above+1), // the node has to see a change
 		Process: v.process(),

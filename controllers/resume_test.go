@@ -14,7 +14,22 @@ import (
 	"github.com/posnet/posnet/controllers/chainclient"
 	"github.com/posnet/posnet/controllers/desired"
 	"github.com/posnet/posnet/node/httpapi/api"
+	"github.com/posnet/posnet/node/keys"
 )
+
+// bringKeys creates the Secret from which each new volume gets its keys.
+func (w *fakeCluster) bringKeys(name string, replicas int32) {
+	secret := &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Name: name, Namespace: testNamespace}, Data: map[string][]byte{}}
+	w.brought = map[int32]disk{}
+	for ordinal := range replicas {
+		d := w.newDisk()
+		w.brought[ordinal] = *d
+		for role, key := range map[string]keys.PrivateKey{"account": d.account, "consensus": d.consensus, "vrf": d.vrf, "node": d.peer} {
+			secret.Data[fmt.Sprintf("%d.%s.pem", ordinal, role)] = keys.MarshalPrivatePEM(key)
+		}
+	}
+	w.must(w.api.Create(w.t.Context(), secret))
+}
 
 // broughtKeys is a cluster with keysSecretRef, in which validator 2 can stop with DoubleIdentity.
 type broughtKeys struct {
@@ -48,7 +63,7 @@ func (w *broughtKeys) Node(ctx context.Context, host string) (chainclient.Node, 
 // loseVolume resets the pod, whose successor runs on another machine. If confirmed, the kubelet has ended the old one.
 func (w *broughtKeys) loseVolume(confirmed bool) {
 	claim, pod := w.claimAt(2), &w.pods()[2]
-	keys := w.disks[claim.Name]
+	kept := w.disks[claim.Name]
 	w.must(w.api.Delete(w.t.Context(), claim))
 	w.must(w.api.Delete(w.t.Context(), pod))
 
@@ -60,7 +75,7 @@ func (w *broughtKeys) loseVolume(confirmed bool) {
 	w.r.PodDeleted(pod)
 
 	w.kubernetes()
-	w.disks[claim.Name] = keys
+	w.disks[claim.Name] = kept
 	w.stopped = true
 	pod = &w.pods()[2]
 	pod.Spec.NodeName = "machine-9"

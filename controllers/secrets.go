@@ -9,6 +9,7 @@ import (
 
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/controllers/desired"
+	"github.com/posnet/posnet/controllers/policy"
 )
 
 // ceremonyBytes is the length of the ceremony secret.
@@ -57,11 +58,15 @@ func (r *Reconciler) ensureCeremonySecret(ctx context.Context, n *v1alpha1.PoSNe
 
 	value, valid := decodeCeremonySecret(stored)
 	if !valid {
-		return ceremonySecret{}, blocked(v1alpha1.ReasonCeremonySecretInvalid,
-			"Secret %s does not hold %d random bytes as base64 under %q: delete it, and the operator creates a new one",
-			name, ceremonyBytes, desired.CeremonyKey)
+		return ceremonySecret{}, &blockedError{invalidCeremonySecret(name)}
 	}
 	return ceremonySecret{object: stored, value: value}, nil
+}
+
+func invalidCeremonySecret(name string) policy.Problem {
+	return problem(v1alpha1.ReasonCeremonySecretInvalid,
+		"Secret %s does not hold %d random bytes as base64 under %q: delete it, and the operator creates a new one",
+		name, ceremonyBytes, desired.CeremonyKey)
 }
 
 func decodeCeremonySecret(stored *corev1.Secret) (value []byte, valid bool) {

@@ -46,7 +46,7 @@ type payments struct {
 // withdrawing lost stake, then for the fees of new validators, then for the other bonds, and with what is left for the
 // fees of voters.
 func (r *Reconciler) planPayments(ctx context.Context, o *observation, plan stakePlan) (payments, problems) {
-	if plan.account == nil || o.treasuryKey == nil || o.chain.halted {
+	if plan.account == nil || o.treasuryKey == nil || o.chain.halted || o.check.inDoubt {
 		return payments{}, nil
 	}
 	if o.account.NeedsOtherKeys {

@@ -20,9 +20,13 @@ import (
 	"github.com/posnet/posnet/node/chain"
 )
 
-// writeStatus writes the next status if it has changed, and then emits the events for its conditions.
-func (r *Reconciler) writeStatus(ctx context.Context, n *v1alpha1.PoSNetwork, next *v1alpha1.PoSNetworkStatus) error {
-	if !r.statusChanged(&n.Status, next) {
+// writeStatus writes the next status if it has changed, and then emits the events for its conditions. With
+// newTransactions, a new height is enough of a change.
+func (r *Reconciler) writeStatus(
+	ctx context.Context, n *v1alpha1.PoSNetwork, next *v1alpha1.PoSNetworkStatus, newTransactions bool,
+) error {
+	heightDue := newTransactions && next.Height != n.Status.Height
+	if !heightDue && !r.statusChanged(&n.Status, next) {
 		return nil
 	}
 
@@ -41,11 +45,12 @@ func (r *Reconciler) writeStatus(ctx context.Context, n *v1alpha1.PoSNetwork, ne
 	return nil
 }
 
-// statusChanged reports whether next is worth a write. The height changes all the time, so a new height alone counts
+// statusChanged reports whether next is worth a write. The height changes all the time, so a greater one alone counts
 // only every HeightInterval. Of the protocol, only a higher version counts: a newer operator may describe it otherwise.
 func (r *Reconciler) statusChanged(old, next *v1alpha1.PoSNetworkStatus) bool {
 	frozen := next.DeepCopy()
 	frozen.Height, frozen.HeightTime, frozen.Protocol = old.Height, old.HeightTime, old.Protocol
+	frozen.HighestBlock = old.HighestBlock
 	if !equality.Semantic.DeepEqual(old, frozen) {
 		return true
 	}
@@ -55,7 +60,7 @@ func (r *Reconciler) statusChanged(old, next *v1alpha1.PoSNetworkStatus) bool {
 	if next.Height == old.Height {
 		return false
 	}
-	if old.HeightTime == nil {
+	if old.HeightTime == nil || next.Height < old.Height {
 		return true
 	}
 
@@ -84,7 +89,10 @@ func (r *Reconciler) nextStatus(o *observation, d *decision, out outcome, found 
 	next.Replicas = cmp.Or(d.scale.Replicas, next.Replicas)
 	next.Selector = desired.Selector(n.Name)
 	fillValidators(o, d, next)
-	fillChain(o, d, next, now)
+	fillChain(o, d, next)
+	if !d.stopped {
+		fillHeight(o, next, now)
+	}
 	next.Protocol = cmp.Or(protocolStatus(o.withGenesis(), d.upgrade.waits), next.Protocol)
 
 	facts := conditionFacts(o, d, out, found)
@@ -104,7 +112,7 @@ func setCondition(status *v1alpha1.PoSNetworkStatus, namespace string, c metav1.
 	apimeta.SetStatusCondition(&status.Conditions, c)
 }
 
-func fillChain(o *observation, d *decision, next *v1alpha1.PoSNetworkStatus, now time.Time) {
+func fillChain(o *observation, d *decision, next *v1alpha1.PoSNetworkStatus) {
 	if o.chain == nil || d.stopped {
 		// The total stake stays; no stake is known to be online.
 		if next.TotalStake != "" {
@@ -119,9 +127,6 @@ func fillChain(o *observation, d *decision, next *v1alpha1.PoSNetworkStatus, now
 	next.TotalStake, next.OnlineStake = pos(total), pos(online)
 	next.Owners = o.chain.ownerStatus()
 	next.OnlineShare = fmt.Sprintf("%d%%", percent(online, total, 1))
-	if h := int64(o.chain.status.Height); h >= next.Height {
-		next.Height, next.HeightTime = h, new(metav1.NewTime(now.Truncate(time.Second)))
-	}
 }
 
 func fillValidators(o *observation, d *decision, next *v1alpha1.PoSNetworkStatus) {

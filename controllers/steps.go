@@ -50,6 +50,15 @@ func (r *Reconciler) act(ctx context.Context, o *observation, d *decision, repor
 	if report.stopped {
 		return o, out
 	}
+
+	annotated, annotationErr := r.recordBegun(ctx, o.genesis, o.begun)
+	o = o.afterGenesis(annotated)
+	settingErr := r.patchBegunSetting(ctx, o)
+	report.record(stepRecordBegun, nil, cmp.Or(annotationErr, settingErr))
+	if report.stopped {
+		return o, out
+	}
+
 	if o.net.Spec.Paused {
 		found, err := r.checkAccounts(ctx, o, d.genesis, nil)
 		report.record(stepCheckAccounts, found, err)

@@ -36,6 +36,11 @@ func (r *Reconciler) chooseTemplate(
 	switch {
 	case specInvalid:
 		keepTemplate(want, o.set)
+	case desired.OfOtherNamespace(o.net, &o.set.Spec.Template.Spec):
+		// The StatefulSet was restored from a backup. With any of its templates, nodes would seek their peers there.
+		want.Annotations[desired.DeclaredRevisionsAnnotation] = "{}"
+		want.Annotations[desired.TemplatesAnnotation] = "{}"
+		return desired.Templates{}, nil
 	case t.Failed != nil && o.hasOnlyPodsThat(t.Failed, (*podView).voting):
 		recovered := t.Failed
 		t.Failed = nil

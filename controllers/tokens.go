@@ -17,8 +17,8 @@ type apiToken struct {
 	version string // of its Secret
 }
 
-// observeTokens reads the token of each pod from the Secret that the pod mounts: during a rollout, they may differ. If a
-// Secret is missing, the pods' events report that.
+// observeTokens reads the token of each pod from the Secret that the pod mounts: during a rollout, they may differ.
+// diagnoseNextStart reports a Secret that is missing or invalid.
 func (r *Reconciler) observeTokens(ctx context.Context, o *observation) error {
 	bySecret := map[string]apiToken{"": {}}
 	for _, v := range o.pods {

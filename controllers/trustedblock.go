@@ -31,6 +31,14 @@ const (
 func (r *Reconciler) chooseTrustedBlock(
 	ctx context.Context, o *observation, genesisHash string, replicas int32,
 ) (desired.TrustedBlock, problems) {
+	if o.check.inDoubt {
+		r.memoryOf(o.net).trusted = desired.TrustedBlock{}
+		if o.check.highest > 0 {
+			return desired.TrustedBlock{}, nil // a node that joins by snapshot discards its blocks
+		}
+		return o.invitedBlock(), nil // empty pods need it to fetch the chain from other owners
+	}
+
 	block, found := r.witnessedBlock(ctx, o, genesisHash, replicas)
 	if invited := o.invitedBlock(); invited.Height > block.Height {
 		return invited, found
@@ -63,9 +71,7 @@ func (r *Reconciler) witnessedBlock(
 
 	switch hash, ok, disagree := policy.Agreed(facts); {
 	case disagree:
-		found.add(v1alpha1.ReasonNodesDisagree,
-			"nodes have different blocks at the same height, so that none can be trusted and no node can join by snapshot; "+
-				"see docs/troubleshooting.md#nodesdisagree")
+		// No block is offered. observeContinuity reports it in the next reconcile.
 	case ok:
 		block = desired.TrustedBlock{Height: height, Hash: hash}
 	default:
@@ -163,7 +169,7 @@ func (o *observation) witnesses(genesisHash string) (facts policy.WitnessFacts) 
 func diagnoseJoins(
 	o *observation, offered desired.TrustedBlock, joiningSince map[int32]time.Time, now time.Time,
 ) (found problems) {
-	if o.net.Spec.Paused {
+	if o.net.Spec.Paused || o.check.inDoubt {
 		return nil
 	}
 	invited := o.net.Spec.Join != nil && offered == o.invitedBlock()

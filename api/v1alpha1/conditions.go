@@ -99,6 +99,7 @@ const (
 	ReasonDataDamaged           = "DataDamaged"
 	ReasonNodesDisagree         = "NodesDisagree"
 	ReasonKeysAtRisk            = "KeysAtRisk"
+	ReasonStartAtRisk           = "StartAtRisk"
 	ReasonValidatorLost         = "ValidatorLost"
 	ReasonValidatorExcluded     = "ValidatorExcluded"
 	ReasonChainLost             = "ChainLost"

@@ -15,6 +15,8 @@ import (
 // +kubebuilder:printcolumn:name="Online Stake",type=string,JSONPath=`.status.onlineShare`,description="Share of stake whose validators are online"
 // +kubebuilder:printcolumn:name="Height",type=integer,JSONPath=`.status.height`,description="Height of the chain when status was last written"
 // +kubebuilder:printcolumn:name="Reason",type=string,JSONPath=`.status.reason`,description="What needs attention or is in progress: a heading of docs/troubleshooting.md"
+// +kubebuilder:printcolumn:name="FaultTolerant",type=string,JSONPath=`.status.conditions[?(@.type=="FaultTolerant")].status`,description="Whether the chain would survive one more failure"
+// +kubebuilder:printcolumn:name="Height Age",type=date,JSONPath=`.status.heightTime`,description="When the height was read: empty blocks are counted only every five minutes"
 // +kubebuilder:printcolumn:name="Chain",type=string,priority=1,JSONPath=`.status.chainID`,description="Name of the chain"
 // +kubebuilder:printcolumn:name="Age",type=date,JSONPath=`.metadata.creationTimestamp`
 // +kubebuilder:validation:XValidation:rule="size(self.metadata.name) <= 40",message="the name of a PoSNetwork has at most 40 characters: the names of its pods and services are made from it and may not exceed 63"
@@ -55,8 +57,8 @@ type PoSNetworkSpec struct {
 	// +kubebuilder:default={}
 	Image ImageSpec `json:"image,omitempty"`
 
-	// chainID is the name of the chain: 1 to 63 lower-case letters, digits, dots and dashes. Default: "<name>.<namespace>" of the
-	// PoSNetwork. Immutable.
+	// chainID is the name of the chain: 1 to 63 lower-case letters, digits, dots and dashes. Default: that of the stored
+	// genesis, or "<name>.<namespace>" of the PoSNetwork for a new chain. Immutable.
 	// +kubebuilder:validation:MinLength=1
 	// +kubebuilder:validation:MaxLength=63
 	// +kubebuilder:validation:Pattern=`^[a-z0-9]([a-z0-9.-]{0,61}[a-z0-9])?$`
@@ -164,8 +166,8 @@ type PoSNetworkSpec struct {
 	// stopped deletes all pods and keeps their data, for example overnight. When you unset it, the pods start and the chain resumes.
 	Stopped bool `json:"stopped,omitempty"`
 
-	// paused suspends reconciliation, for manual repairs. The chain continues. The operator only updates the status and,
-	// with validators.keysSecretRef, the annotation of the genesis ConfigMap that records where each validator votes.
+	// paused suspends reconciliation, for manual repairs. The chain continues. The operator only updates the status, and
+	// records that the chain has begun and, with validators.keysSecretRef, where each validator votes.
 	Paused bool `json:"paused,omitempty"`
 
 	// metadata is added to every object of the network, such as pods and volume claims. Changing it restarts nothing.

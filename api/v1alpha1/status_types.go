@@ -55,11 +55,16 @@ type PoSNetworkStatus struct {
 	// onlineShare is onlineStake as a percentage of totalStake, rounded down.
 	OnlineShare string `json:"onlineShare,omitempty"`
 
-	// height of the chain. It is refreshed every 5 minutes, and whenever another status field changes.
+	// height of the chain. With the default poll interval, it is refreshed within 30 seconds of a transaction. While blocks
+	// are empty, it is refreshed every 5 minutes, and whenever another status field changes. It falls if the chain is lost.
 	Height int64 `json:"height,omitempty"`
 
 	// heightTime is when height was read.
 	HeightTime *metav1.Time `json:"heightTime,omitempty"`
+
+	// highestBlock is the highest final block that the operator has recorded. It is refreshed with height, but never falls.
+	// If the pods lose it, the network reports ChainLost.
+	HighestBlock *BlockStatus `json:"highestBlock,omitempty"`
 
 	// protocol is the version of the chain's rules, and whether a newer one is available. It is refreshed with height.
 	Protocol *ProtocolStatus `json:"protocol,omitempty"`
@@ -72,6 +77,18 @@ type PoSNetworkStatus struct {
 	// owners of the chain's validators, if any node has an owner's name.
 	// +listType=atomic
 	Owners []OwnerStatus `json:"owners,omitempty"`
+}
+
+// BlockStatus identifies a final block.
+type BlockStatus struct {
+	// height of the block.
+	Height int64 `json:"height"`
+
+	// hash of the block, if it is known.
+	Hash string `json:"hash,omitempty"`
+
+	// replaced means that the pods have another block at this height.
+	Replaced bool `json:"replaced,omitempty"`
 }
 
 // ProgressStatus is when a wait last made progress. It lets the deadline survive a restart of the operator.

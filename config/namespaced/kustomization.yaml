@@ -42,7 +42,7 @@ patches:
             - name: POSNET_OPERATOR_WATCH_NAMESPACES
               valueFrom: {fieldRef: {fieldPath: metadata.namespace}}
 # One Role instead of the ClusterRole and the Role: it gets what the latter has, for the election of a leader.
-# It loses the rules for nodes and persistentvolumes, which the admin of a namespace cannot grant.
+# It loses the rules for nodes, persistentvolumes and classes, which the admin of a namespace cannot grant.
 - patch: |
     apiVersion: rbac.authorization.k8s.io/v1
     kind: Role
@@ -57,6 +57,10 @@ patches:
   options: {allowKindChange: true}
   patch: |
     - {op: replace, path: /kind, value: Role}
+    - {op: test, path: /rules/16/resources, value: [priorityclasses]}
+    - {op: remove, path: /rules/16}
+    - {op: test, path: /rules/11/resources, value: [runtimeclasses]}
+    - {op: remove, path: /rules/11}
     - {op: test, path: /rules/3/resources, value: [persistentvolumes]}
     - {op: remove, path: /rules/3}
     - {op: test, path: /rules/2/resources, value: [nodes]}

@@ -41,6 +41,7 @@ func TestEveryRequestAboutTheChainHasTheToken(t *testing.T) {
 	_, _ = c.Validators(ctx, host, token)
 	_, _ = c.Peers(ctx, host, token)
 	_, _ = c.BlockHash(ctx, host, token, 1)
+	_, _ = c.HasTransactions(ctx, host, token, 0, 1)
 	_, _ = c.Genesis(ctx, host, token, chain.Hash{1})
 	_, _ = c.Params(ctx, host, token)
 	_, _ = c.Account(ctx, host, token, chain.Address{1})

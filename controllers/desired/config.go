@@ -101,9 +101,17 @@ func nodeSettings(in Input) map[string]any {
 // its name: a restarted pod finds the configuration that it was created with, also after an upgrade of the operator.
 func pinnedConfig(in Input) *corev1.ConfigMap {
 	config := nodeConfig(in, nodeSettings(in))
-	config.Name += "-" + chain.Sum([]byte(config.Data[configFile])).String()[:8]
+	config.Name += "-" + configHash([]byte(config.Data[configFile]))
 	config.Immutable = new(true)
 	return config
+}
+
+func configHash(file []byte) string { return chain.Sum(file).String()[:8] }
+
+// PinnedConfigChanged reports whether a ConfigMap has the name of a pinned configuration, but other content.
+func PinnedConfigChanged(network, name string, files map[string][]byte) bool {
+	hash, pinned := strings.CutPrefix(name, ConfigName(network)+"-")
+	return pinned && hash != configHash(files[configFile])
 }
 
 // FirstConfig is the ConfigMap that pods of version 0.1.0 read at startup. Others read the log level from [LiveConfig].
@@ -182,6 +190,8 @@ const (
 	ArchivesKey = "archives"
 	// TrustedBlockKey is a final block for nodes that join by snapshot. Omitted while none does, unless an invitation has one.
 	TrustedBlockKey = "trusted-block"
+	// ChainBegunKey keeps nodes on empty volumes from signing a second block 1. Omitted before the first block.
+	ChainBegunKey = "chain-begun"
 	// RegisterKey has nodes register their validators by themselves. Omitted where the operator stakes to none.
 	RegisterKey = "register"
 	// UpgradeKey is a version of the protocol and the height from which nodes want it. Omitted where none is to come.
@@ -226,7 +236,20 @@ func LiveConfig(in Input) *corev1.ConfigMap {
 	if len(in.PodIDs) > 0 {
 		meta.Annotations[PodIDsAnnotation] = encode(json.Marshal, in.PodIDs)
 	}
-	return configMap(meta, data)
+	live := configMap(meta, data)
+	SetBegun(live, in.Begun)
+	return live
+}
+
+// SetBegun writes [Input].Begun into the live ConfigMap.
+func SetBegun(live *corev1.ConfigMap, genesisHash string) {
+	if genesisHash == "" {
+		delete(live.Annotations, BegunAnnotation)
+		delete(live.Data, ChainBegunKey)
+		return
+	}
+	metav1.SetMetaDataAnnotation(&live.ObjectMeta, BegunAnnotation, genesisHash)
+	live.Data = merged(live.Data, map[string]string{ChainBegunKey: "true"})
 }
 
 func heightsByOrdinal(heights map[int32]uint64) string {

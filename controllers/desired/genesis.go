@@ -13,7 +13,7 @@ import (
 	"github.com/posnet/posnet/node/chain"
 )
 
-// ChainID is the declared one, else "<name>.<namespace>", shortened if it is too long.
+// ChainID is that of a new chain: the declared one, else "<name>.<namespace>", shortened if it is too long.
 func ChainID(n *v1alpha1.PoSNetwork) string {
 	if n.Spec.ChainID != "" {
 		return n.Spec.ChainID
@@ -190,8 +190,8 @@ func sameBalances(n *v1alpha1.PoSNetwork, g *chain.Genesis) (bool, error) {
 // GenesisDifference describes how a genesis differs from the spec; "" if it does not. It ignores keys, which are not in the spec, and what
 // the spec leaves to the accounts and the version of the protocol.
 func GenesisDifference(n *v1alpha1.PoSNetwork, g *chain.Genesis) (string, error) {
-	if g.ChainID != ChainID(n) {
-		return fmt.Sprintf("chainID is %q in the genesis and %q in the spec", g.ChainID, ChainID(n)), nil
+	if n.Spec.ChainID != "" && g.ChainID != n.Spec.ChainID { // the default follows the namespace, which a restore may change
+		return fmt.Sprintf("chainID is %q in the genesis and %q in the spec", g.ChainID, n.Spec.ChainID), nil
 	}
 	s, version := &n.Spec.Params, g.Params.Version()
 	if s.Staking != nil && version < 2 {

@@ -43,6 +43,8 @@ type Input struct {
 	VolumeSize int64
 	// Prunes: nodes remove old blocks although the spec does not set how many they keep.
 	Prunes bool
+	// Begun is the hash of the genesis once its chain has had a block, and empty before.
+	Begun string
 	// Register: nodes register their validators by themselves, since the operator stakes to them.
 	Register bool
 	// Upgrade is what nodes read of the next version of the protocol, VERSION@HEIGHT; empty: none.

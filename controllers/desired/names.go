@@ -25,6 +25,9 @@ const (
 	// PrunesAnnotation on the genesis ConfigMap marks a network whose nodes remove old blocks by default. Networks made by older
 	// versions do not have it. It is stored with the genesis, so that it outlives the PoSNetwork together with the data.
 	PrunesAnnotation = v1alpha1.Group + "/prunes"
+	// BegunAnnotation on the genesis ConfigMap is "true" once the chain has had a block. On the live ConfigMap, which can
+	// outlive a genesis, it is the hash of that genesis.
+	BegunAnnotation = v1alpha1.Group + "/begun"
 	// InitialProtocolAnnotation on the genesis ConfigMap is "3" if the chain begins with that version of the protocol,
 	// which a genesis cannot express.
 	InitialProtocolAnnotation = v1alpha1.Group + "/initial-protocol"

@@ -125,9 +125,10 @@ func nodeContainer(in Input) corev1.Container {
 const broughtKeysVolume = "brought-keys"
 
 // HasBroughtKeys reports whether pods of this spec get their keys from spec.validators.keysSecretRef.
-func HasBroughtKeys(pod *corev1.PodSpec) bool {
-	return slices.ContainsFunc(pod.Volumes, func(v corev1.Volume) bool { return v.Name == broughtKeysVolume })
-}
+func HasBroughtKeys(pod *corev1.PodSpec) bool { return KeysSecretOf(pod) != "" }
+
+// KeysSecretOf returns the name of the Secret from which pods of this spec get their keys, or "".
+func KeysSecretOf(pod *corev1.PodSpec) string { return secretOfVolume(pod, broughtKeysVolume) }
 
 // keyContainers give a validator its own keys and no others. All pods of a StatefulSet mount the same Secret, so the first
 // container picks the files of its ordinal and the second installs them; the node container does not mount the Secret. The files
@@ -142,6 +143,14 @@ func keyContainers(in Input) []corev1.Container {
 	return []corev1.Container{pick, install}
 }
 
+const peerServiceEnv = "POSNET_PEER_SERVICE"
+
+// OfOtherNamespace reports whether pods of this spec were made for a network of the same name in another namespace.
+func OfOtherNamespace(n *v1alpha1.PoSNetwork, pod *corev1.PodSpec) bool {
+	domain, generated := strings.CutPrefix(nodeVariable(pod, peerServiceEnv), BootstrapServiceName(n.Name)+".")
+	return generated && !strings.HasPrefix(domain, n.Namespace+".")
+}
+
 // nodeEnv is what the operator itself sets in the environment of the node.
 func nodeEnv(in Input) []corev1.EnvVar {
 	n := in.Network
@@ -149,7 +158,7 @@ func nodeEnv(in Input) []corev1.EnvVar {
 		podNameEnv(),
 		{Name: networkUIDEnv, Value: string(n.UID)},
 		fieldEnv("POD_IP", "status.podIP"),
-		{Name: "POSNET_PEER_SERVICE", Value: serviceAddress(BootstrapServiceName(n.Name), n.Namespace, in.ClusterDomain)},
+		{Name: peerServiceEnv, Value: serviceAddress(BootstrapServiceName(n.Name), n.Namespace, in.ClusterDomain)},
 		{Name: "POSNET_LIVE_DIR", Value: liveDir},
 		// For nodes of versions without live settings, as of their start.
 		{Name: "POSNET_LOG_LEVEL", ValueFrom: &corev1.EnvVarSource{ConfigMapKeyRef: &corev1.ConfigMapKeySelector{

@@ -62,9 +62,11 @@ func tokenSecret(in Input) string {
 }
 
 // TokenSecretOf returns the name of the Secret from which pods of this spec read their tokens, or "".
-func TokenSecretOf(pod *corev1.PodSpec) string {
+func TokenSecretOf(pod *corev1.PodSpec) string { return secretOfVolume(pod, tokenVolume) }
+
+func secretOfVolume(pod *corev1.PodSpec, volume string) string {
 	for _, v := range pod.Volumes {
-		if v.Name == tokenVolume && v.Secret != nil {
+		if v.Name == volume && v.Secret != nil {
 			return v.Secret.SecretName
 		}
 	}

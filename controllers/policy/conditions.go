@@ -89,7 +89,7 @@ func Conditions(f Facts) []metav1.Condition {
 		f.Chain = nil // what is left of the last answers
 	}
 	available, progressing := available(f), progressing(f)
-	if available.Reason == v1alpha1.ReasonChainHalted {
+	if available.Reason == v1alpha1.ReasonChainHalted && !f.chainBroken() {
 		// Last, since the other problems are likely the cause.
 		f.Problems = append(slices.Clip(f.Problems), Problem{Reason: available.Reason, Message: available.Message})
 	}
@@ -151,6 +151,8 @@ func ready(f Facts, available, progressing, degraded metav1.Condition) metav1.Co
 	switch {
 	case f.Stopped:
 		return available
+	case f.chainBroken():
+		return because(v1alpha1.ReasonDegraded, degraded)
 	case available.Status == metav1.ConditionTrue && slices.ContainsFunc(f.Pods, func(p Pod) bool { return p.Ready }):
 		return condition(true, v1alpha1.ReasonReady, "a transfer sent now becomes final")
 	case available.Status == metav1.ConditionTrue:
@@ -324,10 +326,25 @@ func (f Facts) waitingReason() string {
 	return v1alpha1.ReasonCollecting
 }
 
+// chainBroken reports whether the chain is lost or has forked. What a quorum finalises then is not final.
+func (f Facts) chainBroken() bool {
+	return slices.ContainsFunc(f.Problems, func(p Problem) bool {
+		return p.Reason == v1alpha1.ReasonNodesDisagree || p.Reason == v1alpha1.ReasonChainLost
+	})
+}
+
+// urgency puts some reasons before all others. NodesDisagree must be the first, since a critical alert selects it.
+var urgency = map[string]int{
+	v1alpha1.ReasonNodesDisagree: 3,
+	v1alpha1.ReasonKeysAtRisk:    2,
+	v1alpha1.ReasonChainLost:     1,
+}
+
 func degraded(f Facts) metav1.Condition {
+	byUrgency := func(a, b Problem) int { return cmp.Compare(urgency[b.Reason], urgency[a.Reason]) }
 	reason := ""
 	var messages []string
-	for _, p := range f.Problems {
+	for _, p := range slices.SortedStableFunc(slices.Values(f.Problems), byUrgency) {
 		if !p.Transient {
 			reason, messages = cmp.Or(reason, p.Reason), append(messages, p.Message)
 		}

@@ -87,7 +87,7 @@ func CurrentWait(f Facts) (w Wait, waits bool) {
 // overdueWait is the problem of a wait that has passed its deadline; empty if there is none.
 func overdueWait(f Facts) []Problem {
 	w, waits := CurrentWait(f)
-	if !waits || !f.Wait.Overdue {
+	if !waits || !f.Wait.Overdue || f.chainBroken() { // no remedy of a wait helps then, and some would do harm
 		return nil
 	}
 	if w.NeedsOwner { // its reason and its remedy are known already
@@ -185,9 +185,9 @@ func (p Pod) fitsRemedy(reason string) bool {
 	return busy[p.State] == reason || busy[p.State] == "" && !p.Ready
 }
 
-// ProblemConditions are the conditions that a problem determines without any other fact.
-func ProblemConditions(p Problem) []metav1.Condition {
-	all := Conditions(Facts{Problems: []Problem{p}})
+// ProblemConditions are the conditions that problems determine without any other fact.
+func ProblemConditions(problems ...Problem) []metav1.Condition {
+	all := Conditions(Facts{Problems: problems})
 	determined := []string{v1alpha1.ConditionDegraded, v1alpha1.ConditionStalled, v1alpha1.ConditionReconciling}
 	return slices.DeleteFunc(all, func(c metav1.Condition) bool { return !slices.Contains(determined, c.Type) })
 }

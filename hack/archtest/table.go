@@ -67,6 +67,9 @@ var Table = map[string]Rule{
 	"controllers/policy":      {May: []string{"api/...", "node/chain", "node/keys", "node/httpapi/api"}, Pure: true, Sequential: true},
 	"controllers/chainclient": {May: []string{"node/chain", "node/keys", "node/httpapi/api", "node/httpapi/client"}, Never: peerToPeer},
 
+	"controllers/internal/continuity": {May: []string{"controllers/policy", "node/chain"}, Sequential: true},
+	"controllers/internal/preflight":  {May: []string{"controllers/desired", "node/chain", "node/keys", "node/tokenfile"}, Sequential: true},
+
 	"node":              {May: []string{"node/..."}, Never: slices.Concat(kubernetes, databases)},
 	"node/terminal":     {Sequential: true},
 	"node/textfile":     {Sequential: true},

@@ -40,6 +40,15 @@ spec:
       jsonPath: .status.reason
       name: Reason
       type: string
+    - description: Whether the chain would survive one more failure
+      jsonPath: .status.conditions[?(@.type=="FaultTolerant")].status
+      name: FaultTolerant
+      type: string
+    - description: 'When the height was read: empty blocks are counted only every
+        five minutes'
+      jsonPath: .status.heightTime
+      name: Height Age
+      type: date
     - description: Name of the chain
       jsonPath: .status.chainID
       name: Chain
@@ -224,8 +233,8 @@ spec:
                 type: object
               chainID:
                 description: |-
-                  chainID is the name of the chain: 1 to 63 lower-case letters, digits, dots and dashes. Default: "<name>.<namespace>" of the
-                  PoSNetwork. Immutable.
+                  chainID is the name of the chain: 1 to 63 lower-case letters, digits, dots and dashes. Default: that of the stored
+                  genesis, or "<name>.<namespace>" of the PoSNetwork for a new chain. Immutable.
                 maxLength: 63
                 minLength: 1
                 pattern: ^[a-z0-9]([a-z0-9.-]{0,61}[a-z0-9])?$
@@ -1005,8 +1014,8 @@ spec:
                     && duration(self.clockDrift) <= duration(''24h''))'
               paused:
                 description: |-
-                  paused suspends reconciliation, for manual repairs. The chain continues. The operator only updates the status and,
-                  with validators.keysSecretRef, the annotation of the genesis ConfigMap that records where each validator votes.
+                  paused suspends reconciliation, for manual repairs. The chain continues. The operator only updates the status, and
+                  records that the chain has begun and, with validators.keysSecretRef, where each validator votes.
                 type: boolean
               peering:
                 description: |-
@@ -1742,14 +1751,34 @@ spec:
                   Once set it never changes.
                 type: string
               height:
-                description: height of the chain. It is refreshed every 5 minutes,
-                  and whenever another status field changes.
+                description: |-
+                  height of the chain. With the default poll interval, it is refreshed within 30 seconds of a transaction. While blocks
+                  are empty, it is refreshed every 5 minutes, and whenever another status field changes. It falls if the chain is lost.
                 format: int64
                 type: integer
               heightTime:
                 description: heightTime is when height was read.
                 format: date-time
                 type: string
+              highestBlock:
+                description: |-
+                  highestBlock is the highest final block that the operator has recorded. It is refreshed with height, but never falls.
+                  If the pods lose it, the network reports ChainLost.
+                properties:
+                  hash:
+                    description: hash of the block, if it is known.
+                    type: string
+                  height:
+                    description: height of the block.
+                    format: int64
+                    type: integer
+                  replaced:
+                    description: replaced means that the pods have another block at
+                      this height.
+                    type: boolean
+                required:
+                - height
+                type: object
               image:
                 description: image in the pod template of the StatefulSet. It differs
                   from the spec after a failed rollout or a manual change.

@@ -11,7 +11,7 @@
 {{- /* A Role cannot grant rights to objects of the cluster, and the administrator of a namespace may not write one that names them. */}}
 {{- $namespaced := list }}
 {{- range $rules }}
-{{- if not (or (has "nodes" .resources) (has "persistentvolumes" .resources)) }}
+{{- if not (or (has "nodes" .resources) (has "persistentvolumes" .resources) (has "priorityclasses" .resources) (has "runtimeclasses" .resources)) }}
 {{- $namespaced = append $namespaced . }}
 {{- end }}
 {{- end }}
