@@ -69,6 +69,9 @@ func (c *cluster) delegate(cmd *cobra.Command, name []string, command ...string)
 	if err != nil {
 		return err
 	}
+	if reason := n.Status.brokenChain(); reason != "" { // one node cannot tell
+		cmd.PrintErrln("the network reports " + reason + ": keep every volume, and see " + c.hint("status", n.Metadata.Name))
+	}
 	if pod == "" {
 		running := n.runningPods()
 		if len(running) == 0 {

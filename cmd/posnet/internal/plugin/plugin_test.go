@@ -243,3 +243,14 @@ func TestNoCommandWaitsForeverForKubectl(t *testing.T) {
 		})
 	}
 }
+
+func TestABrokenChainIsNotHiddenByAHealthyPod(t *testing.T) {
+	t.Parallel()
+	for _, reason := range []string{"NodesDisagree", "ChainLost"} {
+		f := reachable()
+		f[list] = items(strings.Replace(web, `"False","reason":"AsExpected"`, `"True","reason":"`+reason+`"`, 1))
+		f["exec web-1 --container=node -- posnet doctor --output=json"] = "{}"
+		clitest.Shows(t, clitest.Must(t, f.plugin(), "status"), "5, from the operator's", "reset no pod", "#"+strings.ToLower(reason))
+		clitest.Shows(t, clitest.Must(t, f.plugin(), "doctor", "-o", "json"), "the network reports "+reason)
+	}
+}

@@ -73,12 +73,26 @@ func newStatus(c *cluster) *cobra.Command {
 			s.LiveError = "no node is running"
 
 			pods := n.runningPods()
+			if reason := s.brokenChain(); reason != "" {
+				s.LiveError = reason + ": no single pod is trusted"
+				pods = nil
+			}
 			for i := 0; i < min(len(pods), 3) && s.LiveFrom == ""; i++ { // limits the wait in a large network that is unreachable
 				c.refresh(cmd.Context(), s, pods[i])
 			}
 			return cli.Render(cmd.OutOrStdout(), c.output, s, showStatus)
 		},
 	}
+}
+
+// brokenChain returns the reason if the chain is lost or has forked, and otherwise "".
+func (s *status) brokenChain() string {
+	for _, k := range s.Conditions {
+		if k.Reason == "NodesDisagree" || k.Reason == "ChainLost" {
+			return k.Reason
+		}
+	}
+	return ""
 }
 
 // refresh reads height and shares from a pod, because the operator's record can be five minutes old.
@@ -111,6 +125,9 @@ func (c *cluster) refresh(ctx context.Context, s *status, pod string) {
 }
 
 func (c *cluster) nextSteps(n *network) (steps []string) {
+	if reason := n.Status.brokenChain(); reason != "" { // the remedies of the other conditions could destroy the ledger
+		return []string{"keep every volume, and reset no pod", "see docs/troubleshooting.md#" + strings.ToLower(reason)}
+	}
 	if n.Status.ObservedGeneration < n.Metadata.Generation {
 		steps = append(steps, "wait for the operator to read the spec; if it does not, see docs/troubleshooting.md#posnetoperatordown")
 	}
