@@ -140,9 +140,9 @@ func appliedWhileDeleting(n *network) {
 	finalizers()
 }
 
-// namespaceRestored runs what docs/backup.md gives for a namespace that was deleted.
-func namespaceRestored(n *network) {
-	ctx, dir := n.t.Context(), n.t.TempDir()
+// backUpAndDeleteNamespace leaves only the volumes, and the backup file of docs/backup.md in dir.
+func (n *network) backUpAndDeleteNamespace(dir string) {
+	ctx := n.t.Context()
 	sample, err := os.ReadFile(filepath.Join(repository, "config/samples/backup.yaml"))
 	must(n.t, err)
 	own := strings.NewReplacer("shop", n.namespace, "web", n.name, "localhost/posnet:dev", n.image)
@@ -159,6 +159,12 @@ func namespaceRestored(n *network) {
 		}
 		return client.IgnoreNotFound(err)
 	})
+}
+
+// namespaceRestored runs what docs/backup.md gives for a namespace that was deleted.
+func namespaceRestored(n *network) {
+	ctx, dir := n.t.Context(), n.t.TempDir()
+	n.backUpAndDeleteNamespace(dir)
 	n.typed(dir, scripts(n.t, "backup.md", "## Restore a namespace")[0])
 	// The volume goes with the namespace again.
 	claim := &corev1.PersistentVolumeClaim{}
