@@ -161,6 +161,7 @@ var Table = map[string]Rule{
 	"hack/archtest/testlist":    {May: []string{"hack/archtest"}},
 	"hack/conformance":          {},
 	"hack/conformance/godriver": {May: []string{"client", "node/approval", "node/chain", "node/keys", "node/httpapi/api", "node/httpapi/client"}},
+	"hack/endurance":            {},
 	"hack/manual":               {},
 	"hack/released":             {},
 	"hack/linearizable":         {},
