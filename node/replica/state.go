@@ -64,14 +64,18 @@ func (r *Replica) loadTip() error {
 	if err != nil {
 		return fmt.Errorf("read the tip: %w", err)
 	}
-	state := s.StateReader()
+	state := &watchedStore{values: s.StateReader()}
 	var sys ledger.System
 	var sets []ledger.SetEntry
 	for _, v := range []struct {
 		key  []byte
 		into any
 	}{{ledger.SystemKey(), &sys}, {ledger.SetsKey(), &sets}, {ledger.ParamsKey(), &r.tip.params}} {
-		if found, err := ledger.Load(state, v.key, v.into); err != nil || !found {
+		found, err := ledger.Load(state, v.key, v.into)
+		if state.err != nil { // a failed read, as with too many open files, proves no damage
+			return err
+		}
+		if !found {
 			return errors.Join(err, fmt.Errorf("state value %q is missing: %w", v.key, store.ErrCorrupt))
 		}
 	}
