@@ -129,6 +129,9 @@ func transactions() widget {
 func machines() widget {
 	return group("Machines",
 		graph("Disk free, %", "line", series{name: "free", expression: "100 * min:disk_free_bytes / max:disk_size_bytes", by: eachPod}),
+		graph("State, which pruning cannot free, % of the disk", "line",
+			series{name: "state", expression: "100 * max:state_bytes / max:disk_limit_bytes", by: eachPod}),
+		graph("Records in the state", "line", series{name: "records", expression: "max:state_records", by: eachNetwork}),
 		graph("Seconds to sync to disk, p99", "line",
 			series{name: "sync", expression: "p99:fsync_seconds", by: append([]string{"file"}, eachPod...)}),
 		graph("Peers", "line", series{name: "peers", expression: "sum:peers", by: eachPod}),
