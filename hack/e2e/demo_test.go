@@ -304,24 +304,18 @@ func (n *network) versions() map[string]string {
 	return versions
 }
 
-// atRest pays, waits until the operator has seen the new height, by its own metric, and does so again: it looks, and it writes nothing.
-// Some conditions follow after the network is ready, so three looks in a row count.
+// atRest waits until the operator has seen an empty block, by its own metric: it looks, and it writes nothing.
 func atRest(n *network) {
 	n.ready()
-	faucet, _ := n.faucet()
-	before, quiet := n.versions(), 0
-	for range 20 {
-		paid, err := pay(n.t.Context(), n.node(0), faucet, faucet.Public(), 1)
-		must(n.t, err)
-		n.seenByOperator(paid.Height)
+	n.paysAndShowsHeight()
+	for range 5 {
+		before := n.versions()
+		n.seenByOperator(n.height(0) + 1)
 		now := n.versions()
-		if quiet++; !maps.Equal(now, before) {
-			n.t.Logf("resource versions were\n%v\nand are\n%v", before, now)
-			before, quiet = now, 0
-		}
-		if quiet == 3 {
+		if maps.Equal(now, before) {
 			return
 		}
+		n.t.Logf("resource versions were\n%v\nand are\n%v", before, now)
 	}
 	n.t.Error("the operator does not stop writing")
 }
