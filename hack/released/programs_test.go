@@ -5,6 +5,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 )
@@ -16,6 +17,11 @@ const paid = "1500000"
 const first = "0.1.0"
 
 type release struct{ version, tree, posnet string }
+
+// knowsAssets reports whether the release's command line asks for the history of all assets.
+func (r release) knowsAssets() bool {
+	return !slices.Contains([]string{first, "0.2.0", "0.3.0"}, r.version)
+}
 
 func releases(t *testing.T) (all []release) {
 	t.Helper()
@@ -118,8 +124,12 @@ func (r release) commandLine(t *testing.T, n *network, receiver string) string {
 			Transactions []struct{ Tx struct{ Amount string } }
 		}
 		must(t, json.Unmarshal([]byte(posnet("query", "history", receiver, "-o", "json")), &history))
-		if got := history.Transactions; len(got) != 1 || got[0].Tx.Amount != paid {
-			t.Errorf("the receiver's history is %+v, want only the payment of POS", got)
+		rows := 1
+		if n.asset != "" && r.knowsAssets() {
+			rows++ // the earlier deal
+		}
+		if got := history.Transactions; len(got) != rows || got[0].Tx.Amount != paid {
+			t.Errorf("the receiver's history is %+v, want %d rows that begin with the payment of POS", got, rows)
 		}
 	}
 	posnet("query", "account", receiver, "--verify")
