@@ -72,6 +72,10 @@ func (silent) BlockHash(context.Context, string, string, uint64) (chain.Hash, er
 	return chain.Hash{}, errSilent
 }
 
+func (silent) HasTransactions(context.Context, string, string, uint64, uint64) (bool, error) {
+	return false, errSilent
+}
+
 func (silent) Attest(context.Context, string, []byte, string, int32) (chain.Identity, error) {
 	return chain.Identity{}, errSilent
 }
