@@ -63,7 +63,11 @@ func TestTheDoctorKnowsANodeThatRuns(t *testing.T) {
 	if err := json.Unmarshal([]byte(out), &report); err != nil {
 		t.Fatalf("%v:\n%s", err, out)
 	}
-	if last := report.Checks[len(report.Checks)-1]; report.Result != "fault" || last.Check != "genesis" || last.Do == "" {
+	advice := map[string]string{}
+	for _, c := range report.Checks {
+		advice[c.Check] = c.Do
+	}
+	if report.Result != "fault" || advice["genesis"] == "" {
 		t.Errorf("%+v", report)
 	}
 }

@@ -35,7 +35,8 @@ var (
 	errNoToken  = errors.New("the file has no token: write one a line, such as openssl rand -hex 32 makes")
 	errNotToken = fmt.Errorf("is not a token: write one a line, at least %d characters without spaces, "+
 		"such as openssl rand -hex 32 makes", minChars)
-	errNotLine = errors.New("is not TOKEN [NAME [read-only]]: a name has up to 30 letters, digits and . _ - @")
+	errNotLine = errors.New("is not TOKEN [NAME [read-only]]: write read-only exactly so, and last; " +
+		"a name has up to 30 letters, digits and . _ - @")
 )
 
 // LineError is an invalid line of a list.

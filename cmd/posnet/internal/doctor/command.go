@@ -32,8 +32,8 @@ func NewCommand() *cobra.Command {
 		Use:   "doctor",
 		Short: "Check whether this machine or pod is fit for a node",
 		Long: `Check the machine, or the container, of a node before its first start and while it runs: its ports and addresses, the names of its
-seeds, the seeds themselves, the clock, disk, memory, keys, genesis and blocks. Each line is ok, a warning or a fault, with
-what was measured; the line below it says how to fix it. The exit code is 1 if there is a fault.
+seeds, the seeds themselves, the clock, disk, memory, keys, tokens, genesis and blocks. Each line is ok, a warning or a fault,
+with what was measured; the line below it says how to fix it. The exit code is 1 if there is a fault.
 
 It takes the flags, the environment and the settings file of 'posnet node'. In a container whose first process is the node, it
 uses the flags of that node. It changes nothing, unless --repair is given.`,

@@ -132,6 +132,7 @@ var checks = []check{
 	{"open files", checkOpenFiles, lateNetwork},
 	{"keys", checkKeys, lateDisk},
 	{"genesis", checkGenesis, lateDisk},
+	{"tokens", checkTokens, lateDisk},
 	{"blocks", checkBlocks, lateNetwork},
 }
 
