@@ -4,7 +4,9 @@ import (
 	"context"
 
 	corev1 "k8s.io/api/core/v1"
+	apimeta "k8s.io/apimachinery/pkg/api/meta"
 
+	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/controllers/desired"
 )
 
@@ -22,9 +24,12 @@ func (r *Reconciler) recordBegun(ctx context.Context, genesis *storedGenesis, be
 }
 
 // patchBegunSetting corrects the live setting where applyWorkload does not. That step is skipped during a pause, which
-// is when people reset pods. And it cannot remove the setting of an earlier chain from a restored ConfigMap.
+// is when people reset pods, and after a step that is blocked. And it cannot remove the setting of an earlier chain
+// from a restored ConfigMap.
 func (r *Reconciler) patchBegunSetting(ctx context.Context, o *observation) error {
-	appliedLater := o.begun != "" && !o.net.Spec.Paused
+	stalled := apimeta.IsStatusConditionTrue(o.net.Status.Conditions, v1alpha1.ConditionStalled)
+	mayBeBlocked := stalled && o.net.Status.Reason != v1alpha1.ReasonReconcileFailing // a failed step is retried
+	appliedLater := o.begun != "" && !o.net.Spec.Paused && !mayBeBlocked
 	if o.live == nil || appliedLater {
 		return nil
 	}

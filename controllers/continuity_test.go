@@ -64,6 +64,20 @@ func (w *begunChain) report(change func(*chainclient.Node), ordinals ...int32) {
 	}
 }
 
+// failReconciles lets every list fail, until the status reports that.
+func (w *begunChain) failReconciles() {
+	w.before = func(call string) error {
+		if strings.HasPrefix(call, "list") {
+			return errors.New("timeout")
+		}
+		return nil
+	}
+	for range 2 {
+		w.clock = w.clock.Add(failingTimeout)
+		_ = w.reconcile(w.r)
+	}
+}
+
 func withoutBlocks(n *chainclient.Node) { n.Height, n.Reason = 0, api.ReasonAwaitingChain }
 
 func TestAChainThatNoPodHasIsLost(t *testing.T) {
@@ -149,6 +163,27 @@ func TestASecondChainIsReportedUntilAPersonAcceptsIt(t *testing.T) {
 	w.wantNoProblem()
 }
 
+func TestASurvivorDoesNotVouchForASecondChainThatHasPrunedItsBlocks(t *testing.T) {
+	t.Parallel()
+	w := newBegunChain(t)
+	recorded := *w.network().Status.HighestBlock
+	w.down[w.pods()[0].Status.PodIP] = true
+	w.forked = map[int32]bool{1: true, 2: true, 3: true}
+	w.runFor(w.r, 2, time.Minute)
+
+	clear(w.down)
+	w.report(func(n *chainclient.Node) { n.Height = uint64(recorded.Height) }, 0)
+	w.report(func(n *chainclient.Node) { n.FirstHeight = uint64(recorded.Height) + 1 }, 1, 2, 3)
+	w.runFor(w.r, 2, HeightInterval)
+	w.wantStalled(v1alpha1.ReasonChainLost, "second chain")
+	if got := w.network().Status.HighestBlock.Hash; got != recorded.Hash {
+		t.Errorf("the highest block is %s, want %s", got, recorded.Hash)
+	}
+
+	w.failReconciles()
+	w.wantStalled(v1alpha1.ReasonChainLost, "every reconcile fails")
+}
+
 func TestPodsThatDisagreeOutrankEveryOtherProblem(t *testing.T) {
 	t.Parallel()
 	w := newBegunChain(t)
@@ -163,16 +198,7 @@ func TestPodsThatDisagreeOutrankEveryOtherProblem(t *testing.T) {
 	w.runFor(w.r, 1, time.Second)
 	w.wantStalled(v1alpha1.ReasonNodesDisagree, "not all of them can be compared")
 
-	w.before = func(call string) error {
-		if strings.HasPrefix(call, "list") {
-			return errors.New("timeout")
-		}
-		return nil
-	}
-	for range 2 {
-		w.clock = w.clock.Add(failingTimeout)
-		_ = w.reconcile(w.r)
-	}
+	w.failReconciles()
 	w.wantStalled(v1alpha1.ReasonNodesDisagree, "every reconcile fails")
 }
 

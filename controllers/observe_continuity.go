@@ -33,6 +33,10 @@ func lastChainCheck(status *v1alpha1.PoSNetworkStatus) chainCheck {
 	if degradedFor(status, v1alpha1.ReasonNodesDisagree) {
 		check.disagreement = "the pods were on different chains, and not all of them can be compared now"
 	}
+	if degradedFor(status, v1alpha1.ReasonChainLost) {
+		check.loss = "the chain was lost, and the pods cannot be checked now"
+		check.highest = uint64(status.Height)
+	}
 	return check
 }
 
@@ -44,6 +48,7 @@ func degradedFor(status *v1alpha1.PoSNetworkStatus, reason string) bool {
 // observeContinuity compares the blocks of the pods, ready or not, with each other and with status.highestBlock.
 func (r *Reconciler) observeContinuity(ctx context.Context, o *observation) error {
 	if o.begun == "" {
+		o.check.loss = ""
 		return nil
 	}
 	facts, check := lossFacts(o), &o.check
@@ -57,12 +62,18 @@ func (r *Reconciler) observeContinuity(ctx context.Context, o *observation) erro
 	if compared.Sides != nil || allCompared {
 		check.disagreement = compared.Disagreement()
 	}
-	if compared.Record == continuity.RecordConfirmed || compared.Record == continuity.RecordReplaced {
-		check.replaced = compared.Record == continuity.RecordReplaced
+	switch {
+	case compared.Record == continuity.RecordReplaced:
+		check.replaced = true
+	case compared.Record == continuity.RecordConfirmed && allCompared:
+		check.replaced = false // one pod with that block proves nothing about those that have pruned it
 	}
 
 	facts.Reached, facts.Replaced = recorded.Height, check.replaced
 	loss := continuity.Loss(facts)
+	if o.private && o.awaitsAdmission(r.Now()) && !check.replaced {
+		loss = "" // other owners have the chain, and NotAdmitted says how to get it
+	}
 	check.loss = r.memoryOf(o.net).loss.Report(continuity.Reading{
 		Loss:        loss,
 		Certain:     check.replaced || degradedFor(&o.net.Status, v1alpha1.ReasonChainLost),
@@ -94,8 +105,9 @@ func (r *Reconciler) blockHashes(ctx context.Context, o *observation) continuity
 func lossFacts(o *observation) continuity.LossFacts {
 	stake, _, total := o.knownStake()
 	facts := continuity.LossFacts{
-		TotalStake:  total,
-		HearsQuorum: o.chain != nil && o.chain.host != "" && o.chain.hearsQuorum(),
+		TotalStake:   total,
+		StakeUnknown: o.shared() && (o.chain == nil || o.chain.host == ""),
+		HearsQuorum:  o.chain != nil && o.chain.host != "" && o.chain.hearsQuorum(),
 	}
 	answers := func(v *podView) bool { return v != nil && v.node != nil && v.node.GenesisHash == o.begun }
 	for ordinal := range o.currentReplicas() {

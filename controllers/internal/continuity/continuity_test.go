@@ -73,6 +73,7 @@ func TestAChainIsLostOnlyIfWaitingCannotHelp(t *testing.T) {
 		"the most advanced pod restarts":       {LossFacts{Pods: []Pod{behind}, Silent: away}, ""},
 		"all fetch it from other owners":       {LossFacts{Pods: []Pod{fetching, fetching}}, ""},
 		"one of four is emptied":               {LossFacts{Pods: []Pod{empty, survivor}}, ""},
+		"other owners may have a quorum":       {LossFacts{Pods: []Pod{empty, empty, survivor}, StakeUnknown: true}, ""},
 		"all are empty":                        {LossFacts{Pods: []Pod{empty}}, "any of its blocks"},
 		"all are behind":                       {LossFacts{Pods: []Pod{behind}}, "block 10 was final"},
 		"a quorum is behind":                   {LossFacts{Pods: []Pod{behind}, Silent: away, HearsQuorum: true}, "has fallen"},

@@ -20,6 +20,8 @@ type LossFacts struct {
 	HearsQuorum bool
 	// TotalStake is that of the validator set, in base units.
 	TotalStake uint64
+	// StakeUnknown means that no pod has reported the set, which other owners may have changed.
+	StakeUnknown bool
 }
 
 // Loss describes why the pods cannot continue the chain; it is empty if they can, or may. Pods that have just started
@@ -40,7 +42,7 @@ func Loss(f LossFacts) string {
 	loading := slices.ContainsFunc(f.Pods, func(p Pod) bool { return p.Loading })
 	conclusive := len(f.Pods) > 0 && !loading && (len(f.Silent) == 0 || f.HearsQuorum)
 	highest := Highest(f.Pods)
-	knowsStake := len(survivors) > 0 || !loading // a pod that catches up reports a past validator set
+	knowsStake := !f.StakeUnknown && (len(survivors) > 0 || !loading) // a pod that catches up reports a past validator set
 
 	var what string
 	switch {
