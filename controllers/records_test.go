@@ -38,8 +38,12 @@ func TestStoredRecordsAreReadAndWrittenUnchanged(t *testing.T) {
 			t.Errorf("%s is written as %s (%v), want %s", annotation, got, err, want)
 		}
 	}
-	if stored[desired.DefaultsAnnotation] == "" {
-		t.Errorf("%s is not the annotation that was stored", desired.DefaultsAnnotation)
+	for _, mark := range []string{
+		desired.DefaultsAnnotation, desired.InitialProtocolAnnotation, desired.PrivateAnnotation, desired.BegunAnnotation,
+	} {
+		if stored[mark] == "" {
+			t.Errorf("%s is not the annotation that was stored", mark)
+		}
 	}
 }
 

@@ -9,3 +9,6 @@ posnet.dev/signers: >-
 posnet.dev/validators: >-
   [{"ordinal":2,"address":"pos1xydntzxc9hty03mcnuxyyjta7zsq9m0c3vclpmsxrht5prwswawspkh8t9","claim":"claim-2","volume":"pv-2","lost":true,
   "refills":[{"time":1767607200,"nonce":3}]}]
+posnet.dev/initial-protocol: "3"
+posnet.dev/private: "true"
+posnet.dev/begun: "true"

@@ -13,7 +13,7 @@ type Rule struct {
 	Pure bool
 	// Integers forbids floating point: a float that decides would round differently somewhere.
 	Integers bool
-	// Sequential packages start no goroutine, not even in their tests, so that `make test` need not run them with the race detector.
+	// Sequential packages start no goroutine, not even in their tests, so that `make race` need not run them.
 	Sequential bool
 	// Only, if set, lists the import path prefixes outside the module and the standard library that are allowed.
 	Only []string

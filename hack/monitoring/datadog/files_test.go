@@ -2,7 +2,6 @@ package datadog_test
 
 import (
 	"encoding/json"
-	"os"
 	"os/exec"
 	"path/filepath"
 	"regexp"
@@ -95,10 +94,7 @@ func apiSchemas(t *testing.T) openapi3.Schemas {
 // The headings of alerts are the names that Prometheus has for them, the others those of the page.
 func TestMonitorsLeadToTheRunbook(t *testing.T) {
 	t.Parallel()
-	rules, err := os.ReadFile(root + "/config/monitoring/prometheus/alerts.yaml")
-	if os.IsNotExist(err) {
-		t.Skip("there are no alerts to compare with")
-	}
+	rules := read(t, "config/monitoring/prometheus/alerts.yaml")
 	page := string(read(t, "docs/troubleshooting.md"))
 	known := strings.ToLower(strings.ReplaceAll(string(rules), "- alert: ", "### ") + page)
 	links := regexp.MustCompile(`troubleshooting\.md#(\w+)`).FindAllStringSubmatch(string(files(t)["monitors.json"]), -1)
