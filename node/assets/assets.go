@@ -4,7 +4,9 @@ package assets
 
 import (
 	"context"
+	"errors"
 	"fmt"
+	"strconv"
 
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/httpapi/api"
@@ -69,32 +71,59 @@ type Node interface {
 // maxRemembered bounds a catalog, because anyone can issue assets.
 const maxRemembered = 10_000
 
-// Catalog looks up units, and remembers them because assets never change. It is not safe for concurrent use.
+// Catalog looks up assets, and remembers them because assets never change. It is not safe for concurrent use.
 type Catalog struct {
 	node  Node
-	known map[string]Unit
+	known map[string]*api.Asset
 }
 
 // NewCatalog returns an empty catalog of a node's assets.
-func NewCatalog(node Node) *Catalog { return &Catalog{node: node, known: map[string]Unit{}} }
+func NewCatalog(node Node) *Catalog { return &Catalog{node: node, known: map[string]*api.Asset{}} }
 
 // Unit returns the unit of the asset with a full name or a decimal number. For POS it does not ask the node.
 func (c *Catalog) Unit(ctx context.Context, name string) (Unit, error) {
 	if name == api.AssetPOS {
 		return POS(), nil
 	}
-	if unit, ok := c.known[name]; ok {
-		return unit, nil
-	}
-
-	asset, err := c.node.Asset(ctx, name, false)
+	asset, err := c.Asset(ctx, name)
 	if err != nil {
 		return Unit{}, fmt.Errorf("look up asset %s: %w", name, err)
+	}
+	return UnitOf(asset), nil
+}
+
+// ErrMisdescribed means that a node has answered with an invalid record, or with that of another asset.
+var ErrMisdescribed = errors.New("the node describes the asset wrongly")
+
+// Asset returns the record of the asset with a full name or a decimal number. Its outstanding amount may be out of date.
+func (c *Catalog) Asset(ctx context.Context, name string) (*api.Asset, error) {
+	if asset, ok := c.known[name]; ok {
+		return asset, nil
+	}
+	asset, err := c.node.Asset(ctx, name, false)
+	if err != nil {
+		return nil, err
+	}
+	if !describes(asset, name) {
+		return nil, ErrMisdescribed
 	}
 
 	if len(c.known) >= maxRemembered {
 		clear(c.known)
 	}
-	c.known[name] = UnitOf(asset)
-	return c.known[name], nil
+	c.known[name] = asset
+	return asset, nil
+}
+
+// describes reports whether a record is valid, and has the number of the asset that was asked for.
+func describes(asset *api.Asset, asked string) bool {
+	found, err := chain.ParseAssetName(asset.Asset)
+	if err != nil || asset.Decimals < 0 || asset.Decimals > chain.MaxDecimals {
+		return false
+	}
+	if number, err := strconv.ParseUint(asked, 10, 64); err == nil {
+		return uint64(found.ID) == number
+	}
+	wanted, err := chain.ParseAssetName(asked)
+	return err == nil && found.ID == wanted.ID
 }

@@ -61,3 +61,24 @@ func TestACatalogRemembersUnitsAndNoFailures(t *testing.T) {
 		t.Errorf("the node had %d requests, want 2", node.requests)
 	}
 }
+
+// fixedNode has one answer.
+type fixedNode struct{ answer api.Asset }
+
+func (n fixedNode) Asset(context.Context, string, bool) (*api.Asset, error) {
+	return &n.answer, nil
+}
+
+func TestACatalogRefusesAWrongRecord(t *testing.T) {
+	t.Parallel()
+	for asked, answer := range map[string]api.Asset{
+		"EURB.3.0": {Asset: "EURB.4.0"},
+		"EURB.4.0": {Asset: "EURB.4.0", Decimals: 99},
+		"7":        {Asset: "EURB.4.0"},
+		"8":        {Asset: "no name"},
+	} {
+		if _, err := assets.NewCatalog(fixedNode{answer}).Unit(t.Context(), asked); !errors.Is(err, assets.ErrMisdescribed) {
+			t.Errorf("%s, answered with %s: got %v, want a refusal", asked, answer.Asset, err)
+		}
+	}
+}

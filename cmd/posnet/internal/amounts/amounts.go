@@ -3,8 +3,11 @@ package amounts
 
 import (
 	"context"
+	"errors"
 	"fmt"
+	"strconv"
 
+	"github.com/posnet/posnet/node/assets"
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/httpapi/api"
 	"github.com/posnet/posnet/node/httpapi/client"
@@ -37,21 +40,18 @@ func (a Asset) Parse(amount string) (uint64, error) {
 
 // Format writes base units with the asset's name: "1.50 EURB.812.3", or "1.5 POS".
 func (a Asset) Format(units uint64) string {
-	if a.ID == chain.POS {
-		return chain.FormatPOS(units) + " " + a.Name
-	}
-	return chain.FormatAmountFixed(units, a.Decimals) + " " + a.Name
+	return assets.Unit{Asset: a.Name, Decimals: int(a.Decimals)}.Unsigned(units) + " " + a.Name
 }
 
-// Catalog asks the nodes for each asset once.
+// Catalog is an [assets.Catalog] for the names that people write, and the numbers in transactions.
 type Catalog struct {
 	nodes *client.Client
-	known map[chain.AssetID]Asset
+	known *assets.Catalog
 }
 
 // NewCatalog returns the catalog of the chain of these nodes.
 func NewCatalog(nodes *client.Client) *Catalog {
-	return &Catalog{nodes: nodes, known: map[chain.AssetID]Asset{chain.POS: POS}}
+	return &Catalog{nodes: nodes, known: assets.NewCatalog(nodes)}
 }
 
 // Named returns the asset of a full name, or POS. It refuses a name that is not that of the asset with its number.
@@ -76,22 +76,18 @@ func (c *Catalog) Named(ctx context.Context, name string) (Asset, error) {
 
 // Numbered returns the asset that an encoded transaction names.
 func (c *Catalog) Numbered(ctx context.Context, id chain.AssetID) (Asset, error) {
-	if asset, ok := c.known[id]; ok {
-		return asset, nil
+	if id == chain.POS {
+		return POS, nil
 	}
-
-	found, err := c.nodes.AssetByNumber(ctx, uint64(id), false)
+	found, err := c.known.Asset(ctx, strconv.FormatUint(uint64(id), 10))
+	if errors.Is(err, assets.ErrMisdescribed) {
+		return Asset{}, fmt.Errorf("the node at %s describes asset %s wrongly: ask another with --node", c.nodes.Address(), id)
+	}
 	if err != nil {
 		return Asset{}, fmt.Errorf("read asset %s: %w", id, err)
 	}
-	name, err := chain.ParseAssetName(found.Asset)
-	if err != nil || name.ID != id || found.Decimals < 0 || found.Decimals > chain.MaxDecimals {
-		return Asset{}, fmt.Errorf("the node at %s describes asset %s wrongly: ask another with --node", c.nodes.Address(), id)
-	}
-
-	c.known[id] = Asset{
+	return Asset{
 		ID: id, Name: found.Asset, Decimals: uint64(found.Decimals),
 		Issuer: found.Issuer, Control: found.Control, About: found.About,
-	}
-	return c.known[id], nil
+	}, nil
 }
