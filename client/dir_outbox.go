@@ -9,10 +9,10 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
-	"runtime"
 	"strings"
 
 	"github.com/posnet/posnet/node/chain"
+	"github.com/posnet/posnet/node/durable"
 	"github.com/posnet/posnet/node/textfile"
 )
 
@@ -61,13 +61,13 @@ func (d DirOutbox) Put(ctx context.Context, name string, signed, old []byte) err
 
 	temporary := filepath.Join(string(d), ".new-"+rand.Text())
 	defer func() { _ = os.Remove(temporary) }()
-	if err := writeSynced(temporary, signed); err != nil {
+	if err := durable.Create(temporary, signed, 0o666); err != nil { // the umask decides who shares it
 		return err
 	}
 	if err := os.Link(temporary, d.path(name, old)); err != nil && !errors.Is(err, fs.ErrExist) {
 		return err
 	}
-	return syncDir(string(d))
+	return durable.SyncDir(string(d))
 }
 
 // path is the file of the value that replaces old.
@@ -97,25 +97,4 @@ func fileName(name string) string {
 		return "+" + chain.Sum([]byte(name)).String()
 	}
 	return file.String()
-}
-
-func writeSynced(path string, content []byte) error {
-	f, err := os.OpenFile(path, os.O_CREATE|os.O_EXCL|os.O_WRONLY, 0o666) //nolint:gosec // the umask decides who shares it
-	if err != nil {
-		return err
-	}
-	_, err = f.Write(content)
-	return errors.Join(err, f.Sync(), f.Close())
-}
-
-// syncDir makes a new file's name survive a power cut. Windows cannot sync a directory.
-func syncDir(path string) error {
-	if runtime.GOOS == "windows" {
-		return nil
-	}
-	dir, err := os.Open(path)
-	if err != nil {
-		return err
-	}
-	return errors.Join(dir.Sync(), dir.Close())
 }

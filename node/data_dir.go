@@ -6,10 +6,8 @@ import (
 	"os"
 	"path/filepath"
 
-	"github.com/cockroachdb/pebble/v2/vfs"
-
+	"github.com/posnet/posnet/node/durable"
 	"github.com/posnet/posnet/node/signer"
-	"github.com/posnet/posnet/node/wal"
 )
 
 // The names within a data directory.
@@ -60,23 +58,5 @@ func ignoreMissing(err error) error {
 	return err
 }
 
-// writeDurably writes a file atomically: a crash leaves the old one, and at most a temporary file that the next call
-// overwrites.
-func writeDurably(path string, b []byte) error {
-	tmp := path + ".tmp"
-	f, err := os.OpenFile(tmp, os.O_CREATE|os.O_WRONLY|os.O_TRUNC, 0o600)
-	if err != nil {
-		return err
-	}
-	_, writeErr := f.Write(b)
-	syncErr := f.Sync()
-	closeErr := f.Close()
-	if err := errors.Join(writeErr, syncErr, closeErr); err != nil {
-		return err
-	}
-
-	if err := os.Rename(tmp, path); err != nil {
-		return err
-	}
-	return wal.SyncDir(vfs.Default, filepath.Dir(path))
-}
+// writeDurably replaces a file of the data directory, which has one writer.
+func writeDurably(path string, b []byte) error { return durable.Replace(path, b) }

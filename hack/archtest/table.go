@@ -56,7 +56,7 @@ var Table = map[string]Rule{
 	"api/v1alpha1": {Only: kubeTypes},
 
 	"examples/...": {May: []string{"client", "node/chain", "node/keys"}, Never: servers},
-	"client":       {May: []string{"node/approval", "node/chain", "node/keys", "node/httpapi/api", "node/httpapi/client", "node/settlement", "node/textfile"}, Never: servers},
+	"client":       {May: []string{"node/approval", "node/chain", "node/durable", "node/keys", "node/httpapi/api", "node/httpapi/client", "node/settlement", "node/textfile"}, Never: servers},
 
 	"config/monitoring": {},
 
@@ -72,6 +72,7 @@ var Table = map[string]Rule{
 
 	"node":              {May: []string{"node/..."}, Never: slices.Concat(kubernetes, databases)},
 	"node/terminal":     {Sequential: true},
+	"node/durable":      {Sequential: true},
 	"node/textfile":     {Sequential: true},
 	"node/tokenfile":    {May: []string{"node/textfile"}, Sequential: true},
 	"node/yamlfile":     {May: []string{"node/textfile"}, Sequential: true},

@@ -2,7 +2,6 @@ package cli
 
 import (
 	"encoding/json"
-	"errors"
 	"fmt"
 	"io"
 	"os"
@@ -13,6 +12,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/posnet/posnet/node/chain"
+	"github.com/posnet/posnet/node/durable"
 	"github.com/posnet/posnet/node/httpapi/api"
 	"github.com/posnet/posnet/node/telemetry"
 	"github.com/posnet/posnet/node/terminal"
@@ -150,14 +150,5 @@ func (p *Progress) Clear() { p.Show("") }
 
 // WriteNew writes a file that must not exist yet, and syncs it. After a failure there is none.
 func WriteNew(path string, text []byte, mode os.FileMode) error {
-	f, err := os.OpenFile(path, os.O_CREATE|os.O_EXCL|os.O_WRONLY, mode)
-	if err != nil {
-		return err
-	}
-	_, err = f.Write(text)
-	err = errors.Join(err, f.Sync(), f.Close())
-	if err != nil {
-		return errors.Join(err, os.Remove(path))
-	}
-	return nil
+	return durable.Create(path, text, mode)
 }

@@ -13,22 +13,11 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/posnet/posnet/cmd/posnet/internal/statedir"
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/httpapi/client"
 	"github.com/posnet/posnet/node/textfile"
 )
-
-// StateDir is where commands keep this user's state: posnet in XDG_STATE_HOME, or in ~/.local/state.
-func StateDir() (string, error) {
-	if state := os.Getenv("XDG_STATE_HOME"); state != "" {
-		return filepath.Join(state, "posnet"), nil
-	}
-	home, err := os.UserHomeDir()
-	if err != nil {
-		return "", err
-	}
-	return filepath.Join(home, ".local", "state", "posnet"), nil
-}
 
 // Seen is what commands that pay have learned about the nodes of one value of --node. It is a cache: every error in
 // reading or writing it is ignored.
@@ -49,7 +38,7 @@ const (
 const maxSeenBytes = 4 << 10
 
 func (r *Remote) seenFile() (string, error) {
-	dir, err := StateDir()
+	dir, err := statedir.Path()
 	name := chain.Sum([]byte(strings.Join(r.Nodes, ","))).String()[:32]
 	return filepath.Join(dir, "nodes", name+".json"), err
 }

@@ -6,16 +6,13 @@ import (
 	"fmt"
 	"io"
 	"io/fs"
-	"os"
-	"path/filepath"
 
 	"github.com/cockroachdb/pebble/v2/vfs"
 
-	"github.com/posnet/posnet/cmd/posnet/cli"
 	"github.com/posnet/posnet/node/chain"
+	"github.com/posnet/posnet/node/durable"
 	"github.com/posnet/posnet/node/textfile"
 	"github.com/posnet/posnet/node/volume"
-	"github.com/posnet/posnet/node/wal"
 )
 
 const maxCursorBytes = 4 << 10
@@ -96,16 +93,7 @@ func (c *cursorFile) write(b bookmark) error {
 	if err != nil {
 		return err
 	}
-
-	temporary := c.path + ".tmp"
-	_ = os.Remove(temporary) // if it remains, WriteNew says so
-	if err := cli.WriteNew(temporary, append(text, '\n'), 0o600); err != nil {
-		return err
-	}
-	if err := os.Rename(temporary, c.path); err != nil {
-		return err
-	}
-	return wal.SyncDir(vfs.Default, filepath.Dir(c.path))
+	return durable.Replace(c.path, append(text, '\n'))
 }
 
 func (c *cursorFile) close() {

@@ -19,12 +19,10 @@ import (
 	"strings"
 	"syscall"
 
-	"github.com/cockroachdb/pebble/v2/vfs"
-
-	"github.com/posnet/posnet/cmd/posnet/cli"
+	"github.com/posnet/posnet/cmd/posnet/internal/statedir"
 	"github.com/posnet/posnet/node/chain"
+	"github.com/posnet/posnet/node/durable"
 	"github.com/posnet/posnet/node/textfile"
-	"github.com/posnet/posnet/node/wal"
 )
 
 // Box is a directory of entries, which several processes may use.
@@ -35,12 +33,12 @@ const (
 	suffix = ".json"
 )
 
-// At is the outbox in a directory, which need not exist. "" is that of this user, in [cli.StateDir].
+// At is the outbox in a directory, which need not exist. "" is that of this user, in [statedir.Path].
 func At(dir string) (*Box, error) {
 	if dir != "" {
 		return &Box{dir}, nil
 	}
-	state, err := cli.StateDir()
+	state, err := statedir.Path()
 	if err != nil {
 		return nil, err
 	}
@@ -176,15 +174,10 @@ func (b *Box) write(dir, file string, value any) error {
 		return err
 	}
 	temporary := filepath.Join(b.dir, "new-"+rand.Text())
-	if err := cli.WriteNew(temporary, append(text, '\n'), 0o600); err != nil {
-		return err
-	}
-	b.share(temporary)
-
-	if err := os.Rename(temporary, filepath.Join(dir, file)); err != nil {
-		return errors.Join(err, os.Remove(temporary))
-	}
-	return wal.SyncDir(vfs.Default, dir)
+	return durable.ReplaceVia(temporary, filepath.Join(dir, file), append(text, '\n'), func(path string) error {
+		b.share(path)
+		return nil
+	})
 }
 
 // Remove forgets an entry, so that its name may pay again.
@@ -200,5 +193,5 @@ func removeFile(dir, file string) error {
 	case err != nil:
 		return err
 	}
-	return wal.SyncDir(vfs.Default, dir)
+	return durable.SyncDir(dir)
 }
