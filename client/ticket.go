@@ -136,13 +136,10 @@ func (c *ticketCall) send(ctx context.Context) (*api.UsedBy, error) {
 		return nil, nil
 	case err != nil:
 		return nil, err
-	case outcome.Status == api.OutcomeFinal:
-		id, height := settlement.PaidBy(outcome)
-		return &api.UsedBy{Id: id, Height: height}, nil
 	case outcome.Status == api.OutcomeReplaced && outcome.UsedBy == nil:
 		return nil, settlement.ErrNoHistory
-	case outcome.Status == api.OutcomeReplaced:
-		return outcome.UsedBy, nil
+	case outcome.Status == api.OutcomeFinal || outcome.Status == api.OutcomeReplaced:
+		return settlement.UseOf(outcome), nil
 	case outcome.Status == api.OutcomeExpired:
 		c.expired = true
 		c.net.inFlight.drop(c.ticket(), c.held.tx.ValidUntil)

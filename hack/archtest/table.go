@@ -37,6 +37,9 @@ var laboratory = []string{Module + "/cmd/posnet-lab", Module + "/node/sim", Modu
 // databases is what a node must never reach: only posnet export connects to one.
 var databases = []string{"github.com/jackc/"}
 
+// commandLine is what the payment engine must never reach, so that a server can use it.
+var commandLine = []string{Module + "/cmd/posnet/cli", "github.com/spf13/cobra", "github.com/spf13/pflag"}
+
 // kubeTypes is what the API types may need: shapes, not clients.
 var kubeTypes = []string{"k8s.io/apimachinery/", "k8s.io/api/"}
 
@@ -52,6 +55,17 @@ var Table = map[string]Rule{
 	"cmd/posnet-lab/...":  {May: []string{"cmd/posnet/cli", "node/..."}, Never: kubernetes},
 
 	"cmd/posnet/internal/daemon": {May: []string{"cmd/posnet/...", "node/..."}, Never: slices.Concat(kubernetes, laboratory, databases)},
+
+	"cmd/posnet/internal/payer": {May: []string{"cmd/posnet/internal/outbox", "node/..."}, Never: commandLine},
+	"cmd/posnet/internal/payroll": {
+		May: []string{"cmd/posnet/internal/amounts", "cmd/posnet/internal/payer", "node/..."}, Never: commandLine,
+	},
+	"cmd/posnet/internal/cosign": {May: []string{
+		"cmd/posnet/cli", "cmd/posnet/internal/amounts", "cmd/posnet/internal/payer", "cmd/posnet/internal/review", "node/...",
+	}},
+	"cmd/posnet/internal/quorum":   {May: []string{"cmd/posnet/cli", "node/..."}},
+	"cmd/posnet/internal/signing":  {May: []string{"node/keys"}, Never: commandLine},
+	"cmd/posnet/internal/statedir": {},
 
 	"api/v1alpha1": {Only: kubeTypes},
 

@@ -2,6 +2,7 @@ package settlement
 
 import (
 	"fmt"
+	"slices"
 
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/httpapi/api"
@@ -35,25 +36,44 @@ func (e *UnreadableTicketError) Is(target error) bool { return target == ErrNoHi
 // JudgeTicket returns what has become of the payment want, whose ticket is used: [Final], [Cancelled], a
 // [*TicketUsedError] or an [*UnreadableTicketError]. want needs no fee and no expiry.
 func JudgeTicket(want *chain.Tx, used *api.UsedBy) (State, error) {
-	if used.Id == want.ID() {
-		return Final, nil
-	}
+	_, state, err := JudgeUse(used, func(by *chain.Tx) bool { return SamePayments(want, by) }, want)
+	return state, err
+}
 
-	unreadable := &UnreadableTicketError{ID: used.Id, Height: used.Height}
-	if used.Transaction == nil {
-		return "", unreadable
-	}
-
-	by := TxOf(&used.Transaction.Tx)
+// JudgeUse is [JudgeTicket] for a payment whose transactions isMadeBy recognises. It also returns the transaction that
+// used the ticket, unless that is unreadable. The caller's own transactions, which may be nil, help if it is pruned.
+func JudgeUse(used *api.UsedBy, isMadeBy func(*chain.Tx) bool, own ...*chain.Tx) (*chain.Tx, State, error) {
+	by := userOf(used, own)
 	switch {
-	case by.ID() != used.Id: // the answer lacks a part of it
-		return "", unreadable
-	case SamePayments(want, by):
-		return Final, nil
+	case by == nil:
+		return nil, "", &UnreadableTicketError{ID: used.Id, Height: used.Height}
+	case isMadeBy(by):
+		return by, Final, nil
 	case CancelsTicket(by):
-		return Cancelled, nil
+		return by, Cancelled, nil
 	}
-	return "", &TicketUsedError{ID: used.Id, Height: used.Height}
+	return by, "", &TicketUsedError{ID: used.Id, Height: used.Height}
+}
+
+// userOf returns the transaction that used a ticket, or nil. The ID decides, because an answer may lack a part of it.
+func userOf(used *api.UsedBy, candidates []*chain.Tx) *chain.Tx {
+	if used.Transaction != nil {
+		candidates = append(slices.Clip(candidates), TxOf(&used.Transaction.Tx))
+	}
+	for _, tx := range candidates {
+		if tx != nil && tx.ID() == used.Id {
+			return tx
+		}
+	}
+	return nil
+}
+
+// UseOf returns the record of the ticket in the outcome of a transaction, or nil if the outcome has none.
+func UseOf(o *api.Outcome) *api.UsedBy {
+	if o.Status == api.OutcomeFinal && o.Transaction != nil {
+		return &api.UsedBy{Id: o.Id, Height: o.Transaction.Height, Transaction: o.Transaction}
+	}
+	return o.UsedBy
 }
 
 // SamePayments reports whether two transactions of one sender have the same effect, whatever their fees and expiries.

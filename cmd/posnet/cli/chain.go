@@ -7,6 +7,7 @@ import (
 	"strconv"
 	"time"
 
+	"github.com/posnet/posnet/cmd/posnet/internal/payer"
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/httpapi/api"
 	"github.com/posnet/posnet/node/httpapi/client"
@@ -67,36 +68,8 @@ func Amount(t *api.Tx) string {
 	return POS(t.Amount)
 }
 
-// Sent is a transaction that a node accepted.
-type Sent struct {
-	Name string `json:"name,omitempty"` // of the payment
-	// Request is what was asked for, if it is not a payment.
-	Request string        `json:"request,omitempty"`
-	ID      chain.Hash    `json:"id"`
-	Status  string        `json:"status"`
-	From    chain.Address `json:"from"`
-	To      chain.Address `json:"to,omitzero"`
-	Amount  api.Units     `json:"amount,omitempty"`
-	Nonce   uint64        `json:"nonce"`
-	Fee     api.Units     `json:"fee"`
-	Height  uint64        `json:"height,omitempty"`
-
-	PayAgain bool `json:"payAgain,omitempty"` // it failed permanently, so that paying again is safe
-	// MissingNonces are those of earlier transactions that the node does not have.
-	MissingNonces []uint64 `json:"missingNonces,omitempty"`
-	// Asset is the full name of the asset that a final issue has created.
-	Asset string `json:"asset,omitempty"`
-
-	Tx *chain.Tx `json:"-"`
-}
-
-// SentOf describes a transaction that has a status.
-func SentOf(tx *chain.Tx, status string) *Sent {
-	return &Sent{
-		ID: tx.ID(), Status: status, From: tx.From, To: tx.To,
-		Amount: api.Units(tx.Amount), Nonce: tx.Nonce, Fee: api.Units(tx.Fee), Tx: tx,
-	}
-}
+// Sent is the JSON answer of a command that sends a transaction.
+type Sent = payer.Sent
 
 // TxStatus is a status, with the missing earlier transactions that it waits for.
 func TxStatus(status string, missing []uint64) string {

@@ -3,19 +3,18 @@ package payment
 import (
 	"context"
 	"errors"
-	"fmt"
 	"io"
+	"slices"
 
 	"github.com/spf13/cobra"
 
 	"github.com/posnet/posnet/cmd/posnet/cli"
-	"github.com/posnet/posnet/cmd/posnet/internal/outbox"
-	"github.com/posnet/posnet/node/approval"
-	"github.com/posnet/posnet/node/chain"
-	"github.com/posnet/posnet/node/httpapi/api"
+	"github.com/posnet/posnet/cmd/posnet/internal/cosign"
+	"github.com/posnet/posnet/cmd/posnet/internal/payer"
 )
 
-func (s *txFlags) approve() *cobra.Command {
+func approveCommand(s *txFlags) *cobra.Command {
+	var yes bool
 	cmd := &cobra.Command{
 		Use:   "approve FILE",
 		Short: "Approve the transaction in a file, and send it when it is complete",
@@ -33,10 +32,7 @@ approvals are missing, 4 expired.`,
   posnet tx approve invoice-17.json --for acme.pem --key-file carol.pem --wait`,
 		Args: cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			if err := refuseFlags(cmd, "the file has the transaction", "out", "fee", "memo", "memo-hex", "nonce"); err != nil {
-				return err
-			}
-			file, err := readFile(args[0])
+			file, err := cosign.Read(args[0])
 			if err != nil {
 				return err
 			}
@@ -45,148 +41,77 @@ approvals are missing, 4 expired.`,
 				return err
 			}
 
-			s.byTicket = true
-			s.keepsName = s.once != ""
-			return s.with(cmd, s.named(), func(ctx context.Context, out *sender) error {
-				return out.approveFile(ctx, file, args[0], signer)
+			box := payer.Outbox{Dir: s.outbox, Required: s.once != ""}
+			about := payer.Named(s.once).Elsewhere(true)
+			return connect(cmd, s.Remote, box, about, func(ctx context.Context, out *session) error {
+				p, err := out.engine.Open(ctx, file, args[0], s.once, out.terms(s, signer))
+				if err != nil {
+					return err
+				}
+				a := approver{session: out, proposal: p, by: signer, asks: !yes && isTerminal(cmd.InOrStdin())}
+				return a.approve(ctx, args[0])
 			})
 		},
 	}
-	cmd.Flags().BoolVarP(&s.yes, "yes", "y", false, "do not ask at a terminal")
-	return cmd
+	cmd.Flags().BoolVarP(&yes, "yes", "y", false, "do not ask at a terminal")
+	s.declare(cmd, flagUse{
+		uses:    slices.Concat(signerFlags, sendFlags, []string{"once", "valid-until"}),
+		refuses: []string{"out", "fee", "memo", "memo-hex", "nonce"},
+		because: "the file has the transaction",
+	})
+	return s.named(s.withForce(cmd))
 }
 
-// refuseFlags fails if one of the flags is given.
-func refuseFlags(cmd *cobra.Command, why string, names ...string) error {
-	for _, name := range names {
-		if cmd.Flags().Changed(name) {
-			return fmt.Errorf("%q takes no --%s: %s", cmd.CommandPath(), name, why)
-		}
-	}
-	return nil
+// approver is the dialogue of 'posnet tx approve'.
+type approver struct {
+	*session
+	proposal *payer.Proposal
+	by       *signer // may be nil
+	asks     bool    // a person is there to be asked
 }
 
-// approveFile shows a file, adds the approval of a signer, which may be nil, and sends the file if it is complete.
-func (s *sender) approveFile(ctx context.Context, file *approval.File, path string, by *signer) error {
-	t, err := s.ticketToApprove(ctx, file, path, by)
+// approve shows the file, adds the signer's approval, and sends the file if it is complete.
+func (a approver) approve(ctx context.Context, path string) error {
+	view, err := cosign.Describe(ctx, a.client, a.assets, a.proposal, path)
 	if err != nil {
 		return err
 	}
-	view, err := s.viewFile(ctx, t, file, path)
-	if err != nil {
-		return s.ticketFailed(t, err)
-	}
-	if err := s.showBeforeSigning(view); err != nil {
-		return s.ticketFailed(t, err)
+	if err := a.showBeforeSigning(view); err != nil {
+		return a.proposal.Judge(err)
 	}
 
-	if view.Status == statusIncomplete || view.Status == statusComplete {
-		if err := s.consent(view, by); err != nil {
-			return s.ticketFailed(t, err)
+	if view.Status == payer.StatusIncomplete || view.Status == payer.StatusComplete {
+		if err := a.consent(view.Status == payer.StatusComplete); err != nil {
+			return a.proposal.Judge(err)
 		}
-
-		// The time that a person took to read does not count.
 		var cancel context.CancelFunc
-		ctx, cancel = context.WithTimeoutCause(s.cmd.Context(), s.Timeout, fmt.Errorf("no answer within --timeout %s", s.Timeout))
+		ctx, cancel = a.restart() // the time that a person took to read does not count
 		defer cancel()
-		if err := s.signFile(ctx, view, by); err != nil {
-			return s.ticketFailed(t, err)
+		if err := view.Approve(ctx); err != nil {
+			return err
 		}
 	}
 
-	outcome := s.settleFile(ctx, view)
-	if s.Output == "json" && view.Status == statusComplete {
-		return outcome // it was not accepted, and the error is the answer
+	var result payer.Result
+	view.Progress, result = a.proposal.Send(ctx)
+	if a.remote.Output == "json" && view.Status == payer.StatusComplete {
+		return exit(result) // it was not accepted, and the error is the answer
 	}
-	return answered(cli.Render(s.cmd.OutOrStdout(), s.Output, view, showState), outcome)
-}
-
-// ticketToApprove reads the state of a file's ticket, and refuses a file that the name of --once does not belong to.
-func (s *sender) ticketToApprove(ctx context.Context, file *approval.File, path string, by *signer) (*ticket, error) {
-	named := outbox.Ticket{Name: s.once, Account: file.Tx.From}
-	if by != nil {
-		named.Account = by.account
-	}
-	t, err := s.ticketOfFile(ctx, file, path, named)
-	if err != nil || s.once == "" {
-		return t, err
-	}
-
-	// The account may also have paid the name itself, from any machine.
-	own, err := chain.TicketFor(s.hash, s.once)
-	if err != nil || t.Account == t.From && t.Nonce == own {
-		return t, err
-	}
-	state, err := s.client.Ticket(ctx, t.Account, own, false)
-	if err != nil {
-		return nil, s.ticketFailed(t, err)
-	}
-	if state.Status != api.TicketUnused {
-		return nil, certain(fmt.Errorf("the name %s was given to another transaction of %s, whose ticket is %s",
-			s.once, t.Account, state.Status))
-	}
-	return t, nil
+	return answered(cli.Render(a.cmd.OutOrStdout(), a.remote.Output, view, cosign.ShowState), result)
 }
 
 // showBeforeSigning writes what the file does. It goes to standard error if the answer is JSON, or a question follows
 // that a redirected answer would leave without its subject.
-func (s *sender) showBeforeSigning(view *fileView) error {
+func (a approver) showBeforeSigning(view *cosign.View) error {
 	var to []io.Writer
-	if s.Output == "table" {
-		to = append(to, s.cmd.OutOrStdout())
+	if a.remote.Output == "table" {
+		to = append(to, a.cmd.OutOrStdout())
 	}
-	if s.asks() && (s.Output != "table" || !isTerminal(s.stdout)) {
-		to = append(to, s.cmd.ErrOrStderr())
+	if a.asks && (a.remote.Output != "table" || !isTerminal(a.stdout)) {
+		to = append(to, a.cmd.ErrOrStderr())
 	}
-	return cli.Render(io.MultiWriter(to...), "table", view, func(w io.Writer, v *fileView) {
-		showSigned(w, v)
+	return cli.Render(io.MultiWriter(to...), "table", view, func(w io.Writer, v *cosign.View) {
+		cosign.ShowSigned(w, v)
 		cli.Row(w)
 	})
-}
-
-// settleFile sends a complete file, and updates its view. The error has the command's exit code.
-func (s *sender) settleFile(ctx context.Context, view *fileView) error {
-	t, tx := view.ticket, &view.file.Tx
-	signed := &chain.SignedTx{Tx: *tx, Approvals: view.file.Approvals}
-	pending := t.pending()
-
-	switch {
-	case t.onChain.UsedBy != nil:
-		_, err := s.reportUsed(t, t.onChain.UsedBy, doesSameAs(tx))
-		return err
-	case view.Status == api.OutcomePending:
-		signed = pending
-	case view.Status == api.OutcomeExpired && pending != nil:
-		return unknown(fmt.Errorf("%s has expired, but transaction %s waits with its ticket", view.Path, pending.Tx.ID()))
-	case view.Status == api.OutcomeExpired:
-		view.PayAgain = true
-		return expiredError(t)
-	case view.Status == statusIncomplete && s.wait:
-		return unknown(fmt.Errorf("%s is not sent yet: %s", view.Path, listMissing(view.Missing)))
-	case view.Status == statusIncomplete:
-		return nil
-	}
-
-	if err := s.guardUnsent(ctx, t, tx); err != nil {
-		return err
-	}
-	sent, err := s.follow(ctx, t, signed, doesSameAs(tx), s.wait)
-	if sent != nil {
-		view.setSent(sent)
-	}
-	if t.refused {
-		s.warn("%s can still be sent, and become final, until %s; only %s can prevent that, with 'posnet tx cancel'",
-			view.Path, chain.FormatUntil(tx.ValidUntil), tx.From)
-	}
-	return err
-}
-
-func (v *fileView) setSent(sent *cli.Sent) {
-	v.Status = sent.Status
-	v.Height = sent.Height
-	v.Asset = sent.Asset
-	v.PayAgain = sent.PayAgain
-	if sent.ID != v.ID {
-		v.UsedBy = sent.ID
-	}
 }

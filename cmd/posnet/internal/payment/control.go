@@ -13,7 +13,7 @@ import (
 	"github.com/posnet/posnet/node/httpapi/api"
 )
 
-func (s *txFlags) freeze() *cobra.Command {
+func freezeCommand(s *txFlags) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "freeze ADDRESS|KEYFILE",
 		Short: "Stop an account from giving or receiving your asset",
@@ -27,7 +27,7 @@ give nor receive, and only 'posnet tx take' moves it.`,
 	})
 }
 
-func (s *txFlags) unfreeze() *cobra.Command {
+func unfreezeCommand(s *txFlags) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "unfreeze ADDRESS|KEYFILE",
 		Short: "Let an account give and receive your asset",
@@ -41,7 +41,7 @@ admits the account.`,
 	})
 }
 
-func (s *txFlags) take() *cobra.Command {
+func takeCommand(s *txFlags) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "take ADDRESS|KEYFILE AMOUNT",
 		Short: "Take your asset back from an account",
@@ -76,15 +76,15 @@ func (s *txFlags) controlling(
 			return err
 		}
 
-		prepare := func(ctx context.Context, s *sender, r *request) error {
+		prepare := func(ctx context.Context, s *session, tx *chain.Tx) error {
 			asset, err := s.assets.Named(ctx, name)
 			if err != nil {
 				return err
 			}
-			if err := checkControl(asset, r.tx.From, holder); err != nil {
+			if err := checkControl(asset, tx.From, holder); err != nil {
 				return err
 			}
-			r.tx.Payload, err = payload(asset, args)
+			tx.Payload, err = payload(asset, args)
 			return err
 		}
 		return s.send(cmd, request{signer: signer, tx: chain.Tx{Kind: kind, To: holder}, prepare: prepare})

@@ -9,12 +9,14 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/posnet/posnet/cmd/posnet/cli"
+	"github.com/posnet/posnet/cmd/posnet/internal/amounts"
 	"github.com/posnet/posnet/cmd/posnet/internal/keyfile"
+	"github.com/posnet/posnet/cmd/posnet/internal/payer"
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/textfile"
 )
 
-func (s *txFlags) deal() *cobra.Command {
+func dealCommand(s *txFlags) *cobra.Command {
 	var parts []string
 	var file string
 	var dryRun bool
@@ -39,11 +41,11 @@ from any machine. With --out, it writes the next unpaid deal to a file.`,
 			case file != "" && len(parts) > 0:
 				return errors.New("give --part or --parts, not both")
 			case file != "":
-				return s.payFile(cmd, file, dryRun)
+				return payFile(cmd, s, file, dryRun)
 			case dryRun:
 				return errors.New("--dry-run needs --parts")
 			}
-			return s.dealOf(cmd, parts)
+			return dealOf(cmd, s, parts)
 		},
 	}
 	cmd.Flags().StringArrayVar(&parts, "part", nil, "a payment, as `FROM,TO,AMOUNT,ASSET[,MEMO]`; repeat the flag for each")
@@ -53,7 +55,7 @@ from any machine. With --out, it writes the next unpaid deal to a file.`,
 }
 
 // dealOf sends the deal of the values of --part.
-func (s *txFlags) dealOf(cmd *cobra.Command, texts []string) error {
+func dealOf(cmd *cobra.Command, s *txFlags, texts []string) error {
 	if len(texts) == 0 {
 		return errors.New("a deal needs parts: give --part FROM,TO,AMOUNT,ASSET for each payment, or --parts FILE")
 	}
@@ -61,7 +63,7 @@ func (s *txFlags) dealOf(cmd *cobra.Command, texts []string) error {
 		return fmt.Errorf("a deal has at most %d parts, not %d", chain.MaxParts, len(texts))
 	}
 
-	parts := make([]writtenPart, len(texts))
+	parts := make([]amounts.WrittenPart, len(texts))
 	for i, text := range texts {
 		var err error
 		if parts[i], err = parsePart(cmd, text); err != nil {
@@ -76,47 +78,36 @@ func (s *txFlags) dealOf(cmd *cobra.Command, texts []string) error {
 	return s.send(cmd, dealRequest(signer, parts))
 }
 
-// writtenPart is a part as people write it. Its amount can be read only when the asset's decimals are known.
-type writtenPart struct {
-	from, to      chain.Address
-	amount, asset string
-	memo          []byte
-}
-
-func parsePart(cmd *cobra.Command, text string) (part writtenPart, err error) {
+func parsePart(cmd *cobra.Command, text string) (part amounts.WrittenPart, err error) {
 	fields := strings.SplitN(text, ",", 5)
 	if len(fields) < 4 {
 		return part, errors.New("write FROM,TO,AMOUNT,ASSET or FROM,TO,AMOUNT,ASSET,MEMO")
 	}
 
-	if part.from, err = keyfile.ReadAddress(cmd, fields[0]); err != nil {
+	if part.From, err = keyfile.ReadAddress(cmd, fields[0]); err != nil {
 		return part, err
 	}
-	if part.to, err = keyfile.ReadAddress(cmd, fields[1]); err != nil {
+	if part.To, err = keyfile.ReadAddress(cmd, fields[1]); err != nil {
 		return part, err
 	}
-	part.amount = fields[2]
-	part.asset = strings.TrimSpace(fields[3])
-	if part.asset != "" && strings.Trim(part.asset, "0123456789") == "" {
+	part.Amount = fields[2]
+	part.Asset = strings.TrimSpace(fields[3])
+	if part.Asset != "" && strings.Trim(part.Asset, "0123456789") == "" {
 		return part, errors.New("commas separate the fields: write the amount with a decimal point, and without separators")
 	}
 	if len(fields) == 5 {
-		part.memo, err = chain.TextMemo(fields[4])
+		part.Memo, err = chain.TextMemo(fields[4])
 	}
 	return part, err
 }
 
 // dealRequest asks for payments whose assets the nodes have yet to describe.
-func dealRequest(by *signer, written []writtenPart) request {
-	prepare := func(ctx context.Context, s *sender, r *request) error {
-		if err := s.refusePayrollName(ctx, r.tx.From); err != nil {
-			return err
-		}
-
+func dealRequest(by *signer, written []amounts.WrittenPart) request {
+	prepare := func(ctx context.Context, s *session, tx *chain.Tx) error {
 		parts := make([]chain.Part, len(written))
 		for i, w := range written {
 			var err error
-			parts[i], err = s.resolvePart(ctx, w)
+			parts[i], err = s.assets.Part(ctx, w)
 			if err != nil && len(written) > 1 {
 				return fmt.Errorf("part %d: %w", i+1, err)
 			}
@@ -124,46 +115,14 @@ func dealRequest(by *signer, written []writtenPart) request {
 				return err
 			}
 		}
-		r.setPayments(parts)
+		payer.SetPayments(tx, parts)
 		return nil
 	}
 	return request{signer: by, tx: chain.Tx{Kind: chain.TxDeal}, prepare: prepare}
 }
 
-func (s *sender) resolvePart(ctx context.Context, w writtenPart) (chain.Part, error) {
-	asset, err := s.assets.Named(ctx, w.asset)
-	if err != nil {
-		return chain.Part{}, err
-	}
-	amount, err := asset.Parse(w.amount)
-	if err != nil {
-		return chain.Part{}, err
-	}
-
-	part := chain.Part{From: w.from, To: w.to, Asset: asset.ID, Amount: amount, Memo: w.memo}
-	return part, part.Check()
-}
-
-// setPayments makes the request a deal, or a transfer if it is one payment of its sender in POS, which every shop notices.
-func (r *request) setPayments(parts []chain.Part) {
-	first := parts[0]
-	twoMemos := len(first.Memo) > 0 && len(r.tx.Memo) > 0
-	if len(parts) > 1 || first.Asset != chain.POS || first.From != r.tx.From || twoMemos {
-		r.tx.Kind = chain.TxDeal
-		r.tx.Payload = chain.DealPayload(parts)
-		return
-	}
-
-	r.tx.Kind = chain.TxTransfer
-	r.tx.To = first.To
-	r.tx.Amount = first.Amount
-	if len(first.Memo) > 0 {
-		r.tx.Memo = first.Memo
-	}
-}
-
 // transferAsset sends a deal with one part.
-func (s *txFlags) transferAsset(cmd *cobra.Command, recipient, amount, asset string) error {
+func transferAsset(cmd *cobra.Command, s *txFlags, recipient, amount, asset string) error {
 	if amount == "all" {
 		return errors.New("the amount all is only for POS: 'posnet query balances' shows how much of an asset you have")
 	}
@@ -175,5 +134,6 @@ func (s *txFlags) transferAsset(cmd *cobra.Command, recipient, amount, asset str
 	if err != nil {
 		return err
 	}
-	return s.send(cmd, dealRequest(signer, []writtenPart{{from: signer.account, to: to, amount: amount, asset: asset}}))
+	part := amounts.WrittenPart{From: signer.account, To: to, Amount: amount, Asset: asset}
+	return s.send(cmd, dealRequest(signer, []amounts.WrittenPart{part}))
 }

@@ -12,6 +12,7 @@ import (
 	"github.com/posnet/posnet/cmd/posnet/cli"
 	"github.com/posnet/posnet/cmd/posnet/internal/keyfile"
 	"github.com/posnet/posnet/cmd/posnet/internal/outbox"
+	"github.com/posnet/posnet/cmd/posnet/internal/quorum"
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/httpapi/api"
 	"github.com/posnet/posnet/node/httpapi/client"
@@ -20,7 +21,7 @@ import (
 // voteFor is how long a vote counts.
 const voteFor = 7 * 24 * time.Hour
 
-func (s *txFlags) decide() *cobra.Command {
+func decideCommand(s *txFlags) *cobra.Command {
 	var bar, admit, vote string
 	cmd := &cobra.Command{
 		Use:   "decide [NAME=VALUE ...]",
@@ -65,11 +66,12 @@ with --vote.`,
 					r.summary = "bar " + r.tx.To.String()
 				}
 			}
-			r.fill = func(ctx context.Context, s *sender, a *api.Account, _ []*outbox.Entry, tx *chain.Tx) error {
+			hasExpiry := s.validUntil.Given
+			r.fill = func(ctx context.Context, s *session, a *api.Account, _ []*outbox.Entry, tx *chain.Tx) error {
 				if err := needVersion2(a); err != nil {
 					return err
 				}
-				if !s.validUntil.given {
+				if !hasExpiry {
 					tx.ValidUntil = client.Until(a, voteFor)
 				}
 				rules, err := s.client.Rules(ctx)
@@ -85,7 +87,7 @@ with --vote.`,
 				if err != nil {
 					return err
 				}
-				return s.warnOfDecision(ctx, rules, tx)
+				return warnOfDecision(ctx, s, rules, tx)
 			}
 			if s.wait {
 				r.advice = afterDecide
@@ -119,7 +121,7 @@ func changeParams(present chain.Params, changes []string) ([]byte, error) {
 }
 
 // barredAlready refuses a decision on a validator that has been made.
-func barredAlready(ctx context.Context, s *sender, tx *chain.Tx, wanted bool) error {
+func barredAlready(ctx context.Context, s *session, tx *chain.Tx, wanted bool) error {
 	about, err := s.client.StakeOf(ctx, tx.To)
 	if err != nil || about.Own == nil || about.Own.Barred != wanted { // the chain reports other errors
 		return err
@@ -157,12 +159,12 @@ func voteOf(rules *api.Rules, voter chain.Address) *api.Decision {
 
 // warnOfDecision warns of side effects of a decision or vote: an earlier vote of the same validator ends, validators leave the set,
 // rewards can be minted, a barred relay stays in use.
-func (s *sender) warnOfDecision(ctx context.Context, rules *api.Rules, tx *chain.Tx) error {
+func warnOfDecision(ctx context.Context, s *session, rules *api.Rules, tx *chain.Tx) error {
 	if d := voteOf(rules, tx.From); d != nil && d.Id != chain.Sum(tx.To[:], tx.Payload) {
 		s.warn("a validator has one vote at a time: this one replaces yours for %s", d.Id.Short())
 	}
 	if !tx.To.IsZero() {
-		s.warnOfLastRelay(ctx, tx)
+		quorum.Guard{Nodes: s.client, Warn: s.warn}.WarnOfLastRelay(ctx, tx)
 		return nil
 	}
 	_, becomes, err := tx.ParamsChange()
@@ -172,11 +174,11 @@ func (s *sender) warnOfDecision(ctx context.Context, rules *api.Rules, tx *chain
 	if becomes.BlockReward != rules.Params.BlockReward && rules.Protocol < chain.Version3 {
 		cli.Warn(s.cmd, becomes.Warning())
 	}
-	return s.warnOfLeavers(ctx, rules.Params.Staking.MinStake, becomes.Staking.MinStake)
+	return warnOfLeavers(ctx, s, rules.Params.Staking.MinStake, becomes.Staking.MinStake)
 }
 
 // warnOfLeavers names the validators that a higher least stake would remove from the set.
-func (s *sender) warnOfLeavers(ctx context.Context, now, becomes uint64) error {
+func warnOfLeavers(ctx context.Context, s *session, now, becomes uint64) error {
 	if becomes <= now {
 		return nil
 	}
@@ -203,7 +205,7 @@ func (s *sender) warnOfLeavers(ctx context.Context, now, becomes uint64) error {
 }
 
 // afterDecide shows whether the vote of an account was enough. The vote was sent: if the node does not answer now, that is only a warning.
-func afterDecide(ctx context.Context, s *sender, voter chain.Address) string {
+func afterDecide(ctx context.Context, s *session, voter chain.Address) string {
 	rules, err := s.client.Rules(ctx)
 	if err != nil {
 		s.warn("whether it is decided is not known: %v; see posnet query params", err)

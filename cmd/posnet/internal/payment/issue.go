@@ -9,7 +9,7 @@ import (
 	"github.com/posnet/posnet/node/flagvalue"
 )
 
-func (s *txFlags) issue() *cobra.Command {
+func issueCommand(s *txFlags) *cobra.Command {
 	var decimals uint64
 	var limit, control string
 	cmd := &cobra.Command{

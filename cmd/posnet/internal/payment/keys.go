@@ -18,7 +18,7 @@ type keysFlags struct {
 	feeFrom     string
 }
 
-func (s *txFlags) keys() *cobra.Command {
+func keysCommand(s *txFlags) *cobra.Command {
 	var flags keysFlags
 	cmd := &cobra.Command{
 		Use:   "keys ADDRESS|KEYFILE ...",
@@ -89,13 +89,13 @@ func (f keysFlags) newKeys(cmd *cobra.Command, args []string) (chain.Keys, error
 }
 
 // withNextSerial prepares a change of keys that follows the account's last one.
-func withNextSerial(keys chain.Keys) func(context.Context, *sender, *request) error {
-	return func(ctx context.Context, s *sender, r *request) error {
-		account, err := s.client.Account(ctx, r.tx.To, false)
+func withNextSerial(keys chain.Keys) func(context.Context, *session, *chain.Tx) error {
+	return func(ctx context.Context, s *session, tx *chain.Tx) error {
+		account, err := s.client.Account(ctx, tx.To, false)
 		if err != nil {
 			return err
 		}
-		r.tx.Payload = chain.KeysPayload(account.CurrentKeys().Serial+1, keys)
+		tx.Payload = chain.KeysPayload(account.CurrentKeys().Serial+1, keys)
 		return nil
 	}
 }

@@ -13,6 +13,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/posnet/posnet/cmd/posnet/cli"
+	"github.com/posnet/posnet/cmd/posnet/internal/payer"
 	"github.com/posnet/posnet/cmd/posnet/internal/proof"
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/httpapi/api"
@@ -39,15 +40,15 @@ If the account has notarised the file before, the command says so, writes that o
   posnet verify contract.pdf contract.pdf.proof.json --genesis-hash 3f1c…`,
 		Args: cobra.ExactArgs(1),
 	}
-	s := &txFlags{Remote: cli.AddRemoteFlags(cmd).AddAnswerFlags(cmd), wait: true, ignoresTickets: true}
+	s := &txFlags{Remote: cli.AddRemoteFlags(cmd).AddAnswerFlags(cmd), wait: true}
 	f := cmd.Flags()
 	var proofFile string
 	cli.PathVar(f, &s.keyFile, "key-file", os.Getenv("POSNET_KEY_FILE"), "account key `file` that pays the fee (PKCS#8 PEM); else POSNET_FAUCET_KEY")
 	cli.PathVar(f, &proofFile, "out", "", "`file` for the proof, which must not exist (default: FILE.proof.json)")
 	s.addOutboxFlag(f, "`directory` for what is signed, as of 'posnet tx'")
 	s.addSignerFlags(f)
-	f.BoolVar(&s.byTicket, "ticket", false, "let the chain take the fee for this file only once, from any machine and without an outbox")
-	cmd.RunE = s.paying(func(cmd *cobra.Command, args []string) error {
+	f.BoolVar(&s.ticket, "ticket", false, "let the chain take the fee for this file only once, from any machine and without an outbox")
+	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		if proofFile == "" {
 			proofFile = args[0] + proofSuffix
 		}
@@ -57,17 +58,35 @@ If the account has notarised the file before, the command says so, writes that o
 		}
 
 		// A proof that exists is shown without a key.
-		payer := sync.OnceValues(func() (*signer, error) { return s.payer(cmd) })
+		key := sync.OnceValues(func() (*signer, error) { return feePayer(cmd, s) })
+		order := payer.Order{Reusable: true}
+		if s.ticket {
+			order.Route = payer.PreferTicket
+		}
 		if _, err := os.Stat(proofFile); err != nil {
-			if signer, err := payer(); err == nil {
-				s.once = notaryName(hash, signer.address)
+			if signer, err := key(); err == nil {
+				order.Name = notaryName(hash, signer.address)
 			}
 		}
-		return s.with(cmd, s.named(), func(ctx context.Context, out *sender) error {
-			return out.notarise(ctx, hash, args[0], proofFile, payer)
+
+		return s.connectFor(cmd, &order, func(ctx context.Context, out *session) error {
+			n := &notariser{session: out, flags: s, key: key, order: order, about: order.Subject()}
+			if err := n.notarise(ctx, hash, args[0], proofFile); err != nil {
+				return exit(out.engine.Judge(err, n.about))
+			}
+			return nil
 		})
-	})
+	}
 	return cmd
+}
+
+// notariser is one run of 'posnet notarise'.
+type notariser struct {
+	*session
+	flags *txFlags
+	key   func() (*signer, error)
+	order payer.Order   // without its transaction and terms
+	about payer.Subject // what an earlier run may have paid
 }
 
 // notarised is what the command shows.
@@ -81,12 +100,12 @@ type notarised struct {
 }
 
 // notarise goes from wherever it stopped to a proof in a file.
-func (s *sender) notarise(ctx context.Context, file chain.Hash, name, to string, payer func() (*signer, error)) error {
-	fact, err := proof.Read(to, s.hash, file)
+func (s *notariser) notarise(ctx context.Context, file chain.Hash, name, to string) error {
+	fact, err := proof.Read(to, s.engine.Genesis(), file)
 	older := true
 	switch {
 	case errors.Is(err, fs.ErrNotExist):
-		if fact, older, err = s.obtainProof(ctx, file, to, payer); err != nil {
+		if fact, older, err = s.obtainProof(ctx, file, to); err != nil {
 			return err
 		}
 		s.warnOfOlderFile(name, file, fact)
@@ -94,7 +113,7 @@ func (s *sender) notarise(ctx context.Context, file chain.Hash, name, to string,
 		return fmt.Errorf("%s exists and is never overwritten: move it away, or choose another name with --out; it does not prove this file: %w", to, err)
 	}
 
-	return cli.Render(s.cmd.OutOrStdout(), s.Output, &notarised{notary.Memo(file), fact, s.hash, to, older}, func(w io.Writer, n *notarised) {
+	return cli.Render(s.cmd.OutOrStdout(), s.remote.Output, &notarised{notary.Memo(file), fact, s.engine.Genesis(), to, older}, func(w io.Writer, n *notarised) {
 		cli.Row(w, "existed at", n.Time)
 		cli.Row(w, "hash", n.File)
 		cli.Row(w, "block", fmt.Sprintf("%d of %s", n.Height, n.ChainID))
@@ -107,15 +126,15 @@ func (s *sender) notarise(ctx context.Context, file chain.Hash, name, to string,
 }
 
 // obtainProof writes the proof of an earlier notarisation, or else of a new one.
-func (s *sender) obtainProof(
-	ctx context.Context, file chain.Hash, to string, payer func() (*signer, error),
+func (s *notariser) obtainProof(
+	ctx context.Context, file chain.Hash, to string,
 ) (fact *notary.Fact, older bool, err error) {
-	signer, err := payer()
+	signer, err := s.key()
 	if err != nil {
 		return nil, false, err
 	}
 
-	if !s.mayHaveHappened(s.named()) { // otherwise makeProof finishes what an earlier command began
+	if !s.engine.MayHaveHappened(s.about) { // otherwise makeProof finishes what an earlier command began
 		if p, fact := s.olderProof(ctx, file, signer.address); p != nil {
 			return fact, true, proof.Write(to, p)
 		}
@@ -126,69 +145,60 @@ func (s *sender) obtainProof(
 }
 
 // makeProof puts the hash on the chain, unless that was begun before, and writes the proof.
-func (s *sender) makeProof(ctx context.Context, file chain.Hash, to string, signer *signer) (*notary.Fact, error) {
+func (s *notariser) makeProof(ctx context.Context, file chain.Hash, to string, signer *signer) (*notary.Fact, error) {
 	self := signer.address
-	tx := chain.Tx{Kind: chain.TxTransfer, From: self, To: self, Amount: 1, Memo: []byte(notary.Memo(file))}
-	s.hint = "run this again"
+	order := s.order
+	order.Tx = chain.Tx{Kind: chain.TxTransfer, From: self, To: self, Amount: 1, Memo: []byte(notary.Memo(file))}
+	order.Terms = s.terms(s.flags, signer)
+	order.NextStep = "run this again"
 	for {
-		sent, forget, err := s.settleNotarisation(ctx, &request{signer: signer, tx: tx})
+		result := s.engine.Pay(ctx, order)
+		sent, err := result.Sent, result.Err
 		if client.Code(err) == string(chain.RefusedBalance) {
 			return nil, fmt.Errorf("%w; the operator of the network can send it some, with 'posnet tx faucet %s 1 --key-file FAUCET.pem'", err, self)
 		}
-		if sent != nil && sent.PayAgain {
+		if result.Outcome == payer.Failed {
 			continue
 		}
 		if err != nil {
 			return nil, err
 		}
+		if chain.IsTicket(sent.Nonce) {
+			s.about = s.about.Elsewhere(false) // a node has reported the ticket
+		}
 		id := sent.ID
 		p, err := s.proof(ctx, id)
 		switch code := client.Code(err); {
 		case code == api.CodeTxNotFound && s.blockRemoved(ctx, sent.Height):
-			forget()
+			result.ReleaseName()
 			return nil, fmt.Errorf("the hash is on the chain, in transaction %s, and no node has a proof any more: %w; run this again to notarise the file once more, without --ticket", id, err)
 		case code == api.CodePruned || code == api.CodeNotFound: // older releases give no proofs
-			return nil, unknown(fmt.Errorf("the hash is on the chain, and this node cannot prove it: %w; run this again with another --node, which costs nothing more", err))
+			return nil, payer.AsUnknown(fmt.Errorf("the hash is on the chain, and this node cannot prove it: %w; run this again with another --node, which costs nothing more", err))
 		case err != nil:
-			return nil, unknown(fmt.Errorf("the hash is on the chain, and its proof was not received: %w; run this again", err))
+			return nil, payer.AsUnknown(fmt.Errorf("the hash is on the chain, and its proof was not received: %w; run this again", err))
 		}
-		fact, err := p.Check(s.hash, file)
+		fact, err := p.Check(s.engine.Genesis(), file)
 		if err != nil {
-			return nil, unknown(fmt.Errorf("the node at %s gave a wrong proof: %w", s.client.Address(), err))
+			return nil, payer.AsUnknown(fmt.Errorf("the node at %s gave a wrong proof: %w", s.client.Address(), err))
 		}
 		if err := proof.Write(to, p); err != nil {
-			return nil, unknown(err)
+			return nil, payer.AsUnknown(err)
 		}
-		forget()
+		result.ReleaseName()
 		return fact, nil
 	}
 }
 
-// settleNotarisation waits for the outcome of a notarisation. forget lets its name pay again, unless that has a ticket.
-func (s *sender) settleNotarisation(ctx context.Context, r *request) (sent *cli.Sent, forget func(), err error) {
-	if s.byTicket && !s.hasOrdinaryNonce(r.tx.From) {
-		sent, err = s.settleByTicket(ctx, s.once, r, true)
-		return sent, func() {}, err
-	}
-
-	p, err := s.begin(ctx, r)
-	if err != nil {
-		return nil, nil, err
-	}
-	sent, err = s.settle(ctx, p, true)
-	return sent, func() { s.forget(p) }, err
-}
-
 // blockRemoved reports whether the nodes had a block, and have made room since.
-func (s *sender) blockRemoved(ctx context.Context, height uint64) bool {
+func (s *notariser) blockRemoved(ctx context.Context, height uint64) bool {
 	_, err := s.client.Block(ctx, strconv.FormatUint(height, 10))
 	return client.Code(err) == api.CodePruned
 }
 
 // proof asks again for some seconds where the node does not know the transaction: another one, behind the same address or named too, may have
 // the newest block earlier.
-func (s *sender) proof(ctx context.Context, id chain.Hash) (p *notary.Proof, err error) {
-	known, cancel := context.WithTimeout(ctx, lockedCall)
+func (s *notariser) proof(ctx context.Context, id chain.Hash) (p *notary.Proof, err error) {
+	known, cancel := context.WithTimeout(ctx, sideRequest)
 	defer cancel()
 	_ = cli.WaitFor(known, func() error {
 		p, err = s.client.Proof(ctx, id)
@@ -205,8 +215,8 @@ func notaryName(file chain.Hash, by chain.Address) string {
 	return notary.Memo(file) + " by " + by.String()
 }
 
-// payer is the signer that pays the fee.
-func (s *txFlags) payer(cmd *cobra.Command) (*signer, error) {
+// feePayer is the signer that pays the fee.
+func feePayer(cmd *cobra.Command, s *txFlags) (*signer, error) {
 	file := s.keyFile
 	if file == "" {
 		var err error

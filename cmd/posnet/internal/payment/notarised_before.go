@@ -19,8 +19,8 @@ const (
 
 // olderProof returns the proof of an earlier notarisation of a file by this account, or nil. It warns of one that no node can
 // prove.
-func (s *sender) olderProof(ctx context.Context, file chain.Hash, by chain.Address) (*notary.Proof, *notary.Fact) {
-	ctx, cancel := context.WithTimeout(ctx, min(lockedCall, s.Timeout/3))
+func (s *notariser) olderProof(ctx context.Context, file chain.Hash, by chain.Address) (*notary.Proof, *notary.Fact) {
+	ctx, cancel := context.WithTimeout(ctx, min(sideRequest, s.remote.Timeout/3))
 	defer cancel()
 
 	older := s.findNotarisation(ctx, file, by)
@@ -31,7 +31,7 @@ func (s *sender) olderProof(ctx context.Context, file chain.Hash, by chain.Addre
 	p, err := s.client.Proof(ctx, older.Tx.Id)
 	var fact *notary.Fact
 	if err == nil {
-		fact, err = p.Check(s.hash, file)
+		fact, err = p.Check(s.engine.Genesis(), file)
 	}
 	if err != nil {
 		s.warn("this file was notarised before, at %s in transaction %s, but that older proof is not available: %v; "+
@@ -43,7 +43,7 @@ func (s *sender) olderProof(ctx context.Context, file chain.Hash, by chain.Addre
 
 // findNotarisation returns the oldest transaction with a file's hash among the latest payments to an account, or nil. A
 // notarisation is a payment to the account itself.
-func (s *sender) findNotarisation(ctx context.Context, file chain.Hash, by chain.Address) (oldest *api.HistoryTx) {
+func (s *notariser) findNotarisation(ctx context.Context, file chain.Hash, by chain.Address) (oldest *api.HistoryTx) {
 	query := url.Values{"direction": {"in"}, "limit": {searchPageSize}}
 	for range searchPages {
 		page, err := cli.TryingOnce(s.client).History(ctx, by, query)
@@ -70,9 +70,9 @@ func (s *sender) findNotarisation(ctx context.Context, file chain.Hash, by chain
 }
 
 // warnOfOlderFile names a proof next to the file, which any account may have made, if it is older than a new one.
-func (s *sender) warnOfOlderFile(name string, file chain.Hash, made *notary.Fact) {
+func (s *notariser) warnOfOlderFile(name string, file chain.Hash, made *notary.Fact) {
 	path := name + proofSuffix
-	if older, err := proof.Read(path, s.hash, file); err == nil && older.Height < made.Height {
+	if older, err := proof.Read(path, s.engine.Genesis(), file); err == nil && older.Height < made.Height {
 		s.warn("%s is an older proof of this file, of %s: keep it", path, older.Time)
 	}
 }

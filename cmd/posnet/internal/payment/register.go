@@ -14,7 +14,7 @@ import (
 	"github.com/posnet/posnet/node/keys"
 )
 
-func (s *txFlags) register() *cobra.Command {
+func registerCommand(s *txFlags) *cobra.Command {
 	var dataDir string
 	cmd := &cobra.Command{
 		Use:   "register",
@@ -39,9 +39,9 @@ running node joins the validator set automatically.`,
 			if err != nil {
 				return err
 			}
-			prove := func(_ context.Context, s *sender, _ *api.Account, _ []*outbox.Entry, tx *chain.Tx) error {
+			prove := func(_ context.Context, s *session, _ *api.Account, _ []*outbox.Entry, tx *chain.Tx) error {
 				r := &chain.Registration{Keys: chain.ValidatorKeys{Consensus: consensus.Public(), VRF: vrf.Public(), Peer: peer.Public()}}
-				msg := chain.RegistrationMessage(s.hash, tx.From, &r.Keys)
+				msg := chain.RegistrationMessage(s.engine.Genesis(), tx.From, &r.Keys)
 				r.ConsensusProof, r.VRFProof, r.PeerProof = consensus.Sign(msg), vrf.Sign(msg), peer.Sign(msg)
 				tx.Payload = chain.Encode(r)
 				return nil
@@ -54,7 +54,7 @@ running node joins the validator set automatically.`,
 }
 
 // afterRegister shows the next steps.
-func afterRegister(ctx context.Context, s *sender, who chain.Address) string {
+func afterRegister(ctx context.Context, s *session, who chain.Address) string {
 	rules, err := s.client.Rules(ctx)
 	if err != nil { // an older node
 		rules = &api.Rules{Params: chain.ParamsV1()}

@@ -4,12 +4,14 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 
 	"github.com/spf13/cobra"
 
 	"github.com/posnet/posnet/cmd/posnet/cli"
 	"github.com/posnet/posnet/cmd/posnet/internal/keyfile"
 	"github.com/posnet/posnet/cmd/posnet/internal/outbox"
+	"github.com/posnet/posnet/cmd/posnet/internal/payer"
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/httpapi/api"
 	"github.com/posnet/posnet/node/settlement"
@@ -20,7 +22,7 @@ const feesToKeep = 10
 
 // warnOfStake warns of what a staker may regret: a validator outside of the set earns nothing, fees are paid from the balance, and under
 // version 1 stake never comes back.
-func warnOfStake(ctx context.Context, s *sender, a *api.Account, _ []*outbox.Entry, tx *chain.Tx) error {
+func warnOfStake(ctx context.Context, s *session, a *api.Account, _ []*outbox.Entry, tx *chain.Tx) error {
 	balance, cost := uint64(a.Balance), tx.Amount+tx.Fee
 	switch {
 	case a.Protocol < 2:
@@ -34,13 +36,13 @@ func warnOfStake(ctx context.Context, s *sender, a *api.Account, _ []*outbox.Ent
 		return nil //nolint:nilerr // without an answer there is nothing to warn of
 	}
 	if rules, err := s.client.Rules(ctx); err == nil {
-		s.warnOfValidator(ctx, tx, to.Own, rules.Params.Staking.MinStake)
+		warnOfValidator(ctx, s, tx, to.Own, rules.Params.Staking.MinStake)
 	}
 	return nil
 }
 
 // warnOfValidator warns if a validator earns nothing, or would get a third of all stake: the chain then halts whenever it stops.
-func (s *sender) warnOfValidator(ctx context.Context, tx *chain.Tx, v *api.Validator, least uint64) {
+func warnOfValidator(ctx context.Context, s *session, tx *chain.Tx, v *api.Validator, least uint64) {
 	joins := !v.Barred && !v.Jailed && uint64(v.Bonded) < least && uint64(v.Bonded)+tx.Amount >= least // by this very stake
 	switch {
 	case tx.To == tx.From: // the validator's own stake is how it joins the set
@@ -66,7 +68,7 @@ func (s *sender) warnOfValidator(ctx context.Context, tx *chain.Tx, v *api.Valid
 	}
 }
 
-func (s *txFlags) unstake() *cobra.Command {
+func unstakeCommand(s *txFlags) *cobra.Command {
 	return &cobra.Command{
 		Use:   "unstake VALIDATOR POS|all",
 		Short: "Take stake back from a validator",
@@ -88,11 +90,11 @@ paid at once.`,
 				}
 				summary = "unstake " + chain.FormatPOS(amount) + " POS"
 			}
-			advice := func(_ context.Context, _ *sender, from chain.Address) string {
+			advice := func(_ context.Context, _ *session, from chain.Address) string {
 				return fmt.Sprintf("\nWhen it comes back: posnet query stake %s\n", from)
 			}
 			r := request{summary: summary, advice: advice, changesSet: true}
-			return s.adjust(cmd, args[0], r, func(b *api.AccountBond) (uint64, error) {
+			return adjust(cmd, s, args[0], r, func(b *api.AccountBond) (uint64, error) {
 				bonded := uint64(b.Bonded)
 				switch {
 				case all:
@@ -108,7 +110,7 @@ paid at once.`,
 	}
 }
 
-func (s *txFlags) collect() *cobra.Command {
+func collectCommand(s *txFlags) *cobra.Command {
 	return &cobra.Command{
 		Use:   "collect VALIDATOR",
 		Short: "Pay out what your stake with a validator has earned",
@@ -118,8 +120,8 @@ stake, such as 'posnet tx stake', pays that too. It can wait: nothing is lost.`,
 		Args:    cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			pays := "" // stays so if the name of --once was used before
-			advice := func(context.Context, *sender, chain.Address) string { return pays }
-			return s.adjust(cmd, args[0], request{summary: "collect", advice: advice}, func(b *api.AccountBond) (uint64, error) {
+			advice := func(context.Context, *session, chain.Address) string { return pays }
+			return adjust(cmd, s, args[0], request{summary: "collect", advice: advice}, func(b *api.AccountBond) (uint64, error) {
 				if b.Earned == 0 {
 					return 0, errors.New("this stake has earned nothing since you last collected")
 				}
@@ -131,7 +133,7 @@ stake, such as 'posnet tx stake', pays that too. It can wait: nothing is lost.`,
 }
 
 // adjust changes what the sender has with a validator to what target makes of it.
-func (s *txFlags) adjust(cmd *cobra.Command, validator string, r request, target func(*api.AccountBond) (uint64, error)) error {
+func adjust(cmd *cobra.Command, s *txFlags, validator string, r request, target func(*api.AccountBond) (uint64, error)) error {
 	to, err := keyfile.ReadAddress(cmd, validator)
 	if err != nil {
 		return err
@@ -140,11 +142,11 @@ func (s *txFlags) adjust(cmd *cobra.Command, validator string, r request, target
 		return err
 	}
 	r.summary, r.tx = r.summary+" from "+to.String(), chain.Tx{Kind: chain.TxAdjust, To: to}
-	r.fill = func(ctx context.Context, s *sender, a *api.Account, kept []*outbox.Entry, tx *chain.Tx) error {
+	r.fill = func(ctx context.Context, s *session, a *api.Account, kept []*outbox.Entry, tx *chain.Tx) error {
 		if err := needVersion2(a); err != nil {
 			return err
 		}
-		if err := s.ensureNonePending(a, kept, tx); err != nil {
+		if err := ensureNonePending(s, a, kept, tx); err != nil {
 			return err
 		}
 		if uint64(a.Balance) < tx.Fee {
@@ -169,7 +171,7 @@ func (s *txFlags) adjust(cmd *cobra.Command, validator string, r request, target
 
 // ensureNonePending refuses to change a bond while another change of it is pending, since the amount that remains is not known yet. Changes from other
 // machines are detected by the nonces for which the node has transactions.
-func (s *sender) ensureNonePending(a *api.Account, kept []*outbox.Entry, tx *chain.Tx) error {
+func ensureNonePending(s *session, a *api.Account, kept []*outbox.Entry, tx *chain.Tx) error {
 	harmless := map[uint64]bool{}
 	for _, e := range kept {
 		old := e.Tx()
@@ -179,8 +181,8 @@ func (s *sender) ensureNonePending(a *api.Account, kept []*outbox.Entry, tx *cha
 		if old.From != tx.From || old.To != tx.To || old.Kind != chain.TxAdjust && old.Kind != chain.TxStake || e.State == settlement.Refused {
 			continue
 		}
-		if mayStillHappen(a, old) {
-			return fmt.Errorf("another change of this stake is in progress: wait for it, then run this again: %s", s.resumeCommand(e))
+		if payer.MayStillHappen(a, old) {
+			return fmt.Errorf("another change of this stake is in progress: wait for it, then run this again: %s", s.engine.ResumeCommand(e.Label()))
 		}
 	}
 	for nonce := a.Nonce + 1; nonce < endOfEarlier(a, tx); nonce++ {
@@ -198,8 +200,8 @@ func needVersion2(a *api.Account) error {
 	return fmt.Errorf("this network has protocol version 1, in which stake never leaves and nothing is decided: see \"Upgrade the protocol\" in docs/operations.md")
 }
 
-func (s *txFlags) enter() *cobra.Command {
-	return &cobra.Command{
+func enterCommand(s *txFlags) *cobra.Command {
+	cmd := &cobra.Command{
 		Use:   "enter",
 		Short: "Let your validator join the validator set",
 		Long: `Let your validator join the validator set. Its node does that automatically as soon as it can, so you need this only where the node has
@@ -212,11 +214,13 @@ no access to its account's key. The key is that of the validator's account. It c
 				return err
 			}
 			r := request{signer: signer, summary: "enter", tx: chain.Tx{Kind: chain.TxEnter, To: signer.account}, changesSet: true}
-			r.fill = func(_ context.Context, _ *sender, a *api.Account, _ []*outbox.Entry, tx *chain.Tx) error {
+			r.fill = func(_ context.Context, _ *session, a *api.Account, _ []*outbox.Entry, tx *chain.Tx) error {
 				tx.Fee = 0
 				return needVersion2(a)
 			}
 			return s.send(cmd, r)
 		},
 	}
+	s.declare(cmd, flagUse{uses: slices.Concat(signerFlags, sendFlags, orderFlags)})
+	return s.named(s.withForce(cmd))
 }

@@ -4,27 +4,20 @@ import (
 	"context"
 	"fmt"
 	"slices"
-	"strings"
 
 	"github.com/spf13/cobra"
 
 	"github.com/posnet/posnet/cmd/posnet/cli"
 	"github.com/posnet/posnet/cmd/posnet/internal/keyfile"
 	"github.com/posnet/posnet/cmd/posnet/internal/outbox"
+	"github.com/posnet/posnet/cmd/posnet/internal/payer"
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/httpapi/api"
 	"github.com/posnet/posnet/node/settlement"
 )
 
-// transferAllSummary begins the request that an outbox stores. A repeated command is recognised by that request and not by
-// its amount, which depends on the balance.
-const transferAllSummary = "transfer all to "
-
-// transfersAll reports whether a payment was meant to empty its account.
-func transfersAll(e *outbox.Entry) bool { return strings.HasPrefix(e.Request, transferAllSummary) }
-
 // transferAll sends the balance, less the fee and the cost of pending transactions.
-func (s *txFlags) transferAll(cmd *cobra.Command, recipient string) error {
+func transferAll(cmd *cobra.Command, s *txFlags, recipient string) error {
 	to, err := keyfile.ReadAddress(cmd, recipient)
 	if err != nil {
 		return err
@@ -38,17 +31,17 @@ func (s *txFlags) transferAll(cmd *cobra.Command, recipient string) error {
 		return err
 	}
 
-	summary := transferAllSummary + to.String()
+	summary := payer.TransferAllSummary + to.String()
 	if len(memo) > 0 {
 		summary += fmt.Sprintf(" with the memo %+q", memo)
 	}
 	return s.send(cmd, request{signer: signer, tx: chain.Tx{Kind: chain.TxTransfer, To: to}, summary: summary, fill: fillAll})
 }
 
-func fillAll(ctx context.Context, s *sender, a *api.Account, kept []*outbox.Entry, tx *chain.Tx) error {
+func fillAll(ctx context.Context, s *session, a *api.Account, kept []*outbox.Entry, tx *chain.Tx) error {
 	free := uint64(a.Balance)
 	for nonce := a.Nonce + 1; nonce < endOfEarlier(a, tx); nonce++ {
-		cost, err := s.pendingCost(ctx, a, kept, nonce)
+		cost, err := pendingCost(ctx, s, a, kept, nonce)
 		if err != nil {
 			return err
 		}
@@ -70,8 +63,8 @@ func fillAll(ctx context.Context, s *sender, a *api.Account, kept []*outbox.Entr
 }
 
 // pendingCost is what the transaction with a nonce takes from an account when it becomes final.
-func (s *sender) pendingCost(ctx context.Context, a *api.Account, kept []*outbox.Entry, nonce uint64) (uint64, error) {
-	pending, err := s.pendingWithNonce(ctx, a.Address, nonce)
+func pendingCost(ctx context.Context, s *session, a *api.Account, kept []*outbox.Entry, nonce uint64) (uint64, error) {
+	pending, err := payer.PendingWithNonce(ctx, s.client, a.Address, nonce)
 	if err != nil {
 		return 0, err
 	}
@@ -81,7 +74,7 @@ func (s *sender) pendingCost(ctx context.Context, a *api.Account, kept []*outbox
 
 	// It has become final since the account was read, or only another node has it.
 	i := slices.IndexFunc(kept, func(e *outbox.Entry) bool {
-		return e.State == settlement.Sent && e.Tx().Nonce == nonce && mayStillHappen(a, e.Tx())
+		return e.State == settlement.Sent && e.Tx().Nonce == nonce && payer.MayStillHappen(a, e.Tx())
 	})
 	if i < 0 {
 		return 0, fmt.Errorf("nothing was sent: the cost of transaction %d of this account is unknown; "+

@@ -1,4 +1,4 @@
-// Package payroll reads payments from a CSV file, as spreadsheets save it.
+// Package payroll reads payments from a CSV file, as spreadsheets save it, and pays them in deals.
 package payroll
 
 import (

@@ -1,0 +1,105 @@
+// Package cosign reads, writes and describes the files in which a transaction collects approvals. Package payer decides
+// what is signed and sent.
+package cosign
+
+import (
+	"context"
+	"crypto/rand"
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+	"slices"
+
+	"github.com/posnet/posnet/cmd/posnet/internal/payer"
+	"github.com/posnet/posnet/node/approval"
+	"github.com/posnet/posnet/node/chain"
+	"github.com/posnet/posnet/node/durable"
+	"github.com/posnet/posnet/node/textfile"
+)
+
+// Read reads a transaction with its approvals, and verifies them.
+func Read(path string) (*approval.File, error) {
+	text, err := textfile.Read(path, approval.MaxFileBytes)
+	if err != nil {
+		return nil, fmt.Errorf("read the transaction: %w", err)
+	}
+	file, err := approval.Parse(text)
+	if err != nil {
+		return nil, fmt.Errorf("%s is not a transaction that --out has written: %w", path, err)
+	}
+	return file, nil
+}
+
+// signersOf lists who has approved a file.
+func signersOf(file *approval.File) []chain.Signer {
+	return (&chain.SignedTx{Tx: file.Tx, Approvals: file.Approvals}).Signers()
+}
+
+// Create signs a new proposal as its author, and writes it to the view's path, which must not exist.
+func (v *View) Create(ctx context.Context) error {
+	p := v.proposal
+	if err := p.SignAsAuthor(ctx); err != nil {
+		return p.Judge(err)
+	}
+	if err := durable.Create(v.Path, p.File.Marshal(), 0o666); err != nil {
+		return p.Judge(fmt.Errorf("--out: %w", err))
+	}
+	v.update()
+	return nil
+}
+
+// Approve is [payer.Proposal.Approve], and stores the file if it has changed.
+func (v *View) Approve(ctx context.Context) error {
+	p := v.proposal
+	before := signersOf(p.File)
+	if err := p.Approve(ctx); err != nil {
+		return p.Judge(err)
+	}
+	if !slices.Equal(before, signersOf(p.File)) {
+		if err := rewriteFile(v.Path, p); err != nil {
+			return p.Judge(fmt.Errorf("nothing was sent: store the approval in %s: %w", v.Path, err))
+		}
+	}
+	v.update()
+	return nil
+}
+
+// rewriteFile stores new approvals in a file, and keeps those that another command has added meanwhile if they count. A
+// crash leaves the old file or the new one.
+func rewriteFile(path string, p *payer.Proposal) error {
+	path, err := filepath.EvalSymlinks(path)
+	if err != nil {
+		return err
+	}
+	info, err := os.Stat(path)
+	if err != nil {
+		return err
+	}
+	if err := mergeFile(path, p); err != nil {
+		return err
+	}
+
+	keepMode := func(temporary string) error { return os.Chmod(temporary, info.Mode().Perm()) }
+	return durable.ReplaceVia(path+"."+rand.Text(), path, p.File.Marshal(), keepMode)
+}
+
+// mergeFile adds the approvals at a path that a proposal lacks and still needs.
+func mergeFile(path string, p *payer.Proposal) error {
+	file := p.File
+	current, err := Read(path)
+	if err != nil {
+		return err
+	}
+	if current.Genesis != file.Genesis || current.Tx.ID() != file.Tx.ID() {
+		return errors.New("it holds another transaction now")
+	}
+
+	for _, a := range current.Approvals {
+		if p.Needs(a.Signer()) {
+			file.Approvals = append(file.Approvals, a)
+		}
+	}
+	chain.SortApprovals(file.Approvals)
+	return nil
+}

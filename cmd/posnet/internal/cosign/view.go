@@ -1,0 +1,125 @@
+package cosign
+
+import (
+	"context"
+	"fmt"
+	"io"
+
+	"github.com/posnet/posnet/cmd/posnet/cli"
+	"github.com/posnet/posnet/cmd/posnet/internal/amounts"
+	"github.com/posnet/posnet/cmd/posnet/internal/payer"
+	"github.com/posnet/posnet/cmd/posnet/internal/review"
+	"github.com/posnet/posnet/node/chain"
+	"github.com/posnet/posnet/node/httpapi/client"
+	"github.com/posnet/posnet/node/terminal"
+)
+
+// View is a file with what the nodes know about it.
+type View struct {
+	Path string `json:"file"`
+	Name string `json:"name,omitempty"`
+	*review.Transaction
+	GenesisHash chain.Hash     `json:"genesisHash"`
+	Approvals   []approvalView `json:"approvals"`
+	payer.Progress
+
+	proposal *payer.Proposal
+}
+
+type approvalView struct {
+	Account chain.Address `json:"account"`
+	Key     chain.Address `json:"key"`
+	Void    bool          `json:"void,omitempty"` // it does not count any more
+}
+
+// Describe asks the nodes what a proposal does. path is that of its file.
+func Describe(
+	ctx context.Context, nodes *client.Client, catalog *amounts.Catalog, p *payer.Proposal, path string,
+) (*View, error) {
+	described, err := review.Of(ctx, nodes, catalog, &p.File.Tx)
+	if err != nil {
+		return nil, p.Judge(err)
+	}
+	view := &View{Path: path, Name: p.Name(), Transaction: described, GenesisHash: p.File.Genesis, proposal: p}
+	view.update()
+	return view, nil
+}
+
+// update derives the approvals and the status from the file and its ticket.
+func (v *View) update() {
+	v.Progress = v.proposal.Progress()
+	v.Approvals = []approvalView{}
+	for _, by := range signersOf(v.proposal.File) {
+		void := v.Height == 0 && !v.proposal.Agreement.Counts(by)
+		v.Approvals = append(v.Approvals, approvalView{Account: by.Account, Key: by.Key, Void: void})
+	}
+}
+
+// Show writes the whole view.
+func Show(w io.Writer, v *View) {
+	ShowSigned(w, v)
+	ShowState(w, v)
+}
+
+// ShowSigned writes what an approval of the file agrees to.
+func ShowSigned(w io.Writer, v *View) {
+	cli.Row(w, "file", v.Path)
+	if v.Name != "" {
+		cli.Row(w, "payment", v.Name)
+	}
+	v.Transaction.Show(w)
+}
+
+// ShowState writes who has approved the file, and what has become of it.
+func ShowState(w io.Writer, v *View) {
+	var approvals []string
+	for _, a := range v.Approvals {
+		text := fmt.Sprintf("%s for %s", a.Key, a.Account)
+		if a.Void {
+			text += " (void: the key does not count any more)"
+		}
+		approvals = append(approvals, text)
+	}
+	cli.Rows(w, "approved by", approvals...)
+	for _, m := range v.Missing {
+		showMissing(w, m)
+	}
+
+	cli.Row(w, "status", v.Status)
+	if v.Height > 0 {
+		cli.Row(w, "block", v.Height)
+	}
+	if !v.UsedBy.IsZero() {
+		cli.Row(w, "ticket used by", v.UsedBy)
+	}
+	if v.Asset != "" {
+		cli.Row(w, "asset", v.Asset)
+	}
+	if next := v.nextStep(); next != "" {
+		cli.Row(w, "next", next)
+	}
+}
+
+func showMissing(w io.Writer, m chain.Missing) {
+	which := "keys"
+	if m.New {
+		which = "new keys"
+	}
+	lines := []string{fmt.Sprintf("%d of these %s for %s:", m.More, which, m.Account)}
+	for _, key := range m.Keys {
+		lines = append(lines, key.String())
+	}
+	cli.Rows(w, "missing", lines...)
+}
+
+// nextStep is the command that brings a file closer to being final, or "".
+func (v *View) nextStep() string {
+	approve := []string{"posnet", "tx", "approve", terminal.Path(v.Path)}
+	switch v.Status {
+	case payer.StatusIncomplete:
+		return terminal.Command(append(approve, "--for", v.Missing[0].Account.String(), "--key-file", "KEY", "--wait")...)
+	case payer.StatusComplete:
+		return terminal.Command(append(approve, "--wait")...)
+	}
+	return ""
+}

@@ -1,0 +1,36 @@
+// Package payer is the payment engine. It takes an [Order], makes it happen at most once, and returns a [Result].
+// It reads no flags and prints nothing. An [Engine] does not change after [Connect], so it can run many orders at once.
+//
+// # Why nothing is paid twice
+//
+// The chain executes at most one transaction for each nonce of an account. Sending the same bytes again, raising a fee
+// and cancelling all keep the nonce, so they cannot pay twice. What remains is to ensure that a name never has two
+// nonces that can both pay. There are two kinds of nonce.
+//
+// A ticket is a nonce that is derived from the name (ticket*.go, proposal*.go). Every transaction of that name and
+// account has the same one, on any machine, so signing again is always safe. When the ticket is used,
+// [settlement.JudgeUse] compares the transaction that used it with the order. The Go client applies the same rule.
+//
+// An ordinary nonce is the account's next number, and only the outbox ties it to a name (nonce*.go):
+//
+//  1. A transaction is durable in the outbox before it is sent. The name is looked up again under the lock that covers
+//     this write, so only one of several calls stores a transaction (draft.storeAndSend).
+//  2. A call that finds the name continues the stored transaction, and signs no other nonce (draft.begun).
+//  3. The name becomes free only if that transaction cannot become final: [settlement.State.After] finds that it has
+//     expired or that another payment has used its nonce, or no node has ever accepted it (tracked.retryRefused).
+//     A name that is paid or cancelled stays in the outbox (tracked.advance).
+//
+// A name keeps its kind of nonce. Each path reads the name's [Standing] before it signs, and reads the outbox's part
+// again under the lock before it stores. name_rules.go has what each path then refuses.
+//
+// Finally, a caller must not be misled into paying again. An error without a proven outcome is [Unknown] if any
+// transaction of the payment may have been accepted, in this call or an earlier one (doubt.go, ticket.failed).
+//
+// # Limits
+//
+//   - An order without a name is a new payment each time.
+//   - A name with an ordinary nonce is protected only among the calls that share its outbox.
+//   - A ticket belongs to one account. Only the outbox keeps a key from paying a name from two accounts.
+//   - The deals of a payroll have the tickets of NAME#1, NAME#2 and so on. The chain does not connect them with NAME.
+//   - [Result.ReleaseName] frees a name on purpose.
+package payer

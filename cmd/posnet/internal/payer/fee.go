@@ -1,0 +1,80 @@
+package payer
+
+import (
+	"context"
+	"fmt"
+
+	"github.com/posnet/posnet/node/approval"
+	"github.com/posnet/posnet/node/chain"
+	"github.com/posnet/posnet/node/httpapi/api"
+	"github.com/posnet/posnet/node/httpapi/client"
+	"github.com/posnet/posnet/node/settlement"
+)
+
+// Quote returns the fee of an order whose transaction is complete. from is its sender. It fails if the order is to be
+// sent, and its signer does not suffice.
+func (e *Engine) Quote(ctx context.Context, order Order, from *api.Account) (uint64, error) {
+	c := e.newCall(order)
+	tx := &c.order.Tx
+	if order.ProposeAs != "" {
+		weight, err := c.mostWeight(ctx, tx)
+		if err != nil {
+			return 0, err
+		}
+		return c.feeOf(from, weight)
+	}
+
+	if order.Signer == nil {
+		return 0, ErrNoSigner
+	}
+	if err := c.checkSuffices(ctx, from, tx); err != nil {
+		return 0, err
+	}
+	return c.feeOf(from, settlement.WeightFor(tx, order.Signer.Key))
+}
+
+// feeOf is the order's fee, or else the least that the network accepts for a transaction of a weight.
+func (c *call) feeOf(account *api.Account, weight uint64) (uint64, error) {
+	if c.order.Fee == "" {
+		return client.Fee(account, c.engine.genesisFee) * weight, nil
+	}
+	fee, err := chain.ParsePOS(c.order.Fee)
+	if err != nil {
+		return 0, fmt.Errorf("--fee: %w", err)
+	}
+	return fee, nil
+}
+
+// raisesFee reports whether the order's fee is above that of a transaction.
+func (c *call) raisesFee(tx *chain.Tx) bool {
+	fee, err := chain.ParsePOS(c.order.Fee)
+	return err == nil && fee > tx.Fee && tx.Kind != chain.TxEnter
+}
+
+// mostWeight is the weight of a transaction with the most approvals that it can need.
+func (c *call) mostWeight(ctx context.Context, tx *chain.Tx) (uint64, error) {
+	agreement, err := approval.ReadAgreement(ctx, c.nodes, tx)
+	if err != nil {
+		return 0, err
+	}
+	return tx.Weight(agreement.MostApprovals()), nil
+}
+
+// replacement returns a stored transaction with the order's fee or the network's minimum, or nil if that is not higher.
+// The nonce and the expiry stay, so at most one of the two becomes final. It fails if the account cannot afford the fee.
+func (c *call) replacement(account *api.Account, old *chain.Tx, label string) (*chain.Tx, error) {
+	fee, err := c.feeOf(account, settlement.WeightFor(old, c.order.Signer.Key))
+	if err != nil || fee <= old.Fee {
+		return nil, nil //nolint:nilerr // an invalid fee does not stop a payment that is signed already
+	}
+
+	tx := settlement.WithFee(old, fee)
+	if c.order.Fee != "" {
+		tx.Fee = fee // never more than was asked for
+	}
+	if balance := uint64(account.Balance); tx.Cost() > balance {
+		return nil, fmt.Errorf("the fee of payment %s stays %s POS: the account has only %s POS",
+			label, chain.FormatPOS(old.Fee), chain.FormatPOS(balance))
+	}
+	return tx, nil
+}

@@ -1,0 +1,106 @@
+package payer
+
+import (
+	"errors"
+	"fmt"
+	"slices"
+
+	"github.com/posnet/posnet/cmd/posnet/internal/outbox"
+	"github.com/posnet/posnet/node/chain"
+	"github.com/posnet/posnet/node/settlement"
+)
+
+// Outbox says where signed transactions are kept.
+type Outbox struct {
+	// Dir is the directory, which must be writable. The default is the user's outbox.
+	Dir string
+	// Required means that the default must be writable too. Otherwise, orders that do not need it continue without it.
+	Required bool
+	// None means that there is no outbox, so that a name can be paid only with its ticket.
+	None bool
+}
+
+func (o Outbox) isRequired() bool { return o.Required || o.Dir != "" }
+
+func (o Outbox) locate() (*outbox.Box, error) {
+	if o.None {
+		return nil, errNoOutbox
+	}
+	return outbox.At(o.Dir)
+}
+
+func (o Outbox) create() (*outbox.Box, error) {
+	box, err := o.locate()
+	if err != nil {
+		return nil, err
+	}
+	if err := box.Create(); err != nil {
+		return nil, err
+	}
+	return box, nil
+}
+
+func cannotKeep(why error) error {
+	return fmt.Errorf("what is signed cannot be kept: %w; name a directory that stays with --outbox", why)
+}
+
+var errNoOutbox = errors.New("no payments are kept on this machine: --outbox names another place")
+
+// journal is one call's access to the outbox.
+type journal struct {
+	box      *outbox.Box // nil: nothing can be stored
+	genesis  chain.Hash
+	required bool // the call must not continue without the outbox
+	warn     func(format string, args ...any)
+}
+
+// unavailable continues without an outbox that cannot be written, unless the call relies on it.
+func (j *journal) unavailable(why error) error {
+	if j.required {
+		return cannotKeep(why)
+	}
+	j.warn("what is signed cannot be kept on this machine: %v", why)
+	j.box = nil
+	return nil
+}
+
+// lockForNew takes a lock of the outbox for a new payment, which may continue without an outbox.
+func (j *journal) lockForNew(lock func(*outbox.Box) (func(), error)) (release func(), err error) {
+	if j.box == nil {
+		return func() {}, nil
+	}
+	release, err = lock(j.box)
+	if err == nil || errors.Is(err, outbox.ErrBusy) {
+		return release, err
+	}
+	return func() {}, j.unavailable(err)
+}
+
+// unfinished are the payments on this chain whose outcome is unknown. The error lists entries that cannot be read.
+func (j *journal) unfinished() ([]*outbox.Entry, error) {
+	if j.box == nil {
+		return nil, nil
+	}
+	all, err := j.box.Unfinished()
+	return slices.DeleteFunc(all, func(e *outbox.Entry) bool { return e.Genesis != j.genesis }), err
+}
+
+// findStored returns the entry of a name or an ID, of any account, or nil.
+func (j *journal) findStored(label string) (*outbox.Entry, error) {
+	if j.box == nil {
+		return nil, errNoOutbox
+	}
+	if name := j.standing(chain.Address{}, label); name.entry != nil || name.entryErr != nil {
+		return name.entry, name.entryErr
+	}
+
+	all, _ := j.box.All() // the nodes are asked for an ID that is not among the readable entries
+	i := slices.IndexFunc(all, func(e *outbox.Entry) bool { return e.Genesis == j.genesis && e.IsCalled(label) })
+	if i < 0 {
+		return nil, nil
+	}
+	return all[i], nil
+}
+
+// isRefused reports whether no node has accepted a payment.
+func isRefused(e *outbox.Entry) bool { return e.State == settlement.Refused }

@@ -1,0 +1,240 @@
+package payer
+
+import (
+	"context"
+	"encoding/hex"
+	"errors"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/posnet/posnet/node/chain"
+	"github.com/posnet/posnet/node/httpapi/api"
+	"github.com/posnet/posnet/node/httpapi/client"
+	"github.com/posnet/posnet/node/pause"
+	"github.com/posnet/posnet/node/settlement"
+)
+
+// cancellation stops a payment with an ordinary nonce, by using that nonce for a transfer to the sender.
+type cancellation struct{ *tracked }
+
+// stop cancels a payment, and returns its outcome.
+func (p cancellation) stop(ctx context.Context) (*Sent, error) {
+	err := errChanged
+	for errors.Is(err, errChanged) {
+		err = p.beginCancellation(ctx)
+	}
+	if err != nil {
+		return nil, err
+	}
+
+	sent, err := p.settle(ctx, p.call.order.Wait)
+	switch {
+	case sent == nil:
+		return nil, err
+	case sent.Status == string(settlement.Cancelled):
+		return sent, nil
+	case sent.Status == string(settlement.Final):
+		return sent, AsRefused(fmt.Errorf("payment %s is final since block %d, and cannot be cancelled",
+			p.Label(), sent.Height))
+	}
+	return sent, err
+}
+
+// beginCancellation stores that a payment is to be cancelled, so that no call sends or signs it again, and then sends
+// the cancellation.
+func (p cancellation) beginCancellation(ctx context.Context) error {
+	if p.State == settlement.Cancelled {
+		return nil
+	}
+	if p.NeverAccepted() {
+		return p.cancelRefused()
+	}
+
+	account, err := p.call.nodes.Account(ctx, p.Tx().From, false)
+	if err != nil {
+		return err
+	}
+	if account.Height < p.Height {
+		return fmt.Errorf("payment %s was final in block %d, which no node has", p.Label(), p.Height)
+	}
+	var cancellation []byte // nil: the outcome is decided already
+	if MayStillHappen(account, p.Tx()) {
+		if cancellation, err = p.signCancellation(ctx, account); err != nil {
+			return err
+		}
+	}
+
+	before, err := p.markCancelling(cancellation)
+	if err != nil || p.State != settlement.Cancelling {
+		return err
+	}
+	p.answer, err = p.pursueCancellation(ctx, false)
+	if client.NotAccepted(err) && cancellation != nil {
+		p.unmarkCancelling(before)
+		return AsRefused(fmt.Errorf("payment %s cannot be cancelled: %w", p.Label(), err))
+	}
+	return nil // settle asks again after any other error
+}
+
+// cancelRefused cancels a payment that no node has accepted. It sends nothing: the nonce may be that of another order.
+func (p cancellation) cancelRefused() error {
+	release, changed := p.lock()
+	defer release()
+	if changed || !p.NeverAccepted() {
+		return errChanged
+	}
+	p.State = settlement.Cancelled
+	return p.store()
+}
+
+// signCancellation pays the order's fee, or else the least that the network accepts and that displaces the payment.
+func (p cancellation) signCancellation(ctx context.Context, account *api.Account) ([]byte, error) {
+	displaced := p.Tx().Fee
+	occupant, own, err := p.occupant(ctx, account)
+	if err != nil {
+		return nil, err
+	}
+	if own && !settlement.IsCancellation(occupant) {
+		displaced = occupant.Fee
+	}
+
+	if err := p.call.checkSuffices(ctx, account, settlement.Cancellation(p.Tx(), 0)); err != nil {
+		return nil, AsRefused(fmt.Errorf("payment %s is not cancelled: %w", p.Label(), err))
+	}
+	weight := settlement.WeightFor(settlement.Cancellation(p.Tx(), 0), p.call.order.Signer.Key)
+	least := max(client.Fee(account, p.call.engine.genesisFee)*weight, settlement.ReplacementFee(displaced))
+	fee := least
+	if p.call.order.Fee != "" {
+		if fee, err = p.call.feeOf(account, weight); err != nil {
+			return nil, AsRefused(err)
+		}
+	}
+	if fee < least {
+		return nil, AsRefused(fmt.Errorf("--fee: cancelling payment %s takes a fee of at least %s POS",
+			p.Label(), chain.FormatPOS(least)))
+	}
+
+	raw, err := p.call.sign(ctx, settlement.Cancellation(p.Tx(), fee))
+	if err != nil {
+		return nil, AsRefused(fmt.Errorf("payment %s is not cancelled: %w", p.Label(), err))
+	}
+	return raw, nil
+}
+
+// markCancelling stores a cancellation, which may be nil, and returns the entry's earlier state.
+func (p cancellation) markCancelling(cancellation []byte) (before settlement.State, err error) {
+	release, changed := p.lock()
+	defer release()
+	if changed {
+		return "", errChanged
+	}
+
+	before = p.State
+	decided := cancellation == nil && (p.fetched || !before.Open())
+	if decided || before == settlement.Cancelled {
+		return before, nil
+	}
+	if errors.Is(p.detached, errGone) && (p.fetched || p.Name != "" && p.nameIsFree()) {
+		p.detached = nil
+	}
+
+	p.State = settlement.Cancelling
+	if cancellation != nil {
+		p.Cancellation = hex.EncodeToString(cancellation)
+	}
+	return before, p.store()
+}
+
+// nameIsFree reports whether the outbox has no entry for the name of a payment, because it has just failed.
+func (p cancellation) nameIsFree() bool {
+	e, err := p.call.journal.box.Current(p.Entry)
+	return e == nil && err == nil
+}
+
+// unmarkCancelling lets a payment continue whose cancellation no node has accepted.
+func (p cancellation) unmarkCancelling(before settlement.State) {
+	release, changed := p.lock()
+	defer release()
+	if changed || p.State != settlement.Cancelling || before == settlement.Cancelling {
+		return
+	}
+
+	p.State, p.Cancellation = before, ""
+	if p.fetched {
+		p.forget()
+	} else {
+		p.keep()
+	}
+}
+
+// occupiedPause is the delay between requests while another payment has the nonce of one that is being cancelled.
+const occupiedPause = 500 * time.Millisecond
+
+// pursueCancellation returns the outcome of a payment that is being cancelled. It sends the payment's own transaction
+// only when that cannot get into a block any more.
+func (p cancellation) pursueCancellation(ctx context.Context, hold bool) (*api.Outcome, error) {
+	account, err := p.call.nodes.Account(ctx, p.Tx().From, false)
+	if err != nil {
+		return nil, err
+	}
+	if !MayStillHappen(account, p.Tx()) {
+		return p.call.nodes.Put(ctx, p.Raw(), 0)
+	}
+
+	occupant, own, err := p.occupant(ctx, account)
+	if err != nil {
+		return nil, err
+	}
+	pending := &api.Outcome{Id: p.ID, Status: api.OutcomePending, Height: account.Height}
+	if p.Cancellation == "" || occupant != nil && !own { // the other payment will use the nonce
+		if hold {
+			pause.For(ctx, occupiedPause)
+		}
+		return pending, nil
+	}
+
+	o, err := p.call.submit(ctx, p.RawCancellation(), hold)
+	switch {
+	case err != nil:
+		return nil, err
+	case o.Status == api.OutcomePending:
+		return pending, nil
+	}
+	return p.call.nodes.Put(ctx, p.Raw(), 0)
+}
+
+// occupant returns the pending transaction that has the nonce of a payment, or nil. own means that it is that payment,
+// with any fee, or its cancellation.
+func (p cancellation) occupant(ctx context.Context, account *api.Account) (tx *chain.Tx, own bool, err error) {
+	if rival := p.resendRival(ctx); rival != nil {
+		return rival, false, nil
+	}
+	if account.NextNonce == p.Tx().Nonce {
+		return nil, false, nil // the nonce is free
+	}
+	pending, err := PendingWithNonce(ctx, p.call.nodes, account.Address, p.Tx().Nonce)
+	if pending == nil || err != nil {
+		return nil, false, err
+	}
+
+	tx = settlement.TxOf(pending)
+	cancels := settlement.IsCancellation(tx) && tx.ValidUntil == p.Tx().ValidUntil
+	return tx, cancels || settlement.Equal(tx, p.Tx()) && !p.isOtherPayment(pending), nil
+}
+
+// resendRival returns the transaction of another payment of the outbox that a node has accepted with the nonce of p, or
+// nil. It sends that again, since this node may lack it.
+func (p cancellation) resendRival(ctx context.Context) *chain.Tx {
+	unfinished, _ := p.call.journal.unfinished() // the pool is looked at too
+	for _, other := range unfinished {
+		if other.State != settlement.Sent || !slices.ContainsFunc(p.Rivals, other.Has) {
+			continue
+		}
+		o, err := p.call.nodes.Put(ctx, other.Raw(), 0)
+		if !client.NotAccepted(err) && (err != nil || o.Status == api.OutcomePending) {
+			return other.Tx()
+		}
+	}
+	return nil
+}

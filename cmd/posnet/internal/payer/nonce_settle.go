@@ -1,0 +1,164 @@
+package payer
+
+import (
+	"context"
+	"errors"
+	"fmt"
+
+	"github.com/posnet/posnet/node/chain"
+	"github.com/posnet/posnet/node/httpapi/api"
+	"github.com/posnet/posnet/node/httpapi/client"
+	"github.com/posnet/posnet/node/settlement"
+)
+
+// errChanged means that a payment has another transaction now, which has to be asked for.
+var errChanged = errors.New("the payment has another transaction")
+
+// settle finds out the outcome of a payment, and keeps it. An error is judged, and explains the result that is
+// returned with it, if any. A payment that is stored as final is asked for too: the chain may have been restored.
+func (p *tracked) settle(ctx context.Context, wait bool) (*Sent, error) {
+	err := p.awaitFirstSend()
+	if errors.Is(err, errGone) && p.Name != "" { // a name leaves the outbox only when its transaction has failed
+		return p.report(settlement.Failed, nil)
+	}
+	if err != nil {
+		return nil, p.undecided(err)
+	}
+
+	hold := false // the first request does not wait
+	for {
+		state, err := p.step(ctx, hold)
+		if errors.Is(err, errChanged) {
+			continue
+		}
+		if !state.Open() {
+			return p.report(state, err)
+		}
+
+		stuck := err != nil || hold || !p.fresh
+		notRetried := err != nil && isRefused(p.Entry) && p.refusal == nil // a higher fee would send it unchecked
+		if stuck && !notRetried && p.raiseFee(ctx, client.Code(err) == string(chain.RefusedFee)) {
+			hold = false
+			continue
+		}
+
+		_, heldBack := errors.AsType[heldBackError](err)
+		switch {
+		case p.refusal != nil:
+			return nil, refusedError(p.refusal)
+		case heldBack && p.NeverAccepted():
+			return nil, AsRefused(err)
+		case errors.Is(err, settlement.ErrNoHistory):
+			return sentOf(p, state), AsUnknown(fmt.Errorf("%w: ask another one with --node", err))
+		case client.Garbled(err) && ctx.Err() == nil: // ask again
+		case err != nil && (ctx.Err() == nil || p.recorded == nil):
+			return nil, p.undecided(err)
+		case !wait:
+			return sentOf(p, state), nil
+		case ctx.Err() != nil:
+			return sentOf(p, state), p.call.notFinal(ctx, p.ID, p.nextStep())
+		}
+		hold = true
+	}
+}
+
+// awaitFirstSend rereads an entry that another call may be sending for the first time. That call holds the lock
+// until it has stored the answer, and its refusal is certain only if no other call has sent the transaction.
+func (p *tracked) awaitFirstSend() error {
+	if p.State != settlement.Signed || p.answer != nil || p.fetched {
+		return nil
+	}
+	release, _ := p.lock()
+	release()
+	return p.detached
+}
+
+// step gets one answer about a payment and records it. It returns what is known then.
+func (p *tracked) step(ctx context.Context, hold bool) (settlement.State, error) {
+	if p.State == settlement.Cancelled {
+		return p.State, nil
+	}
+	if isRefused(p.Entry) && p.refusal == nil && p.answer == nil {
+		if err := p.retryRefused(ctx); err != nil {
+			return settlement.Signed, err
+		}
+		if p.State == settlement.Failed || p.State == settlement.Cancelled {
+			return p.State, nil
+		}
+	}
+	if p.refusal != nil {
+		return p.State, p.refusal
+	}
+
+	o, err := p.ask(ctx, hold)
+	if p.State == settlement.Final && prunedAfter(err, p.Height) {
+		return p.State, nil // the nonce is used, and no node can say more than the outbox
+	}
+	if err != nil {
+		return p.openState(), err
+	}
+	return p.record(o)
+}
+
+// ask returns the outcome of the payment's transaction.
+func (p *tracked) ask(ctx context.Context, hold bool) (*api.Outcome, error) {
+	switch o := p.answer; {
+	case o != nil:
+		p.answer = nil
+		return o, nil
+	case p.State == settlement.Cancelling:
+		return cancellation{p}.pursueCancellation(ctx, hold)
+	}
+	return p.call.submit(ctx, p.Raw(), hold)
+}
+
+// record moves a payment to the state that follows from a node's report.
+func (p *tracked) record(o *api.Outcome) (settlement.State, error) {
+	otherPayment := o.Status == api.OutcomeReplaced && o.By != nil && p.isOtherPayment(&o.By.Tx)
+
+	release, changed := p.lock()
+	defer release()
+	if changed {
+		return "", errChanged
+	}
+
+	p.recorded = o
+	known := settlement.Evidence{
+		OtherPayment: otherPayment || o.By != nil && p.IsRival(o.By.Id),
+		CameFirst:    o.By != nil && o.By.Id == p.cameFirst,
+	}
+	next, err := p.State.After(p.Tx(), o, known)
+	if errors.Is(err, settlement.ErrNoHistory) {
+		return settlement.Signed, err
+	}
+
+	cancellationWon := o.By != nil && settlement.IsCancellation(settlement.TxOf(&o.By.Tx))
+	if p.Foreign && next == settlement.Cancelled && p.State != next && !cancellationWon {
+		next = settlement.Failed // the program that waits for it cannot see a cancellation
+	}
+
+	before := p.Height
+	switch {
+	case next == settlement.Final:
+		p.Height = settlement.Paid(o).Height
+		p.call.engine.reached(p.Height)
+	case o.Height < p.Height && next.Open():
+		return next, err // the node may only be behind the block of the payment
+	default:
+		p.Height = 0
+	}
+	if next != p.State || before != p.Height {
+		p.advance(next)
+	}
+	return next, err
+}
+
+// prunedAfter reports whether the error is that the nodes' history begins after a height.
+func prunedAfter(err error, height uint64) bool {
+	e, ok := errors.AsType[*client.Error](err)
+	if !ok || e.Code != api.CodePruned {
+		return false
+	}
+	first, known := e.Details["firstHeight"].(float64)
+	return !known || uint64(first) > height
+}

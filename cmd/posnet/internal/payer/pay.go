@@ -1,0 +1,55 @@
+package payer
+
+import (
+	"context"
+	"errors"
+	"fmt"
+
+	"github.com/posnet/posnet/node/settlement"
+)
+
+// Pay makes an order happen once, or finds that it has happened. A name keeps the kind of nonce that it has.
+func (e *Engine) Pay(ctx context.Context, order Order) Result {
+	c := e.newCall(order)
+	about := Named(order.Name)
+	if err := order.Check(); err != nil {
+		return c.result(about, nil, err)
+	}
+	switch {
+	case order.Signer == nil:
+		return c.result(about, nil, ErrNoSigner)
+	case order.NeedsOutbox() && e.box == nil:
+		return c.result(about, nil, cannotKeep(e.whyNoBox))
+	case order.ProposeAs != "":
+		return propose(ctx, c)
+	}
+
+	for try := 1; !takesTicket(c); try++ {
+		p, err := draft{c}.prepareAndBegin(ctx)
+		if errors.Is(err, errHasTicket) {
+			break
+		}
+		if err != nil {
+			return c.result(about, nil, err)
+		}
+
+		sent, err := p.settle(ctx, order.Wait)
+		if p.lostNonce() && try < staleNonces {
+			continue
+		}
+		if err == nil && p.State == settlement.Cancelling {
+			err = AsUnknown(fmt.Errorf("payment %s is being cancelled; %s", p.Label(), p.nextStep()))
+		}
+		result := c.result(about, sent, err)
+		if order.Reusable {
+			result.reusable = p
+		}
+		return result
+	}
+
+	sent, err := payByTicket(ctx, c)
+	return c.result(about, sent, err)
+}
+
+// staleNonces is how often a nonce is asked for that is used already: a node that has just started may be behind.
+const staleNonces = 5

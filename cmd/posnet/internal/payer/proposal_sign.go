@@ -1,0 +1,95 @@
+package payer
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/posnet/posnet/node/approval"
+	"github.com/posnet/posnet/node/chain"
+)
+
+// Needs reports whether a signer's approval would bring a file closer to being complete.
+func (p *Proposal) Needs(by chain.Signer) bool {
+	for _, m := range p.File.Missing(p.Agreement) {
+		if m.Account == by.Account && slices.Contains(m.Keys, by.Key) {
+			return true
+		}
+	}
+	return false
+}
+
+// SignAsAuthor approves a new proposal for the signer's account, and for the one that pays the fee if that lists the key
+// too. It records the name in the outbox, so the caller may hand out the file afterwards.
+func (p *Proposal) SignAsAuthor(ctx context.Context) error {
+	t := p.ticket
+	if t.onChain.UsedBy != nil {
+		return t.store() // it is final, and needs no approval
+	}
+
+	own := p.signer.identity()
+	payer := chain.Signer{Account: t.From, Key: own.Key}
+	if !p.Agreement.Counts(own) && !p.Agreement.Counts(payer) {
+		return notAsked(p.Agreement, own)
+	}
+	for _, as := range []chain.Signer{own, payer} {
+		if !p.Needs(as) {
+			continue
+		}
+		if err := p.signer.approve(ctx, p.File, as.Account); err != nil {
+			return err
+		}
+	}
+
+	if err := t.reserveNameOfKey(); err != nil {
+		return err
+	}
+	t.dropUnaccepted()
+	return t.store()
+}
+
+// WouldSign reports whether [Proposal.Approve] would add an approval. It fails if the signer cannot help, or would give
+// in another account's deal that this account could hold back for long.
+func (p *Proposal) WouldSign() (bool, error) {
+	if p.signer == nil {
+		return false, nil
+	}
+	as := p.signer.identity()
+	if !p.Agreement.Counts(as) {
+		return false, notAsked(p.Agreement, as)
+	}
+	if !p.Needs(as) {
+		return false, nil
+	}
+
+	var accepted uint64
+	if expiry := p.ticket.call.order.Expiry; expiry.Given {
+		var err error
+		if accepted, err = expiry.limited(p.ticket.payer); err != nil {
+			return false, err
+		}
+	}
+	if err := approval.CheckExpiry(&p.File.Tx, as.Account, time.Now(), accepted); err != nil {
+		return false, fmt.Errorf("%w; to accept that, give a --valid-until that covers it", err)
+	}
+	return true, nil
+}
+
+// Approve drops void approvals, and adds that of the signer if it is needed. It records the name in the outbox, so the
+// caller may hand out the file afterwards.
+func (p *Proposal) Approve(ctx context.Context) error {
+	signs, err := p.WouldSign()
+	if err != nil {
+		return err
+	}
+	for _, void := range p.File.DropVoid(p.Agreement) {
+		p.ticket.call.warn("the approval by %s is dropped: that key does not speak for %s any more", void.Key, void.Account)
+	}
+	if signs {
+		if err := p.signer.approve(ctx, p.File, p.signer.Account); err != nil {
+			return err
+		}
+	}
+	return p.ticket.store()
+}

@@ -1,0 +1,140 @@
+package payer
+
+import (
+	"errors"
+	"fmt"
+
+	"github.com/posnet/posnet/node/chain"
+	"github.com/posnet/posnet/node/httpapi/api"
+	"github.com/posnet/posnet/node/httpapi/client"
+	"github.com/posnet/posnet/node/settlement"
+)
+
+// Outcome is what a call has found out about a payment.
+type Outcome string
+
+// After Refused and Failed, the caller may order the payment again. After Unknown, it must keep the name.
+const (
+	Paid      Outcome = "paid"      // it is final
+	Pending   Outcome = "pending"   // it or its cancellation was accepted, and the call did not wait
+	Proposed  Outcome = "proposed"  // it is in a proposal, and nothing was sent
+	Refused   Outcome = "refused"   // the call did not do what it was asked to
+	Cancelled Outcome = "cancelled" // it did not happen, and its name never pays
+	Failed    Outcome = "failed"    // it did not happen, and its transaction cannot any more
+	Unknown   Outcome = "unknown"   // it may have happened, or may still happen
+)
+
+// Result is the answer to a call.
+type Result struct {
+	Outcome Outcome
+	// Err says why the call did not achieve its purpose, or is nil. For example, Paid is an error for a cancellation.
+	// It keeps its certainty when it is wrapped and passed to [Engine.Judge].
+	Err error
+	// Sent is the transaction that the outcome is about; nil if there is none to show.
+	Sent *Sent
+	// Proposal is the answer to [Terms.ProposeAs]. It is not signed yet.
+	Proposal *Proposal
+	// HasVersion3 means that the call has seen that the chain has protocol version 3.
+	HasVersion3 bool
+
+	reusable *tracked
+}
+
+// ReleaseName lets the name of a paid order pay again, if it is [Order.Reusable] and has an ordinary nonce.
+func (r Result) ReleaseName() {
+	if r.Outcome == Paid && r.reusable != nil {
+		r.reusable.forget()
+	}
+}
+
+// resultOf derives the outcome from a transaction and an error, either of which may be nil.
+func resultOf(sent *Sent, err error) Result {
+	r := Result{Sent: sent, Err: err}
+	judged, isJudged := errors.AsType[*judgedError](err)
+	switch {
+	case err != nil && !isJudged:
+		r.Outcome = Unknown
+	case isJudged && judged.outcome != Refused:
+		r.Outcome = judged.outcome
+	case sent != nil && sent.Status == string(settlement.Final):
+		r.Outcome = Paid
+	case sent != nil && sent.Status == string(settlement.Cancelled):
+		r.Outcome = Cancelled
+	case err != nil:
+		r.Outcome = Refused
+	default:
+		r.Outcome = Pending
+	}
+	return r
+}
+
+// Sent is a transaction that a node accepted.
+type Sent struct {
+	Name string `json:"name,omitempty"` // of the payment
+	// Request is what was asked for, if it is not a payment.
+	Request string        `json:"request,omitempty"`
+	ID      chain.Hash    `json:"id"`
+	Status  string        `json:"status"`
+	From    chain.Address `json:"from"`
+	To      chain.Address `json:"to,omitzero"`
+	Amount  api.Units     `json:"amount,omitempty"`
+	Nonce   uint64        `json:"nonce"`
+	Fee     api.Units     `json:"fee"`
+	Height  uint64        `json:"height,omitempty"`
+
+	PayAgain bool `json:"payAgain,omitempty"` // it failed permanently, so that paying again is safe
+	// MissingNonces are those of earlier transactions that the node does not have.
+	MissingNonces []uint64 `json:"missingNonces,omitempty"`
+	// Asset is the full name of the asset that a final issue has created.
+	Asset string `json:"asset,omitempty"`
+
+	Tx *chain.Tx `json:"-"`
+}
+
+// describe returns the [Sent] of a transaction that has a status.
+func describe(tx *chain.Tx, status string) *Sent {
+	return &Sent{
+		ID: tx.ID(), Status: status, From: tx.From, To: tx.To,
+		Amount: api.Units(tx.Amount), Nonce: tx.Nonce, Fee: api.Units(tx.Fee), Tx: tx,
+	}
+}
+
+// judgedError is an error whose outcome is established: Refused, Failed or Unknown. The outermost one counts.
+type judgedError struct {
+	error
+	outcome Outcome
+}
+
+func (e *judgedError) Unwrap() error { return e.error }
+
+func isJudged(err error) bool {
+	_, judged := errors.AsType[*judgedError](err)
+	return judged
+}
+
+// AsUnknown marks the error of a payment that may have happened. It hides the code of a node's refusal, which a script would
+// take for the outcome.
+func AsUnknown(err error) error {
+	if client.NotAccepted(err) {
+		err = errors.New(err.Error())
+	}
+	return &judgedError{err, Unknown}
+}
+
+// AsRefused marks an error as a refusal, whatever the outbox holds.
+func AsRefused(err error) error { return &judgedError{err, Refused} }
+
+func asFailed(err error) error { return &judgedError{err, Failed} }
+
+// refusedError is the error of a transaction that no node has accepted.
+func refusedError(err error) error {
+	return AsRefused(fmt.Errorf("the transaction was refused: %w", err))
+}
+
+// repeatSafely is the next step for every transaction with a ticket whose outcome is unknown.
+const repeatSafely = "run the same command again, which cannot pay twice"
+
+// Undecided is [AsUnknown] with the next step for a payment with a ticket.
+func Undecided(err error) error {
+	return AsUnknown(fmt.Errorf("%w; it is not known whether the payment happens; %s", err, repeatSafely))
+}

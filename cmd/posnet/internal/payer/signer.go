@@ -1,0 +1,122 @@
+package payer
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"strings"
+
+	"github.com/posnet/posnet/node/approval"
+	"github.com/posnet/posnet/node/chain"
+	"github.com/posnet/posnet/node/httpapi/api"
+	"github.com/posnet/posnet/node/keys"
+	"github.com/posnet/posnet/node/settlement"
+)
+
+// Signer signs for an account with one key.
+type Signer struct {
+	Key     chain.Address
+	Account chain.Address
+	// Sign returns the Ed25519 signature of a message, which approves tx for an account. It must return when ctx ends.
+	// The engine verifies the signature.
+	Sign func(ctx context.Context, account chain.Address, tx *chain.Tx, message []byte) ([]byte, error)
+}
+
+// ErrNoSigner is the error of a call that has to sign, and has no signer.
+var ErrNoSigner = errors.New("no key to sign with")
+
+// KeySigner signs for an account with a key of this process.
+func KeySigner(key keys.PrivateKey, account chain.Address) *Signer {
+	sign := func(ctx context.Context, _ chain.Address, _ *chain.Tx, message []byte) ([]byte, error) {
+		if ctx.Err() != nil {
+			return nil, context.Cause(ctx)
+		}
+		return settlement.KeySigner(key)(message)
+	}
+	return &Signer{Key: key.Public(), Account: account, Sign: sign}
+}
+
+func (s *Signer) identity() chain.Signer { return chain.Signer{Account: s.Account, Key: s.Key} }
+
+// bind returns the function that signs tx, and the context in which to wait for it. That context never ends, so that
+// Sign can remove its processes and files before the call returns.
+func (s *Signer) bind(ctx context.Context, account chain.Address, tx *chain.Tx) (context.Context, settlement.Signer) {
+	return context.WithoutCancel(ctx), func(message []byte) ([]byte, error) { return s.Sign(ctx, account, tx, message) }
+}
+
+// approve adds a verified approval for an account to a file.
+func (s *Signer) approve(ctx context.Context, file *approval.File, account chain.Address) error {
+	ctx, sign := s.bind(ctx, account, &file.Tx)
+	return file.Sign(ctx, account, s.Key, sign)
+}
+
+// sign returns the encoding of a transaction with a verified signature for its sender.
+func (c *call) sign(ctx context.Context, tx *chain.Tx) ([]byte, error) {
+	ctx, sign := c.order.Signer.bind(ctx, tx.From, tx)
+	return settlement.SignFor(ctx, c.genesis, tx, c.order.Signer.Key, sign)
+}
+
+// checkSuffices refuses a transaction that its sender's signer cannot sign alone.
+func (c *call) checkSuffices(ctx context.Context, from *api.Account, tx *chain.Tx) error {
+	by := c.order.Signer
+	ownKey := by.Key == tx.From
+	if ownKey && tx.Kind.Version() < chain.Version3 && from.CurrentKeys().Serial == 0 {
+		return nil
+	}
+	if err := needVersion3(from); err != nil {
+		return err
+	}
+
+	agreement, err := approval.ReadAgreement(ctx, c.nodes, tx)
+	if err != nil {
+		return err
+	}
+	alone := chain.Signer{Account: tx.From, Key: by.Key}
+	missing := agreement.Missing([]chain.Signer{alone})
+	mayBeNodeKey := tx.Kind == chain.TxEnter && !ownKey && !agreement.Counts(alone) // the nodes decide
+
+	switch {
+	case len(missing) == 0 || mayBeNodeKey:
+		return nil
+	case !agreement.Counts(alone) && tx.From == by.Account:
+		return fmt.Errorf("nothing was sent: %w. If one key is not enough, add --once NAME --out FILE, "+
+			"and let the others run 'posnet tx approve FILE'", notAsked(agreement, alone))
+	}
+	return fmt.Errorf("nothing was sent: this key alone does not suffice: %s. Add --once NAME --out FILE, "+
+		"and let the others run 'posnet tx approve FILE --for ACCOUNT --key-file KEY'", listMissing(missing))
+}
+
+// notAsked explains why a signature would not count.
+func notAsked(agreement chain.Agreement, by chain.Signer) error {
+	for _, q := range agreement {
+		if q.Account == by.Account {
+			return fmt.Errorf("the key %s does not speak for the account %s, which needs %d of the keys %s: "+
+				"sign with one of those and --for %s", by.Key, q.Account, q.Threshold, listAddresses(q.Keys), q.Account)
+		}
+	}
+
+	for _, q := range agreement {
+		if agreement.Counts(chain.Signer{Account: q.Account, Key: by.Key}) {
+			return fmt.Errorf("the account %s need not approve this transaction; "+
+				"to approve it for an account that lists this key, add --for %s", by.Account, q.Account)
+		}
+	}
+	return fmt.Errorf("the account %s need not approve this transaction, and no account that must lists the key %s",
+		by.Account, by.Key)
+}
+
+func listMissing(missing []chain.Missing) string {
+	texts := make([]string, len(missing))
+	for i, m := range missing {
+		texts[i] = m.String()
+	}
+	return strings.Join(texts, "; ")
+}
+
+func listAddresses(addresses []chain.Address) string {
+	texts := make([]string, len(addresses))
+	for i, address := range addresses {
+		texts[i] = address.String()
+	}
+	return strings.Join(texts, ", ")
+}

@@ -1,0 +1,102 @@
+package payer
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+
+	"github.com/posnet/posnet/node/chain"
+	"github.com/posnet/posnet/node/httpapi/api"
+	"github.com/posnet/posnet/node/httpapi/client"
+	"github.com/posnet/posnet/node/settlement"
+)
+
+// cancel uses up a ticket by a transfer to its own account, and returns the outcome.
+func (t *ticket) cancel(ctx context.Context) Result {
+	if t.From != t.call.order.Signer.Account {
+		return resultOf(nil, AsRefused(fmt.Errorf("only the sender of a transaction can cancel it, which is %s: "+
+			"give its key with --key-file, or one of its keys with --for %s", t.From, t.From)))
+	}
+	if used := t.onChain.UsedBy; used != nil {
+		return resultOf(t.reportCancellation(used))
+	}
+	if t.call.order.ProposeAs != "" {
+		return proposeCancellation(ctx, t)
+	}
+
+	signed := cmp.Or(t.pending(), t.stored())
+	t.doubt = signed != nil && settlement.IsCancellation(&signed.Tx) // from here on, about the cancellation
+	if !t.doubt || t.call.raisesFee(&signed.Tx) {
+		var err error
+		if signed, err = t.signCancellation(ctx); err != nil {
+			return resultOf(nil, t.failed(fmt.Errorf("payment %s is not cancelled: %w", t.label, err)))
+		}
+	}
+	return resultOf(t.followCancellation(ctx, signed, t.call.order.Wait))
+}
+
+func (t *ticket) signCancellation(ctx context.Context) (*chain.SignedTx, error) {
+	tx := settlement.TicketCancellation(t.From, t.Nonce, client.Expiry(t.payer), 0)
+	if err := t.call.checkSuffices(ctx, t.payer, tx); err != nil {
+		return nil, err
+	}
+	if err := t.completeCancellation(tx, settlement.WeightFor(tx, t.call.order.Signer.Key)); err != nil {
+		return nil, err
+	}
+
+	raw, err := t.call.sign(ctx, tx)
+	if err != nil {
+		return nil, err
+	}
+	return chain.DecodeTx(raw)
+}
+
+// completeCancellation applies the order's expiry, and its fee or else the least that displaces what is pending.
+func (t *ticket) completeCancellation(tx *chain.Tx, weight uint64) (err error) {
+	if t.call.order.Expiry.Given {
+		if tx.ValidUntil, err = t.call.order.Expiry.limited(t.payer); err != nil {
+			return err
+		}
+	}
+
+	least := settlement.CancellationFee(client.Fee(t.payer, t.call.engine.genesisFee), weight, t.onChain.Pending)
+	tx.Fee = least
+	if t.call.order.Fee != "" {
+		if tx.Fee, err = t.call.feeOf(t.payer, weight); err != nil {
+			return err
+		}
+	}
+	if tx.Fee < least {
+		return fmt.Errorf("--fee: cancelling it takes a fee of at least %s POS", chain.FormatPOS(least))
+	}
+	return nil
+}
+
+// followCancellation sends a cancellation. Its error is nil if the ticket is cancelled or, without wait, may still be.
+func (t *ticket) followCancellation(ctx context.Context, signed *chain.SignedTx, wait bool) (*Sent, error) {
+	o, err := t.pursue(ctx, signed, settlement.Cancelling, wait)
+	if o == nil {
+		return nil, err
+	}
+	if used := settlement.UseOf(o); used != nil {
+		return t.reportCancellation(used)
+	}
+
+	if o.Status == api.OutcomeExpired {
+		t.advance(settlement.Failed)
+		return nil, AsRefused(fmt.Errorf("payment %s is not cancelled: the cancellation has expired; cancel it again", t.label))
+	}
+	return t.sent(&signed.Tx, string(settlement.Cancelling)), err
+}
+
+// reportCancellation is the outcome of a cancellation whose ticket is used.
+func (t *ticket) reportCancellation(used *api.UsedBy) (*Sent, error) {
+	sent, err := t.reportUsed(used, isPayment)
+	switch {
+	case sent == nil:
+		return nil, err
+	case sent.Status == string(settlement.Cancelled):
+		return sent, nil
+	}
+	return sent, AsRefused(fmt.Errorf("payment %s is final since block %d, and cannot be cancelled", t.label, sent.Height))
+}

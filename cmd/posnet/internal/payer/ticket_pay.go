@@ -1,0 +1,102 @@
+package payer
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+
+	"github.com/posnet/posnet/node/chain"
+	"github.com/posnet/posnet/node/httpapi/api"
+	"github.com/posnet/posnet/node/settlement"
+)
+
+// payByTicket makes the transaction of a name happen once, or finds that it has. An error is judged, and explains the
+// transaction that is returned with it, if any.
+func payByTicket(ctx context.Context, c *call) (*Sent, error) {
+	t, err := c.readTicket(ctx, c.order.Tx.From, c.order.Name)
+	if err != nil {
+		return nil, err
+	}
+	if err := c.prepare(ctx); err != nil {
+		return nil, t.failed(err)
+	}
+
+	stored := t.stored()
+	sent, err := t.attempt(ctx, cmp.Or(t.pending(), stored))
+	if !t.refused {
+		return sent, err
+	}
+
+	// Another call may have been first, or the stored transaction needs a new fee or signature.
+	now, unread := c.readTicket(ctx, c.order.Tx.From, c.order.Name)
+	if unread != nil || now.onChain.Status == api.TicketUnused && stored == nil {
+		return sent, err
+	}
+	now.doubt = true
+	return now.attempt(ctx, now.pending())
+}
+
+// attempt continues an earlier transaction of the order, which may be nil, or signs a new one.
+func (t *ticket) attempt(ctx context.Context, earlier *chain.SignedTx) (*Sent, error) {
+	isMadeBy := t.matcher()
+	if used := t.onChain.UsedBy; used != nil {
+		return t.reportUsed(used, isMadeBy)
+	}
+	if earlier != nil && !isMadeBy(&earlier.Tx) {
+		return nil, otherIsPending(t, &earlier.Tx)
+	}
+
+	signed := earlier
+	if earlier == nil || t.call.raisesFee(&earlier.Tx) {
+		var err error
+		if signed, err = t.signOrder(ctx); err != nil {
+			return nil, t.failed(err)
+		}
+	}
+	t.Request = t.call.order.Summary
+	return t.follow(ctx, signed, isMadeBy, t.call.order.Wait)
+}
+
+// matcher is [Order.isMadeBy], made exact by the outbox where the transaction does not show what was asked for.
+func (t *ticket) matcher() func(*chain.Tx) bool {
+	if t.Request != "" && t.call.order.Summary != t.Request && t.MayHaveHappened() {
+		return func(*chain.Tx) bool { return false }
+	}
+	if t.call.order.Summary != "" && t.Request == "" && t.doubt {
+		t.call.warn("the name %s was used elsewhere, and the chain does not show whether that was for %q",
+			t.label, t.call.order.Summary)
+	}
+	return t.call.order.isMadeBy
+}
+
+// otherIsPending is the error of an order whose ticket another transaction is about to use.
+func otherIsPending(t *ticket, other *chain.Tx) error {
+	if settlement.CancelsTicket(other) {
+		return AsUnknown(fmt.Errorf("payment %s is being cancelled; %s", t.label, repeatSafely))
+	}
+	return AsRefused(fmt.Errorf("the name %s was given to another payment, transaction %s, which may still become final. "+
+		"To continue it, repeat its command unchanged; use a new name only for a new payment", t.label, other.ID()))
+}
+
+// signOrder completes an order and signs it, if the signer suffices.
+func (t *ticket) signOrder(ctx context.Context) (*chain.SignedTx, error) {
+	tx := t.call.order.Tx
+	tx.Nonce = t.Nonce
+	if err := t.call.completeAlone(ctx, t.payer, &tx); err != nil {
+		return nil, err
+	}
+	kept, _ := t.call.journal.unfinished() // they have ordinary nonces, and only inform checks
+	if err := t.call.fillIn(ctx, t.payer, kept, &tx); err != nil {
+		return nil, err
+	}
+
+	if err := t.reserveNameOfKey(); err != nil {
+		return nil, err
+	}
+
+	raw, err := t.call.sign(ctx, &tx)
+	if err != nil {
+		return nil, err
+	}
+	return chain.DecodeTx(raw)
+}

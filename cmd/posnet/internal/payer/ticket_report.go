@@ -1,0 +1,57 @@
+package payer
+
+import (
+	"errors"
+	"fmt"
+
+	"github.com/posnet/posnet/node/chain"
+	"github.com/posnet/posnet/node/httpapi/api"
+	"github.com/posnet/posnet/node/settlement"
+)
+
+// judge applies the rules of a used ticket. The transactions that this call has help where the block is pruned.
+func (t *ticket) judge(used *api.UsedBy, isMadeBy func(*chain.Tx) bool) (*chain.Tx, settlement.State, error) {
+	return settlement.JudgeUse(used, isMadeBy, t.inFile, transactionOf(&t.Ticket))
+}
+
+// reportUsed is the outcome of a payment whose ticket is used. isMadeBy recognises a transaction that makes the payment.
+func (t *ticket) reportUsed(used *api.UsedBy, isMadeBy func(*chain.Tx) bool) (*Sent, error) {
+	t.call.engine.reached(used.Height)
+	by, state, err := t.judge(used, isMadeBy)
+	if errors.Is(err, settlement.ErrNoHistory) {
+		return nil, AsUnknown(fmt.Errorf("transaction %s has used the ticket of %s in block %d, and no node that was asked "+
+			"still has it, so it is not known what it did: ask one that keeps that block with --node",
+			used.Id, t.label, used.Height))
+	}
+
+	sent := t.sent(by, string(settlement.Final))
+	sent.Height = used.Height
+	if used.Transaction != nil {
+		sent.Asset = used.Transaction.Asset
+	}
+
+	switch state {
+	case settlement.Final:
+		t.advance(settlement.Final)
+		return sent, nil
+	case settlement.Cancelled:
+		t.advance(settlement.Cancelled)
+		sent.Status = string(settlement.Cancelled)
+		return sent, AsRefused(fmt.Errorf("payment %s was cancelled and did not happen; "+
+			"to make it after all, give it another name", t.label))
+	}
+
+	if stored := t.Signed(); stored != nil && !sameEffect(&stored.Tx, by) {
+		t.advance(settlement.Superseded)
+	}
+	return nil, AsRefused(fmt.Errorf("the ticket of %s was used for another payment, transaction %s in block %d: "+
+		"see 'posnet query tx %s', and use a new name only for a new payment", t.label, used.Id, used.Height, used.Id))
+}
+
+// sent describes a transaction with the ticket.
+func (t *ticket) sent(tx *chain.Tx, status string) *Sent {
+	sent := describe(tx, status)
+	sent.Name = t.Name
+	sent.Request = t.Request
+	return sent
+}

@@ -1,0 +1,103 @@
+package payer
+
+import (
+	"context"
+	"fmt"
+
+	"github.com/posnet/posnet/cmd/posnet/internal/outbox"
+	"github.com/posnet/posnet/node/chain"
+	"github.com/posnet/posnet/node/httpapi/client"
+	"github.com/posnet/posnet/node/settlement"
+)
+
+// resumeTicket sends the stored transaction of a ticket again, and reports its outcome. It updates stored if it
+// raises the fee.
+func resumeTicket(ctx context.Context, c *call, stored *outbox.Ticket, wait bool) (*Sent, error) {
+	label := asEntry(stored).Label()
+	signed := stored.Signed()
+	if signed == nil {
+		return nil, AsUnknown(fmt.Errorf("payment %s is in a file: 'posnet tx show FILE' shows its outcome", label))
+	}
+	t, err := c.openTicket(ctx, *stored, label)
+	if err != nil {
+		return nil, err
+	}
+
+	cancelling := settlement.IsCancellation(&signed.Tx)
+	isMadeBy := doesSameAs(&signed.Tx)
+	if cancelling {
+		isMadeBy = isPayment
+	}
+	if used := t.onChain.UsedBy; used != nil {
+		return t.reportUsed(used, isMadeBy)
+	}
+	if !cancelling {
+		if err := t.guardUnsent(ctx, &signed.Tx); err != nil {
+			return nil, err
+		}
+		if !wait { // the pass that waits follows one that does not, and must not ask the signer again
+			signed = t.raiseFee(ctx, signed)
+			stored.SetSigned(signed)
+		}
+		return t.follow(ctx, signed, isMadeBy, wait)
+	}
+
+	sent, err := t.followCancellation(ctx, signed, wait)
+	if sent != nil && sent.Height > 0 {
+		return resumeTicket(ctx, c, &t.Ticket, false) // reports the payment instead of its cancellation
+	}
+	return sent, err
+}
+
+// raiseFee returns a stored payment with the order's fee or the network's minimum, if that is higher and the signer
+// suffices. Otherwise it returns the payment as it is.
+func (t *ticket) raiseFee(ctx context.Context, stored *chain.SignedTx) *chain.SignedTx {
+	if !t.mayRaise(&stored.Tx) {
+		return stored
+	}
+	tx, err := t.call.replacement(t.payer, &stored.Tx, t.label)
+	if err != nil {
+		t.call.warn("%v", err)
+	}
+	if tx == nil {
+		return stored
+	}
+
+	raised, err := t.signReplacement(ctx, tx)
+	if err != nil {
+		t.call.warn("the fee of payment %s cannot be raised: %v", t.label, err)
+		return stored
+	}
+	return raised
+}
+
+// mayRaise reports whether a transaction is a named payment of the signer's account that should still happen.
+func (t *ticket) mayRaise(tx *chain.Tx) bool {
+	by := t.call.order.Signer
+	if by == nil || by.Account != t.From || t.Name == "" || tx.Kind == chain.TxEnter {
+		return false
+	}
+	if pending := t.pending(); pending != nil && !sameEffect(tx, &pending.Tx) {
+		return false // a higher fee would displace a cancellation or a correction
+	}
+	return t.State.Pursued() && !client.Expired(t.payer, tx.ValidUntil)
+}
+
+func (t *ticket) signReplacement(ctx context.Context, tx *chain.Tx) (*chain.SignedTx, error) {
+	if pending := t.pending(); pending != nil {
+		if least := settlement.ReplacementFee(pending.Tx.Fee); tx.Fee < least {
+			return nil, fmt.Errorf("replacing the pending transaction takes at least %s POS", chain.FormatPOS(least))
+		}
+	}
+	if err := t.call.checkSuffices(ctx, t.payer, tx); err != nil {
+		return nil, err
+	}
+	if err := t.reserveNameOfKey(); err != nil {
+		return nil, err
+	}
+	raw, err := t.call.sign(ctx, tx)
+	if err != nil {
+		return nil, err
+	}
+	return chain.DecodeTx(raw)
+}

@@ -1,6 +1,0 @@
-package payment
-
-import "os/exec"
-
-// stopWithChildren does nothing: only the shell is killed.
-func stopWithChildren(*exec.Cmd) {}

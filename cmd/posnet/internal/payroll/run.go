@@ -1,0 +1,143 @@
+package payroll
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/posnet/posnet/cmd/posnet/internal/amounts"
+	"github.com/posnet/posnet/cmd/posnet/internal/payer"
+	"github.com/posnet/posnet/node/chain"
+	"github.com/posnet/posnet/node/httpapi/api"
+	"github.com/posnet/posnet/node/httpapi/client"
+)
+
+// Job is a payroll to pay.
+type Job struct {
+	Name  string
+	Memo  []byte // of the rows that have none
+	Terms payer.Terms
+
+	Engine *payer.Engine
+	Assets *amounts.Catalog
+	// ReadAddress resolves an account as a row names it.
+	ReadAddress func(written string) (chain.Address, error)
+	// Timeout limits each step, so that the length of a file does not matter.
+	Timeout time.Duration
+}
+
+// Run pays the rows of a file. It signs a deal only when all earlier ones are final and match the file. The used
+// tickets therefore have no gaps, and two versions of a file cannot be mixed, even by commands that run at the same time.
+type Run struct {
+	job    Job
+	from   chain.Address
+	nodes  *client.Client
+	deals  []*Deal
+	totals []Total
+}
+
+// Deal is up to [chain.MaxParts] consecutive rows.
+type Deal struct {
+	Name      string     `json:"name"`
+	FirstLine int        `json:"firstLine"`
+	LastLine  int        `json:"lastLine"`
+	ID        chain.Hash `json:"id,omitzero"`
+	Height    uint64     `json:"height,omitempty"` // 0 until it is final
+
+	rows       []Row
+	parts      []chain.Part
+	order      payer.Order
+	number, of int  // its place among the deals, from 1
+	pending    bool // it was sent, and may become final
+}
+
+// Total is the sum of the rows in one asset.
+type Total struct {
+	amounts.Asset
+	Amount api.Units `json:"amount"`
+}
+
+// Result says how much of a payroll is paid.
+type Result struct {
+	Name     string  `json:"name"`
+	Rows     int     `json:"rows"`
+	PaidRows int     `json:"paidRows"`
+	Totals   []Total `json:"totals"`
+	Deals    []*Deal `json:"deals"`
+}
+
+func (d *Deal) String() string {
+	return fmt.Sprintf("deal %d of %d (lines %d to %d)", d.number, d.of, d.FirstLine, d.LastLine)
+}
+
+// Check finds the deals that are paid, and fails unless the account can pay the others. It signs nothing.
+func (p *Run) Check(ctx context.Context) error {
+	if err := p.compare(ctx); err != nil {
+		return err
+	}
+	return p.Stopped(p.checkFunds(ctx))
+}
+
+// Pay makes the unpaid deals final, after [Run.Check]. It calls paid after each.
+func (p *Run) Pay(ctx context.Context, paid func(*Deal)) error {
+	for _, deal := range p.Unpaid() {
+		order := deal.order
+		order.Wait = true
+		err := p.timed(ctx, func(ctx context.Context) error {
+			result := p.job.Engine.Pay(ctx, order)
+			if result.Outcome == payer.Paid {
+				deal.record(result.Sent)
+			}
+			return result.Err
+		})
+		if err != nil {
+			return p.Stopped(fmt.Errorf("%s: %w", deal, err))
+		}
+		paid(deal)
+	}
+	return nil
+}
+
+// Unpaid returns the deals that are not final, in order. Only the first may be proposed.
+func (p *Run) Unpaid() []*Deal {
+	return slices.DeleteFunc(slices.Clone(p.deals), func(d *Deal) bool { return d.Height > 0 })
+}
+
+// Order is the order that pays the deal.
+func (d *Deal) Order() payer.Order { return d.order }
+
+func (d *Deal) record(final *payer.Sent) {
+	d.ID = final.ID
+	d.Height = final.Height
+}
+
+// timed runs one step within the job's time limit.
+func (p *Run) timed(ctx context.Context, step func(context.Context) error) error {
+	limit := p.job.Timeout
+	ctx, cancel := context.WithTimeoutCause(ctx, limit, fmt.Errorf("no answer within --timeout %s", limit))
+	defer cancel()
+	return step(ctx)
+}
+
+// Stopped makes the outcome of an error unknown if rows may be paid. Any other would tell a script that nothing was.
+func (p *Run) Stopped(err error) error {
+	result := p.Result()
+	if err == nil || result.PaidRows == 0 && !p.deals[0].pending {
+		return err
+	}
+	return payer.AsUnknown(fmt.Errorf("%v; %d of %d rows are paid: leave those unchanged, and continue with the same name",
+		err, result.PaidRows, result.Rows))
+}
+
+// Result is what the run has found or made final so far.
+func (p *Run) Result() *Result {
+	result := &Result{Name: p.job.Name, Totals: p.totals, Deals: p.deals}
+	for _, deal := range p.deals {
+		result.Rows += len(deal.parts)
+		if deal.Height > 0 {
+			result.PaidRows += len(deal.parts)
+		}
+	}
+	return result
+}
