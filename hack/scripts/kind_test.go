@@ -16,10 +16,14 @@ var withKind = map[string]string{
 	"exported-posnet": issuingPosnet,
 }
 
-const issuingPosnet = `if [ "$1 $2" = "tx issue" ]; then echo '{"asset": "EURB.5.0"}'; fi`
+const issuingPosnet = `case "$1 $2" in
+  "tx issue") echo '{"asset": "EURB.5.0"}' ;;
+  "query blocks") echo '{"blocks": [{"height": 8, "txCount": 0}, {"height": 7, "txCount": 1}], "height": 8}' ;;
+esac`
 
 const forwardingKubectl = `case "$*" in
   *port-forward*) echo "Forwarding from 127.0.0.1:1 -> 8050" ;;
+  *.status.height*) echo 7 ;;
   *"get pods"*) echo "operator ImagePullBackOff" ;;
   *"get events"*) echo "Failed to pull image" ;;
   "apply "*) cat >/dev/null ;;
