@@ -176,3 +176,17 @@ func TestARivalThatArrivesDuringTheRequestIsNoRefusal(t *testing.T) {
 		t.Errorf("%+v, %v", o, err)
 	}
 }
+
+func TestAWaitDuringTheCommitAnswersFinal(t *testing.T) {
+	t.Parallel()
+	w := newVersion3World(t)
+	id := w.outcome(w.ticketTransfer(1, 1000), "").Id
+
+	var tx api.Transaction
+	w.Stored = func() { w.get("/transactions/"+id.String()+"?wait=final").is(200, &tx) }
+	height := w.Forge()
+
+	if tx.Status != api.Final || tx.Height != height {
+		t.Errorf("%s at height %d, want final at %d", tx.Status, tx.Height, height)
+	}
+}

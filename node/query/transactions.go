@@ -43,10 +43,13 @@ func (c *Chain) SubmitAll(_ context.Context, raws [][]byte) []httpapi.Submitted 
 
 // Tx implements httpapi.Chain.
 func (c *Chain) Tx(_ context.Context, id chain.Hash) (*httpapi.Tx, error) {
-	if tx := c.from.Pool().Get(id); tx != nil {
-		return &httpapi.Tx{Raw: tx.Raw}, nil
+	// A transaction enters the store before it leaves the pool. So the pool is read first, and the store decides.
+	waiting := c.from.Pool().Get(id)
+	final, err := finalTx(c.from.Store, id)
+	if waiting != nil && errors.Is(err, httpapi.ErrNotFound) {
+		return &httpapi.Tx{Raw: waiting.Raw}, nil
 	}
-	return finalTx(c.from.Store, id)
+	return final, err
 }
 
 // MissingNonces implements httpapi.Chain.

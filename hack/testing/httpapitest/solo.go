@@ -55,6 +55,8 @@ type Solo struct {
 	Owner string
 	// Damage: the blocks that are forged meanwhile cannot be read from the store.
 	Damage bool
+	// Stored, if set, is called when a block is in the store, and its transactions are still in the pool.
+	Stored func()
 	// Pace is how many milliseconds a block is later than the one before.
 	Pace uint64
 	// Version is the protocol version of the blocks that are forged; 0 is that of the block before.
@@ -268,6 +270,9 @@ func (s *Solo) forge(raws [][]byte) uint64 {
 		Height: h, BlockHash: hash, Block: stored, Certificate: chain.Encode(s.certificate), TxIDs: out.TxIDs, State: out.Changes,
 		Local: append(replica.DrawRecords(h, tip.Seed, tip.Set), replica.DecisionRecords(out.Txs)...), Tree: out.Tree, Payouts: out.Payouts,
 	}))
+	if s.Stored != nil {
+		s.Stored()
+	}
 	s.must(s.pool.Committed(out))
 	s.Timed(h, 12)
 	s.publish(hash, out)
