@@ -64,8 +64,7 @@ func (f *File) Approve(
 	}
 	f.DropVoid(agreement)
 
-	waitsForKey := func(m chain.Missing) bool { return m.Account == account && slices.Contains(m.Keys, key) }
-	if !slices.ContainsFunc(f.Missing(agreement), waitsForKey) {
+	if !f.Needs(agreement, chain.Signer{Account: account, Key: key}) {
 		return false, nil
 	}
 	if err := f.Sign(ctx, account, key, signer); err != nil {
@@ -95,4 +94,32 @@ func (f *File) Sign(ctx context.Context, account, key chain.Address, signer sett
 	}
 	f.Approvals = signed.Approvals
 	return nil
+}
+
+// ErrOtherTransaction means that two files are not copies of one.
+var ErrOtherTransaction = errors.New("it holds another transaction")
+
+// Merge adds the approvals of a copy that are still missing, and its name. It skips the others: a spare approval would
+// raise the transaction's weight above its fee. The copy must come from [Parse], which verifies its signatures.
+func (f *File) Merge(agreement chain.Agreement, other *File) error {
+	if other.Genesis != f.Genesis || other.Tx.ID() != f.Tx.ID() {
+		return ErrOtherTransaction
+	}
+	if f.Name == "" {
+		f.Name = other.Name
+	}
+
+	for _, a := range other.Approvals {
+		if f.Needs(agreement, a.Signer()) {
+			f.Approvals = append(slices.Clip(f.Approvals), a)
+		}
+	}
+	chain.SortApprovals(f.Approvals)
+	return nil
+}
+
+// Needs reports whether a signer's approval would bring the file closer to being complete.
+func (f *File) Needs(agreement chain.Agreement, by chain.Signer) bool {
+	waitsForKey := func(m chain.Missing) bool { return m.Account == by.Account && slices.Contains(m.Keys, by.Key) }
+	return slices.ContainsFunc(f.Missing(agreement), waitsForKey)
 }

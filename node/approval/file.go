@@ -1,7 +1,8 @@
 // Package approval reads, writes and completes the file in which a transaction collects its approvals.
 //
-// The file holds a genesis hash, the encoded transaction and the signatures, and nothing that describes them: a program
-// that shows a file must show its bytes. docs/api.md, "Approval files", specifies the format for all clients.
+// The file holds a genesis hash, the encoded transaction, the signatures, and the name from which the ticket is derived.
+// It has no description: a program that shows a file must show its bytes. docs/api.md, "Approval files", specifies the
+// format for all clients.
 package approval
 
 import (
@@ -27,6 +28,9 @@ type File struct {
 	Genesis   chain.Hash
 	Tx        chain.Tx
 	Approvals []chain.Approval // ascending by account, then key
+
+	// Name is that of the payment, or "" if it is not known. Only a name whose ticket Tx has is read or written.
+	Name string
 }
 
 // stored is the JSON of a [File].
@@ -64,7 +68,8 @@ func decode(data []byte) (*File, error) {
 	}
 
 	var s stored
-	doubts, err := textfile.JSON(textfile.Clean(data), &s)
+	text := textfile.Clean(data)
+	doubts, err := textfile.JSON(text, &s)
 	switch {
 	case s.Version > version:
 		return nil, fmt.Errorf("it has version %d, and this program reads version %d: update the program", s.Version, version)
@@ -80,10 +85,11 @@ func decode(data []byte) (*File, error) {
 	if err != nil {
 		return nil, errors.New("tx is not hexadecimal")
 	}
-	f := &File{Genesis: s.Genesis, Approvals: s.Approvals}
+	f := &File{Genesis: s.Genesis, Approvals: s.Approvals, Name: nameIn(text)}
 	if err := chain.Decode(body, &f.Tx, chain.MaxTxBytesV3); err != nil {
 		return nil, fmt.Errorf("tx: %w", err)
 	}
+	f.Name = f.VerifiedName()
 	return f, nil
 }
 
@@ -119,7 +125,7 @@ func (f *File) Marshal() []byte {
 		Approvals: append([]chain.Approval{}, f.Approvals...), // never null
 	}
 	text, _ := json.MarshalIndent(s, "", "  ") //nolint:errchkjson // none of these types can fail
-	return append(text, '\n')
+	return append(withName(text, f.VerifiedName()), '\n')
 }
 
 // Signed returns the encoding that nodes accept once no approval is missing.
