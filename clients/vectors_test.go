@@ -37,6 +37,9 @@ type vectors struct {
 	BadAssets        []badText        `json:"badAssets"`
 	Approved         []approvedVector `json:"approvedTransactions"`
 	BadApprovalFiles []badText        `json:"badApprovalFiles"`
+
+	Aliases            []aliasVector     `json:"aliases"`
+	NamedApprovalFiles []namedFileVector `json:"namedApprovalFiles"`
 }
 
 type keyVector struct {
@@ -145,6 +148,8 @@ func makeVectors(t *testing.T) *vectors {
 	v.Assets, v.BadAssets = assets(t)
 	v.Approved = approvedTransactions(t)
 	v.BadApprovalFiles = badApprovalFiles(t, v.Approved)
+	v.Aliases = aliases()
+	v.NamedApprovalFiles = namedApprovalFiles(t)
 	return v
 }
 

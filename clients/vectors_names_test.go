@@ -1,0 +1,49 @@
+package clients_test
+
+import (
+	"testing"
+
+	"github.com/posnet/posnet/node/approval"
+	"github.com/posnet/posnet/node/chain"
+	"github.com/posnet/posnet/node/settlement"
+)
+
+type aliasVector struct {
+	Name    string   `json:"name"`
+	Aliases []string `json:"aliases"`
+}
+
+type namedFileVector struct {
+	Name string `json:"name"`
+	Text string `json:"text"`
+}
+
+func aliases() (all []aliasVector) {
+	for _, name := range []string{
+		"wages", "wages#1", "wages#2", "wages#01", "#1", "wages\r", "wages\r#1", "wages #1", "\ufeffwages", "march  wages",
+		"\u00a0wages\u3000", "wa\u0085ges\u001f", "\u0001",
+	} {
+		all = append(all, aliasVector{name, settlement.Aliases(name)})
+	}
+	return all
+}
+
+func namedApprovalFiles(t *testing.T) (all []namedFileVector) {
+	t.Helper()
+	for _, name := range []string{"invoice-17", "Löhne#1"} {
+		ticket, err := chain.TicketFor(genesis, name)
+		if err != nil {
+			t.Fatal(err)
+		}
+		file, err := approval.New(genesis, &chain.Tx{
+			Kind: chain.TxTransfer, From: testKey("posnet vector 1").Public(), To: testKey("posnet vector 2").Public(),
+			Nonce: ticket, Amount: 5, Fee: 1000, ValidUntil: 1_800_000_000_000,
+		})
+		if err != nil {
+			t.Fatal(err)
+		}
+		file.Name = name
+		all = append(all, namedFileVector{name, string(file.Marshal())})
+	}
+	return all
+}
