@@ -20,7 +20,10 @@ var ErrExpired = errors.New("it has expired")
 // with its method Marshal and [approval.Parse]; the command line and the other clients read it too.
 //
 // A validFor of 0 is seven days, or an hour if another account gives. Of all files and payments of one sender and name,
-// at most one becomes final.
+// at most one becomes final. The file carries the name.
+//
+// If an alias of the name is used, the error is [ErrPaid], [ErrCancelled] or [ErrOtherPayment]. While one is pending, it
+// is [ErrOutcomeUnknown].
 func (n *Network) Propose(ctx context.Context, name string, d Deal, validFor time.Duration) (*approval.File, error) {
 	o, err := n.dealOrder(d.For, name, d)
 	if err != nil {
@@ -35,7 +38,8 @@ func (n *Network) Propose(ctx context.Context, name string, d Deal, validFor tim
 }
 
 // ProposeCancellation is [Network.Cancel] for an account that needs several signatures. The name is cancelled when
-// [Network.Send] returns a receipt or [ErrCancelled] for the file.
+// [Network.Send] returns a receipt or [ErrCancelled] for the file. If an alias of the name is pending, the file is for
+// that alias.
 func (n *Network) ProposeCancellation(ctx context.Context, name string, account chain.Address) (*approval.File, error) {
 	o, err := n.cancellationOrder(account, name)
 	if err != nil {
@@ -71,13 +75,29 @@ func (n *Network) propose(ctx context.Context, o *order, validFor time.Duration)
 		return nil, errNoTickets
 	}
 
+	alias, err := n.takenAlias(ctx, o.want.From, o.name)
+	switch {
+	case err != nil:
+		return nil, err
+	case alias != nil && alias.UsedBy == nil && settlement.CancelsTicket(&o.want):
+		o = o.renamed(alias.name, alias.Ticket.Ticket)
+	case alias != nil:
+		return nil, alias.refusal(&o.want)
+	}
+
 	tx := o.want
 	tx.ValidUntil = client.Until(account, validFor)
 	tx.Fee, err = feeOfFile(ctx, node, o, client.Fee(account, n.minFee))
 	if err != nil {
 		return nil, err
 	}
-	return approval.New(n.genesis, &tx)
+
+	file, err := approval.New(n.genesis, &tx)
+	if err != nil {
+		return nil, err
+	}
+	file.Name = o.name
+	return file, nil
 }
 
 // feeOfFile is the fee for the most approvals that an order can need. That of a cancellation outbids a pending payment.
@@ -120,7 +140,8 @@ type ApproveOptions struct {
 }
 
 // Approve adds a key's approval to a file if it is still missing, drops approvals that no longer count, and returns who
-// has yet to approve. It sends nothing. The error is [approval.ErrNotAsked] if the key does not count.
+// has yet to approve. It sends nothing. The error is [approval.ErrNotAsked] if the key does not count. A file
+// whose name has a used or pending alias is refused as by [Network.Propose].
 //
 // It signs whatever the file says, so check file.Tx and its Payments first.
 func (n *Network) Approve(
@@ -140,9 +161,38 @@ func (n *Network) Approve(
 	if err := approval.CheckExpiry(&file.Tx, account, time.Now(), accepted); err != nil {
 		return nil, err
 	}
+	if err := n.checkAliases(ctx, file); err != nil {
+		return nil, err
+	}
 	if _, err := file.Approve(ctx, agreement, account, key.address, key.sign); err != nil {
 		return nil, err
 	}
+	return file.Missing(agreement), nil
+}
+
+// Merge adds to a file the approvals of its copies that it still lacks, drops those that no longer count, and returns
+// who has yet to approve. If a copy holds another transaction, the error is [approval.ErrOtherTransaction]. After any
+// error, the file is unchanged.
+func (n *Network) Merge(ctx context.Context, file *approval.File, copies ...*approval.File) ([]chain.Missing, error) {
+	agreement, err := n.agreement(ctx, file)
+	if err != nil {
+		return nil, err
+	}
+
+	merged := *file
+	merged.Name = file.VerifiedName()
+	merged.DropVoid(agreement)
+	for i, other := range copies {
+		verified, err := approval.Parse(other.Marshal()) // the caller may have changed its fields
+		if err == nil {
+			err = merged.Merge(agreement, verified)
+		}
+		if err != nil {
+			return nil, fmt.Errorf("merge copy %d: %w", i+1, err)
+		}
+	}
+
+	*file = merged
 	return file.Missing(agreement), nil
 }
 
@@ -162,6 +212,7 @@ func (n *Network) checkChain(file *approval.File) error {
 
 // Send sends a complete file and returns when its payments are final, with the results of [Network.Pay]. Anyone may call
 // it, any number of times. An incomplete file is refused with the code not_agreed, and an old one with [ErrExpired].
+// The aliases of a file's name count as they do for Pay.
 //
 // Anyone who holds a refused file can still make it final until it expires. Only [Network.Cancel] prevents that.
 func (n *Network) Send(ctx context.Context, file *approval.File) (*Receipt, error) {
@@ -173,7 +224,8 @@ func (n *Network) Send(ctx context.Context, file *approval.File) (*Receipt, erro
 	}
 
 	held := &stored{raw: file.Signed(), tx: &file.Tx, unaccepted: true}
-	call := &ticketCall{order: &order{want: file.Tx}, held: held, net: n, node: n.RetryingNode()}
+	o := &order{name: file.VerifiedName(), want: file.Tx}
+	call := &ticketCall{order: o, held: held, net: n, node: n.RetryingNode()}
 	receipt, err := call.run(ctx)
 	if err != nil {
 		return nil, fmt.Errorf("transaction %s: %w", file.Tx.ID(), err)

@@ -10,12 +10,13 @@ import (
 	"github.com/posnet/posnet/node/settlement"
 )
 
-// ErrPaid means that a name cannot be cancelled, because a payment has used its ticket.
-var ErrPaid = errors.New("it is too late to cancel it")
+// ErrPaid means that a name cannot be cancelled, proposed or approved, because a payment has used its ticket or that of
+// an alias.
+var ErrPaid = errors.New("it is already paid")
 
 // Cancel uses up the ticket of a name, so that the account never pays it with a ticket. It returns nil once a
 // cancellation is final, [ErrPaid] if a payment was first, and [ErrOutcomeUnknown] if it should be called again. After
-// any other error, the name is not cancelled.
+// any other error, the name is not cancelled. If an alias of the name is pending, Cancel uses up that ticket instead.
 //
 // account is zero for that of the signer's key. box may be nil, and is only read: Cancel refuses a name that it holds
 // with an ordinary nonce, which no ticket can stop.
@@ -48,14 +49,37 @@ func (n *Network) cancel(ctx context.Context, key signingKey, o *order, box Outb
 	if err != nil {
 		return err
 	}
+	if lookup.held == nil {
+		if err := n.cancelVisibleName(ctx, key, o, box); err != nil {
+			return err
+		}
+	}
 
 	call := &ticketCall{order: o, key: &key, cancels: true, net: n, node: n.RetryingNode()}
 	_, err = call.run(ctx)
 	if used, ok := errors.AsType[*TicketUsedError](err); ok {
-		return fmt.Errorf("%w: %w", ErrPaid, used)
+		return tooLate(used)
 	}
-	if errors.Is(err, ErrCancelled) { // by an earlier cancellation
-		return nil
+
+	cancelled := err == nil || errors.Is(err, ErrCancelled) // also by an earlier cancellation
+	switch {
+	case !cancelled:
+		return err
+	case call.byAlias && lookup.mayBecomeFinal(call.account):
+		return unknown(fmt.Errorf("an alias is cancelled, but %w", errStillValid))
+	}
+	return nil
+}
+
+// cancelVisibleName cancels the payment that the outbox holds under the visible form of the name, if there is one.
+func (n *Network) cancelVisibleName(ctx context.Context, key signingKey, o *order, box Outbox) error {
+	err := checkVisibleName(ctx, box, o.name)
+	if errors.Is(err, errVisibleName) {
+		return n.cancel(ctx, key, n.visibleOrder(o), box)
 	}
 	return err
+}
+
+func tooLate(used *TicketUsedError) error {
+	return fmt.Errorf("it is too late to cancel it: %w: %w", ErrPaid, used)
 }

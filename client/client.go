@@ -10,7 +10,8 @@
 //
 // From protocol version 3 on, [Payment.Ticket] lets the chain itself pay a name once, without a shared outbox.
 // [Network.PayDeal] makes several payments at once, in POS or other assets. [Network.Propose], [Network.Approve] and
-// [Network.Send] collect the signatures of several people or accounts. [Network.Cancel] ends a name.
+// [Network.Send] collect the signatures of several people or accounts. [Network.Cancel] ends a name, and
+// [Network.Lookup] says what has become of one.
 //
 // [Network.Entries], [Network.FollowEntries] and [Network.Balances] read the books: every change of a balance, and its result.
 //

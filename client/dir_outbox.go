@@ -21,6 +21,8 @@ import (
 //
 // A file is never changed. The first value of a name is in the file NAME, and each later one in NAME.HASH, with the hash
 // of the value that it replaces. Only one writer can create a file, so no lock is needed.
+//
+// A new directory implies tickets: see [DirOutbox.ImpliesTickets].
 type DirOutbox string
 
 // maxOutboxValue is the size limit of a value in a [DirOutbox], in bytes.
@@ -55,7 +57,7 @@ func (d DirOutbox) Put(ctx context.Context, name string, signed, old []byte) err
 	if err != nil || !bytes.Equal(current, old) {
 		return err
 	}
-	if err := os.MkdirAll(string(d), 0o777); err != nil { //nolint:gosec // the umask decides who shares it
+	if err := d.create(); err != nil {
 		return err
 	}
 

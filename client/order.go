@@ -19,13 +19,21 @@ type order struct {
 	fee    uint64   // the least that the caller wants to pay
 }
 
-// newOrder completes a transaction with the ticket of a name.
-func (n *Network) newOrder(name string, want chain.Tx, fee uint64) (*order, error) {
+// checkName refuses a name that no payment can have.
+func checkName(name string) error {
 	switch {
 	case strings.TrimSpace(name) == "":
-		return nil, errors.New("the payment has no name: give each one a name of its own, such as order-4711")
+		return errors.New("the payment has no name: give each one a name of its own, such as order-4711")
 	case strings.HasPrefix(name, indexPrefix):
-		return nil, fmt.Errorf("payment %s: names that begin with %s are reserved", name, indexPrefix)
+		return fmt.Errorf("payment %s: names that begin with %s are reserved", name, indexPrefix)
+	}
+	return nil
+}
+
+// newOrder completes a transaction with the ticket of a name.
+func (n *Network) newOrder(name string, want chain.Tx, fee uint64) (*order, error) {
+	if err := checkName(name); err != nil {
+		return nil, err
 	}
 
 	ticket, err := chain.TicketFor(n.genesis, name)
@@ -34,6 +42,14 @@ func (n *Network) newOrder(name string, want chain.Tx, fee uint64) (*order, erro
 	}
 	want.Nonce = ticket
 	return &order{name: name, want: want, fee: fee}, nil
+}
+
+// renamed returns the same order under another name, which has this ticket.
+func (o *order) renamed(name string, ticket uint64) *order {
+	other := *o
+	other.name = name
+	other.want.Nonce = ticket
+	return &other
 }
 
 // paymentOrder is the order of one payment.

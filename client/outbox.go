@@ -20,6 +20,14 @@ type Outbox interface {
 	Put(ctx context.Context, name string, signed, old []byte) error
 }
 
+// TicketOutbox is an [Outbox] that can ask for tickets in place of its callers. On protocol version 3, a name that it
+// does not hold then gets its ticket, so that two copies of a program pay once even if they do not share the outbox.
+type TicketOutbox interface {
+	Outbox
+	// ImpliesTickets reports whether new names get their tickets.
+	ImpliesTickets(ctx context.Context) (bool, error)
+}
+
 const (
 	indexPrefix = "posnet-tx-"
 	indexDigits = 32 // of the transaction's ID

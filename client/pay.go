@@ -19,7 +19,8 @@ type Payment struct {
 	Fee    uint64 // 0: the lowest that the network accepts
 
 	// Ticket makes the chain itself pay the name once for the account, from any machine, and the outbox may be nil. It
-	// needs protocol version 3. The chain does not know names that were paid without a ticket.
+	// needs protocol version 3. The chain does not know names that were paid without a ticket. A [TicketOutbox], such as
+	// a new [DirOutbox], implies it where the chain has tickets.
 	Ticket bool
 	// Asset is a full name such as EURB.812.3, and Amount is in its base units. "" is POS. Any other asset implies Ticket.
 	Asset string
@@ -60,6 +61,9 @@ type UnreadableTicketError = settlement.UnreadableTicketError
 // Pay makes the payment of this name happen once and returns when it is final. Call it again with the same name after
 // any error, also in another process: it continues. Calls at the same time are one payment too, if they share the outbox
 // or use a ticket. A payment that the outbox holds keeps its kind of nonce, whatever p.Ticket says.
+//
+// A name and its [settlement.Aliases] are one payment. The receipt may be that of an earlier call; [Network.Lookup] says
+// when the name was paid.
 func (n *Network) Pay(ctx context.Context, key keys.PrivateKey, name string, p Payment, box Outbox) (*Receipt, error) {
 	return n.PayWith(ctx, KeySigner(key), name, p, box)
 }
@@ -84,43 +88,4 @@ func (n *Network) PayWith(ctx context.Context, signer crypto.Signer, name string
 		return nil, fmt.Errorf("payment %s: it needs an outbox or a ticket", name)
 	}
 	return n.pay(ctx, key, o, withTicket, box)
-}
-
-// errOtherNonce means that the outbox holds the name with the other kind of nonce.
-var errOtherNonce = fmt.Errorf("%w: the outbox holds it with another kind of nonce", ErrOutcomeUnknown)
-
-// pay pays an order with the kind of nonce that is asked for, unless the outbox holds it with the other kind.
-func (n *Network) pay(ctx context.Context, key signingKey, o *order, withTicket bool, box Outbox) (*Receipt, error) {
-	asked, other := n.payWithNonce, n.payWithTicket
-	if withTicket {
-		asked, other = other, asked
-	}
-
-	receipt, err := asked(ctx, key, o, box)
-	if errors.Is(err, errOtherNonce) {
-		receipt, err = other(ctx, key, o, box)
-	}
-	if err != nil {
-		return nil, fmt.Errorf("payment %s: %w", o.name, err)
-	}
-	return receipt, nil
-}
-
-func (n *Network) payWithNonce(ctx context.Context, key signingKey, o *order, box Outbox) (*Receipt, error) {
-	if o.want.Kind != chain.TxTransfer { // the outbox has a transfer
-		return nil, ErrOtherPayment
-	}
-
-	call := &payment{
-		Payment: Payment{To: o.want.To, Amount: o.want.Amount, Memo: string(o.want.Memo), Fee: o.fee},
-		name:    o.name, from: o.want.From, key: key, weight: settlement.WeightFor(&o.want, key.address), box: box,
-		net: n, node: n.RetryingNode(), nonces: n.noncesOf(o.want.From),
-	}
-	defer call.nonces.release(call)
-	return call.run(ctx)
-}
-
-func (n *Network) payWithTicket(ctx context.Context, key signingKey, o *order, box Outbox) (*Receipt, error) {
-	call := &ticketCall{order: o, key: &key, box: box, net: n, node: n.RetryingNode()}
-	return call.run(ctx)
 }

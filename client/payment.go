@@ -18,6 +18,7 @@ import (
 type payment struct {
 	Payment
 	name   string
+	ticket uint64 // of the name; this call never signs with it
 	from   chain.Address
 	key    signingKey
 	weight uint64 // of its transaction
@@ -97,6 +98,12 @@ func (p *payment) obtain(ctx context.Context, failed *stored) (*stored, error) {
 	if s != nil {
 		return s, nil
 	}
+	if errors.Is(cause, ErrOutcomeUnknown) {
+		return nil, cause
+	}
+	if err := checkVisibleName(last, p.box, p.name); err != nil { // that payment may have been sent
+		return nil, err
+	}
 	return nil, cause
 }
 
@@ -119,12 +126,17 @@ func (p *payment) create(ctx context.Context, failed *stored) (*stored, error) {
 	if err != nil {
 		return nil, err
 	}
+	otherRoute := p.checkRoute(ctx, account, failed)
+
 	// That may have taken long, and a signature may need a person's approval.
 	if s, err := p.load(ctx, failed); s != nil || err != nil {
 		return s, err
 	}
 	if failed != nil && failed.outcome.Status == api.OutcomeExpired && account.Nonce >= failed.tx.Nonce {
 		return &stored{raw: failed.raw, tx: failed.tx}, nil // ask again: an equal payment may have used its nonce since
+	}
+	if otherRoute != nil {
+		return nil, otherRoute
 	}
 	if !p.affords(account) {
 		return nil, lackOfFunds(account, p.Amount, p.fee(account))

@@ -19,6 +19,7 @@ type ticketCall struct {
 	key     *signingKey // nil: held is an approval file's, and cannot be signed again
 	box     Outbox      // may be nil
 	cancels bool        // the order is a cancellation, which must outbid a pending payment
+	failed  []byte      // a transaction with an ordinary nonce that box holds, and that can never become final
 
 	net  *Network
 	node *client.Client
@@ -27,12 +28,16 @@ type ticketCall struct {
 	signed  bool    // this call has asked the signer
 	expired bool    // a node has reported held as expired
 	refusal error   // the last answer to held, if no node has accepted it
+
+	account *api.Account // the sender, as last read
+	byAlias bool         // an alias has decided in place of the name's own ticket
 }
 
 // ticketState is what the nodes show of the sender and the ticket.
 type ticketState struct {
 	account *api.Account
 	*api.Ticket
+	alias *namedTicket // it decides in place of the ticket; nil: none does
 }
 
 // run returns the receipt, or an error that tells the caller what is known. Each round reads the ticket's record first,
@@ -53,6 +58,13 @@ func (c *ticketCall) run(ctx context.Context) (*Receipt, error) {
 		if state.UsedBy != nil {
 			return c.judge(state.UsedBy)
 		}
+		if state.alias != nil {
+			receipt, err := c.followAlias(ctx, state.alias)
+			if receipt != nil || err != nil {
+				return receipt, err
+			}
+			continue
+		}
 
 		if err := c.prepare(ctx, state); err != nil {
 			return nil, err
@@ -67,7 +79,7 @@ func (c *ticketCall) run(ctx context.Context) (*Receipt, error) {
 	}
 }
 
-// read reads the account, and then the ticket: a balance that is too low may be the result of this very payment.
+// read reads the account, and then the tickets: a balance that is too low may be the result of this very payment.
 func (c *ticketCall) read(ctx context.Context) (ticketState, error) {
 	account, err := c.node.Account(ctx, c.want.From, false)
 	if err == nil && c.held == nil && !affords(account, c.spends(), c.leastFee(account, nil)) {
@@ -77,8 +89,9 @@ func (c *ticketCall) read(ctx context.Context) (ticketState, error) {
 	if err != nil {
 		return ticketState{}, err
 	}
+	c.account = account
 	if account.Protocol < chain.Version3 { // such a node may not know the request
-		return ticketState{account, &api.Ticket{}}, nil
+		return ticketState{account: account, Ticket: &api.Ticket{}}, nil
 	}
 
 	ticket, err := c.node.Ticket(ctx, c.want.From, c.want.Nonce, false)
@@ -91,7 +104,12 @@ func (c *ticketCall) read(ctx context.Context) (ticketState, error) {
 	if ticket.Pending != nil {
 		c.net.inFlight.add(c.ticket(), ticket.Pending.Tx.ValidUntil)
 	}
-	return ticketState{account, ticket}, nil
+
+	state := ticketState{account: account, Ticket: ticket}
+	if !isTaken(ticket) {
+		state.alias, err = c.net.decidingAlias(ctx, c.want.From, c.name)
+	}
+	return state, err
 }
 
 func (c *ticketCall) ticket() ticketOf { return ticketOf{c.want.From, c.want.Nonce} }
@@ -104,7 +122,11 @@ func (c *ticketCall) judge(used *api.UsedBy) (*Receipt, error) {
 	if c.holdsOrder() {
 		want = c.held.tx // its ID suffices where the block is pruned
 	}
+	return judgeUse(want, used)
+}
 
+// judgeUse reports what the transaction that used a ticket means for the payment want.
+func judgeUse(want *chain.Tx, used *api.UsedBy) (*Receipt, error) {
 	state, err := settlement.JudgeTicket(want, used)
 	switch {
 	case errors.Is(err, settlement.ErrNoHistory):
@@ -149,11 +171,22 @@ func (c *ticketCall) send(ctx context.Context) (*api.UsedBy, error) {
 	return nil, nil
 }
 
+// mayBecomeFinal reports whether a node may have accepted a transaction with the ticket, which had not expired when the
+// account was read.
+func (c *ticketCall) mayBecomeFinal(account *api.Account) bool {
+	if c.heldMayHappen() && !client.Expired(account, c.held.tx.ValidUntil) {
+		return true
+	}
+	until := c.net.inFlight.get(c.ticket())
+	return until != 0 && !client.Expired(account, until)
+}
+
+func (c *ticketCall) heldMayHappen() bool { return c.held != nil && !c.held.unaccepted && !c.expired }
+
 // failure is the error of a call that cannot continue. It is a refusal only if no transaction with the ticket is known
 // that may still become final.
 func (c *ticketCall) failure(cause error) error {
-	heldMayHappen := c.held != nil && !c.held.unaccepted && !c.expired
-	if heldMayHappen || c.net.inFlight.get(c.ticket()) != 0 {
+	if c.heldMayHappen() || c.net.inFlight.get(c.ticket()) != 0 {
 		return unknown(cause)
 	}
 	return cause

@@ -14,6 +14,12 @@ import (
 
 // prepare makes sure that the call holds a transaction that is worth sending, while the ticket is unused.
 func (c *ticketCall) prepare(ctx context.Context, state ticketState) error {
+	beginsAnew := (c.held == nil || c.expired) && !c.mayBecomeFinal(state.account)
+	if beginsAnew {
+		if err := checkVisibleName(ctx, c.box, c.name); err != nil {
+			return err
+		}
+	}
 	if state.account.Protocol < chain.Version3 {
 		return c.failure(errNoTickets)
 	}
@@ -49,7 +55,11 @@ func (c *ticketCall) awaitEqual(ctx context.Context, pending *api.Transaction) e
 	if !c.isMadeBy(pending) {
 		return c.failure(c.refusal)
 	}
+	return c.await(ctx, pending)
+}
 
+// await waits for one answer about another machine's transaction.
+func (c *ticketCall) await(ctx context.Context, pending *api.Transaction) error {
 	_, err := c.node.Poll(ctx, chain.Encode(settlement.SignedOf(&pending.Tx)))
 	if err != nil {
 		return unknown(fmt.Errorf("wait for transaction %s, which has its ticket: %w", pending.Id, err))
@@ -143,7 +153,7 @@ func (c *ticketCall) signAndStore(ctx context.Context, tx *chain.Tx) error {
 	return nil
 }
 
-// hold makes s the transaction to send. Its predecessor may still become final.
+// hold makes s, which may be nil, the transaction to send. Its predecessor may still become final.
 func (c *ticketCall) hold(s *stored) {
 	if c.holdsOrder() && !c.held.unaccepted && !c.expired {
 		c.net.inFlight.add(c.ticket(), c.held.tx.ValidUntil)
@@ -153,9 +163,10 @@ func (c *ticketCall) hold(s *stored) {
 	c.refusal = nil
 }
 
+// heldBytes is what the call expects the outbox to have.
 func (c *ticketCall) heldBytes() []byte {
 	if c.held == nil {
-		return nil
+		return c.failed
 	}
 	return c.held.raw
 }

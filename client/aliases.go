@@ -1,0 +1,133 @@
+package client
+
+import (
+	"context"
+	"errors"
+	"fmt"
+
+	"github.com/posnet/posnet/node/chain"
+	"github.com/posnet/posnet/node/httpapi/api"
+	"github.com/posnet/posnet/node/settlement"
+)
+
+// namedTicket is what the nodes show of the ticket of a name.
+type namedTicket struct {
+	name string
+	*api.Ticket
+}
+
+// isTaken reports whether a ticket is used or pending.
+func isTaken(ticket *api.Ticket) bool { return ticket.UsedBy != nil || ticket.Pending != nil }
+
+// readTicket needs protocol version 3.
+func (n *Network) readTicket(ctx context.Context, account chain.Address, name string) (*namedTicket, error) {
+	number, err := chain.TicketFor(n.genesis, name)
+	if err != nil {
+		return nil, err
+	}
+
+	ticket, err := n.RetryingNode().Ticket(ctx, account, number, false)
+	if err != nil {
+		return nil, fmt.Errorf("read the ticket of %q: %w", name, err)
+	}
+	return &namedTicket{name, ticket}, nil
+}
+
+// decidingAlias returns the first alias of a name that is used, else the first that is pending, else nil. It decides
+// only while the name's own ticket is not taken.
+func (n *Network) decidingAlias(ctx context.Context, account chain.Address, name string) (*namedTicket, error) {
+	var pending *namedTicket
+	for _, alias := range settlement.Aliases(name) {
+		ticket, err := n.readTicket(ctx, account, alias)
+		switch {
+		case err != nil:
+			return nil, err
+		case ticket.UsedBy != nil:
+			return ticket, nil
+		case ticket.Pending != nil && pending == nil:
+			pending = ticket
+		}
+	}
+	return pending, nil
+}
+
+// decidingTicket returns the name's own ticket if it is taken, and otherwise the result of [Network.decidingAlias].
+func (n *Network) decidingTicket(ctx context.Context, account chain.Address, name string) (*namedTicket, error) {
+	own, err := n.readTicket(ctx, account, name)
+	if err != nil || isTaken(own.Ticket) {
+		return own, err
+	}
+	return n.decidingAlias(ctx, account, name)
+}
+
+// explain adds the alias to an error that its ticket has caused.
+func (t *namedTicket) explain(err error) error {
+	return fmt.Errorf("it is the same payment as %q: %w", t.name, err)
+}
+
+// pendingError is the error of a call that must not act while an alias is pending.
+func (t *namedTicket) pendingError() error {
+	return unknown(t.explain(fmt.Errorf("transaction %s is pending with that ticket", t.Pending.Id)))
+}
+
+// followAlias lets an alias decide in place of the call's own ticket. It returns neither a receipt nor an error if the
+// call must read the tickets again.
+func (c *ticketCall) followAlias(ctx context.Context, alias *namedTicket) (*Receipt, error) {
+	c.byAlias = true
+	switch {
+	case alias.UsedBy != nil:
+		return c.judgeAlias(alias)
+	case c.cancels:
+		c.hold(nil)
+		c.order = c.renamed(alias.name, alias.Ticket.Ticket)
+		return nil, nil
+	case c.isMadeBy(alias.Pending):
+		return nil, c.await(ctx, alias.Pending)
+	}
+	return nil, alias.pendingError()
+}
+
+// judgeAlias reports the result of a used alias. The chain does not know aliases, so it would still accept a
+// transaction with the call's own ticket.
+func (c *ticketCall) judgeAlias(alias *namedTicket) (*Receipt, error) {
+	receipt, err := judgeUse(&c.want, alias.UsedBy)
+	if err == nil {
+		return receipt, nil
+	}
+
+	err = alias.explain(err)
+	isVerdict := !errors.Is(err, ErrOutcomeUnknown)
+	if isVerdict && !c.cancels && c.mayBecomeFinal(c.account) {
+		return nil, unknown(fmt.Errorf("%w (%v)", errStillValid, err))
+	}
+	return nil, err
+}
+
+var errStillValid = errors.New("a transaction with its own ticket can become final until it expires")
+
+// errVisibleName means that the payment is the one that the outbox holds under the visible form of its name.
+var errVisibleName = fmt.Errorf("%w: the outbox holds it under its name without white space", ErrOutcomeUnknown)
+
+// checkVisibleName returns [errVisibleName] if the outbox, which may be nil, holds another spelling of the name.
+func checkVisibleName(ctx context.Context, box Outbox, name string) error {
+	visible := settlement.VisibleName(name)
+	if box == nil || visible == name || checkName(visible) != nil {
+		return nil
+	}
+
+	raw, err := box.Get(ctx, visible)
+	switch {
+	case err != nil:
+		return unknown(fmt.Errorf("look %q up in the outbox: %w", visible, err))
+	case len(raw) > 0:
+		return errVisibleName
+	}
+	return nil
+}
+
+// visibleOrder is the same order under the visible form of its name, which [checkVisibleName] has found.
+func (n *Network) visibleOrder(o *order) *order {
+	name := settlement.VisibleName(o.name)
+	ticket, _ := chain.TicketFor(n.genesis, name) // the name is not empty
+	return o.renamed(name, ticket)
+}

@@ -1,0 +1,254 @@
+package client_test
+
+import (
+	"testing"
+
+	"github.com/posnet/posnet/client"
+	"github.com/posnet/posnet/hack/testing/httpapitest"
+	"github.com/posnet/posnet/node/chain"
+)
+
+// path is one way to pay the wage under a name.
+type path func(o *office, name string) (*client.Receipt, error)
+
+var paths = map[string]path{
+	"Pay with a ticket": func(o *office, name string) (*client.Receipt, error) {
+		return o.net.Pay(o.t.Context(), o.solo.Faucet, name, byTicket, nil)
+	},
+	"Pay with a new outbox": func(o *office, name string) (*client.Receipt, error) {
+		return o.pay(name, o.newOutbox())
+	},
+	"Pay with an existing outbox": func(o *office, name string) (*client.Receipt, error) {
+		return o.pay(name, o.oldOutbox())
+	},
+	"PayWith with a custom outbox": func(o *office, name string) (*client.Receipt, error) {
+		return o.net.PayWith(o.t.Context(), client.KeySigner(o.solo.Faucet), name, wage, &table{rows: map[string][]byte{}})
+	},
+	"PayDeal": func(o *office, name string) (*client.Receipt, error) {
+		return o.net.PayDeal(o.t.Context(), client.KeySigner(o.solo.Faucet), name, o.deal(), nil)
+	},
+	"Send": func(o *office, name string) (*client.Receipt, error) {
+		return o.net.Send(o.t.Context(), o.file(name))
+	},
+}
+
+func onEveryPath(t *testing.T, test func(t *testing.T, o *office, pay path)) {
+	for name, pay := range paths {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			test(t, newOffice(t), pay)
+		})
+	}
+}
+
+func TestAUsedTicketOfTheNameOrAnAliasDecides(t *testing.T) {
+	t.Parallel()
+	onEveryPath(t, func(t *testing.T, o *office, pay path) {
+		for name, used := range map[string]string{"a": "a", "b": "b#1", "c#1": "c", "d\r": "d", " e": "e#1"} {
+			id := o.commit(o.payment(used, wage.Amount))
+			receipt, err := pay(o, name)
+			expectReceipt(t, receipt, err, id)
+		}
+
+		o.commit(o.cancellation("cancelled"))
+		_, err := pay(o, "cancelled#1")
+		expectOnly(t, err, client.ErrCancelled)
+
+		o.commit(o.payment("other#1", 6))
+		_, err = pay(o, "other")
+		expectOnly(t, err, client.ErrOtherPayment)
+
+		o.solo.Prune(o.solo.Forge())
+		_, err = pay(o, "b")
+		expectOnly(t, err, client.ErrOutcomeUnknown)
+		o.expectNothingSent()
+	})
+}
+
+func TestAPendingAliasIsAwaitedOnlyIfItMakesTheSamePayments(t *testing.T) {
+	t.Parallel()
+	onEveryPath(t, func(t *testing.T, o *office, pay path) {
+		o.submit(o.payment("other#1", 6))
+		_, err := pay(o, "other")
+		expectOnly(t, err, client.ErrOutcomeUnknown)
+		o.expectNothingSent()
+
+		id := o.submit(o.payment("same#1", wage.Amount))
+		o.forgeFirst.Store(true)
+		receipt, err := pay(o, "same")
+		expectReceipt(t, receipt, err, id)
+		o.expectPaid(6 + wage.Amount)
+	})
+}
+
+func TestNothingIsSentIfTheTicketsCannotBeRead(t *testing.T) {
+	t.Parallel()
+	onEveryPath(t, func(t *testing.T, o *office, pay path) {
+		o.hideTickets.Store(true)
+		_, err := pay(o, "wages")
+		expectOnly(t, err, client.ErrOutcomeUnknown)
+		o.expectNothingSent()
+	})
+}
+
+func TestALaterDealOfAPayrollIsAPaymentOfItsOwn(t *testing.T) {
+	t.Parallel()
+	onEveryPath(t, func(_ *testing.T, o *office, pay path) {
+		o.commit(o.payment("wages#2", wage.Amount))
+		must(pay(o, "wages"))
+		o.expectPaid(2 * wage.Amount)
+	})
+}
+
+func TestTheOwnTicketPrecedesAnAliasAndAUsedAliasAPendingOne(t *testing.T) {
+	t.Parallel()
+	onEveryPath(t, func(t *testing.T, o *office, pay path) {
+		o.commit(o.cancellation("a#1"))
+		id := o.commit(o.payment("a", wage.Amount))
+		receipt, err := pay(o, "a")
+		expectReceipt(t, receipt, err, id)
+
+		id = o.commit(o.payment("b#1", wage.Amount))
+		o.submit(o.payment("b", 6))
+		receipt, err = pay(o, "b ")
+		expectReceipt(t, receipt, err, id)
+	})
+}
+
+func TestAnAliasGivesNoVerdictWhileAStoredTransactionIsValid(t *testing.T) {
+	t.Parallel()
+	o := newOffice(t)
+	o.commit(o.cancellation("cancelled#1"))
+	o.commit(o.payment("other#1", 6))
+
+	for name, verdict := range map[string]error{"cancelled": client.ErrCancelled, "other": client.ErrOtherPayment} {
+		tx := o.payment(name, wage.Amount)
+		tx.ValidUntil = o.solo.Tip() + 1
+		box := o.holding(name, tx)
+		_, err := o.pay(name, box)
+		expectOnly(t, err, client.ErrOutcomeUnknown)
+
+		o.solo.Forge()
+		_, err = o.pay(name, box)
+		expectOnly(t, err, verdict)
+	}
+
+	box := o.holding("cancelled", o.payment("cancelled", wage.Amount))
+	expectOnly(t, o.cancel("cancelled", box), client.ErrOutcomeUnknown)
+	o.expectNothingSent()
+}
+
+func TestCancelReportsAUsedAlias(t *testing.T) {
+	t.Parallel()
+	o := newOffice(t)
+	o.commit(o.payment("paid#1", wage.Amount))
+	o.commit(o.cancellation("cancelled#1"))
+
+	expectOnly(t, o.cancel("paid", nil), client.ErrPaid)
+	expectError(t, o.cancel("cancelled", nil), nil)
+	for name, want := range map[string]error{"paid": client.ErrPaid, "cancelled": client.ErrCancelled} {
+		_, err := o.net.ProposeCancellation(t.Context(), name, o.from)
+		expectOnly(t, err, want)
+	}
+	o.expectNothingSent()
+}
+
+func TestACancellationTakesTheTicketOfAPendingAlias(t *testing.T) {
+	t.Parallel()
+	o := newOffice(t)
+	o.submit(o.payment("a#1", wage.Amount))
+	expectError(t, o.cancel("a", nil), nil)
+
+	o.submit(o.payment("b#1", wage.Amount))
+	file := must(o.net.ProposeCancellation(t.Context(), "b", o.from))
+	expectError(t, o.approve(file), nil)
+	must(o.net.Send(t.Context(), file))
+
+	for _, name := range []string{"a", "b"} {
+		if got := o.lookup(name); got.Status != client.StatusCancelled || got.Name != name+"#1" {
+			t.Errorf("%s is %+v, want that its alias is cancelled", name, got)
+		}
+	}
+	o.expectPaid(0)
+}
+
+func TestProposeAndApproveRefuseANameWhoseAliasIsTaken(t *testing.T) {
+	t.Parallel()
+	o := newOffice(t)
+	o.commit(o.payment("paid#1", wage.Amount))
+	o.commit(o.payment("other#1", 6))
+	o.commit(o.cancellation("cancelled#1"))
+	o.commit(o.payment("own", wage.Amount))
+	o.submit(o.payment("pending#1", wage.Amount))
+
+	for name, want := range map[string]error{
+		"paid": client.ErrPaid, "other": client.ErrOtherPayment, "cancelled": client.ErrCancelled,
+		"pending": client.ErrOutcomeUnknown, "own": nil,
+	} {
+		_, err := o.net.Propose(t.Context(), name, o.deal(), 0)
+		expectOnly(t, err, want)
+
+		file := o.file(name)
+		file.Approvals = nil
+		expectOnly(t, o.approve(file), want)
+		if signed := len(file.Approvals) > 0; signed != (want == nil) {
+			t.Errorf("%s has %d approvals", name, len(file.Approvals))
+		}
+	}
+}
+
+func TestANameWithWhiteSpaceContinuesThePaymentInTheOutbox(t *testing.T) {
+	t.Parallel()
+	for _, o := range []*office{newOffice(t), officeOn(t, httpapitest.New(t))} {
+		box := o.oldOutbox()
+		first := must(o.pay("invoice", box))
+
+		for _, p := range []client.Payment{wage, byTicket} {
+			receipt, err := o.net.Pay(t.Context(), o.solo.Faucet, "invoice\r", p, box)
+			expectReceipt(t, receipt, err, first.ID)
+
+			p.Amount++
+			_, err = o.net.Pay(t.Context(), o.solo.Faucet, " invoice", p, box)
+			expectOnly(t, err, client.ErrOtherPayment)
+		}
+		if err := o.cancel("invoice ", box); err == nil {
+			t.Error("a name that is paid with an ordinary nonce is cancelled")
+		}
+		o.expectPaid(wage.Amount)
+	}
+}
+
+func TestANameWithWhiteSpaceCancelsThePaymentInTheOutbox(t *testing.T) {
+	t.Parallel()
+	o := newOffice(t)
+	box := o.holding("invoice", o.payment("invoice", wage.Amount))
+
+	expectError(t, o.cancel("invoice\n", box), nil)
+	_, err := o.pay("invoice", box)
+	expectOnly(t, err, client.ErrCancelled)
+}
+
+func TestANameIsNeverTrimmed(t *testing.T) {
+	t.Parallel()
+	o := newOffice(t)
+	if got := o.nonceOf(must(o.pay("invoice ", o.newOutbox()))); got != o.ticket("invoice ") {
+		t.Errorf("the nonce is %d, want the ticket of the name as it was given", got)
+	}
+}
+
+func TestAFailedPaymentLooksForTicketsBeforeItIsSignedAgain(t *testing.T) {
+	t.Parallel()
+	o := newOffice(t)
+	expired := o.payment("paid", wage.Amount)
+	expired.Nonce = 1
+	expired.ValidUntil = o.solo.Tip()
+	id := o.commit(o.payment("paid#1", wage.Amount))
+
+	receipt, err := o.pay("paid", o.holding("paid", expired))
+	expectReceipt(t, receipt, err, id)
+
+	if nonce := o.nonceOf(must(o.pay("unpaid", optedIn{o.holding("unpaid", expired)}))); chain.IsTicket(nonce) {
+		t.Error("a name that the outbox holds has changed its kind of nonce")
+	}
+	o.expectPaid(2 * wage.Amount)
+}

@@ -1,0 +1,73 @@
+package client_test
+
+import (
+	"testing"
+
+	"github.com/posnet/posnet/client"
+	"github.com/posnet/posnet/hack/testing/httpapitest"
+	"github.com/posnet/posnet/node/approval"
+	"github.com/posnet/posnet/node/chain"
+	"github.com/posnet/posnet/node/keys"
+)
+
+func TestAFileKeepsItsNameThroughApproval(t *testing.T) {
+	t.Parallel()
+	o := newOffice(t)
+	payment := must(o.net.Propose(t.Context(), "März ", o.deal(), 0))
+	cancellation := must(o.net.ProposeCancellation(t.Context(), "März ", o.from))
+
+	for _, proposed := range []*approval.File{payment, cancellation} {
+		file := must(approval.Parse(proposed.Marshal()))
+		expectError(t, o.approve(file), nil)
+		if got := must(approval.Parse(file.Marshal())).Name; got != "März " {
+			t.Errorf("the name is %q", got)
+		}
+	}
+}
+
+func TestANameWithoutItsTicketDoesNotCount(t *testing.T) {
+	t.Parallel()
+	o := newOffice(t)
+	o.commit(o.cancellation("cancelled#1"))
+	file := o.file("wages")
+	file.Name = "cancelled"
+
+	expectError(t, o.approve(file), nil)
+	must(o.net.Send(t.Context(), file))
+	o.expectPaid(wage.Amount)
+}
+
+func TestCopiesThatWereApprovedInParallelAreMerged(t *testing.T) {
+	t.Parallel()
+	o := newOffice(t)
+	ctx := t.Context()
+	board := []keys.PrivateKey{httpapitest.Key(31), httpapitest.Key(32), httpapitest.Key(33)}
+	twoOfThree := must(chain.NewKeys(2, 2, board[0].Public(), board[1].Public(), board[2].Public()))
+	change := chain.Tx{Kind: chain.TxKeys, To: o.from, Payload: chain.KeysPayload(1, twoOfThree)}
+	o.solo.Commit(o.solo.Approve(change, httpapitest.Signer{Key: o.solo.Faucet},
+		httpapitest.Signer{Account: o.from, Key: board[0]}, httpapitest.Signer{Account: o.from, Key: board[1]}))
+
+	text := must(o.net.Propose(ctx, "wages", o.deal(), 0)).Marshal()
+	var copies []*approval.File
+	for _, key := range board {
+		file := must(approval.Parse(text))
+		must(o.net.Approve(ctx, client.KeySigner(key), file, client.ApproveOptions{For: o.from}))
+		copies = append(copies, file)
+	}
+
+	file := copies[0]
+	other := must(o.net.Propose(ctx, "other", o.deal(), 0))
+	_, err := o.net.Merge(ctx, file, copies[1], other)
+	expectError(t, err, approval.ErrOtherTransaction)
+	if len(file.Approvals) != 1 {
+		t.Errorf("a refused merge has left %d approvals, want 1", len(file.Approvals))
+	}
+
+	file.Name = ""
+	missing := must(o.net.Merge(ctx, file, copies[1:]...))
+	if len(missing) != 0 || len(file.Approvals) != 2 || file.Name != "wages" {
+		t.Errorf("%q has %d approvals and lacks %v, want wages with 2", file.Name, len(file.Approvals), missing)
+	}
+	must(o.net.Send(ctx, file))
+	o.expectPaid(wage.Amount)
+}

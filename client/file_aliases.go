@@ -1,0 +1,55 @@
+package client
+
+import (
+	"context"
+	"errors"
+	"fmt"
+
+	"github.com/posnet/posnet/node/approval"
+	"github.com/posnet/posnet/node/chain"
+	"github.com/posnet/posnet/node/settlement"
+)
+
+// takenAlias returns the alias that decides in place of a name, or nil. A file whose own ticket is taken needs no
+// check: the chain lets only one transaction use it.
+func (n *Network) takenAlias(ctx context.Context, account chain.Address, name string) (*namedTicket, error) {
+	ticket, err := n.decidingTicket(ctx, account, name)
+	if err != nil || ticket == nil || ticket.name == name {
+		return nil, err
+	}
+	return ticket, nil
+}
+
+// checkAliases refuses a file whose name has an alias that is used or pending.
+func (n *Network) checkAliases(ctx context.Context, file *approval.File) error {
+	name := file.VerifiedName()
+	if name == "" {
+		return nil
+	}
+
+	alias, err := n.takenAlias(ctx, file.Tx.From, name)
+	if err != nil || alias == nil {
+		return err
+	}
+	return fmt.Errorf("approve %s: %w", name, alias.refusal(&file.Tx))
+}
+
+// refusal says why a taken alias leaves no room for a file with the transaction want.
+func (t *namedTicket) refusal(want *chain.Tx) error {
+	if t.UsedBy == nil {
+		return t.pendingError()
+	}
+
+	cancels := settlement.CancelsTicket(want)
+	receipt, err := judgeUse(want, t.UsedBy)
+	used, byOther := errors.AsType[*TicketUsedError](err)
+	switch {
+	case cancels && byOther:
+		err = tooLate(used)
+	case cancels && err == nil:
+		err = ErrCancelled
+	case err == nil:
+		err = fmt.Errorf("%w, by transaction %s in block %d", ErrPaid, receipt.ID, receipt.Height)
+	}
+	return t.explain(err)
+}

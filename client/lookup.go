@@ -1,0 +1,123 @@
+package client
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"strconv"
+	"time"
+
+	"github.com/posnet/posnet/node/chain"
+	"github.com/posnet/posnet/node/settlement"
+)
+
+// Status is what the chain shows of a name.
+type Status string
+
+// The results of [Network.Lookup].
+const (
+	// StatusUnused means that no ticket of the name is used or pending. It may have been paid with an ordinary nonce.
+	StatusUnused Status = "unused"
+	// StatusPending means that a payment or a cancellation waits in a node's pool.
+	StatusPending Status = "pending"
+	// StatusPaid means that a transaction other than a cancellation is final. Of a payroll, that is its first deal.
+	StatusPaid Status = "paid"
+	// StatusCancelled means that a cancellation is final.
+	StatusCancelled Status = "cancelled"
+	// StatusUnknown means that no node shows the transaction that used the ticket, or that the chain has no tickets yet.
+	StatusUnknown Status = "unknown"
+)
+
+// NameState is what has become of a name.
+type NameState struct {
+	Status Status
+	Name   string     // whose ticket the transaction has: the name itself or an alias, such as wages#1 for wages
+	ID     chain.Hash // of the transaction; zero if there is none
+	Height uint64     // of its block; 0 unless it is final
+	Time   time.Time  // of its block; zero unless it is final and a node has the block
+}
+
+// Lookup reports what has become of an account's name, by its ticket and those of its aliases. It needs no key and sends
+// nothing. The chain does not know names that were paid with an ordinary nonce.
+func (n *Network) Lookup(ctx context.Context, account chain.Address, name string) (*NameState, error) {
+	if err := checkName(name); err != nil {
+		return nil, err
+	}
+
+	state, err := n.lookup(ctx, account, name)
+	if err != nil {
+		return nil, fmt.Errorf("look up %s: %w", name, err)
+	}
+	if state.Height != 0 {
+		state.Time = n.timeOf(ctx, state.Height)
+	}
+	return state, nil
+}
+
+func (n *Network) lookup(ctx context.Context, address chain.Address, name string) (*NameState, error) {
+	if address.IsZero() {
+		return nil, errors.New("its account is missing")
+	}
+
+	node := n.RetryingNode()
+	node.FindNewest(ctx) // a node that lags would call a paid name unused
+	account, err := node.Account(ctx, address, false)
+	if err != nil {
+		return nil, err
+	}
+	if account.Protocol < chain.Version3 {
+		return &NameState{Status: StatusUnknown, Name: name}, nil
+	}
+
+	ticket, err := n.decidingTicket(ctx, address, name)
+	if err != nil {
+		return nil, err
+	}
+	if ticket == nil {
+		return &NameState{Status: StatusUnused, Name: name}, nil
+	}
+
+	state := ticket.state()
+	if state.Status == StatusPaid || ticket.name != name {
+		return state, nil
+	}
+
+	// Release 0.4.0 pays a payroll whose own name is cancelled.
+	alias, err := n.decidingAlias(ctx, address, name)
+	if err != nil {
+		return nil, err
+	}
+	if alias != nil && alias.state().Status == StatusPaid {
+		return alias.state(), nil
+	}
+	return state, nil
+}
+
+// state is that of a ticket that is taken.
+func (t *namedTicket) state() *NameState {
+	if t.UsedBy == nil {
+		return &NameState{Status: StatusPending, Name: t.name, ID: t.Pending.Id}
+	}
+
+	state := &NameState{Name: t.name, ID: t.UsedBy.Id, Height: t.UsedBy.Height}
+	isPayment := func(tx *chain.Tx) bool { return !settlement.CancelsTicket(tx) }
+	_, verdict, err := settlement.JudgeUse(t.UsedBy, isPayment)
+	switch {
+	case err != nil:
+		state.Status = StatusUnknown
+	case verdict == settlement.Cancelled:
+		state.Status = StatusCancelled
+	default:
+		state.Status = StatusPaid
+	}
+	return state
+}
+
+// timeOf returns the time of a block, or zero if no node shows it.
+func (n *Network) timeOf(ctx context.Context, height uint64) time.Time {
+	block, err := n.node.Block(ctx, strconv.FormatUint(height, 10))
+	if err != nil {
+		return time.Time{}
+	}
+	return block.Time.Time
+}

@@ -1,0 +1,58 @@
+package client_test
+
+import (
+	"testing"
+	"time"
+
+	"github.com/posnet/posnet/client"
+	"github.com/posnet/posnet/hack/testing/httpapitest"
+	"github.com/posnet/posnet/node/chain"
+)
+
+func TestLookupSaysWhatHasBecomeOfAName(t *testing.T) {
+	t.Parallel()
+	o := newOffice(t)
+	final := func(status client.Status, name string, tx *chain.Tx) client.NameState {
+		id := o.commit(tx)
+		block := must(o.net.Node().Block(t.Context(), "latest"))
+		return client.NameState{Status: status, Name: name, ID: id, Height: block.Height, Time: block.Time.Time}
+	}
+
+	pruned := final(client.StatusUnknown, "pruned", o.payment("pruned", 1))
+	pruned.Time = time.Time{}
+	o.solo.Prune(o.solo.Forge())
+	o.commit(o.cancellation("both"))
+	states := map[string]client.NameState{
+		"unused":    {Status: client.StatusUnused, Name: "unused"},
+		"pruned":    pruned,
+		"paid":      final(client.StatusPaid, "paid", o.payment("paid", 1)),
+		"wages":     final(client.StatusPaid, "wages#1", o.payment("wages#1", 1)),
+		"both":      final(client.StatusPaid, "both#1", o.payment("both#1", 1)),
+		"withdrawn": final(client.StatusCancelled, "withdrawn", o.cancellation("withdrawn")),
+		"waiting\r": {Status: client.StatusPending, Name: "waiting", ID: o.submit(o.payment("waiting", 1))},
+	}
+
+	for name, want := range states {
+		if got := o.lookup(name); *got != want {
+			t.Errorf("%q is %+v, want %+v", name, got, want)
+		}
+	}
+	o.expectNothingSent()
+}
+
+func TestLookupNeverCallsANameUnusedThatItCannotRead(t *testing.T) {
+	t.Parallel()
+	o := officeOn(t, httpapitest.New(t))
+	if got := o.lookup("invoice").Status; got != client.StatusUnknown {
+		t.Errorf("before version 3 the name is %s, want unknown", got)
+	}
+
+	o.solo.Upgrade()
+	if state, err := o.net.Lookup(t.Context(), chain.Address{}, "invoice"); err == nil {
+		t.Errorf("without an account, got %+v", state)
+	}
+	o.hideTickets.Store(true)
+	if state, err := o.net.Lookup(t.Context(), o.from, "invoice"); err == nil {
+		t.Errorf("without tickets, got %+v", state)
+	}
+}

@@ -1,0 +1,169 @@
+package client_test
+
+import (
+	"errors"
+	"net/http"
+	"os"
+	"path/filepath"
+	"strings"
+	"sync/atomic"
+	"testing"
+
+	"github.com/posnet/posnet/client"
+	"github.com/posnet/posnet/hack/testing/httpapitest"
+	"github.com/posnet/posnet/node/approval"
+	"github.com/posnet/posnet/node/chain"
+	"github.com/posnet/posnet/node/httpapi"
+	"github.com/posnet/posnet/node/settlement"
+)
+
+// wage is the payment of an office. It does not ask for a ticket.
+var wage = client.Payment{To: mill.Public(), Amount: 5}
+
+// office pays from the faucet of a chain that makes a block for every transaction that the office sends.
+type office struct {
+	t    *testing.T
+	solo *httpapitest.Solo
+	net  *client.Network
+	from chain.Address
+
+	submissions atomic.Int64
+	ticketReads atomic.Int64
+	forgeFirst  atomic.Bool // a block precedes each submission
+	hideTickets atomic.Bool
+}
+
+func newOffice(t *testing.T) *office { return officeOn(t, httpapitest.NewVersion3(t)) }
+
+func officeOn(t *testing.T, solo *httpapitest.Solo) *office {
+	o := &office{t: t, solo: solo, from: solo.Faucet.Public()}
+	node := must(httpapi.New(eager{solo}, httpapi.Options{})).Handler()
+	o.net = connectTo(t, http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		switch {
+		case r.Method == http.MethodPut:
+			o.submissions.Add(1)
+			if o.forgeFirst.Load() {
+				solo.Forge()
+			}
+		case strings.Contains(r.URL.Path, "/tickets/"):
+			o.ticketReads.Add(1)
+			if o.hideTickets.Load() {
+				w.WriteHeader(http.StatusBadRequest)
+				_, _ = w.Write([]byte(`{"error":{"code":"bad_parameter","message":"not here"}}`))
+				return
+			}
+		}
+		node.ServeHTTP(w, r)
+	}))
+	return o
+}
+
+func (o *office) ticket(name string) uint64 { return must(chain.TicketFor(o.net.Genesis(), name)) }
+
+// payment is a transfer to the mill with the ticket of a name.
+func (o *office) payment(name string, amount uint64) *chain.Tx {
+	return &chain.Tx{
+		Kind: chain.TxTransfer, From: o.from, To: wage.To, Amount: amount,
+		Nonce: o.ticket(name), Fee: 1000, ValidUntil: o.solo.Tip() + 100,
+	}
+}
+
+func (o *office) cancellation(name string) *chain.Tx {
+	return settlement.TicketCancellation(o.from, o.ticket(name), o.solo.Tip()+100, 1000)
+}
+
+func (o *office) sign(tx *chain.Tx) []byte { return o.solo.Sign(o.solo.Faucet, *tx) }
+
+// submit leaves a transaction of another machine in the pool.
+func (o *office) submit(tx *chain.Tx) chain.Hash {
+	return must(o.solo.Submit(o.t.Context(), o.sign(tx)))
+}
+
+// commit makes a transaction of another machine final.
+func (o *office) commit(tx *chain.Tx) chain.Hash {
+	o.solo.Commit(o.sign(tx))
+	return tx.ID()
+}
+
+// file is a complete file with the wage.
+func (o *office) file(name string) *approval.File {
+	tx := o.payment(name, wage.Amount)
+	tx.Fee *= tx.Weight(1)
+	file := must(approval.New(o.net.Genesis(), tx))
+	file.Name = name
+	expectError(o.t, file.Sign(o.t.Context(), o.from, o.from, settlement.KeySigner(o.solo.Faucet)), nil)
+	return must(approval.Parse(file.Marshal()))
+}
+
+func (o *office) deal() client.Deal {
+	return client.Deal{For: o.from, Parts: []client.Part{{To: wage.To, Amount: wage.Amount}}}
+}
+
+func (o *office) pay(name string, box client.Outbox) (*client.Receipt, error) {
+	return o.net.Pay(o.t.Context(), o.solo.Faucet, name, wage, box)
+}
+
+func (o *office) cancel(name string, box client.Outbox) error {
+	return o.net.Cancel(o.t.Context(), client.KeySigner(o.solo.Faucet), name, chain.Address{}, box)
+}
+
+func (o *office) approve(file *approval.File) error {
+	_, err := o.net.Approve(o.t.Context(), client.KeySigner(o.solo.Faucet), file, client.ApproveOptions{})
+	return err
+}
+
+func (o *office) lookup(name string) *client.NameState {
+	return must(o.net.Lookup(o.t.Context(), o.from, name))
+}
+
+func (o *office) newOutbox() client.DirOutbox {
+	return client.DirOutbox(filepath.Join(o.t.TempDir(), "outbox"))
+}
+
+// oldOutbox is a directory that an earlier release began.
+func (o *office) oldOutbox() client.DirOutbox {
+	dir := o.t.TempDir()
+	expectError(o.t, os.WriteFile(filepath.Join(dir, "earlier"), o.solo.Transfer(1, 1), 0o600), nil)
+	return client.DirOutbox(dir)
+}
+
+// holding is an outbox that has a transaction, which may have been sent.
+func (o *office) holding(name string, tx *chain.Tx) *table {
+	return &table{rows: map[string][]byte{name: o.sign(tx)}}
+}
+
+func (o *office) nonceOf(receipt *client.Receipt) uint64 {
+	return must(o.net.Node().Transaction(o.t.Context(), receipt.ID)).Tx.Nonce
+}
+
+func (o *office) expectPaid(amount uint64) {
+	o.t.Helper()
+	if got := balance(o.t, o.solo, wage.To); got != amount {
+		o.t.Errorf("the mill has %d, want %d", got, amount)
+	}
+}
+
+func (o *office) expectNothingSent() {
+	o.t.Helper()
+	if got := o.submissions.Load(); got != 0 {
+		o.t.Errorf("got %d submissions, want none", got)
+	}
+}
+
+func expectReceipt(t *testing.T, receipt *client.Receipt, err error, id chain.Hash) {
+	t.Helper()
+	if err != nil || receipt.ID != id {
+		t.Errorf("got %+v and %v, want transaction %s", receipt, err, id)
+	}
+}
+
+// expectOnly fails unless an error is want, and no other kind of result.
+func expectOnly(t *testing.T, got, want error) {
+	t.Helper()
+	expectError(t, got, want)
+	for _, kind := range []error{client.ErrOutcomeUnknown, client.ErrCancelled, client.ErrOtherPayment, client.ErrPaid} {
+		if kind != want && errors.Is(got, kind) {
+			t.Errorf("the error %q is also %q", got, kind)
+		}
+	}
+}

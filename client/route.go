@@ -1,0 +1,123 @@
+package client
+
+import (
+	"context"
+	"errors"
+	"fmt"
+
+	"github.com/posnet/posnet/node/chain"
+	"github.com/posnet/posnet/node/httpapi/api"
+	"github.com/posnet/posnet/node/settlement"
+)
+
+// errOtherNonce means that the outbox holds the name with the other kind of nonce.
+var errOtherNonce = fmt.Errorf("%w: the outbox holds it with another kind of nonce", ErrOutcomeUnknown)
+
+// needsTicketError ends a call with an ordinary nonce before it signs, so that the payment continues with its ticket.
+type needsTicketError struct {
+	failed []byte // what the outbox holds for the name, which can never become final; nil: nothing
+}
+
+func (*needsTicketError) Error() string { return "it needs its ticket" }
+
+func (*needsTicketError) Unwrap() error { return ErrOutcomeUnknown }
+
+// maxRoutes limits how often a call starts over. Only an outbox that keeps changing reaches it.
+const maxRoutes = 6
+
+// pay pays an order with the kind of nonce that is asked for, unless the outbox or the chain has the name already, or
+// the outbox implies a ticket. A call changes its route only while it has nothing under way.
+func (n *Network) pay(ctx context.Context, key signingKey, o *order, withTicket bool, box Outbox) (*Receipt, error) {
+	name := o.name
+	var (
+		receipt *Receipt
+		failed  []byte
+		err     error
+	)
+	for range maxRoutes {
+		if withTicket {
+			receipt, err = n.payWithTicket(ctx, key, o, box, failed)
+		} else {
+			receipt, err = n.payWithNonce(ctx, key, o, box)
+		}
+
+		failed = nil
+		needs, needsTicket := errors.AsType[*needsTicketError](err)
+		switch {
+		case err == nil:
+			return receipt, nil
+		case needsTicket:
+			withTicket = true
+			failed = needs.failed
+		case errors.Is(err, errOtherNonce):
+			withTicket = !withTicket
+		case errors.Is(err, errVisibleName):
+			o = n.visibleOrder(o)
+		default:
+			return nil, fmt.Errorf("payment %s: %w", name, err)
+		}
+	}
+	return nil, fmt.Errorf("payment %s: %w", name, err)
+}
+
+func (n *Network) payWithNonce(ctx context.Context, key signingKey, o *order, box Outbox) (*Receipt, error) {
+	if o.want.Kind != chain.TxTransfer { // the outbox has a transfer
+		return nil, ErrOtherPayment
+	}
+
+	call := &payment{
+		Payment: Payment{To: o.want.To, Amount: o.want.Amount, Memo: string(o.want.Memo), Fee: o.fee},
+		name:    o.name, from: o.want.From, key: key, weight: settlement.WeightFor(&o.want, key.address), box: box,
+		ticket: o.want.Nonce, net: n, node: n.RetryingNode(), nonces: n.noncesOf(o.want.From),
+	}
+	defer call.nonces.release(call)
+	return call.run(ctx)
+}
+
+func (n *Network) payWithTicket(
+	ctx context.Context, key signingKey, o *order, box Outbox, failed []byte,
+) (*Receipt, error) {
+	call := &ticketCall{order: o, key: &key, box: box, failed: failed, net: n, node: n.RetryingNode()}
+	return call.run(ctx)
+}
+
+// checkRoute returns nil if the call may sign a new transaction with an ordinary nonce.
+func (p *payment) checkRoute(ctx context.Context, account *api.Account, failed *stored) error {
+	needed, err := p.needsTicket(ctx, account, failed)
+	switch {
+	case err != nil:
+		return err
+	case !needed:
+		return checkVisibleName(ctx, p.box, p.name)
+	case failed != nil:
+		return &needsTicketError{failed: failed.raw}
+	}
+	return &needsTicketError{}
+}
+
+// needsTicket reports whether the outbox implies a ticket, or the name has been sent with one.
+func (p *payment) needsTicket(ctx context.Context, account *api.Account, failed *stored) (bool, error) {
+	if account.Protocol < chain.Version3 {
+		return false, nil
+	}
+	if p.net.inFlight.get(ticketOf{p.from, p.ticket}) != 0 {
+		return true, nil
+	}
+
+	toItself := p.To == p.from // with a ticket, it would read as a cancellation
+	if box, ok := p.box.(TicketOutbox); ok && failed == nil && !toItself {
+		implied, err := box.ImpliesTickets(ctx)
+		if err != nil {
+			return false, unknown(fmt.Errorf("ask the outbox whether it implies tickets: %w", err))
+		}
+		if implied {
+			return true, nil
+		}
+	}
+
+	taken, err := p.net.decidingTicket(ctx, p.from, p.name)
+	if err != nil {
+		return false, unknown(err)
+	}
+	return taken != nil, nil
+}
