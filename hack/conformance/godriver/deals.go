@@ -3,6 +3,7 @@ package main
 import (
 	"cmp"
 	"context"
+	"errors"
 
 	"github.com/posnet/posnet/client"
 	"github.com/posnet/posnet/node/approval"
@@ -78,7 +79,30 @@ func (d *driver) approve(ctx context.Context, net *client.Network, r request) re
 	if err != nil {
 		return failure("error", err)
 	}
+	return fileResponse(file, missing)
+}
 
+func merge(ctx context.Context, net *client.Network, r request) response {
+	var files []*approval.File
+	for _, text := range r.Files {
+		file, err := approval.Parse([]byte(text))
+		if err != nil {
+			return failure("error", err)
+		}
+		files = append(files, file)
+	}
+	if len(files) == 0 {
+		return failure("error", errors.New("there is no file to merge"))
+	}
+
+	missing, err := net.Merge(ctx, files[0], files[1:]...)
+	if err != nil {
+		return failure("error", err)
+	}
+	return fileResponse(files[0], missing)
+}
+
+func fileResponse(file *approval.File, missing []chain.Missing) response {
 	out := response{Result: "ok", File: string(file.Marshal())}
 	for _, m := range missing {
 		out.Missing += m.More
@@ -92,6 +116,14 @@ func send(ctx context.Context, net *client.Network, r request) (*client.Receipt,
 		return nil, err
 	}
 	return net.Send(ctx, file)
+}
+
+func (d *driver) lookup(ctx context.Context, net *client.Network, r request) response {
+	state, err := net.Lookup(ctx, cmp.Or(r.For.Address, d.Address), r.Name)
+	if err != nil {
+		return failure("error", err)
+	}
+	return response{Result: "ok", Status: state.Status, TxID: state.ID, Height: state.Height}
 }
 
 func asset(ctx context.Context, net *client.Network, r request) response {

@@ -56,6 +56,10 @@ func (d *driver) perform(ctx context.Context, r request) response {
 		return d.propose(ctx, net, r)
 	case r.Op == "approve":
 		return d.approve(ctx, net, r)
+	case r.Op == "merge":
+		return merge(ctx, net, r)
+	case r.Op == "lookup":
+		return d.lookup(ctx, net, r)
 	case r.Op == "asset":
 		return asset(ctx, net, r)
 	case r.Op == "balance":

@@ -12,6 +12,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/posnet/posnet/client"
 	"github.com/posnet/posnet/node/chain"
 )
 
@@ -42,6 +43,7 @@ type request struct {
 	For    optionalAddress `json:"for"`
 	Parts  []part          `json:"parts"`
 	File   string          `json:"file"`
+	Files  []string        `json:"files"`
 
 	Accounts  []chain.Address `json:"accounts"`
 	Assets    []string        `json:"assets"`
@@ -60,6 +62,7 @@ type response struct {
 	Code    string     `json:"code,omitempty"`
 	Message string     `json:"message,omitempty"`
 
+	Status   client.Status `json:"status,omitempty"`
 	File     string        `json:"file,omitempty"`
 	Missing  uint64        `json:"missing"`
 	Address  chain.Address `json:"address,omitzero"`
