@@ -32,6 +32,8 @@ class Driver:
             **dict.fromkeys(_SENDING, self._outcome),
             "propose": self._propose,
             "approve": self._approve,
+            "merge": self._merge,
+            "lookup": self._lookup,
             "asset": self._asset,
             "balance": self._balance,
             "follow": self._follow,
@@ -65,7 +67,9 @@ class Driver:
             return _failure("cancelled", error)
         except (posnet.Refused, ValueError) as error:
             return _failure("refused", error)
-        return {"result": "paid", "txId": receipt.id, "height": receipt.height} if receipt else {"result": "cancelled"}
+        if receipt is None:
+            return {"result": "cancelled"}
+        return {"result": "paid", "txId": receipt.id, "height": receipt.height, "earlier": receipt.earlier}
 
     def _send(self, net: posnet.Network, request: dict[str, Any], timeout: float) -> posnet.Receipt | None:
         if request["op"] == "send":
@@ -98,8 +102,16 @@ class Driver:
     def _approve(self, net: posnet.Network, request: dict[str, Any], end: float) -> dict[str, Any]:
         file = posnet.ApprovalFile.parse(request["file"])
         file = net.approve(self._key(), file, account=request.get("for") or None, timeout=end - time.monotonic())
-        missing = net.missing(file, timeout=end - time.monotonic())
-        return {"result": "ok", "file": str(file), "missing": sum(quorum.more for quorum in missing)}
+        return _file(net, file, end)
+
+    def _merge(self, net: posnet.Network, request: dict[str, Any], end: float) -> dict[str, Any]:
+        file, *copies = map(posnet.ApprovalFile.parse, request.get("files", []))
+        return _file(net, net.merge(file, *copies, timeout=end - time.monotonic()), end)
+
+    def _lookup(self, net: posnet.Network, request: dict[str, Any], end: float) -> dict[str, Any]:
+        account = request.get("for") or self._config["address"]
+        found = net.lookup(account, request.get("name", ""), timeout=end - time.monotonic())
+        return {"result": "ok", "status": found.status, "txId": found.id or "", "height": found.height or 0}
 
     def _asset(self, net: posnet.Network, request: dict[str, Any], end: float) -> dict[str, Any]:
         record = net.asset(request["asset"], timeout=end - time.monotonic())
@@ -161,6 +173,11 @@ class Driver:
     def _balances(self, net: posnet.Network, request: dict[str, Any], end: float) -> dict[str, Any]:
         pages = net.balances(**_selection(request, end))
         return {"result": "ok", "rows": [_row(balance) for page in pages for balance in page.balances]}
+
+
+def _file(net: posnet.Network, file: posnet.ApprovalFile, end: float) -> dict[str, Any]:
+    missing = net.missing(file, timeout=end - time.monotonic())
+    return {"result": "ok", "file": str(file), "missing": sum(quorum.more for quorum in missing)}
 
 
 def _part(row: dict[str, Any]) -> posnet.Part:

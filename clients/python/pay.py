@@ -28,6 +28,9 @@ from posnet.failures import Failure
 from posnet.fields import number
 from posnet.keys import Key, Signer, address_of, load_key
 from posnet.nodes import Nodes, Request
+from posnet.outbox import check_no_alias
+from posnet.payer import ticket_is_taken
+from posnet.tickets import is_ticket
 from posnet.transactions import KINDS, Signed, Transaction, head
 
 __all__ = [
@@ -141,8 +144,13 @@ def sign(
     payment: Mapping[str, Any],
     dead: str | None,
 ) -> None:
-    """Signs a payment, and stores it if the name still has `dead`: a transaction that has failed, or None."""
+    """Signs a payment, and stores it if the name still has `dead`: a transaction that has failed, or None.
+
+    Raises OutcomeUnknown if the payment exists with a ticket or under an alias: `pay` continues it.
+    """
     drafts.check_name(name)
+    _check_fields(payment, address_of(key))
+    check_no_alias(posnet.SQLiteOutbox(db), name)
 
     def draft_and_sign(connection: _Connection) -> Signed:
         account = connection.network.account(address_of(key))
@@ -158,6 +166,8 @@ def sign(
             "fee": account.min_fee,
         }
         tx = Transaction.from_json({**defaults, **payment})
+        if not is_ticket(tx.nonce) and ticket_is_taken(connection.nodes, account, name, tx, _NO_DEADLINE):
+            raise OutcomeUnknown(f"payment {name!r} exists on the chain with a ticket: continue it with pay.pay")
         return keys.sign(key, tx, reads.genesis_hash(connection.nodes, _NO_DEADLINE), _NO_DEADLINE)
 
     posnet.SQLiteOutbox(db).put(name, _call(nodes, draft_and_sign).text, dead)
@@ -231,6 +241,26 @@ def _call(nodes: Iterable[str], action: Callable[[_Connection], _T]) -> _T:
         raise _with_response_text(error) from None
 
 
+def _check_fields(payment: Mapping[str, Any], signer: str) -> None:
+    """Refuses the options of `Network` that a transfer has no field for, and without which it is another payment."""
+    if payment.get("kind", "transfer") != "transfer":
+        return
+
+    def is_other_account(value: object) -> bool:
+        return isinstance(value, str) and value.startswith("pos1") and value != payment.get("from", signer)
+
+    misplaced = {
+        "asset": payment.get("asset") not in (None, "", "POS"),
+        "parts": bool(payment.get("parts")),
+        "ticket": payment.get("ticket") is True,
+        "account": is_other_account(payment.get("account")),
+        "for": is_other_account(payment.get("for")),
+    }
+    for field, is_misplaced in misplaced.items():
+        if is_misplaced:
+            raise InvalidPayment(f"sign cannot apply the field {field!r}: use Network.pay or Network.pay_deal")
+
+
 def _requested_wait(query: str) -> float:
     parameters = dict(urllib.parse.parse_qsl(query))
     if "wait" not in parameters:
@@ -253,6 +283,8 @@ def _is_bad_request(failure: Failure) -> bool:
 def _with_response_text(error: Refused) -> Refused:
     """Gives a refusal the text that programs parse: the JSON of the API's error."""
     failure = error.__cause__
+    if isinstance(failure, Refused):  # a payment with a ticket wraps the node's refusal
+        failure = failure.__cause__
     if isinstance(failure, Failure) and failure.response:
         error.args = (failure.response.body.decode(errors="replace"),)
     elif error.code == "insufficient_balance":

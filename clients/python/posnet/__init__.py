@@ -19,6 +19,7 @@ from .deals import Part
 from .errors import Cancelled, InvalidPayment, OutcomeUnknown, PosnetError, Refused, Unreachable
 from .inbox import receive
 from .keys import Key, Signer, address_of, load_key
+from .lookups import PaymentStatus
 from .memos import escape, memo_of
 from .network import Network, connect
 from .outbox import Outbox, SQLiteOutbox
@@ -45,6 +46,7 @@ __all__ = [
     "Outbox",
     "OutcomeUnknown",
     "Part",
+    "PaymentStatus",
     "PosnetError",
     "Receipt",
     "Refused",

@@ -1,9 +1,10 @@
-"""Proposes, shows, approves and sends approval files. Durations are in seconds."""
+"""Proposes, shows, approves, merges and sends approval files. Durations are in seconds."""
 
 from __future__ import annotations
 
 import datetime
 import time
+from collections.abc import Sequence
 from dataclasses import replace
 
 from . import keys, reads
@@ -12,13 +13,15 @@ from .approval_file import MAX_APPROVALS, ApprovalFile
 from .assets import read_asset
 from .deadline import Deadline
 from .deals import Intent, Part
-from .errors import InvalidPayment, Refused
+from .errors import Cancelled, InvalidPayment, Refused
 from .in_flight import InFlight
+from .lookups import NamedTicket, first_taken, transaction_of
+from .names import aliases_of
 from .nodes import Nodes
-from .parts import payments_of, weight_of
+from .parts import payments_of, same_payments, weight_of
 from .records import Receipt, parse_time
 from .ticket_call import Held, TicketCall
-from .tickets import has_tickets, no_tickets
+from .tickets import Ticket, cancels_ticket, has_tickets, no_tickets
 from .transactions import FIRST_TIME, Approval, Signed, Transaction
 
 _HOUR = 3600
@@ -42,12 +45,19 @@ def propose(nodes: Nodes, order: Intent, valid_for: float | None, deadline: Dead
     for asset in order.assets:
         read_asset(nodes, asset, deadline)
 
+    name = str(order.name)
+    ticket = reads.ticket(nodes, want, deadline)
+    alias = _taken_alias(nodes, name, want, ticket, deadline)
+    if alias and alias.ticket.pending and order.cancels:
+        name, want, ticket = alias.name, alias.want, alias.ticket  # that is the payment to cancel
+    elif alias:
+        raise _refusal(nodes, name, alias, deadline)
+
     needed = sum(quorum.more for quorum in read_agreement(nodes, want, deadline))
-    pending = reads.ticket(nodes, want, deadline).pending if order.cancels else None
-    fee = order.fee_rate(account.min_fee, pending) * weight_of(want, min(needed, MAX_APPROVALS))
+    fee = order.fee_rate(account.min_fee, ticket.pending) * weight_of(want, min(needed, MAX_APPROVALS))
 
     now = max(parse_time(account.json["blockTime"]).timestamp(), time.time())
-    return ApprovalFile(genesis_hash, replace(want, fee=fee, valid_until=int(1000 * (now + valid_for))))
+    return ApprovalFile(genesis_hash, replace(want, fee=fee, valid_until=int(1000 * (now + valid_for))), name=name)
 
 
 def parts(nodes: Nodes, file: ApprovalFile, deadline: Deadline) -> list[Part]:
@@ -81,17 +91,42 @@ def approve(
     if not counts(agreement, account, signer):
         raise Refused(f"{account} need not agree, or {signer} is not one of its keys", code="not_asked")
 
+    if file.name:
+        alias = _taken_alias(nodes, file.name, file.tx, reads.ticket(nodes, file.tx, deadline), deadline)
+        if alias:
+            raise _refusal(nodes, file.name, alias, deadline)
+
     # A spare approval would raise the transaction's weight above its fee.
-    approvals = [approval for approval in file.approvals if counts(agreement, approval.account, approval.key)]
+    approvals = _counting(agreement, file)
     if counts(still_missing(agreement, approvals), account, signer):
         approvals.append(keys.approve(key, account, file.tx, file.genesis_hash, deadline))
     return replace(file, approvals=tuple(sorted(approvals, key=Approval.rank)))
 
 
+def merge(nodes: Nodes, file: ApprovalFile, copies: Sequence[ApprovalFile], deadline: Deadline) -> ApprovalFile:
+    _check_chain(nodes, file)
+    for copy in copies:
+        if (copy.genesis_hash, copy.tx) != (file.genesis_hash, file.tx):
+            message = f"the files are not copies of one: they hold the transactions {file.tx.id} and {copy.tx.id}"
+            raise Refused(message, code="other_transaction")
+
+    agreement = read_agreement(nodes, file.tx, deadline)
+    approvals = _counting(agreement, file)
+    for copy in copies:
+        for approval in copy.approvals:
+            if counts(still_missing(agreement, approvals), approval.account, approval.key):
+                approvals.append(approval)
+
+    name = next((each.name for each in (file, *copies) if each.name), None)
+    return replace(file, approvals=tuple(sorted(approvals, key=Approval.rank)), name=name)
+
+
 def send(nodes: Nodes, in_flight: InFlight, file: ApprovalFile, deadline: Deadline) -> Receipt:
     _check_chain(nodes, file)
     held = Held(Signed.approved(file.tx, file.approvals), may_happen=False)
-    return TicketCall(nodes, in_flight, Intent(file.tx.id, file.tx), deadline, held=held).run()
+    order = Intent(file.name or file.tx.id, file.tx)
+    aliases = aliases_of(file.name) if file.name else []
+    return TicketCall(nodes, in_flight, order, deadline, held=held, aliases=aliases).run()
 
 
 def check_expiry(tx: Transaction, account: str, accepted: datetime.datetime | None) -> None:
@@ -106,6 +141,33 @@ def check_expiry(tx: Transaction, account: str, accepted: datetime.datetime | No
     if not FIRST_TIME <= tx.valid_until <= round(1000 * latest):  # the time of a future height is unknown
         fact = "the file may be valid for more than two hours, and only its sender can cancel it"
         raise Refused(f"{fact}: ask for a shorter validity, or accept it with valid_until", code="long_expiry")
+
+
+def _counting(agreement: Sequence[Missing], file: ApprovalFile) -> list[Approval]:
+    return [approval for approval in file.approvals if counts(agreement, approval.account, approval.key)]
+
+
+def _taken_alias(nodes: Nodes, name: str, tx: Transaction, own: Ticket, deadline: Deadline) -> NamedTicket | None:
+    if own.used_by or own.pending:
+        return None  # the chain itself keeps the file from paying a second time
+    return first_taken(nodes, tx, aliases_of(name), deadline)
+
+
+def _refusal(nodes: Nodes, name: str, alias: NamedTicket, deadline: Deadline) -> Refused:
+    """Says why a file must not collect approvals: the chain would accept it beside the transaction of the alias."""
+    fact = f"{name!r} is the same payment as {alias.name!r}"
+    used_by = alias.ticket.used_by
+    if used_by is None:
+        return Refused(f"{fact}, which is pending", code="name_in_use")
+
+    by = transaction_of(nodes, alias.want, used_by, deadline)
+    if by is None:
+        return Refused(f"{fact}, whose ticket transaction {used_by.id} has used", code="name_in_use")
+    if cancels_ticket(by):
+        return Cancelled(f"{fact}, which was cancelled by transaction {used_by.id}")
+    if same_payments(alias.want, by) or cancels_ticket(alias.want):
+        return Refused(f"{fact}, which was paid by transaction {used_by.id}", code="already_paid")
+    return Refused(f"{fact}, which was given to another payment, {used_by.id}", code="other_payment")
 
 
 def _check_chain(nodes: Nodes, file: ApprovalFile) -> None:

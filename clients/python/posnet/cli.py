@@ -17,19 +17,24 @@ import io
 import re
 import sqlite3
 import sys
+from typing import Any
 
+from . import reads
 from .amounts import parse_amount
 from .database import open_database
+from .deadline import Deadline
 from .errors import OutcomeUnknown, PosnetError
 from .inbox import receive
 from .keys import load_key
 from .memos import escape
+from .names import visible_name
 from .network import Network
 from .nodes import Nodes
 from .outbox import SQLiteOutbox
 
 _DEFAULT_NODE = "http://127.0.0.1:8050"
 _SECONDS = {"ms": 0.001, "s": 1, "m": 60, "h": 3600}
+_DATE_TIMEOUT = 2  # seconds to wait for the date of an earlier payment
 
 _EXIT_REFUSED = 1
 _EXIT_UNKNOWN = 3
@@ -38,7 +43,10 @@ _EXIT_INTERRUPTED = 130
 
 def main() -> None:
     """Runs the command in sys.argv, and exits the process if it fails."""
-    args = _parser().parse_args()
+    given: dict[str, list[Any]] = {}
+    parser = _parser(given)
+    args = parser.parse_args()
+    _check_repeats(parser, given)
     if isinstance(sys.stdout, io.TextIOWrapper):
         sys.stdout.reconfigure(errors="backslashreplace")  # a memo may not fit the locale's encoding
 
@@ -60,55 +68,95 @@ def parse_duration(text: str) -> float:
     return seconds
 
 
+def _check_repeats(parser: argparse.ArgumentParser, given: dict[str, list[Any]]) -> None:
+    """The last value of a flag counts. Several recipients or amounts ask for more than the one payment that is made."""
+    for flag, values in given.items():
+        if flag == "--amount":
+            with contextlib.suppress(ValueError):
+                values = [parse_amount(value) for value in values]
+        if flag in ("--to", "--amount") and len(set(values)) > 1:
+            parser.error(f"{flag} has several values, but pay makes one payment: give each its own name and command")
+        if len(values) > 1:
+            _note(f"warning: {flag} is repeated: only its last value counts")
+
+
+def _note(message: str) -> None:
+    """Writes to standard error, because scripts parse the standard output. A failure must not change the exit code."""
+    with contextlib.suppress(OSError):
+        print(escape(message), file=sys.stderr)
+
+
 def _pay(args: argparse.Namespace) -> None:
     amount = parse_amount(args.amount)
+    visible = visible_name(args.name)
+    if visible not in ("", args.name):
+        _note(f"warning: the name {args.name!r} has outer white space or invisible characters: write {visible!r}")
+
     with contextlib.closing(SQLiteOutbox(args.database)) as outbox:
         try:
             key = load_key(args.key)
-            network = _network(args)
+            nodes = _nodes(args)
         except (ValueError, OSError) as error:
             if _may_have(outbox, args.name):
                 raise OutcomeUnknown(f"the outcome of payment {args.name!r} is not known: {error}") from error
             raise
 
+        network = Network(nodes, args.timeout)
         receipt = network.pay(key, args.name, to=args.to, amount=amount, memo=args.memo, outbox=outbox)
 
     try:
         print(receipt.id, flush=True)
     except OSError as error:
         raise OutcomeUnknown(f"payment {args.name!r} is final, but its ID cannot be printed: {error}") from error
+    if receipt.earlier:
+        _note(f"{args.name!r} was already paid {_when(nodes, receipt.height)}; this run paid nothing")
+
+
+def _when(nodes: Nodes, height: int) -> str:
+    try:
+        time = reads.block_time(nodes, height, Deadline(_DATE_TIMEOUT))
+    except PosnetError:  # the block may be pruned
+        return f"in block {height}"
+    return f"on {time:%Y-%m-%d %H:%M:%S %Z} in block {height}"
 
 
 def _may_have(outbox: SQLiteOutbox, name: str) -> bool:
     try:
-        return outbox.get(name) is not None
+        return any(outbox.get(spelling) is not None for spelling in (name, visible_name(name)))
     except (sqlite3.Error, OSError):
         return True
 
 
 def _follow(args: argparse.Namespace) -> None:
     with contextlib.closing(open_database(args.database)) as db:
-        for entry in receive(_network(args), db, args.account, timeout=args.timeout):
+        for entry in receive(Network(_nodes(args), args.timeout), db, args.account, timeout=args.timeout):
             print(entry.tx.amount, escape(entry.tx.memo), entry.id, flush=True)
 
 
-def _network(args: argparse.Namespace) -> Network:
+def _nodes(args: argparse.Namespace) -> Nodes:
     """Does not contact the nodes: only the outbox can tell what it means for a payment if none answers."""
-    return Network(Nodes(args.node or [_DEFAULT_NODE], genesis_hash=args.genesis_hash), args.timeout)
+    return Nodes(args.node or [_DEFAULT_NODE], genesis_hash=args.genesis_hash)
 
 
-def _parser() -> argparse.ArgumentParser:
+def _parser(given: dict[str, list[Any]]) -> argparse.ArgumentParser:
+    """Returns a parser that records in `given` all values of each flag that takes only one."""
+
+    class Single(argparse.Action):
+        def __call__(self, parser: object, namespace: object, values: Any, option_string: str | None = None) -> None:
+            given.setdefault(self.option_strings[0], []).append(values)
+            setattr(namespace, self.dest, values)
+
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("--node", action="append", help=f"URL of a node; may be repeated (default: {_DEFAULT_NODE})")
-    parser.add_argument("--database", default="posnet.db", help="SQLite file (default: %(default)s)")
+    parser.add_argument("--database", action=Single, default="posnet.db", help="SQLite file (default: %(default)s)")
     commands = parser.add_subparsers(dest="command", required=True)
 
     pay = commands.add_parser("pay", help="pay once")
     pay.add_argument("name", help="name of this payment, such as order-4711")
-    pay.add_argument("--key", required=True, help="key file, as 'posnet keys generate' writes it")
-    pay.add_argument("--to", required=True, help="address")
-    pay.add_argument("--amount", required=True, help="POS")
-    pay.add_argument("--memo", default="", help="text of at most 128 bytes")
+    pay.add_argument("--key", action=Single, required=True, help="key file, as 'posnet keys generate' writes it")
+    pay.add_argument("--to", action=Single, required=True, help="address")
+    pay.add_argument("--amount", action=Single, required=True, help="POS")
+    pay.add_argument("--memo", action=Single, default="", help="text of at most 128 bytes")
     pay.set_defaults(run=_pay)
 
     follow = commands.add_parser("follow", help="print AMOUNT MEMO ID for each payment to an account")
@@ -119,12 +167,14 @@ def _parser() -> argparse.ArgumentParser:
     for owner, default in ((parser, None), (pay, argparse.SUPPRESS), (follow, argparse.SUPPRESS)):
         owner.add_argument(
             "--timeout",
+            action=Single,
             type=parse_duration,
             default=default,
             help="how long pay may take, or follow may get no answer, such as 30s (default: no limit)",
         )
         owner.add_argument(
             "--genesis-hash",
+            action=Single,
             default=default,
             help="use only nodes of this chain (default: that of the first node that answers)",
         )

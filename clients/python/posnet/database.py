@@ -13,6 +13,7 @@ _TABLES = (
     "received (id TEXT PRIMARY KEY, memo TEXT, amount TEXT)",
     "position (account TEXT PRIMARY KEY, cursor TEXT)",
 )
+_TICKETS = "outbox_tickets"  # an empty table, which marks an outbox whose new names get tickets
 _SMALLEST_DATABASE = 512  # bytes
 _BUSY_TIMEOUT = 15  # seconds to wait for another writer
 
@@ -46,16 +47,34 @@ def transaction(db: sqlite3.Connection) -> Iterator[None]:
         raise
 
 
+def implies_tickets(db: sqlite3.Connection) -> bool:
+    """Reports whether the outbox was created with tickets as its default."""
+    return _has_table(db, _TICKETS)
+
+
 def _connect(path: str | os.PathLike[str]) -> sqlite3.Connection:
     db = sqlite3.connect(path, timeout=_BUSY_TIMEOUT, isolation_level=None, check_same_thread=False)
     try:
         db.execute("PRAGMA synchronous = EXTRA")  # with FULL, a power failure can undo the last commit
-        for table in _TABLES:
-            db.execute(f"CREATE TABLE IF NOT EXISTS {table}")
+        if not all(_has_table(db, table.split()[0]) for table in _TABLES):
+            _create_tables(db)
     except BaseException:
         db.close()
         raise
     return db
+
+
+def _create_tables(db: sqlite3.Connection) -> None:
+    """A crash leaves all new tables or none, so a new outbox never lacks its mark."""
+    with transaction(db):
+        if not _has_table(db, "outbox"):
+            db.execute(f"CREATE TABLE IF NOT EXISTS {_TICKETS} (unused)")
+        for table in _TABLES:
+            db.execute(f"CREATE TABLE IF NOT EXISTS {table}")
+
+
+def _has_table(db: sqlite3.Connection, name: str) -> bool:
+    return bool(db.execute("SELECT 1 FROM sqlite_master WHERE name = ? COLLATE NOCASE", [name]).fetchall())
 
 
 def _create(path: str) -> None:

@@ -48,6 +48,7 @@ class Delivery:
     chose_nonce: bool
 
     def __post_init__(self) -> None:
+        self.was_open = False  # the transaction was pending, or a request without an answer may have delivered it
         self._requests = 0
         self._first_by: str | None = None
         self._pending = False  # a node has answered "pending", so the requests wait
@@ -126,6 +127,7 @@ class Delivery:
                 self.nodes.status(node, round_number, self.deadline)
         except Failure as failure:
             self.may_have_accepted |= failure.may_have_accepted
+            self.was_open |= failure.may_have_accepted
             if failure.is_refusal:
                 self.claim.end_turn()
             raise
@@ -136,6 +138,7 @@ class Delivery:
         if self._requests == 1 and self.chose_nonce and outcome.by:
             self._first_by = outcome.by.id
         if outcome.status == "pending":
+            self.was_open = True
             self._pending = True
             self.claim.hold(tx)
         return answer

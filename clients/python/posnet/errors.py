@@ -48,5 +48,9 @@ class OtherNonce(OutcomeUnknown):
     """The outbox holds a name with a ticket where an ordinary nonce was asked for, or the reverse."""
 
 
+class StoredAlias(OutcomeUnknown):
+    """The outbox holds a payment under the visible form of its name, which the call continues."""
+
+
 def unknown_outcome(name: str, reason: str) -> OutcomeUnknown:
     return OutcomeUnknown(f"the outcome of payment {name!r} is not known: {reason}. Repeat it with the same name")

@@ -6,7 +6,7 @@ import datetime
 from collections.abc import Callable, Iterable, Iterator, Mapping
 from typing import Any, Literal
 
-from . import approvals, books, drafts, events, reads
+from . import approvals, books, drafts, events, lookups, reads
 from .agreement import Missing
 from .approval_file import ApprovalFile
 from .assets import Asset, read_asset
@@ -15,6 +15,7 @@ from .deadline import Deadline
 from .deals import Intent, Part
 from .errors import InvalidPayment
 from .keys import Key, address_of
+from .lookups import PaymentStatus
 from .nodes import Nodes
 from .outbox import Outbox
 from .payer import Payer
@@ -83,7 +84,8 @@ class Network:
         every other case. It is always safe to call it again with the same name and outbox.
 
         With `ticket`, the chain itself pays the name once, and the outbox is optional. Another asset than POS implies
-        that, and so does an `account` other than the key's own. A payment in the outbox keeps its kind of nonce.
+        that, and so does an `account` other than the key's own. On protocol version 3, a new SQLiteOutbox implies it
+        too. A payment in the outbox keeps its kind of nonce.
         """
         sender = _sender(key, account)
         if asset == "POS":
@@ -127,6 +129,13 @@ class Network:
         """
         self._payer.cancel(key, Intent.cancellation(name, _sender(key, account)), outbox, self._deadline(timeout))
 
+    def lookup(self, account: str, name: str, *, timeout: float | None = None) -> PaymentStatus:
+        """Returns what has become of an account's name on the chain. It needs no key.
+
+        The chain does not know names that were paid without a ticket. The status is unknown if the nodes cannot tell.
+        """
+        return lookups.lookup(self._nodes, account, name, self._deadline(timeout))
+
     def propose(
         self,
         account: str,
@@ -140,7 +149,7 @@ class Network:
         """Returns the file in which a deal collects its approvals, without any.
 
         `account` pays the fee and owns the name. `valid_for` is in seconds; the default is seven days, or an hour if
-        another account gives.
+        another account gives. Raises Refused if an alias of the name is used or pending.
         """
         order = Intent.deal(name, account, parts, memo)
         return approvals.propose(self._nodes, order, valid_for, self._deadline(timeout))
@@ -172,6 +181,13 @@ class Network:
         account's deal that is valid for more than two hours, `valid_until` must cover its expiry.
         """
         return approvals.approve(self._nodes, key, file, _sender(key, account), valid_until, self._deadline(timeout))
+
+    def merge(self, file: ApprovalFile, *copies: ApprovalFile, timeout: float | None = None) -> ApprovalFile:
+        """Returns the file with the approvals of its copies that it lacks, and without those that no longer count.
+
+        Raises Refused with the code other_transaction if one is not a copy.
+        """
+        return approvals.merge(self._nodes, file, copies, self._deadline(timeout))
 
     def send(self, file: ApprovalFile, *, timeout: float | None = None) -> Receipt:
         """Sends a complete file, with the results of `pay`. A refused file can still become final until it expires."""

@@ -9,13 +9,18 @@ import threading
 from collections.abc import Iterator
 from typing import Protocol
 
-from .database import open_database, transaction
+from .database import implies_tickets, open_database, transaction
+from .errors import StoredAlias, unknown_outcome
 from .fields import MALFORMED
+from .names import visible_name
 from .transactions import Signed
 
 
 class Outbox(Protocol):
-    """Storage that all payers of an account share. The methods run in the thread that calls `pay`."""
+    """Storage that all payers of an account share. The methods run in the thread that calls `pay`.
+
+    With the optional attribute or method `implies_tickets`, new names get tickets on protocol version 3.
+    """
 
     def get(self, name: str) -> str | None:
         """Returns what is stored for a name, or None if nothing ever was. Raises an exception if it cannot tell."""
@@ -85,6 +90,11 @@ class SQLiteOutbox:
                     return str(name)
         return None
 
+    def implies_tickets(self) -> bool:
+        """Reports whether new names get tickets. They do unless release 0.4.0 or an older one created the outbox."""
+        with self._connection() as db:
+            return implies_tickets(db)
+
     def close(self) -> None:
         """Closes the connection, if this outbox has opened it."""
         with self._lock:
@@ -102,3 +112,29 @@ class SQLiteOutbox:
             if self._opened is None:
                 self._opened = open_database(self._database)
             yield self._opened
+
+
+def wants_ticket(outbox: Outbox, name: str) -> bool:
+    """Reports whether an outbox gives a new name its ticket. Raises OutcomeUnknown."""
+    try:
+        implies = getattr(outbox, "implies_tickets", False)
+        return bool(implies() if callable(implies) else implies)
+    except Exception as error:
+        raise unknown_outcome(name, f"the outbox cannot be read: {error}") from error
+
+
+def holds_alias(outbox: Outbox | None, name: str) -> bool:
+    """Reports whether a name has another visible form, which the outbox holds. Raises OutcomeUnknown."""
+    visible = visible_name(name)
+    if outbox is None or visible in ("", str(name)):
+        return False
+    try:
+        return outbox.get(visible) is not None
+    except Exception as error:
+        raise unknown_outcome(name, f"the outbox cannot be read: {error}") from error
+
+
+def check_no_alias(outbox: Outbox | None, name: str) -> None:
+    """Raises StoredAlias if a new transaction for a name would repeat a payment of the outbox."""
+    if holds_alias(outbox, name):
+        raise StoredAlias(f"the outbox holds payment {name!r} as {visible_name(name)!r}: repeat it with that name")

@@ -2,23 +2,44 @@
 
 from __future__ import annotations
 
+import functools
 from collections.abc import Callable, Mapping
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from typing import Any
 
 from . import reads
 from .deadline import Deadline
 from .deals import Intent
 from .drafts import Order
-from .errors import Cancelled, InvalidPayment, OtherNonce, PosnetError, Refused, unknown_outcome
+from .errors import (
+    Cancelled,
+    InvalidPayment,
+    OtherNonce,
+    OutcomeUnknown,
+    PosnetError,
+    Refused,
+    StoredAlias,
+    unknown_outcome,
+)
 from .in_flight import InFlight
 from .keys import Key
+from .lookups import first_taken
+from .names import aliases_of, visible_name
 from .nodes import Nodes
 from .nonces import Claim, Sequence
-from .outbox import Outbox
+from .outbox import Outbox, check_no_alias, holds_alias, wants_ticket
 from .payment import Payment
-from .records import Receipt
+from .records import Account, Receipt
 from .ticket_call import TicketCall
+from .tickets import cancels_ticket, has_tickets
+from .transactions import Signed, Transaction
+
+
+class NeedsTicket(OutcomeUnknown):
+    """A name must not get a new ordinary nonce. The call continues with its ticket."""
+
+    account: Account | None = None  # as it was just read
+    failed: Signed | None = None  # the transaction that the outbox holds
 
 
 @dataclass
@@ -26,30 +47,62 @@ class Payer:
     """What the payments of one connection share."""
 
     nodes: Nodes
-    valid_until: Callable[[Mapping[str, Any]], int]  # of a payment with an ordinary nonce
+    valid_until: Callable[[Mapping[str, Any]], int]  # of a new transaction
     sequences: dict[str, Sequence] = field(default_factory=dict)
     in_flight: InFlight = field(default_factory=InFlight)
 
     def pay(self, key: Key, order: Intent, outbox: Outbox | None, deadline: Deadline, *, ticket: bool) -> Receipt:
+        """Pays under the name, or continues the payment that the outbox holds under its visible form."""
+        try:
+            # Before an alias in the outbox counts, the name's tickets are read. No answer then means "unknown".
+            return self._pay(key, order, outbox, deadline, ticket or holds_alias(outbox, order.name))
+        except StoredAlias:
+            return self._pay(key, replace(order, name=visible_name(order.name)), outbox, deadline, ticket)
+
+    def cancel(self, key: Key, order: Intent, outbox: Outbox | None, deadline: Deadline) -> None:
+        """Cancels the name, or the payment that the outbox holds under its visible form."""
+        try:
+            self._cancel(key, order, outbox, deadline)
+        except StoredAlias:
+            self._cancel(key, replace(order, name=visible_name(order.name)), outbox, deadline)
+
+    def _pay(self, key: Key, order: Intent, outbox: Outbox | None, deadline: Deadline, ticket: bool) -> Receipt:
         """Pays with the kind of nonce that is asked for, unless the outbox holds the name with the other kind."""
 
         def run(with_ticket: bool) -> Receipt:
-            begin = self._with_ticket if with_ticket else self._with_nonce
-            return begin(key, order, outbox, deadline).run()
+            if with_ticket:
+                return self._with_ticket(key, order, outbox, deadline).run()
+            return self._pay_by_default(key, order, outbox, deadline)
 
         try:
             return run(ticket)
         except OtherNonce:
             return run(not ticket)
 
-    def cancel(self, key: Key, order: Intent, outbox: Outbox | None, deadline: Deadline) -> None:
+    def _pay_by_default(self, key: Key, order: Intent, outbox: Outbox | None, deadline: Deadline) -> Receipt:
+        """Pays with an ordinary nonce, unless the outbox implies a ticket or the chain knows the name."""
         try:
-            self._with_ticket(key, order, outbox, deadline).load()
+            return self._with_nonce(key, order, outbox, deadline).run()
+        except NeedsTicket as need:
+            call = replace(self._with_ticket(key, order, outbox, deadline), account=need.account, failed=need.failed)
+
+        try:
+            return call.run()
+        except OtherNonce:  # another caller has stored an ordinary nonce meanwhile
+            return self._with_nonce(key, order, outbox, deadline).run()
+
+    def _cancel(self, key: Key, order: Intent, outbox: Outbox | None, deadline: Deadline) -> None:
+        stored = self._with_ticket(key, order, outbox, deadline)
+        try:
+            stored.load()
         except OtherNonce as error:
             raise Refused(f"{error}: use 'posnet tx cancel' with that ID", code="no_ticket") from None
 
+        call = replace(stored, outbox=None, held=None)
+        if stored.held:
+            call = replace(call, to_cancel=stored.held.signed.tx, before_signing=None)
         try:
-            self._with_ticket(key, order, None, deadline).run()
+            call.run()
         except Cancelled:
             return  # by an earlier cancellation
         except Refused as error:
@@ -62,7 +115,17 @@ class Payer:
             genesis_hash = reads.genesis_hash(self.nodes, deadline)
         except PosnetError as error:
             raise unknown_outcome(order.name, str(error)) from error
-        return TicketCall(self.nodes, self.in_flight, order.on_chain(genesis_hash), deadline, key, outbox)
+        return TicketCall(
+            self.nodes,
+            self.in_flight,
+            order.on_chain(genesis_hash),
+            deadline,
+            key,
+            outbox,
+            aliases=aliases_of(order.name),
+            valid_until=self.valid_until,
+            before_signing=functools.partial(check_no_alias, outbox, order.name),
+        )
 
     def _with_nonce(self, key: Key, order: Intent, outbox: Outbox | None, deadline: Deadline) -> Payment:
         want = order.want
@@ -71,6 +134,27 @@ class Payer:
         if want.kind != "transfer":
             raise Refused(f"{order.name} was given to another payment, a transfer of POS", code="other_payment")
 
+        def before_signing(account: Account, failed: Signed | None) -> None:
+            # With a ticket, a transfer to the own account would read as a cancellation.
+            can_imply = failed is None and has_tickets(account) and not cancels_ticket(want)
+            implied = can_imply and wants_ticket(outbox, order.name)
+            if implied or ticket_is_taken(self.nodes, account, order.name, want, deadline):
+                error = NeedsTicket(f"payment {order.name!r} continues with its ticket: repeat it with the same name")
+                error.account = account
+                error.failed = failed
+                raise error
+            check_no_alias(outbox, order.name)
+
         transfer = Order(order.name, want.sender, want.to, want.amount, want.memo)
         claim = Claim(self.sequences.setdefault(want.sender, Sequence()))
-        return Payment(self.nodes, outbox, key, transfer, claim, deadline, self.valid_until)
+        return Payment(self.nodes, outbox, key, transfer, claim, deadline, self.valid_until, before_signing)
+
+
+def ticket_is_taken(nodes: Nodes, account: Account, name: str, want: Transaction, deadline: Deadline) -> bool:
+    """Reports whether the ticket of a name or of an alias is used or pending. Raises OutcomeUnknown."""
+    if not has_tickets(account):
+        return False
+    try:
+        return first_taken(nodes, want, [name, *aliases_of(name)], deadline) is not None
+    except PosnetError as error:
+        raise unknown_outcome(name, str(error)) from error

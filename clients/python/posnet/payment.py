@@ -39,6 +39,7 @@ class Payment:
     claim: Claim
     deadline: Deadline
     valid_until: Callable[[Mapping[str, Any]], int]
+    before_signing: Callable[[Account, Signed | None], None]  # raises if the name must not get a new ordinary nonce
 
     def __post_init__(self) -> None:
         self._new: Signed | None = None  # the last transaction for which this call chose the nonce
@@ -72,6 +73,7 @@ class Payment:
             may_have_accepted=stored != self._unaccepted,
             chose_nonce=stored == self._new,
         )
+        resumes = attempt == 0 and stored != self._new
         self._new = None
         self._unaccepted = None
         try:
@@ -89,18 +91,18 @@ class Payment:
             if successor and successor != stored:
                 return successor  # another caller has signed the payment again: the equal payment may be that one
         if result.verdict is not Verdict.FAILED:
-            return self._conclude(result)
+            return self._conclude(result, earlier=resumes and not delivery.was_open)
 
         self.claim.release()
         if attempt > 0:
             pause(attempt - 1, [], self.deadline)
         return self._sign_and_store(stored, expired=result.outcome.status == "expired")
 
-    def _conclude(self, decision: Decision) -> Receipt:
+    def _conclude(self, decision: Decision, earlier: bool) -> Receipt:
         by = decision.outcome.by
         assert by is not None
         if decision.verdict is Verdict.PAID:
-            return Receipt(by.id, by.height)
+            return Receipt(by.id, by.height, earlier)
         if decision.verdict is Verdict.CANCELLED:
             raise Cancelled(f"payment {self.order.name!r} was cancelled by transaction {by.id}")
         raise OutcomeUnknown(
@@ -122,6 +124,7 @@ class Payment:
                 self.claim.end_turn()
                 return failed  # its nonce was used meanwhile, perhaps by an equal payment: ask again
 
+            self.before_signing(account, failed)
             require_balance(self.claim.spendable(account), self.order.amount + self._fee(account))
             nonce = self.claim.next_nonce(account)
             if failed and expired:

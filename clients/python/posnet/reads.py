@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import dataclasses
+import datetime
 import urllib.parse
 from collections.abc import Callable, Mapping
 from typing import Any
@@ -56,6 +57,11 @@ def ticket(
     path = f"/accounts/{tx.sender}/tickets/{tx.nonce}"
     request = Request(path, lambda json: parse_ticket(tx, json), height=lambda found: found.height)
     return read(nodes, request, deadline, enough=enough).value
+
+
+def block_time(nodes: Nodes, height: int, deadline: Deadline) -> datetime.datetime:
+    """Reads the time of a final block."""
+    return read(nodes, Request(f"/blocks/{height}", lambda block: parse_time(block["time"])), deadline).value
 
 
 def history(nodes: Nodes, address: str, query: Mapping[str, object], deadline: Deadline) -> History:

@@ -18,6 +18,7 @@ class Receipt:
 
     id: str
     height: int
+    earlier: bool = field(default=False, compare=False)  # it was already final, so this call paid nothing
 
 
 @dataclass(frozen=True)

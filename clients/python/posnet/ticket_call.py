@@ -1,26 +1,29 @@
 """One call that pays, sends or cancels with a ticket: "Pay once with a ticket" in docs/api.md.
 
-All its transactions have the same ticket, so signing again is always safe. What needs care is the report.
+All its transactions have the same ticket, so signing again is always safe. What needs care is the report, and the
+aliases of the name: the chain does not know that their tickets mean the same payment.
 """
 
 from __future__ import annotations
 
 import contextlib
 import itertools
+from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass, replace
+from typing import Any
 
-from . import keys, reads
+from . import drafts, keys, nonces, reads
 from .assets import read_asset
 from .deadline import Deadline
 from .deals import Intent
 from .delivery import Delivery, RaiseFee
-from .drafts import raised_fee, valid_until
+from .drafts import raised_fee
 from .errors import Cancelled, OtherNonce, OutcomeUnknown, PosnetError, Refused, Unreachable, unknown_outcome
 from .failover import pause
 from .fields import MALFORMED
 from .in_flight import InFlight, has_expired
+from .lookups import NamedTicket, first_taken, transaction_of
 from .nodes import Nodes
-from .nonces import Claim, Sequence
 from .outbox import Outbox
 from .parts import same_payments, weight_of
 from .payment import require_balance
@@ -50,9 +53,16 @@ class TicketCall:
     key: keys.Key | None = None
     outbox: Outbox | None = None
     held: Held | None = None
+    aliases: Sequence[str] = ()
+    valid_until: Callable[[Mapping[str, Any]], int] = drafts.valid_until
+    before_signing: Callable[[], None] | None = None  # raises if the unused ticket must not get a new transaction
+    account: Account | None = None  # just read by the caller, for the first round
+    failed: Signed | None = None  # what the outbox holds: a transaction with an ordinary nonce that is never final
+    to_cancel: Transaction | None = None  # the payment that the outbox of a cancellation holds
 
     def __post_init__(self) -> None:
         self._has_signed = False
+        self._awaited: Transaction | None = None  # makes the same payments, and was pending under an alias
 
     def run(self) -> Receipt:
         """Raises Refused, Cancelled or OutcomeUnknown.
@@ -60,12 +70,24 @@ class TicketCall:
         Each round reads the ticket first, so that no refusal is reported for a payment that another machine has made.
         """
         rounds = itertools.count()
+        earlier = True
         while True:
             self.load()
             account, ticket = self._read()
-            used_by = ticket.used_by or self._deliver(self._prepare(account, ticket.pending))
-            if used_by:
-                return self._conclude(used_by)
+            if ticket.used_by:
+                return self._conclude(ticket.used_by, earlier)
+
+            alias = self._taken_alias(account, ticket)
+            if alias and alias.ticket.used_by:
+                return self._conclude_alias(alias, alias.ticket.used_by, account, earlier)
+            if alias and alias.ticket.pending:
+                self._meet_pending(alias, alias.ticket.pending)
+            elif not self._awaits_alias(account):
+                used_by = self._deliver(self._prepare(account, ticket.pending))
+                if used_by:
+                    return self._conclude(used_by, earlier=False)
+
+            earlier = False
             pause(next(rounds), [], self.deadline)
 
     def load(self) -> None:
@@ -104,7 +126,8 @@ class TicketCall:
 
         want = self.order.want
         try:
-            account = reads.account(self.nodes, want.sender, self.deadline, enough)
+            account = self.account or reads.account(self.nodes, want.sender, self.deadline, enough)
+            self.account = None
             if not has_tickets(account):
                 return account, Ticket(account.height)
             ticket = reads.ticket(self.nodes, want, self.deadline)
@@ -116,8 +139,36 @@ class TicketCall:
             self.in_flight.add(ticket.pending)
         return account, ticket
 
+    def _taken_alias(self, account: Account, own: Ticket) -> NamedTicket | None:
+        """Returns the alias that decides in place of the own ticket."""
+        if own.pending or not has_tickets(account):
+            return None
+        try:
+            return first_taken(self.nodes, self.order.want, self.aliases, self.deadline)
+        except PosnetError as error:
+            raise self._unknown(str(error)) from error
+
+    def _meet_pending(self, alias: NamedTicket, pending: Transaction) -> None:
+        """Cancels or awaits the transaction of an alias. A later round judges the result."""
+        if self.order.cancels and self.key is not None:
+            order = replace(self.order, want=alias.want)
+            with contextlib.suppress(Cancelled):
+                TicketCall(self.nodes, self.in_flight, order, self.deadline, self.key).run()
+        elif same_payments(pending, self.order.want):
+            self._awaited = pending
+        else:
+            raise self._unknown(f"another transaction, {pending.id}, is pending under the name {alias.name!r}")
+
+    def _awaits_alias(self, account: Account) -> bool:
+        """A transaction that has left one node's pool can still become final until it expires."""
+        return self._awaited is not None and not has_expired(account, self._awaited.valid_until)
+
     def _prepare(self, account: Account, pending: Transaction | None) -> Held:
         """Returns a transaction that is worth sending while the ticket is unused."""
+        signs_anew = pending is None and (self.held is None or self.held.expired)
+        if signs_anew and self.before_signing:
+            self.before_signing()
+
         if not has_tickets(account):
             raise self._failure(no_tickets())
         is_pending = pending is not None and same_payments(pending, self.order.want)
@@ -162,7 +213,7 @@ class TicketCall:
         for asset in self.order.assets:
             read_asset(self.nodes, asset, self.deadline)
         require_balance(account.balance, self.order.spends() + fee)
-        return replace(self.order.want, fee=fee, valid_until=valid_until(account.json))
+        return replace(self.order.want, fee=fee, valid_until=self.valid_until(account.json))
 
     def _improved(self, held: Held, account: Account, least_fee: int) -> Transaction | None:
         """Returns the held transaction for a new signature, if its fee is too low, or another key's was refused."""
@@ -199,7 +250,7 @@ class TicketCall:
         delivery = Delivery(
             self.nodes,
             held.signed,
-            Claim(Sequence()),  # a ticket takes no part in the account's nonces
+            nonces.Claim(nonces.Sequence()),  # a ticket takes no part in the account's nonces
             self.deadline,
             of_other_name=lambda _: False,
             may_have_accepted=held.may_happen,
@@ -228,33 +279,47 @@ class TicketCall:
             return None
         return outcome.used_by
 
-    def _conclude(self, used_by: UsedBy) -> Receipt:
-        """Reports the result of a used ticket."""
+    def _conclude(self, used_by: UsedBy, earlier: bool) -> Receipt:
+        """Reports the result of the own ticket."""
         self.in_flight.drop(self.order.want, lambda _: True)
+        if self.held and self.held.signed.tx.id == used_by.id:
+            used_by = replace(used_by, tx=self.held.signed.tx)
+        return self._judge(self.order.want, used_by, "its ticket", earlier)
 
-        fact = f"transaction {used_by.id} in block {used_by.height} has used its ticket"
-        by = used_by.tx or self._find(used_by.id)
+    def _conclude_alias(self, alias: NamedTicket, used_by: UsedBy, account: Account, earlier: bool) -> Receipt:
+        """Reports the result of an alias, which does not stop a transaction with the own ticket from becoming final."""
+        is_open = self._own_is_open(account)
+        warning = "but a transaction with its own ticket can still become final until it expires"
+        try:
+            receipt = self._judge(alias.want, used_by, f"the ticket of {alias.name!r}", earlier)
+        except Refused as error:
+            too_late = self.order.cancels and not isinstance(error, Cancelled)
+            if is_open and not too_late:
+                raise self._unknown(f"{error}, {warning}") from error
+            raise
+
+        if is_open and self.order.cancels:
+            raise self._unknown(f"{alias.name!r} is cancelled, {warning}")
+        return receipt
+
+    def _judge(self, want: Transaction, used_by: UsedBy, ticket: str, earlier: bool) -> Receipt:
+        """Compares the order with what has used the ticket of `want`, for which `ticket` is the wording."""
+        fact = f"transaction {used_by.id} in block {used_by.height} has used {ticket}"
+        by = transaction_of(self.nodes, want, used_by, self.deadline)
         if by is None:
             raise self._unknown(f"{fact}, and no node that was asked shows what it paid")
 
         if same_payments(self.order.want, by):
-            return Receipt(used_by.id, used_by.height)
+            return Receipt(used_by.id, used_by.height, earlier)
         if cancels_ticket(by):
             raise Cancelled(f"payment {self.order.name!r} was cancelled by transaction {used_by.id}")
         raise self._other_payment(fact)
 
-    def _find(self, tx_id: str) -> Transaction | None:
-        """Looks for the transaction that has used the ticket, after one node did not show it."""
-        if self.held and self.held.signed.tx.id == tx_id:
-            return self.held.signed.tx
-
-        def shown(ticket: Ticket) -> Transaction | None:
-            return ticket.used_by.tx if ticket.used_by and ticket.used_by.id == tx_id else None
-
-        try:
-            return shown(reads.ticket(self.nodes, self.order.want, self.deadline, lambda t: shown(t) is not None))
-        except PosnetError:
-            return None
+    def _own_is_open(self, account: Account) -> bool:
+        """Reports whether a node may have accepted a transaction with the own ticket that has not expired."""
+        tx = self.held.signed.tx if self.held and self.held.may_happen else self.to_cancel
+        is_valid = tx is not None and not has_expired(account, tx.valid_until)
+        return is_valid or self.in_flight.has(self.order.want)
 
     def _failure(self, cause: PosnetError) -> PosnetError:
         """An error is a refusal only if no transaction with the ticket is known that may still become final."""
@@ -266,7 +331,8 @@ class TicketCall:
         return self.held is not None and self.held.may_happen
 
     def _held_text(self) -> str | None:
-        return self.held.signed.text if self.held else None
+        stored = self.held.signed if self.held else self.failed
+        return stored.text if stored else None
 
     def _least_fee(self, account: Account, pending: Transaction | None) -> int:
         """Returns the fee of a transaction that this call signs now."""

@@ -87,6 +87,8 @@ class ScriptedNode:
     def read(self, path: str) -> Any:
         if "/events" in path:
             return self.events(path)
+        if "/blocks/" in path:
+            return {"time": "2026-01-02T03:04:05Z"}
         if "/accounts/" in path:
             return {"address": SENDER, "balance": "9000000", "nonce": 2, "nextNonce": 3, "minFee": "1000", "height": 6}
         return {"genesisHash": self.genesis, "height": 6}

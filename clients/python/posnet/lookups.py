@@ -1,0 +1,100 @@
+"""What the chain knows about a name, from its own ticket and those of its aliases."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Iterator
+from dataclasses import dataclass, field, replace
+from typing import Literal
+
+from . import reads
+from .deadline import Deadline
+from .deals import Intent
+from .errors import PosnetError
+from .names import aliases_of
+from .nodes import Nodes
+from .tickets import Ticket, UsedBy, cancels_ticket, has_tickets, no_tickets, ticket_for
+from .transactions import Transaction
+
+# Earlier releases can use several tickets of one name. A cancellation of one then says nothing about the others.
+_PRECEDENCE = ("paid", "unknown", "pending", "cancelled", "unused")
+
+
+@dataclass(frozen=True)
+class PaymentStatus:
+    """What has become of a name on the chain, which knows only payments with a ticket."""
+
+    status: Literal["unused", "pending", "paid", "cancelled", "unknown"]
+    name: str  # whose ticket decides: the name itself, or an alias such as the first deal of a payroll
+    id: str | None = None  # of the transaction that has the ticket
+    height: int | None = None  # of its block, once it is final
+    reason: str = field(default="", compare=False)  # why the status is unknown
+
+
+@dataclass(frozen=True)
+class NamedTicket:
+    """The ticket of a name. `want` is the caller's order with that ticket."""
+
+    name: str
+    want: Transaction
+    ticket: Ticket
+
+
+def lookup(nodes: Nodes, account: str, name: str, deadline: Deadline) -> PaymentStatus:
+    """Raises InvalidPayment for a blank name or an invalid address."""
+    want = Intent.cancellation(name, account).want  # only its sender matters
+    states = []
+    try:
+        if not has_tickets(reads.account(nodes, account, deadline)):
+            raise no_tickets()
+        for named in _read_tickets(nodes, want, [name, *aliases_of(name)], deadline):
+            states.append(_status(nodes, named, deadline))
+            if states[-1].status == "paid":
+                break
+    except PosnetError as error:
+        return PaymentStatus("unknown", name, reason=str(error))
+    return min(states, key=lambda state: _PRECEDENCE.index(state.status))
+
+
+def first_taken(nodes: Nodes, want: Transaction, names: Iterable[str], deadline: Deadline) -> NamedTicket | None:
+    """Returns the first ticket that is used, else the first that is pending. Raises Unreachable or Refused."""
+    pending = None
+    for named in _read_tickets(nodes, want, names, deadline):
+        if named.ticket.used_by:
+            return named
+        if named.ticket.pending and pending is None:
+            pending = named
+    return pending
+
+
+def transaction_of(nodes: Nodes, want: Transaction, used_by: UsedBy, deadline: Deadline) -> Transaction | None:
+    """Returns the transaction that has used the ticket of `want`, or None if no node shows it."""
+    if used_by.tx:
+        return used_by.tx
+
+    def shown(ticket: Ticket) -> Transaction | None:
+        return ticket.used_by.tx if ticket.used_by and ticket.used_by.id == used_by.id else None
+
+    try:
+        return shown(reads.ticket(nodes, want, deadline, lambda ticket: shown(ticket) is not None))
+    except PosnetError:
+        return None
+
+
+def _read_tickets(nodes: Nodes, want: Transaction, names: Iterable[str], deadline: Deadline) -> Iterator[NamedTicket]:
+    for name in names:
+        with_ticket = replace(want, nonce=ticket_for(reads.genesis_hash(nodes, deadline), name))
+        yield NamedTicket(name, with_ticket, reads.ticket(nodes, with_ticket, deadline))
+
+
+def _status(nodes: Nodes, named: NamedTicket, deadline: Deadline) -> PaymentStatus:
+    if named.ticket.pending:
+        return PaymentStatus("pending", named.name, named.ticket.pending.id)
+    used_by = named.ticket.used_by
+    if used_by is None:
+        return PaymentStatus("unused", named.name)
+
+    by = transaction_of(nodes, named.want, used_by, deadline)
+    if by is None:
+        reason = "no node that was asked shows what the transaction paid"
+        return PaymentStatus("unknown", named.name, used_by.id, used_by.height, reason)
+    return PaymentStatus("cancelled" if cancels_ticket(by) else "paid", named.name, used_by.id, used_by.height)

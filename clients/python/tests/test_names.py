@@ -1,0 +1,343 @@
+"""A name is one payment on every path."""
+
+from __future__ import annotations
+
+import contextlib
+import io
+import json
+import logging
+import sqlite3
+import sys
+import unittest
+from dataclasses import replace
+from typing import Any
+from unittest import mock
+
+from cryptography.hazmat.primitives import serialization
+
+import pay
+import posnet
+from posnet import ApprovalFile, Part, PaymentStatus, Transaction, cli, keys
+from posnet.deadline import Deadline
+from posnet.names import aliases_of, visible_name
+from posnet.tickets import is_ticket, ticket_for
+
+from .fixtures import CLIENT, GENESIS, KEY, OTHER, RECIPIENT, SENDER, VECTORS, directory, key_of
+from .ticket_node import TicketNode, named
+
+PAYMENT = Transaction("transfer", SENDER, 0, RECIPIENT, amount=5, fee=1000, valid_until=1 << 42)
+DIFFERENT = replace(PAYMENT, amount=6)
+CANCELLATION = replace(PAYMENT, to=SENDER, amount=1)
+EXPIRED = replace(PAYMENT, valid_until=1 << 40)
+PARTS = [Part(RECIPIENT, 5)]
+REFUSAL = 422, {"error": {"code": "frozen", "message": "no"}}
+
+
+class Scene(unittest.TestCase):
+    def setUp(self) -> None:
+        self.node = TicketNode(self)
+        self.net = posnet.connect(self.node.url)
+        self.directory = directory(self)
+        logging.disable(logging.WARNING)
+        self.addCleanup(logging.disable, logging.NOTSET)
+
+    def new_outbox(self, path: Any = ":memory:") -> posnet.SQLiteOutbox:
+        outbox = posnet.SQLiteOutbox(path)
+        self.addCleanup(outbox.close)
+        return outbox
+
+    def old_outbox(self) -> posnet.SQLiteOutbox:
+        path = directory(self) / "old.db"
+        with contextlib.closing(sqlite3.connect(path)) as db:
+            db.executescript((CLIENT / "tests/released-0.4.0.sql").read_text(encoding="utf-8"))
+        return self.new_outbox(path)
+
+    def storing(self, outbox: posnet.Outbox, name: str, tx: Transaction) -> posnet.Outbox:
+        outbox.put(name, keys.sign(KEY, tx, GENESIS, Deadline(None)).text, None)
+        return outbox
+
+    def pay(self, name: str, **options: Any) -> posnet.Receipt:
+        return self.net.pay(KEY, name, **{"to": RECIPIENT, "amount": 5, **options})
+
+    def file(self, name: str) -> ApprovalFile:
+        tx = named(name, PAYMENT)
+        return ApprovalFile(GENESIS, tx, (keys.approve(KEY, SENDER, tx, GENESIS, Deadline(None)),), name)
+
+    def each_path(self) -> Any:
+        """Yields the ways to pay a name, each with a connection that remembers nothing."""
+        for path, call in {
+            "ticket": lambda name, **more: self.pay(name, ticket=True, **more),
+            "deal": lambda name, **more: self.net.pay_deal(KEY, name, PARTS, **more),
+            "file": lambda name, **more: self.net.send(self.file(name), **more),
+            "new outbox": lambda name, **more: self.pay(name, outbox=self.new_outbox(), **more),
+            "old outbox": lambda name, **more: self.pay(name, outbox=self.old_outbox(), **more),
+        }.items():
+            self.net = posnet.connect(self.node.url)
+            yield path, call
+
+    def assert_code(self, code: str, call: Any, *args: Any, **options: Any) -> None:
+        with self.assertRaises(posnet.PosnetError) as caught:
+            call(*args, **options)
+        self.assertEqual(caught.exception.code, code, caught.exception)
+
+
+class Aliases(Scene):
+    def test_aliases_are_those_of_the_vectors(self) -> None:
+        for v in VECTORS["aliases"]:
+            self.assertEqual(aliases_of(v["name"]), v["aliases"])
+        self.assertEqual(visible_name("\u2003\u200ba\x1cb\u180e\u2028"), "\u200bab\u180e")
+        self.assertEqual(visible_name("caf\udce9"), "caf\ufffd")
+
+    def test_a_payment_under_an_alias_is_reported_and_not_repeated(self) -> None:
+        for name, alias in [("a", "a#1"), ("b#1", "b"), ("c\r", "c"), ("d", "d")]:
+            paid = self.node.use(named(alias, PAYMENT))
+            for path, call in self.each_path():
+                with self.subTest(path, name=name):
+                    receipt = call(name)
+                    self.assertEqual((receipt, receipt.earlier), (posnet.Receipt(paid.id, 6), True))
+        self.assertEqual(self.node.sent, [])
+
+    def test_any_other_use_of_an_alias_stops_the_payment(self) -> None:
+        self.node.use(named("cancelled#1", CANCELLATION))
+        self.node.use(named("other#1", DIFFERENT))
+        self.node.use(named("pruned#1", PAYMENT), pruned=True)
+        self.node.hold(named("pending#1", DIFFERENT))
+        codes = {"cancelled": "cancelled", "other": "other_payment", "pruned": "not_known", "pending": "not_known"}
+        for path, call in self.each_path():
+            for name, code in codes.items():
+                with self.subTest(path, name=name):
+                    self.assert_code(code, call, name)
+        self.assertEqual(self.node.sent, [])
+
+    def test_nothing_is_sent_if_an_alias_cannot_be_read(self) -> None:
+        self.node.garble("a#1")
+        for path, call in self.each_path():
+            with self.subTest(path):
+                self.assert_code("not_known", call, "a", timeout=0.2)
+        self.assertEqual(self.node.sent, [])
+
+    def test_a_used_alias_decides_before_a_pending_one_and_the_own_ticket_before_both(self) -> None:
+        self.node.hold(named("a\r#1", DIFFERENT))
+        paid = self.node.use(named("a", PAYMENT))
+        self.assertEqual(self.pay("a\r", ticket=True).id, paid.id)
+
+        self.node.use(named("a\r", CANCELLATION))
+        self.assert_code("cancelled", self.pay, "a\r", ticket=True)
+
+    def test_a_pending_alias_is_awaited_even_if_it_leaves_the_pool(self) -> None:
+        pending = self.node.hold(named("a#1", PAYMENT))
+        script = {2: self.node.tickets.clear, 4: lambda: self.node.use(pending)}
+        self.node.after_ticket_read = lambda: script.get(len(self.node.ticket_reads), lambda: None)()
+
+        receipt = self.pay("a", ticket=True)
+        self.assertEqual((receipt.id, receipt.earlier, self.node.sent), (pending.id, False, []))
+
+    def test_an_alias_refuses_nothing_while_the_own_transaction_can_become_final(self) -> None:
+        for by, code in [(CANCELLATION, "cancelled"), (DIFFERENT, "other_payment")]:
+            self.node.use(named("a#1", by))
+            for own, expected in [(PAYMENT, "not_known"), (EXPIRED, code)]:
+                outbox = self.storing(self.new_outbox(), "a", named("a", own))
+                self.assert_code(expected, self.pay, "a", outbox=outbox)
+        self.assertEqual(self.node.sent, [])
+
+    def test_a_cancellation_follows_a_used_alias(self) -> None:
+        self.node.use(named("paid#1", PAYMENT))
+        self.node.use(named("cancelled#1", CANCELLATION))
+        outbox = self.storing(self.new_outbox(), "cancelled", named("cancelled", PAYMENT))
+
+        self.assert_code("already_paid", self.net.cancel, KEY, "paid")
+        self.net.cancel(KEY, "cancelled")
+        self.assert_code("not_known", self.net.cancel, KEY, "cancelled", outbox=outbox)
+        self.assertEqual(self.node.sent, [])
+
+    def test_a_cancellation_takes_one_ticket_which_is_that_of_a_pending_alias(self) -> None:
+        pending = self.node.hold(named("a#1", PAYMENT))
+        self.net.cancel(KEY, "a")
+        self.net.cancel(KEY, "b")
+        expected = [(pending.nonce, SENDER, 1100), (ticket_for(GENESIS, "b"), SENDER, 1000)]
+        self.assertEqual([(tx.nonce, tx.to, tx.fee) for tx in self.node.sent], expected)
+
+    def test_the_visible_name_in_the_outbox_is_continued(self) -> None:
+        stored = replace(PAYMENT, nonce=3)
+        for self.node.protocol in (2, 3):
+            outbox = self.storing(self.old_outbox(), "a", stored)
+            self.assertEqual(self.pay("a\r", outbox=outbox).id, stored.id)
+            self.assert_code("other_payment", self.pay, " a", outbox=outbox, amount=6)
+            self.assert_code("no_ticket", self.net.cancel, KEY, "a\r", outbox=outbox)
+            self.assertIsNone(outbox.get("a\r"))
+        self.assertEqual(set(self.node.sent), {stored})
+
+    def test_a_name_is_never_trimmed(self) -> None:
+        self.pay("a\r", ticket=True)
+        self.assertEqual([tx.nonce for tx in self.node.sent], [ticket_for(GENESIS, "a\r")])
+
+
+class Outboxes(Scene):
+    def test_only_a_new_outbox_implies_a_ticket_and_the_fee_is_the_same(self) -> None:
+        self.pay("a", outbox=self.new_outbox(self.directory / "new.db"))
+        self.pay("b", outbox=self.new_outbox(self.directory / "new.db"))
+        self.pay("c", outbox=self.old_outbox())
+        self.pay("d", outbox=self.new_outbox(), to=SENDER)
+        self.assertEqual([is_ticket(tx.nonce) for tx in self.node.sent], [True, True, False, False])
+        self.assertEqual({tx.fee for tx in self.node.sent}, {1000})
+
+    def test_a_custom_outbox_implies_tickets_only_if_it_says_so(self) -> None:
+        for name, extra in [("a", {}), ("b", {"implies_tickets": True}), ("c", {"implies_tickets": lambda _: False})]:
+            inner = self.new_outbox()
+            methods = {method: getattr(inner, method) for method in ("get", "put", "remember", "name_of")}
+            self.pay(name, outbox=type("Custom", (), {**methods, **extra})())
+        self.assertEqual([is_ticket(tx.nonce) for tx in self.node.sent], [False, True, False])
+
+    def test_version_2_reads_no_ticket_and_its_payments_keep_their_nonce(self) -> None:
+        outbox = self.new_outbox()
+        self.node.protocol = 2
+        first = self.pay("a", outbox=outbox)
+        self.assertEqual(self.node.ticket_reads, [])
+
+        self.node.protocol = 3
+        again = self.pay("a", outbox=outbox)
+        self.pay("b", outbox=outbox)
+        self.assertEqual((again, first.earlier, again.earlier), (first, False, True))
+        self.assertEqual([is_ticket(tx.nonce) for tx in self.node.sent], [False, False, True])
+
+    def test_a_failed_ordinary_nonce_gives_way_to_a_pending_ticket(self) -> None:
+        failed = replace(EXPIRED, nonce=3)
+        outbox = self.storing(self.old_outbox(), "a", failed)
+        pending = self.node.hold(named("a", PAYMENT))
+        expired = 200, {"id": failed.id, "status": "expired", "height": 6}
+        self.node.on_put = lambda tx: expired if tx == failed else self.node.finalize(tx)
+
+        self.pay("a", outbox=outbox)
+        self.assertEqual([tx.nonce for tx in self.node.sent], [3, pending.nonce])
+        self.assertEqual(json.loads(outbox.get("a"))["tx"]["nonce"], pending.nonce)
+
+    def test_a_new_payment_is_refused_if_no_node_answers(self) -> None:
+        outbox = self.storing(self.new_outbox(), "b", replace(PAYMENT, nonce=3))
+        self.node.read = lambda _: None
+        self.assertRaises(posnet.Refused, self.pay, "a", outbox=outbox, timeout=0.05)
+        self.assertRaises(posnet.OutcomeUnknown, self.pay, "b\r", outbox=outbox, timeout=0.05)
+
+
+class Files(Scene):
+    def test_names_are_read_and_written_as_in_the_vectors(self) -> None:
+        for v in VECTORS["namedApprovalFiles"]:
+            file = ApprovalFile.parse(v["text"])
+            self.assertEqual((file.name, str(file)), (v["name"], v["text"]))
+
+    def test_a_name_that_is_not_verified_is_no_name_and_no_error(self) -> None:
+        file = self.file("a")
+        plain = json.dumps(json.loads(str(file)))
+        for bits in ["", "\t", " " * 8, "\t" * 8, " \t\t   \t "]:
+            parsed = ApprovalFile.parse("{" + bits + plain[1:])
+            self.assertEqual((parsed.name, parsed, hash(parsed)), (None, file, hash(file)))
+        self.assertIsNone(replace(file, tx=named("b", PAYMENT), approvals=()).name)
+
+    def test_a_file_keeps_a_name_of_at_most_1024_bytes(self) -> None:
+        for name, kept in [("ü" * 512, "ü" * 512), ("x" * 1025, None), ("caf\udce9", None)]:
+            file = self.net.approve(KEY, self.net.propose(SENDER, name, PARTS))
+            self.assertEqual(ApprovalFile.parse(str(file)).name, kept)
+
+    def test_a_file_whose_alias_is_taken_is_neither_proposed_nor_approved(self) -> None:
+        self.node.use(named("already_paid#1", PAYMENT))
+        self.node.use(named("cancelled#1", CANCELLATION))
+        self.node.use(named("other_payment#1", DIFFERENT))
+        self.node.hold(named("name_in_use#1", PAYMENT))
+        for code in ("already_paid", "cancelled", "other_payment", "name_in_use"):
+            self.assert_code(code, self.net.propose, SENDER, code, PARTS)
+            self.assert_code(code, self.net.approve, KEY, self.file(code))
+        self.net.approve(KEY, self.net.propose(SENDER, "already_paid#1", PARTS))  # the chain refuses that one
+
+    def test_a_proposed_cancellation_takes_the_ticket_of_a_pending_alias(self) -> None:
+        pending = self.node.hold(named("a#1", PAYMENT))
+        file = self.net.propose_cancellation(SENDER, "a")
+        self.assertEqual((file.name, file.tx.nonce), ("a#1", pending.nonce))
+        self.assertGreater(file.tx.fee, pending.fee)
+
+    def test_merging_adds_the_name_and_only_the_missing_approvals(self) -> None:
+        self.node.keys = {"pay": 2, "admin": 2, "keys": [SENDER, RECIPIENT, OTHER]}
+        file = self.net.propose(SENDER, "a", PARTS)
+        copies = [self.net.approve(key_of(v["seedOf"]), file, account=SENDER) for v in VECTORS["testKeys"]]
+
+        merged = self.net.merge(replace(copies[0], name=None), *copies)
+        self.assertEqual((merged.name, {a.key for a in merged.approvals}), ("a", {SENDER, RECIPIENT}))
+        self.assert_code("other_transaction", self.net.merge, file, self.file("a"))
+
+
+class Lookups(Scene):
+    def test_the_status_comes_from_the_name_and_its_aliases(self) -> None:
+        self.node.use(named("paid", CANCELLATION))
+        for status, name, tx, height in [
+            ("paid", "paid#1", self.node.use(named("paid#1", PAYMENT)), 6),
+            ("pending", "pending", self.node.hold(named("pending", PAYMENT)), None),
+            ("cancelled", "cancelled", self.node.use(named("cancelled", CANCELLATION)), 6),
+            ("unknown", "unknown", self.node.use(named("unknown", PAYMENT), pruned=True), 6),
+        ]:
+            self.assertEqual(self.net.lookup(SENDER, status), PaymentStatus(status, name, tx.id, height))
+        self.assertEqual(self.net.lookup(SENDER, "a"), PaymentStatus("unused", "a"))
+
+    def test_a_name_is_not_called_unused_if_the_nodes_cannot_tell(self) -> None:
+        self.node.garble("a#1")
+        self.assertEqual(self.net.lookup(SENDER, "a", timeout=0.1).status, "unknown")
+        self.node.protocol = 2
+        self.assertEqual(self.net.lookup(SENDER, "b").status, "unknown")
+        self.assertRaises(posnet.InvalidPayment, self.net.lookup, SENDER, " ")
+
+
+class ModulePay(Scene):
+    def setUp(self) -> None:
+        super().setUp()
+        self.db = pay.open_database(":memory:")
+        self.addCleanup(self.db.close)
+
+    def sign(self, name: str, **fields: Any) -> None:
+        pay.sign([self.node.url], self.db, KEY, name, {"to": RECIPIENT, "amount": "5", **fields}, None)
+
+    def test_sign_refuses_only_a_field_without_which_the_payment_is_wrong(self) -> None:
+        for fields in [{"asset": "EURB.812.3"}, {"parts": [{}]}, {"ticket": True}, {"for": OTHER}, {"account": OTHER}]:
+            self.assertRaises(posnet.InvalidPayment, self.sign, "a", **fields)
+        self.sign("a", asset="POS", account=SENDER, ticket=4711, customer="mill")
+
+    def test_sign_gives_no_ordinary_nonce_to_a_payment_that_exists(self) -> None:
+        self.node.use(named("a#1", PAYMENT))
+        self.sign("b")
+        for name in ("a", "b\r"):
+            self.assertRaises(pay.OutcomeUnknown, self.sign, name)
+
+    def test_the_refusal_of_an_implied_ticket_has_the_text_that_programs_parse(self) -> None:
+        self.node.on_put = lambda _: REFUSAL
+        with self.assertRaises(pay.Refused) as caught:
+            pay.pay([self.node.url], self.db, KEY, "a", RECIPIENT, 5)
+        self.assertEqual(json.loads(str(caught.exception)), REFUSAL[1])
+
+
+class Command(Scene):
+    def run_pay(self, *flags: str, name: str = "a") -> tuple[Any, str, str]:
+        key_file = self.directory / "key.pem"
+        form = serialization.Encoding.PEM, serialization.PrivateFormat.PKCS8, serialization.NoEncryption()
+        key_file.write_bytes(KEY.private_bytes(*form))
+        common = ["--node", self.node.url, "--database", str(self.directory / "posnet.db"), "--timeout", "1m"]
+        payment = ["pay", name, "--key", str(key_file), "--to", RECIPIENT, "--amount", "1.5"]
+
+        code, out, err = 0, io.StringIO(), io.StringIO()
+        with mock.patch.multiple(sys, argv=["posnet-pay", *common, *payment, *flags], stdout=out, stderr=err):
+            try:
+                cli.main()
+            except SystemExit as ended:
+                code = ended.code
+        return code, out.getvalue(), err.getvalue()
+
+    def test_an_earlier_payment_is_pointed_out_beside_the_same_output(self) -> None:
+        first, again = self.run_pay(), self.run_pay()
+        self.assertEqual(first, (0, self.node.sent[0].id + "\n", ""))
+        note = "'a' was already paid on 2026-01-02 03:04:05 UTC in block 6; this run paid nothing\n"
+        self.assertEqual(again, (0, first[1], note))
+
+    def test_a_second_recipient_or_amount_is_wrong_usage(self) -> None:
+        self.assertEqual([self.run_pay("--to", OTHER)[0], self.run_pay("--amount", "2")[0]], [2, 2])
+        self.assertEqual(self.node.sent, [])
+
+    def test_other_repeated_flags_and_invisible_characters_warn(self) -> None:
+        code, _, err = self.run_pay("--amount", "1.50", "--timeout", "2m", "--memo", "x", "--memo", "y", name="a\r")
+        self.assertEqual((code, self.node.sent[0].memo), (0, b"y"))
+        for warning in ("--amount is repeated", "--timeout is repeated", "--memo is repeated", "write 'a'"):
+            self.assertIn(warning, err)
