@@ -20,8 +20,8 @@ import (
 	"github.com/posnet/posnet/node/terminal"
 )
 
-// Complete adds to a root command that has all its subcommands what both programs share: the version, two spellings of each flag, and
-// errors that name what was expected.
+// Complete adds to a root command that has all its subcommands what both programs share: the version, two spellings of each flag,
+// warnings of repeated flags, and errors that name what was expected.
 func Complete(root *cobra.Command) *cobra.Command {
 	root.Version, root.SilenceUsage, root.SilenceErrors = telemetry.Build().Version, true, true
 	// The flags of the original demonstration had underscores; both forms work.
@@ -31,6 +31,7 @@ func Complete(root *cobra.Command) *cobra.Command {
 	explainErrors(root)
 	simplifyHelp(root)
 	readDecimal(root)
+	noticeRepeats(root)
 	return root
 }
 

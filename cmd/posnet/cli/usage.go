@@ -9,6 +9,7 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
+	"github.com/posnet/posnet/node/flagvalue"
 	"github.com/posnet/posnet/node/textfile"
 )
 
@@ -80,7 +81,7 @@ func ExplainFlag(err error) error {
 	f := invalid.GetFlag()
 	value := textfile.Quote(invalid.GetValue())
 	good, known := valueHints[f.Value.Type()]
-	_, explains := f.Value.(*MillisFlag) // its own error is more precise
+	_, explains := flagvalue.Unrecorded(f).(*MillisFlag) // its own error is more precise
 	switch {
 	case errors.Is(err, strconv.ErrRange) || overflows(f.Value.Type(), invalid.GetValue()):
 		return fmt.Errorf("--%s %s is too large a number", f.Name, value)
