@@ -52,6 +52,10 @@ Commands retry an unreachable node until '--timeout' ends, by default for one mi
 each request instead.
 
 A key can come from a pipe wherever a key file is accepted: '--key-file <(openssl pkey -in locked.pem)', or '/dev/stdin'.
+If the key takes up standard input and the output is a terminal, 'posnet tx approve' asks at that terminal. '--yes' skips the question.
+
+If a flag that takes one value is repeated with different values, the last one counts, with a warning. A command that signs a transaction
+refuses different values for '--once', '--parts', '--asset', '--bar', '--admit' and '--vote'. 'posnet tx' warns of a flag that has no effect.
 
 Text from files, nodes and the chain cannot control the terminal. Line ends, escape sequences and invisible characters, such as those
 that reverse the direction of writing, are shown as escapes: '\n', '\x1b', '\u202e'. JSON output has the exact values.

@@ -167,6 +167,8 @@ var Properties = map[string]string{
 // NoDecoders are functions that are named like decoders and read nothing from
 // outside, or nothing that a decoder of the list has not read.
 var NoDecoders = map[string]string{
+	"cmd/posnet/internal/cosign.ReadWithCopies": "passes files to approval.Parse",
+
 	"api/v1alpha1.POS.UnmarshalJSON": "keeps the text, which chain.ParsePOS reads",
 	"node/stake.SetCache.Decode":     "it is DecodeSet with a memory, which a property test holds to what DecodeSet says",
 	"node/ledger.Account.Decode":     "reads two integers that the ledger itself wrote",

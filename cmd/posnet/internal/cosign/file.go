@@ -5,7 +5,6 @@ package cosign
 import (
 	"context"
 	"crypto/rand"
-	"errors"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -49,18 +48,19 @@ func (v *View) Create(ctx context.Context) error {
 	return nil
 }
 
-// Approve is [payer.Proposal.Approve], and stores the file if it has changed.
+// Approve is [payer.Proposal.Approve], and stores the file if it has changed or was merged.
 func (v *View) Approve(ctx context.Context) error {
 	p := v.proposal
 	before := signersOf(p.File)
 	if err := p.Approve(ctx); err != nil {
 		return p.Judge(err)
 	}
-	if !slices.Equal(before, signersOf(p.File)) {
+	if len(v.unstored) > 0 || !slices.Equal(before, signersOf(p.File)) {
 		if err := rewriteFile(v.Path, p); err != nil {
 			return p.Judge(fmt.Errorf("nothing was sent: store the approval in %s: %w", v.Path, err))
 		}
 	}
+	v.unstored = nil
 	v.update()
 	return nil
 }
@@ -86,20 +86,9 @@ func rewriteFile(path string, p *payer.Proposal) error {
 
 // mergeFile adds the approvals at a path that a proposal lacks and still needs.
 func mergeFile(path string, p *payer.Proposal) error {
-	file := p.File
 	current, err := Read(path)
 	if err != nil {
 		return err
 	}
-	if current.Genesis != file.Genesis || current.Tx.ID() != file.Tx.ID() {
-		return errors.New("it holds another transaction now")
-	}
-
-	for _, a := range current.Approvals {
-		if p.Needs(a.Signer()) {
-			file.Approvals = append(file.Approvals, a)
-		}
-	}
-	chain.SortApprovals(file.Approvals)
-	return nil
+	return p.File.Merge(p.Agreement, current)
 }

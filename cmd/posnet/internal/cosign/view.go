@@ -1,6 +1,7 @@
 package cosign
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"io"
@@ -11,19 +12,28 @@ import (
 	"github.com/posnet/posnet/cmd/posnet/internal/review"
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/httpapi/client"
+	"github.com/posnet/posnet/node/settlement"
 	"github.com/posnet/posnet/node/terminal"
 )
 
 // View is a file with what the nodes know about it.
 type View struct {
-	Path string `json:"file"`
-	Name string `json:"name,omitempty"`
+	Path    string       `json:"file"`
+	Name    string       `json:"name,omitempty"`
+	Payroll *payrollDeal `json:"payroll,omitempty"`
 	*review.Transaction
 	GenesisHash chain.Hash     `json:"genesisHash"`
 	Approvals   []approvalView `json:"approvals"`
 	payer.Progress
 
 	proposal *payer.Proposal
+	unstored []Copy // merged into the proposal, but not into the file at Path
+}
+
+// payrollDeal is the place of a file in a payroll.
+type payrollDeal struct {
+	Name string `json:"name"`
+	Deal int    `json:"deal"` // counted from 1
 }
 
 type approvalView struct {
@@ -40,7 +50,13 @@ func Describe(
 	if err != nil {
 		return nil, p.Judge(err)
 	}
-	view := &View{Path: path, Name: p.Name(), Transaction: described, GenesisHash: p.File.Genesis, proposal: p}
+
+	name := cmp.Or(p.Name(), p.File.VerifiedName())
+	view := &View{Path: path, Name: name, Transaction: described, GenesisHash: p.File.Genesis, proposal: p}
+	payroll, index, isDeal := settlement.PayrollOf(name)
+	if isDeal && settlement.IsTicketOf(p.File.Genesis, name, p.File.Tx.Nonce) {
+		view.Payroll = &payrollDeal{Name: payroll, Deal: index + 1}
+	}
 	view.update()
 	return view, nil
 }
@@ -64,10 +80,25 @@ func Show(w io.Writer, v *View) {
 // ShowSigned writes what an approval of the file agrees to.
 func ShowSigned(w io.Writer, v *View) {
 	cli.Row(w, "file", v.Path)
-	if v.Name != "" {
-		cli.Row(w, "payment", v.Name)
-	}
+	showName(w, v)
 	v.Transaction.Show(w)
+}
+
+func showName(w io.Writer, v *View) {
+	label := "payment"
+	if v.Cancellation {
+		label = "cancels"
+	}
+
+	switch {
+	case v.Name != "":
+		cli.Row(w, label, v.Name)
+	case v.Kind != chain.TxKeys: // a change of keys needs no name
+		cli.Row(w, label, "(the file has no name)")
+	}
+	if v.Payroll != nil {
+		cli.Row(w, "payroll", fmt.Sprintf("deal %d of %q", v.Payroll.Deal, v.Payroll.Name))
+	}
 }
 
 // ShowState writes who has approved the file, and what has become of it.
@@ -115,6 +146,10 @@ func showMissing(w io.Writer, m chain.Missing) {
 // nextStep is the command that brings a file closer to being final, or "".
 func (v *View) nextStep() string {
 	approve := []string{"posnet", "tx", "approve", terminal.Path(v.Path)}
+	for _, other := range v.unstored {
+		approve = append(approve, terminal.Path(other.path))
+	}
+
 	switch v.Status {
 	case payer.StatusIncomplete:
 		return terminal.Command(append(approve, "--for", v.Missing[0].Account.String(), "--key-file", "KEY", "--wait")...)

@@ -16,10 +16,12 @@ import (
 func approveCommand(s *txFlags) *cobra.Command {
 	var yes bool
 	cmd := &cobra.Command{
-		Use:   "approve FILE",
+		Use:   "approve FILE [COPY ...]",
 		Short: "Approve the transaction in a file, and send it when it is complete",
 		Long: `Show the transaction in a file that --out has written, ask at a terminal, and add your approval to the file if it is needed.
 Approvals by keys that do not count any more are dropped. A complete file is sent, which needs no key.
+
+Copies of the file that others have approved in parallel are merged into FILE first. That needs no key either.
 
 --for names the account for which you approve. If that gives in a deal of another account, only the other can cancel the deal, and it can
 wait to send it. So a deal that is valid for more than two hours is refused, unless --valid-until covers its expiry.
@@ -29,16 +31,24 @@ With --once NAME, a later file with another sender or ticket is refused under th
 Exit codes: 0 final (without --wait: approved, and sent if complete), 1 refused or cancelled, 3 outcome unknown or, with --wait,
 approvals are missing, 4 expired.`,
 		Example: `  posnet tx approve trade.json --key-file mill.pem --once trade-1 --wait
-  posnet tx approve invoice-17.json --for acme.pem --key-file carol.pem --wait`,
-		Args: cobra.ExactArgs(1),
+  posnet tx approve invoice-17.json --for acme.pem --key-file carol.pem --wait
+  posnet tx approve invoice-17.json from-bob.json from-carol.json --wait`,
+		Args: cobra.MinimumNArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			file, err := cosign.Read(args[0])
+			file, copies, err := cosign.ReadWithCopies(args)
 			if err != nil {
 				return err
 			}
 			signer, err := s.signer(cmd)
 			if err != nil && !errors.Is(err, errNoKey) {
 				return err
+			}
+			warnOfApproveFlags(cmd, &file.Tx, signer)
+
+			asked, done := findPerson(cmd, append([]string{s.keyFile, s.account, s.signerAddress}, args...))
+			defer done()
+			if yes {
+				asked = nil
 			}
 
 			box := payer.Outbox{Dir: s.outbox, Required: s.once != ""}
@@ -48,7 +58,7 @@ approvals are missing, 4 expired.`,
 				if err != nil {
 					return err
 				}
-				a := approver{session: out, proposal: p, by: signer, asks: !yes && isTerminal(cmd.InOrStdin())}
+				a := approver{session: out, proposal: p, copies: copies, by: signer, person: asked}
 				return a.approve(ctx, args[0])
 			})
 		},
@@ -66,14 +76,18 @@ approvals are missing, 4 expired.`,
 type approver struct {
 	*session
 	proposal *payer.Proposal
+	copies   []cosign.Copy
 	by       *signer // may be nil
-	asks     bool    // a person is there to be asked
+	person   *person // nil if nobody is asked
 }
 
 // approve shows the file, adds the signer's approval, and sends the file if it is complete.
 func (a approver) approve(ctx context.Context, path string) error {
 	view, err := cosign.Describe(ctx, a.client, a.assets, a.proposal, path)
 	if err != nil {
+		return err
+	}
+	if err := view.Merge(a.copies, a.warn); err != nil {
 		return err
 	}
 	if err := a.showBeforeSigning(view); err != nil {
@@ -100,15 +114,14 @@ func (a approver) approve(ctx context.Context, path string) error {
 	return answered(cli.Render(a.cmd.OutOrStdout(), a.remote.Output, view, cosign.ShowState), result)
 }
 
-// showBeforeSigning writes what the file does. It goes to standard error if the answer is JSON, or a question follows
-// that a redirected answer would leave without its subject.
+// showBeforeSigning writes what the file does. A person who is asked sees it also if the answer is JSON or redirected.
 func (a approver) showBeforeSigning(view *cosign.View) error {
 	var to []io.Writer
 	if a.remote.Output == "table" {
 		to = append(to, a.cmd.OutOrStdout())
 	}
-	if a.asks && (a.remote.Output != "table" || !isTerminal(a.stdout)) {
-		to = append(to, a.cmd.ErrOrStderr())
+	if a.person != nil && (a.remote.Output != "table" || !isTerminal(a.stdout)) {
+		to = append(to, a.person.questions)
 	}
 	return cli.Render(io.MultiWriter(to...), "table", view, func(w io.Writer, v *cosign.View) {
 		cosign.ShowSigned(w, v)

@@ -4,15 +4,12 @@ import (
 	"bufio"
 	"errors"
 	"fmt"
-	"os"
 	"strings"
-
-	"golang.org/x/term"
 )
 
 // consent fails unless the signer can and wants to bring an open file closer to being final.
 func (a approver) consent(complete bool) error {
-	if a.by == nil && !complete {
+	if a.by == nil && !complete && len(a.copies) == 0 {
 		return errNoKey
 	}
 	signs, err := a.proposal.WouldSign()
@@ -27,24 +24,18 @@ func (a approver) consent(complete bool) error {
 	return nil // nothing is signed or sent
 }
 
-// isTerminal tells a terminal from other devices, such as /dev/null.
-func isTerminal(stream any) bool {
-	f, ok := stream.(*os.File)
-	return ok && term.IsTerminal(int(f.Fd()))
-}
-
 var errDeclined = errors.New("not approved: nothing was signed or sent")
 
 // confirm asks a question at a terminal, and fails unless the answer is yes.
 func (a approver) confirm(question string) error {
-	if !a.asks {
+	if a.person == nil {
 		return nil
 	}
-	fmt.Fprintf(a.cmd.ErrOrStderr(), "%s [y/N] ", question)
+	fmt.Fprintf(a.person.questions, "%s [y/N] ", question)
 
 	typed := make(chan string, 1)
 	go func() {
-		line, _ := bufio.NewReader(a.cmd.InOrStdin()).ReadString('\n') // the end of the input is a no
+		line, _ := bufio.NewReader(a.person.answers).ReadString('\n') // the end of the input is a no
 		typed <- strings.ToLower(strings.TrimSpace(line))
 	}()
 

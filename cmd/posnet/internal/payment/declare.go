@@ -12,6 +12,8 @@ import (
 
 	"github.com/posnet/posnet/cmd/posnet/cli"
 	"github.com/posnet/posnet/cmd/posnet/internal/payer"
+	"github.com/posnet/posnet/node/flagvalue"
+	"github.com/posnet/posnet/node/settlement"
 )
 
 // Groups of shared flags.
@@ -20,6 +22,10 @@ var (
 	sendFlags   = []string{"outbox", "wait"}
 	orderFlags  = []string{"once", "memo", "memo-hex", "nonce", "valid-until", "ticket", "out"}
 )
+
+// orderDefining are the flags that say what is paid or decided, or under which name. With the last of several values, a
+// command would report success for an order that it has not carried out.
+var orderDefining = []string{"once", "parts", "asset", "bar", "admit", "vote"}
 
 // flagUse says what a command does with the shared flags. It warns of those that it neither uses nor refuses.
 type flagUse struct {
@@ -44,10 +50,11 @@ func (s *txFlags) declare(cmd *cobra.Command, use flagUse) *cobra.Command {
 			}
 		}
 		s.shared.VisitAll(func(f *pflag.Flag) {
-			if cmd.Flags().Changed(f.Name) && !slices.Contains(use.uses, f.Name) {
-				cli.Warn(cmd, fmt.Sprintf("--%s has no effect on %q", f.Name, cmd.CommandPath()))
+			if !slices.Contains(use.uses, f.Name) {
+				warnNoEffect(cmd, f.Name, fmt.Sprintf("on %q", cmd.CommandPath()))
 			}
 		})
+		s.warnOfCombinations(cmd)
 		return run(cmd, args)
 	}
 	return cmd
@@ -62,6 +69,7 @@ func (s *txFlags) paying(cmd *cobra.Command) *cobra.Command {
 // named wraps a command that pays under the name of --once. Even a mistake in its arguments is no refusal if an earlier
 // command may have paid that name.
 func (s *txFlags) named(cmd *cobra.Command) *cobra.Command {
+	cli.RefuseRepeats(cmd, orderDefining...)
 	run := cmd.RunE
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		err := checkName(cmd, s.once)
@@ -71,9 +79,26 @@ func (s *txFlags) named(cmd *cobra.Command) *cobra.Command {
 		if err == nil {
 			return nil
 		}
-		return exit(payer.Outbox{Dir: s.outbox}.Judge(err, payer.Named(s.once)))
+		return exit(s.judge(cmd, err))
 	}
 	return cmd
+}
+
+// judge gives an error its outcome, which is unknown if any name that --once was given may have been paid.
+func (s *txFlags) judge(cmd *cobra.Command, err error) payer.Result {
+	var names []string
+	for _, name := range flagvalue.Given(cmd.Flag("once")) {
+		names = append(names, name)
+		names = append(names, settlement.Aliases(name)...) // such as the first deal of a payroll
+	}
+
+	box := payer.Outbox{Dir: s.outbox}
+	for _, name := range names {
+		if result := box.Judge(err, payer.Named(name)); result.Outcome == payer.Unknown {
+			return result
+		}
+	}
+	return box.Judge(err, payer.Named(s.once))
 }
 
 // checkName checks the value of --once.

@@ -12,31 +12,35 @@ import (
 
 func showCommand(s *txFlags) *cobra.Command {
 	cmd := &cobra.Command{
-		Use:   "show FILE",
+		Use:   "show FILE [COPY ...]",
 		Short: "Show a transaction that waits for approvals in a file",
 		Long: `Show the transaction in a file that --out has written: what it does, its fee and its expiry, all read from the bytes
 that are signed. The node adds each asset's issuer and control, the approvals that are missing, and the outcome.
+With copies of the file, it shows their approvals together, and changes no file.
 
 It needs no key, signs nothing and sends nothing. The exit code is 0 whatever the outcome is.`,
 		Example: "  posnet tx show trade.json",
-		Args:    cobra.ExactArgs(1),
-		RunE:    func(cmd *cobra.Command, args []string) error { return showFile(cmd, s.Remote, args[0]) },
+		Args:    cobra.MinimumNArgs(1),
+		RunE:    func(cmd *cobra.Command, args []string) error { return showFile(cmd, s.Remote, args) },
 	}
 	return s.declare(cmd, flagUse{})
 }
 
-func showFile(cmd *cobra.Command, remote *cli.Remote, path string) error {
-	file, err := cosign.Read(path)
+func showFile(cmd *cobra.Command, remote *cli.Remote, paths []string) error {
+	file, copies, err := cosign.ReadWithCopies(paths)
 	if err != nil {
 		return err
 	}
 	return connect(cmd, remote, payer.Outbox{None: true}, payer.Subject{}, func(ctx context.Context, s *session) error {
-		p, err := s.engine.Open(ctx, file, path, "", payer.Terms{Review: s.warnOfRegrets})
+		p, err := s.engine.Open(ctx, file, paths[0], "", payer.Terms{Review: s.warnOfRegrets})
 		if err != nil {
 			return err
 		}
-		view, err := cosign.Describe(ctx, s.client, s.assets, p, path)
+		view, err := cosign.Describe(ctx, s.client, s.assets, p, paths[0])
 		if err != nil {
+			return err
+		}
+		if err := view.Merge(copies, s.warn); err != nil {
 			return err
 		}
 		return cli.Render(cmd.OutOrStdout(), remote.Output, view, cosign.Show)

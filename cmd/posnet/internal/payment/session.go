@@ -89,7 +89,7 @@ func (s *session) restart() (context.Context, context.CancelFunc) {
 func (s *session) warn(format string, args ...any) { cli.Warn(s.cmd, fmt.Sprintf(format, args...)) }
 
 func (s *session) warnOfRegrets(ctx context.Context, tx *chain.Tx) error {
-	warnings, err := review.Warnings(ctx, s.client, tx)
+	warnings, err := review.Warnings(ctx, s.client, s.assets, tx)
 	for _, warning := range warnings {
 		cli.Warn(s.cmd, warning)
 	}

@@ -22,6 +22,8 @@ type Effect struct {
 	Keys    *Keys           `json:"keys,omitempty"`
 	Holding *Holding        `json:"holding,omitempty"`
 	Assets  []amounts.Asset `json:"assets,omitempty"` // those that it names, except POS
+
+	AssetTotals []AssetTotal `json:"assetTotals,omitempty"`
 }
 
 // Memo is a memo as text, and in hexadecimal if it is not UTF-8.
@@ -51,6 +53,12 @@ type Total struct {
 	Account chain.Address `json:"account"`
 	Asset   string        `json:"asset"`
 	Amount  api.Units     `json:"amount"`
+}
+
+// AssetTotal is the sum of a deal's payments in an asset.
+type AssetTotal struct {
+	Asset  string    `json:"asset"`
+	Amount api.Units `json:"amount"`
 }
 
 // Issue is a new asset.
@@ -112,7 +120,30 @@ func (e *Effect) readDeal(ctx context.Context, catalog *amounts.Catalog, tx *cha
 		total := Total{Account: debit.Account, Asset: e.Parts[debit.Part].Asset, Amount: api.Units(debit.Amount)}
 		e.Totals = append(e.Totals, total)
 	}
+	e.AssetTotals = assetTotals(e.Parts)
 	return nil
+}
+
+// assetTotals adds up the parts of each asset. It leaves out a sum that has more than 64 bits.
+func assetTotals(parts []Part) []AssetTotal {
+	var names []string
+	sums := map[string]api.Units{}
+	overflows := map[string]bool{}
+	for _, p := range parts {
+		names = addMissing(names, p.Asset)
+		sums[p.Asset] += p.Amount
+		if sums[p.Asset] < p.Amount {
+			overflows[p.Asset] = true
+		}
+	}
+
+	var totals []AssetTotal
+	for _, name := range names {
+		if !overflows[name] {
+			totals = append(totals, AssetTotal{Asset: name, Amount: sums[name]})
+		}
+	}
+	return totals
 }
 
 func (e *Effect) readIssue(tx *chain.Tx) error {

@@ -12,6 +12,9 @@ import (
 
 // Show writes rows of a table with two columns. Addresses are complete, because a lookalike of a short form is easy to make.
 func (e *Effect) Show(w io.Writer) {
+	if len(e.Parts) > 1 {
+		e.showSummary(w)
+	}
 	e.showParts(w)
 	if e.Issue != nil {
 		e.Issue.show(w)
@@ -22,6 +25,16 @@ func (e *Effect) Show(w io.Writer) {
 	if e.Holding != nil {
 		e.showHolding(w)
 	}
+}
+
+// showSummary writes what the parts add up to.
+func (e *Effect) showSummary(w io.Writer) {
+	var totals []string
+	for _, total := range e.AssetTotals {
+		totals = append(totals, e.asset(total.Asset).Format(uint64(total.Amount)))
+	}
+	cli.Row(w, "payments", len(e.Parts))
+	cli.Rows(w, "total", totals...)
 }
 
 func (e *Effect) showParts(w io.Writer) {
@@ -42,7 +55,7 @@ func (e *Effect) showParts(w io.Writer) {
 		}
 		totals = append(totals, fmt.Sprintf("%s %s %s", total.Account, verb, asset.Format(uint64(total.Amount))))
 	}
-	cli.Rows(w, "total", totals...)
+	cli.Rows(w, "by account", totals...)
 }
 
 func (i *Issue) show(w io.Writer) {

@@ -11,6 +11,7 @@ import (
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/httpapi/api"
 	"github.com/posnet/posnet/node/httpapi/client"
+	"github.com/posnet/posnet/node/settlement"
 )
 
 // Transaction is all that a signature agrees to.
@@ -26,6 +27,13 @@ type Transaction struct {
 	*Effect
 	// Does describes, in words, a transaction about validators or rules, and a cancellation.
 	Does []string `json:"does,omitempty"`
+	// Cancellation means that the transaction only uses up its ticket.
+	Cancellation bool `json:"cancellation,omitempty"`
+}
+
+// IsCancellation reports whether a transaction does nothing but use up its ticket. One with a memo may be a notarisation.
+func IsCancellation(tx *chain.Tx) bool {
+	return settlement.CancelsTicket(tx) && chain.IsTicket(tx.Nonce) && tx.Amount == 1 && len(tx.Memo) == 0
 }
 
 // Of describes a checked transaction.
@@ -41,16 +49,20 @@ func Of(ctx context.Context, nodes *client.Client, catalog *amounts.Catalog, tx 
 
 	return &Transaction{
 		ID: tx.ID(), From: tx.From, To: tx.To, Amount: api.Units(tx.Amount), Nonce: tx.Nonce, Fee: api.Units(tx.Fee),
-		ValidUntil: tx.ValidUntil, Memo: memoOf(tx.Memo), Effect: effect, Does: does,
+		ValidUntil: tx.ValidUntil, Memo: memoOf(tx.Memo), Effect: effect, Does: does, Cancellation: IsCancellation(tx),
 	}, nil
 }
 
 // Show writes rows of a table with two columns.
 func (t *Transaction) Show(w io.Writer) {
 	cli.Row(w, "transaction", t.ID)
-	cli.Row(w, "kind", t.Kind)
+	if t.Cancellation {
+		cli.Row(w, "kind", "cancellation")
+	} else {
+		cli.Row(w, "kind", t.Kind)
+	}
 	cli.Row(w, "from", t.From)
-	if t.Amount > 0 {
+	if t.Amount > 0 && !t.Cancellation {
 		cli.Row(w, "to", t.To)
 		cli.Row(w, "amount", cli.POS(t.Amount))
 	}

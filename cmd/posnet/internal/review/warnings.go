@@ -5,15 +5,16 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/posnet/posnet/cmd/posnet/internal/amounts"
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/httpapi/client"
 )
 
 // Warnings lists what the signers of a checked transaction may regret.
-func Warnings(ctx context.Context, nodes *client.Client, tx *chain.Tx) ([]string, error) {
+func Warnings(ctx context.Context, nodes *client.Client, catalog *amounts.Catalog, tx *chain.Tx) ([]string, error) {
 	switch tx.Kind {
 	case chain.TxDeal:
-		return dealWarnings(tx), nil
+		return append(dealWarnings(tx), lookalikeWarnings(ctx, nodes, catalog, tx)...), nil
 	case chain.TxKeys:
 		return keysWarnings(ctx, nodes, tx)
 	}
@@ -37,12 +38,8 @@ func dealWarnings(tx *chain.Tx) []string {
 		return nil
 	}
 
-	who := unaware[0].String()
-	if len(unaware) > 1 {
-		who += fmt.Sprintf(" and %d more", len(unaware)-1)
-	}
 	return []string{fmt.Sprintf("this deal pays POS to %s, who need not approve it. A shop that was written before protocol "+
-		"version 3 does not notice POS from a deal: pay it with 'posnet tx transfer'", who)}
+		"version 3 does not notice POS from a deal: pay it with 'posnet tx transfer'", firstOf(unaware, 1))}
 }
 
 func keysWarnings(ctx context.Context, nodes *client.Client, tx *chain.Tx) ([]string, error) {
