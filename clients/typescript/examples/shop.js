@@ -35,6 +35,7 @@ async function readEarlierFormat(name) {
 const outbox = {
   get: async (name) => (await files.get(name)) ?? (await readEarlierFormat(name)),
   put: async (name, signed, replaces) => files.put(name, signed, (await files.get(name)) ? replaces : undefined),
+  impliesTickets: () => files.impliesTickets(),
 };
 
 const key = Key.fromPEM(await readFile(flags["key-file"], "utf8"));

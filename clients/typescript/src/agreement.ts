@@ -3,13 +3,13 @@ import { accountQuestion } from "./answers.js";
 import type { Approval, MissingApprovals } from "./api.js";
 import { type Asset, assetQuestion } from "./asset.js";
 import * as cbor from "./cbor.js";
-import type { Question } from "./chain.js";
+import type { Request } from "./nodes.js";
 import { paymentsOf } from "./parts.js";
 import { addressIn, type Body } from "./transaction.js";
 
 const adminKinds = ["register", "decide", "issue", "freeze", "take"];
 
-export type Ask = <T>(question: Question<T>) => Promise<T>;
+export type Ask = <T>(question: Omit<Request<T>, "deadline">) => Promise<T>;
 
 /** What is missing while a transaction has no approval. */
 export type Agreement = MissingApprovals[];

@@ -5,10 +5,11 @@ import { parseAddress } from "./address.js";
 import type { Approval } from "./api.js";
 import * as cbor from "./cbor.js";
 import { reason } from "./errors.js";
+import { nameIn, withName } from "./file-name.js";
 import { normalised } from "./order.js";
 import { paymentsOf } from "./parts.js";
 import { checkApproval } from "./signed.js";
-import { isTicket } from "./ticket.js";
+import { isTicket, ticketFor } from "./ticket.js";
 import { type Body, checkBody, decodeBody, encode, idOf } from "./transaction.js";
 
 export const mostApprovals = 16;
@@ -23,9 +24,10 @@ export class ApprovalFile {
   /** Ascending by account, then key. */
   readonly approvals: readonly Readonly<Approval>[];
   readonly #encoding: Uint8Array;
+  readonly #name: string | undefined;
 
   /** Use `Network.propose` or `ApprovalFile.parse`. */
-  constructor(genesisHash: string, tx: Body, approvals: readonly Approval[]) {
+  constructor(genesisHash: string, tx: Body, approvals: readonly Approval[], name?: string) {
     if (!/^[0-9a-f]{64}$/.test(genesisHash)) throw new TypeError("the genesis hash is invalid");
     if (!isTicket(tx.nonce)) throw new TypeError("the transaction has no ticket");
     if (tx.validUntil === 0n) throw new TypeError("the transaction has no expiry");
@@ -37,6 +39,7 @@ export class ApprovalFile {
     this.id = idOf(tx);
     this.approvals = Object.freeze(approvals.map((approval) => Object.freeze({ ...approval })));
     this.#encoding = encode(tx);
+    this.#name = name && ticketFor(genesisHash, name) === tx.nonce ? name : undefined;
 
     for (const [i, approval] of approvals.entries()) {
       const ascends = i === 0 || compareApprovals(approvals[i - 1]!, approval) < 0;
@@ -52,6 +55,11 @@ export class ApprovalFile {
     } catch (cause) {
       throw new TypeError(`this is not a valid approval file: ${reason(cause)}`, { cause });
     }
+  }
+
+  /** The name of the payment, if the file has one whose ticket the transaction has. Escape it before printing it. */
+  get name(): string | undefined {
+    return this.#name;
   }
 
   /** The transaction, decoded from the bytes that are approved. */
@@ -70,9 +78,9 @@ export class ApprovalFile {
     return { version, genesisHash: this.genesisHash, tx: bytesToHex(this.#encoding), approvals: this.approvals };
   }
 
-  /** The text of the file. */
+  /** The text of the file. Unlike `JSON.stringify`, it keeps the name. */
   toString(): string {
-    return `${JSON.stringify(this, undefined, 2)}\n`;
+    return withName(`${JSON.stringify(this, undefined, 2)}\n`, this.#name ?? "");
   }
 }
 
@@ -98,5 +106,5 @@ function read(text: string): ApprovalFile {
     key: normalised(key),
     signature: signature.toLowerCase(),
   }));
-  return new ApprovalFile(stored.genesisHash.toLowerCase(), decodeBody(hexToBytes(stored.tx)), approvals);
+  return new ApprovalFile(stored.genesisHash.toLowerCase(), decodeBody(hexToBytes(stored.tx)), approvals, nameIn(text));
 }

@@ -1,19 +1,23 @@
-// Proposes, shows, approves and sends approval files. Durations are in milliseconds.
+// Proposes, shows, approves, merges and sends approval files. Durations are in milliseconds.
 import { bytesToHex } from "@noble/hashes/utils.js";
 
-import { type Ask, counts, readAgreement, readAssets, stillMissing } from "./agreement.js";
+import { type Agreement, type Ask, counts, readAgreement, readAssets, stillMissing } from "./agreement.js";
 import { accountQuestion } from "./answers.js";
-import type { MissingApprovals } from "./api.js";
+import type { Approval, MissingApprovals } from "./api.js";
 import { ApprovalFile, compareApprovals, mostApprovals } from "./approval-file.js";
 import { assetQuestion } from "./asset.js";
 import { noTickets, PosnetError } from "./errors.js";
+import * as misplaced from "./misplaced.js";
+import { findUsedBy, type NamedTicket, readDecidingTicket } from "./name-state.js";
+import { aliasesOf, isDealOf } from "./names.js";
 import { feeRate, normalised, type Order } from "./order.js";
 import type { Paid } from "./outcome.js";
-import { paymentsOf, weightOf } from "./parts.js";
+import { paymentsOf, samePayments, weightOf } from "./parts.js";
+import { storedWithTicket } from "./pay.js";
 import type { Connection } from "./payment.js";
 import { signApproval, type Signer } from "./signed.js";
-import { hasTickets, TicketCall } from "./ticket-call.js";
-import { ticketQuestion } from "./ticket.js";
+import { TicketCall } from "./ticket-call.js";
+import { cancelsTicket, hasTickets, ticketFor } from "./ticket.js";
 import { type Body, firstTime } from "./transaction.js";
 
 const hour = 3_600_000;
@@ -43,26 +47,41 @@ export interface ProposedPart {
   memo: string;
 }
 
-export async function propose(connection: Connection, order: Order, options: ProposeOptions): Promise<ApprovalFile> {
+/** `given` is what the caller has made the order from, which may have options too. */
+export async function propose(
+  connection: Connection,
+  order: Order,
+  options: ProposeOptions,
+  given: object[],
+): Promise<ApprovalFile> {
+  const { genesisHash } = connection.nodes.chain;
   const { want } = order;
-  const isExchange = paymentsOf(want).some(({ from }) => from !== want.from);
-  const { validFor = isExchange ? exchangeValidity : usualValidity } = options;
-  if (!Number.isSafeInteger(validFor) || validFor <= 0) {
-    throw new RangeError("validFor must be a whole number of milliseconds above 0");
-  }
+  const places = [options, ...given];
+  misplaced.checkChain(genesisHash, ...places);
 
-  const ask = asker(connection);
+  const isExchange = paymentsOf(want).some(({ from }) => from !== want.from);
+  const { validFor = misplaced.validityIn(...places) ?? (isExchange ? exchangeValidity : usualValidity) } = options;
+  if (!Number.isSafeInteger(validFor) || validFor <= 0) {
+    throw new RangeError("validFor must be a whole number of milliseconds above 0, and validUntil in the future");
+  }
+  await storedWithTicket(connection, order, misplaced.outboxOf(undefined, places, connection.outbox));
+
+  const ask = asker(connection, misplaced.signalIn(...places));
   const account = await ask(accountQuestion(want.from));
   if (!hasTickets(account)) throw noTickets();
   for (const asset of order.assets) await ask(assetQuestion(asset));
 
   const needed = (await readAgreement(ask, want)).reduce((sum, { more }) => sum + more, 0);
-  const ticket = order.cancels ? await ask(ticketQuestion(want)) : undefined;
-  const rate = feeRate(order, BigInt(account.minFee ?? connection.genesisFee), ticket?.pending);
+  const ticket = await readDecidingTicket(ask, genesisHash, order);
+  const cancelsAlias = order.cancels && ticket.pending;
+  if (!cancelsAlias) await refuseAlias(ask, order, ticket);
+
+  const rate = feeRate(order, BigInt(account.minFee ?? connection.genesisFee), ticket.pending);
   const fee = rate * weightOf(want, Math.min(needed, mostApprovals));
 
-  const validUntil = BigInt(Math.max(Date.parse(account.blockTime ?? "") || 0, Date.now()) + validFor);
-  return new ApprovalFile(connection.nodes.chain.genesisHash, { ...want, fee, validUntil }, []);
+  const now = Math.max(Date.parse(account.blockTime ?? "") || 0, Date.now());
+  const validUntil = BigInt(Math.min(now + validFor, misplaced.expiryIn(...places)));
+  return new ApprovalFile(genesisHash, { ...ticket.order.want, fee, validUntil }, [], ticket.order.name);
 }
 
 export async function parts(connection: Connection, file: ApprovalFile): Promise<ProposedPart[]> {
@@ -91,23 +110,94 @@ export async function approve(
   const key = normalised(signer.address);
   const account = normalised(options.for ?? key);
   checkExpiry(tx, account, options.validUntil);
+  misplaced.checkChain(file.genesisHash, options);
+  misplaced.checkFrom(options, account);
+  if (!cancelsTicket(tx)) misplaced.checkExpected(options, tx); // a cancellation may be given the payment it stops
+  const name = account === tx.from ? expectedName(file, options) : file.name;
 
-  const agreement = await readAgreement(asker(connection), tx);
+  const ask = asker(connection, misplaced.signalIn(options));
+  const agreement = await readAgreement(ask, tx);
   if (!counts(agreement, { account, key })) {
     throw new PosnetError("not_asked", `${account} need not agree, or ${key} is not one of its keys`);
   }
 
-  // A spare approval would raise the transaction's weight above its fee.
-  const approvals = file.approvals.filter((approval) => counts(agreement, approval));
-  const isNeeded = counts(stillMissing(agreement, approvals), { account, key });
-  if (isNeeded) approvals.push(await signApproval(signer, file.genesisHash, account, file.id, deadline));
-  return new ApprovalFile(file.genesisHash, tx, approvals.sort(compareApprovals));
+  if (name) {
+    const order = orderOf(file, name);
+    await refuseAlias(ask, order, await readDecidingTicket(ask, file.genesisHash, order));
+  }
+
+  const approvals = stillCounting(agreement, file);
+  if (isNeeded(agreement, approvals, { account, key })) {
+    approvals.push(await signApproval(signer, file.genesisHash, account, file.id, deadline));
+  }
+  return new ApprovalFile(file.genesisHash, tx, approvals.sort(compareApprovals), name);
+}
+
+export async function merge(connection: Connection, files: readonly ApprovalFile[]): Promise<ApprovalFile> {
+  if (!Array.isArray(files) || files.length === 0) throw new TypeError("give the copies of the file as an array");
+  const [first, ...others] = files as [ApprovalFile, ...ApprovalFile[]];
+
+  const tx = transactionOf(connection, first);
+  for (const other of others) {
+    transactionOf(connection, other);
+    if (other.id !== first.id) throw new TypeError(`the files have different transactions: ${first.id} and ${other.id}`);
+  }
+
+  const agreement = await readAgreement(asker(connection), tx);
+  const approvals = stillCounting(agreement, first);
+  for (const offered of others.flatMap((other) => other.approvals)) {
+    if (isNeeded(agreement, approvals, offered)) approvals.push(offered);
+  }
+
+  const name = [first, ...others].find((file) => file.name)?.name;
+  return new ApprovalFile(first.genesisHash, tx, approvals.sort(compareApprovals), name);
 }
 
 export async function send(connection: Connection, file: ApprovalFile): Promise<Paid> {
   const body = transactionOf(connection, file);
   const sendable = { id: file.id, body, request: { transaction: bytesToHex(file.signed()) } };
-  return new TicketCall(connection, { name: file.id, want: body, assets: [] }, { file: sendable }).run();
+  return new TicketCall(connection, orderOf(file, file.name), { file: sendable }).run();
+}
+
+function orderOf(file: ApprovalFile, name: string | undefined): Order {
+  const want = file.tx;
+  return { name: name ?? file.id, aliases: name ? aliasesOf(name) : [], want, assets: [], cancels: cancelsTicket(want) };
+}
+
+function stillCounting(agreement: Agreement, file: ApprovalFile): Approval[] {
+  return file.approvals.filter((approval) => counts(agreement, approval));
+}
+
+/** A spare approval would raise the transaction's weight above its fee. */
+function isNeeded(agreement: Agreement, approvals: Approval[], signer: Omit<Approval, "signature">): boolean {
+  return counts(stillMissing(agreement, approvals), signer);
+}
+
+/** The name of a file, which must be the one in `once` if the options have that, or one of that payroll's. */
+function expectedName(file: ApprovalFile, options: object): string | undefined {
+  const { once } = options as { once?: unknown };
+  if (typeof once !== "string" || once === "") return file.name;
+  if (file.name && isDealOf(once, file.name)) return file.name;
+
+  const name = [once, ...aliasesOf(once)].find((name) => ticketFor(file.genesisHash, name) === file.tx.nonce);
+  if (!name) throw new PosnetError("other_payment", `the file does not have the ticket of "${once}"`);
+  return name;
+}
+
+/** Refuses an order for which the ticket of an alias decides: the chain would accept its file as a second payment. */
+async function refuseAlias(ask: Ask, order: Order, ticket: NamedTicket): Promise<void> {
+  if (ticket.order === order) return;
+
+  const fact = `"${order.name}" is the same payment as "${ticket.order.name}"`;
+  if (!ticket.usedBy) throw new PosnetError("not_known", `${fact}, which is pending: wait for its outcome`);
+
+  const { id } = ticket.usedBy;
+  const body = await findUsedBy(ask, ticket);
+  if (!body) throw new PosnetError("not_known", `${fact}, which transaction ${id} has used: ask a node with its block`);
+  if (cancelsTicket(body)) throw new PosnetError("cancelled", `${fact}, which transaction ${id} has cancelled`);
+
+  const code = order.cancels || samePayments(order.want, body) ? "already_paid" : "other_payment";
+  throw new PosnetError(code, `${fact}, which transaction ${id} has paid`);
 }
 
 /** Only the sender can cancel a transaction, and any holder of the complete file can send it until it expires. */
@@ -133,7 +223,6 @@ function transactionOf({ nodes }: Connection, file: ApprovalFile): Body {
 }
 
 /** Asks questions that share one deadline. */
-function asker({ nodes, timeout }: Connection): Ask {
-  const deadline = Date.now() + timeout;
-  return async (question) => (await nodes.ask({ ...question, deadline })).answer;
+function asker({ nodes, timeout }: Connection, signal?: AbortSignal): Ask {
+  return nodes.asker(Date.now() + timeout, signal);
 }

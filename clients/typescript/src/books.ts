@@ -4,6 +4,7 @@ import { type BalancePage, type EntryPage, readAscendingPage, readBalancePage, r
 import type { Endpoint } from "./endpoint.js";
 import { hasCode, PosnetError } from "./errors.js";
 import { hold } from "./follow.js";
+import { checkFilters, signalIn, withPlurals } from "./misplaced.js";
 import type { Nodes, Request } from "./nodes.js";
 
 export interface BalanceOptions {
@@ -42,6 +43,7 @@ export async function* entries(
   timeout: number,
   options: EntryOptions,
 ): AsyncGenerator<EntryPage, void, void> {
+  checkFilters("entries", options, ["direction"]);
   const { order, since, until } = options;
   const ascending = order !== "desc";
   const query = { ...selection(options), order, since: since?.toISOString(), until: until?.toISOString() };
@@ -56,6 +58,7 @@ export async function* entries(
       query: { ...query, cursor, blockHash },
       read: ascending ? readAscendingPage : readEntryPage,
       deadline: Date.now() + timeout,
+      signal: signalIn(options),
     });
     cursor = page.next;
     if (ascending) blockHash = page.blockHash;
@@ -69,6 +72,7 @@ export async function* followEntries(
   nodes: Nodes,
   options: FollowEntriesOptions,
 ): AsyncGenerator<Required<EntryPage>, never, void> {
+  checkFilters("followEntries", options, ["direction", "order", "since", "until"]);
   const query = selection(options);
   let cursor = startOf(nodes, options) ?? "now";
   let blockHash = options.blockHash;
@@ -100,6 +104,7 @@ export async function* balances(
   timeout: number,
   options: BalanceOptions,
 ): AsyncGenerator<BalancePage, void, void> {
+  checkFilters("balances", options, ["until"]);
   const query = selection(options);
   let cursor: string | undefined;
   do {
@@ -109,6 +114,7 @@ export async function* balances(
       read: readBalancePage,
       heightOf: ({ height }) => height,
       deadline: Date.now() + timeout,
+      signal: signalIn(options),
     });
     cursor = page.next;
     yield page;
@@ -116,7 +122,9 @@ export async function* balances(
 }
 
 /** The parameters that entries and balances share. */
-function selection({ accounts = "*", assets, limit }: BalanceOptions): Record<string, string | undefined> {
+function selection(options: BalanceOptions): Record<string, string | undefined> {
+  const { accounts = "*", assets, limit } = withPlurals(options);
+
   // The API would take an empty list for its default.
   if (accounts.length === 0 || assets?.length === 0) {
     throw new TypeError('name at least one account and one asset, or "*" for all');

@@ -38,6 +38,11 @@ export class Chain {
     this.genesisHash = genesisHash;
   }
 
+  /** The highest block that is known to be final. */
+  get height(): number {
+    return this.#height;
+  }
+
   /** Records that a block is final. Later answers must include it. */
   saw(height: number): void {
     if (height > this.#height) this.#height = height;

@@ -42,6 +42,8 @@ type Round = Result | { state: "pending"; node: Endpoint } | { state: "no_answer
 export class Delivery {
   /** Whether a node may have accepted the payment. It never becomes false again. */
   mayBeAccepted: boolean;
+  /** Whether a request of this delivery may have reached a node before the transaction was final. */
+  mayHaveSubmitted = false;
 
   readonly #signed: Sendable;
   readonly #sender: Sender;
@@ -136,6 +138,9 @@ export class Delivery {
       observe: (reply) => {
         this.#firstReply ??= reply;
         if (reply.kind === "answer" || reply.mayHaveAccepted) this.mayBeAccepted = true;
+
+        const submits = reply.kind === "answer" ? reply.answer.status === "pending" : reply.mayHaveAccepted;
+        if (submits) this.mayHaveSubmitted = true;
       },
       deadline: this.#sender.deadline,
       first,

@@ -1,4 +1,5 @@
 import type { ErrorCode } from "./api.js";
+import type { Signed } from "./signed.js";
 
 /** Why something did not work. Branch on `code`; the message is for people and says what to do. */
 export class PosnetError extends Error {
@@ -13,7 +14,7 @@ export class PosnetError extends Error {
      * - `other_payment`: the name belongs to a different payment.
      * - `bad_outbox`: the outbox did not keep what it was given.
      * - `signer_failed`: the signer threw an error, was too late, or returned an invalid signature.
-     * - `already_paid`: a payment has used the ticket that was to be cancelled.
+     * - `already_paid`: a payment has used the name that was to be cancelled, proposed or approved.
      * - `no_ticket`: the outbox holds the name with an ordinary nonce, which `cancel` cannot stop.
      * - `not_asked`: the approval would not count.
      * - `long_expiry`: the account would give under an expiry that it has not accepted.
@@ -53,10 +54,24 @@ export function unknownOutcome(name: string, why: string, cause?: unknown): Posn
   return new PosnetError("not_known", `it is not known yet whether "${name}" is paid (${why}): ${advice}`, { cause });
 }
 
-/** The outbox holds a name with a ticket where an ordinary nonce was asked for, or the reverse. */
+/** A payment must continue with a ticket where it began with an ordinary nonce, or the reverse. */
 export class OtherNonce extends PosnetError {
-  constructor(name: string) {
-    super("not_known", unknownOutcome(name, "the outbox holds it with another kind of nonce").message);
+  constructor(
+    name: string,
+    /** The transaction that the outbox holds for the name, if it can no longer become final. */
+    readonly failed?: Signed,
+  ) {
+    super("not_known", unknownOutcome(name, "it has another kind of nonce").message);
+  }
+}
+
+/** A payment must continue under the name by which the outbox holds it. */
+export class OtherName extends PosnetError {
+  constructor(
+    name: string,
+    readonly storedAs: string,
+  ) {
+    super("not_known", unknownOutcome(name, `the outbox holds it as "${storedAs}"`).message);
   }
 }
 

@@ -1,6 +1,7 @@
 // Follows the chain by long polling. The cursor lets any node continue where another one stopped.
 import { type Event, readEventPage } from "./answers.js";
 import type { Endpoint } from "./endpoint.js";
+import { checkFilters, withPlurals } from "./misplaced.js";
 import type { Nodes } from "./nodes.js";
 
 /** How long a node holds a request, in milliseconds. A node that is cut off delays events by this much. */
@@ -17,6 +18,9 @@ export interface FollowOptions {
 }
 
 export async function* follow(nodes: Nodes, options: FollowOptions): AsyncGenerator<Event, never, void> {
+  checkFilters("follow", options, ["assets", "direction", "fromHeight", "order", "since", "until"]);
+  const { accounts } = withPlurals(options);
+
   let cursor = options.cursor;
   let first: Endpoint | undefined;
   let wait = 0; // the first answer comes at once, so that the caller has a position
@@ -24,7 +28,7 @@ export async function* follow(nodes: Nodes, options: FollowOptions): AsyncGenera
   for (;;) {
     const { answer: page, node, synced } = await nodes.ask({
       path: "/events",
-      query: { accounts: options.accounts?.toString(), blocks: options.blocks?.toString(), cursor },
+      query: { accounts: accounts?.toString(), blocks: options.blocks?.toString(), cursor },
       read: readEventPage,
       resumes: Boolean(cursor),
       deadline: Infinity,

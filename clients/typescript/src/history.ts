@@ -2,6 +2,7 @@
 import { parseAddress } from "./address.js";
 import { type HistoryPage, type HistoryTx, readHistoryPage } from "./answers.js";
 import { hasCode, PosnetError } from "./errors.js";
+import { checkFilters, signalIn } from "./misplaced.js";
 import type { Nodes } from "./nodes.js";
 
 export interface HistoryOptions {
@@ -24,6 +25,7 @@ export async function* history(
   options: HistoryOptions,
 ): AsyncGenerator<HistoryTx, string, void> {
   parseAddress(address);
+  checkFilters("history", options, ["assets", "fromHeight"]);
 
   let cursor = options.cursor;
   for (;;) {
@@ -55,6 +57,7 @@ async function fetchPage(nodes: Nodes, deadline: number, address: string, option
       heightOf: (page) => page.height,
       refuse,
       deadline,
+      signal: signalIn(options),
     });
     return answer;
   } catch (error) {

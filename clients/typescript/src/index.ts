@@ -10,6 +10,7 @@ export { PosnetError } from "./errors.js";
 export type { FollowOptions } from "./follow.js";
 export type { HistoryOptions } from "./history.js";
 export { Key } from "./key.js";
+export type { NameStatus } from "./name-state.js";
 export { connect, type ConnectOptions, type Network } from "./network.js";
 export type { Deal, Name, Part } from "./order.js";
 export type { Outbox } from "./outbox.js";

@@ -9,6 +9,8 @@ import * as books from "./books.js";
 import { follow, type FollowOptions } from "./follow.js";
 import { history, type HistoryOptions } from "./history.js";
 import { InFlight } from "./in-flight.js";
+import { checkFrom, isOutbox, signalIn, withOptions } from "./misplaced.js";
+import { lookUp, type NameStatus } from "./name-state.js";
 import { Nodes } from "./nodes.js";
 import { cancellationOrder, type Deal, dealOrder, type Name } from "./order.js";
 import type { Outbox } from "./outbox.js";
@@ -43,8 +45,11 @@ export async function connect(urls: string[], options: ConnectOptions = {}): Pro
     path: "/genesis",
     read: (json) => BigInt((json as { params: { minFee: number } }).params.minFee),
     deadline: Date.now() + timeout,
+    signal: signalIn(options),
   });
-  return new Network({ nodes, turns: new Turns(), inFlight: new InFlight(), genesisFee, timeout });
+
+  const outbox = [(options as { outbox?: unknown }).outbox].find(isOutbox);
+  return new Network({ nodes, turns: new Turns(), inFlight: new InFlight(), genesisFee, timeout, outbox });
 }
 
 export class Network {
@@ -59,7 +64,8 @@ export class Network {
    * Pays, and returns when the payment is final. After the error `not_known`, call it again with the same name and
    * outbox. After `cancelled`, the name never pays. Any other error means that no node has accepted the payment.
    *
-   * With a ticket, the outbox is optional. A payment that the outbox holds keeps its kind of nonce.
+   * With a ticket, the outbox is optional. A payment that the outbox holds keeps its kind of nonce. On protocol
+   * version 3, a new name gets its ticket if the outbox implies tickets, as a new `fileOutbox` does.
    */
   pay(signer: Signer, payment: Payment, outbox?: Outbox): Promise<Paid>;
   // The last signature is what `Parameters<Network["pay"]>` gives, and is that of earlier releases.
@@ -83,14 +89,28 @@ export class Network {
 
   /** The file in which a deal collects its approvals, without any. */
   async propose(deal: Deal & { for: string }, options: approvals.ProposeOptions = {}): Promise<ApprovalFile> {
-    const order = dealOrder(this.#connection.nodes.chain.genesisHash, deal.for, deal);
-    return approvals.propose(this.#connection, order, options);
+    const whole = withOptions(deal, options, ["once", "for", "asset", "memo"]);
+    const order = dealOrder(this.#connection.nodes.chain.genesisHash, whole.for, whole);
+    checkFrom(options, order.want.from);
+    return approvals.propose(this.#connection, order, options, [deal, ...deal.parts]);
   }
 
   /** `cancel` for several signatures. The name is cancelled when `send` returns or throws `cancelled` for the file. */
-  async proposeCancellation(name: Name & { for: string }): Promise<ApprovalFile> {
-    const order = cancellationOrder(this.#connection.nodes.chain.genesisHash, name.for, name.once);
-    return approvals.propose(this.#connection, order, {});
+  async proposeCancellation(name: Name & { for: string }, options: approvals.ProposeOptions = {}): Promise<ApprovalFile> {
+    const whole = withOptions(name, options, ["once", "for"]);
+    const order = cancellationOrder(this.#connection.nodes.chain.genesisHash, whole.for, whole);
+    return approvals.propose(this.#connection, order, options, [name]);
+  }
+
+  /**
+   * What has become of an account's name, from its ticket and those of its aliases. It needs no key. The status is
+   * `unknown` if no node can tell, and before protocol version 3.
+   */
+  async lookup(account: string, name: string): Promise<NameStatus> {
+    const { nodes, timeout } = this.#connection;
+    const { genesisHash } = nodes.chain;
+    const order = cancellationOrder(genesisHash, account, { once: name }); // any order of the name has its tickets
+    return lookUp(nodes.asker(Date.now() + timeout), genesisHash, order);
   }
 
   /** What a file pays, with the full names of its assets. It throws unless the file is a transfer or a deal. */
@@ -109,6 +129,11 @@ export class Network {
    */
   async approve(signer: Signer, file: ApprovalFile, options: approvals.ApproveOptions = {}): Promise<ApprovalFile> {
     return approvals.approve(this.#connection, signer, file, options);
+  }
+
+  /** Joins copies of one file that were approved in parallel. It takes only the approvals that are still missing. */
+  async merge(files: readonly ApprovalFile[]): Promise<ApprovalFile> {
+    return approvals.merge(this.#connection, files);
   }
 
   /** Sends a complete file, with the results of `pay`. Any holder of a refused file can send it until it expires. */

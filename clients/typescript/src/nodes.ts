@@ -81,6 +81,11 @@ export class Nodes {
     }
   }
 
+  /** Returns a function that asks questions with one deadline. */
+  asker(deadline: number, signal?: AbortSignal): <T>(request: Omit<Request<T>, "deadline">) => Promise<T> {
+    return async (request) => (await this.ask({ ...request, deadline, signal })).answer;
+  }
+
   /** Asks each node once, until the caller stops. Replies of nodes that are not synced come last. */
   async *round<T>(request: Request<T>, round: number): AsyncGenerator<Reply<T>, void, void> {
     const start = this.#all.indexOf(request.first ?? this.#preferred);

@@ -4,6 +4,8 @@ import { utf8ToBytes } from "@noble/hashes/utils.js";
 import { formatAddress, parseAddress } from "./address.js";
 import { units } from "./amount.js";
 import { assetNumber } from "./asset.js";
+import { checkDeal, checkFrom, checkPayment } from "./misplaced.js";
+import { aliasesOf } from "./names.js";
 import { raisedFee } from "./outcome.js";
 import { type EncodedPart, encodeParts, paymentsOf } from "./parts.js";
 import { checkName, contentsOf, type Payment } from "./payment.js";
@@ -15,7 +17,7 @@ export interface Part {
   /** The default is the deal's sender. */
   from?: string | undefined;
   to: string;
-  /** A full name, such as "EURB.812.3". The default is "POS". */
+  /** A full name, such as "EURB.812.3". The default is the deal's asset. */
   asset?: string | undefined;
   /** A bigint is in the asset's base units. Only POS also takes a string, such as "1.5". */
   amount: string | bigint;
@@ -33,12 +35,16 @@ export interface Name {
 /** 1 to 100 payments, of which all happen or none. */
 export interface Deal extends Name {
   parts: Part[];
+  /** The full name of the asset of each part that names none. The default is "POS". */
+  asset?: string | undefined;
   /** At most 128 bytes. */
   memo?: string | undefined;
 }
 
 export interface Order {
   name: string;
+  /** The other names under which it may have been paid or cancelled. */
+  aliases: string[];
   /** Its fee and expiry are not chosen yet. */
   want: Body;
   /** The full names of its assets other than POS, which only a node can confirm. */
@@ -49,12 +55,17 @@ export interface Order {
 
 export function paymentOrder(genesisHash: string, from: string, payment: Payment): Order {
   const { once, to, asset = "POS", amount, memo } = payment;
+  checkPayment(payment, from);
   if (asset === "POS") return newOrder(genesisHash, from, once, contentsOf(payment));
   return dealOrder(genesisHash, from, { once, memo, parts: [{ to, asset, amount }] });
 }
 
 /** A single payment of POS by the sender becomes a transfer, which every program can read. */
-export function dealOrder(genesisHash: string, from: string, { once, parts, memo = "" }: Deal): Order {
+export function dealOrder(genesisHash: string, from: string, deal: Deal): Order {
+  const { once, memo = "" } = deal;
+  checkDeal(deal, from);
+
+  const parts = deal.parts.map((part) => withAsset(part, deal.asset ?? "POS"));
   const payload = encodeParts(parts.map((part) => encodedPart(from, part)));
   const contents: Contents = { kind: "deal", to: noAddress, amount: 0n, memo: utf8ToBytes(memo), payload };
   const order = newOrder(genesisHash, from, once, contents);
@@ -69,9 +80,15 @@ export function dealOrder(genesisHash: string, from: string, { once, parts, memo
   return { ...order, assets: [...assets] };
 }
 
-export function cancellationOrder(genesisHash: string, from: string, name: string): Order {
+export function cancellationOrder(genesisHash: string, from: string, name: Name): Order {
+  checkFrom(name, from);
   const contents: Contents = { kind: "transfer", to: normalised(from), amount: 1n, memo: new Uint8Array() };
-  return { ...newOrder(genesisHash, from, name, contents), cancels: true };
+  return { ...newOrder(genesisHash, from, name.once, contents), cancels: true };
+}
+
+/** The same order under another name. */
+export function renamed(genesisHash: string, order: Order, name: string): Order {
+  return { ...order, name, aliases: aliasesOf(name), want: { ...order.want, nonce: ticketFor(genesisHash, name) } };
 }
 
 /** The fee per weight of an order, while `pending` waits with its ticket. */
@@ -89,7 +106,12 @@ function newOrder(genesisHash: string, from: string, name: string, contents: Con
   checkName(name);
   const want = { ...contents, from: normalised(from), nonce: ticketFor(genesisHash, name), fee: 0n, validUntil: 0n };
   checkBody(want);
-  return { name, want, assets: [] };
+  return { name, aliases: aliasesOf(name), want, assets: [] };
+}
+
+function withAsset(part: Part, usual: string): Part {
+  const { from, to, asset = usual, amount, memo } = part;
+  return { from, to, asset, amount, memo };
 }
 
 function encodedPart(sender: string, { from = sender, to, asset = "POS", amount, memo = "" }: Part): EncodedPart {

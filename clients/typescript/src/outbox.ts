@@ -1,5 +1,6 @@
 // One payment's view of the caller's outbox: its own entry, and the index of transactions by ID.
-import { reason, unknownOutcome } from "./errors.js";
+import { OtherName, reason, unknownOutcome } from "./errors.js";
+import { visibleName } from "./names.js";
 import { decode, type Signed } from "./signed.js";
 import { until } from "./time.js";
 
@@ -18,6 +19,11 @@ export interface Outbox {
    * with `replaces` (undefined: no value), and change nothing if they differ.
    */
   put(name: string, signed: string, replaces?: string): unknown;
+  /**
+   * Whether a name that this outbox does not hold is paid with its ticket, from protocol version 3 on. It is called
+   * before a payment is stored. Without it, a payment has a ticket only if it asks for one.
+   */
+  impliesTickets?(): Promise<boolean> | boolean;
 }
 
 export class Entry {
@@ -49,8 +55,26 @@ export class Entry {
     }
   }
 
+  /** Returns the transaction that is stored under the name as a person reads it, if that is another name. */
+  async readVisible(): Promise<Signed | undefined> {
+    const visible = visibleName(this.#name);
+    const isOtherName = visible !== this.#name && visible !== "" && !visible.startsWith(indexPrefix);
+    return isOtherName ? new Entry(this.#outbox, visible, this.#genesisHash, this.#deadline).read() : undefined;
+  }
+
+  /** Throws `OtherName` if the payment that `readVisible` finds has to be continued in place of a new one. */
+  async checkVisible(): Promise<void> {
+    const stored = await this.readVisible();
+    if (stored) throw new OtherName(this.#name, visibleName(this.#name));
+  }
+
+  async impliesTickets(): Promise<boolean> {
+    return (await this.#limit(this.#outbox.impliesTickets?.())) === true;
+  }
+
   /** Tries to replace a transaction. Only `read` tells whether another caller was first. */
   async write(signed: Signed, replaces: Signed | undefined): Promise<void> {
+    if (!replaces) await this.impliesTickets(); // an outbox can tell that it is new only before its first payment
     await this.#limit(this.#outbox.put(this.#name, signed.text, replaces?.text));
   }
 

@@ -10,6 +10,16 @@ export interface Paid {
   id: string;
   /** Of its block. */
   height: number;
+  /**
+   * Whether the payment was final before the call began, so that the call paid nothing. It is not enumerable: the
+   * results of all calls for one payment are equal.
+   */
+  readonly earlier?: boolean;
+}
+
+/** The result of a call for its caller. */
+export function receipt({ id, height }: Paid, earlier: boolean): Paid {
+  return Object.defineProperty({ id, height }, "earlier", { value: earlier });
 }
 
 /** Another transaction with the same sender and nonce. */

@@ -1,44 +1,57 @@
 // Chooses between an ordinary nonce and a ticket for what one key signs alone.
-import { hasCode, OtherNonce, PosnetError } from "./errors.js";
-import { cancellationOrder, type Deal, dealOrder, type Name, normalised, type Order, paymentOrder } from "./order.js";
+import { hasCode, OtherName, OtherNonce, PosnetError, unknownOutcome } from "./errors.js";
+import * as misplaced from "./misplaced.js";
+import {
+  cancellationOrder, type Deal, dealOrder, type Name, normalised, type Order, paymentOrder, renamed,
+} from "./order.js";
 import { Entry, type Outbox } from "./outbox.js";
 import type { Paid } from "./outcome.js";
 import { paymentsOf } from "./parts.js";
 import { type Connection, type Payment, PaymentCall } from "./payment.js";
-import type { Signer } from "./signed.js";
+import type { Signed, Signer } from "./signed.js";
 import { TicketCall } from "./ticket-call.js";
 import { isTicket } from "./ticket.js";
+import { unlessAborted } from "./time.js";
+
+/** How often a call changes its name or its kind of nonce. More takes an outbox that contradicts itself. */
+const mostChanges = 5;
+
+/** What a call has from its caller, besides the order. */
+interface Caller {
+  signer: Signer;
+  outbox: Outbox | undefined;
+  signal: AbortSignal | undefined;
+}
 
 export async function pay(connection: Connection, signer: Signer, payment: Payment, outbox?: Outbox): Promise<Paid> {
   const key = normalised(signer.address);
   const order = paymentOrder(connection.nodes.chain.genesisHash, payment.for ?? key, payment);
+  const caller = callerOf(connection, signer, outbox, [payment]);
+  misplaced.checkValidity(payment);
 
   const withTicket = payment.ticket || order.want.kind === "deal" || order.want.from !== key;
-  return payOrder(connection, signer, order, outbox, withTicket);
+  return abortable(caller, order, () => payOrder(connection, caller, order, withTicket));
 }
 
 export async function payDeal(connection: Connection, signer: Signer, deal: Deal, outbox?: Outbox): Promise<Paid> {
   const key = normalised(signer.address);
   const order = dealOrder(connection.nodes.chain.genesisHash, deal.for ?? key, deal);
+  const caller = callerOf(connection, signer, outbox, [deal, ...deal.parts]);
+  misplaced.checkValidity(deal, ...deal.parts);
 
   const foreign = paymentsOf(order.want).find(({ from }) => from !== order.want.from);
   if (foreign) throw new TypeError(`the deal needs the approval of ${foreign.from}: use propose`);
-  return payOrder(connection, signer, order, outbox, true);
+  return abortable(caller, order, () => payOrder(connection, caller, order, true));
 }
 
 export async function cancel(connection: Connection, signer: Signer, name: Name, outbox?: Outbox): Promise<void> {
-  const { genesisHash } = connection.nodes.chain;
-  const order = cancellationOrder(genesisHash, name.for ?? signer.address, name.once);
-
-  const entry = outbox && new Entry(outbox, order.name, genesisHash, Date.now() + connection.timeout);
-  const stored = await entry?.read();
-  if (stored && !isTicket(stored.body.nonce)) {
-    const advice = `use 'posnet tx cancel ${stored.id}'`;
-    throw new PosnetError("no_ticket", `the outbox holds "${order.name}" without a ticket: ${advice}`);
-  }
+  const order = cancellationOrder(connection.nodes.chain.genesisHash, name.for ?? signer.address, name);
+  const caller = callerOf(connection, signer, outbox, [name]);
+  const stops = await storedWithTicket(connection, order, caller.outbox);
+  const call = new TicketCall(connection, order, { signer: caller.signer, stops });
 
   try {
-    await new TicketCall(connection, order, { signer }).run();
+    await abortable(caller, order, () => call.run());
   } catch (cause) {
     if (hasCode(cause, "other_payment")) {
       throw new PosnetError("already_paid", `it is too late to cancel: ${cause.message}`, { cause });
@@ -47,27 +60,72 @@ export async function cancel(connection: Connection, signer: Signer, name: Name,
   }
 }
 
-/** Pays with the kind of nonce that is asked for, unless the outbox holds the name with the other kind. */
-async function payOrder(
-  connection: Connection,
-  signer: Signer,
-  order: Order,
+/** Returns what an outbox holds for a name. It refuses an ordinary nonce, on which the ticket has no effect. */
+export async function storedWithTicket(
+  { nodes, timeout }: Connection,
+  { name }: Order,
   outbox: Outbox | undefined,
-  withTicket: boolean,
-): Promise<Paid> {
-  const run = (ticket: boolean): Promise<Paid> => {
-    if (ticket) return new TicketCall(connection, order, { signer, outbox }).run();
+): Promise<Signed | undefined> {
+  if (!outbox) return undefined;
+
+  const entry = new Entry(outbox, name, nodes.chain.genesisHash, Date.now() + timeout);
+  const stored = (await entry.read()) ?? (await entry.readVisible());
+  if (stored && !isTicket(stored.body.nonce)) {
+    const advice = `use 'posnet tx cancel ${stored.id}'`;
+    throw new PosnetError("no_ticket", `the outbox holds "${name}" without a ticket: ${advice}`);
+  }
+  return stored;
+}
+
+/** Begins with the kind of nonce that is asked for, and follows what the outbox and the chain know about the name. */
+async function payOrder(connection: Connection, caller: Caller, order: Order, withTicket: boolean): Promise<Paid> {
+  const { signer, outbox } = caller;
+  const deadline = Date.now() + connection.timeout;
+  let replaces: Signed | undefined;
+
+  const run = (): Promise<Paid> => {
+    const rest = { ...connection, timeout: deadline - Date.now() };
+    if (withTicket) return new TicketCall(rest, order, { signer, outbox, replaces }).run();
     if (!outbox) throw new TypeError("a payment needs an outbox, or `ticket: true`");
     if (order.want.kind !== "transfer") {
       throw new PosnetError("other_payment", `"${order.name}" was given to a transfer of POS: choose another name`);
     }
-    return new PaymentCall(connection, signer, order, outbox).run();
+    return new PaymentCall(rest, signer, order, outbox).run();
   };
 
+  for (let changes = 0; ; changes++) {
+    try {
+      return await run();
+    } catch (error) {
+      if (changes === mostChanges) throw error;
+
+      if (error instanceof OtherName) {
+        order = renamed(connection.nodes.chain.genesisHash, order, error.storedAs);
+        replaces = undefined;
+      } else if (error instanceof OtherNonce) {
+        withTicket = !withTicket;
+        replaces = error.failed;
+      } else {
+        throw error;
+      }
+    }
+  }
+}
+
+function callerOf(connection: Connection, signer: Signer, given: Outbox | undefined, options: object[]): Caller {
+  misplaced.checkChain(connection.nodes.chain.genesisHash, ...options);
+  const outbox = misplaced.outboxOf(given, options, connection.outbox);
+  const signal = misplaced.signalIn(...options);
+
+  const sign: Signer["sign"] = (message) => unlessAborted(signal, async () => signer.sign(message));
+  return { signer: { address: signer.address, sign }, outbox, signal };
+}
+
+/** After an abort nothing more is signed, but what is signed may still become final. */
+async function abortable({ signal }: Caller, { name }: Order, call: () => Promise<Paid>): Promise<Paid> {
   try {
-    return await run(withTicket);
+    return await unlessAborted(signal, call);
   } catch (error) {
-    if (!(error instanceof OtherNonce)) throw error;
-    return run(!withTicket);
+    throw signal?.aborted ? unknownOutcome(name, "the call was aborted", error) : error;
   }
 }

@@ -7,13 +7,14 @@ import { type Account, accountQuestion } from "./answers.js";
 import { Delivery, type Result } from "./delivery.js";
 import { OtherNonce, PosnetError, reason, unknownOutcome } from "./errors.js";
 import type { InFlight } from "./in-flight.js";
+import { isTaken, readDecidingTicket } from "./name-state.js";
 import type { Nodes } from "./nodes.js";
 import type { Order } from "./order.js";
 import { Entry, indexPrefix, type Outbox } from "./outbox.js";
-import { type Paid, raisedFee } from "./outcome.js";
+import { type Paid, raisedFee, receipt } from "./outcome.js";
 import { weightOf } from "./parts.js";
 import { needsApproval, sign, type Signed, type Signer } from "./signed.js";
-import { isTicket } from "./ticket.js";
+import { cancelsTicket, hasTickets, isTicket } from "./ticket.js";
 import { sleep } from "./time.js";
 import { type Body, type Contents, equalContents, fieldsOf, validUntil } from "./transaction.js";
 import type { Turns } from "./turns.js";
@@ -47,6 +48,8 @@ export interface Connection {
   genesisFee: bigint;
   /** How long a call tries, in milliseconds. */
   timeout: number;
+  /** The outbox of calls that name none. */
+  outbox?: Outbox | undefined;
 }
 
 /** A transaction that the outbox holds for the name, and what this call knows about it. */
@@ -61,14 +64,21 @@ interface Stored {
 export class PaymentCall {
   readonly #connection: Connection;
   readonly #signer: Signer;
+  readonly #order: Order;
   readonly #from: string;
   readonly #name: string;
   readonly #contents: Body;
   readonly #deadline: number;
   readonly #entry: Entry;
   #endTurn = () => {};
+  /** The sender's account as a node last showed it, also with a balance that is too low. */
+  #lastAccount: Account | undefined;
+  /** Whether the payment may have become final through this call. */
+  #mayHavePaid = false;
 
-  constructor(connection: Connection, signer: Signer, { name, want }: Order, outbox: Outbox) {
+  constructor(connection: Connection, signer: Signer, order: Order, outbox: Outbox) {
+    const { name, want } = order;
+    this.#order = order;
     this.#connection = connection;
     this.#signer = signer;
     this.#from = want.from;
@@ -87,6 +97,7 @@ export class PaymentCall {
   }
 
   async #settle(): Promise<Paid> {
+    const finalBefore = this.#connection.nodes.chain.height;
     const existing = await this.#read();
     let stored = existing ? storedByOthers(existing) : await this.#signNew(undefined);
 
@@ -96,7 +107,7 @@ export class PaymentCall {
 
       switch (result.state) {
         case "paid":
-          return result.paid;
+          return receipt(result.paid, !this.#mayHavePaid || result.paid.height <= finalBefore);
         case "cancelled":
           throw new PosnetError("cancelled", `"${this.#name}" was cancelled by transaction ${result.by}`);
         case "ambiguous":
@@ -136,21 +147,27 @@ export class PaymentCall {
     });
     const result = await delivery.run();
     stored.mayBeAccepted = delivery.mayBeAccepted;
+    if (delivery.mayHaveSubmitted) this.#mayHavePaid = true;
     return result;
   }
 
   /** The states "new" and "failed": stores a transaction with a nonce that this call chooses. */
   async #signNew(failed: Signed | undefined, expired = false): Promise<Stored> {
+    this.#mayHavePaid = true;
     await this.#takeTurn();
     const other = await this.#readSuccessor(failed);
     if (other) return storedByOthers(other);
 
     let signed: Signed | undefined;
     try {
-      const account = await this.#accountThatCanPay((minFee) => minFee);
+      const account = await this.#accountThatCanPay((minFee) => minFee).catch(async (error: unknown) => {
+        await this.#checkOtherPaths(failed); // this very payment may have taken the balance
+        throw error;
+      });
       // Its nonce was used after it expired, perhaps by an equal payment: the outcome has to be asked for again.
       if (failed && expired && account.nonce >= failed.body.nonce) return storedByOthers(failed);
 
+      await this.#checkOtherPaths(failed);
       signed = await this.#sign({
         ...fieldsOf(this.#contents),
         nonce: chooseNonce(account, failed),
@@ -169,6 +186,25 @@ export class PaymentCall {
     const found = await this.#readSuccessor(failed);
     if (!found) throw badOutbox(this.#name);
     return found.id === signed.id ? { signed: found, choseNonce: true, mayBeAccepted: false } : storedByOthers(found);
+  }
+
+  /** Throws `OtherNonce` or `OtherName` if the payment must not get a new ordinary nonce. */
+  async #checkOtherPaths(failed: Signed | undefined): Promise<void> {
+    if (this.#lastAccount && hasTickets(this.#lastAccount)) {
+      const isImplied = !failed && fitsTicket(this.#order) && (await this.#entry.impliesTickets());
+      const needsTicket = isImplied || (await this.#ticketIsTaken());
+      if (needsTicket) throw new OtherNonce(this.#name, failed);
+    }
+    await this.#entry.checkVisible();
+  }
+
+  async #ticketIsTaken(): Promise<boolean> {
+    const { nodes } = this.#connection;
+    try {
+      return isTaken(await readDecidingTicket(nodes.asker(this.#deadline), nodes.chain.genesisHash, this.#order));
+    } catch (error) {
+      throw unknownOutcome(this.#name, `its tickets cannot be read: ${reason(error)}`, error);
+    }
   }
 
   /** Replaces a transaction with one that differs only in its fee. At most one of the two can become final. */
@@ -246,6 +282,7 @@ export class PaymentCall {
   /** Reads the sender's account from a node that shows enough balance for the amount and the fee. */
   async #accountThatCanPay(feeFor: (minFee: bigint) => bigint): Promise<Account> {
     const refuse = (account: Account): PosnetError | undefined => {
+      this.#lastAccount = account;
       const cost = this.#contents.amount + feeFor(this.#minFee(account));
       if (account.balance >= cost) return undefined;
 
@@ -274,6 +311,11 @@ export class PaymentCall {
   #sign(tx: Signed["request"]["tx"]): Promise<Signed> {
     return sign(this.#signer, this.#connection.nodes.chain.genesisHash, tx, this.#deadline);
   }
+}
+
+/** With a ticket, a transfer to its sender is a cancellation, and names with unpaired surrogates can collide. */
+function fitsTicket({ name, want }: Order): boolean {
+  return !cancelsTicket(want) && !/\p{Cs}/u.test(name);
 }
 
 /** An earlier or concurrent call may have sent what it stored. */

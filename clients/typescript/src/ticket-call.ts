@@ -1,26 +1,38 @@
 // One call that pays, sends or cancels with a ticket. The rules are in "Pay once with a ticket" in docs/api.md.
 // All its transactions have the same ticket, so signing again is always safe. What needs care is the report.
+// The ticket of an alias is another ticket, so nothing is signed or sent while one is used or pending.
+import type { Ask } from "./agreement.js";
 import { pos } from "./amount.js";
 import { type Account, accountQuestion } from "./answers.js";
 import { assetQuestion } from "./asset.js";
 import { Delivery, type Sendable } from "./delivery.js";
 import { hasCode, noTickets, OtherNonce, PosnetError, reason, unknownOutcome } from "./errors.js";
 import { hasExpired } from "./in-flight.js";
-import { pauseAfter, type Request } from "./nodes.js";
+import { findUsedBy, type NamedTicket, readDecidingTicket } from "./name-state.js";
+import { pauseAfter } from "./nodes.js";
 import { feeRate, type Order } from "./order.js";
 import { Entry, type Outbox } from "./outbox.js";
-import { type Paid, raisedFee } from "./outcome.js";
+import { type Paid, raisedFee, receipt } from "./outcome.js";
 import { paymentsOf, samePayments, weightOf } from "./parts.js";
 import type { Connection } from "./payment.js";
 import { needsApproval, sign, type Signed, type Signer } from "./signed.js";
-import { cancelsTicket, isTicket, type Ticket, ticketQuestion, type UsedBy } from "./ticket.js";
+import { cancelsTicket, hasTickets, isTicket, type UsedBy } from "./ticket.js";
 import { type Body, fieldsOf, idOf, validUntil } from "./transaction.js";
 
 /** After how many rounds a call pauses between them. */
 const quickRounds = 2;
 
 /** Where the transaction comes from. That of an approval file cannot be signed again. */
-export type Source = { signer: Signer; outbox?: Outbox | undefined } | { file: Sendable };
+export type Source = Signing | { file: Sendable };
+
+interface Signing {
+  signer: Signer;
+  outbox?: Outbox | undefined;
+  /** A failed transaction with an ordinary nonce, which the outbox still holds for the name. */
+  replaces?: Signed | undefined;
+  /** For a cancellation: the payment that the caller's outbox holds for the name. */
+  stops?: Signed | undefined;
+}
 
 /** The transaction to send, and what this call knows about it. */
 interface Held {
@@ -32,23 +44,30 @@ interface Held {
   error?: Error;
 }
 
-type State = Ticket & { account: Account };
+/** The ticket that decides, which may be that of an alias. */
+type State = NamedTicket & { account: Account };
 
 export class TicketCall {
   readonly #connection: Connection;
   readonly #order: Order;
   readonly #deadline: number;
+  readonly #ask: Ask;
   readonly #signer: Signer | undefined;
+  readonly #replaces: Signed | undefined;
+  readonly #stops: Signed | undefined;
   readonly #entry: Entry | undefined;
   #held: Held | undefined;
   /** The held transaction as an outbox has it, unless it comes from a file. */
   #stored: Signed | undefined;
   #hasSigned = false;
+  /** The same payment under an alias, which a node has shown as pending. */
+  #awaited: Body | undefined;
 
   constructor(connection: Connection, order: Order, source: Source) {
     this.#connection = connection;
     this.#order = order;
     this.#deadline = Date.now() + connection.timeout;
+    this.#ask = connection.nodes.asker(this.#deadline);
 
     if ("file" in source) {
       this.#held = { tx: source.file, mayBeAccepted: false };
@@ -56,6 +75,8 @@ export class TicketCall {
     }
     const { genesisHash } = connection.nodes.chain;
     this.#signer = source.signer;
+    this.#replaces = source.replaces;
+    this.#stops = source.stops;
     this.#entry = source.outbox && new Entry(source.outbox, order.name, genesisHash, this.#deadline);
   }
 
@@ -64,14 +85,60 @@ export class TicketCall {
     for (let round = 0; ; round++) {
       await this.#load();
       const state = await this.#read();
-      if (state.usedBy) return this.#conclude(state.usedBy);
-
-      const usedBy = await this.#deliver(await this.#prepare(state));
-      if (usedBy) return this.#conclude(usedBy);
+      const paid = state.order === this.#order ? await this.#followOwn(state) : await this.#followAlias(state);
+      if (paid) return receipt(paid, round === 0 && state.usedBy !== undefined);
 
       const hasTime = round < quickRounds || (await pauseAfter(round - quickRounds, this.#deadline));
       if (!hasTime) throw this.#unknown("it is not final yet");
     }
+  }
+
+  /** One round in which the name's own ticket decides. */
+  async #followOwn(state: State): Promise<Paid | undefined> {
+    if (state.usedBy) return this.#conclude(this.#order, state.usedBy);
+
+    // One node's pool does not show what waits at the others.
+    const isAwaited = this.#awaited !== undefined && !hasExpired(state.account, this.#awaited.validUntil);
+    if (isAwaited) return undefined;
+
+    const isNew = !state.pending && (!this.#held || this.#held.expired);
+    if (isNew) await this.#entry?.checkVisible();
+
+    const usedBy = await this.#deliver(await this.#prepare(state));
+    return usedBy && this.#conclude(this.#order, usedBy);
+  }
+
+  /** One round in which the ticket of an alias decides. */
+  async #followAlias({ order, usedBy, pending, account }: State): Promise<Paid | undefined> {
+    if (usedBy) return this.#concludeAlias(order, usedBy, account);
+
+    if (order.cancels && this.#signer) {
+      const cancellation = new TicketCall(this.#rest, order, { signer: this.#signer });
+      await cancellation.run().catch((error: unknown) => {
+        if (!hasCode(error, "cancelled")) throw error;
+      });
+      return undefined;
+    }
+
+    if (!samePayments(pending!, order.want)) throw this.#unknown(`another transaction is pending as "${order.name}"`);
+    this.#awaited = pending;
+    return undefined;
+  }
+
+  /** A used alias does not stop a transaction with the name's own ticket, so it cannot prove that nothing is paid. */
+  async #concludeAlias(alias: Order, usedBy: UsedBy, account: Account): Promise<Paid> {
+    const { want, cancels } = this.#order;
+    const own = this.#heldMayHappen ? this.#held?.tx.body : this.#stops?.body;
+    const isValid = own?.nonce === want.nonce && !hasExpired(account, own.validUntil);
+    if (!isValid && !this.#connection.inFlight.has(want)) return this.#conclude(alias, usedBy);
+
+    const open = this.#unknown(`"${alias.name}" is used, but a transaction with its own ticket may still become final`);
+    const paid = await this.#conclude(alias, usedBy).catch((error: unknown) => {
+      const saysUnpaid = hasCode(error, "cancelled") || (hasCode(error, "other_payment") && !cancels);
+      throw saysUnpaid ? open : error;
+    });
+    if (cancels) throw open;
+    return paid;
   }
 
   /** Holds the transaction that the outbox has for the name, if there is one. */
@@ -79,7 +146,7 @@ export class TicketCall {
     if (!this.#entry) return;
 
     const found = await this.#entry.read();
-    if (found?.text === this.#stored?.text) return;
+    if (found?.text === (this.#stored ?? this.#replaces)?.text) return;
     if (!found) throw this.#unknown("it has disappeared from the outbox");
     if (!isTicket(found.body.nonce)) throw new OtherNonce(this.#order.name);
     if (found.body.nonce !== this.#order.want.nonce) throw this.#unknown("the outbox has the ticket of another name");
@@ -91,12 +158,12 @@ export class TicketCall {
   /** Reads the account, and then the ticket: a balance that is too low may be the result of this very payment. */
   async #read(): Promise<State> {
     const { want } = this.#order;
-    const { inFlight } = this.#connection;
+    const { nodes, inFlight } = this.#connection;
     try {
       const account = await this.#account();
-      if (!hasTickets(account)) return { account, height: account.height };
+      if (!hasTickets(account)) return { account, height: account.height, order: this.#order };
 
-      const ticket = await this.#ask(ticketQuestion(want));
+      const ticket = await readDecidingTicket(this.#ask, nodes.chain.genesisHash, this.#order);
       inFlight.drop(want, (until) => hasExpired(account, until));
       if (ticket.pending) inFlight.add(ticket.pending);
       return { ...ticket, account };
@@ -184,7 +251,7 @@ export class TicketCall {
   async #signAndStore(body: Body): Promise<void> {
     this.#hasSigned = true;
     const signed = await sign(this.#signer!, this.#connection.nodes.chain.genesisHash, fieldsOf(body), this.#deadline);
-    await this.#entry?.write(signed, this.#stored);
+    await this.#entry?.write(signed, this.#stored ?? this.#replaces);
 
     this.#stored = signed;
     this.#held = { tx: signed, mayBeAccepted: this.#heldMayHappen };
@@ -229,30 +296,20 @@ export class TicketCall {
     }
   }
 
-  /** Reports the result of a used ticket. */
-  async #conclude(usedBy: UsedBy): Promise<Paid> {
-    const { name, want } = this.#order;
+  /** Reports the result of a used ticket: the name's own, or that of an alias. */
+  async #conclude(order: Order, usedBy: UsedBy): Promise<Paid> {
+    const { name, want } = order;
     const { id, height } = usedBy;
     this.#connection.inFlight.drop(want, () => true);
 
     const fact = `transaction ${id} in block ${height} has used its ticket`;
-    const body = usedBy.body ?? (await this.#find(id));
+    const held = this.#held?.tx.body;
+    const body = held && idOf(held) === id ? held : await findUsedBy(this.#ask, { order, usedBy });
     if (!body) throw this.#unknown(`${fact}, and no node that was asked shows what it paid`);
 
     if (samePayments(want, body)) return { id, height };
     if (cancelsTicket(body)) throw new PosnetError("cancelled", `"${name}" was cancelled by transaction ${id}`);
     throw new PosnetError("other_payment", `"${name}" was given to another payment: ${fact}`);
-  }
-
-  /** Looks for the transaction that has used the ticket, after one node did not show it. */
-  async #find(id: string): Promise<Body | undefined> {
-    const held = this.#held?.tx.body;
-    if (held && idOf(held) === id) return held;
-
-    const refuse = ({ usedBy }: Ticket): PosnetError | undefined =>
-      usedBy?.body && usedBy.id === id ? undefined : this.#unknown("its block is pruned");
-    const ticket = await this.#ask({ ...ticketQuestion(this.#order.want), refuse }).catch(() => undefined);
-    return ticket?.usedBy?.body;
   }
 
   /** An error is a refusal only if no transaction with the ticket is known that may still become final. */
@@ -263,6 +320,11 @@ export class TicketCall {
 
   get #heldMayHappen(): boolean {
     return this.#held !== undefined && this.#held.mayBeAccepted && !this.#held.expired;
+  }
+
+  /** The connection for a call that is part of this one. */
+  get #rest(): Connection {
+    return { ...this.#connection, timeout: this.#deadline - Date.now() };
   }
 
   get #key(): string {
@@ -296,15 +358,7 @@ export class TicketCall {
     return new PosnetError("insufficient_balance", message);
   }
 
-  async #ask<T>(request: Omit<Request<T>, "deadline">): Promise<T> {
-    return (await this.#connection.nodes.ask({ ...request, deadline: this.#deadline })).answer;
-  }
-
   #unknown(cause: unknown): PosnetError {
     return unknownOutcome(this.#order.name, reason(cause), cause instanceof Error ? cause : undefined);
   }
-}
-
-export function hasTickets({ protocol = 1 }: Account): boolean {
-  return protocol >= 3;
 }

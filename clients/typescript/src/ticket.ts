@@ -2,7 +2,7 @@
 import { sha256 } from "@noble/hashes/sha2.js";
 import { bytesToHex, concatBytes, hexToBytes, utf8ToBytes } from "@noble/hashes/utils.js";
 
-import { expect, isCount } from "./answers.js";
+import { type Account, expect, isCount } from "./answers.js";
 import type * as api from "./api.js";
 import type { Question } from "./chain.js";
 import { paymentsOf } from "./parts.js";
@@ -22,6 +22,10 @@ export interface Ticket {
   usedBy?: UsedBy | undefined;
   /** The transaction that waits with the ticket at this node. */
   pending?: Body | undefined;
+}
+
+export function hasTickets({ protocol = 1 }: Account): boolean {
+  return protocol >= 3;
 }
 
 export function isTicket(nonce: bigint): boolean {

@@ -18,6 +18,20 @@ export function sleep(duration: number, signal?: AbortSignal): Promise<void> {
   });
 }
 
+/** Returns the result of `work`, or abandons it and throws the signal's reason. */
+export async function unlessAborted<T>(signal: AbortSignal | undefined, work: () => Promise<T>): Promise<T> {
+  signal?.throwIfAborted();
+
+  let abort!: () => void;
+  const aborted = new Promise<never>((_, reject) => (abort = () => reject(signal?.reason)));
+  signal?.addEventListener("abort", abort);
+  try {
+    return await Promise.race([work(), aborted]);
+  } finally {
+    signal?.removeEventListener("abort", abort);
+  }
+}
+
 /** Returns the result of `work`, or abandons it and throws at the deadline. */
 export async function until<T>(deadline: number, work: T | PromiseLike<T>): Promise<T> {
   let timer: ReturnType<typeof setTimeout> | undefined;

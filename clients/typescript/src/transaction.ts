@@ -9,6 +9,9 @@ import * as cbor from "./cbor.js";
 /** How long a payment is valid: in milliseconds, and in blocks on chains of protocol 1, which have no expiry times. */
 const expiry = 3_600_000;
 const expiryBlocks = 20_000;
+/** The bound of the random time that is added to `expiry`. */
+const expirySpread = 2 ** 20;
+export const longestExpiry = expiry + expirySpread;
 
 const longestMemo = 128;
 /** The lowest `validUntil` that is a time. */
@@ -144,5 +147,5 @@ export function validUntil(account: Pick<api.Account, "height" | "protocol" | "b
   if (protocol < 2 || !blockTime) return height + expiryBlocks + random(2 ** 15);
 
   // The last block of an idle chain can be old.
-  return Math.max(Date.parse(blockTime), Date.now()) + expiry + random(2 ** 20);
+  return Math.max(Date.parse(blockTime), Date.now()) + expiry + random(expirySpread);
 }

@@ -22,6 +22,8 @@ type Named = { name: string; for?: string; memo?: string; parts?: Part[] };
 type Pay = { op: "pay"; ticket?: boolean } & Named & Part;
 type Deals = { op: "deal" | "cancel" | "propose" } & Named;
 type Files = { op: "approve" | "send"; file: string; for?: string };
+type Merge = { op: "merge"; files: string[] };
+type Lookup = { op: "lookup"; name: string; for?: string };
 type Asset = { op: "asset"; asset: string };
 type Balance = { op: "balance"; address: string };
 type Follow = { op: "follow"; address: string; cursor?: string; count: number };
@@ -35,7 +37,7 @@ type Books = {
   order?: "desc";
   count?: number;
 };
-type Request = { id: number } & (Pay | Deals | Files | Asset | Balance | Follow | Books);
+type Request = { id: number } & (Pay | Deals | Files | Merge | Lookup | Asset | Balance | Follow | Books);
 
 const config = JSON.parse(process.argv[2]!) as Config;
 const outbox = config.outbox ? fileOutbox(config.outbox) : undefined;
@@ -91,6 +93,10 @@ async function outcome(call: () => Promise<Paid | void>): Promise<object> {
 
 async function approve(net: Network, request: Files): Promise<object> {
   const file = await net.approve(signer(), ApprovalFile.parse(request.file), { for: request.for || undefined });
+  return describeFile(net, file);
+}
+
+async function describeFile(net: Network, file: ApprovalFile): Promise<object> {
   const missing = (await net.missing(file)).reduce((sum, { more }) => sum + more, 0);
   return { result: "ok", file: String(file), missing };
 }
@@ -154,6 +160,12 @@ async function run(request: Request): Promise<object> {
       }
       case "approve":
         return await approve(net, request);
+      case "merge":
+        return await describeFile(net, await net.merge(request.files.map((text) => ApprovalFile.parse(text))));
+      case "lookup": {
+        const { status, id, height } = await net.lookup(request.for || config.address, request.name);
+        return { result: "ok", status, txId: id, height };
+      }
       case "asset": {
         const { issuer, decimals } = await net.asset(request.asset);
         return { result: "ok", address: issuer, decimals };

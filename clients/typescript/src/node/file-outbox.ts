@@ -3,12 +3,17 @@
 // Files never change. A name's first value is in NAME.json, and each replacement is in a file whose name is derived
 // from the value that it replaces. A writer hard-links a complete file to that name, which only one writer can do.
 // A crash leaves the old value or the new one, and possibly a file `.tmp-*`, which is never read.
+//
+// The empty file `.tickets` marks a directory in which names imply tickets. It is durable before the first payment is
+// stored, so a crash leaves a marked directory or one that is still new.
 import { createHash, randomUUID } from "node:crypto";
 import { mkdirSync } from "node:fs";
 import { access, link, open, readdir, readFile, rm, stat } from "node:fs/promises";
 import { dirname, join, resolve } from "node:path";
 
 import type { Outbox } from "../outbox.js";
+
+const ticketsMark = ".tickets";
 
 export interface FileOutbox extends Outbox {
   get(name: string): Promise<string | undefined>;
@@ -17,12 +22,18 @@ export interface FileOutbox extends Outbox {
 
 /**
  * Returns an outbox that several processes can share. It creates the directory if necessary. The file system must
- * support hard links. Permissions follow the umask.
+ * support hard links. Permissions follow the umask. If the directory holds no payments yet, its names imply tickets.
  */
 export function fileOutbox(directory: string): FileOutbox {
   if (!directory) throw new TypeError('name the directory of the outbox, such as "outbox"');
   const root = resolve(directory);
   let firstCreated = mkdirSync(root, { recursive: true });
+  let isMarked: boolean | undefined;
+
+  async function syncCreated(): Promise<void> {
+    if (firstCreated) await syncParents(root, firstCreated);
+    firstCreated = undefined;
+  }
 
   return {
     async get(name) {
@@ -35,13 +46,36 @@ export function fileOutbox(directory: string): FileOutbox {
 
     async put(name, signed, replaces) {
       if (!signed) throw new TypeError("an outbox cannot store an empty value");
-      if (firstCreated) await syncParents(root, firstCreated);
-      firstCreated = undefined;
+      await syncCreated();
 
       const { value, nextFile } = await readLatest(root, name);
       if (value === (replaces ?? undefined)) await createOnce(root, nextFile, signed);
     },
+
+    async impliesTickets() {
+      await syncCreated();
+      isMarked ??= await markIfNew(root);
+      return isMarked;
+    },
   };
+}
+
+/** Marks a directory that holds no payments, and returns whether the directory has the mark. */
+async function markIfNew(root: string): Promise<boolean> {
+  const files = await readdir(root);
+  const isNew = files.every((file) => file.startsWith(".") || file === "lost+found");
+  if (isNew && !files.includes(ticketsMark)) await createOnce(root, ticketsMark, "");
+
+  // A listing can miss the mark and yet show the first payment, if another process writes both meanwhile.
+  try {
+    await access(join(root, ticketsMark));
+  } catch (error) {
+    if (codeOf(error) === "ENOENT") return false;
+    throw error;
+  }
+
+  await syncDirectory(root); // its writer may have crashed before it made the mark durable
+  return true;
 }
 
 /** Follows a name's files. Returns the latest value, and the file that its replacement must have. */

@@ -1,0 +1,91 @@
+// What has become of a name on the chain, from its own ticket and those of its aliases.
+import type { Ask } from "./agreement.js";
+import { accountQuestion } from "./answers.js";
+import { noTickets, PosnetError, reason } from "./errors.js";
+import { type Order, renamed } from "./order.js";
+import { cancelsTicket, hasTickets, type Ticket, ticketQuestion } from "./ticket.js";
+import { type Body, idOf } from "./transaction.js";
+
+/** A ticket, and the order under the name that gives it. */
+export interface NamedTicket extends Ticket {
+  order: Order;
+}
+
+/** What `Network.lookup` has found. */
+export interface NameStatus {
+  /** `unused` says nothing about a payment without a ticket, of which only its outbox knows the name. */
+  status: "unused" | "pending" | "paid" | "cancelled" | "unknown";
+  /** The name whose ticket is used or pending. It may be an alias, such as "wages#1" for the payroll "wages". */
+  name?: string;
+  /** Of the transaction with that ticket. */
+  id?: string;
+  /** Of its block, if it is final. */
+  height?: number;
+  /** Why the status is `unknown`, for people. */
+  reason?: string;
+}
+
+export function isTaken({ usedBy, pending }: Ticket): boolean {
+  return usedBy !== undefined || pending !== undefined;
+}
+
+/** The ticket that decides for an order: its own, unless that is free and the ticket of an alias is taken. */
+export async function readDecidingTicket(ask: Ask, genesisHash: string, order: Order): Promise<NamedTicket> {
+  const own = await readTicket(ask, order);
+  if (isTaken(own)) return own;
+
+  return deciding(own, await readAliases(ask, genesisHash, order));
+}
+
+/** Looks at all nodes for the transaction that has used a ticket, unless the record shows it. */
+export async function findUsedBy(ask: Ask, { order, usedBy }: Omit<NamedTicket, "height">): Promise<Body | undefined> {
+  if (usedBy?.body) return usedBy.body;
+
+  const refuse = (ticket: Ticket): PosnetError | undefined => {
+    const isShown = ticket.usedBy?.body && ticket.usedBy.id === usedBy?.id;
+    return isShown ? undefined : new PosnetError("not_known", "its block is pruned");
+  };
+  const ticket = await ask({ ...ticketQuestion(order.want), refuse }).catch(() => undefined);
+  return ticket?.usedBy?.body;
+}
+
+/** The status of an order's name. A payment under any of its names comes first, because the money has moved. */
+export async function lookUp(ask: Ask, genesisHash: string, order: Order): Promise<NameStatus> {
+  try {
+    const account = await ask(accountQuestion(order.want.from));
+    if (!hasTickets(account)) throw noTickets();
+
+    const [own, aliases] = await Promise.all([readTicket(ask, order), readAliases(ask, genesisHash, order)]);
+    const tickets = [own, ...aliases];
+    const statuses = await Promise.all(tickets.map((ticket) => statusOf(ask, ticket)));
+    return statuses.find(({ status }) => status === "paid") ?? statuses[tickets.indexOf(deciding(own, aliases))]!;
+  } catch (error) {
+    return { status: "unknown", reason: reason(error) };
+  }
+}
+
+function deciding(own: NamedTicket, aliases: NamedTicket[]): NamedTicket {
+  if (isTaken(own)) return own;
+  return aliases.find(({ usedBy }) => usedBy) ?? aliases.find(({ pending }) => pending) ?? own;
+}
+
+async function readTicket(ask: Ask, order: Order): Promise<NamedTicket> {
+  return { ...(await ask(ticketQuestion(order.want))), order };
+}
+
+/** The orders of the result have no aliases, so that following one does not lead to further names. */
+function readAliases(ask: Ask, genesisHash: string, order: Order): Promise<NamedTicket[]> {
+  const orders = order.aliases.map((alias) => ({ ...renamed(genesisHash, order, alias), aliases: [] }));
+  return Promise.all(orders.map((alias) => readTicket(ask, alias)));
+}
+
+async function statusOf(ask: Ask, ticket: NamedTicket): Promise<NameStatus> {
+  const { usedBy, pending } = ticket;
+  const { name } = ticket.order;
+  if (!usedBy) return pending ? { status: "pending", name, id: idOf(pending) } : { status: "unused" };
+
+  const record = { name, id: usedBy.id, height: usedBy.height };
+  const body = await findUsedBy(ask, ticket);
+  if (!body) return { status: "unknown", ...record, reason: "no node that was asked shows what the transaction paid" };
+  return { status: cancelsTicket(body) ? "cancelled" : "paid", ...record };
+}
