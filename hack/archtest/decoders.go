@@ -54,6 +54,7 @@ var Decoders = []Decoder{
 	{"node/keys.ParsePrivatePEM", "user, disk", "node/keys.FuzzParsePrivatePEM"},
 	{"node/keys.ParsePublicPEM", "user, disk", "node/keys.FuzzParsePublicPEM"},
 
+	{"node/statement.ParseZone", "user", "node/statement.FuzzParseZone"},
 	{"node/tokenfile.Parse", "user", "node/tokenfile.FuzzTokens"},
 	{"node/yamlfile.Documents", "user", "node/invitation.FuzzFiles"},
 	{"node/invitation.Parse", "user", "node/invitation.FuzzFiles"},

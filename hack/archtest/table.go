@@ -165,7 +165,7 @@ var Table = map[string]Rule{
 	"node/staking": {May: []string{"node/chain", "node/stake", "node/ledger", "node/httpapi/api"}, Pure: true, Integers: true, Sequential: true},
 	"node/explorer": {May: []string{
 		"node/assets", "node/chain", "node/keys", "node/listen", "node/notary", "node/stake", "node/statement",
-		"node/httpapi", "node/httpapi/api",
+		"node/httpapi", "node/httpapi/api", "node/settlement",
 	}},
 	"node/httpapi/api":          {May: []string{"node/chain", "node/notary", "node/stopreason"}, Never: peerToPeer}, // generated types; for Echo see neededByStubs
 	"node/telemetry":            {May: []string{"node/listen", "node/stopreason", "node/terminal"}},

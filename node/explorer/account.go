@@ -2,6 +2,7 @@ package explorer
 
 import (
 	"cmp"
+	"context"
 	"errors"
 	"net/http"
 
@@ -20,14 +21,16 @@ type accountPage struct {
 	Total   api.Units // stake of all validators
 
 	Holdings *holdings // nil: it has only POS
+	Main     *holding  // the asset that the page shows first; nil: POS
 
-	Filter    *filter
-	Unit      assets.Unit // of the filter's asset
-	Months    []month     // that the filter offers
-	Statement *shownStatement
-	List      *entryList
-	TooLong   bool   // List replaces a statement that would take too long
-	Missing   string // why there is neither
+	Filter     *filter
+	Unit       assets.Unit // of the filter's asset; POS if it has all
+	Unfamiliar bool        // that asset is not known to be genuine
+	Months     []month     // that the filter offers
+	Statement  *shownStatement
+	List       *entryList
+	TooLong    bool   // List replaces a statement that would take too long
+	Missing    string // why there is neither
 }
 
 func (e *Explorer) account(c echo.Context) error {
@@ -53,16 +56,15 @@ func (e *Explorer) account(c echo.Context) error {
 		return err
 	}
 
-	body.Unit, err = assets.NewCatalog(ch).Unit(ctx, f.Asset)
-	if err != nil {
-		return explainNoAsset(err, f.Asset)
+	judge := newAssetJudge(ch, e.names(), f.account)
+	if err := body.addHoldings(ctx, judge, c.QueryParam("holdings")); err != nil {
+		return err
 	}
-	body.Holdings, err = readHoldings(ctx, ch, f.account, c.QueryParam("holdings"))
-	if err != nil {
+	if err := body.chooseAsset(ctx, judge); err != nil {
 		return err
 	}
 
-	err = e.addEntries(c, &body)
+	err = e.addEntries(c, judge, &body)
 	_, unknownPeriod := errors.AsType[*statement.UnknownPeriodError](err)
 	switch {
 	case unknownPeriod:
@@ -82,8 +84,42 @@ func (e *Explorer) account(c echo.Context) error {
 	})
 }
 
+// addHoldings adds the page of holdings at a cursor. The main asset is the same on every page.
+func (p *accountPage) addHoldings(ctx context.Context, judge *assetJudge, cursor string) (err error) {
+	p.Holdings, err = readHoldings(ctx, judge, p.Filter, "")
+	if err != nil {
+		return err
+	}
+	p.Main = p.Holdings.main()
+
+	if cursor != "" {
+		p.Holdings, err = readHoldings(ctx, judge, p.Filter, cursor)
+	}
+	return err
+}
+
+// chooseAsset decides whose entries the page shows, unless the request has. An unfamiliar asset is never chosen alone.
+func (p *accountPage) chooseAsset(ctx context.Context, judge *assetJudge) error {
+	f := p.Filter
+	hasOnlyOtherAssets := p.Holdings != nil && p.Balance == 0 && p.Nonce == 0
+	switch {
+	case f.Chosen != "":
+	case f.Memo == "" && p.Main != nil:
+		f.Asset = p.Main.Unit().Asset
+	case f.Memo != "" || hasOnlyOtherAssets:
+		f.Asset = api.AllAssets
+		p.Unit = assets.POS()
+		return nil
+	}
+
+	unit, isFamiliar, err := judge.unit(ctx, f.Asset)
+	p.Unit = unit
+	p.Unfamiliar = !isFamiliar
+	return explainNoAsset(err, f.Asset)
+}
+
 // addEntries adds the statement or the list that the page's filter asks for.
-func (e *Explorer) addEntries(c echo.Context, body *accountPage) error {
+func (e *Explorer) addEntries(c echo.Context, judge *assetJudge, body *accountPage) error {
 	ctx, f := c.Request().Context(), body.Filter
 	limit := latestEntries
 	if !f.isLatest() {
@@ -108,16 +144,20 @@ func (e *Explorer) addEntries(c echo.Context, body *accountPage) error {
 		body.TooLong = true
 	}
 
-	list, err := listEntries(ctx, e.backend.Chain(), f, limit)
+	list, err := listEntries(ctx, judge, f, limit)
 	body.List = list
 	return err
 }
 
 // alignWith makes the headline agree with the closing balance, if a block became final between reading the two.
 func (p *accountPage) alignWith(s *statement.Statement) {
-	if s.Provisional && s.Asset == api.AssetPOS {
+	switch {
+	case !s.Provisional:
+	case s.Asset == api.AssetPOS:
 		p.Balance = api.Units(s.Closing)
 		p.Height = s.Height
+	case p.Main != nil && s.Asset == p.Main.Unit().Asset:
+		p.Main.Amount = s.Closing
 	}
 }
 

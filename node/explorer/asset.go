@@ -50,6 +50,12 @@ func (t *terms) HasLimit() bool { return t.Limit < chain.MaxSupply }
 // Powers says what the issuer can do to holdings.
 func (t *terms) Powers() string { return assets.Powers(t.Control) }
 
+// assetPage is an asset and a page of its holders.
+type assetPage struct {
+	shownAsset
+	Holders *holders
+}
+
 func (e *Explorer) showAsset(c echo.Context) error {
 	name, err := chain.ParseAssetName(c.Param("name"))
 	if err != nil {
@@ -59,12 +65,19 @@ func (e *Explorer) showAsset(c echo.Context) error {
 		return redirect(c, "/rules")
 	}
 
-	asset, err := e.backend.Chain().Asset(c.Request().Context(), name.String(), false)
+	ctx, ch := c.Request().Context(), e.backend.Chain()
+	asset, err := ch.Asset(ctx, name.String(), false)
 	if err != nil {
 		return explainNoAsset(err, name.String())
 	}
+	body := assetPage{shownAsset: shownAsset{asset}}
+	body.Holders, err = readHolders(ctx, ch, asset.Asset, c.QueryParam("holders"))
+	if err != nil {
+		return err
+	}
+
 	return e.show(c, http.StatusOK, "asset.html", page{
-		Title: asset.Asset, Live: true, Height: asset.Height, JSON: "/assets/" + asset.Asset, Body: shownAsset{asset},
+		Title: asset.Asset, Live: true, Height: asset.Height, JSON: "/assets/" + asset.Asset, Body: &body,
 	})
 }
 
@@ -79,7 +92,7 @@ func explainNoAsset(err error, name string) error {
 // namesakesPage lists the assets with a short name.
 type namesakesPage struct {
 	Name   string
-	Assets []shownAsset // oldest first
+	Assets []shownAsset // those of named issuers first, and otherwise oldest first
 	More   bool
 }
 
@@ -87,8 +100,15 @@ type namesakesPage struct {
 func (e *Explorer) showNamesakes(c echo.Context, name string, found []api.Asset) error {
 	listed, more := upTo(pageAssets, found)
 	body := namesakesPage{Name: name, More: more > 0}
+	var unnamed []shownAsset
 	for i := range listed {
-		body.Assets = append(body.Assets, shownAsset{&listed[i]})
+		if e.names().Of(listed[i].Issuer) == "" {
+			unnamed = append(unnamed, shownAsset{&listed[i]})
+		} else {
+			body.Assets = append(body.Assets, shownAsset{&listed[i]})
+		}
 	}
+	body.Assets = append(body.Assets, unnamed...)
+
 	return e.show(c, http.StatusOK, "namesakes.html", page{Title: "Assets named " + name, Query: name, Body: &body})
 }

@@ -118,6 +118,7 @@ func TestAssetsThatAnAccountHasOnlyReceivedAreFoldedAway(t *testing.T) {
 	m.reads(t, accountPath(m.Mill.Address), "EURB.3.0 frozen Bank 80.50", "BOLT.4.0 this account −5")
 
 	_, folded, _ := strings.Cut(view(m, path).Body.String(), `<details id="received">`)
+	folded, _, _ = strings.Cut(folded, "</details>")
 	for asset, want := range map[string]bool{httpapitest.Euro: false, httpapitest.Bolt: false, httpapitest.Lookalike: true} {
 		if strings.Contains(folded, asset) != want {
 			t.Errorf("%s is folded away: %t, want %t", asset, !want, want)

@@ -17,8 +17,10 @@ func (m *market) views() map[string]string {
 	return map[string]string{
 		"home": "/", "block": "/blocks/9", "deal": m.txPath(6, 0), "keys": m.txPath(7, 0),
 		"asset": "/assets/" + httpapitest.Euro, "namesakes": "/search?q=EURB",
-		"account":   accountPath(m.Acme.Address) + "?asset=" + httpapitest.Euro,
-		"wide-deal": m.txPath(height, 0), "wide-asset": "/assets/" + widest,
+		"account": accountPath(m.Acme.Address) + "?asset=" + httpapitest.Euro,
+		"search":  accountPath(m.Worker.Address) + "?memo=wage", "wide-search": accountPath(m.Mill.Address) + "?memo=a",
+		"wide-holder": accountPath(m.Mill.Address) + "?time-zone=America/Argentina/Buenos_Aires",
+		"wide-deal":   m.txPath(height, 0), "wide-asset": "/assets/" + widest,
 		"wide-account": accountPath(m.Bank.Address) + "?asset=" + widest,
 	}
 }
@@ -26,7 +28,7 @@ func (m *market) views() map[string]string {
 func TestEveryPageWithAssetsIsAccessible(t *testing.T) {
 	t.Parallel()
 	if testing.Short() {
-		t.Skip("loads ten pages in a browser")
+		t.Skip("loads many pages in a browser")
 	}
 	m := newMarket(t)
 
@@ -65,8 +67,8 @@ func TestReceivedAssetsStayUnfoldedWhenABlockComes(t *testing.T) {
 	s.visit(accountPath(m.Worker.Address))
 	eval[bool](s, `document.getElementById("received").open = true`)
 
-	m.Commit(m.Approve(httpapitest.Deal(m.Bank.Gives(m.Worker, 1, m.EuroID, "")), m.Bank.Own()))
-	s.until(`document.querySelector("#received[open]")?.textContent.includes("70.01")`)
+	m.Commit(m.Approve(httpapitest.Deal(m.Stranger.Gives(m.Worker, 1, m.LookalikeID, "")), m.Stranger.Own()))
+	s.until(`document.querySelector("#received[open]")?.textContent.includes("0.000000007001")`)
 }
 
 func TestScreenshotsOfAssets(t *testing.T) {

@@ -33,8 +33,8 @@ func (p *accountPage) Decimals() decimals {
 	fit := func(units api.SignedUnits) { widest = max(widest, decimalsOf(p.Unit, units)) }
 
 	if p.List != nil {
-		for _, row := range p.List.Rows {
-			fit(row.Amount)
+		for _, row := range p.List.Familiar.Rows {
+			widest = max(widest, decimalsOf(row.Unit, row.Amount))
 		}
 	}
 	if p.Statement != nil {

@@ -2,10 +2,12 @@ package explorer
 
 import (
 	"context"
+	"slices"
 	"strings"
+	"time"
 
+	"github.com/posnet/posnet/node/assets"
 	"github.com/posnet/posnet/node/chain"
-	"github.com/posnet/posnet/node/httpapi"
 	"github.com/posnet/posnet/node/httpapi/api"
 	"github.com/posnet/posnet/node/statement"
 )
@@ -20,6 +22,8 @@ const (
 // shownEntry is a row of a statement, or of a list without balances.
 type shownEntry struct {
 	*statement.Row
+	At        time.Time // in the zone of the page
+	Unit      assets.Unit
 	HidesMemo bool // the row next to it shows the same memo
 }
 
@@ -55,14 +59,28 @@ func (e shownEntry) Words() string {
 }
 
 // entryList is a page of an account's entries without balances. Unlike a statement, it costs the same at any age.
+//
+// A list of all assets has the unfamiliar ones in a part of their own, so that they cannot displace the others.
 type entryList struct {
+	Familiar, Received listPart
+	First              uint64 // the node's first block with entries
+}
+
+// listPart is a table of a list.
+type listPart struct {
 	Rows  []shownEntry // newest first
 	Older string       // the link to the next page; "": there is none
-	First uint64       // the node's first block with entries
+
+	closed bool // it takes no more rows
+}
+
+// IsPOS reports whether all rows are of POS.
+func (p *listPart) IsPOS() bool {
+	return !slices.ContainsFunc(p.Rows, func(e shownEntry) bool { return !e.Unit.IsPOS() })
 }
 
 // listEntries returns the entries of a filter. It stops after about limit entries, whether or not they match.
-func listEntries(ctx context.Context, ch httpapi.Chain, f *filter, limit int) (*entryList, error) {
+func listEntries(ctx context.Context, j *assetJudge, f *filter, limit int) (*entryList, error) {
 	q := api.EntryQuery{
 		Accounts:   []chain.Address{f.account},
 		Assets:     []string{f.Asset},
@@ -72,27 +90,65 @@ func listEntries(ctx context.Context, ch httpapi.Chain, f *filter, limit int) (*
 		Cursor:     f.cursor,
 		Limit:      min(listStep, limit),
 	}
-	wanted := strings.ToLower(memo([]byte(f.Memo))) // as it is shown, so that a no-break space matches too
-
 	list := &entryList{}
-	for asked := 0; asked < limit && len(list.Rows) < listRows; asked += q.Limit {
-		page, err := ch.Entries(ctx, q)
+	list.Familiar.closed = f.only == onlyReceived
+	list.Received.closed = f.only == onlyFamiliar
+	only := f.only // of the next page
+
+	for asked := 0; asked < limit && !list.isFull(); asked += q.Limit {
+		if !list.Received.closed && len(list.Received.Rows) >= listRows {
+			list.Received.closed = true
+			list.Received.Older = f.listLink(q.Cursor, onlyReceived)
+			only = onlyFamiliar
+		}
+
+		page, err := j.chain.Entries(ctx, q)
 		if err != nil {
 			return nil, err
 		}
 		list.First = page.FirstHeight
-
-		for _, entry := range page.Entries {
-			if strings.Contains(strings.ToLower(memo(entry.MemoBytes())), wanted) {
-				list.Rows = append(list.Rows, shownEntry{Row: &statement.Row{Entry: entry}})
-			}
+		if err := list.add(ctx, j, f, page.Entries); err != nil {
+			return nil, err
 		}
+
 		if !page.More {
 			return list, nil
 		}
 		q = q.After(page)
 	}
 
-	list.Older = f.listLink(q.Cursor)
+	list.Familiar.Older = f.listLink(q.Cursor, only)
 	return list, nil
+}
+
+// isFull reports whether the first part that the page shows has enough rows.
+func (l *entryList) isFull() bool {
+	if l.Familiar.closed {
+		return len(l.Received.Rows) >= listRows
+	}
+	return len(l.Familiar.Rows) >= listRows
+}
+
+// add adds the entries whose memos match.
+func (l *entryList) add(ctx context.Context, j *assetJudge, f *filter, entries []api.Entry) error {
+	wanted := strings.ToLower(memo([]byte(f.Memo))) // as it is shown, so that a no-break space matches too
+	for _, entry := range entries {
+		if !strings.Contains(strings.ToLower(memo(entry.MemoBytes())), wanted) {
+			continue
+		}
+		unit, isFamiliar, err := j.unit(ctx, entry.Asset)
+		if err != nil {
+			return err
+		}
+
+		part := &l.Familiar
+		if f.HasAllAssets() && !isFamiliar {
+			part = &l.Received
+		}
+		if !part.closed {
+			row := &statement.Row{Entry: entry}
+			part.Rows = append(part.Rows, shownEntry{Row: row, At: f.period.Local(entry.Time.Time), Unit: unit})
+		}
+	}
+	return nil
 }

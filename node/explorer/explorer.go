@@ -128,7 +128,7 @@ func (e *Explorer) Pages() []httpapi.Page {
 		{Method: http.MethodGet, Path: "/transactions/:id", Costs: 1, Serve: e.transaction},
 		{Method: http.MethodGet, Path: "/accounts/:address", Costs: 16, Serve: e.account},
 		{Method: http.MethodGet, Path: "/accounts/:address" + csvPath, Costs: 64, Serve: e.statementCSV},
-		{Method: http.MethodGet, Path: "/assets/:name", Costs: 1, Serve: e.showAsset},
+		{Method: http.MethodGet, Path: "/assets/:name", Costs: 16, Serve: e.showAsset},
 		{Method: http.MethodGet, Path: "/validators", Costs: 4, Serve: e.validators},
 		{Method: http.MethodGet, Path: "/peers", Costs: 4, Serve: e.peers},
 		{Method: http.MethodGet, Path: "/rules", Costs: 4, Serve: e.rules},

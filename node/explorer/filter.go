@@ -2,6 +2,7 @@ package explorer
 
 import (
 	"cmp"
+	"maps"
 	"net/url"
 	"slices"
 	"strings"
@@ -20,20 +21,35 @@ const maxMonths = 120
 
 // filter is the part of an account's entries that a request asks for.
 type filter struct {
-	Asset string // a full name, which is safe in a file name and in a command
-	Month month  // "": all months
-	Memo  string // a part of the memos to search for; "": no search
+	// Asset is a full name, which is safe in a file name and in a command, or [api.AllAssets].
+	Asset string
+	// Chosen is the asset that the request names. If it is "", the account's page chooses Asset, and a CSV is of POS.
+	Chosen string
+	Month  month  // "": all months
+	Memo   string // a part of the memos to search for; "": no search
+	Zone   string // the name of the time zone; "": UTC
 
 	account chain.Address
-	period  statement.Period // of Month
+	period  statement.Period // of Month, in Zone
 	from    string           // the id of the statement's row with which the page begins; "": the newest
 	cursor  string           // the position before which a list of entries continues; "": none
+	only    string           // onlyFamiliar or onlyReceived, if only that part of a list continues
 }
+
+// The values of the parameter "only".
+const (
+	onlyFamiliar = "familiar"
+	onlyReceived = "received"
+)
 
 func filterOf(c echo.Context) (*filter, error) {
 	asset, err := chain.ParseAssetName(cmp.Or(c.QueryParam("asset"), api.AssetPOS))
 	if err != nil {
 		return nil, httpapi.Fail(api.CodeBadParameter, "asset must be the full name of one asset, such as POS or EURB.812.3")
+	}
+	zone, err := statement.ParseZone(strings.TrimSpace(c.QueryParam("time-zone")))
+	if err != nil {
+		return nil, httpapi.Fail(api.CodeBadParameter, err.Error())
 	}
 
 	f := &filter{
@@ -42,6 +58,10 @@ func filterOf(c echo.Context) (*filter, error) {
 		Memo:   strings.TrimSpace(c.QueryParam("memo")),
 		from:   c.QueryParam("from"),
 		cursor: c.QueryParam("cursor"),
+		only:   c.QueryParam("only"),
+	}
+	if c.QueryParam("asset") != "" {
+		f.Chosen = f.Asset
 	}
 	f.account, err = chain.ParseAddress(c.Param("address"))
 	if err == nil && f.Month != "" {
@@ -50,28 +70,40 @@ func filterOf(c echo.Context) (*filter, error) {
 	if err != nil {
 		return nil, httpapi.Fail(api.CodeBadParameter, err.Error())
 	}
+
+	f.period = f.period.In(zone)
+	f.Zone = f.period.ZoneName()
 	return f, nil
 }
 
-// wantsStatement reports whether the page has balances, which a search and a list from a cursor lack.
-func (f *filter) wantsStatement() bool { return f.Memo == "" && f.cursor == "" }
+// HasAllAssets reports whether the page lists the entries of every asset.
+func (f *filter) HasAllAssets() bool { return f.Asset == api.AllAssets }
+
+// wantsStatement reports whether the page has balances, which a search, a list from a cursor and one of all assets lack.
+func (f *filter) wantsStatement() bool { return f.Memo == "" && f.cursor == "" && !f.HasAllAssets() }
 
 // isLatest reports whether the page is the first that a visitor sees, with the latest entries.
-func (f *filter) isLatest() bool { return f.wantsStatement() && f.Month == "" && f.from == "" }
+func (f *filter) isLatest() bool {
+	return f.Memo == "" && f.cursor == "" && f.Month == "" && f.from == ""
+}
 
-// link returns the path of a page of this account and asset. Empty parameters are omitted.
+// link returns the path of a page of this account. It keeps the chosen asset and the zone, unless parameters replace
+// them. Empty parameters are omitted.
 func (f *filter) link(below string, parameters map[string]string) string {
+	all := map[string]string{"asset": f.Chosen, "time-zone": f.Zone}
+	maps.Copy(all, parameters)
 	query := url.Values{}
-	if f.Asset != api.AssetPOS {
-		query.Set("asset", f.Asset)
-	}
-	for name, value := range parameters {
+	for name, value := range all {
 		if value != "" {
 			query.Set(name, value)
 		}
 	}
+
 	link := url.URL{Path: "/accounts/" + f.account.String() + below, RawQuery: query.Encode()}
-	if below == "" {
+	switch {
+	case query.Has("holdings"):
+		link.Fragment = "holdings"
+	case below == "":
 		link.Fragment = "statement" // on a phone, it begins below the first screen
 	}
 	return link.String()
@@ -80,14 +112,29 @@ func (f *filter) link(below string, parameters map[string]string) string {
 // MonthLink leads to the statement of a month, or to the latest entries if m is empty.
 func (f *filter) MonthLink(m month) string { return f.link("", map[string]string{"month": string(m)}) }
 
-// CSVLink leads to the CSV of a month, or of all months if m is empty.
-func (f *filter) CSVLink(m month) string {
-	return f.link(csvPath, map[string]string{"month": string(m)})
+// AssetLink leads to the statement of an asset for the same period.
+func (f *filter) AssetLink(asset string) string {
+	return f.link("", map[string]string{"asset": asset, "month": string(f.Month)})
 }
 
-// listLink leads to the entries before a position.
-func (f *filter) listLink(cursor string) string {
-	return f.link("", map[string]string{"month": string(f.Month), "memo": f.Memo, "cursor": cursor})
+// WiderSearchLink leads to the same search in all assets.
+func (f *filter) WiderSearchLink() string {
+	return f.link("", map[string]string{"asset": "", "month": string(f.Month), "memo": f.Memo})
+}
+
+// CSVLink leads to the CSV of a month, or of all months if m is empty.
+func (f *filter) CSVLink(m month) string {
+	return f.link(csvPath, map[string]string{"asset": f.Asset, "month": string(m)})
+}
+
+// listLink leads to the entries before a position. only may be "".
+func (f *filter) listLink(cursor, only string) string {
+	return f.link("", map[string]string{"month": string(f.Month), "memo": f.Memo, "cursor": cursor, "only": only})
+}
+
+// holdingsLink leads to the holdings after a cursor.
+func (f *filter) holdingsLink(cursor string) string {
+	return f.link("", map[string]string{"holdings": cursor})
 }
 
 // Command makes the same statement without a limit.
@@ -99,15 +146,18 @@ func (f *filter) Command() string {
 	if f.Month != "" {
 		command += " --month " + string(f.Month)
 	}
+	if f.Zone != "" {
+		command += " --time-zone " + f.Zone
+	}
 	return command
 }
 
 // choices returns the months between two times and the chosen one, newest first.
 func (f *filter) choices(first, last time.Time) []month {
 	var months []month
-	for p := statement.MonthOf(last); !p.EndsBy(first) && len(months) < maxMonths; {
-		months = append(months, monthOf(p.Since))
-		p = statement.MonthOf(p.Since.AddDate(0, -1, 0))
+	for p := statement.MonthOf(f.period.Local(last)); !p.EndsBy(first) && len(months) < maxMonths; {
+		months = append(months, f.monthOf(p.Since))
+		p = statement.MonthOf(p.Since.Add(-time.Second))
 	}
 	if f.Month != "" && !slices.Contains(months, f.Month) {
 		months = append(months, f.Month)
@@ -118,15 +168,16 @@ func (f *filter) choices(first, last time.Time) []month {
 	return months
 }
 
+// monthOf returns the month of a time in the filter's zone.
+func (f *filter) monthOf(t time.Time) month {
+	return month(f.period.Local(t).Format(statement.MonthLayout))
+}
+
 // month is a valid month in [statement.MonthLayout].
 type month string
 
-func monthOf(t time.Time) month { return month(t.UTC().Format(statement.MonthLayout)) }
-
-func (m month) period() statement.Period {
-	p, _ := statement.ParseMonth(string(m)) // it is valid
-	return p
-}
-
 // Title writes the month in words: March 2026.
-func (m month) Title() string { return m.period().Since.Format("January 2006") }
+func (m month) Title() string {
+	p, _ := statement.ParseMonth(string(m)) // it is valid
+	return p.Since.Format("January 2006")
+}

@@ -28,6 +28,8 @@ func FuzzViews(f *testing.F) {
 	f.Add("/accounts/"+w.Spare.String(), "cursor=<fuzz>")
 	f.Add("/accounts/"+w.Spare.String(), "memo=<fuzz>&month=2026-01&asset=POS")
 	f.Add("/accounts/"+w.Spare.String()+"/statement.csv", "month=2026-01&asset=A.1.0")
+	f.Add("/accounts/"+w.Spare.String(), "time-zone=<fuzz>")
+	f.Add("/accounts/"+w.Spare.String(), "time-zone=Asia/Tokyo&month=0000-01&only=received")
 	f.Add("/blocks", "before=2")
 	f.Add("/assets/A.1.0", "")
 	f.Add("/accounts/"+w.Spare.String(), "holdings="+w.Spare.String()+"~65536")

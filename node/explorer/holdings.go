@@ -1,22 +1,21 @@
 package explorer
 
 import (
+	"cmp"
 	"context"
-	"errors"
-	"net/url"
+	"slices"
 
 	"github.com/posnet/posnet/node/chain"
-	"github.com/posnet/posnet/node/httpapi"
 	"github.com/posnet/posnet/node/httpapi/api"
 )
 
-// ownTransactions is how many of an account's latest own transactions show which assets it uses.
-const ownTransactions = 100
+// searchedHoldings is how many balances beyond the first page are searched for familiar assets.
+const searchedHoldings = 1000
 
 // holdings is a page of an account's balances other than POS.
 type holdings struct {
-	Used []holding
-	// Received are those that the account has not used. Anyone can send an asset that looks like another.
+	Familiar []holding // the most familiar first
+	// Received are the unfamiliar ones. Anyone can send an asset that looks like another.
 	Received []holding
 	More     string // the link to the next page; "": there is none
 }
@@ -24,85 +23,74 @@ type holdings struct {
 // holding is a balance of an asset.
 type holding struct {
 	shownAsset
-	Account chain.Address
-	Amount  api.SignedUnits
-	Frozen  bool
+	Account   chain.Address
+	Amount    api.SignedUnits
+	Frozen    bool
+	Statement string // the link to it
+
+	familiarity familiarity
 }
 
-// readHoldings returns the page of holdings at a cursor, or nil if there are none.
-func readHoldings(ctx context.Context, ch httpapi.Chain, account chain.Address, cursor string) (*holdings, error) {
-	page, err := ch.Balances(ctx, api.BalanceQuery{
-		Accounts: []chain.Address{account}, Assets: []string{api.AllAssets}, Cursor: cursor, Limit: pageAssets,
-	})
-	if err != nil {
-		return nil, err
-	}
-	all, err := describeBalances(ctx, ch, page.Balances)
-	if err != nil || len(all) == 0 {
-		return nil, err
-	}
-	used, err := usedAssets(ctx, ch, account)
-	if err != nil {
+// readHoldings returns the page of holdings at a cursor, or nil if there are none. The first page also has the familiar
+// assets of the next ones, so that a flood of others does not displace them.
+func readHoldings(ctx context.Context, j *assetJudge, f *filter, cursor string) (*holdings, error) {
+	shown, next, err := readBalances(ctx, j, f, cursor, pageAssets)
+	if err != nil || len(shown.Familiar)+len(shown.Received) == 0 {
 		return nil, err
 	}
 
-	shown := &holdings{}
-	for _, h := range all {
-		if h.Issuer == account || used[chain.AssetID(h.Number)] {
-			shown.Used = append(shown.Used, h)
-		} else {
-			shown.Received = append(shown.Received, h)
+	if next != "" {
+		shown.More = f.holdingsLink(next)
+	}
+	if next != "" && cursor == "" {
+		later, _, err := readBalances(ctx, j, f, next, searchedHoldings)
+		if err != nil {
+			return nil, err
 		}
+		shown.Familiar = append(shown.Familiar, later.Familiar...)
 	}
-	if page.Next != "" {
-		shown.More = "/accounts/" + account.String() + "?holdings=" + url.QueryEscape(page.Next) + "#holdings"
-	}
+
+	slices.SortStableFunc(shown.Familiar, func(a, b holding) int { return cmp.Compare(b.familiarity, a.familiarity) })
 	return shown, nil
 }
 
-// describeBalances adds its asset to each balance, and leaves out POS.
-func describeBalances(ctx context.Context, ch httpapi.Chain, balances []api.Balance) ([]holding, error) {
-	var all []holding
-	for _, balance := range balances {
+// readBalances returns some holdings in the order of their issue, and the cursor of the next ones.
+func readBalances(ctx context.Context, j *assetJudge, f *filter, cursor string, limit int) (*holdings, string, error) {
+	page, err := j.chain.Balances(ctx, api.BalanceQuery{
+		Accounts: []chain.Address{f.account}, Assets: []string{api.AllAssets}, Cursor: cursor, Limit: limit,
+	})
+	if err != nil {
+		return nil, "", err
+	}
+
+	found := &holdings{}
+	for _, balance := range page.Balances {
 		if balance.Asset == api.AssetPOS {
 			continue
 		}
-		asset, err := ch.Asset(ctx, balance.Asset, false)
+		h := holding{Account: f.account, Amount: balance.Amount, Frozen: balance.Frozen, Statement: f.AssetLink(balance.Asset)}
+		h.shownAsset, h.familiarity, err = j.judge(ctx, balance.Asset)
 		if err != nil {
-			return nil, err
+			return nil, "", err
 		}
-		all = append(all, holding{shownAsset{asset}, balance.Account, balance.Amount, balance.Frozen})
+
+		if h.familiarity == unfamiliar {
+			found.Received = append(found.Received, h)
+		} else {
+			found.Familiar = append(found.Familiar, h)
+		}
 	}
-	return all, nil
+	return found, page.Next, nil
 }
 
-// usedAssets returns the assets that an account gave or received in the latest transactions that it has agreed to.
-// Strangers can neither add to these nor push them out.
-func usedAssets(ctx context.Context, ch httpapi.Chain, account chain.Address) (map[chain.AssetID]bool, error) {
-	used := map[chain.AssetID]bool{}
-	page, err := ch.History(ctx, httpapi.HistoryQuery{
-		Account: account, Sent: true, AllKinds: true, Descending: true, Limit: ownTransactions,
-	})
-	if errors.Is(err, httpapi.ErrNoHistory) {
-		return used, nil
+// main returns the most familiar asset of which the account has a positive balance, or nil.
+func (h *holdings) main() *holding {
+	if h == nil {
+		return nil
 	}
-	if err != nil {
-		return nil, err
+	i := slices.IndexFunc(h.Familiar, func(held holding) bool { return held.Amount > 0 })
+	if i < 0 {
+		return nil
 	}
-
-	for _, entry := range page.Entries {
-		if entry.Tx == nil {
-			continue
-		}
-		signed, err := chain.DecodeTx(entry.Tx.Raw)
-		if err != nil {
-			return nil, err
-		}
-		for _, part := range signed.Tx.Payments() {
-			if part.From == account || part.To == account {
-				used[part.Asset] = true
-			}
-		}
-	}
-	return used, nil
+	return &h.Familiar[i]
 }

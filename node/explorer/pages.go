@@ -23,6 +23,7 @@ const (
 	pageLots     = 200
 	pageTxs      = 50
 	pageFairness = 200
+	rowTotals    = 3 // of a deal in the table of a block
 )
 
 // blockPage has a block, its lottery and its transactions.
@@ -61,7 +62,8 @@ func (e *Explorer) block(c echo.Context) error {
 	to := min(body.From+pageTxs, count)
 	catalog := assets.NewCatalog(ch)
 	for i, raw := range b.Block.Txs[body.From:to] {
-		t, err := shownTxOf(ctx, catalog, &httpapi.Tx{Raw: raw, Final: true, Height: h.Height, Index: body.From + i}, 1)
+		final := &httpapi.Tx{Raw: raw, Final: true, Height: h.Height, Index: body.From + i}
+		t, err := shownTxOf(ctx, catalog, final, rowTotals)
 		if err != nil {
 			return fmt.Errorf("block %d: %w", h.Height, err)
 		}

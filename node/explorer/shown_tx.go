@@ -8,6 +8,7 @@ import (
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/httpapi"
 	"github.com/posnet/posnet/node/httpapi/api"
+	"github.com/posnet/posnet/node/settlement"
 )
 
 // shownTx is a transaction and where it is.
@@ -23,8 +24,9 @@ type shownTx struct {
 
 	// What the kinds of version 3 have in their payloads.
 	PartCount int
-	Deal      []shownPart // nil if there are more parts than were asked for
-	Terms     *terms      // of an issue; its asset has only a short name until it is final
+	Deal      []shownPart   // nil if there are more assets than were asked for
+	Totals    assets.Totals // of Deal
+	Terms     *terms        // of an issue; its asset has only a short name until it is final
 	NewKeys   *api.Keys
 	Unit      assets.Unit // of a freeze or a take
 	Freezes   bool
@@ -38,8 +40,8 @@ type shownPart struct {
 	Unit   assets.Unit
 }
 
-// shownTxOf reads a transaction. It looks up the assets of a deal only if that has at most mostParts.
-func shownTxOf(ctx context.Context, catalog *assets.Catalog, tx *httpapi.Tx, mostParts int) (*shownTx, error) {
+// shownTxOf reads a transaction. It looks up the assets of a deal only if that has at most mostAssets.
+func shownTxOf(ctx context.Context, catalog *assets.Catalog, tx *httpapi.Tx, mostAssets int) (*shownTx, error) {
 	signed, err := chain.DecodeTx(tx.Raw)
 	if err != nil {
 		return nil, err
@@ -51,7 +53,7 @@ func shownTxOf(ctx context.Context, catalog *assets.Catalog, tx *httpapi.Tx, mos
 
 	switch t.Kind {
 	case chain.TxDeal:
-		err = t.readDeal(ctx, catalog, mostParts)
+		err = t.readDeal(ctx, catalog, mostAssets)
 	case chain.TxIssue:
 		err = t.readIssue()
 	case chain.TxKeys:
@@ -65,10 +67,14 @@ func shownTxOf(ctx context.Context, catalog *assets.Catalog, tx *httpapi.Tx, mos
 	return t, err
 }
 
-func (t *shownTx) readDeal(ctx context.Context, catalog *assets.Catalog, mostParts int) error {
+func (t *shownTx) readDeal(ctx context.Context, catalog *assets.Catalog, mostAssets int) error {
 	parts := t.Payments()
 	t.PartCount = len(parts)
-	if len(parts) > mostParts {
+	moved := map[chain.AssetID]bool{}
+	for _, part := range parts {
+		moved[part.Asset] = true
+	}
+	if len(moved) > mostAssets {
 		return nil
 	}
 
@@ -78,6 +84,7 @@ func (t *shownTx) readDeal(ctx context.Context, catalog *assets.Catalog, mostPar
 			return err
 		}
 		t.Deal = append(t.Deal, shownPart{Part: part, Number: i + 1, Unit: unit})
+		t.Totals.Add(unit, part.Amount)
 	}
 	return nil
 }
@@ -139,6 +146,9 @@ func (t shownTx) OwnPayment() *shownPart {
 	}
 	return &t.Deal[0]
 }
+
+// IsCancellation reports whether the transaction only uses up its nonce or ticket.
+func (t shownTx) IsCancellation() bool { return settlement.CountsAsCancellation(&t.Tx) }
 
 // HasTicket reports whether the nonce is a ticket.
 func (t shownTx) HasTicket() bool { return chain.IsTicket(t.Nonce) }

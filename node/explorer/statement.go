@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"net/http"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/labstack/echo/v4"
@@ -52,7 +53,7 @@ type shownMonth struct {
 // balanceRow is the row above or below the entries of a month.
 type balanceRow struct {
 	Label   string
-	Time    time.Time // zero in the middle of a month
+	Time    time.Time // in the statement's zone; zero in the middle of a month
 	Balance api.SignedUnits
 }
 
@@ -96,11 +97,11 @@ func statementPage(s *statement.Statement, f *filter, genesis chain.Hash) (*show
 	switch {
 	case begin > 0:
 		next := &s.Rows[begin-1]
-		shown.Older = f.link("", map[string]string{"month": string(monthOf(next.Time.Time)), "from": next.ID})
+		shown.Older = f.link("", map[string]string{"month": string(f.monthOf(next.Time.Time)), "from": next.ID})
 	case s.Shortened && f.isLatest():
-		shown.OlderMonth = monthOf(s.Start.Time)
+		shown.OlderMonth = f.monthOf(s.Start.Time)
 	case s.Shortened:
-		shown.OlderListed = f.listLink(api.CursorAt(genesis, s.StartHeight))
+		shown.OlderListed = f.listLink(api.CursorAt(genesis, s.StartHeight), "")
 	}
 	return shown, nil
 }
@@ -109,8 +110,8 @@ func statementPage(s *statement.Statement, f *filter, genesis chain.Hash) (*show
 func partsOf(s *statement.Statement, begin, end int) []shownMonth {
 	if len(s.Rows) == 0 {
 		return []shownMonth{{
-			Opening: balanceRow{"Opening balance", s.Start.Time, s.Opening},
-			Closing: balanceRow{"Closing balance", s.End.Time, s.Closing},
+			Opening: balanceRow{"Opening balance", s.Period.Local(s.Start.Time), s.Opening},
+			Closing: balanceRow{"Closing balance", s.Period.Local(s.End.Time), s.Closing},
 		}}
 	}
 
@@ -137,21 +138,24 @@ func partOf(s *statement.Statement, m *statement.Month, begin, end int) shownMon
 		Closing: balanceRow{Label: "Carried forward", Balance: rows[len(rows)-1].Balance},
 	}
 
-	period := part.Month.period()
+	period := statement.MonthOf(s.Period.Local(rows[0].Time.Time))
+	start, last := s.Period.Local(s.Start.Time), s.Period.Local(s.End.Time)
 	hasUnreadEntries := s.Shortened && s.Start.After(period.Since)
 	if begin == 0 && !hasUnreadEntries {
 		part.Opening.Label = "Opening balance"
-		part.Opening.Time = slices.MaxFunc([]time.Time{period.Since, s.Start.Time}, time.Time.Compare)
+		part.Opening.Time = slices.MaxFunc([]time.Time{period.Since, start}, time.Time.Compare)
 	}
 	if end == len(m.Rows) {
 		part.Closing.Label = "Closing balance"
-		part.Closing.Time = slices.MinFunc([]time.Time{period.Until.Add(-time.Millisecond), s.End.Time}, time.Time.Compare)
+		part.Closing.Time = slices.MinFunc([]time.Time{period.Until.Add(-time.Millisecond), last}, time.Time.Compare)
 	}
 
 	for i := range slices.Backward(rows) {
 		followsItsPayment := i > 0 && rows[i].Kind == api.EntryFee && rows[i-1].Position == rows[i].Position
 		repeatsMemo := followsItsPayment && bytes.Equal(rows[i-1].MemoBytes(), rows[i].MemoBytes())
-		part.Rows = append(part.Rows, shownEntry{Row: &rows[i], HidesMemo: repeatsMemo})
+		part.Rows = append(part.Rows, shownEntry{
+			Row: &rows[i], At: s.Period.Local(rows[i].Time.Time), Unit: s.Unit(), HidesMemo: repeatsMemo,
+		})
 	}
 	return part
 }
@@ -199,6 +203,9 @@ func csvName(s *statement.Statement, f *filter) string {
 	name := s.Account.String() + "-" + s.Asset
 	if f.Month != "" {
 		name += "-" + string(f.Month)
+	}
+	if s.TimeZone != "" {
+		name += "-" + strings.ReplaceAll(s.TimeZone, "/", "-")
 	}
 	if s.Gap != nil {
 		name += fmt.Sprintf("-from-block-%d", s.Gap.Height)

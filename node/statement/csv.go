@@ -1,6 +1,7 @@
 package statement
 
 import (
+	"cmp"
 	"encoding/csv"
 	"fmt"
 	"io"
@@ -24,8 +25,11 @@ const (
 // byteOrderMark makes spreadsheets read a file as UTF-8.
 const byteOrderMark = "\ufeff"
 
-var csvHeader = []string{
-	"time (UTC)", "kind", "amount", "balance", "asset", "counterparty", "memo", "account", "height", "transaction", "id",
+func (s *Statement) csvHeader() []string {
+	return []string{
+		"time (" + cmp.Or(s.TimeZone, "UTC") + ")",
+		"kind", "amount", "balance", "asset", "counterparty", "memo", "account", "height", "transaction", "id",
+	}
 }
 
 // WriteCSV writes the statement for a spreadsheet: a header, the opening balance, the rows, and the closing balance.
@@ -37,7 +41,7 @@ func (s *Statement) WriteCSV(to io.Writer) error {
 
 	w := csv.NewWriter(to) // it keeps its first error
 	w.UseCRLF = true
-	_ = w.Write(csvHeader)
+	_ = w.Write(s.csvHeader())
 	_ = w.Write(s.balanceCells(KindOpening, s.Start, s.Opening))
 	for i := range s.Rows {
 		_ = w.Write(s.rowCells(&s.Rows[i]))
@@ -52,7 +56,9 @@ func (s *Statement) WriteCSV(to io.Writer) error {
 }
 
 func (s *Statement) balanceCells(kind string, at api.Timestamp, balance api.SignedUnits) []string {
-	return []string{timeCell(at), kind, "", s.Format(balance), TextCell(s.Asset), "", "", s.Account.String(), "", "", ""}
+	return []string{
+		s.timeCell(at), kind, "", s.Format(balance), TextCell(s.Asset), "", "", s.Account.String(), "", "", "",
+	}
 }
 
 func (s *Statement) rowCells(r *Row) []string {
@@ -65,13 +71,15 @@ func (s *Statement) rowCells(r *Row) []string {
 	}
 
 	return []string{
-		timeCell(r.Time), TextCell(r.Kind), s.Format(r.Amount), s.Format(r.Balance), TextCell(s.Asset), counterparty,
+		s.timeCell(r.Time), TextCell(r.Kind), s.Format(r.Amount), s.Format(r.Balance), TextCell(s.Asset), counterparty,
 		TextCell(r.Text()), s.Account.String(), strconv.FormatUint(r.Height, 10), transaction, TextCell(r.ID),
 	}
 }
 
 // timeCell has no zone, because spreadsheets take a time with one for text.
-func timeCell(t api.Timestamp) string { return t.UTC().Format(time.DateTime) }
+func (s *Statement) timeCell(t api.Timestamp) string {
+	return s.Period.Local(t.Time).Format(time.DateTime)
+}
 
 // Spreadsheets run a cell that begins with one of these characters, also in its full-width form, as a formula.
 const formulaSigns = `=+\-@＝＋－＠`

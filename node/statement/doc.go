@@ -8,5 +8,5 @@
 // Kinds are only text here. An entry of an unknown kind counts like any other. Fees are in the statement of POS, whatever
 // their transaction moved. An issuer's balance of its own asset is minus the outstanding amount.
 //
-// All days and months are those of UTC.
+// Days and months are those of [Period.Zone].
 package statement

@@ -15,6 +15,11 @@ type Statement struct {
 	Asset    string        `json:"asset"`
 	Decimals int           `json:"decimals"` // of the asset; all amounts are in base units
 
+	// Period is what was asked for.
+	Period Period `json:"-"`
+	// TimeZone is the name of the zone of the days and months; "" is UTC. Timestamps are always in UTC.
+	TimeZone string `json:"timeZone,omitempty"`
+
 	// Start is the first millisecond that the statement covers. It is later than the start of the period if that is
 	// before the genesis, if there is a Gap, or if the statement is Shortened.
 	Start api.Timestamp `json:"start"`
@@ -48,6 +53,9 @@ type Row struct {
 	api.Entry
 	Balance api.SignedUnits `json:"balance"`
 	Blocks  int             `json:"blocks,omitempty"` // how many forged entries the row stands for; 0 for other kinds
+
+	// LocalTime is the entry's time in [OffsetLayout], if the statement has a TimeZone.
+	LocalTime string `json:"localTime,omitempty"`
 }
 
 // Text returns the memo as one line of visible characters, or the number of blocks of a forged row.
@@ -69,11 +77,11 @@ type Month struct {
 	Rows    []Row           `json:"entries"`
 }
 
-// byMonth divides rows, oldest first, into months.
-func byMonth(rows []Row) []Month {
+// byMonth divides rows, oldest first, into the months of a period's zone.
+func byMonth(rows []Row, p Period) []Month {
 	months := []Month{}
 	for len(rows) > 0 {
-		period := MonthOf(rows[0].Time.Time)
+		period := MonthOf(p.Local(rows[0].Time.Time))
 		n := 1
 		for n < len(rows) && rows[n].Time.Before(period.Until) {
 			n++

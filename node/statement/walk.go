@@ -43,7 +43,7 @@ func (w *walk) addRow(entry *api.Entry) {
 
 	if len(w.rows) > 0 {
 		later := &w.rows[len(w.rows)-1]
-		if later.Kind == api.EntryForged && SameDay(later.Time.Time, entry.Time.Time) {
+		if later.Kind == api.EntryForged && w.period.SameDay(later.Time.Time, entry.Time.Time) {
 			later.Amount += entry.Amount
 			later.Blocks++
 			return
@@ -57,6 +57,8 @@ func (w *walk) statement() *Statement {
 	s := &Statement{
 		Account:   w.account,
 		Asset:     w.asset,
+		Period:    w.period,
+		TimeZone:  w.period.ZoneName(),
 		Height:    w.height,
 		Opening:   w.balance,
 		Closing:   w.balance,
@@ -67,7 +69,13 @@ func (w *walk) statement() *Statement {
 		s.Closing = s.Rows[0].Balance
 	}
 
+	if s.TimeZone != "" {
+		for i := range s.Rows {
+			s.Rows[i].LocalTime = w.period.Local(s.Rows[i].Time.Time).Format(OffsetLayout)
+		}
+	}
+
 	slices.Reverse(s.Rows)
-	s.Months = byMonth(s.Rows)
+	s.Months = byMonth(s.Rows, w.period)
 	return s
 }

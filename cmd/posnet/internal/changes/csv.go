@@ -5,22 +5,22 @@ import (
 	"fmt"
 	"io"
 	"strconv"
+	"time"
 
 	"github.com/posnet/posnet/node/assets"
-	"github.com/posnet/posnet/node/httpapi/api"
 	"github.com/posnet/posnet/node/statement"
 )
 
-// WriteCSV writes the list as comma-separated values: times in UTC, amounts in POS.
+// WriteCSV writes the list as comma-separated values: times in the zone of its period, amounts in POS.
 func (l *List) WriteCSV(to io.Writer) error {
 	w := csv.NewWriter(to) // it keeps its first error
 	_ = w.Write([]string{"time", "height", "kind", "change", "fee", "balance", "with", "transaction", "memo"})
 	for i := range l.Incomplete {
-		_ = w.Write(l.Incomplete[i].fields(""))
+		_ = w.Write(l.fields(&l.Incomplete[i], ""))
 	}
 	_ = w.Write(l.openingFields())
 	for i := range l.Lines {
-		_ = w.Write(l.Lines[i].fields(assets.POS().Number(l.Lines[i].Balance)))
+		_ = w.Write(l.fields(&l.Lines[i], assets.POS().Number(l.Lines[i].Balance)))
 	}
 
 	w.Flush()
@@ -34,27 +34,29 @@ func (l *List) openingFields() []string {
 	since, height := "", strconv.FormatUint(l.From, 10)
 	switch {
 	case l.Gap != nil:
-		since = l.Gap.End.String()
-	case !l.Since.IsZero():
-		since, height = api.TimeOf(l.Since).String(), ""
+		since = l.timeField(l.Gap.End.Time)
+	case !l.Period.Since.IsZero():
+		since, height = l.timeField(l.Period.Since), ""
 	}
 	return []string{since, height, "balance brought forward", "", "", assets.POS().Number(l.Opening), "", "", ""}
 }
 
-func (l *Line) fields(balance string) []string {
-	id, fee, memo := "", "", l.Memo
-	if l.Tx != nil {
-		id = l.Tx.String()
+func (l *List) fields(line *Line, balance string) []string {
+	id, fee, memo := "", "", line.Memo
+	if line.Tx != nil {
+		id = line.Tx.String()
 	}
-	if l.Fee > 0 {
-		fee = assets.POS().Number(l.Fee)
+	if line.Fee > 0 {
+		fee = assets.POS().Number(line.Fee)
 	}
-	if l.Blocks > 0 {
-		memo = fmt.Sprintf("blocks: %d", l.Blocks)
+	if line.Blocks > 0 {
+		memo = fmt.Sprintf("blocks: %d", line.Blocks)
 	}
 
 	return []string{
-		api.TimeOf(l.Time).String(), strconv.FormatUint(l.Height, 10), statement.TextCell(l.Kind),
-		assets.POS().Number(l.Change), fee, balance, l.With.String(), id, statement.TextCell(memo),
+		l.timeField(line.Time), strconv.FormatUint(line.Height, 10), statement.TextCell(line.Kind),
+		assets.POS().Number(line.Change), fee, balance, line.With.String(), id, statement.TextCell(memo),
 	}
 }
+
+func (l *List) timeField(t time.Time) string { return l.Period.Local(t).Format(statement.OffsetLayout) }

@@ -19,9 +19,9 @@ import (
 type List struct {
 	// Incomplete are transactions from before the node recorded payouts. Their Balance is unknown.
 	Incomplete []Line
-	Since      time.Time       // as asked for
-	Opening    api.SignedUnits // the balance before the first of Lines
-	From       uint64          // the height from which on Lines are complete
+	Period     statement.Period // as asked for
+	Opening    api.SignedUnits  // the balance before the first of Lines
+	From       uint64           // the height from which on Lines are complete
 	Lines      []Line
 	Gap        *statement.Gap // nil if the node knows all changes of the period
 }
@@ -80,7 +80,7 @@ func read(ctx context.Context, c *client.Client, request Request, hasEntries boo
 		height:  account.Height,
 		balance: api.SignedUnits(account.Balance),
 		oldest:  math.MaxUint64,
-		list:    List{Since: request.Period.Since},
+		list:    List{Period: request.Period},
 	}
 
 	s := newSteps(c, request, account.Protocol, hasEntries)
@@ -106,7 +106,7 @@ func read(ctx context.Context, c *client.Client, request Request, hasEntries boo
 	list.Opening = w.balance
 	slices.Reverse(list.Lines)
 	slices.Reverse(list.Incomplete)
-	list.Gap, err = statement.FindGap(ctx, BlockTime(c), s.firstBlock, list.From, list.Since)
+	list.Gap, err = statement.FindGap(ctx, BlockTime(c), s.firstBlock, list.From, list.Period.Since)
 	return list, err
 }
 
@@ -153,7 +153,7 @@ func (w *walk) take(s *step) error {
 func (l *List) add(line Line) {
 	if len(l.Lines) > 0 && line.Kind == api.EntryForged {
 		later := &l.Lines[len(l.Lines)-1]
-		if later.Kind == api.EntryForged && statement.SameDay(later.Time, line.Time) {
+		if later.Kind == api.EntryForged && l.Period.SameDay(later.Time, line.Time) {
 			later.Blocks++
 			later.Change += line.Change
 			return

@@ -44,13 +44,25 @@ trust with --genesis; without it the node's own is taken, whose hash is shown fo
 			if err != nil {
 				return err
 			}
-			return cli.Ask(r, cmd, func(ctx context.Context, c *client.Client) (account, error) {
-				if !verify {
-					a, err := c.Account(ctx, addr, false)
-					return account{Account: a}, err
+
+			var hint assetHint
+			request := func(ctx context.Context, c *client.Client) (a account, err error) {
+				if verify {
+					a, err = verifiedAccount(ctx, cmd, c, addr, genesisFile)
+				} else {
+					a.Account, err = c.Account(ctx, addr, false)
 				}
-				return verifiedAccount(ctx, cmd, c, addr, genesisFile)
-			}, showAccount)
+				if err != nil {
+					return a, err
+				}
+				hint = readAssetHint(ctx, c, r.Output, addr)
+				return a, nil
+			}
+			if err := cli.Ask(r, cmd, request, showAccount); err != nil {
+				return err
+			}
+			hint.write(cmd.ErrOrStderr())
+			return nil
 		},
 	}
 	cmd.Flags().BoolVar(&verify, "verify", false, "prove balance and nonce against the validators' signatures")

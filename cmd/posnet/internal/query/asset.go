@@ -16,15 +16,24 @@ import (
 	"github.com/posnet/posnet/node/httpapi/client"
 )
 
+// assetAnswer is the output of the command.
+type assetAnswer struct {
+	*api.Asset
+	Holders []api.Balance `json:"holders,omitzero"` // nil without --holders
+}
+
 func queryAsset(r *cli.Remote) *cobra.Command {
-	return &cobra.Command{
+	var withHolders bool
+	cmd := &cobra.Command{
 		Use:   "asset NAME",
 		Short: "The issuer of an asset, what it can do, and the outstanding amount",
 		Long: `The issuer of an asset, what it can do to holdings, and the outstanding amount. Only that amount ever changes.
 
 NAME is the full name, as 'posnet tx issue' and 'posnet query balances' print it. Anyone can issue an asset with the
-same letters and description, so compare the issuer.`,
-		Example: "  posnet query asset EURB.812.3",
+same letters and description, so compare the issuer.
+
+--holders reads all holdings of the chain, in pages. Payments that happen meanwhile may be counted twice, or not at all.`,
+		Example: "  posnet query asset EURB.812.3\n  posnet query asset EURB.812.3 --holders",
 		Args:    cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			name, err := chain.ParseAssetName(args[0])
@@ -34,14 +43,21 @@ same letters and description, so compare the issuer.`,
 			if name.ID == chain.POS {
 				return errors.New("POS has no issuer: 'posnet query params' shows its supply")
 			}
-			return cli.Ask(r, cmd, func(ctx context.Context, c *client.Client) (*api.Asset, error) {
-				return c.Asset(ctx, name.String(), false)
+			return cli.Ask(r, cmd, func(ctx context.Context, c *client.Client) (a assetAnswer, err error) {
+				a.Asset, err = c.Asset(ctx, name.String(), false)
+				if err == nil && withHolders {
+					a.Holders, err = readHolders(ctx, c, name.String())
+				}
+				return a, err
 			}, showAsset)
 		},
 	}
+	cmd.Flags().BoolVar(&withHolders, "holders", false, "also list the accounts that hold it, largest balance first")
+	return cmd
 }
 
-func showAsset(w io.Writer, a *api.Asset) {
+func showAsset(w io.Writer, answer assetAnswer) {
+	a := answer.Asset
 	unit := assets.UnitOf(a)
 	about := a.About
 	if len(a.AboutHex) > 0 {
@@ -56,6 +72,9 @@ func showAsset(w io.Writer, a *api.Asset) {
 	cli.Row(w, "outstanding", unit.Number(api.SignedUnits(a.Outstanding)))
 	showTerms(w, &api.Issue{Name: a.Name, Decimals: a.Decimals, Limit: a.Limit, Control: a.Control})
 	cli.Row(w, "at height", a.Height)
+	if answer.Holders != nil {
+		showHolders(w, unit, answer.Holders)
+	}
 }
 
 // showTerms writes what never changes about an asset.

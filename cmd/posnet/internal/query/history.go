@@ -24,10 +24,12 @@ import (
 // history are the flags of the command.
 type history struct {
 	*cli.Remote
-	direction, since, until, cursor string
-	oldest                          bool
-	limit                           int
-	from, to                        time.Time // since and until, if they are times
+	direction, since, until, cursor, zoneName string
+	oldest                                    bool
+	limit                                     int
+	from, to                                  time.Time // since and until, if they are times
+	zone                                      *time.Location
+	hint                                      assetHint
 }
 
 func queryHistory(r *cli.Remote) *cobra.Command {
@@ -37,7 +39,7 @@ func queryHistory(r *cli.Remote) *cobra.Command {
 		Short: "The final transactions of an account, and what its stake has earned",
 		Long: `What an account sent and was paid, what its stake has earned and what came back, newest first. The last line is a position:
 with --since it lists, now or later and at any node, exactly what came after it. A deal has a line for each part in which the
-account gives or receives.
+account gives or receives, and a total for each asset of which it gives or receives several.
 
 Income from blocks that the account forged is only in --output csv. That writes every change of the balance of POS in a
 period, oldest first, with the balance afterwards, and begins with the balance brought forward. The column change
@@ -50,58 +52,76 @@ day are one line. 'posnet query statement' has a row for each entry instead, a c
   posnet query history pos1… --since 812.3.c1571854`,
 		Annotations: map[string]string{cli.FormatCSV: "yes", cli.TimeoutPerRequest: "yes"},
 		Args:        cobra.ExactArgs(1),
-		RunE: func(cmd *cobra.Command, args []string) error {
-			addr, err := keyfile.ReadAddress(cmd, args[0])
-			if err != nil {
-				return err
-			}
-			h.from, _ = parseTime(h.since)
-			if h.to, err = parseTime(h.until); err != nil {
-				return fmt.Errorf("--until: %w", err)
-			}
-			if !h.to.IsZero() && !h.to.After(h.from) {
-				return fmt.Errorf("--until %s is not after --since %s", h.until, h.since)
-			}
-			if h.Output == cli.FormatCSV {
-				return h.csv(cmd, addr)
-			}
-			q := h.query()
-			request := func(ctx context.Context, c *client.Client) (*historyPage, error) {
-				page, err := readHistory(ctx, c, addr, q)
-				if err != nil {
-					return nil, h.wantTime(err)
-				}
-				return page, h.checkStart(ctx, cmd, c, page, q)
-			}
-			show := func(u units, w io.Writer, p *historyPage) { u.showHistory(w, addr, p, q.Get("order") == "asc") }
-			return askWithUnits(r, cmd, request, (*historyPage).txs, show)
-		},
+		RunE:        h.run,
 	}
 	f := cmd.Flags()
 	f.StringVar(&h.direction, "direction", "", "`in|out`: payments to the account, or what it sent (default: both)")
-	f.StringVar(&h.since, "since", "", "list what came from a `time` on, such as 2026-12-24 (UTC) or 2026-12-24T18:00:00Z; or, oldest first, after a position")
+	f.StringVar(&h.since, "since", "", "list what came from a `time` on, such as 2026-12-24 or 2026-12-24T18:00:00Z; or, oldest first, after a position")
 	f.StringVar(&h.until, "until", "", "list what came before a `time`")
 	f.BoolVar(&h.oldest, "oldest", false, "oldest first")
 	f.StringVar(&h.cursor, "cursor", "", "`position` that the page before named for more")
 	f.IntVar(&h.limit, "limit", 20, "how many at most, up to 100")
+	addZoneFlag(cmd, &h.zoneName)
 	return cmd
 }
 
-// parseTime reads a date, which means midnight UTC, or a time with its zone; "" is the zero time.
-func parseTime(s string) (t time.Time, err error) {
-	if s == "" {
-		return t, nil
+func (h *history) run(cmd *cobra.Command, args []string) error {
+	addr, err := keyfile.ReadAddress(cmd, args[0])
+	if err != nil {
+		return err
 	}
-	for _, layout := range []string{time.DateOnly, time.RFC3339} {
-		t, err = time.Parse(layout, s)
-		if err == nil {
-			return t, nil
-		}
+	if err := h.parsePeriod(); err != nil {
+		return err
 	}
-	return t, fmt.Errorf("%q is not a time: write it like 2026-12-24 or 2026-12-24T18:00:00Z", s)
+
+	if h.Output == cli.FormatCSV {
+		err = h.csv(cmd, addr)
+	} else {
+		err = h.page(cmd, addr)
+	}
+	if err != nil {
+		return err
+	}
+	h.hint.write(cmd.ErrOrStderr())
+	return nil
 }
 
-func (h *history) period() statement.Period { return statement.Period{Since: h.from, Until: h.to} }
+func (h *history) parsePeriod() (err error) {
+	h.zone, err = parseZone(h.zoneName)
+	if err != nil {
+		return err
+	}
+	h.from, _ = parseTime(h.since, h.zone) // it may be a position
+	h.to, err = parseTime(h.until, h.zone)
+	if err != nil {
+		return fmt.Errorf("--until: %w", err)
+	}
+	if h.period().EndsBy(h.from) {
+		return fmt.Errorf("--until %s is not after --since %s", h.until, h.since)
+	}
+	return nil
+}
+
+func (h *history) period() statement.Period {
+	return statement.Period{Since: h.from, Until: h.to, Zone: h.zone}
+}
+
+// page writes one page, as a table or as JSON.
+func (h *history) page(cmd *cobra.Command, addr chain.Address) error {
+	q := h.query()
+	request := func(ctx context.Context, c *client.Client) (*historyPage, error) {
+		page, err := readHistory(ctx, c, addr, q)
+		if err != nil {
+			return nil, h.wantTime(err)
+		}
+		h.hint = readAssetHint(ctx, c, h.Output, addr)
+		return page, h.checkStart(ctx, cmd, c, page, q)
+	}
+	show := func(u units, w io.Writer, p *historyPage) {
+		u.showHistory(w, addr, p, h.period(), q.Get("order") == "asc")
+	}
+	return askWithUnits(h.Remote, cmd, request, (*historyPage).txs, show)
+}
 
 // query is what the flags ask the API for.
 func (h *history) query() url.Values {
@@ -152,7 +172,7 @@ const shortHistory = 1000
 // wantTime adds to an error that --since is neither a time nor a position.
 func (h *history) wantTime(err error) error {
 	if client.Code(err) == api.CodeBadParameter && h.since != "" && h.from.IsZero() {
-		_, notATime := parseTime(h.since)
+		_, notATime := parseTime(h.since, h.zone)
 		return fmt.Errorf("--since: %w; nor is it a position of this chain: %w", notATime, err)
 	}
 	return err
@@ -188,7 +208,7 @@ func readHistory(ctx context.Context, c *client.Client, addr chain.Address, q ur
 	return out, err
 }
 
-func (u units) showHistory(w io.Writer, who chain.Address, p *historyPage, oldest bool) {
+func (u units) showHistory(w io.Writer, who chain.Address, p *historyPage, period statement.Period, oldest bool) {
 	cli.Row(w, "POSITION", "TIME", "KIND", "FROM", "TO", "AMOUNT", "MEMO")
 	entries, opening := changes.Items(p.HistoryPage, !oldest), p.Opening
 	showOpening := func() {
@@ -203,11 +223,12 @@ func (u units) showHistory(w io.Writer, who chain.Address, p *historyPage, oldes
 			showOpening()
 		}
 		if e.Tx != nil {
-			u.showHistoryTx(w, who, e.Tx)
+			u.showHistoryTx(w, who, e.Tx, timeCell(period, e.Tx.Time.Time))
 		}
 		for j := range e.Payouts {
 			o := &e.Payouts[j]
-			cli.Row(w, o.Position, cli.Time(o.Time.Time), o.Kind, cli.Short(o.Validator), cli.Short(who), "+"+cli.POS(o.Amount), `""`)
+			at := timeCell(period, o.Time.Time)
+			cli.Row(w, o.Position, at, o.Kind, cli.Short(o.Validator), cli.Short(who), "+"+cli.POS(o.Amount), `""`)
 		}
 	}
 	showOpening()
@@ -232,7 +253,7 @@ func (h *history) csv(cmd *cobra.Command, addr chain.Address) error {
 		}
 	}
 	if h.since != "" && h.from.IsZero() {
-		_, err := parseTime(h.since)
+		_, err := parseTime(h.since, h.zone)
 		return fmt.Errorf("--since: with --output csv %w", err)
 	}
 	c, ctx, done, err := h.Connect(cmd)
@@ -260,6 +281,7 @@ func (h *history) csv(cmd *cobra.Command, addr chain.Address) error {
 		}
 		warnOfGap(cmd, s.Gap)
 	}
+	h.hint = readAssetHint(ctx, c, h.Output, addr)
 	return s.WriteCSV(cmd.OutOrStdout())
 }
 

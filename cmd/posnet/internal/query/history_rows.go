@@ -1,10 +1,12 @@
 package query
 
 import (
+	"fmt"
 	"io"
 	"strconv"
 
 	"github.com/posnet/posnet/cmd/posnet/cli"
+	"github.com/posnet/posnet/node/assets"
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/httpapi/api"
 )
@@ -15,10 +17,30 @@ type historyRow struct {
 	amount, memo string
 }
 
-func (u units) showHistoryTx(w io.Writer, who chain.Address, t *api.HistoryTx) {
+func (u units) showHistoryTx(w io.Writer, who chain.Address, t *api.HistoryTx, at string) {
 	for _, row := range u.historyRows(who, &t.Tx) {
-		cli.Row(w, t.Position, cli.Time(t.Time.Time), t.Tx.Kind, cli.Short(row.from), cli.Short(row.to),
-			row.amount, strconv.Quote(row.memo))
+		cli.Row(w, t.Position, at, kindOf(&t.Tx), cli.Short(row.from), cli.Short(row.to), row.amount, strconv.Quote(row.memo))
+	}
+
+	var given, received assets.Totals
+	for _, part := range t.Tx.PartList() {
+		switch who {
+		case part.From:
+			given.Add(u[part.Asset], uint64(part.Amount))
+		case part.To:
+			received.Add(u[part.Asset], uint64(part.Amount))
+		}
+	}
+	showSubtotals(w, "-", given)
+	showSubtotals(w, "+", received)
+}
+
+// showSubtotals writes the totals of more than one row. They have no position, because they are no further change.
+func showSubtotals(w io.Writer, sign string, totals assets.Totals) {
+	for _, total := range totals {
+		if total.Count > 1 {
+			cli.Row(w, "-", "-", "total", "-", "-", sign+total.String(), fmt.Sprintf("of %d parts above", total.Count))
+		}
 	}
 }
 
@@ -41,7 +63,7 @@ func (u units) historyRows(who chain.Address, t *api.Tx) []historyRow {
 		return rows
 	}
 
-	return []historyRow{{from: t.From, to: t.To, amount: signOf(who, t) + u.summary(t), memo: t.Memo}}
+	return []historyRow{{from: t.From, to: recipientOf(t), amount: signOf(who, t) + u.summary(t), memo: t.Memo}}
 }
 
 // signOf is the sign before the summary of a transaction in the history of an account.

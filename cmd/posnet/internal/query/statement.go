@@ -1,8 +1,10 @@
 package query
 
 import (
+	"context"
 	"errors"
 	"fmt"
+	"io"
 
 	"github.com/spf13/cobra"
 
@@ -12,13 +14,14 @@ import (
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/flagvalue"
 	"github.com/posnet/posnet/node/httpapi/api"
+	"github.com/posnet/posnet/node/httpapi/client"
 	"github.com/posnet/posnet/node/statement"
 )
 
 // statementFlags are the flags of the command.
 type statementFlags struct {
 	*cli.Remote
-	asset, month, since, until string
+	asset, month, since, until, zone string
 }
 
 func queryStatement(r *cli.Remote) *cobra.Command {
@@ -28,14 +31,14 @@ func queryStatement(r *cli.Remote) *cobra.Command {
 		Short: "Opening balance, every entry and closing balance of an account, by month",
 		Long: `The statement of an account for one asset: the opening balance, every entry with the balance after it, and the
 closing balance, by month. Fees and stake have their own entries, so the rows add up. Blocks that the account forged one
-after the other on one day are one row. Days and months are those of UTC.
+after the other on one day are one row. Days and months are those of --time-zone.
 
 Fees are in the statement of POS, also those for paying another asset. An issuer's balance is minus the outstanding amount.
 
 Without a period, the statement begins at the node's first block. --output csv writes it for a spreadsheet.
 
 The command reads all entries from the start of the period until now. --timeout limits each request, not the whole command.`,
-		Example: `  posnet query statement alice.pem --month 2026-03
+		Example: `  posnet query statement alice.pem --month 2026-03 --time-zone Europe/Berlin
   posnet query statement alice.pem --asset EURB.812.3
   posnet query statement pos1… --since 2026-01-01 --until 2027-01-01 -o csv > 2026.csv`,
 		Annotations: map[string]string{cli.FormatCSV: "yes", cli.TimeoutPerRequest: "yes"},
@@ -46,8 +49,9 @@ The command reads all entries from the start of the period until now. --timeout 
 	f := cmd.Flags()
 	f.StringVar(&flags.asset, "asset", api.AssetPOS, "full `name` of the asset")
 	f.StringVar(&flags.month, "month", "", "the period is this `month`, such as 2026-03")
-	f.StringVar(&flags.since, "since", "", "the period begins at this `time`, such as 2026-12-24 (UTC) or 2026-12-24T18:00:00Z")
+	f.StringVar(&flags.since, "since", "", "the period begins at this `time`, such as 2026-12-24 or 2026-12-24T18:00:00Z")
 	f.StringVar(&flags.until, "until", "", "the period ends before this `time`")
+	addZoneFlag(cmd, &flags.zone)
 	flagvalue.RefuseEmpty(f.Lookup("asset"), "get the statement of POS")
 	flagvalue.RefuseEmpty(f.Lookup("month"), "get all months")
 	flagvalue.RefuseEmpty(f.Lookup("since"), "begin at the node's first block")
@@ -69,7 +73,12 @@ func (f *statementFlags) run(cmd *cobra.Command, args []string) error {
 		return fmt.Errorf("--asset: a statement is of one asset: %w", err)
 	}
 
-	s, err := f.read(cmd, account, period)
+	c, ctx, done, err := f.Connect(cmd)
+	if err != nil {
+		return err
+	}
+	defer done()
+	s, err := f.read(ctx, cmd, c, account, period)
 	if err != nil {
 		return adviseOnStatement(err)
 	}
@@ -80,15 +89,41 @@ func (f *statementFlags) run(cmd *cobra.Command, args []string) error {
 	if period.EndsBy(s.Start.Time) {
 		cli.Warn(cmd, "the period ends before the chain began: the statement shows the balance in the genesis")
 	}
-	if f.Output != cli.FormatCSV {
-		return cli.Render(cmd.OutOrStdout(), f.Output, s, showStatement)
+	if err := f.write(cmd.OutOrStdout(), s); err != nil {
+		return err
 	}
-	return s.WriteCSV(cmd.OutOrStdout())
+
+	if !cmd.Flags().Changed("asset") && len(s.OtherAssets) > 0 {
+		readAssetHint(ctx, c, f.Output, account).write(cmd.ErrOrStderr(), periodFlags(cmd)...)
+	}
+	return nil
+}
+
+func (f *statementFlags) write(w io.Writer, s *statement.Statement) error {
+	if f.Output == cli.FormatCSV {
+		return s.WriteCSV(w)
+	}
+	return cli.Render(w, f.Output, s, showStatement)
+}
+
+// periodFlags returns the given flags that name the period, with their values.
+func periodFlags(cmd *cobra.Command) []string {
+	var words []string
+	for _, name := range []string{"month", "since", "until", "time-zone"} {
+		if flag := cmd.Flags().Lookup(name); flag.Changed {
+			words = append(words, "--"+name, flag.Value.String())
+		}
+	}
+	return words
 }
 
 func (f *statementFlags) period() (statement.Period, error) {
-	var p statement.Period
-	var err error
+	zone, err := parseZone(f.zone)
+	if err != nil {
+		return statement.Period{}, err
+	}
+
+	p := statement.Period{Zone: zone}
 	if f.month != "" {
 		if f.since != "" || f.until != "" {
 			return p, errors.New("name the period with --month, or with --since and --until, not both")
@@ -97,14 +132,14 @@ func (f *statementFlags) period() (statement.Period, error) {
 		if err != nil {
 			return p, fmt.Errorf("--month: %w", err)
 		}
-		return p, nil
+		return p.In(zone), nil
 	}
 
-	p.Since, err = parseTime(f.since)
+	p.Since, err = parseTime(f.since, zone)
 	if err != nil {
 		return p, fmt.Errorf("--since: %w", err)
 	}
-	p.Until, err = parseTime(f.until)
+	p.Until, err = parseTime(f.until, zone)
 	if err != nil {
 		return p, fmt.Errorf("--until: %w", err)
 	}
@@ -114,13 +149,9 @@ func (f *statementFlags) period() (statement.Period, error) {
 	return p, nil
 }
 
-func (f *statementFlags) read(cmd *cobra.Command, account chain.Address, p statement.Period) (*statement.Statement, error) {
-	c, ctx, done, err := f.Connect(cmd)
-	if err != nil {
-		return nil, err
-	}
-	defer done()
-
+func (f *statementFlags) read(
+	ctx context.Context, cmd *cobra.Command, c *client.Client, account chain.Address, p statement.Period,
+) (*statement.Statement, error) {
 	genesis, _, err := c.Genesis(ctx)
 	if err != nil {
 		return nil, err

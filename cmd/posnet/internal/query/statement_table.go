@@ -12,7 +12,7 @@ import (
 )
 
 func showStatement(w io.Writer, s *statement.Statement) {
-	end := cli.Time(s.End.Time)
+	end := timeCell(s.Period, s.End.Time)
 	if s.Provisional {
 		end += fmt.Sprintf(" (so far: block %d)", s.Height)
 	}
@@ -20,7 +20,10 @@ func showStatement(w io.Writer, s *statement.Statement) {
 	cli.Row(w, "account", s.Account)
 	cli.Row(w, "asset", s.Asset)
 	cli.Rows(w, "other assets", s.OtherAssets...)
-	cli.Row(w, "from", cli.Time(s.Start.Time))
+	if s.TimeZone != "" {
+		cli.Row(w, "time zone", s.TimeZone)
+	}
+	cli.Row(w, "from", timeCell(s.Period, s.Start.Time))
 	cli.Row(w, "to", end)
 	cli.Row(w, "opening balance", s.Format(s.Opening))
 	cli.Row(w, "closing balance", s.Format(s.Closing))
@@ -31,11 +34,11 @@ func showStatement(w io.Writer, s *statement.Statement) {
 	numbers := numbersOf(s)
 	for i := range s.Months {
 		fmt.Fprintln(w)
-		showMonth(w, &s.Months[i], numbers)
+		showMonth(w, s.Period, &s.Months[i], numbers)
 	}
 }
 
-func showMonth(w io.Writer, m *statement.Month, numbers numberColumn) {
+func showMonth(w io.Writer, p statement.Period, m *statement.Month, numbers numberColumn) {
 	const counterpartyTitle = "COUNTERPARTY  " // as wide as a short address, so that all months line up
 	cli.Row(w, "TIME", "KIND", counterpartyTitle, numbers.pad("AMOUNT"), numbers.pad("BALANCE")+"  MEMO")
 	cli.Row(w, m.Name, "opening balance", "", "", numbers.cell(m.Opening))
@@ -55,7 +58,7 @@ func showMonth(w io.Writer, m *statement.Month, numbers numberColumn) {
 		case len(memo) > 0:
 			balanceAndMemo += "  " + strconv.Quote(string(memo))
 		}
-		cli.Row(w, cli.Time(row.Time.Time), row.Kind, counterparty, numbers.cell(row.Amount), balanceAndMemo)
+		cli.Row(w, timeCell(p, row.Time.Time), row.Kind, counterparty, numbers.cell(row.Amount), balanceAndMemo)
 	}
 
 	cli.Row(w, m.Name, "closing balance", "", "", numbers.cell(m.Closing))

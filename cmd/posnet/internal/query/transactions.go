@@ -6,13 +6,16 @@ import (
 	"fmt"
 	"io"
 	"strconv"
+	"strings"
 
 	"github.com/spf13/cobra"
 
 	"github.com/posnet/posnet/cmd/posnet/cli"
 	"github.com/posnet/posnet/node/assets"
+	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/httpapi/api"
 	"github.com/posnet/posnet/node/httpapi/client"
+	"github.com/posnet/posnet/node/settlement"
 )
 
 // units has the unit of each asset in some transactions, by its full name.
@@ -65,10 +68,12 @@ func (u units) amount(asset string, amount api.Units) string {
 func (u units) summary(t *api.Tx) string {
 	parts := t.PartList()
 	switch {
+	case isCancellation(t):
+		return "-"
 	case len(parts) > 0 && isOwnPayment(t):
 		return u.amount(parts[0].Asset, parts[0].Amount)
 	case len(parts) > 0:
-		return cli.Plural(len(parts), "part")
+		return u.dealSummary(t)
 	case t.Issue != nil:
 		return cmp.Or(t.Asset, t.Issue.Name)
 	case t.Keys != nil:
@@ -81,6 +86,49 @@ func (u units) summary(t *api.Tx) string {
 		return u.amount(t.Asset, *t.Taken)
 	}
 	return cli.Amount(t)
+}
+
+// summarizedAssets is the most assets whose totals fit into a cell.
+const summarizedAssets = 3
+
+func (u units) dealSummary(t *api.Tx) string {
+	parts, totals := cli.Plural(len(t.PartList()), "part"), u.totals(t)
+	if len(totals) > summarizedAssets {
+		return fmt.Sprintf("%s in %d assets", parts, len(totals))
+	}
+	return parts + ": " + strings.Join(totals, ", ")
+}
+
+// totals returns what the parts of a deal move of each asset.
+func (u units) totals(t *api.Tx) []string {
+	var totals assets.Totals
+	for _, part := range t.PartList() {
+		totals.Add(u[part.Asset], uint64(part.Amount))
+	}
+
+	var texts []string
+	for _, total := range totals {
+		texts = append(texts, total.String())
+	}
+	return texts
+}
+
+func isCancellation(t *api.Tx) bool { return settlement.CountsAsCancellation(settlement.TxOf(t)) }
+
+// kindOf is the kind of a transaction for people. To the chain, a cancellation is a transfer.
+func kindOf(t *api.Tx) string {
+	if isCancellation(t) {
+		return "cancellation"
+	}
+	return t.Kind.String()
+}
+
+// recipientOf is zero for a cancellation, which pays nobody.
+func recipientOf(t *api.Tx) chain.Address {
+	if isCancellation(t) {
+		return chain.Address{}
+	}
+	return t.To
 }
 
 // isOwnPayment reports whether a transaction is a deal in which only its sender pays, once. It is shown like a transfer.
@@ -99,13 +147,13 @@ func (u units) showTxs(w io.Writer, txs []api.Tx) {
 	cli.Row(w, "ID", "KIND", "FROM", "NONCE", "TO", "AMOUNT", "FEE", "MEMO")
 	for i := range txs {
 		t := &txs[i]
-		to, memo := t.To, t.Memo
+		to, memo := recipientOf(t), t.Memo
 		if isOwnPayment(t) {
 			part := &t.PartList()[0]
 			to = part.To
 			memo = memoOfPart(t, part)
 		}
-		cli.Row(w, t.Id, t.Kind, cli.Short(t.From), t.Nonce, cli.Short(to), u.summary(t), cli.POS(t.Fee), strconv.Quote(memo))
+		cli.Row(w, t.Id, kindOf(t), cli.Short(t.From), t.Nonce, cli.Short(to), u.summary(t), cli.POS(t.Fee), strconv.Quote(memo))
 	}
 }
 

@@ -45,6 +45,10 @@ func (u units) showTx(w io.Writer, t *api.Transaction) {
 	}
 	cli.Row(w, "valid until", chain.FormatUntil(t.Tx.ValidUntil))
 	showPayload(w, &t.Tx)
+	cli.Rows(w, "total", u.totals(&t.Tx)...)
+	if isCancellation(&t.Tx) {
+		cli.Row(w, "cancels", "any other transaction of its sender with this nonce; it moves only the fee")
+	}
 
 	u.showTxs(w, []api.Tx{t.Tx})
 	u.showParts(w, &t.Tx)
