@@ -302,3 +302,52 @@ func TestANewGenesisIgnoresTheSettingOfAnEarlierChain(t *testing.T) {
 	w.must(w.reconcile(w.operator()))
 	w.wantBegun("")
 }
+
+func TestKeysAtRiskDoNotHideALostChain(t *testing.T) {
+	t.Parallel()
+	w := newFakeCluster(t, `{}`)
+	r := w.operator()
+	w.untilReady(r)
+	w.deleteClaimInUse(3)
+	for ordinal := range int32(3) {
+		w.loseVolume(ordinal)
+	}
+	w.rounds(r, 4)
+
+	w.wantStalled(v1alpha1.ReasonChainLost, "keep every volume")
+	message := w.condition(v1alpha1.ConditionDegraded).Message
+	if warning := strings.Index(message, "claim data-demo-3"); warning < 0 || warning > strings.Index(message, "lost the") {
+		t.Errorf("the warning about the claim does not come first: %s", message)
+	}
+}
+
+func TestALostChainIsRememberedWhileKeysAreAtRisk(t *testing.T) {
+	t.Parallel()
+	w := newFakeCluster(t, `{}`)
+	w.untilReady(w.operator())
+	chain := &begunChain{fakeCluster: w, reports: map[int32]func(*chainclient.Node){}}
+	chain.restartOperator()
+	w.runFor(chain.r, 2, HeightInterval)
+	w.deleteClaimInUse(3)
+	chain.report(withoutBlocks, 0, 1, 2, 3)
+	w.runFor(chain.r, 3, continuity.LossTimeout)
+
+	chain.restartOperator()
+	w.runFor(chain.r, 1, time.Second)
+	w.wantStalled(v1alpha1.ReasonChainLost, "no pod or peer", "claim data-demo-3")
+}
+
+func TestOneLostValidatorDoesNotHideThatNoPodHasTheChain(t *testing.T) {
+	t.Parallel()
+	w := &begunChain{
+		fakeCluster: newFakeCluster(t, `{validators: {stakePolicy: Report}}`),
+		reports:     map[int32]func(*chainclient.Node){},
+	}
+	w.restartOperator()
+	w.untilReady(w.r)
+	w.runFor(w.r, 2, HeightInterval)
+	w.loseVolume(3)
+	w.report(withoutBlocks, 0, 1, 2, 3)
+	w.runFor(w.r, 5, continuity.LossTimeout)
+	w.wantStalled(v1alpha1.ReasonChainLost, "no pod or peer")
+}

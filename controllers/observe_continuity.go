@@ -150,7 +150,8 @@ func (c chainCheck) problems() (found problems) {
 // diagnoseContinuity reports pods that disagree, and a lost chain unless lost keys explain that better.
 func diagnoseContinuity(o *observation) problems {
 	lostKeys := diagnoseLostKeys(o)
-	explained := hasReason(lostKeys, v1alpha1.ReasonChainLost) || len(lostKeys) > 0 && o.check.highest == 0
+	othersMayContinue := o.shared() && len(lostKeys) > 0 && o.check.highest == 0 // ValidatorLost says how to join them
+	explained := hasReason(lostKeys, v1alpha1.ReasonChainLost) || othersMayContinue
 	if explained && o.check.disagreement == "" {
 		return nil
 	}

@@ -333,26 +333,39 @@ func (f Facts) chainBroken() bool {
 	})
 }
 
-// urgency puts some reasons before all others. NodesDisagree must be the first, since a critical alert selects it.
-var urgency = map[string]int{
-	v1alpha1.ReasonNodesDisagree: 3,
-	v1alpha1.ReasonKeysAtRisk:    2,
-	v1alpha1.ReasonChainLost:     1,
+// Some problems come before all others; a higher rank comes first.
+var (
+	// reasonRank chooses the reason of Degraded. Critical alerts select the first two, and the operator reads them back
+	// from the status, so no other reason may hide them.
+	reasonRank = map[string]int{
+		v1alpha1.ReasonNodesDisagree: 3,
+		v1alpha1.ReasonChainLost:     2,
+		v1alpha1.ReasonKeysAtRisk:    1,
+	}
+	// messageRank orders its message. The reader must first learn which pods not to stop.
+	messageRank = map[string]int{
+		v1alpha1.ReasonKeysAtRisk:    3,
+		v1alpha1.ReasonNodesDisagree: 2,
+		v1alpha1.ReasonChainLost:     1,
+	}
+)
+
+func ranked(problems []Problem, rank map[string]int) []Problem {
+	byRank := func(a, b Problem) int { return cmp.Compare(rank[b.Reason], rank[a.Reason]) }
+	return slices.SortedStableFunc(slices.Values(problems), byRank)
 }
 
 func degraded(f Facts) metav1.Condition {
-	byUrgency := func(a, b Problem) int { return cmp.Compare(urgency[b.Reason], urgency[a.Reason]) }
-	reason := ""
-	var messages []string
-	for _, p := range slices.SortedStableFunc(slices.Values(f.Problems), byUrgency) {
-		if !p.Transient {
-			reason, messages = cmp.Or(reason, p.Reason), append(messages, p.Message)
-		}
-	}
-	if reason == "" {
+	lasting := slices.DeleteFunc(slices.Clone(f.Problems), func(p Problem) bool { return p.Transient })
+	if len(lasting) == 0 {
 		return condition(false, v1alpha1.ReasonAsExpected, "nothing needs attention")
 	}
-	return condition(true, reason, "%s", strings.Join(messages, "; "))
+
+	var messages []string
+	for _, p := range ranked(lasting, messageRank) {
+		messages = append(messages, p.Message)
+	}
+	return condition(true, ranked(lasting, reasonRank)[0].Reason, "%s", strings.Join(messages, "; "))
 }
 
 func genesisReady(f Facts) metav1.Condition {
