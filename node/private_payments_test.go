@@ -77,6 +77,8 @@ func TestAPrivateValidatorKeepsAPaymentThroughAHaltAndSaysWhy(t *testing.T) {
 	mustContain(t, answer, "wait_timeout", why)
 	_, answer = network.request(0, http.MethodPut, path+wait, body)
 	mustContain(t, answer, "pending", why)
+	_, answer = network.request(0, http.MethodGet, path, "")
+	mustContain(t, answer, "pending", why)
 	mustContain(t, network.ask(0).WhyPending(t.Context(), chain.Hash{}), why)
 
 	network.run(1)

@@ -201,7 +201,7 @@ func (s *Server) findTx(ctx context.Context, id chain.Hash) (*Tx, error) {
 	return tx, err
 }
 
-// answerTx serves a transaction.
+// answerTx serves a transaction, and what delays it while it is pending.
 func (s *Server) answerTx(c echo.Context, id chain.Hash) error {
 	ctx := c.Request().Context()
 	tx, err := s.findTx(ctx, id)
@@ -209,6 +209,9 @@ func (s *Server) answerTx(c echo.Context, id chain.Hash) error {
 		return err
 	}
 	out, err := s.describeTx(ctx, tx)
+	if err == nil && !tx.Final {
+		out.Delay = s.delay()
+	}
 	return respond(c, out, err)
 }
 

@@ -1792,6 +1792,7 @@ components:
         proof: {$ref: "#/components/schemas/InclusionProof"}
         asset: {type: string, x-go-type-skip-optional-pointer: true, description: "Of a final issue: the full name of the new asset."}
         missingNonces: {$ref: "#/components/schemas/MissingNonces"}
+        delay: {type: string, x-go-type-skip-optional-pointer: true, description: "For people: why the transaction is still pending, if the node knows. Only GET /transactions/{id} sets it."}
     MissingNonces:
       type: array
       items: {type: integer, format: int64, x-go-type: uint64}

@@ -38,3 +38,28 @@ func TestAPendingTransactionListsTheNoncesThatItWaitsFor(t *testing.T) {
 		t.Errorf("after a wait in vain the details are %v", e.Details)
 	}
 }
+
+func TestOnlyAPendingTransactionSaysWhatDelaysIt(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t, httpapi.Options{})
+	var sent api.Accepted
+	w.post("/transaction/create/", fmt.Sprintf(`{"transaction":"%x"}`, w.Transfer(1, 5))).is(202, &sent)
+	delay := func() string {
+		var tx api.Transaction
+		w.get("/transactions/"+sent.Id.String()).is(200, &tx)
+		return tx.Delay
+	}
+	if got := delay(); got != "" {
+		t.Errorf("on a healthy chain the delay is %q", got)
+	}
+
+	w.Warnings = []api.Warning{{Reason: api.WarningChainHalted, Message: "no quorum"}}
+	if got, want := delay(), "it waits for the chain, which has halted: no quorum"; got != want {
+		t.Errorf("the delay is %q, want %q", got, want)
+	}
+
+	w.Forge()
+	if got := delay(); got != "" {
+		t.Errorf("the delay of a final transaction is %q", got)
+	}
+}

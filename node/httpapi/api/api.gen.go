@@ -967,6 +967,9 @@ type Transaction struct {
 	Asset     string `json:"asset,omitempty"`
 	BlockHash *Hash  `json:"blockHash,omitempty"`
 
+	// Delay For people: why the transaction is still pending, if the node knows. Only GET /transactions/{id} sets it.
+	Delay string `json:"delay,omitempty"`
+
 	// Height Of its block; absent while pending.
 	Height uint64 `json:"height,omitempty"`
 	Id     Hash   `json:"id"`

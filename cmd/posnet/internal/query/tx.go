@@ -40,6 +40,9 @@ func queryTx(r *cli.Remote) *cobra.Command {
 
 func (u units) showTx(w io.Writer, t *api.Transaction) {
 	cli.Row(w, "status", cli.TxStatus(string(t.Status), t.MissingNonces))
+	if t.Delay != "" {
+		cli.Row(w, "delay", t.Delay)
+	}
 	if t.Status == api.Final {
 		cli.Row(w, "block", t.Height)
 	}
