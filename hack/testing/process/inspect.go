@@ -12,6 +12,8 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+
+	"github.com/posnet/posnet/node/httpapi/api"
 )
 
 func (n *Node) logFile() string { return n.Dir + ".log" }
@@ -74,24 +76,41 @@ func (n *Node) Metrics(ctx context.Context) (map[string]float64, error) {
 	return metrics, nil
 }
 
-// alarms never appear in the log of a node among honest validators, however they are killed.
+// alarms never appear in the log of a node among honest validators, however they are killed. Every report of
+// damage, to the database, the state or a log, has the word "damaged"; the torn tail that a kill leaves is not reported.
 var alarms = []string{
-	"contradicted itself", "DoubleIdentity", "StateDiverged", "refused by the sign-state",
-	"panic", "fatal error", "directory is damaged",
+	"equivocation detected", api.ReasonDoubleIdentity, api.ReasonStateDiverged, "refused by the sign-state",
+	"panic", "fatal error", "damaged",
 }
 
 // CheckIntegrity returns an error if a running node has ever panicked, diverged, called its data damaged, or seen a
 // validator contradict itself.
 func (n *Node) CheckIntegrity(ctx context.Context) error {
+	return errors.Join(n.checkEquivocations(ctx), n.checkLog())
+}
+
+func (n *Node) checkEquivocations(ctx context.Context) error {
+	const name = "posnet_consensus_equivocations_total"
 	metrics, err := n.Metrics(ctx)
-	if count := metrics["posnet_consensus_equivocations_total"]; count > 0 {
-		err = fmt.Errorf("%s counts %v equivocations", n.Name, count)
+	if err != nil {
+		return err
 	}
 
+	count, found := metrics[name]
+	switch {
+	case !found:
+		return fmt.Errorf("%s has no metric %s", n.Name, name)
+	case count > 0:
+		return fmt.Errorf("%s counts %v equivocations", n.Name, count)
+	}
+	return nil
+}
+
+func (n *Node) checkLog() error {
 	for line := range strings.Lines(n.Log()) {
 		if slices.ContainsFunc(alarms, func(alarm string) bool { return strings.Contains(line, alarm) }) {
-			return errors.Join(err, fmt.Errorf("%s logged %s", n.Name, line))
+			return fmt.Errorf("%s logged %s", n.Name, line)
 		}
 	}
-	return err
+	return nil
 }
