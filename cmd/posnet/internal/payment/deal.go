@@ -8,7 +8,6 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/posnet/posnet/cmd/posnet/cli"
 	"github.com/posnet/posnet/cmd/posnet/internal/amounts"
 	"github.com/posnet/posnet/cmd/posnet/internal/keyfile"
 	"github.com/posnet/posnet/cmd/posnet/internal/payer"
@@ -18,8 +17,7 @@ import (
 
 func dealCommand(s *txFlags) *cobra.Command {
 	var parts []string
-	var file string
-	var dryRun bool
+	var file payrollFlags
 	cmd := &cobra.Command{
 		Use:   "deal",
 		Short: "Make several payments, all or none",
@@ -31,26 +29,31 @@ A memo has at most 40 bytes; a part without one has that of --memo. Your account
 
 --parts pays a payroll: a CSV file with one part in each row, all from your account. It checks every row and the sum, and then pays deals
 of 100 rows, named NAME#1, NAME#2 and so on. It waits for each, up to --timeout. The same command continues an interrupted payroll,
-from any machine. With --out, it writes the next unpaid deal to a file.`,
+from any machine. With --out, it writes the next unpaid deal to a file.
+
+The file's columns are from, to, amount, asset and memo; common names such as Wallet and Currency are recognised. --column names others,
+and --asset gives the asset. A title, totals and rows of 0 are skipped. What is ignored or skipped is listed on standard error.`,
 		Example: `  posnet tx deal --part acme.pem,mill.pem,100,EURB.812.3 --part mill.pem,acme.pem,5,BOLT.815.0 \
     --once trade-1 --key-file acme.pem --out trade.json
-  posnet tx deal --parts wages.csv --once wages-2027-01 --key-file acme.pem`,
+  posnet tx deal --parts wages.csv --once wages-2027-01 --key-file acme.pem
+  posnet tx deal --parts export.csv --column to=Account --column amount=Net --asset EURB.812.3 \
+    --once wages-2027-02 --for acme.pem --dry-run`,
 		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			switch {
-			case file != "" && len(parts) > 0:
+			if file.path != "" && len(parts) > 0 {
 				return errors.New("give --part or --parts, not both")
-			case file != "":
-				return payFile(cmd, s, file, dryRun)
-			case dryRun:
-				return errors.New("--dry-run needs --parts")
+			}
+			if file.path != "" {
+				return payFile(cmd, s, &file)
+			}
+			if err := file.refuseWithoutFile(cmd); err != nil {
+				return err
 			}
 			return dealOf(cmd, s, parts)
 		},
 	}
 	cmd.Flags().StringArrayVar(&parts, "part", nil, "a payment, as `FROM,TO,AMOUNT,ASSET[,MEMO]`; repeat the flag for each")
-	cli.PathVar(cmd.Flags(), &file, "parts", "", "CSV `file` with one payment in each row; needs --once")
-	cmd.Flags().BoolVar(&dryRun, "dry-run", false, "check the file of --parts and show its totals, without signing")
+	file.define(cmd.Flags())
 	return cmd
 }
 

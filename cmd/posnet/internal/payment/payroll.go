@@ -13,11 +13,10 @@ import (
 	"github.com/posnet/posnet/cmd/posnet/internal/payer"
 	"github.com/posnet/posnet/cmd/posnet/internal/payroll"
 	"github.com/posnet/posnet/node/chain"
-	"github.com/posnet/posnet/node/textfile"
 )
 
 // payFile is 'posnet tx deal --parts'.
-func payFile(cmd *cobra.Command, s *txFlags, path string, dryRun bool) error {
+func payFile(cmd *cobra.Command, s *txFlags, file *payrollFlags) error {
 	if s.once == "" {
 		return errors.New("--parts needs --once NAME, such as --once wages-2027-01, so that no row is paid twice")
 	}
@@ -26,15 +25,12 @@ func payFile(cmd *cobra.Command, s *txFlags, path string, dryRun bool) error {
 		return err
 	}
 
-	content, err := textfile.ReadBytes(path, payroll.MaxBytes)
+	path := file.path
+	rows, err := file.read(cmd)
 	if err != nil {
-		return fmt.Errorf("--parts: %w", err)
+		return err
 	}
-	rows, err := payroll.Parse(content)
-	if err != nil {
-		return fmt.Errorf("%s: %w", path, err)
-	}
-	by, err := s.signer(cmd)
+	by, err := file.signer(cmd, s)
 	if err != nil {
 		return err
 	}
@@ -44,19 +40,32 @@ func payFile(cmd *cobra.Command, s *txFlags, path string, dryRun bool) error {
 		if err != nil {
 			return payer.AsRefused(fmt.Errorf("%s: %w", path, err))
 		}
+		terms := out.terms(s, nil)
+		terms.Signer = &payer.Signer{Account: by.account} // of a dry run without a key
+		if by.address != (chain.Address{}) {
+			terms.Signer = out.bind(by)
+		}
 		run, err := payroll.Plan(ctx, payroll.Job{
-			Name: s.once, Memo: memo, Terms: out.terms(s, by), Engine: out.engine, Assets: out.assets, Timeout: s.Timeout,
+			Name: s.once, Memo: memo, Terms: terms, Engine: out.engine, Assets: out.assets, Timeout: s.Timeout,
 			ReadAddress: func(written string) (chain.Address, error) { return keyfile.ReadAddress(cmd, written) },
 		}, rows)
 		if err != nil {
 			return fmt.Errorf("%s: %w", path, err)
+		}
+		for _, warning := range run.EqualRows() {
+			cli.Warn(cmd, warning)
+		}
+		if file.dryRun {
+			if err := run.AllowApprovals(cmd.Context()); err != nil {
+				return err
+			}
 		}
 		if err := run.Check(cmd.Context()); err != nil {
 			return err
 		}
 
 		switch unpaid := run.Unpaid(); {
-		case dryRun || len(unpaid) == 0:
+		case file.dryRun || len(unpaid) == 0:
 			return showPayroll(out, run)
 		case s.out != "":
 			return run.Stopped(proposeDeal(out, unpaid[0]))

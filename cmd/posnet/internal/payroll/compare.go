@@ -5,8 +5,6 @@ import (
 	"fmt"
 
 	"github.com/posnet/posnet/cmd/posnet/internal/payer"
-	"github.com/posnet/posnet/node/chain"
-	"github.com/posnet/posnet/node/settlement"
 )
 
 // compare finds the deals that are paid, and fails if anything else was sent under the payroll's names.
@@ -38,20 +36,11 @@ func (p *Run) compareDeal(ctx context.Context, deal *Deal) error {
 	case err != nil:
 		return err
 	case found.Other != nil && deal.pending:
-		return deal.differsFrom(found.Other, "may still become final")
+		return p.differsFrom(ctx, deal, found.Other, "may still become final")
 	case found.Other != nil:
-		return deal.differsFrom(found.Other, "is final")
+		return p.differsFrom(ctx, deal, found.Other, "is final")
 	case found.Paid != nil:
 		deal.record(found.Paid)
 	}
 	return nil
-}
-
-func (d *Deal) differsFrom(tx *chain.Tx, state string) error {
-	if settlement.CancelsTicket(tx) {
-		return payer.AsRefused(fmt.Errorf("nothing was signed: a cancellation of %s %s. A final cancellation ends this payroll: "+
-			"pay only the rows from line %d under a new name", d.Name, state, d.FirstLine))
-	}
-	return payer.AsRefused(fmt.Errorf("nothing was signed: lines %d to %d differ from deal %s, which %s: see 'posnet query tx %s'. "+
-		"Restore the file and --memo; a new name would pay every row again", d.FirstLine, d.LastLine, d.Name, state, tx.ID()))
 }

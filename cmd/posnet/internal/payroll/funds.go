@@ -7,9 +7,36 @@ import (
 	"slices"
 
 	"github.com/posnet/posnet/cmd/posnet/internal/amounts"
+	"github.com/posnet/posnet/node/approval"
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/httpapi/api"
 )
+
+// AllowApprovals makes [Run.Check] count the fees of approved files if the signer has no key, or is one of several that
+// must approve. It is for a run that only checks: [Run.Pay] must not follow.
+func (p *Run) AllowApprovals(ctx context.Context) error {
+	if key := p.job.Terms.Signer.Key; key != (chain.Address{}) {
+		var agreement chain.Agreement
+		err := p.timed(ctx, func(ctx context.Context) (err error) {
+			agreement, err = approval.ReadAgreement(ctx, p.nodes, &p.deals[0].order.Tx)
+			return err
+		})
+		if err != nil {
+			return err
+		}
+
+		signer := chain.Signer{Account: p.from, Key: key}
+		suffices := len(agreement.Missing([]chain.Signer{signer})) == 0
+		if suffices || !agreement.Counts(signer) {
+			return nil // the check refuses a key that does not count
+		}
+	}
+
+	for _, deal := range p.deals {
+		deal.order.ProposeAs = deal.Name
+	}
+	return nil
+}
 
 // checkFunds fails unless the account can pay all deals that are not yet sent, with their fees. A pending deal is left
 // out, because the balance may already include it.

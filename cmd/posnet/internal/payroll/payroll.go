@@ -2,11 +2,8 @@
 package payroll
 
 import (
-	"encoding/csv"
 	"errors"
 	"fmt"
-	"io"
-	"slices"
 	"strings"
 
 	"github.com/posnet/posnet/node/textfile"
@@ -45,86 +42,120 @@ func (e *Errors) Err() error {
 	return err
 }
 
-// Parse returns the rows of a file's content, at least one. An error names the wrong lines.
-func Parse(content []byte) ([]Row, error) {
-	reader, err := newReader(string(textfile.Clean(content)))
+// File is the content of a payroll file.
+type File struct {
+	Rows []Row // at least one
+	// Notes say which columns were used, and what was left out. A file with only the standard columns has none.
+	Notes []string
+}
+
+// Parse reads a file's content. An error names the wrong lines.
+func Parse(content []byte, options Options) (*File, error) {
+	text := string(textfile.Clean(content))
+	if err := checkLineLengths(text); err != nil {
+		return nil, err
+	}
+	table, err := findTable(text, &options)
 	if err != nil {
 		return nil, err
 	}
+	layout, err := layoutOf(table, &options)
+	if err != nil {
+		return nil, fmt.Errorf("line %d: %w", table.top.line, err)
+	}
 
-	var rows []Row
-	var wrong Errors
-	layout := defaultColumns
-	for !wrong.Full() {
-		fields, err := reader.Read()
-		if errors.Is(err, io.EOF) {
-			break
-		}
+	p := &parser{options: &options, layout: layout}
+	for record, err := range records(newReader(table.body, table.separator)) {
 		if err != nil {
 			return nil, err
 		}
-		line, _ := reader.FieldPos(0)
-		fields = trim(fields)
-		if len(fields) == 0 {
-			continue
+		p.add(record)
+		if p.wrong.Full() {
+			break
 		}
-
-		if len(rows) == 0 && isHeader(fields) {
-			layout, err = columnsOf(fields)
-			if err != nil {
-				return nil, fmt.Errorf("line %d: %w", line, err)
-			}
-			continue
-		}
-
-		row, err := layout.row(fields, reader.Comma)
-		if err != nil {
-			wrong.Add(line, err)
-			continue
-		}
-		row.Line = line
-		rows = append(rows, row)
 	}
 
-	if len(wrong) > 0 {
-		return nil, wrong.Err()
+	if len(p.wrong) > 0 {
+		return nil, p.wrong.Err()
 	}
-	if len(rows) == 0 {
+	if len(p.rows) == 0 {
 		return nil, errors.New("the file has no payments")
 	}
-	return rows, nil
+	return &File{Rows: p.rows, Notes: p.notes(table.titles)}, nil
 }
 
-// newReader uses the first separator in the text, because neither an address nor a column's name contains one.
-func newReader(text string) (*csv.Reader, error) {
+func checkLineLengths(text string) error {
 	number := 0
 	for line := range strings.Lines(text) {
 		number++
 		if len(line) > maxLineBytes {
-			return nil, fmt.Errorf("line %d has more than %d bytes: save the file as CSV", number, maxLineBytes)
+			return fmt.Errorf("line %d has more than %d bytes: save the file as CSV", number, maxLineBytes)
 		}
 	}
-
-	separator := ","
-	if i := strings.IndexAny(text, ",;\t"); i >= 0 {
-		separator = text[i : i+1]
-	}
-
-	reader := csv.NewReader(strings.NewReader(strings.TrimPrefix(text, "sep="+separator))) // a hint for Excel
-	reader.Comma = rune(separator[0])
-	reader.FieldsPerRecord = -1
-	reader.TrimLeadingSpace = separator != "\t"
-	return reader, nil
+	return nil
 }
 
-// trim removes the white space around fields, and the empty fields at the end.
-func trim(fields []string) []string {
-	end := 0
-	for i := range fields {
-		fields[i] = strings.TrimSpace(fields[i])
-		if fields[i] != "" {
-			end = i + 1
+// parser sorts the records below the header into payments, skipped rows and faults.
+type parser struct {
+	options *Options
+	layout  *layout
+	rows    []Row
+	sums    sums
+	wrong   Errors
+
+	zeroLines, totalLines []int
+}
+
+func (p *parser) add(r record) {
+	if err := p.addRow(r); err != nil {
+		p.wrong.Add(r.line, err)
+	}
+}
+
+func (p *parser) addRow(r record) error {
+	row, err := p.layout.row(r)
+	if err != nil {
+		return err
+	}
+	if strings.Trim(row.Amount, "0") == "" {
+		p.zeroLines = append(p.zeroLines, r.line)
+		return nil
+	}
+
+	total, err := p.isTotal(row, r)
+	if err != nil {
+		return err
+	}
+	if total {
+		p.totalLines = append(p.totalLines, r.line)
+		p.sums.endSection()
+		return nil
+	}
+	p.sums.add(row)
+
+	for _, err := range p.layout.checkIgnored(r) {
+		p.wrong.Add(r.line, err)
+	}
+	if row.Asset == "" && p.layout.standard && p.options.asset == "" {
+		return fmt.Errorf("%s; the asset must not be empty without --asset", p.layout.expected())
+	}
+	row.Asset, err = p.options.assetOf(row.Asset, p.layout.column(roleAsset))
+	if err != nil {
+		return err
+	}
+	p.rows = append(p.rows, row)
+	return nil
+}
+
+func (p *parser) notes(titleLines []int) []string {
+	notes := p.layout.describe()
+	skipped := func(lines []int, why string) {
+		if len(lines) > 0 {
+			notes = append(notes, fmt.Sprintf("skipped %s: %s", listLines(lines), why))
 		}
 	}
-	return slices.Clip(fields[:end])
+	skipped(titleLines, "above the header")
+	skipped(p.zeroLines, "the amount is 0")
+	skipped(p.totalLines, "a total of the rows above")
+	return notes
 }

@@ -21,8 +21,8 @@ func TestEveryWayOfSavingGivesTheSameRow(t *testing.T) {
 	t.Parallel()
 	want := []Row{{Line: 2, From: "a", To: "b", Amount: "1234.5", Asset: "POS", Memo: "May"}}
 	for name, text := range sameRow {
-		got, err := Parse([]byte(text))
-		if err != nil || !slices.Equal(got, want) {
+		got, err := Parse([]byte(text), Options{})
+		if err != nil || !slices.Equal(got.Rows, want) || len(got.Notes) > 0 {
 			t.Errorf("%s: got %v, %v; want %v", name, got, err, want)
 		}
 	}
@@ -48,7 +48,7 @@ func TestAWrongFileIsRefusedByLine(t *testing.T) {
 		"to,amount":                         `no column "asset"`,
 		strings.Repeat(",", 5000):           "line 1 has more than",
 	} {
-		rows, err := Parse([]byte(text))
+		rows, err := Parse([]byte(text), Options{})
 		if rows != nil || err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%.50q: got %v, %v; want %q", text, rows, err, want)
 		}
@@ -59,19 +59,27 @@ func FuzzParse(f *testing.F) {
 	for _, text := range sameRow {
 		f.Add([]byte(text))
 	}
+	for _, layout := range layouts {
+		f.Add([]byte(withAddresses(layout.text)))
+	}
 	plain := regexp.MustCompile(`^\d+(\.\d*[1-9])?$`)
 
 	f.Fuzz(func(t *testing.T, content []byte) {
-		rows, err := Parse(content)
-		if (err == nil) != (len(rows) > 0) {
-			t.Fatalf("%d rows, and the error %v", len(rows), err)
-		}
-		last := 0
-		for _, row := range rows {
-			if row.Line <= last || row.To == "" || !plain.MatchString(row.Amount) {
-				t.Fatalf("accepted %+v after line %d", row, last)
+		for _, flags := range []string{"", "--asset EURB.3.0 --asset EUR=EURB.3.0", "--column to=2 --column amount=1 --asset POS"} {
+			file, err := Parse(content, optionsOf(t, flags))
+			if err != nil {
+				continue
 			}
-			last = row.Line
+			if len(file.Rows) == 0 {
+				t.Fatal("no rows, and no error")
+			}
+			last := 0
+			for _, row := range file.Rows {
+				if row.Line <= last || row.To == "" || row.Asset == "" || !plain.MatchString(row.Amount) {
+					t.Fatalf("accepted %+v after line %d", row, last)
+				}
+				last = row.Line
+			}
 		}
 	})
 }

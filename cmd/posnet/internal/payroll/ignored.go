@@ -1,0 +1,77 @@
+package payroll
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/posnet/posnet/node/textfile"
+)
+
+// Words that make a column too important to ignore without being told to.
+var (
+	assetWords  = strings.Fields("asset currency ccy token coin symbol mint währung devise moneda valuta")
+	senderWords = strings.Fields("from sender payer debtor source")
+	amountWords = strings.Fields("amount amt value total sum net gross pay salary wage wages bonus quantity betrag montant importe")
+	lockupWords = strings.Fields("lockup vesting unlock")
+
+	misspeltMemos = strings.Fields("mmeo meom emmo memmo meno mem mmo meo memos")
+	currencies    = strings.Fields("AUD BRL CAD CHF CNY CZK DKK EUR GBP HKD INR JPY MXN NOK NZD PLN SEK SGD USD USDC USDT EURC € $ £")
+)
+
+// checkMisspeltMemo keeps a typing error from paying without references.
+func (l *layout) checkMisspeltMemo() error {
+	for _, c := range l.columns {
+		if !c.named && l.column(roleMemo) == nil && slices.Contains(misspeltMemos, simplify(c.name)) {
+			return fmt.Errorf("the column %s is unknown, and looks like the memo: give --column memo=%s or --ignore-column %s", c, c, c)
+		}
+	}
+	return nil
+}
+
+// checkIgnored refuses the values of ignored columns that may belong to the payment. It reports each column once.
+func (l *layout) checkIgnored(r record) []error {
+	var doubts []error
+	for i, value := range r.fields {
+		c := l.columns[i]
+		if value == "" || c.role != "" || c.named || c.doubted {
+			continue
+		}
+		what, choice := l.resemblance(c.name, value)
+		if what == "" {
+			continue
+		}
+
+		c.doubted = true
+		remedy := fmt.Sprintf("--ignore-column %s", c)
+		if choice != "" {
+			remedy = fmt.Sprintf("--column %s=%s or %s", choice, c, remedy)
+		}
+		doubts = append(doubts, fmt.Errorf("the column %s is not used, but %s looks like %s: give %s",
+			c, textfile.Quote(value), what, remedy))
+	}
+	return doubts
+}
+
+// resemblance says what an ignored value looks like, if anything, and the role that its column could have. A flag that
+// chooses the amount or the recipient settles it, whereas a second asset or sender may contradict the first.
+func (l *layout) resemblance(name, value string) (what string, choice role) {
+	inName := words(name)
+	has := func(list ...string) bool {
+		return slices.ContainsFunc(inName, func(word string) bool { return slices.Contains(list, word) })
+	}
+
+	switch {
+	case has(assetWords...) && !has("type"), isAsset(value), slices.Contains(currencies, strings.ToUpper(value)):
+		return "an asset", roleAsset
+	case has(senderWords...):
+		return "the sender", roleFrom
+	case has(lockupWords...):
+		return "a lockup, which a payment cannot have", ""
+	case has(amountWords...) && isNumber(strings.Trim(value, "-€$£ ")) && !l.column(roleAmount).named:
+		return "an amount", roleAmount
+	case !l.column(roleTo).named && address.MatchString(value):
+		return "the sender or the recipient", roleTo
+	}
+	return "", ""
+}

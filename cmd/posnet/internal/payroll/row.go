@@ -1,0 +1,73 @@
+package payroll
+
+import (
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/posnet/posnet/node/textfile"
+)
+
+// row reads the fields of a record. Its recipient and asset may be empty.
+func (l *layout) row(r record) (Row, error) {
+	for l.open && len(l.columns) < len(r.fields) {
+		l.addColumn("")
+	}
+	if err := l.checkFields(r); err != nil {
+		return Row{}, err
+	}
+
+	value := func(use role) string {
+		if c := l.column(use); c != nil {
+			return r.field(c.number - 1)
+		}
+		return ""
+	}
+	if value(roleAmount) == "" {
+		return Row{}, fmt.Errorf("%s; the amount must not be empty", l.expected())
+	}
+	amount, err := normalise(value(roleAmount))
+	row := Row{Line: r.line, From: value(roleFrom), To: value(roleTo), Amount: amount, Asset: value(roleAsset), Memo: value(roleMemo)}
+	return row, err
+}
+
+// checkFields refuses a record whose fields may not be in their columns.
+func (l *layout) checkFields(r record) error {
+	next := l.column(roleAmount).number
+	joined := r.field(next-1) + "," + r.field(next)
+	if l.separator == ',' && isNumber(joined) {
+		confirmed := next < len(l.columns) && l.columns[next].named && r.width == l.width
+		if !confirmed {
+			return fmt.Errorf("%s is ambiguous, as one amount or two fields: write the amount like 1234.50, "+
+				"or confirm column %d with --column or --ignore-column", textfile.Quote(joined), next+1)
+		}
+	}
+
+	if len(r.fields) > len(l.columns) || r.width > l.width && l.canShift() {
+		return fmt.Errorf("%s; quote a field that contains %q", l.expected(), l.separator)
+	}
+	if slices.ContainsFunc(r.fields, func(field string) bool { return strings.Contains(field, "\n") }) {
+		return errors.New("a field contains a line break: check its quotes")
+	}
+	return nil
+}
+
+// canShift reports whether a separator in an ignored field would move a value into a column that is used. Without a
+// header, the optional columns at the end make rows differ in width, so that this cannot be checked for the memo.
+func (l *layout) canShift() bool {
+	ignored := slices.IndexFunc(l.columns, func(c *column) bool { return c.role == "" })
+	isChecked := func(c *column) bool { return c.role != "" && (c.role != roleMemo || !l.open) }
+	return ignored >= 0 && slices.ContainsFunc(l.columns[ignored:], isChecked)
+}
+
+func (l *layout) expected() string {
+	names := make([]string, len(l.columns))
+	for i, c := range l.columns {
+		names[i] = string(c.role)
+		if c.role == "" {
+			names[i] = c.String()
+		}
+	}
+	return "expected the fields " + strings.Join(names, ", ")
+}
