@@ -3,10 +3,12 @@ package payer
 import (
 	"context"
 	"fmt"
+	"iter"
 
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/httpapi/api"
 	"github.com/posnet/posnet/node/httpapi/client"
+	"github.com/posnet/posnet/node/settlement"
 )
 
 // poolPage is how many pending transactions are read with one request.
@@ -14,21 +16,49 @@ const poolPage = 100
 
 // PendingWithNonce returns the transaction in a node's pool that has a nonce of an account, or nil.
 func PendingWithNonce(ctx context.Context, nodes *client.Client, from chain.Address, nonce uint64) (*api.Tx, error) {
-	cursor := ""
-	for {
-		page, err := nodes.Pool(ctx, cursor, poolPage)
+	for tx, err := range pool(ctx, nodes) {
+		if err != nil || tx.From == from && tx.Nonce == nonce {
+			return tx, err
+		}
+	}
+	return nil, nil
+}
+
+// PendingTickets returns the other transactions with tickets that the sender of tx has in a node's pool. They can become
+// final before or after tx, and the account's next nonce does not show them.
+func PendingTickets(ctx context.Context, nodes *client.Client, from *api.Account, tx *chain.Tx) ([]*chain.Tx, error) {
+	if from.Protocol < chain.Version3 {
+		return nil, nil
+	}
+
+	var all []*chain.Tx
+	for other, err := range pool(ctx, nodes) {
 		if err != nil {
 			return nil, err
 		}
-		for i := range page.Transactions {
-			if tx := &page.Transactions[i]; tx.From == from && tx.Nonce == nonce {
-				return tx, nil
+		if other.From == tx.From && chain.IsTicket(other.Nonce) && other.Nonce != tx.Nonce {
+			all = append(all, settlement.TxOf(other))
+		}
+	}
+	return all, nil
+}
+
+// pool yields the transactions of a node's pool, and ends after an error.
+func pool(ctx context.Context, nodes *client.Client) iter.Seq2[*api.Tx, error] {
+	return func(yield func(*api.Tx, error) bool) {
+		for cursor := new(string); cursor != nil; {
+			page, err := nodes.Pool(ctx, *cursor, poolPage)
+			if err != nil {
+				yield(nil, err)
+				return
 			}
+			for i := range page.Transactions {
+				if !yield(&page.Transactions[i], nil) {
+					return
+				}
+			}
+			cursor = page.Next
 		}
-		if page.Next == nil {
-			return nil, nil
-		}
-		cursor = *page.Next
 	}
 }
 

@@ -149,6 +149,9 @@ func adjust(cmd *cobra.Command, s *txFlags, validator string, r request, target 
 		if err := ensureNonePending(s, a, kept, tx); err != nil {
 			return err
 		}
+		if err := ensureNoTicketPending(ctx, s, a, tx); err != nil {
+			return err
+		}
 		if uint64(a.Balance) < tx.Fee {
 			return fmt.Errorf("your balance is %s POS, and the fee of %s POS is taken from there: send a little POS to %s from another account, then run this again",
 				chain.FormatPOS(uint64(a.Balance)), chain.FormatPOS(tx.Fee), tx.From)
@@ -188,6 +191,22 @@ func ensureNonePending(s *session, a *api.Account, kept []*outbox.Entry, tx *cha
 	for nonce := a.Nonce + 1; nonce < endOfEarlier(a, tx); nonce++ {
 		if !harmless[nonce] {
 			return fmt.Errorf("transaction %d of this account was sent from elsewhere and is not final: it may change this stake, so run this again when it is", nonce)
+		}
+	}
+	return nil
+}
+
+// ensureNoTicketPending is [ensureNonePending] for changes that have a ticket.
+func ensureNoTicketPending(ctx context.Context, s *session, a *api.Account, tx *chain.Tx) error {
+	pending, err := payer.PendingTickets(ctx, s.client, a, tx)
+	if err != nil {
+		return err
+	}
+	for _, other := range pending {
+		changesBond := other.Kind == chain.TxAdjust || other.Kind == chain.TxStake
+		if changesBond && other.To == tx.To {
+			return fmt.Errorf("another change of this stake is in progress: wait for it, then run this again: %s",
+				s.engine.ResumeCommand(other.ID().String()))
 		}
 	}
 	return nil

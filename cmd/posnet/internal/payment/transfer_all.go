@@ -47,6 +47,14 @@ func fillAll(ctx context.Context, s *session, a *api.Account, kept []*outbox.Ent
 		}
 		free -= min(cost, free)
 	}
+	withTickets, err := payer.PendingTickets(ctx, s.client, a, tx)
+	if err != nil {
+		return err
+	}
+	for _, pending := range withTickets {
+		free -= min(costInPOS(pending), free)
+	}
+
 	if free <= tx.Fee {
 		return fmt.Errorf("nothing to send: the account has %s POS that no pending transaction needs, and the fee is %s POS",
 			chain.FormatPOS(free), chain.FormatPOS(tx.Fee))
@@ -62,6 +70,20 @@ func fillAll(ctx context.Context, s *session, a *api.Account, kept []*outbox.Ent
 	return nil
 }
 
+// costInPOS is what a transaction takes from the POS of its sender.
+func costInPOS(tx *chain.Tx) uint64 {
+	if tx.Kind != chain.TxDeal {
+		return tx.Cost()
+	}
+	cost := tx.Fee
+	for _, debit := range chain.Debits(tx.Payments()) {
+		if debit.Account == tx.From && debit.Asset == chain.POS {
+			cost += debit.Amount
+		}
+	}
+	return cost
+}
+
 // pendingCost is what the transaction with a nonce takes from an account when it becomes final.
 func pendingCost(ctx context.Context, s *session, a *api.Account, kept []*outbox.Entry, nonce uint64) (uint64, error) {
 	pending, err := payer.PendingWithNonce(ctx, s.client, a.Address, nonce)
@@ -69,7 +91,7 @@ func pendingCost(ctx context.Context, s *session, a *api.Account, kept []*outbox
 		return 0, err
 	}
 	if pending != nil {
-		return settlement.TxOf(pending).Cost(), nil
+		return costInPOS(settlement.TxOf(pending)), nil
 	}
 
 	// It has become final since the account was read, or only another node has it.
@@ -80,5 +102,5 @@ func pendingCost(ctx context.Context, s *session, a *api.Account, kept []*outbox
 		return 0, fmt.Errorf("nothing was sent: the cost of transaction %d of this account is unknown; "+
 			"run this again when that is final", nonce)
 	}
-	return kept[i].Tx().Cost(), nil
+	return costInPOS(kept[i].Tx()), nil
 }
