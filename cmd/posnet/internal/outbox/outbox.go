@@ -29,8 +29,9 @@ import (
 type Box struct{ dir string }
 
 const (
-	done   = "done"
-	suffix = ".json"
+	done       = "done"
+	ticketMark = "names-imply-tickets"
+	suffix     = ".json"
 )
 
 // At is the outbox in a directory, which need not exist. "" is that of this user, in [statedir.Path].
@@ -45,19 +46,40 @@ func At(dir string) (*Box, error) {
 	return &Box{filepath.Join(state, "outbox")}, nil
 }
 
-// Create makes the directories if they are not there.
+// Create makes the directories if they are not there. A new outbox gets its mark first, so a crash leaves one that is
+// still new. See [Box.ImpliesTickets].
 func (b *Box) Create() error {
 	if err := os.MkdirAll(b.dir, 0o700); err != nil {
 		return err
 	}
 
 	path := filepath.Join(b.dir, done)
+	if _, err := os.Lstat(path); absent(err) {
+		if err := b.mark(); err != nil {
+			return err
+		}
+	}
 	err := os.Mkdir(path, 0o700)
 	if err != nil && !errors.Is(err, fs.ErrExist) {
 		return err
 	}
 	b.share(path)
 	return nil
+}
+
+func (b *Box) mark() error {
+	err := durable.Create(filepath.Join(b.dir, ticketMark), nil, 0o600)
+	if err != nil && !errors.Is(err, fs.ErrExist) {
+		return err
+	}
+	return durable.SyncDir(b.dir)
+}
+
+// ImpliesTickets reports whether a new name gets its ticket without being asked to. That holds for every outbox except
+// those that release 0.4.0 or an earlier one has created, whose users may rely on ordinary nonces.
+func (b *Box) ImpliesTickets() bool {
+	_, err := os.Lstat(filepath.Join(b.dir, ticketMark))
+	return err == nil
 }
 
 // Find returns the entry of a name on a chain, or nil.
@@ -106,7 +128,12 @@ func (b *Box) All() ([]*Entry, error) {
 	return append(unfinished, finished...), errors.Join(err, errFinished)
 }
 
-func entries(dir string) (all []*Entry, unreadable error) {
+func entries(dir string) ([]*Entry, error) {
+	return readAll(dir, func(file string) (*Entry, error) { return read(dir, file) })
+}
+
+// readAll reads every record of a directory, which need not exist. The error lists the files that cannot be read.
+func readAll[T any](dir string, read func(file string) (*T, error)) (all []*T, unreadable error) {
 	files, err := os.ReadDir(dir)
 	if absent(err) {
 		return nil, nil
@@ -119,10 +146,10 @@ func entries(dir string) (all []*Entry, unreadable error) {
 		if !strings.HasSuffix(f.Name(), suffix) {
 			continue
 		}
-		e, err := read(dir, f.Name())
+		record, err := read(f.Name())
 		unreadable = errors.Join(unreadable, err)
-		if e != nil {
-			all = append(all, e)
+		if record != nil {
+			all = append(all, record)
 		}
 	}
 	return all, unreadable
@@ -178,6 +205,16 @@ func (b *Box) write(dir, file string, value any) error {
 		b.share(path)
 		return nil
 	})
+}
+
+// writeBelow is [Box.write] in a subdirectory, which it creates.
+func (b *Box) writeBelow(subdirectory, file string, value any) error {
+	dir := filepath.Join(b.dir, subdirectory)
+	if err := os.Mkdir(dir, 0o700); err != nil && !errors.Is(err, fs.ErrExist) {
+		return err
+	}
+	b.share(dir)
+	return b.write(dir, file, value)
 }
 
 // Remove forgets an entry, so that its name may pay again.

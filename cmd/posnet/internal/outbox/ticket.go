@@ -5,10 +5,8 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"io/fs"
-	"os"
 	"path/filepath"
-	"strings"
+	"slices"
 
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/settlement"
@@ -34,8 +32,13 @@ type Ticket struct {
 	Transaction string `json:"transaction,omitempty"`
 	// Request is what was asked for, if the transaction does not show it.
 	Request string `json:"request,omitempty"`
+	// Files were signed for the name while its ticket was unused, oldest first. Release 0.4.0 does not record them.
+	Files []ApprovalFile `json:"files,omitempty"`
+	// Expired means that all files have expired, and that this was reported.
+	Expired bool `json:"expired,omitempty"`
 
-	// KeyOnly means that Account is only the key that signed for From, whose own record describes the payment.
+	// KeyOnly means that the record only points to that of From, which describes the payment. Account is the key that
+	// signed for From, or zero if the name belongs to From alone in this outbox.
 	KeyOnly bool `json:"keyOnly,omitempty"`
 }
 
@@ -64,37 +67,13 @@ func (b *Box) FindTicket(genesis chain.Hash, account chain.Address, name string)
 
 // Tickets returns the records of all chains, except those that are KeyOnly. The error lists the files that cannot be
 // read; the other records are returned with it.
-func (b *Box) Tickets() (all []*Ticket, unreadable error) {
-	files, err := os.ReadDir(filepath.Join(b.dir, tickets))
-	if absent(err) {
-		return nil, nil
-	}
-	if err != nil {
-		return nil, err
-	}
-
-	for _, f := range files {
-		if !strings.HasSuffix(f.Name(), suffix) {
-			continue
-		}
-		t, err := b.readTicket(f.Name())
-		unreadable = errors.Join(unreadable, err)
-		if t != nil && !t.KeyOnly {
-			all = append(all, t)
-		}
-	}
-	return all, unreadable
+func (b *Box) Tickets() ([]*Ticket, error) {
+	all, unreadable := readAll(filepath.Join(b.dir, tickets), b.readTicket)
+	return slices.DeleteFunc(all, func(t *Ticket) bool { return t.KeyOnly }), unreadable
 }
 
 // PutTicket writes a record, which is durable afterwards. A crash leaves the old record or the new one.
-func (b *Box) PutTicket(t *Ticket) error {
-	dir := filepath.Join(b.dir, tickets)
-	if err := os.Mkdir(dir, 0o700); err != nil && !errors.Is(err, fs.ErrExist) {
-		return err
-	}
-	b.share(dir)
-	return b.write(dir, t.file(), t)
-}
+func (b *Box) PutTicket(t *Ticket) error { return b.writeBelow(tickets, t.file(), t) }
 
 func (b *Box) readTicket(file string) (*Ticket, error) {
 	path := filepath.Join(b.dir, tickets, file)
@@ -121,6 +100,11 @@ func parseTicket(file string, text []byte) (*Ticket, error) {
 	}
 	if t.file() != file {
 		return nil, errors.New("its name is not that of its content")
+	}
+	for _, f := range t.Files {
+		if _, err := f.decode(); err != nil {
+			return nil, fmt.Errorf("the transaction of %s: %w", f.Path, err)
+		}
 	}
 	if t.State == "" && t.Transaction == "" {
 		return t, nil
