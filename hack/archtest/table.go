@@ -58,7 +58,8 @@ var Table = map[string]Rule{
 
 	"cmd/posnet/internal/payer": {May: []string{"cmd/posnet/internal/outbox", "node/..."}, Never: commandLine},
 	"cmd/posnet/internal/payroll": {
-		May: []string{"cmd/posnet/internal/amounts", "cmd/posnet/internal/payer", "node/..."}, Never: commandLine,
+		May:   []string{"cmd/posnet/internal/amounts", "cmd/posnet/internal/outbox", "cmd/posnet/internal/payer", "node/..."},
+		Never: commandLine,
 	},
 	"cmd/posnet/internal/cosign": {May: []string{
 		"cmd/posnet/cli", "cmd/posnet/internal/amounts", "cmd/posnet/internal/payer", "cmd/posnet/internal/review", "node/...",

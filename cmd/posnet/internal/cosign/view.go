@@ -51,10 +51,8 @@ func Describe(
 		return nil, p.Judge(err)
 	}
 
-	name := cmp.Or(p.Name(), p.File.VerifiedName())
-	view := &View{Path: path, Name: name, Transaction: described, GenesisHash: p.File.Genesis, proposal: p}
-	payroll, index, isDeal := settlement.PayrollOf(name)
-	if isDeal && settlement.IsTicketOf(p.File.Genesis, name, p.File.Tx.Nonce) {
+	view := &View{Path: path, Name: cmp.Or(p.Name(), p.Label()), Transaction: described, GenesisHash: p.File.Genesis, proposal: p}
+	if payroll, index, isDeal := settlement.PayrollOf(p.Name()); isDeal {
 		view.Payroll = &payrollDeal{Name: payroll, Deal: index + 1}
 	}
 	view.update()
@@ -91,7 +89,7 @@ func showName(w io.Writer, v *View) {
 	}
 
 	switch {
-	case v.Name != "":
+	case v.proposal.Name() != "":
 		cli.Row(w, label, v.Name)
 	case v.Kind != chain.TxKeys: // a change of keys needs no name
 		cli.Row(w, label, "(the file has no name)")
@@ -119,6 +117,9 @@ func ShowState(w io.Writer, v *View) {
 	cli.Row(w, "status", v.Status)
 	if v.Height > 0 {
 		cli.Row(w, "block", v.Height)
+	}
+	if v.Earlier && !v.Cancellation {
+		cli.Row(w, "note", review.PaidEarlier(v.Time))
 	}
 	if !v.UsedBy.IsZero() {
 		cli.Row(w, "ticket used by", v.UsedBy)

@@ -22,6 +22,7 @@ type call struct {
 
 	prepared    bool // the order's transaction is ready to be compared
 	hasVersion3 bool // the chain is known to have protocol version 3
+	implied     bool // the order gets a ticket only because its outbox implies one
 	ticketRead  bool // a node has reported the state of a ticket
 }
 
@@ -68,9 +69,6 @@ func (c *call) prepare(ctx context.Context) error {
 		return nil
 	}
 	c.prepared = true
-	if err := refuseDealOfPayroll(ctx, c); err != nil {
-		return err
-	}
 	if c.order.Prepare == nil {
 		return nil
 	}
@@ -99,7 +97,7 @@ func (c *call) completeAlone(ctx context.Context, account *api.Account, tx *chai
 
 // fillIn adds what an order takes from the state of the chain, and guards the quorum.
 func (c *call) fillIn(ctx context.Context, account *api.Account, kept []*outbox.Entry, tx *chain.Tx) error {
-	if err := refuseStoredPayroll(c.journal, tx.From, c.order.Name); err != nil {
+	if err := refuseWaitingPayroll(c.journal, account, c.order.Name); err != nil {
 		return err
 	}
 

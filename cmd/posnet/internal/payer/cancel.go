@@ -34,6 +34,9 @@ func (e *Engine) Cancel(ctx context.Context, target Target, terms Terms) Result 
 		return resultOf(nil, AsRefused(ErrNoSigner))
 	}
 	c := e.newCall(Order{Terms: terms})
+	if target.ReadFile == nil {
+		target.Label = c.journal.storedSpelling(terms.Signer.Account, target.Label)
+	}
 
 	var sent *Sent
 	p, t, err := finder{c}.findToCancel(ctx, target)
@@ -102,9 +105,10 @@ func (f finder) ticketToCancel(ctx context.Context, target Target) (*ticket, err
 		return f.ticketOfFile(ctx, file, label, outbox.Ticket{})
 	case target.AnyName:
 		t, err := f.readTicketToCancel(ctx, account, label)
-		if err == nil && !t.doubt {
-			f.warn("no payment of %s is known by the name %q. This cancels only that name: "+
-				"it stops no transaction with this ID, and no file with this path", account, label)
+		if err == nil && t.found == NameUnused {
+			f.warn("no payment of %s is known by the name %q. This cancels only that name: it stops no transaction with "+
+				"this ID, and no file with this path. If it is a payroll whose file release 0.4.0 has written or may send, "+
+				"cancel that file or the name %q instead", account, label, firstDeal(label))
 		}
 		return t, err
 	}
@@ -114,17 +118,41 @@ func (f finder) ticketToCancel(ctx context.Context, target Target) (*ticket, err
 		return nil, err
 	}
 	t, err := f.readTicketToCancel(ctx, account, label)
-	if err != nil || !t.doubt {
+	if err != nil || t.found == NameUnused {
 		return nil, err
 	}
 	return t, nil
 }
 
-// readTicketToCancel refuses the name of a payroll, whose deals have other tickets.
+// readTicketToCancel returns the ticket that a name is about to use, which for a payroll is that of its first deal.
 func (f finder) readTicketToCancel(ctx context.Context, account chain.Address, name string) (*ticket, error) {
-	t, err := f.readTicket(ctx, account, name)
+	t, err := f.readOwnTicket(ctx, account, name)
 	if err != nil {
 		return nil, err
 	}
-	return t, t.refusePayroll(ctx)
+
+	alias := t.standing.aliasInUse()
+	switch {
+	case alias == nil:
+		return t, nil
+	case alias.isFullDeal():
+		return nil, f.explainPaidPayroll(ctx, account, name)
+	case alias.ticketState() == NameAwaitsApproval:
+		return t.switchTo(ctx, alias)
+	}
+	return t.resolve(ctx)
+}
+
+// explainPaidPayroll is the error of cancelling a payroll whose first deal is paid.
+func (f finder) explainPaidPayroll(ctx context.Context, account chain.Address, name string) error {
+	s, err := f.lookup(ctx, account, name)
+	if err != nil {
+		return Undecided(err)
+	}
+	payroll := s.Report().Payroll
+	if s.State() != NamePartlyPaid || payroll.NextStatus == NameCancelled {
+		return AsRefused(fmt.Errorf("payment %s is %s, and cannot be cancelled", name, s.State()))
+	}
+	return AsRefused(fmt.Errorf("%d rows of payroll %s are paid, and cannot be cancelled; to stop the others, "+
+		"cancel the name %q with --ticket", payroll.PaidRows, name, payroll.NextDeal))
 }

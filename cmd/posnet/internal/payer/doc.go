@@ -20,8 +20,17 @@
 //     expired or that another payment has used its nonce, or no node has ever accepted it (tracked.retryRefused).
 //     A name that is paid or cancelled stays in the outbox (tracked.advance).
 //
-// A name keeps its kind of nonce. Each path reads the name's [Standing] before it signs, and reads the outbox's part
-// again under the lock before it stores. name_rules.go has what each path then refuses.
+// A name keeps its kind of nonce. A new name gets its ticket, unless the outbox is from an earlier release or a ticket
+// cannot express the order (refuseTicketed). Before an ordinary nonce is chosen, the chain is asked for the ticket.
+// name_rules.go has what each path refuses, and the outbox's part is read again under the lock that covers each write.
+//
+// A name has aliases, which have other tickets: the first deal of a payroll is NAME#1, and a name may arrive with white
+// space around it. While its own ticket is unused, a call reads those too, and continues with one that is taken
+// (name_alias.go). An approval file carries its name, so the same holds when it is approved or sent. A later deal of a
+// payroll is signed only after the one before it is final, so the first deal stands for all.
+//
+// [Standing.State] is the one function that says what has become of a name. Paying, approving, cancelling and resuming
+// ask it through call.openOwnTicket or refuseTicketed, and [Engine.Lookup] returns it.
 //
 // Finally, a caller must not be misled into paying again. An error without a proven outcome is [Unknown] if any
 // transaction of the payment may have been accepted, in this call or an earlier one (doubt.go, ticket.failed).
@@ -31,6 +40,8 @@
 //   - An order without a name is a new payment each time.
 //   - A name with an ordinary nonce is protected only among the calls that share its outbox.
 //   - A ticket belongs to one account. Only the outbox keeps a key from paying a name from two accounts.
-//   - The deals of a payroll have the tickets of NAME#1, NAME#2 and so on. The chain does not connect them with NAME.
+//   - The chain does not know aliases. Two calls under different aliases both pay if neither sees the other's
+//     transaction, and so does a file that has lost its name or is sent by release 0.4.0.
+//   - A name without white space finds its other spellings only in the outbox.
 //   - [Result.ReleaseName] frees a name on purpose.
 package payer

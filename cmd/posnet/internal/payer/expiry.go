@@ -31,6 +31,8 @@ func (x Expiry) of(a *api.Account) (uint64, error) {
 	return x.At, nil
 }
 
+func (x Expiry) isUnlimited() bool { return x.Given && x.At == 0 && x.After == 0 }
+
 // limited is [Expiry.of] for a transaction that must expire.
 func (x Expiry) limited(a *api.Account) (uint64, error) {
 	validUntil, err := x.of(a)

@@ -29,8 +29,15 @@ func (f finder) find(ctx context.Context, label string) (*tracked, error) {
 	case err != nil:
 		return nil, err
 	}
-	return nil, fmt.Errorf("no payment %q was begun for this chain with the outbox %s, "+
-		"or it has failed; --outbox names another", label, f.journal.box.Dir())
+	return nil, notBegunError{label: label, outbox: f.journal.box.Dir()}
+}
+
+// notBegunError is the error of a name for which the outbox has no ordinary nonce.
+type notBegunError struct{ label, outbox string }
+
+func (e notBegunError) Error() string {
+	return fmt.Sprintf("no payment %q was begun for this chain with the outbox %s, or it has failed; --outbox names another",
+		e.label, e.outbox)
 }
 
 // fetch returns a transaction that only the nodes have: it was final and has left the outbox, or a program sent it.
@@ -56,20 +63,9 @@ func (f finder) isKnownID(ctx context.Context, id chain.Hash) bool {
 	return err == nil
 }
 
-// selected returns the payments of these names or IDs, or all that are unfinished. If some entries cannot be read, it
+// unfinishedNonces returns the payments with ordinary nonces whose outcome is unknown. If some entries cannot be read, it
 // returns the others with an error.
-func (f finder) selected(ctx context.Context, labels []string) ([]*tracked, error) {
-	var payments []*tracked
-	for _, label := range labels {
-		p, err := f.find(ctx, label)
-		if err != nil {
-			return nil, err
-		}
-		payments = append(payments, p)
-	}
-	if len(labels) > 0 {
-		return payments, nil
-	}
+func (f finder) unfinishedNonces() (payments []*tracked, _ error) {
 	if f.journal.box == nil {
 		return nil, errNoOutbox
 	}
@@ -87,7 +83,7 @@ func (f finder) selected(ctx context.Context, labels []string) ([]*tracked, erro
 }
 
 // selectedTickets returns the records that labels name, and the labels that name none. Without labels, it returns those
-// whose outcome is unknown. The error lists records that cannot be read.
+// whose outcome is unknown or that have files. The error lists records that cannot be read.
 func (f finder) selectedTickets(labels []string) (selected []*outbox.Ticket, others []string, _ error) {
 	if f.journal.box == nil {
 		return nil, labels, nil
@@ -98,8 +94,11 @@ func (f finder) selectedTickets(labels []string) (selected []*outbox.Ticket, oth
 	others = slices.Clone(labels)
 	for _, t := range all {
 		e := asEntry(t)
-		reported := len(labels) == 0 && isRefused(e)
-		if t.Genesis == f.genesis && about.selects(e) && !reported {
+		isWanted := about.selects(e)
+		if len(labels) == 0 {
+			isWanted = isWanted && !isRefused(e) || len(t.Files) > 0 // a refusal was reported
+		}
+		if t.Genesis == f.genesis && isWanted {
 			selected = append(selected, t)
 			others = slices.DeleteFunc(others, e.IsCalled)
 		}

@@ -16,6 +16,8 @@ type Outbox struct {
 	Dir string
 	// Required means that the default must be writable too. Otherwise, orders that do not need it continue without it.
 	Required bool
+	// ReadOnly means that the outbox is not created, and need not exist. It is for calls that sign and send nothing.
+	ReadOnly bool
 	// None means that there is no outbox, so that a name can be paid only with its ticket.
 	None bool
 }
@@ -31,8 +33,8 @@ func (o Outbox) locate() (*outbox.Box, error) {
 
 func (o Outbox) create() (*outbox.Box, error) {
 	box, err := o.locate()
-	if err != nil {
-		return nil, err
+	if err != nil || o.ReadOnly {
+		return box, err
 	}
 	if err := box.Create(); err != nil {
 		return nil, err
@@ -100,6 +102,24 @@ func (j *journal) findStored(label string) (*outbox.Entry, error) {
 		return nil, nil
 	}
 	return all[i], nil
+}
+
+// hasTicket reports whether the outbox has a record of a name's ticket.
+func (j *journal) hasTicket(account chain.Address, name string) bool {
+	if j.box == nil {
+		return false
+	}
+	record, unreadable := j.box.FindTicket(j.genesis, account, name)
+	return record != nil || unreadable != nil
+}
+
+// payroll returns the record of a payroll, or nil. Without it, only the payroll's length is unknown.
+func (j *journal) payroll(account chain.Address, name string) *outbox.Payroll {
+	if j.box == nil {
+		return nil
+	}
+	payroll, _ := j.box.FindPayroll(j.genesis, account, name) // resuming reports a damaged one
+	return payroll
 }
 
 // isRefused reports whether no node has accepted a payment.

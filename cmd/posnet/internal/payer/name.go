@@ -1,6 +1,8 @@
 package payer
 
 import (
+	"slices"
+
 	"github.com/posnet/posnet/cmd/posnet/internal/outbox"
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/httpapi/api"
@@ -39,21 +41,43 @@ type Standing struct {
 
 	sender  *api.Account // nil: expiries are not considered
 	onChain *api.Ticket  // nil: the chain was not asked
-	deals   []*Standing  // of a payroll with this name, as far as they were read
+
+	aliases []*Standing     // read only while the nodes do not have the name's own ticket
+	deals   []*Standing     // of a payroll with this name, as far as they were read
+	payroll *outbox.Payroll // nil: the length of the payroll is not known
 }
 
-// State says what has become of the name. The ticket counts first, then an ordinary nonce, and then a payroll.
+// State says what has become of the name. The name's own ticket counts first, then an ordinary nonce, and then an
+// alias. A payroll is judged by its deals.
 func (s *Standing) State() NameState {
-	ofTicket, ofNonce, ofPayroll := s.ticketState(), s.nonceState(), s.payrollState()
-	for _, state := range []NameState{ofTicket, ofNonce, ofPayroll} {
-		if state.Taken() {
-			return state
+	if len(s.deals) > 0 {
+		return s.payrollState()
+	}
+
+	states := []NameState{s.ticketState(), s.nonceState()}
+	if alias := s.aliasInUse(); alias != nil {
+		states = append(states, alias.ticketState())
+	}
+	switch taken := slices.IndexFunc(states, NameState.Taken); {
+	case taken >= 0:
+		return states[taken]
+	case slices.Contains(states, NameAwaitsApproval):
+		return NameAwaitsApproval
+	}
+	return NameUnused
+}
+
+// aliasInUse returns the alias that is taken, or else one that waits for approval, or nil.
+func (s *Standing) aliasInUse() *Standing {
+	if alias := s.takenAlias(); alias != nil {
+		return alias
+	}
+	for _, alias := range s.aliases {
+		if alias.ticketState() == NameAwaitsApproval {
+			return alias
 		}
 	}
-	if ofTicket == NameAwaitsApproval {
-		return ofTicket
-	}
-	return ofPayroll
+	return nil
 }
 
 func (s *Standing) ticketState() NameState {
@@ -67,17 +91,19 @@ func (s *Standing) ticketState() NameState {
 		return NameUnknown
 	case s.record == nil:
 		return NameUnused
-	case s.record.State == "":
-		return NameAwaitsApproval
 	case liveTransaction(s.record, s.sender) != nil:
 		return NamePending
+	case len(s.liveFiles()) > 0:
+		return NameAwaitsApproval
+	case s.record.State == "" && len(s.record.Files) == 0 && !s.record.Expired: // release 0.4.0 has written the file
+		return NameAwaitsApproval
 	}
 	return NameUnused
 }
 
 // use returns the transaction that has used the ticket, if it is known, and what that makes of the name.
 func (s *Standing) use() (*chain.Tx, NameState) {
-	by, state, err := settlement.JudgeUse(s.onChain.UsedBy, isPayment, transactionOf(s.record))
+	by, state, err := settlement.JudgeUse(s.onChain.UsedBy, isPayment, transactionsOf(s.record)...)
 	switch {
 	case err != nil:
 		return nil, NameUnknown
@@ -105,16 +131,32 @@ func (s *Standing) nonceState() NameState {
 	return NameUnknown // resuming it may tell
 }
 
-// payrollState relies on all deals before the last one that was read being paid.
-func (s *Standing) payrollState() NameState {
-	if len(s.deals) == 0 {
-		return NameUnused
+// transaction returns the transaction that has used the ticket or is about to, or nil if none is known.
+func (s *Standing) transaction() *chain.Tx {
+	switch {
+	case s.onChain != nil && s.onChain.UsedBy != nil:
+		by, _ := s.use()
+		return by
+	case s.onChain != nil && s.onChain.Pending != nil:
+		return settlement.TxOf(&s.onChain.Pending.Tx)
+	case s.record != nil && liveTransaction(s.record, s.sender) != nil:
+		return transactionOf(s.record)
 	}
-	last := s.deals[len(s.deals)-1].ticketState()
-	if len(s.deals) == 1 || last == NamePaid {
-		return last
+	return nil
+}
+
+// liveFiles returns the files of the name that can still be sent.
+func (s *Standing) liveFiles() []outbox.ApprovalFile {
+	if s.record == nil || s.onChain != nil && s.onChain.UsedBy != nil {
+		return nil
 	}
-	return NamePartlyPaid
+	return liveFiles(s.record, s.sender)
+}
+
+// liveFiles returns the files of a record that are not known to have expired.
+func liveFiles(record *outbox.Ticket, sender *api.Account) []outbox.ApprovalFile {
+	hasExpired := func(f outbox.ApprovalFile) bool { return sender != nil && client.Expired(sender, f.Tx().ValidUntil) }
+	return slices.DeleteFunc(slices.Clone(record.Files), hasExpired)
 }
 
 // isOnChain reports whether a block or the node's pool has the ticket.
@@ -140,4 +182,16 @@ func transactionOf(record *outbox.Ticket) *chain.Tx {
 		return nil
 	}
 	return &record.Signed().Tx
+}
+
+// transactionsOf returns all transactions that a record, which may be nil, has: they help where a block is pruned.
+func transactionsOf(record *outbox.Ticket) []*chain.Tx {
+	if record == nil {
+		return nil
+	}
+	all := []*chain.Tx{transactionOf(record)}
+	for _, file := range record.Files {
+		all = append(all, file.Tx())
+	}
+	return all
 }

@@ -5,12 +5,17 @@ import (
 
 	"github.com/posnet/posnet/cmd/posnet/internal/outbox"
 	"github.com/posnet/posnet/node/chain"
+	"github.com/posnet/posnet/node/httpapi/api"
+	"github.com/posnet/posnet/node/settlement"
 )
 
 // Lookup reads all evidence about a name of an account. It needs no key, and sends and stores nothing.
 func (e *Engine) Lookup(ctx context.Context, account chain.Address, name string) (*Standing, error) {
-	c := e.newCall(Order{})
-	s := c.journal.standing(account, name)
+	return e.newCall(Order{}).lookup(ctx, account, name)
+}
+
+func (c *call) lookup(ctx context.Context, account chain.Address, name string) (*Standing, error) {
+	s := c.journal.standing(account, c.journal.storedSpelling(account, name))
 	var err error
 	if s.sender, err = c.nodes.Account(ctx, account, false); err != nil {
 		return nil, err
@@ -18,34 +23,50 @@ func (e *Engine) Lookup(ctx context.Context, account chain.Address, name string)
 	if s.hasOwnEntry() && s.entry.Open() {
 		if state, height := finalState(ctx, c.nodes, s.entry); height > 0 {
 			s.entry.State = state
+			s.entry.Height = height
 		}
 	}
 	if s.sender.Protocol < chain.Version3 {
 		return s, nil
 	}
 
+	c.hasVersion3 = true
 	if err := c.askChain(ctx, s, s.record); err != nil {
 		return nil, err
 	}
-	for more := !s.State().Taken(); more; {
-		deal := c.journal.standing(account, DealName(name, len(s.deals)))
-		deal.sender = s.sender
-		if err := c.askChain(ctx, deal, deal.record); err != nil {
-			return nil, err
-		}
-		s.deals = append(s.deals, deal)
-		more = deal.isFullDeal()
+	if err := c.askAliases(ctx, s, account, s.name); err != nil {
+		return nil, err
 	}
-	return s, nil
+	return s, c.askDeals(ctx, s)
+}
+
+// askDeals adds the deals of the payroll that a name stands for, if any, up to the first that is not paid.
+func (c *call) askDeals(ctx context.Context, s *Standing) error {
+	if s.onChain.UsedBy != nil && s.isFullDeal() { // a payroll can begin with a program's deal of its name
+		s.payroll = c.journal.payroll(s.account, s.name)
+	}
+	name, first := s.name, s
+	if s.payroll == nil {
+		if name, first = s.firstDeal(); first == nil {
+			return nil
+		}
+		s.payroll = c.journal.payroll(s.account, name)
+	}
+
+	s.deals = []*Standing{first}
+	for last := first; last.isFullDeal(); {
+		var err error
+		if last, err = c.ticketStanding(ctx, s.sender, settlement.DealName(name, len(s.deals))); err != nil {
+			return err
+		}
+		s.deals = append(s.deals, last)
+	}
+	return nil
 }
 
 // isFullDeal reports whether the name has paid a deal with the most parts, so that a payroll may have another.
 func (s *Standing) isFullDeal() bool {
-	if s.ticketState() != NamePaid {
-		return false
-	}
-	by, _ := s.use()
-	return len(by.Payments()) == chain.MaxParts
+	return s.ticketState() == NamePaid && len(s.transaction().Payments()) == chain.MaxParts
 }
 
 // standing reads what the outbox knows of a name. A record that cannot be read is evidence too.
@@ -75,8 +96,21 @@ func (c *call) askChain(ctx context.Context, s *Standing, record *outbox.Ticket)
 	return err
 }
 
-// chainStanding reads what the chain alone knows of a name.
-func (c *call) chainStanding(ctx context.Context, account chain.Address, name string) (*Standing, error) {
-	s := &Standing{account: account, name: name}
+// ticketStanding reads what is known of the own ticket of a name, without its aliases and ordinary nonce.
+func (c *call) ticketStanding(ctx context.Context, sender *api.Account, name string) (*Standing, error) {
+	stored := c.journal.standing(sender.Address, name)
+	s := &Standing{account: sender.Address, name: name, sender: sender, recordErr: stored.recordErr}
+	if r := stored.record; r != nil && r.From == s.account && settlement.IsTicketOf(c.genesis, name, r.Nonce) {
+		s.record = r
+	}
 	return s, c.askChain(ctx, s, nil)
+}
+
+// chainStanding reads what the nodes know of a name and its aliases.
+func (c *call) chainStanding(ctx context.Context, sender *api.Account, name string) (*Standing, error) {
+	s := &Standing{account: sender.Address, name: name, sender: sender}
+	if err := c.askChain(ctx, s, nil); err != nil {
+		return nil, err
+	}
+	return s, c.askAliases(ctx, s, sender.Address, name)
 }

@@ -9,6 +9,7 @@ import (
 	"github.com/posnet/posnet/cmd/posnet/internal/outbox"
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/httpapi/api"
+	"github.com/posnet/posnet/node/settlement"
 )
 
 // The rules in this file keep a name from getting a second nonce.
@@ -48,17 +49,48 @@ func entryToContinue(s *Standing, order *Order) (*outbox.Entry, error) {
 	return s.entry, nil
 }
 
-// refuseTicketed fails with errHasTicket if the chain or the node's pool has the ticket of the order's name.
+// refuseTicketed fails with errHasTicket if an order that could have an ordinary nonce must have a ticket: its outbox
+// implies one, or the nodes have the ticket of its name or of an alias.
 func refuseTicketed(ctx context.Context, c *call, account *api.Account) error {
 	if c.order.Name == "" || c.order.Reusable || account.Protocol < chain.Version3 {
 		return nil
 	}
-	s, err := c.chainStanding(ctx, account.Address, c.order.Name)
+	if c.order.fitsTicket() && c.journal.box.ImpliesTickets() {
+		c.implied = true
+		return errHasTicket
+	}
+
+	s, err := c.chainStanding(ctx, account, c.order.Name)
 	if err != nil {
-		return fmt.Errorf("check whether %s was paid with a ticket: %w", c.order.Name, err)
+		return Undecided(fmt.Errorf("check whether %s was paid with a ticket: %w", c.order.Name, err))
 	}
 	if s.State().Taken() {
 		return errHasTicket
+	}
+	return nil
+}
+
+// reserveName gives a name to one account of the outbox, as an ordinary nonce does. A ticket that was only implied would
+// otherwise let the same command pay again with another key. The caller holds the lock.
+func (t *ticket) reserveName() error {
+	journal := t.call.journal
+	holder := journal.standing(chain.Address{}, t.Name)
+	switch {
+	case holder.recordErr != nil:
+		return AsUnknown(holder.recordErr)
+	case holder.record != nil && holder.record.From == t.From:
+		return nil
+	case holder.record != nil:
+		other := journal.standing(holder.record.From, t.Name)
+		if other.record != nil && other.record.State != settlement.Refused && other.record.State != settlement.Failed {
+			return AsRefused(fmt.Errorf("--once %s: this name was given to a payment from %s; its status is %q. To continue it, "+
+				"repeat its command unchanged; use a new name only for a new payment", t.Name, other.account, other.record.State))
+		}
+	}
+
+	pointer := outbox.Ticket{Name: t.Name, Genesis: t.Genesis, From: t.From, Nonce: t.Nonce, KeyOnly: true}
+	if err := journal.box.PutTicket(&pointer); err != nil {
+		return journal.unavailable(err)
 	}
 	return nil
 }
@@ -97,21 +129,22 @@ func refuseLibrary(s *Standing) error {
 
 // refusePaidItself fails if an account approves a ticket under a name that it has paid itself, from any machine.
 func refusePaidItself(ctx context.Context, t *ticket) error {
-	if t.Name == "" {
+	isOwn := t.Account == t.From && settlement.IsTicketOf(t.Genesis, t.Name, t.Nonce)
+	if t.Name == "" || isOwn {
 		return nil
 	}
-	own, err := chain.TicketFor(t.Genesis, t.Name)
-	if err != nil || t.Account == t.From && t.Nonce == own {
-		return err
-	}
 
-	s, err := t.call.chainStanding(ctx, t.Account, t.Name)
+	account, err := t.call.nodes.Account(ctx, t.Account, false)
+	if err != nil {
+		return t.failed(err)
+	}
+	s, err := t.call.chainStanding(ctx, account, t.Name)
 	if err != nil {
 		return t.failed(err)
 	}
 	if s.State().Taken() {
-		return AsRefused(fmt.Errorf("the name %s was given to another transaction of %s, whose ticket is %s",
-			t.Name, t.Account, s.onChain.Status))
+		return AsRefused(fmt.Errorf("the name %s was given to another transaction of %s, which is %s",
+			t.Name, t.Account, s.State()))
 	}
 	return nil
 }

@@ -116,7 +116,7 @@ func (d draft) storeAndSend(ctx context.Context, e *outbox.Entry, kept []*outbox
 		return nil, err
 	}
 
-	p := &tracked{call: d.call, Entry: e, signer: d.order.Signer, fresh: d.order.Nonce == 0}
+	p := &tracked{call: d.call, Entry: e, signer: d.order.Signer, fresh: d.order.Nonce == 0, awaited: true}
 	if err := p.store(); err != nil {
 		if err := d.journal.unavailable(err); err != nil {
 			return nil, err

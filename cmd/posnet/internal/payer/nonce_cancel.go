@@ -20,6 +20,10 @@ type cancellation struct{ *tracked }
 
 // stop cancels a payment, and returns its outcome.
 func (p cancellation) stop(ctx context.Context) (*Sent, error) {
+	if p.call.order.Expiry.Given {
+		p.call.warn("--valid-until has no effect: the cancellation of a payment without a ticket expires with that payment")
+	}
+
 	err := errChanged
 	for errors.Is(err, errChanged) {
 		err = p.beginCancellation(ctx)

@@ -64,6 +64,7 @@ func sentOf(p *tracked, state settlement.State) *Sent {
 	sent := describe(p.Tx(), string(state))
 	sent.Name = p.Name
 	sent.Request = p.Request
+	sent.Earlier = state == settlement.Final && !p.awaited
 
 	o := p.recorded
 	switch {

@@ -116,6 +116,10 @@ func (p *tracked) ask(ctx context.Context, hold bool) (*api.Outcome, error) {
 func (p *tracked) record(o *api.Outcome) (settlement.State, error) {
 	otherPayment := o.Status == api.OutcomeReplaced && o.By != nil && p.isOtherPayment(&o.By.Tx)
 
+	if o.Status == api.OutcomePending {
+		p.awaited = true
+	}
+
 	release, changed := p.lock()
 	defer release()
 	if changed {

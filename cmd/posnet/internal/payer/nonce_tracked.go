@@ -19,6 +19,7 @@ type tracked struct {
 	fetched    bool       // it was not in the outbox
 	fresh      bool       // this call chose its nonce
 	cameFirst  chain.Hash // the transaction that had the nonce before any node saw this one; zero: none
+	awaited    bool       // this call has signed it, or seen it pending
 	wasRefused bool       // no node had accepted it when this call found it
 
 	answer   *api.Outcome // of a node, not yet recorded
@@ -85,7 +86,7 @@ func (p *tracked) lock() (release func(), changed bool) {
 	case now.ID == p.ID:
 		p.Entry = now
 	case now.Has(p.ID) || sameRequest(now, p.Entry):
-		*p = tracked{call: p.call, Entry: now, signer: p.signer, detached: p.detached}
+		*p = tracked{call: p.call, Entry: now, signer: p.signer, awaited: p.awaited, detached: p.detached}
 		return release, true
 	default: // its name was free again, and has gone to another payment
 		p.detached = errGone

@@ -8,6 +8,7 @@ import (
 	"github.com/posnet/posnet/cmd/posnet/internal/outbox"
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/httpapi/api"
+	"github.com/posnet/posnet/node/settlement"
 )
 
 // Order is what a caller wants to happen once.
@@ -40,6 +41,8 @@ type Order struct {
 // Terms say how a call signs, sends and waits. Only paying and cancelling need a signer; the rest is optional.
 type Terms struct {
 	Signer *Signer
+	// Account is the one whose names [Engine.Resume] asks the chain for; zero means that of the outbox or the signer.
+	Account chain.Address
 	// Fee is an amount of POS, such as 0.01. The default is the least that the network accepts.
 	Fee    string
 	Expiry Expiry
@@ -62,11 +65,11 @@ type Terms struct {
 type Route int
 
 const (
-	// PreferNonce takes an ordinary nonce, unless the name has a ticket already.
+	// PreferNonce takes an ordinary nonce, unless the name has a ticket already or the outbox implies one.
 	PreferNonce Route = iota
 	// PreferTicket takes the name's ticket, unless the name has an ordinary nonce already.
 	PreferTicket
-	// PayrollDeal takes the ticket of a [DealName], and refuses one that has an ordinary nonce.
+	// PayrollDeal takes the ticket of a [settlement.DealName], and refuses one that has an ordinary nonce.
 	PayrollDeal
 )
 
@@ -82,6 +85,12 @@ func (o *Order) Check() error {
 }
 
 func (o *Order) wantsTicket() bool { return o.Route != PreferNonce || o.ProposeAs != "" }
+
+// fitsTicket reports whether a ticket can express the order. It replaces the nonce, must expire, and would make a
+// transfer to its own sender a cancellation.
+func (o *Order) fitsTicket() bool {
+	return o.Nonce == 0 && !o.Expiry.isUnlimited() && !settlement.CancelsTicket(&o.Tx)
+}
 
 // NeedsOutbox reports whether only an outbox can keep the order from being paid twice.
 func (o *Order) NeedsOutbox() bool { return o.Name != "" && !o.wantsTicket() }

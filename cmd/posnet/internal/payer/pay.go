@@ -11,7 +11,11 @@ import (
 // Pay makes an order happen once, or finds that it has happened. A name keeps the kind of nonce that it has.
 func (e *Engine) Pay(ctx context.Context, order Order) Result {
 	c := e.newCall(order)
-	about := Named(order.Name)
+	if order.Route != PayrollDeal {
+		c.warnOfSpelling(order.Name)
+		c.order.Name = c.journal.storedSpelling(c.order.Tx.From, order.Name)
+	}
+	about := Named(c.order.Name)
 	if err := order.Check(); err != nil {
 		return c.result(about, nil, err)
 	}
@@ -47,6 +51,9 @@ func (e *Engine) Pay(ctx context.Context, order Order) Result {
 		return result
 	}
 
+	if order.Nonce != 0 {
+		c.warn("--nonce has no effect: payment %s has a ticket", order.Name)
+	}
 	sent, err := payByTicket(ctx, c)
 	return c.result(about, sent, err)
 }

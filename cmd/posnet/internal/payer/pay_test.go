@@ -11,6 +11,7 @@ import (
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/httpapi/api"
 	"github.com/posnet/posnet/node/httpapi/client"
+	"github.com/posnet/posnet/node/settlement"
 )
 
 // desk uses one engine for many orders, as a server does.
@@ -143,7 +144,7 @@ func TestAPayrollIsPartlyPaidUntilItsLastDeal(t *testing.T) {
 	t.Parallel()
 	d := newDesk(t)
 	payDeal := func(index, rows int) {
-		order := payer.Order{Name: payer.DealName("wages", index), Route: payer.PayrollDeal, Terms: d.terms}
+		order := payer.Order{Name: settlement.DealName("wages", index), Route: payer.PayrollDeal, Terms: d.terms}
 		row := chain.Part{From: d.terms.Signer.Account, To: d.solo.Spare, Amount: 5}
 		payer.SetPayments(&order.Tx, slices.Repeat([]chain.Part{row}, rows))
 		d.pay(order, payer.Pending)

@@ -1,6 +1,7 @@
 package payer
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 
@@ -16,8 +17,11 @@ type Proposal struct {
 	File      *approval.File
 	Agreement chain.Agreement // who must approve
 
-	ticket *ticket
-	signer *Signer // may be nil
+	path      string    // of its file
+	ticket    *ticket   // the file's own, or that of an alias that is taken
+	signer    *Signer   // may be nil
+	usedAt    *api.Time // the time of the block that used the ticket, if it is known
+	overtaken bool      // it is a change of keys, and another one is final
 }
 
 // The statuses of a file that no node has.
@@ -34,10 +38,18 @@ type Progress struct {
 	UsedBy   chain.Hash      `json:"usedBy,omitzero"`  // the transaction that used the ticket, if it is another
 	Asset    string          `json:"asset,omitempty"`  // that a final issue has created
 	PayAgain bool            `json:"payAgain,omitempty"`
+	Earlier  bool            `json:"earlier,omitempty"` // it was final when the proposal was opened
+	Time     *api.Time       `json:"time,omitempty"`    // of its block, if it is earlier and a node has that block
 }
 
-// Name is the name of the payment, if it is known.
-func (p *Proposal) Name() string { return p.ticket.Name }
+// Name is the name of the payment if the file's ticket confirms it, and otherwise "".
+func (p *Proposal) Name() string { return p.File.VerifiedName() }
+
+// Label is the name under which the signer's outbox keeps the file, or "". It need not be [Proposal.Name].
+func (p *Proposal) Label() string { return p.ticket.Name }
+
+// hasOtherTicket reports whether an alias of the file's name is taken, so that the file must not be approved or sent.
+func (p *Proposal) hasOtherTicket() bool { return p.ticket.Nonce != p.File.Tx.Nonce }
 
 // Judge gives an error of the proposal's steps, or of the caller's own, its outcome.
 func (p *Proposal) Judge(err error) error { return p.ticket.failed(err) }
@@ -50,6 +62,10 @@ func (p *Proposal) Progress() Progress {
 		return p.progressOfUsed(t.onChain.UsedBy)
 	case pending != nil && pending.Id == p.File.Tx.ID():
 		return Progress{Status: api.OutcomePending}
+	case p.hasOtherTicket() && t.standing.makes(&p.File.Tx):
+		return Progress{Status: api.OutcomePending, UsedBy: t.standing.transaction().ID()}
+	case p.overtaken:
+		return Progress{Status: api.OutcomeReplaced}
 	case client.Expired(t.payer, p.File.Tx.ValidUntil):
 		return Progress{Status: api.OutcomeExpired}
 	}
@@ -67,6 +83,10 @@ func (p *Proposal) progressOfUsed(used *api.UsedBy) Progress {
 	_, state, err := p.ticket.judge(used, doesSameAs(&p.File.Tx))
 	if err == nil {
 		progress.Status = string(state)
+	}
+	if state == settlement.Final {
+		progress.Earlier = true
+		progress.Time = p.usedAt
 	}
 	if state == settlement.Final && used.Transaction != nil {
 		progress.Asset = used.Transaction.Asset
@@ -101,7 +121,12 @@ func (p *Proposal) settle(ctx context.Context, progress Progress) (*Sent, error)
 	case t.onChain.UsedBy != nil:
 		return t.reportUsed(t.onChain.UsedBy, doesSameAs(tx))
 	case progress.Status == api.OutcomePending:
-		signed = pending
+		signed = cmp.Or(pending, t.stored())
+	case p.hasOtherTicket():
+		return nil, p.aliasIsPending()
+	case p.overtaken:
+		return nil, AsRefused(fmt.Errorf("%s can never be sent: the keys of %s have changed since it was written. "+
+			"If the change is still wanted, write a new file", t.label, tx.To))
 	case progress.Status == api.OutcomeExpired && pending != nil:
 		return nil, AsUnknown(fmt.Errorf("%s has expired, but transaction %s waits with its ticket", t.label, pending.Tx.ID()))
 	case progress.Status == api.OutcomeExpired:
@@ -119,4 +144,12 @@ func (p *Proposal) settle(ctx context.Context, progress Progress) (*Sent, error)
 			t.label, chain.FormatUntil(tx.ValidUntil), tx.From)
 	}
 	return sent, err
+}
+
+// aliasIsPending is the error of a file whose name is about to be used for something else, under an alias.
+func (p *Proposal) aliasIsPending() error {
+	if other := p.ticket.standing.transaction(); other != nil {
+		return otherIsPending(p.ticket, other)
+	}
+	return Undecided(fmt.Errorf("the name of %s is in use as %q", p.path, p.ticket.payment))
 }

@@ -112,45 +112,73 @@ func proposalResult(ctx context.Context, t *ticket, tx *chain.Tx, outcome Outcom
 	if err != nil {
 		return resultOf(nil, t.failed(err))
 	}
-	p, err := newProposal(ctx, t, file)
+	file.Name = t.payment
+	p, err := newProposal(ctx, t, file, t.call.order.ProposeAs)
 	if err != nil {
 		return resultOf(nil, err)
 	}
 	return Result{Outcome: outcome, Proposal: p, HasVersion3: true}
 }
 
-// Open returns the proposal in a file, which messages call label. With a name, it refuses a file that the name does not
-// belong to. That needs an outbox, which alone ties a name to the ticket of another account.
-func (e *Engine) Open(ctx context.Context, file *approval.File, label, name string, terms Terms) (*Proposal, error) {
+// Open returns the proposal in the file at a path. With a name, it refuses a file that the name does not belong to.
+// That needs an outbox, which alone ties a name to the ticket of another account.
+func (e *Engine) Open(ctx context.Context, file *approval.File, path, name string, terms Terms) (*Proposal, error) {
 	if name != "" && e.box == nil {
 		return nil, Undecided(cannotKeep(e.whyNoBox))
 	}
 	c := e.newCall(Order{Name: name, Terms: terms})
-	named := outbox.Ticket{Name: name, Account: file.Tx.From}
-	if terms.Signer != nil {
-		named.Account = terms.Signer.Account
-	}
 
-	t, err := c.ticketOfFile(ctx, file, label, named)
+	var confirmed bool
+	file.Name, confirmed = nameOfFile(file, name)
+	named, err := c.recordOfFile(file, path, confirmed)
 	if err != nil {
 		return nil, err
 	}
-	if err := refusePaidItself(ctx, t); err != nil {
+	if e.config.Outbox.ReadOnly {
+		named.Name = "" // nothing is signed, so a name with another nonce is no reason to refuse the file
+	}
+
+	t, err := c.ticketOfFile(ctx, file, path, named)
+	if err != nil {
 		return nil, err
 	}
-	return newProposal(ctx, t, file)
+	return newProposal(ctx, t, file, path)
 }
 
-func newProposal(ctx context.Context, t *ticket, file *approval.File) (*Proposal, error) {
+func newProposal(ctx context.Context, t *ticket, file *approval.File, path string) (*Proposal, error) {
 	t.inFile = &file.Tx
 	agreement, err := approval.ReadAgreement(ctx, t.call.nodes, &file.Tx)
 	if err != nil {
 		return nil, t.failed(err)
 	}
-	if t.onChain.UsedBy == nil {
-		if err := t.call.review(ctx, &file.Tx); err != nil {
-			return nil, t.failed(err)
-		}
+	p := &Proposal{File: file, Agreement: agreement, path: path, ticket: t, signer: t.call.order.Signer}
+	if used := t.onChain.UsedBy; used != nil {
+		p.usedAt = t.call.engine.BlockTime(ctx, used.Height)
+		return p, nil
 	}
-	return &Proposal{File: file, Agreement: agreement, ticket: t, signer: t.call.order.Signer}, nil
+
+	if p.overtaken, err = isOvertaken(ctx, t.call.nodes, &file.Tx); err != nil {
+		return nil, t.failed(err)
+	}
+	if err := t.call.review(ctx, &file.Tx); err != nil {
+		return nil, t.failed(err)
+	}
+	p.warnOfOtherFiles()
+	return p, nil
+}
+
+// isOvertaken reports whether a transaction is a change of keys that cannot be sent, because another one was first.
+func isOvertaken(ctx context.Context, nodes *client.Client, tx *chain.Tx) (bool, error) {
+	if tx.Kind != chain.TxKeys {
+		return false, nil
+	}
+	change, err := tx.KeysChange()
+	if err != nil {
+		return false, err
+	}
+	account, err := nodes.Account(ctx, tx.To, false)
+	if err != nil {
+		return false, err
+	}
+	return change.Serial <= account.CurrentKeys().Serial, nil
 }

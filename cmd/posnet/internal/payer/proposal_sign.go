@@ -46,12 +46,16 @@ func (p *Proposal) SignAsAuthor(ctx context.Context) error {
 		return err
 	}
 	t.dropUnaccepted()
+	p.recordFile()
 	return t.store()
 }
 
 // WouldSign reports whether [Proposal.Approve] would add an approval. It fails if the signer cannot help, or would give
 // in another account's deal that this account could hold back for long.
 func (p *Proposal) WouldSign() (bool, error) {
+	if p.hasOtherTicket() {
+		return false, p.aliasIsPending()
+	}
 	if p.signer == nil {
 		return false, nil
 	}
@@ -83,6 +87,9 @@ func (p *Proposal) Approve(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
+	if err := p.recheckAliases(ctx); err != nil {
+		return err
+	}
 	for _, void := range p.File.DropVoid(p.Agreement) {
 		p.ticket.call.warn("the approval by %s is dropped: that key does not speak for %s any more", void.Key, void.Account)
 	}
@@ -91,5 +98,6 @@ func (p *Proposal) Approve(ctx context.Context) error {
 			return err
 		}
 	}
+	p.recordFile()
 	return p.ticket.store()
 }

@@ -62,6 +62,8 @@ func resultOf(sent *Sent, err error) Result {
 		r.Outcome = Cancelled
 	case err != nil:
 		r.Outcome = Refused
+	case sent != nil && sent.Status == StatusIncomplete:
+		r.Outcome = Proposed
 	default:
 		r.Outcome = Pending
 	}
@@ -81,6 +83,15 @@ type Sent struct {
 	Nonce   uint64        `json:"nonce"`
 	Fee     api.Units     `json:"fee"`
 	Height  uint64        `json:"height,omitempty"`
+
+	// Earlier means that the transaction was final before the call, which therefore paid nothing.
+	Earlier bool `json:"earlier,omitempty"`
+	// Time is that of the block of an earlier transaction, if the caller has asked [Engine.BlockTime] for it.
+	Time *api.Time `json:"time,omitempty"`
+	// Alias is the name whose ticket the transaction has, if that is not Name.
+	Alias string `json:"alias,omitempty"`
+	// File is where the transaction waits for approvals.
+	File string `json:"file,omitempty"`
 
 	PayAgain bool `json:"payAgain,omitempty"` // it failed permanently, so that paying again is safe
 	// MissingNonces are those of earlier transactions that the node does not have.

@@ -3,10 +3,16 @@ package payer
 import (
 	"context"
 	"errors"
+	"fmt"
+	"slices"
+
+	"github.com/posnet/posnet/node/chain"
+	"github.com/posnet/posnet/node/settlement"
 )
 
 // Resume sends the payments of these names or IDs again, or without any, all that are unfinished. With a signer, it
 // raises fees that are too low. It returns the result of each payment that it has found, and one for the whole call.
+// Files that wait for approval and payrolls that are partly paid are only reported.
 func (e *Engine) Resume(ctx context.Context, labels []string, terms Terms) (each []Result, whole Result) {
 	c := e.newCall(Order{Terms: terms})
 	about := Called(labels...)
@@ -16,14 +22,23 @@ func (e *Engine) Resume(ctx context.Context, labels []string, terms Terms) (each
 	var pending []settler
 	for _, settle := range payments {
 		result := resultOf(settle(false))
-		if terms.Wait && result.Err == nil && result.Outcome != Paid {
+		switch {
+		case result.Sent == nil && result.Err == nil: // a warning has reported it
+		case terms.Wait && result.Outcome == Pending:
 			pending = append(pending, settle)
-		} else {
+		default:
 			each = append(each, result)
 		}
 	}
 	for _, settle := range pending {
-		each = append(each, resultOf(settle(true)))
+		sent, err := settle(true)
+		if sent != nil {
+			sent.Earlier = false // it was pending
+		}
+		each = append(each, resultOf(sent, err))
+	}
+	if len(labels) == 0 && c.journal.box != nil {
+		worst = errors.Join(append(finder{c}.unfinishedPayrolls(ctx), worst)...)
 	}
 
 	allPaid := worst == nil
@@ -45,30 +60,85 @@ func (e *Engine) Resume(ctx context.Context, labels []string, terms Terms) (each
 // settler finds out the outcome of one payment. An error is judged.
 type settler func(wait bool) (*Sent, error)
 
-// resumable is [finder.selected] with the payments that have tickets.
+// resumable returns the payments of these names or IDs, or all that are unfinished.
 func (f finder) resumable(ctx context.Context, labels []string) (all []settler, _ error) {
 	tickets, others, worst := f.selectedTickets(labels)
-
-	var payments []*tracked
-	if len(labels) == 0 || len(others) > 0 {
-		var err error
-		payments, err = f.selected(ctx, others)
-		if err != nil && len(labels) > 0 {
-			return nil, f.journal.explainPayrolls(others, err)
-		}
-		worst = errors.Join(err, worst)
-	}
-
-	for _, p := range payments {
-		if hasTicket(p) {
-			tickets = append(tickets, ticketOfFetched(p))
-			continue
-		}
-		p.signer = f.order.Signer
-		all = append(all, func(wait bool) (*Sent, error) { return p.settle(ctx, wait) })
-	}
 	for _, t := range tickets {
-		all = append(all, func(wait bool) (*Sent, error) { return resumeTicket(ctx, f.call, t, wait) })
+		resume := resumeTicket
+		isSent := asEntry(t).Open() && t.State != settlement.Refused
+		if len(labels) == 0 && !isSent {
+			resume = resumeFiles
+		}
+		all = append(all, func(wait bool) (*Sent, error) { return resume(ctx, f.call, t, wait) })
 	}
-	return all, worst
+
+	var found []settler
+	for _, label := range others {
+		settle, err := f.resumableByLabel(ctx, label)
+		if err != nil {
+			return nil, err
+		}
+		found = append(found, settle)
+	}
+	if len(labels) == 0 {
+		unfinished, err := f.unfinishedNonces()
+		worst = errors.Join(err, worst)
+		for _, p := range unfinished {
+			found = append(found, f.settlerOf(ctx, p))
+		}
+	}
+	return append(found, all...), worst
+}
+
+// resumableByLabel returns the payment of a name or an ID for which the outbox has no ticket.
+func (f finder) resumableByLabel(ctx context.Context, label string) (settler, error) {
+	p, err := f.find(ctx, label)
+	if err == nil {
+		return f.settlerOf(ctx, p), nil
+	}
+	if _, notBegun := errors.AsType[notBegunError](err); !notBegun && !errors.Is(err, errNoOutbox) {
+		return nil, err
+	}
+
+	account := f.accountOf(label)
+	state, unread := f.nodes.Account(ctx, account, false)
+	switch {
+	case unread != nil:
+		return nil, Undecided(unread)
+	case state.Protocol < chain.Version3:
+		return nil, err
+	case account.IsZero():
+		return nil, AsUnknown(fmt.Errorf("%w; to ask the chain whether another machine has paid it, add --for ACCOUNT", err))
+	}
+	return func(wait bool) (*Sent, error) { return resumeName(ctx, f.call, account, label, wait) }, nil
+}
+
+func (f finder) settlerOf(ctx context.Context, p *tracked) settler {
+	if hasTicket(p) {
+		record := ticketOfFetched(p)
+		return func(wait bool) (*Sent, error) { return resumeTicket(ctx, f.call, record, wait) }
+	}
+	p.signer = f.order.Signer
+	return func(wait bool) (*Sent, error) { return p.settle(ctx, wait) }
+}
+
+// accountOf returns the account whose name a label is: the one for which the outbox has an alias of it, unless the
+// caller has named one. It is zero if that is not known.
+func (f finder) accountOf(label string) chain.Address {
+	if !f.order.Account.IsZero() {
+		return f.order.Account
+	}
+	if f.journal.box != nil {
+		aliases := settlement.Aliases(label)
+		all, _ := f.journal.box.Tickets() // a damaged record is reported when it is needed
+		for _, t := range all {
+			if t.Genesis == f.genesis && slices.Contains(aliases, t.Name) {
+				return t.Account
+			}
+		}
+	}
+	if f.order.Signer != nil {
+		return f.order.Signer.Account
+	}
+	return chain.Address{}
 }

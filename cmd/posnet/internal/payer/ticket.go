@@ -15,7 +15,10 @@ import (
 type ticket struct {
 	outbox.Ticket // as it is stored, or will be; without a name, nothing is
 	call          *call
-	found         NameState // when the ticket was read
+	standing      *Standing // when the ticket was read
+	found         NameState // its state then
+	payment       string    // the name from which the ticket is derived; "": it is not known
+	askedAs       string    // the name that the caller gave, if payment is an alias of it
 	label         string    // what messages call it
 	payer         *api.Account
 	onChain       *api.Ticket
@@ -27,19 +30,54 @@ type ticket struct {
 	refused bool
 }
 
-// readTicket returns the state of the ticket of a name. It signs nothing. An error is judged.
+// readTicket returns the ticket that decides a name: its own, or that of an alias. It signs nothing. An error is judged.
 func (c *call) readTicket(ctx context.Context, from chain.Address, name string) (*ticket, error) {
+	t, err := c.readOwnTicket(ctx, from, name)
+	if err != nil {
+		return nil, err
+	}
+	return t.resolve(ctx)
+}
+
+// readOwnTicket is [call.readTicket] for a caller that considers the aliases itself.
+func (c *call) readOwnTicket(ctx context.Context, from chain.Address, name string) (*ticket, error) {
 	nonce, err := chain.TicketFor(c.genesis, name)
 	if err != nil {
 		return nil, AsRefused(err)
 	}
-	return c.openTicket(ctx, outbox.Ticket{Name: name, Account: from, From: from, Nonce: nonce}, name)
+	t, err := c.openOwnTicket(ctx, outbox.Ticket{Name: name, Account: from, From: from, Nonce: nonce}, name)
+	if err != nil {
+		return nil, err
+	}
+	return t, t.askAliases(ctx)
 }
 
-// openTicket reads what the outbox and the nodes know of a ticket. An error is judged.
+// openTicket is [call.readTicket] for a record, whose name may be missing or only label another account's ticket.
 func (c *call) openTicket(ctx context.Context, wanted outbox.Ticket, label string) (*ticket, error) {
+	t, err := c.openOwnTicket(ctx, wanted, label)
+	if err != nil {
+		return nil, err
+	}
+	if err := t.askAliases(ctx); err != nil {
+		return nil, err
+	}
+	return t.resolve(ctx)
+}
+
+func (t *ticket) askAliases(ctx context.Context) error {
+	if err := t.call.askAliases(ctx, t.standing, t.From, t.payment); err != nil {
+		return Undecided(err)
+	}
+	return nil
+}
+
+// openOwnTicket reads what the outbox and the nodes know of one ticket. An error is judged.
+func (c *call) openOwnTicket(ctx context.Context, wanted outbox.Ticket, label string) (*ticket, error) {
 	wanted.Genesis = c.genesis
 	t := &ticket{Ticket: wanted, call: c, label: label}
+	if settlement.IsTicketOf(c.genesis, t.Name, t.Nonce) {
+		t.payment = t.Name
+	}
 	name := c.journal.standing(t.Account, t.Name)
 	if err := refuseOtherNonce(name, t); err != nil {
 		return nil, err
@@ -66,13 +104,15 @@ func (c *call) openTicket(ctx context.Context, wanted outbox.Ticket, label strin
 
 	c.hasVersion3 = true
 	c.ticketRead = true
+	t.standing = name
 	t.onChain = name.onChain
 	t.found = name.State()
 	t.doubt = t.found.Taken()
 	return t, nil
 }
 
-// ticketOfFile reads the state of a file's ticket. named has the name and account under which the outbox knows it, if any.
+// ticketOfFile returns the ticket that decides a file, whose name must be verified. named has the name and account under
+// which the outbox knows it, if any.
 func (c *call) ticketOfFile(ctx context.Context, file *approval.File, path string, named outbox.Ticket) (*ticket, error) {
 	if file.Genesis != c.genesis {
 		return nil, AsRefused(fmt.Errorf("%s is for chain %s, and the node at %s belongs to chain %s: name another with --node",
@@ -81,12 +121,19 @@ func (c *call) ticketOfFile(ctx context.Context, file *approval.File, path strin
 
 	named.From = file.Tx.From
 	named.Nonce = file.Tx.Nonce
-	t, err := c.openTicket(ctx, named, path)
+	t, err := c.openOwnTicket(ctx, named, path)
 	if err != nil {
 		return nil, err
 	}
 	t.inFile = &file.Tx
-	return t, nil
+	t.payment = file.Name
+	if err := refusePaidItself(ctx, t); err != nil {
+		return nil, err
+	}
+	if err := t.askAliases(ctx); err != nil {
+		return nil, err
+	}
+	return t.resolve(ctx)
 }
 
 // stored returns the outbox's transaction, if a node may have accepted it and it has not expired.
@@ -127,18 +174,39 @@ func (t *ticket) store() error {
 	if err := refuseOtherNonce(t.call.journal.standing(t.Account, t.Name), t); err != nil {
 		return err
 	}
+	if t.call.implied {
+		if err := t.reserveName(); err != nil {
+			return err
+		}
+	}
 	if err := t.call.journal.box.PutTicket(&t.Ticket); err != nil {
 		return t.call.journal.unavailable(err)
 	}
 	return nil
 }
 
-// advance records the new state of the stored transaction. It only warns if that fails: the chain knows the outcome.
+// advance records the new state of the stored transaction.
 func (t *ticket) advance(next settlement.State) {
 	if t.Transaction == "" || t.State == next {
 		return
 	}
 	t.State = next
+	t.keep()
+}
+
+// finish is [ticket.advance] for a ticket whose files cannot be sent any more.
+func (t *ticket) finish(next settlement.State) {
+	hasFiles := len(t.Files) > 0
+	t.Files = nil
+	if t.Transaction != "" && t.State != next {
+		t.advance(next)
+	} else if hasFiles {
+		t.keep()
+	}
+}
+
+// keep stores the record, and only warns if that fails: the chain knows the outcome.
+func (t *ticket) keep() {
 	if err := t.store(); err != nil {
 		t.call.warn("the outcome of payment %s cannot be kept: %v", t.label, err)
 	}

@@ -98,5 +98,6 @@ func (t *ticket) reportCancellation(used *api.UsedBy) (*Sent, error) {
 	case sent.Status == string(settlement.Cancelled):
 		return sent, nil
 	}
+	sent.Earlier = true
 	return sent, AsRefused(fmt.Errorf("payment %s is final since block %d, and cannot be cancelled", t.label, sent.Height))
 }

@@ -74,6 +74,10 @@ func otherIsPending(t *ticket, other *chain.Tx) error {
 	if settlement.CancelsTicket(other) {
 		return AsUnknown(fmt.Errorf("payment %s is being cancelled; %s", t.label, repeatSafely))
 	}
+	if t.askedAs != "" {
+		return AsUnknown(fmt.Errorf("the name %q is in use as %q by transaction %s, which does something else and may still "+
+			"become final. Use a new name only for a new payment", t.askedAs, t.payment, other.ID()))
+	}
 	return AsRefused(fmt.Errorf("the name %s was given to another payment, transaction %s, which may still become final. "+
 		"To continue it, repeat its command unchanged; use a new name only for a new payment", t.label, other.ID()))
 }
@@ -93,6 +97,7 @@ func (t *ticket) signOrder(ctx context.Context) (*chain.SignedTx, error) {
 	if err := t.reserveNameOfKey(); err != nil {
 		return nil, err
 	}
+	t.warnOfFiles(t.call.order.isMadeBy, nil)
 
 	raw, err := t.call.sign(ctx, &tx)
 	if err != nil {

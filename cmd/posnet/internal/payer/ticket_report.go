@@ -11,7 +11,7 @@ import (
 
 // judge applies the rules of a used ticket. The transactions that this call has help where the block is pruned.
 func (t *ticket) judge(used *api.UsedBy, isMadeBy func(*chain.Tx) bool) (*chain.Tx, settlement.State, error) {
-	return settlement.JudgeUse(used, isMadeBy, t.inFile, transactionOf(&t.Ticket))
+	return settlement.JudgeUse(used, isMadeBy, append(transactionsOf(&t.Ticket), t.inFile)...)
 }
 
 // reportUsed is the outcome of a payment whose ticket is used. isMadeBy recognises a transaction that makes the payment.
@@ -26,23 +26,32 @@ func (t *ticket) reportUsed(used *api.UsedBy, isMadeBy func(*chain.Tx) bool) (*S
 
 	sent := t.sent(by, string(settlement.Final))
 	sent.Height = used.Height
+	sent.Earlier = state == settlement.Final && used == t.onChain.UsedBy
 	if used.Transaction != nil {
 		sent.Asset = used.Transaction.Asset
 	}
 
 	switch state {
 	case settlement.Final:
-		t.advance(settlement.Final)
+		t.finish(settlement.Final)
 		return sent, nil
 	case settlement.Cancelled:
-		t.advance(settlement.Cancelled)
+		t.finish(settlement.Cancelled)
 		sent.Status = string(settlement.Cancelled)
 		return sent, AsRefused(fmt.Errorf("payment %s was cancelled and did not happen; "+
 			"to make it after all, give it another name", t.label))
 	}
 
 	if stored := t.Signed(); stored != nil && !sameEffect(&stored.Tx, by) {
-		t.advance(settlement.Superseded)
+		t.finish(settlement.Superseded)
+	}
+	if t.askedAs != "" {
+		purpose := "another payment"
+		if t.payment == firstDeal(t.askedAs) {
+			purpose = "a payroll or " + purpose
+		}
+		return nil, AsRefused(fmt.Errorf("the name %q was used for %s, as %q in block %d: see 'posnet query tx %s', "+
+			"and use a new name only for a new payment", t.askedAs, purpose, t.payment, used.Height, used.Id))
 	}
 	return nil, AsRefused(fmt.Errorf("the ticket of %s was used for another payment, transaction %s in block %d: "+
 		"see 'posnet query tx %s', and use a new name only for a new payment", t.label, used.Id, used.Height, used.Id))
@@ -52,6 +61,10 @@ func (t *ticket) reportUsed(used *api.UsedBy, isMadeBy func(*chain.Tx) bool) (*S
 func (t *ticket) sent(tx *chain.Tx, status string) *Sent {
 	sent := describe(tx, status)
 	sent.Name = t.Name
+	if t.askedAs != "" {
+		sent.Name = t.askedAs
+		sent.Alias = t.payment
+	}
 	sent.Request = t.Request
 	return sent
 }

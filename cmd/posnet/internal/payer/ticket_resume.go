@@ -1,6 +1,7 @@
 package payer
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 
@@ -10,41 +11,50 @@ import (
 	"github.com/posnet/posnet/node/settlement"
 )
 
-// resumeTicket sends the stored transaction of a ticket again, and reports its outcome. It updates stored if it
-// raises the fee.
+// resumeTicket sends the stored transaction of a ticket again, and reports its outcome.
 func resumeTicket(ctx context.Context, c *call, stored *outbox.Ticket, wait bool) (*Sent, error) {
-	label := asEntry(stored).Label()
-	signed := stored.Signed()
-	if signed == nil {
-		return nil, AsUnknown(fmt.Errorf("payment %s is in a file: 'posnet tx show FILE' shows its outcome", label))
-	}
-	t, err := c.openTicket(ctx, *stored, label)
+	t, err := c.openTicket(ctx, *stored, asEntry(stored).Label())
 	if err != nil {
 		return nil, err
 	}
+	if t.Transaction == "" && !t.doubt {
+		return nil, awaitsApproval(t.label, t.standing.waitingFiles())
+	}
+	return t.resume(ctx, wait)
+}
 
-	cancelling := settlement.IsCancellation(&signed.Tx)
-	isMadeBy := doesSameAs(&signed.Tx)
-	if cancelling {
-		isMadeBy = isPayment
-	}
-	if used := t.onChain.UsedBy; used != nil {
-		return t.reportUsed(used, isMadeBy)
-	}
-	if !cancelling {
-		if err := t.guardUnsent(ctx, &signed.Tx); err != nil {
-			return nil, err
-		}
-		if !wait { // the pass that waits follows one that does not, and must not ask the signer again
-			signed = t.raiseFee(ctx, signed)
-			stored.SetSigned(signed)
-		}
-		return t.follow(ctx, signed, isMadeBy, wait)
+// resume reports the outcome of a ticket that is used, or sends the transaction that the outbox or a node has for it.
+func (t *ticket) resume(ctx context.Context, wait bool) (*Sent, error) {
+	signed := cmp.Or(t.Signed(), t.pending())
+	cancelling := signed != nil && settlement.IsCancellation(&signed.Tx)
+	isMadeBy := isPayment
+	if signed != nil && !cancelling {
+		isMadeBy = doesSameAs(&signed.Tx)
 	}
 
+	switch {
+	case t.onChain.UsedBy != nil:
+		return t.reportUsed(t.onChain.UsedBy, isMadeBy)
+	case signed == nil:
+		return nil, Undecided(fmt.Errorf("payment %s is not pending any more", t.label))
+	case cancelling:
+		return t.resumeCancellation(ctx, signed, wait)
+	}
+
+	if err := t.guardUnsent(ctx, &signed.Tx); err != nil {
+		return nil, err
+	}
+	if !wait { // the pass that waits follows one that does not, and must not ask the signer again
+		signed = t.raiseFee(ctx, signed)
+	}
+	return t.follow(ctx, signed, isMadeBy, wait)
+}
+
+// resumeCancellation reports the payment instead of its cancellation, once one of them is final.
+func (t *ticket) resumeCancellation(ctx context.Context, signed *chain.SignedTx, wait bool) (*Sent, error) {
 	sent, err := t.followCancellation(ctx, signed, wait)
 	if sent != nil && sent.Height > 0 {
-		return resumeTicket(ctx, c, &t.Ticket, false) // reports the payment instead of its cancellation
+		return resumeTicket(ctx, t.call, &t.Ticket, false)
 	}
 	return sent, err
 }

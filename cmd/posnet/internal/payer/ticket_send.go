@@ -76,9 +76,7 @@ func (t *ticket) recordRefusal(earlier settlement.State, earlierTx string, refus
 	} else {
 		t.State = earlier
 		t.Transaction = earlierTx
-		if err := t.store(); err != nil {
-			t.call.warn("the outcome of payment %s cannot be kept: %v", t.label, err)
-		}
+		t.keep()
 	}
 
 	if t.doubt {

@@ -25,6 +25,7 @@ nonce meanwhile is not displaced, if the outbox or the node has it.
 
 A transaction with a ticket is cancelled by its sender, from any machine: give its file, or its name. A name that neither the outbox
 nor the node knows needs --ticket. If one key is not enough, --out writes the cancellation to a file for 'posnet tx approve'.
+A payroll is cancelled by its name until its first deal is final, and afterwards by that of its next deal, such as wages#2.
 
 Exit codes: 0 cancelled (without --wait: the cancellation has begun), 1 not cancelled, as when the payment is final, 3 outcome unknown.`,
 		Example: `  posnet tx cancel order-4711 --key-file alice.pem --wait

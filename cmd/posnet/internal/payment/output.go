@@ -30,12 +30,15 @@ type shown struct {
 
 // withEffect has a time limit of its own, since the transaction may have used up that of the command.
 func (s *session) withEffect(sent *cli.Sent) shown {
+	ctx, cancel := context.WithTimeout(s.cmd.Context(), min(sideRequest, s.remote.Timeout))
+	defer cancel()
+	if sent.Earlier {
+		sent.Time = s.engine.BlockTime(ctx, sent.Height)
+	}
 	if sent.Tx.Kind.Version() < chain.Version3 {
 		return shown{Sent: sent}
 	}
 
-	ctx, cancel := context.WithTimeout(s.cmd.Context(), min(sideRequest, s.remote.Timeout))
-	defer cancel()
 	effect, err := review.EffectOf(ctx, s.assets, sent.Tx)
 	if err != nil {
 		s.warn("what transaction %s does cannot be shown: %v", sent.ID, err)
@@ -55,8 +58,19 @@ func showSent(w io.Writer, o shown) {
 	if o.Height > 0 {
 		cli.Row(w, "block", o.Height)
 	}
+	if o.Earlier {
+		cli.Row(w, "note", review.PaidEarlier(o.Time))
+	}
+	if o.Alias != "" {
+		cli.Row(w, "under the name", o.Alias)
+	}
+	if o.File != "" {
+		cli.Row(w, "waits in", o.File)
+	}
 	cli.Row(w, "from", o.From)
-	if o.Amount > 0 {
+	if review.IsCancellation(o.Tx) {
+		cli.Row(w, "kind", "cancellation")
+	} else if o.Amount > 0 {
 		cli.Row(w, "to", o.To)
 		cli.Row(w, "amount", cli.POS(o.Amount))
 	}

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"path/filepath"
 
 	"github.com/spf13/cobra"
 
@@ -12,6 +13,7 @@ import (
 	"github.com/posnet/posnet/cmd/posnet/internal/keyfile"
 	"github.com/posnet/posnet/cmd/posnet/internal/payer"
 	"github.com/posnet/posnet/cmd/posnet/internal/payroll"
+	"github.com/posnet/posnet/cmd/posnet/internal/review"
 	"github.com/posnet/posnet/node/chain"
 )
 
@@ -46,7 +48,8 @@ func payFile(cmd *cobra.Command, s *txFlags, file *payrollFlags) error {
 			terms.Signer = out.bind(by)
 		}
 		run, err := payroll.Plan(ctx, payroll.Job{
-			Name: s.once, Memo: memo, Terms: terms, Engine: out.engine, Assets: out.assets, Timeout: s.Timeout,
+			Name: s.once, Source: absolute(path), Memo: memo, Terms: terms,
+			Engine: out.engine, Assets: out.assets, Timeout: s.Timeout,
 			ReadAddress: func(written string) (chain.Address, error) { return keyfile.ReadAddress(cmd, written) },
 		}, rows)
 		if err != nil {
@@ -62,6 +65,9 @@ func payFile(cmd *cobra.Command, s *txFlags, file *payrollFlags) error {
 		}
 		if err := run.Check(cmd.Context()); err != nil {
 			return err
+		}
+		if !file.dryRun {
+			run.Record()
 		}
 
 		switch unpaid := run.Unpaid(); {
@@ -95,9 +101,23 @@ func showPayroll(s *session, run *payroll.Run) error {
 	return cli.Render(s.cmd.OutOrStdout(), s.remote.Output, run.Result(), func(w io.Writer, r *payroll.Result) {
 		cli.Row(w, "payroll", r.Name)
 		cli.Row(w, "paid", fmt.Sprintf("%d of %d rows", r.PaidRows, r.Rows))
+		switch before := r.PaidRows - r.PaidNow; {
+		case r.Earlier:
+			cli.Row(w, "note", review.PaidEarlier(r.Time))
+		case before > 0:
+			cli.Row(w, "note", fmt.Sprintf("%d rows were already paid; this run paid %d", before, r.PaidNow))
+		}
 		cli.Row(w, "deals", len(r.Deals))
 		for _, total := range r.Totals {
 			cli.Row(w, "total", total.Format(uint64(total.Amount)))
 		}
 	})
+}
+
+// absolute returns a path that holds in any directory, if there is one.
+func absolute(path string) string {
+	if full, err := filepath.Abs(path); err == nil {
+		return full
+	}
+	return path
 }

@@ -3,12 +3,14 @@ package payment
 import (
 	"context"
 	"errors"
+	"fmt"
 	"io"
 	"slices"
 
 	"github.com/spf13/cobra"
 
 	"github.com/posnet/posnet/cmd/posnet/cli"
+	"github.com/posnet/posnet/cmd/posnet/internal/keyfile"
 	"github.com/posnet/posnet/cmd/posnet/internal/payer"
 )
 
@@ -18,6 +20,9 @@ func resumeCommand(s *txFlags) *cobra.Command {
 		Short: "Resend payments whose outcome is unknown",
 		Long: `Resend payments whose outcome is unknown, with the same signed bytes, and show the outcome. None is paid twice. Without
 arguments: all that were begun on this machine. The answer in JSON is a list. The exit code is 3 if any outcome is unknown.
+
+Files that wait for approval are listed too, and a payroll that is partly paid makes the exit code 3. For a name that another machine
+has paid with a ticket, give the account with --for, or its key.
 
 With the payer's key, a fee that is below the network's minimum or below --fee is raised.`,
 		Example: "  posnet tx resume --wait",
@@ -49,7 +54,18 @@ func resume(cmd *cobra.Command, s *txFlags, labels []string) error {
 			out.warn("%v", err)
 		}
 
-		each, whole := out.engine.Resume(ctx, labels, out.terms(s, by))
+		if by == nil {
+			warnNoEffect(cmd, "fee", "without the payer's key")
+		}
+
+		terms := out.terms(s, by)
+		if s.account != "" {
+			if terms.Account, err = keyfile.ReadAddress(cmd, s.account); err != nil {
+				return fmt.Errorf("--for: %w", err)
+			}
+		}
+
+		each, whole := out.engine.Resume(ctx, labels, terms)
 		all := make([]shown, 0, len(each))
 		for _, result := range each {
 			if result.Sent != nil {

@@ -111,13 +111,15 @@ func TestTheNameOfAPayrollDoesNotLookUnused(t *testing.T) {
 		t.Fatal(err)
 	}
 	c.tx(0, "deal", "--parts", rows, "--once", "wages", "--for", c.faucet, "--out", file)
-	c.asOwner("approve", file)
-
 	c.tx(3, "resume", "wages")
 	c.pay(3, "7", "wages", "--for", c.faucet)
+	c.asOwner("approve", file)
+
+	c.tx(0, "resume", "wages")
+	clitest.Shows(t, c.pay(0, "7", "wages", "--for", c.faucet), "already paid")
 	c.pay(3, "7", "wages")
 
 	c.box = t.TempDir()
-	c.tx(3, "cancel", "wages", "--for", c.faucet)
-	c.tx(3, "cancel", "wages", "--for", c.faucet, "--ticket")
+	c.tx(1, "cancel", "wages", "--for", c.faucet)
+	c.tx(1, "cancel", "wages", "--for", c.faucet, "--ticket")
 }

@@ -79,7 +79,7 @@ func (p *Run) sentAfter(ctx context.Context, d *Deal) ([]payment, error) {
 	var sent []payment
 	for index := d.number; ; index++ {
 		order := d.order
-		order.Name = payer.DealName(p.job.Name, index)
+		order.Name = settlement.DealName(p.job.Name, index)
 		found, err := p.job.Engine.Compare(ctx, order)
 		switch {
 		case err != nil:

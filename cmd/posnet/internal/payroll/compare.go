@@ -5,6 +5,7 @@ import (
 	"fmt"
 
 	"github.com/posnet/posnet/cmd/posnet/internal/payer"
+	"github.com/posnet/posnet/node/settlement"
 )
 
 // compare finds the deals that are paid, and fails if anything else was sent under the payroll's names.
@@ -15,16 +16,16 @@ func (p *Run) compare(ctx context.Context) error {
 			return err
 		}
 	}
-	return p.timed(ctx, func(ctx context.Context) error {
-		return p.checkUnused(ctx, payer.DealName(p.job.Name, len(p.deals)), "a longer file")
-	})
+	return p.timed(ctx, p.checkLength)
 }
 
-func (p *Run) checkUnused(ctx context.Context, name, purpose string) error {
-	state, err := p.job.Engine.TicketState(ctx, p.from, name)
+// checkLength fails if the payroll has more deals on the chain than the file.
+func (p *Run) checkLength(ctx context.Context) error {
+	next := settlement.DealName(p.job.Name, len(p.deals))
+	state, err := p.job.Engine.TicketState(ctx, p.from, next)
 	if err == nil && state.Taken() {
-		return payer.AsRefused(fmt.Errorf("nothing was signed: the name %s was used for %s; "+
-			"use a new name only for rows that are not paid", name, purpose))
+		return payer.AsRefused(fmt.Errorf("nothing was signed: the name %s was used for a longer file; "+
+			"use a new name only for rows that are not paid", next))
 	}
 	return err
 }
@@ -35,6 +36,8 @@ func (p *Run) compareDeal(ctx context.Context, deal *Deal) error {
 	switch {
 	case err != nil:
 		return err
+	case found.Other != nil && found.Name != deal.Name:
+		return usedApart(found)
 	case found.Other != nil && deal.pending:
 		return p.differsFrom(ctx, deal, found.Other, "may still become final")
 	case found.Other != nil:
@@ -43,4 +46,13 @@ func (p *Run) compareDeal(ctx context.Context, deal *Deal) error {
 		deal.record(found.Paid)
 	}
 	return nil
+}
+
+// usedApart is the error of a payroll whose name was used for a single payment, or cancelled.
+func usedApart(found payer.Comparison) error {
+	if found.State == payer.NameCancelled {
+		return payer.AsRefused(fmt.Errorf("nothing was signed: the name %s was cancelled, and never pays; use a new one", found.Name))
+	}
+	return payer.AsRefused(fmt.Errorf("nothing was signed: the name %s was used for a single payment, transaction %s, which is %s; "+
+		"use a new name only for rows that are not paid", found.Name, found.Other.ID(), found.State))
 }

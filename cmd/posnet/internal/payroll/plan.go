@@ -9,13 +9,15 @@ import (
 	"github.com/posnet/posnet/cmd/posnet/internal/payer"
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/httpapi/api"
+	"github.com/posnet/posnet/node/settlement"
 )
 
 // Plan checks every row, and divides the rows into deals. The number of rows in a deal must never change: a later
 // release may continue a payroll.
 func Plan(ctx context.Context, job Job, rows []Row) (*Run, error) {
 	p := &Run{job: job, from: job.Terms.Signer.Account, nodes: job.Engine.Nodes()}
-	if err := p.checkUnused(ctx, job.Name, "a single payment"); err != nil {
+	var err error
+	if p.job.Name, err = job.Engine.PayrollName(ctx, p.from, job.Name, job.Terms); err != nil {
 		return nil, err
 	}
 	if err := p.divide(ctx, rows); err != nil {
@@ -30,7 +32,7 @@ func Plan(ctx context.Context, job Job, rows []Row) (*Run, error) {
 func (p *Run) divide(ctx context.Context, rows []Row) error {
 	var wrong Errors
 	for chunk := range slices.Chunk(rows, chain.MaxParts) {
-		name := payer.DealName(p.job.Name, len(p.deals))
+		name := settlement.DealName(p.job.Name, len(p.deals))
 		deal := &Deal{Name: name, FirstLine: chunk[0].Line, LastLine: chunk[len(chunk)-1].Line, rows: chunk}
 		for _, row := range chunk {
 			part, err := p.addRow(ctx, row)

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/posnet/posnet/cmd/posnet/internal/amounts"
+	"github.com/posnet/posnet/cmd/posnet/internal/outbox"
 	"github.com/posnet/posnet/cmd/posnet/internal/payer"
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/httpapi/api"
@@ -15,9 +16,10 @@ import (
 
 // Job is a payroll to pay.
 type Job struct {
-	Name  string
-	Memo  []byte // of the rows that have none
-	Terms payer.Terms
+	Name   string
+	Memo   []byte // of the rows that have none
+	Terms  payer.Terms
+	Source string // the path of the file
 
 	Engine *payer.Engine
 	Assets *amounts.Catalog
@@ -35,6 +37,7 @@ type Run struct {
 	nodes  *client.Client
 	deals  []*Deal
 	totals []Total
+	paidAt *api.Time // of the last deal that was final before the run
 }
 
 // Deal is up to [chain.MaxParts] consecutive rows.
@@ -43,7 +46,8 @@ type Deal struct {
 	FirstLine int        `json:"firstLine"`
 	LastLine  int        `json:"lastLine"`
 	ID        chain.Hash `json:"id,omitzero"`
-	Height    uint64     `json:"height,omitempty"` // 0 until it is final
+	Height    uint64     `json:"height,omitempty"`  // 0 until it is final
+	Earlier   bool       `json:"earlier,omitempty"` // it was final before this run
 
 	rows       []Row
 	parts      []chain.Part
@@ -60,11 +64,17 @@ type Total struct {
 
 // Result says how much of a payroll is paid.
 type Result struct {
-	Name     string  `json:"name"`
-	Rows     int     `json:"rows"`
-	PaidRows int     `json:"paidRows"`
-	Totals   []Total `json:"totals"`
-	Deals    []*Deal `json:"deals"`
+	Name     string `json:"name"`
+	Rows     int    `json:"rows"`
+	PaidRows int    `json:"paidRows"`
+	// PaidNow is how many of the paid rows this run has paid.
+	PaidNow int `json:"paidNow"`
+	// Earlier means that all rows were paid before this run.
+	Earlier bool `json:"earlier,omitempty"`
+	// Time is that of the last deal that was final before this run, if a node has its block.
+	Time   *api.Time `json:"time,omitempty"`
+	Totals []Total   `json:"totals"`
+	Deals  []*Deal   `json:"deals"`
 }
 
 func (d *Deal) String() string {
@@ -76,7 +86,21 @@ func (p *Run) Check(ctx context.Context) error {
 	if err := p.compare(ctx); err != nil {
 		return err
 	}
+	if paid := len(p.deals) - len(p.Unpaid()); paid > 0 {
+		p.paidAt = p.job.Engine.BlockTime(ctx, p.deals[paid-1].Height)
+	}
 	return p.Stopped(p.checkFunds(ctx))
+}
+
+// Record tells the outbox how long the payroll is, so that 'posnet tx resume' knows whether it is finished.
+func (p *Run) Record() {
+	result := p.Result()
+	err := p.job.Engine.RecordPayroll(outbox.Payroll{
+		Name: p.job.Name, Account: p.from, Rows: result.Rows, Source: p.job.Source, Finished: result.PaidRows == result.Rows,
+	})
+	if err != nil && p.job.Terms.Warn != nil {
+		p.job.Terms.Warn(fmt.Sprintf("the length of the payroll cannot be kept: %v", err))
+	}
 }
 
 // Pay makes the unpaid deals final, after [Run.Check]. It calls paid after each.
@@ -96,6 +120,7 @@ func (p *Run) Pay(ctx context.Context, paid func(*Deal)) error {
 		}
 		paid(deal)
 	}
+	p.Record()
 	return nil
 }
 
@@ -110,6 +135,7 @@ func (d *Deal) Order() payer.Order { return d.order }
 func (d *Deal) record(final *payer.Sent) {
 	d.ID = final.ID
 	d.Height = final.Height
+	d.Earlier = final.Earlier
 }
 
 // timed runs one step within the job's time limit.
@@ -132,12 +158,16 @@ func (p *Run) Stopped(err error) error {
 
 // Result is what the run has found or made final so far.
 func (p *Run) Result() *Result {
-	result := &Result{Name: p.job.Name, Totals: p.totals, Deals: p.deals}
+	result := &Result{Name: p.job.Name, Time: p.paidAt, Totals: p.totals, Deals: p.deals}
 	for _, deal := range p.deals {
 		result.Rows += len(deal.parts)
 		if deal.Height > 0 {
 			result.PaidRows += len(deal.parts)
 		}
+		if deal.Height > 0 && !deal.Earlier {
+			result.PaidNow += len(deal.parts)
+		}
 	}
+	result.Earlier = result.PaidRows == result.Rows && result.PaidNow == 0
 	return result
 }

@@ -18,8 +18,8 @@ import (
 	"github.com/posnet/posnet/node/httpapi/client"
 )
 
-// NewCommand returns posnet query with its subcommands.
-func NewCommand() *cobra.Command {
+// NewCommand returns posnet query with its subcommands, and more from other packages.
+func NewCommand(more ...func(*cli.Remote) *cobra.Command) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:     "query",
 		Aliases: []string{"q"},
@@ -38,6 +38,9 @@ func NewCommand() *cobra.Command {
 		queryBalances(r), queryAsset(r), queryStatement(r), queryStake(r), queryValidators(r), queryParams(r),
 		queryTx(r), queryPool(r),
 	)
+	for _, newCommand := range more {
+		cmd.AddCommand(newCommand(r))
+	}
 	return cmd
 }
 

@@ -1,0 +1,123 @@
+package payer
+
+import (
+	"context"
+	"slices"
+	"strconv"
+	"time"
+
+	"github.com/posnet/posnet/node/chain"
+	"github.com/posnet/posnet/node/httpapi/api"
+)
+
+// Report is a [Standing] for people and scripts.
+type Report struct {
+	Name    string        `json:"name"`
+	Account chain.Address `json:"account"`
+	Status  NameState     `json:"status"`
+
+	// ID and Height are those of the payment or its cancellation; for a payroll, of the last deal that has one.
+	ID     chain.Hash `json:"id,omitzero"`
+	Height uint64     `json:"height,omitempty"`
+	// Files are the approval files that were signed with this outbox, and can still be sent.
+	Files []string `json:"files,omitempty"`
+
+	Payroll *PayrollReport `json:"payroll,omitempty"`
+
+	Tx *chain.Tx `json:"-"` // that of ID, if it is known
+}
+
+// PayrollReport says how far a payroll has come.
+type PayrollReport struct {
+	PaidRows int `json:"paidRows"`
+	// Rows and Source are known only to the outbox that has run the payroll.
+	Rows   int    `json:"rows,omitempty"`
+	Source string `json:"file,omitempty"`
+	// NextDeal is the name of the first deal that is not paid, if there may be one.
+	NextDeal   string    `json:"nextDeal,omitempty"`
+	NextStatus NameState `json:"nextStatus,omitempty"`
+}
+
+// Report describes what has become of the name.
+func (s *Standing) Report() Report {
+	r := Report{Name: s.name, Account: s.account, Status: s.State()}
+	if r.Status == NameAwaitsApproval || r.Status == NamePartlyPaid {
+		r.Files = s.waitingFiles()
+	}
+
+	switch alias := s.takenAlias(); {
+	case len(s.deals) > 0:
+		r.Payroll = s.payrollReport()
+		for _, deal := range s.deals {
+			r.addTicket(deal)
+		}
+	case alias != nil:
+		r.addTicket(alias)
+	case !s.ticketState().Taken() && s.hasOwnEntry() && s.nonceState().Taken():
+		r.Height = s.entry.Height
+		if r.Status != NameCancelled {
+			r.ID = s.entry.ID
+			r.Tx = s.entry.Tx()
+		}
+	default:
+		r.addTicket(s)
+	}
+	return r
+}
+
+func (s *Standing) waitingFiles() (paths []string) {
+	for _, other := range slices.Concat([]*Standing{s}, s.aliases, s.deals) {
+		for _, file := range other.liveFiles() {
+			if !slices.Contains(paths, file.Path) {
+				paths = append(paths, file.Path)
+			}
+		}
+	}
+	return paths
+}
+
+// addTicket names the transaction that has taken a ticket, if there is one.
+func (r *Report) addTicket(s *Standing) {
+	tx := s.transaction()
+	switch {
+	case s.onChain != nil && s.onChain.UsedBy != nil:
+		r.ID = s.onChain.UsedBy.Id
+		r.Height = s.onChain.UsedBy.Height
+		r.Tx = tx
+	case tx != nil:
+		r.ID = tx.ID()
+		r.Height = 0
+		r.Tx = tx
+	}
+}
+
+func (s *Standing) payrollReport() *PayrollReport {
+	r := &PayrollReport{PaidRows: s.paidRows()}
+	if s.payroll != nil {
+		r.Rows = s.payroll.Rows
+		r.Source = s.payroll.Source
+	}
+	if last := s.deals[len(s.deals)-1]; s.payrollState() != NamePaid {
+		r.NextDeal = last.name
+		r.NextStatus = last.ticketState()
+	}
+	return r
+}
+
+// blockTimeLimit bounds a request that a caller can do without.
+const blockTimeLimit = 5 * time.Second
+
+// BlockTime returns the time of a block, or nil if no node has it.
+func (e *Engine) BlockTime(ctx context.Context, height uint64) *api.Time {
+	if height == 0 {
+		return nil
+	}
+	ctx, cancel := context.WithTimeout(ctx, blockTimeLimit)
+	defer cancel()
+
+	block, err := tryingOnce(e.config.Nodes).Block(ctx, strconv.FormatUint(height, 10))
+	if err != nil {
+		return nil
+	}
+	return &block.Time
+}
