@@ -25,6 +25,7 @@ type payment struct {
 	box    Outbox
 	// unstored is a transaction whose write has failed. The outbox may return it and still lose it, so it is not sent.
 	unstored []byte
+	delay    delay
 
 	net    *Network
 	node   *client.Client
@@ -272,6 +273,7 @@ func (p *payment) send(ctx context.Context, s *stored) {
 	}
 
 	s.sent = true
+	p.delay.note(s.outcome)
 	if !client.NotAccepted(s.err) {
 		s.unaccepted = false
 	}

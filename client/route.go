@@ -71,7 +71,9 @@ func (n *Network) payWithNonce(ctx context.Context, key signingKey, o *order, bo
 		ticket: o.want.Nonce, net: n, node: n.RetryingNode(), nonces: n.noncesOf(o.want.From),
 	}
 	defer call.nonces.release(call)
-	return call.run(ctx)
+
+	receipt, err := call.run(ctx)
+	return receipt, call.delay.explain(err)
 }
 
 func (n *Network) payWithTicket(

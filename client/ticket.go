@@ -31,6 +31,7 @@ type ticketCall struct {
 
 	account *api.Account // the sender, as last read
 	byAlias bool         // an alias has decided in place of the name's own ticket
+	delay   delay
 }
 
 // ticketState is what the nodes show of the sender and the ticket.
@@ -40,13 +41,19 @@ type ticketState struct {
 	alias *namedTicket // it decides in place of the ticket; nil: none does
 }
 
-// run returns the receipt, or an error that tells the caller what is known. Each round reads the ticket's record first,
-// so that no refusal is reported for a payment that another machine has made.
+// run returns the receipt, or an error that tells the caller what is known.
 func (c *ticketCall) run(ctx context.Context) (*Receipt, error) {
 	if err := c.check(); err != nil {
 		return nil, err
 	}
 
+	receipt, err := c.settle(ctx)
+	return receipt, c.delay.explain(err)
+}
+
+// settle repeats rounds until one decides. Each reads the ticket's record first, so that no refusal is reported for a
+// payment that another machine has made.
+func (c *ticketCall) settle(ctx context.Context) (*Receipt, error) {
 	for {
 		if err := c.load(ctx); err != nil {
 			return nil, err
@@ -147,6 +154,7 @@ func (c *ticketCall) holdsOrder() bool {
 // send makes one request for the held transaction, and returns the ticket's record if it is used.
 func (c *ticketCall) send(ctx context.Context) (*api.UsedBy, error) {
 	outcome, err := c.node.Poll(ctx, c.held.raw)
+	c.delay.note(outcome)
 	if client.NotAccepted(err) {
 		c.refusal = err
 		return nil, nil

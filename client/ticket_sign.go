@@ -60,7 +60,8 @@ func (c *ticketCall) awaitEqual(ctx context.Context, pending *api.Transaction) e
 
 // await waits for one answer about another machine's transaction.
 func (c *ticketCall) await(ctx context.Context, pending *api.Transaction) error {
-	_, err := c.node.Poll(ctx, chain.Encode(settlement.SignedOf(&pending.Tx)))
+	outcome, err := c.node.Poll(ctx, chain.Encode(settlement.SignedOf(&pending.Tx)))
+	c.delay.note(outcome)
 	if err != nil {
 		return unknown(fmt.Errorf("wait for transaction %s, which has its ticket: %w", pending.Id, err))
 	}

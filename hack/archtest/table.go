@@ -71,7 +71,7 @@ var Table = map[string]Rule{
 	"api/v1alpha1": {Only: kubeTypes},
 
 	"examples/...": {May: []string{"client", "node/chain", "node/keys"}, Never: servers},
-	"client":       {May: []string{"node/approval", "node/chain", "node/durable", "node/keys", "node/httpapi/api", "node/httpapi/client", "node/settlement", "node/textfile"}, Never: servers},
+	"client":       {May: []string{"node/approval", "node/chain", "node/durable", "node/keys", "node/httpapi/api", "node/httpapi/client", "node/settlement", "node/terminal", "node/textfile"}, Never: servers},
 
 	"config/monitoring": {},
 

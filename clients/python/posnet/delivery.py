@@ -8,6 +8,7 @@ from dataclasses import dataclass
 
 from . import reads
 from .deadline import Deadline
+from .delays import Delay
 from .errors import Unreachable
 from .failover import pause
 from .failures import Failure, Kind, Patience, most_relevant
@@ -46,6 +47,7 @@ class Delivery:
     of_other_name: Callable[[str], bool]  # whether the outbox has a transaction ID for another name
     may_have_accepted: bool
     chose_nonce: bool
+    delay: Delay
 
     def __post_init__(self) -> None:
         self.was_open = False  # the transaction was pending, or a request without an answer may have delivered it
@@ -134,6 +136,7 @@ class Delivery:
 
         outcome = answer.value
         self.may_have_accepted = True
+        self.delay.note(outcome.status, outcome.delay)
         self.nodes.saw(max(outcome.height, outcome.by.height if outcome.by else 0))
         if self._requests == 1 and self.chose_nonce and outcome.by:
             self._first_by = outcome.by.id

@@ -6,6 +6,7 @@ import enum
 from dataclasses import dataclass
 from typing import Any
 
+from .delays import delay_in_outcome
 from .fields import number, text
 from .parts import payments_of, share_payment
 from .tickets import UsedBy, is_ticket, parse_used_by
@@ -39,6 +40,7 @@ class Outcome:
     height: int = 0
     by: Holder | None = None
     used_by: UsedBy | None = None  # in place of `by`, for a ticket
+    delay: str = ""  # why it is pending, if the node says so
 
 
 def parse_outcome(tx: Transaction, json: Any) -> Outcome:
@@ -48,8 +50,10 @@ def parse_outcome(tx: Transaction, json: Any) -> Outcome:
         raise ValueError("it is about another transaction")
     if status not in ("pending", "final", "expired", "replaced"):
         raise ValueError(f"{status!r} is not a status")
+
+    delay = delay_in_outcome(json)
     if is_ticket(tx.nonce):
-        return Outcome(status, number(json["height"]), used_by=_parse_record(tx, json))
+        return Outcome(status, number(json["height"]), used_by=_parse_record(tx, json), delay=delay)
 
     row = json["transaction"] if status == "final" else json.get("by")
     by = None if row is None else _parse_holder(row)
@@ -59,7 +63,7 @@ def parse_outcome(tx: Transaction, json: Any) -> Outcome:
     is_itself = by is not None and by.id == tx.id
     if is_itself != (status == "final"):
         raise ValueError("its status contradicts the transaction that it names")
-    return Outcome(status, number(json["height"]), by)
+    return Outcome(status, number(json["height"]), by, delay=delay)
 
 
 def judge(tx: Transaction, outcome: Outcome, *, of_other_name: bool = False, first_by: str | None = None) -> Verdict:

@@ -11,6 +11,7 @@ from typing import Any
 from . import keys, reads
 from .amounts import format_amount
 from .deadline import Deadline
+from .delays import Delay
 from .delivery import Decision, Delivery, RaiseFee
 from .drafts import Order, raised_fee
 from .errors import Cancelled, OtherNonce, OutcomeUnknown, PosnetError, Refused, unknown_outcome
@@ -44,9 +45,14 @@ class Payment:
     def __post_init__(self) -> None:
         self._new: Signed | None = None  # the last transaction for which this call chose the nonce
         self._unaccepted: Signed | None = None  # signed by this call, and no node may have accepted the payment
+        self._delay = Delay()
 
     def run(self) -> Receipt:
         """Raises Refused, Cancelled or OutcomeUnknown."""
+        with self._delay.explaining():
+            return self._attempts()
+
+    def _attempts(self) -> Receipt:
         try:
             stored = self._load() or self._sign_and_store(None)
             for attempt in range(_MAX_ATTEMPTS):
@@ -72,6 +78,7 @@ class Payment:
             self._of_other_name,
             may_have_accepted=stored != self._unaccepted,
             chose_nonce=stored == self._new,
+            delay=self._delay,
         )
         resumes = attempt == 0 and stored != self._new
         self._new = None

@@ -16,6 +16,7 @@ from . import drafts, keys, nonces, reads
 from .assets import read_asset
 from .deadline import Deadline
 from .deals import Intent
+from .delays import Delay
 from .delivery import Delivery, RaiseFee
 from .drafts import raised_fee
 from .errors import Cancelled, OtherNonce, OutcomeUnknown, PosnetError, Refused, Unreachable, unknown_outcome
@@ -62,13 +63,16 @@ class TicketCall:
 
     def __post_init__(self) -> None:
         self._has_signed = False
+        self._delay = Delay()
         self._awaited: Transaction | None = None  # makes the same payments, and was pending under an alias
 
     def run(self) -> Receipt:
-        """Raises Refused, Cancelled or OutcomeUnknown.
+        """Raises Refused, Cancelled or OutcomeUnknown."""
+        with self._delay.explaining():
+            return self._rounds()
 
-        Each round reads the ticket first, so that no refusal is reported for a payment that another machine has made.
-        """
+    def _rounds(self) -> Receipt:
+        """Each reads the ticket first, so that no refusal is reported for a payment that another machine has made."""
         rounds = itertools.count()
         earlier = True
         while True:
@@ -87,6 +91,8 @@ class TicketCall:
                 if used_by:
                     return self._conclude(used_by, earlier=False)
 
+            if alias or ticket.pending:
+                self._delay.ask(self.nodes, self.deadline)
             earlier = False
             pause(next(rounds), [], self.deadline)
 
@@ -255,6 +261,7 @@ class TicketCall:
             of_other_name=lambda _: False,
             may_have_accepted=held.may_happen,
             chose_nonce=False,
+            delay=self._delay,
         )
         try:
             result = delivery.run()

@@ -6,6 +6,7 @@ import { accountQuestion } from "./answers.js";
 import type { Approval, MissingApprovals } from "./api.js";
 import { ApprovalFile, compareApprovals, mostApprovals } from "./approval-file.js";
 import { assetQuestion } from "./asset.js";
+import { Delay } from "./delay.js";
 import { noTickets, PosnetError } from "./errors.js";
 import * as misplaced from "./misplaced.js";
 import { findUsedBy, type NamedTicket, readDecidingTicket } from "./name-state.js";
@@ -156,7 +157,11 @@ export async function merge(connection: Connection, files: readonly ApprovalFile
 export async function send(connection: Connection, file: ApprovalFile): Promise<Paid> {
   const body = transactionOf(connection, file);
   const sendable = { id: file.id, body, request: { transaction: bytesToHex(file.signed()) } };
-  return new TicketCall(connection, orderOf(file, file.name), { file: sendable }).run();
+  const delay = new Delay();
+  const call = new TicketCall(connection, orderOf(file, file.name), { file: sendable }, delay);
+  return call.run().catch((error: unknown) => {
+    throw delay.explain(error);
+  });
 }
 
 function orderOf(file: ApprovalFile, name: string | undefined): Order {

@@ -1,5 +1,6 @@
 // The state "stored" of docs/api.md: sends one transaction to the nodes until an answer decides.
 import type { Reply } from "./chain.js";
+import type { Delay } from "./delay.js";
 import type { Endpoint, Failure } from "./endpoint.js";
 import { hasCode, PosnetError } from "./errors.js";
 import { type Nodes, pauseAfter, type Request, unreachable } from "./nodes.js";
@@ -19,6 +20,7 @@ export type Sendable = Pick<Signed, "id" | "body"> & { request: object };
 export interface Sender {
   nodes: Nodes;
   deadline: number;
+  delay: Delay;
   /** Whether this call chose the transaction's nonce, and has not sent the transaction with another fee. */
   choseNonce: boolean;
   /** Whether a node may have accepted the payment before this delivery. */
@@ -137,6 +139,7 @@ export class Delivery {
       reportsFailure: ({ status }) => status === "expired" || status === "replaced",
       observe: (reply) => {
         this.#firstReply ??= reply;
+        if (reply.kind === "answer") this.#sender.delay.note(reply.answer);
         if (reply.kind === "answer" || reply.mayHaveAccepted) this.mayBeAccepted = true;
 
         const submits = reply.kind === "answer" ? reply.answer.status === "pending" : reply.mayHaveAccepted;

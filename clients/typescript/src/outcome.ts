@@ -1,6 +1,7 @@
 // The table "Outcomes" of docs/api.md, as pure functions.
 import { expect, isCount } from "./answers.js";
 import type * as api from "./api.js";
+import { delayInOutcome } from "./delay.js";
 import { paymentsOf, sharePayment } from "./parts.js";
 import { isTicket, readUsedBy, type UsedBy } from "./ticket.js";
 import { type Body, bodyOf, equalContents, idOf } from "./transaction.js";
@@ -30,7 +31,7 @@ export interface Rival {
 
 /** A node's well-formed answer about a transaction. `height` is the last block that the answer considers. */
 export type Outcome = { height: number } & (
-  | { status: "pending"; by?: Rival }
+  | { status: "pending"; by?: Rival; delay?: string }
   | { status: "final"; by?: never; paid: Paid }
   | { status: "expired"; by?: never }
   | { status: "replaced"; by?: Rival & Paid; usedBy?: UsedBy }
@@ -95,8 +96,10 @@ export function readOutcome(json: unknown, tx: Body): Outcome {
   expect(isCount(height), "height");
 
   switch (status) {
-    case "pending":
-      return by ? { status, height, by: readRival(by, tx) } : { status, height };
+    case "pending": {
+      const delay = delayInOutcome(json as api.Outcome);
+      return { status, height, ...(by && { by: readRival(by, tx) }), ...(delay && { delay }) };
+    }
     case "final":
       if (!transaction && usedBy && isTicket(tx.nonce)) {
         expect(usedBy.id === id && isCount(usedBy.height), "record of the ticket");

@@ -1,4 +1,5 @@
 // Chooses between an ordinary nonce and a ticket for what one key signs alone.
+import { Delay } from "./delay.js";
 import { hasCode, OtherName, OtherNonce, PosnetError, unknownOutcome } from "./errors.js";
 import * as misplaced from "./misplaced.js";
 import {
@@ -21,6 +22,8 @@ interface Caller {
   signer: Signer;
   outbox: Outbox | undefined;
   signal: AbortSignal | undefined;
+  /** Collects what the error tells the caller about a pending transaction. */
+  delay: Delay;
 }
 
 export async function pay(connection: Connection, signer: Signer, payment: Payment, outbox?: Outbox): Promise<Paid> {
@@ -48,7 +51,7 @@ export async function cancel(connection: Connection, signer: Signer, name: Name,
   const order = cancellationOrder(connection.nodes.chain.genesisHash, name.for ?? signer.address, name);
   const caller = callerOf(connection, signer, outbox, [name]);
   const stops = await storedWithTicket(connection, order, caller.outbox);
-  const call = new TicketCall(connection, order, { signer: caller.signer, stops });
+  const call = new TicketCall(connection, order, { signer: caller.signer, stops }, caller.delay);
 
   try {
     await abortable(caller, order, () => call.run());
@@ -79,18 +82,18 @@ export async function storedWithTicket(
 
 /** Begins with the kind of nonce that is asked for, and follows what the outbox and the chain know about the name. */
 async function payOrder(connection: Connection, caller: Caller, order: Order, withTicket: boolean): Promise<Paid> {
-  const { signer, outbox } = caller;
+  const { signer, outbox, delay } = caller;
   const deadline = Date.now() + connection.timeout;
   let replaces: Signed | undefined;
 
   const run = (): Promise<Paid> => {
     const rest = { ...connection, timeout: deadline - Date.now() };
-    if (withTicket) return new TicketCall(rest, order, { signer, outbox, replaces }).run();
+    if (withTicket) return new TicketCall(rest, order, { signer, outbox, replaces }, delay).run();
     if (!outbox) throw new TypeError("a payment needs an outbox, or `ticket: true`");
     if (order.want.kind !== "transfer") {
       throw new PosnetError("other_payment", `"${order.name}" was given to a transfer of POS: choose another name`);
     }
-    return new PaymentCall(rest, signer, order, outbox).run();
+    return new PaymentCall(rest, signer, order, outbox, delay).run();
   };
 
   for (let changes = 0; ; changes++) {
@@ -118,14 +121,14 @@ function callerOf(connection: Connection, signer: Signer, given: Outbox | undefi
   const signal = misplaced.signalIn(...options);
 
   const sign: Signer["sign"] = (message) => unlessAborted(signal, async () => signer.sign(message));
-  return { signer: { address: signer.address, sign }, outbox, signal };
+  return { signer: { address: signer.address, sign }, outbox, signal, delay: new Delay() };
 }
 
 /** After an abort nothing more is signed, but what is signed may still become final. */
-async function abortable({ signal }: Caller, { name }: Order, call: () => Promise<Paid>): Promise<Paid> {
+async function abortable({ signal, delay }: Caller, { name }: Order, call: () => Promise<Paid>): Promise<Paid> {
   try {
     return await unlessAborted(signal, call);
   } catch (error) {
-    throw signal?.aborted ? unknownOutcome(name, "the call was aborted", error) : error;
+    throw delay.explain(signal?.aborted ? unknownOutcome(name, "the call was aborted", error) : error);
   }
 }

@@ -4,6 +4,7 @@ import { utf8ToBytes } from "@noble/hashes/utils.js";
 import { parseAddress } from "./address.js";
 import { pos, units } from "./amount.js";
 import { type Account, accountQuestion } from "./answers.js";
+import type { Delay } from "./delay.js";
 import { Delivery, type Result } from "./delivery.js";
 import { OtherNonce, PosnetError, reason, unknownOutcome } from "./errors.js";
 import type { InFlight } from "./in-flight.js";
@@ -69,6 +70,7 @@ export class PaymentCall {
   readonly #name: string;
   readonly #contents: Body;
   readonly #deadline: number;
+  readonly #delay: Delay;
   readonly #entry: Entry;
   #endTurn = () => {};
   /** The sender's account as a node last showed it, also with a balance that is too low. */
@@ -76,7 +78,7 @@ export class PaymentCall {
   /** Whether the payment may have become final through this call. */
   #mayHavePaid = false;
 
-  constructor(connection: Connection, signer: Signer, order: Order, outbox: Outbox) {
+  constructor(connection: Connection, signer: Signer, order: Order, outbox: Outbox, delay: Delay) {
     const { name, want } = order;
     this.#order = order;
     this.#connection = connection;
@@ -85,6 +87,7 @@ export class PaymentCall {
     this.#name = name;
     this.#contents = want;
     this.#deadline = Date.now() + connection.timeout;
+    this.#delay = delay;
     this.#entry = new Entry(outbox, name, connection.nodes.chain.genesisHash, this.#deadline);
   }
 
@@ -139,6 +142,7 @@ export class PaymentCall {
     const delivery = new Delivery(stored.signed, {
       nodes: this.#connection.nodes,
       deadline: this.#deadline,
+      delay: this.#delay,
       choseNonce: stored.choseNonce,
       mayBeAccepted: stored.mayBeAccepted,
       hasOtherName: (id) => this.#entry.hasOtherName(id),

@@ -5,6 +5,7 @@ import type { Ask } from "./agreement.js";
 import { pos } from "./amount.js";
 import { type Account, accountQuestion } from "./answers.js";
 import { assetQuestion } from "./asset.js";
+import type { Delay } from "./delay.js";
 import { Delivery, type Sendable } from "./delivery.js";
 import { hasCode, noTickets, OtherNonce, PosnetError, reason, unknownOutcome } from "./errors.js";
 import { hasExpired } from "./in-flight.js";
@@ -51,6 +52,7 @@ export class TicketCall {
   readonly #connection: Connection;
   readonly #order: Order;
   readonly #deadline: number;
+  readonly #delay: Delay;
   readonly #ask: Ask;
   readonly #signer: Signer | undefined;
   readonly #replaces: Signed | undefined;
@@ -63,10 +65,11 @@ export class TicketCall {
   /** The same payment under an alias, which a node has shown as pending. */
   #awaited: Body | undefined;
 
-  constructor(connection: Connection, order: Order, source: Source) {
+  constructor(connection: Connection, order: Order, source: Source, delay: Delay) {
     this.#connection = connection;
     this.#order = order;
     this.#deadline = Date.now() + connection.timeout;
+    this.#delay = delay;
     this.#ask = connection.nodes.asker(this.#deadline);
 
     if ("file" in source) {
@@ -88,6 +91,7 @@ export class TicketCall {
       const paid = state.order === this.#order ? await this.#followOwn(state) : await this.#followAlias(state);
       if (paid) return receipt(paid, round === 0 && state.usedBy !== undefined);
 
+      if (state.pending && round >= quickRounds) await this.#delay.ask(this.#connection.nodes, this.#deadline);
       const hasTime = round < quickRounds || (await pauseAfter(round - quickRounds, this.#deadline));
       if (!hasTime) throw this.#unknown("it is not final yet");
     }
@@ -113,7 +117,7 @@ export class TicketCall {
     if (usedBy) return this.#concludeAlias(order, usedBy, account);
 
     if (order.cancels && this.#signer) {
-      const cancellation = new TicketCall(this.#rest, order, { signer: this.#signer });
+      const cancellation = new TicketCall(this.#rest, order, { signer: this.#signer }, this.#delay);
       await cancellation.run().catch((error: unknown) => {
         if (!hasCode(error, "cancelled")) throw error;
       });
@@ -264,6 +268,7 @@ export class TicketCall {
     const delivery = new Delivery(held.tx, {
       nodes,
       deadline: this.#deadline,
+      delay: this.#delay,
       choseNonce: false,
       mayBeAccepted: held.mayBeAccepted,
       hasOtherName: async () => false,

@@ -26,6 +26,9 @@ export class FakeChain {
   readonly sent: Body[] = [];
   /** Runs before each answer. The node refuses the request if it throws. */
   before: (path: string) => void = () => {};
+  /** If set, transactions stay pending, and it returns further fields of the answer. */
+  stall: (() => object) | undefined;
+  status: object = {};
 
   constructor(t: TestContext) {
     t.mock.method(globalThis, "fetch", async (url: string, init: RequestInit) => {
@@ -49,6 +52,7 @@ export class FakeChain {
     const [, kind, address = "", , ticket] = path.split("/");
     const height = this.final.length;
     if (kind === "genesis") return { params: { minFee: 1000 } };
+    if (kind === "status") return this.status;
     if (kind === "transactions") return { height, ...this.#submit(request) };
     if (kind === "assets") return { asset: euro, height, decimals: 2, issuer, limit: "0", outstanding: "0" };
     if (ticket) return { account: address, ticket: Number(ticket), height, ...this.#ticket(address, BigInt(ticket)) };
@@ -73,6 +77,8 @@ export class FakeChain {
     const { tx: fields, transaction } = JSON.parse(request);
     const tx = fields ? bodyOf(fields) : decodeBody(cbor.encode(cbor.list(cbor.decode(hexToBytes(transaction)), 3)[0]!));
     const id = idOf(tx);
+    if (this.stall) return { id, status: "pending", ...this.stall() };
+
     const isSame = (other: Body) => idOf(other) === id;
 
     if (this.sent.some(isSame) && !this.final.some(isSame)) this.final.push(tx);

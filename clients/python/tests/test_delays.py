@@ -1,0 +1,51 @@
+"""An unknown outcome says why the payment is not final."""
+
+from __future__ import annotations
+
+from typing import Any
+from unittest import mock
+
+import posnet
+from posnet.memos import escape
+
+from . import test_names
+from .ticket_node import named
+
+TIMEOUT = 0.4
+MISSING = "it waits for transactions of the same account that are missing, with nonce 1, 2, 3, 4, 5 and 2 more"
+
+
+class Delays(test_names.Scene):
+    def assert_reason(self, reason: str, call: Any, **options: Any) -> None:
+        with self.assertRaises(posnet.OutcomeUnknown) as caught:
+            call("wages", timeout=TIMEOUT, **options)
+        self.assertEqual(caught.exception.code, "not_known")
+        self.assertEqual(str(caught.exception).partition("; a node last reported: ")[2], reason)
+
+    def test_an_unknown_outcome_has_the_last_reason_of_a_node(self) -> None:
+        text = "halted\x1b\n" + "é" * 5000
+        reasons: list[dict[str, Any]] = []
+
+        def stall(tx: posnet.Transaction) -> tuple[int, Any]:
+            reason = reasons.pop() if reasons else {"delay": 7, "missingNonces": "malformed"}
+            return 200, {"id": tx.id, "status": "pending", "height": 6, **reason}
+
+        self.node.on_put = stall
+        for path, call in self.each_path():
+            with self.subTest(path):
+                reasons.append({"delay": text, "missingNonces": [1, 2, 3, 4, 5, 6, 7]})
+                self.assert_reason(f"{escape(text[:500])}; {MISSING}: send them first", call)
+
+    def test_a_wait_for_an_alias_has_the_reason_in_the_status(self) -> None:
+        self.node.hold(named("wages#1", test_names.PAYMENT))
+        read = self.node.read
+        halted = {"warnings": [{"reason": "ChainHalted", "message": "why"}]}
+        private = {"privacy": {}, "onlineStake": "2", "totalStake": "3"}
+        for reason, status in {
+            "it waits for the chain, which has halted: why": halted,
+            "it waits at a private node, which passes it on only when it hears a quorum of validators": private,
+            "": {**private, "onlineStake": "3"},
+        }.items():
+            with self.subTest(reason), mock.patch.object(self.node, "read", lambda path, s=status: read(path) | s):
+                self.assert_reason(reason, self.pay, ticket=True)
+        self.assertEqual(self.node.sent, [])

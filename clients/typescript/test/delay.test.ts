@@ -1,0 +1,76 @@
+import assert from "node:assert/strict";
+import { test } from "node:test";
+
+import { ApprovalFile, Key, type Network, type Outbox, type PosnetError } from "../dist/index.js";
+import { paymentOrder } from "../dist/order.js";
+import { signApproval } from "../dist/signed.js";
+import { type Body, idOf } from "../dist/transaction.js";
+import { FakeChain, genesisHash } from "./fake-chain.js";
+
+const [acme, bob] = [1, 2].map((i) => Key.fromSeed(new Uint8Array(32).fill(i))) as [Key, Key];
+const wages = { to: bob.address, amount: 5n, once: "wages" };
+const terms = { fee: 2000n, validUntil: BigInt(Date.now() + 3_600_000) };
+
+function payment(once: string): Body {
+  return { ...paymentOrder(genesisHash, acme.address, { ...wages, once }).want, ...terms };
+}
+
+function table(): Outbox {
+  const rows = new Map<string, string>();
+  return { get: (name) => rows.get(name), put: (name, signed) => rows.set(name, signed) };
+}
+
+function unknownBecause(reason: string): (error: PosnetError) => boolean {
+  return ({ code, message }) => code === "not_known" && message.endsWith(`; a node last reported: ${reason}`);
+}
+
+const approved = await signApproval(acme, genesisHash, acme.address, idOf(payment("wages")), Infinity);
+const paths: Record<string, (net: Network) => Promise<unknown>> = {
+  "an ordinary nonce": (net) => net.pay(acme, wages, table()),
+  "a ticket": (net) => net.pay(acme, { ...wages, ticket: true }),
+  "a file": (net) => net.send(new ApprovalFile(genesisHash, payment("wages"), [approved], "wages")),
+  "a cancellation": (net) => net.cancel(acme, { once: "wages" }),
+};
+
+for (const [path, call] of Object.entries(paths)) {
+  test(`an unknown outcome of ${path} has the last reason of a node`, async (t) => {
+    const chain = new FakeChain(t);
+    const reasons = [{ delay: `halted\x1b\n${"é".repeat(5000)}`, missingNonces: [1, 2, 3, 4, 5, 6, 7] }];
+    chain.stall = () => reasons.pop() ?? { delay: 7, missingNonces: "malformed" };
+
+    const missing = "it waits for transactions of the same account that are missing, with nonce";
+    const reason = `halted\\u{1b}\\u{a}${"é".repeat(492)}; ${missing} 1, 2, 3, 4, 5 and 2 more: send them first`;
+    await assert.rejects(call(await chain.connect()), unknownBecause(reason));
+  });
+}
+
+test("an aborted call has the last reason of a node", async (t) => {
+  const chain = new FakeChain(t);
+  const controller = new AbortController();
+  let answers = 0;
+  chain.stall = () => {
+    if (++answers < 2) return { delay: "halted" };
+    controller.abort();
+    chain.stall = undefined;
+    return {};
+  };
+
+  const abortable = { ...wages, ticket: true, signal: controller.signal };
+  await assert.rejects((await chain.connect()).pay(acme, abortable), unknownBecause("halted"));
+});
+
+for (const [reason, status] of Object.entries({
+  "it waits for the chain, which has halted: why": { warnings: [{ reason: "ChainHalted", message: "why" }] },
+  "it waits at a private node, which passes it on only when it hears a quorum of validators":
+    { privacy: {}, onlineStake: "2", totalStake: "3" },
+})) {
+  test(`a wait for an alias reports that ${reason}`, async (t) => {
+    const chain = new FakeChain(t);
+    chain.pending = [payment("wages#1")];
+    chain.status = status;
+
+    const net = await chain.connect({ timeout: 300 });
+    await assert.rejects(net.pay(acme, { ...wages, ticket: true }), unknownBecause(reason));
+    assert.deepEqual(chain.sent, []);
+  });
+}
