@@ -54,7 +54,7 @@ func TestADamagedTicketIsAnError(t *testing.T) {
 }
 
 func FuzzTicket(f *testing.F) {
-	files, _ := filepath.Glob(ticketFixtures)
+	files, _ := filepath.Glob("testdata/*/tickets/*.json")
 	for _, path := range files {
 		text, _ := os.ReadFile(path)
 		f.Add(filepath.Base(path), text)

@@ -1,0 +1,47 @@
+package outbox
+
+import (
+	"os"
+	"path/filepath"
+	"testing"
+
+	"github.com/posnet/posnet/node/chain"
+)
+
+// The fixture has a payment "rent" with an implied ticket, and a payroll "wages" whose deal waits in a file. Never
+// rewrite it: later releases must read it.
+func TestStoredFilesAndPayrollsOpen(t *testing.T) {
+	t.Parallel()
+	box := &Box{"testdata/names"}
+	all, err := box.Payrolls()
+	if err != nil || len(all) != 1 || all[0].Name != "wages" || all[0].Rows != 2 || !box.ImpliesTickets() {
+		t.Fatalf("got %+v, %v; want the payroll of 2 rows in an outbox that implies tickets", all, err)
+	}
+	wages := all[0]
+
+	deal, err := box.FindTicket(wages.Genesis, wages.Account, "wages#1")
+	if err != nil || deal == nil || len(deal.Files) != 1 || len(deal.Files[0].Tx().Payments()) != 2 {
+		t.Errorf("got %+v, %v; want one file with 2 payments", deal, err)
+	}
+	holder, err := box.FindTicket(wages.Genesis, chain.Address{}, "rent")
+	if err != nil || holder == nil || holder.From != wages.Account {
+		t.Errorf("got %+v, %v; want a record that points to %s", holder, err, wages.Account)
+	}
+}
+
+func TestOnlyAnOutboxThatThisReleaseCreatesImpliesTickets(t *testing.T) {
+	t.Parallel()
+	released := t.TempDir()
+	if err := os.Mkdir(filepath.Join(released, done), 0o700); err != nil {
+		t.Fatal(err)
+	}
+
+	for dir, want := range map[string]bool{released: false, t.TempDir(): true, filepath.Join(t.TempDir(), "absent"): true} {
+		box := &Box{dir}
+		for range 2 {
+			if err := box.Create(); err != nil || box.ImpliesTickets() != want {
+				t.Errorf("%s: got %t and %v, want %t", dir, box.ImpliesTickets(), err, want)
+			}
+		}
+	}
+}
