@@ -20,9 +20,38 @@ import (
 // feesToKeep is for how many transactions a staker should keep POS.
 const feesToKeep = 10
 
+func fillStake(ctx context.Context, s *session, a *api.Account, _ []*outbox.Entry, tx *chain.Tx) error {
+	if err := awaitRegistration(ctx, s, a, tx); err != nil {
+		return err
+	}
+	return warnOfStake(ctx, s, a, tx)
+}
+
+// awaitRegistration waits for a pending registration of the sender's own validator, if it has a ticket. The stake could
+// otherwise be executed first, and would be dropped.
+func awaitRegistration(ctx context.Context, s *session, a *api.Account, tx *chain.Tx) error {
+	if tx.To != tx.From {
+		return nil
+	}
+	pending, err := payer.PendingTickets(ctx, s.client, a, tx)
+	if err != nil {
+		return err
+	}
+
+	for _, other := range pending {
+		if other.Kind != chain.TxRegister {
+			continue
+		}
+		if _, err := s.client.WaitFinal(ctx, other.ID()); err != nil {
+			return fmt.Errorf("nothing was sent: wait for the registration %s: %w", other.ID(), err)
+		}
+	}
+	return nil
+}
+
 // warnOfStake warns of what a staker may regret: a validator outside of the set earns nothing, fees are paid from the balance, and under
 // version 1 stake never comes back.
-func warnOfStake(ctx context.Context, s *session, a *api.Account, _ []*outbox.Entry, tx *chain.Tx) error {
+func warnOfStake(ctx context.Context, s *session, a *api.Account, tx *chain.Tx) error {
 	balance, cost := uint64(a.Balance), tx.Amount+tx.Fee
 	switch {
 	case a.Protocol < 2:
