@@ -34,15 +34,17 @@ jobs:
   conformance:
     name: Fresh histories of the four payment clients
     runs-on: ubuntu-24.04
-    timeout-minutes: 130
+    timeout-minutes: 150
     steps:
       - uses: actions/checkout@v7
+        with:
+          fetch-depth: 0 # the clients of release 0.4.0 take part
       - uses: ./.github/actions/setup-go
       - uses: actions/setup-node@v7
         with:
           node-version: 20
       - name: Every payment happens once
-        run: make conformance POSNET_CONFORMANCE_SEED="${GITHUB_RUN_ID}000" POSNET_CONFORMANCE_HISTORIES=500
+        run: make conformance WITH_RELEASE=1 POSNET_CONFORMANCE_SEED="${GITHUB_RUN_ID}000" POSNET_CONFORMANCE_HISTORIES=500
 
   endurance:
     name: Every kind of transaction, on nodes that are killed and paused

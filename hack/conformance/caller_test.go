@@ -22,8 +22,16 @@ var (
 
 // client is one implementation of the rules.
 type client struct {
-	name    string
-	command []string // posnet itself, or a driver
+	name     string
+	command  []string // posnet itself, or a driver
+	released bool     // it is that of release 0.4.0
+}
+
+func (c *client) String() string {
+	if c.released {
+		return c.name + " 0.4.0"
+	}
+	return c.name
 }
 
 func (c *client) isCommandLine() bool { return c.name == "cli" }
@@ -66,6 +74,8 @@ type operation struct {
 	Parts  []part `json:"parts,omitempty"`
 	File   string `json:"file,omitempty"`
 
+	Files []string `json:"files,omitempty"`
+
 	flags []string // for the command line
 }
 
@@ -78,6 +88,9 @@ type report struct {
 	Events  []followed `json:"events"`
 	Code    string     `json:"code"`
 	Message string     `json:"message"`
+
+	Earlier *bool  `json:"earlier"` // nil: the driver does not say
+	Status  string `json:"status"`  // of a lookup
 
 	File    string `json:"file"`
 	Missing uint64 `json:"missing"`

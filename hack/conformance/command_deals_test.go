@@ -3,11 +3,14 @@
 package conformance
 
 import (
+	"cmp"
 	"crypto/rand"
+	"encoding/json"
 	"fmt"
 	"os"
 	"path/filepath"
 	"strconv"
+	"strings"
 
 	"github.com/posnet/posnet/node/chain"
 )
@@ -38,7 +41,7 @@ func (op operation) paymentArguments() []string {
 // fileByCommand proposes, approves or sends an approval file. Unlike a library, the command line also approves what it
 // proposes, and sends what it completes.
 func (c *caller) fileByCommand(op operation) report {
-	path := filepath.Join(c.scene.dir, rand.Text()+".json")
+	path := c.scene.newPath(".json")
 	if op.Op != "propose" {
 		if err := os.WriteFile(path, []byte(op.File), 0o600); err != nil {
 			return report{Result: crashed, Message: err.Error()}
@@ -57,5 +60,69 @@ func (c *caller) fileByCommand(op operation) report {
 
 	text, _ := os.ReadFile(path) // a refused proposal has no file
 	r.File = string(text)
+	return r
+}
+
+func (s *scene) newPath(extension string) string { return filepath.Join(s.dir, rand.Text()+extension) }
+
+// mergeByCommand merges copies of a file into the first. It has no key, and sends a file that it completes.
+func (c *caller) mergeByCommand(op operation) report {
+	var paths []string
+	for _, text := range op.Files {
+		path := c.scene.newPath(".json")
+		if err := os.WriteFile(path, []byte(text), 0o600); err != nil {
+			return report{Result: crashed, Message: err.Error()}
+		}
+		paths = append(paths, path)
+	}
+
+	r := c.run(append([]string{"tx", "approve", "--outbox", c.Outbox}, paths...)...).report(succeeded, errored)
+	text, _ := os.ReadFile(paths[0])
+	r.File = string(text)
+	return r
+}
+
+// payrollByCommand pays the parts of op from a CSV file, or proposes the next deal. It reports the ID of the first deal.
+func (c *caller) payrollByCommand(op operation) report {
+	var rows strings.Builder
+	rows.WriteString("to,amount,asset,memo\n")
+	for _, p := range op.Parts {
+		fmt.Fprintf(&rows, "%s,%s,%s,%s\n", p.To, chain.FormatPOS(p.Amount), p.Asset, p.Memo)
+	}
+	path := c.scene.newPath(".csv")
+	if err := os.WriteFile(path, []byte(rows.String()), 0o600); err != nil {
+		return report{Result: crashed, Message: err.Error()}
+	}
+	args := []string{"deal", "--parts", path, "--once", op.Name}
+
+	if op.Op == "proposePayroll" {
+		file := c.scene.newPath(".json")
+		r := c.runTx(append(args, "--out", file)...).report(succeeded, errored)
+		text, _ := os.ReadFile(file) // a paid payroll has no file
+		r.File = string(text)
+		return r
+	}
+
+	out := c.runTx(args...)
+	r := out.report(paid, refused)
+	var shown struct{ Deals []struct{ ID string } }
+	if json.Unmarshal([]byte(out.stdout), &shown) == nil && len(shown.Deals) > 0 {
+		r.TxID = shown.Deals[0].ID
+	}
+	return r
+}
+
+// resumeByCommand reports the ID of the first final transaction that `posnet tx resume` lists.
+func (c *caller) resumeByCommand(op operation) report {
+	out := c.runTx("resume", op.Name, "--wait")
+	r := out.report(succeeded, errored)
+
+	var listed []struct{ ID, UsedBy, Status string }
+	_ = json.Unmarshal([]byte(out.stdout), &listed) // an error is no list
+	for _, payment := range listed {
+		if payment.Status == "final" {
+			r.TxID = cmp.Or(r.TxID, payment.UsedBy, payment.ID)
+		}
+	}
 	return r
 }

@@ -43,6 +43,14 @@ func (c *caller) performCommand(op operation) report {
 		return c.runTx("cancel", op.Name, "--ticket", "--wait").report(cancelled, refused)
 	case "propose", "approve", "send":
 		return c.fileByCommand(op)
+	case "merge":
+		return c.mergeByCommand(op)
+	case "payroll", "proposePayroll":
+		return c.payrollByCommand(op)
+	case "resume":
+		return c.resumeByCommand(op)
+	case "lookup":
+		return c.run("query", "payment", c.Address.String(), op.Name).report(succeeded, errored)
 	default:
 		return c.followByCommand(op)
 	}
@@ -142,12 +150,13 @@ func (out output) report(success, failure string) report {
 		ID, UsedBy, Status, Balance string
 		Missing                     []struct{ More uint64 }
 		Height                      uint64
+		Earlier                     bool
 		Error                       struct{ Code string }
 	}
 	_ = json.Unmarshal([]byte(out.stdout), &shown) // the exit code decides
 	r := report{
 		TxID: cmp.Or(shown.UsedBy, shown.ID), Balance: shown.Balance, Height: shown.Height, Code: shown.Error.Code,
-		Message: strings.TrimSpace(out.stderr),
+		Status: shown.Status, Earlier: &shown.Earlier, Message: strings.TrimSpace(out.stderr),
 	}
 	for _, account := range shown.Missing {
 		r.Missing += account.More

@@ -3,6 +3,7 @@
 package conformance
 
 import (
+	"cmp"
 	"fmt"
 
 	"github.com/posnet/posnet/node/chain"
@@ -88,9 +89,12 @@ func (s *scene) auditDeals() {
 	}
 }
 
-// madeBy is the ID of the final transaction with the ticket and the payments of a deal, or empty.
+// madeBy is the ID of the final transaction with the payments of a deal and the ticket of its name or an alias, or empty.
 func (s *scene) madeBy(d deal) string {
-	used := s.usedBy(d.name)
+	var used *api.UsedBy
+	for _, name := range append([]string{d.name}, aliasesOf(d.name)...) {
+		used = cmp.Or(used, s.usedBy(name))
+	}
 	if used == nil {
 		return ""
 	}

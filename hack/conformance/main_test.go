@@ -22,6 +22,8 @@ var (
 	posnet = os.Getenv("POSNET")
 	// clients are those under test.
 	clients []*client
+	// releasedClients are those of release 0.4.0, if they are named.
+	releasedClients []*client
 	// firstSeed and histories select the random histories.
 	firstSeed, histories uint64
 	// shared are the nodes that all tests use.
@@ -57,7 +59,7 @@ func run(m *testing.M) error {
 	}
 
 	repeats := flag.Lookup("test.count").Value.(flag.Getter).Get().(uint)
-	accounts := int(repeats) * len(clients) * (len(scenarios) + int(histories))
+	accounts := int(repeats) * len(clients) * (len(scenarios) + int(histories+journeys()))
 	shared = new(world)
 	defer shared.close()
 	if err := shared.start(accounts); err != nil {
@@ -87,6 +89,10 @@ func readSettings() (err error) {
 		if len(command) > 0 {
 			clients = append(clients, &client{name: name, command: command})
 		}
+		command = strings.Fields(os.Getenv("POSNET_CONFORMANCE_RELEASED_" + strings.ToUpper(name)))
+		if len(command) > 0 {
+			releasedClients = append(releasedClients, &client{name: name, command: command, released: true})
+		}
 	}
 	if len(clients) == 0 {
 		return fmt.Errorf("no client is named: set POSNET_CONFORMANCE_CLI, _GO, _TYPESCRIPT or _PYTHON")
@@ -105,6 +111,7 @@ var scenarios = slices.Concat(
 	nameScenarios, replacementScenarios, refusalScenarios, feeScenarios, outboxScenarios, failoverScenarios,
 	chainScenarios, readScenarios, bookScenarios, accessScenarios, signerScenarios, commandScenarios, guardScenarios,
 	sampled(ticketScenarios, ticketFaultScenarios), sampled(approvalScenarios, dealScenarios),
+	sampled(aliasScenarios, newOutboxScenarios, namedFileScenarios, lookupScenarios, releaseScenarios),
 )
 
 // sampled joins lists, and keeps only the first scenario if SHORT is set, unless RUN selects tests.

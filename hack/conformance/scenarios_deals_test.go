@@ -97,6 +97,7 @@ var dealScenarios = []scenario{
 func replacedByDeal(memo, result string, payments uint64) func(*scene) {
 	return onVersion3(func(s *scene) {
 		o := s.order("order-1")
+		s.outbox = s.existingOutbox(s.client)
 		waiting, replaced := s.withheld(o)
 
 		d := s.payroll("POS")

@@ -61,6 +61,7 @@ var ticketScenarios = []scenario{
 
 	{"a stored ordinary nonce does not become a ticket", allClients, onVersion3(func(s *scene) {
 		o := s.order("order-1")
+		s.outbox = s.existingOutbox(s.client)
 		stored := s.interrupted(o, s.chain.withholding)
 		if stored.Nonce != 1 {
 			s.t.Errorf("a payment that asks for no ticket has nonce %d, want 1", stored.Nonce)
@@ -111,6 +112,7 @@ var ticketScenarios = []scenario{
 
 	{"a ticket does not cancel a stored ordinary nonce", libraries, onVersion3(func(s *scene) {
 		o := s.order("order-1")
+		s.outbox = s.existingOutbox(s.client)
 		s.interrupted(o, s.chain.withholding)
 		s.expect(s.caller().cancelTicket(o.name), refused)
 	})},

@@ -1,0 +1,344 @@
+//go:build unix
+
+package conformance
+
+import (
+	"fmt"
+	"math/rand/v2"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/posnet/posnet/node/chain"
+)
+
+const stepsPerJourney = 8
+
+// journeys is the number of histories of one name for each client. Each step starts a process, so there are fewer.
+func journeys() uint64 { return (histories + 1) / 2 }
+
+// TestNameHistories takes one name through different clients, paths and machines.
+func TestNameHistories(t *testing.T) {
+	t.Parallel()
+	for seed := firstSeed; seed < firstSeed+journeys(); seed++ {
+		for _, c := range clients {
+			t.Run(fmt.Sprintf("%s/seed %d", c.name, seed), func(t *testing.T) {
+				t.Parallel()
+				t.Logf("repeat with the same clients and POSNET_CONFORMANCE_SEED=%d POSNET_CONFORMANCE_HISTORIES=1", seed)
+				j := newJourney(newScene(t, c), seed)
+				for range stepsPerJourney {
+					j.take(j.nextStep())
+				}
+				j.audit()
+				j.auditJourney()
+			})
+		}
+	}
+}
+
+// journey is the history of one name. Each step ends before the next begins, and all use one node: two aliases that are
+// signed without sight of each other are a race that only the chain could exclude.
+type journey struct {
+	*history
+	wages    deal
+	machines map[string]*machine // those that last, by client and kind
+	files    []*proposal
+	steps    []*step
+	ordinary *step // the step that has given the name an ordinary nonce, where the rules allow that
+}
+
+func newJourney(s *scene, seed uint64) *journey {
+	s.use(shared.version3)
+	stream := uint64(slices.Index(allClients, s.client.name))
+	h := &history{scene: s, random: rand.New(rand.NewPCG(seed, stream))}
+	return &journey{history: h, wages: s.wages(pick(h, 1, 1, 2, chain.MaxParts+1)), machines: map[string]*machine{}}
+}
+
+// machine is an outbox, or the lack of one.
+type machine struct {
+	kind   string
+	outbox string
+	// predatesTickets reports whether an earlier release may have created the outbox.
+	predatesTickets bool
+	// inDoubt reports whether the outbox has a transaction whose request was lost.
+	inDoubt bool
+}
+
+// proposal is a complete approval file.
+type proposal struct {
+	deal
+	text     string
+	nameless bool // release 0.4.0 has written it
+}
+
+// path is a way to use a name.
+type path string
+
+const (
+	asPayment         path = "pays"
+	asTicket          path = "pays with a ticket"
+	asDeal            path = "pays a deal"
+	asPayroll         path = "pays a payroll"
+	proposing         path = "proposes a deal"
+	proposingPayroll  path = "proposes a payroll"
+	approvingProposal path = "approves a file"
+	sendingProposal   path = "sends a file"
+	cancelling        path = "cancels"
+	resuming          path = "resumes"
+	lookingUp         path = "looks up"
+)
+
+func (p path) isOneOf(paths ...path) bool { return slices.Contains(paths, p) }
+
+func (p path) pays() bool { return p.isOneOf(asPayment, asTicket, asDeal, asPayroll, sendingProposal) }
+
+func (p path) submits() bool { return p.pays() || p.isOneOf(cancelling, resuming) }
+
+// interruption is the moment at which a caller is killed.
+type interruption string
+
+const (
+	never            interruption = ""
+	beforeSubmission interruption = "killed before the node has its transaction"
+	afterSubmission  interruption = "killed after the node has its transaction"
+)
+
+// step is one call, with the state of the chain around it.
+type step struct {
+	deal
+	path         path
+	program      *client
+	machine      *machine
+	file         *proposal // to approve or send
+	interruption interruption
+
+	inDoubt       bool // of the machine, before the call
+	told          report
+	before, after ledger
+}
+
+func (s *step) String() string {
+	text := fmt.Sprintf("%s (%s outbox) %s: %q, %d row(s), the first of %d",
+		s.program, s.machine.kind, s.path, s.name, len(s.parts), s.parts[0].Amount)
+	if s.interruption != never {
+		text += ", " + string(s.interruption)
+	}
+	return text
+}
+
+// nextStep draws steps until one is possible and within the limits of the rules.
+func (j *journey) nextStep() *step {
+	now := j.ledger()
+	for {
+		s := j.draw()
+		s.before = now
+		if s.isPossible() && !j.exceedsLimit(s) {
+			return s
+		}
+	}
+}
+
+func (j *journey) draw() *step {
+	s := &step{deal: j.wages, program: j.drawProgram()}
+	s.machine = j.drawMachine(s.program)
+	if j.ordinary != nil && j.ordinary.program.name == s.program.name {
+		s.machine = j.ordinary.machine
+	}
+	s.path = pick(j.history, asPayment, asPayment, asTicket, asDeal, asPayroll, asPayroll, proposing, proposingPayroll,
+		approvingProposal, sendingProposal, sendingProposal, cancelling, resuming, lookingUp)
+	if len(j.steps) == 0 && j.oneIn(2) { // a file matters most if it is older than the payment
+		s.path = pick(j.history, proposing, proposingPayroll)
+	}
+	if s.path.submits() && j.oneIn(3) {
+		s.interruption = pick(j.history, beforeSubmission, afterSubmission)
+	}
+
+	if j.oneIn(4) {
+		s.deal = s.corrected()
+	}
+	if j.oneIn(6) {
+		s.deal = s.ending(lineEnd)
+	}
+	switch {
+	case s.path.isOneOf(asPayment, asTicket):
+		s.parts = s.parts[:1]
+	case s.path.isOneOf(approvingProposal, sendingProposal) && len(j.files) > 0:
+		s.file = pick(j.history, j.files...)
+		s.deal = s.file.deal
+	case s.path != asPayroll:
+		s.parts = s.firstRows()
+	}
+	return s
+}
+
+// drawProgram prefers the client under test.
+func (j *journey) drawProgram() *client {
+	switch {
+	case len(releasedClients) > 0 && j.oneIn(4):
+		return pick(j.history, releasedClients...)
+	case j.oneIn(2):
+		return j.client
+	}
+	return pick(j.history, clients...)
+}
+
+// drawMachine returns a machine for a client. The two releases of a client share the outboxes that last.
+func (j *journey) drawMachine(program *client) *machine {
+	kind := pick(j.history, "shared", "shared", "existing", "new", "no")
+	if kind == "new" || kind == "no" {
+		return &machine{kind: kind}
+	}
+
+	key := program.name + " " + kind
+	if j.machines[key] == nil {
+		j.machines[key] = &machine{kind: kind, predatesTickets: kind == "existing"}
+	}
+	return j.machines[key]
+}
+
+// isPossible reports whether the program has the path, and what the path needs.
+func (s *step) isPossible() bool {
+	isCommandLine := s.program.isCommandLine()
+	if s.machine.kind == "no" && (isCommandLine || s.path == asPayment) {
+		return false
+	}
+
+	switch s.path {
+	case asPayroll, proposingPayroll, resuming:
+		return isCommandLine
+	case approvingProposal:
+		return s.file != nil && !isCommandLine // the command line would also send it
+	case sendingProposal:
+		return s.file != nil
+	case lookingUp:
+		return !s.program.released
+	}
+	return true
+}
+
+// firstRows are those that fit into one deal.
+func (d deal) firstRows() []part { return d.parts[:min(len(d.parts), chain.MaxParts)] }
+
+// take makes the call of a step, and waits until all that it has given to the node is final.
+func (j *journey) take(s *step) {
+	m := s.machine
+	switch {
+	case m.outbox != "" || m.kind == "no":
+	case m.kind == "existing":
+		m.outbox = j.existingOutbox(s.program)
+	default:
+		m.outbox = j.newOutbox()
+	}
+	m.predatesTickets = m.predatesTickets || s.program.released
+	s.inDoubt = m.inDoubt
+
+	sent := len(j.journal.sightings())
+	s.told = j.call(s).report
+	j.deliverLate()
+	s.after = j.ledger()
+	j.steps = append(j.steps, s)
+
+	m.inDoubt = m.inDoubt || s.told.Result == killed && s.interruption == beforeSubmission
+	for _, seen := range j.journal.sightings()[sent:] {
+		if !chain.IsTicket(seen.tx.Tx.Nonce) && m.predatesTickets && j.ordinary == nil {
+			j.ordinary = s
+		}
+	}
+	j.keepFile(s)
+}
+
+func (j *journey) call(s *step) *call {
+	c := j.callerOf(s.program, withOutbox(s.machine.outbox))
+	defer c.kill()
+	start := func() *call { return c.start(s.String(), nil, func() report { return c.performStep(s) }) }
+
+	switch s.interruption {
+	case beforeSubmission:
+		return j.killedAtSubmission(c, reset, start)
+	case afterSubmission:
+		return j.killedAtSubmission(c, j.honest, start)
+	}
+	return j.finish(start())
+}
+
+func (c *caller) performStep(s *step) report {
+	op := operation{Name: s.name, Parts: s.parts}
+	account := c.Address.String()
+	switch s.path {
+	case asPayment, asTicket:
+		op = s.asPayment()
+		op.Ticket = s.path == asTicket
+	case asDeal:
+		op.Op = "deal"
+	case asPayroll:
+		op.Op = "payroll"
+	case proposingPayroll:
+		op.Op = "proposePayroll"
+	case proposing:
+		op.Op = "propose"
+		op.For = account
+		proposed := c.perform(op)
+		if proposed.Result != succeeded || c.client.isCommandLine() {
+			return proposed
+		}
+		op = operation{Op: "approve", File: proposed.File, For: account}
+	case approvingProposal:
+		op = operation{Op: "approve", File: s.file.text, For: account}
+	case sendingProposal:
+		op = operation{Op: "send", File: s.file.text}
+	case cancelling:
+		op = operation{Op: "cancel", Name: s.name}
+	case resuming:
+		op = operation{Op: "resume", Name: s.name}
+	case lookingUp:
+		op = operation{Op: "lookup", Name: s.name}
+	}
+	return c.perform(op)
+}
+
+// keepFile stores the approval file that a step has written.
+func (j *journey) keepFile(s *step) {
+	if s.told.Result != succeeded || s.told.File == "" {
+		return
+	}
+	if s.path == approvingProposal {
+		s.file.text = s.told.File
+		s.file.nameless = s.file.nameless || s.program.released
+		return
+	}
+	j.files = append(j.files, &proposal{deal{s.ticketName(), s.parts}, s.told.File, s.program.released})
+}
+
+// ticketName is the name of the first ticket that a step uses.
+func (s *step) ticketName() string {
+	if s.path.isOneOf(asPayroll, proposingPayroll) {
+		return s.name + firstDeal
+	}
+	return s.name
+}
+
+// exceedsLimit reports whether a step could pay twice for a reason that docs/api.md states.
+func (j *journey) exceedsLimit(s *step) bool {
+	hasLineEnd := strings.Contains(s.name, lineEnd)
+
+	// Only its outbox knows a payment with an ordinary nonce. Release 0.4.0 finds it only by the exact name.
+	if first := j.ordinary; first != nil {
+		findsName := s.name == first.name || hasLineEnd && !s.program.released
+		return s.machine != first.machine || !s.path.isOneOf(asPayment, asTicket, resuming) || !findsName
+	}
+
+	// Release 0.4.0 reads no aliases, and nobody can for a file that it has written.
+	readsAliases := !s.program.released && (s.file == nil || !s.file.nameless)
+	// Its libraries read no ticket at all before they take an ordinary nonce.
+	readsTickets := !s.program.released || s.program.isCommandLine() || s.path != asPayment
+
+	for _, used := range s.before.tickets {
+		// A name leads to its visible form, but not the other way.
+		isHidden := strings.Contains(used, lineEnd) && !hasLineEnd
+		isOwn := used == s.ticketName() || used == s.name+secondDeal && s.path == asPayroll
+		if isHidden || !readsTickets || !readsAliases && !isOwn {
+			return true
+		}
+	}
+	return false
+}
