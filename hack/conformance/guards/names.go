@@ -1,0 +1,40 @@
+package main
+
+const (
+	cliNameRules = "payer/name_rules.go"
+	goRoute      = "client/route.go"
+)
+
+// nameGuards are the guards that make a name one payment on every path.
+var nameGuards = []guard{
+	{"a name's aliases are read", "a deal is paid by the first deal of its payroll", []removal{
+		inCLI("payer/name_alias.go", `name == "" || s.isOnChain()`, `true`),
+		inGo("client/aliases.go", `range settlement.Aliases(name)`, `range settlement.Aliases(name)[:0]`),
+		inTypeScript("names.ts", `return [...aliases];`, `return [];`),
+		inPython("payer.py", `aliases=aliases_of(order.name)`, `aliases=()`),
+	}},
+	{"a new outbox implies a ticket", "two new outboxes pay a name once", []removal{
+		inCLI(cliNameRules, `c.journal.box.ImpliesTickets()`, `false`),
+		inGo(goRoute, `if implied {`, `if implied && false {`),
+		inTypeScript("payment.ts", `isImplied || `, ``),
+		inPython("payer.py", `if implied or `, `if `),
+	}},
+	{"tickets are read before an ordinary nonce", "an existing outbox finds the ticket of a name", []removal{
+		inCLI(cliNameRules, "s.State().Taken() {\n\t\treturn errHasTicket", "s == nil {\n\t\treturn errHasTicket"),
+		inGo(goRoute, `return taken != nil, nil`, `return taken != nil && false, nil`),
+		inTypeScript("payment.ts", ` || (await this.#ticketIsTaken())`, ``),
+		inPython("payer.py", ` or ticket_is_taken(self.nodes, account, order.name, want, deadline)`, ``),
+	}},
+	{"a proposal carries its name", "a file carries its name from client to client", []removal{
+		inCLI("payer/proposal_new.go", `file.Name = t.payment`, ``),
+		inGo("client/approvals.go", `file.Name = o.name`, ``),
+		inTypeScript("approvals.ts", `, [], ticket.order.name)`, `, [])`),
+		inPython("approvals.py", `valid_for))), name=name)`, `valid_for))))`),
+	}},
+	{"the aliases of a file's name are read", "the file of a payroll whose name is cancelled pays nothing", []removal{
+		inCLI("payer/proposal_name.go", `carried != "" {`, `false {`),
+		inGo("client/approvals.go", `name: file.VerifiedName(), want`, `want`),
+		inTypeScript("approvals.ts", `orderOf(file, file.name)`, `orderOf(file, undefined)`),
+		inPython("approvals.py", `held=held, aliases=aliases`, `held=held`),
+	}},
+}
