@@ -286,7 +286,7 @@ spec:
       annotations:
         summary: '{{ $labels.namespace }}/{{ $labels.network }}: the state is filling the disk of {{ $labels.pod }}, and takes {{ $value | humanizePercentage }} now'
         description: The state takes half of the space, or will take 70 % within a week. Pruning cannot free it, so enlarge the volumes of all nodes, or raise --disk-size.
-        runbook: docs/troubleshooting.md#disknearlyfull
+        runbook: docs/troubleshooting.md#posnetstatefillsdisk
 
   - name: posnet-operator
     rules:

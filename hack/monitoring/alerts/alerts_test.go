@@ -56,9 +56,8 @@ func runbooks(t *testing.T) map[string]string {
 
 // reasons are the headings for alerts that share the runbook of a condition's reason.
 var reasons = map[string]string{
-	"PosnetChainLost":      "ChainLost",
-	"PosnetNodesDisagree":  "NodesDisagree",
-	"PosnetStateFillsDisk": "DiskNearlyFull",
+	"PosnetChainLost":     "ChainLost",
+	"PosnetNodesDisagree": "NodesDisagree",
 }
 
 func TestEveryAlertTellsWhatItMeansAndLeadsToItsRunbook(t *testing.T) {

@@ -80,14 +80,14 @@ var alerts = []alert{
 		window:  "max(last_5m)", expression: "max:disk_free_bytes", by: eachPod, comparator: "<", threshold: 256 << 20,
 	},
 	{
-		heading: "DiskNearlyFull", priority: 3, name: "The state takes half of a disk",
+		heading: "PosnetStateFillsDisk", priority: 3, name: "The state takes half of a disk",
 		message: "Pruning cannot free the state of {{pod_name.name}}. Enlarge the volumes of all nodes, or raise --disk-size.",
 		window:  "min(last_1h)", expression: "max:state_bytes / max:disk_limit_bytes", by: eachPod, comparator: ">", threshold: 0.5,
 	},
 	{
 		// Seven more days like the last one, in records of 150 bytes: compactions do not change their number. The most advanced
 		// node counts, because one that catches up adds years of records within hours.
-		heading: "DiskNearlyFull", priority: 2, name: "The state fills the disks within days",
+		heading: "PosnetStateFillsDisk", priority: 2, name: "The state fills the disks within days",
 		message: "It will take 70 % within a week, and pruning cannot free it. Enlarge the volumes of all nodes, or raise --disk-size.",
 		window:  "min(last_4h)", by: eachNetwork, comparator: ">", threshold: 0.7,
 		expression: "(max:state_bytes + 7 * 150 * (max:state_records - day_before(max:state_records))) / min:disk_limit_bytes",
