@@ -18,7 +18,16 @@ var (
 	}
 	ambiguous = regexp.MustCompile(`^[1-9]\d{0,2}[.,]\d{3}$`)
 	nonDigit  = regexp.MustCompile(`\D`)
+
+	// currency is the pattern of a currency or an asset, such as €, EUR, EURB or EURB.3.0.
+	currency      = `(?i:\p{Sc}|POS|(?:` + strings.ReplaceAll(strings.Join(currencies, "|"), "$", `\$`) + `)[a-z]?(?:\.\d+\.\d+)?)`
+	outerCurrency = regexp.MustCompile(`^` + currency + `|` + currency + `$`)
 )
+
+// withoutCurrency removes a currency before or after an amount.
+func withoutCurrency(amount string) string {
+	return strings.TrimSpace(outerCurrency.ReplaceAllString(amount, ""))
+}
 
 // normalise never consults other rows, so that editing one row cannot change the meaning of another.
 func normalise(amount string) (string, error) {
@@ -28,6 +37,10 @@ func normalise(amount string) (string, error) {
 	}
 
 	plain, ok := plainNumber(amount)
+	if !ok && isNumber(withoutCurrency(amount)) {
+		return "", fmt.Errorf("the amount %s has a currency symbol: remove it, or format the column as a number and save the file again",
+			textfile.Quote(amount))
+	}
 	if !ok {
 		return "", fmt.Errorf("%s is not an amount such as 1234.50 or 1234,50", textfile.Quote(amount))
 	}

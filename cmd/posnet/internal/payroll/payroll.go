@@ -45,7 +45,7 @@ func (e *Errors) Err() error {
 // File is the content of a payroll file.
 type File struct {
 	Rows []Row // at least one
-	// Notes say which columns were used, and what was left out. A file with only the standard columns has none.
+	// Notes say which columns were used, and what was left out, and what may be a mistake.
 	Notes []string
 }
 
@@ -62,6 +62,10 @@ func Parse(content []byte, options Options) (*File, error) {
 	layout, err := layoutOf(table, &options)
 	if err != nil {
 		return nil, fmt.Errorf("line %d: %w", table.top.line, err)
+	}
+
+	if err := table.checkTitles(layout.column(roleAmount)); err != nil {
+		return nil, err
 	}
 
 	p := &parser{options: &options, layout: layout}
@@ -81,7 +85,7 @@ func Parse(content []byte, options Options) (*File, error) {
 	if len(p.rows) == 0 {
 		return nil, errors.New("the file has no payments")
 	}
-	return &File{Rows: p.rows, Notes: p.notes(table.titles)}, nil
+	return &File{Rows: p.rows, Notes: p.notes(table)}, nil
 }
 
 func checkLineLengths(text string) error {
@@ -103,7 +107,9 @@ type parser struct {
 	sums    sums
 	wrong   Errors
 
-	zeroLines, totalLines []int
+	zeroLines, totalLines          []int // skipped
+	bareTotalLines                 []int // totals without a label, below the last payment so far
+	possibleTotalLines, splitLines []int // paid with a warning
 }
 
 func (p *parser) add(r record) {
@@ -122,14 +128,15 @@ func (p *parser) addRow(r record) error {
 		return nil
 	}
 
-	total, err := p.isTotal(row, r)
-	if err != nil {
+	if !p.hasRecipient(row) {
+		return p.skipTotal(row, r)
+	}
+	p.refuseBareTotals()
+	if err := p.checkNoTotal(row, r); err != nil {
 		return err
 	}
-	if total {
-		p.totalLines = append(p.totalLines, r.line)
-		p.sums.endSection()
-		return nil
+	if p.layout.mayBeSplit(r) {
+		p.splitLines = append(p.splitLines, r.line)
 	}
 	p.sums.add(row)
 
@@ -147,15 +154,26 @@ func (p *parser) addRow(r record) error {
 	return nil
 }
 
-func (p *parser) notes(titleLines []int) []string {
+func (p *parser) notes(t *table) []string {
 	notes := p.layout.describe()
 	skipped := func(lines []int, why string) {
 		if len(lines) > 0 {
 			notes = append(notes, fmt.Sprintf("skipped %s: %s", listLines(lines), why))
 		}
 	}
-	skipped(titleLines, "above the header")
+	skipped(t.titleLines(), "above the header")
 	skipped(p.zeroLines, "the amount is 0")
 	skipped(p.totalLines, "a total of the rows above")
+
+	warn := func(lines []int, why string) {
+		if len(lines) > 0 {
+			notes = append(notes, fmt.Sprintf("warning: %s: %s", listLines(lines), why))
+		}
+	}
+	warn(p.possibleTotalLines, "read as a payment, but may be a total: the amount is the sum of the rows above")
+	warn(p.splitLines, "the amount ends at the comma, but may continue in the next field")
+	if t.hasHeader && !p.options.hasHeading(t.top, roleTo) && !p.options.hasHeading(t.top, roleAmount) {
+		warn([]int{t.top.line}, "read as the header, and not as a payment")
+	}
 	return notes
 }

@@ -3,6 +3,7 @@ package payroll
 import (
 	"errors"
 	"fmt"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -36,9 +37,9 @@ func (l *layout) row(r record) (Row, error) {
 func (l *layout) checkFields(r record) error {
 	next := l.column(roleAmount).number
 	joined := r.field(next-1) + "," + r.field(next)
-	if l.separator == ',' && isNumber(joined) {
-		confirmed := next < len(l.columns) && l.columns[next].named && r.width == l.width
-		if !confirmed {
+	hasOnlyStandardColumns := l.standard && l.column(roleAsset) != nil // such a file must stay payable, and gets a warning
+	if l.separator == ',' && isNumber(joined) || l.mayBeSplit(r) && !hasOnlyStandardColumns {
+		if !l.confirmsAmount(r) {
 			return fmt.Errorf("%s is ambiguous, as one amount or two fields: write the amount like 1234.50, "+
 				"or confirm column %d with --column or --ignore-column", textfile.Quote(joined), next+1)
 		}
@@ -51,6 +52,29 @@ func (l *layout) checkFields(r record) error {
 		return errors.New("a field contains a line break: check its quotes")
 	}
 	return nil
+}
+
+// splitAmount matches the start of a number with a comma, such as "1,500 net".
+var splitAmount = regexp.MustCompile(`^\d+(\.\d{3})*,\d{1,3}(\D|$)`)
+
+// mayBeSplit reports whether a comma may have divided an amount that text follows, as in 1,500 EUR.
+func (l *layout) mayBeSplit(r record) bool {
+	next := l.column(roleAmount).number
+	joined := r.field(next-1) + "," + r.field(next)
+	if l.separator != ',' || !splitAmount.MatchString(joined) {
+		return false
+	}
+
+	if r.width > l.width {
+		return true
+	}
+	return !l.confirmsAmount(r) && isNumber(withoutCurrency(joined))
+}
+
+// confirmsAmount reports whether a flag names the column after the amount, and a record has the expected width.
+func (l *layout) confirmsAmount(r record) bool {
+	next := l.column(roleAmount).number
+	return next < len(l.columns) && l.columns[next].named && r.width == l.width
 }
 
 // canShift reports whether a separator in an ignored field would move a value into a column that is used. Without a

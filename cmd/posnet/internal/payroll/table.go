@@ -34,8 +34,8 @@ func (r record) field(i int) string {
 // table is the part of a file that has columns.
 type table struct {
 	separator rune
-	titles    []int  // the lines above the header
-	top       record // the header, or else the first row
+	titles    []record // the lines above the header
+	top       record   // the header, or else the first row
 	hasHeader bool
 	body      string // the rows, on their original lines
 }
@@ -63,7 +63,7 @@ func findTable(text string, options *Options) (*table, error) {
 		for _, separator := range first + strings.Replace(separators, first, "", 1) {
 			start := firstRecords(text, separator)
 			if at := find(start); at >= 0 {
-				return tableBelow(text, separator, start[:at], start[at])
+				return tableBelow(text, separator, start[:at], start[at]), nil
 			}
 		}
 	}
@@ -89,17 +89,29 @@ func (o *Options) likelyHeader(start []record) int {
 	return -1
 }
 
-func tableBelow(text string, separator rune, titles []record, header record) (*table, error) {
-	t := &table{separator: separator, top: header, hasHeader: true}
-	for _, title := range titles {
-		if mayBePayment(title) {
-			return nil, fmt.Errorf("line %d may be a payment, but is above the header in line %d: move or remove it",
-				title.line, header.line)
+func tableBelow(text string, separator rune, titles []record, header record) *table {
+	body := strings.Repeat("\n", strings.Count(text[:header.end], "\n")) + text[header.end:]
+	return &table{separator: separator, titles: titles, top: header, hasHeader: true, body: body}
+}
+
+// checkTitles refuses a line above the header that may be a payment.
+func (t *table) checkTitles(amount *column) error {
+	for _, title := range t.titles {
+		hasAmount := isNumber(withoutCurrency(title.field(amount.number - 1)))
+		if hasAmount || mayBePayment(title) {
+			return fmt.Errorf("line %d may be a payment, but is above the header in line %d: correct, move or remove it",
+				title.line, t.top.line)
 		}
-		t.titles = append(t.titles, title.line)
 	}
-	t.body = strings.Repeat("\n", strings.Count(text[:header.end], "\n")) + text[header.end:]
-	return t, nil
+	return nil
+}
+
+func (t *table) titleLines() []int {
+	lines := make([]int, len(t.titles))
+	for i, title := range t.titles {
+		lines[i] = title.line
+	}
+	return lines
 }
 
 // firstRecords returns those among which the header must be. It tolerates the stray quotes of a title.

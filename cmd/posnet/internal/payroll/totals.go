@@ -8,36 +8,48 @@ import (
 	"slices"
 )
 
-var totalLabel = regexp.MustCompile(`(?i)^((grand|sub)[ -]?)?(totals?|totale|totaal|sum|summe|gesamt|gesamtsumme)( amount)? ?:?$`)
+const totalWord = `(?i)^((grand|sub)[ -]?)?(totals?|totale|totaal|sum|summe|gesamt|gesamtsumme)`
+
+var (
+	// totalLabel matches "Total" and "Total amount (EUR):".
+	totalLabel = regexp.MustCompile(totalWord + `( (amount|due|net|gross|paid))?(:? (in )?\(?` + currency + `\)?)? ?:?$`)
+	// possibleLabel also matches "Total May", and a name such as "Total Energies".
+	possibleLabel = regexp.MustCompile(totalWord + `\b`)
+)
+
+// sum is the amount of some rows.
+type sum struct {
+	amount big.Rat
+	rows   int
+}
 
 // sums are what a total may add up: all payments so far, those since the last total, or those in one asset.
 type sums struct {
-	all, section big.Rat
-	byAsset      map[string]*big.Rat // by the value in the asset column
-	rows         int
+	all, section sum
+	byAsset      map[string]*sum // by the value in the asset column
 }
 
 func (s *sums) add(row Row) {
 	if s.byAsset == nil {
-		s.byAsset = map[string]*big.Rat{}
+		s.byAsset = map[string]*sum{}
 	}
 	if s.byAsset[row.Asset] == nil {
-		s.byAsset[row.Asset] = new(big.Rat)
+		s.byAsset[row.Asset] = &sum{}
 	}
 
 	amount := amountOf(row)
-	for _, sum := range []*big.Rat{&s.all, &s.section, s.byAsset[row.Asset]} {
-		sum.Add(sum, amount)
+	for _, part := range []*sum{&s.all, &s.section, s.byAsset[row.Asset]} {
+		part.amount.Add(&part.amount, amount)
+		part.rows++
 	}
-	s.rows++
 }
 
-func (s *sums) endSection() { s.section.SetInt64(0) }
+func (s *sums) endSection() { s.section = sum{} }
 
-// match reports whether a row's amount is one of the sums.
-func (s *sums) match(row Row) bool {
+// match reports whether a row's amount is one of the sums of at least minRows rows.
+func (s *sums) match(row Row, minRows int) bool {
 	amount := amountOf(row)
-	equals := func(sum *big.Rat) bool { return sum != nil && sum.Cmp(amount) == 0 }
+	equals := func(part *sum) bool { return part != nil && part.rows >= minRows && part.amount.Cmp(amount) == 0 }
 	return equals(&s.all) || equals(&s.section) || equals(s.byAsset[row.Asset])
 }
 
@@ -46,33 +58,62 @@ func amountOf(row Row) *big.Rat {
 	return amount
 }
 
-// isTotal tells a total from a payment, and fails for a row that may be either.
-func (p *parser) isTotal(row Row, r record) (bool, error) {
-	labelAsRecipient := totalLabel.MatchString(row.To) && (p.options.IsKeyFile == nil || !p.options.IsKeyFile(row.To))
-	if row.To != "" && !labelAsRecipient {
-		hasIgnoredLabel := p.layout.hasValue(r, func(c *column, value string) bool {
-			return c.role == "" && !c.named && totalLabel.MatchString(value)
-		})
-		if hasIgnoredLabel && p.sums.match(row) {
-			return false, errors.New("the row may be a total or a payment: remove the row, or its label")
-		}
-		return false, nil
+var errNoRecipient = errors.New("the row has no recipient, and may be a total or a payment: complete or remove it")
+
+// hasRecipient reports whether a row names one, and not the label of a total in its place.
+func (p *parser) hasRecipient(row Row) bool {
+	if totalLabel.MatchString(row.To) {
+		return p.options.IsKeyFile != nil && p.options.IsKeyFile(row.To)
+	}
+	return row.To != ""
+}
+
+// skipTotal skips a row without a recipient, and fails unless it is a total.
+func (p *parser) skipTotal(row Row, r record) error {
+	labelled := slices.ContainsFunc(r.fields, totalLabel.MatchString)
+	hasText := p.layout.hasValue(r, func(c *column, _ string) bool { return c.role != roleAsset && c.role != roleAmount })
+	switch {
+	case labelled && len(p.wrong) > 0: // the sums lack the wrong rows
+	case labelled && p.sums.match(row, 1):
+	case labelled:
+		digits, _ := p.sums.all.amount.FloatPrec()
+		return fmt.Errorf("the total is %s, but the rows above add up to %s: correct or remove it",
+			row.Amount, p.sums.all.amount.FloatString(digits))
+	case !hasText && p.sums.match(row, 2):
+		p.bareTotalLines = append(p.bareTotalLines, r.line)
+	default:
+		return errNoRecipient
 	}
 
-	labelled := slices.ContainsFunc(r.fields, totalLabel.MatchString)
-	hasText := p.layout.hasValue(r, func(c *column, value string) bool { return c.role != roleAsset && !isNumber(value) })
-	isBareSum := !hasText && p.sums.rows > 1
-	switch {
-	case labelled && len(p.wrong) > 0:
-		return true, nil // the sums lack the wrong rows
-	case (labelled || isBareSum) && p.sums.match(row):
-		return true, nil
-	case labelled:
-		digits, _ := p.sums.all.FloatPrec()
-		return false, fmt.Errorf("the total is %s, but the rows above add up to %s: correct or remove it",
-			row.Amount, p.sums.all.FloatString(digits))
+	p.totalLines = append(p.totalLines, r.line)
+	p.sums.endSection()
+	return nil
+}
+
+// refuseBareTotals is called for each payment, because a total without a label must be below all of them.
+func (p *parser) refuseBareTotals() {
+	for _, line := range p.bareTotalLines {
+		p.wrong.Add(line, errNoRecipient)
 	}
-	return false, errors.New("the row has no recipient, and may be a total or a payment: complete or remove it")
+	p.bareTotalLines = nil
+}
+
+// checkNoTotal refuses a row with a recipient that has the label and the amount of a total. It only warns if the label
+// is a memo, or may be a name.
+func (p *parser) checkNoTotal(row Row, r record) error {
+	if !p.sums.match(row, 1) {
+		return nil
+	}
+
+	isLabel := func(c *column, value string) bool { return c.role == "" && totalLabel.MatchString(value) }
+	if p.layout.hasValue(r, isLabel) {
+		return errors.New("the row may be a total or a payment: remove the row, or its label")
+	}
+	mayBeLabel := func(c *column, value string) bool { return c.role != roleTo && possibleLabel.MatchString(value) }
+	if p.layout.hasValue(r, mayBeLabel) {
+		p.possibleTotalLines = append(p.possibleTotalLines, r.line)
+	}
+	return nil
 }
 
 // hasValue reports whether a field that is not empty matches.
