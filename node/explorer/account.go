@@ -35,7 +35,7 @@ type accountPage struct {
 
 func (e *Explorer) account(c echo.Context) error {
 	ctx, ch := c.Request().Context(), e.backend.Chain()
-	f, err := filterOf(c)
+	f, err := pageFilterOf(c)
 	if err != nil {
 		return err
 	}
@@ -98,19 +98,33 @@ func (p *accountPage) addHoldings(ctx context.Context, judge *assetJudge, cursor
 	return err
 }
 
-// chooseAsset decides whose entries the page shows, unless the request has. An unfamiliar asset is never chosen alone.
-func (p *accountPage) chooseAsset(ctx context.Context, judge *assetJudge) error {
+// defaultAsset returns the parameter "asset" for a request without one. A period or a position refers to POS, because
+// such a link may have been saved, and the main asset can change.
+func (p *accountPage) defaultAsset() string {
 	f := p.Filter
 	hasOnlyOtherAssets := p.Holdings != nil && p.Balance == 0 && p.Nonce == 0
 	switch {
-	case f.Chosen != "":
-	case f.Memo == "" && p.Main != nil:
-		f.Asset = p.Main.Unit().Asset
-	case f.Memo != "" || hasOnlyOtherAssets:
+	case f.Month != "" || f.from != "" || f.cursor != "":
+		return api.AssetPOS
+	case p.Main != nil:
+		return p.Main.Unit().Asset
+	case hasOnlyOtherAssets:
+		return allAssets
+	}
+	return api.AssetPOS
+}
+
+// chooseAsset decides whose entries the page shows, unless the request has.
+func (p *accountPage) chooseAsset(ctx context.Context, judge *assetJudge) error {
+	f := p.Filter
+	f.Linked = cmp.Or(f.Linked, p.defaultAsset())
+	searchesAll := f.Memo != "" && f.Chosen == ""
+	if searchesAll || f.Linked == allAssets {
 		f.Asset = api.AllAssets
 		p.Unit = assets.POS()
 		return nil
 	}
+	f.Asset = f.Linked
 
 	unit, isFamiliar, err := judge.unit(ctx, f.Asset)
 	p.Unit = unit

@@ -72,15 +72,34 @@ func TestAnAccountThatWasPaidInEurosShowsThemFirst(t *testing.T) {
 	}
 }
 
-func TestAnAssetOfAnUnnamedIssuerIsVisibleButNeverTheHeading(t *testing.T) {
+func TestAnAssetOfAnUnnamedIssuerLeadsOnlyIfItIsTheOnlyOne(t *testing.T) {
 	t.Parallel()
 	m := newMarket(t)
 	m.pays(m.Stranger, m.Stranger.Gives(m.Alice, 5e12, m.LookalikeID, "invoice 17"))
 	path := accountPath(m.Alice.Address)
 
 	shows(t, m, path, http.StatusOK, `<details id="received" open>`, "data-live")
-	m.reads(t, path, "Alice : 0 POS and other assets", "invoice 17 +5.000000000000 EURB.10.0 Anyone can send")
+	m.reads(t, path, "Alice : 5.000000000000 EURB.10.0 and 0 POS This node has not named the issuer", "Statement of EURB.10.0")
 	m.reads(t, path+"?memo=17", "invoice 17")
+
+	second, _ := m.Issue(m.Stranger.Key, "EURB", 2, chain.ControlNone)
+	m.pays(m.Stranger, m.Stranger.Gives(m.Alice, 1, second, ""))
+	shows(t, m, path, http.StatusOK, `name="asset" value="all"`)
+	m.reads(t, path, "Alice : 0 POS and other assets", "invoice 17 +5.000000000000 EURB.10.0")
+	m.reads(t, path+"?asset=all&month=2026-01", "Entries of all assets", "invoice 17")
+	shows(t, m, path+"/statement.csv?asset=all", http.StatusBadRequest, "one asset")
+}
+
+func TestALinkWithAPeriodAndNoAssetIsOfPOS(t *testing.T) {
+	t.Parallel()
+	m := newMarket(t)
+	path := accountPath(m.Worker.Address)
+
+	m.reads(t, path+"?month=2026-01", "Statement of POS")
+	m.reads(t, m.follow(t, path, "January 2026"), "Statement of EURB.3.0")
+	shows(t, m, path, http.StatusOK, `name="asset" value="EURB.3.0"`, `name="search" value="all"`)
+	m.reads(t, path+"?asset=POS&search=all&memo=wage", "+70.00 EURB.3.0")
+	m.reads(t, path+"?asset=EURB.3.0&search=all&memo=&month=2026-01", "Statement of EURB.3.0")
 }
 
 func TestAFloodOfLookalikesDisplacesNeitherABalanceNorAnInvoice(t *testing.T) {

@@ -25,6 +25,8 @@ type filter struct {
 	Asset string
 	// Chosen is the asset that the request names. If it is "", the account's page chooses Asset, and a CSV is of POS.
 	Chosen string
+	// Linked is the parameter "asset" of the page's links and form, so that they keep their meaning when balances change.
+	Linked string
 	Month  month  // "": all months
 	Memo   string // a part of the memos to search for; "": no search
 	Zone   string // the name of the time zone; "": UTC
@@ -42,8 +44,30 @@ const (
 	onlyReceived = "received"
 )
 
-func filterOf(c echo.Context) (*filter, error) {
-	asset, err := chain.ParseAssetName(cmp.Or(c.QueryParam("asset"), api.AssetPOS))
+// allAssets is the value of the parameter "asset" that lists the entries of every asset. A CSV cannot have it.
+const allAssets = "all"
+
+// pageFilterOf is filterOf for an account's page, which can also show all assets.
+func pageFilterOf(c echo.Context) (*filter, error) {
+	asset := c.QueryParam("asset")
+	if asset == allAssets {
+		asset = ""
+	}
+	f, err := filterOf(c, asset)
+	if err != nil {
+		return nil, err
+	}
+
+	f.Linked = cmp.Or(f.Chosen, c.QueryParam("asset"))
+	if f.Memo != "" && c.QueryParam("search") == allAssets {
+		f.Chosen = ""
+	}
+	return f, nil
+}
+
+// filterOf reads the parameters of a request. chosen is the name of an asset, or "".
+func filterOf(c echo.Context, chosen string) (*filter, error) {
+	asset, err := chain.ParseAssetName(cmp.Or(chosen, api.AssetPOS))
 	if err != nil {
 		return nil, httpapi.Fail(api.CodeBadParameter, "asset must be the full name of one asset, such as POS or EURB.812.3")
 	}
@@ -60,7 +84,7 @@ func filterOf(c echo.Context) (*filter, error) {
 		cursor: c.QueryParam("cursor"),
 		only:   c.QueryParam("only"),
 	}
-	if c.QueryParam("asset") != "" {
+	if chosen != "" {
 		f.Chosen = f.Asset
 	}
 	f.account, err = chain.ParseAddress(c.Param("address"))
@@ -87,10 +111,10 @@ func (f *filter) isLatest() bool {
 	return f.Memo == "" && f.cursor == "" && f.Month == "" && f.from == ""
 }
 
-// link returns the path of a page of this account. It keeps the chosen asset and the zone, unless parameters replace
+// link returns the path of a page of this account. It keeps the asset and the zone, unless parameters replace
 // them. Empty parameters are omitted.
 func (f *filter) link(below string, parameters map[string]string) string {
-	all := map[string]string{"asset": f.Chosen, "time-zone": f.Zone}
+	all := map[string]string{"asset": f.Linked, "time-zone": f.Zone}
 	maps.Copy(all, parameters)
 	query := url.Values{}
 	for name, value := range all {
@@ -119,7 +143,7 @@ func (f *filter) AssetLink(asset string) string {
 
 // WiderSearchLink leads to the same search in all assets.
 func (f *filter) WiderSearchLink() string {
-	return f.link("", map[string]string{"asset": "", "month": string(f.Month), "memo": f.Memo})
+	return f.link("", map[string]string{"search": allAssets, "month": string(f.Month), "memo": f.Memo})
 }
 
 // CSVLink leads to the CSV of a month, or of all months if m is empty.
@@ -129,7 +153,11 @@ func (f *filter) CSVLink(m month) string {
 
 // listLink leads to the entries before a position. only may be "".
 func (f *filter) listLink(cursor, only string) string {
-	return f.link("", map[string]string{"month": string(f.Month), "memo": f.Memo, "cursor": cursor, "only": only})
+	parameters := map[string]string{"month": string(f.Month), "memo": f.Memo, "cursor": cursor, "only": only}
+	if f.Memo != "" && f.HasAllAssets() {
+		parameters["search"] = allAssets
+	}
+	return f.link("", parameters)
 }
 
 // holdingsLink leads to the holdings after a cursor.

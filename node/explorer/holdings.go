@@ -31,6 +31,9 @@ type holding struct {
 	familiarity familiarity
 }
 
+// IsUnfamiliar reports whether the account has only received the asset, and its issuer has no name.
+func (h *holding) IsUnfamiliar() bool { return h.familiarity == unfamiliar }
+
 // readHoldings returns the page of holdings at a cursor, or nil if there are none. The first page also has the familiar
 // assets of the next ones, so that a flood of others does not displace them.
 func readHoldings(ctx context.Context, j *assetJudge, f *filter, cursor string) (*holdings, error) {
@@ -83,14 +86,20 @@ func readBalances(ctx context.Context, j *assetJudge, f *filter, cursor string, 
 	return found, page.Next, nil
 }
 
-// main returns the most familiar asset of which the account has a positive balance, or nil.
+// main returns the most familiar asset of which the account has a positive balance, or nil. An unfamiliar asset
+// counts only if it is the account's only one.
 func (h *holdings) main() *holding {
 	if h == nil {
 		return nil
 	}
-	i := slices.IndexFunc(h.Familiar, func(held holding) bool { return held.Amount > 0 })
+
+	candidates := h.Familiar
+	if len(h.Familiar) == 0 && len(h.Received) == 1 && h.More == "" {
+		candidates = h.Received
+	}
+	i := slices.IndexFunc(candidates, func(held holding) bool { return held.Amount > 0 })
 	if i < 0 {
 		return nil
 	}
-	return &h.Familiar[i]
+	return &candidates[i]
 }

@@ -162,7 +162,7 @@ func partOf(s *statement.Statement, m *statement.Month, begin, end int) shownMon
 
 // statementCSV answers with a whole statement, and never with the part that fits into the limit.
 func (e *Explorer) statementCSV(c echo.Context) error {
-	f, err := filterOf(c)
+	f, err := filterOf(c, c.QueryParam("asset"))
 	if err != nil {
 		return err
 	}
