@@ -79,12 +79,28 @@ func (c *ticketCall) followAlias(ctx context.Context, alias *namedTicket) (*Rece
 		return c.judgeAlias(alias)
 	case c.cancels:
 		c.hold(nil)
+		c.visible = false
 		c.order = c.renamed(alias.name, alias.Ticket.Ticket)
 		return nil, nil
 	case c.isMadeBy(alias.Pending):
+		c.wasOpen = true
 		return nil, c.await(ctx, alias.Pending)
 	}
 	return nil, alias.pendingError()
+}
+
+// turnToVisibleName makes a cancellation use up the ticket of the visible name, which stops both spellings.
+func (c *ticketCall) turnToVisibleName() {
+	c.order = c.net.visibleOrder(c.order)
+	c.visible = false
+	c.byAlias = true
+	c.alone = true
+}
+
+// hasVisibleAlias reports whether the visible form of a name is another name.
+func hasVisibleAlias(name string) bool {
+	visible := settlement.VisibleName(name)
+	return visible != "" && visible != name
 }
 
 // judgeAlias reports the result of a used alias. The chain does not know aliases, so it would still accept a
@@ -125,7 +141,7 @@ func checkVisibleName(ctx context.Context, box Outbox, name string) error {
 	return nil
 }
 
-// visibleOrder is the same order under the visible form of its name, which [checkVisibleName] has found.
+// visibleOrder is the same order under the visible form of its name, which must not be empty.
 func (n *Network) visibleOrder(o *order) *order {
 	name := settlement.VisibleName(o.name)
 	ticket, _ := chain.TicketFor(n.genesis, name) // the name is not empty

@@ -228,6 +228,41 @@ func TestANameWithWhiteSpaceCancelsThePaymentInTheOutbox(t *testing.T) {
 	expectOnly(t, err, client.ErrCancelled)
 }
 
+func TestCancellingANameWithWhiteSpaceStopsBothSpellings(t *testing.T) {
+	t.Parallel()
+	o := newOffice(t)
+	o.commit(o.cancellation("c"))
+	expectError(t, o.cancel("a ", nil), nil)
+	expectError(t, o.cancel("c#1 ", nil), nil)
+
+	file := must(o.net.ProposeCancellation(t.Context(), "b\r", o.from))
+	expectError(t, o.approve(file), nil)
+	must(o.net.Send(t.Context(), file))
+
+	for _, name := range []string{"a", "a ", "b", "b\r", "c#1", "c#1 "} {
+		_, err := o.pay(name, o.newOutbox())
+		expectOnly(t, err, client.ErrCancelled)
+	}
+}
+
+func TestANameThatIsStoredOrPendingIsCancelledAsWritten(t *testing.T) {
+	t.Parallel()
+	o := newOffice(t)
+	expectError(t, o.cancel("a ", o.holding("a ", o.payment("a ", wage.Amount))), nil)
+
+	o.submit(o.payment("b ", wage.Amount))
+	if file := must(o.net.ProposeCancellation(t.Context(), "b ", o.from)); file.Name != "b " {
+		t.Errorf("the file is for %q, want the name as written", file.Name)
+	}
+	expectError(t, o.cancel("b ", nil), nil)
+
+	for _, name := range []string{"a ", "b "} {
+		if got := o.lookup(name); got.Status != client.StatusCancelled || got.Name != name {
+			t.Errorf("%q is %+v, want that its own ticket is cancelled", name, got)
+		}
+	}
+}
+
 func TestANameIsNeverTrimmed(t *testing.T) {
 	t.Parallel()
 	o := newOffice(t)

@@ -39,7 +39,7 @@ func (n *Network) Propose(ctx context.Context, name string, d Deal, validFor tim
 
 // ProposeCancellation is [Network.Cancel] for an account that needs several signatures. The name is cancelled when
 // [Network.Send] returns a receipt or [ErrCancelled] for the file. If an alias of the name is pending, the file is for
-// that alias.
+// that alias. If no ticket of the name is taken, it is for the [settlement.VisibleName].
 func (n *Network) ProposeCancellation(ctx context.Context, name string, account chain.Address) (*approval.File, error) {
 	o, err := n.cancellationOrder(account, name)
 	if err != nil {
@@ -75,14 +75,9 @@ func (n *Network) propose(ctx context.Context, o *order, validFor time.Duration)
 		return nil, errNoTickets
 	}
 
-	alias, err := n.takenAlias(ctx, o.want.From, o.name)
-	switch {
-	case err != nil:
+	o, err = n.orderToPropose(ctx, o)
+	if err != nil {
 		return nil, err
-	case alias != nil && alias.UsedBy == nil && settlement.CancelsTicket(&o.want):
-		o = o.renamed(alias.name, alias.Ticket.Ticket)
-	case alias != nil:
-		return nil, alias.refusal(&o.want)
 	}
 
 	tx := o.want

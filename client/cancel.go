@@ -17,6 +17,8 @@ var ErrPaid = errors.New("it is already paid")
 // Cancel uses up the ticket of a name, so that the account never pays it with a ticket. It returns nil once a
 // cancellation is final, [ErrPaid] if a payment was first, and [ErrOutcomeUnknown] if it should be called again. After
 // any other error, the name is not cancelled. If an alias of the name is pending, Cancel uses up that ticket instead.
+// If no ticket of the name is taken and box does not hold it, Cancel uses up that of its [settlement.VisibleName], which
+// stops both spellings.
 //
 // account is zero for that of the signer's key. box may be nil, and is only read: Cancel refuses a name that it holds
 // with an ordinary nonce, which no ticket can stop.
@@ -56,6 +58,7 @@ func (n *Network) cancel(ctx context.Context, key signingKey, o *order, box Outb
 	}
 
 	call := &ticketCall{order: o, key: &key, cancels: true, net: n, node: n.RetryingNode()}
+	call.visible = lookup.held == nil && hasVisibleAlias(o.name)
 	_, err = call.run(ctx)
 	if used, ok := errors.AsType[*TicketUsedError](err); ok {
 		return tooLate(used)

@@ -20,6 +20,23 @@ func (n *Network) takenAlias(ctx context.Context, account chain.Address, name st
 	return ticket, nil
 }
 
+// orderToPropose returns an order under the name that its file must have, or refuses it because an alias is taken.
+func (n *Network) orderToPropose(ctx context.Context, o *order) (*order, error) {
+	cancels := settlement.CancelsTicket(&o.want)
+	taken, err := n.decidingTicket(ctx, o.want.From, o.name)
+	switch {
+	case err != nil:
+		return nil, err
+	case taken == nil && cancels && hasVisibleAlias(o.name):
+		return n.visibleOrder(o), nil
+	case taken == nil || taken.name == o.name:
+		return o, nil
+	case cancels && taken.UsedBy == nil:
+		return o.renamed(taken.name, taken.Ticket.Ticket), nil
+	}
+	return nil, taken.refusal(&o.want)
+}
+
 // checkAliases refuses a file whose name has an alias that is used or pending.
 func (n *Network) checkAliases(ctx context.Context, file *approval.File) error {
 	name := file.VerifiedName()

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"strconv"
 	"time"
 
@@ -28,6 +29,10 @@ const (
 	StatusUnknown Status = "unknown"
 )
 
+// precedence orders the statuses of a name's tickets. Release 0.4.0 can use several of them, so a cancellation of one
+// says nothing about the others.
+var precedence = []Status{StatusPaid, StatusUnknown, StatusPending, StatusCancelled, StatusUnused}
+
 // NameState is what has become of a name.
 type NameState struct {
 	Status Status
@@ -39,6 +44,8 @@ type NameState struct {
 
 // Lookup reports what has become of an account's name, by its ticket and those of its aliases. It needs no key and sends
 // nothing. The chain does not know names that were paid with an ordinary nonce.
+//
+// If the tickets differ, the status is the first of paid, unknown, pending, cancelled and unused that one of them has.
 func (n *Network) Lookup(ctx context.Context, account chain.Address, name string) (*NameState, error) {
 	if err := checkName(name); err != nil {
 		return nil, err
@@ -69,32 +76,29 @@ func (n *Network) lookup(ctx context.Context, address chain.Address, name string
 		return &NameState{Status: StatusUnknown, Name: name}, nil
 	}
 
-	ticket, err := n.decidingTicket(ctx, address, name)
-	if err != nil {
-		return nil, err
-	}
-	if ticket == nil {
-		return &NameState{Status: StatusUnused, Name: name}, nil
-	}
+	best := &NameState{Status: StatusUnused, Name: name}
+	for _, spelling := range append([]string{name}, settlement.Aliases(name)...) {
+		ticket, err := n.readTicket(ctx, address, spelling)
+		if err != nil {
+			return nil, err
+		}
 
-	state := ticket.state()
-	if state.Status == StatusPaid || ticket.name != name {
-		return state, nil
+		state := ticket.state()
+		if slices.Index(precedence, state.Status) < slices.Index(precedence, best.Status) {
+			best = state
+		}
+		if best.Status == StatusPaid {
+			break
+		}
 	}
-
-	// Release 0.4.0 pays a payroll whose own name is cancelled.
-	alias, err := n.decidingAlias(ctx, address, name)
-	if err != nil {
-		return nil, err
-	}
-	if alias != nil && alias.state().Status == StatusPaid {
-		return alias.state(), nil
-	}
-	return state, nil
+	return best, nil
 }
 
-// state is that of a ticket that is taken.
+// state is what one ticket says about its name.
 func (t *namedTicket) state() *NameState {
+	if !isTaken(t.Ticket) {
+		return &NameState{Status: StatusUnused, Name: t.name}
+	}
 	if t.UsedBy == nil {
 		return &NameState{Status: StatusPending, Name: t.name, ID: t.Pending.Id}
 	}

@@ -40,6 +40,28 @@ func TestLookupSaysWhatHasBecomeOfAName(t *testing.T) {
 	o.expectNothingSent()
 }
 
+func TestLookupPrefersPaidToUnknownToPendingToCancelled(t *testing.T) {
+	t.Parallel()
+	o := newOffice(t)
+	o.commit(o.payment("a", 1))
+	o.commit(o.payment("b#1", 1))
+	o.solo.Prune(o.solo.Forge())
+	o.commit(o.payment("a#1", 1))
+	o.commit(o.cancellation("c"))
+	o.commit(o.cancellation("d"))
+	o.commit(o.payment("d#1", 1))
+	o.submit(o.payment("b", 1))
+	o.submit(o.payment("c#1", 1))
+
+	for name, want := range map[string]client.Status{
+		"a": client.StatusPaid, "b": client.StatusUnknown, "c": client.StatusPending, "d ": client.StatusPaid,
+	} {
+		if got := o.lookup(name); got.Status != want {
+			t.Errorf("%q is %+v, want %s", name, got, want)
+		}
+	}
+}
+
 func TestLookupNeverCallsANameUnusedThatItCannotRead(t *testing.T) {
 	t.Parallel()
 	o := officeOn(t, httpapitest.New(t))

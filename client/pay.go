@@ -62,8 +62,8 @@ type UnreadableTicketError = settlement.UnreadableTicketError
 // any error, also in another process: it continues. Calls at the same time are one payment too, if they share the outbox
 // or use a ticket. A payment that the outbox holds keeps its kind of nonce, whatever p.Ticket says.
 //
-// A name and its [settlement.Aliases] are one payment. The receipt may be that of an earlier call; [Network.Lookup] says
-// when the name was paid.
+// A name and its [settlement.Aliases] are one payment. The receipt may be that of an earlier call; [OnEarlier] reports
+// that.
 func (n *Network) Pay(ctx context.Context, key keys.PrivateKey, name string, p Payment, box Outbox) (*Receipt, error) {
 	return n.PayWith(ctx, KeySigner(key), name, p, box)
 }

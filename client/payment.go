@@ -25,6 +25,7 @@ type payment struct {
 	box    Outbox
 	// unstored is a transaction whose write has failed. The outbox may return it and still lose it, so it is not sent.
 	unstored []byte
+	wasOpen  bool // the call has seen that the payment is not final, or may have made it final
 	delay    delay
 
 	net    *Network
@@ -71,8 +72,13 @@ func (p *payment) run(ctx context.Context) (*Receipt, error) {
 			return nil, ErrCancelled
 		case state == settlement.Final:
 			paid := settlement.Paid(s.outcome)
-			return &Receipt{ID: paid.Id, Height: paid.Height}, nil
+			receipt := Receipt{ID: paid.Id, Height: paid.Height}
+			if !p.wasOpen {
+				reportEarlier(ctx, receipt)
+			}
+			return &receipt, nil
 		}
+		p.wasOpen = true
 		failed = s
 	}
 }
@@ -274,6 +280,9 @@ func (p *payment) send(ctx context.Context, s *stored) {
 
 	s.sent = true
 	p.delay.note(s.outcome)
+	if s.fresh || s.err != nil || s.outcome.Status == api.OutcomePending {
+		p.wasOpen = true
+	}
 	if !client.NotAccepted(s.err) {
 		s.unaccepted = false
 	}

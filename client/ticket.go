@@ -19,6 +19,7 @@ type ticketCall struct {
 	key     *signingKey // nil: held is an approval file's, and cannot be signed again
 	box     Outbox      // may be nil
 	cancels bool        // the order is a cancellation, which must outbid a pending payment
+	visible bool        // the cancellation is for the visible form of the name, unless a ticket of the name is taken
 	failed  []byte      // a transaction with an ordinary nonce that box holds, and that can never become final
 
 	net  *Network
@@ -31,6 +32,8 @@ type ticketCall struct {
 
 	account *api.Account // the sender, as last read
 	byAlias bool         // an alias has decided in place of the name's own ticket
+	alone   bool         // the order has its final name, whose aliases do not count
+	wasOpen bool         // the call has seen that the payment is not final
 	delay   delay
 }
 
@@ -41,6 +44,11 @@ type ticketState struct {
 	alias *namedTicket // it decides in place of the ticket; nil: none does
 }
 
+// isFree reports whether the chain has tickets, and neither this one nor that of an alias is taken.
+func (s ticketState) isFree() bool {
+	return s.account.Protocol >= chain.Version3 && !isTaken(s.Ticket) && s.alias == nil
+}
+
 // run returns the receipt, or an error that tells the caller what is known.
 func (c *ticketCall) run(ctx context.Context) (*Receipt, error) {
 	if err := c.check(); err != nil {
@@ -48,6 +56,9 @@ func (c *ticketCall) run(ctx context.Context) (*Receipt, error) {
 	}
 
 	receipt, err := c.settle(ctx)
+	if err == nil && !c.wasOpen && !c.cancels {
+		reportEarlier(ctx, *receipt)
+	}
 	return receipt, c.delay.explain(err)
 }
 
@@ -72,7 +83,12 @@ func (c *ticketCall) settle(ctx context.Context) (*Receipt, error) {
 			}
 			continue
 		}
+		if c.visible && c.held == nil && state.isFree() {
+			c.turnToVisibleName()
+			continue
+		}
 
+		c.wasOpen = true
 		if err := c.prepare(ctx, state); err != nil {
 			return nil, err
 		}
@@ -113,7 +129,7 @@ func (c *ticketCall) read(ctx context.Context) (ticketState, error) {
 	}
 
 	state := ticketState{account: account, Ticket: ticket}
-	if !isTaken(ticket) {
+	if !isTaken(ticket) && !c.alone {
 		state.alias, err = c.net.decidingAlias(ctx, c.want.From, c.name)
 	}
 	return state, err

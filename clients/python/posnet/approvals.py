@@ -16,12 +16,12 @@ from .deals import Intent, Part
 from .errors import Cancelled, InvalidPayment, Refused
 from .in_flight import InFlight
 from .lookups import NamedTicket, first_taken, transaction_of
-from .names import aliases_of
+from .names import aliases_of, visible_alias
 from .nodes import Nodes
 from .parts import payments_of, same_payments, weight_of
 from .records import Receipt, parse_time
 from .ticket_call import Held, TicketCall
-from .tickets import Ticket, cancels_ticket, has_tickets, no_tickets
+from .tickets import Ticket, cancels_ticket, has_tickets, no_tickets, ticket_for
 from .transactions import FIRST_TIME, Approval, Signed, Transaction
 
 _HOUR = 3600
@@ -48,10 +48,14 @@ def propose(nodes: Nodes, order: Intent, valid_for: float | None, deadline: Dead
     name = str(order.name)
     ticket = reads.ticket(nodes, want, deadline)
     alias = _taken_alias(nodes, name, want, ticket, deadline)
+    visible = visible_alias(name)
     if alias and alias.ticket.pending and order.cancels:
         name, want, ticket = alias.name, alias.want, alias.ticket  # that is the payment to cancel
     elif alias:
         raise _refusal(nodes, name, alias, deadline)
+    elif visible and order.cancels and not (ticket.used_by or ticket.pending):
+        name = visible  # its ticket stops both spellings
+        want = replace(want, nonce=ticket_for(genesis_hash, name))
 
     needed = sum(quorum.more for quorum in read_agreement(nodes, want, deadline))
     fee = order.fee_rate(account.min_fee, ticket.pending) * weight_of(want, min(needed, MAX_APPROVALS))

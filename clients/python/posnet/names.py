@@ -26,3 +26,9 @@ def aliases_of(name: str) -> list[str]:
 
     names = [alias for spelling in spellings if spelling for alias in (spelling, spelling + _FIRST_DEAL)]
     return [alias for alias in dict.fromkeys(names) if alias != name]
+
+
+def visible_alias(name: str) -> str | None:
+    """Returns the visible form of a name, if that is another name."""
+    visible = visible_name(name)
+    return None if visible in ("", str(name)) else visible

@@ -12,7 +12,7 @@ from typing import Protocol
 from .database import implies_tickets, open_database, transaction
 from .errors import StoredAlias, unknown_outcome
 from .fields import MALFORMED
-from .names import visible_name
+from .names import visible_alias, visible_name
 from .transactions import Signed
 
 
@@ -125,8 +125,8 @@ def wants_ticket(outbox: Outbox, name: str) -> bool:
 
 def holds_alias(outbox: Outbox | None, name: str) -> bool:
     """Reports whether a name has another visible form, which the outbox holds. Raises OutcomeUnknown."""
-    visible = visible_name(name)
-    if outbox is None or visible in ("", str(name)):
+    visible = visible_alias(name)
+    if outbox is None or visible is None:
         return False
     try:
         return outbox.get(visible) is not None

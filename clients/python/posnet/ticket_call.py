@@ -24,6 +24,7 @@ from .failover import pause
 from .fields import MALFORMED
 from .in_flight import InFlight, has_expired
 from .lookups import NamedTicket, first_taken, transaction_of
+from .names import visible_name
 from .nodes import Nodes
 from .outbox import Outbox
 from .parts import same_payments, weight_of
@@ -86,6 +87,8 @@ class TicketCall:
                 return self._conclude_alias(alias, alias.ticket.used_by, account, earlier)
             if alias and alias.ticket.pending:
                 self._meet_pending(alias, alias.ticket.pending)
+            elif self._cancels_visible_name(account, ticket):
+                self._cancel_visible_name()
             elif not self._awaits_alias(account):
                 used_by = self._deliver(self._prepare(account, ticket.pending))
                 if used_by:
@@ -157,13 +160,29 @@ class TicketCall:
     def _meet_pending(self, alias: NamedTicket, pending: Transaction) -> None:
         """Cancels or awaits the transaction of an alias. A later round judges the result."""
         if self.order.cancels and self.key is not None:
-            order = replace(self.order, want=alias.want)
-            with contextlib.suppress(Cancelled):
-                TicketCall(self.nodes, self.in_flight, order, self.deadline, self.key).run()
+            self._cancel_alias(replace(self.order, want=alias.want))
         elif same_payments(pending, self.order.want):
             self._awaited = pending
         else:
             raise self._unknown(f"another transaction, {pending.id}, is pending under the name {alias.name!r}")
+
+    def _cancels_visible_name(self, account: Account, own: Ticket) -> bool:
+        """Reports whether to use up the ticket of the visible name, which stops both spellings. No alias is taken."""
+        is_known = self.to_cancel or self.held or own.pending
+        is_alias = visible_name(self.order.name) in self.aliases
+        return self.order.cancels and is_alias and not is_known and has_tickets(account)
+
+    def _cancel_visible_name(self) -> None:
+        if self.before_signing:
+            self.before_signing()  # the outbox may hold that name without a ticket
+
+        order = replace(self.order, name=visible_name(self.order.name))
+        self._cancel_alias(order.on_chain(reads.genesis_hash(self.nodes, self.deadline)))
+
+    def _cancel_alias(self, order: Intent) -> None:
+        """Uses up the ticket of an alias. A later round judges the result."""
+        with contextlib.suppress(Cancelled):
+            TicketCall(self.nodes, self.in_flight, order, self.deadline, self.key).run()
 
     def _awaits_alias(self, account: Account) -> bool:
         """A transaction that has left one node's pool can still become final until it expires."""

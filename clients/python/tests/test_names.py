@@ -167,6 +167,24 @@ class Aliases(Scene):
             self.assertIsNone(outbox.get("a\r"))
         self.assertEqual(set(self.node.sent), {stored})
 
+    def test_cancelling_a_name_with_white_space_stops_both_spellings(self) -> None:
+        file = self.net.propose_cancellation(SENDER, "a\r")
+        self.assertEqual((file.name, file.tx.nonce), ("a", ticket_for(GENESIS, "a")))
+
+        self.net.cancel(KEY, "a ")
+        for name in ("a", "a "):
+            self.assert_code("cancelled", self.pay, name, ticket=True)
+        self.assertEqual(len(self.node.sent), 1)
+
+    def test_a_name_that_is_stored_or_pending_is_cancelled_as_written(self) -> None:
+        stored = named("a ", PAYMENT)
+        self.net.cancel(KEY, "a ", outbox=self.storing(self.new_outbox(), "a ", stored))
+
+        pending = self.node.hold(named("b ", PAYMENT))
+        self.assertEqual(self.net.propose_cancellation(SENDER, "b ").name, "b ")
+        self.net.cancel(KEY, "b ")
+        self.assertEqual([tx.nonce for tx in self.node.sent], [stored.nonce, pending.nonce])
+
     def test_a_name_is_never_trimmed(self) -> None:
         self.pay("a\r", ticket=True)
         self.assertEqual([tx.nonce for tx in self.node.sent], [ticket_for(GENESIS, "a\r")])
@@ -274,6 +292,14 @@ class Lookups(Scene):
         ]:
             self.assertEqual(self.net.lookup(SENDER, status), PaymentStatus(status, name, tx.id, height))
         self.assertEqual(self.net.lookup(SENDER, "a"), PaymentStatus("unused", "a"))
+
+    def test_unknown_precedes_pending_and_pending_precedes_cancelled(self) -> None:
+        self.node.hold(named("unknown", PAYMENT))
+        self.node.use(named("unknown#1", PAYMENT), pruned=True)
+        self.node.use(named("pending", CANCELLATION))
+        self.node.hold(named("pending#1", PAYMENT))
+        for status in ("unknown", "pending"):
+            self.assertEqual(self.net.lookup(SENDER, status).status, status)
 
     def test_a_name_is_not_called_unused_if_the_nodes_cannot_tell(self) -> None:
         self.node.garble("a#1")

@@ -9,7 +9,7 @@ import { assetQuestion } from "./asset.js";
 import { Delay } from "./delay.js";
 import { noTickets, PosnetError } from "./errors.js";
 import * as misplaced from "./misplaced.js";
-import { findUsedBy, type NamedTicket, readDecidingTicket } from "./name-state.js";
+import { findUsedBy, type NamedTicket, readDecidingTicket, visibleCancellation } from "./name-state.js";
 import { aliasesOf, isDealOf } from "./names.js";
 import { feeRate, normalised, type Order } from "./order.js";
 import type { Paid } from "./outcome.js";
@@ -65,7 +65,7 @@ export async function propose(
   if (!Number.isSafeInteger(validFor) || validFor <= 0) {
     throw new RangeError("validFor must be a whole number of milliseconds above 0, and validUntil in the future");
   }
-  await storedWithTicket(connection, order, misplaced.outboxOf(undefined, places, connection.outbox));
+  const stored = await storedWithTicket(connection, order, misplaced.outboxOf(undefined, places, connection.outbox));
 
   const ask = asker(connection, misplaced.signalIn(...places));
   const account = await ask(accountQuestion(want.from));
@@ -82,7 +82,8 @@ export async function propose(
 
   const now = Math.max(Date.parse(account.blockTime ?? "") || 0, Date.now());
   const validUntil = BigInt(Math.min(now + validFor, misplaced.expiryIn(...places)));
-  return new ApprovalFile(genesisHash, { ...ticket.order.want, fee, validUntil }, [], ticket.order.name);
+  const proposed = visibleCancellation(genesisHash, ticket, stored?.body) ?? ticket.order;
+  return new ApprovalFile(genesisHash, { ...proposed.want, fee, validUntil }, [], proposed.name);
 }
 
 export async function parts(connection: Connection, file: ApprovalFile): Promise<ProposedPart[]> {

@@ -2,6 +2,7 @@
 import type { Ask } from "./agreement.js";
 import { accountQuestion } from "./answers.js";
 import { noTickets, PosnetError, reason } from "./errors.js";
+import { visibleName } from "./names.js";
 import { type Order, renamed } from "./order.js";
 import { cancelsTicket, hasTickets, type Ticket, ticketQuestion } from "./ticket.js";
 import { type Body, idOf } from "./transaction.js";
@@ -34,7 +35,22 @@ export async function readDecidingTicket(ask: Ask, genesisHash: string, order: O
   const own = await readTicket(ask, order);
   if (isTaken(own)) return own;
 
-  return deciding(own, await readAliases(ask, genesisHash, order));
+  const aliases = await readAliases(ask, genesisHash, order);
+  return aliases.find(({ usedBy }) => usedBy) ?? aliases.find(({ pending }) => pending) ?? own;
+}
+
+/**
+ * The cancellation of the visible name, if that replaces the order of a deciding ticket: it stops both spellings.
+ * `stored` is the transaction in the outbox.
+ */
+export function visibleCancellation(genesisHash: string, ticket: NamedTicket, stored?: Body): Order | undefined {
+  const { order } = ticket;
+  const visible = visibleName(order.name);
+  const isAlias = order.aliases.includes(visible);
+  const isStored = stored?.nonce === order.want.nonce;
+  if (!order.cancels || !isAlias || isStored || isTaken(ticket)) return undefined;
+
+  return aliasOrder(genesisHash, order, visible);
 }
 
 /** Looks at all nodes for the transaction that has used a ticket, unless the record shows it. */
@@ -56,27 +72,29 @@ export async function lookUp(ask: Ask, genesisHash: string, order: Order): Promi
     if (!hasTickets(account)) throw noTickets();
 
     const [own, aliases] = await Promise.all([readTicket(ask, order), readAliases(ask, genesisHash, order)]);
-    const tickets = [own, ...aliases];
-    const statuses = await Promise.all(tickets.map((ticket) => statusOf(ask, ticket)));
-    return statuses.find(({ status }) => status === "paid") ?? statuses[tickets.indexOf(deciding(own, aliases))]!;
+    const statuses = await Promise.all([own, ...aliases].map((ticket) => statusOf(ask, ticket)));
+    return statuses.reduce((best, next) => (rank(next) < rank(best) ? next : best));
   } catch (error) {
     return { status: "unknown", reason: reason(error) };
   }
 }
 
-function deciding(own: NamedTicket, aliases: NamedTicket[]): NamedTicket {
-  if (isTaken(own)) return own;
-  return aliases.find(({ usedBy }) => usedBy) ?? aliases.find(({ pending }) => pending) ?? own;
+/** Release 0.4.0 can use several tickets of one name. A cancellation of one then says nothing about the others. */
+function rank({ status }: NameStatus): number {
+  return ["paid", "unknown", "pending", "cancelled", "unused"].indexOf(status);
 }
 
 async function readTicket(ask: Ask, order: Order): Promise<NamedTicket> {
   return { ...(await ask(ticketQuestion(order.want))), order };
 }
 
-/** The orders of the result have no aliases, so that following one does not lead to further names. */
 function readAliases(ask: Ask, genesisHash: string, order: Order): Promise<NamedTicket[]> {
-  const orders = order.aliases.map((alias) => ({ ...renamed(genesisHash, order, alias), aliases: [] }));
-  return Promise.all(orders.map((alias) => readTicket(ask, alias)));
+  return Promise.all(order.aliases.map((alias) => readTicket(ask, aliasOrder(genesisHash, order, alias))));
+}
+
+/** The result has no aliases, so that following it does not lead to further names. */
+function aliasOrder(genesisHash: string, order: Order, alias: string): Order {
+  return { ...renamed(genesisHash, order, alias), aliases: [] };
 }
 
 async function statusOf(ask: Ask, ticket: NamedTicket): Promise<NameStatus> {

@@ -9,7 +9,7 @@ import type { Delay } from "./delay.js";
 import { Delivery, type Sendable } from "./delivery.js";
 import { hasCode, noTickets, OtherNonce, PosnetError, reason, unknownOutcome } from "./errors.js";
 import { hasExpired } from "./in-flight.js";
-import { findUsedBy, type NamedTicket, readDecidingTicket } from "./name-state.js";
+import { findUsedBy, type NamedTicket, readDecidingTicket, visibleCancellation } from "./name-state.js";
 import { pauseAfter } from "./nodes.js";
 import { feeRate, type Order } from "./order.js";
 import { Entry, type Outbox } from "./outbox.js";
@@ -105,6 +105,12 @@ export class TicketCall {
     const isAwaited = this.#awaited !== undefined && !hasExpired(state.account, this.#awaited.validUntil);
     if (isAwaited) return undefined;
 
+    const visible = visibleCancellation(this.#connection.nodes.chain.genesisHash, state, this.#stops?.body);
+    if (visible && this.#signer && !this.#held && hasTickets(state.account)) {
+      await this.#cancelAlias(visible, this.#signer);
+      return undefined;
+    }
+
     const isNew = !state.pending && (!this.#held || this.#held.expired);
     if (isNew) await this.#entry?.checkVisible();
 
@@ -117,16 +123,21 @@ export class TicketCall {
     if (usedBy) return this.#concludeAlias(order, usedBy, account);
 
     if (order.cancels && this.#signer) {
-      const cancellation = new TicketCall(this.#rest, order, { signer: this.#signer }, this.#delay);
-      await cancellation.run().catch((error: unknown) => {
-        if (!hasCode(error, "cancelled")) throw error;
-      });
+      await this.#cancelAlias(order, this.#signer);
       return undefined;
     }
 
     if (!samePayments(pending!, order.want)) throw this.#unknown(`another transaction is pending as "${order.name}"`);
     this.#awaited = pending;
     return undefined;
+  }
+
+  /** Uses up the ticket of an alias. A later round judges the result. */
+  async #cancelAlias(alias: Order, signer: Signer): Promise<void> {
+    const cancellation = new TicketCall(this.#rest, alias, { signer }, this.#delay);
+    await cancellation.run().catch((error: unknown) => {
+      if (!hasCode(error, "cancelled")) throw error;
+    });
   }
 
   /** A used alias does not stop a transaction with the name's own ticket, so it cannot prove that nothing is paid. */

@@ -295,3 +295,35 @@ test("a lookup says what has become of a name", async (t) => {
   chain.before = (request) => assert.ok(!request.includes("tickets"));
   assert.equal((await lookup("other")).status, "unknown");
 });
+
+test("a lookup prefers a pending payment to a cancellation", async (t) => {
+  const [chain, net] = await start(t);
+  chain.final.push(cancellation("wages"));
+  chain.pending = [payment("wages#1")];
+  for (const name of ["wages", "wages "]) assert.equal((await net.lookup(acme.address, name)).status, "pending");
+});
+
+test("cancelling a name with white space stops both spellings", async (t) => {
+  const [chain, net] = await start(t);
+  assert.equal((await net.proposeCancellation({ once: "wages\r", for: acme.address })).name, "wages");
+
+  await net.cancel(acme, { once: "wages " });
+  await net.cancel(acme, { once: "rent\r" }, await table({ rent: payment("rent") }));
+  for (const once of ["wages", "wages ", "rent", "rent\r"]) {
+    await assert.rejects(net.pay(acme, { ...wage, once, ticket: true }), { code: "cancelled" });
+  }
+  assert.equal(chain.sent.length, 2);
+});
+
+test("a name that is stored or pending is cancelled as written", async (t) => {
+  const [chain, net] = await start(t);
+  const outbox = await table({ "stored ": payment("stored ") });
+  chain.pending = [payment("pending ")];
+
+  for (const once of ["stored ", "pending "]) {
+    const name = { once, for: acme.address, outbox };
+    assert.equal((await net.proposeCancellation(name)).name, once);
+    await net.cancel(acme, name);
+  }
+  assert.deepEqual(chain.sent.map(({ nonce }) => nonce), [payment("stored ").nonce, payment("pending ").nonce]);
+});

@@ -62,6 +62,7 @@ type response struct {
 	Code    string     `json:"code,omitempty"`
 	Message string     `json:"message,omitempty"`
 
+	Earlier  bool          `json:"earlier"`
 	Status   client.Status `json:"status,omitempty"`
 	File     string        `json:"file,omitempty"`
 	Missing  uint64        `json:"missing"`
@@ -115,7 +116,10 @@ func run() error {
 		running.Go(func() {
 			ctx, cancel := context.WithTimeout(context.Background(), time.Duration(d.TimeoutMs)*time.Millisecond)
 			defer cancel()
-			out := d.perform(ctx, r)
+
+			earlier := false
+			out := d.perform(client.OnEarlier(ctx, func(client.Receipt) { earlier = true }), r)
+			out.Earlier = earlier
 			out.ID = r.ID
 			_ = json.NewEncoder(os.Stdout).Encode(out) // one write, which os.File does not interleave with others
 		})

@@ -28,7 +28,7 @@ var nameGuards = []guard{
 	{"a proposal carries its name", "a file carries its name from client to client", []removal{
 		inCLI("payer/proposal_new.go", `file.Name = t.payment`, ``),
 		inGo("client/approvals.go", `file.Name = o.name`, ``),
-		inTypeScript("approvals.ts", `, [], ticket.order.name)`, `, [])`),
+		inTypeScript("approvals.ts", `, [], proposed.name)`, `, [])`),
 		inPython("approvals.py", `valid_for))), name=name)`, `valid_for))))`),
 	}},
 	{"the aliases of a file's name are read", "the file of a payroll whose name is cancelled pays nothing", []removal{
