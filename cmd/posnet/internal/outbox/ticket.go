@@ -32,6 +32,8 @@ type Ticket struct {
 	Transaction string `json:"transaction,omitempty"`
 	// Request is what was asked for, if the transaction does not show it.
 	Request string `json:"request,omitempty"`
+	// SignedHere means that the transaction was signed with this outbox, so that an empty Request is meaningful too.
+	SignedHere bool `json:"signedHere,omitempty"`
 	// Files were signed for the name while its ticket was unused, oldest first. Release 0.4.0 does not record them.
 	Files []ApprovalFile `json:"files,omitempty"`
 	// Expired means that all files have expired, and that this was reported.

@@ -8,6 +8,7 @@ import (
 	"github.com/posnet/posnet/cmd/posnet/internal/outbox"
 	"github.com/posnet/posnet/node/approval"
 	"github.com/posnet/posnet/node/chain"
+	"github.com/posnet/posnet/node/settlement"
 )
 
 // Target names the payment to cancel.
@@ -68,6 +69,13 @@ func (f finder) findToCancel(ctx context.Context, target Target) (*tracked, *tic
 	isMeant := stored != nil && (!target.OwnOnly || stored.Tx().From == account)
 	maybeStored := isMeant || err != nil && !errors.Is(err, errNoOutbox)
 
+	if isID && !maybeStored {
+		if records, _, _ := f.selectedTickets([]string{label}); len(records) > 0 {
+			t, err := f.openTicket(ctx, *records[0], records[0].Name)
+			return nil, t, err
+		}
+	}
+
 	isName := !isID || target.AnyName && !f.isKnownID(ctx, id)
 	if !maybeStored && isName {
 		t, err := f.ticketToCancel(ctx, target)
@@ -105,7 +113,7 @@ func (f finder) ticketToCancel(ctx context.Context, target Target) (*ticket, err
 		return f.ticketOfFile(ctx, file, label, outbox.Ticket{})
 	case target.AnyName:
 		t, err := f.readTicketToCancel(ctx, account, label)
-		if err == nil && t.found == NameUnused {
+		if err == nil && !f.isKnown(ctx, t) {
 			f.warn("no payment of %s is known by the name %q. This cancels only that name: it stops no transaction with "+
 				"this ID, and no file with this path. If it is a payroll whose file release 0.4.0 has written or may send, "+
 				"cancel that file or the name %q instead", account, label, firstDeal(label))
@@ -118,7 +126,7 @@ func (f finder) ticketToCancel(ctx context.Context, target Target) (*ticket, err
 		return nil, err
 	}
 	t, err := f.readTicketToCancel(ctx, account, label)
-	if err != nil || t.found == NameUnused {
+	if err != nil || !f.isKnown(ctx, t) {
 		return nil, err
 	}
 	return t, nil
@@ -131,8 +139,10 @@ func (f finder) readTicketToCancel(ctx context.Context, account chain.Address, n
 		return nil, err
 	}
 
-	alias := t.standing.aliasInUse()
+	alias, visible := t.standing.aliasInUse(), settlement.VisibleName(name)
 	switch {
+	case alias == nil && t.found == NameUnused && visible != name && visible != "":
+		return f.readTicket(ctx, account, visible) // that is an alias of every spelling, so it stops them all
 	case alias == nil:
 		return t, nil
 	case alias.isFullDeal():
@@ -141,6 +151,19 @@ func (f finder) readTicketToCancel(ctx context.Context, account chain.Address, n
 		return t.switchTo(ctx, alias)
 	}
 	return t.resolve(ctx)
+}
+
+// isKnown reports whether a ticket is in use, or is that of the next deal of a payroll.
+func (f finder) isKnown(ctx context.Context, t *ticket) bool {
+	if t.found != NameUnused {
+		return true
+	}
+	payroll, index, isDeal := settlement.PayrollOf(t.payment)
+	if !isDeal || index == 0 {
+		return false
+	}
+	previous, err := f.ticketStanding(ctx, t.payer, settlement.DealName(payroll, index-1))
+	return err == nil && previous.isFullDeal()
 }
 
 // explainPaidPayroll is the error of cancelling a payroll whose first deal is paid.
@@ -154,5 +177,5 @@ func (f finder) explainPaidPayroll(ctx context.Context, account chain.Address, n
 		return AsRefused(fmt.Errorf("payment %s is %s, and cannot be cancelled", name, s.State()))
 	}
 	return AsRefused(fmt.Errorf("%d rows of payroll %s are paid, and cannot be cancelled; to stop the others, "+
-		"cancel the name %q with --ticket", payroll.PaidRows, name, payroll.NextDeal))
+		"cancel the name %q", payroll.PaidRows, name, payroll.NextDeal))
 }

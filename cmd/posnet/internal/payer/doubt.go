@@ -65,7 +65,8 @@ func (o Outbox) judge(err error, genesis chain.Hash, about Subject) error {
 	case err == nil || isJudged(err):
 		return err
 	case o.mayHaveHappened(genesis, about):
-		return AsUnknown(fmt.Errorf("%w; the outcome of the payment is unknown: run the same command again", err))
+		return AsUnknown(fmt.Errorf("%w; the outcome of the payment is unknown: "+
+			"remove the cause, and run the command again with the same name", err))
 	}
 	return AsRefused(err)
 }

@@ -94,7 +94,8 @@ func (f finder) selectedTickets(labels []string) (selected []*outbox.Ticket, oth
 	others = slices.Clone(labels)
 	for _, t := range all {
 		e := asEntry(t)
-		isWanted := about.selects(e)
+		ofOtherAccount := !f.order.Account.IsZero() && t.Account != f.order.Account && t.From != f.order.Account
+		isWanted := about.selects(e) && (len(labels) == 0 || !ofOtherAccount)
 		if len(labels) == 0 {
 			isWanted = isWanted && !isRefused(e) || len(t.Files) > 0 // a refusal was reported
 		}

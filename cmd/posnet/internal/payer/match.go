@@ -59,7 +59,8 @@ func (o *Order) isMadeBy(tx *chain.Tx) bool {
 		return sameEffect(&o.Tx, tx)
 	}
 	sameTarget := o.Tx.To.IsZero() || o.Tx.To == tx.To
-	return o.Tx.Kind == tx.Kind && sameTarget
+	sameMemo := o.Tx.Kind != chain.TxTransfer || string(o.Tx.Memo) == string(tx.Memo)
+	return o.Tx.Kind == tx.Kind && sameTarget && sameMemo && !settlement.IsCancellation(tx)
 }
 
 // isPayment recognises every transaction with a ticket except a cancellation.

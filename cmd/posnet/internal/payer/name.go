@@ -42,27 +42,29 @@ type Standing struct {
 	sender  *api.Account // nil: expiries are not considered
 	onChain *api.Ticket  // nil: the chain was not asked
 
-	aliases []*Standing     // read only while the nodes do not have the name's own ticket
+	aliases []*Standing     // not read if the name's own ticket decides
 	deals   []*Standing     // of a payroll with this name, as far as they were read
 	payroll *outbox.Payroll // nil: the length of the payroll is not known
 }
 
-// State says what has become of the name. The name's own ticket counts first, then an ordinary nonce, and then an
-// alias. A payroll is judged by its deals.
+// precedence orders the states of a name's ticket, its ordinary nonce and its aliases. Money that has moved, or may
+// have, counts before a cancellation.
+var precedence = []NameState{NamePaid, NameUnknown, NamePending, NameCancelled, NameAwaitsApproval}
+
+// State says what has become of the name. A payroll is judged by its deals.
 func (s *Standing) State() NameState {
 	if len(s.deals) > 0 {
 		return s.payrollState()
 	}
 
 	states := []NameState{s.ticketState(), s.nonceState()}
-	if alias := s.aliasInUse(); alias != nil {
+	for _, alias := range s.aliases {
 		states = append(states, alias.ticketState())
 	}
-	switch taken := slices.IndexFunc(states, NameState.Taken); {
-	case taken >= 0:
-		return states[taken]
-	case slices.Contains(states, NameAwaitsApproval):
-		return NameAwaitsApproval
+	for _, state := range precedence {
+		if slices.Contains(states, state) {
+			return state
+		}
 	}
 	return NameUnused
 }

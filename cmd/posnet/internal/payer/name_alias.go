@@ -13,20 +13,10 @@ import (
 // An alias means the same payment as a name, but has another ticket. The chain does not connect the two, so every call
 // reads the aliases before it uses a name's own ticket, and continues with one that is taken.
 
-// listSpellings are the ways in which a name commonly arrives from a text file, other than the given one.
-func listSpellings(name string) []string {
-	visible := settlement.VisibleName(name)
-	if visible == "" {
-		return nil
-	}
-	all := []string{visible, visible + "\r", visible + "\n", visible + "\r\n", visible + " ", "\ufeff" + visible}
-	return slices.DeleteFunc(all, func(spelling string) bool { return spelling == name })
-}
-
 // aliases returns [settlement.Aliases], and the other spellings under which the outbox has a ticket.
 func (j *journal) aliases(account chain.Address, name string) []string {
 	all := settlement.Aliases(name)
-	for _, spelling := range listSpellings(name) {
+	for _, spelling := range j.spellings(name) {
 		for _, alias := range []string{spelling, firstDeal(spelling)} {
 			if !slices.Contains(all, alias) && j.hasTicket(account, alias) {
 				all = append(all, alias)
@@ -36,25 +26,16 @@ func (j *journal) aliases(account chain.Address, name string) []string {
 	return all
 }
 
-// storedSpelling returns the spelling under which the outbox has a name with an ordinary nonce, or else the name.
-func (j *journal) storedSpelling(account chain.Address, name string) string {
-	if own := j.standing(account, name); own.entry != nil || own.record != nil {
-		return name
-	}
-	for _, spelling := range listSpellings(name) {
-		if other := j.standing(account, spelling); other.hasOwnEntry() && other.nonceState().Taken() {
-			return spelling
-		}
-	}
-	return name
-}
-
-// askAliases adds the aliases of a name to its standing, unless the nodes have its own ticket.
-func (c *call) askAliases(ctx context.Context, s *Standing, account chain.Address, name string) error {
+// askAliases adds the aliases of a name to its standing, unless its own ticket decides.
+func (c *call) askAliases(ctx context.Context, s *Standing, name string) error {
 	if name == "" || s.isOnChain() {
 		return nil
 	}
-	for _, other := range c.journal.aliases(account, name) {
+	return c.readAliases(ctx, s, name)
+}
+
+func (c *call) readAliases(ctx context.Context, s *Standing, name string) error {
+	for _, other := range c.journal.aliases(s.sender.Address, name) {
 		alias, err := c.ticketStanding(ctx, s.sender, other)
 		if err != nil {
 			return err
@@ -64,11 +45,13 @@ func (c *call) askAliases(ctx context.Context, s *Standing, account chain.Addres
 	return nil
 }
 
-// takenAlias returns the alias that decides in place of the name's own ticket, or nil. A used one comes first.
+// takenAlias returns the alias that decides in place of the name's own ticket, or nil. A paid one comes first, and
+// then any other that is used.
 func (s *Standing) takenAlias() *Standing {
+	isPaid := func(alias *Standing) bool { return alias.ticketState() == NamePaid }
 	isUsed := func(alias *Standing) bool { return alias.onChain.UsedBy != nil }
 	isTaken := func(alias *Standing) bool { return alias.ticketState().Taken() }
-	for _, decides := range []func(*Standing) bool{isUsed, isTaken} {
+	for _, decides := range []func(*Standing) bool{isPaid, isUsed, isTaken} {
 		if i := slices.IndexFunc(s.aliases, decides); i >= 0 {
 			return s.aliases[i]
 		}
@@ -116,12 +99,4 @@ func (t *ticket) switchTo(ctx context.Context, alias *Standing) (*ticket, error)
 func (s *Standing) makes(tx *chain.Tx) bool {
 	taker := s.transaction()
 	return taker != nil && sameEffect(tx, taker)
-}
-
-// warnOfSpelling points out characters in a name that people do not see.
-func (c *call) warnOfSpelling(name string) {
-	if visible := settlement.VisibleName(name); visible != name {
-		c.warn("the name %q has outer white space or control characters. It is not paid if %q is used, but on another machine "+
-			"%q does not find it: repeat this payment with the same spelling, and remove them from new names", name, visible, visible)
-	}
 }

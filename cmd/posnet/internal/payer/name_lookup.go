@@ -34,8 +34,15 @@ func (c *call) lookup(ctx context.Context, account chain.Address, name string) (
 	if err := c.askChain(ctx, s, s.record); err != nil {
 		return nil, err
 	}
-	if err := c.askAliases(ctx, s, account, s.name); err != nil {
+	if s.isOnChain() && s.ticketState() != NameCancelled {
+		return s, c.askDeals(ctx, s)
+	}
+
+	if err := c.readAliases(ctx, s, s.name); err != nil { // release 0.4.0 can pay the alias of a cancelled name
 		return nil, err
+	}
+	if s.isOnChain() && s.State() == NameCancelled {
+		return s, nil
 	}
 	return s, c.askDeals(ctx, s)
 }
@@ -112,5 +119,5 @@ func (c *call) chainStanding(ctx context.Context, sender *api.Account, name stri
 	if err := c.askChain(ctx, s, nil); err != nil {
 		return nil, err
 	}
-	return s, c.askAliases(ctx, s, sender.Address, name)
+	return s, c.askAliases(ctx, s, name)
 }

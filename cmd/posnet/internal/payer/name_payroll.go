@@ -32,7 +32,7 @@ func (s *Standing) payrollState() NameState {
 	switch {
 	case len(s.deals) == 1 || last == NamePaid || last == NameUnknown:
 		return last
-	case allRowsPaid && last == NameUnused:
+	case allRowsPaid && (last == NameUnused || last == NameCancelled):
 		return NamePaid
 	}
 	return NamePartlyPaid
@@ -69,7 +69,7 @@ func refuseWaitingPayroll(j *journal, sender *api.Account, name string) error {
 // fails if the name was used for anything but the payroll's first deal.
 func (e *Engine) PayrollName(ctx context.Context, account chain.Address, name string, terms Terms) (string, error) {
 	c := e.newCall(Order{Terms: terms})
-	c.warnOfSpelling(name)
+	c.noteSpelling(name)
 	t, err := c.readOwnTicket(ctx, account, c.journal.storedSpelling(account, name))
 	if err != nil {
 		return "", err

@@ -16,7 +16,7 @@ type Report struct {
 	Account chain.Address `json:"account"`
 	Status  NameState     `json:"status"`
 
-	// ID and Height are those of the payment or its cancellation; for a payroll, of the last deal that has one.
+	// ID and Height are those of the payment or its cancellation; for a payroll, of its last paid deal.
 	ID     chain.Hash `json:"id,omitzero"`
 	Height uint64     `json:"height,omitempty"`
 	// Files are the approval files that were signed with this outbox, and can still be sent.
@@ -48,8 +48,10 @@ func (s *Standing) Report() Report {
 	switch alias := s.takenAlias(); {
 	case len(s.deals) > 0:
 		r.Payroll = s.payrollReport()
-		for _, deal := range s.deals {
-			r.addTicket(deal)
+		for i, deal := range s.deals {
+			if i == 0 || deal.ticketState() == NamePaid {
+				r.addTicket(deal)
+			}
 		}
 	case alias != nil:
 		r.addTicket(alias)

@@ -14,7 +14,7 @@ import (
 
 // The rules in this file keep a name from getting a second nonce.
 
-// errHasTicket means that a name must not get an ordinary nonce, because it has been signed with its ticket.
+// errHasTicket means that a name must not get an ordinary nonce. [Engine.Pay] then continues with its ticket.
 var errHasTicket = errors.New("this name is paid with a ticket: add --ticket")
 
 // takesTicket reports whether an order asks for a ticket, and its name cannot have an ordinary nonce.
@@ -70,26 +70,37 @@ func refuseTicketed(ctx context.Context, c *call, account *api.Account) error {
 	return nil
 }
 
-// reserveName gives a name to one account of the outbox, as an ordinary nonce does. A ticket that was only implied would
-// otherwise let the same command pay again with another key. The caller holds the lock.
-func (t *ticket) reserveName() error {
-	journal := t.call.journal
-	holder := journal.standing(chain.Address{}, t.Name)
-	switch {
-	case holder.recordErr != nil:
+// refuseOtherAccount fails if the outbox has given a name to another account, with an implied ticket. An ordinary nonce
+// would have that effect too, so the same command cannot pay again with another key.
+func refuseOtherAccount(j *journal, account chain.Address, name string) error {
+	holder := j.standing(chain.Address{}, name)
+	if holder.recordErr != nil {
 		return AsUnknown(holder.recordErr)
-	case holder.record != nil && holder.record.From == t.From:
+	}
+	if holder.record == nil || holder.record.From == account {
 		return nil
-	case holder.record != nil:
-		other := journal.standing(holder.record.From, t.Name)
-		if other.record != nil && other.record.State != settlement.Refused && other.record.State != settlement.Failed {
-			return AsRefused(fmt.Errorf("--once %s: this name was given to a payment from %s; its status is %q. To continue it, "+
-				"repeat its command unchanged; use a new name only for a new payment", t.Name, other.account, other.record.State))
-		}
 	}
 
-	pointer := outbox.Ticket{Name: t.Name, Genesis: t.Genesis, From: t.From, Nonce: t.Nonce, KeyOnly: true}
-	if err := journal.box.PutTicket(&pointer); err != nil {
+	other := j.standing(holder.record.From, name).record
+	if other == nil || other.State == settlement.Refused || other.State == settlement.Failed {
+		return nil
+	}
+	return AsRefused(fmt.Errorf("--once %s: this name was given to a payment from %s; its status is %q. To continue it, "+
+		"repeat its command unchanged; use a new name only for a new payment", name, other.From, other.State))
+}
+
+// reserveName records whose name it is, for refuseOtherAccount. The caller holds the lock.
+func (t *ticket) reserveName() error {
+	journal := t.call.journal
+	if holder := journal.standing(chain.Address{}, t.Name).record; holder != nil && holder.From == t.From {
+		return nil
+	}
+	if err := refuseOtherAccount(journal, t.From, t.Name); err != nil {
+		return err
+	}
+
+	holder := outbox.Ticket{Name: t.Name, Genesis: t.Genesis, From: t.From, Nonce: t.Nonce, KeyOnly: true}
+	if err := journal.box.PutTicket(&holder); err != nil {
 		return journal.unavailable(err)
 	}
 	return nil

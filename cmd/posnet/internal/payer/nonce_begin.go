@@ -57,8 +57,11 @@ func (d draft) begin(ctx context.Context) (*tracked, error) {
 // begun returns the stored payment of the order's name, or nil.
 func (d draft) begun() (*tracked, error) {
 	e, err := entryToContinue(d.journal.standing(d.order.Tx.From, d.order.Name), &d.order)
-	if e == nil {
+	if err != nil {
 		return nil, err
+	}
+	if e == nil {
+		return nil, refuseOtherAccount(d.journal, d.order.Tx.From, d.order.Name)
 	}
 	return &tracked{call: d.call, Entry: e, signer: d.order.Signer}, nil
 }

@@ -79,7 +79,8 @@ func (o *Order) Check() error {
 	case o.wantsTicket() && o.Nonce != 0:
 		return errors.New("this transaction has a ticket in place of a nonce: leave --nonce out")
 	case o.Nonce >= chain.FirstTicket:
-		return errors.New("--nonce is in the range of tickets: ask for one with --once NAME --ticket")
+		return errors.New("--nonce is in the range of tickets: ask for one with --once NAME --ticket. " +
+			"To raise the fee of such a payment, repeat its command with --fee")
 	}
 	return nil
 }

@@ -12,7 +12,8 @@ import (
 func (e *Engine) Pay(ctx context.Context, order Order) Result {
 	c := e.newCall(order)
 	if order.Route != PayrollDeal {
-		c.warnOfSpelling(order.Name)
+		c.noteSpelling(order.Name)
+		c.warnOfLetterCase(c.order.Tx.From, order.Name)
 		c.order.Name = c.journal.storedSpelling(c.order.Tx.From, order.Name)
 	}
 	about := Named(c.order.Name)

@@ -94,6 +94,9 @@ func (f finder) resumable(ctx context.Context, labels []string) (all []settler, 
 func (f finder) resumableByLabel(ctx context.Context, label string) (settler, error) {
 	p, err := f.find(ctx, label)
 	if err == nil {
+		if account := f.order.Account; !account.IsZero() && account != p.Tx().From {
+			f.warn("--for has no effect: payment %s is from %s", label, p.Tx().From)
+		}
 		return f.settlerOf(ctx, p), nil
 	}
 	if _, notBegun := errors.AsType[notBegunError](err); !notBegun && !errors.Is(err, errNoOutbox) {
@@ -130,6 +133,9 @@ func (f finder) accountOf(label string) chain.Address {
 	}
 	if f.journal.box != nil {
 		aliases := settlement.Aliases(label)
+		for _, spelling := range f.journal.spellings(label) {
+			aliases = append(aliases, spelling, firstDeal(spelling))
+		}
 		all, _ := f.journal.box.Tickets() // a damaged record is reported when it is needed
 		for _, t := range all {
 			if t.Genesis == f.genesis && slices.Contains(aliases, t.Name) {

@@ -7,7 +7,6 @@ import (
 
 	"github.com/posnet/posnet/cmd/posnet/internal/outbox"
 	"github.com/posnet/posnet/node/chain"
-	"github.com/posnet/posnet/node/terminal"
 )
 
 // resumeName continues a name of an account that has no transaction of its own in the outbox: it was paid elsewhere,
@@ -68,14 +67,14 @@ func partlyPaidOr(s *Standing, err error) error {
 	if r.Rows == 0 {
 		paid = fmt.Sprintf("%d rows are paid, and only its file shows whether it has more", r.PaidRows)
 	}
-	next := "continue it with its command"
+	next := "repeat its command to continue it"
 	switch {
 	case r.NextStatus == NameCancelled:
 		next = "a cancellation has ended it: pay only the other rows, under a new name"
 	case r.NextStatus != NameUnused:
 		next = fmt.Sprintf("%s is %s", r.NextDeal, r.NextStatus)
 	case r.Source != "":
-		next += ", as in: " + terminal.Command("posnet", "tx", "deal", "--parts", terminal.Path(r.Source), "--once", s.name)
+		next += "; its file is " + r.Source
 	}
 	return AsUnknown(fmt.Errorf("payroll %s: %s; %s", s.name, paid, next))
 }

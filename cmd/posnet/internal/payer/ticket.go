@@ -65,7 +65,7 @@ func (c *call) openTicket(ctx context.Context, wanted outbox.Ticket, label strin
 }
 
 func (t *ticket) askAliases(ctx context.Context) error {
-	if err := t.call.askAliases(ctx, t.standing, t.From, t.payment); err != nil {
+	if err := t.call.askAliases(ctx, t.standing, t.payment); err != nil {
 		return Undecided(err)
 	}
 	return nil
@@ -145,6 +145,8 @@ func (t *ticket) dropUnaccepted() {
 	if !t.MayHaveHappened() {
 		t.State = ""
 		t.Transaction = ""
+		t.Request = ""
+		t.SignedHere = false
 	}
 }
 

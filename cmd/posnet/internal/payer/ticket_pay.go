@@ -47,19 +47,22 @@ func (t *ticket) attempt(ctx context.Context, earlier *chain.SignedTx) (*Sent, e
 	}
 
 	signed := earlier
-	if earlier == nil || t.call.raisesFee(&earlier.Tx) {
+	isConfirmed := t.Request == t.call.order.Summary // otherwise signing again could change what is paid
+	if earlier == nil || isConfirmed && t.call.raisesFee(&earlier.Tx) {
 		var err error
 		if signed, err = t.signOrder(ctx); err != nil {
 			return nil, t.failed(err)
 		}
+		t.Request = t.call.order.Summary
+		t.SignedHere = true
 	}
-	t.Request = t.call.order.Summary
 	return t.follow(ctx, signed, isMadeBy, t.call.order.Wait)
 }
 
 // matcher is [Order.isMadeBy], made exact by the outbox where the transaction does not show what was asked for.
 func (t *ticket) matcher() func(*chain.Tx) bool {
-	if t.Request != "" && t.call.order.Summary != t.Request && t.MayHaveHappened() {
+	isKnown := t.Request != "" || t.SignedHere
+	if isKnown && t.call.order.Summary != t.Request && t.MayHaveHappened() {
 		return func(*chain.Tx) bool { return false }
 	}
 	if t.call.order.Summary != "" && t.Request == "" && t.doubt {

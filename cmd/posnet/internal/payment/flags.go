@@ -58,7 +58,7 @@ func (s *txFlags) addPaymentFlags(f *pflag.FlagSet) {
 	f.Uint64Var(&s.nonce, "nonce", 0, "nonce to use (default: the account's next)")
 	f.Func("valid-until", "how long it may wait for a block: a `time` such as 2h, or the last height; 0: unlimited (default: an hour, or 20000 to 53000 blocks where the chain knows no times)",
 		func(text string) error { return setExpiry(&s.validUntil, text) })
-	f.StringVar(&s.once, "once", "", "`name` of this payment, such as order-4711: the same command again shows its outcome, and never pays twice")
+	f.StringVar(&s.once, "once", "", "`name` of this payment, such as order-4711: the same command again shows its outcome, and never pays twice; letter case counts")
 	f.BoolVarP(&s.wait, "wait", "w", false, "wait until it is final")
 	s.addOutboxFlag(f, "`directory` for signed transactions, until their outcome is known (default: posnet/outbox in XDG_STATE_HOME, or in ~/.local/state)")
 }

@@ -185,7 +185,7 @@ func TestANameWithInvisibleCharactersIsNotPaidAgain(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct{ first, second, box string }{
 		{"rent", "rent\r", ""}, {"rent", " rent ", ""}, {"rent", "\ufeffrent", ""},
-		{"rent\r", "rent", "new"}, {"rent", "rent\r", "old"}, {"rent\r", "rent ", "old"},
+		{"\trent", "rent", "new"}, {"rent", "rent\r", "old"}, {"rent\r", "rent ", "old"},
 	} {
 		o := newOffice(t)
 		o.releasedOutbox("old")
@@ -243,6 +243,9 @@ func TestAnImpliedTicketKeepsANameToOneAccount(t *testing.T) {
 	o.tx(1, pay+"@carol") // it has no funds, so the name stays free
 	o.tx(0, pay+"@bank")
 	o.tx(1, pay+"@mill", "this name was given to a payment from")
+	o.tx(1, pay+"@mill --valid-until 0", "this name was given to a payment from")
+	o.tx(1, "resume rent --for @mill --outbox @box", "has not paid")
+	o.tx(0, strings.Replace(pay, "rent", "RENT", 1)+"@bank", "letter case counts")
 }
 
 func TestTransferAllLeavesWhatAPendingTicketNeeds(t *testing.T) {
@@ -251,4 +254,53 @@ func TestTransferAllLeavesWhatAPendingTicketNeeds(t *testing.T) {
 	o.tx(0, "transfer @worker 1 --once first --key-file @mill --outbox @box")
 	o.tx(0, "transfer @bank all --once rest --key-file @mill --outbox @box --wait")
 	o.tx(0, "resume first --for @mill", "final")
+}
+
+func TestTransferAllIsNotTakenForAnotherTransferOfItsName(t *testing.T) {
+	t.Parallel()
+	o := newOffice(t)
+	const rest = " --once rent --key-file @bank --outbox "
+	o.tx(0, "transfer @worker 2"+rest+"@box")
+
+	o.tx(1, "transfer @worker all --fee 0.5"+rest+"@box", "another payment")
+	o.tx(0, "transfer @worker all --fee 0.5"+rest+"@elsewhere", "used elsewhere", " 2 POS")
+	o.tx(0, "transfer @worker 2 --wait"+rest+"@box", " 2 POS")
+	o.tx(1, "transfer @worker all"+rest+"@box", "another payment")
+
+	o.tx(0, "cancel gone --ticket --key-file @bank --wait")
+	o.tx(1, "transfer @bank all --once gone --key-file @bank --outbox @box", "was cancelled")
+}
+
+func TestCancellingByIDIsRecordedUnderTheName(t *testing.T) {
+	t.Parallel()
+	o := newOffice(t)
+	_, rest, _ := strings.Cut(o.tx(0, "transfer @worker 2 --once rent --key-file @bank --outbox @box"), "transaction")
+
+	o.tx(0, "cancel "+strings.Fields(rest)[0]+" --key-file @bank --outbox @box")
+	o.tx(1, "resume rent --wait --outbox @box", "was cancelled")
+}
+
+func TestCancellingANameFromAListStopsTheVisibleName(t *testing.T) {
+	t.Parallel()
+	o := newOffice(t)
+	o.tx(0, "transfer @worker 2 --once rent --key-file @bank --out @rent.json")
+
+	clitest.Must(t, commands.New(), "tx", "cancel", "rent\r", "--ticket", "--wait",
+		"--key-file", filepath.Join(o.dir, "bank"), "--node", o.node)
+	o.tx(1, "approve @rent.json --wait", "was cancelled")
+}
+
+func TestTheNextDealOfAPayrollCanBeCancelled(t *testing.T) {
+	t.Parallel()
+	for rows, status := range map[int]string{100: "paid", 150: "partly paid"} {
+		o := newOffice(t)
+		o.wages(rows, "")
+		o.crashAt.Store(1)
+		o.tx(3, payWages+" --outbox @box")
+		o.solo.Forge()
+
+		o.saysNot(o.tx(0, "cancel may#2 --key-file @bank --wait"), "warning")
+		o.nameIs("bank", "may", "box", `"status": "`+status+`"`)
+		o.tx(0, "resume --outbox @box")
+	}
 }

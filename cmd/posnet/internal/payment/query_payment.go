@@ -19,9 +19,10 @@ import (
 func NewQueryCommand(remote *cli.Remote) *cobra.Command {
 	s := &txFlags{Remote: remote}
 	cmd := &cobra.Command{
-		Use:   "payment ADDRESS|KEYFILE NAME",
+		Use:   "payment PAYER NAME",
 		Short: "Whether an account has paid a name",
-		Long: `Show what has become of the payment or payroll that an account has made with --once NAME. It needs no key.
+		Long: `Show what has become of the payment or payroll that an account has made with --once NAME. PAYER is its address or key file.
+It signs nothing, so it needs no private key.
 
 The status is unused, waiting for approval, pending, partly paid, paid, cancelled or unknown. The chain knows every name that was paid
 with a ticket. Only the outbox knows names with an ordinary nonce, files that wait for approval, and the length of a payroll.
@@ -93,7 +94,7 @@ func showName(w io.Writer, v nameView) {
 	case !v.ID.IsZero():
 		cli.Row(w, "transaction", v.ID)
 	case v.Status == payer.NameUnused:
-		cli.Row(w, "note", "another outbox may have paid it without a ticket, or have a file that waits for approval")
+		cli.Row(w, "note", "the account must be the payer's. Another outbox may have paid the name without a ticket, or have a file for it")
 	}
 }
 
