@@ -127,7 +127,8 @@ var errVisibleName = fmt.Errorf("%w: the outbox holds it under its name without 
 // checkVisibleName returns [errVisibleName] if the outbox, which may be nil, holds another spelling of the name.
 func checkVisibleName(ctx context.Context, box Outbox, name string) error {
 	visible := settlement.VisibleName(name)
-	if box == nil || visible == name || checkName(visible) != nil {
+	canBeStored := checkName(visible) == nil
+	if box == nil || visible == name || !canBeStored {
 		return nil
 	}
 
