@@ -83,7 +83,7 @@ function dealOf(request: Named): Deal {
 async function outcome(call: () => Promise<Paid | void>): Promise<object> {
   try {
     const paid = await call();
-    return paid ? { result: "paid", txId: paid.id, height: paid.height } : { result: "cancelled" };
+    return paid ? { result: "paid", txId: paid.id, height: paid.height, earlier: paid.earlier } : { result: "cancelled" };
   } catch (error) {
     const failure = describe(error);
     const results: Record<string, string> = { not_known: "unknown", cancelled: "cancelled" };
