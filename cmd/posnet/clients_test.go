@@ -77,7 +77,9 @@ func TestClientsInPythonPayAndFollowAsCommands(t *testing.T) {
 	if err != nil {
 		t.Fatalf("%v: %s", err, id)
 	}
-	if again, err := pay("0.5"); err != nil || again != id {
+	again, err := pay("0.5")
+	sameID, note, _ := strings.Cut(again, "\n") // the note is on standard error
+	if err != nil || sameID != id || !strings.Contains(note, "this run paid nothing") {
 		t.Errorf("asked again it says %q, %v, not %s", again, err, id)
 	}
 	if says, err := pay("0.6"); err == nil || !strings.Contains(says, "another payment") {
