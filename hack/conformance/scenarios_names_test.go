@@ -22,6 +22,7 @@ var nameScenarios = []scenario{
 
 	{"an empty name is refused", allClients, func(s *scene) {
 		s.expect(s.caller().pay(s.order("")), refused)
+		s.expect(s.caller().pay(s.order(" ")), refused)
 		s.expectNothingSent()
 	}},
 
