@@ -327,7 +327,7 @@ func (j *journey) exceedsLimit(s *step) bool {
 		return s.machine != first.machine || !s.path.isOneOf(asPayment, asTicket, resuming) || !findsName
 	}
 
-	// Release 0.4.0 reads no aliases, and nobody can for a file that it has written.
+	// Release 0.4.0 reads no aliases, and a file that it has written has no name to derive them from.
 	readsAliases := !s.program.released && (s.file == nil || !s.file.nameless)
 	// Its libraries read no ticket at all before they take an ordinary nonce.
 	readsTickets := !s.program.released || s.program.isCommandLine() || s.path != asPayment

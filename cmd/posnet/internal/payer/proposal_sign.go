@@ -3,22 +3,11 @@ package payer
 import (
 	"context"
 	"fmt"
-	"slices"
 	"time"
 
 	"github.com/posnet/posnet/node/approval"
 	"github.com/posnet/posnet/node/chain"
 )
-
-// Needs reports whether a signer's approval would bring a file closer to being complete.
-func (p *Proposal) Needs(by chain.Signer) bool {
-	for _, m := range p.File.Missing(p.Agreement) {
-		if m.Account == by.Account && slices.Contains(m.Keys, by.Key) {
-			return true
-		}
-	}
-	return false
-}
 
 // SignAsAuthor approves a new proposal for the signer's account, and for the one that pays the fee if that lists the key
 // too. It records the name in the outbox, so the caller may hand out the file afterwards.
@@ -34,7 +23,7 @@ func (p *Proposal) SignAsAuthor(ctx context.Context) error {
 		return notAsked(p.Agreement, own)
 	}
 	for _, as := range []chain.Signer{own, payer} {
-		if !p.Needs(as) {
+		if !p.File.Needs(p.Agreement, as) {
 			continue
 		}
 		if err := p.signer.approve(ctx, p.File, as.Account); err != nil {
@@ -63,7 +52,7 @@ func (p *Proposal) WouldSign() (bool, error) {
 	if !p.Agreement.Counts(as) {
 		return false, notAsked(p.Agreement, as)
 	}
-	if !p.Needs(as) {
+	if !p.File.Needs(p.Agreement, as) {
 		return false, nil
 	}
 

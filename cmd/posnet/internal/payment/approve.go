@@ -78,7 +78,7 @@ type approver struct {
 	proposal *payer.Proposal
 	copies   []cosign.Copy
 	by       *signer // may be nil
-	person   *person // nil if nobody is asked
+	person   *person // nil if the command does not ask
 }
 
 // approve shows the file, adds the signer's approval, and sends the file if it is complete.

@@ -31,7 +31,7 @@ func findPerson(cmd *cobra.Command, inputs []string) (p *person, done func()) {
 	}
 	tty, err := os.OpenFile("/dev/tty", os.O_RDWR, 0)
 	if err != nil {
-		return nil, func() {} // a process without a controlling terminal has nobody to ask
+		return nil, func() {} // a process without a controlling terminal cannot ask
 	}
 	return &person{answers: tty, questions: tty}, func() { _ = tty.Close() }
 }

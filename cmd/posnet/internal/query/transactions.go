@@ -123,7 +123,7 @@ func kindOf(t *api.Tx) string {
 	return t.Kind.String()
 }
 
-// recipientOf is zero for a cancellation, which pays nobody.
+// recipientOf is zero for a cancellation, which has no recipient.
 func recipientOf(t *api.Tx) chain.Address {
 	if isCancellation(t) {
 		return chain.Address{}
