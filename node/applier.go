@@ -89,6 +89,10 @@ func (a *applier) certifiedHash(b catchup.Block, height uint64) (hash chain.Hash
 	}
 
 	hash = block.Header.Hash()
-	err = a.loop.view().Set.VerifyCertificate(a.genesis, height, hash, &cert, nil)
+	v := a.loop.view()
+	if v.Recoveries.Governing(height) != nil {
+		return hash, false // the adopted recovery names this block, or its validators
+	}
+	err = v.Set.VerifyCertificate(a.genesis, height, hash, &cert, nil)
 	return hash, err == nil
 }

@@ -7,6 +7,7 @@ import (
 	"net/netip"
 	"time"
 
+	"github.com/posnet/posnet/internal/recovery"
 	"github.com/posnet/posnet/node/gossip"
 	"github.com/posnet/posnet/node/pruning"
 	"github.com/posnet/posnet/node/telemetry"
@@ -21,6 +22,8 @@ type Config struct {
 	// Genesis is the path of the genesis file. At the first start it is checked
 	// and copied into DataDir; later it must have the same hash, or be empty.
 	Genesis string
+	// Recovery is the path of a recovery file to adopt, or empty. DataDir remembers what the node has adopted.
+	Recovery string
 	// AwaitGenesis lets the first start begin without a genesis file: the node
 	// generates its keys, serves its identity, and continues when the file appears.
 	AwaitGenesis bool
@@ -118,11 +121,12 @@ type Config struct {
 	Started   func(Ports)
 
 	// What the runs of one process share.
-	resumeAtStart uint64       // see [liveSettings.permissionToResume]
-	restarted     bool         // this is not the first run
-	givenKeys     keyCache     // of KeyFile and FaucetKeyFile
-	givenGenesis  genesisCache // of Genesis, and of an invitation
-	pipedTokens   []byte       // the text of API.TokenFile, if that is a pipe
+	resumeAtStart uint64         // see [liveSettings.permissionToResume]
+	restarted     bool           // this is not the first run
+	recovery      *recovery.List // the content of Recovery, or nil
+	givenKeys     keyCache       // of KeyFile and FaucetKeyFile
+	givenGenesis  genesisCache   // of Genesis, and of an invitation
+	pipedTokens   []byte         // the text of API.TokenFile, if that is a pipe
 
 	certificate *apiCertificate // of API.TLSCert, once a run has read it
 }

@@ -24,6 +24,8 @@ const (
 	repairRequestFile = "repair"     // requests a repair by its presence
 	privateFile       = "private"    // makes the node private by its presence
 	asideDir          = "damaged"    // has what a repair has moved aside
+
+	adoptedRecoveryFile = "adopted-recovery" // a copy of the recovery records in the database
 )
 
 const directoryMode = 0o700

@@ -46,6 +46,7 @@ type liveSettings struct {
 	resume     atomic.Uint64                     // see [liveSettings.permissionToResume]
 
 	accountNames accountNames
+	offer        atomic.Pointer[recoveryOffer] // nil without [Config.LiveDir]
 
 	resumeAtStart uint64 // the value of resume when the process started
 
@@ -135,6 +136,7 @@ func (l *liveSettings) filesInDir(cfg *Config) []*liveFile {
 			return &u, err
 		}),
 		l.begunFile(cfg.ChainBegun),
+		l.recoveryFile(),
 		newLiveFile("register", l.register.Load, l.register.Store, strconv.ParseBool),
 		newLiveFile("peers", l.peers.Load, l.peers.Store, parsePeers),
 		l.guestsFile(cfg.Guests),

@@ -6,6 +6,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/posnet/posnet/internal/recovery"
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/consensus"
 	"github.com/posnet/posnet/node/mempool"
@@ -107,6 +108,25 @@ func (l *loop) call(ctx context.Context, fn func()) error {
 	case <-ctx.Done():
 		return ctx.Err()
 	}
+}
+
+// checkAdoption is [replica.Replica.CheckAdoption] for any goroutine.
+func (l *loop) checkAdoption(ctx context.Context, offered *recovery.List) error {
+	var refusal error
+	if err := l.call(ctx, func() { refusal = l.replica.CheckAdoption(offered) }); err != nil {
+		return err
+	}
+	return refusal
+}
+
+// report is [replica.Replica.Report] for any goroutine.
+func (l *loop) report(ctx context.Context, withStakers bool) (*recovery.Report, error) {
+	var report *recovery.Report
+	var readErr error
+	if err := l.call(ctx, func() { report, readErr = l.replica.Report(withStakers) }); err != nil {
+		return nil, err
+	}
+	return report, readErr
 }
 
 // run iterates until ctx ends or the replica stops, and returns why it stopped.

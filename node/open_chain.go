@@ -6,8 +6,6 @@ import (
 	"path/filepath"
 	"time"
 
-	"github.com/cockroachdb/pebble/v2/vfs"
-
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/gossip"
 	"github.com/posnet/posnet/node/history"
@@ -50,6 +48,9 @@ func (p *process) openChain(
 		return nil, err
 	}
 	c.blockServer = peers.NewBlockServer(c.store, p.log)
+	if err := p.syncRecoveries(c.store, genesis); err != nil {
+		return nil, err
+	}
 
 	if err := p.addNetwork(c, lastErr); err != nil {
 		return nil, err
@@ -147,6 +148,7 @@ func (p *process) gossipConfig(genesis chain.Hash) gossip.Config {
 	return gossip.Config{
 		Key:            p.identity.Peer,
 		Genesis:        genesis,
+		Recovery:       p.adopter.adopted.Load().Fingerprint(),
 		ListenIP:       p.cfg.IP,
 		Port:           p.cfg.PeerPort,
 		Seeds:          p.cfg.Peers,
@@ -270,24 +272,14 @@ func (p *process) openReplica(c *chainNode) (err error) {
 	}
 
 	reader := c.reader // OnDrop must not refer to c
-	c.loop.replica, err = replica.Open(replica.Config{
-		Genesis: c.genesis,
-		Self:    p.identity.Public.Address,
-		Key:     p.identity.Public.Keys.Consensus,
-		Signer:  p.identity.Signer,
-		Store:   c.store,
-		FS:      vfs.Default,
-		WALDir:  filepath.Join(p.cfg.DataDir, walDir),
-		Pool: mempool.Config{
-			OnDrop: func(tx *mempool.Tx, why chain.RefusalCode) { reader.NotifyDropped(tx.ID, why) },
-		},
-		Ports:       replicaPorts(c.loop, c.net, c.catchup.Hint),
-		Upgrade:     p.live.wantsUpgrade,
-		ResumeAbove: p.live.permissionToResume,
-		ChainBegun:  p.live.chainHasBegun,
-		Observer:    c.loop.publisher.observer(),
-		Logger:      p.log,
-	})
+	config := p.replicaConfig(c.store, c.genesis)
+	config.Pool.OnDrop = func(tx *mempool.Tx, why chain.RefusalCode) { reader.NotifyDropped(tx.ID, why) }
+	config.Ports = replicaPorts(c.loop, c.net, c.catchup.Hint)
+	config.Upgrade = p.live.wantsUpgrade
+	config.ResumeAbove = p.live.permissionToResume
+	config.ChainBegun = p.live.chainHasBegun
+	config.Observer = c.loop.publisher.observer()
+	c.loop.replica, err = replica.Open(config)
 	if err != nil {
 		return err
 	}

@@ -9,6 +9,7 @@ import (
 
 	"golang.org/x/sync/errgroup"
 
+	"github.com/posnet/posnet/internal/recovery"
 	"github.com/posnet/posnet/node/join"
 	"github.com/posnet/posnet/node/peers"
 	"github.com/posnet/posnet/node/replica"
@@ -20,6 +21,13 @@ import (
 func Run(ctx context.Context, cfg Config) error {
 	if err := cfg.Check(); err != nil {
 		return err
+	}
+
+	if cfg.Recovery != "" {
+		var err error
+		if cfg.recovery, err = recovery.ReadFile(cfg.Recovery); err != nil {
+			return err
+		}
 	}
 
 	cfg.cacheFiles()
@@ -42,9 +50,11 @@ func startsAgain(cfg *Config, err error) bool {
 	return awaitsRepair || asksForRestart(err)
 }
 
-// asksForRestart reports whether a run has ended to replace its state by a snapshot, to change its peer ID, or to vote again.
+// asksForRestart reports whether a run has ended to replace its state by a snapshot, to change its peer ID, to vote again,
+// or to adopt a recovery.
 func asksForRestart(err error) bool {
-	return errors.Is(err, join.ErrReplaceState) || errors.Is(err, errChangePeerKey) || errors.Is(err, replica.ErrResumed)
+	return errors.Is(err, join.ErrReplaceState) || errors.Is(err, errChangePeerKey) || errors.Is(err, replica.ErrResumed) ||
+		errors.Is(err, errRecoveryOffered)
 }
 
 // process is what all stages of one run share. Its fields are set before the first server listens, and do not change.
@@ -54,6 +64,7 @@ type process struct {
 	metrics  *telemetry.Metrics
 	live     *liveSettings
 	identity *Identity
+	adopter  *adopter
 	status   *status // the stages report their progress here, and the servers read it
 }
 
@@ -61,6 +72,7 @@ func newProcess(cfg Config, live *liveSettings, identity *Identity) *process {
 	p := &process{cfg: cfg, log: cfg.Log.Logger, metrics: telemetry.NewMetrics(), live: live, identity: identity}
 	p.metrics.Registry.MustRegister(cfg.Log.Messages)
 	p.status = newStatus(&p.cfg, live, &identity.Public)
+	p.adopter = p.status.adopter
 	return p
 }
 
@@ -145,6 +157,9 @@ func (p *process) prepareChain(ctx context.Context, lastErr error) (*chainNode, 
 		}
 	}
 
+	if err := p.adoptRecoveries(ctx, genesis); err != nil {
+		return nil, err
+	}
 	trustedTime, err := p.joinBySnapshot(ctx, genesis, lastErr)
 	if err != nil {
 		return nil, err
@@ -176,6 +191,7 @@ func (p *process) runParts(ctx context.Context, c *chainNode) error {
 		c.blockServer.Run,
 		c.entrant.run,
 		c.peerKey.run,
+		func(ctx context.Context) error { return p.adopter.watch(ctx, c.loop.checkAdoption) },
 		func(ctx context.Context) error { return removeDamaged(ctx, p.cfg.DataDir, p.status.isReady) },
 		func(ctx context.Context) error { return c.pruner.RunState(ctx, p.cfg.KeepVersions) },
 	}

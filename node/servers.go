@@ -130,9 +130,10 @@ func (p *process) newAPI() (*httpapi.Server, error) {
 			Streams:       settings.Streams,
 			ClientStreams: settings.Streams / 16, // so that one client cannot take them all
 		},
-		Logger:  p.log,
-		Metrics: &p.metrics.HTTP,
-		Ready:   p.status.isReady,
+		Logger:   p.log,
+		Metrics:  &p.metrics.HTTP,
+		Ready:    p.status.isReady,
+		Recovery: p.status.recoveryReport,
 	}
 
 	if settings.TokenFile != "" {

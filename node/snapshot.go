@@ -8,6 +8,7 @@ import (
 
 	"github.com/cockroachdb/pebble/v2/vfs"
 
+	"github.com/posnet/posnet/internal/recovery"
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/gossip"
 	"github.com/posnet/posnet/node/httpapi/api"
@@ -42,6 +43,10 @@ func (p *process) joinBySnapshot(ctx context.Context, genesis *chain.Genesis, la
 		defer watch.Stop()
 	}
 
+	go func() { // peers may have a snapshot only under the protocol ids of a recovery
+		cancel(p.adopter.watch(ctx, func(context.Context, *recovery.List) error { return nil }))
+	}()
+
 	trustedTime, err := join.Run(ctx, join.Config{
 		Genesis:          genesis,
 		DataDir:          p.cfg.DataDir,
@@ -60,6 +65,9 @@ func (p *process) joinBySnapshot(ctx context.Context, genesis *chain.Genesis, la
 	})
 	if err != nil && errors.Is(context.Cause(ctx), errRegainPeerKey) {
 		return 0, regainForDownload(lastErr)
+	}
+	if err != nil && errors.Is(context.Cause(ctx), errRecoveryOffered) {
+		return 0, errRecoveryOffered
 	}
 	return trustedTime, err
 }

@@ -23,6 +23,8 @@ type status struct {
 	self   *chain.Identity
 	peerID string
 
+	adopter *adopter
+
 	// The stages of a run set these, in this order.
 	genesis  atomic.Pointer[chain.Genesis]    // nil until the node has a genesis
 	waiting  atomic.Pointer[telemetry.Reason] // why the node cannot open its chain now, or nil
@@ -34,7 +36,7 @@ type status struct {
 var _ httpapi.Backend = (*status)(nil)
 
 func newStatus(cfg *Config, live *liveSettings, self *chain.Identity) *status {
-	return &status{cfg: cfg, live: live, self: self, peerID: gossip.IDOf(self.Keys.Peer).String()}
+	return &status{cfg: cfg, live: live, self: self, peerID: gossip.IDOf(self.Keys.Peer).String(), adopter: newAdopter(cfg, live)}
 }
 
 // Chain implements httpapi.Backend.
@@ -71,6 +73,8 @@ func (s *status) Node() api.Node {
 	} else if genesis := s.genesis.Load(); genesis != nil {
 		s.describeStarting(&info, genesis)
 	}
+
+	info.Recovery, info.RefusedRecovery = s.describeRecovery(), s.adopter.refused()
 
 	_, announcedPort, _ := gossip.ParseAnnounced(settings.Announce) // 0 if none is announced
 	info.P2pPort = cmp.Or(announcedPort, info.ListenPort)

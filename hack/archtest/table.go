@@ -50,7 +50,7 @@ var Table = map[string]Rule{
 	// and no other's checks that they are keys.
 	"cmd/posnet-operator": {May: []string{"controllers/...", "api/...", "node/telemetry", "node/keys", "node/signals", "node/flagvalue", "node/terminal"}, Never: peerToPeer},
 	"cmd/posnet":          {May: []string{"cmd/posnet/..."}, Never: slices.Concat(kubernetes, laboratory)},
-	"cmd/posnet/...":      {May: []string{"node/...", "config/monitoring"}, Never: slices.Concat(kubernetes, laboratory)},
+	"cmd/posnet/...":      {May: []string{"node/...", "config/monitoring", "internal/recovery"}, Never: slices.Concat(kubernetes, laboratory)},
 	"cmd/posnet-lab":      {May: []string{"cmd/posnet/cli", "cmd/posnet-lab/..."}, Never: kubernetes},
 	"cmd/posnet-lab/...":  {May: []string{"cmd/posnet/cli", "node/..."}, Never: kubernetes},
 
@@ -85,7 +85,9 @@ var Table = map[string]Rule{
 	"controllers/internal/continuity": {May: []string{"controllers/policy", "node/chain"}, Sequential: true},
 	"controllers/internal/preflight":  {May: []string{"controllers/desired", "node/chain", "node/keys", "node/tokenfile"}, Sequential: true},
 
-	"node":              {May: []string{"node/..."}, Never: slices.Concat(kubernetes, databases)},
+	"internal/recovery": {May: []string{"node/chain", "node/keys", "node/stake", "node/textfile"}, Integers: true, Sequential: true, Never: servers},
+
+	"node":              {May: []string{"node/...", "internal/recovery"}, Never: slices.Concat(kubernetes, databases)},
 	"node/terminal":     {Sequential: true},
 	"node/durable":      {Sequential: true},
 	"node/textfile":     {Sequential: true},
@@ -111,7 +113,7 @@ var Table = map[string]Rule{
 	"node/wal":          {May: []string{"node/volume"}, Sequential: true},
 	"node/replica": {May: []string{
 		"node/chain", "node/keys", "node/stake", "node/consensus", "node/ledger", "node/ledger/tree", "node/mempool",
-		"node/signer", "node/store", "node/wal", "node/stopreason",
+		"node/signer", "node/store", "node/wal", "node/stopreason", "internal/recovery",
 	}, Sequential: true},
 	"node/signer":  {May: []string{"node/chain", "node/keys", "node/wal", "node/volume"}},
 	"node/mempool": {May: []string{"node/cache", "node/chain", "node/keys", "node/ledger"}},
@@ -146,7 +148,7 @@ var Table = map[string]Rule{
 	}},
 	"node/httpapi": {May: []string{
 		"node/chain", "node/keys", "node/listen", "node/notary", "node/stake", "node/ledger/tree",
-		"node/telemetry", "node/tokenfile", "node/httpapi/api",
+		"node/telemetry", "node/tokenfile", "node/httpapi/api", "internal/recovery",
 	}},
 	"node/httpapi/client": {Never: peerToPeer, May: []string{
 		"node/chain", "node/keys", "node/notary", "node/pause", "node/stake", "node/ledger/...",
@@ -168,7 +170,7 @@ var Table = map[string]Rule{
 		"node/assets", "node/chain", "node/keys", "node/listen", "node/notary", "node/stake", "node/statement",
 		"node/httpapi", "node/httpapi/api", "node/settlement",
 	}},
-	"node/httpapi/api":          {May: []string{"node/chain", "node/notary", "node/stopreason"}, Never: peerToPeer}, // generated types; for Echo see neededByStubs
+	"node/httpapi/api":          {May: []string{"node/chain", "node/notary", "node/stopreason", "internal/recovery"}, Never: peerToPeer}, // generated types; for Echo see neededByStubs
 	"node/telemetry":            {May: []string{"node/listen", "node/stopreason", "node/terminal"}},
 	"node/sim":                  {May: simulated},
 	"node/sim/...":              {May: simulated},
@@ -202,7 +204,7 @@ var Table = map[string]Rule{
 // simulated is the real parts that the deterministic world drives: everything but what wires, serves and watches them.
 var simulated = []string{
 	"node/sim/...", "node/chain", "node/keys", "node/stake", "node/consensus", "node/ledger/...", "node/store", "node/wal",
-	"node/signer", "node/mempool", "node/gossip", "node/catchup", "node/replica",
+	"node/signer", "node/mempool", "node/gossip", "node/catchup", "node/replica", "internal/recovery",
 }
 
 // pureImports is what a pure package may import directly, besides the module's own packages of its rule. A path that ends

@@ -23,6 +23,8 @@ type Recovery struct {
 	LockedHash  chain.Hash
 	OwnVotes    []Vote // signed, and perhaps sent, before the process ended
 	Round       uint64 // highest round signed in
+
+	Carried *chain.Block // the block of [Override].Carried, if the log has it
 }
 
 // Wanted changes the version that new blocks should have.

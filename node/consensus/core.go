@@ -145,7 +145,7 @@ func (c *Core) emit(e Effect) { c.out = append(c.out, e) }
 // begin opens a height, and restores the state of an interrupted run.
 func (c *Core) begin(b Begin) {
 	c.rules, c.parentTime, c.version = b.Rules, b.ParentTime, b.Version
-	c.round, c.step, c.work, c.building = 0, StepIdle, false, false
+	c.round, c.step, c.work, c.building = b.Override.FirstRound, StepIdle, false, false
 	c.lockedRound, c.lockedHash = -1, chain.Hash{}
 	c.validRound, c.validHash = -1, chain.Hash{}
 	c.rounds = map[uint64]*roundState{}

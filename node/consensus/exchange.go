@@ -37,6 +37,17 @@ func (c *Core) reportedRounds() []uint64 {
 	})
 }
 
+// HighestPrevotes returns the prevotes of the latest round in which a quorum prevoted a block, or nil.
+func (c *Core) HighestPrevotes() []chain.SignedVote {
+	for _, round := range slices.Backward(c.sortedRounds()) {
+		prevotes := c.rounds[round].prevotes
+		if hash, ok := prevotes.quorumBlock(); ok {
+			return prevotes.votesFor(hash)
+		}
+	}
+	return nil
+}
+
 // LacksProposal reports whether a peer could help this node with the proposal of a round.
 func (c *Core) LacksProposal(round uint64) bool {
 	r := c.rounds[round]

@@ -1,11 +1,15 @@
 package consensus
 
-import "slices"
+import (
+	"slices"
+
+	"github.com/posnet/posnet/node/chain"
+)
 
 // restore continues an interrupted height. It signs nothing: own votes were signed
 // before the process ended, and are counted again.
 func (c *Core) restore(r *Recovery) {
-	c.round = max(r.Round, uint64(max(r.LockedRound, 0)))
+	c.round = max(c.round, r.Round, uint64(max(r.LockedRound, 0)))
 	for _, v := range r.OwnVotes {
 		c.round = max(c.round, v.signed.Vote.Round)
 	}
@@ -13,6 +17,9 @@ func (c *Core) restore(r *Recovery) {
 	// and the round of its proof is kept however old it is.
 	if r.LockedRound >= 0 {
 		c.lockedRound, c.lockedHash = r.LockedRound, r.LockedHash
+	}
+	if r.Carried != nil {
+		c.restoreCarried(r.Carried)
 	}
 	for _, p := range r.Proposals {
 		if p.signed.Height != c.rules.Height || !c.addBlock(p.signed.BlockHash, &p) {
@@ -29,6 +36,16 @@ func (c *Core) restore(r *Recovery) {
 	if c.lockedRound >= 0 && c.blocks[c.lockedHash] != nil {
 		c.validRound, c.validHash = c.lockedRound, c.lockedHash
 	}
+}
+
+// restoreCarried makes the block that a recovery record carries the valid value, so that this node proposes it again.
+func (c *Core) restoreCarried(b *chain.Block) {
+	prevotes := c.rules.Override.Carried
+	first := &Proposal{block: b, signed: chain.SignedProposal{
+		Height: b.Header.Height, Round: b.Header.Round, ValidRound: -1, BlockHash: prevotes.BlockHash, Block: chain.Encode(b),
+	}}
+	c.blocks[prevotes.BlockHash] = &candidate{block: b, from: first, persisted: true}
+	c.validRound, c.validHash = int64(prevotes.Round), prevotes.BlockHash
 }
 
 // resume continues at the step of the interrupted run, once the startup listening

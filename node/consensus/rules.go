@@ -19,7 +19,7 @@ func (c *Core) run() {
 	}
 }
 
-// wakeRule starts round 0 of an idle height when there is something to decide:
+// wakeRule starts the first round of an idle height when there is something to decide:
 // here, or at others, as a proposal or votes of more than a third of the stake
 // show.
 func (c *Core) wakeRule() bool {
@@ -27,7 +27,7 @@ func (c *Core) wakeRule() bool {
 		return false
 	}
 	if c.work || c.proposalSeen() || c.rules.Set.BlockingMinority(c.stakeIn(c.sortedRounds()...)) {
-		c.startRound(0)
+		c.startRound(c.round)
 		return true
 	}
 	return false
@@ -66,7 +66,8 @@ func (c *Core) proposalRule() bool {
 		return false
 	}
 	hash, vr := p.signed.BlockHash, p.signed.ValidRound
-	if vr >= 0 && !c.at(uint64(vr)).prevotes.quorum(hash) {
+	lacksPrevotes := vr >= 0 && !c.at(uint64(vr)).prevotes.quorum(hash)
+	if lacksPrevotes && c.rules.Override.Carried == nil { // those of a carried block are in the recovery record
 		return false
 	}
 	valid, known := c.valid(hash)

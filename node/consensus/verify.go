@@ -1,6 +1,7 @@
 package consensus
 
 import (
+	"cmp"
 	"fmt"
 
 	"github.com/posnet/posnet/node/chain"
@@ -42,6 +43,37 @@ type Rules struct {
 	Seed       chain.Hash // of the previous height
 	Params     chain.Params
 	Signatures *keys.SignatureCache // cache of signatures that have verified; nil: no cache
+	Override   Override             // zero, except in the heights that a recovery record governs
+}
+
+// Override is what a recovery record changes in a height, besides the set.
+type Override struct {
+	// Fingerprint takes the place of the genesis hash in votes, so that they count under no other record.
+	Fingerprint chain.Hash
+	// FirstRound is the lowest valid round.
+	FirstRound uint64
+	// Carried, if set, names the only valid block, and the round in which it had a quorum of prevotes.
+	Carried *chain.Certificate
+	// Forgers is the set that headers name. That of a carried block is not the one that votes on it.
+	Forgers *stake.Set
+}
+
+// VoteMessage is what a validator signs for a vote of this height.
+func (r *Rules) VoteMessage(v *chain.Vote) []byte {
+	return chain.VoteMessage(cmp.Or(r.Override.Fingerprint, r.Genesis), v)
+}
+
+func (r *Rules) forgers() *stake.Set { return cmp.Or(r.Override.Forgers, r.Set) }
+
+// checkOverride refuses a proposal that a recovery record excludes.
+func (r *Rules) checkOverride(p *chain.SignedProposal) error {
+	if p.Round < r.Override.FirstRound {
+		return fmt.Errorf("proposal at height %d: round %d is before the recovery", p.Height, p.Round)
+	}
+	if c := r.Override.Carried; c != nil && p.BlockHash != c.BlockHash {
+		return fmt.Errorf("proposal at height %d: it is not of the block that the recovery carries", p.Height)
+	}
+	return nil
 }
 
 // VerifyVote checks a vote from the wire. receivedAt is the receiver's clock in
@@ -53,11 +85,14 @@ func (r *Rules) VerifyVote(v *chain.SignedVote, receivedAt uint64) (Vote, error)
 	if v.Vote.Height != r.Height {
 		return Vote{}, fmt.Errorf("vote of height %d at height %d", v.Vote.Height, r.Height)
 	}
+	if v.Vote.Round < r.Override.FirstRound {
+		return Vote{}, fmt.Errorf("vote at height %d: round %d is before the recovery", r.Height, v.Vote.Round)
+	}
 	i, ok := r.Set.Index(v.Validator)
 	if !ok {
 		return Vote{}, fmt.Errorf("vote of %s, who is not a validator at height %d", v.Validator, r.Height)
 	}
-	if !r.Signatures.Verify(r.Set.At(i).Keys.Consensus, chain.VoteMessage(r.Genesis, &v.Vote), v.Signature) {
+	if !r.Signatures.Verify(r.Set.At(i).Keys.Consensus, r.VoteMessage(&v.Vote), v.Signature) {
 		return Vote{}, fmt.Errorf("vote of %s at height %d: the signature is wrong", v.Validator, r.Height)
 	}
 	return Vote{signed: *v, index: i, received: receivedAt}, nil
@@ -73,6 +108,9 @@ func (r *Rules) VerifyProposal(p *chain.SignedProposal, receivedAt uint64) (Prop
 	}
 	if p.Height != r.Height {
 		return Proposal{}, fmt.Errorf("proposal of height %d at height %d", p.Height, r.Height)
+	}
+	if err := r.checkOverride(p); err != nil {
+		return Proposal{}, err
 	}
 	block, err := chain.DecodeBlock(p.Block, int(r.Params.MaxBytes))
 	if err != nil {
@@ -119,24 +157,24 @@ func (r *Rules) VerifyFresh(b *chain.Block, receivedAt uint64) (Proposal, error)
 // VerifyHeader checks that a block belongs to this height of this network, was
 // forged by the winner of its round, and proves its VRF output.
 func (r *Rules) VerifyHeader(b *chain.Block) error {
-	h := &b.Header
+	h, set := &b.Header, r.forgers()
 	if h.Genesis != r.Genesis || h.Height != r.Height {
 		return fmt.Errorf("block %d: of another network or height", h.Height)
 	}
-	if h.Set != r.Set.Hash() {
+	if h.Set != set.Hash() {
 		return fmt.Errorf("block %d: it names another validator set", h.Height)
 	}
 	// The signature is checked before the lottery, so that only validators can make
 	// this node compute the draws of a high round.
-	i, ok := r.Set.Index(h.Forger)
+	i, ok := set.Index(h.Forger)
 	if !ok {
 		return fmt.Errorf("block %d: forged by %s, who is not a validator at this height", h.Height, h.Forger)
 	}
-	if !r.Signatures.Verify(r.Set.At(i).Keys.Consensus, chain.HeaderMessage(r.Genesis, h.Hash()), b.Signature) {
+	if !r.Signatures.Verify(set.At(i).Keys.Consensus, chain.HeaderMessage(r.Genesis, h.Hash()), b.Signature) {
 		return fmt.Errorf("block %d: the forger's signature is wrong", h.Height)
 	}
-	if w := r.Set.Winner(r.Seed, r.Height, h.Round); w != i {
-		return fmt.Errorf("block %d round %d: forged by %s, but %s won the lottery", h.Height, h.Round, h.Forger, r.Set.At(w).Address)
+	if w := set.Winner(r.Seed, r.Height, h.Round); w != i {
+		return fmt.Errorf("block %d round %d: forged by %s, but %s won the lottery", h.Height, h.Round, h.Forger, set.At(w).Address)
 	}
 	_, err := r.Beta(h)
 	return err
@@ -150,11 +188,11 @@ func (r *Rules) Beta(h *chain.Header) ([]byte, error) {
 	if len(h.VRFProof) != chain.VRFProofBytes {
 		return nil, fmt.Errorf("block %d: the VRF proof is missing", h.Height)
 	}
-	i, ok := r.Set.Index(h.Forger)
+	i, ok := r.forgers().Index(h.Forger)
 	if !ok {
 		return nil, fmt.Errorf("block %d: the forger is not a validator", h.Height)
 	}
-	beta, err := r.Signatures.VRFVerify(r.Set.At(i).Keys.VRF, stake.VRFInput(r.Genesis, r.Seed, r.Height), [chain.VRFProofBytes]byte(h.VRFProof))
+	beta, err := r.Signatures.VRFVerify(r.forgers().At(i).Keys.VRF, stake.VRFInput(r.Genesis, r.Seed, r.Height), [chain.VRFProofBytes]byte(h.VRFProof))
 	if err != nil {
 		return nil, fmt.Errorf("block %d: the VRF proof is wrong: %w", h.Height, err)
 	}

@@ -25,6 +25,10 @@ type Config struct {
 	Key     keys.PrivateKey // the node key; the peer id is derived from its public half
 	Genesis chain.Hash      // identifies the network: every protocol id carries it
 
+	// Recovery is the fingerprint of the adopted recovery, or zero. It replaces Genesis in the protocol ids, so that nodes
+	// with different records exchange nothing.
+	Recovery chain.Hash
+
 	ListenIP string // an IP; "0.0.0.0" and "::" both mean all addresses, see [listen.IPs]
 	Port     int    // TCP and UDP; 0 takes a free one, see [Network.Port]
 

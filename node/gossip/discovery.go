@@ -1,6 +1,7 @@
 package gossip
 
 import (
+	"cmp"
 	"context"
 	"log/slog"
 	"sync"
@@ -28,8 +29,9 @@ type discoveryConfig struct {
 	background func(timeout time.Duration, f func(context.Context)) // see [Network.background]
 	log        *slog.Logger
 
-	self    PeerID
-	genesis chain.Hash
+	self     PeerID
+	genesis  chain.Hash
+	recovery chain.Hash // see [Config.Recovery]
 
 	peers     *peerTable
 	gate      *admission.Gate
@@ -79,7 +81,7 @@ func newDiscovery(cfg discoveryConfig) *discovery {
 	slots := func() *semaphore.Weighted { return semaphore.NewWeighted(maxDials) }
 	d := &discovery{
 		discoveryConfig:   cfg,
-		consensusProtocol: protocolsOf(cfg.genesis).consensus,
+		consensusProtocol: protocolsOf(cmp.Or(cfg.recovery, cfg.genesis)).consensus,
 		wake:              make(chan struct{}, 1),
 		seedDials:         slots(),
 		directDials:       slots(),

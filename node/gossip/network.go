@@ -1,6 +1,7 @@
 package gossip
 
 import (
+	"cmp"
 	"context"
 	"crypto/rand"
 	"errors"
@@ -66,7 +67,7 @@ func New(cfg Config) (*Network, error) {
 		cfg:           cfg,
 		log:           cfg.Log,
 		id:            IDOf(cfg.Key.Public()),
-		protos:        protocolsOf(cfg.Genesis),
+		protos:        protocolsOf(cmp.Or(cfg.Recovery, cfg.Genesis)),
 		peerTable:     &peerTable{onLoopback: cfg.listenIP.IsLoopback(), links: map[PeerID]*link{}},
 		roster:        newRoster(cfg),
 		seedPeers:     &seedPeers{at: map[target]PeerID{}},
@@ -107,6 +108,7 @@ func New(cfg Config) (*Network, error) {
 		log:        n.log,
 		self:       n.id,
 		genesis:    cfg.Genesis,
+		recovery:   cfg.Recovery,
 		peers:      n.peerTable,
 		gate:       n.gate,
 		roster:     n.roster,

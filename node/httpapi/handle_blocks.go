@@ -69,6 +69,9 @@ func (s *Server) GetBlock(c echo.Context, p api.GetBlockParams) error {
 		TxCount: len(b.Block.Txs), Size: b.Size, FinalityMs: b.FinalityMs,
 		Header: *hd, Signature: b.Block.Signature, Txs: []api.Tx{}, Evidence: len(b.Block.Evidence), Certificate: *b.Certificate,
 	}
+	if record := b.Block.Recovery(); record != nil { // it is no evidence of an offence
+		out.Recovery, out.Evidence = &api.BlockRecovery{Fingerprint: record.Fingerprint(), Record: *record}, 0
+	}
 	count := uint64(len(b.Block.Txs))
 	to := min(from, count)
 	for size := 0; to < count && len(out.Txs) < limit && size < MaxPageBytes; to++ {

@@ -68,3 +68,12 @@ func (s *Server) GetStatus(c echo.Context) error {
 func (s *Server) ListPeers(c echo.Context) error {
 	return c.JSON(http.StatusOK, api.Peers{Peers: s.backend.Chain().Peers()})
 }
+
+// GetRecovery serves what a recovery is planned from.
+func (s *Server) GetRecovery(c echo.Context, p api.GetRecoveryParams) error {
+	if s.opts.Recovery == nil {
+		return fail(api.CodeUnavailable, "this node has no report for a recovery")
+	}
+	report, err := s.opts.Recovery(c.Request().Context(), p.Stakers != nil && *p.Stakers)
+	return respond(c, report, err)
+}

@@ -814,6 +814,30 @@ paths:
         "429": {$ref: "#/components/responses/TooManyRequests"}
         "503": {$ref: "#/components/responses/Unavailable"}
         default: {$ref: "#/components/responses/Error"}
+  /recovery:
+    get:
+      tags: [network]
+      operationId: getRecovery
+      summary: What a recovery is planned from
+      description: |
+        What this node knows about the end of its chain, and the recovery records that it has adopted. `posnet recovery plan` reads it.
+      parameters:
+        - name: stakers
+          in: query
+          description: Add the stakers of each validator, at most 16,000 in all. Only a plan that replaces validators needs them.
+          schema: {type: boolean, default: false}
+        - $ref: "#/components/parameters/MinHeight"
+      responses:
+        "200":
+          description: The report.
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/RecoveryReport"}
+        "400": {$ref: "#/components/responses/BadRequest"}
+        "401": {$ref: "#/components/responses/TokenRequired"}
+        "429": {$ref: "#/components/responses/TooManyRequests"}
+        "503": {$ref: "#/components/responses/Unavailable"}
+        default: {$ref: "#/components/responses/Error"}
   /transaction/create/:
     post:
       tags: [transactions]
@@ -1402,6 +1426,142 @@ components:
             a block. Absent from older nodes.
         disk: {$ref: "#/components/schemas/Disk"}
         warnings: {$ref: "#/components/schemas/Warnings"}
+        recovery: {$ref: "#/components/schemas/RecoveryStatus"}
+        refusedRecovery: {$ref: "#/components/schemas/RefusedRecovery"}
+    RecoveryStatus:
+      type: object
+      description: The recovery that the node has adopted last. Only nodes with the same fingerprint connect.
+      additionalProperties: false
+      required: [fingerprint, height, pending]
+      properties:
+        fingerprint: {$ref: "#/components/schemas/Hash"}
+        height: {type: integer, format: int64, x-go-type: uint64, description: Of the block that contains the record.}
+        pending: {type: boolean, description: The node does not have that block yet.}
+        waitingFor:
+          type: array
+          items: {$ref: "#/components/schemas/Address"}
+          x-go-type-skip-optional-pointer: true
+          description: While it is pending, the members that the node does not hear. Its own validator is listed until it is ready.
+        problem: {type: string, x-go-type-skip-optional-pointer: true, description: "Why the node's own validator cannot vote under the record. Owners must then plan again."}
+    RefusedRecovery:
+      type: object
+      description: Why the node has not adopted the recovery in its live settings.
+      additionalProperties: false
+      required: [message]
+      properties:
+        fingerprint: {type: string, x-go-type-skip-optional-pointer: true, description: Absent if the file is damaged.}
+        message: {type: string}
+    RecoveryValidator:
+      type: object
+      x-go-type: chain.RecoveryValidator
+      x-go-type-import: {path: github.com/posnet/posnet/node/chain}
+      additionalProperties: false
+      required: [address, keys, stake]
+      properties:
+        address: {$ref: "#/components/schemas/Address"}
+        keys: {$ref: "#/components/schemas/ValidatorKeys"}
+        stake: {$ref: "#/components/schemas/Amount"}
+    RecoveryRecord:
+      type: object
+      description: A record that replaces the validators of a halted chain. Section 19 of the protocol explains its fields.
+      x-go-type: chain.Recovery
+      x-go-type-import: {path: github.com/posnet/posnet/node/chain}
+      additionalProperties: false
+      required: [genesisHash, previous, height, parent, round, acceptLoss, emptyUntil, members, reason]
+      properties:
+        genesisHash: {$ref: "#/components/schemas/Hash"}
+        previous: {$ref: "#/components/schemas/Hash"}
+        replaces: {type: array, maxItems: 24, items: {$ref: "#/components/schemas/Hash"}}
+        height: {type: integer, format: int64, description: At which the chain has halted.}
+        parent: {$ref: "#/components/schemas/Hash"}
+        carried: {$ref: "#/components/schemas/Certificate"}
+        round: {type: integer, format: int64}
+        acceptLoss: {type: boolean}
+        emptyUntil: {type: integer, format: int64}
+        members: {type: array, maxItems: 4096, items: {$ref: "#/components/schemas/RecoveryValidator"}}
+        removed: {type: array, items: {$ref: "#/components/schemas/RecoveryValidator"}}
+        heirs:
+          type: array
+          maxItems: 4096
+          items:
+            type: object
+            additionalProperties: false
+            required: [address, lost]
+            properties:
+              address: {$ref: "#/components/schemas/Address"}
+              lost: {$ref: "#/components/schemas/Address"}
+              stakers: {type: array, items: {$ref: "#/components/schemas/Address"}}
+        reason: {type: string, maxLength: 500}
+    BlockRecovery:
+      type: object
+      description: The recovery record that a block contains.
+      additionalProperties: false
+      required: [fingerprint, record]
+      properties:
+        fingerprint: {$ref: "#/components/schemas/Hash"}
+        record: {$ref: "#/components/schemas/RecoveryRecord"}
+    Prevote:
+      type: object
+      x-go-type: chain.SignedVote
+      x-go-type-import: {path: github.com/posnet/posnet/node/chain}
+      additionalProperties: false
+      required: [vote, validator, signature]
+      properties:
+        vote:
+          type: object
+          additionalProperties: false
+          required: [kind, height, round, blockHash]
+          properties:
+            kind: {type: integer, enum: [1]}
+            height: {type: integer, format: int64}
+            round: {type: integer, format: int64}
+            blockHash: {$ref: "#/components/schemas/Hash"}
+        validator: {$ref: "#/components/schemas/Address"}
+        signature: {$ref: "#/components/schemas/Signature"}
+    RecoveryReport:
+      type: object
+      description: The open height is the one after `height`.
+      x-go-type: recovery.Report
+      x-go-type-import: {path: github.com/posnet/posnet/internal/recovery}
+      additionalProperties: false
+      required: [genesisHash, height, blockHash, protocol, maxBytes, validators, nextValidators, records, inEffect, address, round, online, hasQuorum]
+      properties:
+        genesisHash: {$ref: "#/components/schemas/Hash"}
+        height: {type: integer, format: int64, description: Of the last final block.}
+        blockHash: {$ref: "#/components/schemas/Hash"}
+        protocol: {type: integer, format: int64}
+        maxBytes: {type: integer, format: int64, description: Of a block.}
+        validators: {type: array, maxItems: 4096, items: {$ref: "#/components/schemas/RecoveryValidator"}, description: "Of the open height, by the state."}
+        nextValidators: {type: array, maxItems: 4096, items: {$ref: "#/components/schemas/RecoveryValidator"}, description: "Of the height after it, by the state."}
+        stakers:
+          type: array
+          maxItems: 4096
+          items:
+            type: object
+            additionalProperties: false
+            required: [validator, stakers]
+            properties:
+              validator: {$ref: "#/components/schemas/Address"}
+              stakers: {type: array, maxItems: 16000, items: {$ref: "#/components/schemas/Address"}}
+        records: {type: array, maxItems: 256, items: {$ref: "#/components/schemas/RecoveryRecord"}, description: "That the node has adopted, the newest last."}
+        inEffect: {$ref: "#/components/schemas/Hash"}
+        address: {$ref: "#/components/schemas/Address"}
+        lost: {type: string, description: "Why the node's own validator cannot be a survivor. Absent if it can."}
+        round: {type: integer, format: int64, description: The highest that the node has reached in the open height.}
+        lock: {type: array, maxItems: 4096, items: {$ref: "#/components/schemas/Prevote"}, description: On which it has locked in the open height.}
+        prevotes: {type: array, maxItems: 4096, items: {$ref: "#/components/schemas/Prevote"}, description: The latest quorum for a block that it has seen there.}
+        online:
+          type: array
+          maxItems: 4096
+          description: The other validators that it hears, with the round that each claims.
+          items:
+            type: object
+            additionalProperties: false
+            required: [address, round]
+            properties:
+              address: {$ref: "#/components/schemas/Address"}
+              round: {type: integer, format: int64}
+        hasQuorum: {type: boolean, description: "Those have more than two thirds of the stake, together with it."}
     Warnings:
       type: array
       items: {$ref: "#/components/schemas/Warning"}
@@ -1576,6 +1736,7 @@ components:
         txs: {type: array, items: {$ref: "#/components/schemas/Tx"}}
         nextTxs: {type: string, description: Cursor of the next page of transactions; absent on the last.}
         evidence: {type: integer, description: How many pieces of evidence of misbehaviour the block carries.}
+        recovery: {$ref: "#/components/schemas/BlockRecovery"}
     Tx:
       type: object
       description: A transaction's contents.

@@ -28,6 +28,7 @@ func (s *Server) addRoutes() {
 	v1.GET("/genesis", withQuery(s.GetGenesis))
 	v1.GET("/status", s.GetStatus)
 	v1.GET("/peers", s.ListPeers)
+	v1.GET("/recovery", withQuery(s.GetRecovery))
 	v1.GET("/blockchain", withQuery(s.ListBlocks))
 	v1.GET("/blocks/:id", withQuery(s.GetBlock))
 	v1.GET("/blocks/:id/raw", withQuery(s.GetRawBlock))

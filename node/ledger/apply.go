@@ -23,6 +23,8 @@ type Input struct {
 	Seed     chain.Hash // seed(Height), which its header's round and VRF proof give
 	Txs      [][]byte   // encodings of chain.SignedTx
 	Evidence [][]byte   // encodings of chain.Evidence
+	// Recovery is the adopted record that opens this block, or nil. Its encoding is then the only evidence.
+	Recovery *chain.Recovery
 	// Certificate is that of the parent; nil at height 1.
 	Certificate *chain.Certificate
 	// Decoded returns the transaction of these signed bytes, if it was admitted. Nil: none was.
@@ -110,10 +112,17 @@ func Apply(r Reader, t Tree, in Input) (*Outcome, error) {
 	if err != nil {
 		return nil, err
 	}
+	offences := in.Evidence
+	if in.Recovery != nil {
+		if err := x.recover(in.Recovery); err != nil {
+			return nil, fmt.Errorf("block %d: %w", in.Height, err)
+		}
+		offences = nil
+	}
 	if err := x.releaseUnbonded(); err != nil {
 		return nil, err
 	}
-	for i, raw := range in.Evidence {
+	for i, raw := range offences {
 		if err := x.evidence(raw); err != nil {
 			return nil, fmt.Errorf("block %d: %w", in.Height, &EvidenceError{Index: i, Err: err})
 		}

@@ -36,6 +36,11 @@ func (r *Roster) Standing(key chain.PublicKey) gossip.Standing {
 	if _, inSet := v.Set.ByPeer(key); inSet {
 		return gossip.StandingMember
 	}
+	if v.Recovery != nil { // a node that lags does not know all members from its state
+		if _, member := v.Recovery.Record.Set.ByPeer(key); member {
+			return gossip.StandingMember
+		}
+	}
 
 	r.mu.Lock()
 	defer r.mu.Unlock()

@@ -47,6 +47,9 @@ func (r *Replica) retryBuild() {
 
 // build forges a block with the given time on the tip, or returns nil when none would be valid.
 func (r *Replica) build(b *consensus.Build, time uint64) (*chain.Block, *ledger.Outcome) {
+	if r.override().Carried != nil {
+		return nil, nil // only a member that has that block can propose
+	}
 	p := &r.tip.params
 	h := chain.Header{
 		Version: r.wantedVersion(), Genesis: r.genesis, Height: b.Height, Round: b.Round,
@@ -99,7 +102,7 @@ func (r *Replica) build(b *consensus.Build, time uint64) (*chain.Block, *ledger.
 }
 
 func (r *Replica) isDue(b *chain.Block) bool {
-	return ledger.Due(&r.tip.params, &b.Header, len(b.Txs), len(b.Evidence), r.tip.time, r.tip.pending) == nil
+	return r.checkDue(b) == nil
 }
 
 func setBodyRoots(b *chain.Block) {
@@ -110,6 +113,13 @@ func setBodyRoots(b *chain.Block) {
 // choose selects the evidence and transactions of a block. Evidence gets at most
 // half of the bytes, so that it cannot crowd out transactions.
 func (r *Replica) choose(maxTxs, maxWeight int) (evidence, txs [][]byte) {
+	if record := r.recoveries.Opening(r.tip.height + 1); record != nil {
+		return [][]byte{chain.Encode(&record.Recovery)}, nil
+	}
+	if r.recoveries.MustBeEmpty(r.tip.height + 1) {
+		return nil, nil
+	}
+
 	room := r.maxBodyBytes()
 	evidence = r.usableEvidence(room / 2)
 	for _, e := range evidence {

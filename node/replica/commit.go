@@ -38,9 +38,15 @@ func (r *Replica) commit(b *chain.Block, raw []byte, hash chain.Hash, cert *chai
 	r.sizer.decided(weightOf(out.Txs), proposedWeights(r.core.ProposedBefore(cert.Round)), &r.tip.params)
 	r.prevSet = r.tip.set
 	r.observeDecision(b, len(raw), hash, cert, out)
+	wasWaiting := r.awaitsRecovery()
 	r.tip = tip{
 		height: b.Header.Height, hash: hash, time: b.Header.Time, cert: cert,
-		params: out.Params, version: out.Version(), seed: out.System.Seed, set: out.Next, pending: out.Pending,
+		params: out.Params, version: out.Version(), seed: out.System.Seed, pending: out.Pending,
+		set: r.recoveries.SetAt(b.Header.Height+1, out.Next),
+	}
+	if wasWaiting && !r.awaitsRecovery() {
+		r.fail(r.startCore(nil))
+		return
 	}
 	r.begin(nil)
 }
@@ -56,7 +62,8 @@ func (r *Replica) write(b *chain.Block, raw []byte, hash chain.Hash, cert *chain
 // rules are those of the height after the tip.
 func (r *Replica) rules() consensus.Rules {
 	return consensus.Rules{
-		Genesis: r.genesis, Height: r.tip.height + 1, Set: r.tip.set, Seed: r.tip.seed, Params: r.tip.params, Signatures: r.cfg.Signatures,
+		Genesis: r.genesis, Height: r.tip.height + 1, Set: r.voters(), Seed: r.tip.seed, Params: r.tip.params, Signatures: r.cfg.Signatures,
+		Override: r.override(),
 	}
 }
 
@@ -67,7 +74,9 @@ func (r *Replica) begin(rec *consensus.Recovery) {
 	r.attempts = attempts{}
 	r.draft = draft{}
 	r.requests = [requestedRounds]proposalRequest{}
+	clear(r.peerRounds)
 	r.heightOpened = true
+	r.checkReadiness()
 	height := r.tip.height + 1
 	r.signingDisabled = r.lostVoteHistory(height, rec)
 	if r.signingDisabled {
@@ -107,7 +116,7 @@ func (r *Replica) ApplyCertified(raw, rawCert []byte) error {
 		return errors.Join(ErrHostile, err)
 	}
 	hash := b.Header.Hash()
-	if err := r.tip.set.VerifyCertificate(r.genesis, b.Header.Height, hash, &cert, r.cfg.Signatures); err != nil {
+	if err := r.recoveries.VerifyCertificate(r.tip.set, r.genesis, b.Header.Height, hash, &cert, r.cfg.Signatures); err != nil {
 		return errors.Join(ErrHostile, err)
 	}
 	if err := r.core.Rules().VerifyHeader(b); err != nil {

@@ -10,11 +10,15 @@ import (
 
 // input is a block for the ledger. Its certificate is that in the block: others may hold other signatures of the same parent.
 func (r *Replica) input(h *chain.Header, seed chain.Hash, txs, evidence [][]byte, cert *chain.Certificate) ledger.Input {
-	return ledger.Input{
+	in := ledger.Input{
 		Genesis: r.genesis, Version: h.Version, Height: h.Height, Round: h.Round, Time: h.Time, Forger: h.Forger, Seed: seed,
 		Certificate: cert, Txs: txs, Evidence: evidence,
 		Decoded: r.pool.Decoded, Cached: r.cfg.Store.CachedParties, Signatures: r.cfg.Signatures, Sets: &r.sets,
 	}
+	if record := r.recoveries.Opening(h.Height); record != nil {
+		in.Recovery = &record.Recovery
+	}
+	return in
 }
 
 func (r *Replica) applyInput(in ledger.Input) (*ledger.Outcome, error) {
@@ -56,12 +60,12 @@ func (r *Replica) outcomeOf(b *chain.Block) (*ledger.Outcome, error) {
 		return nil, errors.New("its parent is not the last decided block")
 	}
 	if h.Height > 1 {
-		err := r.prevSet.VerifyCertificate(r.genesis, r.tip.height, r.tip.hash, b.Certificate, r.cfg.Signatures)
+		err := r.recoveries.VerifyCertificate(r.prevSet, r.genesis, r.tip.height, r.tip.hash, b.Certificate, r.cfg.Signatures)
 		if err != nil {
 			return nil, err
 		}
 	}
-	if err := ledger.Due(&r.tip.params, h, len(b.Txs), len(b.Evidence), r.tip.time, r.tip.pending); err != nil {
+	if err := r.checkDue(b); err != nil {
 		return nil, err
 	}
 	seed, err := r.core.Rules().NextSeed(h)

@@ -3,6 +3,7 @@ package replica
 import (
 	"time"
 
+	"github.com/posnet/posnet/internal/recovery"
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/consensus"
 	"github.com/posnet/posnet/node/ledger"
@@ -66,7 +67,7 @@ type View struct {
 	Round     uint64
 	Step      consensus.StepName
 	Voting    bool
-	Set       *stake.Set // of the next height
+	Set       *stake.Set // that votes on the next height
 	Seed      chain.Hash // seed(Height)
 	Params    chain.Params
 	Protocol  uint64 // version in force; Params tell only version 1 from the later ones
@@ -77,6 +78,9 @@ type View struct {
 	Validator bool // in the set of the next height
 
 	AwaitsChain bool // the chain has begun, and this node signs nothing until it has block 1
+
+	Recoveries *recovery.List    // adopted; nil: none
+	Recovery   *RecoveryProgress // nil unless the node lacks the block of the newest of them
 
 	JustOnline uint64 // the part of Online that was seen in the last half of OnlineWindow
 
@@ -99,7 +103,7 @@ const OnlineWindow = 3000
 func (r *Replica) View() View {
 	v := View{
 		Height: r.tip.height, Hash: r.tip.hash, Time: r.tip.time, Round: r.core.Round(), Step: r.core.StepName(),
-		Voting: r.core.Voting(), Set: r.tip.set, Seed: r.tip.seed, Params: r.tip.params, Protocol: r.tip.version,
+		Voting: r.core.Voting(), Set: r.voters(), Seed: r.tip.seed, Params: r.tip.params, Protocol: r.tip.version,
 		Due: r.hasWork(), DiskFull: r.diskFull, OnlineBy: map[chain.Address]bool{},
 	}
 	v.AwaitsChain = r.awaitsChain()
@@ -109,11 +113,11 @@ func (r *Replica) View() View {
 		v.OtherVersions = r.core.OtherVersions()
 	}
 	now := r.cfg.Ports.Uptime()
-	for i := range r.tip.set.Len() {
-		m := r.tip.set.At(i)
+	for i := range v.Set.Len() {
+		m := v.Set.At(i)
 		last, ok := r.lastSeen[m.Keys.Peer]
-		if r.isSelf(r.tip.set, m.Address) {
-			ok, last, v.Validator = !r.cannotSign(), now, true
+		if r.isSelf(v.Set, m.Address) {
+			ok, last, v.Validator = !r.isSilent(), now, true
 		}
 		if ok && last+OnlineWindow >= now {
 			v.Online += m.Stake
@@ -124,5 +128,6 @@ func (r *Replica) View() View {
 		}
 	}
 	r.viewListening(&v)
+	r.viewRecovery(&v)
 	return v
 }

@@ -44,7 +44,7 @@ func (r *Replica) perform(e consensus.Effect) {
 	case consensus.SetTimer:
 		r.cfg.Ports.SetTimer(e.Timer, e.After)
 	case consensus.Decide:
-		r.commit(e.Block, e.Encoded, e.Hash, e.Certificate)
+		r.commitDecided(e)
 	case consensus.Send:
 		r.sendMissing(e)
 	case consensus.Report:
@@ -110,7 +110,7 @@ func voteSlot(k chain.VoteKind) signer.Kind {
 }
 
 func (r *Replica) signVote(v chain.Vote) {
-	sig, ok := r.sign(voteSlot(v.Kind), v.Height, v.Round, chain.VoteMessage(r.genesis, &v))
+	sig, ok := r.sign(voteSlot(v.Kind), v.Height, v.Round, r.core.Rules().VoteMessage(&v))
 	if !ok {
 		return
 	}

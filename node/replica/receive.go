@@ -91,7 +91,7 @@ func (r *Replica) isSelf(set *stake.Set, member chain.Address) bool {
 
 // signerKnowsVote reports whether the signer made a vote signed with this node's key.
 func (r *Replica) signerKnowsVote(v *chain.Vote) bool {
-	return r.signerKnows(voteSlot(v.Kind), v.Height, v.Round, chain.VoteMessage(r.genesis, v))
+	return r.signerKnows(voteSlot(v.Kind), v.Height, v.Round, r.core.Rules().VoteMessage(v))
 }
 
 // signerKnows reports whether the signer has signed a message for a slot. It also
@@ -206,6 +206,7 @@ func (r *Replica) peerState(peer string, key chain.PublicKey, payload []byte) er
 	i, ok := r.core.Rules().Set.ByPeer(key)
 	if ok {
 		r.noteClaim(r.core.Rules().Set.At(i).Address, s.Height)
+		r.noteRound(r.core.Rules().Set.At(i).Address, s)
 	} else {
 		i = -1
 	}
@@ -215,6 +216,13 @@ func (r *Replica) peerState(peer string, key chain.PublicKey, payload []byte) er
 		r.noteListened()
 	}
 	return nil
+}
+
+// noteRound records the round that a validator has reached in the open height, for [Replica.Report].
+func (r *Replica) noteRound(validator chain.Address, s *chain.VoteState) {
+	if s.Height == r.core.Height() && s.Round > 0 {
+		r.peerRounds[validator] = s.Round
+	}
 }
 
 // maxSeenPeers bounds lastSeen; the largest validator set fits.
@@ -239,7 +247,7 @@ func (r *Replica) markSeen(key chain.PublicKey) {
 
 // PeerUp sends the vote state to a peer that has just connected.
 func (r *Replica) PeerUp(peer string) {
-	if r.awaitsChain() {
+	if r.awaitsChain() || r.mustNotBeHeard() {
 		return // the peer must not count this node as a validator that it has heard
 	}
 	r.cfg.Ports.Send(peer, FrameState, r.voteState(peer))
@@ -254,7 +262,15 @@ const (
 func (r *Replica) cannotSign() bool { return r.isPaused() || r.core.Halted() }
 
 // isPaused reports whether the core gets no messages of peers. On a full disk they would only pile up.
-func (r *Replica) isPaused() bool { return r.diskFull || r.awaitsChain() }
+func (r *Replica) isPaused() bool { return r.diskFull || r.awaitsChain() || r.awaitsRecovery() }
+
+// isSilent reports whether this node sends no regular vote states, so that others do not count it as online.
+func (r *Replica) isSilent() bool {
+	if r.awaitsRecovery() {
+		return r.diskFull || r.mustNotBeHeard()
+	}
+	return r.cannotSign()
+}
 
 // Tick is called about every 50 ms. It sends the vote state regularly, so that peers
 // resend lost messages, and starts a height that is due.
@@ -263,12 +279,13 @@ func (r *Replica) Tick() {
 		return
 	}
 	r.retryStalled()
+	r.voteIfAllAdopted()
 	r.noteUpgrade()
 	r.retryBuild()
 	r.startHeightIfDue()
 	r.resumeIfPermitted()
-	if r.cannotSign() {
-		return // so that others do not count this node as online
+	if r.isSilent() {
+		return
 	}
 	r.broadcastStateIfDue()
 	r.requestProposals() // last: the transport sends a peer only the newest state

@@ -18,6 +18,7 @@ func (r *Replica) recover(records []wal.Record) (*consensus.Recovery, error) {
 	rec := &consensus.Recovery{LockedRound: -1}
 	height, found := r.tip.height+1, false
 	rules := r.rules()
+	first := rules.Override.FirstRound // earlier rounds were under other rules
 	for _, raw := range records {
 		var c consensus.Record
 		err := chain.Decode(raw.Data, &c, wal.MaxRecord)
@@ -31,9 +32,9 @@ func (r *Replica) recover(records []wal.Record) (*consensus.Recovery, error) {
 		switch {
 		case c.Proposal != nil:
 			r.recoverProposal(&rules, rec, c.Proposal)
-		case c.Lock != nil:
+		case c.Lock != nil && c.Lock.Round >= first:
 			err = recoverLock(&rules, rec, c.Lock)
-		case c.Vote != nil:
+		case c.Vote != nil && c.Vote.Round >= first:
 			err = r.recoverVote(&rules, rec, c.Vote)
 		}
 		if err != nil {
@@ -57,21 +58,33 @@ func (r *Replica) recover(records []wal.Record) (*consensus.Recovery, error) {
 // another block in a later round could fork the chain. The log is written in order,
 // so it is enough to look for the latest vote.
 func (r *Replica) lostVoteHistory(height uint64, rec *consensus.Recovery) bool {
-	s := r.cfg.Signer.State()
-	if s.Height != height || r.signerStopped() {
+	last, voted := r.lastSignedVote(height)
+	if !voted || r.signerStopped() {
 		return false
+	}
+	if r.awaitsRecovery() || last.Round < r.override().FirstRound {
+		return false // see checkKnowsVotes
+	}
+	return rec == nil || !slices.ContainsFunc(rec.OwnVotes, func(v consensus.Vote) bool {
+		own := v.Signed().Vote
+		return own.Kind == last.Kind && own.Round == last.Round
+	})
+}
+
+// lastSignedVote returns the kind and round of the latest vote that the signer has signed at a height.
+func (r *Replica) lastSignedVote(height uint64) (last chain.Vote, voted bool) {
+	s := r.cfg.Signer.State()
+	if s.Height != height {
+		return last, false
 	}
 	for back := range min(s.Round+1, signedRounds) {
 		for _, kind := range []chain.VoteKind{chain.Precommit, chain.Prevote} {
 			if _, ok := r.cfg.Signer.Signed(voteSlot(kind), height, s.Round-back); ok {
-				return rec == nil || !slices.ContainsFunc(rec.OwnVotes, func(v consensus.Vote) bool {
-					own := v.Signed().Vote
-					return own.Kind == kind && own.Round == s.Round-back
-				})
+				return chain.Vote{Kind: kind, Height: height, Round: s.Round - back}, true
 			}
 		}
 	}
-	return false
+	return last, false
 }
 
 // signedRounds is how many rounds of a height the signer keeps at most.
@@ -95,6 +108,13 @@ func (r *Replica) recoverProposal(rules *consensus.Rules, rec *consensus.Recover
 			p.Block = chain.Encode(block)
 		}
 	}
+	if c := rules.Override.Carried; c != nil && c.BlockHash == p.BlockHash {
+		rec.Carried, _ = chain.DecodeBlock(p.Block, chain.MaxBlockBytes) // it was verified before it was recorded
+	}
+	if p.Round < rules.Override.FirstRound {
+		return
+	}
+
 	verified, err := rules.VerifyProposal(p, r.cfg.Ports.Now())
 	if err != nil {
 		r.log.Warn("recorded proposal dropped", "error", err)
@@ -119,7 +139,7 @@ func recoverLock(rules *consensus.Rules, rec *consensus.Recovery, l *consensus.L
 }
 
 func (r *Replica) recoverVote(rules *consensus.Rules, rec *consensus.Recovery, v *chain.Vote) error {
-	sig, ok := r.storedSignature(voteSlot(v.Kind), v.Height, v.Round, chain.VoteMessage(r.genesis, v))
+	sig, ok := r.storedSignature(voteSlot(v.Kind), v.Height, v.Round, rules.VoteMessage(v))
 	if !ok {
 		return nil
 	}

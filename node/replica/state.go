@@ -44,21 +44,30 @@ func (w *watchedStore) Apply(base, version tree.Version, updates []tree.Update) 
 	return root, delta, err
 }
 
+// Initialize writes the genesis into a store that is new.
+func Initialize(s *store.Store, g *chain.Genesis) error {
+	if s.Initialized() {
+		return nil
+	}
+	out, err := ledger.FromGenesis(g)
+	if err != nil {
+		return err
+	}
+	file, err := g.MarshalFile()
+	if err != nil {
+		return err
+	}
+	if err := s.Initialize(store.Genesis{Hash: g.Hash(), Bytes: file, State: out.Changes, Tree: out.Tree}); err != nil {
+		return fmt.Errorf("write the genesis state: %w", err)
+	}
+	return nil
+}
+
 // loadTip reads the last decided block and its state, or writes the genesis at the first start.
 func (r *Replica) loadTip() error {
 	s := r.cfg.Store
-	if !s.Initialized() {
-		out, err := ledger.FromGenesis(r.cfg.Genesis)
-		if err != nil {
-			return err
-		}
-		file, err := r.cfg.Genesis.MarshalFile()
-		if err != nil {
-			return err
-		}
-		if err := s.Initialize(store.Genesis{Hash: r.genesis, Bytes: file, State: out.Changes, Tree: out.Tree}); err != nil {
-			return fmt.Errorf("write the genesis state: %w", err)
-		}
+	if err := Initialize(s, r.cfg.Genesis); err != nil {
+		return err
 	}
 	at, err := s.Tip()
 	if err != nil {
@@ -85,6 +94,7 @@ func (r *Replica) loadTip() error {
 	if r.tip.set, err = ledger.SetAt(sets, at.Height+1, &r.sets); err != nil {
 		return err
 	}
+	r.tip.set = r.recoveries.SetAt(at.Height+1, r.tip.set)
 	if at.Height == 0 {
 		return nil
 	}

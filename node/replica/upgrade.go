@@ -39,7 +39,7 @@ func (r *Replica) checkVersion(raw, rawCert []byte) error {
 	var cert chain.Certificate
 	err := chain.Decode(rawCert, &cert, chain.MaxBlockBytes)
 	if err == nil {
-		err = r.tip.set.VerifyCertificate(r.genesis, height, hash, &cert, r.cfg.Signatures)
+		err = r.recoveries.VerifyCertificate(r.tip.set, r.genesis, height, hash, &cert, r.cfg.Signatures)
 	}
 	if err != nil {
 		return errors.Join(ErrHostile, err)

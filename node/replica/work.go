@@ -13,7 +13,7 @@ func (r *Replica) startHeightIfDue() {
 		return
 	}
 	r.pool.Expire()
-	if r.workReported || r.awaitsChain() || !r.hasWork() {
+	if r.workReported || r.isPaused() || !r.hasWork() {
 		return
 	}
 
@@ -33,6 +33,9 @@ func (r *Replica) hasWork() bool {
 }
 
 func (r *Replica) dueWithoutTransactions() bool {
+	if r.isDueByRecovery() {
+		return true
+	}
 	p := &r.tip.params
 	return p.MaxIdle > 0 &&
 		(r.tip.height == 0 || r.tip.pending || len(r.evidence) > 0 || r.cfg.Ports.Now() >= r.tip.time+p.MaxIdle)

@@ -69,6 +69,15 @@ func GenesisSet(g *chain.Genesis) (*Set, error) {
 	return NewSet(members)
 }
 
+// RecoverySet is the set of the members of a recovery record.
+func RecoverySet(r *chain.Recovery) (*Set, error) {
+	members := make([]Validator, len(r.Members))
+	for i, m := range r.Members {
+		members[i] = Validator{Address: m.Address, Keys: m.Keys, Stake: m.Stake}
+	}
+	return NewSet(members)
+}
+
 // DecodeSet reads what [Set.Encode] wrote.
 func DecodeSet(b []byte) (*Set, error) {
 	var vs []Validator

@@ -119,7 +119,7 @@ func (s *Store) Commit(c Commit) error {
 	b.deleteOrphans(s.orphanVersions) // before b.part: this range delete would also remove the recomputed nodes
 	b.part(p)
 	if s.needsMigration {
-		b.set(formatKey, encodeFormat(format, s.private))
+		b.set(formatKey, encodeFormat(format, s.private, s.recovered))
 	}
 	if records, known := s.Records(); known {
 		b.recordCount(c.Height, records+c.Tree.Growth())

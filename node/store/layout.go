@@ -49,7 +49,7 @@ const (
 )
 
 var (
-	formatKey      = metaKey("format")       // format, one byte, and perhaps privateMark
+	formatKey      = metaKey("format")       // format, one byte, and perhaps privateMark and recoveredMark
 	genesisHashKey = metaKey("genesis-hash") // 32 bytes
 	genesisKey     = metaKey("genesis")      // the genesis as the caller gave it
 	tipKey         = metaKey("tip")          // height ‖ block hash
@@ -58,7 +58,24 @@ var (
 	accountTxsKey  = metaKey("account-txs")  // up to which height accounts are indexed; missing: not at all
 	recordsKey     = metaKey("records")      // height ‖ number of records in its state; optional, see [recordCount]
 	payoutsFromKey = metaKey("payouts-from") // the first height with payouts, if the tip has some; otherwise no height has any
+	recoveriesKey  = metaKey("recoveries")   // the adopted recovery records as the caller gave them; missing: none
 )
+
+// encodeFormat is the value of formatKey. A release refuses marks that it does not know.
+func encodeFormat(version byte, private, recovered bool) []byte {
+	value := []byte{version}
+	if private {
+		value = append(value, privateMark)
+	}
+	if recovered {
+		value = append(value, recoveredMark)
+	}
+	return value
+}
+
+func hasMark(format []byte, mark byte) bool {
+	return len(format) > 0 && slices.Contains(format[1:], mark)
+}
 
 func metaKey(name string) []byte { return append([]byte{metaSpace}, name...) }
 

@@ -29,17 +29,10 @@ func (s *Store) MarkPrivate(private bool) error {
 		return wrap("read the format", err)
 	}
 	b := newBatch(s.db, 64)
-	b.set(formatKey, encodeFormat(stored[0], private))
+	b.set(formatKey, encodeFormat(stored[0], private, s.recovered))
 	if err := s.finish(b, "record whether the chain is private", pebble.Sync); err != nil {
 		return err
 	}
 	s.private = private
 	return nil
-}
-
-func encodeFormat(version byte, private bool) []byte {
-	if private {
-		return []byte{version, privateMark}
-	}
-	return []byte{version}
 }

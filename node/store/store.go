@@ -1,6 +1,7 @@
 package store
 
 import (
+	"bytes"
 	"errors"
 	"fmt"
 	"log/slog"
@@ -35,7 +36,8 @@ type Store struct {
 	orphanVersions [2]uint64
 	spilling       *tableWriter // of a generation of the tree that gets files of its own; guarded by write
 
-	private bool // see [Store.MarkPrivate]; guarded by write
+	private   bool // see [Store.MarkPrivate]; guarded by write
+	recovered bool // see [Store.SetRecoveries]; guarded by write
 
 	write      sync.Mutex // held by Initialize, Commit and Close
 	pruning    sync.Mutex // held by Prune, DropBlocks, Close and ingest
@@ -154,8 +156,9 @@ func (s *Store) checkMeta() error {
 	if err != nil {
 		return wrap("read the format", err)
 	}
-	s.private = len(version) == 2 && version[1] == privateMark
-	if (len(version) != 1 && !s.private) || version[0] < oldestFormat || version[0] > format {
+	s.private, s.recovered = hasMark(version, privateMark), hasMark(version, recoveredMark)
+	knownMarks := len(version) > 0 && bytes.Equal(version, encodeFormat(version[0], s.private, s.recovered))
+	if !knownMarks || version[0] < oldestFormat || version[0] > format {
 		return fmt.Errorf("%s has format %x, this program knows %d to %d: %w", s.dir, version, oldestFormat, format, ErrFormat)
 	}
 	if len(stored) != 32 {

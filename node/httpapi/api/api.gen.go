@@ -6,6 +6,7 @@ package api
 import (
 	"encoding/json"
 
+	"github.com/posnet/posnet/internal/recovery"
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/notary"
 )
@@ -239,13 +240,16 @@ type Block struct {
 	Height uint64 `json:"height"`
 
 	// NextTxs Cursor of the next page of transactions; absent on the last.
-	NextTxs   *string   `json:"nextTxs,omitempty"`
-	Round     uint64    `json:"round"`
-	Signature Signature `json:"signature"`
-	Size      int       `json:"size"`
-	Time      Time      `json:"time"`
-	TxCount   int       `json:"txCount"`
-	Txs       []Tx      `json:"txs"`
+	NextTxs *string `json:"nextTxs,omitempty"`
+
+	// Recovery The recovery record that a block contains.
+	Recovery  *BlockRecovery `json:"recovery,omitempty"`
+	Round     uint64         `json:"round"`
+	Signature Signature      `json:"signature"`
+	Size      int            `json:"size"`
+	Time      Time           `json:"time"`
+	TxCount   int            `json:"txCount"`
+	Txs       []Tx           `json:"txs"`
 }
 
 // BlockPage defines model for BlockPage.
@@ -257,6 +261,14 @@ type BlockPage struct {
 
 	// Next Cursor of the next page; absent on the last.
 	Next *string `json:"next,omitempty"`
+}
+
+// BlockRecovery The recovery record that a block contains.
+type BlockRecovery struct {
+	Fingerprint Hash `json:"fingerprint"`
+
+	// Record A record that replaces the validators of a halted chain. Section 19 of the protocol explains its fields.
+	Record RecoveryRecord `json:"record"`
 }
 
 // BlockSummary defines model for BlockSummary.
@@ -629,6 +641,12 @@ type Node struct {
 	// Reason A CamelCase word when the state needs an explanation, such as `DoubleIdentity`, or `Listening` as long as it has not heard, since its start, validators with more than two thirds of the stake; else empty.
 	Reason string `json:"reason"`
 
+	// Recovery The recovery that the node has adopted last. Only nodes with the same fingerprint connect.
+	Recovery *RecoveryStatus `json:"recovery,omitempty"`
+
+	// RefusedRecovery Why the node has not adopted the recovery in its live settings.
+	RefusedRecovery *RefusedRecovery `json:"refusedRecovery,omitempty"`
+
 	// Signed How many certificates hold a signature that this node gave since its start: 0 says that it has not yet helped to decide a block. Absent from older nodes.
 	Signed *uint64 `json:"signed,omitempty"`
 	Stake  Amount  `json:"stake"`
@@ -794,6 +812,9 @@ type PoolPage struct {
 	Transactions []Tx `json:"transactions"`
 }
 
+// Prevote defines model for Prevote.
+type Prevote = chain.SignedVote
+
 // Privacy The connected peers of a private node (`--private-chain`), by admission. Absent if the node is not private.
 type Privacy struct {
 	Guests  int `json:"guests"`
@@ -823,6 +844,39 @@ type Protocol struct {
 
 // PublicKey defines model for PublicKey.
 type PublicKey = chain.PublicKey
+
+// RecoveryRecord A record that replaces the validators of a halted chain. Section 19 of the protocol explains its fields.
+type RecoveryRecord = chain.Recovery
+
+// RecoveryReport The open height is the one after `height`.
+type RecoveryReport = recovery.Report
+
+// RecoveryStatus The recovery that the node has adopted last. Only nodes with the same fingerprint connect.
+type RecoveryStatus struct {
+	Fingerprint Hash `json:"fingerprint"`
+
+	// Height Of the block that contains the record.
+	Height uint64 `json:"height"`
+
+	// Pending The node does not have that block yet.
+	Pending bool `json:"pending"`
+
+	// Problem Why the node's own validator cannot vote under the record. Owners must then plan again.
+	Problem string `json:"problem,omitempty"`
+
+	// WaitingFor While it is pending, the members that the node does not hear. Its own validator is listed until it is ready.
+	WaitingFor []Address `json:"waitingFor,omitempty"`
+}
+
+// RecoveryValidator defines model for RecoveryValidator.
+type RecoveryValidator = chain.RecoveryValidator
+
+// RefusedRecovery Why the node has not adopted the recovery in its live settings.
+type RefusedRecovery struct {
+	// Fingerprint Absent if the file is damaged.
+	Fingerprint string `json:"fingerprint,omitempty"`
+	Message     string `json:"message"`
+}
 
 // RefusedTx defines model for RefusedTx.
 type RefusedTx struct {
@@ -1377,6 +1431,12 @@ type ListEventsParams struct {
 type GetGenesisParams struct {
 	// Amounts `string`: for JavaScript and jq 1.6, which round numbers above 2^53. Nodes up to 0.1.0 refuse such a file.
 	Amounts *string `form:"amounts,omitempty" json:"amounts,omitempty"`
+}
+
+// GetRecoveryParams defines parameters for GetRecovery.
+type GetRecoveryParams struct {
+	// Stakers Add the stakers of each validator, at most 16,000 in all. Only a plan that replaces validators needs them.
+	Stakers *bool `form:"stakers,omitempty" json:"stakers,omitempty"`
 }
 
 // ListStakeParams defines parameters for ListStake.

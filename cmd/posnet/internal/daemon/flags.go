@@ -38,6 +38,8 @@ func (s *Settings) identityFlags(cfg *node.Config) *pflag.FlagSet {
 	cli.PathVar(f, &cfg.Genesis, "genesis", "", "genesis `file`, needed at the first start and checked at later ones")
 	cli.PathVar(f, &s.invitation, "invitation", "",
 		"`file` of 'posnet invite', which supplies the genesis, peers and a trusted block")
+	cli.PathVar(f, &cfg.Recovery, "recovery", "",
+		"`file` of 'posnet recovery plan' to adopt for good, after you have compared its fingerprint with the other owners")
 	cli.PathVar(f, &cfg.KeyFile, "key-file", "",
 		"account key `file` in PKCS#8 PEM (default: one made in the data directory)")
 	f.BoolVar(&cfg.ChainBegun, "chain-begun", false,
