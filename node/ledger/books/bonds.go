@@ -43,6 +43,7 @@ func (b *ReferenceLedger) bond(staker, validator chain.Address, amount Int) erro
 	}
 	bond.Shares = bond.Shares.Plus(shares)
 	v.Shares, v.Bonded = v.Shares.Plus(shares), v.Bonded.Plus(amount)
+	delete(b.recovered, validator)
 	return nil
 }
 
@@ -80,6 +81,7 @@ func (b *ReferenceLedger) unbond(staker, validator chain.Address, amount Int, al
 	}
 	bond.Shares = bond.Shares.Minus(shares)
 	v.Shares, v.Bonded = v.Shares.Minus(shares), v.Bonded.Minus(amount)
+	delete(b.recovered, validator)
 	if !amount.IsZero() {
 		b.Queue = append(b.Queue, UnbondingEntry{b.Height, staker, validator, amount})
 	}

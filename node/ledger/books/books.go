@@ -45,6 +45,11 @@ type ReferenceLedger struct {
 	periods  uint64 // of ten seconds, for which the block at hand mints
 	fees     Int    // of the transactions of the block at hand
 	evidence uint64 // the first height of which the block at hand takes evidence: E
+
+	parent     chain.Hash // of the last block
+	emptyUntil uint64     // the last height in which a recovery allows no transactions
+	// recovered has the weights that a recovery gave to members. Each holds until the member's stake changes, or it enters again.
+	recovered map[chain.Address]Int
 }
 
 // Account is what an account has.
@@ -136,8 +141,20 @@ func Open(g *chain.Genesis) (*ReferenceLedger, error) {
 // Add applies the next block. After an error the books are unusable: one transaction that cannot be applied makes its block invalid.
 func (b *ReferenceLedger) Add(block *chain.Block) error {
 	b.open(&block.Header)
+	evidence := block.Evidence
+	if r := block.Recovery(); r != nil {
+		if err := b.recoverChain(r, &block.Header); err != nil {
+			return fmt.Errorf("block %d, recovery record: %w", b.Height, err)
+		}
+		evidence = nil
+	}
+	if b.Height <= b.emptyUntil && len(block.Txs) > 0 {
+		return fmt.Errorf("block %d has transactions, and a recovery allows none up to block %d", b.Height, b.emptyUntil)
+	}
+	b.parent = block.Header.Parent
+
 	b.payQueue()
-	for _, raw := range block.Evidence {
+	for _, raw := range evidence {
 		e, err := chain.DecodeEvidence(raw)
 		if err != nil {
 			return err

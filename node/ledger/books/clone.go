@@ -12,6 +12,7 @@ func (b *ReferenceLedger) Clone() *ReferenceLedger {
 	c.Validators = cloneRecords(b.Validators)
 	c.Bonds = cloneRecords(b.Bonds)
 	c.Members = maps.Clone(b.Members)
+	c.recovered = maps.Clone(b.recovered)
 	c.Votes = maps.Clone(b.Votes)
 	c.Sets = slices.Clone(b.Sets)
 	c.Queue = slices.Clone(b.Queue)

@@ -52,6 +52,7 @@ func (b *ReferenceLedger) enter(validator chain.Address) error {
 		delete(b.Members, lightest)
 	}
 	b.Members[validator] = true
+	delete(b.recovered, validator)
 	v.JailedAt, v.Missed = 0, 0
 	return nil
 }
@@ -106,12 +107,11 @@ func (b *ReferenceLedger) punish(e *chain.Evidence) error {
 	return nil
 }
 
-// latest is the latest set, each member with what is bonded to it.
+// latest is the latest set, each member with its weight.
 func (b *ReferenceLedger) latest() *stake.Set {
 	var members []stake.Validator
 	for a := range b.Members {
-		v := b.Validators[a]
-		members = append(members, stake.Validator{Address: a, Keys: v.Keys, Stake: v.Bonded.Uint64()})
+		members = append(members, stake.Validator{Address: a, Keys: b.Validators[a].Keys, Stake: b.weight(a).Uint64()})
 	}
 	set, err := stake.NewSet(members)
 	if err != nil {

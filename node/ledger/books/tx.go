@@ -137,10 +137,19 @@ func (b *ReferenceLedger) register(t *chain.Tx) error {
 	if err != nil {
 		return err
 	}
-	if err := r.Keys.Distinct(t.From); err != nil {
+	if err := b.checkNewKeys(t.From, r.Keys); err != nil {
+		return err
+	}
+	b.Validators[t.From] = &Validator{Keys: r.Keys, Registered: b.Height, Suspended: b.Params.Staking.Closed == 1}
+	return nil
+}
+
+// checkNewKeys requires that the keys of a new validator are usable, distinct and unregistered.
+func (b *ReferenceLedger) checkNewKeys(validator chain.Address, k chain.ValidatorKeys) error {
+	if err := k.Distinct(validator); err != nil {
 		return chain.Refuse(chain.RefusedKeyInUse, "%v", err)
 	}
-	for _, key := range roles(r.Keys) {
+	for _, key := range roles(k) {
 		if keys.CheckPublicKey(key) != nil {
 			return chain.Refuse(chain.RefusedBadKey, "%s is not a valid key", key)
 		}
@@ -150,7 +159,6 @@ func (b *ReferenceLedger) register(t *chain.Tx) error {
 			}
 		}
 	}
-	b.Validators[t.From] = &Validator{Keys: r.Keys, Registered: b.Height, Suspended: b.Params.Staking.Closed == 1}
 	return nil
 }
 
