@@ -1,0 +1,118 @@
+package recoverycmd
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/posnet/posnet/cmd/posnet/cli"
+	"github.com/posnet/posnet/internal/recovery"
+	"github.com/posnet/posnet/node/chain"
+	"github.com/posnet/posnet/node/httpapi/api"
+	"github.com/posnet/posnet/node/terminal"
+)
+
+const notHaltedAdvice = `It needs no recovery. If a validator has failed only seconds ago, try again.
+To remove a lost validator from a chain that runs, use 'posnet tx decide --bar ADDRESS'.
+If blocks do not become final although there is a quorum, run 'posnet doctor'.`
+
+// lossAdvice takes the height of the last block that is kept.
+const lossAdvice = `The lost validators may have made blocks above %[1]d final without the survivors. Payments in such blocks
+are undone, although their senders and receivers were told that they are final.
+Before any node adopts the file:
+- Look for a longer copy of the chain on the nodes and disks of all owners, and plan with that node.
+- Choose --skip so that the empty blocks pass every height that a client or monitor has seen.
+- Destroy the lost validators' machines, and change the API tokens. If they return, they continue their own branch
+  and tell clients "final". Never admit their keys again.
+- Close the API to clients. Lost transactions are valid again until they expire, even cancelled ones, and so are
+  replaced account keys.
+When the chain runs again:
+- Repeat the cancellations, freezes and key changes that were lost. Then open the API.
+- Receivers undo their entries above block %[1]d. 'posnet export' and 'posnet follow' stop if they have read a lost
+  block, but event streams do not.
+- Payers repeat lost payments under the same names. A ticket pays once. Any other name needs its current outbox, and
+  its superseded transactions must have expired; otherwise compare with the statement first.`
+
+// explain adds to an error of [recovery.Plan] what to do about it.
+func (p *PlanFlags) explain(err error, request recovery.Request, reports []*recovery.Report) error {
+	var unaccounted *recovery.UnaccountedError
+	switch {
+	case errors.As(err, &unaccounted):
+		return errors.New(p.describeMissing(unaccounted, request, haltedValidators(reports)))
+	case errors.Is(err, recovery.ErrNotHalted):
+		return fmt.Errorf("%w\n%s", err, notHaltedAdvice)
+	case errors.Is(err, recovery.ErrMayLose):
+		return fmt.Errorf("%w\n%s\nNo file was written. If all owners accept this, add --accept-loss",
+			err, fmt.Sprintf(lossAdvice, highest(reports).Height))
+	}
+	return err
+}
+
+// describeMissing lists the validators that cannot continue, and the flags that remove them.
+func (p *PlanFlags) describeMissing(
+	missing *recovery.UnaccountedError, request recovery.Request, validators []chain.RecoveryValidator,
+) string {
+	var total uint64
+	stakes := map[chain.Address]uint64{}
+	anySurvives := false
+	for _, v := range validators {
+		total += v.Stake
+		stakes[v.Address] = v.Stake
+		isLost := isNamed(request, v.Address) || slices.Contains(missing.Validators, v.Address)
+		anySurvives = anySurvives || !isLost
+	}
+
+	lines := []string{cli.Plural(len(missing.Validators), "validator") + " cannot continue the chain:"}
+	var addresses []string
+	for i, a := range missing.Validators {
+		addresses = append(addresses, a.String())
+		weight := ""
+		if stake, ok := stakes[a]; ok { // the heir of a pending record has none yet
+			weight = fmt.Sprintf(" (%s, %s of the stake)", pos(stake), share(stake, total))
+		}
+		lines = append(lines, fmt.Sprintf("  %s%s: %s", a, weight, terminal.Line(missing.Causes[i])))
+	}
+
+	flags := "--drop " + strings.Join(addresses, ",")
+	if !anySurvives && len(request.Replace) == 0 {
+		flags = "--accept-loss --replace " + addresses[0] + "=identity.json"
+		if len(addresses) > 1 {
+			flags += " --drop " + strings.Join(addresses[1:], ",")
+		}
+	}
+	if p.reason == "" {
+		flags += ` --reason "WHAT HAPPENED"`
+	}
+	lines = append(lines,
+		"If a validator can come back with its own data directory or volume, start it instead.",
+		"If it runs but these nodes do not hear it, repair the connection, or add its owner's --report.",
+		"If all of these are lost for good, add:",
+		"  "+flags)
+	return strings.Join(lines, "\n")
+}
+
+// highest returns the report with the highest block. There must be one.
+func highest(reports []*recovery.Report) *recovery.Report {
+	return slices.MaxFunc(reports, func(a, b *recovery.Report) int { return cmp.Compare(a.Height, b.Height) })
+}
+
+// haltedValidators lists the validators of the height at which the chain has halted.
+func haltedValidators(reports []*recovery.Report) []chain.RecoveryValidator {
+	if len(reports) == 0 {
+		return nil
+	}
+	return highest(reports).Validators
+}
+
+func pos(units uint64) string { return cli.POS(api.Units(units)) }
+
+// share formats a part of a total in percent, rounded down.
+func share(part, total uint64) string {
+	if total == 0 || part > total {
+		return "an unknown part"
+	}
+	permille := chain.MulDiv(part, 1000, total)
+	return fmt.Sprintf("%d.%d %%", permille/10, permille%10)
+}

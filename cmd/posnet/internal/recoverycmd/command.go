@@ -1,0 +1,125 @@
+// Package recoverycmd is posnet recovery, with which owners continue a chain that has lost its quorum. Package recovery
+// makes the record. This package asks the nodes, reads and writes the files, and explains the result. The kubectl plugin
+// uses [PlanFlags], [Show] and [WriteReports] with the reports of its pods.
+package recoverycmd
+
+import (
+	"errors"
+	"os"
+
+	"github.com/spf13/cobra"
+
+	"github.com/posnet/posnet/cmd/posnet/cli"
+	"github.com/posnet/posnet/internal/recovery"
+	"github.com/posnet/posnet/node/terminal"
+)
+
+// NewCommand returns posnet recovery.
+func NewCommand() *cobra.Command {
+	cmd := &cobra.Command{
+		Use:   "recovery",
+		Short: "Continue a chain whose validators with a third of the stake are lost",
+		Long: `Continue a chain that has halted because validators with a third of the stake or more are lost for good.
+
+  1. One owner writes a recovery file with 'posnet recovery plan', and sends it to the others.
+  2. Each owner reads it with 'posnet recovery show', and compares the fingerprint over another channel.
+  3. Each owner restarts its nodes with 'posnet node --recovery FILE'.
+
+The same chain continues once every remaining validator has adopted the file. An adoption cannot be undone, so if the
+validators can come back with their data, wait for them. Delete nothing. The runbook is docs/recovery.md.`,
+	}
+	cmd.AddCommand(newPlanCommand(), newShowCommand(), newReportCommand())
+	return cmd
+}
+
+func newPlanCommand() *cobra.Command {
+	cmd := &cobra.Command{
+		Use:   "plan",
+		Short: "Write the file with which the remaining validators continue",
+		Long: `Ask nodes about the end of the halted chain, and write a recovery file. This changes no node. Without --drop, the
+command lists the validators that are missing.
+
+Every node of --node must answer. The nodes of one owner are usually enough, because they hear the other validators.
+If a node refuses the file, plan again with that node in --node, or with its 'posnet recovery report'.
+
+Nothing final is lost if the remaining validators hold a third of the stake. Below that, --accept-loss is required.`,
+		Example: `  posnet recovery plan --node http://10.0.0.1:8050,http://10.0.0.2:8050
+  posnet recovery plan --node http://10.0.0.1:8050,http://10.0.0.2:8050 --drop ADDRESS --reason "Acme has closed"`,
+		Args: cobra.NoArgs,
+	}
+	remote := addNodeFlags(cmd)
+	flags := AddPlanFlags(cmd)
+
+	cmd.RunE = func(cmd *cobra.Command, _ []string) (err error) {
+		var reports []*recovery.Report
+		namesNodes := cmd.Flag("node").Changed || os.Getenv("POSNET_NODE") != ""
+		if namesNodes || len(flags.reportFiles) == 0 {
+			reports, err = askNodes(cmd, remote, flags.NeedsStakers())
+			if err != nil {
+				return err
+			}
+		}
+
+		list, err := flags.Plan(cmd, reports)
+		if err != nil {
+			return err
+		}
+		if err := Show(cmd, list); err != nil {
+			return err
+		}
+		return cli.Printf(cmd.ErrOrStderr(), "Next, send the file to every owner. Each restarts all its nodes with %s",
+			terminal.Command("--recovery", terminal.Path(flags.out)))
+	}
+	return cmd
+}
+
+func newShowCommand() *cobra.Command {
+	cmd := &cobra.Command{
+		Use:   "show FILE",
+		Short: "Show what a recovery file decides, and its fingerprint",
+		Long: `Show what a recovery file decides, and its fingerprint. No node is asked. Anyone can write such a file, so compare
+the fingerprint with the other owners over another channel before you adopt it.`,
+		Example: "  posnet recovery show recovery.json\n  posnet recovery show recovery.json -o json",
+		Args:    cobra.ExactArgs(1),
+		RunE: func(cmd *cobra.Command, args []string) error {
+			list, err := recovery.ReadFile(args[0])
+			if err != nil {
+				return err
+			}
+			return Show(cmd, list)
+		},
+	}
+	cli.AddOutputFlag(cmd, new(string))
+	return cmd
+}
+
+func newReportCommand() *cobra.Command {
+	var out string
+	cmd := &cobra.Command{
+		Use:   "report",
+		Short: "Write what your nodes know, for an owner who plans and cannot reach them",
+		Long: `Write what each node of --node knows about the end of the chain. The owner who plans passes the file to
+'posnet recovery plan --report'. It holds validators, their stakers and votes, but no transaction and no secret.`,
+		Example: "  posnet recovery report --node http://10.0.0.1:8050,http://10.0.0.2:8050 --out acme-report.json",
+		Args:    cobra.NoArgs,
+	}
+	remote := addNodeFlags(cmd)
+	cmd.Flag("output").Hidden = true // it writes a file
+	cli.PathVar(cmd.Flags(), &out, "out", "report.json", "`file` to write")
+
+	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
+		if cmd.Flag("output").Changed {
+			return errors.New("--output: a report is always JSON; --out names its file")
+		}
+		reports, err := askNodes(cmd, remote, true)
+		if err != nil {
+			return err
+		}
+		if err := WriteReports(out, reports); err != nil {
+			return err
+		}
+		return cli.Printf(cmd.OutOrStdout(), "%s: the reports of %s; send it to the owner who plans",
+			out, cli.Plural(len(reports), "node"))
+	}
+	return cmd
+}
