@@ -190,13 +190,17 @@ const (
 	runningMargin = 50 // a quorum votes under an earlier record without result, and rounds pass until owners adopt this one
 )
 
+// maxClaimedLead is how many rounds a member that is only heard is believed to be ahead. Otherwise it could prevent every
+// plan by claiming a high round. If it is further ahead, it refuses the record, and the next plan has its report.
+const maxClaimedLead = 50
+
 // firstRound returns a round in which no member has signed, and that is above those of earlier records.
 func (s *survey) firstRound(members []chain.RecoveryValidator, carried *chain.Certificate) uint64 {
 	isMember := func(a chain.Address) bool {
 		return slices.ContainsFunc(members, func(m chain.RecoveryValidator) bool { return m.Address == a })
 	}
 
-	var highest uint64
+	var highest, claimed uint64
 	margin := uint64(haltedMargin)
 	for _, r := range s.top {
 		if isMember(r.Address) {
@@ -204,7 +208,7 @@ func (s *survey) firstRound(members []chain.RecoveryValidator, carried *chain.Ce
 		}
 		for _, other := range r.Online {
 			if isMember(other.Address) {
-				highest = max(highest, other.Round)
+				claimed = max(claimed, other.Round)
 			}
 		}
 		if r.HasQuorum {
@@ -219,7 +223,9 @@ func (s *survey) firstRound(members []chain.RecoveryValidator, carried *chain.Ce
 	if carried != nil {
 		highest = max(highest, carried.Round)
 	}
-	return min(highest, chain.MaxRound) + margin
+
+	highest = min(highest, chain.MaxRound)
+	return max(highest, min(claimed, highest+maxClaimedLead)) + margin
 }
 
 // stakersOf returns the stakers of a validator, if a report has them.
