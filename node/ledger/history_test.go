@@ -154,6 +154,7 @@ func (h *history) next() {
 func (h *history) header(wait, round uint64) *chain.Block {
 	b := &chain.Block{Header: chain.Header{
 		Version: h.books.Version, Height: h.system.Height + 1, Time: h.system.Time + wait, Round: round,
+		Parent: parentOf(h.system.Height + 1),
 	}}
 	if b.Header.Height >= h.upgrade {
 		b.Header.Version = 2
@@ -168,6 +169,9 @@ func (h *history) header(wait, round uint64) *chain.Block {
 	}
 	return b
 }
+
+// parentOf stands for the hash of the block below a height.
+func parentOf(height uint64) chain.Hash { return chain.Sum(chain.Uint64(height - 1)) }
 
 // certificate is that of the last block, signed by the validators with a bit in the mask.
 func (h *history) certificate(mask uint64) *chain.Certificate {
@@ -197,7 +201,7 @@ func (h *history) inputOf(b *chain.Block) Input {
 	}
 	return Input{
 		Genesis: h.hash, Version: x.Version, Height: x.Height, Round: x.Round, Time: x.Time, Forger: x.Forger, Seed: seed,
-		Txs: b.Txs, Evidence: b.Evidence, Certificate: b.Certificate,
+		Txs: b.Txs, Evidence: b.Evidence, Recovery: b.Recovery(), Certificate: b.Certificate,
 		Decoded: func(raw []byte) (Admitted, bool) { // nothing is signed
 			tx, err := chain.DecodeTx(raw)
 			if err != nil {

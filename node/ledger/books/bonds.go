@@ -25,7 +25,7 @@ func (b *ReferenceLedger) stake(t *chain.Tx) error {
 	if b.Version == 1 && b.Validators[t.To].JailedAt == 0 { // every validator with stake is a member
 		return b.join(t.To)
 	}
-	return nil
+	return b.weigh(t.To)
 }
 
 // bond turns an amount, which the staker has paid, into shares of a validator. [ReferenceLedger.payEarned] must come first.
@@ -43,7 +43,6 @@ func (b *ReferenceLedger) bond(staker, validator chain.Address, amount Int) erro
 	}
 	bond.Shares = bond.Shares.Plus(shares)
 	v.Shares, v.Bonded = v.Shares.Plus(shares), v.Bonded.Plus(amount)
-	delete(b.recovered, validator)
 	return nil
 }
 
@@ -66,14 +65,17 @@ func (b *ReferenceLedger) adjust(t *chain.Tx) error {
 			err = b.bond(t.From, t.To, more)
 		}
 	default:
-		err = b.unbond(t.From, t.To, worth.Minus(target), target.IsZero())
+		b.unbond(t.From, t.To, worth.Minus(target), target.IsZero())
+	}
+	if err != nil {
+		return err
 	}
 	b.pay(t.From, unused)
-	return err
+	return b.weigh(t.To)
 }
 
 // unbond puts an amount of a bond, or all of it, into the queue.
-func (b *ReferenceLedger) unbond(staker, validator chain.Address, amount Int, all bool) error {
+func (b *ReferenceLedger) unbond(staker, validator chain.Address, amount Int, all bool) {
 	v, bond := b.Validators[validator], b.Bonds[Bonding{validator, staker}]
 	shares := bond.Shares
 	if !all {
@@ -81,11 +83,9 @@ func (b *ReferenceLedger) unbond(staker, validator chain.Address, amount Int, al
 	}
 	bond.Shares = bond.Shares.Minus(shares)
 	v.Shares, v.Bonded = v.Shares.Minus(shares), v.Bonded.Minus(amount)
-	delete(b.recovered, validator)
 	if !amount.IsZero() {
 		b.Queue = append(b.Queue, UnbondingEntry{b.Height, staker, validator, amount})
 	}
-	return b.leaveIfLight(validator)
 }
 
 // payQueue pays back stake that left long enough ago, after deducting the penalty if its validator was punished since.

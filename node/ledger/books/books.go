@@ -48,7 +48,8 @@ type ReferenceLedger struct {
 
 	parent     chain.Hash // of the last block
 	emptyUntil uint64     // the last height in which a recovery allows no transactions
-	// recovered has the weights that a recovery gave to members. Each holds until the member's stake changes, or it enters again.
+	// recovered has the weights that a recovery gave to members. Each holds until a transaction of staking names the
+	// member, or it enters again.
 	recovered map[chain.Address]Int
 }
 
@@ -140,9 +141,14 @@ func Open(g *chain.Genesis) (*ReferenceLedger, error) {
 
 // Add applies the next block. After an error the books are unusable: one transaction that cannot be applied makes its block invalid.
 func (b *ReferenceLedger) Add(block *chain.Block) error {
+	r := block.Recovery()
+	if r != nil && b.Version == 1 {
+		return fmt.Errorf("block %d has a recovery record, and its parent has version 1", block.Header.Height)
+	}
+
 	b.open(&block.Header)
 	evidence := block.Evidence
-	if r := block.Recovery(); r != nil {
+	if r != nil {
 		if err := b.recoverChain(r, &block.Header); err != nil {
 			return fmt.Errorf("block %d, recovery record: %w", b.Height, err)
 		}

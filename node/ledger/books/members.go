@@ -46,7 +46,7 @@ func (b *ReferenceLedger) enter(validator chain.Address) error {
 	}
 	if len(b.Members) >= room(&b.Next) {
 		lightest := b.lightest()
-		if !b.Validators[lightest].Bonded.Less(v.Bonded) {
+		if !b.weight(lightest).Less(v.Bonded) {
 			return chain.Refuse(chain.RefusedNoEntry, "the set is full, and no member has less")
 		}
 		delete(b.Members, lightest)
@@ -57,11 +57,14 @@ func (b *ReferenceLedger) enter(validator chain.Address) error {
 	return nil
 }
 
-// lightest is the member with the least stake, of equals the one with the highest address.
+// lightest is the member with the least weight, of equals the one with the highest address.
 func (b *ReferenceLedger) lightest() (found chain.Address) {
 	for a := range b.Members {
-		stake, other := b.Validators[a].Bonded, b.Validators[found]
-		if other == nil || stake.Less(other.Bonded) || !other.Bonded.Less(stake) && bytes.Compare(a[:], found[:]) > 0 {
+		if found.IsZero() {
+			found = a
+		}
+		weight, lowest := b.weight(a), b.weight(found)
+		if weight.Less(lowest) || !lowest.Less(weight) && bytes.Compare(a[:], found[:]) > 0 {
 			found = a
 		}
 	}
@@ -77,9 +80,15 @@ func (b *ReferenceLedger) leave(validator chain.Address) error {
 	return nil
 }
 
-// leaveIfLight removes a member with too little stake.
+// weigh gives a validator the weight that is bonded to it.
+func (b *ReferenceLedger) weigh(validator chain.Address) error {
+	delete(b.recovered, validator)
+	return b.leaveIfLight(validator)
+}
+
+// leaveIfLight removes a member with too little weight.
 func (b *ReferenceLedger) leaveIfLight(validator chain.Address) error {
-	if !b.Validators[validator].Bonded.Less(N(b.Next.Staking.MinStake)) {
+	if !b.weight(validator).Less(N(b.Next.Staking.MinStake)) {
 		return nil
 	}
 	return b.leave(validator)

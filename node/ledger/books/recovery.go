@@ -60,8 +60,6 @@ func (b *ReferenceLedger) checkOpens(r *chain.Recovery, h *chain.Header, members
 	}
 
 	switch {
-	case b.Version < 2:
-		return errors.New("version 1 has no recoveries")
 	case r.Genesis != b.genesis:
 		return errors.New("it is of another chain")
 	case h.Height != height:
