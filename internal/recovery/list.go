@@ -93,6 +93,9 @@ func NewList(records []chain.Recovery) (*List, error) {
 	if err := l.checkReplaced(); err != nil {
 		return nil, err
 	}
+	if size := len(l.MarshalFile()); size > MaxFileBytes { // a node could store it, and not read it again
+		return nil, fmt.Errorf("the recovery records take %d bytes in a file: at most %d are allowed", size, MaxFileBytes)
+	}
 	return l, nil
 }
 
