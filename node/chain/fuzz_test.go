@@ -1,6 +1,7 @@
 package chain
 
 import (
+	"slices"
 	"testing"
 
 	"github.com/posnet/posnet/hack/testing/hostile"
@@ -9,7 +10,7 @@ import (
 // readers are the decoders of this package that take binary encodings.
 func readers() []hostile.Reader {
 	var out []hostile.Reader
-	for _, s := range append(samples(), samplesV3()...) {
+	for _, s := range slices.Concat(samples(), samplesV3(), recoverySamples()) {
 		r := hostile.Reader{Name: s.name, Read: s.read, Write: Encode, Use: exercise, Samples: [][]byte{Encode(s.value)}}
 		out = append(out, r)
 	}
@@ -107,6 +108,8 @@ func exercise(v any) {
 		_ = v.Check()
 	case *Evidence:
 		_, _, _ = v.Claims(Hash{})
+	case *Recovery:
+		_ = v.Fingerprint()
 	case *Genesis:
 		_ = v.Check()
 	}

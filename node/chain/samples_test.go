@@ -195,7 +195,7 @@ func TestNoDomainBeginsAnother(t *testing.T) {
 	t.Parallel()
 	domains := []string{
 		"posnet/tx/v1", "posnet/register/v1", "posnet/header/v1", "posnet/vote/v1", "posnet/proposal/v1", "posnet/identity/v1", "posnet/ceremony/v1", "posnet/lottery/v1", "posnet/seed/v1",
-		"posnet/approval/v1", "posnet/ticket/v1",
+		"posnet/approval/v1", "posnet/ticket/v1", "posnet/recovery/v1",
 	}
 	for i, a := range domains {
 		for j, b := range domains {
