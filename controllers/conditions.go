@@ -47,6 +47,7 @@ func conditionFacts(o *observation, d *decision, out outcome, found problems) po
 		Online:     o.online(),
 		Topology:   o.topology(),
 		Halted:     o.chain.halted,
+		Advice:     quorumAdvice(o),
 		Why:        chainclient.WhyHalted(&o.chain.status),
 	}
 	return f

@@ -7,6 +7,7 @@ import (
 
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/controllers/desired"
+	"github.com/posnet/posnet/controllers/internal/recovering"
 	"github.com/posnet/posnet/controllers/policy"
 	"github.com/posnet/posnet/node/invitation"
 )
@@ -236,6 +237,7 @@ func (d *decision) desiredInput(o *observation, c Config, image string, stake po
 		CurrentDefaults:   o.hasCurrentDefaults(),
 		VolumeSize:        d.volumes.Largest,
 		Begun:             o.begun,
+		Recovery:          recovering.File(o.recovery.List),
 		Prunes:            o.prunes(),
 		NoEvictions:       len(o.protectedPods()) > 0,
 		ResumeAbove:       d.resume.permits,

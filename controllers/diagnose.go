@@ -21,6 +21,7 @@ func (r *Reconciler) diagnose(ctx context.Context, o *observation, d *decision, 
 	}
 
 	found := slices.Concat(
+		diagnoseRecovery(o),
 		diagnoseContinuity(o),
 		diagnoseTemplateEdit(o, out.templates),
 		diagnoseRollout(o, out.templates, failingPods, d.rollout.Why),
@@ -38,6 +39,7 @@ func (r *Reconciler) diagnose(ctx context.Context, o *observation, d *decision, 
 		d.lost.waits,
 		diagnoseOpenPeers(o),
 	)
+	found = withQuorumAdvice(o, found)
 
 	unbound, err := r.diagnoseUnboundClaims(ctx, o)
 	if err != nil {
@@ -84,8 +86,8 @@ func diagnoseNodes(o *observation, volumes policy.VolumeDecision, resume resumeD
 	for _, v := range o.pods {
 		afterLostVolume, explained := resume.stops[v.ordinal]
 		switch {
-		case v.stoppedAsDouble() && o.check.loss != "":
-			// ChainLost covers it.
+		case v.stoppedAsDouble() && (o.check.loss != "" || o.recovery.UnderWay()):
+			// ChainLost or Recovering covers it.
 		case explained:
 			found = append(found, afterLostVolume)
 		case v.inState(api.StateStopped):
@@ -96,7 +98,7 @@ func diagnoseNodes(o *observation, volumes policy.VolumeDecision, resume resumeD
 		case v.hasReason(api.ReasonDiskFull):
 			found.add(v1alpha1.ReasonDiskFull, "validator %d has no room on its volume %s and does not vote until it has: %s",
 				v.ordinal, desired.ClaimName(o.net.Name, v.ordinal), o.diskAdvice(volumes))
-		case v.hasReason(api.ReasonListening), v.awaitsChain(), v.joinsBySnapshot():
+		case v.hasReason(api.ReasonListening), v.awaitsChain(), v.awaitsRecovery(), v.joinsBySnapshot():
 			// These usually end by themselves. Other diagnoses report them if they last.
 		case v.inState(api.StateRunning) && v.node.Reason != "":
 			found.add(v1alpha1.ReasonNodeTrouble, "validator %d: %s: %s", v.ordinal, v.node.Reason, v.node.Message)

@@ -108,6 +108,7 @@ func (r *Reconciler) diagnoseStuckPods(
 		covered := o.replacedNext(v, templates) ||
 			failsRollout(v, templates.Failed, failingPods) ||
 			o.waitsForOtherOwners(v) ||
+			startedInHalt(o, v) ||
 			v.inState(api.StateStopped)
 		if why == "" || covered {
 			continue

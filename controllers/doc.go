@@ -28,6 +28,7 @@
 // The maintenance steps follow. They do not depend on each other:
 //
 //	ensureRetention       set the owner references of the durable objects
+//	keepRecoveries        store the recovery records that the pods have adopted
 //	growVolumes           enlarge volumes
 //	syncPodMetadata       update the metadata of pods, which also makes the kubelet refresh their volumes
 //	replacePods           delete or evict outdated pods, as decided
@@ -76,6 +77,12 @@
 //
 // Validators with brought keys and empty volumes could finalise a second chain on the same genesis. begun.go tells the
 // nodes that the chain has begun, so that they wait. observe_continuity.go finds a lost or forked chain.
+//
+// # Recovery
+//
+// The operator passes a recovery record to the pods only if the spec states its fingerprint; package recovering decides
+// that. While the record is pending, the operator treats the chain as in doubt. halt.go finds a chain that lacks its
+// quorum: a restart costs it nothing, so a rollout continues, and a pod that stays unready is not a failed template.
 //
 // # Private networks
 //

@@ -43,6 +43,9 @@ func (r *Reconciler) followGenesisDecision(
 	case policy.RecoverGenesis:
 		return r.recoverGenesis(ctx, o, d.Hash, secret)
 	case policy.HoldCeremony:
+		if o.net.Spec.Recovery != nil { // a ceremony would begin another chain
+			return genesisResult{waits: "spec.recovery is set, so no new chain begins"}, nil
+		}
 		return r.holdCeremony(ctx, o, secret)
 	}
 

@@ -45,9 +45,12 @@ func (g *storedGenesis) lastInvitation() *invitation.Invitation {
 	return &invitation.Invitation{Genesis: g.Genesis, Trusted: trusted, Peers: strings.Fields(kept[desired.PeersAnnotation])}
 }
 
-// invitedBlock is the trusted block of the invitation; zero without one.
+// invitedBlock is the trusted block of the invitation; zero without one, or if a later recovery may have undone it.
 func (o *observation) invitedBlock() desired.TrustedBlock {
 	if o.invitation == nil || o.invitation.Trusted == nil {
+		return desired.TrustedBlock{}
+	}
+	if o.recovery.Adopted && o.recovery.MayHaveLost(o.invitation.Trusted.Height, nil) {
 		return desired.TrustedBlock{}
 	}
 	return desired.TrustedBlock(*o.invitation.Trusted)

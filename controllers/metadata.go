@@ -38,12 +38,13 @@ func (r *Reconciler) syncMetadata(
 // podAnnotations identify what the nodes can read from their volumes. The kubelet refreshes a volume about once a
 // minute, and at once when its pod changes.
 type podAnnotations struct {
-	genesisHash  string               // empty while no genesis is stored
-	trustedBlock desired.TrustedBlock // zero if none is offered
-	upgrade      string               // empty if none is scheduled
-	peering      string               // a hash; empty without other owners
-	guests       []string             // the peer ids that the nodes list
-	resumeAbove  map[int32]uint64     // the permissions of stopped validators, by ordinal
+	genesisHash  string                   // empty while no genesis is stored
+	trustedBlock desired.TrustedBlock     // zero if none is offered
+	upgrade      string                   // empty if none is scheduled
+	recovery     *v1alpha1.RecoveryStatus // nil if the pods get no recovery record
+	peering      string                   // a hash; empty without other owners
+	guests       []string                 // the peer ids that the nodes list
+	resumeAbove  map[int32]uint64         // the permissions of stopped validators, by ordinal
 }
 
 // addTo annotates a pod if its node has something new to read.
@@ -59,6 +60,11 @@ func (a podAnnotations) addTo(m *metav1.ObjectMeta, v *podView) {
 	}
 	if a.upgrade != "" {
 		metav1.SetMetaDataAnnotation(m, desired.UpgradeAnnotation, a.upgrade)
+	}
+	if a.recovery != nil {
+		metav1.SetMetaDataAnnotation(m, desired.RecoveryAnnotation, a.recovery.Fingerprint)
+	} else {
+		delete(m.Annotations, desired.RecoveryAnnotation)
 	}
 	if a.peering != m.Annotations[desired.PeeringAnnotation] {
 		metav1.SetMetaDataAnnotation(m, desired.PeeringAnnotation, a.peering)

@@ -10,6 +10,7 @@ import (
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/controllers/chainclient"
 	"github.com/posnet/posnet/controllers/desired"
+	"github.com/posnet/posnet/controllers/internal/recovering"
 	"github.com/posnet/posnet/controllers/policy"
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/invitation"
@@ -34,6 +35,9 @@ type observation struct {
 	begun           string            // the hash of the genesis, once its chain has had a block
 	check           chainCheck        // whether the pods still have that chain
 	newTransactions bool              // a transaction is final above the height in the status
+
+	recovery       recovering.State  // the recovery records for the pods
+	keptRecoveries *corev1.ConfigMap // the durable copy of those that they have adopted; nil if there is none
 
 	// volumes are the PersistentVolumes of the claims, by ordinal; nil where the operator cannot read one.
 	volumes map[int32]*corev1.PersistentVolume

@@ -38,6 +38,7 @@ func (r *Reconciler) observe(ctx context.Context, n *v1alpha1.PoSNetwork) (*obse
 		r.observeDownMachines,
 		r.observeHistory,
 		r.observeInvitation,
+		r.observeRecovery,
 		r.observePrivacy,
 		r.observeTokens,
 		r.queryChain,

@@ -18,8 +18,9 @@ import (
 type chainCheck struct {
 	disagreement string // how the pods differ; empty if they do not
 	loss         string // why the chain is lost; empty if it is not, or only seems so yet
-	// inDoubt means that the pods disagree, or that the chain seems lost. Any volume may then hold the only true ledger,
-	// so the operator resets no pod, resumes none, names no trusted block and sends no transaction.
+	// inDoubt means that the pods disagree, that the chain seems lost, or that a recovery is under way. Any volume may then
+	// hold the only true ledger, so the operator resets no pod, resumes none, chooses no trusted block and sends no
+	// transaction.
 	inDoubt  bool
 	replaced bool   // the pods have another block in place of status.highestBlock
 	extends  bool   // their chain continues status.highestBlock, as far as that can be checked
@@ -74,6 +75,9 @@ func (r *Reconciler) observeContinuity(ctx context.Context, o *observation) erro
 	if o.private && o.awaitsAdmission(r.Now()) && !check.replaced {
 		loss = "" // other owners have the chain, and NotAdmitted says how to get it
 	}
+	if loss == "" && o.recovery.UnderWay() {
+		r.memoryOf(o.net).loss = continuity.Tracker{} // no quorum votes yet that would end the report
+	}
 	check.loss = r.memoryOf(o.net).loss.Report(continuity.Reading{
 		Loss:        loss,
 		Certain:     check.replaced || degradedFor(&o.net.Status, v1alpha1.ReasonChainLost),
@@ -82,7 +86,7 @@ func (r *Reconciler) observeContinuity(ctx context.Context, o *observation) erro
 	})
 
 	seemsLost := loss != "" || check.loss != "" || hasReason(diagnoseLostKeys(o), v1alpha1.ReasonChainLost)
-	check.inDoubt = check.disagreement != "" || seemsLost
+	check.inDoubt = check.disagreement != "" || seemsLost || o.recovery.UnderWay()
 	check.extends = compared.Record != continuity.RecordUnchecked && check.disagreement == "" && !check.replaced
 	check.highest = continuity.Highest(facts.Pods)
 	return nil
@@ -122,13 +126,14 @@ func lossFacts(o *observation) continuity.LossFacts {
 		claim := o.claim(v.ordinal)
 		onNewVolume := signed && claim != nil && claim.UID != signer.Claim
 		fetches := v.inState(api.StateCatchingUp) || v.joinsBySnapshot()
+		emptied := v.awaitsChain() || onNewVolume && (fetches || v.stoppedAsDouble())
 
 		facts.Pods = append(facts.Pods, continuity.Pod{
 			Ordinal: v.ordinal,
 			First:   v.node.FirstHeight,
 			Height:  v.node.Height,
 			Loading: fetches || v.inState(api.StateStarting),
-			Emptied: v.awaitsChain() || onNewVolume && (fetches || v.stoppedAsDouble()),
+			Emptied: emptied && !o.recovery.UnderWay(), // the record does without its vote
 			Stake:   stake[v.node.Address],
 		})
 	}

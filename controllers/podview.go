@@ -100,7 +100,18 @@ func (v *podView) reportsAddress() bool {
 
 // participates reports whether the node runs and votes, by its own report.
 func (v *podView) participates() bool {
-	return v.inState(api.StateRunning) && !v.hasReason(api.ReasonListening, api.ReasonDiskFull) && !v.awaitsChain()
+	waits := v.hasReason(api.ReasonListening, api.ReasonDiskFull) || v.awaitsChain() || v.awaitsRecovery()
+	return v.inState(api.StateRunning) && !waits
+}
+
+// hasChain reports whether the node answers, and has opened its chain.
+func (v *podView) hasChain() bool {
+	return v.inState(api.StateRunning, api.StateCatchingUp, api.StateStopped)
+}
+
+// awaitsRecovery reports whether the node has adopted a recovery record, and lacks its block.
+func (v *podView) awaitsRecovery() bool {
+	return v.node != nil && v.node.Recovery != nil && v.node.Recovery.Pending
 }
 
 // awaitsChain reports whether the node has no block of a chain that has begun, and waits for a peer with one.

@@ -133,6 +133,12 @@ func milestones(o *observation, d *decision, wait policy.Wait) []string {
 		list = append(list,
 			fmt.Sprintln("pod", v.ordinal, v.revision, v.pod.Spec.NodeName, address, v.state(), v.ready(), v.catchUpProgress()))
 	}
+	if o.recovery.Pending {
+		list = append(list, fmt.Sprintln("recovery waits for", len(o.recovery.WaitingFor)))
+	}
+	if skipsBlocks(o) {
+		list = append(list, fmt.Sprintln("empty block", o.chain.status.Height))
+	}
 	for _, b := range d.stake.bonds {
 		list = append(list, fmt.Sprintln("bond", b.Validator, b.Differs(), b.Member))
 	}

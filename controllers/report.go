@@ -39,6 +39,7 @@ var (
 	stepRecordHistory        = step{"history", maintenance}
 	stepSyncStake            = step{"stake", requiredWrite}
 	stepEnsureRetention      = step{"retention", maintenance}
+	stepKeepRecoveries       = step{"history", maintenance}
 	stepGrowVolumes          = step{"volumes", maintenance}
 	stepSyncPodMetadata      = step{"touch", maintenance}
 	stepReplacePods          = step{"replace", maintenance}

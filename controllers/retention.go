@@ -37,7 +37,7 @@ func (r *Reconciler) ensureRetention(
 	}
 
 	for _, object := range durable {
-		_, isGenesis := object.(*corev1.ConfigMap)
+		isGenesis := object.GetName() == desired.GenesisName(n.Name)
 		err := r.syncUnlessManagedElsewhere(ctx, n, object, func(m *metav1.ObjectMeta) {
 			if !desired.Retained(n) {
 				addOwner(m)
@@ -70,8 +70,8 @@ func (r *Reconciler) syncUnlessManagedElsewhere(
 	return r.patchIfChanged(ctx, o, released)
 }
 
-// durableObjects are those that exist of the Secrets of the treasury, the faucet and the API, and the genesis, in this
-// order.
+// durableObjects are those that exist of the Secrets of the treasury, the faucet and the API, the recovery records
+// and the genesis, in this order.
 func (r *Reconciler) durableObjects(ctx context.Context, o *observation) (durable []client.Object, err error) {
 	n := o.net
 	names := []string{desired.TreasuryName(n.Name)}
@@ -90,6 +90,9 @@ func (r *Reconciler) durableObjects(ctx context.Context, o *observation) (durabl
 		if s != nil {
 			durable = append(durable, s)
 		}
+	}
+	if o.keptRecoveries != nil {
+		durable = append(durable, o.keptRecoveries)
 	}
 	if o.genesis != nil {
 		durable = append(durable, o.genesis.configMap)

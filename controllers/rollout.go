@@ -63,8 +63,9 @@ func (o *observation) rolloutFacts(in rolloutInput, templates desired.Templates,
 		TotalStake:    in.stake.Total,
 		HaltAllowed:   o.haltAllowed(),
 		Topology:      o.topology(),
+		Halted:        haltedAt(o, now.Add(-haltedAfter)), // so that startedInHalt certainly covers the new pod
 	}
-	halted := o.chain != nil && o.chain.halted
+	halted := facts.Halted || o.chain != nil && o.chain.halted
 	if in.upgrade != "" && !facts.HaltAllowed && !halted {
 		facts.Hold = fmt.Sprintf("the chain switches to another version of the protocol first (%s)", in.upgrade)
 	}
@@ -81,10 +82,13 @@ func (o *observation) rolloutFacts(in rolloutInput, templates desired.Templates,
 		if int(v.ordinal) < len(in.stake.Pods) {
 			pod.Stake = in.stake.Pods[v.ordinal]
 		}
+		if startedInHalt(o, v) {
+			pod.Failed = "" // no template would make it ready
+		}
 		facts.Pods = append(facts.Pods, pod)
 
-		isCanary := o.hasNewest(v, templates) && pod.Voting && pod.SignsAgain
-		if isCanary && v.readyFor(now) >= in.canaryPeriod {
+		works := pod.Voting && pod.SignsAgain || facts.Halted && pod.Answers
+		if works && o.hasNewest(v, templates) && v.sinceReadyChanged(now) >= in.canaryPeriod {
 			facts.CanaryPassed = true
 		}
 	}
@@ -96,6 +100,7 @@ func (v *podView) rolloutPod(outdated, idle bool, now time.Time) policy.RolloutP
 	if v.machineDown {
 		failed = "" // the template is not the cause
 	}
+	staysTerminating := v.pod.DeletionTimestamp != nil && now.Sub(v.pod.DeletionTimestamp.Time) >= terminationTimeout
 	return policy.RolloutPod{
 		Ordinal:       v.ordinal,
 		Outdated:      outdated,
@@ -106,6 +111,8 @@ func (v *podView) rolloutPod(outdated, idle bool, now time.Time) policy.RolloutP
 		StoppedVoting: v.stoppedVoting(),
 		Failed:        failed,
 		Unschedulable: unschedulable,
+		Answers:       v.hasChain() && v.failure() == nil,
+		MachineDown:   v.machineDown || staysTerminating,
 	}
 }
 

@@ -37,7 +37,7 @@ type payments struct {
 	bonds []policy.Bond
 	// refills are the records of the pods that get fees, with these refills counted.
 	refills []validatorRecord
-	// admissions let barred successors into the validator set.
+	// admissions let barred validators of the pods into the validator set.
 	admissions []chain.Tx
 	result     stakeResult
 }
@@ -47,6 +47,9 @@ type payments struct {
 // fees of voters.
 func (r *Reconciler) planPayments(ctx context.Context, o *observation, plan stakePlan) (payments, problems) {
 	if plan.account == nil || o.treasuryKey == nil || o.chain.halted || o.check.inDoubt {
+		return payments{}, nil
+	}
+	if skipsBlocks(o) { // a transaction might expire before they end
 		return payments{}, nil
 	}
 	if o.account.NeedsOtherKeys {
@@ -81,9 +84,18 @@ func (r *Reconciler) planPayments(ctx context.Context, o *observation, plan stak
 
 	due := payments{bonds: changes.Change, refills: refills, result: result}
 	if successor, barred := o.successorToAdmit(); barred && budget.Balance >= budget.Fee {
-		due.admissions = []chain.Tx{{Kind: chain.TxDecide, To: successor, Payload: chain.BarredPayload(false)}}
+		due.admissions = []chain.Tx{admission(successor)}
+	}
+	for _, a := range validatorsToReadmit(o) {
+		if budget.Pay(0) {
+			due.admissions = append(due.admissions, admission(a))
+		}
 	}
 	return due, found
+}
+
+func admission(validator chain.Address) chain.Tx {
+	return chain.Tx{Kind: chain.TxDecide, To: validator, Payload: chain.BarredPayload(false)}
 }
 
 // explainWaiting is why changes wait. unpaid is what remains to be paid out of what is left of the budget.

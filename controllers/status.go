@@ -41,6 +41,7 @@ func (r *Reconciler) writeStatus(
 		return fmt.Errorf("write status: %w", err)
 	}
 
+	r.emitRecovery(n, n.Status.Recovery, next.Recovery)
 	r.emitEvents(n, &n.Status, next)
 	return nil
 }
@@ -92,6 +93,9 @@ func (r *Reconciler) nextStatus(o *observation, d *decision, out outcome, found 
 	fillChain(o, d, next)
 	if !d.stopped {
 		fillHeight(o, next, now)
+	}
+	if o.recovery.List != nil || d.scale.Replicas > 0 { // otherwise the reconcile has ended before it read the records
+		next.Recovery = o.recovery.Status()
 	}
 	next.Protocol = cmp.Or(protocolStatus(o.withGenesis(), d.upgrade.waits), next.Protocol)
 

@@ -155,6 +155,12 @@ func (r *Reconciler) runMaintenanceSteps(
 		return ""
 	}
 
+	err = r.keepRecoveries(ctx, o)
+	report.record(stepKeepRecoveries, nil, err)
+	if report.stopped {
+		return ""
+	}
+
 	found, err := r.growVolumes(ctx, o.net, o.claims, d.workload.claims)
 	report.record(stepGrowVolumes, found, err)
 	if report.stopped {
@@ -165,6 +171,7 @@ func (r *Reconciler) runMaintenanceSteps(
 		genesisHash:  o.genesis.hash(),
 		trustedBlock: out.trustedBlock,
 		upgrade:      d.upgrade.schedule,
+		recovery:     o.recovery.Status(),
 		peering:      desired.PeeringHash(d.workload.input),
 		guests:       desired.Guests(d.workload.input),
 		resumeAbove:  d.resume.permits,

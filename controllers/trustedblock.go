@@ -31,6 +31,9 @@ const (
 func (r *Reconciler) chooseTrustedBlock(
 	ctx context.Context, o *observation, genesisHash string, replicas int32,
 ) (desired.TrustedBlock, problems) {
+	if o.recovery.UnderWay() && o.recovery.Adopted && o.check.disagreement == "" {
+		return r.recoveryParent(o, genesisHash, replicas), nil
+	}
 	if o.check.inDoubt {
 		r.memoryOf(o.net).trusted = desired.TrustedBlock{}
 		if o.check.highest > 0 {
@@ -44,6 +47,19 @@ func (r *Reconciler) chooseTrustedBlock(
 		return invited, found
 	}
 	return block, found
+}
+
+// recoveryParent is the block from which a pending recovery continues, if a pod needs a trusted block. The recovery may
+// wait for that pod, and the owner has vouched for the block.
+func (r *Reconciler) recoveryParent(o *observation, genesisHash string, replicas int32) desired.TrustedBlock {
+	m, now := r.memoryOf(o.net), r.Now()
+	m.trusted = desired.TrustedBlock{} // the record may undo it
+	m.trackJoiningPods(o.pods, replicas, now)
+	if !m.needsTrustedBlock(o.pods, o.witnesses(genesisHash).Witnesses, now) {
+		return desired.TrustedBlock{}
+	}
+	record := o.recovery.List.Newest()
+	return desired.TrustedBlock{Height: record.Height - 1, Hash: record.Parent}
 }
 
 // witnessedBlock finds a final block on which the network's nodes agree, for nodes that need blocks which the others

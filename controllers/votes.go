@@ -3,6 +3,7 @@ package controllers
 import (
 	"cmp"
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/posnet/posnet/api/v1alpha1"
@@ -147,9 +148,13 @@ func (o *observation) whyExcluded(ordinal int32) string {
 	a, _ := o.address(ordinal)
 	one := o.validator(a)
 	successor, admitted := o.successorToAdmit()
+	removal := o.recovery.Removal(a)
 	switch {
-	case one.Stake > 0, admitted && a == successor:
+	case one.Stake > 0, admitted && a == successor, slices.Contains(validatorsToReadmit(o), a):
 		return ""
+	case one.Barred && removal != nil && removal.AcceptLoss:
+		return "was removed by a recovery that accepted a loss, so its keys must not vote again: " +
+			"reset its pod with new keys, see docs/troubleshooting.md#validatorexcluded"
 	case one.Barred:
 		return "is barred from the set, or new on a closed chain: the authority, or validators with more than 2/3 " +
 			"of the stake, must run posnet tx decide --admit " + a.String()

@@ -3,15 +3,22 @@ package controllers
 import (
 	"fmt"
 	"regexp"
+	"strings"
 )
 
 // kubectlCommand matches the start of a command without flags before its verb.
-var kubectlCommand = regexp.MustCompile(`\bkubectl ([a-z])`)
+var kubectlCommand = regexp.MustCompile(`\bkubectl [a-z]+`)
 
 // withNamespace adds the namespace to the kubectl commands in a message, so that they work in any context. A command
-// for another namespace begins with "kubectl -n", and stays as it is.
+// for another namespace begins with "kubectl -n", and stays as it is. So does one of the plugin, before whose name
+// kubectl accepts no flag.
 func withNamespace(message, namespace string) string {
-	return kubectlCommand.ReplaceAllString(message, "kubectl -n "+namespace+" $1")
+	return kubectlCommand.ReplaceAllStringFunc(message, func(command string) string {
+		if command == "kubectl posnet" {
+			return command
+		}
+		return "kubectl -n " + namespace + strings.TrimPrefix(command, "kubectl")
+	})
 }
 
 // counted is a number with the words that fit it.

@@ -48,6 +48,11 @@ const (
 	// Ready.
 	ReasonNoAPI = "NoAPI"
 
+	// Ready, with spec.recovery. Recovering is also a reason of Progressing, and of Degraded after five minutes.
+	// RecoveryRefused is also one of Degraded.
+	ReasonRecovering      = "Recovering"
+	ReasonRecoveryRefused = "RecoveryRefused"
+
 	// Ready is False because of another condition.
 	ReasonNotAvailable = "NotAvailable"
 	ReasonProgressing  = "Progressing"

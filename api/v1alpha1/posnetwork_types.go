@@ -109,6 +109,10 @@ type PoSNetworkSpec struct {
 	// upgrade moves the chain to a newer version of the protocol while it runs.
 	Upgrade *UpgradeSpec `json:"upgrade,omitempty"`
 
+	// recovery continues a chain that has lost its quorum for good: see docs/recovery.md. Setting it restarts nothing.
+	// Removing it undoes nothing: the pods keep a record that they have adopted, and new pods get it too.
+	Recovery *RecoverySpec `json:"recovery,omitempty"`
+
 	// allocations are the opening balances of additional accounts. Immutable.
 	// +kubebuilder:validation:MaxItems=1000
 	// +kubebuilder:validation:XValidation:rule="size(self + oldSelf) == size(self)",message="allocations are opening balances of the genesis and cannot change: send a transfer instead"

@@ -62,9 +62,12 @@ type PoSNetworkStatus struct {
 	// heightTime is when height was read.
 	HeightTime *metav1.Time `json:"heightTime,omitempty"`
 
-	// highestBlock is the highest final block that the operator has recorded. It is refreshed with height, but never falls.
-	// If the pods lose it, the network reports ChainLost.
+	// highestBlock is the highest final block that the operator has recorded. It is refreshed with height, and falls only
+	// with a recovery that accepts a loss. If the pods lose it, the network reports ChainLost.
 	HighestBlock *BlockStatus `json:"highestBlock,omitempty"`
+
+	// recovery is the newest record of spec.recovery that the pods were given.
+	Recovery *RecoveryStatus `json:"recovery,omitempty"`
 
 	// protocol is the version of the chain's rules, and whether a newer one is available. It is refreshed with height.
 	Protocol *ProtocolStatus `json:"protocol,omitempty"`

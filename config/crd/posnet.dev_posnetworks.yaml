@@ -1195,6 +1195,29 @@ spec:
                   Changing it restarts the pods, one by one. Images up to 0.3.0 do not support it. Default: true if the network is
                   private already or its invitation is, so only false opens a private network.
                 type: boolean
+              recovery:
+                description: |-
+                  recovery continues a chain that has lost its quorum for good: see docs/recovery.md. Setting it restarts nothing.
+                  Removing it undoes nothing: the pods keep a record that they have adopted, and new pods get it too.
+                properties:
+                  configMap:
+                    description: |-
+                      configMap is the name of the ConfigMap, in this namespace, with the record under the key "recovery.json".
+                      `kubectl posnet recovery plan` and `import` create it. You can delete it when the recovery has finished.
+                    maxLength: 253
+                    pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
+                    type: string
+                  fingerprint:
+                    description: |-
+                      fingerprint of the record, all 64 hexadecimal digits. Compare it with the other owners first. The pods get the
+                      record only if it has this fingerprint.
+                    maxLength: 64
+                    pattern: ^[0-9a-f]{64}$
+                    type: string
+                required:
+                - configMap
+                - fingerprint
+                type: object
               resources:
                 description: resources of the node container. There is no default
                   CPU limit, because a throttled validator misses votes.
@@ -1762,8 +1785,8 @@ spec:
                 type: string
               highestBlock:
                 description: |-
-                  highestBlock is the highest final block that the operator has recorded. It is refreshed with height, but never falls.
-                  If the pods lose it, the network reports ChainLost.
+                  highestBlock is the highest final block that the operator has recorded. It is refreshed with height, and falls only
+                  with a recovery that accepts a loss. If the pods lose it, the network reports ChainLost.
                 properties:
                   hash:
                     description: hash of the block, if it is known.
@@ -1871,6 +1894,31 @@ spec:
                   reason summarises the conditions. It names a problem or a change in progress, and is Stable if there is neither.
                   Then every validator to which the operator stakes is in the validator set and votes.
                 type: string
+              recovery:
+                description: recovery is the newest record of spec.recovery that the
+                  pods were given.
+                properties:
+                  fingerprint:
+                    description: fingerprint of the record.
+                    type: string
+                  height:
+                    description: height of the block that contains the record.
+                    format: int64
+                    type: integer
+                  pending:
+                    description: pending means that this block is not final yet.
+                    type: boolean
+                  waitingFor:
+                    description: waitingFor has the addresses of the members that
+                      the pods have not heard under the record, while it is pending.
+                    items:
+                      type: string
+                    type: array
+                    x-kubernetes-list-type: atomic
+                required:
+                - fingerprint
+                - height
+                type: object
               replicas:
                 description: replicas is the number of validators, even while the
                   network is stopped. It differs from the spec while scaling is refused.

@@ -91,6 +91,12 @@ func (c *Client) Node(ctx context.Context, host string) (Node, error) {
 		return Node{}, err
 	}
 	n.Version, n.Message, n.Reason = clip(n.Version, 64), clip(n.Message, 1024), clip(n.Reason, 64)
+	if n.Recovery != nil {
+		n.Recovery.Problem = clip(n.Recovery.Problem, 400)
+	}
+	if n.RefusedRecovery != nil {
+		n.RefusedRecovery.Message = clip(n.RefusedRecovery.Message, 400)
+	}
 	if d := n.Disk; d != nil && (d.UsedBytes > math.MaxInt64 || d.SizeBytes == 0 || d.SizeBytes > math.MaxInt64 ||
 		d.FullInSeconds != nil && *d.FullInSeconds > math.MaxInt64) {
 		n.Disk = nil

@@ -178,6 +178,14 @@ func GenesisConfigMap(n *v1alpha1.PoSNetwork, file []byte, hash string, prunes b
 	return stored
 }
 
+// RecoveriesConfigMap holds the file with the recovery records that the pods have adopted, under its key in the live
+// settings. It is retained: without it, a new pod could not follow the chain. It has no data if the file is empty.
+func RecoveriesConfigMap(n *v1alpha1.PoSNetwork, adopted string) *corev1.ConfigMap {
+	data := map[string]string{RecoveryKey: adopted}
+	maps.DeleteFunc(data, func(_, file string) bool { return file == "" })
+	return configMap(retainedMeta(n, RecoveriesName(n.Name)), data)
+}
+
 // Settings that nodes reload while they run, as keys of [LiveConfig]. Nodes ignore unknown ones.
 const (
 	// LogLevelKey is the log level.
@@ -192,6 +200,8 @@ const (
 	TrustedBlockKey = "trusted-block"
 	// ChainBegunKey keeps nodes on empty volumes from signing a second block 1. Omitted before the first block.
 	ChainBegunKey = "chain-begun"
+	// RecoveryKey is [Input].Recovery. Omitted if the chain was never recovered.
+	RecoveryKey = "recovery"
 	// RegisterKey has nodes register their validators by themselves. Omitted where the operator stakes to none.
 	RegisterKey = "register"
 	// UpgradeKey is a version of the protocol and the height from which nodes want it. Omitted where none is to come.
@@ -217,6 +227,7 @@ func LiveConfig(in Input) *corev1.ConfigMap {
 		KeepBlocksKey:   decimal(KeepBlocks(n, in.Prunes)),
 		ArchivesKey:     decimal(int64(n.Spec.Storage.Archives)),
 		UpgradeKey:      in.Upgrade,
+		RecoveryKey:     in.Recovery,
 		PeersKey:        strings.Join(in.Peers, "\n"),
 		AnnounceKey:     strings.Join(in.Announce, "\n"),
 		OwnerKey:        n.Spec.Owner,

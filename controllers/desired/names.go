@@ -33,6 +33,8 @@ const (
 	InitialProtocolAnnotation = v1alpha1.Group + "/initial-protocol"
 	// UpgradeAnnotation on a pod is the value of UpgradeKey. It triggers a refresh of the volumes.
 	UpgradeAnnotation = v1alpha1.Group + "/upgrade"
+	// RecoveryAnnotation on a pod is the fingerprint of the record in RecoveryKey. It triggers a refresh of the volumes.
+	RecoveryAnnotation = v1alpha1.Group + "/recovery"
 	// TrustedBlockAnnotation on a pod that joins by snapshot is the trusted block for it. It triggers a refresh of the volumes.
 	TrustedBlockAnnotation = v1alpha1.Group + "/trusted-block"
 	// FingerprintAnnotation, PeersAnnotation and TrustedBlockAnnotation on the genesis ConfigMap are those of the last invitation.
@@ -117,6 +119,9 @@ func LiveName(name string) string { return name + "-live" }
 
 // GenesisName is the ConfigMap with the genesis.
 func GenesisName(name string) string { return name + "-genesis" }
+
+// RecoveriesName is the ConfigMap with the recovery records that the pods have adopted.
+func RecoveriesName(name string) string { return name + "-recoveries" }
 
 // CeremonyName is the Secret with which pods attest that they belong to the network.
 func CeremonyName(name string) string { return name + "-ceremony" }

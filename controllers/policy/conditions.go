@@ -45,6 +45,8 @@ type ChainView struct {
 	Halted bool
 	// Why is the reason that the node reports for it.
 	Why string
+	// Advice names the validators that the quorum lacks, and what to do; empty if none is known to be missing.
+	Advice string
 }
 
 // Facts are the input for the conditions.
@@ -89,7 +91,8 @@ func Conditions(f Facts) []metav1.Condition {
 		f.Chain = nil // what is left of the last answers
 	}
 	available, progressing := available(f), progressing(f)
-	if available.Reason == v1alpha1.ReasonChainHalted && !f.chainBroken() {
+	explained := f.chainBroken() || f.has(v1alpha1.ReasonRecovering)
+	if available.Reason == v1alpha1.ReasonChainHalted && !explained {
 		// Last, since the other problems are likely the cause.
 		f.Problems = append(slices.Clip(f.Problems), Problem{Reason: available.Reason, Message: available.Message})
 	}
@@ -121,6 +124,8 @@ func Reason(conditions []metav1.Condition) string {
 		return conditions[slices.IndexFunc(conditions, func(c metav1.Condition) bool { return c.Type == kind })]
 	}
 	switch ready, stalled := of(v1alpha1.ConditionReady), of(v1alpha1.ConditionStalled); {
+	case stalled.Reason == v1alpha1.ReasonChainLost && ready.Reason == v1alpha1.ReasonRecoveryRefused:
+		return ready.Reason // the owner has acted on the loss
 	case stalled.Status == metav1.ConditionTrue:
 		return stalled.Reason
 	case ready.Reason == v1alpha1.ReasonNotAvailable:
@@ -148,9 +153,14 @@ func ready(f Facts, available, progressing, degraded metav1.Condition) metav1.Co
 	because := func(reason string, c metav1.Condition) metav1.Condition {
 		return condition(false, reason, "%s: %s", c.Reason, c.Message)
 	}
+	recovery := cmp.Or(f.problem(v1alpha1.ReasonRecoveryRefused), f.problem(v1alpha1.ReasonRecovering))
+	needsRecovery := available.Status != metav1.ConditionTrue || f.chainBroken() || f.has(v1alpha1.ReasonRecovering)
+
 	switch {
 	case f.Stopped:
 		return available
+	case recovery.Reason != "" && needsRecovery && !f.has(v1alpha1.ReasonNodesDisagree):
+		return condition(false, recovery.Reason, "%s", recovery.Message)
 	case f.chainBroken():
 		return because(v1alpha1.ReasonDegraded, degraded)
 	case available.Status == metav1.ConditionTrue && slices.ContainsFunc(f.Pods, func(p Pod) bool { return p.Ready }):
@@ -183,8 +193,13 @@ func available(f Facts) metav1.Condition {
 		return condition(false, v1alpha1.ReasonNotYetKnown, "no node answers")
 	}
 	voting, total := VotingStake(f.Chain.Online), f.Chain.TotalStake
-	short := fmt.Sprintf("validators with %s of %s POS take part; nothing becomes final until it is more than 2/3%s",
-		chain.FormatPOS(voting), chain.FormatPOS(total), absent(f.Pods))
+	short := fmt.Sprintf("validators with %s of %s POS take part; nothing becomes final until it is more than 2/3",
+		chain.FormatPOS(voting), chain.FormatPOS(total))
+	if f.Chain.Advice != "" {
+		short += "; " + f.Chain.Advice // before what the pods say, since a long message is cut off
+	}
+	short += absent(f.Pods)
+
 	switch {
 	case f.Chain.Halted && Quorum(voting, total):
 		why := absent(f.Pods)
@@ -284,7 +299,7 @@ func progressing(f Facts) metav1.Condition {
 	}
 	pods, because := busyPods(f.Pods)
 	waiting, starting, behind := pods[v1alpha1.ReasonWaitingForPods], pods[v1alpha1.ReasonStartingChain], pods[v1alpha1.ReasonCatchingUp]
-	resuming := slices.ContainsFunc(f.Problems, func(p Problem) bool { return p.Reason == v1alpha1.ReasonResumingValidator })
+	resuming := f.has(v1alpha1.ReasonResumingValidator)
 	switch {
 	case f.Paused:
 		return condition(false, v1alpha1.ReasonPaused, "spec.paused is set: nothing of the network is changed")
@@ -292,6 +307,8 @@ func progressing(f Facts) metav1.Condition {
 		return condition(len(f.Pods) > 0, v1alpha1.ReasonStopped, "spec.stopped is set: %d of %d pods still exist", len(f.Pods), f.Scale.Replicas)
 	case f.GenesisHash == "" && f.Waiting != "":
 		return condition(true, f.waitingReason(), "%s%s", f.Waiting, because)
+	case f.has(v1alpha1.ReasonRecovering):
+		return condition(true, v1alpha1.ReasonRecovering, "%s", f.problem(v1alpha1.ReasonRecovering).Message)
 	case f.Scale.Reason != "":
 		return condition(f.Scale.Reason == v1alpha1.ReasonLeavingSet, f.Scale.Reason, "%s", f.Scale.Message)
 	case f.Replacing != "":
@@ -328,25 +345,35 @@ func (f Facts) waitingReason() string {
 
 // chainBroken reports whether the chain is lost or has forked. What a quorum finalises then is not final.
 func (f Facts) chainBroken() bool {
-	return slices.ContainsFunc(f.Problems, func(p Problem) bool {
-		return p.Reason == v1alpha1.ReasonNodesDisagree || p.Reason == v1alpha1.ReasonChainLost
-	})
+	return f.has(v1alpha1.ReasonNodesDisagree) || f.has(v1alpha1.ReasonChainLost)
 }
+
+// problem is the first problem with a reason; the zero value if there is none.
+func (f Facts) problem(reason string) Problem {
+	if i := slices.IndexFunc(f.Problems, func(p Problem) bool { return p.Reason == reason }); i >= 0 {
+		return f.Problems[i]
+	}
+	return Problem{}
+}
+
+func (f Facts) has(reason string) bool { return f.problem(reason).Reason != "" }
 
 // Some problems come before all others; a higher rank comes first.
 var (
 	// reasonRank chooses the reason of Degraded. Critical alerts select the first two, and the operator reads them back
 	// from the status, so no other reason may hide them.
 	reasonRank = map[string]int{
-		v1alpha1.ReasonNodesDisagree: 3,
-		v1alpha1.ReasonChainLost:     2,
-		v1alpha1.ReasonKeysAtRisk:    1,
+		v1alpha1.ReasonNodesDisagree:   4,
+		v1alpha1.ReasonChainLost:       3,
+		v1alpha1.ReasonKeysAtRisk:      2,
+		v1alpha1.ReasonRecoveryRefused: 1,
 	}
 	// messageRank orders its message. The reader must first learn which pods not to stop.
 	messageRank = map[string]int{
-		v1alpha1.ReasonKeysAtRisk:    3,
-		v1alpha1.ReasonNodesDisagree: 2,
-		v1alpha1.ReasonChainLost:     1,
+		v1alpha1.ReasonKeysAtRisk:      4,
+		v1alpha1.ReasonNodesDisagree:   3,
+		v1alpha1.ReasonRecoveryRefused: 2,
+		v1alpha1.ReasonChainLost:       1,
 	}
 )
 

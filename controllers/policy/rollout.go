@@ -26,7 +26,11 @@ type RolloutPod struct {
 	Failed string
 	// Unschedulable: no machine can run it, because of the template, or because the machine with its volume is gone.
 	Unschedulable bool
-	Stake         uint64
+	// Answers: its node has opened its chain, whether it votes or not.
+	Answers bool
+	// MachineDown: it cannot run on any template.
+	MachineDown bool
+	Stake       uint64
 }
 
 // RolloutFacts are the input for replacing pods.
@@ -46,6 +50,8 @@ type RolloutFacts struct {
 	TotalStake    uint64
 	// HaltAllowed: the owner accepts that finality stops while a validator restarts, and does not wait for lost machines.
 	HaltAllowed bool
+	// Halted: the chain has no quorum whatever the pods do, so that a pod which restarts does not vote again.
+	Halted bool
 	// Hold is why no pod that votes may be replaced now; empty: it may.
 	Hold string
 	// Topology tells which pods relay for other owners.
@@ -95,12 +101,14 @@ func Rollout(f RolloutFacts) RolloutDecision {
 		return d
 	}
 	next := voters[len(voters)-1]
+	if f.Halted {
+		return replaceInHalt(f, next.Ordinal)
+	}
 	if why := waitsForPod(f, next.Ordinal); why != "" {
 		return RolloutDecision{Waits: why}
 	}
 	if first := slices.IndexFunc(f.Pods, func(p RolloutPod) bool { return !p.Outdated && p.Voting }); first >= 0 && !f.CanaryPassed {
-		canary := f.Pods[first].Ordinal
-		return RolloutDecision{Waits: fmt.Sprintf("validator %d tries the new template first, for %s", canary, f.CanaryPeriod)}
+		return canaryWait(f, f.Pods[first].Ordinal)
 	}
 	remains := f.ExternalStake
 	for _, p := range f.Pods {
@@ -122,11 +130,33 @@ func Rollout(f RolloutFacts) RolloutDecision {
 	return RolloutDecision{Evict: []int32{next.Ordinal}}
 }
 
+// replaceInHalt replaces a pod of a chain that has no quorum to protect. The pods still serve the ledger, so each waits
+// until those before it answer on the new template.
+func replaceInHalt(f RolloutFacts, next int32) RolloutDecision {
+	if len(f.Pods) != int(f.Replicas) {
+		return RolloutDecision{Waits: fmt.Sprintf("only %d of %d pods exist", len(f.Pods), f.Replicas)}
+	}
+	for _, p := range f.Pods {
+		switch {
+		case p.MachineDown || f.abandoned(p):
+		case p.Leaving || !p.Outdated && !p.Answers:
+			return RolloutDecision{Waits: fmt.Sprintf("validator %d is not back yet", p.Ordinal)}
+		case !p.Outdated && !f.CanaryPassed:
+			return canaryWait(f, p.Ordinal)
+		}
+	}
+	return RolloutDecision{Delete: []int32{next}}
+}
+
+func canaryWait(f RolloutFacts, canary int32) RolloutDecision {
+	return RolloutDecision{Waits: fmt.Sprintf("validator %d tries the new template first, for %s", canary, f.CanaryPeriod)}
+}
+
 // deleteBroken adds pods that do not vote to a decision. Such a pod may still relay, for example with a full disk.
 func deleteBroken(f RolloutFacts, d RolloutDecision, broken []int32) RolloutDecision {
 	relay, last := f.Topology.lastRelay(broken...)
 	switch {
-	case !last || f.HaltAllowed:
+	case !last || f.HaltAllowed || f.Halted:
 		d.Delete = broken
 	case len(broken) > 1:
 		d.Delete = slices.DeleteFunc(broken, func(ordinal int32) bool { return ordinal == relay })

@@ -90,12 +90,18 @@ func overdueWait(f Facts) []Problem {
 	if !waits || !f.Wait.Overdue || f.chainBroken() { // no remedy of a wait helps then, and some would do harm
 		return nil
 	}
-	if w.NeedsOwner { // its reason and its remedy are known already
+	if f.has(v1alpha1.ReasonRecoveryRefused) && !f.hasQuorum() { // the other waits follow from it
+		return nil
+	}
+	if w.NeedsOwner || w.Reason == v1alpha1.ReasonRecovering { // its reason and its remedy are known already
 		return []Problem{{Reason: w.Reason, Message: w.Cause}}
 	}
 
 	// The remedy comes first, since a long message is cut off.
 	parts := []string{fmt.Sprintf("%s makes no progress: %s", w.Reason, remedy(w.Reason, f)), "cause: " + w.Cause}
+	if f.Chain != nil && !strings.Contains(w.Cause, f.Chain.Advice) {
+		parts = slices.Insert(parts, 0, f.Chain.Advice)
+	}
 	for _, p := range f.Problems {
 		if p.Transient && p.Message != w.Cause {
 			parts = append(parts, p.Message)
@@ -103,6 +109,10 @@ func overdueWait(f Facts) []Problem {
 	}
 	message := strings.Join(parts, "; ") + FirstOf(f.Wait.FailedRequests, 2, "; ", "; %s")
 	return []Problem{{Reason: v1alpha1.ReasonNoProgress, Message: message}}
+}
+
+func (f Facts) hasQuorum() bool {
+	return f.Chain != nil && Quorum(VotingStake(f.Chain.Online), f.Chain.TotalStake)
 }
 
 // The remedies that several waits share. NETWORK stands for the name of the network, and POD for the pod waited for.
