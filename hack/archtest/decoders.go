@@ -173,6 +173,8 @@ var Properties = map[string]string{
 var NoDecoders = map[string]string{
 	"cmd/posnet/internal/cosign.ReadWithCopies": "passes files to approval.Parse",
 
+	"cmd/posnet/internal/recoverycmd.ParseReports": "passes its text to parseReports",
+
 	"api/v1alpha1.POS.UnmarshalJSON": "keeps the text, which chain.ParsePOS reads",
 	"node/stake.SetCache.Decode":     "it is DecodeSet with a memory, which a property test holds to what DecodeSet says",
 	"node/ledger.Account.Decode":     "reads two integers that the ledger itself wrote",

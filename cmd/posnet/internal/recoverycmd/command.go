@@ -105,7 +105,7 @@ func newReportCommand() *cobra.Command {
 	}
 	remote := addNodeFlags(cmd)
 	cmd.Flag("output").Hidden = true // it writes a file
-	cli.PathVar(cmd.Flags(), &out, "out", "report.json", "`file` to write")
+	cli.PathVar(cmd.Flags(), &out, "out", "report.json", "`file` to write, or - for standard output")
 
 	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
 		if cmd.Flag("output").Changed {
@@ -114,6 +114,9 @@ func newReportCommand() *cobra.Command {
 		reports, err := askNodes(cmd, remote, true)
 		if err != nil {
 			return err
+		}
+		if out == "-" {
+			return PrintReports(cmd.OutOrStdout(), reports)
 		}
 		if err := WriteReports(out, reports); err != nil {
 			return err

@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"io"
 	"io/fs"
 	"slices"
 
@@ -37,6 +38,11 @@ func WriteReports(path string, reports []*recovery.Report) error {
 	return writeOnce(path, append(text, '\n'))
 }
 
+// PrintReports writes the text of such a file.
+func PrintReports(w io.Writer, reports []*recovery.Report) error {
+	return cli.Render(w, "json", reportFile{Format: reportFormat, Reports: reports}, nil)
+}
+
 func readReports(path string) ([]*recovery.Report, error) {
 	text, err := textfile.Read(path, maxReportBytes)
 	if err != nil {
@@ -47,6 +53,14 @@ func readReports(path string) ([]*recovery.Report, error) {
 		return nil, fmt.Errorf("%s: %w", path, err)
 	}
 	return reports, nil
+}
+
+// ParseReports reads what [PrintReports] has written.
+func ParseReports(text []byte) ([]*recovery.Report, error) {
+	if len(text) > maxReportBytes {
+		return nil, fmt.Errorf("the report has more than %d MiB", maxReportBytes>>20)
+	}
+	return parseReports(text)
 }
 
 // parseReports reads a clean text. Reports are claims: the members check the record that is planned from them.

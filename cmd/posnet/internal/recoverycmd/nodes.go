@@ -11,6 +11,7 @@ import (
 	"github.com/posnet/posnet/internal/recovery"
 	"github.com/posnet/posnet/node/httpapi/api"
 	"github.com/posnet/posnet/node/httpapi/client"
+	"github.com/posnet/posnet/node/tokenfile"
 )
 
 // addNodeFlags adds the usual flags. Here the nodes are no alternatives.
@@ -18,6 +19,8 @@ func addNodeFlags(cmd *cobra.Command) *cli.Remote {
 	remote := cli.AddRemoteFlags(cmd)
 	cmd.Flag("node").Usage = "`URL` of a node, or several with commas, which must all answer; POSNET_NODE sets the default"
 	cmd.Flag("timeout").Usage = "how long to try each node at most"
+	cli.PathVar(cmd.Flags(), new(string), "api-token-file", "",
+		"`file` whose first token is sent to the nodes (default: POSNET_API_TOKEN or POSNET_API_TOKEN_FILE)")
 	return remote
 }
 
@@ -46,6 +49,13 @@ func askNode(cmd *cobra.Command, remote *cli.Remote, withStakers bool) (*recover
 		return nil, err
 	}
 	defer done()
+
+	if file := cmd.Flag("api-token-file").Value.String(); file != "" {
+		c.Token, err = tokenfile.ReadFirst(file)
+		if err != nil {
+			return nil, fmt.Errorf("--api-token-file: %w", err)
+		}
+	}
 
 	report, err := c.Recovery(ctx, withStakers)
 	if client.Code(err) == api.CodeNotFound {
