@@ -81,7 +81,26 @@ func (c *cluster) kubectlJSON(ctx context.Context, into any, args ...string) err
 
 // hint returns a command of the plugin for the same cluster and namespace.
 func (c *cluster) hint(args ...string) string {
-	return "kubectl posnet " + terminal.Command(append(args, changed(&c.flags)...)...)
+	return c.kubectlCommand(append([]string{"posnet"}, args...)...)
+}
+
+// kubectlCommand returns a command of kubectl for the same cluster and namespace.
+func (c *cluster) kubectlCommand(args ...string) string {
+	return "kubectl " + terminal.Command(append(args, changed(&c.flags)...)...)
+}
+
+// isForbidden reports whether the API server has refused a call for lack of a permission. The exit code of kubectl does
+// not tell.
+func isForbidden(err error) bool {
+	return err != nil && strings.Contains(err.Error(), " is forbidden: User ")
+}
+
+// explainForbidden adds to such a refusal what the user must be allowed to do. Other errors stay as they are.
+func explainForbidden(err error, needs string) error {
+	if !isForbidden(err) {
+		return err
+	}
+	return fmt.Errorf("%w; you need the permission to %s in this namespace, which the role edit has", err, needs)
 }
 
 // find returns the network that args names, or the only one if args is empty. If args names a pod, it also returns
@@ -92,6 +111,18 @@ func (c *cluster) find(ctx context.Context, args []string) (n *network, pod stri
 		return nil, "", err
 	}
 	return choose(networks, strings.TrimPrefix(strings.Join(args, ""), "pod/"))
+}
+
+// findWhole is find for commands that concern all pods of a network.
+func (c *cluster) findWhole(ctx context.Context, args []string) (*network, error) {
+	n, pod, err := c.find(ctx, args)
+	if err != nil {
+		return nil, explainForbidden(err, "list posnetworks")
+	}
+	if pod != "" {
+		return nil, fmt.Errorf("%s is a pod: name its network, %s", pod, n.Metadata.Name)
+	}
+	return n, nil
 }
 
 // listNetworks returns the networks of the namespace, with the name of each validator's pod filled in.
@@ -150,11 +181,15 @@ type network struct {
 		Name, Namespace string
 		Generation      int64
 	}
-	Spec   struct{ API struct{ TokenSecret string } }
+	Spec struct {
+		API      struct{ TokenSecret string }
+		Recovery struct{ ConfigMap, Fingerprint string }
+	}
 	Status struct {
 		status
 		ObservedGeneration int64
 		Reason             string
+		GenesisHash        string
 	}
 }
 

@@ -32,7 +32,7 @@ const defaultTimeout = 90 * time.Second
 
 func newRoot(c *cluster) *cobra.Command {
 	root := &cobra.Command{
-		Use: "kubectl-posnet", Short: "Inspect posnet networks. NETWORK is optional if the namespace has only one.",
+		Use: "kubectl-posnet", Short: "Inspect and recover posnet networks. NETWORK is optional if the namespace has only one.",
 		Annotations:       map[string]string{cobra.CommandDisplayNameAnnotation: "kubectl posnet"},
 		CompletionOptions: cobra.CompletionOptions{DisableDefaultCmd: true}, // its scripts would replace those of kubectl
 	}
@@ -55,7 +55,7 @@ func newRoot(c *cluster) *cobra.Command {
 		},
 	}
 	draw.Flags().Uint64("round", 0, "another `round` of that height")
-	root.AddCommand(newStatus(c), newLogs(c), doctor, draw)
+	root.AddCommand(newStatus(c), newLogs(c), doctor, draw, newRecovery(c))
 	root.InitDefaultHelpFlag() // or cobra takes the word after --help for its value
 	return cli.Complete(root)
 }

@@ -40,8 +40,16 @@ type status struct {
 		State   string        `json:"state"`
 		Message string        `json:"message,omitempty"`
 	} `json:"validators,omitempty"`
-	Owners []owner  `json:"owners,omitempty"`
-	Next   []string `json:"next,omitempty"`
+	Owners   []owner         `json:"owners,omitempty"`
+	Recovery *recoveryStatus `json:"recovery,omitempty"`
+	Next     []string        `json:"next,omitempty"`
+}
+
+type recoveryStatus struct {
+	Fingerprint string   `json:"fingerprint"`
+	Height      uint64   `json:"height"`            // of the block that contains the record
+	Pending     bool     `json:"pending,omitempty"` // that block is not final
+	WaitingFor  []string `json:"waitingFor,omitempty"`
 }
 
 type owner struct {
@@ -139,6 +147,9 @@ func (c *cluster) nextSteps(n *network) (steps []string) {
 			steps = append(steps, step)
 		}
 	}
+	if n.Status.Reason == "NoQuorum" {
+		steps = append(steps, "if the offline validators are lost for good, see docs/recovery.md#on-kubernetes")
+	}
 	for _, v := range n.Status.Validators {
 		if v.State == stateUnreachable || v.State == api.StateStopped {
 			return append(steps, c.hint("logs", v.Pod), c.hint("doctor", v.Pod))
@@ -157,6 +168,9 @@ func showStatus(w io.Writer, s *status) {
 			cli.Rows(w, k.Type, fmt.Sprintf("%s (%s) since %s", k.Status, k.Reason, cli.Time(k.Since)), "  "+k.Message)
 		}
 	}
+	if s.Recovery != nil {
+		showRecovery(w, s.Recovery)
+	}
 	cli.Row(w)
 	cli.Row(w, "POD", "VALIDATOR", "STAKE", "SHARE", "STATE")
 	for _, v := range s.Validators {
@@ -174,4 +188,13 @@ func showStatus(w io.Writer, s *status) {
 		cli.Row(w, "next", "no action needed")
 	}
 	cli.Rows(w, "next", s.Next...)
+}
+
+func showRecovery(w io.Writer, r *recoveryStatus) {
+	progress := fmt.Sprintf("final in block %d", r.Height)
+	if r.Pending {
+		progress = fmt.Sprintf("pending: block %d is not final yet", r.Height)
+	}
+	cli.Rows(w, "recovery", r.Fingerprint, "  "+progress)
+	cli.Rows(w, "waiting for", r.WaitingFor...)
 }
