@@ -90,9 +90,9 @@ func (a *applier) certifiedHash(b catchup.Block, height uint64) (hash chain.Hash
 
 	hash = block.Header.Hash()
 	v := a.loop.view()
-	if v.Recoveries.Governing(height) != nil {
-		return hash, false // the adopted recovery names this block, or its validators
+	if record := v.Recoveries.Governing(height); record != nil && record.Carries(height) {
+		return hash, hash == record.Carried.BlockHash // no other block can be final
 	}
-	err = v.Set.VerifyCertificate(a.genesis, height, hash, &cert, nil)
+	err = v.Recoveries.VerifyCertificate(v.Recoveries.SetAt(height, v.Set), a.genesis, height, hash, &cert, nil)
 	return hash, err == nil
 }

@@ -83,6 +83,8 @@ type Config struct {
 	ChainBegun bool
 	// Invited: the trusted block is that of an invitation.
 	Invited bool
+	// InvitedRecoveries are those of an invitation, or nil. Only a node without blocks adopts them.
+	InvitedRecoveries *recovery.List
 	// KeepVersions is the number of recent heights whose versions of the state tree stay on the disk, as far as they were written: one of
 	// each generation ([store.Options].TreeBufferHeights). Older ones are pruned in the background.
 	KeepVersions uint64

@@ -12,6 +12,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/posnet/posnet/internal/recovery"
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/gossip"
 	"github.com/posnet/posnet/node/httpapi"
@@ -47,6 +48,7 @@ type liveSettings struct {
 
 	accountNames accountNames
 	offer        atomic.Pointer[recoveryOffer] // nil without [Config.LiveDir]
+	invited      atomic.Pointer[recovery.List] // see [Config.InvitedRecoveries]
 
 	resumeAtStart uint64 // the value of resume when the process started
 
@@ -77,6 +79,7 @@ func newLiveSettings(cfg *Config) (*liveSettings, error) {
 	l.keepBlocks.Store(cfg.KeepBlocks)
 	l.diskSize.Store(cfg.DiskBytes)
 	l.trusted.Store(trust)
+	l.invited.Store(cfg.InvitedRecoveries)
 	l.upgrade.Store(&upgrade)
 	l.begun.Store(cfg.ChainBegun)
 	l.register.Store(cfg.Register)
@@ -137,6 +140,7 @@ func (l *liveSettings) filesInDir(cfg *Config) []*liveFile {
 		}),
 		l.begunFile(cfg.ChainBegun),
 		l.recoveryFile(),
+		l.invitedRecoveryFile(),
 		newLiveFile("register", l.register.Load, l.register.Store, strconv.ParseBool),
 		newLiveFile("peers", l.peers.Load, l.peers.Store, parsePeers),
 		l.guestsFile(cfg.Guests),

@@ -53,6 +53,7 @@ type adopter struct {
 	log      *slog.Logger
 
 	adopted atomic.Pointer[recovery.List] // nil: none
+	invited atomic.Pointer[recovery.List] // of the invitation that this run has considered, or nil
 	refusal atomic.Pointer[refusal]       // of the last offer that was refused, or nil
 }
 

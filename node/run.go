@@ -160,6 +160,9 @@ func (p *process) prepareChain(ctx context.Context, lastErr error) (*chainNode, 
 	if err := p.adoptRecoveries(ctx, genesis); err != nil {
 		return nil, err
 	}
+	if err := p.adoptInvited(ctx, genesis); err != nil {
+		return nil, err
+	}
 	trustedTime, err := p.joinBySnapshot(ctx, genesis, lastErr)
 	if err != nil {
 		return nil, err
@@ -182,6 +185,7 @@ func (p *process) connect(c *chainNode) error {
 
 // runParts runs each part of the node in a goroutine, until ctx ends or one fails. It then disconnects from the peers.
 func (p *process) runParts(ctx context.Context, c *chainNode) error {
+	isEmpty := func() bool { return c.reader.Tip() == 0 }
 	parts := []func(context.Context) error{
 		c.loop.run,
 		c.catchup.Run,
@@ -192,6 +196,7 @@ func (p *process) runParts(ctx context.Context, c *chainNode) error {
 		c.entrant.run,
 		c.peerKey.run,
 		func(ctx context.Context) error { return p.adopter.watch(ctx, c.loop.checkAdoption) },
+		func(ctx context.Context) error { return p.adopter.watchInvitation(ctx, isEmpty) },
 		func(ctx context.Context) error { return removeDamaged(ctx, p.cfg.DataDir, p.status.isReady) },
 		func(ctx context.Context) error { return c.pruner.RunState(ctx, p.cfg.KeepVersions) },
 	}

@@ -148,7 +148,9 @@ func (p *process) newAPI() (*httpapi.Server, error) {
 		if err != nil {
 			return nil, err
 		}
-		options.Site = explorer.New(p.status, explorer.Options{FaucetKey: faucet, Names: p.live.accountNames.current.Load})
+		options.Site = explorer.New(p.status, explorer.Options{
+			FaucetKey: faucet, Names: p.live.accountNames.current.Load, Recoveries: p.adopter.adopted.Load,
+		})
 	}
 	return httpapi.New(p.status, options)
 }

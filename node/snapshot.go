@@ -46,11 +46,13 @@ func (p *process) joinBySnapshot(ctx context.Context, genesis *chain.Genesis, la
 	go func() { // peers may have a snapshot only under the protocol ids of a recovery
 		cancel(p.adopter.watch(ctx, func(context.Context, *recovery.List) error { return nil }))
 	}()
+	go func() { cancel(p.adopter.watchInvitation(ctx, func() bool { return true })) }()
 
 	trustedTime, err := join.Run(ctx, join.Config{
 		Genesis:          genesis,
 		DataDir:          p.cfg.DataDir,
 		DatabaseDir:      dir,
+		Recoveries:       p.adopter.adopted.Load(),
 		Trust:            *trust,
 		CurrentTrust:     p.live.trusted.Load,
 		PreferSnapshot:   fromFlag || invitedToJoin,

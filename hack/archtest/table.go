@@ -98,7 +98,7 @@ var Table = map[string]Rule{
 	"node/chain":        {May: []string{"node/textfile"}, Sequential: true},
 	"node/cache":        {Sequential: true},
 	"node/keys":         {May: []string{"node/cache", "node/textfile", "node/terminal"}},
-	"node/invitation":   {May: []string{"node/chain", "node/keys", "node/textfile", "node/yamlfile"}, Sequential: true, Never: servers},
+	"node/invitation":   {May: []string{"node/chain", "node/keys", "node/textfile", "node/yamlfile", "internal/recovery"}, Sequential: true, Never: servers},
 	"node/stake":        {May: []string{"node/chain", "node/keys"}, Pure: true, Integers: true, Sequential: true},
 	"node/consensus":    {May: []string{"node/chain", "node/keys", "node/stake", "node/stopreason"}, Pure: true, Integers: true, Sequential: true},
 	"node/ledger":       {May: []string{"node/chain", "node/keys", "node/stake", "node/ledger/tree"}, Pure: true, Integers: true, Sequential: true},
@@ -135,6 +135,7 @@ var Table = map[string]Rule{
 	}},
 	"node/join": {May: []string{
 		"node/chain", "node/gossip", "node/ledger", "node/pause", "node/replica", "node/snapshot", "node/store", "node/telemetry",
+		"internal/recovery",
 	}},
 	"node/peers": {Sequential: true, May: []string{
 		"node/catchup", "node/chain", "node/gossip", "node/ledger", "node/mempool", "node/pause", "node/replica", "node/snapshot",
@@ -152,12 +153,12 @@ var Table = map[string]Rule{
 		"node/telemetry", "node/tokenfile", "node/httpapi/api", "internal/recovery",
 	}},
 	"node/httpapi/client": {Never: peerToPeer, May: []string{
-		"node/chain", "node/keys", "node/notary", "node/pause", "node/stake", "node/ledger/...",
+		"node/chain", "node/keys", "node/notary", "node/pause", "node/stake", "node/ledger/...", "internal/recovery",
 		"node/httpapi/api", "node/terminal", "node/tokenfile",
 	}},
 	"node/catchup":  {May: []string{"node/fetch"}},
-	"node/snapshot": {May: []string{"node/fetch", "node/chain", "node/keys", "node/stake", "node/consensus", "node/ledger", "node/store"}},
-	"node/notary":   {May: []string{"node/chain", "node/stake"}, Sequential: true, Never: append(peerToPeer, kubernetes...)},
+	"node/snapshot": {May: []string{"node/fetch", "node/chain", "node/keys", "node/stake", "node/consensus", "node/ledger", "node/store", "internal/recovery"}},
+	"node/notary":   {May: []string{"node/chain", "node/stake", "internal/recovery"}, Sequential: true, Never: append(peerToPeer, kubernetes...)},
 	"node/assets":   {May: []string{"node/chain", "node/httpapi/api"}, Sequential: true, Never: peerToPeer},
 	"node/statement": {
 		May: []string{"node/assets", "node/chain", "node/httpapi/api", "node/terminal"}, Sequential: true, Never: peerToPeer,
@@ -169,7 +170,7 @@ var Table = map[string]Rule{
 	"node/staking": {May: []string{"node/chain", "node/stake", "node/ledger", "node/httpapi/api"}, Pure: true, Integers: true, Sequential: true},
 	"node/explorer": {May: []string{
 		"node/assets", "node/chain", "node/keys", "node/listen", "node/notary", "node/stake", "node/statement",
-		"node/httpapi", "node/httpapi/api", "node/settlement",
+		"node/httpapi", "node/httpapi/api", "node/settlement", "internal/recovery",
 	}},
 	"node/httpapi/api":          {May: []string{"node/chain", "node/notary", "node/stopreason", "internal/recovery"}, Never: peerToPeer}, // generated types; for Echo see neededByStubs
 	"node/telemetry":            {May: []string{"node/listen", "node/stopreason", "node/terminal"}},

@@ -15,6 +15,7 @@ import (
 	"github.com/labstack/echo/v4"
 	"golang.org/x/time/rate"
 
+	"github.com/posnet/posnet/internal/recovery"
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/httpapi"
 	"github.com/posnet/posnet/node/httpapi/api"
@@ -36,6 +37,7 @@ const policy = "default-src 'none'; script-src 'self'; style-src 'self'; img-src
 type Explorer struct {
 	backend httpapi.Backend
 	names   func() *Names
+	adopted func() *recovery.List
 	now     func() time.Time
 	pages   map[string]*template.Template
 	files   map[string]staticFile
@@ -73,6 +75,8 @@ type Options struct {
 	FaucetKey keys.PrivateKey
 	// Names returns the current names of accounts. It must be cheap. Nil: no account has a name.
 	Names func() *Names
+	// Recoveries returns those that the node has adopted, with which it checks proofs. Nil: none.
+	Recoveries func() *recovery.List
 }
 
 // New returns the explorer of a node.
@@ -80,6 +84,7 @@ func New(backend httpapi.Backend, o Options) *Explorer {
 	e := &Explorer{
 		backend:    backend,
 		names:      o.Names,
+		adopted:    o.Recoveries,
 		now:        time.Now,
 		pages:      map[string]*template.Template{},
 		files:      map[string]staticFile{},

@@ -8,6 +8,7 @@ import (
 
 	"github.com/labstack/echo/v4"
 
+	"github.com/posnet/posnet/internal/recovery"
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/httpapi"
 	"github.com/posnet/posnet/node/httpapi/api"
@@ -52,9 +53,14 @@ func (e *Explorer) checkProof(c echo.Context) error {
 		}
 	}
 	out := proofForm{Genesis: genesis.String(), Foreign: genesis.String() != e.backend.Node().GenesisHash, File: file.String()}
+	var trusted *recovery.List
+	if e.adopted != nil && !out.Foreign {
+		trusted = e.adopted()
+	}
+
 	p, err := notary.Parse(text)
 	if err == nil {
-		out.Fact, err = p.Check(genesis, file)
+		out.Fact, err = p.CheckWith(genesis, trusted, file)
 	}
 	if err != nil {
 		out.Refused = err.Error()

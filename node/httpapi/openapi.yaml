@@ -2111,7 +2111,10 @@ components:
       additionalProperties: false
       required: [format, time, chainID, genesis, blocks, transaction]
       properties:
-        format: {type: string, enum: [posnet-proof-1]}
+        format: {type: string, enum: [posnet-proof-1, posnet-proof-2], description: The second is that of a proof with `recovery`.}
+        recovery:
+          allOf: [{$ref: "#/components/schemas/Hash"}]
+          description: The fingerprint of the recovery record at whose members `blocks` begin, instead of the genesis. The reader must trust it.
         file: {type: string, description: "The transaction's memo if it names a file: `sha256:` and its hash."}
         time: {type: string, format: date-time, description: Of the block.}
         chainID: {type: string}

@@ -12,17 +12,19 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/posnet/posnet/internal/recovery"
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/textfile"
 )
 
-// The keys of an invitation's data. TrustedKey and PeersKey are also names of files in a node's --live-dir, with the
-// same format.
+// The keys of an invitation's data. TrustedKey, PeersKey and RecoveryKey are also names of files in a node's --live-dir,
+// with the same format.
 const (
-	GenesisKey = "genesis.json"
-	TrustedKey = "trusted-block"
-	PeersKey   = "peers"
-	PrivateKey = "private"
+	GenesisKey  = "genesis.json"
+	TrustedKey  = "trusted-block"
+	PeersKey    = "peers"
+	PrivateKey  = "private"
+	RecoveryKey = "invited-recovery"
 )
 
 // MaxBytes is the size limit of an identity file, and of an invitation: kubectl may print its genesis twice, once in an
@@ -36,6 +38,8 @@ type Invitation struct {
 	Trusted *Block   // nil: the node starts from the genesis
 	Peers   []string // as --peers takes them
 	Private bool     // the chain is private, and so must be the nodes that join it
+
+	Recoveries *recovery.List // that the chain follows; nil: none
 }
 
 // Block names a final block.
@@ -60,12 +64,18 @@ func ParseBlock(text string) (*Block, error) {
 	return &Block{Height: height, Hash: hash}, nil
 }
 
-// Fingerprint is what people compare by phone, such as 3f9c-81aa-04d2-77be-19f0: 80 bits of a hash of the genesis hash and the trusted
-// block. It does not cover the name or the peers, which prove themselves and may be edited. Nor does it cover Private,
-// so that releases without private chains show the same one.
+// Fingerprint is what people compare by phone, such as 3f9c-81aa-04d2-77be-19f0: 80 bits of a hash of the genesis hash, the trusted
+// block and any recoveries. It does not cover the name or the peers, which prove themselves and may be edited. Nor does
+// it cover Private, so that releases without private chains show the same one.
 func (i *Invitation) Fingerprint() string {
 	genesis, block := i.Genesis.Hash(), cmp.Or(i.Trusted, &Block{})
-	sum := chain.Sum(bytes.Join([][]byte{[]byte("posnet/invitation/v1"), genesis[:], chain.Uint64(block.Height), block.Hash[:]}, nil))
+	covered := [][]byte{[]byte("posnet/invitation/v1"), genesis[:], chain.Uint64(block.Height), block.Hash[:]}
+	if i.Recoveries != nil {
+		newest := i.Recoveries.Fingerprint()
+		covered = append(covered, newest[:])
+	}
+
+	sum := chain.Sum(bytes.Join(covered, nil))
 	s := hex.EncodeToString(sum[:10])
 	return strings.Join([]string{s[:4], s[4:8], s[8:12], s[12:16], s[16:]}, "-")
 }
@@ -93,6 +103,10 @@ func (i *Invitation) Marshal() ([]byte, error) {
 		file = fmt.Appendf(file, "  %s: \"true\"\n", PrivateKey)
 	}
 	const indent = "\n    "
+	if i.Recoveries != nil {
+		records := strings.ReplaceAll(marshalRecoveries(i.Recoveries), "\n", indent)
+		file = fmt.Appendf(file, "  %s: |%s%s\n", RecoveryKey, indent, records)
+	}
 	file = fmt.Appendf(file, "  %s: |%s\n", PeersKey, strings.Join(append([]string{""}, i.Peers...), indent))
 	file = fmt.Appendf(file, "  %s: |%s%s\n", GenesisKey, indent, strings.ReplaceAll(string(bytes.TrimSpace(genesis)), "\n", indent))
 	_, err = Parse(file)
@@ -162,6 +176,9 @@ func FromData(data map[string]string) (_ *Invitation, err error) {
 	}
 	if i.Peers, err = parsePeers(data[PeersKey]); err != nil {
 		return nil, fmt.Errorf("%s: %w", PeersKey, err)
+	}
+	if i.Recoveries, err = parseRecoveries(data[RecoveryKey], i.Genesis); err != nil {
+		return nil, fmt.Errorf("%s: %w", RecoveryKey, err)
 	}
 	if text := strings.TrimSpace(data[PrivateKey]); text != "" {
 		i.Private, err = strconv.ParseBool(text)

@@ -42,6 +42,7 @@ func (d *download) run(ctx context.Context) (trustedTime uint64, err error) {
 	start := time.Now()
 	result, err := snapshot.Join(ctx, snapshot.JoinConfig{
 		Genesis:    cfg.Genesis.Hash(),
+		Recoveries: cfg.Recoveries,
 		Trust:      cfg.Trust,
 		Peers:      peers.list,
 		Fetch:      peers.fetch,

@@ -17,6 +17,7 @@ import (
 
 	"github.com/cockroachdb/pebble/v2/vfs"
 
+	"github.com/posnet/posnet/internal/recovery"
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/gossip"
 	"github.com/posnet/posnet/node/replica"
@@ -34,6 +35,8 @@ type Config struct {
 	DataDir     string // the node's data directory, which messages name
 	DatabaseDir string // the database within it, which must not be open
 
+	// Recoveries are those that the node has adopted, or nil.
+	Recoveries *recovery.List
 	// Trust is the block from which the snapshot is verified.
 	Trust snapshot.Trust
 	// CurrentTrust returns the block that the settings name now, or nil. It is polled during the download.

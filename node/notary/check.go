@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 
+	"github.com/posnet/posnet/internal/recovery"
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/stake"
 )
@@ -17,10 +18,18 @@ type Fact struct {
 	Validators int    `json:"validators"` // in the set
 	Signed     uint64 `json:"signed,string"`
 	Total      uint64 `json:"total,string"`
+
+	Recovery chain.Hash `json:"recovery,omitzero"` // fingerprint of the trusted record on which it rests; zero: none
 }
 
 // Check verifies that a transaction of the chain with this genesis hash names the file with this SHA-256, and returns when.
 func (p *Proof) Check(genesis, file chain.Hash) (*Fact, error) {
+	return p.CheckWith(genesis, nil, file)
+}
+
+// CheckWith is [Proof.Check] for a reader that also trusts a list of recoveries, which may be nil. The error may be an
+// [ErrUntrustedRecovery].
+func (p *Proof) CheckWith(genesis chain.Hash, trusted *recovery.List, file chain.Hash) (*Fact, error) {
 	if p.File != Memo(file) {
 		return nil, fmt.Errorf("this proof is of another file: it names %.80q, and this file is %s", p.File, Memo(file))
 	}
@@ -31,17 +40,29 @@ func (p *Proof) Check(genesis, file chain.Hash) (*Fact, error) {
 	if err := chain.Decode(p.Genesis, &g, chain.MaxGenesisBytes); err != nil {
 		return nil, fmt.Errorf("read the genesis: %w", err)
 	}
-	set, err := stake.GenesisSet(&g)
+	if err := trusted.CheckGenesis(genesis); err != nil {
+		return nil, err
+	}
+	record, err := p.findRecord(trusted)
+	if err != nil {
+		return nil, err
+	}
+	set, err := firstSet(&g, record)
 	if err != nil {
 		return nil, fmt.Errorf("read the genesis: %w", err)
 	}
+
 	known := &step{set: set}
 	for i := range p.Blocks {
 		next, err := read(&p.Blocks[i], i)
 		if err != nil {
 			return nil, fmt.Errorf("block %d of the proof: %w", i+1, err)
 		}
-		if err := next.set.VerifyCertificate(genesis, next.header.Height, next.hash, &next.certificate, nil); err != nil {
+		if err := checkBranch(trusted, record, next); err != nil {
+			return nil, err
+		}
+		err = trusted.VerifyCertificate(next.set, genesis, next.header.Height, next.hash, &next.certificate, nil)
+		if err != nil {
 			return nil, fmt.Errorf("this proof is forged or damaged: its block %d is not final: %w", i+1, err)
 		}
 		if !known.vouchesFor(next) {
@@ -65,6 +86,7 @@ func (p *Proof) fact(last *step, g *chain.Genesis) (*Fact, error) {
 	f := &Fact{
 		ChainID: g.ChainID, Height: last.header.Height, Time: timeOf(last.header.Time),
 		Signers: len(last.certificate.Signatures), Validators: last.set.Len(), Signed: last.signed(last.set), Total: last.set.Total(),
+		Recovery: p.Recovery,
 	}
 	switch {
 	case string(tx.Tx.Memo) != p.File:
@@ -77,7 +99,7 @@ func (p *Proof) fact(last *step, g *chain.Genesis) (*Fact, error) {
 	return f, nil
 }
 
-// step is a block on the way from the genesis, which itself is one with a set only.
+// step is a block on the way from the genesis or a recovery, which itself is one with a set only.
 type step struct {
 	at          int // its position in the proof, or in the history
 	block       *Block

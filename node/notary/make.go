@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 
+	"github.com/posnet/posnet/internal/recovery"
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/stake"
 )
@@ -15,6 +16,8 @@ type History struct {
 	Kept  []uint64
 	First uint64 // from here on no block is removed
 	Read  func(height uint64) (*Block, error)
+
+	Recoveries *recovery.List // that the node has adopted, or nil
 }
 
 // ErrGap means that a removed block is missing that changed the validators.
@@ -26,15 +29,37 @@ func Prove(ctx context.Context, g *chain.Genesis, h *History, height uint64, txs
 	if err != nil {
 		return nil, err
 	}
-	blocks, last, err := h.way(ctx, g, height)
+	last, err := h.read(h.position(height))
 	if err != nil {
 		return nil, err
 	}
-	return &Proof{
-		Format: Format, File: fileOf(tx.Tx.Memo), Time: timeOf(last.header.Time), ChainID: g.ChainID, Genesis: chain.Encode(g), Blocks: blocks,
+	record, err := h.recordOf(last.header.Genesis, last)
+	if err != nil {
+		return nil, err
+	}
+	set, err := firstSet(g, record)
+	if err != nil {
+		return nil, err
+	}
+
+	p := &Proof{
+		Format: Format, File: fileOf(tx.Tx.Memo), Time: timeOf(last.header.Time), ChainID: g.ChainID, Genesis: chain.Encode(g),
 		Transaction: Transaction{Bytes: txs[i], Index: uint64(i), Count: uint64(len(txs)), Path: append([]chain.Hash{}, chain.MerkleProof(txs, i)...)},
-	}, nil
+	}
+	if record != nil {
+		p.Format, p.Recovery = RecoveredFormat, record.ID
+		h = h.from(min(record.BlockHeight(), height)) // a carried block is below the record's
+		last.at = h.position(height)
+	}
+	p.Blocks, err = h.way(ctx, set, last)
+	if err != nil {
+		return nil, err
+	}
+	return p, nil
 }
+
+// position returns the place of a block that is not removed among those that are left.
+func (h *History) position(height uint64) int { return len(h.Kept) + int(height-h.First) }
 
 // read returns a block by its position among those that are left.
 func (h *History) read(at int) (*step, error) {
@@ -49,16 +74,12 @@ func (h *History) read(at int) (*step, error) {
 	return read(b, at)
 }
 
-// way finds blocks that lead from the genesis to a height, and returns the last one also decoded. Where one does not vouch for the
+// way finds blocks that lead from the first validators to a block. Where one does not vouch for the
 // next, one half-way between them is tried; next to each other, they always do. Those that turn out to be unnecessary are left out again.
-func (h *History) way(ctx context.Context, g *chain.Genesis, height uint64) ([]Block, *step, error) {
-	set, err := stake.GenesisSet(g)
-	if err != nil {
-		return nil, nil, err
-	}
-	way := []*step{{at: -1, set: set}}
-	next, err := h.read(len(h.Kept) + int(height-h.First))
-	for ahead := []*step{next}; err == nil && len(ahead) > 0; {
+func (h *History) way(ctx context.Context, first *stake.Set, to *step) ([]Block, error) {
+	var err error
+	way := []*step{{at: -1, set: first}}
+	for ahead := []*step{to}; err == nil && len(ahead) > 0; {
 		next, last := ahead[len(ahead)-1], way[len(way)-1]
 		switch {
 		case ctx.Err() != nil:
@@ -76,11 +97,11 @@ func (h *History) way(ctx context.Context, g *chain.Genesis, height uint64) ([]B
 		}
 	}
 	if err != nil {
-		return nil, nil, err
+		return nil, err
 	}
 	blocks := make([]Block, 0, len(way))
 	for _, p := range way[1:] {
 		blocks = append(blocks, *p.block)
 	}
-	return blocks, way[len(way)-1], nil
+	return blocks, nil
 }

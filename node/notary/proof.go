@@ -3,6 +3,8 @@
 // The file's hash is the memo of a transaction. A [Proof] leads from the genesis to the validators of that block, whose
 // certificate makes it final. It is a file for decades: [Proof.Check] needs no node, no account and no clock. docs/proofs.md
 // describes it for other programs.
+//
+// After a recovery, a proof leads from the members of its record instead. The reader must trust that record as well.
 package notary
 
 import (
@@ -16,8 +18,12 @@ import (
 	"github.com/posnet/posnet/node/chain"
 )
 
-// Format names what this package writes and reads.
-const Format = "posnet-proof-1"
+// The formats that this package writes and reads.
+const (
+	Format = "posnet-proof-1"
+	// RecoveredFormat is that of a proof that names a recovery. Older readers would call such a proof forged.
+	RecoveredFormat = "posnet-proof-2"
+)
 
 // MaxBytes caps a proof.
 const MaxBytes = 32 << 20
@@ -34,6 +40,9 @@ type Proof struct {
 	Genesis     []byte      `json:"genesis"` // encoding of the [chain.Genesis], whose hash names the chain
 	Blocks      []Block     `json:"blocks"`  // from the genesis to the transaction's: each vouches for the validators of the next
 	Transaction Transaction `json:"transaction"`
+
+	// Recovery is the fingerprint of the record at whose members Blocks begin, instead of the genesis; zero: none.
+	Recovery chain.Hash `json:"recovery,omitzero"`
 }
 
 // Block is a final block without its body, in the encodings of the chain.
@@ -77,8 +86,9 @@ func Parse(b []byte) (*Proof, error) {
 	}
 	p := new(Proof)
 	err := json.Unmarshal(b, p)
+	isKnown := p.Format == Format || p.Format == RecoveredFormat
 	switch {
-	case p.Format != Format && (err == nil || p.Format != ""):
+	case !isKnown && (err == nil || p.Format != ""):
 		return nil, fmt.Errorf("this is no proof that this program can read: its format is %.40q, not %q", p.Format, Format)
 	case err != nil:
 		return nil, fmt.Errorf("this is no proof, or a damaged one: %w", err)

@@ -24,6 +24,7 @@ func (c *Chain) Proof(ctx context.Context, tx *httpapi.Tx) (*notary.Proof, error
 		header, certificate, set, err := replica.Certified(v, height)
 		return &notary.Block{Header: header, Certificate: certificate, Validators: set}, err
 	}}
+	history.Recoveries = c.View().Recoveries
 	history.Kept, err = replica.KeptBlocks(v)
 	if err == nil {
 		history.First, err = v.Base()

@@ -6,6 +6,7 @@ import (
 	"math"
 	"time"
 
+	"github.com/posnet/posnet/internal/recovery"
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/fetch"
 )
@@ -54,9 +55,10 @@ func (p Phase) String() string {
 
 // Config is what an [Engine] knows from the start.
 type Config struct {
-	Genesis chain.Hash
-	Trust   Trust
-	Ports   Ports
+	Genesis    chain.Hash
+	Recoveries *recovery.List // that the node has adopted, or nil
+	Trust      Trust
+	Ports      Ports
 }
 
 // Engine brings one state to a node. It is driven by two inputs, each with the instant at which it came: Tick when

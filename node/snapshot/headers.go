@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/posnet/posnet/internal/recovery"
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/stake"
 )
@@ -142,6 +143,7 @@ func (e *Engine) headed(q *Request, list []CertifiedHeader) error {
 	}
 	var err error
 	c := e.cursor
+	c.recoveries = e.cfg.Recoveries
 	switch {
 	case c.header == nil:
 		if hash := headers[0].Hash(); hash != e.cfg.Trust.Hash { // the user may have mistyped it, so no peer is blamed
@@ -199,6 +201,8 @@ type cursor struct {
 	set    *stake.Set // of its height, once that is known
 	cert   []byte     // of it, verified; only where the cursor moves up, or has arrived
 	down   bool       // it moves down
+
+	recoveries *recovery.List // that its way follows, or nil
 }
 
 // MaxHeaderBytes and MaxCertificateBytes cap what travels with a set, which [stake.DecodeSet] caps.
@@ -236,7 +240,7 @@ func (c *cursor) moveTo(genesis chain.Hash, h *chain.Header, with CertifiedHeade
 		return err
 	}
 	hash := h.Hash()
-	if err := set.VerifyCertificate(genesis, h.Height, hash, &cert, nil); err != nil {
+	if err := c.recoveries.VerifyCertificate(set, genesis, h.Height, hash, &cert, nil); err != nil {
 		return err
 	}
 	c.header, c.hash, c.set, c.cert = h, hash, set, with.Certificate
@@ -245,11 +249,12 @@ func (c *cursor) moveTo(genesis chain.Hash, h *chain.Header, with CertifiedHeade
 
 // moveUp moves to the header after the last one.
 func (c *cursor) moveUp(genesis chain.Hash, h *chain.Header, with CertifiedHeader) error {
+	next := c.recoveries.NextSet(c.header)
 	switch {
 	case h.Height != c.header.Height+1 || h.Parent != c.hash:
 		return fmt.Errorf("header %d does not follow %s", h.Height, c.hash.Short())
-	case h.Set != c.header.NextSet:
-		return fmt.Errorf("header %d names set %s, the one before commits to %s", h.Height, h.Set.Short(), c.header.NextSet.Short())
+	case h.Set != next:
+		return fmt.Errorf("header %d names set %s, the one before commits to %s", h.Height, h.Set.Short(), next.Short())
 	}
 	return c.moveTo(genesis, h, with)
 }

@@ -7,15 +7,17 @@ import (
 	"log/slog"
 	"time"
 
+	"github.com/posnet/posnet/internal/recovery"
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/fetch"
 )
 
-// JoinConfig is what joining by snapshot needs of the node. All fields but OnProgress and Log are needed.
+// JoinConfig is what joining by snapshot needs of the node. All fields but Recoveries, OnProgress and Log are needed.
 type JoinConfig struct {
-	Genesis chain.Hash
-	Trust   Trust
-	Peers   func() []Peer
+	Genesis    chain.Hash
+	Recoveries *recovery.List // that the node has adopted, or nil
+	Trust      Trust
+	Peers      func() []Peer
 	// Fetch asks a peer and waits for its answer; it returns soon after ctx ends. It is called concurrently.
 	Fetch func(ctx context.Context, r Request) (Answer, error)
 	Blame func(peer string, err error)
@@ -33,7 +35,7 @@ func Join(ctx context.Context, cfg JoinConfig) (Result, error) {
 	cfg.Log = cmp.Or(cfg.Log, slog.New(slog.DiscardHandler))
 	d := fetch.NewDriver[Answer](ctx, MaxRequests)
 	defer d.Close()
-	engine := NewEngine(Config{Genesis: cfg.Genesis, Trust: cfg.Trust, Ports: Ports{
+	engine := NewEngine(Config{Genesis: cfg.Genesis, Recoveries: cfg.Recoveries, Trust: cfg.Trust, Ports: Ports{
 		Peers: cfg.Peers, Cancel: d.Cancel, Blame: cfg.Blame,
 		Ask: func(r Request) {
 			d.Ask(r.ID, func(ctx context.Context) (Answer, error) { return cfg.Fetch(ctx, r) })

@@ -9,7 +9,7 @@ const listType = 4;
 const deepestList = 4;
 
 /** The first bytes of an item: its type, and a number in its shortest form. */
-function head(type: number, n: bigint): Uint8Array {
+export function head(type: number, n: bigint): Uint8Array {
   if (n < 24n) return Uint8Array.of((type << 5) | Number(n));
   const size = n < 1n << 8n ? 0 : n < 1n << 16n ? 1 : n < 1n << 32n ? 2 : 3;
   const out = new Uint8Array(1 + 2 ** size);

@@ -3,6 +3,7 @@ import { bytesToHex, concatBytes, hexToBytes, utf8ToBytes } from "@noble/hashes/
 
 import { formatAddress } from "./address.js";
 import { verify } from "./key.js";
+import { carries, checkBranch, findRecovery, parseRecoveries, type Recoveries, type Recovery } from "./recovery.js";
 
 /** What a proof has shown. */
 export interface Fact {
@@ -16,6 +17,8 @@ export interface Fact {
   validators: number;
   signed: bigint;
   total: bigint;
+  /** The fingerprint of the trusted recovery record on which the proof rests, if any. */
+  recovery?: string;
 }
 
 /** The SHA-256 of a file of any size, in hexadecimal. Nothing leaves this machine. */
@@ -29,9 +32,9 @@ export async function hashFile(file: Blob): Promise<string> {
 /**
  * Checks the text of a proof that `posnet notarise` made for the file with this hash, without asking anybody. It returns only if the
  * proof holds, and else throws an error for people. The genesis hash must come from a source that the reader trusts, and not from
- * whoever brought the proof.
+ * whoever brought the proof. So must `recoveryFile`, the text of the chain's recovery file, which a proof from after a recovery needs.
  */
-export function checkProof(text: string, genesisHash: string, fileHash: string): Fact {
+export function checkProof(text: string, genesisHash: string, fileHash: string, recoveryFile?: string): Fact {
   const proof = parse(text);
   const file = `sha256:${fileHash}`;
   if (proof.file !== file) throw new Error(`this proof is of another file: it names ${quote(proof.file)}, and this file is ${file}`);
@@ -39,6 +42,9 @@ export function checkProof(text: string, genesisHash: string, fileHash: string):
   const chain = hashOf(genesis);
   const trusted = genesisHash.replace(/\s/g, "").toLowerCase(); // as people paste it
   if (chain !== trusted) throw new Error(`this proof is of another chain: its genesis hash is ${chain}, not ${quote(trusted)}`);
+
+  const recoveries = recoveryFile === undefined ? { all: [], path: [] } : parseRecoveries(recoveryFile, chain);
+  const record = findRecovery(recoveries, proof.recovery);
 
   const [chainID, , , , registered, bonds] = list(decode(genesis), 6);
   const stakes = new Map<string, bigint>();
@@ -50,10 +56,11 @@ export function checkProof(text: string, genesisHash: string, fileHash: string):
     const [address, keys] = list(v, 2);
     return { key: hex(list(keys, 3)[0]), stake: stakes.get(hex(address)) ?? 0n };
   });
+  if (record) known = record.members;
   let next = ""; // the hash of the validators that the last block names for the one after it
   let last: Block | undefined;
   for (const [i, raw] of proof.blocks.entries()) {
-    last = readBlock(raw, hexToBytes(chain), i + 1);
+    last = readBlock(raw, { genesis: chain, recoveries, record }, i + 1);
     // Either takes what a false certificate would take: more than a third of the known stake that signs what it knows to be wrong.
     if (last.set !== next && !quorum(known, last.signers)) {
       throw new Error(`this proof is forged or damaged: nothing shows that the validators of its block ${i + 1} are those of the chain`);
@@ -79,6 +86,7 @@ export function checkProof(text: string, genesisHash: string, fileHash: string):
     validators: known.length,
     signed: sum(known, last.signers),
     total: sum(known),
+    ...(record && { recovery: record.fingerprint }),
   };
 }
 
@@ -94,8 +102,16 @@ interface Proof {
   time: unknown;
   chainID: string;
   genesis: unknown;
+  recovery: unknown;
   blocks: (RawBlock | null)[];
   transaction?: { bytes: unknown; index: unknown; count: unknown; path: unknown };
+}
+
+/** What the reader trusts, and the record among these that the proof names. */
+interface Trust {
+  genesis: string;
+  recoveries: Recoveries;
+  record: Recovery | undefined;
 }
 
 /** A validator: its consensus key and what it weighs. */
@@ -122,12 +138,14 @@ function parse(text: string): Proof {
   } catch {
     throw damaged();
   }
-  if (proof?.format !== "posnet-proof-1") throw new Error(`this is no proof that this program can read: its format is ${quote(proof?.format)}`);
+  if (proof?.format !== "posnet-proof-1" && proof?.format !== "posnet-proof-2") {
+    throw new Error(`this is no proof that this program can read: its format is ${quote(proof?.format)}`);
+  }
   if (!Array.isArray(proof.blocks)) throw new Error("this proof is cut off: it has no blocks");
   return proof;
 }
 
-function readBlock(raw: RawBlock | null, genesis: Uint8Array, place: number): Block {
+function readBlock(raw: RawBlock | null, trust: Trust, place: number): Block {
   const [header, certificate, validators] = [base64(raw?.header), base64(raw?.certificate), base64(raw?.validators)];
   const fields = list(decode(header), 15);
   const set = hashOf(validators);
@@ -136,6 +154,7 @@ function readBlock(raw: RawBlock | null, genesis: Uint8Array, place: number): Bl
     const [, keys, stake] = list(v, 3);
     return { key: hex(list(keys, 3)[0]), stake: uint(stake) };
   });
+  checkBranch(trust.recoveries, trust.record, uint(fields[2]), hashOf(header));
   const notFinal = (why: string) => new Error(`this proof is forged or damaged: its block ${place} is not final: ${why}`);
 
   const [height, , blockHash, bitmap, signatures] = list(decode(certificate), 5);
@@ -144,15 +163,34 @@ function readBlock(raw: RawBlock | null, genesis: Uint8Array, place: number): Bl
   const signed = members.filter((_, i) => (bits[i >> 3]! >> (i & 7)) & 1);
   if (signed.length !== list(signatures).length) throw notFinal("there is not one signature for each who signed");
   const signers = new Set(signed.map((m) => m.key));
-  if (!quorum(members, signers)) throw notFinal("those who signed hold not more than two thirds of the stake");
+  const voters = votersOf(trust, uint(height), set, members).filter((v) => quorum(v.members, signers));
+  if (voters.length === 0) throw notFinal("those who signed hold not more than two thirds of the stake");
   // A precommit is [2, height, round, blockHash], of which the certificate has the last three in the same bytes.
   let end = 1;
   for (let i = 0; i < 3; i++) end = decodeAt(certificate, end)[1];
-  const vote = concatBytes(utf8ToBytes("posnet/vote/v1"), genesis, Uint8Array.of(0x84, 2), certificate.subarray(1, end));
-  signed.forEach((m, i) => {
-    if (!verify(formatAddress(hexToBytes(m.key)), vote, bytes(list(signatures)[i]))) throw notFinal("a signature is wrong");
-  });
+  const haveSigned = (v: Voters): boolean => {
+    const vote = concatBytes(utf8ToBytes("posnet/vote/v1"), hexToBytes(v.domain), Uint8Array.of(0x84, 2), certificate.subarray(1, end));
+    const keys = new Set(v.members.map((m) => m.key));
+    return signed.every((m, i) => keys.has(m.key) && verify(formatAddress(hexToBytes(m.key)), vote, bytes(list(signatures)[i])));
+  };
+  if (!voters.some(haveSigned)) throw notFinal("a signature is wrong");
   return { height: uint(fields[2]), time: uint(fields[5]), txRoot: hex(fields[8]), set, nextSet: hex(fields[13]), members, signers };
+}
+
+/** Validators that can make a block final, and the hash that their votes name: of the genesis, or of a recovery record. */
+interface Voters {
+  members: Member[];
+  domain: string;
+}
+
+/** Who can certify the block of a height, whose header names a set with these members. */
+function votersOf({ genesis, recoveries }: Trust, height: bigint, set: string, members: Member[]): Voters[] {
+  const opening = recoveries.path.filter((r) => r.blockHeight === height).pop();
+  if (opening && opening.set !== set) {
+    throw new Error(`this proof is forged or damaged: block ${height} does not name the members of the recovery ${opening.fingerprint}`);
+  }
+  const carrying = recoveries.path.filter((r) => carries(r, height));
+  return [{ members, domain: opening?.fingerprint ?? genesis }, ...carrying.map((r) => ({ members: r.members, domain: r.fingerprint }))];
 }
 
 function sum(members: Member[], only?: Set<string>): bigint {

@@ -33,21 +33,33 @@ func SetOf(v *api.Validators) (*stake.Set, error) {
 	return set, nil
 }
 
-// TrustedSet is the validator set of a height, shown to follow from the
-// genesis: while the set is the genesis's that needs nothing more; after it
-// changed, every block below is fetched and its certificate checked with the
-// set before it, as each header names the next set. progress, when set, is told
-// of each.
+// TrustedSet is [Verifier.TrustedSet] for a chain without recoveries.
 func (c *Client) TrustedSet(ctx context.Context, g *chain.Genesis, height uint64, claimed chain.Hash, progress func(height uint64)) (*stake.Set, error) {
+	return (&Verifier{genesis: g.Hash()}).TrustedSet(ctx, c, g, height, claimed, progress)
+}
+
+// TrustedSet is the validator set of a height, shown to follow from the genesis, or from the last recovery before it.
+// If the claimed set is another one than theirs, it fetches every block in between and checks its certificate, as each
+// header names the next set. progress, when set, is told of each.
+func (v *Verifier) TrustedSet(
+	ctx context.Context, c *Client, g *chain.Genesis, height uint64, claimed chain.Hash, progress func(height uint64),
+) (*stake.Set, error) {
+	if g.Hash() != v.genesis {
+		return nil, fmt.Errorf("the genesis is of the chain %s, not %s", g.Hash().Short(), v.genesis.Short())
+	}
 	first, err := ledger.FromGenesis(g)
 	if err != nil {
 		return nil, err
 	}
-	set, genesis := first.Next, g.Hash()
+	set, from := first.Next, uint64(1)
+	if record := v.recoveries.Before(height); record != nil {
+		set, from = record.Set, record.BlockHeight()
+	}
+
 	if set.Hash() == claimed {
 		return set, nil
 	}
-	for h := uint64(1); h < height; h++ {
+	for h := from; h < height; h++ {
 		if progress != nil {
 			progress(h)
 		}
@@ -55,17 +67,17 @@ func (c *Client) TrustedSet(ctx context.Context, g *chain.Genesis, height uint64
 		if err != nil {
 			return nil, fmt.Errorf("follow the validator sets from genesis to height %d: %w", height, err)
 		}
-		if err := CheckHeader(genesis, set, h, &b.Header, &b.Certificate); err != nil {
+		if err := v.CheckHeader(set, h, &b.Header, &b.Certificate); err != nil {
 			return nil, err
 		}
 		if b.Header.NextSet == set.Hash() {
 			continue
 		}
-		v, err := c.Validators(ctx, h+1)
+		next, err := c.Validators(ctx, h+1)
 		if err != nil {
 			return nil, fmt.Errorf("read the validators of height %d: %w", h+1, err)
 		}
-		if set, err = SetOf(v); err != nil {
+		if set, err = SetOf(next); err != nil {
 			return nil, err
 		}
 		if set.Hash() != b.Header.NextSet {
@@ -76,17 +88,18 @@ func (c *Client) TrustedSet(ctx context.Context, g *chain.Genesis, height uint64
 }
 
 // CheckHeader shows that a header is final: it is of this chain and height, of
-// this set, and certified by more than two thirds of the set's stake.
-func CheckHeader(genesis chain.Hash, set *stake.Set, height uint64, h *chain.Header, cert *chain.Certificate) error {
+// this set, and certified by more than two thirds of the set's stake. The members
+// of a recovery that carries the block may certify it instead.
+func (v *Verifier) CheckHeader(set *stake.Set, height uint64, h *chain.Header, cert *chain.Certificate) error {
 	switch {
-	case h.Genesis != genesis:
-		return fmt.Errorf("block %d is of the chain %s, not %s", h.Height, h.Genesis.Short(), genesis.Short())
+	case h.Genesis != v.genesis:
+		return fmt.Errorf("block %d is of the chain %s, not %s", h.Height, h.Genesis.Short(), v.genesis.Short())
 	case h.Height != height:
 		return fmt.Errorf("the node answered with block %d for block %d", h.Height, height)
 	case h.Set != set.Hash():
 		return fmt.Errorf("block %d names another validator set than the one that follows from genesis", height)
 	}
-	if err := set.VerifyCertificate(genesis, height, h.Hash(), cert, nil); err != nil {
+	if err := v.recoveries.VerifyCertificate(set, v.genesis, height, h.Hash(), cert, nil); err != nil {
 		return fmt.Errorf("block %d is not proven final: %w", height, err)
 	}
 	return nil
@@ -95,9 +108,9 @@ func CheckHeader(genesis chain.Hash, set *stake.Set, height uint64, h *chain.Hea
 // VerifyAccount checks an account's proof: balance and nonce are those in the
 // state of a block that the set made final. set must be that of the proof's
 // height. It returns what is proven, which is what to use.
-func VerifyAccount(genesis chain.Hash, set *stake.Set, a *api.Account) (ledger.Account, error) {
+func (v *Verifier) VerifyAccount(set *stake.Set, a *api.Account) (ledger.Account, error) {
 	var acc ledger.Account
-	if _, err := verifyRecord(genesis, set, a.Proof, ledger.AccountKey(a.Address), &acc); err != nil {
+	if _, err := v.verifyRecord(set, a.Proof, ledger.AccountKey(a.Address), &acc); err != nil {
 		return acc, fmt.Errorf("account %s: %w", a.Address, err)
 	}
 	return acc, nil

@@ -14,9 +14,9 @@ import (
 // maxRecordBytes is more than any record of the state that a proof shows.
 const maxRecordBytes = 1024
 
-// VerifyKeys checks the proofs of an account, as [VerifyAccount] does, and returns the keys that speak for it.
-func VerifyKeys(genesis chain.Hash, set *stake.Set, a *api.Account) (*api.Keys, error) {
-	account, err := VerifyAccount(genesis, set, a)
+// VerifyKeys checks the proofs of an account, as [Verifier.VerifyAccount] does, and returns the keys that speak for it.
+func (v *Verifier) VerifyKeys(set *stake.Set, a *api.Account) (*api.Keys, error) {
+	account, err := v.VerifyAccount(set, a)
 	if err != nil {
 		return nil, err
 	}
@@ -25,7 +25,7 @@ func VerifyKeys(genesis chain.Hash, set *stake.Set, a *api.Account) (*api.Keys, 
 	}
 
 	var keys chain.Keys
-	found, err := verifyRecord(genesis, set, a.KeysProof, ledger.KeysKey(a.Address), &keys)
+	found, err := v.verifyRecord(set, a.KeysProof, ledger.KeysKey(a.Address), &keys)
 	switch {
 	case err != nil:
 		return nil, fmt.Errorf("the keys of account %s: %w", a.Address, err)
@@ -37,10 +37,10 @@ func VerifyKeys(genesis chain.Hash, set *stake.Set, a *api.Account) (*api.Keys, 
 
 // VerifyAsset checks that an answer describes the asset in the state of a block that the set made final. set must be
 // that of the proof's height. The proof does not cover Outstanding.
-func VerifyAsset(genesis chain.Hash, set *stake.Set, a *api.Asset) error {
+func (v *Verifier) VerifyAsset(set *stake.Set, a *api.Asset) error {
 	name := chain.AssetName{Name: a.Name, ID: chain.AssetID(a.Number)}
 	var record ledger.Asset
-	found, err := verifyRecord(genesis, set, a.Proof, ledger.AssetKey(name.ID), &record)
+	found, err := v.verifyRecord(set, a.Proof, ledger.AssetKey(name.ID), &record)
 	if err != nil {
 		return fmt.Errorf("asset %q: %w", a.Asset, err)
 	}
@@ -58,9 +58,9 @@ func VerifyAsset(genesis chain.Hash, set *stake.Set, a *api.Asset) error {
 
 // VerifyTicket checks that a ticket is unused, or used by the id and height of the answer, in the state of a block that
 // the set made final. set must be that of the proof's height. [VerifyTransaction] checks the transaction itself.
-func VerifyTicket(genesis chain.Hash, set *stake.Set, t *api.Ticket) error {
+func (v *Verifier) VerifyTicket(set *stake.Set, t *api.Ticket) error {
 	var record ledger.Ticket
-	found, err := verifyRecord(genesis, set, t.Proof, ledger.TicketKey(t.Account, t.Ticket), &record)
+	found, err := v.verifyRecord(set, t.Proof, ledger.TicketKey(t.Account, t.Ticket), &record)
 	if err != nil {
 		return fmt.Errorf("ticket %d of %s: %w", t.Ticket, t.Account, err)
 	}
@@ -75,11 +75,11 @@ func VerifyTicket(genesis chain.Hash, set *stake.Set, t *api.Ticket) error {
 }
 
 // verifyRecord checks the proof of a key of the state, and decodes its value. found is false if there provably is none.
-func verifyRecord(genesis chain.Hash, set *stake.Set, p *api.AccountProof, key []byte, into any) (found bool, err error) {
+func (v *Verifier) verifyRecord(set *stake.Set, p *api.AccountProof, key []byte, into any) (found bool, err error) {
 	if p == nil {
 		return false, errors.New("the answer has no proof")
 	}
-	if err := CheckHeader(genesis, set, p.Height, &p.Header, &p.Certificate); err != nil {
+	if err := v.CheckHeader(set, p.Height, &p.Header, &p.Certificate); err != nil {
 		return false, err
 	}
 	var path tree.Proof

@@ -165,6 +165,7 @@ func (s *Settings) applyInvitation(flags *pflag.FlagSet, cfg *node.Config) error
 	if given, _, err := cfg.ReadGenesis(cfg.Genesis); err == nil && given.Hash() != g.Hash() {
 		return fmt.Errorf("%s is of chain %s, --genesis %s of %s: leave one of them out", s.invitation, g.Hash().Short(), cfg.Genesis, given.Hash().Short())
 	}
+	cfg.InvitedRecoveries = in.Recoveries
 	if len(cfg.Peers) == 0 {
 		cfg.Peers = in.Peers
 	}

@@ -30,7 +30,8 @@ func newInviteCommand(lookup lookupFunc) *cobra.Command {
 and its peers announce. 'posnet node --invitation' and spec.join of a PoSNetwork take it. It holds no secret and admits
 no validator: stake does. The other owner compares the fingerprint of 'posnet genesis show' with yours, for example by phone.
 
-The invitation of a private node makes the newcomer's nodes private. They receive the chain once you list them as guests.`,
+The invitation of a private node makes the newcomer's nodes private. They receive the chain once you list them as guests.
+The invitation of a recovered chain includes its recovery records, which only a node without blocks adopts.`,
 		Example: "  posnet invite --name trade > trade.yaml\n  kubectl exec trade-0 -- posnet invite > trade.yaml",
 		Args:    cobra.NoArgs,
 	}
@@ -58,6 +59,10 @@ The invitation of a private node makes the newcomer's nodes private. They receiv
 			return err
 		}
 		fmt.Fprintln(cmd.ErrOrStderr(), "fingerprint", in.Fingerprint())
+		if in.Recoveries != nil {
+			fmt.Fprintln(cmd.ErrOrStderr(), "it includes the recovery", in.Recoveries.Fingerprint(),
+				"and needs a release that knows recoveries")
+		}
 		if in.Private {
 			fmt.Fprintln(cmd.ErrOrStderr(), "the chain is private: ask for the peer ids of the newcomer's nodes, "+
 				"and list them in spec.guests, or in the file guests of --live-dir")
@@ -88,6 +93,10 @@ func invite(ctx context.Context, cmd *cobra.Command, c *client.Client, in *invit
 	in.Genesis = g
 	if status.Height > 0 {
 		in.Trusted = &invitation.Block{Height: status.Height, Hash: status.BlockHash}
+	}
+	in.Recoveries, err = ReadNodeRecoveries(ctx, c)
+	if err != nil {
+		return err
 	}
 	in.Private = status.Privacy != nil
 	if err := addAnnounced(ctx, c, in); err != nil {

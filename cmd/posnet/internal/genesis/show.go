@@ -70,6 +70,7 @@ func newGenesisShow() *cobra.Command {
 				shown := shownInvitation{
 					Name: in.Name, Fingerprint: in.Fingerprint(), Private: in.Private, Trusted: in.Trusted,
 					Peers: append([]string{}, in.Peers...), GenesisHash: g.Hash(), Genesis: g,
+					Recovery: in.Recoveries.Fingerprint(),
 				}
 				return cli.Render(cmd.OutOrStdout(), output, shown, showInvitation)
 			}
@@ -85,6 +86,7 @@ type shownInvitation struct {
 	Fingerprint string            `json:"fingerprint"`
 	Private     bool              `json:"private,omitempty"`
 	Trusted     *invitation.Block `json:"trustedBlock,omitempty"`
+	Recovery    chain.Hash        `json:"recovery,omitzero"` // its fingerprint
 	Peers       []string          `json:"peers"`
 	GenesisHash chain.Hash        `json:"genesisHash"`
 	Genesis     *chain.Genesis    `json:"genesis"`
@@ -98,6 +100,9 @@ func showInvitation(w io.Writer, in shownInvitation) {
 	cli.Row(w, "fingerprint", in.Fingerprint)
 	if in.Private {
 		cli.Row(w, "private", "yes: an owner must list the nodes that join as guests")
+	}
+	if !in.Recovery.IsZero() {
+		cli.Row(w, "recovery", in.Recovery)
 	}
 	if in.Trusted != nil {
 		cli.Row(w, "trusted block", fmt.Sprintf("%s; what follows is the genesis, and may have changed since", in.Trusted))

@@ -101,14 +101,16 @@ type notarised struct {
 
 // notarise goes from wherever it stopped to a proof in a file.
 func (s *notariser) notarise(ctx context.Context, file chain.Hash, name, to string) error {
-	fact, err := proof.Read(to, s.engine.Genesis(), file)
+	fact, err := s.readProof(ctx, to, file)
 	older := true
 	switch {
 	case errors.Is(err, fs.ErrNotExist):
 		if fact, older, err = s.obtainProof(ctx, file, to); err != nil {
 			return err
 		}
-		s.warnOfOlderFile(name, file, fact)
+		s.warnOfOlderFile(ctx, name, file, fact)
+	case errors.Is(err, errNoRecoveries):
+		return fmt.Errorf("check %s: %w", to, err)
 	case err != nil:
 		return fmt.Errorf("%s exists and is never overwritten: move it away, or choose another name with --out; it does not prove this file: %w", to, err)
 	}
@@ -121,7 +123,13 @@ func (s *notariser) notarise(ctx context.Context, file chain.Hash, name, to stri
 		if n.Older {
 			cli.Row(w, "note", "the file was already notarised: this is the older proof, and nothing was paid")
 		}
-		cli.Row(w, "to check it", proof.VerifyCommand(name, n.Proof, n.GenesisHash))
+
+		recoveryFile := ""
+		if !n.Recovery.IsZero() {
+			recoveryFile = "recovery.json"
+			cli.Row(w, "recovery", fmt.Sprintf("%s, as the node reports; readers need its file from the owners", n.Recovery))
+		}
+		cli.Row(w, "to check it", proof.VerifyCommand(name, n.Proof, n.GenesisHash, recoveryFile))
 	})
 }
 
@@ -177,7 +185,11 @@ func (s *notariser) makeProof(ctx context.Context, file chain.Hash, to string, s
 		case err != nil:
 			return nil, payer.AsUnknown(fmt.Errorf("the hash is on the chain, and its proof was not received: %w; run this again", err))
 		}
-		fact, err := p.Check(s.engine.Genesis(), file)
+		recoveries, err := s.recoveriesFor(ctx, p)
+		if err != nil {
+			return nil, payer.AsUnknown(fmt.Errorf("the hash is on the chain, and its proof was not checked: %w; run this again", err))
+		}
+		fact, err := p.CheckWith(s.engine.Genesis(), recoveries, file)
 		if err != nil {
 			return nil, payer.AsUnknown(fmt.Errorf("the node at %s gave a wrong proof: %w", s.client.Address(), err))
 		}

@@ -5,7 +5,6 @@ import (
 	"net/url"
 
 	"github.com/posnet/posnet/cmd/posnet/cli"
-	"github.com/posnet/posnet/cmd/posnet/internal/proof"
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/httpapi/api"
 	"github.com/posnet/posnet/node/notary"
@@ -31,7 +30,7 @@ func (s *notariser) olderProof(ctx context.Context, file chain.Hash, by chain.Ad
 	p, err := s.client.Proof(ctx, older.Tx.Id)
 	var fact *notary.Fact
 	if err == nil {
-		fact, err = p.Check(s.engine.Genesis(), file)
+		fact, err = s.checkProof(ctx, p, file)
 	}
 	if err != nil {
 		s.warn("this file was notarised before, at %s in transaction %s, but that older proof is not available: %v; "+
@@ -70,9 +69,9 @@ func (s *notariser) findNotarisation(ctx context.Context, file chain.Hash, by ch
 }
 
 // warnOfOlderFile names a proof next to the file, which any account may have made, if it is older than a new one.
-func (s *notariser) warnOfOlderFile(name string, file chain.Hash, made *notary.Fact) {
+func (s *notariser) warnOfOlderFile(ctx context.Context, name string, file chain.Hash, made *notary.Fact) {
 	path := name + proofSuffix
-	if older, err := proof.Read(path, s.engine.Genesis(), file); err == nil && older.Height < made.Height {
+	if older, err := s.readProof(ctx, path, file); err == nil && older.Height < made.Height {
 		s.warn("%s is an older proof of this file, of %s: keep it", path, older.Time)
 	}
 }

@@ -15,7 +15,9 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/posnet/posnet/cmd/posnet/cli"
+	"github.com/posnet/posnet/internal/recovery"
 	"github.com/posnet/posnet/node/chain"
+	"github.com/posnet/posnet/node/flagvalue"
 	"github.com/posnet/posnet/node/notary"
 	"github.com/posnet/posnet/node/terminal"
 	"github.com/posnet/posnet/node/textfile"
@@ -30,55 +32,105 @@ func NewCommand() *cobra.Command {
 account. The exit code is 0 only if it is true.
 
 Give the genesis hash of a chain that you trust, from a source that you trust, such as the people who run its validators; 'posnet
-query status -o json' on a node of your own shows it, too. The sender of the proof could have made up a chain for it.`,
+query status -o json' on a node of your own shows it, too. The sender of the proof could have made up a chain for it.
+
+A proof from after a recovery of the chain also needs the recovery file. Get it from the same source: whoever writes
+that file chooses the validators.`,
 		Example: "  posnet verify contract.pdf contract.pdf.proof.json --genesis-hash 3f1c…",
 		Args:    cobra.ExactArgs(2),
 	}
-	var output, genesis string
+	var output, genesis, recoveryFile string
 	cli.AddOutputFlag(cmd, &output)
 	cmd.Flags().StringVar(&genesis, "genesis-hash", "", "`HASH` that names the chain, from a source that you trust")
+	cli.PathVar(cmd.Flags(), &recoveryFile, "recovery", "", "recovery `file` of the chain, from a source that you trust")
+	flagvalue.RefuseEmpty(cmd.Flags().Lookup("recovery"), "trust no recovery")
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		if genesis == "" {
 			return errors.New("which chain do you trust? Give its --genesis-hash, from another source than the proof: ask the operators of its " +
 				"validators, or a node of your own with 'posnet query status -o json'")
 		}
-		var hash chain.Hash
-		if err := hash.UnmarshalText([]byte(genesis)); err != nil {
-			return fmt.Errorf("--genesis-hash: %w", err)
+		trusted, err := readTrust(genesis, recoveryFile)
+		if err != nil {
+			return err
 		}
 		file, err := HashFile(cmd, args[0])
 		if err != nil {
 			return err
 		}
-		fact, err := Read(args[1], hash, file)
+		fact, err := trusted.check(args[1], file)
 		if err != nil {
-			return fmt.Errorf("NOT PROVEN: %w", explain(err, args[0], args[1], hash))
+			return fmt.Errorf("NOT PROVEN: %w", explain(err, args[0], args[1], trusted))
 		}
 		return cli.Render(cmd.OutOrStdout(), output, fact, func(w io.Writer, f *notary.Fact) {
 			cli.Row(w, fmt.Sprintf("%s existed at %s, in this form.", args[0], f.Time))
 			cli.Row(w, fmt.Sprintf("Block %d of %s: signed by %d of %s with %.1f %% of the stake.",
 				f.Height, f.ChainID, f.Signers, cli.Plural(f.Validators, "validator"), 100*float64(f.Signed)/float64(f.Total)))
+			if !f.Recovery.IsZero() {
+				cli.Row(w, fmt.Sprintf("Its validators follow from the recovery %s.", f.Recovery))
+			}
 		})
 	}
 	return cmd
 }
 
-// VerifyCommand is the command that checks a proof.
-func VerifyCommand(file, proof string, genesis chain.Hash) string {
-	return terminal.Command("posnet", "verify", terminal.Path(file), terminal.Path(proof), "--genesis-hash", genesis.String())
+// trust is what a reader takes for granted.
+type trust struct {
+	genesis      chain.Hash
+	recoveries   *recovery.List // nil: none
+	recoveryFile string
+}
+
+// readTrust reads the values of --genesis-hash and --recovery.
+func readTrust(genesis, recoveryFile string) (t trust, err error) {
+	if err := t.genesis.UnmarshalText([]byte(genesis)); err != nil {
+		return t, fmt.Errorf("--genesis-hash: %w", err)
+	}
+	if recoveryFile == "" {
+		return t, nil
+	}
+
+	t.recoveryFile = recoveryFile
+	t.recoveries, err = recovery.ReadFile(recoveryFile)
+	if err != nil {
+		return t, fmt.Errorf("--recovery: %w", err)
+	}
+	return t, nil
+}
+
+// check reads the proof of a file and checks it.
+func (t trust) check(path string, file chain.Hash) (*notary.Fact, error) {
+	p, err := Parse(path)
+	if err != nil {
+		return nil, err
+	}
+	return p.CheckWith(t.genesis, t.recoveries, file)
+}
+
+// VerifyCommand is the command that checks a proof. recoveryFile may be empty.
+func VerifyCommand(file, proof string, genesis chain.Hash, recoveryFile string) string {
+	words := []string{"posnet", "verify", terminal.Path(file), terminal.Path(proof), "--genesis-hash", genesis.String()}
+	if recoveryFile != "" {
+		words = append(words, "--recovery", terminal.Path(recoveryFile))
+	}
+	return terminal.Command(words...)
 }
 
 // explain replaces the error of a proof if a common mistake has caused it.
-func explain(err error, file, proof string, genesis chain.Hash) error {
+func explain(err error, file, proof string, trusted trust) error {
+	if errors.Is(err, notary.ErrUntrustedRecovery) {
+		return fmt.Errorf("%w; get the newest recovery file from the source of the genesis hash, "+
+			"not from the sender of the proof, and give it with --recovery", err)
+	}
 	if textfile.IsPipe(file) || textfile.IsPipe(proof) { // they cannot be read again
 		return err
 	}
 
 	// Swapped arguments are not accepted: a script would take the exit code for a statement about its first argument.
 	if isProof(file) && !isProof(proof) && !errors.Is(err, fs.ErrNotExist) {
-		return fmt.Errorf("the arguments are swapped: give the file first, then its proof: %s", VerifyCommand(proof, file, genesis))
+		return fmt.Errorf("the arguments are swapped: give the file first, then its proof: %s",
+			VerifyCommand(proof, file, trusted.genesis, trusted.recoveryFile))
 	}
-	if ends := provenWithOtherLineEnds(file, proof, genesis); ends != "" {
+	if ends := provenWithOtherLineEnds(file, proof, trusted); ends != "" {
 		return fmt.Errorf("only the line ends differ: the proof is of this text with line ends of %s, which Git and editors change", ends)
 	}
 	return err
@@ -86,7 +138,7 @@ func explain(err error, file, proof string, genesis chain.Hash) error {
 
 // isProof reports whether a file has the form of a proof.
 func isProof(path string) bool {
-	_, err := parse(path)
+	_, err := Parse(path)
 	return err == nil
 }
 
@@ -123,16 +175,8 @@ func HashFile(cmd *cobra.Command, path string) (sum chain.Hash, err error) {
 	}
 }
 
-// Read reads the proof of a file and checks it.
-func Read(path string, genesis, file chain.Hash) (*notary.Fact, error) {
-	p, err := parse(path)
-	if err != nil {
-		return nil, err
-	}
-	return p.Check(genesis, file)
-}
-
-func parse(path string) (*notary.Proof, error) {
+// Parse reads a proof from a file, and does not check it.
+func Parse(path string) (*notary.Proof, error) {
 	text, err := textfile.Read(path, notary.MaxBytes)
 	if err != nil {
 		return nil, err
@@ -160,13 +204,13 @@ func Write(path string, p *notary.Proof) error {
 }
 
 // provenWithOtherLineEnds names the line ends with which a text would match its proof; "" if there are none.
-func provenWithOtherLineEnds(file, proof string, genesis chain.Hash) string {
+func provenWithOtherLineEnds(file, proof string, trusted trust) string {
 	for _, ends := range []struct{ name, end string }{{"Unix (LF)", "\n"}, {"Windows (CRLF)", "\r\n"}} {
 		sum, err := hashWithLineEnds(file, ends.end)
 		if err != nil {
 			return ""
 		}
-		if _, err := Read(proof, genesis, sum); err == nil {
+		if _, err := trusted.check(proof, sum); err == nil {
 			return ends.name
 		}
 	}

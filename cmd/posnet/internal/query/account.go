@@ -2,16 +2,15 @@ package query
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"io"
 
 	"github.com/spf13/cobra"
 
 	"github.com/posnet/posnet/cmd/posnet/cli"
-	"github.com/posnet/posnet/cmd/posnet/internal/genesis"
 	"github.com/posnet/posnet/cmd/posnet/internal/keyfile"
 	"github.com/posnet/posnet/node/assets"
-	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/flagvalue"
 	"github.com/posnet/posnet/node/httpapi/api"
 	"github.com/posnet/posnet/node/httpapi/client"
@@ -25,7 +24,7 @@ type account struct {
 
 func queryAccount(r *cli.Remote) *cobra.Command {
 	var verify bool
-	var genesisFile string
+	var trusted trustedFiles
 	cmd := &cobra.Command{
 		Use:   "account ADDRESS|KEYFILE",
 		Short: "Balance, nonce, stake and keys of an account",
@@ -34,12 +33,17 @@ func queryAccount(r *cli.Remote) *cobra.Command {
 
 With --verify balance, nonce and keys are proven: a Merkle proof leads from the account to the state root of a
 block, more than two thirds of the stake signed that block, and the validators follow from the genesis. Give the genesis you
-trust with --genesis; without it the node's own is taken, whose hash is shown for you to compare.`,
+trust with --genesis; without it the node's own is taken, whose hash is shown for you to compare.
+A recovered chain also needs the recovery file that you trust, with --recovery. Without both flags the node's own is taken,
+whose fingerprint is shown.`,
 		Example: `  posnet query account pos1…
   posnet query account alice.pem --verify --genesis genesis.json`,
 		Annotations: map[string]string{cli.TimeoutPerRequest: "yes"},
 		Args:        cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
+			if trusted.recovery != "" && !verify {
+				return errors.New("--recovery has no effect without --verify")
+			}
 			addr, err := keyfile.ReadAddress(cmd, args[0])
 			if err != nil {
 				return err
@@ -48,7 +52,7 @@ trust with --genesis; without it the node's own is taken, whose hash is shown fo
 			var hint assetHint
 			request := func(ctx context.Context, c *client.Client) (a account, err error) {
 				if verify {
-					a, err = verifiedAccount(ctx, cmd, c, addr, genesisFile)
+					a, err = verifiedAccount(ctx, cmd, c, addr, trusted)
 				} else {
 					a.Account, err = c.Account(ctx, addr, false)
 				}
@@ -66,8 +70,10 @@ trust with --genesis; without it the node's own is taken, whose hash is shown fo
 		},
 	}
 	cmd.Flags().BoolVar(&verify, "verify", false, "prove balance and nonce against the validators' signatures")
-	cli.PathVar(cmd.Flags(), &genesisFile, "genesis", "", "genesis `file` to trust")
+	cli.PathVar(cmd.Flags(), &trusted.genesis, "genesis", "", "genesis `file` to trust")
 	flagvalue.RefuseEmpty(cmd.Flags().Lookup("genesis"), "trust the genesis of the node")
+	cli.PathVar(cmd.Flags(), &trusted.recovery, "recovery", "", "recovery `file` to trust")
+	flagvalue.RefuseEmpty(cmd.Flags().Lookup("recovery"), "trust no recovery file")
 	return cmd
 }
 
@@ -96,48 +102,4 @@ func showKeys(w io.Writer, keys *api.Keys) {
 	for _, key := range keys.Keys {
 		cli.Row(w, "", key)
 	}
-}
-
-func verifiedAccount(ctx context.Context, cmd *cobra.Command, c *client.Client, addr chain.Address, genesisFile string) (account, error) {
-	var g *chain.Genesis
-	var err error
-	if genesisFile == "" {
-		g, _, err = c.Genesis(ctx)
-	} else {
-		g, err = genesis.Read(genesisFile)
-	}
-	if err != nil {
-		return account{}, err
-	}
-	a, err := c.Account(ctx, addr, true)
-	if err != nil {
-		return account{}, err
-	}
-	if a.Proof == nil || a.Address != addr {
-		return account{}, fmt.Errorf("the node gave no proof of %s", addr)
-	}
-	set, err := c.TrustedSet(ctx, g, a.Proof.Height, a.Proof.Header.Set, func(h uint64) {
-		if h%1000 == 0 {
-			fmt.Fprintf(cmd.ErrOrStderr(), "posnet: checked the validators up to height %d\n", h)
-		}
-	})
-	if err != nil {
-		return account{}, err
-	}
-	proven, err := client.VerifyAccount(g.Hash(), set, a)
-	if err != nil {
-		return account{}, err
-	}
-	a.Balance, a.Nonce, a.Height = api.Units(proven.Balance), proven.Nonce, a.Proof.Height
-
-	what := "balance and nonce"
-	if a.Keys != nil || proven.Serial > 0 { // a node must not hide that the keys were changed
-		what = "balance, nonce and keys"
-		a.Keys, err = client.VerifyKeys(g.Hash(), set, a)
-		if err != nil {
-			return account{}, err
-		}
-	}
-	return account{Account: a, Verified: fmt.Sprintf("%s, by %s on block %d of genesis %s",
-		what, cli.Plural(len(a.Proof.Certificate.Signatures), "signature"), a.Proof.Height, g.Hash())}, nil
 }

@@ -1,0 +1,101 @@
+package query
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+
+	"github.com/spf13/cobra"
+
+	"github.com/posnet/posnet/cmd/posnet/cli"
+	"github.com/posnet/posnet/cmd/posnet/internal/genesis"
+	"github.com/posnet/posnet/internal/recovery"
+	"github.com/posnet/posnet/node/chain"
+	"github.com/posnet/posnet/node/httpapi/api"
+	"github.com/posnet/posnet/node/httpapi/client"
+)
+
+// trustedFiles are the paths of --genesis and --recovery. Either may be empty.
+type trustedFiles struct{ genesis, recovery string }
+
+// readRecoveries returns the recoveries with which a block is verified, or nil. It takes those of the node only if the
+// genesis is the node's, too.
+func (f trustedFiles) readRecoveries(ctx context.Context, c *client.Client, height uint64) (*recovery.List, error) {
+	adopted, err := genesis.ReadNodeRecoveries(ctx, c)
+	if err != nil || f == (trustedFiles{}) {
+		return adopted, err
+	}
+
+	var trusted *recovery.List
+	if f.recovery != "" {
+		trusted, err = recovery.ReadFile(f.recovery)
+		if err != nil {
+			return nil, err
+		}
+	}
+
+	needed := cmp.Or(adopted.Governing(height), adopted.Before(height))
+	if needed != nil && trusted.Find(needed.ID) == nil {
+		return nil, fmt.Errorf("the node says that the chain's validators were replaced by a recovery with the fingerprint %s: "+
+			"get its file from a source that you trust, and give it with --recovery", needed.ID)
+	}
+	return trusted, nil
+}
+
+func verifiedAccount(ctx context.Context, cmd *cobra.Command, c *client.Client, addr chain.Address, files trustedFiles) (account, error) {
+	var g *chain.Genesis
+	var err error
+	if files.genesis == "" {
+		g, _, err = c.Genesis(ctx)
+	} else {
+		g, err = genesis.Read(files.genesis)
+	}
+	if err != nil {
+		return account{}, err
+	}
+	a, err := c.Account(ctx, addr, true)
+	if err != nil {
+		return account{}, err
+	}
+	if a.Proof == nil || a.Address != addr {
+		return account{}, fmt.Errorf("the node gave no proof of %s", addr)
+	}
+
+	recoveries, err := files.readRecoveries(ctx, c, a.Proof.Height)
+	if err != nil {
+		return account{}, err
+	}
+	verifier, err := client.NewVerifier(g.Hash(), recoveries.Records())
+	if err != nil {
+		return account{}, err
+	}
+	set, err := verifier.TrustedSet(ctx, c, g, a.Proof.Height, a.Proof.Header.Set, func(h uint64) {
+		if h%1000 == 0 {
+			fmt.Fprintf(cmd.ErrOrStderr(), "posnet: checked the validators up to height %d\n", h)
+		}
+	})
+	if err != nil {
+		return account{}, err
+	}
+	proven, err := verifier.VerifyAccount(set, a)
+	if err != nil {
+		return account{}, err
+	}
+	a.Balance, a.Nonce, a.Height = api.Units(proven.Balance), proven.Nonce, a.Proof.Height
+
+	what := "balance and nonce"
+	if a.Keys != nil || proven.Serial > 0 { // a node must not hide that the keys were changed
+		what = "balance, nonce and keys"
+		a.Keys, err = verifier.VerifyKeys(set, a)
+		if err != nil {
+			return account{}, err
+		}
+	}
+
+	verified := fmt.Sprintf("%s, by %s on block %d of genesis %s",
+		what, cli.Plural(len(a.Proof.Certificate.Signatures), "signature"), a.Proof.Height, g.Hash())
+	if recoveries != nil {
+		verified += " and recovery " + recoveries.Fingerprint().String()
+	}
+	return account{Account: a, Verified: verified}, nil
+}
