@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/posnet/posnet/node/httpapi/api"
+	"github.com/posnet/posnet/node/replica"
 	"github.com/posnet/posnet/node/telemetry"
 )
 
@@ -32,7 +33,7 @@ func (s *status) healthy(context.Context) []telemetry.Reason {
 // A node is ready when it has reached the height that validators with more than a third of the stake claim, and since
 // its start has heard enough validators to sign again. Validators that stop later do not change that: the nodes of a
 // halted chain stay ready, but a node that starts during the halt does not become ready. A node whose own validator was
-// stopped permanently is ready, too.
+// stopped permanently is ready, too. One that lacks the block of its recovery is not.
 func (s *status) ready(context.Context) []telemetry.Reason {
 	if s.stopping.Load() {
 		return []telemetry.Reason{{Code: "Stopping", Message: "the node is shutting down"}}
@@ -46,17 +47,24 @@ func (s *status) ready(context.Context) []telemetry.Reason {
 	}
 
 	v := c.reader.View()
+	if v.Recovery != nil {
+		return withDiskFull(v, telemetry.Reason{Code: api.ReasonRecovering, Message: c.recovering(v)})
+	}
 	if v.AwaitsChain {
 		return []telemetry.Reason{awaitingChain}
 	}
 	if v.HeardQuorum {
 		return nil
 	}
-	reasons := []telemetry.Reason{{Code: api.ReasonListening, Message: c.unheard(v)}}
-	if v.DiskFull { // the node handles no messages until there is room
-		reasons = append(reasons, diskFull)
+	return withDiskFull(v, telemetry.Reason{Code: api.ReasonListening, Message: c.unheard(v)})
+}
+
+// withDiskFull adds a full disk to the reason why a node waits for others: it handles no messages until there is room.
+func withDiskFull(v *replica.View, waiting telemetry.Reason) []telemetry.Reason {
+	if v.DiskFull {
+		return []telemetry.Reason{waiting, diskFull}
 	}
-	return reasons
+	return []telemetry.Reason{waiting}
 }
 
 func (s *status) isReady(ctx context.Context) bool { return len(s.ready(ctx)) == 0 }

@@ -22,7 +22,12 @@ func (c *servedChain) unavailable() error {
 	if c.View().AwaitsChain {
 		return fmt.Errorf("%w: the chain has begun, and this node has none of its blocks: use another node", httpapi.ErrUnavailable)
 	}
-	if c.search != nil && c.search.isolation.isolated.Load() {
+	isolated := c.search != nil && c.search.isolation.isolated.Load()
+	if pending := c.View().Recovery; isolated && pending != nil {
+		return fmt.Errorf("%w: this private node passes on no transactions until the members have adopted the recovery %s",
+			httpapi.ErrUnavailable, pending.Record.ID.Short())
+	}
+	if isolated {
 		return fmt.Errorf("%w: this private node hears no quorum of validators, and so passes on no transactions: "+
 			"use another node, or check that the validators run and that one lists %s as a guest", httpapi.ErrUnavailable, c.peerID)
 	}

@@ -47,6 +47,7 @@ type conditions struct {
 	awaitsChain  bool
 	catchingUp   string // how far a node that is behind has come, or ""
 	missingBlock string // which block no peer has, or ""
+	recovering   string // what a pending recovery waits for, or ""
 	unheard      string // which validators the node waits for, or ""
 }
 
@@ -57,6 +58,7 @@ func (c *chainNode) conditions(v *replica.View) conditions {
 		awaitsChain:  v.AwaitsChain,
 		catchingUp:   describeCatchingUp(c.catchup.Progress()),
 		missingBlock: c.missingBlock.Missing(),
+		recovering:   c.recovering(v),
 		unheard:      c.unheard(v),
 	}
 }
@@ -81,6 +83,8 @@ func (c conditions) state() (state, reason, message string) {
 		return api.StateCatchingUp, "", c.catchingUp
 	case c.missingBlock != "":
 		return api.StateRunning, api.ReasonHistoryMissing, withUnheard(c.missingBlock)
+	case c.recovering != "":
+		return api.StateRunning, api.ReasonRecovering, c.recovering
 	case c.awaitsChain:
 		return api.StateRunning, awaitingChain.Code, withUnheard(awaitingChain.Message)
 	case c.unheard != "":
@@ -105,9 +109,17 @@ func (c *chainNode) unheard(v *replica.View) string {
 	}
 
 	causes := c.net.SeedErrors() // that of a seed that refuses this node has the advice too
+	if others := warnings.OtherRecoveries(c.net.OtherRecoveries()); others != "" {
+		causes = []string{others}
+	}
 	mayBeStranger := c.search != nil && !v.Validator
 	if mayBeStranger && len(causes) == 0 {
 		causes = []string{admissionAdvice(c.net.ID().String())}
 	}
 	return strings.Join(append([]string{missing}, causes...), "; ")
+}
+
+// recovering says what a pending recovery waits for, or returns "" if none is pending.
+func (c *chainNode) recovering(v *replica.View) string {
+	return warnings.Recovering(v, c.loop.publisher.self)
 }

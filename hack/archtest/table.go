@@ -147,6 +147,7 @@ var Table = map[string]Rule{
 	}},
 	"node/warnings": {Sequential: true, May: []string{
 		"node/chain", "node/gossip", "node/httpapi/api", "node/keys", "node/pause", "node/replica", "node/stake", // keys in tests
+		"internal/recovery", // in tests
 	}},
 	"node/httpapi": {May: []string{
 		"node/chain", "node/keys", "node/listen", "node/notary", "node/stake", "node/ledger/tree",
@@ -188,7 +189,7 @@ var Table = map[string]Rule{
 	"hack/conformance/guards":   {},
 	"hack/mutants":              {},
 	"hack/namespaces":           {},
-	"hack/testing/...":          {May: []string{"node/...", "cmd/posnet/cli"}}, // only tests import them
+	"hack/testing/...":          {May: []string{"node/...", "cmd/posnet/cli", "internal/recovery"}}, // only tests import them
 	"hack/testing/scenario":     {May: []string{"api/...", "node/chain"}},
 	"hack/e2e":                  {May: []string{"..."}},
 	"hack/e2e/...":              {May: []string{"..."}},

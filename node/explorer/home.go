@@ -22,6 +22,7 @@ type homePage struct {
 	homeState
 	Blocks   []*summary // newest first; none before the first
 	Older    uint64     // the height of the last of Blocks, if the node has older ones; else 0
+	First    uint64     // the height of the oldest block of the node
 	Lottery  *lottery
 	Fairness *fairness
 
@@ -33,10 +34,12 @@ type homePage struct {
 // homeState is what decides whether the page has changed.
 type homeState struct {
 	Halted     string // why no block comes, if one is due
+	Differs    string // which nodes have not adopted the same recovery
 	NotPrivate int    // the peers that this private node admits, and that serve any peer
 	SyncTarget uint64 // where the chain is, while this node is behind; else 0
 	Height     uint64 // of the newest block here
 	Tolerance  tolerance
+	Recovery   recoveryNote
 	names      *Names
 	today      string // in UTC; the page omits this date from its times
 }
@@ -62,6 +65,7 @@ func (e *Explorer) renderHome(ctx context.Context) ([]byte, error) {
 	s := ch.Status()
 	body := homePage{homeState: homeState{Height: s.Height, Tolerance: toleranceOf(&s), names: e.names()}}
 	body.today = e.now().UTC().Format(time.DateOnly)
+	body.Recovery = recoveryNoteOf(&s)
 	if s.CatchingUp {
 		body.SyncTarget = s.SyncTarget
 	}
@@ -69,8 +73,11 @@ func (e *Explorer) renderHome(ctx context.Context) ([]byte, error) {
 		body.NotPrivate = s.Privacy.NotPrivate
 	}
 	for _, w := range s.Warnings {
-		if w.Reason == api.WarningChainHalted {
+		switch w.Reason {
+		case api.WarningChainHalted:
 			body.Halted = w.Message
+		case api.WarningRecoveryDiffers:
+			body.Differs = w.Message
 		}
 	}
 	e.home.mu.Lock()
@@ -82,6 +89,7 @@ func (e *Explorer) renderHome(ctx context.Context) ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
+	body.First = e.backend.Node().FirstHeight
 	body.Fairness = fairnessOf(blocks, homeRows)
 	if len(blocks) > 0 {
 		newest := blocks[0]

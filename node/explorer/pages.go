@@ -35,6 +35,9 @@ type blockPage struct {
 	Newest     uint64
 	First      uint64 // whose block is here
 	Members    int    // of its validator set
+
+	Recovery *shownRecovery // that it contains, or nil
+	Carried  bool           // by the recovery in the next block
 }
 
 func (e *Explorer) block(c echo.Context) error {
@@ -56,7 +59,12 @@ func (e *Explorer) block(c echo.Context) error {
 	if err != nil {
 		return err
 	}
-	body := blockPage{Block: b, Lottery: lotteryOf(d, round == h.Round, pageLots), Newest: ch.Tip(), First: e.backend.Node().FirstHeight, Members: d.Set.Len()}
+
+	node := e.backend.Node()
+	body := blockPage{Block: b, Lottery: lotteryOf(d, round == h.Round, pageLots), Newest: ch.Tip(), First: node.FirstHeight, Members: d.Set.Len()}
+	body.Recovery = shownRecoveryOf(b.Block)
+	body.Carried = node.Recovery != nil && isCarried(ctx, ch, h.Height)
+
 	count := len(b.Block.Txs)
 	body.From = min(int(from), count)
 	to := min(body.From+pageTxs, count)

@@ -25,6 +25,7 @@ type summary struct {
 	Drawn         chain.Address // winner of round 0
 	Time          time.Time
 	Txs           int
+	Recovery      bool   // it contains a recovery record
 	FinalityMs    *int64 // as in a [httpapi.Block]
 	set           *stake.Set
 }
@@ -38,6 +39,7 @@ func summaryOf(b *httpapi.Block) *summary {
 		Forger:     h.Forger,
 		Time:       time.UnixMilli(int64(h.Time)),
 		Txs:        len(b.Block.Txs),
+		Recovery:   b.Block.Recovery() != nil,
 		FinalityMs: b.FinalityMs,
 	}
 }

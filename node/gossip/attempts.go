@@ -79,7 +79,15 @@ func (d *discovery) startRound(source dialSlots, ready []pendingDial) {
 		}
 		if begun[slots] < maxDials {
 			begun[slots]++
-			d.start(slots, p.attempts, func(ctx context.Context) error { return d.dialer.reach(ctx, p.info) })
+			d.start(slots, p.attempts, func(ctx context.Context) error { return d.reach(ctx, p.info) })
 		}
 	}
+}
+
+// reach connects to a peer that has the same recovery as this node.
+func (d *discovery) reach(ctx context.Context, info peer.AddrInfo) error {
+	if err := d.dialer.reach(ctx, info); err != nil {
+		return err
+	}
+	return d.checkRecovery(info.ID)
 }

@@ -69,6 +69,7 @@ type discovery struct {
 	// What discovery finds out for the node's warnings.
 	seedErrors seedErrors
 	clocks     clocks
+	dissenters dissenters
 
 	mu         sync.Mutex
 	candidates map[PeerID]*candidate

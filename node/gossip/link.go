@@ -123,7 +123,7 @@ func (n *Network) runLink(l *link) {
 		case l.ctx.Err() != nil || !n.isConnected(l.id):
 			return
 		case isUnsupported(err):
-			n.Misbehaved(l.id, OffenceWrongGenesis)
+			n.dropUnsupported(l)
 			return
 		case failures == maxFailures:
 			n.log.Debug("peer disconnected after failures", slog.String("peer", l.id.String()), slog.Any("error", err))
@@ -176,6 +176,7 @@ func (n *Network) peerChanged(l *link, up bool) {
 	n.mu.Unlock()
 
 	if up {
+		n.discovery.dissenters.forget(l.id)
 		n.background(3*requestTimeout, func(ctx context.Context) { n.syncNewPeer(ctx, l.id) })
 	}
 }

@@ -152,6 +152,9 @@ func (n *Network) start() error {
 	}
 	n.handleStreams(n.protos.consensus, n.acceptConsensus)
 	n.handleStreams(n.protos.consensusWithDrafts, n.acceptConsensus)
+	if !n.cfg.Recovery.IsZero() {
+		n.handleStreams(recoveryProtocol(n.cfg.Genesis, n.cfg.Recovery), func(s network.Stream) { _ = s.Reset() })
+	}
 	serve(n, n.protos.pool, maxRequestBytes, n.servePool)
 	serve(n, n.protos.peers, 16, n.servePeers)
 	receive(n, n.protos.claims, maxClaimsBytes, n.receiveClaims)

@@ -35,6 +35,7 @@ type identity struct {
 	ips        []netip.Addr // none from nodes of older versions
 	starting   bool         // it may not listen yet
 	private    bool         // it accepts only members and guests
+	recovery   chain.Hash   // the fingerprint of the one that it has adopted, or zero
 }
 
 // seedClient asks seeds, which may be behind a proxy that redirects. serviceClient asks the service, which is the nodes themselves. Each request
@@ -76,10 +77,15 @@ func (d *discovery) identify(ctx context.Context, client *http.Client, addr stri
 		return identity{}, fmt.Errorf("identify node: an answer of %d bytes or more, %v", len(body), err)
 	}
 	who, err := readIdentity(body, d.genesis)
-	if err == nil && who.id != d.self {
-		d.clocks.compare(who.id, addr, resp.Header, sent, answered)
+	if err != nil || who.id == d.self {
+		return who, err
 	}
-	return who, err
+
+	d.clocks.compare(who.id, addr, resp.Header, sent, answered)
+	if who.recovery != d.recovery && !who.starting { // a node that starts may not have read its recovery yet
+		return who, d.reportRecovery(who.id, &OtherRecovery{Node: addr, Theirs: who.recovery, Ours: d.recovery})
+	}
+	return who, nil
 }
 
 // readIdentity decodes an answer, and refuses those of other networks.
@@ -95,6 +101,9 @@ func readIdentity(body []byte, genesis chain.Hash) (identity, error) {
 		ListenPort  int      `json:"listenPort"`
 		Addresses   []string `json:"addresses"`
 		Private     bool     `json:"private"`
+		Recovery    struct {
+			Fingerprint chain.Hash `json:"fingerprint"`
+		} `json:"recovery"`
 	}
 	if err := json.Unmarshal(body, &node); err != nil {
 		return identity{}, fmt.Errorf("identify node: %w", err)
@@ -114,6 +123,7 @@ func readIdentity(body []byte, genesis chain.Hash) (identity, error) {
 		return identity{}, fmt.Errorf("identify node: it reports peer port %d", node.P2PPort)
 	}
 	out := identity{id: id, port: node.P2PPort, starting: node.State == api.StateStarting, private: node.Private}
+	out.recovery = node.Recovery.Fingerprint
 	if node.ListenPort > 0 && node.ListenPort <= 65535 && node.ListenPort != node.P2PPort {
 		out.listenPort = node.ListenPort
 	}

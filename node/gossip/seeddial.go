@@ -46,6 +46,10 @@ func (d *discovery) dialByID(ctx context.Context, t target) error {
 	port, _ := strconv.Atoi(t.port) // checked by parseSeed
 	err := d.dialer.dial(ctx, peer.AddrInfo{ID: t.id, Addrs: []ma.Multiaddr{address.TCP(t.ip, port)}})
 
+	if other := d.otherRecoveryOf(t.id); err == nil && other != nil {
+		return d.reportRecovery(t.id, other)
+	}
+
 	// A node that refuses this one after the handshake causes no error of the dial, but reports no protocols.
 	protocols, _ := d.peers.host.Peerstore().GetProtocols(t.id)
 	other, mismatch := errors.AsType[sec.ErrPeerIDMismatch](err)

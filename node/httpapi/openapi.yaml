@@ -1384,7 +1384,7 @@ components:
           description: Empty before genesis.
           pattern: "^([0-9a-f]{64})?$"
         state: {$ref: "#/components/schemas/NodeState"}
-        reason: {type: string, description: "A CamelCase word when the state needs an explanation, such as `DoubleIdentity`, or `Listening` as long as it has not heard, since its start, validators with more than two thirds of the stake; else empty."}
+        reason: {type: string, description: "A CamelCase word when the state needs an explanation, such as `DoubleIdentity`, `Recovering` while a recovery is pending, or `Listening` as long as it has not heard, since its start, validators with more than two thirds of the stake; else empty."}
         message: {type: string, description: The same for a person.}
         networkUID: {type: string, description: UID of the PoSNetwork; empty outside Kubernetes.}
         ordinal: {type: integer, format: int64, x-go-type: uint64}
@@ -1575,7 +1575,8 @@ components:
         reason:
           type: string
           description: >-
-            A CamelCase word: `ChainHalted` (a block has been due for long), `Listening`, `ClocksDiffer`, `NoPeers` or
+            A CamelCase word: `ChainHalted` (a block has been due for long), `Listening`, `ClocksDiffer`, `NoPeers`,
+            `Recovering`, `RecoveryDiffers` (a seed or a validator has not adopted the same recovery as this node) or
             `PeerNotPrivate` (a peer that this private node admits serves any peer). There may be more in future.
         message: {type: string, description: The same for a person.}
     AttestRequest:
@@ -1643,6 +1644,7 @@ components:
         owners: {$ref: "#/components/schemas/Owners"}
         privacy: {$ref: "#/components/schemas/Privacy"}
         warnings: {$ref: "#/components/schemas/Warnings"}
+        recovery: {$ref: "#/components/schemas/RecoveryStatus"}
     Privacy:
       type: object
       description: The connected peers of a private node (`--private-chain`), by admission. Absent if the node is not private.
@@ -2371,7 +2373,7 @@ components:
         forged: {type: integer, format: int64, x-go-type: uint64, description: Blocks it forged.}
         jailed: {type: boolean, description: It contradicted itself and is shut out.}
         jailedAt: {type: integer, format: int64, x-go-type: uint64, x-go-type-skip-optional-pointer: true, description: The height at which it was jailed; absent if it is not.}
-        barred: {type: boolean, x-go-type-skip-optional-pointer: true, description: Those who decide keep it out of the set.}
+        barred: {type: boolean, x-go-type-skip-optional-pointer: true, description: A decision or a recovery keeps it out of the set.}
         member: {type: boolean, x-go-type-skip-optional-pointer: true, description: It is in the set of this height.}
         missed: {type: integer, format: int64, x-go-type: uint64, x-go-type-skip-optional-pointer: true, description: "Rounds in a row that it was to forge in and did not; at `staking.absentLimit` it leaves the set."}
         due: {allOf: [{$ref: "#/components/schemas/Amount"}], x-go-type-skip-optional-pointer: true, description: What those who staked to it have earned and not collected.}

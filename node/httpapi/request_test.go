@@ -21,6 +21,7 @@ import (
 func TestEveryPathOfTheSpecificationAnswersAsSpecified(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t, httpapi.Options{})
+	w.serve(httpapi.Options{Recovery: w.Report})
 	w.Ceremony = []byte("secret")
 	id, err := w.Submit(t.Context(), w.Transfer(1, 5))
 	if err != nil {
@@ -40,7 +41,7 @@ func TestEveryPathOfTheSpecificationAnswersAsSpecified(t *testing.T) {
 		"/entries": "/entries", "/balances": "/balances", "/assets/{asset}": "/assets/" + asset,
 		"/accounts/{address}/tickets/{ticket}": ticketPath(w.Spare, chain.FirstTicket),
 		"/transaction/transaction_pool/":       "/transaction/transaction_pool/", "/transactions/{id}": "/transactions/" + id.String(),
-		"/transactions/{id}/proof": "/transactions/" + id.String() + "/proof",
+		"/transactions/{id}/proof": "/transactions/" + id.String() + "/proof", "/recovery": "/recovery?stakers=true",
 	}
 	doc, err := spec()
 	if err != nil {

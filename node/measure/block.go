@@ -16,7 +16,7 @@ const maxDrawnRounds = 16
 func (r *Recorder) Decided(b *replica.FinalBlock) {
 	m := &r.cfg.Metrics.Consensus
 	m.ChainHeight.Set(float64(b.Block.Header.Height))
-	m.Rounds.Observe(float64(b.Certificate.Round + 1))
+	m.Rounds.Observe(float64(r.failedRounds(b) + 1))
 	m.BlockTxs.Observe(float64(len(b.Block.Txs)))
 	m.BlockBytes.Observe(float64(b.Size))
 	r.cfg.Metrics.Mempool.Final.Add(float64(len(b.Block.Txs)))
@@ -31,6 +31,19 @@ func (r *Recorder) Decided(b *replica.FinalBlock) {
 	r.recordOwnValidator(b)
 }
 
+// isOfRecovery reports whether the members of a recovery have decided a block.
+func (r *Recorder) isOfRecovery(b *replica.FinalBlock) bool {
+	return r.published != nil && r.published.Recoveries.Governing(b.Block.Header.Height) != nil
+}
+
+// failedRounds counts the rounds before the one that decided a block. Those of a recovery are no fault of a forger.
+func (r *Recorder) failedRounds(b *replica.FinalBlock) uint64 {
+	if r.isOfRecovery(b) {
+		return 0
+	}
+	return b.Certificate.Round
+}
+
 // SignedBlocks is the number of certificates with a signature that this node has made since its start.
 func (r *Recorder) SignedBlocks() uint64 { return r.signedBlocks.Load() }
 
@@ -40,7 +53,7 @@ func (r *Recorder) recordTimes(b *replica.FinalBlock, now time.Time) {
 	took := time.Duration(b.Took) * time.Millisecond
 	m.Finality.Observe(took.Seconds())
 
-	if header.Forger != r.cfg.Self {
+	if header.Forger != r.cfg.Self && !r.isOfRecovery(b) { // a carried block is as old as the halt
 		arrived := now.Add(-took)
 		m.TimeOffset.Set(time.UnixMilli(int64(header.Time)).Sub(arrived).Seconds())
 	}
@@ -66,7 +79,9 @@ func (r *Recorder) recordCertificate(b *replica.FinalBlock) {
 			r.signedBlocks.Add(1)
 		}
 	}
-	r.cfg.Metrics.Consensus.PrecommitRate.Set(float64(signed) / float64(b.Set.Total()))
+	if b.Set.Quorum(signed) { // not so for a block that a recovery carries
+		r.cfg.Metrics.Consensus.PrecommitRate.Set(float64(signed) / float64(b.Set.Total()))
+	}
 }
 
 // recordOwnValidator counts what this node's validator has contributed to a block, and the turns that it missed.
@@ -85,7 +100,7 @@ func (r *Recorder) recordOwnValidator(b *replica.FinalBlock) {
 		}
 	}
 
-	for round := range min(b.Certificate.Round, maxDrawnRounds) {
+	for round := range min(r.failedRounds(b), maxDrawnRounds) {
 		forger := b.Set.At(b.Set.Winner(b.Seed, header.Height, round))
 		if forger.Address == r.cfg.Self {
 			m.ProposalsMissed.Inc()

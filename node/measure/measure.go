@@ -47,6 +47,7 @@ type Recorder struct {
 	stepSince time.Time          // when that step began
 	lastFinal time.Time          // when the last block became final, or zero before the first
 	version   uint64             // the protocol version of the last view, or 0 before the first
+	published *replica.View      // the last view, or nil before the first
 	stakes    stakeState
 
 	signedBlocks atomic.Uint64

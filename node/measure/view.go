@@ -9,6 +9,7 @@ import (
 
 // Published sets the gauges from a view that the event loop has just published.
 func (r *Recorder) Published(v *replica.View) {
+	r.published = v
 	r.recordChain(v)
 	r.recordMembership(v)
 	if !r.stakes.complete {
@@ -32,6 +33,11 @@ func (r *Recorder) recordChain(v *replica.View) {
 	m.FaultTolerant.Set(boolean(v.Set.FaultTolerant(v.OnlineBy)))
 	m.BlockDue.Set(boolean(v.Due))
 	m.BlockTime.Set(float64(v.Time) / 1000)
+
+	m.RecoveryPending.Set(boolean(v.Recovery != nil))
+	if record := v.Recoveries.Newest(); record != nil {
+		m.RecoveryHeight.Set(float64(record.BlockHeight()))
+	}
 }
 
 // recordMembership sets the gauges of this node's validator in the current set.

@@ -78,6 +78,7 @@ func (c *Chain) Stake(_ context.Context, addr chain.Address) (*api.StakeOfAccoun
 	if err != nil {
 		return nil, err
 	}
+	c.explainRemovals(with, m.Height+1)
 	c.addPresence(with)
 	for i := range out.Validators {
 		out.Validators[i].Note = staking.BondNote(&with[i])
@@ -146,9 +147,13 @@ func (c *Chain) Validators(_ context.Context, height uint64) (*api.Validators, e
 		return nil, err
 	}
 	if height == next {
+		if c.view.Load().Recovery != nil {
+			all = withHeirs(all, set)
+		}
 		if err := m.Explain(all); err != nil {
 			return nil, err
 		}
+		c.explainRemovals(all, next)
 	}
 	c.addPresence(all)
 	return &api.Validators{

@@ -26,6 +26,9 @@ type ConsensusMetrics struct {
 	TimeOffset    prometheus.Gauge
 	PrecommitRate prometheus.Gauge
 	Equivocations *prometheus.CounterVec
+
+	RecoveryPending prometheus.Gauge
+	RecoveryHeight  prometheus.Gauge
 }
 
 func newConsensusMetrics(factory promauto.Factory) ConsensusMetrics {
@@ -118,6 +121,14 @@ func newConsensusMetrics(factory promauto.Factory) ConsensusMetrics {
 			Help: "Proofs seen that a key signed two different messages for one height, round and step, by kind of " +
 				"message.",
 		}, []string{"kind"}),
+		RecoveryPending: factory.NewGauge(prometheus.GaugeOpts{
+			Name: "posnet_recovery_pending",
+			Help: "1 while this node has adopted a recovery and does not have its block, else 0.",
+		}),
+		RecoveryHeight: factory.NewGauge(prometheus.GaugeOpts{
+			Name: "posnet_recovery_height",
+			Help: "Height of the block of the recovery that this node has adopted last; 0 if it has adopted none.",
+		}),
 	}
 
 	startAtZero(m.StepDuration.WithLabelValues, "propose", "prevote", "precommit")

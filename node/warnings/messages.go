@@ -14,9 +14,9 @@ import (
 )
 
 // MissingValidators lists the validators that a node waits for, those with the most stake first. It returns "" once
-// the node has heard enough.
+// the node has heard enough, and while it waits for a recovery instead.
 func MissingValidators(v *replica.View) string {
-	if len(v.Missing) == 0 {
+	if len(v.Missing) == 0 || v.Recovery != nil {
 		return ""
 	}
 	return fmt.Sprintf("not heard since the start: %s; needed are validators with more than two thirds of the stake, "+
@@ -59,6 +59,8 @@ func haltedChain(v *replica.View, since time.Time) string {
 	text := fmt.Sprintf("block %d has been due since %s and does not become final: ",
 		v.Height+1, since.UTC().Format(time.RFC3339))
 	switch {
+	case v.Recovery != nil && len(v.Recovery.Waiting) > 0:
+		return text + "the recovery " + v.Recovery.Record.ID.Short() + " is pending"
 	case !v.Set.Quorum(v.Online):
 		return text + offlineValidators(v)
 	case len(v.OtherVersions) > 0:

@@ -93,14 +93,18 @@ func (m *Monitor) check() []api.Warning {
 	case v.AwaitsChain:
 		add(api.ReasonAwaitingChain, noPeerHasChain)
 	default:
+		add(api.ReasonRecovering, Recovering(v, m.cfg.Self))
 		add(api.WarningChainHalted, m.halted(v))
 		add(api.WarningCannotSign, cannotSign(v, m.cfg.Self, m.cfg.SignedHeight))
 	}
+	add(api.WarningRecoveryDiffers, OtherRecoveries(m.cfg.Network.OtherRecoveries()))
 	add(api.ReasonListening, MissingValidators(v))
 	add(api.WarningClocksDiffer, m.cfg.Network.ClockDifference())
 	add(api.WarningTrustTooOld, oldTrust(m.cfg.TrustedTime, uint64(time.Now().UnixMilli()), v.Params.Staking.Unbonding))
 	add(api.WarningPeerNotPrivate, openPeers(m.cfg.Network.Peers()))
-	add(api.WarningNoPeers, strings.Join(m.cfg.Network.SeedErrors(), "; "))
+	if v.Recovery == nil { // otherwise its seeds are lost, or have not adopted it yet
+		add(api.WarningNoPeers, strings.Join(m.cfg.Network.SeedErrors(), "; "))
+	}
 	return found
 }
 
@@ -121,8 +125,16 @@ func (m *Monitor) halted(v *replica.View) string {
 	}
 
 	text := haltedChain(v, time.Now().Add(-lasts))
-	if alone && !v.Set.Quorum(v.Online) {
-		text += perhapsCutOff(m.cfg.Network.ID())
+	if v.Set.Quorum(v.Online) || v.Recovery != nil {
+		return text
 	}
-	return text
+
+	others := m.cfg.Network.OtherRecoveries()
+	switch {
+	case len(others) > 0 && !others[0].Theirs.IsZero():
+		return text + ". The chain may continue without this node: " + others[0].String()
+	case alone:
+		return text + ifLostForGood + perhapsCutOff(m.cfg.Network.ID())
+	}
+	return text + ifLostForGood
 }

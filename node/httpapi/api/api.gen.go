@@ -638,7 +638,7 @@ type Node struct {
 	// Protocol Versions of the protocol. Absent from older nodes, which know version 1 only.
 	Protocol *Protocol `json:"protocol,omitempty"`
 
-	// Reason A CamelCase word when the state needs an explanation, such as `DoubleIdentity`, or `Listening` as long as it has not heard, since its start, validators with more than two thirds of the stake; else empty.
+	// Reason A CamelCase word when the state needs an explanation, such as `DoubleIdentity`, `Recovering` while a recovery is pending, or `Listening` as long as it has not heard, since its start, validators with more than two thirds of the stake; else empty.
 	Reason string `json:"reason"`
 
 	// Recovery The recovery that the node has adopted last. Only nodes with the same fingerprint connect.
@@ -974,6 +974,9 @@ type Status struct {
 	// Privacy The connected peers of a private node (`--private-chain`), by admission. Absent if the node is not private.
 	Privacy *Privacy `json:"privacy,omitempty"`
 
+	// Recovery The recovery that the node has adopted last. Only nodes with the same fingerprint connect.
+	Recovery *RecoveryStatus `json:"recovery,omitempty"`
+
 	// Round Of the height that is being decided.
 	Round uint64 `json:"round"`
 
@@ -1138,7 +1141,7 @@ type UsedBy struct {
 type Validator struct {
 	Address Address `json:"address"`
 
-	// Barred Those who decide keep it out of the set.
+	// Barred A decision or a recovery keeps it out of the set.
 	Barred bool `json:"barred,omitempty"`
 
 	// Bonded What is bonded to it now; becomes stake after `params.setDelay` blocks.
@@ -1220,7 +1223,7 @@ type Warning struct {
 	// Message The same for a person.
 	Message string `json:"message"`
 
-	// Reason A CamelCase word: `ChainHalted` (a block has been due for long), `Listening`, `ClocksDiffer`, `NoPeers` or `PeerNotPrivate` (a peer that this private node admits serves any peer). There may be more in future.
+	// Reason A CamelCase word: `ChainHalted` (a block has been due for long), `Listening`, `ClocksDiffer`, `NoPeers`, `Recovering`, `RecoveryDiffers` (a seed or a validator has not adopted the same recovery as this node) or `PeerNotPrivate` (a peer that this private node admits serves any peer). There may be more in future.
 	Reason string `json:"reason"`
 }
 

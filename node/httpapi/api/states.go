@@ -33,6 +33,9 @@ const (
 	ReasonListening = "Listening"
 	// ReasonAwaitingChain means that the chain has begun, and the node signs nothing until a peer has sent it block 1.
 	ReasonAwaitingChain = "AwaitingChain"
+	// ReasonRecovering means that the node has adopted a recovery, and does not have its block yet. It is also the
+	// reason of a [Warning].
+	ReasonRecovering = "Recovering"
 	// ReasonDiskFull means that the node signs and commits nothing until its disk has room.
 	ReasonDiskFull = "DiskFull"
 	// ReasonHistoryMissing means that no peer has the next block that the node needs.
@@ -51,7 +54,8 @@ const (
 	ReasonUpgradeNeeded = stopreason.UpgradeNeeded
 )
 
-// The values of [Warning].Reason, besides [ReasonListening] and [ReasonAwaitingChain]. Later releases may add more.
+// The values of [Warning].Reason, besides [ReasonListening], [ReasonAwaitingChain] and [ReasonRecovering]. Later
+// releases may add more.
 const (
 	// WarningChainHalted means that a block is long overdue.
 	WarningChainHalted = "ChainHalted"
@@ -63,6 +67,8 @@ const (
 	WarningNoPeers = "NoPeers"
 	// WarningPeerNotPrivate means that a private node admits a peer that serves the chain to any peer.
 	WarningPeerNotPrivate = "PeerNotPrivate"
+	// WarningRecoveryDiffers means that a seed or a validator has not adopted the same recovery as the node.
+	WarningRecoveryDiffers = "RecoveryDiffers"
 	// WarningTrustTooOld means that the node joined from a block that is older than the unbonding time.
 	WarningTrustTooOld = "TrustTooOld"
 )

@@ -134,6 +134,7 @@ var checks = []check{
 	{"genesis", checkGenesis, lateDisk},
 	{"tokens", checkTokens, lateDisk},
 	{"blocks", checkBlocks, lateNetwork},
+	{"recovery", checkRecovery, lateNetwork},
 }
 
 // grace is the time that checks have after --timeout, to sum up what they found and to remove their files.

@@ -84,6 +84,8 @@ func checkNode(s *subject) Finding {
 	case n != nil && n.Reason == api.ReasonAwaitingChain:
 		return warn("connect it to a node that has the chain, or bring back its original data directory; keep --chain-begun",
 			"it runs: %s: %s", n.Reason, n.Message)
+	case n != nil && n.Reason == api.ReasonRecovering:
+		return warn("see the line about the recovery", "it runs, height %d: %s", n.Height, n.Reason)
 	case n != nil && n.Reason != "":
 		return warn(log, "it runs, height %d: %s: %s", n.Height, n.Reason, n.Message)
 	case n != nil && len(n.Warnings) > 0:

@@ -69,10 +69,14 @@ func showStatus(w io.Writer, s *api.Status) {
 	if slices.ContainsFunc(s.Warnings, func(w api.Warning) bool { return w.Reason == api.WarningChainHalted }) {
 		doing = "halted, " + doing
 	}
+	if s.Recovery != nil && s.Recovery.Pending {
+		doing = "recovering"
+	}
 	if s.CatchingUp {
 		doing = fmt.Sprintf("catching up to height %d", s.SyncTarget)
 	}
 	cli.Row(w, "doing", doing)
+	showAdopted(w, s.Recovery)
 	cli.Row(w, "validators", s.Validators)
 	cli.Row(w, "stake online", fmt.Sprintf("%s of %s", cli.POS(s.OnlineStake), cli.POS(s.TotalStake)))
 	showOffline(w, s.Owners)
@@ -104,6 +108,10 @@ func showNode(w io.Writer, n *api.Node) {
 	cli.Row(w, "genesis", n.GenesisHash)
 	cli.Row(w, "height", n.Height)
 	cli.Row(w, "protocol", protocolText(n.Protocol))
+	showAdopted(w, n.Recovery)
+	if n.RefusedRecovery != nil {
+		cli.Row(w, "not adopted", n.RefusedRecovery.Message)
+	}
 	cli.Row(w, "blocks from", n.FirstHeight)
 	cli.Row(w, "address", n.Address)
 	cli.Row(w, "validator", yes(n.Validator))
@@ -178,6 +186,7 @@ func (u units) showBlock(w io.Writer, b *api.Block) {
 	cli.Row(w, "size", cli.Plural(b.Size, "byte"))
 	cli.Row(w, "parent", b.Header.Parent)
 	cli.Row(w, "state root", b.Header.State)
+	showRecord(w, b.Recovery)
 	cli.Row(w, "transactions", b.TxCount)
 	u.showTxs(w, b.Txs)
 }

@@ -1,0 +1,56 @@
+package query
+
+import (
+	"fmt"
+	"io"
+
+	"github.com/posnet/posnet/cmd/posnet/cli"
+	"github.com/posnet/posnet/node/chain"
+	"github.com/posnet/posnet/node/httpapi/api"
+)
+
+// showAdopted writes the row of the recovery that a node has adopted last, if there is one.
+func showAdopted(w io.Writer, r *api.RecoveryStatus) {
+	switch {
+	case r == nil:
+	case r.Pending:
+		cli.Row(w, "recovery", fmt.Sprintf("%s, pending", r.Fingerprint))
+	default:
+		cli.Row(w, "recovery", fmt.Sprintf("%s, in block %d", r.Fingerprint, r.Height))
+	}
+}
+
+// showRecord writes the rows of the recovery record in a block, if it has one.
+func showRecord(w io.Writer, r *api.BlockRecovery) {
+	if r == nil {
+		return
+	}
+	record := &r.Record
+	cli.Row(w, "recovery", r.Fingerprint)
+	cli.Row(w, "reason", record.Reason)
+	cli.Rows(w, "members", withStakes(record.Members)...)
+	cli.Rows(w, "removed", withStakes(record.Removed)...)
+
+	var heirs []string
+	for _, heir := range record.Heirs {
+		heirs = append(heirs, fmt.Sprintf("%s, in place of %s", heir.Address, heir.Lost))
+	}
+	cli.Rows(w, "new", heirs...)
+
+	if record.Carried != nil {
+		cli.Row(w, "carried", fmt.Sprintf("block %d", record.Height))
+	}
+	loss := "none"
+	if record.AcceptLoss {
+		loss = fmt.Sprintf("accepted: blocks of the halted chain from %d on may have been final; no transactions up to block %d",
+			record.BlockHeight(), record.EmptyUntil)
+	}
+	cli.Row(w, "loss", loss)
+}
+
+func withStakes(validators []chain.RecoveryValidator) (rows []string) {
+	for _, v := range validators {
+		rows = append(rows, fmt.Sprintf("%s, %s", v.Address, cli.POS(api.Units(v.Stake))))
+	}
+	return rows
+}

@@ -1,0 +1,85 @@
+package explorer
+
+import (
+	"context"
+
+	"github.com/posnet/posnet/node/chain"
+	"github.com/posnet/posnet/node/httpapi"
+	"github.com/posnet/posnet/node/httpapi/api"
+)
+
+// recoveryNote is what the first page says about the recovery that the node has adopted last.
+type recoveryNote struct {
+	Height  uint64 // of its block; 0: there is no recovery
+	Pending string // what it waits for, or "" once its block is final
+}
+
+func recoveryNoteOf(s *api.Status) recoveryNote {
+	if s.Recovery == nil || s.CatchingUp && s.Recovery.Pending {
+		return recoveryNote{}
+	}
+	note := recoveryNote{Height: s.Recovery.Height}
+	if s.Recovery.Pending {
+		note.Pending = "the recovery " + s.Recovery.Fingerprint.String() + " is pending"
+	}
+	for _, w := range s.Warnings {
+		if w.Reason == api.ReasonRecovering && s.Recovery.Pending {
+			note.Pending = w.Message
+		}
+	}
+	return note
+}
+
+// shownRecovery is the record in a block.
+type shownRecovery struct {
+	*chain.Recovery
+	Continuing, Barred recoveryValidators
+}
+
+// recoveryValidators are as many as fit a page.
+type recoveryValidators struct {
+	Listed []recoveryValidator
+	More   int
+}
+
+type recoveryValidator struct {
+	Address  chain.Address
+	Stake    uint64
+	Replaces *chain.Address // the lost validator whose bonds a new one takes over
+}
+
+// shownRecoveryOf returns nil for a block without a record.
+func shownRecoveryOf(b *chain.Block) *shownRecovery {
+	record := b.Recovery()
+	if record == nil {
+		return nil
+	}
+	return &shownRecovery{
+		Recovery:   record,
+		Continuing: listRecoveryValidators(record.Members, record.Heirs),
+		Barred:     listRecoveryValidators(record.Removed, nil),
+	}
+}
+
+// listRecoveryValidators takes no heirs, or one for each validator.
+func listRecoveryValidators(all []chain.RecoveryValidator, heirs []chain.Heir) (list recoveryValidators) {
+	all, list.More = upTo(pageLots, all)
+	for i, v := range all {
+		shown := recoveryValidator{Address: v.Address, Stake: v.Stake}
+		if i < len(heirs) {
+			shown.Replaces = &heirs[i].Lost
+		}
+		list.Listed = append(list.Listed, shown)
+	}
+	return list
+}
+
+// isCarried reports whether the next block has a record that carries the block of a height.
+func isCarried(ctx context.Context, ch httpapi.Chain, height uint64) bool {
+	next, err := ch.BlockAt(ctx, height+1)
+	if err != nil {
+		return false // there is none yet
+	}
+	record := next.Block.Recovery()
+	return record != nil && record.Carries(height)
+}
