@@ -138,6 +138,7 @@ var Decoders = []Decoder{
 	{"cmd/posnet/internal/outbox.parse", "disk", "cmd/posnet/internal/outbox.FuzzEntry"},
 	{"cmd/posnet/internal/outbox.parseTicket", "disk", "cmd/posnet/internal/outbox.FuzzTicket"},
 	{"cmd/posnet/internal/payroll.Parse", "user", "cmd/posnet/internal/payroll.FuzzParse"},
+	{"cmd/posnet/internal/recoverycmd.parseReports", "user", "cmd/posnet/internal/recoverycmd.FuzzReports"},
 	{"cmd/posnet/internal/signing.parseSignature", "user", "cmd/posnet/internal/signing.FuzzASignatureIsReadInEveryForm"},
 	{"node/httpapi/client.refused", "node", "node/httpapi/client.FuzzAnswers"},
 	{"node/telemetry.ParseFormat", "user", "node/telemetry.FuzzWords"},

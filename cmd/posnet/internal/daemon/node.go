@@ -4,6 +4,7 @@ package daemon
 import (
 	"cmp"
 	"encoding/base64"
+	"errors"
 	"fmt"
 	"io"
 	"log/slog"
@@ -20,6 +21,7 @@ import (
 	"github.com/posnet/posnet/cmd/posnet/cli"
 	"github.com/posnet/posnet/node"
 	"github.com/posnet/posnet/node/invitation"
+	"github.com/posnet/posnet/node/replica"
 	"github.com/posnet/posnet/node/telemetry"
 	"github.com/posnet/posnet/node/textfile"
 	"github.com/posnet/posnet/node/volume"
@@ -73,7 +75,12 @@ A flag overrides the environment, the environment the file. docs/nodes.md has th
 			if err := s.Load(cmd, cmd.Flags(), &cfg); err != nil {
 				return err
 			}
-			return volume.ExplainPermission(node.Run(cmd.Context(), cfg), cfg.DataDir)
+
+			err := node.Run(cmd.Context(), cfg)
+			if errors.Is(err, replica.ErrRecoveryRefused) {
+				return fmt.Errorf("%w\nNothing has changed. Without the setting --recovery, the node starts as before", err)
+			}
+			return volume.ExplainPermission(err, cfg.DataDir)
 		},
 	}
 	groups := s.AddFlags(cmd.Flags(), &cfg)

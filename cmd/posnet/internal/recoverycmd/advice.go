@@ -46,8 +46,16 @@ func (p *PlanFlags) explain(err error, request recovery.Request, reports []*reco
 	case errors.Is(err, recovery.ErrMayLose):
 		return fmt.Errorf("%w\n%s\nNo file was written. If all owners accept this, add --accept-loss",
 			err, fmt.Sprintf(lossAdvice, highest(reports).Height))
+	case dropsAll(request, haltedValidators(reports)):
+		return fmt.Errorf("%w\nMake new keys with 'posnet init', and use --accept-loss --replace ADDRESS=identity.json", err)
 	}
 	return err
+}
+
+// dropsAll reports whether a request leaves no validator, and names no new one.
+func dropsAll(request recovery.Request, validators []chain.RecoveryValidator) bool {
+	isKept := func(v chain.RecoveryValidator) bool { return !isNamed(request, v.Address) }
+	return len(validators) > 0 && len(request.Replace) == 0 && !slices.ContainsFunc(validators, isKept)
 }
 
 // describeMissing lists the validators that cannot continue, and the flags that remove them.

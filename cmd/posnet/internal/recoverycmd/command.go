@@ -27,6 +27,7 @@ func NewCommand() *cobra.Command {
 
 The same chain continues once every remaining validator has adopted the file. An adoption cannot be undone, so if the
 validators can come back with their data, wait for them. Delete nothing. The runbook is docs/recovery.md.`,
+		Example: "  posnet recovery plan --node http://10.0.0.1:8050\n  posnet recovery show recovery.json",
 	}
 	cmd.AddCommand(newPlanCommand(), newShowCommand(), newReportCommand())
 	return cmd
