@@ -33,8 +33,9 @@ func scripts(t *testing.T, page, heading string) (all []string) {
 
 var names = regexp.MustCompile(`NAMESPACE=\S+ NETWORK=\S+`)
 
-// typed runs a script of the manual as a user would, for this network and in its namespace.
-func (n *network) typed(dir, script string) {
+// typed runs a script of the manual as a user would, for this network and in its namespace. It returns what
+// the script has printed.
+func (n *network) typed(dir, script string) string {
 	n.t.Helper()
 	kubectl := os.Getenv("POSNET_TEST_KUBECTL")
 	if kubectl == "" {
@@ -57,7 +58,9 @@ func (n *network) typed(dir, script string) {
 	command.WaitDelay = time.Second
 	command.Dir = dir
 	command.Env = append(os.Environ(), "KUBECONFIG="+kubeconfig, "PATH="+filepath.Dir(kubectl)+":"+filepath.Dir(n.posnet)+":"+os.Getenv("PATH"))
-	if out, err := command.CombinedOutput(); err != nil {
+	out, err := command.CombinedOutput()
+	if err != nil {
 		n.t.Fatalf("%v\n%s\nprinted\n%s", err, script, out)
 	}
+	return string(out)
 }
