@@ -30,6 +30,7 @@ func TestClusterRefusesSpecsThatCannotWork(t *testing.T) {
 		"a tag in the repository":            {"a", `{image: {repository: "posnet:v1"}}`, "belongs in spec.image.tag"},
 		"a digest without its digits":        {"a", `{image: {repository: posnet@sha256, tag: v1}}`, "64 digits"},
 		"a metric by its name in Datadog":    {"a", `{telemetry: {datadog: {extraMetrics: [posnet.peers]}}}`, "should match"},
+		"a short fingerprint":                {"a", `{recovery: {configMap: a, fingerprint: 0123abcd}}`, "spec.recovery.fingerprint"},
 		"an owner in capitals":               {"a", `{owner: ACME}`, "spec.owner"},
 		"an empty name for the tokens":       {"a", `{api: {tokenSecret: ""}}`, "would open the API"},
 		"an address as a guest":              {"a", `{guests: [pos1x]}`, "spec.guests[0]"},
