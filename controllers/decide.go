@@ -238,6 +238,7 @@ func (d *decision) desiredInput(o *observation, c Config, image string, stake po
 		VolumeSize:        d.volumes.Largest,
 		Begun:             o.begun,
 		Recovery:          recovering.File(o.recovery.List),
+		InvitedRecovery:   recovering.File(o.invitedRecords),
 		Prunes:            o.prunes(),
 		NoEvictions:       len(o.protectedPods()) > 0,
 		ResumeAbove:       d.resume.permits,

@@ -72,7 +72,7 @@ func (w *recoverable) Node(ctx context.Context, host string) (chainclient.Node, 
 		n.RefusedRecovery = &api.RefusedRecovery{Fingerprint: record.ID.String(), Message: "it is locked on another block"}
 	case n.Height < record.BlockHeight():
 		n.Recovery = &api.RecoveryStatus{Fingerprint: record.ID, Height: record.BlockHeight(), Pending: true, WaitingFor: w.unheard}
-		n.Reason = "Recovering"
+		n.Reason = api.ReasonRecovering
 	default:
 		n.Recovery = &api.RecoveryStatus{Fingerprint: record.ID, Height: record.BlockHeight()}
 	}

@@ -50,7 +50,7 @@ func (o *observation) invitedBlock() desired.TrustedBlock {
 	if o.invitation == nil || o.invitation.Trusted == nil {
 		return desired.TrustedBlock{}
 	}
-	if o.recovery.Adopted && o.recovery.MayHaveLost(o.invitation.Trusted.Height, nil) {
+	if o.recovery.Adopted && o.recovery.MayHaveLost(o.invitation.Trusted.Height, o.invitation.Recoveries) {
 		return desired.TrustedBlock{}
 	}
 	return desired.TrustedBlock(*o.invitation.Trusted)

@@ -12,6 +12,7 @@ import (
 	"github.com/posnet/posnet/controllers/desired"
 	"github.com/posnet/posnet/controllers/internal/recovering"
 	"github.com/posnet/posnet/controllers/policy"
+	"github.com/posnet/posnet/internal/recovery"
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/invitation"
 	"github.com/posnet/posnet/node/keys"
@@ -37,6 +38,7 @@ type observation struct {
 	newTransactions bool              // a transaction is final above the height in the status
 
 	recovery       recovering.State  // the recovery records for the pods
+	invitedRecords *recovery.List    // those that came with an invitation; nil if none did
 	keptRecoveries *corev1.ConfigMap // the durable copy of those that they have adopted; nil if there is none
 
 	// volumes are the PersistentVolumes of the claims, by ordinal; nil where the operator cannot read one.

@@ -22,6 +22,7 @@ func (r *Reconciler) observeRecovery(ctx context.Context, o *observation) error 
 		o.keptRecoveries = kept
 	}
 
+	observeInvitedRecords(o)
 	in := recoveryInput(o)
 	if in.Spec != nil {
 		given := &corev1.ConfigMap{}
@@ -49,11 +50,35 @@ func (r *Reconciler) observeRecovery(ctx context.Context, o *observation) error 
 	return nil
 }
 
+// observeInvitedRecords finds the records of the invitation. They are too large for the annotations in which the
+// genesis keeps the rest of it, so they come from the live settings or the durable copy once its ConfigMap is deleted.
+func observeInvitedRecords(o *observation) {
+	if o.invitation == nil {
+		return
+	}
+	o.invitedRecords = o.invitation.Recoveries
+	for _, copied := range []*corev1.ConfigMap{o.live, o.keptRecoveries} {
+		if o.invitedRecords == nil && copied != nil {
+			o.invitedRecords = recovering.ParseOwn(copied.Data[desired.InvitedRecoveryKey], o.invitation.Genesis.Hash())
+		}
+	}
+
+	complete := *o.invitation
+	complete.Recoveries = o.invitedRecords
+	if o.genesis != nil && o.genesis.configMap.Annotations[desired.FingerprintAnnotation] == complete.Fingerprint() {
+		o.invitation = &complete
+	}
+}
+
 // recoveryInput is what package recovering needs, apart from the ConfigMap of the spec.
 func recoveryInput(o *observation) recovering.Input {
 	n := o.net
 	in := recovering.Input{
-		Spec: n.Spec.Recovery, Paused: n.Spec.Paused, Last: n.Status.Recovery, Highest: highestBlock(&n.Status),
+		Spec:    n.Spec.Recovery,
+		Paused:  n.Spec.Paused,
+		Invited: o.invitedRecords,
+		Last:    n.Status.Recovery,
+		Highest: highestBlock(&n.Status),
 	}
 
 	genesisHash := cmp.Or(o.knownGenesisHash(), o.decideGenesis().Hash, o.begun)

@@ -14,7 +14,7 @@ import (
 // keepRecoveries stores the records that the pods have adopted where they outlive the spec, the live settings and the
 // network. After a crash before the write, the next reconcile finds them in the live settings.
 func (r *Reconciler) keepRecoveries(ctx context.Context, o *observation) error {
-	want := desired.RecoveriesConfigMap(o.net, recovering.File(o.recovery.Keep))
+	want := desired.RecoveriesConfigMap(o.net, recovering.File(o.recovery.Keep), recovering.File(o.invitedRecords))
 	if len(want.Data) == 0 {
 		return nil
 	}

@@ -12,8 +12,10 @@ import (
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/controllers/chainclient"
 	"github.com/posnet/posnet/controllers/desired"
+	"github.com/posnet/posnet/internal/recovery"
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/httpapi/api"
+	"github.com/posnet/posnet/node/invitation"
 )
 
 const planCommand = "kubectl posnet recovery plan demo --drop ADDRESS --reason TEXT -n default"
@@ -352,4 +354,32 @@ func TestABrokenImageTakesOnlyOnePodOfAHaltedChain(t *testing.T) {
 		t.Errorf("the pods have %s", got)
 	}
 	w.wantStalled(v1alpha1.ReasonRolloutBlocked, "last template that worked")
+}
+
+func TestTheRecordsOfAnInvitationOutliveItsConfigMap(t *testing.T) {
+	t.Parallel()
+	w := newFakeCluster(t, joinSpec)
+	r, g := w.operator(), w.chainOfOthers()
+	member := chain.RecoveryValidator{Address: g.Validators[0].Address, Keys: g.Validators[0].Keys, Stake: 4000 * onePOS}
+	list, err := recovery.NewList([]chain.Recovery{{
+		Genesis: g.Hash(), Height: 50, Parent: hashOfBlock(49), Round: 2, EmptyUntil: 50, Reason: "a fire",
+		Members: []chain.RecoveryValidator{member},
+	}})
+	w.must(err)
+	given := w.invite(g, blockAt(100), seed)
+	given.Data[invitation.RecoveryKey] = string(list.MarshalFile())
+	w.applyConfigMap(given.Name, given.Data)
+	w.rounds(r, 3)
+	fingerprint := w.network().Status.Fingerprint
+
+	w.deleteObject(given.Name, &corev1.ConfigMap{})
+	w.deleteObject(desired.LiveName(testName), &corev1.ConfigMap{})
+	w.rounds(w.operator(), 2)
+	got, err := recovery.Parse([]byte(w.setting(invitation.RecoveryKey)))
+	if err != nil || got.Fingerprint() != list.Fingerprint() {
+		t.Errorf("the pods get the records %s: %v", got.Fingerprint(), err)
+	}
+	if status := w.network().Status; status.Fingerprint != fingerprint || status.Recovery != nil {
+		t.Errorf("the fingerprint is %s, want %s; status.recovery is %+v", status.Fingerprint, fingerprint, status.Recovery)
+	}
 }

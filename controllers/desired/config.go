@@ -178,10 +178,10 @@ func GenesisConfigMap(n *v1alpha1.PoSNetwork, file []byte, hash string, prunes b
 	return stored
 }
 
-// RecoveriesConfigMap holds the file with the recovery records that the pods have adopted, under its key in the live
-// settings. It is retained: without it, a new pod could not follow the chain. It has no data if the file is empty.
-func RecoveriesConfigMap(n *v1alpha1.PoSNetwork, adopted string) *corev1.ConfigMap {
-	data := map[string]string{RecoveryKey: adopted}
+// RecoveriesConfigMap holds the files with the recovery records that the pods have adopted, under their keys in the live
+// settings. It is retained: without it, a new pod could not follow the chain. It has no data if both files are empty.
+func RecoveriesConfigMap(n *v1alpha1.PoSNetwork, adopted, invited string) *corev1.ConfigMap {
+	data := map[string]string{RecoveryKey: adopted, InvitedRecoveryKey: invited}
 	maps.DeleteFunc(data, func(_, file string) bool { return file == "" })
 	return configMap(retainedMeta(n, RecoveriesName(n.Name)), data)
 }
@@ -200,8 +200,9 @@ const (
 	TrustedBlockKey = "trusted-block"
 	// ChainBegunKey keeps nodes on empty volumes from signing a second block 1. Omitted before the first block.
 	ChainBegunKey = "chain-begun"
-	// RecoveryKey is [Input].Recovery. Omitted if the chain was never recovered.
-	RecoveryKey = "recovery"
+	// RecoveryKey and InvitedRecoveryKey are the same fields of [Input]. Each is omitted if it is empty.
+	RecoveryKey        = "recovery"
+	InvitedRecoveryKey = "invited-recovery"
 	// RegisterKey has nodes register their validators by themselves. Omitted where the operator stakes to none.
 	RegisterKey = "register"
 	// UpgradeKey is a version of the protocol and the height from which nodes want it. Omitted where none is to come.
@@ -222,18 +223,19 @@ const (
 func LiveConfig(in Input) *corev1.ConfigMap {
 	n, declared := in.Network, VolumeSize(in.Network)
 	data := map[string]string{
-		LogLevelKey:     logLevel(n),
-		DiskSizeKey:     decimal(cmp.Or(in.VolumeSize, declared.Value())),
-		KeepBlocksKey:   decimal(KeepBlocks(n, in.Prunes)),
-		ArchivesKey:     decimal(int64(n.Spec.Storage.Archives)),
-		UpgradeKey:      in.Upgrade,
-		RecoveryKey:     in.Recovery,
-		PeersKey:        strings.Join(in.Peers, "\n"),
-		AnnounceKey:     strings.Join(in.Announce, "\n"),
-		OwnerKey:        n.Spec.Owner,
-		GuestsKey:       strings.Join(Guests(in), "\n"),
-		ResumeAboveKey:  heightsByOrdinal(in.ResumeAbove),
-		AccountNamesKey: namesByAddress(n.Spec.AccountNames),
+		LogLevelKey:        logLevel(n),
+		DiskSizeKey:        decimal(cmp.Or(in.VolumeSize, declared.Value())),
+		KeepBlocksKey:      decimal(KeepBlocks(n, in.Prunes)),
+		ArchivesKey:        decimal(int64(n.Spec.Storage.Archives)),
+		UpgradeKey:         in.Upgrade,
+		RecoveryKey:        in.Recovery,
+		InvitedRecoveryKey: in.InvitedRecovery,
+		PeersKey:           strings.Join(in.Peers, "\n"),
+		AnnounceKey:        strings.Join(in.Announce, "\n"),
+		OwnerKey:           n.Spec.Owner,
+		GuestsKey:          strings.Join(Guests(in), "\n"),
+		ResumeAboveKey:     heightsByOrdinal(in.ResumeAbove),
+		AccountNamesKey:    namesByAddress(n.Spec.AccountNames),
 	}
 	if in.TrustedBlock != (TrustedBlock{}) {
 		data[TrustedBlockKey] = in.TrustedBlock.String()

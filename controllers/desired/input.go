@@ -45,8 +45,9 @@ type Input struct {
 	Prunes bool
 	// Begun is the hash of the genesis once its chain has had a block, and empty before.
 	Begun string
-	// Recovery is the file with the recovery records that the owner has adopted; empty if there are none.
-	Recovery string
+	// Recovery is the file with the recovery records that the owner has adopted, and InvitedRecovery the file
+	// with those of the invitation. Each is empty if there are none.
+	Recovery, InvitedRecovery string
 	// Register: nodes register their validators by themselves, since the operator stakes to them.
 	Register bool
 	// Upgrade is what nodes read of the next version of the protocol, VERSION@HEIGHT; empty: none.

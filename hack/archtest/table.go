@@ -75,7 +75,7 @@ var Table = map[string]Rule{
 
 	"config/monitoring": {},
 
-	"controllers":             {May: []string{"controllers/...", "api/...", "node/chain", "node/keys", "node/invitation", "node/tokenfile", "node/httpapi/api"}, Sequential: true, Never: peerToPeer},
+	"controllers":             {May: []string{"controllers/...", "api/...", "node/chain", "node/keys", "node/invitation", "node/tokenfile", "node/httpapi/api", "internal/recovery"}, Sequential: true, Never: peerToPeer},
 	"controllers/manager":     {May: []string{"controllers/...", "api/..."}, Never: peerToPeer},
 	"controllers/parallel":    {},
 	"controllers/desired":     {May: []string{"api/...", "node/chain", "node/keys"}, Pure: true, Sequential: true},

@@ -61,7 +61,7 @@ type State struct {
 
 // Decide chooses the records for the pods, and sums up what these report.
 func Decide(in Input) State {
-	kept := in.parseOwn(in.Kept)
+	kept := ParseOwn(in.Kept, in.Genesis)
 	s := State{List: in.delivered(kept), Keep: kept}
 	if in.Spec != nil && !includes(s.List, in.Spec.Fingerprint) {
 		offered, err := in.offer(kept)
@@ -89,13 +89,13 @@ func Decide(in Input) State {
 	return s
 }
 
-// parseOwn reads a file that the operator has written. It is nil if that is missing, damaged, or of an earlier chain.
-func (in *Input) parseOwn(file string) *recovery.List {
+// ParseOwn reads a file that the operator has written. It is nil if that is missing, damaged, or of an earlier chain.
+func ParseOwn(file string, genesis chain.Hash) *recovery.List {
 	if file == "" {
 		return nil
 	}
 	list, err := recovery.Parse([]byte(file))
-	if err != nil || list.CheckGenesis(in.Genesis) != nil {
+	if err != nil || list.CheckGenesis(genesis) != nil {
 		return nil
 	}
 	return list
@@ -104,7 +104,7 @@ func (in *Input) parseOwn(file string) *recovery.List {
 // delivered returns the records that the pods were given. A record that they reject is withdrawn when the spec no longer
 // names it, since a pod on an empty volume could not tell that it is wrong.
 func (in *Input) delivered(kept *recovery.List) *recovery.List {
-	live := in.parseOwn(in.Live)
+	live := ParseOwn(in.Live, in.Genesis)
 	if kept.Includes(live) {
 		return kept
 	}
@@ -123,10 +123,7 @@ func (in *Input) offer(kept *recovery.List) (*recovery.List, error) {
 		return nil, err
 	}
 
-	size := len(File(list))
-	if !list.Includes(in.Invited) {
-		size += len(File(in.Invited))
-	}
+	size := len(File(list)) + len(File(in.Invited))
 	switch {
 	case in.Genesis.IsZero():
 		return nil, errors.New("this network has no genesis, and a recovery continues an existing chain: " +
