@@ -5,6 +5,7 @@ import (
 	"os"
 	"path/filepath"
 	"strconv"
+	"strings"
 	"testing"
 
 	"github.com/posnet/posnet/internal/recovery"
@@ -129,7 +130,14 @@ func TestAPrivateChainKeepsItsGuestsAndShutsOutRemovedValidatorsAfterARecovery(t
 	if adopted := network.info(guest).Recovery; adopted != nil {
 		t.Errorf("a node with blocks has adopted %+v from an invitation", adopted)
 	}
-	network.restartAll([]int{guest}, adopt)
+	network.restartAll([]int{guest}, adopt, func(cfg *node.Config) {
+		cfg.TrustHeight, cfg.TrustHash = recordHeight, chain.Hash{1}.String()
+	})
+	if err := <-network.nodes[guest].done; err == nil || !strings.Contains(err.Error(), "this node trusts only") {
+		t.Errorf("a node that trusts another block than the record's has ended with %v", err)
+	}
+	network.nodes[guest] = nil
+	network.run(guest)
 	network.follows(guest, 0)
 
 	network.setLive(newcomer, invitation.RecoveryKey, string(list.MarshalFile()))
@@ -146,6 +154,25 @@ func TestAPrivateChainKeepsItsGuestsAndShutsOutRemovedValidatorsAfterARecovery(t
 	network.isCutOff(lost, 0)
 	if got := network.info(lost).Height; got >= recordHeight {
 		t.Errorf("the removed validator has block %d, and the record is in block %d", got, recordHeight)
+	}
+}
+
+func TestANodeWithoutBlocksAdoptsTheRecoveryOfANewerInvitation(t *testing.T) {
+	t.Parallel()
+	const newcomer = 1
+	network := newPrivateNet(t, 1, 1, nil)
+	v := network.genesis.Validators[0]
+	list, err := recovery.NewList([]chain.Recovery{{
+		Genesis: network.genesis.Hash(), Height: 5, Parent: chain.Hash{1}, Round: 2, EmptyUntil: 5, Reason: "lost",
+		Members: []chain.RecoveryValidator{{Address: v.Address, Keys: v.Keys, Stake: 100}},
+	}})
+	network.must(err)
+
+	network.run(newcomer)
+	network.setLive(newcomer, invitation.RecoveryKey, string(list.MarshalFile()))
+	network.nodes[newcomer].ports = <-network.nodes[newcomer].started
+	if got := network.info(newcomer).Recovery; got == nil || got.Fingerprint != list.Fingerprint() {
+		t.Errorf("it has adopted %+v, want %s", got, list.Fingerprint())
 	}
 }
 

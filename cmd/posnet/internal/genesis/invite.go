@@ -94,7 +94,7 @@ func invite(ctx context.Context, cmd *cobra.Command, c *client.Client, in *invit
 	if status.Height > 0 {
 		in.Trusted = &invitation.Block{Height: status.Height, Hash: status.BlockHash}
 	}
-	in.Recoveries, err = ReadNodeRecoveries(ctx, c)
+	in.Recoveries, err = NodeRecoveries(ctx, c)
 	if err != nil {
 		return err
 	}

@@ -8,8 +8,8 @@ import (
 	"github.com/posnet/posnet/node/httpapi/client"
 )
 
-// ReadNodeRecoveries returns the recoveries that a node has adopted, or nil. Trust them only as far as the node.
-func ReadNodeRecoveries(ctx context.Context, c *client.Client) (*recovery.List, error) {
+// NodeRecoveries returns the recoveries that a node has adopted, or nil. Trust them only as far as the node.
+func NodeRecoveries(ctx context.Context, c *client.Client) (*recovery.List, error) {
 	node, err := c.Node(ctx)
 	if err != nil || node.Recovery == nil {
 		return nil, err

@@ -17,7 +17,7 @@ var errNoRecoveries = errors.New("the node did not report its recoveries")
 
 // readProof reads a proof from a path, and checks it.
 func (s *notariser) readProof(ctx context.Context, path string, file chain.Hash) (*notary.Fact, error) {
-	p, err := proof.Parse(path)
+	p, err := proof.Load(path)
 	if err != nil {
 		return nil, err
 	}
@@ -39,7 +39,7 @@ func (s *notariser) recoveriesFor(ctx context.Context, p *notary.Proof) (*recove
 	ctx, cancel := context.WithTimeout(ctx, sideRequest)
 	defer cancel()
 
-	list, err := genesis.ReadNodeRecoveries(ctx, s.client)
+	list, err := genesis.NodeRecoveries(ctx, s.client)
 	if err != nil && !p.Recovery.IsZero() {
 		return nil, fmt.Errorf("%w: %w", errNoRecoveries, err)
 	}

@@ -99,7 +99,7 @@ func readTrust(genesis, recoveryFile string) (t trust, err error) {
 
 // check reads the proof of a file and checks it.
 func (t trust) check(path string, file chain.Hash) (*notary.Fact, error) {
-	p, err := Parse(path)
+	p, err := Load(path)
 	if err != nil {
 		return nil, err
 	}
@@ -138,7 +138,7 @@ func explain(err error, file, proof string, trusted trust) error {
 
 // isProof reports whether a file has the form of a proof.
 func isProof(path string) bool {
-	_, err := Parse(path)
+	_, err := Load(path)
 	return err == nil
 }
 
@@ -175,8 +175,8 @@ func HashFile(cmd *cobra.Command, path string) (sum chain.Hash, err error) {
 	}
 }
 
-// Parse reads a proof from a file, and does not check it.
-func Parse(path string) (*notary.Proof, error) {
+// Load reads a proof from a file, and does not check it.
+func Load(path string) (*notary.Proof, error) {
 	text, err := textfile.Read(path, notary.MaxBytes)
 	if err != nil {
 		return nil, err

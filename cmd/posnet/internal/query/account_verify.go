@@ -21,7 +21,7 @@ type trustedFiles struct{ genesis, recovery string }
 // readRecoveries returns the recoveries with which a block is verified, or nil. It takes those of the node only if the
 // genesis is the node's, too.
 func (f trustedFiles) readRecoveries(ctx context.Context, c *client.Client, height uint64) (*recovery.List, error) {
-	adopted, err := genesis.ReadNodeRecoveries(ctx, c)
+	adopted, err := genesis.NodeRecoveries(ctx, c)
 	if err != nil || f == (trustedFiles{}) {
 		return adopted, err
 	}
