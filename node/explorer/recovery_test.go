@@ -61,7 +61,7 @@ func TestARecoveryIsShownWithItsBlockAndTheCarriedOne(t *testing.T) {
 		">Block 3</a>, which may have been final", "everything that was final is in the chain")
 	shows(t, h, "/blocks/3", 200, "recovery in the next block")
 	shows(t, h, "/blocks", 200, `>4</a> <strong class="note">recovery`)
-	shows(t, h, "/", 200, `recovered from a halt in <a href="./blocks/4">`)
+	shows(t, h, "/", 200, `was recovered in <a href="./blocks/4">`)
 	if page := view(h, "/blocks/5").Body.String(); strings.Contains(page, "recover") {
 		t.Errorf("an ordinary block mentions the recovery:\n%s", page)
 	}

@@ -3,9 +3,12 @@ package warnings
 import (
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/posnet/posnet/internal/recovery"
 	"github.com/posnet/posnet/node/chain"
+	"github.com/posnet/posnet/node/gossip"
+	"github.com/posnet/posnet/node/keys"
 	"github.com/posnet/posnet/node/replica"
 )
 
@@ -30,5 +33,32 @@ func TestAPendingRecoverySaysWhatItWaitsFor(t *testing.T) {
 		if !strings.Contains(got, c.want) || !strings.Contains(got, record.ID.String()) {
 			t.Errorf("got %q, want the fingerprint and %q", got, c.want)
 		}
+	}
+}
+
+func TestAHaltPointsToARecoveryUntilOneIsPending(t *testing.T) {
+	t.Parallel()
+	network, err := gossip.New(gossip.Config{
+		Key: keys.FromSeed([32]byte{1}), Genesis: chain.Hash{1}, ListenIP: "127.0.0.1",
+		OnFrame: func(gossip.PeerID, gossip.FrameKind, []byte) bool { return true },
+		OnPeer:  func(gossip.PeerID, bool) {},
+		Admit:   func(gossip.PeerID, [][]byte) []error { return nil },
+		Pending: func(bool, int) []gossip.Pending { return nil },
+	})
+	if err != nil {
+		t.Fatal(err)
+	}
+	uptime := time.Second
+	m := NewMonitor(Config{Network: network, Uptime: func() time.Duration { return uptime }})
+	v := &replica.View{Set: validators(t, 2), Due: true, HeardQuorum: true}
+	m.TrackDue(nil, v)
+	uptime += haltedAfter
+
+	if got := m.halted(v); !strings.Contains(got, "lost for good") {
+		t.Errorf("without a recovery: %q", got)
+	}
+	v.Recovery = &replica.RecoveryProgress{Record: &recovery.Record{}, Waiting: []chain.Address{v.Set.At(0).Address}}
+	if got := m.halted(v); !strings.HasSuffix(got, "is pending") {
+		t.Errorf("with a pending recovery: %q", got)
 	}
 }
