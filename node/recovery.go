@@ -41,7 +41,10 @@ func (l *liveSettings) recoveryFile() *liveFile {
 			l.offer.Store(&recoveryOffer{list: list, err: err})
 			return err
 		},
-		reset:  func() { l.offer.Store(&recoveryOffer{}) },
+		reset: func() { l.offer.Store(&recoveryOffer{}) },
+		unreadable: func() {
+			l.offer.Store(&recoveryOffer{err: errors.New("the recovery file is too large or cannot be read: see the log")})
+		},
 		secret: true, // it is too long for the log
 	}
 }

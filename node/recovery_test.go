@@ -221,6 +221,11 @@ func TestOwnersOfAPrivateChainAdoptARecoveryOneAfterTheOtherWhileTheirNodesRun(t
 	network.eventually("the node reports a damaged file", func() bool { return network.info(0).RefusedRecovery != nil })
 	mustContain(t, network.info(0).RefusedRecovery.Message, "damaged")
 
+	network.setLive(0, "recovery", strings.Repeat("x", recovery.MaxFileBytes+1))
+	network.eventually("the node reports a file that is too large", func() bool {
+		return strings.Contains(network.info(0).RefusedRecovery.Message, "too large")
+	})
+
 	stale := list.Records()
 	stale[0].Parent = chain.Hash{1}
 	wrong, err := recovery.NewList(stale)
