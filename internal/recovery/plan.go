@@ -15,6 +15,9 @@ const DefaultSkip = 10_000
 // ErrNotHalted means that the chain needs no recovery.
 var ErrNotHalted = errors.New("the chain has not lost its quorum")
 
+// ErrNoMembers means that a request drops every validator.
+var ErrNoMembers = errors.New("no validator survives: replace at least one")
+
 // Request is what owners decide about a recovery.
 type Request struct {
 	Drop    []chain.Address // lost validators that leave the set
@@ -97,7 +100,7 @@ type planner struct {
 // checkLost refuses a request for a chain that runs, and one that names a stranger or a working validator.
 func (p *planner) checkLost() error {
 	for _, r := range p.top {
-		if r.HasQuorum && !r.isPending() {
+		if r.HasQuorum && !r.isPending() && p.state.Set.Quorum(p.workingStake(r)) {
 			return fmt.Errorf("%w: the node of %s hears validators with more than two thirds of the stake", ErrNotHalted, r.Address)
 		}
 	}
@@ -118,6 +121,17 @@ func (p *planner) checkLost() error {
 		}
 	}
 	return nil
+}
+
+// workingStake is the stake of a node and of those that it hears, except for validators that say that they are lost.
+func (p *planner) workingStake(r *Report) (sum uint64) {
+	for _, v := range validatorsOf(p.state.Set) {
+		isOnline := v.Address == r.Address || slices.ContainsFunc(r.Online, func(o Online) bool { return o.Address == v.Address })
+		if own := p.reportOf(v.Address); isOnline && (own == nil || own.Lost == "") {
+			sum += v.Stake
+		}
+	}
+	return sum
 }
 
 // earlierRecords returns what the new list contains besides the new record, and those of them that it replaces.
@@ -163,7 +177,7 @@ func (p *planner) draft(replaced []chain.Hash) (*chain.Recovery, error) {
 		return nil, err
 	}
 	if len(r.Members) == 0 {
-		return nil, errors.New("no validator survives: replace at least one")
+		return nil, ErrNoMembers
 	}
 
 	r.Round = p.firstRound(r.Members, r.Carried)

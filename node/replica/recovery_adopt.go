@@ -83,9 +83,6 @@ func (r *Replica) checkOffer(offered *recovery.List, logged *loggedHeight) error
 	if !r.isSelf(record.Set, r.cfg.Self) {
 		return nil
 	}
-	if signed := r.cfg.Signer.State(); signed.Height == height && signed.Round >= record.Round {
-		return errSignedLater(height, signed.Round)
-	}
 	return r.checkPromises(record, logged)
 }
 

@@ -99,7 +99,7 @@ func (r *Replica) checkPromises(record *recovery.Record, logged *loggedHeight) e
 	height := r.tip.height + 1
 	last, voted := r.lastSignedVote(height)
 	if voted && last.Round >= record.Round && !r.hasVotedUnder(record, logged) {
-		return errSignedLater(height, last.Round)
+		return fmt.Errorf("it has voted in round %d of height %d since the recovery was planned: plan again with this node", last.Round, height)
 	}
 
 	lock := logged.lock
@@ -110,10 +110,6 @@ func (r *Replica) checkPromises(record *recovery.Record, logged *loggedHeight) e
 		return fmt.Errorf("it has voted for a block %d that may be final, and the recovery lacks that vote: plan again with this node", height)
 	}
 	return nil
-}
-
-func errSignedLater(height, round uint64) error {
-	return fmt.Errorf("it has signed in round %d of height %d since the recovery was planned: plan again with this node", round, height)
 }
 
 // hasVotedUnder reports whether this node has signed a vote of the open height under a record.

@@ -28,6 +28,7 @@ func (n *Node) decided(d replica.FinalBlock) {
 	n.note('d', n.Index, d.Hash[:])
 	n.Height = max(n.Height, d.Block.Header.Height)
 	if n.honest() { // what others decide proves nothing
+		n.acceptLoss(d.Block.Header.Height, d.Hash)
 		n.checkAgreement(d)
 		n.lottery.check(n, d)
 		n.checkBooks(d)
@@ -46,6 +47,7 @@ func (n *Node) checkAgreement(d replica.FinalBlock) {
 	h := &d.Block.Header
 	if first, known := n.blocks[h.Height]; !known {
 		n.firstDecision(d)
+		n.noteFirstDecision(d)
 	} else if first != d.Hash {
 		n.ReportViolation("agreement: height %d is block %s on %s and block %s on another node", h.Height, d.Hash.Short(), n.Name, first.Short())
 	}
@@ -63,7 +65,9 @@ func (s *Simulation) firstDecision(d replica.FinalBlock) {
 		s.ReportViolation("agreement: the parent of height %d is block %s, decided was %s", h.Height, h.Parent.Short(), parent.Short())
 	}
 	s.result.Transfers += uint64(len(d.Block.Txs))
-	s.result.Evidence += len(d.Block.Evidence)
+	if d.Block.Recovery() == nil {
+		s.result.Evidence += len(d.Block.Evidence)
+	}
 	if d.Certificate.Round > 0 {
 		s.result.Rounds++
 	}
@@ -89,6 +93,7 @@ func (n *Node) checkDurability() {
 		n.ReportViolation("durability: %s had decided height %d and starts again at %d (%v)", n.Name, n.Height, tip.Height, err)
 		return
 	}
+	n.acceptLoss(tip.Height, tip.Hash)
 	if first, known := n.blocks[tip.Height]; known && first != tip.Hash && n.honest() {
 		n.ReportViolation("durability: %s starts with block %s at height %d, decided was %s", n.Name, tip.Hash.Short(), tip.Height, first.Short())
 	}
@@ -148,6 +153,7 @@ func (n *Node) checkEquivocation(kind byte, payload []byte) {
 		}
 		s.kind, s.height, s.round = byte(v.Vote.Kind), v.Vote.Height, v.Vote.Round
 		signed = v.Vote.BlockHash
+		n.checkRounds(&v.Vote)
 	case replica.FrameProposal:
 		var p chain.SignedProposal
 		if err := chain.Decode(payload, &p, chain.MaxProposalBytes); err != nil {

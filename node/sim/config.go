@@ -98,6 +98,7 @@ type Totals struct {
 	Evidence    int            `json:"evidence"`
 	Kinds       map[string]int `json:"kinds"`    // final transactions by kind
 	Unbonded    int            `json:"unbonded"` // how often stake that left was paid
+	Recoveries  RecoveryTotals `json:"recoveries"`
 	SimSeconds  float64        `json:"simSeconds"`
 	WallSeconds float64        `json:"wallSeconds"`
 	Fired       map[string]int `json:"fired"` // how often each fault was injected

@@ -79,7 +79,7 @@ func (n *Node) Stop(down uint64) {
 }
 
 func (n *Node) restart() {
-	if n.up {
+	if n.up || n.Gone {
 		return
 	}
 	n.Logf("%s starts", n.Name)
@@ -89,7 +89,7 @@ func (n *Node) restart() {
 	err := n.openInEvent()
 	switch {
 	case err == nil:
-	case n.MayFail || n.crashed != nil || slices.ContainsFunc(n.StartErrors, func(cause error) bool { return errors.Is(err, cause) }):
+	case n.MayFail || n.Gone || n.crashed != nil || slices.ContainsFunc(n.StartErrors, func(cause error) bool { return errors.Is(err, cause) }):
 		n.Logf("%s cannot start: %v", n.Name, err)
 		if n.crashed == nil {
 			n.crashed = n.Disk.Crash(disk.None()) // the process ends, with files still open

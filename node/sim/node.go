@@ -41,6 +41,8 @@ type Node struct {
 	Replica   *replica.Replica // nil before the first start
 	Store     *store.Store
 
+	adoption
+
 	misoperated bool // it may contradict itself or stop voting
 	distrusted  bool // its stake counts as faulty: it is Byzantine, misoperated, or impaired
 	watches     []disk.Watcher
@@ -94,10 +96,18 @@ func (n *Node) open() (err error) {
 	pool.Signatures = known
 	pool.OnDrop = n.arrivals.dropped
 	n.arrivals = arrivals{}
-	n.Replica, err = replica.Open(replica.Config{
-		Genesis: n.Genesis, Self: n.public.Address, Key: n.public.Keys.Consensus, Signer: n.signer, Store: n.Store, FS: n.Disk, WALDir: "wal",
+	cfg := replica.Config{
+		Genesis: n.Genesis, Self: n.public.Address, Key: n.public.Keys.Consensus, Peer: n.public.Keys.Peer,
+		Signer: n.signer, Store: n.Store, FS: n.Disk, WALDir: "wal",
 		Logger: slog.New(slog.DiscardHandler), Signatures: known, Pool: pool, Ports: n.ports(life), Observer: n.observer(life), Upgrade: n.upgrade,
-	})
+	}
+	err = n.adopt(cfg)
+	if err == nil && n.OnlyWithRecovery && n.Recoveries == nil {
+		n.Gone, err = true, errors.New("it has not adopted a recovery")
+	}
+	if err == nil {
+		n.Replica, err = replica.Open(cfg)
+	}
 	if err == nil {
 		n.engine, err = catchup.NewEngine(n.enginePorts(life))
 	}
@@ -246,8 +256,8 @@ func (n *Node) receive(from *Node, kind byte, payload []byte, damaged bool) {
 // honest reports whether a node is neither Byzantine nor a second process with the keys of another.
 func (n *Node) honest() bool { return !n.Byzantine && n.twinOf == nil }
 
-// promised reports whether the promises cover this node: it is honest, and has had its first start.
-func (n *Node) promised() bool { return n.honest() && n.wait == 0 }
+// promised reports whether the promises cover this node: it is honest, has had its first start, and is not lost.
+func (n *Node) promised() bool { return n.honest() && n.wait == 0 && !n.Gone }
 
 // Up reports whether the process runs.
 func (n *Node) Up() bool { return n.up && n.crashed == nil }

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"crypto/sha256"
 	"fmt"
+	"math/rand/v2"
 	"runtime/debug"
 	"slices"
 	"time"
@@ -11,6 +12,7 @@ import (
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/keys"
 	"github.com/posnet/posnet/node/ledger/books"
+	"github.com/posnet/posnet/node/replica"
 )
 
 // Simulation is one run: the nodes, their network, the faults and the checkers. Faults use what it exports.
@@ -24,11 +26,16 @@ type Simulation struct {
 	Books       *books.ReferenceLedger // the state after the last block that an honest node has decided
 	Faulty      bool                   // the faults still last
 
+	// Shared is for faults that work together. It is nil until one of them sets it.
+	Shared any
+
 	cfg                      Config
 	byName                   map[string]*Node
 	signatures               *keys.SignatureCache
 	filters                  []func(*Message)
 	fetches                  []func(*Fetch)
+	finals                   []func(replica.FinalBlock)
+	history                  *history // nil unless the run may lose its quorum
 	load                     *load
 	lottery                  lottery
 	slots                    map[slot]chain.Hash   // what honest keys have signed
@@ -141,6 +148,8 @@ const (
 	recoveryTime = 60_000
 	// recoveryRounds is how many rounds a height may then need, besides those that faulty forgers waste.
 	recoveryRounds = 4
+	// recoveryTimeOfOwners is added to the limit in a run that loses its quorum, in milliseconds.
+	recoveryTimeOfOwners = 1_800_000
 )
 
 // recoveryPhase checks that the network recovers: every honest node decides CalmHeights more, in few rounds.
@@ -150,7 +159,9 @@ func (s *Simulation) recoveryPhase() error {
 	}
 	began, from, round := s.Now, uint64(0), uint64(0)
 	for _, n := range s.Nodes {
-		from = max(from, n.Height)
+		if !n.Gone {
+			from = max(from, n.Height)
+		}
 		if n.Up() {
 			round = max(round, n.Replica.View().Round)
 		}
@@ -165,6 +176,9 @@ func (s *Simulation) recoveryPhase() error {
 			s.roundLimit++ // it may waste one
 		}
 	}
+	if s.history != nil { // owners may still have to plan, and members begin in a high round
+		s.recoveryFrom, limit = 0, limit+recoveryTimeOfOwners
+	}
 	behind := func() bool { return s.lowest() < from+s.cfg.CalmHeights }
 	err := s.runWhile(func() bool { return behind() && s.Now-began <= limit })
 	if err == nil && !s.broken && behind() {
@@ -175,6 +189,9 @@ func (s *Simulation) recoveryPhase() error {
 
 // Validators are the nodes with stake in the genesis, without duplicates.
 func (s *Simulation) Validators() []*Node { return s.Nodes[:s.cfg.Nodes] }
+
+// Stream is the random source of a part of this run.
+func (s *Simulation) Stream(name string) *rand.Rand { return Stream(s.cfg.Seed, name) }
 
 // Injected counts an injection of a fault.
 func (s *Simulation) Injected(f Fault) {

@@ -51,7 +51,7 @@ func (s *Simulation) filterAndDispatch(m *Message) {
 func (s *Simulation) dispatch(m *Message) {
 	s.result.Messages++
 	from, to, kind, payload, damaged := m.From, m.To, m.Kind, m.Payload, m.Damaged
-	address := to.address
+	address, fingerprint := to.address, from.Recoveries.Fingerprint()
 	if address > 0 && s.Now < to.moved+discovery {
 		address-- // the previous one
 	}
@@ -64,7 +64,7 @@ func (s *Simulation) dispatch(m *Message) {
 			from.damagedUntil = max(from.damagedUntil, s.Now+delay+damageLasts)
 		}
 		s.After(delay, func() {
-			if to.address == address {
+			if to.address == address && to.connects(fingerprint) {
 				to.receive(from, kind, payload, damaged)
 			}
 		})
@@ -105,7 +105,7 @@ func (n *Node) enginePorts(life int) catchup.Ports {
 		Peers: func() (peers []catchup.Peer) {
 			for _, other := range n.Nodes {
 				if h, ok := n.claims[other.Name]; ok {
-					peers = append(peers, catchup.Peer{ID: other.Name, Height: h})
+					peers = append(peers, catchup.Peer{ID: other.Name, Height: h, Base: other.base})
 				}
 			}
 			return peers
@@ -160,7 +160,7 @@ func (n *Node) ask(life int, q catchup.Request) {
 	by := n.byName[q.Peer]
 	n.After(n.hop(), func() {
 		f := &Fetch{By: by, To: n, Request: q, Delay: n.hop()}
-		if by.Up() {
+		if by.Up() && by.connects(n.Recoveries.Fingerprint()) {
 			f.Blocks, f.Err = by.Serve(q)
 		} else {
 			f.Err = errors.New("connection refused")

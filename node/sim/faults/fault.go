@@ -2,7 +2,8 @@
 // injections, which shows whether a run has tested it.
 //
 // No fault exceeds what the promises allow: whatever happens to messages, disks, clocks and processes, honest nodes must stay safe, and all
-// Byzantine nodes together have less than a third of the stake ([sim.Node.Corrupt]).
+// Byzantine nodes together have less than a third of the stake ([sim.Node.Corrupt]). Only the group recovery loses a
+// quorum for good, and then also plays the owners who recover the chain.
 //
 // To add one, append it to the table of its subject, never in the middle: seeds draw faults by their position.
 package faults
@@ -26,6 +27,7 @@ const (
 	stakeGroup     = "stake"
 	assetsGroup    = "assets"
 	byzantineGroup = "byzantine"
+	recoveryGroup  = "recovery"
 	peersGroup     = "peers" // of a node that catches up
 )
 
@@ -52,7 +54,7 @@ func group(name string, all ...sim.Fault) []sim.Fault {
 
 // All lists every fault, by group.
 func All() []sim.Fault {
-	return slices.Concat(network, clocks, pods, stakes, crashes, disks, peers, byzantineVotes, byzantineBlocks, byzantineLoad, staking, relays, assets)
+	return slices.Concat(network, clocks, pods, stakes, crashes, disks, peers, byzantineVotes, byzantineBlocks, byzantineLoad, staking, relays, assets, recoveries)
 }
 
 // Find returns the fault of a name.

@@ -30,6 +30,7 @@ var Profiles = []Profile{
 	{byzantineGroup, "less than a third of the stake attacks the others", 4},
 	{assetsGroup, "thieves attack assets, approvals and tickets while other things go wrong", 3},
 	{"chaos", "all of the above", 7},
+	{recoveryGroup, "a third of the stake or more is lost for good, and careless owners recover the chain", 0},
 }
 
 // FindProfile returns the profile of a name.
@@ -44,11 +45,13 @@ func FindProfile(name string) (Profile, error) {
 	return Profile{}, fmt.Errorf("there is no profile %q; there are %s", name, strings.Join(names, ", "))
 }
 
-func (p Profile) has(f sim.Fault) bool { return f.Group == p.Name || p.Name == "chaos" }
+func (p Profile) has(f sim.Fault) bool {
+	return f.Group == p.Name || p.Name == "chaos" && f.Group != recoveryGroup
+}
 
 func (p Profile) draw(r *rand.Rand) (out []sim.Fault) {
 	from := slices.DeleteFunc(All(), func(f sim.Fault) bool { return !p.has(f) || f.Name == relays[0].Name })
-	if len(from) == 0 {
+	if len(from) == 0 || p.most == 0 {
 		return nil
 	}
 	n := 1 + r.IntN(min(p.most, len(from)))
@@ -65,6 +68,9 @@ func source(seed uint64, what string) *rand.Rand {
 
 // Scenario is the run that follows from a profile and a seed. Everything in it may be changed.
 func (p Profile) Scenario(seed uint64) sim.Config {
+	if p.Name == recoveryGroup {
+		return recoveryScenario(seed)
+	}
 	cfg := p.ScenarioBeforeVersion3(seed)
 	planVersion3(&cfg)
 	return cfg

@@ -210,6 +210,7 @@ func showRun(w io.Writer, cfg sim.Config, r sim.Result) {
 		cli.Row(w, "", fmt.Sprintf("%d were wanted: the faulty part ended after %.0f s", wanted, float64(cfg.FaultTime)/1000))
 	}
 	cli.Row(w, "final", fmt.Sprintf("%d transactions, %d pieces of evidence", r.Transfers, r.Evidence))
+	showRecoveries(w, r.Recoveries)
 	cli.Row(w, "happened", fmt.Sprintf("%d crashes, %d messages, %d events", r.Crashes, r.Messages, r.Events))
 	cli.Row(w, "time", fmt.Sprintf("%.1f s simulated in %.2f s: %.0f heights a second, %.0f times real time",
 		r.SimSeconds, r.WallSeconds, float64(r.Heights)/max(r.WallSeconds, 1e-9), r.SimSeconds/max(r.WallSeconds, 1e-9)))
@@ -220,6 +221,15 @@ func showRun(w io.Writer, cfg sim.Config, r sim.Result) {
 	if len(r.Violations) == 0 {
 		cli.Row(w, "promises", "all kept")
 	}
+}
+
+func showRecoveries(w io.Writer, t sim.RecoveryTotals) {
+	if t == (sim.RecoveryTotals{}) {
+		return
+	}
+	cli.Row(w, "recovered", fmt.Sprintf("%d times, %d after planning again; %d files were refused", t.Final, t.Replanned, t.Refused))
+	cli.Row(w, "", fmt.Sprintf("%d carried a block, of which %d had been final only on lost nodes", t.Carried, t.Rescued))
+	cli.Row(w, "", fmt.Sprintf("%d accepted a loss, of %d blocks in all", t.WithLoss, t.Lost))
 }
 
 type faultList struct {

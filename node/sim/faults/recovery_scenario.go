@@ -1,0 +1,59 @@
+package faults
+
+import (
+	"slices"
+
+	"github.com/posnet/posnet/node/chain"
+	"github.com/posnet/posnet/node/sim"
+)
+
+// besideRecovery are faults that need no share of the stake, and so can be added to the loss of a quorum.
+var besideRecovery = []string{
+	"message-loss", "message-delay", "message-duplication", "message-reordering", "partition", "burst-loss",
+	"crash", "crash-mixed", "crash-in-write", "crash-at-start", "power-loss", "no-space", "fsync-error",
+}
+
+// recoveryScenario is a short run with any combination of complications.
+func recoveryScenario(seed uint64) sim.Config {
+	r := random{source(seed, "recovery")}
+	params := chain.DefaultParams()
+	params.Staking.MinStake = 1
+	params.SetDelay = r.between(2, 4)
+	params.BlockReward = r.between(0, 1) * 7
+	params.MaxIdle = oneOf[uint64](r, 0, 1000, 1000, 1000)
+
+	lasts := r.between(6000, 16_000)
+	cfg := sim.Config{
+		Seed: seed, Profile: recoveryGroup, Nodes: oneOf(r, 3, 4, 4, 4, 5, 5, 6, 7), Params: &params,
+		Heights: 1, FaultLeast: lasts, FaultTime: lasts, CalmHeights: 3, TxEvery: r.between(300, 600), MaxEvents: 4_000_000,
+	}
+	if r.chance(0.15) {
+		cfg.Version3 = r.between(1, 6)
+	}
+	if r.chance(0.7) { // otherwise shares of exactly a third and two thirds occur
+		for range cfg.Nodes {
+			cfg.Weights = append(cfg.Weights, r.lasting(150_000, 1_500_000))
+		}
+	} else {
+		cfg.Weights = slices.Repeat([]uint64{1_000_000}, cfg.Nodes)
+	}
+
+	cfg.Faults = []sim.Fault{recoveries[0]}
+	for _, f := range recoveries[1:] {
+		odds := 0.4
+		switch f.Name {
+		case "recovery-all-lost":
+			odds = 0.05
+		case "recovery-pruned", "recovery-older-file":
+			odds = 0.15
+		}
+		if r.chance(odds) {
+			cfg.Faults = append(cfg.Faults, f)
+		}
+	}
+	if r.chance(0.25) {
+		other, _ := Find(oneOf(r, besideRecovery...)) // a test checks the names
+		cfg.Faults = append(cfg.Faults, other)
+	}
+	return cfg
+}
