@@ -82,14 +82,14 @@ func (a *adopter) readCopy() error {
 	return nil
 }
 
-// syncWith makes the copy equal to the records of a database. A database without any gets those of the copy.
+// syncWith gives the newer records of a database and of the copy to both.
 func (a *adopter) syncWith(db *store.Store, initialize func() error) error {
 	stored, err := replica.Recoveries(db)
 	copied := a.adopted.Load()
 	switch {
 	case err != nil || stored.Fingerprint() == copied.Fingerprint():
 		return err
-	case stored == nil:
+	case copied.Includes(stored): // the database is new, or an old copy
 		if err := initialize(); err != nil {
 			return err
 		}

@@ -9,6 +9,7 @@
 //	go run ./hack/mutants -list                what is planted and where, without running a test: shows in a second which rows do not fit
 //	go run ./hack/mutants -run lock -v         those whose id or promise matches, with the output of the test that noticed
 //	go run ./hack/mutants -run ^v3-            those of protocol version 3, each judged by a few tests
+//	go run ./hack/mutants -run ^recovery-      the rules of a recovery, each judged by simulated disasters
 //	go run ./hack/mutants -run lock -sim 300   seeds 1 to 300 of the simulator judge, instead of tests
 //
 // It runs every night (.github/workflows/nightly.yml, which keeps the report as an artefact), and not in make check or make test: ordinary

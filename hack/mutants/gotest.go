@@ -25,11 +25,14 @@ type verdict struct {
 	output  string
 }
 
-// goTest runs the tests of one package in root with the flags given, until one fails. See [Mutant].Tests.
-func goTest(ctx context.Context, root, tests string, flags ...string) (verdict, error) {
+// goTest runs the tests of one package in root with the flags given, until one fails. See [Mutant].Tests and Search.
+func goTest(ctx context.Context, root, tests string, search int, flags ...string) (verdict, error) {
 	pkg, pattern, _ := strings.Cut(tests, " ")
 	args := append([]string{"test", "-vet=off", "-short", "-count=1", "-failfast", "-timeout", limit.String()}, flags...)
 	args = append(args, "-ldflags=-s", "-run", pattern, "./"+pkg)
+	if search > 0 {
+		args = append(args, fmt.Sprint("-search=", search))
+	}
 	if uses, err := usesRapid(filepath.Join(root, filepath.FromSlash(pkg))); err != nil {
 		return verdict{}, err
 	} else if uses {

@@ -88,7 +88,7 @@ func (h *hunt) judge(ctx context.Context, r *Result) error {
 		if err := h.green(ctx, pkg); err != nil {
 			return err
 		}
-		v, err := goTest(ctx, h.root, pkg, "-overlay", overlay)
+		v, err := goTest(ctx, h.root, pkg, r.Search, "-overlay", overlay)
 		r.Output = v.output
 		switch {
 		case err != nil:
@@ -114,7 +114,7 @@ func (h *hunt) green(ctx context.Context, pkg string) error {
 	ask := h.clean[pkg]
 	if ask == nil {
 		ask = sync.OnceValue(func() error {
-			v, err := goTest(ctx, h.root, pkg)
+			v, err := goTest(ctx, h.root, pkg, 0)
 			if err == nil && !v.passed {
 				err = fmt.Errorf("the tests of %s fail without any bug planted, so they cannot judge one:\n%s", pkg, v.output)
 			}

@@ -30,6 +30,8 @@ type Mutant struct {
 	Bug
 	// Tests, if set, are its only judges: a package and a pattern for -run, such as "node/ledger Ticket|Keys".
 	Tests string
+	// Search, if set, is how many seeds those tests may try with the bug. They must have a flag -search.
+	Search int
 }
 
 func breaks(promise string, bugs ...Bug) []Mutant {
@@ -44,6 +46,14 @@ func breaks(promise string, bugs ...Bug) []Mutant {
 func judgedBy(tests string, ms []Mutant) []Mutant {
 	for i := range ms {
 		ms[i].Tests = tests
+	}
+	return ms
+}
+
+// foundBySimulation lets seeds of the simulator's profile recovery judge some mutants.
+func foundBySimulation(ms []Mutant) []Mutant {
+	for i := range ms {
+		ms[i].Tests, ms[i].Search = "node/sim/faults OwnersRecover", 3000
 	}
 	return ms
 }

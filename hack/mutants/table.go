@@ -502,4 +502,5 @@ var table = slices.Concat(
 			"Removed blocks that changed the validators leave nothing: no later file can be proven."},
 	),
 	version3,
+	recoveries,
 )

@@ -124,6 +124,9 @@ func (l *List) checkSurvivors(s *State) error {
 		}
 	}
 	for _, earlier := range l.unfinished() {
+		if earlier.AcceptLoss { // the halted chain may have voted beside it, so rounds do not show which lock is the latest
+			return fmt.Errorf("%w: the earlier recovery %s has accepted a loss", ErrMayLose, earlier.ID.Short())
+		}
 		if err := r.checkBlocks(earlier.Set, "of the earlier recovery "+earlier.ID.Short()); err != nil {
 			return err
 		}

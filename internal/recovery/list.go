@@ -52,7 +52,7 @@ func (r *Record) Survivors() (surviving, total uint64) {
 	}
 	total = surviving
 	for _, v := range r.Removed {
-		total += v.Stake
+		total = min(total+min(v.Stake, chain.MaxSupply), 4*chain.MaxSupply) // only a state bounds these stakes
 	}
 	return surviving, total
 }

@@ -28,6 +28,12 @@ func reportsOf(who ...int) (reports []*recovery.Report) {
 	return reports
 }
 
+func hearingAll(i int) *recovery.Report {
+	r := reportsOf(everyone...)[i]
+	r.HasQuorum = true
+	return r
+}
+
 func dropping(who ...int) recovery.Request {
 	return recovery.Request{Drop: addressesOf(who...), Reason: keeping().Reason}
 }
@@ -62,7 +68,7 @@ func TestPlansThatAreRefused(t *testing.T) {
 		"two chains":          {func(p *plan) { p.reports[1].Genesis = chain.Hash{1} }, "genesis hash"},
 		"two branches":        {func(p *plan) { p.reports[1].Block = blockY }, "one branch"},
 		"a damaged record":    {func(p *plan) { p.reports[1].Records = recordsOf(keeping()) }, "malformed"},
-		"a quorum is heard":   {func(p *plan) { p.reports[1].HasQuorum = true }, recovery.ErrNotHalted.Error()},
+		"a quorum is heard":   {func(p *plan) { p.reports[1] = hearingAll(1) }, recovery.ErrNotHalted.Error()},
 		"a quorum remains":    {func(p *plan) { *p = plan{reportsOf(0, 1, 2, 3, 4), dropping(5)} }, recovery.ErrNotHalted.Error()},
 		"dropping a stranger": {func(p *plan) { p.Drop = append(p.Drop, addressOf(9)) }, "is not a validator"},
 		"dropping a reporter": {func(p *plan) { p.Drop = append(p.Drop, addressOf(0)) }, "is online"},

@@ -39,6 +39,7 @@ func (t *RecoveryTotals) Add(other RecoveryTotals) {
 type history struct {
 	blocks    []replica.FinalBlock      // each as it was first decided
 	deciders  map[uint64]*Node          // by height: the node that decided it first
+	lossy     map[uint64]chain.Hash     // by height: the record that accepts a loss, under which it was decided
 	lastVotes map[votesUnder]chain.Vote // the last that has left a node
 }
 
@@ -50,7 +51,7 @@ type votesUnder struct {
 
 // ExpectRecoveries prepares the checkers for a run that loses its quorum, and gives the owners time to recover it.
 func (s *Simulation) ExpectRecoveries() {
-	s.history = &history{deciders: map[uint64]*Node{}, lastVotes: map[votesUnder]chain.Vote{}}
+	s.history = &history{deciders: map[uint64]*Node{}, lossy: map[uint64]chain.Hash{}, lastVotes: map[votesUnder]chain.Vote{}}
 }
 
 // OnFinal calls see with each block when an honest node decides it first.
@@ -87,27 +88,35 @@ func (n *Node) noteFirstDecision(d replica.FinalBlock) {
 	}
 }
 
-// acceptLoss abandons the other branch, if this node has a block under a record that accepts a loss. Its machines are
-// destroyed, as the manual demands.
+// acceptLoss settles a conflict between a block of this node and another branch, if a record that accepts a loss has
+// caused it. The machines of the abandoned branch are destroyed, as the manual demands. That may be this node.
 func (n *Node) acceptLoss(height uint64, block chain.Hash) {
-	record := n.Recoveries.Governing(height)
+	if n.history == nil {
+		return
+	}
 	first, known := n.blocks[height]
-	if record == nil || !record.AcceptLoss || first == block {
+	conflicts := known && first != block
+	if lossy, ok := n.history.lossy[height]; ok && conflicts && n.Recoveries.Find(lossy) == nil {
+		n.Lose()
+		return
+	}
+	record := n.Recoveries.Governing(height)
+	if record == nil || !record.AcceptLoss || known && !conflicts {
 		return
 	}
 
-	for _, other := range n.Nodes {
-		elsewhere := !other.connects(n.Recoveries.Fingerprint()) || other.Height >= height
-		if other != n && elsewhere && !record.HasMember(other.Address()) {
-			other.Lose()
-		}
-	}
-	memberHasIt := slices.ContainsFunc(n.Nodes, func(other *Node) bool {
-		return other != n && !other.Gone && other.Height >= height
+	n.history.lossy[height] = record.ID
+	others := slices.DeleteFunc(slices.Clone(n.Nodes), func(other *Node) bool { return other == n || other.Gone || other.Height < height })
+	memberHasIt := slices.ContainsFunc(others, func(other *Node) bool {
+		return record.HasMember(other.Address()) && other.Recoveries.Find(record.ID) != nil
 	})
-	if known && !memberHasIt {
-		n.forgetFrom(height)
+	if !conflicts || memberHasIt {
+		return
 	}
+	for _, other := range others {
+		other.Lose()
+	}
+	n.forgetFrom(height)
 }
 
 // forgetFrom takes the checkers and the clients back to the block below a height.
@@ -116,6 +125,7 @@ func (n *Node) forgetFrom(height uint64) {
 	before := len(n.blocks)
 	maps.DeleteFunc(n.blocks, func(h uint64, _ chain.Hash) bool { return h >= height })
 	maps.DeleteFunc(n.paidAt, func(_ string, h uint64) bool { return h >= height })
+	maps.DeleteFunc(n.history.lossy, func(h uint64, _ chain.Hash) bool { return h > height })
 	n.result.Recoveries.Lost += before - len(n.blocks)
 	n.history.blocks = slices.DeleteFunc(n.history.blocks, func(d replica.FinalBlock) bool { return d.Block.Header.Height >= height })
 

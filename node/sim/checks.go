@@ -27,8 +27,8 @@ func (n *Node) released(kind byte, payload []byte) {
 func (n *Node) decided(d replica.FinalBlock) {
 	n.note('d', n.Index, d.Hash[:])
 	n.Height = max(n.Height, d.Block.Header.Height)
-	if n.honest() { // what others decide proves nothing
-		n.acceptLoss(d.Block.Header.Height, d.Hash)
+	n.acceptLoss(d.Block.Header.Height, d.Hash)
+	if n.honest() && !n.Gone { // what others decide proves nothing
 		n.checkAgreement(d)
 		n.lottery.check(n, d)
 		n.checkBooks(d)
@@ -94,7 +94,7 @@ func (n *Node) checkDurability() {
 		return
 	}
 	n.acceptLoss(tip.Height, tip.Hash)
-	if first, known := n.blocks[tip.Height]; known && first != tip.Hash && n.honest() {
+	if first, known := n.blocks[tip.Height]; known && first != tip.Hash && n.honest() && !n.Gone {
 		n.ReportViolation("durability: %s starts with block %s at height %d, decided was %s", n.Name, tip.Hash.Short(), tip.Height, first.Short())
 	}
 	// A commit may be durable although a crash came before its acknowledgement.

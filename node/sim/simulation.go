@@ -190,6 +190,12 @@ func (s *Simulation) recoveryPhase() error {
 // Validators are the nodes with stake in the genesis, without duplicates.
 func (s *Simulation) Validators() []*Node { return s.Nodes[:s.cfg.Nodes] }
 
+// EndFaultsWithin shortens the faults, so that they last at most some more milliseconds.
+func (s *Simulation) EndFaultsWithin(ms uint64) {
+	end := s.Now - epoch + ms
+	s.cfg.FaultTime = min(cmp.Or(s.cfg.FaultTime, end), end)
+}
+
 // Stream is the random source of a part of this run.
 func (s *Simulation) Stream(name string) *rand.Rand { return Stream(s.cfg.Seed, name) }
 

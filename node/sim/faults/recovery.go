@@ -1,6 +1,7 @@
 package faults
 
 import (
+	"cmp"
 	"math/rand/v2"
 	"slices"
 
@@ -8,6 +9,7 @@ import (
 	"github.com/posnet/posnet/node/replica"
 	"github.com/posnet/posnet/node/sim"
 	"github.com/posnet/posnet/node/sim/disk"
+	"github.com/posnet/posnet/node/stake"
 )
 
 // Each of these faults loses the quorum for good, so that owners must recover the chain. Together they make one
@@ -22,6 +24,7 @@ var recoveries = group(recoveryGroup,
 			d.onStrike(f.injected)
 		}),
 
+	complication("recovery-stalled", "the halted chain goes through some rounds, and then locks on a block without deciding it", stall),
 	complication("recovery-set-change", "the chain halts just before or when its validators change", changeSetAtHalt),
 	complication("recovery-lagging", "some survivors lack the last blocks", lagBehind),
 	complication("recovery-pruned", "nodes remove their old blocks, also those of the recovery", pruneAlways),
@@ -41,6 +44,7 @@ var recoveries = group(recoveryGroup,
 
 	complication("recovery-older-file", "nodes restart with older files, and owners adopt different ones",
 		func(d *disaster, f *injector) {
+			d.lingers = d.lingers || f.chance(0.5)
 			f.While(f.lasting(500, 3000), func() uint64 {
 				if n := f.pick(d.reachable()); n != nil && len(d.owners.files) > 0 {
 					d.owners.offer(n, oneOf(f.random, d.owners.files...))
@@ -82,6 +86,7 @@ type disaster struct {
 
 	struck   bool
 	atStrike []func()
+	lingers  bool // the faults go on when the chain has recovered
 	prunes   bool // so no node may need old blocks again
 }
 
@@ -89,16 +94,34 @@ func newDisaster(s *sim.Simulation, r *rand.Rand) *disaster {
 	s.ExpectRecoveries()
 	d := &disaster{Simulation: s, random: random{r}}
 
-	validators := slices.Clone(s.Validators())
+	members, hasQuorum := d.drawLost()
+	for tries := 0; hasQuorum && tries < 10 && d.chance(0.8); tries++ { // most runs should promise that nothing is lost
+		members, hasQuorum = d.drawLost()
+	}
+	d.first = d.loseZone(members, d.between(2, 6), d.strike)
+	d.owners = newOwners(d)
+
+	d.lingers = d.chance(0.15)
+	s.OnFinal(func(b replica.FinalBlock) {
+		if b.Block.Recovery() != nil && !d.lingers && len(d.zones) == 1 {
+			s.EndFaultsWithin(d.between(100, 1000))
+		}
+	})
+	return d
+}
+
+// drawLost chooses the anchor, and other validators with at least a third of the stake.
+func (d *disaster) drawLost() (members map[*sim.Node]bool, hasQuorum bool) {
+	validators := slices.Clone(d.Validators())
 	d.Shuffle(len(validators), func(i, j int) { validators[i], validators[j] = validators[j], validators[i] })
-	slices.SortStableFunc(validators[:2], func(a, b *sim.Node) int { return int(a.Stake) - int(b.Stake) })
+	slices.SortStableFunc(validators[:2], func(a, b *sim.Node) int { return cmp.Compare(a.Stake, b.Stake) })
 	d.anchor = validators[0] // the lighter of two, so that the others are enough to halt the chain
 
 	var total, lost uint64
 	for _, n := range validators {
 		total += n.Stake
 	}
-	members := map[*sim.Node]bool{}
+	members = map[*sim.Node]bool{}
 	for _, n := range validators[1:] {
 		if 3*lost >= total && !d.chance(0.15) {
 			break
@@ -106,10 +129,7 @@ func newDisaster(s *sim.Simulation, r *rand.Rand) *disaster {
 		members[n] = true
 		lost += n.Stake
 	}
-
-	d.first = d.loseZone(members, d.between(2, 7), d.strike)
-	d.owners = newOwners(d)
-	return d
+	return members, stake.Quorum(lost, total)
 }
 
 // onStrike calls fn when the first zone is cut off.
@@ -139,6 +159,23 @@ func (d *disaster) survivors() []*sim.Node {
 
 func (d *disaster) nodeOf(a chain.Address) *sim.Node {
 	return d.Nodes[slices.IndexFunc(d.Nodes, func(n *sim.Node) bool { return n.Address() == a })]
+}
+
+// stall also affects a zone that runs alone or has returned, whose rounds may thus pass those of a recovery.
+func stall(d *disaster, f *injector) {
+	emptyRounds := f.between(2, 4)
+	f.OnSend(func(m *sim.Message) {
+		if m.From.Recoveries != nil || m.Kind == replica.FrameState {
+			return
+		}
+		height, round, vote := subjectOf(m)
+		isProposal := vote == nil && round < emptyRounds
+		isDecisive := vote != nil && vote.Vote.Kind == chain.Precommit && !vote.Vote.BlockHash.IsZero()
+		if height == d.first.height && (isProposal || isDecisive) {
+			m.Copies = 0
+		}
+	})
+	d.onStrike(f.injected)
 }
 
 func changeSetAtHalt(d *disaster, f *injector) {
@@ -196,7 +233,7 @@ func lagBehind(d *disaster, f *injector) {
 }
 
 func pruneAlways(d *disaster, f *injector) {
-	d.prunes = true
+	d.prunes, d.lingers = true, d.lingers || f.chance(0.5)
 	f.Always(f.lasting(300, 3000), func() uint64 {
 		lowest := ^uint64(0)
 		for _, n := range f.Nodes {

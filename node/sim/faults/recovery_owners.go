@@ -1,6 +1,7 @@
 package faults
 
 import (
+	"cmp"
 	"errors"
 	"slices"
 
@@ -71,7 +72,7 @@ func (o *owners) reports(nodes []*sim.Node) (reports []*recovery.Report) {
 // plan drops the validators that are lost, and those that say that they cannot be survivors.
 func (o *owners) plan(reports []*recovery.Report) (*recovery.List, error) {
 	req := recovery.Request{Reason: "simulated", AcceptLoss: true, Skip: o.between(0, 3)}
-	top := slices.MaxFunc(reports, func(a, b *recovery.Report) int { return int(a.Height) - int(b.Height) })
+	top := slices.MaxFunc(reports, func(a, b *recovery.Report) int { return cmp.Compare(a.Height, b.Height) })
 	for _, v := range top.Validators {
 		if heir := o.heirs[v.Address]; heir != nil && !o.isLost(heir) {
 			req.Replace = append(req.Replace, recovery.Replacement{Lost: v.Address, Address: heir.Address(), Keys: heir.Keys()})
@@ -204,7 +205,7 @@ func (o *owners) actCarefully() (pause uint64) {
 	case errors.Is(err, recovery.ErrNotHalted):
 		o.joinRunningChain(nodes)
 	case errors.Is(err, recovery.ErrNoMembers):
-		highest := slices.MaxFunc(nodes, func(a, b *sim.Node) int { return int(a.Height) - int(b.Height) })
+		highest := slices.MaxFunc(nodes, func(a, b *sim.Node) int { return cmp.Compare(a.Height, b.Height) })
 		o.addHeirs(highest.Image(), highest.Recoveries, 1)
 	case err != nil:
 		o.Logf("owners cannot plan: %v", err)

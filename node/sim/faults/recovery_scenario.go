@@ -25,7 +25,7 @@ func recoveryScenario(seed uint64) sim.Config {
 	lasts := r.between(6000, 16_000)
 	cfg := sim.Config{
 		Seed: seed, Profile: recoveryGroup, Nodes: oneOf(r, 3, 4, 4, 4, 5, 5, 6, 7), Params: &params,
-		Heights: 1, FaultLeast: lasts, FaultTime: lasts, CalmHeights: 3, TxEvery: r.between(300, 600), MaxEvents: 4_000_000,
+		Heights: 1, FaultLeast: lasts, FaultTime: lasts, CalmHeights: 2, TxEvery: r.between(300, 600), MaxEvents: 4_000_000,
 	}
 	if r.chance(0.15) {
 		cfg.Version3 = r.between(1, 6)
@@ -44,7 +44,7 @@ func recoveryScenario(seed uint64) sim.Config {
 		switch f.Name {
 		case "recovery-all-lost":
 			odds = 0.05
-		case "recovery-pruned", "recovery-older-file":
+		case "recovery-pruned", "recovery-older-file", "recovery-stalled":
 			odds = 0.15
 		}
 		if r.chance(odds) {

@@ -1,34 +1,38 @@
 package faults
 
 import (
+	"flag"
 	"fmt"
-	"os"
-	"strconv"
 	"sync"
+	"sync/atomic"
 	"testing"
 
 	"github.com/posnet/posnet/node/sim"
 )
 
-// TestOwnersRecoverTheChain runs the profile recovery from seed 1 on: POSNET_SIM_RECOVERIES seeds, or 20 with -short and
-// 100 without.
+var searchSeeds = flag.Uint64("search", 0, "seeds for TestOwnersRecoverTheChain; package hack/mutants sets it")
+
+// TestOwnersRecoverTheChain runs the profile recovery from seed 1 on, until one fails.
 func TestOwnersRecoverTheChain(t *testing.T) {
 	t.Parallel()
 	seeds := uint64(100)
 	if testing.Short() {
 		seeds = 20
 	}
-	if n, err := strconv.ParseUint(os.Getenv("POSNET_SIM_RECOVERIES"), 10, 64); err == nil {
-		seeds = n
-	}
+	seeds = max(seeds, *searchSeeds)
 
+	var failed atomic.Bool
 	var mu sync.Mutex
 	var totals sim.RecoveryTotals
 	t.Run("seeds", func(t *testing.T) {
 		for seed := uint64(1); seed <= seeds; seed++ {
 			t.Run(fmt.Sprint(seed), func(t *testing.T) {
 				t.Parallel()
+				if failed.Load() {
+					t.Skip("another seed has failed")
+				}
 				result := mustRecover(t, seed)
+				failed.CompareAndSwap(false, t.Failed())
 				mu.Lock()
 				defer mu.Unlock()
 				totals.Add(result.Recoveries)
@@ -36,7 +40,8 @@ func TestOwnersRecoverTheChain(t *testing.T) {
 		}
 	})
 
-	if totals.Rescued == 0 || totals.Replanned == 0 || totals.Refused == 0 || totals.WithLoss == totals.Final {
+	provesLittle := totals.Rescued == 0 || totals.Replanned == 0 || totals.Refused == 0 || totals.WithLoss == totals.Final
+	if provesLittle && !failed.Load() {
 		t.Errorf("the runs prove too little: %+v", totals)
 	}
 }
