@@ -232,6 +232,9 @@ jobs:
           - profile: assets
             seeds: 2000
             flags: --nodes 4
+          - profile: recovery
+            seeds: 10000
+            flags: ""
           - profile: stake
             seeds: 20000
             flags: --heights 10 --fault-least 15000 --tx-every 3000 --nodes 4
