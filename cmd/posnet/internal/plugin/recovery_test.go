@@ -268,3 +268,9 @@ func TestStatusShowsARecoveryAndTheWayToOne(t *testing.T) {
 		clitest.Shows(t, clitest.Must(t, kubectl.plugin(), "status"), want...)
 	}
 }
+
+func TestStatusPointsFromALostChainToTheRunbook(t *testing.T) {
+	t.Parallel()
+	lost := strings.Replace(web, `"False","reason":"AsExpected"`, `"True","reason":"ChainLost"`, 1)
+	clitest.Shows(t, clitest.Must(t, fakeKubectl{list: items(lost)}.plugin(), "status"), "docs/recovery.md#on-kubernetes")
+}

@@ -132,9 +132,15 @@ func (c *cluster) refresh(ctx context.Context, s *status, pod string) {
 	}
 }
 
+const recoveryStep = "if the missing validators are lost for good, see docs/recovery.md#on-kubernetes"
+
 func (c *cluster) nextSteps(n *network) (steps []string) {
 	if reason := n.Status.brokenChain(); reason != "" { // the remedies of the other conditions could destroy the ledger
-		return []string{"keep every volume, and reset no pod", "see docs/troubleshooting.md#" + strings.ToLower(reason)}
+		steps = []string{"keep every volume, and reset no pod", "see docs/troubleshooting.md#" + strings.ToLower(reason)}
+		if reason == "ChainLost" {
+			steps = append(steps, recoveryStep)
+		}
+		return steps
 	}
 	if n.Status.ObservedGeneration < n.Metadata.Generation {
 		steps = append(steps, "wait for the operator to read the spec; if it does not, see docs/troubleshooting.md#posnetoperatordown")
@@ -148,7 +154,7 @@ func (c *cluster) nextSteps(n *network) (steps []string) {
 		}
 	}
 	if n.Status.Reason == "NoQuorum" {
-		steps = append(steps, "if the offline validators are lost for good, see docs/recovery.md#on-kubernetes")
+		steps = append(steps, recoveryStep)
 	}
 	for _, v := range n.Status.Validators {
 		if v.State == stateUnreachable || v.State == api.StateStopped {
