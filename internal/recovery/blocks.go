@@ -2,6 +2,7 @@ package recovery
 
 import (
 	"fmt"
+	"slices"
 
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/keys"
@@ -108,4 +109,24 @@ func (l *List) Certifier(
 		}
 	}
 	return nil, ordinaryErr
+}
+
+// CheckChain refuses records that would undo a block of a node. inEffect is the fingerprint of the last record on which
+// its blocks and their certificates depend, or zero.
+func (l *List) CheckChain(inEffect chain.Hash, tip uint64, block chain.Hash) error {
+	later := l.Path()
+	if !inEffect.IsZero() {
+		i := slices.IndexFunc(later, func(r *Record) bool { return r.ID == inEffect })
+		if i < 0 {
+			return fmt.Errorf("its blocks follow the recovery %s, which this one does not continue", inEffect.Short())
+		}
+		later = later[i+1:]
+	}
+
+	for _, r := range later {
+		if tip >= r.Height && !r.Carries(tip) {
+			return fmt.Errorf("it has final blocks up to %d, and the recovery continues from block %d", tip, r.Height-1)
+		}
+	}
+	return l.CheckBlock(tip, block)
 }

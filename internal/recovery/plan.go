@@ -114,7 +114,7 @@ func (p *planner) checkLost() error {
 
 		isWorking := p.isHeard(a)
 		if own := p.reportOf(a); own != nil {
-			isWorking = own.Lost == ""
+			isWorking = p.whyLost(own) == ""
 		}
 		if isHalted && isWorking {
 			return fmt.Errorf("the validator %s is online, so it is not lost", a)
@@ -127,7 +127,7 @@ func (p *planner) checkLost() error {
 func (p *planner) workingStake(r *Report) (sum uint64) {
 	for _, v := range validatorsOf(p.state.Set) {
 		isOnline := v.Address == r.Address || slices.ContainsFunc(r.Online, func(o Online) bool { return o.Address == v.Address })
-		if own := p.reportOf(v.Address); isOnline && (own == nil || own.Lost == "") {
+		if own := p.reportOf(v.Address); isOnline && (own == nil || p.whyLost(own) == "") {
 			sum += v.Stake
 		}
 	}
@@ -195,7 +195,7 @@ func (p *planner) survivors() (survivors []chain.RecoveryValidator, _ error) {
 
 		var cause string
 		if own := p.reportOf(v.Address); own != nil {
-			cause = own.Lost
+			cause = p.whyLost(own)
 		} else if !p.isHeard(v.Address) {
 			cause = "none of these nodes hears it"
 		}

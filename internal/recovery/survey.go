@@ -100,6 +100,15 @@ func (s *survey) reportOf(a chain.Address) *Report {
 	return nil
 }
 
+// whyLost returns why the validator of a report cannot be a survivor, or "".
+func (s *survey) whyLost(r *Report) string {
+	longest := &List{path: s.pathTo(s.inEffect)}
+	if r.Lost == "" && longest.CheckChain(r.InEffect, r.Height, r.Block) != nil {
+		return "its blocks are of another branch than those of the other nodes"
+	}
+	return r.Lost
+}
+
 // isHeard reports whether some node hears a validator.
 func (s *survey) isHeard(a chain.Address) bool {
 	return slices.ContainsFunc(s.reports, func(r *Report) bool {

@@ -1,11 +1,12 @@
 package replica
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
-	"slices"
 
 	"github.com/posnet/posnet/internal/recovery"
+	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/store"
 )
 
@@ -65,8 +66,8 @@ func (r *Replica) checkOffer(offered *recovery.List, logged *loggedHeight) error
 	if err := offered.CheckGenesis(r.genesis); err != nil {
 		return err
 	}
-	if err := r.checkFitsChain(offered); err != nil {
-		return err
+	if err := offered.CheckChain(r.recordInEffect(), r.tip.height, r.tip.hash); err != nil {
+		return fmt.Errorf("%w: plan again with this node", err)
 	}
 	if err := r.checkKeepsRecords(offered); err != nil {
 		return err
@@ -86,26 +87,6 @@ func (r *Replica) checkOffer(offered *recovery.List, logged *loggedHeight) error
 	return r.checkPromises(record, logged)
 }
 
-// checkFitsChain refuses records that would undo a block of this node.
-func (r *Replica) checkFitsChain(offered *recovery.List) error {
-	later := offered.Path()
-	if inEffect := r.recordInEffect(); inEffect != nil {
-		i := slices.IndexFunc(later, func(other *recovery.Record) bool { return other.ID == inEffect.ID })
-		if i < 0 {
-			return fmt.Errorf("its blocks follow the recovery %s, which this one does not continue: plan again with this node", inEffect.ID.Short())
-		}
-		later = later[i+1:]
-	}
-
-	for _, record := range later {
-		if r.tip.height >= record.Height && !record.Carries(r.tip.height) {
-			return fmt.Errorf("it has final blocks up to %d, and the recovery continues from block %d: plan again with this node",
-				r.tip.height, record.Height-1)
-		}
-	}
-	return offered.CheckBlock(r.tip.height, r.tip.hash)
-}
-
 // checkKeepsRecords refuses a list that lacks a record under which others may count on this node.
 func (r *Replica) checkKeepsRecords(offered *recovery.List) error {
 	for _, record := range r.recoveries.All() {
@@ -116,10 +97,11 @@ func (r *Replica) checkKeepsRecords(offered *recovery.List) error {
 	return nil
 }
 
-// recordInEffect returns the last record on which the blocks of this node and their certificates depend, or nil.
-func (r *Replica) recordInEffect() *recovery.Record {
-	if certifier := r.tipCertifier(); certifier != nil {
-		return certifier
+// recordInEffect returns the fingerprint of the last record on which the blocks of this node and their certificates
+// depend, or zero.
+func (r *Replica) recordInEffect() chain.Hash {
+	if record := cmp.Or(r.tipCertifier(), r.recoveries.Before(r.tip.height)); record != nil {
+		return record.ID
 	}
-	return r.recoveries.Before(r.tip.height)
+	return chain.Hash{}
 }

@@ -20,13 +20,11 @@ func (r *Replica) Report(withStakers bool) (*recovery.Report, error) {
 	}
 
 	report := &recovery.Report{
-		Genesis: r.genesis, Height: r.tip.height, Block: r.tip.hash, Records: r.recoveries.Records(),
+		Genesis: r.genesis, Height: r.tip.height, Block: r.tip.hash,
+		Records: r.recoveries.Records(), InEffect: r.recordInEffect(),
 		Address: r.cfg.Self, Lost: r.whyLost(state.Set, logged), Round: r.core.Round(), Prevotes: r.core.HighestPrevotes(),
 	}
 	report.SetState(state)
-	if record := r.recordInEffect(); record != nil {
-		report.InEffect = record.ID
-	}
 	if signed := r.cfg.Signer.State(); signed.Height == height {
 		report.Round = max(report.Round, signed.Round)
 	}

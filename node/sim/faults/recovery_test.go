@@ -2,7 +2,7 @@ package faults
 
 import (
 	"flag"
-	"fmt"
+	"runtime"
 	"sync"
 	"sync/atomic"
 	"testing"
@@ -21,29 +21,32 @@ func TestOwnersRecoverTheChain(t *testing.T) {
 	}
 	seeds = max(seeds, *searchSeeds)
 
-	var failed atomic.Bool
+	var next atomic.Uint64
 	var mu sync.Mutex
 	var totals sim.RecoveryTotals
-	t.Run("seeds", func(t *testing.T) {
-		for seed := uint64(1); seed <= seeds; seed++ {
-			t.Run(fmt.Sprint(seed), func(t *testing.T) {
-				t.Parallel()
-				if failed.Load() {
-					t.Skip("another seed has failed")
-				}
+	var workers sync.WaitGroup
+	for range runtime.GOMAXPROCS(0) {
+		workers.Go(func() {
+			for seed := next.Add(1); seed <= seeds && !t.Failed(); seed = next.Add(1) {
 				result := mustRecover(t, seed)
-				failed.CompareAndSwap(false, t.Failed())
 				mu.Lock()
-				defer mu.Unlock()
 				totals.Add(result.Recoveries)
-			})
-		}
-	})
+				mu.Unlock()
+			}
+		})
+	}
+	workers.Wait()
 
 	provesLittle := totals.Rescued == 0 || totals.Replanned == 0 || totals.Refused == 0 || totals.WithLoss == totals.Final
-	if provesLittle && !failed.Load() {
+	if provesLittle && !t.Failed() {
 		t.Errorf("the runs prove too little: %+v", totals)
 	}
+}
+
+// The old chain goes on while one survivor has a block under a record, so that it can never follow again.
+func TestAPlanDropsASurvivorOfAnotherBranch(t *testing.T) {
+	t.Parallel()
+	mustRecover(t, 2965)
 }
 
 func TestARecoveryIsTheSameInEveryRun(t *testing.T) {
@@ -68,7 +71,7 @@ func mustRecover(t *testing.T, seed uint64) sim.Result {
 	t.Helper()
 	result, err := sim.Run(recoveryScenario(seed))
 	if err != nil {
-		t.Fatal(err)
+		t.Errorf("seed %d: %v", seed, err)
 	}
 	for _, v := range result.Violations {
 		t.Errorf("%s; see it again: posnet sim --profile recovery --seed %d -v", v, seed)
