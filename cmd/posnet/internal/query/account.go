@@ -24,7 +24,7 @@ type account struct {
 
 func queryAccount(r *cli.Remote) *cobra.Command {
 	var verify bool
-	var trusted trustedFiles
+	var trusted trust
 	cmd := &cobra.Command{
 		Use:   "account ADDRESS|KEYFILE",
 		Short: "Balance, nonce, stake and keys of an account",
@@ -34,8 +34,8 @@ func queryAccount(r *cli.Remote) *cobra.Command {
 With --verify balance, nonce and keys are proven: a Merkle proof leads from the account to the state root of a
 block, more than two thirds of the stake signed that block, and the validators follow from the genesis. Give the genesis you
 trust with --genesis; without it the node's own is taken, whose hash is shown for you to compare.
-A recovered chain also needs the recovery file that you trust, with --recovery. Without both flags the node's own is taken,
-whose fingerprint is shown.`,
+A recovered chain also needs the recovery file that you trust, with --recovery. Only without --genesis and --genesis-hash
+is the node's own taken, whose fingerprint you must then compare too.`,
 		Example: `  posnet query account pos1…
   posnet query account alice.pem --verify --genesis genesis.json`,
 		Annotations: map[string]string{cli.TimeoutPerRequest: "yes"},
@@ -49,6 +49,7 @@ whose fingerprint is shown.`,
 				return err
 			}
 
+			trusted.genesisHash = r.GenesisHash()
 			var hint assetHint
 			request := func(ctx context.Context, c *client.Client) (a account, err error) {
 				if verify {

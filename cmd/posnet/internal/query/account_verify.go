@@ -15,20 +15,39 @@ import (
 	"github.com/posnet/posnet/node/httpapi/client"
 )
 
-// trustedFiles are the paths of --genesis and --recovery. Either may be empty.
-type trustedFiles struct{ genesis, recovery string }
+// trust is what the user has named as trusted. Each field may be empty.
+type trust struct {
+	genesisHash       chain.Hash
+	genesis, recovery string // paths
+}
+
+// readGenesis returns the genesis of the file, or else that of the node.
+func (t trust) readGenesis(ctx context.Context, c *client.Client) (g *chain.Genesis, err error) {
+	if t.genesis == "" {
+		g, _, err = c.Genesis(ctx)
+	} else {
+		g, err = genesis.Read(t.genesis)
+	}
+	if err != nil {
+		return nil, err
+	}
+	if !t.genesisHash.IsZero() && g.Hash() != t.genesisHash {
+		return nil, fmt.Errorf("the genesis has the hash %s, and --genesis-hash is %s", g.Hash(), t.genesisHash)
+	}
+	return g, nil
+}
 
 // readRecoveries returns the recoveries with which a block is verified, or nil. It takes those of the node only if the
-// genesis is the node's, too.
-func (f trustedFiles) readRecoveries(ctx context.Context, c *client.Client, height uint64) (*recovery.List, error) {
+// user has named nothing: with a record of its own making, a node can prove anything under the true genesis.
+func (t trust) readRecoveries(ctx context.Context, c *client.Client, height uint64) (*recovery.List, error) {
 	adopted, err := genesis.NodeRecoveries(ctx, c)
-	if err != nil || f == (trustedFiles{}) {
+	if err != nil || t == (trust{}) {
 		return adopted, err
 	}
 
 	var trusted *recovery.List
-	if f.recovery != "" {
-		trusted, err = recovery.ReadFile(f.recovery)
+	if t.recovery != "" {
+		trusted, err = recovery.ReadFile(t.recovery)
 		if err != nil {
 			return nil, err
 		}
@@ -42,14 +61,8 @@ func (f trustedFiles) readRecoveries(ctx context.Context, c *client.Client, heig
 	return trusted, nil
 }
 
-func verifiedAccount(ctx context.Context, cmd *cobra.Command, c *client.Client, addr chain.Address, files trustedFiles) (account, error) {
-	var g *chain.Genesis
-	var err error
-	if files.genesis == "" {
-		g, _, err = c.Genesis(ctx)
-	} else {
-		g, err = genesis.Read(files.genesis)
-	}
+func verifiedAccount(ctx context.Context, cmd *cobra.Command, c *client.Client, addr chain.Address, trusted trust) (account, error) {
+	g, err := trusted.readGenesis(ctx, c)
 	if err != nil {
 		return account{}, err
 	}
@@ -61,7 +74,7 @@ func verifiedAccount(ctx context.Context, cmd *cobra.Command, c *client.Client, 
 		return account{}, fmt.Errorf("the node gave no proof of %s", addr)
 	}
 
-	recoveries, err := files.readRecoveries(ctx, c, a.Proof.Height)
+	recoveries, err := trusted.readRecoveries(ctx, c, a.Proof.Height)
 	if err != nil {
 		return account{}, err
 	}
@@ -96,6 +109,10 @@ func verifiedAccount(ctx context.Context, cmd *cobra.Command, c *client.Client, 
 		what, cli.Plural(len(a.Proof.Certificate.Signatures), "signature"), a.Proof.Height, g.Hash())
 	if recoveries != nil {
 		verified += " and recovery " + recoveries.Fingerprint().String()
+	}
+	if recoveries != nil && trusted.recovery == "" {
+		cli.Warn(cmd, "the recovery is the node's own, so the genesis hash alone proves nothing: "+
+			"compare the recovery's fingerprint too, or give a file that you trust with --recovery")
 	}
 	return account{Account: a, Verified: verified}, nil
 }

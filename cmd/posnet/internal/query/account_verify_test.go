@@ -1,0 +1,48 @@
+package query
+
+import (
+	"encoding/json"
+	"net/http"
+	"net/http/httptest"
+	"strings"
+	"testing"
+
+	"github.com/posnet/posnet/node/chain"
+	"github.com/posnet/posnet/node/httpapi/api"
+	"github.com/posnet/posnet/node/httpapi/client"
+	"github.com/posnet/posnet/node/keys"
+)
+
+func TestAGenesisHashDoesNotVouchForTheRecoveryOfANode(t *testing.T) {
+	t.Parallel()
+	key := func(seed byte) chain.PublicKey { return keys.FromSeed([32]byte{seed}).Public() }
+	record := chain.Recovery{
+		Genesis: chain.Hash{1}, Height: 8, Parent: chain.Hash{2}, Round: chain.MinRecoveryRound, EmptyUntil: 8, Reason: "made up",
+		Members: []chain.RecoveryValidator{
+			{Address: chain.Address(key(1)), Keys: chain.ValidatorKeys{Consensus: key(2), VRF: key(3), Peer: key(4)}, Stake: 1},
+		},
+	}
+	node := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		var answer any = api.Node{Recovery: &api.RecoveryStatus{Fingerprint: record.Fingerprint()}}
+		if strings.HasSuffix(r.URL.Path, "/recovery") {
+			answer = api.RecoveryReport{Records: []chain.Recovery{record}}
+		}
+		w.Header().Set("Content-Type", "application/json")
+		_ = json.NewEncoder(w).Encode(answer)
+	}))
+	defer node.Close()
+	c, err := client.NewFailover(nil, node.URL)
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer c.Close()
+
+	list, err := trust{}.readRecoveries(t.Context(), c, 9)
+	if err != nil || list.Fingerprint() != record.Fingerprint() {
+		t.Errorf("without flags: got %v and %v, want the record of the node", list, err)
+	}
+	_, err = trust{genesisHash: record.Genesis}.readRecoveries(t.Context(), c, 9)
+	if err == nil || !strings.Contains(err.Error(), "--recovery") {
+		t.Errorf("with --genesis-hash: got %v, want an error that asks for --recovery", err)
+	}
+}
