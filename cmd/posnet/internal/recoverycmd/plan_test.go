@@ -117,6 +117,20 @@ func TestPlanAndShowPrintTheSameRecordAndWarnOfHalfTheStake(t *testing.T) {
 	}
 }
 
+func TestPlanAndShowWarnOfAFirstRoundAbove100(t *testing.T) {
+	t.Parallel()
+	for reached, warns := range map[uint64]bool{98: false, 99: true} {
+		report, out := reportOf(1, 2), newPath(t)
+		report.Round = reached
+		planned, _ := run(t, "plan", "--node", serve(t, http.StatusOK, report), "--drop", address(3)+","+address(4),
+			"--reason", "a fire", "--out", out)
+		shown, _ := run(t, "show", out)
+		if strings.Contains(planned, "unusually high") != warns || shown != planned {
+			t.Errorf("after round %d, plan prints\n%s\nand show prints\n%s", reached, planned, shown)
+		}
+	}
+}
+
 func TestAReplacementShowsTheStakersAndTheLoss(t *testing.T) {
 	t.Parallel()
 	out := newPath(t)

@@ -17,6 +17,13 @@ provider, that those are off for good. If they are only cut off, they could reco
 
 const heirsAdvice = `The stake of the listed stakers moves to new validators without their signatures, and can be slashed there.`
 
+// highRound is a round that a halted chain rarely reaches. Timeouts grow with the round.
+const highRound = 100
+
+// roundAdvice takes the first round.
+const roundAdvice = `Voting starts in round %d, which is unusually high. Each failed round then takes long, and no later plan can start
+lower. If the members have not reached such a round, a report or the file is false: plan again with nodes that you trust.`
+
 // shown is the answer of posnet recovery show, as -o json prints it.
 type shown struct {
 	Fingerprint    chain.Hash      `json:"fingerprint"`
@@ -67,6 +74,9 @@ func describe(list *recovery.List) *shown {
 	}
 	if s.SurvivingStake <= s.TotalStake/2 {
 		s.Warnings = append(s.Warnings, confirmOffAdvice)
+	}
+	if r.Round > highRound {
+		s.Warnings = append(s.Warnings, fmt.Sprintf(roundAdvice, r.Round))
 	}
 	return s
 }
