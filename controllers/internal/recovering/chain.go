@@ -38,9 +38,13 @@ func (s State) MayHaveLost(height uint64, invited *recovery.List) bool {
 	})
 }
 
-// Removal returns the last record that has barred a validator, or nil.
+// Removal returns the last record that has barred a validator, or nil. A pending record has barred nobody yet.
 func (s State) Removal(a chain.Address) *recovery.Record {
-	for _, r := range slices.Backward(s.List.Path()) {
+	final := s.List.Path()
+	if s.Pending {
+		final = final[:len(final)-1]
+	}
+	for _, r := range slices.Backward(final) {
 		if slices.ContainsFunc(r.Removed, func(v chain.RecoveryValidator) bool { return v.Address == a }) {
 			return r
 		}

@@ -116,3 +116,20 @@ func TestOnlyAnInvitationFromBeforeALossMayNameALostBlock(t *testing.T) {
 			s.MayHaveLost(100, nil), s.MayHaveLost(99, nil), s.MayHaveLost(100, s.List))
 	}
 }
+
+func TestARecordBarsNobodyUntilItsBlockIsFinal(t *testing.T) {
+	t.Parallel()
+	records := extend(t, nil, 100, false).Records()
+	records[0].Removed = extend(t, nil, 100, false).Newest().Members
+	list, err := recovery.NewList(records)
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	removed := records[0].Removed[0].Address
+	for _, pending := range []bool{true, false} {
+		if removal := (recovering.State{List: list, Pending: pending}).Removal(removed); (removal == nil) != pending {
+			t.Errorf("pending is %t, and the removal is %v", pending, removal)
+		}
+	}
+}
