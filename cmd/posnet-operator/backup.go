@@ -12,6 +12,7 @@ import (
 
 	"github.com/spf13/cobra"
 	corev1 "k8s.io/api/core/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -29,8 +30,9 @@ func backupCommand() *cobra.Command {
 	command := &cobra.Command{
 		Use:   "backup NAMESPACE/NETWORK --to NAMESPACE",
 		Short: "Save what a network cannot make again in a Secret of another namespace",
-		Long: "backup saves the keys of treasury and faucet, the genesis, the PoSNetwork and its volume claims in a new Secret, as a file for\n" +
-			"kubectl apply. It changes no Secret, and adds none until something has changed. The keys of validators stay on their volumes.",
+		Long: "backup saves the keys of treasury and faucet, the genesis, the adopted recovery records, the PoSNetwork and its volume\n" +
+			"claims in a new Secret, as a file for kubectl apply.\n" +
+			"It changes no Secret, and adds none until something has changed. The keys of validators stay on their volumes.",
 		Example: "  posnet-operator backup shop/web --to=posnet-backup",
 		Args:    cobra.ExactArgs(1),
 		RunE: func(c *cobra.Command, args []string) error {
@@ -76,6 +78,11 @@ func backup(ctx context.Context, api client.Client, network client.ObjectKey, to
 	if err != nil {
 		return "", err
 	}
+	records, err := readRecoveries(ctx, api, &declared)
+	if err != nil {
+		return "", err
+	}
+	kept.Items = append(kept.Items, records...)
 	kept.Items = append(kept.Items, declared) // last: a pod whose claim is not there yet would get a new volume
 	for _, o := range kept.Items {
 		makePortable(o)
@@ -93,6 +100,26 @@ func backup(ctx context.Context, api client.Client, network client.ObjectKey, to
 		Immutable: new(true), Data: map[string][]byte{"backup.json": text},
 	}
 	return secret.Name, client.IgnoreAlreadyExists(api.Create(ctx, secret))
+}
+
+// readRecoveries returns the ConfigMap with the recovery records of a network, if it has one. A job whose Role does not
+// name that ConfigMap works until the status shows a recovery.
+func readRecoveries(ctx context.Context, api client.Client, network *unstructured.Unstructured) ([]unstructured.Unstructured, error) {
+	key := client.ObjectKey{Namespace: network.GetNamespace(), Name: desired.RecoveriesName(network.GetName())}
+	records := unstructured.Unstructured{Object: map[string]any{"apiVersion": "v1", "kind": "ConfigMap"}}
+	err := api.Get(ctx, key, &records)
+
+	_, hasRecord, _ := unstructured.NestedMap(network.Object, "status", "recovery")
+	pending, _, _ := unstructured.NestedBool(network.Object, "status", "recovery", "pending")
+	switch {
+	case err == nil:
+		return []unstructured.Unstructured{records}, nil
+	case apierrors.IsNotFound(err) && (!hasRecord || pending), apierrors.IsForbidden(err) && !hasRecord:
+		return nil, nil
+	case apierrors.IsForbidden(err):
+		return nil, fmt.Errorf("read the recovery records: %w; add %s to the ConfigMaps in the job's Role", err, key.Name)
+	}
+	return nil, fmt.Errorf("read the recovery records: %w", err)
 }
 
 // makePortable removes what an object has only in this life. The generation stays, so that a network which is changed back is a new backup: the

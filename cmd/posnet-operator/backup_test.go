@@ -3,12 +3,14 @@ package main
 import (
 	"context"
 	"encoding/json"
+	"errors"
 	"slices"
 	"strconv"
 	"strings"
 	"testing"
 
 	corev1 "k8s.io/api/core/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime"
@@ -85,5 +87,56 @@ func TestABackupHasWhatCannotBeMadeAgain(t *testing.T) {
 	must(api.Update(t.Context(), treasury))
 	if second, err := backup(t.Context(), api, web, "safe"); err != nil || second == first {
 		t.Errorf("another key is saved over the first one, in %s: %v", second, err)
+	}
+}
+
+func TestABackupHasTheRecoveryRecordsOrFailsOnceTheyAreNeeded(t *testing.T) {
+	t.Parallel()
+	scheme := runtime.NewScheme()
+	if err := errors.Join(clientgoscheme.AddToScheme(scheme), v1alpha1.AddToScheme(scheme)); err != nil {
+		t.Fatal(err)
+	}
+	meta := func(name string) metav1.ObjectMeta { return metav1.ObjectMeta{Namespace: "shop", Name: name} }
+	forbidden := apierrors.NewForbidden(corev1.Resource("configmaps"), "web-recoveries", errors.New("no role"))
+	missing := apierrors.NewNotFound(corev1.Resource("configmaps"), "web-recoveries")
+	final := &v1alpha1.RecoveryStatus{Fingerprint: "f"}
+
+	for name, c := range map[string]struct {
+		status  *v1alpha1.RecoveryStatus
+		readErr error
+		fails   string
+	}{
+		"they are saved":                    {status: final},
+		"an older role needs no change":     {readErr: forbidden},
+		"until the chain is recovered":      {status: final, readErr: forbidden, fails: "the job's Role"},
+		"no pod has adopted the record yet": {status: &v1alpha1.RecoveryStatus{Pending: true}, readErr: missing},
+		"they are lost":                     {status: final, readErr: missing, fails: "not found"},
+	} {
+		api := fake.NewClientBuilder().WithScheme(scheme).WithInterceptorFuncs(interceptor.Funcs{
+			Get: func(ctx context.Context, api client.WithWatch, key client.ObjectKey, o client.Object, _ ...client.GetOption) error {
+				if key.Name == "web-recoveries" && c.readErr != nil {
+					return c.readErr
+				}
+				return api.Get(ctx, key, o)
+			},
+		}).WithObjects(
+			&corev1.ConfigMap{ObjectMeta: meta("web-genesis")}, &corev1.Secret{ObjectMeta: meta("web-treasury")},
+			&corev1.ConfigMap{ObjectMeta: meta("web-recoveries")},
+			&v1alpha1.PoSNetwork{ObjectMeta: meta("web"), Status: v1alpha1.PoSNetworkStatus{Recovery: c.status}},
+		).Build()
+
+		saved, err := backup(t.Context(), api, client.ObjectKey{Namespace: "shop", Name: "web"}, "safe")
+		if c.fails != "" {
+			if err == nil || !strings.Contains(err.Error(), c.fails) {
+				t.Errorf("%s: got %v, want an error with %q", name, err, c.fails)
+			}
+			continue
+		}
+		secret := &corev1.Secret{}
+		err = errors.Join(err, api.Get(t.Context(), client.ObjectKey{Namespace: "safe", Name: saved}, secret))
+		text := string(secret.Data["backup.json"])
+		if err != nil || strings.Contains(text, "web-recoveries") != (c.readErr == nil) {
+			t.Errorf("%s: the backup is %s (%v)", name, text, err)
+		}
 	}
 }

@@ -58,7 +58,7 @@ rules:
   verbs: [get]
 - apiGroups: [""]
   resources: [configmaps]
-  resourceNames: [web-genesis]
+  resourceNames: [web-genesis, web-recoveries]
   verbs: [get]
 - apiGroups: [posnet.dev]
   resources: [posnetworks]
