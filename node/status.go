@@ -24,6 +24,7 @@ type status struct {
 	peerID string
 
 	adopter *adopter
+	reports pacer // of the reports for a recovery
 
 	// The stages of a run set these, in this order.
 	genesis  atomic.Pointer[chain.Genesis]    // nil until the node has a genesis
@@ -36,7 +37,10 @@ type status struct {
 var _ httpapi.Backend = (*status)(nil)
 
 func newStatus(cfg *Config, live *liveSettings, self *chain.Identity) *status {
-	return &status{cfg: cfg, live: live, self: self, peerID: gossip.IDOf(self.Keys.Peer).String(), adopter: newAdopter(cfg, live)}
+	return &status{
+		cfg: cfg, live: live, self: self, peerID: gossip.IDOf(self.Keys.Peer).String(),
+		adopter: newAdopter(cfg, live), reports: newPacer(),
+	}
 }
 
 // Chain implements httpapi.Backend.

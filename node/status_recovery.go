@@ -20,7 +20,12 @@ func (s *status) describeRecovery() *api.RecoveryStatus {
 	return &api.RecoveryStatus{Fingerprint: record.ID, Height: record.BlockHeight(), Pending: true}
 }
 
-// recoveryReport is [httpapi.Options].Recovery. The API calls it only when the node has its chain.
-func (s *status) recoveryReport(ctx context.Context, withStakers bool) (*recovery.Report, error) {
-	return s.chain.Load().loop.report(ctx, withStakers)
+// recoveryReport is [httpapi.Options].Recovery. The API calls it only when the node has its chain. A report
+// reads the whole consensus log on the event loop, and any client may ask for one.
+func (s *status) recoveryReport(ctx context.Context, withStakers bool) (report *recovery.Report, err error) {
+	err = s.reports.run(ctx, func() error {
+		report, err = s.chain.Load().loop.report(ctx, withStakers)
+		return err
+	})
+	return report, err
 }
