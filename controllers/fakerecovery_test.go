@@ -71,10 +71,10 @@ func (w *recoverable) Node(ctx context.Context, host string) (chainclient.Node, 
 	case w.refuse:
 		n.RefusedRecovery = &api.RefusedRecovery{Fingerprint: record.ID.String(), Message: "it is locked on another block"}
 	case n.Height < record.BlockHeight():
-		n.Recovery = &api.RecoveryStatus{Fingerprint: record.ID, Height: record.BlockHeight(), Pending: true, WaitingFor: w.unheard}
+		n.Recovery = &api.RecoveryStatus{Fingerprint: record.ID, BlockHeight: record.BlockHeight(), Pending: true, WaitingFor: w.unheard}
 		n.Reason = api.ReasonRecovering
 	default:
-		n.Recovery = &api.RecoveryStatus{Fingerprint: record.ID, Height: record.BlockHeight()}
+		n.Recovery = &api.RecoveryStatus{Fingerprint: record.ID, BlockHeight: record.BlockHeight()}
 	}
 	if change := w.reports[int32(n.Ordinal)]; change != nil {
 		change(&n)

@@ -17,7 +17,7 @@ func (s *status) describeRecovery() *api.RecoveryStatus {
 	if record == nil {
 		return nil
 	}
-	return &api.RecoveryStatus{Fingerprint: record.ID, Height: record.BlockHeight(), Pending: true}
+	return &api.RecoveryStatus{Fingerprint: record.ID, BlockHeight: record.BlockHeight(), Pending: true}
 }
 
 // recoveryReport is [httpapi.Options].Recovery. The API calls it only when the node has its chain. A report

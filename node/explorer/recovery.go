@@ -18,7 +18,7 @@ func recoveryNoteOf(s *api.Status) recoveryNote {
 	if s.Recovery == nil || s.CatchingUp && s.Recovery.Pending {
 		return recoveryNote{}
 	}
-	note := recoveryNote{Height: s.Recovery.Height}
+	note := recoveryNote{Height: s.Recovery.BlockHeight}
 	if s.Recovery.Pending {
 		note.Pending = "the recovery " + s.Recovery.Fingerprint.String() + " is pending"
 	}

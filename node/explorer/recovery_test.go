@@ -29,7 +29,7 @@ func newRecovered(t *testing.T, change func(*chain.Recovery)) (*recovered, http.
 	record.Carried, record.EmptyUntil = &carried, 4
 	change(&record)
 	w.blocks[3].Block.Evidence = [][]byte{chain.Encode(&record)}
-	w.adopted = api.RecoveryStatus{Fingerprint: record.Fingerprint(), Height: 4}
+	w.adopted = api.RecoveryStatus{Fingerprint: record.Fingerprint(), BlockHeight: 4}
 
 	server, err := httpapi.New(w, httpapi.Options{Site: explorer.New(w, explorer.Options{})})
 	if err != nil {

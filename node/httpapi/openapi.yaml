@@ -1432,10 +1432,10 @@ components:
       type: object
       description: The recovery that the node has adopted last. Only nodes with the same fingerprint connect.
       additionalProperties: false
-      required: [fingerprint, height, pending]
+      required: [fingerprint, blockHeight, pending]
       properties:
         fingerprint: {$ref: "#/components/schemas/Hash"}
-        height: {type: integer, format: int64, x-go-type: uint64, description: Of the block that contains the record.}
+        blockHeight: {type: integer, format: int64, x-go-type: uint64, description: Of the block that contains the record.}
         pending: {type: boolean, description: The node does not have that block yet.}
         waitingFor:
           type: array

@@ -22,7 +22,7 @@ func describeRecovery(v *replica.View) *api.RecoveryStatus {
 		return nil
 	}
 
-	status := &api.RecoveryStatus{Fingerprint: record.ID, Height: record.BlockHeight()}
+	status := &api.RecoveryStatus{Fingerprint: record.ID, BlockHeight: record.BlockHeight()}
 	if v.Recovery != nil {
 		status.Pending, status.WaitingFor, status.Problem = true, v.Recovery.Waiting, v.Recovery.Problem
 	}

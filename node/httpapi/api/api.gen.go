@@ -853,10 +853,9 @@ type RecoveryReport = recovery.Report
 
 // RecoveryStatus The recovery that the node has adopted last. Only nodes with the same fingerprint connect.
 type RecoveryStatus struct {
-	Fingerprint Hash `json:"fingerprint"`
-
-	// Height Of the block that contains the record.
-	Height uint64 `json:"height"`
+	// BlockHeight Of the block that contains the record.
+	BlockHeight uint64 `json:"blockHeight"`
+	Fingerprint Hash   `json:"fingerprint"`
 
 	// Pending The node does not have that block yet.
 	Pending bool `json:"pending"`

@@ -81,9 +81,9 @@ func judgeOwnRecovery(me *api.Node, ours chain.Hash) Finding {
 	case me.Reason == api.ReasonRecovering:
 		return warn(doAdopt, "%s", me.Message)
 	case me.Recovery.Pending:
-		return ok("%s is adopted, and the node does not have its block %d yet", ours, me.Recovery.Height)
+		return ok("%s is adopted, and the node does not have its block %d yet", ours, me.Recovery.BlockHeight)
 	}
-	return ok("%s is in block %d", ours, me.Recovery.Height)
+	return ok("%s is in block %d", ours, me.Recovery.BlockHeight)
 }
 
 // judgeOtherRecovery finds a fault only in a node that is certainly left behind.

@@ -39,7 +39,7 @@ func TestTheRecoveryOfARunningNodeIsReported(t *testing.T) {
 		want Result
 		says string
 	}{
-		{api.Node{Recovery: &api.RecoveryStatus{Fingerprint: id, Height: 9}}, OK, "is in block 9"},
+		{api.Node{Recovery: &api.RecoveryStatus{Fingerprint: id, BlockHeight: 9}}, OK, "is in block 9"},
 		{
 			api.Node{Reason: api.ReasonRecovering, Message: "waits for b", Recovery: &api.RecoveryStatus{Fingerprint: id, Pending: true}},
 			Warning, "waits for b",

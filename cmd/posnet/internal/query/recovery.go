@@ -16,7 +16,7 @@ func showAdopted(w io.Writer, r *api.RecoveryStatus) {
 	case r.Pending:
 		cli.Row(w, "recovery", fmt.Sprintf("%s, pending", r.Fingerprint))
 	default:
-		cli.Row(w, "recovery", fmt.Sprintf("%s, in block %d", r.Fingerprint, r.Height))
+		cli.Row(w, "recovery", fmt.Sprintf("%s, in block %d", r.Fingerprint, r.BlockHeight))
 	}
 }
 
