@@ -24,18 +24,23 @@ func TestOwnersRecoverTheChain(t *testing.T) {
 	var next atomic.Uint64
 	var mu sync.Mutex
 	var totals sim.RecoveryTotals
-	var workers sync.WaitGroup
-	for range runtime.GOMAXPROCS(0) {
-		workers.Go(func() {
-			for seed := next.Add(1); seed <= seeds && !t.Failed(); seed = next.Add(1) {
-				result := mustRecover(t, seed)
-				mu.Lock()
-				totals.Add(result.Recoveries)
-				mu.Unlock()
+	work := func(t *testing.T) {
+		t.Parallel()
+		for seed := next.Add(1); seed <= seeds; seed = next.Add(1) {
+			result := mustRecover(t, seed)
+			if t.Failed() {
+				next.Store(seeds) // the other workers end too
 			}
-		})
+			mu.Lock()
+			totals.Add(result.Recoveries)
+			mu.Unlock()
+		}
 	}
-	workers.Wait()
+	t.Run("seeds", func(t *testing.T) {
+		for range runtime.GOMAXPROCS(0) {
+			t.Run("worker", work)
+		}
+	})
 
 	provesLittle := totals.Rescued == 0 || totals.Replanned == 0 || totals.Refused == 0 || totals.WithLoss == totals.Final
 	if provesLittle && !t.Failed() {
