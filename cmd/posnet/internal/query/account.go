@@ -34,8 +34,7 @@ func queryAccount(r *cli.Remote) *cobra.Command {
 With --verify balance, nonce and keys are proven: a Merkle proof leads from the account to the state root of a
 block, more than two thirds of the stake signed that block, and the validators follow from the genesis. Give the genesis you
 trust with --genesis; without it the node's own is taken, whose hash is shown for you to compare.
-A recovered chain also needs the recovery file that you trust, with --recovery. Only without --genesis and --genesis-hash
-is the node's own taken, whose fingerprint you must then compare too.`,
+A recovered chain also needs the recovery file that you trust, with --recovery.`,
 		Example: `  posnet query account pos1…
   posnet query account alice.pem --verify --genesis genesis.json`,
 		Annotations: map[string]string{cli.TimeoutPerRequest: "yes"},

@@ -37,12 +37,12 @@ func (t trust) readGenesis(ctx context.Context, c *client.Client) (g *chain.Gene
 	return g, nil
 }
 
-// readRecoveries returns the recoveries with which a block is verified, or nil. It takes those of the node only if the
-// user has named nothing: with a record of its own making, a node can prove anything under the true genesis.
+// readRecoveries returns the recoveries with which a block is verified, or nil. It never takes those of the node:
+// with a record of its own making, a node can prove anything under the true genesis.
 func (t trust) readRecoveries(ctx context.Context, c *client.Client, height uint64) (*recovery.List, error) {
 	adopted, err := genesis.NodeRecoveries(ctx, c)
-	if err != nil || t == (trust{}) {
-		return adopted, err
+	if err != nil {
+		return nil, err
 	}
 
 	var trusted *recovery.List
@@ -109,10 +109,6 @@ func verifiedAccount(ctx context.Context, cmd *cobra.Command, c *client.Client, 
 		what, cli.Plural(len(a.Proof.Certificate.Signatures), "signature"), a.Proof.Height, g.Hash())
 	if recoveries != nil {
 		verified += " and recovery " + recoveries.Fingerprint().String()
-	}
-	if recoveries != nil && trusted.recovery == "" {
-		cli.Warn(cmd, "the recovery is the node's own, so the genesis hash alone proves nothing: "+
-			"compare the recovery's fingerprint too, or give a file that you trust with --recovery")
 	}
 	return account{Account: a, Verified: verified}, nil
 }

@@ -37,12 +37,10 @@ func TestAGenesisHashDoesNotVouchForTheRecoveryOfANode(t *testing.T) {
 	}
 	defer c.Close()
 
-	list, err := trust{}.readRecoveries(t.Context(), c, 9)
-	if err != nil || list.Fingerprint() != record.Fingerprint() {
-		t.Errorf("without flags: got %v and %v, want the record of the node", list, err)
-	}
-	_, err = trust{genesisHash: record.Genesis}.readRecoveries(t.Context(), c, 9)
-	if err == nil || !strings.Contains(err.Error(), "--recovery") {
-		t.Errorf("with --genesis-hash: got %v, want an error that asks for --recovery", err)
+	for _, trusted := range []trust{{}, {genesisHash: record.Genesis}} {
+		_, err = trusted.readRecoveries(t.Context(), c, 9)
+		if err == nil || !strings.Contains(err.Error(), "--recovery") {
+			t.Errorf("with %+v: got %v, want an error that asks for --recovery", trusted, err)
+		}
 	}
 }
