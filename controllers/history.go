@@ -23,8 +23,6 @@ type validatorRecord struct {
 	Volume string `json:"volume,omitempty"`
 	// Lost means that its pod has other keys now, or a new volume.
 	Lost bool `json:"lost,omitempty"`
-	// Readmitted is the fingerprint of the last recovery after which it was admitted again; zero if there is none.
-	Readmitted chain.Hash `json:"readmitted,omitzero"`
 	// Refills are the last transfers of fees to its account, the oldest first.
 	Refills []refill `json:"refills,omitempty"`
 }
@@ -87,7 +85,7 @@ func (o *observation) nextHistory(refills []validatorRecord) validatorHistory {
 	if !seesPresent || o.check.inDoubt {
 		return history
 	}
-	return filter(withReadmissions(o, history), func(record validatorRecord) bool {
+	return filter(history, func(record validatorRecord) bool {
 		if record.Lost {
 			return !o.isReplaced(record)
 		}

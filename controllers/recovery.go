@@ -53,37 +53,6 @@ func skipsBlocks(o *observation) bool {
 	return o.chain != nil && !o.recovery.Pending && o.recovery.List.MustBeEmpty(o.chain.status.Height+1)
 }
 
-// validatorsToReadmit are the validators with brought keys that a recovery has barred, and whose pods run them again.
-// Such a pod cannot get new keys. On a shared chain, the other owners have a say. After a loss, the keys may have signed
-// another branch. And each is admitted only once, so that a later decision can bar it.
-func validatorsToReadmit(o *observation) (list []chain.Address) {
-	isAuthority := o.treasuryKey != nil && o.params != nil && o.params.Authority == o.treasury
-	if !isAuthority || o.net.Spec.Validators.KeysSecretRef == nil || o.shared() || o.historyHolder() == nil {
-		return nil
-	}
-	for _, ordinal := range o.expectedVoters() {
-		a, _ := o.address(ordinal)
-		removal := o.recovery.Removal(a)
-		if removal != nil && !removal.AcceptLoss && o.validator(a).Barred && o.history.of(a).Readmitted != removal.ID {
-			list = append(list, a)
-		}
-	}
-	return list
-}
-
-// withReadmissions is a history that records which validators are no longer barred by a recovery.
-func withReadmissions(o *observation, history validatorHistory) validatorHistory {
-	for _, record := range history {
-		removal, v := o.recovery.Removal(record.Address), o.validator(record.Address)
-		inEffect := removal != nil && !o.recovery.Pending && o.chain.status.Height >= removal.BlockHeight()
-		if inEffect && v.Address == record.Address && !v.Barred {
-			record.Readmitted = removal.ID
-			history = history.with(record)
-		}
-	}
-	return history
-}
-
 // emitRecovery emits an event when the status first shows a record, and when it shows its block as final.
 func (r *Reconciler) emitRecovery(n *v1alpha1.PoSNetwork, was, is *v1alpha1.RecoveryStatus) {
 	if is == nil {

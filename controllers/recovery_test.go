@@ -241,7 +241,7 @@ func TestNoMemberIsResetWhileARecoveryIsPending(t *testing.T) {
 	w.wantStalled(v1alpha1.ReasonPodStuck, "may hold the only true ledger")
 }
 
-func TestBroughtKeysAreAdmittedOnceAfterARecovery(t *testing.T) {
+func TestOnlyAPersonAdmitsBroughtKeysThatARecoveryHasRemoved(t *testing.T) {
 	t.Parallel()
 	w := newRecoverable(t, `{validators: {keysSecretRef: {name: keys}}}`)
 	w.blocksPerRound = 0
@@ -260,14 +260,17 @@ func TestBroughtKeysAreAdmittedOnceAfterARecovery(t *testing.T) {
 		t.Errorf("no validator may resume: %+v", w.network().Status.Conditions)
 	}
 	clear(w.reports)
+	w.run(4, time.Minute)
+	w.wantStalled(v1alpha1.ReasonValidatorExcluded, "--admit") // the keys may have been stolen
+
+	for _, a := range lost {
+		w.fromTreasury(chain.Tx{Kind: chain.TxDecide, To: a, Payload: chain.BarredPayload(false)})
+		w.run(2, time.Second)
+	}
 	w.untilStable()
 	if got := w.stakes(); got != "1000 1000 1000 1000" {
 		t.Errorf("the stakes are %s", got)
 	}
-
-	w.fromTreasury(chain.Tx{Kind: chain.TxDecide, To: lost[0], Payload: chain.BarredPayload(true)})
-	w.run(4, time.Second)
-	w.wantStalled(v1alpha1.ReasonValidatorExcluded, "--admit")
 }
 
 // halfOfTheOwnersGone is a network of a chain of four equal owners, two of which are gone.

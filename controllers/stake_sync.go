@@ -86,11 +86,6 @@ func (r *Reconciler) planPayments(ctx context.Context, o *observation, plan stak
 	if successor, barred := o.successorToAdmit(); barred && budget.Balance >= budget.Fee {
 		due.admissions = []chain.Tx{admission(successor)}
 	}
-	for _, a := range validatorsToReadmit(o) {
-		if budget.Pay(0) {
-			due.admissions = append(due.admissions, admission(a))
-		}
-	}
 	return due, found
 }
 

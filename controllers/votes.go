@@ -3,7 +3,6 @@ package controllers
 import (
 	"cmp"
 	"fmt"
-	"slices"
 	"strings"
 
 	"github.com/posnet/posnet/api/v1alpha1"
@@ -150,7 +149,7 @@ func (o *observation) whyExcluded(ordinal int32) string {
 	successor, admitted := o.successorToAdmit()
 	removal := o.recovery.Removal(a)
 	switch {
-	case one.Stake > 0, admitted && a == successor, slices.Contains(validatorsToReadmit(o), a):
+	case one.Stake > 0, admitted && a == successor:
 		return ""
 	case one.Barred && removal != nil && removal.AcceptLoss:
 		return "was removed by a recovery that accepted a loss, so its keys must not vote again: " +

@@ -21,6 +21,9 @@ func Rewind(
 		i := slices.IndexFunc(later, func(r *recovery.Record) bool { return r.ID.String() == last.Fingerprint })
 		later = later[i+1:]
 	}
+	if i := slices.IndexFunc(later, func(r *recovery.Record) bool { return r.Parent.String() == recorded.Hash }); i >= 0 {
+		later = later[i:] // the block comes after the earlier records
+	}
 	for _, r := range later {
 		parent := v1alpha1.BlockStatus{Height: int64(r.Height - 1), Hash: r.Parent.String()}
 		if r.AcceptLoss && recorded.Height >= parent.Height {
