@@ -1,6 +1,7 @@
 package recovering
 
 import (
+	"cmp"
 	"fmt"
 	"regexp"
 	"slices"
@@ -30,12 +31,23 @@ func (p Pod) refuses(fingerprint chain.Hash) bool {
 	return p.Node.RefusedRecovery != nil && p.Node.RefusedRecovery.Fingerprint == fingerprint.String()
 }
 
+// warning returns the message of one of the node's warnings, or "".
+func (p Pod) warning(reason string) string {
+	for _, w := range p.Node.Warnings {
+		if w.Reason == reason {
+			return w.Message
+		}
+	}
+	return ""
+}
+
 // survey is what the pods report about a list.
 type survey struct {
 	adopted, refused bool // by at least one pod
 	final            bool // a pod has the record's block
 	complaints       []string
 	unaware          []string // the pods that have neither adopted nor refused it
+	differs          string   // a pod's warning that others have not adopted the same record, or ""
 }
 
 func (in *Input) survey(list *recovery.List) (s survey) {
@@ -45,6 +57,7 @@ func (in *Input) survey(list *recovery.List) (s survey) {
 		switch {
 		case p.has(id) || hasLater:
 			s.adopted = true
+			s.differs = cmp.Or(s.differs, p.warning(api.WarningRecoveryDiffers))
 			s.final = s.final || !p.Node.Recovery.Pending
 			if problem := p.Node.Recovery.Problem; problem != "" {
 				s.complain("pod %s cannot vote under the record: %s", p.Name, problem)

@@ -57,6 +57,7 @@ type State struct {
 
 	rejected bool     // pods refuse the record, and none has adopted it
 	unaware  []string // the pods that have not read it
+	differs  string   // see [survey]
 }
 
 // Decide chooses the records for the pods, and sums up what these report.
@@ -78,7 +79,7 @@ func Decide(in Input) State {
 	s.Pending = !pods.final && !in.wasFinal(s.List.Newest())
 	s.Adopted = pods.adopted && (!s.Pending || !pods.refused)
 	s.rejected = pods.refused && !pods.adopted
-	s.unaware = pods.unaware
+	s.unaware, s.differs = pods.unaware, pods.differs
 	s.Refusals = append(s.Refusals, pods.complaints...)
 	if s.Pending {
 		s.WaitingFor = in.waitingFor(s.List.Newest())

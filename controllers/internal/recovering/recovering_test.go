@@ -133,3 +133,19 @@ func TestARecordBarsNobodyUntilItsBlockIsFinal(t *testing.T) {
 		}
 	}
 }
+
+func TestTheStatusSaysThatAnotherOwnerHasAdoptedAnotherRecord(t *testing.T) {
+	t.Parallel()
+	list := extend(t, nil, 201, false)
+	member := list.Newest().Members[0].Address
+	in := recovered(nil, list)
+	in.Pods = []recovering.Pod{{Node: &api.Node{
+		Recovery: &api.RecoveryStatus{Fingerprint: list.Fingerprint(), Pending: true, WaitingFor: []chain.Address{member}},
+		Warnings: api.Warnings{{Reason: api.WarningRecoveryDiffers, Message: "globex has adopted the recovery 0badcafe"}},
+	}}}
+
+	problems := recovering.Decide(in).Problems(func(a chain.Address) recovering.Validator { return recovering.Validator{Address: a} })
+	if len(problems) != 1 || !strings.Contains(problems[0].Message, "0badcafe") {
+		t.Errorf("got %+v, want one problem that names the other record", problems)
+	}
+}

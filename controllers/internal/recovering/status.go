@@ -81,6 +81,9 @@ func (s State) Problems(describe func(chain.Address) Validator) []policy.Problem
 	}
 	progress += policy.FirstOf(s.unaware, maxNamed, ", ",
 		"; it has not reached %s, which takes up to two minutes and an image newer than 0.4.0")
+	if s.differs != "" && len(names) > 0 {
+		progress += "; " + s.differs
+	}
 
 	message := fmt.Sprintf("the recovery %s %s; see docs/troubleshooting.md#recovering", s.List.Fingerprint().Short(), progress)
 	return []policy.Problem{{Reason: v1alpha1.ReasonRecovering, Message: message, Transient: true}}

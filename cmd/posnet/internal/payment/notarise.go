@@ -126,7 +126,7 @@ func (s *notariser) notarise(ctx context.Context, file chain.Hash, name, to stri
 
 		recoveryFile := ""
 		if !n.Recovery.IsZero() {
-			recoveryFile = "recovery.json"
+			recoveryFile = "RECOVERY-FILE" // its name is unknown, and recovery.json may be an earlier plan
 			cli.Row(w, "recovery", fmt.Sprintf("%s, as the node reports; readers need its file from the owners", n.Recovery))
 		}
 		cli.Row(w, "to check it", proof.VerifyCommand(name, n.Proof, n.GenesisHash, recoveryFile))

@@ -108,8 +108,8 @@ func showFields(w io.Writer, s *shown) {
 			c.Height, c.BlockHash, c.Round)
 	}
 	cli.Row(w, "carried block", carried)
-	cli.Row(w, "record in", fmt.Sprintf("block %d, with votes from round %d on", s.BlockHeight, r.Round))
-	cli.Row(w, "empty blocks", fmt.Sprintf("%s, up to block %d", cli.Thousands(r.EmptyUntil-s.BlockHeight+1), r.EmptyUntil))
+	cli.Row(w, "record in", fmt.Sprintf("block %d, on which the members vote from round %d on", s.BlockHeight, r.Round))
+	cli.Row(w, "empty blocks", fmt.Sprintf("%s, up to block %d; then payments continue", cli.Thousands(r.EmptyUntil-s.BlockHeight+1), r.EmptyUntil))
 
 	loss := "no"
 	if r.AcceptLoss {
