@@ -24,7 +24,9 @@ var recoveries = group(recoveryGroup,
 			d.onStrike(f.injected)
 		}),
 
-	complication("recovery-stalled", "the halted chain goes through some rounds, and then locks on a block without deciding it", stall),
+	complication("recovery-stalled", "the halted chain goes through some rounds, and then locks on a block without deciding it",
+		func(d *disaster, f *injector) { stall(d, f, f.between(2, 4)) }),
+
 	complication("recovery-set-change", "the chain halts just before or when its validators change", changeSetAtHalt),
 	complication("recovery-lagging", "some survivors lack the last blocks", lagBehind),
 	complication("recovery-pruned", "nodes remove their old blocks, also those of the recovery", pruneAlways),
@@ -55,6 +57,7 @@ var recoveries = group(recoveryGroup,
 		}),
 
 	complication("recovery-all-lost", "every node is lost, and new validators continue from an old copy of a database", loseEverything),
+	complication("recovery-two-branches", "a lost quorum locks on a block beside a recovery, and returns when its members die", voteOnBothBranches),
 )
 
 // complication is a fault that changes the disaster of its run.
@@ -162,8 +165,7 @@ func (d *disaster) nodeOf(a chain.Address) *sim.Node {
 }
 
 // stall also affects a zone that runs alone or has returned, whose rounds may thus pass those of a recovery.
-func stall(d *disaster, f *injector) {
-	emptyRounds := f.between(2, 4)
+func stall(d *disaster, f *injector, emptyRounds uint64) {
 	f.OnSend(func(m *sim.Message) {
 		if m.From.Recoveries != nil || m.Kind == replica.FrameState {
 			return
@@ -176,6 +178,20 @@ func stall(d *disaster, f *injector) {
 		}
 	})
 	d.onStrike(f.injected)
+}
+
+func voteOnBothBranches(d *disaster, f *injector) {
+	for range 20 {
+		var hasQuorum bool
+		d.first.members, hasQuorum = d.drawLost()
+		if hasQuorum && len(d.survivors()) > 1 {
+			break
+		}
+	}
+	d.first.returns = true
+	d.owners.delay = 6000 // until the zone has passed its empty rounds
+	stall(d, f, 4)
+	killMembers(d, f)
 }
 
 func changeSetAtHalt(d *disaster, f *injector) {

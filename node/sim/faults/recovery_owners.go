@@ -18,6 +18,7 @@ type owners struct {
 	files []*recovery.List // all that they have planned
 	heirs map[chain.Address]*sim.Node
 
+	delay           uint64            // more milliseconds before their first plan
 	forger          *planForger       // nil: files are as planned
 	beforeFirstFile func(n *sim.Node) // may be nil; the node does not run
 
@@ -38,7 +39,7 @@ const (
 func newOwners(d *disaster) *owners {
 	o := &owners{disaster: d, heirs: map[chain.Address]*sim.Node{}, offeredTo: map[*sim.Node]*recovery.List{}}
 	d.onStrike(func() {
-		d.While(d.lasting(50, 2000), o.actCarelessly)
+		d.While(o.delay+d.lasting(50, 2000), o.actCarelessly)
 		d.Always(1000, o.actCarefully)
 	})
 	return o

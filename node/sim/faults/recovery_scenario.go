@@ -38,10 +38,13 @@ func recoveryScenario(seed uint64) sim.Config {
 		cfg.Weights = slices.Repeat([]uint64{1_000_000}, cfg.Nodes)
 	}
 
+	twoBranches := recoveries[len(recoveries)-1]
 	cfg.Faults = []sim.Fault{recoveries[0]}
 	for _, f := range recoveries[1:] {
 		odds := 0.4
 		switch f.Name {
+		case twoBranches.Name:
+			continue
 		case "recovery-all-lost":
 			odds = 0.05
 		case "recovery-pruned", "recovery-older-file", "recovery-stalled":
@@ -54,6 +57,10 @@ func recoveryScenario(seed uint64) sim.Config {
 	if r.chance(0.25) {
 		other, _ := Find(oneOf(r, besideRecovery...)) // a test checks the names
 		cfg.Faults = append(cfg.Faults, other)
+	}
+	if source(seed, "two branches").IntN(20) == 0 { // it needs time, and few of the others leave it a chance
+		cfg.Faults = []sim.Fault{recoveries[0], twoBranches}
+		cfg.FaultLeast, cfg.FaultTime = 16_000, 16_000
 	}
 	return cfg
 }

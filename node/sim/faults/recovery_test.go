@@ -3,6 +3,7 @@ package faults
 import (
 	"flag"
 	"runtime"
+	"strings"
 	"sync"
 	"sync/atomic"
 	"testing"
@@ -79,6 +80,9 @@ func mustRecover(t *testing.T, seed uint64) sim.Result {
 		t.Errorf("seed %d: %v", seed, err)
 	}
 	for _, v := range result.Violations {
+		if *searchSeeds > 0 && strings.HasPrefix(v, "liveness:") {
+			continue // a search must show that safety depends on a rule
+		}
 		t.Errorf("%s; see it again: posnet sim --profile recovery --seed %d -v", v, seed)
 	}
 	return result
