@@ -3,6 +3,7 @@ package books
 import (
 	"errors"
 	"fmt"
+	"slices"
 
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/stake"
@@ -136,7 +137,7 @@ func (b *ReferenceLedger) replaceSets(members *stake.Set, next map[chain.Address
 			earlier = append(earlier, s)
 		}
 	}
-	b.Sets = append(earlier, SetFrom{b.Height, members})
+	b.Sets = slices.Concat(earlier, []SetFrom{{b.Height, members}})
 
 	if len(next) == 0 {
 		for i := range members.Len() {
