@@ -201,12 +201,17 @@ func (o *owners) actCarefully() (pause uint64) {
 	if len(reports) < len(nodes) || o.isPatient(nodes) {
 		return interval
 	}
+	if highestOf(nodes).Height == 0 {
+		o.findCopy()
+		return interval
+	}
+
 	file, err := o.plan(reports)
 	switch {
 	case errors.Is(err, recovery.ErrNotHalted):
 		o.joinRunningChain(nodes)
 	case errors.Is(err, recovery.ErrNoMembers):
-		highest := slices.MaxFunc(nodes, func(a, b *sim.Node) int { return cmp.Compare(a.Height, b.Height) })
+		highest := highestOf(nodes)
 		o.addHeirs(highest.Image(), highest.Recoveries, 1)
 	case err != nil:
 		o.Logf("owners cannot plan: %v", err)
@@ -214,6 +219,18 @@ func (o *owners) actCarefully() (pause uint64) {
 		o.adoptEverywhere(nodes, file)
 	}
 	return interval
+}
+
+func highestOf(nodes []*sim.Node) *sim.Node {
+	return slices.MaxFunc(nodes, func(a, b *sim.Node) int { return cmp.Compare(a.Height, b.Height) })
+}
+
+// findCopy starts a node on the database of a lost one, when no other has a block.
+func (o *owners) findCopy() {
+	lost := highestOf(o.Nodes)
+	if _, err := o.JoinWithCopy(lost.Image(), lost.Recoveries); err != nil {
+		o.ReportViolation("copy a database: %v", err)
+	}
 }
 
 // isPatient reports whether the recovery that nodes have adopted may still succeed.
