@@ -109,7 +109,7 @@ type PoSNetworkSpec struct {
 	// upgrade moves the chain to a newer version of the protocol while it runs.
 	Upgrade *UpgradeSpec `json:"upgrade,omitempty"`
 
-	// recovery continues a chain that has lost its quorum for good: see docs/recovery.md. Setting it restarts nothing.
+	// recovery continues a chain that has lost its quorum permanently: see docs/recovery.md. Setting it restarts nothing.
 	// Removing it undoes nothing: the pods keep a record that they have adopted, and new pods get it too.
 	Recovery *RecoverySpec `json:"recovery,omitempty"`
 

@@ -113,7 +113,7 @@ func TestProcessAQuarterOfTheStakeContinuesOnlyIfItAcceptsALoss(t *testing.T) {
 
 	const plan = `posnet recovery plan --drop $LOST --reason "three zones have burnt"`
 	o.refused(plan, "25 % of the stake", "add --accept-loss")
-	o.run(plan+" --accept-loss --skip 20", "accepts a loss", "off for good")
+	o.run(plan+" --accept-loss --skip 20", "accepts a loss", "permanently off")
 	o.adopt(survivor, "recovery.json")
 
 	o.run(payInHalt)

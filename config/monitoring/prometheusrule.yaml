@@ -46,7 +46,7 @@ spec:
         severity: critical
       annotations:
         summary: '{{ $labels.namespace }}/{{ $labels.network }}: only {{ $value | humanizePercentage }} of the stake is online'
-        description: Nothing becomes final until validators with more than two thirds of the stake are online. Transfers wait, and the chain then continues automatically. On a chain of several owners, the nodes here may only be cut off from the others. If the missing validators are lost for good, see docs/recovery.md.
+        description: Nothing becomes final until validators with more than two thirds of the stake are online. Transfers wait, and the chain then continues automatically. On a chain of several owners, the nodes here may only be cut off from the others. If the missing validators are permanently lost, see docs/recovery.md.
         runbook: docs/troubleshooting.md#posnetnoquorum
 
     # An idle chain has no block due. Only validators that hear a quorum now and then are asked, since one that is cut off waits alone; and

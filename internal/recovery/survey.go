@@ -64,7 +64,8 @@ func (s *survey) add(r *Report) error {
 	}
 
 	if r.Block != s.parent {
-		return fmt.Errorf("its block %d is %s, and that of another node is %s: name only nodes of one branch", r.Height, r.Block.Short(), s.parent.Short())
+		return fmt.Errorf("its block %d is %s, and that of another node is %s: name only nodes of one branch",
+			r.Height, r.Block.Short(), s.parent.Short())
 	}
 	s.top = append(s.top, r)
 	if record := s.find(r.InEffect); record != nil && s.follows(record, s.inEffect) {
@@ -183,7 +184,8 @@ func certificateOf(votes []chain.SignedVote, set *stake.Set) *chain.Certificate 
 	}
 
 	first := votes[0].Vote
-	c := &chain.Certificate{Height: first.Height, Round: first.Round, BlockHash: first.BlockHash, Signers: make([]byte, (set.Len()+7)/8)}
+	c := &chain.Certificate{Height: first.Height, Round: first.Round, BlockHash: first.BlockHash}
+	c.Signers = make([]byte, (set.Len()+7)/8)
 	for i := range set.Len() {
 		if signature, voted := signatures[set.At(i).Address]; voted {
 			c.Signers[i/8] |= 1 << (i % 8)

@@ -91,7 +91,8 @@ func (r *Replica) checkOffer(offered *recovery.List, logged *loggedHeight) error
 func (r *Replica) checkKeepsRecords(offered *recovery.List) error {
 	for _, record := range r.recoveries.All() {
 		if r.isNamedBy(record) && offered.Find(record.ID) == nil {
-			return fmt.Errorf("it is a member of the recovery %s, which this one does not know: plan again with this node", record.ID.Short())
+			return fmt.Errorf("it is a member of the recovery %s, which this one does not know: plan again with this node",
+				record.ID.Short())
 		}
 	}
 	return nil

@@ -99,7 +99,8 @@ func (r *Replica) checkPromises(record *recovery.Record, logged *loggedHeight) e
 	height := r.tip.height + 1
 	last, voted := r.lastSignedVote(height)
 	if voted && last.Round >= record.Round && !r.hasVotedUnder(record, logged) {
-		return fmt.Errorf("it has voted in round %d of height %d since the recovery was planned: plan again with this node", last.Round, height)
+		return fmt.Errorf("it has voted in round %d of height %d since the recovery was planned: plan again with this node",
+			last.Round, height)
 	}
 
 	lock := logged.lock
@@ -107,7 +108,8 @@ func (r *Replica) checkPromises(record *recovery.Record, logged *loggedHeight) e
 		return nil
 	}
 	if !record.Carries(height) || lock.Round > record.Carried.Round {
-		return fmt.Errorf("it has voted for a block %d that may be final, and the recovery lacks that vote: plan again with this node", height)
+		return fmt.Errorf("it has voted for a block %d that may be final, and the recovery lacks that vote: "+
+			"plan again with this node", height)
 	}
 	return nil
 }

@@ -80,7 +80,9 @@ func (n *Node) noteFirstDecision(d replica.FinalBlock) {
 			totals.Rescued++
 		}
 	}
-	if previous := n.Recoveries.Find(record.Previous); len(record.Replaces) > 0 || previous != nil && previous.Governs(record.Height) {
+	previous := n.Recoveries.Find(record.Previous)
+	followsPending := previous != nil && previous.Governs(record.Height)
+	if followsPending || len(record.Replaces) > 0 {
 		totals.Replanned++
 	}
 	if record.AcceptLoss {
@@ -106,7 +108,9 @@ func (n *Node) acceptLoss(height uint64, block chain.Hash) {
 	}
 
 	n.history.lossy[height] = record.ID
-	others := slices.DeleteFunc(slices.Clone(n.Nodes), func(other *Node) bool { return other == n || other.Gone || other.Height < height })
+	others := slices.DeleteFunc(slices.Clone(n.Nodes), func(other *Node) bool {
+		return other == n || other.Gone || other.Height < height
+	})
 	memberHasIt := slices.ContainsFunc(others, func(other *Node) bool {
 		return record.HasMember(other.Address()) && other.Recoveries.Find(record.ID) != nil
 	})

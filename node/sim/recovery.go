@@ -16,7 +16,7 @@ type adoption struct {
 	Recoveries *recovery.List // that it had adopted when it last started
 	Refusal    error          // why it did not adopt the last file that it was given, or nil
 
-	// OnlyWithRecovery makes the node end for good if it would start without a recovery. Faults may set it.
+	// OnlyWithRecovery makes the node end permanently if it would start without a recovery. Faults may set it.
 	OnlyWithRecovery bool
 
 	offered     *recovery.List // the file with which it starts
@@ -24,7 +24,7 @@ type adoption struct {
 	base        uint64         // the first height whose block it has; 0: all
 }
 
-// Lose ends a node for good.
+// Lose ends a node permanently.
 func (n *Node) Lose() {
 	if n.Gone {
 		return

@@ -11,8 +11,8 @@ import (
 	"github.com/posnet/posnet/node/stake"
 )
 
-// ifLostForGood follows the list of the validators that a halted chain misses.
-const ifLostForGood = ". If they are lost for good, the others can continue the chain: see docs/recovery.md"
+// ifPermanentlyLost follows the list of the validators that a halted chain misses.
+const ifPermanentlyLost = ". If they are permanently lost, the others can continue the chain: see docs/recovery.md"
 
 // Recovering says what a pending recovery waits for, or returns "" if none is pending. self is the node's validator.
 func Recovering(v *replica.View, self chain.Address) string {

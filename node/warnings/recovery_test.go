@@ -54,7 +54,7 @@ func TestAHaltPointsToARecoveryUntilOneIsPending(t *testing.T) {
 	m.TrackDue(nil, v)
 	uptime += haltedAfter
 
-	if got := m.halted(v); !strings.Contains(got, "lost for good") {
+	if got := m.halted(v); !strings.Contains(got, "permanently lost") {
 		t.Errorf("without a recovery: %q", got)
 	}
 	v.Recovery = &replica.RecoveryProgress{Record: &recovery.Record{}, Waiting: []chain.Address{v.Set.At(0).Address}}

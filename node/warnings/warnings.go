@@ -134,7 +134,7 @@ func (m *Monitor) halted(v *replica.View) string {
 	case len(others) > 0 && !others[0].Theirs.IsZero():
 		return text + ". The chain may continue without this node: " + others[0].String()
 	case alone:
-		return text + ifLostForGood + perhapsCutOff(m.cfg.Network.ID())
+		return text + ifPermanentlyLost + perhapsCutOff(m.cfg.Network.ID())
 	}
-	return text + ifLostForGood
+	return text + ifPermanentlyLost
 }

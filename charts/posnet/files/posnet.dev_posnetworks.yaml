@@ -1197,7 +1197,7 @@ spec:
                 type: boolean
               recovery:
                 description: |-
-                  recovery continues a chain that has lost its quorum for good: see docs/recovery.md. Setting it restarts nothing.
+                  recovery continues a chain that has lost its quorum permanently: see docs/recovery.md. Setting it restarts nothing.
                   Removing it undoes nothing: the pods keep a record that they have adopted, and new pods get it too.
                 properties:
                   configMap:

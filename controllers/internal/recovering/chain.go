@@ -41,7 +41,7 @@ func (s State) MayHaveLost(height uint64, invited *recovery.List) bool {
 	})
 }
 
-// Removal returns the last record that has barred a validator, or nil. A pending record has barred nobody yet.
+// Removal returns the last record that has barred a validator, or nil. A pending record has not barred any yet.
 func (s State) Removal(a chain.Address) *recovery.Record {
 	final := s.List.Path()
 	if s.Pending {

@@ -3,7 +3,7 @@
 //
 // No fault exceeds what the promises allow: whatever happens to messages, disks, clocks and processes, honest nodes must stay safe, and all
 // Byzantine nodes together have less than a third of the stake ([sim.Node.Corrupt]). Only the group recovery loses a
-// quorum for good, and then also plays the owners who recover the chain.
+// quorum permanently, and then also plays the owners who recover the chain.
 //
 // To add one, append it to the table of its subject, never in the middle: seeds draw faults by their position.
 package faults

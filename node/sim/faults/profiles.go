@@ -30,7 +30,7 @@ var Profiles = []Profile{
 	{byzantineGroup, "less than a third of the stake attacks the others", 4},
 	{assetsGroup, "thieves attack assets, approvals and tickets while other things go wrong", 3},
 	{"chaos", "all of the above", 7},
-	{recoveryGroup, "a third of the stake or more is lost for good, and careless owners recover the chain", 0},
+	{recoveryGroup, "a third of the stake or more is permanently lost, and careless owners recover the chain", 0},
 }
 
 // FindProfile returns the profile of a name.

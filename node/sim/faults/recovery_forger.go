@@ -69,7 +69,8 @@ func (p *planForger) carryOlderBlock(r *chain.Recovery) {
 	}
 
 	vote := p.prevotes[first].Vote
-	c := &chain.Certificate{Height: vote.Height, Round: vote.Round, BlockHash: vote.BlockHash, Signers: make([]byte, (set.Len()+7)/8)}
+	c := &chain.Certificate{Height: vote.Height, Round: vote.Round, BlockHash: vote.BlockHash}
+	c.Signers = make([]byte, (set.Len()+7)/8)
 	for i := range set.Len() {
 		at := slices.IndexFunc(p.prevotes, func(v chain.SignedVote) bool { return v.Vote == vote && v.Validator == set.At(i).Address })
 		if at >= 0 {

@@ -145,7 +145,9 @@ func (o *owners) wantsPlan(nodes []*sim.Node) bool {
 		return true
 	}
 	newest := o.files[len(o.files)-1].Newest()
-	hasLostMember := slices.ContainsFunc(newest.Members, func(m chain.RecoveryValidator) bool { return o.isLost(o.nodeOf(m.Address)) })
+	hasLostMember := slices.ContainsFunc(newest.Members, func(m chain.RecoveryValidator) bool {
+		return o.isLost(o.nodeOf(m.Address))
+	})
 	isRefused := slices.ContainsFunc(nodes, func(n *sim.Node) bool { return n.Refusal != nil })
 	if hasLostMember || isRefused {
 		return o.chance(0.5)

@@ -49,7 +49,7 @@ func TestOwnersRecoverTheChain(t *testing.T) {
 	}
 }
 
-// The old chain goes on while one survivor has a block under a record, so that it can never follow again.
+// The old chain continues while one survivor has a block under a record, so that it can never follow again.
 func TestAPlanDropsASurvivorOfAnotherBranch(t *testing.T) {
 	t.Parallel()
 	mustRecover(t, 2965)

@@ -39,7 +39,7 @@ func (s *Settings) identityFlags(cfg *node.Config) *pflag.FlagSet {
 	cli.PathVar(f, &s.invitation, "invitation", "",
 		"`file` of 'posnet invite', which supplies the genesis, peers and a trusted block")
 	cli.PathVar(f, &cfg.Recovery, "recovery", "",
-		"`file` of 'posnet recovery plan' to adopt for good, after you have compared its fingerprint with the other owners")
+		"`file` of 'posnet recovery plan' to adopt permanently, after you have compared its fingerprint with the other owners")
 	cli.PathVar(f, &cfg.KeyFile, "key-file", "",
 		"account key `file` in PKCS#8 PEM (default: one made in the data directory)")
 	f.BoolVar(&cfg.ChainBegun, "chain-begun", false,

@@ -16,8 +16,8 @@ import (
 
 func newRecovery(c *cluster) *cobra.Command {
 	cmd := &cobra.Command{
-		Use: "recovery", Short: "Continue a chain whose validators are lost for good",
-		Long: `Continue a chain that has halted because validators with a third of the stake are lost for good.
+		Use: "recovery", Short: "Continue a chain whose validators are permanently lost",
+		Long: `Continue a chain that has halted because validators with a third of the stake are permanently lost.
 One owner runs plan, and every other owner runs import. Each then changes its spec as the command shows.
 See docs/recovery.md#on-kubernetes.`,
 	}

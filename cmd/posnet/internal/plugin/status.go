@@ -132,7 +132,7 @@ func (c *cluster) refresh(ctx context.Context, s *status, pod string) {
 	}
 }
 
-const recoveryStep = "if the missing validators are lost for good, see docs/recovery.md#on-kubernetes"
+const recoveryStep = "if the missing validators are permanently lost, see docs/recovery.md#on-kubernetes"
 
 func (c *cluster) nextSteps(n *network) (steps []string) {
 	if reason := n.Status.brokenChain(); reason != "" { // the remedies of the other conditions could destroy the ledger

@@ -34,7 +34,7 @@ account. The exit code is 0 only if it is true.
 Give the genesis hash of a chain that you trust, from a source that you trust, such as the people who run its validators; 'posnet
 query status -o json' on a node of your own shows it, too. The sender of the proof could have made up a chain for it.
 
-A proof from after a recovery of the chain also needs the recovery file. Get it from the same source: whoever writes
+A proof from after a recovery of the chain also needs the recovery file. Get it from the same source: anyone who writes
 that file chooses the validators.`,
 		Example: "  posnet verify contract.pdf contract.pdf.proof.json --genesis-hash 3f1c…",
 		Args:    cobra.ExactArgs(2),

@@ -96,7 +96,7 @@ func (p *PlanFlags) describeMissing(
 	lines = append(lines,
 		"If a validator can come back with its own data directory or volume, start it instead.",
 		"If it runs but these nodes do not hear it, repair the connection, or add its owner's --report.",
-		"If all of these are lost for good, add:",
+		"If all of these are permanently lost, add:",
 		"  "+flags)
 	return strings.Join(lines, "\n")
 }

@@ -19,7 +19,7 @@ func NewCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "recovery",
 		Short: "Continue a chain whose validators with a third of the stake are lost",
-		Long: `Continue a chain that has halted because validators with a third of the stake or more are lost for good.
+		Long: `Continue a chain that has halted because validators with a third of the stake or more are permanently lost.
 
   1. One owner writes a recovery file with 'posnet recovery plan', and sends it to the others.
   2. Each owner reads it with 'posnet recovery show', and compares the fingerprint over another channel.

@@ -35,7 +35,7 @@ type PlanFlags struct {
 func AddPlanFlags(cmd *cobra.Command) *PlanFlags {
 	p := &PlanFlags{}
 	f := cmd.Flags()
-	f.StringSliceVar(&p.drop, "drop", nil, "`address` of a validator that is lost for good, or several with commas")
+	f.StringSliceVar(&p.drop, "drop", nil, "`address` of a validator that is permanently lost, or several with commas")
 	f.StringVar(&p.reason, "reason", "", "one line of `text` that says what happened; it stays in the chain")
 	f.StringArrayVar(&p.reportFiles, "report", nil, "`file` of 'posnet recovery report' from another owner; repeat")
 	cli.PathVar(f, &p.out, "out", "recovery.json", "`file` to write")

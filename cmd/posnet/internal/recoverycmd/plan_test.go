@@ -110,7 +110,7 @@ func TestPlanAndShowPrintTheSameRecordAndWarnOfHalfTheStake(t *testing.T) {
 	}
 
 	clitest.Shows(t, notes, "--accept-loss was not needed", "wrote "+out)
-	clitest.Shows(t, planned, "a fire", "block 41, 02", "50 POS of 100 POS, 50.0 %", "REMOVED", address(3), "off for good",
+	clitest.Shows(t, planned, "a fire", "block 41, 02", "50 POS of 100 POS, 50.0 %", "REMOVED", address(3), "permanently off",
 		"FINGERPRINT  "+list.Fingerprint().String(), "another channel")
 	if shown, _ := run(t, "show", out); shown != planned || strings.Contains(shown, "This recovery accepts a loss") {
 		t.Errorf("show prints\n%s\nand plan printed\n%s\nwant the same, without a loss", shown, planned)

@@ -13,7 +13,7 @@ import (
 )
 
 const confirmOffAdvice = `The survivors hold half of the stake or less. Confirm with the owners of the removed validators, or with their
-provider, that those are off for good. If they are only cut off, they could recover too, and there would be two chains.`
+provider, that those are permanently off. If they are only cut off, they could recover too, and there would be two chains.`
 
 const heirsAdvice = `The stake of the listed stakers moves to new validators without their signatures, and can be slashed there.`
 
@@ -109,7 +109,8 @@ func showFields(w io.Writer, s *shown) {
 	}
 	cli.Row(w, "carried block", carried)
 	cli.Row(w, "record in", fmt.Sprintf("block %d, on which the members vote from round %d on", s.BlockHeight, r.Round))
-	cli.Row(w, "empty blocks", fmt.Sprintf("%s, up to block %d; then payments continue", cli.Thousands(r.EmptyUntil-s.BlockHeight+1), r.EmptyUntil))
+	empty := cli.Thousands(r.EmptyUntil - s.BlockHeight + 1)
+	cli.Row(w, "empty blocks", fmt.Sprintf("%s, up to block %d; then payments continue", empty, r.EmptyUntil))
 
 	loss := "no"
 	if r.AcceptLoss {
