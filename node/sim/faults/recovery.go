@@ -1,6 +1,7 @@
 package faults
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/posnet/posnet/node/chain"
@@ -56,6 +57,7 @@ var recoveries = group(recoveryGroup,
 	complication("recovery-all-lost", "every node is lost, and new validators continue from an old copy of a database", loseEverything),
 	complication("recovery-two-branches", "a lost quorum locks on a block beside a recovery, and returns when its members die",
 		voteOnBothBranches),
+	complication("recovery-witness-damaged", "only the lightest survivor knows the last blocks, and its volume is damaged", damageWitness),
 )
 
 // complication is a fault that changes the disaster of its run.
@@ -267,6 +269,28 @@ func damageSurvivors(d *disaster, f *injector) {
 		}
 		f.injected()
 	}
+}
+
+// damageWitness loses the heaviest validator. The checks of the witness are then all that protects its blocks, if the
+// two have a quorum.
+func damageWitness(d *disaster, f *injector) {
+	byStake := slices.SortedStableFunc(slices.Values(f.Validators()), func(a, b *sim.Node) int { return cmp.Compare(a.Stake, b.Stake) })
+	if len(byStake) < 3 {
+		return
+	}
+	witness := byStake[0]
+	d.anchor, d.owners.unasked = byStake[1], witness
+	d.first.members, d.first.informed = setOf(byStake[len(byStake)-1:]), setOf(byStake)
+	d.first.height, d.first.isolates = f.between(8, 14), false // late enough for the witness to have forged a block
+
+	by := f.between(0, 1)
+	f.OnSend(func(m *sim.Message) {
+		isKeptBack := m.To != witness && !d.first.members[m.To] && m.To.Height+1+by >= d.first.height
+		if isKeptBack && d.owners.offeredTo[witness] == nil {
+			m.Copies = 0
+		}
+	})
+	damageSurvivors(d, f)
 }
 
 func loseEverything(d *disaster, f *injector) {

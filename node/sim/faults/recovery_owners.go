@@ -19,6 +19,7 @@ type owners struct {
 	heirs map[chain.Address]*sim.Node
 
 	delay           uint64            // more milliseconds before their first plan
+	unasked         *sim.Node         // whose report they do without; may be nil
 	forger          *planForger       // nil: files are as planned
 	beforeFirstFile func(n *sim.Node) // may be nil; the node does not run
 
@@ -160,6 +161,7 @@ func (o *owners) planCarelessly(nodes []*sim.Node) {
 		asked := o.some(nodes)
 		nodes = slices.DeleteFunc(slices.Clone(nodes), func(n *sim.Node) bool { return !asked[n] })
 	}
+	nodes = slices.DeleteFunc(slices.Clone(nodes), func(n *sim.Node) bool { return n == o.unasked })
 	reports := o.reports(nodes)
 	if len(o.stale) > 0 && o.chance(0.2) {
 		reports = o.stale

@@ -38,12 +38,12 @@ func recoveryScenario(seed uint64) sim.Config {
 		cfg.Weights = slices.Repeat([]uint64{1_000_000}, cfg.Nodes)
 	}
 
-	twoBranches := recoveries[len(recoveries)-1]
+	twoBranches, witness := recoveries[len(recoveries)-2], recoveries[len(recoveries)-1]
 	cfg.Faults = []sim.Fault{recoveries[0]}
 	for _, f := range recoveries[1:] {
 		odds := 0.4
 		switch f.Name {
-		case twoBranches.Name:
+		case twoBranches.Name, witness.Name:
 			continue
 		case "recovery-all-lost":
 			odds = 0.05
@@ -58,9 +58,16 @@ func recoveryScenario(seed uint64) sim.Config {
 		other, _ := Find(oneOf(r, besideRecovery...)) // a test checks the names
 		cfg.Faults = append(cfg.Faults, other)
 	}
-	if source(seed, "two branches").IntN(20) == 0 { // it needs time, and few of the others leave it a chance
+
+	// The other complications would leave these two little chance.
+	switch source(seed, "two branches").IntN(20) {
+	case 0:
 		cfg.Faults = []sim.Fault{recoveries[0], twoBranches}
 		cfg.FaultLeast, cfg.FaultTime = 16_000, 16_000
+	case 1:
+		cfg.Faults = []sim.Fault{recoveries[0], witness}
+		cfg.FaultLeast, cfg.FaultTime = 16_000, 16_000
+		cfg.Nodes, cfg.Weights = 4, []uint64{120_000, 140_000, 140_000, 600_000}
 	}
 	return cfg
 }
