@@ -290,6 +290,7 @@ func damageWitness(d *disaster, f *injector) {
 			m.Copies = 0
 		}
 	})
+	f.Later(30_000, d.first.cutOff) // with other stakes, the chain halts before the zone's height
 	damageSurvivors(d, f)
 }
 
