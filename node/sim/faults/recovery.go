@@ -271,8 +271,8 @@ func damageSurvivors(d *disaster, f *injector) {
 	}
 }
 
-// damageWitness loses the heaviest validator. The checks of the witness are then all that protects its blocks, if the
-// two have a quorum.
+// damageWitness loses the heaviest validators. The checks of the witness are then all that protects its blocks, if it
+// has a quorum together with them.
 func damageWitness(d *disaster, f *injector) {
 	byStake := slices.SortedStableFunc(slices.Values(f.Validators()), func(a, b *sim.Node) int { return cmp.Compare(a.Stake, b.Stake) })
 	if len(byStake) < 3 {
@@ -280,7 +280,7 @@ func damageWitness(d *disaster, f *injector) {
 	}
 	witness := byStake[0]
 	d.anchor, d.owners.unasked = byStake[1], witness
-	d.first.members, d.first.informed = setOf(byStake[len(byStake)-1:]), setOf(byStake)
+	d.first.members, d.first.informed = setOf(byStake[max(2, len(byStake)-heaviestThird(byStake)):]), setOf(byStake)
 	d.first.height, d.first.isolates = f.between(8, 14), false // late enough for the witness to have forged a block
 
 	by := f.between(0, 1)
@@ -292,6 +292,19 @@ func damageWitness(d *disaster, f *injector) {
 	})
 	f.Later(30_000, d.first.cutOff) // with other stakes, the chain halts before the zone's height
 	damageSurvivors(d, f)
+}
+
+// heaviestThird is how many of the last validators hold a third of the stake.
+func heaviestThird(byStake []*sim.Node) (count int) {
+	var total, held uint64
+	for _, n := range byStake {
+		total += n.Stake
+	}
+	for 3*held < total {
+		count++
+		held += byStake[len(byStake)-count].Stake
+	}
+	return count
 }
 
 func loseEverything(d *disaster, f *injector) {
