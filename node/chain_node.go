@@ -8,6 +8,7 @@ import (
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/gossip"
 	"github.com/posnet/posnet/node/history"
+	"github.com/posnet/posnet/node/internal/feed"
 	"github.com/posnet/posnet/node/join"
 	"github.com/posnet/posnet/node/measure"
 	"github.com/posnet/posnet/node/peers"
@@ -40,6 +41,7 @@ type chainNode struct {
 
 	reader       *query.Chain // answers the API
 	served       *servedChain
+	feed         *feed.Feed
 	recorder     *measure.Recorder
 	warnings     *warnings.Monitor
 	missingBlock *join.Watcher

@@ -23,6 +23,7 @@ const (
 	apiTokensFile     = "api-tokens" // has the tokens of a private node without --api-token-file
 	repairRequestFile = "repair"     // requests a repair by its presence
 	privateFile       = "private"    // makes the node private by its presence
+	restoreDir        = "restoring"  // has the files of a restore that has not finished
 	asideDir          = "damaged"    // has what a repair has moved aside
 
 	adoptedRecoveryFile = "adopted-recovery" // a copy of the recovery records in the database

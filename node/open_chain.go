@@ -6,9 +6,11 @@ import (
 	"path/filepath"
 	"time"
 
+	"github.com/posnet/posnet/internal/recovery"
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/gossip"
 	"github.com/posnet/posnet/node/history"
+	"github.com/posnet/posnet/node/internal/feed"
 	"github.com/posnet/posnet/node/join"
 	"github.com/posnet/posnet/node/measure"
 	"github.com/posnet/posnet/node/mempool"
@@ -206,6 +208,16 @@ func (p *process) addReporting(c *chainNode, trustedTime uint64) {
 		Refused:  admissions.Refused,
 	})
 	c.served = &servedChain{Chain: c.reader, search: c.search, peerID: c.net.ID().String()}
+	reader := c.reader // no part refers back to c
+	c.feed = &feed.Feed{
+		Genesis:     c.genesis,
+		GenesisHash: c.genesisHash,
+		Private:     p.cfg.PrivateChain,
+		Store:       c.store,
+		States:      c.blockServer.Source,
+		Synced:      func() bool { return reader.Freshness().Synced },
+		Recoveries:  func() *recovery.List { return reader.View().Recoveries },
+	}
 
 	c.recorder = measure.NewRecorder(measure.Config{
 		Metrics:       p.metrics,

@@ -98,6 +98,9 @@ func runOnce(ctx context.Context, cfg *Config, lastErr error) (err error) {
 		return err
 	}
 	defer func() { err = errors.Join(err, identity.Close()) }()
+	if err := cfg.checkRestored(); err != nil {
+		return err
+	}
 	if err := recordPrivacy(cfg); err != nil {
 		return err
 	}

@@ -134,6 +134,7 @@ func (p *process) newAPI() (*httpapi.Server, error) {
 		Metrics:  &p.metrics.HTTP,
 		Ready:    p.status.isReady,
 		Recovery: p.status.recoveryReport,
+		Feed:     func() httpapi.Feed { return p.status.chain.Load().feed },
 	}
 
 	if settings.TokenFile != "" {

@@ -50,7 +50,7 @@ var Table = map[string]Rule{
 	// and no other's checks that they are keys.
 	"cmd/posnet-operator": {May: []string{"controllers/...", "api/...", "node/telemetry", "node/keys", "node/signals", "node/flagvalue", "node/terminal"}, Never: peerToPeer},
 	"cmd/posnet":          {May: []string{"cmd/posnet/..."}, Never: slices.Concat(kubernetes, laboratory)},
-	"cmd/posnet/...":      {May: []string{"node/...", "config/monitoring", "internal/recovery"}, Never: slices.Concat(kubernetes, laboratory)},
+	"cmd/posnet/...":      {May: []string{"node/...", "config/monitoring", "internal/..."}, Never: slices.Concat(kubernetes, laboratory)},
 	"cmd/posnet-lab":      {May: []string{"cmd/posnet/cli", "cmd/posnet-lab/..."}, Never: kubernetes},
 	"cmd/posnet-lab/...":  {May: []string{"cmd/posnet/cli", "node/..."}, Never: kubernetes},
 
@@ -88,6 +88,25 @@ var Table = map[string]Rule{
 
 	"internal/recovery": {May: []string{"node/chain", "node/keys", "node/stake", "node/textfile"}, Integers: true, Sequential: true, Never: servers},
 
+	"internal/archive": {May: []string{
+		"internal/archive/bucket", "internal/archive/progress", "internal/archive/wire", "internal/recovery",
+		"node/chain", "node/keys", "node/notary", "node/snapshot", "node/stake",
+	}},
+	"internal/archive/bucket":   {May: []string{"node/durable"}},
+	"internal/archive/progress": {May: []string{"node/chain"}, Sequential: true, Never: servers},
+	"internal/archive/wire":     {May: []string{"node/chain"}, Sequential: true, Never: servers},
+	"internal/archive/writer": {May: []string{
+		"internal/archive", "internal/archive/progress", "internal/archive/wire", "node/chain", "node/pause", "node/stake",
+	}},
+	"internal/archive/replay": {May: []string{
+		"internal/archive", "internal/recovery", "node/chain", "node/consensus", "node/durable", "node/keys", "node/ledger",
+		"node/replica", "node/signer", "node/snapshot", "node/stake", "node/store",
+	}},
+	"node/internal/feed": {May: []string{
+		"internal/archive/wire", "internal/recovery", "node/chain", "node/httpapi", "node/notary", "node/replica",
+		"node/snapshot", "node/store",
+	}, Sequential: true},
+
 	"node":              {May: []string{"node/...", "internal/recovery"}, Never: slices.Concat(kubernetes, databases)},
 	"node/terminal":     {Sequential: true},
 	"node/durable":      {Sequential: true},
@@ -114,7 +133,7 @@ var Table = map[string]Rule{
 	"node/wal":          {May: []string{"node/volume"}, Sequential: true},
 	"node/replica": {May: []string{
 		"node/chain", "node/keys", "node/stake", "node/consensus", "node/ledger", "node/ledger/tree", "node/mempool",
-		"node/signer", "node/store", "node/wal", "node/stopreason", "internal/recovery",
+		"node/notary", "node/signer", "node/store", "node/wal", "node/stopreason", "internal/recovery",
 	}, Sequential: true},
 	"node/signer":  {May: []string{"node/chain", "node/keys", "node/wal", "node/volume"}},
 	"node/mempool": {May: []string{"node/cache", "node/chain", "node/keys", "node/ledger"}},

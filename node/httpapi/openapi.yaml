@@ -327,6 +327,62 @@ paths:
         "429": {$ref: "#/components/responses/TooManyRequests"}
         "503": {$ref: "#/components/responses/Unavailable"}
         default: {$ref: "#/components/responses/Error"}
+  /raw/blocks:
+    get:
+      tags: [chain]
+      operationId: getRawBlocks
+      summary: A range of blocks, for a backup
+      description: |
+        About 2 MiB of consecutive blocks with their validator sets and the last one's certificate, and which blocks this node has.
+        The range is empty if the node lacks the first block. `posnet archive write` reads this, and docs/files.md specifies it.
+      parameters:
+        - name: from
+          in: query
+          description: The height of the first block. Required.
+          schema: {type: integer, format: int64, minimum: 1}
+        - $ref: "#/components/parameters/MinHeight"
+      responses:
+        "200":
+          description: The range.
+          content:
+            application/cbor:
+              schema: {type: string, format: binary}
+        "400": {$ref: "#/components/responses/BadRequest"}
+        "401": {$ref: "#/components/responses/TokenRequired"}
+        "429": {$ref: "#/components/responses/TooManyRequests"}
+        "503": {$ref: "#/components/responses/Unavailable"}
+        default: {$ref: "#/components/responses/Error"}
+  /raw/state:
+    get:
+      tags: [chain]
+      operationId: getRawState
+      summary: A snapshot of the state, for a backup
+      description: |
+        Without `height`, the node pins a recent state and describes it: its block, a proof of that block, and the hashes of its chunks.
+        Repeat the request until the answer has a height, and then with that height until it has a manifest. The node releases the
+        state after a minute without requests, or after an hour. `posnet archive write` reads this, and docs/files.md specifies it.
+      parameters:
+        - name: height
+          in: query
+          description: The height of a state that this node has pinned.
+          schema: {type: integer, format: int64, minimum: 1}
+        - name: chunk
+          in: query
+          description: Send this chunk of that state, counted from 0, instead of its description.
+          schema: {type: integer, format: int64, minimum: 0}
+        - $ref: "#/components/parameters/MinHeight"
+      responses:
+        "200":
+          description: The description, or the chunk.
+          content:
+            application/cbor:
+              schema: {type: string, format: binary}
+        "400": {$ref: "#/components/responses/BadRequest"}
+        "401": {$ref: "#/components/responses/TokenRequired"}
+        "404": {$ref: "#/components/responses/NotFound"}
+        "429": {$ref: "#/components/responses/TooManyRequests"}
+        "503": {$ref: "#/components/responses/Unavailable"}
+        default: {$ref: "#/components/responses/Error"}
   /accounts/{address}:
     get:
       tags: [accounts]

@@ -43,34 +43,13 @@ func (p *Proof) CheckWith(genesis chain.Hash, trusted *recovery.List, file chain
 	if err := trusted.CheckGenesis(genesis); err != nil {
 		return nil, err
 	}
-	record, err := p.findRecord(trusted)
+
+	path := Path{Recovery: p.Recovery, Blocks: p.Blocks}
+	last, err := path.follow(genesis, &g, trusted)
 	if err != nil {
 		return nil, err
 	}
-	set, err := firstSet(&g, record)
-	if err != nil {
-		return nil, fmt.Errorf("read the genesis: %w", err)
-	}
-
-	known := &step{set: set}
-	for i := range p.Blocks {
-		next, err := read(&p.Blocks[i], i)
-		if err != nil {
-			return nil, fmt.Errorf("block %d of the proof: %w", i+1, err)
-		}
-		if err := checkBranch(trusted, record, next); err != nil {
-			return nil, err
-		}
-		err = trusted.VerifyCertificate(next.set, genesis, next.header.Height, next.hash, &next.certificate, nil)
-		if err != nil {
-			return nil, fmt.Errorf("this proof is forged or damaged: its block %d is not final: %w", i+1, err)
-		}
-		if !known.vouchesFor(next) {
-			return nil, fmt.Errorf("this proof is forged or damaged: nothing shows that the validators of its block %d are those of the chain", i+1)
-		}
-		known = next
-	}
-	return p.fact(known, &g)
+	return p.fact(last, &g)
 }
 
 // fact checks the rest against the last block, which is final.

@@ -33,11 +33,7 @@ func Prove(ctx context.Context, g *chain.Genesis, h *History, height uint64, txs
 	if err != nil {
 		return nil, err
 	}
-	record, err := h.recordOf(last.header.Genesis, last)
-	if err != nil {
-		return nil, err
-	}
-	set, err := firstSet(g, record)
+	path, err := h.pathTo(ctx, g, last)
 	if err != nil {
 		return nil, err
 	}
@@ -46,14 +42,9 @@ func Prove(ctx context.Context, g *chain.Genesis, h *History, height uint64, txs
 		Format: Format, File: fileOf(tx.Tx.Memo), Time: timeOf(last.header.Time), ChainID: g.ChainID, Genesis: chain.Encode(g),
 		Transaction: Transaction{Bytes: txs[i], Index: uint64(i), Count: uint64(len(txs)), Path: append([]chain.Hash{}, chain.MerkleProof(txs, i)...)},
 	}
-	if record != nil {
-		p.Format, p.Recovery = RecoveredFormat, record.ID
-		h = h.from(min(record.BlockHeight(), height)) // a carried block is below the record's
-		last.at = h.position(height)
-	}
-	p.Blocks, err = h.way(ctx, set, last)
-	if err != nil {
-		return nil, err
+	p.Recovery, p.Blocks = path.Recovery, path.Blocks
+	if !p.Recovery.IsZero() {
+		p.Format = RecoveredFormat
 	}
 	return p, nil
 }

@@ -22,7 +22,7 @@ func firstSet(g *chain.Genesis, record *recovery.Record) (*stake.Set, error) {
 }
 
 // findRecord returns the trusted record that the proof names, or nil if it names none.
-func (p *Proof) findRecord(trusted *recovery.List) (*recovery.Record, error) {
+func (p *Path) findRecord(trusted *recovery.List) (*recovery.Record, error) {
 	if p.Recovery.IsZero() {
 		return nil, nil
 	}

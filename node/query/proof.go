@@ -2,7 +2,6 @@ package query
 
 import (
 	"context"
-	"fmt"
 
 	"github.com/posnet/posnet/node/httpapi"
 	"github.com/posnet/posnet/node/notary"
@@ -20,17 +19,9 @@ func (c *Chain) Proof(ctx context.Context, tx *httpapi.Tx) (*notary.Proof, error
 	if err != nil {
 		return nil, c.absent(tx.Height, err)
 	}
-	history := &notary.History{Read: func(height uint64) (*notary.Block, error) {
-		header, certificate, set, err := replica.Certified(v, height)
-		return &notary.Block{Header: header, Certificate: certificate, Validators: set}, err
-	}}
-	history.Recoveries = c.View().Recoveries
-	history.Kept, err = replica.KeptBlocks(v)
-	if err == nil {
-		history.First, err = v.Base()
-	}
+	history, err := replica.ProofHistory(v, c.View().Recoveries)
 	if err != nil {
-		return nil, fmt.Errorf("read what proofs need: %w", err)
+		return nil, err
 	}
 	return notary.Prove(ctx, c.from.Genesis, history, tx.Height, block.Txs, tx.Index)
 }

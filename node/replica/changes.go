@@ -5,9 +5,12 @@ import (
 	"encoding/binary"
 	"errors"
 	"fmt"
+	"slices"
 
+	"github.com/posnet/posnet/internal/recovery"
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/ledger"
+	"github.com/posnet/posnet/node/notary"
 	"github.com/posnet/posnet/node/store"
 )
 
@@ -35,6 +38,15 @@ func keepChange(s *store.Store, height uint64, raw []byte) (kv store.KV, err err
 
 func keptRecord(height uint64, header, certificate []byte) store.KV {
 	return store.KV{Key: changeKey(height), Value: chain.Encode(&certified{Header: header, Certificate: certificate})}
+}
+
+// KeptRecords are the records by which a store that never had a block can use it in proofs.
+func KeptRecords(header, certificate, set []byte) ([]store.KV, error) {
+	var h chain.Header
+	if err := chain.Decode(header, &h, largeBlock); err != nil {
+		return nil, err
+	}
+	return []store.KV{keptRecord(h.Height, header, certificate), {Key: pastSetKey(h.Set), Value: set}}, nil
 }
 
 // ProofRecords lists what a store has for proofs, for a node that replaces its state: the records of removed blocks, that of the last
@@ -94,10 +106,32 @@ func Certified(v *store.View, height uint64) (header, certificate, set []byte, e
 		err = chain.Decode(header, &h, largeBlock)
 	}
 	if err == nil {
-		set, err = v.State(pastSetKey(h.Set))
+		set, err = PastSet(v, h.Set)
 	}
 	if err != nil {
 		return nil, nil, nil, fmt.Errorf("read the validators and the certificate of height %d: %w", height, err)
 	}
 	return header, certificate, set, nil
+}
+
+// PastSet returns the encoding of a validator set that a header of the store names.
+func PastSet(v *store.View, hash chain.Hash) ([]byte, error) { return v.State(pastSetKey(hash)) }
+
+// ProofHistory returns the blocks of a view from which proofs are made. recoveries may be nil.
+func ProofHistory(v *store.View, recoveries *recovery.List) (*notary.History, error) {
+	kept, err := KeptBlocks(v)
+	if err != nil {
+		return nil, fmt.Errorf("read what proofs need: %w", err)
+	}
+	first, err := v.Base()
+	if err != nil {
+		return nil, fmt.Errorf("read what proofs need: %w", err)
+	}
+
+	read := func(height uint64) (*notary.Block, error) {
+		header, certificate, set, err := Certified(v, height)
+		return &notary.Block{Header: header, Certificate: certificate, Validators: set}, err
+	}
+	below, _ := slices.BinarySearch(kept, first) // the first block of an imported state may be among them
+	return &notary.History{Kept: kept[:below], First: first, Read: read, Recoveries: recoveries}, nil
 }

@@ -130,6 +130,23 @@ func (s *Source) Oldest() uint64 {
 
 // Offer is what this node has, as an encoded [Offer]. The peer that asks is about to join: a state is pinned for it, if need be.
 func (s *Source) Offer() ([]byte, error) {
+	o, err := s.offer()
+	if err != nil {
+		return nil, err
+	}
+	return chain.Encode(o), nil
+}
+
+// Pin returns the height of the newest state of [Source.Offer], or 0 if the caller should ask again soon.
+func (s *Source) Pin() (uint64, error) {
+	o, err := s.offer()
+	if err != nil || len(o.Snapshots) == 0 {
+		return 0, err
+	}
+	return slices.Max(o.Snapshots), nil
+}
+
+func (s *Source) offer() (*Offer, error) {
 	tip, err := s.cfg.Store.Tip()
 	if err != nil {
 		return nil, fmt.Errorf("offer a state: %w", err)
@@ -151,7 +168,7 @@ func (s *Source) Offer() ([]byte, error) {
 		o.Snapshots = append(o.Snapshots, p.tip.Height)
 		o.Height = max(o.Height, p.tip.Height)
 	}
-	return chain.Encode(&o), nil
+	return &o, nil
 }
 
 // find returns the pin of a height, in use from now on.
@@ -170,24 +187,34 @@ func (s *Source) find(height uint64) *pin {
 // Manifest answers a request for the manifest of a height: with it, or when to ask again. The first request has it computed. It
 // is nil if the height is not offered.
 func (s *Source) Manifest(height uint64) ([]byte, error) {
+	manifest, offered := s.EncodedManifest(height)
+	switch {
+	case !offered:
+		return nil, nil
+	case manifest == nil:
+		return chain.Encode(&answer{Wait: 500, Manifest: []byte{}}), nil
+	}
+	return chain.Encode(&answer{Manifest: manifest}), nil
+}
+
+// EncodedManifest returns the [Manifest] of a height, or nil while that is being computed. The first call begins it.
+func (s *Source) EncodedManifest(height uint64) (manifest []byte, offered bool) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	p := s.find(height)
 	if p == nil {
-		return nil, nil
+		return nil, false
 	}
-	if p.manifest == nil {
-		if !p.begun && !s.closing.Load() {
-			p.begun = true
-			view := p.view.Fork()
-			s.manifests.Go(func() {
-				defer view.Close()
-				s.computeManifest(p, view)
-			})
-		}
-		return chain.Encode(&answer{Wait: 500, Manifest: []byte{}}), nil
+
+	if !p.begun && !s.closing.Load() {
+		p.begun = true
+		view := p.view.Fork()
+		s.manifests.Go(func() {
+			defer view.Close()
+			s.computeManifest(p, view)
+		})
 	}
-	return chain.Encode(&answer{Manifest: p.manifest}), nil
+	return p.manifest, true
 }
 
 var errClosing = errors.New("the node is stopping")

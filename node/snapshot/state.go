@@ -293,18 +293,27 @@ func (e *Engine) finish() error {
 
 // checkSystem compares the rest of the manifest with the state: the seed after the block, and the size.
 func (e *Engine) checkSystem() error {
+	if claimed := e.chosen.manifest.Bytes; e.load.bytes != claimed {
+		return fmt.Errorf("the state has %d bytes, the manifest says %d", e.load.bytes, claimed)
+	}
+	rules := e.rules(e.result.Seed)
+	return CheckSystem(e.load.system, &rules, e.result.Header)
+}
+
+// CheckSystem verifies the seed of a manifest. system is the value of [ledger.SystemKey] in the state after a header, and
+// rules have that seed.
+func CheckSystem(system []byte, rules *consensus.Rules, header *chain.Header) error {
 	var s ledger.System
-	if err := chain.Decode(e.load.system, &s, 1<<10); err != nil {
+	if err := chain.Decode(system, &s, 1<<10); err != nil {
 		return fmt.Errorf("read the state: %w", err)
 	}
-	r := &e.result
-	rules := e.rules(r.Seed)
-	seed, err := rules.NextSeed(r.Header)
+	seed, err := rules.NextSeed(header)
 	if err != nil {
 		return err
 	}
-	if s.Height != r.Height || s.Seed != seed || e.load.bytes != e.chosen.manifest.Bytes {
-		return fmt.Errorf("the state is of height %d and seed %s, the manifest says %d and %s", s.Height, s.Seed.Short(), r.Height, seed.Short())
+	if s.Height != header.Height || s.Seed != seed {
+		return fmt.Errorf("the state is of height %d and seed %s, the manifest says %d and %s",
+			s.Height, s.Seed.Short(), header.Height, seed.Short())
 	}
 	return nil
 }

@@ -1435,6 +1435,21 @@ type GetGenesisParams struct {
 	Amounts *string `form:"amounts,omitempty" json:"amounts,omitempty"`
 }
 
+// GetRawBlocksParams defines parameters for GetRawBlocks.
+type GetRawBlocksParams struct {
+	// From The height of the first block. Required.
+	From *int64 `form:"from,omitempty" json:"from,omitempty"`
+}
+
+// GetRawStateParams defines parameters for GetRawState.
+type GetRawStateParams struct {
+	// Height The height of a state that this node has pinned.
+	Height *int64 `form:"height,omitempty" json:"height,omitempty"`
+
+	// Chunk Send this chunk of that state, counted from 0, instead of its description.
+	Chunk *int64 `form:"chunk,omitempty" json:"chunk,omitempty"`
+}
+
 // GetRecoveryParams defines parameters for GetRecovery.
 type GetRecoveryParams struct {
 	// Stakers Add the stakers of each validator, at most 16,000 in all. Only a plan that replaces validators needs them.

@@ -1,0 +1,179 @@
+package archive
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"iter"
+	"slices"
+)
+
+var errForeign = errors.New("it is no part of an archive")
+
+func (a *Archive) list(ctx context.Context, dir string) ([]string, error) {
+	names, err := a.cfg.Bucket.List(ctx, a.key(dir))
+	if err != nil {
+		return nil, fmt.Errorf("list %s: %w", a.Location(dir), err)
+	}
+	return names, nil
+}
+
+// listed returns what parse makes of the names in a directory. A name that it refuses is foreign.
+func listed[T any](ctx context.Context, a *Archive, dir string, parse func(name string) (T, bool)) ([]T, error) {
+	names, err := a.list(ctx, dir)
+	if err != nil {
+		return nil, err
+	}
+
+	all := make([]T, 0, len(names))
+	for _, name := range names {
+		value, ok := parse(name)
+		switch {
+		case ok:
+			all = append(all, value)
+		case a.cfg.Strict:
+			return nil, a.Blame(dir+name, errForeign)
+		default:
+			a.Warn("%s is no part of an archive, and is ignored", a.Location(dir+name))
+		}
+	}
+	return all, nil
+}
+
+// prefixes lists the directories of a branch that may have blocks that count, ascending.
+func (a *Archive) prefixes(ctx context.Context, b branch) ([]uint64, error) {
+	prefixes, err := listed(ctx, a, branchDir(b.id), parsePrefix)
+	slices.Sort(prefixes)
+
+	n, _ := slices.BinarySearch(prefixes, b.last/heightsPerPrefix+1)
+	if n < len(prefixes) {
+		a.warnOfLostBlocks(b)
+	}
+	return prefixes[:n], err
+}
+
+// segmentsIn lists the segments of one directory that have blocks that count, in the order of their first blocks.
+func (a *Archive) segmentsIn(ctx context.Context, b branch, prefix uint64) ([]Segment, error) {
+	parse := func(name string) (Segment, bool) { return parseSegment(b, prefix, name) }
+	segments, err := listed(ctx, a, branchDir(b.id)+prefixName(prefix), parse)
+
+	if slices.ContainsFunc(segments, func(s Segment) bool { return s.Last > b.last }) {
+		a.warnOfLostBlocks(b)
+	}
+	segments = slices.DeleteFunc(segments, func(s Segment) bool { return s.First > b.last })
+	slices.SortFunc(segments, func(x, y Segment) int {
+		return cmp.Or(cmp.Compare(x.First, y.First), cmp.Compare(y.Last, x.Last), x.Hash.Compare(y.Hash))
+	})
+	return segments, err
+}
+
+// Segments yields the segments with blocks from a height on, in the order of their first blocks. They may overlap, and
+// there may be gaps. It ends after an error.
+func (a *Archive) Segments(ctx context.Context, from uint64) iter.Seq2[Segment, error] {
+	return func(yield func(Segment, error) bool) {
+		for _, b := range a.branches {
+			for s, err := range a.segmentsOf(ctx, b, from) {
+				if !yield(s, err) || err != nil {
+					return
+				}
+			}
+		}
+	}
+}
+
+func (a *Archive) segmentsOf(ctx context.Context, b branch, from uint64) iter.Seq2[Segment, error] {
+	return func(yield func(Segment, error) bool) {
+		prefixes, err := a.prefixes(ctx, b)
+		if err != nil {
+			yield(Segment{}, err)
+			return
+		}
+
+		skipped, _ := slices.BinarySearch(prefixes, from/heightsPerPrefix)
+		for _, prefix := range prefixes[skipped:] {
+			segments, err := a.segmentsIn(ctx, b, prefix)
+			if err != nil {
+				yield(Segment{}, err)
+				return
+			}
+			for _, s := range segments {
+				if s.End >= from && !yield(s, nil) {
+					return
+				}
+			}
+		}
+	}
+}
+
+// FirstSegment returns the segment that begins first, or nil.
+func (a *Archive) FirstSegment(ctx context.Context) (*Segment, error) {
+	return firstOf(a.Segments(ctx, 1))
+}
+
+func (a *Archive) firstIn(ctx context.Context, b branch) (*Segment, error) {
+	return firstOf(a.segmentsOf(ctx, b, 1))
+}
+
+func firstOf(segments iter.Seq2[Segment, error]) (*Segment, error) {
+	for s, err := range segments {
+		if err != nil {
+			return nil, err
+		}
+		return &s, nil
+	}
+	return nil, nil
+}
+
+// LastSegment returns the segment that reaches furthest among those that begin below a height, or nil.
+func (a *Archive) LastSegment(ctx context.Context, below uint64) (*Segment, error) {
+	for _, b := range slices.Backward(a.branches) {
+		prefixes, err := a.prefixes(ctx, b)
+		if err != nil {
+			return nil, err
+		}
+
+		n, _ := slices.BinarySearch(prefixes, below/heightsPerPrefix+1)
+		for _, prefix := range slices.Backward(prefixes[:n]) {
+			segments, err := a.segmentsIn(ctx, b, prefix)
+			if err != nil {
+				return nil, err
+			}
+			segments = slices.DeleteFunc(segments, func(s Segment) bool { return s.First >= below })
+			if len(segments) > 0 {
+				last := slices.MaxFunc(segments, func(x, y Segment) int { return cmp.Compare(x.End, y.End) })
+				return &last, nil
+			}
+		}
+	}
+	return nil, nil
+}
+
+// Snapshots lists the snapshots whose blocks count, ascending. Some may be unfinished: see [Archive.IsComplete].
+func (a *Archive) Snapshots(ctx context.Context) ([]Snapshot, error) {
+	for _, dir := range []string{basesDir, statesDir} {
+		if _, err := listed(ctx, a, dir, parseBranchDir); err != nil { // only to notice what is foreign
+			return nil, err
+		}
+	}
+
+	var all []Snapshot
+	for _, b := range a.branches {
+		for _, base := range []bool{true, false} {
+			parse := func(name string) (Snapshot, bool) { return parseSnapshot(base, b, name) }
+			found, err := listed(ctx, a, snapshotsDir(base, b.id), parse)
+			if err != nil {
+				return nil, err
+			}
+			all = append(all, slices.DeleteFunc(found, func(s Snapshot) bool { return s.Height > b.last })...)
+		}
+	}
+	slices.SortStableFunc(all, func(x, y Snapshot) int { return cmp.Compare(x.Height, y.Height) })
+	return all, nil
+}
+
+// IsComplete reports whether a snapshot has its manifest. Without one, its writer was interrupted or is still busy.
+func (a *Archive) IsComplete(ctx context.Context, s Snapshot) (bool, error) {
+	names, err := a.list(ctx, s.Name())
+	return slices.Contains(names, manifestName), err
+}

@@ -1,0 +1,127 @@
+package archive
+
+import (
+	"fmt"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/posnet/posnet/node/chain"
+)
+
+// Names below the chain's directory, which is called like its genesis hash.
+const (
+	genesisName   = "genesis.json"
+	privateName   = "private"
+	recoveriesDir = "recoveries/"
+	blocksDir     = "blocks/"
+	statesDir     = "states/"
+	basesDir      = "bases/"
+
+	manifestName = "manifest" // in the directory of a snapshot, beside genesisName and the chunks
+)
+
+// heightsPerPrefix bounds the listing of one directory. No segment crosses a multiple of it.
+const heightsPerPrefix = 100_000
+
+const timeLayout = "20060102T150405.000Z"
+
+func branchDir(id chain.Hash) string { return blocksDir + id.String() + "/" }
+
+func prefixName(prefix uint64) string { return fmt.Sprintf("%07d/", prefix) }
+
+func parsePrefix(name string) (uint64, bool) {
+	prefix, err := strconv.ParseUint(strings.TrimSuffix(name, "/"), 10, 40)
+	return prefix, err == nil && name == prefixName(prefix)
+}
+
+func chunkName(index int) string { return fmt.Sprintf("chunk-%05d", index) }
+
+func recoveryName(fingerprint chain.Hash) string {
+	return recoveriesDir + fingerprint.String() + ".json"
+}
+
+func parseHash(text string) (hash chain.Hash, ok bool) {
+	err := hash.UnmarshalText([]byte(text))
+	return hash, err == nil && text == hash.String()
+}
+
+// Segment names an object with consecutive blocks.
+type Segment struct {
+	Branch      chain.Hash
+	First, Last uint64
+	Hash        chain.Hash // of block Last
+
+	// End is the last block that counts. It is below Last if a recovery has given up the others.
+	End     uint64
+	EndHash chain.Hash
+}
+
+// Name is the name of the object.
+func (s Segment) Name() string {
+	return branchDir(s.Branch) + prefixName(s.First/heightsPerPrefix) + s.baseName()
+}
+
+func (s Segment) baseName() string { return fmt.Sprintf("%012d-%012d-%s", s.First, s.Last, s.Hash) }
+
+// parseSegment reads a name in the directory of a prefix.
+func parseSegment(b branch, prefix uint64, name string) (Segment, bool) {
+	fields := strings.Split(name, "-")
+	if len(fields) != 3 {
+		return Segment{}, false
+	}
+
+	// A field that cannot be read makes the name differ from its own spelling.
+	s := Segment{Branch: b.id}
+	s.First, _ = strconv.ParseUint(fields[0], 10, 64)
+	s.Last, _ = strconv.ParseUint(fields[1], 10, 64)
+	s.Hash, _ = parseHash(fields[2])
+	s.End, s.EndHash = s.Last, s.Hash
+	if s.Last > b.last {
+		s.End, s.EndHash = b.last, b.lastHash
+	}
+
+	inPrefix := s.First/heightsPerPrefix == prefix && s.Last/heightsPerPrefix == prefix
+	return s, name == s.baseName() && inPrefix && b.first <= s.First && s.First <= s.Last
+}
+
+// Snapshot names a directory with the state after a block.
+type Snapshot struct {
+	// Base means that the archive lacks blocks before it. Unlike other snapshots, a base must never be deleted.
+	Base   bool
+	Branch chain.Hash
+	Height uint64
+	Hash   chain.Hash
+	Time   time.Time // of the block
+}
+
+// Name is the name of the directory.
+func (s Snapshot) Name() string { return snapshotsDir(s.Base, s.Branch) + s.baseName() }
+
+// ManifestName is the name of the object that completes the snapshot.
+func (s Snapshot) ManifestName() string { return s.Name() + manifestName }
+
+func (s Snapshot) baseName() string {
+	return fmt.Sprintf("%012d-%s-%s/", s.Height, s.Hash, s.Time.UTC().Format(timeLayout))
+}
+
+func snapshotsDir(base bool, branch chain.Hash) string {
+	if base {
+		return basesDir + branch.String() + "/"
+	}
+	return statesDir + branch.String() + "/"
+}
+
+func parseSnapshot(base bool, b branch, name string) (Snapshot, bool) {
+	fields := strings.Split(strings.TrimSuffix(name, "/"), "-")
+	if len(fields) != 3 {
+		return Snapshot{}, false
+	}
+
+	// A field that cannot be read makes the name differ from its own spelling.
+	s := Snapshot{Base: base, Branch: b.id}
+	s.Height, _ = strconv.ParseUint(fields[0], 10, 62)
+	s.Hash, _ = parseHash(fields[1])
+	s.Time, _ = time.Parse(timeLayout, fields[2])
+	return s, name == s.baseName() && s.Height >= b.first
+}

@@ -1,0 +1,62 @@
+// Package progress has what the writer of an archive reports to the operator, to monitoring and to nodes.
+package progress
+
+import (
+	"fmt"
+	"time"
+
+	"github.com/posnet/posnet/node/chain"
+)
+
+// Path is where a writer serves its [Status] as JSON, on the port of its metrics.
+const Path = "/status"
+
+// Status is how far an archive reaches. A zero time is unknown.
+type Status struct {
+	URL         string     `json:"url"` // as it was given to the writer
+	GenesisHash chain.Hash `json:"genesisHash"`
+	// Listed means that the writer has read the archive's listing. Until then the heights and the gap are unknown.
+	Listed bool `json:"listed"`
+
+	FirstHeight uint64     `json:"firstHeight"` // from which the archive has every block; 0: it has none
+	Height      uint64     `json:"height"`      // of its last block
+	Hash        chain.Hash `json:"hash"`        // of that block
+	Time        time.Time  `json:"time,omitzero"`
+
+	SnapshotHeight uint64    `json:"snapshotHeight"`        // of its newest snapshot; 0: it has none
+	SnapshotTime   time.Time `json:"snapshotTime,omitzero"` // of that snapshot's block
+
+	Gap *Gap `json:"gap,omitempty"` // the newest one
+
+	// CompleteAt is a time at which no final block existed that the archive lacks now, apart from gaps.
+	CompleteAt time.Time `json:"completeAt,omitzero"`
+	StartedAt  time.Time `json:"startedAt"` // of the writer's process
+
+	Problem         string `json:"problem,omitempty"`         // why no blocks are written now
+	SnapshotProblem string `json:"snapshotProblem,omitempty"` // why the snapshot that is due has failed
+	Failures        uint64 `json:"failures"`                  // since StartedAt
+}
+
+// Gap is a range of blocks that no node had any more when the writer needed them.
+type Gap struct {
+	First uint64 `json:"first"`
+	Last  uint64 `json:"last"`
+}
+
+// Lag is for how long a final block may have been missing from the archive. A writer that does not know counts from
+// its start.
+func (s *Status) Lag(now time.Time) time.Duration {
+	since := s.CompleteAt
+	if since.IsZero() {
+		since = s.StartedAt
+	}
+	return max(0, now.Sub(since))
+}
+
+// Archived is the value of a node's live setting "archived".
+func (s *Status) Archived() string {
+	if s.Height == 0 {
+		return "0"
+	}
+	return fmt.Sprintf("%d:%s", s.Height, s.Hash)
+}

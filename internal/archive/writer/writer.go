@@ -1,0 +1,97 @@
+// Package writer keeps an archive up to date from the HTTP API of nodes.
+//
+// A writer has no state of its own. A session lists the archive, and continues after the block that the last name gives.
+// It verifies that each block follows the one before and is final, but executes none, and cannot decrypt what it wrote.
+// After an error of the bucket, a new session begins.
+//
+//	one session, from the listing to the first error   session.go
+//	which node is asked, and what their answers mean   nodes.go
+//	verifying the next blocks                          cursor.go
+//	when blocks are stored                             batch.go, output.go
+//	the daily snapshot, and copying a state            snapshotter.go, copy.go
+//	the status                                         reporter.go
+package writer
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"log/slog"
+	"time"
+
+	"github.com/posnet/posnet/internal/archive"
+	"github.com/posnet/posnet/internal/archive/progress"
+	"github.com/posnet/posnet/node/pause"
+)
+
+// A failed session is followed by the next after firstRetry, which doubles up to lastRetry.
+const (
+	firstRetry = time.Second
+	lastRetry  = 8 * time.Second
+)
+
+// Errors that end [Writer.Run], because waiting cannot cure them. So does an [archive.UnknownBranchError].
+var (
+	ErrNoRecipients = errors.New("the chain is private, and the archive has no recipients")
+	ErrOtherChain   = errors.New("the nodes have another chain")
+)
+
+// Config is what a [Writer] needs.
+type Config struct {
+	Archive *archive.Archive
+	URL     string // of the archive, for the status
+	Nodes   []Node // at least one
+
+	// Unencrypted allows an archive without recipients also for a private chain.
+	Unencrypted bool
+	// Once ends the writer when the archive has every block and the snapshot that is due, or at the first failure.
+	Once bool
+
+	// OnProgress is called when the listing was read, and whenever the archive has grown. It may be nil.
+	OnProgress func(progress.Status)
+	Log        *slog.Logger // nil: none
+}
+
+// Writer fills one archive.
+type Writer struct {
+	cfg    Config
+	status *reporter
+}
+
+// New returns a writer that does nothing until it runs.
+func New(cfg Config) *Writer {
+	cfg.Log = cmp.Or(cfg.Log, slog.New(slog.DiscardHandler))
+	return &Writer{cfg: cfg, status: newReporter(&cfg)}
+}
+
+// Status may be called from any goroutine.
+func (w *Writer) Status() progress.Status { return w.status.get() }
+
+// Run writes until ctx ends, and then stores the blocks that it has verified. It outlasts failures of nodes and bucket.
+func (w *Writer) Run(ctx context.Context) error {
+	delay := firstRetry
+	for {
+		before := w.Status().Height
+		err := newSession(&w.cfg, w.status).run(ctx)
+		switch {
+		case errors.Is(err, errListAgain):
+			continue
+		case err == nil || ctx.Err() != nil || w.cfg.Once || isPermanent(err):
+			return err
+		}
+
+		w.status.fail(err)
+		if w.Status().Height > before {
+			delay = firstRetry
+		}
+		if !pause.For(ctx, delay) {
+			return nil
+		}
+		delay = min(2*delay, lastRetry)
+	}
+}
+
+func isPermanent(err error) bool {
+	_, unknownBranch := errors.AsType[*archive.UnknownBranchError](err)
+	return unknownBranch || errors.Is(err, ErrNoRecipients) || errors.Is(err, ErrOtherChain)
+}
