@@ -92,11 +92,8 @@ func (r *Remote) Connect(cmd *cobra.Command) (c *client.Client, ctx context.Cont
 // Dial returns a client that fails over between the nodes, and retries until the returned context ends after --timeout. The first time
 // that no node answers, it reports that on stderr. Call done at the end.
 func (r *Remote) Dial(cmd *cobra.Command) (c *client.Client, ctx context.Context, done func(), err error) {
-	if len(r.Nodes) == 0 {
-		return nil, nil, nil, NoNode("node")
-	}
-	if slices.ContainsFunc(r.Nodes[1:], isRestOfPassword) {
-		return nil, nil, nil, errors.New("--node: commas separate nodes, so percent-encode one in a password as %2C")
+	if err := r.checkNodes(); err != nil {
+		return nil, nil, nil, err
 	}
 	if r.client == nil {
 		if r.client, err = client.NewFailover(nil, r.Nodes...); err != nil {
@@ -121,6 +118,36 @@ func (r *Remote) Dial(cmd *cobra.Command) (c *client.Client, ctx context.Context
 	ctx, cancel := context.WithTimeoutCause(cmd.Context(), r.Timeout,
 		fmt.Errorf("no answer within --timeout %s", r.Timeout))
 	return r.client, ctx, func() { cancel(); r.client.Close() }, nil
+}
+
+// Each returns a client for each node, for commands that must know which one has answered. None of them retries.
+func (r *Remote) Each(h *http.Client) ([]*client.Client, error) {
+	if err := r.checkNodes(); err != nil {
+		return nil, err
+	}
+
+	var clients []*client.Client
+	for _, address := range r.Nodes {
+		c, err := client.New(strings.TrimSpace(address), h)
+		if err != nil {
+			return nil, err
+		}
+		if len(clients) > 0 {
+			c.Token = clients[0].Token // its file may be a pipe
+		}
+		clients = append(clients, c)
+	}
+	return clients, nil
+}
+
+func (r *Remote) checkNodes() error {
+	if len(r.Nodes) == 0 {
+		return NoNode("node")
+	}
+	if slices.ContainsFunc(r.Nodes[1:], isRestOfPassword) {
+		return errors.New("--node: commas separate nodes, so percent-encode one in a password as %2C")
+	}
+	return nil
 }
 
 // isRestOfPassword reports whether an element of --node is what follows a comma in user:password@host.

@@ -1,0 +1,89 @@
+// Package archivecmd has posnet archive, which writes, verifies and restores the continuous backup of a chain.
+package archivecmd
+
+import (
+	"errors"
+	"fmt"
+	"log/slog"
+
+	"github.com/spf13/cobra"
+
+	"github.com/posnet/posnet/cmd/posnet/cli"
+	"github.com/posnet/posnet/internal/archive"
+	"github.com/posnet/posnet/internal/archive/bucket"
+	"github.com/posnet/posnet/internal/archive/replay"
+	"github.com/posnet/posnet/internal/recovery"
+	"github.com/posnet/posnet/node/flagvalue"
+)
+
+// NewCommand returns posnet archive.
+func NewCommand() *cobra.Command {
+	cmd := &cobra.Command{
+		Use:   "archive",
+		Short: "Back up a chain continuously, verify the backup, and restore it",
+		Long: `An archive has every block of a chain and a daily snapshot of its state, and no private key.
+Its URL is s3://BUCKET/PREFIX, or a directory. Anyone who knows the genesis hash can verify it without trusting its owner.
+
+A bucket takes its credentials from the usual variables and files of AWS, such as AWS_ACCESS_KEY_ID and
+AWS_SECRET_ACCESS_KEY. For a server other than Amazon's, set AWS_ENDPOINT_URL.`,
+	}
+	cmd.AddCommand(newWriteCommand(), newVerifyCommand(), newRestoreCommand())
+	return cmd
+}
+
+// location are the flags of all commands that say which archive is meant.
+type location struct {
+	genesisHash  string
+	recoveryFile string
+}
+
+func (l *location) addFlags(cmd *cobra.Command) {
+	f := cmd.Flags()
+	f.StringVar(&l.genesisHash, "genesis-hash", "", "`hash` of the chain (required)")
+	cli.PathVar(f, &l.recoveryFile, "recovery", "", "`file` of the recovery that the owners have adopted, if there was one")
+	flagvalue.RefuseEmpty(f.Lookup("recovery"), "trust no recovery")
+	cli.RefuseRepeats(cmd, "genesis-hash", "recovery")
+}
+
+// config returns the settings of the archive at a URL, without keys.
+func (l *location) config(url string, opts bucket.Options, log *slog.Logger) (cfg archive.Config, err error) {
+	if l.genesisHash == "" {
+		return cfg, errors.New("--genesis-hash is required: 'posnet query status -o json' shows it as genesisHash")
+	}
+	if err := cfg.Genesis.UnmarshalText([]byte(l.genesisHash)); err != nil {
+		return cfg, fmt.Errorf("--genesis-hash: %w", err)
+	}
+	if l.recoveryFile != "" {
+		cfg.Recoveries, err = recovery.ReadFile(l.recoveryFile)
+		if err != nil {
+			return cfg, err
+		}
+	}
+
+	url, err = cli.ExpandHome(url)
+	if err != nil {
+		return cfg, err
+	}
+	cfg.Log = log
+	cfg.Bucket, err = bucket.Open(url, opts)
+	return cfg, err
+}
+
+// advise adds to an error which flag helps.
+func advise(err error) error {
+	gap, isGap := errors.AsType[*replay.GapError](err)
+	_, isUnknownBranch := errors.AsType[*archive.UnknownBranchError](err)
+	switch {
+	case errors.Is(err, archive.ErrNoIdentity):
+		return fmt.Errorf("%w: name its file with --identity", err)
+	case errors.Is(err, archive.ErrWrongIdentity):
+		return fmt.Errorf("%w: add the right file with --identity, or skip older objects with --since", err)
+	case errors.Is(err, replay.ErrUnproven):
+		return fmt.Errorf("%w: give the hash of that block or a later one with --trust-hash, from a source that you trust", err)
+	case isUnknownBranch:
+		return fmt.Errorf("%w: compare that fingerprint with the owners', and name the file with --recovery", err)
+	case isGap && gap.Snapshot > 0:
+		return fmt.Errorf("%w; --since %d begins at the next snapshot", err, gap.Snapshot+1)
+	}
+	return err
+}

@@ -1,0 +1,52 @@
+package archivecmd
+
+import (
+	"bytes"
+	"errors"
+	"fmt"
+	"strings"
+
+	"filippo.io/age"
+
+	"github.com/posnet/posnet/cmd/posnet/cli"
+	"github.com/posnet/posnet/node/textfile"
+)
+
+// maxIdentityBytes caps a file with identities.
+const maxIdentityBytes = 1 << 20
+
+func parseRecipients(values []string) ([]age.Recipient, error) {
+	var all []age.Recipient
+	for _, value := range values {
+		value = strings.TrimSpace(value)
+		if strings.HasPrefix(strings.ToUpper(value), "AGE-SECRET-KEY-") {
+			return nil, errors.New("--recipient: this is a private identity: give its public key, which begins with age1")
+		}
+		recipients, err := age.ParseRecipients(strings.NewReader(value))
+		if err != nil {
+			return nil, fmt.Errorf("--recipient %s is not a public key of age, which begins with age1", textfile.Quote(value))
+		}
+		all = append(all, recipients...)
+	}
+	return all, nil
+}
+
+func readIdentities(paths []string) ([]age.Identity, error) {
+	var all []age.Identity
+	for _, arg := range paths {
+		path, err := cli.ExpandHome(arg)
+		if err != nil {
+			return nil, err
+		}
+		text, err := textfile.Read(path, maxIdentityBytes)
+		if err != nil {
+			return nil, fmt.Errorf("--identity: %w", err)
+		}
+		identities, err := age.ParseIdentities(bytes.NewReader(text))
+		if err != nil { // its text may quote a key
+			return nil, fmt.Errorf("--identity: %s is not a file of age with lines that begin with AGE-SECRET-KEY-", path)
+		}
+		all = append(all, identities...)
+	}
+	return all, nil
+}

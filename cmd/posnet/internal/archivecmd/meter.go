@@ -1,0 +1,79 @@
+package archivecmd
+
+import (
+	"context"
+	"fmt"
+	"log/slog"
+	"sync"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"github.com/posnet/posnet/cmd/posnet/cli"
+	"github.com/posnet/posnet/internal/archive/replay"
+)
+
+// How often the progress is shown at a terminal, and in a log.
+const (
+	lineInterval = 200 * time.Millisecond
+	noteInterval = 10 * time.Second
+)
+
+// meter writes the progress of a replay to standard error. It is also the [slog.Handler] for the archive's warnings, which
+// must not be mixed into the progress line.
+type meter struct {
+	cmd      *cobra.Command
+	line     *cli.Progress
+	terminal bool
+	began    time.Time
+
+	mu      sync.Mutex
+	shownAt time.Time
+}
+
+func newMeter(cmd *cobra.Command) *meter {
+	out := cmd.ErrOrStderr()
+	return &meter{cmd: cmd, line: cli.NewProgress(out, false), terminal: cli.IsTerminal(out), began: time.Now()}
+}
+
+func (m *meter) show(p replay.Progress) {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+
+	interval, write := noteInterval, m.line.Note
+	if m.terminal {
+		interval, write = lineInterval, m.line.Show
+	}
+	if time.Since(m.shownAt) >= interval {
+		m.shownAt = time.Now()
+		write(describeProgress(p))
+	}
+}
+
+func describeProgress(p replay.Progress) string {
+	if p.Chunks > 0 {
+		return fmt.Sprintf("snapshot of block %s: chunk %d of %d", cli.Thousands(p.Height), p.Chunk, p.Chunks)
+	}
+	target := max(p.Target, p.Height) // a writer may still be adding blocks
+	percent := 100 * (p.Height - p.First) / max(target-p.First, 1)
+	return fmt.Sprintf("block %s of %s (%d%%)", cli.Thousands(p.Height), cli.Thousands(target), percent)
+}
+
+// stop removes the progress line, and returns the time since the meter was made.
+func (m *meter) stop() time.Duration {
+	m.line.Clear()
+	return time.Since(m.began)
+}
+
+func (m *meter) Enabled(_ context.Context, level slog.Level) bool { return level >= slog.LevelWarn }
+
+func (m *meter) Handle(_ context.Context, r slog.Record) error {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	m.line.Clear()
+	cli.Warn(m.cmd, r.Message)
+	return nil
+}
+
+func (m *meter) WithAttrs([]slog.Attr) slog.Handler { return m }
+func (m *meter) WithGroup(string) slog.Handler      { return m }

@@ -1,0 +1,154 @@
+package archivecmd
+
+import (
+	"errors"
+	"fmt"
+	"io"
+	"log/slog"
+	"strconv"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"github.com/posnet/posnet/cmd/posnet/cli"
+	"github.com/posnet/posnet/internal/archive"
+	"github.com/posnet/posnet/internal/archive/bucket"
+	"github.com/posnet/posnet/internal/archive/replay"
+	"github.com/posnet/posnet/node/chain"
+	"github.com/posnet/posnet/node/flagvalue"
+)
+
+// readOptions are the flags that verify and restore share.
+type readOptions struct {
+	location
+	identities []string
+	since      string
+	until      string
+	minHeight  uint64
+	trustHash  string
+	output     string
+}
+
+func (o *readOptions) addFlags(cmd *cobra.Command, defaultStart string) {
+	o.location.addFlags(cmd)
+	cli.AddOutputFlag(cmd, &o.output)
+
+	f := cmd.Flags()
+	f.StringArrayVar(&o.identities, "identity", nil, "`file` with private keys of age that decrypt the archive; repeat for several")
+	f.StringVar(&o.since, "since", "", "begin at the newest snapshot before a `point`: a time such as 2026-12-24 or "+
+		"2026-12-24T18:00:00Z, a height, or latest (default: "+defaultStart+")")
+	f.StringVar(&o.until, "until", "", "end with the first block that reaches a `point`: a time or a height (default: the last block)")
+	f.Uint64Var(&o.minHeight, "min-height", 0, "fail unless the archive reaches this `height`; nothing else shows that its end is missing")
+	f.StringVar(&o.trustHash, "trust-hash", "", "`hash` of a block that must be among those read; a snapshot without a proof needs one")
+	flagvalue.RefuseEmpty(f.Lookup("since"), "begin at "+defaultStart)
+	flagvalue.RefuseEmpty(f.Lookup("until"), "end at the last block")
+	flagvalue.RefuseEmpty(f.Lookup("trust-hash"), "trust only the genesis hash")
+}
+
+// replayConfig reports progress and warnings to a meter.
+func (o *readOptions) replayConfig(url string, strict bool, m *meter) (cfg replay.Config, err error) {
+	cfg = replay.Config{MinHeight: o.minHeight, OnProgress: m.show}
+	if err := o.parseRange(&cfg); err != nil {
+		return cfg, err
+	}
+	if o.trustHash != "" {
+		if err := cfg.TrustHash.UnmarshalText([]byte(o.trustHash)); err != nil {
+			return cfg, fmt.Errorf("--trust-hash: %w", err)
+		}
+	}
+
+	settings, err := o.config(url, bucket.Options{}, slog.New(m))
+	if err != nil {
+		return cfg, err
+	}
+	settings.Strict = strict
+	settings.Keys.Identities, err = readIdentities(o.identities)
+	if err != nil {
+		return cfg, err
+	}
+	cfg.Archive, err = archive.New(settings)
+	return cfg, err
+}
+
+func (o *readOptions) parseRange(cfg *replay.Config) (err error) {
+	cfg.Since = replay.Latest
+	if o.since != "latest" {
+		cfg.Since, err = parsePoint(o.since)
+	}
+	if err != nil {
+		return fmt.Errorf("--since: %w", err)
+	}
+	cfg.Until, err = parsePoint(o.until)
+	if err != nil {
+		return fmt.Errorf("--until: %w", err)
+	}
+
+	since, until := cfg.Since, cfg.Until
+	heightsReversed := since != replay.Latest && until.Height > 0 && since.Height > until.Height
+	timesReversed := !until.Time.IsZero() && since.Time.After(until.Time)
+	switch {
+	case heightsReversed || timesReversed:
+		return errors.New("--since is after --until")
+	case until.Height > 0 && o.minHeight > until.Height:
+		return errors.New("--min-height is above --until")
+	}
+	return nil
+}
+
+// parsePoint reads a height, a time, or a day in UTC. "" is no point.
+func parsePoint(text string) (replay.Point, error) {
+	if text == "" {
+		return replay.Point{}, nil
+	}
+	if height, err := strconv.ParseUint(text, 10, 63); err == nil && height > 0 {
+		return replay.Point{Height: height}, nil
+	}
+	for _, layout := range []string{time.DateOnly, time.RFC3339} {
+		if t, err := time.Parse(layout, text); err == nil && !t.IsZero() {
+			return replay.Point{Time: t}, nil
+		}
+	}
+	return replay.Point{}, fmt.Errorf("%q is neither a height from 1, nor a time like 2026-12-24 or 2026-12-24T18:00:00Z", text)
+}
+
+// summary is the answer of verify, and most of that of restore.
+type summary struct {
+	ChainID      string     `json:"chainID"`
+	GenesisHash  chain.Hash `json:"genesisHash"`
+	Private      bool       `json:"private"`
+	Recovery     chain.Hash `json:"recovery,omitzero"` // fingerprint of --recovery
+	FirstHeight  uint64     `json:"firstHeight"`
+	Height       uint64     `json:"height"`
+	Hash         chain.Hash `json:"hash"`
+	Time         time.Time  `json:"time"`
+	Blocks       uint64     `json:"blocks"` // executed
+	Transactions uint64     `json:"transactions"`
+	Snapshots    int        `json:"snapshots"`
+	Seconds      float64    `json:"seconds"`
+}
+
+func summarise(a *archive.Archive, r *replay.Result, took time.Duration) summary {
+	return summary{
+		ChainID: r.Genesis.ChainID, GenesisHash: a.GenesisHash(), Private: r.Private, Recovery: a.Recoveries().Fingerprint(),
+		FirstHeight: r.FirstHeight, Height: r.Height, Hash: r.Hash, Time: r.Time,
+		Blocks: r.Blocks, Transactions: r.Transactions, Snapshots: r.Snapshots, Seconds: took.Round(time.Millisecond).Seconds(),
+	}
+}
+
+func showSummary(w io.Writer, s summary) {
+	start := "the genesis"
+	if s.Blocks < s.Height {
+		start = fmt.Sprintf("the snapshot of block %d; earlier blocks were not read", s.FirstHeight)
+	}
+
+	cli.Row(w, "chain", s.ChainID)
+	cli.Row(w, "from", start)
+	cli.Row(w, "to", fmt.Sprintf("block %d of %s", s.Height, cli.Time(s.Time)))
+	cli.Row(w, "its hash", s.Hash)
+	if !s.Recovery.IsZero() {
+		cli.Row(w, "recovery", s.Recovery)
+	}
+	cli.Row(w, "blocks executed", cli.Thousands(s.Blocks))
+	cli.Row(w, "transactions", cli.Thousands(s.Transactions))
+	cli.Row(w, "snapshots read", s.Snapshots)
+}

@@ -1,0 +1,101 @@
+package archivecmd
+
+import (
+	"errors"
+	"fmt"
+	"io"
+	"log/slog"
+
+	"github.com/spf13/cobra"
+
+	"github.com/posnet/posnet/cmd/posnet/cli"
+	"github.com/posnet/posnet/internal/archive/replay"
+	"github.com/posnet/posnet/node"
+	"github.com/posnet/posnet/node/chain"
+)
+
+// restoreOptions are the flags of posnet archive restore.
+type restoreOptions struct {
+	readOptions
+	node    node.Config
+	ifEmpty bool
+}
+
+// restored is the answer of restore.
+type restored struct {
+	summary
+	DataDir       string        `json:"dataDir"`
+	Address       chain.Address `json:"address"` // of the directory's validator
+	SignerStopped bool          `json:"signerStopped"`
+}
+
+func newRestoreCommand() *cobra.Command {
+	o := &restoreOptions{}
+	cmd := &cobra.Command{
+		Use:   "restore URL",
+		Short: "Fill a new data directory from an archive",
+		Long: `Restore verifies and executes the blocks of an archive into a data directory that has none, and generates its keys.
+A node that starts there without peers serves statements and exports of the restored period.
+
+To continue a chain that has lost all validators, restore one directory for each new validator, and then replace the old
+ones with 'posnet recovery plan --accept-loss --replace'. Keys that the chain knows do not sign after a restore.`,
+		Example: `  posnet archive restore s3://books/web --genesis-hash $HASH --identity backup.key --data-dir new
+  posnet archive restore /mnt/backup --genesis-hash $HASH --data-dir march --since 2026-03-01 --until 2026-04-01`,
+		Args: cobra.ExactArgs(1),
+		RunE: func(cmd *cobra.Command, args []string) error { return o.run(cmd, args[0]) },
+	}
+
+	o.addFlags(cmd, "the start of the archive, or the end of its last gap")
+	f := cmd.Flags()
+	cli.PathVar(f, &o.node.DataDir, "data-dir", "", "`directory` to fill (required)")
+	cli.PathVar(f, &o.node.KeyFile, "key-file", "", "account key `file`, if the node will run with this flag")
+	f.BoolVar(&o.ifEmpty, "if-empty", false, "succeed without reading the archive if the directory has blocks already")
+	return cmd
+}
+
+func (o *restoreOptions) run(cmd *cobra.Command, url string) error {
+	if o.node.DataDir == "" {
+		return errors.New("--data-dir is required: name a new directory")
+	}
+	m := newMeter(cmd)
+	cfg, err := o.replayConfig(url, false, m)
+	if err != nil {
+		return err
+	}
+
+	var result *replay.Result
+	keys, err := o.node.Restore(node.Restoration{
+		Genesis:    cfg.Archive.GenesisHash(),
+		Recoveries: cfg.Archive.Recoveries(),
+		Fill: func(dir string) (_ *chain.Genesis, private bool, err error) {
+			result, err = replay.Restore(cmd.Context(), cfg, dir)
+			if err != nil {
+				return nil, false, advise(err)
+			}
+			return result.Genesis, result.Private, nil
+		},
+	}, slog.New(slog.DiscardHandler))
+	took := m.stop()
+
+	switch {
+	case errors.Is(err, node.ErrHasChain) && o.ifEmpty:
+		return cli.Printf(cmd.ErrOrStderr(), "%v", err)
+	case errors.Is(err, node.ErrHasChain):
+		return fmt.Errorf("%w: restore into a new directory", err)
+	case err != nil:
+		return err
+	}
+
+	if keys.SignerStopped {
+		cli.Warn(cmd, "the chain knows this directory's validator keys, which may have signed later blocks: "+
+			"the node only follows, and reports DoubleIdentity; a new validator needs a new directory")
+	}
+	answer := restored{
+		summary: summarise(cfg.Archive, result, took),
+		DataDir: o.node.DataDir, Address: keys.Identity.Address, SignerStopped: keys.SignerStopped,
+	}
+	return cli.Render(cmd.OutOrStdout(), o.output, answer, func(w io.Writer, r restored) {
+		cli.Row(w, "restored", r.DataDir)
+		showSummary(w, r.summary)
+	})
+}

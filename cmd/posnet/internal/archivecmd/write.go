@@ -1,0 +1,132 @@
+package archivecmd
+
+import (
+	"errors"
+	"fmt"
+	"log/slog"
+	"os"
+	"runtime/debug"
+
+	"github.com/spf13/cobra"
+
+	"github.com/posnet/posnet/cmd/posnet/cli"
+	"github.com/posnet/posnet/internal/archive"
+	"github.com/posnet/posnet/internal/archive/bucket"
+	"github.com/posnet/posnet/internal/archive/writer"
+	"github.com/posnet/posnet/node/telemetry"
+)
+
+// writerHeapBytes is the default GOMEMLIMIT of a writer. The rest of its 128 MiB is for the program's own pages.
+const writerHeapBytes = 80 << 20
+
+// writeOptions are the flags of posnet archive write.
+type writeOptions struct {
+	location
+	remote         *cli.Remote
+	recipients     []string
+	unencrypted    bool
+	once           bool
+	progressFile   string
+	metricsAddress string
+	logFormat      string
+}
+
+func newWriteCommand() *cobra.Command {
+	o := &writeOptions{}
+	cmd := &cobra.Command{
+		Use:   "write URL",
+		Short: "Keep every block and a daily snapshot in a bucket or a directory",
+		Long: `Write follows the chain until it is stopped, and stores a payment about five seconds after it is final.
+It continues where the archive ends, outlasts failures of nodes and bucket, and never deletes anything.
+
+Name each of your nodes with --node, and not a load balancer: a block counts as lost when all of them lack it.
+A read-only token in POSNET_API_TOKEN suffices. A private chain needs --recipient, or else --unencrypted.`,
+		Example: `  posnet archive write /mnt/backup --genesis-hash $HASH
+  posnet archive write s3://books/web --genesis-hash $HASH --node node-1:8050,node-2:8050 --recipient $RECIPIENT`,
+		Args:        cobra.ExactArgs(1),
+		Annotations: map[string]string{cli.TimeoutPerRequest: "true"},
+		RunE:        func(cmd *cobra.Command, args []string) error { return o.run(cmd, args[0]) },
+	}
+
+	o.remote = cli.AddRemoteFlags(cmd)
+	cmd.PersistentFlags().Lookup("timeout").Usage = "how long one request to a node may take"
+	cmd.PersistentFlags().Lookup("output").Usage = "table or json, for the error that ends the command"
+
+	o.addFlags(cmd)
+	f := cmd.Flags()
+	f.StringSliceVar(&o.recipients, "recipient", nil, "public `key` of age (age1...) for which to encrypt; repeat for several")
+	f.BoolVar(&o.unencrypted, "unencrypted", false, "store a private chain without encryption")
+	f.BoolVar(&o.once, "once", false, "end when the archive has every block, or at the first failure")
+	cli.PathVar(f, &o.progressFile, "progress-file", "",
+		"`file` that always names the last stored block; as \"archived\" in a node's --live-dir, it delays pruning")
+	f.StringVar(&o.metricsAddress, "metrics-address", "",
+		"`host:port` at which to serve /metrics, /status and /healthz, such as :9464 (default: none)")
+	f.StringVar(&o.logFormat, "log-format", "auto", "json, text, or auto for text at a terminal and json elsewhere")
+	return cmd
+}
+
+func (o *writeOptions) run(cmd *cobra.Command, url string) error {
+	format, err := telemetry.ParseFormat(o.logFormat)
+	if err != nil {
+		return err
+	}
+	logging := telemetry.NewLogging(telemetry.LogOptions{Output: cmd.ErrOrStderr(), Format: format, Service: "posnet-backup"})
+
+	cfg, err := o.writerConfig(url, logging.Logger)
+	if err != nil {
+		return err
+	}
+	w := writer.New(cfg)
+	if o.metricsAddress != "" {
+		server, err := serveStatus(cmd.Context(), o.metricsAddress, w.Status, logging)
+		if err != nil {
+			return err
+		}
+		defer func() { _ = server.Close() }()
+	}
+	if os.Getenv("GOMEMLIMIT") == "" {
+		defer debug.SetMemoryLimit(debug.SetMemoryLimit(writerHeapBytes))
+	}
+
+	err = w.Run(cmd.Context())
+	if errors.Is(err, writer.ErrNoRecipients) {
+		return fmt.Errorf("%w: give --recipient, or accept with --unencrypted that every reader of the archive sees all payments", err)
+	}
+	if err != nil {
+		return advise(err)
+	}
+
+	status := w.Status()
+	logging.Logger.Info("writer stopped", "first_height", status.FirstHeight, "height", status.Height)
+	return nil
+}
+
+func (o *writeOptions) writerConfig(url string, log *slog.Logger) (cfg writer.Config, err error) {
+	if o.unencrypted && len(o.recipients) > 0 {
+		return cfg, errors.New("--unencrypted and --recipient exclude each other")
+	}
+	recipients, err := parseRecipients(o.recipients)
+	if err != nil {
+		return cfg, err
+	}
+	nodes, err := dialNodes(o.remote)
+	if err != nil {
+		return cfg, err
+	}
+
+	settings, err := o.config(url, bucket.Options{Create: true}, log)
+	if err != nil {
+		return cfg, err
+	}
+	settings.Keys.Recipients = recipients
+	a, err := archive.New(settings)
+	if err != nil {
+		return cfg, err
+	}
+
+	cfg = writer.Config{Archive: a, URL: url, Nodes: nodes, Unencrypted: o.unencrypted, Once: o.once, Log: log}
+	if o.progressFile != "" {
+		cfg.OnProgress, err = openProgressFile(o.progressFile, log)
+	}
+	return cfg, err
+}
