@@ -113,6 +113,13 @@ type PoSNetworkSpec struct {
 	// Removing it undoes nothing: the pods keep a record that they have adopted, and new pods get it too.
 	Recovery *RecoverySpec `json:"recovery,omitempty"`
 
+	// backup keeps every block and a daily snapshot in a bucket or a volume: see docs/backup.md. Setting it restarts no validator.
+	Backup *BackupSpec `json:"backup,omitempty"`
+
+	// restore fills empty volumes from a backup, instead of beginning a new chain: see docs/backup.md. The chain then
+	// continues with a recovery.
+	Restore *RestoreSpec `json:"restore,omitempty"`
+
 	// allocations are the opening balances of additional accounts. Immutable.
 	// +kubebuilder:validation:MaxItems=1000
 	// +kubebuilder:validation:XValidation:rule="size(self + oldSelf) == size(self)",message="allocations are opening balances of the genesis and cannot change: send a transfer instead"

@@ -69,6 +69,9 @@ type PoSNetworkStatus struct {
 	// recovery is the newest record of spec.recovery that the pods were given.
 	Recovery *RecoveryStatus `json:"recovery,omitempty"`
 
+	// backup is how far the archive of spec.backup reaches. It is refreshed with height.
+	Backup *BackupStatus `json:"backup,omitempty"`
+
 	// protocol is the version of the chain's rules, and whether a newer one is available. It is refreshed with height.
 	Protocol *ProtocolStatus `json:"protocol,omitempty"`
 

@@ -231,6 +231,82 @@ spec:
                     type: array
                     x-kubernetes-list-type: set
                 type: object
+              backup:
+                description: 'backup keeps every block and a daily snapshot in a bucket
+                  or a volume: see docs/backup.md. Setting it restarts no validator.'
+                properties:
+                  caConfigMap:
+                    description: caConfigMap is the name of a ConfigMap, in this namespace,
+                      whose key "ca.crt" has the endpoint's certificate authority.
+                    maxLength: 253
+                    pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
+                    type: string
+                  claimName:
+                    description: |-
+                      claimName is a PersistentVolumeClaim of this namespace that holds the archive instead of a bucket. Its storage should
+                      outlive the cluster.
+                    maxLength: 253
+                    pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
+                    type: string
+                  credentialsSecret:
+                    description: |-
+                      credentialsSecret is the name of a Secret, in this namespace, with the keys AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY,
+                      and optionally AWS_SESSION_TOKEN.
+                    maxLength: 253
+                    pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
+                    type: string
+                  endpoint:
+                    description: 'endpoint is the address of an S3-compatible server,
+                      such as https://minio.example.com:9000. Default: Amazon S3.'
+                    maxLength: 300
+                    pattern: ^https?://[^/@\s$]+/?$
+                    type: string
+                  recipients:
+                    description: |-
+                      recipients are the public keys of age for which each object is encrypted. A private chain needs them, or unencrypted.
+                      A recipient that is added later cannot read older objects.
+                    items:
+                      maxLength: 2048
+                      pattern: ^age1[a-z0-9]{58,}$
+                      type: string
+                    maxItems: 16
+                    minItems: 1
+                    type: array
+                    x-kubernetes-list-type: set
+                  region:
+                    description: 'region of the bucket. Default: the server is asked.'
+                    maxLength: 63
+                    pattern: ^[-A-Za-z0-9_]+$
+                    type: string
+                  serviceAccountName:
+                    description: serviceAccountName is a ServiceAccount of this namespace
+                      whose workload identity may use the bucket.
+                    maxLength: 253
+                    pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
+                    type: string
+                  unencrypted:
+                    description: unencrypted allows the backup of a private chain
+                      without recipients.
+                    type: boolean
+                  url:
+                    description: |-
+                      url is s3://BUCKET/PREFIX. The bucket must exist, and several chains may share a prefix. With claimName it is a
+                      directory directly in the volume. Default there: the volume's root.
+                    maxLength: 512
+                    pattern: ^(s3://[a-z0-9][-a-z0-9._]+(/[-A-Za-z0-9._=/]*)?|/?[A-Za-z0-9][-A-Za-z0-9._]*/?)$
+                    type: string
+                type: object
+                x-kubernetes-validations:
+                - message: recipients and unencrypted exclude each other
+                  rule: '!(has(self.recipients) && has(self.unencrypted) && self.unencrypted)'
+                - message: set either a url that begins with s3://, or claimName
+                  rule: has(self.claimName) != (has(self.url) && self.url.startsWith('s3://'))
+                - message: endpoint, region, credentialsSecret and caConfigMap are
+                    for a bucket, and not for claimName
+                  rule: '!has(self.claimName) || !(has(self.endpoint) || has(self.region)
+                    || has(self.credentialsSecret) || has(self.caConfigMap))'
+                - message: a bucket needs credentialsSecret or serviceAccountName
+                  rule: has(self.claimName) || has(self.credentialsSecret) || has(self.serviceAccountName)
               chainID:
                 description: |-
                   chainID is the name of the chain: 1 to 63 lower-case letters, digits, dots and dashes. Default: that of the stored
@@ -1246,6 +1322,93 @@ spec:
                     maxProperties: 16
                     type: object
                 type: object
+              restore:
+                description: |-
+                  restore fills empty volumes from a backup, instead of beginning a new chain: see docs/backup.md. The chain then
+                  continues with a recovery.
+                properties:
+                  caConfigMap:
+                    description: caConfigMap is the name of a ConfigMap, in this namespace,
+                      whose key "ca.crt" has the endpoint's certificate authority.
+                    maxLength: 253
+                    pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
+                    type: string
+                  claimName:
+                    description: |-
+                      claimName is a PersistentVolumeClaim of this namespace that holds the archive instead of a bucket. Its storage should
+                      outlive the cluster.
+                    maxLength: 253
+                    pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
+                    type: string
+                  credentialsSecret:
+                    description: |-
+                      credentialsSecret is the name of a Secret, in this namespace, with the keys AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY,
+                      and optionally AWS_SESSION_TOKEN.
+                    maxLength: 253
+                    pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
+                    type: string
+                  endpoint:
+                    description: 'endpoint is the address of an S3-compatible server,
+                      such as https://minio.example.com:9000. Default: Amazon S3.'
+                    maxLength: 300
+                    pattern: ^https?://[^/@\s$]+/?$
+                    type: string
+                  genesisHash:
+                    description: genesisHash of the chain, 64 hexadecimal digits.
+                      Take it from your own records, and not from the bucket.
+                    maxLength: 64
+                    pattern: ^[0-9a-f]{64}$
+                    type: string
+                  identitySecret:
+                    description: |-
+                      identitySecret is the name of a Secret, in this namespace, whose key "identity" has the private keys of age that
+                      decrypt the archive.
+                    maxLength: 253
+                    pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
+                    type: string
+                  region:
+                    description: 'region of the bucket. Default: the server is asked.'
+                    maxLength: 63
+                    pattern: ^[-A-Za-z0-9_]+$
+                    type: string
+                  serviceAccountName:
+                    description: serviceAccountName is a ServiceAccount of this namespace
+                      whose workload identity may use the bucket.
+                    maxLength: 253
+                    pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
+                    type: string
+                  since:
+                    description: |-
+                      since makes the pods begin at the newest snapshot before a date (2026-12-24), a time (2026-12-24T18:00:00Z) or a
+                      height. "latest" is the fastest. Default: they execute every block of the archive.
+                    maxLength: 40
+                    pattern: ^(latest|[1-9][0-9]{0,17}|[0-9]{4}-[0-9]{2}-[0-9]{2}(T[0-9:.]+(Z|[-+][0-9:]+))?)$
+                    type: string
+                  trustHash:
+                    description: trustHash is the hash of a block that the pods must
+                      restore. Only a snapshot without a proof needs it.
+                    maxLength: 64
+                    pattern: ^[0-9a-f]{64}$
+                    type: string
+                  url:
+                    description: |-
+                      url is s3://BUCKET/PREFIX. The bucket must exist, and several chains may share a prefix. With claimName it is a
+                      directory directly in the volume. Default there: the volume's root.
+                    maxLength: 512
+                    pattern: ^(s3://[a-z0-9][-a-z0-9._]+(/[-A-Za-z0-9._=/]*)?|/?[A-Za-z0-9][-A-Za-z0-9._]*/?)$
+                    type: string
+                required:
+                - genesisHash
+                type: object
+                x-kubernetes-validations:
+                - message: set either a url that begins with s3://, or claimName
+                  rule: has(self.claimName) != (has(self.url) && self.url.startsWith('s3://'))
+                - message: endpoint, region, credentialsSecret and caConfigMap are
+                    for a bucket, and not for claimName
+                  rule: '!has(self.claimName) || !(has(self.endpoint) || has(self.region)
+                    || has(self.credentialsSecret) || has(self.caConfigMap))'
+                - message: a bucket needs credentialsSecret or serviceAccountName
+                  rule: has(self.claimName) || has(self.credentialsSecret) || has(self.serviceAccountName)
               scheduling:
                 default: {}
                 description: scheduling is where pods may run.
@@ -1696,6 +1859,28 @@ spec:
             description: status is the state that the operator last observed. For
               live figures, use the metrics.
             properties:
+              backup:
+                description: backup is how far the archive of spec.backup reaches.
+                  It is refreshed with height.
+                properties:
+                  firstHeight:
+                    description: firstHeight is the block from which the archive has
+                      every one.
+                    format: int64
+                    type: integer
+                  height:
+                    description: height of its last block.
+                    format: int64
+                    type: integer
+                  snapshotHeight:
+                    description: snapshotHeight is the height of its newest snapshot.
+                    format: int64
+                    type: integer
+                  time:
+                    description: time of that block.
+                    format: date-time
+                    type: string
+                type: object
               chainID:
                 description: chainID of the chain.
                 type: string

@@ -1,0 +1,119 @@
+package v1alpha1
+
+import (
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+)
+
+// ArchiveLocation is a bucket or a volume that holds the archive of a chain, and the access to it.
+//
+// +kubebuilder:validation:XValidation:rule="has(self.claimName) != (has(self.url) && self.url.startsWith('s3://'))",message="set either a url that begins with s3://, or claimName"
+// +kubebuilder:validation:XValidation:rule="!has(self.claimName) || !(has(self.endpoint) || has(self.region) || has(self.credentialsSecret) || has(self.caConfigMap))",message="endpoint, region, credentialsSecret and caConfigMap are for a bucket, and not for claimName"
+// +kubebuilder:validation:XValidation:rule="has(self.claimName) || has(self.credentialsSecret) || has(self.serviceAccountName)",message="a bucket needs credentialsSecret or serviceAccountName"
+type ArchiveLocation struct {
+	// url is s3://BUCKET/PREFIX. The bucket must exist, and several chains may share a prefix. With claimName it is a
+	// directory directly in the volume. Default there: the volume's root.
+	// +kubebuilder:validation:MaxLength=512
+	// +kubebuilder:validation:Pattern=`^(s3://[a-z0-9][-a-z0-9._]+(/[-A-Za-z0-9._=/]*)?|/?[A-Za-z0-9][-A-Za-z0-9._]*/?)$`
+	URL string `json:"url,omitempty"`
+
+	// endpoint is the address of an S3-compatible server, such as https://minio.example.com:9000. Default: Amazon S3.
+	// +kubebuilder:validation:MaxLength=300
+	// +kubebuilder:validation:Pattern=`^https?://[^/@\s$]+/?$`
+	Endpoint string `json:"endpoint,omitempty"`
+
+	// region of the bucket. Default: the server is asked.
+	// +kubebuilder:validation:MaxLength=63
+	// +kubebuilder:validation:Pattern=`^[-A-Za-z0-9_]+$`
+	Region string `json:"region,omitempty"`
+
+	// credentialsSecret is the name of a Secret, in this namespace, with the keys AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY,
+	// and optionally AWS_SESSION_TOKEN.
+	// +kubebuilder:validation:MaxLength=253
+	// +kubebuilder:validation:Pattern=`^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$`
+	CredentialsSecret string `json:"credentialsSecret,omitempty"`
+
+	// serviceAccountName is a ServiceAccount of this namespace whose workload identity may use the bucket.
+	// +kubebuilder:validation:MaxLength=253
+	// +kubebuilder:validation:Pattern=`^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$`
+	ServiceAccountName string `json:"serviceAccountName,omitempty"`
+
+	// caConfigMap is the name of a ConfigMap, in this namespace, whose key "ca.crt" has the endpoint's certificate authority.
+	// +kubebuilder:validation:MaxLength=253
+	// +kubebuilder:validation:Pattern=`^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$`
+	CAConfigMap string `json:"caConfigMap,omitempty"`
+
+	// claimName is a PersistentVolumeClaim of this namespace that holds the archive instead of a bucket. Its storage should
+	// outlive the cluster.
+	// +kubebuilder:validation:MaxLength=253
+	// +kubebuilder:validation:Pattern=`^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$`
+	ClaimName string `json:"claimName,omitempty"`
+}
+
+// BackupSpec declares the continuous backup.
+//
+// +kubebuilder:validation:XValidation:rule="!(has(self.recipients) && has(self.unencrypted) && self.unencrypted)",message="recipients and unencrypted exclude each other"
+type BackupSpec struct {
+	ArchiveLocation `json:",inline"`
+
+	// recipients are the public keys of age for which each object is encrypted. A private chain needs them, or unencrypted.
+	// A recipient that is added later cannot read older objects.
+	// +kubebuilder:validation:MinItems=1
+	// +kubebuilder:validation:MaxItems=16
+	// +kubebuilder:validation:items:MaxLength=2048
+	// +kubebuilder:validation:items:Pattern=`^age1[a-z0-9]{58,}$`
+	// +listType=set
+	Recipients []string `json:"recipients,omitempty"`
+
+	// unencrypted allows the backup of a private chain without recipients.
+	Unencrypted bool `json:"unencrypted,omitempty"`
+}
+
+// RestoreSpec names the archive from which empty volumes are filled.
+type RestoreSpec struct {
+	ArchiveLocation `json:",inline"`
+
+	// genesisHash of the chain, 64 hexadecimal digits. Take it from your own records, and not from the bucket.
+	// +kubebuilder:validation:MaxLength=64
+	// +kubebuilder:validation:Pattern=`^[0-9a-f]{64}$`
+	GenesisHash string `json:"genesisHash"`
+
+	// identitySecret is the name of a Secret, in this namespace, whose key "identity" has the private keys of age that
+	// decrypt the archive.
+	// +kubebuilder:validation:MaxLength=253
+	// +kubebuilder:validation:Pattern=`^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$`
+	IdentitySecret string `json:"identitySecret,omitempty"`
+
+	// since makes the pods begin at the newest snapshot before a date (2026-12-24), a time (2026-12-24T18:00:00Z) or a
+	// height. "latest" is the fastest. Default: they execute every block of the archive.
+	// +kubebuilder:validation:MaxLength=40
+	// +kubebuilder:validation:Pattern=`^(latest|[1-9][0-9]{0,17}|[0-9]{4}-[0-9]{2}-[0-9]{2}(T[0-9:.]+(Z|[-+][0-9:]+))?)$`
+	Since string `json:"since,omitempty"`
+
+	// trustHash is the hash of a block that the pods must restore. Only a snapshot without a proof needs it.
+	// +kubebuilder:validation:MaxLength=64
+	// +kubebuilder:validation:Pattern=`^[0-9a-f]{64}$`
+	TrustHash string `json:"trustHash,omitempty"`
+}
+
+// Keys in the objects that a backup or a restore names.
+const (
+	// IdentityKey is in the Secret with the private keys of age.
+	IdentityKey = "identity"
+	// CAKey is in the ConfigMap of [ArchiveLocation].CAConfigMap.
+	CAKey = "ca.crt"
+)
+
+// BackupStatus is how far the archive of spec.backup reaches.
+type BackupStatus struct {
+	// firstHeight is the block from which the archive has every one.
+	FirstHeight int64 `json:"firstHeight,omitempty"`
+
+	// height of its last block.
+	Height int64 `json:"height,omitempty"`
+
+	// time of that block.
+	Time *metav1.Time `json:"time,omitempty"`
+
+	// snapshotHeight is the height of its newest snapshot.
+	SnapshotHeight int64 `json:"snapshotHeight,omitempty"`
+}
