@@ -92,7 +92,7 @@ var Table = map[string]Rule{
 		"internal/archive/bucket", "internal/archive/progress", "internal/archive/wire", "internal/recovery",
 		"node/chain", "node/keys", "node/notary", "node/snapshot", "node/stake",
 	}},
-	"internal/archive/bucket":   {May: []string{"node/durable"}},
+	"internal/archive/bucket":   {May: []string{"node/durable", "node/pause"}},
 	"internal/archive/progress": {May: []string{"node/chain"}, Sequential: true, Never: servers},
 	"internal/archive/wire":     {May: []string{"node/chain"}, Sequential: true, Never: servers},
 	"internal/archive/writer": {May: []string{

@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"regexp"
 	"strings"
 )
 
@@ -29,14 +30,35 @@ var (
 
 // Options are the settings of [Open].
 type Options struct {
-	// Create makes a directory if it does not exist, and its parent does. A bucket of a server must exist.
+	// Create is for the writer. It makes a directory if it does not exist, and its parent does. A bucket of a server must
+	// exist. The writer reports a failure and tries again by itself, so its calls do not wait for a server to return.
 	Create bool
 }
 
-// Open returns the bucket at a location. It connects to nothing yet.
+// scheme matches the beginning of a URL, also of one that lacks a slash. A single letter is a drive of Windows.
+var scheme = regexp.MustCompile(`^([A-Za-z][A-Za-z0-9+.-]+):/`)
+
+// Open returns the bucket at a location, which is s3://BUCKET/PREFIX or a directory. It connects to nothing yet. The
+// settings of a server are the environment variables of the AWS tools. An error never repeats a URL, which may have a secret.
 func Open(location string, opts Options) (Bucket, error) {
-	if strings.Contains(location, "://") {
-		return nil, fmt.Errorf("%q is not a directory", location)
+	if path, ok := strings.CutPrefix(location, "s3://"); ok {
+		return openS3(path, opts)
+	}
+
+	var kind string
+	if match := scheme.FindStringSubmatch(location); match != nil {
+		kind = strings.ToLower(match[1])
+	}
+	switch {
+	case strings.HasPrefix(strings.ToLower(location), "s3:"):
+		return nil, errors.New("the archive's URL must begin with s3://, as in s3://BUCKET/PREFIX")
+	case kind == "gs":
+		return nil, errors.New("gs:// is not supported: use s3://BUCKET/PREFIX with an HMAC key, " +
+			"and AWS_ENDPOINT_URL=https://storage.googleapis.com")
+	case kind == "http" || kind == "https":
+		return nil, fmt.Errorf("%s:// is not supported: use s3://BUCKET/PREFIX, and put the server's address in AWS_ENDPOINT_URL", kind)
+	case kind != "" || strings.Contains(location, "://"):
+		return nil, errors.New("this kind of URL is not supported: use s3://BUCKET/PREFIX, or the path of a directory")
 	}
 	return openDirectory(location, opts.Create)
 }

@@ -1,8 +1,8 @@
 package bucket
 
 import (
+	"cmp"
 	"context"
-	"crypto/rand"
 	"errors"
 	"fmt"
 	"io"
@@ -10,8 +10,7 @@ import (
 	"os"
 	"path/filepath"
 	"strings"
-
-	"github.com/posnet/posnet/node/durable"
+	"syscall"
 )
 
 // directory is a [Bucket] on a file system. Its value is the path.
@@ -24,22 +23,10 @@ func openDirectory(path string, create bool) (Bucket, error) {
 	d := directory(filepath.Clean(path))
 	if create {
 		if err := makeDirectory(string(d)); err != nil {
-			return nil, fmt.Errorf("create the archive's directory: %w", err)
+			return nil, fmt.Errorf("create the archive's directory: %w", adviseOnFile(err))
 		}
 	}
 	return d, nil
-}
-
-// makeDirectory creates one directory durably, unless it exists.
-func makeDirectory(path string) error {
-	err := os.Mkdir(path, 0o700)
-	if errors.Is(err, fs.ErrExist) {
-		return nil
-	}
-	if err != nil {
-		return err
-	}
-	return durable.SyncDir(filepath.Dir(path))
 }
 
 func (d directory) String() string { return string(d) }
@@ -48,28 +35,35 @@ func (d directory) path(name string) string {
 	return filepath.Join(string(d), filepath.FromSlash(name))
 }
 
-// Put never creates the root, which may be on a volume that is no longer mounted.
-func (d directory) Put(_ context.Context, name string, content []byte) error {
-	parts := strings.Split(name, "/")
-	dir := string(d)
-	for _, part := range parts[:len(parts)-1] {
-		dir = filepath.Join(dir, part)
-		if err := makeDirectory(dir); err != nil {
-			return err
-		}
+// checkRoot tells a missing archive from a missing part of it.
+func (d directory) checkRoot() error {
+	_, err := os.Stat(string(d))
+	if errors.Is(err, fs.ErrNotExist) {
+		return fmt.Errorf("%w; check the path, and that its volume is mounted", err)
 	}
+	return adviseOnFile(err)
+}
 
-	temporary := filepath.Join(dir, ".tmp-"+rand.Text()) // two writers may store the same object
-	return durable.ReplaceVia(temporary, d.path(name), content, nil)
+// adviseOnFile adds what to do to an error of the file system, which may be nil.
+func adviseOnFile(err error) error {
+	switch {
+	case errors.Is(err, syscall.ENOSPC) || errors.Is(err, syscall.EDQUOT):
+		return fmt.Errorf("%w; enlarge the archive's volume", err)
+	case errors.Is(err, syscall.EROFS):
+		return fmt.Errorf("%w; mount the archive's volume for writing", err)
+	case errors.Is(err, fs.ErrPermission):
+		return fmt.Errorf("%w; give this user, or one of its groups, access to the archive's directory", err)
+	}
+	return err
 }
 
 func (d directory) Get(_ context.Context, name string, limit int) ([]byte, error) {
 	info, err := os.Stat(d.path(name))
 	switch {
 	case errors.Is(err, fs.ErrNotExist):
-		return nil, ErrNotFound
+		return nil, cmp.Or(d.checkRoot(), ErrNotFound)
 	case err != nil:
-		return nil, err
+		return nil, adviseOnFile(err)
 	case !info.Mode().IsRegular(): // opening a pipe would block
 		return nil, fmt.Errorf("%w: the name is not that of a regular file", ErrNotFound)
 	case info.Size() > int64(limit):
@@ -78,7 +72,7 @@ func (d directory) Get(_ context.Context, name string, limit int) ([]byte, error
 
 	file, err := os.Open(d.path(name))
 	if err != nil {
-		return nil, err
+		return nil, adviseOnFile(err)
 	}
 	defer func() { _ = file.Close() }()
 
@@ -90,16 +84,16 @@ func (d directory) Get(_ context.Context, name string, limit int) ([]byte, error
 func (d directory) List(_ context.Context, dir string) ([]string, error) {
 	entries, err := os.ReadDir(d.path(dir))
 	if errors.Is(err, fs.ErrNotExist) {
-		_, err = os.Stat(string(d))
+		return nil, d.checkRoot()
 	}
 	if err != nil {
-		return nil, err
+		return nil, adviseOnFile(err)
 	}
 
 	var names []string
 	for _, entry := range entries {
 		name := entry.Name()
-		if strings.HasPrefix(name, ".") {
+		if strings.HasPrefix(name, ".") || name == "lost+found" {
 			continue
 		}
 		if d.isDirectory(dir, entry) {

@@ -1,0 +1,214 @@
+package bucket
+
+import (
+	"bytes"
+	"context"
+	"crypto/md5" //nolint:gosec // S3 defines Content-MD5, and buckets with object lock require it
+	"crypto/sha256"
+	"encoding/base64"
+	"encoding/hex"
+	"errors"
+	"fmt"
+	"io"
+	"net/url"
+	"os"
+	"slices"
+	"strings"
+	"sync/atomic"
+	"time"
+
+	"github.com/minio/minio-go/v7"
+	"github.com/minio/minio-go/v7/pkg/credentials"
+
+	"github.com/posnet/posnet/node/pause"
+)
+
+const (
+	// attemptTimeout ends even a request that makes progress.
+	attemptTimeout = 10 * time.Minute
+	// silenceTimeout ends a request during which no byte moves.
+	silenceTimeout = 15 * time.Second
+
+	// A call repeats a request for shortPatience. That of a reader does so for longPatience once the server has answered,
+	// so that a restart of the server does not end a long restore, and a wrong address is still reported at once.
+	shortPatience = time.Second
+	longPatience  = 2 * time.Minute
+	// The pause between two attempts doubles from firstPause to lastPause.
+	firstPause = 250 * time.Millisecond
+	lastPause  = 4 * time.Second
+
+	// maxListingBytes limits the names of one directory, and is several times what the largest one of an archive has.
+	maxListingBytes = 32 << 20
+)
+
+// s3 is a [Bucket] on an S3-compatible server.
+type s3 struct {
+	client   minio.Core
+	guard    *guard
+	keys     *keyring
+	endpoint *url.URL
+	bucket   string
+	prefix   string // empty, or with a final slash
+
+	patient  bool
+	answered atomic.Bool // a call has succeeded
+}
+
+// openS3 takes the part of a URL after s3://.
+func openS3(path string, opts Options) (Bucket, error) {
+	bucket, prefix, err := parseS3Path(path)
+	if err != nil {
+		return nil, err
+	}
+
+	env := environment(os.Getenv)
+	endpoint, err := env.endpoint()
+	if err != nil {
+		return nil, err
+	}
+	tlsConfig, err := env.tlsConfig()
+	if err != nil {
+		return nil, err
+	}
+	transport := newTransport(tlsConfig)
+	sources, err := env.credentialSources(transport)
+	if err != nil {
+		return nil, err
+	}
+
+	s := &s3{
+		guard: &guard{next: transport, silence: silenceTimeout}, keys: &keyring{sources: sources},
+		endpoint: endpoint, bucket: bucket, prefix: prefix, patient: !opts.Create,
+	}
+	s.client.Client, err = minio.New(endpoint.Host, &minio.Options{
+		Creds:      credentials.New(s.keys),
+		Secure:     endpoint.Scheme == "https",
+		Region:     env.region(),
+		Transport:  s.guard,
+		MaxRetries: 1, // counts attempts; call repeats them, also after an answer was cut
+	})
+	if err != nil {
+		return nil, fmt.Errorf("AWS_ENDPOINT_URL: %w", err)
+	}
+	return s, nil
+}
+
+func (s *s3) String() string { return strings.TrimSuffix("s3://"+s.bucket+"/"+s.prefix, "/") }
+
+// call makes attempts until one succeeds, or waiting is of no use. right is the permission that they need.
+func (s *s3) call(ctx context.Context, right string, attempt func(context.Context) error) error {
+	patience := shortPatience
+	if s.patient && s.answered.Load() {
+		patience = longPatience
+	}
+	giveUp := time.Now().Add(patience)
+
+	for delay := firstPause; ; delay = min(2*delay, lastPause) {
+		limited, cancel := context.WithTimeout(ctx, attemptTimeout)
+		err := attempt(limited)
+		cancel()
+
+		switch {
+		case err == nil:
+			s.answered.Store(true)
+			return nil
+		case ctx.Err() != nil:
+			return ctx.Err()
+		case !isTransient(err) || time.Now().After(giveUp):
+			return s.explain(err, right)
+		}
+		if !pause.For(ctx, delay) {
+			return ctx.Err()
+		}
+	}
+}
+
+// Put sends one plain request, which every server understands: no parts, chunked signatures or optional checksums.
+func (s *s3) Put(ctx context.Context, name string, content []byte) error {
+	md5Sum := md5.Sum(content) //nolint:gosec // see the import
+	shaSum := sha256.Sum256(content)
+	opts := minio.PutObjectOptions{DisableContentSha256: true} // disables only the chunked signature
+
+	return s.call(ctx, "s3:PutObject", func(ctx context.Context) error {
+		stored, err := s.client.PutObject(ctx, s.bucket, s.prefix+name, bytes.NewReader(content), int64(len(content)),
+			base64.StdEncoding.EncodeToString(md5Sum[:]), hex.EncodeToString(shaSum[:]), opts)
+		if err == nil && stored.ETag == "" { // a web server may accept anything, and store nothing
+			return errNotS3
+		}
+		return err
+	})
+}
+
+func (s *s3) Get(ctx context.Context, name string, limit int) (content []byte, err error) {
+	err = s.call(context.WithValue(ctx, objectLimit{}, limit), "s3:GetObject", func(ctx context.Context) error {
+		body, info, _, err := s.client.GetObject(ctx, s.bucket, s.prefix+name, minio.GetObjectOptions{})
+		if err != nil {
+			return err
+		}
+		defer func() { _ = body.Close() }()
+
+		content, err = readObject(body, info.Size, limit)
+		return err
+	})
+	if err != nil {
+		return nil, err
+	}
+	return content, nil
+}
+
+// readObject reads a body of the size that the server claims, which is negative if it is unknown.
+func readObject(body io.Reader, size int64, limit int) ([]byte, error) {
+	if size > int64(limit) {
+		return nil, fmt.Errorf("%w: %d bytes, and an object has at most %d", ErrTooLarge, size, limit)
+	}
+	if size >= 0 {
+		content := make([]byte, size)
+		_, err := io.ReadFull(body, content)
+		return content, err
+	}
+
+	content, err := io.ReadAll(io.LimitReader(body, int64(limit)+1))
+	if len(content) > limit {
+		return nil, fmt.Errorf("%w: an object has at most %d bytes", ErrTooLarge, limit)
+	}
+	return content, err
+}
+
+func (s *s3) List(ctx context.Context, dir string) (names []string, err error) {
+	err = s.call(ctx, "s3:ListBucket", func(ctx context.Context) error {
+		names, err = s.listPages(ctx, s.prefix+dir)
+		return err
+	})
+	if err != nil {
+		return nil, err
+	}
+	slices.Sort(names)
+	return slices.Compact(names), nil
+}
+
+func (s *s3) listPages(ctx context.Context, prefix string) ([]string, error) {
+	var names []string
+	total := 0
+	for object := range s.client.ListObjectsIter(ctx, s.bucket, minio.ListObjectsOptions{Prefix: prefix, FetchOwner: new(false)}) {
+		if object.Err != nil {
+			return nil, object.Err
+		}
+		name, inside := strings.CutPrefix(object.Key, prefix)
+		if !inside {
+			return nil, errNotS3
+		}
+		total += len(name) + 16 // with the header of its string
+		if total > maxListingBytes {
+			return nil, errors.New("the listing is longer than that of any archive")
+		}
+
+		if first, _, nested := strings.Cut(name, "/"); nested {
+			name = first + "/"
+		}
+		isMarker := name == "" || name == "/" // some tools store an empty object for each directory
+		if !isMarker && !strings.HasPrefix(name, ".") {
+			names = append(names, strings.Clone(name))
+		}
+	}
+	return names, ctx.Err() // the iterator stops without an error when ctx ends
+}

@@ -1,0 +1,107 @@
+package bucket
+
+import (
+	"crypto/tls"
+	"crypto/x509"
+	"errors"
+	"fmt"
+	"net/url"
+	"os"
+	"strings"
+	"unicode"
+	"unicode/utf8"
+
+	"github.com/minio/minio-go/v7/pkg/s3utils"
+)
+
+// environment returns the value of a variable.
+type environment func(name string) string
+
+// first returns the first value that is not empty. It removes spaces, because a value in a Secret often ends in a newline.
+func (e environment) first(names ...string) string {
+	for _, name := range names {
+		if value := strings.TrimSpace(e(name)); value != "" {
+			return value
+		}
+	}
+	return ""
+}
+
+// customEndpoint is empty for Amazon S3.
+func (e environment) customEndpoint() string {
+	return e.first("AWS_ENDPOINT_URL_S3", "AWS_ENDPOINT_URL")
+}
+
+// region is empty if the server is to be asked.
+func (e environment) region() string { return e.first("AWS_REGION", "AWS_DEFAULT_REGION") }
+
+// endpoint returns the scheme and host of the server.
+func (e environment) endpoint() (*url.URL, error) {
+	text := e.customEndpoint()
+	if text == "" {
+		return &url.URL{Scheme: "https", Host: "s3.amazonaws.com"}, nil
+	}
+
+	u, err := url.Parse(text) // its error repeats the text, which may have a password
+	switch {
+	case strings.Contains(text, "@"):
+		return nil, errors.New("AWS_ENDPOINT_URL must not contain credentials: set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY")
+	case err != nil || u.Hostname() == "" || (u.Scheme != "http" && u.Scheme != "https"):
+		return nil, errors.New("AWS_ENDPOINT_URL must be https://HOST[:PORT] or http://HOST[:PORT]")
+	case strings.Trim(u.Path, "/") != "" || u.RawQuery != "" || u.Fragment != "":
+		return nil, errors.New("AWS_ENDPOINT_URL must end after the host and port: the bucket belongs in s3://BUCKET/PREFIX")
+	}
+	return &url.URL{Scheme: u.Scheme, Host: u.Host}, nil
+}
+
+// tlsConfig trusts the authorities of AWS_CA_BUNDLE, and also those of the system, which a token service may need.
+func (e environment) tlsConfig() (*tls.Config, error) {
+	config := &tls.Config{MinVersion: tls.VersionTLS12}
+	file := e.first("AWS_CA_BUNDLE")
+	if file == "" {
+		return config, nil
+	}
+
+	bundle, err := os.ReadFile(file)
+	if err != nil {
+		return nil, fmt.Errorf("read AWS_CA_BUNDLE: %w", err)
+	}
+	config.RootCAs, err = x509.SystemCertPool()
+	if err != nil {
+		config.RootCAs = x509.NewCertPool()
+	}
+	if !config.RootCAs.AppendCertsFromPEM(bundle) {
+		return nil, fmt.Errorf("AWS_CA_BUNDLE names %s, which has no certificate in PEM format", file)
+	}
+	return config, nil
+}
+
+// parseS3Path reads what follows s3://. The prefix is empty or ends in a slash. As in the AWS tools, nothing is unescaped.
+func parseS3Path(path string) (bucket, prefix string, err error) {
+	bucket, prefix, _ = strings.Cut(path, "/")
+	switch {
+	case bucket == "":
+		return "", "", errors.New("the archive's URL names no bucket: use s3://BUCKET/PREFIX")
+	case strings.ContainsAny(bucket, ":@"):
+		return "", "", errors.New("the archive's URL must not contain credentials or a server: use s3://BUCKET/PREFIX, " +
+			"and set AWS_ENDPOINT_URL, AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY")
+	case strings.ContainsAny(path, "?#"):
+		return "", "", errors.New("the archive's URL must not contain ? or #: settings are variables, such as AWS_ENDPOINT_URL and AWS_REGION")
+	case !utf8.ValidString(path) || strings.ContainsFunc(path, unicode.IsControl):
+		return "", "", errors.New("the archive's URL contains a character that cannot be printed")
+	}
+	if err := s3utils.CheckValidBucketName(bucket); err != nil {
+		return "", "", fmt.Errorf("the archive's URL has an invalid bucket: %w", err)
+	}
+
+	prefix = strings.TrimRight(prefix, "/")
+	if prefix == "" {
+		return bucket, "", nil
+	}
+	for part := range strings.SplitSeq(prefix, "/") {
+		if part == "" || part == "." || part == ".." {
+			return "", "", errors.New(`the prefix in the archive's URL must not have "//", "." or ".." as a part`)
+		}
+	}
+	return bucket, prefix + "/", nil
+}
