@@ -8,10 +8,12 @@ import (
 	"os"
 	"path/filepath"
 	"strconv"
+	"strings"
 	"sync"
 	"sync/atomic"
 	"time"
 
+	"github.com/posnet/posnet/internal/archive/progress"
 	"github.com/posnet/posnet/internal/recovery"
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/gossip"
@@ -35,6 +37,7 @@ type liveSettings struct {
 	keepBlocks atomic.Uint64                     // the newest blocks that stay when there is no room; 0: all
 	diskSize   atomic.Uint64                     // bytes that the data directory may take; 0: what the file system has
 	archive    atomic.Bool                       // this node keeps all blocks, whatever keepBlocks is
+	archived   atomic.Pointer[progress.Mark]     // the last block of the backup; nil: there is no backup
 	trusted    atomic.Pointer[snapshot.Trust]    // the block that may replace the node's state; nil: none
 	upgrade    atomic.Pointer[replica.Upgrade]   // the version of the protocol that the node votes for
 	begun      atomic.Bool                       // see [Config.ChainBegun]
@@ -133,6 +136,7 @@ func (l *liveSettings) filesInDir(cfg *Config) []*liveFile {
 			}
 			return cfg.Ordinal < n, nil
 		}),
+		l.archivedFile(),
 		newLiveFile("trusted-block", l.trusted.Load, l.trusted.Store, parseTrust),
 		newLiveFile("upgrade", l.upgrade.Load, l.upgrade.Store, func(value string) (*replica.Upgrade, error) {
 			u, err := ParseUpgrade(value)
@@ -163,6 +167,23 @@ func (l *liveSettings) filesInDir(cfg *Config) []*liveFile {
 	return files
 }
 
+// archivedFile is the setting with which pruning waits for the backup. In doubt, nothing is stored.
+func (l *liveSettings) archivedFile() *liveFile {
+	return &liveFile{
+		name:     "archived",
+		limit:    maxLiveBytes,
+		frequent: true,
+		fallback: "0",
+		set: func(text string) error {
+			mark, err := progress.ParseMark(strings.TrimSpace(text))
+			l.archived.Store(&mark)
+			return err
+		},
+		reset:      func() { l.archived.Store(nil) },
+		unreadable: func() { l.archived.Store(new(progress.Mark)) },
+	}
+}
+
 // run reloads the files until ctx ends. It polls their contents, and so also notices a change of a ConfigMap, whose
 // files are links that are replaced together.
 func (l *liveSettings) run(ctx context.Context) {
@@ -177,6 +198,7 @@ func (l *liveSettings) reload() {
 	l.reloading.Lock()
 	defer l.reloading.Unlock()
 	for _, f := range l.files {
+		wasThere := f.last.there
 		changed, err := f.load()
 		value := f.last.value
 		if f.secret {
@@ -188,10 +210,14 @@ func (l *liveSettings) reload() {
 			l.warnOfAccess(f, err)
 		case err != nil && f.skipsBadLines && f.last.fault == "":
 			l.log.Warn("invalid lines of the file are ignored", "setting", f.name, "file", f.path, "error", err)
+		case err != nil && f.fallback != "":
+			l.log.Warn("invalid setting replaced", "setting", f.name, "file", f.path, "value", f.fallback, "error", err)
 		case err != nil:
 			l.log.Warn("setting not changed", "setting", f.name, "file", f.path, "value", value, "error", err)
 		case !f.last.there:
 			l.log.Info("setting reset", "setting", f.name)
+		case f.frequent && wasThere:
+			l.log.Debug("setting changed", "setting", f.name, "value", value)
 		default:
 			l.log.Info("setting changed", "setting", f.name, "value", value)
 		}

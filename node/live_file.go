@@ -15,7 +15,9 @@ type liveFile struct {
 	limit  int  // the largest size of the file, in bytes
 	secret bool // the value is not logged
 
-	skipsBadLines bool // set applies the valid lines even if it returns an error
+	skipsBadLines bool   // set applies the valid lines even if it returns an error
+	frequent      bool   // it changes every few seconds, so only its first value is logged above the level debug
+	fallback      string // the value that set and unreadable apply after an error, for the log; "": the old one stays
 
 	// set applies the text of the file, or returns what is wrong with it. A file that grants access applies in part.
 	set func(string) error

@@ -238,6 +238,14 @@ func (p *process) addReporting(c *chainNode, trustedTime uint64) {
 // addMaintenance creates the parts that act on their own: they free disk space, replace a state that is too old, and
 // enter the validator set.
 func (p *process) addMaintenance(c *chainNode) {
+	backup := &pruning.Backup{
+		Store:      c.store,
+		HeightOf:   c.store.HeightOf,
+		Mark:       p.live.archived.Load,
+		PeerHeight: func() uint64 { return highestOf(c.net.Peers()) },
+		Metrics:    p.metrics,
+		Log:        p.log,
+	}
 	c.pruner = &pruning.Pruner{
 		Dir:     p.cfg.DataDir,
 		Store:   c.store,
@@ -247,12 +255,15 @@ func (p *process) addMaintenance(c *chainNode) {
 		Size:    p.live.diskSize.Load,
 		Height:  c.reader.Tip,
 		Pinned:  c.blockServer.Oldest,
+		Unpin:   c.blockServer.Release,
+		Backup:  backup,
 	}
 	c.missingBlock = join.NewWatcher(join.WatcherConfig{
 		Height:      c.reader.Tip,
 		Peers:       c.net.Peers,
 		Trust:       p.live.trusted.Load,
 		Prunes:      p.live.prunes,
+		Backup:      backup,
 		HasOperator: p.cfg.NetworkUID != "",
 		Log:         p.log,
 	})
@@ -265,6 +276,14 @@ func (p *process) addMaintenance(c *chainNode) {
 		reader:   c.reader,
 		log:      p.log,
 	}
+}
+
+// highestOf returns the greatest height that a peer reports, or 0.
+func highestOf(connected []gossip.Peer) (height uint64) {
+	for _, peer := range connected {
+		height = max(height, peer.Height)
+	}
+	return height
 }
 
 // openReplica completes the loop with its publisher and its replica, and publishes the first view. It comes last

@@ -136,6 +136,9 @@ func describeDisk(u *pruning.Usage) *api.Disk {
 		return nil
 	}
 	disk := &api.Disk{UsedBytes: u.Used, SizeBytes: u.Size, FreeBytes: u.Free}
+	if u.WaitsForBackup {
+		disk.WaitsForBackup = new(true)
+	}
 	if u.FullIn >= 0 {
 		disk.FullInSeconds = new(uint64(u.FullIn / time.Second))
 	}

@@ -67,6 +67,9 @@ var Decoders = []Decoder{
 
 	{"node/stake.DecodeSet", "disk, node", "node/stake.FuzzDecodeSet"},
 	{"node/approval.Parse", "user", "node/approval.FuzzParse"},
+	{"internal/archive/progress.ParseMark", "user, disk", "internal/archive/progress.FuzzParseMark"},
+	{"internal/archive/wire.DecodeBlocks", "node", "internal/archive/wire.FuzzAnswers"},
+	{"internal/archive/wire.DecodeState", "node", "internal/archive/wire.FuzzAnswers"},
 	{"internal/recovery.Parse", "user, disk, node", "internal/recovery.FuzzParse"},
 	{"node/notary.Parse", "user, node", "node/notary.FuzzProof"},
 	{"node/notary.Proof.Check", "user, node", "node/notary.FuzzProof"},

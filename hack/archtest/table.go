@@ -93,7 +93,7 @@ var Table = map[string]Rule{
 		"node/chain", "node/keys", "node/notary", "node/snapshot", "node/stake",
 	}},
 	"internal/archive/bucket":   {May: []string{"node/durable", "node/pause"}},
-	"internal/archive/progress": {May: []string{"node/chain"}, Sequential: true, Never: servers},
+	"internal/archive/progress": {May: []string{"node/chain", "node/textfile"}, Sequential: true, Never: servers},
 	"internal/archive/wire":     {May: []string{"node/chain"}, Sequential: true, Never: servers},
 	"internal/archive/writer": {May: []string{
 		"internal/archive", "internal/archive/progress", "internal/archive/wire", "node/chain", "node/pause", "node/stake",
@@ -107,7 +107,7 @@ var Table = map[string]Rule{
 		"node/snapshot", "node/store",
 	}, Sequential: true},
 
-	"node":              {May: []string{"node/...", "internal/recovery"}, Never: slices.Concat(kubernetes, databases)},
+	"node":              {May: []string{"node/...", "internal/recovery", "internal/archive/progress"}, Never: slices.Concat(kubernetes, databases)},
 	"node/terminal":     {Sequential: true},
 	"node/durable":      {Sequential: true},
 	"node/textfile":     {Sequential: true},
@@ -145,8 +145,8 @@ var Table = map[string]Rule{
 	"node/fetch":   {},
 	"node/history": {May: []string{"node/chain", "node/pause", "node/store"}, Sequential: true},
 	"node/pruning": {May: []string{
-		"node/pause", "node/volume", "node/replica", "node/store", "node/telemetry",
-		"node/snapshot", "node/chain", "node/ledger/tree", // in tests
+		"node/pause", "node/volume", "node/replica", "node/store", "node/telemetry", "node/chain", "internal/archive/progress",
+		"node/snapshot", "node/ledger/tree", // in tests
 	}, Sequential: true},
 	"node/query": {May: []string{
 		"node/chain", "node/keys", "node/stake", "node/staking", "node/ledger", "node/ledger/tree", "node/store", "node/history", "node/mempool", "node/gossip",

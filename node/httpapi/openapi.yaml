@@ -1419,6 +1419,7 @@ components:
         sizeBytes: {type: integer, format: int64, x-go-type: uint64, description: "What it may take: the size it was given (`--disk-size`), or what its file system has for it if that is less."}
         freeBytes: {type: integer, format: int64, x-go-type: uint64, description: What its file system has left.}
         fullInSeconds: {type: integer, format: int64, x-go-type: uint64, description: When it will be full at the pace of the last hours. Absent while that is not known or not to come; old blocks that make room are considered.}
+        waitsForBackup: {type: boolean, description: True while the node keeps old blocks only because the backup lacks them. At 90 % of its size it removes them anyway.}
     Protocol:
       type: object
       additionalProperties: false

@@ -16,12 +16,24 @@ import (
 // snapshot: a peer that has the block may be about to connect.
 const replaceStateAfter = 10 * time.Second
 
+// backupPatience is how long the next block may be missing before a node gives up blocks that the backup lacks.
+const backupPatience = 10 * time.Minute
+
+// Backup is the continuous backup of the node's blocks.
+type Backup interface {
+	// Lacks returns how many of the node's blocks up to a height the backup does not have.
+	Lacks(last uint64) uint64
+	// Overrun reports that the node removes a number of those, up to the height last.
+	Overrun(blocks, last uint64, cause string)
+}
+
 // WatcherConfig is what a [Watcher] needs.
 type WatcherConfig struct {
 	Height      func() uint64          // the height of the node's last final block
 	Peers       func() []gossip.Peer   // the connected peers
 	Trust       func() *snapshot.Trust // the block that the settings name as trusted, or nil
 	Prunes      func() bool            // whether the settings allow the node to remove old blocks
+	Backup      Backup                 // may be nil
 	HasOperator bool                   // the operator manages this node, and names its trusted block
 	Log         *slog.Logger
 }
@@ -43,7 +55,7 @@ func NewWatcher(cfg WatcherConfig) *Watcher {
 func (w *Watcher) Missing() string { return *w.missing.Load() }
 
 // Run checks once a second, until ctx ends. It returns [ErrReplaceState] when the block has been missing for long and
-// the node may download a snapshot instead.
+// the node may download a snapshot instead. It waits for the backup first, because a node that downloads serves no blocks.
 func (w *Watcher) Run(ctx context.Context) error {
 	var since time.Time // when the block began to be missing
 	return pause.Every(ctx, time.Second, func() error {
@@ -60,11 +72,33 @@ func (w *Watcher) Run(ctx context.Context) error {
 		if before == "" {
 			since = time.Now()
 		}
-		if time.Since(since) >= replaceStateAfter && w.mayReplaceState() {
-			return ErrReplaceState
-		}
-		return nil
+		return w.decide(time.Since(since))
 	})
+}
+
+// decide returns [ErrReplaceState] if the block has been missing for long enough, and otherwise nil.
+func (w *Watcher) decide(missingFor time.Duration) error {
+	if missingFor < replaceStateAfter || !w.mayReplaceState() {
+		return nil
+	}
+
+	lacking := w.notBackedUp()
+	if lacking == 0 {
+		return ErrReplaceState
+	}
+	if missingFor < backupPatience {
+		return nil
+	}
+	w.cfg.Backup.Overrun(lacking, w.cfg.Height(), "the node replaces its state with a snapshot")
+	return ErrReplaceState
+}
+
+// notBackedUp is the number of the node's blocks that the backup lacks.
+func (w *Watcher) notBackedUp() uint64 {
+	if w.cfg.Backup == nil {
+		return 0
+	}
+	return w.cfg.Backup.Lacks(w.cfg.Height())
 }
 
 // check returns what is missing and what helps, or "" if the next block is not missing.
@@ -99,6 +133,8 @@ func (w *Watcher) advice(next uint64) string {
 	const flags = "--trust-height and --trust-hash of a newer block, as a node that you trust shows it"
 	mayJoin := next == 1 || w.cfg.Prunes()
 	switch {
+	case w.mayReplaceState() && w.notBackedUp() > 0:
+		return "the node waits up to ten minutes until the backup has its blocks, and then replaces its state with a peer's snapshot"
 	case w.mayReplaceState():
 		return "if this lasts, the node replaces its state with a peer's snapshot"
 	case mayJoin && w.cfg.HasOperator:

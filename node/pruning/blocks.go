@@ -9,6 +9,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/pause"
 	"github.com/posnet/posnet/node/replica"
 	"github.com/posnet/posnet/node/store"
@@ -19,6 +20,12 @@ const (
 	// The oldest blocks go when the node's files take more than fullAbove percent of their space, until they take fullBelow.
 	fullAbove = 70
 	fullBelow = 65
+
+	// Pruning waits for the backup until the files take waitUntil percent, and then frees waitMargin percent more.
+	waitUntil  = 90
+	waitMargin = 5
+	// waitReserve ends the wait sooner on a small volume: the blocks between two checks must fit above [store.MinFree].
+	waitReserve = 4 * chain.MaxBlockBytes
 
 	dropPause = 5 * time.Millisecond // between two pieces: commits and votes come first
 )
@@ -37,11 +44,15 @@ type Pruner struct {
 	Size   func() uint64                   // bytes that the directory may take; 0: what its file system has
 	Height func() uint64                   // the last final one
 	Pinned func() uint64                   // the height of the oldest state that is kept for a joining node; 0: none
+	Unpin  func()                          // releases such states; needed only with Backup
+	Backup *Backup                         // may be nil
 
 	usage        atomic.Pointer[Usage] // nil before it was measured
 	growth       growth
 	pinned       pinnedBytes
 	noMoreToDrop atomic.Bool // the blocks that may be removed do not free enough space
+	waiting      atomic.Bool // more blocks would be removed if the backup had them
+	stateBytes   uint64      // as last measured
 }
 
 // Run measures the disk until ctx ends, and removes the oldest blocks when it is nearly full and that is allowed.
@@ -60,6 +71,11 @@ type pinnedBytes struct{ to, bytes uint64 }
 
 // makeRoom removes the oldest blocks if the disk is fuller than it should be.
 func (p *Pruner) makeRoom(ctx context.Context, u Usage) error {
+	waitLimit := u.waitLimit()
+	if p.waiting.Load() && p.Pinned() > 0 && u.Used > (waitLimit+u.Size)/2 {
+		p.Unpin() // the wait has used up the room that a pinned state needs
+	}
+
 	pinned := p.Pinned()
 	if pinned != p.pinned.to && p.pinned.bytes > 0 {
 		p.pinned = pinnedBytes{}
@@ -69,33 +85,25 @@ func (p *Pruner) makeRoom(ctx context.Context, u Usage) error {
 	keep, ok := p.Keep()
 	if !ok || u.Used <= u.Size/100*fullAbove {
 		p.noMoreToDrop.Store(false)
+		p.waiting.Store(false)
 		return nil
 	}
+
 	was, began := p.Store.Base(), time.Now()
 	below := p.Height() + 1
 	below -= min(below, keep)
 	if pinned > 0 {
 		below = min(below, pinned) // the joining node needs the blocks after that state
 	}
-	wanted, dropped := u.Used-u.Size/100*fullBelow, uint64(0)
-	for dropped < wanted && p.Store.Base() < below {
-		n, err := p.Store.DropBlocks(below, replica.History())
-		if err != nil {
-			return err
-		}
-		dropped += n
-		if !pause.For(ctx, dropPause) {
-			return nil
-		}
+	dropped, err := p.drop(ctx, u, below, waitLimit)
+	if err != nil {
+		return err
 	}
-	short := dropped < wanted
-	wasShort := p.noMoreToDrop.Swap(short)
-	if short && !wasShort {
-		p.Log.Warn("disk is nearly full, and no more blocks may be removed", "used_bytes", u.Used, "size_bytes", u.Size, "keep_blocks", keep)
-	}
+	p.noteShortage(u, dropped, below, keep)
 	if pinned > 0 {
 		p.pinned = pinnedBytes{pinned, p.pinned.bytes + dropped}
 	}
+
 	first := p.Store.Base()
 	if first == was {
 		return nil
@@ -104,8 +112,58 @@ func (p *Pruner) makeRoom(ctx context.Context, u Usage) error {
 	if err := p.Store.FreeDropped(ctx); err != nil && !errors.Is(err, store.ErrNoSpace) {
 		return err
 	}
-	p.Log.Info("old blocks removed to free disk space", "from", was, "to", first-1, "bytes", dropped, "first_height", first, "seconds", time.Since(began).Seconds())
+	p.Log.Info("old blocks removed to free disk space",
+		"from", was, "to", first-1, "bytes", dropped, "first_height", first, "seconds", time.Since(began).Seconds())
 	return nil
+}
+
+// drop removes blocks below a height, and returns their bytes. It takes those that the backup lacks only if the files would
+// otherwise stay above waitLimit.
+func (p *Pruner) drop(ctx context.Context, u Usage, below, waitLimit uint64) (uint64, error) {
+	reach, was := p.Backup.reach(), p.Store.Base()
+	dropped, err := p.dropBytes(ctx, u.Used-u.Size/100*fullBelow, min(below, reach))
+	remaining := u.Used - min(u.Used, dropped)
+	if err != nil || remaining <= waitLimit || below <= reach {
+		return dropped, err
+	}
+
+	forced, err := p.dropBytes(ctx, remaining-waitLimit+u.Size/100*waitMargin, below)
+	last := p.Store.Base() - 1
+	if lost := countAbove(reach, was, last); lost > 0 {
+		p.Backup.Overrun(lost, last, "the disk is nearly full")
+	}
+	return dropped + forced, err
+}
+
+// dropBytes removes the oldest blocks below a height, until about the wanted bytes are gone.
+func (p *Pruner) dropBytes(ctx context.Context, wanted, below uint64) (dropped uint64, err error) {
+	for dropped < wanted && p.Store.Base() < below {
+		n, err := p.Store.DropBlocks(below, replica.History())
+		if err != nil {
+			return dropped, err
+		}
+		dropped += n
+		if !pause.For(ctx, dropPause) {
+			return dropped, ctx.Err()
+		}
+	}
+	return dropped, nil
+}
+
+// noteShortage records why the dropped bytes were too few, if they were, and logs that once.
+func (p *Pruner) noteShortage(u Usage, dropped, below, keep uint64) {
+	goal := u.Size / 100 * fullBelow
+	short := dropped < u.Used-goal
+	waiting := short && p.Store.Base() < below
+	exhausted := short && (!waiting || p.stateBytes > goal)
+
+	wasWaiting, wasExhausted := p.waiting.Swap(waiting), p.noMoreToDrop.Swap(exhausted)
+	if waiting && !wasWaiting {
+		p.Log.Warn("pruning waits for the backup", "used_bytes", u.Used, "size_bytes", u.Size, "first_height", p.Store.Base())
+	}
+	if exhausted && !wasExhausted {
+		p.Log.Warn("disk is nearly full, and no more blocks may be removed", "used_bytes", u.Used, "size_bytes", u.Size, "keep_blocks", keep)
+	}
 }
 
 // RunState removes old versions of the state tree until ctx ends, a bounded piece at a time, and keeps the newest ones.

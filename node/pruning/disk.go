@@ -18,6 +18,14 @@ type Usage struct {
 	Size uint64 // that it may take: what it was given, or what its file system lets it have if that is less
 	// FullIn is when it will be full at the pace of the last hours; negative: never, or not yet known.
 	FullIn time.Duration
+	// WaitsForBackup means that it would be smaller if the backup had more of its blocks.
+	WaitsForBackup bool
+}
+
+// waitLimit is the used space above which pruning no longer waits for the backup.
+func (u Usage) waitLimit() uint64 {
+	available := u.Used + u.Free
+	return min(u.Size/100*waitUntil, available-min(available, store.MinFree+waitReserve))
 }
 
 // Usage is what was measured last; nil before.
@@ -40,6 +48,7 @@ func (p *Pruner) measure() Usage {
 	if _, ok := p.Keep(); !ok || p.noMoreToDrop.Load() {
 		u.FullIn = p.growth.fullIn(u)
 	}
+	u.WaitsForBackup = p.waiting.Load() && !p.noMoreToDrop.Load()
 	p.usage.Store(&u)
 	return u
 }
@@ -50,6 +59,7 @@ func (p *Pruner) measureState() {
 		p.Metrics.Storage.StateRecords.Set(float64(records))
 	}
 	if size, err := p.Store.StateBytes(); err == nil { // it fails only when the store is closed
+		p.stateBytes = size
 		p.Metrics.Storage.StateBytes.Set(float64(size))
 	}
 }

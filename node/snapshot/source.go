@@ -313,14 +313,19 @@ func splitState(v *store.View, from []byte, size int, fn func(start, chunk []byt
 	return errors.Join(err, serr)
 }
 
-// Close releases everything.
-func (s *Source) Close() {
-	s.closing.Store(true)
+// Release ends the offer of all pinned states. Those who were reading one must begin again.
+func (s *Source) Release() {
 	s.mu.Lock()
+	defer s.mu.Unlock()
 	for _, p := range s.pins {
 		p.view.Close()
 	}
 	s.pins = nil
-	s.mu.Unlock()
+}
+
+// Close releases everything.
+func (s *Source) Close() {
+	s.closing.Store(true)
+	s.Release()
 	s.manifests.Wait()
 }

@@ -2,7 +2,6 @@
 package progress
 
 import (
-	"fmt"
 	"time"
 
 	"github.com/posnet/posnet/node/chain"
@@ -54,9 +53,4 @@ func (s *Status) Lag(now time.Time) time.Duration {
 }
 
 // Archived is the value of a node's live setting "archived".
-func (s *Status) Archived() string {
-	if s.Height == 0 {
-		return "0"
-	}
-	return fmt.Sprintf("%d:%s", s.Height, s.Hash)
-}
+func (s *Status) Archived() string { return Mark{Height: s.Height, Hash: s.Hash}.String() }

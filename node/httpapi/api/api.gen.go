@@ -347,6 +347,9 @@ type Disk struct {
 
 	// UsedBytes Of the files in it.
 	UsedBytes uint64 `json:"usedBytes"`
+
+	// WaitsForBackup True while the node keeps old blocks only because the backup lacks them. At 90 % of its size it removes them anyway.
+	WaitsForBackup *bool `json:"waitsForBackup,omitempty"`
 }
 
 // Draw defines model for Draw.

@@ -21,6 +21,7 @@ const (
 	syncBytes   = 4 << 10 // written before each
 	slowSync    = 20 * time.Millisecond
 	doRoom      = "enlarge the disk, or let the node remove old blocks with --keep-blocks"
+	doBackup    = "repair the backup, or enlarge the disk: at 90 % the node removes blocks that the backup lacks"
 )
 
 // dataDir is the data directory, or its closest parent that exists.
@@ -36,6 +37,9 @@ func (s *subject) dataDir() string {
 func checkRoom(s *subject) Finding {
 	if n := s.self().node; n != nil && n.Disk != nil {
 		f := judgeRoom(n.Disk.UsedBytes, n.Disk.FreeBytes, n.Disk.SizeBytes)
+		if waits := n.Disk.WaitsForBackup; waits != nil && *waits && n.Disk.FreeBytes >= store.MinFree {
+			return warn(doBackup, "%s; pruning waits for the backup", f.Found)
+		}
 		if in := n.Disk.FullInSeconds; in != nil && f.Result == OK && *in < uint64((24*time.Hour).Seconds()) {
 			return warn(doRoom, "%s; full in %s", f.Found, time.Duration(*in)*time.Second)
 		}
