@@ -22,6 +22,7 @@ func conditionFacts(o *observation, d *decision, out outcome, found problems) po
 		Joins:          o.net.Spec.Join != nil,
 		Problems:       found,
 		StorageDiffers: cmp.Or(o.retentionDiffers(), o.storageDiffers(), o.reclaimPolicyDiffers()),
+		ArchiveLacks:   archivePods(o).Problem(),
 		Changing:       out.templates.changing || o.set != nil && !generationObserved(o.set),
 		RestartWaits:   out.restartWaits,
 		RestartAsks:    d.rollout.NeedsApproval,

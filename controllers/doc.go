@@ -36,6 +36,7 @@
 //	syncPeeringServices   apply the Services through which other owners reach pods, and record their addresses
 //	replaceLost           delete the claim and the pod of a validator whose machine is gone, as decided
 //	storeSignerRecords    record where brought keys sign, and which stopped validators may resume
+//	syncArchiveService    apply the Service of the archive pods, and label the pods to which it leads
 //
 // While spec.paused is set, only recordBegun, checkAccounts and storeSignerRecords run. report.go maps each step to its
 // label in the metric of failed steps.

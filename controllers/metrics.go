@@ -36,6 +36,8 @@ var (
 		"Validators that the network declares; 0 while it is stopped.")
 	networkValidatorsReady = networkGauge("posnet_operator_network_validators_ready",
 		"Validators whose pod is ready and votes.")
+	networkArchiveMissing = networkGauge("posnet_operator_network_archive_missing_blocks",
+		"The largest number of blocks that an archive pod (spec.storage.archives) lacks; 0 if none lacks any.")
 
 	apiWrites = register.NewCounterVec(prometheus.CounterOpts{
 		Name: "posnet_operator_api_writes_total",
@@ -100,6 +102,7 @@ func (r *Reconciler) updateMetrics(o *observation, next *v1alpha1.PoSNetworkStat
 	}
 	set(networkValidators, float64(declared))
 	set(networkValidatorsReady, float64(o.readyValidators()))
+	set(networkArchiveMissing, float64(archivePods(o).MissingBlocks()))
 	if o.chain == nil {
 		set(networkOnline, 0)
 		return

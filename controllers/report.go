@@ -47,6 +47,7 @@ var (
 	stepSyncPeeringServices  = step{"peering", maintenance}
 	stepReplaceLost          = step{"lost", maintenance}
 	stepStoreSignerRecords   = step{"signers", maintenance}
+	stepSyncArchiveService   = step{"archive", maintenance}
 	stepDiagnose             = step{"diagnose", readOnly}
 )
 

@@ -52,6 +52,7 @@ func (r *Reconciler) statusChanged(old, next *v1alpha1.PoSNetworkStatus) bool {
 	frozen := next.DeepCopy()
 	frozen.Height, frozen.HeightTime, frozen.Protocol = old.Height, old.HeightTime, old.Protocol
 	frozen.HighestBlock = old.HighestBlock
+	ignoreFurtherPruning(old.Validators, frozen.Validators)
 	if !equality.Semantic.DeepEqual(old, frozen) {
 		return true
 	}
@@ -153,6 +154,7 @@ func fillValidators(o *observation, d *decision, next *v1alpha1.PoSNetworkStatus
 func missingValidatorStatus(o *observation, last v1alpha1.ValidatorStatus) v1alpha1.ValidatorStatus {
 	s := v1alpha1.ValidatorStatus{Ordinal: last.Ordinal, State: v1alpha1.StatePending, Message: "its pod does not exist"}
 	s.PeerID = o.podIDs[last.Ordinal]
+	s.FirstHeight = last.FirstHeight
 	if a, err := chain.ParseAddress(last.Address); err == nil && !o.history.of(a).Lost {
 		s.Address = last.Address
 	}
@@ -171,6 +173,7 @@ func validatorStatus(o *observation, d *decision, v *podView) v1alpha1.Validator
 		Version: o.recorded(v.ordinal).Version,
 		Message: truncate(withNamespace(message, o.net.Namespace), 512),
 	}
+	s.FirstHeight = firstHeight(o, v.ordinal)
 	if v.node != nil {
 		s.Version = v.node.Version
 	}

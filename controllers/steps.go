@@ -211,5 +211,11 @@ func (r *Reconciler) runMaintenanceSteps(
 
 	err = r.storeSignerRecords(ctx, o, d.resume.records)
 	report.record(stepStoreSignerRecords, nil, err)
+	if report.stopped {
+		return evictionWaits
+	}
+
+	found, err = r.syncArchiveService(ctx, o)
+	report.record(stepSyncArchiveService, found, err)
 	return evictionWaits
 }

@@ -70,7 +70,7 @@ func (r *Reconciler) witnessedBlock(
 	m, now := r.memoryOf(o.net), r.Now()
 	facts := o.witnesses(genesisHash)
 	m.trackJoiningPods(o.pods, replicas, now)
-	if !m.needsTrustedBlock(o.pods, facts.Witnesses, now) {
+	if !m.needsTrustedBlock(o.pods, append(absentArchivePods(o), facts.Witnesses...), now) {
 		m.trusted = desired.TrustedBlock{}
 		m.trustedSince = time.Time{}
 		return desired.TrustedBlock{}, nil

@@ -19,7 +19,8 @@ const (
 	ConditionStakeSynced = "StakeSynced"
 	// ConditionSpareStake: the treasury can stake to the successor of a lost validator at once. False does not block anything.
 	ConditionSpareStake = "SpareStake"
-	// ConditionStorageSynced: size, class and retention of the volumes agree with spec.storage. False does not block other changes.
+	// ConditionStorageSynced: size, class and retention of the volumes agree with spec.storage, and the archive pods have all blocks.
+	// False does not block other changes.
 	ConditionStorageSynced = "StorageSynced"
 
 	// ConditionReconciling and ConditionStalled follow the kstatus convention, which Flux reads. Reconciling means that a change is in
@@ -150,5 +151,6 @@ const (
 	ReasonSpareMissing = "SpareMissing"
 
 	// StorageSynced.
-	ReasonStorageDiffers = "StorageDiffers"
+	ReasonStorageDiffers       = "StorageDiffers"
+	ReasonArchivePodIncomplete = "ArchivePodIncomplete"
 )

@@ -38,7 +38,7 @@ type StorageSpec struct {
 	KeepBlocks *int64 `json:"keepBlocks,omitempty"`
 
 	// archives is how many validators, from ordinal 0 on, keep all blocks. Their volumes grow with the chain. Default 0. Changing
-	// it restarts nothing.
+	// it restarts nothing. The Service "<name>-archive" leads to these archive pods. Use at least 2, so that one can refill the other.
 	// +kubebuilder:validation:Minimum=0
 	// +kubebuilder:validation:Maximum=200
 	Archives int32 `json:"archives,omitempty"`

@@ -137,6 +137,10 @@ type ValidatorStatus struct {
 	// share of all stake in percent, with two decimals.
 	Share string `json:"share,omitempty"`
 
+	// firstHeight is the height from which the pod has every block: 1, or more after pruning or a join by snapshot. While the pod
+	// is down, it is the last known value.
+	FirstHeight int64 `json:"firstHeight,omitempty"`
+
 	// version of the node's program.
 	Version string `json:"version,omitempty"`
 

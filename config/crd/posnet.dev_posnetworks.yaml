@@ -1594,7 +1594,7 @@ spec:
                   archives:
                     description: |-
                       archives is how many validators, from ordinal 0 on, keep all blocks. Their volumes grow with the chain. Default 0. Changing
-                      it restarts nothing.
+                      it restarts nothing. The Service "<name>-archive" leads to these archive pods. Use at least 2, so that one can refill the other.
                     format: int32
                     maximum: 200
                     minimum: 0
@@ -2128,6 +2128,12 @@ spec:
                     address:
                       description: address of the node's account.
                       type: string
+                    firstHeight:
+                      description: |-
+                        firstHeight is the height from which the pod has every block: 1, or more after pruning or a join by snapshot. While the pod
+                        is down, it is the last known value.
+                      format: int64
+                      type: integer
                     lostAddress:
                       description: |-
                         lostAddress is the address that the pod had before it lost its volume. It is shown until the successor votes and that

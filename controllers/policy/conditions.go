@@ -76,6 +76,8 @@ type Facts struct {
 	Replacing string
 	// StorageDiffers is what spec.storage declares and the volumes cannot have; empty: nothing.
 	StorageDiffers string
+	// ArchiveLacks describes the archive pods that lack blocks; empty: none does.
+	ArchiveLacks string
 	// Changing: the StatefulSet has changed, and its controller has not observed that yet.
 	Changing bool
 	// RestartWaits is why outdated pods are not replaced now; empty: they are. RestartAsks: the owner must approve it.
@@ -420,8 +422,13 @@ func stakeSynced(f Facts) metav1.Condition {
 
 // storageSynced is no problem while it is False: the owner may have reverted a whole release, and the rest of it applies.
 func storageSynced(f Facts) metav1.Condition {
-	if f.StorageDiffers != "" {
+	switch {
+	case f.StorageDiffers != "" && f.ArchiveLacks != "":
+		return condition(false, v1alpha1.ReasonStorageDiffers, "%s; %s", f.StorageDiffers, f.ArchiveLacks)
+	case f.StorageDiffers != "":
 		return condition(false, v1alpha1.ReasonStorageDiffers, "%s", f.StorageDiffers)
+	case f.ArchiveLacks != "":
+		return condition(false, v1alpha1.ReasonArchivePodIncomplete, "%s", f.ArchiveLacks)
 	}
 	return condition(true, v1alpha1.ReasonSynced, "the volumes can be as spec.storage declares them")
 }

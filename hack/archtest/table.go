@@ -82,6 +82,8 @@ var Table = map[string]Rule{
 	"controllers/policy":      {May: []string{"api/...", "node/chain", "node/keys", "node/httpapi/api"}, Pure: true, Sequential: true},
 	"controllers/chainclient": {May: []string{"node/chain", "node/keys", "node/httpapi/api", "node/httpapi/client"}, Never: peerToPeer},
 
+	"controllers/internal/archivepods": {Pure: true, Sequential: true},
+
 	"controllers/internal/continuity": {May: []string{"controllers/policy", "node/chain"}, Sequential: true},
 	"controllers/internal/recovering": {May: []string{"api/...", "controllers/policy", "internal/recovery", "node/chain", "node/httpapi/api"}, Sequential: true},
 	"controllers/internal/preflight":  {May: []string{"controllers/desired", "node/chain", "node/keys", "node/tokenfile"}, Sequential: true},
