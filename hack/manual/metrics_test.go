@@ -38,16 +38,23 @@ The operator serves ~/metrics~ on port 8080, together with the metrics of contro
 
 [~posnet export~](books.md#export-to-postgresql) serves ~/metrics~ at its ~--metrics-address~.
 
+%s
+## Backup
+
+The writer of the [backup](backup.md), ~posnet archive write~, serves ~/metrics~ at its ~--metrics-address~. On Kubernetes that is port 9464
+of the Deployment ~NAME-backup~.
+
 %s`
 
-// The tests of the node, the operator and the exporter keep the golden files current. hack/scripts/generate.sh runs this with -update.
+// The tests of each program keep the golden files current. hack/scripts/generate.sh runs this with -update.
 func TestTheReferenceOfMetricsIsUpToDate(t *testing.T) {
 	t.Parallel()
 	const page = "docs/metrics.md"
 	nodes := metricsTable(t, "node/telemetry/testdata/metrics.golden")
 	operator := metricsTable(t, "controllers/testdata/metrics.golden")
 	exporter := metricsTable(t, "cmd/posnet/internal/export/testdata/metrics.golden")
-	want := fmt.Sprintf(strings.ReplaceAll(metricsPage, "~", "`"), nodes, operator, exporter)
+	writer := metricsTable(t, "cmd/posnet/internal/archivecmd/testdata/metrics.golden")
+	want := fmt.Sprintf(strings.ReplaceAll(metricsPage, "~", "`"), nodes, operator, exporter, writer)
 
 	if *update {
 		if err := os.WriteFile(filepath.Join(repository, page), []byte(want), 0o644); err != nil {

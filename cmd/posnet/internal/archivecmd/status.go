@@ -6,8 +6,7 @@ import (
 	"fmt"
 	"net"
 	"net/http"
-
-	"github.com/prometheus/client_golang/prometheus"
+	"time"
 
 	"github.com/posnet/posnet/internal/archive/progress"
 	"github.com/posnet/posnet/node/telemetry"
@@ -24,7 +23,7 @@ func serveStatus(
 
 	healthy := func(context.Context) []telemetry.Reason { return nil }
 	mux := http.NewServeMux()
-	mux.Handle("/", telemetry.PrivateHandler(prometheus.NewRegistry(), healthy, healthy, logging.Ring, logging.Logger))
+	mux.Handle("/", telemetry.PrivateHandler(newRegistry(status, time.Now), healthy, healthy, logging.Ring, logging.Logger))
 	mux.HandleFunc("GET "+progress.Path, func(w http.ResponseWriter, _ *http.Request) {
 		w.Header().Set("Content-Type", "application/json")
 		_ = json.NewEncoder(w).Encode(status()) // the client has gone

@@ -1,0 +1,69 @@
+package archivecmd
+
+import (
+	"time"
+
+	"github.com/prometheus/client_golang/prometheus"
+	"github.com/prometheus/client_golang/prometheus/collectors"
+	"github.com/prometheus/client_golang/prometheus/promauto"
+
+	"github.com/posnet/posnet/internal/archive/progress"
+)
+
+// newRegistry returns the metrics of a writer. Each scrape computes them from its status.
+func newRegistry(status func() progress.Status, now func() time.Time) *prometheus.Registry {
+	registry := prometheus.NewRegistry()
+	registry.MustRegister(collectors.NewGoCollector(), collectors.NewProcessCollector(collectors.ProcessCollectorOpts{}))
+
+	factory := promauto.With(registry)
+	gauge := func(name, help string, value func(progress.Status) float64) {
+		factory.NewGaugeFunc(prometheus.GaugeOpts{Name: name, Help: help}, func() float64 { return value(status()) })
+	}
+
+	gauge("posnet_backup_height", "The last block that the backup has; 0 if it has none, or until the writer has listed it.",
+		func(s progress.Status) float64 { return float64(s.Height) })
+	gauge("posnet_backup_first_height", "The height from which the backup has every block; 0 if it has none.",
+		func(s progress.Status) float64 { return float64(s.FirstHeight) })
+	gauge("posnet_backup_lag_seconds",
+		"Seconds for which a final block may have been missing from the backup. Empty blocks wait for up to five minutes.",
+		func(s progress.Status) float64 { return s.Lag(now()).Seconds() })
+	gauge("posnet_backup_snapshot_age_seconds",
+		"Time of the last stored block less that of the newest snapshot. With blocks and no snapshot, seconds since the writer's start.",
+		func(s progress.Status) float64 { return snapshotAge(s, now()).Seconds() })
+	gauge("posnet_backup_gap_blocks", "Blocks in the newest gap: no node had them when the writer needed them. 0 without a gap.",
+		gapBlocks)
+	gauge("posnet_backup_failing", "1 while the writer cannot store blocks or a snapshot that is due, else 0.", failing)
+
+	factory.NewCounterFunc(prometheus.CounterOpts{
+		Name: "posnet_backup_failures_total",
+		Help: "Failures of the bucket or the nodes, after which the writer tried again.",
+	}, func() float64 { return float64(status().Failures) })
+	return registry
+}
+
+// snapshotAge is measured in the chain's time, because a chain without new blocks needs no new snapshot.
+func snapshotAge(s progress.Status, now time.Time) time.Duration {
+	switch {
+	case s.Height == 0:
+		return 0
+	case s.SnapshotHeight == 0:
+		return max(0, now.Sub(s.StartedAt))
+	case s.Time.IsZero() || s.SnapshotTime.IsZero():
+		return 0 // unknown
+	}
+	return max(0, s.Time.Sub(s.SnapshotTime))
+}
+
+func gapBlocks(s progress.Status) float64 {
+	if s.Gap == nil {
+		return 0
+	}
+	return float64(s.Gap.Last - s.Gap.First + 1)
+}
+
+func failing(s progress.Status) float64 {
+	if s.Problem == "" && s.SnapshotProblem == "" {
+		return 0
+	}
+	return 1
+}

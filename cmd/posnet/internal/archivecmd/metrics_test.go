@@ -1,0 +1,88 @@
+package archivecmd
+
+import (
+	"flag"
+	"fmt"
+	"os"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/prometheus/client_golang/prometheus/testutil"
+
+	"github.com/posnet/posnet/internal/archive/progress"
+)
+
+var updateMetrics = flag.Bool("update-metrics", false, "rewrite the golden list of metrics")
+
+// Dashboards, alerts and docs/metrics.md are checked against this list.
+func TestTheListOfMetricsIsTheGoldenOne(t *testing.T) {
+	t.Parallel()
+	registry := newRegistry(func() progress.Status { return progress.Status{} }, time.Now)
+	families, err := registry.Gather()
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	var list strings.Builder
+	var names []string
+	for _, f := range families {
+		if strings.HasPrefix(f.GetName(), "posnet_") {
+			names = append(names, f.GetName())
+			fmt.Fprintf(&list, "%s{} %s\n    %s\n", f.GetName(), strings.ToLower(f.GetType().String()), f.GetHelp())
+		}
+	}
+	if problems, err := testutil.GatherAndLint(registry, names...); err != nil || len(problems) > 0 {
+		t.Errorf("the metrics break conventions: %v %v", problems, err)
+	}
+
+	const file = "testdata/metrics.golden"
+	if *updateMetrics {
+		if err := os.WriteFile(file, []byte(list.String()), 0o644); err != nil {
+			t.Fatal(err)
+		}
+	}
+	if want, err := os.ReadFile(file); err != nil || list.String() != string(want) {
+		t.Errorf("%s (%v) differs from this, which -update-metrics writes:\n%s", file, err, &list)
+	}
+}
+
+func TestTheMetricsDescribeTheStatus(t *testing.T) {
+	t.Parallel()
+	now := time.Unix(1_000_000, 0)
+	ago := func(seconds time.Duration) time.Time { return now.Add(-seconds * time.Second) }
+
+	for name, c := range map[string]struct {
+		status progress.Status
+		want   map[string]float64 // all other metrics are 0
+	}{
+		"the bucket has never answered": {
+			progress.Status{StartedAt: ago(70), Problem: "access denied", Failures: 3},
+			map[string]float64{"lag_seconds": 70, "failing": 1, "failures_total": 3},
+		},
+		"the first snapshot fails": {
+			progress.Status{StartedAt: ago(70), CompleteAt: now, FirstHeight: 1, Height: 9, SnapshotProblem: "no node answers"},
+			map[string]float64{"first_height": 1, "height": 9, "snapshot_age_seconds": 70, "failing": 1},
+		},
+		"the chain has been idle for long": {
+			progress.Status{CompleteAt: ago(2), FirstHeight: 1, Height: 9, Time: ago(9000), SnapshotHeight: 5, SnapshotTime: ago(9060)},
+			map[string]float64{"first_height": 1, "height": 9, "lag_seconds": 2, "snapshot_age_seconds": 60},
+		},
+		"there is a gap, and the time of the snapshot is unknown": {
+			progress.Status{CompleteAt: now, FirstHeight: 8, Height: 9, Time: now, SnapshotHeight: 8, Gap: &progress.Gap{First: 3, Last: 7}},
+			map[string]float64{"first_height": 8, "height": 9, "gap_blocks": 5},
+		},
+	} {
+		families, err := newRegistry(func() progress.Status { return c.status }, func() time.Time { return now }).Gather()
+		if err != nil {
+			t.Fatal(err)
+		}
+		for _, f := range families {
+			metric, own := strings.CutPrefix(f.GetName(), "posnet_backup_")
+			got := f.GetMetric()[0].GetGauge().GetValue() + f.GetMetric()[0].GetCounter().GetValue()
+			if own && got != c.want[metric] {
+				t.Errorf("%s: %s is %v, want %v", name, metric, got, c.want[metric])
+			}
+		}
+	}
+}
