@@ -86,7 +86,7 @@ func parseS3Path(path string) (bucket, prefix string, err error) {
 		return "", "", errors.New("the archive's URL must not contain credentials or a server: use s3://BUCKET/PREFIX, " +
 			"and set AWS_ENDPOINT_URL, AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY")
 	case strings.ContainsAny(path, "?#"):
-		return "", "", errors.New("the archive's URL must not contain ? or #: settings are variables, such as AWS_ENDPOINT_URL and AWS_REGION")
+		return "", "", errors.New("the archive's URL must not contain ? or #: settings are variables, such as AWS_REGION")
 	case !utf8.ValidString(path) || strings.ContainsFunc(path, unicode.IsControl):
 		return "", "", errors.New("the archive's URL contains a character that cannot be printed")
 	}
