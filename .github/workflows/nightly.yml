@@ -14,7 +14,7 @@ env:
 
 jobs:
   everything:
-    runs-on: ubuntu-24.04
+    runs-on: ubuntu-24.04 # has conda, which installs MinIO
     timeout-minutes: 180
     steps:
       - uses: actions/checkout@v7

@@ -191,6 +191,14 @@ need_postgresql() {
   if can_apt_install; then apt_install postgresql; fi
 }
 
+# minio_ready puts MinIO on PATH for the tests of S3. If it is missing, it comes from conda-forge.
+minio_ready() {
+  local version=2025.01.20.14.49.07
+  local prefix="$CACHE/minio/$version"
+  PATH="$PATH:$prefix/bin"
+  have minio || conda_install "installing MinIO (once)" "$prefix" "minio-server==$version"
+}
+
 # conda_install TEXT PREFIX ARGUMENT... replaces PREFIX with packages of conda-forge. It fails without a package manager.
 conda_install() {
   local text="$1" prefix="$2" manager

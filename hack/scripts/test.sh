@@ -30,7 +30,10 @@ have go || die "go is not on PATH; install the version that go.mod names"
 if [[ "$CLUSTER" == embedded ]]; then install_packages "$@"; fi
 if [[ "${1:-}" == all && "$CLUSTER" == embedded ]]; then need_postgresql; fi
 need_jq
-if [[ "${1:-}" == all ]]; then need_c_compiler; fi
+if [[ "${1:-}" == all ]]; then
+  need_c_compiler
+  minio_ready || die "the tests of S3 need MinIO: put minio on PATH, or install micromamba, mamba or conda, which fetch it"
+fi
 if [[ "$CLUSTER" == embedded ]]; then build_localkube; fi
 
 results="$(mktemp -d)"
