@@ -182,8 +182,10 @@ type network struct {
 		Generation      int64
 	}
 	Spec struct {
-		API      struct{ TokenSecret string }
-		Recovery struct{ ConfigMap, Fingerprint string }
+		API           struct{ TokenSecret string }
+		Recovery      struct{ ConfigMap, Fingerprint string }
+		Validators    declaredStakes
+		Join, Peering *struct{}
 	}
 	Status struct {
 		status

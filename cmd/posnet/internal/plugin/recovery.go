@@ -30,10 +30,15 @@ func newPlan(c *cluster) *cobra.Command {
 		Use: "plan [NETWORK]", Short: "Make a recovery record, and store it in a file and a ConfigMap",
 		Long: `Ask every pod where the chain has halted, and make a recovery record. Write it to a file for the other owners,
 and to a ConfigMap. No node adopts the record until you run the kubectl patch that this command prints.`,
-		Example: `  kubectl posnet recovery plan trade --drop ADDRESS --reason "initech has closed"`,
-		Args:    cobra.MaximumNArgs(1),
+		Example: `  kubectl posnet recovery plan trade --drop ADDRESS --reason "initech has closed"
+  kubectl posnet recovery plan web --accept-loss --replace-all --reason "the cluster was deleted"`,
+		Args: cobra.MaximumNArgs(1),
 	}
 	flags := recoverycmd.AddPlanFlags(cmd)
+	var replaceAll bool
+	cmd.Flags().BoolVar(&replaceAll, "replace-all", false,
+		"if no validator survives: the pods replace the lost validators, in the order of their stake, and the rest is dropped")
+
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		n, err := c.findWhole(cmd.Context(), args)
 		if err != nil {
@@ -44,11 +49,21 @@ and to a ConfigMap. No node adopts the record until you run the kubectl patch th
 			return err
 		}
 
+		var heirs []recoverycmd.Heir
+		if replaceAll {
+			heirs, err = c.heirs(cmd, n)
+			if err != nil {
+				return err
+			}
+			flags.ReplaceAll(heirs)
+		}
+
 		list, err := flags.Plan(cmd, reports)
 		if err != nil {
 			return err
 		}
-		cmd.PrintErrln("send that file to every other owner, who runs kubectl posnet recovery import")
+		nameHeirs(cmd, heirs, list)
+		cmd.PrintErrln("keep that file outside the cluster, and send it to every other owner, who runs kubectl posnet recovery import")
 		return c.offer(cmd, n, list)
 	}
 	return cmd

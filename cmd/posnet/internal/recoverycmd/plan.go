@@ -29,6 +29,7 @@ type PlanFlags struct {
 	out         string
 	acceptLoss  bool
 	skip        uint64
+	heirs       []Heir
 }
 
 // AddPlanFlags adds them to a command.
@@ -134,7 +135,8 @@ func (p *PlanFlags) request(reports []*recovery.Report) (recovery.Request, error
 		}
 		request.Replace = append(request.Replace, replacement)
 	}
-	return request, nil
+	err := p.addHeirs(&request, reports)
+	return request, err
 }
 
 // readReplacement reads ADDRESS=PATH, where the path is an identity file or a data directory.
