@@ -51,7 +51,7 @@ func decide(o *observation, last carryOver, c Config, now time.Time) (*decision,
 		carryOver: last,
 	}
 	found := slices.Clone(o.invitationProblems)
-	specProblems := desired.SpecProblems(o.net, d.genesis.Exists())
+	specProblems := desired.SpecProblems(o.net, d.genesis.Exists() || o.restore.Active)
 	for _, message := range specProblems {
 		found.add(v1alpha1.ReasonInvalidSpec, "%s", message)
 	}
@@ -239,6 +239,7 @@ func (d *decision) desiredInput(o *observation, c Config, image string, stake po
 		Begun:             o.begun,
 		Recovery:          recovering.File(o.recovery.List),
 		InvitedRecovery:   recovering.File(o.invitedRecords),
+		Restore:           o.restore.Fill,
 		Prunes:            o.prunes(),
 		NoEvictions:       len(o.protectedPods()) > 0,
 		ResumeAbove:       d.resume.permits,

@@ -21,6 +21,7 @@ func (r *Reconciler) diagnose(ctx context.Context, o *observation, d *decision, 
 	}
 
 	found := slices.Concat(
+		o.restore.Problems,
 		diagnoseRecovery(o),
 		diagnoseContinuity(o),
 		diagnoseTemplateEdit(o, out.templates),
@@ -86,8 +87,8 @@ func diagnoseNodes(o *observation, volumes policy.VolumeDecision, resume resumeD
 	for _, v := range o.pods {
 		afterLostVolume, explained := resume.stops[v.ordinal]
 		switch {
-		case v.stoppedAsDouble() && (o.check.loss != "" || o.recovery.UnderWay()):
-			// ChainLost or Recovering covers it.
+		case v.stoppedAsDouble() && (o.check.loss != "" || o.recovery.UnderWay() || o.restore.Fill):
+			// ChainLost, Recovering or RestoreFailed covers it.
 		case explained:
 			found = append(found, afterLostVolume)
 		case v.inState(api.StateStopped):

@@ -18,7 +18,7 @@ func diagnoseLostKeys(o *observation) (found problems) {
 			return recorded
 		})
 	}
-	if len(lost) == 0 || o.recovery.UnderWay() {
+	if len(lost) == 0 || o.recovery.UnderWay() || o.restore.Active {
 		return nil
 	}
 

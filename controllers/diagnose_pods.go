@@ -109,6 +109,7 @@ func (r *Reconciler) diagnoseStuckPods(
 			failsRollout(v, templates.Failed, failingPods) ||
 			o.waitsForOtherOwners(v) ||
 			startedInHalt(o, v) ||
+			explainedByRestore(o, v, r.Now()) ||
 			v.inState(api.StateStopped)
 		if why == "" || covered {
 			continue

@@ -43,12 +43,18 @@ func (r *Reconciler) followGenesisDecision(
 	case policy.RecoverGenesis:
 		return r.recoverGenesis(ctx, o, d.Hash, secret)
 	case policy.HoldCeremony:
+		if o.net.Spec.Restore != nil {
+			return genesisResult{waits: awaitsBackup}, nil
+		}
 		if o.net.Spec.Recovery != nil { // a ceremony would begin another chain
 			return genesisResult{waits: "spec.recovery is set, so no new chain begins"}, nil
 		}
 		return r.holdCeremony(ctx, o, secret)
 	}
 
+	if d.Reason == v1alpha1.ReasonGenesisMissing && o.restore.Fill {
+		return genesisResult{waits: awaitsBackup}, nil
+	}
 	unresolved := problem(d.Reason, "%s%s", d.Message, o.reportedGeneses())
 	if d.Reason != v1alpha1.ReasonGenesisMissing {
 		return genesisResult{problems: problems{unresolved}}, nil
@@ -121,8 +127,8 @@ func (r *Reconciler) recoverGenesis(ctx context.Context, o *observation, hash st
 			continue
 		}
 
-		// Whether nodes pruned by default is unknown; keeping all blocks loses nothing.
-		created, err := r.storeGenesis(ctx, o, g, false)
+		// Whether nodes pruned by default is unknown; keeping all blocks loses nothing. A restored chain has them in its backup.
+		created, err := r.storeGenesis(ctx, o, g, o.restore.Fill)
 		if err != nil {
 			return genesisResult{}, err
 		}
@@ -135,6 +141,7 @@ func (r *Reconciler) recoverGenesis(ctx context.Context, o *observation, hash st
 	lost := problem(v1alpha1.ReasonGenesisMissing,
 		"genesis %s is lost, and no node that has it could return it yet; the operator never creates another%s",
 		hash, policy.FirstOf(failed, 2, "; ", " (%s)"))
+	lost.Transient = o.restore.Fill // restored pods of a private chain may have yet to get the tokens
 	return genesisResult{problems: problems{lost}}, nil
 }
 

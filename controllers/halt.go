@@ -43,7 +43,7 @@ func missingForQuorum(o *observation) (missing []recovering.Validator) {
 // quorumAdvice names the validators that the quorum lacks, and the remedy. It is empty if a recovery cannot help, or is
 // under way.
 func quorumAdvice(o *observation) string {
-	if o.recovery.UnderWay() || o.chainProtocol() < 2 || o.check.disagreement != "" {
+	if o.recovery.UnderWay() || o.restore.Active || o.chainProtocol() < 2 || o.check.disagreement != "" {
 		return ""
 	}
 	return recovering.Advice(o.net.Name, o.net.Namespace, missingForQuorum(o))

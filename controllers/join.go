@@ -69,7 +69,7 @@ func (r *Reconciler) joinChain(
 	ctx context.Context, o *observation, d policy.GenesisDecision, secret []byte, peeringPods int32,
 ) (genesisResult, error) {
 	var treasury chain.Address
-	if o.net.Status.GenesisHash == "" && o.genesis.lastInvitation() == nil {
+	if o.net.Status.GenesisHash == "" && o.genesis.lastInvitation() == nil && o.net.Spec.Restore == nil {
 		var err error
 		treasury, err = r.ensureAccount(ctx, o.net, desired.TreasuryName(o.net.Name))
 		if err != nil {

@@ -11,6 +11,7 @@ import (
 	"github.com/posnet/posnet/controllers/chainclient"
 	"github.com/posnet/posnet/controllers/desired"
 	"github.com/posnet/posnet/controllers/internal/recovering"
+	"github.com/posnet/posnet/controllers/internal/restoring"
 	"github.com/posnet/posnet/controllers/policy"
 	"github.com/posnet/posnet/internal/recovery"
 	"github.com/posnet/posnet/node/chain"
@@ -40,6 +41,8 @@ type observation struct {
 	recovery       recovering.State  // the recovery records for the pods
 	invitedRecords *recovery.List    // those that came with an invitation; nil if none did
 	keptRecoveries *corev1.ConfigMap // the durable copy of those that they have adopted; nil if there is none
+
+	restore restoring.State // how far spec.restore is
 
 	// volumes are the PersistentVolumes of the claims, by ordinal; nil where the operator cannot read one.
 	volumes map[int32]*corev1.PersistentVolume

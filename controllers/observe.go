@@ -46,6 +46,7 @@ func (r *Reconciler) observe(ctx context.Context, n *v1alpha1.PoSNetwork) (*obse
 		r.queryTreasury,
 		r.queryPeers,
 		r.observeZones,
+		r.observeRestore,
 		r.observeContinuity,
 		r.observeTransactions,
 		r.observeResume,

@@ -26,6 +26,10 @@ func (r *Reconciler) observeBegun(ctx context.Context, o *observation) error {
 
 	inLive := live.Annotations[desired.BegunAnnotation]
 	genesisHash := cmp.Or(o.knownGenesisHash(), o.decideGenesis().Hash)
+	if restoresChain(o.net, genesisHash) {
+		o.begun = o.net.Spec.Restore.GenesisHash
+		return nil
+	}
 	if genesisHash == "" {
 		startsAfresh := every(o.pods, func(v *podView) bool { return v.inState(api.StateAwaitingGenesis) })
 		if !startsAfresh {

@@ -18,9 +18,9 @@ import (
 type chainCheck struct {
 	disagreement string // how the pods differ; empty if they do not
 	loss         string // why the chain is lost; empty if it is not, or only seems so yet
-	// inDoubt means that the pods disagree, that the chain seems lost, or that a recovery is under way. Any volume may then
-	// hold the only true ledger, so the operator resets no pod, resumes none, chooses no trusted block and sends no
-	// transaction.
+	// inDoubt means that the pods disagree, that the chain seems lost, or that a recovery or a restore is under way.
+	// Any volume may then hold the only true ledger, so the operator resets no pod, resumes none, chooses no trusted block
+	// and sends no transaction.
 	inDoubt  bool
 	replaced bool   // the pods have another block in place of status.highestBlock
 	extends  bool   // their chain continues status.highestBlock, as far as that can be checked
@@ -75,7 +75,10 @@ func (r *Reconciler) observeContinuity(ctx context.Context, o *observation) erro
 	if o.private && o.awaitsAdmission(r.Now()) && !check.replaced {
 		loss = "" // other owners have the chain, and NotAdmitted says how to get it
 	}
-	if loss == "" && o.recovery.UnderWay() {
+	if o.restore.Active {
+		loss = "" // the owner has acted on it
+	}
+	if loss == "" && (o.recovery.UnderWay() || o.restore.Active) {
 		r.memoryOf(o.net).loss = continuity.Tracker{} // no quorum votes yet that would end the report
 	}
 	check.loss = r.memoryOf(o.net).loss.Report(continuity.Reading{
@@ -86,7 +89,7 @@ func (r *Reconciler) observeContinuity(ctx context.Context, o *observation) erro
 	})
 
 	seemsLost := loss != "" || check.loss != "" || hasReason(diagnoseLostKeys(o), v1alpha1.ReasonChainLost)
-	check.inDoubt = check.disagreement != "" || seemsLost || o.recovery.UnderWay()
+	check.inDoubt = check.disagreement != "" || seemsLost || o.recovery.UnderWay() || o.restore.Active
 	check.extends = compared.Record != continuity.RecordUnchecked && check.disagreement == "" && !check.replaced
 	check.highest = continuity.Highest(facts.Pods)
 	return nil

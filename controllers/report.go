@@ -29,6 +29,7 @@ var (
 	stepDiagnoseAdmission    = step{"observe", readOnly}
 	stepDecide               = step{"decide", readOnly}
 	stepRecordBegun          = step{"history", maintenance}
+	stepRecordRestore        = step{"history", maintenance}
 	stepEnsureCeremonySecret = step{"secrets", requiredWrite}
 	stepEnsureTokenSecret    = step{"secrets", requiredWrite}
 	stepDeleteEmptyClaims    = step{"claims", requiredWrite}

@@ -94,6 +94,9 @@ func (o *observation) decideResume(now time.Time) resumeDecision {
 	if o.net.Spec.Validators.KeysSecretRef == nil || o.genesis == nil || managedElsewhere(o.genesis.configMap) {
 		return resumeDecision{}
 	}
+	if o.restore.Active { // the keys may have signed blocks that the backup lacks, so they never resume
+		return resumeDecision{records: map[int32]signerRecord{}}
+	}
 	stored := o.signerRecords()
 	d := resumeDecision{records: map[int32]signerRecord{}, permits: map[int32]uint64{}, stops: map[int32]policy.Problem{}}
 	maps.Copy(d.records, stored)

@@ -82,7 +82,7 @@ func (o *observation) rolloutFacts(in rolloutInput, templates desired.Templates,
 		if int(v.ordinal) < len(in.stake.Pods) {
 			pod.Stake = in.stake.Pods[v.ordinal]
 		}
-		if startedInHalt(o, v) {
+		if startedInHalt(o, v) || o.restore.Active {
 			pod.Failed = "" // no template would make it ready
 		}
 		facts.Pods = append(facts.Pods, pod)

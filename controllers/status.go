@@ -78,7 +78,7 @@ func (r *Reconciler) nextStatus(o *observation, d *decision, out outcome, found 
 	next.ObservedGeneration = n.Generation
 	if o.genesis != nil {
 		next.ChainID = o.genesis.ChainID
-	} else if n.Spec.Join == nil {
+	} else if n.Spec.Join == nil && n.Spec.Restore == nil {
 		next.ChainID = desired.ChainID(n)
 	}
 	if o.invitation != nil {

@@ -59,6 +59,13 @@ func (r *Reconciler) act(ctx context.Context, o *observation, d *decision, repor
 		return o, out
 	}
 
+	annotated, err := r.recordRestore(ctx, o)
+	o = o.afterGenesis(annotated)
+	report.record(stepRecordRestore, nil, err)
+	if report.stopped {
+		return o, out
+	}
+
 	if o.net.Spec.Paused {
 		found, err := r.checkAccounts(ctx, o, d.genesis, nil)
 		report.record(stepCheckAccounts, found, err)

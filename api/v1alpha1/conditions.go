@@ -54,6 +54,13 @@ const (
 	ReasonRecovering      = "Recovering"
 	ReasonRecoveryRefused = "RecoveryRefused"
 
+	// Ready and Progressing, with spec.restore. Restored and RestoreFailed are also reasons of Degraded.
+	ReasonRestoring     = "Restoring"
+	ReasonRestored      = "Restored"
+	ReasonRestoreFailed = "RestoreFailed"
+	// Degraded: spec.restore has no effect.
+	ReasonRestoreRefused = "RestoreRefused"
+
 	// Ready is False because of another condition.
 	ReasonNotAvailable = "NotAvailable"
 	ReasonProgressing  = "Progressing"

@@ -116,8 +116,8 @@ type PoSNetworkSpec struct {
 	// backup keeps every block and a daily snapshot in a bucket or a volume: see docs/backup.md. Setting it restarts no validator.
 	Backup *BackupSpec `json:"backup,omitempty"`
 
-	// restore fills empty volumes from a backup, instead of beginning a new chain: see docs/backup.md. The chain then
-	// continues with a recovery.
+	// restore fills empty volumes from a backup, instead of beginning a new chain: see docs/recovery.md. The chain then
+	// continues with a recovery. It acts once, and may stay in the spec afterwards.
 	Restore *RestoreSpec `json:"restore,omitempty"`
 
 	// allocations are the opening balances of additional accounts. Immutable.

@@ -131,8 +131,9 @@ func TestProcessAQuarterOfTheStakeContinuesOnlyIfItAcceptsALoss(t *testing.T) {
 
 func TestProcessNewKeysContinueFromACopyOfTheDatabase(t *testing.T) {
 	t.Parallel()
-	steps := runbook(t, "If no validator survives", 3)
-	copyDatabase, start, plan := steps[0], steps[1], steps[2]
+	copyDatabase := runbook(t, "Restore from a copy of a volume", 1)[0]
+	steps := runbook(t, "Restore on machines", 3)
+	start, plan := steps[1], steps[2]
 	o := newOwners(t, 2)
 	o.run(payByNonce)
 	o.set("OTHERS", o.report(o.Nodes[1]).Address.String())

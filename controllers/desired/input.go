@@ -48,6 +48,8 @@ type Input struct {
 	// Recovery is the file with the recovery records that the owner has adopted, and InvitedRecovery the file
 	// with those of the invitation. Each is empty if there are none.
 	Recovery, InvitedRecovery string
+	// Restore gives the pods the init container of spec.restore, which must be set.
+	Restore bool
 	// Register: nodes register their validators by themselves, since the operator stakes to them.
 	Register bool
 	// Upgrade is what nodes read of the next version of the protocol, VERSION@HEIGHT; empty: none.

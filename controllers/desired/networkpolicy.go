@@ -32,7 +32,7 @@ func networkPolicy(in Input) *networkingv1.NetworkPolicy {
 	}
 	if n.Spec.NetworkPolicy.Egress != nil {
 		policy.Spec.PolicyTypes = append(policy.Spec.PolicyTypes, networkingv1.PolicyTypeEgress)
-		policy.Spec.Egress = egressRules(n)
+		policy.Spec.Egress = append(egressRules(n), restoreEgress(in)...)
 	}
 	return policy
 }

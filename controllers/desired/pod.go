@@ -65,6 +65,7 @@ func podTemplate(in Input) (corev1.PodTemplateSpec, error) {
 		spec.InitContainers = keyContainers(in)
 		spec.Volumes = append(spec.Volumes, secretVolume(broughtKeysVolume, ref.Name))
 	}
+	addRestore(in, &spec)
 	if secret := tokenSecret(in); secret != "" {
 		node := &spec.Containers[0]
 		spec.Volumes = append(spec.Volumes, secretVolume(tokenVolume, secret, corev1.KeyToPath{Key: TokenKey, Path: TokenKey}))

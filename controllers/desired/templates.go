@@ -79,14 +79,14 @@ func PodInputs(in Input) string {
 	if s.Telemetry.Datadog.Env == "" && in.PodInputs != "" {
 		// Version 0.1.0 replaced an empty env by "dev", so for its pods both are the same choice.
 		s.Telemetry.Datadog.Env = "dev"
-		if first := podInputs(in.Image, s); first == in.PodInputs {
+		if first := podInputs(in, s); first == in.PodInputs {
 			return first
 		}
 	}
-	return podInputs(in.Image, declared)
+	return podInputs(in, declared)
 }
 
-func podInputs(image string, s v1alpha1.PoSNetworkSpec) string {
+func podInputs(in Input, s v1alpha1.PoSNetworkSpec) string {
 	s.API.Ingress = nil // no matter of the pods
 	text := encode(json.Marshal, struct {
 		Image       string                   `json:"image"`
@@ -99,9 +99,10 @@ func podInputs(image string, s v1alpha1.PoSNetworkSpec) string {
 		PodTemplate v1alpha1.PodTemplateSpec `json:"podTemplate"`
 		API         v1alpha1.APISpec         `json:"api,omitzero"`
 		Private     *bool                    `json:"private,omitempty"`
+		Restore     *restoreInputs           `json:"restore,omitempty"`
 	}{
-		image, s.Image.PullPolicy, s.Image.PullSecrets, s.Validators.KeysSecretRef, s.Resources, s.Scheduling, s.Telemetry,
-		s.PodTemplate, s.API, s.Private,
+		in.Image, s.Image.PullPolicy, s.Image.PullSecrets, s.Validators.KeysSecretRef, s.Resources, s.Scheduling, s.Telemetry,
+		s.PodTemplate, s.API, s.Private, restoreInputsOf(in),
 	})
 	return chain.Sum([]byte(text)).String()[:16]
 }

@@ -93,7 +93,7 @@ func Conditions(f Facts) []metav1.Condition {
 		f.Chain = nil // what is left of the last answers
 	}
 	available, progressing := available(f), progressing(f)
-	explained := f.chainBroken() || f.has(v1alpha1.ReasonRecovering)
+	explained := f.chainBroken() || f.has(v1alpha1.ReasonRecovering) || f.restore().Reason != ""
 	if available.Reason == v1alpha1.ReasonChainHalted && !explained {
 		// Last, since the other problems are likely the cause.
 		f.Problems = append(slices.Clip(f.Problems), Problem{Reason: available.Reason, Message: available.Message})
@@ -155,12 +155,15 @@ func ready(f Facts, available, progressing, degraded metav1.Condition) metav1.Co
 	because := func(reason string, c metav1.Condition) metav1.Condition {
 		return condition(false, reason, "%s: %s", c.Reason, c.Message)
 	}
+	restore := f.restore()
 	recovery := cmp.Or(f.problem(v1alpha1.ReasonRecoveryRefused), f.problem(v1alpha1.ReasonRecovering))
 	needsRecovery := available.Status != metav1.ConditionTrue || f.chainBroken() || f.has(v1alpha1.ReasonRecovering)
 
 	switch {
 	case f.Stopped:
 		return available
+	case restore.Reason != "" && !f.has(v1alpha1.ReasonRecoveryRefused):
+		return condition(false, restore.Reason, "%s", restore.Message)
 	case recovery.Reason != "" && needsRecovery && !f.has(v1alpha1.ReasonNodesDisagree):
 		return condition(false, recovery.Reason, "%s", recovery.Message)
 	case f.chainBroken():
@@ -185,7 +188,7 @@ func available(f Facts) metav1.Condition {
 		return condition(false, v1alpha1.ReasonStopped, "no pod is to run: remove spec.paused and spec.stopped, and the chain continues")
 	case f.Stopped:
 		return condition(false, v1alpha1.ReasonStopped, "no pod is to run: remove spec.stopped, and the chain continues")
-	case f.GenesisHash == "" && f.Joins:
+	case f.GenesisHash == "" && (f.Joins || f.restore().Reason != ""):
 		return condition(false, v1alpha1.ReasonWaitingForGenesis, "this network has no genesis yet")
 	case f.GenesisHash == "":
 		return condition(false, v1alpha1.ReasonWaitingForGenesis, "the chain has not begun")
@@ -301,12 +304,15 @@ func progressing(f Facts) metav1.Condition {
 	}
 	pods, because := busyPods(f.Pods)
 	waiting, starting, behind := pods[v1alpha1.ReasonWaitingForPods], pods[v1alpha1.ReasonStartingChain], pods[v1alpha1.ReasonCatchingUp]
+	restore := f.restore()
 	resuming := f.has(v1alpha1.ReasonResumingValidator)
 	switch {
 	case f.Paused:
 		return condition(false, v1alpha1.ReasonPaused, "spec.paused is set: nothing of the network is changed")
 	case f.Stopped:
 		return condition(len(f.Pods) > 0, v1alpha1.ReasonStopped, "spec.stopped is set: %d of %d pods still exist", len(f.Pods), f.Scale.Replicas)
+	case restore.Reason != "":
+		return condition(restore.Transient, restore.Reason, "%s", restore.Message)
 	case f.GenesisHash == "" && f.Waiting != "":
 		return condition(true, f.waitingReason(), "%s%s", f.Waiting, because)
 	case f.has(v1alpha1.ReasonRecovering):
@@ -339,6 +345,9 @@ func progressing(f Facts) metav1.Condition {
 }
 
 func (f Facts) waitingReason() string {
+	if f.restore().Reason != "" {
+		return v1alpha1.ReasonRestoring
+	}
 	if f.Joins {
 		return v1alpha1.ReasonWaitingForInvitation
 	}
@@ -348,6 +357,11 @@ func (f Facts) waitingReason() string {
 // chainBroken reports whether the chain is lost or has forked. What a quorum finalises then is not final.
 func (f Facts) chainBroken() bool {
 	return f.has(v1alpha1.ReasonNodesDisagree) || f.has(v1alpha1.ReasonChainLost)
+}
+
+// restore is the problem that describes the stage of a restore; the zero value if none is under way.
+func (f Facts) restore() Problem {
+	return cmp.Or(f.problem(v1alpha1.ReasonRestoreFailed), f.problem(v1alpha1.ReasonRestoring), f.problem(v1alpha1.ReasonRestored))
 }
 
 // problem is the first problem with a reason; the zero value if there is none.

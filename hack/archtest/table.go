@@ -86,6 +86,7 @@ var Table = map[string]Rule{
 
 	"controllers/internal/continuity": {May: []string{"controllers/policy", "node/chain"}, Sequential: true},
 	"controllers/internal/recovering": {May: []string{"api/...", "controllers/policy", "internal/recovery", "node/chain", "node/httpapi/api"}, Sequential: true},
+	"controllers/internal/restoring":  {May: []string{"api/...", "controllers/desired", "controllers/policy"}, Sequential: true},
 	"controllers/internal/preflight":  {May: []string{"controllers/desired", "node/chain", "node/keys", "node/tokenfile"}, Sequential: true},
 
 	"internal/recovery": {May: []string{"node/chain", "node/keys", "node/stake", "node/textfile"}, Integers: true, Sequential: true, Never: servers},

@@ -1324,8 +1324,8 @@ spec:
                 type: object
               restore:
                 description: |-
-                  restore fills empty volumes from a backup, instead of beginning a new chain: see docs/backup.md. The chain then
-                  continues with a recovery.
+                  restore fills empty volumes from a backup, instead of beginning a new chain: see docs/recovery.md. The chain then
+                  continues with a recovery. It acts once, and may stay in the spec afterwards.
                 properties:
                   caConfigMap:
                     description: caConfigMap is the name of a ConfigMap, in this namespace,

@@ -1,0 +1,104 @@
+package desired
+
+import (
+	"cmp"
+	"slices"
+	"strconv"
+	"strings"
+
+	corev1 "k8s.io/api/core/v1"
+	networkingv1 "k8s.io/api/networking/v1"
+
+	"github.com/posnet/posnet/api/v1alpha1"
+)
+
+// RestoreContainer is the name of the init container that fills an empty volume from an archive.
+const RestoreContainer = "restore"
+
+// RestoreAnnotation on the genesis ConfigMap records that spec.restore has been used.
+const RestoreAnnotation = v1alpha1.Group + "/restore"
+
+const (
+	identityVolume = "archive-identity"
+	identityDir    = "/etc/posnet/archive-identity"
+)
+
+// Restores reports whether pods of this spec fill an empty volume from an archive.
+func Restores(pod *corev1.PodSpec) bool {
+	return slices.ContainsFunc(pod.InitContainers, func(c corev1.Container) bool { return c.Name == RestoreContainer })
+}
+
+// restoreInputs is what the owner has chosen about the init container.
+type restoreInputs struct {
+	Spec *v1alpha1.RestoreSpec `json:"spec"`
+	// Records is the key of the recovery records in the live settings; empty if there are none.
+	Records string `json:"records,omitempty"`
+}
+
+// restoreInputsOf is nil unless the pods restore.
+func restoreInputsOf(in Input) *restoreInputs {
+	if !in.Restore {
+		return nil
+	}
+	inputs := &restoreInputs{Spec: in.Network.Spec.Restore}
+	switch {
+	case in.Recovery != "" || in.Network.Spec.Recovery != nil: // until the file is there, no pod restores the old branch
+		inputs.Records = RecoveryKey
+	case in.InvitedRecovery != "":
+		inputs.Records = InvitedRecoveryKey
+	}
+	return inputs
+}
+
+// addRestore adds the init container to a pod, after those that install keys. Only it mounts the identity and the archive.
+func addRestore(in Input, pod *corev1.PodSpec) {
+	inputs := restoreInputsOf(in)
+	if inputs == nil {
+		return
+	}
+	spec := inputs.Spec
+	access := AccessTo(&spec.ArchiveLocation, true)
+
+	c := container(in, RestoreContainer, "/usr/local/bin/posnet", "archive", "restore", access.URL,
+		"--genesis-hash="+spec.GenesisHash, "--data-dir="+dataDir, "--if-empty")
+	c.Env = access.Env
+	c.VolumeMounts = append([]corev1.VolumeMount{{Name: dataVolume, MountPath: volumeDir}}, access.Mounts...)
+	pod.Volumes = append(pod.Volumes, access.Volumes...)
+
+	if spec.IdentitySecret != "" {
+		key := corev1.KeyToPath{Key: v1alpha1.IdentityKey, Path: v1alpha1.IdentityKey}
+		pod.Volumes = append(pod.Volumes, secretVolume(identityVolume, spec.IdentitySecret, key))
+		c.VolumeMounts = append(c.VolumeMounts, corev1.VolumeMount{Name: identityVolume, MountPath: identityDir, ReadOnly: true})
+		c.Args = append(c.Args, "--identity="+identityDir+"/"+key.Path)
+	}
+	if inputs.Records != "" {
+		c.VolumeMounts = append(c.VolumeMounts, corev1.VolumeMount{Name: "live", MountPath: liveDir, ReadOnly: true})
+		c.Args = append(c.Args, "--recovery="+liveDir+"/"+inputs.Records)
+	}
+	if spec.Since != "" {
+		c.Args = append(c.Args, "--since="+spec.Since)
+	}
+	if spec.TrustHash != "" {
+		c.Args = append(c.Args, "--trust-hash="+spec.TrustHash)
+	}
+
+	pod.InitContainers = append(pod.InitContainers, c)
+	pod.ServiceAccountName = cmp.Or(spec.ServiceAccountName, pod.ServiceAccountName)
+}
+
+// restoreEgress opens the port of the bucket while the pods restore. A policy cannot name a host.
+func restoreEgress(in Input) []networkingv1.NetworkPolicyEgressRule {
+	if !in.Restore || in.Network.Spec.Restore.ClaimName != "" {
+		return nil
+	}
+	endpoint := strings.TrimSuffix(in.Network.Spec.Restore.Endpoint, "/")
+	port, err := strconv.ParseUint(endpoint[strings.LastIndex(endpoint, ":")+1:], 10, 16)
+	switch {
+	case err == nil && port > 0:
+	case strings.HasPrefix(endpoint, "http://"):
+		port = 80
+	default:
+		port = 443
+	}
+	return []networkingv1.NetworkPolicyEgressRule{{Ports: tcp(int32(port))}}
+}
