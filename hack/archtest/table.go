@@ -212,6 +212,7 @@ var Table = map[string]Rule{
 	"hack/mutants":              {},
 	"hack/namespaces":           {},
 	"hack/testing/...":          {May: []string{"node/...", "cmd/posnet/cli", "internal/recovery"}}, // only tests import them
+	"hack/testing/archivetest":  {May: []string{"node/...", "internal/archive/...", "internal/recovery"}},
 	"hack/testing/scenario":     {May: []string{"api/...", "node/chain"}},
 	"hack/e2e":                  {May: []string{"..."}},
 	"hack/e2e/...":              {May: []string{"..."}},

@@ -10,8 +10,8 @@
 //
 // Nothing in an archive is trusted. Its reader knows the genesis hash and the adopted recoveries, and the chain proves the rest.
 //
-// No object depends on the order in which others were listed or retried, except that a manifest is written last. So there
-// is no lock and no index, and two writers do no harm.
+// No object depends on the order in which others were listed or retried, except that a manifest is written after its
+// chunks. So there is no lock and no index, and two writers do no harm.
 package archive
 
 import (
@@ -127,6 +127,17 @@ func (a *Archive) get(ctx context.Context, name string) (object, error) {
 	return o, nil
 }
 
+// checkNote reads an object whose content is fixed.
+func (a *Archive) checkNote(ctx context.Context, name, note string) error {
+	o, err := a.get(ctx, name)
+	if err == nil && string(o.content) != note {
+		return a.Blame(name, errMisnamed)
+	}
+	return err
+}
+
+var errMisnamed = errors.New("its content is not what its name says")
+
 // format is the first field of a segment and of a manifest.
 const format = 1
 
@@ -134,13 +145,13 @@ const format = 1
 func decode(content []byte, into any) error {
 	_, fields, err := chain.CutArray(content)
 	if err != nil {
-		return fmt.Errorf("it has something else than its name says: %w", err)
+		return fmt.Errorf("%w: %w", errMisnamed, err)
 	}
 	if version, _, err := chain.CutUint(fields); err == nil && version != format {
 		return fmt.Errorf("it has format %d, and this release reads only format %d", version, format)
 	}
 	if err := chain.Decode(content, into, MaxObjectBytes); err != nil {
-		return fmt.Errorf("it has something else than its name says: %w", err)
+		return fmt.Errorf("%w: %w", errMisnamed, err)
 	}
 	return nil
 }

@@ -34,6 +34,9 @@ func (a *Archive) DecodeBlocks(raws [][]byte, certificate []byte) ([]Block, erro
 
 	var blocks []Block
 	for _, raw := range raws {
+		if version, height, _, isNewer := chain.NewerBlock(raw); isNewer {
+			return nil, fmt.Errorf("block %d has version %d of the protocol, which needs a newer release", height, version)
+		}
 		b, err := chain.DecodeBlock(raw, chain.MaxBlockBytes)
 		if err != nil {
 			return nil, err

@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"math"
+	"slices"
 	"strings"
 
 	"github.com/posnet/posnet/internal/recovery"
@@ -18,8 +19,11 @@ type branch struct {
 	lastHash    chain.Hash // of block last; zero for the newest branch, which has no end
 }
 
+// wholeBranch is all that the directories of a branch may have, whatever the records say.
+func wholeBranch(id chain.Hash) branch { return branch{id: id, first: 1, last: math.MaxUint64} }
+
 func branchesOf(genesis chain.Hash, recoveries *recovery.List) []branch {
-	branches := []branch{{id: genesis, first: 1, last: math.MaxUint64}}
+	branches := []branch{wholeBranch(genesis)}
 	for _, record := range recoveries.Path() {
 		before := &branches[len(branches)-1]
 		before.last, before.lastHash = record.Height-1, record.Parent
@@ -49,7 +53,7 @@ func (a *Archive) warnOfLostBlocks(b branch) {
 type UnknownBranchError struct {
 	Location    string
 	Fingerprint chain.Hash
-	First       uint64 // the height of its first block
+	First       uint64 // the first height that the archive has of it
 }
 
 func (e *UnknownBranchError) Error() string {
@@ -59,26 +63,96 @@ func (e *UnknownBranchError) Error() string {
 
 // CheckBranches returns an [UnknownBranchError] for the lowest branch that the trusted records do not have.
 func (a *Archive) CheckBranches(ctx context.Context) error {
-	ids, err := listed(ctx, a, blocksDir, parseBranchDir)
-	if err != nil {
-		return err
-	}
-
 	var lowest *UnknownBranchError
-	for _, id := range ids {
-		if id == a.cfg.Genesis || a.cfg.Recoveries.Find(id) != nil {
-			continue
-		}
-		first, err := a.firstIn(ctx, branch{id: id, first: 1, last: math.MaxUint64})
+	for _, dir := range []string{blocksDir, basesDir, statesDir} {
+		ids, err := listed(ctx, a, dir, parseBranchDir)
 		if err != nil {
 			return err
 		}
-		if first != nil && (lowest == nil || first.First < lowest.First) {
-			lowest = &UnknownBranchError{Location: a.Location(branchDir(id)), Fingerprint: id, First: first.First}
+		for _, id := range ids {
+			unknown, err := a.checkBranch(ctx, dir+id.String()+"/", id)
+			if err != nil {
+				return err
+			}
+			if unknown != nil && (lowest == nil || unknown.First < lowest.First) {
+				lowest = unknown
+			}
 		}
 	}
+
 	if lowest != nil {
 		return lowest
+	}
+	return nil
+}
+
+// checkBranch looks at one of the directories of a branch. It returns nil for a known branch.
+func (a *Archive) checkBranch(ctx context.Context, dir string, id chain.Hash) (*UnknownBranchError, error) {
+	if slices.ContainsFunc(a.branches, func(b branch) bool { return b.id == id }) {
+		return nil, nil
+	}
+	if a.cfg.Recoveries.Find(id) != nil {
+		a.Warn("%s is ignored: its recovery was replaced", a.Location(dir))
+		return nil, nil
+	}
+
+	segment, err := a.firstIn(ctx, wholeBranch(id))
+	if err != nil {
+		return nil, err
+	}
+	snapshots, err := a.snapshotsOf(ctx, wholeBranch(id))
+	if err != nil {
+		return nil, err
+	}
+
+	unknown := &UnknownBranchError{Location: a.Location(dir), Fingerprint: id, First: math.MaxUint64}
+	if segment == nil && len(snapshots) == 0 {
+		return nil, a.foreign(dir)
+	}
+	if segment != nil {
+		unknown.First = segment.First
+	}
+	if len(snapshots) > 0 {
+		unknown.First = min(unknown.First, snapshots[0].Height)
+	}
+	return unknown, nil
+}
+
+// CheckAbandoned notices foreign names among the objects that recoveries have given up. It reads no object.
+func (a *Archive) CheckAbandoned(ctx context.Context) error {
+	for _, b := range a.branches[:len(a.branches)-1] {
+		if err := a.checkNamesAbove(ctx, b.id, b.last); err != nil {
+			return err
+		}
+	}
+	for _, record := range a.cfg.Recoveries.Path() {
+		for _, replaced := range record.Replaces {
+			if err := a.checkNamesAbove(ctx, replaced, 0); err != nil {
+				return err
+			}
+		}
+	}
+	return nil
+}
+
+func (a *Archive) checkNamesAbove(ctx context.Context, id chain.Hash, height uint64) error {
+	for _, err := range a.segmentsOf(ctx, wholeBranch(id), height+1) {
+		if err != nil {
+			return err
+		}
+	}
+
+	snapshots, err := a.snapshotsOf(ctx, wholeBranch(id))
+	if err != nil {
+		return err
+	}
+	for _, s := range snapshots {
+		if s.Height <= height {
+			continue
+		}
+		if _, err := a.IsComplete(ctx, s); err != nil {
+			return err
+		}
 	}
 	return nil
 }

@@ -86,24 +86,38 @@ func (a *Archive) findStart(ctx context.Context, bases []Snapshot) (start uint64
 	var previous uint64 // the height of the base before
 	for _, base := range bases {
 		if first != nil && base.Height+1 < first.First {
-			continue // the blocks after it were deleted
+			previous = base.Height
+			continue // the blocks after it are missing
 		}
-		before, err := a.LastSegment(ctx, base.Height)
+		below, err := a.gapBelow(ctx, base.Height, previous)
 		if err != nil {
 			return 0, nil, err
-		}
-		reached := previous
-		if before != nil {
-			reached = max(reached, before.End)
 		}
 		previous = base.Height
 
 		switch {
-		case reached > 0 && reached+1 < base.Height:
-			start, gap = base.Height, &progress.Gap{First: reached + 1, Last: base.Height - 1}
+		case below != nil && below.First > 1:
+			start, gap = base.Height, below
 		case start == 0:
 			start = base.Height
 		}
 	}
 	return start, gap, nil
+}
+
+// gapBelow returns the last blocks that are missing between two bases, or nil. previous is 0 for the first base. It lists
+// only the last heights: a gap that is filled in part is found if fewer than heightsPerPrefix blocks follow it.
+func (a *Archive) gapBelow(ctx context.Context, base, previous uint64) (*progress.Gap, error) {
+	first := max(previous+1, base-min(base, heightsPerPrefix))
+	gap, err := a.LastGap(ctx, first, base-1)
+	if gap == nil || gap.First > first {
+		return gap, err
+	}
+
+	before, err := a.LastSegment(ctx, first)
+	gap.First = previous + 1
+	if before != nil {
+		gap.First = max(gap.First, before.End+1)
+	}
+	return gap, err
 }

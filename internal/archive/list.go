@@ -7,6 +7,9 @@ import (
 	"fmt"
 	"iter"
 	"slices"
+
+	"github.com/posnet/posnet/internal/archive/progress"
+	"github.com/posnet/posnet/node/snapshot"
 )
 
 var errForeign = errors.New("it is no part of an archive")
@@ -29,16 +32,22 @@ func listed[T any](ctx context.Context, a *Archive, dir string, parse func(name 
 	all := make([]T, 0, len(names))
 	for _, name := range names {
 		value, ok := parse(name)
-		switch {
-		case ok:
+		if ok {
 			all = append(all, value)
-		case a.cfg.Strict:
-			return nil, a.Blame(dir+name, errForeign)
-		default:
-			a.Warn("%s is no part of an archive, and is ignored", a.Location(dir+name))
+		} else if err := a.foreign(dir + name); err != nil {
+			return nil, err
 		}
 	}
 	return all, nil
+}
+
+// foreign reports an object or a directory that is no part of an archive.
+func (a *Archive) foreign(name string) error {
+	if a.cfg.Strict {
+		return a.Blame(name, errForeign)
+	}
+	a.Warn("%s is no part of an archive, and is ignored", a.Location(name))
+	return nil
 }
 
 // prefixes lists the directories of a branch that may have blocks that count, ascending.
@@ -149,31 +158,71 @@ func (a *Archive) LastSegment(ctx context.Context, below uint64) (*Segment, erro
 	return nil, nil
 }
 
-// Snapshots lists the snapshots whose blocks count, ascending. Some may be unfinished: see [Archive.IsComplete].
-func (a *Archive) Snapshots(ctx context.Context) ([]Snapshot, error) {
-	for _, dir := range []string{basesDir, statesDir} {
-		if _, err := listed(ctx, a, dir, parseBranchDir); err != nil { // only to notice what is foreign
+// LastGap returns the last range of the heights from first to last that no segment has, or nil. It lists all those heights.
+func (a *Archive) LastGap(ctx context.Context, first, last uint64) (*progress.Gap, error) {
+	var gap *progress.Gap
+	next := first
+	for s, err := range a.Segments(ctx, first) {
+		if err != nil {
 			return nil, err
 		}
+		if s.First > last {
+			break
+		}
+		if s.First > next {
+			gap = &progress.Gap{First: next, Last: s.First - 1}
+		}
+		next = max(next, s.End+1)
 	}
 
+	if next <= last {
+		gap = &progress.Gap{First: next, Last: last}
+	}
+	return gap, nil
+}
+
+// Snapshots lists the snapshots whose blocks count, ascending. Some may be unfinished: see [Archive.IsComplete].
+func (a *Archive) Snapshots(ctx context.Context) ([]Snapshot, error) {
 	var all []Snapshot
 	for _, b := range a.branches {
-		for _, base := range []bool{true, false} {
-			parse := func(name string) (Snapshot, bool) { return parseSnapshot(base, b, name) }
-			found, err := listed(ctx, a, snapshotsDir(base, b.id), parse)
-			if err != nil {
-				return nil, err
-			}
-			all = append(all, slices.DeleteFunc(found, func(s Snapshot) bool { return s.Height > b.last })...)
+		found, err := a.snapshotsOf(ctx, b)
+		if err != nil {
+			return nil, err
 		}
+		all = append(all, found...)
+	}
+	return all, nil
+}
+
+// snapshotsOf lists the snapshots of a branch that count, ascending. A base comes before a state of its height.
+func (a *Archive) snapshotsOf(ctx context.Context, b branch) ([]Snapshot, error) {
+	var all []Snapshot
+	for _, base := range []bool{true, false} {
+		parse := func(name string) (Snapshot, bool) { return parseSnapshot(base, b, name) }
+		found, err := listed(ctx, a, snapshotsDir(base, b.id), parse)
+		if err != nil {
+			return nil, err
+		}
+		all = append(all, slices.DeleteFunc(found, func(s Snapshot) bool { return s.Height > b.last })...)
 	}
 	slices.SortStableFunc(all, func(x, y Snapshot) int { return cmp.Compare(x.Height, y.Height) })
 	return all, nil
 }
 
-// IsComplete reports whether a snapshot has its manifest. Without one, its writer was interrupted or is still busy.
+// partsOf lists the objects of a snapshot that has at most so many chunks.
+func (a *Archive) partsOf(ctx context.Context, s Snapshot, chunks int) ([]string, error) {
+	return listed(ctx, a, s.Name(), func(name string) (string, bool) { return name, isSnapshotPart(name, chunks) })
+}
+
+// IsComplete reports whether a snapshot has its manifest.
 func (a *Archive) IsComplete(ctx context.Context, s Snapshot) (bool, error) {
-	names, err := a.list(ctx, s.Name())
+	names, err := a.partsOf(ctx, s, snapshot.MaxChunks)
 	return slices.Contains(names, manifestName), err
+}
+
+// WasCompleted reports whether a snapshot has its manifest, or once had it. If not, its writer was interrupted or is
+// still busy.
+func (a *Archive) WasCompleted(ctx context.Context, s Snapshot) (bool, error) {
+	names, err := a.partsOf(ctx, s, snapshot.MaxChunks)
+	return slices.Contains(names, manifestName) || slices.Contains(names, doneName), err
 }

@@ -17,8 +17,12 @@ const (
 	blocksDir     = "blocks/"
 	statesDir     = "states/"
 	basesDir      = "bases/"
+)
 
-	manifestName = "manifest" // in the directory of a snapshot, beside genesisName and the chunks
+// Names in the directory of a snapshot, beside genesisName and the chunks.
+const (
+	manifestName = "manifest"
+	doneName     = "done" // written after the manifest, whose loss would otherwise look like an interrupted upload
 )
 
 // heightsPerPrefix bounds the listing of one directory. No segment crosses a multiple of it.
@@ -36,6 +40,13 @@ func parsePrefix(name string) (uint64, bool) {
 }
 
 func chunkName(index int) string { return fmt.Sprintf("chunk-%05d", index) }
+
+// isSnapshotPart reports whether a snapshot of at most so many chunks may have an object.
+func isSnapshotPart(name string, chunks int) bool {
+	index, err := strconv.Atoi(strings.TrimPrefix(name, "chunk-"))
+	isChunk := err == nil && 0 <= index && index < chunks && name == chunkName(index)
+	return isChunk || name == genesisName || name == manifestName || name == doneName
+}
 
 func recoveryName(fingerprint chain.Hash) string {
 	return recoveriesDir + fingerprint.String() + ".json"
@@ -111,6 +122,9 @@ func snapshotsDir(base bool, branch chain.Hash) string {
 	}
 	return statesDir + branch.String() + "/"
 }
+
+// BasesDir is the name of the directory in which a base of a height is.
+func (a *Archive) BasesDir(height uint64) string { return snapshotsDir(true, a.branchAt(height).id) }
 
 func parseSnapshot(base bool, b branch, name string) (Snapshot, bool) {
 	fields := strings.Split(strings.TrimSuffix(name, "/"), "-")

@@ -2,7 +2,6 @@ package archive
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -85,11 +84,22 @@ func (a *Archive) MarkPrivate(ctx context.Context) error {
 
 // CheckPrivateMark reads the mark.
 func (a *Archive) CheckPrivateMark(ctx context.Context) error {
-	o, err := a.get(ctx, privateName)
-	if err == nil && string(o.content) != privateNote {
-		return a.Blame(privateName, errors.New("it has something else than its name says"))
+	return a.checkNote(ctx, privateName, privateNote)
+}
+
+// CheckRootExists fails if the genesis is not listed, or the mark of a private chain. It reads neither, because they may
+// be encrypted for earlier recipients.
+func (a *Archive) CheckRootExists(ctx context.Context, private bool) error {
+	root, err := a.ReadRoot(ctx)
+	switch {
+	case err != nil:
+		return err
+	case !root.Genesis:
+		return a.Blame(genesisName, bucket.ErrNotFound)
+	case private && !root.Private:
+		return a.Blame(privateName, bucket.ErrNotFound)
 	}
-	return err
+	return nil
 }
 
 // WriteRecoveries stores a copy of the trusted records, unless there are none or the copy exists.
@@ -125,29 +135,52 @@ func (a *Archive) WarnOfRecoveries(ctx context.Context) error {
 	return err
 }
 
-// CheckRecoveries reads all copies of records, and checks that one has the record of each branch with blocks.
-func (a *Archive) CheckRecoveries(ctx context.Context) error {
+// copiedRecords reads all copies, and returns their records by fingerprint.
+func (a *Archive) copiedRecords(ctx context.Context) (map[chain.Hash]*recovery.Record, error) {
 	fingerprints, err := a.recoveryCopies(ctx)
 	if err != nil {
-		return err
+		return nil, err
 	}
-	copied := map[chain.Hash]bool{}
+
+	copied := map[chain.Hash]*recovery.Record{}
 	for _, fingerprint := range fingerprints {
 		list, err := a.readRecoveries(ctx, fingerprint)
 		if err != nil {
-			return err
+			return nil, err
 		}
 		for _, record := range list.All() {
-			copied[record.ID] = true
+			copied[record.ID] = record
 		}
 	}
+	return copied, nil
+}
 
-	for _, b := range a.branches[1:] {
+// FirstDisputed returns the first height that an unknown branch may replace. Its record may govern lower heights than
+// those of the blocks that the archive has of it.
+func (a *Archive) FirstDisputed(ctx context.Context, unknown *UnknownBranchError) (uint64, error) {
+	copied, err := a.copiedRecords(ctx)
+	first := unknown.First
+	for id, record := range copied {
+		if a.cfg.Recoveries.Find(id) == nil {
+			first = min(first, record.Height)
+		}
+	}
+	return first, err
+}
+
+// CheckRecoveries reads all copies of records, and checks that one has the record of each branch with blocks.
+func (a *Archive) CheckRecoveries(ctx context.Context) error {
+	copied, err := a.copiedRecords(ctx)
+	if err != nil {
+		return err
+	}
+
+	for _, b := range slices.Backward(a.branches[1:]) { // a copy is named after its newest record
 		first, err := a.firstIn(ctx, b)
 		if err != nil {
 			return err
 		}
-		if first != nil && !copied[b.id] {
+		if first != nil && copied[b.id] == nil {
 			return a.Blame(recoveryName(b.id), bucket.ErrNotFound)
 		}
 	}

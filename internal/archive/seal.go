@@ -2,9 +2,9 @@ package archive
 
 import (
 	"bytes"
+	"crypto/sha256"
 	"errors"
 	"fmt"
-	"io"
 	"sync"
 
 	"filippo.io/age"
@@ -24,10 +24,22 @@ const (
 	zstdMagic = "\x28\xb5\x2f\xfd"
 )
 
+// The compressed content is followed by a skippable frame of zstd with its SHA-256. Without that, some changes of an
+// unencrypted object would go unnoticed: a decoder ignores parts of the frame's header, and short additions.
+const (
+	sumFrame     = "\x50\x2a\x4d\x18\x20\x00\x00\x00" // the frame's magic number and length
+	trailerBytes = len(sumFrame) + sha256.Size
+)
+
+func trailerOf(frames []byte) []byte {
+	sum := sha256.Sum256(frames)
+	return append([]byte(sumFrame), sum[:]...)
+}
+
 // Errors of objects that cannot be decrypted.
 var (
 	ErrNoIdentity    = errors.New("it is encrypted, and no identity was given")
-	ErrWrongIdentity = errors.New("it is encrypted for other recipients than the given identities")
+	ErrWrongIdentity = errors.New("it is encrypted for other recipients than the given identities, or its header is damaged")
 )
 
 // Keys encrypt and decrypt objects. A writer has only recipients, and a reader only identities.
@@ -54,6 +66,7 @@ func (k Keys) seal(content []byte) ([]byte, error) {
 		return nil, fmt.Errorf("it has %d bytes, and an object has at most %d", len(content), MaxObjectBytes)
 	}
 	compressed := compressor().EncodeAll(content, nil)
+	compressed = append(compressed, trailerOf(compressed)...)
 	if len(k.Recipients) == 0 {
 		return compressed, nil
 	}
@@ -87,19 +100,32 @@ func (k Keys) open(sealed []byte) (o object, err error) {
 			return o, err
 		}
 	}
+	o.content, err = decompress(compressed)
+	return o, err
+}
+
+func decompress(compressed []byte) ([]byte, error) {
 	if !bytes.HasPrefix(compressed, []byte(zstdMagic)) {
-		return o, errors.New("it is damaged, or no object of an archive")
+		return nil, errors.New("it is damaged, or no object of an archive")
+	}
+	end := max(len(compressed)-trailerBytes, 0)
+	frames, trailer := compressed[:end], compressed[end:]
+	if !bytes.Equal(trailer, trailerOf(frames)) {
+		return nil, damaged(errors.New("it does not end with its checksum"))
 	}
 
-	o.content, err = decompressor().DecodeAll(compressed, nil)
+	content, err := decompressor().DecodeAll(frames, nil)
 	switch {
 	case errors.Is(err, zstd.ErrDecoderSizeExceeded) || errors.Is(err, zstd.ErrWindowSizeExceeded):
-		return o, fmt.Errorf("it expands to more than the %d bytes that an object may have", MaxObjectBytes)
+		return nil, fmt.Errorf("it expands to more than the %d bytes that an object may have", MaxObjectBytes)
 	case err != nil:
-		return o, fmt.Errorf("it is cut off or damaged: %w", err)
+		return nil, damaged(err)
 	}
-	return o, nil
+	return content, nil
 }
+
+// damaged shortens the cause, which may quote a long line of the object.
+func damaged(cause error) error { return fmt.Errorf("it is cut off or damaged: %.200v", cause) }
 
 func (k Keys) decrypt(sealed []byte) ([]byte, error) {
 	if len(k.Identities) == 0 {
@@ -111,12 +137,12 @@ func (k Keys) decrypt(sealed []byte) ([]byte, error) {
 		return nil, ErrWrongIdentity
 	}
 	if err != nil {
-		return nil, fmt.Errorf("it is cut off or damaged: %w", err)
+		return nil, damaged(err)
 	}
 
-	compressed, err := io.ReadAll(r) // shorter than sealed
-	if err != nil {
-		return nil, fmt.Errorf("it is cut off or damaged: %w", err)
+	compressed := bytes.NewBuffer(make([]byte, 0, len(sealed)+bytes.MinRead)) // it never has to grow
+	if _, err := compressed.ReadFrom(r); err != nil {
+		return nil, damaged(err)
 	}
-	return compressed, nil
+	return compressed.Bytes(), nil
 }

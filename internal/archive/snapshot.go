@@ -5,12 +5,16 @@ import (
 	"errors"
 	"fmt"
 
+	"github.com/posnet/posnet/internal/archive/bucket"
 	"github.com/posnet/posnet/internal/archive/wire"
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/notary"
 	"github.com/posnet/posnet/node/snapshot"
 	"github.com/posnet/posnet/node/stake"
 )
+
+// doneNote is the content of the object that follows a manifest.
+const doneNote = "The manifest of this snapshot was stored.\n"
 
 // manifestObject is the content of the object that completes a snapshot.
 type manifestObject struct {
@@ -109,12 +113,26 @@ func (a *Archive) ReadChunk(ctx context.Context, s *State, index int) ([]byte, e
 }
 
 // CompleteSnapshot stores the manifest of a snapshot whose chunks are stored. It adds a copy of the genesis, because
-// the recipients may have changed since the archive began.
+// the recipients may have changed since the archive began. A crash leaves the snapshot unfinished, or complete without
+// the object that says so.
 func (a *Archive) CompleteSnapshot(ctx context.Context, s *State) error {
 	if err := a.writeGenesis(ctx, s.Name()+genesisName, s.Genesis); err != nil {
 		return err
 	}
-	return a.put(ctx, s.ManifestName(), chain.Encode(&manifestObject{Format: format, State: *s.described}))
+	if err := a.put(ctx, s.ManifestName(), chain.Encode(&manifestObject{Format: format, State: *s.described})); err != nil {
+		return err
+	}
+	return a.put(ctx, s.Name()+doneName, []byte(doneNote))
+}
+
+// CheckDone reads the object that follows the manifest. Its absence is only a warning, because it has no data.
+func (a *Archive) CheckDone(ctx context.Context, s Snapshot) error {
+	err := a.checkNote(ctx, s.Name()+doneName, doneNote)
+	if errors.Is(err, bucket.ErrNotFound) {
+		a.Warn("%v; the snapshot is complete without it", err)
+		return nil
+	}
+	return err
 }
 
 // ReadState reads and verifies everything of a snapshot except its chunks.
@@ -132,7 +150,8 @@ func (a *Archive) ReadState(ctx context.Context, named Snapshot) (*State, error)
 	if err != nil {
 		return nil, a.Blame(named.ManifestName(), err)
 	}
-	return s, a.checkNamesIn(ctx, s)
+	_, err = a.partsOf(ctx, named, s.Manifest.Chunks()) // only to notice what is foreign
+	return s, err
 }
 
 func (a *Archive) decodeState(g *chain.Genesis, named Snapshot, content []byte) (*State, error) {
@@ -150,14 +169,4 @@ func (a *Archive) decodeState(g *chain.Genesis, named Snapshot, content []byte) 
 		return nil, fmt.Errorf("it describes block %d, %s, which is not what its name says", s.Height, s.Hash)
 	}
 	return s, nil
-}
-
-// checkNamesIn notices foreign objects in the directory of a snapshot.
-func (a *Archive) checkNamesIn(ctx context.Context, s *State) error {
-	known := map[string]bool{manifestName: true, genesisName: true}
-	for i := range s.Manifest.Chunks() {
-		known[chunkName(i)] = true
-	}
-	_, err := listed(ctx, a, s.Name(), func(name string) (string, bool) { return name, known[name] })
-	return err
 }

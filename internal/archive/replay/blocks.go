@@ -1,76 +1,68 @@
 package replay
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
-	"slices"
 
 	"github.com/posnet/posnet/internal/archive"
 )
 
-// GapError means that blocks are missing.
-type GapError struct {
-	First, Last uint64 // of the missing blocks
-	Before      string // the location of the object that follows them
-	// Snapshot is the height of the first snapshot from which the blocks after the gap can be executed; 0: there is none.
-	Snapshot uint64
-}
-
-func (e *GapError) Error() string {
-	return fmt.Sprintf("the blocks %d to %d are missing, before %s", e.First, e.Last, e.Before)
-}
-
-// missingBlocks returns a [GapError] for the blocks from the end of the database to last.
-func (r *run) missingBlocks(last uint64, before string) error {
-	gap := &GapError{First: r.result.Height + 1, Last: last, Before: r.archive.Location(before)}
-	if i := slices.IndexFunc(r.snapshots, func(s archive.Snapshot) bool { return s.Height >= last }); i >= 0 {
-		gap.Snapshot = r.snapshots[i].Height
-	}
-	return gap
-}
-
 // executeBlocks continues until the archive ends, or the replay has reached [Config.Until].
 func (r *run) executeBlocks(ctx context.Context) error {
-	var damage error // of a segment whose blocks the database still lacks
-	var damagedEnd uint64
+	var damaged []damage // segments with blocks that the database still lacks
 
 	for next := range fetchSegments(ctx, r.archive, r.result.FirstHeight) {
-		if r.reachedUntil() {
-			return nil
-		}
+		isNew := next.segment.First > r.result.Height
 		isAfterGap := next.segment.First > r.result.Height+1
 		switch {
-		case r.unknown != nil && r.result.Height+1 >= r.unknown.First:
+		case isNew && r.reachedUntil():
+			return nil
+		case isNew && r.unknown != nil && r.result.Height+1 >= r.unknown.First:
 			return r.unknown
-		case isAfterGap && damage != nil:
-			return damage
+		case isAfterGap && len(damaged) > 0:
+			return damaged[0].err
 		case isAfterGap:
-			return r.missingBlocks(next.segment.First-1, next.segment.Name())
+			return r.gapBefore(ctx, next.segment)
 		}
 
 		err := next.err
 		if err == nil {
 			err = r.executeSegment(ctx, next.segment, next.content)
 		}
-		if err != nil && !r.mayPassOver(err) {
+		if r.mayPassOver(err) {
+			damaged = append(damaged, damage{err: err, height: next.segment.End})
+		} else if err != nil {
 			return err
 		}
-		if err != nil {
-			damage, damagedEnd = err, max(damagedEnd, next.segment.End)
-		}
-
-		if damage != nil && r.result.Height >= damagedEnd {
-			r.archive.Warn("%v; other objects have its blocks", damage)
-			damage = nil
-		}
+		damaged = r.warnOfReplaced(damaged)
 	}
 
-	if r.reachedUntil() {
-		return nil
+	if len(damaged) > 0 {
+		return damaged[0].err
 	}
-	return damage
+	return nil
+}
+
+// warnOfReplaced returns the damaged segments whose blocks are still needed, and logs the others.
+func (r *run) warnOfReplaced(damaged []damage) (needed []damage) {
+	for _, d := range damaged {
+		if d.height > r.result.Height && !r.reachedUntil() {
+			needed = append(needed, d)
+		} else {
+			r.archive.Warn("%v; other objects have the blocks that are needed", d.err)
+		}
+	}
+	return needed
+}
+
+// gapBefore returns the error for a segment that does not continue the database.
+func (r *run) gapBefore(ctx context.Context, s archive.Segment) error {
+	gap := r.missingBlocks(ctx, s.First-1, s.Name())
+	if gap.First == 1 && gap.Snapshot != s.First {
+		gap.Bases = r.archive.Location(r.archive.BasesDir(s.First))
+	}
+	return gap
 }
 
 func (r *run) executeSegment(ctx context.Context, s archive.Segment, content *archive.SegmentContent) error {
@@ -80,16 +72,17 @@ func (r *run) executeSegment(ctx context.Context, s archive.Segment, content *ar
 	}
 
 	for i := range content.Blocks {
-		if err := ctx.Err(); err != nil || r.reachedUntil() {
-			return err
-		}
 		b := &content.Blocks[i]
-
 		var err error
-		if b.Header.Height <= r.result.Height {
+		switch {
+		case ctx.Err() != nil:
+			return ctx.Err()
+		case b.Header.Height <= r.result.Height:
 			err = r.compare(s, b)
-		} else {
-			err = r.executeBlock(ctx, b)
+		case r.reachedUntil():
+			return nil
+		default:
+			err = r.executeBlock(ctx, s, b)
 		}
 		if invalid, ok := errors.AsType[invalidBlockError](err); ok {
 			return r.archive.Blame(s.Name(), invalid.error)
@@ -125,7 +118,7 @@ func (r *run) compare(s archive.Segment, b *archive.Block) error {
 	return nil
 }
 
-func (r *run) executeBlock(ctx context.Context, b *archive.Block) error {
+func (r *run) executeBlock(ctx context.Context, s archive.Segment, b *archive.Block) error {
 	if r.unknown != nil && b.Header.Height >= r.unknown.First {
 		return r.unknown
 	}
@@ -133,39 +126,10 @@ func (r *run) executeBlock(ctx context.Context, b *archive.Block) error {
 		return invalidBlockError{fmt.Errorf("its block %d does not follow the block before", b.Header.Height)}
 	}
 	if err := r.follower.apply(b); err != nil {
-		return err
+		return fmt.Errorf("execute %s: %w", r.archive.Location(s.Name()), err)
 	}
 	r.result.Blocks++
 	r.result.Transactions += uint64(b.Transactions)
 	r.reach(b)
-
-	if r.verifying {
-		return r.checkSnapshotsOf(ctx, b)
-	}
-	return nil
-}
-
-// checkSnapshotsOf imports the snapshots of an executed block.
-func (r *run) checkSnapshotsOf(ctx context.Context, b *archive.Block) error {
-	first, _ := slices.BinarySearchFunc(r.snapshots, b.Header.Height, func(s archive.Snapshot, height uint64) int {
-		return cmp.Compare(s.Height, height)
-	})
-
-	for _, s := range r.snapshots[first:] {
-		if s.Height > b.Header.Height {
-			break
-		}
-		if s.Hash != b.Hash {
-			return r.archive.Blame(s.Name(), fmt.Errorf("it is the state after another block %d than %s", s.Height, b.Hash))
-		}
-		state, err := r.archive.ReadState(ctx, s)
-		if err != nil {
-			return err
-		}
-		if err := r.importer().check(ctx, state, r.dir+".snapshot"); err != nil {
-			return err
-		}
-		r.result.Snapshots++
-	}
-	return nil
+	return r.checkSnapshots(ctx)
 }

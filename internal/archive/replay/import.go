@@ -77,6 +77,7 @@ func (im *importer) load(
 // addChunks returns the value of [ledger.SystemKey].
 func (im *importer) addChunks(ctx context.Context, s *archive.State, imported *store.Import) (system []byte, err error) {
 	var lastKey []byte
+	var size uint64
 	for i := range s.Manifest.Chunks() {
 		if err := ctx.Err(); err != nil {
 			return nil, err
@@ -100,7 +101,12 @@ func (im *importer) addChunks(ctx context.Context, s *archive.State, imported *s
 		if err != nil { // the manifest lists this chunk
 			return nil, im.archive.Blame(s.ManifestName(), fmt.Errorf("chunk %d: %w", i, err))
 		}
+		size += uint64(len(chunk))
 		im.onChunk(s, i+1)
+	}
+
+	if size != s.Manifest.Bytes {
+		return nil, im.archive.Blame(s.ManifestName(), fmt.Errorf("it lists %d bytes, and its chunks have %d", s.Manifest.Bytes, size))
 	}
 	return system, nil
 }

@@ -4,6 +4,8 @@
 //	where to begin                      start.go
 //	a snapshot as the first state       import.go
 //	the blocks after it                 blocks.go, prefetch.go
+//	the snapshots that it passes        snapshots.go
+//	whether it has come far enough      end.go
 //	the replica and its database        follower.go, unsynced.go
 package replay
 
@@ -91,8 +93,8 @@ type Result struct {
 // ErrUnproven means that a snapshot needs [Config.TrustHash].
 var ErrUnproven = errors.New("nothing in the archive proves its validators from the genesis")
 
-// Restore makes a database in dir, whose parent must exist and belong to the caller. It begins at the newest base unless
-// [Config.Since] is set. Where the archive has another snapshot or segment for a damaged one, it uses that.
+// Restore makes a database in dir, whose parent must exist and belong to the caller. Unless [Config.Since] is set, it
+// begins at the genesis, or at the base after the last gap. Where other objects have the data of a damaged one, it uses those.
 //
 // The database is durable only if Restore succeeds.
 func Restore(ctx context.Context, cfg Config, dir string) (*Result, error) {
@@ -104,6 +106,15 @@ func Restore(ctx context.Context, cfg Config, dir string) (*Result, error) {
 		return nil, fmt.Errorf("make the database durable: %w", err)
 	}
 	return &r.result, nil
+}
+
+// Probe returns the error with which [Restore] would fail before its first block or chunk. It writes nothing.
+func Probe(ctx context.Context, cfg Config) error {
+	r := &run{cfg: cfg, archive: cfg.Archive}
+	if err := r.survey(ctx); err != nil {
+		return err
+	}
+	return r.begin(ctx, func(context.Context, *archive.State) error { return nil })
 }
 
 // Verify reads every object from the start of the archive or from [Config.Since] on, and fails at the first fault. It leaves
@@ -124,12 +135,14 @@ type run struct {
 	verifying bool
 
 	root      archive.Root
-	snapshots []archive.Snapshot          // ascending
+	snapshots []archive.Snapshot          // ascending; some may be unfinished
+	newest    *archive.Snapshot           // that was complete at the start, or nil
 	unknown   *archive.UnknownBranchError // which only Config.Until can avoid, or nil
 	progress  Progress
 
 	follower *follower
-	trusted  bool // a block had Config.TrustHash
+	start    archive.Snapshot // at which it began, or zero
+	trusted  bool             // a block had Config.TrustHash
 	result   Result
 }
 
@@ -137,7 +150,10 @@ func (r *run) execute(ctx context.Context) (err error) {
 	if err := r.survey(ctx); err != nil {
 		return err
 	}
-	if err := r.begin(ctx); err != nil {
+	if err := r.checkRoot(ctx); err != nil {
+		return err
+	}
+	if err := r.begin(ctx, r.install); err != nil {
 		return err
 	}
 
@@ -147,6 +163,9 @@ func (r *run) execute(ctx context.Context) (err error) {
 	}
 	defer func() { err = errors.Join(err, r.follower.close()) }()
 
+	if err := r.checkSnapshots(ctx); err != nil { // others of the height at which it has begun
+		return err
+	}
 	if err := r.executeBlocks(ctx); err != nil {
 		return err
 	}
@@ -164,9 +183,7 @@ func (r *run) survey(ctx context.Context) (err error) {
 	}
 	r.result.Private = r.root.Private
 
-	err = r.archive.CheckBranches(ctx)
-	r.unknown, _ = errors.AsType[*archive.UnknownBranchError](err)
-	if err != nil && (r.unknown == nil || r.cfg.Until.IsZero()) {
+	if err := r.checkBranches(ctx); err != nil {
 		return err
 	}
 	if err := r.archive.WarnOfRecoveries(ctx); err != nil {
@@ -174,8 +191,7 @@ func (r *run) survey(ctx context.Context) (err error) {
 	}
 
 	// Snapshots are listed before segments, because a running writer stores them in the other order.
-	r.snapshots, err = r.completeSnapshots(ctx)
-	if err != nil {
+	if err := r.listSnapshots(ctx); err != nil {
 		return err
 	}
 	last, err := r.archive.LastSegment(ctx, math.MaxUint64)
@@ -183,6 +199,38 @@ func (r *run) survey(ctx context.Context) (err error) {
 		r.progress.Target = min(last.End, cmp.Or(r.cfg.Until.Height, math.MaxUint64))
 	}
 	return err
+}
+
+// checkBranches tolerates an unknown branch only if the replay may end before it.
+func (r *run) checkBranches(ctx context.Context) error {
+	err := r.archive.CheckBranches(ctx)
+	r.unknown, _ = errors.AsType[*archive.UnknownBranchError](err)
+	if r.unknown == nil || r.cfg.Until.IsZero() {
+		return err
+	}
+	r.unknown.First, err = r.archive.FirstDisputed(ctx, r.unknown)
+	return err
+}
+
+// checkRoot verifies what is neither a block nor a state. With [Config.Since] it is left out: it is older, and may be
+// encrypted for other recipients.
+func (r *run) checkRoot(ctx context.Context) error {
+	if !r.verifying || !r.cfg.Since.IsZero() {
+		return nil
+	}
+
+	if _, err := r.archive.ReadGenesis(ctx); err != nil {
+		return err
+	}
+	if r.root.Private {
+		if err := r.archive.CheckPrivateMark(ctx); err != nil {
+			return err
+		}
+	}
+	if err := r.archive.CheckRecoveries(ctx); err != nil {
+		return err
+	}
+	return r.archive.CheckAbandoned(ctx)
 }
 
 func (r *run) noArchiveError(ctx context.Context) error {
@@ -215,55 +263,4 @@ func (r *run) reach(b *archive.Block) {
 
 func (r *run) reachedUntil() bool {
 	return r.result.Height > 0 && r.cfg.Until.reachedBy(r.result.Height, r.result.Time)
-}
-
-// checkEnd fails unless the replay has come as far as it must.
-func (r *run) checkEnd(ctx context.Context) error {
-	height := r.result.Height
-	if r.unknown != nil && (!r.reachedUntil() || height >= r.unknown.First) {
-		return r.unknown
-	}
-	if !r.reachedUntil() {
-		if err := r.checkNothingFollows(); err != nil {
-			return err
-		}
-	}
-
-	end := fmt.Sprintf("%s ends with block %d of %s", r.archive.Location(""), height, r.result.Time.Format(time.RFC3339))
-	switch {
-	case height == 0:
-		return fmt.Errorf("%s has no blocks", r.archive.Location(""))
-	case !r.cfg.Until.IsZero() && !r.reachedUntil():
-		return fmt.Errorf("%s, before %s", end, r.cfg.Until)
-	case height < r.cfg.MinHeight:
-		return fmt.Errorf("%s: the blocks %d to %d are missing", end, height+1, r.cfg.MinHeight)
-	case !r.cfg.TrustHash.IsZero() && !r.trusted:
-		return fmt.Errorf("none of the blocks %d to %d has the trusted hash %s", r.result.FirstHeight, height, r.cfg.TrustHash)
-	case r.verifying && r.cfg.Since.IsZero():
-		return r.checkRoot(ctx)
-	}
-	return nil
-}
-
-// checkNothingFollows fails if a snapshot shows that the last segments are missing.
-func (r *run) checkNothingFollows() error {
-	n := len(r.snapshots)
-	if n == 0 || r.snapshots[n-1].Height <= r.result.Height {
-		return nil
-	}
-	last := r.snapshots[n-1]
-	return r.missingBlocks(last.Height, last.Name())
-}
-
-// checkRoot reads the objects that are neither blocks nor states.
-func (r *run) checkRoot(ctx context.Context) error {
-	if _, err := r.archive.ReadGenesis(ctx); err != nil {
-		return err
-	}
-	if r.result.Private {
-		if err := r.archive.CheckPrivateMark(ctx); err != nil {
-			return err
-		}
-	}
-	return r.archive.CheckRecoveries(ctx)
 }

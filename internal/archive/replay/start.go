@@ -1,6 +1,7 @@
 package replay
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -10,91 +11,131 @@ import (
 	"github.com/posnet/posnet/node/chain"
 )
 
-// completeSnapshots leaves out those without a manifest.
-func (r *run) completeSnapshots(ctx context.Context) ([]archive.Snapshot, error) {
-	all, err := r.archive.Snapshots(ctx)
-	if err != nil {
-		return nil, err
-	}
-
-	var complete []archive.Snapshot
-	for _, s := range all {
-		ok, err := r.archive.IsComplete(ctx, s)
-		switch {
-		case err != nil:
-			return nil, err
-		case ok:
-			complete = append(complete, s)
-		case r.verifying:
-			r.archive.Warn("%s is missing, so that snapshot is ignored: its writer is still busy or was interrupted, "+
-				"or the object was deleted", r.archive.Location(s.ManifestName()))
-		}
-	}
-	return complete, nil
+// damage is the fault of an object that a replay can do without, if others lead to the same block.
+type damage struct {
+	err    error
+	height uint64 // the last one of the object
 }
 
-// starts lists the snapshots at which the replay may begin, best first. withGenesis means that the genesis comes after them.
-func (r *run) starts(ctx context.Context) (snapshots []archive.Snapshot, withGenesis bool, err error) {
-	first, err := r.archive.FirstSegment(ctx)
-	if err != nil {
-		return nil, false, err
-	}
-
-	for _, s := range slices.Backward(r.snapshots) {
-		if r.mayBeginAt(s, first) {
-			snapshots = append(snapshots, s)
-		}
-		if s.Base && len(snapshots) > 0 {
-			return snapshots, false, nil // blocks before a base are missing
-		}
-	}
-	return snapshots, true, nil
-}
-
-// mayBeginAt reports whether the blocks after a snapshot include all that were asked for. first is the archive's first
-// segment, or nil.
-func (r *run) mayBeginAt(s archive.Snapshot, first *archive.Segment) bool {
-	isUntil := r.cfg.Until.Height == s.Height
-	switch {
-	case r.cfg.Until.reachedBy(s.Height, s.Time) && !isUntil:
-		return false
-	case !r.cfg.Since.IsZero():
-		return !r.cfg.Since.reachedBy(s.Height, s.Time)
-	case r.verifying: // only if the archive begins with it
-		return s == r.snapshots[0] && s.Base && (first == nil || first.First >= s.Height)
-	}
-	return s.Base
-}
-
-// begin gives the database its first state, unless that is the genesis.
-func (r *run) begin(ctx context.Context) error {
-	snapshots, withGenesis, err := r.starts(ctx)
+// begin finds the first state, and calls install unless that is the genesis.
+func (r *run) begin(ctx context.Context, install func(context.Context, *archive.State) error) error {
+	snapshots, err := r.starts(ctx)
 	if err != nil {
 		return err
 	}
 
-	for i, s := range snapshots {
-		err := r.beginAt(ctx, s)
-		hasAlternative := withGenesis || i+1 < len(snapshots)
-		if err == nil || !r.mayPassOver(err) || !hasAlternative {
+	var newer *damage
+	for _, s := range snapshots {
+		completed, err := r.wasCompleted(ctx, s)
+		if err != nil {
 			return err
 		}
-		r.archive.Warn("%v; beginning earlier instead", err)
+		if !completed {
+			continue
+		}
+		if err := r.passOver(ctx, newer, s.Height); err != nil {
+			return err
+		}
+
+		err = r.beginAt(ctx, s, install)
+		if !r.mayTryAnother(err) && !r.isExpiry(ctx, s, err) {
+			return err
+		}
+		newer = &damage{err: err, height: s.Height}
 	}
 
+	if err := r.passOver(ctx, newer, 0); err != nil {
+		return err
+	}
 	r.result.FirstHeight = 1
 	r.result.Genesis, err = r.readGenesis(ctx)
 	return err
 }
 
-// mayPassOver reports whether the replay may try another object after an error.
-func (r *run) mayPassOver(err error) bool {
-	_, ofObject := errors.AsType[*archive.ObjectError](err)
-	needsKey := errors.Is(err, archive.ErrNoIdentity) || errors.Is(err, archive.ErrWrongIdentity)
-	return ofObject && !needsKey && !r.verifying
+// passOver returns the fault of a snapshot, unless segments lead to it from an earlier height. snapshot may be nil.
+func (r *run) passOver(ctx context.Context, snapshot *damage, earlier uint64) error {
+	if snapshot == nil {
+		return nil
+	}
+	gap, err := r.archive.LastGap(ctx, earlier+1, snapshot.height)
+	if err != nil {
+		return err
+	}
+	if gap != nil {
+		return snapshot.err
+	}
+	r.archive.Warn("%v; beginning earlier instead", snapshot.err)
+	return nil
 }
 
-func (r *run) beginAt(ctx context.Context, s archive.Snapshot) error {
+// starts lists the snapshots at which the replay may begin, best first. The genesis comes after them.
+func (r *run) starts(ctx context.Context) ([]archive.Snapshot, error) {
+	if !r.cfg.Since.IsZero() {
+		return r.newestFirst(func(s archive.Snapshot) bool {
+			return r.precedesEnd(s) && !r.cfg.Since.reachedBy(s.Height, s.Time)
+		}), nil
+	}
+
+	find := r.baseAfterLastGap
+	if r.verifying {
+		find = r.baseAtStart
+	}
+	base, err := find(ctx)
+	if base == nil || !r.precedesEnd(*base) {
+		return nil, err
+	}
+	return []archive.Snapshot{*base}, nil
+}
+
+// precedesEnd reports whether a snapshot is not after the first block that reaches [Config.Until].
+func (r *run) precedesEnd(s archive.Snapshot) bool {
+	until := r.cfg.Until
+	return !until.reachedBy(s.Height, s.Time) || s.Height == until.Height || s.Time.Equal(until.Time)
+}
+
+// baseAtStart returns the base with which the archive begins, or nil.
+func (r *run) baseAtStart(ctx context.Context) (*archive.Snapshot, error) {
+	oldest, err := r.firstCompleted(ctx, r.snapshots)
+	if oldest == nil || !oldest.Base {
+		return nil, err
+	}
+	first, err := r.archive.FirstSegment(ctx)
+	if err != nil || first != nil && first.First < oldest.Height {
+		return nil, err
+	}
+	return oldest, nil
+}
+
+// baseAfterLastGap returns the oldest base from which segments lead to the newest one, or nil if they do from the genesis.
+func (r *run) baseAfterLastGap(ctx context.Context) (*archive.Snapshot, error) {
+	bases := r.newestFirst(func(s archive.Snapshot) bool { return s.Base && r.precedesEnd(s) })
+	newest, err := r.firstCompleted(ctx, bases)
+	if newest == nil {
+		return nil, err
+	}
+	gap, err := r.archive.LastGap(ctx, 1, newest.Height)
+	if gap == nil {
+		return nil, err
+	}
+
+	bases = slices.DeleteFunc(bases, func(s archive.Snapshot) bool { return s.Height < gap.Last })
+	slices.Reverse(bases)
+	return r.firstCompleted(ctx, bases)
+}
+
+// mayPassOver reports whether an error is the fault of an object, and the replay may continue without that.
+func (r *run) mayPassOver(err error) bool {
+	_, ofObject := errors.AsType[*archive.ObjectError](err)
+	return ofObject && !r.verifying
+}
+
+// mayTryAnother is [run.mayPassOver] for the first state. A missing key would fail for all others too, or for the blocks.
+func (r *run) mayTryAnother(err error) bool {
+	needsKey := errors.Is(err, archive.ErrNoIdentity) || errors.Is(err, archive.ErrWrongIdentity)
+	return r.mayPassOver(err) && !needsKey
+}
+
+func (r *run) beginAt(ctx context.Context, s archive.Snapshot, install func(context.Context, *archive.State) error) error {
 	state, err := r.archive.ReadState(ctx, s)
 	if err != nil {
 		return err
@@ -103,14 +144,21 @@ func (r *run) beginAt(ctx context.Context, s archive.Snapshot) error {
 		return r.archive.Blame(s.ManifestName(), fmt.Errorf("the snapshot of block %d: %w", s.Height, ErrUnproven))
 	}
 
-	r.progress.First = s.Height
-	if err := r.importer().install(ctx, state, r.dir); err != nil {
-		r.progress.First = 0
+	if err := install(ctx, state); err != nil {
 		return err
 	}
+	r.start = s
+	return nil
+}
 
-	r.result.Genesis, r.result.FirstHeight = state.Genesis, s.Height
+// install makes a snapshot the database.
+func (r *run) install(ctx context.Context, state *archive.State) error {
+	if err := r.importer().install(ctx, state, r.dir); err != nil {
+		return err
+	}
+	r.result.Genesis, r.result.FirstHeight = state.Genesis, state.Height
 	r.result.Snapshots++
+	r.progress.First = state.Height
 	r.reach(state.Block)
 	return nil
 }
@@ -118,7 +166,7 @@ func (r *run) beginAt(ctx context.Context, s archive.Snapshot) error {
 // readGenesis falls back on the copies in snapshots.
 func (r *run) readGenesis(ctx context.Context) (*chain.Genesis, error) {
 	g, err := r.archive.ReadGenesis(ctx)
-	if !r.mayPassOver(err) {
+	if !r.mayTryAnother(err) {
 		return g, err
 	}
 
@@ -129,7 +177,7 @@ func (r *run) readGenesis(ctx context.Context) (*chain.Genesis, error) {
 			return state.Genesis, nil
 		}
 	}
-	return nil, err
+	return nil, cmp.Or(ctx.Err(), err)
 }
 
 func (r *run) importer() *importer {

@@ -1,0 +1,62 @@
+package replay
+
+import (
+	"context"
+	"fmt"
+	"time"
+)
+
+// GapError means that blocks are missing.
+type GapError struct {
+	First, Last uint64 // of the missing blocks
+	Before      string // the location of the object that follows them
+	// Bases is the location of the directory that would have a base if the archive had begun after those blocks, or "".
+	Bases string
+	// Snapshot is the height of the first snapshot from which the blocks after the gap can be executed; 0: there is none.
+	Snapshot uint64
+}
+
+func (e *GapError) Error() string {
+	message := fmt.Sprintf("the blocks %d to %d are missing, before %s", e.First, e.Last, e.Before)
+	if e.Bases != "" {
+		message += fmt.Sprintf("; or the archive began at block %d, and its base in %s is missing", e.Last+1, e.Bases)
+	}
+	return message
+}
+
+// missingBlocks returns a [GapError] for the blocks from the end of the database to last.
+func (r *run) missingBlocks(ctx context.Context, last uint64, before string) *GapError {
+	gap := &GapError{First: r.result.Height + 1, Last: last, Before: r.archive.Location(before)}
+	next, _ := r.firstCompleted(ctx, r.snapshotsFrom(last)) // it only improves the message
+	if next != nil {
+		gap.Snapshot = next.Height
+	}
+	return gap
+}
+
+// checkEnd fails unless the replay has come as far as it must.
+func (r *run) checkEnd(ctx context.Context) error {
+	height, reached := r.result.Height, r.reachedUntil()
+	end := fmt.Sprintf("block %d of %s", height, r.result.Time.Format(time.RFC3339))
+	location := r.archive.Location("")
+
+	switch {
+	case r.unknown != nil && (!reached || height >= r.unknown.First):
+		return r.unknown
+	case !reached && r.newest != nil && r.newest.Height > height: // a snapshot shows that the last segments are missing
+		return r.missingBlocks(ctx, r.newest.Height, r.newest.Name())
+	case height == 0:
+		return fmt.Errorf("%s has no blocks", location)
+	case !reached && !r.cfg.Until.IsZero():
+		return fmt.Errorf("%s ends with %s, before %s", location, end, r.cfg.Until)
+	case reached && height < r.cfg.MinHeight:
+		return fmt.Errorf("%s is reached with %s, below the minimum height %d", r.cfg.Until, end, r.cfg.MinHeight)
+	case height < r.cfg.MinHeight:
+		return fmt.Errorf("%s ends with %s: the blocks %d to %d are missing", location, end, height+1, r.cfg.MinHeight)
+	case !r.cfg.TrustHash.IsZero() && !r.trusted:
+		return fmt.Errorf("none of the blocks %d to %d has the trusted hash %s", r.result.FirstHeight, height, r.cfg.TrustHash)
+	case r.verifying:
+		return r.archive.CheckRootExists(ctx, r.result.Private)
+	}
+	return nil
+}
