@@ -13,9 +13,11 @@ import (
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/durable"
 	"github.com/posnet/posnet/node/httpapi/api"
+	"github.com/posnet/posnet/node/invitation"
 	"github.com/posnet/posnet/node/ledger"
 	"github.com/posnet/posnet/node/signer"
 	"github.com/posnet/posnet/node/store"
+	"github.com/posnet/posnet/node/textfile"
 )
 
 // A restore makes the database in restoreDir, writes the other files, and moves the database into place. No node starts
@@ -31,6 +33,8 @@ const installingFile = "installing"
 type Restoration struct {
 	Genesis    chain.Hash
 	Recoveries *recovery.List // that the new database has adopted, or nil
+	// Check may refuse the restore while the directory is still as it was. It may be nil.
+	Check func() error
 	// Fill makes a durable database in dir, whose parent it may use for other files.
 	Fill func(dir string) (g *chain.Genesis, private bool, err error)
 }
@@ -56,14 +60,19 @@ func (c *Config) Restore(r Restoration, log *slog.Logger) (_ *Restored, err erro
 	if err := d.checkEmpty(r.Recoveries); err != nil {
 		return nil, err
 	}
+	if r.Check != nil {
+		if err := r.Check(); err != nil {
+			return nil, err
+		}
+	}
 	if err := d.begin(); err != nil {
 		return nil, fmt.Errorf("prepare %s: %w", c.DataDir, err)
 	}
 
 	g, private, err := r.Fill(d.newDatabase())
 	if err != nil {
-		_ = os.RemoveAll(d.newDatabase()) // it only takes space: the next restore begins again
-		return nil, err
+		_ = emptyDir(d.work) // its files only take space: the next restore begins again
+		return nil, fmt.Errorf("%w; no node starts in %s until a restore has succeeded", err, c.DataDir)
 	}
 	stopped, err := d.adapt(private)
 	if err != nil {
@@ -75,8 +84,8 @@ func (c *Config) Restore(r Restoration, log *slog.Logger) (_ *Restored, err erro
 	return &Restored{Identity: identity.Public, SignerStopped: stopped}, nil
 }
 
-// checkRestored refuses to start on the data directory of an unfinished restore.
-func (c *Config) checkRestored() error {
+// CheckRestored returns an error if a restore of the data directory has begun and not finished. No node starts there.
+func (c *Config) CheckRestored() error {
 	if work := filepath.Join(c.DataDir, restoreDir); exists(work) {
 		return fmt.Errorf("the restore of %s has not finished (%s exists): run 'posnet archive restore' again", c.DataDir, work)
 	}
@@ -107,6 +116,9 @@ func (d *restoringDir) checkEmpty(recoveries *recovery.List) error {
 
 	if !exists(filepath.Join(d.work, installingFile)) {
 		height, err := d.storedHeight()
+		if errors.Is(err, store.ErrCorrupt) || errors.Is(err, store.ErrNoSpace) { // a node deals with both
+			return fmt.Errorf("%s: %w (%v)", dir, ErrHasChain, err)
+		}
 		if err != nil {
 			return err
 		}
@@ -195,12 +207,33 @@ func (d *restoringDir) adapt(private bool) (stopped bool, err error) {
 	return true, d.identity.Signer.Stop(api.ReasonDoubleIdentity, seen)
 }
 
+// writeIdentity leaves the file that posnet init does, from which a recovery takes a new validator. One with these keys
+// stays, because it may have an announced address.
+func (d *restoringDir) writeIdentity() error {
+	path, public := filepath.Join(d.cfg.DataDir, invitation.IdentityKey), d.identity.Public
+	text, _ := textfile.ReadBytes(path, invitation.MaxBytes) // a file that cannot be read is replaced
+	before, err := invitation.ParseIdentities(text)
+	if err == nil && before[0].Address == public.Address && before[0].Keys == public.Keys {
+		return nil
+	}
+
+	text, err = invitation.MarshalIdentities(invitation.Identity{Identity: public})
+	if err != nil {
+		return err
+	}
+	share := func(temporary string) error { return os.Chmod(temporary, 0o644) } //nolint:gosec // public keys and proofs
+	return durable.ReplaceVia(filepath.Join(d.work, invitation.IdentityKey), path, text, share)
+}
+
 // install writes the remaining files, and lets the node start.
 func (d *restoringDir) install(g *chain.Genesis, private bool) error {
 	if private {
 		if err := recordPrivacy(&Config{DataDir: d.cfg.DataDir, PrivateChain: true}); err != nil {
 			return err
 		}
+	}
+	if err := d.writeIdentity(); err != nil {
+		return err
 	}
 	file, err := g.MarshalFile()
 	if err != nil {

@@ -98,7 +98,7 @@ func runOnce(ctx context.Context, cfg *Config, lastErr error) (err error) {
 		return err
 	}
 	defer func() { err = errors.Join(err, identity.Close()) }()
-	if err := cfg.checkRestored(); err != nil {
+	if err := cfg.CheckRestored(); err != nil {
 		return err
 	}
 	if err := recordPrivacy(cfg); err != nil {

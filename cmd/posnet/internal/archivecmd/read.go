@@ -1,6 +1,7 @@
 package archivecmd
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"io"
@@ -109,6 +110,14 @@ func parsePoint(text string) (replay.Point, error) {
 		}
 	}
 	return replay.Point{}, fmt.Errorf("%q is neither a height from 1, nor a time like 2026-12-24 or 2026-12-24T18:00:00Z", text)
+}
+
+// adviseReader is advise for a command that a signal ends before it has a result.
+func adviseReader(err error) error {
+	if errors.Is(err, context.Canceled) {
+		return errors.New("interrupted")
+	}
+	return advise(err)
 }
 
 // summary is the answer of verify, and most of that of restore.

@@ -9,6 +9,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/posnet/posnet/cmd/posnet/cli"
+	"github.com/posnet/posnet/internal/archive"
 	"github.com/posnet/posnet/internal/archive/replay"
 	"github.com/posnet/posnet/node"
 	"github.com/posnet/posnet/node/chain"
@@ -53,6 +54,15 @@ ones with 'posnet recovery plan --accept-loss --replace'. Keys that the chain kn
 	return cmd
 }
 
+// adviseRestore is adviseReader, and also says how to do without a damaged object.
+func adviseRestore(err error) error {
+	advised := adviseReader(err)
+	if _, ofObject := errors.AsType[*archive.ObjectError](err); ofObject && advised.Error() == err.Error() {
+		return fmt.Errorf("%w; put that object back, or avoid it with --since or --until", err)
+	}
+	return advised
+}
+
 func (o *restoreOptions) run(cmd *cobra.Command, url string) error {
 	if o.node.DataDir == "" {
 		return errors.New("--data-dir is required: name a new directory")
@@ -67,10 +77,11 @@ func (o *restoreOptions) run(cmd *cobra.Command, url string) error {
 	keys, err := o.node.Restore(node.Restoration{
 		Genesis:    cfg.Archive.GenesisHash(),
 		Recoveries: cfg.Archive.Recoveries(),
+		Check:      func() error { return adviseRestore(replay.Probe(cmd.Context(), cfg)) },
 		Fill: func(dir string) (_ *chain.Genesis, private bool, err error) {
 			result, err = replay.Restore(cmd.Context(), cfg, dir)
 			if err != nil {
-				return nil, false, advise(err)
+				return nil, false, adviseRestore(err)
 			}
 			return result.Genesis, result.Private, nil
 		},
@@ -97,5 +108,6 @@ func (o *restoreOptions) run(cmd *cobra.Command, url string) error {
 	return cli.Render(cmd.OutOrStdout(), o.output, answer, func(w io.Writer, r restored) {
 		cli.Row(w, "restored", r.DataDir)
 		showSummary(w, r.summary)
+		cli.Row(w, "validator", r.Address)
 	})
 }

@@ -12,8 +12,11 @@ import (
 )
 
 // checkBlocks looks for a second chain with the same genesis. It compares the newest block that the node shares with each
-// seed, unless one of the two requires a token or has pruned that block.
+// seed, unless one of the two requires a token or has pruned that block. It also reports an unfinished restore.
 func checkBlocks(s *subject) Finding {
+	if err := s.cfg.CheckRestored(); err != nil {
+		return fault("let the restore finish or repeat it, or use a new data directory", "%v", err)
+	}
 	me, others := s.self(), s.others()
 	if me.node == nil {
 		return ok("not compared: the node does not run")
