@@ -82,6 +82,14 @@ func (l *lockedBuffer) String() string {
 // newProcessNet makes the data of a network in dir and starts all its nodes, with some flags more.
 func newProcessNet(t *testing.T, dir string, nodes int, flags ...string) *processNet {
 	t.Helper()
+	n := prepareProcessNet(t, dir, nodes, "1s", flags...)
+	n.Start(n.Nodes...)
+	return n
+}
+
+// prepareProcessNet makes the data of a network that makes an empty block after maxIdle.
+func prepareProcessNet(t *testing.T, dir string, nodes int, maxIdle string, flags ...string) *processNet {
+	t.Helper()
 	bin, err := builtPosnet()
 	if err != nil {
 		t.Fatal(err)
@@ -96,7 +104,7 @@ func newProcessNet(t *testing.T, dir string, nodes int, flags ...string) *proces
 
 	network := process.NewNetwork(t, process.Config{
 		Program: bin, Dir: dir, Validators: nodes, NodeFlags: flags,
-		GenesisFlags: []string{"--account", chain.Address(faucet.Public()).String() + "=1000000", "--max-idle", "1s"},
+		GenesisFlags: []string{"--account", chain.Address(faucet.Public()).String() + "=1000000", "--max-idle", maxIdle},
 	})
 	n := &processNet{
 		Network: network, t: t, faucet: faucet, hash: network.Genesis.Hash(), minFee: network.Genesis.Params.MinFee,
@@ -105,7 +113,6 @@ func newProcessNet(t *testing.T, dir string, nodes int, flags ...string) *proces
 	if err := keys.SavePrivateFile(n.faucetFile(), faucet); err != nil {
 		t.Fatal(err)
 	}
-	n.Start(n.Nodes...)
 	return n
 }
 
