@@ -189,6 +189,7 @@ func (p *process) addReporting(c *chainNode, trustedTime uint64) {
 	})
 
 	admissions := measure.Admissions{Metrics: &p.metrics.Mempool}
+	started := time.Now()
 	c.reader = query.New(query.Sources{
 		Genesis:  c.genesis,
 		Hash:     c.genesisHash,
@@ -206,6 +207,8 @@ func (p *process) addReporting(c *chainNode, trustedTime uint64) {
 		Warnings: c.warnings.Current,
 		Accepted: admissions.Accepted,
 		Refused:  admissions.Refused,
+
+		MayHashCursors: func() bool { return c.mayHashCursors(started) },
 	})
 	c.served = &servedChain{Chain: c.reader, search: c.search, peerID: c.net.ID().String()}
 	reader := c.reader // no part refers back to c

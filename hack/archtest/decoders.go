@@ -96,6 +96,7 @@ var Decoders = []Decoder{
 	{"node/store.decodeTxLocation", "disk", "node/store.FuzzIndexes"},
 	{"node/store.dictionary.unpack", "disk", "node/store.FuzzIndexes"},
 	{"node/store.appendParties", "disk", "node/store.FuzzParties"},
+	{"node/history.ParseCursor", "user", "node/history.FuzzCursor"},
 	{"node/history.ParsePosition", "user", "node/history.FuzzPosition"},
 	{"node/wal.checkHeader", "disk", "node/wal.FuzzScan"},
 	{"node/wal.parseFrame", "disk", "node/wal.FuzzScan"},

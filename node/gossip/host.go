@@ -67,6 +67,7 @@ func newHost(cfg Config, gate connmgr.ConnectionGater, at *announced) (host.Host
 		libp2p.SwarmOpts(swarm.WithDialRanker(tcpFirst)),
 		libp2p.WithDialTimeout(dialTimeout),
 		libp2p.UserAgent(userAgent()),
+		libp2p.ProtocolVersion(features),
 		libp2p.DisableRelay(),
 		libp2p.DisableMetrics(),
 		libp2p.DisableIdentifyAddressDiscovery(),

@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"log/slog"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/libp2p/go-libp2p/core/event"
@@ -54,6 +55,8 @@ type Network struct {
 	relayedSlots  *listen.Slots // instead of requestSlots, for relayed peers that are not preferred
 	strangerSlots *listen.Slots // instead of both, for the strangers of a private node
 	retries       *retries
+
+	oldPeerSeen atomic.Pointer[time.Time] // when a peer of release 0.4.0 or before was last connected; nil: never
 }
 
 // New makes a network that neither listens nor dials until [Network.Start].

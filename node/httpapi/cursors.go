@@ -38,6 +38,26 @@ func (e OtherBlock) Error() string {
 	return fmt.Sprintf("the chain has another block at height %d, with hash %s", e.Height, e.Hash)
 }
 
+// LostCursor means that a cursor is behind a block that the chain has replaced, after a restore or a recovery.
+type LostCursor struct {
+	Height uint64 // of that block
+	Resume string // the cursor before the first block that a recovery has replaced; "": not known
+}
+
+// Error names the block.
+func (e LostCursor) Error() string {
+	return fmt.Sprintf("the chain no longer has the block that was read at height %d", e.Height)
+}
+
+// answer says how the client continues.
+func (e LostCursor) answer() *apiError {
+	if e.Resume == "" {
+		return fail(api.CodeCursorAhead, "cursor: "+e.Error()+"; "+restoredAdvice).with("height", e.Height)
+	}
+	text := fmt.Sprintf("cursor: %v; a recovery has accepted its loss: undo what you have read after %s, and resume there", e, e.Resume)
+	return fail(api.CodeCursorAhead, text).with("height", e.Height).with("resume", e.Resume)
+}
+
 // restoredAdvice ends the message of cursor_ahead.
 const restoredAdvice = "the chain may have been restored from an older copy: " +
 	"reconcile your records, and resume from a position that the chain has"

@@ -55,6 +55,7 @@ func asAPIError(err error) *apiError {
 		refusal *chain.Refusal
 		before  BeforeHistory
 		other   OtherBlock
+		lost    LostCursor
 		noAsset NoAsset
 	)
 	switch {
@@ -76,6 +77,8 @@ func asAPIError(err error) *apiError {
 		return fail(api.CodeOtherChain, "cursor: it is a position in another chain, perhaps one that was here before: begin without it")
 	case errors.Is(err, ErrCursorPastBlock):
 		return fail(api.CodeCursorAhead, "cursor: its block has fewer transactions; "+restoredAdvice)
+	case errors.As(err, &lost):
+		return lost.answer()
 	case errors.As(err, &other):
 		text := "blockHash: " + other.Error() + "; " + restoredAdvice
 		return fail(api.CodeCursorAhead, text).with("height", other.Height).with("blockHash", other.Hash)

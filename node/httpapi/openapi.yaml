@@ -40,7 +40,7 @@ info:
     | 408 | `wait_timeout` | yes; the transaction may still become final |
     | 409 | `bad_nonce` `nonce_gap` `duplicate` `already_registered` `key_in_use` | first ask with [`PUT /transactions/{id}`](#/transactions/putTransaction) what became of the transaction: a new nonce may be a second payment |
     | 409 | `other_chain` | without the cursor: the chain is another one |
-    | 409 | `cursor_ahead` | at another node; if all say so, the chain was restored from an older copy |
+    | 409 | `cursor_ahead` | at another node; if all say so, the chain has lost blocks that you have read |
     | 410 | `pruned` | on a node that keeps more |
     | 413 | `too_large` `body_too_large` | no |
     | 422 | `wrong_signature` `insufficient_balance` `fee_too_low` `expired` `not_a_validator` `bad_key` `bad_proof` `supply` `last_validator` `no_entry` `not_entitled` `bad_params` `not_agreed` `no_asset` `frozen` | after changing the transaction |
@@ -512,6 +512,8 @@ paths:
         on every node of a chain, permanently; on another chain, such as a test network that was created again, it is refused with `other_chain`. Keep `resume`, and
         ask with it as `cursor` (and `order=asc`) later: you get exactly what came since. A cursor ahead of the node is treated as by `/events`.
         In either order, the answer is `pruned` if the node has removed the blocks at which the list would continue.
+
+        `resume` and `next` may also name the last block before the position, as in `812.3.c1571854-7d5e1f20`. Store them whole, with room for 256 characters.
       parameters:
         - name: address
           in: path
@@ -581,6 +583,10 @@ paths:
 
         The node waits up to two seconds for the blocks before a cursor. It then answers `cursor_ahead` if the validators do not have them either, and
         otherwise `unavailable`. A stream that is resumed with `Last-Event-ID` ends with `retry` instead of `unavailable`, so that browsers reconnect.
+
+        An `id` or `next` such as `812.4.c1571854-7d5e1f20` also names the last block before it. If the chain has another block there, the answer is `cursor_ahead`,
+        with that block's `height` in `details`. After a recovery that accepted a loss, a cursor without a hash gets the same answer among the empty blocks, and
+        `details.resume` is the cursor before them. Nodes leave the hash out while they have peers of release 0.4.0 or before, which would refuse it.
       parameters:
         - name: accounts
           in: query

@@ -118,13 +118,16 @@ func (c *Chain) entryCursor(q *api.EntryQuery, blocks *paidBlocks) (history.Posi
 		return history.At(blocks.tip.Height+1, 0), nil
 	}
 
-	at, err := c.position(q.Cursor)
+	cursor, err := c.parseCursor(q.Cursor)
 	if err != nil {
-		return at, err
+		return cursor.Position, err
 	}
-	at = later(at, history.At(1, 0)) // the genesis has no entries
+	at := later(cursor.Position, history.At(1, 0)) // the genesis has no entries
 	if at.Height < blocks.first {
 		return at, httpapi.BeforeHistory{First: blocks.first}
+	}
+	if err := c.checkBlock(cursor); err != nil {
+		return at, err
 	}
 	if err := c.checkPosition(at, blocks.tip.Height); err != nil {
 		return at, err

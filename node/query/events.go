@@ -32,18 +32,18 @@ func (c *Chain) Events(ctx context.Context, q httpapi.EventQuery) (*httpapi.Even
 			return nil, err
 		}
 	}
-	page := &httpapi.EventPage{Height: tip.Height, Begin: from.Text(c.from.Hash)}
-	blocks := blockReader{of: c}
+	blocks := c.newPageReader()
+	page := &httpapi.EventPage{Height: tip.Height, Begin: blocks.cursor(from)}
 	if q.Blocks || q.AllAccounts {
 		if last := from.Height + maxEventBlocks; last < end.Height {
 			end = history.At(last, 0)
 		}
-		if end, err = c.blockEvents(ctx, &blocks, q, page, from, end); err != nil {
+		if end, err = c.blockEvents(ctx, blocks, q, page, from, end); err != nil {
 			return nil, err
 		}
 	}
 	if len(q.Accounts) > 0 && !q.AllAccounts {
-		if end, err = c.accountEvents(&blocks, q, page, from, end); err != nil {
+		if end, err = c.accountEvents(blocks, q, page, from, end); err != nil {
 			return nil, err
 		}
 	}
@@ -53,7 +53,7 @@ func (c *Chain) Events(ctx context.Context, q httpapi.EventQuery) (*httpapi.Even
 		return nil, httpapi.BeforeHistory{First: first}
 	}
 	page.More = end != now
-	page.Next = later(from, end).Text(c.from.Hash)
+	page.Next = blocks.cursor(later(from, end))
 	return page, nil
 }
 
@@ -67,12 +67,14 @@ func (c *Chain) WaitEvents(ctx context.Context, q httpapi.EventQuery, page *http
 		return err
 	}
 	page.Height, err = c.followers.wait(ctx, q.Accounts, page.Height)
-	page.Next = later(next, history.At(page.Height+1, 0)).Text(c.from.Hash)
+	page.Next = c.newPageReader().cursor(later(next, history.At(page.Height+1, 0)))
 	return err
 }
 
 // blockEvents adds blocks and, if the query is for all accounts, their transactions, and returns where the next page begins.
-func (c *Chain) blockEvents(ctx context.Context, blocks *blockReader, q httpapi.EventQuery, page *httpapi.EventPage, from, end history.Position) (history.Position, error) {
+func (c *Chain) blockEvents(
+	ctx context.Context, blocks *pageReader, q httpapi.EventQuery, page *httpapi.EventPage, from, end history.Position,
+) (history.Position, error) {
 	held, sent := 0, 0
 	for height := from.Height; height < end.Height; height++ {
 		if len(page.Events) >= q.Limit || held >= maxEventBytes || ctx.Err() != nil {
@@ -93,7 +95,7 @@ func (c *Chain) blockEvents(ctx context.Context, blocks *blockReader, q httpapi.
 			if sent >= httpapi.MaxPageBytes {
 				return history.Position{TxLocation: at}, nil
 			}
-			page.Events = append(page.Events, c.txEvent(b, at))
+			page.Events = append(page.Events, blocks.txEvent(b, at))
 			sent += len(b.Txs[i])
 		}
 		if q.Blocks {
@@ -102,14 +104,16 @@ func (c *Chain) blockEvents(ctx context.Context, blocks *blockReader, q httpapi.
 				return end, err
 			}
 			next := history.At(height+1, 0)
-			page.Events = append(page.Events, httpapi.Event{Position: next.Text(c.from.Hash), Block: block})
+			page.Events = append(page.Events, httpapi.Event{Position: blocks.cursor(next), Block: block})
 		}
 	}
 	return end, nil
 }
 
 // accountEvents puts the transactions of some accounts among the events of a page, and returns where the next page begins.
-func (c *Chain) accountEvents(blocks *blockReader, q httpapi.EventQuery, page *httpapi.EventPage, from, end history.Position) (history.Position, error) {
+func (c *Chain) accountEvents(
+	blocks *pageReader, q httpapi.EventQuery, page *httpapi.EventPage, from, end history.Position,
+) (history.Position, error) {
 	if c.from.Accounts == nil {
 		return end, httpapi.ErrNoHistory
 	}
@@ -147,7 +151,7 @@ func (c *Chain) accountEvents(blocks *blockReader, q httpapi.EventQuery, page *h
 			return end, err
 		}
 		if slices.Contains(q.Accounts, tx.Tx.From) || slices.Contains(q.Accounts, tx.Tx.To) { // and not of another address with the same beginning
-			txs = append(txs, c.txEvent(b, at))
+			txs = append(txs, blocks.txEvent(b, at))
 		}
 	}
 	page.Events = slices.Concat(txs, page.Events) // so that transactions come before their block
@@ -155,6 +159,6 @@ func (c *Chain) accountEvents(blocks *blockReader, q httpapi.EventQuery, page *h
 	return end, nil
 }
 
-func (c *Chain) txEvent(b *chain.Block, at store.TxLocation) httpapi.Event {
-	return httpapi.Event{Position: history.After(at).Text(c.from.Hash), Tx: c.historyTx(b, at)}
+func (r *pageReader) txEvent(b *chain.Block, at store.TxLocation) httpapi.Event {
+	return httpapi.Event{Position: r.cursor(history.After(at)), Tx: r.of.historyTx(b, at)}
 }

@@ -43,7 +43,7 @@ func (c *Chain) History(ctx context.Context, q httpapi.HistoryQuery) (*httpapi.H
 		places = places[:q.Limit]
 	}
 	page := &httpapi.HistoryPage{Height: tip.Height, FirstHeight: first, PayoutsFrom: c.from.Store.PayoutsFrom()}
-	blocks := blockReader{of: c}
+	blocks := c.newPageReader()
 	behindLast := end
 	for _, at := range places {
 		b, err := blocks.at(at.Height)
@@ -63,13 +63,16 @@ func (c *Chain) History(ctx context.Context, q httpapi.HistoryQuery) (*httpapi.H
 		behindLast = positionBehind(b, at)
 	}
 
-	page.Resume = end.Text(c.from.Hash)
+	page.Resume = blocks.cursor(end)
+	if _, began, paged := strings.Cut(q.Cursor, cursorSeparator); paged {
+		page.Resume = began // all pages of a list have the same one, whichever nodes give them
+	}
 	switch {
 	case more && q.Descending:
 		last := history.Position{TxLocation: places[len(places)-1]}
-		page.Next = last.Text(c.from.Hash) + cursorSeparator + page.Resume
+		page.Next = blocks.cursor(last) + cursorSeparator + page.Resume
 	case more:
-		page.Next = behindLast.Text(c.from.Hash)
+		page.Next = blocks.cursor(behindLast)
 		page.Resume = page.Next
 	}
 	return page, nil
@@ -174,15 +177,9 @@ func (c *Chain) historyRange(q *httpapi.HistoryQuery, first, tip uint64) (from, 
 	return from, to, later(end, from), nil // the cursor may be behind q.Until
 }
 
-func (c *Chain) position(text string) (history.Position, error) {
-	at, err := history.ParsePosition(text, c.from.Hash)
-	switch {
-	case errors.Is(err, history.ErrOtherChain):
-		return at, httpapi.ErrOtherChain
-	case err != nil:
-		return at, httpapi.ErrBadCursor
-	}
-	return at, nil
+func (c *Chain) position(cursor string) (history.Position, error) {
+	at, err := c.parseCursor(cursor)
+	return at.Position, err
 }
 
 func later(a, b history.Position) history.Position {

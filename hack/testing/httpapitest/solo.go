@@ -49,6 +49,8 @@ type Solo struct {
 	CutOff bool
 	// PeersHeight is the height that the other validators claim.
 	PeersHeight uint64
+	// HashesCursors makes cursors name their blocks, as on a node without peers of old releases.
+	HashesCursors bool
 	// Warnings are those of Node and Status.
 	Warnings []api.Warning
 	// Owner is what the validator and the first peer claim.
@@ -144,6 +146,8 @@ func (s *Solo) open() {
 		Warnings:   func() []api.Warning { return s.Warnings },
 		Accepted:   func(int) {},
 		Refused:    func(error) {},
+
+		MayHashCursors: func() bool { return s.HashesCursors },
 	})
 	s.publish(chain.Hash{}, out)
 }
