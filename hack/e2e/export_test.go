@@ -34,7 +34,9 @@ func TestTheExampleDeploymentExportsTheBooks(t *testing.T) {
 	machine := netip.MustParseAddr(e.nodeIP(t)).Prev()
 	db := pgtest.NewAt(t, netip.AddrPortFrom(machine, 15432))
 
-	n := e.apply(t, e.namespace(t), small(t, v1alpha1.DeleteData))
+	withArchivePod := small(t, v1alpha1.DeleteData)
+	withArchivePod.Spec.Storage.Archives = 1
+	n := e.apply(t, e.namespace(t), withArchivePod)
 	n.ready()
 	faucet, _ := n.faucet()
 	shop := chain.Address(keys.FromSeed([32]byte{7}).Public())

@@ -155,6 +155,10 @@ func isRestOfPassword(node string) bool {
 	return strings.Contains(node, "@") && !strings.Contains(node, "://")
 }
 
+// AskForOldBlocks is the advice for a reader of blocks that its nodes have pruned.
+const AskForOldBlocks = "ask another with --node: an archive pod (Service NAME-archive), " +
+	"or a node that 'posnet archive restore' has filled from the backup"
+
 // Advise adds to an error how to fix it, if nothing accepts a connection or the node does not know the request.
 func Advise(err error) error {
 	switch {

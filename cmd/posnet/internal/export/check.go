@@ -87,7 +87,7 @@ func (s *session) openings(ctx context.Context, span database.Span, balances, su
 	if state.Complete {
 		return nil, nil // a later difference is reported, and never booked
 	}
-	if state.From > 1 {
+	if state.OpenedLate() {
 		return subtract(balances, sums), nil
 	}
 
@@ -108,6 +108,11 @@ func (s *session) finishCheck() {
 	state := s.books.State()
 	if state.Differences > 0 {
 		s.log.Error("the books differ from the chain: see the view differences", "balances", state.Differences)
+		return
+	}
+	if state.OpenedLate() {
+		s.log.Info("the books match the chain in their balances, but lack the entries before their first block",
+			"from", state.From, "height", state.Height)
 		return
 	}
 	s.log.Info("the books match the chain", "height", state.Height)

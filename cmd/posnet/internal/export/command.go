@@ -55,7 +55,7 @@ POSNET_EXPORT_TO names the database, as in postgres://user:password@host/databas
 The exporter trusts its node, so use your own. A read-only token in POSNET_API_TOKEN suffices.`,
 		Example: `  export POSNET_EXPORT_TO=postgres://user:password@db/books
   posnet export --genesis-hash "$(posnet query status -o json | jq -r .genesisHash)"
-  posnet export --node http://web-api:8050 --genesis-hash $HASH --schema web --accounts $SHOP,$TREASURY`,
+  posnet export --node http://web-archive:8050 --genesis-hash $HASH --schema web --accounts $SHOP,$TREASURY`,
 		Args:        cobra.NoArgs,
 		Annotations: map[string]string{cli.TimeoutPerRequest: "true"},
 		RunE:        func(cmd *cobra.Command, _ []string) error { return o.run(cmd) },

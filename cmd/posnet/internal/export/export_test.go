@@ -161,6 +161,26 @@ func TestANewExportBeginsAtTheFirstBlockThatANodeHas(t *testing.T) {
 	w.matchesChain(5)
 }
 
+func TestBooksThatOpenedLateSaySo(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t)
+	var log strings.Builder
+	w.log = slog.New(slog.NewTextHandler(&log, nil))
+	w.node.trade()
+	w.node.Prune(5)
+	w.settle()
+
+	w.shows(`SELECT complete, opened_late, from_height FROM posnet.export`, "t|t|5")
+	if got := testutil.ToFloat64(w.metrics.fromHeight); got != 5 {
+		t.Errorf("the metric reports the first block %v, want 5", got)
+	}
+	for _, want := range []string{"the books opened late", "NAME-archive", "in their balances, but lack the entries"} {
+		if !strings.Contains(log.String(), want) {
+			t.Errorf("the log lacks %q:\n%s", want, &log)
+		}
+	}
+}
+
 func TestAnExportStopsIfTheChainWasRestored(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)

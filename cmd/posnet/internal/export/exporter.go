@@ -7,6 +7,7 @@ import (
 	"log/slog"
 	"time"
 
+	"github.com/posnet/posnet/cmd/posnet/cli"
 	"github.com/posnet/posnet/cmd/posnet/internal/export/database"
 	"github.com/posnet/posnet/node/httpapi/api"
 	"github.com/posnet/posnet/node/httpapi/client"
@@ -92,8 +93,8 @@ func nodeFailure(err error) error {
 
 	switch client.Code(err) {
 	case api.CodePruned:
-		err = fmt.Errorf("no node has the blocks that the export needs next: %w; "+
-			"add a node that has them to --node, or begin a new export in another --schema", err)
+		err = fmt.Errorf("no node has the blocks that the export needs next, of those that answered: %w; "+
+			"%s; or begin a new export in another --schema", err, cli.AskForOldBlocks)
 	case api.CodeCursorAhead:
 		err = fmt.Errorf("the chain does not have the blocks that were exported: %w; "+
 			"keep this schema for comparison, and begin a new export in another --schema", err)

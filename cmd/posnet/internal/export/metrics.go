@@ -17,6 +17,7 @@ type metrics struct {
 	entries, failures               prometheus.Counter
 	height, chainHeight, synced     prometheus.Gauge
 	complete, checkDue, differences prometheus.Gauge
+	fromHeight                      prometheus.Gauge
 }
 
 func newMetrics(target database.Target) *metrics {
@@ -43,7 +44,9 @@ func newMetrics(target database.Target) *metrics {
 		synced: gauge("posnet_export_synced_timestamp_seconds",
 			"Unix time before which every final block is stored. 0 until this process has caught up with a node that hears a quorum."),
 
-		complete: gauge("posnet_export_complete", "1 once all opening balances are stored."),
+		complete: gauge("posnet_export_complete", "1 once all opening balances are stored. See also posnet_export_from_height."),
+		fromHeight: gauge("posnet_export_from_height",
+			"The first exported block. Above 1, the books opened late and lack earlier entries, even if they are complete."),
 		checkDue: gauge("posnet_export_check_due_timestamp_seconds",
 			"Unix time at which the next check against the chain's balances is due. It advances when a check ends."),
 		differences: gauge("posnet_export_differences", "Balances that differed from the chain when they were last checked."),
@@ -62,6 +65,7 @@ func (m *metrics) setState(state database.State, checkDue time.Time) {
 	}
 
 	m.complete.Set(complete)
+	m.fromHeight.Set(float64(state.From))
 	m.height.Set(float64(state.Height))
 	m.checkDue.Set(float64(checkDue.Unix()))
 	m.differences.Set(float64(state.Differences))

@@ -7,6 +7,7 @@ import (
 	"strconv"
 	"time"
 
+	"github.com/posnet/posnet/cmd/posnet/cli"
 	"github.com/posnet/posnet/cmd/posnet/internal/export/database"
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/httpapi/api"
@@ -33,6 +34,10 @@ func (s *session) open(ctx context.Context) error {
 
 	s.publishState()
 	s.log.Info("exporting", "database", s.target.Database, "schema", s.target.Schema, "cursor", s.books.State().Cursor)
+	if state := s.books.State(); state.OpenedLate() {
+		s.log.Warn("the books opened late, and lack the entries before their first block", "from", state.From,
+			"advice", "for those, export to another --schema: "+cli.AskForOldBlocks)
+	}
 	return nil
 }
 
@@ -68,7 +73,7 @@ func (s *session) create(ctx context.Context) error {
 	return s.books.Create(ctx, scope, opening)
 }
 
-// firstBlock is the block of --from. The default is block 1 if any node has its entries, and else a node's first block.
+// firstBlock is the block of --from. The default is block 1 if a node answers with its entries, and else a node's first block.
 func (s *session) firstBlock(ctx context.Context) (uint64, error) {
 	status, err := s.node.Status(ctx)
 	if err != nil {
@@ -92,13 +97,14 @@ func (s *session) firstBlock(ctx context.Context) (uint64, error) {
 		return 0, err
 	}
 	if s.scope.From != 0 {
-		return 0, stopError{fmt.Errorf("--from %d: no node has the entries of that block; those of %s begin at block %d",
-			from, s.node.Address(), page.FirstHeight)}
+		return 0, stopError{fmt.Errorf("--from %d: no node that answered has the entries of that block; "+
+			"those of %s begin at block %d; %s", from, s.node.Address(), page.FirstHeight, cli.AskForOldBlocks)}
 	}
 	if page.FirstHeight > page.Height { // the page is empty, and ends at the newest block
 		return 0, fmt.Errorf("the entries of %s begin with its next block, %d", s.node.Address(), page.FirstHeight)
 	}
-	s.log.Warn("no node has the first blocks, so the books open later", "from", page.FirstHeight)
+	s.log.Warn("the nodes that answered lack the first blocks; another one behind the same address may have them",
+		"node", s.node.Address(), "from", page.FirstHeight)
 	return page.FirstHeight, nil
 }
 
@@ -109,7 +115,7 @@ func (s *session) probe(height uint64, previous chain.Hash) api.EntryQuery {
 	return query
 }
 
-// timeBefore is the time of the opening balances: that of the genesis, or the millisecond before the first block.
+// timeBefore is the time of the opening balances: that of the genesis or a snapshot, or the millisecond before the first block.
 func (s *session) timeBefore(ctx context.Context, first uint64) (api.Timestamp, error) {
 	if first == 1 {
 		genesis, _, err := s.node.Genesis(ctx)
@@ -117,6 +123,13 @@ func (s *session) timeBefore(ctx context.Context, first uint64) (api.Timestamp, 
 			return api.Timestamp{}, err
 		}
 		return api.TimeOfMillis(genesis.Time), nil
+	}
+
+	// A node that began with a snapshot has the block of the snapshot. A period may begin right after it.
+	if s.scope.From == 0 {
+		if last, err := s.node.Block(ctx, strconv.FormatUint(first-1, 10)); err == nil {
+			return last.Time, nil
+		}
 	}
 
 	block, err := s.node.Block(ctx, strconv.FormatUint(first, 10))

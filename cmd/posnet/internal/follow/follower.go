@@ -185,8 +185,7 @@ func explain(err error, at bookmark) error {
 		return fmt.Errorf("stopped at position %s, because the chain lacks blocks that were read before: %w; "+
 			"after you have reconciled, begin with --from HEIGHT and a new cursor file", at.Cursor, err)
 	case api.CodePruned:
-		return fmt.Errorf("stopped at position %s, so that no entry is skipped: %w; "+
-			"add a node that has these blocks to --node", at.Cursor, err)
+		return fmt.Errorf("stopped at position %s, so that no entry is skipped: %w; %s", at.Cursor, err, cli.AskForOldBlocks)
 	}
 	return err
 }

@@ -49,7 +49,7 @@ day are one line. 'posnet query statement' has a row for each entry instead, a c
 --timeout limits each request, not the whole command.`,
 		Example: `  posnet query history alice.pem --direction in
   posnet query history alice.pem --since 2026-01-01 --until 2027-01-01 -o csv > 2026.csv
-  posnet query history pos1… --since 812.3.c1571854`,
+  posnet query history pos1… --since 812.3.c1571854-7d5e1f20`,
 		Annotations: map[string]string{cli.FormatCSV: "yes", cli.TimeoutPerRequest: "yes"},
 		Args:        cobra.ExactArgs(1),
 		RunE:        h.run,
@@ -112,7 +112,7 @@ func (h *history) page(cmd *cobra.Command, addr chain.Address) error {
 	request := func(ctx context.Context, c *client.Client) (*historyPage, error) {
 		page, err := readHistory(ctx, c, addr, q)
 		if err != nil {
-			return nil, h.wantTime(err)
+			return nil, h.advise(err)
 		}
 		h.hint = readAssetHint(ctx, c, h.Output, addr)
 		return page, h.checkStart(ctx, cmd, c, page, q)
@@ -169,8 +169,11 @@ type opening struct {
 // shortHistory is how many changes are read at most to compute the balance before them.
 const shortHistory = 1000
 
-// wantTime adds to an error that --since is neither a time nor a position.
-func (h *history) wantTime(err error) error {
+// advise adds to an error where pruned blocks are, or that --since is neither a time nor a position.
+func (h *history) advise(err error) error {
+	if client.Code(err) == api.CodePruned {
+		return fmt.Errorf("%w; %s", err, cli.AskForOldBlocks)
+	}
 	if client.Code(err) == api.CodeBadParameter && h.since != "" && h.from.IsZero() {
 		_, notATime := parseTime(h.since, h.zone)
 		return fmt.Errorf("--since: %w; nor is it a position of this chain: %w", notATime, err)

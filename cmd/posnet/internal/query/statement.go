@@ -169,7 +169,7 @@ func (f *statementFlags) read(
 }
 
 // askForEarlier is the advice after the description of a gap.
-const askForEarlier = "for earlier ones, ask another with --node"
+const askForEarlier = "for earlier ones, " + cli.AskForOldBlocks
 
 // adviseOnStatement adds to an error what to do about it.
 func adviseOnStatement(err error) error {

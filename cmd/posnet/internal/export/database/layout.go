@@ -14,8 +14,11 @@ import (
 //go:embed layouts/001.sql
 var layout1 string
 
+//go:embed layouts/001-opened-late.sql
+var openedLate string
+
 // layouts are the migrations: the first creates layout 1, and each other one turns a layout into the next.
-var layouts = []string{layout1}
+var layouts = []string{layout1 + openedLate}
 
 // ErrNoBooks means that the schema has no export yet.
 var ErrNoBooks = errors.New("the schema has no export")
@@ -37,6 +40,9 @@ func (b *Books) load(ctx context.Context, want Scope, known []string) error {
 				ErrRefused, b.schema, layout, len(known))
 		}
 
+		if err := addOpenedLate(ctx, tx); err != nil {
+			return fmt.Errorf("add the column opened_late: %w", err)
+		}
 		if layout < len(known) {
 			if err := migrate(ctx, tx, known, layout); err != nil {
 				return err
@@ -68,6 +74,18 @@ func readLayout(ctx context.Context, tx pgx.Tx) (layout int, err error) {
 		return 0, fmt.Errorf("read the layout: %w", err)
 	}
 	return layout, nil
+}
+
+// addOpenedLate completes a schema that release 0.4.0 has created.
+func addOpenedLate(ctx context.Context, tx pgx.Tx) error {
+	const query = `SELECT EXISTS (SELECT FROM pg_attribute WHERE attrelid = 'export'::regclass AND attname = 'opened_late')`
+	var exists bool
+	if err := tx.QueryRow(ctx, query).Scan(&exists); err != nil || exists {
+		return err
+	}
+
+	_, err := tx.Exec(ctx, openedLate)
+	return err
 }
 
 // migrate applies the layouts after the current one.

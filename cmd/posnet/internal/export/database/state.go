@@ -65,6 +65,9 @@ type State struct {
 	Differences int       // balances that differed from the chain when they were last compared
 }
 
+// OpenedLate reports whether the books lack the entries of the first blocks.
+func (s Scope) OpenedLate() bool { return s.From > 1 }
+
 // State returns the state after the last write of this connection.
 func (b *Books) State() State { return b.state }
 
