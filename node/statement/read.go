@@ -192,8 +192,7 @@ func (r *Reader) setStart(ctx context.Context, s *Statement, w *walk) error {
 		return r.setShortenedStart(ctx, s, w)
 	}
 
-	stored := min(w.firstHeight, w.height) // right after an update, the first block with entries is yet to come
-	gap, err := FindGap(ctx, r.BlockTime, stored, w.firstHeight, w.period.Since)
+	gap, err := r.findGap(ctx, w)
 	switch {
 	case err != nil:
 		return err
@@ -208,6 +207,21 @@ func (r *Reader) setStart(ctx context.Context, s *Statement, w *walk) error {
 		s.Start = api.TimeOf(w.period.Since)
 	}
 	return nil
+}
+
+func (r *Reader) findGap(ctx context.Context, w *walk) (*Gap, error) {
+	stored := min(w.firstHeight, w.height) // right after an update, the first block with entries is yet to come
+	gap, err := FindGap(ctx, r.BlockTime, stored, w.firstHeight, w.period.Since)
+	if err != nil || gap == nil {
+		return nil, err
+	}
+
+	// A node that began with a snapshot has the block of the snapshot, but not its entries. Other nodes lack that block.
+	last, err := r.BlockTime(ctx, w.firstHeight-1)
+	if err == nil && w.period.Since.After(last) {
+		return nil, nil
+	}
+	return gap, nil
 }
 
 // setShortenedStart begins a statement with the oldest block that was read.
