@@ -219,6 +219,7 @@ func (p *process) addReporting(c *chainNode, trustedTime uint64) {
 		Store:       c.store,
 		States:      c.blockServer.Source,
 		Synced:      func() bool { return reader.Freshness().Synced },
+		CatchingUp:  func() bool { return behind(progress()) },
 		Recoveries:  func() *recovery.List { return reader.View().Recoveries },
 	}
 

@@ -100,6 +100,7 @@ var Table = map[string]Rule{
 	"internal/archive/wire":     {May: []string{"node/chain"}, Sequential: true, Never: servers},
 	"internal/archive/writer": {May: []string{
 		"internal/archive", "internal/archive/progress", "internal/archive/wire", "node/chain", "node/pause", "node/stake",
+		"internal/archive/replay", // in tests
 	}},
 	"internal/archive/replay": {May: []string{
 		"internal/archive", "internal/recovery", "node/chain", "node/consensus", "node/durable", "node/keys", "node/ledger",
@@ -108,6 +109,7 @@ var Table = map[string]Rule{
 	"node/internal/feed": {May: []string{
 		"internal/archive/wire", "internal/recovery", "node/chain", "node/httpapi", "node/notary", "node/replica",
 		"node/snapshot", "node/store",
+		"node/peers", // in tests
 	}, Sequential: true},
 
 	"node":              {May: []string{"node/...", "internal/recovery", "internal/archive/progress"}, Never: slices.Concat(kubernetes, databases)},

@@ -21,7 +21,7 @@ import (
 func TestEveryPathOfTheSpecificationAnswersAsSpecified(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t, httpapi.Options{})
-	w.serve(httpapi.Options{Recovery: w.Report})
+	w.serve(httpapi.Options{Recovery: w.Report, Feed: withEchoFeed().Feed})
 	w.Ceremony = []byte("secret")
 	id, err := w.Submit(t.Context(), w.Transfer(1, 5))
 	if err != nil {
@@ -42,6 +42,7 @@ func TestEveryPathOfTheSpecificationAnswersAsSpecified(t *testing.T) {
 		"/accounts/{address}/tickets/{ticket}": ticketPath(w.Spare, chain.FirstTicket),
 		"/transaction/transaction_pool/":       "/transaction/transaction_pool/", "/transactions/{id}": "/transactions/" + id.String(),
 		"/transactions/{id}/proof": "/transactions/" + id.String() + "/proof", "/recovery": "/recovery?stakers=true",
+		"/raw/blocks": "/raw/blocks?from=1", "/raw/state": "/raw/state",
 	}
 	doc, err := spec()
 	if err != nil {

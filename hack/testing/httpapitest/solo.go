@@ -198,6 +198,9 @@ func (s *Solo) keys() chain.ValidatorKeys {
 	return chain.ValidatorKeys{Consensus: s.consensus.Public(), VRF: s.vrf.Public(), Peer: s.peer.Public()}
 }
 
+// Store is the database of the chain.
+func (s *Solo) Store() *store.Store { return s.store }
+
 // GenesisHash names the chain.
 func (s *Solo) GenesisHash() chain.Hash { return s.hash }
 

@@ -19,12 +19,13 @@ const (
 
 // Blocks is a range of final blocks, and what else the node has.
 type Blocks struct {
-	_       struct{} `cbor:",toarray"`
-	Genesis chain.Hash
-	Private bool   // the node serves the chain only to members and guests
-	Synced  bool   // it is not catching up, and hears a quorum
-	First   uint64 // its first block, or 1 if it has none
-	Tip     uint64 // its last block
+	_          struct{} `cbor:",toarray"`
+	Genesis    chain.Hash
+	Private    bool   // the node serves the chain only to members and guests
+	Synced     bool   // it is not catching up, and hears a quorum
+	CatchingUp bool   // it knows of final blocks above Tip
+	First      uint64 // its first block, or 1 if it has none
+	Tip        uint64 // its last block
 
 	Blocks      [][]byte // from the requested height on; none if the node lacks that block
 	Certificate []byte   // of the last of Blocks; each of the others has its certificate in its successor

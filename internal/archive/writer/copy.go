@@ -1,6 +1,7 @@
 package writer
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -23,16 +24,35 @@ const (
 
 var errNoProof = errors.New("it cannot prove its validators from the genesis")
 
-// copyState stores the chunks of a recent state, and no manifest. It prefers a node that can prove the state.
-func copyState(ctx context.Context, a *archive.Archive, nodes []Node, g *chain.Genesis, base bool) (*archive.State, error) {
+// writeError is a failure that another node would not cure.
+type writeError struct{ error }
+
+func (e writeError) Unwrap() error { return e.error }
+
+// copier stores the chunks of a recent state, and no manifest.
+type copier struct {
+	archive *archive.Archive
+	asker   *asker
+	genesis *chain.Genesis
+	base    bool
+	// anchor is a block that the node must have, so that its state is of the archive's branch. Height 0: none is known.
+	anchor cursor
+
+	node       Node
+	needsProof bool
+}
+
+// fromAny tries nodes in their order. It prefers one that can prove the state.
+func (c copier) fromAny(ctx context.Context, nodes []Node) (*archive.State, error) {
 	var failures []error
 	for _, needsProof := range []bool{true, false} {
 		var withoutProof []Node
 		for _, node := range nodes {
-			c := copier{archive: a, node: node, genesis: g, base: base, needsProof: needsProof}
+			c.node, c.needsProof = node, needsProof
 			state, err := c.run(ctx)
+			_, ofWrite := errors.AsType[writeError](err)
 			switch {
-			case err == nil || ctx.Err() != nil:
+			case err == nil || ofWrite || ctx.Err() != nil:
 				return state, err
 			case errors.Is(err, errNoProof):
 				withoutProof = append(withoutProof, node)
@@ -42,19 +62,13 @@ func copyState(ctx context.Context, a *archive.Archive, nodes []Node, g *chain.G
 		}
 		nodes = withoutProof
 	}
-	return nil, errors.Join(failures...)
+	return nil, cmp.Or(errors.Join(failures...), errors.New("no node has a recent state"))
 }
 
-// copier copies a state from one node.
-type copier struct {
-	archive    *archive.Archive
-	node       Node
-	genesis    *chain.Genesis
-	base       bool
-	needsProof bool
-}
-
-func (c *copier) run(ctx context.Context) (*archive.State, error) {
+func (c copier) run(ctx context.Context) (*archive.State, error) {
+	if err := c.checkAnchor(ctx); err != nil {
+		return nil, err
+	}
 	described, err := c.awaitManifest(ctx)
 	if err != nil {
 		return nil, err
@@ -73,14 +87,38 @@ func (c *copier) run(ctx context.Context) (*archive.State, error) {
 		if err != nil {
 			return nil, fmt.Errorf("chunk %d: %w", i, err)
 		}
-		if err := c.archive.WriteChunk(ctx, state, i, chunk); err != nil {
-			return nil, err
+		if err := c.write(ctx, state, i, chunk); err != nil {
+			return nil, writeError{err}
 		}
 	}
 	return state, nil
 }
 
-func (c *copier) awaitManifest(ctx context.Context) (*wire.State, error) {
+// checkAnchor also notices a node that has become private since it was asked last.
+func (c copier) checkAnchor(ctx context.Context) error {
+	if c.anchor.height == 0 {
+		return c.asker.probe(ctx, c.node)
+	}
+
+	answer, err := c.asker.ask(ctx, c.node, c.anchor.height)
+	if err != nil {
+		return err
+	}
+	blocks, err := c.archive.DecodeBlocks(answer.Blocks[:min(1, len(answer.Blocks))], nil)
+	if err != nil || blocks[0].Hash != c.anchor.hash {
+		return fmt.Errorf("it does not have the archive's block %d", c.anchor.height)
+	}
+	return nil
+}
+
+func (c copier) write(ctx context.Context, state *archive.State, index int, chunk []byte) error {
+	if err := c.asker.checkPrivacy(); err != nil {
+		return err
+	}
+	return c.archive.WriteChunk(ctx, state, index, chunk)
+}
+
+func (c copier) awaitManifest(ctx context.Context) (*wire.State, error) {
 	var height uint64
 	for deadline := time.Now().Add(manifestTimeout); time.Now().Before(deadline); {
 		raw, err := retried(ctx, func() ([]byte, error) { return c.node.RawState(ctx, height) })

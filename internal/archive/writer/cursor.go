@@ -9,6 +9,8 @@ import (
 	"github.com/posnet/posnet/node/stake"
 )
 
+const branchAdvice = "if a recovery has given up that block, the writer needs the recovery's file"
+
 // cursor is the last block that the writer has verified, or has found in the listing.
 type cursor struct {
 	height uint64
@@ -62,10 +64,9 @@ func (c cursor) check(a *archive.Archive, b *archive.Block, set *stake.Set) erro
 	h := &b.Header
 	switch {
 	case !c.knowsNextSet() && b.Hash != c.hash:
-		return fmt.Errorf("its block %d is %s, and the archive's is %s: "+
-			"if a recovery has given up that block, the writer needs the recovery's file", h.Height, b.Hash.Short(), c.hash.Short())
+		return fmt.Errorf("its block %d is %s, and the archive's is %s: %s", h.Height, b.Hash.Short(), c.hash.Short(), branchAdvice)
 	case c.knowsNextSet() && h.Parent != c.hash:
-		return fmt.Errorf("its block %d does not follow the archive's block %d", h.Height, c.height)
+		return fmt.Errorf("its block %d does not follow the archive's block %d: %s", h.Height, c.height, branchAdvice)
 	case c.knowsNextSet() && h.Set != c.nextSet:
 		return fmt.Errorf("its block %d names other validators than block %d does", h.Height, c.height)
 	case set == nil:

@@ -60,6 +60,9 @@ func (r *reporter) listed(e *archive.Extent) {
 			s.CompleteAt = time.Time{}
 		}
 		s.Listed, s.FirstHeight, s.Height, s.Hash, s.Gap = true, e.First, e.Height, e.Hash, e.Gap
+		if e.Snapshot != nil && e.Snapshot.Height > s.SnapshotHeight { // by another writer
+			s.SnapshotProblem = ""
+		}
 		s.SnapshotHeight, s.SnapshotTime = 0, time.Time{}
 		if e.Snapshot != nil {
 			s.SnapshotHeight, s.SnapshotTime = e.Snapshot.Height, e.Snapshot.Time
@@ -79,7 +82,9 @@ func (r *reporter) listed(e *archive.Extent) {
 // stored records that the archive ends with a block.
 func (r *reporter) stored(b *archive.Block) {
 	r.update(func(s *progress.Status) {
-		s.FirstHeight = max(s.FirstHeight, 1)
+		if s.Height == 0 {
+			s.FirstHeight = 1
+		}
 		s.Height, s.Hash, s.Time = b.Header.Height, b.Hash, b.Time()
 	})
 	r.complete(b.Time())
@@ -88,6 +93,9 @@ func (r *reporter) stored(b *archive.Block) {
 
 // complete records that the archive has every block that was final at a time.
 func (r *reporter) complete(at time.Time) {
+	if now := time.Now(); at.After(now) { // the clock of a block's forger is ahead
+		at = now
+	}
 	r.update(func(s *progress.Status) {
 		if at.After(s.CompleteAt) {
 			s.CompleteAt = at
@@ -95,8 +103,10 @@ func (r *reporter) complete(at time.Time) {
 	})
 }
 
+func (r *reporter) isFailing() bool { return r.get().Problem != "" }
+
 func (r *reporter) fail(err error) {
-	isRepeated := r.get().Problem != "" && time.Since(r.loggedAt) < repeatProblemAfter
+	isRepeated := r.isFailing() && time.Since(r.loggedAt) < repeatProblemAfter
 	r.update(func(s *progress.Status) { s.Problem = err.Error() })
 	if isRepeated {
 		return
@@ -108,7 +118,7 @@ func (r *reporter) fail(err error) {
 }
 
 func (r *reporter) resume() {
-	if r.get().Problem != "" {
+	if r.isFailing() {
 		r.update(func(s *progress.Status) { s.Problem = "" })
 		r.log.Info("the archive is being written again")
 	}

@@ -19,80 +19,76 @@ const (
 	sessionLife = time.Hour
 	// finishTimeout is how long a writer that is stopped tries to store its last blocks.
 	finishTimeout = 10 * time.Second
+	// doubtPatience is how long no node may confirm the end of the chain before that is a problem.
+	doubtPatience = 5 * time.Minute
 )
 
-var (
-	// errListAgain ends a session that has not failed.
-	errListAgain      = errors.New("the archive must be listed again")
-	errGenesisDiffers = errors.New("it has another genesis")
-)
+// errListAgain ends a session that has not failed.
+var errListAgain = errors.New("the archive must be listed again")
 
 // session follows the chain from the end of the archive.
 type session struct {
-	cfg     *Config
-	status  *reporter
-	began   time.Time
-	sources *sources
-	output  *output
-	copies  snapshotter
+	*Writer
+	began  time.Time
+	output *output
 
-	extent  *archive.Extent // as it was listed
-	cursor  cursor
-	current bool  // the last answer has shown that the cursor is at the end of the chain
-	stuck   error // why no node gives the next block, or nil
+	extent *archive.Extent // as it was listed
+	cursor cursor
+	atEnd  bool  // the node that was asked last has the cursor's block as its tip, and no node is known to have more
+	stuck  error // why no node gives the next block, or nil
 }
 
-func newSession(cfg *Config, status *reporter) *session {
+func newSession(w *Writer) *session {
 	return &session{
-		cfg:     cfg,
-		status:  status,
-		began:   time.Now(),
-		sources: newSources(cfg.Nodes),
-		output:  &output{archive: cfg.Archive, status: status, log: cfg.Log},
-		copies:  snapshotter{archive: cfg.Archive, status: status},
+		Writer: w,
+		began:  time.Now(),
+		output: &output{archive: w.cfg.Archive, asker: w.asker, status: w.status, log: w.cfg.Log},
 	}
 }
 
-// run returns nil when ctx has ended and all verified blocks are stored, or when [Config.Once] is satisfied.
+// run stores the verified blocks when ctx ends. Before that it returns nil only if [Config.Once] is satisfied.
 func (s *session) run(ctx context.Context) error {
 	err := s.follow(ctx)
 	s.copies.stop()
-	if ctx.Err() == nil {
+	if ctx.Err() == nil || err == nil {
 		return err
 	}
 
-	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), finishTimeout)
+	finishing, cancel := context.WithTimeout(context.WithoutCancel(ctx), finishTimeout)
 	defer cancel()
-	return s.output.flush(ctx)
+	if err := s.output.flush(finishing); err != nil {
+		s.cfg.Log.Error("last blocks not stored; the next writer fetches them again", "error", err)
+	}
+	return ctx.Err()
 }
 
-func (s *session) follow(ctx context.Context) (err error) {
-	if err := s.cfg.Archive.CheckBranches(ctx); err != nil {
+func (s *session) follow(ctx context.Context) error {
+	if err := s.list(ctx); err != nil {
 		return err
 	}
-	s.extent, err = s.cfg.Archive.Extent(ctx)
-	if err != nil {
-		return err
-	}
-	s.status.listed(s.extent)
-	s.cursor = cursor{height: s.extent.Height, hash: s.extent.Hash}
+	s.sources.survey(ctx) // before anything is written, because any node may know that the chain is private
 
 	for {
-		if err := s.fetchAll(ctx, s.sources.next(s.stuck == nil)); err != nil {
+		if err := s.fetchAll(ctx); err != nil {
 			return err
 		}
-		if s.needsBase() {
-			return s.writeBase(ctx)
+		if s.sources.checkLost(s.cursor.needed()) {
+			if !s.copies.isResting() {
+				return s.writeBase(ctx)
+			}
+			s.stuck = s.copies.failure
 		}
 		if err := s.store(ctx); err != nil {
 			return err
 		}
+		s.report()
 
 		isIdle := s.output.batch.isEmpty() && !s.copies.isBusy()
 		switch {
 		case s.stuck != nil && (s.cfg.Once || isPermanent(s.stuck)):
 			return s.stuck
-		case s.cfg.Once && s.current && isIdle:
+		case s.cfg.Once && s.atEnd && isIdle:
+			s.warnOfDoubt()
 			return s.copies.failure
 		case isIdle && time.Since(s.began) > sessionLife:
 			return errListAgain
@@ -104,68 +100,86 @@ func (s *session) follow(ctx context.Context) (err error) {
 	}
 }
 
-// fetchAll takes blocks from one node until it has no more, or fails. Its errors are not those of the node.
-func (s *session) fetchAll(ctx context.Context, node *source) error {
-	s.current = false
-	for more := true; more; more = node.has(s.cursor.needed()) {
+// list puts the cursor at the end of the archive.
+func (s *session) list(ctx context.Context) (err error) {
+	if err := s.cfg.Archive.CheckBranches(ctx); err != nil {
+		return err
+	}
+	s.extent, err = s.cfg.Archive.Extent(ctx)
+	if err != nil {
+		return err
+	}
+
+	s.status.listed(s.extent)
+	s.cursor = cursor{height: s.extent.Height, hash: s.extent.Hash}
+	s.output.continues = s.extent.Height > 0
+	return nil
+}
+
+// fetchAll takes blocks from the next node until it has no more, or fails. Its errors are not those of the node.
+func (s *session) fetchAll(ctx context.Context) error {
+	s.atEnd = false
+	node := s.sources.next(ctx)
+	for more := node != nil; more; more = node.has(s.cursor.needed()) {
 		if err := s.fetch(ctx, node); err != nil {
 			return err
 		}
 	}
+
 	s.stuck = s.sources.problem(s.cursor.needed(), s.cursor.height)
-	return ctx.Err()
+	if err := ctx.Err(); err != nil {
+		return err
+	}
+	return s.asker.checkPrivacy()
 }
 
 // fetch asks a node once, and passes the valid blocks of its answer on.
 func (s *session) fetch(ctx context.Context, node *source) error {
-	asked := time.Now()
-	answer, err := s.ask(ctx, node)
-	switch {
-	case errors.Is(err, errGenesisDiffers):
+	asked, from := time.Now(), s.cursor.needed()
+	answer, err := s.asker.ask(ctx, node, from)
+	if err == nil && s.output.genesis == nil {
+		err = s.learnGenesis(ctx, node)
+	}
+	if errors.Is(err, errGenesisDiffers) {
 		node.rejected(err)
 		return nil
-	case err != nil:
-		node.failed(err)
+	}
+	if err != nil {
+		node.failed(err, fetchCooldown)
 		return nil
-	case answer.Private && !s.cfg.Archive.Encrypts() && !s.cfg.Unencrypted:
-		return ErrNoRecipients
-	}
-	s.output.private = s.output.private || answer.Private
-	node.answered(answer.First, answer.Tip)
-
-	if node.has(s.cursor.needed()) {
-		if err := s.take(ctx, node, answer); err != nil {
-			return err
-		}
 	}
 
-	// A node that hears no quorum may be cut off from those that have failed.
-	seesEnd := node.err == nil && node.tip == s.cursor.height && (answer.Synced || s.sources.allAnswer())
-	s.current = seesEnd && s.cursor.knowsNextSet() && s.sources.haveNothingAbove(s.cursor.height)
-	if s.current {
-		s.output.noteComplete(asked)
+	var blocks []archive.Block
+	if answer.First <= from && from <= answer.Tip {
+		blocks, s.cursor, err = s.cursor.advance(s.cfg.Archive, answer)
+	}
+	if err != nil {
+		node.rejected(err)
+	} else {
+		node.answered(answer.First, answer.Tip)
+	}
+	if err := s.take(ctx, blocks); err != nil {
+		return err
+	}
+
+	s.atEnd = node.err == nil && node.tip == s.cursor.height && s.cursor.knowsNextSet() && s.sources.haveNothingAbove(node.tip)
+	if s.atEnd {
+		s.noteEnd(answer, asked)
 	}
 	return nil
 }
 
-// ask returns a node's answer about the block that the cursor needs. The first node also supplies the genesis.
-func (s *session) ask(ctx context.Context, node Node) (*wire.Blocks, error) {
-	raw, err := node.RawBlocks(ctx, s.cursor.needed())
-	if err != nil {
-		return nil, err
+// noteEnd records that the archive is complete, if the answer of a node without more blocks shows that. A node that hears no
+// quorum may be cut off from those that have failed.
+func (s *session) noteEnd(answer *wire.Blocks, asked time.Time) {
+	isHalted := !answer.CatchingUp && s.sources.allAnswer()
+	switch {
+	case answer.Synced || isHalted:
+		s.doubtSince = time.Time{}
+		s.output.noteComplete(asked)
+	case s.doubtSince.IsZero():
+		s.doubtSince = asked
 	}
-	answer, err := wire.DecodeBlocks(raw)
-	if err != nil {
-		return nil, err
-	}
-	if answer.Genesis != s.cfg.Archive.GenesisHash() {
-		return nil, fmt.Errorf("%w, %s", errGenesisDiffers, answer.Genesis)
-	}
-
-	if s.output.genesis == nil {
-		return answer, s.learnGenesis(ctx, node)
-	}
-	return answer, nil
 }
 
 func (s *session) learnGenesis(ctx context.Context, node Node) error {
@@ -188,19 +202,15 @@ func (s *session) learnGenesis(ctx context.Context, node Node) error {
 	return nil
 }
 
-// take verifies the blocks of an answer, and adds those to the output that no segment has.
-func (s *session) take(ctx context.Context, node *source, answer *wire.Blocks) error {
-	blocks, next, err := s.cursor.advance(s.cfg.Archive, answer)
-	if err != nil {
-		node.rejected(err)
-	}
-	s.cursor = next
-
+// take adds those verified blocks to the output that no segment has.
+func (s *session) take(ctx context.Context, blocks []archive.Block) error {
 	for i := range blocks {
 		b := &blocks[i]
-		if b.Header.Height == s.extent.Height && !s.extent.OnlyInBase {
+		if b.Header.Height == s.extent.Height {
 			s.status.endsAt(b.Time())
-			continue
+			if !s.extent.OnlyInBase {
+				continue
+			}
 		}
 		if err := s.output.add(ctx, b); err != nil {
 			return err
@@ -209,9 +219,9 @@ func (s *session) take(ctx context.Context, node *source, answer *wire.Blocks) e
 	return nil
 }
 
-// store writes the blocks and the snapshot that are due, and reports whether the writer works.
+// store writes the blocks and the snapshot that are due.
 func (s *session) store(ctx context.Context) error {
-	if s.current && !s.output.prepared { // finds a bucket that refuses writes before the first block does
+	if s.atEnd && s.output.needsCheck() {
 		if err := s.output.prepare(ctx); err != nil {
 			return err
 		}
@@ -219,33 +229,56 @@ func (s *session) store(ctx context.Context) error {
 
 	copied := s.copies.poll()
 	canComplete := copied != nil && copied.Height <= s.cursor.height
-	isEnding := s.cfg.Once && s.current && !s.copies.isBusy()
-	if s.output.batch.isDue() || s.stuck != nil || canComplete || isEnding {
+	isEnding := s.cfg.Once && s.atEnd && !s.copies.isBusy()
+	hasProblem := s.stuck != nil || s.status.isFailing() // only a write shows that a bucket works again
+	if s.output.batch.isDue() || hasProblem || canComplete || isEnding {
 		if err := s.output.flush(ctx); err != nil {
 			return err
 		}
 	}
 	if canComplete {
-		s.copies.complete(ctx)
-	}
-	if s.current && s.cursor.height > 0 {
-		s.copies.startIfDue(ctx, s.sources.answering(), s.output.genesis)
+		return s.completeSnapshot(ctx, copied)
 	}
 
-	switch {
-	case s.stuck != nil && !s.cfg.Once && !isPermanent(s.stuck):
-		s.status.fail(s.stuck)
-	case s.current && s.output.batch.isEmpty():
-		s.status.resume()
+	if s.atEnd && s.cursor.height > 0 {
+		lacksStart := s.extent.Height > 0 && s.extent.First == 0 // the first objects were deleted
+		s.copies.startIfDue(ctx, s.sources.reaching(s.cursor.height), s.newCopier(lacksStart, s.cursor))
 	}
 	return nil
 }
 
-// needsBase reports whether the next blocks are useless without a state: those before them are lost, or the archive's
-// first objects were deleted.
-func (s *session) needsBase() bool {
-	lacksStart := s.extent.Height > 0 && s.extent.First == 0
-	return s.sources.haveLost(s.cursor.needed()) || lacksStart && s.current
+func (s *session) completeSnapshot(ctx context.Context, copied *archive.State) error {
+	if err := s.output.prepare(ctx); err != nil { // its chunks may have been deleted
+		return err
+	}
+	s.copies.complete(ctx)
+	if copied.Base && s.copies.failure == nil {
+		return errListAgain
+	}
+	return nil
+}
+
+// report sets or clears the problem of the status.
+func (s *session) report() {
+	switch {
+	case s.stuck != nil && !s.cfg.Once && !isPermanent(s.stuck):
+		s.status.fail(s.stuck)
+	case !s.atEnd:
+	case !s.doubtSince.IsZero() && time.Since(s.doubtSince) > doubtPatience:
+		s.status.fail(fmt.Errorf("blocks above %d may exist, since no node that answers is synced: %s", s.cursor.height, s.sources))
+	case s.output.batch.isEmpty():
+		s.status.resume()
+	}
+}
+
+func (s *session) warnOfDoubt() {
+	if !s.doubtSince.IsZero() {
+		s.cfg.Log.Warn("later blocks may exist, since no node that answers is synced", "nodes", s.sources.String())
+	}
+}
+
+func (s *session) newCopier(base bool, anchor cursor) copier {
+	return copier{archive: s.cfg.Archive, asker: s.asker, genesis: s.output.genesis, base: base, anchor: anchor}
 }
 
 // writeBase stores a recent state, from which the next session continues.
@@ -260,15 +293,34 @@ func (s *session) writeBase(ctx context.Context) error {
 
 	s.cfg.Log.Warn("earlier blocks are missing: the archive continues from a snapshot",
 		"height", s.cursor.height, "nodes", s.sources.String())
-	state, err := copyState(ctx, s.cfg.Archive, s.sources.answering(), s.output.genesis, true)
-	if err == nil {
-		err = s.cfg.Archive.CompleteSnapshot(ctx, state)
+	if err := s.copyBase(ctx); err != nil {
+		err = fmt.Errorf("store a snapshot to continue from: %w", err)
+		s.copies.noteResult(err)
+		return err
 	}
-	if err != nil {
-		return fmt.Errorf("store a snapshot to continue from: %w", err)
-	}
-	s.status.snapshotStored(state)
+	s.copies.noteResult(nil)
 
 	pause.For(ctx, firstRetry) // in case this base does not help
 	return errListAgain
+}
+
+func (s *session) copyBase(ctx context.Context) error {
+	state, err := s.newCopier(true, cursor{}).fromAny(ctx, s.sources.reaching(s.cursor.height+1))
+	if err != nil {
+		return err
+	}
+
+	// If another writer has continued the archive meanwhile, this base could make a gap.
+	extent, err := s.cfg.Archive.Extent(ctx)
+	if err != nil || extent.Height != s.cursor.height {
+		return err
+	}
+	if err := s.output.prepare(ctx); err != nil {
+		return err
+	}
+	if err := s.cfg.Archive.CompleteSnapshot(ctx, state); err != nil {
+		return err
+	}
+	s.status.snapshotStored(state)
+	return nil
 }

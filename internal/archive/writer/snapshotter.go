@@ -5,18 +5,19 @@ import (
 	"time"
 
 	"github.com/posnet/posnet/internal/archive"
-	"github.com/posnet/posnet/node/chain"
 )
 
 const (
 	// snapshotInterval is in the time of the blocks, so that a chain without new blocks gets no new snapshot.
 	snapshotInterval = 24 * time.Hour
-	// snapshotRetry is the pause after a snapshot has failed.
-	snapshotRetry = time.Minute
+	// After a snapshot has failed, the next waits for firstRest, which doubles up to lastRest. That is longer than a node keeps
+	// a state without requests: until then it cannot free the space of the blocks that it prunes.
+	firstRest = 10 * time.Second
+	lastRest  = 5 * time.Minute
 )
 
 // snapshotter stores the daily snapshots. It copies the chunks in a goroutine, because that may take minutes in which
-// blocks must not wait. Its methods belong to the session's goroutine.
+// blocks must not wait. Its methods belong to the goroutine of [Writer.Run].
 type snapshotter struct {
 	archive *archive.Archive
 	status  *reporter
@@ -27,6 +28,7 @@ type snapshotter struct {
 
 	failure  error // of the last attempt, or nil
 	failedAt time.Time
+	rest     time.Duration // after failedAt
 }
 
 type copyResult struct {
@@ -36,11 +38,14 @@ type copyResult struct {
 
 func (s *snapshotter) isBusy() bool { return s.results != nil || s.copied != nil }
 
-// startIfDue begins to copy a state if the archive has none of its last day.
-func (s *snapshotter) startIfDue(ctx context.Context, nodes []Node, g *chain.Genesis) {
+// isResting reports whether the last attempt has failed recently.
+func (s *snapshotter) isResting() bool { return time.Since(s.failedAt) < s.rest }
+
+// startIfDue begins to copy a base, or another state if the archive has none of its last day.
+func (s *snapshotter) startIfDue(ctx context.Context, nodes []Node, c copier) {
 	status := s.status.get()
-	isDue := status.SnapshotHeight == 0 || status.Time.Sub(status.SnapshotTime) >= snapshotInterval
-	if !isDue || s.isBusy() || time.Since(s.failedAt) < snapshotRetry {
+	isDue := c.base || status.SnapshotHeight == 0 || status.Time.Sub(status.SnapshotTime) >= snapshotInterval
+	if !isDue || s.isBusy() || s.isResting() {
 		return
 	}
 
@@ -48,7 +53,7 @@ func (s *snapshotter) startIfDue(ctx context.Context, nodes []Node, g *chain.Gen
 	results := make(chan copyResult, 1)
 	s.results = results
 	go func() {
-		state, err := copyState(ctx, s.archive, nodes, g, false)
+		state, err := c.fromAny(ctx, nodes)
 		results <- copyResult{state: state, err: err}
 	}()
 }
@@ -59,7 +64,9 @@ func (s *snapshotter) poll() *archive.State {
 	case result := <-s.results:
 		s.cancel()
 		s.results, s.copied = nil, result.state
-		s.noteResult(result.err)
+		if result.err != nil {
+			s.fail(result.err)
+		}
 	default:
 	}
 	return s.copied
@@ -68,20 +75,29 @@ func (s *snapshotter) poll() *archive.State {
 // complete stores the manifest. Call it when a segment has the snapshot's block: a reader then knows that the blocks up to
 // each snapshot must exist.
 func (s *snapshotter) complete(ctx context.Context) {
-	err := s.archive.CompleteSnapshot(ctx, s.copied)
-	if err == nil {
-		s.status.snapshotStored(s.copied)
-	}
+	state := s.copied
 	s.copied = nil
-	s.noteResult(err)
+	if err := s.archive.CompleteSnapshot(ctx, state); err != nil {
+		s.fail(err)
+		return
+	}
+	s.noteResult(nil)
+	s.status.snapshotStored(state)
 }
 
+func (s *snapshotter) fail(err error) {
+	s.noteResult(err)
+	s.status.snapshotFailed(err)
+}
+
+// noteResult sets the rest after an attempt.
 func (s *snapshotter) noteResult(err error) {
 	s.failure = err
-	if err != nil {
-		s.failedAt = time.Now()
-		s.status.snapshotFailed(err)
+	if err == nil {
+		s.rest = 0
+		return
 	}
+	s.failedAt, s.rest = time.Now(), min(max(2*s.rest, firstRest), lastRest)
 }
 
 // stop gives up an unfinished snapshot, and waits for the goroutine.

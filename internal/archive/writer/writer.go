@@ -5,7 +5,7 @@
 // After an error of the bucket, a new session begins.
 //
 //	one session, from the listing to the first error   session.go
-//	which node is asked, and what their answers mean   nodes.go
+//	which node is asked, and what their answers mean   sources.go, source.go, asker.go
 //	verifying the next blocks                          cursor.go
 //	when blocks are stored                             batch.go, output.go
 //	the daily snapshot, and copying a state            snapshotter.go, copy.go
@@ -16,6 +16,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"fmt"
 	"log/slog"
 	"time"
 
@@ -45,6 +46,7 @@ type Config struct {
 	// Unencrypted allows an archive without recipients also for a private chain.
 	Unencrypted bool
 	// Once ends the writer when the archive has every block and the snapshot that is due, or at the first failure.
+	// It is then an error if the context ends before.
 	Once bool
 
 	// OnProgress is called when the listing was read, and whenever the archive has grown. It may be nil.
@@ -56,27 +58,47 @@ type Config struct {
 type Writer struct {
 	cfg    Config
 	status *reporter
+	asker  *asker
+
+	// These outlast a session, so that what has failed is not tried again at once.
+	sources    *sources
+	copies     *snapshotter
+	doubtSince time.Time // since when no node has confirmed the end of the chain; zero: one has
 }
 
 // New returns a writer that does nothing until it runs.
 func New(cfg Config) *Writer {
 	cfg.Log = cmp.Or(cfg.Log, slog.New(slog.DiscardHandler))
-	return &Writer{cfg: cfg, status: newReporter(&cfg)}
+	w := &Writer{cfg: cfg, status: newReporter(&cfg), asker: &asker{cfg: &cfg}}
+	w.sources = newSources(cfg.Nodes, w.asker.probe)
+	w.copies = &snapshotter{archive: cfg.Archive, status: w.status}
+	return w
 }
 
 // Status may be called from any goroutine.
 func (w *Writer) Status() progress.Status { return w.status.get() }
 
 // Run writes until ctx ends, and then stores the blocks that it has verified. It outlasts failures of nodes and bucket.
+// Call it only once.
 func (w *Writer) Run(ctx context.Context) error {
+	defer w.sources.probes.Wait()
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel()
+
 	delay := firstRetry
 	for {
 		before := w.Status().Height
-		err := newSession(&w.cfg, w.status).run(ctx)
+		err := newSession(w).run(ctx)
 		switch {
+		case err == nil:
+			return nil
+		case ctx.Err() != nil && w.cfg.Once:
+			return fmt.Errorf("stopped before the archive had every block: %w", ctx.Err())
+		case ctx.Err() != nil:
+			return nil
 		case errors.Is(err, errListAgain):
 			continue
-		case err == nil || ctx.Err() != nil || w.cfg.Once || isPermanent(err):
+		case w.cfg.Once || isPermanent(err):
 			return err
 		}
 

@@ -25,11 +25,13 @@ type Feed struct {
 	Store       *store.Store
 	States      *snapshot.Source
 	Synced      func() bool
+	CatchingUp  func() bool
 	Recoveries  func() *recovery.List
 }
 
 // Blocks implements [httpapi.Feed].
 func (f *Feed) Blocks(from uint64) ([]byte, error) {
+	synced, catchingUp := f.Synced(), f.CatchingUp() // first, so that the tip is at least as recent
 	v, err := f.Store.View()
 	if err != nil {
 		return nil, err
@@ -45,7 +47,9 @@ func (f *Feed) Blocks(from uint64) ([]byte, error) {
 		return nil, err
 	}
 
-	answer := wire.Blocks{Genesis: f.GenesisHash, Private: f.Private, Synced: f.Synced(), First: first, Tip: tip.Height}
+	answer := wire.Blocks{
+		Genesis: f.GenesisHash, Private: f.Private, Synced: synced, CatchingUp: catchingUp, First: first, Tip: tip.Height,
+	}
 	if first <= from && from <= tip.Height {
 		if err := addBlocks(&answer, v, from); err != nil {
 			return nil, fmt.Errorf("read the blocks from %d on: %w", from, err)

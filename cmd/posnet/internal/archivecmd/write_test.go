@@ -1,0 +1,96 @@
+package archivecmd
+
+import (
+	"errors"
+	"log/slog"
+	"net/http"
+	"net/http/httptest"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/posnet/posnet/cmd/posnet/cli"
+	"github.com/posnet/posnet/internal/archive/progress"
+	"github.com/posnet/posnet/internal/archive/writer"
+	"github.com/posnet/posnet/node/httpapi/api"
+)
+
+// dialFake returns the client of a node that answers with the code of an error, or with "blocks" if that is empty.
+func dialFake(t *testing.T, refuse func(*http.Request) string) writer.Node {
+	t.Helper()
+	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		body := "blocks"
+		if code := refuse(r); code != "" {
+			w.WriteHeader(api.StatusOf(code))
+			body = `{"error": {"code": "` + code + `", "message": "refused"}}`
+		}
+		_, _ = w.Write([]byte(body))
+	}))
+	t.Cleanup(server.Close)
+
+	nodes, err := dialNodes(&cli.Remote{Nodes: []string{server.URL}, Timeout: time.Minute})
+	if err != nil {
+		t.Fatal(err)
+	}
+	return nodes[0]
+}
+
+func replaceFile(t *testing.T, path, content string) {
+	t.Helper()
+	if err := os.WriteFile(path, []byte(content), 0o600); err != nil {
+		t.Fatal(err)
+	}
+}
+
+func TestANodeWithoutTheRawRoutesMustBeUpdated(t *testing.T) {
+	t.Parallel()
+	node := dialFake(t, func(*http.Request) string { return api.CodeNotFound })
+	if _, err := node.RawBlocks(t.Context(), 1); !errors.Is(err, errNodeTooOld) {
+		t.Errorf("got %v", err)
+	}
+}
+
+func TestTheWriterReadsItsTokenAgainWhenItIsRefused(t *testing.T) { // sets the environment: not in parallel
+	const token = "the-token-after-its-rotation"
+	path := filepath.Join(t.TempDir(), "token")
+	replaceFile(t, path, "the-token-before-its-rotation")
+	t.Setenv("POSNET_API_TOKEN", "")
+	t.Setenv("POSNET_API_TOKEN_FILE", path)
+	node := dialFake(t, func(r *http.Request) string {
+		if r.Header.Get("Authorization") != "Bearer "+token {
+			return api.CodeUnauthorized
+		}
+		return ""
+	})
+
+	replaceFile(t, path, token)
+	_, first := node.RawBlocks(t.Context(), 1)
+	_, second := node.RawBlocks(t.Context(), 1)
+	if first == nil || second != nil {
+		t.Errorf("got %v, and then %v", first, second)
+	}
+}
+
+func TestTheProgressFileBeginsAtZeroAndReplacesNoOtherFile(t *testing.T) {
+	t.Parallel()
+	earlier := progress.Mark{Height: 7}.String() + "\n"
+	for name, c := range map[string]struct{ before, after, says string }{
+		"a new file":                 {after: "0\n"},
+		"an empty file":              {before: "\n", after: "0\n"},
+		"the file of an earlier run": {before: earlier, after: earlier},
+		"a file of something else":   {before: "notes", after: "notes", says: "something else"},
+	} {
+		path := filepath.Join(t.TempDir(), "archived")
+		if c.before != "" {
+			replaceFile(t, path, c.before)
+		}
+
+		_, err := openProgressFile(path, slog.New(slog.DiscardHandler))
+		after, _ := os.ReadFile(path)
+		if string(after) != c.after || (err != nil) != (c.says != "") || err != nil && !strings.Contains(err.Error(), c.says) {
+			t.Errorf("%s: got %v, and the file has %q", name, err, after)
+		}
+	}
+}

@@ -1,0 +1,89 @@
+package writer
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"time"
+
+	"github.com/posnet/posnet/node/chain"
+)
+
+// Node is the API of one node. Its calls have deadlines, and any goroutine may make them.
+type Node interface {
+	Address() string
+	Genesis(ctx context.Context) (g *chain.Genesis, file []byte, err error)
+	// RawBlocks returns an encoded wire.Blocks.
+	RawBlocks(ctx context.Context, from uint64) ([]byte, error)
+	// RawState returns an encoded wire.State. With height 0 the node chooses one.
+	RawState(ctx context.Context, height uint64) ([]byte, error)
+	RawChunk(ctx context.Context, height, index uint64) ([]byte, error)
+}
+
+// A node that has failed is left out for firstCooldown, which doubles with each failure. It then has to answer a probe.
+const (
+	firstCooldown = 500 * time.Millisecond
+	probeCooldown = 4 * time.Second // the longest after a probe, which delays no block
+	fetchCooldown = time.Minute     // the longest after a request for blocks, which may have
+)
+
+var errNotAsked = errors.New("not asked yet")
+
+// source is a node with what it has answered last.
+type source struct {
+	Node
+	err        error // nil: its last answer was good
+	first, tip uint64
+	answeredAt time.Time
+	movedAt    time.Time // when tip last changed
+
+	usable   bool       // it has answered a probe, and has not failed since
+	probing  chan error // nil unless a probe runs
+	cooldown time.Duration
+	retryAt  time.Time
+}
+
+func (s *source) answered(first, tip uint64) {
+	s.answeredAt = time.Now()
+	if s.err != nil || tip != s.tip {
+		s.movedAt = s.answeredAt
+	}
+	s.err, s.first, s.tip, s.cooldown = nil, first, tip, 0
+}
+
+func (s *source) failed(err error, longestCooldown time.Duration) {
+	s.err, s.usable = err, false
+	s.cooldown = min(max(2*s.cooldown, firstCooldown), longestCooldown)
+	s.retryAt = time.Now().Add(s.cooldown)
+}
+
+// rejected records an answer that is not of the archive's chain, so that its heights mean nothing.
+func (s *source) rejected(err error) {
+	s.failed(err, fetchCooldown)
+	s.tip = 0
+}
+
+func (s *source) probed(err error) {
+	s.probing, s.usable = nil, true
+	if err != nil {
+		s.failed(err, probeCooldown)
+	}
+}
+
+func (s *source) has(height uint64) bool       { return s.err == nil && s.first <= height && height <= s.tip }
+func (s *source) hasPruned(height uint64) bool { return s.err == nil && s.first > height }
+
+// mayGet reports whether the node is below a height, and has not been seen to stand still.
+func (s *source) mayGet(height uint64) bool {
+	return s.tip < height && s.answeredAt.Sub(s.movedAt) < gapPatience
+}
+
+func (s *source) String() string {
+	switch {
+	case s.err != nil:
+		return fmt.Sprintf("%s: %v", s.Address(), s.err)
+	case s.tip == 0:
+		return s.Address() + " has no blocks"
+	}
+	return fmt.Sprintf("%s has the blocks %d to %d", s.Address(), s.first, s.tip)
+}
