@@ -237,6 +237,7 @@ func (d *decision) desiredInput(o *observation, c Config, image string, stake po
 		CurrentDefaults:   o.hasCurrentDefaults(),
 		VolumeSize:        d.volumes.Largest,
 		Begun:             o.begun,
+		Archived:          o.archived,
 		Recovery:          recovering.File(o.recovery.List),
 		InvitedRecovery:   recovering.File(o.invitedRecords),
 		Restore:           o.restore.Fill,

@@ -89,7 +89,7 @@ func (r *Reconciler) readReference(ctx context.Context, n *v1alpha1.PoSNetwork, 
 	case preflight.Secret:
 		secret := &corev1.Secret{}
 		exists, err := read(ctx, r.Reader, n, ref.Name, secret)
-		return preflight.Object{Exists: exists, Data: secret.Data}, err
+		return preflight.Object{Exists: exists, Data: secret.Data, UID: string(secret.UID)}, err
 
 	case preflight.ConfigMap:
 		live, err := r.live(ctx, n, &corev1.ConfigMap{ObjectMeta: named})

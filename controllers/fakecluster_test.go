@@ -18,6 +18,7 @@ import (
 	"github.com/go-logr/logr"
 	appsv1 "k8s.io/api/apps/v1"
 	autoscalingv1 "k8s.io/api/autoscaling/v1"
+	batchv1 "k8s.io/api/batch/v1"
 	corev1 "k8s.io/api/core/v1"
 	networkingv1 "k8s.io/api/networking/v1"
 	policyv1 "k8s.io/api/policy/v1"
@@ -125,7 +126,7 @@ var testScheme = func() *runtime.Scheme {
 	s := runtime.NewScheme()
 	for _, add := range []func(*runtime.Scheme) error{
 		corev1.AddToScheme, appsv1.AddToScheme, policyv1.AddToScheme, networkingv1.AddToScheme, rbacv1.AddToScheme, autoscalingv1.AddToScheme,
-		v1alpha1.AddToScheme,
+		batchv1.AddToScheme, v1alpha1.AddToScheme,
 	} {
 		if err := add(s); err != nil {
 			panic(err)
@@ -420,7 +421,7 @@ func (w *fakeCluster) running() ([]corev1.Pod, error) {
 	defer w.mu.Unlock()
 	if w.stale {
 		var pods corev1.PodList
-		if err := w.api.List(context.Background(), &pods, client.InNamespace(testNamespace)); err != nil {
+		if err := w.api.List(context.Background(), &pods, client.MatchingLabels(desired.SelectorLabels(testName))); err != nil {
 			return nil, err
 		}
 		w.live, w.stale = pods.Items, false

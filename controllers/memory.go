@@ -9,6 +9,7 @@ import (
 
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/controllers/desired"
+	"github.com/posnet/posnet/controllers/internal/backup"
 	"github.com/posnet/posnet/controllers/internal/continuity"
 	"github.com/posnet/posnet/node/chain"
 )
@@ -50,6 +51,8 @@ type memory struct {
 	zones map[string]knownZone
 	// steadyBonds is since when the treasury's bonds are unchanged.
 	steadyBonds steadyBonds
+	// backup is what the writer of the backup has reported.
+	backup backup.Tracker
 	// progress is what the current wait has reached.
 	progress progressLog
 	// failing is set while reconciles fail.

@@ -45,6 +45,7 @@ type podAnnotations struct {
 	peering      string                   // a hash; empty without other owners
 	guests       []string                 // the peer ids that the nodes list
 	resumeAbove  map[int32]uint64         // the permissions of stopped validators, by ordinal
+	backup       string                   // a hash of its location; empty without one
 }
 
 // addTo annotates a pod if its node has something new to read.
@@ -65,6 +66,9 @@ func (a podAnnotations) addTo(m *metav1.ObjectMeta, v *podView) {
 		metav1.SetMetaDataAnnotation(m, desired.RecoveryAnnotation, a.recovery.Fingerprint)
 	} else {
 		delete(m.Annotations, desired.RecoveryAnnotation)
+	}
+	if a.backup != m.Annotations[desired.BackupAnnotation] {
+		metav1.SetMetaDataAnnotation(m, desired.BackupAnnotation, a.backup)
 	}
 	if a.peering != m.Annotations[desired.PeeringAnnotation] {
 		metav1.SetMetaDataAnnotation(m, desired.PeeringAnnotation, a.peering)

@@ -128,6 +128,9 @@ func (r *Reconciler) updateConditionMetrics(n *v1alpha1.PoSNetwork, next *v1alph
 			networkCondition.DeleteLabelValues(n.Namespace, n.Name, c.Type, was)
 		}
 		reasons[c.Type] = c.Reason
+		if c.Reason == v1alpha1.ReasonNotConfigured { // no alert is about a backup that was not declared
+			continue
+		}
 		networkCondition.WithLabelValues(n.Namespace, n.Name, c.Type, c.Reason).Set(truth(c.Type))
 	}
 	networkReady.WithLabelValues(n.Namespace, n.Name).Set(truth(v1alpha1.ConditionReady))

@@ -37,6 +37,7 @@ type observation struct {
 	begun           string            // the hash of the genesis, once its chain has had a block
 	check           chainCheck        // whether the pods still have that chain
 	newTransactions bool              // a transaction is final above the height in the status
+	archived        desired.Archived  // how far the backup reaches, for the nodes
 
 	recovery       recovering.State  // the recovery records for the pods
 	invitedRecords *recovery.List    // those that came with an invitation; nil if none did

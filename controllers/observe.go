@@ -35,6 +35,7 @@ func (r *Reconciler) observe(ctx context.Context, n *v1alpha1.PoSNetwork) (*obse
 		r.observeGenesis,
 		r.queryNodes,
 		r.observeBegun,
+		r.observeArchived,
 		r.observeDownMachines,
 		r.observeHistory,
 		r.observeInvitation,

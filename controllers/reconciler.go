@@ -15,6 +15,7 @@ import (
 
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/controllers/chainclient"
+	"github.com/posnet/posnet/internal/archive/progress"
 	"github.com/posnet/posnet/node/chain"
 )
 
@@ -52,7 +53,7 @@ const FieldOwner = "posnet-operator"
 // +kubebuilder:rbac:groups=coordination.k8s.io,namespace=posnet-system,resources=leases,verbs=get;create;update;patch
 // +kubebuilder:rbac:groups="",namespace=posnet-system,resources=events,verbs=create;patch
 
-// Nodes is the operator's access to nodes; [chainclient.Client] implements it over HTTP.
+// Nodes is the operator's access to nodes and to the writer of a backup; [chainclient.Client] implements it over HTTP.
 type Nodes interface {
 	Node(ctx context.Context, host string) (chainclient.Node, error)
 	Status(ctx context.Context, host, token string) (chainclient.Status, error)
@@ -65,6 +66,7 @@ type Nodes interface {
 	Params(ctx context.Context, host, token string) (*chain.Params, error)
 	Account(ctx context.Context, host, token string, a chain.Address) (*chainclient.Account, error)
 	Submit(ctx context.Context, host, token string, raw []byte) error
+	Writer(ctx context.Context, host string) (progress.Status, error)
 }
 
 // Config is what differs between installations of the operator.
@@ -90,7 +92,7 @@ const reconcileTimeout = 10 * time.Minute
 // Reconciler makes each PoSNetwork a running chain. Package manager calls it on changes, for several networks
 // concurrently.
 type Reconciler struct {
-	// Client reads from caches (but not Secrets) and writes.
+	// Client reads from caches (but not Secrets, Deployments, CronJobs and Jobs) and writes.
 	Client client.Client
 	// Reader reads from the API server.
 	Reader client.Reader
@@ -138,6 +140,7 @@ func (r *Reconciler) reconcileNetwork(ctx context.Context, n *v1alpha1.PoSNetwor
 	report := &stepReport{}
 	o, d := r.observeAndDecide(ctx, n, report)
 	o, out := r.act(ctx, o, d, report)
+	out.backup = r.syncCompanions(ctx, o, d, report)
 	if report.fatal == nil {
 		found, err := r.diagnose(ctx, o, d, out)
 		report.record(stepDiagnose, found, err)
@@ -149,6 +152,7 @@ func (r *Reconciler) reconcileNetwork(ctx context.Context, n *v1alpha1.PoSNetwor
 
 	status := r.nextStatus(o, d, out, report.problems)
 	r.updateMetrics(o, status)
+	updateVerificationMetrics(n, out.backup)
 	if err := r.writeStatus(ctx, n, status, o.newTransactions); err != nil {
 		r.reportFailedStatusWrite(ctx, n, err, started)
 		return retryAfter(err)

@@ -49,6 +49,7 @@ var (
 	stepReplaceLost          = step{"lost", maintenance}
 	stepStoreSignerRecords   = step{"signers", maintenance}
 	stepSyncArchiveService   = step{"archive", maintenance}
+	stepSyncCompanions       = step{"companions", maintenance}
 	stepDiagnose             = step{"diagnose", readOnly}
 )
 

@@ -42,6 +42,7 @@ func (r *Reconciler) writeStatus(
 	}
 
 	r.emitRecovery(n, n.Status.Recovery, next.Recovery)
+	r.emitBackup(n, n.Status.Conditions, next.Conditions)
 	r.emitEvents(n, &n.Status, next)
 	return nil
 }
@@ -105,6 +106,7 @@ func (r *Reconciler) nextStatus(o *observation, d *decision, out outcome, found 
 	for _, c := range policy.Conditions(facts) {
 		setCondition(next, n.Namespace, c, now)
 	}
+	r.fillBackup(n, out.backup, next)
 	next.Reason = policy.Reason(next.Conditions)
 	return next
 }

@@ -8,6 +8,7 @@ import (
 
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/controllers/desired"
+	"github.com/posnet/posnet/controllers/internal/backup"
 	"github.com/posnet/posnet/controllers/policy"
 )
 
@@ -41,7 +42,8 @@ type outcome struct {
 	templates      templateResult
 	ceremonyWaits  string // what the genesis waits for
 	stake          stakeResult
-	restartWaits   string // why outdated pods are not replaced now
+	restartWaits   string         // why outdated pods are not replaced now
+	backup         *backup.Result // nil if the reconcile has not looked at it
 }
 
 // act carries out a decision. It returns the observation as the writes have changed it.
@@ -182,6 +184,7 @@ func (r *Reconciler) runMaintenanceSteps(
 		peering:      desired.PeeringHash(d.workload.input),
 		guests:       desired.Guests(d.workload.input),
 		resumeAbove:  d.resume.permits,
+		backup:       o.archived.Location,
 	})
 	report.record(stepSyncPodMetadata, nil, err)
 	if report.stopped {
@@ -225,4 +228,19 @@ func (r *Reconciler) runMaintenanceSteps(
 	found, err = r.syncArchiveService(ctx, o)
 	report.record(stepSyncArchiveService, found, err)
 	return evictionWaits
+}
+
+// syncCompanions runs the pods beside the nodes, also if a step for the nodes was blocked. Each feature reports the
+// problems of its own pods, so they do not affect Ready.
+func (r *Reconciler) syncCompanions(ctx context.Context, o *observation, d *decision, report *stepReport) *backup.Result {
+	decided := d.workload.input.Network != nil
+	if !decided || report.fatal != nil {
+		return nil
+	}
+
+	companions := r.companionRunner(o, d)
+	result := r.memoryOf(o.net).backup.Sync(ctx, r.backupInput(o, d), companions, r.Nodes)
+	err := companions.RemoveOthers(ctx)
+	report.record(stepSyncCompanions, nil, err)
+	return &result
 }

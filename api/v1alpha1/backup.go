@@ -52,6 +52,7 @@ type ArchiveLocation struct {
 // BackupSpec declares the continuous backup.
 //
 // +kubebuilder:validation:XValidation:rule="!(has(self.recipients) && has(self.unencrypted) && self.unencrypted)",message="recipients and unencrypted exclude each other"
+// +kubebuilder:validation:XValidation:rule="!has(self.verify) || !has(self.recipients) || has(self.verify.identitySecret)",message="an encrypted backup cannot be verified without verify.identitySecret"
 type BackupSpec struct {
 	ArchiveLocation `json:",inline"`
 
@@ -66,6 +67,30 @@ type BackupSpec struct {
 
 	// unencrypted allows the backup of a private chain without recipients.
 	Unencrypted bool `json:"unencrypted,omitempty"`
+
+	// verify executes the backup regularly, in the CronJob "<name>-backup-verify". Only that finds a damaged object or a
+	// wrong recipient. The credentials must also allow reading. Default: never.
+	Verify *VerifySpec `json:"verify,omitempty"`
+}
+
+// VerifySpec declares the regular verification of the backup.
+type VerifySpec struct {
+	// schedule in the syntax of cron, in UTC. Default "0 3 * * 0", which is each Sunday.
+	// +kubebuilder:validation:MinLength=1
+	// +kubebuilder:validation:MaxLength=100
+	Schedule string `json:"schedule,omitempty"`
+
+	// identitySecret is the name of a Secret, in this namespace, whose key "identity" has a private key of age that
+	// decrypts the backup. Make one for this purpose, and add its public key to the recipients from the start.
+	// +kubebuilder:validation:MaxLength=253
+	// +kubebuilder:validation:Pattern=`^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$`
+	IdentitySecret string `json:"identitySecret,omitempty"`
+
+	// since begins each run at the newest snapshot before a date (2026-12-24), a time (2026-12-24T18:00:00Z) or a height,
+	// or with "latest" at the newest one. Default: it executes every block.
+	// +kubebuilder:validation:MaxLength=40
+	// +kubebuilder:validation:Pattern=`^(latest|[1-9][0-9]{0,17}|[0-9]{4}-[0-9]{2}-[0-9]{2}(T[0-9:.]+(Z|[-+][0-9:]+))?)$`
+	Since string `json:"since,omitempty"`
 }
 
 // RestoreSpec names the archive from which empty volumes are filled.
@@ -116,4 +141,7 @@ type BackupStatus struct {
 
 	// snapshotHeight is the height of its newest snapshot.
 	SnapshotHeight int64 `json:"snapshotHeight,omitempty"`
+
+	// verifiedTime is when a run of spec.backup.verify last succeeded.
+	VerifiedTime *metav1.Time `json:"verifiedTime,omitempty"`
 }

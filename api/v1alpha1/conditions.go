@@ -22,6 +22,8 @@ const (
 	// ConditionStorageSynced: size, class and retention of the volumes agree with spec.storage, and the archive pods have all blocks.
 	// False does not block other changes.
 	ConditionStorageSynced = "StorageSynced"
+	// ConditionBackedUp: the backup of spec.backup has the recent blocks, and no known fault. It affects no other condition.
+	ConditionBackedUp = "BackedUp"
 
 	// ConditionReconciling and ConditionStalled follow the kstatus convention, which Flux reads. Reconciling means that a change is in
 	// progress. Stalled means that you must act. They are never both True.
@@ -150,6 +152,14 @@ const (
 	ReasonNoProgress       = "NoProgress"
 	ReasonReconcileFailing = "ReconcileFailing"
 	ReasonTemplateChanged  = "TemplateChanged"
+
+	// BackedUp. It is Unknown with NotYetKnown and Stopped.
+	ReasonBackedUp           = "BackedUp"
+	ReasonNotConfigured      = "NotConfigured"
+	ReasonFailing            = "Failing"
+	ReasonBehind             = "Behind"
+	ReasonGap                = "Gap"
+	ReasonVerificationFailed = "VerificationFailed"
 
 	// StakeSynced.
 	ReasonStakeDiffers = "StakeDiffers"

@@ -17,6 +17,7 @@ import (
 // +kubebuilder:printcolumn:name="Reason",type=string,JSONPath=`.status.reason`,description="What needs attention or is in progress: a heading of docs/troubleshooting.md"
 // +kubebuilder:printcolumn:name="FaultTolerant",type=string,JSONPath=`.status.conditions[?(@.type=="FaultTolerant")].status`,description="Whether the chain would survive one more failure"
 // +kubebuilder:printcolumn:name="Height Age",type=date,JSONPath=`.status.heightTime`,description="When the height was read: empty blocks are counted only every five minutes"
+// +kubebuilder:printcolumn:name="Backup",type=string,priority=1,JSONPath=`.status.conditions[?(@.type=="BackedUp")].reason`,description="BackedUp, or why the chain is not: a heading of docs/troubleshooting.md"
 // +kubebuilder:printcolumn:name="Chain",type=string,priority=1,JSONPath=`.status.chainID`,description="Name of the chain"
 // +kubebuilder:printcolumn:name="Age",type=date,JSONPath=`.metadata.creationTimestamp`
 // +kubebuilder:validation:XValidation:rule="size(self.metadata.name) <= 40",message="the name of a PoSNetwork has at most 40 characters: the names of its pods and services are made from it and may not exceed 63"
@@ -52,6 +53,7 @@ type PoSNetworkList struct {
 // +kubebuilder:validation:XValidation:rule="has(self.join) || has(self.peering) || double(self.validators.stake) > 0.0 || (has(self.validators.overrides) && self.validators.overrides.exists(o, double(o.stake) > 0.0))",message="at least one validator needs stake: otherwise no validator can forge the first block",fieldPath=".validators"
 // +kubebuilder:validation:XValidation:rule="has(self.join) == has(oldSelf.join)",message="join cannot change after creation: delete the PoSNetwork and create it again",fieldPath=".join"
 // +kubebuilder:validation:XValidation:rule="!has(self.join) || !(has(self.chainID) || self.faucet.enabled || (has(self.allocations) && size(self.allocations) > 0))",message="join excludes chainID, allocations and faucet: the genesis comes from the invitation",fieldPath=".join"
+// +kubebuilder:validation:XValidation:rule="!has(self.backup) || !has(self.private) || !self.private || has(self.backup.recipients) || (has(self.backup.unencrypted) && self.backup.unencrypted)",message="the backup of a private chain needs recipients, or unencrypted: true if every reader of the backup may see all payments",fieldPath=".backup"
 type PoSNetworkSpec struct {
 	// image is the container image of the nodes.
 	// +kubebuilder:default={}
@@ -181,7 +183,7 @@ type PoSNetworkSpec struct {
 	// records that the chain has begun and, with validators.keysSecretRef, where each validator votes.
 	Paused bool `json:"paused,omitempty"`
 
-	// metadata is added to every object of the network, such as pods and volume claims. Changing it restarts nothing.
+	// metadata is added to every object of the network, such as pods and volume claims. Changing it restarts no validator.
 	Metadata *MetadataSpec `json:"metadata,omitempty"`
 
 	// podTemplate sets labels, annotations, environment variables and the shutdown delay of the node pods. Changing it restarts them, one by one.

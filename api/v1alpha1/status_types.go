@@ -10,7 +10,7 @@ type PoSNetworkStatus struct {
 	ObservedGeneration int64 `json:"observedGeneration,omitempty"`
 
 	// conditions: Ready, Available, Progressing, Degraded, FaultTolerant, GenesisReady, StakeSynced, SpareStake, StorageSynced,
-	// Reconciling, Stalled.
+	// BackedUp, Reconciling, Stalled.
 	// +listType=map
 	// +listMapKey=type
 	Conditions []metav1.Condition `json:"conditions,omitempty"`
@@ -69,7 +69,7 @@ type PoSNetworkStatus struct {
 	// recovery is the newest record of spec.recovery that the pods were given.
 	Recovery *RecoveryStatus `json:"recovery,omitempty"`
 
-	// backup is how far the archive of spec.backup reaches. It is refreshed with height.
+	// backup is how far the archive of spec.backup reaches, about half a minute ago at most.
 	Backup *BackupStatus `json:"backup,omitempty"`
 
 	// protocol is the version of the chain's rules, and whether a newer one is available. It is refreshed with height.

@@ -104,8 +104,8 @@ networkPolicy:
   enabled: false
   # Selector of the namespaces that may read the metrics; empty: all.
   metricsFrom: {}
-  # The operator talks to the API server, to DNS and to port 8050 of nodes. Which address the API server has depends on the cluster, so by default
-  # everything is allowed.
+  # The operator talks to the API server, to DNS, to port 8050 of nodes and to port 9464 of backup writers. Which address the API server
+  # has depends on the cluster, so by default everything is allowed.
   egress: [{}]
 
 podLabels: {}

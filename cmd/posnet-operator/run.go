@@ -10,7 +10,6 @@ import (
 	"time"
 
 	"github.com/go-logr/logr"
-	corev1 "k8s.io/api/core/v1"
 	apimeta "k8s.io/apimachinery/pkg/api/meta"
 	"k8s.io/apimachinery/pkg/labels"
 	"k8s.io/apimachinery/pkg/runtime"
@@ -118,7 +117,7 @@ func newManager(kube *rest.Config, o options) (ctrl.Manager, error) {
 		Cache: cache.Options{
 			ByObject: byObject, DefaultNamespaces: namespaces, DefaultTransform: cache.TransformStripManagedFields(),
 		},
-		Client: client.Options{Cache: &client.CacheOptions{DisableFor: []client.Object{&corev1.Secret{}}}},
+		Client: client.Options{Cache: &client.CacheOptions{DisableFor: manager.Uncached}},
 	})
 	if err != nil {
 		return nil, fmt.Errorf("set up the manager: %w", err)

@@ -49,6 +49,11 @@ spec:
       jsonPath: .status.heightTime
       name: Height Age
       type: date
+    - description: 'BackedUp, or why the chain is not: a heading of docs/troubleshooting.md'
+      jsonPath: .status.conditions[?(@.type=="BackedUp")].reason
+      name: Backup
+      priority: 1
+      type: string
     - description: Name of the chain
       jsonPath: .status.chainID
       name: Chain
@@ -295,10 +300,38 @@ spec:
                     maxLength: 512
                     pattern: ^(s3://[a-z0-9][-a-z0-9._]+(/[-A-Za-z0-9._=/]*)?|/?[A-Za-z0-9][-A-Za-z0-9._]*/?)$
                     type: string
+                  verify:
+                    description: |-
+                      verify executes the backup regularly, in the CronJob "<name>-backup-verify". Only that finds a damaged object or a
+                      wrong recipient. The credentials must also allow reading. Default: never.
+                    properties:
+                      identitySecret:
+                        description: |-
+                          identitySecret is the name of a Secret, in this namespace, whose key "identity" has a private key of age that
+                          decrypts the backup. Make one for this purpose, and add its public key to the recipients from the start.
+                        maxLength: 253
+                        pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
+                        type: string
+                      schedule:
+                        description: schedule in the syntax of cron, in UTC. Default
+                          "0 3 * * 0", which is each Sunday.
+                        maxLength: 100
+                        minLength: 1
+                        type: string
+                      since:
+                        description: |-
+                          since begins each run at the newest snapshot before a date (2026-12-24), a time (2026-12-24T18:00:00Z) or a height,
+                          or with "latest" at the newest one. Default: it executes every block.
+                        maxLength: 40
+                        pattern: ^(latest|[1-9][0-9]{0,17}|[0-9]{4}-[0-9]{2}-[0-9]{2}(T[0-9:.]+(Z|[-+][0-9:]+))?)$
+                        type: string
+                    type: object
                 type: object
                 x-kubernetes-validations:
                 - message: recipients and unencrypted exclude each other
                   rule: '!(has(self.recipients) && has(self.unencrypted) && self.unencrypted)'
+                - message: an encrypted backup cannot be verified without verify.identitySecret
+                  rule: '!has(self.verify) || !has(self.recipients) || has(self.verify.identitySecret)'
                 - message: set either a url that begins with s3://, or claimName
                   rule: has(self.claimName) != (has(self.url) && self.url.startsWith('s3://'))
                 - message: endpoint, region, credentialsSecret and caConfigMap are
@@ -433,7 +466,7 @@ spec:
                 type: string
               metadata:
                 description: metadata is added to every object of the network, such
-                  as pods and volume claims. Changing it restarts nothing.
+                  as pods and volume claims. Changing it restarts no validator.
                 properties:
                   annotations:
                     additionalProperties:
@@ -1853,6 +1886,11 @@ spec:
                 comes from the invitation'
               rule: '!has(self.join) || !(has(self.chainID) || self.faucet.enabled
                 || (has(self.allocations) && size(self.allocations) > 0))'
+            - fieldPath: .backup
+              message: 'the backup of a private chain needs recipients, or unencrypted:
+                true if every reader of the backup may see all payments'
+              rule: '!has(self.backup) || !has(self.private) || !self.private || has(self.backup.recipients)
+                || (has(self.backup.unencrypted) && self.backup.unencrypted)'
           status:
             default:
               observedGeneration: -1
@@ -1860,8 +1898,8 @@ spec:
               live figures, use the metrics.
             properties:
               backup:
-                description: backup is how far the archive of spec.backup reaches.
-                  It is refreshed with height.
+                description: backup is how far the archive of spec.backup reaches,
+                  about half a minute ago at most.
                 properties:
                   firstHeight:
                     description: firstHeight is the block from which the archive has
@@ -1880,6 +1918,11 @@ spec:
                     description: time of that block.
                     format: date-time
                     type: string
+                  verifiedTime:
+                    description: verifiedTime is when a run of spec.backup.verify
+                      last succeeded.
+                    format: date-time
+                    type: string
                 type: object
               chainID:
                 description: chainID of the chain.
@@ -1887,7 +1930,7 @@ spec:
               conditions:
                 description: |-
                   conditions: Ready, Available, Progressing, Degraded, FaultTolerant, GenesisReady, StakeSynced, SpareStake, StorageSynced,
-                  Reconciling, Stalled.
+                  BackedUp, Reconciling, Stalled.
                 items:
                   description: Condition contains details for one aspect of the current
                     state of this API Resource.

@@ -251,6 +251,7 @@ func LiveConfig(in Input) *corev1.ConfigMap {
 	}
 	live := configMap(meta, data)
 	SetBegun(live, in.Begun)
+	setArchived(live, in.Archived)
 	return live
 }
 

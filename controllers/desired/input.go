@@ -50,6 +50,8 @@ type Input struct {
 	Recovery, InvitedRecovery string
 	// Restore gives the pods the init container of spec.restore, which must be set.
 	Restore bool
+	// Archived is how far the backup reaches.
+	Archived Archived
 	// Register: nodes register their validators by themselves, since the operator stakes to them.
 	Register bool
 	// Upgrade is what nodes read of the next version of the protocol, VERSION@HEIGHT; empty: none.

@@ -65,24 +65,33 @@ func ingressRules(n *v1alpha1.PoSNetwork, operatorNamespace string) []networking
 // apiClients are those of spec.networkPolicy.apiFrom, and those without which the network cannot run: its pods find
 // each other through the API, and the operator observes them there.
 func apiClients(n *v1alpha1.PoSNetwork, operatorNamespace string) []networkingv1.NetworkPolicyPeer {
-	clients := ownPods(n)
-	if operatorNamespace != "" {
-		clients = append(clients, networkingv1.NetworkPolicyPeer{
-			NamespaceSelector: &metav1.LabelSelector{MatchLabels: map[string]string{corev1.LabelMetadataName: operatorNamespace}},
-			PodSelector:       &metav1.LabelSelector{MatchLabels: map[string]string{nameLabel: appName, componentLabel: "operator"}},
-		})
-	}
+	clients := append(ownPods(n), operatorPods(operatorNamespace)...)
 	return append(clients, policyPeers(*n.Spec.NetworkPolicy.APIFrom)...)
+}
+
+// operatorPods is empty for an operator outside the cluster.
+func operatorPods(namespace string) []networkingv1.NetworkPolicyPeer {
+	if namespace == "" {
+		return nil
+	}
+	return []networkingv1.NetworkPolicyPeer{{
+		NamespaceSelector: &metav1.LabelSelector{MatchLabels: map[string]string{corev1.LabelMetadataName: namespace}},
+		PodSelector:       &metav1.LabelSelector{MatchLabels: map[string]string{nameLabel: appName, componentLabel: "operator"}},
+	}}
+}
+
+func dnsRules() []networkingv1.NetworkPolicyEgressRule {
+	openShiftDNS := &metav1.LabelSelector{MatchLabels: map[string]string{corev1.LabelMetadataName: openShiftDNSNamespace}}
+	return []networkingv1.NetworkPolicyEgressRule{
+		{Ports: tcpAndUDP(dnsPort)}, // the resolver's address differs between clusters, and can be that of the machine
+		{To: []networkingv1.NetworkPolicyPeer{{NamespaceSelector: openShiftDNS}}, Ports: tcpAndUDP(openShiftDNSPort)},
+	}
 }
 
 // egressRules allow DNS, the network's own pods, and the nodes of other owners.
 func egressRules(n *v1alpha1.PoSNetwork) []networkingv1.NetworkPolicyEgressRule {
-	openShiftDNS := &metav1.LabelSelector{MatchLabels: map[string]string{corev1.LabelMetadataName: openShiftDNSNamespace}}
-	rules := []networkingv1.NetworkPolicyEgressRule{
-		{Ports: tcpAndUDP(dnsPort)}, // the resolver's address differs between clusters, and can be that of the machine
-		{To: []networkingv1.NetworkPolicyPeer{{NamespaceSelector: openShiftDNS}}, Ports: tcpAndUDP(openShiftDNSPort)},
-		{To: ownPods(n), Ports: append(tcpAndUDP(PeerPort), tcp(APIPort)...)},
-	}
+	own := networkingv1.NetworkPolicyEgressRule{To: ownPods(n), Ports: append(tcpAndUDP(PeerPort), tcp(APIPort)...)}
+	rules := append(dnsRules(), own)
 
 	// Other owners choose their own ports.
 	peers := n.Spec.NetworkPolicy.Egress.Peers

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	appsv1 "k8s.io/api/apps/v1"
+	batchv1 "k8s.io/api/batch/v1"
 	corev1 "k8s.io/api/core/v1"
 	networkingv1 "k8s.io/api/networking/v1"
 	policyv1 "k8s.io/api/policy/v1"
@@ -31,6 +32,9 @@ var Owned = []client.Object{
 	&appsv1.StatefulSet{}, &corev1.Service{}, &corev1.ServiceAccount{}, &corev1.ConfigMap{}, &policyv1.PodDisruptionBudget{},
 	&networkingv1.NetworkPolicy{}, &networkingv1.Ingress{}, &corev1.Pod{}, &corev1.PersistentVolumeClaim{},
 }
+
+// Uncached are the kinds that the operator may not watch. It reads them from the API server.
+var Uncached = []client.Object{&corev1.Secret{}, &appsv1.Deployment{}, &batchv1.CronJob{}, &batchv1.Job{}}
 
 // The backoff of a reconcile that fails. Nodes are polled and deadlines checked only in reconciles, so its limit is far
 // below the default of 17 minutes.

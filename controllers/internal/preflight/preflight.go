@@ -41,6 +41,8 @@ type Object struct {
 	Exists bool
 	// Data is that of a Secret or a ConfigMap.
 	Data map[string][]byte
+	// UID is that of a Secret.
+	UID string
 }
 
 // Check returns what is wrong, each with its remedy. It reads each object once.

@@ -52,5 +52,19 @@ func (s *Status) Lag(now time.Time) time.Duration {
 	return max(0, now.Sub(since))
 }
 
+// SnapshotAge is measured in the chain's time, because a chain without new blocks needs no new snapshot. An archive with
+// blocks and without a snapshot counts from the writer's start.
+func (s *Status) SnapshotAge(now time.Time) time.Duration {
+	switch {
+	case s.Height == 0:
+		return 0
+	case s.SnapshotHeight == 0:
+		return max(0, now.Sub(s.StartedAt))
+	case s.Time.IsZero() || s.SnapshotTime.IsZero():
+		return 0
+	}
+	return max(0, s.Time.Sub(s.SnapshotTime))
+}
+
 // Archived is the value of a node's live setting "archived".
 func (s *Status) Archived() string { return Mark{Height: s.Height, Hash: s.Hash}.String() }

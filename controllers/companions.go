@@ -1,0 +1,82 @@
+package controllers
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/posnet/posnet/api/v1alpha1"
+	"github.com/posnet/posnet/controllers/desired"
+	"github.com/posnet/posnet/controllers/internal/companion"
+	"github.com/posnet/posnet/controllers/internal/preflight"
+)
+
+// These kinds are read one by one and never watched, so an operator without these rights runs networks without companions.
+//
+// +kubebuilder:rbac:groups=apps,resources=deployments,verbs=get;create;patch;delete
+// +kubebuilder:rbac:groups=batch,resources=cronjobs,verbs=get;create;patch;delete
+// +kubebuilder:rbac:groups=batch,resources=jobs,verbs=list
+
+// companionRunner runs the pods beside the nodes of a network.
+func (r *Reconciler) companionRunner(o *observation, d *decision) *companion.Runner {
+	nodes := d.workload.input
+	nodes.Image = cmp.Or(o.templateImage(), nodes.Image) // they differ after a template has failed
+
+	// A rollout to another Secret may wait for long.
+	var mounted string
+	for _, v := range o.pods {
+		mounted = cmp.Or(mounted, desired.TokenSecretOf(&v.pod.Spec))
+	}
+	return &companion.Runner{
+		Cluster:     networkObjects{r, o.net},
+		Nodes:       nodes,
+		TokenSecret: cmp.Or(mounted, desired.DeclaredTokenSecret(nodes)),
+		Now:         r.Now(),
+	}
+}
+
+// networkObjects implements [companion.Cluster].
+type networkObjects struct {
+	r   *Reconciler
+	net *v1alpha1.PoSNetwork
+}
+
+func (c networkObjects) Apply(ctx context.Context, o desired.Object) error {
+	found, err := c.r.apply(ctx, c.net, o)
+	if refusal, isBlocked := errors.AsType[*blockedError](err); isBlocked {
+		found = append(found, refusal.Problem)
+	}
+	switch {
+	case len(found) > 0:
+		return errors.New(found[0].Message)
+	case lacksRight(err):
+		return fmt.Errorf("the operator's roles are older than the operator, so upgrade them: %w", err)
+	}
+	return err
+}
+
+func (c networkObjects) Remove(ctx context.Context, o client.Object) error {
+	err := c.r.remove(ctx, c.net, o)
+	if lacksRight(err) {
+		return nil // then it could not create one either
+	}
+	return err
+}
+
+func (c networkObjects) Get(ctx context.Context, name string, into client.Object) (bool, error) {
+	return read(ctx, c.r.Reader, c.net, name, into)
+}
+
+func (c networkObjects) List(ctx context.Context, labels map[string]string, into client.ObjectList) error {
+	if err := c.r.Client.List(ctx, into, client.InNamespace(c.net.Namespace), client.MatchingLabels(labels)); err != nil {
+		return fmt.Errorf("list %T: %w", into, err)
+	}
+	return nil
+}
+
+func (c networkObjects) Resolve(ctx context.Context, ref preflight.Reference) (preflight.Object, error) {
+	return c.r.readReference(ctx, c.net, ref)
+}

@@ -1,0 +1,141 @@
+package desired
+
+import (
+	"cmp"
+	"encoding/json"
+	"strings"
+
+	corev1 "k8s.io/api/core/v1"
+	networkingv1 "k8s.io/api/networking/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/posnet/posnet/api/v1alpha1"
+)
+
+// This file has what the pods of package companion share with those of nodes.
+
+// ComponentLabel tells the pods of a network apart. Those of nodes have the value "validator".
+const ComponentLabel = componentLabel
+
+// ComponentSelector selects the pods of one component of a network, such as "backup".
+func ComponentSelector(name, component string) *metav1.LabelSelector {
+	return &metav1.LabelSelector{MatchLabels: merged(SelectorLabels(name), map[string]string{componentLabel: component})}
+}
+
+// ComponentMeta is the metadata of a component's object, which is deleted with the network.
+func ComponentMeta(n *v1alpha1.PoSNetwork, component, name string) metav1.ObjectMeta {
+	meta := ownedMeta(n, name)
+	meta.Labels[componentLabel] = component
+	return meta
+}
+
+// ComponentPod is a pod with one container, named as its component, that runs a command of posnet. It has the image,
+// the restrictions, the resources and the choice of machines of a node, but none of its volumes and rules of spreading.
+func ComponentPod(in Input, component string, args []string) (corev1.PodTemplateSpec, error) {
+	node, err := podTemplate(in)
+	if err != nil {
+		return corev1.PodTemplateSpec{}, err
+	}
+
+	c := container(in, component, "/usr/local/bin/posnet")
+	c.Args = args
+	spec := corev1.PodSpec{
+		Containers:                   []corev1.Container{c},
+		ServiceAccountName:           node.Spec.ServiceAccountName,
+		AutomountServiceAccountToken: new(false),
+		EnableServiceLinks:           new(false),
+		SecurityContext:              node.Spec.SecurityContext,
+		ImagePullSecrets:             node.Spec.ImagePullSecrets,
+		NodeSelector:                 node.Spec.NodeSelector,
+		Tolerations:                  node.Spec.Tolerations,
+		PriorityClassName:            node.Spec.PriorityClassName,
+		SchedulerName:                node.Spec.SchedulerName,
+		RuntimeClassName:             node.Spec.RuntimeClassName,
+	}
+	if machines := node.Spec.Affinity.NodeAffinity; machines != nil {
+		spec.Affinity = &corev1.Affinity{NodeAffinity: machines}
+	}
+
+	meta := ComponentMeta(in.Network, component, "")
+	return corev1.PodTemplateSpec{
+		ObjectMeta: metav1.ObjectMeta{Labels: meta.Labels, Annotations: meta.Annotations},
+		Spec:       spec,
+	}, nil
+}
+
+// MonitorComponent has the Datadog agent collect the logs of a [ComponentPod], and those of its metrics on
+// [PrivatePort] that are named, as in datadogMetrics. Its service tag ends with the component.
+func MonitorComponent(in Input, pod *corev1.PodTemplateSpec, metrics []string) {
+	if !datadogEnabled(in) {
+		return
+	}
+	c := &pod.Spec.Containers[0]
+	labels, _ := datadogMetadata(in)
+	const maxLabel = 63
+	service := labels[serviceTag]
+	service = service[:min(len(service), maxLabel-len(c.Name)-1)] + "-" + c.Name
+	pod.Labels = merged(pod.Labels, labels, map[string]string{serviceTag: service})
+	c.Env = append(c.Env, datadogEnv(in)...)
+
+	network := "posnet_network:" + in.Network.Name
+	ofContainer := func(annotation string) string { return strings.Replace(annotation, NodeContainer, c.Name, 1) }
+	logs := []any{map[string]any{"source": "posnet", "service": service, "tags": []string{network}}}
+	pod.Annotations[ofContainer(logsAnnotation)] = encode(json.Marshal, logs)
+	if len(metrics) == 0 {
+		return
+	}
+
+	instance := datadogInstances(v1alpha1.DatadogSpec{}, network)[0]
+	instance["metrics"] = metrics
+	checks := map[string]any{"openmetrics": map[string]any{"init_config": map[string]any{}, "instances": []any{instance}}}
+	pod.Annotations[ofContainer(checksAnnotation)] = encode(json.Marshal, checks)
+}
+
+// ComponentPolicies are the NetworkPolicies of a component: one for its pods, and one that admits them to the API of the
+// nodes. Each is nil where it is not needed.
+func ComponentPolicies(in Input, component string) (own, atNodes *networkingv1.NetworkPolicySpec) {
+	n, spec := in.Network, &in.Network.Spec.NetworkPolicy
+	if !enabled(spec.Enabled) {
+		return nil, nil
+	}
+
+	pods := ComponentSelector(n.Name, component)
+	readers := []networkingv1.NetworkPolicyPeer{{NamespaceSelector: cmp.Or(spec.MetricsFrom, &metav1.LabelSelector{})}}
+	own = &networkingv1.NetworkPolicySpec{
+		PodSelector: *pods,
+		PolicyTypes: []networkingv1.PolicyType{networkingv1.PolicyTypeIngress},
+		Ingress: []networkingv1.NetworkPolicyIngressRule{
+			{From: append(readers, operatorPods(in.OperatorNamespace)...), Ports: tcp(PrivatePort)},
+		},
+	}
+	if spec.Egress != nil {
+		// A policy cannot name the host of an outside system, and a Service may map its port to another.
+		anyTCP := networkingv1.NetworkPolicyEgressRule{Ports: []networkingv1.NetworkPolicyPort{{Protocol: new(corev1.ProtocolTCP)}}}
+		own.PolicyTypes = append(own.PolicyTypes, networkingv1.PolicyTypeEgress)
+		own.Egress = append(dnsRules(), anyTCP)
+	}
+
+	if spec.APIFrom == nil {
+		return own, nil
+	}
+	return own, &networkingv1.NetworkPolicySpec{
+		PodSelector: *podSelector(n.Name),
+		PolicyTypes: []networkingv1.PolicyType{networkingv1.PolicyTypeIngress},
+		Ingress: []networkingv1.NetworkPolicyIngressRule{
+			{From: []networkingv1.NetworkPolicyPeer{{PodSelector: pods}}, Ports: tcp(APIPort)},
+		},
+	}
+}
+
+// NodeAddresses are the addresses of the API of each of the first pods, which resolve also while it is not ready.
+func NodeAddresses(in Input, pods int32) (addresses []string) {
+	n := in.Network
+	for ordinal := range pods {
+		host := PodName(n.Name, ordinal) + "." + PeerServiceName(n.Name)
+		addresses = append(addresses, serviceAddress(host, n.Namespace, in.ClusterDomain))
+	}
+	return addresses
+}
+
+// DeclaredTokenSecret returns the name of the Secret from which new pods read their tokens, or "".
+func DeclaredTokenSecret(in Input) string { return tokenSecret(in) }

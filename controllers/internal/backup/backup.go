@@ -1,0 +1,129 @@
+// Package backup runs the continuous backup that spec.backup declares, and reports how far it reaches.
+//
+// Its writer and its verification are companions. What the writer reports goes to the status, and to the nodes as the
+// live setting "archived", above which they prune no block. Nothing here affects any other condition than BackedUp.
+package backup
+
+import (
+	"context"
+	"time"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/posnet/posnet/api/v1alpha1"
+	"github.com/posnet/posnet/controllers/desired"
+	"github.com/posnet/posnet/controllers/internal/companion"
+	"github.com/posnet/posnet/internal/archive/progress"
+)
+
+// Input is what the operator has found about a network.
+type Input struct {
+	Network *v1alpha1.PoSNetwork
+	// Genesis is the hash of its genesis; empty before there is one.
+	Genesis string
+	Private bool
+	// Nodes are the addresses of all pods, and Versions those of the nodes that answer, by the name of the pod.
+	Nodes    []string
+	Versions map[string]string
+	// Recovery is the file with the recovery records of the pods; empty if they have none.
+	Recovery string
+	// Stopped means that the network is stopped, and that its last pod has ended.
+	Stopped bool
+	// Archived is the result of [Tracker.Archived].
+	Archived desired.Archived
+	Now      time.Time
+}
+
+// Companions runs a companion; [companion.Runner] implements it.
+type Companions interface {
+	Run(ctx context.Context, spec companion.Spec) companion.State
+}
+
+// Writers asks the writer at an IP address for its status.
+type Writers interface {
+	Writer(ctx context.Context, host string) (progress.Status, error)
+}
+
+// Result is for the status and the metrics of a network.
+type Result struct {
+	// Condition is BackedUp, without its times.
+	Condition metav1.Condition
+	// Status is nil while nothing is known to be stored.
+	Status *v1alpha1.BackupStatus
+	// Verification is nil without spec.backup.verify.
+	Verification *Verification
+}
+
+// Verification is the state of spec.backup.verify.
+type Verification struct {
+	// Failure is why the last run has failed, or why none can start; empty if neither.
+	Failure string
+	// Since is the time of the last success, or else that of the CronJob; zero while there is none.
+	Since time.Time
+}
+
+// Sync runs the companions that the spec asks for, and asks the writer how far it is.
+func (t *Tracker) Sync(ctx context.Context, in Input, companions Companions, writers Writers) Result {
+	t.moveTo(in.Archived)
+	spec := in.Network.Spec.Backup
+	if spec == nil {
+		return Result{Condition: notConfigured()}
+	}
+
+	var f facts
+	f.unprotected = in.Private && len(spec.Recipients) == 0 && !spec.Unencrypted
+	if in.Genesis != "" && !f.unprotected {
+		f.writer = companions.Run(ctx, writer(&in))
+	}
+	if f.writer.Host != "" {
+		f.report, f.writer.Waits = ask(ctx, &in, writers, f.writer.Host)
+	}
+	t.note(f.report, in.Now)
+
+	result := Result{Status: t.extent(&in)}
+	if spec.Verify != nil {
+		result.Verification = verify(ctx, &in, companions, result.Status)
+		f.unverified = result.Verification.Failure
+	}
+	f.extent = result.Status
+	return t.steady(&in, result, judge(&in, &f))
+}
+
+// ask returns the report of a writer, or else why there is none.
+func ask(ctx context.Context, in *Input, writers Writers, host string) (*progress.Status, string) {
+	report, err := writers.Writer(ctx, host)
+	if err != nil {
+		return nil, "it does not answer the operator at port 9464"
+	}
+
+	url := desired.AccessTo(&in.Network.Spec.Backup.ArchiveLocation, false).URL
+	if report.URL != url || report.GenesisHash.String() != in.Genesis {
+		return nil, "the program at its address writes another archive"
+	}
+	return &report, ""
+}
+
+// verify runs the verification once a block is stored, and records its success in status. Until then there is no
+// CronJob, so the Jobs of an earlier location are deleted with theirs.
+func verify(ctx context.Context, in *Input, companions Companions, status *v1alpha1.BackupStatus) *Verification {
+	if in.Archived.Value == nothing {
+		return &Verification{}
+	}
+
+	state := companions.Run(ctx, verifier(in))
+	v := &Verification{Failure: state.Failure, Since: state.Since}
+	if state.Problem != "" {
+		v.Failure = state.Problem
+	}
+	if status == nil {
+		return v
+	}
+
+	if !state.Succeeded.IsZero() {
+		status.VerifiedTime = new(metav1.NewTime(state.Succeeded))
+	}
+	if status.VerifiedTime != nil {
+		v.Since = status.VerifiedTime.Time
+	}
+	return v
+}

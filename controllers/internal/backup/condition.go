@@ -1,0 +1,136 @@
+package backup
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"regexp"
+	"slices"
+	"strings"
+	"time"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/posnet/posnet/api/v1alpha1"
+	"github.com/posnet/posnet/controllers/internal/companion"
+	"github.com/posnet/posnet/internal/archive/progress"
+)
+
+// Beyond these, the backup is behind.
+const (
+	maxLag         = 10 * time.Minute
+	maxSnapshotAge = 48 * time.Hour
+)
+
+// ignoresBackup matches the releases that prune without waiting for the backup.
+var ignoresBackup = regexp.MustCompile(`^v?0\.[0-4]\.[0-9]+$`)
+
+// facts are what one reconcile has found about the backup.
+type facts struct {
+	unprotected bool // the chain is private, and the spec neither encrypts its backup nor waives that
+	writer      companion.State
+	report      *progress.Status       // nil unless the writer has just answered
+	extent      *v1alpha1.BackupStatus // nil if no block is known to be stored
+	unverified  string                 // see [Verification].Failure
+}
+
+// verdict is the condition that the facts of one reconcile give.
+type verdict struct {
+	metav1.Condition
+	mayPass bool // its cause often ends within seconds
+	away    bool // the writer is awaited
+}
+
+func newVerdict(status metav1.ConditionStatus, reason, format string, args ...any) verdict {
+	message := fmt.Sprintf(format, args...)
+	return verdict{Condition: metav1.Condition{Type: v1alpha1.ConditionBackedUp, Status: status, Reason: reason, Message: message}}
+}
+
+func bad(reason, format string, args ...any) verdict {
+	return newVerdict(metav1.ConditionFalse, reason, format, args...)
+}
+
+func unknown(format string, args ...any) verdict {
+	return newVerdict(metav1.ConditionUnknown, v1alpha1.ReasonNotYetKnown, format, args...)
+}
+
+func notConfigured() metav1.Condition {
+	return bad(v1alpha1.ReasonNotConfigured, "the operator backs up no blocks: set spec.backup to keep them in a bucket").Condition
+}
+
+// judge gives the condition. Its message has no duration, which would change with each reconcile.
+func judge(in *Input, f *facts) verdict {
+	v := judgeWriter(in, f)
+	if v.Status != metav1.ConditionFalse && f.unverified != "" {
+		v = bad(v1alpha1.ReasonVerificationFailed, "the backup is not verified: %s", f.unverified)
+	}
+
+	parts := []string{v.Message, reach(f.extent), oldNodes(in.Versions)}
+	v.Message = strings.Join(slices.DeleteFunc(parts, func(part string) bool { return part == "" }), "; ")
+	return v
+}
+
+func judgeWriter(in *Input, f *facts) verdict {
+	switch {
+	case f.unprotected:
+		return bad(v1alpha1.ReasonFailing, "the chain is private, so nothing is written until you set spec.backup.recipients, "+
+			"or accept with spec.backup.unencrypted that every reader of the backup sees all payments")
+	case in.Genesis == "":
+		return unknown("the writer starts when the genesis exists")
+	case in.Stopped:
+		return newVerdict(metav1.ConditionUnknown, v1alpha1.ReasonStopped, "the writer is stopped with the network")
+	case f.writer.Problem != "":
+		return bad(v1alpha1.ReasonFailing, "the writer cannot run as declared: %s", f.writer.Problem)
+	case f.report == nil:
+		v := unknown("waiting for the writer: %s", f.writer.Waits)
+		v.mayPass, v.away = true, true
+		return v
+	}
+	return judgeReport(in, f.report)
+}
+
+func judgeReport(in *Input, report *progress.Status) verdict {
+	logs := "kubectl logs deployment/" + companion.ObjectName(in.Network.Name, writerName) + " shows more"
+	switch {
+	case report.Problem != "":
+		v := bad(v1alpha1.ReasonFailing, "the writer stores no blocks: %s", report.Problem)
+		v.mayPass = true
+		return v
+	case report.Lag(in.Now) > maxLag:
+		return bad(v1alpha1.ReasonBehind, "blocks that have been final for more than 10 minutes may be missing: %s", logs)
+	case report.SnapshotAge(in.Now) > maxSnapshotAge:
+		return bad(v1alpha1.ReasonBehind, "no snapshot was stored for two days: %s", cmp.Or(report.SnapshotProblem, logs))
+	case report.Gap != nil:
+		return bad(v1alpha1.ReasonGap, "blocks %d to %d were pruned before they were stored: "+
+			"copy them from another owner's backup, or change spec.backup.url", report.Gap.First, report.Gap.Last)
+	case !report.Listed || report.Height == 0 || report.CompleteAt.IsZero():
+		v := unknown("the writer is comparing the backup with the chain")
+		v.mayPass = true
+		return v
+	}
+	return newVerdict(metav1.ConditionTrue, v1alpha1.ReasonBackedUp, "")
+}
+
+// reach is empty for a nil extent.
+func reach(extent *v1alpha1.BackupStatus) string {
+	if extent == nil {
+		return ""
+	}
+	text := fmt.Sprintf("the backup has blocks %d to %d", extent.FirstHeight, extent.Height)
+	if extent.Time != nil {
+		text += ", the last of " + extent.Time.UTC().Format(time.RFC3339)
+	}
+	return text
+}
+
+// oldNodes is empty if all nodes wait for the backup.
+func oldNodes(versions map[string]string) string {
+	pods := slices.DeleteFunc(slices.Sorted(maps.Keys(versions)), func(pod string) bool {
+		return !ignoresBackup.MatchString(versions[pod])
+	})
+	if len(pods) == 0 {
+		return ""
+	}
+	return fmt.Sprintf("nodes of version %s, as in pod %s, do not serve the writer and prune without waiting for it",
+		versions[pods[0]], pods[0])
+}

@@ -1,0 +1,125 @@
+package backup
+
+import (
+	"cmp"
+	"fmt"
+	"strings"
+
+	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/api/resource"
+
+	"github.com/posnet/posnet/api/v1alpha1"
+	"github.com/posnet/posnet/controllers/desired"
+	"github.com/posnet/posnet/controllers/internal/companion"
+)
+
+// The names of the companions.
+const (
+	writerName   = "backup"
+	verifierName = "backup-verify"
+	// shortVerifierName is for a network whose name is too long for a CronJob with verifierName.
+	shortVerifierName = "verify"
+)
+
+const (
+	// weekly is the default of spec.backup.verify.schedule.
+	weekly = "0 3 * * 0"
+
+	recoveryFile  = "recovery.json"
+	minHeightFile = "min-height"
+	identityDir   = "/etc/posnet/identity"
+	stateDir      = "/tmp"
+)
+
+// writerMetrics are those that Datadog collects.
+var writerMetrics = []string{
+	"backup_failing", "backup_gap_blocks", "backup_height", "backup_lag_seconds", "backup_snapshot_age_seconds",
+}
+
+// archiveCommand is a companion that runs a command of posnet archive on the backup.
+func archiveCommand(in *Input, command string, readOnly bool) companion.Spec {
+	at := &in.Network.Spec.Backup.ArchiveLocation
+	access := desired.AccessTo(at, readOnly)
+	spec := companion.Spec{
+		Args:           []string{"archive", command, access.URL, "--genesis-hash=" + in.Genesis},
+		Env:            access.Env,
+		Volumes:        access.Volumes,
+		Mounts:         access.Mounts,
+		Files:          map[string]string{},
+		ServiceAccount: at.ServiceAccountName,
+		Stopped:        in.Stopped,
+	}
+	if in.Recovery != "" {
+		spec.Files[recoveryFile] = in.Recovery
+		spec.Args = append(spec.Args, "--recovery="+companion.FilesDir+"/"+recoveryFile)
+	}
+	return spec
+}
+
+func writer(in *Input) companion.Spec {
+	spec := archiveCommand(in, "write", false)
+	spec.Name = writerName
+	spec.ReadsAPI = true
+	spec.MetricsPort = "backup-metrics"
+	spec.Metrics = writerMetrics
+	spec.Resources = companion.Resources{
+		CPU: resource.MustParse("50m"), Memory: resource.MustParse("128Mi"), MemoryLimit: resource.MustParse("256Mi"),
+	}
+
+	spec.Args = append(spec.Args,
+		"--node="+strings.Join(in.Nodes, ","), fmt.Sprintf("--metrics-address=:%d", desired.PrivatePort), "--log-format=json")
+	declared := in.Network.Spec.Backup
+	for _, key := range declared.Recipients {
+		spec.Args = append(spec.Args, "--recipient="+key)
+	}
+	if declared.Unencrypted {
+		spec.Args = append(spec.Args, "--unencrypted")
+	}
+	return spec
+}
+
+func verifier(in *Input) companion.Spec {
+	n, declared := in.Network, in.Network.Spec.Backup.Verify
+	spec := archiveCommand(in, "verify", true)
+	spec.Name = verifierName
+	if len(companion.ObjectName(n.Name, spec.Name)) > companion.MaxScheduledName {
+		spec.Name = shortVerifierName
+	}
+	spec.Schedule = cmp.Or(declared.Schedule, weekly)
+	spec.Resources = companion.Resources{CPU: resource.MustParse("100m"), Memory: resource.MustParse("128Mi")}
+	if n.Spec.Backup.ClaimName != "" {
+		spec.Beside = writerName
+	}
+
+	// The height changes all the time, so each run reads it from the ConfigMap.
+	spec.Files[minHeightFile], _, _ = strings.Cut(in.Archived.Value, ":")
+	minHeight := &corev1.ConfigMapKeySelector{
+		LocalObjectReference: corev1.LocalObjectReference{Name: companion.FilesName(n.Name, spec.Name)},
+		Key:                  minHeightFile,
+		Optional:             new(true), // it is written after the pod's needs are checked, and mounted as well
+	}
+	spec.Env = append(spec.Env, corev1.EnvVar{Name: "MIN_HEIGHT", ValueFrom: &corev1.EnvVarSource{ConfigMapKeyRef: minHeight}})
+	spec.Args = append(spec.Args, "--min-height=$(MIN_HEIGHT)")
+	if declared.Since != "" {
+		spec.Args = append(spec.Args, "--since="+declared.Since)
+	}
+
+	state := corev1.VolumeSource{EmptyDir: &corev1.EmptyDirVolumeSource{}}
+	spec.Volumes = append(spec.Volumes, corev1.Volume{Name: "state", VolumeSource: state})
+	spec.Mounts = append(spec.Mounts, corev1.VolumeMount{Name: "state", MountPath: stateDir})
+	if declared.IdentitySecret != "" {
+		addIdentity(&spec, declared.IdentitySecret)
+	}
+	return spec
+}
+
+func addIdentity(spec *companion.Spec, secret string) {
+	source := &corev1.SecretVolumeSource{
+		SecretName:  secret,
+		Items:       []corev1.KeyToPath{{Key: v1alpha1.IdentityKey, Path: v1alpha1.IdentityKey}},
+		DefaultMode: new(int32(0o440)),
+	}
+	spec.Volumes = append(spec.Volumes, corev1.Volume{Name: "identity", VolumeSource: corev1.VolumeSource{Secret: source}})
+	spec.Mounts = append(spec.Mounts, corev1.VolumeMount{Name: "identity", MountPath: identityDir, ReadOnly: true})
+	spec.Args = append(spec.Args, "--identity="+identityDir+"/"+v1alpha1.IdentityKey)
+}

@@ -1,0 +1,148 @@
+package backup
+
+import (
+	"fmt"
+	"math"
+	"time"
+
+	corev1 "k8s.io/api/core/v1"
+	apimeta "k8s.io/apimachinery/pkg/api/meta"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/posnet/posnet/api/v1alpha1"
+	"github.com/posnet/posnet/controllers/desired"
+	"github.com/posnet/posnet/internal/archive/progress"
+	"github.com/posnet/posnet/node/chain"
+)
+
+// nothing is the live setting with which nodes keep all blocks.
+const nothing = "0"
+
+const (
+	// statusInterval and settingInterval are the least times between two writes that only follow a growing backup.
+	statusInterval  = 10 * time.Second
+	settingInterval = time.Minute
+	// doubtPeriod is how long BackedUp stays True while the writer retries or does not answer.
+	doubtPeriod = 10 * time.Second
+	// absenceTimeout is how long the writer may be away before the backup counts as failing.
+	absenceTimeout = 3 * time.Minute
+)
+
+// Tracker is what the operator remembers of a network's backup between reconciles. It may be lost: the live settings
+// and the status have what must last. The zero value is ready for use.
+type Tracker struct {
+	location string
+	report   *progress.Status // the last one from a writer of that location that had listed it
+
+	setting       string // for the nodes; empty before the first report
+	settingHeight uint64
+	settingAt     time.Time
+
+	shownAt    time.Time // when the status was last allowed to change
+	doubtSince time.Time // since when the condition is not True; zero while it is
+	awaySince  time.Time // since when the writer is awaited; zero if it is not
+}
+
+// Archived returns the live setting for the nodes. genesis is empty before there is one, and live may be nil.
+func (t *Tracker) Archived(n *v1alpha1.PoSNetwork, genesis string, live *corev1.ConfigMap) desired.Archived {
+	spec := n.Spec.Backup
+	if spec == nil {
+		return desired.Archived{}
+	}
+	location := chain.Sum(fmt.Appendf(nil, "%q", []string{genesis, spec.URL, spec.Endpoint, spec.ClaimName})).Short()
+
+	if t.location == location && t.setting != "" {
+		return desired.Archived{Value: t.setting, Location: location}
+	}
+	if stored := desired.ArchivedOf(live); stored.Location == location && stored.Value != "" {
+		return stored
+	}
+	return desired.Archived{Value: nothing, Location: location}
+}
+
+// moveTo forgets all about another location.
+func (t *Tracker) moveTo(archived desired.Archived) {
+	if t.location != archived.Location {
+		*t = Tracker{location: archived.Location}
+	}
+}
+
+// note records a report, which may be nil. A setting that is too low only delays pruning, so it rises at intervals.
+// Any other change is passed on at once.
+func (t *Tracker) note(report *progress.Status, now time.Time) {
+	if report == nil || !report.Listed {
+		return
+	}
+	t.report = report
+
+	onlyGrew := t.settingHeight > 0 && report.Height > t.settingHeight
+	if report.Archived() == t.setting || onlyGrew && isRecent(t.settingAt, now, settingInterval) {
+		return
+	}
+	t.setting, t.settingHeight, t.settingAt = report.Archived(), report.Height, now
+}
+
+// extent is how far the backup reaches as far as that is known; nil if it has no block.
+func (t *Tracker) extent(in *Input) *v1alpha1.BackupStatus {
+	last := in.Network.Status.Backup.DeepCopy()
+	if in.Archived.Value == nothing {
+		last = nil // it is of another location
+	}
+	if t.report == nil {
+		return last
+	}
+	if t.report.Height == 0 {
+		return nil
+	}
+
+	signed := func(height uint64) int64 { return int64(min(height, math.MaxInt64)) }
+	next := &v1alpha1.BackupStatus{
+		FirstHeight: signed(t.report.FirstHeight), Height: signed(t.report.Height), SnapshotHeight: signed(t.report.SnapshotHeight),
+	}
+	if !t.report.Time.IsZero() {
+		next.Time = new(metav1.NewTime(t.report.Time.Truncate(time.Second)))
+	}
+	if last != nil {
+		next.VerifiedTime = last.VerifiedTime
+	}
+	return next
+}
+
+// steady completes a result with its condition. It keeps the last status where a new one is not worth a write yet.
+func (t *Tracker) steady(in *Input, result Result, v verdict) Result {
+	t.awaySince = sinceWhen(v.away, t.awaySince, in.Now)
+	if v.away && !isRecent(t.awaySince, in.Now, absenceTimeout) {
+		v.Status, v.Reason = metav1.ConditionFalse, v1alpha1.ReasonFailing
+	}
+	t.doubtSince = sinceWhen(v.Status != metav1.ConditionTrue, t.doubtSince, in.Now)
+	result.Condition = v.Condition
+
+	n := in.Network
+	last := apimeta.FindStatusCondition(n.Status.Conditions, v1alpha1.ConditionBackedUp)
+	if last != nil && last.ObservedGeneration == n.Generation {
+		justShown := last.Reason == v.Reason && isRecent(t.shownAt, in.Now, statusInterval)
+		mayPass := last.Status == metav1.ConditionTrue && v.mayPass && isRecent(t.doubtSince, in.Now, doubtPeriod)
+		if justShown || mayPass {
+			result.Condition, result.Status = *last, n.Status.Backup
+			return result
+		}
+	}
+	t.shownAt = in.Now
+	return result
+}
+
+// sinceWhen returns since when something holds, given the same from the reconcile before; zero if it does not hold.
+func sinceWhen(holds bool, since, now time.Time) time.Time {
+	switch {
+	case !holds:
+		return time.Time{}
+	case since.IsZero():
+		return now
+	}
+	return since
+}
+
+// isRecent is false for a time in the future, as after the clock was set back.
+func isRecent(at, now time.Time, period time.Duration) bool {
+	return !at.After(now) && now.Sub(at) < period
+}

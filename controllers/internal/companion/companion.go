@@ -1,0 +1,121 @@
+// Package companion runs the programs that a network has beside its nodes, such as the writer of its backup.
+//
+// A companion is a client of the API in a pod of its own, so that credentials of outside systems stay away from the keys
+// of validators. A feature describes it in a [Spec]; [Runner.Run] applies its objects and reports its [State]. It
+// consists of:
+//
+//	ConfigMap      NETWORK-NAME-files    its files, and the record that it exists
+//	Secret         NETWORK-NAME-reader   a read-only token, if it needs one
+//	NetworkPolicy  NETWORK-NAME          who reaches it, and what it reaches
+//	NetworkPolicy  NETWORK-NAME-nodes    its access to the API, if the spec limits that
+//	Deployment     NETWORK-NAME          or a CronJob, if it has a schedule
+//
+// The ConfigMap is written first and deleted last. [Runner.RemoveOthers] looks only for these in the cache, so a network
+// without companions costs no request, and needs no right to Deployments and CronJobs.
+package companion
+
+import (
+	"context"
+	"time"
+
+	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/api/resource"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/posnet/posnet/controllers/desired"
+	"github.com/posnet/posnet/controllers/internal/preflight"
+)
+
+// FilesDir is where a pod finds [Spec].Files.
+const FilesDir = "/etc/posnet/files"
+
+// Spec describes a companion. All objects that it names are in the network's namespace.
+type Spec struct {
+	// Name is its component, such as "backup". With a Schedule, [ObjectName] may have at most [MaxScheduledName] characters.
+	Name string
+	// Args are those of posnet.
+	Args    []string
+	Env     []corev1.EnvVar
+	Volumes []corev1.Volume
+	Mounts  []corev1.VolumeMount
+	// Files are mounted in [FilesDir]. A change restarts a Deployment, and does not rewrite a CronJob.
+	Files map[string]string
+	// ServiceAccount is empty for that of the nodes, which has no rights. Its token for the Kubernetes API is not mounted.
+	ServiceAccount string
+	Resources      Resources
+
+	// ReadsAPI gives it a read-only token if the nodes require one, and admits it to their API.
+	ReadsAPI bool
+	// MetricsPort names the port [desired.PrivatePort], at which it serves /metrics, /healthz and /readyz; empty: none.
+	MetricsPort string
+	// Metrics are those that Datadog collects, without "posnet_" and "_total".
+	Metrics []string
+
+	// Schedule, in the syntax of cron, makes it a CronJob.
+	Schedule string
+	// Beside names a companion on whose machine it must run, as to share a ReadWriteOnce claim.
+	Beside string
+	// Stopped keeps its objects, and starts no pod.
+	Stopped bool
+}
+
+// MaxScheduledName is the longest name that Kubernetes accepts for a CronJob.
+const MaxScheduledName = 52
+
+// Resources are what a companion requests. It has the limits of a node, unless MemoryLimit is set.
+type Resources struct {
+	CPU, Memory, MemoryLimit resource.Quantity
+}
+
+// State is how a companion runs. Its texts are for the owner of the network.
+type State struct {
+	// Problem is why it does not run as declared, and will not unless someone acts.
+	Problem string
+	// Waits is why it does not run yet.
+	Waits string
+	// Host is the IP address of a running pod that has the present Spec and Secrets; empty if there is none.
+	Host string
+
+	// The following fields are set only with a schedule.
+
+	// Since is when the CronJob was created, and Succeeded when a run last succeeded. A zero time is unknown.
+	Since, Succeeded time.Time
+	// Failure is why the last run has failed; empty if it has not.
+	Failure string
+}
+
+// Cluster is the access to the objects in the namespace of one network.
+type Cluster interface {
+	// Apply writes an object if it differs, and refuses one of that name that is not the network's.
+	Apply(ctx context.Context, o desired.Object) error
+	// Remove deletes the object of that kind and name, if it exists and is the network's.
+	Remove(ctx context.Context, o client.Object) error
+	// Get reads an object from the API server.
+	Get(ctx context.Context, name string, into client.Object) (found bool, err error)
+	// List finds objects that the operator has labelled.
+	List(ctx context.Context, labels map[string]string, into client.ObjectList) error
+	// Resolve reads an object to which a pod refers.
+	Resolve(ctx context.Context, ref preflight.Reference) (preflight.Object, error)
+}
+
+// Runner runs the companions of a network, during one reconcile. It writes nothing while the network is paused.
+type Runner struct {
+	Cluster Cluster
+	// Nodes is what the pods of the nodes are made from.
+	Nodes desired.Input
+	// TokenSecret is the Secret with the tokens that the nodes accept; empty if they require none.
+	TokenSecret string
+	Now         time.Time
+
+	declared []string // the names of those that have run
+}
+
+// ObjectName is the name of a companion's Deployment or CronJob.
+func ObjectName(network, name string) string { return network + "-" + name }
+
+// FilesName is the name of the ConfigMap with a companion's files.
+func FilesName(network, name string) string { return ObjectName(network, name) + "-files" }
+
+func readerName(network, name string) string { return ObjectName(network, name) + "-reader" }
+
+func accessName(network, name string) string { return ObjectName(network, name) + "-nodes" }

@@ -1,0 +1,99 @@
+package companion
+
+import (
+	"cmp"
+	"slices"
+
+	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/api/resource"
+	"k8s.io/apimachinery/pkg/util/intstr"
+
+	"github.com/posnet/posnet/controllers/desired"
+)
+
+const readerDir = "/etc/posnet/reader"
+
+// podTemplate is the pod of a companion, without what comes from the operator's own objects.
+func podTemplate(in desired.Input, spec *Spec) (*corev1.PodTemplateSpec, error) {
+	pod, err := desired.ComponentPod(in, spec.Name, spec.Args)
+	if err != nil {
+		return nil, err
+	}
+	pod.Spec.ServiceAccountName = cmp.Or(spec.ServiceAccount, pod.Spec.ServiceAccountName)
+	pod.Spec.Volumes = slices.Clone(spec.Volumes)
+
+	c := &pod.Spec.Containers[0]
+	c.Env = slices.Clone(spec.Env)
+	c.VolumeMounts = slices.Clone(spec.Mounts)
+	c.Resources = spec.Resources.within(c.Resources.Limits)
+	if spec.MetricsPort != "" {
+		c.Ports = []corev1.ContainerPort{{Name: spec.MetricsPort, ContainerPort: desired.PrivatePort, Protocol: corev1.ProtocolTCP}}
+		c.ReadinessProbe = probe(spec.MetricsPort, "/readyz", 2)
+		c.LivenessProbe = probe(spec.MetricsPort, "/healthz", 20)
+	}
+
+	if spec.Beside != "" {
+		other := desired.ComponentSelector(in.Network.Name, spec.Beside)
+		pod.Spec.Affinity = cmp.Or(pod.Spec.Affinity, &corev1.Affinity{})
+		pod.Spec.Affinity.PodAffinity = &corev1.PodAffinity{
+			RequiredDuringSchedulingIgnoredDuringExecution: []corev1.PodAffinityTerm{
+				{TopologyKey: corev1.LabelHostname, LabelSelector: other},
+			},
+		}
+	}
+	desired.MonitorComponent(in, &pod, spec.Metrics)
+	return &pod, nil
+}
+
+// within returns the requests and limits of a container. The limits of nodes satisfy a quota that demands some.
+func (r Resources) within(ofNodes corev1.ResourceList) corev1.ResourceRequirements {
+	requests, limits := corev1.ResourceList{}, corev1.ResourceList{}
+	set := func(name corev1.ResourceName, request, limit resource.Quantity) {
+		requests[name] = request
+		if limit.IsZero() {
+			return
+		}
+		limits[name] = limit
+		if limit.Cmp(request) < 0 {
+			requests[name] = limit
+		}
+	}
+
+	memoryLimit := r.MemoryLimit
+	if memoryLimit.IsZero() {
+		memoryLimit = ofNodes[corev1.ResourceMemory]
+	}
+	set(corev1.ResourceCPU, r.CPU, ofNodes[corev1.ResourceCPU])
+	set(corev1.ResourceMemory, r.Memory, memoryLimit)
+	return corev1.ResourceRequirements{Requests: requests, Limits: limits}
+}
+
+func probe(port, path string, periodSeconds int32) *corev1.Probe {
+	get := &corev1.HTTPGetAction{Path: path, Port: intstr.FromString(port), Scheme: corev1.URISchemeHTTP}
+	return &corev1.Probe{
+		ProbeHandler:  corev1.ProbeHandler{HTTPGet: get},
+		PeriodSeconds: periodSeconds, TimeoutSeconds: 5, FailureThreshold: 3, SuccessThreshold: 1,
+	}
+}
+
+func mountFiles(pod *corev1.PodSpec, configMap string) {
+	source := &corev1.ConfigMapVolumeSource{
+		LocalObjectReference: corev1.LocalObjectReference{Name: configMap}, DefaultMode: new(int32(0o444)),
+	}
+	mount(pod, "files", FilesDir, corev1.VolumeSource{ConfigMap: source})
+}
+
+func mountReader(pod *corev1.PodSpec, secret string) {
+	source := &corev1.SecretVolumeSource{SecretName: secret, DefaultMode: new(int32(0o440))}
+	mount(pod, "reader", readerDir, corev1.VolumeSource{Secret: source})
+
+	c := &pod.Containers[0]
+	c.Env = append(c.Env, corev1.EnvVar{Name: "POSNET_API_TOKEN_FILE", Value: readerDir + "/" + desired.TokenKey})
+}
+
+func mount(pod *corev1.PodSpec, name, dir string, source corev1.VolumeSource) {
+	pod.Volumes = append(pod.Volumes, corev1.Volume{Name: name, VolumeSource: source})
+
+	c := &pod.Containers[0]
+	c.VolumeMounts = append(c.VolumeMounts, corev1.VolumeMount{Name: name, MountPath: dir, ReadOnly: true})
+}

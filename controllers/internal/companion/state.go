@@ -1,0 +1,144 @@
+package companion
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"slices"
+	"time"
+
+	appsv1 "k8s.io/api/apps/v1"
+	batchv1 "k8s.io/api/batch/v1"
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/posnet/posnet/controllers/desired"
+)
+
+// pods are those of a companion that are not being deleted, the newest first.
+func (r *Runner) pods(ctx context.Context, spec *Spec) ([]corev1.Pod, error) {
+	var list corev1.PodList
+	if err := r.Cluster.List(ctx, r.labels(spec), &list); err != nil {
+		return nil, err
+	}
+	pods := slices.DeleteFunc(list.Items, func(p corev1.Pod) bool { return !p.DeletionTimestamp.IsZero() })
+	slices.SortFunc(pods, func(a, b corev1.Pod) int {
+		return cmp.Or(b.CreationTimestamp.Compare(a.CreationTimestamp.Time), cmp.Compare(a.Name, b.Name))
+	})
+	return pods, nil
+}
+
+func (r *Runner) labels(spec *Spec) map[string]string {
+	return desired.ComponentSelector(r.Nodes.Network.Name, spec.Name).MatchLabels
+}
+
+// deploymentState looks only at a pod with the present inputs. An earlier one may work for another spec.
+func (r *Runner) deploymentState(ctx context.Context, spec *Spec, inputs string) (State, error) {
+	pods, err := r.pods(ctx, spec)
+	if err != nil || spec.Stopped {
+		return State{}, err
+	}
+	for _, pod := range pods {
+		if pod.Annotations[inputsAnnotation] == inputs {
+			return podState(&pod, r.Now), nil
+		}
+	}
+
+	n := r.Nodes.Network
+	if n.Spec.Paused {
+		return State{Waits: "it is not created or updated until you remove spec.paused"}, nil
+	}
+	name, deployment := ObjectName(n.Name, spec.Name), &appsv1.Deployment{}
+	if _, err := r.Cluster.Get(ctx, name, deployment); err != nil {
+		return State{}, err
+	}
+	for _, c := range deployment.Status.Conditions {
+		if c.Type == appsv1.DeploymentReplicaFailure && c.Status == corev1.ConditionTrue {
+			return State{Problem: "its pod is not created: " + c.Message}, nil
+		}
+	}
+	return State{Waits: fmt.Sprintf("Deployment %s has no current pod", name)}, nil
+}
+
+// cronJobState sums up the Jobs of the CronJob, including those that kubectl create job --from has made.
+func (r *Runner) cronJobState(ctx context.Context, spec *Spec) (state State, err error) {
+	cron := &batchv1.CronJob{}
+	found, err := r.Cluster.Get(ctx, ObjectName(r.Nodes.Network.Name, spec.Name), cron)
+	if err != nil || !found {
+		return state, err
+	}
+	state.Since = cron.CreationTimestamp.Time
+	if last := cron.Status.LastSuccessfulTime; last != nil {
+		state.Succeeded = last.Time
+	}
+
+	var jobs batchv1.JobList
+	if err := r.Cluster.List(ctx, r.labels(spec), &jobs); err != nil {
+		return state, err
+	}
+	pods, err := r.pods(ctx, spec)
+	if err != nil {
+		return state, err
+	}
+
+	var failedAt time.Time
+	for _, job := range jobs.Items {
+		if !isOwner(cron, &job) {
+			continue
+		}
+		end, pod := endOf(&job), newestPodOf(&job, pods)
+		switch at := end.LastTransitionTime.Time; {
+		case end.Type == batchv1.JobComplete && at.After(state.Succeeded):
+			state.Succeeded = at
+		case end.Type == batchv1.JobFailed && at.After(failedAt):
+			failedAt = at
+			state.Failure = fmt.Sprintf("Job %s has failed: %s", job.Name, cmp.Or(lastWords(pod), end.Message))
+		case end.Type == "":
+			state.Problem = cmp.Or(state.Problem, r.whyStuck(&job, pod))
+		}
+	}
+	if failedAt.Before(state.Succeeded) {
+		state.Failure = ""
+	}
+	return state, nil
+}
+
+// whyStuck is why an unfinished Job cannot start, which also keeps later ones from starting. pod may be nil.
+func (r *Runner) whyStuck(job *batchv1.Job, pod *corev1.Pod) string {
+	var why string
+	switch {
+	case pod == nil && r.Now.Sub(job.CreationTimestamp.Time) >= startTimeout && job.Status.Failed+job.Status.Succeeded == 0:
+		why = fmt.Sprintf("it has no pod, and kubectl describe job %s shows why", job.Name)
+	case pod != nil && pod.Status.Phase == corev1.PodPending:
+		why = podState(pod, r.Now).Problem
+	}
+	if why == "" {
+		return ""
+	}
+	return fmt.Sprintf("Job %s cannot start: %s; after a change of the spec, delete that Job", job.Name, why)
+}
+
+func isOwner(owner, o metav1.Object) bool {
+	return slices.ContainsFunc(o.GetOwnerReferences(), func(ref metav1.OwnerReference) bool { return ref.UID == owner.GetUID() })
+}
+
+// endOf returns the condition with which a Job has ended; the zero value if it has not.
+func endOf(job *batchv1.Job) batchv1.JobCondition {
+	for _, c := range job.Status.Conditions {
+		isEnd := c.Type == batchv1.JobComplete || c.Type == batchv1.JobFailed
+		if isEnd && c.Status == corev1.ConditionTrue {
+			return c
+		}
+	}
+	return batchv1.JobCondition{}
+}
+
+// newestPodOf returns nil if the Job has none.
+func newestPodOf(job *batchv1.Job, newestFirst []corev1.Pod) *corev1.Pod {
+	for _, pod := range newestFirst {
+		if isOwner(job, &pod) {
+			return &pod
+		}
+	}
+	return nil
+}
