@@ -786,3 +786,189 @@ tests:
     expr: ALERTS{alertstate="firing"}
     exp_samples:
     - {labels: 'ALERTS{alertname="PosnetChainLost",alertstate="firing",severity="critical",namespace="shop",name="web"}', value: 1}
+
+# --- The backup and the archive pods ---------------------------------------------------------------------------------------------------
+
+- name: a healthy backup, whose writer is replaced
+  interval: 1m
+  input_series:
+  - {series: 'posnet_operator_network_condition{job="posnet-operator",namespace="shop",name="web",type="BackedUp",reason="BackedUp"}', values: '1x40'}
+  - {series: 'posnet_backup_lag_seconds{job="posnet-backup",namespace="shop",network="web",pod="web-backup-a"}', values: '0+60x5 0+60x5 5x10 stale'}
+  - {series: 'process_start_time_seconds{job="posnet-backup",namespace="shop",network="web",pod="web-backup-a"}', values: '-9000x22 stale'}
+  - {series: 'posnet_backup_lag_seconds{job="posnet-backup",namespace="shop",network="web",pod="web-backup-b"}', values: '_x20 5x20'}
+  - {series: 'process_start_time_seconds{job="posnet-backup",namespace="shop",network="web",pod="web-backup-b"}', values: '_x20 1200x20'}
+  - {series: 'posnet_backup_gap_blocks{job="posnet-backup",namespace="shop",network="web",pod="web-backup-a"}', values: '0x22'}
+  - {series: 'posnet_backup_snapshot_age_seconds{job="posnet-backup",namespace="shop",network="web",pod="web-backup-a"}', values: '90000x22'}
+  - {series: 'posnet_backup_overrun_blocks_total{job="posnet-node",namespace="shop",network="web",pod="web-0"}', values: '7x40'}
+  - {series: 'posnet_operator_network_backup_verification_failed{job="posnet-operator",namespace="shop",name="web"}', values: '0x40'}
+  - {series: 'posnet_operator_network_backup_verified_timestamp_seconds{job="posnet-operator",namespace="shop",name="web"}', values: '-604800x40'}
+  - {series: 'posnet_operator_network_archive_missing_blocks{job="posnet-operator",namespace="shop",name="web"}', values: '0x40'}
+  promql_expr_test:
+  - {eval_time: 40m, expr: 'count_over_time(ALERTS{alertstate="firing"}[40m])', exp_samples: []}
+
+- name: a network without a backup
+  interval: 1m
+  input_series:
+  - {series: 'posnet_operator_network_condition{job="posnet-operator",namespace="shop",name="web",type="BackedUp",reason="NotConfigured"}', values: '0x40'}
+  - {series: 'posnet_backup_overrun_blocks_total{job="posnet-node",namespace="shop",network="web",pod="web-0"}', values: '0x40'}
+  promql_expr_test:
+  - {eval_time: 40m, expr: 'count_over_time(ALERTS{alertstate="firing"}[40m])', exp_samples: []}
+
+- name: a backup waits for the genesis
+  interval: 1m
+  input_series:
+  - {series: 'posnet_operator_network_condition{job="posnet-operator",namespace="shop",name="web",type="BackedUp",reason="NotYetKnown"}', values: '0x40'}
+  - {series: 'posnet_operator_network_condition{job="posnet-operator",namespace="shop",name="web",type="Available",reason="WaitingForGenesis"}', values: '0x40'}
+  promql_expr_test:
+  - {eval_time: 40m, expr: 'count_over_time(ALERTS{alertstate="firing"}[40m])', exp_samples: []}
+
+- name: a healthy writer is not scraped
+  interval: 1m
+  input_series:
+  - {series: 'posnet_operator_network_condition{job="posnet-operator",namespace="shop",name="web",type="BackedUp",reason="BackedUp"}', values: '1x40'}
+  promql_expr_test:
+  - {eval_time: 40m, expr: 'count_over_time(ALERTS{alertstate="firing"}[40m])', exp_samples: []}
+
+- name: a stopped network, whatever its backup reports
+  interval: 1m
+  input_series:
+  - {series: 'posnet_operator_network_condition{job="posnet-operator",namespace="shop",name="web",type="Available",reason="Stopped"}', values: '0x40'}
+  - {series: 'posnet_operator_network_condition{job="posnet-operator",namespace="shop",name="web",type="BackedUp",reason="NotYetKnown"}', values: '0x40'}
+  - {series: 'posnet_backup_lag_seconds{job="posnet-backup",namespace="shop",network="web",pod="web-backup-a"}', values: '0+60x40'}
+  - {series: 'posnet_backup_gap_blocks{job="posnet-backup",namespace="shop",network="web",pod="web-backup-a"}', values: '5x40'}
+  - {series: 'posnet_backup_snapshot_age_seconds{job="posnet-backup",namespace="shop",network="web",pod="web-backup-a"}', values: '200000x40'}
+  - {series: 'posnet_operator_network_backup_verification_failed{job="posnet-operator",namespace="shop",name="web"}', values: '1x40'}
+  - {series: 'posnet_operator_network_backup_verified_timestamp_seconds{job="posnet-operator",namespace="shop",name="web"}', values: '-900000x40'}
+  - {series: 'posnet_operator_network_archive_missing_blocks{job="posnet-operator",namespace="shop",name="web"}', values: '249x40'}
+  promql_expr_test:
+  - {eval_time: 40m, expr: 'count_over_time(ALERTS{alertstate="firing"}[40m])', exp_samples: []}
+
+- name: the bucket refuses writes for twenty minutes
+  interval: 1m
+  input_series:
+  - {series: 'posnet_operator_network_condition{job="posnet-operator",namespace="shop",name="web",type="BackedUp",reason="Failing"}', values: '0x20 stale'}
+  - {series: 'posnet_backup_lag_seconds{job="posnet-backup",namespace="shop",network="web",pod="web-backup-a"}', values: '0+60x20 3x10'}
+  - {series: 'process_start_time_seconds{job="posnet-backup",namespace="shop",network="web",pod="web-backup-a"}', values: '-9000x30'}
+  promql_expr_test:
+  - {eval_time: 10m, expr: 'count_over_time(ALERTS{alertstate="firing"}[10m])', exp_samples: []}
+  - eval_time: 15m
+    expr: ALERTS{alertstate="firing"}
+    exp_samples:
+    - {labels: 'ALERTS{alertname="PosnetBackupBehind",alertstate="firing",severity="warning",namespace="shop",network="web"}', value: 1}
+  - {eval_time: 22m, expr: 'ALERTS{alertstate="firing"}', exp_samples: []}
+
+- name: the writer cannot be scheduled
+  interval: 1m
+  input_series:
+  - {series: 'posnet_operator_network_condition{job="posnet-operator",namespace="shop",name="web",type="BackedUp",reason="Failing"}', values: '0x20'}
+  promql_expr_test:
+  - {eval_time: 9m, expr: 'count_over_time(ALERTS{alertstate="firing"}[9m])', exp_samples: []}
+  - eval_time: 12m
+    expr: ALERTS{alertstate="firing"}
+    exp_samples:
+    - {labels: 'ALERTS{alertname="PosnetBackupWriterDown",alertstate="firing",severity="warning",namespace="shop",network="web"}', value: 1}
+
+- name: the writer ends soon after each start
+  interval: 1m
+  input_series:
+  - {series: 'posnet_operator_network_condition{job="posnet-operator",namespace="shop",name="web",type="BackedUp",reason="Failing"}', values: '0x20'}
+  - {series: 'posnet_backup_lag_seconds{job="posnet-backup",namespace="shop",network="web",pod="web-backup-a"}', values: '20x20'}
+  - {series: 'process_start_time_seconds{job="posnet-backup",namespace="shop",network="web",pod="web-backup-a"}', values: '-20+60x20'}
+  promql_expr_test:
+  - eval_time: 12m
+    expr: ALERTS{alertstate="firing"}
+    exp_samples:
+    - {labels: 'ALERTS{alertname="PosnetBackupWriterDown",alertstate="firing",severity="warning",namespace="shop",network="web"}', value: 1}
+
+- name: the backup has a gap
+  interval: 1m
+  input_series:
+  - {series: 'posnet_operator_network_condition{job="posnet-operator",namespace="shop",name="web",type="BackedUp",reason="Gap"}', values: '0x20'}
+  - {series: 'posnet_backup_lag_seconds{job="posnet-backup",namespace="shop",network="web",pod="web-backup-a"}', values: '3x20'}
+  - {series: 'process_start_time_seconds{job="posnet-backup",namespace="shop",network="web",pod="web-backup-a"}', values: '-9000x20'}
+  - {series: 'posnet_backup_gap_blocks{job="posnet-backup",namespace="shop",network="web",pod="web-backup-a"}', values: '0x4 120x15'}
+  promql_expr_test:
+  - {eval_time: 4m, expr: 'count_over_time(ALERTS{alertstate="firing"}[4m])', exp_samples: []}
+  - eval_time: 20m
+    expr: ALERTS{alertstate="firing"}
+    exp_samples:
+    - {labels: 'ALERTS{alertname="PosnetBackupGap",alertstate="firing",severity="warning",namespace="shop",network="web"}', value: 1}
+
+- name: blocks are stored, and snapshots fail
+  interval: 1m
+  input_series:
+  - {series: 'posnet_backup_lag_seconds{job="posnet-backup",namespace="shop",network="web",pod="web-backup-a"}', values: '3x50'}
+  - {series: 'posnet_backup_snapshot_age_seconds{job="posnet-backup",namespace="shop",network="web",pod="web-backup-a"}', values: '172500+60x50'}
+  promql_expr_test:
+  - {eval_time: 30m, expr: 'count_over_time(ALERTS{alertstate="firing"}[30m])', exp_samples: []}
+  - eval_time: 40m
+    expr: ALERTS{alertstate="firing"}
+    exp_samples:
+    - {labels: 'ALERTS{alertname="PosnetBackupSnapshotOld",alertstate="firing",severity="warning",namespace="shop",network="web"}', value: 1}
+
+- name: a verification fails, and the next one passes
+  interval: 1m
+  input_series:
+  - {series: 'posnet_operator_network_backup_verification_failed{job="posnet-operator",namespace="shop",name="web"}', values: '1x10 0x10'}
+  - {series: 'posnet_operator_network_backup_verified_timestamp_seconds{job="posnet-operator",namespace="shop",name="web"}', values: '-604800x10 660x10'}
+  promql_expr_test:
+  - eval_time: 8m
+    expr: ALERTS{alertstate="firing"}
+    exp_samples:
+    - {labels: 'ALERTS{alertname="PosnetBackupNotVerified",alertstate="firing",severity="warning",namespace="shop",network="web"}', value: 1}
+  - {eval_time: 12m, expr: 'ALERTS{alertstate="firing"}', exp_samples: []}
+
+- name: no verification has passed for eight days
+  interval: 1m
+  input_series:
+  - {series: 'posnet_operator_network_backup_verification_failed{job="posnet-operator",namespace="shop",name="web"}', values: '0x20'}
+  - {series: 'posnet_operator_network_backup_verified_timestamp_seconds{job="posnet-operator",namespace="shop",name="web"}', values: '-690900x20'}
+  promql_expr_test:
+  - {eval_time: 9m, expr: 'count_over_time(ALERTS{alertstate="firing"}[9m])', exp_samples: []}
+  - eval_time: 15m
+    expr: ALERTS{alertstate="firing"}
+    exp_samples:
+    - {labels: 'ALERTS{alertname="PosnetBackupNotVerified",alertstate="firing",severity="warning",namespace="shop",network="web"}', value: 1}
+
+- name: a node removes blocks that the backup lacks
+  interval: 1m
+  input_series:
+  - {series: 'posnet_backup_overrun_blocks_total{job="posnet-node",namespace="shop",network="web",pod="web-0"}', values: '0x4 500x70'}
+  promql_expr_test:
+  - {eval_time: 4m, expr: 'count_over_time(ALERTS{alertstate="firing"}[4m])', exp_samples: []}
+  - eval_time: 6m
+    expr: ALERTS{alertstate="firing"}
+    exp_samples:
+    - {labels: 'ALERTS{alertname="PosnetBackupOverrun",alertstate="firing",severity="warning",namespace="shop",network="web"}', value: 1}
+  - {eval_time: 70m, expr: 'ALERTS{alertstate="firing"}', exp_samples: []}
+
+- name: pruning waits for the backup, and the disk fills beyond the point where the node should prune anyway
+  interval: 1m
+  input_series:
+  - {series: 'posnet_operator_network_condition{job="posnet-operator",namespace="shop",name="web",type="BackedUp",reason="Failing"}', values: '0x70'}
+  - {series: 'posnet_backup_lag_seconds{job="posnet-backup",namespace="shop",network="web",pod="web-backup-a"}', values: '700+60x70'}
+  - {series: 'process_start_time_seconds{job="posnet-backup",namespace="shop",network="web",pod="web-backup-a"}', values: '-9000x70'}
+  - {series: 'posnet_validator_stake{job="posnet-node",namespace="shop",network="web",pod="web-0"}', values: '4000x70'}
+  - {series: 'posnet_total_stake{job="posnet-node",namespace="shop",network="web",pod="web-0"}', values: '4000x70'}
+  - {series: 'posnet_disk_size_bytes{job="posnet-node",namespace="shop",network="web",pod="web-0"}', values: '10000000000x70'}
+  - {series: 'posnet_disk_free_bytes{job="posnet-node",namespace="shop",network="web",pod="web-0"}', values: '3000000000-40000000x70'}
+  promql_expr_test:
+  - eval_time: 50m
+    expr: ALERTS{alertstate="firing"}
+    exp_samples:
+    - {labels: 'ALERTS{alertname="PosnetBackupBehind",alertstate="firing",severity="warning",namespace="shop",network="web"}', value: 1}
+  - eval_time: 65m
+    expr: ALERTS{alertstate="firing",severity="critical"}
+    exp_samples:
+    - {labels: 'ALERTS{alertname="PosnetDisksFull",alertstate="firing",severity="critical",namespace="shop",network="web"}', value: 1}
+
+- name: an archive pod returns by snapshot
+  interval: 1m
+  input_series:
+  - {series: 'posnet_operator_network_archive_missing_blocks{job="posnet-operator",namespace="shop",name="web"}', values: '0x4 249x15'}
+  promql_expr_test:
+  - {eval_time: 9m, expr: 'count_over_time(ALERTS{alertstate="firing"}[9m])', exp_samples: []}
+  - eval_time: 12m
+    expr: ALERTS{alertstate="firing"}
+    exp_samples:
+    - {labels: 'ALERTS{alertname="PosnetArchivePodIncomplete",alertstate="firing",severity="warning",namespace="shop",network="web"}', value: 1}

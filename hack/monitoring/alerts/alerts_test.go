@@ -56,8 +56,9 @@ func runbooks(t *testing.T) map[string]string {
 
 // reasons are the headings for alerts that share the runbook of a condition's reason.
 var reasons = map[string]string{
-	"PosnetChainLost":     "ChainLost",
-	"PosnetNodesDisagree": "NodesDisagree",
+	"PosnetArchivePodIncomplete": "ArchivePodIncomplete",
+	"PosnetChainLost":            "ChainLost",
+	"PosnetNodesDisagree":        "NodesDisagree",
 }
 
 func TestEveryAlertTellsWhatItMeansAndLeadsToItsRunbook(t *testing.T) {

@@ -49,3 +49,37 @@ func TestTheDashboardCallsNoSplitOrLostChainAlive(t *testing.T) {
 	}
 	runPromtool(t, "test", "rules", file)
 }
+
+// backupCase is a test for promtool, with one series of the operator and one of the writer.
+const backupCase = `
+- interval: 1m
+  input_series:
+  - {series: 'posnet_operator_network_condition{namespace="shop",name="web",type="BackedUp",reason=%q}', values: 0x5}
+  - {series: '%s{namespace="shop",network="web",job="posnet-backup"}', values: 900x5}
+  promql_expr_test:
+  - {eval_time: 5m, expr: %q, exp_samples: [%s]}
+`
+
+func TestTheDashboardTellsAnAbsentWriterFromNoBackupAndFromANode(t *testing.T) {
+	t.Parallel()
+	queries := grafana.Queries()
+	text := []byte("tests:")
+	for _, c := range []struct{ panel, reason, metric, want string }{
+		{"Backup", "NotConfigured", "other", ""},
+		{"Backup", "Failing", "other", "{value: 5}"},
+		{"Backup", "NotYetKnown", "posnet_backup_height", "{value: 0}"},
+		{"Backup", "Behind", "posnet_backup_lag_seconds", "{value: 2}"},
+		{"Backup", "Gap", "posnet_backup_gap_blocks", "{value: 3}"},
+		{"Nodes", "BackedUp", "up", "{value: 0}"},
+	} {
+		at := slices.IndexFunc(queries, func(q grafana.Query) bool { return q.Dashboard == "posnet-network" && q.Panel == c.panel })
+		expr := grafana.Expand(queries[at].Expr, map[string]string{"namespace": "shop", "network": "web"})
+		text = fmt.Appendf(text, backupCase, c.reason, c.metric, expr, c.want)
+	}
+
+	file := filepath.Join(t.TempDir(), "backup.yaml")
+	if err := os.WriteFile(file, text, 0o600); err != nil {
+		t.Fatal(err)
+	}
+	runPromtool(t, "test", "rules", file)
+}

@@ -4,7 +4,9 @@ package datadog
 const quorum = 66.67
 
 func dashboard() object {
-	widgets, _ := rows([]widget{alive(), validators(), rewards(), consensus(), transactions(), machines(), operator(), nodeLogs()})
+	widgets, _ := rows([]widget{
+		alive(), backup(), validators(), rewards(), consensus(), transactions(), machines(), operator(), nodeLogs(),
+	})
 	var choices []object
 	for _, c := range [][2]string{{"env", "env"}, {"namespace", "kube_namespace"}, {"network", "posnet_network"}} {
 		choices = append(choices, object{"name": c[0], "prefix": c[1], "available_values": []string{}, "defaults": []string{"*"}})

@@ -37,6 +37,7 @@ func TestQueriesAskForWhatTheAgentSends(t *testing.T) {
 	arrives(t, metrics, "controllers/desired/testdata/defaults.yaml", "node/telemetry/testdata/metrics.golden")
 	arrives(t, metrics, "config/manager/deployment.yaml", "controllers/testdata/metrics.golden")
 	arrives(t, metrics, "examples/export/deployment.yaml", "cmd/posnet/internal/export/testdata/metrics.golden")
+	arrives(t, metrics, "controllers/testdata/writer-annotations.yaml", "cmd/posnet/internal/archivecmd/testdata/metrics.golden")
 
 	all := files(t)
 	choices := variables(t, all["dashboard.json"])
@@ -80,7 +81,7 @@ func (m *sent) answers(t *testing.T, q []string, choices map[string]string) {
 		if choice, is := strings.CutPrefix(tag, "$"); is {
 			tag = choices[choice]
 		}
-		tag, _, _ = strings.Cut(tag, ":")
+		tag, _, _ = strings.Cut(strings.TrimPrefix(tag, "!"), ":")
 		if tag != "" && tag != "*" && !slices.Contains(m.tags, tag) {
 			t.Errorf("%s has no tag %q: %s", q[2], tag, q[0])
 		}

@@ -27,6 +27,7 @@ type alert struct {
 	threshold  float64
 	noData     int    // minutes without data after which it alerts; 0: never
 	scope      string // tags that its series have only during the problem, so that it resolves without data; empty: all series
+	transient  bool   // its series end when a feature is turned off or the network is stopped, and it resolves then
 }
 
 // Tags of the operator's conditions. Datadog converts them to lower case.
@@ -145,7 +146,7 @@ func (a alert) subject() string {
 
 func monitors() []object {
 	var out []object
-	for _, a := range alerts {
+	for _, a := range slices.Concat(alerts, backupAlerts) {
 		link := runbook
 		if a.heading != "" {
 			link += "#" + strings.ToLower(a.heading)
@@ -159,10 +160,13 @@ func monitors() []object {
 			options["no_data_timeframe"] = a.noData
 		}
 		if a.scope != "" {
+			options["new_group_delay"] = 0 // the group is new when the problem begins
+		}
+		if a.scope != "" || a.transient {
 			options["on_missing_data"] = "resolve"
-			options["new_group_delay"] = 0    // the group is new when the problem begins
 			delete(options, "notify_no_data") // on_missing_data replaces it
 		}
+
 		expression := inline(a.expression, cmp.Or(a.scope, all), a.by)
 		out = append(out, object{
 			"type": "query alert", "name": "posnet: " + a.name, "priority": a.priority, "tags": []string{monitorTag}, "options": options,

@@ -9,6 +9,7 @@ import (
 func network() (dashboard.Dashboard, error) {
 	p := &page{}
 	alive(p)
+	backup(p)
 	validators(p)
 	rewards(p)
 	consensus(p)
@@ -16,7 +17,7 @@ func network() (dashboard.Dashboard, error) {
 	growth(p, oneNetwork)
 	return p.on(board("posnet-network", "posnet / Network", "Is a network alive, may one more validator fail, and which one is in trouble?").
 		Variables(ofNodes()).Link(others()).
-		Annotation(starts(from(oneNetwork)(`max by (pod) (process_start_time_seconds{$S})`))).Annotation(alerts(oneNetwork)))
+		Annotation(starts(from(oneNetwork)(`max by (pod) (process_start_time_seconds{$N})`))).Annotation(alerts(oneNetwork)))
 }
 
 // degraded selects the condition Degraded of the chosen network.
@@ -35,7 +36,7 @@ or 0 * max(ALERTS{alertname="PosnetChainHalted", alertstate="firing", $S}) + 2
 or 0 * (max(max_over_time(posnet_chain_height{$S}[2m])) > max(min_over_time(posnet_chain_height{$S}[2m])) and max(posnet_chain_height{$S})) + 3
 or 0 * (max(min_over_time(posnet_block_due{$S}[2m])) == 1 and max(posnet_chain_height{$S})) + 2
 or 0 * max(posnet_chain_height{$S}) + 4
-or 0 * max(up{$S})
+or 0 * max(up{$N})
 or 0 * max(ALERTS{alertname="PosnetNetworkDown", alertstate="firing", $S})`
 
 func alive(p *page) {
@@ -52,7 +53,7 @@ func alive(p *page) {
 	p.add(6, 5, verdict("May one more validator fail?",
 		"Yes: any one of those online may stop, and transfers still become final. No: bring back who is away before you restart anybody. "+
 			"Fewer than four equal validators never survive a failure. Whether a machine with several of them may fail: FaultTolerant in posnet / Operator.",
-		q(`max(posnet_fault_tolerant{$S}) or 0 * max(up{$S})`),
+		q(`max(posnet_fault_tolerant{$S}) or 0 * max(up{$N})`),
 		word{"0", "No", "orange"}, word{"1", "Yes", "green"}))
 	p.add(4, 5, number("Stake online",
 		"Share of the stake whose validators vote. 100% is normal; at two thirds or less nothing becomes final.", "percentunit",
@@ -61,7 +62,7 @@ func alive(p *page) {
 	p.add(4, 5, number("Height", "The last final block. It grows while there is work, and stands while the chain idles.", "locale").
 		Targets(overTime([]series{{"height", q(`max(posnet_chain_height{$S})`)}})).GraphMode(common.BigValueGraphModeArea))
 	p.add(4, 5, number("Nodes", "Nodes that Prometheus reaches, and those that it does not. The second number should be 0.", "none",
-		series{"answer", q(`sum(up{$S}) or vector(0)`)}, series{"down", q(`count(up{$S} == 0) or vector(0)`)}).
+		series{"answer", q(`sum(up{$N}) or vector(0)`)}, series{"down", q(`count(up{$N} == 0) or vector(0)`)}).
 		OverrideByName("down", limits("green", fine...)))
 
 	p.add(4, 4, number("Since the last block", "Long is well while no block is due.", "s",
@@ -72,7 +73,7 @@ func alive(p *page) {
 		"and those without a node here, since they run elsewhere or their pod is gone.", "none",
 		series{"in the set", q(`max(posnet_validators{$S})`)},
 		series{"offline", q(`min(posnet_validators_offline{$S})`)},
-		series{"not here", q(`clamp_min(max(posnet_validators{$S}) - sum(posnet_validator_active{$S}) - (count(up{$S} == 0) or vector(0)), 0)`)}).
+		series{"not here", q(`clamp_min(max(posnet_validators{$S}) - sum(posnet_validator_active{$S}) - (count(up{$N} == 0) or vector(0)), 0)`)}).
 		OverrideByName("offline", limits("green", fine...)))
 	p.add(4, 4, number("Stopped permanently", "Validators here that refuse to sign until a person acts: NodeStopped in docs/troubleshooting.md. "+
 		"Should be 0.", "none",

@@ -40,6 +40,6 @@ func rewards(p *page) {
 		series{"now", q(`max(posnet_protocol_version{$S})`)},
 		series{"known to all", q(`min(posnet_protocol_known_version{$S})`)},
 		series{"change at", q(`max(posnet_protocol_upgrade_height{$S})`)},
-		series{"nodes without it", q(`(count(up{$S} == 1) - count(posnet_protocol_upgrade_height{$S} > 0)) or 0 * max(up{$S})`)}).
+		series{"nodes without it", q(`(count(up{$N} == 1) - count(posnet_protocol_upgrade_height{$S} > 0)) or 0 * max(up{$N})`)}).
 		OverrideByName("nodes without it", limits("text", step{1, "orange"})))
 }

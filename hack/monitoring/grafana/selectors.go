@@ -6,14 +6,17 @@ import "strings"
 // the operator itself.
 const (
 	oneNetwork   = `namespace="$namespace", network="$network"`
-	someNodes    = oneNetwork + `, pod=~"$pod"`
+	someNodes    = oneNetwork + `, ` + notTheWriter + `, pod=~"$pod"`
 	someNetworks = `namespace=~"$namespace", name=~"$network"`
 	theOperator  = `job="posnet-operator"`
 )
 
-// from writes a query for what is chosen: $S stands for the selector, $R for the range of a rate.
+// notTheWriter leaves out the backup's pod. It has the labels of its network, and metrics such as "up" that nodes have too.
+const notTheWriter = `job!="posnet-backup"`
+
+// from writes a query for what is chosen: $S stands for the selector, $N for its nodes only, $R for the range of a rate.
 func from(selector string) func(string) string {
-	full := strings.NewReplacer("$S", selector, "$R", "$__rate_interval")
+	full := strings.NewReplacer("$S", selector, "$N", selector+", "+notTheWriter, "$R", "$__rate_interval")
 	return func(query string) string { return full.Replace(query) }
 }
 

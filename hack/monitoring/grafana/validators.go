@@ -8,7 +8,7 @@ or 0 * (max by (pod) (posnet_validator_jailed{$S}) == 1) + 4
 or 0 * (max by (pod) (posnet_validator_active{$S} * posnet_validator_signing{$S}) == 1) + 3
 or 0 * (max by (pod) (posnet_validator_active{$S}) == 1) + 2
 or 0 * max by (pod) (posnet_validator_active{$S}) + 1
-or 0 * max by (pod) (up{$S})`
+or 0 * max by (pod) (up{$N})`
 
 var stateWords = []word{
 	{"0", "Down", "red"}, {"1", "Follows", "blue"}, {"2", "Silent", "orange"},
@@ -17,7 +17,7 @@ var stateWords = []word{
 
 // stateOrGone also has the pods that are no target now. A pod that does not start has no address, so Prometheus does not scrape it.
 const stateOrGone = state + `
-or 0 * max by (pod) (max_over_time(up{$S}[$__range])) - 1`
+or 0 * max by (pod) (max_over_time(up{$N}[$__range])) - 1`
 
 const stateMeans = "Signs: as it should be. Silent: in the set and not signing, as in its first seconds or with a full disk. " +
 	"Follows: is not in the set, and Stake and rewards says why. Jailed: out of the set for its misdeeds, until the unbonding time is over. Stopped: refuses to sign until a person has seen to it. Down: does not answer."

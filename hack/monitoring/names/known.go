@@ -23,9 +23,10 @@ var lists = []struct {
 	{"node/telemetry/testdata/metrics.golden", nodeTarget},
 	{"controllers/testdata/metrics.golden", operatorTarget},
 	{"cmd/posnet/internal/export/testdata/metrics.golden", operatorTarget},
+	{"cmd/posnet/internal/archivecmd/testdata/metrics.golden", nodeTarget},
 }
 
-// Labels that scraping adds: to what the nodes tell, and to what the operator and the exporter tell.
+// Labels that scraping adds: to what the nodes and the backup's writer tell, and to what the operator and the exporter tell.
 var (
 	nodeTarget     = []string{"job", "namespace", "network", "pod", "instance"}
 	operatorTarget = []string{"job", "namespace", "pod", "instance"}

@@ -61,7 +61,8 @@ groups:
 
   # The volumes of a network fill at the same pace, so they are full at the same time. Below 64 MiB a node signs nothing. A few minutes
   # after its start nothing can be said of hours. Nor can it of a node that removes old blocks: it does so when 70 % are used, again and
-  # again, and between two times its disk seems to fill. What is above 80 % it cannot remove.
+  # again, and between two times its disk seems to fill. What is above 80 % it cannot remove. While pruning waits for the backup,
+  # that limit is a little above 90 %.
   - alert: PosnetDisksFull
     expr: |
       sum by (namespace, network) (max by (namespace, network, pod) (
@@ -70,6 +71,11 @@ groups:
           predict_linear(posnet_disk_free_bytes[1h], 4 * 3600) < 64 * 1024 * 1024
           and posnet_disk_free_bytes offset 30m
           and posnet_disk_free_bytes / posnet_disk_size_bytes < 0.2
+          unless (
+            posnet_disk_free_bytes / posnet_disk_size_bytes > 0.08
+            and on (namespace, network) label_replace(
+              posnet_operator_network_condition{type="BackedUp", reason=~"Behind|Failing"}, "network", "$1", "name", "(.+)")
+          )
           or posnet_disk_free_bytes < 64 * 1024 * 1024 and posnet_disk_size_bytes > 0
         )
       ))
@@ -379,3 +385,110 @@ groups:
       summary: '{{ $labels.namespace }}: the books in {{ $labels.database }}.{{ $labels.schema }} have not passed their check'
       description: A balance in the database differs from the chain, or the check is a day overdue. The exporter corrects nothing.
       runbook: docs/troubleshooting.md#posnetexportcheckfailed
+
+# A backup never stops payments, so these are warnings. Two writers overlap during an update, and the better one counts.
+- name: posnet-backup
+  rules:
+  - alert: PosnetBackupBehind
+    expr: |
+      min by (namespace, network) (posnet_backup_lag_seconds) > 600
+      unless on (namespace, network) label_replace(
+        posnet_operator_network_condition{type="Available", reason="Stopped"}, "network", "$1", "name", "(.+)")
+    for: 1m
+    labels:
+      severity: warning
+    annotations:
+      summary: '{{ $labels.namespace }}/{{ $labels.network }}: the backup is {{ $value | humanizeDuration }} behind'
+      description: Newer payments would be lost with the cluster, and pruning waits. Repair the bucket, the credentials or the nodes, as the writer's log says.
+      runbook: docs/troubleshooting.md#posnetbackupbehind
+
+  # A writer that restarts all the time counts as absent: each start resets its lag. One that is only not scraped has another reason.
+  - alert: PosnetBackupWriterDown
+    expr: |
+      max by (namespace, network) (label_replace(
+        posnet_operator_network_condition{type="BackedUp", reason=~"Failing|NotYetKnown"}, "network", "$1", "name", "(.+)")) == 0
+      unless on (namespace, network)
+        (posnet_backup_lag_seconds and on (namespace, pod, job) time() - process_start_time_seconds > 120)
+      unless on (namespace, network) label_replace(
+        posnet_operator_network_condition{type="Available", reason=~"Stopped|WaitingForGenesis"}, "network", "$1", "name", "(.+)")
+    for: 10m
+    labels:
+      severity: warning
+    annotations:
+      summary: '{{ $labels.namespace }}/{{ $labels.network }}: spec.backup is set, and no writer answers'
+      description: Nothing is backed up, and pruning waits. The condition BackedUp and the events of the pod say why it does not run.
+      runbook: docs/troubleshooting.md#posnetbackupwriterdown
+
+  - alert: PosnetBackupGap
+    expr: |
+      max by (namespace, network) (posnet_backup_gap_blocks) > 0
+      unless on (namespace, network) label_replace(
+        posnet_operator_network_condition{type="Available", reason="Stopped"}, "network", "$1", "name", "(.+)")
+    for: 1m
+    labels:
+      severity: warning
+    annotations:
+      summary: '{{ $labels.namespace }}/{{ $labels.network }}: the backup lacks {{ printf "%.0f" $value }} blocks that no node has'
+      description: The chain can be restored, but not the history of that period. Copy the blocks from another owner's backup, or begin a new backup at another URL.
+      runbook: docs/troubleshooting.md#posnetbackupgap
+
+  - alert: PosnetBackupSnapshotOld
+    expr: |
+      min by (namespace, network) (posnet_backup_snapshot_age_seconds) > 2 * 86400
+      unless on (namespace, network) posnet_backup_lag_seconds > 600
+      unless on (namespace, network) label_replace(
+        posnet_operator_network_condition{type="Available", reason="Stopped"}, "network", "$1", "name", "(.+)")
+    for: 30m
+    labels:
+      severity: warning
+    annotations:
+      summary: '{{ $labels.namespace }}/{{ $labels.network }}: the newest snapshot in the backup is {{ $value | humanizeDuration }} old'
+      description: A restore takes longer each day, because it executes all blocks since then. The writer's log says why snapshots fail.
+      runbook: docs/troubleshooting.md#posnetbackupsnapshotold
+
+  # By default the verification runs weekly. It gets a day to finish.
+  - alert: PosnetBackupNotVerified
+    expr: |
+      (
+        max by (namespace, network) (label_replace(
+          posnet_operator_network_backup_verification_failed, "network", "$1", "name", "(.+)")) == 1
+        or
+        time() - max by (namespace, network) (label_replace(
+          posnet_operator_network_backup_verified_timestamp_seconds, "network", "$1", "name", "(.+)")) > 8 * 86400
+      )
+      unless on (namespace, network) label_replace(
+        posnet_operator_network_condition{type="Available", reason="Stopped"}, "network", "$1", "name", "(.+)")
+    for: 5m
+    labels:
+      severity: warning
+    annotations:
+      summary: '{{ $labels.namespace }}/{{ $labels.network }}: the verification of the backup has failed, or is overdue'
+      description: The backup may not be restorable. The log of the verification's Job names the object or the setting at fault.
+      runbook: docs/troubleshooting.md#posnetbackupnotverified
+
+  # Only a node of a network with a backup counts these blocks.
+  - alert: PosnetBackupOverrun
+    expr: |
+      max by (namespace, network) (increase(posnet_backup_overrun_blocks_total[1h])) > 0
+      unless on (namespace, network) label_replace(
+        posnet_operator_network_condition{reason=~"Stopped|NotConfigured"}, "network", "$1", "name", "(.+)")
+    labels:
+      severity: warning
+    annotations:
+      summary: '{{ $labels.namespace }}/{{ $labels.network }}: a node has removed blocks that the backup lacks'
+      description: Once all nodes have removed them, the backup has a gap. Repair the backup now, or enlarge the volumes to gain time.
+      runbook: docs/troubleshooting.md#posnetbackupoverrun
+
+  - alert: PosnetArchivePodIncomplete
+    expr: |
+      max by (namespace, network) (label_replace(
+        posnet_operator_network_archive_missing_blocks, "network", "$1", "name", "(.+)")) > 0
+      unless on (namespace, network) label_replace(
+        posnet_operator_network_condition{type="Available", reason="Stopped"}, "network", "$1", "name", "(.+)")
+    for: 5m
+    labels:
+      severity: warning
+    annotations:
+      summary: '{{ $labels.namespace }}/{{ $labels.network }}: an archive pod lacks the first {{ printf "%.0f" $value }} blocks'
+      description: Old statements and exports may lack a source. The condition StorageSynced names the pod, and says how to get the blocks back.
+      runbook: docs/troubleshooting.md#archivepodincomplete

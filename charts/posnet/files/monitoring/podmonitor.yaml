@@ -1,4 +1,4 @@
-# Scrapes every node of every network, in all namespaces. Needs the Prometheus operator.
+# Scrapes every node and the backup's writer of every network, in all namespaces. Needs the Prometheus operator.
 apiVersion: monitoring.coreos.com/v1
 kind: PodMonitor
 metadata:
@@ -12,7 +12,8 @@ spec:
   selector:
     matchLabels:
       app.kubernetes.io/name: posnet
-      app.kubernetes.io/component: validator
+    matchExpressions:
+    - {key: app.kubernetes.io/component, operator: In, values: [validator, backup]}
   # Dashboards and alerts read the classic buckets; a Prometheus that takes native histograms would drop them.
   scrapeClassicHistograms: true
   podMetricsEndpoints:
@@ -22,5 +23,13 @@ spec:
     relabelings:
     - targetLabel: job
       replacement: posnet-node
+    - sourceLabels: [__meta_kubernetes_pod_label_posnet_dev_network]
+      targetLabel: network
+  - port: backup-metrics
+    path: /metrics
+    interval: 15s
+    relabelings:
+    - targetLabel: job
+      replacement: posnet-backup
     - sourceLabels: [__meta_kubernetes_pod_label_posnet_dev_network]
       targetLabel: network

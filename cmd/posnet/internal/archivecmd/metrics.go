@@ -29,7 +29,7 @@ func newRegistry(status func() progress.Status, now func() time.Time) *prometheu
 		func(s progress.Status) float64 { return s.Lag(now()).Seconds() })
 	gauge("posnet_backup_snapshot_age_seconds",
 		"Time of the last stored block less that of the newest snapshot. With blocks and no snapshot, seconds since the writer's start.",
-		func(s progress.Status) float64 { return snapshotAge(s, now()).Seconds() })
+		func(s progress.Status) float64 { return s.SnapshotAge(now()).Seconds() })
 	gauge("posnet_backup_gap_blocks", "Blocks in the newest gap: no node had them when the writer needed them. 0 without a gap.",
 		gapBlocks)
 	gauge("posnet_backup_failing", "1 while the writer cannot store blocks or a snapshot that is due, else 0.", failing)
@@ -39,19 +39,6 @@ func newRegistry(status func() progress.Status, now func() time.Time) *prometheu
 		Help: "Failures of the bucket or the nodes, after which the writer tried again.",
 	}, func() float64 { return float64(status().Failures) })
 	return registry
-}
-
-// snapshotAge is measured in the chain's time, because a chain without new blocks needs no new snapshot.
-func snapshotAge(s progress.Status, now time.Time) time.Duration {
-	switch {
-	case s.Height == 0:
-		return 0
-	case s.SnapshotHeight == 0:
-		return max(0, now.Sub(s.StartedAt))
-	case s.Time.IsZero() || s.SnapshotTime.IsZero():
-		return 0 // unknown
-	}
-	return max(0, s.Time.Sub(s.SnapshotTime))
 }
 
 func gapBlocks(s progress.Status) float64 {

@@ -1,0 +1,89 @@
+package datadog
+
+// Limits of a healthy backup, in seconds.
+const (
+	maxLag         = 10 * 60
+	maxSnapshotAge = 2 * 24 * 60 * 60
+)
+
+// running is 1, and 0 for a stopped network. Only the operator's metrics need it: a stopped network has no writer.
+const running = "clamp_max(max:operator_network_validators, 1)"
+
+// backup shows how far the continuous backups reach. Two writers overlap during an update, and the better one counts.
+func backup() widget {
+	network := func(name, expression string, formats ...object) series {
+		return series{name: name, expression: expression, by: eachNetwork, formats: formats}
+	}
+	return group("Is it backed up?",
+		table(8, 3, "Backups; blank for a network without one",
+			network("lag, seconds", "min:backup_lag_seconds", red(">", maxLag), green("<=", maxLag)),
+			network("failing", "min:backup_failing", red(">", 0)),
+			network("last block", "max:backup_height"),
+			network("height of the chain", "max:chain_height"),
+			network("snapshot age, hours", "min:backup_snapshot_age_seconds / 3600", red(">", maxSnapshotAge/3600)),
+			network("blocks in a gap", "max:backup_gap_blocks", red(">", 0)),
+			network("verification failed", "max:operator_network_backup_verification_failed", red(">", 0)),
+		),
+		graph("Lag of the backup, seconds", "line", network("lag", "min:backup_lag_seconds")).
+			with("markers", []object{{"value": "y = 600", "display_type": "error dashed", "label": "behind"}}),
+	)
+}
+
+// backupAlerts are about the backup and the archive pods. Neither stops payments, so none of them pages.
+var backupAlerts = []alert{
+	{
+		heading: "PosnetBackupBehind", priority: 2, name: "The backup is behind",
+		message: "Payments of the last ten minutes would be lost with the cluster, and pruning waits. Repair what the writer's log names.",
+		window:  "min(last_2m)", expression: "min:backup_lag_seconds", by: eachNetwork, comparator: ">", threshold: maxLag,
+		transient: true,
+	},
+	{
+		// A query cannot tell an absent writer from one that is not wanted. The operator can.
+		heading: "PosnetBackupWriterDown", priority: 2, name: "The backup's writer is absent or failing",
+		message: "Nothing is backed up, and pruning waits. " + why,
+		window:  "max(last_10m)", expression: "max:operator_network_condition", scope: backedUpOrFailing, by: eachNetwork,
+		comparator: "<", threshold: 1,
+	},
+	{
+		heading: "PosnetBackupGap", priority: 2, name: "The backup has a gap",
+		message: "It lacks blocks that no node has. Copy them from another owner's backup, or begin a new backup at another URL.",
+		window:  "min(last_5m)", expression: "max:backup_gap_blocks", by: eachNetwork, comparator: ">=", threshold: 1,
+		transient: true,
+	},
+	{
+		heading: "PosnetBackupSnapshotOld", priority: 3, name: "The backup has no recent snapshot",
+		message: "The newest one is more than two days old, so a restore takes longer each day. The writer's log says why.",
+		window:  "min(last_30m)", expression: "min:backup_snapshot_age_seconds", by: eachNetwork,
+		comparator: ">", threshold: maxSnapshotAge, transient: true,
+	},
+	{
+		heading: "PosnetBackupNotVerified", priority: 2, name: "The verification of the backup has failed",
+		message: "The backup may not be restorable. The log of the verification's Job names the object or the setting at fault.",
+		window:  "min(last_5m)", expression: "max:operator_network_backup_verification_failed * " + running, by: eachNetwork,
+		comparator: ">=", threshold: 1, transient: true,
+	},
+	{
+		// A query cannot read the clock. For a whole day, the last success has been the same as a week before.
+		heading: "PosnetBackupNotVerified", priority: 3, name: "The verification of the backup is overdue",
+		message: "None has passed for eight days. Look at the verification's CronJob and its pods.",
+		window:  "max(last_1d)", by: eachNetwork, comparator: "<", threshold: 0, transient: true,
+		expression: "max:operator_network_backup_verified_timestamp_seconds" +
+			" - week_before(max:operator_network_backup_verified_timestamp_seconds) - " + running,
+	},
+	{
+		heading: "PosnetBackupOverrun", priority: 2, name: "A node has removed blocks that the backup lacks",
+		message: "Once all nodes have removed them, the backup has a gap. Repair the backup now, or enlarge the volumes to gain time.",
+		window:  "sum(last_1h)", expression: "sum:backup_overrun_blocks.count", by: eachNetwork, comparator: ">", threshold: 0,
+		transient: true,
+	},
+	{
+		heading: "ArchivePodIncomplete", priority: 3, name: "An archive pod lacks blocks",
+		message: "Old statements and exports may lack a source. " + why,
+		window:  "min(last_5m)", expression: "max:operator_network_archive_missing_blocks * " + running, by: eachNetwork,
+		comparator: ">=", threshold: 1,
+	},
+}
+
+// backedUpOrFailing selects the condition BackedUp with these two reasons. The first keeps a short failure from alerting.
+const backedUpOrFailing = "type:backedup,!reason:notconfigured,!reason:notyetknown,!reason:stopped," +
+	"!reason:behind,!reason:gap,!reason:verificationfailed"
