@@ -1,16 +1,19 @@
 package grafana
 
-// backedUp selects the condition BackedUp of the chosen network.
-const backedUp = `namespace="$namespace", name="$network", type="BackedUp"`
+// Selectors of the operator's metrics: the chosen network, and its condition BackedUp.
+const (
+	ofNetwork = `namespace="$namespace", name="$network"`
+	backedUp  = ofNetwork + `, type="BackedUp"`
+)
 
 // backupState gives one number for how the backup is. The first line that is true counts.
 // Without the writer's metrics, the operator tells a backup that is not wanted from one whose writer is missing.
-const backupState = `0 * max(posnet_operator_network_condition{namespace="$namespace", name="$network", type="Available", reason="Stopped"}) + 6
+const backupState = `0 * max(posnet_operator_network_condition{` + ofNetwork + `, type="Available", reason="Stopped"}) + 6
 or 0 * max(posnet_backup_failing{$S} == 1) + 1
 or 0 * max(posnet_backup_lag_seconds{$S} > 600) + 2
 or 0 * max(posnet_backup_gap_blocks{$S} > 0) + 3
 or 0 * max(posnet_backup_snapshot_age_seconds{$S} > 2 * 86400) + 2
-or 0 * max(posnet_operator_network_backup_verification_failed{namespace="$namespace", name="$network"} == 1) + 4
+or 0 * max(posnet_operator_network_backup_verification_failed{` + ofNetwork + `} == 1) + 4
 or 0 * max(posnet_backup_height{$S} > 0)
 or 0 * max(posnet_backup_height{$S}) + 7
 or 0 * max(posnet_operator_network_condition{` + backedUp + `} == 1)
