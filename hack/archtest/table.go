@@ -105,8 +105,8 @@ var Table = map[string]Rule{
 		"internal/archive/replay", // in tests
 	}},
 	"internal/archive/replay": {May: []string{
-		"internal/archive", "internal/recovery", "node/chain", "node/consensus", "node/durable", "node/keys", "node/ledger",
-		"node/replica", "node/signer", "node/snapshot", "node/stake", "node/store",
+		"internal/archive", "internal/archive/bucket", "internal/recovery", "node/chain", "node/consensus", "node/durable",
+		"node/keys", "node/ledger", "node/replica", "node/signer", "node/snapshot", "node/stake", "node/store",
 	}},
 	"node/internal/feed": {May: []string{
 		"internal/archive/wire", "internal/recovery", "node/chain", "node/httpapi", "node/notary", "node/replica",

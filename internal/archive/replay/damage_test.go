@@ -155,7 +155,7 @@ func TestAnObjectOfAnotherChainIsNamed(t *testing.T) {
 		for kind, name := range e.objects {
 			foreign := other.bucket.Objects[other.objects[kind]]
 			isAlike := kind == "private mark" || strings.HasSuffix(kind, "done") || strings.HasSuffix(kind, "chunk-00000")
-			if !isAlike { // these have nothing that depends on the genesis
+			if !isAlike { // both chains have the same notes, and the same accounts in their first chunk
 				e.withObject(name, foreign).verify().blames(name)
 			}
 		}

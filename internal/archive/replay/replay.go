@@ -235,6 +235,10 @@ func (r *run) checkRoot(ctx context.Context) error {
 
 func (r *run) noArchiveError(ctx context.Context) error {
 	message := "there is no archive of this chain at " + r.archive.Location("")
+	if hash := r.archive.GenesisHash().String(); strings.HasSuffix(message, hash+"/"+hash+"/") {
+		return errors.New(message + ": leave the genesis hash out of the location")
+	}
+
 	others, _ := r.archive.Chains(ctx) // they only improve the message
 	if len(others) == 0 {
 		return errors.New(message)

@@ -26,6 +26,9 @@ Its URL is s3://BUCKET/PREFIX, or a directory. Anyone who knows the genesis hash
 
 A bucket takes its credentials from the usual variables and files of AWS, such as AWS_ACCESS_KEY_ID and
 AWS_SECRET_ACCESS_KEY. For a server other than Amazon's, set AWS_ENDPOINT_URL.`,
+		Example: `  posnet archive write /mnt/backup --genesis-hash $HASH
+  posnet archive verify /mnt/backup --genesis-hash $HASH
+  posnet archive restore /mnt/backup --genesis-hash $HASH --data-dir new`,
 	}
 	cmd.AddCommand(newKeygenCommand(), newWriteCommand(), newVerifyCommand(), newRestoreCommand())
 	return cmd

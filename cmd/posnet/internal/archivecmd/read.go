@@ -39,7 +39,8 @@ func (o *readOptions) addFlags(cmd *cobra.Command, defaultStart string) {
 	f.StringVar(&o.since, "since", "", "begin at the newest snapshot before a `point`: a time such as 2026-12-24 or "+
 		"2026-12-24T18:00:00Z, a height, or latest (default: "+defaultStart+")")
 	f.StringVar(&o.until, "until", "", "end with the first block that reaches a `point`: a time or a height (default: the last block)")
-	f.Uint64Var(&o.minHeight, "min-height", 0, "fail unless the archive reaches this `height`; nothing else shows that its end is missing")
+	f.Uint64Var(&o.minHeight, "min-height", 0,
+		"fail unless the archive reaches this `height`; nothing else shows that its end is missing")
 	f.StringVar(&o.trustHash, "trust-hash", "", "`hash` of a block that must be among those read; a snapshot without a proof needs one")
 	flagvalue.RefuseEmpty(f.Lookup("since"), "begin at "+defaultStart)
 	flagvalue.RefuseEmpty(f.Lookup("until"), "end at the last block")

@@ -112,6 +112,7 @@ func TestAnErrorOfAReaderSaysWhatHelps(t *testing.T) {
 		"is not a file of age":                  s.args("verify", "--identity", s.last),
 		"--genesis-hash is required":            {"verify", s.dir},
 		"the location has archives of " + hash:  {"verify", s.dir, "--genesis-hash", strings.Repeat("ab", 32)},
+		"leave the genesis hash out":            {"verify", filepath.Join(s.dir, hash), "--genesis-hash", hash},
 		"--since is after --until":              s.args("verify", "--since", "2026-02-01", "--until", "2026-01-01"),
 		"--min-height is above --until":         s.args("verify", "--min-height", "5", "--until", "4"),
 		"--until: \"0\" is neither":             s.args("verify", "--until", "0"),
