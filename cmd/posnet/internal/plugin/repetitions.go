@@ -34,7 +34,7 @@ func referToRepetitions(messages []*string) {
 // shownMessages are the messages that the status command prints, in their order.
 func (s *status) shownMessages() (messages []*string) {
 	for i, k := range s.Conditions {
-		if isShown(k.Type, k.Status) {
+		if isShown(k.Type, k.Status, k.Reason) {
 			messages = append(messages, &s.Conditions[i].Message)
 		}
 	}
@@ -45,6 +45,9 @@ func (s *status) shownMessages() (messages []*string) {
 }
 
 // isShown reports whether the status command prints a condition.
-func isShown(kind, value string) bool {
+func isShown(kind, value, reason string) bool {
+	if kind == "BackedUp" {
+		return reason != "NotConfigured"
+	}
 	return kind == "Ready" || kind == "Progressing" || slices.Contains(notable, kind+"="+value)
 }

@@ -149,7 +149,8 @@ func (c *cluster) nextSteps(n *network) (steps []string) {
 		step := "see docs/troubleshooting.md#" + strings.ToLower(k.Reason)
 		condition := k.Type + "=" + k.Status
 		needsAction := slices.Contains(notable, condition) || condition == "Stalled=True" || k.Reason == "NoAPI"
-		if needsAction && !slices.Contains(steps, step) {
+		backupFails := condition == "BackedUp=False" && k.Reason != "NotConfigured"
+		if (needsAction || backupFails) && !slices.Contains(steps, step) {
 			steps = append(steps, step)
 		}
 	}
@@ -170,7 +171,7 @@ func showStatus(w io.Writer, s *status) {
 	cli.Row(w, "network", s.Namespace+"/"+s.Name)
 	cli.Row(w, "height", fmt.Sprintf("%d, from %s", s.Height, cmp.Or(s.LiveFrom, "the operator's last record ("+s.LiveError+")")))
 	for _, k := range s.Conditions {
-		if isShown(k.Type, k.Status) {
+		if isShown(k.Type, k.Status, k.Reason) {
 			cli.Rows(w, k.Type, fmt.Sprintf("%s (%s) since %s", k.Status, k.Reason, cli.Time(k.Since)), "  "+k.Message)
 		}
 	}
