@@ -144,27 +144,26 @@ func TestAGrowingBackupIsFollowedAtIntervalsAndOneAtRestCausesNoWrite(t *testing
 	w.settle()
 	w.wait(time.Second) // the chain has its first block
 
-	w.writes = 0
-	var calls []string
+	var writes []string
 	w.before = func(call string) error {
 		if !strings.HasPrefix(call, "get") && !strings.HasPrefix(call, "list") {
-			calls = append(calls, call)
+			writes = append(writes, call)
 		}
 		return nil
 	}
 	for range 4 {
 		w.wait(15 * time.Second)
 	}
-	if w.writes != 0 {
-		t.Errorf("writes at rest: %q", calls)
+	if len(writes) > 0 {
+		t.Errorf("writes at rest: %q", writes)
 	}
 
 	for range 30 {
 		w.stored++
 		w.wait(time.Second)
 	}
-	if w.writes > 5 { // three of the status, the live settings, and the height for the verification
-		t.Errorf("writes in 30 reconciles: %q", calls)
+	if len(writes) > 5 { // three of the status, the live settings, and the height for the verification
+		t.Errorf("writes in 30 reconciles: %q", writes)
 	}
 	w.wait(15 * time.Second)
 	w.wantBackedUp("blocks 1 to 35")

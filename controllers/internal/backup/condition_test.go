@@ -1,0 +1,41 @@
+package backup
+
+import (
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/posnet/posnet/api/v1alpha1"
+	"github.com/posnet/posnet/internal/archive/progress"
+)
+
+func TestTheConditionNamesTheMostUrgentFault(t *testing.T) {
+	t.Parallel()
+	now := time.Unix(1_700_000_000, 0)
+	gap := &progress.Gap{First: 3, Last: 4}
+
+	for name, x := range map[string]struct {
+		change       func(*Input, *facts)
+		reason, text string
+	}{
+		"none":             {func(*Input, *facts) {}, "BackedUp", "blocks 1 to 9"},
+		"no genesis":       {func(in *Input, _ *facts) { in.Genesis = "" }, "NotYetKnown", "genesis"},
+		"no listing":       {func(_ *Input, f *facts) { f.report.Listed = false }, "NotYetKnown", "comparing"},
+		"a lag":            {func(in *Input, _ *facts) { in.Now = now.Add(11 * time.Minute) }, "Behind", "10 minutes"},
+		"an old snapshot":  {func(_ *Input, f *facts) { f.report.SnapshotTime = now.Add(-49 * time.Hour) }, "Behind", "two days"},
+		"a gap":            {func(_ *Input, f *facts) { f.report.Gap, f.unverified = gap, "missing" }, "Gap", "blocks 3 to 4"},
+		"a broken bucket":  {func(_ *Input, f *facts) { f.report.Gap, f.report.Problem = gap, "denied" }, "Failing", "denied"},
+		"a damaged object": {func(_ *Input, f *facts) { f.unverified = "damaged" }, "VerificationFailed", "damaged"},
+		"an old node":      {func(in *Input, _ *facts) { in.Versions["web-1"] = "v0.4.0" }, "BackedUp", "as in pod web-1"},
+	} {
+		in := &Input{Network: &v1alpha1.PoSNetwork{}, Genesis: "g", Versions: map[string]string{"web-0": "v0.5.0"}, Now: now}
+		f := &facts{
+			report: &progress.Status{Listed: true, Height: 9, Time: now, SnapshotHeight: 1, SnapshotTime: now, CompleteAt: now},
+			extent: &v1alpha1.BackupStatus{FirstHeight: 1, Height: 9},
+		}
+		x.change(in, f)
+		if got := judge(in, f); got.Reason != x.reason || !strings.Contains(got.Message, x.text) {
+			t.Errorf("%s: the condition is %s: %q; want %s: %q", name, got.Reason, got.Message, x.reason, x.text)
+		}
+	}
+}
