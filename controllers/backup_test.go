@@ -186,7 +186,7 @@ func TestTheWriterGetsOnlyAReadOnlyTokenThatFollowsARotation(t *testing.T) {
 
 		reader := &corev1.Secret{}
 		w.get(writerName+"-reader", reader)
-		if got := tokenfile.First(reader.Data[desired.TokenKey]); got != tokenfile.Reader(token) {
+		if got := tokenfile.First(reader.Data[desired.TokenKey]); got != tokenfile.Derived(token) {
 			t.Errorf("the writer has the token %q", got)
 		}
 		pod := w.writerTemplate()

@@ -50,11 +50,11 @@ func (l *liveSettings) setPipedTokens(cfg *Config) error {
 	return l.setAPITokens(string(cfg.pipedTokens))
 }
 
-// setAPITokens accepts the tokens in the text of the file, their readers, and no others, also if it returns an error: a
+// setAPITokens accepts the tokens in the text of the file and those derived from them, also if it returns an error: a
 // mistake in one line must not keep a revoked token valid.
 func (l *liveSettings) setAPITokens(text string) error {
 	tokens, err := tokenfile.Parse([]byte(text))
-	l.apiTokens.Set(tokenfile.WithReaders(tokens)...)
+	l.apiTokens.Set(tokenfile.WithDerived(tokens)...)
 	return err
 }
 

@@ -94,7 +94,7 @@ func (r *Runner) readerToken(ctx context.Context, spec *Spec) (string, error) {
 
 	file := secret.Data[desired.TokenKey]
 	if valid, _ := tokenfile.Parse(file); len(valid) > 0 {
-		return tokenfile.Reader(tokenfile.First(file)), nil
+		return tokenfile.Derived(tokenfile.First(file)), nil
 	}
 	if spec.Stopped {
 		return "", nil
