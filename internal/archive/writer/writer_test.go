@@ -117,9 +117,12 @@ var mishaps = []mishap{
 
 func TestTheArchiveVerifiesAfterAMishapAtAnyWrite(t *testing.T) {
 	t.Parallel()
-	h := grown(t, 12)
+	h, tried := grown(t, 12), mishaps
+	if testing.Short() {
+		tried = mishaps[1:2]
+	}
 	for _, first := range []uint64{1, 5} { // 5 needs a base
-		for kind, mishap := range mishaps {
+		for kind, mishap := range tried {
 			t.Run(fmt.Sprintf("from block %d, mishap %d", first, kind), func(t *testing.T) {
 				t.Parallel()
 				for target, writes := 1, 1; target <= writes; target++ {
@@ -166,8 +169,11 @@ func survive(t *testing.T, h *history, first uint64, target int, strike mishap) 
 
 func TestTwoWritersWithRandomFailuresLeaveAnArchiveThatVerifies(t *testing.T) {
 	t.Parallel()
-	h := grown(t, 30)
-	for seed := range uint64(8) {
+	h, seeds := grown(t, 30), uint64(16)
+	if testing.Short() {
+		seeds = 3
+	}
+	for seed := range seeds {
 		t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) {
 			t.Parallel()
 			inWorld(t, h, 0, 3, func(w *world) { disturb(w, seed) }).verifies(1, 30)

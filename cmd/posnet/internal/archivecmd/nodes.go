@@ -5,6 +5,7 @@ import (
 	"errors"
 	"net"
 	"net/http"
+	"net/url"
 	"os"
 	"strings"
 	"sync/atomic"
@@ -66,6 +67,10 @@ func (n *nodeClient) Genesis(ctx context.Context) (*chain.Genesis, []byte, error
 // RawBlocks alone looks at the error, because the writer calls it first, and again after every failure.
 func (n *nodeClient) RawBlocks(ctx context.Context, from uint64) ([]byte, error) {
 	answer, err := n.client.Load().RawBlocks(ctx, from)
+	if request, ok := errors.AsType[*url.Error](err); ok {
+		return nil, request.Err // the writer's message has the address already
+	}
+
 	switch client.Code(err) {
 	case api.CodeNotFound:
 		return nil, errNodeTooOld
