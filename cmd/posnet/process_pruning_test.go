@@ -28,9 +28,11 @@ func TestProcessPrunesExactlyUpToTheProgressOfItsWriter(t *testing.T) {
 		t.Fatalf("%v: %s", err, out)
 	}
 	first := p.archived()
+	p.Nodes[0].Kill() // otherwise it keeps the snapshot's state, and the blocks after it, for another minute
+	p.Start(p.Nodes...)
 
 	p.pay(115)
-	p.fillTo(80)
+	p.fillTo(78)
 	p.awaitWaitAt(first)
 
 	writer := p.writer()
@@ -116,7 +118,7 @@ func (p *pruningNet) archived() (height uint64) {
 // fillTo adds a file beside which changes of the database hardly count, and gives the node a size of which it uses a share.
 func (p *pruningNet) fillTo(percent uint64) {
 	p.t.Helper()
-	ballast := make([]byte, 64<<20)
+	ballast := make([]byte, 192<<20) // the database grows in steps of about 9 MiB
 	_, _ = rand.Read(ballast) // a file system may compress zeros
 	if err := os.WriteFile(filepath.Join(p.Nodes[0].Dir, "ballast"), ballast, 0o600); err != nil {
 		p.t.Fatal(err)
