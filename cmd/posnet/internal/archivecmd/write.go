@@ -17,7 +17,7 @@ import (
 )
 
 // writerHeapBytes is the default GOMEMLIMIT of a writer. The rest of its 128 MiB is for the program's own pages.
-const writerHeapBytes = 80 << 20
+const writerHeapBytes = 64 << 20
 
 // writeOptions are the flags of posnet archive write.
 type writeOptions struct {
