@@ -330,7 +330,8 @@ func TestAFailedVerificationShowsUntilALaterOneSucceeds(t *testing.T) {
 	w.endJob("first", batchv1.JobFailed, "reading\nposnet: object 1-5 is damaged\n")
 	w.stored = 9
 	w.wait(time.Minute)
-	w.wantCondition(backedUp, metav1.ConditionFalse, v1alpha1.ReasonVerificationFailed, "Job first has failed: posnet: object 1-5 is damaged")
+	w.wantCondition(backedUp, metav1.ConditionFalse, v1alpha1.ReasonVerificationFailed,
+		"Job first has failed: posnet: object 1-5 is damaged")
 
 	w.endJob("second", batchv1.JobComplete, "")
 	w.wait(0)

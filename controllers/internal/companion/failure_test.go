@@ -5,6 +5,7 @@ import (
 	"testing"
 	"time"
 
+	batchv1 "k8s.io/api/batch/v1"
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/yaml"
@@ -52,6 +53,19 @@ func TestTheStateSaysWhyAPodDoesNotRun(t *testing.T) {
 		matches := func(got, want string) bool { return strings.Contains(got, want) && (got == "") == (want == "") }
 		if !matches(got.Problem, x.want.Problem) || !matches(got.Waits, x.want.Waits) || got.Host != x.want.Host {
 			t.Errorf("%s: the state is %+v, want %+v", name, got, x.want)
+		}
+	}
+}
+
+func TestAJobIsStuckOnlyIfItsPodHasNeverRun(t *testing.T) {
+	t.Parallel()
+	for state, stuck := range map[corev1.ContainerState]bool{
+		{Waiting: &corev1.ContainerStateWaiting{Reason: "CreateContainerConfigError"}}: true,
+		{Terminated: &corev1.ContainerStateTerminated{}}:                               false,
+	} {
+		pod := &corev1.Pod{Status: corev1.PodStatus{Phase: corev1.PodPending, ContainerStatuses: []corev1.ContainerStatus{{State: state}}}}
+		if why := new(Runner).whyStuck(&batchv1.Job{}, pod); (why != "") != stuck {
+			t.Errorf("with %v, the Job is stuck because of %q", state, why)
 		}
 	}
 }

@@ -109,6 +109,7 @@ func (r *Runner) whyStuck(job *batchv1.Job, pod *corev1.Pod) string {
 	switch {
 	case pod == nil && r.Now.Sub(job.CreationTimestamp.Time) >= startTimeout && job.Status.Failed+job.Status.Succeeded == 0:
 		why = fmt.Sprintf("it has no pod, and kubectl describe job %s shows why", job.Name)
+	case lastWords(pod) != "": // it has run, which the phase of a short run shows later
 	case pod != nil && pod.Status.Phase == corev1.PodPending:
 		why = podState(pod, r.Now).Problem
 	}
