@@ -426,6 +426,8 @@ func genesisReady(f Facts) metav1.Condition {
 
 func stakeSynced(f Facts) metav1.Condition {
 	switch {
+	case f.restore().Reason != "":
+		return unknown(v1alpha1.ReasonNotYetKnown, "no stake changes until the restored chain continues")
 	case f.Chain == nil || f.Stake.Unknown:
 		return unknown(v1alpha1.ReasonNotYetKnown, "no node reports the stake")
 	case f.Stake.Differs != "":

@@ -134,6 +134,9 @@ func (c *cluster) refresh(ctx context.Context, s *status, pod string) {
 
 const recoveryStep = "if the missing validators are permanently lost, see docs/recovery.md#on-kubernetes"
 
+// restoreStages are the reasons of a network that is restored from its backup.
+var restoreStages = []string{"Restoring", "RestoreFailed", "Restored"}
+
 func (c *cluster) nextSteps(n *network) (steps []string) {
 	if reason := n.Status.brokenChain(); reason != "" { // the remedies of the other conditions could destroy the ledger
 		steps = []string{"keep every volume, and reset no pod", "see docs/troubleshooting.md#" + strings.ToLower(reason)}
@@ -141,6 +144,9 @@ func (c *cluster) nextSteps(n *network) (steps []string) {
 			steps = append(steps, recoveryStep)
 		}
 		return steps
+	}
+	if reason := n.Status.Reason; slices.Contains(restoreStages, reason) { // the other conditions follow from it
+		return []string{"see docs/troubleshooting.md#" + strings.ToLower(reason)}
 	}
 	if n.Status.ObservedGeneration < n.Metadata.Generation {
 		steps = append(steps, "wait for the operator to read the spec; if it does not, see docs/troubleshooting.md#posnetoperatordown")
