@@ -1,0 +1,185 @@
+package e2e
+
+import (
+	"context"
+	"encoding/json"
+	"fmt"
+	"maps"
+	"net/http"
+	"net/http/httptest"
+	"net/http/httputil"
+	"net/url"
+	"os"
+	"path/filepath"
+	"strings"
+	"sync"
+	"time"
+
+	corev1 "k8s.io/api/core/v1"
+
+	payments "github.com/posnet/posnet/client"
+	"github.com/posnet/posnet/node/chain"
+	"github.com/posnet/posnet/node/httpapi/api"
+	"github.com/posnet/posnet/node/keys"
+	"github.com/posnet/posnet/node/pause"
+)
+
+// payers are three accounts that pay one base unit for each name to a fourth. The last pays its own asset.
+type payers struct {
+	*network
+	token string
+	payee chain.Address
+	each  []*payer
+	stop  func()
+
+	mu     sync.Mutex
+	final  int    // how many payments were reported as final
+	height uint64 // of the last one
+}
+
+type payer struct {
+	key    keys.PrivateKey
+	asset  string
+	outbox payments.Outbox
+	names  int // how many it has begun to pay
+}
+
+// startPayers pays on a private network, with the token of tokens.json in dir.
+func (n *network) startPayers(dir string) *payers {
+	t := n.t
+	t.Helper()
+	var saved corev1.Secret
+	text, err := os.ReadFile(filepath.Join(dir, "tokens.json"))
+	must(t, err)
+	must(t, json.Unmarshal(text, &saved))
+	payee, err := keys.Generate(nil)
+	must(t, err)
+	p := &payers{network: n, token: strings.TrimSpace(string(saved.Data["token"])), payee: payee.Public()}
+	books := p.connect(n)
+
+	faucet, _ := n.faucet()
+	for i := range 3 {
+		key, err := keys.Generate(nil)
+		must(t, err)
+		funds := payments.Payment{To: key.Public(), Amount: pos(t, "100"), Ticket: true}
+		_, err = books.Pay(t.Context(), faucet, fmt.Sprint("funds-", i), funds, nil)
+		must(t, err)
+		p.each = append(p.each, &payer{key: key, asset: api.AssetPOS, outbox: payments.DirOutbox(t.TempDir())})
+	}
+	p.issue(p.each[2])
+
+	ctx, cancel := context.WithCancel(t.Context())
+	var working sync.WaitGroup
+	for _, one := range p.each {
+		working.Go(func() {
+			for pause.For(ctx, 300*time.Millisecond) {
+				one.names++
+				_ = p.pay(ctx, books, one, one.names) // repeatAll repeats every name
+			}
+		})
+	}
+	p.stop = func() {
+		cancel()
+		working.Wait()
+	}
+	t.Cleanup(p.stop) // before the outboxes are removed
+	return p
+}
+
+func (n *network) apiAddress() string { return n.serviceAddress(n.name+"-api", "8050") }
+
+// connect uses a gateway that adds the token: Connect reads one only from the environment, which parallel tests share.
+func (p *payers) connect(n *network) (books *payments.Network) {
+	target := &url.URL{Scheme: "http", Host: n.apiAddress()}
+	gateway := httptest.NewServer(&httputil.ReverseProxy{
+		Rewrite: func(r *httputil.ProxyRequest) {
+			r.SetURL(target)
+			r.Out.Header.Set("Authorization", "Bearer "+p.token)
+		},
+		ErrorHandler: func(w http.ResponseWriter, _ *http.Request, err error) { http.Error(w, err.Error(), http.StatusBadGateway) },
+	})
+	p.t.Cleanup(gateway.Close)
+
+	eventually(p.t, "the API accepts the payers' token", func(ctx context.Context) (err error) {
+		books, err = payments.Connect(ctx, gateway.URL)
+		return err
+	})
+	p.t.Cleanup(books.Close)
+	return books
+}
+
+func (p *payers) issue(issuer *payer) {
+	dir := p.t.TempDir()
+	must(p.t, keys.SavePrivateFile(filepath.Join(dir, "issuer.pem"), issuer.key))
+	const issue = "POSNET_API_TOKEN=%s posnet tx issue EURB --key-file issuer.pem --outbox outbox --wait --node %s -o json"
+	p.typed(dir, fmt.Sprintf(issue+" > issued.json", p.token, p.apiAddress()))
+	out, err := os.ReadFile(filepath.Join(dir, "issued.json"))
+	must(p.t, err)
+
+	var issued struct{ Asset string }
+	must(p.t, json.Unmarshal(out, &issued))
+	issuer.asset = issued.Asset
+}
+
+func (p *payers) pay(ctx context.Context, books *payments.Network, one *payer, number int) error {
+	payment := payments.Payment{To: p.payee, Amount: 1, Asset: one.asset}
+	receipt, err := books.Pay(ctx, one.key, fmt.Sprint("invoice-", number), payment, one.outbox)
+	if err != nil {
+		return err
+	}
+
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	p.final++
+	p.height = max(p.height, receipt.Height)
+	return nil
+}
+
+func (p *payers) progress() (final int, height uint64) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	return p.final, p.height
+}
+
+// highest is the last block in which a payment was reported as final.
+func (p *payers) highest() uint64 {
+	_, height := p.progress()
+	return height
+}
+
+func (p *payers) awaitMore(more int) {
+	p.t.Helper()
+	before, _ := p.progress()
+	eventually(p.t, fmt.Sprintf("%d more payments are final", more), func(context.Context) error {
+		if now, _ := p.progress(); now < before+more {
+			return fmt.Errorf("only %d", now-before)
+		}
+		return nil
+	})
+}
+
+// repeatAll pays every name again on a restored network, and checks that the payee has one unit for each.
+func (p *payers) repeatAll(restored *network) {
+	t := p.t
+	t.Helper()
+	books := p.connect(restored)
+	want := map[string]int{}
+	for _, one := range p.each {
+		want[one.asset] += one.names
+		for number := range one.names {
+			eventually(t, "a repeated payment is final", func(ctx context.Context) error { return p.pay(ctx, books, one, number+1) })
+		}
+	}
+
+	query := api.BalanceQuery{Accounts: []chain.Address{p.payee}, Assets: []string{api.AllAssets}}
+	page, err := books.RetryingNode().Balances(t.Context(), query)
+	must(t, err)
+	got := map[string]int{}
+	for _, balance := range page.Balances {
+		got[balance.Asset] = int(balance.Amount)
+	}
+	if !maps.Equal(got, want) {
+		t.Errorf("the payee has %v, want %v", got, want)
+	}
+	t.Logf("the names have paid %v", got)
+}
