@@ -96,7 +96,9 @@ func (p *payers) connect(n *network) (books *payments.Network) {
 			r.SetURL(target)
 			r.Out.Header.Set("Authorization", "Bearer "+p.token)
 		},
-		ErrorHandler: func(w http.ResponseWriter, _ *http.Request, err error) { http.Error(w, err.Error(), http.StatusBadGateway) },
+		ErrorHandler: func(w http.ResponseWriter, _ *http.Request, err error) {
+			http.Error(w, err.Error(), http.StatusBadGateway)
+		},
 	})
 	p.t.Cleanup(gateway.Close)
 
