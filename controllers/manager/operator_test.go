@@ -24,6 +24,7 @@ import (
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/controllers"
 	"github.com/posnet/posnet/controllers/chainclient"
+	"github.com/posnet/posnet/internal/archive/progress"
 	"github.com/posnet/posnet/node/chain"
 )
 
@@ -91,6 +92,10 @@ func (silent) Account(context.Context, string, string, chain.Address) (*chaincli
 }
 
 func (silent) Submit(context.Context, string, string, []byte) error { return errSilent }
+
+func (silent) Writer(context.Context, string) (progress.Status, error) {
+	return progress.Status{}, errSilent
+}
 
 // The workers of a manager share one reconciler; the race detector finds what they access without a lock.
 func TestNetworksAreReconciledConcurrently(t *testing.T) {
