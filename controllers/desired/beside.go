@@ -109,10 +109,8 @@ func ComponentPolicies(in Input, component string) (own, atNodes *networkingv1.N
 		},
 	}
 	if spec.Egress != nil {
-		// A policy cannot name the host of an outside system, and a Service may map its port to another.
-		anyTCP := networkingv1.NetworkPolicyEgressRule{Ports: []networkingv1.NetworkPolicyPort{{Protocol: new(corev1.ProtocolTCP)}}}
 		own.PolicyTypes = append(own.PolicyTypes, networkingv1.PolicyTypeEgress)
-		own.Egress = append(dnsRules(), anyTCP)
+		own.Egress = append(dnsRules(), outsideEgress())
 	}
 
 	if spec.APIFrom == nil {

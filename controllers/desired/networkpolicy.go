@@ -88,6 +88,12 @@ func dnsRules() []networkingv1.NetworkPolicyEgressRule {
 	}
 }
 
+// outsideEgress allows all of TCP: a policy cannot name the host of an outside system, and a Service may map its port
+// to another.
+func outsideEgress() networkingv1.NetworkPolicyEgressRule {
+	return networkingv1.NetworkPolicyEgressRule{Ports: []networkingv1.NetworkPolicyPort{{Protocol: new(corev1.ProtocolTCP)}}}
+}
+
 // egressRules allow DNS, the network's own pods, and the nodes of other owners.
 func egressRules(n *v1alpha1.PoSNetwork) []networkingv1.NetworkPolicyEgressRule {
 	own := networkingv1.NetworkPolicyEgressRule{To: ownPods(n), Ports: append(tcpAndUDP(PeerPort), tcp(APIPort)...)}

@@ -58,6 +58,7 @@ func allowed(t *testing.T, spec string, direction networkingv1.PolicyType, port 
 	t.Helper()
 	in := input(network(t, "demo", spec))
 	in.OperatorNamespace = "posnet-system"
+	in.Restore = in.Network.Spec.Restore != nil
 	objects, err := desired.Objects(in)
 	if err != nil {
 		t.Fatal(err)
@@ -121,6 +122,10 @@ func TestTheNetworkPolicyAllowsWhatTheSpecSays(t *testing.T) {
 		{joins + `networkPolicy: {egress: {}}`, out, 30010, everyone},
 		{peering + `networkPolicy: {egress: {}}`, out, 30010, everyone},
 		{joins + `networkPolicy: {egress: {peers: [` + partner + `]}}`, out, 30010, []string{"partner"}},
+
+		// A policy sees the port of the pod behind a Service, and not that of the endpoint.
+		{`restore: {url: "s3://books", endpoint: "http://minio"}, networkPolicy: {egress: {}}`, out, 9000, everyone},
+		{`restore: {claimName: books}, networkPolicy: {egress: {}}`, out, 9000, nil},
 	} {
 		if got := allowed(t, `{`+c.spec+`}`, c.direction, c.port); !slices.Equal(got, c.want) {
 			t.Errorf("{%s}: %s at port %d is allowed for %v, want %v", c.spec, c.direction, c.port, got, c.want)

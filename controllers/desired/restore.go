@@ -3,8 +3,6 @@ package desired
 import (
 	"cmp"
 	"slices"
-	"strconv"
-	"strings"
 
 	corev1 "k8s.io/api/core/v1"
 	networkingv1 "k8s.io/api/networking/v1"
@@ -86,19 +84,10 @@ func addRestore(in Input, pod *corev1.PodSpec) {
 	pod.ServiceAccountName = cmp.Or(spec.ServiceAccountName, pod.ServiceAccountName)
 }
 
-// restoreEgress opens the port of the bucket while the pods restore. A policy cannot name a host.
+// restoreEgress lets the pods reach the bucket while they restore.
 func restoreEgress(in Input) []networkingv1.NetworkPolicyEgressRule {
 	if !in.Restore || in.Network.Spec.Restore.ClaimName != "" {
 		return nil
 	}
-	endpoint := strings.TrimSuffix(in.Network.Spec.Restore.Endpoint, "/")
-	port, err := strconv.ParseUint(endpoint[strings.LastIndex(endpoint, ":")+1:], 10, 16)
-	switch {
-	case err == nil && port > 0:
-	case strings.HasPrefix(endpoint, "http://"):
-		port = 80
-	default:
-		port = 443
-	}
-	return []networkingv1.NetworkPolicyEgressRule{{Ports: tcp(int32(port))}}
+	return []networkingv1.NetworkPolicyEgressRule{outsideEgress()}
 }
