@@ -2,7 +2,6 @@ package controllers
 
 import (
 	"context"
-	"errors"
 	"math"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
@@ -63,8 +62,8 @@ func (r *Reconciler) syncArchiveService(ctx context.Context, o *observation) (pr
 		return nil, r.remove(ctx, o.net, service)
 	}
 	found, err := r.apply(ctx, o.net, service)
-	if _, taken := errors.AsType[*blockedError](err); taken && a.Archives == 0 {
-		return nil, nil // the spec has not asked for the name
+	if class := classify(err); a.Archives == 0 && (class == classBlocked || class == classRefused) {
+		return nil, nil // the name is taken or a quota is used up, and the spec has not asked for the Service
 	}
 	return found, err
 }

@@ -1,11 +1,13 @@
 package controllers
 
 import (
+	"errors"
 	"slices"
 	"testing"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/labels"
 
@@ -110,6 +112,27 @@ func TestAForeignArchiveServiceIsKeptAndBlocksNothing(t *testing.T) {
 	if !w.get(service.Name, service) || len(service.Spec.Selector) > 0 {
 		t.Errorf("the Service was deleted or changed: %+v", service.Spec)
 	}
+}
+
+func TestAQuotaThatRefusesTheArchiveServiceDegradesOnlyANetworkWithArchivePods(t *testing.T) {
+	t.Parallel()
+	w := newFakeCluster(t, `{storage: {keepBlocks: 0}}`)
+	name, previous := desired.ArchiveServiceName(testName), ""
+	w.before = func(call string) error {
+		appliesService := call == "apply" && previous == "get *v1.Service "+name
+		previous = call
+		if appliesService {
+			return apierrors.NewForbidden(corev1.Resource("services"), name, errors.New("exceeded quota"))
+		}
+		return nil
+	}
+	r := w.operator()
+	w.rounds(r, 10)
+	w.wantCondition(v1alpha1.ConditionDegraded, metav1.ConditionFalse, v1alpha1.ReasonAsExpected, "")
+
+	w.edit(func(n *v1alpha1.PoSNetwork) { n.Spec.Storage.Archives = 1 })
+	w.rounds(r, 2)
+	w.wantCondition(v1alpha1.ConditionDegraded, metav1.ConditionTrue, v1alpha1.ReasonObjectRefused, "exceeded quota")
 }
 
 func TestAResetPodWaitsForAnArchivePodThatRestarts(t *testing.T) {
