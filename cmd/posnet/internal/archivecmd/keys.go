@@ -15,20 +15,37 @@ import (
 // maxIdentityBytes caps a file with identities.
 const maxIdentityBytes = 1 << 20
 
+func hasPrivateKey(text string) bool {
+	return strings.Contains(strings.ToUpper(text), "AGE-SECRET-KEY-")
+}
+
+// parseRecipients accepts several keys in a value, separated by commas or on lines of their own.
 func parseRecipients(values []string) ([]age.Recipient, error) {
 	var all []age.Recipient
 	for _, value := range values {
-		value = strings.TrimSpace(value)
-		if strings.HasPrefix(strings.ToUpper(value), "AGE-SECRET-KEY-") {
+		if hasPrivateKey(value) {
 			return nil, errors.New("--recipient: this is a private identity: give its public key, which begins with age1")
 		}
-		recipients, err := age.ParseRecipients(strings.NewReader(value))
+		if strings.TrimSpace(value) == "" {
+			return nil, errors.New("--recipient is empty: give a public key of age, which begins with age1")
+		}
+		recipients, err := age.ParseRecipients(strings.NewReader(oneKeyPerLine(value)))
 		if err != nil {
 			return nil, fmt.Errorf("--recipient %s is not a public key of age, which begins with age1", textfile.Quote(value))
 		}
 		all = append(all, recipients...)
 	}
 	return all, nil
+}
+
+// oneKeyPerLine leaves out comments, and the blanks around keys.
+func oneKeyPerLine(text string) string {
+	var keys []string
+	for line := range strings.Lines(text) {
+		line, _, _ = strings.Cut(line, "#")
+		keys = append(keys, strings.Fields(strings.ReplaceAll(line, ",", " "))...)
+	}
+	return strings.Join(keys, "\n")
 }
 
 func readIdentities(paths []string) ([]age.Identity, error) {

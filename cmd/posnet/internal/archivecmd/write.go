@@ -54,7 +54,7 @@ A read-only token in POSNET_API_TOKEN suffices. A private chain needs --recipien
 
 	o.addFlags(cmd)
 	f := cmd.Flags()
-	f.StringSliceVar(&o.recipients, "recipient", nil, "public `key` of age (age1...) for which to encrypt; repeat for several")
+	f.StringArrayVar(&o.recipients, "recipient", nil, "public `key` of age (age1...) for which to encrypt; repeat for several")
 	f.BoolVar(&o.unencrypted, "unencrypted", false, "store a private chain without encryption")
 	f.BoolVar(&o.once, "once", false, "end when the archive has every block, or at the first failure")
 	cli.PathVar(f, &o.progressFile, "progress-file", "",
