@@ -1,7 +1,6 @@
 package archivecmd
 
 import (
-	"bytes"
 	"errors"
 	"fmt"
 	"strings"
@@ -51,6 +50,9 @@ func oneKeyPerLine(text string) string {
 func readIdentities(paths []string) ([]age.Identity, error) {
 	var all []age.Identity
 	for _, arg := range paths {
+		if hasPrivateKey(arg) {
+			return nil, errors.New("--identity: this is a private key: save it in a file, and name that file")
+		}
 		path, err := cli.ExpandHome(arg)
 		if err != nil {
 			return nil, err
@@ -59,7 +61,7 @@ func readIdentities(paths []string) ([]age.Identity, error) {
 		if err != nil {
 			return nil, fmt.Errorf("--identity: %w", err)
 		}
-		identities, err := age.ParseIdentities(bytes.NewReader(text))
+		identities, err := age.ParseIdentities(strings.NewReader(oneKeyPerLine(string(text))))
 		if err != nil { // its text may quote a key
 			return nil, fmt.Errorf("--identity: %s is not a file of age with lines that begin with AGE-SECRET-KEY-", path)
 		}

@@ -2,6 +2,8 @@ package archivecmd
 
 import (
 	"fmt"
+	"os"
+	"strings"
 	"testing"
 
 	"github.com/posnet/posnet/hack/testing/clitest"
@@ -27,4 +29,35 @@ func TestNoRecipientOfAListIsLeftOut(t *testing.T) {
 func TestAnEmptyRecipientDoesNotTurnEncryptionOff(t *testing.T) {
 	t.Parallel()
 	clitest.Refused(t, NewCommand(), "--recipient is empty", "write", t.TempDir(), "--recipient", "")
+}
+
+func TestAPrivateKeyInPlaceOfItsFileIsNotRepeated(t *testing.T) {
+	t.Parallel()
+	path, _ := newKeyFile(t)
+	text, err := os.ReadFile(path)
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	_, asIdentity := readIdentities([]string{string(text)})
+	_, asRecipient := parseRecipients([]string{string(text)})
+	for _, err := range []error{asIdentity, asRecipient} {
+		if err == nil || hasPrivateKey(err.Error()) || !strings.Contains(err.Error(), "private") {
+			t.Errorf("got %v", err)
+		}
+	}
+}
+
+func TestAnIdentityMayBeIndented(t *testing.T) {
+	t.Parallel()
+	path, _ := newKeyFile(t)
+	text, err := os.ReadFile(path)
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	replaceFile(t, path, strings.ReplaceAll(string(text), "\n", " \r\n  "))
+	if identities, err := readIdentities([]string{path}); err != nil || len(identities) != 1 {
+		t.Errorf("got %d identities, and %v", len(identities), err)
+	}
 }
