@@ -13,6 +13,7 @@ import (
 	"github.com/posnet/posnet/internal/archive"
 	"github.com/posnet/posnet/internal/archive/bucket"
 	"github.com/posnet/posnet/internal/archive/writer"
+	"github.com/posnet/posnet/node/flagvalue"
 	"github.com/posnet/posnet/node/telemetry"
 )
 
@@ -59,6 +60,7 @@ A read-only token in POSNET_API_TOKEN suffices. A private chain needs --recipien
 	f.BoolVar(&o.once, "once", false, "end when the archive has every block, or at the first failure")
 	cli.PathVar(f, &o.progressFile, "progress-file", "",
 		"`file` that always names the last stored block; as \"archived\" in a node's --live-dir, it delays pruning")
+	flagvalue.RefuseEmpty(f.Lookup("progress-file"), "let nodes prune without waiting for the backup")
 	f.StringVar(&o.metricsAddress, "metrics-address", "",
 		"`host:port` at which to serve /metrics, /status and /healthz, such as :9464 (default: none)")
 	f.StringVar(&o.logFormat, "log-format", "auto", "json, text, or auto for text at a terminal and json elsewhere")

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/posnet/posnet/cmd/posnet/cli"
+	"github.com/posnet/posnet/hack/testing/clitest"
 	"github.com/posnet/posnet/internal/archive/progress"
 	"github.com/posnet/posnet/internal/archive/writer"
 	"github.com/posnet/posnet/node/httpapi/api"
@@ -93,4 +94,9 @@ func TestTheProgressFileBeginsAtZeroAndReplacesNoOtherFile(t *testing.T) {
 			t.Errorf("%s: got %v, and the file has %q", name, err, after)
 		}
 	}
+}
+
+func TestAnEmptyProgressFileDoesNotEndTheWaitOfPruning(t *testing.T) {
+	t.Parallel()
+	clitest.Refused(t, NewCommand(), "it is empty", "write", t.TempDir(), "--progress-file", "")
 }
