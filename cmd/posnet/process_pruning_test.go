@@ -119,7 +119,7 @@ func (p *pruningNet) archived() (height uint64) {
 func (p *pruningNet) fillTo(percent uint64) {
 	p.t.Helper()
 	ballast := make([]byte, 192<<20) // the database grows in steps of about 9 MiB
-	_, _ = rand.Read(ballast) // a file system may compress zeros
+	_, _ = rand.Read(ballast)        // a file system may compress zeros
 	if err := os.WriteFile(filepath.Join(p.Nodes[0].Dir, "ballast"), ballast, 0o600); err != nil {
 		p.t.Fatal(err)
 	}

@@ -75,21 +75,32 @@ var Table = map[string]Rule{
 
 	"config/monitoring": {},
 
-	"controllers":             {May: []string{"controllers/...", "api/...", "node/chain", "node/keys", "node/invitation", "node/tokenfile", "node/httpapi/api", "internal/recovery", "internal/archive/progress"}, Sequential: true, Never: peerToPeer},
-	"controllers/manager":     {May: []string{"controllers/...", "api/..."}, Never: peerToPeer},
-	"controllers/parallel":    {},
-	"controllers/desired":     {May: []string{"api/...", "node/chain", "node/keys"}, Pure: true, Sequential: true},
-	"controllers/policy":      {May: []string{"api/...", "node/chain", "node/keys", "node/httpapi/api"}, Pure: true, Sequential: true},
-	"controllers/chainclient": {May: []string{"internal/archive/progress", "node/chain", "node/keys", "node/httpapi/api", "node/httpapi/client"}, Never: peerToPeer},
+	"controllers": {May: []string{
+		"controllers/...", "api/...", "node/chain", "node/keys", "node/invitation", "node/tokenfile", "node/httpapi/api",
+		"internal/recovery", "internal/archive/progress",
+	}, Sequential: true, Never: peerToPeer},
+	"controllers/manager":  {May: []string{"controllers/...", "api/..."}, Never: peerToPeer},
+	"controllers/parallel": {},
+	"controllers/desired":  {May: []string{"api/...", "node/chain", "node/keys"}, Pure: true, Sequential: true},
+	"controllers/policy":   {May: []string{"api/...", "node/chain", "node/keys", "node/httpapi/api"}, Pure: true, Sequential: true},
+	"controllers/chainclient": {May: []string{
+		"internal/archive/progress", "node/chain", "node/keys", "node/httpapi/api", "node/httpapi/client",
+	}, Never: peerToPeer},
 
 	"controllers/internal/archivepods": {Pure: true, Sequential: true},
 
-	"controllers/internal/backup":     {May: []string{"api/...", "controllers/desired", "controllers/internal/companion", "internal/archive/progress", "node/chain"}, Sequential: true},
-	"controllers/internal/companion":  {May: []string{"api/...", "controllers/desired", "controllers/internal/preflight", "node/chain", "node/tokenfile"}, Sequential: true},
+	"controllers/internal/backup": {May: []string{
+		"api/...", "controllers/desired", "controllers/internal/companion", "internal/archive/progress", "node/chain",
+	}, Sequential: true},
+	"controllers/internal/companion": {May: []string{
+		"api/...", "controllers/desired", "controllers/internal/preflight", "node/chain", "node/tokenfile",
+	}, Sequential: true},
 	"controllers/internal/continuity": {May: []string{"controllers/policy", "node/chain"}, Sequential: true},
-	"controllers/internal/recovering": {May: []string{"api/...", "controllers/policy", "internal/recovery", "node/chain", "node/httpapi/api"}, Sequential: true},
-	"controllers/internal/restoring":  {May: []string{"api/...", "controllers/desired", "controllers/policy"}, Sequential: true},
-	"controllers/internal/preflight":  {May: []string{"controllers/desired", "node/chain", "node/keys", "node/tokenfile"}, Sequential: true},
+	"controllers/internal/recovering": {May: []string{
+		"api/...", "controllers/policy", "internal/recovery", "node/chain", "node/httpapi/api",
+	}, Sequential: true},
+	"controllers/internal/restoring": {May: []string{"api/...", "controllers/desired", "controllers/policy"}, Sequential: true},
+	"controllers/internal/preflight": {May: []string{"controllers/desired", "node/chain", "node/keys", "node/tokenfile"}, Sequential: true},
 
 	"internal/recovery": {May: []string{"node/chain", "node/keys", "node/stake", "node/textfile"}, Integers: true, Sequential: true, Never: servers},
 

@@ -75,7 +75,7 @@ func (r *Runner) plan(ctx context.Context, spec *Spec) (p plan, err error) {
 	if p.token != "" {
 		mountReader(&p.pod.Spec, readerName(network, spec.Name))
 	}
-	if spec.Schedule == "" { // each run of a CronJob reads all of it anew
+	if spec.Schedule == "" { // each run of a CronJob reads all of it again
 		p.pod.Annotations[inputsAnnotation], err = digest(p.pod, spec.Files, p.token, read.objects)
 	}
 	return p, err
