@@ -30,12 +30,12 @@ func TestBackupBenchmark(t *testing.T) {
 // backupBench is what the parts of the benchmark share.
 type backupBench struct {
 	server   *s3test.Server
-	identity *age.X25519Identity
+	identity *age.HybridIdentity
 	rows     []string
 }
 
 func newBackupBench(t *testing.T) *backupBench {
-	identity, err := age.GenerateX25519Identity()
+	identity, err := age.GenerateHybridIdentity()
 	mustSucceed(t, err)
 	server := s3test.New(t)
 	server.Setenv(t)

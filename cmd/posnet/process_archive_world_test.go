@@ -25,7 +25,7 @@ import (
 type backedUpNet struct {
 	*processNet
 	server   *s3test.Server
-	identity *age.X25519Identity
+	identity *age.HybridIdentity
 	token    string // has all rights
 	readOnly string // the writer's token
 
@@ -39,7 +39,7 @@ type backedUpNet struct {
 
 func newBackedUpNet(t *testing.T) *backedUpNet {
 	t.Helper()
-	identity, err := age.GenerateX25519Identity()
+	identity, err := age.GenerateHybridIdentity()
 	if err != nil {
 		t.Fatal(err)
 	}

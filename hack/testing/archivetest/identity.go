@@ -1,6 +1,7 @@
 package archivetest
 
 import (
+	"slices"
 	"strings"
 	"testing"
 
@@ -16,7 +17,7 @@ func Identity(t testing.TB, name string) *age.X25519Identity {
 
 	// 52 digits of 5 bits hold the 256 bits of a key, and end with 4 zeros.
 	first, second := chain.Sum([]byte(name)), chain.Sum([]byte(name+", continued"))
-	digits := append(first[:], second[:20]...)
+	digits := slices.Concat(first[:], second[:20])
 	for i := range digits {
 		digits[i] &= 31
 	}

@@ -2,7 +2,6 @@ package replay
 
 import (
 	"errors"
-	"io/fs"
 	"os"
 	"path/filepath"
 
@@ -40,18 +39,27 @@ func (unsyncedFile) SyncTo(int64) (fullSync bool, err error) { return true, nil 
 
 // syncTree makes all files in a directory durable.
 func syncTree(dir string) error {
-	return filepath.WalkDir(dir, func(path string, entry fs.DirEntry, err error) error {
-		if err != nil {
-			return err
-		}
-		if entry.IsDir() {
-			return durable.SyncDir(path)
-		}
+	entries, err := os.ReadDir(dir)
+	if err != nil {
+		return err
+	}
 
-		file, err := os.OpenFile(path, os.O_RDWR, 0)
-		if err != nil {
+	for _, entry := range entries {
+		sync := syncFile
+		if entry.IsDir() {
+			sync = syncTree
+		}
+		if err := sync(filepath.Join(dir, entry.Name())); err != nil {
 			return err
 		}
-		return errors.Join(file.Sync(), file.Close())
-	})
+	}
+	return durable.SyncDir(dir)
+}
+
+func syncFile(path string) error {
+	file, err := os.OpenFile(path, os.O_RDWR, 0)
+	if err != nil {
+		return err
+	}
+	return errors.Join(file.Sync(), file.Close())
 }

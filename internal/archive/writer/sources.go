@@ -156,7 +156,7 @@ func (s *sources) String() string {
 		}
 	}
 
-	texts := append(failed, others...)
+	texts := slices.Concat(failed, others)
 	if more := len(texts) - maxNamed; more > 0 {
 		texts = append(texts[:maxNamed], fmt.Sprintf("and %d more", more))
 	}

@@ -26,7 +26,8 @@ func newKeygenCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "keygen",
 		Short: "Make a key pair that encrypts an archive",
-		Long: `Keygen writes a new identity of age to a file, as age-keygen does, and prints its public key: the recipient.
+		Long: `Keygen writes a new identity of age to a file, as 'age-keygen -pq' does, and prints its public key: the recipient.
+The key is post-quantum, because an archive is kept for years. Its recipient has about 2,000 characters.
 The writer needs only the recipient. Keep the file outside the cluster: without it, the archive cannot be read.`,
 		Example: `  posnet archive keygen --out backup.key`,
 		Args:    cobra.NoArgs,
@@ -50,7 +51,7 @@ The writer needs only the recipient. Keep the file outside the cluster: without 
 
 // writeIdentity returns the recipient only when the file is durable.
 func writeIdentity(path string) (recipient string, err error) {
-	identity, err := age.GenerateX25519Identity()
+	identity, err := age.GenerateHybridIdentity()
 	if err != nil {
 		return "", err
 	}

@@ -3,6 +3,7 @@ package archivecmd
 import (
 	"errors"
 	"fmt"
+	"io"
 	"strings"
 
 	"filippo.io/age"
@@ -28,13 +29,25 @@ func parseRecipients(values []string) ([]age.Recipient, error) {
 		if strings.TrimSpace(value) == "" {
 			return nil, errors.New("--recipient is empty: give a public key of age, which begins with age1")
 		}
+		//nolint:staticcheck // owners may have keys that are not post-quantum
 		recipients, err := age.ParseRecipients(strings.NewReader(oneKeyPerLine(value)))
 		if err != nil {
 			return nil, fmt.Errorf("--recipient %s is not a public key of age, which begins with age1", textfile.Quote(value))
 		}
 		all = append(all, recipients...)
 	}
-	return all, nil
+	return all, checkCompatible(all)
+}
+
+// checkCompatible refuses at the start what age would refuse for each object.
+func checkCompatible(recipients []age.Recipient) error {
+	if len(recipients) == 0 {
+		return nil
+	}
+	if _, err := age.Encrypt(io.Discard, recipients...); err != nil {
+		return fmt.Errorf("--recipient: either all keys or none must be post-quantum, which begin with age1pq: %w", err)
+	}
+	return nil
 }
 
 // oneKeyPerLine leaves out comments, and the blanks around keys.

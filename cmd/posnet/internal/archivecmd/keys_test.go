@@ -3,9 +3,11 @@ package archivecmd
 import (
 	"fmt"
 	"os"
+	"path/filepath"
 	"strings"
 	"testing"
 
+	"github.com/posnet/posnet/hack/testing/archivetest"
 	"github.com/posnet/posnet/hack/testing/clitest"
 )
 
@@ -59,5 +61,22 @@ func TestAnIdentityMayBeIndented(t *testing.T) {
 	replaceFile(t, path, strings.ReplaceAll(string(text), "\n", " \r\n  "))
 	if identities, err := readIdentities([]string{path}); err != nil || len(identities) != 1 {
 		t.Errorf("got %d identities, and %v", len(identities), err)
+	}
+}
+
+func TestRecipientsThatAgeCannotCombineAreRefusedAtTheStart(t *testing.T) {
+	t.Parallel()
+	postQuantum, err := writeIdentity(filepath.Join(t.TempDir(), "backup.key"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	classic := archivetest.Identity(t, "classic").Recipient().String()
+
+	if _, err := parseRecipients([]string{postQuantum, postQuantum}); err != nil {
+		t.Errorf("two post-quantum keys are refused: %v", err)
+	}
+	_, err = parseRecipients([]string{postQuantum, classic})
+	if err == nil || !strings.Contains(err.Error(), "all keys or none") {
+		t.Errorf("both kinds together give %v", err)
 	}
 }

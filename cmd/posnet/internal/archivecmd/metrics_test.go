@@ -50,7 +50,7 @@ func TestTheListOfMetricsIsTheGoldenOne(t *testing.T) {
 func TestTheMetricsDescribeTheStatus(t *testing.T) {
 	t.Parallel()
 	now := time.Unix(1_000_000, 0)
-	ago := func(seconds time.Duration) time.Time { return now.Add(-seconds * time.Second) }
+	ago := func(seconds int) time.Time { return now.Add(-time.Duration(seconds) * time.Second) }
 
 	for name, c := range map[string]struct {
 		status progress.Status

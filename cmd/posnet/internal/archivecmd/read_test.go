@@ -67,7 +67,7 @@ func TestKeygenNeverOverwritesAndOnlyItsOwnerReadsTheKey(t *testing.T) {
 	if err != nil || info.Mode().Perm() != 0o600 || !bytes.Equal(before, after) {
 		t.Errorf("the key has changed, or its mode is wrong: %v, %v", info, err)
 	}
-	clitest.Shows(t, string(after), "# created: ", "\n# public key: age1", "\nAGE-SECRET-KEY-1")
+	clitest.Shows(t, string(after), "# created: ", "\n# public key: age1", "\nAGE-SECRET-KEY-PQ-1")
 }
 
 func TestVerifyShowsItsProgressAndWhatItHasRead(t *testing.T) {
