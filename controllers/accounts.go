@@ -119,8 +119,8 @@ func (o *observation) checkTreasury(stored *corev1.Secret) (found problems) {
 	name := desired.TreasuryName(o.net.Name)
 	if stored == nil {
 		found.add(v1alpha1.ReasonTreasuryMissing,
-			"Secret %s with the key of the treasury is missing: the chain continues, but nothing can move its stake or "+
-				"sign its decisions; restore the Secret from a backup, the operator creates no new one", name)
+			"Secret %s with the key of the treasury is missing: the chain can run without it, but nothing can move its "+
+				"stake or sign its decisions; restore the Secret from a backup, the operator creates no new one", name)
 		return found
 	}
 	if o.genesis == nil {

@@ -50,11 +50,22 @@ func recordsOfPods(o *observation) *recovery.List {
 	return own
 }
 
-// fillBackup leaves the status as it is if the reconcile has ended before it looked at the backup.
+// fillBackup takes a nil result if the reconcile has ended before it looked at the backup. A known problem then stays,
+// but the backup no longer counts as working.
 func (r *Reconciler) fillBackup(n *v1alpha1.PoSNetwork, result *backup.Result, next *v1alpha1.PoSNetworkStatus) {
 	if result != nil {
 		next.Backup = result.Status
 		setCondition(next, n.Namespace, result.Condition, r.Now())
+		return
+	}
+
+	if apimeta.IsStatusConditionTrue(next.Conditions, v1alpha1.ConditionBackedUp) {
+		setCondition(next, n.Namespace, metav1.Condition{
+			Type:    v1alpha1.ConditionBackedUp,
+			Status:  metav1.ConditionUnknown,
+			Reason:  v1alpha1.ReasonNotYetKnown,
+			Message: "the operator cannot check the backup until the problem in the condition Degraded is solved",
+		}, r.Now())
 	}
 }
 

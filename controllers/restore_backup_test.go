@@ -112,7 +112,10 @@ func (w *restorable) untilRestored() {
 	w.t.Helper()
 	w.initContainers(corev1.ContainerState{Terminated: &corev1.ContainerStateTerminated{}})
 	w.run(10, time.Second)
-	w.wantNotReady(v1alpha1.ReasonRestored, fmt.Sprintf("up to block %d", w.tip()), "plan demo --accept-loss --replace-all")
+	w.wantNotReady(v1alpha1.ReasonRestored, fmt.Sprintf("up to block %d", w.tip()), "plan demo --accept-loss --replace-all --skip")
+	if got := w.condition(v1alpha1.ConditionAvailable).Message; !strings.HasSuffix(got, "continues only with a recovery") {
+		w.t.Errorf("Available says %q", got)
+	}
 	w.wantInitContainer(false)
 }
 
@@ -222,10 +225,10 @@ func TestAFailedRestoreIsNeverRolledBackAndFollowsACorrectedSpec(t *testing.T) {
 			w.setRestore(w.genesis.Hash().String())
 			w.run(4, time.Second)
 			w.initContainers(corev1.ContainerState{
-				Terminated: &corev1.ContainerStateTerminated{ExitCode: 1, Message: "posnet: access denied"},
+				Terminated: &corev1.ContainerStateTerminated{ExitCode: 1, Message: "posnet: access denied: check the environment"},
 			})
 			w.run(3, time.Hour)
-			w.wantStalled(v1alpha1.ReasonRestoreFailed, "pod demo-0", "access denied")
+			w.wantStalled(v1alpha1.ReasonRestoreFailed, "pod demo-0", "access denied", "spec.restore.credentialsSecret")
 			w.wantInitContainer(true)
 
 			w.edit(func(n *v1alpha1.PoSNetwork) { n.Spec.Restore.URL = "web" })
@@ -251,7 +254,10 @@ func TestARestoreSurvivesAWrongHashStaysPrivateAndCreatesNoTreasury(t *testing.T
 	w.initContainers(corev1.ContainerState{Terminated: &corev1.ContainerStateTerminated{}})
 	w.run(10, time.Second)
 
-	w.wantStalled(v1alpha1.ReasonTreasuryMissing, "the ledger is restored")
+	w.wantCondition(v1alpha1.ConditionStalled, metav1.ConditionTrue, v1alpha1.ReasonTreasuryMissing, "can run without it")
+	if got := w.network().Status.Reason; got != v1alpha1.ReasonRestored {
+		t.Errorf("the reason is %s, so the wait of the manual never ends", got)
+	}
 	if got := w.network().Status.GenesisHash; got != w.genesis.Hash().String() || len(w.accounts) > 0 {
 		t.Errorf("the genesis is %s, and %d treasuries were created", got, len(w.accounts))
 	}

@@ -128,6 +128,8 @@ func Reason(conditions []metav1.Condition) string {
 	switch ready, stalled := of(v1alpha1.ConditionReady), of(v1alpha1.ConditionStalled); {
 	case stalled.Reason == v1alpha1.ReasonChainLost && ready.Reason == v1alpha1.ReasonRecoveryRefused:
 		return ready.Reason // the owner has acted on the loss
+	case ready.Reason == v1alpha1.ReasonRestored:
+		return ready.Reason // the owner waits for it, and no other problem is in the way of the next step
 	case stalled.Status == metav1.ConditionTrue:
 		return stalled.Reason
 	case ready.Reason == v1alpha1.ReasonNotAvailable:
@@ -203,7 +205,11 @@ func available(f Facts) metav1.Condition {
 	if f.Chain.Advice != "" {
 		short += "; " + f.Chain.Advice // before what the pods say, since a long message is cut off
 	}
-	short += absent(f.Pods)
+	if f.restore().Reason != "" { // the nodes know nothing of the restore, so their advice misleads
+		short += "; a restored chain continues only with a recovery"
+	} else {
+		short += absent(f.Pods)
+	}
 
 	switch {
 	case f.Chain.Halted && Quorum(voting, total):

@@ -12,6 +12,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/posnet/posnet/api/v1alpha1"
+	"github.com/posnet/posnet/controllers/desired"
 	"github.com/posnet/posnet/controllers/internal/companion"
 	"github.com/posnet/posnet/internal/archive/progress"
 )
@@ -62,7 +63,7 @@ func notConfigured() metav1.Condition {
 func judge(in *Input, f *facts) verdict {
 	v := judgeWriter(in, f)
 	if v.Status != metav1.ConditionFalse && f.unverified != "" {
-		v = bad(v1alpha1.ReasonVerificationFailed, "the backup is not verified: %s", f.unverified)
+		v = bad(v1alpha1.ReasonVerificationFailed, "the backup is not verified: %s", withFields(f.unverified))
 	}
 
 	parts := []string{v.Message, reach(f.extent), oldNodes(in.Versions)}
@@ -80,7 +81,7 @@ func judgeWriter(in *Input, f *facts) verdict {
 	case in.Stopped:
 		return newVerdict(metav1.ConditionUnknown, v1alpha1.ReasonStopped, "the writer is stopped with the network")
 	case f.writer.Problem != "":
-		return bad(v1alpha1.ReasonFailing, "the writer cannot run as declared: %s", f.writer.Problem)
+		return bad(v1alpha1.ReasonFailing, "the writer cannot run as declared: %s", withFields(f.writer.Problem))
 	case f.report == nil:
 		v := unknown("waiting for the writer: %s", f.writer.Waits)
 		v.mayPass, v.away = true, true
@@ -93,13 +94,13 @@ func judgeReport(in *Input, report *progress.Status) verdict {
 	logs := "kubectl logs deployment/" + companion.ObjectName(in.Network.Name, writerName) + " shows more"
 	switch {
 	case report.Problem != "":
-		v := bad(v1alpha1.ReasonFailing, "the writer stores no blocks: %s", report.Problem)
+		v := bad(v1alpha1.ReasonFailing, "the writer stores no blocks: %s", withFields(report.Problem))
 		v.mayPass = true
 		return v
 	case report.Lag(in.Now) > maxLag:
 		return bad(v1alpha1.ReasonBehind, "blocks that have been final for more than 10 minutes may be missing: %s", logs)
 	case report.SnapshotAge(in.Now) > maxSnapshotAge:
-		return bad(v1alpha1.ReasonBehind, "no snapshot was stored for two days: %s", cmp.Or(report.SnapshotProblem, logs))
+		return bad(v1alpha1.ReasonBehind, "no snapshot was stored for two days: %s", cmp.Or(withFields(report.SnapshotProblem), logs))
 	case report.Gap != nil:
 		return bad(v1alpha1.ReasonGap, "blocks %d to %d were pruned before they were stored: "+
 			"copy them from another owner's backup, or change spec.backup.url", report.Gap.First, report.Gap.Last)
@@ -109,6 +110,10 @@ func judgeReport(in *Input, report *progress.Status) verdict {
 		return v
 	}
 	return newVerdict(metav1.ConditionTrue, v1alpha1.ReasonBackedUp, "")
+}
+
+func withFields(message string) string {
+	return desired.WithArchiveFields(message, "spec.backup", "spec.backup.verify")
 }
 
 // reach is empty for a nil extent.

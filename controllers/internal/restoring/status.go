@@ -16,7 +16,7 @@ const maxNamed = 3
 func (in *Input) filling() []policy.Problem {
 	if i := slices.IndexFunc(in.Pods, func(p Pod) bool { return p.Failure != "" && !p.Outdated }); i >= 0 {
 		return failed("pod %s cannot restore: correct spec.restore or its Secrets, and it tries again; %s",
-			in.Pods[i].Name, in.Pods[i].Failure)
+			in.Pods[i].Name, desired.WithArchiveFields(in.Pods[i].Failure, "spec.restore", "spec.restore"))
 	}
 	if known := in.names(func(p Pod) bool { return p.KnownKeys }); len(known) > 0 {
 		return failed("the chain knows the keys of %s, which may have signed lost blocks and never sign again: "+
@@ -49,8 +49,8 @@ func (in *Input) restored() []policy.Problem {
 	if in.Shared {
 		message += "if other owners still have the chain, join them and plan nothing; only otherwise, "
 	}
-	message += fmt.Sprintf("continue it with kubectl posnet recovery plan %s --accept-loss --replace-all --reason TEXT -n %s, "+
-		"see docs/recovery.md#if-no-validator-survives", in.Network, in.Namespace)
+	message += fmt.Sprintf("continue it with kubectl posnet recovery plan %s --accept-loss --replace-all --skip BLOCKS --reason TEXT -n %s, "+
+		"where BLOCKS is more than the backup may lack, see docs/recovery.md#if-no-validator-survives", in.Network, in.Namespace)
 	return []policy.Problem{{Reason: v1alpha1.ReasonRestored, Message: message}}
 }
 
