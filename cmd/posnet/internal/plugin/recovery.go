@@ -31,7 +31,7 @@ func newPlan(c *cluster) *cobra.Command {
 		Long: `Ask every pod where the chain has halted, and make a recovery record. Write it to a file for the other owners,
 and to a ConfigMap. No node adopts the record until you run the kubectl patch that this command prints.`,
 		Example: `  kubectl posnet recovery plan trade --drop ADDRESS --reason "initech has closed"
-  kubectl posnet recovery plan web --accept-loss --replace-all --reason "the cluster was deleted"`,
+  kubectl posnet recovery plan web --accept-loss --replace-all --skip 1000 --reason "the cluster was deleted"`,
 		Args: cobra.MaximumNArgs(1),
 	}
 	flags := recoverycmd.AddPlanFlags(cmd)

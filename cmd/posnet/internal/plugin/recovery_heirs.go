@@ -41,7 +41,7 @@ func (n *network) stakeOf(pod string) uint64 {
 // heirs returns the validators of the pods with declared stake, the greatest first. So each inherits about what the
 // operator would stake to it.
 func (c *cluster) heirs(cmd *cobra.Command, n *network) (heirs []recoverycmd.Heir, _ error) {
-	if n.Status.Reason == "Restoring" {
+	if n.Status.Reason == "Restoring" || n.Status.restoreStage() == "Restoring" {
 		return nil, errors.New("the restore has not finished: wait until the status has the reason Restored")
 	}
 	if n.Spec.Join != nil || n.Spec.Peering != nil {

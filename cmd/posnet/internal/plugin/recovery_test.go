@@ -274,3 +274,17 @@ func TestStatusPointsFromALostChainToTheRunbook(t *testing.T) {
 	lost := strings.Replace(web, `"False","reason":"AsExpected"`, `"True","reason":"ChainLost"`, 1)
 	clitest.Shows(t, clitest.Must(t, fakeKubectl{list: items(lost)}.plugin(), "status"), "docs/recovery.md#on-kubernetes")
 }
+
+func TestStatusOfARestoredNetworkBeginsWithItsNextStep(t *testing.T) {
+	t.Parallel()
+	const restored = `{"metadata":{"name":"web","namespace":"shop"},"status":{"reason":"TreasuryMissing","conditions":[
+		{"type":"Ready","status":"False","reason":"Restored"},{"type":"Available","status":"False","reason":"ChainHalted"},
+		{"type":"Stalled","status":"True","reason":"TreasuryMissing"}],
+		"validators":[{"ordinal":0,"state":"Running","message":"decide --admit"}]}}`
+	out := clitest.Must(t, fakeKubectl{list: items(restored)}.plugin(), "status")
+	before, after, _ := strings.Cut(out, "#restored")
+	if strings.Contains(before, "#") || strings.Contains(before, "--admit") || strings.Contains(after, "#chainhalted") {
+		t.Errorf("other advice hides the next step:\n%s", out)
+	}
+	clitest.Shows(t, after, "#treasurymissing")
+}

@@ -137,6 +137,29 @@ const recoveryStep = "if the missing validators are permanently lost, see docs/r
 // restoreStages are the reasons of a network that is restored from its backup.
 var restoreStages = []string{"Restoring", "RestoreFailed", "Restored"}
 
+// restoreStage returns the reason of Ready if it is one of these, and otherwise "".
+func (s *status) restoreStage() string {
+	for _, k := range s.Conditions {
+		if k.Type == "Ready" && slices.Contains(restoreStages, k.Reason) {
+			return k.Reason
+		}
+	}
+	return ""
+}
+
+// restoreSteps begins with the stage of the restore, and leaves out the conditions that only follow from it.
+func (s *status) restoreSteps() []string {
+	steps := []string{"see docs/troubleshooting.md#" + strings.ToLower(s.restoreStage())}
+	for _, k := range s.Conditions {
+		step := "see docs/troubleshooting.md#" + strings.ToLower(k.Reason)
+		needsAction := k.Type == "Stalled" && k.Status == "True" || k.Type == "BackedUp" && k.Reason == "Failing"
+		if needsAction && !slices.Contains(steps, step) {
+			steps = append(steps, step)
+		}
+	}
+	return steps
+}
+
 func (c *cluster) nextSteps(n *network) (steps []string) {
 	if reason := n.Status.brokenChain(); reason != "" { // the remedies of the other conditions could destroy the ledger
 		steps = []string{"keep every volume, and reset no pod", "see docs/troubleshooting.md#" + strings.ToLower(reason)}
@@ -145,8 +168,8 @@ func (c *cluster) nextSteps(n *network) (steps []string) {
 		}
 		return steps
 	}
-	if reason := n.Status.Reason; slices.Contains(restoreStages, reason) { // the other conditions follow from it
-		return []string{"see docs/troubleshooting.md#" + strings.ToLower(reason)}
+	if n.Status.restoreStage() != "" {
+		return n.Status.restoreSteps()
 	}
 	if n.Status.ObservedGeneration < n.Metadata.Generation {
 		steps = append(steps, "wait for the operator to read the spec; if it does not, see docs/troubleshooting.md#posnetoperatordown")
@@ -172,6 +195,13 @@ func (c *cluster) nextSteps(n *network) (steps []string) {
 }
 
 func showStatus(w io.Writer, s *status) {
+	if s.restoreStage() == "Restored" { // the nodes know nothing of the restore, so their advice misleads
+		for i, v := range s.Validators {
+			if v.State != stateUnreachable && v.State != api.StateStopped {
+				s.Validators[i].Message = ""
+			}
+		}
+	}
 	referToRepetitions(s.shownMessages())
 
 	cli.Row(w, "network", s.Namespace+"/"+s.Name)

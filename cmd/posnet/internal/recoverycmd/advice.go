@@ -24,8 +24,8 @@ are undone, although their senders and receivers were told that they are final.
 Before any node adopts the file:
 - Look for a longer copy of the chain on the nodes and disks of all owners, and plan with that node.
 - Choose --skip so that the empty blocks pass every height that a client or monitor has seen.
-- Destroy the lost validators' machines, and change the API tokens. If they return, they continue their own branch
-  and tell clients "final". Never admit their keys again.
+- Destroy the lost validators' machines. If they return, they continue their own branch and tell clients "final".
+  So change the API tokens if one of them could still run. Never admit their keys again.
 - Close the API to clients. Lost transactions are valid again until they expire, even cancelled ones, and so are
   replaced account keys.
 When the chain runs again:
