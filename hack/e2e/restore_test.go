@@ -104,10 +104,9 @@ func (d *drill) types(n *network, script string) string {
 	return out
 }
 
-// newWeb returns the network in a new namespace that has the Secret of the backup, and writes its spec to web.yaml.
+// newWeb returns the network in a new namespace, and writes its spec to web.yaml.
 func (d *drill) newWeb() *network {
 	n := &network{env: d.env, t: d.t, namespace: d.namespace(d.t), name: "web", urls: map[int]string{}}
-	d.types(n, bucketSecret)
 	must(d.t, os.WriteFile(filepath.Join(d.dir, "web.yaml"), []byte(d.spec), 0o600))
 	return n
 }
@@ -119,6 +118,7 @@ func (d *drill) begin() *network {
 	d.spec = fmt.Sprintf(webSpec, d.bucket.endpoint, strings.TrimSpace(recipient))
 
 	n := d.newWeb()
+	d.types(n, bucketSecret)
 	d.types(n, "kubectl apply -f web.yaml")
 	n.ready()
 	n.condition(v1alpha1.ConditionBackedUp, metav1.ConditionTrue)
