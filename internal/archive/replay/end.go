@@ -2,9 +2,13 @@ package replay
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"time"
 )
+
+// ErrEndsEarly means that no block reaches [Config.Until].
+var ErrEndsEarly = errors.New("the period is incomplete")
 
 // GapError means that blocks are missing.
 type GapError struct {
@@ -34,6 +38,15 @@ func (r *run) missingBlocks(ctx context.Context, last uint64, before string) *Ga
 	return gap
 }
 
+// warnOfEmptyPeriod reports that [Config.Until] is a time before the chain began.
+func (r *run) warnOfEmptyPeriod() {
+	until := r.cfg.Until
+	if r.result.Height == 1 && !until.Time.IsZero() && r.result.Time.After(until.Time) {
+		r.archive.Warn("the period has no blocks: it ends at %s, and the chain's first block is of %s",
+			until, r.result.Time.UTC().Format(time.RFC3339))
+	}
+}
+
 // checkEnd fails unless the replay has come as far as it must.
 func (r *run) checkEnd(ctx context.Context) error {
 	height, reached := r.result.Height, r.reachedUntil()
@@ -48,7 +61,7 @@ func (r *run) checkEnd(ctx context.Context) error {
 	case height == 0:
 		return fmt.Errorf("%s has no blocks", location)
 	case !reached && !r.cfg.Until.IsZero():
-		return fmt.Errorf("%s ends with %s, before %s", location, end, r.cfg.Until)
+		return fmt.Errorf("%s ends with %s, before %s: %w", location, end, r.cfg.Until, ErrEndsEarly)
 	case reached && height < r.cfg.MinHeight:
 		return fmt.Errorf("%s is reached with %s, below the minimum height %d", r.cfg.Until, end, r.cfg.MinHeight)
 	case height < r.cfg.MinHeight:

@@ -169,6 +169,7 @@ func (r *run) execute(ctx context.Context) (err error) {
 	if err := r.executeBlocks(ctx); err != nil {
 		return err
 	}
+	r.warnOfEmptyPeriod()
 	return r.checkEnd(ctx)
 }
 

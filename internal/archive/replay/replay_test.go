@@ -87,6 +87,7 @@ func TestALateStartBeginsAtItsOldestBase(t *testing.T) {
 	r.both().cover(c, 7, 10).warn("")
 	r.withDamaged(state + "chunk-00000").verify().blames(state + "chunk-00000")
 	r.with(until(5)).both().fail("the blocks 1 to 6 are missing")
+	r.with(since(1)).both().fail("the blocks 1 to 6 are missing")
 }
 
 func TestSinceAndUntilSelectTheBlocks(t *testing.T) {

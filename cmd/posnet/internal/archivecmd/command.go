@@ -83,6 +83,8 @@ func advise(err error) error {
 		return fmt.Errorf("%w: add the right file with --identity, or skip older objects with --since", err)
 	case errors.Is(err, replay.ErrUnproven):
 		return fmt.Errorf("%w: give the hash of that block or a later one with --trust-hash, from a source that you trust", err)
+	case errors.Is(err, replay.ErrEndsEarly):
+		return fmt.Errorf("%w; leave out --until for a period that has not ended", err)
 	case isUnknownBranch:
 		return fmt.Errorf("%w: compare that fingerprint with the owners', and name the file with --recovery", err)
 	case isGap && gap.Snapshot > 0:

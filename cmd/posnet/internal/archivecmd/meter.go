@@ -29,6 +29,7 @@ type meter struct {
 
 	mu      sync.Mutex
 	shownAt time.Time
+	pending *replay.Progress // the newest, unless it was shown
 }
 
 func newMeter(cmd *cobra.Command) *meter {
@@ -44,8 +45,9 @@ func (m *meter) show(p replay.Progress) {
 	if m.terminal {
 		interval, write = lineInterval, m.line.Show
 	}
+	m.pending = &p
 	if time.Since(m.shownAt) >= interval {
-		m.shownAt = time.Now()
+		m.shownAt, m.pending = time.Now(), nil
 		write(describeProgress(p))
 	}
 }
@@ -59,9 +61,14 @@ func describeProgress(p replay.Progress) string {
 	return fmt.Sprintf("block %s of %s (%d%%)", cli.Thousands(p.Height), cli.Thousands(target), percent)
 }
 
-// stop removes the progress line, and returns the time since the meter was made.
+// stop removes the progress line, or ends a log with the last progress. It returns the time since the meter was made.
 func (m *meter) stop() time.Duration {
+	m.mu.Lock()
+	defer m.mu.Unlock()
 	m.line.Clear()
+	if !m.terminal && m.pending != nil {
+		m.line.Note(describeProgress(*m.pending))
+	}
 	return time.Since(m.began)
 }
 

@@ -90,7 +90,7 @@ func (n *nodeClient) RawChunk(ctx context.Context, height, index uint64) ([]byte
 
 func (n *nodeClient) renewToken() {
 	info, err := os.Stat(strings.TrimSpace(os.Getenv("POSNET_API_TOKEN_FILE"))) //nolint:gosec // the user names this file
-	if err != nil || !info.Mode().IsRegular() { // a pipe can be read only once
+	if err != nil || !info.Mode().IsRegular() {                                 // a pipe can be read only once
 		return
 	}
 	if c, err := n.redial(); err == nil {

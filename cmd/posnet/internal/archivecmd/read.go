@@ -114,9 +114,13 @@ func parsePoint(text string) (replay.Point, error) {
 }
 
 // adviseReader is advise for a command that a signal ends before it has a result.
-func adviseReader(err error) error {
-	if errors.Is(err, context.Canceled) {
+func (o *readOptions) adviseReader(err error) error {
+	switch {
+	case errors.Is(err, context.Canceled):
 		return errors.New("interrupted")
+	case errors.Is(err, archive.ErrWrongIdentity) && o.since == "latest":
+		return fmt.Errorf("%w: add the right file with --identity; a new recipient must wait for its first snapshot, "+
+			"which the writer stores after the next block", err)
 	}
 	return advise(err)
 }

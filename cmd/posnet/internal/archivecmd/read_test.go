@@ -74,7 +74,7 @@ func TestVerifyShowsItsProgressAndWhatItHasRead(t *testing.T) {
 	t.Parallel()
 	s := newStored(t)
 	out := clitest.Must(t, NewCommand(), s.args("verify", "--until", "3")...)
-	clitest.Shows(t, out, "verified", "the genesis", "block 3 of 2026-01-01 00:00:03 UTC", "block 1 of 3 (33%)\n")
+	clitest.Shows(t, out, "verified", "the genesis", "block 3 of 2026-01-01 00:00:03 UTC", "block 1 of 3 (33%)\nblock 3 of 3 (100%)\n")
 
 	out = clitest.Must(t, NewCommand(), s.args("verify", "--since", "latest", "-o", "json")...)
 	var got summary
@@ -118,10 +118,18 @@ func TestAnErrorOfAReaderSaysWhatHelps(t *testing.T) {
 		"--until: \"0\" is neither":             s.args("verify", "--until", "0"),
 		"--trust-hash: ":                        s.args("verify", "--trust-hash", "ab"),
 		"the blocks 10 to 12 are missing":       s.args("verify", "--since", "8", "--min-height", "12"),
+		"leave out --until":                     s.args("verify", "--since", "8", "--until", "2027-01-01"),
+		"must wait for its first snapshot":      {"verify", s.dir, "--genesis-hash", hash, "--identity", otherKey, "--since", "latest"},
 		"--data-dir is required":                s.args("restore"),
 	} {
 		clitest.Refused(t, NewCommand(), says, args...)
 	}
+}
+
+func TestRestoreWarnsOfAPeriodBeforeTheChainBegan(t *testing.T) {
+	t.Parallel()
+	args := newStored(t).args("restore", "--data-dir", t.TempDir(), "--since", "2025-03-01", "--until", "2025-04-01")
+	clitest.Shows(t, clitest.Must(t, NewCommand(), args...), "the period has no blocks", "first block is of 2026-01-01T00:00:01Z")
 }
 
 func TestRestoreFillsADirectoryOnce(t *testing.T) {

@@ -55,8 +55,8 @@ ones with 'posnet recovery plan --accept-loss --replace'. Keys that the chain kn
 }
 
 // adviseRestore is adviseReader, and also says how to do without a damaged object.
-func adviseRestore(err error) error {
-	advised := adviseReader(err)
+func (o *restoreOptions) adviseRestore(err error) error {
+	advised := o.adviseReader(err)
 	if _, ofObject := errors.AsType[*archive.ObjectError](err); ofObject && advised.Error() == err.Error() {
 		return fmt.Errorf("%w; put that object back, or avoid it with --since or --until", err)
 	}
@@ -77,11 +77,11 @@ func (o *restoreOptions) run(cmd *cobra.Command, url string) error {
 	keys, err := o.node.Restore(node.Restoration{
 		Genesis:    cfg.Archive.GenesisHash(),
 		Recoveries: cfg.Archive.Recoveries(),
-		Check:      func() error { return adviseRestore(replay.Probe(cmd.Context(), cfg)) },
+		Check:      func() error { return o.adviseRestore(replay.Probe(cmd.Context(), cfg)) },
 		Fill: func(dir string) (_ *chain.Genesis, private bool, err error) {
 			result, err = replay.Restore(cmd.Context(), cfg, dir)
 			if err != nil {
-				return nil, false, adviseRestore(err)
+				return nil, false, o.adviseRestore(err)
 			}
 			return result.Genesis, result.Private, nil
 		},

@@ -47,7 +47,7 @@ func verify(cmd *cobra.Command, o *readOptions, url string) error {
 	result, err := replay.Verify(cmd.Context(), cfg, filepath.Join(dir, "db"))
 	took := m.stop()
 	if err != nil {
-		return adviseReader(err)
+		return o.adviseReader(err)
 	}
 
 	return cli.Render(cmd.OutOrStdout(), o.output, summarise(cfg.Archive, result, took), func(w io.Writer, s summary) {
