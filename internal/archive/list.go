@@ -224,5 +224,11 @@ func (a *Archive) IsComplete(ctx context.Context, s Snapshot) (bool, error) {
 // still busy.
 func (a *Archive) WasCompleted(ctx context.Context, s Snapshot) (bool, error) {
 	names, err := a.partsOf(ctx, s, snapshot.MaxChunks)
-	return slices.Contains(names, manifestName) || slices.Contains(names, doneName), err
+	return slices.Contains(names, manifestName) || slices.ContainsFunc(names, isDoneName), err
+}
+
+// HasOwnRecipients reports whether a snapshot is marked as written for exactly the recipients of [Config.Keys].
+func (a *Archive) HasOwnRecipients(ctx context.Context, s Snapshot) (bool, error) {
+	names, err := a.partsOf(ctx, s, snapshot.MaxChunks)
+	return slices.Contains(names, a.cfg.Keys.doneName()), err
 }

@@ -1,7 +1,10 @@
 package archive
 
 import (
+	"crypto/sha256"
 	"fmt"
+	"regexp"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -45,8 +48,28 @@ func chunkName(index int) string { return fmt.Sprintf("chunk-%05d", index) }
 func isSnapshotPart(name string, chunks int) bool {
 	index, err := strconv.Atoi(strings.TrimPrefix(name, "chunk-"))
 	isChunk := err == nil && 0 <= index && index < chunks && name == chunkName(index)
-	return isChunk || name == genesisName || name == manifestName || name == doneName
+	return isChunk || name == genesisName || name == manifestName || isDoneName(name)
 }
+
+// doneName is the mark of a snapshot for these recipients. Its digest tells a writer, which cannot decrypt, whether they
+// have changed.
+func (k Keys) doneName() string {
+	if len(k.Recipients) == 0 {
+		return doneName
+	}
+
+	var keys []string
+	for _, recipient := range k.Recipients {
+		keys = append(keys, fmt.Sprintln(recipient)) // age's recipients print as their public keys
+	}
+	slices.Sort(keys)
+	sum := sha256.Sum256([]byte(strings.Join(slices.Compact(keys), "")))
+	return fmt.Sprintf("%s-%x", doneName, sum[:8])
+}
+
+var donePattern = regexp.MustCompile("^" + doneName + "(-[0-9a-f]{16})?$")
+
+func isDoneName(name string) bool { return donePattern.MatchString(name) }
 
 func recoveryName(fingerprint chain.Hash) string {
 	return recoveriesDir + fingerprint.String() + ".json"

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 
 	"github.com/posnet/posnet/internal/archive/bucket"
 	"github.com/posnet/posnet/internal/archive/wire"
@@ -122,12 +123,21 @@ func (a *Archive) CompleteSnapshot(ctx context.Context, s *State) error {
 	if err := a.put(ctx, s.ManifestName(), chain.Encode(&manifestObject{Format: format, State: *s.described})); err != nil {
 		return err
 	}
-	return a.put(ctx, s.Name()+doneName, []byte(doneNote))
+	return a.put(ctx, s.Name()+a.cfg.Keys.doneName(), []byte(doneNote))
 }
 
 // CheckDone reads the object that follows the manifest. Its absence is only a warning, because it has no data.
 func (a *Archive) CheckDone(ctx context.Context, s Snapshot) error {
-	err := a.checkNote(ctx, s.Name()+doneName, doneNote)
+	names, err := a.partsOf(ctx, s, snapshot.MaxChunks)
+	if err != nil {
+		return err
+	}
+	name := doneName
+	if i := slices.IndexFunc(names, isDoneName); i >= 0 {
+		name = names[i]
+	}
+
+	err = a.checkNote(ctx, s.Name()+name, doneNote)
 	if errors.Is(err, bucket.ErrNotFound) {
 		a.Warn("%v; the snapshot is complete without it", err)
 		return nil

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"maps"
+	"path"
 	"slices"
 	"strings"
 	"testing"
@@ -41,8 +42,13 @@ func newEveryKind(t *testing.T, id string, encrypted bool) everyKind {
 	w := c.WriteTo(b, recipients...)
 	objects["first segment"], objects["middle segment"], objects["last segment"] = w.Segment(6, 7), w.Segment(8, 9), w.Segment(10, 12)
 	for kind, dir := range map[string]string{"base": w.Base(6), "state": w.State(8)} {
-		for _, part := range []string{"manifest", "genesis.json", "chunk-00000", "chunk-00001", "done"} {
+		for _, part := range []string{"manifest", "genesis.json", "chunk-00000", "chunk-00001"} {
 			objects[kind+" "+part] = dir + part
+		}
+		for name := range b.Objects {
+			if strings.HasPrefix(name, dir+"done") {
+				objects[kind+" done"] = name
+			}
 		}
 	}
 
@@ -91,7 +97,7 @@ func TestAMissingObjectIsNamed(t *testing.T) {
 			case "last segment":
 				o.fails("the blocks 10 to 12 are missing")
 			case "base done", "state done": // they have no data, and a crash may leave them out
-				o.covers(e.chain, 6, 12).warns(name)
+				o.covers(e.chain, 6, 12).warns(path.Dir(name) + "/done")
 			default:
 				o.blames(name).fails("it is missing")
 			}
@@ -181,7 +187,10 @@ func TestAWrongIdentityIsNamed(t *testing.T) {
 	w.Segment(6, 7)
 	w.Segment(8, 9)
 	w.Segment(10, 12)
-	for _, name := range e.objects {
+	for kind, name := range e.objects {
+		if strings.HasSuffix(kind, "done") { // its name depends on the recipients
+			others.Objects[name] = others.Objects[e.objects["genesis"]]
+		}
 		e.withObject(name, others.Objects[name]).verify().blames(name).fails(archive.ErrWrongIdentity.Error())
 	}
 }

@@ -14,7 +14,7 @@ import (
 
 // Ten years have thousands of snapshots, so the directory of each is listed only when the replay needs it.
 
-// stateInterval is the least time between the states of one writer.
+// stateInterval is the least time between the states of one writer, unless its recipients change.
 const stateInterval = 24 * time.Hour
 
 // listSnapshots finds all snapshots, and the newest complete one.

@@ -18,6 +18,8 @@ const (
 	statePollInterval = 500 * time.Millisecond
 	// manifestTimeout is how long that may take. A node keeps a state for an hour.
 	manifestTimeout = 30 * time.Minute
+	// releaseWait is the pause after a node has offered too old a state, which it releases after a minute without requests.
+	releaseWait = 70 * time.Second
 	// attempts is how often a request is sent before the next node is tried.
 	attempts = 3
 )
@@ -37,6 +39,8 @@ type copier struct {
 	base    bool
 	// anchor is a block that the node must have, so that its state is of the archive's branch. Height 0: none is known.
 	anchor cursor
+	// above is a height that the state must exceed. A node may still offer a state that it has pinned earlier.
+	above uint64
 
 	node       Node
 	needsProof bool
@@ -125,18 +129,22 @@ func (c copier) awaitManifest(ctx context.Context) (*wire.State, error) {
 		if err != nil {
 			return nil, err
 		}
+		wait := statePollInterval
 		described, err := wire.DecodeState(raw)
 		switch {
 		case err != nil:
 			return nil, err
+		case 0 < described.Height && described.Height <= c.above:
+			height, wait = 0, releaseWait
 		case described.Height > 0 && c.needsProof && len(described.Proof) == 0:
 			return nil, errNoProof
 		case len(described.Manifest) > 0:
 			return described, nil
+		default:
+			height = described.Height
 		}
 
-		height = described.Height
-		if !pause.For(ctx, statePollInterval) {
+		if !pause.For(ctx, wait) {
 			return nil, ctx.Err()
 		}
 	}

@@ -124,6 +124,10 @@ func (r *reporter) resume() {
 	}
 }
 
+func (r *reporter) recipientsChanged() {
+	r.log.Info("the newest snapshot is not marked for these recipients: another is stored once the chain has a new block")
+}
+
 func (r *reporter) snapshotStored(state *archive.State) {
 	r.update(func(s *progress.Status) {
 		s.SnapshotHeight, s.SnapshotTime, s.SnapshotProblem = state.Height, state.Time, ""

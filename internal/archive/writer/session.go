@@ -113,7 +113,7 @@ func (s *session) list(ctx context.Context) (err error) {
 	s.status.listed(s.extent)
 	s.cursor = cursor{height: s.extent.Height, hash: s.extent.Hash}
 	s.output.continues = s.extent.Height > 0
-	return nil
+	return s.copies.checkRecipients(ctx, s.extent.Snapshot)
 }
 
 // fetchAll takes blocks from the next node until it has no more, or fails. Its errors are not those of the node.
@@ -240,11 +240,23 @@ func (s *session) store(ctx context.Context) error {
 		return s.completeSnapshot(ctx, copied)
 	}
 
-	if s.atEnd && s.cursor.height > 0 {
-		lacksStart := s.extent.Height > 0 && s.extent.First == 0 // the first objects were deleted
-		s.copies.startIfDue(ctx, s.sources.reaching(s.cursor.height), s.newCopier(lacksStart, s.cursor))
+	if s.atEnd {
+		s.startSnapshot(ctx)
 	}
 	return nil
+}
+
+// startSnapshot begins the snapshot that is due. One for new recipients must be above all listed blocks: its reader also
+// needs the segment with its block, and it must not replace a snapshot that the earlier recipients can read.
+func (s *session) startSnapshot(ctx context.Context) {
+	lacksStart := s.extent.Height > 0 && s.extent.First == 0 // the first objects were deleted
+	c := s.newCopier(lacksStart, s.cursor)
+	if s.copies.needsOwn {
+		c.above = s.extent.Height
+	}
+	if s.cursor.height > c.above {
+		s.copies.startIfDue(ctx, s.sources.reaching(s.cursor.height), c)
+	}
 }
 
 func (s *session) completeSnapshot(ctx context.Context, copied *archive.State) error {
@@ -321,6 +333,6 @@ func (s *session) copyBase(ctx context.Context) error {
 	if err := s.cfg.Archive.CompleteSnapshot(ctx, state); err != nil {
 		return err
 	}
-	s.status.snapshotStored(state)
+	s.copies.noteStored(state)
 	return nil
 }

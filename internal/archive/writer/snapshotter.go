@@ -26,6 +26,11 @@ type snapshotter struct {
 	results chan copyResult // nil unless the goroutine runs
 	copied  *archive.State  // whose chunks are stored, and whose manifest is not; or nil
 
+	// needsOwn means that the newest snapshot was for other recipients at the writer's start, and that it has stored none
+	// since. It is not set again later, so that two writers with different recipients do not answer each other's snapshots.
+	needsOwn bool
+	checked  bool // needsOwn was determined
+
 	failure  error // of the last attempt, or nil
 	failedAt time.Time
 	rest     time.Duration // after failedAt
@@ -41,10 +46,26 @@ func (s *snapshotter) isBusy() bool { return s.results != nil || s.copied != nil
 // isResting reports whether the last attempt has failed recently.
 func (s *snapshotter) isResting() bool { return time.Since(s.failedAt) < s.rest }
 
-// startIfDue begins to copy a base, or another state if the archive has none of its last day.
+// checkRecipients determines needsOwn at the first listing. newest may be nil.
+func (s *snapshotter) checkRecipients(ctx context.Context, newest *archive.Snapshot) error {
+	if !s.checked && newest != nil {
+		own, err := s.archive.HasOwnRecipients(ctx, *newest)
+		if err != nil {
+			return err
+		}
+		if !own {
+			s.needsOwn = true
+			s.status.recipientsChanged()
+		}
+	}
+	s.checked = true
+	return nil
+}
+
+// startIfDue begins to copy a base, or another state if the archive has none of its last day or for these recipients.
 func (s *snapshotter) startIfDue(ctx context.Context, nodes []Node, c copier) {
 	status := s.status.get()
-	isDue := c.base || status.SnapshotHeight == 0 || status.Time.Sub(status.SnapshotTime) >= snapshotInterval
+	isDue := c.base || s.needsOwn || status.SnapshotHeight == 0 || status.Time.Sub(status.SnapshotTime) >= snapshotInterval
 	if !isDue || s.isBusy() || s.isResting() {
 		return
 	}
@@ -82,6 +103,11 @@ func (s *snapshotter) complete(ctx context.Context) {
 		return
 	}
 	s.noteResult(nil)
+	s.noteStored(state)
+}
+
+func (s *snapshotter) noteStored(state *archive.State) {
+	s.needsOwn = false
 	s.status.snapshotStored(state)
 }
 

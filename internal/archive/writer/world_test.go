@@ -1,6 +1,7 @@
 package writer
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -59,6 +60,7 @@ type behaviour struct {
 
 	falsify    func(*wire.Blocks) // is given answers with blocks
 	noProof    bool
+	pinned     uint64        // the height of the state that it offers; 0: its last block
 	stateDelay time.Duration // of each request for a chunk
 }
 
@@ -151,7 +153,7 @@ func (n *fakeNode) RawState(ctx context.Context, height uint64) ([]byte, error) 
 		n.mu.Lock()
 		n.pins = append(n.pins, time.Now())
 		n.mu.Unlock()
-		height = b.last
+		height = cmp.Or(b.pinned, b.last)
 	}
 
 	described := b.history.states[height].Described()
