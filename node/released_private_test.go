@@ -6,6 +6,7 @@ import (
 	"net/http"
 	"os"
 	"path/filepath"
+	"strings"
 	"testing"
 
 	"github.com/posnet/posnet/node"
@@ -132,6 +133,9 @@ func includes(t *testing.T, where string, got, want any) {
 			includes(t, fmt.Sprintf("%s[%d]", where, i), list[i], want[i])
 		}
 	default:
+		if cursor, ok := got.(string); ok && strings.HasSuffix(where, "/transactions.resume") {
+			got, _, _ = strings.Cut(cursor, "-") // releases after 0.4.0 add the hash of the last block
+		}
 		if got != want {
 			t.Errorf("%s is %v, want %v", where, got, want)
 		}
