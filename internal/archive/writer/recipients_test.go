@@ -1,6 +1,7 @@
 package writer
 
 import (
+	"crypto/rand"
 	"path/filepath"
 	"testing"
 	"time"
@@ -13,11 +14,7 @@ import (
 
 func newIdentity(t *testing.T) *age.X25519Identity {
 	t.Helper()
-	identity, err := age.GenerateX25519Identity()
-	if err != nil {
-		t.Fatal(err)
-	}
-	return identity
+	return archivetest.Identity(t, rand.Text())
 }
 
 func TestANewRecipientGetsASnapshotAboveTheBlocksThatItCannotRead(t *testing.T) {
