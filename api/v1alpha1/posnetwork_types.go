@@ -53,7 +53,6 @@ type PoSNetworkList struct {
 // +kubebuilder:validation:XValidation:rule="has(self.join) || has(self.peering) || double(self.validators.stake) > 0.0 || (has(self.validators.overrides) && self.validators.overrides.exists(o, double(o.stake) > 0.0))",message="at least one validator needs stake: otherwise no validator can forge the first block",fieldPath=".validators"
 // +kubebuilder:validation:XValidation:rule="has(self.join) == has(oldSelf.join)",message="join cannot change after creation: delete the PoSNetwork and create it again",fieldPath=".join"
 // +kubebuilder:validation:XValidation:rule="!has(self.join) || !(has(self.chainID) || self.faucet.enabled || (has(self.allocations) && size(self.allocations) > 0))",message="join excludes chainID, allocations and faucet: the genesis comes from the invitation",fieldPath=".join"
-// +kubebuilder:validation:XValidation:rule="!has(self.backup) || !has(self.private) || !self.private || has(self.backup.recipients) || (has(self.backup.unencrypted) && self.backup.unencrypted)",message="the backup of a private chain needs recipients, or unencrypted: true if every reader of the backup may see all payments",fieldPath=".backup"
 type PoSNetworkSpec struct {
 	// image is the container image of the nodes.
 	// +kubebuilder:default={}

@@ -1886,11 +1886,6 @@ spec:
                 comes from the invitation'
               rule: '!has(self.join) || !(has(self.chainID) || self.faucet.enabled
                 || (has(self.allocations) && size(self.allocations) > 0))'
-            - fieldPath: .backup
-              message: 'the backup of a private chain needs recipients, or unencrypted:
-                true if every reader of the backup may see all payments'
-              rule: '!has(self.backup) || !has(self.private) || !self.private || has(self.backup.recipients)
-                || (has(self.backup.unencrypted) && self.backup.unencrypted)'
           status:
             default:
               observedGeneration: -1

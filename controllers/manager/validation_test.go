@@ -31,7 +31,6 @@ func TestClusterRefusesSpecsThatCannotWork(t *testing.T) {
 		"a digest without its digits":        {"a", `{image: {repository: posnet@sha256, tag: v1}}`, "64 digits"},
 		"a metric by its name in Datadog":    {"a", `{telemetry: {datadog: {extraMetrics: [posnet.peers]}}}`, "should match"},
 		"a short fingerprint":                {"a", `{recovery: {configMap: a, fingerprint: 0123abcd}}`, "spec.recovery.fingerprint"},
-		"a private backup in the clear":      {"a", `{private: true, backup: {claimName: a}}`, "needs recipients"},
 		"a verification without a key":       {"a", `{backup: {claimName: a, recipients: [age1` + strings.Repeat("q", 58) + `], verify: {}}}`, "identitySecret"},
 		"an owner in capitals":               {"a", `{owner: ACME}`, "spec.owner"},
 		"an empty name for the tokens":       {"a", `{api: {tokenSecret: ""}}`, "would open the API"},
