@@ -10,6 +10,10 @@ import (
 	"strings"
 	"testing"
 
+	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/api/resource"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/node/keys"
 )
@@ -75,6 +79,9 @@ func panelsFilled(n *network, p *prometheus) {
 	// The panels of owners are empty until a validator names one.
 	n.edit(func(o *v1alpha1.PoSNetwork) { o.Spec.Owner = "acme" })
 	defer n.edit(func(o *v1alpha1.PoSNetwork) { o.Spec.Owner = "" })
+	endBackup := n.backUpToClaim()
+	defer endBackup()
+
 	values := map[string]string{
 		"namespace": n.namespace, "network": n.name, "pod": ".+", "__range": "1m", "__rate_interval": "10s", "__interval": "5s",
 	}
@@ -107,6 +114,26 @@ func panelsFilled(n *network, p *prometheus) {
 			}
 		}
 	}
+}
+
+// backUpToClaim gives the network a backup, without which its panels are empty.
+func (n *network) backUpToClaim() (end func()) {
+	claim := &corev1.PersistentVolumeClaim{
+		ObjectMeta: metav1.ObjectMeta{Namespace: n.namespace, Name: "books"},
+		Spec: corev1.PersistentVolumeClaimSpec{
+			AccessModes: []corev1.PersistentVolumeAccessMode{corev1.ReadWriteOnce},
+			Resources: corev1.VolumeResourceRequirements{
+				Requests: corev1.ResourceList{corev1.ResourceStorage: resource.MustParse("1Gi")},
+			},
+		},
+	}
+	must(n.t, n.api.Create(n.t.Context(), claim))
+
+	n.edit(func(o *v1alpha1.PoSNetwork) {
+		o.Spec.Backup = &v1alpha1.BackupSpec{ArchiveLocation: v1alpha1.ArchiveLocation{ClaimName: claim.Name}}
+	})
+	n.condition(v1alpha1.ConditionBackedUp, metav1.ConditionTrue)
+	return func() { n.edit(func(o *v1alpha1.PoSNetwork) { o.Spec.Backup = nil }) }
 }
 
 // runbook runs every command that the manual gives for an alert, on the pod that things happen to where the manual names one.

@@ -51,10 +51,10 @@ func (e *env) prometheus(t *testing.T, namespace string) *prometheus {
 	config, err := yaml.Marshal(map[string]any{
 		"global":     map[string]any{"scrape_interval": "1s", "evaluation_interval": "1s"},
 		"rule_files": []string{"alerts.yaml"},
-		"scrape_configs": []any{
-			scrape(t, "podmonitor.yaml", namespace, through),
-			scrape(t, "servicemonitor.yaml", system, through),
-		},
+		"scrape_configs": slices.Concat(
+			scrapes(t, "podmonitor.yaml", namespace, through),
+			scrapes(t, "servicemonitor.yaml", system, through),
+		),
 	})
 	must(t, err)
 	file := filepath.Join(dir, "prometheus.yml")
@@ -123,18 +123,26 @@ type endpoint struct {
 	}
 }
 
-// scrape does what the Prometheus operator does with a monitor, and sends the requests through the API server.
-func scrape(t *testing.T, file, namespace, through string) map[string]any {
+// scrapes does what the Prometheus operator does with a monitor, and sends the requests through the API server.
+func scrapes(t *testing.T, file, namespace, through string) (configs []any) {
 	t.Helper()
 	text, err := os.ReadFile(repository + "/config/monitoring/" + file)
 	must(t, err)
 	var m monitor
 	must(t, yaml.Unmarshal(text, &m))
+
+	for _, at := range slices.Concat(m.Spec.PodMetricsEndpoints, m.Spec.Endpoints) {
+		configs = append(configs, m.scrape(at, namespace, through))
+	}
+	return configs
+}
+
+// scrape is the configuration for one endpoint.
+func (m *monitor) scrape(at endpoint, namespace, through string) map[string]any {
 	role, of, port := "pod", "pod", "__meta_kubernetes_pod_container_port_name"
 	if m.Kind == "ServiceMonitor" {
 		role, of, port = "endpointslice", "service", "__meta_kubernetes_endpointslice_port_name"
 	}
-	at := append(m.Spec.PodMetricsEndpoints, m.Spec.Endpoints...)[0]
 	keep := func(source, value string) map[string]any {
 		return map[string]any{"action": "keep", "source_labels": []string{source}, "regex": regexp.QuoteMeta(value)}
 	}
@@ -164,7 +172,7 @@ func scrape(t *testing.T, file, namespace, through string) map[string]any {
 		"replacement": "/api/v1/namespaces/$1/pods/$2:$3/proxy" + at.Path,
 	}, map[string]any{"target_label": "__address__", "replacement": through})
 	return map[string]any{
-		"job_name": m.Kind, "honor_labels": at.HonorLabels, "relabel_configs": rules,
+		"job_name": m.Kind + "/" + at.Port, "honor_labels": at.HonorLabels, "relabel_configs": rules,
 		"kubernetes_sd_configs": []any{map[string]any{
 			"role": role, "kubeconfig_file": os.Getenv("POSNET_TEST_KUBECONFIG"), "namespaces": map[string]any{"names": []string{namespace}},
 		}},
