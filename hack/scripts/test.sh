@@ -89,7 +89,8 @@ hack/scripts/build.sh # lanes that start with an empty cache would each compile 
 others=(process namespaces clients conformance hack monitoring)
 if [[ "${1:-}" == all ]]; then
   compute=(race-all sim darwin)
-  others+=(full) # its networks run in real time: at a low priority beside conformance, their nodes get too little CPU time
+  # Their networks run in real time: at a low priority beside conformance, their nodes get too little CPU time.
+  others+=(race-devnet full)
 else
   export SHORT=1
   compute=(unit)
