@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/go-logr/logr"
+	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/types"
@@ -100,7 +101,11 @@ func (silent) Writer(context.Context, string) (progress.Status, error) {
 // The workers of a manager share one reconciler; the race detector finds what they access without a lock.
 func TestNetworksAreReconciledConcurrently(t *testing.T) {
 	t.Parallel()
-	api := fake.NewClientBuilder().WithScheme(scheme()).WithTypeConverters(managedfields.NewDeducedTypeConverter()).WithStatusSubresource(&v1alpha1.PoSNetwork{}).Build()
+	aboutObject := func(o client.Object) []string { return []string{string(o.(*corev1.Event).InvolvedObject.UID)} }
+	api := fake.NewClientBuilder().WithScheme(scheme()).WithTypeConverters(managedfields.NewDeducedTypeConverter()).
+		WithStatusSubresource(&v1alpha1.PoSNetwork{}).
+		WithIndex(&corev1.Event{}, "involvedObject.uid", aboutObject). // on a slow machine, the operator reads events
+		Build()
 	r := operator(api)
 	var workers sync.WaitGroup
 	for i := range 4 {
