@@ -71,6 +71,9 @@ type BackupSpec struct {
 	// verify executes the backup regularly, in the CronJob "<name>-backup-verify". Only that finds a damaged object or a
 	// wrong recipient. The credentials must also allow reading. Default: never.
 	Verify *VerifySpec `json:"verify,omitempty"`
+
+	// podTemplate adds to the pods of the writer and of the verification.
+	PodTemplate *CompanionTemplate `json:"podTemplate,omitempty"`
 }
 
 // VerifySpec declares the regular verification of the backup.

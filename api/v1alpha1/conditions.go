@@ -24,6 +24,12 @@ const (
 	ConditionStorageSynced = "StorageSynced"
 	// ConditionBackedUp: the backup of spec.backup has the recent blocks, and no known fault. It affects no other condition.
 	ConditionBackedUp = "BackedUp"
+	// ConditionClientsReady: each entry of spec.api.clients has a Secret as declared, whose token the nodes accept. It
+	// exists only with clients, and affects no other condition.
+	ConditionClientsReady = "ClientsReady"
+	// ConditionBooksCurrent: every export and every webhook has the recent entries. It exists only if there is one, and
+	// affects no other condition.
+	ConditionBooksCurrent = "BooksCurrent"
 
 	// ConditionReconciling and ConditionStalled follow the kstatus convention, which Flux reads. Reconciling means that a change is in
 	// progress. Stalled means that you must act. They are never both True.

@@ -117,6 +117,20 @@ type PoSNetworkSpec struct {
 	// backup keeps every block and a daily snapshot in a bucket or a volume: see docs/backup.md. Setting it restarts no validator.
 	Backup *BackupSpec `json:"backup,omitempty"`
 
+	// exports keep the entries and balances in PostgreSQL: see docs/books.md. A change restarts no validator, and removing
+	// one leaves its database as it is.
+	// +kubebuilder:validation:MaxItems=8
+	// +listType=map
+	// +listMapKey=name
+	Exports []ExportSpec `json:"exports,omitempty"`
+
+	// webhooks post each entry to an application: see docs/books.md. A change restarts no validator. Removing one keeps the
+	// volume with its position, so it continues there if you declare it again.
+	// +kubebuilder:validation:MaxItems=16
+	// +listType=map
+	// +listMapKey=name
+	Webhooks []WebhookSpec `json:"webhooks,omitempty"`
+
 	// restore fills empty volumes from a backup, instead of beginning a new chain: see docs/recovery.md. The chain then
 	// continues with a recovery. It acts once, and may stay in the spec afterwards.
 	Restore *RestoreSpec `json:"restore,omitempty"`
@@ -185,7 +199,8 @@ type PoSNetworkSpec struct {
 	// metadata is added to every object of the network, such as pods and volume claims. Changing it restarts no validator.
 	Metadata *MetadataSpec `json:"metadata,omitempty"`
 
-	// podTemplate sets labels, annotations, environment variables and the shutdown delay of the node pods. Changing it restarts them, one by one.
+	// podTemplate sets labels, annotations, environment variables, the ServiceAccount and the shutdown delay of the node pods.
+	// Changing it restarts them, one by one.
 	// +kubebuilder:default={}
 	PodTemplate PodTemplateSpec `json:"podTemplate,omitempty"`
 }

@@ -1,7 +1,7 @@
 package v1alpha1
 
-// APISpec is what clients of the nodes' HTTP API may do, and how they reach it from outside the cluster. A change replaces the pods, but for
-// ingress. Nodes of version 0.1.0 support none of it.
+// APISpec is what clients of the nodes' HTTP API may do, and how they reach it from outside the cluster. A change replaces the pods,
+// unless the field says otherwise. Nodes of version 0.1.0 support none of it.
 type APISpec struct {
 	// corsOrigins are the origins whose web pages may read the API, such as https://shop.example; "*" is all. Default: none.
 	// +kubebuilder:validation:MaxItems=32
@@ -34,7 +34,28 @@ type APISpec struct {
 	// +kubebuilder:validation:XValidation:rule="self != '' || (oldSelf.hasValue() && oldSelf.value() == '')",optionalOldSelf=true,message="an empty name would open the API to everyone: remove the field if you want that"
 	TokenSecret string `json:"tokenSecret,omitempty"`
 
-	// ingress exposes the API outside the cluster. Default: none.
+	// requireToken makes the API require a token although the network is not private and has no tokenSecret. The operator
+	// then creates the Secret "<name>-api-token".
+	RequireToken bool `json:"requireToken,omitempty"`
+
+	// clients are the applications that use the API. Each gets a Secret "<network>-client-<name>" with the URL, a token,
+	// the genesis hash and the certificate authority: see docs/applications.md. Removing one revokes its token. A change
+	// restarts no pod. The tokens restrict nothing unless the API requires one.
+	// +kubebuilder:validation:MaxItems=64
+	// +listType=map
+	// +listMapKey=name
+	Clients []ClientSpec `json:"clients,omitempty"`
+
+	// tlsSecret makes the API serve HTTPS. It names a Secret as cert-manager writes it, with "tls.crt", "tls.key" and
+	// optionally "ca.crt". The certificate must be valid for "<name>-api.<namespace>.svc". Setting or removing the field
+	// replaces the pods. A renewal, or another Secret, restarts none.
+	TLSSecret ObjectName `json:"tlsSecret,omitempty"`
+
+	// allowHTTP keeps the API available without TLS although tlsSecret is set: while applications move to HTTPS, or for an
+	// ingress controller. A change restarts no pod.
+	AllowHTTP bool `json:"allowHTTP,omitempty"`
+
+	// ingress exposes the API outside the cluster. A change restarts no pod. Default: none.
 	Ingress *IngressSpec `json:"ingress,omitempty"`
 }
 

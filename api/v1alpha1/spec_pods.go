@@ -267,6 +267,10 @@ type PodTemplateSpec struct {
 	// +listMapKey=name
 	Env []EnvVar `json:"env,omitempty"`
 
+	// serviceAccountName is an existing ServiceAccount for all pods of the network that name no other. Its token for the
+	// Kubernetes API is not mounted. Default: one with the network's name, which the operator creates.
+	ServiceAccountName ObjectName `json:"serviceAccountName,omitempty"`
+
 	// shutdownDelaySeconds is how long a deleted pod continues to answer, so that load balancers can stop sending requests to it.
 	// The grace period grows by the same time. Default 5, but 0 for networks created by version 0.3.0 or earlier.
 	// A network keeps its default as long as its StatefulSet or its genesis ConfigMap exists.

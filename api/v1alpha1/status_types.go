@@ -10,7 +10,7 @@ type PoSNetworkStatus struct {
 	ObservedGeneration int64 `json:"observedGeneration,omitempty"`
 
 	// conditions: Ready, Available, Progressing, Degraded, FaultTolerant, GenesisReady, StakeSynced, SpareStake, StorageSynced,
-	// BackedUp, Reconciling, Stalled.
+	// BackedUp, Reconciling, Stalled; ClientsReady with spec.api.clients; BooksCurrent with spec.exports or spec.webhooks.
 	// +listType=map
 	// +listMapKey=type
 	Conditions []metav1.Condition `json:"conditions,omitempty"`
@@ -71,6 +71,21 @@ type PoSNetworkStatus struct {
 
 	// backup is how far the archive of spec.backup reaches, about half a minute ago at most.
 	Backup *BackupStatus `json:"backup,omitempty"`
+
+	// clients are those of spec.api.clients.
+	// +listType=map
+	// +listMapKey=name
+	Clients []ClientStatus `json:"clients,omitempty"`
+
+	// exports are those of spec.exports.
+	// +listType=map
+	// +listMapKey=name
+	Exports []DeliveryStatus `json:"exports,omitempty"`
+
+	// webhooks are those of spec.webhooks.
+	// +listType=map
+	// +listMapKey=name
+	Webhooks []DeliveryStatus `json:"webhooks,omitempty"`
 
 	// protocol is the version of the chain's rules, and whether a newer one is available. It is refreshed with height.
 	Protocol *ProtocolStatus `json:"protocol,omitempty"`

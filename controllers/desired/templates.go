@@ -87,7 +87,14 @@ func PodInputs(in Input) string {
 }
 
 func podInputs(in Input, s v1alpha1.PoSNetworkSpec) string {
-	s.API.Ingress = nil // no matter of the pods
+	// The pods do not depend on these.
+	s.API.Ingress = nil
+	s.API.Clients = nil
+	s.API.AllowHTTP = false
+	if s.API.TLSSecret != "" {
+		s.API.TLSSecret = "any" // they mount the operator's copy
+	}
+
 	text := encode(json.Marshal, struct {
 		Image       string                   `json:"image"`
 		PullPolicy  string                   `json:"pullPolicy"`

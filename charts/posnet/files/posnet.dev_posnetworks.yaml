@@ -155,6 +155,51 @@ spec:
                 default: {}
                 description: api configures access to the HTTP API.
                 properties:
+                  allowHTTP:
+                    description: |-
+                      allowHTTP keeps the API available without TLS although tlsSecret is set: while applications move to HTTPS, or for an
+                      ingress controller. A change restarts no pod.
+                    type: boolean
+                  clients:
+                    description: |-
+                      clients are the applications that use the API. Each gets a Secret "<network>-client-<name>" with the URL, a token,
+                      the genesis hash and the certificate authority: see docs/applications.md. Removing one revokes its token. A change
+                      restarts no pod. The tokens restrict nothing unless the API requires one.
+                    items:
+                      description: ClientSpec declares an application that uses the
+                        API.
+                      properties:
+                        name:
+                          description: name of the application. Nodes log it with
+                            its requests.
+                          maxLength: 30
+                          minLength: 1
+                          pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
+                          type: string
+                        overlapSeconds:
+                          description: |-
+                            overlapSeconds is how long a replaced token stays valid after the Secret has the new one. A pod sees a change of a
+                            mounted Secret within about two minutes. Set 0 to revoke a token that has leaked. Default 600.
+                          format: int32
+                          maximum: 2592000
+                          minimum: 0
+                          type: integer
+                        readOnly:
+                          description: readOnly refuses its transactions.
+                          type: boolean
+                        rotation:
+                          description: rotation is any text, such as today's date.
+                            Each change replaces the token.
+                          maxLength: 63
+                          type: string
+                      required:
+                      - name
+                      type: object
+                    maxItems: 64
+                    type: array
+                    x-kubernetes-list-map-keys:
+                    - name
+                    x-kubernetes-list-type: map
                   corsOrigins:
                     description: 'corsOrigins are the origins whose web pages may
                       read the API, such as https://shop.example; "*" is all. Default:
@@ -166,8 +211,8 @@ spec:
                     type: array
                     x-kubernetes-list-type: set
                   ingress:
-                    description: 'ingress exposes the API outside the cluster. Default:
-                      none.'
+                    description: 'ingress exposes the API outside the cluster. A change
+                      restarts no pod. Default: none.'
                     properties:
                       annotations:
                         additionalProperties:
@@ -203,6 +248,11 @@ spec:
                     maximum: 1000000
                     minimum: 1
                     type: integer
+                  requireToken:
+                    description: |-
+                      requireToken makes the API require a token although the network is not private and has no tokenSecret. The operator
+                      then creates the Secret "<name>-api-token".
+                    type: boolean
                   streams:
                     description: streams is the maximum number of event streams per
                       node. One client address can use a sixteenth of them. Default
@@ -211,6 +261,14 @@ spec:
                     maximum: 100000
                     minimum: 16
                     type: integer
+                  tlsSecret:
+                    description: |-
+                      tlsSecret makes the API serve HTTPS. It names a Secret as cert-manager writes it, with "tls.crt", "tls.key" and
+                      optionally "ca.crt". The certificate must be valid for "<name>-api.<namespace>.svc". Setting or removing the field
+                      replaces the pods. A renewal, or another Secret, restarts none.
+                    maxLength: 253
+                    pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
+                    type: string
                   tokenSecret:
                     description: |-
                       tokenSecret names a Secret whose key "token" contains bearer tokens, one per line. The API then requires a token, except on the
@@ -266,6 +324,48 @@ spec:
                     maxLength: 300
                     pattern: ^https?://[^/@\s$]+/?$
                     type: string
+                  podTemplate:
+                    description: podTemplate adds to the pods of the writer and of
+                      the verification.
+                    properties:
+                      annotations:
+                        additionalProperties:
+                          type: string
+                        description: annotations to add, such as those of a service
+                          mesh.
+                        maxProperties: 32
+                        type: object
+                      env:
+                        description: env are further environment variables, such as
+                          HTTPS_PROXY.
+                        items:
+                          description: EnvVar is an environment variable.
+                          properties:
+                            name:
+                              description: 'name of the variable, such as POSNET_CACHE_MIB:
+                                every flag of `posnet node` has one.'
+                              maxLength: 253
+                              minLength: 1
+                              type: string
+                            value:
+                              description: value of the variable.
+                              maxLength: 4096
+                              type: string
+                          required:
+                          - name
+                          type: object
+                        maxItems: 32
+                        type: array
+                        x-kubernetes-list-map-keys:
+                        - name
+                        x-kubernetes-list-type: map
+                      labels:
+                        additionalProperties:
+                          type: string
+                        description: labels to add.
+                        maxProperties: 32
+                        type: object
+                    type: object
                   recipients:
                     description: |-
                       recipients are the public keys of age for which each object is encrypted. A private chain needs them, or unencrypted.
@@ -348,6 +448,123 @@ spec:
                 minLength: 1
                 pattern: ^[a-z0-9]([a-z0-9.-]{0,61}[a-z0-9])?$
                 type: string
+              exports:
+                description: |-
+                  exports keep the entries and balances in PostgreSQL: see docs/books.md. A change restarts no validator, and removing
+                  one leaves its database as it is.
+                items:
+                  description: ExportSpec declares books in PostgreSQL, which the
+                    Deployment "<network>-export-<name>" keeps.
+                  properties:
+                    accounts:
+                      description: 'accounts to export. A schema keeps those with
+                        which it began. Default: all.'
+                      items:
+                        description: AccountAddress is an account's address in its
+                          bech32m form, "pos1" and 58 characters.
+                        maxLength: 62
+                        pattern: ^pos1[02-9ac-hj-np-z]{58}$
+                        type: string
+                      maxItems: 100
+                      minItems: 1
+                      type: array
+                      x-kubernetes-list-type: set
+                    caSecret:
+                      description: |-
+                        caSecret is a Secret whose key "ca.crt" has the authority of the database's certificate. With it, sslmode defaults
+                        to verify-full.
+                      maxLength: 253
+                      pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
+                      type: string
+                    databaseKey:
+                      description: databaseKey is the key of that URL in the Secret.
+                        Default "uri", as CloudNativePG writes it.
+                      maxLength: 253
+                      pattern: ^[-._a-zA-Z0-9]+$
+                      type: string
+                    databaseSecret:
+                      description: databaseSecret is a Secret with the URL of the
+                        database, such as postgres://user:password@host/books.
+                      maxLength: 253
+                      pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
+                      type: string
+                    from:
+                      description: from is the height of the first block in the books.
+                        Default 1.
+                      format: int64
+                      minimum: 1
+                      type: integer
+                    name:
+                      description: name of the export.
+                      maxLength: 30
+                      minLength: 1
+                      pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
+                      type: string
+                      x-kubernetes-validations:
+                      - message: the name must not end with -nodes or -reader, which
+                          the operator adds to the names of its objects
+                        rule: '!self.endsWith(''-nodes'') && !self.endsWith(''-reader'')'
+                    podTemplate:
+                      description: podTemplate adds to its pod.
+                      properties:
+                        annotations:
+                          additionalProperties:
+                            type: string
+                          description: annotations to add, such as those of a service
+                            mesh.
+                          maxProperties: 32
+                          type: object
+                        env:
+                          description: env are further environment variables, such
+                            as HTTPS_PROXY.
+                          items:
+                            description: EnvVar is an environment variable.
+                            properties:
+                              name:
+                                description: 'name of the variable, such as POSNET_CACHE_MIB:
+                                  every flag of `posnet node` has one.'
+                                maxLength: 253
+                                minLength: 1
+                                type: string
+                              value:
+                                description: value of the variable.
+                                maxLength: 4096
+                                type: string
+                            required:
+                            - name
+                            type: object
+                          maxItems: 32
+                          type: array
+                          x-kubernetes-list-map-keys:
+                          - name
+                          x-kubernetes-list-type: map
+                        labels:
+                          additionalProperties:
+                            type: string
+                          description: labels to add.
+                          maxProperties: 32
+                          type: object
+                      type: object
+                    schema:
+                      description: schema that holds the books. Default "posnet".
+                      maxLength: 63
+                      pattern: ^[a-z_][a-z0-9_]*$
+                      type: string
+                    serviceAccountName:
+                      description: 'serviceAccountName is an existing ServiceAccount
+                        for its pod. Default: that of the nodes.'
+                      maxLength: 253
+                      pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
+                      type: string
+                  required:
+                  - databaseSecret
+                  - name
+                  type: object
+                maxItems: 8
+                type: array
+                x-kubernetes-list-map-keys:
+                - name
+                x-kubernetes-list-type: map
               faucet:
                 default: {}
                 description: faucet is an account for handing out tokens on test networks
@@ -1248,9 +1465,9 @@ spec:
                     && self.loadBalancerClass == oldSelf.loadBalancerClass : !has(oldSelf.loadBalancerClass))'
               podTemplate:
                 default: {}
-                description: podTemplate sets labels, annotations, environment variables
-                  and the shutdown delay of the node pods. Changing it restarts them,
-                  one by one.
+                description: |-
+                  podTemplate sets labels, annotations, environment variables, the ServiceAccount and the shutdown delay of the node pods.
+                  Changing it restarts them, one by one.
                 properties:
                   annotations:
                     additionalProperties:
@@ -1288,6 +1505,13 @@ spec:
                     description: labels to add.
                     maxProperties: 32
                     type: object
+                  serviceAccountName:
+                    description: |-
+                      serviceAccountName is an existing ServiceAccount for all pods of the network that name no other. Its token for the
+                      Kubernetes API is not mounted. Default: one with the network's name, which the operator creates.
+                    maxLength: 253
+                    pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
+                    type: string
                   shutdownDelaySeconds:
                     description: |-
                       shutdownDelaySeconds is how long a deleted pod continues to answer, so that load balancers can stop sending requests to it.
@@ -1858,6 +2082,140 @@ spec:
                     - Report
                     type: string
                 type: object
+              webhooks:
+                description: |-
+                  webhooks post each entry to an application: see docs/books.md. A change restarts no validator. Removing one keeps the
+                  volume with its position, so it continues there if you declare it again.
+                items:
+                  description: WebhookSpec declares a receiver to which the Deployment
+                    "<network>-webhook-<name>" posts each entry.
+                  properties:
+                    accounts:
+                      description: 'accounts whose entries are posted. Default: all.'
+                      items:
+                        description: AccountAddress is an account's address in its
+                          bech32m form, "pos1" and 58 characters.
+                        maxLength: 62
+                        pattern: ^pos1[02-9ac-hj-np-z]{58}$
+                        type: string
+                      maxItems: 100
+                      minItems: 1
+                      type: array
+                      x-kubernetes-list-type: set
+                    assets:
+                      description: 'assets whose entries are posted: full names such
+                        as EURB.812.3, or "*" for all. Default: POS.'
+                      items:
+                        maxLength: 64
+                        pattern: ^(\*|POS|[A-Z0-9]+\.[0-9]+\.[0-9]+)$
+                        type: string
+                      maxItems: 32
+                      minItems: 1
+                      type: array
+                      x-kubernetes-list-type: set
+                    caSecret:
+                      description: 'caSecret is a Secret whose key "ca.crt" has the
+                        authority of the receiver''s certificate. Default: those of
+                        the image.'
+                      maxLength: 253
+                      pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
+                      type: string
+                    from:
+                      description: |-
+                        from is the height of the first block to post. It has no effect once the webhook has a position. Default: the next
+                        block when the webhook is declared, which is block 1 on a new chain.
+                      format: int64
+                      minimum: 1
+                      type: integer
+                    name:
+                      description: name of the webhook.
+                      maxLength: 30
+                      minLength: 1
+                      pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
+                      type: string
+                      x-kubernetes-validations:
+                      - message: the name must not end with -nodes or -reader, which
+                          the operator adds to the names of its objects
+                        rule: '!self.endsWith(''-nodes'') && !self.endsWith(''-reader'')'
+                    podTemplate:
+                      description: podTemplate adds to its pod.
+                      properties:
+                        annotations:
+                          additionalProperties:
+                            type: string
+                          description: annotations to add, such as those of a service
+                            mesh.
+                          maxProperties: 32
+                          type: object
+                        env:
+                          description: env are further environment variables, such
+                            as HTTPS_PROXY.
+                          items:
+                            description: EnvVar is an environment variable.
+                            properties:
+                              name:
+                                description: 'name of the variable, such as POSNET_CACHE_MIB:
+                                  every flag of `posnet node` has one.'
+                                maxLength: 253
+                                minLength: 1
+                                type: string
+                              value:
+                                description: value of the variable.
+                                maxLength: 4096
+                                type: string
+                            required:
+                            - name
+                            type: object
+                          maxItems: 32
+                          type: array
+                          x-kubernetes-list-map-keys:
+                          - name
+                          x-kubernetes-list-type: map
+                        labels:
+                          additionalProperties:
+                            type: string
+                          description: labels to add.
+                          maxProperties: 32
+                          type: object
+                      type: object
+                    serviceAccountName:
+                      description: 'serviceAccountName is an existing ServiceAccount
+                        for its pod. Default: that of the nodes.'
+                      maxLength: 253
+                      pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
+                      type: string
+                    signingSecret:
+                      description: |-
+                        signingSecret is a Secret whose key "secret" signs the requests: "whsec_" and base64, one per line. Default:
+                        "<network>-webhook-<name>", which the operator creates if it is missing.
+                      maxLength: 253
+                      pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
+                      type: string
+                    skip:
+                      description: |-
+                        skip lists the ids of entries that are not posted, because the receiver always refuses them. The status shows the id
+                        of the entry at which delivery is stuck.
+                      items:
+                        maxLength: 80
+                        pattern: ^[0-9][-0-9a-z]*$
+                        type: string
+                      maxItems: 100
+                      type: array
+                      x-kubernetes-list-type: set
+                    url:
+                      description: url of the receiver, without a user and password.
+                      maxLength: 2048
+                      pattern: ^https?://[^/@\s?#]+([/?][^\s]*)?$
+                      type: string
+                  required:
+                  - name
+                  - url
+                  type: object
+                maxItems: 16
+                type: array
+                x-kubernetes-list-map-keys:
+                - name
+                x-kubernetes-list-type: map
             type: object
             x-kubernetes-validations:
             - fieldPath: .allocations
@@ -1922,10 +2280,37 @@ spec:
               chainID:
                 description: chainID of the chain.
                 type: string
+              clients:
+                description: clients are those of spec.api.clients.
+                items:
+                  description: ClientStatus is the state of an entry of spec.api.clients.
+                  properties:
+                    name:
+                      description: name of the client.
+                      type: string
+                    oldTokenValidUntil:
+                      description: oldTokenValidUntil is set while nodes still accept
+                        a replaced token.
+                      format: date-time
+                      type: string
+                    rotation:
+                      description: rotation is the value in the spec for which the
+                        token in the Secret was made.
+                      type: string
+                    secret:
+                      description: secret is the name of its Secret, once that exists.
+                      type: string
+                  required:
+                  - name
+                  type: object
+                type: array
+                x-kubernetes-list-map-keys:
+                - name
+                x-kubernetes-list-type: map
               conditions:
                 description: |-
                   conditions: Ready, Available, Progressing, Degraded, FaultTolerant, GenesisReady, StakeSynced, SpareStake, StorageSynced,
-                  BackedUp, Reconciling, Stalled.
+                  BackedUp, Reconciling, Stalled; ClientsReady with spec.api.clients; BooksCurrent with spec.exports or spec.webhooks.
                 items:
                   description: Condition contains details for one aspect of the current
                     state of this API Resource.
@@ -1988,6 +2373,50 @@ spec:
                 description: defaultImage is the image that the operator ran when
                   the network was created. Operator upgrades do not change it.
                 type: string
+              exports:
+                description: exports are those of spec.exports.
+                items:
+                  description: DeliveryStatus is how far an export or a webhook has
+                    come.
+                  properties:
+                    behindSince:
+                      description: behindSince is the time from which entries may
+                        be missing. It is not set while the state is Current.
+                      format: date-time
+                      type: string
+                    entry:
+                      description: entry is the id of the entry that the receiver
+                        of a webhook does not accept.
+                      type: string
+                    height:
+                      description: height of the last block whose entries have all
+                        been delivered.
+                      format: int64
+                      type: integer
+                    lagSeconds:
+                      description: lagSeconds is for how long a final entry may have
+                        been waiting. It is 0 while the state is Current.
+                      format: int64
+                      type: integer
+                    message:
+                      description: message is why the state is not Current.
+                      maxLength: 1024
+                      type: string
+                    name:
+                      description: name in the spec.
+                      type: string
+                    state:
+                      description: state is Current, Starting, Behind, Failing or
+                        Stopped.
+                      type: string
+                  required:
+                  - lagSeconds
+                  - name
+                  type: object
+                type: array
+                x-kubernetes-list-map-keys:
+                - name
+                x-kubernetes-list-type: map
               fingerprint:
                 description: fingerprint of the invitation in use. Compare it with
                   the one that the inviter sees.
@@ -2215,6 +2644,50 @@ spec:
                 type: array
                 x-kubernetes-list-map-keys:
                 - ordinal
+                x-kubernetes-list-type: map
+              webhooks:
+                description: webhooks are those of spec.webhooks.
+                items:
+                  description: DeliveryStatus is how far an export or a webhook has
+                    come.
+                  properties:
+                    behindSince:
+                      description: behindSince is the time from which entries may
+                        be missing. It is not set while the state is Current.
+                      format: date-time
+                      type: string
+                    entry:
+                      description: entry is the id of the entry that the receiver
+                        of a webhook does not accept.
+                      type: string
+                    height:
+                      description: height of the last block whose entries have all
+                        been delivered.
+                      format: int64
+                      type: integer
+                    lagSeconds:
+                      description: lagSeconds is for how long a final entry may have
+                        been waiting. It is 0 while the state is Current.
+                      format: int64
+                      type: integer
+                    message:
+                      description: message is why the state is not Current.
+                      maxLength: 1024
+                      type: string
+                    name:
+                      description: name in the spec.
+                      type: string
+                    state:
+                      description: state is Current, Starting, Behind, Failing or
+                        Stopped.
+                      type: string
+                  required:
+                  - lagSeconds
+                  - name
+                  type: object
+                type: array
+                x-kubernetes-list-map-keys:
+                - name
                 x-kubernetes-list-type: map
             type: object
         required:

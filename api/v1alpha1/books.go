@@ -1,0 +1,151 @@
+package v1alpha1
+
+import (
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+)
+
+// DeliveryName is the name of an export or a webhook.
+//
+// +kubebuilder:validation:MinLength=1
+// +kubebuilder:validation:MaxLength=30
+// +kubebuilder:validation:Pattern=`^[a-z0-9]([-a-z0-9]*[a-z0-9])?$`
+// +kubebuilder:validation:XValidation:rule="!self.endsWith('-nodes') && !self.endsWith('-reader')",message="the name must not end with -nodes or -reader, which the operator adds to the names of its objects"
+type DeliveryName string
+
+// ObjectName is the name of an object in the namespace of the network.
+//
+// +kubebuilder:validation:MaxLength=253
+// +kubebuilder:validation:Pattern=`^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$`
+type ObjectName string
+
+// ExportSpec declares books in PostgreSQL, which the Deployment "<network>-export-<name>" keeps.
+type ExportSpec struct {
+	// name of the export.
+	Name DeliveryName `json:"name"`
+
+	// databaseSecret is a Secret with the URL of the database, such as postgres://user:password@host/books.
+	DatabaseSecret ObjectName `json:"databaseSecret"`
+
+	// databaseKey is the key of that URL in the Secret. Default "uri", as CloudNativePG writes it.
+	// +kubebuilder:validation:MaxLength=253
+	// +kubebuilder:validation:Pattern=`^[-._a-zA-Z0-9]+$`
+	DatabaseKey string `json:"databaseKey,omitempty"`
+
+	// caSecret is a Secret whose key "ca.crt" has the authority of the database's certificate. With it, sslmode defaults
+	// to verify-full.
+	CASecret ObjectName `json:"caSecret,omitempty"`
+
+	// schema that holds the books. Default "posnet".
+	// +kubebuilder:validation:MaxLength=63
+	// +kubebuilder:validation:Pattern=`^[a-z_][a-z0-9_]*$`
+	Schema string `json:"schema,omitempty"`
+
+	// accounts to export. A schema keeps those with which it began. Default: all.
+	// +kubebuilder:validation:MinItems=1
+	// +kubebuilder:validation:MaxItems=100
+	// +listType=set
+	Accounts []AccountAddress `json:"accounts,omitempty"`
+
+	// from is the height of the first block in the books. Default 1.
+	// +kubebuilder:validation:Minimum=1
+	From int64 `json:"from,omitempty"`
+
+	// serviceAccountName is an existing ServiceAccount for its pod. Default: that of the nodes.
+	ServiceAccountName ObjectName `json:"serviceAccountName,omitempty"`
+
+	// podTemplate adds to its pod.
+	PodTemplate *CompanionTemplate `json:"podTemplate,omitempty"`
+}
+
+// WebhookSpec declares a receiver to which the Deployment "<network>-webhook-<name>" posts each entry.
+type WebhookSpec struct {
+	// name of the webhook.
+	Name DeliveryName `json:"name"`
+
+	// url of the receiver, without a user and password.
+	// +kubebuilder:validation:MaxLength=2048
+	// +kubebuilder:validation:Pattern=`^https?://[^/@\s?#]+([/?][^\s]*)?$`
+	URL string `json:"url"`
+
+	// signingSecret is a Secret whose key "secret" signs the requests: "whsec_" and base64, one per line. Default:
+	// "<network>-webhook-<name>", which the operator creates if it is missing.
+	SigningSecret ObjectName `json:"signingSecret,omitempty"`
+
+	// caSecret is a Secret whose key "ca.crt" has the authority of the receiver's certificate. Default: those of the image.
+	CASecret ObjectName `json:"caSecret,omitempty"`
+
+	// accounts whose entries are posted. Default: all.
+	// +kubebuilder:validation:MinItems=1
+	// +kubebuilder:validation:MaxItems=100
+	// +listType=set
+	Accounts []AccountAddress `json:"accounts,omitempty"`
+
+	// assets whose entries are posted: full names such as EURB.812.3, or "*" for all. Default: POS.
+	// +kubebuilder:validation:MinItems=1
+	// +kubebuilder:validation:MaxItems=32
+	// +kubebuilder:validation:items:MaxLength=64
+	// +kubebuilder:validation:items:Pattern=`^(\*|POS|[A-Z0-9]+\.[0-9]+\.[0-9]+)$`
+	// +listType=set
+	Assets []string `json:"assets,omitempty"`
+
+	// from is the height of the first block to post. It has no effect once the webhook has a position. Default: the next
+	// block when the webhook is declared, which is block 1 on a new chain.
+	// +kubebuilder:validation:Minimum=1
+	From int64 `json:"from,omitempty"`
+
+	// skip lists the ids of entries that are not posted, because the receiver always refuses them. The status shows the id
+	// of the entry at which delivery is stuck.
+	// +kubebuilder:validation:MaxItems=100
+	// +kubebuilder:validation:items:MaxLength=80
+	// +kubebuilder:validation:items:Pattern=`^[0-9][-0-9a-z]*$`
+	// +listType=set
+	Skip []string `json:"skip,omitempty"`
+
+	// serviceAccountName is an existing ServiceAccount for its pod. Default: that of the nodes.
+	ServiceAccountName ObjectName `json:"serviceAccountName,omitempty"`
+
+	// podTemplate adds to its pod.
+	PodTemplate *CompanionTemplate `json:"podTemplate,omitempty"`
+}
+
+// CompanionTemplate adds to a pod that runs beside the nodes. What the operator sets itself takes precedence.
+type CompanionTemplate struct {
+	// labels to add.
+	// +kubebuilder:validation:MaxProperties=32
+	Labels map[string]string `json:"labels,omitempty"`
+
+	// annotations to add, such as those of a service mesh.
+	// +kubebuilder:validation:MaxProperties=32
+	Annotations map[string]string `json:"annotations,omitempty"`
+
+	// env are further environment variables, such as HTTPS_PROXY.
+	// +kubebuilder:validation:MaxItems=32
+	// +listType=map
+	// +listMapKey=name
+	Env []EnvVar `json:"env,omitempty"`
+}
+
+// DeliveryStatus is how far an export or a webhook has come.
+type DeliveryStatus struct {
+	// name in the spec.
+	Name string `json:"name"`
+
+	// state is Current, Starting, Behind, Failing or Stopped.
+	State string `json:"state,omitempty"`
+
+	// height of the last block whose entries have all been delivered.
+	Height int64 `json:"height,omitempty"`
+
+	// lagSeconds is for how long a final entry may have been waiting. It is 0 while the state is Current.
+	LagSeconds int64 `json:"lagSeconds"`
+
+	// behindSince is the time from which entries may be missing. It is not set while the state is Current.
+	BehindSince *metav1.Time `json:"behindSince,omitempty"`
+
+	// entry is the id of the entry that the receiver of a webhook does not accept.
+	Entry string `json:"entry,omitempty"`
+
+	// message is why the state is not Current.
+	// +kubebuilder:validation:MaxLength=1024
+	Message string `json:"message,omitempty"`
+}
