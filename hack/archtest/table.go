@@ -104,6 +104,8 @@ var Table = map[string]Rule{
 
 	"internal/recovery": {May: []string{"node/chain", "node/keys", "node/stake", "node/textfile"}, Integers: true, Sequential: true, Never: servers},
 
+	"internal/delivery": {Sequential: true, Never: servers},
+
 	"internal/archive": {May: []string{
 		"internal/archive/bucket", "internal/archive/progress", "internal/archive/wire", "internal/recovery",
 		"node/chain", "node/keys", "node/notary", "node/snapshot", "node/stake",

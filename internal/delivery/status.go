@@ -1,0 +1,34 @@
+// Package delivery has what posnet export and posnet follow report to the operator.
+package delivery
+
+import "time"
+
+// Path is where they serve their [Status] as JSON, on the port of their metrics.
+const Path = "/status"
+
+// Status is how far a program has delivered the entries of a chain. A zero time is unknown.
+type Status struct {
+	// Height is that of the last block whose entries have all been delivered; 0 until it is known.
+	Height uint64 `json:"height"`
+	// CurrentAt is a time before which every final entry has been delivered.
+	CurrentAt time.Time `json:"currentAt,omitzero"`
+	StartedAt time.Time `json:"startedAt"` // of the process
+
+	// Problem is why the last attempt has failed; empty after a success.
+	Problem string `json:"problem,omitempty"`
+	// Stuck means that the attempts have failed for longer than a restart of a node or a database takes.
+	Stuck bool `json:"stuck,omitempty"`
+	// Entry is the id of the entry that the receiver of a webhook has not accepted at the last attempt.
+	Entry string `json:"entry,omitempty"`
+	// Differences counts the balances of an export that differed from the chain at its last check.
+	Differences uint64 `json:"differences,omitempty"`
+}
+
+// Lag is for how long a final entry may have been waiting. A program that does not know counts from its start.
+func (s *Status) Lag(now time.Time) time.Duration {
+	since := s.CurrentAt
+	if since.IsZero() {
+		since = s.StartedAt
+	}
+	return max(0, now.Sub(since))
+}
