@@ -15,7 +15,7 @@ var update = flag.Bool("update", false, "rewrite docs/metrics.md")
 // repository is the root directory, from the directory of this package.
 const repository = "../.."
 
-// metricsPage takes the tables of the nodes, the operator and the exporter.
+// metricsPage takes the table of each program.
 const metricsPage = `# Metrics
 
 [Monitoring](monitoring.md) explains how to scrape these metrics, and what Datadog calls them. Their names, types and
@@ -39,6 +39,11 @@ The operator serves ~/metrics~ on port 8080, together with the metrics of contro
 [~posnet export~](books.md#export-to-postgresql) serves ~/metrics~ at its ~--metrics-address~.
 
 %s
+## Webhooks
+
+[~posnet follow~](books.md#webhooks) serves ~/metrics~ at its ~--metrics-address~.
+
+%s
 ## Backup
 
 The writer of the [backup](backup.md), ~posnet archive write~, serves ~/metrics~ at its ~--metrics-address~. On Kubernetes that is port 9464
@@ -53,8 +58,9 @@ func TestTheReferenceOfMetricsIsUpToDate(t *testing.T) {
 	nodes := metricsTable(t, "node/telemetry/testdata/metrics.golden")
 	operator := metricsTable(t, "controllers/testdata/metrics.golden")
 	exporter := metricsTable(t, "cmd/posnet/internal/export/testdata/metrics.golden")
+	follower := metricsTable(t, "cmd/posnet/internal/follow/testdata/metrics.golden")
 	writer := metricsTable(t, "cmd/posnet/internal/archivecmd/testdata/metrics.golden")
-	want := fmt.Sprintf(strings.ReplaceAll(metricsPage, "~", "`"), nodes, operator, exporter, writer)
+	want := fmt.Sprintf(strings.ReplaceAll(metricsPage, "~", "`"), nodes, operator, exporter, follower, writer)
 
 	if *update {
 		if err := os.WriteFile(filepath.Join(repository, page), []byte(want), 0o644); err != nil {

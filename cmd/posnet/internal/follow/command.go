@@ -13,6 +13,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/posnet/posnet/cmd/posnet/cli"
+	"github.com/posnet/posnet/cmd/posnet/internal/health"
 	"github.com/posnet/posnet/cmd/posnet/internal/keyfile"
 	"github.com/posnet/posnet/node/assets"
 	"github.com/posnet/posnet/node/chain"
@@ -21,13 +22,17 @@ import (
 )
 
 type options struct {
-	remote     *cli.Remote
-	accounts   []string
-	assets     []string
-	from       uint64
-	post       string
-	secretFile string
-	cursorFile string
+	remote         *cli.Remote
+	accounts       []string
+	assets         []string
+	from           uint64
+	skips          []string
+	post           string
+	secretFile     string
+	caFile         string
+	cursorFile     string
+	metricsAddress string
+	logFormat      string
 }
 
 // NewCommand returns posnet follow.
@@ -40,8 +45,9 @@ func NewCommand() *cobra.Command {
 Only entries of POS are delivered, unless --asset names others. Anyone can send an asset of their own to any account.
 
 With --post, send each entry to a URL instead, in order, as a signed Standard Webhook. A failed request is repeated
-with growing delays, and never skipped. Redirects are not followed, and the status 410 stops the command. After a crash,
-the entries of one transaction may arrive again, so the receiver must store each webhook-id together with its effect.
+with growing delays, unless --skip names its entry. Redirects are not followed, and the status 410 stops the command.
+After a crash, the entries of one transaction may arrive again, so the receiver must store each webhook-id together
+with its effect. The files of --secret-file and --post-ca-file are read again when they change.
 
 The command runs until it is stopped. It fails if no node has the blocks at its cursor, or if the chain has other
 blocks than those that it has read, as after a restore from copies.`,
@@ -70,6 +76,11 @@ blocks than those that it has read, as after a restore from copies.`,
 	f.StringVar(&o.post, "post", "", "send each entry to this `URL`; needs --secret-file and --cursor-file")
 	cli.PathVar(f, &o.secretFile, "secret-file", "", "`file` with the secret that signs requests: whsec_ and base64")
 	cli.PathVar(f, &o.cursorFile, "cursor-file", "", "`file` that keeps the position between runs; it is created")
+	cli.PathVar(f, &o.caFile, "post-ca-file", "",
+		"PEM `file` with the authorities of the receiver's certificate (default: those of the system)")
+	f.StringSliceVar(&o.skips, "skip", nil, "`ids` of entries that are not delivered, with commas, such as 812-3-1-c1571854")
+	f.StringVar(&o.metricsAddress, "metrics-address", "", health.AddressUsage)
+	f.StringVar(&o.logFormat, "log-format", formatPlain, "plain, json, text, or auto for text at a terminal and json elsewhere")
 	return cmd
 }
 
@@ -80,18 +91,13 @@ func (o *options) run(cmd *cobra.Command) error {
 	if err := o.checkAssets(); err != nil {
 		return err
 	}
-	accounts, err := o.addresses(cmd)
+	f, err := o.newFollower(cmd)
 	if err != nil {
 		return err
 	}
 
-	f := &follower{
-		query: api.EntryQuery{Accounts: accounts, Assets: o.assets, Limit: pageSize},
-		hold:  min(client.LongPoll, o.remote.Timeout/2),
-		warn:  func(text string) { cli.Warn(cmd, text) },
-	}
 	if o.post != "" {
-		hook, err := newWebhook(o.post, o.secretFile, o.remote.Timeout, f.warn)
+		hook, err := o.webhook(f.log, f.progress)
 		if err != nil {
 			return err
 		}
@@ -104,6 +110,17 @@ func (o *options) run(cmd *cobra.Command) error {
 		return err
 	}
 	defer f.cursor.close()
+
+	if o.metricsAddress != "" {
+		server, err := health.Serve(cmd.Context(), o.metricsAddress, health.Endpoints{
+			Metrics: f.progress.registry, Monitor: f.progress.monitor, Logging: f.log.Logging,
+			Status: func() any { return f.progress.status() },
+		})
+		if err != nil {
+			return err
+		}
+		defer func() { _ = server.Close() }()
+	}
 
 	node, ctx, done, err := o.remote.Dial(cmd)
 	if err != nil {
@@ -124,8 +141,61 @@ func (o *options) run(cmd *cobra.Command) error {
 		return err
 	}
 
-	cli.NewProgress(cmd.ErrOrStderr(), false).Note("posnet: following from position " + start.Cursor)
+	f.warnOfForeignSkips(start.GenesisHash)
+	f.log.note("following the chain", "following from position "+start.Cursor)
 	return f.run(ctx, start)
+}
+
+// newFollower returns a follower that has no node, cursor file or destination yet.
+func (o *options) newFollower(cmd *cobra.Command) (*follower, error) {
+	accounts, err := o.addresses(cmd)
+	if err != nil {
+		return nil, err
+	}
+	skips, err := parseSkips(o.skips)
+	if err != nil {
+		return nil, err
+	}
+	log, err := newLogger(cmd, o.logFormat)
+	if err != nil {
+		return nil, err
+	}
+
+	f := &follower{
+		query:       api.EntryQuery{Accounts: accounts, Assets: o.assets, Limit: pageSize},
+		hold:        min(client.LongPoll, o.remote.Timeout/2),
+		skips:       skips,
+		log:         log,
+		progress:    newProgress(health.NewMonitor(log.Logger)),
+		measuresLag: o.metricsAddress != "",
+	}
+	if f.measuresLag {
+		f.hold = min(f.hold, lagInterval)
+	}
+	return f, nil
+}
+
+// webhook returns the sender for --post.
+func (o *options) webhook(log *logger, p *progress) (*webhook, error) {
+	warn := func(text string) { log.warn("an entry was not delivered", text) }
+	hook, err := newWebhook(o.post, o.secretFile, o.remote.Timeout, warn)
+	if err != nil {
+		return nil, err
+	}
+
+	hook.refused = p.refused
+	hook.reloaded = func(flag string, err error) {
+		if err != nil {
+			log.warn("a file was not reloaded", fmt.Sprintf("%s: %v; its last valid content stays in use", flag, err))
+			return
+		}
+		log.note("a file was reloaded", flag+" has changed, and its new content is in use")
+	}
+
+	if o.caFile == "" {
+		return hook, nil
+	}
+	return hook, hook.trust(o.caFile)
 }
 
 // check refuses flags that contradict each other, and the empty values that an unset shell variable leaves.
@@ -148,6 +218,10 @@ func (o *options) check(cmd *cobra.Command) error {
 		return errors.New("--post needs --cursor-file, so that no entry is missed after a restart")
 	case o.post == "" && given("secret-file"):
 		return errors.New("--secret-file needs --post")
+	case o.post == "" && given("post-ca-file"):
+		return errors.New("--post-ca-file needs --post")
+	case given("post-ca-file") && o.caFile == "":
+		return errors.New("--post-ca-file is empty: give the name of a file, or omit the flag to trust the system's authorities")
 	case o.remote.Timeout <= 0:
 		return errors.New("--timeout must be above 0")
 	}

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/posnet/posnet/cmd/posnet/cli"
@@ -11,10 +12,15 @@ import (
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/httpapi/api"
 	"github.com/posnet/posnet/node/httpapi/client"
+	"github.com/posnet/posnet/node/pause"
 )
 
-// pageSize is how many entries one request asks for. Nodes limit how many larger pages they send at once.
-const pageSize = 500
+const (
+	// pageSize is how many entries one request asks for. Nodes limit how many larger pages they send at once.
+	pageSize = 500
+	// longestDiskDelay is the longest time between two attempts to store the cursor.
+	longestDiskDelay = 30 * time.Second
+)
 
 // follower reads entries from the nodes, delivers them, and records how far it has come.
 type follower struct {
@@ -25,9 +31,14 @@ type follower struct {
 	catalog *assets.Catalog
 	// deliver returns nil when the entry has arrived. Any error ends the command.
 	deliver func(context.Context, *api.Entry) error
-	warn    func(text string)
+	skips   []string // ids of the entries that are not delivered
+
+	log         *logger
+	progress    *progress
+	measuresLag bool
 
 	hasStarted bool // the first position is known
+	end        chainEnd
 }
 
 // findStart returns the stored bookmark, or else one at the height from, or at the current position if that is 0.
@@ -42,14 +53,12 @@ func (f *follower) findStart(ctx context.Context, genesis chain.Hash, from uint6
 		return stored, nil
 	}
 
-	status, err := persist(ctx, f, func() (*api.Status, error) { return f.node.Status(ctx) })
+	status, err := f.statusBefore(ctx, from)
 	if err != nil {
 		return bookmark{}, err
 	}
-	if from > status.Height+1 {
-		return bookmark{}, fmt.Errorf("--from %d: the chain ends at block %d", from, status.Height)
-	}
 	if from > 0 {
+		f.progress.completeTo(from - 1)
 		return bookmark{GenesisHash: status.GenesisHash, Cursor: api.CursorAt(status.GenesisHash, from)}, nil
 	}
 
@@ -59,6 +68,31 @@ func (f *follower) findStart(ctx context.Context, genesis chain.Hash, from uint6
 	}
 	start := bookmark{GenesisHash: status.GenesisHash, Cursor: now.Next, BlockHash: now.BlockHash}
 	return start, f.cursor.store(start)
+}
+
+// statusBefore returns the status of a node that has the blocks before a height. It fails if the chain is shorter.
+func (f *follower) statusBefore(ctx context.Context, from uint64) (*api.Status, error) {
+	for attempt := 0; ; attempt++ {
+		status, err := f.status(ctx)
+		switch {
+		case err != nil:
+			return nil, err
+		case from <= status.Height+1:
+			return status, nil
+		case attempt == 0:
+			f.node.FindNewest(ctx) // the height may come from a node that is a block ahead of this one
+			continue
+		case !status.CatchingUp:
+			return nil, fmt.Errorf("--from %d: the chain ends at block %d", from, status.Height)
+		case attempt == 1:
+			f.log.warn("the node is not current", fmt.Sprintf("the node is catching up; waiting for block %d", from-1))
+		}
+		pause.For(ctx, firstDelay)
+	}
+}
+
+func (f *follower) status(ctx context.Context) (*api.Status, error) {
+	return persist(ctx, f, func() (*api.Status, error) { return f.node.Status(ctx) })
 }
 
 // findAssets fails if an asset of the query does not exist. With a mistyped name, the cursor would pass the entries of
@@ -93,6 +127,11 @@ func (f *follower) run(ctx context.Context, at bookmark) error {
 		if err := f.deliverPage(ctx, page, at); err != nil {
 			return err
 		}
+
+		f.progress.completeTo(page.CompleteHeight())
+		if err := f.measureLag(ctx, page.CompleteHeight()); err != nil {
+			return err
+		}
 	}
 	return context.Cause(ctx)
 }
@@ -125,16 +164,50 @@ func (f *follower) deliverPage(ctx context.Context, page *api.EntryPage, end boo
 			within := end
 			within.Cursor = entry.Position
 			within.PageEnd = end.Cursor
-			if err := f.cursor.store(within); err != nil {
+			if err := f.store(ctx, within); err != nil {
 				return err
 			}
 		}
 
-		if err := f.deliver(ctx, entry); err != nil {
+		if err := f.deliverOrSkip(ctx, entry); err != nil {
 			return err
 		}
 	}
-	return f.cursor.store(end)
+	return f.store(ctx, end)
+}
+
+func (f *follower) deliverOrSkip(ctx context.Context, entry *api.Entry) error {
+	if slices.Contains(f.skips, entry.ID) {
+		f.log.warn("an entry was skipped", fmt.Sprintf("entry %s is not delivered, because --skip names it", entry.ID))
+		f.progress.skipped.Inc()
+		return nil
+	}
+
+	f.progress.begin(entry)
+	if err := f.deliver(ctx, entry); err != nil {
+		return err
+	}
+	f.progress.entries.Inc()
+	f.progress.end()
+	return nil
+}
+
+// store waits until the disk takes a bookmark: a command that exits would repeat a transaction at each restart. Each
+// attempt writes a new file, so none relies on a failed fsync.
+func (f *follower) store(ctx context.Context, b bookmark) error {
+	for delay := firstDelay; ; delay = min(2*delay, longestDiskDelay) {
+		err := f.cursor.store(b)
+		if err == nil {
+			f.progress.monitor.Succeeded()
+			return nil
+		}
+
+		f.progress.failed(err)
+		f.log.warn("the cursor was not stored", fmt.Sprintf("%v; the file keeps its position; trying again in %s", err, delay))
+		if !pause.For(ctx, delay) {
+			return context.Cause(ctx)
+		}
+	}
 }
 
 // read asks for the page at a cursor. Unless blockHash is zero, the node compares it with the block before the cursor.
@@ -155,10 +228,16 @@ func (f *follower) read(ctx context.Context, cursor string, blockHash chain.Hash
 
 // persist repeats a call for as long as no node answers. It warns at the first failure, and after each --timeout.
 func persist[T any](ctx context.Context, f *follower, call func() (T, error)) (T, error) {
-	warn := func(err error) { f.warn(fmt.Sprintf("%v; trying again", cli.Advise(err))) }
+	hasWarned := false
+	warn := func(err error) {
+		hasWarned = true
+		f.log.warn("no node answers", fmt.Sprintf("%v; trying again", cli.Advise(err)))
+	}
 	f.node.Retrying = func(err error) {
-		f.node.Retrying = nil
-		warn(err)
+		f.progress.failed(err)
+		if !hasWarned {
+			warn(err)
+		}
 	}
 
 	for {
@@ -166,9 +245,13 @@ func persist[T any](ctx context.Context, f *follower, call func() (T, error)) (T
 		if ctx.Err() != nil {
 			return answer, context.Cause(ctx)
 		}
+		if err == nil {
+			f.progress.monitor.Succeeded()
+		}
 		if !errors.Is(err, client.ErrCallTimeout) {
 			return answer, err
 		}
+		f.progress.failed(err)
 		warn(err)
 
 		// A restored chain lacks the highest block that was seen. The cursor and its hash still prevent a step back.

@@ -6,9 +6,8 @@ import (
 	"encoding/base64"
 	"errors"
 	"fmt"
+	"io/fs"
 	"strings"
-
-	"github.com/posnet/posnet/node/textfile"
 )
 
 const (
@@ -24,15 +23,15 @@ const (
 type secrets [][]byte
 
 // loadSecrets reads a file with one secret on each line. Its errors never show a secret.
-func loadSecrets(path string) (secrets, error) {
-	text, err := textfile.Read(path, maxSecretFileBytes)
-	if err != nil && strings.HasPrefix(path, secretPrefix) {
+func loadSecrets(path string) (*watched[secrets], error) {
+	file, err := watch(path, maxSecretFileBytes, parseSecrets)
+	if _, unreadable := errors.AsType[*fs.PathError](err); unreadable && strings.HasPrefix(path, secretPrefix) {
 		return nil, errors.New("cannot read the file: give the name of a file that has the secret, not the secret itself")
 	}
-	if err != nil {
-		return nil, err
-	}
+	return file, err
+}
 
+func parseSecrets(path string, text []byte) (secrets, error) {
 	var keys secrets
 	for i, line := range strings.Split(string(text), "\n") {
 		line = strings.TrimSpace(line)

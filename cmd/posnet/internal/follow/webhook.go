@@ -3,6 +3,7 @@ package follow
 import (
 	"bytes"
 	"context"
+	"crypto/x509"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -24,16 +25,24 @@ const (
 
 	// maxResponseBytes is how much of a response is read, so that its connection can be used again.
 	maxResponseBytes = 64 << 10
+	// bodyTimeout is how long that may take. Only the status counts, so a body that stalls delays no further entry.
+	bodyTimeout = time.Second
 )
 
 // webhook posts entries in the format of Standard Webhooks: https://www.standardwebhooks.com.
 type webhook struct {
 	url     string
 	host    string // names the receiver in messages, because the rest of its URL may be a secret
-	secrets secrets
+	usesTLS bool
 	http    *http.Client
-	warn    func(text string)
 	pause   func(context.Context, time.Duration) bool
+
+	secrets     *watched[secrets]
+	authorities *watched[*x509.CertPool] // nil: those of the system
+
+	warn     func(text string)            // describes each failed request
+	refused  func(id string, err error)   // records it
+	reloaded func(flag string, err error) // a file has changed; after an error, its last valid content stays in use
 }
 
 // message is the body of a request.
@@ -41,20 +50,6 @@ type message struct {
 	Type      string     `json:"type"`
 	Timestamp api.Time   `json:"timestamp"` // of the block; the header webhook-timestamp is that of the request
 	Data      *api.Entry `json:"data"`
-}
-
-// rejection is a response whose status is not 2xx.
-type rejection struct {
-	status     int
-	retryAfter time.Duration // 0 if the receiver names no delay
-}
-
-func (r *rejection) Error() string {
-	text := fmt.Sprintf("the response is %d %s", r.status, http.StatusText(r.status))
-	if r.status/100 == 3 {
-		return text + ", and redirects are not followed: give the final URL to --post"
-	}
-	return text
 }
 
 func newWebhook(target, secretFile string, timeout time.Duration, warn func(string)) (*webhook, error) {
@@ -68,23 +63,27 @@ func newWebhook(target, secretFile string, timeout time.Duration, warn func(stri
 	}
 
 	h := &http.Client{
-		Transport:     &http.Transport{Proxy: http.ProxyFromEnvironment, IdleConnTimeout: 30 * time.Second},
+		Transport:     newTransport(nil),
 		Timeout:       timeout,
 		CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse },
 	}
-	return &webhook{url: target, host: u.Host, secrets: keys, http: h, warn: warn, pause: pause.For}, nil
+	return &webhook{
+		url: target, host: u.Host, usesTLS: u.Scheme == "https", http: h, pause: pause.For, secrets: keys,
+		warn: warn, refused: func(string, error) {}, reloaded: func(string, error) {},
+	}, nil
 }
 
 func (w *webhook) close() { w.http.CloseIdleConnections() }
 
 // deliver posts an entry until the receiver accepts it. It fails if the receiver answers 410, or ctx ends.
 func (w *webhook) deliver(ctx context.Context, entry *api.Entry) error {
-	body, err := json.Marshal(message{Type: "entry." + entry.Kind, Timestamp: entry.Time, Data: entry})
+	body, err := json.Marshal(message{Type: "entry." + entry.Kind, Timestamp: entry.Time, Data: storable(entry)})
 	if err != nil {
 		return fmt.Errorf("encode entry %s: %w", entry.ID, err)
 	}
 
 	for backoff := firstDelay; ; backoff = min(2*backoff, longestDelay) {
+		w.refresh()
 		err := w.post(ctx, entry.ID, body)
 		if err == nil {
 			return nil
@@ -102,15 +101,20 @@ func (w *webhook) deliver(ctx context.Context, entry *api.Entry) error {
 			delay = min(max(backoff, r.retryAfter), longestDelay)
 		}
 
-		w.warn(fmt.Sprintf("%v; trying again in %s", err, delay))
+		w.refused(entry.ID, err)
+		w.warn(fmt.Sprintf("%v; trying again in %s%s", err, delay, adviceFor(err, entry.ID)))
 		if !w.pause(ctx, delay) {
 			return context.Cause(ctx)
 		}
+		w.close() // HTTP/2 would keep a connection that has gone silent
 	}
 }
 
 // post sends one request. Each is signed with the current time, because receivers refuse old signatures.
 func (w *webhook) post(ctx context.Context, id string, body []byte) error {
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel()
+
 	request, err := http.NewRequestWithContext(ctx, http.MethodPost, w.url, bytes.NewReader(body))
 	if err != nil {
 		return withoutURL(err)
@@ -120,26 +124,20 @@ func (w *webhook) post(ctx context.Context, id string, body []byte) error {
 	request.Header.Set("User-Agent", "posnet/"+telemetry.Build().Version)
 	request.Header.Set("Webhook-Id", id)
 	request.Header.Set("Webhook-Timestamp", timestamp)
-	request.Header.Set("Webhook-Signature", w.secrets.sign(id, timestamp, body))
+	request.Header.Set("Webhook-Signature", w.secrets.value.sign(id, timestamp, body))
 
 	response, err := w.http.Do(request)
 	if err != nil {
 		return withoutURL(err)
 	}
 	defer response.Body.Close()
+
+	stall := time.AfterFunc(bodyTimeout, cancel)
+	defer stall.Stop()
 	_, _ = io.CopyN(io.Discard, response.Body, maxResponseBytes) // only the status counts
 
 	if response.StatusCode/100 != 2 {
-		seconds, _ := strconv.ParseUint(response.Header.Get("Retry-After"), 10, 32) // 0 for a date
-		return &rejection{status: response.StatusCode, retryAfter: time.Duration(seconds) * time.Second}
+		return &rejection{status: response.StatusCode, retryAfter: retryAfter(response.Header)}
 	}
 	return nil
-}
-
-// withoutURL removes the URL that package http adds to its errors.
-func withoutURL(err error) error {
-	if e, ok := errors.AsType[*url.Error](err); ok {
-		return e.Err
-	}
-	return err
 }

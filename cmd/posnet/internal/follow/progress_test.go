@@ -1,0 +1,217 @@
+package follow
+
+import (
+	"encoding/json"
+	"flag"
+	"fmt"
+	"io"
+	"log/slog"
+	"net"
+	"net/http"
+	"net/http/httptest"
+	"os"
+	"strings"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"github.com/prometheus/client_golang/prometheus/testutil"
+
+	"github.com/posnet/posnet/cmd/posnet/internal/health"
+	"github.com/posnet/posnet/hack/testing/clitest"
+	reports "github.com/posnet/posnet/internal/delivery"
+	"github.com/posnet/posnet/node/httpapi/api"
+)
+
+var update = flag.Bool("update", false, "rewrite the golden list of metrics")
+
+// Dashboards, alerts and docs/metrics.md are checked against this list.
+func TestTheListOfMetricsIsTheGoldenOne(t *testing.T) {
+	t.Parallel()
+	registry := newProgress(health.NewMonitor(slog.New(slog.DiscardHandler))).registry
+	families, err := registry.Gather()
+	must(t, err)
+
+	var list strings.Builder
+	var names []string
+	for _, f := range families {
+		if strings.HasPrefix(f.GetName(), "posnet_") {
+			names = append(names, f.GetName())
+			fmt.Fprintf(&list, "%s{} %s\n    %s\n", f.GetName(), strings.ToLower(f.GetType().String()), f.GetHelp())
+		}
+	}
+	if problems, err := testutil.GatherAndLint(registry, names...); err != nil || len(problems) > 0 {
+		t.Errorf("the metrics break conventions: %v %v", problems, err)
+	}
+
+	const file = "testdata/metrics.golden"
+	if *update {
+		must(t, os.WriteFile(file, []byte(list.String()), 0o644))
+	}
+	if want, err := os.ReadFile(file); err != nil || list.String() != string(want) {
+		t.Errorf("%s (%v) differs from this, which -update writes:\n%s", file, err, &list)
+	}
+}
+
+// observed is a command with --metrics-address.
+type observed struct {
+	*running
+	address string
+}
+
+func observe(t *testing.T, args []string) *observed {
+	t.Helper()
+	listener, err := net.Listen("tcp", "127.0.0.1:0")
+	must(t, err)
+	must(t, listener.Close())
+
+	o := &observed{address: listener.Addr().String()}
+	o.running = start(t, append(args, "--metrics-address", o.address))
+	o.await(o.stderr, started)
+	return o
+}
+
+func (o *observed) get(path string) string {
+	o.t.Helper()
+	response, err := http.Get("http://" + o.address + path)
+	must(o.t, err)
+	defer response.Body.Close()
+	body, err := io.ReadAll(response.Body)
+	must(o.t, err)
+	return string(body)
+}
+
+func (o *observed) status() (status reports.Status) {
+	o.t.Helper()
+	must(o.t, json.Unmarshal([]byte(o.get(reports.Path)), &status))
+	return status
+}
+
+// awaitStatus returns the first status for which a condition holds.
+func (o *observed) awaitStatus(holds func(reports.Status) bool) reports.Status {
+	o.t.Helper()
+	deadline := time.After(patience)
+	for poll := time.Tick(10 * time.Millisecond); ; {
+		status := o.status()
+		if holds(status) {
+			return status
+		}
+
+		select {
+		case <-poll:
+		case <-deadline:
+			o.t.Fatalf("the status stays %+v:\n%s", status, o.stderr)
+		}
+	}
+}
+
+func TestTheStatusNamesARefusedEntryButNotTheURL(t *testing.T) {
+	t.Parallel()
+	s := newScene(t)
+	s.chain.block(t, 1)
+	s.chain.block(t, 2)
+	entries := s.chain.entries(t, s.chain.Spare)
+	target := strings.Replace(s.receiver.url, "//", "//shop:sesame@", 1) + "/sesame?key=sesame"
+
+	run := observe(t, s.posting("--from", "1", "--accounts", s.chain.Spare.String(), "--post", target))
+	s.receiver.accept(entries[0])
+	s.receiver.expect(entries[1]).status <- http.StatusUnprocessableEntity
+	again := s.receiver.expect(entries[1])
+
+	status := run.awaitStatus(func(s reports.Status) bool { return s.Entry != "" })
+	if status.Entry != entries[1].ID || status.Height != 1 || !status.CurrentAt.Equal(entries[1].Time.Time) {
+		t.Errorf("got %+v, want height 1, and the id and the time of %+v", status, entries[1])
+	}
+	clitest.Shows(t, status.Problem, "422 Unprocessable Entity")
+	clitest.Shows(t, run.stderr.String(), "posnet: warning: post entry "+entries[1].ID, "--skip "+entries[1].ID)
+
+	metrics := run.get("/metrics")
+	clitest.Shows(t, metrics, "posnet_follow_entries_total 1\n", "posnet_follow_height 1\n")
+	if strings.Contains(metrics, "age_seconds 0\n") || strings.Contains(metrics, "failures_total 0\n") {
+		t.Errorf("the metrics do not show the refused entry:\n%s", metrics)
+	}
+	if shown := run.get(reports.Path) + run.get("/readyz") + run.get("/logs"); strings.Contains(shown, "sesame") {
+		t.Errorf("the URL is shown:\n%s", shown)
+	}
+
+	again.status <- http.StatusOK
+	status = run.awaitStatus(func(s reports.Status) bool { return s.Height == 2 })
+	if status.Entry != "" || status.Problem != "" {
+		t.Errorf("after the delivery, the status is %+v", status)
+	}
+	clitest.Shows(t, run.get("/metrics"), "posnet_follow_undelivered_age_seconds 0\n")
+}
+
+func TestTheLagGrowsOnlyWhileTheNodeIsCutOff(t *testing.T) {
+	t.Parallel()
+	s := newScene(t)
+	s.chain.block(t, 1)
+
+	var isCutOff atomic.Bool
+	var doubts atomic.Int64 // statuses without a quorum
+	s.serve(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if !isCutOff.Load() || !strings.HasSuffix(r.URL.Path, "/status") {
+			s.chain.ServeHTTP(w, r)
+			return
+		}
+		status := s.chain.Status()
+		status.OnlineStake = status.TotalStake / 2
+		doubts.Add(1)
+		json.NewEncoder(w).Encode(status)
+	}))
+
+	run := observe(t, s.printing())
+	awaitCurrent := func() {
+		now := time.Now()
+		run.awaitStatus(func(s reports.Status) bool { return s.Height == 1 && s.CurrentAt.After(now) })
+	}
+	awaitCurrent()
+
+	isCutOff.Store(true)
+	cutAt := time.Now()
+	run.awaitStatus(func(reports.Status) bool { return doubts.Load() >= 2 })
+	if status := run.status(); status.CurrentAt.After(cutAt) {
+		t.Errorf("the status is %+v, although the node was cut off at %s", status, cutAt)
+	}
+	clitest.Shows(t, run.stderr.String(), "hears no quorum")
+
+	isCutOff.Store(false)
+	awaitCurrent()
+}
+
+func TestTheStatusShowsANodeThatIsDown(t *testing.T) {
+	t.Parallel()
+	s := newScene(t)
+	run := observe(t, s.printing())
+
+	s.serve(respond(http.StatusBadGateway))
+	run.awaitStatus(func(s reports.Status) bool { return strings.Contains(s.Problem, "502") })
+	s.serve(s.chain)
+	run.awaitStatus(func(s reports.Status) bool { return s.Problem == "" })
+}
+
+func TestFromWaitsForANodeThatCatchesUp(t *testing.T) {
+	t.Parallel()
+	s := newScene(t)
+	s.chain.block(t, 1)
+	s.serve(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+		json.NewEncoder(w).Encode(api.Status{GenesisHash: s.chain.GenesisHash(), CatchingUp: true})
+	}))
+
+	run := start(t, s.printing("--from", "2"))
+	run.await(run.stderr, "waiting for block 1")
+	s.serve(s.chain)
+	run.await(run.stderr, started+" 2.0.")
+}
+
+func TestFromMayBeTheHeightOfAnyNodePlusOne(t *testing.T) {
+	t.Parallel()
+	s := newScene(t)
+	ahead := newScene(t).chain
+	ahead.block(t, 1)
+	second := httptest.NewServer(ahead)
+	t.Cleanup(second.Close)
+
+	run := start(t, s.printing("--node", second.URL, "--from", "2"))
+	run.await(run.stderr, started+" 2.0.")
+}

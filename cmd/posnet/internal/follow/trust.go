@@ -1,0 +1,66 @@
+package follow
+
+import (
+	"crypto/tls"
+	"crypto/x509"
+	"errors"
+	"fmt"
+	"net/http"
+	"time"
+)
+
+// maxAuthoritiesBytes leaves room for a bundle of all public authorities.
+const maxAuthoritiesBytes = 2 << 20
+
+// newTransport returns a transport that trusts only these authorities, or those of the system if there are none.
+func newTransport(authorities *x509.CertPool) *http.Transport {
+	return &http.Transport{
+		Proxy:             http.ProxyFromEnvironment,
+		IdleConnTimeout:   30 * time.Second,
+		TLSClientConfig:   &tls.Config{RootCAs: authorities, MinVersion: tls.VersionTLS12},
+		ForceAttemptHTTP2: true,
+	}
+}
+
+func parseAuthorities(path string, text []byte) (*x509.CertPool, error) {
+	pool := x509.NewCertPool()
+	if !pool.AppendCertsFromPEM(text) {
+		return nil, fmt.Errorf("%s has no certificate in PEM, which begins with BEGIN CERTIFICATE", path)
+	}
+	return pool, nil
+}
+
+// trust makes the webhook verify its receiver with the authorities in a file.
+func (w *webhook) trust(path string) error {
+	if !w.usesTLS {
+		return errors.New("--post-ca-file needs a --post URL that begins with https://")
+	}
+
+	authorities, err := watch(path, maxAuthoritiesBytes, parseAuthorities)
+	if err != nil {
+		return fmt.Errorf("--post-ca-file: %w", err)
+	}
+	w.authorities = authorities
+	w.http.Transport = newTransport(authorities.value)
+	return nil
+}
+
+// refresh reads the secrets and the authorities again. That costs much less than a request.
+func (w *webhook) refresh() {
+	changed, err := w.secrets.refresh()
+	if changed || err != nil {
+		w.reloaded("--secret-file", err)
+	}
+	if w.authorities == nil {
+		return
+	}
+
+	changed, err = w.authorities.refresh()
+	if changed || err != nil {
+		w.reloaded("--post-ca-file", err)
+	}
+	if changed {
+		w.close()
+		w.http.Transport = newTransport(w.authorities.value)
+	}
+}
