@@ -185,10 +185,19 @@ apt_install() {
   heartbeat "apt-get install" env DEBIAN_FRONTEND=noninteractive apt-get install -y -q --no-install-recommends "$@"
 }
 
-# need_postgresql installs PostgreSQL if it is missing and this is root on Debian. Without it, the tests of the export are skipped.
+# need_postgresql installs PostgreSQL and PgBouncer if they are missing and this is root on Debian. Without them, the tests of the
+# export are skipped. Those start their own servers, so the services of the new packages are stopped and disabled.
 need_postgresql() {
-  if have initdb || compgen -G '/usr/lib/postgresql/*/bin/initdb' >/dev/null; then return 0; fi
-  if can_apt_install; then apt_install postgresql; fi
+  local missing=() service
+  have initdb || compgen -G '/usr/lib/postgresql/*/bin/initdb' >/dev/null || missing+=(postgresql)
+  have pgbouncer || [[ -x /usr/sbin/pgbouncer ]] || missing+=(pgbouncer)
+  if ((${#missing[@]} == 0)) || ! can_apt_install; then return 0; fi
+
+  apt_install "${missing[@]}" || return
+  for service in "${missing[@]}"; do
+    /usr/sbin/service "$service" stop >&2 || return
+    /usr/sbin/update-rc.d "$service" disable >&2 || return
+  done
 }
 
 # minio_ready puts MinIO on PATH for the tests of S3. If it is missing, it comes from conda-forge.

@@ -66,10 +66,17 @@ func (d *Database) URL() string {
 	return fmt.Sprintf("postgres://%s@/%s?host=%s&port=%d", superuser, d.name, url.QueryEscape(d.dir), d.port)
 }
 
+// SocketDirectory is the host of [Database.URL].
+func (d *Database) SocketDirectory() string { return d.dir }
+
+// Client returns a client program of PostgreSQL, such as pg_dump, for the database.
+func (d *Database) Client(ctx context.Context, program string, args ...string) *exec.Cmd {
+	return exec.CommandContext(ctx, filepath.Join(d.programs, program), append([]string{"--dbname", d.URL()}, args...)...)
+}
+
 // Psql returns the command psql for the database.
 func (d *Database) Psql(ctx context.Context, args ...string) *exec.Cmd {
-	args = append([]string{"--no-psqlrc", "--set", "ON_ERROR_STOP=1", "--dbname", d.URL()}, args...)
-	return exec.CommandContext(ctx, filepath.Join(d.programs, "psql"), args...)
+	return d.Client(ctx, "psql", append([]string{"--no-psqlrc", "--set", "ON_ERROR_STOP=1"}, args...)...)
 }
 
 // Query runs SQL on a connection of its own, and returns the rows of its last statement. A row is its values as text, with

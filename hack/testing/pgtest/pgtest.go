@@ -1,5 +1,5 @@
-// Package pgtest runs a real PostgreSQL for a test, in a temporary directory. It takes the programs from PATH, or else from
-// Debian's package, which `make test-all` installs.
+// Package pgtest runs a real PostgreSQL and PgBouncer for a test, in temporary directories. It takes the programs from
+// PATH, or else from Debian's packages, which `make test-all` installs.
 package pgtest
 
 import (
@@ -21,6 +21,8 @@ const (
 	patience = 3 * time.Minute
 	// superuser is the role of every connection.
 	superuser = "posnet"
+	// PasswordRole is the only role that needs a password at the socket. A test that uses it creates it.
+	PasswordRole = "guarded"
 )
 
 // socketOnly has no IP address. Its port only names the socket.
@@ -87,12 +89,17 @@ func findPrograms(t testing.TB) string {
 		return filepath.Dir(found[len(found)-1])
 	}
 
-	const missing = "needs PostgreSQL: install it, or put initdb on PATH"
-	if os.Getenv("CI") != "" {
-		t.Fatal(missing)
-	}
-	t.Skip(missing)
+	lacks(t, "needs PostgreSQL: install it, or put initdb on PATH")
 	return ""
+}
+
+// lacks ends a test whose program is missing. In CI that is a failure.
+func lacks(t testing.TB, message string) {
+	t.Helper()
+	if os.Getenv("CI") != "" {
+		t.Fatal(message)
+	}
+	t.Skip(message)
 }
 
 func (s *Server) must(err error) {
@@ -132,7 +139,8 @@ func (s *Server) initialize() {
 		s.t.Fatalf("initdb: %v\n%s", err, out)
 	}
 
-	const access = "local all all trust\nhost all all all scram-sha-256\n"
+	const access = "local all " + PasswordRole + " scram-sha-256\n" +
+		"local all all trust\nlocal replication all trust\nhost all all all scram-sha-256\n"
 	s.must(os.WriteFile(filepath.Join(s.dir, "data", "pg_hba.conf"), []byte(access), 0o600))
 }
 

@@ -3,6 +3,7 @@ package pgtest
 import (
 	"context"
 	"os"
+	"os/exec"
 	"path/filepath"
 	"runtime"
 	"strconv"
@@ -21,7 +22,7 @@ func (s *Server) Start() {
 	for {
 		// After a kill, a new server exits as long as a process of the old one still has the shared memory.
 		if !s.isRunning() {
-			s.launch()
+			s.launch(s.command("postgres", "-D", "data", "-k", s.dir, "-h", s.listen, "-p", strconv.Itoa(int(s.port))))
 		}
 		_, err := s.Query(ctx, "SELECT")
 		if err == nil {
@@ -29,13 +30,17 @@ func (s *Server) Start() {
 		}
 
 		if !pause.For(ctx, 50*time.Millisecond) {
-			log, _ := os.ReadFile(s.logFile())
-			s.t.Fatalf("PostgreSQL does not answer: %v\n%s", err, log[max(0, len(log)-4000):])
+			s.t.Fatalf("PostgreSQL does not answer: %v\n%s", err, s.logTail())
 		}
 	}
 }
 
 func (s *Server) logFile() string { return filepath.Join(s.dir, "log") }
+
+func (s *Server) logTail() []byte {
+	log, _ := os.ReadFile(s.logFile())
+	return log[max(0, len(log)-4000):]
+}
 
 func (s *Server) isRunning() bool {
 	if s.process == nil {
@@ -49,12 +54,11 @@ func (s *Server) isRunning() bool {
 	}
 }
 
-func (s *Server) launch() {
+func (s *Server) launch(process *exec.Cmd) {
 	log, err := os.OpenFile(s.logFile(), os.O_CREATE|os.O_APPEND|os.O_WRONLY, 0o600)
 	s.must(err)
 	defer log.Close()
 
-	process := s.command("postgres", "-D", "data", "-k", s.dir, "-h", s.listen, "-p", strconv.Itoa(int(s.port)))
 	process.Stdout = log
 	process.Stderr = log
 
