@@ -145,6 +145,7 @@ var Decoders = []Decoder{
 	{"node/httpapi/api.Bytes.UnmarshalText", "user, node", "node/httpapi/api.FuzzValues"},
 	{"node/httpapi/api.Timestamp.UnmarshalJSON", "node", "node/httpapi/api.FuzzValues"},
 	{"node/httpapi/client.Client.exchange", "node", "node/httpapi/client.FuzzAnswers"},
+	{"cmd/posnet/internal/export/database.configure", "user", "cmd/posnet/internal/export/database.FuzzHostaddrKeepsTLS"},
 	{"cmd/posnet/internal/outbox.parse", "disk", "cmd/posnet/internal/outbox.FuzzEntry"},
 	{"cmd/posnet/internal/outbox.parseTicket", "disk", "cmd/posnet/internal/outbox.FuzzTicket"},
 	{"cmd/posnet/internal/payroll.Parse", "user", "cmd/posnet/internal/payroll.FuzzParse"},

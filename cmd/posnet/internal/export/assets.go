@@ -33,6 +33,7 @@ func (s *session) describe(ctx context.Context, name string) error {
 	if err := s.books.Describe(ctx, asset); err != nil {
 		return err
 	}
+	s.publishState()
 	s.described[name] = true
 	return nil
 }

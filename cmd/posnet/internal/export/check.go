@@ -19,8 +19,8 @@ func (s *session) checkDueAt() time.Time {
 
 func (s *session) checkIsDue() bool {
 	state := s.books.State()
-	isUnderWay := !state.Complete || state.PassCursor != ""
-	return isUnderWay || !time.Now().Before(s.checkDueAt())
+	isUnderWay := !state.Complete || state.IsInDoubt || state.PassCursor != ""
+	return isUnderWay || s.needsCheck || !time.Now().Before(s.checkDueAt())
 }
 
 // checkPage compares the next page of the chain's balances with the sums of the entries up to that page's height.
@@ -56,6 +56,9 @@ func (s *session) checkPage(ctx context.Context) error {
 	}
 
 	s.publishState()
+	if state.PassCursor == "" { // a pass that was under way has not seen all of these books
+		s.needsCheck = false
+	}
 	if page.Next == "" {
 		s.finishCheck()
 	}
@@ -107,7 +110,8 @@ func (s *session) finishCheck() {
 
 	state := s.books.State()
 	if state.Differences > 0 {
-		s.log.Error("the books differ from the chain: see the view differences", "balances", state.Differences)
+		s.log.Error("the books differ from the chain: see the view differences", "balances", state.Differences,
+			"advice", "do not rely on them; restore a good dump, or export to another --schema: see "+database.RestoreGuide)
 		return
 	}
 	if state.OpenedLate() {

@@ -1,20 +1,19 @@
 package export
 
 import (
-	"context"
 	"errors"
 	"fmt"
 	"log/slog"
-	"net"
-	"net/http"
 	"os"
 	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
+	"golang.org/x/time/rate"
 
 	"github.com/posnet/posnet/cmd/posnet/cli"
 	"github.com/posnet/posnet/cmd/posnet/internal/export/database"
+	"github.com/posnet/posnet/cmd/posnet/internal/health"
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/httpapi/api"
 	"github.com/posnet/posnet/node/httpapi/client"
@@ -24,6 +23,8 @@ import (
 const (
 	// targetVariable names the database. It is not a flag, because other users can read a command line.
 	targetVariable = "POSNET_EXPORT_TO"
+	// targetFileVariable names a file with the value of targetVariable.
+	targetFileVariable = "POSNET_EXPORT_TO_FILE"
 
 	pollInterval = time.Second
 	// pageSize makes the cost of a commit small, and keeps two pages in a few MiB.
@@ -40,6 +41,8 @@ type options struct {
 	checkEvery     time.Duration
 	metricsAddress string
 	logFormat      string
+
+	monitor *health.Monitor // set by run
 }
 
 // NewCommand returns posnet export.
@@ -49,9 +52,11 @@ func NewCommand() *cobra.Command {
 		Use:   "export",
 		Short: "Keep the entries and balances of a chain in PostgreSQL",
 		Long: `Export writes every change of a balance to PostgreSQL, exactly once, and follows the chain until it is stopped.
-It creates its schema, resumes after any interruption, and compares the books with the chain's balances every day.
+It creates its schema, resumes after any interruption, and compares the books with the chain's balances at each start
+and every day.
 
-POSNET_EXPORT_TO names the database, as in postgres://user:password@host/database. It needs PostgreSQL 14 or newer.
+POSNET_EXPORT_TO names the database, as in postgres://user:password@host/database. Or POSNET_EXPORT_TO_FILE names a file
+with that URL, which is read again at each connection. It needs PostgreSQL 14 or newer, directly or through a pooler.
 The exporter trusts its node, so use your own. A read-only token in POSNET_API_TOKEN suffices.`,
 		Example: `  export POSNET_EXPORT_TO=postgres://user:password@db/books
   posnet export --genesis-hash "$(posnet query status -o json | jq -r .genesisHash)"
@@ -62,17 +67,17 @@ The exporter trusts its node, so use your own. A read-only token in POSNET_API_T
 	}
 
 	o.remote = cli.AddRemoteFlags(cmd)
-	cmd.PersistentFlags().Lookup("timeout").Usage = "how long to try one request before connecting again"
+	cmd.PersistentFlags().Lookup("timeout").Usage = "how long to try one request or transaction before connecting again"
 	cmd.PersistentFlags().Lookup("output").Usage = "table or json, for the error that ends the command"
 
 	f := cmd.Flags()
-	f.StringVar(&o.genesisHash, "genesis-hash", "", "`hash` of the chain (required); nodes of other chains are ignored")
+	f.StringVar(&o.genesisHash, "genesis-hash", "",
+		"`hash` of the chain (required without POSNET_CONNECTION_DIR); nodes of other chains are ignored")
 	f.StringVar(&o.schema, "schema", "posnet", "`name` of the schema that holds the books")
 	f.StringSliceVar(&o.accounts, "accounts", nil, "`addresses` to export, with commas, at most 100 (default: all accounts)")
 	f.Uint64Var(&o.from, "from", 0, "`height` of the first block of a new export (default: 1, or else the node's first block)")
 	f.DurationVar(&o.checkEvery, "check-every", 24*time.Hour, "time between comparisons with the chain's balances")
-	f.StringVar(&o.metricsAddress, "metrics-address", "",
-		"`host:port` at which to serve /metrics and /healthz, such as :9464 (default: none)")
+	f.StringVar(&o.metricsAddress, "metrics-address", "", health.AddressUsage)
 	f.StringVar(&o.logFormat, "log-format", "auto", "json, text, or auto for text at a terminal and json elsewhere")
 	return cmd
 }
@@ -95,14 +100,18 @@ func (o *options) run(cmd *cobra.Command) error {
 	}
 
 	logging := telemetry.NewLogging(telemetry.LogOptions{Output: cmd.ErrOrStderr(), Format: format, Service: "posnet-export"})
+	o.monitor = health.NewMonitor(logging.Logger)
 	e := &exporter{
-		target: target, scope: scope, dial: o.dialer(cmd, scope.Genesis, logging.Logger),
+		target: target.WithTimeout(o.remote.Timeout), scope: scope, dial: o.dialer(cmd, scope.Genesis, logging.Logger),
 		checkEvery: o.checkEvery, interval: pollInterval, pageSize: pageSize,
 		log: logging.Logger, metrics: newMetrics(target),
 	}
+	e.metrics.watch(o.monitor)
 
 	if o.metricsAddress != "" {
-		server, err := serveMetrics(cmd.Context(), o.metricsAddress, e.metrics, logging)
+		server, err := health.Serve(cmd.Context(), o.metricsAddress, health.Endpoints{
+			Metrics: e.metrics.registry, Monitor: o.monitor, Status: func() any { return e.metrics.status() }, Logging: logging,
+		})
 		if err != nil {
 			return err
 		}
@@ -112,12 +121,15 @@ func (o *options) run(cmd *cobra.Command) error {
 }
 
 func (o *options) scope() (database.Scope, error) {
-	scope := database.Scope{From: o.from}
-	if o.genesisHash == "" {
-		return scope, errors.New("--genesis-hash is required: 'posnet query status -o json' shows it as genesisHash")
+	scope := database.Scope{Genesis: o.remote.GenesisHash(), From: o.from}
+	if o.genesisHash != "" {
+		if err := scope.Genesis.UnmarshalText([]byte(o.genesisHash)); err != nil {
+			return scope, fmt.Errorf("--genesis-hash: %w", err)
+		}
 	}
-	if err := scope.Genesis.UnmarshalText([]byte(o.genesisHash)); err != nil {
-		return scope, fmt.Errorf("--genesis-hash: %w", err)
+	if scope.Genesis.IsZero() {
+		return scope, errors.New("--genesis-hash is required, unless the directory POSNET_CONNECTION_DIR has the file genesis-hash: " +
+			"'posnet query status -o json' shows it as genesisHash")
 	}
 
 	if o.accounts != nil && len(o.accounts) == 0 {
@@ -138,15 +150,29 @@ func (o *options) scope() (database.Scope, error) {
 
 func (o *options) target() (database.Target, error) {
 	connection := strings.TrimSpace(os.Getenv(targetVariable))
-	if connection == "" {
-		return database.Target{}, fmt.Errorf("set %s to the database, like postgres://user:password@host/database", targetVariable)
+	file := strings.TrimSpace(os.Getenv(targetFileVariable))
+	switch {
+	case connection != "" && file != "":
+		return database.Target{}, fmt.Errorf("set only one of %s and %s", targetVariable, targetFileVariable)
+	case connection != "":
+		return database.NewTarget(connection, o.schema)
+	case file != "":
+		return database.NewFileTarget(file, o.schema)
 	}
-	return database.NewTarget(connection, o.schema)
+	return database.Target{}, fmt.Errorf("set %s to the database, like postgres://user:password@host/database, or %s to a file with that",
+		targetVariable, targetFileVariable)
 }
 
 // dialer returns a function that prepares the client of the nodes for a session. It is the same client each time, because
 // its token may have come from a pipe.
 func (o *options) dialer(cmd *cobra.Command, genesis chain.Hash, log *slog.Logger) func() (*client.Client, error) {
+	warnings := &rate.Sometimes{Interval: repeatWarningAfter}
+	retrying := func(err error) {
+		err = cli.Advise(err)
+		warnings.Do(func() { log.Warn("no node answers", "error", err) })
+		o.monitor.Failed(fmt.Errorf("no node answers: %w", err))
+	}
+
 	return func() (*client.Client, error) {
 		node, _, _, err := o.remote.Dial(cmd)
 		if err != nil {
@@ -155,22 +181,7 @@ func (o *options) dialer(cmd *cobra.Command, genesis chain.Hash, log *slog.Logge
 
 		node.ForgetHeight()
 		node.Expect(genesis)
-		node.Retrying = func(err error) { log.Warn("no node answers", "error", cli.Advise(err)) }
+		node.Retrying = retrying
 		return node, nil
 	}
-}
-
-// serveMetrics starts the private port. Its probes always succeed: a restart cures no failure of node or database, and
-// an exporter that waits for the lock must be ready for a rolling update to stop the other one.
-func serveMetrics(ctx context.Context, address string, m *metrics, logging *telemetry.Logging) (*http.Server, error) {
-	listener, err := new(net.ListenConfig).Listen(ctx, "tcp", address)
-	if err != nil {
-		return nil, fmt.Errorf("--metrics-address: %w", err)
-	}
-
-	healthy := func(context.Context) []telemetry.Reason { return nil }
-	handler := telemetry.PrivateHandler(m.registry, healthy, healthy, logging.Ring, logging.Logger)
-	server := telemetry.NewServer(handler, logging.Logger)
-	go func() { _ = server.Serve(listener) }() // it ends when the server is closed
-	return server, nil
 }

@@ -1,12 +1,13 @@
 // Package export is posnet export, which keeps the entries of a chain in PostgreSQL. docs/books.md describes it for users.
 //
-// The exporter runs in sessions. A session connects to the database, takes the lock of the schema, and reads from there
-// where to continue. It then repeats two steps:
+// The exporter runs in sessions. A session connects to the database, waits until no other exporter works on the schema,
+// and reads from there where to continue. It then repeats three steps:
 //
-//  1. Export the entries up to the node's newest block. The next page is fetched while the previous one is stored.
-//  2. If a check is due, compare one page of the chain's balances with the sums of the entries. The first check also
-//     writes the opening balances.
+//  1. Confirm that the books are still as it has left them.
+//  2. Export the entries up to the node's newest block. The next page is fetched while the previous one is stored.
+//  3. If a check is due, compare one page of the chain's balances with the sums of the entries. The first check also
+//     writes the opening balances. A check is due every day, and whenever a session finds books that this process did not write last.
 //
-// A failure ends the session, and the next one starts from what the database has. Recovery after a crash is therefore the
-// normal start. A failure that needs a person ends the command.
+// A failure ends the session, and the next one starts from what the database has. Recovery after a crash, a fail-over or
+// a restore is therefore the normal start. A failure that needs a person ends the command, unless a restore may be its cause.
 package export

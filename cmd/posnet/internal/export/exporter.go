@@ -2,14 +2,10 @@ package export
 
 import (
 	"context"
-	"errors"
-	"fmt"
 	"log/slog"
 	"time"
 
-	"github.com/posnet/posnet/cmd/posnet/cli"
 	"github.com/posnet/posnet/cmd/posnet/internal/export/database"
-	"github.com/posnet/posnet/node/httpapi/api"
 	"github.com/posnet/posnet/node/httpapi/client"
 	"github.com/posnet/posnet/node/pause"
 )
@@ -22,11 +18,18 @@ type exporter struct {
 	dial func() (*client.Client, error)
 
 	checkEvery time.Duration // from the end of one check to the start of the next
-	interval   time.Duration // between requests for new blocks, and between attempts after a failure
+	interval   time.Duration // between requests for new blocks, and before the first attempt after a failure
 	pageSize   int           // entries or balances in one request
 
 	log     *slog.Logger
 	metrics *metrics
+
+	// These fields outlast a session.
+	hadBooks   bool             // the schema has had books, so this process creates none
+	version    database.Version // of the books as this process has last seen them
+	needsCheck bool             // no check has begun since it found another version
+	backend    database.Backend // of the last connection
+	retries    retries
 }
 
 // run exports until ctx ends, and then returns nil, or until a failure needs a person.
@@ -36,13 +39,10 @@ func (e *exporter) run(ctx context.Context) error {
 		if ctx.Err() != nil {
 			return nil //nolint:nilerr // the end of ctx has caused the error
 		}
-		if isPermanent(err) {
+		if e.needsPerson(err) {
 			return err
 		}
-
-		e.metrics.failures.Inc()
-		e.log.Warn("the export was interrupted and will resume", "error", err)
-		pause.For(ctx, e.interval)
+		e.backOff(ctx, err)
 	}
 }
 
@@ -60,6 +60,11 @@ func (e *exporter) runSession(ctx context.Context) error {
 	}
 	defer books.Close()
 
+	if err := books.EndAbandoned(ctx, e.backend); err != nil {
+		return err
+	}
+	defer func() { e.backend = books.Backend() }()
+
 	s := &session{exporter: e, node: node, books: books}
 	if err := s.open(ctx); err != nil {
 		return err
@@ -68,36 +73,9 @@ func (e *exporter) runSession(ctx context.Context) error {
 		if err := s.step(ctx); err != nil {
 			return err
 		}
+		e.succeeded()
 		if !s.checkIsDue() {
 			pause.For(ctx, e.interval)
 		}
 	}
-}
-
-// stopError is a failure outside the database that would occur again.
-type stopError struct{ error }
-
-func (e stopError) Unwrap() error { return e.error }
-
-func isPermanent(err error) bool {
-	_, stops := errors.AsType[stopError](err)
-	return stops || database.IsPermanent(err)
-}
-
-// nodeFailure classifies an error of the client, and adds what to do. The client retries temporary failures at all nodes
-// until its timeout, so every other error is final.
-func nodeFailure(err error) error {
-	if errors.Is(err, client.ErrCallTimeout) {
-		return err
-	}
-
-	switch client.Code(err) {
-	case api.CodePruned:
-		err = fmt.Errorf("no node has the blocks that the export needs next, of those that answered: %w; "+
-			"%s; or begin a new export in another --schema", err, cli.AskForOldBlocks)
-	case api.CodeCursorAhead:
-		err = fmt.Errorf("the chain does not have the blocks that were exported: %w; "+
-			"keep this schema for comparison, and begin a new export in another --schema", err)
-	}
-	return stopError{err}
 }

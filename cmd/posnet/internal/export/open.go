@@ -12,20 +12,17 @@ import (
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/httpapi/api"
 	"github.com/posnet/posnet/node/httpapi/client"
-	"github.com/posnet/posnet/node/pause"
 )
 
-// open takes the lock of the schema, and loads its export or begins one.
+// open waits for other exporters of the schema, and loads its export or begins one.
 func (s *session) open(ctx context.Context) error {
-	if err := s.awaitLock(ctx); err != nil {
+	if err := s.awaitTurn(ctx); err != nil {
 		return err
 	}
-
-	err := s.books.Load(ctx, s.scope)
-	if errors.Is(err, database.ErrNoBooks) {
-		err = s.create(ctx)
+	if err := s.load(ctx); err != nil {
+		return err
 	}
-	if err != nil {
+	if err := s.adopt(ctx); err != nil {
 		return err
 	}
 	if err := s.describeStored(ctx); err != nil {
@@ -41,20 +38,38 @@ func (s *session) open(ctx context.Context) error {
 	return nil
 }
 
-// awaitLock polls, because a statement that waits would keep the database from vacuuming.
-func (s *session) awaitLock(ctx context.Context) error {
-	for attempt := 0; ; attempt++ {
-		locked, err := s.books.TryLock(ctx)
-		if locked || err != nil {
-			return err
-		}
-
-		if attempt == 0 {
-			s.metrics.clearState()
-			s.log.Info("waiting for another exporter to release the schema", "schema", s.target.Schema)
-		}
-		pause.For(ctx, s.interval)
+// load reads the books. Only a process that has never seen any begins new ones, which would be in the way of a restore.
+func (s *session) load(ctx context.Context) error {
+	err := s.books.Load(ctx, s.scope)
+	switch {
+	case errors.Is(err, database.ErrIncomplete):
+		s.hadBooks = true
+		s.metrics.clearState()
+	case errors.Is(err, database.ErrNoBooks) && s.hadBooks:
+		s.metrics.clearState()
+		return fmt.Errorf("the books have vanished from schema %s: restore them, or restart the exporter to begin new ones: see %s",
+			s.target.Schema, database.RestoreGuide)
+	case errors.Is(err, database.ErrNoBooks):
+		return s.create(ctx)
 	}
+	return err
+}
+
+// adopt makes a check due if this process was not the last to write the books.
+func (s *session) adopt(ctx context.Context) error {
+	s.hadBooks = true
+	found := s.books.Version()
+	if found == s.version {
+		return nil
+	}
+
+	s.needsCheck = true
+	s.metrics.setBooks(s.books.State())
+	if !found.Replaces(s.version) {
+		return nil
+	}
+	s.log.Warn("the books were restored or rewritten, and count as incomplete until they are checked", "height", s.books.State().Height)
+	return s.books.WithdrawCheck(ctx)
 }
 
 // create begins an export. It first asks the node, so that a wrong flag leaves nothing in the database.

@@ -22,10 +22,16 @@ type session struct {
 
 	genesis   *chain.Genesis  // kept only while the openings of an export from block 1 are written
 	described map[string]bool // the assets that this session has looked up
+	hasWaited bool            // for another exporter
 }
 
 // step exports up to the newest block, and compares one page of balances if a check is due.
 func (s *session) step(ctx context.Context) error {
+	if err := s.books.Confirm(ctx); err != nil {
+		return err
+	}
+	s.publishState()
+
 	asked := time.Now()
 	status, err := s.node.Status(ctx)
 	if err != nil {
@@ -74,6 +80,7 @@ func (s *session) exportTo(ctx context.Context, height uint64, blockTime time.Ti
 			return err
 		}
 		progress.add(page, time.Now())
+		s.succeeded()
 		page = next
 	}
 
@@ -135,5 +142,8 @@ func (s *session) store(ctx context.Context, page *api.EntryPage, until time.Tim
 	return nil
 }
 
-// publishState updates the metrics that mirror the database.
-func (s *session) publishState() { s.metrics.setState(s.books.State(), s.checkDueAt()) }
+// publishState updates what mirrors the database: the metrics, and the version that the next session expects.
+func (s *session) publishState() {
+	s.version = s.books.Version()
+	s.metrics.setState(s.books.State(), s.checkDueAt())
+}

@@ -13,7 +13,7 @@ import (
 // Describe stores the issuer and the decimals of an asset, unless the books have them. They never change, so this needs
 // no cursor: a crash afterwards leaves at most an asset whose entries are yet to come.
 func (b *Books) Describe(ctx context.Context, asset *api.Asset) error {
-	err := pgx.BeginFunc(ctx, b.conn, func(tx pgx.Tx) error {
+	err := b.write(ctx, func(ctx context.Context, tx pgx.Tx) error {
 		if err := b.numbers.load(ctx, tx, []chain.Address{asset.Issuer}, []string{asset.Asset}); err != nil {
 			return err
 		}
@@ -29,9 +29,12 @@ func (b *Books) Describe(ctx context.Context, asset *api.Asset) error {
 }
 
 // Undescribed lists the assets that the books have without decimals.
-func (b *Books) Undescribed(ctx context.Context) ([]string, error) {
-	rows, _ := b.conn.Query(ctx, `SELECT asset FROM asset_numbers WHERE decimals IS NULL ORDER BY number`)
-	names, err := pgx.CollectRows(rows, pgx.RowTo[string])
+func (b *Books) Undescribed(ctx context.Context) (names []string, err error) {
+	err = b.read(ctx, b.target.timeout, func(ctx context.Context, tx pgx.Tx) (err error) {
+		rows, _ := tx.Query(ctx, `SELECT asset FROM asset_numbers WHERE decimals IS NULL ORDER BY number`)
+		names, err = pgx.CollectRows(rows, pgx.RowTo[string])
+		return err
+	})
 	if err != nil {
 		return nil, fmt.Errorf("list the assets without decimals: %w", err)
 	}

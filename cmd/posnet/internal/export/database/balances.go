@@ -62,9 +62,20 @@ func (s Span) accounts() (first, last []byte) {
 }
 
 // Sums returns the sums of the entries in a span up to the end of a block, in base units. It omits those that are 0.
-func (b *Books) Sums(ctx context.Context, span Span, height uint64) (map[Key]int64, error) {
+func (b *Books) Sums(ctx context.Context, span Span, height uint64) (sums map[Key]int64, err error) {
+	err = b.read(ctx, b.target.slowTimeout, func(ctx context.Context, tx pgx.Tx) (err error) {
+		sums, err = readSums(ctx, tx, span, height)
+		return err
+	})
+	if err != nil {
+		return nil, fmt.Errorf("sum the entries: %w", err)
+	}
+	return sums, nil
+}
+
+func readSums(ctx context.Context, tx pgx.Tx, span Span, height uint64) (map[Key]int64, error) {
 	first, last := span.accounts()
-	rows, _ := b.conn.Query(ctx, `
+	rows, _ := tx.Query(ctx, `
 		SELECT a.public_key, s.asset, e.units
 		FROM account_numbers a
 		CROSS JOIN LATERAL (
@@ -88,10 +99,7 @@ func (b *Books) Sums(ctx context.Context, span Span, height uint64) (map[Key]int
 		}
 		return nil
 	})
-	if err != nil {
-		return nil, fmt.Errorf("sum the entries: %w", err)
-	}
-	return sums, nil
+	return sums, err
 }
 
 // Difference is a balance on which the books and the chain disagree, in base units.
@@ -114,7 +122,7 @@ type Comparison struct {
 // Record stores a comparison, together with the cursor of the next page of balances.
 func (b *Books) Record(ctx context.Context, c *Comparison) error {
 	var state State
-	err := pgx.BeginFunc(ctx, b.conn, func(tx pgx.Tx) (err error) {
+	err := b.write(ctx, func(ctx context.Context, tx pgx.Tx) (err error) {
 		if err := b.advancePass(ctx, tx, c); err != nil {
 			return err
 		}

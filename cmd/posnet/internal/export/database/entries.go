@@ -28,7 +28,7 @@ func (b *Books) Append(ctx context.Context, page *api.EntryPage, until time.Time
 		until = page.Entries[n-1].Time.Time
 	}
 
-	err := pgx.BeginFunc(ctx, b.conn, func(tx pgx.Tx) error {
+	err := b.write(ctx, func(ctx context.Context, tx pgx.Tx) error {
 		err := advance(ctx, tx, `
 			UPDATE export_state SET cursor = $2, block_hash = $3, height = $4, exported_until = greatest(exported_until, $5)
 			WHERE cursor = $1`,
@@ -45,6 +45,9 @@ func (b *Books) Append(ctx context.Context, page *api.EntryPage, until time.Time
 	b.state.Cursor = page.Next
 	b.state.BlockHash = page.BlockHash
 	b.state.Height = page.CompleteHeight()
+	if until.After(b.state.ExportedUntil) {
+		b.state.ExportedUntil = until
+	}
 	return nil
 }
 

@@ -14,78 +14,105 @@ import (
 //go:embed layouts/001.sql
 var layout1 string
 
-//go:embed layouts/001-opened-late.sql
-var openedLate string
+//go:embed layouts/001-additions.sql
+var additions string
 
 // layouts are the migrations: the first creates layout 1, and each other one turns a layout into the next.
-var layouts = []string{layout1 + openedLate}
+var layouts = []string{layout1 + additions}
 
-// ErrNoBooks means that the schema has no export yet.
+// ErrNoBooks means that the schema has no export.
 var ErrNoBooks = errors.New("the schema has no export")
 
 // Load reads the state of an existing export, and migrates its schema to the newest layout in one transaction. It fails
-// with [ErrNoBooks] if there is none, and with [ErrRefused] if it has another scope or a newer layout.
+// with [ErrNoBooks] if there is none, with [ErrIncomplete] if there is a part of one, and with [ErrRefused] if it has
+// another scope or a newer layout.
 func (b *Books) Load(ctx context.Context, want Scope) error {
 	return b.load(ctx, want, layouts)
 }
 
 func (b *Books) load(ctx context.Context, want Scope, known []string) error {
-	return pgx.BeginFunc(ctx, b.conn, func(tx pgx.Tx) error {
-		layout, err := readLayout(ctx, tx)
+	var damage string
+	err := b.exclusively(ctx, b.target.slowTimeout, func(ctx context.Context, tx pgx.Tx) error {
+		layout, err := b.readLayout(ctx, tx, len(known))
 		if err != nil {
 			return err
 		}
-		if layout > len(known) {
-			return fmt.Errorf("%w: schema %s has layout %d, and this version knows layouts up to %d: update posnet",
-				ErrRefused, b.schema, layout, len(known))
+		if err := upgrade(ctx, tx, known, layout); err != nil {
+			return err
 		}
 
-		if err := addOpenedLate(ctx, tx); err != nil {
-			return fmt.Errorf("add the column opened_late: %w", err)
-		}
-		if layout < len(known) {
-			if err := migrate(ctx, tx, known, layout); err != nil {
-				return err
-			}
-		}
-
-		b.state, err = readState(ctx, tx)
-		if err != nil {
+		if err := b.readBooks(ctx, tx); err != nil {
 			return err
 		}
 		if err := b.state.Scope.check(want); err != nil {
-			return fmt.Errorf("%w: schema %s %w; choose another --schema for a new export", ErrRefused, b.schema, err)
+			return fmt.Errorf("%w: schema %s %w; choose another --schema for a new export", ErrRefused, b.target.Schema, err)
 		}
-		return nil
+
+		damage, err = findDamage(ctx, tx)
+		if err != nil {
+			return err
+		}
+		if damage != "" {
+			return withdrawCheck(ctx, tx)
+		}
+		return advanceSequences(ctx, tx)
 	})
+	if err == nil && damage != "" {
+		return b.incomplete(damage)
+	}
+	return err
 }
 
-// readLayout returns the layout of the schema. Every layout must keep the column that it reads.
-func readLayout(ctx context.Context, tx pgx.Tx) (layout int, err error) {
-	var exists bool
-	if err := tx.QueryRow(ctx, `SELECT to_regclass('export_state') IS NOT NULL`).Scan(&exists); err != nil {
-		return 0, fmt.Errorf("look for the export: %w", err)
+// readLayout returns the layout of books that no restore is still working on. Every layout must keep the column that it reads.
+func (b *Books) readLayout(ctx context.Context, tx pgx.Tx, newest int) (layout int, err error) {
+	found, err := b.takeInventory(ctx, tx)
+	if err != nil {
+		return 0, err
 	}
-	if !exists {
+	if found.isEmpty {
 		return 0, ErrNoBooks
 	}
+	if !found.hasState {
+		return 0, b.incomplete("the table export_state is missing")
+	}
 
-	if err := tx.QueryRow(ctx, `SELECT layout FROM export_state`).Scan(&layout); err != nil {
+	var rows int
+	query := `SELECT count(*), coalesce(max(layout), 0) FROM ` + b.quotedSchema() + `.export_state`
+	if err := tx.QueryRow(ctx, query).Scan(&rows, &layout); err != nil {
 		return 0, fmt.Errorf("read the layout: %w", err)
+	}
+
+	switch {
+	case layout > newest:
+		return 0, fmt.Errorf("%w: schema %s has layout %d, and this version knows layouts up to %d: update posnet",
+			ErrRefused, b.target.Schema, layout, newest)
+	case rows != 1:
+		return 0, b.incomplete(fmt.Sprintf("the table export_state has %d rows instead of one", rows))
+	case found.missingConstraint != "":
+		return 0, b.incomplete("the constraint " + found.missingConstraint + " is missing")
+	case found.isWritten:
+		return 0, b.incomplete("another connection is writing to the tables")
 	}
 	return layout, nil
 }
 
-// addOpenedLate completes a schema that release 0.4.0 has created.
-func addOpenedLate(ctx context.Context, tx pgx.Tx) error {
-	const query = `SELECT EXISTS (SELECT FROM pg_attribute WHERE attrelid = 'export'::regclass AND attname = 'opened_late')`
-	var exists bool
-	if err := tx.QueryRow(ctx, query).Scan(&exists); err != nil || exists {
-		return err
+// upgrade completes a schema that release 0.4.0 has created, and applies the layouts after the current one.
+func upgrade(ctx context.Context, tx pgx.Tx, known []string, current int) error {
+	const query = `SELECT EXISTS (SELECT FROM pg_trigger WHERE tgrelid = 'entry_rows'::regclass AND tgname = 'refuse_restore')`
+	var hasAdditions bool
+	if err := tx.QueryRow(ctx, query).Scan(&hasAdditions); err != nil {
+		return fmt.Errorf("look for the additions to layout 1: %w", err)
+	}
+	if !hasAdditions {
+		if _, err := tx.Exec(ctx, additions); err != nil {
+			return fmt.Errorf("make the additions to layout 1: %w", err)
+		}
 	}
 
-	_, err := tx.Exec(ctx, openedLate)
-	return err
+	if current == len(known) {
+		return nil
+	}
+	return migrate(ctx, tx, known, current)
 }
 
 // migrate applies the layouts after the current one.
@@ -102,17 +129,35 @@ func migrate(ctx context.Context, tx pgx.Tx, known []string, current int) error 
 	return nil
 }
 
+// readBooks reads the version first, so that a change between the two queries fails the next transaction.
+func (b *Books) readBooks(ctx context.Context, tx pgx.Tx) (err error) {
+	b.version, err = readVersion(ctx, tx)
+	if err != nil {
+		return fmt.Errorf("read the version of the books: %w", err)
+	}
+	b.state, err = readState(ctx, tx)
+	return err
+}
+
 // Create begins an export in one transaction, and creates its schema if that is missing.
 func (b *Books) Create(ctx context.Context, scope Scope, opening api.Timestamp) error {
-	return pgx.BeginFunc(ctx, b.conn, func(tx pgx.Tx) error {
+	return b.exclusively(ctx, b.target.timeout, func(ctx context.Context, tx pgx.Tx) error {
+		found, err := b.takeInventory(ctx, tx)
+		if err != nil {
+			return err
+		}
+		if !found.isEmpty {
+			return errMoved // since [Books.Load]
+		}
+
 		if err := b.createSchema(ctx, tx); err != nil {
-			return fmt.Errorf("create schema %s: %w", b.schema, err)
+			return fmt.Errorf("create schema %s: %w", b.target.Schema, err)
 		}
 		if err := migrate(ctx, tx, layouts, 0); err != nil {
 			return err
 		}
 
-		_, err := tx.Exec(ctx, `
+		_, err = tx.Exec(ctx, `
 			INSERT INTO export_state (layout, genesis_hash, accounts, from_height, cursor, height, opening_time, exported_until)
 			VALUES ($1, $2, $3, $4, $5, $6, $7, $7)`,
 			len(layouts), scope.Genesis.String(), scope.addresses(), scope.From,
@@ -120,20 +165,18 @@ func (b *Books) Create(ctx context.Context, scope Scope, opening api.Timestamp) 
 		if err != nil {
 			return fmt.Errorf("begin the export: %w", err)
 		}
-
-		b.state, err = readState(ctx, tx)
-		return err
+		return b.readBooks(ctx, tx)
 	})
 }
 
 // createSchema avoids IF NOT EXISTS, which needs the privilege to create schemas even if this one exists.
 func (b *Books) createSchema(ctx context.Context, tx pgx.Tx) error {
 	var exists bool
-	err := tx.QueryRow(ctx, `SELECT EXISTS (SELECT FROM pg_namespace WHERE nspname = $1)`, b.schema).Scan(&exists)
+	err := tx.QueryRow(ctx, `SELECT EXISTS (SELECT FROM pg_namespace WHERE nspname = $1)`, b.target.Schema).Scan(&exists)
 	if err != nil || exists {
 		return err
 	}
 
-	_, err = tx.Exec(ctx, `CREATE SCHEMA `+pgx.Identifier{b.schema}.Sanitize())
+	_, err = tx.Exec(ctx, `CREATE SCHEMA `+b.quotedSchema())
 	return err
 }

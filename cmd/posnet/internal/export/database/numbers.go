@@ -12,7 +12,8 @@ import (
 // maxRemembered bounds each map of [numbers]. So many accounts take about 10 MiB.
 const maxRemembered = 200_000
 
-// numbers remembers the numbers that stand for accounts and assets in the tables. It is invalid after a rollback.
+// numbers remembers the numbers that stand for accounts and assets in the tables. It is valid for one [Version] of
+// the books, and invalid after a rollback.
 type numbers struct {
 	accounts map[chain.Address]int32
 	assets   map[string]int32

@@ -58,10 +58,13 @@ type State struct {
 	BlockHash chain.Hash // of the page that ended at Cursor; zero before the first page
 	Height    uint64     // the last block whose entries are all stored
 
+	ExportedUntil time.Time // all entries before it are stored
+
 	Complete    bool      // the first pass over the balances has ended, so all openings are stored
+	IsInDoubt   bool      // they are complete, but count as incomplete until the next pass has ended
 	PassCursor  string    // of the next page of balances; "": no pass is under way
 	PassAfter   Key       // the last balance that the pass has compared
-	CheckedAt   time.Time // when the last pass ended; before that, when the export was created
+	CheckedAt   time.Time // when the last pass ended; before that or in doubt, when the export was created
 	Differences int       // balances that differed from the chain when they were last compared
 }
 
@@ -79,12 +82,12 @@ func readState(ctx context.Context, tx pgx.Tx) (State, error) {
 		passKey            []byte
 	)
 	err := tx.QueryRow(ctx, `
-		SELECT genesis_hash, accounts, from_height, cursor, coalesce(block_hash, ''), height,
-		       complete, pass_cursor, pass_key, pass_asset, coalesce(checked_at, created_at),
+		SELECT genesis_hash, accounts, from_height, cursor, coalesce(block_hash, ''), height, exported_until,
+		       complete, complete AND checked_at IS NULL, pass_cursor, pass_key, pass_asset, coalesce(checked_at, created_at),
 		       (SELECT count(*) FROM difference_rows)
 		FROM export_state`,
-	).Scan(&genesis, &accounts, &s.From, &s.Cursor, &blockHash, &s.Height,
-		&s.Complete, &s.PassCursor, &passKey, &s.PassAfter.Asset, &s.CheckedAt, &s.Differences)
+	).Scan(&genesis, &accounts, &s.From, &s.Cursor, &blockHash, &s.Height, &s.ExportedUntil,
+		&s.Complete, &s.IsInDoubt, &s.PassCursor, &passKey, &s.PassAfter.Asset, &s.CheckedAt, &s.Differences)
 	if err != nil {
 		return s, fmt.Errorf("read the state of the export: %w", err)
 	}
@@ -104,9 +107,6 @@ func readState(ctx context.Context, tx pgx.Tx) (State, error) {
 	}
 	return s, nil
 }
-
-// errMoved means that the stored cursor is not the one that this connection has read.
-var errMoved = errors.New("another process has changed the state of the export")
 
 // advance runs an update of export_state whose condition is the old cursor.
 func advance(ctx context.Context, tx pgx.Tx, update string, args ...any) error {

@@ -1,0 +1,78 @@
+package export
+
+import (
+	"context"
+
+	"github.com/posnet/posnet/cmd/posnet/internal/export/database"
+	"github.com/posnet/posnet/node/pause"
+)
+
+// silentPolls is for how many intervals the books must be unchanged before an exporter behind a pooler takes them over.
+const silentPolls = 5
+
+// awaitTurn returns when no other exporter works on the schema. It polls, because a statement that waits would keep the
+// database from vacuuming.
+func (s *session) awaitTurn(ctx context.Context) error {
+	if s.books.IsPooled() {
+		return s.awaitSilence(ctx)
+	}
+	return s.awaitLock(ctx)
+}
+
+func (s *session) awaitLock(ctx context.Context) error {
+	for {
+		locked, err := s.books.TryLock(ctx)
+		if locked || err != nil {
+			return err
+		}
+
+		activity, err := s.books.Watch(ctx)
+		if err != nil {
+			return err
+		}
+		s.standBy(activity)
+		pause.For(ctx, s.interval)
+	}
+}
+
+// awaitSilence stands in for the lock, which lasts only for a transaction behind a pooler. An exporter there writes at
+// each step instead. If two work at once nevertheless, the one that writes second fails, and then waits here.
+func (s *session) awaitSilence(ctx context.Context) error {
+	var previous database.Activity
+	for silent := 0; silent < silentPolls; {
+		activity, err := s.books.Watch(ctx)
+		if err != nil {
+			return err
+		}
+
+		switch {
+		case activity.IsLocked:
+			silent = 0
+			s.standBy(activity)
+		case !activity.HasBooks, activity.IsAt(s.version):
+			return nil
+		case activity.Follows(previous):
+			silent = 0
+			s.standBy(activity)
+		default:
+			silent++
+		}
+		previous = activity
+		pause.For(ctx, s.interval)
+	}
+	return nil
+}
+
+// standBy reports that another exporter does the work, and how far it has come.
+func (s *session) standBy(other database.Activity) {
+	if other.HasBooks {
+		s.hadBooks = true
+	}
+	s.metrics.setWaiting(other)
+	s.succeeded()
+
+	if !s.hasWaited {
+		s.hasWaited = true
+		s.log.Info("waiting for another exporter to release the schema", "schema", s.target.Schema)
+	}
+}
