@@ -20,22 +20,34 @@ import (
 func (network *privateNet) planFrom(request recovery.Request, nodes ...int) (list *recovery.List, adopt func(*node.Config)) {
 	network.t.Helper()
 	request.Reason = "lost"
+	var refusal string
 	network.eventually("a recovery can be planned", func() bool {
 		var reports []*recovery.Report
 		for _, i := range nodes {
-			c := network.ask(i)
-			report, err := c.Recovery(network.t.Context(), true)
-			c.Close()
-			network.must(err)
-			reports = append(reports, report)
+			reports = append(reports, network.report(i))
 		}
-		list, _ = recovery.Plan(reports, request)
-		return list != nil
+
+		var err error
+		list, err = recovery.Plan(reports, request)
+		if err != nil && err.Error() != refusal {
+			refusal = err.Error()
+			network.t.Log("no plan yet:", refusal)
+		}
+		return err == nil
 	})
 
 	path := filepath.Join(network.t.TempDir(), "recovery.json")
 	network.must(os.WriteFile(path, list.MarshalFile(), 0o600))
 	return list, func(cfg *node.Config) { cfg.Recovery = path }
+}
+
+func (network *privateNet) report(i int) *recovery.Report {
+	network.t.Helper()
+	c := network.ask(i)
+	defer c.Close()
+	report, err := c.Recovery(network.t.Context(), true)
+	network.must(err)
+	return report
 }
 
 // restartAll stops nodes and starts them again. They have then forgotten which validators were online.
@@ -218,7 +230,8 @@ func TestAMemberThatIsTooFarBehindReplacesItsStateWhileTheRecoveryIsPending(t *t
 		network.run(i, prune)
 	}
 	network.follows(lagging, 0)
-	network.follows(lagging, 0)
+	// A node that has only caught up looks like one that has lost its volume.
+	network.eventually("the last node has voted", func() bool { return network.report(lagging).Lost == "" })
 	left := network.info(lagging).Height
 	network.stop(lagging)
 	network.eventually("its next blocks are removed", func() bool {
