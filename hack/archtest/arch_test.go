@@ -23,6 +23,7 @@ func TestTheTreeFollowsItsDesign(t *testing.T) {
 		t.Fatalf("go list found %d packages: the checks would look at nothing", len(pkgs))
 	}
 	report(t, archtest.CheckArrows(pkgs, archtest.Table))
+	report(t, archtest.CheckImporters(pkgs, archtest.Imported))
 	report(t, archtest.CheckForm(pkgs))
 	sizes, err := archtest.CheckSizes(os.DirFS(root))
 	if err != nil {
@@ -89,7 +90,8 @@ func moduleRoot(t *testing.T) string {
 // list asks the go command for all packages of the module.
 func list(t *testing.T, root string) []archtest.Package {
 	t.Helper()
-	cmd := exec.CommandContext(t.Context(), "go", "list", "-e", "-json=ImportPath,Name,Doc,Dir,GoFiles,Imports,Deps,Standard", "./...")
+	const fields = "ImportPath,Name,Doc,Dir,GoFiles,Imports,Deps,Standard,TestImports,XTestImports"
+	cmd := exec.CommandContext(t.Context(), "go", "list", "-e", "-json="+fields, "./...")
 	cmd.Dir = root
 	cmd.Stderr = os.Stderr
 	out, err := cmd.Output()

@@ -17,6 +17,8 @@ type Package struct {
 	Imports    []string
 	Deps       []string
 	Standard   bool
+
+	TestImports, XTestImports []string
 }
 
 // CheckArrows returns what in these packages goes against the table, one line each.

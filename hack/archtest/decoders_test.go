@@ -5,6 +5,7 @@ import (
 	"go/parser"
 	"go/token"
 	"io/fs"
+	"maps"
 	"os"
 	"path"
 	"path/filepath"
@@ -117,9 +118,9 @@ func (c *code) add(file *ast.File, test bool) {
 
 // reach is everything that a fuzz target mentions, directly or through what is
 // declared beside it.
-func (c *code) reach(target string) map[string]bool {
+func (c *code) reach(targets ...string) map[string]bool {
 	seen := map[string]bool{}
-	for todo := []string{target}; len(todo) > 0; {
+	for todo := slices.Clone(targets); len(todo) > 0; {
 		name := todo[len(todo)-1]
 		todo = todo[:len(todo)-1]
 		if seen[name] {
@@ -159,7 +160,11 @@ func TestEveryDecoderIsFuzzed(t *testing.T) {
 		}
 		// A method may be called by a library that knows its type only.
 		kind, method, isMethod := strings.Cut(name, ".")
-		if reached := all[where].reach(target); !reached[kind] && !(isMethod && reached[method]) {
+		reached := all[where].reach(target)
+		if strings.HasPrefix(where, pkg+"/internal/") { // the tests of the package are kept apart
+			reached = all[pkg].reach(slices.Collect(maps.Keys(reached))...)
+		}
+		if !reached[kind] && !(isMethod && reached[method]) {
 			t.Errorf("%s does not reach %s, which it is said to fuzz", d.Fuzz, d.Func)
 		}
 	}

@@ -3,7 +3,7 @@
 //
 // The arrows. [Table] names every package of the module and what it may import of the module. A package that is not in the
 // table fails the test, so that a new one is a decision and not an accident. Only what is compiled into a program counts;
-// a test may import what it needs.
+// a test may import what it needs, except in the packages that other modules link: see [CheckImporters].
 //
 // The pure packages. What decides about blocks and about pods must give the same answer on every machine, at any time, and
 // must be drivable by a simulator. Their direct imports are held to an allow-list; goroutines, channels, select, ranging

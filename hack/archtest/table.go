@@ -73,6 +73,9 @@ var Table = map[string]Rule{
 	"examples/...": {May: []string{"client", "node/chain", "node/keys"}, Never: servers},
 	"client":       {May: []string{"node/approval", "node/chain", "node/durable", "node/keys", "node/httpapi/api", "node/httpapi/client", "node/settlement", "node/terminal", "node/textfile"}, Never: servers},
 
+	"client/internal/withnode":              {},
+	"node/httpapi/client/internal/withnode": {},
+
 	"config/monitoring": {},
 
 	"controllers": {May: []string{

@@ -1,4 +1,4 @@
-package client_test
+package withnode_test
 
 import (
 	"encoding/json"
@@ -14,8 +14,8 @@ import (
 	"github.com/posnet/posnet/node/keys"
 )
 
-// source is the directory of this package; TestMain leaves it.
-var source, _ = os.Getwd()
+// source is the directory of package client. It is found before TestMain changes the working directory.
+var source, _ = filepath.Abs("../..")
 
 func TestTheExampleOfTheREADMEPaysOnceWhenItRunsTwiceAtOnce(t *testing.T) {
 	t.Parallel()

@@ -1,0 +1,5 @@
+// Package withnode has those tests of package client that run against a node.
+//
+// 'go mod tidy' in an importer's module also loads the tests of the packages that it imports. Here they do not make it
+// download the node's dependencies.
+package withnode
