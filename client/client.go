@@ -17,8 +17,9 @@
 //
 // [Network.PayWith] signs with a key that is elsewhere, such as in a KMS or an HSM.
 //
-// Nodes that require a token get the one in the environment variable POSNET_API_TOKEN, or one of the file that
-// POSNET_API_TOKEN_FILE names. A URL may have user:password@ instead.
+// In a pod, mount the Secret of a client, name it in POSNET_CONNECTION_DIR, and call [Connect] without URLs. The Secret has
+// the URL, the token, the genesis hash and the certificate authority, and a running program follows their rotation.
+// POSNET_NODE, POSNET_API_TOKEN and POSNET_API_TOKEN_FILE win over it. A URL may have user:password@ instead of a token.
 //
 // Every node answers every request, so a call continues at the next node when one does not answer. A node may lie about balances:
 // package node/httpapi/client has proofs, and all other requests.
@@ -42,14 +43,22 @@ type Network struct {
 	inFlight inFlight
 }
 
-// Connect finds out which network the nodes at these URLs belong to: that of the first one that answers. Nodes of other
-// networks are ignored. Prefer [ConnectTo] if you know the genesis hash.
+// Options say which network [ConnectWith] connects to. Each may be empty.
+type Options struct {
+	Nodes   []string   // URLs; default: those of POSNET_NODE or of the connection directory
+	Genesis chain.Hash // default: that of the connection directory, or else of the first node that answers
+
+	// ConnectionDir replaces POSNET_CONNECTION_DIR, and its files win over the other environment variables. It is for
+	// programs that use several networks. [client.Options] describes the files.
+	ConnectionDir string
+}
+
+// Connect finds out which network the nodes at these URLs belong to: that of the connection directory, or else that of the
+// first one that answers. Nodes of other networks are ignored. Prefer [ConnectTo] if you know the genesis hash.
+//
+// Without URLs, it takes those of POSNET_NODE, or else of the directory that POSNET_CONNECTION_DIR names.
 func Connect(ctx context.Context, urls ...string) (*Network, error) {
-	node, err := client.NewFailover(nil, urls...)
-	if err != nil {
-		return nil, err
-	}
-	return connect(ctx, node)
+	return ConnectWith(ctx, Options{Nodes: urls})
 }
 
 // ConnectTo is [Connect] for the network with this genesis hash, which 'posnet genesis hash' prints.
@@ -58,7 +67,19 @@ func ConnectTo(ctx context.Context, genesis chain.Hash, urls ...string) (*Networ
 	if err != nil {
 		return nil, err
 	}
-	node.Expect(genesis)
+	node.Expect(genesis) // also a zero hash, which no node has
+	return connect(ctx, node)
+}
+
+// ConnectWith is [Connect] with options.
+func ConnectWith(ctx context.Context, opts Options) (*Network, error) {
+	node, err := client.Options{ConnectionDir: opts.ConnectionDir}.NewFailover(opts.Nodes...)
+	if err != nil {
+		return nil, err
+	}
+	if !opts.Genesis.IsZero() {
+		node.Expect(opts.Genesis)
+	}
 	return connect(ctx, node)
 }
 

@@ -46,6 +46,7 @@ Commands exit with 0 on success and 1 on failure. Commands that send transaction
 With '-o json', errors are also written as JSON. 'POSNET_NODE' sets the default for '--node', and 'POSNET_KEY_FILE' for '--key-file'.
 'POSNET_FAUCET_KEY' names the key file of the faucet, and 'POSNET_SIGNER' with 'POSNET_SIGNER_COMMAND' a
 [key that signs elsewhere](signers.md).
+'POSNET_CONNECTION_DIR' names a directory with the defaults for nodes, token, genesis hash and certificate authorities.
 
 Commands retry an unreachable node until '--timeout' ends, by default for one minute. A health check needs a shorter one:
 'posnet query status --timeout 3s'. For 'query statement', 'query history', 'query blocks' and 'query account', it limits

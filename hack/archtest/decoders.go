@@ -70,6 +70,7 @@ var Decoders = []Decoder{
 	{"internal/archive/progress.ParseMark", "user, disk", "internal/archive/progress.FuzzParseMark"},
 	{"internal/archive/wire.DecodeBlocks", "node", "internal/archive/wire.FuzzAnswers"},
 	{"internal/archive/wire.DecodeState", "node", "internal/archive/wire.FuzzAnswers"},
+	{"internal/connection.Load", "user", "internal/connection.FuzzDirectory"},
 	{"internal/recovery.Parse", "user, disk, node", "internal/recovery.FuzzParse"},
 	{"internal/archive.Keys.open", "bucket", "internal/archive.FuzzOpen"},
 	{"internal/archive.parseSegment", "bucket", "internal/archive.FuzzNames"},

@@ -52,7 +52,7 @@ var Table = map[string]Rule{
 	"cmd/posnet":          {May: []string{"cmd/posnet/..."}, Never: slices.Concat(kubernetes, laboratory)},
 	"cmd/posnet/...":      {May: []string{"node/...", "config/monitoring", "internal/..."}, Never: slices.Concat(kubernetes, laboratory)},
 	"cmd/posnet-lab":      {May: []string{"cmd/posnet/cli", "cmd/posnet-lab/..."}, Never: kubernetes},
-	"cmd/posnet-lab/...":  {May: []string{"cmd/posnet/cli", "node/..."}, Never: kubernetes},
+	"cmd/posnet-lab/...":  {May: []string{"cmd/posnet/cli", "node/...", "internal/connection"}, Never: kubernetes},
 
 	"cmd/posnet/internal/daemon": {May: []string{"cmd/posnet/...", "node/..."}, Never: slices.Concat(kubernetes, laboratory, databases)},
 
@@ -107,13 +107,15 @@ var Table = map[string]Rule{
 
 	"internal/recovery": {May: []string{"node/chain", "node/keys", "node/stake", "node/textfile"}, Integers: true, Sequential: true, Never: servers},
 
+	"internal/connection": {May: []string{"node/chain", "node/textfile", "node/tokenfile"}, Never: servers},
+
 	"internal/delivery": {Sequential: true, Never: servers},
 
 	"internal/archive": {May: []string{
 		"internal/archive/bucket", "internal/archive/progress", "internal/archive/wire", "internal/recovery",
 		"node/chain", "node/keys", "node/notary", "node/snapshot", "node/stake",
 	}},
-	"internal/archive/bucket":   {May: []string{"node/durable", "node/pause"}},
+	"internal/archive/bucket":   {May: []string{"internal/connection", "node/durable", "node/pause"}},
 	"internal/archive/progress": {May: []string{"node/chain", "node/textfile"}, Sequential: true, Never: servers},
 	"internal/archive/wire":     {May: []string{"node/chain"}, Sequential: true, Never: servers},
 	"internal/archive/writer": {May: []string{
@@ -197,7 +199,7 @@ var Table = map[string]Rule{
 	}},
 	"node/httpapi/client": {Never: peerToPeer, May: []string{
 		"node/chain", "node/keys", "node/notary", "node/pause", "node/stake", "node/ledger/...", "internal/recovery",
-		"node/httpapi/api", "node/terminal", "node/tokenfile",
+		"node/httpapi/api", "node/terminal", "internal/connection",
 	}},
 	"node/catchup":  {May: []string{"node/fetch"}},
 	"node/snapshot": {May: []string{"node/fetch", "node/chain", "node/keys", "node/stake", "node/consensus", "node/ledger", "node/store", "internal/recovery"}},

@@ -2,14 +2,11 @@ package cli
 
 import (
 	"bufio"
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"io"
 	"net/http"
-	"os"
-	"slices"
 	"strconv"
 	"strings"
 	"sync"
@@ -18,6 +15,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/posnet/posnet/internal/connection"
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/httpapi/api"
 	"github.com/posnet/posnet/node/httpapi/client"
@@ -47,10 +45,9 @@ const TimeoutPerRequest = "timeout-per-request"
 func AddRemoteFlags(cmd *cobra.Command) *Remote {
 	r := &Remote{}
 	f := cmd.PersistentFlags()
-	address := cmp.Or(os.Getenv("POSNET_NODE"), defaultNode)
-	r.Nodes = strings.Split(address, ",")
+	r.Nodes = defaultNodes()
 	f.Var(&nodeList{nodes: &r.Nodes}, "node",
-		"`URL` of the node to ask, or several with commas: the next one where one does not answer; POSNET_NODE sets the default")
+		"`URL` of the node to ask, or several with commas: the next one where one does not answer; "+NodeDefaultUsage)
 	f.DurationVar(&r.Timeout, "timeout", time.Minute, "how long to try at most")
 	AddOutputFlag(cmd, &r.Output)
 	return r
@@ -60,13 +57,19 @@ func AddRemoteFlags(cmd *cobra.Command) *Remote {
 func (r *Remote) AddAnswerFlags(cmd *cobra.Command) *Remote {
 	f := cmd.PersistentFlags()
 	f.Uint64Var(&r.minHeight, "min-height", 0, "accept only answers of nodes that have the block of this `height`")
-	f.Func("genesis-hash", "`hash` of the chain; nodes of other chains are ignored (default: the chain of the first node)",
+	f.Func("genesis-hash",
+		"`hash` of the chain; nodes of other chains are ignored (default: that of POSNET_CONNECTION_DIR, or of the first node)",
 		func(text string) error { return r.genesis.UnmarshalText([]byte(text)) })
 	return r
 }
 
-// GenesisHash is the value of --genesis-hash, or zero.
-func (r *Remote) GenesisHash() chain.Hash { return r.genesis }
+// GenesisHash is the value of --genesis-hash, or else that of the connection directory, or zero.
+func (r *Remote) GenesisHash() chain.Hash {
+	if !r.genesis.IsZero() {
+		return r.genesis
+	}
+	return defaults().Genesis
+}
 
 // Warn writes a warning, if there is one.
 func Warn(cmd *cobra.Command, text string) {
@@ -102,6 +105,7 @@ func (r *Remote) Dial(cmd *cobra.Command) (c *client.Client, ctx context.Context
 		if !r.genesis.IsZero() {
 			r.client.Expect(r.genesis)
 		}
+		r.genesis = r.GenesisHash()
 		r.client.AtLeast(r.minHeight)
 		var once sync.Once
 		r.client.Retrying = func(err error) {
@@ -120,20 +124,23 @@ func (r *Remote) Dial(cmd *cobra.Command) (c *client.Client, ctx context.Context
 	return r.client, ctx, func() { cancel(); r.client.Close() }, nil
 }
 
-// Each returns a client for each node, for commands that must know which one has answered. None of them retries.
-func (r *Remote) Each(h *http.Client) ([]*client.Client, error) {
+// Each returns a client for each node, for commands that must know which one has answered. None of them retries or checks
+// the chain. --timeout limits each request.
+func (r *Remote) Each(build connection.BuildTransport) ([]*client.Client, error) {
 	if err := r.checkNodes(); err != nil {
 		return nil, err
 	}
+	transport, err := NodeTransport(build)
+	if err != nil {
+		return nil, err
+	}
 
+	h := &http.Client{Transport: transport, Timeout: r.Timeout}
 	var clients []*client.Client
 	for _, address := range r.Nodes {
 		c, err := client.New(strings.TrimSpace(address), h)
 		if err != nil {
 			return nil, err
-		}
-		if len(clients) > 0 {
-			c.Token = clients[0].Token // its file may be a pipe
 		}
 		clients = append(clients, c)
 	}
@@ -144,15 +151,10 @@ func (r *Remote) checkNodes() error {
 	if len(r.Nodes) == 0 {
 		return NoNode("node")
 	}
-	if slices.ContainsFunc(r.Nodes[1:], isRestOfPassword) {
-		return errors.New("--node: commas separate nodes, so percent-encode one in a password as %2C")
+	if err := connection.CheckNodes(r.Nodes); err != nil {
+		return fmt.Errorf("--node: %w", err)
 	}
 	return nil
-}
-
-// isRestOfPassword reports whether an element of --node is what follows a comma in user:password@host.
-func isRestOfPassword(node string) bool {
-	return strings.Contains(node, "@") && !strings.Contains(node, "://")
 }
 
 // AskForOldBlocks is the advice for a reader of blocks that its nodes have pruned.

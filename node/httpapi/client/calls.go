@@ -53,7 +53,7 @@ func (c *Client) Status(ctx context.Context) (*api.Status, error) {
 
 // Genesis is the chain's genesis file, parsed; file has its bytes.
 func (c *Client) Genesis(ctx context.Context) (g *chain.Genesis, file []byte, err error) {
-	answer, err := question[genesisFile]{ask: askGenesis}.answer(ctx, c)
+	answer, err := question[genesisFile]{path: "/genesis", ask: askGenesis}.answer(ctx, c)
 	if err != nil {
 		return nil, nil, err
 	}

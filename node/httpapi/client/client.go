@@ -4,6 +4,10 @@
 // with it; answers are capped, so that a hostile node cannot fill the memory.
 // What the node refuses comes back as an [*Error] with the API's stable code.
 //
+// A client can run for months. It reads the files of its token and its certificate authorities again when they change:
+// see [Options]. Once a node has answered, errors of proxies and of certificates are temporary, and so is the refusal of
+// a token that comes from a file.
+//
 // A node may lie. [Client.TrustedSet] and [VerifyAccount] check what it says
 // against a genesis.
 package client
@@ -34,7 +38,9 @@ const maxAnswer = 32 << 20
 type Client struct {
 	MaxAnswer int64  // bytes; a longer answer is an error
 	UserAgent string // sent with each request; "" is Go's own
-	Token     string // for nodes that ask for one; [New] takes it from POSNET_API_TOKEN or POSNET_API_TOKEN_FILE
+	// Token is for nodes that ask for one. [New] takes it from POSNET_API_TOKEN, POSNET_API_TOKEN_FILE or the connection
+	// directory. Unless the program changes the field, the client sends what that file has now: see [Client.CurrentToken].
+	Token string
 	// CallTimeout limits each call, with its retries, after which it fails with [ErrCallTimeout]. 0: only its context does.
 	CallTimeout time.Duration
 	// Retrying, if set, is called with the reason when no node has answered, before each retry. Only a client of [NewFailover] retries.
@@ -42,7 +48,8 @@ type Client struct {
 
 	base     string        // with /api/v1, without a trailing slash
 	user     *url.Userinfo // from the node's URL; nil: it has none
-	tokenErr error         // why POSNET_API_TOKEN_FILE gave no token, for when a node asks for one
+	token    defaultToken
+	record   *record
 	http     *http.Client
 	failover *failover // nil: there is one node, and base is where
 	once     bool      // see [Client.TryingOnce]
@@ -74,18 +81,13 @@ func Code(err error) string {
 
 // New makes a client of the node at address, such as http://127.0.0.1:8050;
 // host:port alone means http. A user:password@ in it is sent as HTTP Basic
-// authentication, instead of the token. It connects to nothing yet. A nil h gets a client
-// of its own without a time limit: bound the calls with their contexts.
-func New(address string, h *http.Client) (*Client, error) {
-	c, err := newWithoutToken(address, h)
-	if err != nil {
-		return nil, err
-	}
-	c.Token, c.tokenErr = tokenFromEnvironment()
-	return c, nil
-}
+// authentication, instead of the token. It connects to nothing yet, and accepts a node of any chain. A nil h gets a
+// client of its own, which trusts the authorities of the connection directory: see [Options].
+//
+// A request that has no other time limit fails a minute after the time for which it asks the node to wait.
+func New(address string, h *http.Client) (*Client, error) { return Options{HTTP: h}.New(address) }
 
-func newWithoutToken(address string, h *http.Client) (*Client, error) {
+func parseAddress(address string) (*endpoint, error) {
 	if !strings.Contains(address, "://") {
 		address = "http://" + address
 	}
@@ -99,13 +101,8 @@ func newWithoutToken(address string, h *http.Client) (*Client, error) {
 	if strings.Contains(strings.ReplaceAll(u.EscapedPath(), "/@", "")+u.RawQuery+u.Fragment, "@") { // as in user:12/34@host
 		return nil, fmt.Errorf("%q has @ after its host: percent-encode the special characters of a password", Redact(address))
 	}
-	if h == nil {
-		h = &http.Client{Transport: &http.Transport{
-			Proxy: http.ProxyFromEnvironment, MaxIdleConnsPerHost: 64, IdleConnTimeout: 30 * time.Second,
-		}}
-	}
 	base := strings.TrimSuffix(strings.TrimRight(u.Scheme+"://"+u.Host+u.Path, "/"), "/api/v1")
-	return &Client{base: base + "/api/v1", user: u.User, http: h, MaxAnswer: maxAnswer}, nil
+	return &endpoint{base: base + "/api/v1", user: u.User}, nil
 }
 
 // Redact returns the address of a node without the user and password that it may have, also if it is malformed.
@@ -139,7 +136,7 @@ type sequence []byte
 
 // call sends a request and returns its answer: a []byte takes it as it is, anything else as JSON.
 func call[T any](ctx context.Context, c *Client, method, path string, query url.Values, in any) (*T, error) {
-	q := question[T]{hold: held(query), submits: method != http.MethodGet}
+	q := question[T]{path: path, hold: held(query), submits: method != http.MethodGet}
 	q.ask = func(ctx context.Context, node *Client) (*T, error) {
 		out := new(T) // of this node alone: decoding keeps fields that the answer omits
 		if err := node.request(ctx, method, path, query, in, out); err != nil {
@@ -187,22 +184,45 @@ func (c *Client) newRequest(ctx context.Context, method, path string, query url.
 	if c.UserAgent != "" {
 		req.Header.Set("User-Agent", c.UserAgent)
 	}
+	return req, nil
+}
+
+// exchange sends a request, and reads the answer into out. It repeats the request once if its token is refused and has
+// changed.
+func (c *Client) exchange(ctx context.Context, method, path string, query url.Values, in, out any) error {
+	send := func(token string) error {
+		req, err := c.newRequest(ctx, method, path, query, in)
+		if err != nil {
+			return err
+		}
+		c.authorize(req, token)
+		return c.send(req, path, out)
+	}
+
+	token, err := c.tokenToSend()
+	if err != nil {
+		return err
+	}
+	err = send(token)
+	if renewed, ok := c.renewToken(method, token, err); ok {
+		err = send(renewed)
+	}
+	return c.explainMissingToken(err)
+}
+
+func (c *Client) authorize(req *http.Request, token string) {
 	switch {
 	case c.user != nil:
 		password, _ := c.user.Password()
 		req.SetBasicAuth(c.user.Username(), password)
-	case c.Token != "":
-		req.Header.Set("Authorization", "Bearer "+c.Token)
+	case token != "":
+		req.Header.Set("Authorization", "Bearer "+token)
 	}
-	return req, nil
 }
 
-// exchange sends one HTTP request, and reads the answer into out.
-func (c *Client) exchange(ctx context.Context, method, path string, query url.Values, in, out any) error {
-	req, err := c.newRequest(ctx, method, path, query, in)
-	if err != nil {
-		return err
-	}
+// send makes one HTTP request for a path of the API.
+func (c *Client) send(req *http.Request, path string, out any) error {
+	method := req.Method
 	res, err := c.http.Do(req)
 	if err != nil {
 		return fmt.Errorf("ask the node at %s: %w", c.Address(), err)
@@ -224,7 +244,7 @@ func (c *Client) exchange(ctx context.Context, method, path string, query url.Va
 		return fmt.Errorf("the answer of %s is larger than %d bytes", c.Address(), c.MaxAnswer)
 	}
 	if res.StatusCode >= 300 {
-		return c.explainMissingToken(refused(c.Address(), res, answer))
+		return refused(c.Address(), res, answer)
 	}
 	if raw, ok := out.(*[]byte); ok {
 		*raw = answer
@@ -232,7 +252,8 @@ func (c *Client) exchange(ctx context.Context, method, path string, query url.Va
 	}
 	if err := decode(answer, out); err != nil {
 		text := fmt.Sprintf("%s %s with something else than was expected", method, path)
-		return &unexpectedResponse{address: c.Address(), code: res.StatusCode, text: text, err: err, cut: cutOff(answer)}
+		ofNode := res.Header.Get(api.HeaderGenesisHash) != "" && json.Valid(answer)
+		return &unexpectedResponse{address: c.Address(), code: res.StatusCode, text: text, err: err, cut: cutOff(answer), ofNode: ofNode}
 	}
 	return nil
 }
@@ -257,6 +278,7 @@ type unexpectedResponse struct {
 	text    string
 	err     error // nil: the status is explanation enough
 	cut     bool  // it is the first part of something
+	ofNode  bool  // it is a node's after all, perhaps of a release that this one does not understand
 
 	needsTLS bool // it is what Go's HTTPS servers answer to plain HTTP
 }

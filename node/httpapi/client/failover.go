@@ -1,10 +1,8 @@
 package client
 
 import (
-	"errors"
 	"net/http"
 	"net/url"
-	"slices"
 	"sync/atomic"
 
 	"github.com/posnet/posnet/node/chain"
@@ -28,36 +26,19 @@ type endpoint struct {
 // ownChain is the chain whose answers count.
 type ownChain struct {
 	genesis  chain.Hash
-	fallback bool // a node other than the first one named it
+	fallback bool   // a node other than the first one named it
+	dir      string // the connection directory that named it, or ""
 }
 
 // NewFailover makes a client of some nodes of one network, as [New] makes it of one. A call continues at the next node
 // when one does not answer, is busy, lags or is cut off, and ends only with an answer or with its context.
 //
-// The first node that answers names the chain, unless [Client.Expect] does. Answers of other chains are ignored, and
-// so are answers below a height that the client has seen.
+// Without addresses, it takes those of POSNET_NODE or of the connection directory: see [Options].
+//
+// The first node that answers names the chain, unless [Client.Expect] or the connection directory does. Answers of other
+// chains are ignored, and so are answers below a height that the client has seen.
 func NewFailover(h *http.Client, addresses ...string) (*Client, error) {
-	if len(addresses) == 0 {
-		return nil, errors.New("give the URL of at least one node, like http://127.0.0.1:8050")
-	}
-
-	var c *Client
-	f := &failover{}
-	for _, address := range addresses {
-		var err error
-		c, err = newWithoutToken(address, h)
-		if err != nil {
-			return nil, err
-		}
-		if !slices.ContainsFunc(f.nodes, func(e *endpoint) bool { return e.base == c.base }) {
-			f.nodes = append(f.nodes, &endpoint{base: c.base, user: c.user})
-		}
-	}
-
-	c.base, c.user = "", nil
-	c.Token, c.tokenErr = tokenFromEnvironment() // once, because the file may be a pipe
-	c.failover = f
-	return c, nil
+	return Options{HTTP: h}.NewFailover(addresses...)
 }
 
 // TryingOnce returns a client of the same nodes that asks each of them once, and then returns the error. If its field
@@ -129,9 +110,10 @@ func (f *failover) raise(height uint64) {
 func (f *failover) checkChain(node *endpoint, genesis chain.Hash) error {
 	f.chain.CompareAndSwap(nil, &ownChain{genesis: genesis, fallback: node != f.nodes[0]})
 
-	own := f.chain.Load().genesis
+	expected := f.chain.Load()
+	own := expected.genesis
 	if genesis != own {
-		return &otherChainError{address: addressOf(node.base), has: genesis, want: own}
+		return &otherChainError{address: addressOf(node.base), has: genesis, want: own, dir: expected.dir}
 	}
 	return nil
 }

@@ -4,7 +4,9 @@ import (
 	"errors"
 	"fmt"
 	"net"
+	"strings"
 
+	"github.com/posnet/posnet/internal/connection"
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/httpapi/api"
 )
@@ -21,10 +23,15 @@ var (
 type otherChainError struct {
 	address   string
 	has, want chain.Hash
+	dir       string // the connection directory that names want, or ""
 }
 
 func (e *otherChainError) Error() string {
-	return fmt.Sprintf("the node at %s belongs to chain %s, not to chain %s", e.address, e.has.Short(), e.want.Short())
+	text := fmt.Sprintf("the node at %s belongs to chain %s, not to chain %s", e.address, e.has.Short(), e.want.Short())
+	if e.dir != "" {
+		text += ", which the connection directory " + e.dir + " names"
+	}
+	return text
 }
 
 func isOtherChain(err error) bool {
@@ -102,11 +109,24 @@ func onlyThisNode(err error) bool {
 	if strange, ok := errors.AsType[*unexpectedResponse](err); ok {
 		return !strange.passes()
 	}
+	if lacksRequest(err) || connection.IsCertificateError(err) {
+		return true
+	}
 	return errors.Is(err, errNoHistory) || errors.Is(err, errMayBeSent) || isOtherChain(err)
+}
+
+// lacksRequest reports whether the node is of a release that does not know the path, the method or a parameter.
+func lacksRequest(err error) bool {
+	e, ok := errors.AsType[*Error](err)
+	if !ok {
+		return false
+	}
+	lacksParameter := e.Code == api.CodeBadParameter && strings.Contains(e.Message, ": unknown parameter")
+	return e.Code == api.CodeNotFound || e.Code == api.CodeMethodNotAllowed || lacksParameter
 }
 
 // sameEverywhere reports whether an error ends a call without a request to another node.
 func sameEverywhere(err error) bool {
 	code := Code(err)
-	return code == api.CodeWaitTimeout || code == string(chain.RefusedDuplicate)
+	return code == api.CodeWaitTimeout || code == string(chain.RefusedDuplicate) || errors.Is(err, connection.ErrInvalidToken)
 }

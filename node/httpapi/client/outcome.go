@@ -9,6 +9,7 @@ import (
 	"net/url"
 	"time"
 
+	"github.com/posnet/posnet/internal/connection"
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/httpapi/api"
 	"github.com/posnet/posnet/node/pause"
@@ -200,14 +201,17 @@ func (c *Client) Settle(ctx context.Context, raw []byte) (*api.Outcome, error) {
 	mayBeSent := false
 	for {
 		out, err := c.Poll(ctx, raw)
+		isFinal := Refused(err) && !c.outlasts("", err) || errors.Is(err, connection.ErrInvalidToken)
+		if Refused(err) && mayBeSent {
+			err = fmt.Errorf("%w; a node now answers: %v", errMayBeSent, err)
+		}
+
 		switch {
 		case err == nil && out.Status != api.OutcomePending:
 			return out, nil
 		case err == nil:
 			last = out
-		case Refused(err) && mayBeSent:
-			return nil, fmt.Errorf("%w; a node now answers: %v", errMayBeSent, err)
-		case Refused(err):
+		case isFinal:
 			return nil, err
 		default:
 			pause.For(ctx, retryDelay(err))
@@ -224,14 +228,15 @@ func (c *Client) Settle(ctx context.Context, raw []byte) (*api.Outcome, error) {
 }
 
 // WaitFinal returns the transaction once it is final. It asks again until ctx ends, so it outlasts the API's longest
-// wait and passing refusals. It also waits for a transaction that the node has not seen yet.
+// wait and passing refusals. It also waits for a transaction that the node has not seen yet, and for a node that has
+// answered before and is down.
 func (c *Client) WaitFinal(ctx context.Context, id chain.Hash) (*api.Transaction, error) {
 	hold := LongPoll
 	if c.failover != nil {
 		hold = pendingHold
 	}
 
-	var unseen error // the last answer, if it was that the node does not know the transaction
+	var unseen error // why the last request did not find the transaction pending
 	for ctx.Err() == nil {
 		tx, err := get[api.Transaction](ctx, c, "/transactions/"+id.String(), waitFor(holdWithin(ctx, hold)))
 		switch Code(err) {
@@ -243,8 +248,12 @@ func (c *Client) WaitFinal(ctx context.Context, id chain.Hash) (*api.Transaction
 		case api.CodeTooManyWaiters, api.CodeRateLimited, api.CodeUnavailable:
 			pause.For(ctx, retryDelay(err))
 		default:
-			if err == nil || ctx.Err() == nil {
+			if err == nil || ctx.Err() == nil && !c.keepsWaiting(err) {
 				return tx, err
+			}
+			if ctx.Err() == nil {
+				unseen = fmt.Errorf("it is unknown whether transaction %s is final: %v", id, err)
+				pause.For(ctx, retryDelay(err))
 			}
 		}
 	}

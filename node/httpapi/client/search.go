@@ -22,6 +22,9 @@ const (
 	firstTimeout   = 3 * time.Second
 	longestTimeout = 15 * time.Second
 
+	// singleTimeout is the same for a client of one node, unless the caller has set a limit.
+	singleTimeout = time.Minute
+
 	// behindPause is the delay before a retry at nodes that are behind, mostly by the time that a block takes from one
 	// to another.
 	behindPause = 50 * time.Millisecond
@@ -31,6 +34,7 @@ const (
 
 // question is a call that any node can answer.
 type question[T any] struct {
+	path    string        // may be empty if it has parameters
 	hold    time.Duration // for how long a node may keep the request before it answers
 	submits bool          // the request may put a transaction into the pool
 	ask     func(ctx context.Context, node *Client) (*T, error)
@@ -44,7 +48,7 @@ func (q question[T]) answer(ctx context.Context, c *Client) (*T, error) {
 		defer cancel()
 	}
 	if c.failover == nil {
-		return q.ask(ctx, c)
+		return q.askSingle(ctx, c)
 	}
 
 	s := &search[T]{question: q, client: c, timeout: firstTimeout}
@@ -68,6 +72,21 @@ func (q question[T]) answer(ctx context.Context, c *Client) (*T, error) {
 		}
 		s.timeout = min(2*s.timeout, longestTimeout)
 	}
+}
+
+// askSingle returns the answer of a client's only node.
+func (q question[T]) askSingle(ctx context.Context, c *Client) (*T, error) {
+	if _, hasDeadline := ctx.Deadline(); !hasDeadline && c.http.Timeout == 0 {
+		var cancel context.CancelFunc
+		ctx, cancel = context.WithTimeout(ctx, q.hold+singleTimeout)
+		defer cancel()
+	}
+
+	answer, err := q.ask(ctx, c)
+	if c.visit == nil { // a search has yet to verify the answer
+		c.record.note(q.path, err)
+	}
+	return answer, err
 }
 
 // search is one call of a client of several nodes.
@@ -97,7 +116,11 @@ func (s *search[T]) round(ctx context.Context) (answer *T, done bool, err error)
 	for i := range f.nodes {
 		index := (first + i) % len(f.nodes)
 		v := &visit{failover: f, node: f.nodes[index], minHeight: f.height.Load()}
-		answer, err := s.try(ctx, v, i == len(f.nodes)-1)
+		node := v.client(s.client)
+		answer, err := s.try(ctx, node, i == len(f.nodes)-1)
+		isTemporary := node.outlasts(s.path, err)
+		err = s.qualify(err)
+
 		switch {
 		case err == nil && s.counts(v, answer):
 			f.current.Store(int64(index))
@@ -109,6 +132,8 @@ func (s *search[T]) round(ctx context.Context) (answer *T, done bool, err error)
 			if v.height >= unsyncedHeight {
 				unsynced, unsyncedHeight = answer, v.height
 			}
+		case isTemporary:
+			s.trouble = err
 		case sameEverywhere(err):
 			f.pass(index)
 			return nil, true, err
@@ -138,21 +163,21 @@ func (s *search[T]) round(ctx context.Context) (answer *T, done bool, err error)
 }
 
 // try asks one node. last means that it is the last one of this round.
-func (s *search[T]) try(ctx context.Context, v *visit, last bool) (*T, error) {
+func (s *search[T]) try(ctx context.Context, node *Client, last bool) (*T, error) {
 	ctx, cancel := context.WithTimeout(ctx, s.hold+s.timeoutOf(ctx, last)) // a node that hangs keeps its connection open
 	defer cancel()
 
-	node := v.client(s.client)
 	answer, err := s.ask(ctx, node)
 	if s.submits && !notDelivered(err) {
 		s.mayBeSent = true
 		s.lostAnswer = s.lostAnswer || Code(err) == ""
 	}
 
-	if doubt := v.verify(ctx, node, answer, err); doubt != nil {
+	if doubt := node.visit.verify(ctx, node, answer, err); doubt != nil {
 		return nil, doubt
 	}
-	return answer, s.qualify(err)
+	node.record.note(s.path, err)
+	return answer, err
 }
 
 // timeoutOf leaves time for the other nodes.
@@ -184,7 +209,8 @@ func (s *search[T]) qualify(err error) error {
 func mostUseful(unable []error) error {
 	var reason error
 	for _, err := range unable {
-		if reason == nil || isOtherChain(reason) || errors.Is(err, errNoHistory) {
+		knowsMore := lacksRequest(reason) && Refused(err)
+		if reason == nil || isOtherChain(reason) || knowsMore || errors.Is(err, errNoHistory) {
 			reason = err
 		}
 	}

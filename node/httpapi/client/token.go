@@ -3,35 +3,81 @@ package client
 import (
 	"errors"
 	"fmt"
-	"os"
+	"net/http"
 	"strings"
 
+	"github.com/posnet/posnet/internal/connection"
 	"github.com/posnet/posnet/node/httpapi/api"
-	"github.com/posnet/posnet/node/tokenfile"
 )
 
-// tokenFromEnvironment returns POSNET_API_TOKEN, else a token of the file that POSNET_API_TOKEN_FILE names, else "".
-func tokenFromEnvironment() (string, error) {
-	token := strings.TrimSpace(os.Getenv("POSNET_API_TOKEN"))
-	file := strings.TrimSpace(os.Getenv("POSNET_API_TOKEN_FILE"))
-	if token != "" || file == "" {
-		return token, nil
+// defaultToken is the token of the environment or of the connection directory. A client uses it until the program changes
+// [Client.Token].
+type defaultToken struct {
+	*connection.Token
+	initial string // the first value of Client.Token
+}
+
+func newDefaultToken(source *connection.Token) defaultToken {
+	initial, _ := source.Current() // requests report the error
+	return defaultToken{Token: source, initial: initial}
+}
+
+func (c *Client) usesDefaultToken() bool { return c.user == nil && c.Token == c.token.initial }
+
+func (c *Client) tokenMayChange() bool { return c.usesDefaultToken() && c.token.MayChange() }
+
+// CurrentToken returns the token for a request that the program makes itself. That is [Client.Token], unless the token
+// comes from a file that has changed since.
+func (c *Client) CurrentToken() string {
+	token, _ := c.tokenToSend() // "" is none
+	return token
+}
+
+// tokenToSend fails only for a token that cannot be sent. A file that cannot be read is no error before a node asks for
+// a token: POSNET_API_TOKEN_FILE also configures nodes, and some requests need no token.
+func (c *Client) tokenToSend() (string, error) {
+	if c.user != nil {
+		return "", nil
+	}
+	if !c.usesDefaultToken() {
+		if strings.ContainsFunc(c.Token, isNotForHeader) {
+			return "", fmt.Errorf("the client's Token: %w", connection.ErrInvalidToken)
+		}
+		return c.Token, nil
 	}
 
-	token, err := tokenfile.ReadFirst(file)
-	if err != nil {
-		return "", fmt.Errorf("POSNET_API_TOKEN_FILE: %w", err)
+	token, err := c.token.Current()
+	if errors.Is(err, connection.ErrInvalidToken) {
+		return "", err
 	}
 	return token, nil
 }
 
-// explainMissingToken makes the refusal of a request without a token say why the client has none. A file that cannot be
-// read is no error before that: the variable also configures nodes, and some requests need no token.
+func isNotForHeader(r rune) bool { return r < ' ' && r != '\t' || r == 0x7f }
+
+// renewToken reads the token's file after a request with the token sent has failed with the status 401. It returns the
+// token with which to repeat the request, or false.
+func (c *Client) renewToken(method, sent string, failure error) (string, bool) {
+	strange, _ := errors.AsType[*unexpectedResponse](failure)
+	byProxy := strange != nil && strange.code == http.StatusUnauthorized
+	byNode := Code(failure) == api.CodeUnauthorized
+	if !byNode && !byProxy || !c.tokenMayChange() {
+		return "", false
+	}
+
+	token, err := c.token.Reload()
+	mayBeSent := byProxy && method != http.MethodGet // the caller must learn that, whatever a second answer says
+	return token, err == nil && token != sent && !mayBeSent
+}
+
+// explainMissingToken makes the refusal of a request without a token say why the client has none.
 func (c *Client) explainMissingToken(err error) error {
 	refusal, ok := errors.AsType[*Error](err)
-	lacksToken := c.Token == "" && c.tokenErr != nil
-	if ok && refusal.Code == api.CodeUnauthorized && lacksToken {
-		refusal.Message = "this node requires a token, but none could be read from " + c.tokenErr.Error()
+	if !ok || refusal.Code != api.CodeUnauthorized || !c.usesDefaultToken() {
+		return err
+	}
+	if _, reason := c.token.Current(); reason != nil {
+		refusal.Message = "this node requires a token, but none could be read from " + reason.Error()
 	}
 	return err
 }

@@ -30,7 +30,7 @@ type visit struct {
 // client returns a client of this node with the settings of c.
 func (v *visit) client(c *Client) *Client {
 	return &Client{
-		MaxAnswer: c.MaxAnswer, UserAgent: c.UserAgent, Token: c.Token, tokenErr: c.tokenErr,
+		MaxAnswer: c.MaxAnswer, UserAgent: c.UserAgent, Token: c.Token, token: c.token, record: c.record,
 		base: v.node.base, user: v.node.user, http: c.http, visit: v,
 	}
 }
@@ -103,7 +103,7 @@ func (v *visit) verifyChain(ctx context.Context, node *Client, answer any, failu
 	if !named {
 		outcome, _ := answer.(*api.Outcome)
 		endsPayment := outcome != nil && (outcome.Status == api.OutcomeExpired || outcome.Status == api.OutcomeReplaced)
-		if v.failover.chain.Load() == nil || v.node.verified.Load() && !endsPayment {
+		if v.failover.chain.Load() == nil || v.node.verified.Load() && !endsPayment && !lacksPosition(answer) {
 			return nil
 		}
 
@@ -111,12 +111,26 @@ func (v *visit) verifyChain(ctx context.Context, node *Client, answer any, failu
 		if err := node.exchange(ctx, http.MethodGet, "/status", nil, nil, &status); err != nil {
 			return fmt.Errorf("check the chain of the node: %v", err) // without its code, which is not about this request
 		}
+		if status.GenesisHash.IsZero() {
+			return &unexpectedResponse{address: node.Address(), code: http.StatusOK, text: "GET /status without a genesis hash"}
+		}
 		genesis = status.GenesisHash
 	}
 
 	err := v.failover.checkChain(v.node, genesis)
 	v.node.verified.Store(err == nil)
 	return err
+}
+
+// lacksPosition reports whether an answer is a page from which a reader cannot continue, as any JSON of a proxy would be.
+func lacksPosition(answer any) bool {
+	switch page := answer.(type) {
+	case *api.EventPage:
+		return page != nil && page.Next == ""
+	case *entryPageJSON:
+		return page != nil && page.Next == ""
+	}
+	return false
 }
 
 // mayBeCutOff reports whether another node may have news, after this one has held a request.

@@ -16,6 +16,7 @@ import (
 
 	"github.com/posnet/posnet/cmd/posnet/cli"
 	"github.com/posnet/posnet/node/chain"
+	"github.com/posnet/posnet/node/httpapi/client"
 )
 
 // followers keep streams of events open, each for another account, as shops do.
@@ -69,7 +70,7 @@ func (o *followers) run(cmd *cobra.Command) error {
 	began := time.Now()
 	for i := range o.streams {
 		all.Go(func() {
-			if !followStream(ctx, o.clients[i%len(o.clients)].Address(), accounts[i%len(accounts)], &payments) {
+			if !o.followStream(ctx, o.clients[i%len(o.clients)], accounts[i%len(accounts)], &payments) {
 				ended.Add(1)
 			}
 		})
@@ -83,13 +84,16 @@ func (o *followers) run(cmd *cobra.Command) error {
 }
 
 // followStream counts an account's payments until ctx ends, and reports whether the stream lasted as long.
-func followStream(ctx context.Context, node string, account chain.Address, payments *atomic.Uint64) bool {
-	req, err := http.NewRequestWithContext(ctx, http.MethodGet, node+"/api/v1/events?accounts="+account.String(), nil)
+func (o *followers) followStream(ctx context.Context, node *client.Client, account chain.Address, payments *atomic.Uint64) bool {
+	req, err := http.NewRequestWithContext(ctx, http.MethodGet, node.Address()+"/api/v1/events?accounts="+account.String(), nil)
 	if err != nil {
 		return false
 	}
 	req.Header.Set("Accept", "text/event-stream")
-	res, err := http.DefaultClient.Do(req)
+	if token := node.CurrentToken(); token != "" {
+		req.Header.Set("Authorization", "Bearer "+token)
+	}
+	res, err := (&http.Client{Transport: o.transport}).Do(req)
 	if err != nil {
 		return ctx.Err() != nil
 	}

@@ -16,6 +16,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/posnet/posnet/cmd/posnet/cli"
+	"github.com/posnet/posnet/internal/connection"
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/httpapi/api"
 	"github.com/posnet/posnet/node/httpapi/client"
@@ -26,9 +27,10 @@ type targets struct {
 	*cli.Remote
 	quiet bool
 
-	clients  []*client.Client
-	status   *api.Status // of the first, before the measurement
-	progress *cli.Progress
+	clients   []*client.Client
+	transport *connection.NodeTransport // for requests that the clients do not make
+	status    *api.Status               // of the first, before the measurement
+	progress  *cli.Progress
 }
 
 // addTargetFlags adds the flags of all measurements: --target, of which --node is an alias, and --quiet.
@@ -36,7 +38,7 @@ func addTargetFlags(cmd *cobra.Command) *targets {
 	t := &targets{Remote: cli.AddRemoteFlags(cmd)}
 	f := cmd.PersistentFlags()
 	node := f.Lookup("node")
-	f.StringSliceVar(&t.Nodes, "target", t.Nodes, "`URL` of a node of the network to measure, or several with commas; POSNET_NODE sets the default")
+	f.StringSliceVar(&t.Nodes, "target", t.Nodes, "`URL` of a node of the network to measure, or several with commas; "+cli.NodeDefaultUsage)
 	f.Lookup("target").DefValue = node.DefValue
 	node.Usage = "the same as --target: the `URL`s of nodes"
 	node.DefValue = "" // which help does not show
@@ -54,6 +56,10 @@ func (t *targets) runE(check, measure func(*cobra.Command) error) func(*cobra.Co
 		if err := cmp.Or(checkDuration("timeout", t.Timeout), check(cmd)); err != nil {
 			return err
 		}
+		if t.transport, err = cli.NodeTransport(connection.DefaultTransport); err != nil {
+			return err
+		}
+		defer t.transport.CloseIdleConnections()
 		if t.clients, err = clientsOf(cmd.Context(), t.Nodes); err != nil {
 			return err
 		}
@@ -160,7 +166,7 @@ func (t *targets) identify(ctx context.Context) error {
 				first.ChainID, first.GenesisHash, clients[i].Address(), s.ChainID, s.GenesisHash)
 		}
 	}
-	return nil
+	return cli.CheckChain(clients[0].Address(), t.status.GenesisHash)
 }
 
 // Rates a second: less is no load, and no network accepts more.

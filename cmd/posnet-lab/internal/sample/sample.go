@@ -101,6 +101,9 @@ func (s *sample) run(ctx context.Context, faucet keys.PrivateKey) (*Result, erro
 		return nil, err
 	}
 	s.hash, s.params = genesis.Hash(), params
+	if err := cli.CheckChain(c.Address(), s.hash); err != nil {
+		return nil, err
+	}
 	before, err := c.Status(ctx)
 	if err != nil {
 		return nil, err

@@ -42,7 +42,8 @@ type location struct {
 
 func (l *location) addFlags(cmd *cobra.Command) {
 	f := cmd.Flags()
-	f.StringVar(&l.genesisHash, "genesis-hash", "", "`hash` of the chain (required)")
+	f.StringVar(&l.genesisHash, "genesis-hash", cli.DefaultGenesisHash(),
+		"`hash` of the chain (required, unless POSNET_CONNECTION_DIR has it)")
 	cli.PathVar(f, &l.recoveryFile, "recovery", "", "`file` of the recovery that the owners have adopted, if there was one")
 	flagvalue.RefuseEmpty(f.Lookup("recovery"), "trust no recovery")
 	cli.RefuseRepeats(cmd, "genesis-hash", "recovery")
@@ -51,7 +52,7 @@ func (l *location) addFlags(cmd *cobra.Command) {
 // config returns the settings of the archive at a URL, without keys.
 func (l *location) config(url string, opts bucket.Options, log *slog.Logger) (cfg archive.Config, err error) {
 	if l.genesisHash == "" {
-		return cfg, errors.New("--genesis-hash is required: 'posnet query status -o json' shows it as genesisHash")
+		return cfg, cli.NoGenesisHash(errors.New("--genesis-hash is required: 'posnet query status -o json' shows it as genesisHash"))
 	}
 	if err := cfg.Genesis.UnmarshalText([]byte(l.genesisHash)); err != nil {
 		return cfg, fmt.Errorf("--genesis-hash: %w", err)

@@ -67,10 +67,8 @@ func TestTheWriterReadsItsTokenAgainWhenItIsRefused(t *testing.T) { // sets the 
 	})
 
 	replaceFile(t, path, token)
-	_, first := node.RawBlocks(t.Context(), 1)
-	_, second := node.RawBlocks(t.Context(), 1)
-	if first == nil || second != nil {
-		t.Errorf("got %v, and then %v", first, second)
+	if _, err := node.RawBlocks(t.Context(), 1); err != nil {
+		t.Error(err)
 	}
 }
 

@@ -252,7 +252,7 @@ func (d *devnet) ready(ctx context.Context) ([]*api.Node, error) {
 	needsBlock := beganWithVersion3(d.dir) && g.Params.MaxIdle > 0 // nodes accept the new kinds only after block 1
 	own, nodes := g.Hash(), make([]*api.Node, d.nodes)
 	for i := range nodes {
-		c, err := client.New(d.url(i), nil)
+		c, err := client.Options{Isolated: true}.New(d.url(i))
 		if err != nil {
 			return nil, err
 		}

@@ -52,11 +52,11 @@ func (s *subject) askAt(base string, transport http.RoundTripper) (nodeAnswer, e
 	ctx, cancel := context.WithTimeout(s.ctx, patience)
 	defer cancel()
 	noted := &dateNoter{RoundTripper: transport}
-	c, err := client.New(base, &http.Client{Transport: noted})
+	c, err := client.Options{HTTP: &http.Client{Transport: noted}, Isolated: true}.New(base) // seeds may belong to others
 	if err != nil {
 		return nodeAnswer{}, err
 	}
-	c.MaxAnswer, c.Token = maxAnswer, "" // seeds may belong to other operators
+	c.MaxAnswer = maxAnswer
 	began := s.now()
 	n, err := c.Node(ctx)
 	return nodeAnswer{n, c, clockAhead(noted.date, began, s.now())}, err

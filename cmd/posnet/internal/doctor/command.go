@@ -7,6 +7,7 @@ import (
 	"io"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"time"
 
@@ -36,7 +37,8 @@ seeds, the seeds themselves, the clock, disk, memory, keys, tokens, genesis and 
 with what was measured; the line below it says how to fix it. The exit code is 1 if there is a fault.
 
 It takes the flags, the environment and the settings file of 'posnet node'. In a container whose first process is the node, it
-uses the flags of that node. It changes nothing, unless --repair is given.`,
+uses the flags of that node. It changes nothing, unless --repair is given. If POSNET_CONNECTION_DIR is set, it also checks
+that commands can reach a node with it.`,
 		Example: `  posnet doctor --data-dir n0 --genesis genesis.json --peers 127.0.0.1:8050     # as the node will be started
   kubectl exec web-0 -- posnet doctor`,
 		Args: cobra.NoArgs,
@@ -69,7 +71,7 @@ uses the flags of that node. It changes nothing, unless --repair is given.`,
 			cmd.Println("the node fetches its data again: posnet query status shows how far it is")
 			return nil
 		}
-		found := newReport(examine(s, checks))
+		found := newReport(examine(s, slices.Concat(checks, connectionChecks())))
 		if err := cli.Render(cmd.OutOrStdout(), output, found, show); err != nil {
 			return err
 		}

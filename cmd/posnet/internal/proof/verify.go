@@ -41,13 +41,14 @@ that file chooses the validators.`,
 	}
 	var output, genesis, recoveryFile string
 	cli.AddOutputFlag(cmd, &output)
-	cmd.Flags().StringVar(&genesis, "genesis-hash", "", "`HASH` that names the chain, from a source that you trust")
+	cmd.Flags().StringVar(&genesis, "genesis-hash", cli.DefaultGenesisHash(),
+		"`HASH` that names the chain, from a source that you trust; POSNET_CONNECTION_DIR sets the default")
 	cli.PathVar(cmd.Flags(), &recoveryFile, "recovery", "", "recovery `file` of the chain, from a source that you trust")
 	flagvalue.RefuseEmpty(cmd.Flags().Lookup("recovery"), "trust no recovery")
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		if genesis == "" {
-			return errors.New("which chain do you trust? Give its --genesis-hash, from another source than the proof: ask the operators of its " +
-				"validators, or a node of your own with 'posnet query status -o json'")
+			return cli.NoGenesisHash(errors.New("which chain do you trust? Give its --genesis-hash, from another source than the proof: " +
+				"ask the operators of its validators, or a node of your own with 'posnet query status -o json'"))
 		}
 		trusted, err := readTrust(genesis, recoveryFile)
 		if err != nil {

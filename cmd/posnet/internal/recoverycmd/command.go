@@ -5,7 +5,6 @@ package recoverycmd
 
 import (
 	"errors"
-	"os"
 
 	"github.com/spf13/cobra"
 
@@ -53,7 +52,7 @@ Nothing final is lost if the remaining validators hold a third of the stake. Bel
 
 	cmd.RunE = func(cmd *cobra.Command, _ []string) (err error) {
 		var reports []*recovery.Report
-		namesNodes := cmd.Flag("node").Changed || os.Getenv("POSNET_NODE") != ""
+		namesNodes := cmd.Flag("node").Changed || cli.EnvironmentNamesNodes()
 		if namesNodes || len(flags.reportFiles) == 0 {
 			reports, err = askNodes(cmd, remote, flags.NeedsStakers())
 			if err != nil {

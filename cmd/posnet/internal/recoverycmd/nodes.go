@@ -17,7 +17,7 @@ import (
 // addNodeFlags adds the usual flags. Here the nodes are no alternatives.
 func addNodeFlags(cmd *cobra.Command) *cli.Remote {
 	remote := cli.AddRemoteFlags(cmd)
-	cmd.Flag("node").Usage = "`URL` of a node, or several with commas, which must all answer; POSNET_NODE sets the default"
+	cmd.Flag("node").Usage = "`URL` of a node, or several with commas, which must all answer; " + cli.NodeDefaultUsage
 	cmd.Flag("timeout").Usage = "how long to try each node at most"
 	cli.PathVar(cmd.Flags(), new(string), "api-token-file", "",
 		"`file` whose first token is sent to the nodes (default: POSNET_API_TOKEN or POSNET_API_TOKEN_FILE)")
