@@ -16,6 +16,7 @@ const repeatProblemAfter = time.Minute
 // goroutine.
 type reporter struct {
 	onProgress func(progress.Status)
+	monitor    Monitor // may be nil
 	log        *slog.Logger
 	loggedAt   time.Time // of the present problem
 
@@ -26,6 +27,7 @@ type reporter struct {
 func newReporter(cfg *Config) *reporter {
 	return &reporter{
 		onProgress: cfg.OnProgress,
+		monitor:    cfg.Monitor,
 		log:        cfg.Log,
 		status:     progress.Status{URL: cfg.URL, GenesisHash: cfg.Archive.GenesisHash(), StartedAt: time.Now()},
 	}
@@ -89,6 +91,13 @@ func (r *reporter) stored(b *archive.Block) {
 	})
 	r.complete(b.Time())
 	r.notify()
+	r.succeeded() // a writer that catches up is not stuck
+}
+
+func (r *reporter) succeeded() {
+	if r.monitor != nil {
+		r.monitor.Succeeded()
+	}
 }
 
 // complete records that the archive has every block that was final at a time.
@@ -106,6 +115,10 @@ func (r *reporter) complete(at time.Time) {
 func (r *reporter) isFailing() bool { return r.get().Problem != "" }
 
 func (r *reporter) fail(err error) {
+	if r.monitor != nil {
+		r.monitor.Failed(err)
+	}
+
 	isRepeated := r.isFailing() && time.Since(r.loggedAt) < repeatProblemAfter
 	r.update(func(s *progress.Status) { s.Problem = err.Error() })
 	if isRepeated {
@@ -118,6 +131,7 @@ func (r *reporter) fail(err error) {
 }
 
 func (r *reporter) resume() {
+	r.succeeded()
 	if r.isFailing() {
 		r.update(func(s *progress.Status) { s.Problem = "" })
 		r.log.Info("the archive is being written again")

@@ -51,7 +51,14 @@ type Config struct {
 
 	// OnProgress is called when the listing was read, and whenever the archive has grown. It may be nil.
 	OnProgress func(progress.Status)
+	Monitor    Monitor      // nil: none
 	Log        *slog.Logger // nil: none
+}
+
+// Monitor learns the result of each attempt to store the next blocks. A failed snapshot does not count.
+type Monitor interface {
+	Failed(err error)
+	Succeeded()
 }
 
 // Writer fills one archive.

@@ -4,16 +4,16 @@ import (
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
-	"github.com/prometheus/client_golang/prometheus/collectors"
 	"github.com/prometheus/client_golang/prometheus/promauto"
 
+	"github.com/posnet/posnet/cmd/posnet/internal/health"
 	"github.com/posnet/posnet/internal/archive/progress"
 )
 
 // newRegistry returns the metrics of a writer. Each scrape computes them from its status.
-func newRegistry(status func() progress.Status, now func() time.Time) *prometheus.Registry {
-	registry := prometheus.NewRegistry()
-	registry.MustRegister(collectors.NewGoCollector(), collectors.NewProcessCollector(collectors.ProcessCollectorOpts{}))
+func newRegistry(status func() progress.Status, monitor *health.Monitor, now func() time.Time) *prometheus.Registry {
+	registry := health.NewRegistry()
+	registry.MustRegister(monitor.StuckGauge("backup"))
 
 	factory := promauto.With(registry)
 	gauge := func(name, help string, value func(progress.Status) float64) {

@@ -10,6 +10,7 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus/testutil"
 
+	"github.com/posnet/posnet/cmd/posnet/internal/health"
 	"github.com/posnet/posnet/internal/archive/progress"
 )
 
@@ -18,7 +19,7 @@ var updateMetrics = flag.Bool("update-metrics", false, "rewrite the golden list 
 // Dashboards, alerts and docs/metrics.md are checked against this list.
 func TestTheListOfMetricsIsTheGoldenOne(t *testing.T) {
 	t.Parallel()
-	registry := newRegistry(func() progress.Status { return progress.Status{} }, time.Now)
+	registry := newRegistry(func() progress.Status { return progress.Status{} }, health.NewMonitor(nil), time.Now)
 	families, err := registry.Gather()
 	if err != nil {
 		t.Fatal(err)
@@ -73,7 +74,8 @@ func TestTheMetricsDescribeTheStatus(t *testing.T) {
 			map[string]float64{"first_height": 8, "height": 9, "gap_blocks": 5},
 		},
 	} {
-		families, err := newRegistry(func() progress.Status { return c.status }, func() time.Time { return now }).Gather()
+		status := func() progress.Status { return c.status }
+		families, err := newRegistry(status, health.NewMonitor(nil), func() time.Time { return now }).Gather()
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -6,10 +6,12 @@ import (
 	"log/slog"
 	"os"
 	"runtime/debug"
+	"time"
 
 	"github.com/spf13/cobra"
 
 	"github.com/posnet/posnet/cmd/posnet/cli"
+	"github.com/posnet/posnet/cmd/posnet/internal/health"
 	"github.com/posnet/posnet/internal/archive"
 	"github.com/posnet/posnet/internal/archive/bucket"
 	"github.com/posnet/posnet/internal/archive/writer"
@@ -61,8 +63,7 @@ A read-only token in POSNET_API_TOKEN suffices. A private chain needs --recipien
 	cli.PathVar(f, &o.progressFile, "progress-file", "",
 		"`file` that always names the last stored block; as \"archived\" in a node's --live-dir, it delays pruning")
 	flagvalue.RefuseEmpty(f.Lookup("progress-file"), "let nodes prune without waiting for the backup")
-	f.StringVar(&o.metricsAddress, "metrics-address", "",
-		"`host:port` at which to serve /metrics, /status and /healthz, such as :9464 (default: none)")
+	f.StringVar(&o.metricsAddress, "metrics-address", "", health.AddressUsage)
 	f.StringVar(&o.logFormat, "log-format", "auto", "json, text, or auto for text at a terminal and json elsewhere")
 	return cmd
 }
@@ -78,9 +79,16 @@ func (o *writeOptions) run(cmd *cobra.Command, url string) error {
 	if err != nil {
 		return err
 	}
+	monitor := health.NewMonitor(logging.Logger)
+	cfg.Monitor = monitor
 	w := writer.New(cfg)
 	if o.metricsAddress != "" {
-		server, err := serveStatus(cmd.Context(), o.metricsAddress, w.Status, logging)
+		server, err := health.Serve(cmd.Context(), o.metricsAddress, health.Endpoints{
+			Metrics: newRegistry(w.Status, monitor, time.Now),
+			Monitor: monitor,
+			Status:  func() any { return w.Status() },
+			Logging: logging,
+		})
 		if err != nil {
 			return err
 		}
