@@ -6,7 +6,6 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/posnet/posnet/api/v1alpha1"
-	"github.com/posnet/posnet/controllers/desired"
 	"github.com/posnet/posnet/controllers/internal/backup"
 	"github.com/posnet/posnet/controllers/internal/recovering"
 	"github.com/posnet/posnet/internal/recovery"
@@ -25,7 +24,6 @@ func (r *Reconciler) backupInput(o *observation, d *decision) backup.Input {
 		Network:  o.net,
 		Genesis:  o.knownGenesisHash(),
 		Private:  o.private,
-		Nodes:    desired.NodeAddresses(d.workload.input, d.scale.Replicas),
 		Versions: map[string]string{},
 		Recovery: recovering.File(recordsOfPods(o)),
 		Stopped:  d.stopped && len(o.pods) == 0, // the writer stores what it has fetched when it is told to end

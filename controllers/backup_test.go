@@ -179,7 +179,8 @@ func TestTheWriterGetsOnlyAReadOnlyTokenThatFollowsARotation(t *testing.T) {
 	w := newBackedUpCluster(t, `{validators: {replicas: 1}, api: {tokenSecret: tokens}}`)
 	w.declare("s3://books/a")
 
-	var last corev1.PodTemplateSpec
+	w.settle()
+	first := w.writerTemplate()
 	for _, token := range []string{"the-first-token-0123456789", "the-second-token-0123456789"} {
 		w.putSecret("tokens", map[string]string{desired.TokenKey: token})
 		w.settle()
@@ -193,10 +194,9 @@ func TestTheWriterGetsOnlyAReadOnlyTokenThatFollowsARotation(t *testing.T) {
 		if volumes := pod.Spec.Volumes; len(volumes) != 1 || volumes[0].Secret.SecretName != reader.Name {
 			t.Errorf("the writer mounts %+v", volumes)
 		}
-		if reflect.DeepEqual(pod, last) {
-			t.Error("the writer does not restart with a new token")
+		if !reflect.DeepEqual(pod, first) {
+			t.Error("the writer restarts for a new token")
 		}
-		last = pod
 	}
 }
 

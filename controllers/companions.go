@@ -30,15 +30,20 @@ func (r *Reconciler) companionRunner(o *observation, d *decision) *companion.Run
 	for _, v := range o.pods {
 		mounted = cmp.Or(mounted, desired.TokenSecretOf(&v.pod.Spec))
 	}
-	return &companion.Runner{
+	runner := &companion.Runner{
 		Cluster:     networkObjects{r, o.net},
 		Nodes:       nodes,
+		Pods:        d.scale.Replicas,
 		TokenSecret: cmp.Or(mounted, desired.DeclaredTokenSecret(nodes)),
 		Now:         r.Now(),
 	}
+	if endpoint, known := apiEndpoint(o); known {
+		runner.Endpoint = &endpoint
+	}
+	return runner
 }
 
-// networkObjects implements [companion.Cluster].
+// networkObjects implements [companion.Cluster] and [books.Objects].
 type networkObjects struct {
 	r   *Reconciler
 	net *v1alpha1.PoSNetwork
@@ -65,6 +70,12 @@ func (c networkObjects) Remove(ctx context.Context, o client.Object) error {
 	}
 	return err
 }
+
+func (c networkObjects) Patch(ctx context.Context, old, next client.Object) error {
+	return c.r.patchIfChanged(ctx, old, next)
+}
+
+func (c networkObjects) Create(ctx context.Context, o client.Object) error { return c.r.create(ctx, o) }
 
 func (c networkObjects) Get(ctx context.Context, name string, into client.Object) (bool, error) {
 	return read(ctx, c.r.Reader, c.net, name, into)

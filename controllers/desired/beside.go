@@ -31,7 +31,10 @@ func ComponentMeta(n *v1alpha1.PoSNetwork, component, name string) metav1.Object
 
 // ComponentPod is a pod with one container, named as its component, that runs a command of posnet. It has the image,
 // the restrictions, the resources and the choice of machines of a node, but none of its volumes and rules of spreading.
-func ComponentPod(in Input, component string, args []string) (corev1.PodTemplateSpec, error) {
+// It gets the labels and annotations of added, which may be nil.
+func ComponentPod(
+	in Input, component string, args []string, added *v1alpha1.CompanionTemplate,
+) (corev1.PodTemplateSpec, error) {
 	node, err := podTemplate(in)
 	if err != nil {
 		return corev1.PodTemplateSpec{}, err
@@ -56,9 +59,11 @@ func ComponentPod(in Input, component string, args []string) (corev1.PodTemplate
 		spec.Affinity = &corev1.Affinity{NodeAffinity: machines}
 	}
 
+	added = cmp.Or(added, &v1alpha1.CompanionTemplate{})
 	meta := ComponentMeta(in.Network, component, "")
+	labels := merged(meta.Labels, added.Labels, Labels(in.Network.Name), map[string]string{componentLabel: component})
 	return corev1.PodTemplateSpec{
-		ObjectMeta: metav1.ObjectMeta{Labels: meta.Labels, Annotations: meta.Annotations},
+		ObjectMeta: metav1.ObjectMeta{Labels: labels, Annotations: merged(meta.Annotations, added.Annotations)},
 		Spec:       spec,
 	}, nil
 }
@@ -89,6 +94,7 @@ func MonitorComponent(in Input, pod *corev1.PodTemplateSpec, metrics []string) {
 	instance["metrics"] = metrics
 	checks := map[string]any{"openmetrics": map[string]any{"init_config": map[string]any{}, "instances": []any{instance}}}
 	pod.Annotations[ofContainer(checksAnnotation)] = encode(json.Marshal, checks)
+	pod.Annotations[unreadyAnnotation] = "true" // it is not ready while it is stuck
 }
 
 // ComponentPolicies are the NetworkPolicies of a component: one for its pods, and one that admits them to the API of the
@@ -133,6 +139,24 @@ func NodeAddresses(in Input, pods int32) (addresses []string) {
 		addresses = append(addresses, serviceAddress(host, n.Namespace, in.ClusterDomain))
 	}
 	return addresses
+}
+
+// NodeDomain is the domain of the hosts of [NodeAddresses].
+func NodeDomain(in Input) string {
+	address := serviceAddress(PeerServiceName(in.Network.Name), in.Network.Namespace, in.ClusterDomain)
+	domain, _, _ := strings.Cut(address, ":")
+	return domain
+}
+
+// RetainedComponentMeta is the metadata of a component's object that holds data. It outlives the network as the volumes
+// of the validators do.
+func RetainedComponentMeta(n *v1alpha1.PoSNetwork, component, name string) metav1.ObjectMeta {
+	meta := retainedMeta(n, name)
+	meta.Labels[componentLabel] = component
+	if !Retained(n) {
+		meta.OwnerReferences = []metav1.OwnerReference{PlainReference(n)}
+	}
+	return meta
 }
 
 // DeclaredTokenSecret returns the name of the Secret from which new pods read their tokens, or "".

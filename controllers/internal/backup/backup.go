@@ -22,8 +22,7 @@ type Input struct {
 	// Genesis is the hash of its genesis; empty before there is one.
 	Genesis string
 	Private bool
-	// Nodes are the addresses of all pods, and Versions those of the nodes that answer, by the name of the pod.
-	Nodes    []string
+	// Versions are those of the nodes that answer, by the name of the pod.
 	Versions map[string]string
 	// Recovery is the file with the recovery records of the pods; empty if they have none.
 	Recovery string

@@ -2,7 +2,6 @@ package backup
 
 import (
 	"cmp"
-	"fmt"
 	"strings"
 
 	corev1 "k8s.io/api/core/v1"
@@ -47,6 +46,7 @@ func archiveCommand(in *Input, command string, readOnly bool) companion.Spec {
 		Mounts:         access.Mounts,
 		Files:          map[string]string{},
 		ServiceAccount: at.ServiceAccountName,
+		Template:       in.Network.Spec.Backup.PodTemplate,
 		Stopped:        in.Stopped,
 	}
 	if in.Recovery != "" {
@@ -66,8 +66,6 @@ func writer(in *Input) companion.Spec {
 		CPU: resource.MustParse("50m"), Memory: resource.MustParse("128Mi"), MemoryLimit: resource.MustParse("256Mi"),
 	}
 
-	spec.Args = append(spec.Args,
-		"--node="+strings.Join(in.Nodes, ","), fmt.Sprintf("--metrics-address=:%d", desired.PrivatePort), "--log-format=json")
 	declared := in.Network.Spec.Backup
 	for _, key := range declared.Recipients {
 		spec.Args = append(spec.Args, "--recipient="+key)

@@ -38,6 +38,7 @@ func (p *printer) Apply(_ context.Context, o desired.Object) error {
 }
 
 func (*printer) Remove(context.Context, client.Object) error                      { return nil }
+func (*printer) Patch(context.Context, client.Object, client.Object) error        { return nil }
 func (*printer) Get(context.Context, string, client.Object) (bool, error)         { return false, nil }
 func (*printer) List(context.Context, map[string]string, client.ObjectList) error { return nil }
 
@@ -76,12 +77,13 @@ podTemplate: {labels: {only: nodes}}`},
 			ClusterAssignsUID: x.openShift, Private: n.Spec.Private != nil,
 		}
 		in := &Input{
-			Network: n, Genesis: "GENESIS", Nodes: desired.NodeAddresses(nodes, 2), Recovery: x.recovery,
+			Network: n, Genesis: "GENESIS", Recovery: x.recovery,
 			Archived: desired.Archived{Value: "7:HASH"},
 		}
 
 		got := &printer{}
-		runner := &companion.Runner{Cluster: got, Nodes: nodes, TokenSecret: desired.DeclaredTokenSecret(nodes)}
+		runner := &companion.Runner{Cluster: got, Nodes: nodes, Pods: 2, TokenSecret: desired.DeclaredTokenSecret(nodes)}
+		runner.Endpoint = new(desired.PlainEndpoint(n))
 		runner.Run(t.Context(), writer(in))
 		runner.Run(t.Context(), verifier(in))
 

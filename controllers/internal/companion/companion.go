@@ -1,11 +1,11 @@
-// Package companion runs the programs that a network has beside its nodes, such as the writer of its backup.
+// Package companion runs the programs that a network has beside its nodes, such as its exporters and the writer of its backup.
 //
 // A companion is a client of the API in a pod of its own, so that credentials of outside systems stay away from the keys
 // of validators. A feature describes it in a [Spec]; [Runner.Run] applies its objects and reports its [State]. It
 // consists of:
 //
 //	ConfigMap      NETWORK-NAME-files    its files, and the record that it exists
-//	Secret         NETWORK-NAME-reader   a read-only token, if it needs one
+//	Secret         NETWORK-NAME-reader   its connection directory, if the API has tokens or TLS
 //	NetworkPolicy  NETWORK-NAME          who reaches it, and what it reaches
 //	NetworkPolicy  NETWORK-NAME-nodes    its access to the API, if the spec limits that
 //	Deployment     NETWORK-NAME          or a CronJob, if it has a schedule
@@ -22,6 +22,7 @@ import (
 	"k8s.io/apimachinery/pkg/api/resource"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/controllers/desired"
 	"github.com/posnet/posnet/controllers/internal/preflight"
 )
@@ -33,7 +34,7 @@ const FilesDir = "/etc/posnet/files"
 type Spec struct {
 	// Name is its component, such as "backup". With a Schedule, [ObjectName] may have at most [MaxScheduledName] characters.
 	Name string
-	// Args are those of posnet.
+	// Args are those of posnet. Pass a text of the owner through [Literal].
 	Args    []string
 	Env     []corev1.EnvVar
 	Volumes []corev1.Volume
@@ -43,10 +44,13 @@ type Spec struct {
 	// ServiceAccount is empty for that of the nodes, which has no rights. Its token for the Kubernetes API is not mounted.
 	ServiceAccount string
 	Resources      Resources
+	// Template is what the owner adds to the pod; it may be nil.
+	Template *v1alpha1.CompanionTemplate
 
-	// ReadsAPI gives it a read-only token if the nodes require one, and admits it to their API.
+	// ReadsAPI gives it --node and a connection directory, and admits it to the API of the nodes.
 	ReadsAPI bool
 	// MetricsPort names the port [desired.PrivatePort], at which it serves /metrics, /healthz and /readyz; empty: none.
+	// With one, it gets --metrics-address and --log-format.
 	MetricsPort string
 	// Metrics are those that Datadog collects, without "posnet_" and "_total".
 	Metrics []string
@@ -90,6 +94,8 @@ type Cluster interface {
 	Apply(ctx context.Context, o desired.Object) error
 	// Remove deletes the object of that kind and name, if it exists and is the network's.
 	Remove(ctx context.Context, o client.Object) error
+	// Patch writes the difference between two versions of an object, if there is one.
+	Patch(ctx context.Context, old, next client.Object) error
 	// Get reads an object from the API server.
 	Get(ctx context.Context, name string, into client.Object) (found bool, err error)
 	// List finds objects that the operator has labelled.
@@ -103,9 +109,13 @@ type Runner struct {
 	Cluster Cluster
 	// Nodes is what the pods of the nodes are made from.
 	Nodes desired.Input
+	// Pods is how many nodes the network has, also while it is stopped.
+	Pods int32
 	// TokenSecret is the Secret with the tokens that the nodes accept; empty if they require none.
 	TokenSecret string
-	Now         time.Time
+	// Endpoint is how the API is reached. While it is nil, a companion keeps the one that it has.
+	Endpoint *desired.Endpoint
+	Now      time.Time
 
 	declared []string // the names of those that have run
 }

@@ -12,8 +12,13 @@ import (
 	"github.com/posnet/posnet/controllers/desired"
 )
 
-// startTimeout is how long a pod may be pending before that is a problem. A cluster autoscaler may have to add a machine.
-const startTimeout = 3 * time.Minute
+const (
+	// startTimeout is how long a pod may be pending before that is a problem. A cluster autoscaler may have to add a machine.
+	startTimeout = 3 * time.Minute
+	// recoveryPeriod is how long a container must run until its last crash is over. If it is unready later, it is stuck,
+	// and reports why itself.
+	recoveryPeriod = 20 * time.Second
+)
 
 var (
 	// programError is the line with which posnet ends if it fails: its error, or the panic above the stack traces.
@@ -36,10 +41,11 @@ func podState(pod *corev1.Pod, now time.Time) State {
 	}
 
 	crash := lastWords(pod)
+	recovered := c.Ready || c.State.Running != nil && now.Sub(c.State.Running.StartedAt.Time) >= recoveryPeriod
 	switch waiting := cmp.Or(c.State.Waiting, &corev1.ContainerStateWaiting{}); {
 	case slices.Contains(cannotStart, waiting.Reason):
 		return State{Problem: fmt.Sprintf("pod %s cannot start: %s", pod.Name, cmp.Or(waiting.Message, waiting.Reason))}
-	case crash != "" && !c.Ready:
+	case crash != "" && !recovered:
 		return State{Problem: crash}
 	case c.State.Running != nil && pod.Status.PodIP != "":
 		return State{Host: pod.Status.PodIP}

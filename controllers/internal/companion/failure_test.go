@@ -16,6 +16,7 @@ import (
 func TestTheStateSaysWhyAPodDoesNotRun(t *testing.T) {
 	t.Parallel()
 	const unschedulable = `{conditions: [{type: PodScheduled, status: "False", message: no room}]}`
+	const restarted = `state: {running: {startedAt: "2023-11-14T22:13:20Z"}}, lastState: {terminated: {exitCode: 1}}`
 	container := func(fields string) string {
 		return `{podIP: 10.0.0.1, containerStatuses: [{name: backup, ` + fields + `}]}`
 	}
@@ -28,15 +29,17 @@ func TestTheStateSaysWhyAPodDoesNotRun(t *testing.T) {
 		age    time.Duration
 		want   State
 	}{
-		"a new pod":                {`{}`, 0, State{Waits: "has not started"}},
-		"a pod that never starts":  {`{}`, startTimeout, State{Problem: "kubectl describe pod p"}},
-		"no machine yet":           {unschedulable, 0, State{Waits: "no room"}},
-		"no machine for minutes":   {unschedulable, startTimeout, State{Problem: "no room"}},
-		"an image that is missing": {container(`state: {waiting: {reason: ErrImagePull, message: denied}}`), 0, State{Problem: "denied"}},
-		"an error":                 {crashed(`{message: "log\nposnet: another chain\n"}`), 0, State{Problem: "posnet: another chain"}},
-		"an old image":             {crashed(`{message: 'posnet: unknown command "archive"'}`), 0, State{Problem: "set spec.image"}},
-		"too little memory":        {crashed(`{reason: OOMKilled}`), 0, State{Problem: "memory limit"}},
-		"a silent end":             {crashed(`{exitCode: 3}`), 0, State{Problem: "exit code 3"}},
+		"a new pod":                   {`{}`, 0, State{Waits: "has not started"}},
+		"a pod that never starts":     {`{}`, startTimeout, State{Problem: "kubectl describe pod p"}},
+		"no machine yet":              {unschedulable, 0, State{Waits: "no room"}},
+		"no machine for minutes":      {unschedulable, startTimeout, State{Problem: "no room"}},
+		"an image that is missing":    {container(`state: {waiting: {reason: ErrImagePull, message: denied}}`), 0, State{Problem: "denied"}},
+		"an error":                    {crashed(`{message: "log\nposnet: another chain\n"}`), 0, State{Problem: "posnet: another chain"}},
+		"an old image":                {crashed(`{message: 'posnet: unknown command "archive"'}`), 0, State{Problem: "set spec.image"}},
+		"too little memory":           {crashed(`{reason: OOMKilled}`), 0, State{Problem: "memory limit"}},
+		"a silent end":                {crashed(`{exitCode: 3}`), 0, State{Problem: "exit code 3"}},
+		"a new attempt after a crash": {container(restarted), time.Second, State{Problem: "exit code 1"}},
+		"stuck long after a crash":    {container(restarted), time.Hour, State{Host: "10.0.0.1"}},
 		"a crash in the past": {
 			container(`ready: true, state: {running: {}}, lastState: {terminated: {exitCode: 1}}`), time.Hour, State{Host: "10.0.0.1"},
 		},

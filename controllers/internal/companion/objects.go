@@ -21,7 +21,9 @@ const (
 )
 
 // objects are those of a companion, in the order in which they are applied, and the optional ones that it does not have.
-func objects(in desired.Input, spec *Spec, pod *corev1.PodTemplateSpec, token string) (wanted []desired.Object, unwanted []client.Object) {
+func objects(
+	in desired.Input, spec *Spec, pod *corev1.PodTemplateSpec, connection map[string][]byte,
+) (wanted []desired.Object, unwanted []client.Object) {
 	n := in.Network
 	meta := func(name func(network, name string) string) metav1.ObjectMeta {
 		return desired.ComponentMeta(n, spec.Name, name(n.Name, spec.Name))
@@ -38,8 +40,7 @@ func objects(in desired.Input, spec *Spec, pod *corev1.PodTemplateSpec, token st
 	files.Labels[nameLabel] = spec.Name
 	wanted = append(wanted, files)
 
-	tokenFile := map[string][]byte{desired.TokenKey: []byte(token + "\n")}
-	addIf(token != "", &corev1.Secret{TypeMeta: kind("v1", "Secret"), ObjectMeta: meta(readerName), Data: tokenFile})
+	addIf(len(connection) > 0, &corev1.Secret{TypeMeta: kind("v1", "Secret"), ObjectMeta: meta(readerName), Data: connection})
 
 	own, atNodes := desired.ComponentPolicies(in, spec.Name)
 	addIf(own != nil, networkPolicy(meta(ObjectName), own))

@@ -2,7 +2,9 @@ package companion
 
 import (
 	"cmp"
+	"fmt"
 	"slices"
+	"strings"
 
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/resource"
@@ -11,11 +13,17 @@ import (
 	"github.com/posnet/posnet/controllers/desired"
 )
 
-const readerDir = "/etc/posnet/reader"
+// podTemplate is the pod of a companion, without what comes from the operator's own objects. nodes may be empty.
+func podTemplate(in desired.Input, spec *Spec, nodes []string) (*corev1.PodTemplateSpec, error) {
+	args := slices.Clone(spec.Args)
+	if len(nodes) > 0 {
+		args = append(args, "--node="+strings.Join(nodes, ","))
+	}
+	if spec.MetricsPort != "" {
+		args = append(args, fmt.Sprintf("--metrics-address=:%d", desired.PrivatePort), "--log-format=json")
+	}
 
-// podTemplate is the pod of a companion, without what comes from the operator's own objects.
-func podTemplate(in desired.Input, spec *Spec) (*corev1.PodTemplateSpec, error) {
-	pod, err := desired.ComponentPod(in, spec.Name, spec.Args)
+	pod, err := desired.ComponentPod(in, spec.Name, args, spec.Template)
 	if err != nil {
 		return nil, err
 	}
@@ -81,14 +89,6 @@ func mountFiles(pod *corev1.PodSpec, configMap string) {
 		LocalObjectReference: corev1.LocalObjectReference{Name: configMap}, DefaultMode: new(int32(0o444)),
 	}
 	mount(pod, "files", FilesDir, corev1.VolumeSource{ConfigMap: source})
-}
-
-func mountReader(pod *corev1.PodSpec, secret string) {
-	source := &corev1.SecretVolumeSource{SecretName: secret, DefaultMode: new(int32(0o440))}
-	mount(pod, "reader", readerDir, corev1.VolumeSource{Secret: source})
-
-	c := &pod.Containers[0]
-	c.Env = append(c.Env, corev1.EnvVar{Name: "POSNET_API_TOKEN_FILE", Value: readerDir + "/" + desired.TokenKey})
 }
 
 func mount(pod *corev1.PodSpec, name, dir string, source corev1.VolumeSource) {

@@ -3,15 +3,13 @@ package companion
 import (
 	"cmp"
 	"context"
-	"fmt"
+	"errors"
 	"slices"
 
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 
 	"github.com/posnet/posnet/controllers/desired"
-	"github.com/posnet/posnet/controllers/internal/preflight"
-	"github.com/posnet/posnet/node/tokenfile"
 )
 
 // Run applies the objects of a companion, and reports how it runs. An error is part of that report, because no
@@ -26,7 +24,7 @@ func (r *Runner) Run(ctx context.Context, spec Spec) State {
 
 	var state State
 	if spec.Schedule == "" {
-		state, err = r.deploymentState(ctx, &spec, p.pod.Annotations[inputsAnnotation])
+		state, err = r.deploymentState(ctx, &spec, p.pod.Annotations[inputsAnnotation], p.connection)
 	} else {
 		state, err = r.cronJobState(ctx, &spec)
 	}
@@ -34,12 +32,17 @@ func (r *Runner) Run(ctx context.Context, spec Spec) State {
 	return state.with(cmp.Or(applyErr, err))
 }
 
+// Keep leaves the objects of a companion as they are, in a reconcile that cannot describe it.
+func (r *Runner) Keep(name string) { r.declared = append(r.declared, name) }
+
 // with adds an error, which may be nil. After a conflict with another writer, the next reconcile tries again.
 func (s State) with(err error) State {
 	switch {
 	case err == nil:
 	case apierrors.IsConflict(err):
 		s.Waits = "its objects are being updated"
+	case errors.Is(err, errNoEndpoint):
+		s.Waits = err.Error()
 	default:
 		s.Problem = err.Error()
 	}
@@ -48,17 +51,17 @@ func (s State) with(err error) State {
 
 // plan is what the objects of a companion are made from.
 type plan struct {
-	pod   *corev1.PodTemplateSpec
-	token string // empty if it needs none
-	lacks string // the first object or key that its pod needs and that does not exist, with the remedy
+	pod        *corev1.PodTemplateSpec
+	connection connection
+	lacks      string // the first object or key that its pod needs and that does not exist, with the remedy
 }
 
 func (r *Runner) plan(ctx context.Context, spec *Spec) (p plan, err error) {
-	p.pod, err = podTemplate(r.Nodes, spec)
+	p.connection, err = r.connection(ctx, spec)
 	if err != nil {
 		return p, err
 	}
-	p.token, err = r.readerToken(ctx, spec)
+	p.pod, err = podTemplate(r.Nodes, spec, p.connection.nodes)
 	if err != nil {
 		return p, err
 	}
@@ -72,34 +75,16 @@ func (r *Runner) plan(ctx context.Context, spec *Spec) (p plan, err error) {
 	if len(spec.Files) > 0 {
 		mountFiles(&p.pod.Spec, FilesName(network, spec.Name))
 	}
-	if p.token != "" {
-		mountReader(&p.pod.Spec, readerName(network, spec.Name))
+	if len(p.connection.files) > 0 {
+		mountConnection(&p.pod.Spec, readerName(network, spec.Name))
+	}
+	if spec.Template != nil {
+		addEnv(&p.pod.Spec.Containers[0], spec.Template.Env, desired.NodeDomain(r.Nodes))
 	}
 	if spec.Schedule == "" { // each run of a CronJob reads all of it again
-		p.pod.Annotations[inputsAnnotation], err = digest(p.pod, spec.Files, p.token, read.objects)
+		p.pod.Annotations[inputsAnnotation], err = digest(p.pod, spec.Files, p.connection.readOnce(), read.objects)
 	}
 	return p, err
-}
-
-// readerToken returns the read-only token for a companion, or "" if it needs none. Nodes accept it for as long as the
-// token from which it is derived, so their Secret, which may be the owner's, need not change.
-func (r *Runner) readerToken(ctx context.Context, spec *Spec) (string, error) {
-	if !spec.ReadsAPI || r.TokenSecret == "" {
-		return "", nil
-	}
-	secret, err := r.Cluster.Resolve(ctx, preflight.Reference{Kind: preflight.Secret, Name: r.TokenSecret})
-	if err != nil {
-		return "", err
-	}
-
-	file := secret.Data[desired.TokenKey]
-	if valid, _ := tokenfile.Parse(file); len(valid) > 0 {
-		return tokenfile.Derived(tokenfile.First(file)), nil
-	}
-	if spec.Stopped {
-		return "", nil
-	}
-	return "", fmt.Errorf("the API requires a token, and Secret %s has none under the key %q: add one", r.TokenSecret, desired.TokenKey)
 }
 
 func (r *Runner) apply(ctx context.Context, spec *Spec, p plan) error {
@@ -107,7 +92,7 @@ func (r *Runner) apply(ctx context.Context, spec *Spec, p plan) error {
 		return nil
 	}
 
-	wanted, unwanted := objects(r.Nodes, spec, p.pod, p.token)
+	wanted, unwanted := objects(r.Nodes, spec, p.pod, p.connection.files)
 	for _, o := range wanted {
 		if err := r.Cluster.Apply(ctx, o); err != nil {
 			return err
@@ -121,7 +106,7 @@ func (r *Runner) apply(ctx context.Context, spec *Spec, p plan) error {
 	return nil
 }
 
-// RemoveOthers deletes the objects of the network's companions for which [Runner.Run] was not called. It deletes no
+// RemoveOthers deletes the objects of the network's companions that were neither run nor kept. It deletes no
 // claim, and nothing that the owner has supplied.
 func (r *Runner) RemoveOthers(ctx context.Context) error {
 	n := r.Nodes.Network

@@ -33,15 +33,20 @@ func (r *Runner) labels(spec *Spec) map[string]string {
 }
 
 // deploymentState looks only at a pod with the present inputs. An earlier one may work for another spec.
-func (r *Runner) deploymentState(ctx context.Context, spec *Spec, inputs string) (State, error) {
+func (r *Runner) deploymentState(ctx context.Context, spec *Spec, inputs string, c connection) (State, error) {
 	pods, err := r.pods(ctx, spec)
 	if err != nil || spec.Stopped {
 		return State{}, err
 	}
 	for _, pod := range pods {
-		if pod.Annotations[inputsAnnotation] == inputs {
-			return podState(&pod, r.Now), nil
+		if pod.Annotations[inputsAnnotation] != inputs {
+			continue
 		}
+		state := podState(&pod, r.Now)
+		if state.Host == "" {
+			return state, nil
+		}
+		return state, r.refresh(ctx, &pod, c)
 	}
 
 	n := r.Nodes.Network
@@ -52,9 +57,9 @@ func (r *Runner) deploymentState(ctx context.Context, spec *Spec, inputs string)
 	if _, err := r.Cluster.Get(ctx, name, deployment); err != nil {
 		return State{}, err
 	}
-	for _, c := range deployment.Status.Conditions {
-		if c.Type == appsv1.DeploymentReplicaFailure && c.Status == corev1.ConditionTrue {
-			return State{Problem: "its pod is not created: " + c.Message}, nil
+	for _, condition := range deployment.Status.Conditions {
+		if condition.Type == appsv1.DeploymentReplicaFailure && condition.Status == corev1.ConditionTrue {
+			return State{Problem: "its pod is not created: " + condition.Message}, nil
 		}
 	}
 	return State{Waits: fmt.Sprintf("Deployment %s has no current pod", name)}, nil

@@ -178,7 +178,8 @@ spec:
       annotations:
         ad.datadoghq.com/backup.checks: '{"openmetrics":{"init_config":{},"instances":[{"histogram_buckets_as_distributions":true,"metrics":["backup_failing","backup_gap_blocks","backup_height","backup_lag_seconds","backup_snapshot_age_seconds"],"namespace":"posnet","openmetrics_endpoint":"http://%%host%%:9464/metrics","raw_metric_prefix":"posnet_","rename_labels":{"owner":"posnet_owner"},"tag_by_endpoint":false,"tags":["posnet_network:web","pod_name:%%kube_pod_name%%"]}]}}'
         ad.datadoghq.com/backup.logs: '[{"service":"posnet-backup","source":"posnet","tags":["posnet_network:web"]}]'
-        posnet.dev/inputs: dde35f469edf2e19
+        ad.datadoghq.com/tolerate-unready: "true"
+        posnet.dev/inputs: 93bf09da9a9a4adb
       labels:
         app.kubernetes.io/component: backup
         app.kubernetes.io/instance: web
@@ -197,11 +198,11 @@ spec:
         - s3://books/web
         - --genesis-hash=GENESIS
         - --recovery=/etc/posnet/files/recovery.json
+        - --recipient=age1a
+        - --recipient=age1b
         - --node=web-0.web-p2p.shop.svc.cluster.local.:8050,web-1.web-p2p.shop.svc.cluster.local.:8050
         - --metrics-address=:9464
         - --log-format=json
-        - --recipient=age1a
-        - --recipient=age1b
         command:
         - /usr/local/bin/posnet
         env:
@@ -242,8 +243,8 @@ spec:
             fieldRef:
               apiVersion: v1
               fieldPath: status.hostIP
-        - name: POSNET_API_TOKEN_FILE
-          value: /etc/posnet/reader/token
+        - name: POSNET_CONNECTION_DIR
+          value: /etc/posnet/reader
         image: posnet:v1
         imagePullPolicy: IfNotPresent
         livenessProbe:

@@ -53,7 +53,7 @@ spec:
   template:
     metadata:
       annotations:
-        posnet.dev/inputs: d3b6731215739096
+        posnet.dev/inputs: d4ee0f7b8e7d2858
       labels:
         app.kubernetes.io/component: backup
         app.kubernetes.io/instance: web

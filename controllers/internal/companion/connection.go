@@ -1,0 +1,147 @@
+package companion
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+
+	corev1 "k8s.io/api/core/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/posnet/posnet/api/v1alpha1"
+	"github.com/posnet/posnet/controllers/desired"
+	"github.com/posnet/posnet/controllers/internal/preflight"
+	"github.com/posnet/posnet/node/tokenfile"
+)
+
+const (
+	connectionDir = "/etc/posnet/reader"
+	// serverNameKey has the name for which the certificate of a node is verified, since its own address is dialled.
+	serverNameKey = "server-name"
+	// connectionAnnotation on a running pod changes with its connection directory. It triggers a refresh of the volumes.
+	connectionAnnotation = v1alpha1.Group + "/connection"
+)
+
+var errNoEndpoint = errors.New("it is not created until the certificate of spec.api.tlsSecret is in use")
+
+// connection is how a companion reaches the API. Its program reads the token and the authorities again, so they can
+// change while it runs.
+type connection struct {
+	nodes []string          // the address of each pod, which begins with the archive pods
+	files map[string][]byte // of its connection directory; empty if it needs none
+	salt  string            // the UID of the Secret from which the token is derived
+}
+
+// readOnce is what a program takes from the directory only at its start.
+func (c *connection) readOnce() []string {
+	return append(slices.Sorted(maps.Keys(c.files)), string(c.files[serverNameKey]))
+}
+
+func (r *Runner) connection(ctx context.Context, spec *Spec) (connection, error) {
+	c := connection{files: map[string][]byte{}}
+	if !spec.ReadsAPI {
+		return c, nil
+	}
+
+	stored := &corev1.Secret{}
+	if _, err := r.Cluster.Get(ctx, readerName(r.Nodes.Network.Name, spec.Name), stored); err != nil {
+		return c, err
+	}
+	endpoint, err := r.endpoint(ctx, spec, stored)
+	if err != nil {
+		return c, err
+	}
+
+	c.nodes = desired.NodeAddresses(r.Nodes, r.Pods)
+	if endpoint.HTTPS {
+		c.useTLS(endpoint)
+	}
+	if r.TokenSecret == "" {
+		return c, nil
+	}
+
+	tokens, err := r.Cluster.Resolve(ctx, preflight.Reference{Kind: preflight.Secret, Name: r.TokenSecret})
+	if err != nil {
+		return c, err
+	}
+	token := readerToken(tokens.Data[desired.TokenKey], tokenfile.First(stored.Data[desired.TokenKey]))
+	switch {
+	case token != "":
+		c.files[desired.TokenKey] = []byte(token + "\n")
+		c.salt = tokens.UID
+	case !spec.Stopped:
+		return c, fmt.Errorf("the API requires a token, and Secret %s has none under the key %q: add one",
+			r.TokenSecret, desired.TokenKey)
+	}
+	return c, nil
+}
+
+// endpoint is that of the API. While that is unknown, it is the one in the stored connection directory.
+func (r *Runner) endpoint(ctx context.Context, spec *Spec, stored *corev1.Secret) (desired.Endpoint, error) {
+	if r.Endpoint != nil {
+		return *r.Endpoint, nil
+	}
+	exists, err := r.Cluster.Get(ctx, FilesName(r.Nodes.Network.Name, spec.Name), &corev1.ConfigMap{})
+	if err != nil || !exists {
+		return desired.Endpoint{}, cmp.Or(err, errNoEndpoint)
+	}
+
+	host := string(stored.Data[serverNameKey])
+	return desired.Endpoint{HTTPS: host != "", Host: host, CA: stored.Data[v1alpha1.CAKey]}, nil
+}
+
+func (c *connection) useTLS(endpoint desired.Endpoint) {
+	for i := range c.nodes {
+		c.nodes[i] = "https://" + c.nodes[i]
+	}
+	c.files[serverNameKey] = []byte(endpoint.Host)
+	if len(endpoint.CA) > 0 {
+		c.files[v1alpha1.CAKey] = endpoint.CA
+	}
+}
+
+// readerToken returns a read-only token that nodes with this list accept, or "" if the list has no token. It is derived
+// from one of the list, so their Secret, which may be the owner's, need not change. The current one stays while it is
+// valid, because the nodes may not have read a newer one yet.
+func readerToken(list []byte, current string) string {
+	valid, _ := tokenfile.Parse(list)
+	switch {
+	case len(valid) == 0:
+		return ""
+	case slices.ContainsFunc(valid, func(t tokenfile.Token) bool { return tokenfile.Derived(t.Secret) == current }):
+		return current
+	}
+	return tokenfile.Derived(tokenfile.First(list))
+}
+
+func mountConnection(pod *corev1.PodSpec, secret string) {
+	source := &corev1.SecretVolumeSource{SecretName: secret, DefaultMode: new(int32(0o440))}
+	mount(pod, "reader", connectionDir, corev1.VolumeSource{Secret: source})
+
+	c := &pod.Containers[0]
+	c.Env = append(c.Env, corev1.EnvVar{Name: "POSNET_CONNECTION_DIR", Value: connectionDir})
+}
+
+// refresh makes the kubelet update the connection directory of a pod now. By itself it takes about a minute, during
+// which the nodes may refuse the old token.
+func (r *Runner) refresh(ctx context.Context, pod *corev1.Pod, c connection) error {
+	if len(c.files) == 0 || r.Nodes.Network.Spec.Paused {
+		return nil
+	}
+	version, err := digest(c.files, c.salt)
+	if err != nil {
+		return err
+	}
+
+	next := pod.DeepCopy()
+	metav1.SetMetaDataAnnotation(&next.ObjectMeta, connectionAnnotation, version)
+	err = r.Cluster.Patch(ctx, pod, next)
+	if apierrors.IsConflict(err) || apierrors.IsNotFound(err) {
+		return nil // the next reconcile sees the changed pod
+	}
+	return err
+}
