@@ -38,8 +38,8 @@
 //	storeSignerRecords    record where brought keys sign, and which stopped validators may resume
 //	syncArchiveService    apply the Service of the archive pods, and label the pods to which it leads
 //
-// syncCompanions runs last, also after a blocked step. It applies the pods beside the nodes, such as the writer of the
-// backup, with package companion. It only reads during a pause.
+// syncCompanions runs last, also after a blocked step. It applies the pods beside the nodes, which run the backup, the
+// exports and the webhooks, with package companion. It only reads during a pause.
 //
 // While spec.paused is set, only recordBegun, checkAccounts and storeSignerRecords run. report.go maps each step to its
 // label in the metric of failed steps.

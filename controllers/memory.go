@@ -10,6 +10,7 @@ import (
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/controllers/desired"
 	"github.com/posnet/posnet/controllers/internal/backup"
+	"github.com/posnet/posnet/controllers/internal/books"
 	"github.com/posnet/posnet/controllers/internal/continuity"
 	"github.com/posnet/posnet/node/chain"
 )
@@ -53,6 +54,8 @@ type memory struct {
 	steadyBonds steadyBonds
 	// backup is what the writer of the backup has reported.
 	backup backup.Tracker
+	// books is what the exports and the webhooks have reported.
+	books books.Tracker
 	// progress is what the current wait has reached.
 	progress progressLog
 	// failing is set while reconciles fail.

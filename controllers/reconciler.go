@@ -16,6 +16,7 @@ import (
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/controllers/chainclient"
 	"github.com/posnet/posnet/internal/archive/progress"
+	"github.com/posnet/posnet/internal/delivery"
 	"github.com/posnet/posnet/node/chain"
 )
 
@@ -53,7 +54,7 @@ const FieldOwner = "posnet-operator"
 // +kubebuilder:rbac:groups=coordination.k8s.io,namespace=posnet-system,resources=leases,verbs=get;create;update;patch
 // +kubebuilder:rbac:groups="",namespace=posnet-system,resources=events,verbs=create;patch
 
-// Nodes is the operator's access to nodes and to the writer of a backup; [chainclient.Client] implements it over HTTP.
+// Nodes is the operator's access to nodes and to the pods beside them; [chainclient.Client] implements it over HTTP.
 type Nodes interface {
 	Node(ctx context.Context, host string) (chainclient.Node, error)
 	Status(ctx context.Context, host, token string) (chainclient.Status, error)
@@ -67,6 +68,7 @@ type Nodes interface {
 	Account(ctx context.Context, host, token string, a chain.Address) (*chainclient.Account, error)
 	Submit(ctx context.Context, host, token string, raw []byte) error
 	Writer(ctx context.Context, host string) (progress.Status, error)
+	Delivery(ctx context.Context, host string) (delivery.Status, error)
 }
 
 // Config is what differs between installations of the operator.
@@ -140,7 +142,7 @@ func (r *Reconciler) reconcileNetwork(ctx context.Context, n *v1alpha1.PoSNetwor
 	report := &stepReport{}
 	o, d := r.observeAndDecide(ctx, n, report)
 	o, out := r.act(ctx, o, d, report)
-	out.backup = r.syncCompanions(ctx, o, d, report)
+	out.backup, out.books = r.syncCompanions(ctx, o, d, report)
 	if report.fatal == nil {
 		found, err := r.diagnose(ctx, o, d, out)
 		report.record(stepDiagnose, found, err)

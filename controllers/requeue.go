@@ -34,7 +34,9 @@ func (r *Reconciler) requeueAfter(o *observation, replicas int32, status *v1alph
 	if turnedWithin(v1alpha1.ConditionGenesisReady, metav1.ConditionTrue, time.Minute) {
 		delay = min(delay, time.Second) // nothing prevents a second chain until the first block is seen
 	}
-	if turnedWithin(v1alpha1.ConditionBackedUp, metav1.ConditionUnknown, time.Minute) {
+	companionStarts := turnedWithin(v1alpha1.ConditionBackedUp, metav1.ConditionUnknown, time.Minute) ||
+		turnedWithin(v1alpha1.ConditionBooksCurrent, metav1.ConditionUnknown, time.Minute)
+	if companionStarts {
 		delay = min(delay, 2*time.Second)
 	}
 	if o.net.Spec.Join != nil || o.recovery.Pending || len(o.recovery.Refusals) > 0 {

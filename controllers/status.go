@@ -43,6 +43,7 @@ func (r *Reconciler) writeStatus(
 
 	r.emitRecovery(n, n.Status.Recovery, next.Recovery)
 	r.emitBackup(n, n.Status.Conditions, next.Conditions)
+	r.emitBooks(n, next)
 	r.emitEvents(n, &n.Status, next)
 	return nil
 }
@@ -107,6 +108,7 @@ func (r *Reconciler) nextStatus(o *observation, d *decision, out outcome, found 
 		setCondition(next, n.Namespace, c, now)
 	}
 	r.fillBackup(n, out.backup, next)
+	r.fillBooks(o, d, out.books, next)
 	next.Reason = policy.Reason(next.Conditions)
 	return next
 }

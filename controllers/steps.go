@@ -9,6 +9,7 @@ import (
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/controllers/desired"
 	"github.com/posnet/posnet/controllers/internal/backup"
+	"github.com/posnet/posnet/controllers/internal/books"
 	"github.com/posnet/posnet/controllers/policy"
 )
 
@@ -44,6 +45,7 @@ type outcome struct {
 	stake          stakeResult
 	restartWaits   string         // why outdated pods are not replaced now
 	backup         *backup.Result // nil if the reconcile has not looked at it
+	books          *books.Result  // likewise
 }
 
 // act carries out a decision. It returns the observation as the writes have changed it.
@@ -232,15 +234,20 @@ func (r *Reconciler) runMaintenanceSteps(
 
 // syncCompanions runs the pods beside the nodes, also if a step for the nodes was blocked. Each feature reports the
 // problems of its own pods, so they do not affect Ready.
-func (r *Reconciler) syncCompanions(ctx context.Context, o *observation, d *decision, report *stepReport) *backup.Result {
+func (r *Reconciler) syncCompanions(
+	ctx context.Context, o *observation, d *decision, report *stepReport,
+) (*backup.Result, *books.Result) {
 	decided := d.workload.input.Network != nil
 	if !decided || report.fatal != nil {
-		return nil
+		return nil, nil
 	}
 
 	companions := r.companionRunner(o, d)
 	result := r.memoryOf(o.net).backup.Sync(ctx, r.backupInput(o, d), companions, r.Nodes)
+	delivered := r.syncBooks(ctx, o, d, companions)
 	err := companions.RemoveOthers(ctx)
 	report.record(stepSyncCompanions, nil, err)
-	return &result
+	err = r.retainWebhookData(ctx, o)
+	report.record(stepSyncCompanions, nil, err)
+	return &result, delivered
 }

@@ -88,8 +88,8 @@ type WebhookSpec struct {
 	// +listType=set
 	Assets []string `json:"assets,omitempty"`
 
-	// from is the height of the first block to post. It has no effect once the webhook has a position. Default: the next
-	// block when the webhook is declared, which is block 1 on a new chain.
+	// from is the height of the first block to post. It has no effect once the webhook has a position. Default: the block
+	// after status.height when the webhook is declared. That is block 1 if you declare it with the network, or during a restore.
 	// +kubebuilder:validation:Minimum=1
 	From int64 `json:"from,omitempty"`
 
@@ -125,6 +125,20 @@ type CompanionTemplate struct {
 	Env []EnvVar `json:"env,omitempty"`
 }
 
+// The states of an export or a webhook.
+const (
+	// DeliveryCurrent means that every entry that has been final for a minute is delivered.
+	DeliveryCurrent = "Current"
+	// DeliveryStarting means that it is new or has changed, or that the operator cannot check it.
+	DeliveryStarting = "Starting"
+	// DeliveryBehind means that older entries may be missing, and that no failure is known.
+	DeliveryBehind = "Behind"
+	// DeliveryFailing means that it is stuck or cannot run, or that its books differ from the chain.
+	DeliveryFailing = "Failing"
+	// DeliveryStopped means that it is stopped with the network.
+	DeliveryStopped = "Stopped"
+)
+
 // DeliveryStatus is how far an export or a webhook has come.
 type DeliveryStatus struct {
 	// name in the spec.
@@ -133,10 +147,14 @@ type DeliveryStatus struct {
 	// state is Current, Starting, Behind, Failing or Stopped.
 	State string `json:"state,omitempty"`
 
-	// height of the last block whose entries have all been delivered.
+	// from is the block at which a webhook begins whose spec names none.
+	From int64 `json:"from,omitempty"`
+
+	// height of the last block whose entries have all been delivered. Empty blocks are counted only every five minutes.
 	Height int64 `json:"height,omitempty"`
 
-	// lagSeconds is for how long a final entry may have been waiting. It is 0 while the state is Current.
+	// lagSeconds is for how long a final entry may have been waiting. It is 0 while the state is Current, and does not
+	// grow while it is Stopped.
 	LagSeconds int64 `json:"lagSeconds"`
 
 	// behindSince is the time from which entries may be missing. It is not set while the state is Current.

@@ -167,6 +167,9 @@ const (
 	ReasonGap                = "Gap"
 	ReasonVerificationFailed = "VerificationFailed"
 
+	// BooksCurrent. It is False with Behind and Failing, and Unknown with NotYetKnown and Stopped.
+	ReasonCurrent = "Current"
+
 	// StakeSynced.
 	ReasonStakeDiffers = "StakeDiffers"
 

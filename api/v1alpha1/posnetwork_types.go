@@ -18,6 +18,7 @@ import (
 // +kubebuilder:printcolumn:name="FaultTolerant",type=string,JSONPath=`.status.conditions[?(@.type=="FaultTolerant")].status`,description="Whether the chain would survive one more failure"
 // +kubebuilder:printcolumn:name="Height Age",type=date,JSONPath=`.status.heightTime`,description="When the height was read: empty blocks are counted only every five minutes"
 // +kubebuilder:printcolumn:name="Backup",type=string,priority=1,JSONPath=`.status.conditions[?(@.type=="BackedUp")].reason`,description="BackedUp, or why the chain is not: a heading of docs/troubleshooting.md"
+// +kubebuilder:printcolumn:name="Books",type=string,priority=1,JSONPath=`.status.conditions[?(@.type=="BooksCurrent")].reason`,description="Current, or why an export or a webhook is not: a heading of docs/troubleshooting.md"
 // +kubebuilder:printcolumn:name="Chain",type=string,priority=1,JSONPath=`.status.chainID`,description="Name of the chain"
 // +kubebuilder:printcolumn:name="Age",type=date,JSONPath=`.metadata.creationTimestamp`
 // +kubebuilder:validation:XValidation:rule="size(self.metadata.name) <= 40",message="the name of a PoSNetwork has at most 40 characters: the names of its pods and services are made from it and may not exceed 63"

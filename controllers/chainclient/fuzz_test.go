@@ -10,6 +10,7 @@ import (
 
 	"github.com/posnet/posnet/hack/testing/hostile"
 	"github.com/posnet/posnet/internal/archive/progress"
+	"github.com/posnet/posnet/internal/delivery"
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/httpapi/api"
 	"github.com/posnet/posnet/node/keys"
@@ -73,6 +74,8 @@ func answerReaders() []hostile.Reader {
 			func() error { _, err := c.BlockHash(ctx, "192.0.2.1", "", 3); return err }),
 		reader("writer", scalars, progress.Status{Height: 3, Gap: &progress.Gap{First: 1, Last: 2}},
 			func() error { _, err := c.Writer(ctx, "192.0.2.1"); return err }),
+		reader("delivery", scalars, delivery.Status{Height: 3, Problem: "refused", Entry: "3-0-1-c1571854"},
+			func() error { _, err := c.Delivery(ctx, "192.0.2.1"); return err }),
 		reader("genesis", scalars, file, func() error { _, err := c.Genesis(ctx, "192.0.2.1", "", genesis.Hash()); return err }),
 		{
 			Name: "error", Spoil: hostile.SpoilJSON, Factor: scalars, Fixed: 16 << 10,

@@ -26,6 +26,7 @@ import (
 	"github.com/posnet/posnet/controllers"
 	"github.com/posnet/posnet/controllers/chainclient"
 	"github.com/posnet/posnet/internal/archive/progress"
+	"github.com/posnet/posnet/internal/delivery"
 	"github.com/posnet/posnet/node/chain"
 )
 
@@ -96,6 +97,10 @@ func (silent) Submit(context.Context, string, string, []byte) error { return err
 
 func (silent) Writer(context.Context, string) (progress.Status, error) {
 	return progress.Status{}, errSilent
+}
+
+func (silent) Delivery(context.Context, string) (delivery.Status, error) {
+	return delivery.Status{}, errSilent
 }
 
 // The workers of a manager share one reconciler; the race detector finds what they access without a lock.

@@ -80,20 +80,23 @@ var Table = map[string]Rule{
 
 	"controllers": {May: []string{
 		"controllers/...", "api/...", "node/chain", "node/keys", "node/invitation", "node/tokenfile", "node/httpapi/api",
-		"internal/recovery", "internal/archive/progress",
+		"internal/recovery", "internal/archive/progress", "internal/delivery",
 	}, Sequential: true, Never: peerToPeer},
 	"controllers/manager":  {May: []string{"controllers/...", "api/..."}, Never: peerToPeer},
 	"controllers/parallel": {},
 	"controllers/desired":  {May: []string{"api/...", "node/chain", "node/keys"}, Pure: true, Sequential: true},
 	"controllers/policy":   {May: []string{"api/...", "node/chain", "node/keys", "node/httpapi/api"}, Pure: true, Sequential: true},
 	"controllers/chainclient": {May: []string{
-		"internal/archive/progress", "node/chain", "node/keys", "node/httpapi/api", "node/httpapi/client",
+		"internal/archive/progress", "internal/delivery", "node/chain", "node/keys", "node/httpapi/api", "node/httpapi/client",
 	}, Never: peerToPeer},
 
 	"controllers/internal/archivepods": {Pure: true, Sequential: true},
 
 	"controllers/internal/backup": {May: []string{
 		"api/...", "controllers/desired", "controllers/internal/companion", "internal/archive/progress", "node/chain",
+	}, Sequential: true},
+	"controllers/internal/books": {May: []string{
+		"api/...", "controllers/desired", "controllers/internal/companion", "controllers/parallel", "internal/delivery",
 	}, Sequential: true},
 	"controllers/internal/companion": {May: []string{
 		"api/...", "controllers/desired", "controllers/internal/preflight", "node/chain", "node/tokenfile",

@@ -54,6 +54,11 @@ spec:
       name: Backup
       priority: 1
       type: string
+    - description: 'Current, or why an export or a webhook is not: a heading of docs/troubleshooting.md'
+      jsonPath: .status.conditions[?(@.type=="BooksCurrent")].reason
+      name: Books
+      priority: 1
+      type: string
     - description: Name of the chain
       jsonPath: .status.chainID
       name: Chain
@@ -2122,8 +2127,8 @@ spec:
                       type: string
                     from:
                       description: |-
-                        from is the height of the first block to post. It has no effect once the webhook has a position. Default: the next
-                        block when the webhook is declared, which is block 1 on a new chain.
+                        from is the height of the first block to post. It has no effect once the webhook has a position. Default: the block
+                        after status.height when the webhook is declared. That is block 1 if you declare it with the network, or during a restore.
                       format: int64
                       minimum: 1
                       type: integer
@@ -2388,14 +2393,20 @@ spec:
                       description: entry is the id of the entry that the receiver
                         of a webhook does not accept.
                       type: string
+                    from:
+                      description: from is the block at which a webhook begins whose
+                        spec names none.
+                      format: int64
+                      type: integer
                     height:
                       description: height of the last block whose entries have all
-                        been delivered.
+                        been delivered. Empty blocks are counted only every five minutes.
                       format: int64
                       type: integer
                     lagSeconds:
-                      description: lagSeconds is for how long a final entry may have
-                        been waiting. It is 0 while the state is Current.
+                      description: |-
+                        lagSeconds is for how long a final entry may have been waiting. It is 0 while the state is Current, and does not
+                        grow while it is Stopped.
                       format: int64
                       type: integer
                     message:
@@ -2660,14 +2671,20 @@ spec:
                       description: entry is the id of the entry that the receiver
                         of a webhook does not accept.
                       type: string
+                    from:
+                      description: from is the block at which a webhook begins whose
+                        spec names none.
+                      format: int64
+                      type: integer
                     height:
                       description: height of the last block whose entries have all
-                        been delivered.
+                        been delivered. Empty blocks are counted only every five minutes.
                       format: int64
                       type: integer
                     lagSeconds:
-                      description: lagSeconds is for how long a final entry may have
-                        been waiting. It is 0 while the state is Current.
+                      description: |-
+                        lagSeconds is for how long a final entry may have been waiting. It is 0 while the state is Current, and does not
+                        grow while it is Stopped.
                       format: int64
                       type: integer
                     message:
