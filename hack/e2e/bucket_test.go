@@ -60,16 +60,22 @@ func minioProgram(t *testing.T) string {
 	return program
 }
 
-func (e *env) startBucket(t *testing.T, program string) *bucket {
+// loadProgram gives the embedded cluster an image that runs a static program.
+func loadProgram(t *testing.T, image, program string) {
 	t.Helper()
 	archive := filepath.Join(t.TempDir(), "image.tar")
 	for _, command := range [][]string{
-		{"build-image", "--tag", minioImage, "--binary", program + "=/minio", "--entrypoint", "/minio", "--output", archive},
+		{"build-image", "--tag", image, "--binary", program + "=/program", "--entrypoint", "/program", "--output", archive},
 		{"load-image", archive},
 	} {
 		_, err := run(t.Context(), os.Getenv("POSNET_E2E_LOCALKUBE"), command...)
 		must(t, err)
 	}
+}
+
+func (e *env) startBucket(t *testing.T, program string) *bucket {
+	t.Helper()
+	loadProgram(t, minioImage, program)
 
 	home := &network{env: e, t: t, namespace: e.namespace(t)}
 	b := &bucket{secretKey: rand.Text()}

@@ -1,0 +1,55 @@
+# A private network with TLS, a backup, books in PostgreSQL and a webhook, and a Job that pays once.
+# Create its three Secrets as docs/applications.md#one-apply shows, and fill in what is in capitals.
+apiVersion: posnet.dev/v1alpha1
+kind: PoSNetwork
+metadata:
+  name: company
+spec:
+  private: true
+  faucet:
+    enabled: true
+  storage:
+    archives: 2
+  api:
+    tlsSecret: company-tls
+    clients:
+    - name: payroll
+  backup:
+    url: s3://BUCKET/company
+    credentialsSecret: company-bucket
+    recipients: [PUBLIC-KEY]
+  exports:
+  - name: books
+    databaseSecret: company-database
+  webhooks:
+  - name: erp
+    url: https://RECEIVER/posnet
+---
+apiVersion: batch/v1
+kind: Job
+metadata:
+  name: invoice-1
+spec:
+  template:
+    spec:
+      restartPolicy: OnFailure
+      containers:
+      - name: pay
+        image: localhost/posnet:dev # the operator's image
+        args: [tx, transfer, PAYEE, "10", --once=invoice-1, --ticket, --wait,
+          --key-file=/key/account.pem, --outbox=/outbox]
+        env:
+        - {name: POSNET_CONNECTION_DIR, value: /connection}
+        volumeMounts:
+        - {name: connection, mountPath: /connection}
+        - {name: key, mountPath: /key}
+        - {name: outbox, mountPath: /outbox}
+        securityContext:
+          runAsNonRoot: true
+          allowPrivilegeEscalation: false
+          capabilities: {drop: [ALL]}
+          seccompProfile: {type: RuntimeDefault}
+      volumes: # the pod starts when the operator has created both Secrets
+      - {name: connection, secret: {secretName: company-client-payroll}}
+      - {name: key, secret: {secretName: company-faucet}}
+      - {name: outbox, emptyDir: {}}
