@@ -1,4 +1,4 @@
-# Scrapes the exporters of its namespace. Needs the Prometheus operator.
+# Scrapes the exporters of deployment.yaml in its namespace. Needs the Prometheus operator.
 apiVersion: monitoring.coreos.com/v1
 kind: PodMonitor
 metadata:

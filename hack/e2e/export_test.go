@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"io"
 	"net/http"
-	"net/netip"
 	"os"
 	"path/filepath"
 	"slices"
@@ -13,30 +12,23 @@ import (
 	"testing"
 
 	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/posnet/posnet/api/v1alpha1"
-	"github.com/posnet/posnet/hack/testing/pgtest"
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/keys"
 )
 
-// The example Deployment, installed as the manual says, exports to a PostgreSQL on this machine, also after an update.
+// The example Deployment, with a copy of a client's Secret, exports to a PostgreSQL on this machine, also after an update.
 func TestTheExampleDeploymentExportsTheBooks(t *testing.T) {
 	onlyInFull(t)
 	t.Parallel()
-	if os.Getenv("POSNET_E2E_LOCALKUBE") == "" {
-		t.Skip("its pod connects to a database on this machine: CLUSTER=embedded")
-	}
 	e := cluster(t)
-
-	// The machine's end of the link to the cluster has the address before the node's.
-	machine := netip.MustParseAddr(e.nodeIP(t)).Prev()
-	db := pgtest.NewAt(t, netip.AddrPortFrom(machine, 15432))
-
-	withArchivePod := small(t, v1alpha1.DeleteData)
-	withArchivePod.Spec.Storage.Archives = 1
-	n := e.apply(t, e.namespace(t), withArchivePod)
+	withClient := small(t, v1alpha1.DeleteData)
+	withClient.Spec.API.Clients = []v1alpha1.ClientSpec{{Name: "books", ReadOnly: true}}
+	n := e.apply(t, e.namespace(t), withClient)
+	db := n.startDatabase("posnet-database")
 	n.ready()
 	faucet, _ := n.faucet()
 	shop := chain.Address(keys.FromSeed([32]byte{7}).Public())
@@ -54,31 +46,23 @@ func TestTheExampleDeploymentExportsTheBooks(t *testing.T) {
 		})
 	}
 
-	install := scripts(t, "books.md", "### Run it on Kubernetes")[0]
-	n.typed(e.exportExample(t), "POSNET_EXPORT_TO='"+db.NetworkURL()+"'\n"+install)
+	n.condition(v1alpha1.ConditionClientsReady, metav1.ConditionTrue)
+	connection := &corev1.Secret{}
+	must(t, n.api.Get(t.Context(), n.key(n.name+"-client-books"), connection))
+	n.putSecret("posnet-nodes", connection.Data)
+
+	example, err := os.ReadFile(filepath.Join(repository, "examples/export/deployment.yaml"))
+	must(t, err)
+	n.applyFile(strings.Replace(string(example), "localhost/posnet:dev", e.image, 1))
 	isExported("1.000000")
 
 	// The new pod must become ready while the old one still has the lock.
 	n.typed(t.TempDir(), "kubectl rollout restart deployment/posnet-export\nkubectl rollout status deployment/posnet-export")
 	isExported("2.000000")
 
-	_, err := kubectl("apply", "--dry-run=server", "-n", n.namespace, "-f", repository+"/examples/export/podmonitor.yaml")
+	_, err = kubectl("apply", "--dry-run=server", "-n", n.namespace, "-f", repository+"/examples/export/podmonitor.yaml")
 	must(t, err)
 	eventually(t, "the exporter serves its metrics", n.scrapeExporter)
-}
-
-// exportExample returns a directory with a copy of the example that names the image under test.
-func (e *env) exportExample(t *testing.T) string {
-	t.Helper()
-	const file = "examples/export/deployment.yaml"
-	text, err := os.ReadFile(filepath.Join(repository, file))
-	must(t, err)
-
-	dir := t.TempDir()
-	must(t, os.MkdirAll(filepath.Dir(filepath.Join(dir, file)), 0o700))
-	edited := strings.Replace(string(text), "localhost/posnet:dev", e.image, 1)
-	must(t, os.WriteFile(filepath.Join(dir, file), []byte(edited), 0o600))
-	return dir
 }
 
 // scrapeExporter fails unless there is one exporter, which has never restarted and reports complete books.
