@@ -34,10 +34,11 @@ var toyGo = map[string]string{
 func TestEachKindTestsItsPackages(t *testing.T) {
 	t.Parallel()
 	for kind, want := range map[string]string{
-		"unit":     "-short toy/decoder toy/slow toy/plain",
-		"full":     "toy/decoder toy/slow",
-		"race":     "-short -race toy/decoder",
-		"race-all": "-short -race toy/decoder toy/slow toy/plain",
+		"unit":      "-short toy/decoder toy/slow toy/plain",
+		"full":      "toy/decoder toy/slow",
+		"race":      "-short -race toy/decoder",
+		"race-all":  "-short -race toy/decoder",
+		"race-rest": "-short -race toy/slow toy/plain",
 	} {
 		out, _ := succeeds(t, toyModule+"hack/scripts/gotest.sh "+kind, nil, toyGo)
 		selected := regexp.MustCompile(`-short|-race|toy/\S+`).FindAllString(out, -1)

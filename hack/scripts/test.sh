@@ -87,10 +87,12 @@ tool gotestsum >/dev/null
 hack/scripts/build.sh # lanes that start with an empty cache would each compile the same packages
 
 others=(process namespaces clients conformance hack monitoring)
+after_cluster=()
 if [[ "${1:-}" == all ]]; then
-  compute=(race-all sim darwin)
-  # Their networks run in real time: at a low priority beside conformance, their nodes get too little CPU time.
-  others+=(race-devnet full)
+  compute=(race-rest sim darwin)
+  others+=(full)
+  # Its networks run in real time, and time out at a low priority.
+  after_cluster=(race-all)
 else
   export SHORT=1
   compute=(unit)
@@ -103,10 +105,15 @@ computing() {
   lane "${compute[@]}"
 }
 
-phase "testing side by side: ${compute[*]}; controllers and e2e; ${others[*]}"
+cluster_first() {
+  (on_the_cluster) # it changes variables for the older Kubernetes
+  lane "${after_cluster[@]}"
+}
+
+phase "testing side by side: ${compute[*]}; controllers and e2e${after_cluster[*]:+, then ${after_cluster[*]}}; ${others[*]}"
 background computing
 lanes=("$!")
-background on_the_cluster
+background cluster_first
 lanes+=("$!")
 background lane "${others[@]}"
 lanes+=("$!")
