@@ -20,6 +20,7 @@ import (
 	"github.com/minio/minio-go/v7"
 	"github.com/minio/minio-go/v7/pkg/credentials"
 
+	"github.com/posnet/posnet/internal/connection"
 	"github.com/posnet/posnet/node/pause"
 )
 
@@ -66,11 +67,10 @@ func openS3(path string, opts Options) (Bucket, error) {
 	if err != nil {
 		return nil, err
 	}
-	tlsConfig, err := env.tlsConfig()
+	transport, err := env.transport()
 	if err != nil {
 		return nil, err
 	}
-	transport := newTransport(tlsConfig)
 	sources, err := env.credentialSources(transport)
 	if err != nil {
 		return nil, err
@@ -108,13 +108,14 @@ func (s *s3) call(ctx context.Context, right string, attempt func(context.Contex
 		err := attempt(limited)
 		cancel()
 
+		awaitsAuthority := connection.IsCertificateError(err) && s.answered.Load() // its file may be renewed later than the server
 		switch {
 		case err == nil:
 			s.answered.Store(true)
 			return nil
 		case ctx.Err() != nil:
 			return ctx.Err()
-		case !isTransient(err) || time.Now().After(giveUp):
+		case !isTransient(err) && !awaitsAuthority || time.Now().After(giveUp):
 			return s.explain(err, right)
 		}
 		if !pause.For(ctx, delay) {

@@ -14,6 +14,8 @@ import (
 const (
 	// tokenTimeout limits a request for temporary credentials.
 	tokenTimeout = 10 * time.Second
+	// profileTimeout limits the program that a profile names, which may ask a person.
+	profileTimeout = 5 * time.Minute
 	// metadataTimeout is short, because outside Amazon EC2 the instance metadata never answers.
 	metadataTimeout = 2 * time.Second
 	// searchInterval is how long requests stay anonymous before the sources are asked again.
@@ -63,14 +65,33 @@ func (e environment) credentialSources(transport http.RoundTripper) ([]source, e
 	return []source{files, {name: "the instance metadata", provider: role, optional: true}}, nil
 }
 
-// profile reads the AWS files. It hides the errors of their parser, which quote lines that may have a secret.
-type profile struct{ credentials.FileAWSCredentials }
+// profile reads the AWS files. A key in them has no expiry, so they are read again for each request.
+type profile struct {
+	credentials.FileAWSCredentials // as it was after the last success
+}
 
+// RetrieveWithCredContext hides the errors of the files' parser, which quote lines that may have a secret.
 func (p *profile) RetrieveWithCredContext(cc *credentials.CredContext) (credentials.Value, error) {
-	key, err := p.FileAWSCredentials.RetrieveWithCredContext(cc)
-	if err != nil {
-		return key, errors.New("the profile is missing, malformed or expired; check AWS_PROFILE with `aws configure list`")
+	var (
+		files credentials.FileAWSCredentials
+		key   credentials.Value
+	)
+	result := make(chan error, 1)
+	go func() { // minio-go runs a credential_process without a deadline
+		var err error
+		key, err = files.RetrieveWithCredContext(cc)
+		result <- err
+	}()
+
+	select {
+	case <-time.After(profileTimeout):
+		return credentials.Value{}, fmt.Errorf("the profile's credential_process has not ended within %s", profileTimeout)
+	case err := <-result:
+		if err != nil {
+			return key, errors.New("the profile is missing, malformed or expired; check AWS_PROFILE with `aws configure list`")
+		}
 	}
+	p.FileAWSCredentials = files
 	return key, nil
 }
 

@@ -1,17 +1,16 @@
 package bucket
 
 import (
-	"crypto/tls"
-	"crypto/x509"
 	"errors"
 	"fmt"
 	"net/url"
-	"os"
 	"strings"
 	"unicode"
 	"unicode/utf8"
 
 	"github.com/minio/minio-go/v7/pkg/s3utils"
+
+	"github.com/posnet/posnet/internal/connection"
 )
 
 // environment returns the value of a variable.
@@ -54,26 +53,13 @@ func (e environment) endpoint() (*url.URL, error) {
 	return &url.URL{Scheme: u.Scheme, Host: u.Host}, nil
 }
 
-// tlsConfig trusts the authorities of AWS_CA_BUNDLE, and also those of the system, which a token service may need.
-func (e environment) tlsConfig() (*tls.Config, error) {
-	config := &tls.Config{MinVersion: tls.VersionTLS12}
-	file := e.first("AWS_CA_BUNDLE")
-	if file == "" {
-		return config, nil
-	}
-
-	bundle, err := os.ReadFile(file)
+// transport trusts the authorities that AWS_CA_BUNDLE has now, and also those of the system, which a token service may need.
+func (e environment) transport() (*connection.Transport, error) {
+	transport, err := connection.NewTransport(e.first("AWS_CA_BUNDLE"), newTransport)
 	if err != nil {
 		return nil, fmt.Errorf("read AWS_CA_BUNDLE: %w", err)
 	}
-	config.RootCAs, err = x509.SystemCertPool()
-	if err != nil {
-		config.RootCAs = x509.NewCertPool()
-	}
-	if !config.RootCAs.AppendCertsFromPEM(bundle) {
-		return nil, fmt.Errorf("AWS_CA_BUNDLE names %s, which has no certificate in PEM format", file)
-	}
-	return config, nil
+	return transport, nil
 }
 
 // parseS3Path reads what follows s3://. The prefix is empty or ends in a slash. As in the AWS tools, nothing is unescaped.
