@@ -71,7 +71,7 @@ func notDelivered(err error) bool {
 	if e, ok := errors.AsType[*net.OpError](err); ok && e.Op == "dial" {
 		return true
 	}
-	return isOtherChain(err)
+	return isOtherChain(err) || connection.IsCertificateError(err)
 }
 
 // rejecting are the codes that a node sends only if it has not taken a transaction. A gateway may send others, such as

@@ -381,6 +381,19 @@ func TestNoRefusalDecidesAPaymentThatMayHaveBeenSent(t *testing.T) {
 	}
 }
 
+func TestARefusalStillCountsAfterACertificateError(t *testing.T) {
+	t.Parallel()
+	inScene(t, one, func(s *scene) {
+		s.mustRead()
+		raw, _ := payment(s)
+
+		s.hosts["a"] = during(time.Minute, untrusted, refusing(string(chain.RefusedBalance)))
+		if _, err := s.Put(s.t.Context(), raw, 0); !client.NotAccepted(err) {
+			t.Errorf("got %v", err)
+		}
+	})
+}
+
 // stalledBody gives nothing until its request ends.
 type stalledBody struct{ ctx context.Context }
 
