@@ -128,8 +128,8 @@ func (o *options) scope() (database.Scope, error) {
 		}
 	}
 	if scope.Genesis.IsZero() {
-		return scope, errors.New("--genesis-hash is required, unless the directory POSNET_CONNECTION_DIR has the file genesis-hash: " +
-			"'posnet query status -o json' shows it as genesisHash")
+		return scope, cli.NoGenesisHash(errors.New("--genesis-hash is required, unless the directory POSNET_CONNECTION_DIR has " +
+			"the file genesis-hash: 'posnet query status -o json' shows it as genesisHash"))
 	}
 
 	if o.accounts != nil && len(o.accounts) == 0 {
