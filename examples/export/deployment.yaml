@@ -36,16 +36,10 @@ spec:
       - name: export
         image: localhost/posnet:dev # the image of your nodes
         command: [/usr/local/bin/posnet, export]
-        args:
-        - --genesis-hash=$(GENESIS_HASH)
-        - --from=1
-        - --metrics-address=:9464
+        args: [--from=1, "--metrics-address=:9464"]
         env:
         - {name: POSNET_CONNECTION_DIR, value: /nodes}
         - {name: POSNET_EXPORT_TO_FILE, value: /database/uri}
-        - name: GENESIS_HASH
-          valueFrom:
-            secretKeyRef: {name: posnet-nodes, key: genesis-hash}
         volumeMounts:
         - {name: nodes, mountPath: /nodes}
         - {name: database, mountPath: /database}
