@@ -49,6 +49,7 @@ func withFields(in *Input, e *entry, message string) string {
 	if strings.Contains(message, "unknown flag") {
 		return clip(message) // the image is too old, and no field has to change
 	}
+	message = oneLine(message)
 	path := "spec." + string(e.kind) + "s[]."
 
 	var advice string
@@ -81,6 +82,12 @@ func adviceForOldBlocks(in *Input, e *entry, path string) string {
 	}
 	return fmt.Sprintf("; to continue at %s without the entries before it, set %sfrom, %s if it has begun; "+
 		"spec.storage.archives keeps all blocks from now on", first, path, ifBegun)
+}
+
+// oneLine joins the lines of an error, without those that repeat the one before. A database driver writes one for each attempt.
+func oneLine(message string) string {
+	lines := slices.Compact(strings.Split(message, "\n"))
+	return strings.Join(strings.Fields(strings.Join(lines, " ")), " ")
 }
 
 func clip(message string) string {

@@ -13,6 +13,7 @@ func TestErrorsNameFieldsInsteadOfFlags(t *testing.T) {
 		error, want string
 	}{
 		{export, "posnet: it begins at block 1; choose another --schema", "it begins at block 1; choose another spec.exports[].schema"},
+		{export, "connect:\n\tdb: refused\n\tdb: refused\n\tother: denied", "connect: db: refused other: denied"},
 		{export, "POSNET_EXPORT_TO_FILE: it is empty", "spec.exports[].databaseSecret: it is empty"},
 		{webhook, "--post-ca-file: no certificate for xn--bcher-kva", "spec.webhooks[].caSecret: no certificate for xn--bcher-kva"},
 		{webhook, "x509: certificate signed by unknown authority", "spec.webhooks[].caSecret names the authority"},

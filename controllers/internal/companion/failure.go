@@ -21,8 +21,9 @@ const (
 )
 
 var (
-	// programError is the line with which posnet ends if it fails: its error, or the panic above the stack traces.
-	programError = regexp.MustCompile(`(?m)^(?:posnet|panic|fatal error): .+$`)
+	// programError is the line with which posnet ends if it fails: its error, or the panic above the stack traces. An
+	// error of a database continues on indented lines.
+	programError = regexp.MustCompile(`(?m)^(?:posnet|panic|fatal error): .+(?:\n[ \t].+)*`)
 	// unknownUsage is the error of a release that lacks a command or a flag.
 	unknownUsage = regexp.MustCompile(`^posnet: unknown (command|flag)`)
 )
