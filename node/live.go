@@ -46,10 +46,11 @@ type liveSettings struct {
 	guests     atomic.Pointer[[]chain.PublicKey] // those of the flag and of the file
 	announce   atomic.Pointer[string]            // host:port, or empty
 	owner      atomic.Pointer[string]            // or empty
-	apiTokens  httpapi.Tokens                    // of [APISettings.TokenFile]
+	apiTokens  httpapi.Tokens                    // of [APISettings.TokenFile], and of the clients
 	resume     atomic.Uint64                     // see [liveSettings.permissionToResume]
 
 	accountNames accountNames
+	clientsHash  atomic.Pointer[string]        // nil without [Config.LiveDir]
 	offer        atomic.Pointer[recoveryOffer] // nil without [Config.LiveDir]
 	invited      atomic.Pointer[recovery.List] // see [Config.InvitedRecoveries]
 
@@ -148,6 +149,7 @@ func (l *liveSettings) filesInDir(cfg *Config) []*liveFile {
 		newLiveFile("register", l.register.Load, l.register.Store, strconv.ParseBool),
 		newLiveFile("peers", l.peers.Load, l.peers.Store, parsePeers),
 		l.guestsFile(cfg.Guests),
+		l.clientsFile(),
 		l.accountNames.liveDirFile(),
 		newLiveFile("announce", l.announce.Load, l.announce.Store, func(value string) (*string, error) {
 			own, err := parseAnnounce(value, cfg.Ordinal)

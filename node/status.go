@@ -68,6 +68,7 @@ func (s *status) Node() api.Node {
 		Announced:    settings.Announce,
 		Owner:        settings.Owner,
 		Private:      s.cfg.PrivateChain,
+		ClientsHash:  s.live.clientsInEffect(),
 		Protocol:     &api.Protocol{Known: chain.HeaderVersion},
 		Signed:       new(uint64),
 	}

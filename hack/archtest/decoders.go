@@ -58,6 +58,8 @@ var Decoders = []Decoder{
 
 	{"node/statement.ParseZone", "user", "node/statement.FuzzParseZone"},
 	{"node/tokenfile.Parse", "user", "node/tokenfile.FuzzTokens"},
+	{"node/tokenfile.ParseClients", "user", "node/tokenfile.FuzzClients"},
+	{"node/tokenfile.Digest.UnmarshalText", "user", "node/tokenfile.FuzzClients"},
 	{"node/yamlfile.Documents", "user", "node/invitation.FuzzFiles"},
 	{"node/invitation.Parse", "user", "node/invitation.FuzzFiles"},
 	{"node/invitation.FromData", "user", "node/invitation.FuzzFiles"},

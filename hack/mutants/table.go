@@ -424,7 +424,7 @@ var table = slices.Concat(
 			"A read-only token submits transactions: an auditor registers a validator, and becomes a member."},
 		Bug{"password-submits", "node/httpapi Server.authorize", `a && basic`, no,
 			"HTTP Basic authentication submits transactions: any site does so through the browser of a token's holder."},
-		Bug{"stream-outlives-its-token", "node/httpapi Tokens.Set", `a.revoke()`, `_ = a`,
+		Bug{"stream-outlives-its-token", "node/httpapi Tokens.updateGrants", `a.revoke()`, `_ = a`,
 			"Removing a token leaves its streams open: a removed owner reads every transaction for another day."},
 		Bug{"private-logs-are-public", "node process.privatePortHandler", `!a.cfg.PrivateChain`, yes,
 			"The logs of a private node need no token: any pod reads the accounts and transactions that they name."},

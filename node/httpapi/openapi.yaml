@@ -1461,6 +1461,7 @@ components:
         announced: {type: string, x-go-type-skip-optional-pointer: true, description: "The `HOST:PORT` at which peers outside its network reach it (`--announce`). Absent if it announces none."}
         owner: {type: string, x-go-type-skip-optional-pointer: true, description: "The owner that it claims (`--owner`). Absent if it claims none."}
         private: {type: boolean, x-go-type-skip-optional-pointer: true, description: "It serves only the members of the chain and their guests (`--private-chain`). Absent if it serves any peer."}
+        clientsHash: {type: string, x-go-type-skip-optional-pointer: true, description: "Identifies the live setting `clients` that is in effect. Absent without `--live-dir`, and from older nodes."}
         height: {type: integer, format: int64, x-go-type: uint64}
         firstHeight:
           type: integer

@@ -1,19 +1,22 @@
 package httpapi
 
 import (
+	"cmp"
 	"context"
-	"crypto/sha256"
+	"slices"
 	"sync"
 
 	"github.com/posnet/posnet/node/tokenfile"
 )
 
-// Tokens are the tokens that a server accepts, which may change while it runs. The zero value accepts none. It is safe
-// for concurrent use.
+// Tokens are the tokens that a server accepts, which may change while it runs. They come from two lists, each of which
+// is replaced without an effect on the other. The zero value accepts none. It is safe for concurrent use.
 type Tokens struct {
-	mu sync.RWMutex
+	mu      sync.RWMutex
+	listed  []tokenfile.Client // of [Tokens.Set]
+	clients []tokenfile.Client // of [Tokens.SetClients]
 	// Tokens are found by their digests, so the duration of a lookup shows neither their length nor their first letters.
-	grants map[[sha256.Size]byte]grant
+	grants map[tokenfile.Digest]grant
 }
 
 // grant is what a token allows.
@@ -25,21 +28,38 @@ type grant struct {
 	revoke context.CancelFunc
 }
 
-// Set replaces the tokens by a list without repetitions. The streams and waiting reads of a removed token end.
+// Set replaces the tokens of the token file. The streams and waiting reads of a removed token end.
 func (t *Tokens) Set(list ...tokenfile.Token) {
+	listed := make([]tokenfile.Client, len(list))
+	for i, token := range list {
+		listed[i] = tokenfile.Client{Digest: tokenfile.DigestOf(token.Secret), Name: token.Name, ReadOnly: token.ReadOnly}
+	}
+
 	t.mu.Lock()
 	defer t.mu.Unlock()
+	t.listed = listed
+	t.updateGrants()
+}
 
-	grants := make(map[[sha256.Size]byte]grant, len(list))
-	for _, token := range list {
-		digest := sha256.Sum256([]byte(token.Secret))
-		g, stays := t.grants[digest]
-		if !stays {
-			g.valid, g.revoke = context.WithCancel(context.Background())
+// SetClients is [Tokens.Set] for the tokens of which only the digests are known.
+func (t *Tokens) SetClients(list ...tokenfile.Client) {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	t.clients = list
+	t.updateGrants()
+}
+
+// updateGrants applies both lists. A token with several entries is read-only if any of them says so.
+func (t *Tokens) updateGrants() {
+	grants := map[tokenfile.Digest]grant{}
+	for _, entry := range slices.Concat(t.listed, t.clients) {
+		g, repeated := grants[entry.Digest]
+		if !repeated {
+			g.valid, g.revoke = t.validity(entry.Digest)
 		}
-		g.name = token.Name
-		g.readOnly = token.ReadOnly
-		grants[digest] = g
+		g.name = cmp.Or(g.name, entry.Name)
+		g.readOnly = g.readOnly || entry.ReadOnly
+		grants[entry.Digest] = g
 	}
 
 	for digest, g := range t.grants {
@@ -50,14 +70,26 @@ func (t *Tokens) Set(list ...tokenfile.Token) {
 	t.grants = grants
 }
 
+// validity returns the context of a token that is accepted already, so that its streams continue, or else a new one.
+func (t *Tokens) validity(digest tokenfile.Digest) (context.Context, context.CancelFunc) {
+	if g, accepted := t.grants[digest]; accepted {
+		return g.valid, g.revoke
+	}
+	return context.WithCancel(context.Background())
+}
+
 // Accepts reports whether a token is valid now.
 func (t *Tokens) Accepts(token string) bool {
 	_, found := t.find(token)
 	return found
 }
 
+// find never finds the empty token of a request without one, although a list may have its digest.
 func (t *Tokens) find(token string) (grant, bool) {
-	digest := sha256.Sum256([]byte(token))
+	if token == "" {
+		return grant{}, false
+	}
+	digest := tokenfile.DigestOf(token)
 
 	t.mu.RLock()
 	defer t.mu.RUnlock()

@@ -1,6 +1,8 @@
 // Package tokenfile reads the list of an API's tokens, for the node that requires them and for the programs that send one.
 //
 // Each line is TOKEN [NAME [read-only]]. A # at the start of a line, or after white space, begins a comment.
+//
+// A list of clients has digests in place of the tokens, so it need not be kept secret: see [ParseClients].
 package tokenfile
 
 import (

@@ -602,7 +602,10 @@ type Node struct {
 	Announced string `json:"announced,omitempty"`
 
 	// ChainID Empty before genesis.
-	ChainID      string    `json:"chainID"`
+	ChainID string `json:"chainID"`
+
+	// ClientsHash Identifies the live setting `clients` that is in effect. Absent without `--live-dir`, and from older nodes.
+	ClientsHash  string    `json:"clientsHash,omitempty"`
 	ConsensusKey PublicKey `json:"consensusKey"`
 
 	// Disk What the data directory of a node takes, and may take.
