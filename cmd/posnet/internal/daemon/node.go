@@ -153,7 +153,17 @@ func (s *Settings) apply(cmd *cobra.Command, cfg *node.Config) error {
 	cfg.Log = telemetry.NewLogging(telemetry.LogOptions{Output: s.Log, Level: level, Format: format, Service: "posnet", Host: os.Getenv("POSNET_POD_NAME")})
 	cfg.Log.SetDefault()
 	cfg.Addresses = podAddress(os.Getenv("POD_IP"), cfg.Log.Logger)
+	warnOfEmptyTokenFile(cmd.Flags(), cfg)
 	return nil
+}
+
+// warnOfEmptyTokenFile warns of a setting that is often a shell variable without a value. A private node has its own file.
+func warnOfEmptyTokenFile(flags *pflag.FlagSet, cfg *node.Config) {
+	empty := flags.Changed("api-token-file") && cfg.API.TokenFile == ""
+	if empty && !cfg.IsPrivate() {
+		cfg.Log.Logger.Warn("the API is open to clients without a token, because api-token-file is empty: "+
+			"name a file, or remove the setting", "variable", envName("api-token-file"))
+	}
 }
 
 // applyInvitation takes from the invitation what no other setting gives.

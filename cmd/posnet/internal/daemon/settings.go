@@ -66,7 +66,7 @@ type sourcedValue struct{ text, source string }
 
 // guards are the flags that may be empty, but not in place of a value from another source: the node would lose a check, a
 // limit or a key that it was configured with.
-var guards = []string{"genesis", "invitation", "key-file", "ceremony-secret-file", "disk-size"}
+var guards = []string{"genesis", "invitation", "key-file", "ceremony-secret-file", "disk-size", "api-token-file"}
 
 // fillFlag sets a flag to the first of the values, unless it is on the command line.
 func fillFlag(flags *pflag.FlagSet, f *pflag.Flag, values []sourcedValue) error {

@@ -73,11 +73,7 @@ func TestASettingThatIsAmbiguousOrLiftsAProtectionIsRefused(t *testing.T) {
 		{file: "log-level: info\n---\nowner: acme"}:     "line 3: a second YAML document",
 		{file: "log-level: info\n---\n[: acme"}:         "write one setting a line",
 
-		{flag: "--api-token-file="}:                                              "it is empty",
-		{variable: "POSNET_API_TOKEN_FILE= "}:                                    "POSNET_API_TOKEN_FILE",
-		{variable: "POSNET_API_TOKEN_FILE=", file: "api-token-file: a"}:          "it is empty",
-		{file: "api-token-file: ''"}:                                             "it is empty",
-		{file: "api-token-file: []"}:                                             "it is empty",
+		{variable: "POSNET_API_TOKEN_FILE=", file: "api-token-file: a"}: "is empty, and would override",
 		{file: "api-token-file:"}:                                                "a value belongs here",
 		{variable: "POSNET_DISK_SIZE=", file: "disk-size: 5Gi"}:                  "POSNET_DISK_SIZE is empty, and would override",
 		{flag: "--genesis=", variable: "POSNET_GENESIS=genesis.json"}:            "--genesis is empty, and would override",
