@@ -15,7 +15,7 @@
 //
 //	recordBegun           record that the chain has had a block; if this fails, the other steps still run
 //	ensureCeremonySecret  create the secret with which pods attest that they belong to this network
-//	ensureTokenSecret     create the API token of a private network
+//	ensureTokenSecret     create the API token of a private network, or for spec.api.requireToken
 //	deleteEmptyClaims     delete volume claims without a volume that were created for another spec
 //	chooseTrustedBlock    find the block from which nodes join by snapshot, when one needs to
 //	applyWorkload         apply the objects of package desired that differ; volume claims before their pods
@@ -37,6 +37,9 @@
 //	replaceLost           delete the claim and the pod of a validator whose machine is gone, as decided
 //	storeSignerRecords    record where brought keys sign, and which stopped validators may resume
 //	syncArchiveService    apply the Service of the archive pods, and label the pods to which it leads
+//
+// syncClients runs after any failure too, so that nothing delays a revocation. It keeps the tokens and the Secrets of
+// spec.api.clients, with package clients. It only reads during a pause.
 //
 // syncCompanions runs last, also after a blocked step. It applies the pods beside the nodes, which run the backup, the
 // exports and the webhooks, with package companion. It only reads during a pause.

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"strconv"
 
+	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/equality"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -107,12 +108,18 @@ func (r *Reconciler) syncPodMetadata(
 		if equality.Semantic.DeepEqual(v.pod.ObjectMeta, next.ObjectMeta) {
 			continue
 		}
-
-		// Without optimistic locking: the kubelet often writes to a starting pod, and the patch has only our own keys.
-		err := r.writer("patch", next).Patch(ctx, next, client.MergeFrom(v.pod), client.FieldOwner(FieldOwner))
-		if client.IgnoreNotFound(err) != nil {
-			return fmt.Errorf("annotate pod %s: %w", v.pod.Name, err)
+		if err := r.patchPod(ctx, v.pod, next); err != nil {
+			return err
 		}
+	}
+	return nil
+}
+
+// patchPod uses no optimistic locking: the kubelet often writes to a starting pod, and the patch has only our own keys.
+func (r *Reconciler) patchPod(ctx context.Context, old, next *corev1.Pod) error {
+	err := r.writer("patch", next).Patch(ctx, next, client.MergeFrom(old), client.FieldOwner(FieldOwner))
+	if client.IgnoreNotFound(err) != nil {
+		return fmt.Errorf("annotate pod %s: %w", old.Name, err)
 	}
 	return nil
 }

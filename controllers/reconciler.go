@@ -142,6 +142,7 @@ func (r *Reconciler) reconcileNetwork(ctx context.Context, n *v1alpha1.PoSNetwor
 	report := &stepReport{}
 	o, d := r.observeAndDecide(ctx, n, report)
 	o, out := r.act(ctx, o, d, report)
+	out.clients = r.syncClients(ctx, o, d)
 	out.backup, out.books = r.syncCompanions(ctx, o, d, report)
 	if report.fatal == nil {
 		found, err := r.diagnose(ctx, o, d, out)
@@ -165,7 +166,8 @@ func (r *Reconciler) reconcileNetwork(ctx context.Context, n *v1alpha1.PoSNetwor
 	if report.nonFatal != nil {
 		return reconcile.Result{}, report.nonFatal
 	}
-	return reconcile.Result{RequeueAfter: r.requeueAfter(o, d.scale.Replicas, status)}, nil
+	delay := r.requeueAfter(o, d.scale.Replicas, status)
+	return reconcile.Result{RequeueAfter: soonerForClients(delay, out.clients)}, nil
 }
 
 // retryAfter is the result of a reconcile that an error has ended. A conflict is usual, and not worth a log line.

@@ -78,7 +78,7 @@ func (r *Reconciler) durableObjects(ctx context.Context, o *observation) (durabl
 	if n.Spec.Faucet.Enabled {
 		names = append(names, desired.FaucetName(n.Name))
 	}
-	if o.generatesToken() {
+	if desired.GeneratesToken(n, o.private) {
 		names = append(names, desired.TokenName(n.Name))
 	}
 

@@ -44,6 +44,7 @@ func (r *Reconciler) writeStatus(
 	r.emitRecovery(n, n.Status.Recovery, next.Recovery)
 	r.emitBackup(n, n.Status.Conditions, next.Conditions)
 	r.emitBooks(n, next)
+	r.emitClients(n, n.Status.Conditions, next.Conditions)
 	r.emitEvents(n, &n.Status, next)
 	return nil
 }
@@ -107,6 +108,7 @@ func (r *Reconciler) nextStatus(o *observation, d *decision, out outcome, found 
 	for _, c := range policy.Conditions(facts) {
 		setCondition(next, n.Namespace, c, now)
 	}
+	r.fillClients(n, out.clients, next)
 	r.fillBackup(n, out.backup, next)
 	r.fillBooks(o, d, out.books, next)
 	next.Reason = policy.Reason(next.Conditions)

@@ -10,6 +10,7 @@ import (
 	"github.com/posnet/posnet/controllers/desired"
 	"github.com/posnet/posnet/controllers/internal/backup"
 	"github.com/posnet/posnet/controllers/internal/books"
+	"github.com/posnet/posnet/controllers/internal/clients"
 	"github.com/posnet/posnet/controllers/policy"
 )
 
@@ -46,6 +47,7 @@ type outcome struct {
 	restartWaits   string         // why outdated pods are not replaced now
 	backup         *backup.Result // nil if the reconcile has not looked at it
 	books          *books.Result  // likewise
+	clients        clients.Result
 }
 
 // act carries out a decision. It returns the observation as the writes have changed it.

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"encoding/hex"
+	"slices"
 
 	corev1 "k8s.io/api/core/v1"
 
@@ -54,18 +55,28 @@ func (o *observation) lockedOut() bool {
 	return o.tokenRefused && o.chain == nil && !o.haltAllowed()
 }
 
-// generatesToken reports whether the API needs a token that the spec does not supply.
-func (o *observation) generatesToken() bool {
-	return o.private && o.net.Spec.API.TokenSecret == ""
-}
-
-// ensureTokenSecret creates the token of a private network, once. The owner may edit the Secret, or create it first.
+// ensureTokenSecret creates the token that the spec does not supply. The owner may edit the Secret, or create it first.
 func (r *Reconciler) ensureTokenSecret(ctx context.Context, o *observation) error {
-	if !o.generatesToken() {
+	n, name := o.net, desired.TokenName(o.net.Name)
+	if !desired.GeneratesToken(n, o.private) {
 		return nil
 	}
-	_, err := r.ensureSecret(ctx, o.net, desired.TokenName(o.net.Name), func(random [32]byte) *corev1.Secret {
-		return desired.TokenSecret(o.net, hex.EncodeToString(random[:]))
+
+	generated := false
+	_, err := r.ensureSecret(ctx, n, name, func(random [32]byte) *corev1.Secret {
+		generated = true
+		return desired.TokenSecret(n, hex.EncodeToString(random[:]))
 	})
+	if err == nil && generated && readsTokensFrom(o, name) {
+		r.Events.Eventf(n, nil, corev1.EventTypeWarning, "TokenRegenerated", "Reconcile",
+			"Secret %s was missing, and has a new token: nodes refuse its earlier tokens until you restore them; "+
+				"those of spec.api.clients stay valid", name)
+	}
 	return err
+}
+
+// readsTokensFrom reports whether the pods or their template already mount a Secret for the API's tokens.
+func readsTokensFrom(o *observation, secret string) bool {
+	inTemplate := o.set != nil && desired.TokenSecretOf(&o.set.Spec.Template.Spec) == secret
+	return inTemplate || slices.ContainsFunc(o.pods, func(v *podView) bool { return desired.TokenSecretOf(&v.pod.Spec) == secret })
 }

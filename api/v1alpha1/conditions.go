@@ -170,6 +170,12 @@ const (
 	// BooksCurrent. It is False with Behind and Failing, and Unknown with NotYetKnown and Stopped.
 	ReasonCurrent = "Current"
 
+	// ClientsReady. It is also True with Ready, False with Paused, ObjectConflict and ObjectRefused, and Unknown with
+	// NotYetKnown and Stopped.
+	ReasonTokensNotRequired = "TokensNotRequired"
+	ReasonUpdatingTokens    = "UpdatingTokens"
+	ReasonImageTooOld       = "ImageTooOld"
+
 	// StakeSynced.
 	ReasonStakeDiffers = "StakeDiffers"
 

@@ -126,7 +126,7 @@ func RecoveriesName(name string) string { return name + "-recoveries" }
 // CeremonyName is the Secret with which pods attest that they belong to the network.
 func CeremonyName(name string) string { return name + "-ceremony" }
 
-// TokenName is the Secret with the API's tokens of a private network whose spec names none.
+// TokenName is the Secret with the API's tokens of a network that requires them, and whose spec names none.
 func TokenName(name string) string { return name + "-api-token" }
 
 // TreasuryName is the Secret with the treasury's key.

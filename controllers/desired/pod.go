@@ -166,7 +166,7 @@ func nodeEnv(in Input) []corev1.EnvVar {
 			LocalObjectReference: corev1.LocalObjectReference{Name: LiveName(n.Name)}, Key: LogLevelKey, Optional: new(true),
 		}}},
 	}
-	return slices.Concat(env, privacyEnv(in), datadogEnv(in))
+	return slices.Concat(env, privacyEnv(in), tokenEnv(in), datadogEnv(in))
 }
 
 func podNameEnv() corev1.EnvVar { return fieldEnv("POSNET_POD_NAME", "metadata.name") }

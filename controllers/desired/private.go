@@ -24,10 +24,7 @@ func privacyEnv(in Input) []corev1.EnvVar {
 	declared := in.Network.Spec.Private
 	switch {
 	case in.Private:
-		return []corev1.EnvVar{
-			{Name: privateEnv, Value: "true"},                 // or spec.podTemplate.env could override the configuration
-			{Name: "POSNET_API_TOKEN_FILE", Value: tokenFile}, // for commands that kubectl exec runs
-		}
+		return []corev1.EnvVar{{Name: privateEnv, Value: "true"}} // or spec.podTemplate.env could override the configuration
 	case declared != nil && !*declared:
 		return []corev1.EnvVar{{Name: privateEnv, Value: "false"}} // older images would refuse it in the configuration
 	}
@@ -54,11 +51,23 @@ func nodeVariable(pod *corev1.PodSpec, name string) string {
 
 // tokenSecret returns the name of the Secret with the API's tokens, or "" if the API requires none.
 func tokenSecret(in Input) string {
-	n := in.Network
-	if in.Private && n.Spec.API.TokenSecret == "" {
-		return TokenName(n.Name)
+	if GeneratesToken(in.Network, in.Private) {
+		return TokenName(in.Network.Name)
 	}
-	return n.Spec.API.TokenSecret
+	return in.Network.Spec.API.TokenSecret
+}
+
+// GeneratesToken reports whether the API needs a token that the spec does not supply.
+func GeneratesToken(n *v1alpha1.PoSNetwork, private bool) bool {
+	return (private || n.Spec.API.RequireToken) && n.Spec.API.TokenSecret == ""
+}
+
+// tokenEnv gives the commands that kubectl exec runs a token: on a private network, and where the operator generates it.
+func tokenEnv(in Input) []corev1.EnvVar {
+	if !in.Private && !GeneratesToken(in.Network, in.Private) {
+		return nil
+	}
+	return []corev1.EnvVar{{Name: "POSNET_API_TOKEN_FILE", Value: tokenFile}}
 }
 
 // TokenSecretOf returns the name of the Secret from which pods of this spec read their tokens, or "".
@@ -73,7 +82,7 @@ func secretOfVolume(pod *corev1.PodSpec, volume string) string {
 	return ""
 }
 
-// TokenSecret holds the first token of a private network. It is retained, since the owner adds those of its clients.
+// TokenSecret holds the token that the operator generates. It is retained, since the owner may add others.
 func TokenSecret(n *v1alpha1.PoSNetwork, token string) *corev1.Secret {
 	return &corev1.Secret{
 		ObjectMeta: retainedMeta(n, TokenName(n.Name)),

@@ -91,6 +91,9 @@ func podInputs(in Input, s v1alpha1.PoSNetworkSpec) string {
 	s.API.Ingress = nil
 	s.API.Clients = nil
 	s.API.AllowHTTP = false
+	if in.Private || s.API.TokenSecret != "" {
+		s.API.RequireToken = false
+	}
 	if s.API.TLSSecret != "" {
 		s.API.TLSSecret = "any" // they mount the operator's copy
 	}

@@ -98,6 +98,9 @@ var Table = map[string]Rule{
 	"controllers/internal/books": {May: []string{
 		"api/...", "controllers/desired", "controllers/internal/companion", "controllers/parallel", "internal/delivery",
 	}, Sequential: true},
+	"controllers/internal/clients": {May: []string{
+		"api/...", "controllers/desired", "controllers/policy", "node/tokenfile",
+	}, Sequential: true},
 	"controllers/internal/companion": {May: []string{
 		"api/...", "controllers/desired", "controllers/internal/preflight", "node/chain", "node/tokenfile",
 	}, Sequential: true},
