@@ -59,6 +59,7 @@ func (o *observation) lockedOut() bool {
 func (r *Reconciler) ensureTokenSecret(ctx context.Context, o *observation) error {
 	n, name := o.net, desired.TokenName(o.net.Name)
 	if !desired.GeneratesToken(n, o.private) {
+		r.warnOfEmptyTokenSecret(n)
 		return nil
 	}
 

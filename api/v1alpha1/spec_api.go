@@ -29,9 +29,9 @@ type APISpec struct {
 
 	// tokenSecret names a Secret whose key "token" contains bearer tokens, one per line. The API then requires a token, except on the
 	// public endpoints listed in docs/api.md. Changes to the Secret apply within two minutes, without a restart. Use it with TLS.
-	// Default: none, or on a private network "<name>-api-token", which the operator creates if it is missing.
+	// Default: none, or on a private network "<name>-api-token", which the operator creates if it is missing. An empty name
+	// means the default, with a warning if the API is then open.
 	// +kubebuilder:validation:MaxLength=253
-	// +kubebuilder:validation:XValidation:rule="self != '' || (oldSelf.hasValue() && oldSelf.value() == '')",optionalOldSelf=true,message="an empty name would open the API to everyone: remove the field if you want that"
 	TokenSecret string `json:"tokenSecret,omitempty"`
 
 	// requireToken makes the API require a token although the network is not private and has no tokenSecret. The operator

@@ -115,7 +115,7 @@ func newManager(kube *rest.Config, o options) (ctrl.Manager, error) {
 		RetryPeriod:                   &o.leaseRetry,
 		GracefulShutdownTimeout:       &o.gracefulShutdown,
 		Cache: cache.Options{
-			ByObject: byObject, DefaultNamespaces: namespaces, DefaultTransform: cache.TransformStripManagedFields(),
+			ByObject: byObject, DefaultNamespaces: namespaces, DefaultTransform: manager.Transform,
 		},
 		Client: client.Options{Cache: &client.CacheOptions{DisableFor: manager.Uncached}},
 	})

@@ -16,6 +16,7 @@ import (
 	"k8s.io/client-go/util/workqueue"
 	ctrl "sigs.k8s.io/controller-runtime"
 	"sigs.k8s.io/controller-runtime/pkg/builder"
+	"sigs.k8s.io/controller-runtime/pkg/cache"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/controller"
 	"sigs.k8s.io/controller-runtime/pkg/event"
@@ -35,6 +36,14 @@ var Owned = []client.Object{
 
 // Uncached are the kinds that the operator may not watch. It reads them from the API server.
 var Uncached = []client.Object{&corev1.Secret{}, &appsv1.Deployment{}, &batchv1.CronJob{}, &batchv1.Job{}}
+
+// Transform makes cached objects smaller. Networks keep their managed fields, which alone show that a field was set to "".
+func Transform(o any) (any, error) {
+	if _, isNetwork := o.(*v1alpha1.PoSNetwork); isNetwork {
+		return o, nil
+	}
+	return cache.TransformStripManagedFields()(o)
+}
 
 // The backoff of a reconcile that fails. Nodes are polled and deadlines checked only in reconciles, so its limit is far
 // below the default of 17 minutes.

@@ -33,7 +33,6 @@ func TestClusterRefusesSpecsThatCannotWork(t *testing.T) {
 		"a short fingerprint":                {"a", `{recovery: {configMap: a, fingerprint: 0123abcd}}`, "spec.recovery.fingerprint"},
 		"a verification without a key":       {"a", `{backup: {claimName: a, recipients: [age1` + strings.Repeat("q", 58) + `], verify: {}}}`, "identitySecret"},
 		"an owner in capitals":               {"a", `{owner: ACME}`, "spec.owner"},
-		"an empty name for the tokens":       {"a", `{api: {tokenSecret: ""}}`, "would open the API"},
 		"an address as a guest":              {"a", `{guests: [pos1x]}`, "spec.guests[0]"},
 		"two lines in an account's name":     {"a", `{accountNames: [{address: pos1` + strings.Repeat("q", 58) + `, name: "a\nb"}]}`, "spec.accountNames[0].name"},
 		"no stake at all":                    {"a", `{validators: {stake: "0"}}`, "at least one validator needs stake"},
@@ -81,6 +80,7 @@ func TestClusterAcceptsUncommonSpecsThatWork(t *testing.T) {
 		"local-load-balancer": `{service: {type: LoadBalancer, externalTrafficPolicy: Local}}`,
 		"private-with-guest":  `{private: true, guests: [12D3KooWBtg3aaRMjxwedh83aGiUkwSxDwUZkzuJcfaqUmo7R3pq]}`,
 		"named-account":       `{accountNames: [{address: pos1` + strings.Repeat("q", 58) + `, name: "Müller & Söhne #2"}]}`,
+		"empty-token-secret":  `{api: {tokenSecret: ""}}`,
 		"extra-metrics":       `{telemetry: {datadog: {extraMetrics: [posnet_http_requests_total]}}}`,
 	} {
 		if err := c.declare(name, spec); err != nil {

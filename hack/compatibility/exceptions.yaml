@@ -95,14 +95,6 @@
   reason: The new rules apply only if one of the new fields externalTrafficPolicy, loadBalancerClass and loadBalancerSourceRanges is set.
 
 - surface: crd
-  releases: [0.2.0, 0.3.0]
-  differences:
-    - "v1alpha1.spec.api.tokenSecret: review the rules cec042"
-  reason: >-
-    Refuses only a new empty name, as an unset variable of a template gives. That opened the API to everyone. Omitting the
-    field still does so, and every stored PoSNetwork stays valid.
-
-- surface: crd
   releases: [0.1.0, 0.2.0]
   differences:
     - "v1alpha1.spec.resources.limits.*: review the rules 0ce52e"

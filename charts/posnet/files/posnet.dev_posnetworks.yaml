@@ -278,15 +278,10 @@ spec:
                     description: |-
                       tokenSecret names a Secret whose key "token" contains bearer tokens, one per line. The API then requires a token, except on the
                       public endpoints listed in docs/api.md. Changes to the Secret apply within two minutes, without a restart. Use it with TLS.
-                      Default: none, or on a private network "<name>-api-token", which the operator creates if it is missing.
+                      Default: none, or on a private network "<name>-api-token", which the operator creates if it is missing. An empty name
+                      means the default, with a warning if the API is then open.
                     maxLength: 253
                     type: string
-                    x-kubernetes-validations:
-                    - message: 'an empty name would open the API to everyone: remove
-                        the field if you want that'
-                      optionalOldSelf: true
-                      rule: self != '' || (oldSelf.hasValue() && oldSelf.value() ==
-                        '')
                   trustedProxies:
                     description: |-
                       trustedProxies are the CIDR ranges of proxies whose X-Forwarded-For header is trusted. Set it only for an HTTP

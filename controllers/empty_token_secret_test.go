@@ -1,0 +1,36 @@
+package controllers
+
+import (
+	"testing"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+)
+
+func TestAnEmptyTokenSecretGetsAWarningIfTheAPIIsOpen(t *testing.T) {
+	t.Parallel()
+	const written = `{"f:spec":{"f:api":{".":{},"f:tokenSecret":{}}}}`
+	for name, c := range map[string]struct {
+		spec, fields      string
+		private, observed bool
+		warnings          int
+	}{
+		"an empty name":           {spec: `{}`, fields: written, warnings: 1},
+		"an unchanged spec":       {spec: `{}`, fields: written, observed: true},
+		"a private network":       {spec: `{}`, fields: written, private: true},
+		"requireToken":            {spec: `{api: {requireToken: true}}`, fields: written},
+		"a name":                  {spec: `{api: {tokenSecret: tokens}}`, fields: written},
+		"a spec without the name": {spec: `{}`, fields: `{"f:spec":{"f:api":{"f:streams":{}}}}`},
+	} {
+		w := newFakeCluster(t, c.spec)
+		r, n := w.operator(), w.network()
+		n.ManagedFields = []metav1.ManagedFieldsEntry{{}, {FieldsV1: metav1.NewFieldsV1(c.fields)}}
+		if c.observed {
+			n.Status.ObservedGeneration = n.Generation
+		}
+
+		w.must(r.ensureTokenSecret(t.Context(), &observation{net: n, private: c.private}))
+		if got := eventsWith(r, "Warning EmptyTokenSecret"); len(got) != c.warnings {
+			t.Errorf("%s gives %q, want %d warnings", name, got, c.warnings)
+		}
+	}
+}
