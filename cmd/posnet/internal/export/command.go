@@ -71,8 +71,8 @@ The exporter trusts its node, so use your own. A read-only token in POSNET_API_T
 	cmd.PersistentFlags().Lookup("output").Usage = "table or json, for the error that ends the command"
 
 	f := cmd.Flags()
-	f.StringVar(&o.genesisHash, "genesis-hash", "",
-		"`hash` of the chain (required without POSNET_CONNECTION_DIR); nodes of other chains are ignored")
+	f.StringVar(&o.genesisHash, "genesis-hash", cli.DefaultGenesisHash(),
+		"`hash` of the chain (required, unless POSNET_CONNECTION_DIR has it); nodes of other chains are ignored")
 	f.StringVar(&o.schema, "schema", "posnet", "`name` of the schema that holds the books")
 	f.StringSliceVar(&o.accounts, "accounts", nil, "`addresses` to export, with commas, at most 100 (default: all accounts)")
 	f.Uint64Var(&o.from, "from", 0, "`height` of the first block of a new export (default: 1, or else the node's first block)")
@@ -121,15 +121,12 @@ func (o *options) run(cmd *cobra.Command) error {
 }
 
 func (o *options) scope() (database.Scope, error) {
-	scope := database.Scope{Genesis: o.remote.GenesisHash(), From: o.from}
-	if o.genesisHash != "" {
-		if err := scope.Genesis.UnmarshalText([]byte(o.genesisHash)); err != nil {
-			return scope, fmt.Errorf("--genesis-hash: %w", err)
-		}
+	scope := database.Scope{From: o.from}
+	if o.genesisHash == "" {
+		return scope, cli.NoGenesisHash(errors.New("--genesis-hash is required: 'posnet query status -o json' shows it as genesisHash"))
 	}
-	if scope.Genesis.IsZero() {
-		return scope, cli.NoGenesisHash(errors.New("--genesis-hash is required, unless the directory POSNET_CONNECTION_DIR has " +
-			"the file genesis-hash: 'posnet query status -o json' shows it as genesisHash"))
+	if err := scope.Genesis.UnmarshalText([]byte(o.genesisHash)); err != nil {
+		return scope, fmt.Errorf("--genesis-hash: %w", err)
 	}
 
 	if o.accounts != nil && len(o.accounts) == 0 {
