@@ -64,6 +64,8 @@ type memory struct {
 	carryOver carryOver
 	// reasons are the current label values of the condition metric, by condition type.
 	reasons map[string]string
+	// deliveryStates are those of the metric of exports and webhooks, by component.
+	deliveryStates map[string]string
 }
 
 // memoryOf is the memory of a network. Only the map needs the lock: no two reconciles of one network run concurrently.
@@ -82,7 +84,7 @@ func (r *Reconciler) memoryOf(n *v1alpha1.PoSNetwork) *memory {
 		r.memories = map[types.NamespacedName]*memory{}
 	}
 	m = &memory{
-		uid: n.UID, writes: map[string][]time.Time{}, reasons: map[string]string{}, growing: map[string]time.Time{},
+		uid: n.UID, writes: map[string][]time.Time{}, growing: map[string]time.Time{},
 		joining: map[int32]time.Time{}, pods: map[int32]podHistory{},
 	}
 	r.memories[name] = m

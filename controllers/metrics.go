@@ -32,6 +32,9 @@ var (
 	networkCondition = networkGauge("posnet_operator_network_condition",
 		"1 while the condition of this type is True, else 0; its reason is a heading of docs/troubleshooting.md.",
 		"type", "reason")
+	networkDelivery = networkGauge("posnet_operator_network_delivery_current",
+		"1 while an export or a webhook is Current, else 0. The component is export-NAME or webhook-NAME.",
+		"component", "state")
 	networkValidators = networkGauge("posnet_operator_network_validators",
 		"Validators that the network declares; 0 while it is stopped.")
 	networkValidatorsReady = networkGauge("posnet_operator_network_validators_ready",
@@ -92,6 +95,7 @@ func (r *Reconciler) writer(verb string, o client.Object) client.Client {
 // updateMetrics exports the status of a network.
 func (r *Reconciler) updateMetrics(o *observation, next *v1alpha1.PoSNetworkStatus) {
 	r.updateConditionMetrics(o.net, next)
+	r.updateDeliveryMetrics(o.net, next)
 
 	set := func(g *prometheus.GaugeVec, value float64) {
 		g.WithLabelValues(o.net.Namespace, o.net.Name).Set(value)
@@ -122,19 +126,51 @@ func (r *Reconciler) updateConditionMetrics(n *v1alpha1.PoSNetwork, next *v1alph
 		return 0
 	}
 
-	reasons := r.memoryOf(n).reasons
+	m := r.memoryOf(n) // first: it deletes the series of an earlier network with this name
+	reasons := map[string]string{}
 	for _, c := range next.Conditions {
-		if was, ok := reasons[c.Type]; ok && was != c.Reason {
-			networkCondition.DeleteLabelValues(n.Namespace, n.Name, c.Type, was)
-		}
 		reasons[c.Type] = c.Reason
 		if c.Reason == v1alpha1.ReasonNotConfigured { // no alert is about a backup that was not declared
 			continue
 		}
 		networkCondition.WithLabelValues(n.Namespace, n.Name, c.Type, c.Reason).Set(truth(c.Type))
 	}
+	deleteOutdated(networkCondition, n, m.reasons, reasons)
+	m.reasons = reasons
+
 	networkReady.WithLabelValues(n.Namespace, n.Name).Set(truth(v1alpha1.ConditionReady))
 	networkDegraded.WithLabelValues(n.Namespace, n.Name).Set(truth(v1alpha1.ConditionDegraded))
+}
+
+// updateDeliveryMetrics exports the state of each export and webhook, also of one whose pod cannot be scraped.
+func (r *Reconciler) updateDeliveryMetrics(n *v1alpha1.PoSNetwork, next *v1alpha1.PoSNetworkStatus) {
+	states := map[string]string{}
+	for _, export := range next.Exports {
+		states["export-"+export.Name] = export.State
+	}
+	for _, webhook := range next.Webhooks {
+		states["webhook-"+webhook.Name] = webhook.State
+	}
+
+	for component, state := range states {
+		current := 0.0
+		if state == v1alpha1.DeliveryCurrent {
+			current = 1
+		}
+		networkDelivery.WithLabelValues(n.Namespace, n.Name, component, state).Set(current)
+	}
+	m := r.memoryOf(n)
+	deleteOutdated(networkDelivery, n, m.deliveryStates, states)
+	m.deliveryStates = states
+}
+
+// deleteOutdated deletes the series of a network whose two further labels were a key and its value, and are no longer.
+func deleteOutdated(g *prometheus.GaugeVec, n *v1alpha1.PoSNetwork, before, now map[string]string) {
+	for key, was := range before {
+		if value, exists := now[key]; !exists || value != was {
+			g.DeleteLabelValues(n.Namespace, n.Name, key, was)
+		}
+	}
 }
 
 func forgetMetrics(n types.NamespacedName) {

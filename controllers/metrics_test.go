@@ -25,7 +25,7 @@ var update = flag.Bool("update", false, "rewrite the golden files")
 func TestTheListOfOperatorMetricsIsTheGoldenOne(t *testing.T) {
 	for _, v := range ofNetworks {
 		labels := []string{"golden", "golden", "Ready", "Ready"}
-		if v != networkCondition {
+		if v != networkCondition && v != networkDelivery {
 			labels = labels[:2]
 		}
 		v.WithLabelValues(labels...)
@@ -114,5 +114,33 @@ func TestMetricsReportANetworkThatCannotBeChanged(t *testing.T) {
 	labels["reason"] = v1alpha1.ReasonNotYetKnown
 	if !networkCondition.Delete(labels) {
 		t.Error("the metrics do not report that no node answers")
+	}
+}
+
+// Otherwise the alert about a failing export would outlive the export.
+func TestTheSeriesOfAnExportFollowItsStateAndEndWithIt(t *testing.T) {
+	n := &v1alpha1.PoSNetwork{ObjectMeta: metav1.ObjectMeta{Namespace: "removed", Name: "removed"}}
+	t.Cleanup(func() { forgetMetrics(types.NamespacedName{Namespace: n.Namespace, Name: n.Name}) })
+	r := &Reconciler{}
+	series := func() int {
+		return testutil.CollectAndCount(networkCondition) + testutil.CollectAndCount(networkDelivery)
+	}
+	before := series()
+
+	for state, want := range map[string]float64{"Current": 1, "Failing": 0} {
+		r.updateMetrics(&observation{net: n}, &v1alpha1.PoSNetworkStatus{
+			Conditions: []metav1.Condition{{Type: v1alpha1.ConditionBooksCurrent, Reason: state}},
+			Exports:    []v1alpha1.DeliveryStatus{{Name: "books", State: state}},
+			Webhooks:   []v1alpha1.DeliveryStatus{{Name: "books", State: "Current"}},
+		})
+		got := testutil.ToFloat64(networkDelivery.WithLabelValues(n.Namespace, n.Name, "export-books", state))
+		if added := series() - before; got != want || added != 3 {
+			t.Errorf("%s: the export has the value %v among %d series, want %v among 3", state, got, added, want)
+		}
+	}
+
+	r.updateMetrics(&observation{net: n}, &v1alpha1.PoSNetworkStatus{})
+	if left := series() - before; left != 0 {
+		t.Errorf("%d series are left", left)
 	}
 }

@@ -309,6 +309,7 @@ func (p *process) openReplica(c *chainNode) (err error) {
 	reader := c.reader // OnDrop must not refer to c
 	config := p.replicaConfig(c.store, c.genesis)
 	config.Pool.OnDrop = func(tx *mempool.Tx, why chain.RefusalCode) { reader.NotifyDropped(tx.ID, why) }
+	config.Pool.OnFinal = measure.Admissions{Metrics: &p.metrics.Mempool}.Final
 	config.Ports = replicaPorts(c.loop, c.net, c.catchup.Hint)
 	config.Upgrade = p.live.wantsUpgrade
 	config.ResumeAbove = p.live.permissionToResume

@@ -42,6 +42,7 @@ func (s *Server) access(next echo.HandlerFunc) echo.HandlerFunc {
 		} else {
 			s.opts.Metrics.Request(method, pattern, code, took)
 		}
+		s.countRefusal(c.Request(), code)
 		level, what := slog.LevelInfo, "request answered"
 		read := method == http.MethodGet || method == http.MethodHead
 		if code < http.StatusBadRequest && (polledRoutes[pattern] || read && took < slowRead) {

@@ -50,11 +50,17 @@ func (p *Pool) NearCapacity() bool {
 }
 
 func (p *Pool) addAll(raws [][]byte, own bool) []Result {
+	var submittedAt uint64
+	if own && p.cfg.OnFinal != nil {
+		submittedAt = p.cfg.Now()
+	}
+
 	results := make([]Result, len(raws))
 	for i, raw := range raws {
 		results[i].Tx, results[i].Err = open(raw)
 		if results[i].Err == nil {
 			results[i].ID = results[i].Tx.ID
+			results[i].Tx.submittedAt = submittedAt
 		}
 	}
 	for some := range slices.Chunk(results, chunkSize) {

@@ -62,14 +62,17 @@ func (p *Pool) markIncluded(block *ledger.Outcome) (affected []*account) {
 	}
 
 	for _, id := range block.TxIDs {
-		switch tx := p.byID[id]; {
-		case tx == nil:
-		case tx.account.sent() == 1: // the record most likely goes with it, and need not be read
-			p.drop(tx)
-		default:
-			tx.included = true
-			visit(tx.account)
+		tx := p.byID[id]
+		if tx == nil {
+			continue
 		}
+		p.reportFinal(tx)
+		if tx.account.sent() == 1 { // the record most likely goes with it, and need not be read
+			p.drop(tx)
+			continue
+		}
+		tx.included = true
+		visit(tx.account)
 	}
 	for _, addr := range block.Affected() {
 		visit(p.accounts[addr])
@@ -79,6 +82,15 @@ func (p *Pool) markIncluded(block *ledger.Outcome) (affected []*account) {
 		a.visited = false
 	}
 	return affected
+}
+
+// reportFinal calls [Config.OnFinal] if a client of this node has submitted tx.
+func (p *Pool) reportFinal(tx *Tx) {
+	if tx.submittedAt == 0 || tx.included {
+		return
+	}
+	now := max(p.cfg.Now(), tx.submittedAt) // the clock may have been set back
+	p.cfg.OnFinal(now - tx.submittedAt)
 }
 
 // dropUsedTickets drops the transactions whose tickets others have used.

@@ -49,6 +49,9 @@ type Config struct {
 	// OnDrop, if set, is called for each transaction that leaves without being in a block: evicted, replaced, expired, no
 	// longer affordable or agreed to, or its nonce used by another. It is called under the pool's lock and must not call back.
 	OnDrop func(tx *Tx, why chain.RefusalCode)
+	// OnFinal, if set, is called for each transaction of [Pool.AddOwn] that leaves in a block, with the milliseconds
+	// since that call. It needs Now. It is called under the pool's lock and must not call back.
+	OnFinal func(millis uint64)
 }
 
 // Pool is the set of transactions that wait for a block. Make one with [New].

@@ -19,6 +19,8 @@ type Tx struct {
 	cost   uint64          // the POS that it takes from its sender, with the sender's parts of a deal
 	terms  *terms          // nil if it involves nothing but its sender's POS
 
+	submittedAt uint64 // by a client of this node, in Unix milliseconds; 0 if it came from a peer, or is not timed
+
 	account     *account
 	expiryIndex int  // position in Pool.expiring, -1 when it never expires
 	weight      int  // see [chain.SignedTx.Weight]

@@ -31,7 +31,7 @@ type Config struct {
 
 	Pool     func() *mempool.Pool
 	Accepted func(transactions int) // counts transactions of peers that the pool accepts
-	Refused  func(error)            // counts one that the pool refuses
+	Refused  func(error)            // counts one that no honest peer sends
 
 	Blocks BlockServer
 	Log    *slog.Logger

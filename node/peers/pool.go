@@ -31,7 +31,9 @@ func (h *poolHandler) admit(_ gossip.PeerID, raws [][]byte) []error {
 			accepted++
 			continue
 		}
-		h.refused(r.Err)
+		if !r.ForNow { // else it may be a good one that has come twice, or after its block
+			h.refused(r.Err)
+		}
 		errs[i] = r.Err
 		switch {
 		case isHeld(pool, raws[i], r.Err):

@@ -49,6 +49,7 @@ type Pruner struct {
 
 	usage        atomic.Pointer[Usage] // nil before it was measured
 	growth       growth
+	stateGrowth  growth
 	pinned       pinnedBytes
 	noMoreToDrop atomic.Bool // the blocks that may be removed do not free enough space
 	waiting      atomic.Bool // more blocks would be removed if the backup had them

@@ -45,9 +45,16 @@ func (p *Pruner) measure() Usage {
 	p.measureState()
 
 	p.growth.add(time.Now(), used)
+	lasts := p.stateGrowth.secondsLeft(Usage{Used: p.stateBytes, Size: u.Size})
 	if _, ok := p.Keep(); !ok || p.noMoreToDrop.Load() {
 		u.FullIn = p.growth.fullIn(u)
+		lasts = p.growth.secondsLeft(u)
 	}
+	if u.Free < store.MinFree {
+		lasts = 0
+	}
+	p.Metrics.Storage.DiskFullIn.Set(lasts)
+
 	u.WaitsForBackup = p.waiting.Load() && !p.noMoreToDrop.Load()
 	p.usage.Store(&u)
 	return u
@@ -57,6 +64,7 @@ func (p *Pruner) measure() Usage {
 func (p *Pruner) measureState() {
 	if records, known := p.Store.Records(); known {
 		p.Metrics.Storage.StateRecords.Set(float64(records))
+		p.stateGrowth.add(time.Now(), uint64(records)*recordBytes)
 	}
 	if size, err := p.Store.StateBytes(); err == nil { // it fails only when the store is closed
 		p.stateBytes = size
@@ -89,7 +97,10 @@ const (
 	maxForecast    = 10 * 365 * 24 * time.Hour
 )
 
-// growth is the recent sizes of the data directory. One goroutine uses it.
+// recordBytes is about what a record adds to the state. The measured bytes rise in steps and fall with compactions.
+const recordBytes = 150
+
+// growth is the recent sizes of the data directory, or of the state. One goroutine uses it.
 type growth struct{ seen []sizeSample }
 
 type sizeSample struct {
@@ -123,4 +134,18 @@ func (g *growth) fullIn(u Usage) time.Duration {
 		return -1
 	}
 	return time.Duration(left * float64(took))
+}
+
+// secondsLeft is [growth.fullIn] as the metric has it: -1 until it is known, and maxForecast for never.
+func (g *growth) secondsLeft(u Usage) float64 {
+	if len(g.seen) == 0 {
+		return -1
+	}
+	if left := g.fullIn(u); left >= 0 {
+		return left.Seconds()
+	}
+	if g.seen[len(g.seen)-1].at.Sub(g.seen[0].at) < growthMinimum {
+		return -1
+	}
+	return maxForecast.Seconds()
 }

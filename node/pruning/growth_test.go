@@ -36,3 +36,22 @@ func TestAFullDiskIsSeenComing(t *testing.T) {
 		}
 	}
 }
+
+func TestTheMetricTellsADiskThatLastsFromOneThatIsNotMeasuredYet(t *testing.T) {
+	t.Parallel()
+	start, u := time.Unix(0, 0), Usage{Used: 200, Size: 1200}
+	for name, c := range map[string]struct {
+		seen []sizeSample
+		want float64
+	}{
+		"no sample":     {nil, -1},
+		"ten minutes":   {[]sizeSample{{start, 100}, {start.Add(10 * time.Minute), 200}}, -1},
+		"a steady load": {[]sizeSample{{start, 100}, {start.Add(time.Hour), 200}}, 10 * 3600},
+		"nothing grows": {[]sizeSample{{start, 200}, {start.Add(time.Hour), 200}}, maxForecast.Seconds()},
+	} {
+		g := growth{c.seen}
+		if got := g.secondsLeft(u); got != c.want {
+			t.Errorf("%s: %v seconds, want %v", name, got, c.want)
+		}
+	}
+}

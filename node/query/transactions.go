@@ -30,15 +30,27 @@ func (c *Chain) SubmitAll(_ context.Context, raws [][]byte) []httpapi.Submitted 
 	fresh := make([][]byte, 0, len(raws))
 	for i, r := range results {
 		out[i] = httpapi.Submitted{ID: r.ID, Err: r.Err}
-		if r.Err == nil {
+		switch {
+		case r.Err == nil:
 			fresh = append(fresh, r.Tx.Raw)
-		} else {
+		case !c.repeatsFinal(r.ID, r.Err):
 			c.from.Refused(r.Err)
 		}
 	}
 	c.from.Accepted(len(fresh))
 	c.from.Network.PublishTxs(fresh...)
 	return out
+}
+
+// repeatsFinal reports whether the pool has refused a transaction only because it is final. It reads no block, since a
+// batch may repeat thousands: the 8 bytes of the id in the index are enough for a metric.
+func (c *Chain) repeatsFinal(id chain.Hash, refused error) bool {
+	refusal, ok := errors.AsType[*chain.Refusal](refused)
+	if !ok || (refusal.Code != chain.RefusedNonceUsed && refusal.Code != chain.RefusedExpired) {
+		return false
+	}
+	_, err := c.from.Store.Tx(id)
+	return err == nil
 }
 
 // Tx implements httpapi.Chain.

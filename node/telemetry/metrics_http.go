@@ -3,6 +3,7 @@ package telemetry
 import (
 	"cmp"
 	"net/http"
+	"slices"
 	"strconv"
 	"time"
 
@@ -16,15 +17,21 @@ var methods = []string{
 	http.MethodOptions,
 }
 
+// refusalCodes are the statuses with which the API refuses a client, whatever it asks for.
+var refusalCodes = []int{
+	http.StatusUnauthorized, http.StatusForbidden, http.StatusUpgradeRequired, http.StatusTooManyRequests,
+}
+
 // HTTPMetrics is about the public API.
 type HTTPMetrics struct {
 	Streams  prometheus.Gauge
 	Requests *prometheus.CounterVec
+	Refusals *prometheus.CounterVec
 	Duration *prometheus.HistogramVec
 }
 
 func newHTTPMetrics(factory promauto.Factory) HTTPMetrics {
-	return HTTPMetrics{
+	m := HTTPMetrics{
 		Streams: factory.NewGauge(prometheus.GaugeOpts{
 			Name: "posnet_http_event_streams",
 			Help: "Event streams open on the API.",
@@ -33,12 +40,29 @@ func newHTTPMetrics(factory promauto.Factory) HTTPMetrics {
 			Name: "posnet_http_requests_total",
 			Help: "API requests answered, by method, route pattern and status code.",
 		}, []string{"method", "route", "code"}),
+		Refusals: factory.NewCounterVec(prometheus.CounterOpts{
+			Name: "posnet_http_refusals_total",
+			Help: "API requests refused, by status code (401, 403, 426, 429). Those of the operator and a browser's " +
+				"request before it logs in do not count.",
+		}, []string{"code"}),
 		Duration: factory.NewHistogramVec(withNativeBuckets(prometheus.HistogramOpts{
 			Name: "posnet_http_request_duration_seconds",
 			Help: "Seconds from reading an API request to the end of its answer, by route pattern; event streams " +
 				"are left out.",
 			Buckets: blockBuckets,
 		}), []string{"route"}),
+	}
+
+	for _, code := range refusalCodes {
+		m.Refusals.WithLabelValues(strconv.Itoa(code)) // from zero on, so that a rate sees the first refusal
+	}
+	return m
+}
+
+// Refusal counts an answer to a client if its status code is a refusal.
+func (m HTTPMetrics) Refusal(code int) {
+	if slices.Contains(refusalCodes, code) {
+		m.Refusals.WithLabelValues(strconv.Itoa(code)).Inc()
 	}
 }
 

@@ -21,6 +21,7 @@ type MempoolMetrics struct {
 	MaxBytes     prometheus.Gauge
 	Accepted     prometheus.Counter
 	Final        prometheus.Counter
+	Latency      prometheus.Histogram
 	Rejects      *prometheus.CounterVec
 }
 
@@ -50,9 +51,14 @@ func newMempoolMetrics(factory promauto.Factory) MempoolMetrics {
 			Name: "posnet_transactions_final_total",
 			Help: "Transactions in the blocks that became final on this node.",
 		}),
+		Latency: factory.NewHistogram(withNativeBuckets(prometheus.HistogramOpts{
+			Name:    "posnet_transaction_latency_seconds",
+			Help:    "Seconds from the submission of a transaction to this node's API until it is final on this node.",
+			Buckets: blockBuckets,
+		})),
 		Rejects: factory.NewCounterVec(prometheus.CounterOpts{
 			Name: "posnet_mempool_rejected_total",
-			Help: "Transactions refused by this node's pool, by reason.",
+			Help: "Transactions refused by this node's pool, by reason. Repeats of a waiting or final one do not count.",
 		}, []string{"reason"}),
 	}
 

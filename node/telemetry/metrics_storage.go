@@ -20,6 +20,7 @@ type StorageMetrics struct {
 	DiskSize prometheus.Gauge
 
 	DiskLimit    prometheus.Gauge
+	DiskFullIn   prometheus.Gauge
 	StateBytes   prometheus.Gauge
 	StateRecords prometheus.Gauge
 
@@ -59,6 +60,11 @@ func newStorageMetrics(factory promauto.Factory) StorageMetrics {
 			Name: "posnet_disk_limit_bytes",
 			Help: "Bytes that the data directory may take: what its file system allows, or --disk-size if that is less.",
 		}),
+		DiskFullIn: factory.NewGauge(prometheus.GaugeOpts{
+			Name: "posnet_disk_full_in_seconds",
+			Help: "Seconds until the disk is full at the pace of the last six hours, up to ten years. While pruning frees " +
+				"space, only the state counts. -1 in the first half hour.",
+		}),
 		StateBytes: factory.NewGauge(prometheus.GaugeOpts{
 			Name: "posnet_state_bytes",
 			Help: "Bytes that the state and its tree take in the tables of the database. Pruning blocks does not free them.",
@@ -73,6 +79,7 @@ func newStorageMetrics(factory promauto.Factory) StorageMetrics {
 		}),
 	}
 
+	m.DiskFullIn.Set(-1)
 	startAtZero(m.Fsyncs.WithLabelValues, syncedFiles...)
 	return m
 }
