@@ -55,6 +55,7 @@ var Decoders = []Decoder{
 
 	{"node/keys.ParsePrivatePEM", "user, disk", "node/keys.FuzzParsePrivatePEM"},
 	{"node/keys.ParsePublicPEM", "user, disk", "node/keys.FuzzParsePublicPEM"},
+	{"node/keys.ParsePublic", "user, disk", "node/keys.FuzzAPublicKeyIsReadInEveryForm"},
 
 	{"node/statement.ParseZone", "user", "node/statement.FuzzParseZone"},
 	{"node/tokenfile.Parse", "user", "node/tokenfile.FuzzTokens"},
@@ -154,6 +155,7 @@ var Decoders = []Decoder{
 	{"cmd/posnet/internal/payroll.Parse", "user", "cmd/posnet/internal/payroll.FuzzParse"},
 	{"cmd/posnet/internal/recoverycmd.parseReports", "user", "cmd/posnet/internal/recoverycmd.FuzzReports"},
 	{"cmd/posnet/internal/signing.parseSignature", "user", "cmd/posnet/internal/signing.FuzzASignatureIsReadInEveryForm"},
+	{"cmd/posnet/internal/signing.Command.checkKeyVersion", "user", "cmd/posnet/internal/signing.FuzzAnswersOfKeyServices"},
 	{"node/httpapi/client.refused", "node", "node/httpapi/client/internal/withnode.FuzzAnswers"},
 	{"node/telemetry.ParseFormat", "user", "node/telemetry.FuzzWords"},
 	{"node/telemetry.ParseLevel", "user", "node/telemetry.FuzzWords"},

@@ -65,7 +65,7 @@ var Table = map[string]Rule{
 		"cmd/posnet/cli", "cmd/posnet/internal/amounts", "cmd/posnet/internal/payer", "cmd/posnet/internal/review", "node/...",
 	}},
 	"cmd/posnet/internal/quorum":   {May: []string{"cmd/posnet/cli", "node/..."}},
-	"cmd/posnet/internal/signing":  {May: []string{"node/keys"}, Never: commandLine},
+	"cmd/posnet/internal/signing":  {May: []string{"node/keys", "node/textfile"}, Never: commandLine},
 	"cmd/posnet/internal/statedir": {},
 
 	"api/v1alpha1": {Only: kubeTypes},

@@ -6,6 +6,9 @@ import (
 	"fmt"
 )
 
+// tagSequence is the first byte of a key in DER.
+const tagSequence = 0x30
+
 // The object identifiers of RFC 8410 3, and of the keys people bring by mistake.
 var (
 	oidEd25519 = asn1.ObjectIdentifier{1, 3, 101, 112}

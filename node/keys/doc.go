@@ -36,7 +36,8 @@
 // # Key files
 //
 // A key file is what `openssl genpkey -algorithm ed25519` writes: PKCS#8 in PEM, RFC 8410. [ParsePrivatePEM] accepts nothing
-// else; its errors name what the file holds and the command that converts it.
+// else; its errors name what the file holds and the command that converts it. [ParsePublic] reads a public key in the forms that key
+// services give.
 //
 // A [PrivateKey] never prints: not through fmt with any verb, not inside another struct, not through slog or JSON.
 package keys

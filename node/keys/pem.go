@@ -33,6 +33,9 @@ const (
 // Everything else is an error that wraps one of the sentinels of this package and explains what to do.
 func ParsePrivatePEM(data []byte) (PrivateKey, error) {
 	block, err := onlyBlock(data)
+	if errors.Is(err, ErrNotPEM) && isPublic(data) {
+		err = fmt.Errorf("%w: %w: %s", ErrNotPEM, ErrPublicNotPrivate, hintWhichFile)
+	}
 	if err != nil {
 		return PrivateKey{}, fmt.Errorf("read private key: %w", err)
 	}
@@ -50,6 +53,15 @@ func ParsePrivatePEM(data []byte) (PrivateKey, error) {
 		return PrivateKey{}, fmt.Errorf("read private key: %w", err)
 	}
 	return key, nil
+}
+
+func isPublic(data []byte) bool {
+	const longest = 1 << 10 // an answer of a key service, in bytes
+	if len(data) > longest {
+		return false
+	}
+	_, err := ParsePublic(data)
+	return err == nil
 }
 
 // MarshalPrivatePEM returns the key file of k, byte for byte what openssl writes for the same seed.
@@ -95,7 +107,7 @@ func onlyBlock(data []byte) (*pem.Block, error) {
 	if len(data) > MaxPEM {
 		return nil, fmt.Errorf("%w: %d bytes, at most %d are read; is this the right file?", ErrTooLarge, len(data), MaxPEM)
 	}
-	der := len(data) > 0 && data[0] == 0x30 // the tag of an ASN.1 SEQUENCE: DER without PEM
+	der := len(data) > 0 && data[0] == tagSequence
 	data = trimLines(textfile.Clean(data))
 	if len(data) == 0 {
 		return nil, fmt.Errorf("%w: it is empty; %s", ErrNotPEM, hintRestore)
@@ -103,7 +115,8 @@ func onlyBlock(data []byte) (*pem.Block, error) {
 	block, rest := pem.Decode(data)
 	switch {
 	case block == nil && der:
-		return nil, fmt.Errorf("%w: it looks like DER; convert it with `openssl pkey -inform DER -in FILE -out key.pem`", ErrNotPEM)
+		return nil, fmt.Errorf("%w: it looks like DER; convert it with `openssl pkey -inform DER -in FILE -out key.pem`, "+
+			"and add -pubin for a public key", ErrNotPEM)
 	case block == nil:
 		return nil, fmt.Errorf("%w: no complete -----BEGIN…END----- block in it; %s", ErrNotPEM, hintRestore)
 	}
@@ -156,7 +169,7 @@ func LoadPrivateFile(path string) (key PrivateKey, warning string, err error) {
 
 	mode := info.Mode()
 	hasMode := mode.IsRegular() && runtime.GOOS != "windows" // a pipe keeps no key, and Windows has ACLs instead
-	if hasMode && mode.Perm()&0o077 != 0 && !isMountedSecret(path) {
+	if hasMode && mode.Perm()&0o077 != 0 && !isMountedSecret(path) && !isMountedReadOnly(path) {
 		warning = fmt.Sprintf("key file %s can be read by others (mode %04o); run `%s`",
 			terminal.Line(path), mode.Perm(), terminal.Command("chmod", "600", terminal.Path(path)))
 	}
@@ -164,7 +177,8 @@ func LoadPrivateFile(path string) (key PrivateKey, warning string, err error) {
 }
 
 // isMountedSecret reports whether a file is in the Secret volume of a pod. The kubelet sets its mode, and no user outside
-// the pod can reach it. Such a file is a link into a directory that is named by two dots and a time.
+// the pod can reach it. Such a file is a link into a directory that is named by two dots and a time. With subPath it
+// is no link, and only [isMountedReadOnly] shows that its mode cannot be changed.
 func isMountedSecret(path string) bool {
 	target, err := filepath.EvalSymlinks(path)
 	return err == nil && strings.Contains("/"+target, "/..20")

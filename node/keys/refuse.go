@@ -22,6 +22,8 @@ var (
 	ErrPrivateNotPublic = errors.New("private key given where the public key is wanted")
 	// ErrWrongFormat: an Ed25519 key perhaps, but not in PKCS#8 or SubjectPublicKeyInfo.
 	ErrWrongFormat = errors.New("key is in another format")
+	// ErrAmbiguous: 32 bytes, without [PublicPrefix].
+	ErrAmbiguous = errors.New("32 bytes may be a public key or a private seed")
 	// ErrMalformed: the right kind of file with wrong contents.
 	ErrMalformed = errors.New("malformed key")
 )

@@ -108,7 +108,7 @@ func requestSignature(ctx context.Context, signer Signer, from chain.Address, me
 	signature := chain.Signature(r.signature)
 	if !keys.Verify(from, message, signature) {
 		return chain.Signature{}, fmt.Errorf("the signer's signature is not valid for %s: check which key it uses, "+
-			"and that it signs the message's bytes", from)
+			"in which version, and that it signs the message's bytes", from)
 	}
 	return signature, nil
 }

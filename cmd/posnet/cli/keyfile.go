@@ -1,7 +1,9 @@
 package cli
 
 import (
+	"bytes"
 	"context"
+	"errors"
 	"fmt"
 	"io"
 	"os"
@@ -31,23 +33,40 @@ func LoadKey(cmd *cobra.Command, path string) (keys.PrivateKey, error) {
 	return key, nil
 }
 
-// LoadPublicKey is [LoadKey] for a file or a pipe with a private or a public key.
+// LoadPublicKey is [LoadKey] for a file or a pipe with a private key, or with a public key of [keys.ParsePublic]. If no
+// file has that name, it may be the public key itself.
 func LoadPublicKey(cmd *cobra.Command, path string) ([keys.PublicSize]byte, error) {
-	var text []byte // LoadKey reports why it cannot be read
-	if textfile.IsPipe(path) {
-		text, _ = readKeyPipe(cmd, path)
-	} else {
-		text, _ = textfile.Read(path, keys.MaxPEM)
-	}
-	if public, err := keys.ParsePublicPEM(text); err == nil {
-		return public, nil
+	if _, err := os.Stat(path); err != nil {
+		public, err := keys.ParsePublic([]byte(path))
+		if err == nil {
+			return public, nil
+		}
+		if !errors.Is(err, keys.ErrNotPEM) { // without the name, which may be a secret
+			return public, fmt.Errorf("no file has that name; %w", err)
+		}
 	}
 
-	key, err := LoadKey(cmd, path)
+	data, unreadable := readKeyFile(cmd, path)
+	public, err := keys.ParsePublic(data)
+	if err == nil {
+		return public, nil
+	}
+	if unreadable == nil && !bytes.Contains(textfile.Clean(data), []byte("PRIVATE KEY-----")) {
+		return public, fmt.Errorf("key file %s: %w", path, err)
+	}
+
+	key, err := LoadKey(cmd, path) // it also explains why a file cannot be read
 	if err != nil {
-		return [keys.PublicSize]byte{}, err
+		return public, err
 	}
 	return key.Public(), nil
+}
+
+func readKeyFile(cmd *cobra.Command, path string) ([]byte, error) {
+	if textfile.IsPipe(path) {
+		return readKeyPipe(cmd, path)
+	}
+	return textfile.ReadBytes(path, 2*keys.MaxPEM+4) // UTF-16 has two bytes for a letter, a mark and an end
 }
 
 // keyPipe is a pipe that a command has read.

@@ -3,9 +3,11 @@ package keyfile
 
 import (
 	"encoding/hex"
+	"errors"
 	"fmt"
 	"io"
 	"os"
+	"strings"
 
 	"github.com/spf13/cobra"
 
@@ -79,7 +81,11 @@ func newKeysShow(output *string) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "show FILE",
 		Short: "Show a key's address and public key",
+		Long: `Show the address and the public key of a private key in PEM, or of a public key as a key service gives it: PEM, DER,
+or DER in base64. A bare public key of 32 bytes in base64 or hexadecimal needs the prefix public:, because a private seed
+looks the same. A public key may also stand in place of FILE. Every command that takes a key file for an address does so too.`,
 		Example: `  posnet keys show alice.pem
+  posnet keys show public:11qY…URo=
   posnet query account $(posnet keys show alice.pem --address)`,
 		Args: cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
@@ -98,16 +104,25 @@ func newKeysShow(output *string) *cobra.Command {
 	return cmd
 }
 
-// ReadAddress accepts an address, or a key file in its place.
+// ReadAddress accepts an address, or in its place a key file or a public key.
 func ReadAddress(cmd *cobra.Command, arg string) (chain.Address, error) {
 	addr, err := chain.ParseAddress(arg)
 	if err == nil {
 		return addr, nil
 	}
-	if _, statErr := os.Stat(arg); statErr != nil {
-		return chain.Address{}, fmt.Errorf("%w; nor is it a key file here", err)
+	if _, statErr := os.Stat(arg); statErr == nil {
+		return cli.LoadPublicKey(cmd, arg)
 	}
-	return cli.LoadPublicKey(cmd, arg)
+
+	public, keyErr := keys.ParsePublic([]byte(arg))
+	isMistyped := strings.HasPrefix(strings.ToLower(textfile.StripWhitespace(arg)), chain.AddressPrefix+"1")
+	switch {
+	case isMistyped || errors.Is(keyErr, keys.ErrNotPEM):
+		return chain.Address{}, fmt.Errorf("%w; nor is it a key file here", err)
+	case keyErr != nil: // without the argument, which may be a secret
+		return chain.Address{}, fmt.Errorf("this is not an address, nor is it a key file here; %w", keyErr)
+	}
+	return public, nil
 }
 
 func newKeysImport(output *string) *cobra.Command {

@@ -2,10 +2,7 @@
 package signing
 
 import (
-	"bytes"
 	"context"
-	"encoding/base64"
-	"encoding/hex"
 	"errors"
 	"fmt"
 	"io"
@@ -13,7 +10,6 @@ import (
 	"os/exec"
 	"path/filepath"
 	"runtime"
-	"strings"
 	"time"
 
 	"github.com/posnet/posnet/node/keys"
@@ -22,6 +18,7 @@ import (
 // Command is a shell command that signs the file $POSNET_MESSAGE_FILE, and prints the signature.
 type Command struct {
 	Line   string
+	Key    [keys.PublicSize]byte // with which it should sign
 	Stdin  io.Reader
 	Stderr io.Writer
 }
@@ -36,7 +33,15 @@ func (c Command) Sign(ctx context.Context, message, tx []byte) ([]byte, error) {
 	if err != nil {
 		return nil, fmt.Errorf("--signer-command: %w", err)
 	}
-	return parseSignature(output)
+
+	signature, err := parseSignature(output)
+	if err != nil {
+		return nil, err
+	}
+	if err := c.checkKeyVersion(output, message, signature); err != nil {
+		return nil, err
+	}
+	return signature, nil
 }
 
 const (
@@ -83,25 +88,4 @@ func (b *limitedBuffer) Write(p []byte) (int, error) {
 	room := maxSignerOutput - len(b.kept)
 	b.kept = append(b.kept, p[:min(len(p), room)]...)
 	return len(p), nil
-}
-
-// parseSignature reads 64 bytes that are raw, hexadecimal or base64. The error does not quote the output, which may be a
-// secret that the command printed by mistake.
-func parseSignature(output []byte) ([]byte, error) {
-	if len(output) == keys.SignatureSize {
-		return output, nil
-	}
-
-	text := string(bytes.Join(bytes.Fields(output), nil))
-	unpadded := strings.TrimRight(text, "=")
-	for _, decode := range []func(string) ([]byte, error){
-		hex.DecodeString, base64.RawStdEncoding.DecodeString, base64.RawURLEncoding.DecodeString,
-	} {
-		signature, err := decode(unpadded)
-		if err == nil && len(signature) == keys.SignatureSize {
-			return signature, nil
-		}
-	}
-	return nil, fmt.Errorf("--signer-command printed %d bytes that are not a signature: print its %d bytes raw, in hexadecimal or in base64",
-		len(output), keys.SignatureSize)
 }
