@@ -3,10 +3,12 @@ package node
 import (
 	"bytes"
 	"crypto/tls"
+	"crypto/x509"
 	"fmt"
 	"log/slog"
 	"sync"
 	"sync/atomic"
+	"time"
 
 	"github.com/posnet/posnet/node/textfile"
 )
@@ -42,6 +44,9 @@ func loadAPICertificate(settings *APISettings) (*apiCertificate, error) {
 	return c, nil
 }
 
+// expiry is when the current certificate expires.
+func (c *apiCertificate) expiry() time.Time { return c.current.Load().Leaf.NotAfter }
+
 // reload applies a change of the files. While they are not a valid pair, as between the two writes of a renewal, the
 // previous certificate stays.
 func (c *apiCertificate) reload(log *slog.Logger) {
@@ -59,7 +64,7 @@ func (c *apiCertificate) reload(log *slog.Logger) {
 
 	c.lastFault = ""
 	if changed {
-		log.Info("API certificate changed", "file", c.chain.path)
+		log.Info("API certificate changed", "file", c.chain.path, "expires", c.expiry())
 	}
 }
 
@@ -76,6 +81,11 @@ func (c *apiCertificate) load() (changed bool, err error) {
 	if err != nil {
 		return false, fmt.Errorf("--api-tls-cert and --api-tls-key are not a certificate and its key in PEM: %w", err)
 	}
+	pair.Leaf, err = x509.ParseCertificate(pair.Certificate[0]) // GODEBUG can make X509KeyPair leave it nil
+	if err != nil {
+		return false, fmt.Errorf("--api-tls-cert: %w", err)
+	}
+
 	previous := c.current.Swap(&pair)
 	return previous != nil && !bytes.Equal(previous.Certificate[0], pair.Certificate[0]), nil
 }

@@ -143,6 +143,7 @@ type APISettings struct {
 	TokenFile      string   // tokens of which clients need one; empty: they need none, unless the chain is private
 	TLSCert        string   // PEM file of the certificate and its chain; empty: the API serves plain HTTP
 	TLSKey         string   // PEM file of the certificate's key
+	PlainHTTP      string   // who may use plain HTTP despite the certificate: none, local or all; empty: none
 }
 
 // Ports are the TCP ports a node listens on.

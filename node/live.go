@@ -62,6 +62,7 @@ type liveSettings struct {
 	files     []*liveFile
 
 	certificate *apiCertificate // nil: the API has no TLS
+	plainHTTP   atomic.Pointer[httpapi.PlainHTTP]
 }
 
 // newLiveSettings reads the settings for the first time.
@@ -78,8 +79,13 @@ func newLiveSettings(cfg *Config) (*liveSettings, error) {
 	if err != nil {
 		return nil, err
 	}
+	plainHTTP, err := cfg.API.plainHTTP()
+	if err != nil {
+		return nil, err
+	}
 
 	l := &liveSettings{dir: cfg.LiveDir, log: cfg.Log.Logger}
+	l.plainHTTP.Store(plainHTTP)
 	l.keepBlocks.Store(cfg.KeepBlocks)
 	l.diskSize.Store(cfg.DiskBytes)
 	l.trusted.Store(trust)
@@ -161,6 +167,7 @@ func (l *liveSettings) filesInDir(cfg *Config) []*liveFile {
 		newLiveFile("resume-above", l.resume.Load, l.resume.Store, func(value string) (uint64, error) {
 			return parseResumeAbove(value, cfg.Ordinal)
 		}),
+		newLiveFile("plain-http", l.plainHTTP.Load, l.plainHTTP.Store, parsePlainHTTP),
 		newLiveFile("log-level", cfg.Log.Level.Level, cfg.Log.Level.Set, telemetry.ParseLevel),
 	}
 	for _, f := range files {

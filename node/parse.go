@@ -162,6 +162,9 @@ func (s *APISettings) check() error {
 	if (s.TLSCert == "") != (s.TLSKey == "") {
 		return errors.New("set both --api-tls-cert and --api-tls-key, or neither")
 	}
+	if _, err := s.plainHTTP(); err != nil {
+		return err
+	}
 	for _, origin := range s.CORSOrigins {
 		u, err := url.Parse(origin)
 		if origin != "*" && (err != nil || u.Scheme == "" || u.Host == "" || u.Path != "") {

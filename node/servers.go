@@ -140,8 +140,10 @@ func (p *process) newAPI() (*httpapi.Server, error) {
 	if settings.TokenFile != "" {
 		options.Tokens = &p.live.apiTokens
 	}
-	if p.live.certificate != nil {
-		options.Certificate = p.live.certificate.current.Load
+	if certificate := p.live.certificate; certificate != nil {
+		options.Certificate = certificate.current.Load
+		options.PlainHTTP = func() httpapi.PlainHTTP { return *p.live.plainHTTP.Load() }
+		options.TLSFailures = p.metrics.WatchCertificate(certificate.expiry)
 	}
 
 	if !p.cfg.NoExplorer {

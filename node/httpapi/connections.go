@@ -94,6 +94,9 @@ func watchConnection(conn net.Conn, state http.ConnState) {
 	if secure, ok := conn.(*tls.Conn); ok {
 		conn = secure.NetConn()
 	}
+	if peeked, ok := conn.(*peekedConn); ok {
+		conn = peeked.Conn
+	}
 
 	c, ok := conn.(*connection)
 	switch {

@@ -44,6 +44,7 @@ info:
     | 410 | `pruned` | on a node that keeps more |
     | 413 | `too_large` `body_too_large` | no |
     | 422 | `wrong_signature` `insufficient_balance` `fee_too_low` `expired` `not_a_validator` `bad_key` `bad_proof` `supply` `last_validator` `no_entry` `not_entitled` `bad_params` `not_agreed` `no_asset` `frozen` | after changing the transaction |
+    | 426 | `https_required` | with `https://`, where the node limits plain HTTP (`--api-plain-http local`) |
     | 429 | `rate_limited` | after `Retry-After` |
     | 500 | `internal` | report it, with the request id |
     | 503 | `awaiting_genesis` `pool_full` `too_many_waiters` `shutting_down` `unavailable` | after `Retry-After` |
@@ -1368,6 +1369,7 @@ components:
         - method_not_allowed
         - unauthorized
         - read_only
+        - https_required
         - block_not_found
         - pruned
         - other_chain

@@ -77,3 +77,18 @@ func (m HTTPMetrics) Request(method, route string, code int, took time.Duration)
 func (m HTTPMetrics) Answers(method, route string, code int) prometheus.Counter {
 	return m.Requests.WithLabelValues(known(method, methods), cmp.Or(route, "none"), strconv.Itoa(code))
 }
+
+// WatchCertificate adds the metrics that only an API with a certificate has, and returns the counter of failed
+// handshakes. expiry is that of the certificate which is served now. Call it at most once.
+func (m *Metrics) WatchCertificate(expiry func() time.Time) (failures prometheus.Counter) {
+	factory := promauto.With(m.Registry)
+	factory.NewGaugeFunc(prometheus.GaugeOpts{
+		Name: "posnet_http_certificate_expiry_timestamp_seconds",
+		Help: "When the certificate that the API serves expires; only with TLS.",
+	}, func() float64 { return float64(expiry().Unix()) })
+
+	return factory.NewCounter(prometheus.CounterOpts{
+		Name: "posnet_http_tls_failures_total",
+		Help: "TLS handshakes that a client has refused or that failed, without connections that sent nothing; only with TLS.",
+	})
+}

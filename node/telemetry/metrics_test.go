@@ -24,6 +24,7 @@ func touch(m *telemetry.Metrics) {
 		return telemetry.Sample{Owners: []telemetry.OwnerStake{{Name: "acme"}}, Admissions: &telemetry.Admissions{}}
 	})
 	m.HTTP.Request("GET", "/api/v1/status", 200, time.Millisecond)
+	m.WatchCertificate(time.Now)
 }
 
 func TestMetricNamesFollowTheConventions(t *testing.T) {

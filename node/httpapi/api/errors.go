@@ -23,6 +23,7 @@ const (
 	CodeBodyTooLarge     = "body_too_large"
 	CodeUnauthorized     = "unauthorized"
 	CodeReadOnly         = "read_only"
+	CodeHTTPSRequired    = "https_required"
 	CodeNotFound         = "not_found"
 	CodeMethodNotAllowed = "method_not_allowed"
 	CodeBlockNotFound    = "block_not_found"
@@ -85,7 +86,7 @@ var statuses = map[string]int{
 	CodeBadRequest: 400, CodeBadParameter: 400, CodeBodyTooLarge: 413, CodeUnauthorized: 401, CodeReadOnly: 403,
 	CodeNotFound: 404, CodeBlockNotFound: 404, CodeTxNotFound: 404, CodeNoGenesis: 404, CodeNoCeremony: 404,
 	CodeAssetNotFound: 404, CodeMethodNotAllowed: 405, CodeWaitTimeout: 408, CodeOtherChain: 409, CodeCursorAhead: 409,
-	CodePruned: 410, CodeRateLimited: 429,
+	CodePruned: 410, CodeHTTPSRequired: 426, CodeRateLimited: 429,
 	CodeAwaitingGenesis: 503, CodeTooManyWaiters: 503, CodeShuttingDown: 503, CodeUnavailable: 503,
 	CodeTimeout: 504, CodeInternal: 500,
 }

@@ -80,9 +80,11 @@ func (s *Settings) apiFlags(cfg *node.Config) *pflag.FlagSet {
 	cli.PathVar(f, &cfg.API.TokenFile, "api-token-file", "",
 		"`file` of tokens, in lines of TOKEN [NAME [read-only]] (default: none, or DATA-DIR/api-tokens if private)")
 	cli.PathVar(f, &cfg.API.TLSCert, "api-tls-cert", "",
-		"PEM `file` of the certificate with which the API serves only HTTPS (default: plain HTTP)")
+		"PEM `file` of the certificate with which the API serves HTTPS (default: plain HTTP)")
 	flagvalue.RefuseEmpty(f.Lookup("api-tls-cert"), "serve the API without TLS")
 	cli.PathVar(f, &cfg.API.TLSKey, "api-tls-key", "", "PEM `file` of that certificate's key")
+	f.StringVar(&cfg.API.PlainHTTP, "api-plain-http", "none",
+		"`clients` that get plain HTTP despite the certificate: none, local (and peer discovery) or all")
 	f.Float64Var(&cfg.API.Rate, "api-rate", 2000,
 		"`requests` a second from one client address, or less than 0 for no limit")
 	f.IntVar(&cfg.API.Burst, "api-burst", 4000, "`requests` at once from one client address")

@@ -26,6 +26,27 @@ const (
 // direct uses no proxy, since nodes use none to ask their seeds.
 var direct = &http.Client{Transport: &http.Transport{DisableKeepAlives: true}}
 
+// unverified is TLS to a node whose certificate names a public address, and may be of any authority.
+var unverified = &http.Transport{
+	DisableKeepAlives: true,
+	TLSClientConfig:   &tls.Config{InsecureSkipVerify: true}, //nolint:gosec // no token is sent, and plain HTTP would be accepted too
+}
+
+// upgrading repeats a request over TLS if the node refuses it without. The request must have no body.
+type upgrading struct{}
+
+func (upgrading) RoundTrip(r *http.Request) (*http.Response, error) {
+	res, err := direct.Transport.RoundTrip(r)
+	if err != nil || res.StatusCode != http.StatusUpgradeRequired {
+		return res, err
+	}
+	_ = res.Body.Close()
+
+	secure := r.Clone(r.Context())
+	secure.URL.Scheme = "https"
+	return unverified.RoundTrip(secure)
+}
+
 // nodeAnswer is what a node reports about itself.
 type nodeAnswer struct {
 	*api.Node
@@ -35,7 +56,7 @@ type nodeAnswer struct {
 
 // askNode asks the API at host:port who it is.
 func (s *subject) askNode(address string) (nodeAnswer, error) {
-	return s.askAt("http://"+address, direct.Transport)
+	return s.askAt("http://"+address, upgrading{})
 }
 
 // askSelf asks the examined node. Its certificate names a public address, so its key identifies it instead.
@@ -44,8 +65,7 @@ func (s *subject) askSelf() (nodeAnswer, error) {
 	if s.cfg.API.TLSCert == "" {
 		return s.askNode(address)
 	}
-	unverified := &tls.Config{InsecureSkipVerify: true} //nolint:gosec // a local address, and no token is sent
-	return s.askAt("https://"+address, &http.Transport{DisableKeepAlives: true, TLSClientConfig: unverified})
+	return s.askAt("https://"+address, unverified)
 }
 
 func (s *subject) askAt(base string, transport http.RoundTripper) (nodeAnswer, error) {
