@@ -58,6 +58,7 @@ func (r *Reconciler) syncArchiveService(ctx context.Context, o *observation) (pr
 	}
 
 	service := desired.ArchiveService(o.net)
+	desired.SetAppProtocol(service, plainHTTP(o))
 	if !a.HasService() {
 		return nil, r.remove(ctx, o.net, service)
 	}

@@ -1,6 +1,7 @@
 package controllers
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -79,7 +80,7 @@ func (r *Reconciler) createGenesis(
 // ceremonyBlockers lists what must happen before identities can be collected; empty if nothing.
 func (o *observation) ceremonyBlockers() string {
 	if o.set == nil {
-		return "the validator pods do not exist yet"
+		return cmp.Or(templateWaits(o), "the validator pods do not exist yet")
 	}
 	if wanted := desired.Replicas(o.net); len(o.pods) != int(wanted) {
 		return fmt.Sprintf("%d of %d validator pods exist", len(o.pods), wanted)

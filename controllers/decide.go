@@ -50,7 +50,7 @@ func decide(o *observation, last carryOver, c Config, now time.Time) (*decision,
 		templates: o.templates,
 		carryOver: last,
 	}
-	found := slices.Clone(o.invitationProblems)
+	found := slices.Concat(o.invitationProblems, o.tls.report.Problems, diagnoseServiceAccount(o, now))
 	specProblems := desired.SpecProblems(o.net, d.genesis.Exists() || o.restore.Active)
 	for _, message := range specProblems {
 		found.add(v1alpha1.ReasonInvalidSpec, "%s", message)
@@ -83,6 +83,9 @@ func decide(o *observation, last carryOver, c Config, now time.Time) (*decision,
 		}, now)
 		d.rollout = o.spareProtectedPods(d.rollout)
 	}
+	if liveTemplateWaits(o) {
+		d.rollout = policy.RolloutDecision{Waits: templateWaits(o)}
+	}
 	d.lost = o.decideLost(now)
 	d.resume = o.decideResume(now)
 
@@ -92,6 +95,7 @@ func decide(o *observation, last carryOver, c Config, now time.Time) (*decision,
 		input:       d.desiredInput(o, c, image, stake),
 		claims:      claimPlan{replicas: replicas, size: claimSize(o.net, d.volumes), stopped: d.stopped},
 		specInvalid: len(specProblems) > 0,
+		waits:       templateWaits(o) != "",
 		hasGenesis:  d.genesis.Exists(),
 	}
 	return d, slices.Concat(found, stakeProblems, upgradeProblems), nil
@@ -250,6 +254,8 @@ func (d *decision) desiredInput(o *observation, c Config, image string, stake po
 		Private:           o.private,
 		PodIDs:            o.podIDs,
 	}
+	in.PlainHTTP = plainHTTP(o)
+	in.KeptServiceAccount = keptServiceAccount(o)
 	if !d.stopped {
 		in.Replicas = d.scale.Replicas
 	}

@@ -14,6 +14,7 @@
 // the earlier ones to have succeeded:
 //
 //	recordBegun           record that the chain has had a block; if this fails, the other steps still run
+//	syncCertificate       publish the API's authorities, and copy its certificate; if this fails, the other steps still run
 //	ensureCeremonySecret  create the secret with which pods attest that they belong to this network
 //	ensureTokenSecret     create the API token of a private network, or for spec.api.requireToken
 //	deleteEmptyClaims     delete volume claims without a volume that were created for another spec
@@ -36,6 +37,7 @@
 //	syncPeeringServices   apply the Services through which other owners reach pods, and record their addresses
 //	replaceLost           delete the claim and the pod of a validator whose machine is gone, as decided
 //	storeSignerRecords    record where brought keys sign, and which stopped validators may resume
+//	removeServiceAccount  delete the operator's own ServiceAccount once another has replaced it
 //	syncArchiveService    apply the Service of the archive pods, and label the pods to which it leads
 //
 // syncClients runs after any failure too, so that nothing delays a revocation. It keeps the tokens and the Secrets of
@@ -96,6 +98,11 @@
 // A node remembers that it is private, so a network stays private until spec.private is false. Its pods are guests of
 // each other, which admits a new one before it has stake. The operator lists only a peer id that a pod has attested
 // with the ceremony secret: any program may answer at a pod's address.
+//
+// # TLS
+//
+// Package apitls decides which certificate the pods serve. observeTLS lists the pods that have one in the context of
+// the reconcile, so every request to them uses HTTPS, and accepts only the certificates that the operator has supplied.
 //
 // # At rest
 //

@@ -8,6 +8,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/posnet/posnet/api/v1alpha1"
+	"github.com/posnet/posnet/controllers/chainclient"
 	"github.com/posnet/posnet/controllers/desired"
 	"github.com/posnet/posnet/controllers/internal/backup"
 	"github.com/posnet/posnet/controllers/internal/books"
@@ -35,6 +36,8 @@ type memory struct {
 	retriggered time.Time
 	// pods are those last seen, by ordinal.
 	pods map[int32]podHistory
+	// pins are the pods that serve TLS. They are in the context of each reconcile, and observeTLS fills them.
+	pins chainclient.Pins
 	// writes are the times of recent writes, by kind, name and content hash.
 	writes map[string][]time.Time
 	// growing is since when volume claims grow, by name.
@@ -85,7 +88,7 @@ func (r *Reconciler) memoryOf(n *v1alpha1.PoSNetwork) *memory {
 	}
 	m = &memory{
 		uid: n.UID, writes: map[string][]time.Time{}, growing: map[string]time.Time{},
-		joining: map[int32]time.Time{}, pods: map[int32]podHistory{},
+		joining: map[int32]time.Time{}, pods: map[int32]podHistory{}, pins: chainclient.Pins{},
 	}
 	r.memories[name] = m
 	return m

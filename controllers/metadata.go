@@ -47,6 +47,7 @@ type podAnnotations struct {
 	guests       []string                 // the peer ids that the nodes list
 	resumeAbove  map[int32]uint64         // the permissions of stopped validators, by ordinal
 	backup       string                   // a hash of its location; empty without one
+	tls          string                   // a hash of what pods with a certificate serve
 }
 
 // addTo annotates a pod if its node has something new to read.
@@ -70,6 +71,9 @@ func (a podAnnotations) addTo(m *metav1.ObjectMeta, v *podView) {
 	}
 	if a.backup != m.Annotations[desired.BackupAnnotation] {
 		metav1.SetMetaDataAnnotation(m, desired.BackupAnnotation, a.backup)
+	}
+	if desired.ServesTLS(&v.pod.Spec) {
+		metav1.SetMetaDataAnnotation(m, desired.TLSAnnotation, a.tls)
 	}
 	if a.peering != m.Annotations[desired.PeeringAnnotation] {
 		metav1.SetMetaDataAnnotation(m, desired.PeeringAnnotation, a.peering)

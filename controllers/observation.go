@@ -45,6 +45,9 @@ type observation struct {
 
 	restore restoring.State // how far spec.restore is
 
+	tls                   tlsView // the certificate of the API
+	serviceAccountMissing bool    // spec.podTemplate.serviceAccountName names none that exists
+
 	// volumes are the PersistentVolumes of the claims, by ordinal; nil where the operator cannot read one.
 	volumes map[int32]*corev1.PersistentVolume
 

@@ -24,6 +24,8 @@ func (r *Reconciler) observe(ctx context.Context, n *v1alpha1.PoSNetwork) (*obse
 	o := &observation{net: n, history: historyInStatus(n), check: lastChainCheck(&n.Status)}
 	for _, observePart := range []func(context.Context, *observation) error{
 		r.observeStatefulSet,
+		r.observeTLS,
+		r.observeServiceAccount,
 		r.observeTemplateEdit,
 		r.observePullFailures,
 		r.observePodRefusal,

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"slices"
 
+	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime/schema"
@@ -55,8 +56,11 @@ func foreign(o client.Object) error {
 	if o.GetDeletionTimestamp() != nil {
 		return &blockedError{earlierOwner(o)}
 	}
-	return blocked(v1alpha1.ReasonConflict,
-		"%s exists and does not belong to this network: rename or delete one of them", objectName(o))
+	remedy := "rename or delete one of them"
+	if _, isAccount := o.(*corev1.ServiceAccount); isAccount {
+		remedy += ", or set spec.podTemplate.serviceAccountName to use it"
+	}
+	return blocked(v1alpha1.ReasonConflict, "%s exists and does not belong to this network: %s", objectName(o), remedy)
 }
 
 func earlierOwner(o client.Object) policy.Problem {

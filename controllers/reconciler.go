@@ -139,6 +139,7 @@ func (r *Reconciler) Reconcile(ctx context.Context, request reconcile.Request) (
 // reconcileNetwork observes, decides, acts and diagnoses, and then writes the status.
 func (r *Reconciler) reconcileNetwork(ctx context.Context, n *v1alpha1.PoSNetwork) (reconcile.Result, error) {
 	started := r.Now()
+	ctx = chainclient.WithPins(ctx, r.memoryOf(n).pins)
 	report := &stepReport{}
 	o, d := r.observeAndDecide(ctx, n, report)
 	o, out := r.act(ctx, o, d, report)

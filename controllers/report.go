@@ -30,6 +30,7 @@ var (
 	stepDecide               = step{"decide", readOnly}
 	stepRecordBegun          = step{"history", maintenance}
 	stepRecordRestore        = step{"history", maintenance}
+	stepSyncCertificate      = step{"secrets", maintenance}
 	stepEnsureCeremonySecret = step{"secrets", requiredWrite}
 	stepEnsureTokenSecret    = step{"secrets", requiredWrite}
 	stepDeleteEmptyClaims    = step{"claims", requiredWrite}
@@ -48,6 +49,7 @@ var (
 	stepSyncPeeringServices  = step{"peering", maintenance}
 	stepReplaceLost          = step{"lost", maintenance}
 	stepStoreSignerRecords   = step{"signers", maintenance}
+	stepRemoveServiceAccount = step{"workload", maintenance}
 	stepSyncArchiveService   = step{"archive", maintenance}
 	stepSyncCompanions       = step{"companions", maintenance}
 	stepDiagnose             = step{"diagnose", readOnly}

@@ -27,6 +27,9 @@ func (r *Reconciler) applyStatefulSet(
 	if o.set == nil && plan.specInvalid && !plan.hasGenesis {
 		return result, nil, nil // the genesis would keep the result of a wrong spec permanently
 	}
+	if o.set == nil && plan.waits {
+		return result, nil, nil
+	}
 
 	claimProblems, err := r.ensureClaims(ctx, o, plan.claims)
 	if err != nil {
@@ -41,7 +44,7 @@ func (r *Reconciler) applyStatefulSet(
 	if text := o.declared.Text(); text != "" {
 		want.Annotations[desired.DeclaredRevisionsAnnotation] = text
 	}
-	result.Templates, err = r.chooseTemplate(ctx, o, templates, plan.specInvalid, want)
+	result.Templates, err = r.chooseTemplate(ctx, o, templates, plan.specInvalid || plan.waits, want)
 	if err != nil {
 		return result, claimProblems, err
 	}

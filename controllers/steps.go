@@ -82,6 +82,12 @@ func (r *Reconciler) act(ctx context.Context, o *observation, d *decision, repor
 		return o, out
 	}
 
+	found, err := r.syncCertificate(ctx, o)
+	report.record(stepSyncCertificate, found, err)
+	if report.stopped {
+		return o, out
+	}
+
 	o, out = r.runRequiredSteps(ctx, o, d, out, report)
 	if report.stopped {
 		return o, out
@@ -189,6 +195,7 @@ func (r *Reconciler) runMaintenanceSteps(
 		guests:       desired.Guests(d.workload.input),
 		resumeAbove:  d.resume.permits,
 		backup:       o.archived.Location,
+		tls:          tlsHash(o),
 	})
 	report.record(stepSyncPodMetadata, nil, err)
 	if report.stopped {
@@ -225,6 +232,12 @@ func (r *Reconciler) runMaintenanceSteps(
 
 	err = r.storeSignerRecords(ctx, o, d.resume.records)
 	report.record(stepStoreSignerRecords, nil, err)
+	if report.stopped {
+		return evictionWaits
+	}
+
+	err = r.removeServiceAccount(ctx, o)
+	report.record(stepRemoveServiceAccount, nil, err)
 	if report.stopped {
 		return evictionWaits
 	}

@@ -20,12 +20,13 @@ type templateResult struct {
 
 // chooseTemplate gives want the pod template that the StatefulSet is to have now, and returns the templates to record:
 //
+//   - the live one if frozen is set;
 //   - the live one while the owner's choice is unchanged, even if this version renders it differently: an upgrade of
 //     the operator restarts no pod;
 //   - the last good one, while the spec still asks for one that failed, or when it asks for the good one again;
 //   - else a new one, as in want.
 func (r *Reconciler) chooseTemplate(
-	ctx context.Context, o *observation, t desired.Templates, specInvalid bool, want *appsv1.StatefulSet,
+	ctx context.Context, o *observation, t desired.Templates, frozen bool, want *appsv1.StatefulSet,
 ) (desired.Templates, error) {
 	inputs := want.Annotations[desired.PodInputsAnnotation]
 	live := o.set.Annotations[desired.PodInputsAnnotation]
@@ -34,7 +35,7 @@ func (r *Reconciler) chooseTemplate(
 	}
 
 	switch {
-	case specInvalid:
+	case frozen:
 		keepTemplate(want, o.set)
 	case desired.OfOtherNamespace(o.net, &o.set.Spec.Template.Spec):
 		// The StatefulSet was restored from a backup. With any of its templates, nodes would seek their peers there.

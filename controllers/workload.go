@@ -19,6 +19,7 @@ type workloadPlan struct {
 	input       desired.Input // without the trusted block
 	claims      claimPlan
 	specInvalid bool // the pod template must not change
+	waits       bool // pods of the declared template could not start, see templateWaits
 	hasGenesis  bool
 }
 

@@ -30,6 +30,9 @@ const (
 	// ConditionBooksCurrent: every export and every webhook has the recent entries. It exists only if there is one, and
 	// affects no other condition.
 	ConditionBooksCurrent = "BooksCurrent"
+	// ConditionCertificatesReady: the certificate of spec.api.tlsSecret is in use and not about to expire, and the Ingress
+	// has what it needs for TLS. Without spec.api.tlsSecret, it exists only while the Secret of the Ingress is missing.
+	ConditionCertificatesReady = "CertificatesReady"
 
 	// ConditionReconciling and ConditionStalled follow the kstatus convention, which Flux reads. Reconciling means that a change is in
 	// progress. Stalled means that you must act. They are never both True.
@@ -175,6 +178,16 @@ const (
 	ReasonTokensNotRequired = "TokensNotRequired"
 	ReasonUpdatingTokens    = "UpdatingTokens"
 	ReasonImageTooOld       = "ImageTooOld"
+
+	// CertificatesReady. WaitingForCertificate is also a reason of Progressing, and the next three are reasons of Degraded.
+	ReasonCertificateValid          = "CertificateValid"
+	ReasonWaitingForCertificate     = "WaitingForCertificate"
+	ReasonCertificateMissing        = "CertificateMissing"
+	ReasonCertificateInvalid        = "CertificateInvalid"
+	ReasonCertificateExpired        = "CertificateExpired"
+	ReasonCertificateExpiring       = "CertificateExpiring"
+	ReasonIngressCertificateMissing = "IngressCertificateMissing"
+	ReasonIngressNeedsHTTPS         = "IngressNeedsHTTPS"
 
 	// StakeSynced.
 	ReasonStakeDiffers = "StakeDiffers"

@@ -35,7 +35,7 @@ const (
 	maxOwnerName = 32
 )
 
-// Client asks nodes. It is safe for concurrent use.
+// Client asks nodes, over TLS where the context has [Pins]. It is safe for concurrent use.
 type Client struct {
 	http *http.Client
 }
@@ -43,18 +43,20 @@ type Client struct {
 // New returns a client whose requests take at most timeout, answer included.
 func New(timeout time.Duration) *Client {
 	dialer := net.Dialer{Timeout: timeout}
+	plain := &http.Transport{
+		Proxy:                 nil,
+		DialContext:           dialer.DialContext,
+		MaxIdleConnsPerHost:   1,
+		MaxIdleConns:          256,
+		IdleConnTimeout:       30 * time.Second,
+		TLSHandshakeTimeout:   timeout,
+		ResponseHeaderTimeout: timeout,
+		// A longer header is an error before it is memory.
+		MaxResponseHeaderBytes: 16 << 10,
+	}
 	return &Client{http: &http.Client{
-		Timeout: timeout,
-		Transport: &http.Transport{
-			Proxy:                 nil,
-			DialContext:           dialer.DialContext,
-			MaxIdleConnsPerHost:   1,
-			MaxIdleConns:          256,
-			IdleConnTimeout:       30 * time.Second,
-			ResponseHeaderTimeout: timeout,
-			// A longer header is an error before it is memory.
-			MaxResponseHeaderBytes: 16 << 10,
-		},
+		Timeout:       timeout,
+		Transport:     &pinningTransport{plain: plain, secure: map[string]*http.Transport{}},
 		CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse },
 	}}
 }

@@ -100,7 +100,9 @@ func nodeSettings(in Input) map[string]any {
 // pinnedConfig is the ConfigMap that nodes read at startup. It is immutable and named by its content, and the pod template has
 // its name: a restarted pod finds the configuration that it was created with, also after an upgrade of the operator.
 func pinnedConfig(in Input) *corev1.ConfigMap {
-	config := nodeConfig(in, nodeSettings(in))
+	settings := nodeSettings(in)
+	maps.Copy(settings, tlsSettings(in.Network))
+	config := nodeConfig(in, settings)
 	config.Name += "-" + configHash([]byte(config.Data[configFile]))
 	config.Immutable = new(true)
 	return config
@@ -233,6 +235,7 @@ func LiveConfig(in Input) *corev1.ConfigMap {
 		PeersKey:           strings.Join(in.Peers, "\n"),
 		AnnounceKey:        strings.Join(in.Announce, "\n"),
 		OwnerKey:           n.Spec.Owner,
+		PlainHTTPKey:       in.PlainHTTP,
 		GuestsKey:          strings.Join(Guests(in), "\n"),
 		ResumeAboveKey:     heightsByOrdinal(in.ResumeAbove),
 		AccountNamesKey:    namesByAddress(n.Spec.AccountNames),

@@ -62,6 +62,10 @@ type Input struct {
 	TrustedBlock TrustedBlock
 	// Peers are those of the invitation, and Announce the addresses of pods as "ORDINAL HOST:PORT".
 	Peers, Announce []string
+	// PlainHTTP is who may use the API without TLS: [PlainHTTPAll] or [PlainHTTPLocal]. It is empty without TLS.
+	PlainHTTP string
+	// KeptServiceAccount replaces the account of the spec while that does not exist; otherwise it is empty.
+	KeptServiceAccount string
 	// Private makes the nodes private. It can be set although spec.private is omitted.
 	Private bool
 	// PodIDs are the peer ids that the pods of a private network have attested.
@@ -75,12 +79,11 @@ func Objects(in Input) ([]Object, error) {
 	if err != nil {
 		return nil, err
 	}
-	account := &corev1.ServiceAccount{
-		TypeMeta:                     metav1.TypeMeta{APIVersion: "v1", Kind: "ServiceAccount"},
-		ObjectMeta:                   ownedMeta(n, n.Name),
-		AutomountServiceAccountToken: new(false), // nodes do not use the Kubernetes API
+	var objects []Object
+	if n.Spec.PodTemplate.ServiceAccountName == "" {
+		objects = append(objects, serviceAccount(n))
 	}
-	objects := []Object{account, pinnedConfig(in), LiveConfig(in), peerService(n), bootstrapService(n), apiService(n)}
+	objects = append(objects, pinnedConfig(in), LiveConfig(in), peerService(n), bootstrapService(n), apiService(in))
 	if in.FirstConfig {
 		objects = append(objects, FirstConfig(in))
 	}
@@ -88,9 +91,17 @@ func Objects(in Input) ([]Object, error) {
 		objects = append(objects, networkPolicy(in))
 	}
 	if want := n.Spec.API.Ingress; want != nil {
-		objects = append(objects, apiIngress(n, want))
+		objects = append(objects, apiIngress(in, want))
 	}
 	return append(objects, disruptionBudget(in), set), nil
+}
+
+func serviceAccount(n *v1alpha1.PoSNetwork) *corev1.ServiceAccount {
+	return &corev1.ServiceAccount{
+		TypeMeta:                     metav1.TypeMeta{APIVersion: "v1", Kind: "ServiceAccount"},
+		ObjectMeta:                   ownedMeta(n, n.Name),
+		AutomountServiceAccountToken: new(false), // nodes do not use the Kubernetes API
+	}
 }
 
 // enabled is the value of a switch that is on unless the spec turns it off.

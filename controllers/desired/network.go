@@ -40,7 +40,8 @@ func bootstrapService(n *v1alpha1.PoSNetwork) *corev1.Service {
 }
 
 // apiService is the Service of the HTTP API, ready pods only.
-func apiService(n *v1alpha1.PoSNetwork) *corev1.Service {
+func apiService(in Input) *corev1.Service {
+	n := in.Network
 	s := service(n, APIServiceName(n.Name), corev1.ServiceSpec{
 		Type:  corev1.ServiceType(cmp.Or(n.Spec.Service.Type, "ClusterIP")),
 		Ports: []corev1.ServicePort{port("api", corev1.ProtocolTCP, APIPort)},
@@ -48,6 +49,7 @@ func apiService(n *v1alpha1.PoSNetwork) *corev1.Service {
 	s.Spec.ExternalTrafficPolicy = corev1.ServiceExternalTrafficPolicy(n.Spec.Service.ExternalTrafficPolicy)
 	setLoadBalancerOptions(s, n.Spec.Service.LoadBalancerOptions)
 	maps.Copy(s.Annotations, n.Spec.Service.Annotations)
+	SetAppProtocol(s, in.PlainHTTP)
 	return s
 }
 
@@ -105,7 +107,8 @@ func port(name string, protocol corev1.Protocol, number int32) corev1.ServicePor
 	return corev1.ServicePort{Name: name, Protocol: protocol, Port: number, TargetPort: intstr.FromString(name)}
 }
 
-func apiIngress(n *v1alpha1.PoSNetwork, want *v1alpha1.IngressSpec) *networkingv1.Ingress {
+func apiIngress(in Input, want *v1alpha1.IngressSpec) *networkingv1.Ingress {
+	n := in.Network
 	out := &networkingv1.Ingress{
 		TypeMeta:   metav1.TypeMeta{APIVersion: "networking.k8s.io/v1", Kind: "Ingress"},
 		ObjectMeta: ownedMeta(n, APIServiceName(n.Name)),
@@ -118,6 +121,9 @@ func apiIngress(n *v1alpha1.PoSNetwork, want *v1alpha1.IngressSpec) *networkingv
 				}},
 			}}}},
 		}}},
+	}
+	if in.PlainHTTP == PlainHTTPLocal {
+		maps.Copy(out.Annotations, HTTPSBackendAnnotations(n))
 	}
 	maps.Copy(out.Annotations, want.Annotations)
 	if want.ClassName != "" {

@@ -34,7 +34,7 @@ func podTemplate(in Input) (corev1.PodTemplateSpec, error) {
 
 	scheduling := n.Spec.Scheduling
 	spec := corev1.PodSpec{
-		ServiceAccountName:            n.Name,
+		ServiceAccountName:            cmp.Or(in.KeptServiceAccount, string(n.Spec.PodTemplate.ServiceAccountName), n.Name),
 		AutomountServiceAccountToken:  new(false),
 		EnableServiceLinks:            new(false),
 		TerminationGracePeriodSeconds: new(shutdownDelay(in) + shutdownSeconds),
@@ -66,6 +66,7 @@ func podTemplate(in Input) (corev1.PodTemplateSpec, error) {
 		spec.Volumes = append(spec.Volumes, secretVolume(broughtKeysVolume, ref.Name))
 	}
 	addRestore(in, &spec)
+	addCertificate(n, &spec)
 	if secret := tokenSecret(in); secret != "" {
 		node := &spec.Containers[0]
 		spec.Volumes = append(spec.Volumes, secretVolume(tokenVolume, secret, corev1.KeyToPath{Key: TokenKey, Path: TokenKey}))

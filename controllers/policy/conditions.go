@@ -319,6 +319,8 @@ func progressing(f Facts) metav1.Condition {
 		return condition(len(f.Pods) > 0, v1alpha1.ReasonStopped, "spec.stopped is set: %d of %d pods still exist", len(f.Pods), f.Scale.Replicas)
 	case restore.Reason != "":
 		return condition(restore.Transient, restore.Reason, "%s", restore.Message)
+	case len(f.Pods) == 0 && f.has(v1alpha1.ReasonWaitingForCertificate):
+		return condition(true, v1alpha1.ReasonWaitingForCertificate, "%s", f.problem(v1alpha1.ReasonWaitingForCertificate).Message)
 	case f.GenesisHash == "" && f.Waiting != "":
 		return condition(true, f.waitingReason(), "%s%s", f.Waiting, because)
 	case f.has(v1alpha1.ReasonRecovering):

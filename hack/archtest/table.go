@@ -92,6 +92,10 @@ var Table = map[string]Rule{
 
 	"controllers/internal/archivepods": {Pure: true, Sequential: true},
 
+	"controllers/internal/apitls": {May: []string{
+		"api/...", "controllers/chainclient", "controllers/desired", "controllers/policy",
+	}, Sequential: true},
+
 	"controllers/internal/backup": {May: []string{
 		"api/...", "controllers/desired", "controllers/internal/companion", "internal/archive/progress", "node/chain",
 	}, Sequential: true},

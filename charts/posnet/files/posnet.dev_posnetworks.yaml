@@ -2310,7 +2310,8 @@ spec:
               conditions:
                 description: |-
                   conditions: Ready, Available, Progressing, Degraded, FaultTolerant, GenesisReady, StakeSynced, SpareStake, StorageSynced,
-                  BackedUp, Reconciling, Stalled; ClientsReady with spec.api.clients; BooksCurrent with spec.exports or spec.webhooks.
+                  BackedUp, Reconciling, Stalled; ClientsReady with spec.api.clients; BooksCurrent with spec.exports or spec.webhooks;
+                  CertificatesReady with spec.api.tlsSecret.
                 items:
                   description: Condition contains details for one aspect of the current
                     state of this API Resource.
