@@ -4,6 +4,7 @@ import (
 	"context"
 	"slices"
 
+	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
 	apimeta "k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -43,7 +44,8 @@ func (r *Reconciler) syncBooks(ctx context.Context, o *observation, d *decision,
 	cluster := books.Cluster{Companions: companions, Objects: networkObjects{r, o.net}, Pods: r.Nodes}
 	result := r.memoryOf(o.net).books.Sync(ctx, r.booksInput(o, d), cluster)
 	for _, name := range result.NewSecrets {
-		r.Events.Eventf(o.net, nil, corev1.EventTypeNormal, "SecretCreated", "Deliver",
+		secret := &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Namespace: o.net.Namespace, Name: name}}
+		r.Events.Eventf(o.net, secret, corev1.EventTypeNormal, "SecretCreated", "Deliver",
 			"Secret %s has a new secret that signs webhooks: give it to the receiver", name)
 	}
 	return &result
@@ -120,13 +122,17 @@ func (r *Reconciler) emitBooks(n *v1alpha1.PoSNetwork, next *v1alpha1.PoSNetwork
 			unchanged := slices.ContainsFunc(old, func(was v1alpha1.DeliveryStatus) bool {
 				return was.Name == is.Name && was.State == is.State && was.Entry == is.Entry
 			})
+
+			// Without the related object, the events of two entries would be merged into one.
+			name := companion.ObjectName(n.Name, kind+"-"+is.Name)
+			related := &appsv1.Deployment{ObjectMeta: metav1.ObjectMeta{Namespace: n.Namespace, Name: name}}
 			switch {
 			case unchanged:
 			case is.State == v1alpha1.DeliveryCurrent:
-				r.Events.Eventf(n, nil, corev1.EventTypeNormal, is.State, "Deliver", "%s %s has the recent entries", kind, is.Name)
+				r.Events.Eventf(n, related, corev1.EventTypeNormal, is.State, "Deliver", "%s %s has the recent entries", kind, is.Name)
 			case is.State == v1alpha1.DeliveryBehind || is.State == v1alpha1.DeliveryFailing:
 				message := truncate(kind+" "+is.Name+": "+is.Message, 1024)
-				r.Events.Eventf(n, nil, corev1.EventTypeWarning, is.State, "Deliver", "%s", message)
+				r.Events.Eventf(n, related, corev1.EventTypeWarning, is.State, "Deliver", "%s", message)
 			}
 		}
 	}
