@@ -22,7 +22,7 @@ import (
 // between goroutines and would use more CPU time than the node that is measured.
 type accountReader struct {
 	url          *url.URL
-	tls          *tls.Config
+	tlsConfig    func() *tls.Config
 	token        func() string
 	timeout      time.Duration
 	ctx          context.Context // closes the connection when it ends
@@ -35,7 +35,7 @@ func (r *accountReader) dial() error {
 	dialer := &net.Dialer{Timeout: r.timeout}
 	dial := dialer.DialContext
 	if r.url.Scheme == "https" {
-		dial = (&tls.Dialer{NetDialer: dialer, Config: r.tls}).DialContext
+		dial = (&tls.Dialer{NetDialer: dialer, Config: r.tlsConfig()}).DialContext
 	}
 	port := cmp.Or(r.url.Port(), r.url.Scheme) // a scheme is the name of its port
 	conn, err := dial(r.ctx, "tcp", net.JoinHostPort(r.url.Hostname(), port))
@@ -62,7 +62,8 @@ func (r *accountReader) account(a chain.Address) (code string, err error) {
 			r.conn = nil
 		}
 	}()
-	request := "GET " + r.url.EscapedPath() + "/api/v1/accounts/" + a.String() + " HTTP/1.1\r\nHost: " + r.url.Host + "\r\nUser-Agent: posnet-bench\r\n"
+	request := "GET " + r.url.EscapedPath() + "/api/v1/accounts/" + a.String() + " HTTP/1.1\r\nHost: " + r.url.Host +
+		"\r\nUser-Agent: posnet-bench\r\n"
 	if token := r.token(); token != "" {
 		request += "Authorization: Bearer " + token + "\r\n"
 	}

@@ -207,10 +207,9 @@ func (o *reads) measure(ctx context.Context, accounts []chain.Address, into *rea
 	defer stop()
 	waiting, hangUp := context.WithCancel(reading)
 	defer hangUp()
-	trust := o.transport.TLSConfig()
 	for i := range o.connections {
 		node := o.clients[i%len(o.clients)]
-		conn := &accountReader{url: urlOf(node), tls: trust, token: node.CurrentToken, timeout: o.Timeout, ctx: waiting}
+		conn := &accountReader{url: urlOf(node), tlsConfig: o.transport.TLSConfig, token: node.CurrentToken, timeout: o.Timeout, ctx: waiting}
 		group.Go(func() error { return o.read(sending, conn, accounts) })
 	}
 	warmup, warm := context.WithDeadline(sending, o.from)
