@@ -88,6 +88,14 @@ func (t *Token) Reload() (string, error) { return t.get(0) }
 // MayChange reports whether the token comes from a file that can be read again.
 func (t *Token) MayChange() bool { return t.file != nil && !t.isPipe }
 
+// File is the path of the token's file, or "".
+func (t *Token) File() string {
+	if t.file == nil {
+		return ""
+	}
+	return t.file.path
+}
+
 func (t *Token) isSet() bool {
 	_, err := t.Current()
 	return !isUnset(err)

@@ -207,7 +207,7 @@ func (c *Client) exchange(ctx context.Context, method, path string, query url.Va
 	if renewed, ok := c.renewToken(method, token, err); ok {
 		err = send(renewed)
 	}
-	return c.explainMissingToken(err)
+	return c.explainToken(err)
 }
 
 func (c *Client) authorize(req *http.Request, token string) {

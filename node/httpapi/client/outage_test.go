@@ -288,7 +288,7 @@ func TestAnAnswerThatNeedsNoTokenDoesNotMakeACommandWaitWithAWrongOne(t *testing
 		s.hosts["a"] = requiring("second")
 		_, err := s.Status(s.t.Context())
 		s.must(err)
-		if took, err := s.read(); client.Code(err) != api.CodeUnauthorized || took > 0 {
+		if took, err := s.read(); client.Code(err) != api.CodeUnauthorized || !strings.Contains(err.Error(), s.dir) || took > 0 {
 			t.Errorf("got %v after %s", err, took)
 		}
 

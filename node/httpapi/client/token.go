@@ -70,14 +70,18 @@ func (c *Client) renewToken(method, sent string, failure error) (string, bool) {
 	return token, err == nil && token != sent && !mayBeSent
 }
 
-// explainMissingToken makes the refusal of a request without a token say why the client has none.
-func (c *Client) explainMissingToken(err error) error {
+// explainToken makes the refusal of a token name its file, or say why the client has none.
+func (c *Client) explainToken(err error) error {
 	refusal, ok := errors.AsType[*Error](err)
 	if !ok || refusal.Code != api.CodeUnauthorized || !c.usesDefaultToken() {
 		return err
 	}
-	if _, reason := c.token.Current(); reason != nil {
+
+	switch _, reason := c.token.Current(); {
+	case reason != nil:
 		refusal.Message = "this node requires a token, but none could be read from " + reason.Error()
+	case c.token.File() != "":
+		refusal.Message = "this node refuses the token of " + c.token.File() + ": ask its owner for a valid one"
 	}
 	return err
 }
