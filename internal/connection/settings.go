@@ -18,13 +18,8 @@ import (
 	"github.com/posnet/posnet/node/chain"
 )
 
-// The environment variables.
-const (
-	DirVariable       = "POSNET_CONNECTION_DIR"
-	nodeVariable      = "POSNET_NODE"
-	tokenVariable     = "POSNET_API_TOKEN"      //nolint:gosec // the name of a variable
-	tokenFileVariable = "POSNET_API_TOKEN_FILE" //nolint:gosec // the name of a variable
-)
+// DirVariable is the environment variable that names a connection directory.
+const DirVariable = "POSNET_CONNECTION_DIR"
 
 // The files of a connection directory.
 const (
@@ -66,7 +61,7 @@ func Load(dir string) (*Settings, error) {
 		}
 	}
 
-	nodes := splitNodes(variable(nodeVariable))
+	nodes := splitNodes(variable("POSNET_NODE"))
 	keepsDirNodes := s.prefersDir && len(s.Nodes) > 0
 	if len(nodes) > 0 && !keepsDirNodes {
 		s.Nodes = nodes

@@ -37,17 +37,17 @@ func (s *Settings) Token() *Token {
 		return inDir
 	}
 
-	if text := variable(tokenVariable); text != "" {
+	if text := variable("POSNET_API_TOKEN"); text != "" {
 		return tokenOfVariable(text)
 	}
-	if path := variable(tokenFileVariable); path != "" {
-		return tokenOfFile(tokenFileVariable, absolute(path))
+	if path := variable("POSNET_API_TOKEN_FILE"); path != "" {
+		return tokenOfFile("POSNET_API_TOKEN_FILE", absolute(path))
 	}
 	return inDir
 }
 
 func tokenOfVariable(text string) *Token {
-	t := &Token{origin: tokenVariable}
+	t := &Token{origin: "POSNET_API_TOKEN"}
 	isWord := !strings.ContainsFunc(text, unicode.IsSpace)
 	if isWord && strings.HasPrefix(text, "#") { // in a file it would be a comment
 		t.fixed, t.fixedErr = checked(text)
