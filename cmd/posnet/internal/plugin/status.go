@@ -62,7 +62,7 @@ type owner struct {
 // notable lists the conditions that status explains, as type=status. The others repeat these or are healthy.
 var notable = []string{
 	"Available=False", "Progressing=True", "Degraded=True", "FaultTolerant=False",
-	"StakeSynced=False", "SpareStake=False", "StorageSynced=False", "CertificatesReady=False",
+	"StakeSynced=False", "SpareStake=False", "StorageSynced=False", "CertificatesReady=False", "ClientsReady=False",
 }
 
 func newStatus(c *cluster) *cobra.Command {
