@@ -12,7 +12,7 @@ import { fileOutbox } from "@posnet/client/node";
 
 const { values: flags } = parseArgs({
   options: {
-    nodes: { type: "string", default: "http://127.0.0.1:8050" },
+    nodes: { type: "string", default: process.env.POSNET_CONNECTION_DIR ? "" : "http://127.0.0.1:8050" },
     "key-file": { type: "string", default: "shop.pem" },
     supplier: { type: "string" },
     data: { type: "string", default: "shop-data" },
@@ -39,7 +39,8 @@ const outbox = {
 };
 
 const key = Key.fromPEM(await readFile(flags["key-file"], "utf8"));
-const net = await connect(flags.nodes.split(","));
+const urls = flags.nodes ? flags.nodes.split(",") : []; // none: those of the connection directory
+const net = await connect(urls, { onOutage: (error) => console.error(`node: ${quote(error.message)}`) });
 
 /** Quotes untrusted text, so that it cannot start a line, control the terminal or change the writing direction. */
 function quote(text) {

@@ -65,7 +65,8 @@ export class Chain {
     try {
       answer = question.read(response.body);
     } catch (error) {
-      return { ...source, ...outage(`${node.url} sent a malformed answer: ${reason(error)}`) };
+      const failure = outage(`${node.url} sent a malformed answer: ${reason(error)}`);
+      return { ...source, ...failure, stray: !response.genesisHash };
     }
 
     if (!response.genesisHash) {

@@ -1,6 +1,9 @@
 // HTTP requests to one node: its URL, its credentials, and what a response or a failure proves.
 import type * as api from "./api.js";
-import { PosnetError, reason } from "./errors.js";
+import { hasCode, PosnetError, reason } from "./errors.js";
+import type { Setting } from "./setting.js";
+import { unlessAborted } from "./time.js";
+import { causeOf, type Incoming, isCertificateError, type Outgoing, Trust } from "./trust.js";
 
 /** The codes with which a node refuses a transaction. `duplicate` is not one: the node has the transaction. */
 const transactionRefusals = [
@@ -24,6 +27,8 @@ export interface Failure {
   error: Error;
   /** False only if there is proof that the node did not accept a transaction in the request. */
   mayHaveAccepted: boolean;
+  /** Whether it may mean a wrong URL or authority: a certificate error, or a page that does not report an outage. */
+  stray?: boolean;
 }
 
 /** What a response says about the node. Nodes of earlier releases say nothing. */
@@ -40,52 +45,86 @@ const noState: NodeState = { finalHeight: 0, synced: true };
 export class Endpoint {
   /** Without credentials, so that it can be printed. */
   readonly url: string;
-  readonly #headers: Record<string, string> = {};
+  readonly #password: string = "";
+  readonly #token: Setting;
+  readonly #trust: Trust;
 
-  constructor(text: string, token: string) {
+  constructor(text: string, token: Setting, authorities: Setting) {
     const url = parseURL(text);
-    if (url.username || url.password) {
-      this.#headers.Authorization = `Basic ${btoa(percentDecode(`${url.username}:${url.password}`))}`;
-    } else if (token) {
-      this.#headers.Authorization = `Bearer ${token}`;
-    }
+    if (url.username || url.password) this.#password = btoa(percentDecode(`${url.username}:${url.password}`));
     this.url = url.origin + url.pathname.replace(/\/+$/, "");
+    this.#token = token;
+    this.#trust = new Trust(authorities);
+  }
+
+  /** Whether its requests have a token from a file, which may be replaced. */
+  get tokenMayChange(): boolean {
+    return !this.#password && this.#token.mayChange;
   }
 
   /** Sends a GET request, or a PUT request if there is a body. It never throws. */
   async send(path: string, body: string | undefined, signal: AbortSignal): Promise<Response> {
-    const init =
-      body === undefined
-        ? { headers: this.#headers }
-        : { method: "PUT", headers: { ...this.#headers, "Content-Type": "application/json" }, body };
+    const token = this.#token.current();
+    const response = await this.#exchange(path, this.#request(token, body, signal));
 
+    const denied = response.kind !== "answer" && hasCode(response.error, "unauthorized");
+    if (!denied || !this.tokenMayChange) return response;
+
+    const renewed = this.#token.reread();
+    return renewed === token ? response : this.#exchange(path, this.#request(renewed, body, signal));
+  }
+
+  #request(token: string, body: string | undefined, signal: AbortSignal): Outgoing {
+    const headers: Record<string, string> = {};
+    if (this.#password) headers.Authorization = `Basic ${this.#password}`;
+    else if (token) headers.Authorization = `Bearer ${token}`;
+
+    if (body === undefined) return { method: "GET", headers, signal };
+    return { method: "PUT", headers: { ...headers, "Content-Type": "application/json" }, body, signal };
+  }
+
+  async #exchange(path: string, request: Outgoing): Promise<Response> {
+    let response: Incoming;
     try {
-      const response = await fetch(`${this.url}/api/v1${path}`, { ...init, signal });
-      const json = parseJSON(await response.text());
-      const state = stateOf(response.headers);
-      if (!response.ok) return { ...state, ...this.#failure(response.status, json) };
-      return { ...state, kind: "answer", body: json };
+      // The deadline must not depend on whether an implementation of fetch aborts a stalled body.
+      response = await unlessAborted(request.signal, () => this.#trust.send(`${this.url}/api/v1${path}`, request));
     } catch (thrown) {
-      const cause = (thrown instanceof Error && thrown.cause) || thrown; // fetch wraps the reason
-      const error = new Error(`${this.url}: ${reason(cause) || "cannot connect"}`, { cause });
-      return { ...noState, kind: "outage", error, mayHaveAccepted: !failedToConnect(cause) };
+      return { ...noState, ...this.#noResponse(thrown) };
     }
+
+    const json = parseJSON(response.text);
+    const state = stateOf(response);
+    if (response.status >= 300) return { ...state, ...this.#failure(response.status, json) };
+    return { ...state, kind: "answer", body: json };
+  }
+
+  #noResponse(thrown: unknown): Failure {
+    const cause = causeOf(thrown);
+    if (isCertificateError(thrown)) {
+      const advice = "check the URL, and the file ca.crt of the connection directory";
+      const error = new Error(`${this.url}: its certificate is not trusted (${reason(cause)}): ${advice}`, { cause });
+      return { kind: "outage", error, mayHaveAccepted: false, stray: true };
+    }
+
+    const error = new Error(`${this.url}: ${reason(cause) || "cannot connect"}`, { cause });
+    return { kind: "outage", error, mayHaveAccepted: !failedToConnect(cause) };
   }
 
   #failure(status: number, json: unknown): Failure {
+    const body = (json as Partial<api.Error> | null | undefined)?.error;
     if (status === 401) {
-      const advice = "check the token (the option `token`, or POSNET_API_TOKEN) or the password in the URL";
+      const sources = "the option `token`, POSNET_API_TOKEN, POSNET_API_TOKEN_FILE or the connection directory";
+      const advice = `check the token (${sources}) or the password in the URL`;
       const error = new PosnetError("unauthorized", `${this.url} denied access: ${advice}`);
-      return { kind: "refusal", error, mayHaveAccepted: false };
+      return { kind: "refusal", error, mayHaveAccepted: false, stray: body?.code !== "unauthorized" };
     }
 
-    const body = (json as Partial<api.Error> | null | undefined)?.error;
+    const temporary = status === 408 || status === 429 || status >= 500 || body?.code === "no_genesis";
     if (typeof body?.code !== "string") {
       const error = new Error(`${this.url} answered ${status}: is it a posnet node?`);
-      return { kind: "outage", error, mayHaveAccepted: true };
+      return { kind: "outage", error, mayHaveAccepted: true, stray: !temporary };
     }
 
-    const temporary = status === 408 || status === 429 || status >= 500 || body.code === "no_genesis";
     return {
       kind: temporary ? "outage" : "refusal",
       error: new PosnetError(body.code, body.message),
@@ -106,12 +145,12 @@ function failedToConnect(cause: unknown): boolean {
   return syscall === "connect" || syscall === "getaddrinfo" || code === "UND_ERR_CONNECT_TIMEOUT";
 }
 
-function stateOf(headers: Headers): NodeState {
-  const height = Number(headers.get("X-Final-Height"));
+function stateOf({ header }: Incoming): NodeState {
+  const height = Number(header("X-Final-Height"));
   return {
-    genesisHash: headers.get("X-Genesis-Hash") ?? undefined,
+    genesisHash: header("X-Genesis-Hash"),
     finalHeight: Number.isSafeInteger(height) ? height : 0,
-    synced: headers.get("X-Node-Synced") !== "false",
+    synced: header("X-Node-Synced") !== "false",
   };
 }
 

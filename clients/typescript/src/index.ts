@@ -6,12 +6,13 @@ export type { ApproveOptions, ProposedPart, ProposeOptions } from "./approvals.j
 export type { Asset } from "./asset.js";
 export type { Balance, BalancePage, Entry, EntryPage } from "./book-pages.js";
 export type { BalanceOptions, EntryOptions, FollowEntriesOptions } from "./books.js";
+export type { ConnectOptions } from "./config.js";
 export { PosnetError } from "./errors.js";
 export type { FollowOptions } from "./follow.js";
 export type { HistoryOptions } from "./history.js";
 export { Key } from "./key.js";
 export type { NameStatus } from "./name-state.js";
-export { connect, type ConnectOptions, type Network } from "./network.js";
+export { connect, type Network } from "./network.js";
 export type { Deal, Name, Part } from "./order.js";
 export type { Outbox } from "./outbox.js";
 export type { Paid } from "./outcome.js";

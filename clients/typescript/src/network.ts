@@ -6,6 +6,7 @@ import * as approvals from "./approvals.js";
 import { type Asset, assetNumber, assetQuestion } from "./asset.js";
 import type { BalancePage, EntryPage } from "./book-pages.js";
 import * as books from "./books.js";
+import { configure, type ConnectOptions } from "./config.js";
 import { follow, type FollowOptions } from "./follow.js";
 import { history, type HistoryOptions } from "./history.js";
 import { InFlight } from "./in-flight.js";
@@ -18,33 +19,38 @@ import type { Paid } from "./outcome.js";
 import { cancel, pay, payDeal } from "./pay.js";
 import type { Connection, Payment } from "./payment.js";
 import type { Signer } from "./signed.js";
-import { tokenFromEnvironment } from "./token.js";
 import { Turns } from "./turns.js";
 
-export interface ConnectOptions {
-  /** How long each call tries, in milliseconds. The default is 60,000. */
-  timeout?: number | undefined;
-  /** The API token. The default comes from the environment: POSNET_API_TOKEN, else the file POSNET_API_TOKEN_FILE. */
-  token?: string | undefined;
-  /** The chain to use, as 64 hexadecimal digits. The default is that of the first listed node that answers. */
-  genesisHash?: string | undefined;
+/**
+ * Connects to a network by some of its nodes, of which one must answer. A URL may contain `user:password@`.
+ * Without URLs, the nodes are those of POSNET_NODE or of the connection directory.
+ */
+export function connect(urls?: string[], options?: ConnectOptions): Promise<Network>;
+export function connect(options: ConnectOptions): Promise<Network>;
+// The last signature is what `Parameters<typeof connect>` gives, and is that of earlier releases.
+export function connect(urls: string[], options?: ConnectOptions): Promise<Network>;
+export async function connect(urls: string[] | ConnectOptions = [], options: ConnectOptions = {}): Promise<Network> {
+  if (Array.isArray(urls)) return open(urls, options);
+  if (isOptions(urls)) return open([], { ...urls, ...options });
+  throw new TypeError('name at least one node, such as ["https://node.example"]');
 }
 
-/** Connects to a network by some of its nodes, of which one must answer. A URL may contain `user:password@`. */
-export async function connect(urls: string[], options: ConnectOptions = {}): Promise<Network> {
-  const { timeout = 60_000, token = tokenFromEnvironment(), genesisHash } = options;
-  if (!/^[ -~]*$/.test(token.trim())) {
-    throw new TypeError("the API token must be one line of ASCII: copy it again");
-  }
-  if (genesisHash !== undefined && !/^[0-9a-f]{64}$/i.test(genesisHash)) {
-    throw new TypeError("genesisHash must have 64 hexadecimal digits: copy it from 'posnet query status'");
-  }
+/** Nodes in another form than an array must not pass for options, which would connect to the default nodes. */
+function isOptions(value: object): boolean {
+  const isPlain = Object.prototype.toString.call(value) === "[object Object]";
+  return isPlain && !["node", "nodes", "url", "urls"].some((name) => name in value);
+}
 
-  const nodes = new Nodes(urls, token.trim(), genesisHash?.toLowerCase() ?? "");
+async function open(urls: string[], options: ConnectOptions): Promise<Network> {
+  const { timeout = 60_000 } = options;
+  const config = configure(urls, options);
+
+  const nodes = new Nodes(config);
   const { answer: genesisFee } = await nodes.ask({
     path: "/genesis",
     read: (json) => BigInt((json as { params: { minFee: number } }).params.minFee),
     deadline: Date.now() + timeout,
+    impatient: config.hasDirectory,
     signal: signalIn(options),
   });
 

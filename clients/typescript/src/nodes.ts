@@ -1,5 +1,6 @@
 // Fail-over: which node is asked next, for how long, and when the client gives up. Durations are in milliseconds.
 import { Chain, type Question, type Reply } from "./chain.js";
+import type { Config } from "./config.js";
 import { Endpoint, type Failure } from "./endpoint.js";
 import { hasCode, PosnetError } from "./errors.js";
 import { sleep } from "./time.js";
@@ -13,6 +14,8 @@ const firstPause = 100;
 const longestPause = 2_000;
 /** After how many rounds a state no longer counts as an accident of a load balancer. */
 const lastingRounds = 4;
+/** A node may answer these although it would refuse the token. */
+const publicPaths = ["/genesis", "/status"];
 
 export interface Request<T> extends Question<T> {
   /** Until when nodes are tried, in Unix milliseconds. Each is tried at least once. */
@@ -23,6 +26,8 @@ export interface Request<T> extends Question<T> {
   first?: Endpoint | undefined;
   /** Whether the request has an event cursor, which keeps a node that is behind from skipping anything. */
   resumes?: boolean;
+  /** Whether stray failures end the request as answers of another chain do, without waiting for the deadline. */
+  impatient?: boolean;
   signal?: AbortSignal | undefined;
   /** Receives every reply, in the order of the requests. */
   observe?(reply: Reply<T>): void;
@@ -34,14 +39,15 @@ export interface Request<T> extends Question<T> {
 export class Nodes {
   readonly chain: Chain;
   readonly #all: Endpoint[];
+  readonly #onOutage: Config["onOutage"];
   #preferred: Endpoint;
+  /** Whether a node has accepted the credentials. */
+  #wasAdmitted = false;
 
-  constructor(urls: string[], token: string, genesisHash: string) {
-    if (!Array.isArray(urls) || urls.length === 0) {
-      throw new TypeError('name at least one node, such as ["https://node.example"]');
-    }
+  constructor({ urls, token, authorities, genesisHash, onOutage }: Config) {
     this.chain = new Chain(genesisHash);
-    this.#all = urls.map((url) => new Endpoint(url, token));
+    this.#all = urls.map((url) => new Endpoint(url, token, authorities));
+    this.#onOutage = onOutage;
     this.#preferred = this.#all[0]!;
   }
 
@@ -57,7 +63,7 @@ export class Nodes {
 
   /** Repeats rounds until a node answers. Throws a PosnetError after a conclusive refusal, or at the deadline. */
   async ask<T>(request: Request<T>): Promise<Reply<T> & { kind: "answer" }> {
-    let foreignRounds = 0;
+    let misdirectedRounds = 0;
     for (let round = 0; ; round++) {
       const failures: Failure[] = [];
       for await (const reply of this.round(request, round)) {
@@ -73,8 +79,9 @@ export class Nodes {
       const refusal = conclusiveRefusal(failures);
       if (refusal) throw refusal;
 
-      foreignRounds = failures.every(({ kind }) => kind === "foreign") ? foreignRounds + 1 : 0;
-      if (foreignRounds > lastingRounds) throw unreachable(failures);
+      const misdirected = failures.every(({ kind, stray }) => kind === "foreign" || (stray && request.impatient));
+      misdirectedRounds = misdirected ? misdirectedRounds + 1 : 0;
+      if (misdirectedRounds > lastingRounds) throw unreachable(failures);
 
       const hasTime = await pauseAfter(round, request.deadline, request.signal);
       if (!hasTime) throw unreachable(failures);
@@ -92,17 +99,33 @@ export class Nodes {
     const unsynced: Reply<T>[] = [];
 
     for (const node of [...this.#all.slice(start), ...this.#all.slice(0, start)]) {
-      const reply = await this.#askOne(node, request, round);
+      const reply = this.#excuseDenial(await this.#askOne(node, request, round));
       request.signal?.throwIfAborted();
       request.observe?.(reply);
+      if (reply.kind === "outage") this.#report(reply.error);
 
       const answered = reply.kind === "answer";
+      if (answered && !publicPaths.includes(request.path)) this.#wasAdmitted = true;
       if (answered && reply.synced && !request.wait) this.prefer(node);
 
       if (reply.synced || (answered && request.wait)) yield reply;
       else unsynced.push(reply);
     }
     yield* unsynced;
+  }
+
+  /** Once the credentials have worked, a 401 is an outage if a proxy sent it, or if a new token may arrive. */
+  #excuseDenial<T>(reply: Reply<T>): Reply<T> {
+    if (reply.kind !== "refusal" || !hasCode(reply.error, "unauthorized")) return reply;
+
+    const mayPass = reply.stray === true || reply.node.tokenMayChange;
+    return this.#wasAdmitted && mayPass ? { ...reply, kind: "outage" } : reply;
+  }
+
+  /** Calls the listener in a task of its own, so that its exception cannot become the result of a payment. */
+  #report(error: Error): void {
+    const listener = this.#onOutage;
+    if (listener) queueMicrotask(() => listener(error));
   }
 
   async #askOne<T>(node: Endpoint, request: Request<T>, round: number): Promise<Reply<T>> {
@@ -142,18 +165,22 @@ export async function pauseAfter(round: number, deadline: number, signal?: Abort
 export function unreachable(failures: Failure[]): Error {
   if (failures.every(({ kind }) => kind === "foreign")) return failures[0]!.error;
 
+  const denial = failures.find(({ error }) => hasCode(error, "unauthorized"));
+  if (denial) return denial.error;
+
   const reasons = [...new Set(failures.map(({ error }) => error.message))].join("; ");
   const cause = failures.find(({ kind }) => kind === "outage")?.error;
   return new PosnetError("unreachable", `no node answers (${reasons}): check the addresses and try again`, { cause });
 }
 
-/** The refusal that ends a read. One that depends on a node's blocks counts only if no other node can help. */
+/** The refusal that ends a read. One that depends on a node's blocks or release counts only if no other node can help. */
 function conclusiveRefusal(failures: Failure[]): Error | undefined {
   const refusals = failures.filter(({ kind }) => kind === "refusal").map(({ error }) => error);
 
-  const general = refusals.find((error) => !hasCode(error, "pruned", "cursor_ahead"));
+  const general = refusals.find((error) => !hasCode(error, "pruned", "cursor_ahead", "not_found"));
   if (general) return general;
 
   if (failures.some(({ kind }) => kind === "outage")) return undefined;
-  return refusals.find((error) => hasCode(error, "pruned")) ?? refusals[0];
+  const withCode = (code: string) => refusals.find((error) => hasCode(error, code));
+  return withCode("pruned") ?? withCode("cursor_ahead") ?? refusals[0];
 }

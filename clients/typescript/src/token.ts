@@ -1,63 +1,45 @@
-// The API token of the environment. Browsers have none.
+// API tokens in the environment and in files. Browsers have neither.
+import { builtin, hasBuiltins, variable } from "./runtime.js";
+import { from, readText, type SettingFile } from "./setting.js";
 
-const maxFileBytes = 64 << 10;
+export const tokenFormat = { maxBytes: 64 << 10, parse: firstToken };
 
-/** The parts of Node's `process` that are used here. An import of node:fs would break the bundles for browsers. */
-interface Process {
-  env?: Record<string, string | undefined>;
-  getBuiltinModule?(name: "node:fs"): FileSystem;
+/** The file that POSNET_API_TOKEN_FILE names, unless POSNET_API_TOKEN overrides it. */
+export function tokenFileOfEnvironment(): SettingFile | undefined {
+  const path = variable("POSNET_API_TOKEN_FILE");
+  if (variable("POSNET_API_TOKEN") || !path || !hasBuiltins()) return undefined;
+  return { ...tokenFormat, path: builtin("node:path").resolve(path) };
 }
 
-interface FileSystem {
-  openSync(path: string, flags: "r"): number;
-  readSync(file: number, into: Uint8Array): number;
-  closeSync(file: number): void;
-}
-
-/** POSNET_API_TOKEN, else a token of the file that POSNET_API_TOKEN_FILE names, else "". */
+/** A token of POSNET_API_TOKEN, else of the file that POSNET_API_TOKEN_FILE names, else "". */
 export function tokenFromEnvironment(): string {
-  const { process } = globalThis as { process?: Process };
-  const token = process?.env?.POSNET_API_TOKEN?.trim() ?? "";
-  const path = process?.env?.POSNET_API_TOKEN_FILE?.trim();
-  if (token || !path || !process?.getBuiltinModule) return token;
+  const file = tokenFileOfEnvironment();
+  if (file) return from("POSNET_API_TOKEN_FILE", () => requireToken(readText(file), file.path));
 
-  let bytes: Uint8Array;
-  try {
-    bytes = readLimited(process.getBuiltinModule("node:fs"), path);
-  } catch (cause) {
-    throw new TypeError(`POSNET_API_TOKEN_FILE: ${(cause as Error).message}`, { cause });
-  }
-
-  const encoding = bytes[0] === 0xff && bytes[1] === 0xfe ? "utf-16le" : "utf-8"; // PowerShell writes UTF-16
-  const first = firstToken(new TextDecoder(encoding).decode(bytes));
-  if (!first) throw new TypeError(`POSNET_API_TOKEN_FILE: ${path} has no token`);
-  return first;
+  const value = variable("POSNET_API_TOKEN");
+  const hasSeveralWords = /\s/.test(value);
+  return from("POSNET_API_TOKEN", () => (hasSeveralWords ? requireToken(value, "its value") : checkToken(value)));
 }
 
-/** Reads a file or a pipe of at most maxFileBytes. */
-function readLimited(fs: FileSystem, path: string): Uint8Array {
-  const bytes = new Uint8Array(maxFileBytes + 1);
-  const file = fs.openSync(path, "r");
-  try {
-    let length = 0;
-    while (length < bytes.length) {
-      const read = fs.readSync(file, bytes.subarray(length));
-      if (read === 0) return bytes.subarray(0, length);
-      length += read;
-    }
-    throw new RangeError(`${path} is larger than ${maxFileBytes >> 10} KiB`);
-  } finally {
-    fs.closeSync(file);
-  }
+/** Returns a token that a header can carry, or throws an error that does not show it. */
+export function checkToken(token: string): string {
+  if (!/^[ -~]*$/.test(token)) throw new TypeError("the API token must be one line of ASCII: copy it again");
+  return token;
 }
 
-/** Of lines `TOKEN [NAME [read-only]]`, the first token that may submit, else the first. */
-function firstToken(text: string): string | undefined {
+function requireToken(text: string, source: string): string {
+  const token = firstToken(text);
+  if (!token) throw new TypeError(`${source} has no token`);
+  return token;
+}
+
+/** Of lines `TOKEN [NAME [read-only]]`, the first token that may submit, else the first, else "". */
+function firstToken(text: string): string {
   const entries = text
     .split(/[\r\n]/)
     .map((line) => line.replace(/(^|\s)#.*/, "").trim())
     .filter((line) => line !== "")
     .map((line) => line.split(/\s+/));
   const submitting = entries.find((words) => words.at(-1) !== "read-only");
-  return (submitting ?? entries[0])?.[0];
+  return checkToken((submitting ?? entries[0])?.[0] ?? "");
 }

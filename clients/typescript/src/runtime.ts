@@ -1,0 +1,57 @@
+// The parts of Node.js that the main entry uses if they exist. An import of them would break the bundles for browsers.
+
+interface Process {
+  env?: Record<string, string | undefined>;
+  getBuiltinModule?<Name extends keyof Modules>(name: Name): Modules[Name];
+}
+
+interface Modules {
+  "node:crypto": { X509Certificate: new (pem: string) => object };
+  "node:fs": FileSystem;
+  "node:https": HTTPS;
+  "node:path": { resolve(...parts: string[]): string };
+  "node:tls": { createSecureContext(options: object): object };
+}
+
+interface FileSystem {
+  statSync(path: string, options: { throwIfNoEntry: false }): { isFile(): boolean; isDirectory(): boolean } | undefined;
+  openSync(path: string, flags: "r"): number;
+  readSync(file: number, into: Uint8Array): number;
+  closeSync(file: number): void;
+}
+
+interface HTTPS {
+  Agent: new (options: object) => object;
+  request(url: string, options: object, receive: (message: IncomingMessage) => void): ClientRequest;
+}
+
+interface ClientRequest {
+  on(event: "error", listener: (error: Error) => void): void;
+  end(body: string | undefined): void;
+}
+
+export interface IncomingMessage extends AsyncIterable<string> {
+  statusCode: number;
+  headers: Record<string, string | undefined>;
+  setEncoding(encoding: "utf8"): void;
+}
+
+function currentProcess(): Process | undefined {
+  return (globalThis as { process?: Process }).process;
+}
+
+/** An environment variable without surrounding white space, or "". */
+export function variable(name: string): string {
+  return currentProcess()?.env?.[name]?.trim() ?? "";
+}
+
+export function hasBuiltins(): boolean {
+  return currentProcess()?.getBuiltinModule !== undefined;
+}
+
+/** A module of Node.js. It throws unless `hasBuiltins`. */
+export function builtin<Name extends keyof Modules>(name: Name): Modules[Name] {
+  const module = currentProcess()?.getBuiltinModule?.(name);
+  if (!module) throw new TypeError("reading files needs Node.js 20.19, 22.3 or newer");
+  return module;
+}

@@ -1,0 +1,128 @@
+// Sends a request with the authorities of ca.crt in addition to those of the process.
+//
+// Node's fetch takes no authorities, and Node 20 cannot list those that the process trusts. A request therefore has two
+// ways: node:https, which trusts only ca.crt, and fetch. No byte of it is sent on a way that refuses the certificate.
+import { builtin, type IncomingMessage } from "./runtime.js";
+import type { Setting } from "./setting.js";
+
+/** How long an unused connection stays open, in milliseconds, as with fetch. */
+const idleTimeout = 4_000;
+
+/** The codes with which Node.js refuses the certificate of a server. */
+const certificateErrors = [
+  "CERT_HAS_EXPIRED", "CERT_NOT_YET_VALID", "CERT_REJECTED", "CERT_SIGNATURE_FAILURE", "CERT_UNTRUSTED",
+  "DEPTH_ZERO_SELF_SIGNED_CERT", "ERR_TLS_CERT_ALTNAME_INVALID", "INVALID_CA", "INVALID_PURPOSE",
+  "PATH_LENGTH_EXCEEDED", "SELF_SIGNED_CERT_IN_CHAIN", "UNABLE_TO_GET_ISSUER_CERT", "UNABLE_TO_GET_ISSUER_CERT_LOCALLY",
+  "UNABLE_TO_VERIFY_LEAF_SIGNATURE",
+];
+
+export interface Outgoing {
+  method: "GET" | "PUT";
+  headers: Record<string, string>;
+  body?: string;
+  signal: AbortSignal;
+}
+
+/** A complete response. */
+export interface Incoming {
+  status: number;
+  header(name: string): string | undefined;
+  text: string;
+}
+
+/** The authorities of one node's certificate. */
+export class Trust {
+  readonly #authorities: Setting;
+  #pool: { authorities: string; agent: object } | undefined;
+  /** Whether the authorities of the process were the last to verify the node. */
+  #prefersFetch = false;
+
+  constructor(authorities: Setting) {
+    this.#authorities = authorities;
+  }
+
+  /** Sends a request. After a certificate error it reads the authorities again, and tries once more if they differ. */
+  async send(url: string, request: Outgoing): Promise<Incoming> {
+    if (!url.startsWith("https:")) return viaFetch(url, request);
+
+    const authorities = this.#authorities.current();
+    try {
+      return await this.#eitherWay(url, request, authorities);
+    } catch (error) {
+      if (!isCertificateError(error)) throw error;
+
+      const renewed = this.#authorities.reread();
+      if (renewed === authorities) throw error;
+      return this.#eitherWay(url, request, renewed);
+    }
+  }
+
+  async #eitherWay(url: string, request: Outgoing, authorities: string): Promise<Incoming> {
+    if (!authorities) return viaFetch(url, request);
+
+    let refusal: unknown;
+    for (const usesFetch of [this.#prefersFetch, !this.#prefersFetch]) {
+      try {
+        const response = await (usesFetch ? viaFetch(url, request) : viaAgent(url, request, this.#agent(authorities)));
+        this.#prefersFetch = usesFetch;
+        return response;
+      } catch (error) {
+        if (!isCertificateError(error)) throw error;
+        refusal ??= error; // the way that has worked before knows the cause, such as an expiry
+      }
+    }
+    throw refusal;
+  }
+
+  #agent(authorities: string): object {
+    if (this.#pool?.authorities !== authorities) {
+      // Any certificate of the file is an anchor, also an intermediate authority or the node's own.
+      const secureContext = builtin("node:tls").createSecureContext({ ca: authorities, allowPartialTrustChain: true });
+      const { Agent } = builtin("node:https");
+      this.#pool = { authorities, agent: new Agent({ secureContext, keepAlive: true, timeout: idleTimeout }) };
+    }
+    return this.#pool.agent;
+  }
+}
+
+async function viaFetch(url: string, request: Outgoing): Promise<Incoming> {
+  const response = await fetch(url, request);
+  const header = (name: string) => response.headers.get(name) ?? undefined;
+  return { status: response.status, header, text: await response.text() };
+}
+
+async function viaAgent(url: string, { body, ...options }: Outgoing, agent: object): Promise<Incoming> {
+  const response = await new Promise<IncomingMessage>((resolve, reject) => {
+    const request = builtin("node:https").request(url, { ...options, agent }, resolve);
+    request.on("error", reject);
+    request.end(body);
+  });
+
+  let text = "";
+  response.setEncoding("utf8");
+  for await (const chunk of response) text += chunk;
+  return { status: response.statusCode, header: (name) => response.headers[name.toLowerCase()], text };
+}
+
+/** The reason why a request has failed, which fetch wraps. */
+export function causeOf(thrown: unknown): unknown {
+  return (thrown instanceof Error && thrown.cause) || thrown;
+}
+
+export function isCertificateError(thrown: unknown): boolean {
+  const { code = "" } = (causeOf(thrown) ?? {}) as { code?: string };
+  return certificateErrors.includes(code);
+}
+
+/** The certificates in a PEM file, or "" for an empty one. It throws if there is none, or if one is damaged. */
+export function certificatesIn(text: string): string {
+  const certificates = text.match(/-----BEGIN CERTIFICATE-----[^-]*-----END CERTIFICATE-----/g) ?? [];
+  if (text && certificates.length === 0) throw new TypeError("the file has no certificate in the PEM format");
+
+  const { X509Certificate } = builtin("node:crypto");
+  try {
+    return certificates.map((pem) => String(new X509Certificate(pem))).join("");
+  } catch (cause) {
+    throw new TypeError("the file has a damaged certificate", { cause });
+  }
+}
