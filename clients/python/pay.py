@@ -218,10 +218,15 @@ _connections: dict[tuple[str, ...], _Connection] = {}
 
 
 def _identity(urls: tuple[str, ...]) -> tuple[str, ...]:
-    return (os.environ.get("POSNET_API_TOKEN", ""), os.environ.get("POSNET_API_TOKEN_FILE", ""), *urls)
+    variables = ["POSNET_API_TOKEN", "POSNET_API_TOKEN_FILE", "POSNET_CONNECTION_DIR", "POSNET_NODE"]
+    return (*(os.environ.get(name, "") for name in variables), *urls)
 
 
 def _connection(urls: tuple[str, ...]) -> _Connection:
+    known = _connections.get(_identity(urls))
+    if known:
+        return known
+
     nodes = Nodes(urls)
     return _connections.setdefault(_identity(urls), _Connection(nodes, posnet.Network(nodes, None, valid_until)))
 

@@ -11,6 +11,7 @@ from __future__ import annotations
 import argparse
 import io
 import logging
+import os
 import pathlib
 import sqlite3
 import sys
@@ -76,7 +77,8 @@ class Shares:
 
 def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
-    parser.add_argument("--nodes", default="http://127.0.0.1:8050", help="comma-separated URLs of nodes")
+    nodes = "" if os.environ.get("POSNET_CONNECTION_DIR") else "http://127.0.0.1:8050"
+    parser.add_argument("--nodes", default=nodes, help="comma-separated URLs; not needed with POSNET_CONNECTION_DIR")
     parser.add_argument("--key-file", default="shop.pem", help="the shop's key file")
     parser.add_argument("--supplier", help="address that gets a tenth of each payment (default: none)")
     parser.add_argument("--data", default="shop-data", type=pathlib.Path, help="directory for the database")
@@ -89,7 +91,7 @@ def main() -> None:
     key = posnet.load_key(args.key_file)
     args.data.mkdir(exist_ok=True)
     database = args.data / "shop.db"
-    net = posnet.connect(args.nodes.split(","), timeout=None)
+    net = posnet.connect(args.nodes.split(",") if args.nodes else None, timeout=None)
 
     shares = Shares(net, key, args.supplier, database)
     threading.Thread(target=shares.run, daemon=True).start()

@@ -5,6 +5,7 @@
 
 Both commands can be stopped at any time and run again: they keep their state in --database.
 If the nodes require a token, set POSNET_API_TOKEN or POSNET_API_TOKEN_FILE.
+POSNET_CONNECTION_DIR names a directory with defaults in the files url, token, genesis-hash and ca.crt.
 
 Exit codes of pay: 0 paid, 1 refused or cancelled, 2 wrong usage, 3 outcome not known (repeat the command).
 """
@@ -31,6 +32,7 @@ from .names import visible_name
 from .network import Network
 from .nodes import Nodes
 from .outbox import SQLiteOutbox
+from .settings import variable
 
 _DEFAULT_NODE = "http://127.0.0.1:8050"
 _SECONDS = {"ms": 0.001, "s": 1, "m": 60, "h": 3600}
@@ -135,7 +137,8 @@ def _follow(args: argparse.Namespace) -> None:
 
 def _nodes(args: argparse.Namespace) -> Nodes:
     """Does not contact the nodes: only the outbox can tell what it means for a payment if none answers."""
-    return Nodes(args.node or [_DEFAULT_NODE], genesis_hash=args.genesis_hash)
+    default = None if variable("POSNET_CONNECTION_DIR") else _DEFAULT_NODE
+    return Nodes(args.node or default, genesis_hash=args.genesis_hash)
 
 
 def _parser(given: dict[str, list[Any]]) -> argparse.ArgumentParser:
@@ -147,7 +150,8 @@ def _parser(given: dict[str, list[Any]]) -> argparse.ArgumentParser:
             setattr(namespace, self.dest, values)
 
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
-    parser.add_argument("--node", action="append", help=f"URL of a node; may be repeated (default: {_DEFAULT_NODE})")
+    node_help = f"URL of a node; may be repeated (default: the connection directory's, else {_DEFAULT_NODE})"
+    parser.add_argument("--node", action="append", help=node_help)
     parser.add_argument("--database", action=Single, default="posnet.db", help="SQLite file (default: %(default)s)")
     commands = parser.add_subparsers(dest="command", required=True)
 
@@ -176,6 +180,6 @@ def _parser(given: dict[str, list[Any]]) -> argparse.ArgumentParser:
             "--genesis-hash",
             action=Single,
             default=default,
-            help="use only nodes of this chain (default: that of the first node that answers)",
+            help="use only nodes of this chain (default: the connection directory's, else that of the first answer)",
         )
     return parser

@@ -80,7 +80,7 @@ class Delivery:
 
             reason = str(failure)
             pause(round_number, failures, self.deadline)
-            if self.deadline.passed() and failure.is_refusal:
+            if self.deadline.passed() and (failure.is_refusal or failure.is_denial):
                 raise failure.refused()
 
         raise Unreachable(f"no node reported the outcome in time: {reason}")

@@ -7,7 +7,7 @@ from collections.abc import Callable, Sequence
 from typing import TypeVar
 
 from .deadline import Deadline
-from .errors import Unreachable
+from .errors import PosnetError, Unreachable
 from .failures import Failure, Patience, most_relevant
 from .nodes import Answer, Nodes, Request
 
@@ -33,13 +33,13 @@ def read(
     deadline. If `unanimous`, a node's no counts only when no other node may still answer.
     """
     patience = Patience(unanimous)
-    failures: list[Failure] = []
+    reasons: list[Failure] = []
     for round_number in itertools.count():
         if deadline.passed():
             break
 
         answers: list[Answer[T]] = []
-        failures = []
+        failures: list[Failure] = []
         for node in nodes.in_order():
             try:
                 answer = nodes.ask(node, request, round_number, deadline)
@@ -59,11 +59,12 @@ def read(
         if answers:
             return max(answers, key=lambda a: _merit(a, request, enough))
         if patience.exhausted_by(failures):
-            raise most_relevant(failures).refused()
+            raise _lasting(most_relevant(failures))
+        if not reasons or not deadline.passed():  # a round that the deadline has cut short says less
+            reasons = failures
         pause(round_number, failures, deadline)
 
-    reasons = "; ".join(map(str, failures)) or "the time is over"
-    raise Unreachable(f"no node answered in time: {reasons}")
+    raise _out_of_time(reasons)
 
 
 def pause(round_number: int, failures: Sequence[Failure], deadline: Deadline) -> None:
@@ -71,6 +72,19 @@ def pause(round_number: int, failures: Sequence[Failure], deadline: Deadline) ->
     backoff = min(_FIRST_PAUSE * 2 ** min(round_number, 4), _LAST_PAUSE)
     retry_after = min((failure.retry_after for failure in failures), default=0)
     deadline.sleep(max(backoff, retry_after))
+
+
+def _lasting(failure: Failure) -> PosnetError:
+    return Unreachable(f"no node answered: {failure}") if failure.code == "unreachable" else failure.refused()
+
+
+def _out_of_time(failures: Sequence[Failure]) -> PosnetError:
+    for failure in failures:
+        if failure.is_denial:
+            return failure.refused()
+
+    reasons = "; ".join(map(str, failures)) or "the time is over"
+    return Unreachable(f"no node answered in time: {reasons}")
 
 
 def _merit(answer: Answer[T], request: Request[T], enough: Callable[[T], bool]) -> tuple[bool, bool, int]:

@@ -49,7 +49,10 @@ class Kind(enum.Enum):
 
 
 class Failure(Exception):
-    """The failure of one request. `may_have_accepted` is false only with proof that the node did not accept it."""
+    """The failure of one request. `may_have_accepted` is false only with proof that the node did not accept it.
+
+    A `stray` one may mean a wrong URL or authority: a certificate error, or a page that does not report an outage.
+    """
 
     def __init__(
         self,
@@ -59,28 +62,41 @@ class Failure(Exception):
         *,
         may_have_accepted: bool = True,
         response: Response | None = None,
+        stray: bool = False,
     ) -> None:
         super().__init__(f"{code}: {message}")
         self.kind = kind
         self.code = code
         self.may_have_accepted = may_have_accepted
         self.response = response
+        self.stray = stray
 
     @classmethod
     def of(cls, url: str, response: Response) -> Failure:
         """Classifies an error response."""
         code, message, details = response.error()
-        temporary = response.status >= 500 or response.status in (408, 429) or code == "no_genesis"
+        temporary = response.reports_outage or code == "no_genesis"
         behind = code == "unavailable" and "minHeight" in details
         proof = code in _REFUSALS or code in _REJECTIONS or code == "http_401" or behind
 
         kind = Kind.TEMPORARY if temporary else Kind.DEFINITE
-        return cls(kind, code, f"{message} ({url})", may_have_accepted=not proof, response=response)
+        message = f"{message} ({url})"
+        return cls(kind, code, message, may_have_accepted=not proof, response=response, stray=response.stray)
 
     @property
     def is_refusal(self) -> bool:
         """Whether the node has refused the transaction itself."""
         return self.code in _REFUSALS
+
+    @property
+    def is_denial(self) -> bool:
+        """Whether the node or a proxy has refused the credentials."""
+        return self.response is not None and self.response.status == 401
+
+    @property
+    def lacks_route(self) -> bool:
+        """Whether the node's release lacks the path. That says nothing about other nodes."""
+        return self.code == "not_found"
 
     @property
     def retry_after(self) -> int:
@@ -95,9 +111,9 @@ class Failure(Exception):
 def most_relevant(failures: Sequence[Failure]) -> Failure:
     """Returns the failure to report: the most definite one, from a synced node if possible."""
 
-    def relevance(failure: Failure) -> tuple[int, bool, bool]:
+    def relevance(failure: Failure) -> tuple[int, bool, bool, bool]:
         synced = failure.response is not None and failure.response.synced
-        return failure.kind.value, failure.is_refusal, synced
+        return failure.kind.value, failure.is_refusal, not failure.lacks_route, synced
 
     return max(failures, key=relevance)
 
@@ -118,6 +134,7 @@ class Patience:
         if kinds == {Kind.DEFINITE}:
             return True
 
-        worth_waiting = Kind.TEMPORARY in kinds and (self._unanimous or Kind.DEFINITE not in kinds)
+        speaks_for_all = any(failure.kind is Kind.DEFINITE and not failure.lacks_route for failure in failures)
+        worth_waiting = Kind.TEMPORARY in kinds and (self._unanimous or not speaks_for_all)
         self._doubtful_rounds = 0 if worth_waiting else self._doubtful_rounds + 1
         return self._doubtful_rounds >= _DOUBTFUL_ROUNDS

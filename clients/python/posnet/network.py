@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import datetime
+import os
 from collections.abc import Callable, Iterable, Iterator, Mapping
 from typing import Any, Literal
 
@@ -25,19 +26,23 @@ DEFAULT_TIMEOUT = 60.0
 
 
 def connect(
-    urls: str | Iterable[str],
+    urls: str | Iterable[str] | None = None,
     *,
     token: str | None = None,
     genesis_hash: str | None = None,
     timeout: float | None = DEFAULT_TIMEOUT,
+    connection_dir: str | os.PathLike[str] | None = None,
 ) -> Network:
     """Waits until a node answers, and returns the network. Raises Unreachable, Refused or ValueError.
 
-    `token` defaults to POSNET_API_TOKEN, else to a token of the file POSNET_API_TOKEN_FILE.
+    `urls` defaults to POSNET_NODE, and `token` to POSNET_API_TOKEN, else to a token of the file POSNET_API_TOKEN_FILE.
     Only nodes with `genesis_hash` count; the default is the chain of the first listed node that answers.
     `timeout` is the limit in seconds of this call and of each later one; None is no limit.
+
+    `connection_dir` has any of the files url, token, genesis-hash and ca.crt, which come before these defaults. Its own
+    default is POSNET_CONNECTION_DIR, whose files yield to the other variables. "" is no directory.
     """
-    nodes = Nodes(urls, token, genesis_hash)
+    nodes = Nodes(urls, token, genesis_hash, connection_dir)
     reads.greet(nodes, Deadline(timeout))
     return Network(nodes, timeout)
 

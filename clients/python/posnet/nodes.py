@@ -3,17 +3,20 @@
 from __future__ import annotations
 
 import logging
+import os
 import re
 import threading
 from collections.abc import Callable, Iterable
 from dataclasses import dataclass
 from typing import Any, Generic, TypeVar
 
+from .config import configure
 from .deadline import Deadline
+from .directory import parse_genesis_hash
 from .failures import Failure, Kind
 from .fields import MALFORMED
-from .tokens import token_from_environment
-from .transport import Endpoint, NoAnswer, Response
+from .transport import Endpoint, NoAnswer, Response, Untrusted
+from .trust import Trust
 
 T = TypeVar("T")
 
@@ -22,6 +25,9 @@ log = logging.getLogger("posnet")
 WAIT = 2.0  # seconds for which a request waits at one node
 _FIRST_LIMIT = 3.0  # seconds that a node gets beyond the wait, in the first round
 _LAST_LIMIT = 15.0
+
+# A node may answer these although it would refuse the token.
+_PUBLIC_PATHS = re.compile(r"/(blockchain|genesis|node|params|ping|status|validators)\b")
 
 
 @dataclass(frozen=True)
@@ -50,14 +56,21 @@ class Answer(Generic[T]):
 class Nodes:
     """The state that all calls share: the chain, the highest height seen, and the node to ask first. Thread-safe."""
 
-    def __init__(self, urls: str | Iterable[str], token: str | None = None, genesis_hash: str | None = None) -> None:
-        if token is None:
-            token = token_from_environment()
-        self._endpoints = [Endpoint(url, token.strip()) for url in ([urls] if isinstance(urls, str) else urls)]
-        if not self._endpoints:
-            raise ValueError("give the URL of at least one node")
+    def __init__(
+        self,
+        urls: str | Iterable[str] | None,
+        token: str | None = None,
+        genesis_hash: str | None = None,
+        connection_dir: str | os.PathLike[str] | None = None,
+    ) -> None:
+        config = configure(urls, token, genesis_hash, connection_dir)
+        trust = Trust(config.authorities)
+        self._endpoints = [Endpoint(url, config.token, trust) for url in config.urls]
+        self._has_directory = config.has_directory
+        self._has_worked = False  # a node has answered
+        self._was_admitted = False  # a node has accepted the credentials
 
-        self.genesis_hash = None if genesis_hash is None else _parse_hash(genesis_hash)
+        self.genesis_hash = config.genesis_hash
         self._lock = threading.Lock()
         self._height = 0
         self._first = 0
@@ -82,11 +95,15 @@ class Nodes:
         try:
             answer = self._ask(node, request, round_number, deadline)
         except Failure as failure:
+            failure.kind = self._kind_by_experience(node, failure)
             if failure.kind is not Kind.DEFINITE:
                 log.warning("%s", failure)
                 self.pass_over(node)
             raise
 
+        self._has_worked = True
+        if not _PUBLIC_PATHS.match(request.path):
+            self._was_admitted = True
         if not answer.synced:
             self.pass_over(node)
         return answer
@@ -96,14 +113,28 @@ class Nodes:
         response = _send(node, "/status", None, Deadline(self._limit(0, round_number, deadline)))
         try:
             status = response.json()
-            genesis_hash = _parse_hash(status["genesisHash"])
+            genesis_hash = parse_genesis_hash(status["genesisHash"])
         except MALFORMED:
-            raise Failure(Kind.TEMPORARY, "unreachable", f"{node.url} does not report its chain") from None
+            message = f"{node.url} does not report its chain"
+            if response.stray:
+                message = f"{node.url} answered {response.status}: is it a posnet node?"
+            raise Failure(Kind.TEMPORARY, "unreachable", message, stray=response.stray) from None
 
         self._checked.discard(node)
         self._require_chain(node, genesis_hash)
         self._checked.add(node)
         return status
+
+    def _kind_by_experience(self, node: Endpoint, failure: Failure) -> Kind:
+        """Before the settings have worked, a failure may show that they are wrong. Later it shows an outage."""
+        if failure.is_denial:
+            may_pass = failure.stray or node.token_may_change
+            return Kind.TEMPORARY if self._was_admitted and may_pass else failure.kind
+        if failure.stray and self._has_worked:
+            return Kind.TEMPORARY
+        if failure.stray and self._has_directory and failure.kind is Kind.TEMPORARY:
+            return Kind.DOUBTFUL
+        return failure.kind
 
     def _ask(self, node: Endpoint, request: Request[T], round_number: int, deadline: Deadline) -> Answer[T]:
         min_height = self._height if request.about_chain and not request.allow_past else 0
@@ -171,14 +202,9 @@ def _send(node: Endpoint, path: str, body: bytes | None, limit: Deadline) -> Res
         return node.request(path, body, limit)
     except NoAnswer as error:
         message = f"{node.url}: {error}"
-        raise Failure(Kind.TEMPORARY, "unreachable", message, may_have_accepted=error.delivered) from None
+        stray = isinstance(error, Untrusted)
+        raise Failure(Kind.TEMPORARY, "unreachable", message, may_have_accepted=error.delivered, stray=stray) from None
 
 
 def _with_query(path: str, query: str) -> str:
     return path + ("&" if "?" in path else "?") + query
-
-
-def _parse_hash(value: str) -> str:
-    if not re.fullmatch("[0-9a-fA-F]{64}", value):
-        raise ValueError(f"{value!r} is not a genesis hash: it has 64 hexadecimal digits")
-    return value.lower()

@@ -1,33 +1,48 @@
-"""The API token of the environment."""
+"""API tokens in the environment and in files."""
 
 from __future__ import annotations
 
-import codecs
 import itertools
-import os
+from pathlib import Path
+
+from .settings import SettingFile, reading, variable
 
 _MAX_FILE_BYTES = 64 << 10
 
 
+def token_file(path: Path) -> SettingFile:
+    return SettingFile(path.absolute(), _MAX_FILE_BYTES, _first_token)
+
+
+def token_file_of_environment() -> SettingFile | None:
+    """Returns the file that POSNET_API_TOKEN_FILE names, unless POSNET_API_TOKEN overrides it."""
+    path = variable("POSNET_API_TOKEN_FILE")
+    return token_file(Path(path)) if path and not variable("POSNET_API_TOKEN") else None
+
+
 def token_from_environment() -> str:
-    """Returns POSNET_API_TOKEN, else a token of the file that POSNET_API_TOKEN_FILE names, else ""."""
-    token = os.environ.get("POSNET_API_TOKEN", "").strip()
-    path = os.environ.get("POSNET_API_TOKEN_FILE", "").strip()
-    if token or not path:
-        return token
+    """Returns a token of POSNET_API_TOKEN, else of the file that POSNET_API_TOKEN_FILE names, else ""."""
+    file = token_file_of_environment()
+    if file:
+        with reading("POSNET_API_TOKEN_FILE"):
+            return _require_token(file.read_text(), file.path)
 
-    try:
-        with open(path, "rb") as file:
-            data = file.read(_MAX_FILE_BYTES + 1)
-    except OSError as error:
-        raise ValueError(f"POSNET_API_TOKEN_FILE: {error}") from error
-    if len(data) > _MAX_FILE_BYTES:
-        raise ValueError(f"POSNET_API_TOKEN_FILE: {path} is larger than {_MAX_FILE_BYTES >> 10} KiB")
+    value = variable("POSNET_API_TOKEN")
+    with reading("POSNET_API_TOKEN"):
+        return _require_token(value, "its value") if len(value.split()) > 1 else check_token(value)
 
-    encoding = "utf-16" if data.startswith(codecs.BOM_UTF16_LE) else "utf-8-sig"  # PowerShell writes UTF-16
-    token = _first_token(data.decode(encoding, errors="replace"))
+
+def check_token(token: str) -> str:
+    """Returns a token that a header can carry, or raises a ValueError that does not show it."""
+    if not (token.isascii() and token.isprintable()):
+        raise ValueError("the API token must be one line of ASCII characters")
+    return token
+
+
+def _require_token(text: str, source: object) -> str:
+    token = _first_token(text)
     if not token:
-        raise ValueError(f"POSNET_API_TOKEN_FILE: {path} has no token")
+        raise ValueError(f"{source} has no token")
     return token
 
 
@@ -35,7 +50,7 @@ def _first_token(text: str) -> str:
     """Of lines `TOKEN [NAME [read-only]]`, returns the first token that may submit, else the first, else ""."""
     entries = [words for words in map(_words, text.splitlines()) if words]
     submitting = [words for words in entries if words[-1] != "read-only"]
-    return (submitting or entries)[0][0] if entries else ""
+    return check_token((submitting or entries)[0][0]) if entries else ""
 
 
 def _words(line: str) -> list[str]:

@@ -6,6 +6,7 @@ import base64
 import contextlib
 import http.client
 import json
+import ssl
 import urllib.error
 import urllib.parse
 import urllib.request
@@ -17,9 +18,12 @@ from typing import Any
 from .deadline import Deadline
 from .fields import MALFORMED, text
 from .memos import escape
+from .settings import Setting
+from .trust import Trust
 
 _MAX_BODY_BYTES = 256 << 20
 _MAX_RETRY_AFTER = 60
+_ACCESS_CODES = {401: "unauthorized", 403: "read_only"}  # the only codes that a node sends with these statuses
 
 
 class NoAnswer(Exception):
@@ -28,6 +32,10 @@ class NoAnswer(Exception):
     def __init__(self, reason: str, delivered: bool) -> None:
         super().__init__(reason)
         self.delivered = delivered
+
+
+class Untrusted(NoAnswer):
+    """The certificate of the server was refused."""
 
 
 @dataclass(frozen=True)
@@ -41,6 +49,21 @@ class Response:
     @property
     def ok(self) -> bool:
         return 200 <= self.status < 300
+
+    @property
+    def reports_outage(self) -> bool:
+        return self.status >= 500 or self.status in (408, 429)
+
+    @property
+    def stray(self) -> bool:
+        """Whether it may mean a wrong URL: it is not from a node, and does not report an outage."""
+        if self.genesis_hash is not None or self.reports_outage:
+            return False
+        if self.ok:
+            return not self.body.lstrip().startswith(b"{")
+
+        code = self.error()[0]
+        return code == f"http_{self.status}" or code != _ACCESS_CODES.get(self.status, code)
 
     @property
     def genesis_hash(self) -> str | None:
@@ -78,24 +101,49 @@ class Response:
 class Endpoint:
     """The URL of a node. `url` has no credentials, so it is safe to print."""
 
-    def __init__(self, url: str, token: str) -> None:
+    def __init__(self, url: str, token: Setting, trust: Trust) -> None:
         parts = _split(url)
         self.url = f"{parts.scheme}://{parts.netloc.rpartition('@')[2]}{parts.path.rstrip('/')}"
 
-        self._authorization = None
+        self._token = token
+        self._trust = trust
+        self._password = ""
         if parts.username or parts.password:
             credentials = urllib.parse.unquote_to_bytes(f"{parts.username}:{parts.password or ''}")
-            self._authorization = "Basic " + base64.b64encode(credentials).decode()
-        elif token:
-            if not (token.isascii() and token.isprintable()):
-                raise ValueError("the API token must be one line of ASCII characters")
-            self._authorization = "Bearer " + token
+            self._password = base64.b64encode(credentials).decode()
+
+    @property
+    def token_may_change(self) -> bool:
+        """Whether its requests have a token from a file, which may be replaced."""
+        return not self._password and self._token.may_change
 
     def request(self, path: str, body: bytes | None, limit: Deadline) -> Response:
-        """Sends a GET, or a PUT if there is a body. Raises NoAnswer."""
+        """Sends a GET, or a PUT if there is a body, and once more if a 401 finds a new token. Raises NoAnswer."""
+        token = self._token.current()
+        response = self._send_verified(path, body, token, limit)
+        if response.status != 401 or not self.token_may_change:
+            return response
+
+        renewed = self._token.reread()
+        return response if renewed == token else self._send_verified(path, body, renewed, limit)
+
+    def _send_verified(self, path: str, body: bytes | None, token: str, limit: Deadline) -> Response:
+        """Sends a request, and once more if a certificate error finds new authorities."""
+        authorities = self._trust.authorities.current()
+        try:
+            return self._send(path, body, token, authorities, limit)
+        except Untrusted:
+            renewed = self._trust.reread()
+            if renewed == authorities:
+                raise
+        return self._send(path, body, token, renewed, limit)
+
+    def _send(self, path: str, body: bytes | None, token: str, authorities: str, limit: Deadline) -> Response:
         request = urllib.request.Request(f"{self.url}/api/v1{path}", method="PUT" if body else "GET")
-        if self._authorization:
-            request.add_unredirected_header("Authorization", self._authorization)
+        if self._password:
+            request.add_unredirected_header("Authorization", "Basic " + self._password)
+        elif token:
+            request.add_unredirected_header("Authorization", "Bearer " + token)
 
         # The body is taken from this list once: for sending, or after a failure, which proves that it was not sent.
         unsent = [body] if body else []
@@ -105,11 +153,16 @@ class Endpoint:
             request.add_header("Content-Length", str(len(body)))
 
         try:
+            context = self._trust.context(authorities) if request.type == "https" else None
             # A socket's timeout applies to each read, so it alone would not end a response that trickles.
-            return limit.run(lambda: _exchange(request, limit))
+            return limit.run(lambda: _exchange(request, context, limit))
         except (OSError, ValueError, http.client.HTTPException) as error:
             withdrawn = any(_take(unsent))
             reason = error.reason if isinstance(error, urllib.error.URLError) else error
+            if isinstance(reason, ssl.SSLCertVerificationError):
+                advice = "check the URL, and the file ca.crt of the connection directory"
+                message = f"its certificate is not trusted ({reason.verify_message}): {advice}"
+                raise Untrusted(escape(message), delivered=not withdrawn) from None
             raise NoAnswer(escape(str(reason)), delivered=not withdrawn) from None
 
 
@@ -129,9 +182,9 @@ def _take(unsent: list[bytes]) -> Iterator[bytes]:
         yield unsent.pop()
 
 
-def _exchange(request: urllib.request.Request, limit: Deadline) -> Response:
+def _exchange(request: urllib.request.Request, context: ssl.SSLContext | None, limit: Deadline) -> Response:
     try:
-        response = urllib.request.urlopen(request, timeout=limit.remaining() + 0.1)
+        response = urllib.request.urlopen(request, timeout=limit.remaining() + 0.1, context=context)
     except urllib.error.HTTPError as error:
         response = error
 
