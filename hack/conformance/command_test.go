@@ -118,7 +118,10 @@ func (c *caller) runTx(args ...string) output {
 }
 
 func (c *caller) run(args ...string) output {
-	common := []string{"--node", strings.Join(c.Nodes, ","), "--timeout", c.timeout().String(), "--output", "json"}
+	common := []string{"--timeout", c.timeout().String(), "--output", "json"}
+	if len(c.Nodes) > 0 {
+		common = append(common, "--node", strings.Join(c.Nodes, ","))
+	}
 	if c.GenesisHash != "" {
 		common = append(common, "--genesis-hash", c.GenesisHash)
 	}

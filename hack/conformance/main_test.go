@@ -110,7 +110,7 @@ type scenario struct {
 var scenarios = slices.Concat(
 	nameScenarios, replacementScenarios, refusalScenarios, feeScenarios, outboxScenarios, failoverScenarios,
 	chainScenarios, readScenarios, bookScenarios, accessScenarios, signerScenarios, commandScenarios, guardScenarios,
-	sampled(ticketScenarios, ticketFaultScenarios), sampled(approvalScenarios, dealScenarios),
+	connectionScenarios, sampled(ticketScenarios, ticketFaultScenarios), sampled(approvalScenarios, dealScenarios),
 	sampled(aliasScenarios, newOutboxScenarios, namedFileScenarios, lookupScenarios, releaseScenarios),
 )
 

@@ -26,7 +26,7 @@ func Command(ctx context.Context, args ...string) *exec.Cmd {
 
 func isUserSetting(variable string) bool {
 	name, _, _ := strings.Cut(strings.ToUpper(variable), "=")
-	slowsStart := name == "NODE_EXTRA_CA_CERTS" // of Node.js; no test uses TLS
+	slowsStart := name == "NODE_EXTRA_CA_CERTS" // of Node.js; no test needs those authorities
 	return strings.HasPrefix(name, "POSNET_") || strings.HasSuffix(name, "_PROXY") || slowsStart
 }
 

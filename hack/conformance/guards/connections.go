@@ -1,0 +1,17 @@
+package main
+
+// connectionGuards are the guards of a connection that lasts while its surroundings change.
+var connectionGuards = []guard{
+	{"a directory names the chain", "a connection directory leads over TLS to its chain, and to no other", []removal{
+		inTypeScript("config.ts", `directory?.read("genesis-hash") ?? ""`, `""`),
+		inPython("config.py", `directory.read("genesis-hash") or None`, `None`),
+	}},
+	{"a new token is awaited", "the token and the authority are replaced during a payment and after it", []removal{
+		inTypeScript("nodes.ts", `this.#wasAdmitted && mayPass`, `false`),
+		inPython("nodes.py", `self._was_admitted and may_pass`, `False`),
+	}},
+	{"a proxy's page is an outage", "a proxy loses its route while a payment is pending", []removal{
+		inTypeScript("endpoint.ts", `"outage", error, mayHaveAccepted: true, stray`, `"refusal", error, mayHaveAccepted: true, stray`),
+		inPython("nodes.py", `failure.stray and self._has_worked`, `False`),
+	}},
+}
