@@ -74,7 +74,10 @@ func newPass(cluster Cluster, in Input) *pass {
 
 // run returns the first error. A Secret or a pod that cannot be written delays neither other clients nor a revocation.
 func (p *pass) run(ctx context.Context) error {
-	if err := p.read(ctx); err != nil {
+	switch err := p.read(ctx); {
+	case errors.Is(err, errForeign):
+		return cmp.Or(p.revokeWithoutRegistry(ctx), err)
+	case err != nil:
 		return err
 	}
 	if err := p.advance(ctx); err != nil {
@@ -82,10 +85,11 @@ func (p *pass) run(ctx context.Context) error {
 	}
 
 	deleteErr := p.deleteRevokedSecrets(ctx)
-	if err := p.publish(ctx); err != nil {
+	setting := p.tokens.setting(p.declared)
+	if err := p.publish(ctx, setting); err != nil {
 		return err
 	}
-	annotateErr := p.annotatePods(ctx)
+	annotateErr := p.annotatePods(ctx, setting)
 	writeErr := p.writeClientSecrets(ctx)
 	if err := cmp.Or(deleteErr, writeErr, annotateErr); err != nil {
 		return err
@@ -97,6 +101,24 @@ func (p *pass) run(ctx context.Context) error {
 	return nil
 }
 
+// revokeWithoutRegistry withdraws the tokens of removed clients while the Secret of the registry is not the network's.
+func (p *pass) revokeWithoutRegistry(ctx context.Context) error {
+	if p.live == nil {
+		return nil
+	}
+	published, _ := tokenfile.ParseClients(p.live.Data[SettingKey]) // nodes skip the invalid lines too
+	setting := slices.DeleteFunc(published, func(c tokenfile.Client) bool {
+		_, declared := p.declared[c.Name]
+		return !declared
+	})
+
+	if err := p.publish(ctx, setting); err != nil {
+		return err
+	}
+	return p.annotatePods(ctx, setting)
+}
+
+// read returns errForeign only for the Secret of the registry.
 func (p *pass) read(ctx context.Context) (err error) {
 	n, live := p.Network, &corev1.ConfigMap{}
 	found, err := p.cluster.Get(ctx, desired.LiveName(n.Name), live)
@@ -205,8 +227,8 @@ func (p *pass) deleteRevokedSecrets(ctx context.Context) (first error) {
 
 // publish writes the digests into the live settings. The step that applies the other settings leaves this key alone, so
 // a revocation does not depend on that step.
-func (p *pass) publish(ctx context.Context) error {
-	text := tokenfile.FormatClients(p.tokens.setting(p.declared))
+func (p *pass) publish(ctx context.Context, setting []tokenfile.Client) error {
+	text := tokenfile.FormatClients(setting)
 	switch {
 	case p.live == nil || p.live.Data[SettingKey] == text:
 		return nil
@@ -220,12 +242,12 @@ func (p *pass) publish(ctx context.Context) error {
 }
 
 // annotatePods also covers a ConfigMap that was deleted and restored: a kubelet may have emptied the volume meanwhile.
-func (p *pass) annotatePods(ctx context.Context) (first error) {
+func (p *pass) annotatePods(ctx context.Context, setting []tokenfile.Client) (first error) {
 	if p.live == nil || p.Network.Spec.Paused {
 		return nil
 	}
 	var version string
-	if setting := p.tokens.setting(p.declared); len(setting) > 0 {
+	if len(setting) > 0 {
 		version = tokenfile.ClientsHash(setting) + "/" + string(p.live.UID)
 	}
 

@@ -238,6 +238,24 @@ func TestASecretOfTheOwnerIsNeitherChangedNorDeleted(t *testing.T) {
 	}
 }
 
+func TestATokenIsRevokedAlthoughTheRegistryIsNoLongerTheNetworks(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t, v1alpha1.ClientSpec{Name: "shop"}, v1alpha1.ClientSpec{Name: "till"})
+	w.settle()
+	shop, till := w.token("shop"), w.token("till")
+	w.secret(registryName).Labels = nil // as when another controller restores it
+
+	w.network.Spec.API.Clients = w.network.Spec.API.Clients[:1]
+	w.settle()
+	w.wantCondition(metav1.ConditionFalse, v1alpha1.ReasonConflict, registryName)
+	w.wantAccepted(shop, true)
+	w.wantAccepted(till, false)
+
+	w.network.Spec.API.Clients = nil
+	w.settle()
+	w.wantAccepted(shop, false)
+}
+
 func TestSecretsFollowTheEndpointAndTheMetadataOfTheSpec(t *testing.T) {
 	t.Parallel()
 	w, _, token := withShop(t)
