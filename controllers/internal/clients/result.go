@@ -32,6 +32,10 @@ func (p *pass) result(err error) Result {
 	condition := p.condition(err)
 	if p.Open && len(p.declared) > 0 {
 		condition.Message += "; the API is open to everyone, so tokens restrict nothing until spec.api.requireToken is set"
+		lacksClients := func(pod Pod) bool { return pod.Answers && pod.ClientsHash == "" }
+		if slices.ContainsFunc(p.Pods, lacksClients) {
+			condition.Message += "; first set spec.image to a release after 0.4.0, or the nodes will refuse every client"
+		}
 	}
 	result := Result{Condition: &condition, Status: p.status(), Again: p.untilNextExpiry()}
 

@@ -132,6 +132,19 @@ func TestARotationWaitsOnlyForWhatCouldRefuseTheNewToken(t *testing.T) {
 	}
 }
 
+func TestAnOpenAPIWithAnOldImageIsToldToUpgradeBeforeItRequiresTokens(t *testing.T) {
+	t.Parallel()
+	w, _, _ := withShop(t)
+	w.in.Open = true
+	for _, old := range []bool{false, true} {
+		w.nodes[1].old = old
+		w.settle()
+		if got := w.last.Condition.Message; strings.Contains(got, "first set spec.image") != old {
+			t.Errorf("with an old image: %t, the message is %q", old, got)
+		}
+	}
+}
+
 func TestRemovingTheLastClientLeavesNothing(t *testing.T) {
 	t.Parallel()
 	w, _, first := withShop(t)
