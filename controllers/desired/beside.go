@@ -35,6 +35,7 @@ func ComponentMeta(n *v1alpha1.PoSNetwork, component, name string) metav1.Object
 func ComponentPod(
 	in Input, component string, args []string, added *v1alpha1.CompanionTemplate,
 ) (corev1.PodTemplateSpec, error) {
+	in.Restore = false // the account of spec.restore may read the backup
 	node, err := podTemplate(in)
 	if err != nil {
 		return corev1.PodTemplateSpec{}, err
