@@ -45,6 +45,9 @@ type Client struct {
 	CallTimeout time.Duration
 	// Retrying, if set, is called with the reason when no node has answered, before each retry. Only a client of [NewFailover] retries.
 	Retrying func(error)
+	// FallsBack is for a program that makes do with another request if its nodes are too old for one. A client of
+	// [NewFailover] then reports that, instead of waiting for a node that is down and may be newer.
+	FallsBack bool
 
 	base     string        // with /api/v1, without a trailing slash
 	user     *url.Userinfo // from the node's URL; nil: it has none

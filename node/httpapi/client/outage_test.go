@@ -233,6 +233,20 @@ func TestANodeThatCannotAnswerDoesNotOutrankTheOutageOfOneThatCan(t *testing.T) 
 	}
 }
 
+func TestAClientThatFallsBackDoesNotWaitForANodeThatMayBeNewer(t *testing.T) {
+	t.Parallel()
+	inScene(t, two, func(s *scene) {
+		s.FallsBack = true
+		s.hosts["a"], s.hosts["b"] = down, refusing(api.CodeNotFound)
+		if took, err := s.read(); !errors.Is(err, client.ErrNoEntries) || took > 0 {
+			t.Errorf("got %v after %s", err, took)
+		}
+
+		s.hosts["a"], s.hosts["b"] = during(time.Minute, down, healthy), refusing(api.CodePruned)
+		s.mustRead()
+	})
+}
+
 func TestWhatNoNodeHasIsAPromptErrorAlsoForAClientThatHasWorked(t *testing.T) {
 	t.Parallel()
 	inScene(t, two, func(s *scene) {

@@ -156,7 +156,7 @@ func (s *search[T]) round(ctx context.Context) (answer *T, done bool, err error)
 		return unsynced, true, nil
 	case refusal != nil:
 		return nil, true, s.qualify(refusal)
-	case len(unable) == len(f.nodes):
+	case len(unable) == len(f.nodes), s.client.FallsBack && lacksRequest(mostUseful(unable)):
 		return nil, true, s.qualify(mostUseful(unable))
 	}
 	return nil, false, s.qualify(cmp.Or(s.trouble, mostUseful(unable)))

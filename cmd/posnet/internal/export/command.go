@@ -179,6 +179,7 @@ func (o *options) dialer(cmd *cobra.Command, genesis chain.Hash, log *slog.Logge
 		node.ForgetHeight()
 		node.Expect(genesis)
 		node.Retrying = retrying
+		node.FallsBack = false
 		return node, nil
 	}
 }

@@ -127,6 +127,7 @@ func (o *options) run(cmd *cobra.Command) error {
 		return err
 	}
 	defer done()
+	node.FallsBack = false
 	f.node = node
 	f.catalog = assets.NewCatalog(node)
 	if o.post == "" {
