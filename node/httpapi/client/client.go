@@ -57,6 +57,8 @@ type Client struct {
 	failover *failover // nil: there is one node, and base is where
 	once     bool      // see [Client.TryingOnce]
 	visit    *visit    // set while a client of several nodes asks this one
+
+	hasDirectory bool // it has settings of a connection directory
 }
 
 // Error is an error answer of the API.

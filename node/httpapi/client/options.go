@@ -71,6 +71,7 @@ func (o Options) NewFailover(addresses ...string) (*Client, error) {
 	}
 
 	c.failover = &failover{nodes: nodes}
+	c.hasDirectory = settings.Dir != ""
 	if !settings.Genesis.IsZero() {
 		c.failover.chain.Store(&ownChain{genesis: settings.Genesis, dir: settings.Dir})
 	}

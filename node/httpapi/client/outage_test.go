@@ -177,6 +177,17 @@ func TestAnOutageIsAPromptErrorForANewClient(t *testing.T) {
 	}
 }
 
+func TestANewClientWithoutADirectoryWaitsForACertificate(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		h := &http.Client{Transport: hosts{"a": during(time.Minute, untrusted, healthy)}}
+		c, err := client.Options{Isolated: true, HTTP: h}.NewFailover("a")
+		s := &scene{Client: c, t: t}
+		s.must(err)
+		s.mustRead()
+	})
+}
+
 func TestAClientThatHasWorkedOutlastsAnOutage(t *testing.T) {
 	t.Parallel()
 	all := map[string]behaviour{

@@ -97,6 +97,12 @@ func (c *Client) outlasts(path string, err error) bool {
 	}
 }
 
+// awaitsCertificate reports whether even a new client of several nodes retries after a certificate error. An ingress may
+// serve a default certificate for a while. Only a connection directory says which authority to expect.
+func (c *Client) awaitsCertificate(err error) bool {
+	return !c.hasDirectory && connection.IsCertificateError(err)
+}
+
 // keepsWaiting reports whether a client that waits for a transaction asks again after an error.
 func (c *Client) keepsWaiting(err error) bool {
 	if err == nil || errors.Is(err, ErrCallTimeout) {

@@ -118,7 +118,7 @@ func (s *search[T]) round(ctx context.Context) (answer *T, done bool, err error)
 		v := &visit{failover: f, node: f.nodes[index], minHeight: f.height.Load()}
 		node := v.client(s.client)
 		answer, err := s.try(ctx, node, i == len(f.nodes)-1)
-		isTemporary := node.outlasts(s.path, err)
+		isTemporary := node.outlasts(s.path, err) || s.client.awaitsCertificate(err)
 		err = s.qualify(err)
 
 		switch {
