@@ -100,6 +100,11 @@ func (o *options) run(cmd *cobra.Command) error {
 	}
 
 	logging := telemetry.NewLogging(telemetry.LogOptions{Output: cmd.ErrOrStderr(), Format: format, Service: "posnet-export"})
+	for variable, parameter := range database.IgnoredVariables() {
+		logging.Logger.Warn("the exporter ignores a variable of libpq", "variable", variable,
+			"advice", "if it is meant for this database, set the parameter "+parameter+" in the URL")
+	}
+
 	o.monitor = health.NewMonitor(logging.Logger)
 	e := &exporter{
 		target: target.WithTimeout(o.remote.Timeout), scope: scope, dial: o.dialer(cmd, scope.Genesis, logging.Logger),

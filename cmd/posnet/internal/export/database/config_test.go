@@ -69,14 +69,17 @@ func TestAParameterThatCannotBeHonouredIsRefusedByName(t *testing.T) {
 	}
 }
 
-func TestAVariableOfLibpqIsRefusedLikeItsParameter(t *testing.T) {
-	t.Setenv("PGGSSENCMODE", "require")
-	if _, err := configure("host=db"); err == nil || !strings.Contains(err.Error(), "PGGSSENCMODE") {
-		t.Errorf("got %v, want a refusal that names the variable", err)
+func TestVariablesThatEarlierReleasesIgnoreStillHaveNoEffect(t *testing.T) {
+	for variable, value := range map[string]string{
+		"PGGSSENCMODE": "require", "PGSSLCRL": "/list", "PGREQUIRESSL": "1", "PGHOSTADDR": "127.0.0.2", "PGSSLMAXPROTOCOLVERSION": "TLSv1",
+	} {
+		t.Setenv(variable, value)
+		config, err := configure("host=db")
+		must(t, err)
+		if config.Host != "db" || IgnoredVariables()[variable] == "" {
+			t.Errorf("%s: got the host %s, and the ignored variables %v", variable, config.Host, IgnoredVariables())
+		}
 	}
-
-	_, err := configure("host=db gssencmode=disable")
-	must(t, err)
 }
 
 func TestHostaddrIsDialledAndTheHostIsVerified(t *testing.T) {

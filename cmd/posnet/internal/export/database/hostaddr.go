@@ -16,16 +16,16 @@ var errHostaddr = errors.New("the database's parameter hostaddr must have one IP
 // still verify certificates and select passwords.
 func parseWithAddresses(connection string) (*pgx.ConnConfig, error) {
 	config, err := parse(connection)
-	if err == nil && parameter(config, "hostaddr") == "" {
+	if err == nil && config.RuntimeParams["hostaddr"] == "" {
 		return config, nil
 	}
 
 	// This lists each host once, and succeeds even if only hostaddr has an element for each port.
 	plain, plainErr := parse(withParameter(withParameter(connection, "port", "5432"), "sslmode", "disable"))
-	if plainErr != nil || parameter(plain, "hostaddr") == "" {
+	if plainErr != nil || plain.RuntimeParams["hostaddr"] == "" {
 		return nil, cmp.Or(err, errHostaddr)
 	}
-	addresses := strings.Split(parameter(plain, "hostaddr"), ",")
+	addresses := strings.Split(plain.RuntimeParams["hostaddr"], ",")
 	names, err := namesFor(addresses, plain)
 	if err != nil {
 		return nil, err

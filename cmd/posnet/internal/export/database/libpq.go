@@ -3,6 +3,7 @@ package database
 import (
 	"cmp"
 	"crypto/tls"
+	"errors"
 	"fmt"
 	"os"
 	"slices"
@@ -51,12 +52,16 @@ var libpqParameters = map[string]string{
 	"sslkeylogfile":       "",
 }
 
-// parameter returns the value of one of [libpqParameters]: from the connection string, or else from the environment.
-func parameter(config *pgx.ConnConfig, name string) string {
-	if value, isSet := config.RuntimeParams[name]; isSet {
-		return value
+// IgnoredVariables returns the environment variables of [libpqParameters] that are set, each with its parameter. They
+// have no effect, as in earlier releases: they may be meant for other programs.
+func IgnoredVariables() map[string]string {
+	ignored := map[string]string{}
+	for name, variable := range libpqParameters {
+		if os.Getenv(variable) != "" {
+			ignored[variable] = name
+		}
 	}
-	return os.Getenv(libpqParameters[name])
+	return ignored
 }
 
 // applyLibpqParameters applies, refuses or ignores each of [libpqParameters], and keeps them from the server.
@@ -103,20 +108,12 @@ func refuseUnsupported(config *pgx.ConnConfig) error {
 		{"sslcrl", true, nil, noRevocation},
 		{"sslcrldir", true, nil, noRevocation},
 	} {
-		value := strings.ToLower(parameter(config, rule.name))
+		value := strings.ToLower(config.RuntimeParams[rule.name])
 		if rule.applies && value != "" && !slices.Contains(rule.harmless, value) {
-			return fmt.Errorf("the database's parameter %s is not supported as it is set: %s", withVariable(rule.name), rule.advice)
+			return fmt.Errorf("the database's parameter %s is not supported as it is set: %s", rule.name, rule.advice)
 		}
 	}
 	return nil
-}
-
-// withVariable is the name of a parameter, with that of its environment variable if that is set.
-func withVariable(name string) string {
-	if variable := libpqParameters[name]; os.Getenv(variable) != "" {
-		return name + " (" + variable + ")"
-	}
-	return name
 }
 
 // limitTLSVersions never allows a version before TLS 1.2.
@@ -132,8 +129,7 @@ func limitTLSVersions(config *pgx.ConnConfig) error {
 
 	oldest = max(oldest, tls.VersionTLS12)
 	if newest != 0 && newest < oldest {
-		return fmt.Errorf("the database's parameter %s must be at least TLSv1.2, and at least the minimum",
-			withVariable("ssl_max_protocol_version"))
+		return errors.New("the database's parameter ssl_max_protocol_version must be at least TLSv1.2, and at least the minimum")
 	}
 
 	for _, attempt := range attemptsOf(config) {
@@ -151,9 +147,9 @@ var tlsVersions = map[string]uint16{
 }
 
 func tlsVersion(config *pgx.ConnConfig, name string) (uint16, error) {
-	version, isKnown := tlsVersions[strings.ToLower(parameter(config, name))]
+	version, isKnown := tlsVersions[strings.ToLower(config.RuntimeParams[name])]
 	if !isKnown {
-		return 0, fmt.Errorf("the database's parameter %s is invalid: write it like TLSv1.3", withVariable(name))
+		return 0, fmt.Errorf("the database's parameter %s is invalid: write it like TLSv1.3", name)
 	}
 	return version, nil
 }
