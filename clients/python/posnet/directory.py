@@ -19,7 +19,7 @@ class Directory:
         files = [
             SettingFile(path / "url", 64 << 10, str),
             token_file(path / "token"),
-            SettingFile(path / "genesis-hash", 1 << 10, lambda text: text and parse_genesis_hash(text)),
+            SettingFile(path / "genesis-hash", 1 << 10, _genesis_hash_in),
             SettingFile(path / "ca.crt", 4 << 20, certificates_in),
         ]
         self._files = {file.path.name: file for file in files}
@@ -44,3 +44,11 @@ def parse_genesis_hash(value: str) -> str:
     if not re.fullmatch("[0-9a-fA-F]{64}", value):
         raise ValueError(f"{value!r} is not a genesis hash: it has 64 hexadecimal digits")
     return value.lower()
+
+
+def _genesis_hash_in(text: str) -> str:
+    """The error does not show the text, which may be a token that was saved under the wrong name."""
+    try:
+        return text and parse_genesis_hash(text)
+    except ValueError:
+        raise ValueError("it is not a genesis hash, which has 64 hexadecimal digits") from None

@@ -189,7 +189,7 @@ class Sources(Case):
             ({"other": ""}, "connection_dir: .* has none of the files url, token, genesis-hash, ca.crt"),
             ({"token": "secret"}, "at least one node"),
             ({"url": url, "token": "secret\0"}, "token: the API token must be one line"),
-            ({"url": url, "genesis-hash": "ab"}, "genesis-hash: 'ab' is not a genesis hash"),
+            ({"url": url, "genesis-hash": "ab"}, "genesis-hash: it is not a genesis hash"),
             ({"url": url, "ca.crt": "text"}, "ca.crt: the file has no certificate"),
             ({"url": url, "ca.crt": damaged}, "ca.crt: the file has a damaged certificate"),
         ]:
