@@ -14,9 +14,9 @@ import (
 )
 
 const (
-	// secretsDir has a directory for each Secret of the owner.
-	secretsDir = "/etc/posnet/secrets"
-	cursorDir  = "/var/lib/posnet"
+	// mountsDir has a directory for each Secret of the owner.
+	mountsDir = "/etc/posnet/secrets"
+	cursorDir = "/var/lib/posnet"
 	// signingKey is the key of a signing Secret.
 	signingKey = "secret"
 )
@@ -116,7 +116,7 @@ func mountKey(spec *companion.Spec, volume, secret, key string) string {
 		Items:       []corev1.KeyToPath{{Key: key, Path: key}},
 		DefaultMode: new(int32(0o440)),
 	}
-	dir := secretsDir + "/" + volume
+	dir := mountsDir + "/" + volume
 	spec.Volumes = append(spec.Volumes, corev1.Volume{Name: volume, VolumeSource: corev1.VolumeSource{Secret: source}})
 	spec.Mounts = append(spec.Mounts, corev1.VolumeMount{Name: volume, MountPath: dir, ReadOnly: true})
 	return dir + "/" + key
