@@ -188,13 +188,13 @@ apt_install() {
 # need_postgresql installs PostgreSQL and PgBouncer if they are missing and this is root on Debian. Without them, the tests of the
 # export are skipped. Those start their own servers, so the services of the new packages are stopped and disabled.
 need_postgresql() {
-  local missing=() service
-  have initdb || compgen -G '/usr/lib/postgresql/*/bin/initdb' >/dev/null || missing+=(postgresql)
-  have pgbouncer || [[ -x /usr/sbin/pgbouncer ]] || missing+=(pgbouncer)
-  if ((${#missing[@]} == 0)) || ! can_apt_install; then return 0; fi
+  local servers=() service
+  have initdb || compgen -G '/usr/lib/postgresql/*/bin/initdb' >/dev/null || servers+=(postgresql)
+  have pgbouncer || [[ -x /usr/sbin/pgbouncer ]] || servers+=(pgbouncer)
+  if ((${#servers[@]} == 0)) || ! can_apt_install; then return 0; fi
 
-  apt_install "${missing[@]}" || return
-  for service in "${missing[@]}"; do
+  apt_install "${servers[@]}" || return
+  for service in "${servers[@]}"; do
     /usr/sbin/service "$service" stop >&2 || return
     /usr/sbin/update-rc.d "$service" disable >&2 || return
   done
