@@ -21,7 +21,7 @@ spec:
       annotations:
         kubectl.kubernetes.io/default-container: operator
         # For the Datadog agent, as in the chart: docs/monitoring.md#datadog.
-        ad.datadoghq.com/operator.checks: '{"openmetrics":{"init_config":{},"instances":[{"openmetrics_endpoint":"http://%%host%%:8080/metrics","namespace":"posnet","raw_metric_prefix":"posnet_","metrics":["operator_network_archive_missing_blocks","operator_network_backup_verification_failed","operator_network_backup_verified_timestamp_seconds","operator_network_condition","operator_network_degraded","operator_network_ready","operator_network_validators","operator_network_validators_ready","operator_step_errors"],"rename_labels":{"namespace":"kube_namespace","name":"posnet_network"},"ignore_tags":["^kube_namespace:"],"tags":["pod_name:%%kube_pod_name%%"],"tag_by_endpoint":false}]}}'
+        ad.datadoghq.com/operator.checks: '{"openmetrics":{"init_config":{},"instances":[{"openmetrics_endpoint":"http://%%host%%:8080/metrics","namespace":"posnet","raw_metric_prefix":"posnet_","metrics":["operator_network_archive_missing_blocks","operator_network_backup_verification_failed","operator_network_backup_verified_timestamp_seconds","operator_network_condition","operator_network_degraded","operator_network_delivery_current","operator_network_ready","operator_network_validators","operator_network_validators_ready","operator_step_errors"],"rename_labels":{"namespace":"kube_namespace","name":"posnet_network"},"ignore_tags":["^kube_namespace:"],"tags":["pod_name:%%kube_pod_name%%"],"tag_by_endpoint":false}]}}'
         ad.datadoghq.com/tolerate-unready: "true"
         ad.datadoghq.com/operator.logs: '[{"source":"posnet-operator","service":"posnet-operator"}]'
     spec:

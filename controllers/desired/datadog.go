@@ -26,10 +26,14 @@ var datadogMetrics = []string{
 	"consensus_finality_seconds",
 	"consensus_round",
 	"disk_free_bytes",
+	"disk_full_in_seconds",
 	"disk_limit_bytes",
 	"disk_size_bytes",
 	"fault_tolerant",
 	"fsync_seconds",
+	"http_certificate_remaining_seconds",
+	"http_refusals",
+	"http_tls_failures",
 	"leaving_stake",
 	"mempool_max_transactions",
 	"mempool_rejected",
@@ -47,6 +51,7 @@ var datadogMetrics = []string{
 	"state_bytes",
 	"state_records",
 	"total_stake",
+	"transaction_latency_seconds",
 	"transactions_final",
 	"validator_active",
 	"validator_bonded_stake",
@@ -62,7 +67,7 @@ var datadogMetrics = []string{
 }
 
 // datadogDistributions are the histograms among datadogMetrics.
-var datadogDistributions = []string{"consensus_finality_seconds", "fsync_seconds"}
+var datadogDistributions = []string{"consensus_finality_seconds", "fsync_seconds", "transaction_latency_seconds"}
 
 // Annotations that the agent reads.
 const (

@@ -17,3 +17,5 @@ spec:
     relabelings:
     - targetLabel: job
       replacement: posnet-export
+    - targetLabel: network
+      replacement: web # the name under which alerts and dashboards show the chain

@@ -261,7 +261,7 @@ tests:
     expr: ALERTS{alertstate="firing"}
     exp_samples:
     - {labels: 'ALERTS{alertname="PosnetNoQuorum",alertstate="firing",severity="critical",namespace="shop",network="web"}', value: 1}
-    - {labels: 'ALERTS{alertname="PosnetActionNeeded",alertstate="firing",severity="warning",namespace="shop",name="web",reason="PodStuck"}', value: 1}
+    - {labels: 'ALERTS{alertname="PosnetActionNeeded",alertstate="firing",severity="warning",namespace="shop",network="web",name="web",reason="PodStuck"}', value: 1}
 
 - name: two of four validators come and go, too quickly for any block
   interval: 15s
@@ -410,7 +410,7 @@ tests:
   - eval_time: 3m
     expr: ALERTS{alertstate="firing"}
     exp_samples:
-    - {labels: 'ALERTS{alertname="PosnetNoAPI",alertstate="firing",severity="critical",namespace="shop",name="web"}', value: 1}
+    - {labels: 'ALERTS{alertname="PosnetNoAPI",alertstate="firing",severity="critical",namespace="shop",network="web",name="web"}', value: 1}
 
 # --- A chain goes on, and is not as it should be -------------------------------------------------------------------------------------
 
@@ -757,11 +757,11 @@ tests:
   - eval_time: 6m
     expr: ALERTS{alertstate="firing"}
     exp_samples:
-    - {labels: 'ALERTS{alertname="PosnetNodesDisagree",alertstate="firing",severity="critical",namespace="shop",name="web"}', value: 1}
+    - {labels: 'ALERTS{alertname="PosnetNodesDisagree",alertstate="firing",severity="critical",namespace="shop",network="web",name="web"}', value: 1}
   - eval_time: 20m
     expr: ALERTS{alertstate="firing"}
     exp_samples:
-    - {labels: 'ALERTS{alertname="PosnetNodesDisagree",alertstate="firing",severity="critical",namespace="shop",name="web"}', value: 1}
+    - {labels: 'ALERTS{alertname="PosnetNodesDisagree",alertstate="firing",severity="critical",namespace="shop",network="web",name="web"}', value: 1}
   - {eval_time: 22m, expr: 'ALERTS{alertstate="firing"}', exp_samples: []}
 
 - name: all nodes start on empty volumes, hear each other and sign nothing
@@ -781,11 +781,11 @@ tests:
   - eval_time: 3m
     expr: ALERTS{alertstate="firing"}
     exp_samples:
-    - {labels: 'ALERTS{alertname="PosnetChainLost",alertstate="firing",severity="critical",namespace="shop",name="web"}', value: 1}
+    - {labels: 'ALERTS{alertname="PosnetChainLost",alertstate="firing",severity="critical",namespace="shop",network="web",name="web"}', value: 1}
   - eval_time: 20m
     expr: ALERTS{alertstate="firing"}
     exp_samples:
-    - {labels: 'ALERTS{alertname="PosnetChainLost",alertstate="firing",severity="critical",namespace="shop",name="web"}', value: 1}
+    - {labels: 'ALERTS{alertname="PosnetChainLost",alertstate="firing",severity="critical",namespace="shop",network="web",name="web"}', value: 1}
 
 # --- The backup and the archive pods ---------------------------------------------------------------------------------------------------
 
@@ -972,3 +972,164 @@ tests:
     expr: ALERTS{alertstate="firing"}
     exp_samples:
     - {labels: 'ALERTS{alertname="PosnetArchivePodIncomplete",alertstate="firing",severity="warning",namespace="shop",network="web"}', value: 1}
+
+# --- Clients ---------------------------------------------------------------------------------------------------------------------------
+
+- name: a token is rotated, another one is revoked and replaced within two minutes, and the certificate is renewed
+  interval: 1m
+  input_series:
+  - {series: 'posnet_operator_network_condition{job="posnet-operator",namespace="shop",name="web",type="Available",reason="QuorumOnline"}', values: '1x40'}
+  - {series: 'posnet_http_refusals_total{job="posnet-node",namespace="shop",network="web",pod="web-0",code="401"}', values: '0x4 1x14 60 120x19'}
+  # The operator and browsers get 401 all the time.
+  - {series: 'posnet_http_requests_total{job="posnet-node",namespace="shop",network="web",pod="web-0",code="401",method="GET",route="/api/v1/status"}', values: '0+5x40'}
+  - {series: 'posnet_http_tls_failures_total{job="posnet-node",namespace="shop",network="web",pod="web-0"}', values: '0x9 2x30'}
+  - {series: 'posnet_http_certificate_expiry_timestamp_seconds{job="posnet-node",namespace="shop",network="web",pod="web-0"}', values: '2592000x9 7776000x30'}
+  - {series: 'posnet_operator_network_condition{job="posnet-operator",namespace="shop",name="web",type="ClientsReady",reason="AsExpected"}', values: '1x3 0x2 1x33'}
+  promql_expr_test:
+  - {eval_time: 40m, expr: 'count_over_time(ALERTS{alertstate="firing"}[40m])', exp_samples: []}
+
+- name: an application keeps its old token, and its pod crashes every five minutes
+  interval: 1m
+  input_series:
+  - {series: 'posnet_http_refusals_total{job="posnet-node",namespace="shop",network="web",pod="web-0",code="401"}', values: '0x4 1x4 2x4 3x4 4x20'}
+  - {series: 'posnet_http_refusals_total{job="posnet-node",namespace="shop",network="web",pod="web-0",code="429"}', values: '0x40'}
+  promql_expr_test:
+  - {eval_time: 14m, expr: 'ALERTS{alertstate="firing"}', exp_samples: []}
+  - eval_time: 16m
+    expr: ALERTS{alertstate="firing"}
+    exp_samples:
+    - {labels: 'ALERTS{alertname="PosnetClientsRefused",alertstate="firing",severity="warning",namespace="shop",network="web",code="401"}', value: 1}
+  - {eval_time: 27m, expr: 'ALERTS{alertstate="firing"}', exp_samples: []}
+
+- name: a node of an earlier release refuses every client
+  interval: 1m
+  input_series:
+  - {series: 'posnet_http_requests_total{job="posnet-node",namespace="shop",network="web",pod="web-0",code="401",method="GET",route="/api/v1/status"}', values: '_x4 60+60x35'}
+  promql_expr_test:
+  - eval_time: 17m
+    expr: ALERTS{alertstate="firing"}
+    exp_samples:
+    - {labels: 'ALERTS{alertname="PosnetClientsRefused",alertstate="firing",severity="warning",namespace="shop",network="web",code="401"}', value: 1}
+
+- name: a client does not trust the authority of the renewed certificate
+  interval: 1m
+  input_series:
+  - {series: 'posnet_http_tls_failures_total{job="posnet-node",namespace="shop",network="web",pod="web-0"}', values: '0x4 60+60x35'}
+  - {series: 'posnet_http_certificate_expiry_timestamp_seconds{job="posnet-node",namespace="shop",network="web",pod="web-0"}', values: '7776000x40'}
+  promql_expr_test:
+  - {eval_time: 14m, expr: 'ALERTS{alertstate="firing"}', exp_samples: []}
+  - eval_time: 16m
+    expr: ALERTS{alertstate="firing"}
+    exp_samples:
+    - {labels: 'ALERTS{alertname="PosnetHandshakesFail",alertstate="firing",severity="warning",namespace="shop",network="web"}', value: 1}
+
+- name: a certificate is not renewed, and expires after 20 minutes
+  interval: 1m
+  input_series:
+  - {series: 'posnet_http_tls_failures_total{job="posnet-node",namespace="shop",network="web",pod="web-0"}', values: '0x20 60+60x19'}
+  - {series: 'posnet_http_certificate_expiry_timestamp_seconds{job="posnet-node",namespace="shop",network="web",pod="web-0"}', values: '1200x40'}
+  promql_expr_test:
+  - eval_time: 11m
+    expr: ALERTS{alertstate="firing"}
+    exp_samples:
+    - {labels: 'ALERTS{alertname="PosnetCertificateExpiring",alertstate="firing",severity="warning",namespace="shop",network="web"}', value: 1}
+  - eval_time: 35m
+    expr: ALERTS{alertstate="firing"}
+    exp_samples:
+    - {labels: 'ALERTS{alertname="PosnetCertificateExpired",alertstate="firing",severity="critical",namespace="shop",network="web"}', value: 1}
+
+- name: the Secret of a client cannot be written
+  interval: 1m
+  input_series:
+  - {series: 'posnet_operator_network_condition{job="posnet-operator",namespace="shop",name="web",type="Available",reason="QuorumOnline"}', values: '1x40'}
+  - {series: 'posnet_operator_network_condition{job="posnet-operator",namespace="shop",name="web",type="ClientsReady",reason="Failing"}', values: '0x40'}
+  promql_expr_test:
+  - {eval_time: 9m, expr: 'ALERTS{alertstate="firing"}', exp_samples: []}
+  - eval_time: 11m
+    expr: ALERTS{alertstate="firing"}
+    exp_samples:
+    - {labels: 'ALERTS{alertname="PosnetClientsNotReady",alertstate="firing",severity="warning",namespace="shop",network="web"}', value: 1}
+
+# --- Declared exports and webhooks -----------------------------------------------------------------------------------------------------
+
+- name: the database and the receiver restart, and later the export is removed
+  interval: 1m
+  input_series:
+  - {series: 'posnet_operator_network_condition{job="posnet-operator",namespace="shop",name="web",type="Available",reason="QuorumOnline"}', values: '1x40'}
+  - {series: 'posnet_export_stuck{job="posnet-export",namespace="shop",network="web",component="export-books",database="app",schema="posnet",pod="e"}', values: '0x4 1 0x14 stale'}
+  - {series: 'posnet_export_lag_seconds{job="posnet-export",namespace="shop",network="web",component="export-books",database="app",schema="posnet",pod="e"}', values: '1x4 60 1x14 stale'}
+  - {series: 'posnet_export_differences{job="posnet-export",namespace="shop",network="web",component="export-books",database="app",schema="posnet",pod="e"}', values: '0x20 stale'}
+  - {series: 'posnet_export_synced_timestamp_seconds{job="posnet-export",namespace="shop",network="web",component="export-books",database="app",schema="posnet",pod="e"}', values: '0+60x20 stale'}
+  - {series: 'posnet_operator_network_delivery_current{job="posnet-operator",namespace="shop",name="web",component="export-books",state="Current"}', values: '1x20 stale'}
+  - {series: 'posnet_follow_stuck{job="posnet-webhook",namespace="shop",network="web",component="webhook-orders",pod="w"}', values: '0x4 1 0x34'}
+  - {series: 'posnet_follow_lag_seconds{job="posnet-webhook",namespace="shop",network="web",component="webhook-orders",pod="w"}', values: '1x4 60 1x34'}
+  - {series: 'posnet_operator_network_delivery_current{job="posnet-operator",namespace="shop",name="web",component="webhook-orders",state="Current"}', values: '1x40'}
+  promql_expr_test:
+  - {eval_time: 40m, expr: 'count_over_time(ALERTS{alertstate="firing"}[40m])', exp_samples: []}
+
+- name: a stopped network raises nothing about its clients and books
+  interval: 1m
+  input_series:
+  - {series: 'posnet_operator_network_condition{job="posnet-operator",namespace="shop",name="web",type="Available",reason="Stopped"}', values: '0x40'}
+  - {series: 'posnet_operator_network_condition{job="posnet-operator",namespace="shop",name="web",type="ClientsReady",reason="NotYetKnown"}', values: '0x40'}
+  - {series: 'posnet_operator_network_delivery_current{job="posnet-operator",namespace="shop",name="web",component="export-books",state="Stopped"}', values: '0x40'}
+  - {series: 'posnet_export_synced_timestamp_seconds{job="posnet-export",namespace="shop",network="web",component="export-books",database="app",schema="posnet",pod="e"}', values: '0 stale'}
+  - {series: 'posnet_follow_stuck{job="posnet-webhook",namespace="shop",network="web",component="webhook-orders",pod="w"}', values: '1x40'}
+  promql_expr_test:
+  - {eval_time: 40m, expr: 'count_over_time(ALERTS{alertstate="firing"}[40m])', exp_samples: []}
+
+- name: the database is read-only, and the receiver refuses an entry
+  interval: 1m
+  input_series:
+  - {series: 'posnet_operator_network_condition{job="posnet-operator",namespace="shop",name="web",type="Available",reason="QuorumOnline"}', values: '1x40'}
+  - {series: 'posnet_export_stuck{job="posnet-export",namespace="shop",network="web",component="export-books",database="app",schema="posnet",pod="e"}', values: '0x4 1x35'}
+  - {series: 'posnet_export_lag_seconds{job="posnet-export",namespace="shop",network="web",component="export-books",database="app",schema="posnet",pod="e"}', values: '0x4 60+60x35'}
+  - {series: 'posnet_operator_network_delivery_current{job="posnet-operator",namespace="shop",name="web",component="export-books",state="Failing"}', values: '_x5 0x35'}
+  - {series: 'posnet_follow_stuck{job="posnet-webhook",namespace="shop",network="web",component="webhook-orders",pod="w"}', values: '0x4 1x35'}
+  - {series: 'posnet_follow_lag_seconds{job="posnet-webhook",namespace="shop",network="web",component="webhook-orders",pod="w"}', values: '0x4 60+60x35'}
+  - {series: 'posnet_operator_network_delivery_current{job="posnet-operator",namespace="shop",name="web",component="webhook-orders",state="Failing"}', values: '_x5 0x35'}
+  promql_expr_test:
+  - {eval_time: 6m, expr: 'ALERTS{alertstate="firing"}', exp_samples: []}
+  - eval_time: 8m
+    expr: ALERTS{alertstate="firing"}
+    exp_samples:
+    - {labels: 'ALERTS{alertname="PosnetExportStuck",alertstate="firing",severity="warning",namespace="shop",network="web",component="export-books",database="app",schema="posnet"}', value: 1}
+    - {labels: 'ALERTS{alertname="PosnetWebhookStuck",alertstate="firing",severity="warning",namespace="shop",network="web",component="webhook-orders"}', value: 1}
+  - eval_time: 30m
+    expr: ALERTS{alertstate="firing"}
+    exp_samples:
+    - {labels: 'ALERTS{alertname="PosnetExportStuck",alertstate="firing",severity="warning",namespace="shop",network="web",component="export-books",database="app",schema="posnet"}', value: 1}
+    - {labels: 'ALERTS{alertname="PosnetWebhookStuck",alertstate="firing",severity="warning",namespace="shop",network="web",component="webhook-orders"}', value: 1}
+
+- name: the database and the receiver are too slow
+  interval: 1m
+  input_series:
+  - {series: 'posnet_operator_network_condition{job="posnet-operator",namespace="shop",name="web",type="Available",reason="QuorumOnline"}', values: '1x40'}
+  - {series: 'posnet_export_stuck{job="posnet-export",namespace="shop",network="web",component="export-books",database="app",schema="posnet",pod="e"}', values: '0x40'}
+  - {series: 'posnet_export_lag_seconds{job="posnet-export",namespace="shop",network="web",component="export-books",database="app",schema="posnet",pod="e"}', values: '0+30x40'}
+  - {series: 'posnet_operator_network_delivery_current{job="posnet-operator",namespace="shop",name="web",component="export-books",state="Behind"}', values: '_x10 0x30'}
+  - {series: 'posnet_follow_stuck{job="posnet-webhook",namespace="shop",network="web",component="webhook-orders",pod="w"}', values: '0x40'}
+  - {series: 'posnet_follow_lag_seconds{job="posnet-webhook",namespace="shop",network="web",component="webhook-orders",pod="w"}', values: '0+30x40'}
+  - {series: 'posnet_operator_network_delivery_current{job="posnet-operator",namespace="shop",name="web",component="webhook-orders",state="Behind"}', values: '_x10 0x30'}
+  promql_expr_test:
+  - {eval_time: 11m, expr: 'ALERTS{alertstate="firing"}', exp_samples: []}
+  - eval_time: 30m
+    expr: ALERTS{alertstate="firing"}
+    exp_samples:
+    - {labels: 'ALERTS{alertname="PosnetExportBehind",alertstate="firing",severity="warning",namespace="shop",network="web",component="export-books",database="app",schema="posnet"}', value: 1}
+    - {labels: 'ALERTS{alertname="PosnetWebhookBehind",alertstate="firing",severity="warning",namespace="shop",network="web",component="webhook-orders"}', value: 1}
+
+- name: one of two exports has no pod
+  interval: 1m
+  input_series:
+  - {series: 'posnet_operator_network_condition{job="posnet-operator",namespace="shop",name="web",type="Available",reason="QuorumOnline"}', values: '1x40'}
+  - {series: 'posnet_export_stuck{job="posnet-export",namespace="shop",network="web",component="export-books",database="app",schema="posnet",pod="e"}', values: '0x40'}
+  - {series: 'posnet_export_lag_seconds{job="posnet-export",namespace="shop",network="web",component="export-books",database="app",schema="posnet",pod="e"}', values: '1x40'}
+  - {series: 'posnet_operator_network_delivery_current{job="posnet-operator",namespace="shop",name="web",component="export-books",state="Current"}', values: '1x40'}
+  - {series: 'posnet_operator_network_delivery_current{job="posnet-operator",namespace="shop",name="web",component="export-audit",state="Failing"}', values: '0x40'}
+  promql_expr_test:
+  - {eval_time: 9m, expr: 'ALERTS{alertstate="firing"}', exp_samples: []}
+  - eval_time: 11m
+    expr: ALERTS{alertstate="firing"}
+    exp_samples:
+    - {labels: 'ALERTS{alertname="PosnetBooksNotCurrent",alertstate="firing",severity="warning",namespace="shop",network="web",component="export-audit"}', value: 1}

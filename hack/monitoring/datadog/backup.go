@@ -11,20 +11,17 @@ const running = "clamp_max(max:operator_network_validators, 1)"
 
 // backup shows how far the continuous backups reach. Two writers overlap during an update, and the better one counts.
 func backup() widget {
-	network := func(name, expression string, formats ...object) series {
-		return series{name: name, expression: expression, by: eachNetwork, formats: formats}
-	}
-	return group("Is it backed up?",
+	return group("Backup",
 		table(8, 3, "Backups; blank for a network without one",
-			network("lag, seconds", "min:backup_lag_seconds", red(">", maxLag), green("<=", maxLag)),
-			network("failing", "min:backup_failing", red(">", 0)),
-			network("last block", "max:backup_height"),
-			network("height of the chain", "max:chain_height"),
-			network("snapshot age, hours", "min:backup_snapshot_age_seconds / 3600", red(">", maxSnapshotAge/3600)),
-			network("blocks in a gap", "max:backup_gap_blocks", red(">", 0)),
-			network("verification failed", "max:operator_network_backup_verification_failed", red(">", 0)),
+			ofNetworks("lag, seconds", "min:backup_lag_seconds", red(">", maxLag), green("<=", maxLag)),
+			ofNetworks("failing", "min:backup_failing", red(">", 0)),
+			ofNetworks("last block", "max:backup_height"),
+			ofNetworks("height of the chain", "max:chain_height"),
+			ofNetworks("snapshot age, hours", "min:backup_snapshot_age_seconds / 3600", red(">", maxSnapshotAge/3600)),
+			ofNetworks("blocks in a gap", "max:backup_gap_blocks", red(">", 0)),
+			ofNetworks("verification failed", "max:operator_network_backup_verification_failed", red(">", 0)),
 		),
-		graph("Lag of the backup, seconds", "line", network("lag", "min:backup_lag_seconds")).
+		graph("Lag of the backup, seconds", "line", ofNetworks("lag", "min:backup_lag_seconds")).
 			with("markers", []object{{"value": "y = 600", "display_type": "error dashed", "label": "behind"}}),
 	)
 }

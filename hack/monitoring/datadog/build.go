@@ -80,10 +80,7 @@ func request(format string, wanted ...series) object {
 			name := fmt.Sprintf("q%d", len(queries))
 			q := object{"data_source": "metrics", "name": name, "query": query(t, scope, s.by)}
 			if format == "scalar" {
-				q["aggregator"] = "last"
-				if t[3] != "" {
-					q["aggregator"] = "sum"
-				}
+				q["aggregator"] = overTime(t)
 			}
 			queries = append(queries, q)
 			return name
@@ -94,6 +91,18 @@ func request(format string, wanted ...series) object {
 		formulas = append(formulas, formula)
 	}
 	return object{"response_format": format, "queries": queries, "formulas": formulas}
+}
+
+// overTime is how the values of a term become the one of a cell.
+func overTime(t []string) string {
+	aggregation, counted := t[1], t[3]
+	switch {
+	case counted != "":
+		return "sum"
+	case strings.HasPrefix(aggregation, "p"):
+		return "percentile"
+	}
+	return "last"
 }
 
 // Colours of a cell. Datadog takes the first that fits.

@@ -4,9 +4,9 @@ package datadog
 const quorum = 66.67
 
 func dashboard() object {
-	widgets, _ := rows([]widget{
-		alive(), backup(), validators(), rewards(), consensus(), transactions(), machines(), operator(), nodeLogs(),
-	})
+	widgets, _ := rows(append(firstScreen(),
+		transactions(), backup(), alive(), consensus(), machines(), operator(), validators(), rewards(), nodeLogs(),
+	))
 	var choices []object
 	for _, c := range [][2]string{{"env", "env"}, {"namespace", "kube_namespace"}, {"network", "posnet_network"}} {
 		choices = append(choices, object{"name": c[0], "prefix": c[1], "available_values": []string{}, "defaults": []string{"*"}})
@@ -23,35 +23,30 @@ func dashboard() object {
 
 // Every node knows the chain and the stake. One that is cut off sees less of it, so the best view counts.
 func alive() widget {
-	network := func(name, expression string, formats ...object) series {
-		return series{name: name, expression: expression, by: eachNetwork, formats: formats}
-	}
 	condition := func(name, tags string) series {
-		s := network(name, "max:operator_network_condition", red(">", 0))
-		s.scope = chosen + "," + tags
-		return s
+		return ofNetworks(name, "max:operator_network_condition", red(">", 0)).tagged(tags)
 	}
-	return group("Is it alive, and may one more fail?",
+	return group("Chain",
 		table(8, 4, "Networks",
-			network("stake online, %", "100 * max:online_stake / max:total_stake", red("<=", quorum), yellow("<=", 75), green(">", 75)),
-			network("one more may fail", "max:fault_tolerant", yellow("<", 1), green(">=", 1)),
+			ofNetworks("stake online, %", "100 * max:online_stake / max:total_stake", red("<=", quorum), yellow("<=", 75), green(">", 75)),
+			ofNetworks("one more may fail", "max:fault_tolerant", yellow("<", 1), green(">=", 1)),
 			condition("nodes disagreed", nodesDisagree),
 			condition("chain was lost", chainLost),
-			network("validators", "max:validators"),
-			network("offline", "min:validators_offline", yellow(">", 0)),
-			network("stopped permanently", "sum:node_stopped", red(">", 0)),
-			network("a block is due, % of nodes", "100 * avg:block_due"),
-			network("height", "max:chain_height"),
-			network("protocol", "max:protocol_version"),
+			ofNetworks("validators", "max:validators"),
+			ofNetworks("offline", "min:validators_offline", yellow(">", 0)),
+			ofNetworks("stopped permanently", "sum:node_stopped", red(">", 0)),
+			ofNetworks("a block is due, % of nodes", "100 * avg:block_due"),
+			ofNetworks("height", "max:chain_height"),
+			ofNetworks("protocol", "max:protocol_version"),
 		),
 		widget{4, 4, object{
 			"type": "manage_status", "title": "Monitors", "query": `tag:"` + monitorTag + `"`, "summary_type": "monitors",
 			"display_format": "countsAndList", "color_preference": "text", "sort": "status,asc", "hide_zero_counts": true,
 		}},
-		graph("Stake online, %", "line", network("online", "100 * max:online_stake / max:total_stake")).
+		graph("Stake online, %", "line", ofNetworks("online", "100 * max:online_stake / max:total_stake")).
 			with("markers", []object{{"value": "y = 66.67", "display_type": "error dashed", "label": "nothing is final at or below"}}),
-		graph("New blocks (none while idle)", "bars", network("blocks", "diff(max:chain_height)")),
-		graph("A block is due, % of nodes (a stall, if none comes)", "area", network("due", "100 * avg:block_due")),
+		graph("New blocks (none while idle)", "bars", ofNetworks("blocks", "diff(max:chain_height)")),
+		graph("A block is due, % of nodes (a stall, if none comes)", "area", ofNetworks("due", "100 * avg:block_due")),
 	)
 }
 
@@ -124,7 +119,14 @@ func transactions() widget {
 		graph("Final, a second", "line", series{name: "final", expression: "max:transactions_final.rate", by: eachNetwork}),
 		graph("Waiting, % of what fits", "line",
 			series{name: "waiting", expression: "100 * max:mempool_transactions / max:mempool_max_transactions", by: eachPod}),
-		graph("Refused, by reason", "bars", series{name: "refused", expression: "sum:mempool_rejected.count", by: []string{"reason"}}),
+		graph("Seconds from submission to final", "line",
+			ofNetworks("p50", "p50:transaction_latency_seconds"), ofNetworks("p95", "p95:transaction_latency_seconds")),
+		graph("Refused, by reason", "bars",
+			series{name: "refused", expression: "sum:mempool_rejected.count", by: []string{"reason"}}.tagged("!reason:duplicate")),
+		graph("Refused requests, by status", "bars", series{name: "refused", expression: "sum:http_refusals.count", by: []string{"code"}}),
+		graph("Lag of exports and webhooks, seconds", "line",
+			series{name: "export", expression: "min:export_lag_seconds", by: eachProgram},
+			series{name: "webhook", expression: "min:follow_lag_seconds", by: eachProgram}),
 	)
 }
 

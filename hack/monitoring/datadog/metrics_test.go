@@ -37,6 +37,8 @@ func TestQueriesAskForWhatTheAgentSends(t *testing.T) {
 	arrives(t, metrics, "controllers/desired/testdata/defaults.yaml", "node/telemetry/testdata/metrics.golden")
 	arrives(t, metrics, "config/manager/deployment.yaml", "controllers/testdata/metrics.golden")
 	arrives(t, metrics, "examples/export/deployment.yaml", "cmd/posnet/internal/export/testdata/metrics.golden")
+	arrives(t, metrics, "controllers/testdata/export-annotations.yaml", "cmd/posnet/internal/export/testdata/metrics.golden")
+	arrives(t, metrics, "controllers/testdata/webhook-annotations.yaml", "cmd/posnet/internal/follow/testdata/metrics.golden")
 	arrives(t, metrics, "controllers/testdata/writer-annotations.yaml", "cmd/posnet/internal/archivecmd/testdata/metrics.golden")
 
 	all := files(t)
@@ -91,7 +93,7 @@ func (m *sent) answers(t *testing.T, q []string, choices map[string]string) {
 // arrives adds what the agent makes of a pod with the check in a manifest, where golden lists what the pod exposes.
 func arrives(t *testing.T, metrics map[string]*sent, manifest, golden string) {
 	t.Helper()
-	found := regexp.MustCompile(`ad\.datadoghq\.com/\w+\.checks: '(.*)'`).FindSubmatch(read(t, manifest))
+	found := regexp.MustCompile(`ad\.datadoghq\.com/[-\w]+\.checks: '(.*)'`).FindSubmatch(read(t, manifest))
 	if found == nil {
 		t.Fatalf("%s has no check for the agent", manifest)
 	}

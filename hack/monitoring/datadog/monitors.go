@@ -27,6 +27,7 @@ type alert struct {
 	threshold  float64
 	noData     int    // minutes without data after which it alerts; 0: never
 	scope      string // tags that its series have only during the problem, so that it resolves without data; empty: all series
+	only       string // tags that select among series that are always there
 	transient  bool   // its series end when a feature is turned off or the network is stopped, and it resolves then
 }
 
@@ -146,7 +147,7 @@ func (a alert) subject() string {
 
 func monitors() []object {
 	var out []object
-	for _, a := range slices.Concat(alerts, backupAlerts) {
+	for _, a := range slices.Concat(alerts, clientAlerts, bookAlerts, backupAlerts) {
 		link := runbook
 		if a.heading != "" {
 			link += "#" + strings.ToLower(a.heading)
@@ -167,7 +168,7 @@ func monitors() []object {
 			delete(options, "notify_no_data") // on_missing_data replaces it
 		}
 
-		expression := inline(a.expression, cmp.Or(a.scope, all), a.by)
+		expression := inline(a.expression, cmp.Or(a.scope, a.only, all), a.by)
 		out = append(out, object{
 			"type": "query alert", "name": "posnet: " + a.name, "priority": a.priority, "tags": []string{monitorTag}, "options": options,
 			"query": a.window + ":" + expression + " " + a.comparator + " " + strconv.FormatFloat(a.threshold, 'f', -1, 64),

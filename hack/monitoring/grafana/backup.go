@@ -1,5 +1,7 @@
 package grafana
 
+import "github.com/grafana/grafana-foundation-sdk/go/stat"
+
 // Selectors of the operator's metrics: the chosen network, and its condition BackedUp.
 const (
 	ofNetwork = `namespace="$namespace", name="$network"`
@@ -10,6 +12,7 @@ const (
 // Without the writer's metrics, the operator tells a backup that is not wanted from one whose writer is missing.
 const backupState = `0 * max(posnet_operator_network_condition{` + ofNetwork + `, type="Available", reason="Stopped"}) + 6
 or 0 * max(posnet_backup_failing{$S} == 1) + 1
+or 0 * max(posnet_backup_stuck{$S} == 1) + 1
 or 0 * max(posnet_backup_lag_seconds{$S} > 600) + 2
 or 0 * max(posnet_backup_gap_blocks{$S} > 0) + 3
 or 0 * max(posnet_backup_snapshot_age_seconds{$S} > 2 * 86400) + 2
@@ -21,27 +24,30 @@ or 0 * max(posnet_operator_network_condition{` + backedUp + `, reason="Behind"})
 or 0 * max(posnet_operator_network_condition{` + backedUp + `, reason="Gap"}) + 3
 or 0 * max(posnet_operator_network_condition{` + backedUp + `, reason=~"Failing|NotYetKnown"}) + 5`
 
-// backup shows how far the continuous backup reaches. Without one, the verdict says so and the other panels are blank.
-func backup(p *page) {
-	q := from(oneNetwork)
-	p.row("Is it backed up?")
-	p.add(4, 5, verdict("Backup",
+func backupVerdict() *stat.PanelBuilder {
+	return verdict("Backup",
 		"Backed up: the backup follows the chain. Behind: it lags by ten minutes, or its snapshot is two days old. Failing: the writer "+
 			"cannot store. Gap: it lacks blocks that no node has. No writer: spec.backup is set, and its pod does not answer.",
-		q(backupState),
+		from(oneNetwork)(backupState),
 		word{"0", "Backed up", "green"}, word{"1", "Failing", "red"}, word{"2", "Behind", "red"}, word{"3", "Gap", "orange"},
 		word{"4", "Not verified", "red"}, word{"5", "No writer", "red"}, word{"6", "Stopped", "blue"}, word{"7", "Starting", "blue"},
-	).NoValue("No backup"))
-	p.add(4, 5, number("Backup lag", "For how long a final block may have been missing from the backup. "+
+	).NoValue(notConfigured)
+}
+
+// backup shows how far the continuous backup reaches. Without one, the panels are blank.
+func backup(p *page) {
+	q := from(oneNetwork)
+	p.row("Backup")
+	p.add(5, 4, number("Backup lag", "For how long a final block may have been missing from the backup. "+
 		"Payments are stored within seconds, and empty blocks within five minutes.", "s",
 		series{"lag", q(`min(posnet_backup_lag_seconds{$S})`)}).Decimals(0).Thresholds(colours("green", step{600, "red"})))
-	p.add(8, 5, number("Blocks in the backup", "The backup has every block from the first to the last. The chain may be a little ahead.",
+	p.add(9, 4, number("Blocks in the backup", "The backup has every block from the first to the last. The chain may be a little ahead.",
 		"locale",
 		series{"first", q(`max(posnet_backup_first_height{$S})`)},
 		series{"last", q(`max(posnet_backup_height{$S})`)},
 		series{"chain", q(`max(posnet_chain_height{$S}) and max(posnet_backup_height{$S})`)}))
-	p.add(4, 5, number("Snapshot age", "From the newest snapshot to the last stored block. Up to a day is normal.", "s",
+	p.add(5, 4, number("Snapshot age", "From the newest snapshot to the last stored block. Up to a day is normal.", "s",
 		series{"age", q(`min(posnet_backup_snapshot_age_seconds{$S})`)}).Decimals(0).Thresholds(colours("green", step{2 * 86400, "red"})))
-	p.add(4, 5, number("Blocks in a gap", "Blocks that the nodes removed before the backup had them. Should be 0.", "locale",
+	p.add(5, 4, number("Blocks in a gap", "Blocks that the nodes removed before the backup had them. Should be 0.", "locale",
 		series{"gap", q(`max(posnet_backup_gap_blocks{$S})`)}).Thresholds(colours("green", fine...)))
 }

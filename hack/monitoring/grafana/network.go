@@ -5,63 +5,33 @@ import (
 	"github.com/grafana/grafana-foundation-sdk/go/dashboard"
 )
 
-// network is the dashboard that answers whether a network is alive, and what is the matter if not.
+// network is the dashboard that shows what the users of a network feel, and below that why.
 func network() (dashboard.Dashboard, error) {
 	p := &page{}
-	alive(p)
+	firstScreen(p)
+	transactions(p)
+	books(p)
 	backup(p)
+	blocksAndNodes(p)
+	consensus(p)
+	growth(p, oneNetwork)
 	validators(p)
 	rewards(p)
-	consensus(p)
-	transactions(p)
-	growth(p, oneNetwork)
-	return p.on(board("posnet-network", "posnet / Network", "Is a network alive, may one more validator fail, and which one is in trouble?").
+	return p.on(board("posnet-network", "posnet / Network", "Do payments go through, and are backup and books current?").
 		Variables(ofNodes()).Link(others()).
 		Annotation(starts(from(oneNetwork)(`max by (pod) (process_start_time_seconds{$N})`))).Annotation(alerts(oneNetwork)))
 }
 
-// degraded selects the condition Degraded of the chosen network.
-const degraded = `namespace="$namespace", name="$network", type="Degraded"`
-
-// life gives one number for how a network is. The first line that is true counts; the others have no value then, or the same
-// labels. A height that stands is a halt only if work has waited all the time. The alert knows that sooner, and who comes from it
-// should not read that all is well. What was two minutes ago counts only while a node answers.
-// Without any pod there is no "up" either, and the alert has it from the operator.
-// Only the operator knows that a chain is split or lost: the nodes look alive or idle then.
-const life = `0 * max(posnet_operator_network_condition{` + degraded + `, reason="NodesDisagree"} == 1) + 6
-or 0 * max(posnet_operator_network_condition{` + degraded + `, reason="ChainLost"} == 1) + 7
-or 0 * (max(posnet_total_stake{$S}) == 0) + 5
-or 0 * (max(posnet_online_stake{$S}) <= 2/3 * max(posnet_total_stake{$S})) + 1
-or 0 * max(ALERTS{alertname="PosnetChainHalted", alertstate="firing", $S}) + 2
-or 0 * (max(max_over_time(posnet_chain_height{$S}[2m])) > max(min_over_time(posnet_chain_height{$S}[2m])) and max(posnet_chain_height{$S})) + 3
-or 0 * (max(min_over_time(posnet_block_due{$S}[2m])) == 1 and max(posnet_chain_height{$S})) + 2
-or 0 * max(posnet_chain_height{$S}) + 4
-or 0 * max(up{$N})
-or 0 * max(ALERTS{alertname="PosnetNetworkDown", alertstate="firing", $S})`
-
-func alive(p *page) {
+func blocksAndNodes(p *page) {
 	q := from(oneNetwork)
-	p.row("Is it alive?")
-	p.add(6, 5, verdict("State",
-		"Alive: blocks follow each other. Idle: nothing waits, which is well. Halted: work waits and no block comes. "+
-			"No quorum: a third of the stake or more is away, or the nodes here are cut off from it. Down: no node here answers. "+
-			"Nodes disagree: pods have different blocks at one height. Chain lost: too many volumes are gone.",
-		q(life),
-		word{"0", "Down", "red"}, word{"1", "No quorum", "red"}, word{"2", "Halted", "red"},
-		word{"3", "Alive", "green"}, word{"4", "Idle", "green"}, word{"5", "No genesis yet", "blue"},
-		word{"6", "Nodes disagree", "red"}, word{"7", "Chain lost", "red"}).NoValue("Not scraped"))
-	p.add(6, 5, verdict("May one more validator fail?",
-		"Yes: any one of those online may stop, and transfers still become final. No: bring back who is away before you restart anybody. "+
-			"Fewer than four equal validators never survive a failure. Whether a machine with several of them may fail: FaultTolerant in posnet / Operator.",
-		q(`max(posnet_fault_tolerant{$S}) or 0 * max(up{$N})`),
-		word{"0", "No", "orange"}, word{"1", "Yes", "green"}))
-	p.add(4, 5, number("Stake online",
+	p.row("Chain")
+	p.add(8, 4, number("Stake online",
 		"Share of the stake whose validators vote. 100% is normal; at two thirds or less nothing becomes final.", "percentunit",
 		series{"online", q(`max(posnet_online_stake{$S}) / max(posnet_total_stake{$S} > 0)`)}).
 		Decimals(1).Thresholds(colours("red", step{0.66667, "orange"}, step{0.75001, "green"})))
-	p.add(4, 5, number("Height", "The last final block. It grows while there is work, and stands while the chain idles.", "locale").
+	p.add(8, 4, number("Height", "The last final block. It grows while there is work, and stands while the chain idles.", "locale").
 		Targets(overTime([]series{{"height", q(`max(posnet_chain_height{$S})`)}})).GraphMode(common.BigValueGraphModeArea))
-	p.add(4, 5, number("Nodes", "Nodes that Prometheus reaches, and those that it does not. The second number should be 0.", "none",
+	p.add(8, 4, number("Nodes", "Nodes that Prometheus reaches, and those that it does not. The second number should be 0.", "none",
 		series{"answer", q(`sum(up{$N}) or vector(0)`)}, series{"down", q(`count(up{$N} == 0) or vector(0)`)}).
 		OverrideByName("down", limits("green", fine...)))
 
@@ -122,14 +92,24 @@ func transactions(p *page) {
 	p.line(8,
 		chart("Final transactions a second", "As the median node counts them: every node counts every transaction.", "none",
 			series{"final", q(`quantile(0.5, rate(posnet_transactions_final_total{$S}[$R])) or vector(0)`)}),
+		chart("From submission to final", "At the node to which a client has submitted. There is no value while none does.", "s",
+			series{"p50", q(latency("0.5", "$R"))},
+			series{"p95", q(latency("0.95", "$R"))},
+			series{"p99", q(latency("0.99", "$R"))}),
+		chart("Refused requests a second", "By status code, and failed TLS handshakes. The log of a node has the requests.", "reqps",
+			series{"{{code}}", q(`sum by (code) (rate(posnet_http_refusals_total{$S}[$R]))`)},
+			series{"TLS", q(`sum(rate(posnet_http_tls_failures_total{$S}[$R]))`)}),
+	)
+	p.line(8,
 		bounded(chart("Waiting, of what the pool holds", "The fullest pool, by number and by size. Near 0 is normal; at 100% transactions are refused.",
 			"percentunit",
 			series{"number", q(`max(posnet_mempool_transactions{$S} / posnet_mempool_max_transactions{$S}) or vector(0)`)},
 			series{"size", q(`max(posnet_mempool_bytes{$S} / posnet_mempool_max_bytes{$S}) or vector(0)`)}).
 			Max(1), step{0.8, "red"}),
 		chart("Refused transactions a second", "By reason, at the node that refused most. pool_full: the network has more to do than it can; "+
-			"others are mistakes of clients.", "none",
-			series{"{{reason}}", q(`max by (reason) (rate(posnet_mempool_rejected_total{$S}[$R]))` + counted("posnet_mempool_rejected_total", "reason"))}),
+			"others are mistakes of clients. A repeated transaction does not count.", "none",
+			series{"{{reason}}", q(`max by (reason) (rate(posnet_mempool_rejected_total{$S, reason!="duplicate"}[$R]))` +
+				counted("posnet_mempool_rejected_total", "reason"))}),
 		chart("Size of blocks", "Encoded. It grows with the load; there is no value while the chain idles.", "bytes",
 			series{"p50", q(`histogram_quantile(0.5, sum by (le) (rate(posnet_block_size_bytes_bucket{$S}[$R])))`)},
 			series{"p95", q(`histogram_quantile(0.95, sum by (le) (rate(posnet_block_size_bytes_bucket{$S}[$R])))`)}),

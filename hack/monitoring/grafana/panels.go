@@ -78,7 +78,7 @@ func number(title, about, unit string, all ...series) *stat.PanelBuilder {
 
 // verdict is a number that is shown as a word on its colour; on grey if there is none.
 func verdict(title, about, expr string, all ...word) *stat.PanelBuilder {
-	return number(title, about, "none", series{title, expr}).Mappings(words(all...)).Thresholds(colours("#808080")).
+	return number(title, about, "none", series{title, expr}).Mappings(words(all...)).Thresholds(colours(grey)).
 		ColorMode(common.BigValueColorModeBackgroundSolid).TextMode(common.BigValueTextModeValue)
 }
 

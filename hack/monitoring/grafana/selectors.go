@@ -6,17 +6,17 @@ import "strings"
 // the operator itself.
 const (
 	oneNetwork   = `namespace="$namespace", network="$network"`
-	someNodes    = oneNetwork + `, ` + notTheWriter + `, pod=~"$pod"`
+	someNodes    = oneNetwork + `, ` + onlyNodes + `, pod=~"$pod"`
 	someNetworks = `namespace=~"$namespace", name=~"$network"`
 	theOperator  = `job="posnet-operator"`
 )
 
-// notTheWriter leaves out the backup's pod. It has the labels of its network, and metrics such as "up" that nodes have too.
-const notTheWriter = `job!="posnet-backup"`
+// onlyNodes leaves out the pods beside the nodes. They have the labels of their network, and metrics such as "up".
+const onlyNodes = `job!~"posnet-(backup|export|webhook)"`
 
 // from writes a query for what is chosen: $S stands for the selector, $N for its nodes only, $R for the range of a rate.
 func from(selector string) func(string) string {
-	full := strings.NewReplacer("$S", selector, "$N", selector+", "+notTheWriter, "$R", "$__rate_interval")
+	full := strings.NewReplacer("$S", selector, "$N", selector+", "+onlyNodes, "$R", "$__rate_interval")
 	return func(query string) string { return full.Replace(query) }
 }
 

@@ -22,13 +22,15 @@ var lists = []struct {
 }{
 	{"node/telemetry/testdata/metrics.golden", nodeTarget},
 	{"controllers/testdata/metrics.golden", operatorTarget},
-	{"cmd/posnet/internal/export/testdata/metrics.golden", operatorTarget},
+	{"cmd/posnet/internal/export/testdata/metrics.golden", booksTarget},
+	{"cmd/posnet/internal/follow/testdata/metrics.golden", booksTarget},
 	{"cmd/posnet/internal/archivecmd/testdata/metrics.golden", nodeTarget},
 }
 
-// Labels that scraping adds: to what the nodes and the backup's writer tell, and to what the operator and the exporter tell.
+// Labels that scraping adds: to what the nodes and the backup's writer tell, exports and webhooks, and the operator.
 var (
 	nodeTarget     = []string{"job", "namespace", "network", "pod", "instance"}
+	booksTarget    = []string{"job", "namespace", "network", "pod", "instance", "component"}
 	operatorTarget = []string{"job", "namespace", "pod", "instance"}
 )
 

@@ -2,8 +2,8 @@ package names
 
 import "strings"
 
-// both are the labels that a target of either job may have.
-var both = setOf(nodeTarget...)
+// anyTarget are the labels that a target of any job may have.
+var anyTarget = setOf(booksTarget...)
 
 // others are the metrics that both programs have from the libraries they are built with, and Prometheus itself adds: name, kind
 // and own labels. Add what a new query needs.
@@ -46,7 +46,7 @@ var foreign = []string{"ALERTS", "kube_", "kubelet_", "container_"}
 
 func (k *Known) addOthers() {
 	for _, o := range others {
-		k.add(o.name, o.kind, both.with(strings.Fields(o.labels)...))
+		k.add(o.name, o.kind, anyTarget.with(strings.Fields(o.labels)...))
 	}
 }
 

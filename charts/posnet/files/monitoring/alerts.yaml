@@ -3,6 +3,7 @@
 # critical wakes a person: nothing becomes final, or soon will not. warning is a ticket.
 #
 # Every node reports the whole chain, and a node may be scraped twice: so take the maximum or minimum over nodes, never a sum.
+# Each alert about a network has the label network. The operator's metrics call it name.
 # promtool test rules alerts_test.yaml tests them.
 groups:
 - name: posnet-chain
@@ -151,6 +152,74 @@ groups:
       description: Anyone who reaches such a peer can copy the chain. Transfers become final as before.
       runbook: docs/troubleshooting.md#posnetpeernotprivate
 
+- name: posnet-clients
+  rules:
+  # Refusals must continue for four minutes, which is longer than a client needs to get a new token. They may be five minutes apart,
+  # like the starts of a pod that crashes. Nodes of 0.4.0 and earlier count requests only by route.
+  - alert: PosnetClientsRefused
+    expr: |
+      max by (namespace, network, code) (
+        increase(posnet_http_refusals_total[6m])
+        or on (namespace, network, pod) increase(posnet_http_requests_total{code=~"401|403|429"}[6m])
+      ) > 0
+    for: 10m
+    labels:
+      severity: warning
+    annotations:
+      summary: '{{ $labels.namespace }}/{{ $labels.network }}: nodes keep refusing clients with status {{ $labels.code }}'
+      description: The payments or reads of an application fail, although the chain continues.
+      runbook: docs/troubleshooting.md#posnetclientsrefused
+
+  - alert: PosnetHandshakesFail
+    expr: |
+      max by (namespace, network) (increase(posnet_http_tls_failures_total[6m])) > 0
+      unless on (namespace, network) posnet_http_certificate_expiry_timestamp_seconds <= time()
+    for: 10m
+    labels:
+      severity: warning
+    annotations:
+      summary: '{{ $labels.namespace }}/{{ $labels.network }}: TLS handshakes keep failing'
+      description: A client does not trust the certificate of the API, so its payments or reads fail.
+      runbook: docs/troubleshooting.md#posnethandshakesfail
+
+  # cert-manager renews a certificate of 90 days when 30 are left.
+  - alert: PosnetCertificateExpiring
+    expr: |
+      min by (namespace, network) (posnet_http_certificate_expiry_timestamp_seconds) - time() > 0 < 7 * 86400
+    for: 10m
+    labels:
+      severity: warning
+    annotations:
+      summary: '{{ $labels.namespace }}/{{ $labels.network }}: the certificate of the API expires in {{ $value | humanizeDuration }}'
+      description: Once it has expired, every client refuses the API.
+      runbook: docs/troubleshooting.md#posnetcertificateexpiring
+
+  - alert: PosnetCertificateExpired
+    expr: |
+      min by (namespace, network) (posnet_http_certificate_expiry_timestamp_seconds) <= time()
+    for: 1m
+    labels:
+      severity: critical
+    annotations:
+      summary: '{{ $labels.namespace }}/{{ $labels.network }}: the certificate of the API has expired'
+      description: The chain continues, but every client refuses the API until the certificate is renewed.
+      runbook: docs/troubleshooting.md#posnetcertificateexpired
+
+  # A network that is not available is stopped, has not begun, or has another alert.
+  - alert: PosnetClientsNotReady
+    expr: |
+      max by (namespace, network) (label_replace(
+        posnet_operator_network_condition{type="ClientsReady"}, "network", "$1", "name", "(.+)")) == 0
+      unless on (namespace, network) label_replace(
+        posnet_operator_network_condition{type="Available"} == 0, "network", "$1", "name", "(.+)")
+    for: 10m
+    labels:
+      severity: warning
+    annotations:
+      summary: '{{ $labels.namespace }}/{{ $labels.network }}: the Secret of a client is not ready'
+      description: An application cannot start, or a rotation does not finish. The condition ClientsReady says why.
+      runbook: docs/troubleshooting.md#posnetclientsnotready
+
 - name: posnet-node
   rules:
   # If the operator knows what is the matter, PosnetActionNeeded says it.
@@ -290,47 +359,51 @@ groups:
   # Each node looks healthy on its own chain. Only the operator compares their blocks.
   - alert: PosnetNodesDisagree
     expr: |
-      max by (namespace, name) (posnet_operator_network_condition{type="Degraded", reason="NodesDisagree"}) == 1
+      max by (namespace, network, name) (label_replace(
+        posnet_operator_network_condition{type="Degraded", reason="NodesDisagree"}, "network", "$1", "name", "(.+)")) == 1
     labels:
       severity: critical
     annotations:
-      summary: '{{ $labels.namespace }}/{{ $labels.name }}: pods have different blocks at the same height'
+      summary: '{{ $labels.namespace }}/{{ $labels.network }}: pods have different blocks at the same height'
       description: A payment may be final at one pod and unknown at another. Stop payments, and delete no volume.
       runbook: docs/troubleshooting.md#nodesdisagree
 
   # Nodes on empty volumes answer and may hear each other, so the alerts about stake and blocks can stay silent.
   - alert: PosnetChainLost
     expr: |
-      max by (namespace, name) (posnet_operator_network_condition{type="Degraded", reason="ChainLost"}) == 1
+      max by (namespace, network, name) (label_replace(
+        posnet_operator_network_condition{type="Degraded", reason="ChainLost"}, "network", "$1", "name", "(.+)")) == 1
     for: 2m
     labels:
       severity: critical
     annotations:
-      summary: '{{ $labels.namespace }}/{{ $labels.name }}: too many volumes are lost to continue the chain'
+      summary: '{{ $labels.namespace }}/{{ $labels.network }}: too many volumes are lost to continue the chain'
       description: Nothing becomes final. Delete nothing, because a recovery needs the surviving volumes.
       runbook: docs/troubleshooting.md#chainlost
 
   - alert: PosnetNoAPI
     expr: |
-      max by (namespace, name) (posnet_operator_network_condition{type="Ready", reason="NoAPI"}) == 0
+      max by (namespace, network, name) (label_replace(
+        posnet_operator_network_condition{type="Ready", reason="NoAPI"}, "network", "$1", "name", "(.+)")) == 0
     for: 2m
     labels:
       severity: critical
     annotations:
-      summary: '{{ $labels.namespace }}/{{ $labels.name }}: 0 pods are ready to answer requests'
+      summary: '{{ $labels.namespace }}/{{ $labels.network }}: 0 pods are ready to answer requests'
       description: The chain continues, but its users cannot reach it, since the network's Service answers neither transfers nor reads.
       runbook: docs/troubleshooting.md#posnetnoapi
 
   # The reasons left out have an alert of their own.
   - alert: PosnetActionNeeded
     expr: |
-      max by (namespace, name, reason) (
-        posnet_operator_network_condition{type="Stalled", reason!~"ChainHalted|ChainLost|DiskFull|DiskNearlyFull|NodesDisagree|NodeStopped|PeerNotPrivate"}) == 1
+      max by (namespace, network, name, reason) (label_replace(
+        posnet_operator_network_condition{type="Stalled", reason!~"CertificateExpired|ChainHalted|ChainLost|DiskFull|DiskNearlyFull|NodesDisagree|NodeStopped|PeerNotPrivate"},
+        "network", "$1", "name", "(.+)")) == 1
     for: 5m
     labels:
       severity: warning
     annotations:
-      summary: '{{ $labels.namespace }}/{{ $labels.name }}: a person must act: {{ $labels.reason }}'
+      summary: '{{ $labels.namespace }}/{{ $labels.network }}: a person must act: {{ $labels.reason }}'
       description: The operator cannot fix the problem automatically. If finality had stopped, another alert would say so.
       runbook: docs/troubleshooting.md#posnetactionneeded
 
@@ -360,11 +433,36 @@ groups:
       runbook: docs/troubleshooting.md#posnetoperatordown
 
 # An exporter that waits for the lock reports 0, and one that has stopped reports nothing: so take the maximum, also over time.
-- name: posnet-export
+# While a network is not available, its books cannot be current: it is stopped, has not begun, or has another alert.
+- name: posnet-books
   rules:
+  - alert: PosnetExportStuck
+    expr: |
+      min by (namespace, network, component, database, schema) (posnet_export_stuck) == 1
+      unless on (namespace, network) label_replace(
+        posnet_operator_network_condition{type="Available"} == 0, "network", "$1", "name", "(.+)")
+    for: 2m
+    labels:
+      severity: warning
+    annotations:
+      summary: '{{ $labels.namespace }}: all attempts to export to {{ $labels.database }}.{{ $labels.schema }} fail'
+      description: Recent payments are missing in the database. The exporter keeps trying, and its log says why it fails.
+      runbook: docs/troubleshooting.md#posnetexportstuck
+
+  # If a declared export has no pod, the operator tells whether it was removed: see PosnetBooksNotCurrent.
   - alert: PosnetExportBehind
     expr: |
-      time() - max by (namespace, database, schema) (max_over_time(posnet_export_synced_timestamp_seconds[3d])) > 300
+      (
+        time() - max by (namespace, network, database, schema) (
+          max_over_time(posnet_export_synced_timestamp_seconds{component!~"export-.+"}[3d])
+        ) > 300
+        unless on (namespace, network, database, schema) posnet_export_stuck == 1
+        or
+        min by (namespace, network, component, database, schema) (posnet_export_lag_seconds{component=~"export-.+"}) > 300
+        unless on (namespace, network, component) posnet_export_stuck == 1
+      )
+      unless on (namespace, network) label_replace(
+        posnet_operator_network_condition{type="Available"} == 0, "network", "$1", "name", "(.+)")
     for: 1m
     labels:
       severity: warning
@@ -375,9 +473,9 @@ groups:
 
   - alert: PosnetExportCheckFailed
     expr: |
-      max by (namespace, database, schema) (max_over_time(posnet_export_differences[10m])) > 0
+      max by (namespace, network, database, schema) (max_over_time(posnet_export_differences[10m])) > 0
       or
-      time() - max by (namespace, database, schema) (posnet_export_check_due_timestamp_seconds > 0) > 86400
+      time() - max by (namespace, network, database, schema) (posnet_export_check_due_timestamp_seconds > 0) > 86400
     for: 1m
     labels:
       severity: warning
@@ -385,6 +483,52 @@ groups:
       summary: '{{ $labels.namespace }}: the books in {{ $labels.database }}.{{ $labels.schema }} have not passed their check'
       description: A balance in the database differs from the chain, or the check is a day overdue. The exporter corrects nothing.
       runbook: docs/troubleshooting.md#posnetexportcheckfailed
+
+  - alert: PosnetWebhookStuck
+    expr: |
+      min by (namespace, network, component) (posnet_follow_stuck) == 1
+      unless on (namespace, network) label_replace(
+        posnet_operator_network_condition{type="Available"} == 0, "network", "$1", "name", "(.+)")
+    for: 2m
+    labels:
+      severity: warning
+    annotations:
+      summary: '{{ $labels.namespace }}/{{ $labels.network }}: all attempts of {{ $labels.component }} fail'
+      description: All later entries wait. The status of the network names the entry, and what its receiver has answered.
+      runbook: docs/troubleshooting.md#posnetwebhookstuck
+
+  - alert: PosnetWebhookBehind
+    expr: |
+      min by (namespace, network, component) (posnet_follow_lag_seconds) > 300
+      unless on (namespace, network, component) posnet_follow_stuck == 1
+      unless on (namespace, network) label_replace(
+        posnet_operator_network_condition{type="Available"} == 0, "network", "$1", "name", "(.+)")
+    for: 1m
+    labels:
+      severity: warning
+    annotations:
+      summary: '{{ $labels.namespace }}/{{ $labels.network }}: {{ $labels.component }} is {{ $value | humanizeDuration }} behind'
+      description: Its receiver learns of payments late. No entry is lost as long as a node keeps the blocks.
+      runbook: docs/troubleshooting.md#posnetwebhookbehind
+
+  # This is the condition BooksCurrent, for each export and webhook that raises none of the alerts above.
+  - alert: PosnetBooksNotCurrent
+    expr: |
+      max by (namespace, network, component) (label_replace(
+        posnet_operator_network_delivery_current{state!="Stopped"}, "network", "$1", "name", "(.+)")) == 0
+      unless on (namespace, network, component) (
+        posnet_export_stuck == 1 or posnet_export_lag_seconds > 300 or posnet_export_differences > 0
+        or posnet_follow_stuck == 1 or posnet_follow_lag_seconds > 300
+      )
+      unless on (namespace, network) label_replace(
+        posnet_operator_network_condition{type="Available"} == 0, "network", "$1", "name", "(.+)")
+    for: 10m
+    labels:
+      severity: warning
+    annotations:
+      summary: '{{ $labels.namespace }}/{{ $labels.network }}: {{ $labels.component }} is not current, and does not report why'
+      description: Its pod does not start, or ends soon after each start. The condition BooksCurrent says why.
+      runbook: docs/troubleshooting.md#posnetbooksnotcurrent
 
 # A backup never stops payments, so these are warnings. Two writers overlap during an update, and the better one counts.
 - name: posnet-backup

@@ -1,4 +1,4 @@
-# Scrapes every node and the backup's writer of every network, in all namespaces. Needs the Prometheus operator.
+# Scrapes the nodes, the backup's writer, the exports and the webhooks of every network, in all namespaces. Needs the Prometheus operator.
 apiVersion: monitoring.coreos.com/v1
 kind: PodMonitor
 metadata:
@@ -13,7 +13,7 @@ spec:
     matchLabels:
       app.kubernetes.io/name: posnet
     matchExpressions:
-    - {key: app.kubernetes.io/component, operator: In, values: [validator, backup]}
+    - {key: posnet.dev/network, operator: Exists}
   # Dashboards and alerts read the classic buckets; a Prometheus that takes native histograms would drop them.
   scrapeClassicHistograms: true
   podMetricsEndpoints:
@@ -33,3 +33,23 @@ spec:
       replacement: posnet-backup
     - sourceLabels: [__meta_kubernetes_pod_label_posnet_dev_network]
       targetLabel: network
+  - port: export-metrics
+    path: /metrics
+    interval: 15s
+    relabelings:
+    - targetLabel: job
+      replacement: posnet-export
+    - sourceLabels: [__meta_kubernetes_pod_label_posnet_dev_network]
+      targetLabel: network
+    - sourceLabels: [__meta_kubernetes_pod_label_app_kubernetes_io_component]
+      targetLabel: component
+  - port: webhook-metrics
+    path: /metrics
+    interval: 15s
+    relabelings:
+    - targetLabel: job
+      replacement: posnet-webhook
+    - sourceLabels: [__meta_kubernetes_pod_label_posnet_dev_network]
+      targetLabel: network
+    - sourceLabels: [__meta_kubernetes_pod_label_app_kubernetes_io_component]
+      targetLabel: component

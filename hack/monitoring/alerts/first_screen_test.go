@@ -1,0 +1,144 @@
+package alerts
+
+import (
+	"encoding/json"
+	"maps"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/posnet/posnet/hack/monitoring/grafana"
+)
+
+// history is the values of series, in the notation of promtool, for each minute from 0 to 10.
+type history map[string]string
+
+// targets abbreviate the labels of the series in a history.
+var targets = strings.NewReplacer(
+	"NODE", `namespace="shop",network="web",job="posnet-node",pod="web-0"`,
+	"EXPORT", `namespace="shop",network="web",job="posnet-export",component="export-books"`,
+	"WEBHOOK", `namespace="shop",network="web",job="posnet-webhook",component="webhook-orders"`,
+	"CONDITION{", `posnet_operator_network_condition{namespace="shop",name="web",`,
+	"DELIVERY{", `posnet_operator_network_delivery_current{namespace="shop",name="web",`,
+)
+
+// emptyBlocks is a node whose chain grows without payments.
+var emptyBlocks = history{
+	"up{NODE}": "1x10", "posnet_chain_height{NODE}": "1+6x10", "posnet_transactions_final_total{NODE}": "5x10",
+	"posnet_total_stake{NODE}": "4x10", "posnet_online_stake{NODE}": "4x10",
+}
+
+// firstScreenCase is what the first query of a panel gives after ten minutes of emptyBlocks with some changes.
+type firstScreenCase struct {
+	name, panel string
+	changes     history
+	want        any // a value, a sample of promtool, or nil for none
+}
+
+func TestTheStateIsNotAliveWhileClientsAreRefused(t *testing.T) {
+	t.Parallel()
+	const alive, refused, someRefused, expired, noAPI = 3, 8, 9, 10, 11
+	const unauthorized, final = `posnet_http_refusals_total{NODE,code="401"}`, "posnet_transactions_final_total{NODE}"
+	const requests, rejected = `posnet_http_requests_total{NODE,code="401"}`, "posnet_mempool_rejected_total{NODE,reason="
+	checkPanels(t, []firstScreenCase{
+		{"every client has an old token", "State", history{unauthorized: "0x9 20"}, refused},
+		{"others still pay", "State", history{unauthorized: "0+20x10", final: "0+9x10"}, someRefused},
+		{"one 401 before a reread", "State", history{unauthorized: "0x9 1"}, alive},
+		{"the refusals have ended", "State", history{unauthorized: "0+20x7 140x2"}, alive},
+		{"only the operator and browsers", "State", history{unauthorized: "0x10", requests: "0+20x10"}, alive},
+		{"a node of an earlier release", "State", history{requests: "0+20x10"}, refused},
+		{"no client trusts the certificate", "State", history{"posnet_http_tls_failures_total{NODE}": "0+20x10"}, refused},
+		{"every fee is too low", "State", history{rejected + `"fee_too_low"}`: "0+20x10"}, refused},
+		{"some payers lack funds", "State", history{rejected + `"insufficient_balance"}`: "0+20x10", final: "0+9x10"}, alive},
+		{"repeated transactions", "State", history{rejected + `"duplicate"}`: "0+20x10"}, alive},
+		{"an expired certificate", "State", history{"posnet_http_certificate_expiry_timestamp_seconds{NODE}": "500x10"}, expired},
+		{"no pod is ready", "State", history{`CONDITION{type="Ready",reason="NoAPI"}`: "0x10"}, noAPI},
+	})
+}
+
+func TestBooksLookCurrentOnlyWhileTheyAre(t *testing.T) {
+	t.Parallel()
+	const current, stuck, failing, behind, noAnswer, stopped = 0, 1, 2, 3, 4, 5
+	const lag, export = "posnet_export_lag_seconds{EXPORT}", `DELIVERY{component="export-books",state=`
+	const operator = `posnet_operator_network_ready{namespace="shop",name="web"}`
+	checkPanels(t, []firstScreenCase{
+		{"only a webhook is declared", "Exports", history{"posnet_follow_lag_seconds{WEBHOOK}": "1x10"}, nil},
+		{"only an export is declared", "Webhooks", history{lag: "1x10", export + `"Current"}`: "1x10"}, nil},
+		{"a healthy export", "Exports", history{lag: "1x10", export + `"Current"}`: "1x10"}, current},
+		{"a slow database", "Exports", history{lag: "400x10"}, behind},
+		{"a refused entry", "Webhooks", history{"posnet_follow_stuck{WEBHOOK}": "1x10"}, stuck},
+		{"the exporter hangs", "Exports", history{"up{EXPORT}": "0x10", export + `"Current"}`: "1x10"}, noAnswer},
+		{"a second export has no pod", "Exports", history{lag: "1x10", `DELIVERY{component="export-b",state="Failing"}`: "0x10"}, failing},
+		{"exporter and operator are gone", "Exports", history{"up{EXPORT}": "1x5 stale", lag: "1x5 stale"}, noAnswer},
+		{"the export was removed", "Exports", history{"up{EXPORT}": "1x5 stale", operator: "1x10"}, nil},
+		{"a stopped network", "Exports", history{export + `"Stopped"}`: "0x10"}, stopped},
+	})
+}
+
+func TestTheFirstScreenTellsWhatIsUnknownFromWhatIsWell(t *testing.T) {
+	t.Parallel()
+	const certificate, disk, says = "The certificate lasts", "How long does the disk last?", "The operator says"
+	const stable, fullIn = `CONDITION{type="Progressing",reason="Stable"}`, "posnet_disk_full_in_seconds{NODE}"
+	const starting = `posnet_disk_full_in_seconds{namespace="shop",network="web",pod="web-1"}`
+	reason := func(name string, value int) any {
+		return map[string]any{"labels": `{reason="` + name + `"}`, "value": value}
+	}
+	checkPanels(t, []firstScreenCase{
+		{"no TLS", certificate, nil, nil},
+		{"no node answers", certificate, history{"up{NODE}": "0x10"}, -1},
+		{"an hour is left", certificate, history{"posnet_http_certificate_expiry_timestamp_seconds{NODE}": "4200x10"}, 3600},
+		{"all nodes have just started", disk, history{starting: "-1x10"}, -1},
+		{"one node has just started", disk, history{starting: "-1x10", fullIn: "7200x10"}, 7200},
+		{"no payments", "How fast?", history{`posnet_transaction_latency_seconds_bucket{NODE,le="+Inf"}`: "5x10"}, nil},
+		{"no operator", says, nil, reason("Unknown", -1)},
+		{"all is well", says, history{stable: "0x10"}, reason("Stable", 0)},
+		{"a problem", says, history{stable: "0x10", `CONDITION{type="Degraded",reason="DiskFull"}`: "1x10"}, reason("DiskFull", 2)},
+	})
+}
+
+// checkPanels lets promtool evaluate the cases.
+func checkPanels(t *testing.T, cases []firstScreenCase) {
+	t.Helper()
+	tests := make([]any, 0, len(cases))
+	for _, c := range cases {
+		tests = append(tests, c.forPromtool())
+	}
+	text, err := json.Marshal(map[string]any{"tests": tests})
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	file := filepath.Join(t.TempDir(), "panels.yaml")
+	if err := os.WriteFile(file, text, 0o600); err != nil {
+		t.Fatal(err)
+	}
+	runPromtool(t, "test", "rules", file)
+}
+
+func (c firstScreenCase) forPromtool() map[string]any {
+	all := maps.Clone(emptyBlocks)
+	maps.Copy(all, c.changes)
+	input := make([]any, 0, len(all))
+	for series, values := range all {
+		input = append(input, map[string]any{"series": targets.Replace(series), "values": values})
+	}
+
+	var samples []any
+	switch want := c.want.(type) {
+	case nil:
+	case int:
+		samples = []any{map[string]any{"value": want}}
+	default:
+		samples = []any{want}
+	}
+
+	queries := grafana.Queries()
+	at := slices.IndexFunc(queries, func(q grafana.Query) bool { return q.Dashboard == "posnet-network" && q.Panel == c.panel })
+	expr := grafana.Expand(queries[at].Expr, map[string]string{"namespace": "shop", "network": "web"})
+	return map[string]any{
+		"name": c.name, "interval": "1m", "input_series": input,
+		"promql_expr_test": []any{map[string]any{"eval_time": "10m", "expr": expr, "exp_samples": samples}},
+	}
+}

@@ -1,0 +1,70 @@
+package datadog
+
+// eachProgram has a group for each declared export or webhook, whose service tag ends with its component.
+var eachProgram = []string{"kube_namespace", "posnet_network", "service"}
+
+// clientAlerts are about the access to the API. Ten refusals are more than clients cause when they reread a token.
+var clientAlerts = []alert{
+	{
+		heading: "PosnetClientsRefused", priority: 2, name: "Clients are refused",
+		message: "Nodes answer with status {{code.name}}, so the payments or reads of an application fail.",
+		window:  "sum(last_10m)", expression: "sum:http_refusals.count", by: append([]string{"code"}, eachNetwork...),
+		comparator: ">=", threshold: 10, transient: true,
+	},
+	{
+		heading: "PosnetHandshakesFail", priority: 2, name: "TLS handshakes fail",
+		message: "A client does not trust the certificate of the API, so its payments or reads fail.",
+		window:  "sum(last_10m)", expression: "sum:http_tls_failures.count", by: eachNetwork,
+		comparator: ">=", threshold: 10, transient: true,
+	},
+	{
+		heading: "PosnetCertificateExpiring", priority: 2, name: "The certificate of the API expires within a week",
+		message: "Renew it. Once it has expired, every client refuses the API.",
+		window:  "max(last_15m)", expression: "min:http_certificate_remaining_seconds", by: eachNetwork,
+		comparator: "<", threshold: minCertificateLife, transient: true,
+	},
+	{
+		heading: "PosnetCertificateExpired", priority: 1, name: "The certificate of the API has expired",
+		message: "Every client refuses the API until it is renewed.",
+		window:  "max(last_1m)", expression: "min:http_certificate_remaining_seconds", by: eachNetwork,
+		comparator: "<=", threshold: 0, transient: true,
+	},
+	{
+		heading: "PosnetClientsNotReady", priority: 2, name: "The Secret of a client is not ready",
+		message: "An application cannot start, or a rotation does not finish. " + why,
+		window:  "max(last_15m)", expression: "max:operator_network_condition", by: eachNetwork,
+		only: "type:clientsready,!reason:stopped,!reason:notyetknown", comparator: "<", threshold: 1, transient: true,
+	},
+}
+
+// bookAlerts are about declared exports and webhooks. A stopped network runs none, so their series end.
+var bookAlerts = []alert{
+	{
+		heading: "PosnetExportStuck", priority: 2, name: "An export is stuck",
+		message: "All attempts of {{service.name}} fail, so payments are missing in the database. " + why,
+		window:  "min(last_3m)", expression: "min:export_stuck", by: eachProgram, comparator: ">=", threshold: 1, transient: true,
+	},
+	{
+		heading: "PosnetExportBehind", priority: 2, name: "A declared export is behind",
+		message: "{{service.name}} has not caught up for five minutes, so recent payments are missing in the database.",
+		window:  "min(last_5m)", expression: "min:export_lag_seconds * (1 - min:export_stuck)", by: eachProgram,
+		comparator: ">", threshold: maxDeliveryLag, transient: true,
+	},
+	{
+		heading: "PosnetWebhookStuck", priority: 2, name: "A webhook is stuck",
+		message: "All attempts of {{service.name}} fail, and all later entries wait. " + why,
+		window:  "min(last_3m)", expression: "min:follow_stuck", by: eachProgram, comparator: ">=", threshold: 1, transient: true,
+	},
+	{
+		heading: "PosnetWebhookBehind", priority: 2, name: "A webhook is behind",
+		message: "{{service.name}} has not caught up for five minutes, so its receiver learns of payments late.",
+		window:  "min(last_5m)", expression: "min:follow_lag_seconds * (1 - min:follow_stuck)", by: eachProgram,
+		comparator: ">", threshold: maxDeliveryLag, transient: true,
+	},
+	{
+		heading: "PosnetBooksNotCurrent", priority: 2, name: "An export or a webhook is not current",
+		message: "{{component.name}} has not been current for ten minutes. Its pod may not run. " + why,
+		window:  "max(last_10m)", expression: "max:operator_network_delivery_current", by: append([]string{"component"}, eachNetwork...),
+		only: "!state:stopped", comparator: "<", threshold: 1, transient: true,
+	},
+}
