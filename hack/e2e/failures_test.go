@@ -102,10 +102,10 @@ func allPaused(n *network, p *prometheus) {
 	n.well(p)
 }
 
-// slowNodes gives two validators the processor for a fifth of the time, as a limit that is too low does.
-func slowNodes(n *network, p *prometheus) {
-	uids := n.uids(2, last)
-	ctx, end := context.WithCancel(n.t.Context())
+// slowDown gives validators the processor for a fifth of the time, as a limit that is too low does, until end is called.
+func (n *network) slowDown(ordinals ...int) (end func()) {
+	uids := n.uids(ordinals...)
+	ctx, cancel := context.WithCancel(n.t.Context())
 	done := make(chan struct{})
 	go func() {
 		defer close(done)
@@ -118,12 +118,9 @@ func slowNodes(n *network, p *prometheus) {
 			<-tick.C
 		}
 	}()
-	defer func() { end(); <-done }()
-	p.fires("PosnetSlowFinality")
-	n.runbook("PosnetSlowFinality")
-	end()
-	<-done
-	n.well(p)
+	end = func() { cancel(); <-done }
+	n.t.Cleanup(end)
+	return end
 }
 
 // probesCut drops what the kubelet asks the pods, as a firewall between machines and pods does: they take part in finality, and the

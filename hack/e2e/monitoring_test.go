@@ -2,7 +2,6 @@ package e2e
 
 import (
 	"context"
-	"encoding/json"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -28,7 +27,9 @@ func TestMonitoring(t *testing.T) {
 	s.Name = "web" // as in the manual
 	namespace := e.namespace(t)
 	breakable := os.Getenv("POSNET_E2E_LOCALKUBE") != "" // its nodes are processes of this machine
+	var outside *surroundings
 	if breakable {
+		outside = e.declareSurroundings(t, namespace, s)
 		e.smallVolume(t, namespace, s.Name, last)
 		e.smallVolume(t, namespace, s.Name, last-1)
 	}
@@ -37,7 +38,9 @@ func TestMonitoring(t *testing.T) {
 	p := e.prometheus(t, n.namespace)
 	var senders []keys.PrivateKey
 	if breakable {
-		senders = n.senders(21)
+		n.token = n.clientToken("test")
+		senders = n.senders(22)
+		outside.customer, senders = senders[0], senders[1:]
 	}
 	stop := n.traffic(0)
 	defer stop()
@@ -47,16 +50,18 @@ func TestMonitoring(t *testing.T) {
 		breaks bool
 		run    func(*network, *prometheus)
 	}{
+		{"clients and books fail, and two validators are slow", true, outside.clientsAndBooksFail},
+		{"every panel has a value", false, panelsFilled}, // not first: some look a minute back
+		{"the books are removed", true, removeBooks},
 		{"one of four validators is paused", true, onePaused},
 		{"two are paused, and more comes than the pools take", true, func(n *network, p *prometheus) { twoPaused(n, p, senders) }},
 		{"all are paused", true, allPaused},
-		{"two are slow", true, slowNodes},
 		{"no probe reaches the pods", true, probesCut},
 		{"the spec asks for what cannot be", false, invalidSpec},
 		{"a disk is full", true, diskFull},
 		{"two disks are full", true, disksFull},
 		{"a copy of a validator signs", true, copySigns},
-		{"every panel has a value", false, panelsFilled}, // late: some look a minute back
+		{"what was removed is not configured", false, booksNotConfigured},
 		{"a validator contradicts itself", true, contradicts},
 	} {
 		if !t.Run(part.name, func(t *testing.T) {
@@ -72,8 +77,8 @@ func TestMonitoring(t *testing.T) {
 	}
 }
 
-// variable is how Grafana's variables are written in a query.
-var variable = regexp.MustCompile(`\$\{?(\w+)(:\w+)?\}?`)
+// ofSurroundings matches the queries that have a value only with TLS, clients, an export and a webhook.
+var ofSurroundings = regexp.MustCompile(`posnet_(export|follow|http_tls|http_certificate)_|ClientsReady`)
 
 func panelsFilled(n *network, p *prometheus) {
 	// The panels of owners are empty until a validator names one.
@@ -82,29 +87,22 @@ func panelsFilled(n *network, p *prometheus) {
 	endBackup := n.backUpToClaim()
 	defer endBackup()
 
-	values := map[string]string{
-		"namespace": n.namespace, "network": n.name, "pod": ".+", "__range": "1m", "__rate_interval": "10s", "__interval": "5s",
-	}
 	files, err := filepath.Glob(repository + "/config/monitoring/grafana/*.json")
 	must(n.t, err)
 	if len(files) != 3 {
 		n.t.Fatalf("the dashboards are %v", files)
 	}
+	hasSurroundings := len(n.get().Spec.Exports) > 0
 	for _, file := range files {
-		var board struct {
-			UID    string
-			Panels []struct {
-				Title   string
-				Targets []struct{ Expr, LegendFormat string }
-			}
-		}
-		text, err := os.ReadFile(file)
-		must(n.t, err)
-		must(n.t, json.Unmarshal(text, &board))
-		for _, panel := range board.Panels {
+		board := strings.TrimSuffix(filepath.Base(file), ".json")
+		for _, panel := range readPanels(n.t, board) {
 			for _, target := range panel.Targets {
-				expression := variable.ReplaceAllStringFunc(target.Expr, func(v string) string { return values[variable.FindStringSubmatch(v)[1]] })
-				eventually(n.t, fmt.Sprintf("%s, %q, %q has a value", board.UID, panel.Title, target.LegendFormat), func(ctx context.Context) error {
+				if !hasSurroundings && ofSurroundings.MatchString(target.Expr) {
+					continue
+				}
+				expression := n.expand(target.Expr)
+				what := fmt.Sprintf("%s, %q, %q has a value", board, panel.Title, target.LegendFormat)
+				eventually(n.t, what, func(ctx context.Context) error {
 					found, err := p.query(ctx, expression)
 					if err == nil && len(found) == 0 {
 						err = fmt.Errorf("nothing for %s", expression)

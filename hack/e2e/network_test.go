@@ -30,6 +30,7 @@ type network struct {
 	namespace string
 	name      string
 	urls      map[int]string // of nodes' APIs, by ordinal
+	token     string         // that url adds to each request; empty: none
 }
 
 // apply makes or changes the PoSNetwork in a namespace.
@@ -133,7 +134,11 @@ func (n *network) pod(ordinal int) string { return fmt.Sprintf("%s-%d", n.name, 
 // url is where a node's API is reached; it outlives the pod.
 func (n *network) url(ordinal int) string {
 	n.t.Helper()
-	if n.urls[ordinal] == "" {
+	switch {
+	case n.urls[ordinal] != "":
+	case n.token != "":
+		n.urls[ordinal] = n.withToken(ordinal)
+	default:
 		n.urls[ordinal] = n.proxied(n.t, n.namespace, n.pod(ordinal), 8050)
 	}
 	return n.urls[ordinal]

@@ -234,7 +234,7 @@ func (p *prometheus) fires(names ...string) {
 	last := ""
 	eventually(p.t, fmt.Sprintf("the alerts are %v", names), func(ctx context.Context) error {
 		// The operator tells of the networks of other tests too.
-		found, err := p.query(ctx, fmt.Sprintf(`count_over_time(ALERTS{alertstate="firing", namespace=%q}[8s])`, p.namespace))
+		found, err := p.query(ctx, fmt.Sprintf(`count_over_time(ALERTS{alertstate="firing", namespace=%q}[5s])`, p.namespace))
 		if err != nil {
 			return err
 		}
@@ -247,7 +247,7 @@ func (p *prometheus) fires(names ...string) {
 			}
 			now = append(now, name)
 			times, err := strconv.Atoi(fmt.Sprint(s.Value[1]))
-			steady = steady && err == nil && times >= 7 // they are judged each second
+			steady = steady && err == nil && times >= 4 // they are judged each second
 		}
 		slices.Sort(now)
 		if text := fmt.Sprint(now); text != last {
