@@ -10,6 +10,7 @@ COPY api ./api
 COPY cmd ./cmd
 COPY config ./config
 COPY controllers ./controllers
+COPY internal ./internal
 COPY node ./node
 ARG TARGETOS TARGETARCH
 ARG VERSION=dev
