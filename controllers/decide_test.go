@@ -29,7 +29,7 @@ func TestDecideDependsOnlyOnItsArguments(t *testing.T) {
 	if !reflect.DeepEqual(first, second) {
 		t.Errorf("decided %+v, and then %+v", first, second)
 	}
-	if !reflect.DeepEqual(o, untouched) {
+	if !reflect.DeepEqual(o, untouched) { //nolint:govet // without TLS, its only field for an error is nil
 		t.Error("decide has changed the observation")
 	}
 }

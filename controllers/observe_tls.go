@@ -113,12 +113,16 @@ func (r *Reconciler) storedCertificate(ctx context.Context, n *v1alpha1.PoSNetwo
 	if _, err := read(ctx, r.Reader, n, desired.AuthoritiesName(n.Name), published); err != nil {
 		return stored, err
 	}
-	var record apitls.Record
-	damaged := json.Unmarshal([]byte(published.Annotations[desired.CertificatesAnnotation]), &record) != nil
-	if owns(n, published) && !damaged {
+	record, valid := certificateRecordOf(published)
+	if owns(n, published) && valid {
 		stored.Authorities, stored.Record = []byte(published.Data[v1alpha1.CAKey]), record
 	}
 	return stored, nil
+}
+
+func certificateRecordOf(published *corev1.ConfigMap) (record apitls.Record, valid bool) {
+	err := json.Unmarshal([]byte(published.Annotations[desired.CertificatesAnnotation]), &record)
+	return record, err == nil
 }
 
 // allPodsServe reports whether every pod that clients may reach has a certificate.

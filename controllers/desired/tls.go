@@ -12,8 +12,9 @@ import (
 const (
 	// PlainHTTPKey in [LiveConfig] is [Input].PlainHTTP. Omitted without TLS.
 	PlainHTTPKey = "plain-http"
-	// PlainHTTPAll serves every client without TLS too. PlainHTTPLocal serves only commands in the pod, and peer discovery.
-	PlainHTTPAll   = "all"
+	// PlainHTTPAll serves every client without TLS too.
+	PlainHTTPAll = "all"
+	// PlainHTTPLocal serves only commands in the pod, and peer discovery.
 	PlainHTTPLocal = "local"
 
 	// CertificatesAnnotation on the ConfigMap of the authorities records which certificates the pods may serve.
