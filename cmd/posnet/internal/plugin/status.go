@@ -63,6 +63,13 @@ type owner struct {
 var notable = []string{
 	"Available=False", "Progressing=True", "Degraded=True", "FaultTolerant=False",
 	"StakeSynced=False", "SpareStake=False", "StorageSynced=False", "CertificatesReady=False", "ClientsReady=False",
+	"BooksCurrent=False",
+}
+
+// booksSections explain the reasons of BooksCurrent. The sections that are named after these reasons are about the backup.
+var booksSections = map[string]string{
+	"Behind":  "see docs/troubleshooting.md#an-export-or-a-webhook-is-behind",
+	"Failing": "see docs/troubleshooting.md#an-export-or-a-webhook-is-failing",
 }
 
 func newStatus(c *cluster) *cobra.Command {
@@ -176,6 +183,9 @@ func (c *cluster) nextSteps(n *network) (steps []string) {
 	}
 	for _, k := range n.Status.Conditions {
 		step := "see docs/troubleshooting.md#" + strings.ToLower(k.Reason)
+		if k.Type == "BooksCurrent" {
+			step = cmp.Or(booksSections[k.Reason], step)
+		}
 		condition := k.Type + "=" + k.Status
 		needsAction := slices.Contains(notable, condition) || condition == "Stalled=True" || k.Reason == "NoAPI"
 		backupFails := condition == "BackedUp=False" && k.Reason != "NotConfigured"
