@@ -39,6 +39,9 @@ func Connect(ctx context.Context, to Target) (*Books, error) {
 	}
 
 	conn, err := pgx.ConnectConfig(ctx, config)
+	if err != nil && allowsPlainText(config) {
+		err = optionalTLSError{err}
+	}
 	if sqlState(err) == wrongPassword && to.hasFixedPassword() {
 		return nil, fmt.Errorf("%w: %w", ErrRefused, err)
 	}
