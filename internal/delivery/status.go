@@ -18,7 +18,7 @@ type Status struct {
 	Problem string `json:"problem,omitempty"`
 	// Stuck means that the attempts have failed for longer than a restart of a node or a database takes.
 	Stuck bool `json:"stuck,omitempty"`
-	// Entry is the id of the entry that the receiver of a webhook has not accepted at the last attempt.
+	// Entry is the id of the entry that the receiver of a webhook has refused at the last attempt; empty if it has not answered.
 	Entry string `json:"entry,omitempty"`
 	// Differences counts the balances of an export that differed from the chain at its last check.
 	Differences uint64 `json:"differences,omitempty"`

@@ -1,11 +1,9 @@
 package follow
 
 import (
-	"crypto/tls"
 	"crypto/x509"
 	"errors"
 	"fmt"
-	"net"
 	"net/http"
 	"net/url"
 	"regexp"
@@ -43,19 +41,21 @@ func retryAfter(header http.Header) time.Duration {
 	return date.Sub(now).Round(time.Second)
 }
 
-// adviceFor returns the end of the warning about a failed request. Only a request that has reached the receiver can have
-// failed because of its entry.
+// isRejection reports whether the receiver has answered a failed request. Only then can its entry be the cause.
+func isRejection(err error) bool {
+	_, ok := errors.AsType[*rejection](err)
+	return ok
+}
+
+// adviceFor returns the end of the warning about a failed request.
 func adviceFor(err error, id string) string {
 	if _, ok := errors.AsType[x509.UnknownAuthorityError](err); ok {
 		return "; --post-ca-file names the authority of the receiver's certificate"
 	}
-	if _, ok := errors.AsType[*tls.CertificateVerificationError](err); ok {
-		return ""
+	if isRejection(err) {
+		return "; if the receiver can never accept this entry, pass it with --skip " + id
 	}
-	if e, ok := errors.AsType[*net.OpError](err); ok && (e.Op == "dial" || e.Op == "proxyconnect") {
-		return ""
-	}
-	return "; if the receiver can never accept this entry, pass it with --skip " + id
+	return ""
 }
 
 // quotation matches what package http quotes from a malformed response, which may repeat the URL.

@@ -71,9 +71,12 @@ func (p *progress) end() {
 	p.state.Entry = ""
 }
 
-// refused records that the receiver has not accepted an entry.
+// refused records a failed request. The status names its entry only if the receiver has answered.
 func (p *progress) refused(id string, err error) {
 	p.failed(err)
+	if !isRejection(err) {
+		id = ""
+	}
 
 	p.mu.Lock()
 	defer p.mu.Unlock()

@@ -142,6 +142,19 @@ func TestTheStatusNamesARefusedEntryButNotTheURL(t *testing.T) {
 	clitest.Shows(t, run.get("/metrics"), "posnet_follow_undelivered_age_seconds 0\n")
 }
 
+func TestAnEntryIsNotBlamedWithoutAnAnswer(t *testing.T) {
+	t.Parallel()
+	s := newScene(t)
+	s.chain.block(t, 1)
+	plainAsTLS := strings.Replace(s.receiver.url, "http://", "https://", 1)
+
+	run := observe(t, s.posting("--from", "1", "--post", plainAsTLS))
+	run.awaitStatus(func(reports.Status) bool { return strings.Contains(run.stderr.String(), "warning: post entry") })
+	if status := run.status(); status.Entry != "" || status.Problem == "" || strings.Contains(run.stderr.String(), "--skip") {
+		t.Errorf("the status is %+v, and the log:\n%s", status, run.stderr)
+	}
+}
+
 func TestTheLagGrowsOnlyWhileTheNodeIsCutOff(t *testing.T) {
 	t.Parallel()
 	s := newScene(t)
