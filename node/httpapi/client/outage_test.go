@@ -313,8 +313,12 @@ func TestAnAnswerThatNeedsNoTokenDoesNotMakeACommandWaitWithAWrongOne(t *testing
 		s.hosts["a"] = requiring("second")
 		_, err := s.Status(s.t.Context())
 		s.must(err)
-		if took, err := s.read(); client.Code(err) != api.CodeUnauthorized || !strings.Contains(err.Error(), s.dir) || took > 0 {
-			t.Errorf("got %v after %s", err, took)
+		took, err := s.read()
+		if client.Code(err) != api.CodeUnauthorized || took > 0 {
+			t.Fatalf("got %v after %s", err, took)
+		}
+		if !strings.Contains(err.Error(), s.dir) || !strings.Contains(err.Error(), "rotated or revoked") {
+			t.Errorf("the error names no file or no cause: %v", err)
 		}
 
 		time.Sleep(time.Minute) // a program that has connected, and has had nothing to do
