@@ -36,7 +36,7 @@ func (h *history) judge(in *Input, e *entry) verdict {
 	stillFailing := e.unchecked || isRecent(h.failedAt, in.Now, failurePeriod)
 	switch {
 	case isCurrent:
-		h.startedAt, h.failedAt = time.Time{}, time.Time{}
+		h.startedAt, h.failedAt, h.problemAt = time.Time{}, time.Time{}, time.Time{}
 		return verdict{state: v1alpha1.DeliveryCurrent}
 	case h.staysCurrent(in, e):
 		return verdict{state: v1alpha1.DeliveryCurrent}
@@ -59,9 +59,10 @@ func (h *history) failure(in *Input, e *entry) (v verdict, failing bool) {
 	v.state = v1alpha1.DeliveryFailing
 	r := e.report
 	failsAgain := r != nil && r.Problem != "" && e.last.State == v1alpha1.DeliveryFailing && !h.failedAt.IsZero()
+	mayBeRestart := r == nil && h.staysCurrent(in, e) && isRecent(h.problemAt, in.Now, problemPeriod)
 
 	switch {
-	case e.state.Problem != "" && (r != nil || !h.staysCurrent(in, e)):
+	case e.state.Problem != "" && !mayBeRestart:
 		v.message = "it cannot run as declared: " + withFields(in, e, e.state.Problem)
 	case !h.awaySince.IsZero() && in.Now.Sub(h.awaySince) >= absenceTimeout:
 		v.message = whyLate(in, e)

@@ -25,6 +25,8 @@ var (
 	oldBlocksAdvice = regexp.MustCompile(`;? ?ask another with --node.*`)
 	// newCursorAdvice is how the error of a webhook ends whose cursor file is of no more use.
 	newCursorAdvice = regexp.MustCompile(`begin with --from HEIGHT.*`)
+	// noConnection matches the error of an export that cannot use the URL of its database.
+	noConnection = regexp.MustCompile(`connect to the database|failed to connect to|POSNET_EXPORT_TO`)
 	// flagName matches the name of a flag or a variable in an error.
 	flagName = regexp.MustCompile(`--[a-z][-a-z]*|\b(POSNET_EXPORT_TO(_FILE)?|PGSSLROOTCERT)\b`)
 )
@@ -58,6 +60,8 @@ func withFields(in *Input, e *entry, message string) string {
 		message, advice = oldBlocksAdvice.ReplaceAllString(message, ""), adviceForOldBlocks(in, e, path)
 	case newCursorAdvice.MatchString(message):
 		message, advice = newCursorAdvice.ReplaceAllString(message, ""), "declare it under a new name, with "+path+"from"
+	case e.export != nil && noConnection.MatchString(message):
+		advice = fmt.Sprintf("; check the database, and its URL in the key %q of Secret %s", databaseKey(e.export), e.export.DatabaseSecret)
 	case e.kind == webhook && strings.Contains(message, "unknown authority") && !strings.Contains(message, "--post-ca-file"):
 		advice = "; " + path + "caSecret names the authority of the receiver's certificate"
 	}

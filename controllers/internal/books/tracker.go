@@ -18,6 +18,9 @@ const (
 	doubtPeriod = 10 * time.Second
 	// failurePeriod is how long a failure stays after it was last seen. A restarted program needs that to find it again.
 	failurePeriod = 30 * time.Second
+	// problemPeriod is how far apart two sightings of a pod that cannot run must be to count as two. One crash causes
+	// several reconciles at once.
+	problemPeriod = 5 * time.Second
 	// startPeriod is how long an entry may be Starting before it is Behind.
 	startPeriod = 2 * time.Minute
 	// absenceTimeout is how long a pod may be away before its entry counts as failing.
@@ -44,6 +47,7 @@ type history struct {
 	believedAt time.Time // when a new operator found the state Current in the status
 	startedAt  time.Time // when it began to start; zero once it has been current
 	failedAt   time.Time // when a failure was last seen
+	problemAt  time.Time // when its pod was first seen unable to run; zero once it has been current
 	awaySince  time.Time // since when its pod is awaited; zero if it is not
 }
 
@@ -91,6 +95,9 @@ func (h *history) note(in *Input, e *entry) {
 	idle := in.Stopped || in.Genesis == ""
 	if idle {
 		h.startedAt, h.failedAt = in.Now, time.Time{}
+	}
+	if e.state.Problem != "" && h.problemAt.IsZero() {
+		h.problemAt = in.Now
 	}
 
 	switch away := e.report == nil && !idle && !e.unchecked; {
