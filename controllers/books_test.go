@@ -12,6 +12,8 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	networkingv1 "k8s.io/api/networking/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/runtime"
+	"k8s.io/client-go/tools/events"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/posnet/posnet/api/v1alpha1"
@@ -98,6 +100,53 @@ func TestARestartChangesNoStateAndALongAbsenceShowsItsLag(t *testing.T) {
 	w.wantBooks(v1alpha1.ReasonFailing, "port 9464")
 	if got := w.network().Status.Webhooks[0]; got.LagSeconds != 255 || !got.BehindSince.Time.Equal(lastSeen) || got.Height != 15 {
 		t.Errorf("the webhook is %+v, and was last current at %v", got, lastSeen)
+	}
+}
+
+func TestAnExportThatIsSeenCrashedTwiceIsFailingAndNamesItsSecret(t *testing.T) {
+	t.Parallel()
+	w := newCurrentBooks(t)
+	for range 2 { // a crash from which it has recovered does not count
+		w.crash(exportName, "connect to the database: password authentication failed")
+		w.wait(15 * time.Second)
+		w.wait(0)
+		w.wantBooks(v1alpha1.ReasonCurrent, "")
+
+		w.wait(5 * time.Second)
+		w.wantBooks(v1alpha1.ReasonFailing, `authentication failed; check the database, and its URL in the key "uri" of Secret database`)
+		if lag := w.network().Status.Exports[0].LagSeconds; lag != 20 {
+			t.Errorf("the lag is %d s", lag)
+		}
+		w.deleteObject(exportName, &corev1.Pod{})
+		w.settle()
+	}
+}
+
+// relatedWarnings records the related object of each warning. Kubernetes merges events that differ only in their messages.
+type relatedWarnings struct {
+	events.FakeRecorder
+	names []string
+}
+
+func (r *relatedWarnings) Eventf(_, related runtime.Object, level, _, _, _ string, _ ...any) {
+	if o, ok := related.(client.Object); ok && level == corev1.EventTypeWarning {
+		r.names = append(r.names, o.GetName())
+	}
+}
+
+func TestEachEntryThatBeginsToFailHasItsOwnWarning(t *testing.T) {
+	t.Parallel()
+	w := newCurrentBooks(t)
+	warnings := &relatedWarnings{}
+	w.r.Events = warnings
+
+	failing := []string{exportName, webhookName}
+	for _, name := range failing {
+		w.reports[name] = func(s *delivery.Status) { s.Stuck, s.Problem = true, "connection refused" }
+		w.wait(15 * time.Second)
+	}
+	if !slices.Equal(warnings.names, failing) {
+		t.Errorf("the warnings are about %q", warnings.names)
 	}
 }
 
@@ -225,6 +274,33 @@ func TestBooksAreNotCurrentWhileTheNetworkCannotBeObserved(t *testing.T) {
 	if got := w.network().Status.Exports[0]; got.LagSeconds != 60 {
 		t.Errorf("the export is %+v", got)
 	}
+}
+
+func TestCompanionsAreUpdatedWhileAStepForTheNodesKeepsFailing(t *testing.T) {
+	t.Parallel()
+	w := newCurrentBooks(t)
+	w.edit(func(n *v1alpha1.PoSNetwork) { n.Spec.LogLevel, n.Spec.Exports[0].Schema = "debug", "other" })
+
+	for _, lasts := range []bool{false, true} {
+		w.before = func(call string) error {
+			if call != "apply" {
+				return nil
+			}
+			w.before = nil // the nodes' objects come first
+			return errDown
+		}
+		if err := w.reconcile(w.r); err == nil {
+			t.Fatal("the reconcile has not failed")
+		}
+
+		export := &appsv1.Deployment{}
+		w.get(exportName, export)
+		if args := export.Spec.Template.Spec.Containers[0].Args; slices.Contains(args, "--schema=other") != lasts {
+			t.Errorf("the failure lasts: %t, and the arguments are %q", lasts, args)
+		}
+		w.clock = w.clock.Add(failingTimeout)
+	}
+	w.wantStalled(v1alpha1.ReasonReconcileFailing, "workload")
 }
 
 func TestACompanionKeepsItsTokenWhileThatIsValidAndThenRereadsTheNextAtOnce(t *testing.T) {

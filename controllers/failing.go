@@ -32,12 +32,17 @@ func (s *failureStreak) add(started, now time.Time) (lasts, write bool) {
 	if s.since.IsZero() {
 		s.since = started
 	}
-	lasts = now.Sub(s.since) >= failingTimeout
+	lasts = s.lasts(now)
 	write = lasts && now.Sub(s.reported) >= failingTimeout
 	if write {
 		s.reported = now
 	}
 	return lasts, write
+}
+
+// lasts reports whether reconciles have failed for so long that it is a problem.
+func (s *failureStreak) lasts(now time.Time) bool {
+	return !s.since.IsZero() && now.Sub(s.since) >= failingTimeout
 }
 
 func reconcileFailing(err error) policy.Problem {
@@ -51,7 +56,7 @@ func (r *Reconciler) reportFailedStep(
 ) {
 	lasts, write := r.memoryOf(o.net).failing.add(started, r.Now())
 	failing := reconcileFailing(report.fatal)
-	observed := report.fatalStep != stepObserve && report.fatalStep != stepDecide
+	observed := report.observed()
 	usualConflict := !lasts && classify(report.fatal) == classConflict
 
 	switch {

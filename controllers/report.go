@@ -107,9 +107,16 @@ func (report *stepReport) record(s step, found problems, err error) {
 	default: // a conflict, or a failure of a step that later ones need
 		failures.Inc()
 		report.stopped = true
-		report.fatal = stepErr
-		report.fatalStep = s
+		if report.fatal == nil { // the companions may run after the first
+			report.fatal = stepErr
+			report.fatalStep = s
+		}
 	}
+}
+
+// observed reports whether no fatal error has left the observation or the decision incomplete.
+func (report *stepReport) observed() bool {
+	return report.fatalStep != stepObserve && report.fatalStep != stepDecide
 }
 
 func refusedRequest(err error) policy.Problem {

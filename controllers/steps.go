@@ -247,13 +247,15 @@ func (r *Reconciler) runMaintenanceSteps(
 	return evictionWaits
 }
 
-// syncCompanions runs the pods beside the nodes, also if a step for the nodes was blocked. Each feature reports the
-// problems of its own pods, so they do not affect Ready.
+// syncCompanions runs the pods beside the nodes, also if a step for the nodes was blocked or keeps failing: they need
+// a new authority before the nodes serve its certificate. Each feature reports the problems of its own pods, so they do
+// not affect Ready.
 func (r *Reconciler) syncCompanions(
 	ctx context.Context, o *observation, d *decision, report *stepReport,
 ) (*backup.Result, *books.Result) {
 	decided := d.workload.input.Network != nil
-	if !decided || report.fatal != nil {
+	keepsFailing := report.observed() && ctx.Err() == nil && r.memoryOf(o.net).failing.lasts(r.Now())
+	if !decided || report.fatal != nil && !keepsFailing {
 		return nil, nil
 	}
 
