@@ -59,7 +59,8 @@ func parseWithoutPEM(data []byte, text string) (pub [PublicSize]byte, err error)
 	case text == "":
 		return pub, fmt.Errorf("%w: it is empty; %s", ErrNotPEM, hintRestore)
 	}
-	return pub, fmt.Errorf("%w, nor a key in DER or base64; %s", ErrNotPEM, hintRestore)
+	return pub, fmt.Errorf("%w: it has no complete -----BEGIN…END----- block, nor a key in DER or base64; %s",
+		ErrNotPEM, hintRestore)
 }
 
 // isSequence reports whether data is one value in DER that is longer than a bare key, and at most white space behind it.
