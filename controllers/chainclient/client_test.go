@@ -180,7 +180,7 @@ func TestHostileAnswersAreBounded(t *testing.T) {
 			w.WriteHeader(http.StatusOK)
 			w.(http.Flusher).Flush()
 			<-r.Context().Done()
-		}, "exceeded"},
+		}, "Client.Timeout"},
 		"no answer at all": {func(_ http.ResponseWriter, r *http.Request) { <-r.Context().Done() }, ""},
 		"a redirect": {func(w http.ResponseWriter, r *http.Request) {
 			http.Redirect(w, r, "http://127.0.0.1:1/", http.StatusFound)

@@ -93,7 +93,7 @@ var plants = map[string][]plant{
 		{typeScript + "network.ts", `async account\(`, "async balance(", "Network.account: removed"},
 		{typeScript + "amount.ts", `pos\(units: bigint`, "$0, digits: number", "pos: now requires argument 2"},
 		{typeScript + "amount.ts", `units\(amount: string \| bigint`, "$0, digits?: number", ""},
-		{typeScript + "network.ts", `interface ConnectOptions \{`, "$0 chain: string;", "now requires the member chain"},
+		{typeScript + "config.ts", `interface ConnectOptions \{`, "$0 chain: string;", "now requires the member chain"},
 		{typeScript + "payment.ts", `(?m)^  memo\?:`, "  memo:", "now requires the member memo"},
 		{typeScript + "outbox.ts", `interface Outbox \{`, "$0 close(): void;", "now requires the member close"},
 		{typeScript + "follow.ts", `interface FollowOptions \{`, "$0 limit?: number;", ""},
