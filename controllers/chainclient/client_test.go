@@ -180,7 +180,7 @@ func TestHostileAnswersAreBounded(t *testing.T) {
 			w.WriteHeader(http.StatusOK)
 			w.(http.Flusher).Flush()
 			<-r.Context().Done()
-		}, "Client.Timeout"},
+		}, "no answer in time"},
 		"no answer at all": {func(_ http.ResponseWriter, r *http.Request) { <-r.Context().Done() }, ""},
 		"a redirect": {func(w http.ResponseWriter, r *http.Request) {
 			http.Redirect(w, r, "http://127.0.0.1:1/", http.StatusFound)
@@ -194,7 +194,7 @@ func TestHostileAnswersAreBounded(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			_, err := c.Node(t.Context(), serve(t, "/node", x.handler))
-			if err == nil || !strings.Contains(err.Error(), x.want) || len(err.Error()) > 1000 {
+			if err == nil || !strings.Contains(chainclient.Cause(err), x.want) || len(err.Error()) > 1000 {
 				t.Errorf("error %.300v, want one with %q", err, x.want)
 			}
 		})
