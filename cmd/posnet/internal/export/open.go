@@ -35,6 +35,10 @@ func (s *session) open(ctx context.Context) error {
 		s.log.Warn("the books opened late, and lack the entries before their first block", "from", state.From,
 			"advice", "for those, export to another --schema: "+cli.AskForOldBlocks)
 	}
+	if !s.books.IsGuardedAgainstRestores() {
+		s.log.Warn("the books are not guarded against a wrong restore, because this role may not change their views and triggers",
+			"advice", "start the exporter once with the role that owns the tables: see "+database.RestoreGuide)
+	}
 	return nil
 }
 

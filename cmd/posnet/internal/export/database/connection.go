@@ -22,9 +22,10 @@ type Books struct {
 	isPooled bool
 	backend  Backend
 
-	state   State
-	version Version
-	numbers numbers
+	state        State
+	version      Version
+	numbers      numbers
+	hasAdditions bool // to layout 1
 }
 
 // Connect opens a connection to the first host that accepts writes. It changes nothing in the database.

@@ -37,8 +37,14 @@ func (b *Books) load(ctx context.Context, want Scope, known []string) error {
 		if err != nil {
 			return err
 		}
-		if err := upgrade(ctx, tx, known, layout); err != nil {
+		b.hasAdditions, err = makeAdditions(ctx, tx)
+		if err != nil {
 			return err
+		}
+		if layout < len(known) {
+			if err := migrate(ctx, tx, known, layout); err != nil {
+				return err
+			}
 		}
 
 		if err := b.readBooks(ctx, tx); err != nil {
@@ -96,24 +102,33 @@ func (b *Books) readLayout(ctx context.Context, tx pgx.Tx, newest int) (layout i
 	return layout, nil
 }
 
-// upgrade completes a schema that release 0.4.0 has created, and applies the layouts after the current one.
-func upgrade(ctx context.Context, tx pgx.Tx, known []string, current int) error {
+// makeAdditions completes a schema that release 0.4.0 has created. It returns false if the role may not do that: a role
+// that could continue the export with 0.4.0 must still be able to.
+func makeAdditions(ctx context.Context, tx pgx.Tx) (isComplete bool, err error) {
 	const query = `SELECT EXISTS (SELECT FROM pg_trigger WHERE tgrelid = 'entry_rows'::regclass AND tgname = 'refuse_restore')`
-	var hasAdditions bool
-	if err := tx.QueryRow(ctx, query).Scan(&hasAdditions); err != nil {
-		return fmt.Errorf("look for the additions to layout 1: %w", err)
+	if err := tx.QueryRow(ctx, query).Scan(&isComplete); err != nil {
+		return false, fmt.Errorf("look for the additions to layout 1: %w", err)
 	}
-	if !hasAdditions {
-		if _, err := tx.Exec(ctx, additions); err != nil {
-			return fmt.Errorf("make the additions to layout 1: %w", err)
-		}
+	if isComplete {
+		return true, nil
 	}
 
-	if current == len(known) {
-		return nil
+	err = pgx.BeginFunc(ctx, tx, func(savepoint pgx.Tx) error {
+		_, err := savepoint.Exec(ctx, additions)
+		return err
+	})
+	if sqlState(err) == noPrivilege {
+		return false, nil
 	}
-	return migrate(ctx, tx, known, current)
+	if err != nil {
+		return false, fmt.Errorf("make the additions to layout 1: %w", err)
+	}
+	return true, nil
 }
+
+// IsGuardedAgainstRestores reports whether the schema has the trigger and the views that keep a wrong or unfinished
+// restore from passing as complete books.
+func (b *Books) IsGuardedAgainstRestores() bool { return b.hasAdditions }
 
 // migrate applies the layouts after the current one.
 func migrate(ctx context.Context, tx pgx.Tx, known []string, current int) error {
@@ -165,6 +180,8 @@ func (b *Books) Create(ctx context.Context, scope Scope, opening api.Timestamp) 
 		if err != nil {
 			return fmt.Errorf("begin the export: %w", err)
 		}
+
+		b.hasAdditions = true
 		return b.readBooks(ctx, tx)
 	})
 }

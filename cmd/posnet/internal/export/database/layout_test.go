@@ -10,19 +10,25 @@ import (
 	"github.com/posnet/posnet/node/httpapi/api"
 )
 
-func TestAStoredExportOfLayout1IsContinued(t *testing.T) {
-	t.Parallel()
+// storedExport returns a database with the books that release 0.4.0 has written.
+func storedExport(t *testing.T) *pgtest.Database {
+	t.Helper()
+	dump, err := os.ReadFile("testdata/layout-1.sql")
+	must(t, err)
+	db := pgtest.NewDatabase(t)
+	db.Must(t, string(dump))
+	return db
+}
+
+// continueStoredExport adds an entry to the books of [storedExport], and checks their views.
+func continueStoredExport(t *testing.T, db *pgtest.Database, url string) *Books {
+	t.Helper()
 	var genesis chain.Hash
 	var account chain.Address
 	must(t, genesis.UnmarshalText([]byte("53725235161565085ffa9d2b95850aca8025993fec3473d2eec84d4ebec5031c")))
 	must(t, account.UnmarshalText([]byte("pos1kzmlfsn925p3dsy7xqjh48eslvdrmcs2k4etvm2hfjw8th35jptskraxl9")))
 
-	dump, err := os.ReadFile("testdata/layout-1.sql")
-	must(t, err)
-	db := pgtest.NewDatabase(t)
-	db.Must(t, string(dump))
-
-	target, err := NewTarget(db.URL(), "posnet")
+	target, err := NewTarget(url, "posnet")
 	must(t, err)
 	books, err := Connect(t.Context(), target)
 	must(t, err)
@@ -39,6 +45,15 @@ func TestAStoredExportOfLayout1IsContinued(t *testing.T) {
 	shows(t, db, `SELECT height, kind, amount, memo FROM posnet.entries ORDER BY height, index, line`,
 		"59|opening|86.004542|NULL", "60|sent|-1.000000|later2", "60|fee|-0.001000|later2", "83|received|0.500000|NULL")
 	shows(t, db, `SELECT amount, complete FROM posnet.balances`, "85.503542|t")
+	return books
+}
+
+func TestAStoredExportOfLayout1IsContinued(t *testing.T) {
+	t.Parallel()
+	db := storedExport(t)
+	if books := continueStoredExport(t, db, db.URL()); !books.IsGuardedAgainstRestores() {
+		t.Error("the owner of the tables did not add the guards against restores")
+	}
 
 	// A change of a released layout would reach only new exports.
 	const columns = `
@@ -47,4 +62,15 @@ func TestAStoredExportOfLayout1IsContinued(t *testing.T) {
 	created := pgtest.NewDatabase(t)
 	connect(t, created)
 	shows(t, db, columns, created.Must(t, columns)...)
+}
+
+func TestARoleThatOwnsNoTableContinuesAStoredExport(t *testing.T) {
+	t.Parallel()
+	db := storedExport(t)
+	_, _ = db.Query(t.Context(), `CREATE ROLE writer LOGIN`) // an earlier run of this test may have created it
+	db.Must(t, `GRANT USAGE ON SCHEMA posnet TO writer; GRANT SELECT, INSERT, UPDATE, DELETE ON ALL TABLES IN SCHEMA posnet TO writer`)
+
+	if books := continueStoredExport(t, db, db.URL()+"&user=writer"); books.IsGuardedAgainstRestores() {
+		t.Error("the books count as guarded against restores, although the role may not add the guards")
+	}
 }
