@@ -142,7 +142,10 @@ var Table = map[string]Rule{
 		"node/peers", // in tests
 	}, Sequential: true},
 
-	"node":              {May: []string{"node/...", "internal/recovery", "internal/archive/progress"}, Never: slices.Concat(kubernetes, databases)},
+	"node": {
+		May:   []string{"node/...", "internal/recovery", "internal/archive/progress"},
+		Never: slices.Concat(kubernetes, databases),
+	},
 	"node/terminal":     {Sequential: true},
 	"node/durable":      {Sequential: true},
 	"node/textfile":     {Sequential: true},

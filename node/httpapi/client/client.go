@@ -235,7 +235,8 @@ func (c *Client) send(req *http.Request, path string, out any) error {
 	defer func() { _ = res.Body.Close() }()
 
 	if got := res.Request; got != nil && got.Method != method {
-		return &unexpectedResponse{address: c.Address(), code: http.StatusMovedPermanently, text: fmt.Sprintf("%s %s with a redirect to %s, which loses the request: use that address", method, path, got.URL)}
+		text := fmt.Sprintf("%s %s with a redirect to %s, which loses the request: use that address", method, path, got.URL)
+		return &unexpectedResponse{address: c.Address(), code: http.StatusMovedPermanently, text: text}
 	}
 	if err := c.visit.readHeaders(res.Header); err != nil {
 		return err
@@ -311,6 +312,11 @@ func (e *unexpectedResponse) passes() bool {
 		return true
 	}
 	return e.cut || e.code >= 500 && e.code != http.StatusNotImplemented
+}
+
+// concernsRequest reports whether a proxy that serves other requests would never pass this one on.
+func (e *unexpectedResponse) concernsRequest() bool {
+	return e.code == http.StatusMovedPermanently || e.code == http.StatusRequestEntityTooLarge
 }
 
 // refused converts an error answer.

@@ -276,6 +276,20 @@ func TestWhatNoNodeHasIsAPromptErrorAlsoForAClientThatHasWorked(t *testing.T) {
 	})
 }
 
+func TestARequestThatAProxyWillNeverPassOnIsAPromptErrorAlsoForAClientThatHasWorked(t *testing.T) {
+	t.Parallel()
+	for _, status := range []int{http.StatusMovedPermanently, http.StatusRequestEntityTooLarge} {
+		inScene(t, one, func(s *scene) {
+			s.mustRead()
+
+			s.hosts["a"] = proxy(status, "<html>no</html>")
+			if took, err := s.read(); err == nil || took > 0 {
+				t.Errorf("status %d: got %v after %s", status, err, took)
+			}
+		})
+	}
+}
+
 func TestARefusedRequestIsRepeatedWithTheNewTokenOfTheFile(t *testing.T) {
 	t.Parallel()
 	for _, names := range [][]string{single, one} {

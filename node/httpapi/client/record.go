@@ -81,7 +81,7 @@ func (c *Client) outlasts(path string, err error) bool {
 		return false
 	}
 	if strange, ok := errors.AsType[*unexpectedResponse](err); ok {
-		return !strange.ofNode
+		return !strange.ofNode && !strange.concernsRequest()
 	}
 
 	switch code := Code(err); code {

@@ -81,7 +81,8 @@ func (c *Client) explainToken(err error) error {
 	case reason != nil:
 		refusal.Message = "this node requires a token, but none could be read from " + reason.Error()
 	case c.token.File() != "":
-		refusal.Message = "this node refuses the token of " + c.token.File() + ", which may be rotated or revoked: ask its owner for a valid one"
+		refusal.Message = "this node refuses the token of " + c.token.File() +
+			", which may be rotated or revoked: ask its owner for a valid one"
 	}
 	return err
 }

@@ -209,7 +209,10 @@ func (o *reads) measure(ctx context.Context, accounts []chain.Address, into *rea
 	defer hangUp()
 	for i := range o.connections {
 		node := o.clients[i%len(o.clients)]
-		conn := &accountReader{url: urlOf(node), tlsConfig: o.transport.TLSConfig, token: node.CurrentToken, timeout: o.Timeout, ctx: waiting}
+		conn := &accountReader{
+			url: urlOf(node), tlsConfig: o.transport.TLSConfig, token: node.CurrentToken,
+			timeout: o.Timeout, ctx: waiting,
+		}
 		group.Go(func() error { return o.read(sending, conn, accounts) })
 	}
 	warmup, warm := context.WithDeadline(sending, o.from)
