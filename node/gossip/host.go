@@ -6,6 +6,7 @@ import (
 	"log/slog"
 	"net/netip"
 	"os"
+	"slices"
 	"sync"
 	"time"
 
@@ -99,8 +100,14 @@ func listenOn(h host.Host, ips []netip.Addr, port int) error {
 		if err == nil || port != 0 || attempt == portAttempts {
 			return err
 		}
-		h.Network().(*swarm.Swarm).ListenClose(h.Network().ListenAddresses()...)
+		closePorts(h)
 	}
+}
+
+// closePorts stops listening for TCP and QUIC. The listener for circuits stays: no relayed connection works without it.
+func closePorts(h host.Host) {
+	ports := slices.DeleteFunc(h.Network().ListenAddresses(), address.IsRelayed)
+	h.Network().(*swarm.Swarm).ListenClose(ports...)
 }
 
 func listenOnce(h host.Host, ips []netip.Addr, port int) error {

@@ -16,7 +16,6 @@ import (
 
 	"github.com/libp2p/go-libp2p/core/network"
 	"github.com/libp2p/go-libp2p/core/peer"
-	"github.com/libp2p/go-libp2p/p2p/net/swarm"
 	ma "github.com/multiformats/go-multiaddr"
 	"golang.org/x/time/rate"
 
@@ -52,8 +51,7 @@ func undialled(t *testing.T, change func(*Config), seeds ...string) *node {
 			return s
 		}
 	})
-	all := n.host.Network().(*swarm.Swarm)
-	all.ListenClose(slices.DeleteFunc(all.ListenAddresses(), address.IsRelayed)...)
+	closePorts(n.host)
 	hidden.Store(true)
 	notify(n.discovery.wake)
 	return n
