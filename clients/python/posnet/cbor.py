@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import functools
 import io
 from typing import Union
 
@@ -16,15 +15,14 @@ _ARRAY = 4
 _DEEPEST = 4
 _UNEXPECTED = "the encoding has a field of the wrong type or length"
 
-# The parts of a deal are decoded several times in one call.
-_format_address = functools.lru_cache(maxsize=1024)(format_address)
-
 
 def head(kind: int, number: int) -> bytes:
     """Returns the shortest CBOR head of a major type and its argument."""
     if number < 24:
         return bytes([kind << 5 | number])
-    size = next(size for size in range(4) if number < 1 << (8 << size))
+    size = ((number.bit_length() - 1) // 8).bit_length()  # the argument has 2^size bytes
+    if size > 3:
+        raise ValueError(f"{number} has more than 64 bits")
     return bytes([kind << 5 | 24 + size]) + number.to_bytes(1 << size, "big")
 
 
@@ -80,4 +78,4 @@ def as_int(item: Item) -> int:
 
 
 def as_address(item: Item) -> str:
-    return _format_address(as_bytes(item, 32))
+    return format_address(as_bytes(item, 32))

@@ -32,6 +32,10 @@ class Signer:
     sign: Callable[[bytes], bytes]
 
 
+class _LocalKey(Signer):
+    """A key in memory. It cannot hang, so it signs in the caller's thread."""
+
+
 Key = Union[Ed25519PrivateKey, Signer]
 
 
@@ -56,6 +60,15 @@ def address_of(key: Key) -> str:
     if isinstance(key, Signer):
         return key.address
     return format_address(key.public_key().public_bytes(serialization.Encoding.Raw, serialization.PublicFormat.Raw))
+
+
+def as_signer(key: Key) -> Signer:
+    """Returns a key together with its address, which a payment needs often."""
+    if isinstance(key, Signer):
+        return key
+
+    is_local = type(key).__module__.startswith("cryptography.")  # a program's own subclass may call an HSM
+    return (_LocalKey if is_local else Signer)(address_of(key), key.sign)
 
 
 def verifies(public_key: bytes, message: bytes, signature: bytes) -> bool:
@@ -104,12 +117,14 @@ def _needs_approval(key: Key, tx: Transaction) -> bool:
 
 
 def _signature(key: Key, message: bytes, deadline: Deadline) -> bytes:
+    signer = as_signer(key)
+    limit = Deadline(None) if isinstance(signer, _LocalKey) else deadline
     try:
-        signature = bytes(memoryview(deadline.run(lambda: key.sign(message))))
+        signature = bytes(memoryview(limit.run(lambda: signer.sign(message))))
     except Exception as error:
         raise Refused(f"the signer failed: {error}", code="signer_failed") from error
 
-    address = address_of(key)
+    address = signer.address
     if not verifies(parse_address(address), message, signature):
         raise Refused(f"the signer did not return a signature of {address}: check its key", code="signer_failed")
     return signature

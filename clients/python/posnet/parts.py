@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import collections
+import functools
 from collections.abc import Iterable
 from typing import NamedTuple
 
@@ -37,9 +38,7 @@ def payments_of(tx: Transaction) -> list[EncodedPart]:
     if tx.kind != "deal":
         return []
 
-    parts = [_decode_part(item) for item in cbor.as_list(cbor.decode(tx.payload))]
-    _check_parts(parts)
-    return [part._replace(memo=part.memo or tx.memo) for part in parts]
+    return [EncodedPart(p.sender, p.to, p.asset, p.amount, p.memo or tx.memo) for p in _decode_parts(bytes(tx.payload))]
 
 
 def weight_of(tx: Transaction, approvals: int) -> int:
@@ -75,6 +74,13 @@ def check_form(tx: Transaction) -> None:
     if tx.kind == "deal" and (tx.to != NO_ADDRESS or tx.amount):
         raise ValueError("a deal has recipients and amounts only in its parts")
     payments_of(tx)
+
+
+@functools.lru_cache(maxsize=256)  # one call needs the parts of its deal about ten times
+def _decode_parts(payload: bytes) -> tuple[EncodedPart, ...]:
+    parts = [_decode_part(item) for item in cbor.as_list(cbor.decode(payload))]
+    _check_parts(parts)
+    return tuple(parts)
 
 
 def _decode_part(item: cbor.Item) -> EncodedPart:

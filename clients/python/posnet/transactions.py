@@ -5,7 +5,7 @@ from __future__ import annotations
 import hashlib
 import json
 from collections.abc import Mapping
-from dataclasses import asdict, dataclass
+from dataclasses import dataclass
 from typing import Any
 
 from . import cbor
@@ -80,18 +80,7 @@ class Transaction:
 
     def encode(self) -> bytes:
         """Returns the canonical encoding."""
-        fields: list[cbor.Item] = [
-            KINDS[self.kind],
-            parse_address(self.sender),
-            self.nonce,
-            parse_address(self.to),
-            self.amount,
-            self.fee,
-            self.valid_until,
-            self.memo,
-            self.payload,
-        ]
-        return cbor.encode(fields)
+        return cbor.encode(_fields(self))
 
     @classmethod
     def decode(cls, encoding: bytes) -> Transaction:
@@ -155,7 +144,7 @@ class Signed:
 
     @classmethod
     def approved(cls, tx: Transaction, approvals: tuple[Approval, ...]) -> Signed:
-        document = {"tx": tx.to_json(), "signature": NO_SIGNATURE.hex(), "approvals": [asdict(a) for a in approvals]}
+        document = {"tx": tx.to_json(), "signature": NO_SIGNATURE.hex(), "approvals": [vars(a) for a in approvals]}
         return cls(tx, NO_SIGNATURE, json.dumps(document), approvals)
 
     @classmethod
@@ -164,3 +153,19 @@ class Signed:
         document = json.loads(text(stored))
         approvals = tuple(Approval(**row) for row in document.get("approvals", ()))
         return cls(Transaction.from_json(document["tx"]), bytes.fromhex(document["signature"]), stored, approvals)
+
+    def encode(self) -> bytes:
+        """Returns the canonical encoding."""
+        fields: list[cbor.Item] = [_fields(self.tx), self.signature]
+        if self.approvals:
+            fields.append([_approval_fields(approval) for approval in self.approvals])
+        return cbor.encode(fields)
+
+
+def _fields(tx: Transaction) -> cbor.Item:
+    sender, to = parse_address(tx.sender), parse_address(tx.to)
+    return [KINDS[tx.kind], sender, tx.nonce, to, tx.amount, tx.fee, tx.valid_until, tx.memo, tx.payload]
+
+
+def _approval_fields(approval: Approval) -> cbor.Item:
+    return [parse_address(approval.account), parse_address(approval.key), bytes.fromhex(approval.signature)]
