@@ -1,0 +1,132 @@
+"""Gathers concurrent calls into groups that share one request. It knows nothing about payments."""
+
+from __future__ import annotations
+
+import contextlib
+import threading
+from collections.abc import Callable, Iterator, Sequence
+from dataclasses import dataclass, field
+from typing import Generic, TypeVar
+
+from .deadline import Deadline
+
+Item = TypeVar("Item")
+Result = TypeVar("Result")
+
+_DELAY = 0.01  # seconds for which the oldest call of a group waits for others
+
+# Seconds after which a call stops waiting for its leader. An asynchronous exception can hit even the leader's cleanup.
+_LONGEST_WAIT = 30.0
+
+
+@dataclass(frozen=True)
+class Turn(Generic[Result]):
+    """What a call has got from its group."""
+
+    result: Result | None = None  # None: the call must make its own requests
+    was_shared: bool = False  # a shared request may have carried its item, even if there is no result
+
+
+@dataclass(eq=False)
+class _Call(Generic[Item, Result]):
+    item: Item
+    size: int
+    deadline: Deadline
+    result: Result | None = None
+    was_shared: bool = False
+    ready: threading.Event = field(default_factory=threading.Event)  # it leads its group, or has nothing to wait for
+
+    def wait(self, seconds: float) -> None:
+        self.ready.wait(min(seconds, self.deadline.remaining()))
+
+
+class Gatherer(Generic[Item, Result]):
+    """One queue. Thread-safe.
+
+    A call goes at once if no request is in flight. Otherwise its group goes when a request ends, when it is full, or
+    after 10 ms. The call with the latest deadline leads: it sends the request in its own thread, so the request ends
+    when its last caller leaves. If the leader is interrupted, the others get no result.
+    """
+
+    def __init__(self, send: Callable[[list[Item], Deadline], Sequence[Result | None]], capacity: int) -> None:
+        """`send` returns one result for each item. The sizes of a group's items add up to at most `capacity`."""
+        self._send = send
+        self._capacity = capacity
+        self._lock = threading.Lock()
+        self._waiting: list[_Call[Item, Result]] = []
+        self._size = 0  # of the waiting items
+        self._in_flight: dict[_Call[Item, Result], list[_Call[Item, Result]]] = {}  # the groups, by their leaders
+
+    @contextlib.contextmanager
+    def join(self, item: Item, size: int, deadline: Deadline) -> Iterator[Turn[Result]]:
+        """Waits for the call's result. A group of one sends nothing, and counts as in flight until the block ends."""
+        call: _Call[Item, Result] = _Call(item, size, deadline)
+        try:
+            group = self._gather(call)
+            if len(group) > 1:
+                results = self._send([member.item for member in group], deadline)
+                for member, result in zip(group, results):
+                    member.result = result
+                self._leave(call)
+            yield Turn(call.result, call.was_shared)
+        finally:
+            self._leave(call)
+
+    def _gather(self, call: _Call[Item, Result]) -> list[_Call[Item, Result]]:
+        """Returns the group that the call leads, or none if it has only followed or its time is over."""
+        with self._lock:
+            if self._size + call.size > self._capacity:
+                self._dispatch()
+            is_oldest = not self._waiting
+            self._waiting.append(call)
+            self._size += call.size
+            if not self._in_flight or self._size >= self._capacity:
+                self._dispatch()
+
+        if is_oldest:
+            call.wait(_DELAY)
+            with self._lock:
+                if call in self._waiting:
+                    self._dispatch()
+
+        call.wait(_LONGEST_WAIT)
+        with self._lock:
+            self._withdraw(call)
+            return self._in_flight.get(call, [])
+
+    def _leave(self, call: _Call[Item, Result]) -> None:
+        """Ends a call's part, at any stage and any number of times."""
+        with self._lock:
+            self._withdraw(call)
+            if call not in self._in_flight:
+                return
+
+            for member in self._in_flight[call]:
+                member.ready.set()
+            del self._in_flight[call]
+            self._dispatch()
+
+    def _withdraw(self, call: _Call[Item, Result]) -> None:
+        """Takes a call out of the group that waits. The lock is held."""
+        if call not in self._waiting:
+            return
+
+        was_oldest = call is self._waiting[0]
+        self._waiting.remove(call)
+        self._size -= call.size
+        if was_oldest:
+            self._dispatch()  # no other call watches the group's time
+
+    def _dispatch(self) -> None:
+        """Lets the waiting group go, without the calls whose time is over. The lock is held."""
+        group = [call for call in self._waiting if not call.deadline.passed()]
+        self._waiting = []
+        self._size = 0
+        if not group:
+            return
+
+        for call in group:
+            call.was_shared = len(group) > 1
+        leader = max(group, key=lambda call: call.deadline.remaining())
+        self._in_flight[leader] = group
+        leader.ready.set()
