@@ -76,6 +76,10 @@ class Nodes:
         self._first = 0
         self._checked: set[Endpoint] = set()  # nodes without headers whose /status has shown the right chain
 
+    @property
+    def are_several(self) -> bool:
+        return len(self._endpoints) > 1
+
     def in_order(self) -> list[Endpoint]:
         """Returns all nodes in the order in which to ask them."""
         first = self._first
@@ -86,6 +90,7 @@ class Nodes:
 
     def pass_over(self, node: Endpoint) -> None:
         """Makes the next request begin at another node. Until the chain is known, the listed order applies."""
+        node.disconnect()
         with self._lock:
             if self.genesis_hash and self._endpoints[self._first] is node:
                 self._first = (self._first + 1) % len(self._endpoints)
@@ -171,7 +176,7 @@ class Nodes:
     def _limit(self, wait: float, round_number: int, deadline: Deadline) -> float:
         """Returns the seconds that one node gets."""
         patience: float = min(_FIRST_LIMIT * 2 ** min(round_number, 3), _LAST_LIMIT)
-        share = 0.5 if len(self._endpoints) > 1 else 1
+        share = 0.5 if self.are_several else 1
         return min(wait + patience, share * deadline.remaining())
 
     def _exchange(self, node: Endpoint, request: Request[T], min_height: int, seconds: float) -> Response:

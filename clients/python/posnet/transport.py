@@ -15,14 +15,18 @@ from dataclasses import dataclass
 from email.message import Message
 from typing import Any
 
+from .connections import Connections
 from .deadline import Deadline
 from .fields import MALFORMED, text
 from .memos import escape
+from .openers import Opener, current_opener
+from .per_process import PerProcess
 from .settings import Setting
 from .trust import Trust
 
 _MAX_BODY_BYTES = 256 << 20
 _MAX_RETRY_AFTER = 60
+_REDIRECTS = (301, 302, 303, 307, 308)
 _ACCESS_CODES = {401: "unauthorized", 403: "read_only"}  # the only codes that a node sends with these statuses
 
 
@@ -103,7 +107,12 @@ class Endpoint:
 
     def __init__(self, url: str, token: Setting, trust: Trust) -> None:
         parts = _split(url)
-        self.url = f"{parts.scheme}://{parts.netloc.rpartition('@')[2]}{parts.path.rstrip('/')}"
+        host = parts.netloc.rpartition("@")[2]
+        self.url = f"{parts.scheme}://{host}{parts.path.rstrip('/')}"
+
+        self._proxies = urllib.request.getproxies()
+        self._has_proxy = parts.scheme in self._proxies and not urllib.request.proxy_bypass(host)
+        self._connections = PerProcess(Connections)
 
         self._token = token
         self._trust = trust
@@ -126,6 +135,10 @@ class Endpoint:
 
         renewed = self._token.reread()
         return response if renewed == token else self._send_verified(path, body, renewed, limit)
+
+    def disconnect(self) -> None:
+        """Closes the idle connections, so that a load balancer can pass the next request to another node."""
+        self._connections.get().close()
 
     def _send_verified(self, path: str, body: bytes | None, token: str, limit: Deadline) -> Response:
         """Sends a request, and once more if a certificate error finds new authorities."""
@@ -153,9 +166,7 @@ class Endpoint:
             request.add_header("Content-Length", str(len(body)))
 
         try:
-            context = self._trust.context(authorities) if request.type == "https" else None
-            # A socket's timeout applies to each read, so it alone would not end a response that trickles.
-            return limit.run(lambda: _exchange(request, context, limit))
+            return self._exchange(request, authorities, limit)
         except (OSError, ValueError, http.client.HTTPException) as error:
             withdrawn = any(_take(unsent))
             reason = error.reason if isinstance(error, urllib.error.URLError) else error
@@ -164,6 +175,22 @@ class Endpoint:
                 message = f"its certificate is not trusted ({reason.verify_message}): {advice}"
                 raise Untrusted(escape(message), delivered=not withdrawn) from None
             raise NoAnswer(escape(str(reason)), delivered=not withdrawn) from None
+
+    def _exchange(self, request: urllib.request.Request, authorities: str, limit: Deadline) -> Response:
+        """Uses a kept connection, and leaves proxies, redirects and the program's own opener to urllib."""
+        is_secure = request.type == "https"
+        opener = Opener() if is_secure and authorities else current_opener(self._proxies)
+        context = None  # with a context, urlopen would bypass the opener
+        if is_secure and not opener.is_custom:
+            context = opener.context or self._trust.context(authorities)
+
+        if not (opener.is_custom or self._has_proxy):
+            response = self._connections.get().exchange(request, context, limit, lambda begun: _read(begun, limit))
+            if response.status not in _REDIRECTS or request.data is not None:
+                return response
+
+        # A socket's timeout applies to each read, so it alone would not end a response that trickles.
+        return limit.run(lambda: _open(request, context, limit))
 
 
 def _split(url: str) -> urllib.parse.SplitResult:
@@ -182,12 +209,15 @@ def _take(unsent: list[bytes]) -> Iterator[bytes]:
         yield unsent.pop()
 
 
-def _exchange(request: urllib.request.Request, context: ssl.SSLContext | None, limit: Deadline) -> Response:
+def _open(request: urllib.request.Request, context: ssl.SSLContext | None, limit: Deadline) -> Response:
     try:
         response = urllib.request.urlopen(request, timeout=limit.remaining() + 0.1, context=context)
     except urllib.error.HTTPError as error:
         response = error
+    return _read(response, limit)
 
+
+def _read(response: Any, limit: Deadline) -> Response:
     with response:
         body = bytearray()
         while not limit.passed() and len(body) <= _MAX_BODY_BYTES:

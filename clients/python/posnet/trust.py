@@ -5,7 +5,6 @@ from __future__ import annotations
 import re
 import ssl
 import threading
-import urllib.request
 
 from .settings import Setting
 
@@ -20,11 +19,8 @@ class Trust:
         self._lock = threading.Lock()
         self._kept: tuple[str, ssl.SSLContext] | None = None
 
-    def context(self, authorities: str) -> ssl.SSLContext | None:
-        """Returns the argument `context` of urlopen for a value of `self.authorities`."""
-        if not authorities and getattr(urllib.request, "_opener", None):
-            return None  # a context would bypass an opener that the program has installed
-
+    def context(self, authorities: str) -> ssl.SSLContext:
+        """Returns the context for a value of `self.authorities`."""
         with self._lock:
             if self._kept is None or self._kept[0] != authorities:
                 self._kept = (authorities, _new_context(authorities))

@@ -1,0 +1,172 @@
+"""Direct requests to one server, over connections that stay open between them."""
+
+from __future__ import annotations
+
+import collections
+import contextlib
+import http.client
+import io
+import socket
+import ssl
+import urllib.request
+import weakref
+from collections.abc import Callable
+from time import monotonic
+from typing import Any, NamedTuple, TypeVar
+
+from .deadline import Deadline
+from .openers import DEFAULT_HEADERS
+
+T = TypeVar("T")
+
+_MAX_IDLE_CONNECTIONS = 64
+_MAX_IDLE = 30.0  # seconds, less than those after which a firewall forgets a connection
+
+# If the server closes a connection while a body is on its way, the body may have arrived. No usual server closes one
+# that has been idle for less than this.
+_MAX_IDLE_FOR_BODY = 1.0
+
+
+class _Idle(NamedTuple):
+    sock: socket.socket
+    context: ssl.SSLContext | None  # which has verified the server
+    since: float
+
+
+class Connections:
+    """The idle connections to one server. They are closed with this object. Thread-safe."""
+
+    def __init__(self) -> None:
+        self._idle: collections.deque[_Idle] = collections.deque()  # oldest first
+        weakref.finalize(self, _close_oldest, self._idle, keep=0)
+
+    def exchange(
+        self,
+        request: urllib.request.Request,
+        context: ssl.SSLContext | None,
+        limit: Deadline,
+        read: Callable[[http.client.HTTPResponse], T],
+    ) -> T:
+        """Sends a request, and returns what `read` makes of the whole response. A body is never sent twice."""
+        has_body = request.data is not None
+        sock = self._take(context, _MAX_IDLE_FOR_BODY if has_body else _MAX_IDLE)
+        if sock:
+            try:
+                return self._use(sock, request, context, limit, read)
+            except (ConnectionError, ssl.SSLEOFError, ssl.SSLZeroReturnError):
+                if has_body:
+                    raise
+
+        sock = limit.run(lambda: _connect(request.host, context, limit))  # the lookup of a name has no timeout
+        return self._use(sock, request, context, limit, read)
+
+    def close(self) -> None:
+        """Closes the idle connections."""
+        _close_oldest(self._idle, keep=0)
+
+    def _take(self, context: ssl.SSLContext | None, max_idle: float) -> socket.socket | None:
+        with contextlib.suppress(IndexError):
+            while True:
+                idle = self._idle.pop()
+                if idle.context is context and monotonic() - idle.since < max_idle and _is_open(idle.sock):
+                    return idle.sock
+                idle.sock.close()
+        return None
+
+    def _use(
+        self,
+        sock: socket.socket,
+        request: urllib.request.Request,
+        context: ssl.SSLContext | None,
+        limit: Deadline,
+        read: Callable[[http.client.HTTPResponse], T],
+    ) -> T:
+        try:
+            response = _begin(_Stream(sock, limit), request)
+            result = read(response)
+        except BaseException:
+            sock.close()
+            raise
+
+        if response.will_close or response.status < 200:  # another response follows an informational one
+            sock.close()
+        else:
+            self._idle.append(_Idle(sock, context, monotonic()))
+            _close_oldest(self._idle, keep=_MAX_IDLE_CONNECTIONS)
+        return result
+
+
+class _Stream(io.RawIOBase):
+    """A socket for http.client. A plain timeout applies to each read, and would not end a response that trickles."""
+
+    def __init__(self, sock: socket.socket, limit: Deadline) -> None:
+        self._sock = sock
+        self._limit = limit
+
+    def makefile(self, _mode: str) -> io.BufferedIOBase:
+        return io.BufferedReader(self)
+
+    def readable(self) -> bool:
+        return True
+
+    def readinto(self, buffer: Any) -> int:
+        self._set_timeout()
+        return self._sock.recv_into(buffer)
+
+    def sendall(self, data: bytes) -> None:
+        rest = memoryview(data)
+        while rest:
+            self._set_timeout()
+            sent = self._sock.send(rest)
+            rest = rest[sent:]
+
+    def _set_timeout(self) -> None:
+        seconds = self._limit.remaining()
+        if seconds == 0:
+            raise TimeoutError("no answer in time")
+        self._sock.settimeout(seconds)
+
+
+def _begin(stream: Any, request: urllib.request.Request) -> http.client.HTTPResponse:
+    """Sends a request, and reads the headers of its response."""
+    writer = http.client.HTTPConnection(request.host)
+    writer.sock = stream
+    headers = dict([("Host", request.host), *DEFAULT_HEADERS, *request.header_items()])
+    writer.request(request.get_method(), request.selector, request.data, headers)
+
+    response = http.client.HTTPResponse(stream, method=request.get_method())
+    response.begin()
+    return response
+
+
+def _connect(host: str, context: ssl.SSLContext | None, limit: Deadline) -> socket.socket:
+    timeout = limit.remaining() + 0.1
+    connection = (
+        http.client.HTTPSConnection(host, timeout=timeout, context=context)
+        if context
+        else http.client.HTTPConnection(host, timeout=timeout)
+    )
+    try:
+        connection.connect()
+        if limit.passed():
+            raise TimeoutError("no answer in time")
+    except BaseException:
+        connection.close()
+        raise
+    return connection.sock
+
+
+def _is_open(sock: socket.socket) -> bool:
+    """Reports whether the server has neither closed an idle connection nor sent anything on it."""
+    try:
+        sock.settimeout(0)
+        sock.recv(1)
+    except OSError as error:
+        return isinstance(error, (BlockingIOError, ssl.SSLWantReadError))
+    return False
+
+
+def _close_oldest(idle: collections.deque[_Idle], keep: int) -> None:
+    with contextlib.suppress(IndexError):  # another thread has taken the last
+        while len(idle) > keep:
+            idle.popleft().sock.close()
