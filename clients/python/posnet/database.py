@@ -38,8 +38,8 @@ def transaction(db: sqlite3.Connection) -> Iterator[None]:
     if db.in_transaction:
         raise sqlite3.ProgrammingError("the connection is in a transaction, which could be rolled back: commit first")
 
-    db.execute("BEGIN IMMEDIATE")
     try:
+        db.execute("BEGIN IMMEDIATE")  # an interrupt during its wait is raised only when it has the lock
         yield
         db.execute("COMMIT")
     except BaseException:

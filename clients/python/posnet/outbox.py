@@ -6,10 +6,11 @@ import contextlib
 import os
 import sqlite3
 import threading
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 from typing import Protocol
 
-from .database import implies_tickets, open_database, transaction
+from .commits import commit
+from .database import implies_tickets, open_database
 from .errors import StoredAlias, unknown_outcome
 from .fields import MALFORMED
 from .names import visible_alias, visible_name
@@ -41,7 +42,7 @@ class Outbox(Protocol):
 class SQLiteOutbox:
     """An outbox that threads and processes can share.
 
-    It takes a path, which it opens on first use, or a connection of `open_database`.
+    It takes a path, which it opens on first use, or a connection of `open_database`. Concurrent writes share a commit.
     """
 
     # Connections that several outboxes share must not interleave their transactions.
@@ -63,16 +64,20 @@ class SQLiteOutbox:
         return row[0]
 
     def put(self, name: str, signed: str, old: str | None) -> None:
-        with self._connection() as db, transaction(db):
+        def apply(db: sqlite3.Connection) -> None:
             if old is None:
                 db.execute("INSERT OR IGNORE INTO outbox (name, signed) VALUES (?, ?)", [name, signed])
             else:
                 db.execute("UPDATE outbox SET signed = ? WHERE name = ? AND signed = ?", [signed, name, old])
 
+        self._write(apply)
+
     def remember(self, tx_id: str, name: str) -> None:
-        with self._connection() as db, transaction(db):
+        def apply(db: sqlite3.Connection) -> None:
             db.execute("CREATE TABLE IF NOT EXISTS outbox_index (id TEXT PRIMARY KEY, name TEXT NOT NULL)")
             db.execute("INSERT OR IGNORE INTO outbox_index VALUES (?, ?)", [tx_id, name])
+
+        self._write(apply)
 
     def name_of(self, tx_id: str) -> str | None:
         with self._connection() as db:
@@ -102,6 +107,10 @@ class SQLiteOutbox:
                 self._opened.close()
             self._opened = None
 
+    def _write(self, apply: Callable[[sqlite3.Connection], None]) -> None:
+        database = self._database if isinstance(self._database, sqlite3.Connection) else self
+        commit(database, self._connection(), apply)
+
     @contextlib.contextmanager
     def _connection(self) -> Iterator[sqlite3.Connection]:
         with self._lock:
@@ -121,6 +130,14 @@ def wants_ticket(outbox: Outbox, name: str) -> bool:
         return bool(implies() if callable(implies) else implies)
     except Exception as error:
         raise unknown_outcome(name, f"the outbox cannot be read: {error}") from error
+
+
+def implies_new_ticket(outbox: Outbox, name: str) -> bool:
+    """Reports whether an outbox is known to lack a name, and to give it its ticket."""
+    try:
+        return wants_ticket(outbox, name) and outbox.get(name) is None
+    except Exception:
+        return False  # the payment reads the outbox again, and reports the error
 
 
 def holds_alias(outbox: Outbox | None, name: str) -> bool:
