@@ -27,7 +27,7 @@ class Driver:
         self._printing = threading.Lock()
 
     def serve(self, request: dict[str, Any]) -> None:
-        end = time.monotonic() + self._timeout
+        end = time.monotonic() + (request.get("timeoutMs", 0) / 1000 or self._timeout)
         operation = {
             **dict.fromkeys(_SENDING, self._outcome),
             "propose": self._propose,

@@ -20,6 +20,7 @@ from .names import aliases_of, visible_alias
 from .nodes import Nodes
 from .parts import payments_of, same_payments, weight_of
 from .records import Receipt, parse_time
+from .sharing import Sharing
 from .ticket_call import Held, TicketCall
 from .tickets import Ticket, cancels_ticket, has_tickets, no_tickets, ticket_for
 from .transactions import FIRST_TIME, Approval, Signed, Transaction
@@ -125,12 +126,12 @@ def merge(nodes: Nodes, file: ApprovalFile, copies: Sequence[ApprovalFile], dead
     return replace(file, approvals=tuple(sorted(approvals, key=Approval.rank)), name=name)
 
 
-def send(nodes: Nodes, in_flight: InFlight, file: ApprovalFile, deadline: Deadline) -> Receipt:
+def send(nodes: Nodes, in_flight: InFlight, sharing: Sharing, file: ApprovalFile, deadline: Deadline) -> Receipt:
     _check_chain(nodes, file)
     held = Held(Signed.approved(file.tx, file.approvals), may_happen=False)
     order = Intent(file.name or file.tx.id, file.tx)
     aliases = aliases_of(file.name) if file.name else []
-    return TicketCall(nodes, in_flight, order, deadline, held=held, aliases=aliases).run()
+    return TicketCall(nodes, in_flight, sharing, order, deadline, held=held, aliases=aliases).run()
 
 
 def check_expiry(tx: Transaction, account: str, accepted: datetime.datetime | None) -> None:

@@ -2,8 +2,9 @@
 
 from __future__ import annotations
 
+import contextlib
 import itertools
-from collections.abc import Callable
+from collections.abc import Callable, Iterator
 from dataclasses import dataclass
 
 from . import reads
@@ -16,8 +17,15 @@ from .nodes import WAIT, Answer, Nodes, Request
 from .nonces import Claim
 from .outcomes import Holder, Outcome, Verdict, equal, judge, parse_outcome
 from .parts import weight_of
+from .shared_requests import Report
+from .sharing import Sharing
+from .tickets import is_ticket
 from .transactions import Signed
 from .transport import Endpoint
+
+# Seconds after which a transaction that is still pending goes to each node in turn. Shared requests stay with a node
+# that finalises the others.
+_LONGEST_SHARING = 3 * WAIT
 
 
 @dataclass(frozen=True)
@@ -26,6 +34,7 @@ class Decision:
 
     verdict: Verdict
     outcome: Outcome
+    ask_at_once: bool = False  # it is pending, but the wait ended early because another transaction is final
 
 
 @dataclass(frozen=True)
@@ -48,29 +57,34 @@ class Delivery:
     may_have_accepted: bool
     chose_nonce: bool
     delay: Delay
+    sharing: Sharing | None = None  # only for a transaction with a ticket
 
     def __post_init__(self) -> None:
         self.was_open = False  # the transaction was pending, or a request without an answer may have delivered it
         self._requests = 0
         self._first_by: str | None = None
         self._pending = False  # a node has answered "pending", so the requests wait
+        self._always_waits = is_ticket(self.signed.tx.nonce)  # no other payment needs its first answer for a nonce
+        self._shares_until = Deadline(_LONGEST_SHARING if self.nodes.are_several else None)
 
     def run(self) -> Decision | RaiseFee:
         """Raises Refused if no node accepts or knows the transaction, and Unreachable at the deadline."""
         patience = Patience()
         reason = "the time is over"
         for round_number in itertools.count():
-            if self.deadline.passed():
-                break
-
             failures: list[Failure] = []
-            result = self._round(round_number, failures)
+            with self._share() as shared:
+                if shared is None and self.deadline.passed():
+                    break
+                result = shared or self._round(round_number, failures)
+
             if isinstance(result, RaiseFee) or (result and result.verdict is not Verdict.PENDING):
                 return result
             if result:
                 reason = "it is pending"
                 patience.reset()
-                pause(0, [], self.deadline)
+                if not result.ask_at_once:
+                    pause(0, [], self.deadline)
                 continue
 
             failure = most_relevant(failures)
@@ -85,6 +99,27 @@ class Delivery:
 
         raise Unreachable(f"no node reported the outcome in time: {reason}")
 
+    @contextlib.contextmanager
+    def _share(self) -> Iterator[Decision | None]:
+        """Yields the answer of a shared request, or None if the block must make the call's own requests."""
+        if self.sharing is None or self._shares_until.passed() or self.deadline.passed():
+            yield None
+            return
+
+        with self.sharing.submit(self.signed, self.deadline) as report:
+            yield self._note(report) if report else None
+
+    def _note(self, report: Report) -> Decision | None:
+        self.may_have_accepted |= report.may_have_accepted
+        outcome = report.outcome
+        if outcome is None:
+            self._shares_until = Deadline(0)
+            return None
+
+        self.delay.note(outcome.status, outcome.delay)
+        self._pending = True
+        return Decision(judge(self.signed.tx, outcome), outcome, ask_at_once=report.saw_progress)
+
     def _round(self, round_number: int, failures: list[Failure]) -> Decision | RaiseFee | None:
         """Asks each node until one decides. Returns None if all have failed."""
         undecided: list[tuple[bool, bool, Decision]] = []
@@ -92,7 +127,7 @@ class Delivery:
             try:
                 waited = self._pending
                 answer = self._put(node, round_number)
-                if not waited and answer.synced and self._pending:
+                if not (waited or self._always_waits) and answer.synced and self._pending:
                     waited = True
                     answer = self._put(node, round_number)
                 decision = self._decide(answer)
@@ -119,7 +154,7 @@ class Delivery:
             f"/transactions/{tx.id}",
             lambda json: parse_outcome(tx, json),
             body=self.signed.text.encode(),
-            wait=WAIT if self._pending else 0,
+            wait=WAIT if self._pending or self._always_waits else 0,
         )
 
         self._requests += 1

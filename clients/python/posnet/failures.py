@@ -38,6 +38,9 @@ _REFUSALS = {
 # The codes with which a node rejects a request before it looks at the transaction.
 _REJECTIONS = {"unauthorized", "read_only", "rate_limited", "too_many_waiters", "awaiting_genesis"}
 
+# The statuses with which a node or a proxy says that it does not take requests of this route or size.
+_BARRING_STATUSES = {400, 404, 405, 413, 414, 431, 501}
+
 # For how many consecutive rounds the nodes are asked if their answers are not conclusive.
 _DOUBTFUL_ROUNDS = 5
 
@@ -97,6 +100,19 @@ class Failure(Exception):
     def lacks_route(self) -> bool:
         """Whether the node's release lacks the path. That says nothing about other nodes."""
         return self.code == "not_found"
+
+    @property
+    def is_unknown_request(self) -> bool:
+        """Whether a node itself has said that it lacks the path or the method, and so has not read the body."""
+        is_from_node = self.response is not None and not self.response.stray
+        return is_from_node and self.code in ("not_found", "method_not_allowed")
+
+    @property
+    def bars_route(self) -> bool:
+        """Whether a node or a proxy is likely to reject other requests of this route too."""
+        if self.response is None or self.is_denial:
+            return False
+        return self.response.status in _BARRING_STATUSES or self.response.stray
 
     @property
     def retry_after(self) -> int:

@@ -15,12 +15,13 @@ from .book_pages import BalancePage, EntryPage
 from .deadline import Deadline
 from .deals import Intent, Part
 from .errors import InvalidPayment
-from .keys import Key, address_of
+from .keys import Key, address_of, as_signer
 from .lookups import PaymentStatus
 from .nodes import Nodes
 from .outbox import Outbox
 from .payer import Payer
 from .records import Account, Event, History, Receipt
+from .sharing import Sharing
 
 DEFAULT_TIMEOUT = 60.0
 
@@ -62,7 +63,7 @@ class Network:
     ) -> None:
         self._nodes = nodes
         self._timeout = timeout
-        self._payer = Payer(nodes, valid_until)
+        self._payer = Payer(nodes, Sharing(nodes), valid_until)
 
     @property
     def genesis_hash(self) -> str:
@@ -92,6 +93,7 @@ class Network:
         that, and so does an `account` other than the key's own. On protocol version 3, a new SQLiteOutbox implies it
         too. A payment in the outbox keeps its kind of nonce.
         """
+        key = as_signer(key)
         sender = _sender(key, account)
         if asset == "POS":
             order = Intent.transfer(drafts.Order.checked(name, sender, to, amount, memo))
@@ -113,6 +115,7 @@ class Network:
         timeout: float | None = None,
     ) -> Receipt:
         """`pay` with a ticket, for 1 to 100 parts of which all happen or none. Only the sender may give."""
+        key = as_signer(key)
         order = Intent.deal(name, _sender(key, account), parts, memo)
         if order.others_give():
             raise InvalidPayment("the deal needs the approval of another account: use propose")
@@ -196,7 +199,7 @@ class Network:
 
     def send(self, file: ApprovalFile, *, timeout: float | None = None) -> Receipt:
         """Sends a complete file, with the results of `pay`. A refused file can still become final until it expires."""
-        return approvals.send(self._nodes, self._payer.in_flight, file, self._deadline(timeout))
+        return approvals.send(self._nodes, self._payer.in_flight, self._payer.sharing, file, self._deadline(timeout))
 
     def asset(self, name: str, *, timeout: float | None = None) -> Asset:
         """Reads the asset with a full name, such as EURB.812.3. Raises Unreachable, Refused or ValueError."""

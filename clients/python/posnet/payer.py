@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import contextlib
 import functools
 from collections.abc import Callable, Mapping
 from dataclasses import dataclass, field, replace
@@ -27,11 +28,12 @@ from .lookups import first_taken
 from .names import aliases_of, visible_name
 from .nodes import Nodes
 from .nonces import Claim, Sequence
-from .outbox import Outbox, check_no_alias, holds_alias, wants_ticket
+from .outbox import Outbox, check_no_alias, holds_alias, implies_new_ticket, wants_ticket
 from .payment import Payment
 from .records import Account, Receipt
+from .sharing import Sharing
 from .ticket_call import TicketCall
-from .tickets import cancels_ticket, has_tickets
+from .tickets import cancels_ticket, has_tickets, ticket_for
 from .transactions import Signed, Transaction
 
 
@@ -47,9 +49,11 @@ class Payer:
     """What the payments of one connection share."""
 
     nodes: Nodes
+    sharing: Sharing
     valid_until: Callable[[Mapping[str, Any]], int]  # of a new transaction
     sequences: dict[str, Sequence] = field(default_factory=dict)
     in_flight: InFlight = field(default_factory=InFlight)
+    expects_tickets: bool = True  # false while the last account that was read for a nonce had none
 
     def pay(self, key: Key, order: Intent, outbox: Outbox | None, deadline: Deadline, *, ticket: bool) -> Receipt:
         """Pays under the name, or continues the payment that the outbox holds under its visible form."""
@@ -81,8 +85,12 @@ class Payer:
 
     def _pay_by_default(self, key: Key, order: Intent, outbox: Outbox | None, deadline: Deadline) -> Receipt:
         """Pays with an ordinary nonce, unless the outbox implies a ticket or the chain knows the name."""
+        payment = self._with_nonce(key, order, outbox, deadline)
         try:
-            return self._with_nonce(key, order, outbox, deadline).run()
+            with self._share_read(order, payment.outbox, deadline) as account:
+                if account is None:
+                    return payment.run()
+            call = replace(self._with_ticket(key, order, outbox, deadline), unused_at=account)
         except NeedsTicket as need:
             call = replace(self._with_ticket(key, order, outbox, deadline), account=need.account, failed=need.failed)
 
@@ -90,6 +98,18 @@ class Payer:
             return call.run()
         except OtherNonce:  # another caller has stored an ordinary nonce meanwhile
             return self._with_nonce(key, order, outbox, deadline).run()
+
+    def _share_read(
+        self, order: Intent, outbox: Outbox, deadline: Deadline
+    ) -> contextlib.AbstractContextManager[Account | None]:
+        """Shares the read that shows whether the chain has the ticket that the outbox implies for a new name."""
+        genesis_hash = self.nodes.genesis_hash
+        can_imply = self.expects_tickets and not cancels_ticket(order.want)
+        if not (genesis_hash and can_imply and implies_new_ticket(outbox, order.name)):
+            return contextlib.nullcontext()
+
+        tickets = [ticket_for(genesis_hash, name) for name in (order.name, *aliases_of(order.name))]
+        return self.sharing.read(order.want.sender, tickets, deadline)
 
     def _cancel(self, key: Key, order: Intent, outbox: Outbox | None, deadline: Deadline) -> None:
         stored = self._with_ticket(key, order, outbox, deadline)
@@ -118,6 +138,7 @@ class Payer:
         return TicketCall(
             self.nodes,
             self.in_flight,
+            self.sharing,
             order.on_chain(genesis_hash),
             deadline,
             key,
@@ -135,6 +156,8 @@ class Payer:
             raise Refused(f"{order.name} was given to another payment, a transfer of POS", code="other_payment")
 
         def before_signing(account: Account, failed: Signed | None) -> None:
+            self.expects_tickets = has_tickets(account)
+
             # With a ticket, a transfer to the own account would read as a cancellation.
             can_imply = failed is None and has_tickets(account) and not cancels_ticket(want)
             implied = can_imply and wants_ticket(outbox, order.name)

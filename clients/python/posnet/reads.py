@@ -37,7 +37,7 @@ def account(
 ) -> Account:
     """Reads an account. If `enough` does not hold for an answer, the other nodes are asked too."""
     parse_address(address)
-    request = Request(f"/accounts/{address}", lambda json: _parse_account(address, json), height=lambda a: a.height)
+    request = Request(f"/accounts/{address}", lambda json: parse_account(address, json), height=lambda a: a.height)
     found = read(nodes, request, deadline, enough=enough).value
     if "minFee" in found.json:
         return found
@@ -72,7 +72,8 @@ def history(nodes: Nodes, address: str, query: Mapping[str, object], deadline: D
     return read(nodes, Request(path, History.from_json, height=lambda page: page.height), deadline).value
 
 
-def _parse_account(address: str, json: Any) -> Account:
+def parse_account(address: str, json: Any) -> Account:
+    """Raises one of `fields.MALFORMED` if the answer is about anything else."""
     if json["address"] != address:
         raise ValueError("it is about another account")
     if number(json.get("protocol", 1)) >= 2:

@@ -13,7 +13,6 @@ from dataclasses import dataclass, replace
 from typing import Any
 
 from . import drafts, keys, nonces, reads
-from .assets import read_asset
 from .deadline import Deadline
 from .deals import Intent
 from .delays import Delay
@@ -30,7 +29,8 @@ from .outbox import Outbox
 from .parts import same_payments, weight_of
 from .payment import require_balance
 from .records import Account, Receipt
-from .tickets import Ticket, UsedBy, cancels_ticket, has_tickets, is_ticket, no_tickets
+from .sharing import Sharing
+from .tickets import Ticket, UsedBy, cancels_ticket, has_tickets, is_ticket, no_tickets, ticket_for
 from .transactions import Signed, Transaction
 
 
@@ -50,6 +50,7 @@ class TicketCall:
 
     nodes: Nodes
     in_flight: InFlight
+    sharing: Sharing
     order: Intent
     deadline: Deadline
     key: keys.Key | None = None
@@ -59,6 +60,7 @@ class TicketCall:
     valid_until: Callable[[Mapping[str, Any]], int] = drafts.valid_until
     before_signing: Callable[[], None] | None = None  # raises if the unused ticket must not get a new transaction
     account: Account | None = None  # just read by the caller, for the first round
+    unused_at: Account | None = None  # the same, from a shared read in which all tickets of the name were unused
     failed: Signed | None = None  # what the outbox holds: a transaction with an ordinary nonce that is never final
     to_cancel: Transaction | None = None  # the payment that the outbox of a cancellation holds
 
@@ -75,14 +77,13 @@ class TicketCall:
     def _rounds(self) -> Receipt:
         """Each reads the ticket first, so that no refusal is reported for a payment that another machine has made."""
         rounds = itertools.count()
-        earlier = True
+        earlier = True  # only in the first round
         while True:
             self.load()
-            account, ticket = self._read()
+            account, ticket, alias = self._read_shared() if earlier else self._read_alone()
             if ticket.used_by:
                 return self._conclude(ticket.used_by, earlier)
 
-            alias = self._taken_alias(account, ticket)
             if alias and alias.ticket.used_by:
                 return self._conclude_alias(alias, alias.ticket.used_by, account, earlier)
             if alias and alias.ticket.pending:
@@ -127,15 +128,37 @@ class TicketCall:
                 return signed
         raise self._unknown("its transaction in the outbox is damaged, or was signed for another chain")
 
+    def _read_shared(self) -> tuple[Account, Ticket, NamedTicket | None]:
+        """Returns what `_read_alone` does. A shared read counts only if nothing is taken and the balance is enough."""
+        with self._share_read() as account:
+            if account is None or not self._affords(account):
+                return self._read_alone()
+
+        self.account = None
+        self.in_flight.drop(self.order.want, lambda until: has_expired(account, until))
+        return account, Ticket(account.height), None
+
+    def _share_read(self) -> contextlib.AbstractContextManager[Account | None]:
+        if self.unused_at:
+            return contextlib.nullcontext(self.unused_at)
+
+        genesis_hash = reads.genesis_hash(self.nodes, self.deadline)
+        tickets = [self.order.want.nonce, *(ticket_for(genesis_hash, alias) for alias in self.aliases)]
+        return self.sharing.read(self.order.want.sender, tickets, self.deadline)
+
+    def _read_alone(self) -> tuple[Account, Ticket, NamedTicket | None]:
+        """Returns the account, the own ticket, and the alias that decides in its place."""
+        account, ticket = self._read()
+        return account, ticket, self._taken_alias(account, ticket)
+
+    def _affords(self, account: Account) -> bool:
+        return self.held is not None or account.balance >= self.order.spends() + self._least_fee(account, None)
+
     def _read(self) -> tuple[Account, Ticket]:
         """Reads the account, and then the ticket: a balance that is too low may be the result of this very payment."""
-
-        def enough(account: Account) -> bool:
-            return self.held is not None or account.balance >= self.order.spends() + self._least_fee(account, None)
-
         want = self.order.want
         try:
-            account = self.account or reads.account(self.nodes, want.sender, self.deadline, enough)
+            account = self.account or reads.account(self.nodes, want.sender, self.deadline, self._affords)
             self.account = None
             if not has_tickets(account):
                 return account, Ticket(account.height)
@@ -150,7 +173,7 @@ class TicketCall:
 
     def _taken_alias(self, account: Account, own: Ticket) -> NamedTicket | None:
         """Returns the alias that decides in place of the own ticket."""
-        if own.pending or not has_tickets(account):
+        if own.used_by or own.pending or not has_tickets(account):
             return None
         try:
             return first_taken(self.nodes, self.order.want, self.aliases, self.deadline)
@@ -182,7 +205,7 @@ class TicketCall:
     def _cancel_alias(self, order: Intent) -> None:
         """Uses up the ticket of an alias. A later round judges the result."""
         with contextlib.suppress(Cancelled):
-            TicketCall(self.nodes, self.in_flight, order, self.deadline, self.key).run()
+            TicketCall(self.nodes, self.in_flight, self.sharing, order, self.deadline, self.key).run()
 
     def _awaits_alias(self, account: Account) -> bool:
         """A transaction that has left one node's pool can still become final until it expires."""
@@ -236,7 +259,7 @@ class TicketCall:
             return self._improved(self.held, account, fee)
 
         for asset in self.order.assets:
-            read_asset(self.nodes, asset, self.deadline)
+            self.sharing.confirm_asset(asset, self.deadline)
         require_balance(account.balance, self.order.spends() + fee)
         return replace(self.order.want, fee=fee, valid_until=self.valid_until(account.json))
 
@@ -281,6 +304,7 @@ class TicketCall:
             may_have_accepted=held.may_happen,
             chose_nonce=False,
             delay=self._delay,
+            sharing=self.sharing,
         )
         try:
             result = delivery.run()
@@ -289,6 +313,9 @@ class TicketCall:
             return None
         except Unreachable as error:
             raise self._unknown(str(error)) from error
+        except BaseException:  # such as KeyboardInterrupt, while a request may be on its way
+            delivery.may_have_accepted = True
+            raise
         finally:
             held.may_happen = delivery.may_have_accepted
             if held.may_happen:

@@ -1,0 +1,156 @@
+"""The two requests that calls share. Neither is repeated, and neither refuses or fails a payment."""
+
+from __future__ import annotations
+
+import json
+from collections.abc import Iterator
+from dataclasses import dataclass
+from typing import Any, TypeVar
+
+from .deadline import Deadline
+from .delays import delay_in_outcome
+from .failures import Failure
+from .fields import MALFORMED, number
+from .nodes import WAIT, Answer, Nodes, Request
+from .outcomes import Outcome
+from .reads import parse_account
+from .records import Account
+from .tickets import UsedBy, has_tickets
+from .transactions import Transaction
+
+T = TypeVar("T")
+
+_SUSPENSION = 60  # seconds without sharing after a route was not available
+_SHORTEST_WAIT = 0.25  # seconds, so that a call whose time is almost over does not make the others spin
+
+
+@dataclass(frozen=True)
+class Submission:
+    """One call's part of a shared submission."""
+
+    tx: Transaction
+    encoding: str  # of the signed transaction, in hexadecimal
+    deadline: Deadline
+
+
+@dataclass(frozen=True)
+class Report:
+    """What a shared submission says about one transaction."""
+
+    may_have_accepted: bool
+    outcome: Outcome | None = None  # final or pending; None: the call must send the transaction alone
+    saw_progress: bool = False  # a transaction of the same answer is final
+
+
+@dataclass(frozen=True)
+class _Outcomes:
+    height: int
+    delay: str
+    rows: list[Any]  # one for each transaction, not yet checked
+
+
+class SharedRequests:
+    """Sends each request to each node at most once. Thread-safe."""
+
+    def __init__(self, nodes: Nodes) -> None:
+        self._nodes = nodes
+        self._suspension = Deadline(0)
+
+    @property
+    def available(self) -> bool:
+        """False for a minute after a node or a proxy has lacked one of the routes."""
+        return self._suspension.passed()
+
+    def read(self, address: str, asked: list[list[int]], deadline: Deadline) -> list[Account | None]:
+        """Returns the account for each list of tickets of which a synced node reports all as unused."""
+        tickets = ",".join(str(ticket) for tickets in asked for ticket in tickets)
+        request = Request(
+            f"/accounts/{address}/tickets?tickets={tickets}",
+            lambda document: _parse_unused(address, document),
+            height=lambda found: found[0].height,
+        )
+
+        for answer in self._answers(request, deadline, []):
+            if answer.synced:
+                self._nodes.prefer(answer.node)
+                account, unused = answer.value
+                return [account if unused.issuperset(tickets) else None for tickets in asked]
+        return [None for _ in asked]
+
+    def submit(self, group: list[Submission], deadline: Deadline) -> list[Report]:
+        """Submits the transactions, and waits until one of them is final."""
+        shortest = min(submission.deadline.remaining() for submission in group)
+        request = Request(
+            "/transactions",
+            lambda document: _parse_outcomes(len(group), document),
+            body=json.dumps({"transactions": [submission.encoding for submission in group]}).encode(),
+            wait=min(WAIT, max(shortest / 2, _SHORTEST_WAIT)),
+            height=lambda found: found.height,
+        )
+
+        failures: list[Failure] = []
+        answer = next(self._answers(request, deadline, failures), None)
+        in_doubt = any(failure.may_have_accepted and not failure.is_unknown_request for failure in failures)
+        if answer is None:
+            return [Report(in_doubt) for _ in group]
+
+        found = answer.value
+        outcomes = [_outcome(submission.tx, row, found) for submission, row in zip(group, found.rows)]
+        heights = [outcome.used_by.height for outcome in outcomes if outcome and outcome.used_by]
+        self._nodes.saw(max(heights, default=0))
+        if not heights and any(outcome and outcome.status == "pending" for outcome in outcomes):
+            self._nodes.pass_over(answer.node)  # the next wait is at the next node
+        elif heights and answer.synced:
+            self._nodes.prefer(answer.node)
+
+        return [_report(outcome, in_doubt, saw_progress=bool(heights)) for outcome in outcomes]
+
+    def _answers(self, request: Request[T], deadline: Deadline, failures: list[Failure]) -> Iterator[Answer[T]]:
+        """Yields the answers that count, and adds the other attempts to `failures`."""
+        for node in self._nodes.in_order():
+            if deadline.passed() or not self.available:
+                return
+            try:
+                answer = self._nodes.ask(node, request, 0, deadline)
+            except Failure as failure:
+                failures.append(failure)
+                if failure.bars_route:
+                    self._suspension = Deadline(_SUSPENSION)
+            else:
+                yield answer
+
+
+def _parse_unused(address: str, document: Any) -> tuple[Account, set[int]]:
+    account = parse_account(address, document["account"])
+    can_sign = has_tickets(account) and "minFee" in account.json
+    return account, {number(ticket) for ticket in document["unused"]} if can_sign else set()
+
+
+def _parse_outcomes(count: int, document: Any) -> _Outcomes:
+    rows = list(document["outcomes"])
+    if len(rows) != count:
+        raise ValueError(f"it has {len(rows)} outcomes for {count} transactions")
+    return _Outcomes(number(document["height"]), delay_in_outcome(document), rows)
+
+
+def _outcome(tx: Transaction, row: Any, found: _Outcomes) -> Outcome | None:
+    """Returns None for a row that does not count. Only here can the status be "refused"."""
+    try:
+        tx_id, status, height = row["id"], row["status"], number(row.get("height", 0))
+    except MALFORMED:
+        return None
+
+    if tx_id != tx.id:
+        return None
+    if status == "final" and height > 0:
+        return Outcome(status, found.height, used_by=UsedBy(tx_id, height, tx))
+    return Outcome(status, found.height, delay=found.delay) if status in ("pending", "refused") else None
+
+
+def _report(outcome: Outcome | None, in_doubt: bool, saw_progress: bool) -> Report:
+    """`in_doubt` says that an earlier node may have accepted the transaction."""
+    if outcome is None:
+        return Report(may_have_accepted=True)
+    if outcome.status == "refused":
+        return Report(may_have_accepted=in_doubt)
+    return Report(may_have_accepted=True, outcome=outcome, saw_progress=saw_progress)

@@ -1,0 +1,329 @@
+"""Concurrent calls share requests, and each gets the result that it would get alone."""
+
+from __future__ import annotations
+
+import contextlib
+import functools
+import logging
+import os
+import threading
+import unittest
+from collections.abc import Callable, Iterator
+from dataclasses import replace
+from typing import Any
+from unittest import mock
+
+import posnet
+from posnet import Transaction, confirmed_assets, delivery, keys
+from posnet.deadline import Deadline
+from posnet.shared_requests import Submission
+from posnet.tickets import ticket_for
+from posnet.transactions import Approval, Signed
+
+from .fixtures import GENESIS, KEY, OTHER, RECIPIENT, SENDER, VECTORS, directory
+from .sharing_node import ASSET, SharingNode, error, page, query, reset
+from .test_names import CANCELLATION, PAYMENT, REFUSAL
+from .threads import PATIENCE, Arrivals, ending, start
+from .ticket_node import named
+
+SIGNED = keys.sign(KEY, named("other", PAYMENT), GENESIS, Deadline(None))
+
+
+def pending(tx: Transaction) -> tuple[int, Any]:
+    return 200, {"id": tx.id, "status": "pending", "height": 6}
+
+
+class Scene(unittest.TestCase):
+    """Pauses take no time."""
+
+    def setUp(self) -> None:
+        self.arrivals = Arrivals(self)
+        self.pauses: list[Deadline] = []
+        for patch in [
+            mock.patch.object(Deadline, "sleep", lambda deadline, _: self.pauses.append(deadline)),
+            mock.patch.object(logging.getLogger("posnet"), "disabled", True),
+        ]:
+            patch.start()
+            self.addCleanup(patch.stop)
+
+        self.node = SharingNode(self)
+        self.connect(self.node)
+
+    def connect(self, *nodes: SharingNode) -> None:
+        self.net = posnet.connect([node.url for node in nodes], timeout=PATIENCE)
+        self.sharing = self.net._payer.sharing
+        for node in nodes:
+            node.server.exchanges.clear()
+            node.tickets.clear()
+
+    def payment(self, name: str, **options: Any) -> Callable[[], Any]:
+        return functools.partial(self.net.pay, KEY, name, **{"to": RECIPIENT, "amount": 5, "ticket": True, **options})
+
+    @contextlib.contextmanager
+    def reading(self, count: int) -> Iterator[None]:
+        """Keeps a read in flight until this many calls wait for it."""
+        with self.sharing.read(SENDER, [1], Deadline(None)):
+            yield
+            self.arrivals.expect(self.sharing._queues.get().reads[SENDER], count)
+
+    @contextlib.contextmanager
+    def submitting(self, count: int) -> Iterator[None]:
+        with self.sharing.submit(SIGNED, Deadline(None)):
+            yield
+            self.arrivals.expect(self.sharing._queues.get().submissions, count)
+
+    def together(self, *calls: Callable[[], Any], submitting: int | None = None) -> list[str]:
+        """Runs calls that read as one group, of which some submit as one group. Returns "paid" or an error's code."""
+        with self.submitting(len(calls) if submitting is None else submitting), self.reading(len(calls)):
+            running = [start(call) for call in calls]
+        self.endings = [ending(call) for call in running]
+        return ["paid" if isinstance(e, posnet.Receipt) else getattr(e, "code", repr(e)) for e in self.endings]
+
+    def pair(self, **options: Any) -> list[str]:
+        return self.together(self.payment("a"), self.payment("b"), **options)
+
+    def counts(self, *kinds: str) -> list[int]:
+        return [len(self.node.paths(kind)) for kind in kinds]
+
+
+class Requests(Scene):
+    def test_the_encoding_of_a_signed_transaction_is_that_of_the_vectors(self) -> None:
+        for v in VECTORS["transactions"]:
+            signed = Signed.of(Transaction.from_json(v["tx"]), bytes.fromhex(v["signature"]))
+            self.assertEqual(signed.encode().hex(), v["signed"])
+        for v in VECTORS["approvedTransactions"]:
+            approvals = tuple(Approval(a["account"], a["key"], a["signature"]) for a in v["approvals"])
+            self.assertEqual(Signed.approved(Transaction.from_json(v["tx"]), approvals).encode().hex(), v["signed"])
+
+    def test_a_lone_payment_makes_its_own_requests_and_its_first_submission_waits(self) -> None:
+        self.payment("a")()
+        self.assertEqual(self.counts("accounts", "ticket", "put", "shared read", "shared put"), [1, 2, 1, 0, 0])
+        self.assertEqual(query(self.node.paths("put")[0])["wait"], "final")
+
+    def test_payments_deals_and_cancellations_share_one_read_and_one_submission(self) -> None:
+        deal = functools.partial(self.net.pay_deal, KEY, "b", [posnet.Part(RECIPIENT, 1), posnet.Part(OTHER, 2)])
+        cancel = functools.partial(self.net.cancel, KEY, "c")
+        self.assertEqual(self.together(self.payment("a"), deal, cancel), ["paid", "paid", "None"])
+
+        self.assertEqual(len(self.node.server.exchanges), 2)
+        asked = query(self.node.paths("shared read")[0])["tickets"].split(",")
+        self.assertCountEqual(asked, [str(ticket_for(GENESIS, name + end)) for name in "abc" for end in ("", "#1")])
+        used = self.node.tickets[ticket_for(GENESIS, "a")]["usedBy"]
+        self.assertEqual((self.endings[0], self.endings[0].earlier), (posnet.Receipt(used["id"], 6), False))
+
+    def test_plain_payments_with_a_new_outbox_share_too_and_are_stored_before_they_are_sent(self) -> None:
+        outbox = posnet.SQLiteOutbox(directory(self) / "posnet.db")
+        self.addCleanup(outbox.close)
+        self.node.on_put = lambda tx: self.node.finalize(tx) if outbox.get(tx.memo.decode()) else REFUSAL
+
+        calls = [self.payment(name, memo=name, ticket=False, outbox=outbox) for name in "abc"]
+        self.assertEqual((self.together(*calls), len(self.node.server.exchanges)), (["paid"] * 3, 2))
+
+    def test_ordinary_nonces_wait_for_no_group(self) -> None:
+        outbox = posnet.SQLiteOutbox(":memory:")
+        self.addCleanup(outbox.close)
+        self.node.protocol = 2
+        self.payment("a", ticket=False, outbox=outbox)()
+
+        with self.submitting(0), self.reading(0):
+            self.assertIsInstance(ending(start(self.payment("b", ticket=False, outbox=outbox))), posnet.Receipt)
+        self.assertNotIn("wait", query(self.node.paths("put")[1]))
+
+    def test_a_request_has_at_most_256_tickets_and_500_transactions_or_512_kib(self) -> None:
+        with self.sharing.read(SENDER, [1], Deadline(None)):
+            self.assertEqual(self.sharing._queues.get().reads[SENDER]._capacity, 256)
+        self.assertEqual(len(self.sharing._queues.get().reads), 0)
+
+        queue = self.sharing._queues.get().submissions
+        large = Signed.of(replace(SIGNED.tx, payload=bytes(16_000)), SIGNED.signature)
+        for signed, most in [(SIGNED, 500), (large, 16)]:
+            with (
+                mock.patch.object(queue, "join", wraps=queue.join) as join,
+                self.sharing.submit(signed, Deadline(None)),
+            ):
+                self.assertEqual(queue._capacity // join.call_args.args[1], most)
+
+    def test_the_wait_is_half_of_the_shortest_time_but_long_enough_not_to_spin(self) -> None:
+        for shortest, expected in [(60, "2000ms"), (1, "500ms"), (0.001, "250ms")]:
+            times = [mock.Mock(remaining=lambda seconds=seconds: seconds) for seconds in (shortest, 60)]
+            group = [Submission(SIGNED.tx, SIGNED.encode().hex(), deadline) for deadline in times]
+            self.sharing._requests.submit(group, Deadline(None))
+            self.assertEqual(query(self.node.paths("shared put")[-1])["timeout"], expected)
+
+    def test_a_slow_signer_delays_no_other_call(self) -> None:
+        done = threading.Event()
+        self.addCleanup(done.set)
+        signer = posnet.Signer(SENDER, lambda message: done.wait(PATIENCE) and KEY.sign(message))
+        with self.reading(2):
+            slow = start(self.net.pay, signer, "slow", to=RECIPIENT, amount=5, ticket=True)
+            fast = start(self.payment("fast"))
+
+        self.assertEqual((type(ending(fast)), slow.done()), (posnet.Receipt, False))
+        done.set()
+        self.assertIsInstance(ending(slow), posnet.Receipt)
+
+    def test_the_child_of_a_fork_does_not_wait_for_the_calls_of_its_parent(self) -> None:
+        read, submission = self.sharing.read(SENDER, [1], Deadline(None)), self.sharing.submit(SIGNED, Deadline(None))
+        with read, submission, mock.patch("os.getpid", return_value=os.getpid() + 1):
+            self.assertIsInstance(ending(start(self.payment("a"))), posnet.Receipt)
+
+
+class Reads(Scene):
+    def test_a_call_whose_ticket_or_alias_is_taken_or_that_lacks_the_balance_reads_alone(self) -> None:
+        self.node.use(named("paid", PAYMENT))
+        self.node.use(named("cancelled#1", CANCELLATION))
+        calls = [*map(self.payment, ["a", "b", "paid", "cancelled"]), self.payment("dear", amount=10**9)]
+
+        results = self.together(*calls, submitting=2)
+        self.assertEqual(results, ["paid", "paid", "paid", "cancelled", "insufficient_balance"])
+        self.assertEqual((self.endings[2].earlier, self.counts("accounts", "shared put", "put")), (True, [3, 1, 0]))
+
+    def test_an_answer_that_does_not_count_makes_each_call_read_alone(self) -> None:
+        for why, edit in {
+            "another account": lambda answer: answer["account"].update(address=OTHER),
+            "no tickets": lambda answer: answer["account"].update(protocol=2),
+            "no fee": lambda answer: answer["account"].pop("minFee"),
+            "the past": lambda answer: answer["account"].update(height=5),
+            "no list": lambda answer: answer.pop("unused"),
+        }.items():
+            with self.subTest(why):
+                self.connect(self.node)
+                self.node.edit = lambda answer, edit=edit: "account" in answer and edit(answer)
+                self.assertEqual((self.pair(), self.counts("shared read", "accounts")), (["paid"] * 2, [1, 2]))
+
+    def test_a_node_that_is_not_synced_yields_to_the_next(self) -> None:
+        behind = SharingNode(self)
+        self.connect(behind, self.node)
+        behind.headers = {"X-Node-Synced": "false"}
+        self.node.use(named("a", CANCELLATION))
+        self.assertEqual(self.pair(submitting=1), ["cancelled", "paid"])
+
+
+class Submissions(Scene):
+    def test_a_refused_payment_is_sent_alone_and_affects_no_other(self) -> None:
+        self.node.on_put = lambda tx: REFUSAL if tx.amount == 6 else self.node.finalize(tx)
+        self.assertEqual(self.together(self.payment("a"), self.payment("b", amount=6)), ["paid", "frozen"])
+        self.assertEqual(self.counts("shared put", "put"), [1, 1])
+
+    def test_the_height_of_a_final_payment_becomes_the_least_of_later_reads(self) -> None:
+        self.node.edit = lambda answer: [row.update(height=9) for row in answer.get("outcomes", [])]
+        self.pair()
+        self.assertEqual(([receipt.height for receipt in self.endings], self.net._nodes._height), ([9, 9], 9))
+
+    def test_a_pending_payment_asks_again_and_pauses_only_if_nothing_became_final(self) -> None:
+        for count, pauses in [(1, 0), (2, 2)]:
+            self.connect(self.node)
+            answers = [pending] * count
+            self.node.on_put = lambda tx, answers=answers: (answers.pop() if answers else self.node.finalize)(tx)
+            self.assertEqual((self.pair(), len(self.pauses)), (["paid"] * 2, pauses))
+
+    def test_a_payment_that_was_pending_is_not_refused_and_has_the_reason_for_its_delay(self) -> None:
+        answers = [pending] * 2
+        self.node.on_put = lambda tx: answers.pop()(tx) if answers else REFUSAL
+        self.node.edit = lambda answer: answer.update(delay="the chain has halted")
+
+        self.assertEqual(self.pair(), ["not_known"] * 2)
+        self.assertIn("a node last reported: the chain has halted", str(self.endings[0]))
+
+    def test_the_next_wait_is_at_the_next_node(self) -> None:
+        withholding = SharingNode(self)
+        withholding.on_put = pending
+        self.connect(withholding, self.node)
+        self.assertEqual((self.pair(), withholding.paths("put")), (["paid"] * 2, []))
+
+    def test_a_payment_that_stays_pending_asks_each_node_by_itself(self) -> None:
+        self.connect(self.node, SharingNode(self))
+        with mock.patch.object(delivery, "_LONGEST_SHARING", 0), self.submitting(0):
+            self.assertIsInstance(ending(start(self.payment("a"))), posnet.Receipt)
+
+    def test_an_outcome_that_does_not_count_neither_pays_nor_proves_a_refusal(self) -> None:
+        self.node.on_put = lambda _: REFUSAL
+        for why, edit in {
+            "too many": lambda rows: rows.append(rows[0]),
+            "another ID": lambda rows: rows.reverse(),
+            "final with another ID": lambda rows: [row.update(status="final", height=6, id="00") for row in rows],
+            "no ID": lambda rows: [row.pop("id") for row in rows],
+            "no height": lambda rows: [row.update(status="final") for row in rows],
+            "unknown status": lambda rows: [row.update(status="queued") for row in rows],
+        }.items():
+            with self.subTest(why):
+                self.connect(self.node)
+                self.node.edit = lambda answer, edit=edit: "outcomes" in answer and edit(answer["outcomes"])
+                self.assertEqual((self.pair(), self.counts("shared put")), (["not_known"] * 2, [1]))
+
+    def test_after_a_failed_request_only_proof_allows_a_refusal(self) -> None:
+        self.node.on_put = lambda _: REFUSAL
+        proofs = [error(429, "rate_limited"), error(404, "not_found"), error(405, "method_not_allowed")]
+        doubts = [reset, page(502), page(404), page(200), error(500, "internal")]
+        for code, behaviours in [("frozen", proofs), ("not_known", doubts)]:
+            for index, behaviour in enumerate(behaviours):
+                with self.subTest(code, index=index):
+                    self.connect(self.node)
+                    self.node.behaviours["shared put"] = behaviour
+                    self.assertEqual((self.pair(), self.counts("shared put")), ([code] * 2, [1]))
+
+    def test_a_refusal_by_the_next_node_proves_nothing_about_a_lost_answer(self) -> None:
+        lossy = SharingNode(self)
+        lossy.behaviours["shared put"] = reset
+        lossy.on_put = self.node.on_put = lambda _: REFUSAL
+        self.connect(lossy, self.node)
+        self.assertEqual((self.pair(), self.counts("shared put")), (["not_known"] * 2, [1]))
+
+    def test_an_interrupt_ends_one_call_and_no_later_call_is_refused_because_of_it(self) -> None:
+        self.node.on_put = lambda _: REFUSAL
+        self.sharing._queues.get().submissions._send = mock.Mock(side_effect=KeyboardInterrupt)
+        results = self.together(self.payment("a"), self.payment("b", timeout=2 * PATIENCE))
+
+        self.assertEqual(results, ["not_known", "KeyboardInterrupt()"])
+        self.assertRaises(posnet.OutcomeUnknown, self.payment("b"))
+
+
+class MissingRoutes(Scene):
+    def test_nothing_is_shared_for_a_minute_after_a_route_was_not_available(self) -> None:
+        for index, behaviour in enumerate([error(404, "not_found"), *map(page, [400, 403, 405, 413, 414, 501])]):
+            with self.subTest(index):
+                self.connect(self.node)
+                self.node.behaviours["shared read"] = behaviour
+                self.assertEqual(self.pair(submitting=0), ["paid"] * 2)
+                self.assertEqual(self.counts("shared read", "shared put"), [1, 0])
+                self.assertAlmostEqual(self.sharing._requests._suspension.remaining(), 60, delta=30)
+
+        self.sharing._requests._suspension = Deadline(0)
+        self.node.behaviours.clear()
+        self.assertEqual(self.together(self.payment("c"), self.payment("d")), ["paid"] * 2)
+
+    def test_an_outage_does_not_end_the_sharing(self) -> None:
+        self.node.behaviours["shared read"] = page(503)
+        self.assertEqual((self.pair(), self.counts("shared read", "shared put")), (["paid"] * 2, [1, 1]))
+
+
+class Assets(Scene):
+    def test_concurrent_payments_read_an_asset_once(self) -> None:
+        results = self.together(*[self.payment(name, asset=ASSET) for name in "abcd"])
+        self.assertEqual((results, self.counts("assets")), (["paid"] * 4, [1]))
+
+    def test_an_asset_is_read_again_when_its_confirmation_is_old(self) -> None:
+        with mock.patch.object(confirmed_assets, "_MAX_AGE", 0):
+            self.payment("a", asset=ASSET)()
+        self.node.behaviours["assets"] = error(404, "asset_not_found")
+
+        results = self.together(*[self.payment(name, asset=ASSET) for name in "bc"], submitting=0)
+        self.assertEqual(results, ["asset_not_found"] * 2)
+
+    def test_the_oldest_asset_is_forgotten_at_the_limit(self) -> None:
+        with mock.patch.multiple(confirmed_assets, _MAX_ASSETS=2, _MAX_AGE=PATIENCE):
+            for number in [1, 2, 3, 3, 2, 1]:
+                self.sharing.confirm_asset(f"EURB.812.{number}", Deadline(PATIENCE))
+        self.assertEqual(self.counts("assets"), [4])
+
+
+class Signing(unittest.TestCase):
+    def test_only_a_key_that_can_hang_signs_in_another_thread(self) -> None:
+        class Remote:
+            public_key = KEY.public_key
+            sign = KEY.sign
+
+        for key, threads in [(KEY, 0), (posnet.Signer(SENDER, KEY.sign), 1), (Remote(), 1)]:
+            with mock.patch("threading.Thread", wraps=threading.Thread) as thread:
+                self.assertEqual(keys.sign(key, SIGNED.tx, GENESIS, Deadline(PATIENCE)), SIGNED)
+            self.assertEqual(thread.call_count, threads)
