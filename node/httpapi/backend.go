@@ -99,6 +99,8 @@ type Chain interface {
 	AssetsNamed(ctx context.Context, name string, limit int) ([]api.Asset, error)
 	// Ticket is the state of an account's ticket at the last final height. proof: fill Proof.
 	Ticket(ctx context.Context, account chain.Address, ticket uint64, proof bool) (*Ticket, error)
+	// UnusedTickets lists those of an account's tickets that are neither used nor pending, in their order. It reads no block.
+	UnusedTickets(ctx context.Context, account chain.Address, tickets []uint64) ([]uint64, error)
 	// Peers lists the connected peers.
 	Peers() []api.Peer
 
@@ -123,6 +125,11 @@ type Chain interface {
 	// ends first; a [*chain.Refusal] when the transaction left the pool and
 	// cannot become final any more.
 	WaitFinal(ctx context.Context, id chain.Hash) error
+	// FindFinal finds out which of some transactions are final. It reads no block for those with a ticket.
+	FindFinal(ctx context.Context, txs []TxRef) (*Finality, error)
+	// WaitAnyFinal is FindFinal once at least one is final, or the error of ctx. The transactions have different ids.
+	// One that leaves the pool does not end the wait: another node may still have it.
+	WaitAnyFinal(ctx context.Context, txs []TxRef) (*Finality, error)
 	// WaitBlock returns nil once Tip is not below height, or the error of ctx.
 	WaitBlock(ctx context.Context, height uint64) error
 	// Pool lists waiting transactions in order of arrival: those with Seq above
@@ -141,6 +148,19 @@ type Freshness struct {
 type Submitted struct {
 	ID  chain.Hash // zero if it could not be read
 	Err error
+}
+
+// TxRef is what the chain needs to find a transaction.
+type TxRef struct {
+	ID    chain.Hash
+	From  chain.Address
+	Nonce uint64
+}
+
+// Finality says which of some transactions are final.
+type Finality struct {
+	Height uint64   // the last final height that it considers
+	Blocks []uint64 // for each transaction the height of its block, or 0 if it is not final
 }
 
 // Errors of a [Backend].

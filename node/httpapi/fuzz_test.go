@@ -101,6 +101,7 @@ var targets = []string{
 	"/entries?accounts=%s&asset=POS,EURB.1.0&order=desc&limit=2", "/entries?cursor=now&since=2026-01-01T00:00:00Z", "/balances?cursor=%s",
 	"/assets/EURB.3.0?proof=true", "/assets/196608", "/accounts/%s/tickets/4503599627370496?proof=true",
 	"/accounts/%s/transactions?kinds=all", "/balances?asset=*&cursor=%s~196608", "/entries?asset=EURB.3.0,BOLT.4.0",
+	"/accounts/%s/tickets?tickets=4503599627370496,4503599627370497",
 }
 
 // FuzzTargets asks for any path and query: never a fault of the server, and what
@@ -145,6 +146,21 @@ func TestEveryTargetOfFuzzTargetsIsServed(t *testing.T) {
 	if served < 12 {
 		t.Errorf("only %d of %d targets are served: the seeds of FuzzTargets are out of date", served, len(targets))
 	}
+}
+
+// FuzzPutBatch sends any body, and any bytes as a transaction, to PUT /transactions: never a fault of the server.
+func FuzzPutBatch(f *testing.F) {
+	w, ask := requests(f, "application/json")
+	w.Upgrade()
+	w.Commit(w.withTicket(0), w.Transfer(1, 5))
+	for _, raw := range [][]byte{w.withTicket(0), w.withTicket(1), w.Transfer(1, 5), w.Transfer(2, 5)} {
+		f.Add(raw)
+		f.Add([]byte(putBatchBody(raw, raw[1:], raw)))
+	}
+	f.Fuzz(func(t *testing.T, b []byte) {
+		sane(t, string(b), ask(http.MethodPut, "/transactions", string(b)))
+		sane(t, string(b), ask(http.MethodPut, "/transactions", putBatchBody(b)))
+	})
 }
 
 // FuzzAttest is the challenge of the ceremony: the only other body.

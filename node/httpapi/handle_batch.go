@@ -3,10 +3,12 @@ package httpapi
 import (
 	"bytes"
 	"context"
+	"errors"
 	"fmt"
 	"mime"
 	"net/http"
 	"strconv"
+	"sync"
 	"time"
 
 	"github.com/labstack/echo/v4"
@@ -29,58 +31,29 @@ const bytesPerToken = 8 << 10
 
 // CreateTransactions submits many signed transactions.
 func (s *Server) CreateTransactions(c echo.Context) error {
-	if s.backend.Chain().NearCapacity() {
-		// Refusing a batch transaction by transaction costs almost as much as admitting it, so one batch at a time is checked while
-		// the pool is full: it may pay more than what waits.
-		if !s.fullPoolSlots.TryAcquire(1) {
-			return fail(string(chain.RefusedPoolFull), "too many transactions are waiting at this node: send the batch again later")
-		}
-		defer s.fullPoolSlots.Release(1)
-	}
-	release, err := acquire(c, s.batchSlots, "this node takes as many batches in as it can; send this one again in a moment")
+	release, err := s.acquireBatch(c)
 	if err != nil {
 		return err
 	}
 	defer release()
-	size := s.opts.Limits.Batch // without a Content-Length, count the largest
-	if n := c.Request().ContentLength; n >= 0 {
-		size = min(n, size) // a larger one is refused
-	}
-	paid := int(size / bytesPerToken)
-	if err := s.checkRate(c, paid); err != nil {
-		return err
-	}
-	body, err := s.readBatch(c)
+
+	contentType := c.Request().Header.Get(echo.HeaderContentType)
+	raws, err := s.readBatch(c, func(body []byte) ([][]byte, error) { return splitBatch(contentType, body) })
 	if err != nil {
 		return err
 	}
-	raws, err := splitBatch(c.Request().Header.Get(echo.HeaderContentType), body)
+	results, err := s.submitBatch(c, raws)
 	if err != nil {
 		return err
 	}
-	if err := s.checkRate(c, (len(raws)-1)/perToken-paid); err != nil {
-		return err
-	}
-	// Verify no more batches at once than there are CPUs, so that consensus gets its share of them.
-	if err := s.admissionSlots.Acquire(c.Request().Context(), 1); err != nil {
-		return err
-	}
-	defer s.admissionSlots.Release(1)
-	wrong := 0
+
 	out := api.BatchResult{Refused: []api.RefusedTx{}}
-	results := s.backend.Chain().SubmitAll(c.Request().Context(), raws)
 	for i, r := range results {
 		if r.Err == nil {
 			out.Accepted++
 			continue
 		}
-		e := asAPIError(fmt.Errorf("submit transaction %d of a batch: %w", i, r.Err))
-		switch e.body.Code {
-		case api.CodeInternal, api.CodeUnavailable:
-			return r.Err
-		case string(chain.RefusedSignature), string(chain.RefusedBadProof): // the most expensive checks
-			wrong++
-		}
+		e := asAPIError(r.Err)
 		if wait := retryAfter[e.body.Code]; wait != "" {
 			c.Response().Header().Set("Retry-After", wait)
 		}
@@ -93,12 +66,59 @@ func (s *Server) CreateTransactions(c echo.Context) error {
 		}
 		out.Refused = append(out.Refused, refused)
 	}
-	s.charge(c, wrong)
 	return c.JSON(http.StatusOK, out)
 }
 
-// readBatch reads the body of a batch within a time limit, since it occupies one of few slots.
-func (s *Server) readBatch(c echo.Context) ([]byte, error) {
+// acquireBatch takes the slots of a batch whose body is not read yet. release may be called more than once.
+func (s *Server) acquireBatch(c echo.Context) (release func(), err error) {
+	releaseFullPool := func() {}
+	if s.backend.Chain().NearCapacity() {
+		// Refusing a batch transaction by transaction costs almost as much as admitting it, so one batch at a time is checked while
+		// the pool is full: it may pay more than what waits.
+		if !s.fullPoolSlots.TryAcquire(1) {
+			return nil, fail(string(chain.RefusedPoolFull), "too many transactions are waiting at this node: send the batch again later")
+		}
+		releaseFullPool = func() { s.fullPoolSlots.Release(1) }
+	}
+
+	releaseBatch, err := acquire(c, s.batchSlots, "this node takes as many batches in as it can; send this one again in a moment")
+	if err != nil {
+		releaseFullPool()
+		return nil, err
+	}
+	return sync.OnceFunc(func() {
+		releaseBatch()
+		releaseFullPool()
+	}), nil
+}
+
+// readBatch reads the transactions of a batch, and counts them for the rate limit.
+func (s *Server) readBatch(c echo.Context, split func(body []byte) ([][]byte, error)) ([][]byte, error) {
+	size := s.opts.Limits.Batch // without a Content-Length, count the largest
+	if n := c.Request().ContentLength; n >= 0 {
+		size = min(n, size) // a larger one is refused
+	}
+	paid := int(size / bytesPerToken)
+	if err := s.checkRate(c, paid); err != nil {
+		return nil, err
+	}
+
+	body, err := s.readBatchBody(c)
+	if err != nil {
+		return nil, err
+	}
+	raws, err := split(body)
+	if err != nil {
+		return nil, err
+	}
+	if len(raws) == 0 {
+		return nil, fail(api.CodeBadRequest, "the batch is empty")
+	}
+	return raws, s.checkRate(c, (len(raws)-1)/perToken-paid)
+}
+
+// readBatchBody reads the body of a batch within a time limit, since it occupies one of few slots.
+func (s *Server) readBatchBody(c echo.Context) ([]byte, error) {
 	conn := http.NewResponseController(c.Response())
 	_ = conn.SetReadDeadline(time.Now().Add(s.opts.Limits.BatchTime)) // fails without a connection, in tests
 	body, err := readBody(c, s.opts.Limits.Batch)
@@ -109,29 +129,50 @@ func (s *Server) readBatch(c echo.Context) ([]byte, error) {
 	return body, nil
 }
 
+// submitBatch submits transactions, and counts their wrong signatures for the rate limit. It fails if the node does, so
+// the error of each result is nil or a [*chain.Refusal].
+func (s *Server) submitBatch(c echo.Context, raws [][]byte) ([]Submitted, error) {
+	// Verify no more batches at once than there are CPUs, so that consensus gets its share of them.
+	ctx := c.Request().Context()
+	if err := s.admissionSlots.Acquire(ctx, 1); err != nil {
+		return nil, err
+	}
+	defer s.admissionSlots.Release(1)
+
+	results := s.backend.Chain().SubmitAll(ctx, raws)
+	wrong := 0
+	for _, r := range results {
+		refusal, refused := errors.AsType[*chain.Refusal](r.Err)
+		switch {
+		case r.Err == nil:
+		case !refused:
+			return nil, r.Err
+		case refusal.Code == chain.RefusedSignature, refusal.Code == chain.RefusedBadProof: // the most expensive checks
+			wrong++
+		}
+	}
+	s.charge(c, wrong)
+	return results, nil
+}
+
 // splitBatch reads the transactions of a body: all of them, or an error that names the first that cannot be read.
 func splitBatch(contentType string, body []byte) ([][]byte, error) {
 	kind, _, err := mime.ParseMediaType(contentType)
-	read := splitLines
 	if err == nil && kind == "application/cbor-seq" {
-		read = splitSequence
+		return splitSequence(body)
 	}
-	raws, err := read(body)
-	if err == nil && len(raws) == 0 {
-		return nil, fail(api.CodeBadRequest, "the batch is empty")
-	}
-	return raws, err
+	return splitLines(body)
 }
 
-func tooMany() error {
-	return fail(api.CodeBodyTooLarge, fmt.Sprintf("a batch has at most %d transactions: send the rest in the next", maxBatch))
+func tooMany(most int) error {
+	return fail(api.CodeBodyTooLarge, fmt.Sprintf("a batch has at most %d transactions: send the rest in the next", most))
 }
 
 // splitSequence reads a CBOR sequence of byte strings (RFC 8742).
 func splitSequence(body []byte) (raws [][]byte, err error) {
 	for rest := body; len(rest) > 0; {
 		if len(raws) == maxBatch {
-			return nil, tooMany()
+			return nil, tooMany(maxBatch)
 		}
 		var raw []byte
 		if raw, rest, err = chain.CutBytes(rest, chain.MaxTxBytesV3); err != nil {
@@ -152,7 +193,7 @@ func splitLines(body []byte) (raws [][]byte, err error) {
 			continue
 		}
 		if len(raws) == maxBatch {
-			return nil, tooMany()
+			return nil, tooMany(maxBatch)
 		}
 		raw, err := decodeTransaction(line)
 		if err != nil {

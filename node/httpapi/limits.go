@@ -36,6 +36,9 @@ type Limits struct {
 	// Waiters is how many requests may wait at once; the next is refused with
 	// Retry-After. Each costs a goroutine and a connection. Default 1024.
 	Waiters int
+	// WaitingTxs is how many transactions all waiting batches may have together; the next batch is refused with
+	// Retry-After. Each takes up to 500 bytes. Default 65,536.
+	WaitingTxs int
 	// Streams is how many streams of events may be open at once, and ClientStreams how many of them one client address may have.
 	// Default 256 and 16.
 	Streams, ClientStreams int
@@ -74,6 +77,7 @@ func (l Limits) withDefaults() Limits {
 	l.RawBlocks = positiveOr(l.RawBlocks, 16)
 	l.Wait = min(positiveOr(l.Wait, maxWait), maxWait)
 	l.Waiters = positiveOr(l.Waiters, 1024)
+	l.WaitingTxs = positiveOr(l.WaitingTxs, 1<<16)
 	l.Streams = positiveOr(l.Streams, 256)
 	l.ClientStreams = positiveOr(l.ClientStreams, 16)
 	l.Request = positiveOr(l.Request, 15*time.Second)

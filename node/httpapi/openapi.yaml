@@ -457,6 +457,50 @@ paths:
         "429": {$ref: "#/components/responses/TooManyRequests"}
         "503": {$ref: "#/components/responses/Unavailable"}
         default: {$ref: "#/components/responses/Error"}
+  /accounts/{address}/tickets:
+    get:
+      tags: [accounts]
+      operationId: getTickets
+      summary: An account, and which of some tickets it has not used
+      description: |
+        Everything that many payments from one account need before they are signed. A ticket that is missing from `unused` is used or pending:
+        [`/accounts/{address}/tickets/{ticket}`](#/accounts/getTicket) says which. The tickets are read after the account, so they are never older than its balance.
+        Before protocol 3, `unused` is empty. For the rate limit, 32 tickets count as one request.
+      parameters:
+        - name: address
+          in: path
+          required: true
+          schema: {type: string}
+          example: pos1gz0c9k9h5pdz6vl0wqh66hu9mwuec6te2pdtlx3cts8y0mr9u0yq5tushu
+        - name: tickets
+          in: query
+          description: From 1 to 256 tickets in decimal, with commas between them. Required.
+          schema: {type: string}
+          example: "4503599627370513,4503599627370514"
+        - $ref: "#/components/parameters/MinHeight"
+      responses:
+        "200":
+          description: The account and the unused tickets.
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/TicketBatch"}
+              example:
+                account:
+                  address: pos1gz0c9k9h5pdz6vl0wqh66hu9mwuec6te2pdtlx3cts8y0mr9u0yq5tushu
+                  balance: "74999000"
+                  nonce: 1
+                  nextNonce: 2
+                  stake: {bonded: "0"}
+                  height: 815
+                  minFee: "1000"
+                  blockTime: "2026-03-01T12:00:00.250Z"
+                  protocol: 3
+                unused: [4503599627370514]
+        "400": {$ref: "#/components/responses/BadRequest"}
+        "401": {$ref: "#/components/responses/TokenRequired"}
+        "429": {$ref: "#/components/responses/TooManyRequests"}
+        "503": {$ref: "#/components/responses/Unavailable"}
+        default: {$ref: "#/components/responses/Error"}
   /accounts/{address}/tickets/{ticket}:
     get:
       tags: [accounts]
@@ -1025,6 +1069,57 @@ paths:
               schema: {$ref: "#/components/schemas/PoolPage"}
         "400": {$ref: "#/components/responses/BadRequest"}
         "401": {$ref: "#/components/responses/TokenRequired"}
+        "429": {$ref: "#/components/responses/TooManyRequests"}
+        "503": {$ref: "#/components/responses/Unavailable"}
+        default: {$ref: "#/components/responses/Error"}
+  /transactions:
+    put:
+      tags: [transactions]
+      operationId: putTransactions
+      summary: Submit many payments, and learn which are final
+      description: |
+        The common case of [`PUT /transactions/{id}`](#/transactions/putTransaction) for up to 1,000 signed transactions and 4 MiB. It is idempotent, at any node.
+        The transactions are submitted in their order, and the answer has one outcome for each.
+
+        | `status` | when |
+        |---|---|
+        | `final` | this very transaction is in the block at `height`; one with a ticket also after that block is pruned |
+        | `pending` | this node's pool has accepted it, in this request or before; also if the pool drops it during the wait |
+        | `refused` | this request did not put it into the pool, and the node does not find it final |
+
+        `refused` never means that you may pay again: `PUT /transactions/{id}` says what has happened.
+
+        With `wait=final` the node answers as soon as at least one transaction is final, or none is pending, or at the timeout.
+        The limits of `POST /transaction/batch/` apply until the transactions are submitted.
+      parameters:
+        - name: wait
+          in: query
+          description: "`final`: answer when at least one transaction is final."
+          schema: {type: string, enum: [final], x-go-type: string}
+        - $ref: "#/components/parameters/WaitTimeout"
+        - $ref: "#/components/parameters/MinHeight"
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: {$ref: "#/components/schemas/PutBatchRequest"}
+            example:
+              transactions:
+                - 8289015820409f82d8b7a05a2d33ef702fad5f85dbb99c6979505abf9a385c0e47ec65e3c80158206c35cc447a5d00371f440271e2ecc247e88d7a86ea71bc4d3eaf0f8cdbe081211903e81903e800497468616e6b20796f75405840660fc3624ca3f71cf8bb71e51e7e31542aa2a866056f23f47fe321047b5e290d8a39fc81a0cd666c4e7b2a16e4d9f76abce1f68c111aaddf7652b2679d13da01
+      responses:
+        "200":
+          description: What became of each.
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/BatchOutcomes"}
+              example:
+                height: 812
+                outcomes:
+                  - {id: 7d5e6b4c3d2e1f0a9b8c7d6e5f4a3b2c1d0e9f8a7b6c5d3f1c0a7be2d94c1f8d, status: final, height: 812}
+        "400": {$ref: "#/components/responses/BadRequest"}
+        "401": {$ref: "#/components/responses/TokenRequired"}
+        "403": {$ref: "#/components/responses/ReadOnly"}
+        "413": {$ref: "#/components/responses/TooLarge"}
         "429": {$ref: "#/components/responses/TooManyRequests"}
         "503": {$ref: "#/components/responses/Unavailable"}
         default: {$ref: "#/components/responses/Error"}
@@ -1923,6 +2018,18 @@ components:
         usedBy: {$ref: "#/components/schemas/UsedBy"}
         pending: {$ref: "#/components/schemas/Transaction"}
         proof: {$ref: "#/components/schemas/AccountProof"}
+    TicketBatch:
+      type: object
+      description: An account, and the unused ones among some of its tickets.
+      additionalProperties: false
+      required: [account, unused]
+      properties:
+        account: {$ref: "#/components/schemas/Account"}
+        unused:
+          type: array
+          maxItems: 256
+          items: {type: integer, format: int64, x-go-type: uint64}
+          description: The tickets that are neither used nor pending, in the order of the request.
     UsedBy:
       type: object
       description: The final transaction that has used a ticket. `transaction` is absent if this node does not have its block.
@@ -2044,6 +2151,38 @@ components:
         account: {$ref: "#/components/schemas/Account"}
         missingNonces: {$ref: "#/components/schemas/MissingNonces"}
         delay: {type: string, x-go-type-skip-optional-pointer: true, description: "For people: why the transaction is still pending after the wait, if the node knows."}
+    PutBatchRequest:
+      type: object
+      description: Signed transactions to submit together.
+      additionalProperties: false
+      required: [transactions]
+      properties:
+        transactions:
+          type: array
+          minItems: 1
+          maxItems: 1000
+          items: {type: string, pattern: "^([0-9a-fA-F]{2})*$"}
+          description: The canonical CBOR encoding of each signed transaction, in hexadecimal.
+    BatchOutcomes:
+      type: object
+      description: What became of the transactions of one request.
+      additionalProperties: false
+      required: [height, outcomes]
+      properties:
+        height: {type: integer, format: int64, x-go-type: uint64, description: The last final height that the answer considers.}
+        outcomes: {type: array, items: {$ref: "#/components/schemas/BatchOutcome"}, description: "One for each transaction, in the order of the request."}
+        delay: {type: string, x-go-type-skip-optional-pointer: true, description: "For people: why no transaction became final during the wait, if the node knows."}
+    BatchOutcome:
+      type: object
+      description: What became of one transaction of a request. `id` is absent if it cannot be decoded.
+      additionalProperties: false
+      required: [status]
+      properties:
+        id: {$ref: "#/components/schemas/Hash"}
+        status: {type: string, enum: [final, pending, refused], x-go-type: string}
+        height: {type: integer, format: int64, x-go-type: uint64, x-go-type-skip-optional-pointer: true, description: Of its block. Only with `final`.}
+        code: {allOf: [{$ref: "#/components/schemas/ErrorCode"}], x-go-type-skip-optional-pointer: true, description: Why it was refused. Only with `refused`.}
+        message: {type: string, x-go-type-skip-optional-pointer: true, description: The same for a person.}
     EventPage:
       type: object
       additionalProperties: false

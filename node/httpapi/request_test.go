@@ -40,6 +40,7 @@ func TestEveryPathOfTheSpecificationAnswersAsSpecified(t *testing.T) {
 		"/validators": "/validators", "/stake": "/stake", "/peers": "/peers", "/openapi.json": "/openapi.json", "/events": "/events",
 		"/entries": "/entries", "/balances": "/balances", "/assets/{asset}": "/assets/" + asset,
 		"/accounts/{address}/tickets/{ticket}": ticketPath(w.Spare, chain.FirstTicket),
+		"/accounts/{address}/tickets":          ticketsPath(w.Spare, 0, 1),
 		"/transaction/transaction_pool/":       "/transaction/transaction_pool/", "/transactions/{id}": "/transactions/" + id.String(),
 		"/transactions/{id}/proof": "/transactions/" + id.String() + "/proof", "/recovery": "/recovery?stakers=true",
 		"/raw/blocks": "/raw/blocks?from=1", "/raw/state": "/raw/state",
@@ -58,6 +59,8 @@ func TestEveryPathOfTheSpecificationAnswersAsSpecified(t *testing.T) {
 				w.ask(method, httpapi.BasePath+path, body, true).is(202, nil)
 			case path == "/transaction/batch/":
 				w.batch("application/cbor-seq", sequence(w.Transfer(4, 7))).is(200, nil)
+			case path == "/transactions":
+				w.putBatch("", w.Transfer(6, 7)).is(200, nil)
 			case method == http.MethodPut:
 				w.put(w.Transfer(5, 7), "").is(200, nil)
 			case good[path] == "":

@@ -58,6 +58,7 @@ type Chain struct {
 	version atomic.Pointer[knownVersion] // that was read last; nil: none yet
 
 	txWaiters     *waiters
+	batchWaiters  *batchWaiters
 	heightWaiters *heightWaiters
 	followers     *followers
 	finalities    finalities
@@ -70,7 +71,7 @@ var _ httpapi.Chain = (*Chain)(nil)
 func New(s Sources) *Chain {
 	return &Chain{
 		from: s, genesisText: s.Hash.String(),
-		txWaiters: newWaiters(), heightWaiters: newHeightWaiters(), followers: newFollowers(),
+		txWaiters: newWaiters(), batchWaiters: newBatchWaiters(), heightWaiters: newHeightWaiters(), followers: newFollowers(),
 	}
 }
 
@@ -87,6 +88,7 @@ func (c *Chain) NotifyFinal(final []*replica.FinalBlock) {
 		c.newest.Store(d.Block)
 		c.followers.look(d.Block.Header.Height, d.Outcome.Txs, paidBy(d)...)
 		c.txWaiters.notify(nil, d.Outcome.TxIDs...)
+		c.batchWaiters.notify(d.Block.Header.Height, d.Outcome.TxIDs)
 	}
 }
 

@@ -3,6 +3,7 @@ package query
 import (
 	"context"
 	"errors"
+	"slices"
 
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/httpapi"
@@ -38,6 +39,32 @@ func (c *Chain) Ticket(_ context.Context, account chain.Address, ticket uint64, 
 		out.Proof, err = prove(view, state.Height, ledger.TicketKey(account, ticket))
 	}
 	return out, err
+}
+
+// UnusedTickets implements httpapi.Chain.
+func (c *Chain) UnusedTickets(_ context.Context, account chain.Address, tickets []uint64) ([]uint64, error) {
+	// The pool is read first, as in Ticket.
+	pool := c.from.Pool()
+	notPending := slices.DeleteFunc(slices.Clone(tickets), func(ticket uint64) bool { return pool.WithNonce(account, ticket) != nil })
+
+	view, err := c.from.Store.View()
+	if err != nil {
+		return nil, err
+	}
+	defer view.Close()
+
+	state := view.StateReader()
+	unused := make([]uint64, 0, len(notPending))
+	for _, ticket := range notPending {
+		record, err := ledger.ReadTicket(state, account, ticket)
+		if err != nil {
+			return nil, err
+		}
+		if record == nil {
+			unused = append(unused, ticket)
+		}
+	}
+	return unused, nil
 }
 
 // userOf returns the transaction that has used a ticket; nil if there is none.

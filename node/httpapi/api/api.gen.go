@@ -217,6 +217,32 @@ type BalancePage struct {
 	Time Time `json:"time"`
 }
 
+// BatchOutcome What became of one transaction of a request. `id` is absent if it cannot be decoded.
+type BatchOutcome struct {
+	// Code Why it was refused. Only with `refused`.
+	Code ErrorCode `json:"code,omitempty"`
+
+	// Height Of its block. Only with `final`.
+	Height uint64 `json:"height,omitempty"`
+	Id     *Hash  `json:"id,omitempty"`
+
+	// Message The same for a person.
+	Message string `json:"message,omitempty"`
+	Status  string `json:"status"`
+}
+
+// BatchOutcomes What became of the transactions of one request.
+type BatchOutcomes struct {
+	// Delay For people: why no transaction became final during the wait, if the node knows.
+	Delay string `json:"delay,omitempty"`
+
+	// Height The last final height that the answer considers.
+	Height uint64 `json:"height"`
+
+	// Outcomes One for each transaction, in the order of the request.
+	Outcomes []BatchOutcome `json:"outcomes"`
+}
+
 // BatchResult defines model for BatchResult.
 type BatchResult struct {
 	// Accepted How many wait for a block now.
@@ -851,6 +877,12 @@ type Protocol struct {
 // PublicKey defines model for PublicKey.
 type PublicKey = chain.PublicKey
 
+// PutBatchRequest Signed transactions to submit together.
+type PutBatchRequest struct {
+	// Transactions The canonical CBOR encoding of each signed transaction, in hexadecimal.
+	Transactions []string `json:"transactions"`
+}
+
 // RecoveryRecord A record that replaces the validators of a halted chain. Section 19 of the protocol explains its fields.
 type RecoveryRecord = chain.Recovery
 
@@ -1018,6 +1050,14 @@ type Ticket struct {
 
 	// UsedBy The final transaction that has used a ticket. `transaction` is absent if this node does not have its block.
 	UsedBy *UsedBy `json:"usedBy,omitempty"`
+}
+
+// TicketBatch An account, and the unused ones among some of its tickets.
+type TicketBatch struct {
+	Account Account `json:"account"`
+
+	// Unused The tickets that are neither used nor pending, in the order of the request.
+	Unused []uint64 `json:"unused"`
 }
 
 // Time defines model for Time.
@@ -1295,6 +1335,12 @@ type GetAccountParams struct {
 	Proof *bool `form:"proof,omitempty" json:"proof,omitempty"`
 }
 
+// GetTicketsParams defines parameters for GetTickets.
+type GetTicketsParams struct {
+	// Tickets From 1 to 256 tickets in decimal, with commas between them. Required.
+	Tickets *string `form:"tickets,omitempty" json:"tickets,omitempty"`
+}
+
 // GetTicketParams defines parameters for GetTicket.
 type GetTicketParams struct {
 	// Proof Add a proof of the record, or that there is none, against the state root of a final block.
@@ -1489,6 +1535,15 @@ type ListPoolParams struct {
 	Limit *Limit `form:"limit,omitempty" json:"limit,omitempty"`
 }
 
+// PutTransactionsParams defines parameters for PutTransactions.
+type PutTransactionsParams struct {
+	// Wait `final`: answer when at least one transaction is final.
+	Wait *string `form:"wait,omitempty" json:"wait,omitempty"`
+
+	// Timeout How long to wait at most, such as `500ms` or `30s`; at most `60s`. Only with `wait`.
+	Timeout *WaitTimeout `form:"timeout,omitempty" json:"timeout,omitempty"`
+}
+
 // GetTransactionParams defines parameters for GetTransaction.
 type GetTransactionParams struct {
 	// Wait `final`: answer when the transaction is final.
@@ -1521,6 +1576,9 @@ type AttestJSONRequestBody = AttestRequest
 
 // CreateTransactionJSONRequestBody defines body for CreateTransaction for application/json ContentType.
 type CreateTransactionJSONRequestBody = CreateRequest
+
+// PutTransactionsJSONRequestBody defines body for PutTransactions for application/json ContentType.
+type PutTransactionsJSONRequestBody = PutBatchRequest
 
 // PutTransactionJSONRequestBody defines body for PutTransaction for application/json ContentType.
 type PutTransactionJSONRequestBody = CreateRequest

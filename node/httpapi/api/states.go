@@ -10,6 +10,10 @@ const (
 	OutcomeReplaced = "replaced" // another transaction has used its nonce
 )
 
+// OutcomeRefused is a value of [BatchOutcome].Status, besides [OutcomePending] and [OutcomeFinal]: the request did not put
+// the transaction into the pool. It may still be or become final, so this is no reason to pay again.
+const OutcomeRefused = "refused"
+
 // The values of [Peer].Admission, which is empty unless the node is private.
 const (
 	AdmissionMember   = "member"   // the chain's state admits the peer
