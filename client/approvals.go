@@ -80,6 +80,10 @@ func (n *Network) propose(ctx context.Context, o *order, validFor time.Duration)
 		return nil, err
 	}
 
+	if err := o.confirmAssets(ctx, n.assetNames); err != nil {
+		return nil, err
+	}
+
 	tx := o.want
 	tx.ValidUntil = client.Until(account, validFor)
 	tx.Fee, err = feeOfFile(ctx, node, o, client.Fee(account, n.minFee))
@@ -97,9 +101,6 @@ func (n *Network) propose(ctx context.Context, o *order, validFor time.Duration)
 
 // feeOfFile is the fee for the most approvals that an order can need. That of a cancellation outbids a pending payment.
 func feeOfFile(ctx context.Context, node *client.Client, o *order, minFee uint64) (uint64, error) {
-	if err := o.confirmAssets(ctx, node); err != nil {
-		return 0, err
-	}
 	agreement, err := approval.ReadAgreement(ctx, node, &o.want)
 	if err != nil {
 		return 0, err

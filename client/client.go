@@ -28,12 +28,14 @@ package client
 import (
 	"context"
 	"sync"
+	"sync/atomic"
 
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/httpapi/client"
 )
 
-// Network is a client of one or more nodes of a network. It is safe for concurrent use.
+// Network is a client of one or more nodes of a network. It is safe for concurrent use, and concurrent payments with
+// tickets share their requests: use one Network for all of them.
 type Network struct {
 	node    *client.Client // tries each node once; its fields are the settings of all calls
 	genesis chain.Hash
@@ -41,6 +43,10 @@ type Network struct {
 
 	accounts sync.Map // of chain.Address to *nonces
 	inFlight inFlight
+
+	sharing    *sharing
+	assetNames *assetNames
+	hasTickets atomic.Bool // the account that a payment has read last was of protocol version 3 or later
 }
 
 // Options say which network [ConnectWith] connects to. Each may be empty.
@@ -89,7 +95,11 @@ func connect(ctx context.Context, node *client.Client) (*Network, error) {
 		node.Close()
 		return nil, err
 	}
-	return &Network{node: node.TryingOnce(), genesis: g.Hash(), minFee: g.Params.MinFee}, nil
+
+	n := &Network{node: node.TryingOnce(), genesis: g.Hash(), minFee: g.Params.MinFee}
+	n.sharing = newSharing(n.RetryingNode)
+	n.assetNames = newAssetNames(n.RetryingNode)
+	return n, nil
 }
 
 // Close closes idle connections.

@@ -47,7 +47,8 @@ func (d DirOutbox) Get(_ context.Context, name string) ([]byte, error) {
 	}
 }
 
-// Put implements [Outbox]. A crash leaves the old value or the new one, and perhaps a temporary file.
+// Put implements [Outbox]. A crash leaves the old value or the new one, and perhaps a temporary file. Concurrent
+// calls share the sync of the directory.
 func (d DirOutbox) Put(ctx context.Context, name string, signed, old []byte) error {
 	if len(signed) > maxOutboxValue {
 		return fmt.Errorf("a value of %d bytes is too large for the outbox: at most %d are allowed", len(signed), maxOutboxValue)
@@ -57,7 +58,7 @@ func (d DirOutbox) Put(ctx context.Context, name string, signed, old []byte) err
 	if err != nil || !bytes.Equal(current, old) {
 		return err
 	}
-	if err := d.create(); err != nil {
+	if err := os.MkdirAll(string(d), 0o777); err != nil { //nolint:gosec // the umask decides who shares it
 		return err
 	}
 
@@ -66,10 +67,7 @@ func (d DirOutbox) Put(ctx context.Context, name string, signed, old []byte) err
 	if err := durable.Create(temporary, signed, 0o666); err != nil { // the umask decides who shares it
 		return err
 	}
-	if err := os.Link(temporary, d.path(name, old)); err != nil && !errors.Is(err, fs.ErrExist) {
-		return err
-	}
-	return durable.SyncDir(string(d))
+	return d.publish(ctx, newFile{temporary, d.path(name, old)})
 }
 
 // path is the file of the value that replaces old.

@@ -19,24 +19,28 @@ const ticketsFile = ".tickets"
 // ImpliesTickets implements [TicketOutbox]. It is true for a directory that is new, or was when Put first wrote to it.
 // It is false for a directory that release 0.4.0 or an older one began.
 func (d DirOutbox) ImpliesTickets(context.Context) (bool, error) {
+	if marked, _ := d.isMarked(); marked { // without a listing; an error recurs below
+		return true, nil
+	}
+
 	// In this order, a concurrent Put cannot make a new directory look old: it writes the mark first.
 	isNew, err := d.isNew()
 	if isNew || err != nil {
 		return isNew, err
 	}
+	return d.isMarked()
+}
 
-	_, err = os.Stat(filepath.Join(string(d), ticketsFile))
+func (d DirOutbox) isMarked() (bool, error) {
+	_, err := os.Stat(filepath.Join(string(d), ticketsFile))
 	if errors.Is(err, fs.ErrNotExist) {
 		return false, nil
 	}
 	return err == nil, err
 }
 
-// create makes the directory, and marks it if it is new. After a crash it is marked, or still new.
-func (d DirOutbox) create() error {
-	if err := os.MkdirAll(string(d), 0o777); err != nil { //nolint:gosec // the umask decides who shares it
-		return err
-	}
+// markIfNew marks a new directory as one that implies tickets. After a crash it is marked, or still new.
+func (d DirOutbox) markIfNew() error {
 	isNew, err := d.isNew()
 	if !isNew || err != nil {
 		return err

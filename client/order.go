@@ -8,7 +8,6 @@ import (
 	"strings"
 
 	"github.com/posnet/posnet/node/chain"
-	"github.com/posnet/posnet/node/httpapi/client"
 )
 
 // order is what a caller wants to happen under a name.
@@ -120,9 +119,9 @@ func (o *order) check() error {
 }
 
 // confirmAssets fails unless each asset has the name that the caller gave.
-func (o *order) confirmAssets(ctx context.Context, node *client.Client) error {
+func (o *order) confirmAssets(ctx context.Context, names *assetNames) error {
 	for _, name := range o.assets {
-		if _, err := node.Asset(ctx, name, false); err != nil {
+		if err := names.confirm(ctx, name); err != nil {
 			return fmt.Errorf("read the asset %s: %w", name, err)
 		}
 	}

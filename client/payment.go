@@ -120,7 +120,7 @@ const lastLookup = 5 * time.Second
 // create signs a transaction, stores it in place of the failed one, and sends it once. If another call stores one first,
 // it returns that.
 func (p *payment) create(ctx context.Context, failed *stored) (*stored, error) {
-	unlock, err := p.nonces.lock(ctx)
+	unlock, err := p.lockNonces(ctx, failed)
 	if err != nil {
 		return nil, err
 	}
@@ -133,6 +133,7 @@ func (p *payment) create(ctx context.Context, failed *stored) (*stored, error) {
 	if err != nil {
 		return nil, err
 	}
+	p.net.noteProtocol(account)
 	otherRoute := p.checkRoute(ctx, account, failed)
 
 	// That may have taken long, and a signature may need a person's approval.
@@ -212,7 +213,7 @@ func (p *payment) nonce(account *api.Account, failed *stored) uint64 {
 // signAndStore stores tx in place of old, which may be nil. It returns what the outbox has afterwards, and whether that
 // is tx.
 func (p *payment) signAndStore(ctx context.Context, tx *chain.Tx, old *stored) (s *stored, own bool, err error) {
-	raw, err := settlement.SignFor(ctx, p.net.genesis, tx, p.key.address, p.key.sign)
+	raw, err := p.key.signTx(ctx, p.net.genesis, tx)
 	if err != nil {
 		return nil, false, err
 	}

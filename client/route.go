@@ -28,7 +28,7 @@ const maxRoutes = 6
 // pay pays an order with the kind of nonce that is asked for, unless the outbox or the chain has the name already, or
 // the outbox implies a ticket. A call changes its route only while it has nothing under way.
 func (n *Network) pay(ctx context.Context, key signingKey, o *order, withTicket bool, box Outbox) (*Receipt, error) {
-	name := o.name
+	name, askedForTicket := o.name, withTicket
 	var (
 		receipt *Receipt
 		failed  []byte
@@ -43,6 +43,7 @@ func (n *Network) pay(ctx context.Context, key signingKey, o *order, withTicket 
 
 		failed = nil
 		needs, needsTicket := errors.AsType[*needsTicketError](err)
+		lacksTickets := errors.Is(err, errNoTickets) && !errors.Is(err, ErrOutcomeUnknown)
 		switch {
 		case err == nil:
 			return receipt, nil
@@ -51,6 +52,8 @@ func (n *Network) pay(ctx context.Context, key signingKey, o *order, withTicket 
 			failed = needs.failed
 		case errors.Is(err, errOtherNonce):
 			withTicket = !withTicket
+		case lacksTickets && !askedForTicket: // the chain was restored from before version 3
+			withTicket = false
 		case errors.Is(err, errVisibleName):
 			o = n.visibleOrder(o)
 		default:
@@ -83,6 +86,37 @@ func (n *Network) payWithTicket(
 	return call.run(ctx)
 }
 
+func (n *Network) noteProtocol(account *api.Account) {
+	n.hasTickets.Store(account.Protocol >= chain.Version3)
+}
+
+// lockNonces waits for the payment's turn to choose a nonce. If the outbox implies a ticket and another call has found
+// that the chain has tickets, the payment needs no turn and no request here: its read of the ticket has the account too.
+func (p *payment) lockNonces(ctx context.Context, failed *stored) (unlock func(), err error) {
+	implied, err := p.outboxImpliesTicket(ctx, failed)
+	mayLeave := implied && err == nil // checkRoute reports the error
+	if mayLeave && p.net.hasTickets.Load() {
+		return nil, &needsTicketError{}
+	}
+
+	unlock, err = p.nonces.lock(ctx)
+	if err == nil && mayLeave && p.net.hasTickets.Load() {
+		unlock()
+		return nil, &needsTicketError{}
+	}
+	return unlock, err
+}
+
+// outboxImpliesTicket reports whether the outbox gives the payment a ticket on a chain that has tickets.
+func (p *payment) outboxImpliesTicket(ctx context.Context, failed *stored) (bool, error) {
+	toItself := p.To == p.from // with a ticket, it would read as a cancellation
+	box, ok := p.box.(TicketOutbox)
+	if !ok || failed != nil || toItself {
+		return false, nil
+	}
+	return box.ImpliesTickets(ctx)
+}
+
 // checkRoute returns nil if the call may sign a new transaction with an ordinary nonce.
 func (p *payment) checkRoute(ctx context.Context, account *api.Account, failed *stored) error {
 	needed, err := p.needsTicket(ctx, account, failed)
@@ -106,15 +140,12 @@ func (p *payment) needsTicket(ctx context.Context, account *api.Account, failed 
 		return true, nil
 	}
 
-	toItself := p.To == p.from // with a ticket, it would read as a cancellation
-	if box, ok := p.box.(TicketOutbox); ok && failed == nil && !toItself {
-		implied, err := box.ImpliesTickets(ctx)
-		if err != nil {
-			return false, unknown(fmt.Errorf("ask the outbox whether it implies tickets: %w", err))
-		}
-		if implied {
-			return true, nil
-		}
+	implied, err := p.outboxImpliesTicket(ctx, failed)
+	if err != nil {
+		return false, unknown(fmt.Errorf("ask the outbox whether it implies tickets: %w", err))
+	}
+	if implied {
+		return true, nil
 	}
 
 	taken, err := p.net.decidingTicket(ctx, p.from, p.name)

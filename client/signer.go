@@ -1,6 +1,7 @@
 package client
 
 import (
+	"context"
 	"crypto"
 	"crypto/ed25519"
 	"crypto/rand"
@@ -30,6 +31,7 @@ func (s keySigner) Sign(_ io.Reader, message []byte, _ crypto.SignerOpts) ([]byt
 type signingKey struct {
 	address chain.Address
 	sign    settlement.Signer
+	private keys.PrivateKey // zero unless it is in this process
 }
 
 func keyOf(signer crypto.Signer) (signingKey, error) {
@@ -39,5 +41,14 @@ func keyOf(signer crypto.Signer) (signingKey, error) {
 	}
 
 	sign := func(message []byte) ([]byte, error) { return signer.Sign(rand.Reader, message, crypto.Hash(0)) }
-	return signingKey{address: chain.Address(public), sign: sign}, nil
+	local, _ := signer.(keySigner)
+	return signingKey{address: chain.Address(public), sign: sign, private: local.key}, nil
+}
+
+// signTx returns the encoding of tx with the key's signature or approval.
+func (k *signingKey) signTx(ctx context.Context, genesis chain.Hash, tx *chain.Tx) ([]byte, error) {
+	if k.private.IsZero() {
+		return settlement.SignFor(ctx, genesis, tx, k.address, k.sign)
+	}
+	return settlement.SignWithKey(genesis, tx, k.private)
 }

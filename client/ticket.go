@@ -73,6 +73,9 @@ func (c *ticketCall) settle(ctx context.Context) (*Receipt, error) {
 		if err != nil {
 			return nil, unknown(err)
 		}
+		c.account = state.account
+		c.net.noteProtocol(state.account)
+
 		if state.UsedBy != nil {
 			return c.judge(state.UsedBy)
 		}
@@ -102,17 +105,16 @@ func (c *ticketCall) settle(ctx context.Context) (*Receipt, error) {
 	}
 }
 
-// read reads the account, and then the tickets: a balance that is too low may be the result of this very payment.
-func (c *ticketCall) read(ctx context.Context) (ticketState, error) {
+// readAlone reads the account, and then the tickets: a balance that is too low may be the result of this very payment.
+func (c *ticketCall) readAlone(ctx context.Context) (ticketState, error) {
 	account, err := c.node.Account(ctx, c.want.From, false)
-	if err == nil && c.held == nil && !affords(account, c.spends(), c.leastFee(account, nil)) {
+	if err == nil && c.held == nil && !c.isAffordable(account) {
 		c.node.FindNewest(ctx)
 		account, err = c.node.Account(ctx, c.want.From, false)
 	}
 	if err != nil {
 		return ticketState{}, err
 	}
-	c.account = account
 	if account.Protocol < chain.Version3 { // such a node may not know the request
 		return ticketState{account: account, Ticket: &api.Ticket{}}, nil
 	}
@@ -167,9 +169,9 @@ func (c *ticketCall) holdsOrder() bool {
 	return c.held != nil && settlement.SamePayments(c.held.tx, &c.want)
 }
 
-// send makes one request for the held transaction, and returns the ticket's record if it is used.
+// send submits the held transaction, and returns the ticket's record if it is used.
 func (c *ticketCall) send(ctx context.Context) (*api.UsedBy, error) {
-	outcome, err := c.node.Poll(ctx, c.held.raw)
+	outcome, err := c.poll(ctx)
 	c.delay.note(outcome)
 	if client.NotAccepted(err) {
 		c.refusal = err

@@ -98,7 +98,7 @@ func (c *ticketCall) next(ctx context.Context, state ticketState) (*chain.Tx, er
 	tx := c.want
 	tx.Fee = c.leastFee(state.account, state.Pending)
 	tx.ValidUntil = client.Expiry(state.account)
-	if err := c.confirmAssets(ctx, c.node); err != nil {
+	if err := c.confirmAssets(ctx, c.net.assetNames); err != nil {
 		return nil, err
 	}
 	if !affords(state.account, c.spends(), tx.Fee) {
@@ -137,10 +137,15 @@ func (c *ticketCall) leastFee(account *api.Account, pending *api.Transaction) ui
 	return max(c.fee, minFee*weight)
 }
 
+// isAffordable reports whether an account can pay for the order, at the least fee.
+func (c *ticketCall) isAffordable(account *api.Account) bool {
+	return affords(account, c.spends(), c.leastFee(account, nil))
+}
+
 // signAndStore replaces the held transaction by tx, also in the outbox unless another call was first.
 func (c *ticketCall) signAndStore(ctx context.Context, tx *chain.Tx) error {
 	c.signed = true
-	raw, err := settlement.SignFor(ctx, c.net.genesis, tx, c.key.address, c.key.sign)
+	raw, err := c.key.signTx(ctx, c.net.genesis, tx)
 	if err != nil {
 		return err
 	}

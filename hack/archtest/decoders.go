@@ -156,6 +156,7 @@ var Decoders = []Decoder{
 	{"cmd/posnet/internal/recoverycmd.parseReports", "user", "cmd/posnet/internal/recoverycmd.FuzzReports"},
 	{"cmd/posnet/internal/signing.parseSignature", "user", "cmd/posnet/internal/signing.FuzzASignatureIsReadInEveryForm"},
 	{"cmd/posnet/internal/signing.Command.checkKeyVersion", "user", "cmd/posnet/internal/signing.FuzzAnswersOfKeyServices"},
+	{"node/httpapi/client.decodeTickets", "node", "node/httpapi/client/internal/withnode.FuzzAnswers"},
 	{"node/httpapi/client.refused", "node", "node/httpapi/client/internal/withnode.FuzzAnswers"},
 	{"node/telemetry.ParseFormat", "user", "node/telemetry.FuzzWords"},
 	{"node/telemetry.ParseLevel", "user", "node/telemetry.FuzzWords"},

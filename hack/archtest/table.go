@@ -71,8 +71,12 @@ var Table = map[string]Rule{
 	"api/v1alpha1": {Only: kubeTypes},
 
 	"examples/...": {May: []string{"client", "node/chain", "node/keys"}, Never: servers},
-	"client":       {May: []string{"node/approval", "node/chain", "node/durable", "node/keys", "node/httpapi/api", "node/httpapi/client", "node/settlement", "node/terminal", "node/textfile"}, Never: servers},
+	"client": {Never: servers, May: []string{
+		"client/internal/gather", "node/approval", "node/chain", "node/durable", "node/keys", "node/httpapi/api",
+		"node/httpapi/client", "node/pause", "node/settlement", "node/terminal", "node/textfile",
+	}},
 
+	"client/internal/gather":                {},
 	"client/internal/withnode":              {},
 	"node/httpapi/client/internal/withnode": {},
 

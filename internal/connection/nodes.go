@@ -27,7 +27,7 @@ func DefaultTransport(config *tls.Config) *http.Transport {
 		TLSHandshakeTimeout: connectTimeout,
 		ForceAttemptHTTP2:   true,
 		HTTP2:               &http.HTTP2Config{SendPingTimeout: pingInterval, PingTimeout: pingInterval},
-		MaxIdleConnsPerHost: 64,
+		MaxIdleConnsPerHost: 1024, // as many requests as may wait at a node
 		IdleConnTimeout:     30 * time.Second,
 	}
 }

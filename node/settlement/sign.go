@@ -52,6 +52,20 @@ func SignFor(ctx context.Context, genesis chain.Hash, tx *chain.Tx, key chain.Ad
 	return chain.Encode(&chain.SignedTx{Tx: *tx, Approvals: []chain.Approval{approval}}), nil
 }
 
+// SignWithKey is [SignFor] with a key of this process, which cannot hang and whose signature needs no verification.
+func SignWithKey(genesis chain.Hash, tx *chain.Tx, key keys.PrivateKey) ([]byte, error) {
+	if err := tx.Check(); err != nil {
+		return nil, err
+	}
+	if !needsApproval(tx, key.Public()) {
+		return chain.SignTx(genesis, tx, key.Sign), nil
+	}
+
+	signature := key.Sign(chain.ApprovalMessage(genesis, tx.From, tx.ID()))
+	approval := chain.Approval{Account: tx.From, Key: key.Public(), Signature: signature}
+	return chain.Encode(&chain.SignedTx{Tx: *tx, Approvals: []chain.Approval{approval}}), nil
+}
+
 // WeightFor is the weight of what [SignFor] makes of a transaction. Its least fee is minFee times that.
 func WeightFor(tx *chain.Tx, key chain.Address) uint64 {
 	if needsApproval(tx, key) {

@@ -115,6 +115,11 @@ func onlyThisNode(err error) bool {
 	return errors.Is(err, errNoHistory) || errors.Is(err, errMayBeSent) || isOtherChain(err)
 }
 
+// lacksRoute reports whether a node has answered that it does not know the path or the method.
+func lacksRoute(err error) bool {
+	return Code(err) == api.CodeNotFound || Code(err) == api.CodeMethodNotAllowed
+}
+
 // lacksRequest reports whether the node is of a release that does not know the path, the method or a parameter.
 func lacksRequest(err error) bool {
 	e, ok := errors.AsType[*Error](err)
@@ -122,7 +127,7 @@ func lacksRequest(err error) bool {
 		return false
 	}
 	lacksParameter := e.Code == api.CodeBadParameter && strings.Contains(e.Message, ": unknown parameter")
-	return e.Code == api.CodeNotFound || e.Code == api.CodeMethodNotAllowed || lacksParameter
+	return lacksRoute(err) || lacksParameter
 }
 
 // sameEverywhere reports whether an error ends a call without a request to another node.

@@ -106,7 +106,7 @@ func lacksPut(err error) bool {
 	if strange, ok := errors.AsType[*unexpectedResponse](err); ok {
 		return strange.code/100 == 4 && !strange.passes() || strange.code == http.StatusNotImplemented
 	}
-	return Code(err) == api.CodeMethodNotAllowed || Code(err) == api.CodeNotFound
+	return lacksRoute(err)
 }
 
 // mayHavePassedOn reports whether a proxy may have sent its error after it passed a PUT on to a node.

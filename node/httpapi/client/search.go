@@ -38,6 +38,8 @@ type question[T any] struct {
 	hold    time.Duration // for how long a node may keep the request before it answers
 	submits bool          // the request may put a transaction into the pool
 	ask     func(ctx context.Context, node *Client) (*T, error)
+
+	oneRound bool // no node is asked twice
 }
 
 // answer returns the answer of the client's node. A client of several nodes searches for one that counts.
@@ -55,7 +57,7 @@ func (q question[T]) answer(ctx context.Context, c *Client) (*T, error) {
 	began := time.Now()
 	for {
 		answer, done, err := s.round(ctx)
-		if done {
+		if done || q.oneRound {
 			return answer, err
 		}
 

@@ -138,6 +138,8 @@ func (v *visit) mayBeCutOff(answer any) bool {
 	switch a := answer.(type) {
 	case *api.Outcome:
 		return a.Status == api.OutcomePending
+	case *api.BatchOutcomes:
+		return v.unsynced || onlyWaits(a)
 	case *api.EventPage:
 		return v.unsynced || !v.described && len(a.Events) == 0
 	}
@@ -172,6 +174,10 @@ func heightOf(answer any) (height uint64, ok bool) {
 	case *api.Asset:
 		return a.Height, true
 	case *api.Ticket:
+		return a.Height, true
+	case *api.TicketBatch:
+		return a.Account.Height, true
+	case *api.BatchOutcomes:
 		return a.Height, true
 	case *api.Rules:
 		return a.Height, true

@@ -45,6 +45,14 @@ func calls(genesis chain.Hash, set *stake.Set) map[string]func(context.Context, 
 		"peers":   func(ctx context.Context, c *client.Client) error { _, err := c.Peers(ctx); return err },
 		"pool":    func(ctx context.Context, c *client.Client) error { _, err := c.Pool(ctx, "", 5); return err },
 		"submit":  func(ctx context.Context, c *client.Client) error { _, err := c.Submit(ctx, []byte{1}); return err },
+		"tickets": func(ctx context.Context, c *client.Client) error {
+			_, err := c.Tickets(ctx, a, []uint64{chain.FirstTicket, chain.FirstTicket + 1})
+			return err
+		},
+		"batch": func(ctx context.Context, c *client.Client) error {
+			_, err := c.PutBatch(ctx, [][]byte{{1}}, 0)
+			return err
+		},
 		"block": func(ctx context.Context, c *client.Client) error {
 			b, err := c.Block(ctx, "latest")
 			if err == nil {

@@ -1,0 +1,85 @@
+package client
+
+import (
+	"context"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/posnet/posnet/client/internal/gather"
+	"github.com/posnet/posnet/node/httpapi/client"
+)
+
+const (
+	// assetMemory is for how long a confirmation counts. A transaction has only the number of an asset, and after a
+	// restore of the chain that can be another asset's.
+	assetMemory = 10 * time.Second
+	// maxAssetNames limits how many confirmations are kept.
+	maxAssetNames = 1024
+)
+
+// assetNames remembers the full names of assets that a node has confirmed.
+type assetNames struct {
+	node    func() *client.Client
+	lookups gather.Queue[string, struct{}, error]
+
+	mu      sync.Mutex
+	askedAt map[string]time.Time
+}
+
+func newAssetNames(node func() *client.Client) *assetNames {
+	a := &assetNames{node: node, askedAt: map[string]time.Time{}}
+	a.lookups.Patience = gatherTime
+	a.lookups.Send = func(ctx context.Context, name string, calls []struct{}) []error {
+		return slices.Repeat([]error{a.lookUp(ctx, name)}, len(calls))
+	}
+	return a
+}
+
+// confirm fails unless an asset has this full name. Concurrent calls share a request.
+func (a *assetNames) confirm(ctx context.Context, name string) error {
+	if a.isConfirmed(name) {
+		return nil
+	}
+
+	turn, err := a.lookups.Join(ctx, name, struct{}{})
+	if err != nil {
+		return err
+	}
+	defer turn.End()
+
+	if turn.Alone {
+		return a.lookUp(ctx, name)
+	}
+	return turn.Result
+}
+
+// lookUp asks a node, unless the lookup that the call has waited for has confirmed the name.
+func (a *assetNames) lookUp(ctx context.Context, name string) error {
+	if a.isConfirmed(name) {
+		return nil
+	}
+
+	began := time.Now()
+	if _, err := a.node().Asset(ctx, name, false); err != nil {
+		return err
+	}
+	a.remember(name, began)
+	return nil
+}
+
+func (a *assetNames) isConfirmed(name string) bool {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	askedAt, ok := a.askedAt[name]
+	return ok && time.Since(askedAt) < assetMemory
+}
+
+func (a *assetNames) remember(name string, askedAt time.Time) {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	if len(a.askedAt) >= maxAssetNames {
+		clear(a.askedAt)
+	}
+	a.askedAt[name] = askedAt
+}

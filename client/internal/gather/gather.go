@@ -1,0 +1,229 @@
+// Package gather lets concurrent calls share one request, and never delays a call that is alone.
+//
+// A call that finds no request in flight makes its own at once. Calls that arrive meanwhile form a group, which leaves
+// when a request ends, when it has waited long enough, or when it is full. A call joins only a request that has not begun,
+// so its result is never older than the call.
+package gather
+
+import (
+	"context"
+	"slices"
+	"sync"
+	"time"
+)
+
+// Queue gathers the calls that have the same key. Set its fields before the first call. It keeps nothing for a key
+// that has no calls.
+type Queue[Key comparable, Item, Result any] struct {
+	// Send makes one request for two or more items, and returns a result for each. ctx ends when all callers have left.
+	// It has the latest of their deadlines, if each has one.
+	Send func(ctx context.Context, key Key, items []Item) []Result
+	// Patience is for how long a group waits for a request to end. 0 is no limit, so requests overlap only if a group is full.
+	Patience time.Duration
+	// MaxItems is the number of items with which a group is full. 0 is no limit.
+	MaxItems int
+	// MaxSize limits the sum of Size over the items of a group. Without Size, there is no limit.
+	MaxSize int
+	Size    func(Item) int
+
+	mu       sync.Mutex
+	inFlight map[Key]int                       // the number of requests
+	waiting  map[Key]*group[Key, Item, Result] // only for keys with a request in flight
+}
+
+// group is the calls of one request.
+type group[Key comparable, Item, Result any] struct {
+	key   Key
+	calls []*call[Item, Result] // they do not change once the group is sent
+	size  int
+	timer *time.Timer // nil: it waits without a limit, or not at all
+
+	sent    bool
+	callers int           // that still wait for the sent group
+	end     func()        // ends the request: when the last of them has left, or the only one is done
+	ready   chan struct{} // closed when the calls have their results, or the only call may make its request
+}
+
+type call[Item, Result any] struct {
+	item     Item
+	size     int
+	deadline time.Time // zero: none
+	result   Result
+}
+
+// Turn is the end of a call's wait.
+type Turn[Result any] struct {
+	// Alone means that the call is the only one of its group. It makes its own request, which is in flight until End.
+	Alone bool
+	// Result is that of the shared request. It is zero if the call is alone.
+	Result Result
+
+	end func()
+}
+
+// End must be called once for each turn.
+func (t Turn[Result]) End() {
+	if t.end != nil {
+		t.end()
+	}
+}
+
+// Join waits until a shared request has a result for the item, or the call may make its own. If ctx ends first, it
+// returns the cause. The item is then left out, unless its request has begun.
+func (q *Queue[Key, Item, Result]) Join(ctx context.Context, key Key, item Item) (Turn[Result], error) {
+	if ctx.Err() != nil {
+		return Turn[Result]{}, context.Cause(ctx)
+	}
+
+	c := &call[Item, Result]{item: item}
+	c.deadline, _ = ctx.Deadline()
+	if q.Size != nil {
+		c.size = q.Size(item)
+	}
+	g := q.add(key, c)
+
+	select {
+	case <-g.ready:
+	case <-ctx.Done():
+		q.leave(g, c)
+		return Turn[Result]{}, context.Cause(ctx)
+	}
+	if len(g.calls) == 1 {
+		return Turn[Result]{Alone: true, end: g.end}, nil
+	}
+	return Turn[Result]{Result: c.result}, nil
+}
+
+// add puts a call into the waiting group, and sends that if it need not wait.
+func (q *Queue[Key, Item, Result]) add(key Key, c *call[Item, Result]) *group[Key, Item, Result] {
+	q.mu.Lock()
+	defer q.mu.Unlock()
+
+	if q.waiting == nil {
+		q.waiting = map[Key]*group[Key, Item, Result]{}
+		q.inFlight = map[Key]int{}
+	}
+	if g := q.waiting[key]; g != nil && g.size+c.size > q.MaxSize {
+		q.send(g)
+	}
+	if q.waiting[key] == nil {
+		q.waiting[key] = &group[Key, Item, Result]{key: key, ready: make(chan struct{})}
+	}
+
+	g := q.waiting[key]
+	g.calls = append(g.calls, c)
+	g.size += c.size
+
+	isFull := len(g.calls) == q.MaxItems || q.Size != nil && g.size >= q.MaxSize
+	switch {
+	case isFull || q.inFlight[key] == 0:
+		q.send(g)
+	case g.timer == nil && q.Patience > 0:
+		g.timer = time.AfterFunc(q.Patience, func() { q.expire(g) })
+	}
+	return g
+}
+
+// expire sends a group that has waited long enough.
+func (q *Queue[Key, Item, Result]) expire(g *group[Key, Item, Result]) {
+	q.mu.Lock()
+	defer q.mu.Unlock()
+	if q.waiting[g.key] == g {
+		q.send(g)
+	}
+}
+
+// send begins the request of the waiting group. It needs the lock.
+func (q *Queue[Key, Item, Result]) send(g *group[Key, Item, Result]) {
+	q.stopWaiting(g)
+	q.inFlight[g.key]++
+	g.sent = true
+	g.callers = len(g.calls)
+
+	if len(g.calls) == 1 {
+		g.end = func() { q.finish(g.key) }
+		close(g.ready)
+		return
+	}
+
+	ctx, cancel := g.context()
+	g.end = cancel
+	go func() {
+		defer close(g.ready)
+		defer q.finish(g.key)
+		defer cancel()
+
+		for i, result := range q.Send(ctx, g.key, g.items()) {
+			g.calls[i].result = result
+		}
+	}()
+}
+
+// stopWaiting needs the lock.
+func (q *Queue[Key, Item, Result]) stopWaiting(g *group[Key, Item, Result]) {
+	delete(q.waiting, g.key)
+	if g.timer != nil {
+		g.timer.Stop()
+	}
+}
+
+// finish records the end of a request, and sends the group that has waited for it.
+func (q *Queue[Key, Item, Result]) finish(key Key) {
+	q.mu.Lock()
+	defer q.mu.Unlock()
+
+	q.inFlight[key]--
+	if q.inFlight[key] == 0 {
+		delete(q.inFlight, key)
+	}
+	if g := q.waiting[key]; g != nil {
+		q.send(g)
+	}
+}
+
+// leave takes a call out of a waiting group. The last call to leave a sent group ends its request.
+func (q *Queue[Key, Item, Result]) leave(g *group[Key, Item, Result], c *call[Item, Result]) {
+	q.mu.Lock()
+	if g.sent {
+		g.callers--
+	} else {
+		q.remove(g, c)
+	}
+	isAbandoned := g.sent && g.callers == 0
+	q.mu.Unlock()
+
+	if isAbandoned {
+		g.end()
+	}
+}
+
+// remove needs the lock.
+func (q *Queue[Key, Item, Result]) remove(g *group[Key, Item, Result], c *call[Item, Result]) {
+	g.calls = slices.DeleteFunc(g.calls, func(other *call[Item, Result]) bool { return other == c })
+	g.size -= c.size
+	if len(g.calls) == 0 {
+		q.stopWaiting(g)
+	}
+}
+
+func (g *group[Key, Item, Result]) items() []Item {
+	items := make([]Item, len(g.calls))
+	for i, c := range g.calls {
+		items[i] = c.item
+	}
+	return items
+}
+
+// context lasts as long as that of the most patient call.
+func (g *group[Key, Item, Result]) context() (context.Context, context.CancelFunc) {
+	var latest time.Time
+	for _, c := range g.calls {
+		if c.deadline.IsZero() {
+			return context.WithCancel(context.Background())
+		}
+		if c.deadline.After(latest) {
+			latest = c.deadline
+		}
+	}
+	return context.WithDeadline(context.Background(), latest)
+}

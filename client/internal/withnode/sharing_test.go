@@ -1,0 +1,99 @@
+package withnode_test
+
+import (
+	"fmt"
+	"net/http"
+	"strings"
+	"sync"
+	"sync/atomic"
+	"testing"
+
+	"github.com/posnet/posnet/client"
+	"github.com/posnet/posnet/hack/testing/httpapitest"
+	"github.com/posnet/posnet/node/chain"
+	"github.com/posnet/posnet/node/httpapi"
+)
+
+// newBusyOffice has a chain that forges whenever a submission is about to wait.
+func newBusyOffice(t *testing.T) *office {
+	o := newOffice(t)
+	node := must(httpapi.New(o.solo, httpapi.Options{})).Handler()
+	o.net = connectTo(t, http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if r.Method == http.MethodPut {
+			r.URL.RawQuery = "" // no wait
+			defer o.solo.Forge()
+		}
+		node.ServeHTTP(w, r)
+	}))
+	return o
+}
+
+func TestEachOfManyConcurrentCallsHasItsOwnResult(t *testing.T) {
+	t.Parallel()
+	o := newBusyOffice(t)
+	box := o.newOutbox()
+	o.commit(o.payment("paid", wage.Amount))
+	o.commit(o.payment("alias#1", wage.Amount))
+	o.commit(o.payment("other", wage.Amount+1))
+	o.commit(o.cancellation("cancelled"))
+
+	want := map[string]error{"paid": nil, "alias": nil, "other": client.ErrOtherPayment, "cancelled": client.ErrCancelled}
+	const fresh = 20
+	for i := range fresh {
+		want[fmt.Sprint("new-", i)] = nil
+	}
+
+	var calls sync.WaitGroup
+	for name, result := range want {
+		for range 2 {
+			calls.Go(func() {
+				_, err := o.pay(name, box)
+				expectOnly(t, err, result)
+			})
+		}
+	}
+	calls.Wait()
+	o.expectPaid((fresh+3)*wage.Amount + 1)
+}
+
+func TestAPlainPaymentReadsItsAccountOnceWhenTheChainIsKnownToHaveTickets(t *testing.T) {
+	t.Parallel()
+	o := newOffice(t)
+	node := must(httpapi.New(eager{o.solo}, httpapi.Options{})).Handler()
+	var reads atomic.Int64
+	o.net = connectTo(t, http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if strings.HasSuffix(r.URL.Path, o.from.String()) {
+			reads.Add(1)
+		}
+		node.ServeHTTP(w, r)
+	}))
+	box := o.newOutbox()
+	must(o.pay("first", box))
+
+	reads.Store(0)
+	nonce := o.nonceOf(must(o.pay("second", box)))
+	if reads.Load() != 1 || nonce != o.ticket("second") {
+		t.Errorf("got %d reads and the nonce %d, want one read and the ticket", reads.Load(), nonce)
+	}
+}
+
+func TestAPlainPaymentTakesANonceOnAChainThatIsRestoredFromBeforeVersion3(t *testing.T) {
+	t.Parallel()
+	var chains []http.Handler
+	for _, solo := range []*httpapitest.Solo{httpapitest.NewVersion3(t), httpapitest.New(t)} {
+		chains = append(chains, must(httpapi.New(eager{solo}, httpapi.Options{})).Handler())
+	}
+	var current atomic.Int64
+	o := newOffice(t)
+	o.net = connectTo(t, http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		chains[current.Load()].ServeHTTP(w, r)
+	}))
+	box := o.newOutbox()
+	must(o.pay("before", box))
+
+	current.Store(1)
+	o.net.Node().ForgetHeight()
+	if nonce := o.nonceOf(must(o.pay("after", box))); chain.IsTicket(nonce) {
+		t.Errorf("the payment has the ticket %d, want an ordinary nonce", nonce)
+	}
+}
