@@ -1,4 +1,6 @@
 // Addresses are public keys in bech32m (BIP 350) with the prefix "pos".
+import { Recent } from "./recent.js";
+
 const prefix = "pos";
 const letters = "qpzry9x8gf2tvdw0s3jn54khce6mua7l";
 const generator = [0x3b6a57b2, 0x26508e6d, 0x1ea119fa, 0x3d4233dd, 0x2a1462b3];
@@ -7,14 +9,19 @@ const checksumLetters = 6;
 
 const expandedPrefix = [...prefix].map((c) => c.charCodeAt(0) >> 5).concat(0, [...prefix].map((c) => c.charCodeAt(0) & 31));
 
+// One payment converts each of its addresses many times.
+const mostCached = 1024;
+const keysByAddress = new Recent<string, Uint8Array>(mostCached);
+const addressesByKey = new Recent<string, string>(mostCached);
+
 function checksum(values: number[]): number {
   let sum = 1;
   for (const value of [...expandedPrefix, ...values]) {
     const top = sum >>> 25;
     sum = ((sum & 0x1ffffff) << 5) ^ value;
-    generator.forEach((g, bit) => {
-      if ((top >>> bit) & 1) sum ^= g;
-    });
+    for (let bit = 0; bit < generator.length; bit++) {
+      if ((top >>> bit) & 1) sum ^= generator[bit]!;
+    }
   }
   return sum;
 }
@@ -38,6 +45,17 @@ function regroup(values: Iterable<number>, from: number, to: number): { out: num
 
 /** The address of a public key. */
 export function formatAddress(publicKey: Uint8Array): string {
+  const bytes = String.fromCharCode(...publicKey);
+  return addressesByKey.get(bytes) ?? addressesByKey.set(bytes, encode(publicKey));
+}
+
+/** The public key of an address. A mistyped character is always noticed. */
+export function parseAddress(address: string): Uint8Array {
+  const publicKey = keysByAddress.get(address) ?? keysByAddress.set(address, decode(address));
+  return publicKey.slice();
+}
+
+function encode(publicKey: Uint8Array): string {
   const { out, rest, bits } = regroup(publicKey, 8, 5);
   if (bits > 0) out.push(rest << (5 - bits));
   const sum = checksum([...out, 0, 0, 0, 0, 0, 0]) ^ bech32m;
@@ -45,8 +63,7 @@ export function formatAddress(publicKey: Uint8Array): string {
   return `${prefix}1${out.map((v) => letters[v]).join("")}`;
 }
 
-/** The public key of an address. A mistyped character is always noticed. */
-export function parseAddress(address: string): Uint8Array {
+function decode(address: string): Uint8Array {
   const wrong = (why: string) => new TypeError(`${JSON.stringify(address)} is not an address: ${why}; copy it again`);
   if (typeof address !== "string" || (address !== address.toLowerCase() && address !== address.toUpperCase())) {
     throw wrong("it must be text in small letters");

@@ -3,14 +3,13 @@ import { bytesToHex, hexToBytes } from "@noble/hashes/utils.js";
 
 import { parseAddress } from "./address.js";
 import type { Approval } from "./api.js";
-import * as cbor from "./cbor.js";
 import { reason } from "./errors.js";
 import { nameIn, withName } from "./file-name.js";
 import { normalised } from "./order.js";
 import { paymentsOf } from "./parts.js";
 import { checkApproval } from "./signed.js";
 import { isTicket, ticketFor } from "./ticket.js";
-import { type Body, checkBody, decodeBody, encode, idOf } from "./transaction.js";
+import { type Body, checkBody, decodeBody, encode, encodeSigned, idOf } from "./transaction.js";
 
 export const mostApprovals = 16;
 const version = 1;
@@ -69,9 +68,7 @@ export class ApprovalFile {
 
   /** The encoding that nodes accept once no approval is missing. */
   signed(): Uint8Array {
-    const fields = [cbor.decode(this.#encoding), new Uint8Array(64)];
-    const approvals = this.approvals.map((a) => [parseAddress(a.account), parseAddress(a.key), hexToBytes(a.signature)]);
-    return cbor.encode(approvals.length > 0 ? [...fields, approvals] : fields);
+    return encodeSigned(this.tx, new Uint8Array(64), this.approvals);
   }
 
   toJSON(): object {

@@ -2,20 +2,20 @@ import * as ed25519 from "@noble/ed25519";
 import { sha512 } from "@noble/hashes/sha2.js";
 
 import { formatAddress, parseAddress } from "./address.js";
+import { type NativeKey, nativeKey, pkcs8, verifiesNatively } from "./native-ed25519.js";
 
 ed25519.hashes.sha512 = sha512; // browsers have none of their own on plain HTTP
-
-/** What PKCS#8 (RFC 8410) has before the 32 bytes of an Ed25519 key. */
-const pkcs8 = [0x30, 0x2e, 0x02, 0x01, 0x00, 0x30, 0x05, 0x06, 0x03, 0x2b, 0x65, 0x70, 0x04, 0x22, 0x04, 0x20];
 
 /** The private key of an account. Its secret shows in no log and in no JSON. */
 export class Key {
   readonly address: string;
   readonly #seed: Uint8Array;
+  readonly #native: NativeKey | undefined;
 
   private constructor(seed: Uint8Array) {
     this.#seed = seed;
-    this.address = formatAddress(ed25519.getPublicKey(seed));
+    this.#native = nativeKey(seed);
+    this.address = formatAddress(this.#native?.publicKey ?? ed25519.getPublicKey(seed));
   }
 
   /** The key of a seed of 32 secret bytes. */
@@ -45,12 +45,15 @@ export class Key {
   }
 
   sign(message: Uint8Array): Uint8Array {
+    if (this.#native && message instanceof Uint8Array) return this.#native.sign(message);
     return ed25519.sign(message, this.#seed);
   }
 }
 
 /** Whether the account with this address has signed the message. */
 export function verify(address: string, message: Uint8Array, signature: Uint8Array): boolean {
+  if (verifiesNatively(address, message, signature)) return true;
+
   try {
     return ed25519.verify(signature, message, parseAddress(address));
   } catch {

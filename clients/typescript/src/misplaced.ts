@@ -166,8 +166,10 @@ function isOtherAccount(value: unknown, account: string): boolean {
 }
 
 function addressOf(value: unknown): string | undefined {
+  if (typeof value !== "string") return undefined;
+
   try {
-    return normalised(value as string);
+    return normalised(value);
   } catch {
     return undefined;
   }

@@ -31,6 +31,8 @@ export class Entry {
   readonly #name: string;
   readonly #genesisHash: string;
   readonly #deadline: number;
+  /** The last transaction that was read or written. Its text is not verified again. */
+  #verified: Signed | undefined;
 
   constructor(outbox: Outbox, name: string, genesisHash: string, deadline: number) {
     this.#outbox = outbox;
@@ -47,9 +49,11 @@ export class Entry {
     } catch (error) {
       throw unknownOutcome(this.#name, `the outbox cannot be read: ${reason(error)}`, error);
     }
+    if (text === undefined) return undefined;
 
     try {
-      return text === undefined ? undefined : decode(text, this.#genesisHash);
+      if (text !== this.#verified?.text) this.#verified = decode(text, this.#genesisHash);
+      return this.#verified;
     } catch (error) {
       throw unknownOutcome(this.#name, `the stored payment is damaged or of another chain (after a reset, use a new outbox): ${reason(error)}`, error);
     }
@@ -74,6 +78,7 @@ export class Entry {
 
   /** Tries to replace a transaction. Only `read` tells whether another caller was first. */
   async write(signed: Signed, replaces: Signed | undefined): Promise<void> {
+    this.#verified = signed;
     if (!replaces) await this.impliesTickets(); // an outbox can tell that it is new only before its first payment
     await this.#limit(this.#outbox.put(this.#name, signed.text, replaces?.text));
   }

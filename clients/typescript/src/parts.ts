@@ -18,6 +18,9 @@ export interface EncodedPart {
   memo: Uint8Array;
 }
 
+/** The valid parts of payloads, which are never changed. One payment needs its parts many times. */
+const decoded = new WeakMap<Uint8Array, EncodedPart[]>();
+
 export function encodeParts(parts: EncodedPart[]): Uint8Array {
   return cbor.encode(parts.map((p) => [parseAddress(p.from), parseAddress(p.to), p.asset, p.amount, p.memo]));
 }
@@ -27,8 +30,8 @@ export function paymentsOf(tx: Body): EncodedPart[] {
   if (tx.kind === "transfer") return [{ from: tx.from, to: tx.to, asset: 0n, amount: tx.amount, memo: tx.memo }];
   if (tx.kind !== "deal") return [];
 
-  const parts = cbor.list(cbor.decode(tx.payload ?? new Uint8Array())).map(decodePart);
-  checkParts(parts);
+  const payload = tx.payload ?? new Uint8Array();
+  const parts = decoded.get(payload) ?? decodeParts(payload);
   return parts.map((part) => (part.memo.length > 0 ? part : { ...part, memo: tx.memo }));
 }
 
@@ -40,9 +43,10 @@ export function weightOf(tx: Body, approvals: number): bigint {
 /** Whether two transactions of one sender have the same effect. The order of parts does not matter. */
 export function samePayments(a: Body, b: Body): boolean {
   if (a.from !== b.from) return false;
+  if (equalContents(a, b)) return true;
 
   const ofA = fingerprints(a);
-  return equalContents(a, b) || (ofA.length > 0 && ofA.join() === fingerprints(b).join());
+  return ofA.length > 0 && ofA.join() === fingerprints(b).join();
 }
 
 /** Whether some payment is made by both transactions. */
@@ -53,6 +57,13 @@ export function sharePayment(a: Body, b: Body): boolean {
 
 function fingerprints(tx: Body): string[] {
   return paymentsOf(tx).map((part) => bytesToHex(encodeParts([part]))).sort();
+}
+
+function decodeParts(payload: Uint8Array): EncodedPart[] {
+  const parts = cbor.list(cbor.decode(payload)).map(decodePart);
+  checkParts(parts);
+  decoded.set(payload, parts);
+  return parts;
 }
 
 function decodePart(item: cbor.Item): EncodedPart {

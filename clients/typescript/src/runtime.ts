@@ -6,11 +6,19 @@ interface Process {
 }
 
 interface Modules {
-  "node:crypto": { X509Certificate: new (pem: string) => object };
+  "node:crypto": Cryptography;
   "node:fs": FileSystem;
   "node:https": HTTPS;
   "node:path": { resolve(...parts: string[]): string };
   "node:tls": { createSecureContext(options: object): object };
+}
+
+interface Cryptography {
+  X509Certificate: new (pem: string) => object;
+  createPrivateKey(encoded: object): object;
+  createPublicKey(encodedOrPrivateKey: object): { export(options: object): Uint8Array };
+  sign(algorithm: null, message: Uint8Array, key: object): Uint8Array;
+  verify(algorithm: null, message: Uint8Array, key: object, signature: Uint8Array): boolean;
 }
 
 interface FileSystem {

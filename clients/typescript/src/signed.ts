@@ -6,7 +6,7 @@ import type * as api from "./api.js";
 import { PosnetError, reason } from "./errors.js";
 import { verify } from "./key.js";
 import { until } from "./time.js";
-import { type Body, bodyOf, idOf, messageOf } from "./transaction.js";
+import { type Body, bodyOf, encodeSigned, idOf, messageOf } from "./transaction.js";
 
 /** The signature of a transaction that has approvals instead. */
 const noSignature = "00".repeat(64);
@@ -27,11 +27,17 @@ export interface Signed {
   request: { tx: api.TxFields; signature: string; approvals?: api.Approval[] };
 }
 
+/** A transaction, and the JSON that submits it. */
+export type Sendable = Pick<Signed, "id" | "body"> & { request: Signed["request"] | { transaction: string } };
+
 /** Signs a transaction and verifies the signature, because an invalid one in the outbox would block the name. */
 export async function sign(signer: Signer, genesisHash: string, tx: api.TxFields, deadline: number): Promise<Signed> {
   if (needsApproval(tx, signer.address.toLowerCase())) {
-    const approval = await signApproval(signer, genesisHash, tx.from, idOf(bodyOf(tx)), deadline);
-    return decode(JSON.stringify({ tx, signature: noSignature, approvals: [approval] }), genesisHash);
+    const body = bodyOf(tx);
+    const id = idOf(body);
+    const approval = await signApproval(signer, genesisHash, tx.from, id, deadline);
+    const request = { tx, signature: noSignature, approvals: [approval] };
+    return { text: JSON.stringify(request), id, body, request };
   }
 
   try {
@@ -56,6 +62,12 @@ export function decode(text: string, genesisHash: string): Signed {
     throw new Error("the signature is not valid for this account and chain");
   }
   return { text, id: idOf(body), body, request: { tx, signature } };
+}
+
+/** The canonical encoding of a signed transaction, in hexadecimal. */
+export function encodingOf({ body, request }: Sendable): string {
+  if ("transaction" in request) return request.transaction;
+  return bytesToHex(encodeSigned(body, hexToBytes(request.signature), request.approvals ?? []));
 }
 
 /** Whether a key signs with an approval. Unlike a deal, an approval's message is short enough for key services. */

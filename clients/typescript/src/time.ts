@@ -20,15 +20,16 @@ export function sleep(duration: number, signal?: AbortSignal): Promise<void> {
 
 /** Returns the result of `work`, or abandons it and throws the signal's reason. */
 export async function unlessAborted<T>(signal: AbortSignal | undefined, work: () => Promise<T>): Promise<T> {
-  signal?.throwIfAborted();
+  if (!signal) return work();
+  signal.throwIfAborted();
 
   let abort!: () => void;
-  const aborted = new Promise<never>((_, reject) => (abort = () => reject(signal?.reason)));
-  signal?.addEventListener("abort", abort);
+  const aborted = new Promise<never>((_, reject) => (abort = () => reject(signal.reason)));
+  signal.addEventListener("abort", abort);
   try {
     return await Promise.race([work(), aborted]);
   } finally {
-    signal?.removeEventListener("abort", abort);
+    signal.removeEventListener("abort", abort);
   }
 }
 

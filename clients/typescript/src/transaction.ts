@@ -40,7 +40,18 @@ export interface Body {
 
 /** The canonical encoding of the unsigned body. */
 export function encode(tx: Body): Uint8Array {
-  return cbor.encode([
+  return cbor.encode(itemsOf(tx));
+}
+
+/** The canonical encoding that nodes accept. A transaction with approvals has a signature of zeros. */
+export function encodeSigned(tx: Body, signature: Uint8Array, approvals: readonly api.Approval[]): Uint8Array {
+  const fields = [itemsOf(tx), signature];
+  const items = approvals.map((a) => [parseAddress(a.account), parseAddress(a.key), hexToBytes(a.signature)]);
+  return cbor.encode(items.length > 0 ? [...fields, items] : fields);
+}
+
+function itemsOf(tx: Body): cbor.Item[] {
+  return [
     kinds[tx.kind],
     parseAddress(tx.from),
     tx.nonce,
@@ -50,7 +61,7 @@ export function encode(tx: Body): Uint8Array {
     tx.validUntil,
     tx.memo,
     tx.payload ?? new Uint8Array(),
-  ]);
+  ];
 }
 
 /** The reverse of `encode`. It throws if the encoding is not canonical. */
@@ -135,9 +146,12 @@ export type Contents = Pick<Body, "kind" | "to" | "amount" | "memo" | "payload">
 
 /** Whether two payments are equal for their recipient. */
 export function equalContents(a: Contents, b: Contents): boolean {
-  const hex = (value?: Uint8Array) => bytesToHex(value ?? new Uint8Array());
-  const sameData = hex(a.memo) === hex(b.memo) && hex(a.payload) === hex(b.payload);
+  const sameData = equalBytes(a.memo, b.memo) && equalBytes(a.payload, b.payload);
   return a.kind === b.kind && a.to === b.to && a.amount === b.amount && sameData;
+}
+
+function equalBytes(a: Uint8Array = new Uint8Array(), b: Uint8Array = new Uint8Array()): boolean {
+  return a.length === b.length && a.every((byte, i) => byte === b[i]);
 }
 
 /** The expiry of a new payment. A random part keeps equal payments with the same nonce from being one transaction. */

@@ -1,0 +1,92 @@
+import assert from "node:assert/strict";
+import crypto from "node:crypto";
+import { readFileSync } from "node:fs";
+import { test } from "node:test";
+
+import * as ed25519 from "@noble/ed25519";
+import { bytesToHex, concatBytes, hexToBytes } from "@noble/hashes/utils.js";
+
+import { formatAddress, parseAddress } from "../dist/address.js";
+import { Key, verify } from "../dist/key.js";
+import { verifiesNatively } from "../dist/native-ed25519.js";
+import { Recent } from "../dist/recent.js";
+import { encodingOf } from "../dist/signed.js";
+import { bodyOf } from "../dist/transaction.js";
+import { euro, FakeChain } from "./fake-chain.js";
+
+const vectors = JSON.parse(readFileSync(new URL("../../vectors.json", import.meta.url), "utf8"));
+const seed = new Uint8Array(32).fill(1);
+const message = Uint8Array.of(1, 2, 3);
+
+/** Points of order 1, 2 and 4, also in encodings that are not canonical. */
+const smallPoints = [
+  `01${"00".repeat(31)}`,
+  `01${"00".repeat(30)}80`,
+  `ee${"ff".repeat(30)}7f`,
+  `ec${"ff".repeat(30)}7f`,
+  "00".repeat(32),
+].map((hex) => hexToBytes(hex));
+/** The order of the group, in little-endian. */
+const order = hexToBytes(`edd3f55c1a631258d69cf7a2def9de14${"00".repeat(15)}10`);
+
+test("the platform changes nothing about which signatures are valid", () => {
+  let onlyInZip215 = 0;
+  for (const publicKey of smallPoints) {
+    const address = formatAddress(publicKey);
+    for (const signature of smallPoints.flatMap((r) => [concatBytes(r, new Uint8Array(32)), concatBytes(r, order)])) {
+      const isValid = ed25519.verify(signature, message, publicKey);
+      assert.equal(verify(address, message, signature), isValid, `${address} ${bytesToHex(signature)}`);
+      if (isValid && !verifiesNatively(address, message, signature)) onlyInZip215++;
+    }
+  }
+  assert.ok(onlyInZip215 > 0);
+});
+
+const cannotSign = { ...crypto, sign: () => assert.fail("not implemented"), verify: () => assert.fail("not implemented") };
+
+for (const [runtime, module] of Object.entries({ "has no node:crypto": undefined, "cannot use Ed25519": cannotSign })) {
+  test(`a runtime that ${runtime} gives the same address and signature`, (t) => {
+    const native = Key.fromSeed(seed);
+    const signature = native.sign(message);
+    t.mock.method(process, "getBuiltinModule", () => module);
+
+    const key = Key.fromSeed(seed);
+    assert.deepEqual([key.address, key.sign(message)], [native.address, signature]);
+    assert.ok(verify(key.address, message, signature));
+    assert.ok(!verify(key.address, message.subarray(1), signature));
+  });
+}
+
+test("a payment is signed once and verified once, by the platform", async (t) => {
+  const net = await new FakeChain(t).connect({ timeout: 60_000 });
+  const key = Key.fromSeed(seed);
+  const to = Key.fromSeed(new Uint8Array(32)).address;
+  const rows = new Map<string, string>();
+  const outbox = { get: (name: string) => rows.get(name), put: (name: string, signed: string) => rows.set(name, signed) };
+  const [signs, verifies] = [t.mock.method(crypto, "sign"), t.mock.method(crypto, "verify")];
+
+  for (const asset of ["POS", euro]) await net.pay(key, { once: asset, to, asset, amount: 5n, ticket: true }, outbox);
+  assert.equal(signs.mock.callCount(), 2);
+  assert.deepEqual(verifies.mock.calls.map(({ result }) => result), [true, true]);
+});
+
+test("signed transactions are encoded for a shared request as in the vectors", () => {
+  for (const { name, id, tx, signature, signed } of vectors.transactions) {
+    assert.equal(encodingOf({ id, body: bodyOf(tx), request: { tx, signature } }), signed, name);
+  }
+  const request = JSON.parse(readFileSync("test/testdata/stored-deal.json", "utf8"));
+  const [{ id, signed }] = vectors.approvedTransactions;
+  assert.equal(encodingOf({ id, body: bodyOf(request.tx), request }), signed);
+});
+
+test("a caller cannot change the cached key of an address", () => {
+  const { address } = Key.fromSeed(seed);
+  parseAddress(address).fill(0);
+  assert.equal(formatAddress(parseAddress(address)), address);
+});
+
+test("a full cache forgets its oldest entry", () => {
+  const cache = new Recent<string, string>(2);
+  for (const key of "abc") cache.set(key, key);
+  assert.deepEqual(["a", "b", "c"].map((key) => cache.get(key)), [undefined, "b", "c"]);
+});
