@@ -45,7 +45,7 @@ export function accountQuestion(address: string): Question<Account> {
   };
 }
 
-function readAccount(json: unknown, address: string): Account {
+export function readAccount(json: unknown, address: string): Account {
   const account = json as api.Account;
   expect(account.address === address.toLowerCase(), "address");
   expect([account.height, account.nonce, account.nextNonce].every(isCount), "height or nonce");

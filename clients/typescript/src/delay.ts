@@ -38,7 +38,7 @@ export class Delay {
 }
 
 /** The reason in a pending outcome, or "". A malformed one is ignored: it must not invalidate the answer. */
-export function delayInOutcome({ delay, missingNonces }: api.Outcome): string {
+export function delayInOutcome({ delay, missingNonces }: Pick<api.Outcome, "delay" | "missingNonces">): string {
   const missing = Array.isArray(missingNonces) ? missingNonces.filter(isCount) : [];
   return [printable(delay), waitsFor(missing)].filter(Boolean).join("; ");
 }

@@ -5,7 +5,9 @@ import type { Endpoint, Failure } from "./endpoint.js";
 import { hasCode, PosnetError } from "./errors.js";
 import { type Nodes, pauseAfter, type Request, unreachable } from "./nodes.js";
 import { judge, type Outcome, readOutcome, type Verdict } from "./outcome.js";
-import type { Signed } from "./signed.js";
+import type { SharedSubmissions, Submitted } from "./shared-submissions.js";
+import type { Sendable } from "./signed.js";
+import { isTicket } from "./ticket.js";
 import { sleep } from "./time.js";
 
 /** How long each node is given to finalise a pending transaction, in milliseconds. */
@@ -13,12 +15,11 @@ const hold = 2_000;
 /** The least time between two waiting requests, in case a node or a proxy does not wait. */
 const shortestHold = 100;
 
-/** A transaction, and the JSON that submits it. */
-export type Sendable = Pick<Signed, "id" | "body"> & { request: object };
-
 /** What a delivery needs from its payment. */
 export interface Sender {
   nodes: Nodes;
+  /** Only a transaction with a ticket may share requests. */
+  submissions?: SharedSubmissions;
   deadline: number;
   delay: Delay;
   /** Whether this call chose the transaction's nonce, and has not sent the transaction with another fee. */
@@ -39,46 +40,60 @@ export type Result =
   | { state: "undecided"; error: Error };
 
 /** The result of asking each node at most once. */
-type Round = Result | { state: "pending"; node: Endpoint } | { state: "no_answer"; failures: Failure[] };
+type Round =
+  | Result
+  /** With `othersFinal`, the wait ended early because another transaction of a shared request was final. */
+  | { state: "pending"; node: Endpoint; othersFinal?: boolean }
+  | { state: "no_answer"; failures: Failure[] };
 
 export class Delivery {
   /** Whether a node may have accepted the payment. It never becomes false again. */
   mayBeAccepted: boolean;
-  /** Whether a request of this delivery may have reached a node before the transaction was final. */
+  /** For an ordinary nonce: whether a request of this delivery may have reached a node before the transaction was final. */
   mayHaveSubmitted = false;
 
   readonly #signed: Sendable;
   readonly #sender: Sender;
   #firstReply: Reply<Outcome> | undefined;
+  /** Set while every answer was "pending". After any other, the delivery makes its own requests. */
+  #submissions: SharedSubmissions | undefined;
 
   constructor(signed: Sendable, sender: Sender) {
     this.#signed = signed;
     this.#sender = sender;
+    this.#submissions = sender.submissions;
     this.mayBeAccepted = sender.mayBeAccepted;
   }
 
   async run(): Promise<Result> {
     const { nodes, deadline } = this.#sender;
     let first: Endpoint | undefined;
-    let wait = 0; // a waiting first request would hold up the account's other payments
+    let atNodeSince = Date.now();
+    // With an ordinary nonce, a waiting first request would hold up the account's other payments.
+    let wait = isTicket(this.#signed.body.nonce) ? hold : 0;
     let failedRounds = 0;
 
     for (;;) {
       const began = Date.now();
-      const round = await this.#round(this.#request(first, wait), failedRounds);
+      const round = await this.#submit(first, wait, failedRounds);
 
       if (round.state === "pending") {
         this.#sender.answered();
         if (Date.now() >= deadline) return { state: "undecided", error: new Error("it is not final yet") };
-        if (wait > 0) await sleep(Math.max(began + shortestHold - Date.now(), 0));
 
-        first = wait > 0 ? nodes.after(round.node) : round.node;
+        const pause = wait > 0 && !round.othersFinal ? began + shortestHold - Date.now() : 0;
+        if (pause > 0) await sleep(pause);
+
+        const hasWaited = round.othersFinal ? Date.now() - atNodeSince >= hold : wait > 0;
+        if (hasWaited) atNodeSince = Date.now();
+        first = hasWaited ? nodes.after(round.node) : round.node;
         wait = hold;
         continue;
       }
       if (round.state !== "no_answer") return round;
 
       const { failures } = round;
+      this.#submissions = undefined;
       if (failures.some(isFromOurNode)) this.#sender.answered();
 
       // A node that may have accepted the payment can still tell its outcome, when it is back.
@@ -93,6 +108,34 @@ export class Delivery {
       }
       failedRounds++;
     }
+  }
+
+  /** One round, in a shared request if that can decide it. */
+  async #submit(first: Endpoint | undefined, wait: number, number: number): Promise<Round> {
+    const { deadline } = this.#sender;
+    const alone = () => this.#round(this.#request(first, wait), number);
+    if (!this.#submissions) return alone();
+
+    const joined = await this.#submissions.join(this.#signed, { deadline, first, wait }, alone);
+    if ("own" in joined) return joined.own;
+
+    const round = this.#judgeShared(joined.shared);
+    if (round) return round;
+
+    this.#submissions = undefined;
+    return Date.now() < deadline ? alone() : { state: "undecided", error: new Error("no node has answered in time") };
+  }
+
+  #judgeShared(submitted: Submitted): Round | undefined {
+    if (submitted.status === "undecided") {
+      this.mayBeAccepted ||= submitted.mayHaveAccepted;
+      return undefined;
+    }
+
+    this.mayBeAccepted = true;
+    this.#sender.delay.note(submitted);
+    if (submitted.status === "final") return { state: "paid", paid: { id: this.#signed.id, height: submitted.height } };
+    return { state: "pending", node: submitted.node, othersFinal: submitted.othersFinal };
   }
 
   async #round(request: Request<Outcome>, number: number): Promise<Round> {

@@ -29,6 +29,8 @@ export interface Failure {
   mayHaveAccepted: boolean;
   /** Whether it may mean a wrong URL or authority: a certificate error, or a page that does not report an outage. */
   stray?: boolean;
+  /** The HTTP status, if it was that of an error. */
+  status?: number;
 }
 
 /** What a response says about the node. Nodes of earlier releases say nothing. */
@@ -92,9 +94,10 @@ export class Endpoint {
       return { ...noState, ...this.#noResponse(thrown) };
     }
 
+    const { status } = response;
     const json = parseJSON(response.text);
     const state = stateOf(response);
-    if (response.status >= 300) return { ...state, ...this.#failure(response.status, json) };
+    if (status >= 300) return { ...state, ...this.#failure(status, json), status };
     return { ...state, kind: "answer", body: json };
   }
 

@@ -10,6 +10,7 @@ import { configure, type ConnectOptions } from "./config.js";
 import { follow, type FollowOptions } from "./follow.js";
 import { history, type HistoryOptions } from "./history.js";
 import { InFlight } from "./in-flight.js";
+import { KnownAssets } from "./known-assets.js";
 import { checkFrom, isOutbox, signalIn, withOptions } from "./misplaced.js";
 import { lookUp, type NameStatus } from "./name-state.js";
 import { Nodes } from "./nodes.js";
@@ -18,6 +19,9 @@ import type { Outbox } from "./outbox.js";
 import type { Paid } from "./outcome.js";
 import { cancel, pay, payDeal } from "./pay.js";
 import type { Connection, Payment } from "./payment.js";
+import { SharedReads } from "./shared-reads.js";
+import { SharedRequests } from "./shared-requests.js";
+import { SharedSubmissions } from "./shared-submissions.js";
 import type { Signer } from "./signed.js";
 import { Turns } from "./turns.js";
 
@@ -55,7 +59,18 @@ async function open(urls: string[], options: ConnectOptions): Promise<Network> {
   });
 
   const outbox = [(options as { outbox?: unknown }).outbox].find(isOutbox);
-  return new Network({ nodes, turns: new Turns(), inFlight: new InFlight(), genesisFee, timeout, outbox });
+  const requests = new SharedRequests(nodes);
+  return new Network({
+    nodes,
+    turns: new Turns(),
+    inFlight: new InFlight(),
+    reads: new SharedReads(requests),
+    submissions: new SharedSubmissions(nodes, requests),
+    assets: new KnownAssets(),
+    genesisFee,
+    timeout,
+    outbox,
+  });
 }
 
 export class Network {

@@ -51,6 +51,11 @@ export class Nodes {
     this.#preferred = this.#all[0]!;
   }
 
+  /** The node that requests go to first, unless they name another. */
+  get preferred(): Endpoint {
+    return this.#preferred;
+  }
+
   /** The next node in the list. */
   after(node: Endpoint): Endpoint {
     return this.#all[(this.#all.indexOf(node) + 1) % this.#all.length]!;

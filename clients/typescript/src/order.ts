@@ -91,6 +91,11 @@ export function renamed(genesisHash: string, order: Order, name: string): Order 
   return { ...order, name, aliases: aliasesOf(name), want: { ...order.want, nonce: ticketFor(genesisHash, name) } };
 }
 
+/** The ticket of an order, and those of its aliases. */
+export function ticketsOf(genesisHash: string, { want, aliases }: Order): bigint[] {
+  return [want.nonce, ...aliases.map((alias) => ticketFor(genesisHash, alias))];
+}
+
 /** The fee per weight of an order, while `pending` waits with its ticket. */
 export function feeRate(order: Order, minFee: bigint, pending: Body | undefined): bigint {
   const outbids = order.cancels && pending && !cancelsTicket(pending);

@@ -8,12 +8,15 @@ import type { Delay } from "./delay.js";
 import { Delivery, type Result } from "./delivery.js";
 import { OtherNonce, PosnetError, reason, unknownOutcome } from "./errors.js";
 import type { InFlight } from "./in-flight.js";
+import type { KnownAssets } from "./known-assets.js";
 import { isTaken, readDecidingTicket } from "./name-state.js";
 import type { Nodes } from "./nodes.js";
 import type { Order } from "./order.js";
 import { Entry, indexPrefix, type Outbox } from "./outbox.js";
 import { type Paid, raisedFee, receipt } from "./outcome.js";
 import { weightOf } from "./parts.js";
+import type { SharedReads } from "./shared-reads.js";
+import type { SharedSubmissions } from "./shared-submissions.js";
 import { needsApproval, sign, type Signed, type Signer } from "./signed.js";
 import { cancelsTicket, hasTickets, isTicket } from "./ticket.js";
 import { sleep } from "./time.js";
@@ -45,6 +48,9 @@ export interface Connection {
   nodes: Nodes;
   turns: Turns;
   inFlight: InFlight;
+  reads: SharedReads;
+  submissions: SharedSubmissions;
+  assets: KnownAssets;
   /** The `minFee` of the genesis, for nodes that do not report the current one. */
   genesisFee: bigint;
   /** How long a call tries, in milliseconds. */
@@ -102,7 +108,7 @@ export class PaymentCall {
   async #settle(): Promise<Paid> {
     const finalBefore = this.#connection.nodes.chain.height;
     const existing = await this.#read();
-    let stored = existing ? storedByOthers(existing) : await this.#signNew(undefined);
+    let stored = existing ? storedByOthers(existing) : await this.#begin();
 
     for (let replacements = 0; ; replacements++) {
       const result = await this.#deliver(stored);
@@ -133,6 +139,18 @@ export class PaymentCall {
       const outOfTime = replacements > 0 && Date.now() >= this.#deadline;
       if (outOfTime) throw unknownOutcome(this.#name, "it had to be signed again, and the time is over");
     }
+  }
+
+  /** The state "new". Calls whose outbox implies tickets find out together, without turns, that the chain has them. */
+  async #begin(): Promise<Stored> {
+    const alone = () => this.#signNew(undefined);
+    const mayGetTicket = fitsTicket(this.#order) && (await this.#entry.impliesTickets().catch(() => false));
+    if (!mayGetTicket) return alone();
+
+    const joined = await this.#connection.reads.join(this.#from, [this.#contents.nonce], this.#deadline, alone);
+    if ("own" in joined) return joined.own;
+    if (joined.shared) throw new OtherNonce(this.#name);
+    return alone();
   }
 
   /** Sends a transaction until an answer decides, and updates `stored.mayBeAccepted`. */

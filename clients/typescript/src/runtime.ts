@@ -2,6 +2,7 @@
 
 interface Process {
   env?: Record<string, string | undefined>;
+  nextTick?(run: () => void): void;
   getBuiltinModule?<Name extends keyof Modules>(name: Name): Modules[Name];
 }
 
@@ -55,6 +56,13 @@ export function variable(name: string): string {
 
 export function hasBuiltins(): boolean {
   return currentProcess()?.getBuiltinModule !== undefined;
+}
+
+/** Runs a function without a timer: on Node.js when no promise can continue, and elsewhere as a microtask. */
+export function afterPromises(run: () => void): void {
+  const process = currentProcess();
+  const hasTicks = hasBuiltins() && process?.nextTick !== undefined; // a bundler's substitute uses a timer
+  queueMicrotask(hasTicks ? () => process.nextTick!(run) : run);
 }
 
 /** A module of Node.js. It throws unless `hasBuiltins`. */

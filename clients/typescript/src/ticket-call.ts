@@ -4,21 +4,20 @@
 import type { Ask } from "./agreement.js";
 import { pos } from "./amount.js";
 import { type Account, accountQuestion } from "./answers.js";
-import { assetQuestion } from "./asset.js";
 import type { Delay } from "./delay.js";
-import { Delivery, type Sendable } from "./delivery.js";
+import { Delivery } from "./delivery.js";
 import { hasCode, noTickets, OtherNonce, PosnetError, reason, unknownOutcome } from "./errors.js";
 import { hasExpired } from "./in-flight.js";
 import { findUsedBy, type NamedTicket, readDecidingTicket, visibleCancellation } from "./name-state.js";
 import { pauseAfter } from "./nodes.js";
-import { feeRate, type Order } from "./order.js";
+import { feeRate, type Order, ticketsOf } from "./order.js";
 import { Entry, type Outbox } from "./outbox.js";
 import { type Paid, raisedFee, receipt } from "./outcome.js";
 import { paymentsOf, samePayments, weightOf } from "./parts.js";
 import type { Connection } from "./payment.js";
-import { needsApproval, sign, type Signed, type Signer } from "./signed.js";
+import { needsApproval, type Sendable, sign, type Signed, type Signer } from "./signed.js";
 import { cancelsTicket, hasTickets, isTicket, type UsedBy } from "./ticket.js";
-import { type Body, fieldsOf, idOf, validUntil } from "./transaction.js";
+import { type Body, fieldsOf, validUntil } from "./transaction.js";
 
 /** After how many rounds a call pauses between them. */
 const quickRounds = 2;
@@ -170,8 +169,23 @@ export class TicketCall {
     this.#held = { tx: found, mayBeAccepted: true };
   }
 
-  /** Reads the account, and then the ticket: a balance that is too low may be the result of this very payment. */
+  /** A shared read counts only if it shows the common case: every ticket is unused, and the balance suffices. */
   async #read(): Promise<State> {
+    const { want } = this.#order;
+    const { nodes, inFlight, reads } = this.#connection;
+    const tickets = ticketsOf(nodes.chain.genesisHash, this.#order);
+    const joined = await reads.join(want.from, tickets, this.#deadline, () => this.#readAlone());
+    if ("own" in joined) return joined.own;
+
+    const account = joined.shared;
+    if (!account || this.#refusalOf(account)) return this.#readAlone();
+
+    inFlight.drop(want, (until) => hasExpired(account, until));
+    return { account, height: account.height, order: this.#order };
+  }
+
+  /** Reads the account, and then the ticket: a balance that is too low may be the result of this very payment. */
+  async #readAlone(): Promise<State> {
     const { want } = this.#order;
     const { nodes, inFlight } = this.#connection;
     try {
@@ -192,7 +206,7 @@ export class TicketCall {
     let last: Account | undefined;
     const refuse = (account: Account): PosnetError | undefined => {
       last = account;
-      return this.#held ? undefined : this.#lackOfFunds(account, this.#leastFee(account, undefined));
+      return this.#refusalOf(account);
     };
 
     try {
@@ -201,6 +215,11 @@ export class TicketCall {
       if (!last) throw error;
       return last;
     }
+  }
+
+  /** Why another node should be asked for the account. */
+  #refusalOf(account: Account): PosnetError | undefined {
+    return this.#held ? undefined : this.#lackOfFunds(account, this.#leastFee(account, undefined));
   }
 
   /** Returns a transaction that is worth sending while the ticket is unused. */
@@ -246,7 +265,7 @@ export class TicketCall {
     const fee = this.#leastFee(account, pending);
     if (held && !held.expired) return this.#improved(held, account, fee);
 
-    for (const asset of this.#order.assets) await this.#ask(assetQuestion(asset));
+    for (const asset of this.#order.assets) await this.#connection.assets.confirm(asset, this.#ask, this.#deadline);
     const lack = this.#lackOfFunds(account, fee);
     if (lack) throw lack;
     return { ...this.#order.want, fee, validUntil: BigInt(validUntil(account)) };
@@ -274,10 +293,11 @@ export class TicketCall {
 
   /** Sends a transaction until an answer decides, and returns the ticket's record if it is used. */
   async #deliver(held: Held): Promise<UsedBy | undefined> {
-    const { nodes, inFlight } = this.#connection;
+    const { nodes, inFlight, submissions } = this.#connection;
     const { body } = held.tx;
     const delivery = new Delivery(held.tx, {
       nodes,
+      submissions,
       deadline: this.#deadline,
       delay: this.#delay,
       choseNonce: false,
@@ -319,8 +339,8 @@ export class TicketCall {
     this.#connection.inFlight.drop(want, () => true);
 
     const fact = `transaction ${id} in block ${height} has used its ticket`;
-    const held = this.#held?.tx.body;
-    const body = held && idOf(held) === id ? held : await findUsedBy(this.#ask, { order, usedBy });
+    const held = this.#held?.tx;
+    const body = held?.id === id ? held.body : await findUsedBy(this.#ask, { order, usedBy });
     if (!body) throw this.#unknown(`${fact}, and no node that was asked shows what it paid`);
 
     if (samePayments(want, body)) return { id, height };

@@ -19,7 +19,7 @@ interface Config {
 
 type Part = { from?: string; to: string; asset?: string; amount: string; memo?: string };
 type Named = { name: string; for?: string; memo?: string; parts?: Part[] };
-type Pay = { op: "pay"; ticket?: boolean } & Named & Part;
+type Pay = { op: "pay"; ticket?: boolean; timeoutMs?: number } & Named & Part;
 type Deals = { op: "deal" | "cancel" | "propose" } & Named;
 type Files = { op: "approve" | "send"; file: string; for?: string };
 type Merge = { op: "merge"; files: string[] };
@@ -146,7 +146,8 @@ async function run(request: Request): Promise<object> {
     switch (request.op) {
       case "pay": {
         const name = { once: request.name, for: request.for || undefined, ticket: request.ticket };
-        return await outcome(() => net.pay(signer(), { ...name, ...partOf(request) }, outbox));
+        const deadline = { signal: request.timeoutMs ? AbortSignal.timeout(request.timeoutMs) : undefined };
+        return await outcome(() => net.pay(signer(), { ...name, ...partOf(request), ...deadline }, outbox));
       }
       case "deal":
         return await outcome(() => net.payDeal(signer(), dealOf(request), outbox));

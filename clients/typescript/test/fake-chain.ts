@@ -11,7 +11,7 @@ export const genesisHash = "ab".repeat(32);
 export const euro = "EURB.812.3";
 const issuer = "pos13r8pf7ssfvgsljpl62s2hg3fw2afhtq8e4eenc9r5h0h6fvz4zjqm3pr89";
 
-/** One node in place of `fetch`. A transaction that it is sent is pending at first, and final at the next request. */
+/** One node in place of `fetch`. A transaction that it is sent is final after a wait, or else at the next request. */
 export class FakeChain {
   protocol = 3;
   balance = 1_000_000_000n;
@@ -31,29 +31,31 @@ export class FakeChain {
   status: object = {};
 
   constructor(t: TestContext) {
-    t.mock.method(globalThis, "fetch", async (url: string, init: RequestInit) => {
-      const path = new URL(url).pathname.replace("/api/v1", "");
-      const headers = { "X-Genesis-Hash": genesisHash };
-      this.requests.push(path);
-      try {
-        this.before(path);
-      } catch {
-        return Response.json({ error: { code: "unauthorized", message: "no" } }, { status: 401, headers });
-      }
-      return Response.json(this.#answer(path, init.body as string), { headers });
-    });
+    t.mock.method(globalThis, "fetch", (url: string, init: RequestInit) => this.respond(new URL(url), init));
   }
 
   connect(options: object = {}): Promise<Network> {
     return connect(["http://node.test"], { timeout: 600, token: "", ...options });
   }
 
-  #answer(path: string, request: string): object {
+  protected async respond(url: URL, init: RequestInit): Promise<Response> {
+    const path = url.pathname.replace("/api/v1", "");
+    const headers = { "X-Genesis-Hash": genesisHash };
+    this.requests.push(path);
+    try {
+      this.before(path);
+    } catch {
+      return Response.json({ error: { code: "unauthorized", message: "no" } }, { status: 401, headers });
+    }
+    return Response.json(this.#answer(path, init.body as string, url.searchParams.has("wait")), { headers });
+  }
+
+  #answer(path: string, request: string, waits: boolean): object {
     const [, kind, address = "", , ticket] = path.split("/");
     const height = this.final.length;
     if (kind === "genesis") return { params: { minFee: 1000 } };
     if (kind === "status") return this.status;
-    if (kind === "transactions") return { height, ...this.#submit(request) };
+    if (kind === "transactions") return { height, ...this.#submit(request, waits) };
     if (kind === "assets") return { asset: euro, height, decimals: 2, issuer, limit: "0", outstanding: "0" };
     if (ticket) return { account: address, ticket: Number(ticket), height, ...this.#ticket(address, BigInt(ticket)) };
 
@@ -73,7 +75,7 @@ export class FakeChain {
     return pending ? { status: "pending", pending: this.#show(pending) } : { status: "unused" };
   }
 
-  #submit(request: string): object {
+  #submit(request: string, waits: boolean): object {
     const { tx: fields, transaction } = JSON.parse(request);
     const tx = fields ? bodyOf(fields) : decodeBody(cbor.encode(cbor.list(cbor.decode(hexToBytes(transaction)), 3)[0]!));
     const id = idOf(tx);
@@ -88,7 +90,7 @@ export class FakeChain {
     if (tx.validUntil <= this.time) return { id, status: "expired" };
 
     this.sent.push(tx);
-    return { id, status: "pending" };
+    return waits ? this.#submit(request, waits) : { id, status: "pending" };
   }
 
   #show(tx: Body): object {

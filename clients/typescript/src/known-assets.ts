@@ -1,0 +1,36 @@
+import type { Ask } from "./agreement.js";
+import { assetQuestion } from "./asset.js";
+import { Recent } from "./recent.js";
+import { until } from "./time.js";
+
+const mostAssets = 1024;
+/** For how long a confirmation counts, in milliseconds. After a restore, a number can mean another asset. */
+const maxAge = 10_000;
+
+interface Lookup {
+  /** In Unix milliseconds. */
+  began: number;
+  answer: Promise<unknown>;
+}
+
+/** The full names of the assets that a node has confirmed a moment ago, or is being asked for. */
+export class KnownAssets {
+  readonly #lookups = new Recent<string, Lookup>(mostAssets);
+
+  /** Throws unless the chain has an asset with this full name. The failure of another call's lookup does not count. */
+  async confirm(asset: string, ask: Ask, deadline: number): Promise<void> {
+    const earlier = this.#lookups.get(asset);
+    if (earlier && isFresh(earlier)) {
+      const isConfirmed = await until(deadline, earlier.answer).then(() => true, () => false);
+      if (isConfirmed) return;
+    }
+
+    const lookup = { began: Date.now(), answer: ask(assetQuestion(asset)) };
+    this.#lookups.set(asset, lookup);
+    await lookup.answer;
+  }
+}
+
+function isFresh({ began }: Lookup): boolean {
+  return Math.abs(Date.now() - began) < maxAge; // the clock may have been set back
+}

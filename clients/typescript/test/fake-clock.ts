@@ -1,0 +1,75 @@
+import type { TestContext } from "node:test";
+
+interface Timer {
+  at: number;
+  run(): void;
+}
+
+/** Replaces `Date.now` and the timers until the test ends. Unlike the mock of node:test, it shows which timers are set. */
+export class FakeClock {
+  /** In milliseconds. */
+  elapsed = 0;
+  readonly timers = new Set<Timer>();
+
+  constructor(t: TestContext) {
+    const { setTimeout, clearTimeout } = globalThis;
+    const { now } = Date;
+    t.after(() => {
+      Object.assign(globalThis, { setTimeout, clearTimeout });
+      Date.now = now;
+    });
+
+    const began = now();
+    Date.now = () => began + this.elapsed;
+    Object.assign(globalThis, {
+      setTimeout: (run: () => void, delay: number) => this.#set(run, delay),
+      clearTimeout: (timer: Timer) => this.timers.delete(timer),
+    });
+  }
+
+  /** Lets time pass, and runs all that is due. */
+  async advance(duration: number): Promise<void> {
+    const end = this.elapsed + duration;
+    await settle();
+    while (this.#next && this.#next.at <= end) await this.#fire(this.#next);
+    this.elapsed = end;
+  }
+
+  /** Resolves when this much time has passed. */
+  after(duration: number): Promise<void> {
+    return new Promise((resolve) => this.#set(resolve, duration));
+  }
+
+  /** Lets as much time pass as `work` needs. */
+  async finish<T>(work: Promise<T>): Promise<T> {
+    const state = { hasEnded: false };
+    const end = () => (state.hasEnded = true);
+    work.then(end, end);
+
+    await settle();
+    while (!state.hasEnded && this.#next) await this.#fire(this.#next);
+    return work;
+  }
+
+  get #next(): Timer | undefined {
+    return [...this.timers].sort((a, b) => a.at - b.at)[0];
+  }
+
+  #set(run: () => void, delay: number): Timer {
+    const timer = { at: this.elapsed + Math.max(delay, 1), run };
+    this.timers.add(timer);
+    return timer;
+  }
+
+  async #fire(timer: Timer): Promise<void> {
+    this.elapsed = timer.at;
+    this.timers.delete(timer);
+    timer.run();
+    await settle();
+  }
+}
+
+/** Runs all that waits neither for a timer nor for the operating system. */
+export async function settle(): Promise<void> {
+  for (let turn = 0; turn < 3; turn++) await new Promise(setImmediate);
+}
