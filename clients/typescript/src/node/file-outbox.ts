@@ -4,16 +4,23 @@
 // from the value that it replaces. A writer hard-links a complete file to that name, which only one writer can do.
 // A crash leaves the old value or the new one, and possibly a file `.tmp-*`, which is never read.
 //
+// Each file is synced before it is linked. Concurrent calls share the sync of the directory: each waits for one that
+// began after it had made or seen its link.
+//
 // The empty file `.tickets` marks a directory in which names imply tickets. It is durable before the first payment is
 // stored, so a crash leaves a marked directory or one that is still new.
 import { createHash, randomUUID } from "node:crypto";
 import { mkdirSync } from "node:fs";
-import { access, link, open, readdir, readFile, rm, stat } from "node:fs/promises";
+import { access, link, open, readdir, readFile, stat, unlink } from "node:fs/promises";
 import { dirname, join, resolve } from "node:path";
 
 import type { Outbox } from "../outbox.js";
+import { Recent } from "../recent.js";
+import { inRounds, untilDone } from "./shared-work.js";
 
 const ticketsMark = ".tickets";
+/** How many of its own files an outbox remembers as durable. */
+const mostRemembered = 4096;
 
 export interface FileOutbox extends Outbox {
   get(name: string): Promise<string | undefined>;
@@ -27,20 +34,22 @@ export interface FileOutbox extends Outbox {
 export function fileOutbox(directory: string): FileOutbox {
   if (!directory) throw new TypeError('name the directory of the outbox, such as "outbox"');
   const root = resolve(directory);
-  let firstCreated = mkdirSync(root, { recursive: true });
-  let isMarked: boolean | undefined;
+  const firstCreated = mkdirSync(root, { recursive: true });
+  const durable = new Recent<string, true>(mostRemembered);
 
-  async function syncCreated(): Promise<void> {
+  const syncRoot = inRounds(() => syncDirectory(root));
+  const checkRoot = inRounds(() => access(root));
+  const syncCreated = untilDone(async () => {
     if (firstCreated) await syncParents(root, firstCreated);
-    firstCreated = undefined;
-  }
+  });
+  const isMarked = untilDone(() => markIfNew(root));
 
   return {
     async get(name) {
-      const { value } = await readLatest(root, name);
+      const { value, file } = await readLatest(root, name);
 
-      // The writer may have crashed before it made the link durable. This also fails if the directory is gone.
-      await syncDirectory(root);
+      if (file === undefined) await checkRoot(); // a directory that is gone must not look empty
+      else if (!durable.get(file)) await syncRoot(); // the writer may have crashed before it made the link durable
       return value;
     },
 
@@ -49,13 +58,16 @@ export function fileOutbox(directory: string): FileOutbox {
       await syncCreated();
 
       const { value, nextFile } = await readLatest(root, name);
-      if (value === (replaces ?? undefined)) await createOnce(root, nextFile, signed);
+      if (value !== (replaces ?? undefined)) return;
+
+      await createOnce(root, nextFile, signed);
+      await syncRoot();
+      durable.set(nextFile, true);
     },
 
     async impliesTickets() {
       await syncCreated();
-      isMarked ??= await markIfNew(root);
-      return isMarked;
+      return isMarked();
     },
   };
 }
@@ -74,21 +86,31 @@ async function markIfNew(root: string): Promise<boolean> {
     throw error;
   }
 
-  await syncDirectory(root); // its writer may have crashed before it made the mark durable
+  await syncDirectory(root); // also for another writer's mark: it may have crashed before it made the mark durable
   return true;
 }
 
-/** Follows a name's files. Returns the latest value, and the file that its replacement must have. */
-async function readLatest(root: string, name: string): Promise<{ value: string | undefined; nextFile: string }> {
+interface Latest {
+  value: string | undefined;
+  /** The file that has the value. */
+  file: string | undefined;
+  /** The file that its replacement must have. */
+  nextFile: string;
+}
+
+/** Follows a name's files to the latest value. */
+async function readLatest(root: string, name: string): Promise<Latest> {
   const stem = stemOf(name);
   let nextFile = (await findUnescaped(root, name)) ?? `${stem}.json`;
   let value: string | undefined;
+  let file: string | undefined;
 
   for (;;) {
     const next = await readIfExists(join(root, nextFile));
-    if (next === undefined) return { value, nextFile };
+    if (next === undefined) return { value, file, nextFile };
 
     value = next;
+    file = nextFile;
     nextFile = `${stem}+${hash(`${nextFile}/${value}`)}.json`; // with the file, so that a repeated value makes no cycle
   }
 }
@@ -136,7 +158,7 @@ async function readIfExists(path: string): Promise<string | undefined> {
   return text;
 }
 
-/** Creates a complete and durable file, unless it exists. */
+/** Creates a complete file, unless it exists. It is durable after the next sync of the directory. */
 async function createOnce(root: string, file: string, text: string): Promise<void> {
   const temporary = join(root, `.tmp-${randomUUID()}`);
   const handle = await open(temporary, "wx");
@@ -148,10 +170,10 @@ async function createOnce(root: string, file: string, text: string): Promise<voi
     if (codeOf(error) !== "EEXIST") throw error;
   } finally {
     await handle.close();
-    await rm(temporary, { force: true });
+    await unlink(temporary).catch((error: unknown) => {
+      if (codeOf(error) !== "ENOENT") throw error;
+    });
   }
-
-  await syncDirectory(root);
 }
 
 /** Makes new directories durable, from `directory` up to `firstCreated`. */
