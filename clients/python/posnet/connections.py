@@ -81,9 +81,12 @@ class Connections:
         limit: Deadline,
         read: Callable[[http.client.HTTPResponse], T],
     ) -> T:
+        stream: Any = _Stream(sock, limit)
         try:
-            response = _begin(_Stream(sock, limit), request)
-            result = read(response)
+            _write(stream, request)
+            with http.client.HTTPResponse(stream, method=request.get_method()) as response:
+                response.begin()
+                result = read(response)
         except BaseException:
             sock.close()
             raise
@@ -127,16 +130,11 @@ class _Stream(io.RawIOBase):
         self._sock.settimeout(seconds)
 
 
-def _begin(stream: Any, request: urllib.request.Request) -> http.client.HTTPResponse:
-    """Sends a request, and reads the headers of its response."""
+def _write(stream: Any, request: urllib.request.Request) -> None:
     writer = http.client.HTTPConnection(request.host)
     writer.sock = stream
     headers = dict([("Host", request.host), *DEFAULT_HEADERS, *request.header_items()])
     writer.request(request.get_method(), request.selector, request.data, headers)
-
-    response = http.client.HTTPResponse(stream, method=request.get_method())
-    response.begin()
-    return response
 
 
 def _connect(host: str, context: ssl.SSLContext | None, limit: Deadline) -> socket.socket:
