@@ -8,6 +8,7 @@ import (
 	"errors"
 	"fmt"
 	"net/http"
+	"net/url"
 	"slices"
 
 	"github.com/posnet/posnet/node/chain"
@@ -92,19 +93,22 @@ func (s *scene) deliver(tx *chain.SignedTx) error {
 
 // finalTransactions are those that the payer has sent.
 func (s *scene) finalTransactions() []api.Tx {
-	var page api.HistoryPage
-	s.must(s.chain.get("/accounts/"+addressOf(s.payer).String()+"/transactions?direction=out&limit=100", &page))
-	if page.Next != nil {
-		s.t.Fatal("the payer has sent more than 100 transactions")
-	}
-
+	path := "/accounts/" + addressOf(s.payer).String() + "/transactions?direction=out&limit=100"
 	var final []api.Tx
-	for _, entry := range page.Transactions {
-		if !slices.Contains(s.separate, entry.Tx.Id) {
-			final = append(final, entry.Tx)
+	for cursor := ""; ; {
+		var page api.HistoryPage
+		s.must(s.chain.get(path+cursor, &page))
+		for _, entry := range page.Transactions {
+			if !slices.Contains(s.separate, entry.Tx.Id) {
+				final = append(final, entry.Tx)
+			}
 		}
+
+		if page.Next == nil {
+			return final
+		}
+		cursor = "&cursor=" + url.QueryEscape(*page.Next)
 	}
-	return final
 }
 
 // paying selects the transactions with the contents of an order.

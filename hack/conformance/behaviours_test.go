@@ -42,10 +42,10 @@ func isClosed(c <-chan struct{}) bool {
 	}
 }
 
-func submissions(r *request) bool { return r.tx != nil }
+func submissions(r *request) bool { return r.tx != nil || batches(r) }
 
 func accountReads(r *request) bool {
-	return strings.HasPrefix(r.path, "/accounts/") && strings.Count(r.path, "/") == 2
+	return strings.HasPrefix(r.path, "/accounts/") && strings.Count(r.path, "/") == 2 || sharedReads(r)
 }
 
 // listings are the requests of a client that follows an account.
@@ -152,13 +152,16 @@ func (n *node) refusing(code string) behaviour {
 	}
 }
 
-// withholding accepts a transaction and keeps it from the chain, as a node that cannot reach its peers does.
-// The audit delivers it.
+// withholding accepts transactions and keeps them from the chain, as a node that cannot reach its peers does.
+// The audit delivers them.
 func (n *node) withholding(r *request) *answer {
 	a := n.invent(http.StatusOK, func(height uint64) any {
+		if batches(r) {
+			return object{"height": height, "outcomes": outcomesOf(r, "pending", 0)}
+		}
 		return object{"id": r.tx.Tx.ID(), "status": "pending", "height": height, "payAgain": false}
 	})
-	r.journal.delivered(r.tx, a)
+	r.journal.delivered(r, a)
 
 	if r.query.Has("wait") { // keeps the client from spinning
 		select {
@@ -178,8 +181,9 @@ func (n *node) forgetful(r *request) *answer {
 	return a
 }
 
-// released makes a node answer as those of release 5c456ac8 do: without the three headers, and without minHeight.
+// released makes a node answer as those of release 5c456ac8 do: without the three headers, minHeight and shared requests.
 func released(b behaviour) behaviour {
+	b = on(sharedRequests, unknownPath, b)
 	return func(r *request) *answer {
 		if r.query.Has("minHeight") && listings(r) {
 			body := `{"error":{"code":"bad_parameter","message":"minHeight: unknown parameter; this path has cursor"}}`
@@ -246,14 +250,17 @@ func formerFee(account object) { account["minFee"] = strconv.Itoa(minFee / 2) }
 func formerTime(account object) { account["blockTime"] = "2020-01-01T00:00:00.000Z" }
 
 // showing edits every account that a client reads.
-func showing(edit func(object), b behaviour) behaviour { return on(accountReads, edited(b, edit), b) }
+func showing(edit func(object), b behaviour) behaviour {
+	editPart := func(body object) { edit(body["account"].(object)) }
+	return on(sharedReads, edited(b, editPart), on(accountReads, edited(b, edit), b))
+}
 
 // misled edits the accounts that a client reads until it submits a transaction.
 func misled(edit func(object), b behaviour) behaviour {
 	sent := newEvent()
 	editing := on(before(sent), showing(edit, b), b)
 	return func(r *request) *answer {
-		if r.tx != nil {
+		if submissions(r) {
 			sent.fire()
 		}
 		return editing(r)

@@ -76,6 +76,8 @@ type operation struct {
 
 	Files []string `json:"files,omitempty"`
 
+	TimeoutMs int64 `json:"timeoutMs,omitempty"` // of a payment by a library; 0: that of the settings
+
 	flags []string // for the command line
 }
 

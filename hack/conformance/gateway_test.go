@@ -10,6 +10,7 @@ import (
 	"maps"
 	"net/http"
 	"net/url"
+	"slices"
 	"strconv"
 	"strings"
 	"sync"
@@ -29,8 +30,17 @@ type request struct {
 	query   url.Values
 	header  http.Header
 	body    []byte
-	tx      *chain.SignedTx // nil unless the request submits one
+	tx      *chain.SignedTx   // nil unless the request submits one alone
+	batch   []*chain.SignedTx // nil unless it is PUT /transactions
 	journal *journal
+}
+
+// transactions are those that a request submits, in either form.
+func (r *request) transactions() []*chain.SignedTx {
+	if r.tx != nil {
+		return []*chain.SignedTx{r.tx}
+	}
+	return r.batch
 }
 
 // answer is a response on its way to a client. A nil answer closes the connection.
@@ -53,6 +63,20 @@ func (a *answer) verdict() string {
 	return cmp.Or(body.Status, body.Error.Code)
 }
 
+// verdicts has a verdict for each of the transactions of a request.
+func (a *answer) verdicts(count int) []string {
+	var batch struct{ Outcomes []struct{ Status string } }
+	if a == nil || a.decode(&batch) != nil || len(batch.Outcomes) != count {
+		return slices.Repeat([]string{a.verdict()}, count)
+	}
+
+	var verdicts []string
+	for _, outcome := range batch.Outcomes {
+		verdicts = append(verdicts, outcome.Status)
+	}
+	return verdicts
+}
+
 // behaviour is how a gateway answers. The method serve of a node is the honest one.
 type behaviour func(*request) *answer
 
@@ -63,8 +87,8 @@ func (n *node) serve(r *request) *answer {
 	if err != nil {
 		a = nil
 	}
-	if r.tx != nil && !n.foreign {
-		r.journal.delivered(r.tx, a)
+	if !n.foreign {
+		r.journal.delivered(r, a)
 	}
 	return a
 }
@@ -124,6 +148,7 @@ func (g *gateway) ServeHTTP(w http.ResponseWriter, incoming *http.Request) {
 		header:  incoming.Header.Clone(),
 		body:    body,
 		tx:      submitted(body),
+		batch:   submittedBatch(body),
 		journal: g.journal,
 	}
 	r.header.Del("Accept-Encoding") // behaviours read the bodies
@@ -139,6 +164,23 @@ func (g *gateway) ServeHTTP(w http.ResponseWriter, incoming *http.Request) {
 	w.Header().Del("Content-Length")
 	w.WriteHeader(a.status)
 	w.Write(a.body)
+}
+
+// submittedBatch decodes the transactions of PUT /transactions. It returns nil unless it can read them all.
+func submittedBatch(body []byte) (batch []*chain.SignedTx) {
+	var form struct{ Transactions []api.Bytes }
+	if json.Unmarshal(body, &form) != nil {
+		return nil
+	}
+
+	for _, raw := range form.Transactions {
+		tx, err := chain.DecodeTx(raw)
+		if err != nil {
+			return nil
+		}
+		batch = append(batch, tx)
+	}
+	return batch
 }
 
 // submitted decodes a transaction in either form that the API takes, or returns nil.

@@ -21,6 +21,10 @@ type journal struct {
 	lines []string
 	sent  []*sighting // in the order of their first requests
 	calls []*call
+	// requests counts those of all gateways.
+	requests int
+	// readTogether are the tickets that shared reads have asked for.
+	readTogether []uint64
 	// unreadable is set if a submission had no transaction, which would hide it from behaviours and the audit.
 	unreadable bool
 }
@@ -31,6 +35,8 @@ type sighting struct {
 	id chain.Hash
 	// waitedAtOnce reports whether its first request had wait=final.
 	waitedAtOnce bool
+	// batched reports whether a batch has had it.
+	batched bool
 	// inFlight reports whether it may be in the pool of a node.
 	inFlight bool
 	// accepted and failed are when a node first said so; zero: never.
@@ -56,23 +62,43 @@ func (j *journal) find(id chain.Hash) *sighting {
 func (j *journal) received(r *request) {
 	j.mu.Lock()
 	defer j.mu.Unlock()
-	if r.tx == nil && r.method == http.MethodPut {
+	j.requests++
+	j.readTogether = append(j.readTogether, r.tickets()...)
+	if !submissions(r) && r.method == http.MethodPut {
 		j.unreadable = true
 	}
-	if r.tx != nil && j.find(r.tx.Tx.ID()) == nil {
-		j.sent = append(j.sent, &sighting{tx: r.tx, id: r.tx.Tx.ID(), waitedAtOnce: r.query.Has("wait")})
+
+	for _, tx := range r.transactions() {
+		seen := j.find(tx.Tx.ID())
+		if seen == nil {
+			seen = &sighting{tx: tx, id: tx.Tx.ID(), waitedAtOnce: r.query.Has("wait")}
+			j.sent = append(j.sent, seen)
+		}
+		seen.batched = seen.batched || batches(r)
 	}
 }
 
-// delivered records what a node of the chain said about a transaction, whether or not the client receives it.
-func (j *journal) delivered(tx *chain.SignedTx, a *answer) {
+// delivered records what a node of the chain said about the transactions of a request, whether or not the client
+// receives it.
+func (j *journal) delivered(r *request, a *answer) {
+	if !submissions(r) {
+		return
+	}
+	txs := r.transactions()
+	verdicts := a.verdicts(len(txs))
+	unanswered := a == nil || a.status == http.StatusGatewayTimeout
+
 	j.mu.Lock()
 	defer j.mu.Unlock()
-	seen := j.find(tx.Tx.ID())
+	for i, tx := range txs {
+		seen := j.find(tx.Tx.ID())
+		seen.inFlight = seen.inFlight || unanswered
+		seen.note(verdicts[i])
+	}
+}
 
-	switch verdict := a.verdict(); {
-	case a == nil || a.status == http.StatusGatewayTimeout:
-		seen.inFlight = true
+func (seen *sighting) note(verdict string) {
+	switch {
 	case verdict == "pending" || verdict == "final":
 		seen.inFlight = true
 		if seen.accepted.IsZero() {
@@ -87,12 +113,12 @@ func (j *journal) delivered(tx *chain.SignedTx, a *answer) {
 
 func (j *journal) answered(g *gateway, incoming *http.Request, r *request, a *answer) {
 	what := fmt.Sprintf("%.24s", r.path)
-	if r.tx != nil {
-		what += fmt.Sprintf(" (nonce %d, fee %d, memo %q)", r.tx.Tx.Nonce, r.tx.Tx.Fee, r.tx.Tx.Memo)
+	for _, tx := range r.transactions() {
+		what += fmt.Sprintf(" (nonce %d, fee %d, memo %q)", tx.Tx.Nonce, tx.Tx.Fee, tx.Tx.Memo)
 	}
 	result := "no answer"
 	if a != nil {
-		result = fmt.Sprint(a.status, " ", a.verdict())
+		result = fmt.Sprint(a.status, " ", strings.Join(a.verdicts(max(1, len(r.batch))), ", "))
 	}
 	j.note("  %s %s %s %.70s: %s", g.port(), r.method, what, incoming.URL.RawQuery, result)
 }
@@ -107,6 +133,18 @@ func (j *journal) sightings() (all []sighting) {
 		all = append(all, *seen)
 	}
 	return all
+}
+
+func (j *journal) requestCount() int {
+	j.mu.Lock()
+	defer j.mu.Unlock()
+	return j.requests
+}
+
+func (j *journal) wasReadTogether(ticket uint64) bool {
+	j.mu.Lock()
+	defer j.mu.Unlock()
+	return slices.Contains(j.readTogether, ticket)
 }
 
 func (j *journal) add(c *call) {

@@ -99,7 +99,7 @@ func (s *scene) withheldTicket(c *caller, o order) *call {
 	return waiting
 }
 
-func ticketReads(r *request) bool { return strings.Contains(r.path, "/tickets/") }
+func ticketReads(r *request) bool { return strings.Contains(r.path, "/tickets/") || sharedReads(r) }
 
 // prunedTicket edits an answer as if the block that used the ticket were pruned.
 func prunedTicket(body object) {

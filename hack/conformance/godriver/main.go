@@ -3,6 +3,7 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -37,6 +38,8 @@ type request struct {
 	Address chain.Address `json:"address"`
 	Cursor  string        `json:"cursor"`
 	Count   int           `json:"count"`
+
+	TimeoutMs int64 `json:"timeoutMs"`
 
 	Ticket bool            `json:"ticket"`
 	Asset  string          `json:"asset"`
@@ -114,7 +117,8 @@ func run() error {
 		}
 
 		running.Go(func() {
-			ctx, cancel := context.WithTimeout(context.Background(), time.Duration(d.TimeoutMs)*time.Millisecond)
+			timeout := time.Duration(cmp.Or(r.TimeoutMs, d.TimeoutMs)) * time.Millisecond
+			ctx, cancel := context.WithTimeout(context.Background(), timeout)
 			defer cancel()
 
 			earlier := false

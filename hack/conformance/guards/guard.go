@@ -44,7 +44,7 @@ type row struct {
 }
 
 func allRows() (rows []row) {
-	for _, g := range slices.Concat(table, ticketGuards, nameGuards, connectionGuards) {
+	for _, g := range slices.Concat(table, ticketGuards, nameGuards, connectionGuards, sharingGuards) {
 		for _, r := range g.removals {
 			rows = append(rows, row{g.name, g.scenario, r})
 		}

@@ -1,0 +1,44 @@
+package main
+
+const (
+	goBatches      = goNodes + "batches.go"
+	goSharing      = "client/sharing.go"
+	goTicketShared = "client/ticket_shared.go"
+)
+
+// sharingGuards are the guards of the requests that concurrent calls share.
+var sharingGuards = []guard{
+	{"a shared read has the aliases", "one payment among many was paid under an alias", []removal{
+		inGo(goTicketShared, `range settlement.Aliases(c.name)`, `range settlement.Aliases(c.name)[:0]`),
+	}},
+	{"a shared read must list the tickets", "one payment among many was paid earlier", []removal{
+		inGo(goSharing, `return !unused[ticket]`, `return false`),
+	}},
+	{"a shared read names its account", "a shared read of another account is ignored", []removal{
+		inGo(goBatches, ` || out.Account.Address != account`, ``),
+	}},
+	{"a shared read needs version 3", "a shared read from before version 3 is ignored", []removal{
+		inGo(goTicketShared, ` || account.Protocol < chain.Version3`, ``),
+	}},
+	{"a lost batch may be accepted", "a refusal after the lost answer to a batch is unknown", []removal{
+		inGo(goTicketShared, `if shared.MayBeAccepted {`, `if false {`),
+	}},
+	{"a refusal in a batch speaks for one node", "a batch that one node loses and the next refuses is unknown", []removal{
+		inGo(goBatches, ` && onlyRequest`, ``),
+	}},
+	{"only a refusal in a batch is a proof", "a refusal after an unknown status in a batch is unknown", []removal{
+		inGo(goBatches, `o.Status == api.OutcomeRefused && `, ``),
+	}},
+	{"an outcome of a batch has the ID", "wrong IDs in a batch pay nothing", []removal{
+		inGo(goBatches, ` || *o.Id != d.ID`, ``),
+	}},
+	{"a final outcome of a batch has a height", "final without a height in a batch pays nothing", []removal{
+		inGo(goBatches, ` && o.Height > 0`, ``),
+	}},
+	{"a node without batches has accepted none", "a refusal after a node has not known batches is a refusal", []removal{
+		inGo(goBatches, ` && !lacksRoute(err)`, ``),
+	}},
+	{"a blocked batch is not repeated", "a proxy's 413 stops sharing", []removal{
+		inGo(goSharing, `time.Since(*since) < sharingPause`, `false`),
+	}},
+}

@@ -1,0 +1,209 @@
+//go:build unix
+
+package conformance
+
+import (
+	"slices"
+	"time"
+
+	"github.com/posnet/posnet/node/chain"
+)
+
+var sharingScenarios = []scenario{
+	{"many payments share their requests", libraries, onVersion3(func(s *scene) {
+		s.expectFewRequests(s.machine().payByTicket)
+	})},
+
+	{"many payments with a new outbox share their requests", libraries, onVersion3(func(s *scene) {
+		c := s.caller()
+		s.expectFewRequests(func(o order) *call { return c.pay(o) })
+	})},
+
+	{"a lone payment shares nothing", libraries, onVersion3(func(s *scene) {
+		asked := newEvent()
+		s.front.become(on(sharedRequests, firing(asked, s.honest), s.honest))
+		c := s.caller()
+		s.expect(c.payByTicket(s.order("order-1")), paid)
+		s.expect(c.pay(s.order("order-2")), paid)
+		if isClosed(asked.done) {
+			s.t.Error("a lone payment has made a shared request")
+		}
+	})},
+
+	{"one payment among many is refused", libraries, onVersion3(func(s *scene) {
+		s.expectOneRefused(s.honest, s.wasBatched)
+	})},
+
+	{"one payment among many was paid earlier", libraries, oneAmongMany(func(s *scene, o order) func(*call) {
+		id := s.byHand(s.ticketTransfer(o))
+		return func(c *call) {
+			s.expectPaidWith(c, id)
+			s.expectEarlier(c, true)
+		}
+	})},
+
+	{"one payment among many has the name of another", libraries, oneAmongMany(func(s *scene, o order) func(*call) {
+		o.amount++
+		id := s.byHand(s.ticketTransfer(o))
+		return func(c *call) { s.expectMention(s.expect(c, refused), id) }
+	})},
+
+	{"one payment among many was cancelled", libraries, oneAmongMany(func(s *scene, o order) func(*call) {
+		s.cancelByHand(o.name)
+		return func(c *call) { s.expect(c, cancelled) }
+	})},
+
+	{"one payment among many was paid under an alias", libraries, oneAmongMany(func(s *scene, o order) func(*call) {
+		id := s.byHand(s.ticketTransfer(o.named(o.name + firstDeal)))
+		return func(c *call) { s.expectPaidWith(c, id) }
+	})},
+
+	{"one payment of a batch is overtaken by an equal one", libraries, overtakenInBatch(dearer, paid)},
+	{"one payment of a batch is overtaken by its cancellation", libraries, overtakenInBatch(cancellation, cancelled)},
+	{"one payment of a batch is overtaken by another", libraries, overtakenInBatch(larger, refused)},
+
+	{"each name twice among many is paid once", libraries, onVersion3(func(s *scene) {
+		for _, c := range []*caller{s.machine(), s.caller()} {
+			s.untilShared(crowdSize/2, func(crowd []order) bool {
+				s.front.become(gathering(s.honest))
+				s.expectAll(paid, payEach(c.payByTicket, slices.Concat(crowd, crowd))...)
+				return slices.ContainsFunc(crowd, s.wasBatched)
+			})
+		}
+	})},
+
+	{"a batch outlasts the deadline of one of its callers", libraries, onVersion3(func(s *scene) {
+		c := s.machine()
+		limit := time.Second
+		s.untilShared(crowdSize, func(crowd []order) bool {
+			limit += 200 * time.Millisecond // for a slow machine
+			hasty := crowd[crowdSize/2]
+			hasTicket := submitting(s.ticketOf(hasty.name))
+			left, outlasted := newEvent(), newEvent()
+			holding := held(newEvent(), left, firing(outlasted, s.honest))
+			s.front.become(gathering(on(func(r *request) bool { return batches(r) && hasTicket(r) }, holding, s.honest)))
+
+			others := payEach(c.payByTicket, crowd[:crowdSize/2])
+			impatient := c.payWith(hasty, operation{Ticket: true, TimeoutMs: limit.Milliseconds()})
+			others = append(others, payEach(c.payByTicket, crowd[crowdSize/2+1:])...)
+
+			s.finish(impatient)
+			left.fire()
+			s.expectAll(paid, others...)
+			if s.wasBatched(hasty) {
+				s.expect(impatient, unknown, paid) // paid, if it was also sent alone
+			}
+			s.expect(c.payByTicket(hasty), paid)
+			return impatient.Result == unknown && isClosed(outlasted.done)
+		})
+	})},
+
+	{"a kill before the node has a batch loses nothing", libraries, onVersion3(func(s *scene) {
+		s.expectPaidAfterKill(reset)
+	})},
+
+	{"a kill after the node has a batch pays nothing twice", libraries, onVersion3(func(s *scene) {
+		s.expectPaidAfterKill(s.honest)
+	})},
+}
+
+// expectFewRequests requires that 40 payments at once can do with 1.5 requests each.
+func (s *scene) expectFewRequests(pay func(order) *call) {
+	s.t.Helper()
+	s.untilShared(40, func(crowd []order) bool {
+		s.front.become(gathering(s.honest))
+		earlier := s.journal.requestCount()
+		s.expectAll(paid, payEach(pay, crowd)...)
+		return s.journal.requestCount()-earlier <= len(crowd)*3/2
+	})
+}
+
+// expectOneRefused pays crowds of which the node refuses one order, until done reports true for that order.
+func (s *scene) expectOneRefused(b behaviour, done func(order) bool) {
+	s.t.Helper()
+	s.untilShared(crowdSize, func(crowd []order) bool {
+		c := s.machine() // a new one, because b may stop its sharing
+		defer c.kill()
+		const odd = crowdSize / 2
+		crowd[odd].amount = 2 * funds
+		s.front.become(gathering(showing(richer, b)))
+
+		calls := payEach(c.payByTicket, crowd)
+		if got := s.expect(calls[odd], refused).Code; got != noFunds {
+			s.t.Errorf("the refusal has the code %q, want %s", got, noFunds)
+		}
+		s.expectAll(paid, slices.Delete(calls, odd, odd+1)...)
+		return done(crowd[odd])
+	})
+}
+
+// oneAmongMany uses a ticket of one order of a crowd beforehand. prepare does that, and returns the check of its call.
+func oneAmongMany(prepare func(*scene, order) func(*call)) func(*scene) {
+	return onVersion3(func(s *scene) {
+		c := s.machine()
+		s.untilShared(crowdSize, func(crowd []order) bool {
+			const odd = crowdSize / 2
+			check := prepare(s, crowd[odd])
+
+			calls := payEach(c.payByTicket, crowd)
+			check(calls[odd])
+			s.expectAll(paid, slices.Delete(calls, odd, odd+1)...)
+			if sent := s.sightingsOf(crowd[odd]); len(sent) > 0 {
+				s.t.Errorf("transaction %s was sent for a name that was used", sent[0].id)
+			}
+			return s.journal.wasReadTogether(s.ticketOf(crowd[odd].name))
+		})
+	})
+}
+
+// overtakenInBatch uses the ticket of one order of a crowd after its call has read it.
+func overtakenInBatch(change func(chain.Tx) chain.Tx, result string) func(*scene) {
+	return onVersion3(func(s *scene) {
+		c := s.machine()
+		s.untilShared(crowdSize, func(crowd []order) bool {
+			const odd = crowdSize / 2
+			rival := change(s.ticketTransfer(crowd[odd]))
+			s.front.become(gathering(on(submitting(rival.Nonce), s.overtaken(rival, s.honest), s.honest)))
+
+			calls := payEach(c.payByTicket, crowd)
+			s.expect(calls[odd], result)
+			s.expectAll(paid, slices.Delete(calls, odd, odd+1)...)
+			return s.wasBatched(crowd[odd])
+		})
+	})
+}
+
+// larger changes only the amount.
+func larger(tx chain.Tx) chain.Tx {
+	tx.Amount++
+	return tx
+}
+
+// expectPaidAfterKill kills a caller when b has received its first batch. Another one repeats all its orders.
+func (s *scene) expectPaidAfterKill(b behaviour) {
+	s.t.Helper()
+	c := s.caller()
+	kill := func(*request) *answer {
+		c.cancel()
+		return nil
+	}
+
+	var orders []order
+	s.untilShared(crowdSize, func(crowd []order) bool {
+		orders = append(orders, crowd...)
+		s.front.become(gathering(on(batches, lost(b, kill), s.honest)))
+		for _, payment := range payEach(c.payByTicket, crowd) {
+			s.expect(payment, paid, killed)
+		}
+		return c.ctx.Err() != nil
+	})
+	c.kill()
+
+	s.heal()
+	s.expectAll(paid, payEach(s.caller().payByTicket, orders)...)
+	for _, o := range orders {
+		if sent := s.sightingsOf(o); len(sent) != 1 {
+			s.t.Errorf("%d transactions were sent for %q, want only the stored one", len(sent), o.name)
+		}
+	}
+}
