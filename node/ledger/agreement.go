@@ -28,6 +28,45 @@ func IsPlain(s *chain.SignedTx, serial uint64) bool {
 	return serial == 0 && len(s.Approvals) == 0 && s.Tx.Kind < chain.TxDeal && !s.Signature.IsZero()
 }
 
+// PaysAlone reports whether a checked transfer or deal has all the agreement that it needs: only its sender gives, has never
+// changed its keys, and has signed or approved with its own. exists reports whether there is such an asset. Where the result
+// is false, [CheckAgreement] decides.
+func PaysAlone(s *chain.SignedTx, serial uint64, exists func(chain.AssetID) bool) bool {
+	t := &s.Tx
+	if serial != 0 || !hasOnlyOwnKey(s) {
+		return false
+	}
+	if t.Kind != chain.TxDeal {
+		return t.Kind == chain.TxTransfer
+	}
+
+	parts, err := t.Parts()
+	if err != nil {
+		return false
+	}
+	known := chain.POS
+	for i := range parts {
+		p := &parts[i]
+		if p.From != t.From {
+			return false
+		}
+		if p.Asset != chain.POS && p.Asset != known && !exists(p.Asset) {
+			return false
+		}
+		known = p.Asset
+	}
+	return true
+}
+
+// hasOnlyOwnKey reports whether the only signer of a transaction is the key of its sender's address.
+func hasOnlyOwnKey(s *chain.SignedTx) bool {
+	if !s.Signature.IsZero() {
+		return len(s.Approvals) == 0
+	}
+	own := chain.Signer{Account: s.Tx.From, Key: s.Tx.From}
+	return len(s.Approvals) == 1 && s.Approvals[0].Signer() == own
+}
+
 // ReadAgreement returns who must agree to a checked transaction in a state, and with which keys. The error is a
 // [*chain.Refusal] if a deal names an asset that does not exist.
 func ReadAgreement(r Reader, t *chain.Tx) (chain.Agreement, error) {

@@ -28,6 +28,12 @@ func (c *assetCache) read(r Reader, id chain.AssetID) (*Asset, error) {
 	return asset, nil
 }
 
+// hasAsset reports whether an asset exists, and can be read.
+func (x *execution) hasAsset(id chain.AssetID) bool {
+	_, err := x.assets.read(x.state, id)
+	return err == nil
+}
+
 // issue creates an asset, which is numbered by the place of the transaction.
 func (x *execution) issue(t *chain.Tx) error {
 	issue, err := t.Issue()

@@ -1,10 +1,6 @@
 package ledger
 
-import (
-	"fmt"
-
-	"github.com/posnet/posnet/node/chain"
-)
+import "github.com/posnet/posnet/node/chain"
 
 // heldAsset is a holding with its account and its asset.
 type heldAsset struct {
@@ -19,11 +15,14 @@ func (x *execution) holding(a chain.Address, id chain.AssetID) (heldAsset, error
 	if err != nil {
 		return heldAsset{}, err
 	}
-	h, err := ReadHolding(x.state, a, id, asset)
+	h, found, err := x.state.getHolding(holder{a, id})
+	if !found {
+		h = emptyHolding(a, asset)
+	}
 	return heldAsset{Holding: h, account: a, id: id, asset: asset}, err
 }
 
-func (x *execution) putHolding(h *heldAsset) { x.state.putHolding(h.account, h.id, h.Holding) }
+func (x *execution) putHolding(h *heldAsset) { x.state.putHolding(holder{h.account, h.id}, h.Holding) }
 
 // checkHolder refuses an address that is no usable key. One with a record for the asset was checked before.
 func (x *execution) checkHolder(a chain.Address, id chain.AssetID) error {
@@ -32,12 +31,9 @@ func (x *execution) checkHolder(a chain.Address, id chain.AssetID) error {
 		return err
 	}
 
-	record, err := x.state.Get(HoldingKey(a, id))
-	if err != nil {
-		return fmt.Errorf("read a holding of %s: %w", a, err)
-	}
-	if record != nil {
-		return nil
+	_, found, err := x.state.getHolding(holder{a, id})
+	if err != nil || found {
+		return err
 	}
 	return checkAddress(a)
 }

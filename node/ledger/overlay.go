@@ -14,23 +14,20 @@ import (
 // KV is a value to write.
 type KV struct{ Key, Value []byte }
 
-// overlay keeps the values a block changed, over the decided state. Accounts, which are nearly all of them, are decoded and encoded
-// once in a block.
+// overlay keeps the values a block changed, over the decided state. Accounts and holdings, which a block changes again and again,
+// are decoded and encoded once.
 type overlay struct {
 	base    Reader
-	changed map[string]change     // but for accounts
+	changed map[string][]byte     // but for accounts and holdings
 	index   map[chain.Address]int // in accounts
 	account []ownAccount
+
+	holdingIndex map[holder]int // in holdings; nil until there is one
+	holdings     []ownHolding
 
 	// Of the current transaction.
 	slots  *slotList
 	places [2]int // where its sender and its receiver probably are in account
-}
-
-// change is a new value of the state.
-type change struct {
-	value []byte
-	slot  Slot
 }
 
 // ownAccount is an account that a block has changed, or read in advance.
@@ -44,7 +41,7 @@ type ownAccount struct {
 // newOverlay makes one over r, with room for so many accounts before it grows.
 func newOverlay(r Reader, accounts int) *overlay {
 	return &overlay{
-		base: r, changed: map[string]change{}, slots: &slotList{},
+		base: r, changed: map[string][]byte{}, slots: &slotList{},
 		index: make(map[chain.Address]int, accounts), account: make([]ownAccount, 0, accounts),
 	}
 }
@@ -62,6 +59,8 @@ func (o *overlay) clear() {
 	clear(o.changed)
 	clear(o.index)
 	o.account = o.account[:0]
+	clear(o.holdingIndex)
+	o.holdings = o.holdings[:0]
 }
 
 // Get makes the overlay a [Reader].
@@ -70,8 +69,12 @@ func (o *overlay) Get(key []byte) ([]byte, error) {
 		if i, ok := o.find(a); ok {
 			return o.account[i].encode(nil), nil
 		}
-	} else if c, ok := o.changed[string(key)]; ok {
-		return c.value, nil
+	} else if a, asset, ok := holdingOf(key); ok {
+		if i, ok := o.holdingIndex[holder{a, asset}]; ok && o.holdings[i].changed {
+			return o.holdings[i].encode(), nil
+		}
+	} else if value, ok := o.changed[string(key)]; ok {
+		return value, nil
 	}
 	return getAt(o.base, key, o.slots.ofKey(key))
 }
@@ -86,16 +89,16 @@ func accountOf(key []byte) (a chain.Address, ok bool) {
 
 // holdingOf returns the account and the asset of a key, if it is that of a holding.
 func holdingOf(key []byte) (a chain.Address, asset chain.AssetID, ok bool) {
-	if len(key) != 1+len(a)+8 || key[0] != HoldingPrefix {
+	if len(key) != numberedKeyBytes || key[0] != HoldingPrefix {
 		return a, 0, false
 	}
 	return chain.Address(key[1:]), chain.AssetID(binary.BigEndian.Uint64(key[1+len(a):])), true
 }
 
-func (o *overlay) put(key []byte, v any) { o.changed[string(key)] = change{value: chain.Encode(v)} }
+func (o *overlay) put(key []byte, v any) { o.changed[string(key)] = chain.Encode(v) }
 
-func (o *overlay) putHolding(a chain.Address, asset chain.AssetID, h Holding) {
-	o.changed[string(HoldingKey(a, asset))] = change{value: h.encode(), slot: o.slots.of(a, asset)}
+func (o *overlay) putTicket(a chain.Address, nonce uint64, t *Ticket) {
+	o.changed[string(TicketKey(a, nonce))] = t.encode()
 }
 
 // getAccount is [findAccount] without encoding and decoding.
@@ -144,13 +147,16 @@ func (o *overlay) merge(of *overlay) {
 	for i := range of.account {
 		o.putAccount(of.account[i].address, of.account[i].Account)
 	}
+	for i := range of.holdings {
+		o.putHolding(of.holdings[i].holder, of.holdings[i].Holding)
+	}
 }
 
 // changes lists what was written, in the order of the keys. Accounts come first: no other key begins with a lower letter.
 // It also returns the slot of each.
 func (o *overlay) changes() ([]KV, []Slot) {
-	slots := make([]Slot, 0, len(o.changed)+len(o.account))
-	out := make([]KV, 0, len(o.changed)+len(o.account))
+	most := len(o.account) + len(o.holdings) + len(o.changed)
+	out, slots := make([]KV, 0, most), make([]Slot, 0, most)
 	keys, values := make([]byte, 0, len(o.account)*(1+len(chain.Address{}))), make([]byte, 0, len(o.account)*maxAccountBytes)
 	for _, r := range o.sorted() {
 		a, k, v := &o.account[r.place], len(keys), len(values)
@@ -159,11 +165,19 @@ func (o *overlay) changes() ([]KV, []Slot) {
 		slots = append(slots, a.slot)
 		out = append(out, KV{Key: keys[k:len(keys):len(keys)], Value: values[v:len(values):len(values)]})
 	}
-	for _, k := range slices.Sorted(maps.Keys(o.changed)) {
-		c := o.changed[k]
-		slots = append(slots, c.slot)
-		out = append(out, KV{Key: []byte(k), Value: c.value})
+
+	addOthers := func(keys []string) {
+		for _, key := range keys {
+			out, slots = append(out, KV{Key: []byte(key), Value: o.changed[key]}), append(slots, 0)
+		}
 	}
+	others := slices.Sorted(maps.Keys(o.changed))
+	beforeHoldings, _ := slices.BinarySearch(others, string(HoldingPrefix))
+	addOthers(others[:beforeHoldings])
+	for _, h := range o.sortedHoldings() {
+		out, slots = append(out, KV{Key: HoldingKey(h.address, h.asset), Value: h.encode()}), append(slots, h.slot)
+	}
+	addOthers(others[beforeHoldings:])
 	return out, slots
 }
 

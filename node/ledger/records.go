@@ -31,6 +31,18 @@ type Ticket struct {
 	Height uint64     // of that transaction's block
 }
 
+// encode is the canonical encoding, by hand: each named payment writes one.
+func (t *Ticket) encode() []byte {
+	b := chain.AppendArray(make([]byte, 0, 1+2+len(t.ID)+9), 2)
+	return chain.AppendUint(chain.AppendBytes(b, t.ID[:]), t.Height)
+}
+
+// TicketOf names a ticket of an account, used or not.
+type TicketOf struct {
+	Account chain.Address
+	Nonce   uint64
+}
+
 // ReadTicket is the record of an account's ticket, or nil if the ticket is unused.
 func ReadTicket(r Reader, a chain.Address, nonce uint64) (*Ticket, error) {
 	return loadOrNil[Ticket](r, TicketKey(a, nonce))
@@ -59,20 +71,31 @@ func ReadHolding(r Reader, a chain.Address, number chain.AssetID, asset *Asset) 
 
 // ReadHoldingAt is [ReadHolding] for a holding that was last seen in a slot.
 func ReadHoldingAt(r Reader, p Party, asset *Asset) (Holding, error) {
-	a := p.Address
-	b, err := getAt(r, HoldingKey(a, p.Asset), p.Slot)
+	h, found, err := findHolding(r, p)
+	if err == nil && !found {
+		h = emptyHolding(p.Address, asset)
+	}
+	return h, err
+}
+
+// emptyHolding is the holding of an account without a record.
+func emptyHolding(a chain.Address, asset *Asset) Holding {
+	return Holding{Frozen: asset.Control == chain.ControlAllowlist && a != asset.Issuer}
+}
+
+// findHolding reads the record of a holding, and reports whether there is one.
+func findHolding(r Reader, p Party) (h Holding, found bool, err error) {
+	b, err := getAt(r, HoldingKey(p.Address, p.Asset), p.Slot)
 	if err != nil {
-		return Holding{}, fmt.Errorf("read a holding of %s: %w", a, err)
+		return Holding{}, false, fmt.Errorf("read a holding of %s: %w", p.Address, err)
 	}
 	if b == nil {
-		return Holding{Frozen: asset.Control == chain.ControlAllowlist && a != asset.Issuer}, nil
+		return Holding{}, false, nil
 	}
-
-	var h Holding
 	if !h.Decode(b) {
-		return Holding{}, fmt.Errorf("read a holding of %s: %w", a, chain.ErrEncoding)
+		return Holding{}, false, fmt.Errorf("read a holding of %s: %w", p.Address, chain.ErrEncoding)
 	}
-	return h, nil
+	return h, true, nil
 }
 
 // Scanner is a decided state that can list its values.

@@ -138,7 +138,10 @@ const accountPrefix = 'a'
 func KeysKey(a chain.Address) []byte { return append([]byte{'m'}, a[:]...) }
 
 // TicketKey is the key of a [Ticket].
-func TicketKey(a chain.Address, nonce uint64) []byte { return numberedKey('n', a, nonce) }
+func TicketKey(a chain.Address, nonce uint64) []byte { return numberedKey(TicketPrefix, a, nonce) }
+
+// TicketPrefix begins the keys of tickets.
+const TicketPrefix = 'n'
 
 // AssetKey is the key of an [Asset].
 func AssetKey(asset chain.AssetID) []byte {
@@ -156,8 +159,11 @@ func HoldingKey(a chain.Address, asset chain.AssetID) []byte {
 // HoldingPrefix begins the keys of holdings.
 const HoldingPrefix = 'h'
 
+// numberedKeyBytes is the length of the keys of tickets and holdings.
+const numberedKeyBytes = 1 + len(chain.Address{}) + 8
+
 func numberedKey(prefix byte, a chain.Address, n uint64) []byte {
-	key := make([]byte, 0, 1+len(a)+8)
+	key := make([]byte, 0, numberedKeyBytes)
 	key = append(append(key, prefix), a[:]...)
 	return binary.BigEndian.AppendUint64(key, n)
 }

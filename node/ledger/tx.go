@@ -28,7 +28,7 @@ func (x *execution) tx(o openTx) error {
 	if err := x.checkFeeAndExpiry(o.signed); err != nil {
 		return err
 	}
-	if !IsPlain(o.signed, from.Serial) {
+	if !IsPlain(o.signed, from.Serial) && !PaysAlone(o.signed, from.Serial, x.hasAsset) {
 		if err := checkAgreement(x.state, &x.assets, o.signed); err != nil {
 			return err
 		}
@@ -41,7 +41,7 @@ func (x *execution) tx(o openTx) error {
 	from.Balance -= cost
 	x.fees += t.Fee // bounded by the supply, which the fees came from
 	if hasTicket {
-		x.state.put(TicketKey(t.From, t.Nonce), Ticket{ID: o.id, Height: x.in.Height})
+		x.state.putTicket(t.From, t.Nonce, &Ticket{ID: o.id, Height: x.in.Height})
 	} else {
 		from.Nonce = t.Nonce
 	}

@@ -3,6 +3,7 @@ package mempool
 import (
 	"cmp"
 	"slices"
+	"sort"
 
 	"github.com/posnet/posnet/node/chain"
 )
@@ -60,6 +61,12 @@ func (a *account) tail() *Tx {
 // find returns where a transaction of this ordinary nonce is, or would be.
 func (a *account) find(nonce uint64) (i int, there bool) {
 	return slices.BinarySearchFunc(a.txs, nonce, func(t *Tx, n uint64) int { return cmp.Compare(t.Body.Nonce, n) })
+}
+
+// withoutGap returns how many of some transactions have the nonces first, first+1, and so on. Their nonces ascend, and none
+// is below first.
+func withoutGap(txs []*Tx, first uint64) int {
+	return sort.Search(len(txs), func(i int) bool { return txs[i].Body.Nonce != first+uint64(i) })
 }
 
 // byRank orders transactions by price, the highest first, then by arrival.

@@ -40,3 +40,9 @@ func (p *Pool) readAsset(id chain.AssetID) (*ledger.Asset, error) {
 	p.assets.byID.Put(id, asset)
 	return asset, nil
 }
+
+// hasAsset reports whether the decided state has an asset, and it can be read.
+func (p *Pool) hasAsset(id chain.AssetID) bool {
+	_, err := p.readAsset(id)
+	return err == nil
+}

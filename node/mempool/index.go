@@ -76,10 +76,7 @@ func (p *Pool) holds(tx *Tx) bool { return p.byID[tx.ID] == tx }
 // recount updates the counts and the order of tails after a's lists or nonce changed.
 func (p *Pool) recount(a *account) {
 	p.ready -= a.ready
-	a.ready = 0
-	for a.ready < len(a.txs) && a.txs[a.ready].Body.Nonce == a.nonce+1+uint64(a.ready) {
-		a.ready++
-	}
+	a.ready = withoutGap(a.txs, a.nonce+1)
 	p.ready += a.ready
 
 	if a.sent() == 0 {

@@ -29,7 +29,10 @@ type Config struct {
 	Now   func() uint64
 	State ledger.Reader // the decided state
 	// Cached, if set, has those accounts and holdings of State that are at hand.
-	Cached     ledger.PartyCache
+	Cached ledger.PartyCache
+	// PreloadTickets, if set, is called with tickets before they are read from State one by one.
+	PreloadTickets func([]ledger.TicketOf)
+
 	PublicKeys *keys.SignatureCache // public keys found good before, which the pool adds to; nil: check all
 	// Signatures are those of transactions found good before, which the pool adds to. Only pools of one process that share it
 	// gain from it: a pool knows what it admitted. Nil: check all.

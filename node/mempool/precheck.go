@@ -31,6 +31,7 @@ func (p *Pool) precheck(results []Result, own bool) {
 	}
 
 	p.readCached(results)
+	p.preloadTickets(results)
 	for i := range results {
 		r := &results[i]
 		if r.Err != nil {
@@ -39,6 +40,23 @@ func (p *Pool) precheck(results []Result, own bool) {
 		if err := p.precheckState(r.Tx, queues[i].waiting, queues[i].old); err != nil {
 			r.refuseForNow(err)
 		}
+	}
+}
+
+// preloadTickets tells the store which tickets are read next.
+func (p *Pool) preloadTickets(results []Result) {
+	if p.cfg.PreloadTickets == nil {
+		return
+	}
+
+	var tickets []ledger.TicketOf
+	for _, r := range results {
+		if r.Err == nil && r.Tx.ticket {
+			tickets = append(tickets, ledger.TicketOf{Account: r.Tx.Body.From, Nonce: r.Tx.Body.Nonce})
+		}
+	}
+	if len(tickets) > 0 {
+		p.cfg.PreloadTickets(tickets)
 	}
 }
 
@@ -106,7 +124,7 @@ func (p *Pool) checkUse(tx *Tx, serial uint64) error {
 		}
 	}
 
-	if ledger.IsPlain(tx.signed, serial) {
+	if ledger.IsPlain(tx.signed, serial) || ledger.PaysAlone(tx.signed, serial, p.hasAsset) {
 		return nil
 	}
 	return ledger.CheckAgreement(p.stateFor(tx), tx.signed)

@@ -139,11 +139,8 @@ func (p *Pool) NextNonce(addr chain.Address) (uint64, error) {
 	}
 	next := decided.Nonce + 1
 	if a := p.accounts[addr]; a != nil {
-		for _, tx := range a.txs {
-			if tx.Body.Nonce == next {
-				next++
-			}
-		}
+		from, _ := a.find(next) // a block may have used the earlier ones
+		next += uint64(withoutGap(a.txs[from:], next))
 	}
 	return next, nil
 }

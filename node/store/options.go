@@ -42,7 +42,7 @@ type Options struct {
 	TreeFileBytes int64
 
 	// StateCacheBytes bounds the cache of state values at the tip; 0 means 24 MiB, some 300,000 accounts.
-	// On a chain with assets, their holdings may take half as much again.
+	// On a chain with assets, their holdings may take half as much again, and unused tickets up to 2 MiB.
 	StateCacheBytes int64
 
 	// Logger takes Pebble's messages and the store's own; nil discards them.

@@ -12,7 +12,8 @@ import (
 
 // stateCache holds the values of accounts at the tip that were recently written or read: an account is read when its transaction
 // arrives, when that is executed and when the pool is updated, and a read of the database costs more than checking the signature. Of the
-// rest of the state a block reads only a few values, except for holdings and assets, which each part of a deal reads.
+// rest of the state a block reads only a few values, except for holdings and assets, which each part of a deal reads,
+// and tickets, of which the same unused one is read by the API, the pool and the execution.
 type stateCache struct {
 	mu     sync.Mutex
 	height uint64 // of the tip whose values these are
@@ -20,6 +21,7 @@ type stateCache struct {
 
 	holdings *cache.Cache[holdingKey, shortValue]
 	assets   *cache.Cache[assetKey, []byte] // only those that exist; they never change
+	unused   *cache.Cache[ticketKey, bool]  // tickets that were found unused; false: used since
 }
 
 // Nearly all keys of the state are those of accounts. Others of the same length have longer values.
@@ -34,19 +36,23 @@ const (
 const (
 	holdingKeySize = 1 + 32 + 8
 	assetKeySize   = 1 + 8
+	ticketKeySize  = 1 + 32 + 8
 
-	cachedAssets = 4096 // of at most 200 bytes each
+	cachedAssets  = 4096    // of at most 200 bytes each
+	cachedTickets = 1 << 15 // at most, of 58 bytes each: more than a pool holds
 )
 
 type (
 	accountKey [accountKeySize]byte
 	holdingKey [holdingKeySize]byte
 	assetKey   [assetKeySize]byte
+	ticketKey  [ticketKeySize]byte
 )
 
 func isAccount(key []byte) bool { return len(key) == accountKeySize }
 func isHolding(key []byte) bool { return len(key) == holdingKeySize && key[0] == ledger.HoldingPrefix }
 func isAsset(key []byte) bool   { return len(key) == assetKeySize && key[0] == ledger.AssetPrefix }
+func isTicket(key []byte) bool  { return len(key) == ticketKeySize && key[0] == ledger.TicketPrefix }
 
 type shortValue struct {
 	size  uint8 // or one of the following
@@ -64,6 +70,7 @@ func newStateCache(bytes int64) *stateCache {
 		values:   cache.New[accountKey, shortValue](entries),
 		holdings: cache.New[holdingKey, shortValue](entries / 2),
 		assets:   cache.New[assetKey, []byte](cachedAssets),
+		unused:   cache.New[ticketKey, bool](min(entries/8, cachedTickets)),
 	}
 }
 
@@ -92,6 +99,8 @@ func (c *stateCache) getAt(key []byte, slot ledger.Slot, height uint64) (value [
 		if record := c.assets.Get(assetKey(key)); record != nil {
 			return slices.Clone(*record), true
 		}
+	case isTicket(key):
+		return nil, c.isUnused(ticketKey(key))
 	}
 	return nil, false
 }
@@ -240,6 +249,8 @@ func (c *stateCache) set(key, value []byte, slot ledger.Slot) {
 		c.holdings.PutAt(holdingKey(key), slot, shortValueOf(value))
 	case isAsset(key) && value != nil:
 		c.assets.Put(assetKey(key), slices.Clone(value))
+	case isTicket(key):
+		c.setUnused(ticketKey(key), value == nil)
 	}
 }
 

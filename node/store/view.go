@@ -189,14 +189,21 @@ func scan(r pebble.Reader, from, to []byte, err *error) iter.Seq2[[]byte, []byte
 
 // State returns the value of one of the ledger's keys at the tip of the view.
 func (v *View) State(key []byte) ([]byte, error) {
-	if tip := v.shared.tip; tip != nil {
-		if value, known := v.s.state.get(key, tip.Height); known && value != nil {
-			return value, nil
-		} else if known {
-			return nil, ErrNotFound
-		}
+	tip := v.shared.tip
+	if tip == nil {
+		return v.storedState(key)
 	}
-	return v.storedState(key)
+	if value, known := v.s.state.get(key, tip.Height); known && value != nil {
+		return value, nil
+	} else if known {
+		return nil, ErrNotFound
+	}
+
+	value, err := v.storedState(key)
+	if isTicket(key) && errors.Is(err, ErrNotFound) { // a client asks just before it uses the ticket
+		v.s.state.add(key, nil, 0, tip.Height)
+	}
+	return value, err
 }
 
 // storedState is State without the cache.

@@ -1,0 +1,91 @@
+package store
+
+import (
+	"errors"
+	"testing"
+
+	"github.com/cockroachdb/pebble/v2/vfs"
+	"pgregory.net/rapid"
+
+	"github.com/posnet/posnet/node/chain"
+	"github.com/posnet/posnet/node/ledger"
+)
+
+func ticketNumber(i int) ledger.TicketOf {
+	return ledger.TicketOf{Account: chain.Address{byte(i % 3)}, Nonce: chain.FirstTicket + uint64(i)}
+}
+
+func keyOfTicket(t ledger.TicketOf) []byte { return ledger.TicketKey(t.Account, t.Nonce) }
+
+func TestATicketThatWasFoundUnusedIsNotReadAgain(t *testing.T) {
+	t.Parallel()
+	tickets := []ledger.TicketOf{ticketNumber(4), ticketNumber(3), ticketNumber(2), ticketNumber(1), ticketNumber(0)}
+	for name, find := range map[string]func(*View){
+		"in advance": func(v *View) { v.PreloadTickets(tickets) },
+		"one by one": func(v *View) {
+			for _, ticket := range tickets {
+				_, _ = v.State(keyOfTicket(ticket))
+			}
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			s := mustOpen(t, vfs.NewMem(), Options{})
+			defer mustClose(t, s)
+			mustInitialize(t, s, []KV{{Key: keyOfTicket(tickets[2]), Value: []byte("used")}})
+
+			v, err := s.View()
+			if err != nil {
+				t.Fatal(err)
+			}
+			find(v)
+			v.Close()
+			for i, ticket := range tickets {
+				if _, known := s.state.get(keyOfTicket(ticket), anyHeight); known != (i != 2) {
+					t.Errorf("ticket %d is cached as unused: %v", i, known)
+				}
+			}
+		})
+	}
+}
+
+// The records are in memtables and in tables of several levels, and views of older tips fill the cache too.
+func TestAUsedTicketIsNeverTakenForUnused(t *testing.T) {
+	t.Parallel()
+	rapid.Check(t, func(r *rapid.T) {
+		s := mustOpen(t, vfs.NewMem(), Options{StateCacheBytes: rapid.SampledFrom([]int64{0, 4000}).Draw(r, "cache")})
+		defer mustClose(t, s)
+		mustInitialize(t, s, []KV{{Key: account(0), Value: []byte("genesis")}})
+		old, err := s.View()
+		must(r, err)
+		defer old.Close()
+
+		ticket := rapid.Map(rapid.IntRange(0, 30), ticketNumber)
+		used := map[ledger.TicketOf]bool{}
+		for height := uint64(1); height <= 5; height++ {
+			var changes []KV
+			for _, fresh := range rapid.SliceOfNDistinct(ticket, 1, 4, rapid.ID[ledger.TicketOf]).Draw(r, "used") {
+				used[fresh] = true
+				changes = append(changes, KV{Key: keyOfTicket(fresh), Value: []byte("used")})
+			}
+			mustCommitState(t, s, height, changes)
+			switch rapid.IntRange(0, 5).Draw(r, "then") {
+			case 3:
+				must(r, s.db.Flush())
+			case 4:
+				must(r, s.Settle(t.Context()))
+			}
+
+			asked := rapid.SliceOfN(ticket, minPreloaded, 20).Draw(r, "asked")
+			old.PreloadTickets(asked)
+			_, _ = old.State(keyOfTicket(asked[0]))
+			s.PreloadTickets(asked)
+			for _, one := range asked {
+				_, err := s.State(keyOfTicket(one))
+				if errors.Is(err, ErrNotFound) == used[one] {
+					r.Fatalf("ticket %v is used: %v, and reading it gave %v", one, used[one], err)
+				}
+			}
+		}
+	})
+}
