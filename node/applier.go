@@ -25,17 +25,21 @@ type applier struct {
 	log     *slog.Logger
 }
 
-// apply has the replica execute and commit a fetched block, on the loop. If the block needs a newer release, apply does
-// not return before ctx ends.
-func (a *applier) apply(ctx context.Context, b catchup.Block) error {
-	if err := a.checkTrustedBlock(b); err != nil {
+// apply has the replica execute and commit fetched blocks, on the loop: the first, and those that can share its sync. If the
+// first needs a newer release, apply does not return before ctx ends.
+func (a *applier) apply(ctx context.Context, blocks []catchup.Block) error {
+	first, height := blocks[0], a.loop.view().Height+1
+	if err := a.checkTrustedBlock(first, height); err != nil {
 		return err
 	}
+	following := a.following(blocks, height)
 
 	var applyErr error
 	err := a.loop.call(ctx, func() {
-		applyErr = a.loop.replica.ApplyCertified(b.Block, b.Certificate)
+		before := a.loop.view().Height
+		applyErr = a.loop.replica.ApplyCertified(first.Block, first.Certificate, following...)
 		a.loop.publish() // before returning: catch-up reads the height next
+		a.metrics.Blocks.Add(float64(a.loop.view().Height - before))
 	})
 	switch {
 	case err != nil:
@@ -44,12 +48,22 @@ func (a *applier) apply(ctx context.Context, b catchup.Block) error {
 		return errors.Join(catchup.ErrLater, applyErr) // not the fault of the peer, and temporary
 	case errors.Is(applyErr, replica.ErrUpgradeNeeded):
 		return a.waitForUpgrade(ctx, applyErr)
-	case applyErr != nil:
-		return applyErr
+	}
+	return applyErr
+}
+
+// following returns the blocks after the first, which has some height. They end before the trusted one, which is checked
+// when it comes first.
+func (a *applier) following(blocks []catchup.Block, first uint64) []replica.Fetched {
+	if a.trust != nil && a.trust.Height > first {
+		blocks = blocks[:min(uint64(len(blocks)), a.trust.Height-first)]
 	}
 
-	a.metrics.Blocks.Inc()
-	return nil
+	following := make([]replica.Fetched, len(blocks)-1)
+	for i, b := range blocks[1:] {
+		following[i] = replica.Fetched(b)
+	}
+	return following
 }
 
 // waitForUpgrade ends catch-up until the process is replaced by a newer release: it blocks until ctx ends, while the
@@ -63,8 +77,8 @@ func (a *applier) waitForUpgrade(ctx context.Context, cause error) error {
 
 // checkTrustedBlock fails when the chain's block at the trusted height is not the trusted one. Only a certified block
 // counts: otherwise any peer could end the node.
-func (a *applier) checkTrustedBlock(b catchup.Block) error {
-	if a.trust == nil || a.loop.view().Height+1 != a.trust.Height {
+func (a *applier) checkTrustedBlock(b catchup.Block, height uint64) error {
+	if a.trust == nil || height != a.trust.Height {
 		return nil
 	}
 	hash, certified := a.certifiedHash(b, a.trust.Height)

@@ -190,19 +190,20 @@ func (e *Engine) accept(q *Request, blocks []Block, err error) {
 	e.drop(Window)
 }
 
-// applyNext applies the next block, if it is here. It returns only local errors.
+// applyNext applies the next blocks, if they are here. It returns only local errors.
 func (e *Engine) applyNext() error {
 	if len(e.batches) == 0 || !e.batches[0].here() || e.now < e.retryAt {
 		return nil
 	}
 	b := e.batches[0]
-	err := e.ports.Apply(b.blocks[0])
+	err := e.ports.Apply(b.blocks)
 	switch {
 	case errors.Is(err, ErrLater):
 		e.retryAt = e.now + retryInterval
 	case err == nil && e.ports.Height() >= b.from:
-		e.applied++
-		b.used++
+		applied := min(int(e.ports.Height()-b.from)+1, b.count)
+		e.applied += applied
+		b.used += applied
 		e.dropApplied()
 	case err == nil:
 		e.blame(b.by, fmt.Errorf("it brought another block than height %d", b.from))

@@ -22,7 +22,7 @@ type Config struct {
 	// Fetch asks a peer for blocks from a height on; it may bring fewer than max, and along with an error those that came complete. It
 	// returns soon after ctx ends. It is called concurrently, at most [fetch.PerPeer] times for one peer and [MaxRequests] times in all.
 	Fetch   func(ctx context.Context, peer string, from uint64, max int) ([]Block, error)
-	Apply   func(ctx context.Context, b Block) error // fetching continues meanwhile
+	Apply   func(ctx context.Context, blocks []Block) error // fetching continues meanwhile
 	Hostile func(error) bool
 	Blame   func(peer string, err error)
 	Log     *slog.Logger
@@ -92,7 +92,7 @@ func (c *Catchup) Run(ctx context.Context) error {
 		Ask: func(r Request) {
 			d.Ask(r.ID, func(ctx context.Context) ([]Block, error) { return c.cfg.Fetch(ctx, r.Peer, r.From, r.Count) })
 		},
-		Apply:   func(b Block) error { return c.cfg.Apply(ctx, b) },
+		Apply:   func(blocks []Block) error { return c.cfg.Apply(ctx, blocks) },
 		Hostile: c.cfg.Hostile, Blame: c.cfg.Blame,
 		Skipped: func(peer string, rest time.Duration, err error) {
 			c.cfg.Log.Debug("peer skipped", slog.String("peer", peer), slog.Duration("rest", rest), slog.Any("error", err))

@@ -42,7 +42,7 @@ func (n *node) config() Config {
 			}
 			return out
 		},
-		Fetch: n.fetch, Apply: n.apply,
+		Fetch: n.fetch, Apply: func(ctx context.Context, blocks []Block) error { return n.apply(ctx, blocks[0]) },
 		Hostile: func(err error) bool { return errors.Is(err, errWrong) },
 		Blame:   func(peer string, err error) { panic(fmt.Sprint("blamed: ", peer, err)) },
 	}

@@ -17,6 +17,8 @@
 //
 //	applied ─────►│ batch 1: being applied │ batch 2: here │ batch 3: requested │ …
 //
+// The blocks of a batch are passed on together, so that they can share one sync of the disk.
+//
 // When the batch that is needed next is late, another peer is asked for it too, and the first answer counts (a hedged request). If that one
 // brings only a part, the others still count for what remains, so no peer slows a node down by bringing one block at a time just before
 // another peer would.

@@ -46,8 +46,9 @@ type Ports struct {
 	Ask func(Request)
 	// Cancel is called when an answer is no longer wanted: it should come soon, and its contents are ignored.
 	Cancel func(RequestID)
-	// Apply verifies a block and its certificate and commits it before it returns. It ignores a block that is not the next.
-	Apply func(Block) error
+	// Apply verifies the first of some consecutive blocks and its certificate, and commits it before it returns. It ignores a block
+	// that is not the next. It may commit more of them with the same sync, but an error is always about the first.
+	Apply func([]Block) error
 	// Hostile reports whether an error of Apply is the sender's fault. Others, except for [ErrLater], are local and end the engine.
 	Hostile func(error) bool
 	// Blame is called with the peer that brought something no honest peer brings.
@@ -78,7 +79,7 @@ const (
 
 // Engine decides how one node catches up. It is driven by three inputs, each with the instant at which it came: Tick when [Engine.Next] is
 // reached, Hint, and Answered. All instants are measured from the same one; one that is earlier than the last counts as the last. An input
-// applies at most one block, so that a driver can do other things in between.
+// calls Apply at most once, so that a driver can do other things in between.
 //
 // An Engine is not safe for use by several goroutines.
 type Engine struct {

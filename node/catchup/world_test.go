@@ -32,6 +32,7 @@ type world struct {
 	events []event // by instant, then in the order of their making
 
 	height      uint64
+	sharing     int           // how many more blocks one call applies
 	broken      uint64        // applying this height fails for a reason of our own
 	fullUntil   time.Duration // the disk has no room until then
 	peers       map[string]*fake
@@ -81,7 +82,7 @@ func newWorld(f failer, peers map[string]*fake) *world {
 	var err error
 	w.e, err = NewEngine(Ports{
 		Height: func() uint64 { return w.height },
-		Peers:  w.list, Ask: w.ask, Cancel: w.cancel, Apply: w.apply,
+		Peers:  w.list, Ask: w.ask, Cancel: w.cancel, Apply: w.applySome,
 		Hostile: func(err error) bool { return errors.Is(err, errWrong) },
 		Blame: func(peer string, err error) {
 			w.blamed = append(w.blamed, peer)
@@ -229,6 +230,16 @@ func (w *world) cancel(id RequestID) {
 		return
 	}
 	w.after(time.Millisecond, func() { w.answer(id, nil, errCancelled) })
+}
+
+func (w *world) applySome(blocks []Block) error {
+	err := w.apply(blocks[0])
+	for i := 1; err == nil && i <= w.sharing && i < len(blocks); i++ {
+		if w.apply(blocks[i]) != nil {
+			break
+		}
+	}
+	return err
 }
 
 func (w *world) apply(b Block) error {

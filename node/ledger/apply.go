@@ -101,6 +101,22 @@ func (o *Outcome) Senders() []chain.Address {
 	return senders
 }
 
+// Join returns consecutive blocks as a pool sees them: the outcome of the last, with the transactions of all.
+func Join(blocks []*Outcome) *Outcome {
+	if len(blocks) == 1 {
+		return blocks[0]
+	}
+
+	all := *blocks[len(blocks)-1]
+	all.TxIDs, all.Txs, all.others = nil, nil, nil
+	for _, b := range blocks {
+		all.TxIDs = append(all.TxIDs, b.TxIDs...)
+		all.Txs = append(all.Txs, b.Txs...)
+		all.others = append(all.others, b.others...)
+	}
+	return &all
+}
+
 // Apply executes a block on the decided state and returns the outcome, or why
 // the block is invalid. A [*chain.Refusal] in the error's chain names the
 // transaction's fault.

@@ -17,8 +17,8 @@ import (
 // CatchupConfig is what [NewCatchup] needs.
 type CatchupConfig struct {
 	Network *gossip.Network
-	View    func() *replica.View                       // the state that the event loop published last
-	Apply   func(context.Context, catchup.Block) error // verifies, executes and commits a fetched block
+	View    func() *replica.View                         // the state that the event loop published last
+	Apply   func(context.Context, []catchup.Block) error // verifies, executes and commits fetched blocks
 	Log     *slog.Logger
 }
 

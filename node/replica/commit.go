@@ -1,48 +1,52 @@
 package replica
 
 import (
-	"errors"
 	"fmt"
 
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/consensus"
 	"github.com/posnet/posnet/node/ledger"
-	"github.com/posnet/posnet/node/signer"
-	"github.com/posnet/posnet/node/stake"
 	"github.com/posnet/posnet/node/store"
 )
 
-// commit makes a decided block durable, in one batch, and opens the next height.
-// On a full disk the replica stalls, and nothing has changed.
-func (r *Replica) commit(b *chain.Block, raw []byte, hash chain.Hash, cert *chain.Certificate) {
+// finalBlock is a block that is decided and executed.
+type finalBlock struct {
+	block   *chain.Block
+	raw     []byte
+	hash    chain.Hash
+	cert    *chain.Certificate
+	outcome *ledger.Outcome
+}
+
+// commit makes a decided block durable, in one batch, and opens the next height. Fetched blocks that follow it join that
+// batch. On a full disk the replica stalls, and nothing has changed.
+func (r *Replica) commit(b *chain.Block, raw []byte, hash chain.Hash, cert *chain.Certificate, following ...Fetched) {
 	out := r.outcomes[hash]
 	if out == nil {
 		r.fail(fmt.Errorf("block %d was decided and not executed", b.Header.Height))
 		return
 	}
-	start := r.cfg.Observer.start()
-	err := r.write(b, raw, hash, cert, out)
+	blocks, err := r.write(&finalBlock{block: b, raw: raw, hash: hash, cert: cert, outcome: out}, following)
 	if r.writeFailed(fmt.Sprintf("commit block %d", b.Header.Height), err) {
 		return
 	}
-	r.cfg.Observer.synced("store", start)
 	// On a full disk the old log records stay. That is harmless: their height is decided, and the next commit clears them.
 	if err := r.wal.Truncate(); err != nil && !noSpace(err) {
 		r.fail(fmt.Errorf("clear the consensus log: %w", err))
 		return
 	}
-	if err := r.pool.Committed(out); err != nil {
+	if err := r.pool.Committed(joinOutcomes(blocks)); err != nil {
 		r.fail(fmt.Errorf("update the pool: %w", err))
 		return
 	}
-	r.sizer.decided(weightOf(out.Txs), proposedWeights(r.core.ProposedBefore(cert.Round)), &r.tip.params)
-	r.prevSet = r.tip.set
-	r.observeDecision(b, len(raw), hash, cert, out)
+
 	wasWaiting := r.awaitsRecovery()
-	r.tip = tip{
-		height: b.Header.Height, hash: hash, time: b.Header.Time, cert: cert,
-		params: out.Params, version: out.Version(), seed: out.System.Seed, pending: out.Pending,
-		set: r.recoveries.SetAt(b.Header.Height+1, out.Next),
+	failed := proposedWeights(r.core.ProposedBefore(cert.Round))
+	for _, f := range blocks {
+		r.sizer.decided(weightOf(f.outcome.Txs), failed, &r.tip.params)
+		failed = nil // the core has seen only the first height
+		r.observeDecision(f.block, len(f.raw), f.hash, f.cert, f.outcome)
+		r.advance(f)
 	}
 	if wasWaiting && !r.awaitsRecovery() {
 		r.fail(r.startCore(nil))
@@ -51,12 +55,67 @@ func (r *Replica) commit(b *chain.Block, raw []byte, hash chain.Hash, cert *chai
 	r.begin(nil)
 }
 
-func (r *Replica) write(b *chain.Block, raw []byte, hash chain.Hash, cert *chain.Certificate, out *ledger.Outcome) error {
-	return r.cfg.Store.Commit(store.Commit{
-		Height: b.Header.Height, BlockHash: hash, Block: raw, Certificate: chain.Encode(cert),
-		TxIDs: out.TxIDs, State: out.Changes, Local: append(r.drawRecords(len(raw)), DecisionRecords(out.Txs)...), Tree: out.Tree,
+// advance makes the next block the tip.
+func (r *Replica) advance(f *finalBlock) {
+	h, out := &f.block.Header, f.outcome
+	r.prevSet = r.tip.set
+	r.tip = tip{
+		height: h.Height, hash: f.hash, time: h.Time, cert: f.cert,
+		params: out.Params, version: out.Version(), seed: out.System.Seed, pending: out.Pending,
+		set: r.recoveries.SetAt(h.Height+1, out.Next),
+	}
+}
+
+func joinOutcomes(blocks []*finalBlock) *ledger.Outcome {
+	outcomes := make([]*ledger.Outcome, len(blocks))
+	for i, f := range blocks {
+		outcomes[i] = f.outcome
+	}
+	return ledger.Join(outcomes)
+}
+
+// write stores the next block and the valid ones of those that follow it, with one sync, and returns what it has stored.
+//
+// The tip moves ahead only to check those blocks, and is put back. Meanwhile the core gets no event, so nothing is signed or sent.
+func (r *Replica) write(first *finalBlock, following []Fetched) ([]*finalBlock, error) {
+	durable, prevSet := r.tip, r.prevSet
+	defer func() { r.tip, r.prevSet = durable, prevSet }()
+
+	blocks := []*finalBlock{first}
+	start := r.cfg.Observer.start()
+	next := func(state *store.Staged) *store.Commit {
+		defer func() { start = r.cfg.Observer.start() }() // an execution is no part of the sync
+		if len(following) == 0 {
+			return nil
+		}
+		r.advance(blocks[len(blocks)-1])
+		f := r.executeStaged(following[0], state)
+		if f == nil {
+			return nil
+		}
+		blocks, following = append(blocks, f), following[1:]
+		return new(r.changesOf(f))
+	}
+	if len(following) == 0 {
+		next = nil // readers of proofs need not wait for the sync
+	}
+
+	n, err := r.cfg.Store.CommitAll(r.changesOf(first), next)
+	if err != nil {
+		return nil, err
+	}
+	r.cfg.Observer.synced("store", start)
+	return blocks[:n], nil
+}
+
+// changesOf is all that the next block changes in the store.
+func (r *Replica) changesOf(f *finalBlock) store.Commit {
+	out := f.outcome
+	return store.Commit{
+		Height: f.block.Header.Height, BlockHash: f.hash, Block: f.raw, Certificate: chain.Encode(f.cert),
+		TxIDs: out.TxIDs, State: out.Changes, Local: append(r.drawRecords(len(f.raw)), DecisionRecords(out.Txs)...), Tree: out.Tree,
 		Slots: out.Slots, Payouts: out.Payouts,
-	})
+	}
 }
 
 // rules are those of the height after the tip.
@@ -91,78 +150,4 @@ func (r *Replica) begin(rec *consensus.Recovery) {
 			r.cfg.Ports.SetTimer(consensus.Timer{Height: height, Step: consensus.StepIdle}, due-now)
 		}
 	}
-}
-
-// ApplyCertified takes a block with its commit certificate from a peer that is ahead,
-// verifies both, and commits the block. An [ErrHostile] error is the sender's
-// fault; after [store.ErrNoSpace] call it again when there is space; any other
-// error stops the replica.
-func (r *Replica) ApplyCertified(raw, rawCert []byte) error {
-	if !r.retryStalled() {
-		return r.stoppedError()
-	}
-	if err := r.checkVersion(raw, rawCert); err != nil {
-		return err
-	}
-	b, err := chain.DecodeBlock(raw, int(r.tip.params.MaxBytes))
-	if err != nil {
-		return errors.Join(ErrHostile, err)
-	}
-	if b.Header.Height != r.core.Height() {
-		return nil // decided in the meantime
-	}
-	var cert chain.Certificate
-	if err := chain.Decode(rawCert, &cert, chain.MaxBlockBytes); err != nil {
-		return errors.Join(ErrHostile, err)
-	}
-	hash := b.Header.Hash()
-	if err := r.recoveries.VerifyCertificate(r.tip.set, r.genesis, b.Header.Height, hash, &cert, r.cfg.Signatures); err != nil {
-		return errors.Join(ErrHostile, err)
-	}
-	if err := r.core.Rules().VerifyHeader(b); err != nil {
-		return errors.Join(ErrHostile, err)
-	}
-	r.checkOwnSignature(r.tip.set, &b.Header, &cert)
-	if r.err != nil || r.diskFull {
-		return r.stoppedError()
-	}
-	if err := r.execute(b, hash); err != nil {
-		r.fail(fmt.Errorf("block %d is certified by more than two thirds of the stake and this node finds it invalid: %w", b.Header.Height, err))
-		return r.err
-	}
-	r.commit(b, raw, hash, &cert)
-	return r.stoppedError()
-}
-
-// checkOwnSignature stops a node whose key has signed a block or precommit that its
-// sign-state has no record of: another process uses the key, or the volume is an
-// old copy. set is the validator set of the block.
-func (r *Replica) checkOwnSignature(set *stake.Set, h *chain.Header, c *chain.Certificate) {
-	i, ok := consensus.OwnIndex(set, r.cfg.Self, r.cfg.Key)
-	if !ok {
-		return
-	}
-	s := r.cfg.Signer.State()
-	precommit := signer.Slot{Height: c.Height, Round: c.Round, Kind: signer.Precommit}
-	header := signer.Slot{Height: h.Height, Round: h.Round, Kind: signer.Proposal}
-	switch {
-	case c.Signers[i/8]&(1<<(i%8)) != 0 && s.Compare(precommit) < 0:
-		r.onForeignSignature(precommit)
-	case h.Forger == r.cfg.Self && s.Compare(header) < 0:
-		r.onForeignSignature(header)
-	}
-}
-
-// checkBase is checkOwnSignature for the block that the store begins with, which [Replica.ApplyCertified] never sees. After a join by
-// snapshot it is the only block.
-func (r *Replica) checkBase() {
-	if r.err != nil || r.tip.height <= 1 || r.cfg.Store.Base() != r.tip.height {
-		return
-	}
-	b, err := r.readTip()
-	if err != nil {
-		r.fail(err)
-		return
-	}
-	r.checkOwnSignature(r.prevSet, &b.Header, r.tip.cert)
 }

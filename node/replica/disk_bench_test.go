@@ -147,7 +147,8 @@ func (w *payers) block(n int) {
 	for range 3 {
 		cert.Signatures = append(cert.Signatures, chain.Signature(w.random(64)))
 	}
-	w.must(r.write(block, chain.Encode(block), cert.BlockHash, cert, out))
+	final := &finalBlock{block: block, raw: chain.Encode(block), hash: cert.BlockHash, cert: cert, outcome: out}
+	w.must(r.cfg.Store.Commit(r.changesOf(final)))
 	r.prevSet = r.tip.set
 	r.tip = tip{height: h.Height, hash: cert.BlockHash, time: h.Time, cert: cert, params: out.Params, seed: out.System.Seed, set: out.Next, pending: out.Pending}
 }

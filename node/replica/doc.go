@@ -15,7 +15,7 @@
 // signature durably before it is sent; a block is committed to the store, in one
 // synced batch, before the next height begins. So a crash at any instant leaves the
 // state before an effect or after it, and [Open] continues from either with the
-// same code.
+// same code. Fetched blocks share a batch, and the heights between them never begin.
 //
 // # Errors
 //

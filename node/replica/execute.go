@@ -22,8 +22,11 @@ func (r *Replica) input(h *chain.Header, seed chain.Hash, txs, evidence [][]byte
 }
 
 func (r *Replica) applyInput(in ledger.Input) (*ledger.Outcome, error) {
+	return r.applyOn(&watchedStore{values: r.cfg.Store.StateReader(), tree: r.cfg.Store.Tree()}, in)
+}
+
+func (r *Replica) applyOn(state *watchedStore, in ledger.Input) (*ledger.Outcome, error) {
 	start := r.cfg.Observer.start()
-	state := &watchedStore{values: r.cfg.Store.StateReader(), tree: r.cfg.Store.Tree()}
 	out, err := ledger.Apply(state, state, in)
 	if o := &r.cfg.Observer; o.Executed != nil && o.Clock != nil {
 		o.Executed(o.Clock().Sub(start))
@@ -55,22 +58,32 @@ func (r *Replica) execute(b *chain.Block, hash chain.Hash) error {
 
 // outcomeOf makes all checks of [Replica.execute], except that of the roots which the execution gives.
 func (r *Replica) outcomeOf(b *chain.Block) (*ledger.Outcome, error) {
+	in, err := r.checkedInput(b)
+	if err != nil {
+		return nil, err
+	}
+	return r.applyInput(in)
+}
+
+// checkedInput makes the checks of the next block that need no execution.
+func (r *Replica) checkedInput(b *chain.Block) (ledger.Input, error) {
 	h := &b.Header
 	if h.Parent != r.tip.hash {
-		return nil, errors.New("its parent is not the last decided block")
+		return ledger.Input{}, errors.New("its parent is not the last decided block")
 	}
 	if h.Height > 1 {
 		err := r.recoveries.VerifyCertificate(r.prevSet, r.genesis, r.tip.height, r.tip.hash, b.Certificate, r.cfg.Signatures)
 		if err != nil {
-			return nil, err
+			return ledger.Input{}, err
 		}
 	}
 	if err := r.checkDue(b); err != nil {
-		return nil, err
+		return ledger.Input{}, err
 	}
-	seed, err := r.core.Rules().NextSeed(h)
+	rules := r.rules()
+	seed, err := rules.NextSeed(h)
 	if err != nil {
-		return nil, err
+		return ledger.Input{}, err
 	}
-	return r.applyInput(r.input(h, seed, b.Txs, b.Evidence, b.Certificate))
+	return r.input(h, seed, b.Txs, b.Evidence, b.Certificate), nil
 }

@@ -33,7 +33,7 @@ var ErrUpgradeNeeded = errors.New("this release is too old for the chain: update
 // checkVersion fails with [ErrUpgradeNeeded] if a block is final and of a version that this release does not know.
 func (r *Replica) checkVersion(raw, rawCert []byte) error {
 	version, height, hash, newer := chain.NewerBlock(raw)
-	if !newer || height != r.core.Height() {
+	if !newer || height != r.tip.height+1 {
 		return nil
 	}
 	var cert chain.Certificate

@@ -112,8 +112,12 @@ func (n *Node) enginePorts(life int) catchup.Ports {
 		},
 		Ask:    func(q catchup.Request) { n.ask(life, q) },
 		Cancel: func(catchup.RequestID) {},
-		Apply: func(b catchup.Block) error {
-			err := n.Replica.ApplyCertified(slices.Clone(b.Block), slices.Clone(b.Certificate))
+		Apply: func(blocks []catchup.Block) error {
+			var own []replica.Fetched
+			for _, b := range blocks[:min(len(blocks), maxExecutions/4)] {
+				own = append(own, replica.Fetched{Block: slices.Clone(b.Block), Certificate: slices.Clone(b.Certificate)})
+			}
+			err := n.Replica.ApplyCertified(own[0].Block, own[0].Certificate, own[1:]...)
 			if errors.Is(err, store.ErrNoSpace) {
 				return fmt.Errorf("%w: %w", catchup.ErrLater, err)
 			}

@@ -84,66 +84,45 @@ func (s *Store) Initialize(g Genesis) error {
 // Commit makes one final block durable and then visible. It refuses a height that is not the tip's plus one with ErrHeight, and a nearly
 // full disk with ErrNoSpace; neither writes anything. When the disk fails it is ErrFatal.
 func (s *Store) Commit(c Commit) error {
+	_, err := s.CommitAll(c, nil)
+	return err
+}
+
+// CommitAll is [Store.Commit] for a block and those that follow it, with one sync. It returns their number. They become
+// visible together, and a crash leaves all of them or none.
+//
+// next gets the state after the blocks so far, and returns the block that follows, or nil. It may be nil. Until CommitAll
+// returns, other writers and readers of proofs wait, so next must be neither. A block of next that Commit would refuse ends
+// the group without an error, and is not counted.
+func (s *Store) CommitAll(first Commit, next func(*Staged) *Commit) (committed int, err error) {
 	s.write.Lock()
 	defer s.write.Unlock()
 	if err := s.usable(); err != nil {
-		return err
+		return 0, err
 	}
 	tip, ok := s.tip()
 	if !ok {
-		return ErrNoGenesis
-	}
-	if c.Height != tip.Height+1 {
-		return fmt.Errorf("commit block %d on tip %d: %w", c.Height, tip.Height, ErrHeight)
-	}
-	if len(c.TxIDs) > chain.MaxBlockTxs {
-		return fmt.Errorf("commit block %d: %d transactions, at most %d", c.Height, len(c.TxIDs), chain.MaxBlockTxs)
-	}
-	if err := s.buffer.flat.Check(c.Tree); err != nil {
-		return fmt.Errorf("commit block %d: %w", c.Height, err)
-	}
-	p := s.buffer.part()
-	size := 4096 + len(c.Block) + 24*len(c.TxIDs) + 96*len(c.State) + 24*len(p.stale) + int(sizeOf(p.nodes)) // about
-	if err := s.checkFreeSpace(MinFree + uint64(size)); err != nil {
-		return fmt.Errorf("commit block %d: %w", c.Height, err)
-	}
-	b := newBatch(s.db, size)
-	names := s.block(b, &c)
-	b.index(&c.BlockHash, c.Height, c.TxIDs)
-	b.payouts(c.Height, &c.Payouts, s.payoutsFrom.Load() == 0)
-	b.state(c.State)
-	b.stakers(c.State)
-	b.state(c.Local)
-	b.value = appendChanged(b.value[:0], c.State)
-	b.set(heightKey(changedSpace, c.Height), b.value)
-	b.deleteOrphans(s.orphanVersions) // before b.part: this range delete would also remove the recomputed nodes
-	b.part(p)
-	if s.needsMigration {
-		b.set(formatKey, encodeFormat(format, s.private, s.recovered))
-	}
-	if records, known := s.Records(); known {
-		b.recordCount(c.Height, records+c.Tree.Growth())
-	}
-	tip = Tip{Height: c.Height, Hash: c.BlockHash}
-	b.set(tipKey, encodeTip(tip))
-	if err := s.finish(b, fmt.Sprintf("commit block %d", c.Height), pebble.Sync); err != nil {
-		return err
-	}
-	s.needsMigration, s.orphanVersions = false, [2]uint64{}
-	s.dict.add(names)
-	s.records.added.Add(c.Tree.Growth())
-	s.payoutsFrom.CompareAndSwap(0, c.Height)
-	if err := s.advance(tip, &c); err != nil {
-		return s.fail(fmt.Sprintf("update the state tree with block %d", c.Height), err)
+		return 0, ErrNoGenesis
 	}
 
-	s.buffer.wrote(p)
-	s.buffer.endBlocks(1)
-	// The block is already durable, so an error of the tree must not fail Commit. OnFatal and the next call report a failed disk.
-	if err := s.spill(); err != nil {
-		s.log.Debug("nodes of the state tree wait in memory", "error", err)
+	g := &group{s: s, tip: tip, staged: Staged{store: s}}
+	if err := g.add(&first); err != nil {
+		return 0, err
 	}
-	return nil
+	if err := g.commit(next); err != nil {
+		return 0, err
+	}
+
+	s.buffer.wrote(g.part)
+	s.buffer.endBlocks(uint64(len(g.commits)))
+	for range g.commits {
+		// The blocks are already durable, so an error of the tree must not fail them. OnFatal and the next call report a failed disk.
+		if err := s.spill(); err != nil {
+			s.log.Debug("nodes of the state tree wait in memory", "error", err)
+			break
+		}
+	}
+	return len(g.commits), nil
 }
 
 // block writes the block and its certificate, and returns the values that it adds to the dictionary.

@@ -40,11 +40,16 @@ func TestACrashAtAnyWriteLeavesABlockWholeOrAbsent(t *testing.T) {
 		unsynced int
 		opts     Options
 		name     string
-	}{{0, opts, ""}, {50, opts, ""}, {100, opts, ""}, {0, files, " and files"}, {50, files, " and files"}, {100, files, " and files"}} {
+		together int64 // blocks in each commit
+	}{
+		{0, opts, "", 1}, {50, opts, "", 1}, {100, opts, "", 1},
+		{0, files, " and files", 1}, {50, files, " and files", 1}, {100, files, " and files", 1},
+		{50, opts, " and groups", 2}, {0, files, " and files and groups", 4},
+	} {
 		unsynced, opts := run.unsynced, run.opts
 		t.Run(fmt.Sprintf("with %d%% of what was not synced%s", unsynced, run.name), func(t *testing.T) {
 			t.Parallel()
-			crashes := record(t, opts, height, unsynced)
+			crashes := record(t, opts, height, unsynced, run.together)
 			t.Logf("%d crashes", len(crashes))
 			if len(crashes) < 60 {
 				t.Fatalf("only %d write operations were seen", len(crashes))
@@ -110,7 +115,7 @@ func (c *cloneFS) ReuseForWrite(from, to string, category vfs.DiskWriteCategory)
 }
 
 // record runs the script and takes a crash before every write operation.
-func record(t *testing.T, opts Options, height uint64, unsynced int) []crash {
+func record(t *testing.T, opts Options, height uint64, unsynced int, together int64) []crash {
 	t.Helper()
 	mem := &cloneFS{MemFS: vfs.NewCrashableMem()}
 	var acked, started atomic.Int64
@@ -136,9 +141,9 @@ func record(t *testing.T, opts Options, height uint64, unsynced int) []crash {
 		t.Fatal(err)
 	}
 	acked.Store(0)
-	for h := int64(1); h <= int64(height); h++ {
+	for h := together; h <= int64(height); h += together {
 		started.Store(h)
-		if err := commitNext(s, uint64(h)); err != nil {
+		if _, err := commitGroup(s, uint64(h-together+1), uint64(h), func() {}); err != nil {
 			t.Fatal(err)
 		}
 		acked.Store(h)

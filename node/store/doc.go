@@ -7,6 +7,7 @@
 // A block is one [Store.Commit], and a commit is one batch in Pebble's write-ahead log followed by one fsync. It contains everything the block
 // changes, the tip record included. So a crash at any instant, of the process or of the machine, leaves the store before a commit or after it
 // and never in between, and what Commit has acknowledged is there. Opening it replays Pebble's log, after a crash or not.
+// [Store.CommitAll] puts several blocks into one such batch.
 //
 // Only the nodes of the state tree come later: they can be computed from the values. They stay in memory for some blocks and are written in
 // parts with the commits of later ones, or right after them to files that the database then ingests ([Store.spill]); opening computes what a

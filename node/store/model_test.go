@@ -203,9 +203,11 @@ func initialize(s *Store) error {
 }
 
 // next is the commit of a height on the store's tree.
-func next(s *Store, height uint64) (Commit, error) {
+func next(s *Store, height uint64) (Commit, error) { return nextOn(s.Tree(), height) }
+
+func nextOn(parent ledger.Tree, height uint64) (Commit, error) {
 	kvs := changes(height)
-	_, change, err := s.Tree().Apply(height-1, height, updates(kvs))
+	_, change, err := parent.Apply(height-1, height, updates(kvs))
 	return Commit{
 		Height: height, BlockHash: blockHash(height), Block: block(height),
 		Certificate: certificate(height), TxIDs: txIDs(height), State: kvs, Tree: change,

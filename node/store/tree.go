@@ -36,17 +36,6 @@ func (t tipTree) Apply(base, version tree.Version, updates []tree.Update) (tree.
 	return b.flat.Apply(base, version, updates)
 }
 
-// advance applies the delta of a durable block to the tree and publishes its tip. Readers of the tree see both or neither.
-func (s *Store) advance(tip Tip, c *Commit) error {
-	s.buffer.mu.Lock()
-	defer s.buffer.mu.Unlock()
-	if err := s.buffer.commit(c.Tree); err != nil {
-		return err
-	}
-	s.publishChanges(tip, c.State, c.Slots, c.Local)
-	return nil
-}
-
 // Root is the root of the state tree of the tip.
 func (s *Store) Root() chain.Hash {
 	s.buffer.mu.RLock()
@@ -63,6 +52,9 @@ func (s *Store) ViewProving(keys ...[]byte) (*View, error) {
 
 	s.buffer.mu.RLock()
 	defer s.buffer.mu.RUnlock()
+	if s.buffer.ahead {
+		return nil, s.usable()
+	}
 	v, err := s.View()
 	if err != nil {
 		return nil, err

@@ -26,6 +26,7 @@ type treeBuffer struct {
 	applying sync.Mutex   // held with a read lock of mu while a delta is computed
 	mu       sync.RWMutex // guards flat, which only commits change. While it is free, flat has the version of the published tip.
 	flat     *tree.Flat
+	ahead    bool // flat has later blocks. If mu is free, their commit has failed, and so has the store.
 }
 
 // generation is the nodes that some consecutive blocks made.
@@ -75,12 +76,15 @@ const (
 )
 
 // part returns what the next commit writes. It changes nothing: the commit may fail.
-func (t *treeBuffer) part() (p part) {
+func (t *treeBuffer) part() part { return t.parts(1) }
+
+// parts is part for a commit of so many blocks.
+func (t *treeBuffer) parts(blocks int) (p part) {
 	g := t.closed
 	if g == nil || g.files && !g.ingested {
 		return p
 	}
-	n := min(g.perPart, len(g.nodes)-g.next)
+	n := min(blocks*g.perPart, len(g.nodes)-g.next)
 	p.nodes = g.nodes[g.next : g.next+n]
 	p.last = g.next+n == len(g.nodes)
 	if p.last {
