@@ -53,6 +53,12 @@ func (c *Chain) UnusedTickets(_ context.Context, account chain.Address, tickets 
 	}
 	defer view.Close()
 
+	asked := make([]ledger.TicketOf, len(notPending))
+	for i, ticket := range notPending {
+		asked[i] = ledger.TicketOf{Account: account, Nonce: ticket}
+	}
+	view.PreloadTickets(asked)
+
 	state := view.StateReader()
 	unused := make([]uint64, 0, len(notPending))
 	for _, ticket := range notPending {
