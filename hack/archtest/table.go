@@ -250,6 +250,7 @@ var Table = map[string]Rule{
 	"hack/conformance/guards":   {},
 	"hack/mutants":              {},
 	"hack/namespaces":           {},
+	"hack/payers":               {May: []string{"client", "node/chain", "node/keys", "node/httpapi/client"}},
 	"hack/testing/...":          {May: []string{"node/...", "cmd/posnet/cli", "internal/recovery"}}, // only tests import them
 	"hack/testing/archivetest":  {May: []string{"node/...", "internal/archive/...", "internal/recovery"}},
 	"hack/testing/scenario":     {May: []string{"api/...", "node/chain"}},
