@@ -12,7 +12,7 @@ import (
 	"github.com/posnet/posnet/hack/testing/s3test"
 )
 
-// This is `make bench-backup`; hack/scripts/bench-backup.sh has its sizes. Only the writer's memory can fail it: the times
+// This is `make bench-backup`; hack/bench sets its sizes. Only the writer's memory can fail it: the times
 // are a report. Nothing runs in parallel, because the parts would slow each other.
 func TestBackupBenchmark(t *testing.T) {
 	if os.Getenv("POSNET_BENCH_BACKUP") == "" {
@@ -57,7 +57,7 @@ func (b *backupBench) print() {
 	table.Flush()
 }
 
-// benchSize reads one of the sizes that the script sets.
+// benchSize reads one of the sizes that hack/bench sets.
 func benchSize(t *testing.T, name string) uint64 {
 	t.Helper()
 	size := setting(t, "POSNET_BENCH_"+name, "0")

@@ -4,14 +4,12 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"runtime"
 	"strconv"
 	"strings"
 	"time"
 
 	"github.com/posnet/posnet/hack/bench/internal/figure"
 	"github.com/posnet/posnet/hack/bench/internal/posnet"
-	"github.com/posnet/posnet/hack/bench/internal/proc"
 )
 
 // Limits of a whole curve: what is not measured by then is left out, and said to be.
@@ -50,18 +48,11 @@ func (o *options) setCurve(sizes string, given map[string]bool, quick bool) erro
 
 // runCurve measures one network after the other. What was measured until an error comes is returned with it.
 func (b *bench) runCurve(ctx context.Context) (*figure.Curve, error) {
-	c := &figure.Curve{Machine: figure.Machine{CPU: proc.CPUModel(), Cores: runtime.NumCPU()}}
-	report := &figure.Report{Versions: map[string]string{}}
-	lock, err := b.open(report)
-	if err != nil {
+	c := &figure.Curve{Machine: b.w.Machine}
+	var err error
+	if c.Version, err = b.w.BuildPosnet(ctx); err != nil {
 		return c, err
 	}
-	defer lock.Close()
-	b.systems = []string{posnetName}
-	if err := b.build(ctx, report); err != nil {
-		return c, err
-	}
-	c.Machine.Filesystem, c.Version = report.Machine.Filesystem, report.Versions[posnetName]
 	ctx, cancel := context.WithTimeoutCause(ctx, b.limit, errCurveLimit)
 	defer cancel()
 	for i, n := range b.curve {
@@ -75,7 +66,7 @@ func (b *bench) runCurve(ctx context.Context) (*figure.Curve, error) {
 			break
 		}
 		if err != nil {
-			return c, fmt.Errorf("%d validators: %w (logs in %s)", n, errors.Join(context.Cause(ctx), err), b.records)
+			return c, fmt.Errorf("%d validators: %w (logs in %s)", n, errors.Join(context.Cause(ctx), err), b.w.Records)
 		}
 		c.Points = append(c.Points, p)
 		b.tell.note(fmt.Sprintf("one at a time %.1f ms, %.0f final a second", p.IdleP50, p.Peak.TxPerSecond()))
@@ -85,14 +76,10 @@ func (b *bench) runCurve(ctx context.Context) (*figure.Curve, error) {
 }
 
 // point measures one network, and removes its data.
-func (b *bench) point(ctx context.Context, validators int) (p figure.Point, err error) {
-	s, done, err := b.setup(posnetName, validators)
-	if err != nil {
-		return p, err
-	}
-	defer func() { err = errors.Join(err, done()) }()
+func (b *bench) point(ctx context.Context, validators int) (figure.Point, error) {
+	s := b.setup(validators)
 	s.InFlight = underWay(s.InFlight, validators)
-	return posnet.Scale(ctx, s)
+	return posnet.Scale(ctx, b.w, s)
 }
 
 // underWay is how many transactions are under way at the peak of a network: fewer where more nodes share the processor. Each of

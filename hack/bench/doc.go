@@ -1,8 +1,11 @@
-// Command bench compares posnet with CometBFT on one machine.
+// Command bench has the benchmarks of posnet. 'bench help' lists them, and the README says how to use them. The packages
+// payments, peak and startup describe their own methods.
 //
-// It starts a network of posnet and a network of CometBFT in turn, A B A B A B, never both at once: real processes with
-// real disks, all validators on loopback, on the same cores, under the same offered load. It prints one table with the
-// median, the range and the ratio of each figure and, as the last line, one JSON object of the medians.
+// # The comparison with CometBFT
+//
+// 'bench chain' starts a network of posnet and one of CometBFT in turn, A B A B A B, never both at once: real
+// processes with real disks, all validators on loopback, on the same cores, under the same offered load. It prints one
+// table with the median, the range and the ratio of each figure and, as the last line, one JSON object of the medians.
 //
 // # What is counted
 //

@@ -5,15 +5,14 @@ import (
 	"flag"
 	"fmt"
 	"io"
-	"os"
-	"path/filepath"
 	"slices"
 	"strings"
 	"time"
 )
 
-// options are what the command line says.
+// options are the flags of the commands chain and curve.
 type options struct {
+	place
 	rounds     int
 	validators int
 	rate       int
@@ -22,8 +21,6 @@ type options struct {
 	warmup     time.Duration
 	duration   time.Duration
 	systems    []string
-	dir        string
-	posnet     string
 	curve      []int // sizes of the curve; none: the comparison
 	limit      time.Duration
 }
@@ -45,10 +42,8 @@ func parse(args []string, out io.Writer) (*options, error) {
 	f.Usage = func() {
 		fmt.Fprint(out, `Compare posnet with CometBFT on this machine, in turn, under the same load.
 
-usage: go run . [flags]                  (in hack/bench)
-
-A progress line goes to the standard error output; the table and, last, one JSON line go to the standard output.
-Ctrl-C ends the run and takes everything away.
+usage: bench chain [flags]
+       bench curve [flags]    (chain --curve `+curveSizes+`)
 
 `)
 		f.PrintDefaults()
@@ -64,8 +59,7 @@ Ctrl-C ends the run and takes everything away.
 	f.DurationVar(&o.warmup, "warmup", 10*time.Second, "how long the load runs before it is measured")
 	f.DurationVar(&o.duration, "duration", time.Minute, "how long it is measured")
 	f.StringVar(&only, "only", "", "measure only `SYSTEM`: posnet, cometbft or cometbft-default (or several, with commas)")
-	f.StringVar(&o.dir, "dir", "", "`directory` for programs and networks, on a disk (default $XDG_CACHE_HOME/posnet/bench, or ~/.cache/posnet/bench)")
-	f.StringVar(&o.posnet, "posnet", "", "posnet `program` to measure (default: built from this tree)")
+	o.declare(f)
 	f.StringVar(&curve, "curve", "", "instead of comparing, measure posnet with these `numbers` of validators, such as 4,7,13,25")
 	f.BoolVar(&quick, "quick", false, "a first look: one round, 10 s after 3 s, 50 one at a time")
 	if err := f.Parse(args); err != nil {
@@ -135,19 +129,5 @@ func (o *options) check() error {
 			return fmt.Errorf("--only names %s twice", s)
 		}
 	}
-	if o.dir == "" {
-		cache, err := os.UserCacheDir()
-		if err != nil {
-			return fmt.Errorf("find the cache directory, or give --dir: %w", err)
-		}
-		o.dir = filepath.Join(cache, "posnet", "bench")
-	}
-	var err error
-	if o.dir, err = filepath.Abs(o.dir); err != nil {
-		return err
-	}
-	if o.posnet != "" {
-		o.posnet, err = filepath.Abs(o.posnet)
-	}
-	return err
+	return o.resolve()
 }

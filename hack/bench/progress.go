@@ -4,12 +4,14 @@ import (
 	"fmt"
 	"io"
 	"os"
+	"sync"
 	"time"
 )
 
 // progress is one line of a terminal that is written over and over. Into a file
-// it writes a line now and then.
+// it writes a line now and then. Its methods are safe for concurrent use.
 type progress struct {
+	mu     sync.Mutex
 	out    io.Writer
 	live   bool
 	prefix string
@@ -26,6 +28,8 @@ func newProgress(f *os.File) *progress {
 
 // tell replaces the line.
 func (p *progress) tell(text string) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
 	if p.live {
 		fmt.Fprint(p.out, "\r\x1b[K"+p.prefix+text)
 		return
@@ -38,6 +42,8 @@ func (p *progress) tell(text string) {
 
 // note writes a line that stays.
 func (p *progress) note(text string) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
 	if p.live {
 		fmt.Fprint(p.out, "\r\x1b[K")
 	}
@@ -46,6 +52,8 @@ func (p *progress) note(text string) {
 
 // clear removes the line.
 func (p *progress) clear() {
+	p.mu.Lock()
+	defer p.mu.Unlock()
 	if p.live {
 		fmt.Fprint(p.out, "\r\x1b[K")
 	}

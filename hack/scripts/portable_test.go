@@ -34,7 +34,7 @@ func TestScriptsOfTheFirstMinutesRunInTheBashOfMacOS(t *testing.T) {
 
 func TestScriptsUseOnlyTheToolsOfMacOS(t *testing.T) {
 	t.Parallel()
-	linuxOnly := regexp.MustCompile(`^(bench.*|nodes|small-volumes|release|release-image|release-tools)\.sh$`)
+	linuxOnly := regexp.MustCompile(`^(small-volumes|release|release-image|release-tools)\.sh$`)
 	gnuFlags := []string{
 		`\b(sed|xargs) -r\b`, `\bsed -(i |z)`, `\bbase64 -[dw]`, `\breadlink -f`, `\brealpath -m`, `\b(mv|cp|ln) -\w*T`,
 		`\bdate -d`, `\bstat -c`, `(^|[^-a-z])timeout `, `\bgrep -P`, `\btac\b`, `\bhead -n -`, ` -printf `, `/proc/`,

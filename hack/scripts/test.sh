@@ -133,7 +133,7 @@ if [[ -z "${SHORT:-}" ]]; then
 
   phase "comparing speed and memory with the last release (a report: it fails nothing)"
   if on_linux; then
-    ROUNDS=2 DURATION=10s hack/scripts/bench-networks.sh || note "the comparison did not finish"
+    make bench-networks FLAGS="--rounds 2 --duration 10s" || note "the comparison did not finish"
   else
     note "skipped: the comparison reads /proc, which needs Linux"
   fi

@@ -32,22 +32,22 @@ func All() []Figure {
 		{"idleP50Ms", "one at a time, p50", "ms", 1, func(r Run) float64 { return when(r.IdleCount, r.IdleP50) }},
 		{"idleP99Ms", "one at a time, p99", "ms", 1, func(r Run) float64 { return when(r.IdleCount, r.IdleP99) }},
 		{"cpuSecondsPer1000Tx", "CPU per 1000 tx, all nodes", "s", 3, func(r Run) float64 {
-			return ratio(r.Peak.NodeCPU*1000, float64(r.Peak.Final))
+			return Ratio(r.Peak.NodeCPU*1000, float64(r.Peak.Final))
 		}},
 		{"pacedCPUSecondsPer1000Tx", "the same at half of the peak", "s", 3, func(r Run) float64 {
-			return ratio(r.Paced.NodeCPU*1000, float64(r.Paced.Final))
+			return Ratio(r.Paced.NodeCPU*1000, float64(r.Paced.Final))
 		}},
 		{"generatorCPUPercent", "the generator's share of the machine", "%", 1, func(r Run) float64 {
-			return 100 * ratio(r.Peak.GeneratorCPU, r.Peak.Seconds*float64(r.Cores))
+			return 100 * Ratio(r.Peak.GeneratorCPU, r.Peak.Seconds*float64(r.Cores))
 		}},
 		{"memoryMaxMiB", "memory of all nodes, most", "MiB", 0, func(r Run) float64 { return r.Peak.MemoryMax / mebibyte }},
 		{"memoryMeanMiB", "memory of all nodes, mean", "MiB", 0, func(r Run) float64 { return r.Peak.MemoryMean / mebibyte }},
 		{"diskBytesPerTx", "disk per tx and node", "B", 0, func(r Run) float64 {
-			return ratio(r.Peak.DiskBytes, float64(r.Peak.DiskTxs)*float64(r.Validators))
+			return Ratio(r.Peak.DiskBytes, float64(r.Peak.DiskTxs)*float64(r.Validators))
 		}},
 		{"blocks", "blocks in the window", "", 0, func(r Run) float64 { return float64(r.Peak.Blocks) }},
 		{"blockIntervalMs", "mean time between blocks", "ms", 0, func(r Run) float64 {
-			return ratio(r.Peak.Seconds*1000, float64(r.Peak.Blocks))
+			return Ratio(r.Peak.Seconds*1000, float64(r.Peak.Blocks))
 		}},
 	}
 }

@@ -29,7 +29,7 @@ type Load struct {
 }
 
 // TxPerSecond is the throughput; not a number if nothing was measured.
-func (l Load) TxPerSecond() float64 { return ratio(float64(l.Final), l.Seconds) }
+func (l Load) TxPerSecond() float64 { return Ratio(float64(l.Final), l.Seconds) }
 
 // Run is one round of one system.
 type Run struct {
@@ -43,8 +43,8 @@ type Run struct {
 	Peak, Paced      Load
 }
 
-// ratio is a / b, and not a number where there is nothing to divide by.
-func ratio(a, b float64) float64 {
+// Ratio is a / b, and not a number where there is nothing to divide by.
+func Ratio(a, b float64) float64 {
 	if b == 0 {
 		return math.NaN()
 	}

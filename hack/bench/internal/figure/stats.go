@@ -33,3 +33,21 @@ func Percentile(times []time.Duration, percent int) time.Duration {
 
 // Milliseconds keeps three decimals: a clock does not know more.
 func Milliseconds(d time.Duration) float64 { return math.Round(d.Seconds()*1e6) / 1e3 }
+
+// Median is the median of a figure of some samples. Without samples it is not a number.
+func Median[T any](samples []T, of func(T) float64) float64 {
+	if len(samples) == 0 {
+		return math.NaN()
+	}
+	values := make([]float64, len(samples))
+	for i, s := range samples {
+		values[i] = of(s)
+	}
+	return SpreadOf(values).Median
+}
+
+// MedianOf is [Median] of plain numbers.
+func MedianOf(values []float64) float64 { return Median(values, func(x float64) float64 { return x }) }
+
+// PercentMore is by how many percent a exceeds b. It is not a number if b is 0.
+func PercentMore(a, b float64) float64 { return 100 * (Ratio(a, b) - 1) }

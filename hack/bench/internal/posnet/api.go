@@ -20,10 +20,11 @@ func newAPI(base string) *api {
 	return &api{base: base, http: &http.Client{Timeout: 10 * time.Second}}
 }
 
-// status is what is used of GET /api/v1/status.
-type status struct {
+// Status is what is used of GET /api/v1/status.
+type Status struct {
 	ChainID    string `json:"chainID"`
 	Height     uint64 `json:"height"`
+	BlockHash  string `json:"blockHash"`
 	Peers      int    `json:"peers"`
 	CatchingUp bool   `json:"catchingUp"`
 	Mempool    struct {
@@ -40,22 +41,31 @@ type page struct {
 	Next string `json:"next"`
 }
 
-func (a *api) get(ctx context.Context, path string, into any) error {
+// fetch returns the body of a successful answer.
+func (a *api) fetch(ctx context.Context, path string) ([]byte, error) {
 	req, err := http.NewRequestWithContext(ctx, http.MethodGet, a.base+path, nil)
 	if err != nil {
-		return err
+		return nil, err
 	}
 	resp, err := a.http.Do(req)
 	if err != nil {
-		return err
+		return nil, err
 	}
 	defer resp.Body.Close()
 	b, err := io.ReadAll(io.LimitReader(resp.Body, 16<<20))
 	if err != nil {
-		return fmt.Errorf("GET %s%s: %w", a.base, path, err)
+		return nil, fmt.Errorf("GET %s%s: %w", a.base, path, err)
 	}
 	if resp.StatusCode != http.StatusOK {
-		return fmt.Errorf("GET %s%s: %s: %.200s", a.base, path, resp.Status, b)
+		return nil, fmt.Errorf("GET %s%s: %s: %.200s", a.base, path, resp.Status, b)
+	}
+	return b, nil
+}
+
+func (a *api) get(ctx context.Context, path string, into any) error {
+	b, err := a.fetch(ctx, path)
+	if err != nil {
+		return err
 	}
 	if err := json.Unmarshal(b, into); err != nil {
 		return fmt.Errorf("GET %s%s: %w in %.200q", a.base, path, err, b)
@@ -63,8 +73,9 @@ func (a *api) get(ctx context.Context, path string, into any) error {
 	return nil
 }
 
-func (a *api) status(ctx context.Context) (s status, err error) {
-	return s, a.get(ctx, "/api/v1/status", &s)
+func (a *api) status(ctx context.Context) (s Status, err error) {
+	err = a.get(ctx, "/api/v1/status", &s)
+	return s, err
 }
 
 // ready tells what is missing for the node to be ready.
@@ -105,5 +116,31 @@ func (a *api) transactions(ctx context.Context, above uint64) (int, error) {
 			return sum, nil
 		}
 		cursor = p.Next
+	}
+}
+
+// balances maps each account that holds an asset to its base units.
+func (a *api) balances(ctx context.Context, asset string) (map[string]int, error) {
+	all := map[string]int{}
+	query := url.Values{"asset": {asset}, "limit": {"1000"}}
+	for {
+		var p struct {
+			Balances []struct {
+				Account string `json:"account"`
+				Amount  int    `json:"amount,string"`
+			} `json:"balances"`
+			Next string `json:"next"`
+		}
+		if err := a.get(ctx, "/api/v1/balances?"+query.Encode(), &p); err != nil {
+			return nil, err
+		}
+
+		for _, b := range p.Balances {
+			all[b.Account] = b.Amount
+		}
+		if p.Next == "" {
+			return all, nil
+		}
+		query.Set("cursor", p.Next)
 	}
 }

@@ -6,130 +6,87 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"regexp"
 	"strconv"
-	"strings"
 	"time"
 
 	"github.com/posnet/posnet/hack/bench/internal/proc"
-	"github.com/posnet/posnet/hack/bench/internal/round"
+	"github.com/posnet/posnet/hack/bench/internal/workspace"
 )
 
-// The first ports of the nodes, below those that connections take at random,
-// and away from those of a devnet that a user may have.
-const (
-	apiPort     = 27700
-	peerPort    = 27740
-	privatePort = 27780
-)
-
-// network is a devnet that runs.
-type network struct {
-	*proc.Process
-	setup round.Setup
-	apis  []*api
-	nodes []int // process ids
-
-	accounts int // between which transfers go
-	entries  int // to how many nodes they are sent
-}
-
-// start starts a devnet and waits until its nodes are connected. On an error,
-// it is stopped.
-func start(ctx context.Context, s round.Setup) (n *network, err error) {
-	if _, err := os.Stat(s.Exe); err != nil {
-		return nil, err
-	}
-	p, err := proc.Start(s.Records, "posnet", s.Exe, "devnet", "--nodes", strconv.Itoa(s.Validators), "--data", s.Dir,
-		"--api-port", strconv.Itoa(apiPort), "--node-port", strconv.Itoa(peerPort), "--private-port", strconv.Itoa(privatePort))
+// StartDevnet starts 'posnet devnet', and waits until its nodes are connected. They cannot be stopped one by one, and their
+// CPU time and memory are in no particular order.
+func StartDevnet(ctx context.Context, w *workspace.Workspace, name string, validators int) (*Network, error) {
+	n, err := newNetwork(w, Spec{Name: name, Validators: validators})
 	if err != nil {
 		return nil, err
 	}
-	n = &network{Process: p, setup: s, accounts: accounts, entries: s.Validators}
-	for i := range s.Validators {
-		n.apis = append(n.apis, newAPI(fmt.Sprintf("http://127.0.0.1:%d", apiPort+i)))
-	}
-	if err := n.ready(ctx); err != nil {
-		return nil, errors.Join(err, n.stop())
+	if err := n.startDevnet(ctx); err != nil {
+		n.Close()
+		return nil, err
 	}
 	return n, nil
 }
 
-// ready waits for the nodes, and remembers their processes.
-func (n *network) ready(ctx context.Context) error {
-	ctx, cancel := context.WithTimeout(ctx, time.Minute)
-	defer cancel()
-	for _, a := range n.apis {
-		for {
-			err := a.ready(ctx, "devnet", len(n.apis)-1)
-			if err == nil {
-				break
-			}
-			select {
-			case <-n.Ended():
-				return n.Failure()
-			case <-ctx.Done():
-				return fmt.Errorf("the node at %s is not ready: %w", a.base, err)
-			case <-time.After(50 * time.Millisecond):
-			}
-		}
-	}
-	var err error
-	if n.nodes, err = proc.Children(n.PID()); err != nil {
-		return err
-	}
-	if len(n.nodes) != len(n.apis) { // a stranger may answer at a port that a node did not get
-		return fmt.Errorf("the devnet has %d processes for %d nodes", len(n.nodes), len(n.apis))
-	}
-	for _, pid := range n.nodes {
-		if err := proc.Remember(n.setup.Records, pid, n.setup.Exe); err != nil {
+func (n *Network) startDevnet(ctx context.Context) (err error) {
+	for range n.spec.Validators {
+		if _, err := n.nextNode(); err != nil {
 			return err
 		}
 	}
-	return nil
-}
-
-// stop ends the devnet, which ends its nodes, and keeps their logs: the rest of
-// the directory goes.
-func (n *network) stop() error {
-	err := n.Stop()
-	logs, _ := filepath.Glob(filepath.Join(n.setup.Dir, "n*.log"))
-	for _, f := range logs {
-		err = errors.Join(err, os.Rename(f, filepath.Join(n.setup.Records, "posnet-"+filepath.Base(f))))
+	args := append([]string{"devnet", "--nodes", strconv.Itoa(len(n.Nodes)), "--data", n.Dir}, n.Nodes[0].portFlags()...)
+	if n.devnet, err = proc.Start(n.w.Records, n.spec.Name, n.spec.Exe, args...); err != nil {
+		return err
 	}
-	for _, pid := range n.nodes {
-		err = errors.Join(err, proc.Forget(n.setup.Records, pid))
+	if err := n.awaitPeers(ctx); err != nil {
+		return err
+	}
+
+	pids, err := proc.Children(n.devnet.PID())
+	if err != nil {
+		return err
+	}
+	if len(pids) != len(n.Nodes) {
+		return fmt.Errorf("the devnet has %d processes for %d nodes", len(pids), len(n.Nodes))
+	}
+	for i, pid := range pids {
+		n.Nodes[i].pid = pid
+		err = errors.Join(err, proc.Remember(n.w.Records, pid, n.spec.Exe))
 	}
 	return err
 }
 
-// watch ends ctx with the reason when the devnet ends by itself, as it does
-// when one of its nodes does.
-func (n *network) watch(ctx context.Context) (context.Context, context.CancelCauseFunc) {
-	ctx, cancel := context.WithCancelCause(ctx)
-	go func() {
-		select {
-		case <-n.Ended():
-			cancel(n.Failure())
-		case <-ctx.Done():
+var readyLine = regexp.MustCompile(`ready in ([0-9.]+) s`)
+
+// ReadySeconds is the time of its start, as the first devnet of its name has reported it.
+func (n *Network) ReadySeconds(ctx context.Context) (seconds float64, err error) {
+	err = n.AwaitWithin(ctx, time.Minute, func() error {
+		log, err := os.ReadFile(n.devnet.Log())
+		if err != nil {
+			return err
 		}
-	}()
-	return ctx, cancel
+		match := readyLine.FindSubmatch(log)
+		if match == nil {
+			return errors.New("the devnet does not say that it is ready")
+		}
+		seconds, err = strconv.ParseFloat(string(match[1]), 64)
+		return err
+	})
+	return seconds, err
 }
 
-// dirs are the nodes' data; the rest of the devnet's directory is logs.
-func (n *network) dirs() []string {
-	var out []string
-	for i := range n.apis {
-		out = append(out, filepath.Join(n.setup.Dir, "n"+strconv.Itoa(i)))
+// stopDevnet ends the devnet, if there is one. That ends its nodes, whose logs it keeps.
+func (n *Network) stopDevnet() error {
+	if n.devnet == nil {
+		return nil
 	}
-	return out
-}
-
-// remote are the flags that name the nodes and the key which pays.
-func (n *network) remote() []string {
-	var urls []string
-	for _, a := range n.apis[:n.entries] {
-		urls = append(urls, a.base)
+	err := n.devnet.Stop()
+	logs, _ := filepath.Glob(filepath.Join(n.Dir, "n*.log"))
+	for _, f := range logs {
+		err = errors.Join(err, os.Rename(f, filepath.Join(n.w.Records, n.spec.Name+"-"+filepath.Base(f))))
 	}
-	return []string{"--target", strings.Join(urls, ","), "--key-file", filepath.Join(n.setup.Dir, "faucet.pem"), "--output", "json"}
+	for _, node := range n.Nodes {
+		err = errors.Join(err, proc.Forget(n.w.Records, node.pid))
+	}
+	return err
 }

@@ -51,6 +51,26 @@ func parseLoad(b []byte) (figure.Load, window, error) {
 	}, window{*l.Began, *l.Ended}, nil
 }
 
+// Minute is one minute of a long load.
+type Minute struct {
+	TxPerSecond float64 `json:"txPerSecond"`
+	Finality    struct {
+		P50 float64 `json:"p50"`
+		P99 float64 `json:"p99"`
+	} `json:"finalityMs"`
+}
+
+// parseMinutes reads the minutes that the generator reports for a load of two minutes or more.
+func parseMinutes(b []byte) ([]Minute, error) {
+	var out struct {
+		Minutes []Minute `json:"minutes"`
+	}
+	if err := json.Unmarshal(b, &out); err != nil {
+		return nil, fmt.Errorf("read the minutes of posnet bench load: %w", err)
+	}
+	return out.Minutes, nil
+}
+
 // parseIdle reads the times of 'posnet bench'.
 func parseIdle(b []byte) (p50, p99 float64, err error) {
 	var out struct {

@@ -2,12 +2,12 @@ package posnet
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"time"
 
 	"github.com/posnet/posnet/hack/bench/internal/figure"
 	"github.com/posnet/posnet/hack/bench/internal/round"
+	"github.com/posnet/posnet/hack/bench/internal/workspace"
 )
 
 const (
@@ -18,27 +18,22 @@ const (
 )
 
 // Scale measures a network of one size: one transfer at a time, then as many as it takes, and what the nodes say meanwhile.
-func Scale(ctx context.Context, s round.Setup) (p figure.Point, err error) {
+func Scale(ctx context.Context, w *workspace.Workspace, s round.Setup) (p figure.Point, err error) {
 	p.Validators = s.Validators
 	s.Tell("starting")
 	began := time.Now()
-	n, err := start(ctx, s)
+	n, err := StartDevnet(ctx, w, "posnet", s.Validators)
 	if err != nil {
 		return p, fmt.Errorf("start a devnet: %w", err)
 	}
 	p.Ready = time.Since(began).Seconds()
-	defer func() {
-		s.Tell("stopping")
-		err = errors.Join(err, n.stop())
-	}()
-	ctx, done := n.watch(ctx)
-	defer done(nil) // first, so that stopping is not taken for a failure
-	n.accounts, n.entries = curveAccounts, min(entries, len(n.apis))
+	defer n.Close()
+
 	before, err := n.count(ctx)
 	if err != nil {
 		return p, err
 	}
-	if p.IdleP50, p.IdleP99, err = n.idle(ctx); err != nil {
+	if p.IdleP50, p.IdleP99, err = n.OneAtATime(ctx, s.Idle, entries); err != nil {
 		return p, err
 	}
 	quiet, err := n.count(ctx)
@@ -48,7 +43,9 @@ func Scale(ctx context.Context, s round.Setup) (p figure.Point, err error) {
 	if p.Quiet, err = quiet.since(before, s.Validators); err != nil {
 		return p, err
 	}
-	if p.Peak, err = n.phase(ctx, "peak", float64(s.Rate), s.Warmup, s.Duration); err != nil {
+	peak := peakOf(s)
+	peak.Accounts, peak.Entries = curveAccounts, entries
+	if p.Peak, err = n.phase(ctx, peak); err != nil {
 		return p, fmt.Errorf("at the peak: %w", err)
 	}
 	busy, err := n.count(ctx)

@@ -1,9 +1,6 @@
 package posnet
 
-import (
-	"strings"
-	"testing"
-)
+import "testing"
 
 const metricsText = `# HELP posnet_peer_messages_total Messages.
 posnet_peer_bytes_total{direction="in",kind="vote"} 900
@@ -17,7 +14,8 @@ posnet_chain_height 7
 
 func TestWhatNodesSayIsReadFromTheirMetrics(t *testing.T) {
 	t.Parallel()
-	c, err := parseMetrics(strings.NewReader(metricsText))
+	m, err := parseMetrics(metricsText)
+	c := m.sent()
 	if err != nil || c.messages["vote"] != 10 || c.messages["proposal"] != 1 || c.bytes["vote"] != 1000 || c.bytes["proposal"] != 5000 {
 		t.Fatalf("%+v (%v)", c, err)
 	}
@@ -29,8 +27,8 @@ func TestWhatNodesSayIsReadFromTheirMetrics(t *testing.T) {
 	if _, err := (tally{c, 1}).since(tally{c, 1}, 4); err == nil {
 		t.Error("no block is taken for some")
 	}
-	for _, text := range []string{`posnet_peer_bytes_total{direction="out"`, `posnet_peer_bytes_total{direction="out"} 1`, `posnet_peer_bytes_total{direction="out",kind="vote"} many`} {
-		if _, err := parseMetrics(strings.NewReader(text)); err == nil {
+	for _, text := range []string{`posnet_peer_bytes_total{direction="out"`, `posnet_peer_bytes_total{direction="out",kind="vote"} many`} {
+		if _, err := parseMetrics(text); err == nil {
 			t.Errorf("%q is taken for a metric", text)
 		}
 	}

@@ -17,6 +17,7 @@ type stat struct {
 	state  byte    // R, S, D, Z, …
 	parent int     // process id
 	cpu    float64 // seconds of processor time, its own
+	reaped float64 // the same of the children that it has waited for
 	began  uint64  // ticks after boot; with the id it names one process for good
 	rss    uint64  // resident pages
 }
@@ -41,12 +42,15 @@ func parseStat(b []byte) (stat, error) {
 		return stat{}, fmt.Errorf("%d fields after the program name in %q, want at least 22", len(f), b)
 	}
 	s := stat{state: f[0][0]}
-	var ticks [2]uint64
+	var ticks [4]uint64
 	var err error
 	for _, field := range []struct {
 		at int // its number in the manual, less the three up to here
 		to *uint64
-	}{{14 - 3, &ticks[0]}, {15 - 3, &ticks[1]}, {22 - 3, &s.began}, {24 - 3, &s.rss}} {
+	}{
+		{14 - 3, &ticks[0]}, {15 - 3, &ticks[1]}, {16 - 3, &ticks[2]}, {17 - 3, &ticks[3]},
+		{22 - 3, &s.began}, {24 - 3, &s.rss},
+	} {
 		if *field.to, err = strconv.ParseUint(string(f[field.at]), 10, 64); err != nil {
 			return stat{}, fmt.Errorf("field %d of %q: %w", field.at+3, b, err)
 		}
@@ -55,6 +59,7 @@ func parseStat(b []byte) (stat, error) {
 		return stat{}, fmt.Errorf("parent in %q: %w", b, err)
 	}
 	s.cpu = float64(ticks[0]+ticks[1]) / ticksPerSecond
+	s.reaped = float64(ticks[2]+ticks[3]) / ticksPerSecond
 	return s, nil
 }
 

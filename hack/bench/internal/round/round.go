@@ -8,7 +8,7 @@ import (
 
 // Setup is one round of one system.
 type Setup struct {
-	// Exe is the system's program.
+	// Exe is the system's program. posnet takes it, Dir and Records from its workspace instead.
 	Exe string
 	// Dir is an empty directory on a disk for the network's data; the caller
 	// removes it. Records is where processes are remembered and write their logs.

@@ -1,0 +1,98 @@
+package payments
+
+import (
+	"cmp"
+	"fmt"
+	"math"
+	"slices"
+
+	"github.com/posnet/posnet/hack/bench/internal/figure"
+)
+
+// goal is a ratio that a build should reach. It is not a number if its part has not run.
+type goal struct {
+	key, title string
+	atLeast    bool // false: at most
+	limit      float64
+	of         func(*side) float64
+}
+
+func (g goal) verdict(value float64) string {
+	if g.atLeast {
+		return "at least, " + figure.Verdict(value >= g.limit)
+	}
+	return "at most, " + figure.Verdict(value <= g.limit)
+}
+
+// addGoals adds the goals that were measured for this build.
+func (b *benchmark) addGoals() {
+	table := b.sheet.Table("goals", "goal",
+		figure.Column("other", cmp.Or(b.other.Name, "other")), figure.Column("this", b.this.Name), figure.Column("goal", "goal"))
+	for _, g := range slices.Concat(b.rateGoals(), b.costGoals()) {
+		if value := g.of(b.this); figure.Measured(value) {
+			table.Add(g.key, g.title, g.of(b.other), value, g.limit).Remark = g.verdict(value)
+		}
+	}
+}
+
+// rateGoals compare the Go client with PostgreSQL, and the other clients with those of the other build.
+func (b *benchmark) rateGoals() []goal {
+	var goals []goal
+	for _, library := range libraries {
+		for _, outbox := range []bool{false, true} {
+			c := calling{library.Key, manyCallers, outbox}
+			base, against, limit := figure.Median(b.other.calls[c], perSecond), b.other.Name, 5.0
+			if c.client == clientGo {
+				base, against, limit = b.bestOfPostgres(), "PostgreSQL's best", 1.5
+			}
+			goals = append(goals, goal{
+				key: c.key(), title: fmt.Sprintf("%s, times %s", c, against), atLeast: true, limit: limit,
+				of: func(s *side) float64 { return figure.Ratio(figure.Median(s.calls[c], perSecond), base) },
+			})
+		}
+	}
+	return goals
+}
+
+func (b *benchmark) costGoals() []goal {
+	return []goal{
+		{key: "requests", title: "requests for a payment, 100 at once, the most of any client", limit: 1.5, of: mostRequests},
+		{key: "cost", title: "node's CPU time for a named payment, times a transfer's", limit: 1.7, of: func(s *side) float64 {
+			return figure.Ratio(figure.Median(s.payments, serverMicros), figure.Median(s.transfers, serverMicros))
+		}},
+		{key: "bytes", title: "bytes that four validators send, times the payment's size", limit: 5, of: func(s *side) float64 {
+			return s.links.Trials[bytesTrial].copies()
+		}},
+		{key: "rounds", title: "failed rounds at 40 ms and 10 Mbit/s, %", limit: 10, of: func(s *side) float64 {
+			return s.links.Trials[roundsTrial].failedRoundsPercent()
+		}},
+		{key: "statement", title: "an old statement, times its first cost", limit: 3, of: func(s *side) float64 {
+			return figure.Ratio(s.laterMillis, s.freshMillis)
+		}},
+		{key: "memory", title: "memory of four nodes at the peak, times " + b.other.Name, limit: 1, of: func(s *side) float64 {
+			return figure.Ratio(s.peakMiB, b.other.peakMiB)
+		}},
+	}
+}
+
+// bestOfPostgres is its highest rate with any number of callers, or 0.
+func (b *benchmark) bestOfPostgres() float64 {
+	best := 0.0
+	for _, rounds := range b.postgres {
+		best = max(best, figure.Median(rounds, perSecond))
+	}
+	return best
+}
+
+func mostRequests(s *side) float64 {
+	var all []float64
+	for c, rounds := range s.calls {
+		if c.callers == manyCallers {
+			all = append(all, figure.Median(rounds, requests))
+		}
+	}
+	if len(all) == 0 {
+		return math.NaN()
+	}
+	return slices.Max(all)
+}

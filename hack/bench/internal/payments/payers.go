@@ -1,0 +1,126 @@
+package payments
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"path/filepath"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/posnet/posnet/hack/bench/internal/figure"
+	"github.com/posnet/posnet/hack/bench/internal/posnet"
+)
+
+// payers has the command of each client of one build. The path of a [job] completes it.
+type payers map[string][]string
+
+// batches stands for the Go program that sends batches, among the clients of [payers].
+const batches = "batches"
+
+// buildPayers builds the programs of this tree's hack/payers with the libraries of a side.
+func (b *benchmark) buildPayers(ctx context.Context, s *side) (payers, error) {
+	source := filepath.Join(b.w.Root, "hack", "payers")
+	files, err := filepath.Glob(filepath.Join(source, "*.go"))
+	if err != nil {
+		return nil, err
+	}
+	files = slices.DeleteFunc(files, func(file string) bool { return strings.HasSuffix(file, "_test.go") })
+
+	exe := filepath.Join(b.w.Bin, "payers-"+s.key)
+	args := append([]string{"-C", s.Tree, "-ldflags=-s", "-o", exe}, files...)
+	if _, err := b.w.Shell(ctx, "build", `go_build "$@"`, args...); err != nil {
+		return nil, err
+	}
+	p := payers{clientGo: {exe, "pay"}, batches: {exe, "batches"}}
+
+	if b.uses(clientTypeScript) {
+		const build = `cd "$1"; TYPESCRIPT="$1/clients/typescript"; typescript_ready; build_typescript`
+		if _, err := b.w.Shell(ctx, "build", build, s.Tree); err != nil {
+			return nil, err
+		}
+		p[clientTypeScript] = []string{"node", filepath.Join(source, "payer.mjs"), filepath.Join(s.Tree, "clients", "typescript")}
+	}
+	if b.uses(clientPython) {
+		// The interpreter itself: the launcher of a version manager is slow, and may not pass signals on.
+		python, err := b.w.Shell(ctx, "build", `python_ready; "$PYTHON" -c 'import sys; print(sys.executable)'`)
+		if err != nil {
+			return nil, err
+		}
+		library := "PYTHONPATH=" + filepath.Join(s.Tree, "clients", "python")
+		p[clientPython] = []string{"env", library, python, "-B", filepath.Join(source, "payer.py")}
+	}
+	return p, nil
+}
+
+// job is a load, as hack/payers describes it.
+type job struct {
+	Node    string   `json:"node"`
+	Key     string   `json:"key"`
+	Asset   string   `json:"asset"`
+	Amount  int      `json:"amount"`
+	Payees  []string `json:"payees"`
+	Prefix  string   `json:"prefix"`
+	Seconds float64  `json:"seconds"`
+	Callers int      `json:"callers"`
+	Outbox  string   `json:"outbox"`
+	Batch   int      `json:"batch"`
+	Count   int      `json:"count"`
+	Parts   int      `json:"parts"`
+}
+
+// sample is what one load has measured. Times are for one payment.
+type sample struct {
+	Paid                       int
+	PerSecond                  float64
+	P50, P99                   float64 // milliseconds
+	Requests                   float64
+	ClientMicros, ServerMicros float64 // CPU time
+
+	TxBytes         float64 // of a signed transaction
+	Heights, Rounds float64 // of consensus, in all
+}
+
+// newSample combines the output of a payer with what the nodes have used meanwhile.
+func newSample(output []byte, used posnet.Usage) (sample, error) {
+	var r struct {
+		Paid       int       `json:"paid"`
+		Seconds    float64   `json:"seconds"`
+		CPUSeconds float64   `json:"cpuSeconds"`
+		Millis     []float64 `json:"millis"`
+		TxBytes    float64   `json:"txBytes"`
+	}
+	if err := json.Unmarshal(output, &r); err != nil {
+		return sample{}, fmt.Errorf("read the payer's result: %w in %.200q", err, output)
+	}
+	if r.Paid < 1 || r.Seconds <= 0 {
+		return sample{}, errors.New("nothing was paid")
+	}
+
+	latencies := make([]time.Duration, len(r.Millis))
+	for i, millis := range r.Millis {
+		latencies[i] = time.Duration(millis * float64(time.Millisecond))
+	}
+	paid := float64(r.Paid)
+	s := sample{
+		Paid: r.Paid, PerSecond: paid / r.Seconds, Requests: used.Requests / paid,
+		ClientMicros: 1e6 * r.CPUSeconds / paid, ServerMicros: 1e6 * used.CPU / paid,
+		TxBytes: r.TxBytes, Heights: used.Heights, Rounds: used.Rounds,
+	}
+	s.P50, s.P99 = percentiles(latencies)
+	return s, nil
+}
+
+func percentiles(latencies []time.Duration) (p50, p99 float64) {
+	return figure.Milliseconds(figure.Percentile(latencies, 50)), figure.Milliseconds(figure.Percentile(latencies, 99))
+}
+
+func (s sample) String() string {
+	return fmt.Sprintf("%s a second, p50 %s ms", figure.Text(s.PerSecond), figure.Text(s.P50))
+}
+
+func perSecond(s sample) float64    { return s.PerSecond }
+func requests(s sample) float64     { return s.Requests }
+func serverMicros(s sample) float64 { return s.ServerMicros }
