@@ -113,6 +113,7 @@ var Decoders = []Decoder{
 	{"node/consensus.Rules.VerifyVote", "peer", "node/consensus.FuzzVerify"},
 	{"node/consensus.Rules.VerifyProposal", "peer", "node/consensus.FuzzVerify"},
 	{"node/replica.Replica.HandleFrame", "peer", "node/replica.FuzzFrame"},
+	{"node/replica.Replica.peerShortDraft", "peer", "node/replica.FuzzShortDraft"},
 	{"node/replica.Replica.ApplyCertified", "peer", "node/replica.FuzzFrame"},
 	{"node/replica.Replica.recover", "disk", "node/replica.FuzzConsensusLog"},
 	{"node/mempool.Pool.Add", "peer, user", "node/mempool.FuzzAdd"},

@@ -138,6 +138,9 @@ func samples() []sample {
 		{"Params-2", ptr(DefaultParams()), into[Params](1024)},
 		{"Draft", &Draft{Height: 42, Block: []byte{1, 2, 3}}, into[Draft](MaxProposalBytes)},
 		{"Seal", &Seal{Height: 1 << 63, BlockHash: fill(0xbb), Signature: Signature{6}}, into[Seal](MaxSealBytes)},
+		{"ShortDraft", &ShortDraft{Height: 42, TxRoot: fill(0xaa), IDs: h(fill(0xcc))}, into[ShortDraft](MaxProposalBytes)},
+		{"TxRequest", &TxRequest{TxRoot: fill(0xaa), Wanted: []byte{5}}, into[TxRequest](MaxTxRequestBytes)},
+		{"TxAnswer", &TxAnswer{Request: TxRequest{Wanted: []byte{5}}, Txs: [][]byte{{1}, {2, 3}}}, into[TxAnswer](MaxTxAnswerBytes)},
 	}
 }
 

@@ -69,13 +69,14 @@ func (r *Replica) build(b *consensus.Build, time uint64) (*chain.Block, *ledger.
 	}
 
 	block := &chain.Block{Header: h, Certificate: r.tip.cert}
-	block.Evidence, block.Txs = r.choose(r.sizer.maxTxs(b.Round, p), r.sizer.maxWeight(b.Round, p))
+	var ids []byte
+	block.Evidence, block.Txs, ids = r.choose(r.sizer.maxTxs(b.Round, p), r.sizer.maxWeight(b.Round, p))
 	if !r.isDue(block) {
 		return nil, nil
 	}
 	setBodyRoots(block)
 	selected := block.Header
-	drafted := r.sendDraft(block)
+	drafted := r.sendDraft(block, ids)
 
 	out, refused, err := r.applySelection(block, seed)
 	if err != nil {
@@ -111,13 +112,13 @@ func setBodyRoots(b *chain.Block) {
 }
 
 // choose selects the evidence and transactions of a block. Evidence gets at most
-// half of the bytes, so that it cannot crowd out transactions.
-func (r *Replica) choose(maxTxs, maxWeight int) (evidence, txs [][]byte) {
+// half of the bytes, so that it cannot crowd out transactions. ids are those of txs, concatenated.
+func (r *Replica) choose(maxTxs, maxWeight int) (evidence, txs [][]byte, ids []byte) {
 	if record := r.recoveries.Opening(r.tip.height + 1); record != nil {
-		return [][]byte{chain.Encode(&record.Recovery)}, nil
+		return [][]byte{chain.Encode(&record.Recovery)}, nil, nil
 	}
 	if r.recoveries.MustBeEmpty(r.tip.height + 1) {
-		return nil, nil
+		return nil, nil, nil
 	}
 
 	room := r.maxBodyBytes()
@@ -126,8 +127,11 @@ func (r *Replica) choose(maxTxs, maxWeight int) (evidence, txs [][]byte) {
 		room -= len(e) + encodedLength
 	}
 	limits := mempool.Limits{Txs: maxTxs, Bytes: room, Weight: maxWeight, MinTxs: int(r.tip.params.MinTxs)}
-	for _, tx := range r.pool.SelectWithin(limits) {
+	selected := r.pool.SelectWithin(limits)
+	ids = make([]byte, 0, len(selected)*len(chain.Hash{}))
+	for _, tx := range selected {
 		txs = append(txs, tx.Raw)
+		ids = append(ids, tx.ID[:]...)
 	}
-	return evidence, txs
+	return evidence, txs, ids
 }

@@ -131,6 +131,7 @@ func (r *Replica) begin(rec *consensus.Recovery) {
 	r.building = nil
 	r.workReported = false
 	r.attempts = attempts{}
+	r.previousDraft = r.draft.sent
 	r.draft = draft{}
 	r.requests = [requestedRounds]proposalRequest{}
 	clear(r.peerRounds)

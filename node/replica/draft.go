@@ -20,6 +20,8 @@ type draft struct {
 	used  bool         // one was sent or executed; there is no second
 	hash  chain.Hash   // of its header with the roots of this node's execution; zero: it is invalid
 	block *chain.Block // a peer's draft with those roots, until it is sealed
+	short *shortDraft  // a peer's draft, while transactions of it are missing
+	sent  *sentDraft   // this node's draft, if it has transactions
 
 	took     uint64 // milliseconds that the execution of a peer's draft took
 	extended bool   // the propose step has been extended by took
@@ -33,13 +35,22 @@ func setExecutionRoots(h *chain.Header, out *ledger.Outcome) {
 }
 
 // sendDraft broadcasts a block that this node is about to execute, if it is its first of round 0, and reports whether
-// it did.
-func (r *Replica) sendDraft(b *chain.Block) bool {
+// it did. ids are those of its transactions, concatenated.
+func (r *Replica) sendDraft(b *chain.Block, ids []byte) bool {
 	if b.Header.Round > 0 || r.draft.used || r.signingDisabled {
 		return false
 	}
 	r.draft.used = true
-	r.cfg.Ports.Broadcast(FrameDraft, chain.Encode(&chain.Draft{Height: b.Header.Height, Block: chain.Encode(b)}))
+	if len(b.Txs) > 0 {
+		r.draft.sent = &sentDraft{txRoot: b.Header.TxRoot, txs: b.Txs, answers: map[string]int{}}
+	}
+
+	whole := chain.Encode(&chain.Draft{Height: b.Header.Height, Block: chain.Encode(b)})
+	if len(b.Txs) > 0 && r.cfg.Ports.BroadcastDraft != nil {
+		r.cfg.Ports.BroadcastDraft(shorten(b, ids), whole)
+	} else {
+		r.cfg.Ports.Broadcast(FrameDraft, whole)
+	}
 	return true
 }
 
@@ -63,31 +74,41 @@ func (r *Replica) peerDraft(peer string, key chain.PublicKey, payload []byte) er
 		r.keepEarly(d.Height, frame{peer, key, FrameDraft, payload})
 		return nil
 	}
-
-	// A draft has no signature, so only its forger's connection shows where it comes from.
-	forger := r.tip.set.At(r.tip.set.Winner(r.tip.seed, d.Height, 0))
-	useful := !r.draft.used && r.core.Round() == 0 && r.core.LacksProposal(0)
-	if key != forger.Keys.Peer || !useful {
-		return nil
+	b, err := r.openDraft(key, d.Block)
+	if b == nil {
+		return err
 	}
-	if _, _, _, newer := chain.NewerBlock(d.Block); newer {
-		return nil
-	}
-
-	r.draft.used = true
-	b, err := chain.DecodeBlock(d.Block, int(r.tip.params.MaxBytes))
-	if err != nil {
-		return errors.Join(ErrHostile, err)
-	}
-	if h := &b.Header; h.Height != d.Height || h.Round != 0 || h.Forger != forger.Address {
-		return errors.Join(ErrHostile, errors.New("a draft of another height, round or forger"))
-	}
-	r.executeDraft(b)
+	r.executeDraft(b, r.cfg.Ports.Uptime())
 	return nil
 }
 
-// executeDraft completes a peer's draft, and keeps the outcome for the block that it has become.
-func (r *Replica) executeDraft(b *chain.Block) {
+// openDraft decodes the block of a peer's draft of the current height. It returns nil if the draft is of no use, and
+// also an error if it is hostile.
+func (r *Replica) openDraft(key chain.PublicKey, raw []byte) (*chain.Block, error) {
+	// A draft has no signature, so only its forger's connection shows where it comes from.
+	height := r.core.Height()
+	forger := r.tip.set.At(r.tip.set.Winner(r.tip.seed, height, 0))
+	useful := !r.draft.used && r.core.Round() == 0 && r.core.LacksProposal(0)
+	if key != forger.Keys.Peer || !useful {
+		return nil, nil
+	}
+	if _, _, _, newer := chain.NewerBlock(raw); newer {
+		return nil, nil
+	}
+
+	r.draft.used = true
+	b, err := chain.DecodeBlock(raw, int(r.tip.params.MaxBytes))
+	if err != nil {
+		return nil, errors.Join(ErrHostile, err)
+	}
+	if h := &b.Header; h.Height != height || h.Round != 0 || h.Forger != forger.Address {
+		return nil, errors.Join(ErrHostile, errors.New("a draft of another height, round or forger"))
+	}
+	return b, nil
+}
+
+// executeDraft completes a peer's draft that came at some Uptime, and keeps the outcome for the block that it has become.
+func (r *Replica) executeDraft(b *chain.Block, arrivedAt uint64) {
 	began := r.cfg.Ports.Uptime()
 	out, err := r.outcomeOf(b)
 	r.draft.took = r.cfg.Ports.Uptime() - began
@@ -101,7 +122,7 @@ func (r *Replica) executeDraft(b *chain.Block) {
 	r.draft.block = b
 	r.draft.hash = b.Header.Hash()
 	r.keepOutcome(r.draft.hash, out)
-	r.noteFirstSeen(r.draft.hash, began)
+	r.noteFirstSeen(r.draft.hash, arrivedAt)
 }
 
 func (r *Replica) peerSeal(peer string, key chain.PublicKey, payload []byte) error {
@@ -113,6 +134,15 @@ func (r *Replica) peerSeal(peer string, key chain.PublicKey, payload []byte) err
 		r.keepEarly(s.Height, frame{peer, key, FrameSeal, payload})
 		return nil
 	}
+	if short := r.draft.short; short != nil && key == short.forgerKey {
+		short.seal = &s
+		return nil
+	}
+	return r.sealDraft(&s)
+}
+
+// sealDraft makes the executed draft a proposal.
+func (r *Replica) sealDraft(s *chain.Seal) error {
 	if r.draft.block == nil || s.BlockHash != r.draft.hash {
 		return nil // the draft was lost, or the forger has restarted since
 	}
@@ -131,6 +161,9 @@ func (r *Replica) peerSeal(peer string, key chain.PublicKey, payload []byte) err
 // extendsProposeStep reports whether a timer ends a propose step of which this node has spent time on the draft. The
 // seal may be waiting, and a node that is slower than the forger would otherwise vote against every large block.
 func (r *Replica) extendsProposeStep(t consensus.Timer) bool {
-	first := consensus.Timer{Height: r.core.Height(), Step: consensus.StepPropose}
-	return t == first && r.draft.took > 0 && !r.draft.extended
+	return r.endsFirstProposeStep(t) && r.draft.took > 0 && !r.draft.extended
+}
+
+func (r *Replica) endsFirstProposeStep(t consensus.Timer) bool {
+	return t == consensus.Timer{Height: r.core.Height(), Step: consensus.StepPropose}
 }

@@ -32,7 +32,9 @@ type frame struct {
 	payload []byte
 }
 
-func (f *frame) hasBlock() bool { return f.kind == FrameProposal || f.kind == FrameDraft }
+func (f *frame) isDraft() bool { return f.kind == FrameDraft || f.kind == FrameShortDraft }
+
+func (f *frame) hasBlock() bool { return f.kind == FrameProposal || f.isDraft() }
 
 // HandleFrame handles a message from a peer. key is the peer's node key, which the
 // transport has authenticated.
@@ -53,6 +55,12 @@ func (r *Replica) HandleFrame(peer string, key chain.PublicKey, kind byte, paylo
 		return r.peerDraft(peer, key, payload)
 	case FrameSeal:
 		return r.peerSeal(peer, key, payload)
+	case FrameShortDraft:
+		return r.peerShortDraft(peer, key, payload)
+	case FrameTxRequest:
+		return r.peerTxRequest(peer, payload)
+	case FrameTxAnswer:
+		return r.peerTxAnswer(key, payload)
 	}
 	return errors.Join(ErrHostile, errors.New("unknown kind of frame"))
 }
@@ -164,7 +172,7 @@ func (r *Replica) keepEarly(height uint64, f frame) {
 		return
 	}
 	if f.kind == FrameProposal { // the forger has found its draft invalid
-		r.early = slices.DeleteFunc(r.early, func(e frame) bool { return e.kind == FrameDraft && e.key == f.key })
+		r.early = slices.DeleteFunc(r.early, func(e frame) bool { return e.isDraft() && e.key == f.key })
 	}
 
 	same, proposals := 0, 0
@@ -281,6 +289,7 @@ func (r *Replica) Tick() {
 	r.retryStalled()
 	r.voteIfAllAdopted()
 	r.noteUpgrade()
+	r.completeDraft()
 	r.retryBuild()
 	r.startHeightIfDue()
 	r.resumeIfPermitted()

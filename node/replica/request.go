@@ -59,6 +59,9 @@ func (r *Replica) requestProposals() {
 		if len(q.holders) == 0 || now < q.due || q.fromAll() || !r.core.LacksProposal(round) {
 			continue
 		}
+		if round == 0 && r.awaitsDraftTxs() {
+			continue
+		}
 
 		q.asked = q.holders[q.sent%len(q.holders)]
 		q.sent++

@@ -65,7 +65,7 @@ func (r *Replica) tryPool() bool {
 		Version: r.wantedVersion(), Height: r.tip.height + 1, Forger: r.tip.set.At(0).Address,
 		Time: max(r.cfg.Ports.Now(), r.tip.time+1),
 	}}
-	_, trial.Txs = r.choose(int(r.tip.params.MaxTxs), math.MaxInt)
+	_, trial.Txs, _ = r.choose(int(r.tip.params.MaxTxs), math.MaxInt)
 	_, refused, err := r.applyEnough(trial, r.tip.seed)
 	if err == nil && uint64(len(trial.Txs)) >= r.tip.params.MinTxs {
 		return true
