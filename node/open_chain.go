@@ -335,7 +335,8 @@ func replicaPorts(l *loop, net *gossip.Network, hint func(height uint64)) replic
 		Send: func(peer string, kind byte, payload []byte) {
 			net.Send(gossip.PeerID(peer), gossip.FrameKind(kind), payload)
 		},
-		BroadcastSeal: net.BroadcastSeal,
+		BroadcastDraft: net.BroadcastDraft,
+		BroadcastSeal:  net.BroadcastSeal,
 		PeerHeight: func(peer string, height uint64) {
 			net.SetPeerHeight(gossip.PeerID(peer), height)
 			hint(height)

@@ -73,6 +73,7 @@ type Config struct {
 	// Only tests set these.
 	maxPeers     int
 	poolInterval time.Duration
+	maxSilence   time.Duration
 	resolve      resolver
 }
 
@@ -130,6 +131,7 @@ func (c Config) withDefaults() (_ Config, err error) {
 	}
 	c.maxPeers = cmp.Or(c.maxPeers, maxPeers)
 	c.poolInterval = cmp.Or(c.poolInterval, poolInterval)
+	c.maxSilence = cmp.Or(c.maxSilence, maxSilence)
 	if c.Prefer == nil {
 		c.Prefer = func(chain.PublicKey) bool { return false }
 	}

@@ -14,7 +14,7 @@
 //
 // # Protocols
 //
-//	consensus frames   one long-lived stream each way between every two nodes; queued, never blocking    /consensus/2, or /1
+//	consensus frames   one long-lived stream each way between every two nodes; queued, never blocking    /consensus/3, /2 or /1
 //	transactions       gossipsub, several to a message; lost ones are found by comparing pools           /mesh/1, /pool/1
 //	blocks             request and response, for lagging nodes                                           /blocks/1
 //	peers              request and response: the addresses of other peers                                /peers/1
@@ -34,6 +34,9 @@
 //
 // and the first one of a stream carries the sender's process id: 8 random bytes, drawn when its process started. By it peers
 // notice a restart, and close connections to the process that is gone.
+//
+// A node sends the transactions of its clients to all its peers. These relay them to some of theirs, unless all nodes
+// hear each other: see clique.go.
 //
 // # Discovery
 //

@@ -22,6 +22,12 @@ const (
 	FrameDraft     FrameKind = 5 // chain.Draft; peers with only /consensus/1 are not sent it
 	FrameSeal      FrameKind = 6 // chain.Seal; see [Network.BroadcastSeal]
 
+	// Only /consensus/3 carries these.
+	FrameShortDraft FrameKind = 7  // chain.ShortDraft; see [Network.BroadcastDraft]
+	FrameTxRequest  FrameKind = 8  // chain.TxRequest
+	FrameTxAnswer   FrameKind = 9  // chain.TxAnswer
+	frameClique     FrameKind = 10 // the sender's fingerprint; see [Network.cliqueFingerprint]
+
 	// frameHello is the first frame of a stream: the process id of the sender.
 	frameHello FrameKind = 0
 )
@@ -36,6 +42,10 @@ var frameNames = map[FrameKind]string{
 	FrameEvidence:  "evidence",
 	FrameDraft:     "proposal", // it carries the block of one
 	FrameSeal:      "seal",
+
+	FrameShortDraft: "proposal",
+	FrameTxRequest:  "missing",
+	FrameTxAnswer:   "missing",
 }
 
 // String is the label in metrics.
@@ -46,6 +56,8 @@ var frameLimits = map[FrameKind]int{
 	frameHello: processIDBytes, FrameProposal: chain.MaxProposalBytes, FrameVote: MaxVoteBytes,
 	FrameVoteState: chain.MaxVoteStateBytes, FrameEvidence: chain.MaxEvidenceBytes,
 	FrameDraft: chain.MaxProposalBytes, FrameSeal: chain.MaxSealBytes,
+	FrameShortDraft: chain.MaxProposalBytes, FrameTxRequest: chain.MaxTxRequestBytes, FrameTxAnswer: chain.MaxTxAnswerBytes,
+	frameClique: len(chain.Hash{}),
 }
 
 var (

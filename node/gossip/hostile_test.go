@@ -84,6 +84,8 @@ func TestHostileFramesBanTheirSender(t *testing.T) {
 		{"a proposal above its cap", with(uvarint(chain.MaxProposalBytes+2), []byte{byte(FrameProposal)}), OffenceOversized},
 		{"a draft above its cap", with(uvarint(chain.MaxProposalBytes+2), []byte{byte(FrameDraft)}), OffenceOversized},
 		{"a seal above its cap", with(uvarint(chain.MaxSealBytes+2), []byte{byte(FrameSeal)}), OffenceOversized},
+		{"a request above its cap", with(uvarint(chain.MaxTxRequestBytes+2), []byte{byte(FrameTxRequest)}), OffenceOversized},
+		{"half a fingerprint", with(uvarint(17), []byte{byte(frameClique)}, make([]byte, 16)), OffenceMalformed},
 		{"a length of petabytes", with(bytes.Repeat([]byte{0xff}, 9), []byte{1}), OffenceOversized},
 		{"a length not in its shortest form", with([]byte{0x82, 0x00, byte(FrameVote), 'x'}, []byte{0x82, 0x00, 2, 2}), OffenceMalformed},
 		{"a kind nobody knows", with(uvarint(2), []byte{99, 0}, uvarint(2), []byte{99, 0}), OffenceMalformed},

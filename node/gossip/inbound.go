@@ -7,6 +7,8 @@ import (
 	"time"
 
 	"github.com/libp2p/go-libp2p/core/network"
+
+	"github.com/posnet/posnet/node/chain"
 )
 
 // frameTimeout is how long a frame may take from its first byte to its last, for each started MiB.
@@ -53,12 +55,17 @@ func (n *Network) readFrames(l *link, s network.Stream) error {
 		if err != nil {
 			return err
 		}
+		l.heard.mark()
 
 		isHello := kind == frameHello
 		switch {
 		case first && isHello && len(body) == processIDBytes:
 			n.onHello(l, [processIDBytes]byte(body), s.Conn())
 		case first || isHello:
+			return errMalformed
+		case kind == frameClique && len(body) == len(chain.Hash{}):
+			l.clique.store(chain.Hash(body))
+		case kind == frameClique:
 			return errMalformed
 		default:
 			n.deliver(l.id, kind, body)
@@ -104,6 +111,7 @@ func (n *Network) onHello(l *link, processID [processIDBytes]byte, conn network.
 	before := l.processID
 	l.processID = processID
 	l.mu.Unlock()
+	l.clique.store(chain.Hash{})
 	l.guests.sent.Store(nil) // the peer may have received the list on a link that has ended since
 	if before == [processIDBytes]byte{} {
 		n.logPeer(l, true)

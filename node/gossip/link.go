@@ -49,6 +49,11 @@ type link struct {
 	claims     atomic.Pointer[claims] // nil until the peer has sent them
 	sentClaims atomic.Value           // the encoded claims of this node that the peer has, as a string
 
+	heard     lastTime     // any frame or message of the peer
+	sentTxs   lastTime     // a message of the peer with transactions
+	latePings atomic.Int32 // in a row; see [Network.isBacklogged]
+	clique    fingerprint  // that the peer has sent on its current stream
+
 	guests   guestExchange
 	admitted atomic.Bool // at the last review; see [Network.reviewAdmission]
 
@@ -105,7 +110,7 @@ func (n *Network) runLink(l *link) {
 	defer n.endLink(l)
 	up := false
 	for failures := 0; l.ctx.Err() == nil; failures++ {
-		s, err := n.openFirstOf(l.ctx, l.id, n.protos.consensusWithDrafts, n.protos.consensus)
+		s, err := n.openFirstOf(l.ctx, l.id, n.protos.consensusWithShortDrafts, n.protos.consensusWithDrafts, n.protos.consensus)
 		if err == nil {
 			if !up {
 				up = true
@@ -174,6 +179,7 @@ func (n *Network) peerChanged(l *link, up bool) {
 	}
 	n.cfg.Metrics.SetConnected(in, out) // while locked, so that the newest count is set last
 	n.mu.Unlock()
+	notify(n.peersChanged)
 
 	if up {
 		n.discovery.dissenters.forget(l.id)

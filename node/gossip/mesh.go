@@ -88,7 +88,7 @@ func (m *mesh) join() error {
 }
 
 // inspect drops the subscriptions and messages of strangers, and those of peers that send too many.
-func (m *mesh) inspect(id PeerID, _ *pubsub.RPC) error {
+func (m *mesh) inspect(id PeerID, rpc *pubsub.RPC) error {
 	l := m.net.ensureLink(id)
 	if !m.net.roster.admitsPeer(id) {
 		return errStranger
@@ -97,12 +97,18 @@ func (m *mesh) inspect(id PeerID, _ *pubsub.RPC) error {
 		m.net.cfg.Metrics.Dropped("transaction", "in")
 		return errors.New("too many messages")
 	}
+
+	if len(rpc.GetPublish()) > 0 {
+		l.heard.mark() // on a slow link, its vote states may wait behind these
+		l.sentTxs.mark()
+	}
 	return nil
 }
 
 // validate offers the transactions of a message to the pool. The message is relayed only if this node has verified all of them
 // and at least one is new: otherwise other peers could ban this node for a transaction that it did not check. The new ones in
 // other messages reach peers through pool reconciliation: publishing them again would repeat transactions that most peers have.
+// In a clique nothing is relayed.
 func (m *mesh) validate(_ context.Context, from PeerID, msg *pubsub.Message) pubsub.ValidationResult {
 	n := m.net
 	if from == n.ID() {
@@ -121,7 +127,7 @@ func (m *mesh) validate(_ context.Context, from PeerID, msg *pubsub.Message) pub
 		n.Misbehaved(from, offence)
 		m.publish(fresh...) // every node rejects this message, so its valid transactions need another one
 		return pubsub.ValidationReject
-	case n.roster.isSearching():
+	case n.roster.isSearching(), n.reachesAllPeers(from):
 		return pubsub.ValidationIgnore
 	case len(fresh) > 0 && len(fresh)+held == len(raws):
 		return pubsub.ValidationAccept

@@ -50,6 +50,8 @@ type Network struct {
 
 	announced     *announced
 	mesh          *mesh
+	clique        fingerprint   // of this node and its peers
+	peersChanged  chan struct{} // has a value when that may be outdated
 	missingSyncs  *rate.Limiter // pool comparisons that a peer's request causes
 	requestSlots  *listen.Slots // requests of all peers that are served at the same time
 	relayedSlots  *listen.Slots // instead of requestSlots, for relayed peers that are not preferred
@@ -75,6 +77,7 @@ func New(cfg Config) (*Network, error) {
 		roster:        newRoster(cfg),
 		seedPeers:     &seedPeers{at: map[target]PeerID{}},
 		announced:     &announced{live: cfg.Live},
+		peersChanged:  make(chan struct{}, 1),
 		missingSyncs:  rate.NewLimiter(rate.Every(cfg.poolInterval), 1),
 		requestSlots:  listen.NewSlots(maxRequests, listen.MaxPerClient(maxRequests)),
 		relayedSlots:  listen.NewSlots(maxRequestsPerPeer, maxRequestsPerPeer),
@@ -155,6 +158,7 @@ func (n *Network) start() error {
 	}
 	n.handleStreams(n.protos.consensus, n.acceptConsensus)
 	n.handleStreams(n.protos.consensusWithDrafts, n.acceptConsensus)
+	n.handleStreams(n.protos.consensusWithShortDrafts, n.acceptConsensus)
 	if !n.cfg.Recovery.IsZero() {
 		n.handleStreams(recoveryProtocol(n.cfg.Genesis, n.cfg.Recovery), func(s network.Stream) { _ = s.Reset() })
 	}
@@ -181,6 +185,7 @@ func (n *Network) start() error {
 	}
 
 	n.wg.Go(n.mesh.run)
+	n.wg.Go(n.followClique)
 	n.wg.Go(n.discovery.run)
 	n.wg.Go(func() { n.announced.follow(n.ctx, n.cfg.resolve, n.log) })
 	n.wg.Go(n.maintainLinks)

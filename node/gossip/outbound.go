@@ -9,6 +9,7 @@ import (
 
 	"github.com/libp2p/go-libp2p/core/network"
 
+	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/gossip/internal/deadline"
 )
 
@@ -16,6 +17,19 @@ import (
 // are dropped and counted, and sent again after the next exchange of vote states. Before Start it does nothing.
 func (n *Network) Broadcast(kind FrameKind, payload []byte) {
 	n.queueForAll(frame{kind: kind, payload: payload})
+}
+
+// minDraftSaving is how many bytes a short draft must save. Less is not worth the risk that a peer has to ask for a
+// transaction, so a lone payment travels in its draft.
+const minDraftSaving = 1 << 10
+
+// BroadcastDraft is [Network.Broadcast] of a draft, which is sent short to the peers that can read that.
+func (n *Network) BroadcastDraft(short, whole []byte) {
+	if len(whole)-len(short) < minDraftSaving {
+		n.Broadcast(FrameDraft, whole)
+		return
+	}
+	n.queueForAll(frame{kind: FrameShortDraft, payload: short, whole: whole})
 }
 
 // BroadcastSeal is [Network.Broadcast] of the seal of the last draft. A peer that was not sent the draft gets the
@@ -65,10 +79,18 @@ func (n *Network) writeFrames(l *link, s network.Stream) error {
 	if err := writeFrame(w, frame{kind: frameHello, payload: n.processID[:]}); err != nil {
 		return err
 	}
-	drafts := draftFilter{supported: s.Protocol() == n.protos.consensusWithDrafts}
+	isNewest := s.Protocol() == n.protos.consensusWithShortDrafts
+	filter := draftFilter{drafts: s.Protocol() != n.protos.consensus, shortDrafts: isNewest}
+	var toldClique chain.Hash
 	for {
+		if clique := n.clique.load(); isNewest && clique != toldClique && n.roster.admits(l.key) {
+			toldClique = clique
+			if err := writeFrame(w, frame{kind: frameClique, payload: clique[:]}); err != nil {
+				return err
+			}
+		}
 		for _, queued := range l.out.drain() {
-			f, ok := drafts.translate(queued)
+			f, ok := filter.translate(queued)
 			if !ok {
 				continue
 			}
@@ -91,10 +113,12 @@ func (n *Network) writeFrames(l *link, s network.Stream) error {
 	}
 }
 
-// draftFilter decides how one stream carries the proposals of this node: as draft and seal, or whole.
+// draftFilter decides how one stream carries the proposals of this node: as a short or whole draft and its seal, or
+// whole. A peer takes a frame that the protocol of the stream lacks for malformed.
 type draftFilter struct {
-	supported  bool // by the protocol of the stream; a peer without it takes both frames for malformed
-	awaitsSeal bool // the stream has carried a draft, and neither a seal nor a proposal since
+	drafts      bool // the protocol has drafts and seals
+	shortDrafts bool // and short drafts, with their requests and answers
+	awaitsSeal  bool // the stream has carried a draft, and neither a seal nor a proposal since
 }
 
 // translate returns the frame to write for a queued one, or false if there is none.
@@ -103,11 +127,16 @@ func (d *draftFilter) translate(f frame) (frame, bool) {
 	if f.kind == FrameSeal || f.kind == FrameProposal {
 		d.awaitsSeal = false
 	}
+	if f.kind == FrameShortDraft && !d.shortDrafts {
+		f = frame{kind: FrameDraft, payload: f.whole}
+	}
 
 	switch {
-	case f.kind == FrameDraft:
-		d.awaitsSeal = d.supported
-		return f, d.supported
+	case f.kind == FrameDraft || f.kind == FrameShortDraft:
+		d.awaitsSeal = d.drafts
+		return f, d.drafts
+	case f.kind == FrameTxRequest || f.kind == FrameTxAnswer:
+		return f, d.shortDrafts
 	case f.kind == FrameSeal && !hasDraft:
 		return frame{kind: FrameProposal, payload: f.whole}, true
 	}

@@ -8,13 +8,13 @@ import (
 // Limits of the unsent frames of one peer. The outboxes share the bytes of a broadcast.
 const (
 	maxOutboxItems = 4096
-	outboxOverhead = 1 << 20 // bytes in addition to two of the largest proposals; a draft and its seal count as two
+	outboxOverhead = 2 << 20 // bytes in addition to two of the largest proposals; a draft and its seal count as two
 )
 
 type frame struct {
 	kind    FrameKind
 	payload []byte
-	whole   []byte // of a seal: the proposal, for a peer without the draft
+	whole   []byte // for a peer that cannot use the payload: the proposal of a seal, or the draft of a short draft
 }
 
 func (f *frame) size() int { return len(f.payload) + len(f.whole) }

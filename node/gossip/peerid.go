@@ -33,6 +33,7 @@ func libp2pKey(k keys.PrivateKey) crypto.PrivKey {
 type protocols struct {
 	consensus, pool, blocks, peers, mesh protocol.ID
 	consensusWithDrafts                  protocol.ID
+	consensusWithShortDrafts             protocol.ID
 	snapshot, headers, base, claims      protocol.ID
 	guests                               protocol.ID
 	relay, relayed                       protocol.ID // to a relay, and from it
@@ -56,6 +57,7 @@ func protocolsOf(genesis chain.Hash) protocols {
 		relayed:   protocol.ID(base + "/relayed/1"),
 		topic:     base + "/tx/1",
 
-		consensusWithDrafts: protocol.ID(base + "/consensus/2"),
+		consensusWithDrafts:      protocol.ID(base + "/consensus/2"),
+		consensusWithShortDrafts: protocol.ID(base + "/consensus/3"),
 	}
 }

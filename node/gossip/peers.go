@@ -151,11 +151,14 @@ func (n *Network) measureLatency() {
 	}
 }
 
-func (n *Network) ping(ctx context.Context, id PeerID) {
+// ping measures the latency of a peer, and reports whether it has answered.
+func (n *Network) ping(ctx context.Context, id PeerID) bool {
 	ctx, cancel := context.WithTimeout(network.WithNoDial(ctx, "only peers are measured"), 5*time.Second)
 	defer cancel()
 	r, ok := <-ping.Ping(ctx, n.host, id)
-	if l := n.link(id); l != nil && ok && r.Error == nil {
+	answered := ok && r.Error == nil
+	if l := n.link(id); l != nil && answered {
 		l.latency.Store(int64(r.RTT))
 	}
+	return answered
 }

@@ -31,6 +31,8 @@ const (
 	// newPeerWindow is how long after its connection a peer gets all pending transactions. Later it gets only those that are
 	// some seconds old, as gossipsub should have brought the others.
 	newPeerWindow = 10 * time.Second
+	// maxLatePings is after how many late pings in a row pools are compared nevertheless: a link may always be that slow.
+	maxLatePings = 10
 )
 
 // poolAsk asks for the transactions that are in the peer's pool and not in this one. Have lists those in this pool: the first 8
@@ -128,9 +130,35 @@ func (n *Network) syncMissing(id PeerID, has int) {
 	lacksSome := has > own && own < busyPool
 	if lacksSome && n.missingSyncs.Allow() {
 		n.background(requestTimeout, func(ctx context.Context) {
-			_, _ = n.syncPool(ctx, id, true) // after an error, the next comparison brings them
+			if !n.isBacklogged(ctx, id) {
+				_, _ = n.syncPool(ctx, id, true) // after an error, the next comparison brings them
+			}
 		})
 	}
+}
+
+// isBacklogged reports whether a comparison of pools should wait, because the peer's link is congested or dead. A peer
+// answers with transactions that it has had for a poolInterval. If the answer to a ping queues for that long, they may
+// still be on their way, and would cross the link twice.
+func (n *Network) isBacklogged(ctx context.Context, id PeerID) bool {
+	l := n.link(id)
+	if l == nil {
+		return false
+	}
+	isIdle := l.sentTxs.age() > maxPoolInterval
+	if isIdle && n.hears(l) {
+		return false
+	}
+
+	ctx, cancel := context.WithTimeout(ctx, n.cfg.poolInterval)
+	defer cancel()
+	answered := n.ping(ctx, id)
+	if answered {
+		l.latePings.Store(0)
+		return false
+	}
+	late := l.latePings.Add(1)
+	return late%maxLatePings != 0
 }
 
 // reconcilePools compares the pool with that of a random peer from time to time.
@@ -143,12 +171,13 @@ func (n *Network) reconcilePools() {
 			continue
 		}
 		due := since >= interval || len(n.cfg.Pending(false, 1)) > 0
-		if !due {
+		id := peers[mrand.IntN(len(peers))].id
+		if !due || n.isBacklogged(n.ctx, id) {
 			continue
 		}
 
 		ctx, cancel := context.WithTimeout(n.ctx, requestTimeout)
-		found, _ := n.syncPool(ctx, peers[mrand.IntN(len(peers))].id, false)
+		found, _ := n.syncPool(ctx, id, false)
 		cancel()
 		since = 0
 		if found > 0 {

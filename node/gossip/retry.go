@@ -67,16 +67,17 @@ func (n *Network) retry(from PeerID, early [][]byte) {
 	})
 }
 
-// offerAgain offers waiting transactions to the pool, and publishes those that it admits. It returns those that still
-// wait, and releases the places of all others.
+// offerAgain offers waiting transactions to the pool, and publishes those that it admits, unless all peers have had
+// them. It returns those that still wait, and releases the places of all others.
 func (n *Network) offerAgain(from PeerID, client netip.Prefix, raws [][]byte) (waiting [][]byte) {
+	relay := !n.reachesAllPeers(from)
 	for i, err := range n.cfg.Admit(from, raws) {
 		if worthRetrying(err) {
 			waiting = append(waiting, raws[i])
 			continue
 		}
 		n.retries.release(client, raws[i])
-		if err == nil {
+		if err == nil && relay {
 			n.mesh.publish(raws[i])
 		}
 	}

@@ -95,9 +95,9 @@ func (s *spy) record(stream network.Stream, r io.Reader) {
 	}
 }
 
-// recordedAs gives both versions of the consensus protocol one record, since a node sends a peer only one of them.
+// recordedAs gives all versions of the consensus protocol one record, since a node sends a peer only one of them.
 func (s *spy) recordedAs(proto protocol.ID) protocol.ID {
-	if proto == s.target.protos.consensusWithDrafts {
+	if proto == s.target.protos.consensusWithDrafts || proto == s.target.protos.consensusWithShortDrafts {
 		return s.target.protos.consensus
 	}
 	return proto

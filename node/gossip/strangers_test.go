@@ -56,7 +56,8 @@ func (s *spying) exposures() map[protocol.ID]exposure {
 		p.base:      {request: askBase, secret: chain.Encode(&baseAnswer{Base: 5}), public: askBase},
 		p.peers:     {request: askPeers, secret: []byte(s.member.ID()), public: askPeers},
 
-		p.consensusWithDrafts: {secret: []byte("secret vote"), public: hello},
+		p.consensusWithDrafts:      {secret: []byte("secret vote"), public: hello},
+		p.consensusWithShortDrafts: {secret: []byte("secret vote"), public: hello},
 	}
 }
 

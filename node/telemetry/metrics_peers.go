@@ -10,7 +10,7 @@ var (
 	banReasons = []string{
 		"malformed", "bad_signature", "oversized", "flood", "wrong_genesis", "invalid", "false_state", "other",
 	}
-	peerKinds = []string{"transaction", "proposal", "seal", "vote", "vote_state", "evidence", "block", "snapshot"}
+	peerKinds = []string{"transaction", "proposal", "seal", "missing", "vote", "vote_state", "evidence", "block", "snapshot"}
 )
 
 // PeerMetrics is about connections and what goes over them.
