@@ -9,6 +9,13 @@ func (n *Node) hasDrafts() bool {
 	return !released && !n.Byzantine
 }
 
+// hasShortDrafts reports whether it carries short drafts too. In another third of the runs, every third node is of a
+// release that has only whole ones.
+func (n *Node) hasShortDrafts() bool {
+	released := n.cfg.Seed%3 == 1 && n.Index%3 == 2
+	return !released && n.hasDrafts()
+}
+
 // peers are the nodes that a broadcast of this one reaches.
 func (n *Node) peers() (peers []*Node) {
 	for _, to := range n.Nodes {
@@ -20,20 +27,31 @@ func (n *Node) peers() (peers []*Node) {
 }
 
 func (n *Node) broadcast(kind byte, payload []byte) {
-	n.released(kind, payload)
-	if kind != replica.FrameDraft {
-		for _, to := range n.peers() {
-			n.transmit(n, to, kind, payload)
-		}
+	if kind == replica.FrameDraft {
+		n.broadcastDraft(nil, payload)
 		return
 	}
+	n.released(kind, payload)
+	for _, to := range n.peers() {
+		n.transmit(n, to, kind, payload)
+	}
+}
 
+// broadcastDraft sends the short form, if there is one, wherever it can be read. The real transport does so only if
+// that saves enough, but the blocks of most runs are small.
+func (n *Node) broadcastDraft(short, whole []byte) {
+	n.released(replica.FrameDraft, whole)
 	n.draftDelays = map[*Node]uint64{}
 	for _, to := range n.peers() {
-		if n.hasDrafts() && to.hasDrafts() {
-			n.draftDelays[to] = n.hop()
-			n.filterAndDispatch(&Message{From: n, To: to, Kind: kind, Payload: payload, Delay: n.draftDelays[to], Copies: 1})
+		if !n.hasDrafts() || !to.hasDrafts() {
+			continue
 		}
+		m := &Message{From: n, To: to, Kind: replica.FrameDraft, Payload: whole, Delay: n.hop(), Copies: 1}
+		if short != nil && n.hasShortDrafts() && to.hasShortDrafts() {
+			m.Kind, m.Payload = replica.FrameShortDraft, short
+		}
+		n.draftDelays[to] = m.Delay
+		n.filterAndDispatch(m)
 	}
 }
 

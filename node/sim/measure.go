@@ -52,7 +52,7 @@ type Percentiles struct {
 
 // PerFrameKind is a mean by kind of frame.
 type PerFrameKind struct {
-	Proposals float64 `json:"proposals"` // and drafts
+	Proposals float64 `json:"proposals"` // and drafts, with the transactions that peers lacked
 	Votes     float64 `json:"votes"`
 	States    float64 `json:"voteStates"`
 	All       float64 `json:"all"`
@@ -110,11 +110,15 @@ func percentiles(times []uint64) (p Percentiles) {
 	return Percentiles{at(50), at(99), times[len(times)-1]}
 }
 
-func perFrameKind(sum [replica.FrameSeal + 1]uint64, each float64) (s PerFrameKind) {
-	s.Proposals = float64(sum[replica.FrameProposal]+sum[replica.FrameDraft]) * each
+const frameKinds = replica.FrameTxAnswer + 1
+
+func perFrameKind(sum [frameKinds]uint64, each float64) (s PerFrameKind) {
+	drafts := sum[replica.FrameDraft] + sum[replica.FrameShortDraft] + sum[replica.FrameTxAnswer]
+	others := sum[replica.FrameEvidence] + sum[replica.FrameSeal] + sum[replica.FrameTxRequest]
+	s.Proposals = float64(sum[replica.FrameProposal]+drafts) * each
 	s.Votes = float64(sum[replica.FrameVote]) * each
 	s.States = float64(sum[replica.FrameState]) * each
-	s.All = s.Proposals + s.Votes + s.States + float64(sum[replica.FrameEvidence]+sum[replica.FrameSeal])*each
+	s.All = s.Proposals + s.Votes + s.States + float64(others)*each
 	return s
 }
 
@@ -125,7 +129,7 @@ type census struct {
 	blocks, txs     uint64
 	last            uint64 // height that was counted last
 	times           []uint64
-	messages, bytes [replica.FrameSeal + 1]uint64
+	messages, bytes [frameKinds]uint64
 }
 
 // plan counts messages from the beginning on.

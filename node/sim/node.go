@@ -201,6 +201,11 @@ func (n *Node) ports(life int) replica.Ports {
 				n.broadcast(kind, payload)
 			}
 		},
+		BroadcastDraft: func(short, whole []byte) {
+			if n.alive(life) {
+				n.broadcastDraft(short, whole)
+			}
+		},
 		BroadcastSeal: func(seal, proposal []byte) {
 			if n.alive(life) {
 				n.broadcastSeal(seal, proposal)

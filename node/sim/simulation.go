@@ -34,6 +34,7 @@ type Simulation struct {
 	signatures               *keys.SignatureCache
 	filters                  []func(*Message)
 	fetches                  []func(*Fetch)
+	gossips                  []func(*Gossip)
 	finals                   []func(replica.FinalBlock)
 	history                  *history // nil unless the run may lose its quorum
 	load                     *load

@@ -288,13 +288,24 @@ func (t *turn) propose(to []*sim.Node, b *chain.Block) {
 }
 
 // sendDraft sends a signed block as a draft and its seal, which arrive before any other frame that is sent now.
+// Of every second block with transactions the draft is short, and all of them follow the seal.
 func (t *turn) sendDraft(to []*sim.Node, b *chain.Block) {
 	height := t.view.Height + 1
 	draft := chain.Encode(&chain.Draft{Height: height, Block: chain.Encode(b)})
 	seal := chain.Encode(&chain.Seal{Height: height, BlockHash: b.Header.Hash(), Signature: b.Signature})
+	if len(b.Txs) == 0 || b.Header.Time%2 == 0 {
+		for _, n := range to {
+			t.Deliver(t.Node, n, replica.FrameDraft, draft, 0)
+			t.Deliver(t.Node, n, replica.FrameSeal, seal, 0)
+		}
+		return
+	}
+
+	short, answer := shortDraftOf(b, height)
 	for _, n := range to {
-		t.Deliver(t.Node, n, replica.FrameDraft, draft, 0)
+		t.Deliver(t.Node, n, replica.FrameShortDraft, short, 0)
 		t.Deliver(t.Node, n, replica.FrameSeal, seal, 0)
+		t.Deliver(t.Node, n, replica.FrameTxAnswer, answer, 0)
 	}
 }
 

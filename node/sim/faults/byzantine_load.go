@@ -70,6 +70,10 @@ var byzantineLoad = group(byzantineGroup,
 			replica.FrameEvidence: chain.MaxEvidenceBytes,
 			replica.FrameDraft:    chain.MaxProposalBytes,
 			replica.FrameSeal:     chain.MaxSealBytes,
+
+			replica.FrameShortDraft: chain.MaxProposalBytes,
+			replica.FrameTxRequest:  chain.MaxTxRequestBytes,
+			replica.FrameTxAnswer:   chain.MaxTxAnswerBytes,
 		}
 		a.repeat(200, func(replica.View) {
 			kind := byte(1 + a.IntN(len(caps)))
@@ -102,7 +106,7 @@ var byzantineLoad = group(byzantineGroup,
 			} else {
 				payload = a.bytes(a.IntN(300))
 			}
-			a.inject(byte(a.IntN(6)), payload)
+			a.inject(byte(a.IntN(int(replica.FrameTxAnswer)+1)), payload)
 		})
 	}),
 )

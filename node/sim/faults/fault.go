@@ -54,7 +54,10 @@ func group(name string, all ...sim.Fault) []sim.Fault {
 
 // All lists every fault, by group.
 func All() []sim.Fault {
-	return slices.Concat(network, clocks, pods, stakes, crashes, disks, peers, byzantineVotes, byzantineBlocks, byzantineLoad, staking, relays, assets, recoveries)
+	return slices.Concat(
+		network, clocks, pods, stakes, crashes, disks, peers, byzantineVotes, byzantineBlocks, byzantineLoad, staking, relays, assets,
+		recoveries, gossip,
+	)
 }
 
 // Find returns the fault of a name.

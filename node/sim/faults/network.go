@@ -48,7 +48,7 @@ var network = group(networkGroup,
 			case 1:
 				b = append(b, byte(f.Uint32()))
 			case 2:
-				m.Kind = byte(f.IntN(int(replica.FrameSeal) + 2))
+				m.Kind = byte(f.IntN(int(replica.FrameTxAnswer) + 2))
 			default:
 				for range 1 + f.IntN(4) {
 					b[f.IntN(len(b))] ^= 1 << f.IntN(8)
@@ -149,7 +149,7 @@ var network = group(networkGroup,
 	define("votes-only-loss", "votes are lost, and nothing else", func(f *injector) { f.loseKind(replica.FrameVote) }),
 
 	define("proposals-only-loss", "proposals are lost, and nothing else", func(f *injector) {
-		f.loseKind(replica.FrameProposal, replica.FrameDraft, replica.FrameSeal)
+		f.loseKind(replica.FrameProposal, replica.FrameDraft, replica.FrameSeal, replica.FrameShortDraft, replica.FrameTxAnswer)
 	}),
 
 	define("lost-broadcast-to-some", "proposals and votes reach only some of the nodes", func(f *injector) {

@@ -49,8 +49,13 @@ func (p Profile) has(f sim.Fault) bool {
 	return f.Group == p.Name || p.Name == "chaos" && f.Group != recoveryGroup
 }
 
+// isAdditional reports whether a fault is drawn in addition to those of a seed, and not among them.
+func isAdditional(f sim.Fault) bool {
+	return slices.Contains(Names(slices.Concat(relays, gossip)), f.Name)
+}
+
 func (p Profile) draw(r *rand.Rand) (out []sim.Fault) {
-	from := slices.DeleteFunc(All(), func(f sim.Fault) bool { return !p.has(f) || f.Name == relays[0].Name })
+	from := slices.DeleteFunc(All(), func(f sim.Fault) bool { return !p.has(f) || isAdditional(f) })
 	if len(from) == 0 || p.most == 0 {
 		return nil
 	}
@@ -105,6 +110,9 @@ func (p Profile) ScenarioBeforeVersion3(seed uint64) sim.Config {
 	cfg.Faults = p.draw(source(seed, "faults"))
 	if p.has(relays[0]) && source(seed, "relays").IntN(5) == 0 {
 		cfg.Faults = append(cfg.Faults, relays[0])
+	}
+	if r := source(seed, "gossip"); p.has(gossip[0]) && r.IntN(3) == 0 {
+		cfg.Faults = append(cfg.Faults, gossip[r.IntN(len(gossip))])
 	}
 	if p.Name == assetsGroup {
 		others := Profile{Name: "chaos", most: 3}.draw(source(seed, "other faults"))
