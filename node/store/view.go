@@ -134,8 +134,12 @@ func (v *View) Certificate(height uint64) ([]byte, error) {
 	if own != nil || err != nil {
 		return own, wrap(fmt.Sprintf("read the certificate of block %d", height), err)
 	}
-	if _, err := v.get(heightKey(blockSpace, height), "block %d", height); err != nil {
-		return nil, err // it was dropped, and the next one still has its certificate
+	first, err := v.Base()
+	if err != nil {
+		return nil, err
+	}
+	if height < first { // it was dropped, and the next one still has its certificate
+		return nil, fmt.Errorf("read block %d: %w", height, ErrNotFound)
 	}
 	stored, err := v.get(heightKey(blockSpace, height+1), "block %d", height+1)
 	if err != nil {
