@@ -32,7 +32,7 @@ func (e *Explorer) blocks(c echo.Context) error {
 
 	var body blocksPage
 	for height := before - 1; height > 0 && len(body.Blocks) < pageBlocks; height-- {
-		b, err := ch.BlockAt(ctx, height)
+		b, err := ch.HeadAt(ctx, height)
 		if errors.Is(err, httpapi.ErrPruned) && body.Blocks != nil {
 			break
 		}

@@ -31,15 +31,15 @@ type summary struct {
 }
 
 // summaryOf has what a block says itself: neither Drawn nor the set.
-func summaryOf(b *httpapi.Block) *summary {
-	h := &b.Block.Header
+func summaryOf(b *httpapi.BlockHead) *summary {
+	h := &b.Header
 	return &summary{
 		Height:     h.Height,
 		Round:      h.Round,
 		Forger:     h.Forger,
 		Time:       time.UnixMilli(int64(h.Time)),
-		Txs:        len(b.Block.Txs),
-		Recovery:   b.Block.Recovery() != nil,
+		Txs:        b.TxCount,
+		Recovery:   b.Recovery,
 		FinalityMs: b.FinalityMs,
 	}
 }
@@ -78,11 +78,11 @@ func (r *recent) list(ctx context.Context, c httpapi.Chain) (blocks []*summary, 
 }
 
 func (r *recent) read(ctx context.Context, c httpapi.Chain, height uint64) (*summary, error) {
-	b, err := c.BlockAt(ctx, height)
+	b, err := c.HeadAt(ctx, height)
 	if err != nil {
 		return nil, err
 	}
-	h := &b.Block.Header
+	h := &b.Header
 	s := summaryOf(b)
 	s.Drawn = h.Forger
 	if same := r.set != nil && r.set.Hash() == h.Set; !same || h.Round > 0 { // otherwise its forger is the winner of round 0

@@ -76,9 +76,13 @@ func listRecoveryValidators(all []chain.RecoveryValidator, heirs []chain.Heir) (
 
 // isCarried reports whether the next block has a record that carries the block of a height.
 func isCarried(ctx context.Context, ch httpapi.Chain, height uint64) bool {
+	head, err := ch.HeadAt(ctx, height+1) // fails if there is none yet
+	if err != nil || !head.Recovery {
+		return false
+	}
 	next, err := ch.BlockAt(ctx, height+1)
 	if err != nil {
-		return false // there is none yet
+		return false
 	}
 	record := next.Block.Recovery()
 	return record != nil && record.Carries(height)

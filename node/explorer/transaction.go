@@ -57,9 +57,9 @@ func txPageOf(ctx context.Context, ch httpapi.Chain, tx *httpapi.Tx) (*txPage, e
 		return &txPage{shownTx: *t, Missing: ch.MissingNonces(t.ID)}, nil
 	}
 
-	b, err := ch.BlockAt(ctx, t.Height)
+	head, err := ch.HeadAt(ctx, t.Height)
 	if err != nil {
 		return nil, err
 	}
-	return &txPage{shownTx: *t, Made: time.UnixMilli(int64(b.Block.Header.Time))}, nil
+	return &txPage{shownTx: *t, Made: time.UnixMilli(int64(head.Header.Time))}, nil
 }

@@ -137,6 +137,15 @@ func (w *world) BlockAt(ctx context.Context, height uint64) (*httpapi.Block, err
 	return w.blocks[height-1], nil
 }
 
+// HeadAt implements [httpapi.Chain].
+func (w *world) HeadAt(ctx context.Context, height uint64) (*httpapi.BlockHead, error) {
+	b, err := w.BlockAt(ctx, height)
+	if err != nil {
+		return nil, err
+	}
+	return b.Head(), nil
+}
+
 // BlockByHash implements [httpapi.Chain].
 func (w *world) BlockByHash(_ context.Context, hash chain.Hash) (*httpapi.Block, error) {
 	w.mu.Lock()
@@ -228,7 +237,7 @@ func (w *world) Events(ctx context.Context, q httpapi.EventQuery) (*httpapi.Even
 	defer w.mu.Unlock()
 	for i := range page.Events {
 		if e := &page.Events[i]; e.Block != nil {
-			e.Block = w.blocks[e.Height()-1]
+			e.Block = w.blocks[e.Height()-1].Head()
 		}
 	}
 	return page, nil

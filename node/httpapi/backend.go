@@ -1,6 +1,7 @@
 package httpapi
 
 import (
+	"bytes"
 	"context"
 	"errors"
 	"fmt"
@@ -49,6 +50,8 @@ type Chain interface {
 	// BlockAt is the final block of a height; [ErrNotFound] if there is none
 	// yet, [ErrPruned] or a [BeforeHistory] if this node does not have it any more or never did.
 	BlockAt(ctx context.Context, height uint64) (*Block, error)
+	// HeadAt is BlockAt without the body and the certificate. For a recent block it reads nothing.
+	HeadAt(ctx context.Context, height uint64) (*BlockHead, error)
 	// RawBlock is the encoding of the final block of a height, with the same errors.
 	RawBlock(ctx context.Context, height uint64) ([]byte, error)
 	// BlockByHash is the final block of a hash, with the same errors.
@@ -112,6 +115,8 @@ type Chain interface {
 	SubmitAll(ctx context.Context, raws [][]byte) []Submitted
 	// Tx finds a transaction in the pool or in a final block; [ErrNotFound].
 	Tx(ctx context.Context, id chain.Hash) (*Tx, error)
+	// Inclusion proves that a final transaction of Tx is in its block, whose hash it also returns. It has the errors of BlockAt.
+	Inclusion(ctx context.Context, tx *Tx) (block chain.Hash, proof *api.InclusionProof, err error)
 	// Proof proves that a final transaction of Tx is final. It fails with [ErrPruned] or [notary.ErrGap] if this node has removed a block that it needs.
 	Proof(ctx context.Context, tx *Tx) (*notary.Proof, error)
 	// Outcome is the status of a signed transaction, which this node may never have seen: pending means only that it can still happen. The
@@ -187,7 +192,7 @@ func (e BeforeHistory) Error() string {
 // Unwrap gives ErrPruned.
 func (BeforeHistory) Unwrap() error { return ErrPruned }
 
-// Block is a final block with its certificate.
+// Block is a final block with its certificate. Requests share its parts, so they must not be changed.
 type Block struct {
 	Block       *chain.Block
 	Hash        chain.Hash
@@ -195,6 +200,26 @@ type Block struct {
 	Size        int                // bytes of its encoding
 	// FinalityMs is the time from the first sight of the proposal until the block was final and durable here; nil if it was fetched later.
 	FinalityMs *int64
+}
+
+// BlockHead is what lists show of a final block.
+type BlockHead struct {
+	Header     chain.Header
+	Hash       chain.Hash
+	TxCount    int
+	Size       int    // as in a [Block]
+	Recovery   bool   // it contains a recovery record
+	FinalityMs *int64 // as in a [Block]
+}
+
+// Head returns the head of the block, which keeps nothing of its body in memory.
+func (b *Block) Head() *BlockHead {
+	head := &BlockHead{
+		Header: b.Block.Header, Hash: b.Hash, TxCount: len(b.Block.Txs), Size: b.Size,
+		Recovery: b.Block.Recovery() != nil, FinalityMs: b.FinalityMs,
+	}
+	head.Header.VRFProof = bytes.Clone(head.Header.VRFProof)
+	return head
 }
 
 // Draw is a lottery with the set its positions refer to.
@@ -260,7 +285,7 @@ type EventPage struct {
 type Event struct {
 	Position string
 	Tx       *HistoryTx
-	Block    *Block
+	Block    *BlockHead
 }
 
 // Height is that of its block.
@@ -268,7 +293,7 @@ func (e *Event) Height() uint64 {
 	if e.Tx != nil {
 		return e.Tx.Height
 	}
-	return e.Block.Block.Header.Height
+	return e.Block.Header.Height
 }
 
 // Outcome is the status of a transaction at a height. By is the transaction that used its ordinary nonce, or another

@@ -228,11 +228,11 @@ func (s *Server) GetRawBlock(c echo.Context, p api.GetRawBlockParams) error {
 	}
 	defer release() // after the client has received the answer
 	if !named {
-		b, err := s.blockParam(c)
+		head, err := s.headParam(c)
 		if err != nil {
 			return err
 		}
-		height = b.Block.Header.Height
+		height = head.Header.Height
 	}
 	raw, err := s.backend.Chain().RawBlock(ctx, height)
 	if err != nil {

@@ -1,6 +1,7 @@
 package httpapi
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"net/http"
@@ -29,7 +30,7 @@ func (s *Server) ListBlocks(c echo.Context, p api.ListBlocksParams) error {
 			out.Next = new(strconv.FormatUint(h, 10))
 			break
 		}
-		b, err := s.backend.Chain().BlockAt(c.Request().Context(), h)
+		b, err := s.backend.Chain().HeadAt(c.Request().Context(), h)
 		if errors.Is(err, ErrPruned) {
 			break // older blocks are not here
 		}
@@ -41,11 +42,11 @@ func (s *Server) ListBlocks(c echo.Context, p api.ListBlocksParams) error {
 	return c.JSON(http.StatusOK, out)
 }
 
-func summaryOf(b *Block) api.BlockSummary {
-	hd := &b.Block.Header
+func summaryOf(b *BlockHead) api.BlockSummary {
+	hd := &b.Header
 	return api.BlockSummary{
 		Height: hd.Height, Hash: b.Hash, Round: hd.Round, Forger: hd.Forger, Time: api.TimeOfMillis(hd.Time),
-		TxCount: len(b.Block.Txs), Size: b.Size, FinalityMs: b.FinalityMs,
+		TxCount: b.TxCount, Size: b.Size, FinalityMs: b.FinalityMs,
 	}
 }
 
@@ -96,11 +97,11 @@ func (s *Server) GetDraw(c echo.Context, p api.GetDrawParams) error {
 	if st := s.backend.Chain().Status(); pathParam(c, "id") == strconv.FormatUint(st.Height+1, 10) {
 		height, round = st.Height+1, st.Round
 	} else {
-		b, err := s.blockParam(c)
+		head, err := s.headParam(c)
 		if err != nil {
 			return err
 		}
-		height, round = b.Block.Header.Height, b.Block.Header.Round
+		height, round = head.Header.Height, head.Header.Round
 	}
 	if p.Round != nil {
 		if *p.Round < 0 || *p.Round > chain.MaxRound {
@@ -132,30 +133,63 @@ func (s *Server) GetDraw(c echo.Context, p api.GetDrawParams) error {
 // blockParam finds the block that the path names.
 func (s *Server) blockParam(c echo.Context) (*Block, error) {
 	ctx, id := c.Request().Context(), pathParam(c, "id")
-	var hash chain.Hash
-	if len(id) == 2*len(hash) {
-		if err := hash.UnmarshalText([]byte(id)); err != nil {
-			return nil, fail(api.CodeBadParameter, fmt.Sprintf("id: %v", err))
-		}
-		b, err := s.backend.Chain().BlockByHash(ctx, hash)
-		if errors.Is(err, ErrNotFound) {
-			return nil, fail(api.CodeBlockNotFound, "no final block here has this hash"+s.since())
-		}
-		return b, err
+	if isBlockHash(id) {
+		return s.blockByHash(ctx, id)
 	}
-	height := s.backend.Chain().Tip()
-	if id != "latest" {
-		h, err := strconv.ParseUint(id, 10, 64)
-		if err != nil || h == 0 {
-			return nil, fail(api.CodeBadParameter, "id: name a block by its height (from 1), its hash (64 hexadecimal digits), or `latest`")
-		}
-		height = h
-	}
-	if height == 0 {
-		return nil, s.noBlock(1)
+	height, err := s.heightOf(id)
+	if err != nil {
+		return nil, err
 	}
 	b, err := s.backend.Chain().BlockAt(ctx, height)
 	return b, s.blockError(height, err)
+}
+
+// headParam finds the head of the block that the path names.
+func (s *Server) headParam(c echo.Context) (*BlockHead, error) {
+	ctx, id := c.Request().Context(), pathParam(c, "id")
+	if isBlockHash(id) {
+		b, err := s.blockByHash(ctx, id)
+		if err != nil {
+			return nil, err
+		}
+		return b.Head(), nil
+	}
+	height, err := s.heightOf(id)
+	if err != nil {
+		return nil, err
+	}
+	head, err := s.backend.Chain().HeadAt(ctx, height)
+	return head, s.blockError(height, err)
+}
+
+// isBlockHash reports whether the id of a block has the length of a hash.
+func isBlockHash(id string) bool { return len(id) == 2*len(chain.Hash{}) }
+
+func (s *Server) blockByHash(ctx context.Context, id string) (*Block, error) {
+	var hash chain.Hash
+	if err := hash.UnmarshalText([]byte(id)); err != nil {
+		return nil, fail(api.CodeBadParameter, fmt.Sprintf("id: %v", err))
+	}
+	b, err := s.backend.Chain().BlockByHash(ctx, hash)
+	if errors.Is(err, ErrNotFound) {
+		return nil, fail(api.CodeBlockNotFound, "no final block here has this hash"+s.since())
+	}
+	return b, err
+}
+
+// heightOf reads the id of a block that is a height or `latest`.
+func (s *Server) heightOf(id string) (uint64, error) {
+	if id == "latest" {
+		if tip := s.backend.Chain().Tip(); tip > 0 {
+			return tip, nil
+		}
+		return 0, s.noBlock(1)
+	}
+	height, err := strconv.ParseUint(id, 10, 64)
+	if err != nil || height == 0 {
+		return 0, fail(api.CodeBadParameter, "id: name a block by its height (from 1), its hash (64 hexadecimal digits), or `latest`")
+	}
+	return height, nil
 }
 
 // since explains that a missing block or transaction may be older than this node's history.

@@ -207,7 +207,7 @@ func (s *Server) follow(ctx context.Context, w *eventWriter, q EventQuery, page 
 			}
 			wrote = time.Now()
 		}
-		page.Events = nil // frees their blocks
+		page.Events = nil // frees their transactions
 		beat, cancel := context.WithDeadline(ctx, wrote.Add(heartbeat))
 		err := s.waitEvents(beat, q, page)
 		cancel()

@@ -231,14 +231,11 @@ func (s *Server) describeTx(ctx context.Context, tx *Tx) (*api.Transaction, erro
 		out.MissingNonces = s.backend.Chain().MissingNonces(id)
 		return out, nil
 	}
-	b, err := s.backend.Chain().BlockAt(ctx, tx.Height)
+	block, proof, err := s.backend.Chain().Inclusion(ctx, tx)
 	if err != nil {
 		return nil, fmt.Errorf("block of transaction %s: %w", id, err)
 	}
-	out.Status, out.Height, out.Index, out.BlockHash = api.Final, tx.Height, &tx.Index, &b.Hash
-	out.Proof = &api.InclusionProof{
-		TxRoot: b.Block.Header.TxRoot, Index: uint64(tx.Index), Count: uint64(len(b.Block.Txs)),
-		Path: append([]chain.Hash{}, chain.MerkleProof(b.Block.Txs, tx.Index)...), Transaction: tx.Raw,
-	}
+	out.Status, out.Height, out.Index = api.Final, tx.Height, &tx.Index
+	out.BlockHash, out.Proof = &block, proof
 	return out, nil
 }

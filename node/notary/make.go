@@ -25,7 +25,13 @@ var ErrGap = errors.New("this node has no record of how the validators changed b
 
 // Prove makes the proof of transaction i of txs, the body of the block of a height, which must be among those that are not removed.
 func Prove(ctx context.Context, g *chain.Genesis, h *History, height uint64, txs [][]byte, i int) (*Proof, error) {
-	tx, err := chain.DecodeTx(txs[i])
+	path := append([]chain.Hash{}, chain.MerkleProof(txs, i)...)
+	return ProveTransaction(ctx, g, h, height, Transaction{Bytes: txs[i], Index: uint64(i), Count: uint64(len(txs)), Path: path})
+}
+
+// ProveTransaction is [Prove] for a caller that knows the transaction's place below the root of its block.
+func ProveTransaction(ctx context.Context, g *chain.Genesis, h *History, height uint64, placed Transaction) (*Proof, error) {
+	tx, err := chain.DecodeTx(placed.Bytes)
 	if err != nil {
 		return nil, err
 	}
@@ -40,7 +46,7 @@ func Prove(ctx context.Context, g *chain.Genesis, h *History, height uint64, txs
 
 	p := &Proof{
 		Format: Format, File: fileOf(tx.Tx.Memo), Time: timeOf(last.header.Time), ChainID: g.ChainID, Genesis: chain.Encode(g),
-		Transaction: Transaction{Bytes: txs[i], Index: uint64(i), Count: uint64(len(txs)), Path: append([]chain.Hash{}, chain.MerkleProof(txs, i)...)},
+		Transaction: placed,
 	}
 	p.Recovery, p.Blocks = path.Recovery, path.Blocks
 	if !p.Recovery.IsZero() {

@@ -51,9 +51,9 @@ func (c *Chain) Account(_ context.Context, addr chain.Address, proof bool) (*api
 		return out, nil
 	}
 
-	out.Proof, err = prove(view, m.Height, ledger.AccountKey(addr))
+	out.Proof, err = c.prove(view, m.Height, ledger.AccountKey(addr))
 	if err == nil && acc.Serial > 0 {
-		out.KeysProof, err = prove(view, m.Height, ledger.KeysKey(addr))
+		out.KeysProof, err = c.prove(view, m.Height, ledger.KeysKey(addr))
 	}
 	return out, err
 }
@@ -85,7 +85,7 @@ func (c *Chain) versionOf(state *staking.StateView) (uint64, error) {
 }
 
 // prove proves the record of a key, or that there is none, in the state after a block. The view must be opened for the key.
-func prove(view *store.View, height uint64, key []byte) (*api.AccountProof, error) {
+func (c *Chain) prove(view *store.View, height uint64, key []byte) (*api.AccountProof, error) {
 	if height == 0 {
 		return nil, fmt.Errorf("%w: proofs need a certificate, and the chain has no block yet", httpapi.ErrUnavailable)
 	}
@@ -101,7 +101,7 @@ func prove(view *store.View, height uint64, key []byte) (*api.AccountProof, erro
 	if err != nil {
 		return nil, err
 	}
-	header, err := readHeader(view, height)
+	head, err := c.head(view, height)
 	if err != nil {
 		return nil, err
 	}
@@ -109,6 +109,6 @@ func prove(view *store.View, height uint64, key []byte) (*api.AccountProof, erro
 	if err != nil {
 		return nil, err
 	}
-	out := &api.AccountProof{Height: height, StateRoot: header.State, Header: header, Tree: encoded, Value: value}
+	out := &api.AccountProof{Height: height, StateRoot: head.Header.State, Header: head.Header, Tree: encoded, Value: value}
 	return out, chain.Decode(cert, &out.Certificate, chain.MaxBlockBytes)
 }

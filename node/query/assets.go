@@ -38,7 +38,7 @@ func (c *Chain) Asset(_ context.Context, name string, proof bool) (*api.Asset, e
 	if err != nil || !proof {
 		return out, err
 	}
-	out.Proof, err = prove(view, state.Height, ledger.AssetKey(found.number))
+	out.Proof, err = c.prove(view, state.Height, ledger.AssetKey(found.number))
 	return out, err
 }
 

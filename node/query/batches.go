@@ -57,7 +57,7 @@ func (c *Chain) blockOfNonce(ctx context.Context, state ledger.Reader, tx *httpa
 		return 0, err
 	}
 
-	final, err := finalTx(c.from.Store, tx.ID)
+	final, err := c.finalTx(tx.ID)
 	if errors.Is(err, httpapi.ErrNotFound) {
 		return 0, nil
 	}

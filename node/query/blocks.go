@@ -2,7 +2,7 @@ package query
 
 import (
 	"bytes"
-	"fmt"
+	"context"
 
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/history"
@@ -10,24 +10,84 @@ import (
 	"github.com/posnet/posnet/node/store"
 )
 
-// blockSource is the store, or a view of it.
-type blockSource interface {
-	Block(height uint64) ([]byte, error)
-}
+// The bounds of the caches, in bytes. Blocks and trees are there only if a request has needed them.
+const (
+	blockCacheBytes = 4 << 20   // three full blocks of the default size
+	treeCacheBytes  = 512 << 10 // of 60,000 transactions
+	headCacheBytes  = 1 << 20   // more than the thousand blocks from which the usual block interval is estimated
 
-func readBlock(from blockSource, height uint64) (*chain.Block, error) {
-	raw, err := from.Block(height)
+	headBytes = 640 // of one head
+)
+
+// BlockAt implements httpapi.Chain.
+func (c *Chain) BlockAt(ctx context.Context, height uint64) (*httpapi.Block, error) {
+	block, err := c.block(c.from.Store, height)
+	if err != nil {
+		return nil, c.absent(height, err)
+	}
+	head, err := c.HeadAt(ctx, height)
 	if err != nil {
 		return nil, err
 	}
-	block, err := chain.DecodeBlock(raw, chain.MaxBlockBytes)
+
+	rawCert, err := c.from.Store.Certificate(height)
 	if err != nil {
-		return nil, fmt.Errorf("decode block %d: %w", height, err)
+		return nil, c.absent(height, err)
 	}
-	return block, nil
+	cert := new(chain.Certificate)
+	if err := chain.Decode(rawCert, cert, chain.MaxBlockBytes); err != nil {
+		return nil, err
+	}
+	return &httpapi.Block{Block: block, Hash: head.Hash, Certificate: cert, Size: head.Size, FinalityMs: head.FinalityMs}, nil
 }
 
-// readHeader reads no more than the header of a block.
+// HeadAt implements httpapi.Chain.
+func (c *Chain) HeadAt(_ context.Context, height uint64) (*httpapi.BlockHead, error) {
+	shared, err := c.head(c.from.Store, height)
+	if err != nil {
+		return nil, c.absent(height, err)
+	}
+	head := *shared
+	head.FinalityMs = c.finalities.of(height)
+	return &head, nil
+}
+
+// block returns the block of a height, which must not be above the tip of a view. Other requests share it.
+func (c *Chain) block(from blockSource, height uint64) (*chain.Block, error) {
+	if newest := c.newest.Load(); newest != nil && newest.Header.Height == height {
+		return newest, nil
+	}
+	stored, err := c.blocks.get(height, func() (storedBlock, int, error) {
+		stored, err := readStored(from, height)
+		if err != nil {
+			return stored, 0, err
+		}
+		return stored, stored.memory(), nil
+	})
+	return stored.Block, err
+}
+
+// head is [Chain.block] for those who need no transaction. It leaves the cache of blocks to the others.
+func (c *Chain) head(from blockSource, height uint64) (*httpapi.BlockHead, error) {
+	return c.heads.get(height, func() (*httpapi.BlockHead, int, error) {
+		if stored, found := c.blocks.find(height); found {
+			return stored.head(), headBytes, nil
+		}
+		stored, err := readStored(from, height)
+		if err != nil {
+			return nil, 0, err
+		}
+		return stored.head(), headBytes, nil
+	})
+}
+
+// readBlock is [Chain.block] without a cache.
+func readBlock(from blockSource, height uint64) (*chain.Block, error) {
+	stored, err := readStored(from, height)
+	return stored.Block, err
+}
+
+// readHeader decodes no more than the header of a block.
 func readHeader(from blockSource, height uint64) (h chain.Header, err error) {
 	raw, err := from.Block(height)
 	if err == nil {
@@ -47,10 +107,8 @@ type blockReader struct {
 
 // at returns the block of a height, or an error of the API.
 func (r *blockReader) at(height uint64) (_ *chain.Block, err error) {
-	if newest := r.of.newest.Load(); newest != nil && newest.Header.Height == height { // which all event streams read
-		r.last = newest
-	} else if r.last == nil || r.last.Header.Height != height {
-		r.last, err = readBlock(r.of.from.Store, height)
+	if r.last == nil || r.last.Header.Height != height {
+		r.last, err = r.of.block(r.of.from.Store, height)
 	}
 	return r.last, r.of.absent(height, err)
 }

@@ -57,6 +57,10 @@ type Chain struct {
 
 	version atomic.Pointer[knownVersion] // that was read last; nil: none yet
 
+	blocks *heightCache[storedBlock]
+	heads  *heightCache[*httpapi.BlockHead]
+	trees  *heightCache[*txTree]
+
 	txWaiters     *waiters
 	batchWaiters  *batchWaiters
 	heightWaiters *heightWaiters
@@ -71,6 +75,11 @@ var _ httpapi.Chain = (*Chain)(nil)
 func New(s Sources) *Chain {
 	return &Chain{
 		from: s, genesisText: s.Hash.String(),
+
+		blocks: newHeightCache[storedBlock](blockCacheBytes, s.Store.Base),
+		heads:  newHeightCache[*httpapi.BlockHead](headCacheBytes, s.Store.Base),
+		trees:  newHeightCache[*txTree](treeCacheBytes, s.Store.Base),
+
 		txWaiters: newWaiters(), batchWaiters: newBatchWaiters(), heightWaiters: newHeightWaiters(), followers: newFollowers(),
 	}
 }
@@ -85,6 +94,7 @@ func (c *Chain) Publish(v *replica.View) {
 // NotifyFinal answers requests that wait for the transactions of blocks, which are in the published view.
 func (c *Chain) NotifyFinal(final []*replica.FinalBlock) {
 	for _, d := range final {
+		c.heads.add(d.Block.Header.Height, storedBlock{Block: d.Block, size: d.Size}.head(), headBytes)
 		c.newest.Store(d.Block)
 		c.followers.look(d.Block.Header.Height, d.Outcome.Txs, paidBy(d)...)
 		c.txWaiters.notify(nil, d.Outcome.TxIDs...)
@@ -131,27 +141,6 @@ func (c *Chain) Status() api.Status {
 
 // Tip implements httpapi.Chain.
 func (c *Chain) Tip() uint64 { return c.view.Load().Height }
-
-// BlockAt implements httpapi.Chain.
-func (c *Chain) BlockAt(_ context.Context, height uint64) (*httpapi.Block, error) {
-	raw, err := c.from.Store.Block(height)
-	if err != nil {
-		return nil, c.absent(height, err)
-	}
-	block, err := chain.DecodeBlock(raw, chain.MaxBlockBytes)
-	if err != nil {
-		return nil, err
-	}
-	rawCert, err := c.from.Store.Certificate(height)
-	if err != nil {
-		return nil, c.absent(height, err)
-	}
-	cert := new(chain.Certificate)
-	if err := chain.Decode(rawCert, cert, chain.MaxBlockBytes); err != nil {
-		return nil, err
-	}
-	return &httpapi.Block{Block: block, Hash: block.Header.Hash(), Certificate: cert, Size: len(raw), FinalityMs: c.finalities.of(height)}, nil
-}
 
 // RawBlock implements httpapi.Chain.
 func (c *Chain) RawBlock(_ context.Context, height uint64) ([]byte, error) {

@@ -38,17 +38,17 @@ func (r *blockReader) hashOf(height uint64) (hash chain.Hash, known bool) {
 	if height == 0 {
 		return r.of.from.Hash, true
 	}
-	for _, b := range []*chain.Block{r.last, r.of.newest.Load()} {
-		if b != nil && b.Header.Height == height {
-			return b.Header.Hash(), true
-		}
+	if r.last != nil && r.last.Header.Height == height {
+		return r.last.Header.Hash(), true
 	}
 
-	if header, err := readHeader(r.of.from.Store, height); err == nil {
-		return header.Hash(), true
+	if head, err := r.of.head(r.of.from.Store, height); err == nil {
+		return head.Hash, true
 	}
-	next, err := readHeader(r.of.from.Store, height+1)
-	return next.Parent, err == nil
+	if next, err := r.of.head(r.of.from.Store, height+1); err == nil {
+		return next.Header.Parent, true
+	}
+	return hash, false
 }
 
 func (c *Chain) parseCursor(text string) (history.Cursor, error) {
@@ -123,14 +123,13 @@ func (c *Chain) checkPosition(at history.Position, tip uint64) error {
 		return httpapi.CursorAhead{Height: at.Height}
 	}
 
-	blocks := blockReader{of: c}
-	block, err := blocks.at(at.Height)
+	head, err := c.head(c.from.Store, at.Height)
 	switch {
-	case errors.Is(err, httpapi.ErrPruned), errors.Is(err, httpapi.ErrNotFound), errors.Is(err, store.ErrCorrupt):
+	case errors.Is(err, store.ErrNotFound), errors.Is(err, store.ErrCorrupt):
 		return nil // the request fails later, if it needs this block
 	case err != nil:
 		return err
-	case int(at.Index) > len(block.Txs):
+	case int(at.Index) > head.TxCount:
 		return httpapi.ErrCursorPastBlock
 	}
 	return nil

@@ -75,36 +75,37 @@ func (c *Chain) WaitEvents(ctx context.Context, q httpapi.EventQuery, page *http
 func (c *Chain) blockEvents(
 	ctx context.Context, blocks *pageReader, q httpapi.EventQuery, page *httpapi.EventPage, from, end history.Position,
 ) (history.Position, error) {
-	held, sent := 0, 0
+	read, sent := 0, 0
 	for height := from.Height; height < end.Height; height++ {
-		if len(page.Events) >= q.Limit || held >= maxEventBytes || ctx.Err() != nil {
+		if len(page.Events) >= q.Limit || read >= maxEventBytes || ctx.Err() != nil {
 			return history.At(height, 0), ctx.Err()
 		}
-		b, err := blocks.at(height)
-		if err != nil {
-			return end, err
-		}
-		for _, tx := range b.Txs {
-			held += len(tx)
-		}
-		for i := range b.Txs {
-			at := store.TxLocation{Height: height, Index: uint32(i)}
-			if !q.AllAccounts || at.Compare(from.TxLocation) < 0 {
-				continue
-			}
-			if sent >= httpapi.MaxPageBytes {
-				return history.Position{TxLocation: at}, nil
-			}
-			page.Events = append(page.Events, blocks.txEvent(b, at))
-			sent += len(b.Txs[i])
-		}
-		if q.Blocks {
-			block, err := c.BlockAt(ctx, height)
+
+		if q.AllAccounts {
+			b, err := blocks.at(height)
 			if err != nil {
 				return end, err
 			}
-			next := history.At(height+1, 0)
-			page.Events = append(page.Events, httpapi.Event{Position: blocks.cursor(next), Block: block})
+			for i := range b.Txs {
+				at := store.TxLocation{Height: height, Index: uint32(i)}
+				if at.Compare(from.TxLocation) < 0 {
+					continue
+				}
+				if sent >= httpapi.MaxPageBytes {
+					return history.Position{TxLocation: at}, nil
+				}
+				page.Events = append(page.Events, blocks.txEvent(b, at))
+				sent += len(b.Txs[i])
+			}
+		}
+
+		head, err := c.HeadAt(ctx, height)
+		if err != nil {
+			return end, err
+		}
+		read += head.Size
+		if q.Blocks {
+			page.Events = append(page.Events, httpapi.Event{Position: blocks.cursor(history.At(height+1, 0)), Block: head})
 		}
 	}
 	return end, nil
@@ -135,7 +136,7 @@ func (c *Chain) accountEvents(
 	if len(places) > q.Limit {
 		end = history.Position{TxLocation: places[q.Limit]}
 		places = places[:q.Limit]
-		page.Events = slices.DeleteFunc(page.Events, func(e httpapi.Event) bool { return e.Block.Block.Header.Height >= end.Height })
+		page.Events = slices.DeleteFunc(page.Events, func(e httpapi.Event) bool { return e.Height() >= end.Height })
 	}
 	var txs []httpapi.Event
 	for _, at := range places {

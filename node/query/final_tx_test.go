@@ -54,11 +54,12 @@ func TestATransactionIsFoundAmongIDsThatBeginAlike(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if tx, err := finalTx(s, ids[2]); err != nil || tx.Height != 1 || tx.Index != 2 || string(tx.Raw) != string(raws[2]) {
+	c := New(Sources{Store: s})
+	if tx, err := c.finalTx(ids[2]); err != nil || tx.Height != 1 || tx.Index != 2 || string(tx.Raw) != string(raws[2]) {
 		t.Errorf("found %+v, %v", tx, err)
 	}
 	for what, id := range map[string]chain.Hash{"whose id only begins like others": absent, "of which nothing is known": {9}} {
-		if tx, err := finalTx(s, id); !errors.Is(err, httpapi.ErrNotFound) {
+		if tx, err := c.finalTx(id); !errors.Is(err, httpapi.ErrNotFound) {
 			t.Errorf("a transaction %s: found %+v, %v", what, tx, err)
 		}
 	}

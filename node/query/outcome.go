@@ -36,7 +36,7 @@ func (c *Chain) Outcome(_ context.Context, tx *chain.SignedTx) (*httpapi.Outcome
 	}
 
 	out := &httpapi.Outcome{Height: m.Height}
-	found, err := finalTx(c.from.Store, tx.Tx.ID())
+	found, err := c.finalTx(tx.Tx.ID())
 	switch {
 	case err == nil:
 		out.Status, out.By = api.OutcomeFinal, found

@@ -3,25 +3,50 @@ package query
 import (
 	"context"
 
+	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/httpapi"
 	"github.com/posnet/posnet/node/notary"
 	"github.com/posnet/posnet/node/replica"
+	"github.com/posnet/posnet/node/store"
 )
 
 // Proof implements httpapi.Chain.
 func (c *Chain) Proof(ctx context.Context, tx *httpapi.Tx) (*notary.Proof, error) {
-	v, err := c.from.Store.View()
+	v, err := c.from.Store.View() // first: if the block is still there afterwards, the view has it
 	if err != nil {
 		return nil, err
 	}
 	defer v.Close()
-	block, err := readBlock(v, tx.Height)
+	_, included, err := c.Inclusion(ctx, tx)
 	if err != nil {
-		return nil, c.absent(tx.Height, err)
+		return nil, err
 	}
 	history, err := replica.ProofHistory(v, c.View().Recoveries)
 	if err != nil {
 		return nil, err
 	}
-	return notary.Prove(ctx, c.from.Genesis, history, tx.Height, block.Txs, tx.Index)
+	history.Read = c.withoutBodies(v, history)
+
+	placed := notary.Transaction{Bytes: tx.Raw, Index: included.Index, Count: included.Count, Path: included.Path}
+	return notary.ProveTransaction(ctx, c.from.Genesis, history, tx.Height, placed)
+}
+
+// withoutBodies returns a reader for a history of a view that takes headers from the cache.
+func (c *Chain) withoutBodies(v *store.View, history *notary.History) func(height uint64) (*notary.Block, error) {
+	readKept := history.Read
+	return func(height uint64) (*notary.Block, error) {
+		if height < history.First {
+			return readKept(height)
+		}
+		head, err := c.head(v, height)
+		if err != nil {
+			return nil, err
+		}
+		certificate, err := v.Certificate(height)
+		if err != nil {
+			return nil, err
+		}
+		set, err := replica.PastSet(v, head.Header.Set)
+		return &notary.Block{Header: chain.Encode(&head.Header), Certificate: certificate, Validators: set}, err
+	}
 }

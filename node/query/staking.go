@@ -121,7 +121,7 @@ func (c *Chain) accountStake(v *store.View, m *staking.StateView, addr chain.Add
 		return nil, err
 	}
 	if len(leaving) > 0 {
-		if m.Pace, err = c.interval.of(c.from.Store, m.Height); err != nil {
+		if m.Pace, err = c.usualInterval(m.Height); err != nil {
 			return nil, err
 		}
 	}

@@ -36,7 +36,7 @@ func (c *Chain) Ticket(_ context.Context, account chain.Address, ticket uint64, 
 		out.Pending = &httpapi.Tx{Raw: waiting.Raw}
 	}
 	if proof {
-		out.Proof, err = prove(view, state.Height, ledger.TicketKey(account, ticket))
+		out.Proof, err = c.prove(view, state.Height, ledger.TicketKey(account, ticket))
 	}
 	return out, err
 }
@@ -81,7 +81,7 @@ func (c *Chain) userOf(state ledger.Reader, account chain.Address, ticket uint64
 	}
 
 	user = &httpapi.UsedBy{ID: record.ID, Height: record.Height}
-	user.Tx, err = finalTx(c.from.Store, record.ID)
+	user.Tx, err = c.finalTx(record.ID)
 	if err != nil && !errors.Is(err, httpapi.ErrNotFound) {
 		return nil, err
 	}

@@ -34,8 +34,9 @@ type blockInterval struct {
 	ms     uint64 // a block
 }
 
-// of returns the usual block interval in milliseconds: of the last twenty or of the last thousand blocks, whichever is longer.
-func (p *blockInterval) of(s *store.Store, height uint64) (uint64, error) {
+// usualInterval returns the usual block interval in milliseconds: of the last twenty or of the last thousand blocks, whichever is longer.
+func (c *Chain) usualInterval(height uint64) (uint64, error) {
+	p := &c.interval
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	if p.height == height {
@@ -43,10 +44,7 @@ func (p *blockInterval) of(s *store.Store, height uint64) (uint64, error) {
 	}
 	slowest := uint64(0)
 	for _, part := range []uint64{1, 50} {
-		ms, err := usualBlockInterval(func(height uint64) (uint64, error) {
-			h, err := readHeader(s, height)
-			return h.Time, err
-		}, max(s.Base(), 1), height, part)
+		ms, err := usualBlockInterval(c.timeOf, max(c.from.Store.Base(), 1), height, part)
 		if err != nil {
 			return 0, err
 		}
@@ -54,6 +52,15 @@ func (p *blockInterval) of(s *store.Store, height uint64) (uint64, error) {
 	}
 	p.height, p.ms = height, slowest
 	return slowest, nil
+}
+
+// timeOf returns the time of a block in Unix milliseconds, or an error of the store.
+func (c *Chain) timeOf(height uint64) (uint64, error) {
+	head, err := c.head(c.from.Store, height)
+	if err != nil {
+		return 0, err
+	}
+	return head.Header.Time, nil
 }
 
 // usualBlockInterval returns the median over the last parts of a chain, each of so many blocks, that end at a height. A halt is in only one of

@@ -13,7 +13,7 @@ import (
 func (c *Chain) Submit(ctx context.Context, raw []byte) (chain.Hash, error) {
 	r := c.SubmitAll(ctx, [][]byte{raw})[0]
 	if refusal, ok := errors.AsType[*chain.Refusal](r.Err); ok && refusal.Code == chain.RefusedNonceUsed {
-		if tx, err := finalTx(c.from.Store, r.ID); err == nil {
+		if tx, err := c.finalTx(r.ID); err == nil {
 			return r.ID, chain.Refuse(chain.RefusedDuplicate, "transaction %s is final, in block %d: it happened once, and will not again", r.ID, tx.Height)
 		}
 	}
@@ -57,7 +57,7 @@ func (c *Chain) repeatsFinal(id chain.Hash, refused error) bool {
 func (c *Chain) Tx(_ context.Context, id chain.Hash) (*httpapi.Tx, error) {
 	// A transaction enters the store before it leaves the pool. So the pool is read first, and the store decides.
 	waiting := c.from.Pool().Get(id)
-	final, err := finalTx(c.from.Store, id)
+	final, err := c.finalTx(id)
 	if waiting != nil && errors.Is(err, httpapi.ErrNotFound) {
 		return &httpapi.Tx{Raw: waiting.Raw}, nil
 	}
@@ -71,13 +71,13 @@ func (c *Chain) MissingNonces(id chain.Hash) []uint64 {
 
 // finalTx finds a transaction in the blocks, or fails with httpapi.ErrNotFound. The index stores only 8 bytes of an id, so each candidate is
 // compared.
-func finalTx(s *store.Store, id chain.Hash) (*httpapi.Tx, error) {
-	places, err := s.Tx(id)
+func (c *Chain) finalTx(id chain.Hash) (*httpapi.Tx, error) {
+	places, err := c.from.Store.Tx(id)
 	if err != nil {
 		return nil, notFound(err)
 	}
 	for _, at := range places {
-		block, err := readBlock(s, at.Height)
+		block, err := c.block(c.from.Store, at.Height)
 		if errors.Is(err, store.ErrNotFound) {
 			continue // dropped meanwhile
 		}
@@ -98,7 +98,7 @@ func finalTx(s *store.Store, id chain.Hash) (*httpapi.Tx, error) {
 func (c *Chain) WaitFinal(ctx context.Context, id chain.Hash) error {
 	outcome, done := c.txWaiters.add(id)
 	defer done()
-	if _, err := finalTx(c.from.Store, id); err == nil {
+	if _, err := c.finalTx(id); err == nil {
 		return nil // before we began to wait
 	}
 	select {

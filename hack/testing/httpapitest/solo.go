@@ -283,7 +283,7 @@ func (s *Solo) forge(raws [][]byte) uint64 {
 	s.must(s.pool.Committed(out))
 	s.Timed(h, 12)
 	s.publish(hash, out)
-	s.NotifyFinal([]*replica.FinalBlock{{Block: b, Outcome: out}})
+	s.NotifyFinal([]*replica.FinalBlock{{Block: b, Outcome: out, Size: len(stored)}})
 	return h
 }
 
