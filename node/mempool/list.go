@@ -40,14 +40,20 @@ func (p *Pool) MissingNonces(id chain.Hash) (missing []uint64) {
 func (p *Pool) List(after uint64, limit int) []*Tx {
 	p.mu.RLock()
 	defer p.mu.RUnlock()
-	all := make([]*Tx, 0, len(p.byID))
+	limit = min(max(limit, 0), len(p.byID))
+	page := make([]*Tx, 0, limit+1)
+	last := p.seq // no later arrival can be on the page
 	for _, tx := range p.byID {
-		if tx.Seq > after {
-			all = append(all, tx)
+		if tx.Seq <= after || tx.Seq > last {
+			continue
+		}
+		i, _ := slices.BinarySearchFunc(page, tx, byArrival)
+		page = slices.Insert(page, i, tx)
+		if len(page) > limit {
+			last, page = page[limit].Seq, page[:limit]
 		}
 	}
-	slices.SortFunc(all, byArrival)
-	return all[:min(max(limit, 0), len(all))]
+	return page
 }
 
 // Arrived is the sequence number of the last transaction that was admitted.
