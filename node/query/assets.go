@@ -65,15 +65,17 @@ func (c *Chain) AssetsNamed(_ context.Context, name string, limit int) ([]api.As
 	var damaged error
 	scanned := 0
 	err = view.ScanState(prefix, nil, func(key, value []byte) bool {
+		scanned++
+		if hasOtherName(value, name) {
+			return scanned < maxScanned
+		}
+
 		record := new(ledger.Asset)
 		if len(key) != len(prefix)+8 || chain.Decode(bytes.Clone(value), record, len(value)) != nil {
 			damaged = fmt.Errorf("asset %x: %w", key, store.ErrCorrupt)
 			return false
 		}
-		if strings.EqualFold(string(record.Name), name) {
-			matches = append(matches, newAsset(chain.AssetID(binary.BigEndian.Uint64(key[len(prefix):])), record))
-		}
-		scanned++
+		matches = append(matches, newAsset(chain.AssetID(binary.BigEndian.Uint64(key[len(prefix):])), record))
 		return len(matches) < limit && scanned < maxScanned
 	})
 	if err != nil || damaged != nil {
@@ -89,6 +91,15 @@ func (c *Chain) AssetsNamed(_ context.Context, name string, limit int) ([]api.As
 		out[i] = *described
 	}
 	return out, nil
+}
+
+// hasOtherName reports whether an encoded [ledger.Asset] has another short name, without decoding it. It is false for a
+// record whose name cannot be read.
+func hasOtherName(record []byte, name string) bool {
+	_, fields, arrayErr := chain.CutArray(record)
+	_, fields, issuerErr := chain.CutBytes(fields, len(chain.Address{}))
+	own, _, nameErr := chain.CutBytes(fields, chain.MaxAssetNameBytes)
+	return arrayErr == nil && issuerErr == nil && nameErr == nil && !strings.EqualFold(string(own), name)
 }
 
 // asset is the record of an asset with its number and its full name.

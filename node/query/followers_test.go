@@ -107,3 +107,15 @@ func TestAPositionNeverGoesBack(t *testing.T) {
 		}
 	})
 }
+
+func TestAnAccountsFollowersAreVisitedOnceInABlock(t *testing.T) {
+	t.Parallel()
+	f, busy := newFollowers(), chain.Address{1}
+	waiting := &follower{awake: make(chan struct{})}
+	f.add(waiting, []chain.Address{busy}, 0)
+
+	f.look(1, []*chain.SignedTx{{Tx: chain.Tx{From: busy}}})
+	if waiting.touched != 1 || len(f.of[busy]) > 0 {
+		t.Errorf("it was woken at height %d, and the account's next transaction visits %d followers", waiting.touched, len(f.of[busy]))
+	}
+}

@@ -178,16 +178,20 @@ func registered(v *store.View, set *stake.Set) (all []api.Validator, err error) 
 	var bad error
 	room := max(0, api.MaxValidators-set.Len())
 	err = v.ScanState(ledger.ValidatorKey(chain.Address{})[:1], nil, func(key, value []byte) bool {
+		address := chain.Address(key[1:])
+		if _, member := set.Index(address); !member {
+			if room == 0 {
+				return true
+			}
+			room--
+		}
+
 		var w ledger.Validator
 		bad = chain.Decode(value, &w, 1024)
 		if bad != nil {
 			return false
 		}
-		if one := staking.Describe(chain.Address(key[1:]), &w, set); one.Member {
-			all = append(all, one)
-		} else if room > 0 {
-			all, room = append(all, one), room-1
-		}
+		all = append(all, staking.Describe(address, &w, set))
 		return true
 	})
 	return all, errors.Join(err, bad)

@@ -123,7 +123,8 @@ func (f *followers) look(height uint64, txs []*chain.SignedTx, paid ...chain.Add
 	}
 }
 
-// wake wakes the followers of an account. The caller holds f.mu.
+// wake wakes the followers of an account, and forgets them there: the block may name it thousands of times. The caller
+// holds f.mu.
 func (f *followers) wake(account chain.Address) {
 	for w := range f.of[account] {
 		if w.touched == 0 {
@@ -131,6 +132,7 @@ func (f *followers) wake(account chain.Address) {
 			close(w.awake)
 		}
 	}
+	delete(f.of, account)
 }
 
 // wait returns once a block above a height may have a transaction of the accounts, or the error of ctx. The blocks up to the height quiet have none.
