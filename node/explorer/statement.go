@@ -75,11 +75,11 @@ func (e *Explorer) readStatement(ctx context.Context, f *filter, limit int) (*st
 }
 
 func (e *Explorer) blockTime(ctx context.Context, height uint64) (time.Time, error) {
-	b, err := e.backend.Chain().BlockAt(ctx, height)
+	head, err := e.backend.Chain().HeadAt(ctx, height)
 	if err != nil {
 		return time.Time{}, err
 	}
-	return time.UnixMilli(int64(b.Block.Header.Time)), nil
+	return time.UnixMilli(int64(head.Header.Time)), nil
 }
 
 // statementPage returns the page of a statement that the filter asks for.

@@ -81,12 +81,6 @@ func (c *Chain) head(from blockSource, height uint64) (*httpapi.BlockHead, error
 	})
 }
 
-// readBlock is [Chain.block] without a cache.
-func readBlock(from blockSource, height uint64) (*chain.Block, error) {
-	stored, err := readStored(from, height)
-	return stored.Block, err
-}
-
 // readHeader decodes no more than the header of a block.
 func readHeader(from blockSource, height uint64) (h chain.Header, err error) {
 	raw, err := from.Block(height)

@@ -33,10 +33,7 @@ func (r *paidBlocks) at(height uint64) (*chain.Block, *ledger.Payouts, error) {
 	if err != nil {
 		return nil, nil, err
 	}
-	block := r.of.newest.Load() // which all followers read
-	if block == nil || block.Header.Height != height {
-		block, err = readBlock(r.view, height)
-	}
+	block, err := r.of.block(r.view, height)
 	if err != nil {
 		return nil, nil, fmt.Errorf("entries of block %d: %w", height, err)
 	}
@@ -63,16 +60,16 @@ func (r *paidBlocks) lastBefore(at history.Position) (height uint64, hash chain.
 	case height == r.tip.Height:
 		return height, r.tip.Hash, nil
 	case height < r.first: // the node may lack this block, but it has the next one
-		next, _, err := r.at(height + 1)
+		next, err := r.of.head(r.view, height+1)
 		if err != nil {
 			return height, hash, err
 		}
 		return height, next.Header.Parent, nil
 	}
 
-	block, _, err := r.at(height)
+	head, err := r.of.head(r.view, height)
 	if err != nil {
 		return height, hash, err
 	}
-	return height, block.Header.Hash(), nil
+	return height, head.Hash, nil
 }

@@ -4,8 +4,8 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"math/bits"
 	"slices"
-	"sort"
 	"strings"
 	"time"
 
@@ -191,16 +191,25 @@ func later(a, b history.Position) history.Position {
 
 // startOf returns the start of the first block in a range of heights that is not older than a time; the end of the range if there is none.
 func (c *Chain) startOf(t time.Time, first, last uint64) (history.Position, error) {
-	var failed error
-	n := sort.Search(int(last+1-first), func(i int) bool {
-		h, err := readHeader(c.from.Store, first+uint64(i))
-		if err != nil {
-			failed = c.absent(first+uint64(i), err)
-			return true
+	// The search finds the last older height bit by bit. So it reads the same heights in any range, and the cache has them.
+	older := uint64(0)
+	for bit := uint64(1) << bits.Len64(last); bit > 0; bit /= 2 {
+		height := older + bit
+		if height > last {
+			continue
 		}
-		return !time.UnixMilli(int64(h.Time)).Before(t)
-	})
-	return history.At(first+uint64(n), 0), failed
+		if height >= first {
+			millis, err := c.timeOf(height)
+			if err != nil {
+				return history.At(height, 0), c.absent(height, err)
+			}
+			if !time.UnixMilli(int64(millis)).Before(t) {
+				continue
+			}
+		}
+		older = height
+	}
+	return history.At(max(older+1, first), 0), nil
 }
 
 // historyError has a client retry while the index is still being built.
