@@ -68,6 +68,7 @@ func (s *Server) settle(ctx context.Context, id chain.Hash, tx *chain.SignedTx, 
 	defer cancel()
 	defer context.AfterFunc(s.closing, cancel)()
 	deadline := time.Now().Add(wait)
+	wasTaken := false
 	for {
 		out, err := s.backend.Chain().Outcome(ctx, tx)
 		if err != nil || out.Status != api.OutcomePending {
@@ -77,10 +78,14 @@ func (s *Server) settle(ctx context.Context, id chain.Hash, tx *chain.SignedTx, 
 		if s.isOvertaken(ctx, tx, err) {
 			continue
 		}
+		if _, refused := errors.AsType[*chain.Refusal](err); refused && wasTaken {
+			return out, nil // peers may still have it, and a refusal tells the client that no node has
+		}
 		if err != nil {
 			return nil, err
 		}
 		if taken {
+			wasTaken = true
 			out.By = nil
 		}
 		left := time.Until(deadline)

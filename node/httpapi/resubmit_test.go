@@ -48,3 +48,34 @@ func TestAWaitingPutSubmitsADroppedTransactionAgainOnlyAfterAPause(t *testing.T)
 		t.Errorf("%s after waiting for %q", out.Status, node.waits)
 	}
 }
+
+// refusingAgain is a node that drops a transaction that it has accepted, and then refuses it.
+type refusingAgain struct {
+	dropping
+	submissions int
+}
+
+func (r *refusingAgain) Chain() httpapi.Chain { return r }
+
+func (r *refusingAgain) WaitBlock(context.Context, uint64) error { return nil }
+
+func (r *refusingAgain) Submit(ctx context.Context, raw []byte) (chain.Hash, error) {
+	r.submissions++
+	if r.submissions > 1 {
+		return chain.Hash{}, chain.Refuse(chain.RefusedFrozen, "frozen meanwhile")
+	}
+	return r.Solo.Submit(ctx, raw)
+}
+
+func TestAWaitingPutNeverRefusesWhatItHasAccepted(t *testing.T) {
+	t.Parallel()
+	w := newVersion3World(t)
+	node := &refusingAgain{dropping: dropping{Solo: w.Solo}}
+	w.serveBackend(node, httpapi.Options{})
+
+	out := w.outcome(w.ticketTransfer(1, 1000), "?wait=final")
+
+	if out.Status != api.OutcomePending || node.submissions != 2 {
+		t.Errorf("%s after %d submissions, want pending after 2", out.Status, node.submissions)
+	}
+}
