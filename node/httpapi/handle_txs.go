@@ -137,7 +137,10 @@ func (s *Server) ListPool(c echo.Context, p api.ListPoolParams) error {
 	if err != nil {
 		return err
 	}
-	page := s.backend.Chain().Pool(after, limit+1) // one more shows whether there is a next page
+	page, err := s.readPool(p.From, after, limit+1) // one more shows whether there is a next page
+	if err != nil {
+		return err
+	}
 	out := api.PoolPage{Total: page.Total, Bytes: page.Bytes, Transactions: []api.Tx{}}
 	for i, tx := range page.Txs {
 		if i == limit {

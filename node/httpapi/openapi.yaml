@@ -1058,6 +1058,10 @@ paths:
       summary: The transactions that wait for a block
       description: In the order of their arrival at this node. Other nodes may hold others, in another order.
       parameters:
+        - name: from
+          in: query
+          description: Only those that this address sends; `total` and `bytes` stay those of the pool. Release 0.4.0 ignores it.
+          schema: {type: string}
         - $ref: "#/components/parameters/Cursor"
         - $ref: "#/components/parameters/Limit"
         - $ref: "#/components/parameters/MinHeight"

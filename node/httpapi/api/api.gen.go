@@ -1528,6 +1528,9 @@ type CreateTransactionParams struct {
 
 // ListPoolParams defines parameters for ListPool.
 type ListPoolParams struct {
+	// From Only those that this address sends; `total` and `bytes` stay those of the pool. Release 0.4.0 ignores it.
+	From *string `form:"from,omitempty" json:"from,omitempty"`
+
 	// Cursor Where to continue; `next` of the page before. Without it, from the beginning.
 	Cursor *Cursor `form:"cursor,omitempty" json:"cursor,omitempty"`
 

@@ -16,12 +16,24 @@ const poolPage = 100
 
 // PendingWithNonce returns the transaction in a node's pool that has a nonce of an account, or nil.
 func PendingWithNonce(ctx context.Context, nodes *client.Client, from chain.Address, nonce uint64) (*api.Tx, error) {
-	for tx, err := range pool(ctx, nodes) {
-		if err != nil || tx.From == from && tx.Nonce == nonce {
+	for tx, err := range pool(ctx, nodes, from) {
+		if err != nil || tx.Nonce == nonce {
 			return tx, err
 		}
 	}
 	return nil, nil
+}
+
+// PendingOf returns the transactions of an account in a node's pool, by their nonces and tickets.
+func PendingOf(ctx context.Context, nodes *client.Client, from chain.Address) (map[uint64]*chain.Tx, error) {
+	all := map[uint64]*chain.Tx{}
+	for tx, err := range pool(ctx, nodes, from) {
+		if err != nil {
+			return nil, err
+		}
+		all[tx.Nonce] = settlement.TxOf(tx)
+	}
+	return all, nil
 }
 
 // PendingTickets returns the other transactions with tickets that the sender of tx has in a node's pool. They can become
@@ -32,22 +44,22 @@ func PendingTickets(ctx context.Context, nodes *client.Client, from *api.Account
 	}
 
 	var all []*chain.Tx
-	for other, err := range pool(ctx, nodes) {
+	for other, err := range pool(ctx, nodes, tx.From) {
 		if err != nil {
 			return nil, err
 		}
-		if other.From == tx.From && chain.IsTicket(other.Nonce) && other.Nonce != tx.Nonce {
+		if chain.IsTicket(other.Nonce) && other.Nonce != tx.Nonce {
 			all = append(all, settlement.TxOf(other))
 		}
 	}
 	return all, nil
 }
 
-// pool yields the transactions of a node's pool, and ends after an error.
-func pool(ctx context.Context, nodes *client.Client) iter.Seq2[*api.Tx, error] {
+// pool yields an account's transactions in a node's pool, and ends after an error.
+func pool(ctx context.Context, nodes *client.Client, from chain.Address) iter.Seq2[*api.Tx, error] {
 	return func(yield func(*api.Tx, error) bool) {
 		for cursor := new(string); cursor != nil; {
-			page, err := nodes.Pool(ctx, *cursor, poolPage)
+			page, err := nodes.PoolOf(ctx, from, *cursor, poolPage)
 			if err != nil {
 				yield(nil, err)
 				return

@@ -39,20 +39,23 @@ func transferAll(cmd *cobra.Command, s *txFlags, recipient string) error {
 }
 
 func fillAll(ctx context.Context, s *session, a *api.Account, kept []*outbox.Entry, tx *chain.Tx) error {
+	pending, err := pendingOf(ctx, s, a, tx)
+	if err != nil {
+		return err
+	}
+
 	free := uint64(a.Balance)
 	for nonce := a.Nonce + 1; nonce < endOfEarlier(a, tx); nonce++ {
-		cost, err := pendingCost(ctx, s, a, kept, nonce)
+		cost, err := pendingCost(pending, a, kept, nonce)
 		if err != nil {
 			return err
 		}
 		free -= min(cost, free)
 	}
-	withTickets, err := payer.PendingTickets(ctx, s.client, a, tx)
-	if err != nil {
-		return err
-	}
-	for _, pending := range withTickets {
-		free -= min(costInPOS(pending), free)
+	for nonce, other := range pending {
+		if chain.IsTicket(nonce) && nonce != tx.Nonce {
+			free -= min(costInPOS(other), free)
+		}
 	}
 
 	if free <= tx.Fee {
@@ -70,6 +73,14 @@ func fillAll(ctx context.Context, s *session, a *api.Account, kept []*outbox.Ent
 	return nil
 }
 
+// pendingOf reads the pool once, unless no transaction of the account can come before tx.
+func pendingOf(ctx context.Context, s *session, a *api.Account, tx *chain.Tx) (map[uint64]*chain.Tx, error) {
+	if a.Protocol < chain.Version3 && endOfEarlier(a, tx) <= a.Nonce+1 {
+		return nil, nil
+	}
+	return payer.PendingOf(ctx, s.client, a.Address)
+}
+
 // costInPOS is what a transaction takes from the POS of its sender.
 func costInPOS(tx *chain.Tx) uint64 {
 	if tx.Kind != chain.TxDeal {
@@ -85,13 +96,9 @@ func costInPOS(tx *chain.Tx) uint64 {
 }
 
 // pendingCost is what the transaction with a nonce takes from an account when it becomes final.
-func pendingCost(ctx context.Context, s *session, a *api.Account, kept []*outbox.Entry, nonce uint64) (uint64, error) {
-	pending, err := payer.PendingWithNonce(ctx, s.client, a.Address, nonce)
-	if err != nil {
-		return 0, err
-	}
-	if pending != nil {
-		return costInPOS(settlement.TxOf(pending)), nil
+func pendingCost(pending map[uint64]*chain.Tx, a *api.Account, kept []*outbox.Entry, nonce uint64) (uint64, error) {
+	if tx := pending[nonce]; tx != nil {
+		return costInPOS(tx), nil
 	}
 
 	// It has become final since the account was read, or only another node has it.
