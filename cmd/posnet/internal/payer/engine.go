@@ -21,6 +21,8 @@ type Config struct {
 	Timeout time.Duration
 	// LastChain is the genesis hash that the first node had last; zero if it is unknown.
 	LastChain chain.Hash
+	// IssuerOf, if set, returns the issuer of an asset, which the caller may have read already. Calls may be concurrent.
+	IssuerOf func(ctx context.Context, asset chain.AssetID) (chain.Address, error)
 	// Reached, if set, receives the height of each transaction that is found final. Calls may be concurrent.
 	Reached func(genesis chain.Hash, height uint64)
 }

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/posnet/posnet/node/approval"
@@ -67,7 +68,7 @@ func (c *call) checkSuffices(ctx context.Context, from *api.Account, tx *chain.T
 		return err
 	}
 
-	agreement, err := approval.ReadAgreement(ctx, c.nodes, tx)
+	agreement, err := c.agreementOf(ctx, from, tx)
 	if err != nil {
 		return err
 	}
@@ -84,6 +85,24 @@ func (c *call) checkSuffices(ctx context.Context, from *api.Account, tx *chain.T
 	}
 	return fmt.Errorf("nothing was sent: this key alone does not suffice: %s. Add --once NAME --out FILE, "+
 		"and let the others run 'posnet tx approve FILE --for ACCOUNT --key-file KEY'", listMissing(missing))
+}
+
+// agreementOf is [approval.ReadAgreement] for a sender that was just read. For a payment from that account alone, it
+// reads nothing again.
+func (c *call) agreementOf(ctx context.Context, from *api.Account, tx *chain.Tx) (chain.Agreement, error) {
+	onlyPays := tx.Kind == chain.TxTransfer || tx.Kind == chain.TxDeal
+	othersGive := slices.ContainsFunc(tx.Payments(), func(part chain.Part) bool { return part.From != tx.From })
+	issuerOf := c.engine.config.IssuerOf
+	if !onlyPays || othersGive || from.Address != tx.From || issuerOf == nil {
+		return approval.ReadAgreement(ctx, c.nodes, tx)
+	}
+
+	current := from.CurrentKeys()
+	own := chain.Keys{Pay: uint64(current.Pay), Admin: uint64(current.Admin), Keys: current.Keys}
+	return tx.Agreement(chain.Directory{
+		Issuer: func(asset chain.AssetID) (chain.Address, error) { return issuerOf(ctx, asset) },
+		Keys:   func(chain.Address) (chain.Keys, error) { return own, nil },
+	})
 }
 
 // notAsked explains why a signature would not count.

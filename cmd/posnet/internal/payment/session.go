@@ -43,6 +43,7 @@ func connect(
 	s.surviveLostOutput()
 	config := payer.Config{
 		Nodes: nodes, Outbox: box, Timeout: remote.Timeout, LastChain: remote.Recall().Genesis, Reached: remote.Remember,
+		IssuerOf: s.issuerOf,
 	}
 	if s.engine, err = payer.Connect(ctx, config, about); err != nil {
 		return exit(box.Judge(err, about))
@@ -75,6 +76,11 @@ func (s *session) terms(flags *txFlags, by *signer) payer.Terms {
 		KeepsQuorum: quorum.Guard{Nodes: s.client, Force: flags.force, Warn: s.warn}.Check,
 		Warn:        func(text string) { cli.Warn(s.cmd, text) },
 	}
+}
+
+func (s *session) issuerOf(ctx context.Context, id chain.AssetID) (chain.Address, error) {
+	asset, err := s.assets.Numbered(ctx, id)
+	return asset.Issuer, err
 }
 
 // sideRequest limits a request that a command can do without.
