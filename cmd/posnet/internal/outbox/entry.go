@@ -105,9 +105,13 @@ func (e *Entry) file() string {
 	return e.ID.String() + suffix
 }
 
-func fileOfName(genesis chain.Hash, name string) string {
-	return chain.Sum(append(genesis[:], name...)).String() + suffix
+func fileOfName(genesis chain.Hash, name string) string { return fileOfKey(keyOfName(genesis, name)) }
+
+func keyOfName(genesis chain.Hash, name string) chain.Hash {
+	return chain.Sum(append(genesis[:], name...))
 }
+
+func fileOfKey(key chain.Hash) string { return key.String() + suffix }
 
 // parse reads the content of a file, and checks that its parts agree.
 func parse(file string, text []byte) (*Entry, error) {

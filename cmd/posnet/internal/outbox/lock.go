@@ -19,6 +19,7 @@ import (
 var ErrBusy = errors.New("another command is using the outbox")
 
 const (
+	lockFile    = "lock"
 	lockTimeout = 30 * time.Second
 	// shareDelay is how long another user's command may take to share a lock file that it has just created.
 	shareDelay = time.Second
@@ -28,7 +29,7 @@ const (
 func (b *Box) Lock() (release func(), err error) {
 	ctx, cancel := context.WithTimeoutCause(context.Background(), lockTimeout, fmt.Errorf("waited for %s", lockTimeout))
 	defer cancel()
-	return b.lock(ctx, "lock")
+	return b.lock(ctx, lockFile)
 }
 
 // LockAccount keeps other processes from choosing a nonce of an account until release is called. It may be held while a

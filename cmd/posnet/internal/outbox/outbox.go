@@ -8,7 +8,7 @@
 package outbox
 
 import (
-	"crypto/rand"
+	"bytes"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -128,6 +128,22 @@ func (b *Box) All() ([]*Entry, error) {
 	return append(unfinished, finished...), errors.Join(err, errFinished)
 }
 
+// WithID returns the readable entries that have a transaction. It searches every file, but verifies only those.
+func (b *Box) WithID(id chain.Hash) (found []*Entry) {
+	written := []byte(id.String())
+	for _, dir := range []string{b.dir, filepath.Join(b.dir, done)} {
+		some, _ := readAll(dir, func(file string) (*Entry, error) {
+			text, err := textfile.ReadBytes(filepath.Join(dir, file), maxEntryBytes)
+			if !bytes.Contains(text, written) {
+				return nil, err
+			}
+			return read(dir, file)
+		})
+		found = append(found, some...)
+	}
+	return slices.DeleteFunc(found, func(e *Entry) bool { return !e.Has(id) })
+}
+
 func entries(dir string) ([]*Entry, error) {
 	return readAll(dir, func(file string) (*Entry, error) { return read(dir, file) })
 }
@@ -200,8 +216,7 @@ func (b *Box) write(dir, file string, value any) error {
 	if err != nil {
 		return err
 	}
-	temporary := filepath.Join(b.dir, "new-"+rand.Text())
-	return durable.ReplaceVia(temporary, filepath.Join(dir, file), append(text, '\n'), func(path string) error {
+	return durable.ReplaceVia(b.temporary(), filepath.Join(dir, file), append(text, '\n'), func(path string) error {
 		b.share(path)
 		return nil
 	})

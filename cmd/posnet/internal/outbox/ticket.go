@@ -34,6 +34,8 @@ type Ticket struct {
 	Request string `json:"request,omitempty"`
 	// SignedHere means that the transaction was signed with this outbox, so that an empty Request is meaningful too.
 	SignedHere bool `json:"signedHere,omitempty"`
+	// Awaited means that the command that sent the transaction waits for its outcome, or has reported it as unknown.
+	Awaited bool `json:"awaited,omitempty"`
 	// Files were signed for the name while its ticket was unused, oldest first. Release 0.4.0 does not record them.
 	Files []ApprovalFile `json:"files,omitempty"`
 	// Expired means that all files have expired, and that this was reported.
@@ -59,7 +61,15 @@ func (t *Ticket) SetSigned(signed *chain.SignedTx) {
 // MayHaveHappened reports whether it would be wrong to call the payment refused.
 func (t *Ticket) MayHaveHappened() bool { return t.State != "" && t.State.MayHaveHappened() }
 
-func (t *Ticket) file() string { return fileOfName(t.Genesis, string(t.Account[:])+t.Name) }
+// isSent reports whether a node may have accepted the transaction, and its outcome is unknown.
+func (t *Ticket) isSent() bool { return t.State.Open() && t.State != settlement.Refused }
+
+// unfinished reports whether 'posnet tx resume' has something to say about the name. A refusal was reported.
+func (t *Ticket) unfinished() bool { return t.isSent() || len(t.Files) > 0 }
+
+func (t *Ticket) key() chain.Hash { return keyOfName(t.Genesis, string(t.Account[:])+t.Name) }
+
+func (t *Ticket) file() string { return fileOfKey(t.key()) }
 
 // FindTicket returns the record of an account's name on a chain, or nil.
 func (b *Box) FindTicket(genesis chain.Hash, account chain.Address, name string) (*Ticket, error) {
@@ -67,17 +77,35 @@ func (b *Box) FindTicket(genesis chain.Hash, account chain.Address, name string)
 	return b.readTicket(wanted.file())
 }
 
-// Tickets returns the records of all chains, except those that are KeyOnly. The error lists the files that cannot be
-// read; the other records are returned with it.
+// Tickets returns the records of all chains, except those that are KeyOnly. It reads and verifies every file. The error
+// lists those that cannot be read; the other records are returned with it.
 func (b *Box) Tickets() ([]*Ticket, error) {
 	all, unreadable := readAll(filepath.Join(b.dir, tickets), b.readTicket)
 	return slices.DeleteFunc(all, func(t *Ticket) bool { return t.KeyOnly }), unreadable
 }
 
-// PutTicket writes a record, which is durable afterwards. A crash leaves the old record or the new one.
-func (b *Box) PutTicket(t *Ticket) error { return b.writeBelow(tickets, t.file(), t) }
+// PutTicket writes a record, which is durable afterwards. A crash leaves the old record or the new one. The caller holds
+// [Box.Lock].
+func (b *Box) PutTicket(t *Ticket) error {
+	index := b.loadIndex()
+	wasComplete := b.isComplete(index)
+	if err := b.writeBelow(tickets, t.file(), t); err != nil {
+		return err
+	}
 
-func (b *Box) readTicket(file string) (*Ticket, error) {
+	index.note(t)
+	index.Modified = 0
+	if wasComplete {
+		index.Modified = b.settledTime()
+	}
+	b.saveIndex(index)
+	return nil
+}
+
+func (b *Box) readTicket(file string) (*Ticket, error) { return b.loadTicket(file, parseTicket) }
+
+// loadTicket returns nil where there is no file.
+func (b *Box) loadTicket(file string, parse func(file string, text []byte) (*Ticket, error)) (*Ticket, error) {
 	path := filepath.Join(b.dir, tickets, file)
 	text, err := textfile.ReadBytes(path, maxEntryBytes)
 	if absent(err) {
@@ -87,15 +115,15 @@ func (b *Box) readTicket(file string) (*Ticket, error) {
 		return nil, err
 	}
 
-	t, err := parseTicket(file, text)
+	t, err := parse(file, text)
 	if err != nil {
 		return nil, fmt.Errorf("%s is damaged (%w): move it away, and repeat the payment's command with --ticket", path, err)
 	}
 	return t, nil
 }
 
-// parseTicket reads the content of a file, and checks that its parts agree.
-func parseTicket(file string, text []byte) (*Ticket, error) {
+// skimTicket is [parseTicket] without the transactions, whose signatures take most of the time.
+func skimTicket(file string, text []byte) (*Ticket, error) {
 	t := new(Ticket)
 	if err := json.Unmarshal(text, t); err != nil {
 		return nil, err
@@ -103,18 +131,28 @@ func parseTicket(file string, text []byte) (*Ticket, error) {
 	if t.file() != file {
 		return nil, errors.New("its name is not that of its content")
 	}
+	hasTransaction := t.State != "" || t.Transaction != ""
+	if hasTransaction && !t.State.Valid() {
+		return nil, fmt.Errorf("%q is not a state", t.State)
+	}
+	return t, nil
+}
+
+// parseTicket reads the content of a file, and checks that its parts agree.
+func parseTicket(file string, text []byte) (*Ticket, error) {
+	t, err := skimTicket(file, text)
+	if err != nil {
+		return nil, err
+	}
 	for _, f := range t.Files {
 		if _, err := f.decode(); err != nil {
 			return nil, fmt.Errorf("the transaction of %s: %w", f.Path, err)
 		}
 	}
-	if t.State == "" && t.Transaction == "" {
+	if t.State == "" {
 		return t, nil
 	}
 
-	if !t.State.Valid() {
-		return nil, fmt.Errorf("%q is not a state", t.State)
-	}
 	raw, err := hex.DecodeString(t.Transaction)
 	if err != nil {
 		return nil, err

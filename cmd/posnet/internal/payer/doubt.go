@@ -40,6 +40,18 @@ func (s Subject) selects(e *outbox.Entry) bool {
 	return slices.ContainsFunc(s.labels, e.IsCalled)
 }
 
+// tickets returns the subject's records, of all chains. Those that are unfinished include the names that have files, and
+// come with an error that lists what cannot be read.
+func (s Subject) tickets(box *outbox.Box) ([]*outbox.Ticket, error) {
+	switch {
+	case s.name != "":
+		return box.TicketsNamed(s.name), nil
+	case s.unfinished:
+		return box.UnfinishedTickets()
+	}
+	return box.TicketsCalled(s.labels...), nil
+}
+
 // asEntry lets a [Subject] select the record of a ticket.
 func asEntry(t *outbox.Ticket) *outbox.Entry {
 	e := &outbox.Entry{Name: t.Name, State: t.State, Genesis: t.Genesis}
@@ -86,7 +98,7 @@ func (o Outbox) mayHaveHappened(genesis chain.Hash, about Subject) bool {
 		return false
 	}
 
-	tickets, _ := box.Tickets() // a damaged record is reported when it is needed
+	tickets, _ := about.tickets(box) // a damaged record is reported when it is needed
 	for _, t := range tickets {
 		onThisChain := genesis.IsZero() || t.Genesis == genesis
 		if onThisChain && t.MayHaveHappened() && about.selects(asEntry(t)) {
@@ -102,12 +114,17 @@ func (o Outbox) mayHaveHappened(genesis chain.Hash, about Subject) bool {
 	return unreadable != nil || e != nil && e.State.MayHaveHappened()
 }
 
-// entries returns the payments of a subject, on all chains, that may have happened. It reads the whole outbox.
+// entries returns the payments of a subject, on all chains, that may have happened. It reads every entry, unless
+// the subject is those that are unfinished.
 func (o Outbox) entries(about Subject) ([]*outbox.Entry, error) {
 	box, err := o.locate()
 	if about.isEmpty() || err != nil {
 		return nil, nil //nolint:nilerr // without a home directory there is no outbox
 	}
-	all, err := box.All()
+	read := box.All
+	if about.unfinished {
+		read = box.Unfinished
+	}
+	all, err := read()
 	return slices.DeleteFunc(all, func(e *outbox.Entry) bool { return !about.selects(e) || !e.State.MayHaveHappened() }), err
 }

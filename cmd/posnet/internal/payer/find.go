@@ -88,24 +88,21 @@ func (f finder) selectedTickets(labels []string) (selected []*outbox.Ticket, oth
 	if f.journal.box == nil {
 		return nil, labels, nil
 	}
-	all, unreadable := f.journal.box.Tickets()
-
 	about := Called(labels...)
+	all, unreadable := about.tickets(f.journal.box)
+
 	others = slices.Clone(labels)
 	for _, t := range all {
 		e := asEntry(t)
 		ofOtherAccount := !f.order.Account.IsZero() && t.Account != f.order.Account && t.From != f.order.Account
-		isWanted := about.selects(e) && (len(labels) == 0 || !ofOtherAccount)
-		if len(labels) == 0 {
-			isWanted = isWanted && !isRefused(e) || len(t.Files) > 0 // a refusal was reported
-		}
+		isWanted := len(labels) == 0 || !ofOtherAccount
 		if t.Genesis == f.genesis && isWanted {
 			selected = append(selected, t)
 			others = slices.DeleteFunc(others, e.IsCalled)
 		}
 	}
 
-	if unreadable != nil && len(labels) == 0 {
+	if unreadable != nil {
 		return selected, others, AsUnknown(unreadable)
 	}
 	return selected, others, nil

@@ -96,12 +96,25 @@ func (j *journal) findStored(label string) (*outbox.Entry, error) {
 		return name.entry, name.entryErr
 	}
 
-	all, _ := j.box.All() // the nodes are asked for an ID that is not among the readable entries
-	i := slices.IndexFunc(all, func(e *outbox.Entry) bool { return e.Genesis == j.genesis && e.IsCalled(label) })
-	if i < 0 {
+	var id chain.Hash
+	isID := id.UnmarshalText([]byte(label)) == nil
+	if !isID {
 		return nil, nil
 	}
-	return all[i], nil
+	return j.findByID(id), nil
+}
+
+// findByID returns the entry that has a transaction, or nil. The nodes are asked for one that no readable entry has.
+func (j *journal) findByID(id chain.Hash) *outbox.Entry {
+	matches := func(e *outbox.Entry) bool { return e.Genesis == j.genesis && e.Has(id) }
+	entries, _ := j.unfinished()
+	if !slices.ContainsFunc(entries, matches) {
+		entries = j.box.WithID(id)
+	}
+	if i := slices.IndexFunc(entries, matches); i >= 0 {
+		return entries[i]
+	}
+	return nil
 }
 
 // hasTicket reports whether the outbox has a record of a name's ticket.

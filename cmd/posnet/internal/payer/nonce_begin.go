@@ -161,9 +161,11 @@ func (d draft) checkUnique(e *outbox.Entry) error {
 		return nil
 	}
 	resentByHand := e.Name == "" && d.order.Nonce != 0
-	all, _ := d.journal.box.All() // create has reported unreadable entries
-	for _, other := range all {
-		if other.State != settlement.Final || other.Genesis != d.genesis || !other.Has(e.ID) || resentByHand {
+	if resentByHand {
+		return nil
+	}
+	for _, other := range d.journal.box.WithID(e.ID) {
+		if other.State != settlement.Final || other.Genesis != d.genesis {
 			continue
 		}
 		return fmt.Errorf("the very same transaction, %s, has paid %s in block %d: ask a node that has that block, "+

@@ -18,19 +18,25 @@ const (
 	sweepTime    = 2 * time.Second
 )
 
-// Sweep finishes the entries of earlier calls that did not wait, if the nodes report them as final or cancelled. It
+// Sweep finishes the payments of earlier calls that did not wait, if the nodes report them as final or cancelled. It
 // sends nothing. A payment that has failed stays until 'posnet tx resume' has reported that. The entry of the
 // next order is left to that order.
 func (e *Engine) Sweep(ctx context.Context, next Order) {
+	ctx, cancel := context.WithTimeout(ctx, sweepTime)
+	defer cancel()
+
 	c := e.newCall(next)
+	c.sweepNonces(ctx)
+	c.sweepTickets(ctx)
+}
+
+func (c *call) sweepNonces(ctx context.Context) {
 	unfinished, _ := c.journal.unfinished() // create reports unreadable entries
 	rand.Shuffle(len(unfinished), func(i, j int) { unfinished[i], unfinished[j] = unfinished[j], unfinished[i] })
 
-	ctx, cancel := context.WithTimeout(ctx, sweepTime)
-	defer cancel()
 	asked := 0
 	for _, entry := range unfinished {
-		if isRefused(entry) || entry.Name != "" && entry.Name == next.Name {
+		if isRefused(entry) || entry.Name != "" && entry.Name == c.order.Name {
 			continue
 		}
 		if asked == sweepEntries || ctx.Err() != nil {

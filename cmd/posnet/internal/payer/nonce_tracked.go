@@ -145,10 +145,10 @@ func (p *tracked) isOtherPayment(by *api.Tx) bool {
 		return false // only an equal one is worth reading every entry
 	}
 
-	all, _ := p.call.journal.box.All() // without an unreadable entry the outcome is unknown, which is safe
-	return slices.ContainsFunc(all, func(e *outbox.Entry) bool {
+	// Without an unreadable entry the outcome is unknown, which is safe.
+	return slices.ContainsFunc(p.call.journal.box.WithID(by.Id), func(e *outbox.Entry) bool {
 		isRival := slices.ContainsFunc(p.Rivals, e.Has)
 		hasOtherName := e.Name != "" && e.Name != p.Name
-		return e.Has(by.Id) && (isRival || hasOtherName)
+		return isRival || hasOtherName
 	})
 }

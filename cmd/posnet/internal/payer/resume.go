@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"slices"
 
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/settlement"
@@ -136,9 +135,8 @@ func (f finder) accountOf(label string) chain.Address {
 		for _, spelling := range f.journal.spellings(label) {
 			aliases = append(aliases, spelling, firstDeal(spelling))
 		}
-		all, _ := f.journal.box.Tickets() // a damaged record is reported when it is needed
-		for _, t := range all {
-			if t.Genesis == f.genesis && slices.Contains(aliases, t.Name) {
+		for _, t := range f.journal.box.TicketsNamed(aliases...) {
+			if t.Genesis == f.genesis {
 				return t.Account
 			}
 		}

@@ -40,6 +40,7 @@ func (t *ticket) pursue(
 ) (last *api.Outcome, _ error) {
 	before := t.Ticket
 	t.State = state
+	t.Awaited = t.call.order.Wait
 	t.SetSigned(signed)
 	if err := t.store(); err != nil {
 		return nil, t.failed(err)

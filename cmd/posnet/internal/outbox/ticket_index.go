@@ -1,0 +1,222 @@
+package outbox
+
+import (
+	"bytes"
+	"context"
+	"crypto/rand"
+	"encoding/json"
+	"errors"
+	"os"
+	"path/filepath"
+	"slices"
+	"time"
+
+	"github.com/posnet/posnet/node/chain"
+	"github.com/posnet/posnet/node/textfile"
+)
+
+// indexFile has the [ticketIndex]. Release 0.4.0 ignores it.
+const indexFile = ".ticket-index"
+
+// ticketIndex finds records without reading all of them. They stay in one directory, because release 0.4.0 looks for a
+// name only there. No payment depends on the index: a name's record is always read by its own path.
+//
+// Release 0.4.0 writes records and not the index, but each write changes the time of the directory. So the index counts
+// as complete only while it has that time. For the same reason it needs no sync: a crash leaves the new index, or one
+// that is outdated or unreadable, and is made again.
+type ticketIndex struct {
+	// Modified is the time of the directory, in Unix nanoseconds, for which the index is complete; 0: there is none.
+	Modified int64 `json:"modified"`
+	// Large means that the directory had more than [smallDirectory] records when it was last read.
+	Large bool `json:"large,omitempty"`
+	// Unfinished are the keys of the records that are [Ticket.unfinished], ascending.
+	Unfinished []chain.Hash `json:"unfinished"`
+	// Owners are those of all records, unless there are more than [maxOwners].
+	Owners []owner `json:"owners"`
+}
+
+// owner is an account on a chain. With a name, it determines the file of a record.
+type owner struct {
+	Genesis chain.Hash    `json:"genesisHash"`
+	Account chain.Address `json:"account"`
+}
+
+const (
+	maxOwners = 256
+	// smallDirectory is how many records a payment reads again and again for the sake of the index.
+	smallDirectory = 2000
+	// indexLockTimeout is how long a command waits for the lock, if only the index needs it.
+	indexLockTimeout = time.Second
+	// maxTickMillis is the longest step of a file system's clock that a command waits for.
+	maxTickMillis = 20
+)
+
+// note adds or updates a record.
+func (x *ticketIndex) note(t *Ticket) {
+	if t.KeyOnly {
+		return
+	}
+	x.list(t.key(), t.unfinished())
+
+	by := owner{t.Genesis, t.Account}
+	if len(x.Owners) <= maxOwners && !slices.Contains(x.Owners, by) {
+		x.Owners = append(x.Owners, by)
+	}
+}
+
+func (x *ticketIndex) list(key chain.Hash, unfinished bool) {
+	i, listed := slices.BinarySearchFunc(x.Unfinished, key, compareKeys)
+	switch {
+	case unfinished && !listed:
+		x.Unfinished = slices.Insert(x.Unfinished, i, key)
+	case !unfinished && listed:
+		x.Unfinished = slices.Delete(x.Unfinished, i, i+1)
+	}
+}
+
+func compareKeys(a, b chain.Hash) int { return bytes.Compare(a[:], b[:]) }
+
+// loadIndex returns the stored index, or an empty one that is not complete.
+func (b *Box) loadIndex() *ticketIndex {
+	index := new(ticketIndex)
+	text, err := textfile.ReadBytes(filepath.Join(b.dir, indexFile), maxEntryBytes)
+	if err != nil || json.Unmarshal(text, index) != nil {
+		return new(ticketIndex)
+	}
+	return index
+}
+
+// saveIndex replaces the stored index. The caller holds the lock. After a failure the old one stays, and is outdated.
+func (b *Box) saveIndex(index *ticketIndex) {
+	text, _ := json.Marshal(index) // it has only plain values
+	temporary := b.temporary()
+	err := os.WriteFile(temporary, text, 0o600)
+	if err == nil {
+		b.share(temporary)
+		err = os.Rename(temporary, filepath.Join(b.dir, indexFile))
+	}
+	if err != nil {
+		_ = os.Remove(temporary)
+	}
+}
+
+func (b *Box) temporary() string { return filepath.Join(b.dir, "new-"+rand.Text()) }
+
+// isComplete reports whether an index has every record.
+func (b *Box) isComplete(index *ticketIndex) bool {
+	modified, err := modifiedAt(filepath.Join(b.dir, tickets))
+	return absent(err) || err == nil && modified != 0 && modified == index.Modified
+}
+
+// settledTime returns the time of the records' directory, once the file system's clock has passed it: every later write
+// then changes it. It returns 0 if that takes too long, or if the file system keeps no times of directories.
+func (b *Box) settledTime() int64 {
+	modified, err := modifiedAt(filepath.Join(b.dir, tickets))
+	if err != nil {
+		return 0
+	}
+
+	for range maxTickMillis {
+		now, err := b.fileSystemTime()
+		if err != nil {
+			return 0
+		}
+		if now > modified {
+			return modified
+		}
+		time.Sleep(time.Millisecond)
+	}
+	return 0
+}
+
+// fileSystemTime changes the outbox's own directory, and returns the time that this gives it.
+func (b *Box) fileSystemTime() (int64, error) {
+	probe := b.temporary()
+	if err := errors.Join(os.WriteFile(probe, nil, 0o600), os.Remove(probe)); err != nil {
+		return 0, err
+	}
+	return modifiedAt(b.dir)
+}
+
+// modifiedAt opens the directory, so that a network file system asks its server.
+func modifiedAt(dir string) (int64, error) {
+	f, err := os.Open(dir)
+	if err != nil {
+		return 0, err
+	}
+	defer f.Close()
+
+	info, err := f.Stat()
+	if err != nil {
+		return 0, err
+	}
+	return info.ModTime().UnixNano(), nil
+}
+
+// completeIndex returns an index with every record, and makes it if necessary. The error lists the files that it could
+// not read.
+func (b *Box) completeIndex() (*ticketIndex, error) {
+	index := b.loadIndex()
+	complete := b.isComplete(index)
+	if !complete && index.Modified != 0 { // another command may be between a record and the index
+		b.withIndexLock(func() {
+			index = b.loadIndex()
+			complete = b.isComplete(index)
+		})
+	}
+	if complete {
+		return index, nil
+	}
+	return b.rebuildIndex(context.Background())
+}
+
+// rebuildIndex reads all records until ctx ends, and stores the index. Payments continue meanwhile. The error lists the
+// files that it could not read.
+func (b *Box) rebuildIndex(ctx context.Context) (*ticketIndex, error) {
+	modified := b.settledTime()
+	index := new(ticketIndex)
+	files := 0
+	unreadable := b.skimTickets(func() bool {
+		files++
+		return ctx.Err() == nil
+	}, index.note)
+	if files == 0 && modified == 0 {
+		return index, unreadable // the directory may not exist
+	}
+
+	index.Large = files > smallDirectory
+	if unreadable == nil && ctx.Err() == nil {
+		index.Modified = modified
+	}
+	b.withIndexLock(func() { b.saveIndex(b.merged(index)) })
+	return index, unreadable
+}
+
+// merged returns what to store of an index that was made without the lock. The caller holds that now.
+func (b *Box) merged(made *ticketIndex) *ticketIndex {
+	if b.isComplete(made) {
+		return made
+	}
+
+	stored := b.loadIndex() // it has what was written meanwhile
+	stored.Large = made.Large
+	if b.isComplete(stored) {
+		return stored
+	}
+	stored.Modified = 0
+	for _, key := range made.Unfinished {
+		stored.list(key, true)
+	}
+	return stored
+}
+
+// withIndexLock calls do under the lock, unless that is not to be had soon.
+func (b *Box) withIndexLock(do func()) {
+	ctx, cancel := context.WithTimeout(context.Background(), indexLockTimeout)
+	defer cancel()
+
+	if release, err := b.lock(ctx, lockFile); err == nil {
+		defer release()
+		do()
+	}
+}
