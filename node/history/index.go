@@ -233,15 +233,7 @@ func (x *Index) Find(who chain.Address, d store.Direction, from, to Position, li
 	if err != nil {
 		return nil, err
 	}
-	written := len(keys)
-	for _, block := range x.new {
-		first, _ := slices.BinarySearchFunc(block, low, store.Place.Compare)
-		end, _ := slices.BinarySearchFunc(block, high, store.Place.Compare)
-		keys = append(keys, block[first:end]...)
-		if !descending && len(keys)-written >= limit {
-			break
-		}
-	}
+	keys = append(keys, x.unwritten(low, high, limit, descending)...)
 	keys = slices.Compact(store.SortedPlaces(keys)) // after a crash, some in memory may be written already
 	if descending {
 		slices.Reverse(keys)
@@ -251,6 +243,30 @@ func (x *Index) Find(who chain.Address, d store.Direction, from, to Position, li
 		places[i] = keys[i].Location()
 	}
 	return places, nil
+}
+
+// unwritten returns the keys in memory from one to below another, in no order: at most limit, the first ones or, with
+// descending, the last.
+func (x *Index) unwritten(low, high store.Place, limit int, descending bool) (keys []store.Place) {
+	blocks := slices.All(x.new)
+	if descending {
+		blocks = slices.Backward(x.new)
+	}
+	for _, block := range blocks {
+		first, _ := slices.BinarySearchFunc(block, low, store.Place.Compare)
+		end, _ := slices.BinarySearchFunc(block, high, store.Place.Compare)
+		if missing := limit - len(keys); descending {
+			first = max(first, end-missing)
+		} else {
+			end = min(end, first+missing)
+		}
+
+		keys = append(keys, block[first:end]...)
+		if len(keys) == limit {
+			break
+		}
+	}
+	return keys
 }
 
 // CheckComplete fails with [store.ErrCorrupt] if [Index.Find] may miss something from a position to below another,

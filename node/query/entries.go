@@ -8,6 +8,7 @@ import (
 	"github.com/posnet/posnet/node/history"
 	"github.com/posnet/posnet/node/httpapi"
 	"github.com/posnet/posnet/node/httpapi/api"
+	"github.com/posnet/posnet/node/store"
 )
 
 // Entries implements httpapi.Chain.
@@ -76,6 +77,10 @@ type span struct{ from, to history.Position }
 
 func (s span) isEmpty() bool { return s.from.Compare(s.to.TxLocation) >= 0 }
 
+func (s span) contains(at store.TxLocation) bool {
+	return s.from.Compare(at) <= 0 && at.Compare(s.to.TxLocation) < 0
+}
+
 // spanOf returns the positions that a query is about.
 func (c *Chain) spanOf(q *api.EntryQuery, blocks *paidBlocks) (span, error) {
 	s := span{from: history.At(blocks.first, 0), to: history.At(blocks.tip.Height+1, 0)}
@@ -104,9 +109,7 @@ func (c *Chain) spanOf(q *api.EntryQuery, blocks *paidBlocks) (span, error) {
 		if err != nil {
 			return s, err
 		}
-		if end.Compare(s.to.TxLocation) < 0 {
-			s.to = end
-		}
+		s.to = earlier(s.to, end)
 	}
 	return s, nil
 }

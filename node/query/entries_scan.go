@@ -26,6 +26,9 @@ type entryScan struct {
 
 	found []api.Entry
 	rest  span // what is not read yet
+
+	// asset is the subject of the only asset of a query of accounts, if that is not POS; otherwise nil.
+	asset *chain.Address
 }
 
 func newEntryScan(q *api.EntryQuery, blocks *paidBlocks, whole span) *entryScan {
@@ -62,6 +65,9 @@ func (s *entryScan) fill(ctx context.Context, index *history.Index) error {
 	case hasAccounts && filter.pos:
 		return s.readIndexed(ctx, index, s.query.Accounts, allDirections)
 	case hasAccounts:
+		if len(filter.named) == 1 {
+			s.asset = new(store.AssetSubject(filter.named[0]))
+		}
 		return s.readIndexed(ctx, index, s.query.Accounts, assetDirections)
 	case filter.pos || index == nil:
 		return s.readAll(ctx)
@@ -125,16 +131,57 @@ func (s *entryScan) readIndexed(ctx context.Context, index *history.Index, subje
 		return historyError(err)
 	}
 
+	missed := false // the last position had no entry
 	for i, at := range places {
 		if i > 0 && s.isFull() {
 			return nil
 		}
+		if missed && s.asset != nil && s.rest.contains(at) {
+			if err := s.skipOtherAssets(index, at); err != nil {
+				return historyError(err)
+			}
+		}
+		if !s.rest.contains(at) {
+			continue
+		}
+
+		before := len(s.found)
 		if err := s.read(ctx, at); err != nil {
 			return err
 		}
+		missed = len(s.found) == before
 	}
 
 	s.skip(searched)
+	return nil
+}
+
+// skipOtherAssets skips from the accounts' next position to the next one at which anyone has entries of the asset. So an
+// account's transactions in other assets are not read.
+func (s *entryScan) skipOtherAssets(index *history.Index, next store.TxLocation) error {
+	descending := s.query.Descending
+	skipped := s.rest
+	if descending {
+		skipped.to = history.After(next)
+	} else {
+		skipped.from.TxLocation = next
+	}
+
+	moved, err := index.Find(*s.asset, store.Moved, skipped.from, skipped.to, 1, descending)
+	switch {
+	case err != nil:
+		return err
+	case len(moved) == 0:
+	case descending:
+		skipped.from = history.After(moved[0])
+	default:
+		skipped.to.TxLocation = moved[0]
+	}
+
+	if err := index.CheckComplete(skipped.from, skipped.to); err != nil {
+		return err
+	}
+	s.skip(skipped)
 	return nil
 }
 
@@ -143,9 +190,9 @@ func (s *entryScan) skip(done span) {
 	switch {
 	case done.isEmpty():
 	case s.query.Descending:
-		s.rest.to = done.from
+		s.rest.to = earlier(s.rest.to, done.from)
 	default:
-		s.rest.from = done.to
+		s.rest.from = later(s.rest.from, done.to)
 	}
 }
 

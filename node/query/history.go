@@ -189,6 +189,13 @@ func later(a, b history.Position) history.Position {
 	return a
 }
 
+func earlier(a, b history.Position) history.Position {
+	if b.Compare(a.TxLocation) < 0 {
+		return b
+	}
+	return a
+}
+
 // startOf returns the start of the first block in a range of heights that is not older than a time; the end of the range if there is none.
 func (c *Chain) startOf(t time.Time, first, last uint64) (history.Position, error) {
 	// The search finds the last older height bit by bit. So it reads the same heights in any range, and the cache has them.
