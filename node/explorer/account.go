@@ -146,7 +146,7 @@ func (e *Explorer) addEntries(c echo.Context, judge *assetJudge, body *accountPa
 	}
 
 	if f.wantsStatement() {
-		s, err := e.readStatement(ctx, f, limit)
+		s, err := e.readPage(ctx, f, limit)
 		if err == nil {
 			body.alignWith(s)
 			body.Statement, err = statementPage(s, f, e.backend.Chain().Status().GenesisHash)

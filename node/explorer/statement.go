@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"net/http"
 	"slices"
+	"strconv"
 	"strings"
 	"time"
 
@@ -30,6 +31,9 @@ const (
 
 	// csvPath follows the path of an account.
 	csvPath = "/statement.csv"
+
+	// carriedForward labels the balance at which a later page of the month continues.
+	carriedForward = "Carried forward"
 )
 
 // shownStatement is a page of a statement.
@@ -57,7 +61,32 @@ type balanceRow struct {
 	Balance api.SignedUnits
 }
 
-func (e *Explorer) readStatement(ctx context.Context, f *filter, limit int) (*statement.Statement, error) {
+// readPage returns as much of a statement as the page of a filter needs.
+func (e *Explorer) readPage(ctx context.Context, f *filter, limit int) (*statement.Statement, error) {
+	if f.isLatest() {
+		return e.readStatement(ctx, f, limit, 0)
+	}
+
+	upToRow := *f
+	if end, known := e.endOfRow(ctx, f.from); known && !f.period.EndsBy(end) && end.After(f.period.Since) {
+		upToRow.period.Until = end
+	}
+	return e.readStatement(ctx, &upToRow, limit, pageRows)
+}
+
+// endOfRow returns the first time after the block of a row, if the node has that. A row's id begins with the height.
+func (e *Explorer) endOfRow(ctx context.Context, id string) (end time.Time, known bool) {
+	digits, _, _ := strings.Cut(id, "-")
+	height, err := strconv.ParseUint(digits, 10, 64)
+	if err != nil {
+		return end, false
+	}
+	at, err := e.blockTime(ctx, height)
+	return at.Add(time.Millisecond), err == nil
+}
+
+// readStatement reads at most limit entries, and stops after so many rows unless that is 0.
+func (e *Explorer) readStatement(ctx context.Context, f *filter, limit, rows int) (*statement.Statement, error) {
 	genesis, err := e.genesis()
 	if err != nil {
 		return nil, err
@@ -65,7 +94,7 @@ func (e *Explorer) readStatement(ctx context.Context, f *filter, limit int) (*st
 
 	reader := statement.Reader{
 		Node: e.backend.Chain(), Genesis: genesis, BlockTime: e.blockTime,
-		MaxEntries: limit, MaxPages: limit/statement.PageSize + sparePages, OmitOtherAssets: true,
+		MaxEntries: limit, MaxRows: rows, MaxPages: limit/statement.PageSize + sparePages, OmitOtherAssets: true,
 	}
 	s, err := reader.Read(ctx, f.account, f.Asset, f.period)
 	if errors.Is(err, statement.ErrPrunedMeanwhile) {
@@ -94,6 +123,9 @@ func statementPage(s *statement.Statement, f *filter, genesis chain.Hash) (*show
 	begin := max(0, end-pageRows)
 
 	shown := &shownStatement{Statement: s, Parts: partsOf(s, begin, end)}
+	if f.from != "" { // the statement may end with the row's block, but the month does not
+		shown.Parts[0].Closing = balanceRow{Label: carriedForward, Balance: shown.Parts[0].Closing.Balance}
+	}
 	switch {
 	case begin > 0:
 		next := &s.Rows[begin-1]
@@ -135,7 +167,7 @@ func partOf(s *statement.Statement, m *statement.Month, begin, end int) shownMon
 	part := shownMonth{
 		Month:   month(m.Name),
 		Opening: balanceRow{Label: "Brought forward", Balance: rows[0].Balance - rows[0].Amount},
-		Closing: balanceRow{Label: "Carried forward", Balance: rows[len(rows)-1].Balance},
+		Closing: balanceRow{Label: carriedForward, Balance: rows[len(rows)-1].Balance},
 	}
 
 	period := statement.MonthOf(s.Period.Local(rows[0].Time.Time))
@@ -172,7 +204,7 @@ func (e *Explorer) statementCSV(c echo.Context) error {
 	}
 	defer release()
 
-	s, err := e.readStatement(c.Request().Context(), f, e.maxEntries)
+	s, err := e.readStatement(c.Request().Context(), f, e.maxEntries, 0)
 	_, unknownPeriod := errors.AsType[*statement.UnknownPeriodError](err)
 	switch {
 	case unknownPeriod:
@@ -195,7 +227,7 @@ func (e *Explorer) statementCSV(c echo.Context) error {
 
 func tooLongForCSV(f *filter) error {
 	return httpapi.Fail(api.CodeBadParameter,
-		"the account has too many entries for the explorer: choose a recent month, or run "+f.Command()+" -o csv")
+		"the account has too many entries for the explorer: choose a month with fewer, or run "+f.Command()+" -o csv")
 }
 
 // csvName is the name of the file. It says so if the node lacks the beginning of the period.

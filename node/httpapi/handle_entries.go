@@ -180,7 +180,7 @@ func (w *eventWriter) entries(page *api.EntryPage) error {
 
 // ListBalances serves a page of the balances of some accounts, or of all.
 func (s *Server) ListBalances(c echo.Context, p api.ListBalancesParams) error {
-	if err := onlyParameters(c, "accounts", "asset", "cursor", "limit"); err != nil {
+	if err := onlyParameters(c, "accounts", "asset", "notBefore", "cursor", "limit"); err != nil {
 		return err
 	}
 	q, err := balanceQuery(&p)

@@ -772,6 +772,13 @@ paths:
       parameters:
         - $ref: "#/components/parameters/Accounts"
         - $ref: "#/components/parameters/Assets"
+        - name: notBefore
+          in: query
+          description: >-
+            A time in RFC 3339. It asks for an earlier balance of one account and one asset: the first that the node has stored for a
+            block of this time or later, or else the current one. `height` and `time` say which.
+          schema: {type: string}
+          example: "2026-03-01T00:00:00Z"
         - $ref: "#/components/parameters/Cursor"
         - name: limit
           in: query

@@ -2,6 +2,7 @@ package httpapi
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
@@ -58,8 +59,18 @@ func balanceQuery(p *api.ListBalancesParams) (q api.BalanceQuery, err error) {
 	if q.Assets, err = assetList(p.Asset); err != nil {
 		return q, err
 	}
-	q.Limit, err = pageSize(p.Limit, api.DefaultEntries, api.MaxEntries)
-	return q, err
+	if q.Limit, err = pageSize(p.Limit, api.DefaultEntries, api.MaxEntries); err != nil {
+		return q, err
+	}
+	if q.NotBefore, err = timeParam("notBefore", p.NotBefore); err != nil {
+		return q, err
+	}
+
+	isOneBalance := len(q.Accounts) == 1 && len(q.Assets) <= 1 && !slices.Contains(q.Assets, api.AllAssets)
+	if p.NotBefore != nil && (!isOneBalance || q.Cursor != "") {
+		return q, fail(api.CodeBadParameter, "notBefore: name one account and at most one asset, and no cursor")
+	}
+	return q, nil
 }
 
 // accountList reads ?accounts=; nil stands for all accounts. It refuses an empty list, which often comes from an unset

@@ -30,6 +30,13 @@ func (c *Chain) Balances(_ context.Context, q api.BalanceQuery) (*api.BalancePag
 	if err != nil {
 		return nil, err
 	}
+	page := &api.BalancePage{Height: tip.Height, BlockHash: c.hashOfTip(tip), Time: api.TimeOfMillis(state.Time)}
+	if !q.NotBefore.IsZero() {
+		if err := c.rewind(scan, &q, page); err != nil {
+			return nil, err
+		}
+	}
+
 	if len(q.Accounts) == 0 {
 		err = scan.readAll()
 	} else {
@@ -38,8 +45,6 @@ func (c *Chain) Balances(_ context.Context, q api.BalanceQuery) (*api.BalancePag
 	if err != nil {
 		return nil, err
 	}
-
-	page := &api.BalancePage{Height: tip.Height, BlockHash: c.hashOfTip(tip), Time: api.TimeOfMillis(state.Time)}
 	return page, scan.fill(page)
 }
 

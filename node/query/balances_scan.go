@@ -16,6 +16,7 @@ import (
 // balanceScan collects the balances of one page, and at least one more if there is a next page.
 type balanceScan struct {
 	view   *store.View
+	state  ledger.Reader // of the balances that are read by their keys
 	assets *assets
 	filter assetFilter
 	limit  int
@@ -33,7 +34,10 @@ type balanceRow struct {
 }
 
 func newBalanceScan(view *store.View, q *api.BalanceQuery) (s *balanceScan, err error) {
-	s = &balanceScan{view: view, assets: newAssets(view), limit: cmp.Or(q.Limit, api.DefaultEntries), hasCursor: q.Cursor != ""}
+	s = &balanceScan{
+		view: view, state: view.StateReader(), assets: newAssets(view),
+		limit: cmp.Or(q.Limit, api.DefaultEntries), hasCursor: q.Cursor != "",
+	}
 	if s.hasCursor {
 		s.after, err = parseSlot(q.Cursor)
 		if err != nil {
@@ -124,9 +128,8 @@ func (s *balanceScan) readAccounts(accounts []chain.Address) error {
 
 // readAccount reads an account's balances of POS and of the named assets whether or not they have a record.
 func (s *balanceScan) readAccount(account chain.Address) error {
-	state := s.view.StateReader()
 	if s.filter.pos {
-		record, err := ledger.ReadAccount(state, account)
+		record, err := ledger.ReadAccount(s.state, account)
 		if err != nil {
 			return err
 		}
@@ -138,7 +141,7 @@ func (s *balanceScan) readAccount(account chain.Address) error {
 		if err != nil {
 			return err
 		}
-		holding, err := ledger.ReadHolding(state, account, number, named.Asset)
+		holding, err := ledger.ReadHolding(s.state, account, number, named.Asset)
 		if err != nil {
 			return err
 		}

@@ -30,6 +30,9 @@ type Reader struct {
 
 	// MaxEntries ends reading with the block that reaches so many entries, counted from the newest. 0 is no limit.
 	MaxEntries int
+	// MaxRows ends reading with the block that exceeds so many rows, not counting those of the newest row's block. It is
+	// for a caller that shows a statement in pages. 0 is no limit.
+	MaxRows int
 	// MaxPages ends reading with the block that so many pages reach. It bounds the search for the entries of one asset
 	// among many of other assets. 0 is no limit.
 	MaxPages int
@@ -65,13 +68,18 @@ func (r *Reader) Read(ctx context.Context, account chain.Address, asset string, 
 	}
 	asset = unit.Asset
 
-	now, err := r.Node.Balances(ctx, api.BalanceQuery{Accounts: []chain.Address{account}, Assets: []string{asset}})
+	balance := api.BalanceQuery{Accounts: []chain.Address{account}, Assets: []string{asset}}
+	now, err := r.Node.Balances(ctx, balance)
 	if err != nil {
 		return nil, fmt.Errorf("read the balance: %w", err)
 	}
-	w := &walk{account: account, asset: asset, period: period, height: now.Height}
-	if len(now.Balances) > 0 {
-		w.balance = now.Balances[0].Amount
+	known := now
+	if period.EndsBy(now.Time.Time) {
+		known = cmp.Or(BalanceAfter(ctx, r.Node, balance, period), now)
+	}
+	w := &walk{account: account, asset: asset, period: period, height: known.Height}
+	if len(known.Balances) > 0 {
+		w.balance = known.Balances[0].Amount
 	}
 
 	if err := r.walkBack(ctx, w); err != nil {
@@ -82,6 +90,7 @@ func (r *Reader) Read(ctx context.Context, account chain.Address, asset string, 
 	}
 
 	s := w.statement()
+	s.Height = max(now.Height, known.Height)
 	s.Decimals = unit.Decimals
 	if err := r.setStart(ctx, s, w); err != nil {
 		return nil, err
@@ -98,6 +107,17 @@ func (r *Reader) Read(ctx context.Context, account chain.Address, asset string, 
 	return s, nil
 }
 
+// BalanceAfter returns the balance of a query at a block soon after a period that has ended. It returns nil if the node
+// does not tell, as those of release 0.4.0: the current balance then serves too, with more entries to subtract.
+func BalanceAfter(ctx context.Context, node Node, q api.BalanceQuery, period Period) *api.BalancePage {
+	q.NotBefore = period.Until
+	page, err := node.Balances(ctx, q)
+	if err == nil && period.EndsBy(page.Time.Time) {
+		return page
+	}
+	return nil
+}
+
 // walkBack subtracts entries until the start of the period, the node's first block, or the limit.
 func (r *Reader) walkBack(ctx context.Context, w *walk) error {
 	q := api.EntryQuery{
@@ -106,7 +126,7 @@ func (r *Reader) walkBack(ctx context.Context, w *walk) error {
 		Since:      w.period.Since,
 		Descending: true,
 		Cursor:     api.CursorAt(r.Genesis.Hash(), w.height+1), // later blocks are not in the balance
-		Limit:      PageSize,
+		Limit:      r.firstPageSize(),
 	}
 	for pages := 1; ; pages++ {
 		page, err := r.Node.Entries(ctx, q)
@@ -125,7 +145,10 @@ func (r *Reader) walkBack(ctx context.Context, w *walk) error {
 				return nil
 			}
 			w.subtract(entry)
-			if w.count == r.MaxEntries {
+			if r.MaxRows > 0 && w.olderRows > r.MaxRows {
+				w.hasPage = true
+			}
+			if w.count == r.MaxEntries || w.hasPage {
 				w.lowest = entry.Height
 			}
 		}
@@ -146,7 +169,13 @@ func (r *Reader) walkBack(ctx context.Context, w *walk) error {
 			w.lowest = reached
 		}
 		q = q.After(page)
+		q.Limit = min(2*q.Limit, PageSize)
 	}
+}
+
+// firstPageSize is enough for most statements that have a low limit, with the rest of their last block.
+func (r *Reader) firstPageSize() int {
+	return min(PageSize, 2*cmp.Or(r.MaxRows, r.MaxEntries, PageSize))
 }
 
 // heightOf returns the height in a position such as 812.3.c1571854.
@@ -156,7 +185,7 @@ func heightOf(position string) uint64 {
 	return height
 }
 
-// PageSize is how many entries one request asks for. The node may have to read a block for each.
+// PageSize is the most entries that one request asks for. The node may have to read a block for each.
 const PageSize = 1000
 
 // check fails if the opening balance is impossible.
@@ -236,7 +265,10 @@ func (r *Reader) setShortenedStart(ctx context.Context, s *Statement, w *walk) e
 
 	s.Start = api.TimeOf(start)
 	s.StartHeight = w.lowest
-	return nil
+	if w.hasPage { // each page says what the node lacks
+		s.Gap, err = r.findGap(ctx, w)
+	}
+	return err
 }
 
 // setEnd dates the closing balance, given the time of the last final block.

@@ -19,6 +19,9 @@ type walk struct {
 	count   int             // of the entries that were subtracted
 	rows    []Row           // those of the period, newest first
 
+	olderRows int  // how many of the rows are of an earlier block than the newest
+	hasPage   bool // they are more than [Reader.MaxRows]
+
 	firstHeight uint64 // the node's first block with entries
 	lowest      uint64 // the oldest block to read, once a limit of the reader is reached; 0 before that
 	shortened   bool   // older entries of the period were not read
@@ -37,7 +40,7 @@ func (w *walk) subtract(entry *api.Entry) {
 
 func (w *walk) addRow(entry *api.Entry) {
 	if entry.Kind != api.EntryForged {
-		w.rows = append(w.rows, Row{Entry: *entry, Balance: w.balance})
+		w.append(Row{Entry: *entry, Balance: w.balance})
 		return
 	}
 
@@ -49,7 +52,14 @@ func (w *walk) addRow(entry *api.Entry) {
 			return
 		}
 	}
-	w.rows = append(w.rows, Row{Entry: *entry, Balance: w.balance, Blocks: 1})
+	w.append(Row{Entry: *entry, Balance: w.balance, Blocks: 1})
+}
+
+func (w *walk) append(row Row) {
+	w.rows = append(w.rows, row)
+	if row.Height < w.rows[0].Height {
+		w.olderRows++
+	}
 }
 
 // statement returns the balances and rows of a walk that has ended.
@@ -59,7 +69,6 @@ func (w *walk) statement() *Statement {
 		Asset:     w.asset,
 		Period:    w.period,
 		TimeZone:  w.period.ZoneName(),
-		Height:    w.height,
 		Opening:   w.balance,
 		Closing:   w.balance,
 		Rows:      w.rows,

@@ -56,6 +56,7 @@ func (g *group) add(c *Commit) error {
 	g.names = s.block(b, c)
 	b.index(&c.BlockHash, c.Height, c.TxIDs)
 	b.payouts(c.Height, &c.Payouts, isFirst && s.payoutsFrom.Load() == 0)
+	b.checkpoints(c.Block, c.Height, &g.staged)
 	b.state(c.State)
 	b.stakers(c.State)
 	b.state(c.Local)

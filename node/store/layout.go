@@ -38,6 +38,8 @@ const (
 	gaveSpace   = 0x15 // the same with any nonce, by those who give in it
 	gotSpace    = 0x16 // the same, by those who receive in it
 	movedSpace  = 0x17 // the same, by asset
+
+	checkpointSpace = 0x18 // the ledger's key ‖ height -> its value then, or nothing; see [Checkpoint]
 )
 
 // format is the layout that this package writes. Those from oldestFormat on open too; all others are refused.

@@ -186,6 +186,7 @@ func (s *Store) dropIndexes(b *batch, height uint64, stored []byte, h History) (
 		b.singleDelete(p[:])
 	}
 	b.dropAccountTxs(s, block)
+	b.dropCheckpoints(block, height)
 	return kept, nil
 }
 

@@ -1388,6 +1388,9 @@ type ListBalancesParams struct {
 	// Asset Assets, with commas between them, at most 100; `*` for all. You get no asset that you did not name.
 	Asset *Assets `form:"asset,omitempty" json:"asset,omitempty"`
 
+	// NotBefore A time in RFC 3339. It asks for an earlier balance of one account and one asset: the first that the node has stored for a block of this time or later, or else the current one. `height` and `time` say which.
+	NotBefore *string `form:"notBefore,omitempty" json:"notBefore,omitempty"`
+
 	// Cursor Where to continue; `next` of the page before. Without it, from the beginning.
 	Cursor *Cursor `form:"cursor,omitempty" json:"cursor,omitempty"`
 

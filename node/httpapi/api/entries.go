@@ -73,6 +73,10 @@ type BalanceQuery struct {
 	Assets   []string        // none: [AssetPOS]; may be [AllAssets]
 	Cursor   string          // the Next of a page; "" is the beginning
 	Limit    int             // 0 is [DefaultEntries]
+
+	// NotBefore asks for an earlier balance of one account and one asset: the first that the node has stored for a block
+	// of this time or later. Without one, the page has the current balance. Nodes of release 0.4.0 refuse the query.
+	NotBefore time.Time
 }
 
 // CursorAt returns the position at the start of a block, in the chain of a genesis hash.

@@ -50,9 +50,19 @@ func (c *Client) WaitEntries(ctx context.Context, q api.EntryQuery, wait time.Du
 
 // Balances is a page of the balances of some accounts, or of all, at the page's own height.
 func (c *Client) Balances(ctx context.Context, q api.BalanceQuery) (*api.BalancePage, error) {
-	page, err := get[api.BalancePage](ctx, c, "/balances", selection(q.Accounts, q.Assets, q.Cursor, q.Limit))
-	return page, explainNoEntries(err)
+	query := selection(q.Accounts, q.Assets, q.Cursor, q.Limit)
+	if q.NotBefore.IsZero() {
+		page, err := get[api.BalancePage](ctx, c, "/balances", query)
+		return page, explainNoEntries(err)
+	}
+
+	query.Set("notBefore", q.NotBefore.UTC().Format(time.RFC3339Nano))
+	page, err := get[earlierBalances](ctx, c, "/balances", query)
+	return (*api.BalancePage)(page), explainNoEntries(err)
 }
+
+// earlierBalances is a page whose height does not show that its node is behind.
+type earlierBalances api.BalancePage
 
 // selection returns the parameters that entries and balances share.
 func selection(accounts []chain.Address, assets []string, cursor string, limit int) url.Values {

@@ -37,7 +37,7 @@ type Request struct {
 // ErrTooLong means that there are more changes than [Request.Most].
 var ErrTooLong = errors.New("the account has a long history")
 
-// Read makes a list. It reads backwards, since only the current balance is known.
+// Read makes a list. It reads backwards from the first balance that the node knows after the period.
 func Read(ctx context.Context, c *client.Client, request Request) (*List, error) {
 	list, err := read(ctx, c, request, true)
 	if errors.Is(err, client.ErrNoEntries) {
@@ -84,6 +84,12 @@ func read(ctx context.Context, c *client.Client, request Request, hasEntries boo
 	}
 
 	s := newSteps(c, request, account.Protocol, hasEntries)
+	if earlier := earlierBalance(ctx, c, request, account); earlier != nil {
+		w.height = earlier.Height
+		w.oldest = earlier.Height + 1 // the node must know the changes up to that balance
+		w.balance = earlier.Balances[0].Amount
+		s.endWith(earlier.Time.Time)
+	}
 	for {
 		next, err := s.next(ctx)
 		if err != nil {
@@ -108,6 +114,18 @@ func read(ctx context.Context, c *client.Client, request Request, hasEntries boo
 	slices.Reverse(list.Incomplete)
 	list.Gap, err = statement.FindGap(ctx, BlockTime(c), s.firstBlock, list.From, list.Period.Since)
 	return list, err
+}
+
+// earlierBalance returns the account's balance soon after a period that has ended, or nil.
+func earlierBalance(ctx context.Context, c *client.Client, request Request, now *api.Account) *api.BalancePage {
+	if now.BlockTime == nil || !request.Period.EndsBy(now.BlockTime.Time) {
+		return nil
+	}
+	page := statement.BalanceAfter(ctx, c, api.BalanceQuery{Accounts: []chain.Address{request.Account}}, request.Period)
+	if page == nil || len(page.Balances) != 1 {
+		return nil
+	}
+	return page
 }
 
 // progressEvery is the number of changes between two reports.

@@ -74,6 +74,15 @@ func newSteps(c *client.Client, request Request, protocol uint64, hasEntries boo
 	return s
 }
 
+// endWith leaves out the blocks after a time. Call it before the first step.
+func (s *steps) endWith(last time.Time) {
+	until := last.Add(time.Millisecond)
+	s.historyQuery.Set("until", until.UTC().Format(time.RFC3339Nano))
+	if s.entryQuery != nil {
+		s.entryQuery.Until = until
+	}
+}
+
 // next returns the next older step, or nil after the oldest.
 func (s *steps) next(ctx context.Context) (*step, error) {
 	if err := s.readHistory(ctx); err != nil {

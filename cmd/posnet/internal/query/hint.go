@@ -19,6 +19,8 @@ import (
 const (
 	// hintedAssets is how many assets a hint names. They are the oldest, so that later imitations cannot displace them.
 	hintedAssets = 10
+	// hintPage is how many balances a hint reads at a time. Strangers can give an account any number.
+	hintPage = 200
 	// hintTimeout is how long a hint may delay a command.
 	hintTimeout = 3 * time.Second
 )
@@ -27,6 +29,7 @@ const (
 type assetHint struct {
 	account chain.Address
 	others  []api.Balance // in the order of their issue
+	partial bool          // it may have more
 }
 
 // readAssetHint returns no hint for JSON, which programs read. A hint never fails a command: older nodes cannot list
@@ -38,12 +41,19 @@ func readAssetHint(ctx context.Context, c *client.Client, output string, account
 	ctx, cancel := context.WithTimeout(ctx, hintTimeout)
 	defer cancel()
 
-	all, err := readBalances(ctx, c, account)
-	if err != nil {
-		return assetHint{}
+	hint := assetHint{account: account, partial: true}
+	q := api.BalanceQuery{Accounts: []chain.Address{account}, Assets: []string{api.AllAssets}, Limit: hintPage}
+	for hint.partial && len(hint.others) <= hintedAssets {
+		page, err := c.Balances(ctx, q)
+		if err != nil {
+			return assetHint{}
+		}
+		others := slices.DeleteFunc(page.Balances, func(b api.Balance) bool { return b.Asset == api.AssetPOS || b.Amount == 0 })
+		hint.others = append(hint.others, others...)
+		hint.partial = page.Next != ""
+		q.Cursor = page.Next
 	}
-	others := slices.DeleteFunc(all.Balances, func(b api.Balance) bool { return b.Asset == api.AssetPOS || b.Amount == 0 })
-	return assetHint{account: account, others: others}
+	return hint
 }
 
 // write names the assets and the command for their statements, to which it adds flags. It never chooses among several
@@ -75,7 +85,10 @@ func (h assetHint) amounts() string {
 		amounts = append(amounts, assets.UnitOfBalance(balance).Amount(balance.Amount))
 	}
 
-	if more := len(h.others) - len(amounts); more > 0 {
+	switch more := len(h.others) - len(amounts); {
+	case h.partial:
+		amounts = append(amounts, fmt.Sprintf("and at least %d more that 'posnet query balances' lists", more))
+	case more > 0:
 		amounts = append(amounts, fmt.Sprintf("and %d more that 'posnet query balances' lists", more))
 	}
 	return strings.Join(amounts, ", ")

@@ -37,7 +37,7 @@ Fees are in the statement of POS, also those for paying another asset. An issuer
 
 Without a period, the statement begins at the node's first block. --output csv writes it for a spreadsheet.
 
-The command reads all entries from the start of the period until now. --timeout limits each request, not the whole command.`,
+--timeout limits each request, not the whole command.`,
 		Example: `  posnet query statement alice.pem --month 2026-03 --time-zone Europe/Berlin
   posnet query statement alice.pem --asset EURB.812.3
   posnet query statement pos1… --since 2026-01-01 --until 2027-01-01 -o csv > 2026.csv`,
@@ -93,7 +93,8 @@ func (f *statementFlags) run(cmd *cobra.Command, args []string) error {
 		return err
 	}
 
-	if !cmd.Flags().Changed("asset") && len(s.OtherAssets) > 0 {
+	mayHaveOthers := len(s.OtherAssets) > 0 || f.Output == cli.FormatCSV
+	if !cmd.Flags().Changed("asset") && mayHaveOthers {
 		readAssetHint(ctx, c, f.Output, account).write(cmd.ErrOrStderr(), periodFlags(cmd)...)
 	}
 	return nil
@@ -164,6 +165,8 @@ func (f *statementFlags) read(
 		Genesis:   genesis,
 		BlockTime: changes.BlockTime(c),
 		Progress:  func(entries int) { progress.Show(fmt.Sprintf("%d entries read", entries)) },
+
+		OmitOtherAssets: f.Output == cli.FormatCSV,
 	}
 	return reader.Read(ctx, account, f.asset, p)
 }
