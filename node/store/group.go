@@ -152,6 +152,7 @@ func (g *group) write() error {
 		b.recordCount(g.tip.Height, records+g.growth)
 	}
 	b.set(tipKey, encodeTip(g.tip))
+	b.keep(s.usable()) // the disk may have failed while the blocks were executed, and Pebble may then block forever
 
 	doing := fmt.Sprintf("commit block %d", g.tip.Height)
 	err := s.finish(b, doing, pebble.Sync)

@@ -176,3 +176,57 @@ func TestGroupsWriteTheTreeAsFastAsTheirBlocksMakeIt(t *testing.T) {
 		mustClose(t, s)
 	}
 }
+
+func TestADiskThatFillsWithinAGroupKeepsTheBlocksBeforeThat(t *testing.T) {
+	t.Parallel()
+	fs := vfs.NewMem()
+	setFree := func(bytes uint64) { fs.TestingSetDiskUsage(vfs.DiskUsage{AvailBytes: bytes, TotalBytes: 1 << 30}) }
+	setFree(1 << 30)
+	opts := Options{TreeBufferHeights: 2}
+	s := mustRun(t, fs, opts, 2)
+
+	height := 3
+	n, err := commitGroup(s, 3, 8, func() {
+		height++
+		if height == 6 {
+			setFree(MinFree)
+		}
+	})
+	if n != 3 || err != nil {
+		t.Fatalf("%d blocks are committed (%v), want 3", n, err)
+	}
+	if _, err := commitGroup(s, 6, 8, func() {}); !errors.Is(err, ErrNoSpace) {
+		t.Fatalf("the next group gave %v, want %v", err, ErrNoSpace)
+	}
+
+	setFree(1 << 30)
+	if n, err := commitGroup(s, 6, 8, func() {}); n != 3 || err != nil {
+		t.Fatalf("with room again, %d blocks are committed (%v), want 3", n, err)
+	}
+	mustClose(t, s)
+	again := mustOpen(t, fs, opts)
+	defer mustClose(t, again)
+	if err := check(again); err != nil {
+		t.Errorf("after a restart: %v", err)
+	}
+}
+
+func TestAGroupIsNotWrittenAfterAnotherWriterHasFailed(t *testing.T) {
+	t.Parallel()
+	var syncs atomic.Int64
+	s := mustRun(t, watchLogSyncs(func() error { syncs.Add(1); return nil }), Options{}, 2)
+	defer s.Close()
+	first, err := next(s, 3)
+	if err != nil {
+		t.Fatal(err)
+	}
+	syncs.Store(0)
+
+	n, err := s.CommitAll(first, func(*Staged) *Commit {
+		_ = s.fail("prune", errDisk) // CommitAll returns it
+		return nil
+	})
+	if n != 0 || !errors.Is(err, ErrFatal) || syncs.Load() != 0 {
+		t.Errorf("%d blocks with %d syncs (%v), want none and the fatal error", n, syncs.Load(), err)
+	}
+}
