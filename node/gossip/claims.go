@@ -69,11 +69,18 @@ func (n *Network) sendClaims() {
 
 	encoded := string(chain.Encode(own))
 	for _, l := range n.admittedLinks(n.roster) {
+		busy := l.sendingClaims.Swap(true)
+		if busy {
+			continue // the next round sends what has changed
+		}
 		sent := l.sentClaims.Swap(encoded)
 		if sent == encoded {
+			l.sendingClaims.Store(false)
 			continue
 		}
+
 		n.background(requestTimeout, func(ctx context.Context) {
+			defer l.sendingClaims.Store(false)
 			_, err := n.ask(ctx, l.id, n.protos.claims, own, 1, 0)
 			if err != nil && !isUnsupported(err) { // a node of an older version is not asked again
 				l.sentClaims.Store("")

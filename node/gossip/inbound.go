@@ -112,12 +112,15 @@ func (n *Network) onHello(l *link, processID [processIDBytes]byte, conn network.
 	l.processID = processID
 	l.mu.Unlock()
 	l.clique.store(chain.Hash{})
-	l.guests.sent.Store(nil) // the peer may have received the list on a link that has ended since
+
+	// The peer may have received both on a link that has ended since, also without a restart.
+	l.guests.sent.Store(nil)
+	l.sentClaims.Store("")
+
 	if before == [processIDBytes]byte{} {
 		n.logPeer(l, true)
 		return
 	}
-	l.sentClaims.Store("") // the peer forgets them with its connection, also without a restart
 	if before == processID {
 		return
 	}

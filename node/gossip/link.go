@@ -43,11 +43,13 @@ type link struct {
 	frames, bytes, requests, mesh *rate.Limiter // of what the peer sends
 	activeRequests                atomic.Int32  // requests of the peer that are being served
 
-	height     atomic.Uint64
-	base       atomic.Uint64
-	latency    atomic.Int64
-	claims     atomic.Pointer[claims] // nil until the peer has sent them
-	sentClaims atomic.Value           // the encoded claims of this node that the peer has, as a string
+	height  atomic.Uint64
+	base    atomic.Uint64
+	latency atomic.Int64
+
+	claims        atomic.Pointer[claims] // nil until the peer has sent them
+	sentClaims    atomic.Value           // the encoded claims of this node that the peer has, as a string
+	sendingClaims atomic.Bool            // one request at a time, so that older claims cannot overtake newer ones
 
 	heard     lastTime     // any frame or message of the peer
 	sentTxs   lastTime     // a message of the peer with transactions
