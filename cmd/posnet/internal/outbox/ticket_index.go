@@ -138,7 +138,8 @@ func (b *Box) fileSystemTime() (int64, error) {
 	return modifiedAt(b.dir)
 }
 
-// modifiedAt opens the directory, so that a network file system asks its server.
+// modifiedAt opens the directory, so that a network file system asks its server. A change of its status counts too: a
+// backup that is copied over the outbox brings back an old index with its time, but leaves the newer records.
 func modifiedAt(dir string) (int64, error) {
 	f, err := os.Open(dir)
 	if err != nil {
@@ -150,7 +151,8 @@ func modifiedAt(dir string) (int64, error) {
 	if err != nil {
 		return 0, err
 	}
-	return info.ModTime().UnixNano(), nil
+	changed, err := statusChangedAt(f)
+	return max(info.ModTime().UnixNano(), changed), err
 }
 
 // completeIndex returns an index with every record, and makes it if necessary. The error lists the files that it could
