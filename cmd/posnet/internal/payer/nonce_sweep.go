@@ -18,9 +18,9 @@ const (
 	sweepTime    = 2 * time.Second
 )
 
-// Sweep finishes the payments of earlier calls that did not wait, if the nodes report them as final or cancelled. It
-// sends nothing. A payment that has failed stays until 'posnet tx resume' has reported that. The entry of the
-// next order is left to that order.
+// Sweep finishes the payments of earlier calls that did not wait, if the nodes report them as final or, with an ordinary
+// nonce, as cancelled. It sends nothing. Any other outcome stays until 'posnet tx resume' has reported it. The entry of
+// the next order is left to that order.
 func (e *Engine) Sweep(ctx context.Context, next Order) {
 	ctx, cancel := context.WithTimeout(ctx, sweepTime)
 	defer cancel()

@@ -19,9 +19,12 @@ func (c *call) sweepTickets(ctx context.Context) {
 	}
 }
 
-// finishTicketIfKnown finishes a record whose own transaction has used its ticket. Any other outcome has to be reported.
+// finishTicketIfKnown finishes a record whose own payment has used its ticket. Any other outcome has to be reported.
 func (c *call) finishTicketIfKnown(ctx context.Context, record *outbox.Ticket) {
 	tx := transactionOf(record)
+	if settlement.IsCancellation(tx) {
+		return // 'posnet tx resume' exits with 1 for it
+	}
 	onChain, err := tryingOnce(c.nodes).Ticket(ctx, record.From, record.Nonce, false)
 	if err != nil || onChain.UsedBy == nil || onChain.UsedBy.Id != tx.ID() {
 		return
@@ -40,9 +43,6 @@ func (c *call) finishTicketIfKnown(ctx context.Context, record *outbox.Ticket) {
 	}
 
 	now.State = settlement.Final
-	if settlement.IsCancellation(tx) {
-		now.State = settlement.Cancelled
-	}
 	now.Files = nil
 	_ = box.PutTicket(now) // otherwise the next call asks again
 }
