@@ -58,12 +58,13 @@ func (s *Server) acquireBatchWaiter(c echo.Context, transactions int) (release f
 	if err != nil {
 		return nil, err
 	}
-	if !s.waitingTxSlots.TryAcquire(int64(transactions)) {
+	client := clientOf(c)
+	if !s.waitingTxSlots.TryAcquireN(client, transactions) {
 		releaseWaiter()
 		return nil, fail(api.CodeTooManyWaiters, "too many transactions are waited for already; come back, or ask without wait=final")
 	}
 	return func() {
-		s.waitingTxSlots.Release(int64(transactions))
+		s.waitingTxSlots.ReleaseN(client, transactions)
 		releaseWaiter()
 	}, nil
 }

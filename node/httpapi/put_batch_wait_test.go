@@ -4,6 +4,8 @@ import (
 	"context"
 	"io"
 	"net/http"
+	"net/http/httptest"
+	"strings"
 	"testing"
 
 	"github.com/posnet/posnet/hack/testing/httpapitest"
@@ -175,6 +177,22 @@ func TestAPutThatMayNotWaitSubmitsNothing(t *testing.T) {
 			w.putBatch(shortWait, second...).hasOutcomes("pending", "pending") // the slots are free again
 		})
 	}
+}
+
+func TestOneClientLeavesOthersAQuarterOfTheWaitingTransactions(t *testing.T) {
+	t.Parallel()
+	w := newVersion3World(t)
+	w.watch(httpapi.Limits{WaitingTxs: 4}).duringWait = func() {
+		w.putBatch(shortWait, w.withTicket(3)).fails(api.CodeTooManyWaiters)
+
+		body := strings.NewReader(putBatchBody(w.withTicket(4)))
+		other, answer := httptest.NewRequest(http.MethodPut, httpapi.BasePath+"/transactions"+shortWait, body), httptest.NewRecorder()
+		other.RemoteAddr = "127.0.0.2:1234"
+		w.server.Handler().ServeHTTP(answer, other)
+		w.read(answer).is(http.StatusOK, nil)
+		w.Forge()
+	}
+	w.putBatch(longWait, w.withTicket(0), w.withTicket(1), w.withTicket(2)).hasOutcomes("final 2", "final 2", "final 2")
 }
 
 func TestAPutNeedsTheSlotsOfABatch(t *testing.T) {

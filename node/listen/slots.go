@@ -40,23 +40,29 @@ func NewSlots(all, one int) *Slots { return &Slots{all: all, one: one, by: map[n
 func MaxPerClient(all int) int { return all - all/4 }
 
 // TryAcquire takes a slot for a client, if there is one for it.
-func (s *Slots) TryAcquire(client netip.Prefix) bool {
+func (s *Slots) TryAcquire(client netip.Prefix) bool { return s.TryAcquireN(client, 1) }
+
+// TryAcquireN takes n slots for a client, or none.
+func (s *Slots) TryAcquireN(client netip.Prefix, n int) bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if s.taken >= s.all || s.by[client] >= s.one {
+	if s.taken+n > s.all || s.by[client]+n > s.one {
 		return false
 	}
-	s.taken++
-	s.by[client]++
+	s.taken += n
+	s.by[client] += n
 	return true
 }
 
 // Release gives back a slot that [Slots.TryAcquire] took for a client.
-func (s *Slots) Release(client netip.Prefix) {
+func (s *Slots) Release(client netip.Prefix) { s.ReleaseN(client, 1) }
+
+// ReleaseN gives back the slots that [Slots.TryAcquireN] took for a client.
+func (s *Slots) ReleaseN(client netip.Prefix, n int) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.taken--
-	s.by[client]--
+	s.taken -= n
+	s.by[client] -= n
 	if s.by[client] == 0 {
 		delete(s.by, client)
 	}
