@@ -23,14 +23,8 @@ type History struct {
 // ErrGap means that a removed block is missing that changed the validators.
 var ErrGap = errors.New("this node has no record of how the validators changed before its first block, and cannot show that today's are those of the chain: ask a node that has all blocks")
 
-// Prove makes the proof of transaction i of txs, the body of the block of a height, which must be among those that are not removed.
-func Prove(ctx context.Context, g *chain.Genesis, h *History, height uint64, txs [][]byte, i int) (*Proof, error) {
-	path := append([]chain.Hash{}, chain.MerkleProof(txs, i)...)
-	return ProveTransaction(ctx, g, h, height, Transaction{Bytes: txs[i], Index: uint64(i), Count: uint64(len(txs)), Path: path})
-}
-
-// ProveTransaction is [Prove] for a caller that knows the transaction's place below the root of its block.
-func ProveTransaction(ctx context.Context, g *chain.Genesis, h *History, height uint64, placed Transaction) (*Proof, error) {
+// Prove makes the proof of a transaction in the block of a height, which must be among those that are not removed.
+func Prove(ctx context.Context, g *chain.Genesis, h *History, height uint64, placed Transaction) (*Proof, error) {
 	tx, err := chain.DecodeTx(placed.Bytes)
 	if err != nil {
 		return nil, err

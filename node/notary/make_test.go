@@ -87,7 +87,7 @@ func TestAGapIsAnErrorUnlessTheValidatorsBridgeIt(t *testing.T) {
 	prove := func(height, first uint64) error {
 		h := w.history(first)
 		h.Kept = nil
-		_, err := Prove(t.Context(), w.genesis, h, height, [][]byte{w.memo(Memo(document32))}, 0)
+		_, err := Prove(t.Context(), w.genesis, h, height, placed([][]byte{w.memo(Memo(document32))}, 0))
 		return err
 	}
 	if err := prove(2, 2); err != nil {

@@ -92,7 +92,7 @@ func (w *recoveredWorld) proveAt(height, first uint64) *Proof {
 	w.t.Helper()
 	h := w.history(first)
 	h.Recoveries = w.list
-	p, err := Prove(w.t.Context(), w.genesis, h, height, w.bodies[height-1], 0)
+	p, err := Prove(w.t.Context(), w.genesis, h, height, placed(w.bodies[height-1], 0))
 	if err != nil {
 		w.t.Fatal(err)
 	}

@@ -91,7 +91,7 @@ func vectors(t *testing.T) (all []vector) {
 	changed := twoChanges(t)
 	const first = 25 // the node that makes it has removed both changes
 	long := func() *Proof {
-		p, err := Prove(t.Context(), changed.genesis, changed.history(first), 31, changed.bodies[30], 1)
+		p, err := Prove(t.Context(), changed.genesis, changed.history(first), 31, placed(changed.bodies[30], 1))
 		if err != nil {
 			t.Fatal(err)
 		}

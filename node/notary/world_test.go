@@ -159,7 +159,13 @@ func (w *world) history(first uint64) *History {
 // prove makes the proof of the first transaction of the last block.
 func (w *world) prove(first uint64) (*Proof, error) {
 	height := uint64(len(w.blocks))
-	return Prove(w.t.Context(), w.genesis, w.history(first), height, w.bodies[height-1], 0)
+	return Prove(w.t.Context(), w.genesis, w.history(first), height, placed(w.bodies[height-1], 0))
+}
+
+// placed is transaction i of a block's body, with its path to the root.
+func placed(txs [][]byte, i int) Transaction {
+	path := append([]chain.Hash{}, chain.MerkleProof(txs, i)...)
+	return Transaction{Bytes: txs[i], Index: uint64(i), Count: uint64(len(txs)), Path: path}
 }
 
 func (w *world) mustProve(first uint64) *Proof {

@@ -28,7 +28,7 @@ func (c *Chain) Proof(ctx context.Context, tx *httpapi.Tx) (*notary.Proof, error
 	history.Read = c.withoutBodies(v, history)
 
 	placed := notary.Transaction{Bytes: tx.Raw, Index: included.Index, Count: included.Count, Path: included.Path}
-	return notary.ProveTransaction(ctx, c.from.Genesis, history, tx.Height, placed)
+	return notary.Prove(ctx, c.from.Genesis, history, tx.Height, placed)
 }
 
 // withoutBodies returns a reader for a history of a view that takes headers from the cache.
