@@ -140,6 +140,8 @@ type Chain interface {
 	// Pool lists waiting transactions in order of arrival: those with Seq above
 	// after, at most limit.
 	Pool(after uint64, limit int) PoolPage
+	// PoolOf is Pool for the transactions of one sender. Total and Bytes are still those of the whole pool.
+	PoolOf(from chain.Address, after uint64, limit int) PoolPage
 }
 
 // Freshness is what a client needs to decide whether to trust the answers of a node.

@@ -20,6 +20,7 @@ import (
 type busyWorld struct {
 	*world
 	lone     chain.Address // has received only the first payment
+	hash     chain.Hash    // of block 2
 	payments [][]byte      // the first has a ticket, and the second an ordinary nonce
 }
 
@@ -35,6 +36,7 @@ func newBusyWorld(t *testing.T, count int) *busyWorld {
 		waiting = append(waiting, w.withTicket(n))
 	}
 	w.ForgeWith(w.payments)
+	w.hash = w.Status().BlockHash
 	w.SubmitAll(t.Context(), waiting)
 	return w
 }
@@ -55,7 +57,8 @@ func (w *busyWorld) smallAnswers() [][3]string {
 		v1 + "/blockchain", v1 + "/blocks/2?limit=1&cursor=50", v1 + "/blocks/2/draw",
 		v1 + "/events?cursor=" + w.position(2, 1), v1 + "/events?cursor=" + w.Start() + "&accounts=" + w.lone.String(),
 		v1 + "/entries?accounts=" + w.lone.String(), v1 + "/entries?limit=1&since=2026-01-01T00:00:00Z&cursor=" + w.position(2, 50),
-		v1 + "/transaction/transaction_pool?limit=1",
+		v1 + "/transaction/transaction_pool?limit=1", v1 + "/transaction/transaction_pool?from=" + w.lone.String(),
+		v1 + "/blocks/" + w.hash.String() + "?limit=1", v1 + "/blocks/" + w.hash.String() + "/draw",
 		"/blocks", "/blocks/2", "/transactions/" + idOf(ticket),
 	} {
 		requests = append(requests, [3]string{http.MethodGet, path})
@@ -102,10 +105,12 @@ func TestABlockThatWasJustReadIsGoneOncePruned(t *testing.T) {
 	w := newVersion3World(t)
 	raw := w.withTicket(0)
 	w.Commit(raw)
+	hash := w.Status().BlockHash
 	tip := w.Forge()
 	gone := map[string]string{
 		"/blocks/2": api.CodePruned, "/blocks/2/draw": api.CodePruned, "/events?cursor=" + w.position(2, 0): api.CodePruned,
 		"/transactions/" + idOf(raw): api.CodeTxNotFound, "/transactions/" + idOf(raw) + "/proof": api.CodeTxNotFound,
+		"/blocks/" + hash.String(): api.CodeBlockNotFound,
 	}
 	for path := range gone {
 		w.get(path).is(http.StatusOK, nil)

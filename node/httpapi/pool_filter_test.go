@@ -34,3 +34,21 @@ func TestThePagesOfOneSenderSkipTheRestOfThePool(t *testing.T) {
 	}
 	w.get("/transaction/transaction_pool?from=pos1x").fails(api.CodeBadParameter)
 }
+
+func TestTheTicketsAndNoncesOfOneSenderAreListedInTheirOrderOfArrival(t *testing.T) {
+	t.Parallel()
+	w := newVersion3World(t)
+	raws := [][]byte{w.withTicket(7), w.Transfer(2, 1), w.withTicket(3), w.Transfer(1, 1)}
+	w.SubmitAll(t.Context(), raws)
+
+	c, cursor := w.client(), new(string)
+	for i, raw := range raws {
+		page, err := c.PoolOf(t.Context(), w.Faucet.Public(), *cursor, 1)
+		if err != nil || len(page.Transactions) != 1 || page.Transactions[0].Id.String() != idOf(raw) {
+			t.Fatalf("page %d: got %+v, %v; want %s", i, page, err, idOf(raw))
+		}
+		if cursor = page.Next; (cursor == nil) != (i == len(raws)-1) {
+			t.Fatalf("page %d of %d has the next page %v", i, len(raws), cursor)
+		}
+	}
+}

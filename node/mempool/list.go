@@ -56,6 +56,20 @@ func (p *Pool) List(after uint64, limit int) []*Tx {
 	return page
 }
 
+// ListOf is [Pool.List] for the transactions of one sender. It reads no others.
+func (p *Pool) ListOf(from chain.Address, after uint64, limit int) []*Tx {
+	var own []*Tx
+	p.mu.RLock()
+	if a := p.accounts[from]; a != nil {
+		own = slices.Concat(a.txs, a.tickets)
+	}
+	p.mu.RUnlock()
+
+	own = slices.DeleteFunc(own, func(tx *Tx) bool { return tx.Seq <= after })
+	slices.SortFunc(own, byArrival)
+	return own[:min(max(limit, 0), len(own))]
+}
+
 // Arrived is the sequence number of the last transaction that was admitted.
 func (p *Pool) Arrived() uint64 {
 	p.mu.RLock()

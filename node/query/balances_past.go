@@ -36,15 +36,15 @@ func (c *Chain) rewind(scan *balanceScan, q *api.BalanceQuery, page *api.Balance
 	if checkpoint == nil {
 		return err
 	}
-	header, err := readHeader(scan.view, checkpoint.Height)
+	head, err := c.head(scan.view, checkpoint.Height)
 	if err != nil {
 		return err
 	}
 
 	scan.state = pastState{key: key, Checkpoint: checkpoint}
 	page.Height = checkpoint.Height
-	page.BlockHash = header.Hash()
-	page.Time = api.TimeOfMillis(header.Time)
+	page.BlockHash = head.Hash
+	page.Time = api.TimeOfMillis(head.Header.Time)
 	return nil
 }
 

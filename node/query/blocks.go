@@ -81,16 +81,22 @@ func (c *Chain) head(from blockSource, height uint64) (*httpapi.BlockHead, error
 	})
 }
 
-// readHeader decodes no more than the header of a block.
-func readHeader(from blockSource, height uint64) (h chain.Header, err error) {
-	raw, err := from.Block(height)
-	if err == nil {
-		raw, err = chain.CutHeader(raw)
+// heightOf is [store.Store.HeightOf], but takes the hashes of blocks from the cache.
+func (c *Chain) heightOf(hash chain.Hash) (uint64, error) {
+	places, err := c.from.Store.BlockPlaces(hash)
+	if err != nil {
+		return 0, err
 	}
-	if err == nil {
-		err = chain.Decode(raw, &h, chain.MaxBlockBytes)
+	for _, at := range places {
+		head, err := c.head(c.from.Store, at.Height)
+		if err != nil {
+			return 0, err
+		}
+		if head.Hash == hash {
+			return at.Height, nil
+		}
 	}
-	return h, err
+	return c.from.Store.HeightOf(hash)
 }
 
 // blockReader keeps the block that it read last.

@@ -150,7 +150,7 @@ func (c *Chain) RawBlock(_ context.Context, height uint64) ([]byte, error) {
 
 // BlockByHash implements httpapi.Chain.
 func (c *Chain) BlockByHash(ctx context.Context, hash chain.Hash) (*httpapi.Block, error) {
-	height, err := c.from.Store.HeightOf(hash)
+	height, err := c.heightOf(hash)
 	if err != nil {
 		return nil, notFound(err)
 	}

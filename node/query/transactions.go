@@ -6,6 +6,7 @@ import (
 
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/httpapi"
+	"github.com/posnet/posnet/node/mempool"
 	"github.com/posnet/posnet/node/store"
 )
 
@@ -112,9 +113,18 @@ func (c *Chain) WaitFinal(ctx context.Context, id chain.Hash) error {
 // Pool implements httpapi.Chain.
 func (c *Chain) Pool(after uint64, limit int) httpapi.PoolPage {
 	pool := c.from.Pool()
-	s := pool.Stats()
+	return poolPage(pool.Stats(), pool.List(after, limit))
+}
+
+// PoolOf implements httpapi.Chain.
+func (c *Chain) PoolOf(from chain.Address, after uint64, limit int) httpapi.PoolPage {
+	pool := c.from.Pool()
+	return poolPage(pool.Stats(), pool.ListOf(from, after, limit))
+}
+
+func poolPage(s mempool.Stats, txs []*mempool.Tx) httpapi.PoolPage {
 	page := httpapi.PoolPage{Total: s.Transactions, Bytes: s.Bytes}
-	for _, tx := range pool.List(after, limit) {
+	for _, tx := range txs {
 		page.Txs = append(page.Txs, httpapi.PoolTx{Raw: tx.Raw, Seq: tx.Seq})
 	}
 	return page

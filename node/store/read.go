@@ -81,6 +81,13 @@ func (s *Store) HeightOf(hash chain.Hash) (height uint64, err error) {
 	return height, wrap(doing, err)
 }
 
+// BlockPlaces returns where the block with a hash may be, without reading it. The caller compares the hashes. If none
+// matches, [Store.HeightOf] may still find the block in an index of an older format.
+func (s *Store) BlockPlaces(hash chain.Hash) ([]TxLocation, error) {
+	places, err := read(s, func(v *View) ([]TxLocation, error) { return v.places(hashPlaceSpace, hash) })
+	return places, wrap(fmt.Sprintf("read where block %s is", hash), err)
+}
+
 // Tx returns where the transaction with an id may be: the places of all whose ids begin with the same 8 bytes, in the order of
 // their heights, which is nearly always one. The caller compares the ids.
 func (s *Store) Tx(id chain.Hash) ([]TxLocation, error) {
