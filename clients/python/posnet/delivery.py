@@ -19,7 +19,6 @@ from .outcomes import Holder, Outcome, Verdict, equal, judge, parse_outcome
 from .parts import weight_of
 from .shared_requests import Report
 from .sharing import Sharing
-from .tickets import is_ticket
 from .transactions import Signed
 from .transport import Endpoint
 
@@ -63,8 +62,9 @@ class Delivery:
         self.was_open = False  # the transaction was pending, or a request without an answer may have delivered it
         self._requests = 0
         self._first_by: str | None = None
-        self._pending = False  # a node has answered "pending", so the requests wait
-        self._always_waits = is_ticket(self.signed.tx.nonce)  # no other payment needs its first answer for a nonce
+        # A node has answered "pending", so the requests wait. The first does not: during a wait, a node up to release
+        # 0.4.0 can accept a transaction, drop it and refuse it, which would look like proof that no node has it.
+        self._pending = False
         self._shares_until = Deadline(_LONGEST_SHARING if self.nodes.are_several else None)
 
     def run(self) -> Decision | RaiseFee:
@@ -127,7 +127,7 @@ class Delivery:
             try:
                 waited = self._pending
                 answer = self._put(node, round_number)
-                if not (waited or self._always_waits) and answer.synced and self._pending:
+                if not waited and answer.synced and self._pending:
                     waited = True
                     answer = self._put(node, round_number)
                 decision = self._decide(answer)
@@ -154,7 +154,7 @@ class Delivery:
             f"/transactions/{tx.id}",
             lambda json: parse_outcome(tx, json),
             body=self.signed.text.encode(),
-            wait=WAIT if self._pending or self._always_waits else 0,
+            wait=WAIT if self._pending else 0,
         )
 
         self._requests += 1

@@ -158,7 +158,8 @@ class Nodes:
             value = request.parse(response.json())
             height = request.height(value) if request.height else None
         except MALFORMED as error:
-            raise Failure(Kind.TEMPORARY, "bad_answer", f"{node.url} sent a malformed answer: {error!r}") from None
+            message = f"{node.url} sent a malformed answer: {error!r}"
+            raise Failure(Kind.TEMPORARY, "bad_answer", message, response=response) from None
 
         # For a transaction, an answer from a lower height still shows that the node has accepted it.
         if request.body is None and height is not None and height < min_height:

@@ -27,6 +27,7 @@ from .threads import PATIENCE, Arrivals, ending, start
 from .ticket_node import named
 
 SIGNED = keys.sign(KEY, named("other", PAYMENT), GENESIS, Deadline(None))
+_PAGES = [200, 400, 403, 405, 413, 414, 501]  # statuses of a proxy that does not pass a route on
 
 
 def pending(tx: Transaction) -> tuple[int, Any]:
@@ -95,10 +96,13 @@ class Requests(Scene):
             approvals = tuple(Approval(a["account"], a["key"], a["signature"]) for a in v["approvals"])
             self.assertEqual(Signed.approved(Transaction.from_json(v["tx"]), approvals).encode().hex(), v["signed"])
 
-    def test_a_lone_payment_makes_its_own_requests_and_its_first_submission_waits(self) -> None:
+    def test_a_lone_payment_makes_its_own_requests(self) -> None:
         self.payment("a")()
         self.assertEqual(self.counts("accounts", "ticket", "put", "shared read", "shared put"), [1, 2, 1, 0, 0])
-        self.assertEqual(query(self.node.paths("put")[0])["wait"], "final")
+
+    def test_a_lone_payment_that_a_released_node_accepts_and_drops_during_a_wait_is_not_refused(self) -> None:
+        self.node.on_put = lambda tx: REFUSAL if "wait" in query(self.node.paths("put")[-1]) else pending(tx)
+        self.assertRaises(posnet.OutcomeUnknown, self.payment("a"))
 
     def test_payments_deals_and_cancellations_share_one_read_and_one_submission(self) -> None:
         deal = functools.partial(self.net.pay_deal, KEY, "b", [posnet.Part(RECIPIENT, 1), posnet.Part(OTHER, 2)])
@@ -280,7 +284,7 @@ class Submissions(Scene):
 
 class MissingRoutes(Scene):
     def test_nothing_is_shared_for_a_minute_after_a_route_was_not_available(self) -> None:
-        for index, behaviour in enumerate([error(404, "not_found"), *map(page, [400, 403, 405, 413, 414, 501])]):
+        for index, behaviour in enumerate([error(404, "not_found"), *map(page, _PAGES)]):
             with self.subTest(index):
                 self.connect(self.node)
                 self.node.behaviours["shared read"] = behaviour
@@ -291,6 +295,14 @@ class MissingRoutes(Scene):
         self.sharing._requests._suspension = Deadline(0)
         self.node.behaviours.clear()
         self.assertEqual(self.together(self.payment("c"), self.payment("d")), ["paid"] * 2)
+
+    def test_a_submission_that_a_proxy_does_not_pass_on_is_not_shared_again(self) -> None:
+        for status in [301, *_PAGES]:
+            with self.subTest(status):
+                self.connect(self.node)
+                self.node.behaviours["shared put"] = page(status)
+                self.assertEqual((self.pair(), self.counts("shared put", "put")), (["paid"] * 2, [1, 2]))
+                self.assertFalse(self.sharing._requests.available)
 
     def test_an_outage_does_not_end_the_sharing(self) -> None:
         self.node.behaviours["shared read"] = page(503)
