@@ -48,10 +48,19 @@ class Gatherer(Generic[Item, Result]):
     when its last caller leaves. If the leader is interrupted, the others get no result.
     """
 
-    def __init__(self, send: Callable[[list[Item], Deadline], Sequence[Result | None]], capacity: int) -> None:
-        """`send` returns one result for each item. The sizes of a group's items add up to at most `capacity`."""
+    def __init__(
+        self,
+        send: Callable[[list[Item], Deadline], Sequence[Result | None]],
+        capacity: int,
+        sends_one: Callable[[], bool] = lambda: False,
+    ) -> None:
+        """`send` returns one result for each item. The sizes of a group's items add up to at most `capacity`.
+
+        While `sends_one` holds, a group of one is sent like any other.
+        """
         self._send = send
         self._capacity = capacity
+        self._sends_one = sends_one
         self._lock = threading.Lock()
         self._waiting: list[_Call[Item, Result]] = []
         self._size = 0  # of the waiting items
@@ -59,11 +68,11 @@ class Gatherer(Generic[Item, Result]):
 
     @contextlib.contextmanager
     def join(self, item: Item, size: int, deadline: Deadline) -> Iterator[Turn[Result]]:
-        """Waits for the call's result. A group of one sends nothing, and counts as in flight until the block ends."""
+        """Waits for the call's result. A group that is not sent counts as in flight until the block ends."""
         call: _Call[Item, Result] = _Call(item, size, deadline)
         try:
             group = self._gather(call)
-            if len(group) > 1:
+            if group and call.was_shared:
                 results = self._send([member.item for member in group], deadline)
                 for member, result in zip(group, results):
                     member.result = result
@@ -125,8 +134,9 @@ class Gatherer(Generic[Item, Result]):
         if not group:
             return
 
+        is_sent = len(group) > 1 or self._sends_one()
         for call in group:
-            call.was_shared = len(group) > 1
+            call.was_shared = is_sent
         leader = max(group, key=lambda call: call.deadline.remaining())
         self._in_flight[leader] = group
         leader.ready.set()

@@ -33,7 +33,7 @@ class Signer:
 
 
 class _LocalKey(Signer):
-    """A key in memory. It cannot hang, so it signs in the caller's thread."""
+    """A key in memory. It can neither hang nor be another key, so it needs no thread and no verification."""
 
 
 Key = Union[Ed25519PrivateKey, Signer]
@@ -81,7 +81,7 @@ def verifies(public_key: bytes, message: bytes, signature: bytes) -> bool:
 
 
 def sign(key: Key, tx: Transaction, genesis_hash: str, deadline: Deadline) -> Signed:
-    """Signs a transaction and verifies the signature. Raises Refused if the signer fails, hangs or is wrong."""
+    """Signs a transaction. Raises Refused if the signer fails or hangs, or if its signature is wrong."""
     if _needs_approval(key, tx):
         return Signed.approved(tx, (approve(key, tx.sender, tx, genesis_hash, deadline),))
     return Signed.of(tx, _signature(key, tx.message(genesis_hash), deadline))
@@ -93,7 +93,7 @@ def weight_for(key: Key, tx: Transaction) -> int:
 
 
 def approve(key: Key, account: str, tx: Transaction, genesis_hash: str, deadline: Deadline) -> Approval:
-    """Returns the key's verified approval for an account. It raises what `sign` raises."""
+    """Returns the key's approval for an account. It raises what `sign` raises."""
     signature = _signature(key, tx.approval_message(genesis_hash, account), deadline)
     return Approval(account, address_of(key), signature.hex())
 
@@ -118,13 +118,14 @@ def _needs_approval(key: Key, tx: Transaction) -> bool:
 
 def _signature(key: Key, message: bytes, deadline: Deadline) -> bytes:
     signer = as_signer(key)
-    limit = Deadline(None) if isinstance(signer, _LocalKey) else deadline
+    is_local = isinstance(signer, _LocalKey)
+    limit = Deadline(None) if is_local else deadline
     try:
         signature = bytes(memoryview(limit.run(lambda: signer.sign(message))))
     except Exception as error:
         raise Refused(f"the signer failed: {error}", code="signer_failed") from error
 
     address = signer.address
-    if not verifies(parse_address(address), message, signature):
+    if not is_local and not verifies(parse_address(address), message, signature):
         raise Refused(f"the signer did not return a signature of {address}: check its key", code="signer_failed")
     return signature

@@ -21,6 +21,7 @@ from .transactions import Transaction
 T = TypeVar("T")
 
 _SUSPENSION = 60  # seconds without sharing after a route was not available
+_BUSY = 1.0  # seconds for which a connection counts as busy after a node has answered a group of several calls
 _SHORTEST_WAIT = 0.25  # seconds, so that a call whose time is almost over does not make the others spin
 
 
@@ -55,11 +56,16 @@ class SharedRequests:
     def __init__(self, nodes: Nodes) -> None:
         self._nodes = nodes
         self._suspension = Deadline(0)
+        self._busy_until = Deadline(0)
 
     @property
     def available(self) -> bool:
         """False for a minute after a node or a proxy has lacked one of the routes."""
         return self._suspension.passed()
+
+    def is_busy(self) -> bool:
+        """Among many threads, calls often arrive one by one. A shared request then costs each less than its own."""
+        return not self._busy_until.passed()
 
     def read(self, address: str, asked: list[list[int]], deadline: Deadline) -> list[Account | None]:
         """Returns the account for each list of tickets of which a synced node reports all as unused."""
@@ -70,7 +76,7 @@ class SharedRequests:
             height=lambda found: found[0].height,
         )
 
-        for answer in self._answers(request, deadline, []):
+        for answer in self._answers(request, len(asked), deadline, []):
             if answer.synced:
                 self._nodes.prefer(answer.node)
                 account, unused = answer.value
@@ -89,7 +95,7 @@ class SharedRequests:
         )
 
         failures: list[Failure] = []
-        answer = next(self._answers(request, deadline, failures), None)
+        answer = next(self._answers(request, len(group), deadline, failures), None)
         in_doubt = any(failure.may_have_accepted and not failure.is_unknown_request for failure in failures)
         if answer is None:
             return [Report(in_doubt) for _ in group]
@@ -105,7 +111,9 @@ class SharedRequests:
 
         return [_report(outcome, in_doubt, saw_progress=bool(heights)) for outcome in outcomes]
 
-    def _answers(self, request: Request[T], deadline: Deadline, failures: list[Failure]) -> Iterator[Answer[T]]:
+    def _answers(
+        self, request: Request[T], calls: int, deadline: Deadline, failures: list[Failure]
+    ) -> Iterator[Answer[T]]:
         """Yields the answers that count, and adds the other attempts to `failures`."""
         for node in self._nodes.in_order():
             if deadline.passed() or not self.available:
@@ -116,8 +124,11 @@ class SharedRequests:
                 failures.append(failure)
                 if failure.bars_route:
                     self._suspension = Deadline(_SUSPENSION)
-            else:
-                yield answer
+                continue
+
+            if calls > 1:
+                self._busy_until = Deadline(_BUSY)
+            yield answer
 
 
 def _parse_unused(address: str, document: Any) -> tuple[Account, set[int]]:

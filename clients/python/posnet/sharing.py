@@ -27,7 +27,7 @@ _PUNCTUATION = len('"", ')
 class _Queues:
     def __init__(self, nodes: Nodes, requests: SharedRequests) -> None:
         self.assets = ConfirmedAssets(nodes)
-        self.submissions: Gatherer[Submission, Report] = Gatherer(requests.submit, _MAX_BODY_BYTES)
+        self.submissions: Gatherer[Submission, Report] = Gatherer(requests.submit, _MAX_BODY_BYTES, requests.is_busy)
 
         # The queue of an account lasts only while a call is in it.
         self.reads: weakref.WeakValueDictionary[str, Gatherer[list[int], Account]] = weakref.WeakValueDictionary()
@@ -52,7 +52,8 @@ class Sharing:
             yield None
             return
 
-        new: Gatherer[list[int], Account] = Gatherer(functools.partial(self._requests.read, address), _MAX_TICKETS)
+        send = functools.partial(self._requests.read, address)
+        new: Gatherer[list[int], Account] = Gatherer(send, _MAX_TICKETS, self._requests.is_busy)
         queue = self._queues.get().reads.setdefault(address, new)
         with queue.join(tickets, len(tickets), self._patience(deadline)) as turn:
             yield turn.result

@@ -14,7 +14,7 @@ from typing import Any
 from unittest import mock
 
 import posnet
-from posnet import Transaction, confirmed_assets, delivery, keys
+from posnet import Transaction, confirmed_assets, delivery, keys, shared_requests
 from posnet.deadline import Deadline
 from posnet.shared_requests import Submission
 from posnet.tickets import ticket_for
@@ -35,7 +35,7 @@ def pending(tx: Transaction) -> tuple[int, Any]:
 
 
 class Scene(unittest.TestCase):
-    """Pauses take no time."""
+    """Pauses take no time, and a connection is never busy."""
 
     def setUp(self) -> None:
         self.arrivals = Arrivals(self)
@@ -43,6 +43,7 @@ class Scene(unittest.TestCase):
         for patch in [
             mock.patch.object(Deadline, "sleep", lambda deadline, _: self.pauses.append(deadline)),
             mock.patch.object(logging.getLogger("posnet"), "disabled", True),
+            mock.patch.object(shared_requests, "_BUSY", 0),
         ]:
             patch.start()
             self.addCleanup(patch.stop)
@@ -103,6 +104,21 @@ class Requests(Scene):
     def test_a_lone_payment_that_a_released_node_accepts_and_drops_during_a_wait_is_not_refused(self) -> None:
         self.node.on_put = lambda tx: REFUSAL if "wait" in query(self.node.paths("put")[-1]) else pending(tx)
         self.assertRaises(posnet.OutcomeUnknown, self.payment("a"))
+
+    def test_a_lone_payment_uses_the_shared_routes_only_shortly_after_a_group(self) -> None:
+        with mock.patch.object(shared_requests, "_BUSY", PATIENCE):
+            with self.reading(2):
+                running = [start(self.payment(name)) for name in "ab"]
+            self.assertEqual([type(ending(call)) for call in running], [posnet.Receipt] * 2)
+
+            busy_until = self.sharing._requests._busy_until
+            self.node.server.exchanges.clear()
+            self.payment("c")()
+        self.assertEqual(self.counts("accounts", "put", "shared read", "shared put"), [0, 0, 1, 1])
+
+        busy_until.__init__(0)
+        self.payment("d")()
+        self.assertEqual(self.counts("accounts", "put", "shared read", "shared put"), [1, 1, 1, 1])
 
     def test_payments_deals_and_cancellations_share_one_read_and_one_submission(self) -> None:
         deal = functools.partial(self.net.pay_deal, KEY, "b", [posnet.Part(RECIPIENT, 1), posnet.Part(OTHER, 2)])
@@ -330,12 +346,15 @@ class Assets(Scene):
 
 
 class Signing(unittest.TestCase):
-    def test_only_a_key_that_can_hang_signs_in_another_thread(self) -> None:
+    def test_only_an_outside_key_signs_in_another_thread_and_is_verified(self) -> None:
         class Remote:
             public_key = KEY.public_key
             sign = KEY.sign
 
-        for key, threads in [(KEY, 0), (posnet.Signer(SENDER, KEY.sign), 1), (Remote(), 1)]:
-            with mock.patch("threading.Thread", wraps=threading.Thread) as thread:
+        for key, count in [(KEY, 0), (posnet.Signer(SENDER, KEY.sign), 1), (Remote(), 1)]:
+            with (
+                mock.patch("threading.Thread", wraps=threading.Thread) as thread,
+                mock.patch.object(keys, "verifies", wraps=keys.verifies) as verifies,
+            ):
                 self.assertEqual(keys.sign(key, SIGNED.tx, GENESIS, Deadline(PATIENCE)), SIGNED)
-            self.assertEqual(thread.call_count, threads)
+            self.assertEqual((thread.call_count, verifies.call_count), (count, count))
