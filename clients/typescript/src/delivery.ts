@@ -7,7 +7,6 @@ import { type Nodes, pauseAfter, type Request, unreachable } from "./nodes.js";
 import { judge, type Outcome, readOutcome, type Verdict } from "./outcome.js";
 import type { SharedSubmissions, Submitted } from "./shared-submissions.js";
 import type { Sendable } from "./signed.js";
-import { isTicket } from "./ticket.js";
 import { sleep } from "./time.js";
 
 /** How long each node is given to finalise a pending transaction, in milliseconds. */
@@ -43,7 +42,7 @@ export type Result =
 type Round =
   | Result
   /** With `othersFinal`, the wait ended early because another transaction of a shared request was final. */
-  | { state: "pending"; node: Endpoint; othersFinal?: boolean }
+  | { state: "pending"; node: Endpoint; waited: boolean; othersFinal?: boolean }
   | { state: "no_answer"; failures: Failure[] };
 
 export class Delivery {
@@ -69,8 +68,9 @@ export class Delivery {
     const { nodes, deadline } = this.#sender;
     let first: Endpoint | undefined;
     let atNodeSince = Date.now();
-    // With an ordinary nonce, a waiting first request would hold up the account's other payments.
-    let wait = isTicket(this.#signed.body.nonce) ? hold : 0;
+    // The first request of its own does not wait. With an ordinary nonce, that would hold up the account's other payments.
+    // And during a wait, a node up to release 0.4.0 can accept a transaction, drop it and refuse it.
+    let wait = 0;
     let failedRounds = 0;
 
     for (;;) {
@@ -81,10 +81,10 @@ export class Delivery {
         this.#sender.answered();
         if (Date.now() >= deadline) return { state: "undecided", error: new Error("it is not final yet") };
 
-        const pause = wait > 0 && !round.othersFinal ? began + shortestHold - Date.now() : 0;
+        const pause = round.waited && !round.othersFinal ? began + shortestHold - Date.now() : 0;
         if (pause > 0) await sleep(pause);
 
-        const hasWaited = round.othersFinal ? Date.now() - atNodeSince >= hold : wait > 0;
+        const hasWaited = round.othersFinal ? Date.now() - atNodeSince >= hold : round.waited;
         if (hasWaited) atNodeSince = Date.now();
         first = hasWaited ? nodes.after(round.node) : round.node;
         wait = hold;
@@ -116,7 +116,7 @@ export class Delivery {
     const alone = () => this.#round(this.#request(first, wait), number);
     if (!this.#submissions) return alone();
 
-    const joined = await this.#submissions.join(this.#signed, { deadline, first, wait }, alone);
+    const joined = await this.#submissions.join(this.#signed, { deadline, first, wait: hold }, alone);
     if ("own" in joined) return joined.own;
 
     const round = this.#judgeShared(joined.shared);
@@ -135,7 +135,7 @@ export class Delivery {
     this.mayBeAccepted = true;
     this.#sender.delay.note(submitted);
     if (submitted.status === "final") return { state: "paid", paid: { id: this.#signed.id, height: submitted.height } };
-    return { state: "pending", node: submitted.node, othersFinal: submitted.othersFinal };
+    return { state: "pending", node: submitted.node, waited: true, othersFinal: submitted.othersFinal };
   }
 
   async #round(request: Request<Outcome>, number: number): Promise<Round> {
@@ -151,7 +151,7 @@ export class Delivery {
       }
 
       const verdict = await this.#judge(reply.answer);
-      if (verdict.state === "pending") return { state: "pending", node: reply.node };
+      if (verdict.state === "pending") return { state: "pending", node: reply.node, waited: Boolean(request.wait) };
       if (verdict.state === "no_history") {
         failures.push(noHistory(reply.node));
         continue;

@@ -61,7 +61,7 @@ function isOfReleasedNode({ kind, error }: Failure): boolean {
   return kind === "refusal" && hasCode(error, "not_found", "method_not_allowed");
 }
 
-function lacksRoute({ status, stray, error }: Failure): boolean {
-  if (status === undefined || hasCode(error, "unauthorized")) return false;
-  return lackingStatuses.includes(status) || stray === true || hasCode(error, "bad_parameter");
+function lacksRoute({ status = 0, stray, mayHaveAccepted, error }: Failure): boolean {
+  const isProxyPage = stray === true && mayHaveAccepted; // a refused certificate or password says nothing about a route
+  return isProxyPage || lackingStatuses.includes(status) || hasCode(error, "bad_parameter");
 }

@@ -14,6 +14,11 @@ const mostBodyBytes = 512 * 1024;
 /** What the body has besides its transactions, and what each has besides its digits. */
 const envelope = '{"transactions":[]}'.length;
 const punctuation = '"",'.length;
+/**
+ * In milliseconds. Without a wait, a round would go on after the answer of a node that is not synced, and the next node's
+ * refusal would hide that this one has accepted a transaction.
+ */
+const shortestWait = 100;
 
 /** What a shared request can tell a call. */
 export type Submitted =
@@ -73,7 +78,8 @@ export class SharedSubmissions {
 
   async #send(first: Endpoint, submissions: Submission[], signal: AbortSignal): Promise<Submitted[]> {
     const now = Date.now();
-    const wait = Math.max(Math.min(...submissions.map((call) => Math.min(call.wait, (call.deadline - now) / 2))), 0);
+    const waits = submissions.map((call) => Math.min(call.wait, (call.deadline - now) / 2));
+    const wait = Math.max(Math.min(...waits), shortestWait);
     const request = { ...outcomesQuestion(submissions), first, wait, signal };
 
     const { reply, mayHaveAccepted } = await this.#requests.ask(submissions, request);

@@ -14,6 +14,8 @@ const wage = { to: bob.address, amount: 5n, ticket: true };
 const noFunds = refusing(422, "insufficient_balance");
 const refused = { status: "refused", code: "insufficient_balance" };
 const pending = { status: "pending" };
+/** The statuses of a proxy that does not pass a route on. */
+const pages = [200, 301, 403, 404, 405, 413, 414, 501];
 
 async function start(t: TestContext, { nodes = ["one"], timeout = 60_000 } = {}) {
   const clock = new FakeClock(t);
@@ -57,10 +59,16 @@ test("100 payments of an asset take three requests and wait for no timer", async
   assert.deepEqual([clock.elapsed, clock.timers.size], [0, 0]);
 });
 
-test("a lone payment makes its own requests without delay, and submits once", async (t) => {
+test("a lone payment makes its own requests without delay", async (t) => {
   const { clock, chain, payAll } = await start(t);
   assert.deepEqual(await payAll("a"), ["paid"]);
-  assert.deepEqual([chain.counts(), clock.elapsed], [{ account: 1, ticket: 2, submission: 1 }, 0]);
+  assert.deepEqual([chain.counts(), clock.elapsed], [{ account: 1, ticket: 2, submission: 2 }, 0]);
+});
+
+test("a lone payment that a released node accepts and drops during a wait is not refused", async (t) => {
+  const { chain, payAll } = await start(t);
+  chain.behaviours.submission = (honest, request) => (request.query.has("wait") ? noFunds(honest, request) : honest());
+  assert.deepEqual(await payAll("a"), ["not_known"]);
 });
 
 test("payments of POS find out together that their outbox implies tickets", async (t) => {
@@ -189,7 +197,7 @@ test("a refusal proves nothing after a shared answer was pending", async (t) => 
 for (const [lack, behaviour] of Object.entries({
   "a released node": refusing(404, "not_found"),
   "a refused parameter": refusing(400, "bad_parameter"),
-  ...Object.fromEntries([403, 404, 405, 413, 414, 501].map((status) => [`a proxy's ${status}`, page(status)])),
+  ...Object.fromEntries(pages.map((status) => [`a proxy's ${status}`, page(status)])),
 })) {
   test(`after ${lack}, nothing is shared for a minute`, async (t) => {
     const { clock, chain, payAll } = await start(t);
@@ -206,6 +214,40 @@ for (const [lack, behaviour] of Object.entries({
     assert.deepEqual([chain.counts().sharedRead, chain.counts().sharedSubmission], [2, 1]);
   });
 }
+
+for (const status of pages) {
+  test(`after a proxy's ${status} for a shared submission, each payment is sent alone`, async (t) => {
+    const { chain, payAll } = await start(t);
+    chain.behaviours.sharedSubmission = page(status);
+
+    assert.deepEqual([...(await payAll("ab")), ...(await payAll("cd"))], ["paid", "paid", "paid", "paid"]);
+    assert.deepEqual([chain.counts().sharedSubmission, chain.final.length], [1, 4]);
+  });
+}
+
+test("a call whose time ends in the queue does not hide from the others that a node has accepted theirs", async (t) => {
+  const { clock, chain, pay } = await start(t, { nodes: ["one", "two"], timeout: 3_000 });
+  const unsynced: Behaviour = async (honest) => {
+    const response = await honest();
+    response.headers.set("X-Node-Synced", "false");
+    return response;
+  };
+  chain.outcome = () => (chain.to("sharedSubmission").length === 1 ? pending : refused);
+  chain.behaviours.sharedSubmission = (honest, request) => (request.node === "one" ? unsynced(honest, request) : honest());
+  chain.behaviours.submission = (honest, request) => (clock.elapsed < 3_000 ? frozen : noFunds)(honest, request);
+
+  const signer: Signer = { address: acme.address, sign: (message) => clock.after(2_000).then(() => acme.sign(message)) };
+  void pay("early", {}, undefined, signer);
+  await clock.advance(1_999);
+  void pay("in flight");
+  await settle();
+  await clock.advance(1);
+  const late = pay("late");
+  await settle();
+
+  for (const timer of clock.timers) timer.at += 1_000; // the event loop is blocked for a second
+  assert.equal(await clock.finish(late), "not_known");
+});
 
 test("an outage does not stop the sharing", async (t) => {
   const { chain, payAll } = await start(t);
@@ -262,12 +304,12 @@ test("a transaction that stays pending delays the others by 10 ms, and does not 
   chain.stall = () => ({});
   chain.behaviours.submission = waiting;
   void pay("stuck");
-  await settle();
+  await clock.advance(1); // its first request does not wait
 
-  assert.deepEqual([await payAll("ab"), clock.elapsed], [["paid", "paid"], 10]);
+  assert.deepEqual([await payAll("ab"), clock.elapsed], [["paid", "paid"], 11]);
   await clock.advance(2_000);
   await payAll("cd");
-  assert.deepEqual(chain.to("submission").map(({ node }) => node), ["one", "two"]);
+  assert.deepEqual(chain.to("submission").map(({ node }) => node), ["one", "one", "two"]);
   assert.deepEqual(chain.to("sharedSubmission").map(({ node }) => node), ["one", "one"]);
 });
 
@@ -300,7 +342,7 @@ test("a deadline shortens the wait of a shared request, but ends only its own ca
 test("a call with hardly any time left makes its own requests", async (t) => {
   const { chain, payAll } = await start(t, { timeout: 200 });
   await payAll("ab");
-  assert.deepEqual(chain.counts(), { account: 2, ticket: 4, submission: 2 });
+  assert.deepEqual(chain.counts(), { account: 2, ticket: 4, submission: 4 });
 });
 
 test("an abort ends only its own call", async (t) => {
