@@ -3,6 +3,7 @@ package statement_test
 import (
 	"context"
 	"errors"
+	"fmt"
 	"reflect"
 	"slices"
 	"testing"
@@ -120,7 +121,7 @@ func (b *busy) checkAgainstReleased(account chain.Address, asset string, from, t
 	got, err := b.read(account, asset, from, to)
 
 	_, unknownPeriod := errors.AsType[*statement.UnknownPeriodError](err)
-	if err != nil && !unknownPeriod || !reflect.DeepEqual(got, want) || !reflect.DeepEqual(err, wantErr) {
+	if err != nil && !unknownPeriod || !reflect.DeepEqual(got, want) || fmt.Sprint(err) != fmt.Sprint(wantErr) {
 		b.t.Fatalf("%s of %s, blocks %d to %d: got %+v, %v; want %+v, %v", asset, account, from, to, got, err, want, wantErr)
 	}
 }

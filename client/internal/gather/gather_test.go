@@ -150,11 +150,11 @@ func TestAGroupLeavesWhenItsOldestCallHasWaitedLongEnough(t *testing.T) {
 	atDesk(t, func(_ *testing.T, d *desk) {
 		d.join("a")
 		d.join("b")
-		time.Sleep(patience - 1)
+		time.Sleep(patience - time.Nanosecond)
 		d.join("c")
 		d.expectRequests()
 
-		time.Sleep(1)
+		time.Sleep(time.Nanosecond)
 		d.expectRequests("b c")
 	})
 }
