@@ -27,7 +27,10 @@ func (c *ticketCall) read(ctx context.Context) (ticketState, error) {
 	defer turn.End()
 
 	account := turn.Result
-	if account == nil || account.Protocol < chain.Version3 || !c.isAffordable(account) {
+	if account == nil || account.Protocol < chain.Version3 {
+		return c.readAlone(ctx)
+	}
+	if c.key != nil && !c.isAffordable(account) { // a file has its fee already
 		return c.readAlone(ctx)
 	}
 	return ticketState{account: account, Ticket: &api.Ticket{}}, nil

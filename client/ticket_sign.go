@@ -137,7 +137,7 @@ func (c *ticketCall) leastFee(account *api.Account, pending *api.Transaction) ui
 	return max(c.fee, minFee*weight)
 }
 
-// isAffordable reports whether an account can pay for the order, at the least fee.
+// isAffordable reports whether an account can pay for the order, at the least fee. It needs the key.
 func (c *ticketCall) isAffordable(account *api.Account) bool {
 	return affords(account, c.spends(), c.leastFee(account, nil))
 }

@@ -10,6 +10,7 @@ import (
 
 	"github.com/posnet/posnet/client"
 	"github.com/posnet/posnet/hack/testing/httpapitest"
+	"github.com/posnet/posnet/node/approval"
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/httpapi"
 )
@@ -54,6 +55,26 @@ func TestEachOfManyConcurrentCallsHasItsOwnResult(t *testing.T) {
 	}
 	calls.Wait()
 	o.expectPaid((fresh+3)*wage.Amount + 1)
+}
+
+func TestFilesAndCancellationsShareRequestsToo(t *testing.T) {
+	t.Parallel()
+	o := newBusyOffice(t)
+	var files []*approval.File
+	for i := range 20 {
+		files = append(files, o.file(fmt.Sprint("file-", i)))
+	}
+
+	var calls sync.WaitGroup
+	for _, file := range files {
+		calls.Go(func() {
+			receipt, err := o.net.Send(t.Context(), file)
+			expectReceipt(t, receipt, err, file.Tx.ID())
+		})
+		calls.Go(func() { expectError(t, o.cancel("not-"+file.Name, nil), nil) })
+	}
+	calls.Wait()
+	o.expectPaid(uint64(len(files)) * wage.Amount)
 }
 
 func TestAPlainPaymentReadsItsAccountOnceWhenTheChainIsKnownToHaveTickets(t *testing.T) {
