@@ -16,6 +16,7 @@ var errOtherNonce = fmt.Errorf("%w: the outbox holds it with another kind of non
 // needsTicketError ends a call with an ordinary nonce before it signs, so that the payment continues with its ticket.
 type needsTicketError struct {
 	failed []byte // what the outbox holds for the name, which can never become final; nil: nothing
+	unread bool   // the call has not read its account
 }
 
 func (*needsTicketError) Error() string { return "it needs its ticket" }
@@ -31,17 +32,17 @@ func (n *Network) pay(ctx context.Context, key signingKey, o *order, withTicket 
 	name, askedForTicket := o.name, withTicket
 	var (
 		receipt *Receipt
-		failed  []byte
+		left    needsTicketError // by the call with an ordinary nonce that came just before; zero: none did
 		err     error
 	)
 	for range maxRoutes {
 		if withTicket {
-			receipt, err = n.payWithTicket(ctx, key, o, box, failed)
+			receipt, err = n.payWithTicket(ctx, key, o, box, left)
 		} else {
 			receipt, err = n.payWithNonce(ctx, key, o, box)
 		}
 
-		failed = nil
+		left = needsTicketError{}
 		needs, needsTicket := errors.AsType[*needsTicketError](err)
 		lacksTickets := errors.Is(err, errNoTickets) && !errors.Is(err, ErrOutcomeUnknown)
 		switch {
@@ -49,7 +50,7 @@ func (n *Network) pay(ctx context.Context, key signingKey, o *order, withTicket 
 			return receipt, nil
 		case needsTicket:
 			withTicket = true
-			failed = needs.failed
+			left = *needs
 		case errors.Is(err, errOtherNonce):
 			withTicket = !withTicket
 		case lacksTickets && !askedForTicket: // the chain was restored from before version 3
@@ -80,9 +81,11 @@ func (n *Network) payWithNonce(ctx context.Context, key signingKey, o *order, bo
 }
 
 func (n *Network) payWithTicket(
-	ctx context.Context, key signingKey, o *order, box Outbox, failed []byte,
+	ctx context.Context, key signingKey, o *order, box Outbox, left needsTicketError,
 ) (*Receipt, error) {
-	call := &ticketCall{order: o, key: &key, box: box, failed: failed, net: n, node: n.RetryingNode()}
+	call := &ticketCall{
+		order: o, key: &key, box: box, failed: left.failed, implied: left.unread, net: n, node: n.RetryingNode(),
+	}
 	return call.run(ctx)
 }
 
@@ -96,13 +99,13 @@ func (p *payment) lockNonces(ctx context.Context, failed *stored) (unlock func()
 	implied, err := p.outboxImpliesTicket(ctx, failed)
 	mayLeave := implied && err == nil // checkRoute reports the error
 	if mayLeave && p.net.hasTickets.Load() {
-		return nil, &needsTicketError{}
+		return nil, &needsTicketError{unread: true}
 	}
 
 	unlock, err = p.nonces.lock(ctx)
 	if err == nil && mayLeave && p.net.hasTickets.Load() {
 		unlock()
-		return nil, &needsTicketError{}
+		return nil, &needsTicketError{unread: true}
 	}
 	return unlock, err
 }

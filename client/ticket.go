@@ -21,6 +21,7 @@ type ticketCall struct {
 	cancels bool        // the order is a cancellation, which must outbid a pending payment
 	visible bool        // the cancellation is for the visible form of the name, unless a ticket of the name is taken
 	failed  []byte      // a transaction with an ordinary nonce that box holds, and that can never become final
+	implied bool        // box implies the ticket, and the payment has made no request before this call
 
 	net  *Network
 	node *client.Client
@@ -71,7 +72,7 @@ func (c *ticketCall) settle(ctx context.Context) (*Receipt, error) {
 		}
 		state, err := c.read(ctx)
 		if err != nil {
-			return nil, unknown(err)
+			return nil, c.readFailure(ctx, err)
 		}
 		c.account = state.account
 		c.net.noteProtocol(state.account)
@@ -105,6 +106,21 @@ func (c *ticketCall) settle(ctx context.Context) (*Receipt, error) {
 	}
 }
 
+// readFailure is the error of a call that could not read. Another machine may have used the ticket. But a caller that
+// has not asked for one gets what it would without: a payment that cannot read its account is not sent.
+func (c *ticketCall) readFailure(ctx context.Context, cause error) error {
+	if !c.implied || c.account != nil {
+		return unknown(cause)
+	}
+
+	last, cancel := context.WithTimeout(context.WithoutCancel(ctx), lastLookup)
+	defer cancel()
+	if err := checkVisibleName(last, c.box, c.name); err != nil { // that payment may have been sent
+		return err
+	}
+	return c.abandon(ctx, cause)
+}
+
 // readAlone reads the account, and then the tickets: a balance that is too low may be the result of this very payment.
 func (c *ticketCall) readAlone(ctx context.Context) (ticketState, error) {
 	account, err := c.node.Account(ctx, c.want.From, false)
@@ -115,6 +131,7 @@ func (c *ticketCall) readAlone(ctx context.Context) (ticketState, error) {
 	if err != nil {
 		return ticketState{}, err
 	}
+	c.account = account
 	if account.Protocol < chain.Version3 { // such a node may not know the request
 		return ticketState{account: account, Ticket: &api.Ticket{}}, nil
 	}

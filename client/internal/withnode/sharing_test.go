@@ -1,6 +1,8 @@
 package withnode_test
 
 import (
+	"context"
+	"errors"
 	"fmt"
 	"net/http"
 	"strings"
@@ -13,6 +15,8 @@ import (
 	"github.com/posnet/posnet/node/approval"
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/httpapi"
+	"github.com/posnet/posnet/node/httpapi/api"
+	nodes "github.com/posnet/posnet/node/httpapi/client"
 )
 
 // newBusyOffice has a chain that forges whenever a submission is about to wait.
@@ -95,6 +99,49 @@ func TestAPlainPaymentReadsItsAccountOnceWhenTheChainIsKnownToHaveTickets(t *tes
 	nonce := o.nonceOf(must(o.pay("second", box)))
 	if reads.Load() != 1 || nonce != o.ticket("second") {
 		t.Errorf("got %d reads and the nonce %d, want one read and the ticket", reads.Load(), nonce)
+	}
+}
+
+func TestAPlainPaymentThatCannotReadItsAccountIsRefusedUnlessItMayBeSent(t *testing.T) {
+	t.Parallel()
+	o := newOffice(t)
+	node := must(httpapi.New(eager{o.solo}, httpapi.Options{})).Handler()
+	var beforeRefusal atomic.Pointer[func()] // nil: the token is valid
+	o.net = connectTo(t, http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		meanwhile := beforeRefusal.Load()
+		if meanwhile == nil {
+			node.ServeHTTP(w, r)
+			return
+		}
+		(*meanwhile)()
+		w.Header().Set(api.HeaderGenesisHash, o.net.Genesis().String())
+		w.WriteHeader(http.StatusUnauthorized)
+		_, _ = w.Write([]byte(`{"error":{"code":"unauthorized","message":"the token is revoked"}}`))
+	}))
+	box := o.newOutbox()
+	must(o.pay("first", box))
+
+	beforeRefusal.Store(new(func() {}))
+	_, err := o.pay("second", box)
+	if nodes.Code(err) != api.CodeUnauthorized || errors.Is(err, client.ErrOutcomeUnknown) {
+		t.Errorf("with a revoked token: got %v, want the refusal", err)
+	}
+	for _, name := range []string{"first", "first "} {
+		_, err = o.pay(name, box)
+		expectOnly(t, err, client.ErrOutcomeUnknown)
+	}
+
+	ofOtherProcess := o.sign(o.payment("third", wage.Amount))
+	beforeRefusal.Store(new(func() { expectError(t, box.Put(t.Context(), "third", ofOtherProcess, nil), nil) }))
+	_, err = o.pay("third", box)
+	expectOnly(t, err, client.ErrOutcomeUnknown)
+
+	ctx, cancel := context.WithCancel(t.Context())
+	defer cancel()
+	beforeRefusal.Store(new(func() { cancel() }))
+	_, err = o.net.Pay(ctx, o.solo.Faucet, "fourth", wage, box)
+	if err == nil || errors.Is(err, client.ErrOutcomeUnknown) {
+		t.Errorf("without an answer: got %v, want a refusal", err)
 	}
 }
 
