@@ -21,17 +21,23 @@ const (
 // assetNames remembers the full names of assets that a node has confirmed.
 type assetNames struct {
 	node    func() *client.Client
-	lookups gather.Queue[string, struct{}, error]
+	lookups gather.Queue[lookupKey, struct{}, error]
 
 	mu      sync.Mutex
 	askedAt map[string]time.Time
 }
 
+// lookupKey is what the calls of one shared lookup have in common.
+type lookupKey struct {
+	name string
+	lane lane
+}
+
 func newAssetNames(node func() *client.Client) *assetNames {
 	a := &assetNames{node: node, askedAt: map[string]time.Time{}}
 	a.lookups.Patience = gatherTime
-	a.lookups.Send = func(ctx context.Context, name string, calls []struct{}) []error {
-		return slices.Repeat([]error{a.lookUp(ctx, name)}, len(calls))
+	a.lookups.Send = func(ctx context.Context, key lookupKey, calls []struct{}) []error {
+		return slices.Repeat([]error{a.lookUp(ctx, key.name)}, len(calls))
 	}
 	return a
 }
@@ -42,7 +48,7 @@ func (a *assetNames) confirm(ctx context.Context, name string) error {
 		return nil
 	}
 
-	turn, err := a.lookups.Join(ctx, name, struct{}{})
+	turn, err := a.lookups.Join(ctx, lookupKey{name, laneOf(ctx, a.node)}, struct{}{})
 	if err != nil {
 		return err
 	}

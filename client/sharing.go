@@ -33,9 +33,15 @@ const (
 // sharing makes the requests that concurrent calls of a [Network] share: docs/api.md, "Shared requests".
 type sharing struct {
 	node        func() *client.Client
-	reads       gather.Queue[chain.Address, []uint64, *api.Account]
-	submissions gather.Queue[struct{}, submission, delivery]
+	reads       gather.Queue[readKey, []uint64, *api.Account]
+	submissions gather.Queue[lane, submission, delivery]
 	pausedAt    atomic.Pointer[time.Time] // nil: never
+}
+
+// readKey is what the calls of one shared read have in common.
+type readKey struct {
+	account chain.Address
+	lane    lane
 }
 
 // submission is a transaction with a ticket, on its way to a shared request.
@@ -68,19 +74,19 @@ func newSharing(node func() *client.Client) *sharing {
 
 // read has the account as its result, if a shared request has found all the tickets unused.
 func (s *sharing) read(ctx context.Context, account chain.Address, tickets []uint64) (gather.Turn[*api.Account], error) {
-	if s.isPaused() {
+	if !s.admits(ctx) {
 		return gather.Turn[*api.Account]{Alone: true}, nil
 	}
-	return s.reads.Join(ctx, account, tickets)
+	return s.reads.Join(ctx, readKey{account, laneOf(ctx, s.node)}, tickets)
 }
 
-func (s *sharing) readAll(ctx context.Context, account chain.Address, calls [][]uint64) []*api.Account {
+func (s *sharing) readAll(ctx context.Context, key readKey, calls [][]uint64) []*api.Account {
 	results := make([]*api.Account, len(calls))
 	if s.isPaused() {
 		return results
 	}
 
-	batch, err := s.node().Tickets(ctx, account, slices.Concat(calls...))
+	batch, err := s.node().Tickets(ctx, key.account, slices.Concat(calls...))
 	if err != nil {
 		s.noteFailure(err)
 		return results
@@ -101,14 +107,14 @@ func (s *sharing) readAll(ctx context.Context, account chain.Address, calls [][]
 
 // submit sends a transaction with those of other calls, unless the call is alone.
 func (s *sharing) submit(ctx context.Context, raw []byte) (gather.Turn[delivery], error) {
-	if s.isPaused() {
+	if !s.admits(ctx) {
 		return gather.Turn[delivery]{Alone: true}, nil
 	}
 	deadline, _ := ctx.Deadline()
-	return s.submissions.Join(ctx, struct{}{}, submission{raw, deadline})
+	return s.submissions.Join(ctx, laneOf(ctx, s.node), submission{raw, deadline})
 }
 
-func (s *sharing) submitAll(ctx context.Context, _ struct{}, calls []submission) []delivery {
+func (s *sharing) submitAll(ctx context.Context, _ lane, calls []submission) []delivery {
 	results := make([]delivery, len(calls))
 	if s.isPaused() {
 		return results
@@ -144,6 +150,11 @@ func (s *sharing) noteFailure(err error) {
 	if errors.Is(err, client.ErrNoBatches) {
 		s.pausedAt.Store(new(time.Now()))
 	}
+}
+
+// admits reports whether a call may share a request. The shortest hold must not take more than half of its time.
+func (s *sharing) admits(ctx context.Context) bool {
+	return !s.isPaused() && timeLeft(ctx) >= 2*shortestHold
 }
 
 func (s *sharing) isPaused() bool {

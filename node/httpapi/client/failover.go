@@ -72,6 +72,14 @@ func (c *Client) Expect(genesis chain.Hash) {
 	}
 }
 
+// NodeCount is the number of addresses that the client can ask.
+func (c *Client) NodeCount() int {
+	if c.failover == nil {
+		return 1
+	}
+	return len(c.failover.nodes)
+}
+
 // NamedByFallback reports whether the chain was named by a node other than the first one, which did not answer.
 func (c *Client) NamedByFallback() bool {
 	if c.failover == nil {
