@@ -12,7 +12,7 @@ import (
 )
 
 // ErrInvalidToken means that a token cannot be sent. No error shows the token.
-var ErrInvalidToken = errors.New("the token must be one line of printable ASCII characters")
+var ErrInvalidToken = errors.New("the token must be one line without control characters")
 
 var errNoToken = errors.New("it has no token: write one a line, such as openssl rand -hex 32 makes")
 
@@ -70,9 +70,9 @@ func firstToken(text string) (string, error) {
 	return checked(token)
 }
 
-// checked refuses what no node accepts, such as an invisible character that was pasted with a token.
+// checked refuses what no header can have. Nodes accept only ASCII, but an open API or a proxy may take other tokens.
 func checked(token string) (string, error) {
-	if strings.ContainsFunc(token, func(r rune) bool { return r < ' ' || r > '~' }) {
+	if strings.ContainsFunc(token, func(r rune) bool { return r < ' ' || r == 0x7f }) {
 		return "", ErrInvalidToken
 	}
 	return token, nil

@@ -87,6 +87,7 @@ func TestTheVariableOfTheTokenIsReadLikeAFile(t *testing.T) {
 	for text, want := range map[string]string{
 		" short\n":                "short",
 		"#word":                   "#word",
+		"schlüssel":               "schlüssel",
 		"secret-of-the-shop shop": "secret-of-the-shop",
 		"secret-of-the-auditor auditor read-only\r\nsecret-of-the-shop\r\n": "secret-of-the-shop",
 	} {
@@ -94,7 +95,7 @@ func TestTheVariableOfTheTokenIsReadLikeAFile(t *testing.T) {
 		wantToken(t, text, load(t, "").Token().Current, want)
 	}
 
-	for _, text := range []string{"sesame\x01", "sesame\u200b"} {
+	for _, text := range []string{"sesame\x01", "sesame\x7f"} {
 		environment(t, map[string]string{"POSNET_API_TOKEN": text})
 		_, err := load(t, "").Token().Current()
 		if !errors.Is(err, connection.ErrInvalidToken) || strings.Contains(err.Error(), "sesame") {

@@ -18,6 +18,7 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/posnet/posnet/internal/connection"
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/httpapi/api"
 	"github.com/posnet/posnet/node/httpapi/client"
@@ -471,5 +472,25 @@ func TestARequestWithoutADeadlineGetsOne(t *testing.T) {
 			_, err := s.Events(context.Background(), nil, "position", client.LongPoll)
 			s.must(err)
 		})
+	}
+}
+
+func TestATokenThatIsNotASCIIFailsOnlyWhereItIsRefused(t *testing.T) {
+	t.Setenv(connection.DirVariable, "")
+	t.Setenv("POSNET_API_TOKEN", "sesame\u200b")
+	ask := func(b behaviour) error {
+		c, err := client.New("node", &http.Client{Transport: hosts{"node": b}})
+		if err != nil {
+			t.Fatal(err)
+		}
+		_, err = c.Transaction(t.Context(), chain.Hash{})
+		return err
+	}
+
+	if err := ask(healthy); err != nil {
+		t.Errorf("at an open API: %v", err)
+	}
+	if err := ask(requiring("sesame")); client.Code(err) != api.CodeUnauthorized || !strings.Contains(err.Error(), "not ASCII") {
+		t.Errorf("got %v, want a refusal that names the cause", err)
 	}
 }

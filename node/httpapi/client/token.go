@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"net/http"
 	"strings"
+	"unicode"
 
 	"github.com/posnet/posnet/internal/connection"
 	"github.com/posnet/posnet/node/httpapi/api"
@@ -55,6 +56,8 @@ func (c *Client) tokenToSend() (string, error) {
 
 func isNotForHeader(r rune) bool { return r < ' ' && r != '\t' || r == 0x7f }
 
+func isNotASCII(r rune) bool { return r > unicode.MaxASCII }
+
 // renewToken reads the token's file after a request with the token sent has failed with the status 401. It returns the
 // token with which to repeat the request, or false.
 func (c *Client) renewToken(method, sent string, failure error) (string, bool) {
@@ -77,9 +80,11 @@ func (c *Client) explainToken(err error) error {
 		return err
 	}
 
-	switch _, reason := c.token.Current(); {
+	switch token, reason := c.token.Current(); {
 	case reason != nil:
 		refusal.Message = "this node requires a token, but none could be read from " + reason.Error()
+	case strings.ContainsFunc(token, isNotASCII):
+		refusal.Message = "this node refuses the token, which has a character that is not ASCII, perhaps an invisible one"
 	case c.token.File() != "":
 		refusal.Message = "this node refuses the token of " + c.token.File() +
 			", which may be rotated or revoked: ask its owner for a valid one"
