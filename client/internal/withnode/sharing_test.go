@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"net/http"
+	"net/http/httptest"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -163,5 +164,38 @@ func TestAPlainPaymentTakesANonceOnAChainThatIsRestoredFromBeforeVersion3(t *tes
 	o.net.Node().ForgetHeight()
 	if nonce := o.nonceOf(must(o.pay("after", box))); chain.IsTicket(nonce) {
 		t.Errorf("the payment has the ticket %d, want an ordinary nonce", nonce)
+	}
+}
+
+// Package errgroup cancels all calls of a group with the error of the first one that fails.
+func TestTheErrorOfAnotherCallIsNotTheResultOfAPaymentThatItInterrupts(t *testing.T) {
+	t.Parallel()
+	refusal := &nodes.Error{Status: http.StatusUnprocessableEntity, Code: string(chain.RefusedBalance)}
+	for _, cause := range []error{refusal, client.ErrCancelled, client.ErrOtherPayment} {
+		for _, withTicket := range []bool{false, true} {
+			o := newOffice(t)
+			ctx, cancel := context.WithCancelCause(t.Context())
+			node := must(httpapi.New(eager{o.solo}, httpapi.Options{})).Handler()
+			o.net = connectTo(t, http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+				if r.Method != http.MethodPut {
+					node.ServeHTTP(w, r)
+					return
+				}
+				node.ServeHTTP(httptest.NewRecorder(), r)
+				cancel(fmt.Errorf("payment other: %w", cause))
+				<-r.Context().Done()
+			}))
+
+			payment := wage
+			payment.Ticket = withTicket
+			_, err := o.net.Pay(ctx, o.solo.Faucet, "wage", payment, o.oldOutbox())
+			cancel(nil)
+
+			expectOnly(t, err, client.ErrOutcomeUnknown)
+			if code := nodes.Code(err); code != "" {
+				t.Errorf("the error %q has the code %s", err, code)
+			}
+			o.expectPaid(wage.Amount)
+		}
 	}
 }

@@ -201,7 +201,7 @@ func (c *Client) exchange(ctx context.Context, method, path string, query url.Va
 			return err
 		}
 		c.authorize(req, token)
-		return c.send(req, path, out)
+		return withoutForeignCause(ctx, c.send(req, path, out))
 	}
 
 	token, err := c.tokenToSend()

@@ -222,7 +222,7 @@ func (c *Client) Settle(ctx context.Context, raw []byte) (*api.Outcome, error) {
 			return last, nil
 		}
 		if ctx.Err() != nil {
-			return nil, errors.Join(err, context.Cause(ctx))
+			return nil, errors.Join(err, withoutForeignCause(ctx, context.Cause(ctx)))
 		}
 	}
 }

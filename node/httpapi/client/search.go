@@ -70,7 +70,7 @@ func (q question[T]) answer(ctx context.Context, c *Client) (*T, error) {
 			return nil, err
 		}
 		if ctx.Err() != nil {
-			return nil, fmt.Errorf("%w; %w", err, context.Cause(ctx))
+			return nil, fmt.Errorf("%w; %w", err, withoutForeignCause(ctx, context.Cause(ctx)))
 		}
 		s.timeout = min(2*s.timeout, longestTimeout)
 	}
