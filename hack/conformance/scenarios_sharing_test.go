@@ -19,6 +19,21 @@ var sharingScenarios = []scenario{
 		s.expectFewRequests(func(o order) *call { return c.pay(o) })
 	})},
 
+	{"many approval files share their requests", libraries, onVersion3(func(s *scene) {
+		c := s.machine()
+		send := func(o order) *call {
+			d := deal{o.name, []part{{addressOf(s.payer), s.payee, "POS", o.amount, ""}}}
+			return c.send(d, s.file(s.dealTx(d), s.payer))
+		}
+		wasShared := func(o order) bool { return s.wasBatched(o) && s.journal.wasReadTogether(s.ticketOf(o.name)) }
+
+		s.untilShared(crowdSize, func(crowd []order) bool {
+			s.front.become(gathering(s.honest))
+			s.expectAll(paid, payEach(send, crowd)...)
+			return slices.ContainsFunc(crowd, wasShared)
+		})
+	})},
+
 	{"a lone payment shares nothing", libraries, onVersion3(func(s *scene) {
 		asked := newEvent()
 		s.front.become(on(sharedRequests, firing(asked, s.honest), s.honest))
