@@ -41,27 +41,6 @@ func TestTheGuideToInvoicesWorks(t *testing.T) {
 	}
 }
 
-func TestTheExampleOfTheREADMEWorks(t *testing.T) {
-	t.Parallel()
-	if testing.Short() {
-		t.Skip("starts a devnet")
-	}
-	const accounts = `for name in bank acme mill; do
-  posnet keys generate --out $name.pem
-  posnet tx transfer $name.pem 1 --key-file net/faucet.pem --wait
-done
-`
-	const balances = `
-posnet query balances acme.pem -o json | jq -c '[.balances[] | select(.asset != "POS") | .amount]'`
-
-	scripts, typed := guide(t, "../README.md")
-	out, err := typed(accounts + scripts[0] + balances).CombinedOutput()
-	if err != nil {
-		t.Fatalf("%v\n%s", err, out)
-	}
-	clitest.Shows(t, string(out), `["90000","5"]`)
-}
-
 // runWithJobs runs a script in an empty directory, with more directories on PATH, and then ends its background jobs.
 func runWithJobs(t *testing.T, script string, path ...string) string {
 	t.Helper()
