@@ -8,10 +8,8 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	apimeta "k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/posnet/posnet/api/v1alpha1"
-	"github.com/posnet/posnet/controllers/desired"
 	"github.com/posnet/posnet/controllers/internal/books"
 	"github.com/posnet/posnet/controllers/internal/companion"
 )
@@ -49,51 +47,6 @@ func (r *Reconciler) syncBooks(ctx context.Context, o *observation, d *decision,
 			"Secret %s has a new secret that signs webhooks: give it to the receiver", name)
 	}
 	return &result
-}
-
-// retainWebhookData makes the network an owner of the claims and generated Secrets of its webhooks only if its data is
-// to be deleted with it. That includes those of webhooks that the spec no longer has.
-func (r *Reconciler) retainWebhookData(ctx context.Context, o *observation) error {
-	n := o.net
-	if n.Spec.Paused {
-		return nil
-	}
-	var claims corev1.PersistentVolumeClaimList
-	if err := (networkObjects{r, n}).List(ctx, map[string]string{desired.NetworkLabel: n.Name}, &claims); err != nil {
-		return err
-	}
-
-	for _, claim := range claims.Items {
-		isOurs := books.IsWebhookData(n, &claim) && !books.OfOtherChain(&claim, o.knownGenesisHash())
-		if !isOurs || !claim.DeletionTimestamp.IsZero() {
-			continue
-		}
-		secret := &corev1.Secret{}
-		if _, err := read(ctx, r.Reader, n, claim.Name, secret); err != nil {
-			return err
-		}
-
-		var data []client.Object
-		if books.IsWebhookData(n, secret) {
-			data = append(data, secret)
-		}
-		if bound(&claim) { // each write would restart the binding
-			data = append(data, &claim)
-		}
-		for _, object := range data {
-			if err := r.syncUnlessManagedElsewhere(ctx, n, object, func(m *metav1.ObjectMeta) { retain(n, m) }); err != nil {
-				return err
-			}
-		}
-	}
-	return nil
-}
-
-func retain(n *v1alpha1.PoSNetwork, m *metav1.ObjectMeta) {
-	desired.DisablePruning(m)
-	if !desired.Retained(n) {
-		m.OwnerReferences = append(m.OwnerReferences, desired.PlainReference(n))
-	}
 }
 
 // fillBooks takes a nil result if the reconcile has ended before it looked at the exports and webhooks.

@@ -6,6 +6,8 @@ import (
 	"errors"
 	"fmt"
 
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/posnet/posnet/api/v1alpha1"
@@ -43,7 +45,52 @@ func (r *Reconciler) companionRunner(o *observation, d *decision) *companion.Run
 	return runner
 }
 
-// networkObjects implements [companion.Cluster] and [books.Objects].
+// retainCompanionData makes the network an owner of the claims and generated Secrets of its webhooks and desks only if its
+// data is to be deleted with it. That includes those that the spec no longer has.
+func (r *Reconciler) retainCompanionData(ctx context.Context, o *observation) error {
+	n := o.net
+	if n.Spec.Paused {
+		return nil
+	}
+	var claims corev1.PersistentVolumeClaimList
+	if err := (networkObjects{r, n}).List(ctx, map[string]string{desired.NetworkLabel: n.Name}, &claims); err != nil {
+		return err
+	}
+
+	for _, claim := range claims.Items {
+		isOurs := companion.IsData(n, &claim) && !companion.OfOtherChain(&claim, o.knownGenesisHash())
+		if !isOurs || !claim.DeletionTimestamp.IsZero() {
+			continue
+		}
+		secret := &corev1.Secret{}
+		if _, err := read(ctx, r.Reader, n, claim.Name, secret); err != nil {
+			return err
+		}
+
+		var data []client.Object
+		if companion.IsData(n, secret) {
+			data = append(data, secret)
+		}
+		if bound(&claim) { // each write would restart the binding
+			data = append(data, &claim)
+		}
+		for _, object := range data {
+			if err := r.syncUnlessManagedElsewhere(ctx, n, object, func(m *metav1.ObjectMeta) { retain(n, m) }); err != nil {
+				return err
+			}
+		}
+	}
+	return nil
+}
+
+func retain(n *v1alpha1.PoSNetwork, m *metav1.ObjectMeta) {
+	desired.DisablePruning(m)
+	if !desired.Retained(n) {
+		m.OwnerReferences = append(m.OwnerReferences, desired.PlainReference(n))
+	}
+}
+
+// networkObjects implements [companion.Cluster] and [companion.Objects].
 type networkObjects struct {
 	r   *Reconciler
 	net *v1alpha1.PoSNetwork

@@ -44,7 +44,7 @@
 // spec.api.clients, with package clients. It only reads during a pause.
 //
 // syncCompanions runs last, also after a blocked step. It applies the pods beside the nodes, which run the backup, the
-// exports and the webhooks, with package companion. It only reads during a pause.
+// exports, the webhooks and the desks, with package companion. It only reads during a pause.
 //
 // While spec.paused is set, only recordBegun, checkAccounts and storeSignerRecords run. report.go maps each step to its
 // label in the metric of failed steps.

@@ -144,7 +144,7 @@ func (r *Reconciler) reconcileNetwork(ctx context.Context, n *v1alpha1.PoSNetwor
 	o, d := r.observeAndDecide(ctx, n, report)
 	o, out := r.act(ctx, o, d, report)
 	out.clients = r.syncClients(ctx, o, d)
-	out.backup, out.books = r.syncCompanions(ctx, o, d, report)
+	out.backup, out.books, out.desks = r.syncCompanions(ctx, o, d, report)
 	if report.fatal == nil {
 		found, err := r.diagnose(ctx, o, d, out)
 		report.record(stepDiagnose, found, err)

@@ -44,6 +44,7 @@ func (r *Reconciler) writeStatus(
 	r.emitRecovery(n, n.Status.Recovery, next.Recovery)
 	r.emitBackup(n, n.Status.Conditions, next.Conditions)
 	r.emitBooks(n, next)
+	r.emitDesks(n, next)
 	r.emitClients(n, n.Status.Conditions, next.Conditions)
 	r.emitCertificates(n, n.Status.Conditions, next.Conditions)
 	r.emitEvents(n, &n.Status, next)
@@ -112,6 +113,7 @@ func (r *Reconciler) nextStatus(o *observation, d *decision, out outcome, found 
 	r.fillClients(n, out.clients, next)
 	r.fillBackup(n, out.backup, next)
 	r.fillBooks(o, d, out.books, next)
+	r.fillDesks(o, d, out.desks, next)
 	r.fillCertificates(o, next)
 	next.Reason = policy.Reason(next.Conditions)
 	return next

@@ -11,6 +11,7 @@ import (
 	"github.com/posnet/posnet/controllers/internal/backup"
 	"github.com/posnet/posnet/controllers/internal/books"
 	"github.com/posnet/posnet/controllers/internal/clients"
+	"github.com/posnet/posnet/controllers/internal/desks"
 	"github.com/posnet/posnet/controllers/policy"
 )
 
@@ -47,6 +48,7 @@ type outcome struct {
 	restartWaits   string         // why outdated pods are not replaced now
 	backup         *backup.Result // nil if the reconcile has not looked at it
 	books          *books.Result  // likewise
+	desks          *desks.Result  // likewise
 	clients        clients.Result
 }
 
@@ -252,19 +254,20 @@ func (r *Reconciler) runMaintenanceSteps(
 // not affect Ready.
 func (r *Reconciler) syncCompanions(
 	ctx context.Context, o *observation, d *decision, report *stepReport,
-) (*backup.Result, *books.Result) {
+) (*backup.Result, *books.Result, *desks.Result) {
 	decided := d.workload.input.Network != nil
 	keepsFailing := report.observed() && ctx.Err() == nil && r.memoryOf(o.net).failing.lasts(r.Now())
 	if !decided || report.fatal != nil && !keepsFailing {
-		return nil, nil
+		return nil, nil, nil
 	}
 
 	companions := r.companionRunner(o, d)
 	result := r.memoryOf(o.net).backup.Sync(ctx, r.backupInput(o, d), companions, r.Nodes)
 	delivered := r.syncBooks(ctx, o, d, companions)
+	served := r.syncDesks(ctx, o, d, companions)
 	err := companions.RemoveOthers(ctx)
 	report.record(stepSyncCompanions, nil, err)
-	err = r.retainWebhookData(ctx, o)
+	err = r.retainCompanionData(ctx, o)
 	report.record(stepSyncCompanions, nil, err)
-	return &result, delivered
+	return &result, delivered, served
 }

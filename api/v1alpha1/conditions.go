@@ -30,6 +30,8 @@ const (
 	// ConditionBooksCurrent: every export and every webhook has the recent entries. It exists only if there is one, and
 	// affects no other condition.
 	ConditionBooksCurrent = "BooksCurrent"
+	// ConditionDesksReady: every desk of spec.desks serves. It exists only if there is one, and affects no other condition.
+	ConditionDesksReady = "DesksReady"
 	// ConditionCertificatesReady: the certificate of spec.api.tlsSecret is in use and not about to expire, and the Ingress
 	// has what it needs for TLS. Without spec.api.tlsSecret, it exists only while the Secret of the Ingress is missing.
 	ConditionCertificatesReady = "CertificatesReady"
@@ -172,6 +174,8 @@ const (
 
 	// BooksCurrent. It is False with Behind and Failing, and Unknown with NotYetKnown and Stopped.
 	ReasonCurrent = "Current"
+
+	// DesksReady has no reason of its own. It is True with Ready, False with Failing, and Unknown with NotYetKnown and Stopped.
 
 	// ClientsReady. It is also True with Ready, False with Paused, ObjectConflict and ObjectRefused, and Unknown with
 	// NotYetKnown and Stopped.

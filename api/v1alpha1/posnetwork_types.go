@@ -80,8 +80,8 @@ type PoSNetworkSpec struct {
 	Owner string `json:"owner,omitempty"`
 
 	// private makes the nodes serve the chain only to its validators and their guests, and makes the API require a token.
-	// Changing it restarts the pods, one by one. Images up to 0.3.0 do not support it. Default: true if the network is
-	// private already or its invitation is, so only false opens a private network.
+	// Changing it restarts the pods, one by one. Default: true if the network is private already or
+	// its invitation is, so only false opens a private network.
 	Private *bool `json:"private,omitempty"`
 
 	// guests are the peer ids of the newcomers and followers that this network admits to a private chain. The operator
@@ -101,8 +101,8 @@ type PoSNetworkSpec struct {
 	// +kubebuilder:default={}
 	Params ParamsSpec `json:"params,omitempty"`
 
-	// initialProtocol is the newest version of the protocol that a new chain may begin with. Set 2 if nodes or programs
-	// of release 0.3.0 or older must read its blocks. It has no effect with join, or once the genesis exists: use upgrade.
+	// initialProtocol is the newest version of the protocol that a new chain may begin with. Set 2 if older nodes or programs
+	// must read its blocks: see docs/upgrading.md. It has no effect with join, or once the genesis exists: use upgrade.
 	// Default: the newest version that every pod supports.
 	// +kubebuilder:validation:Minimum=2
 	// +kubebuilder:validation:Maximum=3
@@ -118,19 +118,26 @@ type PoSNetworkSpec struct {
 	// backup keeps every block and a daily snapshot in a bucket or a volume: see docs/backup.md. Setting it restarts no validator.
 	Backup *BackupSpec `json:"backup,omitempty"`
 
-	// exports keep the entries and balances in PostgreSQL: see docs/books.md. A change restarts no validator, and removing
+	// exports keep the entries and balances in PostgreSQL: see docs/export.md. A change restarts no validator, and removing
 	// one leaves its database as it is.
 	// +kubebuilder:validation:MaxItems=8
 	// +listType=map
 	// +listMapKey=name
 	Exports []ExportSpec `json:"exports,omitempty"`
 
-	// webhooks post each entry to an application: see docs/books.md. A change restarts no validator. Removing one keeps the
+	// webhooks post each entry to an application: see docs/webhooks.md. A change restarts no validator. Removing one keeps the
 	// volume with its position, so it continues there if you declare it again.
 	// +kubebuilder:validation:MaxItems=16
 	// +listType=map
 	// +listMapKey=name
 	Webhooks []WebhookSpec `json:"webhooks,omitempty"`
+
+	// desks let people approve payments in a browser: see docs/desk.md. A change restarts no validator. Removing one keeps
+	// the volume with its requests, and its tokens.
+	// +kubebuilder:validation:MaxItems=8
+	// +listType=map
+	// +listMapKey=name
+	Desks []DeskSpec `json:"desks,omitempty"`
 
 	// restore fills empty volumes from a backup, instead of beginning a new chain: see docs/recovery.md. The chain then
 	// continues with a recovery. It acts once, and may stay in the spec afterwards.

@@ -1,7 +1,7 @@
 package v1alpha1
 
 // APISpec is what clients of the nodes' HTTP API may do, and how they reach it from outside the cluster. A change replaces the pods,
-// unless the field says otherwise. Nodes of version 0.1.0 support none of it.
+// unless the field says otherwise.
 type APISpec struct {
 	// corsOrigins are the origins whose web pages may read the API, such as https://shop.example; "*" is all. Default: none.
 	// +kubebuilder:validation:MaxItems=32
@@ -59,9 +59,9 @@ type APISpec struct {
 	Ingress *IngressSpec `json:"ingress,omitempty"`
 }
 
-// IngressSpec is an Ingress "<name>-api" to the API. The cluster needs an ingress controller.
+// IngressSpec is an Ingress to the API or to a desk, with the name of its Service. The cluster needs an ingress controller.
 type IngressSpec struct {
-	// host is the name under which clients reach the API.
+	// host is the name under which clients reach it.
 	// +kubebuilder:validation:MinLength=1
 	// +kubebuilder:validation:MaxLength=253
 	// +kubebuilder:validation:Pattern=`^(\*\.)?[a-z0-9]([-a-z0-9.]*[a-z0-9])?$`

@@ -178,8 +178,8 @@ type NetworkPolicySpec struct {
 	// metricsFrom selects the namespaces whose pods may read metrics. Default: all namespaces of the cluster.
 	MetricsFrom *metav1.LabelSelector `json:"metricsFrom,omitempty"`
 
-	// apiFrom lists who may reach the API, in addition to the network's own pods and the operator. An empty list admits only those.
-	// Default: everyone.
+	// apiFrom lists who may reach the API and the desks. The network's own pods and the operator always reach the API,
+	// and an empty list admits only those. Default: everyone.
 	// +kubebuilder:validation:MaxItems=64
 	// +listType=atomic
 	APIFrom *[]PolicyPeer `json:"apiFrom,omitempty"`

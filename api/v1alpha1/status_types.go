@@ -11,7 +11,7 @@ type PoSNetworkStatus struct {
 
 	// conditions: Ready, Available, Progressing, Degraded, FaultTolerant, GenesisReady, StakeSynced, SpareStake, StorageSynced,
 	// BackedUp, Reconciling, Stalled; ClientsReady with spec.api.clients; BooksCurrent with spec.exports or spec.webhooks;
-	// CertificatesReady with spec.api.tlsSecret.
+	// DesksReady with spec.desks; CertificatesReady with spec.api.tlsSecret.
 	// +listType=map
 	// +listMapKey=type
 	Conditions []metav1.Condition `json:"conditions,omitempty"`
@@ -87,6 +87,11 @@ type PoSNetworkStatus struct {
 	// +listType=map
 	// +listMapKey=name
 	Webhooks []DeliveryStatus `json:"webhooks,omitempty"`
+
+	// desks are those of spec.desks.
+	// +listType=map
+	// +listMapKey=name
+	Desks []DeskStatus `json:"desks,omitempty"`
 
 	// protocol is the version of the chain's rules, and whether a newer one is available. It is refreshed with height.
 	Protocol *ProtocolStatus `json:"protocol,omitempty"`

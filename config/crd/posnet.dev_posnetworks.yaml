@@ -232,8 +232,7 @@ spec:
                         maxLength: 253
                         type: string
                       host:
-                        description: host is the name under which clients reach the
-                          API.
+                        description: host is the name under which clients reach it.
                         maxLength: 253
                         minLength: 1
                         pattern: ^(\*\.)?[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
@@ -448,9 +447,139 @@ spec:
                 minLength: 1
                 pattern: ^[a-z0-9]([a-z0-9.-]{0,61}[a-z0-9])?$
                 type: string
+              desks:
+                description: |-
+                  desks let people approve payments in a browser: see docs/desk.md. A change restarts no validator. Removing one keeps
+                  the volume with its requests, and its tokens.
+                items:
+                  description: DeskSpec declares an approval desk. Its Deployment,
+                    Service, Ingress and volume claim are called "<network>-desk-<name>".
+                  properties:
+                    accounts:
+                      description: accounts for which it collects approvals.
+                      items:
+                        description: AccountAddress is an account's address in its
+                          bech32m form, "pos1" and 58 characters.
+                        maxLength: 62
+                        pattern: ^pos1[02-9ac-hj-np-z]{58}$
+                        type: string
+                      maxItems: 100
+                      minItems: 1
+                      type: array
+                      x-kubernetes-list-type: set
+                    addressBookConfigMap:
+                      description: |-
+                        addressBookConfigMap is a ConfigMap whose key "book.csv" has the address book. A change of its content restarts
+                        nothing. Default: none.
+                      maxLength: 253
+                      pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
+                      type: string
+                    ingress:
+                      description: 'ingress exposes the desk outside the cluster.
+                        Browsers need HTTPS to approve. Default: none.'
+                      properties:
+                        annotations:
+                          additionalProperties:
+                            type: string
+                          description: annotations of the Ingress, for its controller
+                            and cert-manager.
+                          maxProperties: 32
+                          type: object
+                        className:
+                          description: 'className of the ingress controller. Default:
+                            that of the cluster.'
+                          maxLength: 253
+                          type: string
+                        host:
+                          description: host is the name under which clients reach
+                            it.
+                          maxLength: 253
+                          minLength: 1
+                          pattern: ^(\*\.)?[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
+                          type: string
+                        tlsSecretName:
+                          description: 'tlsSecretName is a Secret with the certificate
+                            for the host. Default: no TLS.'
+                          maxLength: 253
+                          type: string
+                      required:
+                      - host
+                      type: object
+                    name:
+                      description: name of the desk, at most 17 characters.
+                      maxLength: 17
+                      minLength: 1
+                      pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
+                      type: string
+                      x-kubernetes-validations:
+                      - message: the name must not end with -nodes or -reader, which
+                          the operator adds to the names of its objects
+                        rule: '!self.endsWith(''-nodes'') && !self.endsWith(''-reader'')'
+                    podTemplate:
+                      description: podTemplate adds to its pod.
+                      properties:
+                        annotations:
+                          additionalProperties:
+                            type: string
+                          description: annotations to add, such as those of a service
+                            mesh.
+                          maxProperties: 32
+                          type: object
+                        env:
+                          description: env are further environment variables, such
+                            as HTTPS_PROXY.
+                          items:
+                            description: EnvVar is an environment variable.
+                            properties:
+                              name:
+                                description: 'name of the variable, such as POSNET_CACHE_MIB:
+                                  every flag of `posnet node` has one.'
+                                maxLength: 253
+                                minLength: 1
+                                type: string
+                              value:
+                                description: value of the variable.
+                                maxLength: 4096
+                                type: string
+                            required:
+                            - name
+                            type: object
+                          maxItems: 32
+                          type: array
+                          x-kubernetes-list-map-keys:
+                          - name
+                          x-kubernetes-list-type: map
+                        labels:
+                          additionalProperties:
+                            type: string
+                          description: labels to add.
+                          maxProperties: 32
+                          type: object
+                      type: object
+                    tokenSecret:
+                      description: |-
+                        tokenSecret is a Secret whose key "token" has the tokens of the desk's users, one per line. A change of its content
+                        restarts nothing. Default: "<network>-desk-<name>", which the operator creates if it is missing.
+                      maxLength: 253
+                      pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
+                      type: string
+                  required:
+                  - accounts
+                  - name
+                  type: object
+                  x-kubernetes-validations:
+                  - fieldPath: .ingress
+                    message: the host must not be a wildcard, because passkeys belong
+                      to one name
+                    rule: '!has(self.ingress) || !self.ingress.host.startsWith(''*'')'
+                maxItems: 8
+                type: array
+                x-kubernetes-list-map-keys:
+                - name
+                x-kubernetes-list-type: map
               exports:
                 description: |-
-                  exports keep the entries and balances in PostgreSQL: see docs/books.md. A change restarts no validator, and removing
+                  exports keep the entries and balances in PostgreSQL: see docs/export.md. A change restarts no validator, and removing
                   one leaves its database as it is.
                 items:
                   description: ExportSpec declares books in PostgreSQL, which the
@@ -649,8 +778,8 @@ spec:
                     || (has(self.tag) && self.tag.startsWith(''sha256:''))'
               initialProtocol:
                 description: |-
-                  initialProtocol is the newest version of the protocol that a new chain may begin with. Set 2 if nodes or programs
-                  of release 0.3.0 or older must read its blocks. It has no effect with join, or once the genesis exists: use upgrade.
+                  initialProtocol is the newest version of the protocol that a new chain may begin with. Set 2 if older nodes or programs
+                  must read its blocks: see docs/upgrading.md. It has no effect with join, or once the genesis exists: use upgrade.
                   Default: the newest version that every pod supports.
                 format: int64
                 maximum: 3
@@ -705,8 +834,8 @@ spec:
                 properties:
                   apiFrom:
                     description: |-
-                      apiFrom lists who may reach the API, in addition to the network's own pods and the operator. An empty list admits only those.
-                      Default: everyone.
+                      apiFrom lists who may reach the API and the desks. The network's own pods and the operator always reach the API,
+                      and an empty list admits only those. Default: everyone.
                     items:
                       description: PolicyPeer selects pods or addresses, as a peer
                         of a NetworkPolicy does.
@@ -1525,8 +1654,8 @@ spec:
               private:
                 description: |-
                   private makes the nodes serve the chain only to its validators and their guests, and makes the API require a token.
-                  Changing it restarts the pods, one by one. Images up to 0.3.0 do not support it. Default: true if the network is
-                  private already or its invitation is, so only false opens a private network.
+                  Changing it restarts the pods, one by one. Default: true if the network is private already or
+                  its invitation is, so only false opens a private network.
                 type: boolean
               recovery:
                 description: |-
@@ -2084,7 +2213,7 @@ spec:
                 type: object
               webhooks:
                 description: |-
-                  webhooks post each entry to an application: see docs/books.md. A change restarts no validator. Removing one keeps the
+                  webhooks post each entry to an application: see docs/webhooks.md. A change restarts no validator. Removing one keeps the
                   volume with its position, so it continues there if you declare it again.
                 items:
                   description: WebhookSpec declares a receiver to which the Deployment
@@ -2311,7 +2440,7 @@ spec:
                 description: |-
                   conditions: Ready, Available, Progressing, Degraded, FaultTolerant, GenesisReady, StakeSynced, SpareStake, StorageSynced,
                   BackedUp, Reconciling, Stalled; ClientsReady with spec.api.clients; BooksCurrent with spec.exports or spec.webhooks;
-                  CertificatesReady with spec.api.tlsSecret.
+                  DesksReady with spec.desks; CertificatesReady with spec.api.tlsSecret.
                 items:
                   description: Condition contains details for one aspect of the current
                     state of this API Resource.
@@ -2374,6 +2503,37 @@ spec:
                 description: defaultImage is the image that the operator ran when
                   the network was created. Operator upgrades do not change it.
                 type: string
+              desks:
+                description: desks are those of spec.desks.
+                items:
+                  description: DeskStatus is whether a desk serves, and where.
+                  properties:
+                    message:
+                      description: message is why the state is not Serving.
+                      maxLength: 1024
+                      type: string
+                    name:
+                      description: name in the spec.
+                      type: string
+                    state:
+                      description: state is Serving, Starting, Failing or Stopped.
+                      type: string
+                    unreadySince:
+                      description: unreadySince is the time from which it should have
+                        served, and has not.
+                      format: date-time
+                      type: string
+                    url:
+                      description: url is the host of its Ingress with https://, or
+                        else the address of its Service.
+                      type: string
+                  required:
+                  - name
+                  type: object
+                type: array
+                x-kubernetes-list-map-keys:
+                - name
+                x-kubernetes-list-type: map
               exports:
                 description: exports are those of spec.exports.
                 items:

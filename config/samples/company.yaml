@@ -1,4 +1,4 @@
-# A private network with TLS, a backup, books in PostgreSQL and a webhook, and a Job that pays once.
+# A private network with TLS, a backup, books in PostgreSQL, a webhook and a desk, and a Job that pays once.
 # Create its three Secrets as docs/applications.md#one-apply shows, and fill in what is in capitals.
 apiVersion: posnet.dev/v1alpha1
 kind: PoSNetwork
@@ -24,6 +24,9 @@ spec:
   webhooks:
   - name: erp
     url: https://RECEIVER/posnet
+  desks:
+  - name: finance
+    accounts: [ACCOUNT]
 ---
 apiVersion: batch/v1
 kind: Job

@@ -99,8 +99,8 @@ func MonitorComponent(in Input, pod *corev1.PodTemplateSpec, metrics []string) {
 }
 
 // ComponentPolicies are the NetworkPolicies of a component: one for its pods, and one that admits them to the API of the
-// nodes. Each is nil where it is not needed.
-func ComponentPolicies(in Input, component string) (own, atNodes *networkingv1.NetworkPolicySpec) {
+// nodes. Each is nil where it is not needed. The clients of the API also reach servicePort, unless that is 0.
+func ComponentPolicies(in Input, component string, servicePort int32) (own, atNodes *networkingv1.NetworkPolicySpec) {
 	n, spec := in.Network, &in.Network.Spec.NetworkPolicy
 	if !enabled(spec.Enabled) {
 		return nil, nil
@@ -114,6 +114,13 @@ func ComponentPolicies(in Input, component string) (own, atNodes *networkingv1.N
 		Ingress: []networkingv1.NetworkPolicyIngressRule{
 			{From: append(readers, operatorPods(in.OperatorNamespace)...), Ports: tcp(PrivatePort)},
 		},
+	}
+	switch {
+	case servicePort == 0:
+	case spec.APIFrom == nil:
+		own.Ingress = append(own.Ingress, networkingv1.NetworkPolicyIngressRule{Ports: tcp(servicePort)})
+	case len(*spec.APIFrom) > 0: // a rule without peers would admit everyone
+		own.Ingress = append(own.Ingress, networkingv1.NetworkPolicyIngressRule{From: policyPeers(*spec.APIFrom), Ports: tcp(servicePort)})
 	}
 	if spec.Egress != nil {
 		own.PolicyTypes = append(own.PolicyTypes, networkingv1.PolicyTypeEgress)
@@ -130,6 +137,19 @@ func ComponentPolicies(in Input, component string) (own, atNodes *networkingv1.N
 			{From: []networkingv1.NetworkPolicyPeer{{PodSelector: pods}}, Ports: tcp(APIPort)},
 		},
 	}
+}
+
+// ComponentService leads to the pod of a component, at its port of that name and number. The pod need not be ready: there
+// is no other, and it can tell its users what is wrong.
+func ComponentService(n *v1alpha1.PoSNetwork, component, name, portName string, number int32) *corev1.Service {
+	s := service(n, name, corev1.ServiceSpec{
+		Type:                     corev1.ServiceTypeClusterIP,
+		PublishNotReadyAddresses: true,
+		Ports:                    []corev1.ServicePort{port(portName, corev1.ProtocolTCP, number)},
+	})
+	s.Labels[componentLabel] = component
+	s.Spec.Selector[componentLabel] = component
+	return s
 }
 
 // NodeAddresses are the addresses of the API of each of the first pods, which resolve also while it is not ready.

@@ -109,23 +109,29 @@ func port(name string, protocol corev1.Protocol, number int32) corev1.ServicePor
 
 func apiIngress(in Input, want *v1alpha1.IngressSpec) *networkingv1.Ingress {
 	n := in.Network
+	meta := ownedMeta(n, APIServiceName(n.Name))
+	if in.PlainHTTP == PlainHTTPLocal {
+		maps.Copy(meta.Annotations, HTTPSBackendAnnotations(n))
+	}
+	return Ingress(meta, "api", want)
+}
+
+// Ingress leads to a port of the Service that has the name in meta.
+func Ingress(meta metav1.ObjectMeta, portName string, want *v1alpha1.IngressSpec) *networkingv1.Ingress {
+	meta.Annotations = merged(meta.Annotations, want.Annotations)
 	out := &networkingv1.Ingress{
 		TypeMeta:   metav1.TypeMeta{APIVersion: "networking.k8s.io/v1", Kind: "Ingress"},
-		ObjectMeta: ownedMeta(n, APIServiceName(n.Name)),
+		ObjectMeta: meta,
 		Spec: networkingv1.IngressSpec{Rules: []networkingv1.IngressRule{{
 			Host: want.Host,
 			IngressRuleValue: networkingv1.IngressRuleValue{HTTP: &networkingv1.HTTPIngressRuleValue{Paths: []networkingv1.HTTPIngressPath{{
 				Path: "/", PathType: new(networkingv1.PathTypePrefix),
 				Backend: networkingv1.IngressBackend{Service: &networkingv1.IngressServiceBackend{
-					Name: APIServiceName(n.Name), Port: networkingv1.ServiceBackendPort{Name: "api"},
+					Name: meta.Name, Port: networkingv1.ServiceBackendPort{Name: portName},
 				}},
 			}}}},
 		}}},
 	}
-	if in.PlainHTTP == PlainHTTPLocal {
-		maps.Copy(out.Annotations, HTTPSBackendAnnotations(n))
-	}
-	maps.Copy(out.Annotations, want.Annotations)
 	if want.ClassName != "" {
 		out.Spec.IngressClassName = &want.ClassName
 	}

@@ -9,6 +9,7 @@ import (
 func TestClusterRefusesSpecsThatCannotWork(t *testing.T) {
 	t.Parallel()
 	c := onCluster(t)
+	accounts := `accounts: [pos1` + strings.Repeat("q", 58) + `]`
 	for name, x := range map[string]struct{ name, spec, want string }{
 		"a name that makes names too long":   {strings.Repeat("n", 41), `{}`, "at most 40 characters"},
 		"a name no service can have":         {"1st", `{}`, "starts with a letter"},
@@ -32,6 +33,9 @@ func TestClusterRefusesSpecsThatCannotWork(t *testing.T) {
 		"a metric by its name in Datadog":    {"a", `{telemetry: {datadog: {extraMetrics: [posnet.peers]}}}`, "should match"},
 		"a short fingerprint":                {"a", `{recovery: {configMap: a, fingerprint: 0123abcd}}`, "spec.recovery.fingerprint"},
 		"a verification without a key":       {"a", `{backup: {claimName: a, recipients: [age1` + strings.Repeat("q", 58) + `], verify: {}}}`, "identitySecret"},
+		"a desk without accounts":            {"a", `{desks: [{name: a}]}`, "spec.desks[0].accounts"},
+		"a long name of a desk":              {"a", `{desks: [{name: ` + strings.Repeat("d", 18) + `, ` + accounts + `}]}`, "spec.desks[0].name"},
+		"a desk for many hosts":              {"a", `{desks: [{name: a, ` + accounts + `, ingress: {host: "*.example.com"}}]}`, "wildcard"},
 		"an owner in capitals":               {"a", `{owner: ACME}`, "spec.owner"},
 		"an address as a guest":              {"a", `{guests: [pos1x]}`, "spec.guests[0]"},
 		"two lines in an account's name":     {"a", `{accountNames: [{address: pos1` + strings.Repeat("q", 58) + `, name: "a\nb"}]}`, "spec.accountNames[0].name"},

@@ -112,6 +112,9 @@ var Table = map[string]Rule{
 	"controllers/internal/companion": {May: []string{
 		"api/...", "controllers/desired", "controllers/internal/preflight", "node/chain", "node/tokenfile",
 	}, Sequential: true},
+	"controllers/internal/desks": {May: []string{
+		"api/...", "controllers/desired", "controllers/internal/companion", "controllers/policy",
+	}, Sequential: true},
 	"controllers/internal/continuity": {May: []string{"controllers/policy", "node/chain"}, Sequential: true},
 	"controllers/internal/recovering": {May: []string{
 		"api/...", "controllers/policy", "internal/recovery", "node/chain", "node/httpapi/api",

@@ -127,6 +127,7 @@ func (e *env) applyCompany(t *testing.T, minio string) *company {
 		"PUBLIC-KEY", strings.TrimSpace(recipient),
 		"https://RECEIVER/posnet", c.receiver.url,
 		"PAYEE", c.payee.String(),
+		"ACCOUNT", c.payee.String(),
 		"localhost/posnet:dev", e.image,
 	).Replace(string(text))
 	must(t, os.WriteFile(filepath.Join(dir, "company.yaml"), []byte(filled), 0o600))
@@ -321,7 +322,9 @@ func (c *company) isCurrent() {
 	last, err := strconv.ParseInt(c.db.Must(c.t, `SELECT max(height) FROM posnet.entries WHERE kind = 'received'`)[0], 10, 64)
 	must(c.t, err)
 	c.ready()
-	for _, kind := range []string{v1alpha1.ConditionClientsReady, v1alpha1.ConditionBackedUp, v1alpha1.ConditionBooksCurrent} {
+	for _, kind := range []string{
+		v1alpha1.ConditionClientsReady, v1alpha1.ConditionBackedUp, v1alpha1.ConditionBooksCurrent, v1alpha1.ConditionDesksReady,
+	} {
 		c.condition(kind, metav1.ConditionTrue)
 	}
 	c.status("has the last payment", func(s *v1alpha1.PoSNetworkStatus) bool {

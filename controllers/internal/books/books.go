@@ -1,8 +1,8 @@
 // Package books runs the exports and the webhooks that a network declares, and reports how far each has come.
 //
 // Each is a companion, "export-NAME" or "webhook-NAME". An export keeps its position in its database, and a webhook on a
-// volume claim. This package creates that claim and the signing Secret, and deletes neither. Nothing here affects any
-// other condition than BooksCurrent.
+// volume claim. That claim and the signing Secret are its [companion.Data]. Nothing here affects any other
+// condition than BooksCurrent.
 package books
 
 import (
@@ -10,7 +10,6 @@ import (
 	"time"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/controllers/internal/companion"
@@ -45,7 +44,7 @@ type Input struct {
 // Cluster is what [Tracker.Sync] acts on.
 type Cluster struct {
 	Companions Companions
-	Objects    Objects
+	Objects    companion.Objects
 	Pods       Pods
 }
 
@@ -53,12 +52,6 @@ type Cluster struct {
 type Companions interface {
 	Run(ctx context.Context, spec companion.Spec) companion.State
 	Keep(name string)
-}
-
-// Objects reads and creates objects in the network's namespace, at the API server.
-type Objects interface {
-	Get(ctx context.Context, name string, into client.Object) (found bool, err error)
-	Create(ctx context.Context, o client.Object) error
 }
 
 // Pods asks the program at an IP address for its status. It is safe for concurrent use.

@@ -10,6 +10,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/posnet/posnet/api/v1alpha1"
+	"github.com/posnet/posnet/controllers/internal/companion"
 )
 
 // maxNamed is how many entries the message of the condition describes.
@@ -87,7 +88,7 @@ func (h *history) failure(in *Input, e *entry) (v verdict, failing bool) {
 func whyLate(in *Input, e *entry) string {
 	switch {
 	case e.unchecked:
-		return "the operator cannot check it until the problem in the condition Degraded is solved"
+		return companion.Unchecked
 	case in.Genesis == "":
 		return "it starts when the genesis exists"
 	case e.report == nil:

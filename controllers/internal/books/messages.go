@@ -9,11 +9,11 @@ import (
 	"strings"
 
 	corev1 "k8s.io/api/core/v1"
+
+	"github.com/posnet/posnet/controllers/internal/companion"
 )
 
 const (
-	// maxError is how much of a program's error a message has, in bytes. The rest of the message must fit in the status.
-	maxError = 600
 	// hidden stands for a password.
 	hidden = "[hidden]"
 	// minPasswordPart is the length from which a part of a password is hidden.
@@ -27,8 +27,6 @@ var (
 	newCursorAdvice = regexp.MustCompile(`begin with --from HEIGHT.*`)
 	// noConnection matches the error of an export that cannot use the URL of its database.
 	noConnection = regexp.MustCompile(`connect to the database|failed to connect to|POSNET_EXPORT_TO`)
-	// flagName matches the name of a flag or a variable in an error.
-	flagName = regexp.MustCompile(`--[a-z][-a-z]*|\b(POSNET_EXPORT_TO(_FILE)?|PGSSLROOTCERT)\b`)
 )
 
 // fields are the fields of an entry that stand for flags and variables.
@@ -46,12 +44,9 @@ var fields = map[string]string{
 	"POSNET_EXPORT_TO_FILE": "databaseSecret",
 }
 
-// withFields rewrites the error of a program for the owner of a network, who sets fields and not flags.
+// withFields is [companion.WithFields], with advice that suits the owner of a network.
 func withFields(in *Input, e *entry, message string) string {
-	if strings.Contains(message, "unknown flag") {
-		return clip(message) // the image is too old, and no field has to change
-	}
-	message = oneLine(message)
+	message = companion.OneLine(message)
 	path := "spec." + string(e.kind) + "s[]."
 
 	var advice string
@@ -59,20 +54,13 @@ func withFields(in *Input, e *entry, message string) string {
 	case oldBlocksAdvice.MatchString(message):
 		message, advice = oldBlocksAdvice.ReplaceAllString(message, ""), adviceForOldBlocks(in, e, path)
 	case newCursorAdvice.MatchString(message):
-		message, advice = newCursorAdvice.ReplaceAllString(message, ""), "declare it under a new name, with "+path+"from"
+		message, advice = newCursorAdvice.ReplaceAllString(message, ""), " declare it under a new name, with "+path+"from"
 	case e.export != nil && noConnection.MatchString(message):
 		advice = fmt.Sprintf("; check the database, and its URL in the key %q of Secret %s", databaseKey(e.export), e.export.DatabaseSecret)
 	case e.kind == webhook && strings.Contains(message, "unknown authority") && !strings.Contains(message, "--post-ca-file"):
 		advice = "; " + path + "caSecret names the authority of the receiver's certificate"
 	}
-
-	message = flagName.ReplaceAllStringFunc(message, func(flag string) string {
-		if field, known := fields[flag]; known {
-			return path + field
-		}
-		return flag
-	})
-	return clip(strings.TrimPrefix(message, "posnet: ")) + advice
+	return companion.WithFields(message, path, fields) + advice
 }
 
 func adviceForOldBlocks(in *Input, e *entry, path string) string {
@@ -88,22 +76,9 @@ func adviceForOldBlocks(in *Input, e *entry, path string) string {
 		"spec.storage.archives keeps all blocks from now on", first, path, ifBegun)
 }
 
-// oneLine joins the lines of an error, without those that repeat the one before. A database driver writes one for each attempt.
-func oneLine(message string) string {
-	lines := slices.Compact(strings.Split(message, "\n"))
-	return strings.Join(strings.Fields(strings.Join(lines, " ")), " ")
-}
-
-func clip(message string) string {
-	if len(message) <= maxError {
-		return message
-	}
-	return strings.ToValidUTF8(message[:maxError], "") + "…"
-}
-
 // hidePassword removes the password of an export's database from what was found. The exporter does not print it, but a
 // mistyped URL can turn a part of it into the name of a host or a database.
-func hidePassword(ctx context.Context, objects Objects, e *entry) {
+func hidePassword(ctx context.Context, objects companion.Objects, e *entry) {
 	texts := []*string{&e.state.Problem}
 	if e.report != nil {
 		texts = append(texts, &e.report.Problem)

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"fmt"
-	"strings"
 
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/resource"
@@ -13,13 +12,8 @@ import (
 	"github.com/posnet/posnet/controllers/internal/companion"
 )
 
-const (
-	// mountsDir has a directory for each Secret of the owner.
-	mountsDir = "/etc/posnet/secrets"
-	cursorDir = "/var/lib/posnet"
-	// signingKey is the key of a signing Secret.
-	signingKey = "secret"
-)
+// signingKey is the key of a signing Secret.
+const signingKey = "secret"
 
 // The metrics that Datadog collects.
 var (
@@ -53,13 +47,13 @@ func exporter(in *Input, e *entry) companion.Spec {
 	spec.Resources = companion.Resources{
 		CPU: resource.MustParse("50m"), Memory: resource.MustParse("64Mi"), MemoryLimit: resource.MustParse("256Mi"),
 	}
-	addFlag(&spec, "--schema", cmp.Or(x.Schema, "posnet"))
-	addFlag(&spec, "--accounts", x.Accounts...)
+	companion.AddFlag(&spec, "--schema", cmp.Or(x.Schema, "posnet"))
+	companion.AddFlag(&spec, "--accounts", x.Accounts...)
 
-	url := mountKey(&spec, "database", string(x.DatabaseSecret), databaseKey(x))
+	url := companion.MountSecret(&spec, "database", string(x.DatabaseSecret), databaseKey(x))
 	spec.Env = append(spec.Env, corev1.EnvVar{Name: "POSNET_EXPORT_TO_FILE", Value: url})
 	if x.CASecret != "" {
-		ca := mountKey(&spec, "ca", string(x.CASecret), v1alpha1.CAKey)
+		ca := companion.MountSecret(&spec, "ca", string(x.CASecret), v1alpha1.CAKey)
 		spec.Env = append(spec.Env,
 			corev1.EnvVar{Name: "PGSSLROOTCERT", Value: ca},
 			corev1.EnvVar{Name: "PGSSLMODE", Value: "verify-full"})
@@ -79,45 +73,19 @@ func follower(in *Input, e *entry, from int64) companion.Spec {
 	spec.Resources = companion.Resources{
 		CPU: resource.MustParse("10m"), Memory: resource.MustParse("32Mi"), MemoryLimit: resource.MustParse("128Mi"),
 	}
-	addFlag(&spec, "--post", w.URL)
-	addFlag(&spec, "--accounts", w.Accounts...)
-	addFlag(&spec, "--asset", w.Assets...)
-	addFlag(&spec, "--skip", w.Skip...)
+	companion.AddFlag(&spec, "--post", w.URL)
+	companion.AddFlag(&spec, "--accounts", w.Accounts...)
+	companion.AddFlag(&spec, "--asset", w.Assets...)
+	companion.AddFlag(&spec, "--skip", w.Skip...)
 
-	claim := corev1.VolumeSource{PersistentVolumeClaim: &corev1.PersistentVolumeClaimVolumeSource{ClaimName: name}}
-	spec.Volumes = append(spec.Volumes, corev1.Volume{Name: "position", VolumeSource: claim})
-	spec.Mounts = append(spec.Mounts, corev1.VolumeMount{Name: "position", MountPath: cursorDir})
-	addFlag(&spec, "--cursor-file", cursorDir+"/cursor")
+	companion.MountClaim(&spec, "position", name)
+	companion.AddFlag(&spec, "--cursor-file", companion.DataDir+"/cursor")
 
-	secret := mountKey(&spec, "signing", cmp.Or(string(w.SigningSecret), name), signingKey)
-	addFlag(&spec, "--secret-file", secret)
+	secret := companion.MountSecret(&spec, "signing", cmp.Or(string(w.SigningSecret), name), signingKey)
+	companion.AddFlag(&spec, "--secret-file", secret)
 	if w.CASecret != "" {
-		ca := mountKey(&spec, "ca", string(w.CASecret), v1alpha1.CAKey)
-		addFlag(&spec, "--post-ca-file", ca)
+		ca := companion.MountSecret(&spec, "ca", string(w.CASecret), v1alpha1.CAKey)
+		companion.AddFlag(&spec, "--post-ca-file", ca)
 	}
 	return spec
-}
-
-// addFlag leaves out a flag without values.
-func addFlag[T ~string](spec *companion.Spec, flag string, values ...T) {
-	texts := make([]string, len(values))
-	for i, value := range values {
-		texts[i] = companion.Literal(string(value))
-	}
-	if len(texts) > 0 {
-		spec.Args = append(spec.Args, flag+"="+strings.Join(texts, ","))
-	}
-}
-
-// mountKey mounts one key of a Secret and no other, such as the private key beside an authority. It returns the path.
-func mountKey(spec *companion.Spec, volume, secret, key string) string {
-	source := &corev1.SecretVolumeSource{
-		SecretName:  secret,
-		Items:       []corev1.KeyToPath{{Key: key, Path: key}},
-		DefaultMode: new(int32(0o440)),
-	}
-	dir := mountsDir + "/" + volume
-	spec.Volumes = append(spec.Volumes, corev1.Volume{Name: volume, VolumeSource: corev1.VolumeSource{Secret: source}})
-	spec.Mounts = append(spec.Mounts, corev1.VolumeMount{Name: volume, MountPath: dir, ReadOnly: true})
-	return dir + "/" + key
 }

@@ -8,10 +8,13 @@
 //	Secret         NETWORK-NAME-reader   its connection directory, if the API has tokens or TLS
 //	NetworkPolicy  NETWORK-NAME          who reaches it, and what it reaches
 //	NetworkPolicy  NETWORK-NAME-nodes    its access to the API, if the spec limits that
+//	Service        NETWORK-NAME          if it has a port
+//	Ingress        NETWORK-NAME          if that port is exposed
 //	Deployment     NETWORK-NAME          or a CronJob, if it has a schedule
 //
 // The ConfigMap is written first and deleted last. [Runner.RemoveOthers] looks only for these in the cache, so a network
-// without companions costs no request, and needs no right to Deployments and CronJobs.
+// without companions costs no request, and needs no right to Deployments and CronJobs. What must outlive a companion is
+// its [Data].
 package companion
 
 import (
@@ -30,6 +33,9 @@ import (
 // FilesDir is where a pod finds [Spec].Files.
 const FilesDir = "/etc/posnet/files"
 
+// Unchecked is the message about a companion in a reconcile that has ended before it could run it.
+const Unchecked = "the operator cannot check it until the problem in the condition Degraded is solved"
+
 // Spec describes a companion. All objects that it names are in the network's namespace.
 type Spec struct {
 	// Name is its component, such as "backup". With a Schedule, [ObjectName] may have at most [MaxScheduledName] characters.
@@ -39,6 +45,8 @@ type Spec struct {
 	Env     []corev1.EnvVar
 	Volumes []corev1.Volume
 	Mounts  []corev1.VolumeMount
+	// Rereads means that the program follows the Secrets and ConfigMaps of Volumes. Otherwise their change restarts it.
+	Rereads bool
 	// Files are mounted in [FilesDir]. A change restarts a Deployment, and does not rewrite a CronJob.
 	Files map[string]string
 	// ServiceAccount is empty for that of the nodes, which has no rights. Its token for the Kubernetes API is not mounted.
@@ -49,11 +57,17 @@ type Spec struct {
 
 	// ReadsAPI gives it --node and a connection directory, and admits it to the API of the nodes.
 	ReadsAPI bool
+	// Submits gives it a token with which it may submit transactions, instead of a read-only one.
+	Submits bool
 	// MetricsPort names the port [desired.PrivatePort], at which it serves /metrics, /healthz and /readyz; empty: none.
 	// With one, it gets --metrics-address and --log-format.
 	MetricsPort string
 	// Metrics are those that Datadog collects, without "posnet_" and "_total".
 	Metrics []string
+	// Port is where it serves HTTP behind a Service; 0: nowhere. It is open to those who may reach the API.
+	Port int32
+	// Ingress exposes that Service; it may be nil.
+	Ingress *v1alpha1.IngressSpec
 
 	// Schedule, in the syntax of cron, makes it a CronJob.
 	Schedule string
@@ -79,6 +93,8 @@ type State struct {
 	Waits string
 	// Host is the IP address of a running pod that has the present Spec and Secrets; empty if there is none.
 	Host string
+	// Ready means that the container of that pod passes its readiness probe.
+	Ready bool
 
 	// The following fields are set only with a schedule.
 

@@ -22,7 +22,7 @@ const (
 	connectionDir = "/etc/posnet/reader"
 	// serverNameKey has the name for which the certificate of a node is verified, since its own address is dialled.
 	serverNameKey = "server-name"
-	// connectionAnnotation on a running pod changes with its connection directory. It triggers a refresh of the volumes.
+	// connectionAnnotation on a running pod changes with all that it reads again. It triggers a refresh of the volumes.
 	connectionAnnotation = v1alpha1.Group + "/connection"
 )
 
@@ -68,14 +68,18 @@ func (r *Runner) connection(ctx context.Context, spec *Spec) (connection, error)
 	if err != nil {
 		return c, err
 	}
-	token := readerToken(tokens.Data[desired.TokenKey], tokenfile.First(stored.Data[desired.TokenKey]))
+	choose, needed := readerToken, "a token"
+	if spec.Submits {
+		choose, needed = submitterToken, "a token that is not read-only"
+	}
+	token := choose(tokens.Data[desired.TokenKey], tokenfile.First(stored.Data[desired.TokenKey]))
 	switch {
 	case token != "":
 		c.files[desired.TokenKey] = []byte(token + "\n")
 		c.salt = tokens.UID
 	case !spec.Stopped:
-		return c, fmt.Errorf("the API requires a token, and Secret %s has none under the key %q: add one",
-			r.TokenSecret, desired.TokenKey)
+		return c, fmt.Errorf("the API requires %s, and Secret %s has none under the key %q: add one",
+			needed, r.TokenSecret, desired.TokenKey)
 	}
 	return c, nil
 }
@@ -118,6 +122,20 @@ func readerToken(list []byte, current string) string {
 	return tokenfile.Derived(tokenfile.First(list))
 }
 
+// submitterToken returns a token of the list that may submit transactions, or "" if it has none. The current one stays as
+// in readerToken.
+func submitterToken(list []byte, current string) string {
+	valid, _ := tokenfile.Parse(list)
+	valid = slices.DeleteFunc(valid, func(t tokenfile.Token) bool { return t.ReadOnly })
+	switch {
+	case len(valid) == 0:
+		return ""
+	case slices.ContainsFunc(valid, func(t tokenfile.Token) bool { return t.Secret == current }):
+		return current
+	}
+	return valid[0].Secret
+}
+
 func mountConnection(pod *corev1.PodSpec, secret string) {
 	source := &corev1.SecretVolumeSource{SecretName: secret, DefaultMode: new(int32(0o440))}
 	mount(pod, "reader", connectionDir, corev1.VolumeSource{Secret: source})
@@ -126,13 +144,13 @@ func mountConnection(pod *corev1.PodSpec, secret string) {
 	c.Env = append(c.Env, corev1.EnvVar{Name: "POSNET_CONNECTION_DIR", Value: connectionDir})
 }
 
-// refresh makes the kubelet update the connection directory of a pod now. By itself it takes about a minute, during
-// which the nodes may refuse the old token.
-func (r *Runner) refresh(ctx context.Context, pod *corev1.Pod, c connection) error {
-	if len(c.files) == 0 || r.Nodes.Network.Spec.Paused {
+// refresh makes the kubelet update the volumes of a pod now, if what the program reads again has changed. By itself it
+// takes about a minute, during which the nodes may refuse the old token.
+func (r *Runner) refresh(ctx context.Context, pod *corev1.Pod, reread []any) error {
+	if len(reread) == 0 || r.Nodes.Network.Spec.Paused {
 		return nil
 	}
-	version, err := digest(c.files, c.salt)
+	version, err := digest(reread...)
 	if err != nil {
 		return err
 	}

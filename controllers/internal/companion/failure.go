@@ -49,7 +49,7 @@ func podState(pod *corev1.Pod, now time.Time) State {
 	case crash != "" && !recovered:
 		return State{Problem: crash}
 	case c.State.Running != nil && pod.Status.PodIP != "":
-		return State{Host: pod.Status.PodIP}
+		return State{Host: pod.Status.PodIP, Ready: c.Ready}
 	}
 
 	why := fmt.Sprintf("pod %[1]s has not started, and kubectl describe pod %[1]s shows why", pod.Name)

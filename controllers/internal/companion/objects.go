@@ -1,6 +1,8 @@
 package companion
 
 import (
+	"cmp"
+
 	appsv1 "k8s.io/api/apps/v1"
 	batchv1 "k8s.io/api/batch/v1"
 	corev1 "k8s.io/api/core/v1"
@@ -42,9 +44,14 @@ func objects(
 
 	addIf(len(connection) > 0, &corev1.Secret{TypeMeta: kind("v1", "Secret"), ObjectMeta: meta(readerName), Data: connection})
 
-	own, atNodes := desired.ComponentPolicies(in, spec.Name)
+	own, atNodes := desired.ComponentPolicies(in, spec.Name, spec.Port)
 	addIf(own != nil, networkPolicy(meta(ObjectName), own))
 	addIf(atNodes != nil && spec.ReadsAPI, networkPolicy(meta(accessName), atNodes))
+
+	if spec.Port != 0 {
+		wanted = append(wanted, desired.ComponentService(n, spec.Name, ObjectName(n.Name, spec.Name), portName, spec.Port))
+		addIf(spec.Ingress != nil, desired.Ingress(meta(ObjectName), portName, cmp.Or(spec.Ingress, &v1alpha1.IngressSpec{})))
+	}
 
 	if spec.Schedule != "" {
 		return append(wanted, cronJob(meta(ObjectName), spec, pod)), unwanted
@@ -58,6 +65,8 @@ func possibleObjects(network, name string) []client.Object {
 		return metav1.ObjectMeta{Name: object(network, name)}
 	}
 	return []client.Object{
+		&networkingv1.Ingress{ObjectMeta: named(ObjectName)},
+		&corev1.Service{ObjectMeta: named(ObjectName)},
 		&appsv1.Deployment{ObjectMeta: named(ObjectName)},
 		&batchv1.CronJob{ObjectMeta: named(ObjectName)},
 		&networkingv1.NetworkPolicy{ObjectMeta: named(accessName)},

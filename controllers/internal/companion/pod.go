@@ -13,6 +13,9 @@ import (
 	"github.com/posnet/posnet/controllers/desired"
 )
 
+// portName is the name of [Spec].Port.
+const portName = "http"
+
 // podTemplate is the pod of a companion, without what comes from the operator's own objects. nodes may be empty.
 func podTemplate(in desired.Input, spec *Spec, nodes []string) (*corev1.PodTemplateSpec, error) {
 	args := slices.Clone(spec.Args)
@@ -38,6 +41,9 @@ func podTemplate(in desired.Input, spec *Spec, nodes []string) (*corev1.PodTempl
 		c.Ports = []corev1.ContainerPort{{Name: spec.MetricsPort, ContainerPort: desired.PrivatePort, Protocol: corev1.ProtocolTCP}}
 		c.ReadinessProbe = probe(spec.MetricsPort, "/readyz", 2)
 		c.LivenessProbe = probe(spec.MetricsPort, "/healthz", 20)
+	}
+	if spec.Port != 0 {
+		c.Ports = append(c.Ports, corev1.ContainerPort{Name: portName, ContainerPort: spec.Port, Protocol: corev1.ProtocolTCP})
 	}
 
 	if spec.Beside != "" {

@@ -24,7 +24,7 @@ func (r *Runner) Run(ctx context.Context, spec Spec) State {
 
 	var state State
 	if spec.Schedule == "" {
-		state, err = r.deploymentState(ctx, &spec, p.pod.Annotations[inputsAnnotation], p.connection)
+		state, err = r.deploymentState(ctx, &spec, p.pod.Annotations[inputsAnnotation], p.reread)
 	} else {
 		state, err = r.cronJobState(ctx, &spec)
 	}
@@ -54,6 +54,7 @@ type plan struct {
 	pod        *corev1.PodTemplateSpec
 	connection connection
 	lacks      string // the first object or key that its pod needs and that does not exist, with the remedy
+	reread     []any  // what its program reads again while it runs
 }
 
 func (r *Runner) plan(ctx context.Context, spec *Spec) (p plan, err error) {
@@ -77,12 +78,18 @@ func (r *Runner) plan(ctx context.Context, spec *Spec) (p plan, err error) {
 	}
 	if len(p.connection.files) > 0 {
 		mountConnection(&p.pod.Spec, readerName(network, spec.Name))
+		p.reread = append(p.reread, p.connection.files, p.connection.salt)
+	}
+	readOnce := read.objects
+	if spec.Rereads {
+		p.reread = append(p.reread, read.objects)
+		readOnce = nil
 	}
 	if spec.Template != nil {
 		addEnv(&p.pod.Spec.Containers[0], spec.Template.Env, desired.NodeDomain(r.Nodes))
 	}
 	if spec.Schedule == "" { // each run of a CronJob reads all of it again
-		p.pod.Annotations[inputsAnnotation], err = digest(p.pod, spec.Files, p.connection.readOnce(), read.objects)
+		p.pod.Annotations[inputsAnnotation], err = digest(p.pod, spec.Files, p.connection.readOnce(), readOnce)
 	}
 	return p, err
 }

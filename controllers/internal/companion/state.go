@@ -33,7 +33,7 @@ func (r *Runner) labels(spec *Spec) map[string]string {
 }
 
 // deploymentState looks only at a pod with the present inputs. An earlier one may work for another spec.
-func (r *Runner) deploymentState(ctx context.Context, spec *Spec, inputs string, c connection) (State, error) {
+func (r *Runner) deploymentState(ctx context.Context, spec *Spec, inputs string, reread []any) (State, error) {
 	pods, err := r.pods(ctx, spec)
 	if err != nil || spec.Stopped {
 		return State{}, err
@@ -46,7 +46,7 @@ func (r *Runner) deploymentState(ctx context.Context, spec *Spec, inputs string,
 		if state.Host == "" {
 			return state, nil
 		}
-		return state, r.refresh(ctx, &pod, c)
+		return state, r.refresh(ctx, &pod, reread)
 	}
 
 	n := r.Nodes.Network

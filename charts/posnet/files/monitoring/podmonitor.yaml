@@ -1,4 +1,5 @@
-# Scrapes the nodes, the backup's writer, the exports and the webhooks of every network, in all namespaces. Needs the Prometheus operator.
+# Scrapes the nodes, the backup's writer, the exports, the webhooks and the desks of every network, in all namespaces.
+# Needs the Prometheus operator.
 apiVersion: monitoring.coreos.com/v1
 kind: PodMonitor
 metadata:
@@ -49,6 +50,16 @@ spec:
     relabelings:
     - targetLabel: job
       replacement: posnet-webhook
+    - sourceLabels: [__meta_kubernetes_pod_label_posnet_dev_network]
+      targetLabel: network
+    - sourceLabels: [__meta_kubernetes_pod_label_app_kubernetes_io_component]
+      targetLabel: component
+  - port: desk-metrics
+    path: /metrics
+    interval: 15s
+    relabelings:
+    - targetLabel: job
+      replacement: posnet-desk
     - sourceLabels: [__meta_kubernetes_pod_label_posnet_dev_network]
       targetLabel: network
     - sourceLabels: [__meta_kubernetes_pod_label_app_kubernetes_io_component]

@@ -1,0 +1,121 @@
+package companion
+
+import (
+	"cmp"
+	"context"
+	"crypto/rand"
+	"fmt"
+	"maps"
+	"strings"
+
+	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/api/resource"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/posnet/posnet/api/v1alpha1"
+	"github.com/posnet/posnet/controllers/desired"
+)
+
+// claimSize is the least that most providers offer. The owner may enlarge a claim.
+const claimSize = "1Gi"
+
+// ClaimWaits is why a companion does not run while [Data.EnsureClaim] returns no claim.
+const ClaimWaits = "its volume claim is not created while the network is stopped or paused"
+
+// Objects reads and creates objects in the network's namespace, at the API server.
+type Objects interface {
+	Get(ctx context.Context, name string, into client.Object) (found bool, err error)
+	Create(ctx context.Context, o client.Object) error
+}
+
+// Data is what outlives a companion: a volume claim and a generated Secret, which both have its [ObjectName]. The
+// operator creates them once, and deletes neither. They outlive the network as the volumes of the validators do.
+type Data struct {
+	Objects Objects
+	Network *v1alpha1.PoSNetwork
+	// Genesis is the hash of the network's genesis.
+	Genesis string
+	// Name is that of the companion, "KIND-NAME".
+	Name string
+	// Holds describes the content of the claim in a message, such as "a position".
+	Holds string
+}
+
+func (d Data) objectName() string { return ObjectName(d.Network.Name, d.Name) }
+
+// EnsureSecret creates the Secret with one random value, unless it exists or the network is paused. It returns its name
+// if it has.
+func (d Data) EnsureSecret(ctx context.Context, key string, encode func(random []byte) string) (created string, err error) {
+	if d.Network.Spec.Paused {
+		return "", nil
+	}
+	exists, err := d.Objects.Get(ctx, d.objectName(), &corev1.Secret{})
+	if err != nil || exists {
+		return "", err
+	}
+
+	var random [32]byte
+	rand.Read(random[:]) // never fails
+	err = d.Objects.Create(ctx, &corev1.Secret{
+		ObjectMeta: desired.RetainedComponentMeta(d.Network, d.Name, d.objectName()),
+		Data:       map[string][]byte{key: []byte(encode(random[:]))},
+	})
+	if err != nil {
+		return "", err
+	}
+	return d.objectName(), nil
+}
+
+// EnsureClaim returns the claim, and gives a new one the annotations. While the network is stopped or paused it creates
+// none and returns nil, since a person may be restoring volumes. After a crash, the next reconcile reads the claim or
+// computes the same one.
+func (d Data) EnsureClaim(ctx context.Context, annotations map[string]string) (*corev1.PersistentVolumeClaim, error) {
+	stored := &corev1.PersistentVolumeClaim{}
+	exists, err := d.Objects.Get(ctx, d.objectName(), stored)
+	switch {
+	case err != nil || exists:
+		return stored, err
+	case d.Network.Spec.Stopped || d.Network.Spec.Paused:
+		return nil, nil
+	}
+
+	claim := &corev1.PersistentVolumeClaim{
+		ObjectMeta: desired.RetainedComponentMeta(d.Network, d.Name, d.objectName()),
+		Spec:       desired.Claim(d.Network, 0, resource.MustParse(claimSize)).Spec,
+	}
+	claim.Annotations[desired.GenesisHashAnnotation] = d.Genesis
+	maps.Copy(claim.Annotations, annotations)
+	return claim, d.Objects.Create(ctx, claim)
+}
+
+// CheckClaim reports whether the companion may use a claim. If not, it must be stopped, and has the state refusal.
+func (d Data) CheckClaim(claim *corev1.PersistentVolumeClaim) (refusal State, usable bool) {
+	kind, _, _ := strings.Cut(d.Name, "-")
+	switch {
+	case !claim.DeletionTimestamp.IsZero(): // it stays for as long as a pod uses it
+		refusal.Waits = fmt.Sprintf("PersistentVolumeClaim %s is being deleted", claim.Name)
+	case !IsData(d.Network, claim):
+		refusal.Problem = fmt.Sprintf("PersistentVolumeClaim %s exists and does not belong to this network: rename the %s",
+			claim.Name, kind)
+	case OfOtherChain(claim, d.Genesis):
+		refusal.Problem = fmt.Sprintf("PersistentVolumeClaim %[1]s has %[2]s on another chain: rename the %[3]s, "+
+			"or give that up with kubectl delete pvc %[1]s", claim.Name, d.Holds, kind)
+	default:
+		return State{}, true
+	}
+	return refusal, false
+}
+
+// IsData reports whether an object is the claim or the generated Secret of a network's companion, which the spec may no
+// longer have.
+func IsData(n *v1alpha1.PoSNetwork, o metav1.Object) bool {
+	labels := o.GetLabels()
+	isOurs := labels[desired.ManagedByLabel] == desired.ManagedBy && labels[desired.NetworkLabel] == n.Name
+	return isOurs && o.GetName() == ObjectName(n.Name, labels[desired.ComponentLabel])
+}
+
+// OfOtherChain reports whether the claim of a companion was created for another genesis.
+func OfOtherChain(claim *corev1.PersistentVolumeClaim, genesis string) bool {
+	return cmp.Or(claim.Annotations[desired.GenesisHashAnnotation], genesis) != genesis
+}

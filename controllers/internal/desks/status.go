@@ -1,0 +1,118 @@
+package desks
+
+import (
+	"cmp"
+	"fmt"
+	"time"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/posnet/posnet/api/v1alpha1"
+	"github.com/posnet/posnet/controllers/internal/companion"
+	"github.com/posnet/posnet/controllers/policy"
+)
+
+const (
+	// startTimeout is how long a desk may be Starting before it is Failing.
+	startTimeout = 3 * time.Minute
+	// maxNamed is how many desks the message of the condition describes.
+	maxNamed = 3
+)
+
+// fields are the fields of a desk that stand for flags.
+var fields = map[string]string{
+	"--accounts":     "accounts",
+	"--address-book": "addressBookConfigMap",
+	"--token-file":   "tokenSecret",
+}
+
+// status judges a desk. Its message has no duration, which would change with each reconcile.
+func status(in *Input, desk *v1alpha1.DeskSpec, state companion.State) v1alpha1.DeskStatus {
+	s := v1alpha1.DeskStatus{Name: desk.Name, URL: url(in, desk)}
+	switch {
+	case in.Stopped:
+		s.State, s.Message = v1alpha1.DeskStopped, "it is stopped with the network"
+		return s
+	case state.Problem != "":
+		s.State = v1alpha1.DeskFailing
+		s.Message = "it cannot run as declared: " + companion.WithFields(state.Problem, "spec.desks[].", fields)
+	case state.Ready:
+		s.State = v1alpha1.DeskServing
+		return s
+	default:
+		unready := fmt.Sprintf("its pod is not ready, and kubectl logs deployment/%s shows why", objectName(in, desk))
+		s.State, s.Message = v1alpha1.DeskStarting, cmp.Or(state.Waits, unready)
+	}
+
+	if mayWait := in.Genesis == "" || in.Network.Spec.Paused; mayWait {
+		return s
+	}
+	s.UnreadySince = unreadySince(in, desk.Name)
+	if in.Now.Sub(s.UnreadySince.Time) >= startTimeout {
+		s.State = v1alpha1.DeskFailing
+	}
+	return s
+}
+
+// unreadySince is the time in the last status, or else the present one.
+func unreadySince(in *Input, name string) *metav1.Time {
+	for _, last := range in.Network.Status.Desks {
+		if last.Name == name && last.UnreadySince != nil {
+			return last.UnreadySince.DeepCopy()
+		}
+	}
+	return new(metav1.NewTime(in.Now.Truncate(time.Second)))
+}
+
+// url has HTTPS also for an Ingress without a Secret: a load balancer may have the certificate.
+func url(in *Input, desk *v1alpha1.DeskSpec) string {
+	if desk.Ingress != nil {
+		return "https://" + desk.Ingress.Host
+	}
+	return fmt.Sprintf("http://%s.%s.svc:%d", objectName(in, desk), in.Network.Namespace, port)
+}
+
+// Unchecked is the result of a reconcile that has ended before it could call [Sync].
+func Unchecked(in Input) (result Result) {
+	for _, desk := range in.Network.Spec.Desks {
+		result.Desks = append(result.Desks, v1alpha1.DeskStatus{
+			Name: desk.Name, State: v1alpha1.DeskStarting, URL: url(&in, &desk), Message: companion.Unchecked,
+		})
+	}
+	result.Condition = condition(result.Desks)
+	return result
+}
+
+// severities are the states that are not Serving, the worst first, with the condition that each gives.
+var severities = []struct {
+	state  string
+	status metav1.ConditionStatus
+	reason string
+}{
+	{v1alpha1.DeskFailing, metav1.ConditionFalse, v1alpha1.ReasonFailing},
+	{v1alpha1.DeskStopped, metav1.ConditionUnknown, v1alpha1.ReasonStopped},
+	{v1alpha1.DeskStarting, metav1.ConditionUnknown, v1alpha1.ReasonNotYetKnown},
+}
+
+// condition describes the desks that are worst off. It is nil without desks.
+func condition(desks []v1alpha1.DeskStatus) *metav1.Condition {
+	if len(desks) == 0 {
+		return nil
+	}
+
+	for _, severity := range severities {
+		var parts []string
+		for _, desk := range desks {
+			if desk.State == severity.state {
+				parts = append(parts, fmt.Sprintf("desk %s: %s", desk.Name, desk.Message))
+			}
+		}
+		if len(parts) > 0 {
+			message := policy.FirstOf(parts, maxNamed, "; ", "%s")
+			return &metav1.Condition{Type: v1alpha1.ConditionDesksReady, Status: severity.status, Reason: severity.reason, Message: message}
+		}
+	}
+	return &metav1.Condition{
+		Type: v1alpha1.ConditionDesksReady, Status: metav1.ConditionTrue, Reason: v1alpha1.ReasonReady, Message: "every desk serves",
+	}
+}
