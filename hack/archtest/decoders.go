@@ -163,6 +163,7 @@ var Decoders = []Decoder{
 	{"node/telemetry.ParseLevel", "user", "node/telemetry.FuzzWords"},
 
 	{"cmd/posnet/internal/daemon.readSettings", "user", "cmd/posnet/internal/daemon.FuzzSettings"},
+	{"cmd/posnet/internal/addressbook.Parse", "user", "cmd/posnet/internal/addressbook.FuzzParse"},
 	{"cmd/posnet/internal/keyfile.parseImported", "user", "cmd/posnet/internal/keyfile.FuzzKeys"},
 	{"cmd/posnet/cli.LoadPublicKey", "user", "cmd/posnet/internal/keyfile.FuzzKeys"},
 	{"cmd/posnet/internal/keyfile.ReadAddress", "user", "cmd/posnet/internal/keyfile.FuzzKeys"},

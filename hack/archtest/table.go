@@ -63,6 +63,7 @@ var Table = map[string]Rule{
 	},
 	"cmd/posnet/internal/cosign": {May: []string{
 		"cmd/posnet/cli", "cmd/posnet/internal/amounts", "cmd/posnet/internal/payer", "cmd/posnet/internal/review", "node/...",
+		"cmd/posnet/internal/addressbook",
 	}},
 	"cmd/posnet/internal/quorum":   {May: []string{"cmd/posnet/cli", "node/..."}},
 	"cmd/posnet/internal/signing":  {May: []string{"node/keys", "node/textfile"}, Never: commandLine},

@@ -9,6 +9,7 @@ import (
 	"strconv"
 	"time"
 
+	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/httpapi/api"
 	"github.com/posnet/posnet/node/terminal"
 )
@@ -34,19 +35,34 @@ func (s *Statement) csvHeader() []string {
 
 // WriteCSV writes the statement for a spreadsheet: a header, the opening balance, the rows, and the closing balance.
 // The two balances have no amount, so that the sum of that column is their difference.
-func (s *Statement) WriteCSV(to io.Writer) error {
+func (s *Statement) WriteCSV(to io.Writer) error { return s.WriteNamedCSV(to, nil) }
+
+// WriteNamedCSV is [Statement.WriteCSV] with a last column for the names of the counterparties, unless nameOf is nil.
+func (s *Statement) WriteNamedCSV(to io.Writer, nameOf func(chain.Address) string) error {
 	if _, err := io.WriteString(to, byteOrderMark); err != nil {
 		return fmt.Errorf("write the statement: %w", err)
 	}
 
 	w := csv.NewWriter(to) // it keeps its first error
 	w.UseCRLF = true
-	_ = w.Write(s.csvHeader())
-	_ = w.Write(s.balanceCells(KindOpening, s.Start, s.Opening))
-	for i := range s.Rows {
-		_ = w.Write(s.rowCells(&s.Rows[i]))
+	write := func(cells []string, name string) {
+		if nameOf != nil {
+			cells = append(cells, TextCell(name))
+		}
+		_ = w.Write(cells)
 	}
-	_ = w.Write(s.balanceCells(KindClosing, s.End, s.Closing))
+
+	write(s.csvHeader(), "name")
+	write(s.balanceCells(KindOpening, s.Start, s.Opening), "")
+	for i := range s.Rows {
+		row := &s.Rows[i]
+		name := ""
+		if nameOf != nil && row.Counterparty != nil {
+			name = nameOf(*row.Counterparty)
+		}
+		write(s.rowCells(row), name)
+	}
+	write(s.balanceCells(KindClosing, s.End, s.Closing), "")
 
 	w.Flush()
 	if err := w.Error(); err != nil {

@@ -7,20 +7,31 @@ import (
 	"strconv"
 	"time"
 
+	"github.com/posnet/posnet/cmd/posnet/internal/addressbook"
 	"github.com/posnet/posnet/node/assets"
 	"github.com/posnet/posnet/node/statement"
 )
 
-// WriteCSV writes the list as comma-separated values: times in the zone of its period, amounts in POS.
-func (l *List) WriteCSV(to io.Writer) error {
+// WriteCSV writes the list as comma-separated values: times in the zone of its period, amounts in POS. With a book, a
+// last column has the names of the other accounts.
+func (l *List) WriteCSV(to io.Writer, book *addressbook.Book) error {
 	w := csv.NewWriter(to) // it keeps its first error
-	_ = w.Write([]string{"time", "height", "kind", "change", "fee", "balance", "with", "transaction", "memo"})
-	for i := range l.Incomplete {
-		_ = w.Write(l.fields(&l.Incomplete[i], ""))
+	write := func(fields []string, name string) {
+		if book != nil {
+			fields = append(fields, statement.TextCell(name))
+		}
+		_ = w.Write(fields)
 	}
-	_ = w.Write(l.openingFields())
+
+	write([]string{"time", "height", "kind", "change", "fee", "balance", "with", "transaction", "memo"}, "name")
+	for i := range l.Incomplete {
+		line := &l.Incomplete[i]
+		write(l.fields(line, ""), book.Name(line.With))
+	}
+	write(l.openingFields(), "")
 	for i := range l.Lines {
-		_ = w.Write(l.fields(&l.Lines[i], assets.POS().Number(l.Lines[i].Balance)))
+		line := &l.Lines[i]
+		write(l.fields(line, assets.POS().Number(line.Balance)), book.Name(line.With))
 	}
 
 	w.Flush()

@@ -7,6 +7,7 @@ import (
 	"io"
 
 	"github.com/posnet/posnet/cmd/posnet/cli"
+	"github.com/posnet/posnet/cmd/posnet/internal/addressbook"
 	"github.com/posnet/posnet/cmd/posnet/internal/amounts"
 	"github.com/posnet/posnet/cmd/posnet/internal/payer"
 	"github.com/posnet/posnet/cmd/posnet/internal/review"
@@ -44,9 +45,9 @@ type approvalView struct {
 
 // Describe asks the nodes what a proposal does. path is that of its file.
 func Describe(
-	ctx context.Context, nodes *client.Client, catalog *amounts.Catalog, p *payer.Proposal, path string,
+	ctx context.Context, nodes *client.Client, catalog *amounts.Catalog, book *addressbook.Book, p *payer.Proposal, path string,
 ) (*View, error) {
-	described, err := review.Of(ctx, nodes, catalog, &p.File.Tx)
+	described, err := review.Of(ctx, nodes, catalog, book, &p.File.Tx)
 	if err != nil {
 		return nil, p.Judge(err)
 	}
@@ -103,7 +104,7 @@ func showName(w io.Writer, v *View) {
 func ShowState(w io.Writer, v *View) {
 	var approvals []string
 	for _, a := range v.Approvals {
-		text := fmt.Sprintf("%s for %s", a.Key, a.Account)
+		text := fmt.Sprintf("%s for %s", v.Label(a.Key), v.Label(a.Account))
 		if a.Void {
 			text += " (void: the key does not count any more)"
 		}
@@ -111,7 +112,7 @@ func ShowState(w io.Writer, v *View) {
 	}
 	cli.Rows(w, "approved by", approvals...)
 	for _, m := range v.Missing {
-		showMissing(w, m)
+		showMissing(w, m, v.Parties)
 	}
 
 	cli.Row(w, "status", v.Status)
@@ -132,14 +133,14 @@ func ShowState(w io.Writer, v *View) {
 	}
 }
 
-func showMissing(w io.Writer, m chain.Missing) {
+func showMissing(w io.Writer, m chain.Missing, parties review.Parties) {
 	which := "keys"
 	if m.New {
 		which = "new keys"
 	}
-	lines := []string{fmt.Sprintf("%d of these %s for %s:", m.More, which, m.Account)}
+	lines := []string{fmt.Sprintf("%d of these %s for %s:", m.More, which, parties.Label(m.Account))}
 	for _, key := range m.Keys {
-		lines = append(lines, key.String())
+		lines = append(lines, parties.Label(key))
 	}
 	cli.Rows(w, "missing", lines...)
 }

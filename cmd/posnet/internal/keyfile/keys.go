@@ -12,6 +12,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/posnet/posnet/cmd/posnet/cli"
+	"github.com/posnet/posnet/cmd/posnet/internal/addressbook"
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/keys"
 	"github.com/posnet/posnet/node/textfile"
@@ -104,8 +105,26 @@ looks the same. A public key may also stand in place of FILE. Every command that
 	return cmd
 }
 
-// ReadAddress accepts an address, or in its place a key file or a public key.
+// ReadAddress accepts an address, or in its place a key file, a public key, or a name in the command's address book.
 func ReadAddress(cmd *cobra.Command, arg string) (chain.Address, error) {
+	book, err := addressbook.Of(cmd)
+	if err != nil {
+		return chain.Address{}, err
+	}
+	named, isName := book.Address(arg)
+	address, err := readAddressOrKey(cmd, book, arg)
+
+	switch {
+	case isName && err == nil && address != named:
+		return chain.Address{}, fmt.Errorf("%q is %s in the address book, but also a key file with the address %s: "+
+			"give the address, or rename one of them", arg, named, address)
+	case isName:
+		return named, nil
+	}
+	return address, err
+}
+
+func readAddressOrKey(cmd *cobra.Command, book *addressbook.Book, arg string) (chain.Address, error) {
 	addr, err := chain.ParseAddress(arg)
 	if err == nil {
 		return addr, nil
@@ -118,7 +137,7 @@ func ReadAddress(cmd *cobra.Command, arg string) (chain.Address, error) {
 	isMistyped := strings.HasPrefix(strings.ToLower(textfile.StripWhitespace(arg)), chain.AddressPrefix+"1")
 	switch {
 	case isMistyped || errors.Is(keyErr, keys.ErrNotPEM):
-		return chain.Address{}, fmt.Errorf("%w; nor is it a key file here", err)
+		return chain.Address{}, fmt.Errorf("%w; nor is it a key file here", book.Explain(arg, err))
 	case keyErr != nil: // without the argument, which may be a secret
 		return chain.Address{}, fmt.Errorf("this is not an address, nor is it a key file here; %w", keyErr)
 	}

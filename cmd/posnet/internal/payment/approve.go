@@ -83,7 +83,7 @@ type approver struct {
 
 // approve shows the file, adds the signer's approval, and sends the file if it is complete.
 func (a approver) approve(ctx context.Context, path string) error {
-	view, err := cosign.Describe(ctx, a.client, a.assets, a.proposal, path)
+	view, err := cosign.Describe(ctx, a.client, a.assets, a.book, a.proposal, path)
 	if err != nil {
 		return err
 	}

@@ -38,7 +38,7 @@ func showFile(cmd *cobra.Command, flags *txFlags, paths []string) error {
 		if err != nil {
 			return err
 		}
-		view, err := cosign.Describe(ctx, s.client, s.assets, p, paths[0])
+		view, err := cosign.Describe(ctx, s.client, s.assets, s.book, p, paths[0])
 		if err != nil {
 			return err
 		}

@@ -24,7 +24,7 @@ func (s *session) propose(ctx context.Context, order payer.Order) error {
 
 // writeFile signs a proposal into a new file, and shows it.
 func (s *session) writeFile(ctx context.Context, p *payer.Proposal, path string) error {
-	view, err := cosign.Describe(ctx, s.client, s.assets, p, path)
+	view, err := cosign.Describe(ctx, s.client, s.assets, s.book, p, path)
 	if err != nil {
 		return err
 	}

@@ -26,6 +26,7 @@ func (s *session) show(r payer.Result) error {
 type shown struct {
 	*cli.Sent
 	*review.Effect
+	review.Parties
 }
 
 // withEffect has a time limit of its own, since the transaction may have used up that of the command.
@@ -35,15 +36,16 @@ func (s *session) withEffect(sent *cli.Sent) shown {
 	if sent.Earlier {
 		sent.Time = s.engine.BlockTime(ctx, sent.Height)
 	}
+	parties := review.PartiesOf(s.book, sent.Tx)
 	if sent.Tx.Kind.Version() < chain.Version3 {
-		return shown{Sent: sent}
+		return shown{Sent: sent, Parties: parties}
 	}
 
 	effect, err := review.EffectOf(ctx, s.assets, sent.Tx)
 	if err != nil {
 		s.warn("what transaction %s does cannot be shown: %v", sent.ID, err)
 	}
-	return shown{Sent: sent, Effect: effect}
+	return shown{Sent: sent, Effect: effect, Parties: parties}
 }
 
 func showSent(w io.Writer, o shown) {
@@ -67,15 +69,15 @@ func showSent(w io.Writer, o shown) {
 	if o.File != "" {
 		cli.Row(w, "waits in", o.File)
 	}
-	cli.Row(w, "from", o.From)
+	cli.Row(w, "from", o.Label(o.From))
 	if review.IsCancellation(o.Tx) {
 		cli.Row(w, "kind", "cancellation")
 	} else if o.Amount > 0 {
-		cli.Row(w, "to", o.To)
+		cli.Row(w, "to", o.Recipient(o.Tx.Kind, o.From, o.To))
 		cli.Row(w, "amount", cli.POS(o.Amount))
 	}
 	if o.Effect != nil {
-		o.Show(w)
+		o.Show(w, o.Parties)
 	}
 	if o.Asset != "" {
 		cli.Row(w, "asset", o.Asset)

@@ -58,6 +58,7 @@ func payFile(cmd *cobra.Command, s *txFlags, file *payrollFlags) error {
 		for _, warning := range run.EqualRows() {
 			cli.Warn(cmd, warning)
 		}
+		out.warnOfUnknownPayees(run)
 		if file.dryRun {
 			if err := run.AllowApprovals(cmd.Context()); err != nil {
 				return err

@@ -8,6 +8,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/posnet/posnet/cmd/posnet/cli"
+	"github.com/posnet/posnet/cmd/posnet/internal/addressbook"
 	"github.com/posnet/posnet/cmd/posnet/internal/keyfile"
 	"github.com/posnet/posnet/cmd/posnet/internal/payer"
 	"github.com/posnet/posnet/cmd/posnet/internal/review"
@@ -47,6 +48,7 @@ The exit code is 0 whatever the status is.`,
 		},
 	}
 	s.addOutboxFlag(cmd.Flags(), "`directory` of the outbox to read (default: that of 'posnet tx')")
+	addressbook.AddFlag(cmd.Flags())
 	return cmd
 }
 
@@ -67,7 +69,7 @@ func (s *session) queryPayment(ctx context.Context, account chain.Address, name 
 	view := nameView{Report: standing.Report()}
 	view.Time = s.engine.BlockTime(ctx, view.Height)
 	if view.Tx != nil && view.Payroll == nil {
-		if view.Transaction, err = review.Of(ctx, s.client, s.assets, view.Tx); err != nil {
+		if view.Transaction, err = review.Of(ctx, s.client, s.assets, s.book, view.Tx); err != nil {
 			return err
 		}
 	}

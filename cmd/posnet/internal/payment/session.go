@@ -9,6 +9,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/posnet/posnet/cmd/posnet/cli"
+	"github.com/posnet/posnet/cmd/posnet/internal/addressbook"
 	"github.com/posnet/posnet/cmd/posnet/internal/amounts"
 	"github.com/posnet/posnet/cmd/posnet/internal/payer"
 	"github.com/posnet/posnet/cmd/posnet/internal/quorum"
@@ -24,7 +25,8 @@ type session struct {
 	engine *payer.Engine
 	client *client.Client
 	assets *amounts.Catalog
-	stdout io.Writer // of the command, as it was given
+	book   *addressbook.Book // may be nil
+	stdout io.Writer         // of the command, as it was given
 }
 
 // connect calls do with a session and the command's time limit. about is what earlier commands may have paid, which
@@ -33,13 +35,17 @@ func connect(
 	cmd *cobra.Command, remote *cli.Remote, box payer.Outbox, about payer.Subject, do func(context.Context, *session) error,
 ) error {
 	local := about.Elsewhere(false)
+	book, err := addressbook.Of(cmd)
+	if err != nil {
+		return exit(box.Judge(err, local))
+	}
 	nodes, ctx, done, err := remote.Dial(cmd)
 	if err != nil {
 		return exit(box.Judge(err, local))
 	}
 	defer done()
 
-	s := &session{cmd: cmd, remote: remote, client: nodes, assets: amounts.NewCatalog(nodes), stdout: cmd.OutOrStdout()}
+	s := &session{cmd: cmd, remote: remote, client: nodes, assets: amounts.NewCatalog(nodes), book: book, stdout: cmd.OutOrStdout()}
 	s.surviveLostOutput()
 	config := payer.Config{
 		Nodes: nodes, Outbox: box, Timeout: remote.Timeout, LastChain: remote.Recall().Genesis, Reached: remote.Remember,

@@ -12,6 +12,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/posnet/posnet/cmd/posnet/cli"
+	"github.com/posnet/posnet/cmd/posnet/internal/addressbook"
 	"github.com/posnet/posnet/cmd/posnet/internal/changes"
 	"github.com/posnet/posnet/cmd/posnet/internal/keyfile"
 	"github.com/posnet/posnet/node/chain"
@@ -30,6 +31,7 @@ type history struct {
 	from, to                                  time.Time // since and until, if they are times
 	zone                                      *time.Location
 	hint                                      assetHint
+	book                                      *addressbook.Book // may be nil
 }
 
 func queryHistory(r *cli.Remote) *cobra.Command {
@@ -67,6 +69,10 @@ day are one line. 'posnet query statement' has a row for each entry instead, a c
 
 func (h *history) run(cmd *cobra.Command, args []string) error {
 	addr, err := keyfile.ReadAddress(cmd, args[0])
+	if err != nil {
+		return err
+	}
+	h.book, err = addressbook.Of(cmd)
 	if err != nil {
 		return err
 	}
@@ -114,11 +120,12 @@ func (h *history) page(cmd *cobra.Command, addr chain.Address) error {
 		if err != nil {
 			return nil, h.advise(err)
 		}
+		page.Names = h.book.Names(page.addresses()...)
 		h.hint = readAssetHint(ctx, c, h.Output, addr)
 		return page, h.checkStart(ctx, cmd, c, page, q)
 	}
 	show := func(u units, w io.Writer, p *historyPage) {
-		u.showHistory(w, addr, p, h.period(), q.Get("order") == "asc")
+		u.showHistory(w, h.book, addr, p, h.period(), q.Get("order") == "asc")
 	}
 	return askWithUnits(h.Remote, cmd, request, (*historyPage).txs, show)
 }
@@ -150,6 +157,24 @@ func (h *history) query() url.Values {
 type historyPage struct {
 	*api.HistoryPage
 	Opening *opening `json:"broughtForward,omitempty"`
+	// Names are those that an address book has for the accounts on the page.
+	Names map[chain.Address]string `json:"names,omitempty"`
+}
+
+func (p *historyPage) addresses() []chain.Address {
+	var addresses []chain.Address
+	for _, item := range changes.Items(p.HistoryPage, true) {
+		if item.Tx != nil {
+			addresses = append(addresses, item.Tx.Tx.From, item.Tx.Tx.To)
+			for _, part := range item.Tx.Tx.PartList() {
+				addresses = append(addresses, part.From, part.To)
+			}
+		}
+		for _, payout := range item.Payouts {
+			addresses = append(addresses, payout.Validator)
+		}
+	}
+	return addresses
 }
 
 func (p *historyPage) txs() []api.Tx {
@@ -211,7 +236,7 @@ func readHistory(ctx context.Context, c *client.Client, addr chain.Address, q ur
 	return out, err
 }
 
-func (u units) showHistory(w io.Writer, who chain.Address, p *historyPage, period statement.Period, oldest bool) {
+func (u units) showHistory(w io.Writer, book *addressbook.Book, who chain.Address, p *historyPage, period statement.Period, oldest bool) {
 	cli.Row(w, "POSITION", "TIME", "KIND", "FROM", "TO", "AMOUNT", "MEMO")
 	entries, opening := changes.Items(p.HistoryPage, !oldest), p.Opening
 	showOpening := func() {
@@ -226,12 +251,13 @@ func (u units) showHistory(w io.Writer, who chain.Address, p *historyPage, perio
 			showOpening()
 		}
 		if e.Tx != nil {
-			u.showHistoryTx(w, who, e.Tx, timeCell(period, e.Tx.Time.Time))
+			u.showHistoryTx(w, book, who, e.Tx, timeCell(period, e.Tx.Time.Time))
 		}
 		for j := range e.Payouts {
 			o := &e.Payouts[j]
 			at := timeCell(period, o.Time.Time)
-			cli.Row(w, o.Position, at, o.Kind, cli.Short(o.Validator), cli.Short(who), "+"+cli.POS(o.Amount), `""`)
+			from, to := shortLabel(book, o.Validator, false), shortLabel(book, who, false)
+			cli.Row(w, o.Position, at, o.Kind, from, to, "+"+cli.POS(o.Amount), `""`)
 		}
 	}
 	showOpening()
@@ -285,7 +311,7 @@ func (h *history) csv(cmd *cobra.Command, addr chain.Address) error {
 		warnOfGap(cmd, s.Gap)
 	}
 	h.hint = readAssetHint(ctx, c, h.Output, addr)
-	return s.WriteCSV(cmd.OutOrStdout())
+	return s.WriteCSV(cmd.OutOrStdout(), h.book)
 }
 
 // checkStart warns if a page reaches back to the node's first block, and the period that was asked for begins earlier.

@@ -6,6 +6,7 @@ import (
 	"strconv"
 
 	"github.com/posnet/posnet/cmd/posnet/cli"
+	"github.com/posnet/posnet/cmd/posnet/internal/addressbook"
 	"github.com/posnet/posnet/node/assets"
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/httpapi/api"
@@ -17,9 +18,12 @@ type historyRow struct {
 	amount, memo string
 }
 
-func (u units) showHistoryTx(w io.Writer, who chain.Address, t *api.HistoryTx, at string) {
+func (u units) showHistoryTx(w io.Writer, book *addressbook.Book, who chain.Address, t *api.HistoryTx, at string) {
+	isPayment := t.Tx.Kind == chain.TxTransfer || t.Tx.Kind == chain.TxDeal
 	for _, row := range u.historyRows(who, &t.Tx) {
-		cli.Row(w, t.Position, at, kindOf(&t.Tx), cli.Short(row.from), cli.Short(row.to), row.amount, strconv.Quote(row.memo))
+		paysAnother := isPayment && row.from == who && row.to != who && !row.to.IsZero()
+		from, to := shortLabel(book, row.from, false), shortLabel(book, row.to, paysAnother)
+		cli.Row(w, t.Position, at, kindOf(&t.Tx), from, to, row.amount, strconv.Quote(row.memo))
 	}
 
 	var given, received assets.Totals

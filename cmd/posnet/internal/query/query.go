@@ -14,6 +14,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/posnet/posnet/cmd/posnet/cli"
+	"github.com/posnet/posnet/cmd/posnet/internal/addressbook"
 	"github.com/posnet/posnet/node/httpapi/api"
 	"github.com/posnet/posnet/node/httpapi/client"
 )
@@ -34,10 +35,13 @@ func NewCommand(more ...func(*cli.Remote) *cobra.Command) *cobra.Command {
 	cmd.AddCommand(
 		ask(r, "status", "How the chain is doing", "", (*client.Client).Status, showStatus),
 		ask(r, "node", "Who the node is and what it is doing", " --node http://127.0.0.1:8051", (*client.Client).Node, showNode),
-		queryPeers(r), queryBlocks(r), queryBlock(r), queryDraw(r), queryAccount(r), queryHistory(r),
-		queryBalances(r), queryAsset(r), queryStatement(r), queryStake(r), queryValidators(r), queryParams(r),
+		queryPeers(r), queryBlocks(r), queryBlock(r), queryDraw(r), queryAsset(r), queryValidators(r), queryParams(r),
 		queryTx(r), queryPool(r),
 	)
+	for _, ofAccount := range []*cobra.Command{queryAccount(r), queryBalances(r), queryHistory(r), queryStatement(r), queryStake(r)} {
+		addressbook.AddFlag(ofAccount.Flags())
+		cmd.AddCommand(ofAccount)
+	}
 	for _, newCommand := range more {
 		cmd.AddCommand(newCommand(r))
 	}

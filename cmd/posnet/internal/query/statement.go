@@ -9,6 +9,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/posnet/posnet/cmd/posnet/cli"
+	"github.com/posnet/posnet/cmd/posnet/internal/addressbook"
 	"github.com/posnet/posnet/cmd/posnet/internal/changes"
 	"github.com/posnet/posnet/cmd/posnet/internal/keyfile"
 	"github.com/posnet/posnet/node/chain"
@@ -64,6 +65,10 @@ func (f *statementFlags) run(cmd *cobra.Command, args []string) error {
 	if err != nil {
 		return err
 	}
+	book, err := addressbook.Of(cmd)
+	if err != nil {
+		return err
+	}
 	period, err := f.period()
 	if err != nil {
 		return err
@@ -89,7 +94,7 @@ func (f *statementFlags) run(cmd *cobra.Command, args []string) error {
 	if period.EndsBy(s.Start.Time) {
 		cli.Warn(cmd, "the period ends before the chain began: the statement shows the balance in the genesis")
 	}
-	if err := f.write(cmd.OutOrStdout(), s); err != nil {
+	if err := f.write(cmd.OutOrStdout(), s, book); err != nil {
 		return err
 	}
 
@@ -100,11 +105,25 @@ func (f *statementFlags) run(cmd *cobra.Command, args []string) error {
 	return nil
 }
 
-func (f *statementFlags) write(w io.Writer, s *statement.Statement) error {
+func (f *statementFlags) write(w io.Writer, s *statement.Statement, book *addressbook.Book) error {
 	if f.Output == cli.FormatCSV {
-		return s.WriteCSV(w)
+		return book.WriteStatement(w, s)
 	}
-	return cli.Render(w, f.Output, s, showStatement)
+
+	addresses := []chain.Address{s.Account}
+	for i := range s.Rows {
+		if other := s.Rows[i].Counterparty; other != nil {
+			addresses = append(addresses, *other)
+		}
+	}
+	named := namedStatement{Statement: s, Names: book.Names(addresses...)}
+	return cli.Render(w, f.Output, named, func(w io.Writer, _ namedStatement) { showStatement(w, s, book) })
+}
+
+// namedStatement is a statement with the names that an address book has for its accounts.
+type namedStatement struct {
+	*statement.Statement
+	Names map[chain.Address]string `json:"names,omitempty"`
 }
 
 // periodFlags returns the given flags that name the period, with their values.

@@ -5,19 +5,22 @@ import (
 	"io"
 	"strconv"
 	"strings"
+	"unicode/utf8"
 
 	"github.com/posnet/posnet/cmd/posnet/cli"
+	"github.com/posnet/posnet/cmd/posnet/internal/addressbook"
+	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/httpapi/api"
 	"github.com/posnet/posnet/node/statement"
 )
 
-func showStatement(w io.Writer, s *statement.Statement) {
+func showStatement(w io.Writer, s *statement.Statement, book *addressbook.Book) {
 	end := timeCell(s.Period, s.End.Time)
 	if s.Provisional {
 		end += fmt.Sprintf(" (so far: block %d)", s.Height)
 	}
 
-	cli.Row(w, "account", s.Account)
+	cli.Row(w, "account", book.Label(s.Account))
 	cli.Row(w, "asset", s.Asset)
 	cli.Rows(w, "other assets", s.OtherAssets...)
 	if s.TimeZone != "" {
@@ -32,23 +35,19 @@ func showStatement(w io.Writer, s *statement.Statement) {
 		fmt.Fprintln(w, "\nThere are no entries in this period.")
 	}
 	numbers := numbersOf(s)
+	others := counterpartiesOf(s, book)
 	for i := range s.Months {
 		fmt.Fprintln(w)
-		showMonth(w, s.Period, &s.Months[i], numbers)
+		showMonth(w, s.Period, &s.Months[i], others, numbers)
 	}
 }
 
-func showMonth(w io.Writer, p statement.Period, m *statement.Month, numbers numberColumn) {
-	const counterpartyTitle = "COUNTERPARTY  " // as wide as a short address, so that all months line up
-	cli.Row(w, "TIME", "KIND", counterpartyTitle, numbers.pad("AMOUNT"), numbers.pad("BALANCE")+"  MEMO")
+func showMonth(w io.Writer, p statement.Period, m *statement.Month, others counterpartyColumn, numbers numberColumn) {
+	cli.Row(w, "TIME", "KIND", others.title(), numbers.pad("AMOUNT"), numbers.pad("BALANCE")+"  MEMO")
 	cli.Row(w, m.Name, "opening balance", "", "", numbers.cell(m.Opening))
 
 	for i := range m.Rows {
 		row := &m.Rows[i]
-		counterparty := "-"
-		if row.Counterparty != nil {
-			counterparty = cli.Short(*row.Counterparty)
-		}
 
 		// A memo is not a cell of its own, so that rows without one end without spaces.
 		balanceAndMemo := numbers.cell(row.Balance)
@@ -58,10 +57,45 @@ func showMonth(w io.Writer, p statement.Period, m *statement.Month, numbers numb
 		case len(memo) > 0:
 			balanceAndMemo += "  " + strconv.Quote(string(memo))
 		}
-		cli.Row(w, timeCell(p, row.Time.Time), row.Kind, counterparty, numbers.cell(row.Amount), balanceAndMemo)
+		cli.Row(w, timeCell(p, row.Time.Time), row.Kind, others.cell(row), numbers.cell(row.Amount), balanceAndMemo)
 	}
 
 	cli.Row(w, m.Name, "closing balance", "", "", numbers.cell(m.Closing))
+}
+
+// counterpartyColumn writes the counterparties of a statement, with the same width in all months.
+type counterpartyColumn struct {
+	book    *addressbook.Book
+	account chain.Address
+	width   int
+}
+
+func counterpartiesOf(s *statement.Statement, book *addressbook.Book) counterpartyColumn {
+	const shortAddressWidth = 14
+	c := counterpartyColumn{book: book, account: s.Account, width: shortAddressWidth}
+	for i := range s.Rows {
+		c.width = max(c.width, utf8.RuneCountInString(c.cell(&s.Rows[i])))
+	}
+	return c
+}
+
+func (c *counterpartyColumn) title() string { return fmt.Sprintf("%-*s", c.width, "COUNTERPARTY") }
+
+func (c *counterpartyColumn) cell(row *statement.Row) string {
+	if row.Counterparty == nil {
+		return "-"
+	}
+	other := *row.Counterparty
+	isPayee := row.Kind == api.EntrySent && other != c.account
+	return shortLabel(c.book, other, isPayee)
+}
+
+// shortLabel is a short address with its name. It marks a payee that the book lacks.
+func shortLabel(book *addressbook.Book, address chain.Address, isPayee bool) string {
+	if isPayee {
+		return book.BesidePayee(cli.Short(address), address)
+	}
+	return book.Beside(cli.Short(address), address)
 }
 
 // numberColumn writes the amounts of a statement with their decimal points below each other.

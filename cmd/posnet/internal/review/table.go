@@ -11,19 +11,19 @@ import (
 )
 
 // Show writes rows of a table with two columns. Addresses are complete, because a lookalike of a short form is easy to make.
-func (e *Effect) Show(w io.Writer) {
+func (e *Effect) Show(w io.Writer, parties Parties) {
 	if len(e.Parts) > 1 {
 		e.showSummary(w)
 	}
-	e.showParts(w)
+	e.showParts(w, parties)
 	if e.Issue != nil {
 		e.Issue.show(w)
 	}
 	if e.Keys != nil {
-		e.Keys.show(w)
+		e.Keys.show(w, parties)
 	}
 	if e.Holding != nil {
-		e.showHolding(w)
+		e.showHolding(w, parties)
 	}
 }
 
@@ -37,9 +37,10 @@ func (e *Effect) showSummary(w io.Writer) {
 	cli.Rows(w, "total", totals...)
 }
 
-func (e *Effect) showParts(w io.Writer) {
+func (e *Effect) showParts(w io.Writer, parties Parties) {
 	for i, p := range e.Parts {
-		lines := []string{e.asset(p.Asset).Format(uint64(p.Amount)), "from " + p.From.String(), "to   " + p.To.String()}
+		amount := e.asset(p.Asset).Format(uint64(p.Amount))
+		lines := []string{amount, "from " + parties.Label(p.From), "to   " + parties.Payee(p.From, p.To)}
 		if p.Text != "" {
 			lines = append(lines, "memo "+strconv.Quote(p.Text))
 		}
@@ -53,7 +54,7 @@ func (e *Effect) showParts(w io.Writer) {
 		if asset.Issuer == total.Account {
 			verb = "mints"
 		}
-		totals = append(totals, fmt.Sprintf("%s %s %s", total.Account, verb, asset.Format(uint64(total.Amount))))
+		totals = append(totals, fmt.Sprintf("%s %s %s", parties.Label(total.Account), verb, asset.Format(uint64(total.Amount))))
 	}
 	cli.Rows(w, "by account", totals...)
 }
@@ -65,19 +66,19 @@ func (i *Issue) show(w io.Writer) {
 	cli.Row(w, "control", fmt.Sprintf("%s: %s", i.Control, assets.Powers(i.Control.String())))
 }
 
-func (k *Keys) show(w io.Writer) {
+func (k *Keys) show(w io.Writer, parties Parties) {
 	var keys []string
 	for _, key := range k.Keys.Keys {
-		keys = append(keys, key.String())
+		keys = append(keys, parties.Label(key))
 	}
 
-	cli.Row(w, "account", k.Account)
+	cli.Row(w, "account", parties.Label(k.Account))
 	cli.Rows(w, "new keys", keys...)
 	cli.Row(w, "needed", assets.Thresholds(k.Keys))
 	cli.Row(w, "serial", k.Serial)
 }
 
-func (e *Effect) showHolding(w io.Writer) {
+func (e *Effect) showHolding(w io.Writer, parties Parties) {
 	h := e.Holding
 	switch {
 	case h.Frozen == nil:
@@ -87,12 +88,12 @@ func (e *Effect) showHolding(w io.Writer) {
 	default:
 		cli.Row(w, "unfreezes", h.Asset)
 	}
-	cli.Row(w, "holder", h.Account)
+	cli.Row(w, "holder", parties.Label(h.Account))
 }
 
-func (e *Effect) showAssets(w io.Writer) {
+func (e *Effect) showAssets(w io.Writer, parties Parties) {
 	for _, asset := range e.Assets {
-		lines := []string{asset.Name, "issued by " + asset.Issuer.String(), assets.Powers(asset.Control)}
+		lines := []string{asset.Name, "issued by " + parties.Label(asset.Issuer), assets.Powers(asset.Control)}
 		if asset.About != "" {
 			lines = append(lines, "its issuer says "+strconv.Quote(asset.About))
 		}

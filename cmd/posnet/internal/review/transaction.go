@@ -7,6 +7,7 @@ import (
 	"strconv"
 
 	"github.com/posnet/posnet/cmd/posnet/cli"
+	"github.com/posnet/posnet/cmd/posnet/internal/addressbook"
 	"github.com/posnet/posnet/cmd/posnet/internal/amounts"
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/httpapi/api"
@@ -25,6 +26,7 @@ type Transaction struct {
 	ValidUntil uint64        `json:"validUntil"`
 	Memo
 	*Effect
+	Parties
 	// Does describes, in words, a transaction about validators or rules, and a cancellation.
 	Does []string `json:"does,omitempty"`
 	// Cancellation means that the transaction only uses up its ticket.
@@ -36,13 +38,15 @@ func IsCancellation(tx *chain.Tx) bool {
 	return settlement.CancelsTicket(tx) && chain.IsTicket(tx.Nonce) && tx.Amount == 1 && len(tx.Memo) == 0
 }
 
-// Of describes a checked transaction.
-func Of(ctx context.Context, nodes *client.Client, catalog *amounts.Catalog, tx *chain.Tx) (*Transaction, error) {
+// Of describes a checked transaction. book may be nil.
+func Of(
+	ctx context.Context, nodes *client.Client, catalog *amounts.Catalog, book *addressbook.Book, tx *chain.Tx,
+) (*Transaction, error) {
 	effect, err := EffectOf(ctx, catalog, tx)
 	if err != nil {
 		return nil, err
 	}
-	does, err := inWords(ctx, nodes, tx)
+	does, err := inWords(ctx, nodes, book, tx)
 	if err != nil {
 		return nil, err
 	}
@@ -50,6 +54,7 @@ func Of(ctx context.Context, nodes *client.Client, catalog *amounts.Catalog, tx 
 	return &Transaction{
 		ID: tx.ID(), From: tx.From, To: tx.To, Amount: api.Units(tx.Amount), Nonce: tx.Nonce, Fee: api.Units(tx.Fee),
 		ValidUntil: tx.ValidUntil, Memo: memoOf(tx.Memo), Effect: effect, Does: does, Cancellation: IsCancellation(tx),
+		Parties: PartiesOf(book, tx),
 	}, nil
 }
 
@@ -61,21 +66,22 @@ func (t *Transaction) Show(w io.Writer) {
 	} else {
 		cli.Row(w, "kind", t.Kind)
 	}
-	cli.Row(w, "from", t.From)
+	cli.Row(w, "from", t.Label(t.From))
 	if t.Amount > 0 && !t.Cancellation {
-		cli.Row(w, "to", t.To)
+		cli.Row(w, "to", t.Recipient(t.Kind, t.From, t.To))
 		cli.Row(w, "amount", cli.POS(t.Amount))
 	}
 	cli.Rows(w, "effect", t.Does...)
-	t.Effect.Show(w)
-	t.showAssets(w)
+	t.Effect.Show(w, t.Parties)
+	t.showAssets(w, t.Parties)
 
 	if t.Text != "" {
 		cli.Row(w, "memo", strconv.Quote(t.Text))
 	}
-	cli.Row(w, "fee", fmt.Sprintf("%s, paid by %s", cli.POS(t.Fee), t.From))
+	cli.Row(w, "fee", fmt.Sprintf("%s, paid by %s", cli.POS(t.Fee), t.Label(t.From)))
 	cli.Row(w, NonceLabel(t.Nonce), t.Nonce)
 	cli.Row(w, "valid until", chain.FormatUntil(t.ValidUntil))
+	t.ShowUnknown(w) // last, so that it is still on the screen when a person is asked
 }
 
 // NonceLabel is what a table calls a nonce.

@@ -4,29 +4,30 @@ import (
 	"context"
 	"fmt"
 
+	"github.com/posnet/posnet/cmd/posnet/internal/addressbook"
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/httpapi/client"
 	"github.com/posnet/posnet/node/settlement"
 )
 
 // inWords describes the kinds from before protocol version 3, except for a payment to another account.
-func inWords(ctx context.Context, nodes *client.Client, tx *chain.Tx) ([]string, error) {
+func inWords(ctx context.Context, nodes *client.Client, book *addressbook.Book, tx *chain.Tx) ([]string, error) {
 	switch tx.Kind {
 	case chain.TxTransfer:
 		if settlement.CancelsTicket(tx) && chain.IsTicket(tx.Nonce) {
 			return []string{"uses up the ticket, which cancels every other transaction that has it"}, nil
 		}
 	case chain.TxStake:
-		return []string{"bonds the amount to the validator " + tx.To.String()}, nil
+		return []string{"bonds the amount to the validator " + book.Label(tx.To)}, nil
 	case chain.TxAdjust:
 		target, err := tx.Target()
-		return []string{fmt.Sprintf("the stake with the validator %s becomes %s POS", tx.To, chain.FormatPOS(target))}, err
+		return []string{fmt.Sprintf("the stake with the validator %s becomes %s POS", book.Label(tx.To), chain.FormatPOS(target))}, err
 	case chain.TxEnter:
 		return []string{"the validator joins the validator set"}, nil
 	case chain.TxRegister:
 		return registrationInWords(tx)
 	case chain.TxDecide:
-		return decisionInWords(ctx, nodes, tx)
+		return decisionInWords(ctx, nodes, book, tx)
 	}
 	return nil, nil
 }
@@ -44,13 +45,13 @@ func registrationInWords(tx *chain.Tx) ([]string, error) {
 	}, nil
 }
 
-func decisionInWords(ctx context.Context, nodes *client.Client, tx *chain.Tx) ([]string, error) {
+func decisionInWords(ctx context.Context, nodes *client.Client, book *addressbook.Book, tx *chain.Tx) ([]string, error) {
 	if !tx.To.IsZero() {
 		barred, err := tx.Barred()
 		if barred {
-			return []string{"bars the validator " + tx.To.String()}, err
+			return []string{"bars the validator " + book.Label(tx.To)}, err
 		}
-		return []string{"admits the validator " + tx.To.String()}, err
+		return []string{"admits the validator " + book.Label(tx.To)}, err
 	}
 
 	replaces, becomes, err := tx.ParamsChange()

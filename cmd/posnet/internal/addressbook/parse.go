@@ -1,0 +1,95 @@
+package addressbook
+
+import (
+	"errors"
+	"fmt"
+
+	"golang.org/x/text/unicode/norm"
+
+	"github.com/posnet/posnet/node/chain"
+	"github.com/posnet/posnet/node/textfile"
+)
+
+const (
+	// MaxBytes is the size of the largest file.
+	MaxBytes = 8 << 20
+	// maxEntries is how many names a book may have.
+	maxEntries = 50_000
+	// maxErrors is how many wrong lines are reported at once.
+	maxErrors = 20
+)
+
+// Load reads the book in a file.
+func Load(path string) (*Book, error) {
+	content, err := textfile.ReadBytes(path, MaxBytes)
+	if err != nil {
+		return nil, fmt.Errorf("address book: %w", err)
+	}
+	book, err := Parse(content)
+	if err != nil {
+		return nil, fmt.Errorf("address book %s: %w", path, err)
+	}
+	return book, nil
+}
+
+// Parse reads CSV with the columns name and address, as spreadsheets save it. It ignores other columns, and titles above
+// the header. An error names the wrong lines.
+func Parse(content []byte) (*Book, error) {
+	table, err := findTable(string(textfile.Clean(content)))
+	if err != nil {
+		return nil, err
+	}
+
+	book := &Book{byAddress: map[chain.Address]Entry{}, byOutline: map[string]Entry{}}
+	var wrong []error
+	for row, err := range table.rows() {
+		if err == nil {
+			err = book.add(row)
+		}
+		if err != nil {
+			wrong = append(wrong, fmt.Errorf("line %d: %w", row.line, err))
+		}
+		if len(wrong) == maxErrors {
+			wrong = append(wrong, errors.New("later lines were not checked"))
+			break
+		}
+		if len(book.entries) > maxEntries {
+			return nil, fmt.Errorf("line %d: a book has at most %d names", row.line, maxEntries)
+		}
+	}
+
+	if len(wrong) > 0 {
+		return nil, errors.Join(wrong...)
+	}
+	return book, nil
+}
+
+func (b *Book) add(r row) error {
+	name := norm.NFC.String(r.name)
+	if err := checkName(name); err != nil {
+		return err
+	}
+	if r.address == "" {
+		return fmt.Errorf("%q has no address", name)
+	}
+	address, err := chain.ParseAddress(r.address)
+	if err != nil {
+		return err
+	}
+	if address.IsZero() {
+		return fmt.Errorf("%q has the zero address, which belongs to no account", name)
+	}
+
+	if other, found := b.similar(name); found {
+		return fmt.Errorf("the name %q repeats %q of line %d: names must differ by more than case or spaces", name, other.Name, other.line)
+	}
+	if other, found := b.byAddress[address]; found {
+		return fmt.Errorf("%q has the same address as %q in line %d: keep one of them", name, other.Name, other.line)
+	}
+
+	entry := Entry{Name: name, Address: address, line: r.line}
+	b.entries = append(b.entries, entry)
+	b.byAddress[address] = entry
+	b.byOutline[outline(name)] = entry
+	return nil
+}
