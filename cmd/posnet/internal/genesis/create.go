@@ -39,6 +39,8 @@ func newGenesisCreate() *cobra.Command {
 it is in, or that of a PoSNetwork. The keys' proofs of possession are checked. POS after the = are bonded to each validator in
 the file, by the file's treasury or else by the validator itself; without them it is registered without stake.
 
+A genesis has protocol version 1 or 2. Assets and approvals need version 3: start every validator with 'posnet node --upgrade 3@1'.
+
 To begin together, all owners run the same command with --time and --invitation, and compare the fingerprint.`,
 		Example: `  posnet init --data-dir n0
   posnet init --data-dir n1
@@ -104,7 +106,9 @@ func (o *createOptions) run(cmd *cobra.Command) error {
 			"until then, blocks carry that time instead of their own")
 	}
 	cli.Warn(cmd, g.Params.Warning())
-	return nil
+	return cli.Printf(cmd.ErrOrStderr(),
+		"posnet: note: this genesis has protocol version %d, without assets: for them, start every validator with --upgrade 3@1",
+		g.Params.Version())
 }
 
 // assemble completes the genesis from the flags. It returns an invitation with that genesis and the addresses of its
