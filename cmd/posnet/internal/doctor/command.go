@@ -38,7 +38,7 @@ with what was measured; the line below it says how to fix it. The exit code is 1
 
 It takes the flags, the environment and the settings file of 'posnet node'. In a container whose first process is the node, it
 uses the flags of that node. It changes nothing, unless --repair is given. If POSNET_CONNECTION_DIR is set, it also checks
-that commands can reach a node with it.`,
+that commands can reach a node with it. On a machine without a node, the report begins with that connection.`,
 		Example: `  posnet doctor --data-dir n0 --genesis genesis.json --peers 127.0.0.1:8050     # as the node will be started
   kubectl exec web-0 -- posnet doctor`,
 		Args: cobra.NoArgs,
@@ -70,6 +70,9 @@ that commands can reach a node with it.`,
 			}
 			cmd.Println("the node fetches its data again: posnet query status shows how far it is")
 			return nil
+		}
+		if output != "json" && isOnlyClient(&cfg) {
+			return reportToClient(cmd, s)
 		}
 		found := newReport(examine(s, slices.Concat(checks, connectionChecks())))
 		if err := cli.Render(cmd.OutOrStdout(), output, found, show); err != nil {
