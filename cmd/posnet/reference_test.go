@@ -39,14 +39,28 @@ func reference(root *cobra.Command) []byte {
 	b.WriteString(`# Command line
 
 'posnet COMMAND --help' shows flags and examples. 'make generate' writes this page.
-
 'bench', 'sample' and 'sim' need the program 'posnet-lab', next to 'posnet' or on 'PATH'. 'make build' builds both.
 
-Commands exit with 0 on success and 1 on failure. Commands that send transactions have [two more exit codes](payments.md).
-With '-o json', errors are also written as JSON. 'POSNET_NODE' sets the default for '--node', and 'POSNET_KEY_FILE' for '--key-file'.
-'POSNET_FAUCET_KEY' names the key file of the faucet, and 'POSNET_SIGNER' with 'POSNET_SIGNER_COMMAND' a
-[key that signs elsewhere](signers.md).
-'POSNET_CONNECTION_DIR' names a directory with the defaults for nodes, token, genesis hash and certificate authorities.
+## Exit codes
+
+Commands exit with 0 on success and 1 on failure. Commands that send transactions have [two more exit codes](paying.md).
+With '-o json', errors are also written as JSON.
+
+## Variables
+
+| variable | sets |
+|---|---|
+| 'POSNET_NODE' | the default of '--node' |
+| 'POSNET_API_TOKEN' | the [token](api.md#tokens) for the nodes |
+| 'POSNET_CONNECTION_DIR' | a [directory](applications.md#the-connection-directory) with nodes, token, genesis hash and authorities |
+| 'POSNET_KEY_FILE' | the default of '--key-file' |
+| 'POSNET_FAUCET_KEY' | the key file of the faucet |
+| 'POSNET_SIGNER', 'POSNET_SIGNER_COMMAND' | a [key that signs elsewhere](signers.md) |
+| 'POSNET_ADDRESS_BOOK' | the default of '--address-book', an [address book](files.md#address-book) |
+
+'posnet node' and 'posnet doctor' have [a variable for each flag](files.md#settings).
+
+## Rules for all commands
 
 Commands retry an unreachable node until '--timeout' ends, by default for one minute. A health check needs a shorter one:
 'posnet query status --timeout 3s'. For 'query statement', 'query history', 'query blocks' and 'query account', it limits
@@ -70,15 +84,6 @@ Times are in UTC, and may omit the date of today.
 			}
 		}
 	}
-	b.WriteString(`
-## posnet node
-
-'posnet node' and 'posnet doctor' read each setting from these sources, highest precedence first:
-
-1. A flag, such as '--data-dir'.
-2. An environment variable, such as 'POSNET_DATA_DIR'.
-3. A key in the '--config' YAML file, such as 'data-dir'. Repeatable flags take a list. Unknown keys are errors.
-`)
 	return quoted.ReplaceAll(b.Bytes(), []byte("`$1`"))
 }
 

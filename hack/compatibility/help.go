@@ -24,7 +24,7 @@ type flag struct {
 // flagLine matches "  -o, --output string   table or json". The value of "--x string[=y]" is optional.
 var flagLine = regexp.MustCompile(`^  (?:(-\w), |    )(--[\w-]+)( [^\s\[]+(?: |$))?`)
 
-// parseHelp reads the output of Cobra's default template.
+// parseHelp reads the output of Cobra's default template, and that of package cli.
 func parseHelp(text string) help {
 	var h help
 	_, sections, _ := strings.Cut(text, "\nUsage:\n")
@@ -46,6 +46,7 @@ func parseHelp(text string) help {
 				value := strings.TrimSpace(match[3])
 				h.flags = append(h.flags, flag{name: match[2], short: match[1], takesValue: value != "", valueName: value})
 			}
+		case strings.HasPrefix(line, "   "): // it continues the description of a command
 		case words[0] != "help": // every other section is a group of commands
 			h.subcommands = append(h.subcommands, words[0])
 		}

@@ -29,7 +29,7 @@ func Complete(root *cobra.Command) *cobra.Command {
 		return pflag.NormalizedName(strings.ReplaceAll(name, "_", "-"))
 	})
 	explainErrors(root)
-	simplifyHelp(root)
+	useOwnHelp(root)
 	readDecimal(root)
 	noticeRepeats(root)
 	return root

@@ -29,7 +29,7 @@ func explainErrors(cmd *cobra.Command) {
 			c.RunE = func(c *cobra.Command, args []string) error { return Advise(run(c, args)) }
 		}
 		if c.HasSubCommands() && !c.Runnable() {
-			c.RunE, c.DisableFlagsInUseLine = runGroup, true
+			c.RunE = runGroup
 		}
 		explainErrors(c)
 	}

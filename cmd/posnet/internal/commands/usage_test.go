@@ -39,8 +39,8 @@ func TestAWrongCallIsToldWhatTheCommandTakes(t *testing.T) {
 
 func TestAGroupAloneShowsItsCommands(t *testing.T) {
 	t.Parallel()
-	for _, name := range []string{"query", "tx", "keys", "genesis"} {
-		clitest.Shows(t, clitest.Must(t, commands.New(), name), "posnet "+name+" [command]", "Available Commands")
+	for name, command := range map[string]string{"query": "status", "tx": "transfer", "keys": "generate", "genesis": "create"} {
+		clitest.Shows(t, clitest.Must(t, commands.New(), name), "posnet "+name+" [command]", "\n  "+command+" ")
 	}
 }
 
@@ -72,7 +72,7 @@ func TestTheHelpOfANodeListsEachFlagOnceInGroups(t *testing.T) {
 		t.Fatal(err)
 	}
 	node.Flags().VisitAll(func(f *pflag.Flag) {
-		line := regexp.MustCompile(`(?m)^  (-\w, |    )--` + f.Name + ` `)
+		line := regexp.MustCompile(`(?m)^  (-\w, |    )--` + f.Name + `\s`)
 		if n := len(line.FindAllString(help, -1)); n != 1 {
 			t.Errorf("--%s is listed %d times, want once", f.Name, n)
 		}

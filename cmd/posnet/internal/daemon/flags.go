@@ -15,21 +15,22 @@ func (s *Settings) AddFlags(f *pflag.FlagSet, cfg *node.Config) []cli.FlagGroup 
 	cli.PathVar(f, &cfg.LiveDir, "live-dir", "",
 		"`directory` of files, named after flags, that change settings while the node runs")
 
-	groups := []cli.FlagGroup{
-		{Title: "Identity", Flags: s.identityFlags(cfg)},
-		{Title: "Peer", Flags: peerFlags(cfg)},
-		{Title: "API", Flags: s.apiFlags(cfg)},
-		{Title: "Storage", Flags: s.storageFlags(cfg)},
-		{Title: "Monitoring", Flags: s.monitoringFlags(cfg)},
+	add := func(group *pflag.FlagSet) []string {
+		f.AddFlagSet(group)
+		return cli.FlagNames(group)
+	}
+	return []cli.FlagGroup{
+		{Title: "Identity", Names: add(s.identityFlags(cfg))},
+		{Title: "Peer", Names: add(peerFlags(cfg))},
+		{Title: "API", Names: add(s.apiFlags(cfg))},
+		{Title: "Storage", Names: add(s.storageFlags(cfg))},
+		{Title: "Monitoring", Names: add(s.monitoringFlags(cfg))},
 		{
-			Title: "Kubernetes Operator", Flags: s.operatorFlags(cfg),
+			Title: "Kubernetes Operator", Names: add(s.operatorFlags(cfg)),
 			Note: "The operator sets these in its pods. A node that you start yourself needs none of them.",
 		},
+		{Title: "Other"},
 	}
-	for _, g := range groups {
-		f.AddFlagSet(g.Flags)
-	}
-	return groups
 }
 
 // identityFlags configure which chain the node follows, and as whom.

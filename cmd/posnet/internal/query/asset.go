@@ -26,7 +26,7 @@ func queryAsset(r *cli.Remote) *cobra.Command {
 	var withHolders bool
 	cmd := &cobra.Command{
 		Use:   "asset NAME",
-		Short: "The issuer of an asset, what it can do, and the outstanding amount",
+		Short: "The issuer of an asset, its powers, and the outstanding amount",
 		Long: `The issuer of an asset, what it can do to holdings, and the outstanding amount. Only that amount ever changes.
 
 NAME is the full name, as 'posnet tx issue' and 'posnet query balances' print it. Anyone can issue an asset with the

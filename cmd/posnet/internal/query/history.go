@@ -38,7 +38,7 @@ func queryHistory(r *cli.Remote) *cobra.Command {
 	h := &history{Remote: r}
 	cmd := &cobra.Command{
 		Use:   "history ADDRESS|KEYFILE",
-		Short: "The final transactions of an account, and what its stake has earned",
+		Short: "The transactions of an account, and what its stake has earned",
 		Long: `What an account sent and was paid, what its stake has earned and what came back, newest first. The last line is a position:
 with --since it lists, now or later and at any node, exactly what came after it. A deal has a line for each part in which the
 account gives or receives, and a total for each asset of which it gives or receives several.

@@ -19,32 +19,36 @@ import (
 	"github.com/posnet/posnet/node/httpapi/client"
 )
 
-// NewCommand returns posnet query with its subcommands, and more from other packages.
+// NewCommand returns posnet query with its subcommands, and more about payments from other packages.
 func NewCommand(more ...func(*cli.Remote) *cobra.Command) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:     "query",
 		Aliases: []string{"q"},
-		Short:   "Ask a node about the chain",
-		Example: `  posnet query status
-  posnet query draw 7
-  posnet query account pos1… --verify
-  posnet query blocks --node http://127.0.0.1:8051 -o json`,
+		Short:   "Show balances, statements, payments and the chain",
+		Example: `  posnet query balances alice.pem
+  posnet query statement alice.pem --asset EURB.812.3 --month 2026-03 -o csv
+  posnet query status --node http://127.0.0.1:8051 -o json`,
 	}
 	r := cli.AddRemoteFlags(cmd).AddAnswerFlags(cmd)
 	cmd.PersistentFlags().Lookup("output").Usage = "table or json; for a statement or a history also csv"
-	cmd.AddCommand(
-		ask(r, "status", "How the chain is doing", "", (*client.Client).Status, showStatus),
-		ask(r, "node", "Who the node is and what it is doing", " --node http://127.0.0.1:8051", (*client.Client).Node, showNode),
-		queryPeers(r), queryBlocks(r), queryBlock(r), queryDraw(r), queryAsset(r), queryValidators(r), queryParams(r),
-		queryTx(r), queryPool(r),
-	)
-	for _, ofAccount := range []*cobra.Command{queryAccount(r), queryBalances(r), queryHistory(r), queryStatement(r), queryStake(r)} {
-		addressbook.AddFlag(ofAccount.Flags())
-		cmd.AddCommand(ofAccount)
+
+	ofAccounts := []*cobra.Command{queryBalances(r), queryStatement(r), queryHistory(r), queryAccount(r), queryStake(r)}
+	for _, c := range ofAccounts {
+		addressbook.AddFlag(c.Flags())
 	}
+	var ofPayments []*cobra.Command
 	for _, newCommand := range more {
-		cmd.AddCommand(newCommand(r))
+		ofPayments = append(ofPayments, newCommand(r))
 	}
+
+	cli.AddGroup(cmd, "Accounts", ofAccounts...)
+	cli.AddGroup(cmd, "Payments and assets", append(ofPayments, queryTx(r), queryPool(r), queryAsset(r))...)
+	cli.AddGroup(cmd, "The chain",
+		ask(r, "status", "How the chain is doing", "", (*client.Client).Status, showStatus),
+		queryBlocks(r), queryBlock(r), queryDraw(r), queryValidators(r), queryParams(r))
+	cli.AddGroup(cmd, "One node",
+		ask(r, "node", "Who the node is and what it is doing", " --node http://127.0.0.1:8051", (*client.Client).Node, showNode),
+		queryPeers(r))
 	return cmd
 }
 

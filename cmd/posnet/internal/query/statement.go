@@ -29,7 +29,7 @@ func queryStatement(r *cli.Remote) *cobra.Command {
 	flags := &statementFlags{Remote: r}
 	cmd := &cobra.Command{
 		Use:   "statement ADDRESS|KEYFILE",
-		Short: "Opening balance, every entry and closing balance of an account, by month",
+		Short: "The statement of an account for one asset, by month",
 		Long: `The statement of an account for one asset: the opening balance, every entry with the balance after it, and the
 closing balance, by month. Fees and stake have their own entries, so the rows add up. Blocks that the account forged one
 after the other on one day are one row. Days and months are those of --time-zone.

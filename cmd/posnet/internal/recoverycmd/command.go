@@ -17,7 +17,7 @@ import (
 func NewCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "recovery",
-		Short: "Continue a chain whose validators with a third of the stake are lost",
+		Short: "Continue a chain that has lost a third of its stake",
 		Long: `Continue a chain that has halted because validators with a third of the stake or more are permanently lost.
 
   1. One owner writes a recovery file with 'posnet recovery plan', and sends it to the others.
