@@ -236,7 +236,9 @@ func readHistory(ctx context.Context, c *client.Client, addr chain.Address, q ur
 	return out, err
 }
 
-func (u units) showHistory(w io.Writer, book *addressbook.Book, who chain.Address, p *historyPage, period statement.Period, oldest bool) {
+func (u units) showHistory(
+	w io.Writer, book *addressbook.Book, who chain.Address, p *historyPage, period statement.Period, oldest bool,
+) {
 	cli.Row(w, "POSITION", "TIME", "KIND", "FROM", "TO", "AMOUNT", "MEMO")
 	entries, opening := changes.Items(p.HistoryPage, !oldest), p.Opening
 	showOpening := func() {
