@@ -43,7 +43,7 @@ func reference(root *cobra.Command) []byte {
 
 ## Exit codes
 
-Commands exit with 0 on success and 1 on failure. Commands that send transactions have [two more exit codes](paying.md).
+Commands exit with 0 on success and 1 on failure. Commands that send transactions have [two more exit codes](paying.md#exit-codes).
 With '-o json', errors are also written as JSON.
 
 ## Variables
@@ -57,6 +57,7 @@ With '-o json', errors are also written as JSON.
 | 'POSNET_FAUCET_KEY' | the key file of the faucet |
 | 'POSNET_SIGNER', 'POSNET_SIGNER_COMMAND' | a [key that signs elsewhere](signers.md) |
 | 'POSNET_ADDRESS_BOOK' | the default of '--address-book', an [address book](files.md#address-book) |
+| 'POSNET_DESK_TOKEN', 'POSNET_DESKS' | the token for a [desk](desk.md), and the desks whose links may get it |
 
 'posnet node' and 'posnet doctor' have [a variable for each flag](files.md#settings).
 
