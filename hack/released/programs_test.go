@@ -165,6 +165,12 @@ console.log(String((await net.account(to)).balance));
 `
 
 func (r release) typeScript(t *testing.T, n *network, receiver string) string {
+	return run(t, r.buildTypeScript(t), "node", "--input-type=module", "--eval", typeScriptProgram, n.url, n.faucet, receiver)
+}
+
+// buildTypeScript returns the directory of the release's package.
+func (r release) buildTypeScript(t *testing.T) string {
+	t.Helper()
 	if _, err := exec.LookPath("npm"); err != nil && os.Getenv("CI") == "" {
 		t.Skip("npm is not installed")
 	}
@@ -177,8 +183,7 @@ func (r release) typeScript(t *testing.T, n *network, receiver string) string {
 	client := filepath.Join(tree, "clients/typescript")
 	run(t, client, "npm", "ci", "--ignore-scripts", "--no-audit", "--no-fund")
 	run(t, client, "npm", "run", "build")
-
-	return run(t, client, "node", "--input-type=module", "--eval", typeScriptProgram, n.url, n.faucet, receiver)
+	return client
 }
 
 const pythonProgram = `
@@ -195,10 +200,15 @@ print(pay.ask([node], "/accounts/" + to)["balance"])
 `
 
 func (r release) python(t *testing.T, n *network, receiver string) string {
+	database := filepath.Join(t.TempDir(), "posnet.db")
+	return run(t, filepath.Join(r.tree, "clients/python"), interpreter(t), "-B", "-c", pythonProgram, n.url, n.faucet, receiver, database)
+}
+
+func interpreter(t *testing.T) string {
+	t.Helper()
 	python := os.Getenv("POSNET_PYTHON")
 	if python == "" {
 		t.Skip("POSNET_PYTHON is not set")
 	}
-	database := filepath.Join(t.TempDir(), "posnet.db")
-	return run(t, filepath.Join(r.tree, "clients/python"), python, "-B", "-c", pythonProgram, n.url, n.faucet, receiver, database)
+	return python
 }
