@@ -1,4 +1,4 @@
-// Package export is posnet export, which keeps the entries of a chain in PostgreSQL. docs/books.md describes it for users.
+// Package export is posnet export, which keeps the entries of a chain in PostgreSQL. docs/export.md describes it for users.
 //
 // The exporter runs in sessions. A session connects to the database, waits until no other exporter works on the schema,
 // and reads from there where to continue. It then repeats three steps:

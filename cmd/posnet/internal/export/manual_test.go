@@ -15,7 +15,7 @@ import (
 // queriesOf returns the SQL below a heading of the manual.
 func queriesOf(t *testing.T, heading string) (all []string) {
 	t.Helper()
-	page, err := os.ReadFile("../../../../docs/books.md")
+	page, err := os.ReadFile("../../../../docs/export.md")
 	must(t, err)
 
 	_, section, _ := strings.Cut(string(page), "\n### "+heading+"\n")
@@ -90,7 +90,7 @@ func TestTheManualsStatementAndBalancesAddUp(t *testing.T) {
 	w.hireAccountant()
 
 	statement := queriesOf(t, "A month's statement")[0]
-	equalLines(t, w.asAccountant(statement, "account="+shop.String(), "month=2026-02-01"),
+	equalLines(t, w.asAccountant(statement, "account="+shop.String(), "asset=POS", "month=2026-02-01"),
 		"2026-02-01 00:00:00+00|opening balance||||10.000000",
 		"2026-02-01 00:00:00+00|received|"+faucet.String()+"|at midnight|2.500000|12.500000",
 		"2026-02-28 00:00:00+00|sent|"+supplier.String()+"|rent|-4.000000|8.500000",

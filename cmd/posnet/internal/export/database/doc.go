@@ -1,5 +1,5 @@
 // Package database keeps the books of one chain in one schema of PostgreSQL. The files in layouts define the schema, and
-// docs/books.md describes it for its readers.
+// docs/export.md describes it for its readers.
 //
 // [Connect] opens a connection, and [Books.Load] or [Books.Create] prepares the schema. [Books.Append] then adds entries,
 // and [Books.Record] the result of comparing a page of balances. [Books.Describe] adds the issuer and the decimals of an asset.

@@ -9,7 +9,7 @@ import (
 )
 
 // RestoreGuide is the place in the manual that says how to restore the books.
-const RestoreGuide = "docs/books.md#restore-the-books"
+const RestoreGuide = "docs/export.md#restore-the-books"
 
 // ErrIncomplete means that the schema has only a part of some books, or parts of several. A restore may be running.
 var ErrIncomplete = errors.New("the books are incomplete")

@@ -38,7 +38,7 @@ BEGIN
         INTO is_in_use;
     IF is_in_use THEN
         RAISE EXCEPTION 'schema % already has books, so the entries of the dump are not loaded', TG_TABLE_SCHEMA
-            USING HINT = 'Drop the schema, and restore it in the same transaction: see docs/books.md#restore-the-books of posnet.';
+            USING HINT = 'Drop the schema, and restore it in the same transaction: see docs/export.md#restore-the-books of posnet.';
     END IF;
     RETURN NULL;
 END
