@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
-"""A shop that records each payment, whose memo is the order number, and pays a tenth of it to a supplier.
+"""A shop that sells one article at one price, in one asset, and refunds every other payment of that asset.
 
-    python3 shop.py --key-file shop.pem --supplier pos1... --data shop-data
+    python3 shop.py --key-file shop.pem --asset EURB.812.3 --price 12.50
 
 It can be killed at any time and started again. docs/payments.md explains it, with the same shop in Go.
 """
@@ -9,70 +9,107 @@ It can be killed at any time and started again. docs/payments.md explains it, wi
 from __future__ import annotations
 
 import argparse
-import io
-import logging
 import os
 import pathlib
+import re
 import sqlite3
 import sys
-import threading
 
 import posnet
 
-PAY_TIMEOUT = 30  # seconds for one attempt to pay a share
-RETRY_AFTER = 5  # seconds until the next attempt
+# The memo of an order. Strangers choose memos, so the shop never stores or prints any other.
+ORDER_NUMBER = re.compile(r"order-[0-9]+")
+REFUND_PREFIX = "refund-"
+REFUND_TIMEOUT = 30  # seconds for one attempt
 
-log = logging.getLogger("shop")
+SCHEMA = """
+PRAGMA synchronous = EXTRA;
+CREATE TABLE IF NOT EXISTS position (cursor TEXT, block_hash TEXT);
+CREATE TABLE IF NOT EXISTS orders (number TEXT PRIMARY KEY, entry TEXT);
+CREATE TABLE IF NOT EXISTS refunds (name TEXT PRIMARY KEY, recipient TEXT, asset TEXT, amount INTEGER);
+"""
 
 
-class Shares:
-    """Pays the supplier. It runs in its own thread, so that a share that cannot be paid does not delay orders."""
+class Shop:
+    """Keeps its cursor, the paid orders and the refunds that are due in a database, which only one process may use."""
 
-    def __init__(self, net: posnet.Network, key: posnet.Key, supplier: str | None, database: pathlib.Path) -> None:
-        self.new_order = threading.Event()
+    def __init__(self, net: posnet.Network, key: posnet.Key, asset: str, price: int, db: sqlite3.Connection) -> None:
         self._net = net
         self._key = key
-        self._supplier = supplier
-        self._db = posnet.open_database(database)
-        self._db.execute("CREATE TABLE IF NOT EXISTS shared (id TEXT PRIMARY KEY)")
-        self._outbox = posnet.SQLiteOutbox(self._db)
+        self._asset = asset
+        self._price = price
+        self._db = db
 
-    def run(self) -> None:
-        while True:
-            self.new_order.clear()
-            try:
-                self.pay_open_shares()
-            except sqlite3.Error as error:
-                log.warning("the database failed, trying again: %s", error)
-            self.new_order.wait(RETRY_AFTER)
+    def serve(self) -> None:
+        """Follows the entries of the asset. They include what deals pay, and no other asset, however similar."""
+        account = posnet.address_of(self._key)
+        stored = self._db.execute("SELECT cursor, block_hash FROM position").fetchone()
+        cursor, block_hash = stored or (None, None)  # a new book begins now
 
-    def pay_open_shares(self) -> None:
-        query = "SELECT id, amount, memo FROM received WHERE id NOT IN (SELECT id FROM shared) ORDER BY rowid"
-        for payment, amount, memo in self._db.execute(query).fetchall():
+        for page in self._net.follow_entries(account, assets=self._asset, cursor=cursor, block_hash=block_hash):
+            if page.next != cursor:
+                self._record(page)
+            if cursor is None:
+                print(f"open: pay {self._asset} to {account}", flush=True)
+            cursor = page.next
+
+            # A page also comes when nothing happens, so a refund that has failed is tried again.
+            self._pay_refunds()
+
+    def _record(self, page: posnet.EntryPage) -> None:
+        """Commits a page's orders and refunds together with the cursor, so that a crash loses all of them or none."""
+        report = []
+        with self._db:
+            for entry in page.entries:
+                memo = entry.memo.decode(errors="replace")
+                is_refund = memo.startswith(REFUND_PREFIX)  # two shops would send it back and forth
+                if entry.kind != "received" or is_refund:
+                    continue
+
+                problem = self._problem_with(memo, entry.amount)
+                if not problem:
+                    self._db.execute("INSERT INTO orders VALUES (?, ?)", [memo, entry.id])
+                    report.append(f"{memo} is paid by {entry.counterparty}")
+                    continue
+
+                name = REFUND_PREFIX + entry.id  # the same after a crash
+                refund = [name, entry.counterparty, entry.asset, entry.amount]
+                self._db.execute("INSERT INTO refunds VALUES (?, ?, ?, ?)", refund)
+                report.append(f"{name} is due: {problem}")
+
+            self._db.execute("DELETE FROM position")
+            self._db.execute("INSERT INTO position VALUES (?, ?)", [page.next, page.block_hash])
+
+        for line in report:
+            print(line, flush=True)
+
+    def _problem_with(self, memo: str, amount: int) -> str | None:
+        """Says why a payment does not pay an order, or returns None if it does."""
+        if not ORDER_NUMBER.fullmatch(memo):
+            return "the memo is not an order number"
+        if amount != self._price:
+            return "the amount is not the price"
+        if self._db.execute("SELECT 1 FROM orders WHERE number = ?", [memo]).fetchone():
+            return "the order is already paid"
+        return None
+
+    def _pay_refunds(self) -> None:
+        """Tries each refund that is due. Repeating one is safe: the chain accepts the ticket of its name once."""
+        due = self._db.execute("SELECT name, recipient, asset, amount FROM refunds ORDER BY rowid").fetchall()
+        for name, to, asset, amount in due:
             try:
-                self._pay_share(payment, int(amount), memo)
-            except posnet.Cancelled as error:
-                log.warning("%s", error)
-            except (posnet.PosnetError, sqlite3.Error) as error:
-                log.warning("the share of %s is still open: %s", payment, error)
+                self._net.pay(
+                    self._key, name, ticket=True, to=to, asset=asset, amount=amount, memo=name, timeout=REFUND_TIMEOUT
+                )
+                print(f"{name} is paid to {to}", flush=True)
+            except posnet.Cancelled:
+                print(f"{name} is cancelled", flush=True)
+            except posnet.PosnetError as error:
+                print(f"{name} is still due: {error}", file=sys.stderr)
                 continue
-            self._db.execute("INSERT OR IGNORE INTO shared VALUES (?)", [payment])
 
-    def _pay_share(self, payment: str, amount: int, memo: str) -> None:
-        share = amount // 10
-        if not self._supplier or share == 0:
-            return
-
-        # A share that is already stored may have been sent, so it is completed at any fee.
-        if self._outbox.get(payment) is None:
-            fee = self._net.account(posnet.address_of(self._key), timeout=PAY_TIMEOUT).min_fee
-            if amount < share + fee:
-                log.warning("payment %s does not cover a share and its fee: no share is paid", payment)
-                return
-
-        self._net.pay(
-            self._key, payment, to=self._supplier, amount=share, memo=memo, outbox=self._outbox, timeout=PAY_TIMEOUT
-        )
+            with self._db:
+                self._db.execute("DELETE FROM refunds WHERE name = ?", [name])
 
 
 def main() -> None:
@@ -80,26 +117,20 @@ def main() -> None:
     nodes = "" if os.environ.get("POSNET_CONNECTION_DIR") else "http://127.0.0.1:8050"
     parser.add_argument("--nodes", default=nodes, help="comma-separated URLs; not needed with POSNET_CONNECTION_DIR")
     parser.add_argument("--key-file", default="shop.pem", help="the shop's key file")
-    parser.add_argument("--supplier", help="address that gets a tenth of each payment (default: none)")
-    parser.add_argument("--data", default="shop-data", type=pathlib.Path, help="directory for the database")
+    parser.add_argument("--asset", required=True, help="full name of the asset that the shop accepts")
+    parser.add_argument("--price", required=True, help="amount that an order costs")
+    parser.add_argument("--data", default="shop-data", type=pathlib.Path, help="directory for the shop's book")
     args = parser.parse_args()
-    if args.supplier:
-        posnet.parse_address(args.supplier)
-    if isinstance(sys.stdout, io.TextIOWrapper):
-        sys.stdout.reconfigure(errors="backslashreplace")  # a memo may not fit the locale's encoding
 
     key = posnet.load_key(args.key_file)
-    args.data.mkdir(exist_ok=True)
-    database = args.data / "shop.db"
     net = posnet.connect(args.nodes.split(",") if args.nodes else None, timeout=None)
+    decimals = 6 if args.asset == "POS" else net.asset(args.asset).decimals
+    price = posnet.parse_units(args.price, decimals)
 
-    shares = Shares(net, key, args.supplier, database)
-    threading.Thread(target=shares.run, daemon=True).start()
-
-    for entry in posnet.receive(net, posnet.open_database(database), posnet.address_of(key)):
-        tx = entry.tx
-        print(f"order {posnet.escape(tx.memo)}: {tx.amount} base units from {tx.sender}", flush=True)
-        shares.new_order.set()
+    args.data.mkdir(parents=True, exist_ok=True)
+    db = sqlite3.connect(args.data / "book.db")
+    db.executescript(SCHEMA)
+    Shop(net, key, args.asset, price, db).serve()
 
 
 if __name__ == "__main__":

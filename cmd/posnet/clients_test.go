@@ -20,19 +20,30 @@ func TestClientsThatAreKilledPayAndCountOnce(t *testing.T) {
 	const many = 60
 	t.Run("TypeScript", func(t *testing.T) {
 		t.Parallel()
-		if _, err := os.Stat("../../clients/typescript/dist/index.js"); err != nil {
-			t.Skipf("it is not built: run make clients-test (%v)", err)
-		}
-		sellsOnce(t, many, []string{"node", "../../clients/typescript/examples/shop.js"}, ordersFile)
+		sellsOnce(t, many, typeScriptShop(t))
 	})
 	t.Run("Python", func(t *testing.T) {
 		t.Parallel()
-		python := pythonOfClients(t)
-		sellsOnce(t, many, []string{python, "-B", "../../clients/python/shop.py"}, func(dir string) ([]byte, error) {
-			const list = "import sqlite3, sys; print(sqlite3.connect(sys.argv[1]).execute('SELECT memo FROM received').fetchall())"
-			return exec.CommandContext(t.Context(), python, "-c", list, filepath.Join(dir, "shop.db")).Output()
-		})
+		sellsOnce(t, many, pythonShop(t))
 	})
+}
+
+func typeScriptShop(t *testing.T) exampleShop {
+	t.Helper()
+	if _, err := os.Stat("../../clients/typescript/dist/index.js"); err != nil {
+		t.Skipf("it is not built: run make clients-test (%v)", err)
+	}
+	return exampleShop{program: []string{"node", "../../clients/typescript/examples/shop.js"}, book: bookFile}
+}
+
+func pythonShop(t *testing.T) exampleShop {
+	t.Helper()
+	python := pythonOfClients(t)
+	book := func(dir string) ([]byte, error) {
+		const list = "import sqlite3, sys; print(sqlite3.connect(sys.argv[1]).execute('SELECT number FROM orders').fetchall())"
+		return exec.CommandContext(t.Context(), python, "-c", list, filepath.Join(dir, "book.db")).Output()
+	}
+	return exampleShop{program: []string{python, "-B", "../../clients/python/shop.py"}, book: book}
 }
 
 func pythonOfClients(t *testing.T) string {

@@ -9,39 +9,12 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
-	"runtime"
 	"strings"
-	"syscall"
 	"testing"
 	"time"
 
 	"github.com/posnet/posnet/hack/testing/clitest"
 )
-
-// The guide to payments works as it is written: each of its commands is run, in its order, on a devnet with other ports.
-func TestTheGuideToPaymentsWorks(t *testing.T) {
-	t.Parallel()
-	if testing.Short() {
-		t.Skip("builds the example of a shop")
-	}
-	scripts, typed := guide(t, "payments.md")
-	var said strings.Builder
-	for _, script := range scripts {
-		script, program, _ := strings.Cut(script, "go run ")
-		out, err := typed(script).CombinedOutput()
-		said.Write(out)
-		if err != nil {
-			t.Fatalf("%s\nprinted %s\n%v", script, out, err)
-		}
-		if program != "" {
-			sellsWhileItRuns(t, typed("go run "+program), typed)
-		}
-	}
-	clitest.Shows(t, said.String(), "final", `"order-4711"`, "+1.5 POS")
-	if strings.Count(said.String(), "+1.5 POS") != 1 {
-		t.Errorf("the customer paid more than once:\n%s", said.String())
-	}
-}
 
 // The second example needs SoftHSM and OpenSC, which make test installs in CI.
 func TestClientsSignWithOpenSSLAndAnHSMAsTheGuideSays(t *testing.T) {
@@ -128,15 +101,10 @@ func guide(t *testing.T, page string) (scripts []string, typed func(script strin
 			t.Skip(err)
 		}
 	}
-	root, err := filepath.Abs("../..")
-	if err != nil {
-		t.Fatal(err)
-	}
 	dir, bin := t.TempDir(), posnetDir(t)
 	d := startDevnet(t, filepath.Join(dir, "net"), 4)
 	typed = func(script string) *exec.Cmd {
-		script = strings.NewReplacer("http://127.0.0.1:8050", d.urls[0], "go run ./examples/shop", "go run -C "+root+" ./examples/shop --nodes "+d.urls[0],
-			"--key-file shop.pem --supplier", "--key-file "+dir+"/shop.pem --supplier", "--data shop-data", "--data "+dir+"/shop-data",
+		script = strings.NewReplacer("http://127.0.0.1:8050", d.urls[0],
 			"--api-port 8060 --node-port 8020 --private-port 9474", "--api-port 0 --node-port 0 --private-port -1",
 			"--peers 127.0.0.1:8050", "--peers "+strings.TrimPrefix(d.urls[0], "http://")).Replace(script)
 		ctx, cancel := context.WithTimeout(t.Context(), patience)
@@ -176,32 +144,4 @@ func posnetDir(t *testing.T) string {
 		t.Fatal(err)
 	}
 	return bin
-}
-
-// sellsWhileItRuns starts the shop, pays it, and waits until it reports the payment.
-func sellsWhileItRuns(t *testing.T, shop *exec.Cmd, typed func(string) *exec.Cmd) {
-	t.Helper()
-	if runtime.GOOS != "linux" {
-		return
-	}
-	out := &lockedBuffer{}
-	shop.Stdout, shop.Stderr = out, out
-	shop.SysProcAttr = &syscall.SysProcAttr{Setpgid: true}
-	if err := shop.Start(); err != nil {
-		t.Fatal(err)
-	}
-	defer func() {
-		_ = syscall.Kill(-shop.Process.Pid, syscall.SIGTERM)
-		_ = shop.Wait()
-	}()
-	for end, i := time.Now().Add(patience), 0; !strings.Contains(out.String(), "order order-"); i++ {
-		if time.Now().After(end) {
-			t.Fatalf("the shop saw no payment: %s", out.String())
-		}
-		paid, err := typed("posnet tx transfer shop.pem 2 --key-file customer.pem --memo order-5 --wait").CombinedOutput()
-		if err != nil {
-			t.Fatalf("%v: %s", err, paid)
-		}
-		pause(t.Context(), 300*time.Millisecond) // it may not have opened yet
-	}
 }

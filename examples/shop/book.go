@@ -1,75 +1,87 @@
 package main
 
 import (
+	"encoding/json"
 	"errors"
 	"fmt"
+	"io/fs"
 	"os"
 	"path/filepath"
-	"strings"
+	"runtime"
 
-	"github.com/posnet/posnet/client"
+	"github.com/posnet/posnet/node/chain"
 )
 
-// order is a payment to the shop.
-type order struct {
-	number  string // as the customer wrote it in the memo
-	amount  uint64
-	payment string // the id of the transaction
-}
-
-// book is the shop's database: a file with a line for each payment and the position behind it. A real shop writes both into the database of
-// its orders, in one transaction.
+// book stands in for a database: saving it is one transaction. It is a JSON file, which only one process may use.
 type book struct {
-	*os.File
-	orders   []order
-	position string
+	path string
+
+	// Cursor and BlockHash say up to where the entries have been recorded.
+	Cursor    string     `json:"cursor"`
+	BlockHash chain.Hash `json:"blockHash"`
+
+	Orders  map[string]string `json:"orders"`  // for each order number, the ID of the entry that paid it
+	Refunds []refund          `json:"refunds"` // those that are due
 }
 
-// opened takes the place of a payment in the first line, which has the position at which the shop opened.
-const opened = "-"
+// refund is a payment that goes back to its sender.
+type refund struct {
+	Name   string        `json:"name"` // it follows from the entry, so it is the same after a crash
+	To     chain.Address `json:"to"`
+	Asset  string        `json:"asset"`
+	Amount uint64        `json:"amount,string"`
 
-// openBook reads the file. A line that a crash cut is forgotten: its payment comes again.
-func openBook(path string) (*book, error) {
-	f, err := os.OpenFile(path, os.O_CREATE|os.O_RDWR|os.O_APPEND, 0o600)
+	finished bool
+}
+
+// openBook reads the book in a directory, or returns a new one.
+func openBook(dir string) (*book, error) {
+	b := &book{path: filepath.Join(dir, "book.json"), Orders: map[string]string{}, Refunds: []refund{}}
+	text, err := os.ReadFile(b.path)
+	if errors.Is(err, fs.ErrNotExist) {
+		return b, os.MkdirAll(dir, 0o700)
+	}
 	if err != nil {
 		return nil, err
 	}
-	text, err := os.ReadFile(path)
+
+	if err := json.Unmarshal(text, b); err != nil {
+		return nil, fmt.Errorf("read %s: %w", b.path, err)
+	}
+	return b, nil
+}
+
+// save replaces the file. A crash leaves the old book or the new one.
+func (b *book) save() error {
+	text, err := json.MarshalIndent(b, "", "  ")
 	if err != nil {
-		return nil, errors.Join(err, f.Close())
+		return err
 	}
-	whole := string(text[:strings.LastIndexByte(string(text), '\n')+1])
-	b := &book{File: f}
-	for line := range strings.Lines(whole) {
-		var o order
-		if _, err := fmt.Sscanf(line, "%s %s %d %q", &b.position, &o.payment, &o.amount, &o.number); err != nil {
-			return nil, errors.Join(fmt.Errorf("%s, line %q: %w", path, line, err), f.Close())
-		}
-		if o.payment != opened {
-			b.orders = append(b.orders, o)
-		}
+
+	f, err := os.Create(b.path + ".new")
+	if err != nil {
+		return err
 	}
-	return b, f.Truncate(int64(len(whole)))
+	_, err = f.Write(text)
+	if err = errors.Join(err, f.Sync(), f.Close()); err != nil {
+		return err
+	}
+
+	if err := os.Rename(f.Name(), b.path); err != nil {
+		return err
+	}
+	return syncDirectory(filepath.Dir(b.path))
 }
 
-// write returns when the order is on the disk.
-func (b *book) write(o order, position string) error {
-	_, err := fmt.Fprintf(b, "%s %s %d %q\n", position, o.payment, o.amount, o.number)
-	return errors.Join(err, b.Sync())
+// syncDirectory makes a rename durable.
+func syncDirectory(path string) error {
+	if runtime.GOOS == "windows" { // it cannot sync directories
+		return nil
+	}
+
+	dir, err := os.Open(path)
+	if err != nil {
+		return err
+	}
+	return errors.Join(dir.Sync(), dir.Close())
 }
-
-// outbox is the directory of signed payments, with a note for each one that is finished.
-type outbox struct{ client.DirOutbox }
-
-// settle notes that a payment is finished. Should a crash lose the note, the payment is asked for once more, and does not happen twice.
-func (d outbox) settle(name string) error {
-	return os.WriteFile(d.note(name), nil, 0o600)
-}
-
-// settled spares a shop with many orders to ask for all their payments at each start.
-func (d outbox) settled(name string) bool {
-	_, err := os.Stat(d.note(name))
-	return err == nil
-}
-
-func (d outbox) note(name string) string { return filepath.Join(string(d.DirOutbox), name+".final") }

@@ -71,7 +71,7 @@ var Table = map[string]Rule{
 
 	"api/v1alpha1": {Only: kubeTypes},
 
-	"examples/...": {May: []string{"client", "node/chain", "node/keys"}, Never: servers},
+	"examples/...": {May: []string{"client", "node/chain", "node/httpapi/api", "node/keys"}, Never: servers},
 	"client": {Never: servers, May: []string{
 		"client/internal/gather", "node/approval", "node/chain", "node/durable", "node/keys", "node/httpapi/api",
 		"node/httpapi/client", "node/pause", "node/settlement", "node/terminal", "node/textfile",

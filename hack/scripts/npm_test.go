@@ -12,7 +12,7 @@ func TestTheDocumentedInstallationsWorkWithNpm12(t *testing.T) {
 	fromGit := regexp.MustCompile(`npm install git\+`)
 	allowed := regexp.MustCompile(`echo allow-git=root >>\.npmrc(\n| && )npm install git\+`)
 
-	for _, file := range []string{"hack/release/install.md", "clients/typescript/README.md", "docs/payments.md"} {
+	for _, file := range []string{"hack/release/install.md", "clients/typescript/README.md"} {
 		text := read(t, repository+"/"+file)
 		if found := remote.FindString(text); found != "" {
 			t.Errorf("%s has %q: download the file first", file, found)

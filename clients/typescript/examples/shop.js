@@ -1,106 +1,121 @@
-// A shop that records each payment with the order number in its memo, and pays a tenth to a supplier. It may be killed
-// and restarted at any time. docs/payments.md explains it, with the same shop in Go.
+// A shop that sells one article at one price, in one asset, and refunds every other payment of that asset. It may be
+// killed and restarted at any time. docs/payments.md explains it, with the same shop in Go.
 //
-//   npm ci && npm run build && node examples/shop.js --key-file shop.pem --supplier pos1… --data shop-data
-import { open, readFile } from "node:fs/promises";
+//   npm ci && npm run build && node examples/shop.js --key-file shop.pem --asset EURB.812.3 --price 12.50
+import { existsSync } from "node:fs";
+import { mkdir, open, readFile, rename, writeFile } from "node:fs/promises";
 import { join } from "node:path";
-import { setTimeout as sleep } from "node:timers/promises";
 import { parseArgs } from "node:util";
 
-import { connect, Key, pos } from "@posnet/client";
-import { fileOutbox } from "@posnet/client/node";
+import { connect, Key, parseUnits } from "@posnet/client";
+
+/** The memo of an order. Strangers choose memos, so the shop never stores or prints any other. */
+const orderNumber = /^order-[0-9]+$/;
+const refundPrefix = "refund-";
 
 const { values: flags } = parseArgs({
   options: {
     nodes: { type: "string", default: process.env.POSNET_CONNECTION_DIR ? "" : "http://127.0.0.1:8050" },
     "key-file": { type: "string", default: "shop.pem" },
-    supplier: { type: "string" },
+    asset: { type: "string" },
+    price: { type: "string" },
     data: { type: "string", default: "shop-data" },
   },
 });
-const outboxDirectory = join(flags.data, "outbox");
-const files = fileOutbox(outboxDirectory);
-
-/** Earlier releases of this shop stored each payment in a file without an extension. */
-async function readEarlierFormat(name) {
-  try {
-    return await readFile(join(outboxDirectory, name), "utf8");
-  } catch (error) {
-    if (error.code === "ENOENT") return undefined;
-    throw error;
-  }
+if (!flags.asset || !flags.price) {
+  console.error("give --asset and --price, such as --asset EURB.812.3 --price 12.50");
+  process.exit(1);
 }
-
-/** A new program can use fileOutbox directly. */
-const outbox = {
-  get: async (name) => (await files.get(name)) ?? (await readEarlierFormat(name)),
-  put: async (name, signed, replaces) => files.put(name, signed, (await files.get(name)) ? replaces : undefined),
-  impliesTickets: () => files.impliesTickets(),
-};
 
 const key = Key.fromPEM(await readFile(flags["key-file"], "utf8"));
 const urls = flags.nodes ? flags.nodes.split(",") : []; // none: those of the connection directory
-const net = await connect(urls, { onOutage: (error) => console.error(`node: ${quote(error.message)}`) });
+const net = await connect(urls, { onOutage: (error) => console.error(`node: ${JSON.stringify(error.message)}`) });
+const decimals = flags.asset === "POS" ? 6 : (await net.asset(flags.asset)).decimals;
+const price = parseUnits(flags.price, decimals);
 
-/** Quotes untrusted text, so that it cannot start a line, control the terminal or change the writing direction. */
-function quote(text) {
-  const escape = (character) => `\\u{${character.codePointAt(0).toString(16)}}`;
-  return JSON.stringify(text).replace(/[\p{C}\p{Zl}\p{Zp}]/gu, escape);
+// The book stands in for a database: saving it is one transaction. Only one process may use it. It has the cursor, the
+// entry that paid each order, and the refunds that are due.
+const bookFile = join(flags.data, "book.json");
+const book = existsSync(bookFile) ? JSON.parse(await readFile(bookFile, "utf8")) : { orders: {}, refunds: [] };
+await mkdir(flags.data, { recursive: true });
+
+/** Replaces the file. A crash leaves the old book or the new one. */
+async function saveBook() {
+  await writeFile(`${bookFile}.new`, JSON.stringify(book, null, 2), { flush: true });
+  await rename(`${bookFile}.new`, bookFile);
+  if (process.platform === "win32") return; // it cannot sync directories
+
+  const directory = await open(flags.data);
+  await directory.sync();
+  await directory.close();
 }
 
-/** Pays a tenth of an order to the supplier, unless the order is too small for the share and its fee. */
-async function payShare(payment, amount, memo) {
-  const tenth = amount / 10n;
-  if (!flags.supplier || tenth === 0n) return;
-
-  const stored = await outbox.get(payment);
-  if (!stored) {
-    const { minFee = "0" } = await net.account(key.address);
-    if (tenth + BigInt(minFee) > amount) return;
-  }
-  await net.pay(key, { to: flags.supplier, amount: tenth, memo, once: payment }, outbox);
+/** Says why a payment does not pay an order, or returns undefined if it does. */
+function problemWith(payment) {
+  if (!orderNumber.test(payment.memo)) return "the memo is not an order number";
+  if (payment.amount !== price) return "the amount is not the price";
+  if (book.orders[payment.memo]) return "the order is already paid";
+  return undefined;
 }
 
-/** Retries until the share is paid or cancelled. It never throws, because one order must not close the shop. */
-async function share(payment, amount, memo) {
-  for (let pause = 1_000; ; pause = Math.min(2 * pause, 60_000)) {
-    try {
-      await payShare(payment, amount, memo);
-      return;
-    } catch (error) {
-      console.error(`share of ${payment}: ${quote(error.message)}`);
-      if (error.code === "cancelled") return;
+/** Saves a page's orders and refunds together with the cursor, so that a crash loses all of them or none. */
+async function record(page) {
+  if (page.next === book.cursor) return;
+
+  const report = [];
+  for (const entry of page.entries) {
+    const isRefund = entry.memo.startsWith(refundPrefix); // two shops would send it back and forth
+    if (entry.kind !== "received" || isRefund) continue;
+
+    const problem = problemWith(entry);
+    if (!problem) {
+      book.orders[entry.memo] = entry.id;
+      report.push(`${entry.memo} is paid by ${entry.counterparty}`);
+      continue;
     }
-    await sleep(pause);
+
+    const name = refundPrefix + entry.id; // the same after a crash
+    book.refunds.push({ name, to: entry.counterparty, asset: entry.asset, amount: String(entry.amount) });
+    report.push(`${name} is due: ${problem}`);
   }
+
+  book.cursor = page.next;
+  book.blockHash = page.blockHash;
+  await saveBook();
+  for (const line of report) console.log(line);
 }
 
-// The book has a line for each payment, with the position behind it: a real shop writes both into its database, in one transaction.
-const book = await open(join(flags.data, "orders"), "a+");
-const text = await book.readFile("utf8");
-const whole = text.slice(0, text.lastIndexOf("\n") + 1); // a line that a crash cut is forgotten: its payment comes again
-await book.truncate(Buffer.byteLength(whole));
-let cursor;
-for (const line of whole.split("\n").slice(0, -1)) {
-  const order = JSON.parse(line);
-  cursor = order.cursor;
-  if (order.payment) void share(order.payment, BigInt(order.amount), order.memo); // it may have been under way
-}
-async function write(order) {
-  await book.appendFile(`${JSON.stringify(order)}\n`);
-  await book.sync();
+/** Reports whether a refund is finished. Repeating it is safe, because the chain accepts the ticket of its name once. */
+async function pay({ name, to, asset, amount }) {
+  try {
+    await net.pay(key, { once: name, ticket: true, to, asset, amount: BigInt(amount), memo: name });
+    console.log(`${name} is paid to ${to}`);
+  } catch (error) {
+    if (error.code !== "cancelled") {
+      console.error(`${name} is still due: ${JSON.stringify(error.message)}`);
+      return false;
+    }
+    console.log(`${name} is cancelled`);
+  }
+  return true;
 }
 
-for await (const event of net.follow({ accounts: [key.address], cursor })) {
-  if (event.event === "position" && !cursor) {
-    cursor = event.id; // the shop opens: what is paid from now on counts
-    await write({ cursor });
-    console.log(`open: pay to ${key.address}`);
-  }
-  if (event.event !== "tx") continue;
-  const { id, kind, from, to, amount, memo, memoHex } = event.data.tx;
-  if (kind !== "transfer" || to !== key.address || from === to) continue;
-  await write({ cursor: event.id, payment: id, amount: String(amount), memo, memoHex });
-  console.log(`order ${memoHex ? `0x${memoHex}` : quote(memo)}: ${pos(amount)} POS from ${from}`);
-  void share(id, amount, memo);
+/** Tries each refund that is due, and removes the finished ones from the book. */
+async function payRefunds() {
+  if (book.refunds.length === 0) return;
+
+  const finished = await Promise.all(book.refunds.map(pay));
+  book.refunds = book.refunds.filter((_, i) => !finished[i]);
+  await saveBook();
+}
+
+// The entries of one asset include what deals pay, and no other asset, however similar its name. A new book begins now.
+const query = { accounts: [key.address], assets: [flags.asset], cursor: book.cursor, blockHash: book.blockHash };
+for await (const page of net.followEntries(query)) {
+  const isNew = !book.cursor;
+  await record(page);
+  if (isNew) console.log(`open: pay ${flags.asset} to ${key.address}`);
+
+  // A page also comes when nothing happens, so a refund that has failed is tried again.
+  await payRefunds();
 }

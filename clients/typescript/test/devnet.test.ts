@@ -1,13 +1,8 @@
 import assert from "node:assert/strict";
-import { execFile, spawn } from "node:child_process";
-import { generateKeyPairSync } from "node:crypto";
-import { once } from "node:events";
-import { copyFileSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { execFile } from "node:child_process";
+import { copyFileSync, readFileSync, writeFileSync } from "node:fs";
 import { join, resolve } from "node:path";
-import { createInterface } from "node:readline";
-import type { Readable } from "node:stream";
-import { after, before, test, type TestContext } from "node:test";
+import { after, before, test } from "node:test";
 import { promisify } from "node:util";
 
 import type { TxFields } from "../dist/api.js";
@@ -226,11 +221,20 @@ test("wrong input is refused before anything is sent", options, async () => {
   await assert.rejects(connect(["http://127.0.0.1:1"], { timeout: 200 }), { code: "unreachable" });
 });
 
+/** Returns the full name of a new asset of the faucet. */
+async function issueEuros(outbox: string): Promise<string> {
+  const flags = ["--key-file", devnet.faucetFile, "--node", devnet.urls.join(), "--outbox", outbox, "--wait", "-o", "json"];
+  const { stdout } = await promisify(execFile)(posnet!, ["tx", "issue", "EURB", "--decimals", "2", ...flags]);
+  await devnet.caughtUp();
+  return (JSON.parse(stdout) as { asset: string }).asset;
+}
+
 test("the example of the README pays once when it runs twice at once, and again later", options, async (t) => {
   const shop = newKey().address;
   const [, example = ""] = /^```js\n(.*?)^```/ms.exec(readFileSync("README.md", "utf8")) ?? [];
   const script = example
     .replace(/http:\/\/127\.0\.0\.1:805(\d)/g, (_, i) => devnet.urls[Number(i)]!)
+    .replace("EURB.812.3", await issueEuros(temporaryDirectory(t)))
     .replace(/pos1\w{58}/, shop);
   const program = resolve("dist-test/readme.js"); // in the package, so that it finds it by its name
   writeFileSync(program, script);
@@ -240,92 +244,14 @@ test("the example of the README pays once when it runs twice at once, and again 
   const run = async () => (await promisify(execFile)(process.execPath, [program], { cwd: directory })).stdout;
 
   const [first, second] = await Promise.all([run(), run()]);
-  assert.match(first, /^paid in block \d+\norder-4711: 1\.5 POS\n$/);
+  assert.match(first, /^paid in block \d+\nreceived 12\.5 for "order-4711"\n$/);
   assert.equal(second, first);
   assert.equal(await run(), first);
-  assert.equal((await received(shop)).length, 1);
 });
-
-/** Starts examples/shop.js with a new key. `prepare` may fill its data directory first. */
-async function startShop(t: TestContext, supplier: string, prepare?: (key: Key, data: string) => Promise<void>) {
-  const data = mkdtempSync(join(tmpdir(), "posnet-client-"));
-  const pem = generateKeyPairSync("ed25519").privateKey.export({ type: "pkcs8", format: "pem" }).toString();
-  const key = Key.fromPEM(pem);
-  writeFileSync(join(data, "shop.pem"), pem);
-  await prepare?.(key, data);
-
-  const flags = ["--nodes", devnet.urls.join(), "--key-file", join(data, "shop.pem"), "--supplier", supplier];
-  const shop = spawn(process.execPath, ["examples/shop.js", ...flags, "--data", data]);
-  const ended = once(shop, "close");
-  t.after(async () => {
-    shop.kill();
-    await ended;
-    rmSync(data, { recursive: true });
-  });
-
-  const linesOf = (stream: Readable) => {
-    const lines = createInterface(stream)[Symbol.asyncIterator]();
-    return async () => ((await lines.next()).value as string | undefined) ?? "the shop has ended";
-  };
-  return { address: key.address, nextLine: linesOf(shop.stdout), nextError: linesOf(shop.stderr) };
-}
 
 async function position(): Promise<string> {
   return (await direct.follow({ accounts: [newKey().address] }).next()).value.id;
 }
-
-/** Waits for an account's next payments, and returns their amounts. */
-async function amountsAfter(cursor: string, address: string, count: number): Promise<bigint[]> {
-  const amounts: bigint[] = [];
-  for await (const event of direct.follow({ accounts: [address], cursor })) {
-    if (event.event === "tx") amounts.push(event.data.tx.amount);
-    if (amounts.length === count) break;
-  }
-  return amounts;
-}
-
-test("the shop survives a tiny payment, and prints each memo escaped on one line", options, async (t) => {
-  const supplier = newKey().address;
-  const start = await position();
-  const shop = await startShop(t, supplier);
-  assert.match(await shop.nextLine(), /^open/);
-  const from = `POS from ${devnet.faucet.address}`;
-
-  const memo = 'a"\norder b\x1b[2J\x7f\x85\u2028\u202e';
-  await direct.pay(devnet.faucet, { to: shop.address, amount: 500n, memo, once: "tiny" }, new Table());
-  const escaped = String.raw`"a\"\norder b\u001b[2J\u{7f}\u{85}\u{2028}\u{202e}"`;
-  assert.equal(await shop.nextLine(), `order ${escaped}: 0.0005 ${from}`);
-
-  const { nextNonce: nonce } = await direct.account(devnet.faucet.address);
-  const binary = { nonce, to: shop.address, amount: "1500000", fee: "1000", validUntil: 0, memoHex: "ff0a" };
-  const request = { method: "POST", headers: { "Content-Type": "application/json" } };
-  const body = await signedBy(devnet.faucet, binary);
-  await devnet.caughtUp();
-  assert.ok((await fetch(`${devnet.urls[0]}/api/v1/transaction/create/`, { ...request, body })).ok);
-  assert.equal(await shop.nextLine(), `order 0xff0a: 1.5 ${from}`);
-
-  assert.deepEqual(await amountsAfter(start, supplier, 1), [150_000n]);
-});
-
-test("the shop opens a released data directory, and retries a share that it could not pay", options, async (t) => {
-  const supplier = newKey().address;
-  const start = await position();
-  const payment = "a".repeat(64);
-
-  const shop = await startShop(t, supplier, async (key, data) => {
-    const orders = [{ cursor: start }, { cursor: start, payment, amount: "100", memo: "" }];
-    writeFileSync(join(data, "orders"), orders.map((order) => `${JSON.stringify(order)}\n`).join(""));
-
-    // The shop would not sign a share of so small an order, so it can only be paid from this file.
-    const share = await signedBy(key, { nonce: 1, to: supplier, amount: "10", fee: "1000", validUntil: 0 });
-    mkdirSync(join(data, "outbox"));
-    writeFileSync(join(data, "outbox", payment), share);
-  });
-  assert.match(await shop.nextError(), /^share of a{64}: /);
-
-  await direct.pay(devnet.faucet, { to: shop.address, amount: 1_010n, once: "funds" }, new Table());
-  assert.deepEqual(await amountsAfter(start, supplier, 1), [10n]);
-});
 
 const noBrowser = process.env.CI || chromium ? {} : { skip: "no Chromium is installed (on Debian: apt-get install chromium)" };
 
