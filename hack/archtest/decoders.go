@@ -154,6 +154,7 @@ var Decoders = []Decoder{
 	{"cmd/posnet/internal/outbox.parse", "disk", "cmd/posnet/internal/outbox.FuzzEntry"},
 	{"cmd/posnet/internal/outbox.parseTicket", "disk", "cmd/posnet/internal/outbox.FuzzTicket"},
 	{"cmd/posnet/internal/payroll.Parse", "user", "cmd/posnet/internal/payroll.FuzzParse"},
+	{"cmd/posnet/internal/request.Parse", "user, disk", "cmd/posnet/internal/request.FuzzParse"},
 	{"cmd/posnet/internal/recoverycmd.parseReports", "user", "cmd/posnet/internal/recoverycmd.FuzzReports"},
 	{"cmd/posnet/internal/signing.parseSignature", "user", "cmd/posnet/internal/signing.FuzzASignatureIsReadInEveryForm"},
 	{"cmd/posnet/internal/signing.Command.checkKeyVersion", "user", "cmd/posnet/internal/signing.FuzzAnswersOfKeyServices"},

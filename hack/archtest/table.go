@@ -65,6 +65,11 @@ var Table = map[string]Rule{
 		"cmd/posnet/cli", "cmd/posnet/internal/amounts", "cmd/posnet/internal/payer", "cmd/posnet/internal/review", "node/...",
 		"cmd/posnet/internal/addressbook",
 	}},
+	"cmd/posnet/internal/request": {May: []string{
+		"cmd/posnet/cli", "cmd/posnet/internal/addressbook", "cmd/posnet/internal/amounts", "cmd/posnet/internal/payer",
+		"cmd/posnet/internal/payroll", "cmd/posnet/internal/review", "node/...",
+	}},
+	"cmd/posnet/internal/deskapi":  {May: []string{"cmd/posnet/internal/request", "node/chain"}},
 	"cmd/posnet/internal/quorum":   {May: []string{"cmd/posnet/cli", "node/..."}},
 	"cmd/posnet/internal/signing":  {May: []string{"node/keys", "node/textfile"}, Never: commandLine},
 	"cmd/posnet/internal/statedir": {},

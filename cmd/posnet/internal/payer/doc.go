@@ -27,7 +27,7 @@
 // A name has aliases, which have other tickets: the first deal of a payroll is NAME#1, and a name may arrive with white
 // space around it. While its own ticket is unused, a call reads those too, and continues with one that is taken
 // (name_alias.go). An approval file carries its name, so the same holds when it is approved or sent. A later deal of a
-// payroll is signed only after the one before it is final (package payroll), so the first deal stands for all.
+// payroll is sent only after the one before it is final (packages payroll and request), so the first deal stands for all.
 //
 // [Standing.State] is the one function that says what has become of a name. Paying, approving, cancelling and resuming
 // ask it through call.openOwnTicket or refuseTicketed, and [Engine.Lookup] returns it.

@@ -36,7 +36,7 @@ func (p *tracked) report(state settlement.State, err error) (*Sent, error) {
 		next += ", with a later --valid-until; a number without a unit is a block height"
 	}
 	err = fmt.Errorf("payment %s did not happen, and cannot any more: %s", p.Label(), next)
-	return sent, asFailed(err)
+	return sent, AsFailed(err)
 }
 
 // undecided explains an error of the nodes for a payment that one of them may have accepted.

@@ -3,6 +3,7 @@ package payer
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 
 	"github.com/posnet/posnet/node/approval"
@@ -50,6 +51,20 @@ func (p *Proposal) Label() string { return p.ticket.Name }
 
 // hasOtherTicket reports whether an alias of the file's name is taken, so that the file must not be approved or sent.
 func (p *Proposal) hasOtherTicket() bool { return p.ticket.Nonce != p.File.Tx.Nonce }
+
+// IsContested reports whether the ticket is unused, but some transaction with it may become final.
+func (p *Proposal) IsContested() bool { return p.ticket.onChain.UsedBy == nil && p.ticket.doubt }
+
+// IsUnreadable reports whether another transaction has used the ticket, and no node still has it. The progress is then
+// replaced, although that transaction may have made the same payments.
+func (p *Proposal) IsUnreadable() bool {
+	used := p.ticket.onChain.UsedBy
+	if used == nil {
+		return false
+	}
+	_, _, err := p.ticket.judge(used, doesSameAs(&p.File.Tx))
+	return errors.Is(err, settlement.ErrNoHistory)
+}
 
 // Judge gives an error of the proposal's steps, or of the caller's own, its outcome.
 func (p *Proposal) Judge(err error) error { return p.ticket.failed(err) }

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"path/filepath"
 	"slices"
+	"strings"
 
 	"github.com/posnet/posnet/cmd/posnet/internal/outbox"
 	"github.com/posnet/posnet/node/approval"
@@ -118,7 +119,7 @@ func (p *Proposal) recordFile() {
 	}
 
 	path, err := filepath.Abs(p.path)
-	if err != nil {
+	if err != nil || strings.Contains(p.path, "://") { // a link to a desk
 		path = p.path
 	}
 	file := outbox.NewApprovalFile(path, &p.File.Tx)

@@ -93,18 +93,37 @@ func fileExpiry(from *api.Account, tx *chain.Tx) uint64 {
 
 // proposeCancellation returns the proposal for a cancellation that several keys must approve.
 func proposeCancellation(ctx context.Context, t *ticket) Result {
-	tx := settlement.TicketCancellation(t.From, t.Nonce, 0, 0)
-	tx.ValidUntil = fileExpiry(t.payer, tx)
-	weight, err := t.call.mostWeight(ctx, tx)
-	if err == nil {
-		err = t.completeCancellation(tx, weight)
-	}
+	tx, err := t.cancellationForFile(ctx, t.Nonce)
 	if err != nil {
 		return resultOf(nil, AsRefused(err))
 	}
 
 	t.Name = "" // the outbox keeps its record of the payment
 	return proposalResult(ctx, t, tx, Proposed)
+}
+
+// Cancellation returns an unsigned file that uses up the ticket of the proposal's file, even if that is used already.
+func (p *Proposal) Cancellation(ctx context.Context) (*approval.File, error) {
+	tx, err := p.ticket.cancellationForFile(ctx, p.File.Tx.Nonce)
+	if err != nil {
+		return nil, AsRefused(err)
+	}
+	file, err := approval.New(p.File.Genesis, tx)
+	if err != nil {
+		return nil, AsRefused(err)
+	}
+	return file, nil
+}
+
+// cancellationForFile returns a cancellation with time and a fee for all approvals.
+func (t *ticket) cancellationForFile(ctx context.Context, nonce uint64) (*chain.Tx, error) {
+	tx := settlement.TicketCancellation(t.From, nonce, 0, 0)
+	tx.ValidUntil = fileExpiry(t.payer, tx)
+	weight, err := t.call.mostWeight(ctx, tx)
+	if err != nil {
+		return nil, err
+	}
+	return tx, t.completeCancellation(tx, weight)
 }
 
 func proposalResult(ctx context.Context, t *ticket, tx *chain.Tx, outcome Outcome) Result {

@@ -16,6 +16,9 @@ func (p *Proposal) SignAsAuthor(ctx context.Context) error {
 	if t.onChain.UsedBy != nil {
 		return t.store() // it is final, and needs no approval
 	}
+	if p.hasOtherTicket() {
+		return p.aliasIsPending()
+	}
 
 	own := p.signer.identity()
 	payer := chain.Signer{Account: t.From, Key: own.Key}

@@ -135,7 +135,8 @@ func AsUnknown(err error) error {
 // AsRefused marks an error as a refusal, whatever the outbox holds.
 func AsRefused(err error) error { return &judgedError{err, Refused} }
 
-func asFailed(err error) error { return &judgedError{err, Failed} }
+// AsFailed marks the error of a payment whose transaction can never become final.
+func AsFailed(err error) error { return &judgedError{err, Failed} }
 
 // refusedError is the error of a transaction that no node has accepted.
 func refusedError(err error) error {
@@ -148,4 +149,12 @@ const repeatSafely = "run the same command again, which cannot pay twice"
 // Undecided is [AsUnknown] with the next step for a payment with a ticket.
 func Undecided(err error) error {
 	return AsUnknown(fmt.Errorf("%w; it is not known whether the payment happens; %s", err, repeatSafely))
+}
+
+// OrUndecided is [Undecided] for an error that has no outcome yet.
+func OrUndecided(err error) error {
+	if isJudged(err) {
+		return err
+	}
+	return Undecided(err)
 }

@@ -100,5 +100,5 @@ func (t *ticket) guardUnsent(ctx context.Context, tx *chain.Tx) error {
 func expiredError(t *ticket) error {
 	err := fmt.Errorf("the transaction of %s has expired, and its ticket is unused: pay again with the same --once name",
 		t.label)
-	return asFailed(err)
+	return AsFailed(err)
 }

@@ -1,0 +1,96 @@
+package request
+
+import (
+	"bytes"
+	"encoding/json"
+	"errors"
+	"fmt"
+
+	"github.com/posnet/posnet/node/approval"
+	"github.com/posnet/posnet/node/textfile"
+)
+
+const version = 2
+
+// stored is the JSON of a [Request]. Files has the JSON of approval files of version 1.
+type stored[Files any] struct {
+	Version uint64 `json:"version"`
+	Name    string `json:"name"`
+	Files   Files  `json:"files"`
+}
+
+// IsVersion2 tells the text of a request from that of a single approval file, also if it is damaged.
+func IsVersion2(text []byte) bool { return bytes.Contains(text, []byte(`"files"`)) }
+
+// Parse reads a request, or an approval file of version 1 as a request of one. It verifies the signatures.
+func Parse(data []byte) (*Request, error) {
+	if len(data) > MaxBytes {
+		return nil, fmt.Errorf("not a request: it has more than %d bytes", MaxBytes)
+	}
+	text := textfile.Clean(data)
+	if !IsVersion2(text) {
+		file, err := approval.Parse(text)
+		if err != nil {
+			return nil, err
+		}
+		return New(file.Name, file)
+	}
+
+	name, files, err := decode(text)
+	if err != nil {
+		return nil, fmt.Errorf("not a request: %w", err)
+	}
+	r, err := New(name, files...)
+	if err != nil {
+		return nil, fmt.Errorf("the request is invalid: %w", err)
+	}
+	r.version2 = true
+	return r, nil
+}
+
+func decode(text []byte) (name string, files []*approval.File, err error) {
+	var s stored[[MaxFiles + 1]json.RawMessage] // further elements take no memory
+	decoder := json.NewDecoder(bytes.NewReader(text))
+	decoder.DisallowUnknownFields()
+	err = decoder.Decode(&s)
+
+	switch {
+	case s.Version > version:
+		return "", nil, fmt.Errorf("it has version %d, and this program reads version %d: update the program", s.Version, version)
+	case err != nil:
+		return "", nil, err
+	case decoder.InputOffset() < int64(len(text)):
+		return "", nil, errors.New("something follows the end of the JSON")
+	case s.Version != version:
+		return "", nil, fmt.Errorf("version must be %d", version)
+	case s.Name == "":
+		return "", nil, errors.New("the name is missing")
+	}
+
+	for i, inner := range &s.Files {
+		if inner == nil {
+			break
+		}
+		file, err := approval.Parse(inner)
+		if err != nil {
+			return "", nil, fmt.Errorf("transaction %d: %w", i+1, err)
+		}
+		files = append(files, file)
+	}
+	return s.Name, files, nil
+}
+
+// Marshal returns the text of the request. A single file with the request's own name is written in version 1, which
+// release 0.4.0 and the client libraries read.
+func (r *Request) Marshal() []byte {
+	if len(r.files) == 1 && r.files[0].Name == r.name && !r.version2 {
+		return r.files[0].Marshal()
+	}
+
+	s := stored[[]json.RawMessage]{Version: version, Name: r.name}
+	for _, file := range r.files {
+		s.Files = append(s.Files, file.Marshal())
+	}
+	text, _ := json.MarshalIndent(s, "", "  ") // none of these types can fail
+	return append(text, '\n')
+}
