@@ -63,7 +63,7 @@ var Table = map[string]Rule{
 	},
 	"cmd/posnet/internal/cosign": {May: []string{
 		"cmd/posnet/cli", "cmd/posnet/internal/amounts", "cmd/posnet/internal/payer", "cmd/posnet/internal/review", "node/...",
-		"cmd/posnet/internal/addressbook",
+		"cmd/posnet/internal/addressbook", "cmd/posnet/internal/deskapi", "cmd/posnet/internal/request",
 	}},
 	"cmd/posnet/internal/request": {May: []string{
 		"cmd/posnet/cli", "cmd/posnet/internal/addressbook", "cmd/posnet/internal/amounts", "cmd/posnet/internal/payer",

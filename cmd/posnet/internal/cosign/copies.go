@@ -13,23 +13,23 @@ type Copy struct {
 	file *approval.File
 }
 
-// ReadWithCopies reads the file of the first path, and its copies at the others. It refuses a copy that holds another
-// transaction. A file without a name gets that of a copy; [View.Merge] adds the approvals.
-func ReadWithCopies(paths []string) (file *approval.File, copies []Copy, err error) {
-	file, err = Read(paths[0])
+// ReadWithCopies parses the first file, and its copies in the others. It refuses a copy that holds another transaction.
+// A file without a name gets that of a copy; [View.Merge] adds the approvals.
+func ReadWithCopies(sources []Source) (file *approval.File, copies []Copy, err error) {
+	file, err = sources[0].File()
 	if err != nil {
 		return nil, nil, err
 	}
 
-	for _, path := range paths[1:] {
-		other, err := Read(path)
+	for _, source := range sources[1:] {
+		other, err := source.File()
 		if err != nil {
 			return nil, nil, err
 		}
 		if err := file.Merge(chain.Agreement{}, other); err != nil { // an empty agreement needs no approval
-			return nil, nil, fmt.Errorf("%s is not a copy of %s: %w", path, paths[0], err)
+			return nil, nil, fmt.Errorf("%s is not a copy of %s: %w", source.path, sources[0].path, err)
 		}
-		copies = append(copies, Copy{path: path, file: other})
+		copies = append(copies, Copy{path: source.path, file: other})
 	}
 	return file, copies, nil
 }

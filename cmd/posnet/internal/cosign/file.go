@@ -1,5 +1,5 @@
-// Package cosign reads, writes and describes the files in which a transaction collects approvals. Package payer decides
-// what is signed and sent.
+// Package cosign reads, stores and shows what collects approvals: a transaction in a file, and a request in a file or at
+// a desk. Packages payer and request decide what is signed and sent.
 package cosign
 
 import (
@@ -14,21 +14,7 @@ import (
 	"github.com/posnet/posnet/node/approval"
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/durable"
-	"github.com/posnet/posnet/node/textfile"
 )
-
-// Read reads a transaction with its approvals, and verifies them.
-func Read(path string) (*approval.File, error) {
-	text, err := textfile.Read(path, approval.MaxFileBytes)
-	if err != nil {
-		return nil, fmt.Errorf("read the transaction: %w", err)
-	}
-	file, err := approval.Parse(text)
-	if err != nil {
-		return nil, fmt.Errorf("%s is not a transaction that --out has written: %w", path, err)
-	}
-	return file, nil
-}
 
 // signersOf lists who has approved a file.
 func signersOf(file *approval.File) []chain.Signer {
@@ -65,9 +51,22 @@ func (v *View) Approve(ctx context.Context) error {
 	return nil
 }
 
-// rewriteFile stores new approvals in a file, and keeps those that another command has added meanwhile if they count. A
-// crash leaves the old file or the new one.
+// rewriteFile stores new approvals in a file, and keeps those that another command has added meanwhile if they count.
 func rewriteFile(path string, p *payer.Proposal) error {
+	return rewrite(path, func(current Source) ([]byte, error) {
+		other, err := current.File()
+		if err != nil {
+			return nil, err
+		}
+		if err := p.File.Merge(p.Agreement, other); err != nil {
+			return nil, err
+		}
+		return p.File.Marshal(), nil
+	})
+}
+
+// rewrite replaces a file by what merge makes of its present text. A crash leaves the old file or the new one.
+func rewrite(path string, merge func(current Source) ([]byte, error)) error {
 	path, err := filepath.EvalSymlinks(path)
 	if err != nil {
 		return err
@@ -76,19 +75,15 @@ func rewriteFile(path string, p *payer.Proposal) error {
 	if err != nil {
 		return err
 	}
-	if err := mergeFile(path, p); err != nil {
+	current, err := Load(path)
+	if err != nil {
+		return err
+	}
+	text, err := merge(current[0])
+	if err != nil {
 		return err
 	}
 
 	keepMode := func(temporary string) error { return os.Chmod(temporary, info.Mode().Perm()) }
-	return durable.ReplaceVia(path+"."+rand.Text(), path, p.File.Marshal(), keepMode)
-}
-
-// mergeFile adds the approvals at a path that a proposal lacks and still needs.
-func mergeFile(path string, p *payer.Proposal) error {
-	current, err := Read(path)
-	if err != nil {
-		return err
-	}
-	return p.File.Merge(p.Agreement, current)
+	return durable.ReplaceVia(path+"."+rand.Text(), path, text, keepMode)
 }

@@ -102,19 +102,7 @@ func showName(w io.Writer, v *View) {
 
 // ShowState writes who has approved the file, and what has become of it.
 func ShowState(w io.Writer, v *View) {
-	var approvals []string
-	for _, a := range v.Approvals {
-		text := fmt.Sprintf("%s for %s", v.Label(a.Key), v.Label(a.Account))
-		if a.Void {
-			text += " (void: the key does not count any more)"
-		}
-		approvals = append(approvals, text)
-	}
-	cli.Rows(w, "approved by", approvals...)
-	for _, m := range v.Missing {
-		showMissing(w, m, v.Parties)
-	}
-
+	showApprovals(w, v.Approvals, v.Missing, v.Parties)
 	cli.Row(w, "status", v.Status)
 	if v.Height > 0 {
 		cli.Row(w, "block", v.Height)
@@ -133,6 +121,21 @@ func ShowState(w io.Writer, v *View) {
 	}
 }
 
+func showApprovals(w io.Writer, approvals []approvalView, missing []chain.Missing, parties review.Parties) {
+	var lines []string
+	for _, a := range approvals {
+		text := fmt.Sprintf("%s for %s", parties.Label(a.Key), parties.Label(a.Account))
+		if a.Void {
+			text += " (void: the key does not count any more)"
+		}
+		lines = append(lines, text)
+	}
+	cli.Rows(w, "approved by", lines...)
+	for _, m := range missing {
+		showMissing(w, m, parties)
+	}
+}
+
 func showMissing(w io.Writer, m chain.Missing, parties review.Parties) {
 	which := "keys"
 	if m.New {
@@ -145,16 +148,20 @@ func showMissing(w io.Writer, m chain.Missing, parties review.Parties) {
 	cli.Rows(w, "missing", lines...)
 }
 
-// nextStep is the command that brings a file closer to being final, or "".
 func (v *View) nextStep() string {
-	approve := []string{"posnet", "tx", "approve", terminal.Path(v.Path)}
+	paths := []string{terminal.Path(v.Path)}
 	for _, other := range v.unstored {
-		approve = append(approve, terminal.Path(other.path))
+		paths = append(paths, terminal.Path(other.path))
 	}
+	return approveCommand(v.Status, v.Missing, paths)
+}
 
-	switch v.Status {
+// approveCommand is the command that brings a file or a link closer to being final, or "".
+func approveCommand(status string, missing []chain.Missing, paths []string) string {
+	approve := append([]string{"posnet", "tx", "approve"}, paths...)
+	switch status {
 	case payer.StatusIncomplete:
-		return terminal.Command(append(approve, "--for", v.Missing[0].Account.String(), "--key-file", "KEY", "--wait")...)
+		return terminal.Command(append(approve, "--for", missing[0].Account.String(), "--key-file", "KEY", "--wait")...)
 	case payer.StatusComplete:
 		return terminal.Command(append(approve, "--wait")...)
 	}

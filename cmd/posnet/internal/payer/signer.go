@@ -37,6 +37,9 @@ func KeySigner(key keys.PrivateKey, account chain.Address) *Signer {
 	return &Signer{Key: key.Public(), Account: account, Sign: sign}
 }
 
+// HasKey reports whether a signer, which may be nil, can sign. Without a key, it only names the account of a proposal.
+func (s *Signer) HasKey() bool { return s != nil && !s.Key.IsZero() }
+
 func (s *Signer) identity() chain.Signer { return chain.Signer{Account: s.Account, Key: s.Key} }
 
 // bind returns the function that signs tx, and the context in which to wait for it. That context never ends, so that

@@ -7,19 +7,22 @@ import (
 	"strings"
 )
 
-// consent fails unless the signer can and wants to bring an open file closer to being final.
-func (a approver) consent(complete bool) error {
-	if a.by == nil && !complete && len(a.copies) == 0 {
+// approvable is a transaction or a request that collects approvals.
+type approvable interface{ WouldSign() (bool, error) }
+
+// consent fails unless the signer can and wants to bring something closer to being final. A question calls it subject.
+func (a approver) consent(what approvable, subject string, complete, hasCopies bool) error {
+	if a.by == nil && !complete && !hasCopies {
 		return errNoKey
 	}
-	signs, err := a.proposal.WouldSign()
+	signs, err := what.WouldSign()
 	switch {
 	case err != nil:
 		return err
 	case signs:
-		return a.confirm(fmt.Sprintf("Approve it for the account %s?", a.by.account))
+		return a.confirm(fmt.Sprintf("Approve %s for the account %s?", subject, a.by.account))
 	case complete:
-		return a.confirm("Send it?")
+		return a.confirm(fmt.Sprintf("Send %s?", subject))
 	}
 	return nil // nothing is signed or sent
 }

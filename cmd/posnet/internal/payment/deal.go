@@ -29,15 +29,17 @@ A memo has at most 40 bytes; a part without one has that of --memo. Your account
 
 --parts pays a payroll: a CSV file with one part in each row, all from your account. It checks every row and the sum, and then pays deals
 of 100 rows, named NAME#1, NAME#2 and so on. It waits for each, up to --timeout. The same command continues an interrupted payroll,
-from any machine. With --out, it writes the next unpaid deal to a file.
+from any machine. With --out, it writes the next unpaid deal to a file. With --out and --whole, or with --desk, up to 10,000 rows
+wait as one request, which each person approves once.
 
 The file's columns are from, to, amount, asset and memo; common names such as Wallet and Currency are recognised. --column names others,
 and --asset gives the asset. A title, totals and rows of 0 are skipped. What is ignored or skipped is listed on standard error.`,
 		Example: `  posnet tx deal --part acme.pem,mill.pem,100,EURB.812.3 --part mill.pem,acme.pem,5,BOLT.815.0 \
     --once trade-1 --key-file acme.pem --out trade.json
-  posnet tx deal --parts wages.csv --once wages-2027-01 --key-file acme.pem
+  posnet tx deal --parts suppliers.csv --once suppliers-2027-01 --key-file acme.pem
+  posnet tx deal --parts suppliers.csv --once suppliers-2027-01 --for acme.pem --key-file alice.pem --out suppliers.json --whole
   posnet tx deal --parts export.csv --column to=Account --column amount=Net --asset EURB.812.3 \
-    --once wages-2027-02 --for acme.pem --dry-run`,
+    --once suppliers-2027-02 --for acme.pem --dry-run`,
 		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			if file.path != "" && len(parts) > 0 {

@@ -20,7 +20,7 @@ import (
 var (
 	signerFlags = []string{"key-file", "signer", "signer-command", "for"}
 	sendFlags   = []string{"outbox", "wait"}
-	orderFlags  = []string{"once", "memo", "memo-hex", "nonce", "valid-until", "ticket", "out"}
+	orderFlags  = []string{"once", "memo", "memo-hex", "nonce", "valid-until", "ticket", "out", "desk"}
 )
 
 // orderDefining are the flags that say what is paid or decided, or under which name. With the last of several values, a

@@ -1,6 +1,7 @@
 package payment
 
 import (
+	"cmp"
 	"encoding/hex"
 	"errors"
 	"fmt"
@@ -12,6 +13,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/posnet/posnet/cmd/posnet/cli"
+	"github.com/posnet/posnet/cmd/posnet/internal/deskapi"
 	"github.com/posnet/posnet/cmd/posnet/internal/payer"
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/flagvalue"
@@ -35,6 +37,7 @@ type txFlags struct {
 	account       string // of --for
 	ticket        bool
 	out           string
+	desk          string // the URL, checked
 
 	shared *pflag.FlagSet // their definitions
 }
@@ -82,6 +85,11 @@ func (s *txFlags) addApprovalFlags(f *pflag.FlagSet) {
 	f.BoolVar(&s.ticket, "ticket", false, "let the chain pay the name of --once only once, from any machine and without an outbox")
 	f.StringVar(&s.account, "for", "", "`address` or key file of the account for which the key signs (default: the key's own)")
 	cli.PathVar(f, &s.out, "out", "", "send nothing, and write the signed transaction to this new `file` for 'posnet tx approve'")
+	f.Func("desk", "send nothing, and let it wait for approvals at the desk with this `URL`; needs POSNET_DESK_TOKEN, but no key",
+		func(text string) (err error) {
+			s.desk, err = deskapi.BaseURL(text)
+			return err
+		})
 	flagvalue.RefuseEmpty(f.Lookup("for"), "sign for the key's own account")
 	flagvalue.RefuseEmpty(f.Lookup("out"), "send the transaction")
 }
@@ -113,10 +121,18 @@ func (s *txFlags) memoBytes() ([]byte, error) {
 	return memo, nil
 }
 
+// proposeAs is where a new transaction waits for approvals, or "" if it is sent.
+func (s *txFlags) proposeAs() string { return cmp.Or(s.out, s.desk) }
+
+func (s *txFlags) proposes() bool { return s.proposeAs() != "" }
+
 // checkOut refuses flags that contradict --out, and a file that exists.
 func (s *txFlags) checkOut() error {
 	if s.out == "" {
 		return nil
+	}
+	if s.desk != "" {
+		return errors.New("give --out or --desk, not both")
 	}
 	if s.wait {
 		return errors.New("--out sends nothing, so there is nothing to --wait for: 'posnet tx approve FILE --wait' sends the file")

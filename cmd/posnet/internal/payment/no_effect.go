@@ -22,16 +22,17 @@ func warnNoEffect(cmd *cobra.Command, flag, when string) {
 func (s *txFlags) warnOfCombinations(cmd *cobra.Command) {
 	if dryRun, _ := cmd.Flags().GetBool("dry-run"); dryRun { // false for a command without that flag
 		warnNoEffect(cmd, "wait", "with --dry-run, which sends nothing")
+		warnNoEffect(cmd, "desk", "with --dry-run, which proposes nothing")
 		if s.out != "" {
 			cli.Warn(cmd, "--out writes no file with --dry-run")
 		}
 		return
 	}
 
-	if cmd.Flags().Changed("parts") && !s.wait && s.out == "" {
+	if cmd.Flags().Changed("parts") && !s.wait && !s.proposes() {
 		warnNoEffect(cmd, "wait", "with --parts, which waits for each deal")
 	}
-	impliesTicket := s.once != "" && (s.account != "" || s.out != "")
+	impliesTicket := s.once != "" && (s.account != "" || s.proposes())
 	if impliesTicket && !s.ticket {
 		warnNoEffect(cmd, "ticket", "when it is false: --for and --out imply a ticket")
 	}

@@ -13,6 +13,7 @@ import (
 	"github.com/posnet/posnet/cmd/posnet/internal/keyfile"
 	"github.com/posnet/posnet/cmd/posnet/internal/payer"
 	"github.com/posnet/posnet/cmd/posnet/internal/payroll"
+	requests "github.com/posnet/posnet/cmd/posnet/internal/request"
 	"github.com/posnet/posnet/cmd/posnet/internal/review"
 	"github.com/posnet/posnet/node/chain"
 )
@@ -20,7 +21,10 @@ import (
 // payFile is 'posnet tx deal --parts'.
 func payFile(cmd *cobra.Command, s *txFlags, file *payrollFlags) error {
 	if s.once == "" {
-		return errors.New("--parts needs --once NAME, such as --once wages-2027-01, so that no row is paid twice")
+		return errors.New("--parts needs --once NAME, such as --once suppliers-2027-01, so that no row is paid twice")
+	}
+	if file.whole && !s.proposes() && !file.dryRun {
+		return errors.New("--whole needs --out FILE: without it, the rows are paid now")
 	}
 	whole, err := s.order(chain.Tx{Kind: chain.TxDeal})
 	if err != nil {
@@ -42,11 +46,7 @@ func payFile(cmd *cobra.Command, s *txFlags, file *payrollFlags) error {
 		if err != nil {
 			return payer.AsRefused(fmt.Errorf("%s: %w", path, err))
 		}
-		terms := out.terms(s, nil)
-		terms.Signer = &payer.Signer{Account: by.account} // of a dry run without a key
-		if by.address != (chain.Address{}) {
-			terms.Signer = out.bind(by)
-		}
+		terms := warningOnce(out.terms(s, by))
 		run, err := payroll.Plan(ctx, payroll.Job{
 			Name: s.once, Source: absolute(path), Memo: memo, Terms: terms,
 			Engine: out.engine, Assets: out.assets, Timeout: s.Timeout,
@@ -57,6 +57,9 @@ func payFile(cmd *cobra.Command, s *txFlags, file *payrollFlags) error {
 		}
 		for _, warning := range run.EqualRows() {
 			cli.Warn(cmd, warning)
+		}
+		if (file.whole || s.desk != "") && !file.dryRun {
+			return proposeRun(out, s, run, terms)
 		}
 		out.warnOfUnknownPayees(run)
 		if file.dryRun {
@@ -79,6 +82,16 @@ func payFile(cmd *cobra.Command, s *txFlags, file *payrollFlags) error {
 		}
 		return payDeals(out, run)
 	})
+}
+
+// proposeRun makes one request of all deals.
+func proposeRun(s *session, flags *txFlags, run *payroll.Run, terms payer.Terms) error {
+	made, err := requests.ProposeRun(s.cmd.Context(), run)
+	if err != nil {
+		return err
+	}
+	run.Record()
+	return s.publish(flags, made, nil, terms)
 }
 
 func proposeDeal(s *session, deal *payroll.Deal) error {

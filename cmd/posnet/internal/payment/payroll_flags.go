@@ -9,7 +9,6 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/posnet/posnet/cmd/posnet/cli"
-	"github.com/posnet/posnet/cmd/posnet/internal/keyfile"
 	"github.com/posnet/posnet/cmd/posnet/internal/payroll"
 	"github.com/posnet/posnet/node/textfile"
 )
@@ -17,13 +16,14 @@ import (
 // payrollFlags are --parts and the flags that need it.
 type payrollFlags struct {
 	path                     string
-	dryRun                   bool
+	dryRun, whole            bool
 	assets, columns, ignored []string
 }
 
 func (p *payrollFlags) define(f *pflag.FlagSet) {
 	cli.PathVar(f, &p.path, "parts", "", "CSV `file` with one payment in each row; needs --once")
 	f.BoolVar(&p.dryRun, "dry-run", false, "check the file of --parts and show its totals, without signing; with --for it needs no key")
+	f.BoolVar(&p.whole, "whole", false, "with --parts and --out: write all deals to the file, so that each person approves once")
 	f.StringArrayVar(&p.assets, "asset", nil,
 		"`asset` of the rows of --parts, or SYMBOL=ASSET for each value of its currency column, such as EUR=EURB.812.3")
 	f.StringArrayVar(&p.columns, "column", nil,
@@ -35,6 +35,9 @@ func (p *payrollFlags) define(f *pflag.FlagSet) {
 func (p *payrollFlags) refuseWithoutFile(cmd *cobra.Command) error {
 	if p.dryRun {
 		return errors.New("--dry-run needs --parts")
+	}
+	if p.whole {
+		return errors.New("--whole needs --parts")
 	}
 	for _, name := range []string{"asset", "column", "ignore-column"} {
 		if cmd.Flags().Changed(name) {
@@ -100,10 +103,5 @@ func (p *payrollFlags) signer(cmd *cobra.Command, s *txFlags) (*signer, error) {
 	if s.account == "" {
 		return nil, errors.New("--dry-run needs the paying account: give --for ACCOUNT, or --key-file FILE")
 	}
-
-	account, err := keyfile.ReadAddress(cmd, s.account)
-	if err != nil {
-		return nil, fmt.Errorf("--for: %w", err)
-	}
-	return &signer{account: account}, nil
+	return s.withoutKey(cmd)
 }

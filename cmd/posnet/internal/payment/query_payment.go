@@ -30,7 +30,7 @@ with a ticket. Only the outbox knows names with an ordinary nonce, files that wa
 
 The exit code is 0 whatever the status is.`,
 		Example: `  posnet query payment pos1… invoice-17
-  posnet query payment acme.pem wages-2027-01 -o json`,
+  posnet query payment acme.pem suppliers-2027-01 -o json`,
 		Args: cobra.ExactArgs(2),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			account, err := keyfile.ReadAddress(cmd, args[0])

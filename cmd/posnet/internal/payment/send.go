@@ -50,6 +50,9 @@ func (s *txFlags) send(cmd *cobra.Command, r request) (err error) {
 		r.addTo(&order, out)
 		fromOwnKey := s.account == "" && r.tx.From == r.signer.address
 
+		if s.desk != "" {
+			return out.proposeAtDesk(ctx, s, order)
+		}
 		if s.out != "" {
 			err := out.propose(ctx, order)
 			if err == nil && fromOwnKey {
@@ -74,7 +77,7 @@ func (s *txFlags) send(cmd *cobra.Command, r request) (err error) {
 
 // order decides from the flags whether a transaction gets a ticket, and refuses flags that contradict each other.
 func (s *txFlags) order(tx chain.Tx) (payer.Order, error) {
-	order := payer.Order{Name: s.once, Tx: tx, Nonce: s.nonce, Terms: payer.Terms{ProposeAs: s.out}}
+	order := payer.Order{Name: s.once, Tx: tx, Nonce: s.nonce, Terms: payer.Terms{ProposeAs: s.proposeAs()}}
 	implied := s.account != "" || tx.Kind.Version() >= chain.Version3
 	if s.ticket || implied && s.once != "" {
 		order.Route = payer.PreferTicket
@@ -83,6 +86,8 @@ func (s *txFlags) order(tx chain.Tx) (payer.Order, error) {
 	switch {
 	case s.ticket && s.once == "":
 		return order, errors.New("--ticket needs --once NAME: the ticket is derived from the name")
+	case s.desk != "" && s.once == "":
+		return order, errors.New("--desk needs --once NAME, such as --once invoice-17: the chain then pays that name once")
 	case s.out != "" && s.once == "" && tx.Kind != chain.TxKeys:
 		return order, errors.New("--out needs --once NAME, such as --once invoice-17: the chain then pays that name once, " +
 			"however many files are written for it")

@@ -27,6 +27,8 @@ type session struct {
 	assets *amounts.Catalog
 	book   *addressbook.Book // may be nil
 	stdout io.Writer         // of the command, as it was given
+
+	signsRun bool // a signer command is told of each deal in one line
 }
 
 // connect calls do with a session and the command's time limit. about is what earlier commands may have paid, which
@@ -77,7 +79,7 @@ func (s *session) terms(flags *txFlags, by *signer) payer.Terms {
 		Fee:         flags.fee,
 		Expiry:      flags.validUntil,
 		Wait:        flags.wait,
-		ProposeAs:   flags.out,
+		ProposeAs:   flags.proposeAs(),
 		Review:      s.warnOfRegrets,
 		KeepsQuorum: quorum.Guard{Nodes: s.client, Force: flags.force, Warn: s.warn}.Check,
 		Warn:        func(text string) { cli.Warn(s.cmd, text) },
