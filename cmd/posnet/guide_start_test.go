@@ -15,6 +15,31 @@ import (
 // readmeBalances is what [readmeExample] prints last: Acme's euros and bolts, in base units.
 const readmeBalances = `["90000","5"]`
 
+// The pages continue each other, so their commands run in one shell, in the order in which a newcomer reads them.
+func TestThePagesForPayersWorkOnADevnet(t *testing.T) {
+	t.Parallel()
+	if testing.Short() {
+		t.Skip("starts a devnet")
+	}
+	_, typed := guide(t, "getting-started.md")
+	firstPayment := strings.Replace(blockWith(t, "getting-started.md", "=FAUCET"), "=FAUCET", "=net/faucet.pem", 1)
+
+	script := []string{firstPayment, readmeExample(t)}
+	for _, page := range []string{"assets.md", "paying.md", "payroll.md", "approvals.md"} {
+		script = append(script, codeBlocks(t, page, "sh")...)
+	}
+	script = append(script, `for name in bank acme mill; do
+  echo "$name has $(posnet query balances $name.pem -o json | jq -r --arg a "$EUR" '.balances[] | select(.asset == $a) | .amount')"
+done`)
+
+	out, err := typed(strings.Join(script, "\n")).CombinedOutput()
+	t.Logf("%s", out)
+	if err != nil {
+		t.Fatal(err)
+	}
+	clitest.Shows(t, string(out), readmeBalances, "The mill", "bank has -942500\n", "acme has 230450\n", "mill has 712050\n")
+}
+
 func TestTheExampleOfTheREADMEWorksOnNodesThatAreStartedByHand(t *testing.T) {
 	t.Parallel()
 	if testing.Short() {
