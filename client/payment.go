@@ -14,7 +14,7 @@ import (
 	"github.com/posnet/posnet/node/settlement"
 )
 
-// payment is one call of Pay with an ordinary nonce: the state machine of docs/api.md, "Pay once".
+// payment is one call of Pay with an ordinary nonce: the state machine of docs/client-rules.md, "Pay once".
 type payment struct {
 	Payment
 	name   string

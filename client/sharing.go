@@ -30,7 +30,7 @@ const (
 	sharingPause = time.Minute
 )
 
-// sharing makes the requests that concurrent calls of a [Network] share: docs/api.md, "Shared requests".
+// sharing makes the requests that concurrent calls of a [Network] share: docs/client-rules.md, "Shared requests".
 type sharing struct {
 	node        func() *client.Client
 	reads       gather.Queue[readKey, []uint64, *api.Account]

@@ -12,7 +12,7 @@ import (
 	"github.com/posnet/posnet/node/settlement"
 )
 
-// ticketCall is one call that pays, sends or cancels with a ticket: the rules of docs/api.md, "Pay once with a ticket".
+// ticketCall is one call that pays, sends or cancels with a ticket: the rules of docs/client-rules.md, "Pay once with a ticket".
 // All its transactions have the same ticket, so signing again is always safe. What needs care is the report.
 type ticketCall struct {
 	*order

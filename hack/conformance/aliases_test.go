@@ -21,7 +21,7 @@ const (
 	lineEnd   = "\r"
 )
 
-// aliasesOf follows docs/api.md for the names of the suite, without the code of any client. It may repeat the name.
+// aliasesOf follows docs/client-rules.md for the names of the suite, without the code of any client. It may repeat the name.
 func aliasesOf(name string) []string {
 	spelling := strings.TrimSuffix(name, firstDeal)
 	visible := strings.TrimSuffix(spelling, lineEnd)
@@ -160,7 +160,7 @@ func (s *scene) expectStatus(c *call, want string) *call {
 	return c
 }
 
-// named writes a name into an approval file as docs/api.md specifies it: its bits follow the opening brace.
+// named writes a name into an approval file as docs/client-rules.md specifies it: its bits follow the opening brace.
 func named(file, name string) string {
 	var bits strings.Builder
 	for _, b := range []byte(name) {

@@ -23,7 +23,7 @@ func (s *scene) approved(tx chain.Tx, by ...keys.PrivateKey) *chain.SignedTx {
 	return signed
 }
 
-// file writes an approval file as docs/api.md specifies it, without the code of any client.
+// file writes an approval file as docs/client-rules.md specifies it, without the code of any client.
 func (s *scene) file(tx chain.Tx, by ...keys.PrivateKey) string {
 	text, err := json.Marshal(object{
 		"version":     1,

@@ -317,7 +317,7 @@ func (s *step) ticketName() string {
 	return s.name
 }
 
-// exceedsLimit reports whether a step could pay twice for a reason that docs/api.md states.
+// exceedsLimit reports whether a step could pay twice for a reason that docs/client-rules.md states.
 func (j *journey) exceedsLimit(s *step) bool {
 	hasLineEnd := strings.Contains(s.name, lineEnd)
 

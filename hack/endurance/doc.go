@@ -15,7 +15,7 @@
 //     then catches up, and all pools are empty at the end.
 //   - Outcomes. Each transaction is final exactly once, at the height that its sender was told. Otherwise the sender
 //     was told an expected reason, and the chain does not have it. Another node may still hold a refused transaction,
-//     so the sender cancels its ticket, as docs/api.md advises. The chain has no transaction without a sender in the test.
+//     so the sender cancels its ticket, as docs/client-rules.md advises. The chain has no transaction without a sender in the test.
 //   - Books. Package node/ledger/books replays every block. The state root and all balances of every node, and the
 //     entries that a reader has followed through the faults, must agree with it.
 //   - Coverage. Each kind of transaction and decision has become final, each kind of conflict has occurred, and the

@@ -1,7 +1,7 @@
 // Package approval reads, writes and completes the file in which a transaction collects its approvals.
 //
 // The file holds a genesis hash, the encoded transaction, the signatures, and the name from which the ticket is derived.
-// It has no description: a program that shows a file must show its bytes. docs/api.md, "Approval files", specifies the
+// It has no description: a program that shows a file must show its bytes. docs/client-rules.md, "Approval files", specifies the
 // format for all clients.
 package approval
 

@@ -1,5 +1,5 @@
 // Package settlement holds the rules of a payment: what a node's answer makes of a signed transaction, and when and how
-// the payment may be signed again. The Go client and the command line both follow it. docs/api.md, "Pay once", states
+// the payment may be signed again. The Go client and the command line both follow it. docs/client-rules.md, "Pay once", states
 // the same rules for all clients.
 package settlement
 

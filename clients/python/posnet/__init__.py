@@ -5,7 +5,7 @@
     net.pay(key, "order-4711", to=shop, amount=1_500_000, memo="order-4711", outbox=posnet.SQLiteOutbox("posnet.db"))
 
 A payment happens once for its name, however often it is repeated. Amounts are integers of base units.
-The section "Pay once" of docs/api.md has the rules.
+The section "Pay once" of docs/client-rules.md has the rules.
 """
 
 from .addresses import format_address, parse_address

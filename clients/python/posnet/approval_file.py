@@ -1,4 +1,4 @@
-"""The file in which a transaction collects its approvals. "Approval files" in docs/api.md specifies it."""
+"""The file in which a transaction collects its approvals. "Approval files" in docs/client-rules.md specifies it."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""The table "Outcomes" of docs/api.md: what a node's answer means for a payment. Nothing here has an effect."""
+"""The table "Outcomes" of docs/client-rules.md: what a node's answer means for a payment, as pure functions."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""The table "States" of docs/api.md: one call that pays once with an ordinary nonce."""
+"""The table "States" of docs/client-rules.md: one call that pays once with an ordinary nonce."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""One call that pays, sends or cancels with a ticket: "Pay once with a ticket" in docs/api.md.
+"""One call that pays, sends or cancels with a ticket: "Pay once with a ticket" in docs/client-rules.md.
 
 All its transactions have the same ticket, so signing again is always safe. What needs care is the report, and the
 aliases of the name: the chain does not know that their tickets mean the same payment.

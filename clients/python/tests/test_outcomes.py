@@ -1,4 +1,4 @@
-"""The table "Outcomes" of docs/api.md, row by row."""
+"""The table "Outcomes" of docs/client-rules.md, row by row."""
 
 import unittest
 from dataclasses import replace

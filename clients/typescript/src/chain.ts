@@ -1,4 +1,4 @@
-// Decides whether one node's response counts. The rules are in "Which answers count" in docs/api.md.
+// Decides whether one node's response counts. The rules are in "Which answers count" in docs/client-rules.md.
 import type * as api from "./api.js";
 import type { Endpoint, Failure, Response } from "./endpoint.js";
 import { hasCode, PosnetError, reason } from "./errors.js";

@@ -1,4 +1,4 @@
-// The state "stored" of docs/api.md: sends one transaction to the nodes until an answer decides.
+// The state "stored" of docs/client-rules.md: sends one transaction to the nodes until an answer decides.
 import type { Reply } from "./chain.js";
 import type { Delay } from "./delay.js";
 import type { Endpoint, Failure } from "./endpoint.js";

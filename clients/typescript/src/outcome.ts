@@ -1,4 +1,4 @@
-// The table "Outcomes" of docs/api.md, as pure functions.
+// The table "Outcomes" of docs/client-rules.md, as pure functions.
 import { expect, isCount } from "./answers.js";
 import type * as api from "./api.js";
 import { delayInOutcome } from "./delay.js";

@@ -1,4 +1,4 @@
-// The state machine of one call of `pay` with an ordinary nonce. The rules are in "Pay once" in docs/api.md.
+// The state machine of one call of `pay` with an ordinary nonce. The rules are in "Pay once" in docs/client-rules.md.
 import { utf8ToBytes } from "@noble/hashes/utils.js";
 
 import { parseAddress } from "./address.js";

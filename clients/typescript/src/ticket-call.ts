@@ -1,4 +1,4 @@
-// One call that pays, sends or cancels with a ticket. The rules are in "Pay once with a ticket" in docs/api.md.
+// One call that pays, sends or cancels with a ticket. The rules are in "Pay once with a ticket" in docs/client-rules.md.
 // All its transactions have the same ticket, so signing again is always safe. What needs care is the report.
 // The ticket of an alias is another ticket, so nothing is signed or sent while one is used or pending.
 import type { Ask } from "./agreement.js";
