@@ -8,8 +8,6 @@ import (
 	"fmt"
 	"io"
 
-	"golang.org/x/text/unicode/norm"
-
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/statement"
 	"github.com/posnet/posnet/node/textfile"
@@ -62,10 +60,10 @@ func (b *Book) Names(addresses ...chain.Address) map[chain.Address]string {
 // Unknown reports whether there is a book, and it lacks the address.
 func (b *Book) Unknown(address chain.Address) bool { return b != nil && b.Name(address) == "" }
 
-// Address returns the address with exactly this name. The Unicode encodings of an accented letter count as equal.
+// Address returns the address with exactly this name. Only encodings that look identical count as equal.
 func (b *Book) Address(name string) (chain.Address, bool) {
 	entry, found := b.similar(name)
-	if !found || entry.Name != norm.NFC.String(name) {
+	if !found || entry.Name != normalise(name) {
 		return chain.Address{}, false
 	}
 	return entry.Address, true

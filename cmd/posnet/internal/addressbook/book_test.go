@@ -39,7 +39,7 @@ var sameBook = map[string]string{
 	"titles":            "Suppliers \"2027\"\n\nNames, and each address\n" + plain,
 	"other columns":     "number,ADDRESS,name,note\n1,MILL,The mill,\"two\nlines\"\n2,CARRIER,Müller\n",
 	"quotes and spaces": "\"name\", \"address\"\n The mill , \"MILL\"\nMüller\u00a0,CARRIER,\n",
-	"separate accents":  "name,address\nThe mill,MILL\nMu\u0308ller,CARRIER\n",
+	"from a web page":   "name,address\nThe\u00a0mill,MILL\nMu\u0308ller,CARRIER\n",
 }
 
 func TestABookIsTheSameHoweverItWasSaved(t *testing.T) {

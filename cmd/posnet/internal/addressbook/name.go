@@ -22,6 +22,9 @@ var addressLike = regexp.MustCompile(`(?i)` + chain.AddressPrefix + `1[a-z0-9]{2
 
 func hasAddress(text string) bool { return addressLike.MatchString(text) }
 
+// normalise encodes accented letters and no-break spaces as a keyboard does.
+func normalise(name string) string { return strings.ReplaceAll(norm.NFC.String(name), "\u00a0", " ") }
+
 // checkName refuses a name that a person could not read in full, or could take for an address.
 func checkName(name string) error {
 	_, notAddress := chain.ParseAddress(name) // it ignores white space

@@ -4,8 +4,6 @@ import (
 	"errors"
 	"fmt"
 
-	"golang.org/x/text/unicode/norm"
-
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/textfile"
 )
@@ -65,7 +63,7 @@ func Parse(content []byte) (*Book, error) {
 }
 
 func (b *Book) add(r row) error {
-	name := norm.NFC.String(r.name)
+	name := normalise(r.name)
 	if err := checkName(name); err != nil {
 		return err
 	}
