@@ -18,7 +18,7 @@ func approveCommand(s *txFlags) *cobra.Command {
 	var yes bool
 	cmd := &cobra.Command{
 		Use:   "approve FILE|LINK [COPY ...]",
-		Short: "Approve what waits in a file or at a desk, and send it when it is complete",
+		Short: "Approve what waits in a file or at a desk, and send it if complete",
 		Long: `Show the transaction or the whole run in a file that --out has written, ask at a terminal, and add your approval to the file if
 it is needed. Approvals by keys that do not count any more are dropped. A complete file is sent, which needs no key. A run is sent
 deal by deal, and the command waits for each.
@@ -33,8 +33,11 @@ wait to send it. So a deal that is valid for more than two hours is refused, unl
 
 With --once NAME, a later file with another sender or ticket is refused under that name, so that you do not give twice.
 
-Exit codes: 0 final (without --wait: approved, and sent if complete), 1 refused or cancelled, 3 outcome unknown, a run is partly paid
-or, with --wait, approvals are missing, 4 expired.`,
+Exit codes:
+  0  final (without --wait: approved, and sent if complete)
+  1  refused or cancelled
+  3  the outcome is unknown, a run is partly paid or, with --wait, approvals are missing
+  4  expired`,
 		Example: `  posnet tx approve trade.json --key-file mill.pem --once trade-1 --wait
   posnet tx approve invoice-17.json --for acme.pem --key-file carol.pem --wait
   posnet tx approve invoice-17.json from-bob.json from-carol.json --wait

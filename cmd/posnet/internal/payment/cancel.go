@@ -19,7 +19,7 @@ func cancelCommand(s *txFlags) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "cancel NAME|ID|FILE|LINK",
 		Short: "Stop a payment that still waits",
-		Long: `Stop a payment that still waits: its nonce is used for a payment of the smallest amount to yourself, with a higher fee. Which
+		Long: `Stop a payment that still waits: its nonce is used for a payment of the smallest amount of POS to yourself, with a higher fee. Which
 of the two happens is certain only when one is final: with --wait, or by 'posnet tx resume'. The name of a payment that was cancelled never
 pays again.
 
@@ -33,7 +33,10 @@ A payroll is cancelled by its name until its first deal is final, and afterwards
 With the file of a whole run, one approval cancels all its unpaid deals. With a link, or with --desk, the cancellation waits at that
 desk. Rows that are paid before the cancellation is final stay paid: 'posnet tx show' lists them.
 
-Exit codes: 0 cancelled (without --wait: the cancellation has begun), 1 not cancelled, as when the payment is final, 3 outcome unknown.`,
+Exit codes:
+  0  cancelled (without --wait: the cancellation has begun)
+  1  not cancelled, as when the payment is final
+  3  the outcome is unknown`,
 		Example: `  posnet tx cancel order-4711 --key-file alice.pem --wait
   posnet tx cancel invoice-17.json --for acme.pem --key-file alice.pem --out cancel-17.json`,
 		Args: cobra.ExactArgs(1),

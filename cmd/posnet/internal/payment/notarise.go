@@ -33,9 +33,14 @@ func NewNotariseCommand() *cobra.Command {
 the file existed at that time, and in that form: offline, without an account, and also when the chain is gone.
 
 The file stays on this machine; the hash is public. After any failure run the same command again: it continues where it stopped, and pays
-nothing twice. Exit code 3: it was begun and is not finished. An account pays the least fee for this. On a devnet use the faucet's key, whose path it prints.
+nothing twice. An account pays the least fee for this. On a devnet use the faucet's key, whose path it prints.
 
-If the account has notarised the file before, the command says so, writes that older proof again, and pays nothing.`,
+If the account has notarised the file before, the command says so, writes that older proof again, and pays nothing.
+
+Exit codes:
+  0  the proof is written
+  1  it failed
+  3  it was begun and is not finished`,
 		Example: `  posnet notarise contract.pdf --key-file alice.pem
   posnet verify contract.pdf contract.pdf.proof.json --genesis-hash 3f1c…`,
 		Args: cobra.ExactArgs(1),
