@@ -1,6 +1,7 @@
 package released
 
 import (
+	"bytes"
 	"context"
 	"fmt"
 	"os"
@@ -82,4 +83,10 @@ func (n *network) buysFrom(t *testing.T, command []string) {
 	n.send(t, "tx", "transfer", account, "7", "--asset", n.asset, "--memo", "order-1")
 	n.send(t, "tx", "transfer", account, "1.5", "--memo", "order-2", "--once", account)
 	await("paid a tenth of the POS", func([]byte) bool { return n.balance(t, supplier) == "150000" })
+
+	said, err := os.ReadFile(output.Name())
+	must(t, err)
+	if bytes.Contains(said, []byte("order-1")) {
+		t.Errorf("the shop has taken the asset for POS:\n%s", said)
+	}
 }
