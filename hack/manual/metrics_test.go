@@ -36,12 +36,12 @@ The operator serves ~/metrics~ on port 8080, together with the metrics of contro
 %s
 ## Exporter
 
-[~posnet export~](books.md#export-to-postgresql) serves ~/metrics~ at its ~--metrics-address~.
+[~posnet export~](export.md) serves ~/metrics~ at its ~--metrics-address~.
 
 %s
 ## Webhooks
 
-[~posnet follow~](books.md#webhooks) serves ~/metrics~ at its ~--metrics-address~.
+[~posnet follow~](webhooks.md) serves ~/metrics~ at its ~--metrics-address~.
 
 %s
 ## Backup
