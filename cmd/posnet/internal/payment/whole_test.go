@@ -116,3 +116,16 @@ func TestAFaultInTheLastRowWritesNoRun(t *testing.T) {
 		t.Error("the file was written")
 	}
 }
+
+func TestASignerCommandThatFailsLeavesTheRunUnchanged(t *testing.T) {
+	t.Parallel()
+	o := newOffice(t)
+	o.wages(101, "")
+	o.tx(0, wholeRun+" --whole --out @run")
+
+	out := o.tx(1, "approve @run --for @acme --signer-command exit --signer "+o.Bob.Address.String(), "of the run for")
+	if strings.Contains(out, "part 1") {
+		t.Errorf("the rows of a deal are shown again:\n%s", out)
+	}
+	o.tx(0, "show @run", "1 of these keys")
+}
