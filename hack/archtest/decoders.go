@@ -197,6 +197,8 @@ var Properties = map[string]string{
 var NoDecoders = map[string]string{
 	"cmd/posnet/internal/cosign.ReadWithCopies": "passes files to approval.Parse",
 
+	"cmd/posnet/internal/desk/store.Store.ReadCopy": "checks the digest of a file, and returns it undecoded",
+
 	"cmd/posnet/internal/recoverycmd.ParseReports": "passes its text to parseReports",
 
 	"api/v1alpha1.POS.UnmarshalJSON": "keeps the text, which chain.ParsePOS reads",

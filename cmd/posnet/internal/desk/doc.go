@@ -1,0 +1,16 @@
+// Package desk is the service of 'posnet desk', where a company's requests wait for approvals. It has no key, and no
+// payment rule of its own: package request decides what is valid, and sends. docs/desk.md describes it for users.
+//
+// The JSON routes of package server and the pages of package web call the same methods of [Desk]. Those that change
+// something return only when the change is durable in package store. [Desk.Run] sends what is complete, and deletes what
+// has ended long ago.
+//
+// A status is never stored, but read from the chain. Any number of desks may therefore share a directory, without a
+// lock, and ask any node.
+//
+// # Limits
+//
+//   - Two desks with one directory can each admit a version of a name at the same instant, or the last request that a
+//     token may have. Package request still pays no row twice.
+//   - A rejection binds only this desk. A copy of the request can be completed and sent elsewhere.
+package desk

@@ -1,0 +1,32 @@
+package desk
+
+import (
+	"cmp"
+	"context"
+	"time"
+)
+
+// SetLimits replaces the limits that are not 0.
+func (d *Desk) SetLimits(open, kept, keptBytes, copies int) {
+	d.limits = limits{
+		open: cmp.Or(open, d.limits.open), kept: cmp.Or(kept, d.limits.kept),
+		keptBytes: cmp.Or(keptBytes, d.limits.keptBytes), copies: cmp.Or(copies, d.limits.copies),
+	}
+}
+
+// SetClockAhead must not be called while the desk works.
+func (d *Desk) SetClockAhead(by time.Duration) {
+	d.now = func() time.Time { return time.Now().Add(by) }
+}
+
+// Settle does what [Desk.Run] does after a start, until each complete request has been tried. It returns the next round.
+func (d *Desk) Settle(ctx context.Context) Round {
+	w := newWatcher(d)
+	for len(d.changed) > 0 {
+		w.lookAt(ctx, <-d.changed)
+	}
+	w.round(ctx)
+	d.sender.running.Wait()
+	defer d.sender.running.Wait()
+	return w.round(ctx)
+}
