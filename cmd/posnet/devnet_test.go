@@ -274,7 +274,8 @@ func leavesNothingBehind(t *testing.T, end func(*exec.Cmd, io.Closer) error) {
 	if err := cmd.Wait(); err != nil {
 		t.Fatalf("%v\n%s", err, text.String())
 	}
-	clitest.Shows(t, text.String(), "2 nodes ready in", "n1 | ", "faucet.pem", " bench --key-file ", fmt.Sprintf(":%d,http:", base))
+	clitest.Shows(t, text.String(), "2 nodes ready in", "n1 | ", "faucet.pem", " bench --key-file ", fmt.Sprintf(":%d,http:", base),
+		" desk --accounts ")
 	left, err := os.ReadDir(tmp)
 	if err != nil || len(left) != 0 {
 		t.Errorf("left behind: %v, %v", left, err)

@@ -44,6 +44,11 @@ The operator serves ~/metrics~ on port 8080, together with the metrics of contro
 [~posnet follow~](webhooks.md) serves ~/metrics~ at its ~--metrics-address~.
 
 %s
+## Desk
+
+[~posnet desk~](desk.md) serves ~/metrics~ at its ~--metrics-address~. Desks that share a directory count the same requests.
+
+%s
 ## Backup
 
 The writer of the [backup](backup.md), ~posnet archive write~, serves ~/metrics~ at its ~--metrics-address~. On Kubernetes that is port 9464
@@ -59,8 +64,9 @@ func TestTheReferenceOfMetricsIsUpToDate(t *testing.T) {
 	operator := metricsTable(t, "controllers/testdata/metrics.golden")
 	exporter := metricsTable(t, "cmd/posnet/internal/export/testdata/metrics.golden")
 	follower := metricsTable(t, "cmd/posnet/internal/follow/testdata/metrics.golden")
+	desk := metricsTable(t, "cmd/posnet/internal/deskcmd/testdata/metrics.golden")
 	writer := metricsTable(t, "cmd/posnet/internal/archivecmd/testdata/metrics.golden")
-	want := fmt.Sprintf(strings.ReplaceAll(metricsPage, "~", "`"), nodes, operator, exporter, follower, writer)
+	want := fmt.Sprintf(strings.ReplaceAll(metricsPage, "~", "`"), nodes, operator, exporter, follower, desk, writer)
 
 	if *update {
 		if err := os.WriteFile(filepath.Join(repository, page), []byte(want), 0o644); err != nil {

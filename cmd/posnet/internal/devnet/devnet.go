@@ -310,6 +310,9 @@ func (d *devnet) printSummary(nodes []*api.Node, took time.Duration) {
 	if !inPairs { // it sends one transfer at a time, and a block needs two
 		add(nil, "bench", "--key-file", d.faucet(), "--target", strings.Join(urls, ","))
 	}
+	if beganWithVersion3(d.dir) && !inPairs {
+		add(at, "desk", "--accounts", d.faucet())
+	}
 	dir := terminal.Line(d.dir)
 	fmt.Fprintf(d.out, `
 data        %s

@@ -1,0 +1,95 @@
+package deskcmd
+
+import (
+	"crypto/rand"
+	"crypto/tls"
+	"errors"
+	"fmt"
+	"io/fs"
+	"log/slog"
+	"os"
+	"path/filepath"
+
+	"github.com/posnet/posnet/cmd/posnet/internal/addressbook"
+	"github.com/posnet/posnet/cmd/posnet/internal/desk/livefile"
+	"github.com/posnet/posnet/cmd/posnet/internal/desk/server"
+	"github.com/posnet/posnet/node/durable"
+	"github.com/posnet/posnet/node/tokenfile"
+)
+
+// maxCertificateBytes is the size limit of a certificate with its chain, and of its key.
+const maxCertificateBytes = 64 << 10
+
+// ownTokenFile returns the token file in a data directory, which it creates with one token if it is missing. After a
+// crash the file is complete or missing.
+func ownTokenFile(dataDir string) (string, error) {
+	path := filepath.Join(dataDir, "tokens")
+	if _, err := os.Lstat(path); !errors.Is(err, fs.ErrNotExist) {
+		return path, err
+	}
+	if err := os.MkdirAll(dataDir, 0o700); err != nil {
+		return "", err
+	}
+	return path, durable.Replace(path, []byte(rand.Text()+"\n"))
+}
+
+// loadTokens follows a token file as a node does. An invalid line grants nothing, and does not keep a removed token valid.
+// While the file is unreadable or empty, no token is valid.
+func loadTokens(path string, log *slog.Logger) (func() server.Tokens, error) {
+	parse := func(contents [][]byte) (server.Tokens, error) {
+		list, err := tokenfile.Parse(contents[0])
+		if len(list) == 0 {
+			return nil, err
+		}
+		if err != nil {
+			log.Warn("a line of the token file is ignored", "file", path, "error", err)
+		}
+		return server.NewTokens(list...), nil
+	}
+	file, err := livefile.Load(livefile.Source[server.Tokens]{
+		Flag: "--token-file", Paths: []string{path}, MaxBytes: 2 * tokenfile.MaxBytes, Parse: parse, Log: log, // UTF-16 doubles it
+	})
+	if err != nil {
+		return nil, fmt.Errorf("--token-file: %w", err)
+	}
+
+	return func() server.Tokens {
+		if tokens, err := file.Current(); err == nil {
+			return tokens
+		}
+		return nil
+	}, nil
+}
+
+// loadBook follows an address book. The path may be empty.
+func loadBook(path string, log *slog.Logger) (func() (*addressbook.Book, error), error) {
+	if path == "" {
+		return func() (*addressbook.Book, error) { return nil, nil }, nil
+	}
+
+	parse := func(contents [][]byte) (*addressbook.Book, error) { return addressbook.Parse(contents[0]) }
+	file, err := livefile.Load(livefile.Source[*addressbook.Book]{
+		Flag: "--address-book", Paths: []string{path}, MaxBytes: addressbook.MaxBytes, Parse: parse, Log: log,
+	})
+	if err != nil {
+		return nil, fmt.Errorf("--address-book: %w", err)
+	}
+	return file.Current, nil
+}
+
+// loadCertificate follows a certificate. While its files are not a pair, as during a renewal, the previous one stays.
+func loadCertificate(certFile, keyFile string, log *slog.Logger) (*tls.Config, error) {
+	parse := func(contents [][]byte) (tls.Certificate, error) { return tls.X509KeyPair(contents[0], contents[1]) }
+	files, err := livefile.Load(livefile.Source[tls.Certificate]{
+		Flag: "--tls-cert-file", Paths: []string{certFile, keyFile}, MaxBytes: maxCertificateBytes, Parse: parse, Log: log,
+	})
+	if err != nil {
+		return nil, fmt.Errorf("--tls-cert-file and --tls-key-file: %w", err)
+	}
+
+	current := func(*tls.ClientHelloInfo) (*tls.Certificate, error) {
+		certificate, _ := files.Current() // it has logged the fault
+		return &certificate, nil
+	}
+	return &tls.Config{MinVersion: tls.VersionTLS12, GetCertificate: current}, nil
+}
