@@ -82,15 +82,21 @@ func (c *caller) mergeByCommand(op operation) report {
 	return r
 }
 
-// payrollByCommand pays the parts of op from a CSV file, or proposes the next deal. It reports the ID of the first deal.
-func (c *caller) payrollByCommand(op operation) report {
+// writePayroll returns the path of a new CSV file.
+func (s *scene) writePayroll(parts []part) (string, error) {
 	var rows strings.Builder
 	rows.WriteString("to,amount,asset,memo\n")
-	for _, p := range op.Parts {
+	for _, p := range parts {
 		fmt.Fprintf(&rows, "%s,%s,%s,%s\n", p.To, chain.FormatPOS(p.Amount), p.Asset, p.Memo)
 	}
-	path := c.scene.newPath(".csv")
-	if err := os.WriteFile(path, []byte(rows.String()), 0o600); err != nil {
+	path := s.newPath(".csv")
+	return path, os.WriteFile(path, []byte(rows.String()), 0o600)
+}
+
+// payrollByCommand pays the parts of op from a CSV file, or proposes the next deal. It reports the ID of the first deal.
+func (c *caller) payrollByCommand(op operation) report {
+	path, err := c.scene.writePayroll(op.Parts)
+	if err != nil {
 		return report{Result: crashed, Message: err.Error()}
 	}
 	args := []string{"deal", "--parts", path, "--once", op.Name}

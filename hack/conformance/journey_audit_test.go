@@ -211,7 +211,7 @@ func (s *step) wanted() []string {
 	switch {
 	case s.path.pays() && (l.isUnused() || l.begins(s.deal)):
 		return []string{paid}
-	case s.path == asPayroll: // its exit code 1 does not say why
+	case s.path.paysPayroll(): // its exit code 1 does not say why
 		return []string{refused, cancelled}
 	case s.path.pays() && l.isCancelled():
 		return []string{cancelled}

@@ -45,6 +45,7 @@ type journey struct {
 	files    []*proposal
 	steps    []*step
 	ordinary *step // the step that has given the name an ordinary nonce, where the rules allow that
+	desk     *desk // nil until a step needs it
 }
 
 func newJourney(s *scene, seed uint64) *journey {
@@ -79,6 +80,7 @@ const (
 	asTicket          path = "pays with a ticket"
 	asDeal            path = "pays a deal"
 	asPayroll         path = "pays a payroll"
+	atDesk            path = "has a desk pay a payroll"
 	proposing         path = "proposes a deal"
 	proposingPayroll  path = "proposes a payroll"
 	approvingProposal path = "approves a file"
@@ -90,11 +92,16 @@ const (
 
 func (p path) isOneOf(paths ...path) bool { return slices.Contains(paths, p) }
 
-func (p path) pays() bool { return p.isOneOf(asPayment, asTicket, asDeal, asPayroll, sendingProposal) }
+// paysPayroll reports whether the path pays all rows, in as many deals as they need.
+func (p path) paysPayroll() bool { return p.isOneOf(asPayroll, atDesk) }
+
+func (p path) pays() bool {
+	return p.paysPayroll() || p.isOneOf(asPayment, asTicket, asDeal, sendingProposal)
+}
 
 func (p path) submits() bool { return p.pays() || p.isOneOf(cancelling, resuming) }
 
-// interruption is the moment at which a caller is killed.
+// interruption is the moment at which a caller is killed. A desk is killed in its place, and started again.
 type interruption string
 
 const (
@@ -144,7 +151,7 @@ func (j *journey) draw() *step {
 	if j.ordinary != nil && j.ordinary.program.name == s.program.name {
 		s.machine = j.ordinary.machine
 	}
-	s.path = pick(j.history, asPayment, asPayment, asTicket, asDeal, asPayroll, asPayroll, proposing, proposingPayroll,
+	s.path = pick(j.history, asPayment, asPayment, asTicket, asDeal, asPayroll, asPayroll, atDesk, proposing, proposingPayroll,
 		approvingProposal, sendingProposal, sendingProposal, cancelling, resuming, lookingUp)
 	if len(j.steps) == 0 && j.oneIn(2) { // a file matters most if it is older than the payment
 		s.path = pick(j.history, proposing, proposingPayroll)
@@ -165,7 +172,7 @@ func (j *journey) draw() *step {
 	case s.path.isOneOf(approvingProposal, sendingProposal) && len(j.files) > 0:
 		s.file = pick(j.history, j.files...)
 		s.deal = s.file.deal
-	case s.path != asPayroll:
+	case !s.path.paysPayroll():
 		s.parts = s.firstRows()
 	}
 	return s
@@ -206,6 +213,8 @@ func (s *step) isPossible() bool {
 	switch s.path {
 	case asPayroll, proposingPayroll, resuming:
 		return isCommandLine
+	case atDesk:
+		return isCommandLine && !s.program.released
 	case approvingProposal:
 		return s.file != nil && !isCommandLine // the command line would also send it
 	case sendingProposal:
@@ -250,6 +259,9 @@ func (j *journey) take(s *step) {
 func (j *journey) call(s *step) *call {
 	c := j.callerOf(s.program, withOutbox(s.machine.outbox))
 	defer c.kill()
+	if s.path == atDesk {
+		return j.callDesk(c, s)
+	}
 	start := func() *call { return c.start(s.String(), nil, func() report { return c.performStep(s) }) }
 
 	switch s.interruption {
@@ -311,7 +323,7 @@ func (j *journey) keepFile(s *step) {
 
 // ticketName is the name of the first ticket that a step uses.
 func (s *step) ticketName() string {
-	if s.path.isOneOf(asPayroll, proposingPayroll) {
+	if s.path.paysPayroll() || s.path == proposingPayroll {
 		return s.name + firstDeal
 	}
 	return s.name
@@ -335,7 +347,7 @@ func (j *journey) exceedsLimit(s *step) bool {
 	for _, used := range s.before.tickets {
 		// A name leads to its visible form, but not the other way.
 		isHidden := strings.Contains(used, lineEnd) && !hasLineEnd
-		isOwn := used == s.ticketName() || used == s.name+secondDeal && s.path == asPayroll
+		isOwn := used == s.ticketName() || used == s.name+secondDeal && s.path.paysPayroll()
 		if isHidden || !readsTickets || !readsAliases && !isOwn {
 			return true
 		}

@@ -59,7 +59,7 @@ func run(m *testing.M) error {
 	}
 
 	repeats := flag.Lookup("test.count").Value.(flag.Getter).Get().(uint)
-	accounts := int(repeats) * len(clients) * (len(scenarios) + int(histories+journeys()))
+	accounts := int(repeats) * len(clients) * (len(scenarios) + int(histories+journeys()) + 1) // one for the test of the desk
 	shared = new(world)
 	defer shared.close()
 	if err := shared.start(accounts); err != nil {
