@@ -194,6 +194,12 @@ func (s *step) shortfalls() (f faults) {
 		return nil
 	}
 
+	// The file of a payroll may be sent at any time, so its outbox lets only a payroll begin to use the name.
+	isPayroll := s.path.paysPayroll() || s.path == proposingPayroll
+	if s.hasPayrollFile && s.before.isUnused() && !isPayroll && s.told.Result == unknown {
+		return nil
+	}
+
 	got := s.told.Result
 	if s.path == lookingUp {
 		got = s.told.Status

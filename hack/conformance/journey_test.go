@@ -63,6 +63,8 @@ type machine struct {
 	predatesTickets bool
 	// inDoubt reports whether the outbox has a transaction whose request was lost.
 	inDoubt bool
+	// hasPayrollFile reports whether the outbox knows an approval file of the name's payroll.
+	hasPayrollFile bool
 }
 
 // proposal is a complete approval file.
@@ -119,9 +121,10 @@ type step struct {
 	file         *proposal // to approve or send
 	interruption interruption
 
-	inDoubt       bool // of the machine, before the call
-	told          report
-	before, after ledger
+	inDoubt        bool // of the machine, before the call
+	hasPayrollFile bool // likewise
+	told           report
+	before, after  ledger
 }
 
 func (s *step) String() string {
@@ -240,6 +243,7 @@ func (j *journey) take(s *step) {
 	}
 	m.predatesTickets = m.predatesTickets || s.program.released
 	s.inDoubt = m.inDoubt
+	s.hasPayrollFile = m.hasPayrollFile
 
 	sent := len(j.journal.sightings())
 	s.told = j.call(s).report
@@ -248,6 +252,7 @@ func (j *journey) take(s *step) {
 	j.steps = append(j.steps, s)
 
 	m.inDoubt = m.inDoubt || s.told.Result == killed && s.interruption == beforeSubmission
+	m.hasPayrollFile = m.hasPayrollFile || s.path == proposingPayroll && s.told.Result == succeeded
 	for _, seen := range j.journal.sightings()[sent:] {
 		if !chain.IsTicket(seen.tx.Tx.Nonce) && m.predatesTickets && j.ordinary == nil {
 			j.ordinary = s
