@@ -8,12 +8,8 @@ import (
 	"iter"
 	"slices"
 	"strings"
-)
 
-const (
-	separators = ",;\t"
-	// maxLineBytes bounds the memory that the fields of one line take.
-	maxLineBytes = 4096
+	"github.com/posnet/posnet/cmd/posnet/internal/csvtext"
 )
 
 // table is the part of a file that has the entries.
@@ -33,7 +29,7 @@ type row struct {
 
 // findTable skips titles up to the header. If an address comes first, there is no header, and the columns are name,address.
 func findTable(text string) (*table, error) {
-	if err := checkLineLengths(text); err != nil {
+	if err := csvtext.CheckLineLengths(text); err != nil {
 		return nil, err
 	}
 
@@ -53,17 +49,6 @@ func findTable(text string) (*table, error) {
 	return nil, errors.New("there is no header with the columns name and address")
 }
 
-func checkLineLengths(text string) error {
-	number := 0
-	for line := range strings.Lines(text) {
-		number++
-		if len(line) > maxLineBytes {
-			return fmt.Errorf("line %d has more than %d bytes: save the file as CSV", number, maxLineBytes)
-		}
-	}
-	return nil
-}
-
 // belowHeader returns nil if the line is no header.
 func belowHeader(line string, number int, body string) (*table, error) {
 	line = strings.ToLower(line)
@@ -71,7 +56,7 @@ func belowHeader(line string, number int, body string) (*table, error) {
 		return nil, nil
 	}
 
-	for _, separator := range separators {
+	for _, separator := range csvtext.Separators {
 		fields := split(line, separator)
 		name, address := slices.Index(fields, "name"), slices.Index(fields, "address")
 		if name < 0 || address < 0 {
@@ -87,7 +72,7 @@ func belowHeader(line string, number int, body string) (*table, error) {
 
 // withoutHeader accepts no titles, because nothing would tell them from an entry whose address is missing.
 func withoutHeader(line string, number int, body string) (*table, error) {
-	for _, separator := range separators {
+	for _, separator := range csvtext.Separators {
 		fields := split(line, separator)
 		if number == 1 && len(fields) == 2 && hasAddress(fields[1]) {
 			return &table{separator: separator, name: 0, address: 1, width: 2, body: body}, nil
@@ -98,19 +83,11 @@ func withoutHeader(line string, number int, body string) (*table, error) {
 
 // split returns the fields of one line, or none if its quotes are wrong.
 func split(line string, separator rune) []string {
-	fields, err := newReader(line, separator).Read()
+	fields, err := csvtext.NewReader(line, separator).Read()
 	if err != nil {
 		return nil
 	}
 	return trim(fields)
-}
-
-func newReader(text string, separator rune) *csv.Reader {
-	reader := csv.NewReader(strings.NewReader(text))
-	reader.Comma = separator
-	reader.FieldsPerRecord = -1
-	reader.TrimLeadingSpace = separator != '\t'
-	return reader
 }
 
 func trim(fields []string) []string {
@@ -123,7 +100,7 @@ func trim(fields []string) []string {
 // rows yields the rows that are not empty. With an error, a row has only its line.
 func (t *table) rows() iter.Seq2[row, error] {
 	return func(yield func(row, error) bool) {
-		reader := newReader(t.body, t.separator)
+		reader := csvtext.NewReader(t.body, t.separator)
 		for {
 			fields, err := reader.Read()
 			if errors.Is(err, io.EOF) {

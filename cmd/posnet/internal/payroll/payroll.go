@@ -6,14 +6,13 @@ import (
 	"fmt"
 	"strings"
 
+	"github.com/posnet/posnet/cmd/posnet/internal/csvtext"
 	"github.com/posnet/posnet/node/textfile"
 )
 
 const (
 	// MaxBytes is the size of the largest file.
 	MaxBytes = 32 << 20
-	// maxLineBytes bounds the memory that the fields of one line take.
-	maxLineBytes = 4096
 	// maxErrors is how many wrong lines are reported at once.
 	maxErrors = 20
 )
@@ -52,7 +51,7 @@ type File struct {
 // Parse reads a file's content. An error names the wrong lines.
 func Parse(content []byte, options Options) (*File, error) {
 	text := string(textfile.Clean(content))
-	if err := checkLineLengths(text); err != nil {
+	if err := csvtext.CheckLineLengths(text); err != nil {
 		return nil, err
 	}
 	table, err := findTable(text, &options)
@@ -69,7 +68,7 @@ func Parse(content []byte, options Options) (*File, error) {
 	}
 
 	p := &parser{options: &options, layout: layout}
-	for record, err := range records(newReader(table.body, table.separator)) {
+	for record, err := range records(csvtext.NewReader(table.body, table.separator)) {
 		if err != nil {
 			return nil, err
 		}
@@ -86,17 +85,6 @@ func Parse(content []byte, options Options) (*File, error) {
 		return nil, errors.New("the file has no payments")
 	}
 	return &File{Rows: p.rows, Notes: p.notes(table)}, nil
-}
-
-func checkLineLengths(text string) error {
-	number := 0
-	for line := range strings.Lines(text) {
-		number++
-		if len(line) > maxLineBytes {
-			return fmt.Errorf("line %d has more than %d bytes: save the file as CSV", number, maxLineBytes)
-		}
-	}
-	return nil
 }
 
 // parser sorts the records below the header into payments, skipped rows and faults.

@@ -6,6 +6,7 @@ import (
 	"strings"
 	"unicode"
 
+	"github.com/posnet/posnet/cmd/posnet/internal/csvtext"
 	"github.com/posnet/posnet/node/chain"
 )
 
@@ -80,7 +81,7 @@ func mayBePayment(r record) bool {
 			named = true
 		case address.MatchString(field):
 			named = true
-			counted = counted || strings.ContainsAny(field, separators+"\n") // a whole row in one field
+			counted = counted || strings.ContainsAny(field, csvtext.Separators+"\n") // a whole row in one field
 		default:
 			counted = counted || strings.ContainsFunc(field, unicode.IsDigit)
 		}

@@ -8,13 +8,12 @@ import (
 	"iter"
 	"slices"
 	"strings"
+
+	"github.com/posnet/posnet/cmd/posnet/internal/csvtext"
 )
 
-const (
-	separators = ",;\t"
-	// maxTitles is how many lines that are not empty may precede the header.
-	maxTitles = 30
-)
+// maxTitles is how many lines that are not empty may precede the header.
+const maxTitles = 30
 
 // record is a row of the file that is not empty.
 type record struct {
@@ -44,7 +43,7 @@ type table struct {
 // address contains none.
 func findTable(text string, options *Options) (*table, error) {
 	first := ","
-	if i := strings.IndexAny(text, separators); i >= 0 {
+	if i := strings.IndexAny(text, csvtext.Separators); i >= 0 {
 		first = text[i : i+1]
 	}
 	text = strings.TrimPrefix(text, "sep="+first) // a hint for Excel
@@ -60,7 +59,7 @@ func findTable(text string, options *Options) (*table, error) {
 	}
 
 	for _, find := range []func([]record) int{options.completeHeader, options.likelyHeader} {
-		for _, separator := range first + strings.Replace(separators, first, "", 1) {
+		for _, separator := range first + strings.Replace(csvtext.Separators, first, "", 1) {
 			start := firstRecords(text, separator)
 			if at := find(start); at >= 0 {
 				return tableBelow(text, separator, start[:at], start[at]), nil
@@ -116,7 +115,7 @@ func (t *table) titleLines() []int {
 
 // firstRecords returns those among which the header must be. It tolerates the stray quotes of a title.
 func firstRecords(text string, separator rune) []record {
-	reader := newReader(text, separator)
+	reader := csvtext.NewReader(text, separator)
 	reader.LazyQuotes = true
 
 	var first []record
@@ -127,14 +126,6 @@ func firstRecords(text string, separator rune) []record {
 		first = append(first, record)
 	}
 	return first
-}
-
-func newReader(text string, separator rune) *csv.Reader {
-	reader := csv.NewReader(strings.NewReader(text))
-	reader.Comma = separator
-	reader.FieldsPerRecord = -1
-	reader.TrimLeadingSpace = separator != '\t'
-	return reader
 }
 
 // records ends after the first error.

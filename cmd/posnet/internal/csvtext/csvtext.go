@@ -1,0 +1,36 @@
+// Package csvtext reads CSV as spreadsheets save it, for payrolls and address books.
+package csvtext
+
+import (
+	"encoding/csv"
+	"fmt"
+	"strings"
+)
+
+const (
+	// Separators are the characters that may separate fields.
+	Separators = ",;\t"
+	// maxLineBytes bounds the memory that the fields of one line take.
+	maxLineBytes = 4096
+)
+
+// CheckLineLengths refuses a text with a line that is too long to be a row.
+func CheckLineLengths(text string) error {
+	number := 0
+	for line := range strings.Lines(text) {
+		number++
+		if len(line) > maxLineBytes {
+			return fmt.Errorf("line %d has more than %d bytes: save the file as CSV", number, maxLineBytes)
+		}
+	}
+	return nil
+}
+
+// NewReader returns a reader that accepts rows of any width, and spaces before a quoted field.
+func NewReader(text string, separator rune) *csv.Reader {
+	reader := csv.NewReader(strings.NewReader(text))
+	reader.Comma = separator
+	reader.FieldsPerRecord = -1
+	reader.TrimLeadingSpace = separator != '\t'
+	return reader
+}
