@@ -35,18 +35,23 @@ func (d *Description) warnings(ctx context.Context, nodes *client.Client, assets
 	if len(o.Deals) == 1 {
 		warnings, err = review.Warnings(ctx, nodes, assets, &o.request.files[0].Tx)
 	} else {
-		warnings, err = runWarnings(ctx, nodes, assets, unpaid)
+		warnings, err = runWarnings(ctx, nodes, assets, d.From, unpaid)
 	}
 	return slices.Concat(warnings, FundsWarnings(ctx, nodes, assets, d.From, unpaid), d.repeatedRows(), expiries), err
 }
 
 // runWarnings applies [review.Warnings] to each asset of a run, not to each deal, which would repeat them 100 times. It
-// reviews the recipients of an asset in groups, up to the first that has a warning.
-func runWarnings(ctx context.Context, nodes *client.Client, assets *amounts.Catalog, parts []chain.Part) ([]string, error) {
+// reviews the recipients of an asset other than POS in groups, up to the first that has a warning.
+func runWarnings(
+	ctx context.Context, nodes *client.Client, assets *amounts.Catalog, sender chain.Address, parts []chain.Part,
+) ([]string, error) {
 	var ids []chain.AssetID
 	byAsset := map[chain.AssetID][]chain.Part{}
 	seen := map[holding]bool{}
 	for _, p := range parts {
+		if p.Asset == chain.POS {
+			continue
+		}
 		if byAsset[p.Asset] == nil {
 			ids = append(ids, p.Asset)
 		}
@@ -56,10 +61,10 @@ func runWarnings(ctx context.Context, nodes *client.Client, assets *amounts.Cata
 		}
 	}
 
-	var all []string
+	all := review.POSWarnings("run", sender, parts)
 	for _, id := range ids {
 		for group := range slices.Chunk(byAsset[id], chain.MaxParts) {
-			deal := &chain.Tx{Kind: chain.TxDeal, From: group[0].From, Payload: chain.DealPayload(group)}
+			deal := &chain.Tx{Kind: chain.TxDeal, From: sender, Payload: chain.DealPayload(group)}
 			warnings, err := review.Warnings(ctx, nodes, assets, deal)
 			if err != nil {
 				return nil, err

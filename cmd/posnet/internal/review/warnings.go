@@ -3,7 +3,6 @@ package review
 import (
 	"context"
 	"fmt"
-	"slices"
 
 	"github.com/posnet/posnet/cmd/posnet/internal/amounts"
 	"github.com/posnet/posnet/node/chain"
@@ -14,23 +13,25 @@ import (
 func Warnings(ctx context.Context, nodes *client.Client, catalog *amounts.Catalog, tx *chain.Tx) ([]string, error) {
 	switch tx.Kind {
 	case chain.TxDeal:
-		return append(dealWarnings(tx), lookalikeWarnings(ctx, nodes, catalog, tx)...), nil
+		return append(POSWarnings("deal", tx.From, tx.Payments()), lookalikeWarnings(ctx, nodes, catalog, tx)...), nil
 	case chain.TxKeys:
 		return keysWarnings(ctx, nodes, tx)
 	}
 	return nil, nil
 }
 
-// dealWarnings warns of POS for accounts that do not approve, and so may not expect a deal.
-func dealWarnings(tx *chain.Tx) []string {
-	parts := tx.Payments()
-	approves := func(account chain.Address) bool {
-		return account == tx.From || slices.ContainsFunc(parts, func(p chain.Part) bool { return p.From == account })
+// POSWarnings warns of POS for accounts that do not approve, and so may not expect a deal. subject is what the warning
+// calls the payments.
+func POSWarnings(subject string, sender chain.Address, parts []chain.Part) []string {
+	skipped := map[chain.Address]bool{sender: true}
+	for _, p := range parts {
+		skipped[p.From] = true
 	}
 
 	var unaware []chain.Address
 	for _, p := range parts {
-		if p.Asset == chain.POS && !approves(p.To) && !slices.Contains(unaware, p.To) {
+		if p.Asset == chain.POS && !skipped[p.To] {
+			skipped[p.To] = true
 			unaware = append(unaware, p.To)
 		}
 	}
@@ -38,8 +39,8 @@ func dealWarnings(tx *chain.Tx) []string {
 		return nil
 	}
 
-	return []string{fmt.Sprintf("this deal pays POS to %s, who need not approve it. A shop that was written before protocol "+
-		"version 3 does not notice POS from a deal: pay it with 'posnet tx transfer'", firstOf(unaware, 1))}
+	return []string{fmt.Sprintf("this %s pays POS to %s, who need not approve it. A shop that was written before protocol "+
+		"version 3 does not notice POS from a deal: pay it with 'posnet tx transfer'", subject, firstOf(unaware, 1))}
 }
 
 func keysWarnings(ctx context.Context, nodes *client.Client, tx *chain.Tx) ([]string, error) {
