@@ -90,3 +90,13 @@ func TestNothingIsSignedWithAnInvalidBook(t *testing.T) {
 	o.tx(1, "show @a"+withBook, "book.csv: line 6")
 	o.tx(0, "show @a", "incomplete")
 }
+
+func TestAPayeeCalledTotalIsNotSkippedAsATotal(t *testing.T) {
+	t.Parallel()
+	o := newOffice(t)
+	o.listParties("Total," + o.Carol.Address.String())
+	o.wages(2, "Total;2,00;EURB.3.0\n")
+
+	o.tx(0, payWages+withBook, "3 of 3 rows")
+	o.hasEuros(o.Carol.Address, "2.00")
+}

@@ -141,8 +141,8 @@ func (s *session) cancelAtDesk(ctx context.Context, flags *txFlags, target payer
 	return s.publish(flags, made, desk, terms)
 }
 
-// isFile reports whether the argument of 'posnet tx cancel' names a file.
-func isFile(label string) bool {
-	info, err := os.Stat(label)
+// isFile reports whether a text is the path of a file.
+func isFile(text string) bool {
+	info, err := os.Stat(text)
 	return err == nil && !info.IsDir()
 }

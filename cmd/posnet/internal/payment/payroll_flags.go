@@ -3,12 +3,12 @@ package payment
 import (
 	"errors"
 	"fmt"
-	"os"
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
 	"github.com/posnet/posnet/cmd/posnet/cli"
+	"github.com/posnet/posnet/cmd/posnet/internal/addressbook"
 	"github.com/posnet/posnet/cmd/posnet/internal/payroll"
 	"github.com/posnet/posnet/node/textfile"
 )
@@ -47,10 +47,10 @@ func (p *payrollFlags) refuseWithoutFile(cmd *cobra.Command) error {
 	return nil
 }
 
-func (p *payrollFlags) options() (payroll.Options, error) {
+func (p *payrollFlags) options(book *addressbook.Book) (payroll.Options, error) {
 	options := payroll.Options{IsKeyFile: func(written string) bool {
-		info, err := os.Stat(written)
-		return err == nil && !info.IsDir()
+		_, isName := book.Address(written)
+		return isName || isFile(written)
 	}}
 
 	for _, flag := range []struct {
@@ -73,7 +73,11 @@ func (p *payrollFlags) options() (payroll.Options, error) {
 
 // read returns the rows of the file, and says on standard error how it was read.
 func (p *payrollFlags) read(cmd *cobra.Command) ([]payroll.Row, error) {
-	options, err := p.options()
+	book, err := addressbook.Of(cmd)
+	if err != nil {
+		return nil, err
+	}
+	options, err := p.options(book)
 	if err != nil {
 		return nil, err
 	}

@@ -15,7 +15,7 @@ const native = "native"
 
 // Options say how to read a file. The zero value reads one that needs no explanation.
 type Options struct {
-	// IsKeyFile reports whether a recipient is a key file. It may be nil.
+	// IsKeyFile reports whether a recipient is a key file, or a name in an address book. It may be nil.
 	IsKeyFile func(written string) bool
 
 	columns map[role]string   // the name or number of the chosen column
