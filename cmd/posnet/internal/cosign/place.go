@@ -96,10 +96,12 @@ func (p *Place) rewrite(o *request.Opened) error {
 	})
 }
 
-// JudgeSending is the outcome of an error of [request.Opened.Send]. A refusal is not one if a desk tries again.
-func (p *Place) JudgeSending(o *request.Opened, err error) error {
+const maySend = "the desk may send it until it expires or is cancelled"
+
+// Judge makes the outcome of an error unknown if a desk may have the complete request, whatever the desk has answered.
+func (p *Place) Judge(o *request.Opened, err error) error {
 	if err == nil || p.Desk == nil || !o.IsSendable() {
 		return err
 	}
-	return payer.AsUnknown(fmt.Errorf("%v; the desk sends the request until it expires or is cancelled", err))
+	return payer.AsUnknown(fmt.Errorf("%v; the request has all approvals, and %s", err, maySend))
 }

@@ -3,6 +3,7 @@ package cosign
 import (
 	"context"
 	"fmt"
+	"time"
 
 	"github.com/posnet/posnet/cmd/posnet/internal/deskapi"
 	"github.com/posnet/posnet/cmd/posnet/internal/payer"
@@ -25,7 +26,7 @@ func AtDesk(ctx context.Context, desk *deskapi.Client, id chain.Hash) (*Place, e
 }
 
 // NewAtDesk returns the place at a desk for a new request: that of the open request with its name, if there is one. It
-// fails if that does something else, or costs more. An error is judged.
+// fails if that does something else, or has worse terms, because its author signs it unseen. An error is judged.
 func NewAtDesk(ctx context.Context, desk *deskapi.Client, o *request.Opened) (*Place, error) {
 	r := o.Request()
 	own := &Place{Request: r, Path: desk.Link(r.ID()), Desk: desk, isNew: true}
@@ -44,22 +45,38 @@ func NewAtDesk(ctx context.Context, desk *deskapi.Client, o *request.Opened) (*P
 	case !rival.Request.SamePayments(r):
 		return nil, o.Judge(fmt.Errorf("nothing was signed: another request with the name %s waits, and does something else: "+
 			"approve, reject or cancel %s", r.Name(), rival.Path))
-	case costsMore(rival.Request, o):
-		return nil, o.Judge(fmt.Errorf("nothing was signed: this request waits already, but with a higher fee: "+
-			"approve or reject %s", rival.Path))
+	}
+	if worse := worseTerms(rival.Request, o); worse != "" {
+		return nil, o.Judge(fmt.Errorf("nothing was signed: this request waits already, but with %s: "+
+			"approve or reject %s", worse, rival.Path))
 	}
 	return rival, nil
 }
 
-// costsMore compares the fees of the unpaid deals of two requests with the same payments.
-func costsMore(other *request.Request, o *request.Opened) bool {
+// worseTerms says in what an unpaid deal of another request with the same payments is worse, or is "".
+func worseTerms(other *request.Request, o *request.Opened) string {
 	own := o.Request().Files()
 	for i, file := range other.Files() {
-		if o.Deals[i].Height == 0 && file.Tx.Fee > own[i].Tx.Fee {
-			return true
+		switch {
+		case o.Deals[i].Height > 0:
+		case file.Tx.Fee > own[i].Tx.Fee:
+			return "a higher fee"
+		case mayOutlast(file.Tx.ValidUntil, own[i].Tx.ValidUntil):
+			return "another expiry, " + chain.FormatUntil(file.Tx.ValidUntil)
 		}
 	}
-	return false
+	return ""
+}
+
+// clockSkew is by how much the clock of another proposer may be ahead.
+const clockSkew = 5 * time.Minute
+
+// mayOutlast compares two expiries. A height and a time cannot be compared.
+func mayOutlast(other, own uint64) bool {
+	if own < chain.FirstTime {
+		return other > own
+	}
+	return other < chain.FirstTime || other > own+uint64(clockSkew.Milliseconds())
 }
 
 // Find returns the open request of a sender that isWanted accepts, or nil. It fetches those with a related name.
@@ -111,12 +128,27 @@ func JudgeDesk(err error) error {
 	return payer.Undecided(err)
 }
 
+// JudgeWaiting makes the outcome of a refused proposal unknown if the desk is sending a request of its name.
+func JudgeWaiting(ctx context.Context, desk *deskapi.Client, sender chain.Address, name string, refusal error) error {
+	list, err := desk.List(ctx)
+	if err != nil {
+		return JudgeDesk(fmt.Errorf("%v; %w", refusal, err))
+	}
+	for _, item := range list.Requests {
+		isApproved := item.Status != request.Incomplete && !item.Cancellation
+		if isApproved && item.Sender == sender && runOf(item.Name) == runOf(name) {
+			return payer.AsUnknown(fmt.Errorf("%v; %s has this name and all approvals, and %s", refusal, item.Link, maySend))
+		}
+	}
+	return refusal
+}
+
 // CheckNotRejected fails if the desk has closed the request.
 func (p *Place) CheckNotRejected() error {
 	if p.item == nil || p.item.Status != deskapi.Rejected {
 		return nil
 	}
-	return fmt.Errorf("%s was rejected: propose the payment again if it is still wanted", p.Path)
+	return fmt.Errorf("%s was rejected: if it is still wanted, propose it again under the same name, with a new expiry", p.Path)
 }
 
 func (p *Place) submit(ctx context.Context, o *request.Opened) error {

@@ -16,6 +16,9 @@ import (
 	"github.com/posnet/posnet/node/terminal"
 )
 
+// RejectionNote keeps a rejection from being taken for a cancellation.
+const RejectionNote = "a rejection revokes no signature: keep the name for a corrected request, or run 'posnet tx cancel LINK'"
+
 // RequestView is a request and its place.
 type RequestView struct {
 	File string `json:"file,omitempty"`
@@ -145,7 +148,7 @@ func ShowRequestState(w io.Writer, v *RequestView) {
 	showApprovals(w, approvals, v.Missing, v.Parties)
 
 	cli.Row(w, "status", v.Status)
-	switch paid := v.Count(request.Replaced); {
+	switch paid := v.Count(request.Replaced, request.Unknown); {
 	case v.IsRun():
 		cli.Row(w, "paid", fmt.Sprintf("%d of %d rows", v.PaidRows, v.Rows))
 	case v.Cancellation && paid > 0 && len(v.Deals) > 1:
@@ -155,6 +158,9 @@ func ShowRequestState(w io.Writer, v *RequestView) {
 	}
 	if asset := v.Deals[0].Asset; asset != "" {
 		cli.Row(w, "asset", asset)
+	}
+	if v.Status == deskapi.Rejected {
+		cli.Row(w, "note", RejectionNote)
 	}
 	if v.Refusal != "" {
 		cli.Row(w, "the desk says", v.Refusal)

@@ -55,7 +55,7 @@ Exit codes:
 }
 
 func approveArguments(cmd *cobra.Command, s *txFlags, args []string, yes bool) error {
-	place, sources, err := s.readArguments(cmd, args, cosign.JudgeDesk)
+	place, sources, err := s.readArguments(cmd, args, payer.Undecided) // also a request that the desk has deleted may be paid
 	if err != nil {
 		return err
 	}

@@ -13,6 +13,7 @@ import (
 
 	"github.com/posnet/posnet/cmd/posnet/cli"
 	"github.com/posnet/posnet/cmd/posnet/internal/addressbook"
+	"github.com/posnet/posnet/cmd/posnet/internal/cosign"
 	"github.com/posnet/posnet/cmd/posnet/internal/deskapi"
 	"github.com/posnet/posnet/node/chain"
 )
@@ -152,6 +153,10 @@ func reject(cmd *cobra.Command, s *txFlags, link string) error {
 	return cli.Render(cmd.OutOrStdout(), s.Output, item, func(w io.Writer, item *deskapi.Item) {
 		cli.Row(w, "payment", item.Name)
 		cli.Row(w, "status", item.Status)
+		if item.PaidRows > 0 {
+			cli.Row(w, "paid", fmt.Sprintf("%d of %d rows", item.PaidRows, item.Rows))
+		}
+		cli.Row(w, "note", cosign.RejectionNote)
 		cli.Row(w, "link", item.Link)
 	})
 }

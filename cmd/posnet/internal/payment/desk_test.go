@@ -1,6 +1,7 @@
 package payment_test
 
 import (
+	"cmp"
 	"encoding/json"
 	"io"
 	"net/http"
@@ -26,6 +27,9 @@ type naiveDesk struct {
 	calls    int
 	posts    int
 	override http.HandlerFunc // answers in its place, if it is set
+
+	status       string // of all requests, if it is set
+	refusesPosts bool
 }
 
 // newNaiveDesk serves a desk below a path prefix. It sets variables, so its test cannot be parallel.
@@ -66,6 +70,7 @@ func (o *office) newNaiveDesk() *naiveDesk {
 func (d *naiveDesk) item(id string) deskapi.Item {
 	r := d.stored[id]
 	item := deskapi.Item{ID: r.ID(), Name: r.Name(), Link: "https://elsewhere.example", Sender: r.Sender(), Status: request.Incomplete}
+	item.Status = cmp.Or(d.status, item.Status)
 	if d.rejected[id] {
 		item.Status = deskapi.Rejected
 	}
@@ -85,6 +90,10 @@ func (d *naiveDesk) list(w http.ResponseWriter, _ *http.Request) {
 }
 
 func (d *naiveDesk) submit(w http.ResponseWriter, r *http.Request) {
+	if d.refusesPosts {
+		w.WriteHeader(http.StatusConflict)
+		return
+	}
 	text, _ := io.ReadAll(r.Body)
 	submitted, err := request.Parse(text)
 	if err != nil {
@@ -179,7 +188,7 @@ func TestTheCancellationOfALinkWaitsAtItsDesk(t *testing.T) {
 func TestARefusalIsNoOutcomeWhileADeskTriesAgain(t *testing.T) {
 	o := newOffice(t)
 	link := o.link("transfer @worker 900 --asset EURB.3.0 --once big --for @acme --key-file @alice --desk "+o.newNaiveDesk().url, "has only")
-	o.tx(3, "approve "+link+asBob+" --wait", "the desk sends the request until it expires")
+	o.tx(3, "approve "+link+asBob+" --wait", "the desk may send it until it expires")
 }
 
 func TestTheTokenGoesOnlyToAKnownDesk(t *testing.T) {
@@ -254,4 +263,65 @@ func TestFlagsThatContradictADeskAreRefused(t *testing.T) {
 	o.tx(1, invoice+" --out @a"+desk, "not both")
 	o.tx(1, invoice+" --desk desk.example", "write the URL of a desk")
 	o.tx(1, "approve @a"+desk, "goes with a link")
+}
+
+func TestAnAuthorSignsNoWaitingRequestWithALaterExpiryOrAnotherTicket(t *testing.T) {
+	o := newOffice(t)
+	d := o.newNaiveDesk()
+	const pay = "transfer @worker 1 --for @acme --once "
+	for _, c := range []struct{ waiting, own, says string }{
+		{"a --valid-until 720h", "a", "another expiry"},
+		{"b", "b --valid-until 1h", "another expiry"},
+		{"c --valid-until 900000000", "c", "another expiry"},
+		{"d", "d --valid-until 500", "another expiry"},
+		{"e#1", "e", "does something else"},
+	} {
+		link := o.link(pay + c.waiting + " --desk " + d.url)
+		o.tx(1, pay+c.own+" --key-file @bob --desk "+d.url, "nothing was signed", c.says, link)
+		o.tx(0, "show "+link, "2 of these keys")
+	}
+}
+
+func TestNoCommandReportsARefusalWhileADeskHasAllApprovals(t *testing.T) {
+	o := newOffice(t)
+	d := o.newNaiveDesk()
+	desk := " --desk " + d.url
+	const mayBePaid = "the desk may send it"
+	o.wages(101, "")
+	link := o.link(wholeRun + desk + " --fee 0.5")
+	o.tx(0, "approve "+link+asBob)
+	d.with(func() { d.status = request.Complete })
+
+	o.tx(3, "approve "+link+" --for @acme --key-file @mill", "does not speak for", mayBePaid)
+	o.tx(3, wholeRun+desk, "with a higher fee", mayBePaid)
+
+	o.tx(0, "transfer @worker 800 --asset EURB.3.0 --once drain --for @acme --key-file @alice --out @drain")
+	o.tx(0, "approve @drain --wait"+asBob)
+	o.tx(3, wholeRun+desk, "can give only", mayBePaid, link)
+	o.tx(1, strings.Replace(wholeRun, "may", "june", 1)+desk, "can give only")
+
+	o.tx(0, "reject "+link, "revokes no signature")
+	o.tx(0, "show "+link, "revokes no signature")
+	o.tx(3, "approve "+link, "was rejected", mayBePaid)
+}
+
+func TestADeskThatTakesTheLastApprovalCannotCallItARefusal(t *testing.T) {
+	o := newOffice(t)
+	d := o.newNaiveDesk()
+	link := o.link(invoice + " --desk " + d.url)
+	d.with(func() { d.refusesPosts = true })
+
+	o.tx(3, "approve "+link+asBob, "409 Conflict", "the desk may send it")
+	o.tx(3, invoice+" --key-file @bob --desk "+d.url, "409 Conflict", "the desk may send it")
+	o.tx(1, "transfer @worker 1 --once other"+asBob+" --desk "+d.url, "409 Conflict")
+}
+
+func TestALinkThatTheDeskHasDeletedMayBePaid(t *testing.T) {
+	o := newOffice(t)
+	d := o.newNaiveDesk()
+	link := o.link(invoice + " --desk " + d.url)
+	o.tx(0, "approve "+link+asBob+" --wait", "final")
+	d.with(func() { d.override = http.NotFound })
+
+	o.tx(3, "approve "+link+asBob+" --wait", "404 Not Found")
 }

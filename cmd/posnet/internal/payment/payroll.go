@@ -88,7 +88,7 @@ func payFile(cmd *cobra.Command, s *txFlags, file *payrollFlags) error {
 func proposeRun(s *session, flags *txFlags, run *payroll.Run, terms payer.Terms) error {
 	made, err := requests.ProposeRun(s.cmd.Context(), run)
 	if err != nil {
-		return err
+		return s.judgeProposal(flags, terms.Signer.Account, flags.once, err)
 	}
 	run.Record()
 	return s.publish(flags, made, nil, terms)

@@ -18,11 +18,19 @@ func (a approver) approveRequest(place *cosign.Place, name string, terms payer.T
 	if err != nil {
 		return err
 	}
-	if err := place.CheckNotRejected(); err != nil && r.IsOpen() {
+	terms = warningOnce(terms)
+	if err := a.addApproval(r, name, terms); err != nil {
+		return place.Judge(r.Opened, err)
+	}
+	return r.finish(terms, terms.Wait || place.Desk == nil, cosign.ShowRequestState)
+}
+
+// addApproval shows a request, asks, signs if that is needed, and stores the approvals.
+func (a approver) addApproval(r *openRequest, name string, terms payer.Terms) error {
+	if err := r.place.CheckNotRejected(); err != nil && r.IsOpen() {
 		return r.Judge(err)
 	}
-	terms = warningOnce(terms)
-	signing, err := r.Prepare(a.cmd.Context(), place.Path, name, terms)
+	signing, err := r.Prepare(a.cmd.Context(), r.place.Path, name, terms)
 	if err != nil {
 		return err
 	}
@@ -31,18 +39,16 @@ func (a approver) approveRequest(place *cosign.Place, name string, terms payer.T
 	}
 
 	hasUnsent := r.Count(requests.Incomplete, requests.Complete) > 0
-	if r.IsOpen() && hasUnsent {
-		if err := a.consent(signing, subjectOf(r.view()), r.IsSendable(), place.HasCopies()); err != nil {
-			return r.Judge(err)
-		}
-		if err := signing.Approve(a.cmd.Context()); err != nil {
-			return err
-		}
-		if err := r.store(); err != nil {
-			return err
-		}
+	if !r.IsOpen() || !hasUnsent {
+		return nil
 	}
-	return r.finish(terms, terms.Wait || place.Desk == nil, cosign.ShowRequestState)
+	if err := a.consent(signing, subjectOf(r.view()), r.IsSendable(), r.place.HasCopies()); err != nil {
+		return r.Judge(err)
+	}
+	if err := signing.Approve(a.cmd.Context()); err != nil {
+		return err
+	}
+	return r.store()
 }
 
 // subjectOf is what a question calls a request. It repeats the totals of a run, which its rows have moved off the screen.

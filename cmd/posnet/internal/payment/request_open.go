@@ -101,7 +101,7 @@ func (r *openRequest) send(terms payer.Terms) error {
 			_ = cli.Printf(cmd.ErrOrStderr(), "posnet: deal %d of %d is final in block %d", number, len(r.Deals), r.Deals[number-1].Height)
 		}
 	})
-	return r.place.JudgeSending(r.Opened, err)
+	return r.place.Judge(r.Opened, err)
 }
 
 // finish sends the request if that is asked for, writes it with show, and returns the error with which the command ends.

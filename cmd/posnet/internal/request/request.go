@@ -122,9 +122,12 @@ func (r *Request) CheckCopy(other *Request) error {
 	return nil
 }
 
-// SamePayments reports whether two requests do the same in the same deals, whatever their fees and expiries.
+// SamePayments reports whether two requests do the same with the same tickets, whatever their fees and expiries. The
+// ticket of an alias is not the same: the chain would pay both.
 func (r *Request) SamePayments(other *Request) bool {
-	same := func(a, b *approval.File) bool { return settlement.SamePayments(&a.Tx, &b.Tx) }
+	same := func(a, b *approval.File) bool {
+		return a.Tx.Nonce == b.Tx.Nonce && settlement.SamePayments(&a.Tx, &b.Tx)
+	}
 	return r.Genesis() == other.Genesis() && slices.EqualFunc(r.files, other.files, same)
 }
 
