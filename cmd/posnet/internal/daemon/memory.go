@@ -47,7 +47,7 @@ func cacheSize(limit, machine int64) int64 {
 	return max(limit/limitFraction, node.MinCacheBytes)
 }
 
-// MemoryLimit is the container's limit, derived from the GOMEMLIMIT that limitMemory set; math.MaxInt64 for none.
+// MemoryLimit is the container's limit, derived from the GOMEMLIMIT that LimitMemory set; math.MaxInt64 for none.
 func MemoryLimit() int64 {
 	limit := debug.SetMemoryLimit(-1)
 	if limit == math.MaxInt64 {
@@ -68,8 +68,10 @@ func machineMemory() int64 {
 // memoryRefresh is how often the container's limit is read: Kubernetes can change it while the node runs.
 const memoryRefresh = 10 * time.Second
 
-// limitMemory has GOMEMLIMIT follow the container's limit, so that the garbage collector runs more often near the limit instead of the
+// LimitMemory has GOMEMLIMIT follow the container's limit, so that the garbage collector runs more often near the limit instead of the
 // process being killed at it. A GOMEMLIMIT in the environment wins.
+func LimitMemory(ctx context.Context, log *slog.Logger) { limitMemory(ctx, log, memlimit.FromCgroup) }
+
 func limitMemory(ctx context.Context, log *slog.Logger, container memlimit.Provider) {
 	limit, err := memlimit.Set(memlimit.WithRatio(memoryShare), memlimit.WithProvider(container), memlimit.WithRefreshInterval(ctx, memoryRefresh))
 	switch {

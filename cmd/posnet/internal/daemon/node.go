@@ -14,7 +14,6 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/KimMachineGun/automemlimit/memlimit"
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
@@ -101,7 +100,7 @@ func (s *Settings) Load(cmd *cobra.Command, flags *pflag.FlagSet, cfg *node.Conf
 		cfg.Log.Logger.Warn("a setting is given twice", "setting", doubt)
 	}
 	setGCPercent()
-	limitMemory(cmd.Context(), cfg.Log.Logger, memlimit.FromCgroup)
+	LimitMemory(cmd.Context(), cfg.Log.Logger)
 	cfg.CacheBytes = cmp.Or(int64(s.cacheMiB)<<20, cacheSize(MemoryLimit(), machineMemory()))
 	return nil
 }

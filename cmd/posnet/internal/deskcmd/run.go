@@ -20,6 +20,7 @@ import (
 	"golang.org/x/time/rate"
 
 	"github.com/posnet/posnet/cmd/posnet/cli"
+	"github.com/posnet/posnet/cmd/posnet/internal/daemon"
 	"github.com/posnet/posnet/cmd/posnet/internal/desk"
 	"github.com/posnet/posnet/cmd/posnet/internal/desk/server"
 	"github.com/posnet/posnet/cmd/posnet/internal/desk/store"
@@ -62,6 +63,7 @@ func (o *options) run(cmd *cobra.Command) error {
 		return err
 	}
 	defer s.nodes.Close()
+	daemon.LimitMemory(cmd.Context(), s.log)
 
 	if o.metricsAddress != "" {
 		private, err := health.Serve(cmd.Context(), o.metricsAddress, health.Endpoints{

@@ -31,10 +31,9 @@ const (
 	// maxBodyBytes leaves room for the other fields of a form with a file.
 	maxBodyBytes = request.MaxBytes + 64<<10
 
-	// Reads and changes have slots of their own, so that a read-only token cannot delay an approval.
-	readSlots   = 16
+	// Reads and changes have slots of their own, which bound the memory for pages and uploads.
+	readSlots   = 8
 	changeSlots = 4
-	slotTimeout = 10 * time.Second
 )
 
 // securityHeaders are on every answer. With no-referrer, a browser would hide the origin of the desk's own forms.
@@ -65,12 +64,12 @@ type server struct {
 	Config
 	routes         http.Handler
 	crossOrigin    http.CrossOriginProtection
-	reads, changes chan struct{} // a value is a slot that is taken
+	reads, changes *slots
 }
 
 // New returns the handler of all paths.
 func New(config Config) http.Handler {
-	s := &server{Config: config, reads: make(chan struct{}, readSlots), changes: make(chan struct{}, changeSlots)}
+	s := &server{Config: config, reads: newSlots(readSlots), changes: newSlots(changeSlots)}
 	s.routes = s.newRoutes()
 	return s
 }
@@ -93,16 +92,17 @@ func (s *server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 
-	slots := s.reads
+	pool := s.reads
 	if isChange(r) {
-		slots = s.changes
+		pool = s.changes
 	}
-	if !take(ctx, slots) {
+	release := pool.take(ctx, caller.ID)
+	if release == nil {
 		w.Header().Set("Retry-After", "10")
 		s.fail(w, r, refusal(http.StatusTooManyRequests, CodeBusy, "the desk is busy with other requests: try again in a moment"))
 		return
 	}
-	defer func() { <-slots }()
+	defer release()
 
 	r.Body = http.MaxBytesReader(w, r.Body, maxBodyBytes)
 	s.routes.ServeHTTP(w, r)
@@ -124,18 +124,6 @@ func (s *server) check(r *http.Request, caller desk.Caller) error {
 		return refusal(http.StatusServiceUnavailable, desk.CodeUnavailable, "the desk is starting, and no node has answered it yet")
 	}
 	return nil
-}
-
-// take waits a little for a slot, and reports whether it has got one.
-func take(ctx context.Context, slots chan struct{}) bool {
-	ctx, cancel := context.WithTimeout(ctx, slotTimeout)
-	defer cancel()
-	select {
-	case slots <- struct{}{}:
-		return true
-	case <-ctx.Done():
-		return false
-	}
 }
 
 func refusal(status int, code, message string) error {

@@ -19,6 +19,7 @@ import (
 const (
 	token         = "token-of-the-clerk"
 	auditorsToken = "token-of-the-auditor"
+	managersToken = "token-of-the-manager"
 )
 
 var (
@@ -41,7 +42,8 @@ func newServer(pages http.HandlerFunc) http.Handler { return serverOf(new(desk.D
 
 func serverOf(d *desk.Desk, pages http.HandlerFunc) http.Handler {
 	tokens := server.NewTokens(
-		tokenfile.Token{Secret: token, Name: "clerk"}, tokenfile.Token{Secret: auditorsToken, Name: "auditor", ReadOnly: true})
+		tokenfile.Token{Secret: token, Name: "clerk"}, tokenfile.Token{Secret: auditorsToken, Name: "auditor", ReadOnly: true},
+		tokenfile.Token{Secret: managersToken, Name: "manager"})
 	return server.New(server.Config{
 		Desk: d, Pages: pages, Tokens: func() server.Tokens { return tokens }, Log: slog.New(slog.DiscardHandler),
 	})
@@ -140,7 +142,7 @@ func TestAnUploadHasALimitWhetherOrNotItsLengthIsAnnounced(t *testing.T) {
 	expect(t, h, upload(5<<20, -1), 200, "too large")
 }
 
-func TestRequestsWaitForASlotAndReadsDoNotDelayChanges(t *testing.T) {
+func TestRequestsWaitForASlotAndNoTokenHoldsThemAll(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		release := make(chan struct{})
@@ -149,20 +151,24 @@ func TestRequestsWaitForASlotAndReadsDoNotDelayChanges(t *testing.T) {
 				<-release
 			}
 		})
-		hold := func(method string, slots int) {
+		hold := func(method, secret string, slots int) {
 			for range slots {
-				go expect(t, h, newRequest(method, "/slow", token), 200, "")
+				go expect(t, h, newRequest(method, "/slow", secret), 200, "")
 			}
 			synctest.Wait()
 		}
 
-		hold("GET", 16)
-		expect(t, h, newRequest("GET", "/", token), 429, `"busy"`)
-		expect(t, h, newRequest("POST", "/", token), 200, "")
-		hold("POST", 4)
-		expect(t, h, newRequest("POST", "/", token), 429, `"busy"`)
+		hold("GET", auditorsToken, 4)
+		expect(t, h, newRequest("GET", "/", auditorsToken), 429, `"busy"`)
+		expect(t, h, newRequest("GET", "/", token), 200, "")
+		hold("GET", token, 4)
+		expect(t, h, newRequest("GET", "/", managersToken), 429, `"busy"`)
 
-		hold("POST", 1) // it gets the next slot
+		hold("POST", token, 2)
+		expect(t, h, newRequest("POST", "/", token), 429, `"busy"`)
+		expect(t, h, newRequest("POST", "/", managersToken), 200, "")
+
+		hold("POST", token, 1) // it gets the next slot
 		close(release)
 		synctest.Wait()
 	})
