@@ -80,7 +80,7 @@ func (d *Desk) admit(ctx context.Context, r *request.Request, notes []string) (*
 	if err := d.checkOnlyVersion(ctx, e); err != nil {
 		return nil, err
 	}
-	if err := d.checkRoom(origin); err != nil {
+	if err := d.checkRoom(origin, e.Cancellation); err != nil {
 		return nil, err
 	}
 
@@ -139,7 +139,7 @@ func (d *Desk) checkOnlyVersion(ctx context.Context, e *Entry) error {
 	if !e.IsOpen() {
 		return nil
 	}
-	rival, err := d.findOpen(ctx, e.Opened.Request().Competes)
+	rival, err := d.findOpen(ctx, 0, e.Opened.Request().Competes)
 	if err != nil || rival == nil {
 		return err
 	}
@@ -157,8 +157,9 @@ func (e *nameWaitsError) Unwrap() error {
 	return refusal
 }
 
-// checkRoom applies the limits of a token to a new request.
-func (d *Desk) checkRoom(origin store.Origin) error {
+// checkRoom applies the limits of a token to a new request. Twice as many may wait if it is a cancellation, because
+// nothing else stops a complete request.
+func (d *Desk) checkRoom(origin store.Origin, isCancellation bool) error {
 	records, _, err := d.shelf.records()
 	if err != nil {
 		return d.storeFailed(err)
@@ -176,12 +177,16 @@ func (d *Desk) checkRoom(origin store.Origin) error {
 		}
 	}
 
+	maxOpen := d.limits.open
+	if isCancellation {
+		maxOpen *= 2
+	}
 	switch {
 	case origin.Bytes > request.MaxBytes: // its text may have been more compact
 		return ErrTooLarge
-	case used.open >= d.limits.open:
+	case used.open >= maxOpen:
 		return refuse(http.StatusTooManyRequests, CodeFull,
-			"%d requests of this token wait, which is the most: approve or reject some of them first", used.open)
+			"%d requests of this token wait, which is the most: approve, reject or cancel some of them first", used.open)
 	case used.kept >= d.limits.kept || used.keptBytes+origin.Bytes > d.limits.keptBytes:
 		return refuse(http.StatusTooManyRequests, CodeFull, "the desk keeps at most %d requests or %d MiB for a token, each until "+
 			"30 days after it has ended: ask its administrator for another token", d.limits.kept, d.limits.keptBytes>>20)

@@ -141,3 +141,32 @@ func TestApproversLearnWhatWasSkippedOfAnUpload(t *testing.T) {
 		t.Errorf("got %d rows, and the origin %+v", e.Rows, origin)
 	}
 }
+
+func TestATokenWithoutRoomCanStillCancel(t *testing.T) {
+	t.Parallel()
+	o := newOffice(t)
+	o.SetLimits(1, 0, 0, 0)
+	e := o.entry(o.ProposePayment(o.ctx, o.invoice("large", "5000")))
+	o.approve(e, o.Alice, o.Bob)
+	o.refused(failure(o.ProposePayment(o.ctx, o.invoice("other", "1"))), desk.CodeFull)
+	o.entry(o.ProposeCancellation(o.ctx, e.ID))
+
+	others := o.entry(o.ProposePayment(as(t, "another"), o.invoice("other", "1")))
+	o.refused(failure(o.ProposeCancellation(o.ctx, others.ID)), desk.CodeFull, "2 requests of this token wait")
+}
+
+func TestTheLinesOfAnUploadAndItsNotesHaveLimits(t *testing.T) {
+	t.Parallel()
+	o := newOffice(t)
+	p := o.payroll("may", 0)
+	for _, newline := range []string{"\n", "\r\n", "\r"} {
+		p.CSV = []byte(strings.ReplaceAll("to,amount\n"+strings.Repeat("a,1\n", 500_000), "\n", newline))
+		o.refused(failure(o.ProposeRun(o.ctx, p)), desk.CodeInvalid, "more than 50000 lines")
+	}
+
+	p.CSV = []byte("to,amount\nThe worker,1\n" + strings.Repeat("The worker,0\n\n", 2000))
+	notes := fmt.Sprint(o.entry(o.ProposeRun(o.ctx, p)).Record.Origin.Notes)
+	if len(notes) > 1000 || !strings.Contains(notes, "skipped lines 3, 5") || !strings.Contains(notes, "4001: the amount is 0") {
+		t.Errorf("the notes have %d bytes: %.1000s", len(notes), notes)
+	}
+}

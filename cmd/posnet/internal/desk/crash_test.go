@@ -236,3 +236,25 @@ func TestTheChainWinsOverTheMarkOfAnEnd(t *testing.T) {
 	o.settle()
 	o.hasPaid(100)
 }
+
+func TestARequestIsNotSentAgainstItsCompleteCancellation(t *testing.T) {
+	t.Parallel()
+	for _, wereEnded := range []bool{false, true} { // true: a restored chain has lost the cancellation
+		o := newOffice(t)
+		e := o.propose("invoice")
+		cancellation := o.entry(o.ProposeCancellation(o.ctx, e.ID))
+		for _, each := range []*desk.Entry{e, cancellation} {
+			o.approve(each, o.Alice, o.Bob)
+			if wereEnded {
+				o.must(os.WriteFile(strings.Replace(o.files(each, "origin.json")[0], "origin", "ended", 1), []byte("{}"), 0o600))
+			}
+		}
+
+		o.restart()
+		o.is(e, request.Complete) // someone opens its page
+		o.LookAt(o.ctx, e.ID)
+		o.hasPaid(0)
+		o.settle()
+		o.is(e, request.Cancelled)
+	}
+}

@@ -4,6 +4,8 @@ import (
 	"cmp"
 	"context"
 	"time"
+
+	"github.com/posnet/posnet/node/chain"
 )
 
 // SetLimits replaces the limits that are not 0.
@@ -29,4 +31,10 @@ func (d *Desk) Settle(ctx context.Context) Round {
 	d.sender.running.Wait()
 	defer d.sender.running.Wait()
 	return w.round(ctx)
+}
+
+// LookAt does what [Desk.Run] does for one request, until that has been tried.
+func (d *Desk) LookAt(ctx context.Context, id chain.Hash) {
+	newWatcher(d).lookAt(ctx, id)
+	d.sender.running.Wait()
 }

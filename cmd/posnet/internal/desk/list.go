@@ -2,6 +2,7 @@ package desk
 
 import (
 	"context"
+	"math"
 	"slices"
 	"time"
 
@@ -89,20 +90,26 @@ func leftAt(record store.Record) time.Time {
 
 // CancellationOf returns the open cancellation of a request's name, or nil.
 func (d *Desk) CancellationOf(ctx context.Context, e *Entry) (*Entry, error) {
+	ended := 0
+	if e.Record.Ended != nil { // a restored chain may have lost the cancellation that has ended it
+		ended = math.MaxInt
+	}
+
 	own := e.Opened.Request()
-	return d.findOpen(ctx, func(other *request.Request) bool {
+	return d.findOpen(ctx, ended, func(other *request.Request) bool {
 		return other.ID() != own.ID() && other.IsCancellation() && other.SharesName(own)
 	})
 }
 
-// findOpen returns an open request that isWanted accepts, or nil. It asks the nodes only about those.
-func (d *Desk) findOpen(ctx context.Context, isWanted func(*request.Request) bool) (*Entry, error) {
+// findOpen returns an open request that isWanted accepts, or nil. It asks the nodes only about those. It includes up to
+// so many of the requests that are marked as ended.
+func (d *Desk) findOpen(ctx context.Context, ended int, isWanted func(*request.Request) bool) (*Entry, error) {
 	records, _, err := d.shelf.records()
 	if err != nil {
 		return nil, d.storeFailed(err)
 	}
 
-	for _, record := range withLatestEnded(records, 0) {
+	for _, record := range withLatestEnded(records, ended) {
 		copies, _ := d.shelf.copies(record) // one that is unreadable is never sent
 		if !slices.ContainsFunc(copies, isWanted) {
 			continue

@@ -1,6 +1,7 @@
 package desk
 
 import (
+	"bytes"
 	"cmp"
 	"context"
 	"errors"
@@ -17,6 +18,14 @@ import (
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/httpapi/api"
 	"github.com/posnet/posnet/node/settlement"
+	"github.com/posnet/posnet/node/textfile"
+)
+
+const (
+	// maxLines bounds the memory for reading a payroll, of which a row takes far more than its text.
+	maxLines = 5 * request.MaxRows
+	// maxNoteBytes bounds a note, which may list most lines of a payroll, and is read with each list of the requests.
+	maxNoteBytes = 500
 )
 
 // The methods in this file store unsigned requests. They can be repeated: if the same payments wait under the name, or
@@ -94,7 +103,19 @@ func (d *Desk) ProposeRun(ctx context.Context, p Payroll) (*Entry, error) {
 	if err != nil {
 		return nil, d.Explain(ctx, err)
 	}
-	return d.propose(ctx, r, file.Notes)
+	return d.propose(ctx, r, shortened(file.Notes))
+}
+
+// shortened leaves out the middle of each long note. Its end has the reason.
+func shortened(notes []string) (short []string) {
+	const half = maxNoteBytes / 2
+	for _, note := range notes {
+		if len(note) > maxNoteBytes {
+			note = strings.ToValidUTF8(note[:half]+" … "+note[len(note)-half:], "")
+		}
+		short = append(short, note)
+	}
+	return short
 }
 
 // parse reads the rows. isName tells a payee that is called Total from the label of a total.
@@ -106,6 +127,10 @@ func (p *Payroll) parse(isName func(written string) bool) (*payroll.File, error)
 		}
 	}
 
+	if bytes.Count(textfile.Clean(p.CSV), []byte("\n")) > maxLines {
+		return nil, fmt.Errorf("the file has more than %d lines, and one approval covers at most %d rows: remove empty lines, or divide it",
+			maxLines, request.MaxRows)
+	}
 	file, err := payroll.Parse(p.CSV, options)
 	if err != nil {
 		return nil, err

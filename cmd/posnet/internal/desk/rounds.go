@@ -123,14 +123,35 @@ func (w *watcher) advance(ctx context.Context, id chain.Hash, round *Round) erro
 	if e.Refusal != "" {
 		round.Refused++
 	}
+
+	isCancelling, err := w.isCancelling(ctx, e)
+	if err != nil {
+		round.Err = errors.Join(round.Err, err)
+		return d.ping(ctx)
+	}
 	round.Err = errors.Join(round.Err, w.markEnd(e))
 
-	if e.Opened.IsSendable() && e.Record.Rejected == nil {
+	if e.Opened.IsSendable() && e.Record.Rejected == nil && !isCancelling {
 		d.sender.start(ctx, id, e.Opened)
 	} else {
 		d.sender.forget(id)
 	}
 	return nil
+}
+
+// isCancelling reports whether a request has a complete cancellation, against which the desk must not send it. If the
+// chain has lost that, it is reopened first: after a crash, the request must not be open without it.
+func (w *watcher) isCancelling(ctx context.Context, e *Entry) (bool, error) {
+	mayBeSent := e.Opened.IsSendable() || e.Opened.IsOpen() && e.Record.Ended != nil
+	if !mayBeSent || e.Cancellation {
+		return false, nil
+	}
+
+	cancellation, err := w.desk.CancellationOf(ctx, e)
+	if err != nil || cancellation == nil {
+		return false, err
+	}
+	return cancellation.Opened.IsSendable(), w.markEnd(cancellation)
 }
 
 // read returns as much of a request as can be read, or nil, and what is wrong.
