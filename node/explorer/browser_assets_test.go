@@ -37,9 +37,7 @@ func TestEveryPageWithAssetsIsAccessible(t *testing.T) {
 			s := openHandler(t, m)
 			s.visit(path)
 			s.hasNoOverlaps(name)
-			s.fitsAPhone(name)
-			s.isReadableInLightAndDark(name)
-			s.hasNamesForEverything(name)
+			s.CheckAccessible(name)
 		})
 	}
 }

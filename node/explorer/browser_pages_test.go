@@ -3,7 +3,6 @@ package explorer_test
 import (
 	"fmt"
 	"math"
-	"strings"
 	"testing"
 
 	"github.com/chromedp/chromedp"
@@ -24,20 +23,6 @@ func views(t *testing.T, w *world) map[string]string {
 	}
 }
 
-// contrasts lists texts that stand out too little from the page (WCAG 2.2, 1.4.3).
-const contrasts = `(() => {
-  const light = (c) => {
-    const [r, g, b] = c.match(/[\d.]+/g).map((v) => (v /= 255) <= 0.04045 ? v / 12.92 : ((v + 0.055) / 1.055) ** 2.4);
-    return 0.2126 * r + 0.7152 * g + 0.0722 * b + 0.05;
-  };
-  const page = light(getComputedStyle(document.documentElement).backgroundColor);
-  return [...document.querySelectorAll("body *:not(title)")].filter((e) => [...e.childNodes].some((n) => n.nodeType === 3 && n.data.trim())).flatMap((e) => {
-    const style = getComputedStyle(e), text = light(e.closest("svg") ? style.fill : style.color);
-    const ratio = Math.max(page, text) / Math.min(page, text);
-    return ratio < 4.5 ? [e.textContent + " " + ratio] : [];
-  });
-})()`
-
 // Each page is loaded once: what it is held to takes no time beside that.
 func TestEveryPageIsAccessible(t *testing.T) {
 	t.Parallel()
@@ -48,53 +33,9 @@ func TestEveryPageIsAccessible(t *testing.T) {
 	s := open(t, w)
 	for name, path := range paths {
 		s.visit(path)
-		s.fitsAPhone(name)
-		s.isReadableInLightAndDark(name)
-		s.hasNamesForEverything(name)
+		s.CheckAccessible(name)
 	}
-	s.expect("404")
-}
-
-func (s *site) fitsAPhone(page string) {
-	s.t.Helper()
-	s.do(chromedp.EmulateViewport(320, 640))
-	wide := eval[[]string](s, `[...document.querySelectorAll("body *")].filter(e => e.getBoundingClientRect().right > 320.5).map(e => e.outerHTML.slice(0, 80))`)
-	if len(wide) > 0 || eval[int](s, "document.documentElement.scrollWidth") > 320 {
-		s.t.Errorf("%s is wider than 320 pixels: %s", page, strings.Join(wide, "\n"))
-	}
-}
-
-func (s *site) isReadableInLightAndDark(page string) {
-	s.t.Helper()
-	papers := map[string]bool{}
-	for _, scheme := range []string{"light", "dark"} {
-		s.prefer("prefers-color-scheme", scheme)
-		papers[eval[string](s, "getComputedStyle(document.documentElement).backgroundColor")] = true
-		if faint := eval[[]string](s, contrasts); len(faint) > 0 {
-			s.t.Errorf("%s, %s: hard to read: %q", page, scheme, faint)
-		}
-	}
-	if len(papers) != 2 {
-		s.t.Errorf("%s has the backgrounds %v", page, papers)
-	}
-}
-
-// hasNamesForEverything is what a screen reader needs.
-func (s *site) hasNamesForEverything(page string) {
-	s.t.Helper()
-	for what, missing := range map[string]string{
-		"one headline":              `document.querySelectorAll("h1").length === 1 ? [] : ["h1"]`,
-		"a name of each field":      `[...document.querySelectorAll("input")].filter(e => !e.ariaLabel && !e.labels.length)`,
-		"a name of each section":    `[...document.querySelectorAll("section[aria-labelledby]")].filter(e => !document.getElementById(e.getAttribute("aria-labelledby")))`,
-		"a name of each drawing":    `[...document.querySelectorAll("svg")].filter(e => e.getAttribute("aria-hidden") !== "true" && !e.querySelector("title"))`,
-		"a head of each column":     `[...document.querySelectorAll("table")].filter(e => e.querySelectorAll("th").length !== e.rows[1].cells.length)`,
-		"ids that are there once":   `[...document.querySelectorAll("[id]")].filter(e => document.querySelectorAll("#" + CSS.escape(e.id)).length > 1)`,
-		"text in each link, button": `[...document.querySelectorAll("a, button")].filter(e => !e.textContent.trim())`,
-	} {
-		if bad := eval[[]string](s, "("+missing+`).map(e => e.outerHTML?.slice(0, 80) ?? e)`); len(bad) > 0 {
-			s.t.Errorf("%s lacks %s: %s", page, what, bad)
-		}
-	}
+	s.Expect("404")
 }
 
 func TestTheRingIsTheDrawOfTheAPI(t *testing.T) {

@@ -49,7 +49,7 @@ func TestAVisitorChecksProofsOfFiles(t *testing.T) {
 		want := "The file existed on " + v.Fact.Time + "\nIn exactly this form, to the last byte.\nBy another chain than that of this node."
 		if v.Refused != "" {
 			want = "Not proven\n" // and why
-			s.expect("400")
+			s.Expect("400")
 		}
 		if says := eval[string](s, `document.querySelector("main").innerText.replace(/\n+/g, "\n")`); !strings.HasPrefix(says, want) || !strings.Contains(says, v.Refused) {
 			t.Errorf("%s: the page says %q, want %q", v.Name, says, want)

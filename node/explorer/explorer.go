@@ -68,6 +68,12 @@ var fileKinds = map[string]string{
 	"icon.svg":  "image/svg+xml",
 }
 
+// Asset returns a file of the directory assets and its media type, so that other pages can look like the explorer.
+func Asset(name string) (data []byte, mediaType string) {
+	data, _ = staticFiles.ReadFile("assets/" + name) // it is embedded
+	return data, fileKinds[name]
+}
+
 // Options are the optional parts of an explorer.
 type Options struct {
 	// FaucetKey is the key of an account of a test network whose POS the explorer gives away to every visitor. Zero: it
@@ -101,8 +107,8 @@ func New(backend httpapi.Backend, o Options) *Explorer {
 	}
 
 	links := map[string]string{}
-	for name, kind := range fileKinds {
-		data, _ := staticFiles.ReadFile("assets/" + name) // it is embedded
+	for name := range fileKinds {
+		data, kind := Asset(name)
 		sum := sha256.Sum256(data)
 		at := hex.EncodeToString(sum[:4]) + "-" + name
 		e.files[at] = staticFile{kind, data}

@@ -20,7 +20,7 @@ var functions = template.FuncMap{
 	"finality": finality, "share": func(part, whole any) float64 { return float64(unsigned(part)) / float64(unsigned(whole)) },
 	"is":       func(b *bool) bool { return *b }, // to a template, every pointer is true
 	"unsigned": unsigned, "short": short, "pos": pos, "count": count, "percent": percent, "clock": clock, "minute": minute, "bytes": size, "memo": memo,
-	"amount": amount, "units": inUnit, "thresholds": assets.Thresholds, "change": change, "ending": ending, "grouped": grouped,
+	"amount": amount, "units": inUnit, "thresholds": assets.Thresholds, "change": change, "ending": ending, "grouped": Grouped,
 	"copyable": func(what string, value any) copyable { return copyable{what, value} },
 	"add":      func(a, b uint64) uint64 { return a + b }, "sub": func(a, b uint64) uint64 { return a - b },
 }
@@ -52,10 +52,10 @@ func unsigned(n any) uint64 {
 func pos(units any) string { return inUnit(assets.POS(), units) }
 
 // inUnit writes base units with the decimals of their asset.
-func inUnit(unit assets.Unit, units any) string { return grouped(unit.Unsigned(unsigned(units))) }
+func inUnit(unit assets.Unit, units any) string { return Grouped(unit.Unsigned(unsigned(units))) }
 
-// grouped separates the thousands of a decimal number without a sign.
-func grouped(text string) string {
+// Grouped separates the thousands of a decimal number without a sign.
+func Grouped(text string) string {
 	whole, _, _ := strings.Cut(text, ".")
 	return group(whole) + text[len(whole):]
 }

@@ -8,7 +8,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/chromedp/cdproto/emulation"
 	"github.com/chromedp/chromedp"
 
 	"github.com/posnet/posnet/hack/testing/httpapitest"
@@ -57,10 +56,10 @@ func TestScreenshots(t *testing.T) {
 				"staker": "/accounts/" + chain.Address(w.Faucet.Public()).String(), "outside": "/accounts/" + w.Spare.String(), "standing": "/validators", "rules": "/rules",
 				"adjust": "/transactions/" + ids["adjust"].String(), "decide": "/transactions/" + ids["decide"].String(),
 			})
-			s.problems = nil
+			s.TakeProblems()
 		}
 		s.pictures(t, name, paths)
-		s.problems = nil
+		s.TakeProblems()
 	}
 }
 
@@ -74,7 +73,7 @@ func TestScreenshotsForTheREADME(t *testing.T) {
 	w.ForgeMany(1013)
 
 	s := open(t, w)
-	s.prefer("prefers-color-scheme", "light")
+	s.Prefer("prefers-color-scheme", "light")
 	s.do(chromedp.EmulateViewport(1120, 575, chromedp.EmulateScale(1.5)), chromedp.Navigate(s.url))
 	png := inTab(s, chromedp.CaptureScreenshot())
 	if err := os.WriteFile(filepath.Join(*screenshots, "explorer.png"), png, 0o600); err != nil {
@@ -136,7 +135,7 @@ func (s *site) pictures(t *testing.T, world string, paths map[string]string) {
 				if scheme == "dark" && (width == 390 || width == 768) {
 					continue
 				}
-				s.prefer("prefers-color-scheme", scheme)
+				s.Prefer("prefers-color-scheme", scheme)
 				s.do(chromedp.EmulateViewport(width, 800), chromedp.Navigate(s.url+path))
 				png := inTab(s, chromedp.FullScreenshot(100))
 				file := filepath.Join(*screenshots, fmt.Sprintf("%s-%s-%d-%s.png", page, world, width, scheme))
@@ -146,10 +145,4 @@ func (s *site) pictures(t *testing.T, world string, paths map[string]string) {
 			}
 		}
 	}
-}
-
-// prefer has the user want something of all pages.
-func (s *site) prefer(feature, value string) {
-	s.t.Helper()
-	call(s, emulation.SetEmulatedMedia, emulation.SetEmulatedMediaParams{Features: []*emulation.MediaFeature{{Name: feature, Value: value}}})
 }
