@@ -24,6 +24,7 @@ import (
 	"github.com/posnet/posnet/cmd/posnet/internal/desk"
 	"github.com/posnet/posnet/cmd/posnet/internal/desk/server"
 	"github.com/posnet/posnet/cmd/posnet/internal/desk/store"
+	"github.com/posnet/posnet/cmd/posnet/internal/desk/web"
 	"github.com/posnet/posnet/cmd/posnet/internal/health"
 	"github.com/posnet/posnet/cmd/posnet/internal/payer"
 	"github.com/posnet/posnet/node/httpapi/client"
@@ -164,7 +165,10 @@ func (s *service) serve(ctx context.Context, listener net.Listener, out io.Write
 
 // setHandler makes the server answer for a desk, or for none.
 func (s *service) setHandler(d *desk.Desk) {
-	config := server.Config{Desk: d, Tokens: s.tokens, Log: s.log}
+	config := server.Config{Desk: d, Tokens: s.tokens, Refuse: web.Refuse, Log: s.log}
+	if d != nil {
+		config.Pages = web.New(d, s.log)
+	}
 	handler := server.New(config)
 	s.handler.Store(&handler)
 }
