@@ -184,10 +184,10 @@ func (w *watcher) markEnd(e *Entry) error {
 	d := w.desk
 	switch isMarked := e.Record.Ended != nil; {
 	case !e.Opened.IsOpen() && !isMarked:
-		d.config.Log.Info("request ended", "id", e.ID, "name", e.Name, "status", e.Status, "paid_rows", e.PaidRows)
+		d.config.Log.Info("request ended", "id", e.ID, "name", e.Name, "request_status", e.Status, "paid_rows", e.PaidRows)
 		return d.config.Store.End(e.ID, store.Mark{Time: d.now().UTC()})
 	case e.Opened.IsOpen() && isMarked:
-		d.config.Log.Warn("a request that had ended is open again", "id", e.ID, "name", e.Name, "status", e.Status)
+		d.config.Log.Warn("a request that had ended is open again", "id", e.ID, "name", e.Name, "request_status", e.Status)
 		defer d.shelf.forget()
 		return d.config.Store.Reopen(e.ID)
 	}
