@@ -1,5 +1,3 @@
-// Package scenario generates seeded sequences of what people and clusters do to a PoSNetwork. The random tests of the
-// operator run them: in memory in package controllers, and on a real cluster in hack/e2e.
 package scenario
 
 import (
