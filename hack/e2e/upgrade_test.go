@@ -242,7 +242,7 @@ func (n *network) followsItsSpec() {
 func (n *network) upgradesProtocol(version uint64) {
 	n.t.Helper()
 	pods, stop := n.pods(), n.traffic(0)
-	for _, script := range scripts(n.t, "operations.md", "## Upgrade the protocol") {
+	for _, script := range scripts(n.t, "upgrading.md", "## Upgrade the protocol") {
 		n.typed(n.t.TempDir(), strings.Replace(script, `"version":3`, fmt.Sprintf(`"version":%d`, version), 1))
 	}
 	for i, c := range n.all(4) {
