@@ -58,7 +58,10 @@ var Table = map[string]Rule{
 
 	"cmd/posnet/internal/payer": {May: []string{"cmd/posnet/internal/outbox", "node/..."}, Never: commandLine},
 	"cmd/posnet/internal/payroll": {
-		May:   []string{"cmd/posnet/internal/amounts", "cmd/posnet/internal/outbox", "cmd/posnet/internal/payer", "node/..."},
+		May: []string{
+			"cmd/posnet/internal/amounts", "cmd/posnet/internal/csvtext", "cmd/posnet/internal/outbox",
+			"cmd/posnet/internal/payer", "node/...",
+		},
 		Never: commandLine,
 	},
 	"cmd/posnet/internal/cosign": {May: []string{
