@@ -230,3 +230,10 @@ func TestAGroupIsNotWrittenAfterAnotherWriterHasFailed(t *testing.T) {
 		t.Errorf("%d blocks with %d syncs (%v), want none and the fatal error", n, syncs.Load(), err)
 	}
 }
+
+func must(t *rapid.T, err error) {
+	t.Helper()
+	if err != nil {
+		t.Fatal(err)
+	}
+}

@@ -50,13 +50,6 @@ func TestDroppedBlocksLeaveNoTrace(t *testing.T) {
 	})
 }
 
-func must(t *rapid.T, err error) {
-	t.Helper()
-	if err != nil {
-		t.Fatal(err)
-	}
-}
-
 func TestAViewKeepsWhatIsDroppedMeanwhile(t *testing.T) {
 	t.Parallel()
 	s := mustRun(t, vfs.NewMem(), Options{}, 9)
