@@ -57,7 +57,7 @@ func TestOnlyNewNetworksRemoveBlocksUnasked(t *testing.T) {
 	}
 }
 
-// The owners of a chain put it there by hand, see docs/operations.md#upgrade-the-protocol.
+// The owners of a chain put it there by hand, see docs/upgrading.md#upgrade-the-protocol.
 func TestAnUpgradeOfTheProtocolSetByHandStays(t *testing.T) {
 	t.Parallel()
 	w := newFakeCluster(t, `{initialProtocol: 2}`)

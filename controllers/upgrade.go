@@ -68,7 +68,7 @@ func (o *observation) decideUpgrade(pace paceSample, now time.Time) (d upgradeDe
 		d.waits = why
 	case why != "":
 		found.add(v1alpha1.ReasonUpgradeRefused,
-			"the chain stays at version %d of the protocol: %s; see docs/operations.md#upgrade-the-protocol",
+			"the chain stays at version %d of the protocol: %s; see docs/upgrading.md#upgrade-the-protocol",
 			o.chainProtocol(), why)
 	case want.Height > 0:
 		d.schedule = upgradeSchedule(want.Version, uint64(want.Height))
@@ -189,7 +189,7 @@ func protocolStatus(running []*podView, waits string) *v1alpha1.ProtocolStatus {
 			}
 		}
 	}
-	const manual = "docs/operations.md#upgrade-the-protocol"
+	const manual = "docs/upgrading.md#upgrade-the-protocol"
 	known, last := protocolOf(running)
 	var message string
 	switch {
