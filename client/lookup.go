@@ -36,7 +36,7 @@ var precedence = []Status{StatusPaid, StatusUnknown, StatusPending, StatusCancel
 // NameState is what has become of a name.
 type NameState struct {
 	Status Status
-	Name   string     // whose ticket the transaction has: the name itself or an alias, such as wages#1 for wages
+	Name   string     // whose ticket the transaction has: the name itself or an alias, such as suppliers#1 for suppliers
 	ID     chain.Hash // of the transaction; zero if there is none
 	Height uint64     // of its block; 0 unless it is final
 	Time   time.Time  // of its block; zero unless it is final and a node has the block

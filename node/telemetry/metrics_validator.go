@@ -80,7 +80,7 @@ func newValidatorMetrics(factory promauto.Factory) ValidatorMetrics {
 		Stops: factory.NewGaugeVec(prometheus.GaugeOpts{
 			Name: "posnet_node_stopped",
 			Help: "1 if this node has stopped signing permanently, by reason (DoubleIdentity, StateDiverged, " +
-				"UpgradeNeeded); it needs an operator.",
+				"UpgradeNeeded); it needs a person.",
 		}, []string{"reason"}),
 	}
 

@@ -100,7 +100,7 @@ func differentVersions(v *replica.View) string {
 	}
 	return fmt.Sprintf("validators want different versions of the protocol: this node wants version %d, "+
 		"and version %d is proposed by %s. It continues when more than two thirds of the stake want the same: "+
-		"set or remove the upgrade on some nodes, see \"Upgrade the protocol\" in docs/operations.md",
+		"set or remove the upgrade on some nodes, see \"Upgrade the protocol\" in docs/upgrading.md",
 		v.Version, otherVersion, heaviest(others))
 }
 

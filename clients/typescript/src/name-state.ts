@@ -16,7 +16,7 @@ export interface NamedTicket extends Ticket {
 export interface NameStatus {
   /** `unused` says nothing about a payment without a ticket, of which only its outbox knows the name. */
   status: "unused" | "pending" | "paid" | "cancelled" | "unknown";
-  /** The name whose ticket is used or pending. It may be an alias, such as "wages#1" for the payroll "wages". */
+  /** The name whose ticket is used or pending. It may be an alias, such as "suppliers#1" for the run "suppliers". */
   name?: string;
   /** Of the transaction with that ticket. */
   id?: string;

@@ -79,7 +79,7 @@ func needVersion3(a *api.Account) error {
 		return nil
 	}
 	return fmt.Errorf("this network has protocol version %d; assets, deals, several keys, tickets, --for and --out need "+
-		"version 3: see \"Upgrade the protocol\" in docs/operations.md", max(a.Protocol, 1))
+		"version 3: see \"Upgrade the protocol\" in docs/upgrading.md", max(a.Protocol, 1))
 }
 
 // tryingOnce is a client for requests that a call can do without: it asks each node once, and reports nothing.

@@ -55,7 +55,7 @@ func warnOfStake(ctx context.Context, s *session, a *api.Account, tx *chain.Tx) 
 	balance, cost := uint64(a.Balance), tx.Amount+tx.Fee
 	switch {
 	case a.Protocol < 2:
-		s.warn("this network has protocol version 1, in which stake never leaves; it can be taken back after an upgrade: see \"Upgrade the protocol\" in docs/operations.md")
+		s.warn("this network has protocol version 1, in which stake never leaves; it can be taken back after an upgrade: see \"Upgrade the protocol\" in docs/upgrading.md")
 	case balance >= cost && balance-cost < feesToKeep*tx.Fee:
 		s.warn("%s POS stay in your balance. 'posnet tx unstake' and 'posnet tx collect' cost a fee of %s POS each, which is taken from there: keep a little",
 			chain.FormatPOS(balance-cost), chain.FormatPOS(tx.Fee))
@@ -245,7 +245,7 @@ func needVersion2(a *api.Account) error {
 	if a.Protocol >= 2 {
 		return nil
 	}
-	return fmt.Errorf("this network has protocol version 1, in which stake never leaves and nothing is decided: see \"Upgrade the protocol\" in docs/operations.md")
+	return fmt.Errorf("this network has protocol version 1, in which stake never leaves and nothing is decided: see \"Upgrade the protocol\" in docs/upgrading.md")
 }
 
 func enterCommand(s *txFlags) *cobra.Command {
