@@ -2,6 +2,7 @@ package cosign
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"time"
 
@@ -151,6 +152,10 @@ func (p *Place) CheckNotRejected() error {
 	return fmt.Errorf("%s was rejected: if it is still wanted, propose it again under the same name, with a new expiry", p.Path)
 }
 
+// errNotKept reports an approval that a desk has dropped as void, which it does without an error.
+var errNotKept = errors.New("the desk has not kept the approval: its nodes and yours may disagree on the account's keys; " +
+	"if those have just changed, repeat the command in a minute")
+
 func (p *Place) submit(ctx context.Context, o *request.Opened) error {
 	item, err := p.Desk.Submit(ctx, o.Request())
 	if err != nil {
@@ -161,13 +166,17 @@ func (p *Place) submit(ctx context.Context, o *request.Opened) error {
 		return err
 	}
 
-	othersApproved := o.Status == request.Incomplete && item.Status != request.Incomplete
-	if !othersApproved {
-		return nil
-	}
 	stored, err := p.Desk.Fetch(ctx, item.ID)
 	if err != nil {
 		return payer.Undecided(err)
+	}
+	if request.IsOpen(item.Status) && o.HasMoreThan(stored) {
+		return errNotKept
+	}
+
+	othersApproved := o.Status == request.Incomplete && item.Status != request.Incomplete
+	if !othersApproved {
+		return nil
 	}
 	return o.Merge(stored)
 }

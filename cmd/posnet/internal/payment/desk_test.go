@@ -30,6 +30,7 @@ type naiveDesk struct {
 
 	status       string // of all requests, if it is set
 	refusesPosts bool
+	dropsPosts   bool // as if their approvals were void
 }
 
 // newNaiveDesk serves a desk below a path prefix. It sets variables, so its test cannot be parallel.
@@ -101,7 +102,9 @@ func (d *naiveDesk) submit(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 	d.posts++
-	d.stored[submitted.ID().String()] = submitted
+	if !d.dropsPosts {
+		d.stored[submitted.ID().String()] = submitted
+	}
 	d.answer(w, submitted.ID().String())
 }
 
@@ -324,4 +327,21 @@ func TestALinkThatTheDeskHasDeletedMayBePaid(t *testing.T) {
 	d.with(func() { d.override = http.NotFound })
 
 	o.tx(3, "approve "+link+asBob+" --wait", "404 Not Found")
+}
+
+func TestAnApprovalThatTheDeskDropsIsReportedAndCanBeRepeated(t *testing.T) {
+	o := newOffice(t)
+	d := o.newNaiveDesk()
+	link := o.link("transfer @worker 5 --asset EURB.3.0 --once invoice --for @acme --desk " + d.url)
+
+	for _, by := range []struct {
+		flags string
+		code  int
+	}{{" --for @acme --key-file @alice", 1}, {asBob, 3}} {
+		d.with(func() { d.dropsPosts = true })
+		o.tx(by.code, "approve "+link+by.flags, "has not kept the approval")
+		d.with(func() { d.dropsPosts = false })
+		o.tx(0, "approve "+link+by.flags)
+	}
+	o.tx(0, "approve "+link+" --wait", "final")
 }

@@ -29,6 +29,24 @@ func (o *Opened) Needs(account chain.Address) bool {
 	})
 }
 
+// HasMoreThan reports whether the request has an approval that a copy lacks and needs.
+func (o *Opened) HasMoreThan(other *Request) bool {
+	if o.request.CheckCopy(other) != nil {
+		return true
+	}
+	for i, file := range o.request.files {
+		for _, m := range other.files[i].Missing(o.Deals[i].agreement) {
+			isMissed := func(a chain.Approval) bool {
+				return a.Signer().Account == m.Account && slices.Contains(m.Keys, a.Signer().Key)
+			}
+			if slices.ContainsFunc(file.Approvals, isMissed) {
+				return true
+			}
+		}
+	}
+	return false
+}
+
 // Merge adds the approvals of a copy, as far as they are needed.
 func (o *Opened) Merge(other *Request) error {
 	if err := o.request.CheckCopy(other); err != nil {
