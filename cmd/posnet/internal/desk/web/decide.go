@@ -35,7 +35,8 @@ func withAdvice(err error) error {
 	if refusal.Code != desk.CodeNotAsked {
 		return err
 	}
-	const advice = "this passkey or key file cannot approve here: choose another, or ask the person who manages the account's keys"
+	const advice = "this passkey or key file cannot approve here: choose another, or ask the person who manages the account's keys\n" +
+		"if those have just changed, try again in a minute"
 	return &deskapi.Error{Status: refusal.Status, Code: refusal.Code, Message: advice + "\n" + refusal.Message}
 }
 

@@ -16,6 +16,7 @@ import (
 	"github.com/posnet/posnet/cmd/posnet/internal/request"
 	"github.com/posnet/posnet/hack/testing/clitest"
 	"github.com/posnet/posnet/hack/testing/httpapitest"
+	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/statement"
 )
 
@@ -37,10 +38,15 @@ func (o *office) post(path string, form url.Values) answer {
 
 func (o *office) upload(path, name, content string) answer {
 	o.t.Helper()
+	return o.uploadIn(euro, path, name, content)
+}
+
+func (o *office) uploadIn(asset, path, name, content string) answer {
+	o.t.Helper()
 	var body strings.Builder
 	form := multipart.NewWriter(&body)
 	form.WriteField("account", o.Acme.Address.String())
-	form.WriteField("asset", euro)
+	form.WriteField("asset", asset)
 	form.WriteField("name", name)
 	file, _ := form.CreateFormFile("file", "upload")
 	file.Write([]byte(content))
@@ -167,4 +173,60 @@ func TestAStatementHasNames(t *testing.T) {
 
 	query.Set("time-zone", "Berlin")
 	o.shows(o.get(auditorsToken, "/statement.csv?"+query.Encode()), http.StatusUnprocessableEntity, "is not a time zone", `value="Berlin"`)
+}
+
+func TestErrorsNameWhatAClerkCanDoAndNoFlag(t *testing.T) {
+	t.Parallel()
+	o := newOffice(t)
+	o.posnet("tx", "transfer", o.Worker.Address.String(), "1", "--once", "paid", "--ticket", "--key-file", "alice.pem",
+		"--for", o.Acme.Address.String(), "--out", "paid.json")
+	o.posnet("tx", "approve", "paid.json", "--for", o.Acme.Address.String(), "--key-file", "bob.pem", "--wait")
+	o.shows(o.post("/pay", o.payment("paid", "The mill", "5")), http.StatusUnprocessableEntity, "paid was used before: check the statement")
+	o.shows(o.post("/pay", o.payment("new", "the mill", "5")), http.StatusUnprocessableEntity, `<li>"the mill" is spelt`)
+
+	flag := regexp.MustCompile(`.* --[a-z].*`)
+	for _, c := range []struct{ asset, csv, want string }{
+		{euro, "payee,to,amount\nThe mill,The mill,5", "remove or rename all but one"},
+		{euro, "payee,sum\n" + o.Worker.Address.String() + ",5", `to "amount"`},
+		{euro, "payee;amount;mmeo\nThe mill;5;x", `rename it to "memo"`},
+		{euro, "payee;amount;net\nThe mill;5;4", `make it the only one for "amount"`},
+		{euro, "payee;amount;lockup\nThe mill;5;x", "cannot have: remove the column"},
+		{euro, "payee,amount,note\nThe mill,5,50", "or remove column 3"},
+		{euro, "Supplier,Amount\nThe mill,5", `the headings "payee" and "amount"`},
+		{euro, "from;payee;amount\nThe mill;The mill;5", "choose another account"},
+		{euro, "payee;amount;asset\nThe mill;5;POS", "is not " + euro + ", which this form names"},
+		{euro, "payee;amount;asset\nThe mill;5;USD", "is not " + euro + ", which this form names"},
+		{"", "payee;amount\nThe mill;5", "choose the asset in this form"},
+		{"", "payee;amount;asset\nThe mill;5;", "in this form"},
+		{"", "from,to,amount,asset,memo\n,The mill,5,,x", "in this form"},
+		{"", "payee;amount;asset\nThe mill;5;EUR", "choose the asset in this form"},
+	} {
+		a := o.uploadIn(c.asset, "/upload", "run", c.csv)
+		o.shows(a, http.StatusUnprocessableEntity, c.want)
+		if line := flag.FindString(a.text); line != "" {
+			t.Errorf("the error of %q names a flag: %s", c.csv, line)
+		}
+	}
+}
+
+func TestAnUploadedApprovalThatIsNotKeptIsNamed(t *testing.T) {
+	t.Parallel()
+	o := newOffice(t)
+	page := o.invoice("invoice-17")
+	file := o.get(token, page+"/file").text
+	if again := o.upload("/import", "", file); strings.Contains(again.text, "not kept") {
+		t.Errorf("an approval that counts is reported as not kept:\n%s", again.text)
+	}
+
+	r, err := request.Parse([]byte(file))
+	o.must(err)
+	copied := r.Files()[0]
+	unknownToTheDesk := chain.Agreement{{Account: o.Acme.Address, Keys: []chain.Address{o.Stranger.Address}, Threshold: 1}}
+	_, err = copied.Approve(t.Context(), unknownToTheDesk, o.Acme.Address, o.Stranger.Address,
+		func(message []byte) ([]byte, error) {
+			signature := o.Stranger.Key.Sign(message)
+			return signature[:], nil
+		})
+	o.must(err)
+	o.shows(o.upload("/import", "", string(copied.Marshal())), http.StatusOK, "was not kept", o.Stranger.Address.String())
 }

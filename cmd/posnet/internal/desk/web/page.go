@@ -69,7 +69,9 @@ func rootOf(r *http.Request) string {
 // explain makes the page the answer to a refusal.
 func (p *page) explain(refusal *deskapi.Error, book *addressbook.Book) {
 	p.status = refusal.Status
-	p.Problems = strings.Split(withNames(book, refusal.Message), "\n")
+	for line := range strings.SplitSeq(refusal.Message, "\n") {
+		p.Problems = append(p.Problems, withNames(book, withRemedy(line)))
+	}
 	p.Link = strings.TrimPrefix(refusal.Link, "/")
 }
 

@@ -26,8 +26,9 @@ type requestPage struct {
 	Stopping *desk.Entry // the cancellation that waits, or nil
 
 	Approvals    []approval
-	JustApproved *party // the key with which the visitor has approved, or nil
-	WasPaid      bool   // before the visitor entered it
+	JustApproved *party  // the key with which the visitor has approved, or nil
+	NotKept      []party // the keys whose approvals the visitor has brought in vain
+	WasPaid      bool    // before the visitor entered it
 
 	Forms                []approvalForm
 	MayReject, MayCancel bool
@@ -78,8 +79,12 @@ func (s *site) showRequest(w http.ResponseWriter, r *http.Request) error {
 		Refusal: withNames(book, e.Refusal), Damaged: e.Damaged && e.IsOpen(), IsSendable: e.IsOpen() && e.Opened.IsSendable(),
 		WasPaid: r.Form.Has("earlier") && e.Status == request.Final,
 	}
+	for i, warning := range p.Warnings {
+		p.Warnings[i] = withRemedy(warning)
+	}
 	p.addNotes(e.Record.Origin.Notes)
 	p.addApprovals(e, book, r.Form.Get("by"))
+	p.addNotKept(e, book, slices.Concat(r.Form["by"], r.Form["void"]))
 	if e.Opened.IsOpen() && !e.Cancellation {
 		if p.Stopping, err = s.desk.CancellationOf(ctx, e); err != nil {
 			return err
@@ -114,6 +119,17 @@ func (p *requestPage) addApprovals(e *desk.Entry, book *addressbook.Book, by str
 		p.Approvals = append(p.Approvals, approval{Account: partyOf(book, a.Account), Key: key, Void: a.Void})
 		if a.Key.String() == by && !a.Void {
 			p.JustApproved = &key
+		}
+	}
+}
+
+// addNotKept lists those of the keys in the URL of which a waiting request has no approval.
+func (p *requestPage) addNotKept(e *desk.Entry, book *addressbook.Book, keys []string) {
+	for _, written := range keys {
+		key, err := chain.ParseAddress(written)
+		isKept := slices.ContainsFunc(e.Opened.Approvals, func(a request.Approval) bool { return a.Key == key })
+		if err == nil && !isKept && e.IsOpen() {
+			p.NotKept = append(p.NotKept, partyOf(book, key))
 		}
 	}
 }

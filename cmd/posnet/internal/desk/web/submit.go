@@ -60,11 +60,22 @@ func (s *site) importFile(w http.ResponseWriter, r *http.Request) error {
 	return nil
 }
 
-// showEntered leads to a request. If its name was paid before, the page says that this has paid nothing.
+// showEntered leads to a request. If its name was paid before, the page says that this has paid nothing. It also
+// names the void approvals of an uploaded file, which the desk does not store.
 func showEntered(w http.ResponseWriter, r *http.Request, e *desk.Entry) {
-	path := e.Link
+	var query []string
 	if e.Status == request.Final {
-		path += "?earlier"
+		query = append(query, "earlier")
+	}
+	for _, a := range e.Opened.Approvals {
+		if a.Void {
+			query = append(query, "void="+a.Key.String())
+		}
+	}
+
+	path := e.Link
+	if len(query) > 0 {
+		path += "?" + strings.Join(query, "&")
 	}
 	redirect(w, r, path)
 }
