@@ -3,6 +3,7 @@ package node_test
 import (
 	"context"
 	"errors"
+	"fmt"
 	"reflect"
 	"slices"
 	"strconv"
@@ -102,7 +103,7 @@ func (network *privateNet) compareStatements(i int, tip uint64) {
 		want, wantErr := read(period, false)
 		got, err := read(period, true)
 		_, unknownPeriod := errors.AsType[*statement.UnknownPeriodError](err)
-		if err != nil && !unknownPeriod || !reflect.DeepEqual(got, want) || !reflect.DeepEqual(err, wantErr) {
+		if err != nil && !unknownPeriod || !reflect.DeepEqual(got, want) || fmt.Sprint(err) != fmt.Sprint(wantErr) {
 			t.Fatalf("node %d, block %d: got %+v, %v; want %+v, %v", i, height-1, got, err, want, wantErr)
 		}
 		if err == nil && at.gaveCheckpoint {

@@ -11,8 +11,8 @@ import (
 const (
 	// DataDir is where [MountClaim] mounts a claim.
 	DataDir = "/var/lib/posnet"
-	// secretsDir and configMapsDir have a directory for each object of the owner.
-	secretsDir    = "/etc/posnet/secrets"
+	// mountsDir and configMapsDir have a directory for each Secret and each ConfigMap of the owner.
+	mountsDir     = "/etc/posnet/secrets"
 	configMapsDir = "/etc/posnet/config-maps"
 
 	// maxError is how much of a program's error a message has, in bytes. The rest of the message must fit in the status.
@@ -37,7 +37,7 @@ func MountSecret(spec *Spec, volume, secret, key string) string {
 		Items:       []corev1.KeyToPath{{Key: key, Path: key}},
 		DefaultMode: new(int32(0o440)),
 	}
-	return mountObject(spec, volume, secretsDir, corev1.VolumeSource{Secret: source}) + "/" + key
+	return mountObject(spec, volume, mountsDir, corev1.VolumeSource{Secret: source}) + "/" + key
 }
 
 // MountConfigMap mounts one key of a ConfigMap. It returns the path.

@@ -90,7 +90,7 @@ func readForm(w http.ResponseWriter, r *http.Request) error {
 	r.Body = http.MaxBytesReader(w, r.Body, maxFormBytes)
 	err := r.ParseForm()
 	if strings.HasPrefix(r.Header.Get("Content-Type"), "multipart/form-data") && r.Method == http.MethodPost {
-		err = r.ParseMultipartForm(maxFormBytes)
+		err = r.ParseMultipartForm(maxFormBytes) //nolint:gosec // the body is limited above
 	}
 
 	if _, isTooLarge := errors.AsType[*http.MaxBytesError](err); isTooLarge {
