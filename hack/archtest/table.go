@@ -56,11 +56,14 @@ var Table = map[string]Rule{
 
 	"cmd/posnet/internal/daemon": {May: []string{"cmd/posnet/...", "node/..."}, Never: slices.Concat(kubernetes, laboratory, databases)},
 
-	"cmd/posnet/internal/payer": {May: []string{"cmd/posnet/internal/outbox", "node/..."}, Never: commandLine},
+	"cmd/posnet/internal/payer": {
+		May:   []string{"cmd/posnet/internal/audience", "cmd/posnet/internal/outbox", "node/..."},
+		Never: commandLine,
+	},
 	"cmd/posnet/internal/payroll": {
 		May: []string{
 			"cmd/posnet/internal/amounts", "cmd/posnet/internal/csvtext", "cmd/posnet/internal/outbox",
-			"cmd/posnet/internal/payer", "node/...",
+			"cmd/posnet/internal/audience", "cmd/posnet/internal/payer", "node/...",
 		},
 		Never: commandLine,
 	},
@@ -70,8 +73,9 @@ var Table = map[string]Rule{
 	}},
 	"cmd/posnet/internal/request": {May: []string{
 		"cmd/posnet/cli", "cmd/posnet/internal/addressbook", "cmd/posnet/internal/amounts", "cmd/posnet/internal/payer",
-		"cmd/posnet/internal/payroll", "cmd/posnet/internal/review", "node/...",
+		"cmd/posnet/internal/audience", "cmd/posnet/internal/payroll", "cmd/posnet/internal/review", "node/...",
 	}},
+	"cmd/posnet/internal/audience": {May: []string{"node/chain"}},
 	"cmd/posnet/internal/deskapi":  {May: []string{"cmd/posnet/internal/request", "node/chain"}},
 	"cmd/posnet/internal/quorum":   {May: []string{"cmd/posnet/cli", "node/..."}},
 	"cmd/posnet/internal/signing":  {May: []string{"node/keys", "node/textfile"}, Never: commandLine},

@@ -4,10 +4,12 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"fmt"
 	"net/http"
 	"slices"
 	"time"
 
+	"github.com/posnet/posnet/cmd/posnet/internal/audience"
 	"github.com/posnet/posnet/cmd/posnet/internal/desk/store"
 	"github.com/posnet/posnet/cmd/posnet/internal/deskapi"
 	"github.com/posnet/posnet/cmd/posnet/internal/request"
@@ -117,7 +119,10 @@ func hasEnded(e *Entry) error {
 	case request.Final:
 		return refuse(http.StatusConflict, CodeEnded, "the request is final already")
 	}
-	return refuse(http.StatusConflict, CodeEnded, "%v", e.Opened.Err())
+
+	refusal := refuse(http.StatusConflict, CodeEnded, "%v", e.Opened.Err())
+	refusal.InForm = fmt.Sprint(e.Opened.ErrFor(audience.Form))
+	return refusal
 }
 
 // checkExpiry refuses a request that could wait for ever. The time of a future height is unknown.

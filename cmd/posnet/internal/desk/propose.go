@@ -11,6 +11,7 @@ import (
 	"strings"
 
 	"github.com/posnet/posnet/cmd/posnet/internal/amounts"
+	"github.com/posnet/posnet/cmd/posnet/internal/audience"
 	"github.com/posnet/posnet/cmd/posnet/internal/payer"
 	"github.com/posnet/posnet/cmd/posnet/internal/payroll"
 	"github.com/posnet/posnet/cmd/posnet/internal/request"
@@ -29,7 +30,7 @@ const (
 )
 
 // The methods in this file store unsigned requests. They can be repeated: if the same payments wait under the name, or
-// are final, that request is returned.
+// are final, that request is returned. Their errors are for a person who has filled in a form.
 
 // Payment is a single payment as a person writes it.
 type Payment struct {
@@ -60,7 +61,7 @@ func (d *Desk) ProposePayment(ctx context.Context, p Payment) (*Entry, error) {
 	tx := chain.Tx{From: p.From}
 	payer.SetPayments(&tx, []chain.Part{part})
 
-	r, err := request.Propose(ctx, d.config.Engine, payer.Order{Name: name, Tx: tx})
+	r, err := request.Propose(ctx, d.config.Engine, payer.Order{Name: name, Tx: tx, Terms: payer.Terms{Audience: audience.Form}})
 	if err != nil {
 		return nil, d.Explain(ctx, err)
 	}
@@ -93,7 +94,7 @@ func (d *Desk) ProposeRun(ctx context.Context, p Payroll) (*Entry, error) {
 	}
 
 	run, err := payroll.Plan(ctx, payroll.Job{
-		Name: name, Terms: payer.Terms{Signer: &payer.Signer{Account: p.From}},
+		Name: name, Terms: payer.Terms{Signer: &payer.Signer{Account: p.From}, Audience: audience.Form},
 		Engine: d.config.Engine, Assets: amounts.NewCatalog(d.Nodes()), ReadAddress: book.Resolve, Timeout: d.config.Timeout,
 	}, file.Rows)
 	if err != nil {
@@ -120,7 +121,7 @@ func shortened(notes []string) (short []string) {
 
 // parse reads the rows. isName tells a payee that is called Total from the label of a total.
 func (p *Payroll) parse(isName func(written string) bool) (*payroll.File, error) {
-	options := payroll.Options{IsKeyFile: isName}
+	options := payroll.Options{IsKeyFile: isName, Audience: audience.Form}
 	for _, asset := range strings.Fields(p.Asset) {
 		if err := options.SetAsset(asset); err != nil {
 			return nil, err

@@ -67,6 +67,8 @@ type Error struct {
 	Status  int    `json:"-"` // of HTTP
 	Code    string `json:"code"`
 	Message string `json:"message"`
+	// InForm, if set, is what the desk's pages show in place of the message.
+	InForm string `json:"-"`
 	// Link is that of the other request, with [CodeNameWaits]. It is a path from the desk, and a URL from a [Client].
 	Link string `json:"link,omitempty"`
 }

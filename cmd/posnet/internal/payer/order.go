@@ -5,6 +5,7 @@ import (
 	"errors"
 	"strings"
 
+	"github.com/posnet/posnet/cmd/posnet/internal/audience"
 	"github.com/posnet/posnet/cmd/posnet/internal/outbox"
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/httpapi/api"
@@ -59,6 +60,8 @@ type Terms struct {
 	Warn func(text string)
 	// NextStep replaces the advice to resume a payment with an ordinary nonce.
 	NextStep string
+	// Audience reads the errors.
+	Audience audience.Audience
 }
 
 // Route is the kind of nonce that an unused name gets.

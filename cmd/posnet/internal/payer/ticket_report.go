@@ -45,16 +45,25 @@ func (t *ticket) reportUsed(used *api.UsedBy, isMadeBy func(*chain.Tx) bool) (*S
 	if stored := t.Signed(); stored != nil && !sameEffect(&stored.Tx, by) {
 		t.finish(settlement.Superseded)
 	}
+	return nil, AsRefused(t.usedForAnother(used))
+}
+
+// usedForAnother is the error of a payment whose ticket another one has used.
+func (t *ticket) usedForAnother(used *api.UsedBy) error {
+	reader := t.call.order.Audience
+	remedy := reader.LookUp(used.Id) + ", and use a new name only for a new payment"
 	if t.askedAs != "" {
 		purpose := "another payment"
 		if t.payment == firstDeal(t.askedAs) {
 			purpose = "a payroll or " + purpose
 		}
-		return nil, AsRefused(fmt.Errorf("the name %q was used for %s, as %q in block %d: see 'posnet query tx %s', "+
-			"and use a new name only for a new payment", t.askedAs, purpose, t.payment, used.Height, used.Id))
+		return fmt.Errorf("the name %q was used for %s, as %q in block %d: %s", t.askedAs, purpose, t.payment, used.Height, remedy)
 	}
-	return nil, AsRefused(fmt.Errorf("the ticket of %s was used for another payment, transaction %s in block %d: "+
-		"see 'posnet query tx %s', and use a new name only for a new payment", t.label, used.Id, used.Height, used.Id))
+
+	fact := reader.Choose(
+		fmt.Sprintf("the ticket of %s was used for another payment, transaction %s in block %d", t.label, used.Id, used.Height),
+		fmt.Sprintf("the name %s was used before", t.label))
+	return fmt.Errorf("%s: %s", fact, remedy)
 }
 
 // sent describes a transaction with the ticket.

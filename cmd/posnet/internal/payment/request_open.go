@@ -7,6 +7,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/posnet/posnet/cmd/posnet/cli"
+	"github.com/posnet/posnet/cmd/posnet/internal/audience"
 	"github.com/posnet/posnet/cmd/posnet/internal/cosign"
 	"github.com/posnet/posnet/cmd/posnet/internal/deskapi"
 	"github.com/posnet/posnet/cmd/posnet/internal/payer"
@@ -75,7 +76,7 @@ func (s *session) openRequest(place *cosign.Place) (*openRequest, error) {
 	if err != nil {
 		return nil, err
 	}
-	description, err := opened.Describe(ctx, s.book)
+	description, err := opened.Describe(ctx, s.book, audience.Terminal)
 	if err != nil {
 		return nil, err
 	}

@@ -11,6 +11,7 @@ import (
 	"github.com/posnet/posnet/cmd/posnet/cli"
 	"github.com/posnet/posnet/cmd/posnet/internal/addressbook"
 	"github.com/posnet/posnet/cmd/posnet/internal/amounts"
+	"github.com/posnet/posnet/cmd/posnet/internal/audience"
 	"github.com/posnet/posnet/cmd/posnet/internal/payer"
 	"github.com/posnet/posnet/cmd/posnet/internal/quorum"
 	"github.com/posnet/posnet/cmd/posnet/internal/review"
@@ -103,7 +104,7 @@ func (s *session) restart() (context.Context, context.CancelFunc) {
 func (s *session) warn(format string, args ...any) { cli.Warn(s.cmd, fmt.Sprintf(format, args...)) }
 
 func (s *session) warnOfRegrets(ctx context.Context, tx *chain.Tx) error {
-	warnings, err := review.Warnings(ctx, s.client, s.assets, tx)
+	warnings, err := review.Warnings(ctx, s.client, s.assets, tx, audience.Terminal)
 	for _, warning := range warnings {
 		cli.Warn(s.cmd, warning)
 	}

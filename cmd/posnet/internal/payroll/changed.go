@@ -18,9 +18,11 @@ func (p *Run) differsFrom(ctx context.Context, d *Deal, tx *chain.Tx, state stri
 	}
 
 	sent := paymentsOf(tx)
-	return payer.AsRefused(fmt.Errorf("nothing was signed: lines %d to %d differ from deal %s, which %s: see 'posnet query tx %s'.\n"+
-		"%s\n%s\nRestore the file, its flags and --memo; a new name would pay every row again",
-		d.FirstLine, d.LastLine, d.Name, state, tx.ID(), p.firstDifference(ctx, d, sent), p.describeUnpaid(ctx, d, sent)))
+	lookUp := p.job.Terms.Audience.LookUp(tx.ID())
+	restore := p.job.Terms.Audience.Choose("Restore the file, its flags and --memo", "Upload the file as it was")
+	return payer.AsRefused(fmt.Errorf("nothing was signed: lines %d to %d differ from deal %s, which %s: %s.\n"+
+		"%s\n%s\n%s; a new name would pay every row again",
+		d.FirstLine, d.LastLine, d.Name, state, lookUp, p.firstDifference(ctx, d, sent), p.describeUnpaid(ctx, d, sent), restore))
 }
 
 func (p *Run) firstDifference(ctx context.Context, d *Deal, sent []payment) string {

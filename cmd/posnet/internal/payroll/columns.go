@@ -7,6 +7,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/posnet/posnet/cmd/posnet/internal/audience"
 	"github.com/posnet/posnet/node/textfile"
 )
 
@@ -34,10 +35,11 @@ type layout struct {
 	width     int  // the number of fields in the header or first row, as written
 	open      bool // a row may have further columns, which are ignored
 	standard  bool // the columns need no explanation
+	audience  audience.Audience
 }
 
 func layoutOf(t *table, options *Options) (*layout, error) {
-	l := &layout{separator: t.separator, width: t.top.width}
+	l := &layout{separator: t.separator, width: t.top.width, audience: options.Audience}
 	if t.hasHeader {
 		for _, name := range t.top.fields {
 			l.addColumn(name)
@@ -134,8 +136,10 @@ func (l *layout) recognise() error {
 			continue
 		}
 		if len(found) > 1 {
-			return fmt.Errorf("the column for %q is repeated, as %s: choose one with --column %s=NAME or its number",
-				use, listColumns(found), use)
+			remedy := l.audience.Choose(
+				fmt.Sprintf("choose one with --column %s=NAME or its number", use),
+				"remove or rename all but one")
+			return fmt.Errorf("the column for %q is repeated, as %s: %s", use, listColumns(found), remedy)
 		}
 		found[0].role = use
 	}
@@ -145,14 +149,17 @@ func (l *layout) recognise() error {
 func (l *layout) checkComplete(options *Options) error {
 	for _, use := range []role{roleTo, roleAmount} {
 		if l.column(use) == nil {
-			return fmt.Errorf("there is no column %q: choose one of %s with --column %s=NAME", use, listColumns(l.columns), use)
+			return fmt.Errorf("there is no column %q: %s", use, l.audience.Choose(
+				fmt.Sprintf("choose one of %s with --column %s=NAME", listColumns(l.columns), use),
+				fmt.Sprintf("rename one of %s to %q", listColumns(l.columns), use)))
 		}
 	}
 	if l.column(roleAsset) == nil && len(options.symbols) > 0 {
 		return errors.New(`there is no column "asset" for --asset SYMBOL=ASSET: choose one with --column asset=NAME`)
 	}
 	if l.column(roleAsset) == nil && options.asset == "" {
-		return errors.New(`there is no column "asset": give the asset with --asset, or choose a column with --column asset=NAME`)
+		return fmt.Errorf(`there is no column "asset": %s`,
+			l.audience.Choose("give the asset with --asset, or choose a column with --column asset=NAME", chooseAsset))
 	}
 	return l.checkMisspeltMemo()
 }

@@ -23,7 +23,10 @@ var (
 func (l *layout) checkMisspeltMemo() error {
 	for _, c := range l.columns {
 		if !c.named && l.column(roleMemo) == nil && slices.Contains(misspeltMemos, simplify(c.name)) {
-			return fmt.Errorf("the column %s is unknown, and looks like the memo: give --column memo=%s or --ignore-column %s", c, c, c)
+			remedy := l.audience.Choose(
+				fmt.Sprintf("give --column memo=%s or --ignore-column %s", c, c),
+				`rename it to "memo", or remove it`)
+			return fmt.Errorf("the column %s is unknown, and looks like the memo: %s", c, remedy)
 		}
 	}
 	return nil
@@ -43,11 +46,13 @@ func (l *layout) checkIgnored(r record) []error {
 		}
 
 		c.doubted = true
-		remedy := fmt.Sprintf("--ignore-column %s", c)
+		remedy := l.audience.Choose(fmt.Sprintf("give --ignore-column %s", c), "remove the column")
 		if choice != "" {
-			remedy = fmt.Sprintf("--column %s=%s or %s", choice, c, remedy)
+			remedy = l.audience.Choose(
+				fmt.Sprintf("give --column %s=%s or --ignore-column %s", choice, c, c),
+				fmt.Sprintf("remove the column, or make it the only one for %q", choice))
 		}
-		doubts = append(doubts, fmt.Errorf("the column %s is not used, but %s looks like %s: give %s",
+		doubts = append(doubts, fmt.Errorf("the column %s is not used, but %s looks like %s: %s",
 			c, textfile.Quote(value), what, remedy))
 	}
 	return doubts

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/posnet/posnet/cmd/posnet/internal/audience"
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/textfile"
 )
@@ -17,6 +18,8 @@ const native = "native"
 type Options struct {
 	// IsKeyFile reports whether a recipient is a key file, or a name in an address book. It may be nil.
 	IsKeyFile func(written string) bool
+	// Audience reads the errors.
+	Audience audience.Audience
 
 	columns map[role]string   // the name or number of the chosen column
 	ignored []string          // names or numbers of columns
@@ -101,15 +104,24 @@ func (o *Options) assetOf(written string, from *column) (string, error) {
 	case o.asset == "" && err == nil:
 		return written, nil
 	case written == "":
-		return "", errors.New("the asset is empty: fill it in, or give it with --asset")
+		return "", fmt.Errorf("the asset is empty: fill it in, or %s", o.Audience.Choose("give it with --asset", chooseAsset))
 	case err == nil:
-		return "", fmt.Errorf("the asset %s contradicts --asset %s", written, o.asset)
+		return "", fmt.Errorf("the asset %s %s", written, o.Audience.Choose("contradicts --asset "+o.asset, o.differsFromForm()))
 	case written == native:
-		return "", errors.New("an empty token address means the chain's own coin: fill it in, or give --asset native=POS")
+		return "", fmt.Errorf("an empty token address means the chain's own coin: fill it in, or %s",
+			o.Audience.Choose("give --asset native=POS", chooseAsset))
 	case o.asset != "":
-		return "", fmt.Errorf("the asset %s contradicts --asset %s: if they are the same, give --asset %s",
-			textfile.Quote(written), o.asset, textfile.Quote(written+"="+o.asset))
+		contradicts := fmt.Sprintf("contradicts --asset %s: if they are the same, give --asset %s",
+			o.asset, textfile.Quote(written+"="+o.asset))
+		return "", fmt.Errorf("the asset %s %s", textfile.Quote(written), o.Audience.Choose(contradicts, o.differsFromForm()))
 	}
-	return "", fmt.Errorf("%s is not an asset, because anyone can issue a symbol: write POS or a full name such as EURB.812.3, "+
-		"or give --asset %s", textfile.Quote(written), textfile.Quote(written+"=ASSET"))
+	return "", fmt.Errorf("%s is not an asset, because anyone can issue a symbol: write POS or a full name such as EURB.812.3, or %s",
+		textfile.Quote(written), o.Audience.Choose("give --asset "+textfile.Quote(written+"=ASSET"), chooseAsset))
+}
+
+// chooseAsset is the remedy in a form for a row that lacks its asset.
+const chooseAsset = "choose the asset in this form"
+
+func (o *Options) differsFromForm() string {
+	return fmt.Sprintf("is not %s, which this form names: correct one of them", o.asset)
 }

@@ -132,7 +132,8 @@ func (p *parser) addRow(r record) error {
 		p.wrong.Add(r.line, err)
 	}
 	if row.Asset == "" && p.layout.standard && p.options.asset == "" {
-		return fmt.Errorf("%s; the asset must not be empty without --asset", p.layout.expected())
+		return fmt.Errorf("%s; the asset %s", p.layout.expected(),
+			p.options.Audience.Choose("must not be empty without --asset", "is empty: fill it in, or choose it in this form"))
 	}
 	row.Asset, err = p.options.assetOf(row.Asset, p.layout.column(roleAsset))
 	if err != nil {

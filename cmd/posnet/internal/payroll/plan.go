@@ -83,7 +83,8 @@ func (p *Run) checkPayer(written string) error {
 	}
 	from, err := p.job.ReadAddress(written)
 	if err == nil && from != p.from {
-		return fmt.Errorf("the row is from %s, but the paying account is %s; --for names another", from, p.from)
+		remedy := p.job.Terms.Audience.Choose("; --for names another", ": correct the row, or choose another account in this form")
+		return fmt.Errorf("the row is from %s, but the paying account is %s%s", from, p.from, remedy)
 	}
 	return err
 }

@@ -26,7 +26,8 @@ func (l *layout) row(r record) (Row, error) {
 		return ""
 	}
 	if value(roleAmount) == "" {
-		return Row{}, fmt.Errorf("%s; the amount must not be empty", l.expected())
+		return Row{}, errors.New(l.audience.Choose(l.expected()+"; the amount must not be empty",
+			`there is no amount: upload a CSV file with the headings "payee" and "amount", and an amount in each row`))
 	}
 	amount, err := normalise(value(roleAmount))
 	row := Row{Line: r.line, From: value(roleFrom), To: value(roleTo), Amount: amount, Asset: value(roleAsset), Memo: value(roleMemo)}
@@ -40,8 +41,11 @@ func (l *layout) checkFields(r record) error {
 	hasOnlyStandardColumns := l.standard && l.column(roleAsset) != nil // such a file must stay payable, and gets a warning
 	if l.separator == ',' && isNumber(joined) || l.mayBeSplit(r) && !hasOnlyStandardColumns {
 		if !l.confirmsAmount(r) {
-			return fmt.Errorf("%s is ambiguous, as one amount or two fields: write the amount like 1234.50, "+
-				"or confirm column %d with --column or --ignore-column", textfile.Quote(joined), next+1)
+			remedy := l.audience.Choose(
+				fmt.Sprintf("confirm column %d with --column or --ignore-column", next+1),
+				fmt.Sprintf("remove column %d, or separate the columns with semicolons", next+1))
+			return fmt.Errorf("%s is ambiguous, as one amount or two fields: write the amount like 1234.50, or %s",
+				textfile.Quote(joined), remedy)
 		}
 	}
 

@@ -7,6 +7,7 @@ import (
 
 	"github.com/posnet/posnet/cmd/posnet/internal/addressbook"
 	"github.com/posnet/posnet/cmd/posnet/internal/amounts"
+	"github.com/posnet/posnet/cmd/posnet/internal/audience"
 	"github.com/posnet/posnet/cmd/posnet/internal/review"
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/httpapi/api"
@@ -57,7 +58,7 @@ type Row struct {
 }
 
 // Describe asks the nodes for what the request refers to. book may be nil.
-func (o *Opened) Describe(ctx context.Context, book *addressbook.Book) (*Description, error) {
+func (o *Opened) Describe(ctx context.Context, book *addressbook.Book, reader audience.Audience) (*Description, error) {
 	r, nodes := o.request, o.tracker.engine.Nodes()
 	assets := amounts.NewCatalog(nodes)
 	txs := make([]*chain.Tx, len(r.files))
@@ -79,7 +80,7 @@ func (o *Opened) Describe(ctx context.Context, book *addressbook.Book) (*Descrip
 			}
 		}
 		d.Update()
-		d.Warnings, err = d.warnings(ctx, nodes, assets)
+		d.Warnings, err = d.warnings(ctx, nodes, assets, reader)
 		return err
 	})
 	if err != nil {

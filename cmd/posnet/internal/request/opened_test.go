@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/posnet/posnet/cmd/posnet/internal/addressbook"
+	"github.com/posnet/posnet/cmd/posnet/internal/audience"
 	"github.com/posnet/posnet/cmd/posnet/internal/payer"
 	"github.com/posnet/posnet/cmd/posnet/internal/request"
 	"github.com/posnet/posnet/hack/testing/httpapitest"
@@ -183,7 +184,7 @@ func TestADescriptionHasUnpaidTotalsUnknownPayeesAndEachWarningOnce(t *testing.T
 
 	book, err := addressbook.Parse([]byte("name,address\nThe worker," + c.Worker.Address.String()))
 	c.must(err)
-	d, err := c.open(r).Describe(t.Context(), book)
+	d, err := c.open(r).Describe(t.Context(), book, audience.Terminal)
 	c.must(err)
 
 	if len(d.Totals) != 1 || d.Totals[0].Amount != 301 || d.Totals[0].Unpaid != 201 || d.Fee != (102+102+3)*1000 {

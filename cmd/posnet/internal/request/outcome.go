@@ -7,18 +7,22 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/posnet/posnet/cmd/posnet/internal/audience"
 	"github.com/posnet/posnet/cmd/posnet/internal/payer"
 )
 
 // Err says why the request is not final, or is nil. It is judged.
-func (o *Opened) Err() error {
+func (o *Opened) Err() error { return o.ErrFor(audience.Terminal) }
+
+// ErrFor is [Opened.Err] for any audience.
+func (o *Opened) ErrFor(reader audience.Audience) error {
 	if o.Status == Final {
 		return nil
 	}
-	return o.Judge(o.whyNotFinal())
+	return o.Judge(o.whyNotFinal(reader))
 }
 
-func (o *Opened) whyNotFinal() error {
+func (o *Opened) whyNotFinal(reader audience.Audience) error {
 	name := cmp.Or(o.request.name, "without a name")
 	at := slices.IndexFunc(o.Deals, func(d Deal) bool { return d.Status == o.Status })
 
@@ -45,8 +49,8 @@ func (o *Opened) whyNotFinal() error {
 	case o.Deals[at].Height == 0:
 		return errors.New("the request can never be sent: the account's keys have changed since it was made")
 	}
-	return fmt.Errorf("a ticket of the request %s was used for something else, in block %d: see 'posnet query tx %s', "+
-		"and use a new name only for what is unpaid", name, o.Deals[at].Height, o.Deals[at].UsedBy)
+	return fmt.Errorf("a ticket of the request %s was used for something else, in block %d: %s, "+
+		"and use a new name only for what is unpaid", name, o.Deals[at].Height, reader.LookUp(o.Deals[at].UsedBy))
 }
 
 // Judge gives an error, which must not be nil, its outcome. That is unknown if rows are or may be paid, because any other

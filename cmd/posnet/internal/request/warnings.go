@@ -7,6 +7,7 @@ import (
 
 	"github.com/posnet/posnet/cmd/posnet/cli"
 	"github.com/posnet/posnet/cmd/posnet/internal/amounts"
+	"github.com/posnet/posnet/cmd/posnet/internal/audience"
 	"github.com/posnet/posnet/cmd/posnet/internal/review"
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/httpapi/api"
@@ -14,7 +15,9 @@ import (
 )
 
 // warnings lists what the approvers of an open request may regret.
-func (d *Description) warnings(ctx context.Context, nodes *client.Client, assets *amounts.Catalog) ([]string, error) {
+func (d *Description) warnings(
+	ctx context.Context, nodes *client.Client, assets *amounts.Catalog, reader audience.Audience,
+) ([]string, error) {
 	o := d.opened
 	if !o.IsOpen() {
 		return nil, nil
@@ -33,9 +36,9 @@ func (d *Description) warnings(ctx context.Context, nodes *client.Client, assets
 	var warnings []string
 	var err error
 	if len(o.Deals) == 1 {
-		warnings, err = review.Warnings(ctx, nodes, assets, &o.request.files[0].Tx)
+		warnings, err = review.Warnings(ctx, nodes, assets, &o.request.files[0].Tx, reader)
 	} else {
-		warnings, err = runWarnings(ctx, nodes, assets, d.From, unpaid)
+		warnings, err = runWarnings(ctx, nodes, assets, d.From, unpaid, reader)
 	}
 	return slices.Concat(warnings, FundsWarnings(ctx, nodes, assets, d.From, unpaid), d.repeatedRows(), expiries), err
 }
@@ -44,6 +47,7 @@ func (d *Description) warnings(ctx context.Context, nodes *client.Client, assets
 // reviews the recipients of an asset other than POS in groups, up to the first that has a warning.
 func runWarnings(
 	ctx context.Context, nodes *client.Client, assets *amounts.Catalog, sender chain.Address, parts []chain.Part,
+	reader audience.Audience,
 ) ([]string, error) {
 	var ids []chain.AssetID
 	byAsset := map[chain.AssetID][]chain.Part{}
@@ -61,11 +65,11 @@ func runWarnings(
 		}
 	}
 
-	all := review.POSWarnings("run", sender, parts)
+	all := review.POSWarnings("run", sender, parts, reader)
 	for _, id := range ids {
 		for group := range slices.Chunk(byAsset[id], chain.MaxParts) {
 			deal := &chain.Tx{Kind: chain.TxDeal, From: sender, Payload: chain.DealPayload(group)}
-			warnings, err := review.Warnings(ctx, nodes, assets, deal)
+			warnings, err := review.Warnings(ctx, nodes, assets, deal, reader)
 			if err != nil {
 				return nil, err
 			}

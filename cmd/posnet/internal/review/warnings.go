@@ -5,15 +5,18 @@ import (
 	"fmt"
 
 	"github.com/posnet/posnet/cmd/posnet/internal/amounts"
+	"github.com/posnet/posnet/cmd/posnet/internal/audience"
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/httpapi/client"
 )
 
 // Warnings lists what the signers of a checked transaction may regret.
-func Warnings(ctx context.Context, nodes *client.Client, catalog *amounts.Catalog, tx *chain.Tx) ([]string, error) {
+func Warnings(
+	ctx context.Context, nodes *client.Client, catalog *amounts.Catalog, tx *chain.Tx, reader audience.Audience,
+) ([]string, error) {
 	switch tx.Kind {
 	case chain.TxDeal:
-		return append(POSWarnings("deal", tx.From, tx.Payments()), lookalikeWarnings(ctx, nodes, catalog, tx)...), nil
+		return append(POSWarnings("deal", tx.From, tx.Payments(), reader), lookalikeWarnings(ctx, nodes, catalog, tx)...), nil
 	case chain.TxKeys:
 		return keysWarnings(ctx, nodes, tx)
 	}
@@ -22,7 +25,7 @@ func Warnings(ctx context.Context, nodes *client.Client, catalog *amounts.Catalo
 
 // POSWarnings warns of POS for accounts that do not approve, and so may not expect a deal. subject is what the warning
 // calls the payments.
-func POSWarnings(subject string, sender chain.Address, parts []chain.Part) []string {
+func POSWarnings(subject string, sender chain.Address, parts []chain.Part, reader audience.Audience) []string {
 	skipped := map[chain.Address]bool{sender: true}
 	for _, p := range parts {
 		skipped[p.From] = true
@@ -39,8 +42,9 @@ func POSWarnings(subject string, sender chain.Address, parts []chain.Part) []str
 		return nil
 	}
 
+	remedy := reader.Choose("pay it with 'posnet tx transfer'", "enter its payment under Pay")
 	return []string{fmt.Sprintf("this %s pays POS to %s, who need not approve it. A shop that was written before protocol "+
-		"version 3 does not notice POS from a deal: pay it with 'posnet tx transfer'", subject, firstOf(unaware, 1))}
+		"version 3 does not notice POS from a deal: %s", subject, firstOf(unaware, 1), remedy)}
 }
 
 func keysWarnings(ctx context.Context, nodes *client.Client, tx *chain.Tx) ([]string, error) {

@@ -180,8 +180,11 @@ func TestErrorsNameWhatAClerkCanDoAndNoFlag(t *testing.T) {
 	o := newOffice(t)
 	o.posnet("tx", "transfer", o.Worker.Address.String(), "1", "--once", "paid", "--ticket", "--key-file", "alice.pem",
 		"--for", o.Acme.Address.String(), "--out", "paid.json")
+	replaced := o.invoice("paid")
 	o.posnet("tx", "approve", "paid.json", "--for", o.Acme.Address.String(), "--key-file", "bob.pem", "--wait")
 	o.shows(o.post("/pay", o.payment("paid", "The mill", "5")), http.StatusUnprocessableEntity, "paid was used before: check the statement")
+	o.awaits(replaced, request.Replaced)
+	o.shows(o.post(replaced+"/reject", nil), http.StatusConflict, "check the statement, and use a new name only for what is unpaid")
 	o.shows(o.post("/pay", o.payment("new", "the mill", "5")), http.StatusUnprocessableEntity, `<li>"the mill" is spelt`)
 
 	flag := regexp.MustCompile(`.* --[a-z].*`)
@@ -206,6 +209,26 @@ func TestErrorsNameWhatAClerkCanDoAndNoFlag(t *testing.T) {
 		if line := flag.FindString(a.text); line != "" {
 			t.Errorf("the error of %q names a flag: %s", c.csv, line)
 		}
+	}
+}
+
+func TestARunNamesWhatAClerkCanDoAndNoCommand(t *testing.T) {
+	t.Parallel()
+	o := newOffice(t)
+	const csv = "payee,amount\nThe mill,5\nNordic Freight,"
+	run := o.uploadIn("POS", "/upload", "run", csv+"6")
+	o.shows(run, http.StatusOK, "does not notice POS from a deal: enter its payment under Pay.")
+
+	page := run.Request.URL.Path
+	for _, file := range []string{"alice.pem", "bob.pem"} {
+		o.posnet("tx", "approve", o.url+page, "--for", o.Acme.Address.String(), "--key-file", file)
+	}
+	o.awaits(page, request.Final)
+
+	changed := o.uploadIn("POS", "/upload", "run", csv+"7")
+	o.shows(changed, http.StatusUnprocessableEntity, "which is final: check the statement.", "Upload the file as it was; a new name")
+	if found := regexp.MustCompile(`--memo|posnet query`).FindString(changed.text); found != "" {
+		t.Errorf("the error names %q", found)
 	}
 }
 

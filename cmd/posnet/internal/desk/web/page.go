@@ -69,8 +69,8 @@ func rootOf(r *http.Request) string {
 // explain makes the page the answer to a refusal.
 func (p *page) explain(refusal *deskapi.Error, book *addressbook.Book) {
 	p.status = refusal.Status
-	for line := range strings.SplitSeq(refusal.Message, "\n") {
-		p.Problems = append(p.Problems, withNames(book, withRemedy(line)))
+	for line := range strings.SplitSeq(cmp.Or(refusal.InForm, refusal.Message), "\n") {
+		p.Problems = append(p.Problems, withNames(book, line))
 	}
 	p.Link = strings.TrimPrefix(refusal.Link, "/")
 }

@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/posnet/posnet/cmd/posnet/internal/addressbook"
+	"github.com/posnet/posnet/cmd/posnet/internal/audience"
 	"github.com/posnet/posnet/cmd/posnet/internal/desk"
 	"github.com/posnet/posnet/cmd/posnet/internal/desk/store"
 	"github.com/posnet/posnet/cmd/posnet/internal/request"
@@ -69,7 +70,7 @@ func (s *site) showRequest(w http.ResponseWriter, r *http.Request) error {
 		return err
 	}
 	book, _ := s.desk.Book()
-	description, err := e.Opened.Describe(ctx, book)
+	description, err := e.Opened.Describe(ctx, book, audience.Form)
 	if err != nil {
 		return s.desk.Explain(ctx, err)
 	}
@@ -78,9 +79,6 @@ func (s *site) showRequest(w http.ResponseWriter, r *http.Request) error {
 		summary: summaryOf(e, book), content: contentOf(description, book), Record: e.Record,
 		Refusal: withNames(book, e.Refusal), Damaged: e.Damaged && e.IsOpen(), IsSendable: e.IsOpen() && e.Opened.IsSendable(),
 		WasPaid: r.Form.Has("earlier") && e.Status == request.Final,
-	}
-	for i, warning := range p.Warnings {
-		p.Warnings[i] = withRemedy(warning)
 	}
 	p.addNotes(e.Record.Origin.Notes)
 	p.addApprovals(e, book, r.Form.Get("by"))
