@@ -95,6 +95,8 @@ func TestAnAmbiguousFileIsRefusedByLineAndCause(t *testing.T) {
 	for _, c := range []struct{ text, flags, want string }{
 		{"Recipient,Wallet,Amount\nAnn,@a,1", euros, `line 1: the column for "to" is repeated, as "Recipient", "Wallet"`},
 		{"Lohn, Mai\nKonto;Betrag\n@a;1", euros, `line 2: there is no column "to": choose one of "Konto", "Betrag"`},
+		{"payee,memo,sum\nThe mill,May,5", euros, `line 1: there is no column "amount": choose one of "payee", "memo", "sum"`},
+		{"Supplier;Amount\nThe mill;5", euros, `line 1: there is no column "to": choose one of "Supplier", "Amount"`},
 		{"to,amount\n@a,1", euros + " --column memo=Note", `there is no column "Note"`},
 		{"to,amount\n@a,1", euros + " --column memo=1 --column to=to", "given twice"},
 		{"to,amount\n@a,1", eurIsEuro, `no column "asset" for --asset SYMBOL=ASSET`},

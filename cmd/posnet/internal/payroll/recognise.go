@@ -101,6 +101,11 @@ func (o *Options) isCompleteHeader(r record) bool {
 	return o.hasHeading(r, roleTo) && o.hasHeading(r, roleAmount) && !mayBePayment(r)
 }
 
+// isPartialHeader reports whether a record has no values, and a name for the recipient or the amount.
+func (o *Options) isPartialHeader(r record) bool {
+	return o.mayBeHeader(r) && (o.hasHeading(r, roleTo) || o.hasHeading(r, roleAmount))
+}
+
 // mayBeHeader reports whether a record has several fields, and neither a number, an account nor an asset.
 func (o *Options) mayBeHeader(r record) bool {
 	isValue := func(field string) bool { return isNumber(field) || isAsset(field) || address.MatchString(field) }

@@ -66,6 +66,9 @@ func findTable(text string, options *Options) (*table, error) {
 			}
 		}
 	}
+	if options.isPartialHeader(plain.top) { // rows that name their payees do not look like payments
+		return tableBelow(text, plain.separator, nil, plain.top), nil
+	}
 	return plain, nil
 }
 

@@ -195,6 +195,7 @@ func TestErrorsNameWhatAClerkCanDoAndNoFlag(t *testing.T) {
 		{euro, "payee;amount;net\nThe mill;5;4", `make it the only one for "amount"`},
 		{euro, "payee;amount;lockup\nThe mill;5;x", "cannot have: remove the column"},
 		{euro, "payee,amount,note\nThe mill,5,50", "or remove column 3"},
+		{euro, "payee,memo,sum\nThe mill,May,5", `rename one of "payee", "memo", "sum" to "amount"`},
 		{euro, "Supplier,Amount\nThe mill,5", `the headings "payee" and "amount"`},
 		{euro, "from;payee;amount\nThe mill;The mill;5", "choose another account"},
 		{euro, "payee;amount;asset\nThe mill;5;POS", "is not " + euro + ", which this form names"},
