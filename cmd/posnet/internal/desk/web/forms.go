@@ -23,11 +23,11 @@ var formTitles = map[string]string{"pay": "Enter a payment", "upload": "Upload",
 
 // formPage has the choices of the forms for clerks.
 type formPage struct {
-	Accounts  []party
-	Assets    []assetChoice
-	Payees    []addressbook.Entry
-	MaxRows   int
-	LastMonth string
+	Accounts []party
+	Assets   []assetChoice
+	Payees   []addressbook.Entry
+	MaxRows  int
+	Month    string // the default of a statement
 }
 
 type assetChoice struct{ Name, Label string }
@@ -73,12 +73,30 @@ func (s *site) form(r *http.Request, name string) (*page, error) {
 		return nil, s.desk.Explain(r.Context(), err)
 	}
 
-	lastMonth := statement.MonthOf(time.Now().UTC()).Since.AddDate(0, -1, 0)
-	body := &formPage{Assets: choices, Payees: book.Entries(), MaxRows: request.MaxRows, LastMonth: lastMonth.Format(statement.MonthLayout)}
+	body := &formPage{Assets: choices, Payees: book.Entries(), MaxRows: request.MaxRows}
+	if name == "statement" {
+		if body.Month, err = s.defaultMonth(r.Context()); err != nil {
+			return nil, s.desk.Explain(r.Context(), err)
+		}
+	}
 	for _, account := range s.desk.Accounts() {
 		body.Accounts = append(body.Accounts, partyOf(book, account))
 	}
 	return s.page(r, formTitles[name], body), nil
+}
+
+// defaultMonth is the last month, unless the chain began after it.
+func (s *site) defaultMonth(ctx context.Context) (string, error) {
+	genesis, _, err := s.desk.Nodes().Genesis(ctx)
+	if err != nil {
+		return "", err
+	}
+
+	month := statement.MonthOf(time.Now().UTC()).Since
+	if time.UnixMilli(int64(genesis.Time)).Before(month) {
+		month = month.AddDate(0, -1, 0)
+	}
+	return month.Format(statement.MonthLayout), nil
 }
 
 // assetChoices lists what the accounts hold. Anyone can send them a lookalike, so assets of unnamed issuers come last.

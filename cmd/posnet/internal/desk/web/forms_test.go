@@ -175,6 +175,16 @@ func TestAStatementHasNames(t *testing.T) {
 	o.shows(o.get(auditorsToken, "/statement.csv?"+query.Encode()), http.StatusUnprocessableEntity, "is not a time zone", `value="Berlin"`)
 }
 
+func TestTheStatementOfANewChainDefaultsToItsFirstMonth(t *testing.T) {
+	t.Parallel()
+	o := newOffice(t)
+	genesis, err := chain.ParseGenesis(o.solo.Genesis())
+	o.must(err)
+
+	first := time.UnixMilli(int64(genesis.Time)).UTC().Format(statement.MonthLayout)
+	o.shows(o.get(token, "/statement"), http.StatusOK, `type="month" value="`+first+`"`)
+}
+
 func TestErrorsNameWhatAClerkCanDoAndNoFlag(t *testing.T) {
 	t.Parallel()
 	o := newOffice(t)
