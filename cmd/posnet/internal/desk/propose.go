@@ -44,19 +44,23 @@ type Payment struct {
 
 // ProposePayment stores the request for a payment.
 func (d *Desk) ProposePayment(ctx context.Context, p Payment) (*Entry, error) {
+	asset, err := amounts.NewCatalog(d.Nodes()).Named(ctx, cmp.Or(strings.TrimSpace(p.Asset), api.AssetPOS))
+	if err != nil {
+		return nil, d.Explain(ctx, err)
+	}
+
 	book, _ := d.Book()
 	name, nameErr := checkName(p.Name)
 	to, toErr := book.Resolve(strings.TrimSpace(p.To))
+	amount, amountErr := asset.Parse(strings.TrimSpace(p.Amount))
 	memo, memoErr := chain.TextMemo(p.Memo)
-	if err := errors.Join(d.checkAccount(p.From), nameErr, toErr, memoErr); err != nil {
+	if err := errors.Join(d.checkAccount(p.From), nameErr, toErr, amountErr, memoErr); err != nil {
 		return nil, invalid(err)
 	}
 
-	asset := cmp.Or(strings.TrimSpace(p.Asset), api.AssetPOS)
-	written := amounts.WrittenPart{From: p.From, To: to, Amount: strings.TrimSpace(p.Amount), Asset: asset, Memo: memo}
-	part, err := amounts.NewCatalog(d.Nodes()).Part(ctx, written)
-	if err != nil {
-		return nil, d.Explain(ctx, err)
+	part := chain.Part{From: p.From, To: to, Asset: asset.ID, Amount: amount, Memo: memo}
+	if err := part.Check(); err != nil {
+		return nil, invalid(err)
 	}
 	tx := chain.Tx{From: p.From}
 	payer.SetPayments(&tx, []chain.Part{part})

@@ -76,6 +76,8 @@ func TestAWrongFormComesBackWithItsErrors(t *testing.T) {
 
 	o.shows(o.post("/pay", o.payment("invoice-17", "the mill", "5")), http.StatusUnprocessableEntity,
 		`is spelt "The mill"`, `value="the mill"`, `value="invoice-17"`, euro+`" selected`)
+	o.shows(o.post("/pay", o.payment(" ", "the mill", "0")), http.StatusUnprocessableEntity,
+		"the name is missing", `is spelt "The mill"`, "the amount of "+euro+" is 0")
 	o.shows(o.upload("/upload", "run-1", "payee,amount\nThe mill,5\nThe mill,ten\nThe mill,1.234\n"), http.StatusUnprocessableEntity,
 		">line 3: ", ">line 4: ", `value="run-1"`)
 	o.shows(o.upload("/upload", "run-1", "payee,amount\nalice.pem,5\n"), http.StatusUnprocessableEntity, "neither an address nor a name")
