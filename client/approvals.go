@@ -32,7 +32,7 @@ func (n *Network) Propose(ctx context.Context, name string, d Deal, validFor tim
 
 	file, err := n.propose(ctx, o, validFor)
 	if err != nil {
-		return nil, fmt.Errorf("propose %s: %w", name, err)
+		return nil, fmt.Errorf("propose %s: %w", name, withoutForeignCause(ctx, err))
 	}
 	return file, nil
 }
@@ -48,7 +48,7 @@ func (n *Network) ProposeCancellation(ctx context.Context, name string, account 
 
 	file, err := n.propose(ctx, o, 0)
 	if err != nil {
-		return nil, fmt.Errorf("propose to cancel %s: %w", name, err)
+		return nil, fmt.Errorf("propose to cancel %s: %w", name, withoutForeignCause(ctx, err))
 	}
 	return file, nil
 }
@@ -141,6 +141,13 @@ type ApproveOptions struct {
 //
 // It signs whatever the file says, so check file.Tx and its Payments first.
 func (n *Network) Approve(
+	ctx context.Context, signer crypto.Signer, file *approval.File, options ApproveOptions,
+) ([]chain.Missing, error) {
+	missing, err := n.approve(ctx, signer, file, options)
+	return missing, withoutForeignCause(ctx, err)
+}
+
+func (n *Network) approve(
 	ctx context.Context, signer crypto.Signer, file *approval.File, options ApproveOptions,
 ) ([]chain.Missing, error) {
 	key, err := keyOf(signer)

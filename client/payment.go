@@ -369,8 +369,7 @@ func (p *payment) raiseFee(ctx context.Context, s *stored) (*stored, error) {
 // unknown marks an error as one after which the payment may have happened. It hides the code of a node's refusal, which
 // a caller would take for the outcome, and the result of another payment with which the context was cancelled.
 func unknown(err error) error {
-	isResult := errors.Is(err, ErrCancelled) || errors.Is(err, ErrOtherPayment) || errors.Is(err, ErrPaid)
-	if client.Refused(err) || isResult {
+	if client.Refused(err) || isVerdict(err) {
 		return fmt.Errorf("%w: %v", ErrOutcomeUnknown, err)
 	}
 	return fmt.Errorf("%w: %w", ErrOutcomeUnknown, err)

@@ -77,7 +77,7 @@ func (n *Network) payWithNonce(ctx context.Context, key signingKey, o *order, bo
 	defer call.nonces.release(call)
 
 	receipt, err := call.run(ctx)
-	return receipt, call.delay.explain(err)
+	return receipt, call.delay.explain(withoutForeignCause(ctx, err))
 }
 
 func (n *Network) payWithTicket(

@@ -60,7 +60,7 @@ func (c *ticketCall) run(ctx context.Context) (*Receipt, error) {
 	if err == nil && !c.wasOpen && !c.cancels {
 		reportEarlier(ctx, *receipt)
 	}
-	return receipt, c.delay.explain(err)
+	return receipt, c.delay.explain(withoutForeignCause(ctx, err))
 }
 
 // settle repeats rounds until one decides. Each reads the ticket's record first, so that no refusal is reported for a
