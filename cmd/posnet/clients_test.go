@@ -4,11 +4,16 @@ package main
 
 import (
 	"bufio"
+	"net/http/httptest"
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
+
+	"github.com/posnet/posnet/hack/testing/httpapitest"
+	"github.com/posnet/posnet/node/httpapi"
 )
 
 // The shops in TypeScript and Python do what the one in Go does. make clients-test builds the first and finds a Python for the second.
@@ -26,6 +31,27 @@ func TestClientsThatAreKilledPayAndCountOnce(t *testing.T) {
 		t.Parallel()
 		sellsOnce(t, many, pythonShop(t))
 	})
+}
+
+func TestClientsInTypeScriptReportAWrongFlagOfTheShopInOneLine(t *testing.T) {
+	t.Parallel()
+	shop := typeScriptShop(t)
+	server, err := httpapi.New(httpapitest.NewVersion3(t), httpapi.Options{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	node := httptest.NewServer(server.Handler())
+	defer node.Close()
+	keyFile := filepath.Join(t.TempDir(), "shop.pem")
+	address(t, keyFile)
+
+	for _, c := range []struct{ asset, price, want string }{{"EURB", "1", "EURB"}, {"EURB.1.0", "1", "asset"}, {"POS", "ten", "ten"}} {
+		flags := []string{"--nodes", node.URL, "--key-file", keyFile, "--data", t.TempDir(), "--asset", c.asset, "--price", c.price}
+		out, err := exec.CommandContext(t.Context(), shop.program[0], slices.Concat(shop.program[1:], flags)...).CombinedOutput()
+		if said := string(out); err == nil || strings.Count(said, "\n") != 1 || !strings.Contains(said, c.want) {
+			t.Errorf("--asset %s --price %s: got %v and %q, want a failure with one line about %q", c.asset, c.price, err, said, c.want)
+		}
+	}
 }
 
 func typeScriptShop(t *testing.T) exampleShop {

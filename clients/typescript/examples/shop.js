@@ -13,6 +13,11 @@ import { connect, Key, parseUnits } from "@posnet/client";
 const orderNumber = /^order-[0-9]+$/;
 const refundPrefix = "refund-";
 
+process.on("uncaughtException", (error) => {
+  console.error(error.message);
+  process.exit(1);
+});
+
 const { values: flags } = parseArgs({
   options: {
     nodes: { type: "string", default: process.env.POSNET_CONNECTION_DIR ? "" : "http://127.0.0.1:8050" },
@@ -22,10 +27,7 @@ const { values: flags } = parseArgs({
     data: { type: "string", default: "shop-data" },
   },
 });
-if (!flags.asset || !flags.price) {
-  console.error("give --asset and --price, such as --asset EURB.812.3 --price 12.50");
-  process.exit(1);
-}
+if (!flags.asset || !flags.price) throw new Error("give --asset and --price, such as --asset EURB.812.3 --price 12.50");
 
 const key = Key.fromPEM(await readFile(flags["key-file"], "utf8"));
 const urls = flags.nodes ? flags.nodes.split(",") : []; // none: those of the connection directory
