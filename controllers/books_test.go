@@ -75,6 +75,23 @@ func TestCurrentBooksCauseNoWriteOfTheirOwnAndFollowAPayment(t *testing.T) {
 	}
 }
 
+func TestBooksFollowAPaymentThatTheStatusPassesForAnotherReason(t *testing.T) {
+	t.Parallel()
+	w := newCurrentBooks(t)
+	anotherWrite := func() {
+		w.edit(func(*v1alpha1.PoSNetwork) {})
+		w.wait(time.Second)
+	}
+	anotherWrite()
+
+	w.paidAt = w.height() + 1
+	anotherWrite()
+	w.wait(15 * time.Second)
+	if got := w.network().Status.Exports[0].Height; got < int64(w.paidAt) {
+		t.Errorf("after a payment in block %d, the export is at %d", w.paidAt, got)
+	}
+}
+
 func TestARestartChangesNoStateAndALongAbsenceShowsItsLag(t *testing.T) {
 	t.Parallel()
 	w := newCurrentBooks(t)

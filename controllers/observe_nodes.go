@@ -104,8 +104,7 @@ func (r *Reconciler) queryChain(ctx context.Context, o *observation) error {
 // fails is repeated by the next reconcile.
 func (r *Reconciler) observeTransactions(ctx context.Context, o *observation) error {
 	status, m := &o.net.Status, r.memoryOf(o.net)
-	justWritten := status.HeightTime != nil && r.Now().Sub(status.HeightTime.Time) < busyHeightInterval
-	if o.chain == nil || o.chain.host == "" || justWritten {
+	if o.chain == nil || o.chain.host == "" {
 		return nil
 	}
 

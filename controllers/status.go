@@ -21,11 +21,12 @@ import (
 )
 
 // writeStatus writes the next status if it has changed, and then emits the events for its conditions. With
-// newTransactions, a new height is enough of a change.
+// newTransactions, a new height is enough of a change, unless one was just written.
 func (r *Reconciler) writeStatus(
 	ctx context.Context, n *v1alpha1.PoSNetwork, next *v1alpha1.PoSNetworkStatus, newTransactions bool,
 ) error {
-	heightDue := newTransactions && next.Height != n.Status.Height
+	justWritten := n.Status.HeightTime != nil && r.Now().Sub(n.Status.HeightTime.Time) < busyHeightInterval
+	heightDue := newTransactions && !justWritten && next.Height != n.Status.Height
 	if !heightDue && !r.statusChanged(&n.Status, next) {
 		return nil
 	}
