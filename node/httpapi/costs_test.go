@@ -1,3 +1,5 @@
+//go:build !race
+
 package httpapi_test
 
 import (
@@ -83,6 +85,7 @@ func (w *world) allocated(method, path, body string) uint64 {
 	return least
 }
 
+// The race detector makes pools drop their values at random, so it leaves this file out.
 func TestASmallAnswerCostsTheSameAmongTenTimesThePayments(t *testing.T) { // measures memory: not in parallel
 	const slack = 4 << 10 // for a longer proof; the larger block has 150 KB more
 	few, many := newBusyWorld(t, 100), newBusyWorld(t, 1000)
