@@ -151,6 +151,7 @@ func (w *payers) block(n int) {
 	w.must(r.cfg.Store.Commit(r.changesOf(final)))
 	r.prevSet = r.tip.set
 	r.tip = tip{height: h.Height, hash: cert.BlockHash, time: h.Time, cert: cert, params: out.Params, seed: out.System.Seed, set: out.Next, pending: out.Pending}
+	r.tip.version = h.Version // a block of no known version is not packed
 }
 
 // usage is what there is of each kind when all has come to rest.
