@@ -68,6 +68,12 @@ The invitation of a recovered chain includes its recovery records, which only a 
 				"and list them in spec.guests, or in the file guests of --live-dir")
 		}
 
+		for _, peer := range in.Peers {
+			if hasPeerPortWithoutID(peer) {
+				cli.Warn(cmd, fmt.Sprintf(peerPortWarning, peer))
+			}
+		}
+
 		// Last, because a lookup may take many seconds.
 		if allPrivate(ctx, in.Peers, lookup) {
 			cli.Warn(cmd, privatePeersWarning)
