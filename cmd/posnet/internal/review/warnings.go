@@ -18,7 +18,7 @@ func Warnings(
 	case chain.TxDeal:
 		return append(POSWarnings("deal", tx.From, tx.Payments(), reader), lookalikeWarnings(ctx, nodes, catalog, tx)...), nil
 	case chain.TxKeys:
-		return keysWarnings(ctx, nodes, tx)
+		return keysWarnings(ctx, nodes, tx, reader)
 	}
 	return nil, nil
 }
@@ -47,7 +47,7 @@ func POSWarnings(subject string, sender chain.Address, parts []chain.Part, reade
 		"version 3 does not notice POS from a deal: %s", subject, firstOf(unaware, 1), remedy)}
 }
 
-func keysWarnings(ctx context.Context, nodes *client.Client, tx *chain.Tx) ([]string, error) {
+func keysWarnings(ctx context.Context, nodes *client.Client, tx *chain.Tx, reader audience.Audience) ([]string, error) {
 	change, err := tx.KeysChange()
 	if err != nil {
 		return nil, err
@@ -60,14 +60,15 @@ func keysWarnings(ctx context.Context, nodes *client.Client, tx *chain.Tx) ([]st
 	var warnings []string
 	keys := change.Keys
 	if keys.Admin == uint64(len(keys.Keys)) {
-		warnings = append(warnings, "one lost key would be final: every key is needed to change the keys again. "+
-			"List more keys than --admin needs")
+		remedy := reader.Choose("List more keys than --admin needs", "Ask for a change that lists a spare key")
+		warnings = append(warnings, "one lost key would be final: every key is needed to change the keys again. "+remedy)
 	}
 
 	ownKeySuffices := keys.Pay == 1 && keys.Has(tx.To)
 	if account.Stake.Bonded > 0 && !ownKeySuffices {
+		needed := reader.Choose("--need 1 and that key listed", "that key to suffice")
 		warnings = append(warnings, fmt.Sprintf("%s has stake, and its own key alone will not sign for it any more. "+
-			"If it is the treasury of a PoSNetwork, the operator needs --need 1 and that key listed", tx.To))
+			"If it is the treasury of a PoSNetwork, the operator needs %s", tx.To, needed))
 	}
 	return warnings, nil
 }

@@ -225,6 +225,13 @@ func TestErrorsNameWhatAClerkCanDoAndNoFlag(t *testing.T) {
 	}
 }
 
+func TestAChangeOfKeysWarnsAnApproverWithoutAFlag(t *testing.T) {
+	t.Parallel()
+	o := newOffice(t)
+	change := o.propose("keys-2027", "keys", "alice.pem", "carol.pem", "--need", "2")
+	o.shows(o.get(token, change), http.StatusOK, "to change the keys again. Ask for a change that lists a spare key")
+}
+
 func TestARunNamesWhatAClerkCanDoAndNoCommand(t *testing.T) {
 	t.Parallel()
 	o := newOffice(t)
