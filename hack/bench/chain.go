@@ -76,7 +76,8 @@ func (b *bench) run(ctx context.Context) (*figure.Report, error) {
 			return r, fmt.Errorf("round %d of %s: %w (logs in %s)", t.round, t.system, err, b.w.Records)
 		}
 		r.Runs = append(r.Runs, one)
-		b.tell.note(fmt.Sprintf("%.0f final a second, p50 %.0f ms, one at a time %.1f ms", one.Peak.TxPerSecond(), one.Peak.P50, one.IdleP50))
+		b.tell.note(fmt.Sprintf("%.0f final a second, p50 %.0f ms, one at a time %.1f ms",
+			one.Peak.TxPerSecond(), one.Peak.P50, one.IdleP50))
 	}
 	b.tell.prefix = ""
 	return r, nil

@@ -78,7 +78,8 @@ func declarePayments(f *flag.FlagSet) benchmark {
 		"`time` for which 100 callers pay; the other loads take between half and four times as long")
 	choicesVar(f, &s.Clients, "clients", payments.Clients, "the `clients` of the part clients")
 	listVar(f, &s.Callers, "callers", []int{1, 8, 100}, bounds{1, 1000}.parse, "`numbers` of concurrent callers of the part clients")
-	numberVar(f, &s.Payments, "payments", 10_000, bounds{1, 1_000_000}, "`number` of transfers, and of payments, in a round of the part cost")
+	numberVar(f, &s.Payments, "payments", 10_000, bounds{1, 1_000_000},
+		"`number` of transfers, and of payments, in a round of the part cost")
 	numberVar(f, &s.Later, "later", 60_000, bounds{1, 10_000_000}, "`number` of payments after the period of the statement")
 	numberVar(f, &s.Accounts, "accounts", 20_000, accountBounds, "`number` of accounts of the part memory")
 	durationVar(f, &s.Idle, "idle", 30*time.Second, 0,

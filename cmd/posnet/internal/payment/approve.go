@@ -19,9 +19,9 @@ func approveCommand(s *txFlags) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "approve FILE|LINK [COPY ...]",
 		Short: "Approve what waits in a file or at a desk, and send it if complete",
-		Long: `Show the transaction or the whole run in a file that --out has written, ask at a terminal, and add your approval to the file if
-it is needed. Approvals by keys that do not count any more are dropped. A complete file is sent, which needs no key. A run is sent
-deal by deal, and the command waits for each.
+		Long: `Show the transaction or the whole run in a file that --out has written, ask at a terminal, and add your approval
+to the file if it is needed. Approvals by keys that do not count any more are dropped. A complete file is sent, which needs no key.
+A run is sent deal by deal, and the command waits for each.
 
 With a link, the request is decoded on this machine, and your approval is stored at the desk. The desk sends a complete request,
 and with --wait this command does too. The token is POSNET_DESK_TOKEN, and the desk must be named by --desk or in POSNET_DESKS.

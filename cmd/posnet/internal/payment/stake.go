@@ -20,6 +20,12 @@ import (
 // feesToKeep is for how many transactions a staker should keep POS.
 const feesToKeep = 10
 
+// Parts of the messages about protocol version 1.
+const (
+	stakeNeverLeaves = "this network has protocol version 1, in which stake never leaves"
+	seeUpgrade       = `see "Upgrade the protocol" in docs/upgrading.md`
+)
+
 func fillStake(ctx context.Context, s *session, a *api.Account, _ []*outbox.Entry, tx *chain.Tx) error {
 	if err := awaitRegistration(ctx, s, a, tx); err != nil {
 		return err
@@ -55,7 +61,7 @@ func warnOfStake(ctx context.Context, s *session, a *api.Account, tx *chain.Tx) 
 	balance, cost := uint64(a.Balance), tx.Amount+tx.Fee
 	switch {
 	case a.Protocol < 2:
-		s.warn("this network has protocol version 1, in which stake never leaves; it can be taken back after an upgrade: see \"Upgrade the protocol\" in docs/upgrading.md")
+		s.warn("%s; it can be taken back after an upgrade: %s", stakeNeverLeaves, seeUpgrade)
 	case balance >= cost && balance-cost < feesToKeep*tx.Fee:
 		s.warn("%s POS stay in your balance. 'posnet tx unstake' and 'posnet tx collect' cost a fee of %s POS each, which is taken from there: keep a little",
 			chain.FormatPOS(balance-cost), chain.FormatPOS(tx.Fee))
@@ -245,7 +251,7 @@ func needVersion2(a *api.Account) error {
 	if a.Protocol >= 2 {
 		return nil
 	}
-	return fmt.Errorf("this network has protocol version 1, in which stake never leaves and nothing is decided: see \"Upgrade the protocol\" in docs/upgrading.md")
+	return fmt.Errorf("%s and nothing is decided: %s", stakeNeverLeaves, seeUpgrade)
 }
 
 func enterCommand(s *txFlags) *cobra.Command {
