@@ -8,6 +8,7 @@ import http.client
 import io
 import socket
 import ssl
+import urllib.parse
 import urllib.request
 import weakref
 from collections.abc import Callable
@@ -57,7 +58,7 @@ class Connections:
                 if has_body:
                     raise
 
-        sock = limit.run(lambda: _connect(request.host, context, limit))  # the lookup of a name has no timeout
+        sock = _connect(request.host, context, limit)
         return self._use(sock, request, context, limit, read)
 
     def close(self) -> None:
@@ -113,21 +114,15 @@ class _Stream(io.RawIOBase):
         return True
 
     def readinto(self, buffer: Any) -> int:
-        self._set_timeout()
+        _set_timeout(self._sock, self._limit)
         return self._sock.recv_into(buffer)
 
     def sendall(self, data: bytes) -> None:
         rest = memoryview(data)
         while rest:
-            self._set_timeout()
+            _set_timeout(self._sock, self._limit)
             sent = self._sock.send(rest)
             rest = rest[sent:]
-
-    def _set_timeout(self) -> None:
-        seconds = self._limit.remaining()
-        if seconds == 0:
-            raise TimeoutError("no answer in time")
-        self._sock.settimeout(seconds)
 
 
 def _write(stream: Any, request: urllib.request.Request) -> None:
@@ -138,12 +133,22 @@ def _write(stream: Any, request: urllib.request.Request) -> None:
 
 
 def _connect(host: str, context: ssl.SSLContext | None, limit: Deadline) -> socket.socket:
-    timeout = limit.remaining() + 0.1
-    connection = (
-        http.client.HTTPSConnection(host, timeout=timeout, context=context)
-        if context
-        else http.client.HTTPConnection(host, timeout=timeout)
-    )
+    address = urllib.parse.urlsplit("//" + host)
+    name = address.hostname or ""
+    port = address.port or (http.client.HTTPS_PORT if context else http.client.HTTP_PORT)
+    sock = limit.run(lambda: _dial(name, port, limit))  # the lookup of a name has no timeout
+    if not context:
+        return sock
+
+    # The handshake stays on the caller's thread. A thread that has used OpenSSL takes one of its locks as it ends, and
+    # the child of a fork at that moment would wait for that lock forever.
+    with sock:  # wrap_socket takes its descriptor
+        _set_timeout(sock, limit)
+        return context.wrap_socket(sock, server_hostname=name)
+
+
+def _dial(name: str, port: int, limit: Deadline) -> socket.socket:
+    connection = http.client.HTTPConnection(name, port, timeout=limit.remaining() + 0.1)
     try:
         connection.connect()
         if limit.passed():
@@ -152,6 +157,13 @@ def _connect(host: str, context: ssl.SSLContext | None, limit: Deadline) -> sock
         connection.close()
         raise
     return connection.sock
+
+
+def _set_timeout(sock: socket.socket, limit: Deadline) -> None:
+    seconds = limit.remaining()
+    if seconds == 0:
+        raise TimeoutError("no answer in time")
+    sock.settimeout(seconds)
 
 
 def _is_open(sock: socket.socket) -> bool:

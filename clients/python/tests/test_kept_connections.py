@@ -6,10 +6,12 @@ import os
 import select
 import socket
 import ssl
+import subprocess
+import sys
 import threading
 import urllib.request
-import warnings
 from collections.abc import Callable
+from pathlib import Path
 from typing import Any
 from unittest import mock
 
@@ -23,6 +25,20 @@ from .fixtures import GENESIS, SENDER
 from .kept_server import Exchange, KeptServer
 from .test_connection import ACCOUNT, Case, Server, certificate
 from .threads import PATIENCE
+
+FORKING = """
+import os, signal, sys, posnet
+
+net = posnet.connect(connection_dir=sys.argv[1], timeout=600)
+child = os.fork()
+if child == 0:
+    signal.alarm(600)
+    net.account(sys.argv[2], timeout=600)
+    os._exit(0)
+
+assert os.waitpid(child, 0)[1] == 0
+net.account(sys.argv[2], timeout=600)
+"""
 
 
 class Scene(Case):
@@ -126,19 +142,31 @@ class Keeping(Scene):
         self.assertEqual(sock.fileno(), -1)
 
     def test_the_child_of_a_fork_opens_its_own_connection_and_leaves_that_of_its_parent_open(self) -> None:
-        net = self.connect({"ca.crt": self.secure(), "url": self.server.url})
-        with warnings.catch_warnings():
-            warnings.simplefilter("ignore", DeprecationWarning)  # the server has threads
-            child = os.fork()
-        if child == 0:
-            try:
-                net.account(SENDER, timeout=PATIENCE)
-            finally:
-                os._exit(0)
-
-        os.waitpid(child, 0)
-        net.account(SENDER)
+        directory = self.directory_with({"ca.crt": self.secure(), "url": self.server.url})
+        # In this process, a thread of the server could hold a lock of OpenSSL at the moment of the fork.
+        command = [sys.executable, "-B", "-c", FORKING, str(directory), SENDER]
+        subprocess.run(command, cwd=Path(__file__).parent.parent, check=True)
         self.assertEqual((len(self.server.exchanges), len(self.server.connections)), (3, 2))
+
+    def test_the_handshake_runs_on_the_thread_of_the_caller(self) -> None:
+        wrap_socket = ssl.SSLContext.wrap_socket
+        threads = []
+
+        def record(context: ssl.SSLContext, *args: Any, **options: Any) -> ssl.SSLSocket:
+            if not options.get("server_side"):
+                threads.append(threading.current_thread())
+            return wrap_socket(context, *args, **options)
+
+        with mock.patch.object(ssl.SSLContext, "wrap_socket", record):
+            self.connect({"ca.crt": self.secure(), "url": self.server.url})
+        self.assertEqual(threads, [threading.current_thread()])
+
+    def test_a_handshake_without_an_answer_ends_at_the_deadline(self) -> None:
+        with socket.create_server(("127.0.0.1", 0)) as silent:
+            node = Endpoint(f"https://127.0.0.1:{silent.getsockname()[1]}", Setting(""), Trust(Setting("")))
+            with self.assertRaises(NoAnswer) as raised:
+                node.request("/txs", b"{}", Deadline(0.2))
+        self.assertFalse(raised.exception.delivered)
 
     def test_a_connection_ends_with_the_trust_in_its_authority(self) -> None:
         net = self.connect({"ca.crt": self.secure(), "url": self.server.url})
