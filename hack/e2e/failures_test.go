@@ -21,6 +21,7 @@ import (
 
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/node/chain"
+	"github.com/posnet/posnet/node/httpapi/api"
 	"github.com/posnet/posnet/node/keys"
 )
 
@@ -189,7 +190,7 @@ func (n *network) fill(ordinal int) (empty func()) {
 // copySigns runs a validator from a copy of its volume while it is away itself, as after a restore that nobody should do.
 func copySigns(n *network, p *prometheus) {
 	goOn := n.pause(last)
-	n.signs(last, false)
+	paused := n.awaitValidator(last, "is offline", func(v api.Validator) bool { return !v.Online })
 	dir := filepath.Join(n.t.TempDir(), "node")
 	must(n.t, inCluster(n.t.Context(), "cp", "-a", filepath.Join(smallDisk(last), "node"), dir))
 	var peers []string
@@ -206,7 +207,8 @@ func copySigns(n *network, p *prometheus) {
 	var said bytes.Buffer
 	twin.Stdout, twin.Stderr = &said, &said
 	must(n.t, twin.Start())
-	n.signs(last, true)
+	// Being online proves no signature, and a certificate may omit the copy's votes. A block of its own stays in the chain.
+	n.awaitValidator(last, "has forged a block", func(v api.Validator) bool { return v.Forged > paused.Forged })
 	n.reaches(0, n.height(0)+5)
 	end()
 	_ = twin.Wait()
@@ -219,22 +221,24 @@ func copySigns(n *network, p *prometheus) {
 	p.fires()
 }
 
-// signs waits until the others see votes of a validator, or none any more.
-func (n *network) signs(ordinal int, wanted bool) {
+// awaitValidator waits until what node 0 says of a validator satisfies a condition, and returns it.
+func (n *network) awaitValidator(ordinal int, what string, satisfies func(api.Validator) bool) (found api.Validator) {
 	n.t.Helper()
 	c, who := n.node(0), n.get().Status.Validators[ordinal].Address
-	eventually(n.t, fmt.Sprintf("votes of validator %d are there: %t", ordinal, wanted), func(ctx context.Context) error {
+	eventually(n.t, fmt.Sprintf("validator %d %s", ordinal, what), func(ctx context.Context) error {
 		all, err := c.Validators(ctx, 0)
 		if err != nil {
 			return err
 		}
 		for _, v := range all.Validators {
-			if v.Address.String() == who && v.Online == wanted {
+			if v.Address.String() == who && satisfies(v) {
+				found = v
 				return nil
 			}
 		}
 		return errors.New("not yet")
 	})
+	return found
 }
 
 // well waits until all is as it should be, and no alert is left.
