@@ -28,10 +28,10 @@ func TestBlocksGrowByADecision(t *testing.T) {
 	for nonce := uint64(last); nonce >= 2; nonce-- { // the first comes last: then all are ready at once
 		network.sign(0, chain.Tx{Kind: chain.TxTransfer, Nonce: nonce, To: network.genesis.Validators[0].Address, Amount: 1, Memo: make([]byte, 128)}, "")
 	}
-	var a struct{ Nonce uint64 }
+	var a struct{ Nonce, Height uint64 }
 	network.eventually("all are final", func() bool {
 		network.get(0, "accounts/"+chain.Address(network.faucet.Public()).String(), &a)
-		return a.Nonce == last
+		return a.Nonce == last && network.height(0) >= a.Height // the account is a moment ahead of the status
 	})
 	largest := 0
 	for height := uint64(1); height <= network.height(0); height++ {
