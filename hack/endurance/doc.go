@@ -11,8 +11,8 @@
 //
 // The test checks:
 //
-//   - Progress. No node executes more than a few blocks in one round. The chain grows while a node is down, the node
-//     then catches up, and all pools are empty at the end.
+//   - Progress. In one round, no node executes more than a few blocks and one batch of fetched ones. The chain grows
+//     while a node is down, the node then catches up, and all pools are empty at the end.
 //   - Outcomes. Each transaction is final exactly once, at the height that its sender was told. Otherwise the sender
 //     was told an expected reason, and the chain does not have it. Another node may still hold a refused transaction,
 //     so the sender cancels its ticket, as docs/client-rules.md advises. The chain has no transaction without a sender in the test.

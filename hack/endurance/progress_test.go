@@ -5,12 +5,13 @@ package endurance
 import (
 	"time"
 
+	"github.com/posnet/posnet/node/catchup"
 	"github.com/posnet/posnet/node/pause"
 )
 
 // maxExecutions is more than a node needs in one round: it tries its pool, forges a block or executes a draft and a
-// proposal, and executes the decided block.
-const maxExecutions = 16
+// proposal, and executes the decided block. If it catches up, it executes a batch of blocks before it commits them.
+const maxExecutions = 16 + catchup.BatchBlocks
 
 // position is where a process is in the consensus.
 type position struct {
