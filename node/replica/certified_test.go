@@ -39,6 +39,12 @@ func history(t *testing.T, height uint64) []certified {
 	m, err := boot(newDisk(t), newRecorder(), true)
 	must(t, err)
 	must(t, m.reach(height))
+	return closeWithBlocks(t, m, height)
+}
+
+// closeWithBlocks closes a machine, and returns its blocks up to a height.
+func closeWithBlocks(t *testing.T, m *machine, height uint64) []certified {
+	t.Helper()
 	out := make([]certified, height)
 	for i := range out {
 		raw, err := m.store.Block(uint64(i + 1))

@@ -85,10 +85,12 @@ func (r *Replica) write(first *finalBlock, following []Fetched) ([]*finalBlock, 
 	start := r.cfg.Observer.start()
 	next := func(state *store.Staged) *store.Commit {
 		defer func() { start = r.cfg.Observer.start() }() // an execution is no part of the sync
-		if len(following) == 0 {
+		last := blocks[len(blocks)-1]
+		raisesFee := last.outcome.Params.MinFee > r.tip.params.MinFee // the pool sees only the fee that a group ends with
+		if len(following) == 0 || raisesFee {
 			return nil
 		}
-		r.advance(blocks[len(blocks)-1])
+		r.advance(last)
 		f := r.executeStaged(following[0], state)
 		if f == nil {
 			return nil

@@ -110,6 +110,39 @@ func TestATransactionInALaterBlockOfABatchIsNotReportedAsDropped(t *testing.T) {
 	must(t, m.close())
 }
 
+func TestAFeeThatRisesAndFallsWithinABatchDropsWhatPeersHaveDropped(t *testing.T) {
+	t.Parallel()
+	g := network(func(g *chain.Genesis) { g.Params.Authority = faucet.Public() })
+	low, high := g.Params, g.Params
+	high.MinFee = 2*low.MinFee + 1
+	add := func(m *machine, tx chain.Tx) {
+		t.Helper()
+		tx.From, tx.ValidUntil = faucet.Public(), 1<<50
+		_, err := m.replica.Pool().Add(chain.Encode(&chain.SignedTx{Tx: tx, Signature: faucet.Sign(chain.TxMessage(g.Hash(), &tx))}))
+		must(t, err)
+		m.replica.PoolChanged()
+	}
+
+	forger, err := bootInto(g, newDisk(t), newRecorder(), true)
+	must(t, err)
+	add(forger, chain.Tx{Kind: chain.TxDecide, Nonce: 1, Fee: high.MinFee, Payload: chain.ParamsPayload(&low, &high)})
+	must(t, forger.reach(1))
+	add(forger, chain.Tx{Kind: chain.TxDecide, Nonce: 2, Fee: high.MinFee, Payload: chain.ParamsPayload(&high, &low)})
+	must(t, forger.reach(2))
+	blocks := closeWithBlocks(t, forger, 2)
+
+	follower, err := bootInto(g, newDisk(t), newRecorder(), false)
+	must(t, err)
+	add(follower, chain.Tx{Kind: chain.TxTransfer, Nonce: 4, To: account.Public(), Amount: 1, Fee: low.MinFee}) // after a gap
+	for follower.height() < 2 {
+		must(t, follower.fetch(blocks[follower.height():]))
+	}
+	if left := follower.replica.Pool().Stats().Transactions; left != 0 || len(follower.drops) != 1 {
+		t.Errorf("%d transactions wait, and these were dropped: %v; want the transfer dropped", left, follower.drops)
+	}
+	must(t, follower.close())
+}
+
 func TestAnUnknownOwnSignatureWithinABatchStopsTheValidatorBeforeItsBlockIsStored(t *testing.T) {
 	t.Parallel()
 	blocks := history(t, 3)
