@@ -47,12 +47,15 @@ for (const [path, call] of Object.entries(paths)) {
 test("an aborted call has the last reason of a node", async (t) => {
   const chain = new FakeChain(t);
   const controller = new AbortController();
-  let answers = 0;
-  chain.stall = () => {
-    if (++answers < 2) return { delay: "halted" };
+  // An aborted payment goes on. This one is final with the next answer, so that it sends nothing to a later test's chain.
+  const abortAtSubmission = (path: string) => {
+    if (!path.startsWith("/transactions")) return;
     controller.abort();
     chain.stall = undefined;
-    return {};
+  };
+  chain.stall = () => {
+    chain.before = abortAtSubmission;
+    return { delay: "halted" };
   };
 
   const abortable = { ...wages, ticket: true, signal: controller.signal };
