@@ -45,6 +45,14 @@ func history(t *testing.T, height uint64) []certified {
 // closeWithBlocks closes a machine, and returns its blocks up to a height.
 func closeWithBlocks(t *testing.T, m *machine, height uint64) []certified {
 	t.Helper()
+	blocks := storedBlocks(t, m, height)
+	must(t, m.close())
+	return blocks
+}
+
+// storedBlocks returns the blocks of a machine up to a height.
+func storedBlocks(t *testing.T, m *machine, height uint64) []certified {
+	t.Helper()
 	out := make([]certified, height)
 	for i := range out {
 		raw, err := m.store.Block(uint64(i + 1))
@@ -56,7 +64,6 @@ func closeWithBlocks(t *testing.T, m *machine, height uint64) []certified {
 		must(t, err)
 		must(t, chain.Decode(raw, &out[i].cert, chain.MaxBlockBytes))
 	}
-	must(t, m.close())
 	return out
 }
 

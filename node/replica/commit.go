@@ -2,6 +2,7 @@ package replica
 
 import (
 	"fmt"
+	"slices"
 
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/consensus"
@@ -86,8 +87,7 @@ func (r *Replica) write(first *finalBlock, following []Fetched) ([]*finalBlock, 
 	next := func(state *store.Staged) *store.Commit {
 		defer func() { start = r.cfg.Observer.start() }() // an execution is no part of the sync
 		last := blocks[len(blocks)-1]
-		raisesFee := last.outcome.Params.MinFee > r.tip.params.MinFee // the pool sees only the fee that a group ends with
-		if len(following) == 0 || raisesFee {
+		if len(following) == 0 || r.endsGroup(last.outcome) {
 			return nil
 		}
 		r.advance(last)
@@ -108,6 +108,16 @@ func (r *Replica) write(first *finalBlock, following []Fetched) ([]*finalBlock, 
 	}
 	r.cfg.Observer.synced("store", start)
 	return blocks[:n], nil
+}
+
+// endsGroup reports whether the pool must see the state right after the next block. Otherwise a later block of the group
+// could undo a change, and the pool would keep transactions that its peers have dropped.
+func (r *Replica) endsGroup(next *ledger.Outcome) bool {
+	raisesFee := next.Params.MinFee > r.tip.params.MinFee
+	return raisesFee || slices.ContainsFunc(next.Txs, func(signed *chain.SignedTx) bool {
+		kind := signed.Tx.Kind
+		return kind == chain.TxKeys || kind == chain.TxFreeze || kind == chain.TxTake
+	})
 }
 
 // changesOf is all that the next block changes in the store.

@@ -143,6 +143,37 @@ func TestAFeeThatRisesAndFallsWithinABatchDropsWhatPeersHaveDropped(t *testing.T
 	must(t, follower.close())
 }
 
+func TestAFreezeThatIsLiftedWithinABatchDropsWhatPeersHaveDropped(t *testing.T) {
+	t.Parallel()
+	forger := newBank(t, 1, 0)
+	before := forger.height()
+	unfreeze := chain.Tx{Kind: chain.TxFreeze, To: customer.Public(), Payload: chain.FreezePayload(euro, false)}
+	for _, tx := range []chain.Tx{freezeOfCustomer(), unfreeze} {
+		forger.urgent(faucet, tx)
+		must(t, forger.pay())
+	}
+	blocks := storedBlocks(t, forger.machine, before+2)
+
+	m, err := bootInto(forger.genesis, newDisk(t), newRecorder(), false)
+	must(t, err)
+	follower := &bank{machine: m, t: t}
+	must(t, follower.fetch(blocks[:before]))
+	follower.customerPays()
+	for follower.height() < before+2 {
+		must(t, follower.fetch(blocks[follower.height():]))
+	}
+
+	if len(follower.drops) != 1 {
+		t.Errorf("these were dropped: %v; want the payment", follower.drops)
+	}
+	for _, dropped := range follower.drops {
+		if dropped.why != chain.RefusedFrozen {
+			t.Errorf("the payment was dropped as %s, want %s", dropped.why, chain.RefusedFrozen)
+		}
+	}
+	must(t, follower.close())
+}
+
 func TestAnUnknownOwnSignatureWithinABatchStopsTheValidatorBeforeItsBlockIsStored(t *testing.T) {
 	t.Parallel()
 	blocks := history(t, 3)
