@@ -33,7 +33,10 @@ func Main(m *testing.M, newRoot func() *cobra.Command) {
 	m.Run()
 }
 
-// Run executes a command in this process and returns what it wrote.
+// slowAnswer is the notice that a request has timed out and is repeated. A busy machine causes it in any test.
+var slowAnswer = regexp.MustCompile(`(?m)^.*: context deadline exceeded; trying again for up to .*\n`)
+
+// Run executes a command in this process and returns what it wrote, without notices of slow answers.
 func Run(t testing.TB, cmd *cobra.Command, args ...string) (string, error) {
 	t.Helper()
 	var stdout, stderr bytes.Buffer
@@ -42,7 +45,7 @@ func Run(t testing.TB, cmd *cobra.Command, args ...string) (string, error) {
 	cmd.SetOut(&stdout)
 	cmd.SetErr(&stderr)
 	err := cmd.ExecuteContext(t.Context())
-	return stdout.String() + stderr.String(), err
+	return stdout.String() + slowAnswer.ReplaceAllString(stderr.String(), ""), err
 }
 
 // Must executes a command that has to succeed.

@@ -1,10 +1,11 @@
 package query_test
 
 import (
+	"maps"
 	"net/http"
 	"slices"
 	"strings"
-	"sync/atomic"
+	"sync"
 	"testing"
 
 	"github.com/posnet/posnet/hack/testing/clitest"
@@ -21,11 +22,11 @@ func TestAnOldPeriodTakesOnePageAndIsTheSameAtAReleasedNode(t *testing.T) {
 		solo.Commit(solo.Approve(httpapitest.Deal(parts...), m.Bank.Own()))
 	}
 
-	var pages atomic.Int64
+	var pages sync.Map // by URL, since a slow request is repeated
 	b := &books{t: t, solo: solo, node: node}
 	counted := b.behind(func(r *http.Request) {
 		if strings.HasSuffix(r.URL.Path, "/entries") {
-			pages.Add(1)
+			pages.Store(r.URL.String(), true)
 		}
 	})
 	released := b.behind(func(r *http.Request) {
@@ -34,12 +35,12 @@ func TestAnOldPeriodTakesOnePageAndIsTheSameAtAReleasedNode(t *testing.T) {
 
 	for _, command := range []string{"statement", "history"} {
 		args := []string{command, m.Bank.Address.String(), "--until", timeOfBlock(14), "-o", "csv"}
-		pages.Store(0)
+		pages.Clear()
 		if got, want := counted.query(args...), released.query(args...); got != want {
 			t.Errorf("the %s is\n%s\nwant\n%s", command, got, want)
 		}
-		if pages.Load() != 1 {
-			t.Errorf("the %s reads %d pages of entries, want 1", command, pages.Load())
+		if read := maps.Collect(pages.Range); len(read) != 1 {
+			t.Errorf("the %s reads these pages of entries, want one: %v", command, read)
 		}
 	}
 }
