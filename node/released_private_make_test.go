@@ -24,15 +24,21 @@ type releasedProgram struct {
 	path, dir string
 }
 
-// makeReleasedPrivate has a release write [releasedPrivateData].
-func makeReleasedPrivate(t *testing.T, release string) {
-	version, program := readRelease(t, release)
-	p := releasedProgram{t, program, t.TempDir()}
-	data := filepath.Join(p.dir, "n0")
+// newReleasedProgram returns the program with its data directory, which has keys and tokens.
+func newReleasedProgram(t *testing.T, program string) (p releasedProgram, data string) {
+	p = releasedProgram{t, program, t.TempDir()}
+	data = filepath.Join(p.dir, "n0")
 	tokens := releasedToken + "\n" + releasedReadOnlyToken + " auditor read-only\n"
 	p.must(os.Mkdir(data, 0o700))
 	p.must(os.WriteFile(filepath.Join(data, "api-tokens"), []byte(tokens), 0o600))
 	placeReleasedKeys(t, data, true)
+	return p, data
+}
+
+// makeReleasedPrivate has a release write [releasedPrivateData].
+func makeReleasedPrivate(t *testing.T, release string) {
+	version, program := readRelease(t, release)
+	p, data := newReleasedProgram(t, program)
 
 	paths := []string{"balances", "entries?limit=1000", "params"}
 	for _, name := range []string{"faucet", "account", "acme", "mill", "alice", "bob"} {
@@ -121,9 +127,10 @@ func (p releasedProgram) record(file string, paths []string) {
 }
 
 // startNode returns when the node answers.
-func (p releasedProgram) startNode() (stop func()) {
+func (p releasedProgram) startNode(flags ...string) (stop func()) {
 	cmd := p.command(fmt.Sprintf("node --data-dir n0 --genesis genesis.json --private-chain --upgrade 3@1 "+
 		"--ip 127.0.0.1 --api-port %d --node-port 0 --private-port -1", releasedPrivatePort))
+	cmd.Args = append(cmd.Args, flags...)
 	p.must(cmd.Start())
 	network := testNet{t: p.t}
 	network.eventually("the released node answers", func() bool { return p.command("query params").Run() == nil })

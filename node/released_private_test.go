@@ -133,7 +133,8 @@ func includes(t *testing.T, where string, got, want any) {
 			includes(t, fmt.Sprintf("%s[%d]", where, i), list[i], want[i])
 		}
 	default:
-		if cursor, ok := got.(string); ok && strings.HasSuffix(where, "/transactions.resume") {
+		lacksHash := strings.HasSuffix(where, "/transactions.resume") && !strings.Contains(fmt.Sprint(want), "-")
+		if cursor, ok := got.(string); ok && lacksHash {
 			got, _, _ = strings.Cut(cursor, "-") // releases after 0.4.0 add the hash of the last block
 		}
 		if got != want {

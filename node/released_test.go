@@ -30,7 +30,7 @@ import (
 // releasedData names the data directory that a release has written, without its keys: they are seeds of this test. To make one,
 // take the release's directory from `hack/scripts/released.sh --programs`:
 //
-//	POSNET_MAKE_RELEASED=DIRECTORY go test -run Released ./node
+//	POSNET_MAKE_RELEASED=DIRECTORY go test -parallel 1 -run Released ./node
 func releasedData(version string) string { return "testdata/data-" + version + ".tar.gz" }
 
 // recorded is what the release itself reported about the chain in the directory.

@@ -2,8 +2,8 @@ apiVersion: v2
 name: posnet
 description: The posnet operator, which runs proof-of-stake networks on Kubernetes
 type: application
-version: 0.4.0
-appVersion: 0.4.0
+version: 0.5.0
+appVersion: 0.5.0
 # Where it can work; "-0" lets the versions of vendors in, such as v1.32.4-gke.100. What it is tested on is below.
 kubeVersion: ">=1.30.0-0"
 annotations:

@@ -110,7 +110,8 @@ func (r release) commandLine(t *testing.T, n *network, receiver string) string {
 
 	transfer := []string{"tx", "transfer", receiver, "1.5", "--key-file", n.faucet, "--wait"}
 	if r.version != first {
-		transfer = append(transfer, "--once", "order")
+		// Since 0.5.0 a name implies a ticket, so programs that share the faucet need different names.
+		transfer = append(transfer, "--once", "order-"+receiver)
 		posnet(transfer...)
 	}
 	posnet(transfer...)
@@ -156,8 +157,8 @@ const net = await connect([node]);
 const key = Key.fromPEM(readFileSync(keyFile, "utf8"));
 const stored = new Map();
 const outbox = { get: (name) => stored.get(name) ?? null, put: (name, signed) => void stored.set(name, signed) };
-await net.pay(key, { to, amount: "1.5", once: "order" }, outbox);
-await net.pay(key, { to, amount: "1.5", once: "order" }, outbox);
+await net.pay(key, { to, amount: "1.5", once: "order-" + to }, outbox);
+await net.pay(key, { to, amount: "1.5", once: "order-" + to }, outbox);
 const amounts = [];
 for await (const row of net.history(to)) amounts.push(row.tx.amount);
 if (amounts.join() !== "1500000") throw new Error("the history has the amounts " + amounts);
@@ -193,7 +194,7 @@ import pay
 node, key_file, to, database = sys.argv[1:]
 db = pay.open_database(database)
 for _ in range(2):
-    pay.pay([node], db, pay.load_key(key_file), "order", to, pay.parse_amount("1.5"), "")
+    pay.pay([node], db, pay.load_key(key_file), "order-" + to, to, pay.parse_amount("1.5"), "")
 history = pay.ask([node], "/accounts/" + to + "/transactions")["transactions"]
 assert [row["tx"]["amount"] for row in history] == ["1500000"], history
 print(pay.ask([node], "/accounts/" + to)["balance"])

@@ -46,7 +46,7 @@ func run(ctx context.Context, node, keyFile, receiver string) error {
 
 	box := outbox{}
 	for range 2 {
-		if _, err := network.Pay(ctx, key, "order", client.Payment{To: to, Amount: 1_500_000}, box); err != nil {
+		if _, err := network.Pay(ctx, key, "order-"+to.String(), client.Payment{To: to, Amount: 1_500_000}, box); err != nil {
 			return err
 		}
 	}
