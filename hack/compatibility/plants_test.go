@@ -14,6 +14,9 @@ const (
 	crdFile       = "config/crd/posnet.dev_posnetworks.yaml"
 	valuesSchema  = "charts/posnet/values.schema.json"
 	valuesFile    = "charts/posnet/values.yaml"
+	deskRoutes    = "cmd/posnet/internal/desk/server/routes.go"
+	deskJSON      = "cmd/posnet/internal/deskapi/deskapi.go"
+	requestFormat = "cmd/posnet/internal/request/format.go"
 	typeScript    = "clients/typescript/src/"
 	python        = "clients/python/pay.py"
 )
@@ -86,6 +89,18 @@ var plants = map[string][]plant{
 		{nodeMetrics, `posnet_peers\{direction\}`, "posnet_peers{}",
 			"posnet_peers: no longer supports the label direction"},
 		{operatorMetrics, `_ceremonies_total\{`, "_geneses_total{", "posnet_operator_ceremonies_total: removed"},
+	},
+	"desk": {
+		{deskRoutes, `/\{id\}/reject"`, `/{id}/decline"`, "POST /api/requests/{id}/reject: removed"},
+		{deskRoutes, `"GET (/requests/\{id\}/file")`, `"POST $1`, "GET /requests/{id}/file: removed"},
+		{deskRoutes, `route\("/api/", unknown\)`, `$0; route("GET /api/version", unknown)`, ""},
+		{deskJSON, `json:"paidRows"`, `json:"paid"`, ".paidRows: removed"},
+		{deskJSON, `json:"validUntil"`, `json:"validUntil,string"`, ".validUntil: no longer supports the type integer"},
+		{deskJSON, `json:"requests"`, `json:"requests,omitempty"`, "list.requests: no longer supports readers that require it"},
+		{deskJSON, `json:"message"`, `json:"text"`, "error.message: removed"},
+		{deskJSON, `json:"refusal,omitempty"`, `json:"refusal"`, ""},
+		{deskJSON, `"name_waits"`, `"name_is_open"`, "the error code name_waits: removed"},
+		{requestFormat, `json:"files"`, `json:"deals"`, "request.files: removed"},
 	},
 	"typescript": {
 		{typeScript + "index.ts", `, hashFile \}`, " }", "@posnet/client hashFile: removed"},

@@ -14,6 +14,7 @@ var Surfaces = []Surface{
 	newSurface("crd", readCRD, compareCRD),
 	newSurface("helm", readChart, compareCharts),
 	newSurface("metrics", readMetrics, compareInventories),
+	newSurface("desk", readDesk, compareInventories),
 	newSurface("typescript", readTypeScript, compareInventories),
 	newSurface("python", readPython, compareInventories),
 }
