@@ -9,6 +9,7 @@ import (
 	"go/types"
 	"io"
 	"os"
+	"slices"
 	"strings"
 
 	"golang.org/x/exp/apidiff"
@@ -21,56 +22,80 @@ var stablePackages = []string{
 	"api/v1alpha1", "client", "node/approval", "node/chain", "node/httpapi/api", "node/httpapi/client", "node/keys",
 }
 
-// exportData is the compiler's description of each stable package that a tree has.
+// exportData is the compiler's description of packages, by directory.
 type exportData map[string][]byte
 
-func readPackages(ctx context.Context, tree Tree) (exportData, error) {
-	args := []string{"list", "-export", "-f", "{{.ImportPath}} {{.Export}}"}
-	for _, name := range stablePackages {
-		if tree.has(name) {
-			args = append(args, "./"+name)
-		}
-	}
-	listing, err := tree.run(ctx, "go", args...)
-	if err != nil {
-		return nil, err
-	}
-
-	packages := exportData{}
-	for line := range strings.Lines(string(listing)) {
-		importPath, archive, _ := strings.Cut(strings.TrimSpace(line), " ")
-		data, err := os.ReadFile(archive)
-		if err != nil {
-			return nil, fmt.Errorf("read the export data of %s: %w", importPath, err)
-		}
-		packages[strings.TrimPrefix(importPath, modulePrefix)] = data
-	}
-	return packages, nil
+// goAPI is the stable packages that a tree has, and the packages whose types they expose.
+type goAPI struct {
+	Packages exportData
+	Exposed  exposedTypes
 }
 
-func comparePackages(_ context.Context, released, current exportData) ([]string, error) {
+func readPackages(ctx context.Context, tree Tree) (goAPI, error) {
+	dirs := slices.DeleteFunc(slices.Clone(stablePackages), func(dir string) bool { return !tree.has(dir) })
+	listed, err := listPackages(ctx, tree, dirs)
+	if err != nil {
+		return goAPI{}, err
+	}
+
+	api := goAPI{Packages: exportData{}}
+	var stable []*types.Package
+	for _, dir := range dirs {
+		if err := api.Packages.read(dir, listed); err != nil {
+			return goAPI{}, err
+		}
+		pkg, err := api.Packages.load(dir)
+		if err != nil {
+			return goAPI{}, err
+		}
+		stable = append(stable, pkg)
+	}
+
+	if tree.Version == "0.1.0" || tree.Version == "0.2.0" { // exposed types are stable since 0.3.0
+		return api, nil
+	}
+	api.Exposed = findExposedTypes(stable)
+	for dir := range api.Exposed {
+		if err := api.Packages.read(dir, listed); err != nil {
+			return goAPI{}, err
+		}
+	}
+	return api, nil
+}
+
+func comparePackages(_ context.Context, released, current goAPI) ([]string, error) {
 	var differences []string
-	for name := range released {
-		if current[name] == nil {
+	for name := range released.Packages {
+		if current.Packages[name] == nil {
 			differences = append(differences, name+": removed")
 			continue
 		}
-		before, err := released.load(name)
+		before, err := released.Packages.load(name)
 		if err != nil {
 			return nil, err
 		}
-		after, err := current.load(name)
+		after, err := current.Packages.load(name)
 		if err != nil {
 			return nil, err
 		}
 
 		for _, change := range apidiff.Changes(before, after).Changes {
-			if !change.Compatible {
+			isPromised := slices.Contains(stablePackages, name) || released.Exposed.isAbout(before, change.Message)
+			if isPromised && !change.Compatible {
 				differences = append(differences, name+": "+strings.ReplaceAll(change.Message, modulePrefix, ""))
 			}
 		}
 	}
 	return differences, nil
+}
+
+func (d exportData) read(name string, listed map[string]listedPackage) error {
+	data, err := os.ReadFile(listed[modulePrefix+name].Export)
+	if err != nil {
+		return fmt.Errorf("read the export data of %s: %w", name, err)
+	}
+	d[name] = data
+	return nil
 }
 
 func (d exportData) load(name string) (*types.Package, error) {

@@ -27,6 +27,7 @@ var plants = map[string][]plant{
 	"go": {
 		{"client/follow.go", `\bPosition\(ctx`, "Tip(ctx", "client: (*Network).Position: removed"},
 		{"client/follow.go", `\z`, "\nfunc Added() {}\n", ""},
+		{"node/settlement/ticket.go", `\) Is\(`, ") Matches(", "node/settlement: (*UnreadableTicketError).Is: removed"},
 	},
 	"openapi": {
 		{openAPIFile, `(?m)^  /peers:`, "  /neighbours:", "GET /peers: API path removed"},
