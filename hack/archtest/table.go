@@ -267,7 +267,7 @@ var Table = map[string]Rule{
 	"hack/mutants":              {},
 	"hack/namespaces":           {},
 	"hack/payers":               {May: []string{"client", "node/chain", "node/keys", "node/httpapi/client"}},
-	"hack/testing/...":          {May: []string{"node/...", "cmd/posnet/cli", "internal/recovery"}}, // only tests import them
+	"hack/testing/...":          {May: []string{"node/...", "cmd/posnet/cli", "internal/connection", "internal/recovery"}}, // only tests import them
 	"hack/testing/archivetest":  {May: []string{"node/...", "internal/archive/...", "internal/recovery"}},
 	"hack/testing/scenario":     {May: []string{"api/...", "node/chain"}},
 	"hack/e2e":                  {May: []string{"..."}},

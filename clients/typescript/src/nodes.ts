@@ -5,9 +5,8 @@ import { Endpoint, type Failure } from "./endpoint.js";
 import { hasCode, PosnetError } from "./errors.js";
 import { sleep } from "./time.js";
 
-/** How long a node may take beyond the requested wait, in the first round and at most. */
-const firstGrace = 3_000;
-const longestGrace = 15_000;
+/** How long a node may take beyond the requested wait, in the first round and at most. Only tests change it. */
+export const grace = { first: 3_000, longest: 15_000 };
 /** How long a node may take even if the caller's time is over. */
 const shortestLimit = 250;
 const firstPause = 100;
@@ -137,7 +136,7 @@ export class Nodes {
     const left = request.deadline - Date.now();
     const share = Math.max(this.#all.length > 1 ? left / 2 : left, shortestLimit);
     const wait = Math.floor(Math.min(request.wait ?? 0, share / 2));
-    const limit = Math.ceil(Math.min(wait + Math.min(firstGrace * 2 ** round, longestGrace), share));
+    const limit = Math.ceil(Math.min(wait + Math.min(grace.first * 2 ** round, grace.longest), share));
 
     // A restored chain stays below `minHeight`. Only a request without it lets the nodes answer `cursor_ahead`.
     const anyHeight = request.resumes === true && round >= lastingRounds;

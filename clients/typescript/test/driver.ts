@@ -6,6 +6,8 @@ import { ApprovalFile, connect, Key, PosnetError } from "@posnet/client";
 import type { Deal, EntryPage, Network, Paid, Signer } from "@posnet/client";
 import { fileOutbox } from "@posnet/client/node";
 
+import { grace } from "../dist/nodes.js";
+
 interface Config {
   nodes: string[];
   outbox?: string;
@@ -42,6 +44,12 @@ type Request = { id: number } & (Pay | Deals | Files | Merge | Lookup | Asset | 
 const config = JSON.parse(process.argv[2]!) as Config;
 const outbox = config.outbox ? fileOutbox(config.outbox) : undefined;
 let connection: Promise<Network> | undefined;
+
+const firstTimeout = process.env.POSNET_TEST_FIRST_TIMEOUT_MS;
+if (firstTimeout) {
+  grace.first = Number(firstTimeout);
+  grace.longest = Math.max(grace.longest, grace.first);
+}
 
 /** Connects at the first request, and again at the next one if that failed. */
 function network(): Promise<Network> {

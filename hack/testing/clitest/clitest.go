@@ -10,11 +10,13 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/spf13/cobra"
 
 	"github.com/posnet/posnet/cmd/posnet/cli"
 	"github.com/posnet/posnet/hack/testing/httpapitest"
+	"github.com/posnet/posnet/internal/connection"
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/httpapi"
 	"github.com/posnet/posnet/node/keys"
@@ -33,10 +35,10 @@ func Main(m *testing.M, newRoot func() *cobra.Command) {
 	m.Run()
 }
 
-// slowAnswer is the notice that a request has timed out and is repeated. A busy machine causes it in any test.
-var slowAnswer = regexp.MustCompile(`(?m)^.*: context deadline exceeded; trying again for up to .*\n`)
+// firstTimeout is long, so that a busy machine does not make a command repeat a request and print a notice of that.
+const firstTimeout = time.Minute
 
-// Run executes a command in this process and returns what it wrote, without notices of slow answers.
+// Run executes a command in this process and returns what it wrote.
 func Run(t testing.TB, cmd *cobra.Command, args ...string) (string, error) {
 	t.Helper()
 	var stdout, stderr bytes.Buffer
@@ -44,8 +46,8 @@ func Run(t testing.TB, cmd *cobra.Command, args ...string) (string, error) {
 	cmd.SetArgs(args)
 	cmd.SetOut(&stdout)
 	cmd.SetErr(&stderr)
-	err := cmd.ExecuteContext(t.Context())
-	return stdout.String() + slowAnswer.ReplaceAllString(stderr.String(), ""), err
+	err := cmd.ExecuteContext(connection.WithFirstTimeout(t.Context(), firstTimeout))
+	return stdout.String() + stderr.String(), err
 }
 
 // Must executes a command that has to succeed.

@@ -8,6 +8,7 @@ import (
 	"net/url"
 	"time"
 
+	"github.com/posnet/posnet/internal/connection"
 	"github.com/posnet/posnet/node/httpapi/api"
 	"github.com/posnet/posnet/node/pause"
 )
@@ -17,9 +18,8 @@ const (
 	// request after 30 s.
 	LongPoll = 20 * time.Second
 
-	// A node has firstTimeout for an answer, beyond the time for which it may hold the request. That doubles with each
-	// round, up to longestTimeout.
-	firstTimeout   = 3 * time.Second
+	// A node has [connection.FirstTimeout] for an answer, beyond the time for which it may hold the request. That doubles
+	// with each round, up to longestTimeout.
 	longestTimeout = 15 * time.Second
 
 	// singleTimeout is the same for a client of one node, unless the caller has set a limit.
@@ -53,7 +53,7 @@ func (q question[T]) answer(ctx context.Context, c *Client) (*T, error) {
 		return q.askSingle(ctx, c)
 	}
 
-	s := &search[T]{question: q, client: c, timeout: firstTimeout}
+	s := &search[T]{question: q, client: c, timeout: connection.FirstTimeout(ctx)}
 	began := time.Now()
 	for {
 		answer, done, err := s.round(ctx)
@@ -185,7 +185,7 @@ func (s *search[T]) try(ctx context.Context, node *Client, last bool) (*T, error
 // timeoutOf leaves time for the other nodes.
 func (s *search[T]) timeoutOf(ctx context.Context, last bool) time.Duration {
 	if last && s.triesOnce() {
-		return longestTimeout
+		return max(s.timeout, longestTimeout)
 	}
 	deadline, ok := ctx.Deadline()
 	if !ok || last {

@@ -11,6 +11,7 @@ import (
 	"strings"
 	"sync"
 
+	"github.com/posnet/posnet/internal/connection"
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/httpapi/api"
 )
@@ -213,7 +214,7 @@ func (c *Client) FindNewest(ctx context.Context) {
 	if f == nil || len(f.nodes) == 1 {
 		return
 	}
-	ctx, cancel := context.WithTimeout(ctx, firstTimeout)
+	ctx, cancel := context.WithTimeout(ctx, connection.FirstTimeout(ctx))
 	defer cancel()
 
 	var all sync.WaitGroup

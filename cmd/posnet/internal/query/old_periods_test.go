@@ -1,11 +1,10 @@
 package query_test
 
 import (
-	"maps"
 	"net/http"
 	"slices"
 	"strings"
-	"sync"
+	"sync/atomic"
 	"testing"
 
 	"github.com/posnet/posnet/hack/testing/clitest"
@@ -22,11 +21,11 @@ func TestAnOldPeriodTakesOnePageAndIsTheSameAtAReleasedNode(t *testing.T) {
 		solo.Commit(solo.Approve(httpapitest.Deal(parts...), m.Bank.Own()))
 	}
 
-	var pages sync.Map // by URL, since a slow request is repeated
+	var pages atomic.Int64
 	b := &books{t: t, solo: solo, node: node}
 	counted := b.behind(func(r *http.Request) {
 		if strings.HasSuffix(r.URL.Path, "/entries") {
-			pages.Store(r.URL.String(), true)
+			pages.Add(1)
 		}
 	})
 	released := b.behind(func(r *http.Request) {
@@ -35,12 +34,12 @@ func TestAnOldPeriodTakesOnePageAndIsTheSameAtAReleasedNode(t *testing.T) {
 
 	for _, command := range []string{"statement", "history"} {
 		args := []string{command, m.Bank.Address.String(), "--until", timeOfBlock(14), "-o", "csv"}
-		pages.Clear()
+		pages.Store(0)
 		if got, want := counted.query(args...), released.query(args...); got != want {
 			t.Errorf("the %s is\n%s\nwant\n%s", command, got, want)
 		}
-		if read := maps.Collect(pages.Range); len(read) != 1 {
-			t.Errorf("the %s reads these pages of entries, want one: %v", command, read)
+		if pages.Load() != 1 {
+			t.Errorf("the %s reads %d pages of entries, want 1", command, pages.Load())
 		}
 	}
 }
