@@ -136,7 +136,7 @@ func (s *scene) expectPaidWith(c *call, id chain.Hash) {
 func (s *scene) expectEarlier(c *call, want bool) {
 	s.t.Helper()
 	if s.expect(c, paid).Earlier == nil {
-		s.t.Skip("the driver does not report whether a payment was made earlier")
+		s.t.Fatalf("%s: the driver does not report whether the payment was made earlier", c.what)
 	}
 	if *c.Earlier != want {
 		s.t.Fatalf("%s: earlier is %t, want %t", c.what, *c.Earlier, want)

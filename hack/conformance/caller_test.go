@@ -10,6 +10,7 @@ import (
 	"syscall"
 	"time"
 
+	"github.com/posnet/posnet/internal/connection"
 	"github.com/posnet/posnet/node/chain"
 )
 
@@ -49,6 +50,22 @@ type settings struct {
 
 	env  []string
 	user *syscall.Credential // of the command line; nil: that of the suite
+	// keepsFirstTimeout leaves a node the 3 s that it has outside tests. Otherwise it has as long as any call.
+	keepsFirstTimeout bool
+}
+
+// environment lists the variables that are added to those of the caller's processes.
+func (s *settings) environment() []string {
+	if s.keepsFirstTimeout {
+		return s.env
+	}
+	return append([]string{patientWithNodes()}, s.env...)
+}
+
+// patientWithNodes is the variable that keeps a client from giving up on a healthy node while the machine is busy.
+// The programs of release 0.4.0 ignore it.
+func patientWithNodes() string {
+	return fmt.Sprintf("%s=%d", connection.FirstTimeoutVariable, patience.Milliseconds())
 }
 
 type operation struct {
@@ -177,6 +194,10 @@ func via(gateways ...*gateway) option {
 }
 
 func within(d time.Duration) option { return func(s *settings) { s.TimeoutMs = d.Milliseconds() } }
+
+// usualFirstTimeout is for a caller that must give up on a frozen node. It may then give up on a healthy one too, so
+// the test must accept every result that this allows.
+func usualFirstTimeout(s *settings) { s.keepsFirstTimeout = true }
 
 func pinnedTo(genesis chain.Hash) option {
 	return func(s *settings) { s.GenesisHash = genesis.String() }

@@ -128,7 +128,7 @@ func (c *caller) run(args ...string) output {
 
 	cmd := process.Command(c.ctx, slices.Concat(c.client.command, args, common)...)
 	cmd.Env = append(cmd.Env, "XDG_STATE_HOME="+filepath.Join(c.scene.dir, "state"))
-	cmd.Env = append(cmd.Env, c.env...)
+	cmd.Env = append(cmd.Env, c.environment()...)
 	if c.Token != "" {
 		cmd.Env = append(cmd.Env, "POSNET_API_TOKEN="+c.Token)
 	}

@@ -33,7 +33,7 @@ func (c *caller) startDriver() *driver {
 	cmd := process.Command(c.ctx, slices.Concat(c.client.command, []string{string(argument)})...)
 	// Python compiles its modules once for all drivers, and outside the checkout.
 	cmd.Env = append(cmd.Env, "PYTHONDONTWRITEBYTECODE=", "PYTHONPYCACHEPREFIX="+filepath.Join(shared.dir, "bytecode"))
-	cmd.Env = append(cmd.Env, c.env...)
+	cmd.Env = append(cmd.Env, c.environment()...)
 	cmd.Stderr = &complaints
 	input, err := cmd.StdinPipe()
 	s.must(err)

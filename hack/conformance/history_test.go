@@ -198,7 +198,7 @@ func (h *history) faultyCaller() *caller {
 		h.journal.note("node %s: %s", g.port(), f.name)
 		nodes = append(nodes, g)
 	}
-	options := []option{via(nodes...), pinnedTo(h.genesis), within(roundDeadline)}
+	options := []option{via(nodes...), pinnedTo(h.genesis), within(roundDeadline), usualFirstTimeout}
 	if h.oneIn(3) {
 		f := pick(h, h.signerFaults()...)
 		g := h.gateway(deadly(f.behave))

@@ -17,6 +17,7 @@ const secondDeal = "#2"
 // ledger is what the chain has of a journey's name at one moment.
 type ledger struct {
 	tickets []string // the names whose tickets are used
+	nonces  []uint64 // all that are used, also the ordinary ones
 	// decisions are the payments and cancellations, apart from the second deals of payrolls. There may be only one.
 	decisions []final
 	later     []final // the second deals
@@ -41,6 +42,7 @@ func (j *journey) ledger() (l ledger) {
 		if !j.isFinal(seen.id) {
 			continue
 		}
+		l.nonces = append(l.nonces, seen.tx.Tx.Nonce)
 		name := names[seen.tx.Tx.Nonce]
 		if name != "" {
 			l.tickets = append(l.tickets, name)
@@ -189,14 +191,7 @@ func (s *step) untruths(end ledger) (f faults) {
 
 // shortfalls are results that may be true, but are not those that the rules require at an honest node.
 func (s *step) shortfalls() (f faults) {
-	// A transaction whose request was lost may be at some node, so its outbox can leave the outcome open.
-	if s.program.released || s.told.Result == killed || s.inDoubt && s.path != lookingUp {
-		return nil
-	}
-
-	// The file of a payroll may be sent at any time, so its outbox lets only a payroll begin to use the name.
-	isPayroll := s.path.paysPayroll() || s.path == proposingPayroll
-	if s.hasPayrollFile && s.before.isUnused() && !isPayroll && s.told.Result == unknown {
+	if s.program.released || s.told.Result == killed {
 		return nil
 	}
 
@@ -211,6 +206,37 @@ func (s *step) shortfalls() (f faults) {
 
 // wanted lists the results that the rules allow, or is nil if they allow any.
 func (s *step) wanted() []string {
+	want := s.wantedByChain()
+	if s.path == lookingUp {
+		return want
+	}
+
+	// A transaction whose request was lost may be at some node, so its outbox can leave the outcome open until the chain
+	// has used its nonce.
+	if s.inDoubt {
+		return nil
+	}
+
+	isPayroll := s.path.paysPayroll() || s.path == proposingPayroll
+	if len(s.payrollFiles) == 0 || !s.before.isUnused() || isPayroll || want == nil {
+		return want
+	}
+
+	// The file of a payroll may be sent at any time, so its outbox signs no other payment of that name. It need not
+	// recognise another spelling, and it knows less of a file that release 0.4.0 has written.
+	signsPayment := s.path.isOneOf(asPayment, asTicket, asDeal, proposing)
+	hasReleasedFile := slices.ContainsFunc(s.payrollFiles, func(by *step) bool { return by.program.released })
+	switch {
+	case hasReleasedFile || signsPayment && s.name != s.payrollFiles[0].name:
+		return append(want, unknown)
+	case signsPayment:
+		return []string{unknown}
+	}
+	return want
+}
+
+// wantedByChain is wanted for an outbox that knows no more than the chain.
+func (s *step) wantedByChain() []string {
 	l := s.before
 	mayContinue := !l.isUnused() && len(l.decisions[0].rows) == chain.MaxParts && len(l.later) == 0
 

@@ -64,6 +64,7 @@ func (j *journey) newDesk(program *client) *desk {
 func (d *desk) start() error {
 	d.ctx, d.kill = context.WithCancel(context.Background())
 	d.process = process.Command(d.ctx, d.command...)
+	d.process.Env = append(d.process.Env, patientWithNodes())
 	if err := d.process.Start(); err != nil {
 		return err
 	}

@@ -7,6 +7,7 @@ import (
 	"math/rand/v2"
 	"slices"
 	"strings"
+	"sync/atomic"
 	"testing"
 
 	"github.com/posnet/posnet/node/chain"
@@ -61,10 +62,10 @@ type machine struct {
 	outbox string
 	// predatesTickets reports whether an earlier release may have created the outbox.
 	predatesTickets bool
-	// inDoubt reports whether the outbox has a transaction whose request was lost.
-	inDoubt bool
-	// hasPayrollFile reports whether the outbox knows an approval file of the name's payroll.
-	hasPayrollFile bool
+	// lostNonces are those of the outbox's transactions whose requests were lost.
+	lostNonces []uint64
+	// payrollFiles are the steps that have written an approval file of the name's payroll with this outbox.
+	payrollFiles []*step
 }
 
 // proposal is a complete approval file.
@@ -121,10 +122,13 @@ type step struct {
 	file         *proposal // to approve or send
 	interruption interruption
 
-	inDoubt        bool // of the machine, before the call
-	hasPayrollFile bool // likewise
-	told           report
-	before, after  ledger
+	// inDoubt reports whether the outbox had a transaction whose request was lost, and whose nonce was still unused.
+	inDoubt bool
+	// payrollFiles are those of the machine before the call.
+	payrollFiles []*step
+
+	told          report
+	before, after ledger
 }
 
 func (s *step) String() string {
@@ -242,8 +246,8 @@ func (j *journey) take(s *step) {
 		m.outbox = j.newOutbox()
 	}
 	m.predatesTickets = m.predatesTickets || s.program.released
-	s.inDoubt = m.inDoubt
-	s.hasPayrollFile = m.hasPayrollFile
+	s.inDoubt = slices.ContainsFunc(m.lostNonces, func(nonce uint64) bool { return !slices.Contains(s.before.nonces, nonce) })
+	s.payrollFiles = m.payrollFiles
 
 	sent := len(j.journal.sightings())
 	s.told = j.call(s).report
@@ -251,8 +255,9 @@ func (j *journey) take(s *step) {
 	s.after = j.ledger()
 	j.steps = append(j.steps, s)
 
-	m.inDoubt = m.inDoubt || s.told.Result == killed && s.interruption == beforeSubmission
-	m.hasPayrollFile = m.hasPayrollFile || s.path == proposingPayroll && s.told.Result == succeeded
+	if s.path == proposingPayroll && s.told.Result == succeeded {
+		m.payrollFiles = append(m.payrollFiles, s)
+	}
 	for _, seen := range j.journal.sightings()[sent:] {
 		if !chain.IsTicket(seen.tx.Tx.Nonce) && m.predatesTickets && j.ordinary == nil {
 			j.ordinary = s
@@ -271,11 +276,26 @@ func (j *journey) call(s *step) *call {
 
 	switch s.interruption {
 	case beforeSubmission:
-		return j.killedAtSubmission(c, reset, start)
+		return j.loseSubmission(c, s.machine, start)
 	case afterSubmission:
 		return j.killedAtSubmission(c, j.honest, start)
 	}
 	return j.finish(start())
+}
+
+// loseSubmission kills a caller at its first submission, which no node receives.
+func (j *journey) loseSubmission(c *caller, m *machine, start func() *call) *call {
+	var nonce atomic.Uint64
+	drop := func(r *request) *answer {
+		nonce.Store(r.transactions()[0].Tx.Nonce)
+		return nil
+	}
+
+	ended := j.killedAtSubmission(c, drop, start)
+	if ended.Result == killed {
+		m.lostNonces = append(m.lostNonces, nonce.Load())
+	}
+	return ended
 }
 
 func (c *caller) performStep(s *step) report {

@@ -132,7 +132,7 @@ var bookScenarios = []scenario{
 		}
 
 		both := s.caller(via(old, s.front)).read("entries", query)
-		s.expectRows(s.expectInTime(both, succeeded), s.entries(s.parties()...)...)
+		s.expectRows(s.expect(both, succeeded), s.entries(s.parties()...)...)
 	}},
 
 	{"entries and balances need a token, and a read-only one suffices", libraries, func(s *scene) {

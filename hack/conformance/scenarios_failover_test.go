@@ -8,6 +8,7 @@ import (
 	"strconv"
 	"time"
 
+	"github.com/posnet/posnet/internal/connection"
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/httpapi/api"
 )
@@ -15,12 +16,13 @@ import (
 var failoverScenarios = []scenario{
 	{"the first node is down", allClients, func(s *scene) { s.payAndRead(s.down(), s.front) }},
 
-	{"the first node is frozen", allClients, func(s *scene) { s.payAndRead(s.gateway(frozen), s.front) }},
+	{"the first node is frozen", allClients, func(s *scene) { s.payAndReadBehind(frozen) }},
 
 	{"a frozen node leaves time for the next one", allClients, func(s *scene) {
 		asked := newEvent()
 		s.front.become(firing(asked, s.honest))
-		c := s.caller(via(s.gateway(frozen), s.front), within(nodeTimeout-200*time.Millisecond))
+		deadline := within(connection.DefaultFirstTimeout - 200*time.Millisecond)
+		c := s.caller(via(s.gateway(frozen), s.front), deadline, usualFirstTimeout)
 
 		s.must(poll(func() error { // a slow machine may need several calls
 			read := s.finish(c.balance(s.payee))
@@ -32,7 +34,7 @@ var failoverScenarios = []scenario{
 	}},
 
 	{"the first node freezes at the payment", allClients, func(s *scene) {
-		s.payAndRead(s.gateway(on(submissions, frozen, s.honest)), s.front)
+		s.payAndReadBehind(on(submissions, frozen, s.honest))
 	}},
 
 	{"the first nodes answer with errors", allClients, func(s *scene) {
@@ -94,9 +96,9 @@ var failoverScenarios = []scenario{
 
 		answered := newEvent()
 		noHistory := s.gateway(on(submissions, firing(answered, shared.noHistory.serve), shared.noHistory.serve))
-		s.expect(s.payShortly(answered, o, via(noHistory, s.gateway(frozen))), unknown)
+		s.expect(s.payShortly(answered, o, via(noHistory, s.gateway(frozen)), usualFirstTimeout), unknown)
 		s.expect(s.caller(via(noHistory)).pay(o), unknown)
-		s.expectInTime(s.caller(via(noHistory, s.front)).pay(o), paid)
+		s.expect(s.caller(via(noHistory, s.front)).pay(o), paid)
 	}},
 
 	{"a node without the old blocks does not decide", allClients, func(s *scene) {
@@ -111,16 +113,26 @@ var failoverScenarios = []scenario{
 		s.expect(alone.follow(s.payee, cursor, 1), errored)
 
 		both := s.caller(via(late, s.front))
-		s.expectEvents(s.expectInTime(both.follow(s.payee, cursor, 1), succeeded), id)
-		s.expectInTime(both.pay(o), paid)
+		s.expectEvents(s.expect(both.follow(s.payee, cursor, 1), succeeded), id)
+		s.expect(both.pay(o), paid)
 	}},
 }
 
 // payAndRead expects that a payment and a read succeed through these nodes.
 func (s *scene) payAndRead(nodes ...*gateway) {
 	s.t.Helper()
+	s.payAndReadBy(s.caller(via(nodes...)))
+}
+
+// payAndReadBehind is payAndRead where the first node freezes, and the second is honest.
+func (s *scene) payAndReadBehind(freezing behaviour) {
+	s.t.Helper()
+	s.payAndReadBy(s.caller(via(s.gateway(freezing), s.front), usualFirstTimeout))
+}
+
+func (s *scene) payAndReadBy(c *caller) {
+	s.t.Helper()
 	o := s.order("order-1")
-	c := s.caller(via(nodes...))
 	s.expect(c.pay(o), paid)
 	s.expectBalance(c.balance(o.to), o.amount)
 }

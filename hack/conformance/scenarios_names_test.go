@@ -117,7 +117,7 @@ var nameScenarios = []scenario{
 		s.separate = append(s.separate, s.byHand(s.transfer(1, o)))
 
 		s.front.become(misled(unusedNonce, s.honest))
-		s.expectInTime(s.caller().pay(o), paid)
+		s.expect(s.caller().pay(o), paid)
 	}},
 
 	{"an equal payment with a higher fee is not known to be separate", allClients, func(s *scene) {

@@ -21,7 +21,7 @@ var readScenarios = []scenario{
 	{"a read beside a frozen node does not miss the own payment silently", allClients, func(s *scene) {
 		o := s.order("order-1")
 		second := s.gateway(s.honest)
-		c := s.caller(via(s.front, second), within(3*time.Second))
+		c := s.caller(via(s.front, second), within(3*time.Second), usualFirstTimeout)
 		s.must(poll(func() error { // a slow machine may need several calls
 			if told := s.finish(c.pay(o)); told.Result != paid {
 				return errors.New(told.Message)
@@ -53,11 +53,7 @@ var readScenarios = []scenario{
 	{"a read prefers a synced node", allClients, func(s *scene) {
 		o := s.order("order-1")
 		s.byHand(s.transfer(1, o))
-		read := s.finish(s.caller(via(s.gateway(shared.cutOff.serve), s.front)).balance(o.to))
-		if read.Height == 0 {
-			s.skipIfTooSlow(read)
-		}
-		s.expectBalance(read, o.amount)
+		s.expectBalance(s.caller(via(s.gateway(shared.cutOff.serve), s.front)).balance(o.to), o.amount)
 	}},
 
 	{"a read uses a node that is not synced if there is no other", allClients, func(s *scene) {
@@ -117,18 +113,19 @@ func readOwnWrite(version func(behaviour) behaviour) func(*scene) {
 			}
 			return a
 		}
-		s.front.become(version(on(first(2, accountReads), behind, s.honest)))
-		s.expectBalance(s.unwarned(c.balance(o.to)), o.amount)
-	}
-}
 
-// unwarned waits for a read. The command line stops waiting for its last payment after some seconds, and warns.
-func (s *scene) unwarned(read *call) *call {
-	s.t.Helper()
-	if warns(s.finish(read)) {
-		s.skipIfTooSlow(read)
+		// The command line waits only some seconds for its last payment, and then warns. A slow machine may need several calls.
+		var read *call
+		s.must(poll(func() error {
+			s.front.become(version(on(first(2, accountReads), behind, s.honest)))
+			read = s.finish(c.balance(o.to))
+			if warns(read) {
+				return errors.New(read.Message)
+			}
+			return nil
+		}))
+		s.expectBalance(read, o.amount)
 	}
-	return read
 }
 
 func warns(read *call) bool { return strings.Contains(read.Message, "last payment") }

@@ -27,7 +27,7 @@ var refusalScenarios = []scenario{
 	{"a lagging node that shows no funds does not decide", allClients, func(s *scene) {
 		s.newPayer()()
 		lagging := s.gateway(released(shared.cutOff.serve))
-		s.expectInTime(s.caller(via(lagging, s.front)).pay(s.order("order-1")), paid)
+		s.expect(s.caller(via(lagging, s.front)).pay(s.order("order-1")), paid)
 	}},
 
 	{"a library stores nothing that the account cannot afford", libraries, func(s *scene) {
@@ -43,7 +43,7 @@ var refusalScenarios = []scenario{
 
 	{"a refusal by one node does not decide", allClients, func(s *scene) {
 		refusing := s.gateway(on(submissions, s.chain.refusing(noFunds), s.honest))
-		s.expectInTime(s.caller(via(refusing, s.front)).pay(s.order("order-1")), paid)
+		s.expect(s.caller(via(refusing, s.front)).pay(s.order("order-1")), paid)
 	}},
 
 	{"a payment is refused if every node proves that it does not have it", allClients, func(s *scene) {
@@ -56,7 +56,7 @@ var refusalScenarios = []scenario{
 
 	{"a lagging node refuses after a lost answer", allClients, refusedAfter(reset)},
 	{"a lagging node refuses after an error of a proxy", allClients, refusedAfter(proxyError(http.StatusBadGateway))},
-	{"a lagging node refuses after a timeout", allClients, refusedAfter(frozen)},
+	{"a lagging node refuses after a timeout", allClients, refusedAfter(frozen, usualFirstTimeout)},
 
 	{"a lagging node refuses what an earlier call sent", allClients, func(s *scene) {
 		s.newPayer()()
@@ -146,7 +146,7 @@ func (s *scene) newPayer() (fund func()) {
 }
 
 // refusedAfter lets the first node take a payment and answer with a fault, until the second node has refused it.
-func refusedAfter(fault behaviour) func(*scene) {
+func refusedAfter(fault behaviour, options ...option) func(*scene) {
 	return func(s *scene) {
 		s.newPayer()()
 		refusal := newEvent()
@@ -155,7 +155,7 @@ func refusedAfter(fault behaviour) func(*scene) {
 		s.front.become(on(submissions, on(before(refusal), lost(s.honest, fault), s.honest), s.honest))
 
 		o := s.order("order-1")
-		c := s.caller(via(s.front, second))
+		c := s.caller(append(options, via(s.front, second))...)
 		s.expect(c.pay(o), paid, unknown)
 		s.expect(c.pay(o), paid)
 	}

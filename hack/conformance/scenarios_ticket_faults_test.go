@@ -27,7 +27,7 @@ var ticketFaultScenarios = []scenario{
 		o := s.order("order-1")
 		s.byHand(s.ticketTransfer(o))
 		pruned := s.gateway(edited(s.honest, prunedTicket))
-		s.expectInTime(s.machine(via(pruned, s.front)).payByTicket(o), paid)
+		s.expect(s.machine(via(pruned, s.front)).payByTicket(o), paid)
 	})},
 
 	{"the outbox recognises the pruned transaction of a ticket", allClients, onVersion3(func(s *scene) {

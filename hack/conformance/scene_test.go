@@ -42,6 +42,9 @@ func newScene(t *testing.T, c *client) *scene {
 		payee:   addressOf(newKey()),
 	}
 	t.Cleanup(func() {
+		if t.Skipped() && len(s.journal.allCalls()) > 0 {
+			t.Error("the test was skipped after it had called a client, and so has no audit")
+		}
 		if t.Failed() {
 			t.Logf("what happened:\n%s", s.journal)
 		}
@@ -163,34 +166,10 @@ func (s *scene) finish(c *call) *call {
 // expect waits for a call, and ends the test unless it has one of these results.
 func (s *scene) expect(c *call, results ...string) *call {
 	s.t.Helper()
-	if slices.Contains(results, s.finish(c).Result) {
-		return c
+	if !slices.Contains(results, s.finish(c).Result) {
+		s.t.Fatalf("%s: got %s, want %v: %s %s", c.what, c.Result, results, c.Code, c.Message)
 	}
-	if c.Result == unknown && slices.Contains(results, refused) { // a refusal needs every answer
-		s.skipIfTooSlow(c)
-	}
-	s.t.Fatalf("%s: got %s, want %v: %s %s", c.what, c.Result, results, c.Code, c.Message)
-	return nil
-}
-
-// nodeTimeout is how long a client waits for a node at first.
-const nodeTimeout = 3 * time.Second
-
-// skipIfTooSlow excuses a wrong result of a call that may have given up on a healthy node, as the rules allow.
-func (s *scene) skipIfTooSlow(c *call) {
-	s.t.Helper()
-	if took := c.ended.Sub(c.began); took >= nodeTimeout && took < patience {
-		s.t.Skipf("%s: got %s after %s; the machine is too slow for this test", c.what, c.Result, took)
-	}
-}
-
-// expectInTime is expect for a result that depends on a node's answer arriving within nodeTimeout.
-func (s *scene) expectInTime(c *call, result string) *call {
-	s.t.Helper()
-	if s.finish(c).Result != result {
-		s.skipIfTooSlow(c)
-	}
-	return s.expect(c, result)
+	return c
 }
 
 func (s *scene) expectAll(result string, calls ...*call) {
