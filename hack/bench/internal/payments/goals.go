@@ -2,6 +2,7 @@ package payments
 
 import (
 	"cmp"
+	"errors"
 	"fmt"
 	"math"
 	"slices"
@@ -15,13 +16,22 @@ type goal struct {
 	atLeast    bool // false: at most
 	limit      float64
 	of         func(*side) float64
+	// isCount marks a goal that holds on a machine of any speed. Only such a goal fails the run if it is missed.
+	isCount bool
+}
+
+func (g goal) isMet(value float64) bool {
+	if g.atLeast {
+		return value >= g.limit
+	}
+	return value <= g.limit
 }
 
 func (g goal) verdict(value float64) string {
 	if g.atLeast {
-		return "at least, " + figure.Verdict(value >= g.limit)
+		return "at least, " + figure.Verdict(g.isMet(value))
 	}
-	return "at most, " + figure.Verdict(value <= g.limit)
+	return "at most, " + figure.Verdict(g.isMet(value))
 }
 
 // addGoals adds the goals that were measured for this build.
@@ -33,6 +43,17 @@ func (b *benchmark) addGoals() {
 			table.Add(g.key, g.title, g.of(b.other), value, g.limit).Remark = g.verdict(value)
 		}
 	}
+}
+
+// checkCounts fails if this build has missed a goal that is a count.
+func (b *benchmark) checkCounts() error {
+	var missed []error
+	for _, g := range b.costGoals() {
+		if value := g.of(b.this); g.isCount && figure.Measured(value) && !g.isMet(value) {
+			missed = append(missed, fmt.Errorf("missed a goal: %s: %.2f, and the goal is %g", g.title, value, g.limit))
+		}
+	}
+	return errors.Join(missed...)
 }
 
 // rateGoals compare the Go client with PostgreSQL, and the other clients with those of the other build.
@@ -56,13 +77,17 @@ func (b *benchmark) rateGoals() []goal {
 
 func (b *benchmark) costGoals() []goal {
 	return []goal{
-		{key: "requests", title: "requests for a payment, 100 at once, the most of any client", limit: 1.5, of: mostRequests},
+		{
+			key: "requests", title: "requests for a payment, 100 at once, the most of any client", limit: 1.5,
+			isCount: true, of: mostRequests,
+		},
 		{key: "cost", title: "node's CPU time for a named payment, times a transfer's", limit: 1.7, of: func(s *side) float64 {
 			return figure.Ratio(figure.Median(s.payments, serverMicros), figure.Median(s.transfers, serverMicros))
 		}},
-		{key: "bytes", title: "bytes that four validators send, times the payment's size", limit: 5, of: func(s *side) float64 {
-			return s.links.Trials[bytesTrial].copies()
-		}},
+		{
+			key: "bytes", title: "bytes that four validators send, times the payment's size", limit: 5,
+			isCount: true, of: func(s *side) float64 { return s.links.Trials[bytesTrial].copies() },
+		},
 		{key: "rounds", title: "failed rounds at 40 ms and 10 Mbit/s, %", limit: 10, of: func(s *side) float64 {
 			return s.links.Trials[roundsTrial].failedRoundsPercent()
 		}},

@@ -2,7 +2,7 @@
 //
 // This build takes turns with PostgreSQL and with another build, so that their ratios hold on a machine whose speed varies.
 // The payments come from the programs in hack/payers. A payment that fails ends the benchmark, and so do balances that differ
-// from the payments that were counted.
+// from the payments that were counted. A missed goal fails it only if that is a count, and never if it is a timing.
 package payments
 
 import (
@@ -115,7 +115,7 @@ func Run(ctx context.Context, w *workspace.Workspace, sheet *figure.Sheet, s Set
 			return fmt.Errorf("%s: %w", part, err)
 		}
 	}
-	return nil
+	return b.checkCounts()
 }
 
 // uses reports whether the part clients runs with a client.

@@ -81,6 +81,36 @@ func TestAGoalWithoutItsComparisonIsLeftOut(t *testing.T) {
 	}
 }
 
+func TestOnlyAMissedCountFailsTheRun(t *testing.T) {
+	t.Parallel()
+	inGo := calling{clientGo, 100, false}
+	sending := func(bytes float64) linkFindings {
+		return linkFindings{Trials: map[string]linkSample{bytesTrial: {sample{Paid: 1, TxBytes: 400}, bytes}}}
+	}
+	for name, c := range map[string]struct {
+		found findings
+		want  string // in the error; empty: none
+	}{
+		"nothing is measured": {},
+		"counts at the limit": {found: findings{calls: map[calling][]sample{inGo: {{Requests: 1.5}}}, links: sending(2000)}},
+		"too many requests":   {findings{calls: map[calling][]sample{inGo: {{Requests: 1.6}}}}, "requests for a payment"},
+		"too many copies":     {findings{links: sending(2100)}, "bytes that four validators send"},
+		"a slow machine": {found: findings{
+			calls: map[calling][]sample{inGo: rates(1)}, freshMillis: 1, laterMillis: 100,
+			links: linkFindings{Trials: map[string]linkSample{roundsTrial: {sample{Rounds: 20, Heights: 1}, 0}}},
+		}},
+	} {
+		b := newBenchmark(&workspace.Workspace{}, &figure.Sheet{}, Settings{})
+		b.postgres[100] = rates(1000)
+		b.this.findings = c.found
+
+		err := b.checkCounts()
+		if (err != nil) != (c.want != "") || err != nil && !strings.Contains(err.Error(), c.want) {
+			t.Errorf("%s: got %v, want %q", name, err, c.want)
+		}
+	}
+}
+
 func TestASampleIsForOnePayment(t *testing.T) {
 	t.Parallel()
 	const output = `{"paid":4,"seconds":2,"cpuSeconds":0.5,"millis":[40,10,20,30],"txBytes":388}`
