@@ -6,7 +6,6 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"net"
 	"net/http"
 	"net/http/httptest"
 	"net/http/httputil"
@@ -23,6 +22,8 @@ import (
 
 	"k8s.io/client-go/rest"
 	"sigs.k8s.io/yaml"
+
+	"github.com/posnet/posnet/hack/testing/process"
 )
 
 // hurry is how many times faster than real time the alerts of these tests run: every duration in the rules is that much shorter.
@@ -59,10 +60,7 @@ func (e *env) prometheus(t *testing.T, namespace string) *prometheus {
 	must(t, err)
 	file := filepath.Join(dir, "prometheus.yml")
 	must(t, os.WriteFile(file, config, 0o600))
-	l, err := net.Listen("tcp", "127.0.0.1:0")
-	must(t, err)
-	address := l.Addr().String()
-	must(t, l.Close())
+	address := process.Loopback(process.Ports(t, 1))
 	log, err := os.Create(filepath.Join(dir, "log"))
 	must(t, err)
 	command := exec.CommandContext(t.Context(), program, "--config.file="+file, "--storage.tsdb.path="+filepath.Join(dir, "data"), "--web.listen-address="+address)

@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"io"
 	"log/slog"
-	"net"
 	"net/http"
 	"net/http/httptest"
 	"os"
@@ -19,6 +18,7 @@ import (
 
 	"github.com/posnet/posnet/cmd/posnet/internal/health"
 	"github.com/posnet/posnet/hack/testing/clitest"
+	"github.com/posnet/posnet/hack/testing/process"
 	reports "github.com/posnet/posnet/internal/delivery"
 	"github.com/posnet/posnet/node/httpapi/api"
 )
@@ -61,11 +61,7 @@ type observed struct {
 
 func observe(t *testing.T, args []string) *observed {
 	t.Helper()
-	listener, err := net.Listen("tcp", "127.0.0.1:0")
-	must(t, err)
-	must(t, listener.Close())
-
-	o := &observed{address: listener.Addr().String()}
+	o := &observed{address: process.Loopback(process.Ports(t, 1))}
 	o.running = start(t, append(args, "--metrics-address", o.address))
 	o.await(o.stderr, started)
 	return o
