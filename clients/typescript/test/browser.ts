@@ -6,10 +6,10 @@ import type { AddressInfo } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 
-/** A browser on this machine: CHROMIUM, or what is installed. */
-export const chromium = [process.env.CHROMIUM, "chromium", "chromium-browser", "google-chrome"].find(
-  (program) => program && spawnSync(program, ["--version"]).status === 0,
-);
+/** A browser on this machine: CHROMIUM, or what is installed. If it does not start, its tests fail. */
+export const chromium =
+  process.env.CHROMIUM ||
+  ["chromium", "chromium-browser", "google-chrome"].find((program) => !spawnSync(program, ["--version"]).error);
 
 // The package and what it needs, as they are installed: no bundler takes part.
 const imports = {

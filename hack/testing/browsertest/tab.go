@@ -1,9 +1,10 @@
-// Package browsertest uses pages in a real Chromium, as people do. Its tests are skipped without one; on Debian:
-// apt-get install chromium. The browser reaches only loopback.
+// Package browsertest uses pages in a real Chromium, as people do. The variable CHROMIUM names the program, or else
+// it is found on PATH. Without one, tests are skipped, except in CI. The browser reaches only loopback.
 package browsertest
 
 import (
 	"context"
+	"os"
 	"os/exec"
 	"regexp"
 	"slices"
@@ -28,21 +29,23 @@ var end = func() {}
 // End ends the browser. TestMain must call it.
 func End() { end() }
 
-// chromium is the one browser of all tests, each of which has a profile of its own in it.
-var chromium = sync.OnceValues(func() (context.Context, error) {
-	path := ""
+// program returns the browser that the tests use, or "" if none is named or installed.
+func program() string {
+	if named := os.Getenv("CHROMIUM"); named != "" {
+		return named
+	}
 	for _, name := range []string{"chromium", "chromium-browser", "google-chrome"} {
-		if p, err := exec.LookPath(name); err == nil {
-			path = p
-			break
+		if path, err := exec.LookPath(name); err == nil {
+			return path
 		}
 	}
-	if path == "" {
-		return nil, exec.ErrNotFound
-	}
+	return ""
+}
 
+// chromium is the one browser of all tests, each of which has a profile of its own in it.
+var chromium = sync.OnceValues(func() (context.Context, error) {
 	options := append(chromedp.DefaultExecAllocatorOptions[:],
-		chromedp.ExecPath(path), chromedp.NoSandbox, chromedp.StartTimeout(time.Minute),
+		chromedp.ExecPath(program()), chromedp.NoSandbox, chromedp.StartTimeout(time.Minute),
 		// Its own calls home find no host either.
 		chromedp.Flag("host-resolver-rules", "MAP localhost 127.0.0.1, MAP * ~NOTFOUND, EXCLUDE 127.0.0.1"))
 	allocator, _ := chromedp.NewExecAllocator(context.Background(), options...) // End ends it
@@ -66,9 +69,16 @@ type Tab struct {
 // for anything.
 func Open(t *testing.T, url string) *Tab {
 	t.Helper()
+	if program() == "" {
+		const missing = "these tests need Chromium (on Debian: apt-get install chromium)"
+		if os.Getenv("CI") != "" {
+			t.Fatal(missing)
+		}
+		t.Skip(missing)
+	}
 	browser, err := chromium()
 	if err != nil {
-		t.Skipf("these tests need Chromium (on Debian: apt-get install chromium): %v", err)
+		t.Fatalf("%s does not start (CHROMIUM names another browser): %v", program(), err)
 	}
 
 	target, closeTab := chromedp.NewContext(browser, chromedp.WithNewBrowserContext())
