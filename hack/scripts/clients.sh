@@ -7,7 +7,7 @@ TYPESCRIPT="$ROOT/clients/typescript"
 # left_out TEXT... says what is not tested, and why.
 left_out() {
   [[ -z "${CI:-}" ]] || die "$*"
-  note "skipped: $*"
+  skipped "$*"
 }
 
 # typescript_ready installs what the TypeScript client is built with, unless it is there, or fails if nobody can.
@@ -51,14 +51,29 @@ python_ready() {
   fi
 }
 
-# count_tests LOG RESULTS writes down what Node or Python said of its tests at the end of a log, as the other tests' results are.
+# count_tests CLIENT LOG prints what Node or Python said of its tests in a log, as events of go test. Only a skipped test of Node has
+# its name and its reason there; the others are numbered.
 count_tests() {
-  awk '
-    function tell(action, n) { while (n-- > 0) printf "{\"Action\":\"%s\",\"Test\":\"client\"}\n", action }
+  awk -v client="$1" '
+    function event(action, test, more) {
+      printf "{\"Action\":\"%s\",\"Package\":\"%s\",\"Test\":\"%s\"%s}\n", action, client, test, more
+    }
+    function numbered(action, n) { while (n-- > 0) event(action, client " " ++tests) }
+    /^ *ok [0-9]+ - .* # SKIP|^ *﹣ .* # / {
+      gsub(/["\\\/]/, "")
+      name = reason = $0
+      sub(/^ *(ok [0-9]+ -|﹣) /, "", name)
+      sub(/( \([0-9.]+ms\))? # .*/, "", name)
+      sub(/.* # (SKIP ?)?/, "", reason)
+      event("output", name, ",\"Output\":\"    " client ":0: " reason "\"")
+      event("skip", name)
+      skip--
+    }
     /^(#|ℹ) pass [0-9]+$/ { pass += $3 }
     /^(#|ℹ) (fail|cancelled) [0-9]+$/ { fail += $3 }
     /^(#|ℹ) skipped [0-9]+$/ { skip += $3 }
     /^Ran [0-9]+ tests? in / { pass += $2 }
     /^FAILED / { pass--; fail++ }
-    END { tell("pass", pass); tell("fail", fail); tell("skip", skip) }' "$1" >>"$2"
+    /^(OK|FAILED) .*skipped=/ { sub(/.*skipped=/, ""); pass -= $0; skip += $0 }
+    END { numbered("pass", pass); numbered("fail", fail); numbered("skip", skip) }' "$2"
 }

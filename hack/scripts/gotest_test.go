@@ -23,7 +23,7 @@ var toyGo = map[string]string{
 		run*) printf 'toy/%s\n' decoder hack/endurance ;;
 		test*) exit 1 ;;
 		esac`,
-	"gotestsum": `while [ "$1" != --jsonfile-timing-events ]; do shift; done
+	"gotestsum": `while [ "$1" != --jsonfile ]; do shift; done
 		echo '{"Action":"pass","Package":"toy"}' >"$2"
 		echo '{"Action":"'"${ACTION:-pass}"'","Package":"toy","Test":"TestA"}' >>"$2"
 		shift 2

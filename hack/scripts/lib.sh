@@ -35,6 +35,12 @@ phase_end() {
 # note TEXT... reports something in passing.
 note() { printf '    %s\n' "$*" >&2; }
 
+# skipped TEXT... reports what is not tested, and why. In a run of test.sh, results.sh repeats it at the end.
+skipped() {
+  note "skipped: $*"
+  if [[ -n "${RESULTS:-}" ]]; then echo "$*" >>"$RESULTS/left-out"; fi
+}
+
 # die TEXT... ends the script with one line that names the fault and what to do about it.
 die() {
   printf '%serror:%s %s\n' "$RED" "$OFF" "$*" >&2
@@ -61,7 +67,7 @@ need_modern_bash() {
 }
 
 # need_jq ends the script if that program is missing.
-need_jq() { have jq || die "the end-to-end tests need jq: install it"; }
+need_jq() { have jq || die "the tests need jq: install it"; }
 
 # need_c_compiler installs gcc if there is no compiler and this is root on Debian. Elsewhere, it then ends the script.
 need_c_compiler() {

@@ -1,7 +1,8 @@
 #!/usr/bin/env bash
 # Summarizes a test run, and fails if the run has failed: results.sh DIRECTORY
 # Kinds of tests run side by side, so a failure may be hundreds of lines above the end of the output, which is often all that CI shows.
-# The directory has, at any depth, NAME.json with the events of tests, and KIND.failed with the output of each kind that has failed.
+# The directory has, at any depth, NAME.json with the events of tests, KIND.failed with the output of each kind that has failed, and
+# left-out with a line for each thing that the scripts have not run.
 source "$(dirname "${BASH_SOURCE[0]}")/lib.sh"
 
 results="${1:-}"
@@ -11,9 +12,39 @@ results="${1:-}"
 FAILURE_BEGINS='^ *(=== FAIL:|not ok|✖|FAIL:|ERROR:) [^ ]'
 FAILURE_ENDS='^(DONE |Ran [0-9]| *[.][.][.]$)'
 
-# counted ACTION counts the tests that ended with an action, subtests too.
-counted() {
-  find "$results" -name '*.json' -exec cat {} + | grep '"Test":' | grep -c "\"Action\":\"$1\"" || true
+# events prints the action, package, test and message of each result and each message of a test, separated by tabs.
+events() {
+  find "$results" -name '*.json' -exec grep -ahE '"Action":"(pass|fail|skip)"|"Output":" +[^ ]+:[0-9]+: ' {} + |
+    jq -rR 'fromjson? | select(.Test) | [.Action, .Package, .Test, (.Output // "" | rtrimstr("\n"))] | @tsv' || true
+}
+
+# outcomes prints one line for each test and subtest: its result, its name, and the reason if it was skipped, which is its last message.
+# Several kinds may run a test. It has failed if it failed in any, and is skipped only if none has run it.
+outcomes() {
+  events | awk -F '\t' '
+    { test = $2 FS $3 }
+    $1 == "output" { message[test] = $4; sub(/^ +[^ ]+:[0-9]+: /, "", message[test]); next }
+    $1 == "skip" && message[test] != "" { reason[test] = message[test] }
+    $1 == "fail" || !(test in result) || result[test] == "skip" { result[test] = $1; name[test] = $3 }
+    { delete message[test] }
+    END { for (test in result) print result[test] FS name[test] FS (test in reason ? reason[test] : "no reason given") }'
+}
+
+# counted RESULT counts the test functions with a result. Subtests do not count.
+counted() { awk -F '\t' -v result="$1" '$1 == result && $2 !~ /\// { n++ } END { print n + 0 }' <<<"$tests"; }
+
+# skipped_tests prints a line for each reason, the most frequent first, with the number of its tests and the first three names.
+skipped_tests() {
+  LC_ALL=C sort <<<"$tests" | awk -F '\t' '
+    $1 == "skip" && ++count[$3] <= 3 { names[$3] = names[$3] (count[$3] > 1 ? ", " : "") $2 }
+    END {
+      for (why in count) printf "%5d  %.120s (%s%s)\n", count[why], why, names[why], (count[why] > 3 ? ", ..." : "")
+    }' | LC_ALL=C sort -k 1,1nr -k 2
+}
+
+# section TITLE TEXT prints both, unless the text is empty.
+section() {
+  if [[ -n "$2" ]]; then printf '%s\n%s\n' "$1" "$2"; fi
 }
 
 # failures LOG prints the reports of the first five failed tests, or fails if the log has none. It omits the middle of a long report:
@@ -29,6 +60,11 @@ failures() {
     inside && NF { line[++n] = $0 }
     END { flush(); exit !found }'
 }
+
+need_jq
+tests="$(outcomes)"
+section "skipped tests and subtests, by reason:" "$(skipped_tests)"
+section "left out by the scripts:" "$(find "$results" -name left-out -exec cat {} + | LC_ALL=C sort -u | sed 's/^/  /')"
 
 logs=()
 while IFS= read -r log; do logs+=("$log"); done < <(find "$results" -name '*.failed' | sort)

@@ -1,11 +1,30 @@
 package scripts_test
 
 import (
+	"fmt"
 	"os/exec"
 	"path/filepath"
+	"regexp"
+	"slices"
 	"strings"
 	"testing"
 )
+
+// event is a line of go test -json.
+func event(action, pkg, test string) string {
+	return fmt.Sprintf(`{"Action":%q,"Package":%q,"Test":%q}`+"\n", action, pkg, test)
+}
+
+// skipping returns the events of a test in package a that logs some messages and is skipped.
+func skipping(test string, messages ...string) string {
+	const output = `{"Action":"output","Package":"a","Test":%q,"Output":%q}` + "\n"
+	var events strings.Builder
+	for _, message := range messages {
+		fmt.Fprintf(&events, output, test, "    a_test.go:12: "+message+"\n")
+	}
+	fmt.Fprintf(&events, output, test, "--- SKIP: "+test+" (0.00s)\n")
+	return events.String() + event("skip", "a", test)
+}
 
 func TestTheEndOfARunRepeatsWhatFailed(t *testing.T) {
 	t.Parallel()
@@ -21,7 +40,27 @@ func TestTheEndOfARunRepeatsWhatFailed(t *testing.T) {
 	}{
 		"all passed": {
 			files: map[string]string{"unit.json": pass + skip + `{"Action":"pass"}`, "older/e2e.json": pass, "unit": "DONE 2 tests"},
-			want:  "total: 2 passed, 0 failed, 1 skipped\n",
+			want: "skipped tests and subtests, by reason:\n    1  no reason given (TestC)\n" +
+				"total: 1 passed, 0 failed, 1 skipped\n",
+		},
+		"a test function counts once, with its worst run": {
+			files: map[string]string{
+				"unit.json": event("pass", "a", "TestA/case") + event("pass", "a", "TestA") + event("pass", "b", "TestA") +
+					skipping("TestSlow", "it is slow") + event("fail", "a", "TestFlaky") + event("pass", "a", "TestFlaky"),
+				"process.json": event("pass", "a", "TestSlow") + skipping("TestA", "it has run") + `{"Action":"pass","Te`,
+			},
+			want: "total: 3 passed, 1 failed, 0 skipped\n",
+		},
+		"skipped tests are grouped by their last message": {
+			files: map[string]string{
+				"unit.json": skipping("TestD", "needs root") + skipping("TestC", "needs root") + skipping("TestB", "needs root") +
+					skipping("TestE/case", "needs root") + event("pass", "a", "TestE") + skipping("TestA", "the seed is 1", `needs "sh"`),
+				"left-out":       "the client needs python3\nthe client needs python3",
+				"older/left-out": "a release needs Linux",
+			},
+			want: "skipped tests and subtests, by reason:\n    4  needs root (TestB, TestC, TestD, ...)\n    1  needs \"sh\" (TestA)\n" +
+				"left out by the scripts:\n  a release needs Linux\n  the client needs python3\n" +
+				"total: 1 passed, 0 failed, 4 skipped\n",
 		},
 		"a Go test failed before others passed": {
 			files: map[string]string{
@@ -40,7 +79,7 @@ func TestTheEndOfARunRepeatsWhatFailed(t *testing.T) {
 		},
 		"tests of both clients failed": {
 			files: map[string]string{
-				"clients.json":   fail + fail,
+				"clients.json":   event("fail", "typescript", "1") + event("fail", "python", "1"),
 				"clients.failed": "not ok 1 - pays\n  error: why\n  ...\nok 2 - reads\nFAIL: test_pays\nAssertionError\nRan 2 tests in 1s\nFAILED",
 			},
 			want: "--- clients\nnot ok 1 - pays\n  error: why\nFAIL: test_pays\nAssertionError\n" +
@@ -65,4 +104,77 @@ func TestTheEndOfARunRepeatsWhatFailed(t *testing.T) {
 			}
 		})
 	}
+}
+
+// withPrograms returns stand-ins that call the real programs of this machine.
+func withPrograms(t *testing.T, names ...string) map[string]string {
+	t.Helper()
+	programs := map[string]string{}
+	for _, name := range names {
+		path, err := exec.LookPath(name)
+		must(t, err)
+		programs[name] = fmt.Sprintf(`exec '%s' "$@"`, path)
+	}
+	return programs
+}
+
+func TestTheTestsOfTheClientsAreCountedFromTheirLogs(t *testing.T) {
+	t.Parallel()
+	const commands = `source hack/scripts/clients.sh
+mkdir results
+printf '%s\n' "$LOG" >log
+count_tests client log >results/client.json
+hack/scripts/results.sh results`
+
+	const heading, total = "skipped tests and subtests, by reason:\n", "\ntotal: 2 passed, 0 failed, 1 skipped"
+	for log, want := range map[string]string{
+		"ok 1 - pays\nok 3 - a \"page\" # SKIP no browser\n# pass 2\n# fail 0\n# skipped 1": "    1  no browser (a page)",
+		"✔ pays (1ms)\n﹣ a page (0.2ms) # no browser\nℹ pass 2\nℹ fail 0\nℹ skipped 1":      "    1  no browser (a page)",
+		"Ran 3 tests in 1s\n\nOK (skipped=1)":                                               "    1  no reason given (client 3)",
+	} {
+		if out, _ := succeeds(t, commands, []string{"LOG=" + log}, withPrograms(t, "jq")); out != heading+want+total {
+			t.Errorf("for the log\n%s\ngot\n%s\nwant\n%s", log, out, heading+want+total)
+		}
+	}
+}
+
+func TestMakeTestEndsByNamingWhatItLeavesOut(t *testing.T) {
+	t.Parallel()
+	// Each kind only says that it has run, apart from hack, which a Mac skips.
+	const commands = `cd hack/scripts
+mv gotest.sh real.sh
+printf '#!/bin/sh\n' >build.sh
+printf '#!/bin/sh\n' >tool.sh
+printf '#!/bin/sh\necho "ran $1"\n[ "$1" != hack ] || hack/scripts/real.sh hack\n' >gotest.sh
+chmod +x gotest.sh
+./test.sh $MODE`
+	idle := map[string]string{"go": "", "cc": "", "minio": "", "renice": "", "kubectl": ""}
+	run := func(mode string) (kinds []string, end string) {
+		out, _ := succeeds(t, commands, []string{"CLUSTER=current", "MODE=" + mode}, macOS, idle, withPrograms(t, "jq", "tee"))
+		for _, match := range regexp.MustCompile(`\| ran (\S+)`).FindAllStringSubmatch(out, -1) {
+			kinds = append(kinds, match[1])
+		}
+		_, end, _ = strings.Cut(out, "left out by the scripts:\n")
+		return kinds, end
+	}
+
+	all, end := run("all")
+	lacks(t, end, "only in make test-all")
+	contains(t, strings.Join(all, " "), "endurance")
+
+	ran, end := run("")
+	contains(t, end, "testing localkube and the benchmarks needs Linux\ntotal: 0 passed, 0 failed, 0 skipped")
+	named := strings.Fields(strings.ReplaceAll(end, ",", ""))
+	for _, kind := range all {
+		if slices.Contains(ran, kind) == slices.Contains(named, kind) {
+			t.Errorf("make test must either run the kind %s or name it; it runs %v, and ends with\n%s", kind, ran, end)
+		}
+	}
+}
+
+func TestAShortRunNamesTheTestsThatItDoesNotSelect(t *testing.T) {
+	t.Parallel()
+	const commands = toyModule + `RESULTS="$PWD" SHORT=1 hack/scripts/gotest.sh unit >/dev/null; cat left-out`
+	out, _ := succeeds(t, commands, nil, toyGo)
+	contains(t, out, "only in make test-all: ", "unit tests that need a long chain")
 }

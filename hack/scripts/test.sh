@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # The tests of the project, from a clean clone on a fresh machine: it installs the system packages that it needs, runs side by side what mostly
-# computes and what mostly waits, and ends with one line that counts.
+# computes and what mostly waits, and ends with what it has skipped and a line that counts.
 #   test.sh       what every change must pass, apart from the race detector: the tree is compiled once
 #   test.sh all   everything: the race detector everywhere, slow tests whole, upgrades from every release, monitoring with real waits, two
 #                 versions of Kubernetes, building and installing a release, and a comparison of speed with the last release
@@ -96,6 +96,8 @@ if [[ "${1:-}" == all ]]; then
 else
   export SHORT=1
   compute=(unit)
+  skipped "only in make test-all: the kinds race-all, race-rest, full, sim, darwin, release, compatibility, released," \
+    "linearizable and endurance of hack/scripts/gotest.sh, and Kubernetes $OLDER_KUBERNETES"
 fi
 
 # What computes gives way to the cluster, whose tests wait for it.
@@ -135,7 +137,7 @@ if [[ -z "${SHORT:-}" ]]; then
   if on_linux; then
     make bench-networks FLAGS="--rounds 2 --duration 10s" || note "the comparison did not finish"
   else
-    note "skipped: the comparison reads /proc, which needs Linux"
+    skipped "the comparison of speed reads /proc, which needs Linux"
   fi
   phase_end
 fi
