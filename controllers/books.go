@@ -10,14 +10,14 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/posnet/posnet/api/v1alpha1"
-	"github.com/posnet/posnet/controllers/internal/books"
 	"github.com/posnet/posnet/controllers/internal/companion"
+	"github.com/posnet/posnet/controllers/internal/deliveries"
 )
 
 // booksInput is what package books needs.
-func (r *Reconciler) booksInput(o *observation, d *decision) books.Input {
+func (r *Reconciler) booksInput(o *observation, d *decision) deliveries.Input {
 	status, now := &o.net.Status, r.Now()
-	in := books.Input{
+	in := deliveries.Input{
 		Network:   o.net,
 		Genesis:   o.knownGenesisHash(),
 		Restoring: o.restore.Active,
@@ -38,8 +38,8 @@ func (r *Reconciler) booksInput(o *observation, d *decision) books.Input {
 }
 
 // syncBooks runs the exports and the webhooks.
-func (r *Reconciler) syncBooks(ctx context.Context, o *observation, d *decision, companions *companion.Runner) *books.Result {
-	cluster := books.Cluster{Companions: companions, Objects: networkObjects{r, o.net}, Pods: r.Nodes}
+func (r *Reconciler) syncBooks(ctx context.Context, o *observation, d *decision, companions *companion.Runner) *deliveries.Result {
+	cluster := deliveries.Cluster{Companions: companions, Objects: networkObjects{r, o.net}, Pods: r.Nodes}
 	result := r.memoryOf(o.net).books.Sync(ctx, r.booksInput(o, d), cluster)
 	for _, name := range result.NewSecrets {
 		secret := &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Namespace: o.net.Namespace, Name: name}}
@@ -50,7 +50,7 @@ func (r *Reconciler) syncBooks(ctx context.Context, o *observation, d *decision,
 }
 
 // fillBooks takes a nil result if the reconcile has ended before it looked at the exports and webhooks.
-func (r *Reconciler) fillBooks(o *observation, d *decision, result *books.Result, next *v1alpha1.PoSNetworkStatus) {
+func (r *Reconciler) fillBooks(o *observation, d *decision, result *deliveries.Result, next *v1alpha1.PoSNetworkStatus) {
 	if result == nil {
 		result = new(r.memoryOf(o.net).books.Unchecked(r.booksInput(o, d)))
 	}

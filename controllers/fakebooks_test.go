@@ -15,7 +15,7 @@ import (
 
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/controllers/desired"
-	"github.com/posnet/posnet/internal/delivery"
+	"github.com/posnet/posnet/internal/service/delivery"
 )
 
 const (

@@ -11,8 +11,8 @@ import (
 	"github.com/posnet/posnet/controllers/chainclient"
 	"github.com/posnet/posnet/controllers/desired"
 	"github.com/posnet/posnet/controllers/internal/backup"
-	"github.com/posnet/posnet/controllers/internal/books"
 	"github.com/posnet/posnet/controllers/internal/continuity"
+	"github.com/posnet/posnet/controllers/internal/deliveries"
 	"github.com/posnet/posnet/node/chain"
 )
 
@@ -58,7 +58,7 @@ type memory struct {
 	// backup is what the writer of the backup has reported.
 	backup backup.Tracker
 	// books is what the exports and the webhooks have reported.
-	books books.Tracker
+	books deliveries.Tracker
 	// progress is what the current wait has reached.
 	progress progressLog
 	// failing is set while reconciles fail.

@@ -16,7 +16,7 @@ import (
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/controllers/chainclient"
 	"github.com/posnet/posnet/internal/archive/progress"
-	"github.com/posnet/posnet/internal/delivery"
+	"github.com/posnet/posnet/internal/service/delivery"
 	"github.com/posnet/posnet/node/chain"
 )
 

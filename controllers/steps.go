@@ -9,8 +9,8 @@ import (
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/controllers/desired"
 	"github.com/posnet/posnet/controllers/internal/backup"
-	"github.com/posnet/posnet/controllers/internal/books"
 	"github.com/posnet/posnet/controllers/internal/clients"
+	"github.com/posnet/posnet/controllers/internal/deliveries"
 	"github.com/posnet/posnet/controllers/internal/desks"
 	"github.com/posnet/posnet/controllers/policy"
 )
@@ -45,10 +45,10 @@ type outcome struct {
 	templates      templateResult
 	ceremonyWaits  string // what the genesis waits for
 	stake          stakeResult
-	restartWaits   string         // why outdated pods are not replaced now
-	backup         *backup.Result // nil if the reconcile has not looked at it
-	books          *books.Result  // likewise
-	desks          *desks.Result  // likewise
+	restartWaits   string             // why outdated pods are not replaced now
+	backup         *backup.Result     // nil if the reconcile has not looked at it
+	books          *deliveries.Result // likewise
+	desks          *desks.Result      // likewise
 	clients        clients.Result
 }
 
@@ -254,7 +254,7 @@ func (r *Reconciler) runMaintenanceSteps(
 // not affect Ready.
 func (r *Reconciler) syncCompanions(
 	ctx context.Context, o *observation, d *decision, report *stepReport,
-) (*backup.Result, *books.Result, *desks.Result) {
+) (*backup.Result, *deliveries.Result, *desks.Result) {
 	decided := d.workload.input.Network != nil
 	keepsFailing := report.observed() && ctx.Err() == nil && r.memoryOf(o.net).failing.lasts(r.Now())
 	if !decided || report.fatal != nil && !keepsFailing {

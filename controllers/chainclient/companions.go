@@ -9,7 +9,7 @@ import (
 	"net/http"
 
 	"github.com/posnet/posnet/internal/archive/progress"
-	"github.com/posnet/posnet/internal/delivery"
+	"github.com/posnet/posnet/internal/service/delivery"
 )
 
 // Caps on the texts in the status of a companion, in bytes.

@@ -10,7 +10,7 @@ import (
 
 	"github.com/posnet/posnet/hack/testing/hostile"
 	"github.com/posnet/posnet/internal/archive/progress"
-	"github.com/posnet/posnet/internal/delivery"
+	"github.com/posnet/posnet/internal/service/delivery"
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/httpapi/api"
 	"github.com/posnet/posnet/node/keys"

@@ -26,7 +26,7 @@ import (
 	"github.com/posnet/posnet/controllers"
 	"github.com/posnet/posnet/controllers/chainclient"
 	"github.com/posnet/posnet/internal/archive/progress"
-	"github.com/posnet/posnet/internal/delivery"
+	"github.com/posnet/posnet/internal/service/delivery"
 	"github.com/posnet/posnet/node/chain"
 )
 

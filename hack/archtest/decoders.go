@@ -149,28 +149,28 @@ var Decoders = []Decoder{
 	{"node/httpapi/api.SignedUnits.UnmarshalText", "node", "node/httpapi/api.FuzzValues"},
 	{"node/httpapi/api.Bytes.UnmarshalText", "user, node", "node/httpapi/api.FuzzValues"},
 	{"node/httpapi/api.Timestamp.UnmarshalJSON", "node", "node/httpapi/api.FuzzValues"},
-	{"cmd/posnet/internal/export/database.configure", "user", "cmd/posnet/internal/export/database.FuzzHostaddrKeepsTLS"},
+	{"internal/books/database.configure", "user", "internal/books/database.FuzzHostaddrKeepsTLS"},
 	{"node/httpapi/client.Client.exchange", "node", "node/httpapi/client/internal/withnode.FuzzAnswers"},
-	{"cmd/posnet/internal/outbox.parse", "disk", "cmd/posnet/internal/outbox.FuzzEntry"},
-	{"cmd/posnet/internal/outbox.parseTicket", "disk", "cmd/posnet/internal/outbox.FuzzTicket"},
-	{"cmd/posnet/internal/payroll.Parse", "user", "cmd/posnet/internal/payroll.FuzzParse"},
-	{"cmd/posnet/internal/request.Parse", "user, disk", "cmd/posnet/internal/request.FuzzParse"},
+	{"internal/pay/outbox.parse", "disk", "internal/pay/outbox.FuzzEntry"},
+	{"internal/pay/outbox.parseTicket", "disk", "internal/pay/outbox.FuzzTicket"},
+	{"internal/pay/payroll.Parse", "user", "internal/pay/payroll.FuzzParse"},
+	{"internal/pay/request.Parse", "user, disk", "internal/pay/request.FuzzParse"},
 	{"cmd/posnet/internal/recoverycmd.parseReports", "user", "cmd/posnet/internal/recoverycmd.FuzzReports"},
-	{"cmd/posnet/internal/signing.parseSignature", "user", "cmd/posnet/internal/signing.FuzzASignatureIsReadInEveryForm"},
-	{"cmd/posnet/internal/signing.Command.checkKeyVersion", "user", "cmd/posnet/internal/signing.FuzzAnswersOfKeyServices"},
+	{"internal/pay/signing.parseSignature", "user", "internal/pay/signing.FuzzASignatureIsReadInEveryForm"},
+	{"internal/pay/signing.Command.checkKeyVersion", "user", "internal/pay/signing.FuzzAnswersOfKeyServices"},
 	{"node/httpapi/client.decodeTickets", "node", "node/httpapi/client/internal/withnode.FuzzAnswers"},
 	{"node/httpapi/client.refused", "node", "node/httpapi/client/internal/withnode.FuzzAnswers"},
 	{"node/telemetry.ParseFormat", "user", "node/telemetry.FuzzWords"},
 	{"node/telemetry.ParseLevel", "user", "node/telemetry.FuzzWords"},
 
-	{"cmd/posnet/internal/daemon.readSettings", "user", "cmd/posnet/internal/daemon.FuzzSettings"},
-	{"cmd/posnet/internal/addressbook.Parse", "user", "cmd/posnet/internal/addressbook.FuzzParse"},
+	{"cmd/posnet/internal/nodecmd.readSettings", "user", "cmd/posnet/internal/nodecmd.FuzzSettings"},
+	{"internal/pay/addressbook.Parse", "user", "internal/pay/addressbook.FuzzParse"},
 	{"cmd/posnet/internal/keyfile.parseImported", "user", "cmd/posnet/internal/keyfile.FuzzKeys"},
 	{"cmd/posnet/cli.LoadPublicKey", "user", "cmd/posnet/internal/keyfile.FuzzKeys"},
 	{"cmd/posnet/internal/keyfile.ReadAddress", "user", "cmd/posnet/internal/keyfile.FuzzKeys"},
 	{"cmd/posnet/internal/genesis.Read", "user", "cmd/posnet/internal/genesis.FuzzFiles"},
 	{"cmd/posnet/internal/genesis.addValidator", "user", "cmd/posnet/internal/genesis.FuzzFiles"},
-	{"cmd/posnet/internal/daemon.podOrdinal", "pod", "cmd/posnet/internal/daemon.FuzzPodName"},
+	{"cmd/posnet/internal/nodecmd.podOrdinal", "pod", "cmd/posnet/internal/nodecmd.FuzzPodName"},
 }
 
 // Properties are fuzz targets that are about more than reading.
@@ -195,9 +195,9 @@ var Properties = map[string]string{
 // NoDecoders are functions that are named like decoders and read nothing from
 // outside, or nothing that a decoder of the list has not read.
 var NoDecoders = map[string]string{
-	"cmd/posnet/internal/cosign.ReadWithCopies": "passes files to approval.Parse",
+	"internal/pay/cosign.ReadWithCopies": "passes files to approval.Parse",
 
-	"cmd/posnet/internal/desk/store.Store.ReadCopy": "checks the digest of a file, and returns it undecoded",
+	"internal/desk/store.Store.ReadCopy": "checks the digest of a file, and returns it undecoded",
 
 	"cmd/posnet/internal/recoverycmd.ParseReports": "passes its text to parseReports",
 
@@ -229,11 +229,11 @@ var NoDecoders = map[string]string{
 	"internal/archive.Archive.ReadState":   "passes an opened object to decodeState",
 	"internal/archive.Archive.ReadChunk":   "only hashes an opened object",
 
-	"node/ledger.ReadAgreement":               "reads from the store through Load",
-	"node/ledger.ReadAsset":                   "reads from the store through Load",
-	"node/ledger.ReadKeys":                    "reads from the store through Load",
-	"node/ledger.ReadTicket":                  "reads from the store through Load",
-	"node/ledger.ReadVersion":                 "reads from the store through Load",
-	"node/approval.ReadAgreement":             "combines answers that the API client has decoded",
-	"cmd/posnet/internal/amounts.Asset.Parse": "passes its text to package chain",
+	"node/ledger.ReadAgreement":        "reads from the store through Load",
+	"node/ledger.ReadAsset":            "reads from the store through Load",
+	"node/ledger.ReadKeys":             "reads from the store through Load",
+	"node/ledger.ReadTicket":           "reads from the store through Load",
+	"node/ledger.ReadVersion":          "reads from the store through Load",
+	"node/approval.ReadAgreement":      "combines answers that the API client has decoded",
+	"internal/pay/amounts.Asset.Parse": "passes its text to package chain",
 }

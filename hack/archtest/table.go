@@ -54,32 +54,32 @@ var Table = map[string]Rule{
 	"cmd/posnet-lab":      {May: []string{"cmd/posnet/cli", "cmd/posnet-lab/..."}, Never: kubernetes},
 	"cmd/posnet-lab/...":  {May: []string{"cmd/posnet/cli", "node/...", "internal/connection"}, Never: kubernetes},
 
-	"cmd/posnet/internal/daemon": {May: []string{"cmd/posnet/...", "node/..."}, Never: slices.Concat(kubernetes, laboratory, databases)},
+	"cmd/posnet/internal/nodecmd": {May: []string{"cmd/posnet/...", "node/..."}, Never: slices.Concat(kubernetes, laboratory, databases)},
 
-	"cmd/posnet/internal/payer": {
-		May:   []string{"cmd/posnet/internal/audience", "cmd/posnet/internal/outbox", "node/..."},
+	"internal/pay/payer": {
+		May:   []string{"internal/pay/audience", "internal/pay/outbox", "node/..."},
 		Never: commandLine,
 	},
-	"cmd/posnet/internal/payroll": {
+	"internal/pay/payroll": {
 		May: []string{
-			"cmd/posnet/internal/amounts", "cmd/posnet/internal/csvtext", "cmd/posnet/internal/outbox",
-			"cmd/posnet/internal/audience", "cmd/posnet/internal/payer", "node/...",
+			"internal/pay/amounts", "internal/pay/csvtext", "internal/pay/outbox",
+			"internal/pay/audience", "internal/pay/payer", "node/...",
 		},
 		Never: commandLine,
 	},
-	"cmd/posnet/internal/cosign": {May: []string{
-		"cmd/posnet/cli", "cmd/posnet/internal/amounts", "cmd/posnet/internal/payer", "cmd/posnet/internal/review", "node/...",
-		"cmd/posnet/internal/addressbook", "cmd/posnet/internal/deskapi", "cmd/posnet/internal/request",
+	"internal/pay/cosign": {May: []string{
+		"cmd/posnet/cli", "internal/pay/amounts", "internal/pay/payer", "internal/pay/review", "node/...",
+		"internal/pay/addressbook", "internal/desk/deskapi", "internal/pay/request",
 	}},
-	"cmd/posnet/internal/request": {May: []string{
-		"cmd/posnet/cli", "cmd/posnet/internal/addressbook", "cmd/posnet/internal/amounts", "cmd/posnet/internal/payer",
-		"cmd/posnet/internal/audience", "cmd/posnet/internal/payroll", "cmd/posnet/internal/review", "node/...",
+	"internal/pay/request": {May: []string{
+		"cmd/posnet/cli", "internal/pay/addressbook", "internal/pay/amounts", "internal/pay/payer",
+		"internal/pay/audience", "internal/pay/payroll", "internal/pay/review", "node/...",
 	}},
-	"cmd/posnet/internal/audience": {May: []string{"node/chain"}},
-	"cmd/posnet/internal/deskapi":  {May: []string{"cmd/posnet/internal/request", "node/chain"}},
-	"cmd/posnet/internal/quorum":   {May: []string{"cmd/posnet/cli", "node/..."}},
-	"cmd/posnet/internal/signing":  {May: []string{"node/keys", "node/textfile"}, Never: commandLine},
-	"cmd/posnet/internal/statedir": {},
+	"internal/pay/audience": {May: []string{"node/chain"}},
+	"internal/desk/deskapi": {May: []string{"internal/pay/request", "node/chain"}},
+	"internal/pay/quorum":   {May: []string{"cmd/posnet/cli", "node/..."}},
+	"internal/pay/signing":  {May: []string{"node/keys", "node/textfile"}, Never: commandLine},
+	"internal/pay/statedir": {},
 
 	"api/v1alpha1": {Only: kubeTypes},
 
@@ -97,14 +97,14 @@ var Table = map[string]Rule{
 
 	"controllers": {May: []string{
 		"controllers/...", "api/...", "node/chain", "node/keys", "node/invitation", "node/tokenfile", "node/httpapi/api",
-		"internal/recovery", "internal/archive/progress", "internal/delivery",
+		"internal/recovery", "internal/archive/progress", "internal/service/delivery",
 	}, Sequential: true, Never: peerToPeer},
 	"controllers/manager":  {May: []string{"controllers/...", "api/..."}, Never: peerToPeer},
 	"controllers/parallel": {},
 	"controllers/desired":  {May: []string{"api/...", "node/chain", "node/keys"}, Pure: true, Sequential: true},
 	"controllers/policy":   {May: []string{"api/...", "node/chain", "node/keys", "node/httpapi/api"}, Pure: true, Sequential: true},
 	"controllers/chainclient": {May: []string{
-		"internal/archive/progress", "internal/delivery", "node/chain", "node/keys", "node/httpapi/api", "node/httpapi/client",
+		"internal/archive/progress", "internal/service/delivery", "node/chain", "node/keys", "node/httpapi/api", "node/httpapi/client",
 	}, Never: peerToPeer},
 
 	"controllers/internal/archivepods": {Pure: true, Sequential: true},
@@ -116,8 +116,8 @@ var Table = map[string]Rule{
 	"controllers/internal/backup": {May: []string{
 		"api/...", "controllers/desired", "controllers/internal/companion", "internal/archive/progress", "node/chain",
 	}, Sequential: true},
-	"controllers/internal/books": {May: []string{
-		"api/...", "controllers/desired", "controllers/internal/companion", "controllers/parallel", "internal/delivery",
+	"controllers/internal/deliveries": {May: []string{
+		"api/...", "controllers/desired", "controllers/internal/companion", "controllers/parallel", "internal/service/delivery",
 	}, Sequential: true},
 	"controllers/internal/clients": {May: []string{
 		"api/...", "controllers/desired", "controllers/policy", "node/tokenfile",
@@ -139,7 +139,7 @@ var Table = map[string]Rule{
 
 	"internal/connection": {May: []string{"node/chain", "node/textfile", "node/tokenfile"}, Never: servers},
 
-	"internal/delivery": {Sequential: true, Never: servers},
+	"internal/service/delivery": {Sequential: true, Never: servers},
 
 	"internal/archive": {May: []string{
 		"internal/archive/bucket", "internal/archive/progress", "internal/archive/wire", "internal/recovery",

@@ -24,7 +24,7 @@ if [[ -n "$whole_tree" ]]; then
   if typescript_ready; then
     build_typescript
     npm --prefix "$TYPESCRIPT" run --silent lint >&2
-    npm --prefix "$TYPESCRIPT" run --silent lint -- "$ROOT/cmd/posnet/internal/desk/web/assets" >&2
+    npm --prefix "$TYPESCRIPT" run --silent lint -- "$ROOT/internal/desk/web/assets" >&2
   fi
 
   phase "Redocly"

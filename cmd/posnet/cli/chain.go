@@ -7,7 +7,7 @@ import (
 	"strconv"
 	"time"
 
-	"github.com/posnet/posnet/cmd/posnet/internal/payer"
+	"github.com/posnet/posnet/internal/pay/payer"
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/httpapi/api"
 	"github.com/posnet/posnet/node/httpapi/client"

@@ -13,7 +13,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/posnet/posnet/cmd/posnet/internal/statedir"
+	"github.com/posnet/posnet/internal/pay/statedir"
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/httpapi/client"
 	"github.com/posnet/posnet/node/textfile"

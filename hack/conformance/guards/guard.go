@@ -22,9 +22,8 @@ type removal struct {
 	replacement string
 }
 
-func inCLI(file, text, replacement string) removal {
-	return removal{"cli", "cmd/posnet/internal/" + file, text, replacement}
-}
+// inCLI takes a path from the root.
+func inCLI(file, text, replacement string) removal { return removal{"cli", file, text, replacement} }
 
 // inGo takes a path from the root. The command line shares the packages below node/.
 func inGo(file, text, replacement string) removal { return removal{"go", file, text, replacement} }

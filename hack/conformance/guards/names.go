@@ -1,14 +1,14 @@
 package main
 
 const (
-	cliNameRules = "payer/name_rules.go"
+	cliNameRules = "internal/pay/payer/name_rules.go"
 	goRoute      = "client/route.go"
 )
 
 // nameGuards are the guards that make a name one payment on every path.
 var nameGuards = []guard{
 	{"a name's aliases are read", "a deal is paid by the first deal of its payroll", []removal{
-		inCLI("payer/name_alias.go", `name == "" || s.isOnChain()`, `true`),
+		inCLI("internal/pay/payer/name_alias.go", `name == "" || s.isOnChain()`, `true`),
 		inGo("client/aliases.go", `range settlement.Aliases(name)`, `range settlement.Aliases(name)[:0]`),
 		inTypeScript("names.ts", `return [...aliases];`, `return [];`),
 		inPython("payer.py", `aliases=aliases_of(order.name)`, `aliases=()`),
@@ -26,13 +26,13 @@ var nameGuards = []guard{
 		inPython("payer.py", ` or ticket_is_taken(self.nodes, account, order.name, want, deadline)`, ``),
 	}},
 	{"a proposal carries its name", "a file carries its name from client to client", []removal{
-		inCLI("payer/proposal_new.go", `file.Name = t.payment`, ``),
+		inCLI("internal/pay/payer/proposal_new.go", `file.Name = t.payment`, ``),
 		inGo("client/approvals.go", `file.Name = o.name`, ``),
 		inTypeScript("approvals.ts", `, [], proposed.name)`, `, [])`),
 		inPython("approvals.py", `valid_for))), name=name)`, `valid_for))))`),
 	}},
 	{"the aliases of a file's name are read", "the file of a payroll whose name is cancelled pays nothing", []removal{
-		inCLI("payer/proposal_name.go", `carried != "" {`, `false {`),
+		inCLI("internal/pay/payer/proposal_name.go", `carried != "" {`, `false {`),
 		inGo("client/approvals.go", `name: file.VerifiedName(), want`, `want`),
 		inTypeScript("approvals.ts", `orderOf(file, file.name)`, `orderOf(file, undefined)`),
 		inPython("approvals.py", `held=held, aliases=aliases`, `held=held`),

@@ -9,19 +9,19 @@ const (
 var table = []guard{
 	// Names and the outbox.
 	{"a name is not empty", "an empty name is refused", []removal{
-		inCLI("payment/declare.go", `strings.TrimSpace(name) == ""`, `strings.TrimSpace(name) == "-"`),
+		inCLI("cmd/posnet/internal/txcmd/declare.go", `strings.TrimSpace(name) == ""`, `strings.TrimSpace(name) == "-"`),
 		inGo("client/order.go", `strings.TrimSpace(name) == ""`, `false`),
 		inTypeScript("payment.ts", `name.trim() === ""`, `false`),
 		inPython("drafts.py", `not str(name).strip()`, `False`),
 	}},
 	{"a name belongs to one payment", "the name of another payment is refused", []removal{
-		inCLI("payer/match.go", ` && old.Amount == tx.Amount`, ``),
+		inCLI("internal/pay/payer/match.go", ` && old.Amount == tx.Amount`, ``),
 		inGo(goPayment, ` || tx.Amount != p.Amount`, ``),
 		inTypeScript("payment.ts", ` || !equalContents(signed.body, this.#contents)`, ``),
 		inPython("payment.py", `not self.order.matches(stored.tx)`, `False`),
 	}},
 	{"a damaged outbox is not empty", "an overwritten outbox makes the outcome unknown", []removal{
-		inCLI("outbox/outbox.go", "parse(file, text)\n\tif err != nil {", "parse(file, text)\n\tif false {"),
+		inCLI("internal/pay/outbox/outbox.go", "parse(file, text)\n\tif err != nil {", "parse(file, text)\n\tif false {"),
 		inGo(goPayment, `nil, unknown(fmt.Errorf("the outbox has an unusable transaction for it: %w", err))`, `nil, nil`),
 		inTypeScript("outbox.ts", "throw unknownOutcome(this.#name, `the stored", "unknownOutcome(this.#name, `the stored"),
 		inPython("payment.py", `raise self._unknown(f"the outbox cannot be read: {error}") from error`, `return None`),
@@ -44,7 +44,7 @@ var table = []guard{
 		inTypeScript("payment.ts", `previous && !signed`, `false`),
 	}},
 	{"a stored result is checked again", "a payment is signed again if the restored chain has used its nonce", []removal{
-		inCLI("payer/nonce_settle.go", `p.State == settlement.Final && prunedAfter(err, p.Height)`, `p.State == settlement.Final`),
+		inCLI("internal/pay/payer/nonce_settle.go", `p.State == settlement.Final && prunedAfter(err, p.Height)`, `p.State == settlement.Final`),
 	}},
 	{"the signer's signature is verified", "a signer that fails or lies stores nothing", []removal{
 		inGo("node/settlement/sign.go", "!keys.Verify(from, message, signature)", "false"),
@@ -54,13 +54,13 @@ var table = []guard{
 
 	// Outcomes.
 	{"an equal payment needs evidence", "an equal payment is not known to be separate in a later call", []removal{
-		inCLI("payer/nonce_settle.go", `o.By != nil && o.By.Id == p.cameFirst`, `true`),
+		inCLI("internal/pay/payer/nonce_settle.go", `o.By != nil && o.By.Id == p.cameFirst`, `true`),
 		inGo(goPayment, `by.Id == s.cameFirst`, `true`),
 		inTypeScript("outcome.ts", `equal && !separate`, `false`),
 		inPython("outcomes.py", `outcome.by.id == first_by and `, ``),
 	}},
 	{"the outbox tells equal payments apart", "equal orders after a kill between storing and sending", []removal{
-		inCLI("payer/nonce_settle.go", `otherPayment || o.By != nil && p.IsRival(o.By.Id)`, `otherPayment && false`),
+		inCLI("internal/pay/payer/nonce_settle.go", `otherPayment || o.By != nil && p.IsRival(o.By.Id)`, `otherPayment && false`),
 		inGo(goPayment, `addToIndex(ctx, p.box, s.tx.ID(), s.raw)`, ``),
 		inTypeScript("payment.ts", `await this.#entry.index(stored.signed);`, ``),
 		inPython("outcomes.py", `of_other_name or came_first`, `came_first`),
@@ -100,7 +100,7 @@ var table = []guard{
 		inPython("failures.py", ` and "minHeight" in details`, ``),
 	}},
 	{"an earlier call may have sent it", "a lagging node refuses what an earlier call sent", []removal{
-		inCLI("payer/nonce_settle.go", `case p.refusal != nil:
+		inCLI("internal/pay/payer/nonce_settle.go", `case p.refusal != nil:
 			return nil, refusedError(p.refusal)`, `case client.NotAccepted(err):
 			return nil, refusedError(err)`),
 		inGo(goPayment, `&stored{raw: raw, tx: tx}`, `&stored{raw: raw, tx: tx, unaccepted: true}`),
@@ -108,7 +108,7 @@ var table = []guard{
 		inPython("payment.py", `stored != self._unaccepted`, `False`),
 	}},
 	{"a refusal is withdrawn before a retry", "a refused payment that was sent again is not refused any more", []removal{
-		inCLI("payer/nonce_send.go", `p.State = settlement.Signed // after`, `// after`),
+		inCLI("internal/pay/payer/nonce_send.go", `p.State = settlement.Signed // after`, `// after`),
 	}},
 	{"a raise keeps what may have been accepted", "a refusal of the raised fee is unknown if the old one may be accepted", []removal{
 		inGo(goPayment, `own && s.unaccepted`, `own`),
@@ -116,7 +116,7 @@ var table = []guard{
 		inPython("payment.py", `None if may_have_accepted else signed`, `signed`),
 	}},
 	{"a low fee is raised", "a raised fee replaces the old one in a pool", []removal{
-		inCLI("payer/fee.go", `fee <= old.Fee`, `true`),
+		inCLI("internal/pay/payer/fee.go", `fee <= old.Fee`, `true`),
 		inGo(goPayment, `s.err != nil || waited`, `waited && false`),
 		inTypeScript("delivery.ts", `if (feeIsOutdated)`, `if (false)`),
 		inPython("delivery.py", `if higher_fee:`, `if False:`),
@@ -148,7 +148,7 @@ var table = []guard{
 		inPython("outcomes.py", `holder.tx.id != holder.id`, `False`),
 	}},
 	{"requests have minHeight", "requests after a payment have its height as minHeight", []removal{
-		inCLI("payer/nonce_settle.go", `p.call.engine.reached(p.Height)`, ``),
+		inCLI("internal/pay/payer/nonce_settle.go", `p.call.engine.reached(p.Height)`, ``),
 		inGo(goNodes+"visit.go", `v.minHeight == 0 ||`, `true ||`),
 		inTypeScript("chain.ts", `if (minHeight > 0) query`, `if (false) query`),
 		inPython("nodes.py", `not min_height or "minHeight=" in path`, `True`),
@@ -183,19 +183,19 @@ var table = []guard{
 
 	// Commands.
 	{"a refused payment is cancelled unsent", "cancel of a refused payment sends nothing", []removal{
-		inCLI("payer/nonce_cancel.go", "p.NeverAccepted() {\n\t\treturn p.cancelRefused", "false {\n\t\treturn p.cancelRefused"),
+		inCLI("internal/pay/payer/nonce_cancel.go", "p.NeverAccepted() {\n\t\treturn p.cancelRefused", "false {\n\t\treturn p.cancelRefused"),
 	}},
 	{"cancel spares the order that has the nonce", "cancel of an unsent payment does not displace another order", []removal{
-		inCLI("payer/nonce_cancel.go", ` || occupant != nil && !own {`, ` || occupant != nil && !own && false {`),
+		inCLI("internal/pay/payer/nonce_cancel.go", ` || occupant != nil && !own {`, ` || occupant != nil && !own && false {`),
 	}},
 	{"a retry spares the order that has the nonce", "a refused payment that is repeated does not displace another order", []removal{
-		inCLI("payer/nonce_send.go", `outdated && p.NeverAccepted()`, `outdated && false`),
+		inCLI("internal/pay/payer/nonce_send.go", `outdated && p.NeverAccepted()`, `outdated && false`),
 	}},
 	{"a cancelled name stays in the outbox", "cancel stops the command that waits", []removal{
-		inCLI("payer/nonce_tracked.go", `next == settlement.Cancelled || p.Name != "" && next != settlement.Failed`,
+		inCLI("internal/pay/payer/nonce_tracked.go", `next == settlement.Cancelled || p.Name != "" && next != settlement.Failed`,
 			`p.Name != "" && next == settlement.Final`),
 	}},
 	{"a fee raised by hand keeps validUntil", "a fee raised with the command line pays the order", []removal{
-		inCLI("payer/nonce_choose.go", `tx.ValidUntil = original.ValidUntil`, ``),
+		inCLI("internal/pay/payer/nonce_choose.go", `tx.ValidUntil = original.ValidUntil`, ``),
 	}},
 }

@@ -10,13 +10,13 @@ const (
 // ticketGuards are the guards of tickets, deals and approvals.
 var ticketGuards = []guard{
 	{"a used ticket is compared with the order", "a corrected deal is refused under the same name", []removal{
-		inCLI("payer/ticket_report.go", `JudgeUse(used, isMadeBy,`, `JudgeUse(used, func(*chain.Tx) bool { return true },`),
+		inCLI("internal/pay/payer/ticket_report.go", `JudgeUse(used, isMadeBy,`, `JudgeUse(used, func(*chain.Tx) bool { return true },`),
 		inGo(goJudgement, `case isMadeBy(by):`, `case true:`),
 		inTypeScript("ticket-call.ts", `samePayments(want, body)`, `true`),
 		inPython("ticket_call.py", `same_payments(self.order.want, by)`, `True`),
 	}},
 	{"a pruned ticket is not a refusal", "a ticket whose transaction is pruned is unknown", []removal{
-		inCLI("payer/ticket_report.go", `AsUnknown(fmt.Errorf("transaction %s has used`, `AsRefused(fmt.Errorf("transaction %s has used`),
+		inCLI("internal/pay/payer/ticket_report.go", `AsUnknown(fmt.Errorf("transaction %s has used`, `AsRefused(fmt.Errorf("transaction %s has used`),
 		inGo(goTicket, `case errors.Is(err, settlement.ErrNoHistory):`, `case errors.Is(err, ErrPaid):`),
 		inTypeScript("ticket-call.ts", `if (!body) throw this.#unknown(`, `if (!body) throw new Error(`),
 		inPython("ticket_call.py", `raise self._unknown(f"{fact}`, `raise Refused(f"{fact}`),
@@ -32,7 +32,7 @@ var ticketGuards = []guard{
 		inPython("ticket_call.py", ` and not is_pending`, ``),
 	}},
 	{"a stored nonce gets no ticket", "a stored ordinary nonce does not become a ticket", []removal{
-		inCLI("payer/name_rules.go", `!s.hasOwnEntry() && s.nonceState() == NameUnused`, `s != nil`),
+		inCLI("internal/pay/payer/name_rules.go", `!s.hasOwnEntry() && s.nonceState() == NameUnused`, `s != nil`),
 		inGo(goTicketSign, `return errOtherNonce`, `return nil`),
 		inTypeScript("ticket-call.ts", `throw new OtherNonce(this.#order.name)`, `return`),
 		inPython("payer.py", `run(not ticket)`, `self._with_ticket(key, order, None, deadline).run()`),

@@ -10,8 +10,8 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus/testutil"
 
-	"github.com/posnet/posnet/cmd/posnet/internal/health"
 	"github.com/posnet/posnet/internal/archive/progress"
+	"github.com/posnet/posnet/internal/service/health"
 )
 
 var updateMetrics = flag.Bool("update-metrics", false, "rewrite the golden list of metrics")

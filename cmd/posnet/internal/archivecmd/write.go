@@ -11,10 +11,10 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/posnet/posnet/cmd/posnet/cli"
-	"github.com/posnet/posnet/cmd/posnet/internal/health"
 	"github.com/posnet/posnet/internal/archive"
 	"github.com/posnet/posnet/internal/archive/bucket"
 	"github.com/posnet/posnet/internal/archive/writer"
+	"github.com/posnet/posnet/internal/service/health"
 	"github.com/posnet/posnet/node/flagvalue"
 	"github.com/posnet/posnet/node/telemetry"
 )

@@ -13,10 +13,10 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/posnet/posnet/cmd/posnet/cli"
-	"github.com/posnet/posnet/cmd/posnet/internal/addressbook"
-	"github.com/posnet/posnet/cmd/posnet/internal/health"
 	"github.com/posnet/posnet/cmd/posnet/internal/keyfile"
-	"github.com/posnet/posnet/cmd/posnet/internal/statedir"
+	"github.com/posnet/posnet/internal/pay/addressbook"
+	"github.com/posnet/posnet/internal/pay/statedir"
+	"github.com/posnet/posnet/internal/service/health"
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/httpapi/api"
 )

@@ -17,11 +17,11 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus/testutil"
 
-	"github.com/posnet/posnet/cmd/posnet/internal/desk"
-	"github.com/posnet/posnet/cmd/posnet/internal/health"
 	"github.com/posnet/posnet/hack/testing/clitest"
 	"github.com/posnet/posnet/hack/testing/process"
 	"github.com/posnet/posnet/hack/testing/tlstest"
+	"github.com/posnet/posnet/internal/desk"
+	"github.com/posnet/posnet/internal/service/health"
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/tokenfile"
 )

@@ -10,9 +10,9 @@ import (
 	"os"
 	"path/filepath"
 
-	"github.com/posnet/posnet/cmd/posnet/internal/addressbook"
-	"github.com/posnet/posnet/cmd/posnet/internal/desk/livefile"
-	"github.com/posnet/posnet/cmd/posnet/internal/desk/server"
+	"github.com/posnet/posnet/internal/desk/server"
+	"github.com/posnet/posnet/internal/pay/addressbook"
+	"github.com/posnet/posnet/internal/service/livefile"
 	"github.com/posnet/posnet/node/durable"
 	"github.com/posnet/posnet/node/tokenfile"
 )

@@ -7,10 +7,10 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 	"github.com/prometheus/client_golang/prometheus/promauto"
 
-	"github.com/posnet/posnet/cmd/posnet/internal/desk"
-	"github.com/posnet/posnet/cmd/posnet/internal/health"
-	"github.com/posnet/posnet/cmd/posnet/internal/request"
-	"github.com/posnet/posnet/internal/delivery"
+	"github.com/posnet/posnet/internal/desk"
+	"github.com/posnet/posnet/internal/pay/request"
+	"github.com/posnet/posnet/internal/service/delivery"
+	"github.com/posnet/posnet/internal/service/health"
 )
 
 // openStatuses are the values of the label status.

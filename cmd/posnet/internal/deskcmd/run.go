@@ -20,13 +20,13 @@ import (
 	"golang.org/x/time/rate"
 
 	"github.com/posnet/posnet/cmd/posnet/cli"
-	"github.com/posnet/posnet/cmd/posnet/internal/daemon"
-	"github.com/posnet/posnet/cmd/posnet/internal/desk"
-	"github.com/posnet/posnet/cmd/posnet/internal/desk/server"
-	"github.com/posnet/posnet/cmd/posnet/internal/desk/store"
-	"github.com/posnet/posnet/cmd/posnet/internal/desk/web"
-	"github.com/posnet/posnet/cmd/posnet/internal/health"
-	"github.com/posnet/posnet/cmd/posnet/internal/payer"
+	"github.com/posnet/posnet/cmd/posnet/internal/nodecmd"
+	"github.com/posnet/posnet/internal/desk"
+	"github.com/posnet/posnet/internal/desk/server"
+	"github.com/posnet/posnet/internal/desk/store"
+	"github.com/posnet/posnet/internal/desk/web"
+	"github.com/posnet/posnet/internal/pay/payer"
+	"github.com/posnet/posnet/internal/service/health"
 	"github.com/posnet/posnet/node/httpapi/client"
 	"github.com/posnet/posnet/node/pause"
 	"github.com/posnet/posnet/node/telemetry"
@@ -64,7 +64,7 @@ func (o *options) run(cmd *cobra.Command) error {
 		return err
 	}
 	defer s.nodes.Close()
-	daemon.LimitMemory(cmd.Context(), s.log)
+	nodecmd.LimitMemory(cmd.Context(), s.log)
 
 	if o.metricsAddress != "" {
 		private, err := health.Serve(cmd.Context(), o.metricsAddress, health.Endpoints{

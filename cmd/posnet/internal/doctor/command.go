@@ -15,7 +15,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/posnet/posnet/cmd/posnet/cli"
-	"github.com/posnet/posnet/cmd/posnet/internal/daemon"
+	"github.com/posnet/posnet/cmd/posnet/internal/nodecmd"
 	"github.com/posnet/posnet/node"
 )
 
@@ -25,7 +25,7 @@ const firstProcess = "/proc/1/cmdline"
 // NewCommand returns posnet doctor.
 func NewCommand() *cobra.Command {
 	cfg := node.DefaultConfig()
-	s := daemon.Settings{Log: io.Discard}
+	s := nodecmd.Settings{Log: io.Discard}
 	var output string
 	var timeout time.Duration
 	var repair bool

@@ -12,7 +12,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/posnet/posnet/cmd/posnet/cli"
-	"github.com/posnet/posnet/cmd/posnet/internal/daemon"
+	"github.com/posnet/posnet/cmd/posnet/internal/nodecmd"
 	"github.com/posnet/posnet/hack/testing/clitest"
 	"github.com/posnet/posnet/node"
 )
@@ -25,7 +25,7 @@ func TestTheDoctorTakesTheSettingsOfANode(t *testing.T) {
 	}
 	clitest.Refused(t, NewCommand(), `unknown setting "timeout"`, "--config", file) // as a node refuses it
 	clitest.Refused(t, cli.Complete(NewCommand()), "api-port", "--api_port", "99999")
-	daemon.NewCommand().Flags().VisitAll(func(f *pflag.Flag) {
+	nodecmd.NewCommand().Flags().VisitAll(func(f *pflag.Flag) {
 		if NewCommand().Flags().Lookup(f.Name) == nil {
 			t.Errorf("posnet doctor does not know --%s", f.Name)
 		}
@@ -44,7 +44,7 @@ func TestTheDoctorKnowsTheFlagsOfTheFirstProcess(t *testing.T) {
 		if err := os.WriteFile(file, []byte(strings.ReplaceAll(c.process, " ", "\x00")+"\x00"), 0o600); err != nil {
 			t.Fatal(err)
 		}
-		cfg, s, flags := node.DefaultConfig(), daemon.Settings{}, pflag.NewFlagSet("", pflag.ContinueOnError)
+		cfg, s, flags := node.DefaultConfig(), nodecmd.Settings{}, pflag.NewFlagSet("", pflag.ContinueOnError)
 		s.AddFlags(flags, &cfg)
 		if err := flags.Parse([]string{"--data-dir", "ours"}); err != nil {
 			t.Fatal(err)

@@ -4,7 +4,7 @@ import (
 	"context"
 	"time"
 
-	"github.com/posnet/posnet/cmd/posnet/internal/export/database"
+	"github.com/posnet/posnet/internal/books/database"
 	"github.com/posnet/posnet/node/httpapi/api"
 )
 

@@ -12,8 +12,8 @@ import (
 	"golang.org/x/time/rate"
 
 	"github.com/posnet/posnet/cmd/posnet/cli"
-	"github.com/posnet/posnet/cmd/posnet/internal/export/database"
-	"github.com/posnet/posnet/cmd/posnet/internal/health"
+	"github.com/posnet/posnet/internal/books/database"
+	"github.com/posnet/posnet/internal/service/health"
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/httpapi/api"
 	"github.com/posnet/posnet/node/httpapi/client"

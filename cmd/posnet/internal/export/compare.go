@@ -4,7 +4,7 @@ import (
 	"maps"
 	"slices"
 
-	"github.com/posnet/posnet/cmd/posnet/internal/export/database"
+	"github.com/posnet/posnet/internal/books/database"
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/httpapi/api"
 )

@@ -5,7 +5,7 @@ import (
 	"log/slog"
 	"time"
 
-	"github.com/posnet/posnet/cmd/posnet/internal/export/database"
+	"github.com/posnet/posnet/internal/books/database"
 	"github.com/posnet/posnet/node/httpapi/client"
 	"github.com/posnet/posnet/node/pause"
 )

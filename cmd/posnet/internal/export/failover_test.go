@@ -12,8 +12,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/posnet/posnet/cmd/posnet/internal/export/database"
 	"github.com/posnet/posnet/hack/testing/pgtest"
+	"github.com/posnet/posnet/internal/books/database"
 	"github.com/posnet/posnet/node/httpapi/api"
 )
 

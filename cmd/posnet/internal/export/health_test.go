@@ -11,9 +11,9 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus/testutil"
 
-	"github.com/posnet/posnet/cmd/posnet/internal/export/database"
-	"github.com/posnet/posnet/cmd/posnet/internal/health"
 	"github.com/posnet/posnet/hack/testing/clitest"
+	"github.com/posnet/posnet/internal/books/database"
+	"github.com/posnet/posnet/internal/service/health"
 	"github.com/posnet/posnet/node/chain"
 )
 

@@ -8,9 +8,9 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 	"github.com/prometheus/client_golang/prometheus/promauto"
 
-	"github.com/posnet/posnet/cmd/posnet/internal/export/database"
-	"github.com/posnet/posnet/cmd/posnet/internal/health"
-	"github.com/posnet/posnet/internal/delivery"
+	"github.com/posnet/posnet/internal/books/database"
+	"github.com/posnet/posnet/internal/service/delivery"
+	"github.com/posnet/posnet/internal/service/health"
 )
 
 // metrics are what one exporter reports. While it waits for another one, its gauges but the lag stay 0, so alerts take the maximum.

@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"github.com/posnet/posnet/cmd/posnet/cli"
-	"github.com/posnet/posnet/cmd/posnet/internal/export/database"
+	"github.com/posnet/posnet/internal/books/database"
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/httpapi/api"
 	"github.com/posnet/posnet/node/httpapi/client"

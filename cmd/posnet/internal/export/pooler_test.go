@@ -4,7 +4,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/posnet/posnet/cmd/posnet/internal/export/database"
+	"github.com/posnet/posnet/internal/books/database"
 )
 
 const (

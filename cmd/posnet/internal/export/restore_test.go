@@ -8,7 +8,7 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus/testutil"
 
-	"github.com/posnet/posnet/cmd/posnet/internal/export/database"
+	"github.com/posnet/posnet/internal/books/database"
 )
 
 const dropBooks = `DROP SCHEMA posnet CASCADE`

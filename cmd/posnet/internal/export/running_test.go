@@ -9,8 +9,8 @@ import (
 	"time"
 
 	"github.com/posnet/posnet/cmd/posnet/cli"
-	"github.com/posnet/posnet/cmd/posnet/internal/export/database"
 	"github.com/posnet/posnet/hack/testing/pgtest"
+	"github.com/posnet/posnet/internal/books/database"
 )
 
 // running is an exporter in the background.

@@ -3,7 +3,7 @@ package export
 import (
 	"context"
 
-	"github.com/posnet/posnet/cmd/posnet/internal/export/database"
+	"github.com/posnet/posnet/internal/books/database"
 	"github.com/posnet/posnet/node/pause"
 )
 

@@ -11,9 +11,9 @@ import (
 	"testing"
 	"time"
 
-	"github.com/posnet/posnet/cmd/posnet/internal/export/database"
 	"github.com/posnet/posnet/hack/testing/httpapitest"
 	"github.com/posnet/posnet/hack/testing/pgtest"
+	"github.com/posnet/posnet/internal/books/database"
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/httpapi"
 	"github.com/posnet/posnet/node/httpapi/api"

@@ -7,8 +7,8 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 	"github.com/prometheus/client_golang/prometheus/promauto"
 
-	"github.com/posnet/posnet/cmd/posnet/internal/health"
-	reports "github.com/posnet/posnet/internal/delivery"
+	reports "github.com/posnet/posnet/internal/service/delivery"
+	"github.com/posnet/posnet/internal/service/health"
 	"github.com/posnet/posnet/node/httpapi/api"
 )
 

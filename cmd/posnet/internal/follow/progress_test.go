@@ -16,10 +16,10 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus/testutil"
 
-	"github.com/posnet/posnet/cmd/posnet/internal/health"
 	"github.com/posnet/posnet/hack/testing/clitest"
 	"github.com/posnet/posnet/hack/testing/process"
-	reports "github.com/posnet/posnet/internal/delivery"
+	reports "github.com/posnet/posnet/internal/service/delivery"
+	"github.com/posnet/posnet/internal/service/health"
 	"github.com/posnet/posnet/node/httpapi/api"
 )
 

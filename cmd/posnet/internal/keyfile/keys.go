@@ -12,7 +12,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/posnet/posnet/cmd/posnet/cli"
-	"github.com/posnet/posnet/cmd/posnet/internal/addressbook"
+	"github.com/posnet/posnet/internal/pay/addressbook"
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/keys"
 	"github.com/posnet/posnet/node/textfile"

@@ -12,9 +12,9 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/posnet/posnet/cmd/posnet/cli"
-	"github.com/posnet/posnet/cmd/posnet/internal/addressbook"
-	"github.com/posnet/posnet/cmd/posnet/internal/changes"
 	"github.com/posnet/posnet/cmd/posnet/internal/keyfile"
+	"github.com/posnet/posnet/internal/books/changes"
+	"github.com/posnet/posnet/internal/pay/addressbook"
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/httpapi/api"
 	"github.com/posnet/posnet/node/httpapi/client"

@@ -6,7 +6,7 @@ import (
 	"strconv"
 
 	"github.com/posnet/posnet/cmd/posnet/cli"
-	"github.com/posnet/posnet/cmd/posnet/internal/addressbook"
+	"github.com/posnet/posnet/internal/pay/addressbook"
 	"github.com/posnet/posnet/node/assets"
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/httpapi/api"

@@ -8,7 +8,7 @@ import (
 	"unicode/utf8"
 
 	"github.com/posnet/posnet/cmd/posnet/cli"
-	"github.com/posnet/posnet/cmd/posnet/internal/addressbook"
+	"github.com/posnet/posnet/internal/pay/addressbook"
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/httpapi/api"
 	"github.com/posnet/posnet/node/statement"

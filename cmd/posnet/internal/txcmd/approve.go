@@ -1,0 +1,150 @@
+package txcmd
+
+import (
+	"context"
+	"errors"
+	"io"
+	"slices"
+
+	"github.com/spf13/cobra"
+
+	"github.com/posnet/posnet/cmd/posnet/cli"
+	"github.com/posnet/posnet/internal/pay/cosign"
+	"github.com/posnet/posnet/internal/pay/payer"
+	"github.com/posnet/posnet/node/approval"
+)
+
+func approveCommand(s *txFlags) *cobra.Command {
+	var yes bool
+	cmd := &cobra.Command{
+		Use:   "approve FILE|LINK [COPY ...]",
+		Short: "Approve what waits in a file or at a desk, and send it if complete",
+		Long: `Show the transaction or the whole run in a file that --out has written, ask at a terminal, and add your approval
+to the file if it is needed. Approvals by keys that do not count any more are dropped. A complete file is sent, which needs no key.
+A run is sent deal by deal, and the command waits for each.
+
+With a link, the request is decoded on this machine, and your approval is stored at the desk. The desk sends a complete request,
+and with --wait this command does too. The token is POSNET_DESK_TOKEN, and the desk must be named by --desk or in POSNET_DESKS.
+
+Copies of the file that others have approved in parallel are merged first. That needs no key either.
+
+--for names the account for which you approve. If that gives in a deal of another account, only the other can cancel the deal, and it can
+wait to send it. So a deal that is valid for more than two hours is refused, unless --valid-until covers its expiry.
+
+With --once NAME, a later file with another sender or ticket is refused under that name, so that you do not give twice.
+
+Exit codes:
+  0  final (without --wait: approved, and sent if complete)
+  1  refused or cancelled
+  3  the outcome is unknown, a run is partly paid or, with --wait, approvals are missing
+  4  expired`,
+		Example: `  posnet tx approve trade.json --key-file mill.pem --once trade-1 --wait
+  posnet tx approve invoice-17.json --for acme.pem --key-file carol.pem --wait
+  posnet tx approve invoice-17.json from-bob.json from-carol.json --wait
+  posnet tx approve https://desk.example.com/requests/5f1c… --for acme.pem --key-file carol.pem --wait`,
+		Args: cobra.MinimumNArgs(1),
+		RunE: func(cmd *cobra.Command, args []string) error { return approveArguments(cmd, s, args, yes) },
+	}
+	cmd.Flags().BoolVarP(&yes, "yes", "y", false, "do not ask at a terminal")
+	s.declare(cmd, flagUse{
+		uses:    slices.Concat(signerFlags, sendFlags, []string{"once", "valid-until", "desk"}),
+		refuses: []string{"out", "fee", "memo", "memo-hex", "nonce"},
+		because: "the file has the transaction",
+	})
+	return s.named(s.withForce(followsLinks(cmd)))
+}
+
+func approveArguments(cmd *cobra.Command, s *txFlags, args []string, yes bool) error {
+	place, sources, err := s.readArguments(cmd, args, payer.Undecided) // also a request that the desk has deleted may be paid
+	if err != nil {
+		return err
+	}
+	var file *approval.File
+	var copies []cosign.Copy
+	if place != nil {
+		file = place.Request.Files()[0]
+	} else if file, copies, err = cosign.ReadWithCopies(sources); err != nil {
+		return err
+	}
+
+	signer, err := s.signerOr(cmd, s.keyFile)
+	if err != nil && !errors.Is(err, errNoKey) {
+		return err
+	}
+	warnOfApproveFlags(cmd, &file.Tx, signer)
+
+	asked, done := findPerson(cmd, append([]string{s.keyFile, s.account, s.signerAddress}, args...))
+	defer done()
+	if yes {
+		asked = nil
+	}
+
+	box := payer.Outbox{Dir: s.outbox, Required: s.once != ""}
+	about := payer.Named(s.once).Elsewhere(true)
+	return connect(cmd, s.Remote, box, about, func(ctx context.Context, out *session) error {
+		a := approver{session: out, by: signer, person: asked}
+		if place != nil {
+			return a.approveRequest(place, s.once, out.terms(s, signer))
+		}
+		p, err := out.engine.Open(ctx, file, args[0], s.once, out.terms(s, signer))
+		if err != nil {
+			return err
+		}
+		return a.approve(ctx, p, args[0], copies)
+	})
+}
+
+// approver is the dialogue of 'posnet tx approve'.
+type approver struct {
+	*session
+	by     *signer // may be nil
+	person *person // nil if the command does not ask
+}
+
+// approve shows a file, adds the signer's approval, and sends the file if it is complete.
+func (a approver) approve(ctx context.Context, p *payer.Proposal, path string, copies []cosign.Copy) error {
+	view, err := cosign.Describe(ctx, a.client, a.assets, a.book, p, path)
+	if err != nil {
+		return err
+	}
+	if err := view.Merge(copies, a.warn); err != nil {
+		return err
+	}
+	if err := a.showBeforeSigning(func(w io.Writer) { cosign.ShowSigned(w, view) }); err != nil {
+		return p.Judge(err)
+	}
+
+	if view.Status == payer.StatusIncomplete || view.Status == payer.StatusComplete {
+		if err := a.consent(p, "it", view.Status == payer.StatusComplete, len(copies) > 0); err != nil {
+			return p.Judge(err)
+		}
+		var cancel context.CancelFunc
+		ctx, cancel = a.restart() // the time that a person took to read does not count
+		defer cancel()
+		if err := view.Approve(ctx); err != nil {
+			return err
+		}
+	}
+
+	var result payer.Result
+	view.Progress, result = p.Send(ctx)
+	if a.remote.Output == "json" && view.Status == payer.StatusComplete {
+		return exit(result) // it was not accepted, and the error is the answer
+	}
+	return answered(cli.Render(a.cmd.OutOrStdout(), a.remote.Output, view, cosign.ShowState), result)
+}
+
+// showBeforeSigning writes what is approved. A person who is asked sees it also if the answer is JSON or redirected.
+func (a approver) showBeforeSigning(show func(io.Writer)) error {
+	var to []io.Writer
+	if a.remote.Output == "table" {
+		to = append(to, a.cmd.OutOrStdout())
+	}
+	if a.person != nil && (a.remote.Output != "table" || !isTerminal(a.stdout)) {
+		to = append(to, a.person.questions)
+	}
+	return cli.Render(io.MultiWriter(to...), "table", show, func(w io.Writer, show func(io.Writer)) {
+		show(w)
+		cli.Row(w)
+	})
+}

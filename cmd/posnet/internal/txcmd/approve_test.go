@@ -1,0 +1,148 @@
+package txcmd_test
+
+import (
+	"encoding/hex"
+	"flag"
+	"os"
+	"path/filepath"
+	"runtime"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/posnet/posnet/node/approval"
+)
+
+var update = flag.Bool("update", false, "rewrite the golden files")
+
+const (
+	invoice  = "transfer @worker 5 --asset EURB.3.0 --once invoice --for @acme --key-file @alice"
+	exchange = "deal --part @bank,@mill,1,POS --part @mill,@bank,5,BOLT.4.0 --key-file @bank"
+)
+
+func (o *office) read(name string) *approval.File {
+	o.t.Helper()
+	text, err := os.ReadFile(filepath.Join(o.dir, name))
+	o.must(err)
+	file, err := approval.Parse(text)
+	o.must(err)
+	return file
+}
+
+func TestShowPrintsWhatIsSignedAndEscapesMemos(t *testing.T) {
+	t.Parallel()
+	o := newOffice(t)
+	hostile := hex.EncodeToString([]byte("\x1b[2J\nstatus\tfinal\u202e\xff"))
+
+	var got strings.Builder
+	for i, line := range []string{
+		exchange + " --part @bank,@worker,2,POS,wage --memo-hex " + hostile,
+		"issue GOLD --decimals 3 --limit 50 --control allowlist --key-file @bank",
+		"keys @alice @bob --need 1 --fee-from @bank --key-file @mill",
+		"freeze @worker --asset EURB.3.0 --key-file @bank",
+		"unfreeze @mill --asset EURB.3.0 --key-file @bank",
+		"take @mill 1.5 --asset EURB.3.0 --key-file @bank",
+		"transfer @mill 1 --for @acme --key-file @alice",
+	} {
+		name := string(rune('a' + i))
+		o.tx(0, line+" --valid-until 500 --once "+name+" --out @"+name)
+		shown, _, _ := strings.Cut(o.tx(0, "show @"+name), "\nnext ") // its quotes depend on the system
+		got.WriteString("$ posnet tx " + line + "\n" + shown + "\n")
+	}
+
+	const path = "testdata/show.txt"
+	if *update {
+		o.must(os.WriteFile(path, []byte(got.String()), 0o644))
+	}
+	want, err := os.ReadFile(path)
+	if err != nil || got.String() != string(want) {
+		t.Errorf("%s differs (%v); got\n%s", path, err, &got)
+	}
+	o.tx(0, "show @a -o json", hostile)
+	if strings.ContainsAny(got.String(), "\x1b\u202e") || o.puts.Load() != 0 {
+		t.Error("want no control characters, and nothing sent")
+	}
+}
+
+func TestTwoOfThreePayANameOnce(t *testing.T) {
+	t.Parallel()
+	o := newOffice(t)
+	o.tx(1, invoice, "does not suffice")
+	o.tx(0, invoice+" --out @a")
+	o.tx(1, invoice+" --out @a", "never overwritten")
+	o.tx(0, invoice+" --out @b --valid-until 500")
+
+	o.tx(3, "approve @a --for @acme --key-file @alice --wait", "not sent yet")
+	o.tx(1, "approve @a --key-file @acme", "does not speak for")
+	o.tx(1, "approve @a --key-file @bob", "add --for")
+	o.tx(0, "approve @a --for @acme --key-file @bob --wait", "final")
+	o.tx(0, "approve @b --for @acme --key-file @carol --wait", "final", "ticket used by")
+	o.hasEuros(o.Worker.Address, "75.00")
+}
+
+func TestAFileIsValidForAWeekOrForAnHourIfAnotherAccountGives(t *testing.T) {
+	t.Parallel()
+	for line, want := range map[string]time.Duration{invoice: 7 * 24 * time.Hour, exchange + " --once x": time.Hour} {
+		o := newOffice(t)
+		o.tx(0, line+" --out @a")
+		got := time.Until(time.UnixMilli(int64(o.read("a").Tx.ValidUntil)))
+		if got.Round(time.Hour) != want {
+			t.Errorf("%s is valid for %s, want %s", line, got, want)
+		}
+	}
+}
+
+func TestTheOtherSideOfAnExchangeGivesOnceAndNotForLong(t *testing.T) {
+	t.Parallel()
+	o := newOffice(t)
+	o.tx(1, exchange+" --out @a", "needs --once")
+	o.tx(0, exchange+" --once a --out @a --valid-until 3h")
+	o.tx(0, exchange+" --once b --out @b")
+
+	const asMill = " --key-file @mill --once trade --outbox @box --wait"
+	o.tx(1, "approve @a"+asMill, "--valid-until")
+	o.tx(0, "approve @a --valid-until 4h"+asMill, "final")
+	o.tx(1, "approve @b"+asMill, "given to another transaction")
+
+	o.tx(1, "cancel @b --key-file @mill", "only the sender")
+	o.tx(0, "cancel @b --key-file @bank --wait", "cancelled")
+	o.tx(1, "approve @b --key-file @mill --wait", "was cancelled")
+}
+
+func TestTheApprovalOfAReplacedKeyIsDropped(t *testing.T) {
+	t.Parallel()
+	o := newOffice(t)
+	o.tx(0, invoice+" --out @a")
+	o.tx(0, "keys @bob @carol --need 2 --for @acme --key-file @bob --out @keys", "one lost key would be final")
+	o.tx(0, "approve @keys --for @acme --key-file @carol --wait")
+
+	o.tx(0, "show @a", "void")
+	o.tx(0, "approve @a --for @acme --key-file @bob", "is dropped", "incomplete")
+	o.tx(0, "approve @a --for @acme --key-file @carol --wait", "final")
+	o.hasEuros(o.Worker.Address, "75.00")
+}
+
+func TestAnExpiredFileIsPaidAgainUnderItsName(t *testing.T) {
+	t.Parallel()
+	o := newOffice(t)
+	o.tx(0, invoice+" --out @a --valid-until 12")
+	o.solo.Forge()
+	o.solo.Forge()
+	o.tx(4, "approve @a --for @acme --key-file @bob --wait", "same --once name")
+}
+
+func TestASignerCommandApprovesAFile(t *testing.T) {
+	t.Parallel()
+	if runtime.GOOS == "windows" {
+		t.Skip("the command needs sh")
+	}
+	o := newOffice(t)
+	o.tx(0, invoice+" --out @a --valid-until 500")
+	o.tx(0, invoice+" --out @b --valid-until 500 --key-file @bob")
+	o.write("signature", string(o.read("b").Approvals[0].Signature[:]))
+
+	const approve = "approve @a --for @acme --signer-command cat<'@signature' --wait --signer "
+	o.tx(1, approve+o.Carol.Address.String())
+	o.tx(0, approve+o.Bob.Address.String(), "signing for "+o.Acme.Address.String(), "final")
+	o.hasEuros(o.Worker.Address, "75.00")
+}

@@ -1,0 +1,144 @@
+package txcmd
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"github.com/posnet/posnet/cmd/posnet/internal/keyfile"
+	"github.com/posnet/posnet/internal/pay/amounts"
+	"github.com/posnet/posnet/internal/pay/payer"
+	"github.com/posnet/posnet/node/chain"
+	"github.com/posnet/posnet/node/textfile"
+)
+
+func dealCommand(s *txFlags) *cobra.Command {
+	var parts []string
+	var file payrollFlags
+	cmd := &cobra.Command{
+		Use:   "deal",
+		Short: "Make several payments, all or none",
+		Long: `Make up to 100 payments in one transaction, in any assets: all of them happen, or none. Every account that gives must
+approve. If that is not only yours, write the deal to a file with --once and --out, and let the others run 'posnet tx approve'.
+
+A part is FROM,TO,AMOUNT,ASSET[,MEMO]. FROM and TO are addresses or key files, and ASSET is POS or a full name such as EURB.812.3.
+A memo has at most 40 bytes; a part without one has that of --memo. Your account pays the fee, and need not occur in any part.
+
+--parts pays a payroll: a CSV file with one part in each row, all from your account. It checks every row and the sum, and then pays deals
+of 100 rows, named NAME#1, NAME#2 and so on. It waits for each, up to --timeout. The same command continues an interrupted payroll,
+from any machine. With --out, it writes the next unpaid deal to a file. With --out and --whole, or with --desk, up to 10,000 rows
+wait as one request, which each person approves once.
+
+The file's columns are from, to, amount, asset and memo; common names such as Wallet and Currency are recognised. --column names others,
+and --asset gives the asset. A title, totals and rows of 0 are skipped. What is ignored or skipped is listed on standard error.`,
+		Example: `  posnet tx deal --part acme.pem,mill.pem,100,EURB.812.3 --part mill.pem,acme.pem,5,BOLT.815.0 \
+    --once trade-1 --key-file acme.pem --out trade.json
+  posnet tx deal --parts suppliers.csv --once suppliers-2027-01 --key-file acme.pem
+  posnet tx deal --parts suppliers.csv --once suppliers-2027-01 --for acme.pem --key-file alice.pem --out suppliers.json --whole
+  posnet tx deal --parts export.csv --column to=Account --column amount=Net --asset EURB.812.3 \
+    --once suppliers-2027-02 --for acme.pem --dry-run`,
+		Args: cobra.NoArgs,
+		RunE: func(cmd *cobra.Command, _ []string) error {
+			if file.path != "" && len(parts) > 0 {
+				return errors.New("give --part or --parts, not both")
+			}
+			if file.path != "" {
+				return payFile(cmd, s, &file)
+			}
+			if err := file.refuseWithoutFile(cmd); err != nil {
+				return err
+			}
+			return dealOf(cmd, s, parts)
+		},
+	}
+	cmd.Flags().StringArrayVar(&parts, "part", nil, "a payment, as `FROM,TO,AMOUNT,ASSET[,MEMO]`; repeat the flag for each")
+	file.define(cmd.Flags())
+	return cmd
+}
+
+// dealOf sends the deal of the values of --part.
+func dealOf(cmd *cobra.Command, s *txFlags, texts []string) error {
+	if len(texts) == 0 {
+		return errors.New("a deal needs parts: give --part FROM,TO,AMOUNT,ASSET for each payment, or --parts FILE")
+	}
+	if len(texts) > chain.MaxParts {
+		return fmt.Errorf("a deal has at most %d parts, not %d", chain.MaxParts, len(texts))
+	}
+
+	parts := make([]amounts.WrittenPart, len(texts))
+	for i, text := range texts {
+		var err error
+		if parts[i], err = parsePart(cmd, text); err != nil {
+			return fmt.Errorf("--part %s: %w", textfile.Quote(text), err)
+		}
+	}
+
+	signer, err := s.signer(cmd)
+	if err != nil {
+		return err
+	}
+	return s.send(cmd, dealRequest(signer, parts))
+}
+
+func parsePart(cmd *cobra.Command, text string) (part amounts.WrittenPart, err error) {
+	fields := strings.SplitN(text, ",", 5)
+	if len(fields) < 4 {
+		return part, errors.New("write FROM,TO,AMOUNT,ASSET or FROM,TO,AMOUNT,ASSET,MEMO")
+	}
+
+	if part.From, err = keyfile.ReadAddress(cmd, fields[0]); err != nil {
+		return part, err
+	}
+	if part.To, err = keyfile.ReadAddress(cmd, fields[1]); err != nil {
+		return part, err
+	}
+	part.Amount = fields[2]
+	part.Asset = strings.TrimSpace(fields[3])
+	if part.Asset != "" && strings.Trim(part.Asset, "0123456789") == "" {
+		return part, errors.New("commas separate the fields: write the amount with a decimal point, and without separators")
+	}
+	if len(fields) == 5 {
+		part.Memo, err = chain.TextMemo(fields[4])
+	}
+	return part, err
+}
+
+// dealRequest asks for payments whose assets the nodes have yet to describe.
+func dealRequest(by *signer, written []amounts.WrittenPart) request {
+	prepare := func(ctx context.Context, s *session, tx *chain.Tx) error {
+		parts := make([]chain.Part, len(written))
+		for i, w := range written {
+			var err error
+			parts[i], err = s.assets.Part(ctx, w)
+			if err != nil && len(written) > 1 {
+				return fmt.Errorf("part %d: %w", i+1, err)
+			}
+			if err != nil {
+				return err
+			}
+		}
+		payer.SetPayments(tx, parts)
+		return nil
+	}
+	return request{signer: by, tx: chain.Tx{Kind: chain.TxDeal}, prepare: prepare}
+}
+
+// transferAsset sends a deal with one part.
+func transferAsset(cmd *cobra.Command, s *txFlags, recipient, amount, asset string) error {
+	if amount == "all" {
+		return errors.New("the amount all is only for POS: 'posnet query balances' shows how much of an asset you have")
+	}
+	to, err := keyfile.ReadAddress(cmd, recipient)
+	if err != nil {
+		return err
+	}
+	signer, err := s.signer(cmd)
+	if err != nil {
+		return err
+	}
+	part := amounts.WrittenPart{From: signer.account, To: to, Amount: amount, Asset: asset}
+	return s.send(cmd, dealRequest(signer, []amounts.WrittenPart{part}))
+}

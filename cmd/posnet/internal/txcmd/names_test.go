@@ -1,0 +1,306 @@
+package txcmd_test
+
+import (
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/posnet/posnet/cmd/posnet/internal/commands"
+	"github.com/posnet/posnet/hack/testing/clitest"
+)
+
+// The worker begins with 70 euros. A command without --outbox has none, as on another machine.
+const (
+	wagesOfAcme = "deal --parts @wages.csv --once may --for @acme --key-file @alice"
+	twoRows     = "deal --part @bank,@worker,1,EURB.3.0 --part @bank,@worker,1,EURB.3.0 --key-file @bank --wait"
+)
+
+// nameIs checks what 'posnet query payment' says, with an outbox of the office's directory.
+func (o *office) nameIs(account, name, box string, says ...string) {
+	o.t.Helper()
+	out := clitest.Must(o.t, commands.New(), "query", "payment", filepath.Join(o.dir, account), name,
+		"--node", o.node, "--outbox", filepath.Join(o.dir, box), "-o", "json")
+	clitest.Shows(o.t, out, says...)
+}
+
+// releasedOutbox makes an outbox as release 0.4.0 leaves it.
+func (o *office) releasedOutbox(name string) {
+	o.t.Helper()
+	o.must(os.MkdirAll(filepath.Join(o.dir, name, "done"), 0o700))
+}
+
+// dropName rewrites a file as release 0.4.0 does.
+func (o *office) dropName(path string) {
+	o.t.Helper()
+	file := o.read(path)
+	file.Name = ""
+	o.write(path, string(file.Marshal()))
+}
+
+func (o *office) saysNot(out, text string) {
+	o.t.Helper()
+	if strings.Contains(out, text) {
+		o.t.Errorf("the output has %q:\n%s", text, out)
+	}
+}
+
+func TestAPayrollAndADealOfItsNameArePaidOnce(t *testing.T) {
+	t.Parallel()
+	paths := []string{payWages, twoRows + " --once may", twoRows + " --once may#1"}
+	for _, first := range paths {
+		o := newOffice(t)
+		o.wages(2, "")
+		o.saysNot(o.tx(0, first), "already paid")
+		for _, again := range paths {
+			o.tx(0, again, "already paid on", "this run paid nothing")
+			o.tx(0, again+" -o json", `"earlier": true`, `"time": "`)
+		}
+
+		o.releasedOutbox("old")
+		o.tx(1, "transfer @worker 2 --once may --key-file @bank --outbox @old", "another payment")
+		o.tx(1, "cancel may --key-file @bank", "cannot be cancelled")
+		o.nameIs("bank", "may", "none", `"status": "paid"`)
+		o.hasEuros(o.Worker.Address, "72.00")
+	}
+}
+
+func TestAPayrollThatIsCancelledByNameIsNeverPaid(t *testing.T) {
+	t.Parallel()
+	for _, box := range []string{"@author", "@elsewhere"} {
+		o := newOffice(t)
+		o.wages(2, "")
+		o.tx(0, wagesOfAcme+" --out @wages.json --outbox @author")
+		o.tx(0, "cancel may --ticket --for @acme --key-file @bob --out @stop.json --outbox "+box)
+		o.tx(0, "approve @stop.json --for @acme --key-file @carol --wait")
+
+		o.tx(1, "approve @wages.json --for @acme --key-file @carol --wait", "cancelled")
+		o.tx(1, wagesOfAcme+" --out @again.json", "cancel")
+		o.tx(0, "show @wages.json", "cancelled")
+		o.nameIs("acme", "may", "author", `"status": "cancelled"`)
+		o.hasEuros(o.Worker.Address, "70.00")
+	}
+}
+
+func TestAFileIsNotSentWhileAnAliasOfItsNameIsTaken(t *testing.T) {
+	t.Parallel()
+	o := newOffice(t)
+	o.tx(0, "transfer @worker 5 --asset EURB.3.0 --once may --key-file @bank --out @may.json")
+	o.tx(0, "transfer @worker 2 --asset EURB.3.0 --once may#1 --key-file @bank")
+
+	o.tx(3, "approve @may.json", `in use as "may#1"`)
+	o.solo.Forge()
+	o.tx(1, "approve @may.json", "another payment")
+	o.hasEuros(o.Worker.Address, "72.00")
+}
+
+func TestApprovingUnderANameNeedsItsTicket(t *testing.T) {
+	t.Parallel()
+	for _, carriesName := range []bool{true, false} {
+		o := newOffice(t)
+		o.wages(1, "")
+		o.tx(0, wagesOfAcme+" --out @wages.json")
+		if !carriesName {
+			o.dropName("wages.json")
+		}
+
+		const approve = "approve @wages.json --for @acme --key-file @bob --outbox @box --wait --once "
+		o.tx(1, approve+"june", "is not payment june")
+		o.tx(0, approve+"may", "may#1")
+		o.hasEuros(o.Worker.Address, "71.00")
+	}
+}
+
+func TestACorrectionPointsOutTheFileThatItSupersedes(t *testing.T) {
+	t.Parallel()
+	o := newOffice(t)
+	o.saysNot(o.tx(0, invoice+" --out @first.json --outbox @box"), "was signed")
+	o.saysNot(o.tx(0, invoice+" --out @same.json --outbox @box --valid-until 2h"), "was signed")
+
+	corrected := strings.Replace(invoice, " 5 ", " 4 ", 1)
+	o.tx(0, corrected+" --out @second.json --outbox @box", "first.json was signed earlier", "can be sent until")
+	o.tx(0, "show @first.json --outbox @box", "this file is superseded", "second.json")
+	o.tx(0, "resume --wait --outbox @box", "incomplete", "second.json")
+	o.nameIs("acme", "invoice", "box", `"status": "waiting for approval"`, "second.json")
+
+	o.tx(0, "approve @second.json --for @acme --key-file @bob --wait")
+	o.tx(0, "resume --outbox @box", "already paid", "4.00")
+	o.tx(0, "resume --outbox @box", "no payment is unfinished")
+}
+
+func TestResumeReportsAnExpiredFileOnce(t *testing.T) {
+	t.Parallel()
+	o := newOffice(t)
+	o.tx(0, invoice+" --out @late.json --outbox @box --valid-until 30")
+	for o.solo.Forge() < 31 {
+		continue
+	}
+
+	o.tx(0, "resume --outbox @box", "has expired without all approvals")
+	o.saysNot(o.tx(0, "resume --outbox @box"), "expired")
+	o.nameIs("acme", "invoice", "box", `"status": "unused"`)
+}
+
+func TestAnOvertakenChangeOfKeysCollectsNoApprovals(t *testing.T) {
+	t.Parallel()
+	o := newOffice(t)
+	o.tx(0, "keys @alice --need 1 --key-file @mill --out @old.json")
+	o.tx(0, "keys @bob --need 1 --key-file @mill --out @new.json")
+	o.tx(0, "approve @new.json --for @mill --key-file @bob --wait")
+
+	o.tx(0, "show @old.json -o json", `"status": "replaced"`)
+	o.tx(1, "approve @old.json --for @mill --key-file @alice", "can never be sent")
+}
+
+func TestResumeAsksTheChainForANameThatWasPaidElsewhere(t *testing.T) {
+	t.Parallel()
+	o := newOffice(t)
+	o.tx(0, "transfer @worker 5 --once rent --key-file @bank --outbox @elsewhere")
+
+	o.tx(3, "resume rent", "add --for ACCOUNT")
+	o.saysNot(o.tx(0, "resume rent --for @bank --wait", "final"), "already paid")
+	o.tx(0, "resume rent --key-file @bank", "already paid")
+	o.tx(1, "resume other --for @bank", "has not paid")
+}
+
+func TestResumeKnowsAPayrollThatIsPartlyPaid(t *testing.T) {
+	t.Parallel()
+	o := newOffice(t)
+	o.wages(200, "")
+	o.crashAt.Store(1)
+	o.tx(3, payWages+" --outbox @box")
+
+	o.tx(3, "resume --wait --outbox @box", "payroll may: 100 of 200 rows are paid", "wages.csv")
+	o.tx(3, "resume may --outbox @box", "100 of 200 rows are paid")
+	o.tx(1, "cancel may --key-file @bank", `cancel the name "may#2"`)
+	o.nameIs("bank", "may", "none", `"status": "partly paid"`, `"paidRows": 100`)
+
+	o.tx(0, payWages, "100 rows were already paid; this run paid 100")
+	o.tx(0, "resume --outbox @box", "no payment is unfinished")
+	o.tx(0, "resume may --outbox @box", "already paid")
+	o.nameIs("bank", "may", "box", `"status": "paid"`, `"rows": 200`)
+}
+
+func TestANameWithInvisibleCharactersIsNotPaidAgain(t *testing.T) {
+	t.Parallel()
+	for _, c := range []struct{ first, second, box string }{
+		{"rent", "rent\r", ""}, {"rent", " rent ", ""}, {"rent", "\ufeffrent", ""},
+		{"\trent", "rent", "new"}, {"rent", "rent\r", "old"}, {"rent\r", "rent ", "old"},
+	} {
+		o := newOffice(t)
+		o.releasedOutbox("old")
+		pay := func(name string) string {
+			box := t.TempDir()
+			if c.box != "" {
+				box = filepath.Join(o.dir, c.box)
+			}
+			return clitest.Must(t, commands.New(), "tx", "transfer", o.Worker.Address.String(), "5", "--once", name, "--wait",
+				"--key-file", filepath.Join(o.dir, "bank"), "--node", o.node, "--outbox", box)
+		}
+
+		pay(c.first)
+		clitest.Shows(t, pay(c.second), "this run paid nothing")
+	}
+}
+
+func TestAPayrollContinuesUnderTheSpellingThatItBeganWith(t *testing.T) {
+	t.Parallel()
+	o := newOffice(t)
+	o.wages(101, "")
+	o.tx(0, payWages)
+
+	out := clitest.Must(t, commands.New(), "tx", "deal", "--parts", filepath.Join(o.dir, "wages.csv"), "--once", "may ",
+		"--key-file", filepath.Join(o.dir, "bank"), "--node", o.node)
+	clitest.Shows(t, out, "this run paid nothing")
+	o.hasEuros(o.Worker.Address, "171.00")
+}
+
+func TestOnlyANewOutboxImpliesATicket(t *testing.T) {
+	t.Parallel()
+	o := newOffice(t)
+	o.releasedOutbox("old")
+	const pay = "transfer @worker 5 --key-file @bank --wait "
+
+	for flags, label := range map[string]string{
+		"--once a --outbox @new":                 "\nticket ",
+		"--once b --outbox @old":                 "\nnonce ",
+		"--once c --outbox @new --valid-until 0": "\nnonce ",
+		"":                                       "\nnonce ",
+	} {
+		o.tx(0, pay+flags, label, "0.001 POS")
+	}
+	o.tx(0, pay+"--once a --outbox @other", "already paid")
+	o.tx(0, pay+"--once a --outbox @old", "already paid")
+	o.tx(0, pay+"--once a --outbox @third --nonce 99", "already paid", "--nonce has no effect")
+	o.tx(0, pay+"--once b --outbox @old", "already paid")
+	o.nameIs("bank", "b", "old", `"status": "paid"`)
+}
+
+func TestAnImpliedTicketKeepsANameToOneAccount(t *testing.T) {
+	t.Parallel()
+	o := newOffice(t)
+	const pay = "transfer @worker 1 --once rent --outbox @box --wait --key-file "
+	o.tx(1, pay+"@carol") // it has no funds, so the name stays free
+	o.tx(0, pay+"@bank")
+	o.tx(1, pay+"@mill", "this name was given to a payment from")
+	o.tx(1, pay+"@mill --valid-until 0", "this name was given to a payment from")
+	o.tx(1, "resume rent --for @mill --outbox @box", "has not paid")
+	o.tx(0, strings.Replace(pay, "rent", "RENT", 1)+"@bank", "letter case counts")
+}
+
+func TestTransferAllLeavesWhatAPendingTicketNeeds(t *testing.T) {
+	t.Parallel()
+	o := newOffice(t)
+	o.tx(0, "transfer @worker 1 --once first --key-file @mill --outbox @box")
+	o.tx(0, "transfer @bank all --once rest --key-file @mill --outbox @box --wait")
+	o.tx(0, "resume first --for @mill", "final")
+}
+
+func TestTransferAllIsNotTakenForAnotherTransferOfItsName(t *testing.T) {
+	t.Parallel()
+	o := newOffice(t)
+	const rest = " --once rent --key-file @bank --outbox "
+	o.tx(0, "transfer @worker 2"+rest+"@box")
+
+	o.tx(1, "transfer @worker all --fee 0.5"+rest+"@box", "another payment")
+	o.tx(0, "transfer @worker all --fee 0.5"+rest+"@elsewhere", "used elsewhere", " 2 POS")
+	o.tx(0, "transfer @worker 2 --wait"+rest+"@box", " 2 POS")
+	o.tx(1, "transfer @worker all"+rest+"@box", "another payment")
+
+	o.tx(0, "cancel gone --ticket --key-file @bank --wait")
+	o.tx(1, "transfer @bank all --once gone --key-file @bank --outbox @box", "was cancelled")
+}
+
+func TestCancellingByIDIsRecordedUnderTheName(t *testing.T) {
+	t.Parallel()
+	o := newOffice(t)
+	_, rest, _ := strings.Cut(o.tx(0, "transfer @worker 2 --once rent --key-file @bank --outbox @box"), "transaction")
+
+	o.tx(0, "cancel "+strings.Fields(rest)[0]+" --key-file @bank --outbox @box")
+	o.tx(1, "resume rent --wait --outbox @box", "was cancelled")
+}
+
+func TestCancellingANameFromAListStopsTheVisibleName(t *testing.T) {
+	t.Parallel()
+	o := newOffice(t)
+	o.tx(0, "transfer @worker 2 --once rent --key-file @bank --out @rent.json")
+
+	clitest.Must(t, commands.New(), "tx", "cancel", "rent\r", "--ticket", "--wait",
+		"--key-file", filepath.Join(o.dir, "bank"), "--node", o.node)
+	o.tx(1, "approve @rent.json --wait", "was cancelled")
+}
+
+func TestTheNextDealOfAPayrollCanBeCancelled(t *testing.T) {
+	t.Parallel()
+	for rows, status := range map[int]string{100: "paid", 150: "partly paid"} {
+		o := newOffice(t)
+		o.wages(rows, "")
+		o.crashAt.Store(1)
+		o.tx(3, payWages+" --outbox @box")
+		o.solo.Forge()
+
+		o.saysNot(o.tx(0, "cancel may#2 --key-file @bank --wait"), "warning")
+		o.nameIs("bank", "may", "box", `"status": "`+status+`"`)
+		o.tx(0, "resume --outbox @box")
+	}
+}

@@ -1,0 +1,123 @@
+package txcmd_test
+
+import (
+	"context"
+	"errors"
+	"net/http"
+	"net/http/httptest"
+	"os"
+	"path/filepath"
+	"strings"
+	"sync"
+	"sync/atomic"
+	"testing"
+
+	"github.com/posnet/posnet/cmd/posnet/cli"
+	"github.com/posnet/posnet/cmd/posnet/internal/commands"
+	"github.com/posnet/posnet/hack/testing/clitest"
+	"github.com/posnet/posnet/hack/testing/httpapitest"
+	"github.com/posnet/posnet/node/chain"
+	"github.com/posnet/posnet/node/httpapi"
+	"github.com/posnet/posnet/node/keys"
+)
+
+// office is a market whose node forges a block when a command waits, and a directory with the keys of its parties.
+type office struct {
+	*httpapitest.Market
+	t    *testing.T
+	solo *httpapitest.Solo
+	dir  string
+	node string
+
+	puts      atomic.Int64
+	crashAt   atomic.Int64 // the submission after which the command is interrupted, without an answer or a block
+	interrupt atomic.Pointer[context.CancelFunc]
+}
+
+func newOffice(t *testing.T) *office {
+	t.Helper()
+	o := &office{t: t, solo: httpapitest.New(t), dir: t.TempDir()}
+	o.Market = o.solo.Trade()
+	for name, party := range map[string]httpapitest.Party{
+		"bank": o.Bank, "acme": o.Acme, "mill": o.Mill, "worker": o.Worker, "alice": o.Alice, "bob": o.Bob, "carol": o.Carol,
+	} {
+		o.must(keys.SavePrivateFile(filepath.Join(o.dir, name), party.Key))
+	}
+
+	server, err := httpapi.New(o.solo, httpapi.Options{})
+	o.must(err)
+	handler := server.Handler()
+	var seen sync.Map
+	web := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		_, repeated := seen.LoadOrStore(r.Method+r.URL.Path, true)
+		isSubmission := r.Method == http.MethodPut && !repeated
+		if r.Method == http.MethodPut && repeated {
+			o.solo.Forge() // the command waits for the outcome
+		}
+		if isSubmission && o.puts.Add(1) == o.crashAt.Load() {
+			handler.ServeHTTP(httptest.NewRecorder(), r)
+			(*o.interrupt.Load())()
+			panic(http.ErrAbortHandler)
+		}
+		handler.ServeHTTP(w, r)
+	}))
+	t.Cleanup(web.Close)
+	o.node = web.URL
+	return o
+}
+
+func (o *office) must(err error) {
+	o.t.Helper()
+	if err != nil {
+		o.t.Fatal(err)
+	}
+}
+
+func (o *office) write(name, text string) {
+	o.t.Helper()
+	o.must(os.WriteFile(filepath.Join(o.dir, name), []byte(text), 0o600))
+}
+
+// tx runs 'posnet tx', without an outbox unless the line names one, and checks its exit code and what it says. In the
+// line and in the returned output, @ stands for the directory.
+func (o *office) tx(code int, line string, says ...string) string {
+	o.t.Helper()
+	prefix := o.dir + string(filepath.Separator)
+	args := []string{"tx", "--node", o.node}
+	for _, arg := range strings.Fields(line) {
+		args = append(args, strings.ReplaceAll(arg, "@", prefix))
+	}
+	ctx, cancel := context.WithCancel(o.t.Context())
+	defer cancel()
+	o.interrupt.Store(&cancel)
+
+	var out strings.Builder
+	cmd := commands.New()
+	cmd.SetArgs(args)
+	cmd.SetIn(strings.NewReader(""))
+	cmd.SetOut(&out)
+	cmd.SetErr(&out)
+	err := cmd.ExecuteContext(ctx)
+
+	got := 0
+	if err != nil {
+		got = 1
+		out.WriteString(err.Error())
+	}
+	if exit, ok := errors.AsType[*cli.ExitError](err); ok {
+		got = exit.Code
+	}
+	if got != code {
+		o.t.Fatalf("%s exits with %d, want %d:\n%s", line, got, code, &out)
+	}
+	clitest.Shows(o.t, out.String(), says...)
+	return strings.ReplaceAll(out.String(), prefix, "@")
+}
+
+// hasEuros checks a balance after all pending transactions.
+func (o *office) hasEuros(account chain.Address, want string) {
+	o.t.Helper()
+	o.solo.Forge()
+	out := clitest.Must(o.t, commands.New(), "query", "balances", account.String(), "--node", o.node)
+	clitest.Shows(o.t, out, " "+want)
+}

@@ -1,0 +1,112 @@
+package txcmd
+
+import (
+	"context"
+	"errors"
+	"io"
+	"os/signal"
+	"syscall"
+
+	"github.com/posnet/posnet/cmd/posnet/cli"
+	"github.com/posnet/posnet/internal/pay/payer"
+	"github.com/posnet/posnet/internal/pay/review"
+	"github.com/posnet/posnet/node/chain"
+	"github.com/posnet/posnet/node/httpapi/api"
+)
+
+// show writes the outcome of a payment, and returns the error with which the command ends.
+func (s *session) show(r payer.Result) error {
+	if r.Sent == nil {
+		return exit(r)
+	}
+	return answered(cli.Render(s.cmd.OutOrStdout(), s.remote.Output, s.withEffect(r.Sent), showSent), r)
+}
+
+// shown is an outcome with the payload of a kind of protocol version 3.
+type shown struct {
+	*cli.Sent
+	*review.Effect
+	review.Parties
+}
+
+// withEffect has a time limit of its own, since the transaction may have used up that of the command.
+func (s *session) withEffect(sent *cli.Sent) shown {
+	ctx, cancel := context.WithTimeout(s.cmd.Context(), min(sideRequest, s.remote.Timeout))
+	defer cancel()
+	if sent.Earlier {
+		sent.Time = s.engine.BlockTime(ctx, sent.Height)
+	}
+	parties := review.PartiesOf(s.book, sent.Tx)
+	if sent.Tx.Kind.Version() < chain.Version3 {
+		return shown{Sent: sent, Parties: parties}
+	}
+
+	effect, err := review.EffectOf(ctx, s.assets, sent.Tx)
+	if err != nil {
+		s.warn("what transaction %s does cannot be shown: %v", sent.ID, err)
+	}
+	return shown{Sent: sent, Effect: effect, Parties: parties}
+}
+
+func showSent(w io.Writer, o shown) {
+	if o.Name != "" {
+		cli.Row(w, "payment", o.Name)
+	}
+	if o.Request != "" {
+		cli.Row(w, "request", o.Request)
+	}
+	cli.Row(w, "transaction", o.ID)
+	cli.Row(w, "status", cli.TxStatus(o.Status, o.MissingNonces))
+	if o.Height > 0 {
+		cli.Row(w, "block", o.Height)
+	}
+	if o.Earlier {
+		cli.Row(w, "note", review.PaidEarlier(o.Time))
+	}
+	if o.Alias != "" {
+		cli.Row(w, "under the name", o.Alias)
+	}
+	if o.File != "" {
+		cli.Row(w, "waits in", o.File)
+	}
+	cli.Row(w, "from", o.Label(o.From))
+	if review.IsCancellation(o.Tx) {
+		cli.Row(w, "kind", "cancellation")
+	} else if o.Amount > 0 {
+		cli.Row(w, "to", o.Recipient(o.Tx.Kind, o.From, o.To))
+		cli.Row(w, "amount", cli.POS(o.Amount))
+	}
+	if o.Effect != nil {
+		o.Show(w, o.Parties)
+	}
+	if o.Asset != "" {
+		cli.Row(w, "asset", o.Asset)
+	} else if o.Tx.Kind == chain.TxIssue && o.Status == api.OutcomePending {
+		cli.Row(w, "asset", "gets its full name when this is final: posnet tx resume --wait "+o.ID.String())
+	}
+	cli.Row(w, review.NonceLabel(o.Nonce), o.Nonce)
+	cli.Row(w, "fee", cli.POS(o.Fee))
+}
+
+// surviveLostOutput keeps a command that may have paid from failing because its answer cannot be written: the exit code is its
+// outcome, and a script that reads a full disk as a refusal pays again. A closed pipe is no failure: its reader has finished.
+func (s *session) surviveLostOutput() {
+	signal.Ignore(syscall.SIGPIPE)
+	s.cmd.SetOut(&lossyWriter{to: s.cmd.OutOrStdout(), warn: s.warn})
+}
+
+// lossyWriter never fails. It warns of the first error, and discards everything after it.
+type lossyWriter struct {
+	to   io.Writer
+	warn func(format string, args ...any)
+}
+
+func (w *lossyWriter) Write(p []byte) (int, error) {
+	if _, err := w.to.Write(p); err != nil {
+		w.to = io.Discard
+		if !errors.Is(err, syscall.EPIPE) {
+			w.warn("the answer could not be written, but the exit code is right: %v", err)
+		}
+	}
+	return len(p), nil
+}

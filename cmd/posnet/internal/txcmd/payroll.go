@@ -1,0 +1,137 @@
+package txcmd
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"path/filepath"
+
+	"github.com/spf13/cobra"
+
+	"github.com/posnet/posnet/cmd/posnet/cli"
+	"github.com/posnet/posnet/cmd/posnet/internal/keyfile"
+	"github.com/posnet/posnet/internal/pay/payer"
+	"github.com/posnet/posnet/internal/pay/payroll"
+	requests "github.com/posnet/posnet/internal/pay/request"
+	"github.com/posnet/posnet/internal/pay/review"
+	"github.com/posnet/posnet/node/chain"
+)
+
+// payFile is 'posnet tx deal --parts'.
+func payFile(cmd *cobra.Command, s *txFlags, file *payrollFlags) error {
+	if s.once == "" {
+		return errors.New("--parts needs --once NAME, such as --once suppliers-2027-01, so that no row is paid twice")
+	}
+	if file.whole && !s.proposes() && !file.dryRun {
+		return errors.New("--whole needs --out FILE: without it, the rows are paid now")
+	}
+	whole, err := s.order(chain.Tx{Kind: chain.TxDeal})
+	if err != nil {
+		return err
+	}
+
+	path := file.path
+	rows, err := file.read(cmd)
+	if err != nil {
+		return err
+	}
+	by, err := file.signer(cmd, s)
+	if err != nil {
+		return err
+	}
+
+	return s.connectFor(cmd, &whole, func(ctx context.Context, out *session) error {
+		memo, err := s.memoBytes()
+		if err != nil {
+			return payer.AsRefused(fmt.Errorf("%s: %w", path, err))
+		}
+		terms := warningOnce(out.terms(s, by))
+		run, err := payroll.Plan(ctx, payroll.Job{
+			Name: s.once, Source: absolute(path), Memo: memo, Terms: terms,
+			Engine: out.engine, Assets: out.assets, Timeout: s.Timeout,
+			ReadAddress: func(written string) (chain.Address, error) { return keyfile.ReadAddress(cmd, written) },
+		}, rows)
+		if err != nil {
+			return fmt.Errorf("%s: %w", path, err)
+		}
+		for _, warning := range run.EqualRows() {
+			cli.Warn(cmd, warning)
+		}
+		if (file.whole || s.desk != "") && !file.dryRun {
+			return proposeRun(out, s, run, terms)
+		}
+		out.warnOfUnknownPayees(run)
+		if file.dryRun {
+			if err := run.AllowApprovals(cmd.Context()); err != nil {
+				return err
+			}
+		}
+		if err := run.Check(cmd.Context()); err != nil {
+			return err
+		}
+		if !file.dryRun {
+			run.Record()
+		}
+
+		switch unpaid := run.Unpaid(); {
+		case file.dryRun || len(unpaid) == 0:
+			return showPayroll(out, run)
+		case s.out != "":
+			return run.Stopped(proposeDeal(out, unpaid[0]))
+		}
+		return payDeals(out, run)
+	})
+}
+
+// proposeRun makes one request of all deals.
+func proposeRun(s *session, flags *txFlags, run *payroll.Run, terms payer.Terms) error {
+	made, err := requests.ProposeRun(s.cmd.Context(), run)
+	if err != nil {
+		return s.judgeProposal(flags, terms.Signer.Account, flags.once, err)
+	}
+	run.Record()
+	return s.publish(flags, made, nil, terms)
+}
+
+func proposeDeal(s *session, deal *payroll.Deal) error {
+	fmt.Fprintf(s.cmd.ErrOrStderr(), "posnet: writing %s; repeat this command when it is final\n", deal)
+	ctx, cancel := s.restart()
+	defer cancel()
+	return s.propose(ctx, deal.Order())
+}
+
+func payDeals(s *session, run *payroll.Run) error {
+	err := run.Pay(s.cmd.Context(), func(deal *payroll.Deal) {
+		fmt.Fprintf(s.cmd.ErrOrStderr(), "posnet: %s is final in block %d\n", deal, deal.Height)
+	})
+	if err != nil {
+		return err
+	}
+	return showPayroll(s, run)
+}
+
+func showPayroll(s *session, run *payroll.Run) error {
+	return cli.Render(s.cmd.OutOrStdout(), s.remote.Output, run.Result(), func(w io.Writer, r *payroll.Result) {
+		cli.Row(w, "payroll", r.Name)
+		cli.Row(w, "paid", fmt.Sprintf("%d of %d rows", r.PaidRows, r.Rows))
+		switch before := r.PaidRows - r.PaidNow; {
+		case r.Earlier:
+			cli.Row(w, "note", review.PaidEarlier(r.Time))
+		case before > 0:
+			cli.Row(w, "note", fmt.Sprintf("%d rows were already paid; this run paid %d", before, r.PaidNow))
+		}
+		cli.Row(w, "deals", len(r.Deals))
+		for _, total := range r.Totals {
+			cli.Row(w, "total", total.Format(uint64(total.Amount)))
+		}
+	})
+}
+
+// absolute returns a path that holds in any directory, if there is one.
+func absolute(path string) string {
+	if full, err := filepath.Abs(path); err == nil {
+		return full
+	}
+	return path
+}

@@ -1,0 +1,64 @@
+package txcmd_test
+
+import (
+	"strings"
+	"testing"
+)
+
+func TestASpreadsheetIsPaidAndWhatWasLeftOutIsListed(t *testing.T) {
+	t.Parallel()
+	o := newOffice(t)
+	row := "Ann;" + o.Worker.Address.String() + ";2,50\n"
+	o.write("wages.csv", "Wages, May\nName;Account;Amount\n"+row+"Bo;;0\n"+row+"Total;;5\n")
+
+	o.tx(1, payWages+" --asset EURB.3.0", `line 2: there is no column "to"`)
+	o.tx(0, payWages+" --asset EURB.3.0 --column to=Account",
+		`columns ignored: "Name"`, "skipped line 1", "skipped line 4", "skipped line 6", "lines 3, 5 have the same", "2 of 2 rows")
+	o.hasEuros(o.Worker.Address, "75.00")
+}
+
+func TestAFlagOfAPayrollIsNeverIgnored(t *testing.T) {
+	t.Parallel()
+	o := newOffice(t)
+	o.wages(1, "")
+	for _, flag := range []string{"--asset POS", "--column to=1", "--ignore-column 1"} {
+		o.tx(1, "deal --part @bank,@worker,1,EURB.3.0 --key-file @bank "+flag, "needs --parts")
+	}
+	o.tx(1, payWages+" --asset POS --asset EURB.3.0", "one default asset")
+	o.tx(1, payWages+" --column to=1 --column to=2", "given twice")
+	o.tx(1, payWages+" --column payee=1", "such as to=Wallet")
+}
+
+func TestAChangedPayrollNamesTheRowAndTheUnpaidLines(t *testing.T) {
+	t.Parallel()
+	o := newOffice(t)
+	o.wages(101, "")
+	o.tx(0, payWages)
+
+	worker := o.Worker.Address.String()
+	paid := strings.Repeat(worker+";1,00;EURB.3.0\n", 100)
+	o.wages(1, o.Acme.Address.String()+";7;EURB.3.0\n"+paid)
+	o.tx(1, payWages, "first difference is in line 3", "the deal has 1.00 EURB.3.0 to "+worker, "the file has 7.00", "Unpaid: line 3.")
+
+	o.wages(0, worker+";2;EURB.3.0\n"+paid+worker+";3;EURB.3.0")
+	o.tx(1, payWages, "another amount, asset or memo: line 2.", "Unpaid: line 103.")
+
+	o.wages(1, "")
+	o.tx(1, payWages, "The file ends with line 2", "No line is unpaid")
+}
+
+func TestADryRunNeedsNeitherAllKeysNorAny(t *testing.T) {
+	t.Parallel()
+	o := newOffice(t)
+	o.wages(1, "")
+	const check = "deal --parts @wages.csv --once may --dry-run"
+
+	o.tx(0, check+" --for @acme --key-file @alice", "0 of 1 rows")
+	o.tx(0, check+" --for @acme", "0 of 1 rows")
+	o.tx(0, check+" --for @bank", "0 of 1 rows")
+	o.tx(1, check+" --for @acme --key-file @worker")
+	o.tx(1, check, "--for ACCOUNT")
+	if got := o.puts.Load(); got != 0 {
+		t.Errorf("%d transactions were sent, want none", got)
+	}
+}

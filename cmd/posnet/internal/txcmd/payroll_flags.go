@@ -1,0 +1,111 @@
+package txcmd
+
+import (
+	"errors"
+	"fmt"
+
+	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
+
+	"github.com/posnet/posnet/cmd/posnet/cli"
+	"github.com/posnet/posnet/internal/pay/addressbook"
+	"github.com/posnet/posnet/internal/pay/payroll"
+	"github.com/posnet/posnet/node/textfile"
+)
+
+// payrollFlags are --parts and the flags that need it.
+type payrollFlags struct {
+	path                     string
+	dryRun, whole            bool
+	assets, columns, ignored []string
+}
+
+func (p *payrollFlags) define(f *pflag.FlagSet) {
+	cli.PathVar(f, &p.path, "parts", "", "CSV `file` with one payment in each row; needs --once")
+	f.BoolVar(&p.dryRun, "dry-run", false, "check the file of --parts and show its totals, without signing; with --for it needs no key")
+	f.BoolVar(&p.whole, "whole", false, "with --parts and --out: write all deals to the file, so that each person approves once")
+	f.StringArrayVar(&p.assets, "asset", nil,
+		"`asset` of the rows of --parts, or SYMBOL=ASSET for each value of its currency column, such as EUR=EURB.812.3")
+	f.StringArrayVar(&p.columns, "column", nil,
+		"`ROLE=COLUMN`: the name or number of the column of --parts for from, to, amount, asset or memo, such as to=Wallet")
+	f.StringArrayVar(&p.ignored, "ignore-column", nil, "name or number of a `column` of --parts that has no bearing on the payments")
+}
+
+// refuseWithoutFile fails if a flag is given that only --parts uses.
+func (p *payrollFlags) refuseWithoutFile(cmd *cobra.Command) error {
+	if p.dryRun {
+		return errors.New("--dry-run needs --parts")
+	}
+	if p.whole {
+		return errors.New("--whole needs --parts")
+	}
+	for _, name := range []string{"asset", "column", "ignore-column"} {
+		if cmd.Flags().Changed(name) {
+			return fmt.Errorf("--%s needs --parts; a --part is always FROM,TO,AMOUNT,ASSET[,MEMO]", name)
+		}
+	}
+	return nil
+}
+
+func (p *payrollFlags) options(book *addressbook.Book) (payroll.Options, error) {
+	options := payroll.Options{IsKeyFile: func(written string) bool {
+		_, isName := book.Address(written)
+		return isName || isFile(written)
+	}}
+
+	for _, flag := range []struct {
+		name   string
+		values []string
+		apply  func(string) error
+	}{
+		{"asset", p.assets, options.SetAsset},
+		{"column", p.columns, options.SetColumn},
+		{"ignore-column", p.ignored, options.IgnoreColumn},
+	} {
+		for _, value := range flag.values {
+			if err := flag.apply(value); err != nil {
+				return options, fmt.Errorf("--%s %s: %w", flag.name, textfile.Quote(value), err)
+			}
+		}
+	}
+	return options, nil
+}
+
+// read returns the rows of the file, and says on standard error how it was read.
+func (p *payrollFlags) read(cmd *cobra.Command) ([]payroll.Row, error) {
+	book, err := addressbook.Of(cmd)
+	if err != nil {
+		return nil, err
+	}
+	options, err := p.options(book)
+	if err != nil {
+		return nil, err
+	}
+	content, err := textfile.ReadBytes(p.path, payroll.MaxBytes)
+	if err != nil {
+		return nil, fmt.Errorf("--parts: %w", err)
+	}
+	file, err := payroll.Parse(content, options)
+	if err != nil {
+		return nil, fmt.Errorf("%s: %w", p.path, err)
+	}
+
+	for _, note := range file.Notes {
+		if err := cli.Printf(cmd.ErrOrStderr(), "posnet: %s", note); err != nil {
+			return nil, err
+		}
+	}
+	return file.Rows, nil
+}
+
+// signer is [txFlags.signer]. For a dry run without a key, it has only the account of --for.
+func (p *payrollFlags) signer(cmd *cobra.Command, s *txFlags) (*signer, error) {
+	by, err := s.signer(cmd)
+	if !p.dryRun || !errors.Is(err, errNoKey) {
+		return by, err
+	}
+	if s.account == "" {
+		return nil, errors.New("--dry-run needs the paying account: give --for ACCOUNT, or --key-file FILE")
+	}
+	return s.withoutKey(cmd)
+}

@@ -1,0 +1,101 @@
+package txcmd_test
+
+import (
+	"strings"
+	"testing"
+)
+
+const payWages = "deal --parts @wages.csv --once may --key-file @bank"
+
+// wages writes a payroll of one euro a row for the worker, who begins with 70, and further rows.
+func (o *office) wages(rows int, more string) {
+	o.write("wages.csv", "to;amount;asset\n"+strings.Repeat(o.Worker.Address.String()+";1,00;EURB.3.0\n", rows)+more)
+}
+
+func TestAnInterruptedPayrollContinuesWithoutAnOutbox(t *testing.T) {
+	t.Parallel()
+	for _, forged := range []bool{false, true} {
+		o := newOffice(t)
+		o.wages(201, "")
+		o.crashAt.Store(2)
+		o.tx(3, payWages, "100 of 201 rows are paid")
+		if forged {
+			o.solo.Forge()
+		}
+
+		o.wages(150, "")
+		o.tx(1, payWages, "lines 102 to 151 differ from deal may#2")
+
+		o.wages(201, "")
+		o.tx(0, payWages, "deal 3 of 3", "201 of 201 rows", "201.00 EURB.3.0")
+		o.tx(0, payWages+" -o json", `"paidRows": 201`, `"name": "may#3"`, `"amount": "20100"`)
+		o.hasEuros(o.Worker.Address, "271.00")
+	}
+}
+
+func TestAChangedPayrollStopsBeforeItSigns(t *testing.T) {
+	t.Parallel()
+	o := newOffice(t)
+	o.wages(101, "")
+	o.tx(0, payWages)
+
+	o.tx(1, payWages+" --memo other", "differ from deal may#1")
+	for rows, says := range map[int]string{1: "differ from deal may#1", 100: "a longer file", 201: "differ from deal may#2"} {
+		o.wages(rows, "")
+		o.tx(1, payWages, says)
+	}
+	o.tx(1, "deal --part @bank,@worker,1,EURB.3.0 --once may --key-file @bank", "used for a payroll")
+
+	o.solo.Prune(o.solo.Forge())
+	o.tx(3, payWages, "keeps that block")
+	if got := o.puts.Load(); got != 2 {
+		t.Errorf("%d transactions were sent, want 2", got)
+	}
+}
+
+func TestAFaultInTheLastRowPaysNoRow(t *testing.T) {
+	t.Parallel()
+	o := newOffice(t)
+	o.tx(0, "issue CLUB --control allowlist --key-file @bank --wait", "CLUB.12.0")
+	o.tx(0, "issue FEW --limit 5 --key-file @bank --wait", "FEW.13.0")
+	o.puts.Store(0)
+
+	worker := o.Worker.Address.String()
+	for row, says := range map[string]string{
+		worker + ";1,000;EURB.3.0":              "line 102: the amount 1,000 is ambiguous",
+		worker + ";0,001;EURB.3.0":              "at most 2 decimals",
+		worker + ";1;EURO.3.0":                  "line 102: this chain has no asset",
+		worker + "x;1;EURB.3.0":                 "line 102",
+		worker + ";1;BOLT.4.0":                  "can give only 0 BOLT.4.0",
+		worker + ";6;FEW.13.0":                  "can give only 5.00 FEW.13.0",
+		worker + ";1;CLUB.12.0":                 "frozen",
+		o.Mill.Address.String() + ";1;EURB.3.0": "frozen",
+	} {
+		o.wages(100, row)
+		o.tx(1, payWages, says)
+	}
+
+	o.write("wages.csv", worker+","+o.Acme.Address.String()+",1,EURB.3.0")
+	o.tx(1, payWages, "line 1: the row is from")
+	o.tx(1, payWages+" --key-file @worker", "can give only 0 POS")
+	o.wages(1, "")
+	o.tx(0, payWages+" --dry-run", "0 of 1 rows")
+	if got := o.puts.Load(); got != 0 {
+		t.Errorf("%d transactions were sent, want none", got)
+	}
+}
+
+func TestSeveralKeysApproveAPayrollDealByDeal(t *testing.T) {
+	t.Parallel()
+	o := newOffice(t)
+	o.wages(101, "")
+	const pay = "deal --parts @wages.csv --once may --for @acme --key-file @alice --outbox @box"
+	o.tx(1, pay, "--out FILE")
+
+	for _, n := range []string{"1", "2"} {
+		o.tx(0, pay+" --out @"+n, "may#"+n, "incomplete")
+		o.tx(0, "approve @"+n+" --for @acme --key-file @bob --wait", "final")
+	}
+	o.tx(0, pay+" --out @3", "101 of 101 rows")
+	o.hasEuros(o.Worker.Address, "171.00")
+}

@@ -1,0 +1,115 @@
+package txcmd
+
+import (
+	"context"
+	"fmt"
+	"io"
+
+	"github.com/spf13/cobra"
+
+	"github.com/posnet/posnet/cmd/posnet/cli"
+	"github.com/posnet/posnet/cmd/posnet/internal/keyfile"
+	"github.com/posnet/posnet/internal/pay/addressbook"
+	"github.com/posnet/posnet/internal/pay/payer"
+	"github.com/posnet/posnet/internal/pay/review"
+	"github.com/posnet/posnet/node/chain"
+	"github.com/posnet/posnet/node/httpapi/api"
+)
+
+// NewQueryCommand returns 'posnet query payment', which uses the remote flags of its parent.
+func NewQueryCommand(remote *cli.Remote) *cobra.Command {
+	s := &txFlags{Remote: remote}
+	cmd := &cobra.Command{
+		Use:   "payment PAYER NAME",
+		Short: "Whether an account has paid a name",
+		Long: `Show what has become of the payment or payroll that an account has made with --once NAME. PAYER is its address or key file.
+It signs nothing, so it needs no private key.
+
+The status is unused, waiting for approval, pending, partly paid, paid, cancelled or unknown. The chain knows every name that was paid
+with a ticket. Only the outbox knows names with an ordinary nonce, files that wait for approval, and the length of a payroll.
+
+The exit code is 0 whatever the status is.`,
+		Example: `  posnet query payment pos1… invoice-17
+  posnet query payment acme.pem suppliers-2027-01 -o json`,
+		Args: cobra.ExactArgs(2),
+		RunE: func(cmd *cobra.Command, args []string) error {
+			account, err := keyfile.ReadAddress(cmd, args[0])
+			if err != nil {
+				return err
+			}
+			if _, err := chain.TicketFor(chain.Hash{}, args[1]); err != nil {
+				return err
+			}
+
+			box := payer.Outbox{Dir: s.outbox, ReadOnly: true}
+			return connect(cmd, remote, box, payer.Subject{}, func(ctx context.Context, out *session) error {
+				return out.queryPayment(ctx, account, args[1])
+			})
+		},
+	}
+	s.addOutboxFlag(cmd.Flags(), "`directory` of the outbox to read (default: that of 'posnet tx')")
+	addressbook.AddFlag(cmd.Flags())
+	return cmd
+}
+
+// nameView is the answer of 'posnet query payment'.
+type nameView struct {
+	payer.Report
+	Time *api.Time `json:"time,omitempty"` // of the block
+	// Transaction is what a single payment does.
+	Transaction *review.Transaction `json:"transaction,omitempty"`
+}
+
+func (s *session) queryPayment(ctx context.Context, account chain.Address, name string) error {
+	standing, err := s.engine.Lookup(ctx, account, name)
+	if err != nil {
+		return err
+	}
+
+	view := nameView{Report: standing.Report()}
+	view.Time = s.engine.BlockTime(ctx, view.Height)
+	if view.Tx != nil && view.Payroll == nil {
+		if view.Transaction, err = review.Of(ctx, s.client, s.assets, s.book, view.Tx); err != nil {
+			return err
+		}
+	}
+	return cli.Render(s.stdout, s.remote.Output, view, showName)
+}
+
+func showName(w io.Writer, v nameView) {
+	cli.Row(w, "payment", v.Name)
+	cli.Row(w, "status", v.Status)
+	if v.Time != nil {
+		cli.Row(w, "time", v.Time)
+	}
+	if v.Height > 0 {
+		cli.Row(w, "block", v.Height)
+	}
+	cli.Rows(w, "file", v.Files...)
+	if v.Payroll != nil {
+		showPayrollReport(w, v.Payroll)
+	}
+
+	switch {
+	case v.Transaction != nil:
+		v.Transaction.Show(w)
+	case !v.ID.IsZero():
+		cli.Row(w, "transaction", v.ID)
+	case v.Status == payer.NameUnused:
+		cli.Row(w, "note", "the account must be the payer's. Another outbox may have paid the name without a ticket, or have a file for it")
+	}
+}
+
+func showPayrollReport(w io.Writer, r *payer.PayrollReport) {
+	if r.Rows > 0 {
+		cli.Row(w, "paid", fmt.Sprintf("%d of %d rows", r.PaidRows, r.Rows))
+	} else {
+		cli.Row(w, "paid", fmt.Sprintf("%d rows", r.PaidRows))
+	}
+	if r.NextDeal != "" {
+		cli.Row(w, "next deal", fmt.Sprintf("%s is %s", r.NextDeal, r.NextStatus))
+	}
+	if r.Rows == 0 && r.NextStatus == payer.NameUnused {
+		cli.Row(w, "note", "only the payroll's file shows whether it has more rows: check it with 'posnet tx deal --dry-run'")
+	}
+}

@@ -1,0 +1,156 @@
+package txcmd_test
+
+import (
+	"encoding/json"
+	"fmt"
+	"net/http"
+	"net/http/httptest"
+	"net/http/httputil"
+	"net/url"
+	"path"
+	"slices"
+	"strings"
+	"sync"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"github.com/posnet/posnet/cmd/posnet/cli"
+	"github.com/posnet/posnet/cmd/posnet/internal/commands"
+	"github.com/posnet/posnet/hack/testing/clitest"
+	"github.com/posnet/posnet/node/chain"
+)
+
+// gateway lets handle answer requests in place of a node; pass sends one on.
+func gateway(t *testing.T, node string, handle func(w http.ResponseWriter, r *http.Request, pass http.Handler)) string {
+	t.Helper()
+	target, err := url.Parse(node)
+	if err != nil {
+		t.Fatal(err)
+	}
+	proxy := httputil.NewSingleHostReverseProxy(target)
+	s := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) { handle(w, r, proxy) }))
+	t.Cleanup(s.Close)
+	return s.URL
+}
+
+func refuseAsALaggingNode(w http.ResponseWriter) {
+	w.WriteHeader(http.StatusUnprocessableEntity)
+	fmt.Fprint(w, `{"error":{"code":"insufficient_balance","message":"it has 0 POS"}}`)
+}
+
+func TestARefusalIsNotStoredForAPaymentThatAnotherCommandHasSent(t *testing.T) {
+	t.Parallel()
+	solo, node, faucet := clitest.Served(t)
+	remote := []string{"--key-file", faucet, "--outbox", t.TempDir(), "--node"}
+	pay := slices.Concat([]string{"tx", "transfer", solo.Spare.String(), "5", "--once", "a"}, remote)
+
+	// The second command starts while the first one waits for its refusal, and never hears that it was accepted.
+	started, accepted := make(chan struct{}), make(chan struct{})
+	start, accept := sync.OnceFunc(func() { close(started) }), sync.OnceFunc(func() { close(accepted) })
+	lossy := gateway(t, node, func(w http.ResponseWriter, r *http.Request, pass http.Handler) {
+		defer start()
+		if r.Method != http.MethodPut {
+			pass.ServeHTTP(w, r)
+			return
+		}
+		pass.ServeHTTP(httptest.NewRecorder(), r)
+		accept()
+		w.WriteHeader(http.StatusConflict)
+		fmt.Fprint(w, `{"error":{"code":"bad_request","message":"so says the gateway"}}`)
+	})
+	var second sync.WaitGroup
+	var once sync.Once
+	lagging := gateway(t, node, func(w http.ResponseWriter, r *http.Request, pass http.Handler) {
+		if r.Method != http.MethodPut {
+			pass.ServeHTTP(w, r)
+			return
+		}
+		once.Do(func() {
+			second.Go(func() { _, _ = clitest.Run(t, commands.New(), slices.Concat(pay, []string{lossy})...) })
+		})
+		<-started
+		select { // a command that does not wait for the lock gets this far
+		case <-accepted:
+		case <-time.After(300 * time.Millisecond):
+		}
+		refuseAsALaggingNode(w)
+	})
+
+	_, _ = clitest.Run(t, commands.New(), slices.Concat(pay, []string{lagging})...)
+	second.Wait()
+	solo.Forge()
+	exits(t, cli.ExitUnknown, slices.Concat(pay, []string{lagging})...)
+	clitest.Refused(t, commands.New(), "cannot be cancelled", slices.Concat([]string{"tx", "cancel", "a"}, remote, []string{node})...)
+}
+
+func TestARefusalAfterAProxysErrorProvesNothing(t *testing.T) {
+	t.Parallel()
+	solo, node, faucet := clitest.Served(t)
+	var forwarded atomic.Bool
+	proxy := gateway(t, node, func(w http.ResponseWriter, r *http.Request, pass http.Handler) {
+		switch {
+		case r.Method == http.MethodPut:
+			pass.ServeHTTP(httptest.NewRecorder(), r)
+			forwarded.Store(true)
+			http.Error(w, "<html>", http.StatusBadRequest)
+		case forwarded.Load() && strings.Contains(r.URL.Path, "/transaction"):
+			refuseAsALaggingNode(w)
+		default:
+			pass.ServeHTTP(w, r)
+		}
+	})
+	exits(t, cli.ExitUnknown, "tx", "transfer", solo.Spare.String(), "5", "--key-file", faucet, "--outbox", t.TempDir(), "--node", proxy)
+}
+
+func TestAProgramsPaymentThatExpiresIsNotReportedAsCancelled(t *testing.T) {
+	t.Parallel()
+	solo, node, faucet := clitest.Served(t)
+	behindAGap := chain.Tx{Kind: chain.TxTransfer, Nonce: 2, To: solo.Spare, Amount: 5, Fee: 1000, ValidUntil: 1}
+	id, err := solo.Submit(t.Context(), solo.Sign(solo.Faucet, behindAGap))
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	cancel := []string{"tx", "cancel", id.String(), "--key-file", faucet, "--outbox", t.TempDir(), "--node", node}
+	exits(t, 0, cancel...)
+	solo.Forge()
+	clitest.Refused(t, commands.New(), "may sign the payment again", cancel...)
+}
+
+func TestOneTransactionDoesNotPayTwoNames(t *testing.T) {
+	t.Parallel()
+	solo, node, faucet := clitest.Served(t)
+	pay := []string{"tx", "transfer", solo.Spare.String(), "5", "--key-file", faucet, "--outbox", t.TempDir(), "--node", node,
+		"--valid-until", "0", "--nonce", "1", "--once"}
+	exits(t, 0, append(pay, "a")...)
+	solo.Forge()
+	clitest.Refused(t, commands.New(), "the very same transaction", append(pay, "b")...)
+}
+
+func TestCancellingSparesAnOrderThatOnlyAnotherNodeHas(t *testing.T) {
+	t.Parallel()
+	solo, node, faucet := clitest.Served(t)
+	remote := []string{"--key-file", faucet, "--outbox", t.TempDir(), "--node"}
+	dropping := gateway(t, node, func(w http.ResponseWriter, r *http.Request, pass http.Handler) {
+		if r.Method == http.MethodPut {
+			panic(http.ErrAbortHandler)
+		}
+		pass.ServeHTTP(w, r)
+	})
+	keeping := gateway(t, node, func(w http.ResponseWriter, r *http.Request, pass http.Handler) {
+		if r.Method != http.MethodPut {
+			pass.ServeHTTP(w, r)
+			return
+		}
+		_ = json.NewEncoder(w).Encode(map[string]string{"id": path.Base(r.URL.Path), "status": "pending"})
+	})
+
+	exits(t, cli.ExitUnknown, slices.Concat([]string{"tx", "transfer", solo.Spare.String(), "5", "--once", "a"}, remote, []string{dropping})...)
+	exits(t, 0, slices.Concat([]string{"tx", "transfer", solo.Spare.String(), "7", "--once", "b"}, remote, []string{keeping})...)
+	exits(t, 0, slices.Concat([]string{"tx", "cancel", "a"}, remote, []string{node})...)
+	solo.Forge()
+	if got := paidTo(t, solo); got != 7 {
+		t.Errorf("%d POS were paid, not the 7 of the second order", got)
+	}
+}

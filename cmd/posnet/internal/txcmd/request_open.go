@@ -1,0 +1,136 @@
+package txcmd
+
+import (
+	"errors"
+	"io"
+
+	"github.com/spf13/cobra"
+
+	"github.com/posnet/posnet/cmd/posnet/cli"
+	"github.com/posnet/posnet/internal/desk/deskapi"
+	"github.com/posnet/posnet/internal/pay/audience"
+	"github.com/posnet/posnet/internal/pay/cosign"
+	"github.com/posnet/posnet/internal/pay/payer"
+	requests "github.com/posnet/posnet/internal/pay/request"
+)
+
+// readArguments reads a file or a link, and the files that follow it. It returns the place of a link or of a whole run,
+// and otherwise the files, which have version 1. judgeDesk is applied to the errors of a desk.
+func (s *txFlags) readArguments(
+	cmd *cobra.Command, args []string, judgeDesk func(error) error,
+) (*cosign.Place, []cosign.Source, error) {
+	if deskapi.IsLink(args[0]) {
+		place, err := s.followLink(cmd, args[0], judgeDesk)
+		if err != nil {
+			return nil, nil, err
+		}
+		copies, err := cosign.Load(args[1:]...)
+		if err != nil {
+			return nil, nil, err
+		}
+		return place, nil, place.AddCopies(copies)
+	}
+
+	if s.desk != "" {
+		return nil, nil, errors.New("--desk goes with a link, not with a file: upload a file on the desk's page")
+	}
+	sources, err := cosign.Load(args...)
+	if err != nil || !sources[0].IsRequest() {
+		return nil, sources, err
+	}
+	place, err := cosign.InFile(sources[0])
+	if err != nil {
+		return nil, nil, err
+	}
+	return place, nil, place.AddCopies(sources[1:])
+}
+
+func (s *txFlags) followLink(cmd *cobra.Command, link string, judgeDesk func(error) error) (*cosign.Place, error) {
+	desk, id, err := s.deskOfLink(link)
+	if err != nil {
+		return nil, err
+	}
+
+	ctx, cancel := s.deskLimit(cmd)
+	defer cancel()
+	place, err := cosign.AtDesk(ctx, desk, id)
+	if err != nil {
+		return nil, judgeDesk(err)
+	}
+	return place, nil
+}
+
+// openRequest is a request that a command shows, approves or sends. Each of its steps has the whole of --timeout.
+type openRequest struct {
+	*requests.Opened
+	session     *session
+	place       *cosign.Place
+	description *requests.Description
+}
+
+func (s *session) tracker() *requests.Tracker { return requests.NewTracker(s.engine, s.remote.Timeout) }
+
+func (s *session) openRequest(place *cosign.Place) (*openRequest, error) {
+	ctx := s.cmd.Context()
+	opened, err := place.Open(ctx, s.tracker())
+	if err != nil {
+		return nil, err
+	}
+	description, err := opened.Describe(ctx, s.book, audience.Terminal)
+	if err != nil {
+		return nil, err
+	}
+
+	r := &openRequest{Opened: opened, session: s, place: place, description: description}
+	s.signsRun = r.view().IsRun() || len(opened.Deals) > 1
+	return r, nil
+}
+
+func (r *openRequest) view() *cosign.RequestView { return r.place.View(r.description) }
+
+func (r *openRequest) store() error {
+	ctx, cancel := r.session.restart()
+	defer cancel()
+	return r.place.Store(ctx, r.Opened)
+}
+
+// send makes a complete request final.
+func (r *openRequest) send(terms payer.Terms) error {
+	cmd := r.session.cmd
+	err := r.Send(cmd.Context(), terms, func(number int) {
+		if len(r.Deals) > 1 {
+			_ = cli.Printf(cmd.ErrOrStderr(), "posnet: deal %d of %d is final in block %d", number, len(r.Deals), r.Deals[number-1].Height)
+		}
+	})
+	return r.place.Judge(r.Opened, err)
+}
+
+// finish sends the request if that is asked for, writes it with show, and returns the error with which the command ends.
+func (r *openRequest) finish(terms payer.Terms, sends bool, show func(io.Writer, *cosign.RequestView)) error {
+	var err error
+	switch {
+	case sends && r.IsSendable():
+		err = r.send(terms)
+	case terms.Wait || !r.IsOpen():
+		err = r.Err()
+	}
+
+	s := r.session
+	writeErr := cli.Render(s.cmd.OutOrStdout(), s.remote.Output, r.view(), show)
+	if err == nil {
+		return writeErr
+	}
+	return answered(writeErr, s.engine.Judge(err, payer.Subject{}))
+}
+
+// warningOnce returns terms that pass each warning on once, although every deal of a run may have it.
+func warningOnce(terms payer.Terms) payer.Terms {
+	warn, seen := terms.Warn, map[string]bool{}
+	terms.Warn = func(text string) {
+		if !seen[text] {
+			seen[text] = true
+			warn(text)
+		}
+	}
+	return terms
+}

@@ -1,0 +1,140 @@
+package txcmd
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+
+	"github.com/spf13/cobra"
+
+	"github.com/posnet/posnet/cmd/posnet/cli"
+	"github.com/posnet/posnet/internal/pay/outbox"
+	"github.com/posnet/posnet/internal/pay/payer"
+	"github.com/posnet/posnet/node/chain"
+	"github.com/posnet/posnet/node/httpapi/api"
+	"github.com/posnet/posnet/node/httpapi/client"
+	"github.com/posnet/posnet/node/terminal"
+)
+
+// request is the part of a [payer.Order] that a command's arguments decide, before the nodes are known.
+type request struct {
+	signer *signer
+	tx     chain.Tx
+	// summary describes a request whose transaction depends on the state of the chain; "" for a payment.
+	summary string
+	// prepare completes a request of protocol version 3 with what it looks up, before it is compared with an earlier one.
+	prepare func(ctx context.Context, s *session, tx *chain.Tx) error
+	// fill adds what depends on the chain, just before the transaction is signed; nil: nothing does. kept are the transactions whose
+	// outcome is unknown.
+	fill func(ctx context.Context, s *session, a *api.Account, kept []*outbox.Entry, tx *chain.Tx) error
+	// changesSet is set if the transaction can change the validator set, and so must keep the quorum.
+	changesSet bool
+	// advice is shown below the table after a success; nil: there is none.
+	advice func(ctx context.Context, s *session, from chain.Address) string
+}
+
+// send makes an order of a request and the flags, pays it and shows its outcome.
+func (s *txFlags) send(cmd *cobra.Command, r request) (err error) {
+	if r.tx.Memo, err = s.memoBytes(); err != nil {
+		return err
+	}
+	r.tx.From = cmp.Or(r.tx.From, r.signer.account)
+	order, err := s.order(r.tx)
+	if err != nil {
+		return err
+	}
+
+	return s.connectFor(cmd, &order, func(ctx context.Context, out *session) error {
+		order.Terms = out.terms(s, r.signer)
+		r.addTo(&order, out)
+		fromOwnKey := s.account == "" && r.tx.From == r.signer.address
+
+		if s.desk != "" {
+			return out.proposeAtDesk(ctx, s, order)
+		}
+		if s.out != "" {
+			err := out.propose(ctx, order)
+			if err == nil && fromOwnKey {
+				out.notePayer(r.tx.From)
+			}
+			return err
+		}
+
+		out.sweep(ctx, order)
+		result := out.engine.Pay(ctx, order)
+		lacksFunds := client.Code(result.Err) == string(chain.RefusedBalance)
+		if lacksFunds && result.HasVersion3 && fromOwnKey {
+			out.notePayer(r.tx.From)
+		}
+		err := out.show(result)
+		if err == nil && r.advice != nil && s.Output == "table" {
+			out.advise(&r)
+		}
+		return err
+	})
+}
+
+// order decides from the flags whether a transaction gets a ticket, and refuses flags that contradict each other.
+func (s *txFlags) order(tx chain.Tx) (payer.Order, error) {
+	order := payer.Order{Name: s.once, Tx: tx, Nonce: s.nonce, Terms: payer.Terms{ProposeAs: s.proposeAs()}}
+	implied := s.account != "" || tx.Kind.Version() >= chain.Version3
+	if s.ticket || implied && s.once != "" {
+		order.Route = payer.PreferTicket
+	}
+
+	switch {
+	case s.ticket && s.once == "":
+		return order, errors.New("--ticket needs --once NAME: the ticket is derived from the name")
+	case s.desk != "" && s.once == "":
+		return order, errors.New("--desk needs --once NAME, such as --once invoice-17: the chain then pays that name once")
+	case s.out != "" && s.once == "" && tx.Kind != chain.TxKeys:
+		return order, errors.New("--out needs --once NAME, such as --once invoice-17: the chain then pays that name once, " +
+			"however many files are written for it")
+	}
+	if err := order.Check(); err != nil {
+		return order, err
+	}
+	return order, s.checkOut()
+}
+
+// addTo gives an order the steps of the request, which use the session.
+func (r *request) addTo(order *payer.Order, s *session) {
+	order.Summary = r.summary
+	order.ChangesSet = r.changesSet
+	if r.prepare != nil {
+		order.Prepare = func(ctx context.Context, tx *chain.Tx) error { return r.prepare(ctx, s, tx) }
+	}
+	if r.fill != nil {
+		order.Fill = func(ctx context.Context, a *api.Account, kept []*outbox.Entry, tx *chain.Tx) error {
+			return r.fill(ctx, s, a, kept, tx)
+		}
+	}
+}
+
+// sweep tidies the outbox, and leaves most of --timeout to the next order.
+func (s *session) sweep(ctx context.Context, next payer.Order) {
+	ctx, cancel := context.WithTimeout(ctx, s.remote.Timeout/5)
+	defer cancel()
+	s.engine.Sweep(ctx, next)
+}
+
+// notePayer says whose account pays, for when the key may have been meant to sign for another.
+func (s *session) notePayer(own chain.Address) {
+	_ = cli.Printf(s.cmd.ErrOrStderr(), "posnet: note: the paying account is the key's own, %s; --for names another", own)
+}
+
+// advise has a time limit of its own, since the transaction may have used up that of the command.
+func (s *session) advise(r *request) {
+	ctx, cancel := context.WithTimeout(s.cmd.Context(), s.remote.Timeout)
+	defer cancel()
+	fmt.Fprint(s.cmd.OutOrStdout(), terminal.Lines(r.advice(ctx, s, r.tx.From)))
+}
+
+// endOfEarlier is the first nonce after the pending transactions that may precede tx.
+func endOfEarlier(account *api.Account, tx *chain.Tx) uint64 {
+	if chain.IsTicket(tx.Nonce) {
+		return account.NextNonce
+	}
+	return tx.Nonce
+}

@@ -1,0 +1,112 @@
+package txcmd
+
+import (
+	"context"
+	"fmt"
+	"io"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"github.com/posnet/posnet/cmd/posnet/cli"
+	"github.com/posnet/posnet/internal/pay/addressbook"
+	"github.com/posnet/posnet/internal/pay/amounts"
+	"github.com/posnet/posnet/internal/pay/audience"
+	"github.com/posnet/posnet/internal/pay/payer"
+	"github.com/posnet/posnet/internal/pay/quorum"
+	"github.com/posnet/posnet/internal/pay/review"
+	"github.com/posnet/posnet/node/chain"
+	"github.com/posnet/posnet/node/httpapi/client"
+)
+
+// session is a command's connection to a chain, and its output.
+type session struct {
+	cmd    *cobra.Command
+	remote *cli.Remote
+	engine *payer.Engine
+	client *client.Client
+	assets *amounts.Catalog
+	book   *addressbook.Book // may be nil
+	stdout io.Writer         // of the command, as it was given
+
+	signsRun bool // a signer command is told of each deal in one line
+}
+
+// connect calls do with a session and the command's time limit. about is what earlier commands may have paid, which
+// decides the exit code of an error that has no outcome.
+func connect(
+	cmd *cobra.Command, remote *cli.Remote, box payer.Outbox, about payer.Subject, do func(context.Context, *session) error,
+) error {
+	local := about.Elsewhere(false)
+	book, err := addressbook.Of(cmd)
+	if err != nil {
+		return exit(box.Judge(err, local))
+	}
+	nodes, ctx, done, err := remote.Dial(cmd)
+	if err != nil {
+		return exit(box.Judge(err, local))
+	}
+	defer done()
+
+	s := &session{cmd: cmd, remote: remote, client: nodes, assets: amounts.NewCatalog(nodes), book: book, stdout: cmd.OutOrStdout()}
+	s.surviveLostOutput()
+	config := payer.Config{
+		Nodes: nodes, Outbox: box, Timeout: remote.Timeout, LastChain: remote.Recall().Genesis, Reached: remote.Remember,
+		IssuerOf: s.issuerOf,
+	}
+	if s.engine, err = payer.Connect(ctx, config, about); err != nil {
+		return exit(box.Judge(err, about))
+	}
+	if !nodes.NamedByFallback() {
+		remote.Remember(s.engine.Genesis(), 0)
+	}
+	remote.AwaitOwnWrites(ctx, cmd)
+
+	if err := do(ctx, s); err != nil {
+		return exit(s.engine.Judge(err, local)) // the engine has judged its own failures to read a ticket
+	}
+	return nil
+}
+
+// connectFor is [connect] for a command that pays an order.
+func (s *txFlags) connectFor(cmd *cobra.Command, order *payer.Order, do func(context.Context, *session) error) error {
+	return connect(cmd, s.Remote, payer.Outbox{Dir: s.outbox, Required: order.NeedsOutbox()}, order.Subject(), do)
+}
+
+// terms are those of the flags. by may be nil.
+func (s *session) terms(flags *txFlags, by *signer) payer.Terms {
+	return payer.Terms{
+		Signer:      s.bind(by),
+		Fee:         flags.fee,
+		Expiry:      flags.validUntil,
+		Wait:        flags.wait,
+		ProposeAs:   flags.proposeAs(),
+		Review:      s.warnOfRegrets,
+		KeepsQuorum: quorum.Guard{Nodes: s.client, Force: flags.force, Warn: s.warn}.Check,
+		Warn:        func(text string) { cli.Warn(s.cmd, text) },
+	}
+}
+
+func (s *session) issuerOf(ctx context.Context, id chain.AssetID) (chain.Address, error) {
+	asset, err := s.assets.Numbered(ctx, id)
+	return asset.Issuer, err
+}
+
+// sideRequest limits a request that a command can do without.
+const sideRequest = 8 * time.Second
+
+// restart gives a further step the whole of --timeout.
+func (s *session) restart() (context.Context, context.CancelFunc) {
+	limit := s.remote.Timeout
+	return context.WithTimeoutCause(s.cmd.Context(), limit, fmt.Errorf("no answer within --timeout %s", limit))
+}
+
+func (s *session) warn(format string, args ...any) { cli.Warn(s.cmd, fmt.Sprintf(format, args...)) }
+
+func (s *session) warnOfRegrets(ctx context.Context, tx *chain.Tx) error {
+	warnings, err := review.Warnings(ctx, s.client, s.assets, tx, audience.Terminal)
+	for _, warning := range warnings {
+		cli.Warn(s.cmd, warning)
+	}
+	return err
+}

@@ -1,0 +1,91 @@
+package txcmd_test
+
+import (
+	"net/http"
+	"sync/atomic"
+	"testing"
+
+	"github.com/posnet/posnet/cmd/posnet/internal/commands"
+	"github.com/posnet/posnet/hack/testing/clitest"
+	"github.com/posnet/posnet/hack/testing/httpapitest"
+	"github.com/posnet/posnet/node/chain"
+)
+
+func checkFaucet(t *testing.T, solo *httpapitest.Solo, balance, nonce uint64) {
+	t.Helper()
+	a, err := solo.Account(t.Context(), solo.Faucet.Public(), false)
+	if err != nil || uint64(a.Balance) != balance || a.Nonce != nonce {
+		t.Fatalf("the payer has %d units after %d transactions, want %d after %d: %v", a.Balance, a.Nonce, balance, nonce, err)
+	}
+}
+
+// transferrer returns the command line of a transfer to the spare account, with an outbox of its own.
+func transferrer(t *testing.T, solo *httpapitest.Solo, node, key string) func(args ...string) []string {
+	box := t.TempDir()
+	return func(args ...string) []string {
+		return append([]string{"tx", "--key-file", key, "--node", node, "--outbox", box, "transfer", solo.Spare.String()}, args...)
+	}
+}
+
+func TestTransferAllLeavesOnlyWhatPendingPaymentsNeed(t *testing.T) {
+	t.Parallel()
+	solo, node, faucet := clitest.Served(t)
+	transfer, elsewhere := transferrer(t, solo, node, faucet), transferrer(t, solo, node, faucet)
+
+	exits(t, 0, transfer("7")...)
+	exits(t, 0, elsewhere("5", "--fee", "0.5")...)
+	exits(t, 0, transfer("all", "--fee", "0.25")...)
+	clitest.Refused(t, commands.New(), "nothing to send", transfer("all")...)
+	solo.Forge()
+	checkFaucet(t, solo, 0, 3)
+	clitest.Refused(t, commands.New(), "nothing to send", transfer("all")...)
+}
+
+func TestANamedTransferOfAllHappensOnce(t *testing.T) {
+	t.Parallel()
+	solo, node, faucet := clitest.Served(t)
+	transfer := transferrer(t, solo, node, faucet)
+	payer := chain.Address(solo.Faucet.Public()).String()
+	back := append(transfer()[:7], "transfer", faucet)
+
+	// The payer gets all back, less the fee, so that it could pay again.
+	all := append(back[:9:9], "all", "--once", "close", "--fee", "1")
+	exits(t, 0, all...)
+	exits(t, 0, all...)
+	solo.Forge()
+	clitest.Shows(t, exits(t, 0, all...), "final", "999 POS", "transfer all to "+payer)
+	solo.Forge()
+	checkFaucet(t, solo, 999*chain.UnitsPerPOS, 1)
+
+	clitest.Refused(t, commands.New(), "this name was given to", append(all, "--memo", "other")...)
+	clitest.Refused(t, commands.New(), "this name was given to", transfer("all", "--once", "close")...)
+	clitest.Refused(t, commands.New(), "this name was given to", append(back[:9:9], "999", "--once", "close")...)
+
+	empty := transfer("all", "--once", "empty")
+	exits(t, 0, empty...)
+	solo.Forge()
+	clitest.Shows(t, exits(t, 0, empty...), "final")
+	checkFaucet(t, solo, 0, 2)
+}
+
+func TestARefusedTransferOfAllIsRepeatedWithTheBalanceOfThen(t *testing.T) {
+	t.Parallel()
+	solo, node, faucet := clitest.Served(t)
+	var refuses atomic.Bool
+	transfer := transferrer(t, solo, gateway(t, node, func(w http.ResponseWriter, r *http.Request, pass http.Handler) {
+		if r.Method == http.MethodPut && refuses.Load() {
+			refuseAsALaggingNode(w)
+			return
+		}
+		pass.ServeHTTP(w, r)
+	}), faucet)
+
+	refuses.Store(true)
+	exits(t, 1, transfer("all", "--once", "close")...)
+	refuses.Store(false)
+	exits(t, 0, transferrer(t, solo, node, faucet)("7", "--fee", "1")...)
+
+	exits(t, 0, transfer("all", "--once", "close")...)
+	solo.Forge()
+	checkFaucet(t, solo, 0, 2)
+}

@@ -1,0 +1,174 @@
+// Package deliveries runs the exports and the webhooks that a network declares, and reports how far each has come.
+//
+// Each is a companion, "export-NAME" or "webhook-NAME". An export keeps its position in its database, and a webhook on a
+// volume claim. That claim and the signing Secret are its [companion.Data]. Nothing here affects any other
+// condition than BooksCurrent.
+package deliveries
+
+import (
+	"context"
+	"time"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/posnet/posnet/api/v1alpha1"
+	"github.com/posnet/posnet/controllers/internal/companion"
+	"github.com/posnet/posnet/controllers/parallel"
+	"github.com/posnet/posnet/internal/service/delivery"
+)
+
+// askTimeout is how long a pod may take to answer. All are asked at once, and a missed answer changes no state.
+const askTimeout = time.Second
+
+// Input is what the operator has found about a network.
+type Input struct {
+	// Network has the status of the last reconcile.
+	Network *v1alpha1.PoSNetwork
+	// Genesis is the hash of its genesis; empty before there is one.
+	Genesis string
+	// Height is that of the most advanced node; 0 if none answers.
+	Height int64
+	// FirstHeight is the oldest block that a pod has; 0 if that is unknown.
+	FirstHeight int64
+	// Restoring means that the chain is being restored from a backup, and does not run yet.
+	Restoring bool
+	// Stopped means that the network is stopped, and that its last pod has ended.
+	Stopped bool
+	// Paid means that a transaction is final above the height in the status.
+	Paid bool
+	// HeightDue means that the status is about to be written for its empty blocks.
+	HeightDue bool
+	Now       time.Time
+}
+
+// Cluster is what [Tracker.Sync] acts on.
+type Cluster struct {
+	Companions Companions
+	Objects    companion.Objects
+	Pods       Pods
+}
+
+// Companions runs a companion; [companion.Runner] implements it.
+type Companions interface {
+	Run(ctx context.Context, spec companion.Spec) companion.State
+	Keep(name string)
+}
+
+// Pods asks the program at an IP address for its status. It is safe for concurrent use.
+type Pods interface {
+	Delivery(ctx context.Context, host string) (delivery.Status, error)
+}
+
+// Result is for the status of a network.
+type Result struct {
+	// Condition is BooksCurrent, without its times; nil if the spec has neither an export nor a webhook.
+	Condition         *metav1.Condition
+	Exports, Webhooks []v1alpha1.DeliveryStatus
+	// NewSecrets are the names of the signing Secrets that were just created.
+	NewSecrets []string
+}
+
+// kind is "export" or "webhook".
+type kind string
+
+const (
+	export  kind = "export"
+	webhook kind = "webhook"
+)
+
+// entry is an export or a webhook, with what one reconcile has found about it.
+type entry struct {
+	kind kind
+	name string
+	// Exactly one of these is set.
+	export  *v1alpha1.ExportSpec
+	webhook *v1alpha1.WebhookSpec
+
+	last v1alpha1.DeliveryStatus // without a name if it is new
+	from int64                   // see [v1alpha1.DeliveryStatus].From
+
+	unchecked bool // the reconcile has ended before it looked
+	state     companion.State
+	report    *delivery.Status // nil unless its pod has just answered
+}
+
+// component is the name of its companion.
+func (e *entry) component() string { return string(e.kind) + "-" + e.name }
+
+// declared returns the entries of the spec.
+func declared(in *Input) (entries []*entry) {
+	spec, status := &in.Network.Spec, &in.Network.Status
+	for i := range spec.Exports {
+		name := string(spec.Exports[i].Name)
+		entries = append(entries, &entry{kind: export, name: name, export: &spec.Exports[i], last: named(status.Exports, name)})
+	}
+	for i := range spec.Webhooks {
+		name := string(spec.Webhooks[i].Name)
+		e := &entry{kind: webhook, name: name, webhook: &spec.Webhooks[i], last: named(status.Webhooks, name)}
+		if e.webhook.From == 0 {
+			e.from = defaultFrom(in, e)
+		}
+		entries = append(entries, e)
+	}
+	return entries
+}
+
+// named returns the zero value if the list lacks the name.
+func named(list []v1alpha1.DeliveryStatus, name string) v1alpha1.DeliveryStatus {
+	for _, s := range list {
+		if s.Name == name {
+			return s
+		}
+	}
+	return v1alpha1.DeliveryStatus{}
+}
+
+// Sync runs the companions that the spec asks for, and asks each how far it is.
+func (t *Tracker) Sync(ctx context.Context, in Input, c Cluster) Result {
+	entries := declared(&in)
+	var newSecrets []string
+	for _, e := range entries {
+		if e.kind == export {
+			runExport(ctx, &in, c, e)
+			continue
+		}
+		if secret := runWebhook(ctx, &in, c, e); secret != "" {
+			newSecrets = append(newSecrets, secret)
+		}
+	}
+
+	reports := parallel.Map(entries, func(e *entry) *delivery.Status { return ask(ctx, c.Pods, e.state.Host) })
+	for i, e := range entries {
+		e.report = reports[i]
+		hidePassword(ctx, c.Objects, e)
+	}
+
+	result := t.result(&in, entries)
+	result.NewSecrets = newSecrets
+	return result
+}
+
+// Unchecked is the result of a reconcile that has ended before it could call [Tracker.Sync]. A known failure stays, but
+// nothing counts as current for long.
+func (t *Tracker) Unchecked(in Input) Result {
+	entries := declared(&in)
+	for _, e := range entries {
+		e.unchecked = true
+	}
+	return t.result(&in, entries)
+}
+
+// ask returns nil if there is no host, or no answer.
+func ask(ctx context.Context, pods Pods, host string) *delivery.Status {
+	if host == "" {
+		return nil
+	}
+	ctx, cancel := context.WithTimeout(ctx, askTimeout)
+	defer cancel()
+
+	report, err := pods.Delivery(ctx, host)
+	if err != nil {
+		return nil
+	}
+	return &report
+}

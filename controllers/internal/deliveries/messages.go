@@ -1,0 +1,123 @@
+package deliveries
+
+import (
+	"context"
+	"fmt"
+	"net/url"
+	"regexp"
+	"slices"
+	"strings"
+
+	corev1 "k8s.io/api/core/v1"
+
+	"github.com/posnet/posnet/controllers/internal/companion"
+)
+
+const (
+	// hidden stands for a password.
+	hidden = "[hidden]"
+	// minPasswordPart is the length from which a part of a password is hidden.
+	minPasswordPart = 4
+)
+
+var (
+	// oldBlocksAdvice is how an error ends if the nodes lack blocks. Its flags do not help here, since all pods are asked.
+	oldBlocksAdvice = regexp.MustCompile(`;? ?ask another with --node.*`)
+	// newCursorAdvice is how the error of a webhook ends whose cursor file is of no more use.
+	newCursorAdvice = regexp.MustCompile(`begin with --from HEIGHT.*`)
+	// noConnection matches the error of an export that cannot use the URL of its database.
+	noConnection = regexp.MustCompile(`connect to the database|failed to connect to|POSNET_EXPORT_TO`)
+)
+
+// fields are the fields of an entry that stand for flags and variables.
+var fields = map[string]string{
+	"--accounts":            "accounts",
+	"--asset":               "assets",
+	"--from":                "from",
+	"--post":                "url",
+	"--post-ca-file":        "caSecret",
+	"--schema":              "schema",
+	"--secret-file":         "signingSecret",
+	"--skip":                "skip",
+	"PGSSLROOTCERT":         "caSecret",
+	"POSNET_EXPORT_TO":      "databaseSecret",
+	"POSNET_EXPORT_TO_FILE": "databaseSecret",
+}
+
+// withFields is [companion.WithFields], with advice that suits the owner of a network.
+func withFields(in *Input, e *entry, message string) string {
+	message = companion.OneLine(message)
+	path := "spec." + string(e.kind) + "s[]."
+
+	var advice string
+	switch {
+	case oldBlocksAdvice.MatchString(message):
+		message, advice = oldBlocksAdvice.ReplaceAllString(message, ""), adviceForOldBlocks(in, e, path)
+	case newCursorAdvice.MatchString(message):
+		message, advice = newCursorAdvice.ReplaceAllString(message, ""), " declare it under a new name, with "+path+"from"
+	case e.export != nil && noConnection.MatchString(message):
+		advice = fmt.Sprintf("; check the database, and its URL in the key %q of Secret %s", databaseKey(e.export), e.export.DatabaseSecret)
+	case e.kind == webhook && strings.Contains(message, "unknown authority") && !strings.Contains(message, "--post-ca-file"):
+		advice = "; " + path + "caSecret names the authority of the receiver's certificate"
+	}
+	return companion.WithFields(message, path, fields) + advice
+}
+
+func adviceForOldBlocks(in *Input, e *entry, path string) string {
+	first := "a later block"
+	if in.FirstHeight > 0 {
+		first = fmt.Sprintf("block %d, the oldest that a pod has,", in.FirstHeight)
+	}
+	ifBegun := "and a new schema"
+	if e.kind == webhook {
+		ifBegun = "and a new name"
+	}
+	return fmt.Sprintf("; to continue at %s without the entries before it, set %sfrom, %s if it has begun; "+
+		"spec.storage.archives keeps all blocks from now on", first, path, ifBegun)
+}
+
+// hidePassword removes the password of an export's database from what was found. The exporter does not print it, but a
+// mistyped URL can turn a part of it into the name of a host or a database.
+func hidePassword(ctx context.Context, objects companion.Objects, e *entry) {
+	texts := []*string{&e.state.Problem}
+	if e.report != nil {
+		texts = append(texts, &e.report.Problem)
+	}
+	texts = slices.DeleteFunc(texts, func(text *string) bool { return *text == "" })
+	if e.kind != export || len(texts) == 0 {
+		return
+	}
+
+	secret := &corev1.Secret{}
+	_, err := objects.Get(ctx, string(e.export.DatabaseSecret), secret)
+	for _, text := range texts {
+		if err != nil {
+			*text = err.Error()
+			continue
+		}
+		for _, part := range passwordParts(string(secret.Data[databaseKey(e.export)])) {
+			*text = strings.ReplaceAll(*text, part, hidden)
+		}
+	}
+}
+
+// passwords matches the password in a URL, even one with unescaped characters, and in a parameter.
+var passwords = regexp.MustCompile(`://[^:]*:(.+)@|password\s*=\s*(?:'([^']*)|([^\s&]+))`)
+
+// passwordParts returns the passwords of a connection string, and the parts into which a parser may split them. The
+// longest come first.
+func passwordParts(connection string) (parts []string) {
+	isSeparator := func(r rune) bool { return strings.ContainsRune("@/?#:,&= ", r) }
+	for _, match := range passwords.FindAllStringSubmatch(connection, -1) {
+		password := strings.Join(match[1:], "") // only one group has matched
+		parts = append(parts, password)
+		if unescaped, err := url.PathUnescape(password); err == nil {
+			parts = append(parts, unescaped)
+		}
+		parts = append(parts, strings.FieldsFunc(password, isSeparator)...)
+	}
+
+	parts = slices.DeleteFunc(parts, func(part string) bool { return len(part) < minPasswordPart })
+	slices.SortStableFunc(parts, func(a, b string) int { return len(b) - len(a) })
+	return parts
+}

@@ -1,0 +1,91 @@
+package deliveries
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+
+	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/api/resource"
+
+	"github.com/posnet/posnet/api/v1alpha1"
+	"github.com/posnet/posnet/controllers/internal/companion"
+)
+
+// signingKey is the key of a signing Secret.
+const signingKey = "secret"
+
+// The metrics that Datadog collects.
+var (
+	exportMetrics  = []string{"export_differences", "export_lag_seconds", "export_stuck"}
+	webhookMetrics = []string{"follow_lag_seconds", "follow_stuck"}
+)
+
+func runExport(ctx context.Context, in *Input, c Cluster, e *entry) {
+	if in.Genesis != "" {
+		e.state = c.Companions.Run(ctx, exporter(in, e))
+	}
+}
+
+// command is what the companions of exports and webhooks have in common.
+func command(in *Input, e *entry, name string, from int64) companion.Spec {
+	return companion.Spec{
+		Name:        e.component(),
+		Args:        []string{name, "--genesis-hash=" + in.Genesis, fmt.Sprintf("--from=%d", from)},
+		ReadsAPI:    true,
+		MetricsPort: string(e.kind) + "-metrics",
+		Stopped:     in.Stopped,
+	}
+}
+
+func exporter(in *Input, e *entry) companion.Spec {
+	x := e.export
+	spec := command(in, e, "export", cmp.Or(x.From, 1)) // without it, books that are lost could open late
+	spec.ServiceAccount = string(x.ServiceAccountName)
+	spec.Template = x.PodTemplate
+	spec.Metrics = exportMetrics
+	spec.Resources = companion.Resources{
+		CPU: resource.MustParse("50m"), Memory: resource.MustParse("64Mi"), MemoryLimit: resource.MustParse("256Mi"),
+	}
+	companion.AddFlag(&spec, "--schema", cmp.Or(x.Schema, "posnet"))
+	companion.AddFlag(&spec, "--accounts", x.Accounts...)
+
+	url := companion.MountSecret(&spec, "database", string(x.DatabaseSecret), databaseKey(x))
+	spec.Env = append(spec.Env, corev1.EnvVar{Name: "POSNET_EXPORT_TO_FILE", Value: url})
+	if x.CASecret != "" {
+		ca := companion.MountSecret(&spec, "ca", string(x.CASecret), v1alpha1.CAKey)
+		spec.Env = append(spec.Env,
+			corev1.EnvVar{Name: "PGSSLROOTCERT", Value: ca},
+			corev1.EnvVar{Name: "PGSSLMODE", Value: "verify-full"})
+	}
+	return spec
+}
+
+func databaseKey(x *v1alpha1.ExportSpec) string { return cmp.Or(x.DatabaseKey, "uri") }
+
+// follower is the companion of a webhook, which begins at from unless its claim has a cursor file.
+func follower(in *Input, e *entry, from int64) companion.Spec {
+	w, name := e.webhook, objectName(in, e)
+	spec := command(in, e, "follow", from)
+	spec.ServiceAccount = string(w.ServiceAccountName)
+	spec.Template = w.PodTemplate
+	spec.Metrics = webhookMetrics
+	spec.Resources = companion.Resources{
+		CPU: resource.MustParse("10m"), Memory: resource.MustParse("32Mi"), MemoryLimit: resource.MustParse("128Mi"),
+	}
+	companion.AddFlag(&spec, "--post", w.URL)
+	companion.AddFlag(&spec, "--accounts", w.Accounts...)
+	companion.AddFlag(&spec, "--asset", w.Assets...)
+	companion.AddFlag(&spec, "--skip", w.Skip...)
+
+	companion.MountClaim(&spec, "position", name)
+	companion.AddFlag(&spec, "--cursor-file", companion.DataDir+"/cursor")
+
+	secret := companion.MountSecret(&spec, "signing", cmp.Or(string(w.SigningSecret), name), signingKey)
+	companion.AddFlag(&spec, "--secret-file", secret)
+	if w.CASecret != "" {
+		ca := companion.MountSecret(&spec, "ca", string(w.CASecret), v1alpha1.CAKey)
+		companion.AddFlag(&spec, "--post-ca-file", ca)
+	}
+	return spec
+}

@@ -1,0 +1,117 @@
+package deliveries
+
+import (
+	"cmp"
+	"context"
+	"encoding/base64"
+	"strconv"
+
+	corev1 "k8s.io/api/core/v1"
+
+	"github.com/posnet/posnet/api/v1alpha1"
+	"github.com/posnet/posnet/controllers/internal/companion"
+)
+
+// The annotations of a claim, which never change.
+const (
+	// fromAnnotation is the block at which the webhook begins if the spec names none.
+	fromAnnotation = v1alpha1.Group + "/from"
+	// resumeAnnotation is set if the claim replaces a lost one. The webhook begins at that block, whatever the spec names.
+	resumeAnnotation = v1alpha1.Group + "/resume-from"
+)
+
+// objectName is the name of the Deployment of an entry, and of the claim and the generated Secret of a webhook.
+func objectName(in *Input, e *entry) string {
+	return companion.ObjectName(in.Network.Name, e.component())
+}
+
+// defaultFrom is the block at which a webhook begins if neither the spec nor a claim names one.
+//
+// The status of a new entry was written before that entry was declared, so no payment of the same apply is below its
+// height. That is 0 on a new chain, and on one that this network joins. The whole history is also repeated after a
+// restore, because the position of the lost network is unknown.
+func defaultFrom(in *Input, e *entry) int64 {
+	height := in.Network.Status.Height
+	switch {
+	case e.last.From > 0:
+		return e.last.From
+	case in.Restoring:
+		return 1
+	case in.Height > 0:
+		return min(height, in.Height) + 1
+	}
+	return height + 1
+}
+
+// runWebhook runs the companion of a webhook, and returns the name of a signing Secret that it has created.
+func runWebhook(ctx context.Context, in *Input, c Cluster, e *entry) (newSecret string) {
+	data := companion.Data{Objects: c.Objects, Network: in.Network, Genesis: in.Genesis, Name: e.component(), Holds: "a position"}
+	newSecret, secretErr := ensureSecret(ctx, data, e) // before the genesis: a receiver may wait for it
+	if in.Genesis == "" {
+		e.fail(secretErr)
+		return newSecret
+	}
+
+	claim, err := data.EnsureClaim(ctx, claimAnnotations(in, e))
+	if err != nil || claim == nil {
+		c.Companions.Keep(e.component())
+		e.state.Waits = companion.ClaimWaits
+		e.fail(err)
+		return newSecret
+	}
+
+	runWithClaim(ctx, in, c.Companions, e, data, claim)
+	e.fail(secretErr)
+	return newSecret
+}
+
+func runWithClaim(
+	ctx context.Context, in *Input, companions Companions, e *entry, data companion.Data, claim *corev1.PersistentVolumeClaim,
+) {
+	from := cmp.Or(annotatedHeight(claim, resumeAnnotation), e.webhook.From, annotatedHeight(claim, fromAnnotation), 1)
+	refusal, usable := data.CheckClaim(claim)
+
+	spec := follower(in, e, from)
+	spec.Stopped = spec.Stopped || !usable
+	e.state = companions.Run(ctx, spec)
+
+	switch {
+	case !usable:
+		e.state = refusal
+	case e.webhook.From == 0:
+		e.from = from
+	}
+}
+
+// fail takes an error that may be nil.
+func (e *entry) fail(err error) {
+	if err != nil {
+		e.state.Problem = err.Error()
+	}
+}
+
+// ensureSecret creates the signing Secret unless it exists or the spec names one. It returns its name if it has.
+func ensureSecret(ctx context.Context, data companion.Data, e *entry) (created string, err error) {
+	if e.webhook.SigningSecret != "" {
+		return "", nil
+	}
+	return data.EnsureSecret(ctx, signingKey, func(random []byte) string { return "whsec_" + base64.StdEncoding.EncodeToString(random) })
+}
+
+// claimAnnotations are those of a claim that is created now.
+func claimAnnotations(in *Input, e *entry) map[string]string {
+	annotations := map[string]string{fromAnnotation: strconv.FormatInt(defaultFrom(in, e), 10)}
+	if e.last.Height > 0 {
+		annotations[resumeAnnotation] = strconv.FormatInt(e.last.Height, 10)
+	}
+	return annotations
+}
+
+// annotatedHeight is 0 unless the annotation is a height.
+func annotatedHeight(claim *corev1.PersistentVolumeClaim, annotation string) int64 {
+	height, err := strconv.ParseInt(claim.Annotations[annotation], 10, 64)
+	if err != nil {
+		return 0
+	}
+	return max(0, height)
+}

@@ -1,0 +1,200 @@
+package desk
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"net/http"
+	"slices"
+	"time"
+
+	"github.com/posnet/posnet/internal/desk/deskapi"
+	"github.com/posnet/posnet/internal/desk/store"
+	"github.com/posnet/posnet/internal/pay/audience"
+	"github.com/posnet/posnet/internal/pay/request"
+	"github.com/posnet/posnet/node/chain"
+)
+
+const (
+	day = 24 * time.Hour
+	// maxValidity is for how long a new request may be valid.
+	maxValidity = 31 * day
+	// keepEnded is for how long a request is kept after it has ended.
+	keepEnded = 30 * day
+)
+
+// limits bound what the desk stores. It refuses what exceeds them, and never evicts.
+type limits struct {
+	open      int // requests of one token that wait
+	kept      int // requests of one token, with those that have ended
+	keptBytes int // of their first copies
+	copies    int // of one request
+}
+
+var defaultLimits = limits{open: 100, kept: 10_000, keptBytes: 512 << 20, copies: 4 * chain.MaxApprovals}
+
+// Submit stores the text of a request or of an approval file, or adds its signatures to the stored request. It can be
+// repeated. A request that is rejected or has ended stays as it is, and is returned.
+func (d *Desk) Submit(ctx context.Context, text []byte) (*Entry, error) {
+	if len(text) > request.MaxBytes {
+		return nil, ErrTooLarge
+	}
+	r, err := request.Parse(text)
+	if err != nil {
+		return nil, invalid(err)
+	}
+	if r.Genesis() != d.Genesis() {
+		return nil, refuse(http.StatusUnprocessableEntity, CodeInvalid, "the request is for chain %s, and this desk for chain %s",
+			r.Genesis().Short(), d.Genesis().Short())
+	}
+	return d.submit(ctx, r, nil)
+}
+
+// submit is [Desk.Submit] with the notes of a new request.
+func (d *Desk) submit(ctx context.Context, r *request.Request, notes []string) (*Entry, error) {
+	record, err := d.shelf.record(r.ID())
+	if errors.Is(err, store.ErrNotFound) {
+		return d.admit(ctx, r, notes)
+	}
+	if err != nil {
+		return nil, d.storeFailed(err)
+	}
+	return d.merge(ctx, record, r)
+}
+
+// admit checks and stores a new request. If another call stores it meanwhile, the request has both copies.
+func (d *Desk) admit(ctx context.Context, r *request.Request, notes []string) (*Entry, error) {
+	e, err := d.open(ctx, store.Record{ID: r.ID()}, []*request.Request{r})
+	if err != nil {
+		return nil, d.Explain(ctx, err)
+	}
+	text := e.Opened.Request().Marshal() // without spare and void approvals
+	caller := CallerOf(ctx)
+	origin := store.Origin{Mark: d.mark(ctx), Token: caller.ID, Bytes: len(text), Notes: notes}
+
+	if err := cmp.Or(d.checkWanted(e), d.checkExpiry(e)); err != nil {
+		return nil, err
+	}
+
+	d.admitting.Lock()
+	defer d.admitting.Unlock()
+	if err := d.checkOnlyVersion(ctx, e); err != nil {
+		return nil, err
+	}
+	if err := d.checkRoom(origin, e.Cancellation); err != nil {
+		return nil, err
+	}
+
+	if err := d.config.Store.Create(e.ID, origin, text); err != nil {
+		return nil, d.storeFailed(err)
+	}
+	d.config.Log.Info("request stored", "id", e.ID, "name", e.Name, "rows", e.Rows, "token_name", caller.Name)
+	return d.stored(e)
+}
+
+func (d *Desk) mark(ctx context.Context) store.Mark {
+	return store.Mark{Time: d.now().UTC(), By: CallerOf(ctx).Name}
+}
+
+// checkWanted accepts a request that waits for one of our accounts. It also accepts one that our account has paid, so
+// that proposing it again shows that.
+func (d *Desk) checkWanted(e *Entry) error {
+	switch {
+	case e.Status == request.Final && slices.Contains(d.config.Accounts, e.Sender):
+		return nil
+	case !e.IsOpen():
+		return hasEnded(e)
+	case len(d.AccountsOf(e.Opened)) == 0:
+		return refuse(http.StatusUnprocessableEntity, CodeNotOurs,
+			"the request is from %s, and needs the approval of none of this desk's accounts", e.Sender)
+	}
+	return nil
+}
+
+func hasEnded(e *Entry) error {
+	switch e.Status {
+	case deskapi.Rejected:
+		return refuse(http.StatusConflict, CodeEnded, "the request was rejected: propose the payment again if it is still wanted")
+	case request.Final:
+		return refuse(http.StatusConflict, CodeEnded, "the request is final already")
+	}
+
+	refusal := refuse(http.StatusConflict, CodeEnded, "%v", e.Opened.Err())
+	refusal.InForm = fmt.Sprint(e.Opened.ErrFor(audience.Form))
+	return refusal
+}
+
+// checkExpiry refuses a request that could wait for ever. The time of a future height is unknown.
+func (d *Desk) checkExpiry(e *Entry) error {
+	latest := uint64(d.now().Add(maxValidity).UnixMilli())
+	for i, file := range e.Opened.Request().Files() {
+		until := file.Tx.ValidUntil
+		isSoon := until >= chain.FirstTime && until <= latest
+		if !isSoon && request.IsOpen(e.Opened.Deals[i].Status) {
+			return refuse(http.StatusUnprocessableEntity, CodeLongExpiry,
+				"the expiry of the request is %s, and a desk needs a time within 31 days: propose it again with such a time",
+				chain.FormatUntil(until))
+		}
+	}
+	return nil
+}
+
+func (d *Desk) checkOnlyVersion(ctx context.Context, e *Entry) error {
+	if !e.IsOpen() {
+		return nil
+	}
+	rival, err := d.findOpen(ctx, 0, e.Opened.Request().Competes)
+	if err != nil || rival == nil {
+		return err
+	}
+	return &nameWaitsError{rival: rival}
+}
+
+// nameWaitsError refuses a second version of a name.
+type nameWaitsError struct{ rival *Entry }
+
+func (e *nameWaitsError) Error() string { return e.Unwrap().Error() }
+
+func (e *nameWaitsError) Unwrap() error {
+	refusal := refuse(http.StatusConflict, deskapi.CodeNameWaits, "another request with this name waits: approve, reject or cancel that")
+	refusal.Link = e.rival.Link
+	return refusal
+}
+
+// checkRoom applies the limits of a token to a new request. Twice as many may wait if it is a cancellation, because
+// nothing else stops a complete request.
+func (d *Desk) checkRoom(origin store.Origin, isCancellation bool) error {
+	records, _, err := d.shelf.records()
+	if err != nil {
+		return d.storeFailed(err)
+	}
+
+	var used limits
+	for _, record := range records {
+		if record.Origin.Token != origin.Token {
+			continue
+		}
+		used.kept++
+		used.keptBytes += record.Origin.Bytes
+		if mayWait(record) {
+			used.open++
+		}
+	}
+
+	maxOpen := d.limits.open
+	if isCancellation {
+		maxOpen *= 2
+	}
+	switch {
+	case origin.Bytes > request.MaxBytes: // its text may have been more compact
+		return ErrTooLarge
+	case used.open >= maxOpen:
+		return refuse(http.StatusTooManyRequests, CodeFull,
+			"%d requests of this token wait, which is the most: approve, reject or cancel some of them first", used.open)
+	case used.kept >= d.limits.kept || used.keptBytes+origin.Bytes > d.limits.keptBytes:
+		return refuse(http.StatusTooManyRequests, CodeFull, "the desk keeps at most %d requests or %d MiB for a token, each until "+
+			"30 days after it has ended: ask its administrator for another token", d.limits.kept, d.limits.keptBytes>>20)
+	}
+	return nil
+}

@@ -1,0 +1,92 @@
+package desk
+
+import (
+	"context"
+	"log/slog"
+	"sync"
+	"time"
+
+	"github.com/posnet/posnet/internal/desk/store"
+	"github.com/posnet/posnet/internal/pay/addressbook"
+	"github.com/posnet/posnet/internal/pay/payer"
+	"github.com/posnet/posnet/internal/pay/request"
+	"github.com/posnet/posnet/node/chain"
+	"github.com/posnet/posnet/node/httpapi/client"
+)
+
+// Config is what a desk needs. Only Book may be left out.
+type Config struct {
+	Engine *payer.Engine // without an outbox
+	Store  *store.Store  // of the engine's chain
+	// Accounts are those of the company, at least one. A request must need the approval of one of them.
+	Accounts []chain.Address
+	// Book returns the last valid address book, and why the present one is invalid.
+	Book func() (*addressbook.Book, error)
+	// Timeout limits each step that asks the nodes.
+	Timeout time.Duration
+	Log     *slog.Logger
+}
+
+// Desk keeps the requests of one company. It is safe for concurrent use. [ErrorOf] tells what a caller may see of an error.
+type Desk struct {
+	config  Config
+	limits  limits
+	now     func() time.Time
+	tracker *request.Tracker
+	shelf   *shelf
+	sender  *sender
+
+	admitting sync.Mutex      // held while a new request is compared with the others, and stored
+	changed   chan chain.Hash // requests that should not wait for the next round
+}
+
+// New returns a desk. It sends nothing until [Desk.Run] is called.
+func New(config Config) *Desk {
+	d := &Desk{
+		config: config, limits: defaultLimits, now: time.Now,
+		tracker: request.NewTracker(config.Engine, config.Timeout),
+		shelf:   newShelf(config.Store),
+		changed: make(chan chain.Hash, defaultLimits.open),
+	}
+	d.sender = newSender(d)
+	return d
+}
+
+// Accounts returns the company's accounts. The caller must not change them.
+func (d *Desk) Accounts() []chain.Address { return d.config.Accounts }
+
+// Genesis is the genesis hash of the desk's chain.
+func (d *Desk) Genesis() chain.Hash { return d.config.Engine.Genesis() }
+
+// Nodes is the client of the desk's nodes. Pass its errors to [Desk.Explain].
+func (d *Desk) Nodes() *client.Client { return d.config.Engine.Nodes() }
+
+// Book returns the address book, or nil. isStale means that its file is invalid now, and this is the last valid one.
+func (d *Desk) Book() (book *addressbook.Book, isStale bool) {
+	if d.config.Book == nil {
+		return nil, false
+	}
+	book, err := d.config.Book()
+	return book, err != nil
+}
+
+// Caller is the token with which a call is made.
+type Caller struct {
+	ID       string // the same for each call with the token, and no secret
+	Name     string // from the list of tokens; may be empty
+	ReadOnly bool
+}
+
+// callerKey is the key of the [Caller] in a context.
+type callerKey struct{}
+
+// WithCaller returns the context for the calls of a token.
+func WithCaller(ctx context.Context, caller Caller) context.Context {
+	return context.WithValue(ctx, callerKey{}, caller)
+}
+
+// CallerOf returns the caller that [WithCaller] has set, or the zero value.
+func CallerOf(ctx context.Context) Caller {
+	caller, _ := ctx.Value(callerKey{}).(Caller)
+	return caller
+}

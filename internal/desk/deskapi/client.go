@@ -1,0 +1,162 @@
+package deskapi
+
+import (
+	"bytes"
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"net/http"
+
+	"github.com/posnet/posnet/internal/pay/request"
+	"github.com/posnet/posnet/node/chain"
+)
+
+// maxAnswerBytes is room for a request, or for a list of thousands.
+const maxAnswerBytes = 4 * request.MaxBytes
+
+// Client calls one desk, which it does not trust. It follows no redirect, so that the token goes nowhere else, and makes
+// all links itself. It does not retry.
+type Client struct {
+	base  string
+	token string
+	http  *http.Client
+}
+
+// NewClient returns a client of the desk at a URL.
+func NewClient(url, token string) (*Client, error) {
+	base, err := BaseURL(url)
+	if err != nil {
+		return nil, err
+	}
+
+	transport := &http.Transport{Proxy: http.ProxyFromEnvironment, DisableKeepAlives: true} // there is nothing to close
+	noRedirect := func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse }
+	return &Client{base: base, token: token, http: &http.Client{Transport: transport, CheckRedirect: noRedirect}}, nil
+}
+
+// Link is the URL of a request's page.
+func (c *Client) Link(id chain.Hash) string { return c.base + PagePath(id) }
+
+// List returns the open requests.
+func (c *Client) List(ctx context.Context) (*List, error) {
+	answer, err := c.call(ctx, http.MethodGet, RequestsPath, nil)
+	if err != nil {
+		return nil, err
+	}
+
+	list := new(List)
+	if err := json.Unmarshal(answer, list); err != nil || list.GenesisHash.IsZero() {
+		return nil, fmt.Errorf("%s does not answer with a list of requests: is it a desk?", c.base)
+	}
+	list.Requests = append([]Item{}, list.Requests...) // never null
+	for i := range list.Requests {
+		list.Requests[i].Link = c.Link(list.Requests[i].ID)
+	}
+	return list, nil
+}
+
+// Item returns the summary of a request.
+func (c *Client) Item(ctx context.Context, id chain.Hash) (*Item, error) {
+	return c.callForItem(ctx, id, http.MethodGet, RequestsPath+"/"+id.String(), nil)
+}
+
+// Submit stores a request, or adds its signatures to the stored one. It can be repeated.
+func (c *Client) Submit(ctx context.Context, r *request.Request) (*Item, error) {
+	return c.callForItem(ctx, r.ID(), http.MethodPost, RequestsPath, r.Marshal())
+}
+
+// Reject closes an incomplete request.
+func (c *Client) Reject(ctx context.Context, id chain.Hash) (*Item, error) {
+	return c.callForItem(ctx, id, http.MethodPost, RequestsPath+"/"+id.String()+"/reject", nil)
+}
+
+// Fetch returns a request, after it has verified its ID and its signatures.
+func (c *Client) Fetch(ctx context.Context, id chain.Hash) (*request.Request, error) {
+	answer, err := c.call(ctx, http.MethodGet, PagePath(id)+"/file", nil)
+	if err != nil {
+		return nil, err
+	}
+
+	r, err := request.Parse(answer)
+	if err != nil {
+		return nil, fmt.Errorf("the file of %s: %w", c.Link(id), err)
+	}
+	if r.ID() != id {
+		return nil, fmt.Errorf("the desk has answered %s with another request, %s: tell its administrator", c.Link(id), r.ID())
+	}
+	return r, nil
+}
+
+func (c *Client) callForItem(ctx context.Context, id chain.Hash, method, path string, body []byte) (*Item, error) {
+	answer, err := c.call(ctx, method, path, body)
+	if err != nil {
+		return nil, err
+	}
+
+	item := new(Item)
+	if err := json.Unmarshal(answer, item); err != nil || item.ID != id {
+		return nil, fmt.Errorf("%s does not answer with the request %s: is it a desk?", c.base, id)
+	}
+	item.Link = c.Link(id)
+	return item, nil
+}
+
+// call returns the body of a successful answer. Any other answer is an [*Error].
+func (c *Client) call(ctx context.Context, method, path string, body []byte) ([]byte, error) {
+	req, err := http.NewRequestWithContext(ctx, method, c.base+path, bytes.NewReader(body))
+	if err != nil {
+		return nil, err
+	}
+	req.Header.Set("Authorization", "Bearer "+c.token)
+	req.Header.Set("Accept", "application/json")
+	if body != nil {
+		req.Header.Set("Content-Type", "application/json")
+	}
+
+	resp, err := c.http.Do(req)
+	if err != nil {
+		return nil, fmt.Errorf("ask the desk: %w", err)
+	}
+	defer resp.Body.Close()
+
+	answer, err := io.ReadAll(io.LimitReader(resp.Body, maxAnswerBytes+1))
+	switch {
+	case err != nil:
+		return nil, fmt.Errorf("read the answer of the desk at %s: %w", c.base, err)
+	case len(answer) > maxAnswerBytes:
+		return nil, fmt.Errorf("the answer of the desk at %s has more than %d bytes", c.base, maxAnswerBytes)
+	case resp.StatusCode/100 != 2:
+		return nil, c.errorOf(resp.StatusCode, answer)
+	}
+	return answer, nil
+}
+
+func (c *Client) errorOf(status int, answer []byte) *Error {
+	e := new(Error)
+	if err := json.Unmarshal(answer, e); err != nil || e.Message == "" {
+		e = &Error{Message: fmt.Sprintf("%d %s", status, http.StatusText(status))}
+	}
+	e.Status = status
+	e.Message = fmt.Sprintf("the desk at %s answers: %s", c.base, e.Message)
+
+	_, other, hasLink := cutID(e.Link)
+	e.Link = ""
+	switch {
+	case hasLink:
+		e.Link = c.Link(other)
+		e.Message += "; see " + e.Link
+	case status/100 == 3:
+		e.Message += "; a redirect is never followed with the token, so give the desk's own URL"
+	case status == http.StatusUnauthorized:
+		e.Message += "; check POSNET_DESK_TOKEN"
+	}
+	return e
+}
+
+// Refused reports whether the desk has declined a call. After another error, the call may have had its effect.
+func Refused(err error) bool {
+	e, ok := errors.AsType[*Error](err)
+	return ok && e.Status < http.StatusInternalServerError
+}

@@ -1,0 +1,77 @@
+// Package deskapi is the HTTP interface of 'posnet desk': its paths and JSON, and the client of the command line.
+//
+//	GET  /api/requests            the open requests, as a [List]
+//	POST /api/requests            stores a request or merges its signatures, and returns its [Item]
+//	GET  /api/requests/ID         the [Item] of a request, also after it has ended
+//	POST /api/requests/ID/reject  closes an incomplete request, and returns its [Item]
+//	GET  /requests/ID             the page, whose URL is the request's link
+//	GET  /requests/ID/file        the request with all signatures
+//
+// Every path needs a token. A desk may be served below a path prefix. An answer that is not a success is an [Error].
+package deskapi
+
+import (
+	"github.com/posnet/posnet/internal/pay/request"
+	"github.com/posnet/posnet/node/chain"
+)
+
+// The paths that begin the others.
+const (
+	RequestsPath = "/api/requests"
+	pagesPath    = "/requests/"
+)
+
+// PagePath is the path of a request's page.
+func PagePath(id chain.Hash) string { return pagesPath + id.String() }
+
+// Rejected is the status of a request that was closed at the desk. The other statuses are those of package request.
+const Rejected = "rejected"
+
+// List is the open requests of a desk.
+type List struct {
+	GenesisHash chain.Hash `json:"genesisHash"`
+	Requests    []Item     `json:"requests"`
+}
+
+// Item is the summary of a request.
+type Item struct {
+	ID           chain.Hash      `json:"id"`
+	Name         string          `json:"name"`
+	Link         string          `json:"link"` // a path from the desk, and a URL from a [Client]
+	Sender       chain.Address   `json:"sender"`
+	Rows         int             `json:"rows"`
+	PaidRows     int             `json:"paidRows"`
+	Status       string          `json:"status"`
+	Missing      []chain.Missing `json:"missing"`
+	ValidUntil   uint64          `json:"validUntil"`
+	Cancellation bool            `json:"cancellation"`
+	// Refusal is why the desk's last attempt to send the request failed, or "". It may still be paid.
+	Refusal string `json:"refusal,omitempty"`
+}
+
+// ItemOf returns the summary of a request as the chain has it. A rejection and a refusal are for the desk to add.
+func ItemOf(o *request.Opened) Item {
+	r := o.Request()
+	return Item{
+		ID: r.ID(), Name: r.Name(), Link: PagePath(r.ID()), Sender: r.Sender(), Rows: o.Rows, PaidRows: o.PaidRows,
+		Status: o.Status, Missing: append([]chain.Missing{}, o.Missing...), ValidUntil: r.ValidUntil(),
+		Cancellation: r.IsCancellation(),
+	}
+}
+
+// CodeNameWaits is the code of a request that is refused because another one of its name is open.
+const CodeNameWaits = "name_waits"
+
+// Error is an answer of the desk that is not a success.
+type Error struct {
+	Status  int    `json:"-"` // of HTTP
+	Code    string `json:"code"`
+	Message string `json:"message"`
+	// InForm, if set, is what the desk's pages show in place of the message.
+	InForm string `json:"-"`
+	// Link is that of the other request, with [CodeNameWaits]. It is a path from the desk, and a URL from a [Client].
+	Link string `json:"link,omitempty"`
+}
+
+// Error is the message.
+func (e *Error) Error() string { return e.Message }

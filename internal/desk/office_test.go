@@ -1,0 +1,270 @@
+package desk_test
+
+import (
+	"context"
+	"fmt"
+	"log/slog"
+	"net/http"
+	"net/http/httptest"
+	"path/filepath"
+	"strings"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"github.com/cockroachdb/pebble/v2/vfs"
+
+	"github.com/posnet/posnet/hack/testing/httpapitest"
+	"github.com/posnet/posnet/internal/desk"
+	"github.com/posnet/posnet/internal/desk/store"
+	"github.com/posnet/posnet/internal/pay/addressbook"
+	"github.com/posnet/posnet/internal/pay/payer"
+	"github.com/posnet/posnet/internal/pay/request"
+	"github.com/posnet/posnet/node/chain"
+	"github.com/posnet/posnet/node/httpapi"
+	"github.com/posnet/posnet/node/httpapi/api"
+	"github.com/posnet/posnet/node/httpapi/client"
+)
+
+const day = 24 * time.Hour
+
+// office is Acme of a market with its desk. Its node makes every transaction final before it answers.
+type office struct {
+	*httpapitest.Market
+	*desk.Desk
+	t      *testing.T
+	ctx    context.Context // of the token clerk
+	solo   *httpapitest.Solo
+	engine *payer.Engine
+	dir    string
+	isDown atomic.Bool
+}
+
+func newOffice(t *testing.T) *office {
+	t.Helper()
+	o := &office{t: t, ctx: as(t, "clerk"), solo: httpapitest.New(t), dir: t.TempDir()}
+	o.Market = o.solo.Trade()
+
+	server, err := httpapi.New(o.solo, httpapi.Options{})
+	o.must(err)
+	node := server.Handler()
+	web := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) { o.serve(node, w, r) }))
+	t.Cleanup(web.Close)
+
+	patient, err := client.NewFailover(nil, web.URL)
+	o.must(err)
+	t.Cleanup(patient.Close)
+	nodes := patient.TryingOnce() // so that no test waits for a node that is down
+	o.engine, err = payer.Connect(t.Context(), payer.Config{Nodes: nodes, Outbox: payer.Outbox{None: true}}, payer.Subject{})
+	o.must(err)
+
+	o.restart()
+	return o
+}
+
+func as(t *testing.T, token string) context.Context {
+	return desk.WithCaller(t.Context(), desk.Caller{ID: "id-of-" + token, Name: token})
+}
+
+func (o *office) serve(node http.Handler, w http.ResponseWriter, r *http.Request) {
+	if o.isDown.Load() {
+		w.WriteHeader(http.StatusBadGateway)
+		return
+	}
+	if r.Method == http.MethodGet {
+		node.ServeHTTP(w, r)
+		return
+	}
+
+	r.URL.RawQuery = "" // the node must not wait for the block that is forged below
+	answer := httptest.NewRecorder()
+	node.ServeHTTP(answer, r)
+	if strings.Contains(answer.Body.String(), `"pending"`) {
+		o.solo.Forge()
+	}
+	w.Header().Set("Content-Type", "application/json")
+	w.WriteHeader(answer.Code)
+	w.Write(answer.Body.Bytes())
+}
+
+// newDesk starts another desk, which knows nothing but its directory.
+func (o *office) newDesk(files vfs.FS, dir string) *desk.Desk {
+	o.t.Helper()
+	directory, err := store.Open(files, dir, o.solo.GenesisHash())
+	o.must(err)
+	book, err := addressbook.Parse(fmt.Appendf(nil, "name,address\nThe worker,%s\nTotal,%s\n", o.Worker.Address, o.Bank.Address))
+	o.must(err)
+
+	return desk.New(desk.Config{
+		Engine: o.engine, Store: directory, Accounts: []chain.Address{o.Acme.Address},
+		Book: func() (*addressbook.Book, error) { return book, nil }, Timeout: time.Minute, Log: slog.New(slog.DiscardHandler),
+	})
+}
+
+func (o *office) restart() { o.Desk = o.newDesk(vfs.Default, o.dir) }
+
+func (o *office) must(err error) {
+	o.t.Helper()
+	if err != nil {
+		o.t.Fatal(err)
+	}
+}
+
+// entry returns the result of a call that must succeed.
+func (o *office) entry(e *desk.Entry, err error) *desk.Entry {
+	o.t.Helper()
+	o.must(err)
+	return e
+}
+
+// failure returns the error of a call.
+func failure(_ *desk.Entry, err error) error { return err }
+
+// refused fails the test unless a caller sees an error with a code and some words.
+func (o *office) refused(err error, code string, says ...string) {
+	o.t.Helper()
+	if err == nil {
+		o.t.Fatalf("the call has succeeded, want %s", code)
+	}
+	seen := desk.ErrorOf(err)
+	if seen.Code != code || strings.Contains(seen.Message, o.dir) {
+		o.t.Fatalf("got %s: %s (%v); want %s, without a path", seen.Code, seen.Message, err, code)
+	}
+	for _, words := range says {
+		if !strings.Contains(seen.Message, words) {
+			o.t.Errorf("%q is missing from: %s", words, seen.Message)
+		}
+	}
+}
+
+// invoice pays euros to the worker.
+func (o *office) invoice(name, amount string) desk.Payment {
+	return desk.Payment{From: o.Acme.Address, Name: name, To: "The worker", Amount: amount, Asset: httpapitest.Euro, Memo: name}
+}
+
+func (o *office) propose(name string) *desk.Entry {
+	o.t.Helper()
+	return o.entry(o.ProposePayment(o.ctx, o.invoice(name, "1")))
+}
+
+// payroll pays a cent to the worker in each row.
+func (o *office) payroll(name string, rows int) desk.Payroll {
+	csv := []byte("to,amount,memo\n")
+	for row := range rows {
+		csv = fmt.Appendf(csv, "The worker,0.01,row %d\n", row+1)
+	}
+	return desk.Payroll{From: o.Acme.Address, Name: name, CSV: csv, Asset: httpapitest.Euro}
+}
+
+// made returns an unsigned request that no desk has.
+func (o *office) made(name string, expiry payer.Expiry, parts ...chain.Part) *request.Request {
+	o.t.Helper()
+	tx := chain.Tx{From: parts[0].From}
+	payer.SetPayments(&tx, parts)
+	r, err := request.Propose(o.ctx, o.engine, payer.Order{Name: name, Tx: tx, Terms: payer.Terms{Expiry: expiry}})
+	o.must(err)
+	return r
+}
+
+// wage is an unsigned request for a euro to the worker.
+func (o *office) wage(name string) *request.Request {
+	o.t.Helper()
+	return o.made(name, payer.Expiry{}, o.Acme.Gives(o.Worker, 100, o.EuroID, name))
+}
+
+func (o *office) approval(r *request.Request, by httpapitest.Party) desk.Approval {
+	a := desk.Approval{Signer: chain.Signer{Account: o.Acme.Address, Key: by.Address}}
+	for _, message := range r.Messages(o.Acme.Address) {
+		signature := by.Key.Sign(message)
+		a.Signatures = append(a.Signatures, signature[:])
+	}
+	return a
+}
+
+// signed returns a request with approvals for Acme, whether or not they count.
+func (o *office) signed(r *request.Request, by ...httpapitest.Party) *request.Request {
+	o.t.Helper()
+	files := r.Files()
+	for _, person := range by {
+		for i, signature := range o.approval(r, person).Signatures {
+			o.must(files[i].Sign(o.ctx, o.Acme.Address, person.Address, func([]byte) ([]byte, error) { return signature, nil }))
+		}
+	}
+	signed, err := request.New(r.Name(), files...)
+	o.must(err)
+	return signed
+}
+
+func (o *office) tryApproval(e *desk.Entry, by httpapitest.Party) error {
+	_, _, err := o.AddSignatures(o.ctx, e.ID, o.approval(e.Opened.Request(), by))
+	return err
+}
+
+func (o *office) approve(e *desk.Entry, by ...httpapitest.Party) {
+	o.t.Helper()
+	for _, person := range by {
+		o.must(o.tryApproval(e, person))
+	}
+}
+
+// settle lets the desk send what is complete.
+func (o *office) settle() desk.Round {
+	o.t.Helper()
+	round := o.Settle(o.ctx)
+	o.must(round.Err)
+	return round
+}
+
+// is returns the present entry of a request, which must have a status.
+func (o *office) is(e *desk.Entry, status string) *desk.Entry {
+	o.t.Helper()
+	now := o.entry(o.Get(o.ctx, e.ID))
+	if now.Status != status {
+		o.t.Fatalf("%s is %s, want %s; the refusal is %q", e.Name, now.Status, status, now.Refusal)
+	}
+	return now
+}
+
+// lists fails the test unless the desk lists these names, with spaces between them.
+func (o *office) lists(open, ended string) *desk.Listing {
+	o.t.Helper()
+	list, err := o.List(o.ctx, 10)
+	o.must(err)
+	if gotOpen, gotEnded := namesOf(list.Open), namesOf(list.Ended); gotOpen != open || gotEnded != ended {
+		o.t.Fatalf("the desk lists %q as open and %q as ended, want %q and %q", gotOpen, gotEnded, open, ended)
+	}
+	return list
+}
+
+func namesOf(entries []*desk.Entry) string {
+	var names []string
+	for _, e := range entries {
+		names = append(names, e.Name)
+	}
+	return strings.Join(names, " ")
+}
+
+// hasPaid checks how many cents the worker has received since the market's history.
+func (o *office) hasPaid(cents int) {
+	o.t.Helper()
+	query := api.BalanceQuery{Accounts: []chain.Address{o.Worker.Address}, Assets: []string{httpapitest.Euro}}
+	page, err := o.Nodes().Balances(o.ctx, query)
+	o.must(err)
+	if got := int(page.Balances[0].Amount) - 7000; got != cents {
+		o.t.Fatalf("the worker has received %d cents, want %d", got, cents)
+	}
+}
+
+// expire forges a block after the expiry of a request.
+func (o *office) expire(e *desk.Entry) {
+	usual := o.solo.Pace
+	o.solo.Pace = e.ValidUntil - httpapitest.Time
+	o.solo.Forge()
+	o.solo.Pace = usual
+}
+
+// files returns the paths in the directory of a request that match a pattern.
+func (o *office) files(e *desk.Entry, pattern string) []string {
+	paths, _ := filepath.Glob(filepath.Join(o.dir, o.solo.GenesisHash().String(), e.ID.String(), pattern))
+	return paths
+}

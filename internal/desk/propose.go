@@ -1,0 +1,198 @@
+package desk
+
+import (
+	"bytes"
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"net/http"
+	"slices"
+	"strings"
+
+	"github.com/posnet/posnet/internal/pay/amounts"
+	"github.com/posnet/posnet/internal/pay/audience"
+	"github.com/posnet/posnet/internal/pay/payer"
+	"github.com/posnet/posnet/internal/pay/payroll"
+	"github.com/posnet/posnet/internal/pay/request"
+	"github.com/posnet/posnet/node/approval"
+	"github.com/posnet/posnet/node/chain"
+	"github.com/posnet/posnet/node/httpapi/api"
+	"github.com/posnet/posnet/node/settlement"
+	"github.com/posnet/posnet/node/textfile"
+)
+
+const (
+	// maxLines bounds the memory for reading a payroll, of which a row takes far more than its text.
+	maxLines = 5 * request.MaxRows
+	// maxNoteBytes bounds a note, which may list most lines of a payroll, and is read with each list of the requests.
+	maxNoteBytes = 500
+)
+
+// The methods in this file store unsigned requests. They can be repeated: if the same payments wait under the name, or
+// are final, that request is returned. Their errors are for a person who has filled in a form.
+
+// Payment is a single payment as a person writes it.
+type Payment struct {
+	From   chain.Address // one of the desk's accounts
+	Name   string
+	To     string // an address, or a name in the address book
+	Amount string
+	Asset  string // a full name; "" is POS
+	Memo   string
+}
+
+// ProposePayment stores the request for a payment.
+func (d *Desk) ProposePayment(ctx context.Context, p Payment) (*Entry, error) {
+	asset, err := amounts.NewCatalog(d.Nodes()).Named(ctx, cmp.Or(strings.TrimSpace(p.Asset), api.AssetPOS))
+	if err != nil {
+		return nil, d.Explain(ctx, err)
+	}
+
+	book, _ := d.Book()
+	name, nameErr := checkName(p.Name)
+	to, toErr := book.Resolve(strings.TrimSpace(p.To))
+	amount, amountErr := asset.Parse(strings.TrimSpace(p.Amount))
+	memo, memoErr := chain.TextMemo(p.Memo)
+	if err := errors.Join(d.checkAccount(p.From), nameErr, toErr, amountErr, memoErr); err != nil {
+		return nil, invalid(err)
+	}
+
+	part := chain.Part{From: p.From, To: to, Asset: asset.ID, Amount: amount, Memo: memo}
+	if err := part.Check(); err != nil {
+		return nil, invalid(err)
+	}
+	tx := chain.Tx{From: p.From}
+	payer.SetPayments(&tx, []chain.Part{part})
+
+	r, err := request.Propose(ctx, d.config.Engine, payer.Order{Name: name, Tx: tx, Terms: payer.Terms{Audience: audience.Form}})
+	if err != nil {
+		return nil, d.Explain(ctx, err)
+	}
+	return d.propose(ctx, r, nil)
+}
+
+// Payroll is a run of payments in a file.
+type Payroll struct {
+	From chain.Address // one of the desk's accounts
+	Name string
+	// CSV is read as by 'posnet tx deal --parts', but an account is an address or a name in the address book, never a path.
+	CSV []byte
+	// Asset is that of the rows which name none, or several SYMBOL=ASSET with spaces between them. It may be empty.
+	Asset string
+}
+
+// ProposeRun stores the request for a payroll. The notes of its origin say what was skipped, and what may be a mistake.
+func (d *Desk) ProposeRun(ctx context.Context, p Payroll) (*Entry, error) {
+	if len(p.CSV) > request.MaxBytes {
+		return nil, ErrTooLarge
+	}
+	book, _ := d.Book()
+	name, nameErr := checkName(p.Name)
+	file, fileErr := p.parse(func(written string) bool {
+		_, isName := book.Address(written)
+		return isName
+	})
+	if err := errors.Join(d.checkAccount(p.From), nameErr, fileErr); err != nil {
+		return nil, invalid(err)
+	}
+
+	run, err := payroll.Plan(ctx, payroll.Job{
+		Name: name, Terms: payer.Terms{Signer: &payer.Signer{Account: p.From}, Audience: audience.Form},
+		Engine: d.config.Engine, Assets: amounts.NewCatalog(d.Nodes()), ReadAddress: book.Resolve, Timeout: d.config.Timeout,
+	}, file.Rows)
+	if err != nil {
+		return nil, d.Explain(ctx, err)
+	}
+	r, err := request.ProposeRun(ctx, run)
+	if err != nil {
+		return nil, d.Explain(ctx, err)
+	}
+	return d.propose(ctx, r, shortened(file.Notes))
+}
+
+// shortened leaves out the middle of each long note. Its end has the reason.
+func shortened(notes []string) (short []string) {
+	const half = maxNoteBytes / 2
+	for _, note := range notes {
+		if len(note) > maxNoteBytes {
+			note = strings.ToValidUTF8(note[:half]+" … "+note[len(note)-half:], "")
+		}
+		short = append(short, note)
+	}
+	return short
+}
+
+// parse reads the rows. isName tells a payee that is called Total from the label of a total.
+func (p *Payroll) parse(isName func(written string) bool) (*payroll.File, error) {
+	options := payroll.Options{IsKeyFile: isName, Audience: audience.Form}
+	for _, asset := range strings.Fields(p.Asset) {
+		if err := options.SetAsset(asset); err != nil {
+			return nil, err
+		}
+	}
+
+	if bytes.Count(textfile.Clean(p.CSV), []byte("\n")) > maxLines {
+		return nil, fmt.Errorf("the file has more than %d lines, and one approval covers at most %d rows: remove empty lines, or divide it",
+			maxLines, request.MaxRows)
+	}
+	file, err := payroll.Parse(p.CSV, options)
+	if err != nil {
+		return nil, err
+	}
+	if len(file.Rows) > request.MaxRows {
+		return nil, fmt.Errorf("the file has %d rows, and one approval covers at most %d: divide it, and give each part a name of its own",
+			len(file.Rows), request.MaxRows)
+	}
+	return file, nil
+}
+
+// ProposeCancellation stores the request that cancels what is unpaid of another, which may be rejected.
+func (d *Desk) ProposeCancellation(ctx context.Context, id chain.Hash) (*Entry, error) {
+	e, err := d.Get(ctx, id)
+	switch {
+	case err != nil:
+		return nil, err
+	case e.Cancellation:
+		return nil, invalid(errors.New("this request is a cancellation itself: approve or reject it"))
+	case !e.Opened.IsOpen():
+		return nil, hasEnded(e)
+	case !slices.Contains(d.config.Accounts, e.Sender):
+		return nil, refuse(http.StatusUnprocessableEntity, CodeNotOurs, "only its sender, %s, can cancel the request", e.Sender)
+	}
+
+	r, err := d.tracker.ProposeCancellation(ctx, e.Opened.Request(), payer.Terms{})
+	if err != nil {
+		return nil, d.Explain(ctx, err)
+	}
+	return d.propose(ctx, r, nil)
+}
+
+// propose is [Desk.submit] for a request that was just made, and so differs from any other by its expiry.
+func (d *Desk) propose(ctx context.Context, r *request.Request, notes []string) (*Entry, error) {
+	e, err := d.submit(ctx, r, notes)
+	waits, isRefused := errors.AsType[*nameWaitsError](err)
+	if isRefused && waits.rival.Opened.Request().SamePayments(r) {
+		return d.keep(ctx, waits.rival, false)
+	}
+	return e, err
+}
+
+// checkName returns a name without what a person cannot see in a form.
+func checkName(written string) (string, error) {
+	name := settlement.VisibleName(written)
+	switch {
+	case name == "":
+		return "", errors.New("the name is missing: give one such as invoice-17, which the chain then pays only once")
+	case len(name) > approval.MaxNameBytes:
+		return "", fmt.Errorf("the name has more than %d bytes", approval.MaxNameBytes)
+	}
+	return name, nil
+}
+
+func (d *Desk) checkAccount(account chain.Address) error {
+	if !slices.Contains(d.config.Accounts, account) {
+		return fmt.Errorf("%s is not an account of this desk", account)
+	}
+	return nil
+}

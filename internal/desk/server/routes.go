@@ -1,0 +1,107 @@
+package server
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"net/http"
+
+	"github.com/posnet/posnet/internal/desk"
+	"github.com/posnet/posnet/internal/desk/deskapi"
+	"github.com/posnet/posnet/node/chain"
+)
+
+var errNoRoute = refusal(http.StatusNotFound, desk.CodeNotFound, "this desk has no such path, or not with this method")
+
+func (s *server) newRoutes() http.Handler {
+	mux := http.NewServeMux()
+	route := func(pattern string, handle func(http.ResponseWriter, *http.Request) error) {
+		mux.HandleFunc(pattern, func(w http.ResponseWriter, r *http.Request) {
+			if err := handle(w, r); err != nil {
+				s.fail(w, r, err)
+			}
+		})
+	}
+	unknown := func(http.ResponseWriter, *http.Request) error { return errNoRoute }
+
+	route("GET "+deskapi.RequestsPath, s.list)
+	route("POST "+deskapi.RequestsPath, s.submit)
+	route("GET "+deskapi.RequestsPath+"/{id}", item(s.Desk.Get))
+	route("POST "+deskapi.RequestsPath+"/{id}/reject", item(s.Desk.Reject))
+	route("GET /requests/{id}/file", s.file)
+	route("/api/", unknown)
+	if s.Pages == nil {
+		route("/", unknown)
+	} else {
+		mux.Handle("/", s.Pages)
+	}
+	return mux
+}
+
+func (s *server) list(w http.ResponseWriter, r *http.Request) error {
+	listing, err := s.Desk.List(r.Context(), 0)
+	if err != nil {
+		return err
+	}
+
+	list := deskapi.List{GenesisHash: s.Desk.Genesis(), Requests: []deskapi.Item{}}
+	for _, e := range listing.Open {
+		list.Requests = append(list.Requests, e.Item)
+	}
+	writeJSON(w, http.StatusOK, list)
+	return nil
+}
+
+func (s *server) submit(w http.ResponseWriter, r *http.Request) error {
+	text, err := io.ReadAll(r.Body)
+	if _, isTooLarge := errors.AsType[*http.MaxBytesError](err); isTooLarge {
+		return desk.ErrTooLarge
+	}
+	if err != nil {
+		return refusal(http.StatusBadRequest, desk.CodeInvalid, "the upload was interrupted, or too slow: try again")
+	}
+
+	e, err := s.Desk.Submit(r.Context(), text)
+	if err != nil {
+		return err
+	}
+	writeJSON(w, http.StatusOK, e.Item)
+	return nil
+}
+
+// action is a method of the desk that takes the ID of a request.
+type action func(context.Context, chain.Hash) (*desk.Entry, error)
+
+// applyTo calls the action with the ID in a path.
+func (a action) applyTo(r *http.Request) (*desk.Entry, error) {
+	var id chain.Hash
+	if err := id.UnmarshalText([]byte(r.PathValue("id"))); err != nil {
+		return nil, refusal(http.StatusNotFound, desk.CodeNotFound, "the ID of a request has 64 hexadecimal digits: is the link whole?")
+	}
+	return a(r.Context(), id)
+}
+
+// item returns the handler that answers with the item after an action.
+func item(a action) func(http.ResponseWriter, *http.Request) error {
+	return func(w http.ResponseWriter, r *http.Request) error {
+		e, err := a.applyTo(r)
+		if err != nil {
+			return err
+		}
+		writeJSON(w, http.StatusOK, e.Item)
+		return nil
+	}
+}
+
+func (s *server) file(w http.ResponseWriter, r *http.Request) error {
+	e, err := action(s.Desk.Get).applyTo(r)
+	if err != nil {
+		return err
+	}
+
+	w.Header().Set("Content-Type", "application/json")
+	w.Header().Set("Content-Disposition", fmt.Sprintf(`attachment; filename="request-%s.json"`, e.ID.Short()))
+	_, _ = w.Write(e.Opened.Request().Marshal()) // it fails only if the client has gone
+	return nil
+}

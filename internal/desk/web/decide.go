@@ -1,0 +1,93 @@
+package web
+
+import (
+	"context"
+	"encoding/base64"
+	"net/http"
+	"strings"
+
+	"github.com/posnet/posnet/internal/desk"
+	"github.com/posnet/posnet/internal/desk/deskapi"
+	"github.com/posnet/posnet/node/chain"
+)
+
+func (s *site) approve(w http.ResponseWriter, r *http.Request) error {
+	id, err := idOf(r)
+	if err != nil {
+		return err
+	}
+	a, err := approvalOf(r)
+	if err != nil {
+		return err
+	}
+
+	e, _, err := s.desk.AddSignatures(r.Context(), id, a)
+	if err != nil {
+		return withAdvice(err)
+	}
+	redirect(w, r, e.Link+"?by="+a.Key.String())
+	return nil
+}
+
+// withAdvice says what to do about a key that does not count.
+func withAdvice(err error) error {
+	refusal := desk.ErrorOf(err)
+	if refusal.Code != desk.CodeNotAsked {
+		return err
+	}
+	const advice = "this passkey or key file cannot approve here: choose another, or ask the person who manages the account's keys\n" +
+		"if those have just changed, try again in a minute"
+	return &deskapi.Error{Status: refusal.Status, Code: refusal.Code, Message: advice + "\n" + refusal.Message}
+}
+
+// approvalOf reads what assets/sign.js has submitted.
+func approvalOf(r *http.Request) (a desk.Approval, err error) {
+	if a.Key, err = keyOf(r); err != nil {
+		return a, err
+	}
+	if a.Account, err = accountOf(r); err != nil {
+		return a, err
+	}
+	a.AcceptsExpiry = r.Form.Has("accept")
+
+	for encoded := range strings.FieldsSeq(r.Form.Get("signatures")) {
+		signature, err := base64.StdEncoding.DecodeString(encoded)
+		if err != nil || len(signature) != len(chain.Signature{}) {
+			return a, errBadForm
+		}
+		a.Signatures = append(a.Signatures, signature)
+	}
+	return a, nil
+}
+
+func keyOf(r *http.Request) (chain.Address, error) {
+	key, err := base64.RawURLEncoding.DecodeString(r.Form.Get("key"))
+	if err != nil || len(key) != len(chain.Address{}) {
+		return chain.Address{}, errBadForm
+	}
+	return chain.Address(key), nil
+}
+
+func accountOf(r *http.Request) (chain.Address, error) {
+	account, err := chain.ParseAddress(r.Form.Get("account"))
+	if err != nil {
+		return account, errBadForm
+	}
+	return account, nil
+}
+
+// deciding returns the handler of a form without fields, which leads to the request that decide returns.
+func deciding(decide func(context.Context, chain.Hash) (*desk.Entry, error)) handler {
+	return func(w http.ResponseWriter, r *http.Request) error {
+		id, err := idOf(r)
+		if err != nil {
+			return err
+		}
+		e, err := decide(r.Context(), id)
+		if err != nil {
+			return err
+		}
+		redirect(w, r, e.Link)
+		return nil
+	}
+}

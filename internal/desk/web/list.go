@@ -1,0 +1,101 @@
+package web
+
+import (
+	"context"
+	"net/http"
+	"slices"
+
+	"github.com/posnet/posnet/internal/desk"
+	"github.com/posnet/posnet/internal/pay/addressbook"
+	"github.com/posnet/posnet/internal/pay/amounts"
+	"github.com/posnet/posnet/internal/pay/request"
+	"github.com/posnet/posnet/node/assets"
+	"github.com/posnet/posnet/node/chain"
+)
+
+// maxEnded is how many of the requests that have ended are listed.
+const maxEnded = 20
+
+// summary is what the list and the page of a request both say about it.
+type summary struct {
+	ID                chain.Hash
+	Name, Title, Kind string
+	Status            string
+	Standing          standing
+	Cancellation      bool
+	PaidRows          int
+	Missing           []missing
+}
+
+func summaryOf(e *desk.Entry, book *addressbook.Book) summary {
+	return summary{
+		ID: e.ID, Name: e.Name, Title: titleOf(e.Item), Kind: kindOf(e.Opened.Request()), Status: e.Status,
+		Standing: standingOf(e.Item), Cancellation: e.Cancellation, PaidRows: e.PaidRows, Missing: missingOf(book, e.Missing),
+	}
+}
+
+// listed is a row of the list.
+type listed struct {
+	summary
+	Sender     *party // nil if it is the desk's only account
+	Payee      *party // of a single payment, or nil
+	Rows       int
+	Totals     []amount
+	ValidUntil uint64
+}
+
+type listPage struct {
+	Open, Ended []listed
+	Unreadable  int
+}
+
+func (s *site) showList(w http.ResponseWriter, r *http.Request) error {
+	ctx := r.Context()
+	list, err := s.desk.List(ctx, maxEnded)
+	if err != nil {
+		return err
+	}
+
+	book, _ := s.desk.Book()
+	catalog := amounts.NewCatalog(s.desk.Nodes())
+	body := listPage{Unreadable: len(list.Unreadable)}
+	for _, e := range slices.Concat(list.Open, list.Ended) {
+		totals, err := totalsOf(ctx, catalog, e.Opened.Request())
+		if err != nil {
+			return s.desk.Explain(ctx, err)
+		}
+
+		item := listed{summary: summaryOf(e, book), Rows: e.Rows, Totals: totals, ValidUntil: e.ValidUntil}
+		if !slices.Equal(s.desk.Accounts(), []chain.Address{e.Sender}) {
+			item.Sender = new(partyOf(book, e.Sender))
+		}
+		if e.Rows == 1 {
+			item.Payee = new(partyOf(book, e.Opened.Request().Files()[0].Tx.Payments()[0].To))
+		}
+		if e.IsOpen() {
+			body.Open = append(body.Open, item)
+		} else {
+			body.Ended = append(body.Ended, item)
+		}
+	}
+	return s.page(r, "Requests", body).write(w, "list")
+}
+
+// totalsOf adds up the payments of a request for each asset. Describing it would cost more requests.
+func totalsOf(ctx context.Context, catalog *amounts.Catalog, r *request.Request) ([]amount, error) {
+	if r.IsCancellation() {
+		return nil, nil
+	}
+
+	var totals assets.Totals
+	for _, file := range r.Files() {
+		for _, debit := range chain.Debits(file.Tx.Payments()) {
+			asset, err := catalog.Numbered(ctx, debit.Asset)
+			if err != nil {
+				return nil, err
+			}
+			totals.Add(unitOf(asset), debit.Amount)
+		}
+	}
+	return amountsOf(totals), nil
+}

@@ -1,0 +1,119 @@
+package web
+
+import (
+	"bytes"
+	"cmp"
+	"embed"
+	"fmt"
+	"html/template"
+	"net/http"
+	"net/url"
+	"strings"
+	"time"
+
+	"github.com/posnet/posnet/internal/desk"
+	"github.com/posnet/posnet/internal/desk/deskapi"
+	"github.com/posnet/posnet/internal/pay/addressbook"
+	"github.com/posnet/posnet/node/explorer"
+)
+
+//go:embed templates assets
+var files embed.FS
+
+// templates has each page with the layout.
+var templates = parseTemplates("list", "request", "pay", "upload", "statement", "passkey", "error")
+
+func parseTemplates(names ...string) map[string]*template.Template {
+	all := map[string]*template.Template{}
+	for _, name := range names {
+		page := template.New(name).Funcs(functions)
+		all[name] = template.Must(page.ParseFS(files, "templates/layout.html", "templates/"+name+"*.html"))
+	}
+	return all
+}
+
+// page is what every template gets.
+type page struct {
+	Title     string
+	Root      string // leads from the page to the desk's first one, and ends with a slash
+	Path      string // of the page, after Root
+	ReadOnly  bool
+	StaleBook bool
+	Form      url.Values // as it was submitted
+	Problems  []string
+	Link      string // after Root, of the request that a problem is about
+	Body      any
+
+	status int
+}
+
+func newPage(r *http.Request, title string, body any) *page {
+	return &page{
+		Title: title, Root: rootOf(r), Path: strings.TrimPrefix(r.URL.Path, "/"),
+		ReadOnly: desk.CallerOf(r.Context()).ReadOnly, Form: r.Form, Body: body, status: http.StatusOK,
+	}
+}
+
+// page is [newPage] with the state of the address book.
+func (s *site) page(r *http.Request, title string, body any) *page {
+	p := newPage(r, title, body)
+	_, p.StaleBook = s.desk.Book()
+	return p
+}
+
+func rootOf(r *http.Request) string {
+	depth := max(strings.Count(r.URL.EscapedPath(), "/")-1, 0)
+	return cmp.Or(strings.Repeat("../", depth), "./")
+}
+
+// explain makes the page the answer to a refusal.
+func (p *page) explain(refusal *deskapi.Error, book *addressbook.Book) {
+	p.status = refusal.Status
+	for line := range strings.SplitSeq(cmp.Or(refusal.InForm, refusal.Message), "\n") {
+		p.Problems = append(p.Problems, withNames(book, line))
+	}
+	p.Link = strings.TrimPrefix(refusal.Link, "/")
+}
+
+// menuItem is a link in the header.
+type menuItem struct{ Path, Label string }
+
+// Menu lists the pages that the visitor can use.
+func (p *page) Menu() []menuItem {
+	if p.ReadOnly {
+		return []menuItem{{"", "Requests"}, {"statement", "Statement"}}
+	}
+	return []menuItem{{"", "Requests"}, {"pay", "Pay"}, {"upload", "Upload"}, {"statement", "Statement"}, {"passkey", "Passkey"}}
+}
+
+// write sends nothing if the template fails.
+func (p *page) write(w http.ResponseWriter, name string) error {
+	var html bytes.Buffer
+	if err := templates[name].ExecuteTemplate(&html, "layout", p); err != nil {
+		return fmt.Errorf("render the page %s: %w", name, err)
+	}
+
+	w.Header().Set("Content-Type", "text/html; charset=utf-8")
+	w.WriteHeader(p.status)
+	_, _ = html.WriteTo(w) // it fails only if the browser has gone
+	return nil
+}
+
+// ownAssets has the media type of each file in the directory assets. The other files are the explorer's.
+var ownAssets = map[string]string{"desk.css": "text/css; charset=utf-8", "sign.js": "text/javascript; charset=utf-8"}
+
+func serveAsset(w http.ResponseWriter, r *http.Request) error {
+	name := r.PathValue("name")
+	data, mediaType := explorer.Asset(name)
+	if own, isOwn := ownAssets[name]; isOwn {
+		data, _ = files.ReadFile("assets/" + name) // it is embedded
+		mediaType = own
+	}
+	if mediaType == "" {
+		return errNoPage
+	}
+
+	w.Header().Set("Content-Type", mediaType)
+	http.ServeContent(w, r, name, time.Time{}, bytes.NewReader(data))
+	return nil
+}

@@ -1,0 +1,118 @@
+package web
+
+import (
+	"cmp"
+	"fmt"
+	"io"
+	"net/http"
+	"strings"
+
+	"github.com/posnet/posnet/internal/desk"
+	"github.com/posnet/posnet/internal/desk/deskapi"
+	"github.com/posnet/posnet/internal/pay/request"
+	"github.com/posnet/posnet/node/statement"
+)
+
+func (s *site) pay(w http.ResponseWriter, r *http.Request) error {
+	account, err := accountOf(r)
+	if err != nil {
+		return err
+	}
+	e, err := s.desk.ProposePayment(r.Context(), desk.Payment{
+		From: account, Name: r.Form.Get("name"), To: r.Form.Get("to"), Amount: r.Form.Get("amount"), Asset: r.Form.Get("asset"),
+		Memo: r.Form.Get("memo"),
+	})
+	if err != nil {
+		return err
+	}
+	showEntered(w, r, e)
+	return nil
+}
+
+func (s *site) uploadRun(w http.ResponseWriter, r *http.Request) error {
+	account, err := accountOf(r)
+	if err != nil {
+		return err
+	}
+	csv, err := fileOf(r)
+	if err != nil {
+		return err
+	}
+
+	e, err := s.desk.ProposeRun(r.Context(), desk.Payroll{From: account, Name: r.Form.Get("name"), CSV: csv, Asset: r.Form.Get("asset")})
+	if err != nil {
+		return err
+	}
+	showEntered(w, r, e)
+	return nil
+}
+
+func (s *site) importFile(w http.ResponseWriter, r *http.Request) error {
+	text, err := fileOf(r)
+	if err != nil {
+		return err
+	}
+	e, err := s.desk.Submit(r.Context(), text)
+	if err != nil {
+		return err
+	}
+	showEntered(w, r, e)
+	return nil
+}
+
+// showEntered leads to a request. If its name was paid before, the page says that this has paid nothing. It also
+// names the void approvals of an uploaded file, which the desk does not store.
+func showEntered(w http.ResponseWriter, r *http.Request, e *desk.Entry) {
+	var query []string
+	if e.Status == request.Final {
+		query = append(query, "earlier")
+	}
+	for _, a := range e.Opened.Approvals {
+		if a.Void {
+			query = append(query, "void="+a.Key.String())
+		}
+	}
+
+	path := e.Link
+	if len(query) > 0 {
+		path += "?" + strings.Join(query, "&")
+	}
+	redirect(w, r, path)
+}
+
+func fileOf(r *http.Request) ([]byte, error) {
+	file, _, err := r.FormFile("file")
+	if err != nil {
+		return nil, &deskapi.Error{Status: http.StatusBadRequest, Message: "the file is missing: choose one"}
+	}
+	defer file.Close()
+	return io.ReadAll(file)
+}
+
+func (s *site) downloadStatement(w http.ResponseWriter, r *http.Request) error {
+	account, err := accountOf(r)
+	if err != nil {
+		return err
+	}
+	month := r.Form.Get("month")
+	period, monthErr := statement.ParseMonth(month)
+	zone, zoneErr := statement.ParseZone(strings.TrimSpace(r.Form.Get("time-zone")))
+	if err := cmp.Or(monthErr, zoneErr); err != nil {
+		return &deskapi.Error{Status: http.StatusUnprocessableEntity, Message: err.Error()}
+	}
+
+	read, err := s.desk.Statement(r.Context(), account, r.Form.Get("asset"), period.In(zone))
+	if err != nil {
+		return err
+	}
+	name := fmt.Sprintf("%s-%s-%s", month, read.Asset, account)
+	if read.Gap != nil {
+		name = "incomplete-" + name
+	}
+
+	book, _ := s.desk.Book()
+	w.Header().Set("Content-Type", statement.CSVType)
+	w.Header().Set("Content-Disposition", fmt.Sprintf("attachment; filename=%q", name+".csv"))
+	_ = book.WriteStatement(w, read) // it fails only if the browser has gone
+	return nil
+}

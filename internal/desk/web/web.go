@@ -1,0 +1,128 @@
+// Package web has the pages of 'posnet desk', for clerks and approvers. Package server checks tokens and origins before them.
+//
+// Pages are rendered here, with the explorer's style sheet, and every action is a form. Only signing needs a script:
+// assets/sign.js signs the messages that a form lists, and knows no rule of the chain.
+//
+// What a person is about to sign cannot change. The path of a request's page has the hash of its transactions, a form
+// is submitted to that path, and a page that offers an approval never reloads itself.
+//
+// All links are relative, so that a proxy may serve the desk below a path.
+package web
+
+import (
+	"errors"
+	"log/slog"
+	"net/http"
+	"strings"
+
+	"github.com/posnet/posnet/internal/desk"
+	"github.com/posnet/posnet/internal/desk/deskapi"
+	"github.com/posnet/posnet/internal/pay/addressbook"
+	"github.com/posnet/posnet/internal/pay/request"
+)
+
+// maxFormBytes leaves room for the fields beside the largest file.
+const maxFormBytes = request.MaxBytes + 64<<10
+
+// site serves the pages of a desk.
+type site struct {
+	desk *desk.Desk
+	log  *slog.Logger
+}
+
+// handler answers a request whose form has been read. If it fails, it has written nothing.
+type handler func(http.ResponseWriter, *http.Request) error
+
+// New returns the handler of all pages.
+func New(d *desk.Desk, log *slog.Logger) http.Handler {
+	s := &site{desk: d, log: log}
+	mux := http.NewServeMux()
+	for pattern, serve := range map[string]handler{
+		"GET /{$}":                    s.showList,
+		"GET /requests/{id}":          s.showRequest,
+		"POST /requests/{id}/approve": s.approve,
+		"POST /requests/{id}/reject":  deciding(d.Reject),
+		"POST /requests/{id}/cancel":  deciding(d.ProposeCancellation),
+		"GET /pay":                    s.blank("pay"),
+		"POST /pay":                   s.retrying("pay", s.pay),
+		"GET /upload":                 s.blank("upload"),
+		"POST /upload":                s.retrying("upload", s.uploadRun),
+		"POST /import":                s.retrying("upload", s.importFile),
+		"GET /statement":              s.blank("statement"),
+		"GET /statement.csv":          s.retrying("statement", s.downloadStatement),
+		"GET /passkey":                s.offerPasskey,
+		"POST /passkey":               s.showPasskey,
+		"GET /assets/{name}":          serveAsset,
+		"/":                           func(http.ResponseWriter, *http.Request) error { return errNoPage },
+	} {
+		mux.Handle(pattern, s.handle(serve))
+	}
+	return mux
+}
+
+var (
+	errNoPage  = &deskapi.Error{Status: http.StatusNotFound, Message: "there is no such page: check that the link is whole"}
+	errBadForm = &deskapi.Error{Status: http.StatusBadRequest, Message: "the form has arrived incomplete: open it again"}
+)
+
+// handle reads the form of a request, and shows an error as a page.
+func (s *site) handle(serve handler) http.HandlerFunc {
+	return func(w http.ResponseWriter, r *http.Request) {
+		err := readForm(w, r)
+		if err == nil {
+			err = serve(w, r)
+		}
+		if err == nil {
+			return
+		}
+
+		refusal := desk.ErrorOf(err)
+		if refusal.Code == desk.CodeInternal {
+			s.log.Error("a page has failed", "path", r.URL.Path, "error", err)
+		}
+		book, _ := s.desk.Book()
+		showError(w, r, refusal, book)
+	}
+}
+
+// readForm keeps uploads in memory, since a desk may have no directory for temporary files.
+func readForm(w http.ResponseWriter, r *http.Request) error {
+	r.Body = http.MaxBytesReader(w, r.Body, maxFormBytes)
+	err := r.ParseForm()
+	if strings.HasPrefix(r.Header.Get("Content-Type"), "multipart/form-data") && r.Method == http.MethodPost {
+		err = r.ParseMultipartForm(maxFormBytes) //nolint:gosec // the body is limited above
+	}
+
+	if _, isTooLarge := errors.AsType[*http.MaxBytesError](err); isTooLarge {
+		return desk.ErrTooLarge
+	}
+	if err != nil {
+		return errBadForm
+	}
+	return nil
+}
+
+// Refuse answers with a page that explains an error.
+func Refuse(w http.ResponseWriter, r *http.Request, status int, message string) {
+	showError(w, r, &deskapi.Error{Status: status, Message: message}, nil)
+}
+
+func showError(w http.ResponseWriter, r *http.Request, refusal *deskapi.Error, book *addressbook.Book) {
+	p := newPage(r, "That did not work", nil)
+	p.explain(refusal, book)
+	if refusal.Status == http.StatusNotFound {
+		p.Title = "Not found"
+	} else if id, err := idOf(r); err == nil && r.Method == http.MethodPost {
+		p.Body = deskapi.PagePath(id)[1:]
+	}
+
+	if err := p.write(w, "error"); err != nil {
+		http.Error(w, refusal.Message, refusal.Status)
+	}
+}
+
+// redirect sends the browser to a path of the desk, so that reloading repeats nothing.
+func redirect(w http.ResponseWriter, r *http.Request, path string) {
+	w.Header().Set("Location", rootOf(r)+path[1:]) // http.Redirect would make it absolute
+	w.WriteHeader(http.StatusSeeOther)
+}

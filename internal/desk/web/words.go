@@ -1,0 +1,147 @@
+package web
+
+import (
+	"cmp"
+	"fmt"
+	"regexp"
+	"slices"
+
+	"github.com/posnet/posnet/internal/desk/deskapi"
+	"github.com/posnet/posnet/internal/pay/addressbook"
+	"github.com/posnet/posnet/internal/pay/request"
+	"github.com/posnet/posnet/node/chain"
+)
+
+// standing is the status of a request in a bookkeeper's words.
+type standing struct {
+	Word     string
+	Advice   string
+	Alarming bool // a person must act, or payments may be missing
+}
+
+var standings = map[string]standing{
+	request.Incomplete: {Word: "Waits for approval"},
+	request.Complete:   {Word: "Approved", Advice: "The desk is carrying it out."},
+	request.Pending:    {Word: "Approved", Advice: "The desk is carrying it out."},
+	request.Final:      {Word: "Paid"},
+	request.Cancelled:  {Word: "Cancelled", Advice: "To pay what is unpaid after all, enter only that under a new name."},
+	deskapi.Rejected:   {Word: "Rejected", Advice: "A corrected request can have the same name."},
+	request.Expired: {
+		Word: "Expired", Alarming: true,
+		Advice: "Enter it again under the same name. Nothing will be paid twice.",
+	},
+	request.Replaced: {
+		Word: "Replaced", Alarming: true,
+		Advice: "Something else was carried out in its place. Check the statement before you pay under a new name.",
+	},
+	request.Unknown: {
+		Word: "Result unknown", Alarming: true,
+		Advice: "Its name was used, and the desk cannot see for what. Check the statement before you pay under a new name.",
+	},
+}
+
+func standingOf(item deskapi.Item) standing {
+	switch {
+	case item.Refusal != "":
+		advice := "It is approved, and may still be carried out: the desk tries until it expires. Do not enter it under a new name."
+		return standing{Word: "Held up", Advice: advice, Alarming: true}
+	case item.Status == request.Final && item.Rows == 0:
+		return standing{Word: "Done"}
+	case item.Cancellation && item.Status == request.Replaced:
+		return standing{Word: "Too late", Advice: "The payment was made first.", Alarming: true}
+	case item.Cancellation && item.Status == request.Expired:
+		return standing{Word: "Expired", Advice: "If the payment is still open, cancel it again.", Alarming: true}
+	}
+	return standings[item.Status]
+}
+
+var kinds = map[chain.TxKind]string{
+	chain.TxKeys: "Change of keys", chain.TxIssue: "New asset", chain.TxFreeze: "Freezing or unfreezing",
+	chain.TxTake: "Taking from a holder", chain.TxStake: "Stake", chain.TxAdjust: "Change of stake",
+}
+
+// kindOf says what a request is.
+func kindOf(r *request.Request) string {
+	first := &r.Files()[0].Tx
+	switch {
+	case r.IsCancellation():
+		return "Cancellation"
+	case isExchange(first):
+		return "Exchange"
+	case r.Rows() > 1:
+		return "Payment run"
+	case r.Rows() == 1:
+		return "Payment"
+	}
+	return cmp.Or(kinds[first.Kind], "Change of validators or rules")
+}
+
+// isExchange reports whether an account other than the sender gives. Such a transaction is alone in its request.
+func isExchange(tx *chain.Tx) bool {
+	return slices.ContainsFunc(tx.Payments(), func(p chain.Part) bool { return p.From != tx.From })
+}
+
+func titleOf(item deskapi.Item) string {
+	name := cmp.Or(item.Name, "Request "+item.ID.Short())
+	if item.Cancellation {
+		return "Cancel " + name
+	}
+	return name
+}
+
+// missing is the approvals that an account lacks. It reads "Ann or Ben", "Ann and Ben", or "2 of Ann, Ben and Cem".
+type missing struct {
+	Account party
+	More    int
+	New     bool // the keys are those that the request sets
+	Keys    []party
+}
+
+func missingOf(book *addressbook.Book, all []chain.Missing) (shown []missing) {
+	for _, m := range all {
+		one := missing{Account: partyOf(book, m.Account), More: int(m.More), New: m.New}
+		for _, key := range m.Keys {
+			one.Keys = append(one.Keys, partyOf(book, key))
+		}
+		slices.SortStableFunc(one.Keys, func(a, b party) int { return cmp.Compare(a.Name, b.Name) })
+		shown = append(shown, one)
+	}
+	return shown
+}
+
+// IsOwnKey reports whether only the key that has the account's address can approve.
+func (m missing) IsOwnKey() bool { return len(m.Keys) == 1 && m.Keys[0] == m.Account }
+
+// Lead returns the words before the keys.
+func (m missing) Lead() string {
+	if m.More == 1 || m.More == len(m.Keys) {
+		return ""
+	}
+	return fmt.Sprintf("%d of ", m.More)
+}
+
+// Before returns what precedes the key with an index.
+func (m missing) Before(index int) string {
+	switch {
+	case index == 0:
+		return ""
+	case index < len(m.Keys)-1:
+		return ", "
+	case m.More == 1:
+		return " or "
+	}
+	return " and "
+}
+
+var addressInText = regexp.MustCompile(`\bpos1[a-z0-9]{58}\b`)
+
+// withNames replaces the addresses in a message by their names in the address book, as far as it has them.
+func withNames(book *addressbook.Book, message string) string {
+	return addressInText.ReplaceAllStringFunc(message, func(written string) string {
+		address, _ := chain.ParseAddress(written) // the book lacks the zero address
+		if name := book.Name(address); name != "" {
+			return "“" + name + "”"
+		}
+		return written
+	})
+}

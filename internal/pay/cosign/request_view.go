@@ -1,0 +1,193 @@
+package cosign
+
+import (
+	"cmp"
+	"fmt"
+	"io"
+	"slices"
+	"strconv"
+
+	"github.com/posnet/posnet/cmd/posnet/cli"
+	"github.com/posnet/posnet/internal/desk/deskapi"
+	"github.com/posnet/posnet/internal/pay/amounts"
+	"github.com/posnet/posnet/internal/pay/request"
+	"github.com/posnet/posnet/node/assets"
+	"github.com/posnet/posnet/node/chain"
+	"github.com/posnet/posnet/node/terminal"
+)
+
+// RejectionNote keeps a rejection from being taken for a cancellation.
+const RejectionNote = "a rejection revokes no signature: keep the name for a corrected request, or run 'posnet tx cancel LINK'"
+
+// RequestView is a request and its place.
+type RequestView struct {
+	File string `json:"file,omitempty"`
+	Link string `json:"link,omitempty"`
+	*request.Description
+	// Refusal is the desk's account of why it could not send the request.
+	Refusal string `json:"refusal,omitempty"`
+
+	copyPaths []string
+}
+
+// View brings the description of the place's request up to date, and adds what the place knows.
+func (p *Place) View(d *request.Description) *RequestView {
+	d.Update()
+	v := &RequestView{Description: d, copyPaths: p.copyPaths}
+	if p.Desk == nil {
+		v.File = p.Path
+	}
+	if p.item == nil {
+		return v
+	}
+
+	v.Link = p.Path
+	if d.IsSendable() {
+		v.Refusal = p.item.Refusal
+	}
+	if p.item.Status == deskapi.Rejected && (d.Status == request.Incomplete || d.Status == request.Complete) {
+		d.Status = deskapi.Rejected
+		d.Missing = nil
+	}
+	return v
+}
+
+// IsRun reports whether the request is several payments by its sender alone.
+func (v *RequestView) IsRun() bool {
+	othersGive := slices.ContainsFunc(v.Totals, func(t request.Total) bool { return t.Account != v.From })
+	return v.Rows > 1 && !othersGive
+}
+
+// ShowRequest writes the whole view.
+func ShowRequest(w io.Writer, v *RequestView) {
+	ShowRequestSigned(w, v)
+	cli.Row(w)
+	ShowRequestState(w, v)
+}
+
+// ShowRequestSigned writes what an approval of the request agrees to.
+func ShowRequestSigned(w io.Writer, v *RequestView) {
+	if v.File != "" {
+		cli.Row(w, "file", v.File)
+	}
+	cli.Row(w, "request", v.ID)
+	label := "payment"
+	if v.Cancellation {
+		label = "cancels"
+	}
+	cli.Row(w, label, cmp.Or(v.Name, "(the file has no name)"))
+
+	if v.Transaction != nil && !v.IsRun() {
+		v.Transaction.Show(w)
+		cli.Rows(w, "warning", v.Warnings...)
+		return
+	}
+	showSummary(w, v)
+	showRows(w, v)
+}
+
+func showSummary(w io.Writer, v *RequestView) {
+	cli.Row(w, "from", v.Label(v.From))
+	if v.Cancellation {
+		cli.Row(w, "effect", fmt.Sprintf("uses up the tickets of all %d deals, except those that are paid first", len(v.Deals)))
+	} else {
+		cli.Row(w, "payments", fmt.Sprintf("%d in %s", v.Rows, cli.Plural(len(v.Deals), "deal")))
+	}
+
+	var totals []string
+	for _, total := range v.Totals {
+		text := total.Format(uint64(total.Amount))
+		if total.Issuer == v.From {
+			text += ", minted"
+		}
+		if total.Unpaid != total.Amount {
+			text += ", of which " + total.Format(uint64(total.Unpaid)) + " are unpaid"
+		}
+		totals = append(totals, text)
+	}
+	cli.Rows(w, "total", totals...)
+	for _, total := range v.Totals {
+		if total.Asset != amounts.POS {
+			cli.Rows(w, "asset", total.Name, "issued by "+v.Label(total.Issuer), assets.Powers(total.Control))
+		}
+	}
+
+	cli.Row(w, "fee", cli.POS(v.Fee))
+	cli.Row(w, "valid until", chain.FormatUntil(v.ValidUntil))
+	cli.Rows(w, "warning", v.Warnings...)
+	v.ShowUnknown(w)
+}
+
+// showRows writes one line for each payment.
+func showRows(w io.Writer, v *RequestView) {
+	if len(v.Payments) == 0 {
+		return
+	}
+
+	cli.Row(w)
+	cli.Row(w, "ROW", "AMOUNT", "TO", "MEMO")
+	for _, row := range v.Payments {
+		number := strconv.Itoa(row.Number)
+		if row.Paid {
+			number += " (paid)"
+		}
+		memo := ""
+		if row.Text != "" {
+			memo = strconv.Quote(row.Text)
+		}
+		cli.Row(w, number, row.Formatted, v.Payee(row.From, row.To), memo)
+	}
+}
+
+// ShowRequestState writes who has approved the request, and what has become of it.
+func ShowRequestState(w io.Writer, v *RequestView) {
+	approvals := make([]approvalView, len(v.Approvals))
+	for i, a := range v.Approvals {
+		approvals[i] = approvalView{Account: a.Account, Key: a.Key, Void: a.Void}
+	}
+	showApprovals(w, approvals, v.Missing, v.Parties)
+
+	cli.Row(w, "status", v.Status)
+	switch paid := v.Count(request.Replaced, request.Unknown); {
+	case v.IsRun():
+		cli.Row(w, "paid", fmt.Sprintf("%d of %d rows", v.PaidRows, v.Rows))
+	case v.Cancellation && paid > 0 && len(v.Deals) > 1:
+		cli.Row(w, "not cancelled", fmt.Sprintf("%d of %d deals are paid: 'posnet tx show' on the run lists their rows", paid, len(v.Deals)))
+	case len(v.Deals) == 1 && v.Deals[0].Height > 0:
+		cli.Row(w, "block", v.Deals[0].Height)
+	}
+	if asset := v.Deals[0].Asset; asset != "" {
+		cli.Row(w, "asset", asset)
+	}
+	if v.Status == deskapi.Rejected {
+		cli.Row(w, "note", RejectionNote)
+	}
+	if v.Refusal != "" {
+		cli.Row(w, "the desk says", v.Refusal)
+	}
+	if v.Link != "" {
+		cli.Row(w, "link", v.Link)
+	}
+	if next := v.nextStep(); next != "" {
+		cli.Row(w, "next", next)
+	}
+}
+
+func (v *RequestView) nextStep() string {
+	switch {
+	case v.Link == "" && v.File == "":
+		return ""
+	case v.Link != "" && v.IsSendable() && len(v.copyPaths) == 0:
+		return "the desk sends it"
+	}
+
+	status := v.Status
+	if status == request.Pending && v.Count(request.Complete) > 0 {
+		status = request.Complete
+	}
+	paths := []string{cmp.Or(v.Link, terminal.Path(v.File))}
+	for _, path := range v.copyPaths {
+		paths = append(paths, terminal.Path(path))
+	}
+	return approveCommand(status, v.Missing, paths)
+}

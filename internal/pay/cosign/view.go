@@ -1,0 +1,169 @@
+package cosign
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"io"
+
+	"github.com/posnet/posnet/cmd/posnet/cli"
+	"github.com/posnet/posnet/internal/pay/addressbook"
+	"github.com/posnet/posnet/internal/pay/amounts"
+	"github.com/posnet/posnet/internal/pay/payer"
+	"github.com/posnet/posnet/internal/pay/review"
+	"github.com/posnet/posnet/node/chain"
+	"github.com/posnet/posnet/node/httpapi/client"
+	"github.com/posnet/posnet/node/settlement"
+	"github.com/posnet/posnet/node/terminal"
+)
+
+// View is a file with what the nodes know about it.
+type View struct {
+	Path    string       `json:"file"`
+	Name    string       `json:"name,omitempty"`
+	Payroll *payrollDeal `json:"payroll,omitempty"`
+	*review.Transaction
+	GenesisHash chain.Hash     `json:"genesisHash"`
+	Approvals   []approvalView `json:"approvals"`
+	payer.Progress
+
+	proposal *payer.Proposal
+	unstored []Copy // merged into the proposal, but not into the file at Path
+}
+
+// payrollDeal is the place of a file in a payroll.
+type payrollDeal struct {
+	Name string `json:"name"`
+	Deal int    `json:"deal"` // counted from 1
+}
+
+type approvalView struct {
+	Account chain.Address `json:"account"`
+	Key     chain.Address `json:"key"`
+	Void    bool          `json:"void,omitempty"` // it does not count any more
+}
+
+// Describe asks the nodes what a proposal does. path is that of its file.
+func Describe(
+	ctx context.Context, nodes *client.Client, catalog *amounts.Catalog, book *addressbook.Book, p *payer.Proposal, path string,
+) (*View, error) {
+	described, err := review.Of(ctx, nodes, catalog, book, &p.File.Tx)
+	if err != nil {
+		return nil, p.Judge(err)
+	}
+
+	view := &View{Path: path, Name: cmp.Or(p.Name(), p.Label()), Transaction: described, GenesisHash: p.File.Genesis, proposal: p}
+	if payroll, index, isDeal := settlement.PayrollOf(p.Name()); isDeal {
+		view.Payroll = &payrollDeal{Name: payroll, Deal: index + 1}
+	}
+	view.update()
+	return view, nil
+}
+
+// update derives the approvals and the status from the file and its ticket.
+func (v *View) update() {
+	v.Progress = v.proposal.Progress()
+	v.Approvals = []approvalView{}
+	for _, by := range signersOf(v.proposal.File) {
+		void := v.Height == 0 && !v.proposal.Agreement.Counts(by)
+		v.Approvals = append(v.Approvals, approvalView{Account: by.Account, Key: by.Key, Void: void})
+	}
+}
+
+// Show writes the whole view.
+func Show(w io.Writer, v *View) {
+	ShowSigned(w, v)
+	ShowState(w, v)
+}
+
+// ShowSigned writes what an approval of the file agrees to.
+func ShowSigned(w io.Writer, v *View) {
+	cli.Row(w, "file", v.Path)
+	showName(w, v)
+	v.Transaction.Show(w)
+}
+
+func showName(w io.Writer, v *View) {
+	label := "payment"
+	if v.Cancellation {
+		label = "cancels"
+	}
+
+	switch {
+	case v.proposal.Name() != "":
+		cli.Row(w, label, v.Name)
+	case v.Kind != chain.TxKeys: // a change of keys needs no name
+		cli.Row(w, label, "(the file has no name)")
+	}
+	if v.Payroll != nil {
+		cli.Row(w, "payroll", fmt.Sprintf("deal %d of %q", v.Payroll.Deal, v.Payroll.Name))
+	}
+}
+
+// ShowState writes who has approved the file, and what has become of it.
+func ShowState(w io.Writer, v *View) {
+	showApprovals(w, v.Approvals, v.Missing, v.Parties)
+	cli.Row(w, "status", v.Status)
+	if v.Height > 0 {
+		cli.Row(w, "block", v.Height)
+	}
+	if v.Earlier && !v.Cancellation {
+		cli.Row(w, "note", review.PaidEarlier(v.Time))
+	}
+	if !v.UsedBy.IsZero() {
+		cli.Row(w, "ticket used by", v.UsedBy)
+	}
+	if v.Asset != "" {
+		cli.Row(w, "asset", v.Asset)
+	}
+	if next := v.nextStep(); next != "" {
+		cli.Row(w, "next", next)
+	}
+}
+
+func showApprovals(w io.Writer, approvals []approvalView, missing []chain.Missing, parties review.Parties) {
+	var lines []string
+	for _, a := range approvals {
+		text := fmt.Sprintf("%s for %s", parties.Label(a.Key), parties.Label(a.Account))
+		if a.Void {
+			text += " (void: the key does not count any more)"
+		}
+		lines = append(lines, text)
+	}
+	cli.Rows(w, "approved by", lines...)
+	for _, m := range missing {
+		showMissing(w, m, parties)
+	}
+}
+
+func showMissing(w io.Writer, m chain.Missing, parties review.Parties) {
+	which := "keys"
+	if m.New {
+		which = "new keys"
+	}
+	lines := []string{fmt.Sprintf("%d of these %s for %s:", m.More, which, parties.Label(m.Account))}
+	for _, key := range m.Keys {
+		lines = append(lines, parties.Label(key))
+	}
+	cli.Rows(w, "missing", lines...)
+}
+
+func (v *View) nextStep() string {
+	paths := []string{terminal.Path(v.Path)}
+	for _, other := range v.unstored {
+		paths = append(paths, terminal.Path(other.path))
+	}
+	return approveCommand(v.Status, v.Missing, paths)
+}
+
+// approveCommand is the command that brings a file or a link closer to being final, or "".
+func approveCommand(status string, missing []chain.Missing, paths []string) string {
+	approve := append([]string{"posnet", "tx", "approve"}, paths...)
+	switch status {
+	case payer.StatusIncomplete:
+		return terminal.Command(append(approve, "--for", missing[0].Account.String(), "--key-file", "KEY", "--wait")...)
+	case payer.StatusComplete:
+		return terminal.Command(append(approve, "--wait")...)
+	}
+	return ""
+}

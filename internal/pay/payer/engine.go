@@ -1,0 +1,115 @@
+package payer
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/posnet/posnet/internal/pay/outbox"
+	"github.com/posnet/posnet/node/chain"
+	"github.com/posnet/posnet/node/httpapi/client"
+	"github.com/posnet/posnet/node/terminal"
+)
+
+// Config is what all orders of an engine share.
+type Config struct {
+	Nodes  *client.Client
+	Outbox Outbox
+	// Timeout is how long callers let a call take. Messages name it; the call's context enforces it.
+	Timeout time.Duration
+	// LastChain is the genesis hash that the first node had last; zero if it is unknown.
+	LastChain chain.Hash
+	// IssuerOf, if set, returns the issuer of an asset, which the caller may have read already. Calls may be concurrent.
+	IssuerOf func(ctx context.Context, asset chain.AssetID) (chain.Address, error)
+	// Reached, if set, receives the height of each transaction that is found final. Calls may be concurrent.
+	Reached func(genesis chain.Hash, height uint64)
+}
+
+// Engine pays on one chain. It is safe for concurrent use, also with other processes that share its outbox.
+type Engine struct {
+	config     Config
+	genesis    chain.Hash
+	genesisFee uint64      // of a transaction, for nodes that do not report the present one
+	box        *outbox.Box // nil if there is no place for an outbox, as in some containers
+	whyNoBox   error
+}
+
+// Connect opens the outbox and identifies the chain. If the first node is down, the stored payments of the subject
+// help to choose the chain.
+func Connect(ctx context.Context, config Config, about Subject) (*Engine, error) {
+	e := &Engine{config: config}
+	e.box, e.whyNoBox = config.Outbox.create()
+	if e.box == nil && config.Outbox.isRequired() {
+		return nil, cannotKeep(e.whyNoBox)
+	}
+
+	g, err := e.identifyChain(ctx, about)
+	if err != nil {
+		return nil, err
+	}
+	e.genesis = g.Hash()
+	e.genesisFee = g.Params.MinFee
+	return e, nil
+}
+
+// identifyChain returns the genesis of the chain to pay on: the one that the client expects, or else the first node's.
+// While that node is down, another one must not move the payment to a different chain.
+func (e *Engine) identifyChain(ctx context.Context, about Subject) (*chain.Genesis, error) {
+	g, _, err := e.config.Nodes.Genesis(ctx)
+	if err != nil || !e.config.Nodes.NamedByFallback() {
+		return g, err
+	}
+
+	expected := e.earlierChain(g.Hash(), about)
+	if expected == g.Hash() {
+		return g, nil
+	}
+	e.config.Nodes.Expect(expected)
+	g, _, err = e.config.Nodes.Genesis(ctx)
+	if err != nil {
+		return nil, fmt.Errorf("no node of chain %s answers, and another node of --node belongs to a different chain: %w; "+
+			"if the network was reset, name the new chain with --genesis-hash", expected.Short(), err)
+	}
+	return g, nil
+}
+
+// earlierChain is the chain that the first node had last, or else that of the subject's payments. If neither is known,
+// it is the offered one.
+func (e *Engine) earlierChain(offered chain.Hash, about Subject) chain.Hash {
+	if seen := e.config.LastChain; !seen.IsZero() {
+		return seen
+	}
+
+	payments, _ := e.config.Outbox.entries(about) // a damaged entry is reported when it is needed
+	onOffered := func(p *outbox.Entry) bool { return p.Genesis == offered }
+	if len(payments) > 0 && !slices.ContainsFunc(payments, onOffered) {
+		return payments[0].Genesis
+	}
+	return offered
+}
+
+// Genesis is the genesis hash of the engine's chain.
+func (e *Engine) Genesis() chain.Hash { return e.genesis }
+
+// Nodes is the client that the engine uses.
+func (e *Engine) Nodes() *client.Client { return e.config.Nodes }
+
+func (e *Engine) reached(height uint64) {
+	if e.config.Reached != nil {
+		e.config.Reached(e.genesis, height)
+	}
+}
+
+// ResumeCommand is the command that asks for the outcome of a payment, to be pasted into a shell.
+func (e *Engine) ResumeCommand(label string) string {
+	args := []string{"posnet", "tx", "resume", "--wait"}
+	if e.config.Outbox.Dir != "" {
+		args = append(args, "--outbox", e.config.Outbox.Dir)
+	}
+	if strings.HasPrefix(label, "-") {
+		args = append(args, "--")
+	}
+	return terminal.Command(append(args, label)...)
+}

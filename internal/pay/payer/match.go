@@ -1,0 +1,67 @@
+package payer
+
+import (
+	"fmt"
+
+	"github.com/posnet/posnet/internal/pay/outbox"
+	"github.com/posnet/posnet/node/chain"
+	"github.com/posnet/posnet/node/settlement"
+)
+
+// samePayment refuses a name that was given to another payment.
+func samePayment(e *outbox.Entry, o *Order) error {
+	tx, old := &o.Tx, e.Tx()
+	if o.Summary != "" && e.Request == o.Summary && old.From == tx.From {
+		return nil
+	}
+	if e.Request != "" {
+		return fmt.Errorf("--once %s: this name was given to something else, %q by %s", e.Name, e.Request, old.From)
+	}
+	sameParties := old.From == tx.From && old.To == tx.To
+	sameContent := old.Kind == tx.Kind && old.Amount == tx.Amount && string(old.Memo) == string(tx.Memo)
+	if old.Kind.Version() >= chain.Version3 {
+		sameContent = sameEffect(old, tx)
+	}
+	if o.Summary != "" || !sameParties || !sameContent {
+		return fmt.Errorf("--once %s: this name was given to another payment, of %s POS from %s to %s with the memo %q",
+			e.Name, chain.FormatPOS(old.Amount), old.From, old.To, old.Memo)
+	}
+	return nil
+}
+
+func sameRequest(a, b *outbox.Entry) bool {
+	return samePayment(a, &Order{Tx: *b.Tx(), Summary: b.Request}) == nil
+}
+
+// sameEffect reports whether two transactions of one account do the same, whatever their fees and expiries.
+func sameEffect(a, b *chain.Tx) bool {
+	if a.Kind != chain.TxKeys || b.Kind != chain.TxKeys {
+		return settlement.SamePayments(a, b)
+	}
+
+	// The serial is that of the time of signing.
+	x, errA := a.KeysChange()
+	y, errB := b.KeysChange()
+	sameKeys := string(chain.Encode(&x.Keys)) == string(chain.Encode(&y.Keys))
+	return errA == nil && errB == nil && a.To == b.To && sameKeys
+}
+
+// doesSameAs returns a function that recognises transactions with the effect of tx.
+func doesSameAs(tx *chain.Tx) func(*chain.Tx) bool {
+	return func(other *chain.Tx) bool { return sameEffect(tx, other) }
+}
+
+// isMadeBy reports whether a transaction of the same account does what the order asks for. What the order takes from
+// the state of the chain cannot be compared.
+func (o *Order) isMadeBy(tx *chain.Tx) bool {
+	dependsOnState := o.Summary != "" || o.Tx.Kind == chain.TxRegister
+	if !dependsOnState {
+		return sameEffect(&o.Tx, tx)
+	}
+	sameTarget := o.Tx.To.IsZero() || o.Tx.To == tx.To
+	sameMemo := o.Tx.Kind != chain.TxTransfer || string(o.Tx.Memo) == string(tx.Memo)
+	return o.Tx.Kind == tx.Kind && sameTarget && sameMemo && !settlement.IsCancellation(tx)
+}
+
+// isPayment recognises every transaction with a ticket except a cancellation.
+func isPayment(tx *chain.Tx) bool { return !settlement.CancelsTicket(tx) }

@@ -1,0 +1,102 @@
+package payer
+
+import (
+	"context"
+	"fmt"
+	"slices"
+
+	"github.com/posnet/posnet/internal/pay/outbox"
+	"github.com/posnet/posnet/node/chain"
+	"github.com/posnet/posnet/node/settlement"
+)
+
+// An alias means the same payment as a name, but has another ticket. The chain does not connect the two, so every call
+// reads the aliases before it uses a name's own ticket, and continues with one that is taken.
+
+// aliases returns [settlement.Aliases], and the other spellings under which the outbox has a ticket.
+func (j *journal) aliases(account chain.Address, name string) []string {
+	all := settlement.Aliases(name)
+	for _, spelling := range j.spellings(name) {
+		for _, alias := range []string{spelling, firstDeal(spelling)} {
+			if !slices.Contains(all, alias) && j.hasTicket(account, alias) {
+				all = append(all, alias)
+			}
+		}
+	}
+	return all
+}
+
+// askAliases adds the aliases of a name to its standing, unless its own ticket decides.
+func (c *call) askAliases(ctx context.Context, s *Standing, name string) error {
+	if name == "" || s.isOnChain() {
+		return nil
+	}
+	return c.readAliases(ctx, s, name)
+}
+
+func (c *call) readAliases(ctx context.Context, s *Standing, name string) error {
+	for _, other := range c.journal.aliases(s.sender.Address, name) {
+		alias, err := c.ticketStanding(ctx, s.sender, other)
+		if err != nil {
+			return err
+		}
+		s.aliases = append(s.aliases, alias)
+	}
+	return nil
+}
+
+// takenAlias returns the alias that decides in place of the name's own ticket, or nil. A paid one comes first, and
+// then any other that is used.
+func (s *Standing) takenAlias() *Standing {
+	isPaid := func(alias *Standing) bool { return alias.ticketState() == NamePaid }
+	isUsed := func(alias *Standing) bool { return alias.onChain.UsedBy != nil }
+	isTaken := func(alias *Standing) bool { return alias.ticketState().Taken() }
+	for _, decides := range []func(*Standing) bool{isPaid, isUsed, isTaken} {
+		if i := slices.IndexFunc(s.aliases, decides); i >= 0 {
+			return s.aliases[i]
+		}
+	}
+	return nil
+}
+
+// resolve returns the ticket with which a call must continue: that of a taken alias, or else t. An error is judged.
+func (t *ticket) resolve(ctx context.Context) (*ticket, error) {
+	alias := t.standing.takenAlias()
+	if alias == nil {
+		return t, nil
+	}
+	if own := t.stored(); own != nil && !alias.makes(&own.Tx) {
+		return nil, AsUnknown(fmt.Errorf("payment %s is %s under the name %q, but transaction %s was sent for it too, "+
+			"and may become final until %s; it is not sent again",
+			t.label, alias.ticketState(), alias.name, own.Tx.ID(), chain.FormatUntil(own.Tx.ValidUntil)))
+	}
+
+	if alias.onChain.UsedBy != nil {
+		t.finish(settlement.Superseded)
+	}
+	return t.switchTo(ctx, alias)
+}
+
+// switchTo opens the ticket of an alias in place of t.
+func (t *ticket) switchTo(ctx context.Context, alias *Standing) (*ticket, error) {
+	nonce, err := chain.TicketFor(t.Genesis, alias.name)
+	if err != nil {
+		return nil, t.failed(err)
+	}
+	wanted := outbox.Ticket{Name: alias.name, Account: t.From, From: t.From, Nonce: nonce}
+	other, err := t.call.openOwnTicket(ctx, wanted, t.label)
+	if err != nil {
+		return nil, err
+	}
+
+	other.payment = alias.name
+	other.askedAs = t.payment
+	other.inFile = t.inFile
+	return other, nil
+}
+
+// makes reports whether the transaction that has taken a ticket is known to have the effect of tx.
+func (s *Standing) makes(tx *chain.Tx) bool {
+	taker := s.transaction()
+	return taker != nil && sameEffect(tx, taker)
+}

@@ -1,0 +1,123 @@
+package payer
+
+import (
+	"context"
+
+	"github.com/posnet/posnet/internal/pay/outbox"
+	"github.com/posnet/posnet/node/chain"
+	"github.com/posnet/posnet/node/httpapi/api"
+	"github.com/posnet/posnet/node/settlement"
+)
+
+// Lookup reads all evidence about a name of an account. It needs no key, and sends and stores nothing.
+func (e *Engine) Lookup(ctx context.Context, account chain.Address, name string) (*Standing, error) {
+	return e.newCall(Order{}).lookup(ctx, account, name)
+}
+
+func (c *call) lookup(ctx context.Context, account chain.Address, name string) (*Standing, error) {
+	s := c.journal.standing(account, c.journal.storedSpelling(account, name))
+	var err error
+	if s.sender, err = c.nodes.Account(ctx, account, false); err != nil {
+		return nil, err
+	}
+	if s.hasOwnEntry() && s.entry.Open() {
+		if state, height := finalState(ctx, c.nodes, s.entry); height > 0 {
+			s.entry.State = state
+			s.entry.Height = height
+		}
+	}
+	if s.sender.Protocol < chain.Version3 {
+		return s, nil
+	}
+
+	c.hasVersion3 = true
+	if err := c.askChain(ctx, s, s.record); err != nil {
+		return nil, err
+	}
+	if s.isOnChain() && s.ticketState() != NameCancelled {
+		return s, c.askDeals(ctx, s)
+	}
+
+	if err := c.readAliases(ctx, s, s.name); err != nil { // release 0.4.0 can pay the alias of a cancelled name
+		return nil, err
+	}
+	if s.isOnChain() && s.State() == NameCancelled {
+		return s, nil
+	}
+	return s, c.askDeals(ctx, s)
+}
+
+// askDeals adds the deals of the payroll that a name stands for, if any, up to the first that is not paid.
+func (c *call) askDeals(ctx context.Context, s *Standing) error {
+	if s.onChain.UsedBy != nil && s.isFullDeal() { // a payroll can begin with a program's deal of its name
+		s.payroll = c.journal.payroll(s.account, s.name)
+	}
+	name, first := s.name, s
+	if s.payroll == nil {
+		if name, first = s.firstDeal(); first == nil {
+			return nil
+		}
+		s.payroll = c.journal.payroll(s.account, name)
+	}
+
+	s.deals = []*Standing{first}
+	for last := first; last.isFullDeal(); {
+		var err error
+		if last, err = c.ticketStanding(ctx, s.sender, settlement.DealName(name, len(s.deals))); err != nil {
+			return err
+		}
+		s.deals = append(s.deals, last)
+	}
+	return nil
+}
+
+// isFullDeal reports whether the name has paid a deal with the most parts, so that a payroll may have another.
+func (s *Standing) isFullDeal() bool {
+	return s.ticketState() == NamePaid && len(s.transaction().Payments()) == chain.MaxParts
+}
+
+// standing reads what the outbox knows of a name. A record that cannot be read is evidence too.
+func (j *journal) standing(account chain.Address, name string) *Standing {
+	s := &Standing{account: account, name: name}
+	if j.box == nil || name == "" {
+		return s
+	}
+	s.entry, s.entryErr = j.box.Find(j.genesis, name)
+	s.record, s.recordErr = j.box.FindTicket(j.genesis, account, name)
+	s.library = j.box.FileOfLibrary(name)
+	return s
+}
+
+// askChain adds the state of a record's ticket, or without a record, of the name's own. They differ if the
+// account has approved a transaction of another one.
+func (c *call) askChain(ctx context.Context, s *Standing, record *outbox.Ticket) (err error) {
+	if record != nil {
+		s.onChain, err = c.nodes.Ticket(ctx, record.From, record.Nonce, false)
+		return err
+	}
+	nonce, err := chain.TicketFor(c.genesis, s.name)
+	if err != nil {
+		return err
+	}
+	s.onChain, err = c.nodes.Ticket(ctx, s.account, nonce, false)
+	return err
+}
+
+// ticketStanding reads what is known of the own ticket of a name, without its aliases and ordinary nonce.
+func (c *call) ticketStanding(ctx context.Context, sender *api.Account, name string) (*Standing, error) {
+	stored := c.journal.standing(sender.Address, name)
+	s := &Standing{account: sender.Address, name: name, sender: sender, recordErr: stored.recordErr}
+	if r := stored.record; r != nil && r.From == s.account && settlement.IsTicketOf(c.genesis, name, r.Nonce) {
+		s.record = r
+	}
+	return s, c.askChain(ctx, s, nil)
+}
+
+// chainStanding reads what the nodes know of a name and its aliases.
+func (c *call) chainStanding(ctx context.Context, sender *api.Account, name string) (*Standing, error) {
+	s := &Standing{account: sender.Address, name: name, sender: sender}
+	if err := c.askChain(ctx, s, nil); err != nil {
+		return nil, err
+	}
+	return s, c.askAliases(ctx, s, name)
+}

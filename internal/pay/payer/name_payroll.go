@@ -1,0 +1,151 @@
+package payer
+
+import (
+	"context"
+	"fmt"
+
+	"github.com/posnet/posnet/internal/pay/outbox"
+	"github.com/posnet/posnet/node/chain"
+	"github.com/posnet/posnet/node/httpapi/api"
+	"github.com/posnet/posnet/node/settlement"
+)
+
+func firstDeal(payroll string) string { return settlement.DealName(payroll, 0) }
+
+// firstDeal returns the payroll that a name stands for and its first deal, or nil if the name is not that of a payroll.
+func (s *Standing) firstDeal() (payroll string, first *Standing) {
+	first = s.aliasInUse()
+	if first == nil {
+		return "", nil
+	}
+	payroll, index, isDeal := settlement.PayrollOf(first.name)
+	if !isDeal || index != 0 || settlement.VisibleName(payroll) != settlement.VisibleName(s.name) {
+		return "", nil
+	}
+	return payroll, first
+}
+
+// payrollState relies on all deals before the last one that was read being paid.
+func (s *Standing) payrollState() NameState {
+	last := s.deals[len(s.deals)-1].ticketState()
+	allRowsPaid := s.payroll != nil && s.paidRows() >= s.payroll.Rows
+	switch {
+	case len(s.deals) == 1 || last == NamePaid || last == NameUnknown:
+		return last
+	case allRowsPaid && (last == NameUnused || last == NameCancelled):
+		return NamePaid
+	}
+	return NamePartlyPaid
+}
+
+func (s *Standing) paidRows() (rows int) {
+	for _, deal := range s.deals {
+		if deal.ticketState() == NamePaid {
+			rows += len(deal.transaction().Payments())
+		}
+	}
+	return rows
+}
+
+// refuseWaitingPayroll fails if the first deal of a payroll with this name waits for approval. Its file has another
+// ticket, and a program that does not read the name in it would still send it.
+func refuseWaitingPayroll(j *journal, sender *api.Account, name string) error {
+	if name == "" {
+		return nil
+	}
+	first := j.standing(sender.Address, firstDeal(name))
+	first.sender = sender
+	if first.recordErr != nil {
+		return AsUnknown(first.recordErr)
+	}
+	if first.ticketState() == NameAwaitsApproval {
+		return AsUnknown(fmt.Errorf("%s is the name of a payroll that waits for approval, and whose rows may be paid: "+
+			"repeat its command to continue it, or with --dry-run to see what is paid", name))
+	}
+	return nil
+}
+
+// PayrollName returns the spelling of a name under which a payroll must be paid: the one that it was begun with. It
+// fails if the name was used for anything but the payroll's first deal.
+func (e *Engine) PayrollName(ctx context.Context, account chain.Address, name string, terms Terms) (string, error) {
+	c := e.newCall(Order{Terms: terms})
+	c.noteSpelling(name)
+	t, err := c.readOwnTicket(ctx, account, c.journal.storedSpelling(account, name))
+	if err != nil {
+		return "", err
+	}
+
+	if t.standing.ticketState().Taken() {
+		first, err := c.ticketStanding(ctx, t.payer, firstDeal(name))
+		if err != nil {
+			return "", Undecided(err)
+		}
+		if first.ticketState().Taken() {
+			return "", AsRefused(fmt.Errorf("nothing was signed: the name %s is %s apart from this payroll; "+
+				"use a new name only for rows that are not paid", name, t.standing.ticketState()))
+		}
+		return name, nil // its first deal is compared with that ticket
+	}
+
+	if payroll, first := t.standing.firstDeal(); first != nil {
+		return payroll, nil
+	}
+	alias := t.standing.takenAlias()
+	if alias != nil && settlement.VisibleName(alias.name) == settlement.VisibleName(name) {
+		return alias.name, nil
+	}
+	return name, nil
+}
+
+// RecordPayroll keeps the length of a payroll, so that [Engine.Resume] and [Engine.Lookup] know whether it is finished.
+// No payment depends on the record.
+func (e *Engine) RecordPayroll(payroll outbox.Payroll) error {
+	if e.box == nil {
+		return nil
+	}
+	payroll.Genesis = e.genesis
+	return e.box.PutPayroll(&payroll)
+}
+
+// TicketState returns the state of a name that must have a ticket. It fails if the name has another nonce.
+func (e *Engine) TicketState(ctx context.Context, account chain.Address, name string) (NameState, error) {
+	t, err := e.newCall(Order{}).readTicket(ctx, account, name)
+	if err != nil {
+		return NameUnknown, err
+	}
+	return t.found, nil
+}
+
+// Comparison is how an order relates to what was sent under its name.
+type Comparison struct {
+	State NameState
+	Paid  *Sent     // the final transaction of the order, or nil
+	Other *chain.Tx // a transaction with the ticket that does something else, or nil
+	Name  string    // whose ticket that is: the order's name, or an alias
+}
+
+// Compare is [Engine.TicketState] for an order whose transaction is complete. It signs and sends nothing.
+func (e *Engine) Compare(ctx context.Context, order Order) (Comparison, error) {
+	c := e.newCall(order)
+	t, err := c.readTicket(ctx, c.order.Tx.From, order.Name)
+	if err != nil {
+		return Comparison{State: NameUnknown}, err
+	}
+	found := Comparison{State: t.found, Name: t.payment}
+
+	if used := t.onChain.UsedBy; used != nil {
+		if by, state, _ := t.judge(used, c.order.isMadeBy); by != nil && state != settlement.Final {
+			found.Other = by
+			return found, nil
+		}
+		found.Paid, err = t.reportUsed(used, c.order.isMadeBy)
+		return found, err
+	}
+	for _, earlier := range []*chain.SignedTx{t.pending(), t.stored()} {
+		if earlier != nil && !c.order.isMadeBy(&earlier.Tx) {
+			found.Other = &earlier.Tx
+			break
+		}
+	}
+	return found, nil
+}

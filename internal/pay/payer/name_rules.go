@@ -1,0 +1,195 @@
+package payer
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+
+	"github.com/posnet/posnet/internal/pay/outbox"
+	"github.com/posnet/posnet/node/chain"
+	"github.com/posnet/posnet/node/httpapi/api"
+	"github.com/posnet/posnet/node/settlement"
+)
+
+// The rules in this file keep a name from getting a second nonce.
+
+// errHasTicket means that a name must not get an ordinary nonce. [Engine.Pay] then continues with its ticket.
+var errHasTicket = errors.New("this name is paid with a ticket: add --ticket")
+
+// takesTicket reports whether an order asks for a ticket, and its name cannot have an ordinary nonce.
+func takesTicket(c *call) bool {
+	if c.order.Route != PreferTicket {
+		return c.order.Route == PayrollDeal
+	}
+	s := c.journal.standing(c.order.Tx.From, c.order.Name)
+	return !s.hasOwnEntry() && s.nonceState() == NameUnused
+}
+
+// entryToContinue returns the entry that an order with an ordinary nonce must continue, or nil if the outbox lets it
+// have a new nonce.
+func entryToContinue(s *Standing, order *Order) (*outbox.Entry, error) {
+	if s.entryErr != nil {
+		return nil, s.entryErr
+	}
+	mayTakeTicket := !order.Reusable && (s.entry == nil || !s.entry.State.MayHaveHappened())
+	switch {
+	case mayTakeTicket && s.recordErr != nil:
+		return nil, AsUnknown(s.recordErr)
+	case mayTakeTicket && s.record != nil:
+		return nil, errHasTicket
+	case s.entry == nil:
+		return nil, refuseLibrary(s)
+	}
+
+	if err := samePayment(s.entry, order); err != nil {
+		return nil, AsRefused(fmt.Errorf("%w; its status is %q. To continue it, repeat its command unchanged; "+
+			"use a new name only for a new payment", err, s.entry.State))
+	}
+	return s.entry, nil
+}
+
+// refuseTicketed fails with errHasTicket if an order that could have an ordinary nonce must have a ticket: its outbox
+// implies one, or the nodes have the ticket of its name or of an alias.
+func refuseTicketed(ctx context.Context, c *call, account *api.Account) error {
+	if c.order.Name == "" || c.order.Reusable || account.Protocol < chain.Version3 {
+		return nil
+	}
+	if c.order.fitsTicket() && c.journal.box.ImpliesTickets() {
+		c.implied = true
+		return errHasTicket
+	}
+
+	s, err := c.chainStanding(ctx, account, c.order.Name)
+	if err != nil {
+		return Undecided(fmt.Errorf("check whether %s was paid with a ticket: %w", c.order.Name, err))
+	}
+	if s.State().Taken() {
+		return errHasTicket
+	}
+	return nil
+}
+
+// refuseOtherAccount fails if the outbox has given a name to another account, with an implied ticket. An ordinary nonce
+// would have that effect too, so the same command cannot pay again with another key.
+func refuseOtherAccount(j *journal, account chain.Address, name string) error {
+	holder := j.standing(chain.Address{}, name)
+	if holder.recordErr != nil {
+		return AsUnknown(holder.recordErr)
+	}
+	if holder.record == nil || holder.record.From == account {
+		return nil
+	}
+
+	other := j.standing(holder.record.From, name).record
+	if other == nil || other.State == settlement.Refused || other.State == settlement.Failed {
+		return nil
+	}
+	return AsRefused(fmt.Errorf("--once %s: this name was given to a payment from %s; its status is %q. To continue it, "+
+		"repeat its command unchanged; use a new name only for a new payment", name, other.From, other.State))
+}
+
+// reserveName records whose name it is, for refuseOtherAccount. The caller holds the lock.
+func (t *ticket) reserveName() error {
+	journal := t.call.journal
+	if holder := journal.standing(chain.Address{}, t.Name).record; holder != nil && holder.From == t.From {
+		return nil
+	}
+	if err := refuseOtherAccount(journal, t.From, t.Name); err != nil {
+		return err
+	}
+
+	holder := outbox.Ticket{Name: t.Name, Genesis: t.Genesis, From: t.From, Nonce: t.Nonce, KeyOnly: true}
+	if err := journal.box.PutTicket(&holder); err != nil {
+		return journal.unavailable(err)
+	}
+	return nil
+}
+
+// refuseOtherNonce fails if the outbox has given a name to anything but this ticket.
+func refuseOtherNonce(s *Standing, t *ticket) error {
+	if err := refuseLibrary(s); err != nil {
+		return err
+	}
+	if err := cmp.Or(s.entryErr, s.recordErr); err != nil {
+		return AsUnknown(err)
+	}
+
+	switch stored := s.record; {
+	case stored != nil && stored.KeyOnly && stored.From != t.From:
+		return AsUnknown(fmt.Errorf("this key has signed the name %s for the account %s: add --for %s to continue it, "+
+			"and use a new name only for a new payment", t.Name, stored.From, stored.From))
+	case s.hasOwnEntry():
+		return AsRefused(fmt.Errorf("the name %s was given to a payment without a ticket, whose status is %q: "+
+			"see %s", t.Name, s.entry.State, t.call.engine.ResumeCommand(t.Name)))
+	case stored != nil && (stored.From != t.From || stored.Nonce != t.Nonce):
+		return AsRefused(fmt.Errorf("the name %s was given to another transaction, from %s with ticket %d; "+
+			"both could become final, so use a new name only for a new payment", t.Name, stored.From, stored.Nonce))
+	}
+	return nil
+}
+
+// refuseLibrary fails if a library has stored a name in the outbox's directory, in its own format.
+func refuseLibrary(s *Standing) error {
+	if s.library == "" {
+		return nil
+	}
+	return AsUnknown(fmt.Errorf("%s looks like payment %s of the Go or TypeScript client, "+
+		"which posnet tx cannot continue: repeat it in that program", s.library, s.name))
+}
+
+// refusePaidItself fails if an account approves a ticket under a name that it has paid itself, from any machine.
+func refusePaidItself(ctx context.Context, t *ticket) error {
+	isOwn := t.Account == t.From && settlement.IsTicketOf(t.Genesis, t.Name, t.Nonce)
+	if t.Name == "" || isOwn {
+		return nil
+	}
+
+	account, err := t.call.nodes.Account(ctx, t.Account, false)
+	if err != nil {
+		return t.failed(err)
+	}
+	s, err := t.call.chainStanding(ctx, account, t.Name)
+	if err != nil {
+		return t.failed(err)
+	}
+	if s.State().Taken() {
+		return AsRefused(fmt.Errorf("the name %s was given to another transaction of %s, which is %s",
+			t.Name, t.Account, s.State()))
+	}
+	return nil
+}
+
+// reserveNameOfKey keeps a key that signs a name for another account from also paying it from its own. The chain pays a
+// name once per account, so it would accept the same order for both.
+func (t *ticket) reserveNameOfKey() error {
+	by := t.call.order.Signer
+	if t.Name == "" || by.Account == by.Key || t.From == by.Key {
+		return nil
+	}
+
+	release, err := t.call.journal.lockForNew((*outbox.Box).Lock)
+	if err != nil {
+		return err
+	}
+	defer release()
+	if t.call.journal.box == nil {
+		return nil
+	}
+
+	own := t.call.journal.standing(by.Key, t.Name)
+	if own.recordErr != nil {
+		return AsUnknown(own.recordErr)
+	}
+	sentWithoutTicket := own.entryErr != nil || own.hasOwnEntry() && own.entry.State.MayHaveHappened()
+	if own.ticketState().Taken() || sentWithoutTicket {
+		return fmt.Errorf("the name %s was given to a payment from the key's own account, %s: "+
+			"leave --for out to continue it, and use a new name only for a new payment", t.Name, by.Key)
+	}
+
+	record := outbox.Ticket{Name: t.Name, Genesis: t.Genesis, Account: by.Key, From: t.From, Nonce: t.Nonce, KeyOnly: true}
+	if err := t.call.journal.box.PutTicket(&record); err != nil {
+		return t.call.journal.unavailable(err)
+	}
+	return nil
+}

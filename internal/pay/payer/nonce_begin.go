@@ -1,0 +1,206 @@
+package payer
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/posnet/posnet/internal/pay/outbox"
+	"github.com/posnet/posnet/node/settlement"
+)
+
+// lockedCall is how long the nodes may take for an answer while other calls wait for this one.
+const lockedCall = 8 * time.Second
+
+var (
+	errLockedCall = fmt.Errorf("no answer within %s", lockedCall)
+	errNonceTaken = errors.New("another command took the nonce while the transaction was signed")
+)
+
+// draft is an order on its way to an ordinary nonce. Once its transaction is stored, it is [tracked].
+type draft struct{ *call }
+
+func (d draft) prepareAndBegin(ctx context.Context) (*tracked, error) {
+	if d.order.Prepare != nil && !d.prepared {
+		account, err := d.nodes.Account(ctx, d.order.Tx.From, false)
+		if err != nil {
+			return nil, err
+		}
+		if err := needVersion3(account); err != nil {
+			return nil, err
+		}
+		if err := d.prepare(ctx); err != nil {
+			return nil, err
+		}
+	}
+	return d.begin(ctx)
+}
+
+// begin returns the payment of this name that was begun earlier, or else signs, keeps and sends a new one. While no node
+// answers, other calls have their turn in between.
+func (d draft) begin(ctx context.Context) (*tracked, error) {
+	for {
+		if p, err := d.begun(); p != nil || err != nil {
+			return p, err
+		}
+
+		p, err := d.create(ctx)
+		again := errors.Is(err, errLockedCall) || errors.Is(err, errNonceTaken)
+		if !again || ctx.Err() != nil {
+			return p, err
+		}
+	}
+}
+
+// begun returns the stored payment of the order's name, or nil.
+func (d draft) begun() (*tracked, error) {
+	e, err := entryToContinue(d.journal.standing(d.order.Tx.From, d.order.Name), &d.order)
+	if err != nil {
+		return nil, err
+	}
+	if e == nil {
+		return nil, refuseOtherAccount(d.journal, d.order.Tx.From, d.order.Name)
+	}
+	return &tracked{call: d.call, Entry: e, signer: d.order.Signer}, nil
+}
+
+// create signs under the lock of the account, so that a slow signer holds up no other account.
+func (d draft) create(ctx context.Context) (*tracked, error) {
+	lockAccount := func(box *outbox.Box) (func(), error) { return box.LockAccount(ctx, d.order.Tx.From) }
+	release, err := d.journal.lockForNew(lockAccount)
+	if errors.Is(err, outbox.ErrBusy) {
+		return nil, fmt.Errorf("nothing was sent: another payment from %s is waiting for its signer or a node: %w",
+			d.order.Tx.From, context.Cause(ctx))
+	}
+	if err != nil {
+		return nil, err
+	}
+	defer release()
+	if p, err := d.begun(); p != nil || err != nil {
+		return p, err
+	}
+
+	kept, unreadable := d.journal.unfinished()
+	if unreadable != nil {
+		d.warn("%v", unreadable)
+	}
+	tx, err := d.complete(ctx, kept)
+	if err != nil {
+		return nil, err
+	}
+	raw, err := d.sign(ctx, tx)
+	if err != nil {
+		return nil, err
+	}
+
+	e := outbox.New(d.order.Name, d.genesis, tx, raw)
+	e.Request = d.order.Summary
+	return d.storeAndSend(ctx, e, kept)
+}
+
+// storeAndSend stores a new entry and sends it once. kept are the unfinished entries from before it was signed.
+func (d draft) storeAndSend(ctx context.Context, e *outbox.Entry, kept []*outbox.Entry) (*tracked, error) {
+	release, err := d.journal.lockForNew((*outbox.Box).Lock)
+	if err != nil {
+		return nil, err
+	}
+	defer release()
+
+	// Commands of earlier releases do not lock the account.
+	if p, err := d.begun(); p != nil || err != nil {
+		return p, err
+	}
+	if err := d.checkUnique(e); err != nil {
+		return nil, err
+	}
+	if err := d.claimNonce(e, kept); err != nil {
+		return nil, err
+	}
+
+	p := &tracked{call: d.call, Entry: e, signer: d.order.Signer, fresh: d.order.Nonce == 0, awaited: true}
+	if err := p.store(); err != nil {
+		if err := d.journal.unavailable(err); err != nil {
+			return nil, err
+		}
+	}
+	p.sendFirst(ctx)
+	if d.order.Nonce != 0 && p.Name == "" && p.State == settlement.Sent {
+		d.mergeRaised(p)
+	}
+	return p, nil
+}
+
+// mergeRaised makes one entry of a payment and of p, if p only raises its fee. Otherwise both would be reported, and
+// paid again, if they fail. The caller holds the lock.
+func (d draft) mergeRaised(p *tracked) {
+	unfinished, _ := d.journal.unfinished() // create has reported unreadable entries
+	for _, original := range unfinished {
+		old, raised := original.Tx(), p.Tx()
+		sameNonce := original.ID != p.ID && old.From == raised.From && old.Nonce == raised.Nonce
+		if !sameNonce || !original.State.Pursued() || !settlement.SameExpiry(old, raised) || !settlement.Equal(old, raised) {
+			continue
+		}
+
+		original.Replace(raised, p.Raw())
+		original.State = settlement.Sent
+		if err := d.journal.box.Put(original); err != nil {
+			return // both entries stay
+		}
+		p.forget()
+		p.Entry = original
+		return
+	}
+}
+
+// checkUnique fails if a finished payment has the same transaction as e, which would then count for both. That takes a
+// fixed expiry, and a nonce that was given or came from a node that lags.
+func (d draft) checkUnique(e *outbox.Entry) error {
+	if d.journal.box == nil || !d.order.Expiry.Given {
+		return nil
+	}
+	resentByHand := e.Name == "" && d.order.Nonce != 0
+	if resentByHand {
+		return nil
+	}
+	for _, other := range d.journal.box.WithID(e.ID) {
+		if other.State != settlement.Final || other.Genesis != d.genesis {
+			continue
+		}
+		return fmt.Errorf("the very same transaction, %s, has paid %s in block %d: ask a node that has that block, "+
+			"or leave --nonce and --valid-until to this command", e.ID, other.Label(), other.Height)
+	}
+	return nil
+}
+
+// claimNonce notes in e and in the unfinished entries with its nonce that they are different payments.
+func (d draft) claimNonce(e *outbox.Entry, kept []*outbox.Entry) error {
+	unfinished, _ := d.journal.unfinished() // create has reported unreadable entries
+	for _, other := range unfinished {
+		if other.Tx().From != e.Tx().From || other.Tx().Nonce != e.Tx().Nonce {
+			continue
+		}
+
+		known := slices.ContainsFunc(kept, func(k *outbox.Entry) bool { return other.Has(k.ID) })
+		switch {
+		case other.Has(e.ID):
+			return fmt.Errorf("the very same transaction, %s, was sent before: leave --nonce or --valid-until to this command",
+				e.ID)
+		case d.order.Nonce != 0: // it may be meant to take the place of the other
+			if other.State == settlement.Sent && !settlement.Equal(other.Tx(), e.Tx()) {
+				d.warn("nonce %d is that of payment %s, which differs: only one of the two can happen",
+					d.order.Nonce, other.Label())
+			}
+			continue
+		case !known:
+			return errNonceTaken
+		}
+
+		e.Rivals = append(e.Rivals, other.ID)
+		other.Rivals = append(other.Rivals, e.ID)
+		rival := &tracked{call: d.call, Entry: other}
+		rival.keep()
+	}
+	return nil
+}

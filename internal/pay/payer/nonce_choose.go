@@ -1,0 +1,115 @@
+package payer
+
+import (
+	"context"
+
+	"github.com/posnet/posnet/internal/pay/outbox"
+	"github.com/posnet/posnet/node/chain"
+	"github.com/posnet/posnet/node/httpapi/api"
+	"github.com/posnet/posnet/node/httpapi/client"
+	"github.com/posnet/posnet/node/settlement"
+)
+
+// complete returns the transaction of an order with what depends on the chain: nonce, fee and how long it is valid.
+func (d draft) complete(ctx context.Context, kept []*outbox.Entry) (*chain.Tx, error) {
+	ctx, cancel := context.WithTimeoutCause(ctx, lockedCall, errLockedCall)
+	defer cancel()
+
+	tx := d.order.Tx
+	account, err := d.nodes.Account(ctx, tx.From, false)
+	if err != nil {
+		return nil, err
+	}
+	if err := refuseTicketed(ctx, d.call, account); err != nil {
+		return nil, err
+	}
+	if err := d.completeAlone(ctx, account, &tx); err != nil {
+		return nil, err
+	}
+	tx.Nonce = d.order.Nonce
+	if tx.Nonce == 0 {
+		tx.Nonce = d.nextNonce(ctx, account, kept)
+	}
+	if err := d.fillIn(ctx, account, kept, &tx); err != nil {
+		return nil, err
+	}
+
+	switch {
+	case d.order.Name != "":
+	case d.order.Nonce != 0:
+		return &tx, d.inheritExpiry(ctx, account, kept, &tx)
+	case d.order.Summary == "":
+		d.warnOfEqual(account, kept)
+	}
+	return &tx, nil
+}
+
+func (d draft) warnOfEqual(account *api.Account, kept []*outbox.Entry) {
+	for _, e := range kept {
+		if !isRefused(e) && MayStillHappen(account, e.Tx()) && samePayment(e, &d.order) == nil {
+			d.warn("an equal payment may still happen, and this is one more; --once NAME pays once however often it is run. "+
+				"The outcome of the other: %s", d.engine.ResumeCommand(e.Label()))
+			return
+		}
+	}
+}
+
+// nextNonce is the lowest that no payment holds which a node has accepted. Those that this node lacks are sent again, as
+// the new one would wait for them. One that the nodes refuse now holds no nonce.
+func (d draft) nextNonce(ctx context.Context, account *api.Account, kept []*outbox.Entry) uint64 {
+	held := map[uint64]bool{}
+	for _, e := range kept {
+		var raw []byte
+		switch e.State {
+		case settlement.Sent:
+			raw = e.Raw()
+		case settlement.Cancelling:
+			raw = e.RawCancellation()
+		}
+		tx := e.Tx()
+		if len(raw) == 0 || tx.Nonce < account.NextNonce || !MayStillHappen(account, tx) {
+			continue
+		}
+
+		_, err := d.nodes.Put(ctx, raw, 0) // 'posnet tx resume' reports the outcome
+		if !client.NotAccepted(err) {
+			held[tx.Nonce] = true
+		}
+	}
+
+	next := account.NextNonce
+	for held[next] {
+		next++
+	}
+	return next
+}
+
+// inheritExpiry handles a fee that is raised by hand, with a chosen nonce. The new transaction gets the validUntil of
+// the equal one that it replaces, so that a program which waits for that one recognises it as the same payment.
+func (d draft) inheritExpiry(ctx context.Context, account *api.Account, kept []*outbox.Entry, tx *chain.Tx) error {
+	if d.order.Expiry.Given {
+		return nil
+	}
+
+	var originals []*chain.Tx
+	for _, e := range kept {
+		originals = append(originals, e.Tx())
+	}
+	if account.Nonce < tx.Nonce && tx.Nonce != account.NextNonce { // the next nonce is free
+		pending, err := PendingWithNonce(ctx, d.nodes, tx.From, tx.Nonce)
+		if err != nil {
+			return err
+		}
+		if pending != nil {
+			originals = append(originals, settlement.TxOf(pending))
+		}
+	}
+
+	for _, original := range originals {
+		replaces := original.From == tx.From && original.Nonce == tx.Nonce && original.Fee != tx.Fee
+		if replaces && settlement.Equal(original, tx) && !client.Expired(account, original.ValidUntil) {
+			tx.ValidUntil = original.ValidUntil
+		}
+	}
+	return nil
+}

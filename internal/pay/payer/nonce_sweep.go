@@ -1,0 +1,89 @@
+package payer
+
+import (
+	"context"
+	"math/rand/v2"
+	"time"
+
+	"github.com/posnet/posnet/internal/pay/outbox"
+	"github.com/posnet/posnet/node/chain"
+	"github.com/posnet/posnet/node/httpapi/api"
+	"github.com/posnet/posnet/node/httpapi/client"
+	"github.com/posnet/posnet/node/settlement"
+)
+
+// A sweep delays a payment, so it has limits. Each call adds one entry at most.
+const (
+	sweepEntries = 32
+	sweepTime    = 2 * time.Second
+)
+
+// Sweep finishes the payments of earlier calls that did not wait, if the nodes report them as final or, with an ordinary
+// nonce, as cancelled. It sends nothing. Any other outcome stays until 'posnet tx resume' has reported it. The entry of
+// the next order is left to that order.
+func (e *Engine) Sweep(ctx context.Context, next Order) {
+	ctx, cancel := context.WithTimeout(ctx, sweepTime)
+	defer cancel()
+
+	c := e.newCall(next)
+	c.sweepNonces(ctx)
+	c.sweepTickets(ctx)
+}
+
+func (c *call) sweepNonces(ctx context.Context) {
+	unfinished, _ := c.journal.unfinished() // create reports unreadable entries
+	rand.Shuffle(len(unfinished), func(i, j int) { unfinished[i], unfinished[j] = unfinished[j], unfinished[i] })
+
+	asked := 0
+	for _, entry := range unfinished {
+		if isRefused(entry) || entry.Name != "" && entry.Name == c.order.Name {
+			continue
+		}
+		if asked == sweepEntries || ctx.Err() != nil {
+			return
+		}
+		asked++
+		p := &tracked{call: c, Entry: entry}
+		p.finishIfKnown(ctx)
+	}
+}
+
+func (p *tracked) finishIfKnown(ctx context.Context) {
+	next, height := finalState(ctx, p.call.nodes, p.Entry)
+	if height == 0 {
+		return
+	}
+	p.call.engine.reached(height)
+
+	release, changed := p.lock()
+	defer release()
+	if changed || !p.Open() {
+		return
+	}
+	if next == settlement.Final {
+		p.Height = height
+	}
+	p.advance(next)
+}
+
+// finalState asks whether a transaction of an entry, or its cancellation, is final. The height is 0 if none is.
+func finalState(ctx context.Context, nodes *client.Client, e *outbox.Entry) (_ settlement.State, height uint64) {
+	for _, id := range append([]chain.Hash{e.ID}, e.Earlier...) {
+		if height := finalHeight(ctx, nodes, id); height > 0 {
+			return settlement.Final, height
+		}
+	}
+	if signed, err := chain.DecodeTx(e.RawCancellation()); err == nil {
+		return settlement.Cancelled, finalHeight(ctx, nodes, signed.Tx.ID())
+	}
+	return e.State, 0
+}
+
+// finalHeight is the block of a transaction; 0 if no node reports one.
+func finalHeight(ctx context.Context, nodes *client.Client, id chain.Hash) uint64 {
+	tx, err := tryingOnce(nodes).Transaction(ctx, id)
+	if err != nil || tx.Id != id || tx.Status != api.Final {
+		return 0
+	}
+	return tx.Height
+}

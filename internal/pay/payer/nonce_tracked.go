@@ -1,0 +1,154 @@
+package payer
+
+import (
+	"errors"
+	"slices"
+
+	"github.com/posnet/posnet/internal/pay/outbox"
+	"github.com/posnet/posnet/node/chain"
+	"github.com/posnet/posnet/node/httpapi/api"
+	"github.com/posnet/posnet/node/settlement"
+)
+
+// tracked is a payment with an ordinary nonce that this call follows. Other calls may change its entry at any time.
+type tracked struct {
+	*outbox.Entry
+	call   *call
+	signer *Signer // nil: the fee cannot be raised
+
+	fetched    bool       // it was not in the outbox
+	fresh      bool       // this call chose its nonce
+	cameFirst  chain.Hash // the transaction that had the nonce before any node saw this one; zero: none
+	awaited    bool       // this call has signed it, or seen it pending
+	wasRefused bool       // no node had accepted it when this call found it
+
+	answer   *api.Outcome // of a node, not yet recorded
+	refusal  error        // of all nodes, not yet reported; none has accepted the transaction
+	recorded *api.Outcome // the last answer that was recorded
+
+	detached error // why its entry may not be written; nil: it may
+}
+
+// errGone means that another call has removed a payment from the outbox, after it reported the outcome.
+var errGone = errors.New("another command has finished the payment")
+
+// lostNonce reports whether the payment failed after a refusal, or only because its nonce went to another transaction,
+// so that the call may sign it again. A transaction that replaced it with a higher fee was sent on purpose.
+func (p *tracked) lostNonce() bool {
+	if p.State != settlement.Failed || p.detached != nil {
+		return false
+	}
+	if p.wasRefused {
+		return true
+	}
+
+	o := p.recorded
+	if !p.fresh || o.Status != api.OutcomeReplaced {
+		return false
+	}
+	return o.By.Id == p.cameFirst || uint64(o.By.Tx.Fee) <= p.Tx().Fee
+}
+
+// weight is that of the payment's transaction if its signer signs it again.
+func (p *tracked) weight() uint64 {
+	if p.signer == nil {
+		return 1
+	}
+	return settlement.WeightFor(p.Tx(), p.signer.Key)
+}
+
+// openState is what is known of the payment without an answer.
+func (p *tracked) openState() settlement.State {
+	if p.Open() {
+		return p.State
+	}
+	return settlement.Sent
+}
+
+// lock takes the lock of the outbox, and updates p with what other calls have stored. changed means that p now has
+// another transaction, to which earlier answers do not apply.
+func (p *tracked) lock() (release func(), changed bool) {
+	if p.call.journal.box == nil {
+		return func() {}, false
+	}
+
+	release, err := p.call.journal.box.Lock()
+	if err != nil {
+		release = func() {}
+	}
+	now, unreadable := p.call.journal.box.Current(p.Entry)
+	p.detached = errors.Join(err, unreadable)
+
+	switch {
+	case now == nil && p.detached == nil:
+		p.detached = errGone
+	case now == nil:
+	case now.ID == p.ID:
+		p.Entry = now
+	case now.Has(p.ID) || sameRequest(now, p.Entry):
+		*p = tracked{call: p.call, Entry: now, signer: p.signer, awaited: p.awaited, detached: p.detached}
+		return release, true
+	default: // its name was free again, and has gone to another payment
+		p.detached = errGone
+	}
+	return release, false
+}
+
+// store writes the entry of a payment. The caller holds the lock.
+func (p *tracked) store() error {
+	switch {
+	case p.call.journal.box == nil:
+		return nil
+	case p.detached != nil:
+		return p.detached
+	}
+	return p.call.journal.box.Put(p.Entry)
+}
+
+// keep and forget only warn if they fail: the next call asks the node again, and nothing is paid twice.
+func (p *tracked) keep() {
+	if err := p.store(); err != nil && !errors.Is(err, errGone) {
+		p.call.warn("the outcome of payment %s cannot be kept: %v", p.Label(), err)
+	}
+}
+
+func (p *tracked) forget() {
+	if p.call.journal.box == nil || p.detached != nil {
+		return
+	}
+	if err := p.call.journal.box.Remove(p.Entry); err != nil {
+		p.call.warn("payment %s cannot be removed from the outbox: %v", p.Label(), err)
+	}
+}
+
+// advance gives a payment a new state. A name must never pay again, and a call that still waits must learn of a
+// cancellation, so those entries stay. The caller holds the lock.
+func (p *tracked) advance(next settlement.State) {
+	p.State = next
+	stays := next.Open() || next == settlement.Cancelled || p.Name != "" && next != settlement.Failed
+	if stays {
+		p.keep()
+	} else {
+		p.forget()
+	}
+}
+
+// isOtherPayment reports whether a transaction was signed with this outbox for another payment than p.
+func (p *tracked) isOtherPayment(by *api.Tx) bool {
+	if p.Has(by.Id) {
+		return false
+	}
+	if p.IsRival(by.Id) {
+		return true
+	}
+	if p.call.journal.box == nil || !settlement.Equal(p.Tx(), settlement.TxOf(by)) {
+		return false // only an equal one is worth reading every entry
+	}
+
+	// Without an unreadable entry the outcome is unknown, which is safe.
+	return slices.ContainsFunc(p.call.journal.box.WithID(by.Id), func(e *outbox.Entry) bool {
+		isRival := slices.ContainsFunc(p.Rivals, e.Has)
+		hasOtherName := e.Name != "" && e.Name != p.Name
+		return isRival || hasOtherName
+	})
+}

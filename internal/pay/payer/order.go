@@ -1,0 +1,130 @@
+package payer
+
+import (
+	"context"
+	"errors"
+	"strings"
+
+	"github.com/posnet/posnet/internal/pay/audience"
+	"github.com/posnet/posnet/internal/pay/outbox"
+	"github.com/posnet/posnet/node/chain"
+	"github.com/posnet/posnet/node/httpapi/api"
+	"github.com/posnet/posnet/node/settlement"
+)
+
+// Order is what a caller wants to happen once.
+type Order struct {
+	// Name identifies the payment: an order with the same name continues it. Without a name, it is a new payment.
+	Name string
+	// Tx is the transaction without its nonce, fee and expiry. A zero sender means the signer's account.
+	Tx chain.Tx
+	// Summary describes an order whose transaction depends on the state of the chain. It is stored, and a repeated order
+	// is recognised by it.
+	Summary string
+
+	Route Route
+	// Nonce is an ordinary nonce that the caller has chosen; 0 means the account's next.
+	Nonce uint64
+	// Reusable gives the name an ordinary nonce even if its ticket is used. See [Result.ReleaseName].
+	Reusable bool
+	// ChangesSet means that the transaction can change the validator set, and must pass [Terms.KeepsQuorum].
+	ChangesSet bool
+
+	// Prepare, if set, completes a transaction of protocol version 3 before it is compared with an earlier one.
+	Prepare func(ctx context.Context, tx *chain.Tx) error
+	// Fill, if set, adds what depends on the chain, just before a new transaction is signed. kept are the payments whose
+	// outcome is unknown.
+	Fill func(ctx context.Context, from *api.Account, kept []*outbox.Entry, tx *chain.Tx) error
+
+	Terms
+}
+
+// Terms say how a call signs, sends and waits. Only paying and cancelling need a signer; the rest is optional.
+type Terms struct {
+	Signer *Signer
+	// Account is the one whose names [Engine.Resume] asks the chain for; zero means that of the outbox or the signer.
+	Account chain.Address
+	// Fee is an amount of POS, such as 0.01. The default is the least that the network accepts.
+	Fee    string
+	Expiry Expiry
+	// Wait makes the call last until the outcome is certain, or its context ends.
+	Wait bool
+	// ProposeAs makes the call send nothing, and return a [Proposal] with a ticket. It is what messages call that.
+	ProposeAs string
+
+	// Review sees a transaction before it is signed for the first time. An error stops the call.
+	Review func(ctx context.Context, tx *chain.Tx) error
+	// KeepsQuorum sees a change of the validator set before a node has it. An error stops the call.
+	KeepsQuorum func(ctx context.Context, from *api.Account, tx *chain.Tx) error
+	// Warn receives what the caller should know, but does not change the outcome.
+	Warn func(text string)
+	// NextStep replaces the advice to resume a payment with an ordinary nonce.
+	NextStep string
+	// Audience reads the errors.
+	Audience audience.Audience
+}
+
+// Route is the kind of nonce that an unused name gets.
+type Route int
+
+const (
+	// PreferNonce takes an ordinary nonce, unless the name has a ticket already or the outbox implies one.
+	PreferNonce Route = iota
+	// PreferTicket takes the name's ticket, unless the name has an ordinary nonce already.
+	PreferTicket
+	// PayrollDeal takes the ticket of a [settlement.DealName], and refuses one that has an ordinary nonce.
+	PayrollDeal
+)
+
+// Check refuses an order that contradicts itself.
+func (o *Order) Check() error {
+	switch {
+	case o.wantsTicket() && o.Nonce != 0:
+		return errors.New("this transaction has a ticket in place of a nonce: leave --nonce out")
+	case o.Nonce >= chain.FirstTicket:
+		return errors.New("--nonce is in the range of tickets: ask for one with --once NAME --ticket. " +
+			"To raise the fee of such a payment, repeat its command with --fee")
+	}
+	return nil
+}
+
+func (o *Order) wantsTicket() bool { return o.Route != PreferNonce || o.ProposeAs != "" }
+
+// fitsTicket reports whether a ticket can express the order. It replaces the nonce, must expire, and would make a
+// transfer to its own sender a cancellation.
+func (o *Order) fitsTicket() bool {
+	return o.Nonce == 0 && !o.Expiry.isUnlimited() && !settlement.CancelsTicket(&o.Tx)
+}
+
+// NeedsOutbox reports whether only an outbox can keep the order from being paid twice.
+func (o *Order) NeedsOutbox() bool { return o.Name != "" && !o.wantsTicket() }
+
+// Subject is the payment of the order, before any node has been asked about it.
+func (o *Order) Subject() Subject {
+	return Named(o.Name).Elsewhere(o.wantsTicket() && o.ProposeAs == "")
+}
+
+// SetPayments makes tx a deal, or a transfer if it is one payment of its sender in POS, which every shop notices.
+func SetPayments(tx *chain.Tx, parts []chain.Part) {
+	first := parts[0]
+	twoMemos := len(first.Memo) > 0 && len(tx.Memo) > 0
+	if len(parts) > 1 || first.Asset != chain.POS || first.From != tx.From || twoMemos {
+		tx.Kind = chain.TxDeal
+		tx.Payload = chain.DealPayload(parts)
+		return
+	}
+
+	tx.Kind = chain.TxTransfer
+	tx.To = first.To
+	tx.Amount = first.Amount
+	if len(first.Memo) > 0 {
+		tx.Memo = first.Memo
+	}
+}
+
+// TransferAllSummary begins the summary of an order that empties its account. After a refusal it is signed again,
+// because its amount depends on the balance.
+const TransferAllSummary = "transfer all to "
+
+// transfersAll reports whether a payment was meant to empty its account.
+func transfersAll(e *outbox.Entry) bool { return strings.HasPrefix(e.Request, TransferAllSummary) }

@@ -1,0 +1,169 @@
+package payer_test
+
+import (
+	"slices"
+	"sync"
+	"testing"
+
+	"github.com/posnet/posnet/hack/testing/clitest"
+	"github.com/posnet/posnet/hack/testing/httpapitest"
+	"github.com/posnet/posnet/internal/pay/payer"
+	"github.com/posnet/posnet/node/chain"
+	"github.com/posnet/posnet/node/httpapi/api"
+	"github.com/posnet/posnet/node/httpapi/client"
+	"github.com/posnet/posnet/node/settlement"
+)
+
+// desk uses one engine for many orders, as a server does.
+type desk struct {
+	*payer.Engine
+	t     *testing.T
+	solo  *httpapitest.Solo
+	node  string
+	terms payer.Terms
+}
+
+func newDesk(t *testing.T) *desk {
+	t.Helper()
+	d := &desk{t: t}
+	d.solo, d.node, _ = clitest.Served(t)
+	d.solo.Upgrade()
+	d.terms.Signer = payer.KeySigner(d.solo.Faucet, d.solo.Faucet.Public())
+	d.connect(payer.Outbox{Dir: t.TempDir()})
+	return d
+}
+
+func (d *desk) must(err error) {
+	d.t.Helper()
+	if err != nil {
+		d.t.Fatal(err)
+	}
+}
+
+func (d *desk) connect(box payer.Outbox) {
+	d.t.Helper()
+	nodes, err := client.NewFailover(nil, d.node)
+	d.must(err)
+	d.t.Cleanup(nodes.Close)
+	d.Engine, err = payer.Connect(d.t.Context(), payer.Config{Nodes: nodes, Outbox: box}, payer.Subject{})
+	d.must(err)
+}
+
+func (d *desk) order(name string, route payer.Route) payer.Order {
+	tx := chain.Tx{Kind: chain.TxTransfer, To: d.solo.Spare, Amount: 5}
+	return payer.Order{Name: name, Tx: tx, Route: route, Terms: d.terms}
+}
+
+func (d *desk) pay(order payer.Order, want payer.Outcome) payer.Result {
+	d.t.Helper()
+	result := d.Pay(d.t.Context(), order)
+	if result.Outcome != want {
+		d.t.Fatalf("paying %s: got %s (%v), want %s", order.Name, result.Outcome, result.Err, want)
+	}
+	return result
+}
+
+func (d *desk) nameIs(name string, want payer.NameState) {
+	d.t.Helper()
+	standing, err := d.Lookup(d.t.Context(), d.terms.Signer.Account, name)
+	d.must(err)
+	if got := standing.State(); got != want {
+		d.t.Fatalf("the name %s is %s, want %s", name, got, want)
+	}
+}
+
+var routes = []payer.Route{payer.PreferNonce, payer.PreferTicket}
+
+func TestConcurrentOrdersPayEachNameOnce(t *testing.T) {
+	t.Parallel()
+	d := newDesk(t)
+	names := []string{"a", "b", "c", "d"}
+
+	var calls sync.WaitGroup
+	for _, name := range names {
+		for _, route := range slices.Repeat(routes, 2) {
+			calls.Go(func() { d.Pay(t.Context(), d.order(name, route)) })
+		}
+	}
+	calls.Wait()
+	d.solo.Forge()
+
+	for _, name := range names {
+		d.pay(d.order(name, payer.PreferNonce), payer.Paid)
+	}
+	d.solo.Forge()
+	recipient, err := d.Nodes().Account(t.Context(), d.solo.Spare, false)
+	d.must(err)
+	if want := api.Units(5 * len(names)); recipient.Balance != want {
+		t.Errorf("the recipient has %d, want %d", recipient.Balance, want)
+	}
+}
+
+func TestANameHasTheSameStatesWithEitherNonce(t *testing.T) {
+	t.Parallel()
+	for _, route := range routes {
+		d := newDesk(t)
+		tooMuch := d.order("refused", route)
+		tooMuch.Tx.Amount = 5000 * chain.UnitsPerPOS
+		d.pay(tooMuch, payer.Refused)
+		d.nameIs("refused", payer.NameUnused)
+
+		d.nameIs("rent", payer.NameUnused)
+		d.pay(d.order("rent", route), payer.Pending)
+		d.nameIs("rent", payer.NamePending)
+		d.pay(d.order("mistake", route), payer.Pending)
+		d.must(d.Cancel(t.Context(), payer.Target{Label: "mistake"}, d.terms).Err)
+		d.solo.Forge()
+
+		d.nameIs("rent", payer.NamePaid)
+		d.nameIs("mistake", payer.NameCancelled)
+		d.pay(d.order("mistake", route), payer.Cancelled)
+		if late := d.Cancel(t.Context(), payer.Target{Label: "rent"}, d.terms); late.Outcome != payer.Paid || late.Err == nil {
+			t.Errorf("a late cancellation: got %s (%v), want paid with an error", late.Outcome, late.Err)
+		}
+	}
+}
+
+func TestAProposalWaitsUntilItIsSent(t *testing.T) {
+	t.Parallel()
+	d := newDesk(t)
+	order := d.order("rent", payer.PreferTicket)
+	order.ProposeAs = "the rent"
+	proposal := d.pay(order, payer.Proposed).Proposal
+	d.must(proposal.SignAsAuthor(t.Context()))
+	d.solo.Forge()
+	d.nameIs("rent", payer.NameAwaitsApproval)
+
+	_, result := proposal.Send(t.Context())
+	d.must(result.Err)
+	d.solo.Forge()
+	d.nameIs("rent", payer.NamePaid)
+}
+
+func TestAPayrollIsPartlyPaidUntilItsLastDeal(t *testing.T) {
+	t.Parallel()
+	d := newDesk(t)
+	payDeal := func(index, rows int) {
+		order := payer.Order{Name: settlement.DealName("wages", index), Route: payer.PayrollDeal, Terms: d.terms}
+		row := chain.Part{From: d.terms.Signer.Account, To: d.solo.Spare, Amount: 5}
+		payer.SetPayments(&order.Tx, slices.Repeat([]chain.Part{row}, rows))
+		d.pay(order, payer.Pending)
+	}
+
+	payDeal(0, chain.MaxParts)
+	d.nameIs("wages", payer.NamePending)
+	d.solo.Forge()
+	d.nameIs("wages", payer.NamePartlyPaid)
+	payDeal(1, 2)
+	d.solo.Forge()
+	d.connect(payer.Outbox{None: true})
+	d.nameIs("wages", payer.NamePaid)
+}
+
+func TestOnlyATicketPaysANameWithoutAnOutbox(t *testing.T) {
+	t.Parallel()
+	d := newDesk(t)
+	d.connect(payer.Outbox{None: true})
+	d.pay(d.order("rent", payer.PreferNonce), payer.Refused)
+	d.pay(d.order("rent", payer.PreferTicket), payer.Pending)
+}

@@ -1,0 +1,149 @@
+package payer
+
+import (
+	"context"
+	"fmt"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"github.com/posnet/posnet/internal/pay/outbox"
+	"github.com/posnet/posnet/node/approval"
+	"github.com/posnet/posnet/node/chain"
+	"github.com/posnet/posnet/node/settlement"
+)
+
+// mostDeals bounds the search for the deal of a payroll in a file that carries no name. It is a million rows.
+const mostDeals = 10_000
+
+// nameOfFile returns the name whose ticket a file has, or "": the one that it carries, or else the given name or that
+// of one of its deals. confirmed reports whether the file belongs to the given name.
+func nameOfFile(file *approval.File, given string) (name string, confirmed bool) {
+	if carried := file.VerifiedName(); carried != "" {
+		payroll, _, _ := settlement.PayrollOf(carried)
+		meant := settlement.VisibleName(given)
+		return carried, given != "" && (settlement.VisibleName(carried) == meant || settlement.VisibleName(payroll) == meant)
+	}
+	if given == "" {
+		return "", false
+	}
+
+	for _, spelling := range []string{given, settlement.VisibleName(given)} {
+		candidate := spelling
+		for deal := 0; deal <= mostDeals; deal++ {
+			if settlement.IsTicketOf(file.Genesis, candidate, file.Tx.Nonce) {
+				return candidate, true
+			}
+			candidate = settlement.DealName(spelling, deal)
+		}
+	}
+	return "", false
+}
+
+// recordOfFile returns the name and account under which the outbox keeps a file. A file of the signer's account is
+// kept under its verified name. For a deal of another account, the order's name only labels the signer's approval.
+func (c *call) recordOfFile(file *approval.File, label string, confirmed bool) (outbox.Ticket, error) {
+	given, verified := c.order.Name, file.Name
+	record := outbox.Ticket{Name: given, Account: file.Tx.From}
+	if by := c.order.Signer; by != nil {
+		record.Account = by.Account
+	}
+	isOwn := record.Account == file.Tx.From
+	isUnnamed := verified == "" && file.Tx.Kind == chain.TxKeys // its ticket may be random
+
+	switch {
+	case isOwn && (given == "" || confirmed):
+		record.Name = verified
+	case given == "" || confirmed:
+	case isOwn && !isUnnamed:
+		return record, AsRefused(fmt.Errorf("nothing was signed: %s is not payment %s%s. Approving it would leave the name %s "+
+			"free to be paid again", label, given, orNamed(verified), given))
+	default:
+		c.warn("the ticket of %s is not that of the name %s%s: that name only labels your approval in this outbox",
+			label, given, orNamed(verified))
+	}
+	return record, nil
+}
+
+func orNamed(verified string) string {
+	if verified == "" {
+		return ""
+	}
+	return ", but " + verified
+}
+
+// warnOfOtherFiles points out the files that compete with a proposal for its name, and a transaction that does.
+func (p *Proposal) warnOfOtherFiles() {
+	t, tx := p.ticket, &p.File.Tx
+	if t.onChain.UsedBy != nil || settlement.CancelsTicket(tx) {
+		return
+	}
+	if pending := t.pending(); pending != nil && !sameEffect(tx, &pending.Tx) {
+		t.call.warn("transaction %s waits with the ticket of %s, and does something else: only one of the two can happen",
+			pending.Tx.ID(), t.label)
+	}
+	t.warnOfFiles(doesSameAs(tx), tx)
+}
+
+// warnOfFiles points out the files of the ticket's name that can still be sent, and do something else than isMadeBy
+// recognises. own is the transaction of the call's file, or nil.
+func (t *ticket) warnOfFiles(isMadeBy func(*chain.Tx) bool, own *chain.Tx) {
+	named := t.call.journal.standing(t.From, t.payment)
+	named.sender = t.payer
+	files := named.liveFiles()
+	for _, alias := range t.standing.aliases {
+		files = append(files, alias.liveFiles()...)
+	}
+	ownAt := slices.IndexFunc(files, func(f outbox.ApprovalFile) bool { return own != nil && f.Tx().ID() == own.ID() })
+
+	for at, file := range files {
+		other := file.Tx()
+		switch {
+		case isMadeBy(other) || settlement.CancelsTicket(other):
+		case ownAt >= 0 && at > ownAt:
+			t.call.warn("this file is superseded: %s was signed later for payment %s, and does something else. "+
+				"Only the one that is sent first is paid", file.Path, t.payment)
+		default:
+			t.call.warn("%s was signed earlier for payment %s, does something else, and can be sent until %s. Only the one "+
+				"that is sent first is paid, so tell its approvers. To withdraw both, run 'posnet tx cancel' on the name, "+
+				"and pay under a new one", file.Path, t.payment, chain.FormatUntil(other.ValidUntil))
+		}
+	}
+}
+
+// recordFile adds a proposal's file to the record of its name, and drops those that have expired.
+func (p *Proposal) recordFile() {
+	t := p.ticket
+	if settlement.CancelsTicket(&p.File.Tx) {
+		return
+	}
+
+	path, err := filepath.Abs(p.path)
+	if err != nil || strings.Contains(p.path, "://") { // a link to a desk
+		path = p.path
+	}
+	file := outbox.NewApprovalFile(path, &p.File.Tx)
+
+	t.Expired = false
+	t.Files = liveFiles(&t.Ticket, t.payer)
+	isSame := func(other outbox.ApprovalFile) bool { return other.Transaction == file.Transaction }
+	if !slices.ContainsFunc(t.Files, isSame) {
+		t.Files = append(t.Files, file)
+	}
+}
+
+// recheckAliases fails if an alias was taken since the proposal was opened, as while a person read it.
+func (p *Proposal) recheckAliases(ctx context.Context) error {
+	t := p.ticket
+	if t.payment == "" {
+		return nil
+	}
+	now, err := t.call.chainStanding(ctx, t.payer, t.payment)
+	if err != nil {
+		return Undecided(err)
+	}
+	if alias := now.takenAlias(); alias != nil {
+		return Undecided(fmt.Errorf("nothing was signed: the name of %s was just used as %q", p.path, alias.name))
+	}
+	return nil
+}

@@ -1,0 +1,203 @@
+package payer
+
+import (
+	"cmp"
+	"context"
+	"crypto/rand"
+	"errors"
+
+	"github.com/posnet/posnet/internal/pay/outbox"
+	"github.com/posnet/posnet/node/approval"
+	"github.com/posnet/posnet/node/chain"
+	"github.com/posnet/posnet/node/httpapi/api"
+	"github.com/posnet/posnet/node/httpapi/client"
+	"github.com/posnet/posnet/node/settlement"
+)
+
+// propose returns the proposal for an order.
+func propose(ctx context.Context, c *call) Result {
+	t, err := ticketForFile(ctx, c)
+	if err != nil {
+		return c.result(Named(c.order.Name), nil, err)
+	}
+	if err := c.prepare(ctx); err != nil {
+		return resultOf(nil, t.failed(err))
+	}
+
+	isMadeBy := t.matcher()
+	if used := t.onChain.UsedBy; used != nil {
+		sent, err := t.reportUsed(used, isMadeBy)
+		if err != nil {
+			return resultOf(sent, err)
+		}
+		c.warn("%s is final already, and needs no approval", t.label)
+		return proposalResult(ctx, t, sent.Tx, Paid) // so that a script's next step finds its file
+	}
+	if earlier := cmp.Or(t.pending(), t.stored()); earlier != nil && !isMadeBy(&earlier.Tx) {
+		return resultOf(nil, otherIsPending(t, &earlier.Tx))
+	}
+
+	tx, err := t.completeForFile(ctx)
+	if err != nil {
+		return resultOf(nil, t.failed(err))
+	}
+	return proposalResult(ctx, t, tx, Proposed)
+}
+
+// ticketForFile is the ticket of the order. A change of keys needs no name: its serial lets it happen only once.
+func ticketForFile(ctx context.Context, c *call) (*ticket, error) {
+	from := c.order.Tx.From
+	if c.order.Name != "" {
+		return c.readTicket(ctx, from, c.order.Name)
+	}
+	if c.order.Tx.Kind != chain.TxKeys {
+		return nil, errors.New("a proposal needs a name, so that the chain pays it once")
+	}
+	nonce, err := chain.TicketFor(c.genesis, rand.Text())
+	if err != nil {
+		return nil, err
+	}
+	return c.openTicket(ctx, outbox.Ticket{Account: from, From: from, Nonce: nonce}, c.order.ProposeAs)
+}
+
+// completeForFile returns the transaction of an order, with time and a fee for all approvals.
+func (t *ticket) completeForFile(ctx context.Context) (*chain.Tx, error) {
+	tx := t.call.order.Tx
+	tx.Nonce = t.Nonce
+	weight, err := t.call.mostWeight(ctx, &tx)
+	if err != nil {
+		return nil, err
+	}
+	if tx.Fee, err = t.call.feeOf(t.payer, weight); err != nil {
+		return nil, err
+	}
+	if least := client.Fee(t.payer, t.call.engine.genesisFee) * weight; tx.Fee < least && tx.Kind != chain.TxEnter {
+		t.call.warn("--fee is below the %s POS that all approvals can cost, and a file's fee cannot be raised",
+			chain.FormatPOS(least))
+	}
+
+	tx.ValidUntil = fileExpiry(t.payer, &tx)
+	if t.call.order.Expiry.Given {
+		if tx.ValidUntil, err = t.call.order.Expiry.limited(t.payer); err != nil {
+			return nil, err
+		}
+	}
+
+	kept, _ := t.call.journal.unfinished() // they have ordinary nonces, and only inform checks
+	return &tx, t.call.fillIn(ctx, t.payer, kept, &tx)
+}
+
+func fileExpiry(from *api.Account, tx *chain.Tx) uint64 {
+	return client.Until(from, approval.Validity(tx))
+}
+
+// proposeCancellation returns the proposal for a cancellation that several keys must approve.
+func proposeCancellation(ctx context.Context, t *ticket) Result {
+	tx, err := t.cancellationForFile(ctx, t.Nonce)
+	if err != nil {
+		return resultOf(nil, AsRefused(err))
+	}
+
+	t.Name = "" // the outbox keeps its record of the payment
+	return proposalResult(ctx, t, tx, Proposed)
+}
+
+// Cancellation returns an unsigned file that uses up the ticket of the proposal's file, even if that is used already.
+func (p *Proposal) Cancellation(ctx context.Context) (*approval.File, error) {
+	tx, err := p.ticket.cancellationForFile(ctx, p.File.Tx.Nonce)
+	if err != nil {
+		return nil, AsRefused(err)
+	}
+	file, err := approval.New(p.File.Genesis, tx)
+	if err != nil {
+		return nil, AsRefused(err)
+	}
+	return file, nil
+}
+
+// cancellationForFile returns a cancellation with time and a fee for all approvals.
+func (t *ticket) cancellationForFile(ctx context.Context, nonce uint64) (*chain.Tx, error) {
+	tx := settlement.TicketCancellation(t.From, nonce, 0, 0)
+	tx.ValidUntil = fileExpiry(t.payer, tx)
+	weight, err := t.call.mostWeight(ctx, tx)
+	if err != nil {
+		return nil, err
+	}
+	return tx, t.completeCancellation(tx, weight)
+}
+
+func proposalResult(ctx context.Context, t *ticket, tx *chain.Tx, outcome Outcome) Result {
+	file, err := approval.New(t.Genesis, tx)
+	if err != nil {
+		return resultOf(nil, t.failed(err))
+	}
+	file.Name = t.payment
+	p, err := newProposal(ctx, t, file, t.call.order.ProposeAs)
+	if err != nil {
+		return resultOf(nil, err)
+	}
+	return Result{Outcome: outcome, Proposal: p, HasVersion3: true}
+}
+
+// Open returns the proposal in the file at a path. With a name, it refuses a file that the name does not belong to.
+// That needs an outbox, which alone ties a name to the ticket of another account.
+func (e *Engine) Open(ctx context.Context, file *approval.File, path, name string, terms Terms) (*Proposal, error) {
+	if name != "" && e.box == nil {
+		return nil, Undecided(cannotKeep(e.whyNoBox))
+	}
+	c := e.newCall(Order{Name: name, Terms: terms})
+
+	var confirmed bool
+	file.Name, confirmed = nameOfFile(file, name)
+	named, err := c.recordOfFile(file, path, confirmed)
+	if err != nil {
+		return nil, err
+	}
+	if e.config.Outbox.ReadOnly {
+		named.Name = "" // nothing is signed, so a name with another nonce is no reason to refuse the file
+	}
+
+	t, err := c.ticketOfFile(ctx, file, path, named)
+	if err != nil {
+		return nil, err
+	}
+	return newProposal(ctx, t, file, path)
+}
+
+func newProposal(ctx context.Context, t *ticket, file *approval.File, path string) (*Proposal, error) {
+	t.inFile = &file.Tx
+	agreement, err := approval.ReadAgreement(ctx, t.call.nodes, &file.Tx)
+	if err != nil {
+		return nil, t.failed(err)
+	}
+	p := &Proposal{File: file, Agreement: agreement, path: path, ticket: t, signer: t.call.order.Signer}
+	if used := t.onChain.UsedBy; used != nil {
+		p.usedAt = t.call.engine.BlockTime(ctx, used.Height)
+		return p, nil
+	}
+
+	if p.overtaken, err = isOvertaken(ctx, t.call.nodes, &file.Tx); err != nil {
+		return nil, t.failed(err)
+	}
+	if err := t.call.review(ctx, &file.Tx); err != nil {
+		return nil, t.failed(err)
+	}
+	p.warnOfOtherFiles()
+	return p, nil
+}
+
+// isOvertaken reports whether a transaction is a change of keys that cannot be sent, because another one was first.
+func isOvertaken(ctx context.Context, nodes *client.Client, tx *chain.Tx) (bool, error) {
+	if tx.Kind != chain.TxKeys {
+		return false, nil
+	}
+	change, err := tx.KeysChange()
+	if err != nil {
+		return false, err
+	}
+	account, err := nodes.Account(ctx, tx.To, false)
+	if err != nil {
+		return false, err
+	}
+	return change.Serial <= account.CurrentKeys().Serial, nil
+}

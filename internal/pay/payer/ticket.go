@@ -1,0 +1,226 @@
+package payer
+
+import (
+	"context"
+	"fmt"
+
+	"github.com/posnet/posnet/internal/pay/outbox"
+	"github.com/posnet/posnet/node/approval"
+	"github.com/posnet/posnet/node/chain"
+	"github.com/posnet/posnet/node/httpapi/api"
+	"github.com/posnet/posnet/node/settlement"
+)
+
+// ticket is what is known of one ticket of an account.
+type ticket struct {
+	outbox.Ticket // as it is stored, or will be; without a name, nothing is
+	call          *call
+	standing      *Standing // when the ticket was read
+	found         NameState // its state then
+	payment       string    // the name from which the ticket is derived; "": it is not known
+	askedAs       string    // the name that the caller gave, if payment is an alias of it
+	label         string    // what messages call it
+	payer         *api.Account
+	onChain       *api.Ticket
+	inFile        *chain.Tx // the transaction of the call's file; nil: it has none
+
+	// doubt means that a transaction with the ticket may be final or become so, whatever fails now.
+	doubt bool
+	// refused means that the nodes have refused the transaction that this call sent last.
+	refused bool
+}
+
+// readTicket returns the ticket that decides a name: its own, or that of an alias. It signs nothing. An error is judged.
+func (c *call) readTicket(ctx context.Context, from chain.Address, name string) (*ticket, error) {
+	t, err := c.readOwnTicket(ctx, from, name)
+	if err != nil {
+		return nil, err
+	}
+	return t.resolve(ctx)
+}
+
+// readOwnTicket is [call.readTicket] for a caller that considers the aliases itself.
+func (c *call) readOwnTicket(ctx context.Context, from chain.Address, name string) (*ticket, error) {
+	nonce, err := chain.TicketFor(c.genesis, name)
+	if err != nil {
+		return nil, AsRefused(err)
+	}
+	t, err := c.openOwnTicket(ctx, outbox.Ticket{Name: name, Account: from, From: from, Nonce: nonce}, name)
+	if err != nil {
+		return nil, err
+	}
+	return t, t.askAliases(ctx)
+}
+
+// openTicket is [call.readTicket] for a record, whose name may be missing or only label another account's ticket.
+func (c *call) openTicket(ctx context.Context, wanted outbox.Ticket, label string) (*ticket, error) {
+	t, err := c.openOwnTicket(ctx, wanted, label)
+	if err != nil {
+		return nil, err
+	}
+	if err := t.askAliases(ctx); err != nil {
+		return nil, err
+	}
+	return t.resolve(ctx)
+}
+
+func (t *ticket) askAliases(ctx context.Context) error {
+	if err := t.call.askAliases(ctx, t.standing, t.payment); err != nil {
+		return Undecided(err)
+	}
+	return nil
+}
+
+// openOwnTicket reads what the outbox and the nodes know of one ticket. An error is judged.
+func (c *call) openOwnTicket(ctx context.Context, wanted outbox.Ticket, label string) (*ticket, error) {
+	wanted.Genesis = c.genesis
+	t := &ticket{Ticket: wanted, call: c, label: label}
+	if settlement.IsTicketOf(c.genesis, t.Name, t.Nonce) {
+		t.payment = t.Name
+	}
+	name := c.journal.standing(t.Account, t.Name)
+	if err := refuseOtherNonce(name, t); err != nil {
+		return nil, err
+	}
+	if name.record != nil {
+		t.Ticket = *name.record
+		t.KeyOnly = false // the key's own account takes part now
+	}
+
+	var err error
+	if t.payer, err = c.nodes.Account(ctx, t.From, false); err != nil {
+		return nil, Undecided(err)
+	}
+	if err := needVersion3(t.payer); err != nil {
+		return nil, AsRefused(err)
+	}
+	if t.Transaction != "" {
+		name.record = &t.Ticket // also that of a transaction which only the nodes have
+	}
+	name.sender = t.payer
+	if err := c.askChain(ctx, name, &t.Ticket); err != nil {
+		return nil, Undecided(err)
+	}
+
+	c.hasVersion3 = true
+	c.ticketRead = true
+	t.standing = name
+	t.onChain = name.onChain
+	t.found = name.State()
+	t.doubt = t.found.Taken()
+	return t, nil
+}
+
+// ticketOfFile returns the ticket that decides a file, whose name must be verified. named has the name and account under
+// which the outbox knows it, if any.
+func (c *call) ticketOfFile(ctx context.Context, file *approval.File, path string, named outbox.Ticket) (*ticket, error) {
+	if file.Genesis != c.genesis {
+		return nil, AsRefused(fmt.Errorf("%s is for chain %s, and the node at %s belongs to chain %s: name another with --node",
+			path, file.Genesis.Short(), c.nodes.Address(), c.genesis.Short()))
+	}
+
+	named.From = file.Tx.From
+	named.Nonce = file.Tx.Nonce
+	t, err := c.openOwnTicket(ctx, named, path)
+	if err != nil {
+		return nil, err
+	}
+	t.inFile = &file.Tx
+	t.payment = file.Name
+	if err := refusePaidItself(ctx, t); err != nil {
+		return nil, err
+	}
+	if err := t.askAliases(ctx); err != nil {
+		return nil, err
+	}
+	return t.resolve(ctx)
+}
+
+// stored returns the outbox's transaction, if a node may have accepted it and it has not expired.
+func (t *ticket) stored() *chain.SignedTx { return liveTransaction(&t.Ticket, t.payer) }
+
+// dropUnaccepted forgets a stored transaction that was refused or has expired, so that it is not resumed in place of
+// its successor.
+func (t *ticket) dropUnaccepted() {
+	if !t.MayHaveHappened() {
+		t.State = ""
+		t.Transaction = ""
+		t.Request = ""
+		t.SignedHere = false
+	}
+}
+
+// pending returns the transaction that waits with the ticket at the node, or nil.
+func (t *ticket) pending() *chain.SignedTx {
+	if t.onChain.Pending == nil {
+		return nil
+	}
+	return settlement.SignedOf(&t.onChain.Pending.Tx)
+}
+
+// store writes the record of a name before its transaction leaves this process.
+func (t *ticket) store() error {
+	if t.Name == "" {
+		return nil
+	}
+	release, err := t.call.journal.lockForNew((*outbox.Box).Lock)
+	if err != nil {
+		return err
+	}
+	defer release()
+	if t.call.journal.box == nil {
+		return nil
+	}
+
+	// Another call may have given the name another nonce meanwhile.
+	if err := refuseOtherNonce(t.call.journal.standing(t.Account, t.Name), t); err != nil {
+		return err
+	}
+	if t.call.implied {
+		if err := t.reserveName(); err != nil {
+			return err
+		}
+	}
+	if err := t.call.journal.box.PutTicket(&t.Ticket); err != nil {
+		return t.call.journal.unavailable(err)
+	}
+	return nil
+}
+
+// advance records the new state of the stored transaction.
+func (t *ticket) advance(next settlement.State) {
+	if t.Transaction == "" || t.State == next {
+		return
+	}
+	t.State = next
+	t.keep()
+}
+
+// finish is [ticket.advance] for a ticket whose files cannot be sent any more.
+func (t *ticket) finish(next settlement.State) {
+	hasFiles := len(t.Files) > 0
+	t.Files = nil
+	if t.Transaction != "" && t.State != next {
+		t.advance(next)
+	} else if hasFiles {
+		t.keep()
+	}
+}
+
+// keep stores the record, and only warns if that fails: the chain knows the outcome.
+func (t *ticket) keep() {
+	if err := t.store(); err != nil {
+		t.call.warn("the outcome of payment %s cannot be kept: %v", t.label, err)
+	}
+}
+
+// failed judges an error: it is a refusal only if no transaction with the ticket can be on its way.
+func (t *ticket) failed(err error) error {
+	if isJudged(err) {
+		return err
+	}
+	if t.doubt {
+		return Undecided(err)
+	}
+	return AsRefused(err)
+}

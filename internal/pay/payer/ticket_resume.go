@@ -1,0 +1,113 @@
+package payer
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+
+	"github.com/posnet/posnet/internal/pay/outbox"
+	"github.com/posnet/posnet/node/chain"
+	"github.com/posnet/posnet/node/httpapi/client"
+	"github.com/posnet/posnet/node/settlement"
+)
+
+// resumeTicket sends the stored transaction of a ticket again, and reports its outcome.
+func resumeTicket(ctx context.Context, c *call, stored *outbox.Ticket, wait bool) (*Sent, error) {
+	t, err := c.openTicket(ctx, *stored, asEntry(stored).Label())
+	if err != nil {
+		return nil, err
+	}
+	if t.Transaction == "" && !t.doubt {
+		return nil, awaitsApproval(t.label, t.standing.waitingFiles())
+	}
+	return t.resume(ctx, wait)
+}
+
+// resume reports the outcome of a ticket that is used, or sends the transaction that the outbox or a node has for it.
+func (t *ticket) resume(ctx context.Context, wait bool) (*Sent, error) {
+	signed := cmp.Or(t.Signed(), t.pending())
+	cancelling := signed != nil && settlement.IsCancellation(&signed.Tx)
+	isMadeBy := isPayment
+	if signed != nil && !cancelling {
+		isMadeBy = doesSameAs(&signed.Tx)
+	}
+
+	switch {
+	case t.onChain.UsedBy != nil:
+		return t.reportUsed(t.onChain.UsedBy, isMadeBy)
+	case signed == nil:
+		return nil, Undecided(fmt.Errorf("payment %s is not pending any more", t.label))
+	case cancelling:
+		return t.resumeCancellation(ctx, signed, wait)
+	}
+
+	if err := t.guardUnsent(ctx, &signed.Tx); err != nil {
+		return nil, err
+	}
+	if !wait { // the pass that waits follows one that does not, and must not ask the signer again
+		signed = t.raiseFee(ctx, signed)
+	}
+	return t.follow(ctx, signed, isMadeBy, wait)
+}
+
+// resumeCancellation reports the payment instead of its cancellation, once one of them is final.
+func (t *ticket) resumeCancellation(ctx context.Context, signed *chain.SignedTx, wait bool) (*Sent, error) {
+	sent, err := t.followCancellation(ctx, signed, wait)
+	if sent != nil && sent.Height > 0 {
+		return resumeTicket(ctx, t.call, &t.Ticket, false)
+	}
+	return sent, err
+}
+
+// raiseFee returns a stored payment with the order's fee or the network's minimum, if that is higher and the signer
+// suffices. Otherwise it returns the payment as it is.
+func (t *ticket) raiseFee(ctx context.Context, stored *chain.SignedTx) *chain.SignedTx {
+	if !t.mayRaise(&stored.Tx) {
+		return stored
+	}
+	tx, err := t.call.replacement(t.payer, &stored.Tx, t.label)
+	if err != nil {
+		t.call.warn("%v", err)
+	}
+	if tx == nil {
+		return stored
+	}
+
+	raised, err := t.signReplacement(ctx, tx)
+	if err != nil {
+		t.call.warn("the fee of payment %s cannot be raised: %v", t.label, err)
+		return stored
+	}
+	return raised
+}
+
+// mayRaise reports whether a transaction is a named payment of the signer's account that should still happen.
+func (t *ticket) mayRaise(tx *chain.Tx) bool {
+	by := t.call.order.Signer
+	if by == nil || by.Account != t.From || t.Name == "" || tx.Kind == chain.TxEnter {
+		return false
+	}
+	if pending := t.pending(); pending != nil && !sameEffect(tx, &pending.Tx) {
+		return false // a higher fee would displace a cancellation or a correction
+	}
+	return t.State.Pursued() && !client.Expired(t.payer, tx.ValidUntil)
+}
+
+func (t *ticket) signReplacement(ctx context.Context, tx *chain.Tx) (*chain.SignedTx, error) {
+	if pending := t.pending(); pending != nil {
+		if least := settlement.ReplacementFee(pending.Tx.Fee); tx.Fee < least {
+			return nil, fmt.Errorf("replacing the pending transaction takes at least %s POS", chain.FormatPOS(least))
+		}
+	}
+	if err := t.call.checkSuffices(ctx, t.payer, tx); err != nil {
+		return nil, err
+	}
+	if err := t.reserveNameOfKey(); err != nil {
+		return nil, err
+	}
+	raw, err := t.call.sign(ctx, tx)
+	if err != nil {
+		return nil, err
+	}
+	return chain.DecodeTx(raw)
+}

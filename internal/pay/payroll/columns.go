@@ -1,0 +1,206 @@
+package payroll
+
+import (
+	"errors"
+	"fmt"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/posnet/posnet/internal/pay/audience"
+	"github.com/posnet/posnet/node/textfile"
+)
+
+// column is a column of the file.
+type column struct {
+	number  int    // from 1
+	name    string // empty without a header
+	role    role   // empty if it is ignored
+	named   bool   // by a flag
+	doubted bool   // its values were reported
+}
+
+// String is how messages and flags name the column.
+func (c *column) String() string {
+	if c.name == "" {
+		return strconv.Itoa(c.number)
+	}
+	return textfile.Quote(c.name)
+}
+
+// layout says what the fields of a row mean.
+type layout struct {
+	columns   []*column
+	separator rune
+	width     int  // the number of fields in the header or first row, as written
+	open      bool // a row may have further columns, which are ignored
+	standard  bool // the columns need no explanation
+	audience  audience.Audience
+}
+
+func layoutOf(t *table, options *Options) (*layout, error) {
+	l := &layout{separator: t.separator, width: t.top.width, audience: options.Audience}
+	if t.hasHeader {
+		for _, name := range t.top.fields {
+			l.addColumn(name)
+		}
+	} else {
+		l.addNumbered(t.top, options)
+	}
+
+	if err := l.applyFlags(options); err != nil {
+		return nil, err
+	}
+	if err := l.recognise(); err != nil {
+		return nil, err
+	}
+	if err := l.checkComplete(options); err != nil {
+		return nil, err
+	}
+
+	isUnusual := func(c *column) bool {
+		return c.named || c.role == "" || t.hasHeader && !strings.EqualFold(c.name, string(c.role))
+	}
+	l.standard = !l.open && !slices.ContainsFunc(l.columns, isUnusual)
+	return l, nil
+}
+
+func (l *layout) addColumn(name string) {
+	l.columns = append(l.columns, &column{number: len(l.columns) + 1, name: name})
+}
+
+// addNumbered adds the columns of a file without a header, with the roles that its first row implies.
+func (l *layout) addNumbered(first record, options *Options) {
+	var implied []role
+	switch {
+	case options.columns[roleTo] != "" && options.columns[roleAmount] != "":
+		l.open = true
+	case address.MatchString(first.field(0)) && isNumber(first.field(1)) && !isNumber(first.field(2)):
+		l.open = true
+		implied = []role{roleTo, roleAmount, roleAsset}[:min(first.width, 3)]
+	default:
+		implied = roles
+	}
+
+	for len(l.columns) < len(implied) || l.open && len(l.columns) < first.width {
+		l.addColumn("")
+	}
+	for i, use := range implied {
+		if options.columns[use] == "" {
+			l.columns[i].role = use
+		}
+	}
+}
+
+func (l *layout) applyFlags(options *Options) error {
+	for _, use := range roles {
+		if name := options.columns[use]; name != "" {
+			if err := l.assign(name, use); err != nil {
+				return fmt.Errorf("--column %s: %w", use, err)
+			}
+		}
+	}
+	for _, name := range options.ignored {
+		if err := l.assign(name, ""); err != nil {
+			return fmt.Errorf("--ignore-column: %w", err)
+		}
+	}
+	return nil
+}
+
+// assign gives a role to the column with a name, or else with that number.
+func (l *layout) assign(name string, use role) error {
+	found := l.matching(func(c *column) bool { return sameName(c.name, name) })
+	if len(found) == 0 {
+		found = l.matching(func(c *column) bool { return strconv.Itoa(c.number) == name })
+	}
+
+	switch {
+	case len(found) == 0:
+		return fmt.Errorf("there is no column %s among %s", textfile.Quote(name), listColumns(l.columns))
+	case len(found) > 1:
+		return fmt.Errorf("the column %s is repeated: give its number", found[0])
+	case found[0].named:
+		return fmt.Errorf("the column %s is given twice", found[0])
+	}
+	found[0].role = use
+	found[0].named = true
+	return nil
+}
+
+// recognise gives the remaining roles to the columns with a common name for them.
+func (l *layout) recognise() error {
+	for _, use := range roles {
+		found := l.matching(func(c *column) bool { return !c.named && slices.Contains(headings[use], simplify(c.name)) })
+		if len(found) == 0 || l.column(use) != nil {
+			continue
+		}
+		if len(found) > 1 {
+			remedy := l.audience.Choose(
+				fmt.Sprintf("choose one with --column %s=NAME or its number", use),
+				"remove or rename all but one")
+			return fmt.Errorf("the column for %q is repeated, as %s: %s", use, listColumns(found), remedy)
+		}
+		found[0].role = use
+	}
+	return nil
+}
+
+func (l *layout) checkComplete(options *Options) error {
+	for _, use := range []role{roleTo, roleAmount} {
+		if l.column(use) == nil {
+			return fmt.Errorf("there is no column %q: %s", use, l.audience.Choose(
+				fmt.Sprintf("choose one of %s with --column %s=NAME", listColumns(l.columns), use),
+				fmt.Sprintf(`rename one of %s to %q, or use the headings "payee" and "amount"`, listColumns(l.columns), use)))
+		}
+	}
+	if l.column(roleAsset) == nil && len(options.symbols) > 0 {
+		return errors.New(`there is no column "asset" for --asset SYMBOL=ASSET: choose one with --column asset=NAME`)
+	}
+	if l.column(roleAsset) == nil && options.asset == "" {
+		return fmt.Errorf(`there is no column "asset": %s`,
+			l.audience.Choose("give the asset with --asset, or choose a column with --column asset=NAME", chooseAsset))
+	}
+	return l.checkMisspeltMemo()
+}
+
+func (l *layout) matching(matches func(*column) bool) []*column {
+	return slices.DeleteFunc(slices.Clone(l.columns), func(c *column) bool { return !matches(c) })
+}
+
+// column returns the one with a role, or nil.
+func (l *layout) column(use role) *column {
+	for _, c := range l.columns {
+		if c.role == use {
+			return c
+		}
+	}
+	return nil
+}
+
+// describe says which columns are used and ignored.
+func (l *layout) describe() []string {
+	if l.standard {
+		return nil
+	}
+
+	var used []string
+	for _, use := range roles {
+		if c := l.column(use); c != nil {
+			used = append(used, fmt.Sprintf("%s=%s", use, c))
+		}
+	}
+	notes := []string{"columns used: " + strings.Join(used, ", ")}
+	if ignored := l.matching(func(c *column) bool { return c.role == "" }); len(ignored) > 0 {
+		notes = append(notes, "columns ignored: "+listColumns(ignored))
+	}
+	return notes
+}
+
+func listColumns(columns []*column) string {
+	names := make([]string, len(columns))
+	for i, c := range columns {
+		names[i] = c.String()
+	}
+	return strings.Join(names, ", ")
+}

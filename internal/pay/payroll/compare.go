@@ -1,0 +1,58 @@
+package payroll
+
+import (
+	"context"
+	"fmt"
+
+	"github.com/posnet/posnet/internal/pay/payer"
+	"github.com/posnet/posnet/node/settlement"
+)
+
+// compare finds the deals that are paid, and fails if anything else was sent under the payroll's names.
+func (p *Run) compare(ctx context.Context) error {
+	for _, deal := range p.deals {
+		err := p.timed(ctx, func(ctx context.Context) error { return p.compareDeal(ctx, deal) })
+		if err != nil {
+			return err
+		}
+	}
+	return p.timed(ctx, p.checkLength)
+}
+
+// checkLength fails if the payroll has more deals on the chain than the file.
+func (p *Run) checkLength(ctx context.Context) error {
+	next := settlement.DealName(p.job.Name, len(p.deals))
+	state, err := p.job.Engine.TicketState(ctx, p.from, next)
+	if err == nil && state.Taken() {
+		return payer.AsRefused(fmt.Errorf("nothing was signed: the name %s was used for a longer file; "+
+			"use a new name only for rows that are not paid", next))
+	}
+	return err
+}
+
+func (p *Run) compareDeal(ctx context.Context, deal *Deal) error {
+	found, err := p.job.Engine.Compare(ctx, deal.order)
+	deal.pending = found.State == payer.NamePending
+	switch {
+	case err != nil:
+		return err
+	case found.Other != nil && found.Name != deal.Name:
+		return usedApart(found)
+	case found.Other != nil && deal.pending:
+		return p.differsFrom(ctx, deal, found.Other, "may still become final")
+	case found.Other != nil:
+		return p.differsFrom(ctx, deal, found.Other, "is final")
+	case found.Paid != nil:
+		deal.record(found.Paid)
+	}
+	return nil
+}
+
+// usedApart is the error of a payroll whose name was used for a single payment, or cancelled.
+func usedApart(found payer.Comparison) error {
+	if found.State == payer.NameCancelled {
+		return payer.AsRefused(fmt.Errorf("nothing was signed: the name %s was cancelled, and never pays; use a new one", found.Name))
+	}
+	return payer.AsRefused(fmt.Errorf("nothing was signed: the name %s was used for a single payment, transaction %s, which is %s; "+
+		"use a new name only for rows that are not paid", found.Name, found.Other.ID(), found.State))
+}

@@ -1,0 +1,109 @@
+package payroll
+
+import (
+	"context"
+	"fmt"
+	"slices"
+
+	"github.com/posnet/posnet/internal/pay/amounts"
+	"github.com/posnet/posnet/internal/pay/payer"
+	"github.com/posnet/posnet/node/chain"
+	"github.com/posnet/posnet/node/httpapi/api"
+	"github.com/posnet/posnet/node/settlement"
+)
+
+// Plan checks every row, and divides the rows into deals. The number of rows in a deal must never change: a later
+// release may continue a payroll.
+func Plan(ctx context.Context, job Job, rows []Row) (*Run, error) {
+	p := &Run{job: job, from: job.Terms.Signer.Account, nodes: job.Engine.Nodes()}
+	var err error
+	if p.job.Name, err = job.Engine.PayrollName(ctx, p.from, job.Name, job.Terms); err != nil {
+		return nil, err
+	}
+	if err := p.divide(ctx, rows); err != nil {
+		return nil, err
+	}
+	for i, deal := range p.deals {
+		deal.number, deal.of = i+1, len(p.deals)
+	}
+	return p, nil
+}
+
+func (p *Run) divide(ctx context.Context, rows []Row) error {
+	var wrong Errors
+	for chunk := range slices.Chunk(rows, chain.MaxParts) {
+		name := settlement.DealName(p.job.Name, len(p.deals))
+		deal := &Deal{Name: name, FirstLine: chunk[0].Line, LastLine: chunk[len(chunk)-1].Line, rows: chunk}
+		for _, row := range chunk {
+			part, err := p.addRow(ctx, row)
+			if err != nil && ctx.Err() != nil {
+				return payer.Undecided(err)
+			}
+			if err != nil {
+				wrong.Add(row.Line, err)
+			}
+			if wrong.Full() {
+				return wrong.Err()
+			}
+			deal.parts = append(deal.parts, part)
+		}
+
+		tx := chain.Tx{From: p.from, Memo: p.job.Memo}
+		payer.SetPayments(&tx, deal.parts)
+		deal.order = payer.Order{Name: name, Tx: tx, Route: payer.PayrollDeal, Terms: p.job.Terms}
+		p.deals = append(p.deals, deal)
+	}
+	return wrong.Err()
+}
+
+// addRow returns the payment of a row, and adds it to the totals.
+func (p *Run) addRow(ctx context.Context, row Row) (chain.Part, error) {
+	if err := p.checkPayer(row.From); err != nil {
+		return chain.Part{}, err
+	}
+	to, err := p.job.ReadAddress(row.To)
+	if err != nil {
+		return chain.Part{}, err
+	}
+	memo, err := chain.TextMemo(row.Memo)
+	if err != nil {
+		return chain.Part{}, fmt.Errorf("%w: save the file as CSV UTF-8", err)
+	}
+	written := amounts.WrittenPart{From: p.from, To: to, Amount: row.Amount, Asset: row.Asset, Memo: memo}
+	part, err := p.job.Assets.Part(ctx, written)
+	if err != nil {
+		return chain.Part{}, err
+	}
+	return part, p.addToTotal(ctx, part)
+}
+
+func (p *Run) checkPayer(written string) error {
+	if written == "" {
+		return nil
+	}
+	from, err := p.job.ReadAddress(written)
+	if err == nil && from != p.from {
+		remedy := p.job.Terms.Audience.Choose("; --for names another", ": correct the row, or choose another account in this form")
+		return fmt.Errorf("the row is from %s, but the paying account is %s%s", from, p.from, remedy)
+	}
+	return err
+}
+
+func (p *Run) addToTotal(ctx context.Context, part chain.Part) error {
+	asset, err := p.job.Assets.Numbered(ctx, part.Asset)
+	if err != nil {
+		return err
+	}
+	at := slices.IndexFunc(p.totals, func(t Total) bool { return t.ID == part.Asset })
+	if at < 0 {
+		at = len(p.totals)
+		p.totals = append(p.totals, Total{Asset: asset})
+	}
+
+	sum := uint64(p.totals[at].Amount) + part.Amount
+	if sum > chain.MaxSupply {
+		return fmt.Errorf("the sum exceeds the largest supply, %s", asset.Format(chain.MaxSupply))
+	}
+	p.totals[at].Amount = api.Units(sum)
+	return nil
+}

@@ -1,0 +1,118 @@
+package payroll
+
+import (
+	"regexp"
+	"slices"
+	"strings"
+	"unicode"
+
+	"github.com/posnet/posnet/internal/pay/csvtext"
+	"github.com/posnet/posnet/node/chain"
+)
+
+// role is what a column says about a payment.
+type role string
+
+const (
+	roleFrom   role = "from"
+	roleTo     role = "to"
+	roleAmount role = "amount"
+	roleAsset  role = "asset"
+	roleMemo   role = "memo"
+)
+
+// roles is in the order of a file without a header.
+var roles = []role{roleFrom, roleTo, roleAmount, roleAsset, roleMemo}
+
+// headings are the names that have only one meaning, as [simplify] writes them. A note or a description is no memo,
+// because it may be private. Adding a name changes the deals of a file that has it, which a later release may continue.
+var headings = map[role][]string{
+	roleFrom: {"from", "sender", "payer", "fromaddress", "senderaddress"},
+	roleTo: {
+		"to", "recipient", "receiver", "payee", "beneficiary", "destination", "wallet", "address",
+		"walletaddress", "toaddress", "recipientaddress", "receiveraddress", "destinationaddress",
+	},
+	roleAmount: {"amount", "paymentamount", "payoutamount"},
+	roleAsset:  {"asset", "currency", "currencycode", "token", "tokenaddress"},
+	roleMemo:   {"memo", "reference", "paymentreference", "walletaddressmemo"},
+}
+
+var (
+	// address also matches one that is mistyped.
+	address  = regexp.MustCompile(`(?i)\b` + chain.AddressPrefix + `1[a-z0-9]{20}|\.(pem|pub)\b`)
+	wordHump = regexp.MustCompile(`(\p{Ll})(\p{Lu})`)
+)
+
+// words returns those of a name such as "Net pay" or "sourceCurrency", in lower case.
+func words(name string) []string {
+	spaced := strings.ToLower(wordHump.ReplaceAllString(name, "$1 $2"))
+	return strings.FieldsFunc(spaced, func(r rune) bool { return !unicode.IsLetter(r) && !unicode.IsDigit(r) })
+}
+
+// simplify removes case, spaces and punctuation from a name.
+func simplify(name string) string { return strings.Join(words(name), "") }
+
+func sameName(a, b string) bool { return a == b || simplify(a) != "" && simplify(a) == simplify(b) }
+
+func isNumber(text string) bool {
+	_, ok := plainNumber(text)
+	return ok
+}
+
+// isAsset requires a letter, because a date such as 15.12.2026 has the form of a full name too.
+func isAsset(text string) bool {
+	_, err := chain.ParseAssetName(text)
+	return err == nil && strings.ContainsFunc(text, unicode.IsLetter)
+}
+
+// isStandardRow reports whether a record is from,to,amount,asset[,memo].
+func isStandardRow(r record) bool {
+	_, err := chain.ParseAssetName(r.field(3))
+	return err == nil && r.field(1) != "" && isNumber(r.field(2))
+}
+
+// mayBePayment reports whether a record has an account or an asset, and also something like an amount. A mistyped
+// payment must never pass as a title or a header.
+func mayBePayment(r record) bool {
+	var named, counted bool
+	for _, field := range r.fields {
+		switch {
+		case isAsset(field):
+			named = true
+		case address.MatchString(field):
+			named = true
+			counted = counted || strings.ContainsAny(field, csvtext.Separators+"\n") // a whole row in one field
+		default:
+			counted = counted || strings.ContainsFunc(field, unicode.IsDigit)
+		}
+	}
+	return named && counted
+}
+
+// hasHeading reports whether a record has a name for the column of a role.
+func (o *Options) hasHeading(r record, use role) bool {
+	return slices.ContainsFunc(r.fields, func(field string) bool {
+		chosen := o.columns[use] != "" && !isNumber(field) && sameName(field, o.columns[use])
+		return chosen || slices.Contains(headings[use], simplify(field))
+	})
+}
+
+func (o *Options) isCompleteHeader(r record) bool {
+	return o.hasHeading(r, roleTo) && o.hasHeading(r, roleAmount) && !mayBePayment(r)
+}
+
+// isPartialHeader reports whether a record has no values, and a name for the recipient or the amount.
+func (o *Options) isPartialHeader(r record) bool {
+	return o.mayBeHeader(r) && (o.hasHeading(r, roleTo) || o.hasHeading(r, roleAmount))
+}
+
+// mayBeHeader reports whether a record has several fields, and neither a number, an account nor an asset.
+func (o *Options) mayBeHeader(r record) bool {
+	isValue := func(field string) bool { return isNumber(field) || isAsset(field) || address.MatchString(field) }
+	if len(r.fields) < 2 || slices.ContainsFunc(r.fields, isValue) {
+		return false
+	}
+	hasKnownName := slices.ContainsFunc(roles, func(use role) bool { return o.hasHeading(r, use) })
+	hasDigits := strings.ContainsFunc(strings.Join(r.fields, ""), unicode.IsDigit)
+	return hasKnownName || !hasDigits
+}

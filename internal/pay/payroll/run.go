@@ -1,0 +1,173 @@
+package payroll
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/posnet/posnet/internal/pay/amounts"
+	"github.com/posnet/posnet/internal/pay/outbox"
+	"github.com/posnet/posnet/internal/pay/payer"
+	"github.com/posnet/posnet/node/chain"
+	"github.com/posnet/posnet/node/httpapi/api"
+	"github.com/posnet/posnet/node/httpapi/client"
+)
+
+// Job is a payroll to pay.
+type Job struct {
+	Name   string
+	Memo   []byte // of the rows that have none
+	Terms  payer.Terms
+	Source string // the path of the file
+
+	Engine *payer.Engine
+	Assets *amounts.Catalog
+	// ReadAddress resolves an account as a row names it.
+	ReadAddress func(written string) (chain.Address, error)
+	// Timeout limits each step, so that the length of a file does not matter.
+	Timeout time.Duration
+}
+
+// Run pays the rows of a file. It signs a deal only when all earlier ones are final and match the file. The used
+// tickets therefore have no gaps, and two versions of a file cannot be mixed, even by commands that run at the same time.
+type Run struct {
+	job    Job
+	from   chain.Address
+	nodes  *client.Client
+	deals  []*Deal
+	totals []Total
+	paidAt *api.Time // of the last deal that was final before the run
+}
+
+// Deal is up to [chain.MaxParts] consecutive rows.
+type Deal struct {
+	Name      string     `json:"name"`
+	FirstLine int        `json:"firstLine"`
+	LastLine  int        `json:"lastLine"`
+	ID        chain.Hash `json:"id,omitzero"`
+	Height    uint64     `json:"height,omitempty"`  // 0 until it is final
+	Earlier   bool       `json:"earlier,omitempty"` // it was final before this run
+
+	rows       []Row
+	parts      []chain.Part
+	order      payer.Order
+	number, of int  // its place among the deals, from 1
+	pending    bool // it was sent, and may become final
+}
+
+// Total is the sum of the rows in one asset.
+type Total struct {
+	amounts.Asset
+	Amount api.Units `json:"amount"`
+}
+
+// Result says how much of a payroll is paid.
+type Result struct {
+	Name     string `json:"name"`
+	Rows     int    `json:"rows"`
+	PaidRows int    `json:"paidRows"`
+	// PaidNow is how many of the paid rows this run has paid.
+	PaidNow int `json:"paidNow"`
+	// Earlier means that all rows were paid before this run.
+	Earlier bool `json:"earlier,omitempty"`
+	// Time is that of the last deal that was final before this run, if a node has its block.
+	Time   *api.Time `json:"time,omitempty"`
+	Totals []Total   `json:"totals"`
+	Deals  []*Deal   `json:"deals"`
+}
+
+func (d *Deal) String() string {
+	return fmt.Sprintf("deal %d of %d (lines %d to %d)", d.number, d.of, d.FirstLine, d.LastLine)
+}
+
+// Check finds the deals that are paid, and fails unless the account can pay the others. It signs nothing.
+func (p *Run) Check(ctx context.Context) error {
+	if err := p.compare(ctx); err != nil {
+		return err
+	}
+	if paid := len(p.deals) - len(p.Unpaid()); paid > 0 {
+		p.paidAt = p.job.Engine.BlockTime(ctx, p.deals[paid-1].Height)
+	}
+	return p.Stopped(p.checkFunds(ctx))
+}
+
+// Record tells the outbox how long the payroll is, so that 'posnet tx resume' knows whether it is finished.
+func (p *Run) Record() {
+	result := p.Result()
+	err := p.job.Engine.RecordPayroll(outbox.Payroll{
+		Name: p.job.Name, Account: p.from, Rows: result.Rows, Source: p.job.Source, Finished: result.PaidRows == result.Rows,
+	})
+	if err != nil && p.job.Terms.Warn != nil {
+		p.job.Terms.Warn(fmt.Sprintf("the length of the payroll cannot be kept: %v", err))
+	}
+}
+
+// Pay makes the unpaid deals final, after [Run.Check]. It calls paid after each.
+func (p *Run) Pay(ctx context.Context, paid func(*Deal)) error {
+	for _, deal := range p.Unpaid() {
+		order := deal.order
+		order.Wait = true
+		err := p.timed(ctx, func(ctx context.Context) error {
+			result := p.job.Engine.Pay(ctx, order)
+			if result.Outcome == payer.Paid {
+				deal.record(result.Sent)
+			}
+			return result.Err
+		})
+		if err != nil {
+			return p.Stopped(fmt.Errorf("%s: %w", deal, err))
+		}
+		paid(deal)
+	}
+	p.Record()
+	return nil
+}
+
+// Unpaid returns the deals that are not final, in order. Only the first may be proposed.
+func (p *Run) Unpaid() []*Deal {
+	return slices.DeleteFunc(slices.Clone(p.deals), func(d *Deal) bool { return d.Height > 0 })
+}
+
+// Order is the order that pays the deal.
+func (d *Deal) Order() payer.Order { return d.order }
+
+func (d *Deal) record(final *payer.Sent) {
+	d.ID = final.ID
+	d.Height = final.Height
+	d.Earlier = final.Earlier
+}
+
+// timed runs one step within the job's time limit.
+func (p *Run) timed(ctx context.Context, step func(context.Context) error) error {
+	limit := p.job.Timeout
+	ctx, cancel := context.WithTimeoutCause(ctx, limit, fmt.Errorf("no answer within --timeout %s", limit))
+	defer cancel()
+	return step(ctx)
+}
+
+// Stopped makes the outcome of an error unknown if rows may be paid. Any other would tell a script that nothing was.
+func (p *Run) Stopped(err error) error {
+	result := p.Result()
+	if err == nil || result.PaidRows == 0 && !p.deals[0].pending {
+		return err
+	}
+	return payer.AsUnknown(fmt.Errorf("%v; %d of %d rows are paid: leave those unchanged, and continue with the same name",
+		err, result.PaidRows, result.Rows))
+}
+
+// Result is what the run has found or made final so far.
+func (p *Run) Result() *Result {
+	result := &Result{Name: p.job.Name, Time: p.paidAt, Totals: p.totals, Deals: p.deals}
+	for _, deal := range p.deals {
+		result.Rows += len(deal.parts)
+		if deal.Height > 0 {
+			result.PaidRows += len(deal.parts)
+		}
+		if deal.Height > 0 && !deal.Earlier {
+			result.PaidNow += len(deal.parts)
+		}
+	}
+	result.Earlier = result.PaidRows == result.Rows && result.PaidNow == 0
+	return result
+}

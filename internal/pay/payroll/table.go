@@ -1,0 +1,166 @@
+package payroll
+
+import (
+	"encoding/csv"
+	"errors"
+	"fmt"
+	"io"
+	"iter"
+	"slices"
+	"strings"
+
+	"github.com/posnet/posnet/internal/pay/csvtext"
+)
+
+// maxTitles is how many lines that are not empty may precede the header.
+const maxTitles = 30
+
+// record is a row of the file that is not empty.
+type record struct {
+	line   int
+	fields []string // without outer white space, and without empty fields at the end
+	width  int      // the number of fields as written
+	end    int      // the offset of the next line
+}
+
+func (r record) field(i int) string {
+	if i < 0 || i >= len(r.fields) {
+		return ""
+	}
+	return r.fields[i]
+}
+
+// table is the part of a file that has columns.
+type table struct {
+	separator rune
+	titles    []record // the lines above the header
+	top       record   // the header, or else the first row
+	hasHeader bool
+	body      string // the rows, on their original lines
+}
+
+// findTable looks for a header with each separator. Without one, the separator is the first in the text, because an
+// address contains none.
+func findTable(text string, options *Options) (*table, error) {
+	first := ","
+	if i := strings.IndexAny(text, csvtext.Separators); i >= 0 {
+		first = text[i : i+1]
+	}
+	text = strings.TrimPrefix(text, "sep="+first) // a hint for Excel
+
+	plain := &table{separator: rune(first[0]), body: text}
+	start := firstRecords(text, plain.separator)
+	if len(start) == 0 {
+		return nil, errors.New("the file has no payments")
+	}
+	plain.top = start[0]
+	if isStandardRow(plain.top) {
+		return plain, nil
+	}
+
+	for _, find := range []func([]record) int{options.completeHeader, options.likelyHeader} {
+		for _, separator := range first + strings.Replace(csvtext.Separators, first, "", 1) {
+			start := firstRecords(text, separator)
+			if at := find(start); at >= 0 {
+				return tableBelow(text, separator, start[:at], start[at]), nil
+			}
+		}
+	}
+	if options.isPartialHeader(plain.top) { // rows that name their payees do not look like payments
+		return tableBelow(text, plain.separator, nil, plain.top), nil
+	}
+	return plain, nil
+}
+
+// completeHeader returns the index of the record that names a recipient and an amount, or -1. Of several in a row, the
+// last one counts.
+func (o *Options) completeHeader(start []record) int {
+	at := slices.IndexFunc(start, o.isCompleteHeader)
+	for at >= 0 && at+1 < len(start) && o.isCompleteHeader(start[at+1]) {
+		at++
+	}
+	return at
+}
+
+// likelyHeader returns the index of a record with unknown names above the first payment, or -1.
+func (o *Options) likelyHeader(start []record) int {
+	payment := slices.IndexFunc(start, mayBePayment)
+	if payment > 0 && len(start[payment].fields) > 1 && o.mayBeHeader(start[payment-1]) {
+		return payment - 1
+	}
+	return -1
+}
+
+func tableBelow(text string, separator rune, titles []record, header record) *table {
+	body := strings.Repeat("\n", strings.Count(text[:header.end], "\n")) + text[header.end:]
+	return &table{separator: separator, titles: titles, top: header, hasHeader: true, body: body}
+}
+
+// checkTitles refuses a line above the header that may be a payment.
+func (t *table) checkTitles(amount *column) error {
+	for _, title := range t.titles {
+		hasAmount := isNumber(withoutCurrency(title.field(amount.number - 1)))
+		if hasAmount || mayBePayment(title) {
+			return fmt.Errorf("line %d may be a payment, but is above the header in line %d: correct, move or remove it",
+				title.line, t.top.line)
+		}
+	}
+	return nil
+}
+
+func (t *table) titleLines() []int {
+	lines := make([]int, len(t.titles))
+	for i, title := range t.titles {
+		lines[i] = title.line
+	}
+	return lines
+}
+
+// firstRecords returns those among which the header must be. It tolerates the stray quotes of a title.
+func firstRecords(text string, separator rune) []record {
+	reader := csvtext.NewReader(text, separator)
+	reader.LazyQuotes = true
+
+	var first []record
+	for record, err := range records(reader) {
+		if err != nil || len(first) > maxTitles {
+			break
+		}
+		first = append(first, record)
+	}
+	return first
+}
+
+// records ends after the first error.
+func records(reader *csv.Reader) iter.Seq2[record, error] {
+	return func(yield func(record, error) bool) {
+		for {
+			fields, err := reader.Read()
+			if errors.Is(err, io.EOF) {
+				return
+			}
+			if err != nil {
+				yield(record{}, err)
+				return
+			}
+
+			line, _ := reader.FieldPos(0)
+			r := record{line: line, fields: trim(fields), width: len(fields), end: int(reader.InputOffset())}
+			if len(r.fields) > 0 && !yield(r, nil) {
+				return
+			}
+		}
+	}
+}
+
+// trim removes the white space around fields, and the empty fields at the end.
+func trim(fields []string) []string {
+	end := 0
+	for i := range fields {
+		fields[i] = strings.TrimSpace(fields[i])
+		if fields[i] != "" {
+			end = i + 1
+		}
+	}
+	return slices.Clip(fields[:end])
+}

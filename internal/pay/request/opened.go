@@ -1,0 +1,185 @@
+package request
+
+import (
+	"context"
+	"slices"
+
+	"github.com/posnet/posnet/internal/pay/amounts"
+	"github.com/posnet/posnet/internal/pay/payer"
+	"github.com/posnet/posnet/node/chain"
+	"github.com/posnet/posnet/node/httpapi/api"
+)
+
+// Opened is a request with what the chain says about it. Its methods update its state. One goroutine owns it.
+type Opened struct {
+	State
+
+	tracker *Tracker
+	request *Request   // with the approvals that count
+	copies  []*Request // all that were merged, with their spare and void approvals
+}
+
+// Request returns the request with the approvals that count.
+func (o *Opened) Request() *Request { return o.request.clone() }
+
+// Needs reports whether an account must agree to a deal whose ticket is unused.
+func (o *Opened) Needs(account chain.Address) bool {
+	return slices.ContainsFunc(o.Deals, func(d Deal) bool {
+		return slices.ContainsFunc(d.agreement, func(q chain.Quorum) bool { return q.Account == account })
+	})
+}
+
+// HasMoreThan reports whether the request has an approval that a copy lacks and needs.
+func (o *Opened) HasMoreThan(other *Request) bool {
+	if o.request.CheckCopy(other) != nil {
+		return true
+	}
+	for i, file := range o.request.files {
+		for _, m := range other.files[i].Missing(o.Deals[i].agreement) {
+			isMissed := func(a chain.Approval) bool {
+				return a.Signer().Account == m.Account && slices.Contains(m.Keys, a.Signer().Key)
+			}
+			if slices.ContainsFunc(file.Approvals, isMissed) {
+				return true
+			}
+		}
+	}
+	return false
+}
+
+// Merge adds the approvals of a copy, as far as they are needed.
+func (o *Opened) Merge(other *Request) error {
+	if err := o.request.CheckCopy(other); err != nil {
+		return err
+	}
+	o.copies = append(o.copies, other)
+	return o.mergeCopies()
+}
+
+// read asks the nodes for the state. recall returns deals that need not be read again.
+func (o *Opened) read(ctx context.Context, recall func(chain.Hash) (Deal, bool)) error {
+	t := o.tracker
+	r := &reader{
+		engine: t.engine, assets: amounts.NewCatalog(t.engine.Nodes()), recall: recall,
+		accounts: map[chain.Address]*api.Account{}, unused: map[uint64]bool{},
+	}
+	if err := t.timed(ctx, func(ctx context.Context) error { return r.readTickets(ctx, o.request) }); err != nil {
+		return payer.Undecided(err)
+	}
+
+	deals := make([]Deal, len(o.request.files))
+	for i, file := range o.request.files {
+		err := t.timed(ctx, func(ctx context.Context) (err error) {
+			deals[i], err = r.readDeal(ctx, file)
+			return err
+		})
+		if err != nil {
+			return payer.OrUndecided(err)
+		}
+		t.remember(deals[i])
+	}
+	o.Deals = deals
+	return o.mergeCopies()
+}
+
+// mergeCopies applies rule 4. A file whose ticket is used keeps the approvals of the copy that has the most.
+func (o *Opened) mergeCopies() error {
+	all := append([]*Request{o.request.clone()}, o.copies...)
+	for i, file := range o.request.files {
+		agreement := o.Deals[i].agreement
+		if agreement != nil {
+			file.Approvals = nil
+		}
+
+		for _, other := range all {
+			copied := other.files[i]
+			switch {
+			case agreement == nil && len(copied.Approvals) > len(file.Approvals):
+				file.Approvals = slices.Clone(copied.Approvals)
+			case agreement != nil && len(file.Missing(agreement)) > 0:
+				if err := file.Merge(agreement, copied); err != nil {
+					return err
+				}
+			}
+		}
+	}
+	o.update()
+	return nil
+}
+
+// update derives the state from the deals and their approvals.
+func (o *Opened) update() {
+	if o.request.name == "" {
+		o.request.name = o.request.files[0].Name // a copy or a caller may have restored it
+	}
+
+	o.State = State{Deals: slices.Clone(o.Deals), Approvals: o.approvals()}
+	for i := range o.Deals {
+		deal := &o.Deals[i]
+		o.Rows += deal.Rows
+		if deal.Status == Final {
+			o.PaidRows += deal.Rows
+		}
+		if !isUnsent(deal.Status) {
+			continue
+		}
+
+		deal.Status = Complete
+		for _, m := range o.request.files[i].Missing(deal.agreement) {
+			deal.Status = Incomplete
+			o.addMissing(m)
+		}
+	}
+
+	o.Status = o.statusOfRun()
+	if o.request.IsCancellation() {
+		o.Status = o.statusOfCancellation()
+	}
+	if o.Status != Incomplete {
+		o.Missing = nil
+	}
+}
+
+// unusedOrAll returns the indexes of the deals whose tickets are unused, or of all deals if there are none.
+func (o *Opened) unusedOrAll() []int {
+	var unused, all []int
+	for i, deal := range o.Deals {
+		all = append(all, i)
+		if deal.Height == 0 {
+			unused = append(unused, i)
+		}
+	}
+	if len(unused) == 0 {
+		return all
+	}
+	return unused
+}
+
+// approvals lists the keys whose signatures count, and then those that are void.
+func (o *Opened) approvals() []Approval {
+	approvals := []Approval{}
+	add := func(a Approval) {
+		if !slices.Contains(approvals, a) && len(approvals) < maxListed {
+			approvals = append(approvals, a)
+		}
+	}
+
+	for _, i := range o.unusedOrAll() {
+		for _, a := range o.request.files[i].Approvals {
+			add(Approval{Signer: a.Signer()})
+		}
+	}
+	for i, deal := range o.Deals {
+		for _, other := range o.copies {
+			for _, a := range other.files[i].Approvals {
+				if deal.agreement != nil && !deal.agreement.Counts(a.Signer()) {
+					add(Approval{Signer: a.Signer(), Void: true})
+				}
+			}
+		}
+	}
+	return approvals
+}
+
+// maxListed bounds the list of approvals, since any key can add a void one to a copy.
+const maxListed = 2 * chain.MaxApprovals

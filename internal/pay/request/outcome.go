@@ -1,0 +1,72 @@
+package request
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/posnet/posnet/internal/pay/audience"
+	"github.com/posnet/posnet/internal/pay/payer"
+)
+
+// Err says why the request is not final, or is nil. It is judged.
+func (o *Opened) Err() error { return o.ErrFor(audience.Terminal) }
+
+// ErrFor is [Opened.Err] for any audience.
+func (o *Opened) ErrFor(reader audience.Audience) error {
+	if o.Status == Final {
+		return nil
+	}
+	return o.Judge(o.whyNotFinal(reader))
+}
+
+func (o *Opened) whyNotFinal(reader audience.Audience) error {
+	name := cmp.Or(o.request.name, "without a name")
+	at := slices.IndexFunc(o.Deals, func(d Deal) bool { return d.Status == o.Status })
+
+	switch {
+	case o.Status == Incomplete:
+		var missing []string
+		for _, m := range o.Missing {
+			missing = append(missing, m.String())
+		}
+		return payer.AsUnknown(fmt.Errorf("the request %s waits for approvals: %s", name, strings.Join(missing, "; ")))
+	case o.IsOpen():
+		return payer.AsUnknown(fmt.Errorf("the request %s is not final yet", name))
+	case o.Status == Unknown:
+		return payer.AsUnknown(fmt.Errorf("transaction %s has used a ticket of the request %s in block %d, and no node that was "+
+			"asked still has it: ask one that keeps that block", o.Deals[at].UsedBy, name, o.Deals[at].Height))
+	case o.request.IsCancellation() && o.Status == Expired:
+		return fmt.Errorf("payment %s is not cancelled: the cancellation has expired; cancel it again", name)
+	case o.request.IsCancellation():
+		return fmt.Errorf("payment %s is final, and cannot be cancelled", name)
+	case o.Status == Expired:
+		return payer.AsFailed(fmt.Errorf("the request %s has expired: propose it again under the same name", name))
+	case o.Status == Cancelled:
+		return fmt.Errorf("payment %s was cancelled; to make what is unpaid after all, give that another name", name)
+	case o.Deals[at].Height == 0:
+		return errors.New("the request can never be sent: the account's keys have changed since it was made")
+	}
+	return fmt.Errorf("a ticket of the request %s was used for something else, in block %d: %s, "+
+		"and use a new name only for what is unpaid", name, o.Deals[at].Height, reader.LookUp(o.Deals[at].UsedBy))
+}
+
+// Judge gives an error, which must not be nil, its outcome. That is unknown if rows are or may be paid, because any other
+// would tell a script that none is.
+func (o *Opened) Judge(err error) error {
+	if o.Status == Final {
+		return payer.OrUndecided(err)
+	}
+	if o.PaidRows > 0 {
+		return payer.AsUnknown(fmt.Errorf("%v; %d of %d rows are paid", err, o.PaidRows, o.Rows))
+	}
+
+	result := o.tracker.engine.Judge(err, payer.Subject{})
+	mayBePaid := slices.ContainsFunc(o.Deals, func(d Deal) bool { return d.Status == Pending || d.contested })
+	if mayBePaid && result.Outcome != payer.Unknown {
+		return payer.AsUnknown(fmt.Errorf("%v; a transaction with a ticket of this name may still become final", err))
+	}
+	return result.Err
+}

@@ -1,0 +1,136 @@
+package request
+
+import (
+	"context"
+	"fmt"
+	"slices"
+
+	"github.com/posnet/posnet/internal/pay/amounts"
+	"github.com/posnet/posnet/internal/pay/payer"
+	"github.com/posnet/posnet/node/approval"
+	"github.com/posnet/posnet/node/chain"
+	"github.com/posnet/posnet/node/httpapi/api"
+	"github.com/posnet/posnet/node/httpapi/client"
+)
+
+// ticketsPerRequest is the most that [client.Client.Tickets] takes.
+const ticketsPerRequest = 256
+
+// reader reads the deals of one request, and asks for each account and asset once.
+type reader struct {
+	engine *payer.Engine
+	assets *amounts.Catalog
+	recall func(id chain.Hash) (Deal, bool)
+
+	accounts map[chain.Address]*api.Account
+	unused   map[uint64]bool // the sender's tickets that are known to be neither used nor pending
+}
+
+// readTickets reads the sender, and which of the tickets of the files are unused.
+func (r *reader) readTickets(ctx context.Context, request *Request) error {
+	var tickets []uint64
+	for _, file := range request.files {
+		tickets = append(tickets, ticketsOf(file)...)
+	}
+
+	for some := range slices.Chunk(tickets, ticketsPerRequest) {
+		batch, err := r.engine.Nodes().Tickets(ctx, request.Sender(), some)
+		if err != nil { // a node of release 0.4.0 has no batches, so each ticket is read
+			_, err = r.account(ctx, request.Sender())
+			return err
+		}
+
+		if r.accounts[request.Sender()] == nil { // an expiry counts only if it was read before the tickets
+			r.accounts[request.Sender()] = &batch.Account
+		}
+		for _, ticket := range batch.Unused {
+			r.unused[ticket] = true
+		}
+	}
+	return nil
+}
+
+// readDeal finds what has become of a file. Its status is [Incomplete] if only approvals decide it.
+func (r *reader) readDeal(ctx context.Context, file *approval.File) (Deal, error) {
+	tx := &file.Tx
+	deal := Deal{ID: tx.ID(), Rows: len(rowsOf(tx)), Status: Incomplete}
+	isTaken := slices.ContainsFunc(ticketsOf(file), func(ticket uint64) bool { return !r.unused[ticket] })
+	known, isKnown := r.recall(deal.ID)
+
+	var err error
+	switch {
+	case isTaken && isKnown:
+		deal = known
+	case isTaken || tx.Kind == chain.TxKeys: // another change of keys can overtake it
+		err = r.readTaken(ctx, file, &deal)
+	case client.Expired(r.accounts[tx.From], tx.ValidUntil):
+		deal.Status = Expired
+	}
+	deal.Name = file.Name
+	if err != nil || deal.Height > 0 {
+		return deal, err
+	}
+
+	deal.agreement, err = r.agreement(ctx, tx)
+	return deal, err
+}
+
+// readTaken leaves all but the usual case, a ticket that has paid the file, to the engine.
+func (r *reader) readTaken(ctx context.Context, file *approval.File, deal *Deal) error {
+	ticket, err := r.engine.Nodes().Ticket(ctx, file.Tx.From, file.Tx.Nonce, false)
+	if err != nil {
+		return err
+	}
+	if used := ticket.UsedBy; used != nil && used.Id == deal.ID && file.Tx.Kind != chain.TxIssue {
+		deal.Status = Final
+		deal.Height = used.Height
+		return nil
+	}
+
+	p, err := r.engine.Open(ctx, file, labelOf(file), "", payer.Terms{})
+	if err != nil {
+		return err
+	}
+	deal.record(p.Progress())
+	deal.contested = p.IsContested()
+	if p.IsUnreadable() {
+		deal.Status = Unknown
+	}
+	return nil
+}
+
+func (d *Deal) record(progress payer.Progress) {
+	d.Status = progress.Status
+	d.Height = progress.Height
+	d.UsedBy = progress.UsedBy
+	d.Asset = progress.Asset
+}
+
+// agreement is [approval.ReadAgreement] without repeated requests.
+func (r *reader) agreement(ctx context.Context, tx *chain.Tx) (chain.Agreement, error) {
+	issuer := func(id chain.AssetID) (chain.Address, error) {
+		asset, err := r.assets.Numbered(ctx, id)
+		return asset.Issuer, err
+	}
+	keysOf := func(address chain.Address) (chain.Keys, error) {
+		account, err := r.account(ctx, address)
+		if err != nil {
+			return chain.Keys{}, err
+		}
+		current := account.CurrentKeys()
+		return chain.Keys{Pay: uint64(current.Pay), Admin: uint64(current.Admin), Keys: current.Keys}, nil
+	}
+	return tx.Agreement(chain.Directory{Issuer: issuer, Keys: keysOf})
+}
+
+func (r *reader) account(ctx context.Context, address chain.Address) (*api.Account, error) {
+	if known := r.accounts[address]; known != nil {
+		return known, nil
+	}
+	account, err := r.engine.Nodes().Account(ctx, address, false)
+	if err != nil {
+		return nil, fmt.Errorf("read the account %s: %w", address, err)
+	}
+	r.accounts[address] = account
+	return account, nil
+}

@@ -1,0 +1,168 @@
+package request
+
+import (
+	"crypto/sha256"
+	"errors"
+	"slices"
+
+	"github.com/posnet/posnet/internal/pay/review"
+	"github.com/posnet/posnet/node/approval"
+	"github.com/posnet/posnet/node/chain"
+	"github.com/posnet/posnet/node/settlement"
+)
+
+// The limits of a request.
+const (
+	MaxFiles = 100
+	MaxRows  = MaxFiles * chain.MaxParts
+	MaxBytes = 4 << 20 // of its text
+)
+
+// Request is approval files that are approved together, and sent in order. It never changes, so goroutines may share it.
+type Request struct {
+	name  string
+	files []*approval.File
+	id    chain.Hash
+	// version2 means that the request was read in that version, and is written in it.
+	version2 bool
+}
+
+// New returns the request of files that have valid signatures. Only a single file may lack the name.
+func New(name string, files ...*approval.File) (*Request, error) {
+	r := &Request{name: name, files: cloneFiles(files)}
+	if err := r.check(); err != nil {
+		return nil, err
+	}
+
+	ids := sha256.New()
+	for i, file := range r.files {
+		file.Name = r.nameOfFile(i)
+		id := file.Tx.ID()
+		ids.Write(id[:])
+	}
+	r.id = chain.Hash(ids.Sum(nil))
+	return r, nil
+}
+
+// clone returns a request whose files may be given other approvals.
+func (r *Request) clone() *Request {
+	c := *r
+	c.files = cloneFiles(r.files)
+	return &c
+}
+
+func cloneFiles(files []*approval.File) []*approval.File {
+	clones := make([]*approval.File, len(files))
+	for i, file := range files {
+		c := *file
+		c.Approvals = slices.Clone(file.Approvals)
+		clones[i] = &c
+	}
+	return clones
+}
+
+// ID is the SHA-256 of the IDs of the transactions. Approvals do not change it.
+func (r *Request) ID() chain.Hash { return r.id }
+
+// Name is the name from which the tickets are derived, or "" if a single file has lost it.
+func (r *Request) Name() string { return r.name }
+
+// Files returns copies of the approval files, in the order in which they are sent.
+func (r *Request) Files() []*approval.File { return cloneFiles(r.files) }
+
+// Genesis is the genesis hash of the request's chain.
+func (r *Request) Genesis() chain.Hash { return r.files[0].Genesis }
+
+// Sender is the account that has the tickets, and pays the fees.
+func (r *Request) Sender() chain.Address { return r.files[0].Tx.From }
+
+// IsCancellation reports whether the request only uses up its tickets.
+func (r *Request) IsCancellation() bool { return review.IsCancellation(&r.files[0].Tx) }
+
+// Rows is the number of payments.
+func (r *Request) Rows() (rows int) {
+	for _, file := range r.files {
+		rows += len(rowsOf(&file.Tx))
+	}
+	return rows
+}
+
+func rowsOf(tx *chain.Tx) []chain.Part {
+	if review.IsCancellation(tx) {
+		return nil
+	}
+	return tx.Payments()
+}
+
+// ValidUntil is the latest expiry of the files. A time counts as later than a height.
+func (r *Request) ValidUntil() (latest uint64) {
+	for _, file := range r.files {
+		latest = max(latest, file.Tx.ValidUntil)
+	}
+	return latest
+}
+
+// Messages returns what a key signs to approve the request for an account: one message for each file.
+func (r *Request) Messages(account chain.Address) [][]byte {
+	messages := make([][]byte, len(r.files))
+	for i, file := range r.files {
+		messages[i] = chain.ApprovalMessage(file.Genesis, account, file.Tx.ID())
+	}
+	return messages
+}
+
+// ErrOtherRequest means that two requests are not copies of one.
+var ErrOtherRequest = errors.New("it holds another request")
+
+// CheckCopy returns [ErrOtherRequest] unless two requests differ at most in their approvals.
+func (r *Request) CheckCopy(other *Request) error {
+	if other.id != r.id || other.Genesis() != r.Genesis() {
+		return ErrOtherRequest
+	}
+	return nil
+}
+
+// SamePayments reports whether two requests do the same with the same tickets, whatever their fees and expiries. The
+// ticket of an alias is not the same: the chain would pay both.
+func (r *Request) SamePayments(other *Request) bool {
+	same := func(a, b *approval.File) bool {
+		return a.Tx.Nonce == b.Tx.Nonce && settlement.SamePayments(&a.Tx, &b.Tx)
+	}
+	return r.Genesis() == other.Genesis() && slices.EqualFunc(r.files, other.files, same)
+}
+
+// SharesName reports whether two requests have one sender, and a ticket in common. The tickets of aliases count too.
+func (r *Request) SharesName(other *Request) bool {
+	if r.Sender() != other.Sender() {
+		return false
+	}
+
+	own := map[uint64]bool{}
+	for _, file := range r.files {
+		for _, ticket := range ticketsOf(file) {
+			own[ticket] = true
+		}
+	}
+	return slices.ContainsFunc(other.files, func(file *approval.File) bool {
+		return slices.ContainsFunc(ticketsOf(file), func(ticket uint64) bool { return own[ticket] })
+	})
+}
+
+// Competes reports whether two requests are different versions of one name, which should not wait together. A
+// cancellation competes only with other cancellations.
+func (r *Request) Competes(other *Request) bool {
+	return r.id != other.id && r.IsCancellation() == other.IsCancellation() && r.SharesName(other)
+}
+
+// ticketsOf returns the ticket of a file, followed by those of the aliases of its name.
+func ticketsOf(file *approval.File) []uint64 {
+	tickets := []uint64{file.Tx.Nonce}
+	if file.Name == "" {
+		return tickets
+	}
+	for _, alias := range settlement.Aliases(file.Name) {
+		ticket, _ := chain.TicketFor(file.Genesis, alias) // no alias is empty
+		tickets = append(tickets, ticket)
+	}
+	return tickets
+}

@@ -1,0 +1,85 @@
+package request
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/posnet/posnet/internal/pay/payer"
+	"github.com/posnet/posnet/node/chain"
+)
+
+// maxRemembered bounds the deals that a tracker remembers. They take about 10 MiB.
+const maxRemembered = 50_000
+
+// Tracker opens requests on the chain of an engine. It is safe for concurrent use.
+type Tracker struct {
+	engine  *payer.Engine
+	timeout time.Duration
+
+	mu   sync.Mutex
+	used map[chain.Hash]Deal // by ID, those whose tickets were found used
+}
+
+// NewTracker returns a tracker. The timeout limits each step, such as sending one deal.
+func NewTracker(engine *payer.Engine, timeout time.Duration) *Tracker {
+	return &Tracker{engine: engine, timeout: timeout, used: map[chain.Hash]Deal{}}
+}
+
+// Open reads the state of a request, and merges the approvals of its copies.
+//
+// It is cheap enough for lists and loops. It asks the nodes once for all tickets, and once for each asset and each other
+// account that gives. A deal costs further requests only while it is pending, and when it is first found used.
+func (t *Tracker) Open(ctx context.Context, r *Request, copies ...*Request) (*Opened, error) {
+	if r.Genesis() != t.engine.Genesis() {
+		return nil, payer.AsRefused(fmt.Errorf("the request is for chain %s, and the nodes belong to chain %s",
+			r.Genesis().Short(), t.engine.Genesis().Short()))
+	}
+
+	all := append([]*Request{r}, copies...)
+	if named := slices.IndexFunc(all, func(c *Request) bool { return c.name != "" }); named > 0 {
+		all[0], all[named] = all[named], all[0]
+	}
+	for _, other := range all {
+		if err := r.CheckCopy(other); err != nil {
+			return nil, payer.AsRefused(err)
+		}
+	}
+
+	o := &Opened{tracker: t, request: all[0].clone(), copies: all}
+	if err := o.read(ctx, t.recall); err != nil {
+		return nil, err
+	}
+	return o, nil
+}
+
+// timed runs one step within the time limit.
+func (t *Tracker) timed(ctx context.Context, step func(context.Context) error) error {
+	ctx, cancel := context.WithTimeoutCause(ctx, t.timeout, fmt.Errorf("no answer within %s", t.timeout))
+	defer cancel()
+	return step(ctx)
+}
+
+func (t *Tracker) recall(id chain.Hash) (Deal, bool) {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	deal, ok := t.used[id]
+	return deal, ok
+}
+
+// remember keeps a deal whose ticket is used. It forgets any other, as after the chain was restored from a backup.
+func (t *Tracker) remember(deal Deal) {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	if deal.Height == 0 || deal.Status == Unknown {
+		delete(t.used, deal.ID)
+		return
+	}
+
+	if len(t.used) >= maxRemembered {
+		clear(t.used)
+	}
+	t.used[deal.ID] = deal
+}

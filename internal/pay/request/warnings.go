@@ -1,0 +1,129 @@
+package request
+
+import (
+	"context"
+	"fmt"
+	"slices"
+
+	"github.com/posnet/posnet/cmd/posnet/cli"
+	"github.com/posnet/posnet/internal/pay/amounts"
+	"github.com/posnet/posnet/internal/pay/audience"
+	"github.com/posnet/posnet/internal/pay/review"
+	"github.com/posnet/posnet/node/chain"
+	"github.com/posnet/posnet/node/httpapi/api"
+	"github.com/posnet/posnet/node/httpapi/client"
+)
+
+// warnings lists what the approvers of an open request may regret.
+func (d *Description) warnings(
+	ctx context.Context, nodes *client.Client, assets *amounts.Catalog, reader audience.Audience,
+) ([]string, error) {
+	o := d.opened
+	if !o.IsOpen() {
+		return nil, nil
+	}
+
+	var unpaid []chain.Part
+	var expiries []string
+	for _, i := range o.unusedOrAll() {
+		tx := &o.request.files[i].Tx
+		unpaid = append(unpaid, rowsOf(tx)...)
+		if until := chain.FormatUntil(tx.ValidUntil); until != chain.FormatUntil(d.ValidUntil) {
+			expiries = append(expiries, fmt.Sprintf("deal %d has another expiry: %s", i+1, until))
+		}
+	}
+
+	var warnings []string
+	var err error
+	if len(o.Deals) == 1 {
+		warnings, err = review.Warnings(ctx, nodes, assets, &o.request.files[0].Tx, reader)
+	} else {
+		warnings, err = runWarnings(ctx, nodes, assets, d.From, unpaid, reader)
+	}
+	return slices.Concat(warnings, FundsWarnings(ctx, nodes, assets, d.From, unpaid), d.repeatedRows(), expiries), err
+}
+
+// runWarnings applies [review.Warnings] to each asset of a run, not to each deal, which would repeat them 100 times. It
+// reviews the recipients of an asset other than POS in groups, up to the first that has a warning.
+func runWarnings(
+	ctx context.Context, nodes *client.Client, assets *amounts.Catalog, sender chain.Address, parts []chain.Part,
+	reader audience.Audience,
+) ([]string, error) {
+	var ids []chain.AssetID
+	byAsset := map[chain.AssetID][]chain.Part{}
+	seen := map[holding]bool{}
+	for _, p := range parts {
+		if p.Asset == chain.POS {
+			continue
+		}
+		if byAsset[p.Asset] == nil {
+			ids = append(ids, p.Asset)
+		}
+		if to := (holding{p.To, p.Asset}); !seen[to] {
+			seen[to] = true
+			byAsset[p.Asset] = append(byAsset[p.Asset], chain.Part{From: p.From, To: p.To, Asset: p.Asset, Amount: 1})
+		}
+	}
+
+	all := review.POSWarnings("run", sender, parts, reader)
+	for _, id := range ids {
+		for group := range slices.Chunk(byAsset[id], chain.MaxParts) {
+			deal := &chain.Tx{Kind: chain.TxDeal, From: sender, Payload: chain.DealPayload(group)}
+			warnings, err := review.Warnings(ctx, nodes, assets, deal, reader)
+			if err != nil {
+				return nil, err
+			}
+			all = append(all, warnings...)
+			if len(warnings) > 0 {
+				break
+			}
+		}
+	}
+	return slices.Compact(all), nil
+}
+
+// FundsWarnings has a warning for each asset of which an account has less now than it gives in some payments.
+func FundsWarnings(
+	ctx context.Context, nodes *client.Client, assets *amounts.Catalog, account chain.Address, parts []chain.Part,
+) (warnings []string) {
+	for _, debit := range chain.Debits(parts) {
+		asset, err := assets.Numbered(ctx, debit.Asset)
+		if err != nil || debit.Account != account || debit.Account == asset.Issuer {
+			continue
+		}
+
+		query := api.BalanceQuery{Accounts: []chain.Address{debit.Account}, Assets: []string{asset.Name}}
+		page, err := cli.TryingOnce(nodes).Balances(ctx, query)
+		if err != nil || len(page.Balances) != 1 {
+			continue // the chain checks it when the payments are sent
+		}
+		if has := uint64(max(page.Balances[0].Amount, 0)); has < debit.Amount {
+			warnings = append(warnings, fmt.Sprintf("the account %s has only %s now, and is to give %s",
+				debit.Account, asset.Format(has), asset.Format(debit.Amount)))
+		}
+	}
+	return warnings
+}
+
+// repeatedRows warns of unpaid rows that equal an earlier row.
+func (d *Description) repeatedRows() []string {
+	var repeats []Row
+	first := map[review.Part]int{}
+	for _, row := range d.Payments {
+		switch {
+		case first[row.Part] == 0:
+			first[row.Part] = row.Number
+		case !row.Paid:
+			repeats = append(repeats, row)
+		}
+	}
+	if len(repeats) == 0 {
+		return nil
+	}
+
+	warning := fmt.Sprintf("row %d has the same recipient, amount and memo as row %d", repeats[0].Number, first[repeats[0].Part])
+	if len(repeats) > 1 {
+		warning += fmt.Sprintf(", and %d rows in all repeat an earlier one", len(repeats))
+	}
+	return []string{warning + ": each is a separate payment"}
+}

@@ -1,0 +1,93 @@
+package review
+
+import (
+	"context"
+	"fmt"
+	"io"
+	"strconv"
+
+	"github.com/posnet/posnet/cmd/posnet/cli"
+	"github.com/posnet/posnet/internal/pay/addressbook"
+	"github.com/posnet/posnet/internal/pay/amounts"
+	"github.com/posnet/posnet/node/chain"
+	"github.com/posnet/posnet/node/httpapi/api"
+	"github.com/posnet/posnet/node/httpapi/client"
+	"github.com/posnet/posnet/node/settlement"
+)
+
+// Transaction is all that a signature agrees to.
+type Transaction struct {
+	ID         chain.Hash    `json:"id"`
+	From       chain.Address `json:"from"`
+	To         chain.Address `json:"to,omitzero"`
+	Amount     api.Units     `json:"amount,omitempty"`
+	Nonce      uint64        `json:"nonce"`
+	Fee        api.Units     `json:"fee"`
+	ValidUntil uint64        `json:"validUntil"`
+	Memo
+	*Effect
+	Parties
+	// Does describes, in words, a transaction about validators or rules, and a cancellation.
+	Does []string `json:"does,omitempty"`
+	// Cancellation means that the transaction only uses up its ticket.
+	Cancellation bool `json:"cancellation,omitempty"`
+}
+
+// IsCancellation reports whether a transaction does nothing but use up its ticket. One with a memo may be a notarisation.
+func IsCancellation(tx *chain.Tx) bool {
+	return settlement.CancelsTicket(tx) && chain.IsTicket(tx.Nonce) && tx.Amount == 1 && len(tx.Memo) == 0
+}
+
+// Of describes a checked transaction. book may be nil.
+func Of(
+	ctx context.Context, nodes *client.Client, catalog *amounts.Catalog, book *addressbook.Book, tx *chain.Tx,
+) (*Transaction, error) {
+	effect, err := EffectOf(ctx, catalog, tx)
+	if err != nil {
+		return nil, err
+	}
+	does, err := inWords(ctx, nodes, book, tx)
+	if err != nil {
+		return nil, err
+	}
+
+	return &Transaction{
+		ID: tx.ID(), From: tx.From, To: tx.To, Amount: api.Units(tx.Amount), Nonce: tx.Nonce, Fee: api.Units(tx.Fee),
+		ValidUntil: tx.ValidUntil, Memo: memoOf(tx.Memo), Effect: effect, Does: does, Cancellation: IsCancellation(tx),
+		Parties: PartiesOf(book, tx),
+	}, nil
+}
+
+// Show writes rows of a table with two columns.
+func (t *Transaction) Show(w io.Writer) {
+	cli.Row(w, "transaction", t.ID)
+	if t.Cancellation {
+		cli.Row(w, "kind", "cancellation")
+	} else {
+		cli.Row(w, "kind", t.Kind)
+	}
+	cli.Row(w, "from", t.Label(t.From))
+	if t.Amount > 0 && !t.Cancellation {
+		cli.Row(w, "to", t.Recipient(t.Kind, t.From, t.To))
+		cli.Row(w, "amount", cli.POS(t.Amount))
+	}
+	cli.Rows(w, "effect", t.Does...)
+	t.Effect.Show(w, t.Parties)
+	t.showAssets(w, t.Parties)
+
+	if t.Text != "" {
+		cli.Row(w, "memo", strconv.Quote(t.Text))
+	}
+	cli.Row(w, "fee", fmt.Sprintf("%s, paid by %s", cli.POS(t.Fee), t.Label(t.From)))
+	cli.Row(w, NonceLabel(t.Nonce), t.Nonce)
+	cli.Row(w, "valid until", chain.FormatUntil(t.ValidUntil))
+	t.ShowUnknown(w) // last, so that it is still on the screen when a person is asked
+}
+
+// NonceLabel is what a table calls a nonce.
+func NonceLabel(nonce uint64) string {
+	if chain.IsTicket(nonce) {
+		return "ticket"
+	}
+	return "nonce"
+}

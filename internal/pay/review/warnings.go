@@ -1,0 +1,74 @@
+package review
+
+import (
+	"context"
+	"fmt"
+
+	"github.com/posnet/posnet/internal/pay/amounts"
+	"github.com/posnet/posnet/internal/pay/audience"
+	"github.com/posnet/posnet/node/chain"
+	"github.com/posnet/posnet/node/httpapi/client"
+)
+
+// Warnings lists what the signers of a checked transaction may regret.
+func Warnings(
+	ctx context.Context, nodes *client.Client, catalog *amounts.Catalog, tx *chain.Tx, reader audience.Audience,
+) ([]string, error) {
+	switch tx.Kind {
+	case chain.TxDeal:
+		return append(POSWarnings("deal", tx.From, tx.Payments(), reader), lookalikeWarnings(ctx, nodes, catalog, tx)...), nil
+	case chain.TxKeys:
+		return keysWarnings(ctx, nodes, tx, reader)
+	}
+	return nil, nil
+}
+
+// POSWarnings warns of POS for accounts that do not approve, and so may not expect a deal. subject is what the warning
+// calls the payments.
+func POSWarnings(subject string, sender chain.Address, parts []chain.Part, reader audience.Audience) []string {
+	skipped := map[chain.Address]bool{sender: true}
+	for _, p := range parts {
+		skipped[p.From] = true
+	}
+
+	var unaware []chain.Address
+	for _, p := range parts {
+		if p.Asset == chain.POS && !skipped[p.To] {
+			skipped[p.To] = true
+			unaware = append(unaware, p.To)
+		}
+	}
+	if len(unaware) == 0 {
+		return nil
+	}
+
+	remedy := reader.Choose("pay it with 'posnet tx transfer'", "enter its payment under Pay")
+	return []string{fmt.Sprintf("this %s pays POS to %s, who need not approve it. A shop that was written before protocol "+
+		"version 3 does not notice POS from a deal: %s", subject, firstOf(unaware, 1), remedy)}
+}
+
+func keysWarnings(ctx context.Context, nodes *client.Client, tx *chain.Tx, reader audience.Audience) ([]string, error) {
+	change, err := tx.KeysChange()
+	if err != nil {
+		return nil, err
+	}
+	account, err := nodes.Account(ctx, tx.To, false)
+	if err != nil {
+		return nil, err
+	}
+
+	var warnings []string
+	keys := change.Keys
+	if keys.Admin == uint64(len(keys.Keys)) {
+		remedy := reader.Choose("List more keys than --admin needs", "Ask for a change that lists a spare key")
+		warnings = append(warnings, "one lost key would be final: every key is needed to change the keys again. "+remedy)
+	}
+
+	ownKeySuffices := keys.Pay == 1 && keys.Has(tx.To)
+	if account.Stake.Bonded > 0 && !ownKeySuffices {
+		needed := reader.Choose("--need 1 and that key listed", "that key to suffice")
+		warnings = append(warnings, fmt.Sprintf("%s has stake, and its own key alone will not sign for it any more. "+
+			"If it is the treasury of a PoSNetwork, the operator needs %s", tx.To, needed))
+	}
+	return warnings, nil
+}
