@@ -141,7 +141,7 @@ func (p *process) newAPI() (*httpapi.Server, error) {
 		options.Tokens = &p.live.apiTokens
 	}
 	if certificate := p.live.certificate; certificate != nil {
-		options.Certificate = certificate.current.Load
+		options.Certificate = certificate.pair.Get
 		options.PlainHTTP = func() httpapi.PlainHTTP { return *p.live.plainHTTP.Load() }
 		options.TLSFailures = p.metrics.WatchCertificate(certificate.expiry)
 	}

@@ -1,15 +1,16 @@
 package connection
 
 import (
+	"bytes"
 	"errors"
 	"fmt"
 	"io/fs"
 	"os"
 	"path/filepath"
-	"strings"
 	"sync"
 	"time"
 
+	"github.com/posnet/posnet/internal/service/livefile"
 	"github.com/posnet/posnet/node/textfile"
 )
 
@@ -18,55 +19,36 @@ const maxAge = 5 * time.Second
 
 var errEmpty = errors.New("the file is empty")
 
-// changingFile keeps the last valid content of a file, which may be missing or half written while it is replaced.
+// changingFile is a setting in a file that may be replaced while the program runs.
 type changingFile struct {
-	path     string
-	maxBytes int
-	parse    func(text string) (string, error) // returns the value of a valid text, which is not empty
+	path  string
+	value *livefile.Value[string] // "" until the file has been valid
+}
 
-	mu     sync.Mutex
-	text   string // the last valid one
-	value  string
-	err    error // why there is no value
-	readAt time.Time
+// newChangingFile reads nothing yet. parse gets a text that is not empty, and returns a value that is not.
+func newChangingFile(path string, maxBytes int, parse func(text string) (string, error)) *changingFile {
+	read := func() ([]byte, error) { return readText(path, maxBytes) }
+	parseFile := func(contents [][]byte) (string, error) {
+		if len(contents[0]) == 0 {
+			return "", fmt.Errorf("%s: %w", path, errEmpty)
+		}
+		value, err := parse(string(contents[0]))
+		if err != nil {
+			return "", fmt.Errorf("%s: %w", path, err)
+		}
+		return value, nil
+	}
+	return &changingFile{path: path, value: livefile.New(parseFile, read)}
 }
 
 // get returns the last valid value, or why there has been none. It reads the file first if that was last done at least
 // age ago.
 func (f *changingFile) get(age time.Duration) (string, error) {
-	f.mu.Lock()
-	defer f.mu.Unlock()
-
-	if !f.readAt.IsZero() && time.Since(f.readAt) < age {
-		return f.value, f.err
+	result := f.value.ReloadAfter(age)
+	if result.Value == "" {
+		return "", result.Err
 	}
-
-	value, err := f.read()
-	f.readAt = time.Now()
-	if err == nil || f.value == "" {
-		f.value, f.err = value, err
-	}
-	return f.value, f.err
-}
-
-func (f *changingFile) read() (string, error) {
-	text, err := readText(f.path, f.maxBytes)
-	if err != nil {
-		return "", err
-	}
-	if text == "" {
-		return "", fmt.Errorf("%s: %w", f.path, errEmpty)
-	}
-	if text == f.text {
-		return f.value, nil // a bundle of authorities takes long to parse
-	}
-
-	value, err := f.parse(text)
-	if err != nil {
-		return "", fmt.Errorf("%s: %w", f.path, err)
-	}
-	f.text = text
-	return value, nil
+	return result.Value, nil
 }
 
 // isUnset reports whether an error means that a file is missing or empty, which sets nothing.
@@ -81,13 +63,13 @@ func absolute(path string) string {
 }
 
 // readText returns the text of a file without the white space around it.
-func readText(path string, maxBytes int) (string, error) {
+func readText(path string, maxBytes int) ([]byte, error) {
 	read := textfile.Read
 	if textfile.IsPipe(path) {
 		read = pipes.read
 	}
 	text, err := read(path, maxBytes)
-	return strings.TrimSpace(string(text)), err
+	return bytes.TrimSpace(text), err
 }
 
 // pipes serves all clients of the process: a second read of a pipe would block, or find nothing.

@@ -126,7 +126,7 @@ func (s *Settings) readSetting(name string) (string, error) {
 	if errors.Is(err, fs.ErrNotExist) {
 		return "", nil
 	}
-	return text, err
+	return string(text), err
 }
 
 // splitNodes returns the URLs of a list that has commas or line ends between them.

@@ -58,7 +58,7 @@ func tokenOfVariable(text string) *Token {
 }
 
 func tokenOfFile(origin, path string) *Token {
-	file := &changingFile{path: path, maxBytes: tokenfile.MaxBytes, parse: firstToken}
+	file := newChangingFile(path, tokenfile.MaxBytes, firstToken)
 	return &Token{origin: origin, file: file, isPipe: textfile.IsPipe(path)}
 }
 

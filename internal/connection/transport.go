@@ -40,7 +40,7 @@ func NewTransport(file string, build BuildTransport) (*Transport, error) {
 func newTransport(file string, build BuildTransport) *Transport {
 	t := &Transport{build: build}
 	if file != "" {
-		t.file = &changingFile{path: absolute(file), maxBytes: maxAuthoritiesBytes, parse: checkAuthorities}
+		t.file = newChangingFile(absolute(file), maxAuthoritiesBytes, checkAuthorities)
 	}
 	return t
 }

@@ -1,48 +1,90 @@
 package livefile_test
 
 import (
-	"bytes"
-	"log/slog"
+	"errors"
+	"io/fs"
 	"os"
 	"path/filepath"
 	"strconv"
-	"strings"
 	"testing"
+	"time"
 
 	"github.com/posnet/posnet/internal/service/livefile"
 )
 
-func TestAValueFollowsItsFileAndOutlastsAFault(t *testing.T) {
-	t.Parallel()
-	path := filepath.Join(t.TempDir(), "number")
-	var log bytes.Buffer
-	parsed := 0
-	source := livefile.Source[int]{Paths: []string{path}, MaxBytes: 4, Log: slog.New(slog.NewTextHandler(&log, nil))}
-	source.Parse = func(contents [][]byte) (int, error) {
-		parsed++
-		return strconv.Atoi(string(contents[0]))
+func write(t *testing.T, path string, content []byte) string {
+	t.Helper()
+	if err := os.WriteFile(path, content, 0o600); err != nil {
+		t.Fatal(err)
 	}
-	if _, err := livefile.Load(source); err == nil {
-		t.Fatal("a missing file is accepted at the start")
-	}
+	return path
+}
 
-	os.WriteFile(path, []byte("1"), 0o600)
-	value, err := livefile.Load(source)
+func parseNumber(contents [][]byte) (int, error) { return strconv.Atoi(string(contents[0])) }
+
+func TestAValueFollowsItsFileAndOutlastsAnError(t *testing.T) {
+	t.Parallel()
+	path := write(t, filepath.Join(t.TempDir(), "number"), []byte("1"))
+	parsed := 0
+	parse := func(contents [][]byte) (int, error) {
+		parsed++
+		return parseNumber(contents)
+	}
+	value, err := livefile.Load(parse, livefile.Bytes(path, 4))
 	if err != nil {
 		t.Fatal(err)
 	}
-	for _, step := range []struct {
+
+	type outcome struct {
+		value                       int
+		changed, failed, errChanged bool
+	}
+	for i, step := range []struct {
 		content string
-		want    int
-		isValid bool
-	}{{"1", 1, true}, {"2", 2, true}, {"x", 2, false}, {"x", 2, false}, {"12345", 2, false}, {"3", 3, true}} {
-		os.WriteFile(path, []byte(step.content), 0o600)
-		if got, err := value.Current(); got != step.want || (err == nil) != step.isValid {
-			t.Errorf("%q gives %d, %v", step.content, got, err)
+		want    outcome
+	}{
+		{"1", outcome{value: 1}},
+		{"2", outcome{value: 2, changed: true}},
+		{"x", outcome{value: 2, failed: true, errChanged: true}},
+		{"x", outcome{value: 2, failed: true}},
+		{"12345", outcome{value: 2, failed: true, errChanged: true}},
+		{"2", outcome{value: 2, errChanged: true}},
+		{"3", outcome{value: 3, changed: true}},
+	} {
+		write(t, path, []byte(step.content))
+		r := value.Reload()
+		if got := (outcome{r.Value, r.Changed, r.Err != nil, r.ErrChanged}); got != step.want || value.Get() != r.Value {
+			t.Errorf("step %d, %q: got %+v and then %d, want %+v", i+1, step.content, got, value.Get(), step.want)
 		}
 	}
+	if parsed != 5 {
+		t.Errorf("the file was parsed %d times, want 5", parsed)
+	}
+}
 
-	if warnings := strings.Count(log.String(), "level=WARN"); parsed != 4 || warnings != 2 {
-		t.Errorf("the file was parsed %d times, want 4; the log should have 2 warnings:\n%s", parsed, &log)
+func TestLoadSaysWhichFileItCannotRead(t *testing.T) {
+	t.Parallel()
+	path := write(t, filepath.Join(t.TempDir(), "number"), []byte("1"))
+
+	_, err := livefile.Load(parseNumber, livefile.Text(path, 4), livefile.Text(path+".missing", 4))
+	if unread, ok := errors.AsType[*livefile.ReadError](err); !ok || unread.Index != 1 || !errors.Is(err, fs.ErrNotExist) {
+		t.Errorf("got %#v, want that the second file is missing", err)
+	}
+}
+
+func TestARecentResultIsNotReadAgain(t *testing.T) {
+	t.Parallel()
+	path := filepath.Join(t.TempDir(), "number")
+	value := livefile.New(parseNumber, livefile.Text(path, 4))
+	if r := value.ReloadAfter(time.Hour); !errors.Is(r.Err, fs.ErrNotExist) {
+		t.Fatalf("the first reload gives %+v, want that the file is missing", r)
+	}
+
+	write(t, path, []byte("1"))
+	if r := value.ReloadAfter(time.Hour); r.Err == nil || r.ErrChanged {
+		t.Errorf("within the age: %+v, want the same error", r)
+	}
+	if r := value.Reload(); r.Value != 1 || r.Err != nil {
+		t.Errorf("after a reload: %+v, want 1", r)
 	}
 }

@@ -121,6 +121,20 @@ func TestANewcomerGetsATokenThatOutlastsARestart(t *testing.T) {
 	}
 }
 
+func TestADeskServesACertificateWithAByteOrderMark(t *testing.T) {
+	t.Parallel()
+	_, node, _ := clitest.Served(t)
+	dir, issued := t.TempDir(), tlstest.New(t, tlstest.Options{})
+	tokens := write(t, filepath.Join(dir, "tokens"), []byte(token))
+	cert := write(t, filepath.Join(dir, "tls.crt"), append([]byte("\ufeff"), issued.Chain...))
+	key := write(t, filepath.Join(dir, "tls.key"), append([]byte("\ufeff"), issued.Key...))
+
+	r := start(t, "--node", node, "--accounts", account, "--data-dir", dir, "--token-file", tokens,
+		"--tls-cert-file", cert, "--tls-key-file", key)
+	r.client.Transport = &http.Transport{TLSClientConfig: issued.Client()}
+	r.answers(strings.Replace(r.public, "http", "https", 1)+"/api/requests", token, 200, "requests")
+}
+
 func TestADeskFollowsItsTokensAndItsCertificate(t *testing.T) {
 	t.Parallel()
 	_, node, _ := clitest.Served(t)
@@ -145,8 +159,12 @@ func TestADeskFollowsItsTokensAndItsCertificate(t *testing.T) {
 	must(t, os.Remove(tokens))
 	r.answers(list, "another-"+token, 401, "")
 
-	if stdout, log := r.stop(); strings.Contains(stdout+log, token) {
+	stdout, log := r.stop()
+	if strings.Contains(stdout+log, token) {
 		t.Errorf("the output has a token:\n%s%s", stdout, log)
+	}
+	if !strings.Contains(log, "file read again") || strings.Count(log, "a file has become invalid") != 1 {
+		t.Errorf("the log should have the change of the tokens, and their removal once:\n%s", log)
 	}
 }
 

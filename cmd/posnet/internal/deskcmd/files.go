@@ -17,9 +17,6 @@ import (
 	"github.com/posnet/posnet/node/tokenfile"
 )
 
-// maxCertificateBytes is the size limit of a certificate with its chain, and of its key.
-const maxCertificateBytes = 64 << 10
-
 // ownTokenFile returns the token file in a data directory, which it creates with one token if it is missing. After a
 // crash the file is complete or missing.
 func ownTokenFile(dataDir string) (string, error) {
@@ -46,15 +43,13 @@ func loadTokens(path string, log *slog.Logger) (func() server.Tokens, error) {
 		}
 		return server.NewTokens(list...), nil
 	}
-	file, err := livefile.Load(livefile.Source[server.Tokens]{
-		Flag: "--token-file", Paths: []string{path}, MaxBytes: 2 * tokenfile.MaxBytes, Parse: parse, Log: log, // UTF-16 doubles it
-	})
+	file, err := livefile.Load(parse, livefile.Bytes(path, 2*tokenfile.MaxBytes)) // UTF-16 doubles it
 	if err != nil {
 		return nil, fmt.Errorf("--token-file: %w", err)
 	}
 
 	return func() server.Tokens {
-		if tokens, err := file.Current(); err == nil {
+		if tokens, err := reload(file, "--token-file", log); err == nil {
 			return tokens
 		}
 		return nil
@@ -68,28 +63,36 @@ func loadBook(path string, log *slog.Logger) (func() (*addressbook.Book, error),
 	}
 
 	parse := func(contents [][]byte) (*addressbook.Book, error) { return addressbook.Parse(contents[0]) }
-	file, err := livefile.Load(livefile.Source[*addressbook.Book]{
-		Flag: "--address-book", Paths: []string{path}, MaxBytes: addressbook.MaxBytes, Parse: parse, Log: log,
-	})
+	file, err := livefile.Load(parse, livefile.Bytes(path, addressbook.MaxBytes))
 	if err != nil {
 		return nil, fmt.Errorf("--address-book: %w", err)
 	}
-	return file.Current, nil
+	return func() (*addressbook.Book, error) { return reload(file, "--address-book", log) }, nil
 }
 
 // loadCertificate follows a certificate. While its files are not a pair, as during a renewal, the previous one stays.
 func loadCertificate(certFile, keyFile string, log *slog.Logger) (*tls.Config, error) {
-	parse := func(contents [][]byte) (tls.Certificate, error) { return tls.X509KeyPair(contents[0], contents[1]) }
-	files, err := livefile.Load(livefile.Source[tls.Certificate]{
-		Flag: "--tls-cert-file", Paths: []string{certFile, keyFile}, MaxBytes: maxCertificateBytes, Parse: parse, Log: log,
-	})
+	files, err := livefile.LoadCertificate(certFile, keyFile)
 	if err != nil {
 		return nil, fmt.Errorf("--tls-cert-file and --tls-key-file: %w", err)
 	}
 
 	current := func(*tls.ClientHelloInfo) (*tls.Certificate, error) {
-		certificate, _ := files.Current() // it has logged the fault
-		return &certificate, nil
+		certificate, _ := reload(files, "--tls-cert-file", log) // it has logged the error
+		return certificate, nil
 	}
 	return &tls.Config{MinVersion: tls.VersionTLS12, GetCertificate: current}, nil
+}
+
+// reload reads the files of a flag at each use, so that a change has its effect at once. It returns the last valid value,
+// and an error if the files are unusable now. It logs each change once.
+func reload[T any](files *livefile.Value[T], flag string, log *slog.Logger) (T, error) {
+	result := files.Reload()
+	switch {
+	case result.Err != nil && result.ErrChanged:
+		log.Warn("a file has become invalid", "flag", flag, "error", result.Err)
+	case result.Changed || result.ErrChanged:
+		log.Info("file read again", "flag", flag)
+	}
+	return result.Value, result.Err
 }

@@ -7,6 +7,8 @@ import (
 	"fmt"
 	"net/http"
 	"time"
+
+	"github.com/posnet/posnet/internal/service/livefile"
 )
 
 // maxAuthoritiesBytes leaves room for a bundle of all public authorities.
@@ -36,31 +38,34 @@ func (w *webhook) trust(path string) error {
 		return errors.New("--post-ca-file needs a --post URL that begins with https://")
 	}
 
-	authorities, err := watch(path, maxAuthoritiesBytes, parseAuthorities)
+	parse := func(contents [][]byte) (*x509.CertPool, error) { return parseAuthorities(path, contents[0]) }
+	authorities, err := livefile.Load(parse, livefile.Text(path, maxAuthoritiesBytes))
 	if err != nil {
 		return fmt.Errorf("--post-ca-file: %w", err)
 	}
 	w.authorities = authorities
-	w.http.Transport = newTransport(authorities.value)
+	w.http.Transport = newTransport(authorities.Get())
 	return nil
 }
 
 // refresh reads the secrets and the authorities again. That costs much less than a request.
 func (w *webhook) refresh() {
-	changed, err := w.secrets.refresh()
-	if changed || err != nil {
-		w.reloaded("--secret-file", err)
-	}
+	reload(w.secrets, "--secret-file", w.reloaded)
 	if w.authorities == nil {
 		return
 	}
 
-	changed, err = w.authorities.refresh()
-	if changed || err != nil {
-		w.reloaded("--post-ca-file", err)
-	}
-	if changed {
+	if authorities := reload(w.authorities, "--post-ca-file", w.reloaded); authorities.Changed {
 		w.close()
-		w.http.Transport = newTransport(w.authorities.value)
+		w.http.Transport = newTransport(authorities.Value)
 	}
+}
+
+// reload reads the file of a flag again, and reports a change or a new error.
+func reload[T any](file *livefile.Value[T], flag string, report func(flag string, err error)) livefile.Result[T] {
+	result := file.Reload()
+	if result.Changed || result.Err != nil && result.ErrChanged {
+		report(flag, result.Err)
+	}
+	return result
 }

@@ -13,6 +13,7 @@ import (
 	"strconv"
 	"time"
 
+	"github.com/posnet/posnet/internal/service/livefile"
 	"github.com/posnet/posnet/node/httpapi/api"
 	"github.com/posnet/posnet/node/pause"
 	"github.com/posnet/posnet/node/telemetry"
@@ -37,8 +38,8 @@ type webhook struct {
 	http    *http.Client
 	pause   func(context.Context, time.Duration) bool
 
-	secrets     *watched[secrets]
-	authorities *watched[*x509.CertPool] // nil: those of the system
+	secrets     *livefile.Value[secrets]
+	authorities *livefile.Value[*x509.CertPool] // nil: those of the system
 
 	warn     func(text string)            // describes each failed request
 	refused  func(id string, err error)   // records it
@@ -124,7 +125,7 @@ func (w *webhook) post(ctx context.Context, id string, body []byte) error {
 	request.Header.Set("User-Agent", "posnet/"+telemetry.Build().Version)
 	request.Header.Set("Webhook-Id", id)
 	request.Header.Set("Webhook-Timestamp", timestamp)
-	request.Header.Set("Webhook-Signature", w.secrets.value.sign(id, timestamp, body))
+	request.Header.Set("Webhook-Signature", w.secrets.Get().sign(id, timestamp, body))
 
 	response, err := w.http.Do(request)
 	if err != nil {
