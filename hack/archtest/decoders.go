@@ -195,7 +195,7 @@ var Properties = map[string]string{
 // NoDecoders are functions that are named like decoders and read nothing from
 // outside, or nothing that a decoder of the list has not read.
 var NoDecoders = map[string]string{
-	"internal/pay/cosign.ReadWithCopies": "passes files to approval.Parse",
+	"cmd/posnet/internal/cosign.ReadWithCopies": "passes files to approval.Parse",
 
 	"internal/desk/store.Store.ReadCopy": "checks the digest of a file, and returns it undecoded",
 

@@ -2,7 +2,6 @@ package web
 
 import (
 	"slices"
-	"strings"
 
 	"github.com/posnet/posnet/internal/pay/addressbook"
 	"github.com/posnet/posnet/internal/pay/amounts"
@@ -179,16 +178,12 @@ func newKeysOf(change *review.Keys, book *addressbook.Book) *newKeys {
 
 // linesOf has the terminal's words, so that the page leaves out no field of any kind of transaction.
 func linesOf(t *review.Transaction) (lines []line) {
-	var table strings.Builder
-	t.Show(&table)
-
-	for text := range strings.Lines(table.String()) {
-		label, value, _ := strings.Cut(strings.TrimSuffix(text, "\n"), "\t") // Show escapes both in its cells
-		if label != "" || len(lines) == 0 {
-			lines = append(lines, line{Label: label})
+	for _, field := range t.Fields() {
+		escaped := line{Label: field.Label}
+		for _, value := range field.Values {
+			escaped.Values = append(escaped.Values, terminal.Line(value))
 		}
-		last := &lines[len(lines)-1]
-		last.Values = append(last.Values, value)
+		lines = append(lines, escaped)
 	}
 	return lines
 }

@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/posnet/posnet/cmd/posnet/cli"
 	"github.com/posnet/posnet/internal/pay/amounts"
 	"github.com/posnet/posnet/internal/pay/audience"
 	"github.com/posnet/posnet/internal/pay/review"
@@ -93,7 +92,7 @@ func FundsWarnings(
 		}
 
 		query := api.BalanceQuery{Accounts: []chain.Address{debit.Account}, Assets: []string{asset.Name}}
-		page, err := cli.TryingOnce(nodes).Balances(ctx, query)
+		page, err := review.TryBalances(ctx, nodes, query)
 		if err != nil || len(page.Balances) != 1 {
 			continue // the chain checks it when the payments are sent
 		}

@@ -1,4 +1,4 @@
-// Package review shows people what they sign. Everything comes from the transaction's encoded fields. The nodes add only
+// Package review describes what people sign. Everything comes from the transaction's encoded fields. The nodes add only
 // what those refer to: the names and decimals of assets, and the present rules. An address book adds the names of accounts.
 package review
 

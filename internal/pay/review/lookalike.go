@@ -7,7 +7,6 @@ import (
 	"strings"
 	"time"
 
-	"github.com/posnet/posnet/cmd/posnet/cli"
 	"github.com/posnet/posnet/internal/pay/amounts"
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/httpapi/api"
@@ -109,7 +108,7 @@ func readHoldings(
 	complete = true
 	for some := range slices.Chunk(accounts, api.MaxAccounts) {
 		query := api.BalanceQuery{Accounts: some, Assets: []string{api.AllAssets}, Limit: maxHoldings}
-		page, err := cli.TryingOnce(nodes).Balances(ctx, query)
+		page, err := TryBalances(ctx, nodes, query)
 		if err != nil {
 			return holdings, false
 		}

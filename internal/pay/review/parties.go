@@ -1,9 +1,6 @@
 package review
 
 import (
-	"io"
-
-	"github.com/posnet/posnet/cmd/posnet/cli"
 	"github.com/posnet/posnet/internal/pay/addressbook"
 	"github.com/posnet/posnet/node/chain"
 )
@@ -69,17 +66,4 @@ func (p Parties) Recipient(kind chain.TxKind, from, to chain.Address) string {
 		return p.Payee(from, to)
 	}
 	return p.Label(to)
-}
-
-// ShowUnknown lists the unknown payees in a table with two columns.
-func (p Parties) ShowUnknown(w io.Writer) {
-	if len(p.UnknownPayees) == 0 {
-		return
-	}
-
-	lines := []string{"the address book lacks " + cli.Plural(len(p.UnknownPayees), "payee") + ":"}
-	for _, payee := range p.UnknownPayees {
-		lines = append(lines, payee.String())
-	}
-	cli.Rows(w, "WARNING", lines...)
 }

@@ -2,11 +2,7 @@ package review
 
 import (
 	"context"
-	"fmt"
-	"io"
-	"strconv"
 
-	"github.com/posnet/posnet/cmd/posnet/cli"
 	"github.com/posnet/posnet/internal/pay/addressbook"
 	"github.com/posnet/posnet/internal/pay/amounts"
 	"github.com/posnet/posnet/node/chain"
@@ -56,38 +52,4 @@ func Of(
 		ValidUntil: tx.ValidUntil, Memo: memoOf(tx.Memo), Effect: effect, Does: does, Cancellation: IsCancellation(tx),
 		Parties: PartiesOf(book, tx),
 	}, nil
-}
-
-// Show writes rows of a table with two columns.
-func (t *Transaction) Show(w io.Writer) {
-	cli.Row(w, "transaction", t.ID)
-	if t.Cancellation {
-		cli.Row(w, "kind", "cancellation")
-	} else {
-		cli.Row(w, "kind", t.Kind)
-	}
-	cli.Row(w, "from", t.Label(t.From))
-	if t.Amount > 0 && !t.Cancellation {
-		cli.Row(w, "to", t.Recipient(t.Kind, t.From, t.To))
-		cli.Row(w, "amount", cli.POS(t.Amount))
-	}
-	cli.Rows(w, "effect", t.Does...)
-	t.Effect.Show(w, t.Parties)
-	t.showAssets(w, t.Parties)
-
-	if t.Text != "" {
-		cli.Row(w, "memo", strconv.Quote(t.Text))
-	}
-	cli.Row(w, "fee", fmt.Sprintf("%s, paid by %s", cli.POS(t.Fee), t.Label(t.From)))
-	cli.Row(w, NonceLabel(t.Nonce), t.Nonce)
-	cli.Row(w, "valid until", chain.FormatUntil(t.ValidUntil))
-	t.ShowUnknown(w) // last, so that it is still on the screen when a person is asked
-}
-
-// NonceLabel is what a table calls a nonce.
-func NonceLabel(nonce uint64) string {
-	if chain.IsTicket(nonce) {
-		return "ticket"
-	}
-	return "nonce"
 }

@@ -7,6 +7,7 @@ import (
 	"github.com/posnet/posnet/internal/pay/amounts"
 	"github.com/posnet/posnet/internal/pay/audience"
 	"github.com/posnet/posnet/node/chain"
+	"github.com/posnet/posnet/node/httpapi/api"
 	"github.com/posnet/posnet/node/httpapi/client"
 )
 
@@ -71,4 +72,11 @@ func keysWarnings(ctx context.Context, nodes *client.Client, tx *chain.Tx, reade
 			"If it is the treasury of a PoSNetwork, the operator needs %s", tx.To, needed))
 	}
 	return warnings, nil
+}
+
+// TryBalances reads balances for a warning that a payment can do without. It asks each node once, and reports no retry.
+func TryBalances(ctx context.Context, nodes *client.Client, query api.BalanceQuery) (*api.BalancePage, error) {
+	once := nodes.TryingOnce()
+	once.Retrying = nil
+	return once.Balances(ctx, query)
 }

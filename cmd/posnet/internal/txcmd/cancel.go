@@ -8,8 +8,8 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/posnet/posnet/cmd/posnet/internal/cosign"
 	"github.com/posnet/posnet/internal/desk/deskapi"
-	"github.com/posnet/posnet/internal/pay/cosign"
 	"github.com/posnet/posnet/internal/pay/payer"
 	requests "github.com/posnet/posnet/internal/pay/request"
 	"github.com/posnet/posnet/node/approval"

@@ -8,6 +8,7 @@ import (
 	"syscall"
 
 	"github.com/posnet/posnet/cmd/posnet/cli"
+	"github.com/posnet/posnet/cmd/posnet/internal/cosign"
 	"github.com/posnet/posnet/internal/pay/payer"
 	"github.com/posnet/posnet/internal/pay/review"
 	"github.com/posnet/posnet/node/chain"
@@ -77,7 +78,7 @@ func showSent(w io.Writer, o shown) {
 		cli.Row(w, "amount", cli.POS(o.Amount))
 	}
 	if o.Effect != nil {
-		o.Show(w, o.Parties)
+		cosign.ShowFields(w, o.PayloadFields(o.Parties))
 	}
 	if o.Asset != "" {
 		cli.Row(w, "asset", o.Asset)

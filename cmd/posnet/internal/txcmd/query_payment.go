@@ -8,6 +8,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/posnet/posnet/cmd/posnet/cli"
+	"github.com/posnet/posnet/cmd/posnet/internal/cosign"
 	"github.com/posnet/posnet/cmd/posnet/internal/keyfile"
 	"github.com/posnet/posnet/internal/pay/addressbook"
 	"github.com/posnet/posnet/internal/pay/payer"
@@ -92,7 +93,7 @@ func showName(w io.Writer, v nameView) {
 
 	switch {
 	case v.Transaction != nil:
-		v.Transaction.Show(w)
+		cosign.ShowFields(w, v.Transaction.Fields())
 	case !v.ID.IsZero():
 		cli.Row(w, "transaction", v.ID)
 	case v.Status == payer.NameUnused:

@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"github.com/posnet/posnet/cmd/posnet/cli"
-	"github.com/posnet/posnet/internal/pay/cosign"
+	"github.com/posnet/posnet/cmd/posnet/internal/cosign"
 	"github.com/posnet/posnet/internal/pay/payer"
 	requests "github.com/posnet/posnet/internal/pay/request"
 )

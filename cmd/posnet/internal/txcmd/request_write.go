@@ -5,8 +5,8 @@ import (
 	"errors"
 	"slices"
 
+	"github.com/posnet/posnet/cmd/posnet/internal/cosign"
 	"github.com/posnet/posnet/internal/desk/deskapi"
-	"github.com/posnet/posnet/internal/pay/cosign"
 	"github.com/posnet/posnet/internal/pay/payer"
 	requests "github.com/posnet/posnet/internal/pay/request"
 	"github.com/posnet/posnet/node/chain"

@@ -5,13 +5,13 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"io"
 	"os"
 	"strings"
 
 	"github.com/spf13/cobra"
 
 	"github.com/posnet/posnet/cmd/posnet/cli"
+	"github.com/posnet/posnet/cmd/posnet/internal/cosign"
 	"github.com/posnet/posnet/cmd/posnet/internal/keyfile"
 	"github.com/posnet/posnet/internal/pay/payer"
 	"github.com/posnet/posnet/internal/pay/review"
@@ -143,7 +143,7 @@ func (s *session) describe(ctx context.Context, account chain.Address, tx *chain
 		return err
 	}
 	fmt.Fprintf(s.cmd.ErrOrStderr(), "posnet: signing for %s on chain %s:\n", account, s.engine.Genesis().Short())
-	return cli.Render(s.cmd.ErrOrStderr(), "table", described, func(w io.Writer, t *review.Transaction) { t.Show(w) })
+	return cli.Render(s.cmd.ErrOrStderr(), "table", described.Fields(), cosign.ShowFields)
 }
 
 func (s *session) describeInLine(tx *chain.Tx) {

@@ -4,7 +4,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/posnet/posnet/internal/pay/cosign"
+	"github.com/posnet/posnet/cmd/posnet/internal/cosign"
 	"github.com/posnet/posnet/internal/pay/request"
 )
 

@@ -80,7 +80,7 @@ func Show(w io.Writer, v *View) {
 func ShowSigned(w io.Writer, v *View) {
 	cli.Row(w, "file", v.Path)
 	showName(w, v)
-	v.Transaction.Show(w)
+	ShowFields(w, v.Fields())
 }
 
 func showName(w io.Writer, v *View) {

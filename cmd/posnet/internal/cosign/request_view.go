@@ -78,7 +78,7 @@ func ShowRequestSigned(w io.Writer, v *RequestView) {
 	cli.Row(w, label, cmp.Or(v.Name, "(the file has no name)"))
 
 	if v.Transaction != nil && !v.IsRun() {
-		v.Transaction.Show(w)
+		ShowFields(w, v.Transaction.Fields())
 		cli.Rows(w, "warning", v.Warnings...)
 		return
 	}
@@ -115,7 +115,7 @@ func showSummary(w io.Writer, v *RequestView) {
 	cli.Row(w, "fee", cli.POS(v.Fee))
 	cli.Row(w, "valid until", chain.FormatUntil(v.ValidUntil))
 	cli.Rows(w, "warning", v.Warnings...)
-	v.ShowUnknown(w)
+	ShowFields(w, v.UnknownPayeeFields())
 }
 
 // showRows writes one line for each payment.
