@@ -9,9 +9,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/posnet/posnet/cmd/posnet/cli"
-	"github.com/posnet/posnet/cmd/posnet/internal/cosign"
 	"github.com/posnet/posnet/internal/pay/payer"
-	"github.com/posnet/posnet/node/approval"
 )
 
 func approveCommand(s *txFlags) *cobra.Command {
@@ -55,15 +53,8 @@ Exit codes:
 }
 
 func approveArguments(cmd *cobra.Command, s *txFlags, args []string, yes bool) error {
-	place, sources, err := s.readArguments(cmd, args, payer.Undecided) // also a request that the desk has deleted may be paid
+	what, err := s.readApprovable(cmd, args, payer.Undecided) // also a request that the desk has deleted may be paid
 	if err != nil {
-		return err
-	}
-	var file *approval.File
-	var copies []cosign.Copy
-	if place != nil {
-		file = place.Request.Files()[0]
-	} else if file, copies, err = cosign.ReadWithCopies(sources); err != nil {
 		return err
 	}
 
@@ -71,7 +62,7 @@ func approveArguments(cmd *cobra.Command, s *txFlags, args []string, yes bool) e
 	if err != nil && !errors.Is(err, errNoKey) {
 		return err
 	}
-	warnOfApproveFlags(cmd, &file.Tx, signer)
+	warnOfApproveFlags(cmd, what.firstTx(), signer)
 
 	asked, done := findPerson(cmd, append([]string{s.keyFile, s.account, s.signerAddress}, args...))
 	defer done()
@@ -82,15 +73,10 @@ func approveArguments(cmd *cobra.Command, s *txFlags, args []string, yes bool) e
 	box := payer.Outbox{Dir: s.outbox, Required: s.once != ""}
 	about := payer.Named(s.once).Elsewhere(true)
 	return connect(cmd, s.Remote, box, about, func(ctx context.Context, out *session) error {
-		a := approver{session: out, by: signer, person: asked}
-		if place != nil {
-			return a.approveRequest(place, s.once, out.terms(s, signer))
-		}
-		p, err := out.engine.Open(ctx, file, args[0], s.once, out.terms(s, signer))
-		if err != nil {
+		if err := what.open(ctx, out, opening{terms: out.terms(s, signer), name: s.once, approves: true}); err != nil {
 			return err
 		}
-		return a.approve(ctx, p, args[0], copies)
+		return approver{session: out, by: signer, person: asked}.approve(ctx, what)
 	})
 }
 
@@ -101,37 +87,25 @@ type approver struct {
 	person *person // nil if the command does not ask
 }
 
-// approve shows a file, adds the signer's approval, and sends the file if it is complete.
-func (a approver) approve(ctx context.Context, p *payer.Proposal, path string, copies []cosign.Copy) error {
-	view, err := cosign.Describe(ctx, a.client, a.assets, a.book, p, path)
-	if err != nil {
-		return err
+// approve shows a file or a request, asks, adds the signer's approval, and sends what is complete.
+func (a approver) approve(ctx context.Context, what approvable) error {
+	if err := a.showBeforeSigning(what.showSigned); err != nil {
+		return what.withOutcome(err)
 	}
-	if err := view.Merge(copies, a.warn); err != nil {
-		return err
+	pending := what.pendingConsent()
+	if pending == nil {
+		return what.conclude(ctx)
 	}
-	if err := a.showBeforeSigning(func(w io.Writer) { cosign.ShowSigned(w, view) }); err != nil {
-		return p.Judge(err)
-	}
-
-	if view.Status == payer.StatusIncomplete || view.Status == payer.StatusComplete {
-		if err := a.consent(p, "it", view.Status == payer.StatusComplete, len(copies) > 0); err != nil {
-			return p.Judge(err)
-		}
-		var cancel context.CancelFunc
-		ctx, cancel = a.restart() // the time that a person took to read does not count
-		defer cancel()
-		if err := view.Approve(ctx); err != nil {
-			return err
-		}
+	if err := a.consent(pending); err != nil {
+		return what.withOutcome(err)
 	}
 
-	var result payer.Result
-	view.Progress, result = p.Send(ctx)
-	if a.remote.Output == "json" && view.Status == payer.StatusComplete {
-		return exit(result) // it was not accepted, and the error is the answer
+	ctx, cancel := a.restart() // the time that a person took to read does not count
+	defer cancel()
+	if err := what.approve(ctx); err != nil {
+		return err
 	}
-	return answered(cli.Render(a.cmd.OutOrStdout(), a.remote.Output, view, cosign.ShowState), result)
+	return what.conclude(ctx)
 }
 
 // showBeforeSigning writes what is approved. A person who is asked sees it also if the answer is JSON or redirected.

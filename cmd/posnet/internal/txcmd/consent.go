@@ -7,22 +7,28 @@ import (
 	"strings"
 )
 
-// approvable is a transaction or a request that collects approvals.
-type approvable interface{ WouldSign() (bool, error) }
+// consentTo is a file or a request that is not sent yet, as a signer is asked about it.
+type consentTo struct {
+	subject   string // what the question calls it
+	complete  bool   // it has all approvals
+	hasCopies bool   // their approvals are merged, which needs no key
+	// wouldSign reports whether the signer would add an approval. It fails if the signer cannot help.
+	wouldSign func() (bool, error)
+}
 
-// consent fails unless the signer can and wants to bring something closer to being final. A question calls it subject.
-func (a approver) consent(what approvable, subject string, complete, hasCopies bool) error {
-	if a.by == nil && !complete && !hasCopies {
+// consent fails unless the signer can and wants to bring something closer to being final.
+func (a approver) consent(to *consentTo) error {
+	if a.by == nil && !to.complete && !to.hasCopies {
 		return errNoKey
 	}
-	signs, err := what.WouldSign()
+	signs, err := to.wouldSign()
 	switch {
 	case err != nil:
 		return err
 	case signs:
-		return a.confirm(fmt.Sprintf("Approve %s for the account %s?", subject, a.by.account))
-	case complete:
-		return a.confirm(fmt.Sprintf("Send %s?", subject))
+		return a.confirm(fmt.Sprintf("Approve %s for the account %s?", to.subject, a.by.account))
+	case to.complete:
+		return a.confirm(fmt.Sprintf("Send %s?", to.subject))
 	}
 	return nil // nothing is signed or sent
 }

@@ -1,51 +1,19 @@
 package txcmd
 
 import (
-	"errors"
 	"io"
 
 	"github.com/spf13/cobra"
 
 	"github.com/posnet/posnet/cmd/posnet/cli"
 	"github.com/posnet/posnet/cmd/posnet/internal/cosign"
-	"github.com/posnet/posnet/internal/desk/deskapi"
 	"github.com/posnet/posnet/internal/pay/audience"
 	"github.com/posnet/posnet/internal/pay/payer"
 	requests "github.com/posnet/posnet/internal/pay/request"
 )
 
-// readArguments reads a file or a link, and the files that follow it. It returns the place of a link or of a whole run,
-// and otherwise the files, which have version 1. judgeDesk is applied to the errors of a desk.
-func (s *txFlags) readArguments(
-	cmd *cobra.Command, args []string, judgeDesk func(error) error,
-) (*cosign.Place, []cosign.Source, error) {
-	if deskapi.IsLink(args[0]) {
-		place, err := s.followLink(cmd, args[0], judgeDesk)
-		if err != nil {
-			return nil, nil, err
-		}
-		copies, err := cosign.Load(args[1:]...)
-		if err != nil {
-			return nil, nil, err
-		}
-		return place, nil, place.AddCopies(copies)
-	}
-
-	if s.desk != "" {
-		return nil, nil, errors.New("--desk goes with a link, not with a file: upload a file on the desk's page")
-	}
-	sources, err := cosign.Load(args...)
-	if err != nil || !sources[0].IsRequest() {
-		return nil, sources, err
-	}
-	place, err := cosign.InFile(sources[0])
-	if err != nil {
-		return nil, nil, err
-	}
-	return place, nil, place.AddCopies(sources[1:])
-}
-
-func (s *txFlags) followLink(cmd *cobra.Command, link string, judgeDesk func(error) error) (*cosign.Place, error) {
+// followLink fetches the request of a link. deskFailed is applied to the errors of the desk.
+func (s *txFlags) followLink(cmd *cobra.Command, link string, deskFailed func(error) error) (*cosign.Place, error) {
 	desk, id, err := s.deskOfLink(link)
 	if err != nil {
 		return nil, err
@@ -55,7 +23,7 @@ func (s *txFlags) followLink(cmd *cobra.Command, link string, judgeDesk func(err
 	defer cancel()
 	place, err := cosign.AtDesk(ctx, desk, id)
 	if err != nil {
-		return nil, judgeDesk(err)
+		return nil, deskFailed(err)
 	}
 	return place, nil
 }
@@ -115,12 +83,15 @@ func (r *openRequest) finish(terms payer.Terms, sends bool, show func(io.Writer,
 		err = r.Err()
 	}
 
-	s := r.session
-	writeErr := cli.Render(s.cmd.OutOrStdout(), s.remote.Output, r.view(), show)
+	writeErr := r.render(show)
 	if err == nil {
 		return writeErr
 	}
-	return answered(writeErr, s.engine.Judge(err, payer.Subject{}))
+	return answered(writeErr, r.session.engine.Judge(err, payer.Subject{}))
+}
+
+func (r *openRequest) render(show func(io.Writer, *cosign.RequestView)) error {
+	return cli.Render(r.session.cmd.OutOrStdout(), r.session.remote.Output, r.view(), show)
 }
 
 // warningOnce returns terms that pass each warning on once, although every deal of a run may have it.

@@ -1,0 +1,77 @@
+package txcmd
+
+import (
+	"context"
+	"io"
+
+	"github.com/posnet/posnet/cmd/posnet/cli"
+	"github.com/posnet/posnet/cmd/posnet/internal/cosign"
+	"github.com/posnet/posnet/internal/pay/payer"
+	"github.com/posnet/posnet/node/approval"
+	"github.com/posnet/posnet/node/chain"
+)
+
+// approvableFile is the [approvable] for a single transaction in a file of version 1.
+type approvableFile struct {
+	path   string
+	file   *approval.File
+	copies []cosign.Copy
+
+	// The other fields are set by open.
+	session  *session
+	proposal *payer.Proposal
+	view     *cosign.View
+}
+
+// newApprovableFile parses the file at a path, which is the first source, and its copies.
+func newApprovableFile(path string, sources []cosign.Source) (approvable, error) {
+	file, copies, err := cosign.ReadWithCopies(sources)
+	if err != nil {
+		return nil, err
+	}
+	return &approvableFile{path: path, file: file, copies: copies}, nil
+}
+
+func (f *approvableFile) firstTx() *chain.Tx { return &f.file.Tx }
+
+func (f *approvableFile) open(ctx context.Context, s *session, use opening) (err error) {
+	f.session = s
+	f.proposal, err = s.engine.Open(ctx, f.file, f.path, use.name, use.terms)
+	if err != nil {
+		return err
+	}
+	f.view, err = cosign.Describe(ctx, s.client, s.assets, s.book, f.proposal, f.path)
+	if err != nil {
+		return err
+	}
+	return f.view.Merge(f.copies, s.warn)
+}
+
+func (f *approvableFile) show() error { return f.render(cosign.Show) }
+
+func (f *approvableFile) showSigned(w io.Writer) { cosign.ShowSigned(w, f.view) }
+
+func (f *approvableFile) pendingConsent() *consentTo {
+	complete := f.view.Status == payer.StatusComplete
+	if !complete && f.view.Status != payer.StatusIncomplete {
+		return nil
+	}
+	return &consentTo{subject: "it", complete: complete, hasCopies: len(f.copies) > 0, wouldSign: f.proposal.WouldSign}
+}
+
+func (f *approvableFile) approve(ctx context.Context) error { return f.view.Approve(ctx) }
+
+func (f *approvableFile) conclude(ctx context.Context) error {
+	var result payer.Result
+	f.view.Progress, result = f.proposal.Send(ctx)
+	if f.session.remote.Output == "json" && f.view.Status == payer.StatusComplete {
+		return exit(result) // it was not accepted, and the error is the answer
+	}
+	return answered(f.render(cosign.ShowState), result)
+}
+
+func (f *approvableFile) withOutcome(err error) error { return f.proposal.Judge(err) }
+
+func (f *approvableFile) render(show func(io.Writer, *cosign.View)) error {
+	return cli.Render(f.session.cmd.OutOrStdout(), f.session.remote.Output, f.view, show)
+}
