@@ -12,8 +12,8 @@
 //	go run ./hack/mutants -run ^recovery-      the rules of a recovery, each judged by simulated disasters
 //	go run ./hack/mutants -run lock -sim 300   seeds 1 to 300 of the simulator judge, instead of tests
 //
-// It runs every night (.github/workflows/nightly.yml, which keeps the report as an artefact), and not in make check or make test: ordinary
-// work may leave a row behind.
+// The whole table runs every night (.github/workflows/nightly.yml, which keeps the report as an artefact). make test checks
+// only that every row fits, so a change that leaves a row behind must mend it.
 //
 // A kill counts only if the tests pass without the bug: each package is run once unmutated before it may judge.
 //

@@ -120,7 +120,6 @@ func TestTheOutputOfGoTestIsRead(t *testing.T) {
 	}
 }
 
-// Whether rows fit the code is for the nightly run to say.
 func TestEveryMutantIsNamedOnceAndExplained(t *testing.T) {
 	t.Parallel()
 	name := regexp.MustCompile(`^[a-z0-9]+(-[a-z0-9]+)+$`)
