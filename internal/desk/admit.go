@@ -53,7 +53,7 @@ func (d *Desk) Submit(ctx context.Context, text []byte) (*Entry, error) {
 
 // submit is [Desk.Submit] with the notes of a new request.
 func (d *Desk) submit(ctx context.Context, r *request.Request, notes []string) (*Entry, error) {
-	record, err := d.shelf.record(r.ID())
+	record, err := d.cache.record(r.ID())
 	if errors.Is(err, store.ErrNotFound) {
 		return d.admit(ctx, r, notes)
 	}
@@ -165,7 +165,7 @@ func (e *nameWaitsError) Unwrap() error {
 // checkRoom applies the limits of a token to a new request. Twice as many may wait if it is a cancellation, because
 // nothing else stops a complete request.
 func (d *Desk) checkRoom(origin store.Origin, isCancellation bool) error {
-	records, _, err := d.shelf.records()
+	records, _, err := d.cache.records()
 	if err != nil {
 		return d.storeFailed(err)
 	}

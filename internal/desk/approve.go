@@ -51,7 +51,7 @@ func (d *Desk) AddSignatures(ctx context.Context, id chain.Hash, a Approval) (_ 
 
 // merge adds the approvals of a copy to a stored request. The copy also takes the place of damaged ones.
 func (d *Desk) merge(ctx context.Context, record store.Record, other *request.Request) (*Entry, error) {
-	copies, _ := d.shelf.copies(record)
+	copies, _ := d.cache.copies(record)
 	isLost := len(copies) == 0
 	if isLost {
 		copies = append(copies, other)

@@ -33,7 +33,7 @@ type Desk struct {
 	limits  limits
 	now     func() time.Time
 	tracker *request.Tracker
-	shelf   *shelf
+	cache   *cache
 	sender  *sender
 
 	admitting sync.Mutex      // held while a new request is compared with the others, and stored
@@ -45,7 +45,7 @@ func New(config Config) *Desk {
 	d := &Desk{
 		config: config, limits: defaultLimits, now: time.Now,
 		tracker: request.NewTracker(config.Engine, config.Timeout),
-		shelf:   newShelf(config.Store),
+		cache:   newCache(config.Store),
 		changed: make(chan chain.Hash, defaultLimits.open),
 	}
 	d.sender = newSender(d)

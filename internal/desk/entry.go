@@ -42,11 +42,11 @@ func (d *Desk) update(e *Entry) {
 
 // Get returns a request, also after it has ended.
 func (d *Desk) Get(ctx context.Context, id chain.Hash) (*Entry, error) {
-	record, err := d.shelf.record(id)
+	record, err := d.cache.record(id)
 	if err != nil {
 		return nil, d.storeFailed(err)
 	}
-	copies, _ := d.shelf.copies(record) // the rounds log the damage
+	copies, _ := d.cache.copies(record) // the rounds log the damage
 	if len(copies) == 0 {
 		return nil, errDamaged
 	}
@@ -74,11 +74,11 @@ func (d *Desk) open(ctx context.Context, record store.Record, copies []*request.
 
 // refresh adds what was stored since an entry was opened. It asks no node.
 func (d *Desk) refresh(e *Entry) error {
-	record, err := d.shelf.record(e.ID)
+	record, err := d.cache.record(e.ID)
 	if err != nil {
 		return d.storeFailed(err)
 	}
-	copies, damage := d.shelf.copies(record)
+	copies, damage := d.cache.copies(record)
 	for _, other := range copies {
 		if err := e.Opened.Merge(other); err != nil {
 			return err

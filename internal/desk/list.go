@@ -21,7 +21,7 @@ type Listing struct {
 
 // List returns the open requests, and up to so many of those that have ended last.
 func (d *Desk) List(ctx context.Context, ended int) (*Listing, error) {
-	records, unreadable, err := d.shelf.records()
+	records, unreadable, err := d.cache.records()
 	if err != nil {
 		return nil, d.storeFailed(err)
 	}
@@ -47,7 +47,7 @@ func (d *Desk) List(ctx context.Context, ended int) (*Listing, error) {
 
 // openListed returns nil for a request that is unreadable, so that it hides no other. It fails if no node answers.
 func (d *Desk) openListed(ctx context.Context, record store.Record) (*Entry, error) {
-	copies, _ := d.shelf.copies(record) // the rounds log it
+	copies, _ := d.cache.copies(record) // the rounds log it
 	if len(copies) == 0 {
 		return nil, nil
 	}
@@ -104,13 +104,13 @@ func (d *Desk) CancellationOf(ctx context.Context, e *Entry) (*Entry, error) {
 // findOpen returns an open request that isWanted accepts, or nil. It asks the nodes only about those. It includes up to
 // so many of the requests that are marked as ended.
 func (d *Desk) findOpen(ctx context.Context, ended int, isWanted func(*request.Request) bool) (*Entry, error) {
-	records, _, err := d.shelf.records()
+	records, _, err := d.cache.records()
 	if err != nil {
 		return nil, d.storeFailed(err)
 	}
 
 	for _, record := range withLatestEnded(records, ended) {
-		copies, _ := d.shelf.copies(record) // one that is unreadable is never sent
+		copies, _ := d.cache.copies(record) // one that is unreadable is never sent
 		if !slices.ContainsFunc(copies, isWanted) {
 			continue
 		}

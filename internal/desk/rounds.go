@@ -80,7 +80,7 @@ func (w *watcher) round(ctx context.Context) Round {
 	if sweeps {
 		round.Err = w.sweep()
 	}
-	records, unreadable, err := d.shelf.records()
+	records, unreadable, err := d.cache.records()
 	round.Err = errors.Join(round.Err, err)
 	round.Damaged = len(unreadable)
 
@@ -134,7 +134,7 @@ func (w *watcher) advance(ctx context.Context, id chain.Hash, round *Round) erro
 	if e.Opened.IsSendable() && e.Record.Rejected == nil && !isCancelling {
 		d.sender.start(ctx, id, e.Opened)
 	} else {
-		d.sender.forget(id)
+		d.sender.clearRefusal(id)
 	}
 	return nil
 }
@@ -156,7 +156,7 @@ func (w *watcher) isCancelling(ctx context.Context, e *Entry) (bool, error) {
 
 // read returns as much of a request as can be read, or nil, and what is wrong.
 func (w *watcher) read(ctx context.Context, id chain.Hash) (*Entry, error) {
-	record, err := w.desk.shelf.record(id)
+	record, err := w.desk.cache.record(id)
 	if errors.Is(err, store.ErrNotFound) { // another desk has deleted it
 		return nil, nil
 	}
@@ -164,7 +164,7 @@ func (w *watcher) read(ctx context.Context, id chain.Hash) (*Entry, error) {
 		return nil, err
 	}
 
-	copies, damage := w.desk.shelf.copies(record)
+	copies, damage := w.desk.cache.copies(record)
 	if len(copies) == 0 {
 		return nil, damage
 	}
@@ -188,7 +188,7 @@ func (w *watcher) markEnd(e *Entry) error {
 		return d.config.Store.End(e.ID, store.Mark{Time: d.now().UTC()})
 	case e.Opened.IsOpen() && isMarked:
 		d.config.Log.Warn("a request that had ended is open again", "id", e.ID, "name", e.Name, "request_status", e.Status)
-		defer d.shelf.forget()
+		defer d.cache.reset()
 		return d.config.Store.Reopen(e.ID)
 	}
 	return nil
@@ -199,7 +199,7 @@ func (w *watcher) sweep() error {
 	d := w.desk
 	w.sweptAt = d.now()
 	clear(w.warned)
-	d.shelf.forget()
+	d.cache.reset()
 
 	ids, failures := d.config.Store.IDs()
 	for _, id := range ids {

@@ -78,8 +78,8 @@ func (s *sender) refusal(id chain.Hash) string {
 	return s.refusals[id]
 }
 
-// forget drops the refusal of a request that is not to be sent any more.
-func (s *sender) forget(id chain.Hash) {
+// clearRefusal drops the refusal of a request that is not to be sent any more.
+func (s *sender) clearRefusal(id chain.Hash) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	delete(s.refusals, id)

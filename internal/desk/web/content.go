@@ -32,7 +32,7 @@ type content struct {
 	Signed  []line   // all fields of a single transaction
 }
 
-// total is all that an account gives of an asset.
+// total is all that an account pays in an asset.
 type total struct {
 	Account      party
 	Minted       bool

@@ -21,7 +21,7 @@ type summary struct {
 	ID                chain.Hash
 	Name, Title, Kind string
 	Status            string
-	Standing          standing
+	StatusText        statusText
 	Cancellation      bool
 	PaidRows          int
 	Missing           []missing
@@ -30,7 +30,7 @@ type summary struct {
 func summaryOf(e *desk.Entry, book *addressbook.Book) summary {
 	return summary{
 		ID: e.ID, Name: e.Name, Title: titleOf(e.Item), Kind: kindOf(e.Opened.Request()), Status: e.Status,
-		Standing: standingOf(e.Item), Cancellation: e.Cancellation, PaidRows: e.PaidRows, Missing: missingOf(book, e.Missing),
+		StatusText: statusTextOf(e.Item), Cancellation: e.Cancellation, PaidRows: e.PaidRows, Missing: missingOf(book, e.Missing),
 	}
 }
 

@@ -12,14 +12,14 @@ import (
 	"github.com/posnet/posnet/node/chain"
 )
 
-// standing is the status of a request in a bookkeeper's words.
-type standing struct {
+// statusText is the status of a request in a bookkeeper's words.
+type statusText struct {
 	Word     string
 	Advice   string
 	Alarming bool // a person must act, or payments may be missing
 }
 
-var standings = map[string]standing{
+var statusTexts = map[string]statusText{
 	request.Incomplete: {Word: "Waits for approval"},
 	request.Complete:   {Word: "Approved", Advice: "The desk is carrying it out."},
 	request.Pending:    {Word: "Approved", Advice: "The desk is carrying it out."},
@@ -40,19 +40,19 @@ var standings = map[string]standing{
 	},
 }
 
-func standingOf(item deskapi.Item) standing {
+func statusTextOf(item deskapi.Item) statusText {
 	switch {
 	case item.Refusal != "":
 		advice := "It is approved, and may still be carried out: the desk tries until it expires. Do not enter it under a new name."
-		return standing{Word: "Held up", Advice: advice, Alarming: true}
+		return statusText{Word: "Held up", Advice: advice, Alarming: true}
 	case item.Status == request.Final && item.Rows == 0:
-		return standing{Word: "Done"}
+		return statusText{Word: "Done"}
 	case item.Cancellation && item.Status == request.Replaced:
-		return standing{Word: "Too late", Advice: "The payment was made first.", Alarming: true}
+		return statusText{Word: "Too late", Advice: "The payment was made first.", Alarming: true}
 	case item.Cancellation && item.Status == request.Expired:
-		return standing{Word: "Expired", Advice: "If the payment is still open, cancel it again.", Alarming: true}
+		return statusText{Word: "Expired", Advice: "If the payment is still open, cancel it again.", Alarming: true}
 	}
-	return standings[item.Status]
+	return statusTexts[item.Status]
 }
 
 var kinds = map[chain.TxKind]string{
@@ -76,7 +76,7 @@ func kindOf(r *request.Request) string {
 	return cmp.Or(kinds[first.Kind], "Change of validators or rules")
 }
 
-// isExchange reports whether an account other than the sender gives. Such a transaction is alone in its request.
+// isExchange reports whether an account other than the sender pays. Such a transaction is alone in its request.
 func isExchange(tx *chain.Tx) bool {
 	return slices.ContainsFunc(tx.Payments(), func(p chain.Part) bool { return p.From != tx.From })
 }

@@ -37,7 +37,7 @@ type Description struct {
 	opened *Opened
 }
 
-// Total is all that an account gives of an asset.
+// Total is all that an account pays in an asset.
 type Total struct {
 	Account chain.Address `json:"account"`
 	amounts.Asset
@@ -84,7 +84,7 @@ func (o *Opened) Describe(ctx context.Context, book *addressbook.Book, reader au
 		return err
 	})
 	if err != nil {
-		return nil, o.Judge(err)
+		return nil, o.Classify(err)
 	}
 	return d, nil
 }

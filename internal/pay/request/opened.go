@@ -56,11 +56,11 @@ func (o *Opened) Merge(other *Request) error {
 	return o.mergeCopies()
 }
 
-// read asks the nodes for the state. recall returns deals that need not be read again.
-func (o *Opened) read(ctx context.Context, recall func(chain.Hash) (Deal, bool)) error {
+// read asks the nodes for the state. cached returns deals that need not be read again.
+func (o *Opened) read(ctx context.Context, cached func(chain.Hash) (Deal, bool)) error {
 	t := o.tracker
 	r := &reader{
-		engine: t.engine, assets: amounts.NewCatalog(t.engine.Nodes()), recall: recall,
+		engine: t.engine, assets: amounts.NewCatalog(t.engine.Nodes()), cached: cached,
 		accounts: map[chain.Address]*api.Account{}, unused: map[uint64]bool{},
 	}
 	if err := t.timed(ctx, func(ctx context.Context) error { return r.readTickets(ctx, o.request) }); err != nil {
@@ -76,7 +76,7 @@ func (o *Opened) read(ctx context.Context, recall func(chain.Hash) (Deal, bool))
 		if err != nil {
 			return payer.OrUndecided(err)
 		}
-		t.remember(deals[i])
+		t.updateCache(deals[i])
 	}
 	o.Deals = deals
 	return o.mergeCopies()

@@ -104,7 +104,7 @@ func TestSignaturesFromElsewhereAreAddedAllOrNone(t *testing.T) {
 	c.hasPaid(101)
 }
 
-func TestALongExchangeNeedsTheConsentOfTheOtherGiver(t *testing.T) {
+func TestALongExchangeNeedsTheConsentOfTheOtherPayer(t *testing.T) {
 	t.Parallel()
 	c := newCompany(t)
 	c.terms.Expiry = payer.Expiry{Given: true, After: 3 * time.Hour}

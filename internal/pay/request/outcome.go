@@ -11,7 +11,7 @@ import (
 	"github.com/posnet/posnet/internal/pay/payer"
 )
 
-// Err says why the request is not final, or is nil. It is judged.
+// Err says why the request is not final, or is nil. It carries its outcome.
 func (o *Opened) Err() error { return o.ErrFor(audience.Terminal) }
 
 // ErrFor is [Opened.Err] for any audience.
@@ -19,7 +19,7 @@ func (o *Opened) ErrFor(reader audience.Audience) error {
 	if o.Status == Final {
 		return nil
 	}
-	return o.Judge(o.whyNotFinal(reader))
+	return o.Classify(o.whyNotFinal(reader))
 }
 
 func (o *Opened) whyNotFinal(reader audience.Audience) error {
@@ -53,9 +53,9 @@ func (o *Opened) whyNotFinal(reader audience.Audience) error {
 		"and use a new name only for what is unpaid", name, o.Deals[at].Height, reader.LookUp(o.Deals[at].UsedBy))
 }
 
-// Judge gives an error, which must not be nil, its outcome. That is unknown if rows are or may be paid, because any other
+// Classify gives an error, which must not be nil, its outcome. That is unknown if rows are or may be paid, because any other
 // would tell a script that none is.
-func (o *Opened) Judge(err error) error {
+func (o *Opened) Classify(err error) error {
 	if o.Status == Final {
 		return payer.OrUndecided(err)
 	}

@@ -11,8 +11,8 @@ import (
 	"github.com/posnet/posnet/node/approval"
 )
 
-// The functions in this file return unsigned requests. They need no key and no outbox, and their errors are judged: see
-// [payer.Engine.Judge]. If a name has paid the same already, they return a request that is final when it is opened.
+// The functions in this file return unsigned requests. They need no key and no outbox, and their errors carry
+// their outcome. If a name has paid the same already, they return a request that is final when it is opened.
 
 // Propose returns the request for an order with a name. Without a signer, the order's transaction must have its sender.
 func Propose(ctx context.Context, engine *payer.Engine, order payer.Order) (*Request, error) {

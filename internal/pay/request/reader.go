@@ -20,7 +20,7 @@ const ticketsPerRequest = 256
 type reader struct {
 	engine *payer.Engine
 	assets *amounts.Catalog
-	recall func(id chain.Hash) (Deal, bool)
+	cached func(id chain.Hash) (Deal, bool)
 
 	accounts map[chain.Address]*api.Account
 	unused   map[uint64]bool // the sender's tickets that are known to be neither used nor pending
@@ -55,12 +55,12 @@ func (r *reader) readDeal(ctx context.Context, file *approval.File) (Deal, error
 	tx := &file.Tx
 	deal := Deal{ID: tx.ID(), Rows: len(rowsOf(tx)), Status: Incomplete}
 	isTaken := slices.ContainsFunc(ticketsOf(file), func(ticket uint64) bool { return !r.unused[ticket] })
-	known, isKnown := r.recall(deal.ID)
+	cached, isCached := r.cached(deal.ID)
 
 	var err error
 	switch {
-	case isTaken && isKnown:
-		deal = known
+	case isTaken && isCached:
+		deal = cached
 	case isTaken || tx.Kind == chain.TxKeys: // another change of keys can overtake it
 		err = r.readTaken(ctx, file, &deal)
 	case client.Expired(r.accounts[tx.From], tx.ValidUntil):

@@ -63,8 +63,8 @@ func (r *Request) nameOfFile(i int) string {
 // onlySenderPays reports whether a transaction does nothing but pay other accounts from that of its sender.
 func onlySenderPays(tx *chain.Tx) bool {
 	parts := tx.Payments()
-	othersGive := slices.ContainsFunc(parts, func(p chain.Part) bool { return p.From != tx.From })
-	return len(parts) > 0 && !othersGive && !settlement.CancelsTicket(tx)
+	othersPay := slices.ContainsFunc(parts, func(p chain.Part) bool { return p.From != tx.From })
+	return len(parts) > 0 && !othersPay && !settlement.CancelsTicket(tx)
 }
 
 // checkSums refuses a request whose totals would overflow, and so be shown as small.

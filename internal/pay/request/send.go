@@ -13,12 +13,12 @@ import (
 // Send makes a complete request final, and waits for each deal. It calls final, if that is not nil, with the number of
 // each deal that it has waited for. Of the terms it uses the signer's account, KeepsQuorum and Warn.
 //
-// The error is nil only if the request is final. It is judged, and [Opened.State] says how far the request has come.
+// The error is nil only if the request is final. It carries its outcome, and [Opened.State] says how far the request has come.
 func (o *Opened) Send(ctx context.Context, terms payer.Terms, final func(number int)) error {
 	terms.Review = nil
-	forget := func(chain.Hash) (Deal, bool) { return Deal{}, false } // rule 3 must not rest on a memory
-	if err := o.read(ctx, forget); err != nil {
-		return o.Judge(err)
+	noCache := func(chain.Hash) (Deal, bool) { return Deal{}, false } // rule 3 must not rest on the cache
+	if err := o.read(ctx, noCache); err != nil {
+		return o.Classify(err)
 	}
 
 	send := o.sendInOrder
@@ -30,9 +30,9 @@ func (o *Opened) Send(ctx context.Context, terms payer.Terms, final func(number 
 		return o.Err()
 	}
 
-	err = o.Judge(err)
-	unread := o.read(ctx, o.tracker.recall) // another transaction may have come first
-	if unread == nil && !o.IsOpen() {
+	err = o.Classify(err)
+	readErr := o.read(ctx, o.tracker.cachedDeal) // another transaction may have come first
+	if readErr == nil && !o.IsOpen() {
 		return o.Err()
 	}
 	return err

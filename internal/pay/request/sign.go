@@ -48,9 +48,9 @@ func (o *Opened) AddSignatures(ctx context.Context, by chain.Signer, signatures 
 	return addedAny, nil
 }
 
-// NeedsConsent reports whether an account gives in another one's deal that is valid for long, and must accept that.
+// NeedsConsent reports whether an account pays in another account's deal that is valid for long, and must accept that.
 func (o *Opened) NeedsConsent(account chain.Address) bool {
-	return approval.CheckExpiry(&o.request.files[0].Tx, account, time.Now(), 0) != nil // only a single file has other givers
+	return approval.CheckExpiry(&o.request.files[0].Tx, account, time.Now(), 0) != nil // only a single file has other payers
 }
 
 // Signing approves a request with a [payer.Signer], under the rules of [payer.Proposal].
@@ -77,7 +77,7 @@ func (o *Opened) Prepare(ctx context.Context, path, name string, terms payer.Ter
 			return err
 		})
 		if err != nil {
-			return nil, o.Judge(err)
+			return nil, o.Classify(err)
 		}
 		if maySign && isUnsent(p.Progress().Status) { // another process may have sent it meanwhile
 			s.proposals = append(s.proposals, p)
@@ -100,7 +100,7 @@ func (s *Signing) WouldSign() (signs bool, _ error) {
 	return signs, nil
 }
 
-// Approve is [payer.Proposal.Approve] for each deal. The caller then stores [Opened.Request]. An error is judged.
+// Approve is [payer.Proposal.Approve] for each deal. The caller then stores [Opened.Request]. An error carries its outcome.
 func (s *Signing) Approve(ctx context.Context) error { return s.sign(ctx, (*payer.Proposal).Approve) }
 
 // SignAsAuthor is [Signing.Approve] with [payer.Proposal.SignAsAuthor].
@@ -112,7 +112,7 @@ func (s *Signing) sign(ctx context.Context, sign func(*payer.Proposal, context.C
 	o := s.opened
 	for _, p := range s.proposals {
 		if err := o.tracker.timed(ctx, func(ctx context.Context) error { return sign(p, ctx) }); err != nil {
-			return o.Judge(p.Judge(err))
+			return o.Classify(p.Judge(err))
 		}
 	}
 	o.update()

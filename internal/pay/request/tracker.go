@@ -11,8 +11,8 @@ import (
 	"github.com/posnet/posnet/node/chain"
 )
 
-// maxRemembered bounds the deals that a tracker remembers. They take about 10 MiB.
-const maxRemembered = 50_000
+// maxCachedDeals bounds the deals that a tracker caches. They take about 10 MiB.
+const maxCachedDeals = 50_000
 
 // Tracker opens requests on the chain of an engine. It is safe for concurrent use.
 type Tracker struct {
@@ -31,7 +31,7 @@ func NewTracker(engine *payer.Engine, timeout time.Duration) *Tracker {
 // Open reads the state of a request, and merges the approvals of its copies.
 //
 // It is cheap enough for lists and loops. It asks the nodes once for all tickets, and once for each asset and each other
-// account that gives. A deal costs further requests only while it is pending, and when it is first found used.
+// account that pays. A deal costs further requests only while it is pending, and when it is first found used.
 func (t *Tracker) Open(ctx context.Context, r *Request, copies ...*Request) (*Opened, error) {
 	if r.Genesis() != t.engine.Genesis() {
 		return nil, payer.AsRefused(fmt.Errorf("the request is for chain %s, and the nodes belong to chain %s",
@@ -49,7 +49,7 @@ func (t *Tracker) Open(ctx context.Context, r *Request, copies ...*Request) (*Op
 	}
 
 	o := &Opened{tracker: t, request: all[0].clone(), copies: all}
-	if err := o.read(ctx, t.recall); err != nil {
+	if err := o.read(ctx, t.cachedDeal); err != nil {
 		return nil, err
 	}
 	return o, nil
@@ -62,15 +62,15 @@ func (t *Tracker) timed(ctx context.Context, step func(context.Context) error) e
 	return step(ctx)
 }
 
-func (t *Tracker) recall(id chain.Hash) (Deal, bool) {
+func (t *Tracker) cachedDeal(id chain.Hash) (Deal, bool) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	deal, ok := t.used[id]
 	return deal, ok
 }
 
-// remember keeps a deal whose ticket is used. It forgets any other, as after the chain was restored from a backup.
-func (t *Tracker) remember(deal Deal) {
+// updateCache keeps a deal whose ticket is used. It evicts any other, as after the chain was restored from a backup.
+func (t *Tracker) updateCache(deal Deal) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	if deal.Height == 0 || deal.Status == Unknown {
@@ -78,7 +78,7 @@ func (t *Tracker) remember(deal Deal) {
 		return
 	}
 
-	if len(t.used) >= maxRemembered {
+	if len(t.used) >= maxCachedDeals {
 		clear(t.used)
 	}
 	t.used[deal.ID] = deal

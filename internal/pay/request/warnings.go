@@ -13,7 +13,7 @@ import (
 	"github.com/posnet/posnet/node/httpapi/client"
 )
 
-// warnings lists what the approvers of an open request may regret.
+// warnings lists what the approvers of an open request should know before they sign.
 func (d *Description) warnings(
 	ctx context.Context, nodes *client.Client, assets *amounts.Catalog, reader audience.Audience,
 ) ([]string, error) {
@@ -81,7 +81,7 @@ func runWarnings(
 	return slices.Compact(all), nil
 }
 
-// FundsWarnings has a warning for each asset of which an account has less now than it gives in some payments.
+// FundsWarnings has a warning for each asset of which an account has less now than it is to pay in some payments.
 func FundsWarnings(
 	ctx context.Context, nodes *client.Client, assets *amounts.Catalog, account chain.Address, parts []chain.Part,
 ) (warnings []string) {

@@ -17,7 +17,7 @@ import (
 type Effect struct {
 	Kind    chain.TxKind    `json:"kind"`
 	Parts   []Part          `json:"parts,omitempty"`
-	Totals  []Total         `json:"totals,omitempty"` // what each account gives in a deal
+	Totals  []Total         `json:"totals,omitempty"` // what each account pays in a deal
 	Issue   *Issue          `json:"issue,omitempty"`
 	Keys    *Keys           `json:"keys,omitempty"`
 	Holding *Holding        `json:"holding,omitempty"`
@@ -48,7 +48,7 @@ type Part struct {
 	Memo
 }
 
-// Total is all that an account gives of an asset.
+// Total is all that an account pays in an asset.
 type Total struct {
 	Account chain.Address `json:"account"`
 	Asset   string        `json:"asset"`

@@ -11,7 +11,7 @@ import (
 	"github.com/posnet/posnet/node/httpapi/client"
 )
 
-// Warnings lists what the signers of a checked transaction may regret.
+// Warnings lists what the signers of a checked transaction should know before they sign.
 func Warnings(
 	ctx context.Context, nodes *client.Client, catalog *amounts.Catalog, tx *chain.Tx, reader audience.Audience,
 ) ([]string, error) {

@@ -62,7 +62,7 @@ func (p *Place) Open(ctx context.Context, tracker *request.Tracker) (*request.Op
 }
 
 // Store makes the approvals of the opened request durable, and merges those that others have stored meanwhile. A crash
-// leaves the old approvals or the new ones. An error is judged.
+// leaves the old approvals or the new ones. An error carries its outcome.
 func (p *Place) Store(ctx context.Context, o *request.Opened) error {
 	var err error
 	switch text := o.Request().Marshal(); {
@@ -75,7 +75,7 @@ func (p *Place) Store(ctx context.Context, o *request.Opened) error {
 		err = p.rewrite(o)
 	}
 	if err != nil {
-		return o.Judge(fmt.Errorf("store the request in %s: %w", p.Path, err))
+		return o.Classify(fmt.Errorf("store the request in %s: %w", p.Path, err))
 	}
 
 	p.isNew = false
@@ -98,8 +98,8 @@ func (p *Place) rewrite(o *request.Opened) error {
 
 const maySend = "the desk may send it until it expires or is cancelled"
 
-// Judge makes the outcome of an error unknown if a desk may have the complete request, whatever the desk has answered.
-func (p *Place) Judge(o *request.Opened, err error) error {
+// Classify makes the outcome of an error unknown if a desk may have the complete request, whatever the desk has answered.
+func (p *Place) Classify(o *request.Opened, err error) error {
 	if err == nil || p.Desk == nil || !o.IsSendable() {
 		return err
 	}

@@ -27,7 +27,7 @@ func AtDesk(ctx context.Context, desk *deskapi.Client, id chain.Hash) (*Place, e
 }
 
 // NewAtDesk returns the place at a desk for a new request: that of the open request with its name, if there is one. It
-// fails if that does something else, or has worse terms, because its author signs it unseen. An error is judged.
+// fails if that does something else, or has worse terms, because its author signs it unseen. An error carries its outcome.
 func NewAtDesk(ctx context.Context, desk *deskapi.Client, o *request.Opened) (*Place, error) {
 	r := o.Request()
 	own := &Place{Request: r, Path: desk.Link(r.ID()), Desk: desk, isNew: true}
@@ -40,15 +40,15 @@ func NewAtDesk(ctx context.Context, desk *deskapi.Client, o *request.Opened) (*P
 	rival, err := Find(ctx, desk, r.Genesis(), r.Sender(), r.Name(), isRival)
 	switch {
 	case err != nil:
-		return nil, o.Judge(err)
+		return nil, o.Classify(err)
 	case rival == nil:
 		return own, nil
 	case !rival.Request.SamePayments(r):
-		return nil, o.Judge(fmt.Errorf("nothing was signed: another request with the name %s waits, and does something else: "+
+		return nil, o.Classify(fmt.Errorf("nothing was signed: another request with the name %s waits, and does something else: "+
 			"approve, reject or cancel %s", r.Name(), rival.Path))
 	}
 	if worse := worseTerms(rival.Request, o); worse != "" {
-		return nil, o.Judge(fmt.Errorf("nothing was signed: this request waits already, but with %s: "+
+		return nil, o.Classify(fmt.Errorf("nothing was signed: this request waits already, but with %s: "+
 			"approve or reject %s", worse, rival.Path))
 	}
 	return rival, nil
@@ -87,7 +87,7 @@ func Find(
 ) (*Place, error) {
 	list, err := desk.List(ctx)
 	if err != nil {
-		return nil, JudgeDesk(err)
+		return nil, ClassifyDesk(err)
 	}
 	if list.GenesisHash != genesis {
 		return nil, fmt.Errorf("the desk belongs to chain %s, and the nodes to chain %s: name others with --node",
@@ -100,7 +100,7 @@ func Find(
 		}
 		r, err := desk.Fetch(ctx, item.ID)
 		if err != nil {
-			return nil, JudgeDesk(err)
+			return nil, ClassifyDesk(err)
 		}
 		if r.Sender() == sender && isWanted(r) {
 			return &Place{Request: r, Path: item.Link, Desk: desk, item: &item}, nil
@@ -121,19 +121,19 @@ func runOf(name string) string {
 	}
 }
 
-// JudgeDesk makes the outcome unknown if a desk has not answered: it may have the request, and send it.
-func JudgeDesk(err error) error {
+// ClassifyDesk makes the outcome unknown if a desk has not answered: it may have the request, and send it.
+func ClassifyDesk(err error) error {
 	if deskapi.Refused(err) {
 		return err
 	}
 	return payer.Undecided(err)
 }
 
-// JudgeWaiting makes the outcome of a refused proposal unknown if the desk is sending a request of its name.
-func JudgeWaiting(ctx context.Context, desk *deskapi.Client, sender chain.Address, name string, refusal error) error {
+// ClassifyWaiting makes the outcome of a refused proposal unknown if the desk is sending a request of its name.
+func ClassifyWaiting(ctx context.Context, desk *deskapi.Client, sender chain.Address, name string, refusal error) error {
 	list, err := desk.List(ctx)
 	if err != nil {
-		return JudgeDesk(fmt.Errorf("%v; %w", refusal, err))
+		return ClassifyDesk(fmt.Errorf("%v; %w", refusal, err))
 	}
 	for _, item := range list.Requests {
 		isApproved := item.Status != request.Incomplete && !item.Cancellation
@@ -159,7 +159,7 @@ var errNotKept = errors.New("the desk has not kept the approval: its nodes and y
 func (p *Place) submit(ctx context.Context, o *request.Opened) error {
 	item, err := p.Desk.Submit(ctx, o.Request())
 	if err != nil {
-		return JudgeDesk(err)
+		return ClassifyDesk(err)
 	}
 	p.item = item
 	if err := p.CheckNotRejected(); err != nil {

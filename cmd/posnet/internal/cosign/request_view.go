@@ -54,8 +54,8 @@ func (p *Place) View(d *request.Description) *RequestView {
 
 // IsRun reports whether the request is several payments by its sender alone.
 func (v *RequestView) IsRun() bool {
-	othersGive := slices.ContainsFunc(v.Totals, func(t request.Total) bool { return t.Account != v.From })
-	return v.Rows > 1 && !othersGive
+	othersPay := slices.ContainsFunc(v.Totals, func(t request.Total) bool { return t.Account != v.From })
+	return v.Rows > 1 && !othersPay
 }
 
 // ShowRequest writes the whole view.

@@ -34,8 +34,8 @@ type approvable interface {
 	// returns the error with which the command ends.
 	conclude(ctx context.Context) error
 
-	// withOutcome gives an error of the command's own the outcome of the payment.
-	withOutcome(err error) error
+	// classify gives an error of the command's own the outcome of the payment.
+	classify(err error) error
 }
 
 // opening says what an [approvable] is opened for.
@@ -45,10 +45,10 @@ type opening struct {
 	approves bool   // false if it is only shown
 }
 
-// readApprovable reads a file or a link, and the copies that follow it. deskFailed is applied to the errors of a desk.
-func (s *txFlags) readApprovable(cmd *cobra.Command, args []string, deskFailed func(error) error) (approvable, error) {
+// readApprovable reads a file or a link, and the copies that follow it. classifyDesk is applied to the errors of a desk.
+func (s *txFlags) readApprovable(cmd *cobra.Command, args []string, classifyDesk func(error) error) (approvable, error) {
 	if deskapi.IsLink(args[0]) {
-		place, err := s.followLink(cmd, args[0], deskFailed)
+		place, err := s.followLink(cmd, args[0], classifyDesk)
 		if err != nil {
 			return nil, err
 		}

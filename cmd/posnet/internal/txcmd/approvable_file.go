@@ -70,7 +70,7 @@ func (f *approvableFile) conclude(ctx context.Context) error {
 	return answered(f.render(cosign.ShowState), result)
 }
 
-func (f *approvableFile) withOutcome(err error) error { return f.proposal.Judge(err) }
+func (f *approvableFile) classify(err error) error { return f.proposal.Judge(err) }
 
 func (f *approvableFile) render(show func(io.Writer, *cosign.View)) error {
 	return cli.Render(f.session.cmd.OutOrStdout(), f.session.remote.Output, f.view, show)

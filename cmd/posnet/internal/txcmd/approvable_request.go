@@ -39,14 +39,14 @@ func (a *approvableRequest) open(_ context.Context, s *session, use opening) (er
 		return err
 	}
 	if err := a.place.CheckNotRejected(); err != nil && use.approves && a.request.IsOpen() {
-		return a.withOutcome(err)
+		return a.classify(err)
 	}
 
 	// Preparing also warns of the other files that the outbox has for the name.
 	a.terms = warningOnce(use.terms)
 	a.signing, err = a.request.Prepare(s.cmd.Context(), a.place.Path, use.name, a.terms)
 	if use.approves {
-		return a.place.Judge(a.request.Opened, err)
+		return a.place.Classify(a.request.Opened, err)
 	}
 	return err
 }
@@ -71,7 +71,7 @@ func (a *approvableRequest) approve(context.Context) error {
 	if err == nil {
 		err = r.store()
 	}
-	return a.place.Judge(r.Opened, err)
+	return a.place.Classify(r.Opened, err)
 }
 
 // conclude sends a complete file, and with --wait also a request that a desk would send.
@@ -79,8 +79,8 @@ func (a *approvableRequest) conclude(context.Context) error {
 	return a.request.finish(a.terms, a.terms.Wait || a.place.Desk == nil, cosign.ShowRequestState)
 }
 
-func (a *approvableRequest) withOutcome(err error) error {
-	return a.place.Judge(a.request.Opened, a.request.Judge(err))
+func (a *approvableRequest) classify(err error) error {
+	return a.place.Classify(a.request.Opened, a.request.Classify(err))
 }
 
 // subjectOf is what a question calls a request. It repeats the totals of a run, which its rows have moved off the screen.

@@ -90,14 +90,14 @@ type approver struct {
 // approve shows a file or a request, asks, adds the signer's approval, and sends what is complete.
 func (a approver) approve(ctx context.Context, what approvable) error {
 	if err := a.showBeforeSigning(what.showSigned); err != nil {
-		return what.withOutcome(err)
+		return what.classify(err)
 	}
 	pending := what.pendingConsent()
 	if pending == nil {
 		return what.conclude(ctx)
 	}
 	if err := a.consent(pending); err != nil {
-		return what.withOutcome(err)
+		return what.classify(err)
 	}
 
 	ctx, cancel := a.restart() // the time that a person took to read does not count

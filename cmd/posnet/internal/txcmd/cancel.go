@@ -89,7 +89,7 @@ func cancelPayment(cmd *cobra.Command, s *txFlags, label string) error {
 // readTarget returns the place of a link or of a whole run, or nil. It lets the target read any other file.
 func (s *txFlags) readTarget(cmd *cobra.Command, target *payer.Target) (*cosign.Place, error) {
 	if isRequestLink(target.Label) {
-		return s.followLink(cmd, target.Label, cosign.JudgeDesk)
+		return s.followLink(cmd, target.Label, cosign.ClassifyDesk)
 	}
 	if !isFile(target.Label) {
 		return nil, nil

@@ -12,8 +12,8 @@ import (
 	requests "github.com/posnet/posnet/internal/pay/request"
 )
 
-// followLink fetches the request of a link. deskFailed is applied to the errors of the desk.
-func (s *txFlags) followLink(cmd *cobra.Command, link string, deskFailed func(error) error) (*cosign.Place, error) {
+// followLink fetches the request of a link. classifyDesk is applied to the errors of the desk.
+func (s *txFlags) followLink(cmd *cobra.Command, link string, classifyDesk func(error) error) (*cosign.Place, error) {
 	desk, id, err := s.deskOfLink(link)
 	if err != nil {
 		return nil, err
@@ -23,7 +23,7 @@ func (s *txFlags) followLink(cmd *cobra.Command, link string, deskFailed func(er
 	defer cancel()
 	place, err := cosign.AtDesk(ctx, desk, id)
 	if err != nil {
-		return nil, deskFailed(err)
+		return nil, classifyDesk(err)
 	}
 	return place, nil
 }
@@ -70,7 +70,7 @@ func (r *openRequest) send(terms payer.Terms) error {
 			_ = cli.Printf(cmd.ErrOrStderr(), "posnet: deal %d of %d is final in block %d", number, len(r.Deals), r.Deals[number-1].Height)
 		}
 	})
-	return r.place.Judge(r.Opened, err)
+	return r.place.Classify(r.Opened, err)
 }
 
 // finish sends the request if that is asked for, writes it with show, and returns the error with which the command ends.

@@ -22,7 +22,7 @@ func (s *session) proposeAtDesk(ctx context.Context, flags *txFlags, order payer
 	return s.publish(flags, r, nil, order.Terms)
 }
 
-// judgeProposal is [cosign.JudgeWaiting] for the error of a proposal with --desk.
+// judgeProposal is [cosign.ClassifyWaiting] for the error of a proposal with --desk.
 func (s *session) judgeProposal(flags *txFlags, sender chain.Address, name string, err error) error {
 	desk, unusable := deskAt(flags.desk) // also without --desk
 	if unusable != nil || s.engine.Judge(err, payer.Subject{}).Outcome != payer.Refused {
@@ -30,7 +30,7 @@ func (s *session) judgeProposal(flags *txFlags, sender chain.Address, name strin
 	}
 	ctx, cancel := s.restart()
 	defer cancel()
-	return cosign.JudgeWaiting(ctx, desk, sender, name, err)
+	return cosign.ClassifyWaiting(ctx, desk, sender, name, err)
 }
 
 // publish signs a new request as its author, if there is a key, and stores it: in the file of --out, or else at the desk
@@ -47,13 +47,13 @@ func (s *session) publish(flags *txFlags, made *requests.Request, desk *deskapi.
 
 	if r.IsOpen() && terms.Signer.HasKey() {
 		if err := r.signAsAuthor(terms); err != nil {
-			return place.Judge(r.Opened, err)
+			return place.Classify(r.Opened, err)
 		}
 	}
 	isPaidFile := place.Desk == nil && r.Status == requests.Final // so that a script's next step finds it
 	if r.IsOpen() || isPaidFile {
 		if err := r.store(); err != nil {
-			return place.Judge(r.Opened, err)
+			return place.Classify(r.Opened, err)
 		}
 	}
 	return r.finish(terms, terms.Wait, cosign.ShowRequest)

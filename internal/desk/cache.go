@@ -13,9 +13,9 @@ import (
 // maxParsedBytes bounds the copies that are kept in memory, by the size of their files.
 const maxParsedBytes = 64 << 20
 
-// shelf reads the store. It remembers what does not change: the content of a copy, and the record of a request that has
+// cache reads the store. It keeps what does not change: the content of a copy, and the record of a request that has
 // ended. It is safe for concurrent use.
-type shelf struct {
+type cache struct {
 	store *store.Store
 
 	mu          sync.Mutex
@@ -26,32 +26,32 @@ type shelf struct {
 
 type copyKey struct{ request, digest chain.Hash }
 
-func newShelf(s *store.Store) *shelf {
-	return &shelf{store: s, ended: map[chain.Hash]store.Record{}, parsed: map[copyKey]*request.Request{}}
+func newCache(s *store.Store) *cache {
+	return &cache{store: s, ended: map[chain.Hash]store.Record{}, parsed: map[copyKey]*request.Request{}}
 }
 
 // record reads a record from the directory.
-func (s *shelf) record(id chain.Hash) (store.Record, error) {
-	record, err := s.store.Load(id)
+func (c *cache) record(id chain.Hash) (store.Record, error) {
+	record, err := c.store.Load(id)
 
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	delete(s.ended, id)
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	delete(c.ended, id)
 	if err == nil && record.Ended != nil {
-		s.ended[id] = record
+		c.ended[id] = record
 	}
 	return record, err
 }
 
 // records returns all records, and the IDs of those that cannot be read.
-func (s *shelf) records() (records []store.Record, unreadable []chain.Hash, _ error) {
-	ids, err := s.store.IDs()
+func (c *cache) records() (records []store.Record, unreadable []chain.Hash, _ error) {
+	ids, err := c.store.IDs()
 	if err != nil {
 		return nil, nil, err
 	}
 
 	for _, id := range ids {
-		record, err := s.recall(id)
+		record, err := c.cachedRecord(id)
 		switch {
 		case err == nil:
 			records = append(records, record)
@@ -62,30 +62,30 @@ func (s *shelf) records() (records []store.Record, unreadable []chain.Hash, _ er
 	return records, unreadable, nil
 }
 
-// recall is [shelf.record], but from memory for a request that has ended.
-func (s *shelf) recall(id chain.Hash) (store.Record, error) {
-	s.mu.Lock()
-	record, known := s.ended[id]
-	s.mu.Unlock()
+// cachedRecord is [cache.record], but from memory for a request that has ended.
+func (c *cache) cachedRecord(id chain.Hash) (store.Record, error) {
+	c.mu.Lock()
+	record, known := c.ended[id]
+	c.mu.Unlock()
 	if known {
 		return record, nil
 	}
-	return s.record(id)
+	return c.record(id)
 }
 
-// forget makes the shelf read everything again, so that it finds damage and what other desks have deleted.
-func (s *shelf) forget() {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	clear(s.ended)
-	clear(s.parsed)
-	s.parsedBytes = 0
+// reset makes the cache read everything again, so that it finds damage and what other desks have deleted.
+func (c *cache) reset() {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	clear(c.ended)
+	clear(c.parsed)
+	c.parsedBytes = 0
 }
 
 // copies returns the readable copies of a request, and what is wrong with the others.
-func (s *shelf) copies(record store.Record) (copies []*request.Request, damage error) {
+func (c *cache) copies(record store.Record) (copies []*request.Request, damage error) {
 	for _, digest := range record.Copies {
-		r, err := s.parse(copyKey{record.ID, digest})
+		r, err := c.parse(copyKey{record.ID, digest})
 		if err != nil {
 			damage = errors.Join(damage, fmt.Errorf("the copy %s of the request %s: %w", digest, record.ID, err))
 			continue
@@ -95,15 +95,15 @@ func (s *shelf) copies(record store.Record) (copies []*request.Request, damage e
 	return copies, damage
 }
 
-func (s *shelf) parse(key copyKey) (*request.Request, error) {
-	s.mu.Lock()
-	r := s.parsed[key]
-	s.mu.Unlock()
+func (c *cache) parse(key copyKey) (*request.Request, error) {
+	c.mu.Lock()
+	r := c.parsed[key]
+	c.mu.Unlock()
 	if r != nil {
 		return r, nil
 	}
 
-	text, err := s.store.ReadCopy(key.request, key.digest)
+	text, err := c.store.ReadCopy(key.request, key.digest)
 	if err != nil {
 		return nil, err
 	}
@@ -115,13 +115,13 @@ func (s *shelf) parse(key copyKey) (*request.Request, error) {
 		return nil, request.ErrOtherRequest
 	}
 
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	if s.parsedBytes+len(text) > maxParsedBytes {
-		clear(s.parsed)
-		s.parsedBytes = 0
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if c.parsedBytes+len(text) > maxParsedBytes {
+		clear(c.parsed)
+		c.parsedBytes = 0
 	}
-	s.parsed[key] = r
-	s.parsedBytes += len(text)
+	c.parsed[key] = r
+	c.parsedBytes += len(text)
 	return r, nil
 }
