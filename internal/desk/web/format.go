@@ -5,7 +5,6 @@ import (
 	"strconv"
 	"time"
 
-	"github.com/posnet/posnet/cmd/posnet/cli"
 	"github.com/posnet/posnet/internal/pay/addressbook"
 	"github.com/posnet/posnet/internal/pay/amounts"
 	"github.com/posnet/posnet/node/assets"
@@ -17,7 +16,7 @@ import (
 
 // functions are those of the templates. line makes invisible characters visible, so that no text looks like another.
 var functions = template.FuncMap{
-	"line": terminal.Line, "short": cli.Short, "count": count, "plural": plural, "until": until, "minute": minute,
+	"line": terminal.Line, "short": addressbook.Short, "count": count, "plural": plural, "until": until, "minute": minute,
 }
 
 // party is an account or a key.

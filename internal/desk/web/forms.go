@@ -6,7 +6,6 @@ import (
 	"slices"
 	"time"
 
-	"github.com/posnet/posnet/cmd/posnet/cli"
 	"github.com/posnet/posnet/internal/desk"
 	"github.com/posnet/posnet/internal/pay/addressbook"
 	"github.com/posnet/posnet/internal/pay/amounts"
@@ -125,7 +124,7 @@ func (s *site) assetChoices(ctx context.Context, book *addressbook.Book) ([]asse
 		if issuer := book.Name(asset.Issuer); issuer != "" {
 			named = append(named, assetChoice{name, name + ", issued by " + issuer})
 		} else {
-			others = append(others, assetChoice{name, name + ", unnamed issuer " + cli.Short(asset.Issuer)})
+			others = append(others, assetChoice{name, name + ", unnamed issuer " + addressbook.Short(asset.Issuer)})
 		}
 	}
 	return slices.Concat(named, []assetChoice{{api.AssetPOS, api.AssetPOS}}, others), nil

@@ -103,7 +103,16 @@ func (b *Book) Explain(written string, err error) error {
 // Label returns an address for people, with its name if it has one: "pos1… (The mill)".
 func (b *Book) Label(address chain.Address) string { return b.Beside(address.String(), address) }
 
-// Beside is [Book.Label] for another form of the address, such as a short one.
+// Short abbreviates an address for people. The zero address is "-".
+func Short(address chain.Address) string {
+	if address.IsZero() {
+		return "-"
+	}
+	text := address.String()
+	return text[:9] + "…" + text[len(text)-4:]
+}
+
+// Beside is [Book.Label] for another form of the address, such as the [Short] one.
 func (b *Book) Beside(shown string, address chain.Address) string {
 	if name := b.Name(address); name != "" {
 		return shown + " (" + name + ")"
