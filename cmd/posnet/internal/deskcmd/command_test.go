@@ -163,8 +163,8 @@ func TestADeskFollowsItsTokensAndItsCertificate(t *testing.T) {
 	if strings.Contains(stdout+log, token) {
 		t.Errorf("the output has a token:\n%s%s", stdout, log)
 	}
-	if !strings.Contains(log, "file read again") || strings.Count(log, "a file has become invalid") != 1 {
-		t.Errorf("the log should have the change of the tokens, and their removal once:\n%s", log)
+	if strings.Count(log, "file read again") != 2 || strings.Count(log, "a file has become invalid") != 2 {
+		t.Errorf("the log should have one change and one error each of the certificate and the tokens:\n%s", log)
 	}
 }
 

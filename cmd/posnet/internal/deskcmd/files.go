@@ -90,7 +90,11 @@ func reload[T any](files *livefile.Value[T], flag string, log *slog.Logger) (T, 
 	result := files.Reload()
 	switch {
 	case result.Err != nil && result.ErrChanged:
-		log.Warn("a file has become invalid", "flag", flag, "error", result.Err)
+		cause := result.Err
+		if unread, ok := errors.AsType[*livefile.ReadError](cause); ok {
+			cause = unread.Err // the log names the type of an error
+		}
+		log.Warn("a file has become invalid", "flag", flag, "error", cause)
 	case result.Changed || result.ErrChanged:
 		log.Info("file read again", "flag", flag)
 	}
