@@ -12,8 +12,15 @@ func TestEveryMutantFitsTheSource(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+
+	parsed := map[string][]source{}
 	for _, m := range table {
-		if _, err := m.plant(root); err != nil {
+		if parsed[m.pkg()] == nil {
+			if parsed[m.pkg()], err = parsePackage(root, m.pkg()); err != nil {
+				t.Fatal(err)
+			}
+		}
+		if _, err := m.plantIn(parsed[m.pkg()]); err != nil {
 			t.Errorf("mutant %s: %v", m.ID, err)
 		}
 	}

@@ -70,32 +70,58 @@ type planted struct {
 	text string
 }
 
-// plant finds the one place that the pattern matches, and replaces it.
-func (m *Mutant) plant(root string) (planted, error) {
-	pattern, err := parsePattern(m.Pattern)
+// source is a parsed file.
+type source struct {
+	file *token.File
+	text string
+	tree *ast.File
+}
+
+// parsePackage reads the files of a package, without its tests.
+func parsePackage(root, pkg string) ([]source, error) {
+	names, err := filepath.Glob(filepath.Join(root, filepath.FromSlash(pkg), "*.go"))
 	if err != nil {
-		return planted{}, fmt.Errorf("its pattern is no Go: %w", err)
+		return nil, err
 	}
-	files, err := filepath.Glob(filepath.Join(root, filepath.FromSlash(m.pkg()), "*.go"))
-	if err != nil {
-		return planted{}, err
-	}
-	_, function, _ := strings.Cut(m.In, " ")
-	var found []planted
-	for _, name := range files {
+
+	var sources []source
+	for _, name := range names {
 		if strings.HasSuffix(name, "_test.go") {
 			continue
 		}
 		text, err := os.ReadFile(name)
 		if err != nil {
-			return planted{}, err
+			return nil, err
 		}
 		fset := token.NewFileSet()
 		tree, err := parser.ParseFile(fset, name, text, parser.SkipObjectResolution)
 		if err != nil {
-			return planted{}, err
+			return nil, err
 		}
-		for _, d := range tree.Decls {
+		sources = append(sources, source{file: fset.File(tree.Pos()), text: string(text), tree: tree})
+	}
+	return sources, nil
+}
+
+// plant finds the one place that the pattern matches, and replaces it.
+func (m *Mutant) plant(root string) (planted, error) {
+	sources, err := parsePackage(root, m.pkg())
+	if err != nil {
+		return planted{}, err
+	}
+	return m.plantIn(sources)
+}
+
+// plantIn is [Mutant.plant] for a package that is parsed already. It does not change the sources.
+func (m *Mutant) plantIn(sources []source) (planted, error) {
+	pattern, err := parsePattern(m.Pattern)
+	if err != nil {
+		return planted{}, fmt.Errorf("its pattern is no Go: %w", err)
+	}
+	_, function, _ := strings.Cut(m.In, " ")
+	var found []planted
+	for _, s := range sources {
+		for _, d := range s.tree.Decls {
 			if function != "" && nameOf(d) != function {
 				continue
 			}
@@ -103,7 +129,7 @@ func (m *Mutant) plant(root string) (planted, error) {
 				if n == nil {
 					return false
 				}
-				c := &match{fset.File(tree.Pos()), string(text), map[string]string{}}
+				c := &match{s.file, s.text, map[string]string{}}
 				if !c.fits(reflect.ValueOf(pattern), reflect.ValueOf(n)) {
 					return true
 				}
@@ -117,7 +143,7 @@ func (m *Mutant) plant(root string) (planted, error) {
 				}
 				c.bound["it"] = it
 				from, to := c.file.Offset(n.Pos()), c.file.Offset(n.End())
-				found = append(found, planted{name, fset.Position(n.Pos()).Line, c.text[:from] + c.expand(replacement) + c.text[to:]})
+				found = append(found, planted{s.file.Name(), s.file.Line(n.Pos()), c.text[:from] + c.expand(replacement) + c.text[to:]})
 				return true
 			})
 		}
