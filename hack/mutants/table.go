@@ -503,4 +503,7 @@ var table = slices.Concat(
 	),
 	version3,
 	recoveries,
+	archives,
+	requests,
+	desks,
 )

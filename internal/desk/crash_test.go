@@ -171,6 +171,18 @@ func TestARejectionThatTheLastApprovalOvertakesIsNotAcknowledged(t *testing.T) {
 	o.refused(failure(o.Reject(o.ctx, e.ID)), desk.CodeApproved)
 }
 
+func TestARejectedRequestIsNotSentAlthoughItsLastApprovalWasStored(t *testing.T) {
+	t.Parallel()
+	o := newOffice(t)
+	e := o.propose("invoice")
+	o.approve(e, o.Alice, o.Bob)
+	mark := strings.Replace(o.files(e, "origin.json")[0], "origin.json", "rejected.json", 1)
+	o.must(os.WriteFile(mark, []byte("{}"), 0o600)) // by another desk, which had not seen that approval
+
+	o.settle()
+	o.hasPaid(0)
+}
+
 func TestTwoDesksShareADirectoryAndPayEachRowOnce(t *testing.T) {
 	t.Parallel()
 	o := newOffice(t)

@@ -277,7 +277,9 @@ func TestNothingOfAPrivateChainIsStoredInTheClearUnlessThatIsAllowed(t *testing.
 	h := grown(t, 12)
 	inWorld(t, h, 6, 3, func(w *world) {
 		w.nodes[2].private = true // the others have not restarted yet
-		if err := w.start().wait(); !errors.Is(err, ErrNoRecipients) || w.bucket.count("") > 0 {
+		r := w.start()
+		w.pass(time.Minute)
+		if err := r.stop(); !errors.Is(err, ErrNoRecipients) || w.bucket.count("") > 0 {
 			w.t.Errorf("got %v after %d writes", err, w.bucket.count(""))
 		}
 	})
@@ -288,7 +290,8 @@ func TestNothingOfAPrivateChainIsStoredInTheClearUnlessThatIsAllowed(t *testing.
 		w.pass(time.Second + pollInterval/2) // blocks wait in a batch, and a chunk is on its way
 		before := w.bucket.count("")
 		w.setAll(func(b *behaviour) { b.private = true })
-		if err := r.wait(); !errors.Is(err, ErrNoRecipients) || w.bucket.count("") != before {
+		w.pass(time.Minute)
+		if err := r.stop(); !errors.Is(err, ErrNoRecipients) || w.bucket.count("") != before {
 			w.t.Errorf("after the chain turned private: got %v and %d more writes", err, w.bucket.count("")-before)
 		}
 	})

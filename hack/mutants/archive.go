@@ -1,0 +1,25 @@
+package main
+
+import "slices"
+
+const verifiedBackup = "Verified backup"
+
+// archives is the part of the table for the continuous backup.
+var archives = slices.Concat(
+	judgedBy("internal/archive EachRecipient|NoChangeOfAnObject", breaks(verifiedBackup,
+		Bug{"archive-checksum-ignored", "internal/archive decompress", `!bytes.Equal(a...)`, no,
+			"The checksum of an object is not compared: an archive with damaged objects verifies."},
+		Bug{"archive-not-encrypted", "internal/archive Keys.seal", `len(a.Recipients) == 0`, yes,
+			"Objects are written unencrypted although there are recipients: the bucket's provider reads the books."},
+	)),
+	judgedBy("internal/archive/writer NotFinalOrDoesNotFollow|PrivateChain|EmptiedBucket", breaks(verifiedBackup,
+		Bug{"archive-stores-unproven-blocks", "internal/archive Archive.CheckFinal", `a.VerifyCertificate(b...)`, anyError,
+			"The certificate of a block is not checked: one node puts a block into the backup that never became final."},
+		Bug{"archive-follows-any-parent", "internal/archive/writer cursor.check", `a.Parent != b`, no,
+			"A block need not follow the archive's last one: the backup mixes two chains, and cannot be restored."},
+		Bug{"archive-private-in-the-clear", "internal/archive/writer asker.checkPrivacy", `!a.Encrypts()`, no,
+			"A private chain is stored without recipients, although nobody has allowed that."},
+		Bug{"archive-continues-when-emptied", "internal/archive/writer output.prepare", `a && !b.Genesis`, no,
+			"The writer continues in a bucket that was emptied: nodes prune blocks that no backup has."},
+	)),
+)
