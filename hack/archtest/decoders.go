@@ -229,7 +229,6 @@ var NoDecoders = map[string]string{
 	"internal/archive.Archive.ReadState":   "passes an opened object to decodeState",
 	"internal/archive.Archive.ReadChunk":   "only hashes an opened object",
 
-	"node/ledger.ReadAgreement":        "reads from the store through Load",
 	"node/ledger.ReadAsset":            "reads from the store through Load",
 	"node/ledger.ReadKeys":             "reads from the store through Load",
 	"node/ledger.ReadTicket":           "reads from the store through Load",

@@ -103,7 +103,7 @@ func (o *order) settle(a *actor, n *node, reasons ...string) (told outcome) {
 		case answer.Status == api.OutcomePending:
 			return fmt.Errorf("it is pending at %s, at height %d", n.Name, answer.Height)
 		case answer.Status == api.OutcomeFinal:
-			told.ID, told.Height = settlement.PaidBy(answer)
+			told.ID, told.Height = paidBy(answer)
 		default:
 			told.reason = answer.Status
 		}
@@ -152,4 +152,12 @@ func deal(parts ...chain.Part) chain.Tx {
 
 func part(from, to account, asset chain.AssetID, amount uint64) chain.Part {
 	return chain.Part{From: from.address, To: to.address, Asset: asset, Amount: amount}
+}
+
+// paidBy returns the ID and the height of the transaction of a final outcome, also if its block is pruned.
+func paidBy(o *api.Outcome) (id chain.Hash, height uint64) {
+	if paid := settlement.Paid(o); paid != nil {
+		return paid.Id, paid.Height
+	}
+	return o.UsedBy.Id, o.UsedBy.Height
 }

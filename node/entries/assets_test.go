@@ -5,7 +5,6 @@ import (
 	"testing"
 
 	"github.com/posnet/posnet/node/chain"
-	"github.com/posnet/posnet/node/entries"
 	"github.com/posnet/posnet/node/ledger"
 )
 
@@ -75,7 +74,7 @@ func TestAnAssetWithoutANameIsAnErrorAndNeverPOS(t *testing.T) {
 	t.Parallel()
 	b := block(deal(0, "", chain.Part{From: alice, To: bob, Asset: chain.AssetAt(9, 9), Amount: 1}))
 
-	if all, err := entries.Of(b, &ledger.Payouts{}, nameOf); !errors.Is(err, errNoAsset) {
+	if all, err := entriesOf(b, &ledger.Payouts{}, nameOf); !errors.Is(err, errNoAsset) {
 		t.Errorf("got %v, %v; want %v", all, err, errNoAsset)
 	}
 }

@@ -17,19 +17,9 @@ import (
 // ErrMismatch means that payouts or a position do not belong to a block.
 var ErrMismatch = errors.New("it does not fit the block")
 
-// Of returns all entries of a block. names may be nil if the block has no asset but POS.
-func Of(b *chain.Block, paid *ledger.Payouts, names Names) (all []api.Entry, err error) {
-	for index := range len(b.Txs) + 1 {
-		all, err = Append(all, b, paid, index, names)
-		if err != nil {
-			return nil, err
-		}
-	}
-	return all, nil
-}
-
 // Append appends the entries of one position in a block: those of the transaction with an index, or with the index
-// len(b.Txs) those of the block's own payouts. The entries do not keep the block in memory.
+// len(b.Txs) those of the block's own payouts. The entries do not keep the block in memory. names may be nil if the
+// block has no asset but POS.
 func Append(dst []api.Entry, b *chain.Block, paid *ledger.Payouts, index int, names Names) ([]api.Entry, error) {
 	at := newPosition(dst, &b.Header, index)
 	at.names = names

@@ -11,6 +11,7 @@ import (
 
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/entries"
+	"github.com/posnet/posnet/node/httpapi/api"
 	"github.com/posnet/posnet/node/ledger"
 )
 
@@ -92,7 +93,7 @@ func TestEntriesAreThoseOfTheGoldenFiles(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			all, err := entries.Of(c.block, &c.paid, nameOf)
+			all, err := entriesOf(c.block, &c.paid, nameOf)
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -127,7 +128,7 @@ func TestPayoutsThatDoNotFitTheBlockAreAnError(t *testing.T) {
 		"to another account than the sender":    payout(ledger.PayoutEarned, 0, bob, 1),
 		"of an unknown kind":                    payout(99, 0, alice, 1),
 	} {
-		_, err := entries.Of(block(adjust(0, 0)), &ledger.Payouts{Stake: []ledger.Payout{wrong}}, nil)
+		_, err := entriesOf(block(adjust(0, 0)), &ledger.Payouts{Stake: []ledger.Payout{wrong}}, nil)
 		if !errors.Is(err, entries.ErrMismatch) {
 			t.Errorf("a payout %s: got %v, want %v", name, err, entries.ErrMismatch)
 		}
@@ -139,7 +140,18 @@ func TestATransactionThatCannotBeReadIsAnError(t *testing.T) {
 	b := block(transfer(bob, 1, 0, ""))
 	b.Txs[0] = b.Txs[0][1:]
 
-	if all, err := entries.Of(b, &ledger.Payouts{}, nil); err == nil {
+	if all, err := entriesOf(b, &ledger.Payouts{}, nil); err == nil {
 		t.Errorf("got %v, want an error", all)
 	}
+}
+
+// entriesOf returns the entries of all positions of a block.
+func entriesOf(b *chain.Block, paid *ledger.Payouts, names entries.Names) (all []api.Entry, err error) {
+	for index := range len(b.Txs) + 1 {
+		all, err = entries.Append(all, b, paid, index, names)
+		if err != nil {
+			return nil, err
+		}
+	}
+	return all, nil
 }

@@ -67,12 +67,6 @@ func hasOnlyOwnKey(s *chain.SignedTx) bool {
 	return len(s.Approvals) == 1 && s.Approvals[0].Signer() == own
 }
 
-// ReadAgreement returns who must agree to a checked transaction in a state, and with which keys. The error is a
-// [*chain.Refusal] if a deal names an asset that does not exist.
-func ReadAgreement(r Reader, t *chain.Tx) (chain.Agreement, error) {
-	return t.Agreement(directory(r, &assetCache{}))
-}
-
 // CheckAgreement returns a [*chain.Refusal] unless the signers of a checked transaction are enough in a state, and all
 // of them count. It verifies no signature, and does not call [chain.SignedTx.CheckVersion].
 func CheckAgreement(r Reader, s *chain.SignedTx) error { return checkAgreement(r, &assetCache{}, s) }

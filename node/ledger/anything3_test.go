@@ -157,7 +157,7 @@ func (h *history) someSigners(tx *chain.Tx) []chain.Signer {
 
 // enoughSigners are the first keys of each quorum, or the sender alone if the transaction names no asset that exists.
 func (h *history) enoughSigners(tx *chain.Tx) (signers []chain.Signer) {
-	agreement, err := ReadAgreement(h.world, tx)
+	agreement, err := tx.Agreement(directory(h.world, &assetCache{}))
 	if err != nil {
 		return []chain.Signer{{Account: tx.From, Key: tx.From}}
 	}

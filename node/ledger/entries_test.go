@@ -3,6 +3,7 @@ package ledger_test
 import (
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/entries"
+	"github.com/posnet/posnet/node/httpapi/api"
 	"github.com/posnet/posnet/node/ledger"
 	"github.com/posnet/posnet/node/ledger/books"
 )
@@ -10,11 +11,14 @@ import (
 // Package entries imports the ledger, so only an external test can hand it to the random histories.
 func init() {
 	ledger.SumEntries = func(b *chain.Block, paid *ledger.Payouts) (map[books.Holder]int64, error) {
-		all, err := entries.Of(b, paid, func(id chain.AssetID) (string, error) {
-			return chain.AssetName{Name: "any", ID: id}.String(), nil
-		})
-		if err != nil {
-			return nil, err
+		nameOf := func(id chain.AssetID) (string, error) { return chain.AssetName{Name: "any", ID: id}.String(), nil }
+
+		var all []api.Entry
+		for index := range len(b.Txs) + 1 {
+			var err error
+			if all, err = entries.Append(all, b, paid, index, nameOf); err != nil {
+				return nil, err
+			}
 		}
 
 		sums := map[books.Holder]int64{}

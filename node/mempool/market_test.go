@@ -150,9 +150,22 @@ func (m *market) commit(txs ...[]byte) {
 	m.must(m.pool.CheckIndexes())
 }
 
+func (m *market) issuerOf(id chain.AssetID) (chain.Address, error) {
+	asset, err := ledger.ReadAsset(m, id)
+	if err != nil {
+		return chain.Address{}, err
+	}
+	return asset.Issuer, nil
+}
+
+func (m *market) keysOf(account chain.Address) (chain.Keys, error) {
+	current, _, err := ledger.ReadKeys(m, account)
+	return current, err
+}
+
 // sign adds the approvals that the state requires. By default, tx gets a new ticket, the least fee and a late expiry.
 func (m *market) sign(tx chain.Tx) []byte {
-	agreement, err := ledger.ReadAgreement(m, &tx)
+	agreement, err := tx.Agreement(chain.Directory{Issuer: m.issuerOf, Keys: m.keysOf})
 	m.must(err)
 
 	var signers []chain.Signer

@@ -116,7 +116,7 @@ func decide(tx *chain.Tx, o *api.Outcome, known Evidence) (State, error) {
 }
 
 // Paid is the final transaction that made the payment, for an outcome that leads to [Final]. It is nil if a ticket's
-// block is pruned: see [PaidBy].
+// block is pruned: the outcome's UsedBy then has only its ID and height.
 func Paid(o *api.Outcome) *api.Transaction {
 	switch {
 	case o.Transaction != nil:
@@ -125,14 +125,6 @@ func Paid(o *api.Outcome) *api.Transaction {
 		return o.UsedBy.Transaction
 	}
 	return o.By
-}
-
-// PaidBy is the ID and the height of the transaction that made the payment, for an outcome that leads to [Final].
-func PaidBy(o *api.Outcome) (id chain.Hash, height uint64) {
-	if paid := Paid(o); paid != nil {
-		return paid.Id, paid.Height
-	}
-	return o.UsedBy.Id, o.UsedBy.Height
 }
 
 // TxOf converts a transaction in an answer.

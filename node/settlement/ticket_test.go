@@ -58,9 +58,6 @@ func TestAUsedTicketIsJudgedByItsPayments(t *testing.T) {
 		if state != c.state || other != (c.state == "superseded") || unreadable != (c.state == "sent") {
 			t.Errorf("%s: got %s and %v, want %s", name, state, err, c.state)
 		}
-		if id, _ := settlement.PaidBy(answer); id != c.used.Id {
-			t.Errorf("%s: PaidBy is %s, want %s", name, id, c.used.Id)
-		}
 	}
 }
 

@@ -380,11 +380,16 @@ func nodesOf(t *testing.T, state map[string]string) int {
 
 // checkStoredTree compares a version of the tree on the disk with the state and the root it should have.
 func checkStoredTree(s *Store, version tree.Version, state map[string]string, want chain.Hash) error {
-	root, err := storedRoot(s, version)
-	if err != nil || root != want {
-		return fmt.Errorf("the root of version %d is %s (%w), want %s", version, root, errors.Join(err, errDifferent), want)
+	stored, err := tree.OpenFlat(s.loadNodes, version)
+	if err != nil {
+		return fmt.Errorf("version %d: %w", version, errors.Join(err, errDifferent))
 	}
-	prove := func(key []byte) (tree.Proof, error) { return tree.Prove(storedTree{s.db}, version, chain.Sum(key)) }
+	root := chain.Hash(stored.Root())
+	if root != want {
+		return fmt.Errorf("the root of version %d is %s (%w), want %s", version, root, errDifferent, want)
+	}
+
+	prove := func(key []byte) (tree.Proof, error) { return stored.Path(chain.Sum(key)).Prove(storedTree{s.db}) }
 	return checkProofs(prove, state, root)
 }
 

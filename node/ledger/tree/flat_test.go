@@ -144,7 +144,7 @@ func (w *twins) check() error {
 		neighbour := key
 		neighbour[31] ^= 4
 		for _, k := range []Hash{key, neighbour} {
-			want, err := Prove(w.reference, w.flat.Version(), k)
+			want, err := proveStored(w.reference, w.flat.Version(), k)
 			if err != nil {
 				return err
 			}

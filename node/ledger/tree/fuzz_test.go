@@ -17,7 +17,7 @@ func FuzzProof(f *testing.F) {
 	content = content.apply(updates)
 	for i := range 4 {
 		for _, kind := range []string{"key", "absent"} {
-			p, err := Prove(m, 1, numbered(kind, i))
+			p, err := proveStored(m, 1, numbered(kind, i))
 			if err != nil {
 				f.Fatal(err)
 			}

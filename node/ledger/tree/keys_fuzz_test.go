@@ -56,7 +56,7 @@ func proofReader(t testing.TB) hostile.Reader {
 		Fixed: hostile.Fixed + 32*MaxSiblings,
 	}
 	for _, kind := range []string{"key", "absent"} {
-		p, err := Prove(m, 1, numbered(kind, 3))
+		p, err := proveStored(m, 1, numbered(kind, 3))
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -80,12 +80,6 @@ func (p Path) Prove(r Reader) (Proof, error) {
 	return Proof{}, fmt.Errorf("prove %x: subtree below depth %d: %w", p.key, maxDepth, ErrCorrupt)
 }
 
-// Prove makes the proof that key is, or is not, in a stored version. It fails with [ErrMissing] when the version was
-// never stored or has been pruned.
-func Prove(r Reader, version Version, key Hash) (Proof, error) {
-	return Path{key: key, next: new(RootKey(version))}.Prove(r)
-}
-
 // descend follows the four bits of slot through the node, adding siblings to p,
 // until the path ends (done) or reaches a child that is a node of its own. Only
 // the top node may itself be a leaf or nothing.

@@ -30,7 +30,7 @@ func TestProofsShowTheContent(t *testing.T) {
 			keys = append(keys, u.Key)
 		}
 		for _, key := range keys {
-			made, err := Prove(m, 3, key)
+			made, err := proveStored(m, 3, key)
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -65,18 +65,18 @@ func TestProofsOfOldVersions(t *testing.T) {
 	before, _ := mustApply(t, m, NoVersion, 1, updates)
 	key := numbered("key", 7)
 	after, change := mustApply(t, m, 1, 2, []Update{del1(key)})
-	p1, err1 := Prove(m, 1, key)
-	p2, err2 := Prove(m, 2, key)
+	p1, err1 := proveStored(m, 1, key)
+	p2, err2 := proveStored(m, 2, key)
 	if err := errors.Join(err1, err2, VerifyInclusion(before, key, numbered("value", 7), p1), VerifyAbsence(after, key, p2)); err != nil {
 		t.Fatal(err)
 	}
 	for _, stale := range change.Stale {
 		delete(m, stale)
 	}
-	if _, err := Prove(m, 1, key); !errors.Is(err, ErrMissing) {
+	if _, err := proveStored(m, 1, key); !errors.Is(err, ErrMissing) {
 		t.Errorf("a pruned version gave %v, want %v", err, ErrMissing)
 	}
-	if _, err := Prove(m, 2, key); err != nil {
+	if _, err := proveStored(m, 2, key); err != nil {
 		t.Errorf("pruning damaged a kept version: %v", err)
 	}
 }
@@ -90,8 +90,8 @@ func TestForgedProofsAreRefused(t *testing.T) {
 	}
 	root, _ := mustApply(t, m, NoVersion, 1, updates)
 	key, value, absent := numbered("key", 0), numbered("value", 0), numbered("absent", 0)
-	in, _ := Prove(m, 1, key)
-	other, _ := Prove(m, 1, numbered("key", 1))
+	in, _ := proveStored(m, 1, key)
+	other, _ := proveStored(m, 1, numbered("key", 1))
 	if err := VerifyInclusion(root, key, value, in); err != nil {
 		t.Fatal(err)
 	}
@@ -160,7 +160,7 @@ func TestLongestProofIsWithinItsCap(t *testing.T) {
 		updates = append(updates, set1(k, key))
 	}
 	root, _ := mustApply(t, m, NoVersion, 1, append(updates, set1(key, key)))
-	p, err := Prove(m, 1, key)
+	p, err := proveStored(m, 1, key)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -236,4 +236,9 @@ func TestNodeKeysThatCannotBeAreRefused(t *testing.T) {
 	if got := keyAt(7, 3, &Hash{0xab, 0xcd}).String(); got != "7/abc" {
 		t.Errorf("key prints as %q", got)
 	}
+}
+
+// proveStored makes the proof that key is, or is not, in a stored version, without a [Flat].
+func proveStored(r Reader, version Version, key Hash) (Proof, error) {
+	return Path{key: key, next: new(RootKey(version))}.Prove(r)
 }
