@@ -11,6 +11,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/posnet/posnet/internal/pay/addressbook"
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/durable"
 	"github.com/posnet/posnet/node/httpapi/api"
@@ -93,13 +94,7 @@ func Clock(t, now time.Time) string {
 func POS(u api.Units) string { return chain.FormatPOS(uint64(u)) + " POS" }
 
 // Short is the beginning and the end of an address.
-func Short(a chain.Address) string {
-	if a.IsZero() {
-		return "-"
-	}
-	s := a.String()
-	return s[:9] + "…" + s[len(s)-4:]
-}
+func Short(a chain.Address) string { return addressbook.Short(a) }
 
 // Thousands writes 31415926 as 31,415,926.
 func Thousands(v uint64) string {

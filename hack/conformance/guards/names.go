@@ -14,7 +14,7 @@ var nameGuards = []guard{
 		inPython("payer.py", `aliases=aliases_of(order.name)`, `aliases=()`),
 	}},
 	{"a new outbox implies a ticket", "two new outboxes pay a name once", []removal{
-		inCLI(cliNameRules, `c.journal.box.ImpliesTickets()`, `false`),
+		inCLI(cliNameRules, `c.journal.box.DefaultsToTickets()`, `false`),
 		inGo(goRoute, `if implied {`, `if implied && false {`),
 		inTypeScript("payment.ts", `isImplied || `, ``),
 		inPython("payer.py", `if implied or `, `if `),
@@ -26,7 +26,7 @@ var nameGuards = []guard{
 		inPython("payer.py", ` or ticket_is_taken(self.nodes, account, order.name, want, deadline)`, ``),
 	}},
 	{"a proposal carries its name", "a file carries its name from client to client", []removal{
-		inCLI("internal/pay/payer/proposal_new.go", `file.Name = t.payment`, ``),
+		inCLI("internal/pay/payer/proposal_new.go", `file.Name = t.paymentName`, ``),
 		inGo("client/approvals.go", `file.Name = o.name`, ``),
 		inTypeScript("approvals.ts", `, [], proposed.name)`, `, [])`),
 		inPython("approvals.py", `valid_for))), name=name)`, `valid_for))))`),

@@ -10,7 +10,7 @@ const (
 // ticketGuards are the guards of tickets, deals and approvals.
 var ticketGuards = []guard{
 	{"a used ticket is compared with the order", "a corrected deal is refused under the same name", []removal{
-		inCLI("internal/pay/payer/ticket_report.go", `JudgeUse(used, isMadeBy,`, `JudgeUse(used, func(*chain.Tx) bool { return true },`),
+		inCLI("internal/pay/payer/ticket_report.go", `JudgeUse(used, isFulfilledBy,`, `JudgeUse(used, func(*chain.Tx) bool { return true },`),
 		inGo(goJudgement, `case isMadeBy(by):`, `case true:`),
 		inTypeScript("ticket-call.ts", `samePayments(want, body)`, `true`),
 		inPython("ticket_call.py", `same_payments(self.order.want, by)`, `True`),

@@ -3,6 +3,6 @@
 // A deal's line has the sum of its parts in POS. If it moves only other assets, its sender still has a line for the fee.
 //
 // The amounts are sums of the node's entries. The account's history adds what entries lack: the kind of a transaction,
-// and transactions that changed no balance. It also gives the amounts where a node has no entries: before its first
+// and transactions that changed no balance. It also supplies the amounts where a node has no entries: before its first
 // block with payouts, and in releases up to 0.3.0.
 package changes

@@ -22,11 +22,11 @@ func (it *Item) Height() uint64 {
 	return it.Payouts[0].Height
 }
 
-func (it *Item) place() place {
+func (it *Item) position() position {
 	if it.Tx != nil {
-		return placeOf(it.Tx.Height, it.Tx.Position)
+		return parsePosition(it.Tx.Height, it.Tx.Position)
 	}
-	return placeOf(it.Payouts[0].Height, it.Payouts[0].Position)
+	return parsePosition(it.Payouts[0].Height, it.Payouts[0].Position)
 }
 
 // Items are the transactions and payouts of a page in its order: newest or oldest first. In a block, payouts that
@@ -57,9 +57,9 @@ func Items(page *api.HistoryPage, newestFirst bool) []Item {
 func stepsOfHistory(page *api.HistoryPage, account chain.Address) []step {
 	var all []step
 	for _, item := range Items(page, true) {
-		at := item.place()
-		if len(all) == 0 || all[len(all)-1].place != at || item.Tx != nil {
-			all = append(all, step{place: at, tx: item.Tx})
+		at := item.position()
+		if len(all) == 0 || all[len(all)-1].position != at || item.Tx != nil {
+			all = append(all, step{position: at, tx: item.Tx})
 		}
 
 		last := &all[len(all)-1]

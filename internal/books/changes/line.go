@@ -14,7 +14,7 @@ type Line struct {
 	Kind    string // of a transaction or of a payout
 	Blocks  int    // how many consecutive forged blocks of one day the line stands for
 	Tx      *chain.Hash
-	With    chain.Address   // who got or sent it, or the validator
+	With    chain.Address   // the counterparty: the sender, the recipient or the validator
 	Change  api.SignedUnits // with the fee
 	Fee     api.SignedUnits
 	Balance api.SignedUnits // afterwards

@@ -28,13 +28,13 @@ type List struct {
 
 // Request asks for a list.
 type Request struct {
-	Account  chain.Address
-	Period   statement.Period
-	Most     int               // how many changes are read at most; 0: all
-	Progress func(changes int) // called now and then, if set
+	Account    chain.Address
+	Period     statement.Period
+	MaxChanges int               // how many changes are read at most; 0: all
+	Progress   func(changes int) // called now and then, if set
 }
 
-// ErrTooLong means that there are more changes than [Request.Most].
+// ErrTooLong means that there are more changes than [Request.MaxChanges].
 var ErrTooLong = errors.New("the account has a long history")
 
 // Read makes a list. It reads backwards from the first balance that the node knows after the period.
@@ -64,7 +64,7 @@ type walk struct {
 
 	height  uint64          // of the balance with which the walk began
 	balance api.SignedUnits // before the oldest change
-	oldest  uint64          // the height of the oldest change that was taken from the balance
+	oldest  uint64          // the height of the oldest change that was subtracted from the balance
 	count   int             // of the changes that were read
 	list    List            // with its lines newest first
 }
@@ -95,15 +95,15 @@ func read(ctx context.Context, c *client.Client, request Request, hasEntries boo
 		if err != nil {
 			return nil, err
 		}
-		if s.complete > w.oldest {
+		if s.completeFrom > w.oldest {
 			return nil, fmt.Errorf("%s: %w", w.node, statement.ErrPrunedMeanwhile)
 		}
-		w.list.From = s.complete
+		w.list.From = s.completeFrom
 
 		if next == nil {
 			break
 		}
-		if err := w.take(next); err != nil {
+		if err := w.undo(next); err != nil {
 			return nil, err
 		}
 	}
@@ -131,11 +131,11 @@ func earlierBalance(ctx context.Context, c *client.Client, request Request, now 
 // progressEvery is the number of changes between two reports.
 const progressEvery = 100
 
-// take moves the walk to before a step.
-func (w *walk) take(s *step) error {
+// undo subtracts a step from the balance, and adds its lines to the list.
+func (w *walk) undo(s *step) error {
 	w.count++
-	if w.Most > 0 && w.count > w.Most {
-		return fmt.Errorf("%w: more than %d changes", ErrTooLong, w.Most)
+	if w.MaxChanges > 0 && w.count > w.MaxChanges {
+		return fmt.Errorf("%w: more than %d changes", ErrTooLong, w.MaxChanges)
 	}
 	if w.Progress != nil && w.count%progressEvery == 0 {
 		w.Progress(w.count)

@@ -15,24 +15,24 @@ import (
 	"github.com/posnet/posnet/node/statement"
 )
 
-// place is a position in the chain, in a form that can be compared.
-type place struct{ height, index uint64 }
+// position is a place in the chain, in a form that can be compared.
+type position struct{ height, index uint64 }
 
-// placeOf reads the index from a position such as 812.3.c1571854.
-func placeOf(height uint64, position string) place {
-	_, rest, _ := strings.Cut(position, ".")
+// parsePosition reads the index from a position such as 812.3.c1571854.
+func parsePosition(height uint64, text string) position {
+	_, rest, _ := strings.Cut(text, ".")
 	digits, _, _ := strings.Cut(rest, ".")
 	index, _ := strconv.ParseUint(digits, 10, 64) // a wrong one cannot change the sum of a block
-	return place{height, index}
+	return position{height, index}
 }
 
-func (p place) compare(other place) int {
+func (p position) compare(other position) int {
 	return cmp.Or(cmp.Compare(p.height, other.height), cmp.Compare(p.index, other.index))
 }
 
 // step is what a transaction did to an account, or what a block itself paid to it.
 type step struct {
-	place
+	position
 	tx      *api.HistoryTx // nil if the history has none here
 	entries []api.Entry    // in the order of the chain
 }
@@ -49,8 +49,8 @@ type steps struct {
 	entries    []step          // read and not returned yet
 	entryQuery *api.EntryQuery // for the next page; nil after the last one
 
-	firstBlock uint64 // the first block that the node has
-	complete   uint64 // the first block of which it knows all changes
+	firstBlock   uint64 // the first block that the node has
+	completeFrom uint64 // the first block of which the node knows all changes; it only grows
 }
 
 func newSteps(c *client.Client, request Request, protocol uint64, hasEntries bool) *steps {
@@ -101,24 +101,24 @@ func (s *steps) next(ctx context.Context) (*step, error) {
 	case len(s.history) == 0:
 		order = -1
 	default:
-		order = s.history[0].compare(s.entries[0].place)
+		order = s.history[0].compare(s.entries[0].position)
 	}
 
-	var listed, counted step
+	var fromHistory, fromEntries step
 	if order >= 0 {
-		listed = s.history[0]
+		fromHistory = s.history[0]
 		s.history = s.history[1:]
 	}
 	if order <= 0 {
-		counted = s.entries[0]
+		fromEntries = s.entries[0]
 		s.entries = s.entries[1:]
 	}
 
-	at := cmp.Or(listed.place, counted.place)
-	if !s.hasEntries || at.height < s.complete {
-		return &step{place: at, tx: listed.tx, entries: listed.entries}, nil
+	at := cmp.Or(fromHistory.position, fromEntries.position)
+	if !s.hasEntries || at.height < s.completeFrom {
+		return &step{position: at, tx: fromHistory.tx, entries: fromHistory.entries}, nil
 	}
-	return &step{place: at, tx: listed.tx, entries: counted.entries}, nil
+	return &step{position: at, tx: fromHistory.tx, entries: fromEntries.entries}, nil
 }
 
 // readHistory reads pages until there is a step, or the history has ended.
@@ -129,7 +129,7 @@ func (s *steps) readHistory(ctx context.Context) error {
 			return err
 		}
 		s.firstBlock = page.FirstHeight
-		s.complete = max(s.complete, page.FirstHeight, page.PayoutsFrom)
+		s.completeFrom = max(s.completeFrom, page.FirstHeight, page.PayoutsFrom)
 		s.history = stepsOfHistory(page, s.account)
 
 		if page.Next == nil {
@@ -148,7 +148,7 @@ func (s *steps) readEntries(ctx context.Context) error {
 		if err != nil {
 			return err
 		}
-		s.complete = max(s.complete, page.FirstHeight)
+		s.completeFrom = max(s.completeFrom, page.FirstHeight)
 		s.entries = stepsOfEntries(page.Entries)
 
 		if !page.More {
@@ -171,7 +171,7 @@ func stepsOfEntries(entries []api.Entry) []step {
 		}
 
 		slices.Reverse(entries[:n])
-		all = append(all, step{place: placeOf(first.Height, first.Position), entries: entries[:n]})
+		all = append(all, step{position: parsePosition(first.Height, first.Position), entries: entries[:n]})
 		entries = entries[n:]
 	}
 	return all

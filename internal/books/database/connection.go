@@ -19,13 +19,20 @@ const (
 type Books struct {
 	conn     *pgx.Conn
 	target   Target
-	isPooled bool
-	backend  Backend
+	isPooled bool // see [Books.IsPooled]
+	// backend is the server's process that may hold the lock. Behind a pooler, each locked transaction replaces it.
+	backend Backend
 
-	state        State
-	version      Version
-	numbers      numbers
-	hasAdditions bool // to layout 1
+	// [Books.Load] or [Books.Create] sets the fields below. After an error they may be outdated: close the connection.
+
+	// state mirrors the table export_state after this connection's last write.
+	state State
+	// version is that of the books after this connection's last write. A transaction that finds another one fails.
+	version Version
+	// numbers is valid only for the books of that version.
+	numbers numbers
+	// hasAdditions means that the schema has layouts/001-additions.sql.
+	hasAdditions bool
 }
 
 // Connect opens a connection to the first host that accepts writes. It changes nothing in the database.
@@ -106,7 +113,7 @@ const (
 	undefinedTable = "42P01"
 )
 
-// permanentClasses are the classes of SQLSTATE that need a person.
+// permanentClasses are the classes of SQLSTATE whose cause an administrator must remove.
 var permanentClasses = map[string]bool{
 	"22": true, // invalid data
 	"28": true, // wrong user or password

@@ -97,7 +97,7 @@ func TestAWriterWithAnOldCursorChangesNothing(t *testing.T) {
 	first, second := connect(t, db), connect(t, db)
 
 	must(t, first.Append(t.Context(), firstBlock("1-0-0-01000000"), time.Time{}))
-	if err := second.Append(t.Context(), firstBlock("1-0-1-01000000"), time.Time{}); !errors.Is(err, errMoved) {
+	if err := second.Append(t.Context(), firstBlock("1-0-1-01000000"), time.Time{}); !errors.Is(err, errChanged) {
 		t.Errorf("a second page at the same cursor: got %v, want errMoved", err)
 	}
 
@@ -106,7 +106,7 @@ func TestAWriterWithAnOldCursorChangesNothing(t *testing.T) {
 		return &Comparison{Time: time.Now(), Openings: map[Key]int64{{chain.Address{account}, api.AssetPOS}: 1}}
 	}
 	must(t, first.Record(t.Context(), opening(4)))
-	if err := third.Record(t.Context(), opening(5)); !errors.Is(err, errMoved) {
+	if err := third.Record(t.Context(), opening(5)); !errors.Is(err, errChanged) {
 		t.Errorf("a second page of openings at the same cursor: got %v, want errMoved", err)
 	}
 	shows(t, db, `SELECT kind FROM posnet.entries ORDER BY height`, "opening", "forged")

@@ -78,7 +78,7 @@ func (b *Books) copyEntries(ctx context.Context, tx pgx.Tx, entries []api.Entry)
 
 // row returns the values of an entry whose numbers are loaded. A nil value is NULL.
 func (b *Books) row(e *api.Entry) ([]any, error) {
-	index, line, err := placeOf(e.ID)
+	index, line, err := parseEntryID(e.ID)
 	if err != nil {
 		return nil, err
 	}
@@ -108,8 +108,8 @@ func (b *Books) row(e *api.Entry) ([]any, error) {
 	}, nil
 }
 
-// placeOf returns the index and the line in the id of an entry, such as 812-3-0-c1571854.
-func placeOf(id string) (index, line int32, err error) {
+// parseEntryID returns the index and the line in the id of an entry, such as 812-3-0-c1571854.
+func parseEntryID(id string) (index, line int32, err error) {
 	_, rest, _ := strings.Cut(id, "-")
 	indexText, rest, _ := strings.Cut(rest, "-")
 	lineText, _, _ := strings.Cut(rest, "-")

@@ -59,7 +59,7 @@ func (b *Books) load(ctx context.Context, want Scope, known []string) error {
 			return err
 		}
 		if damage != "" {
-			return withdrawCheck(ctx, tx)
+			return invalidateCheck(ctx, tx)
 		}
 		return advanceSequences(ctx, tx)
 	})
@@ -162,7 +162,7 @@ func (b *Books) Create(ctx context.Context, scope Scope, opening api.Timestamp) 
 			return err
 		}
 		if !found.isEmpty {
-			return errMoved // since [Books.Load]
+			return errChanged // since [Books.Load]
 		}
 
 		if err := b.createSchema(ctx, tx); err != nil {

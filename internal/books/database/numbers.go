@@ -9,10 +9,10 @@ import (
 	"github.com/posnet/posnet/node/chain"
 )
 
-// maxRemembered bounds each map of [numbers]. So many accounts take about 10 MiB.
-const maxRemembered = 200_000
+// maxCached bounds each map of [numbers]. So many accounts take about 10 MiB.
+const maxCached = 200_000
 
-// numbers remembers the numbers that stand for accounts and assets in the tables. It is valid for one [Version] of
+// numbers caches the numbers that stand for accounts and assets in the tables. It is valid for one [Version] of
 // the books, and invalid after a rollback.
 type numbers struct {
 	accounts map[chain.Address]int32
@@ -23,9 +23,9 @@ func newNumbers() numbers {
 	return numbers{accounts: map[chain.Address]int32{}, assets: map[string]int32{}}
 }
 
-// loadAccounts makes sure that n.accounts has these accounts, and gives a number to those that lack one.
+// loadAccounts makes sure that n.accounts has these accounts, and assigns a number to those that lack one.
 func (n *numbers) loadAccounts(ctx context.Context, tx pgx.Tx, accounts []chain.Address) error {
-	if len(n.accounts) > maxRemembered {
+	if len(n.accounts) > maxCached {
 		clear(n.accounts)
 	}
 	missing := map[chain.Address]bool{}
@@ -73,7 +73,7 @@ func (n *numbers) loadAccounts(ctx context.Context, tx pgx.Tx, accounts []chain.
 
 // loadAssets does the same for assets. A new one has no decimals before [Books.Describe].
 func (n *numbers) loadAssets(ctx context.Context, tx pgx.Tx, assets []string) error {
-	if len(n.assets) > maxRemembered {
+	if len(n.assets) > maxCached {
 		clear(n.assets)
 	}
 

@@ -82,20 +82,20 @@ func findDamage(ctx context.Context, tx pgx.Tx) (damage string, err error) {
 	return damage, nil
 }
 
-// withdrawCheck makes the views show complete as false until a whole check has ended. The column complete stays true,
+// invalidateCheck makes the views show complete as false until a whole check has ended. The column complete stays true,
 // because a check of incomplete books would write their differences as openings.
-func withdrawCheck(ctx context.Context, tx pgx.Tx) error {
+func invalidateCheck(ctx context.Context, tx pgx.Tx) error {
 	_, err := tx.Exec(ctx, `
 		UPDATE export_state SET checked_at = NULL, pass_cursor = '', pass_key = NULL, pass_asset = ''
 		WHERE complete AND (checked_at IS NOT NULL OR pass_cursor <> '')`)
 	return err
 }
 
-// WithdrawCheck makes the books count as not complete until they have been compared with the chain again.
-func (b *Books) WithdrawCheck(ctx context.Context) error {
+// InvalidateCheck makes the books count as not complete until they have been compared with the chain again.
+func (b *Books) InvalidateCheck(ctx context.Context) error {
 	var state State
 	err := b.write(ctx, func(ctx context.Context, tx pgx.Tx) (err error) {
-		if err := withdrawCheck(ctx, tx); err != nil {
+		if err := invalidateCheck(ctx, tx); err != nil {
 			return err
 		}
 		state, err = readState(ctx, tx)

@@ -60,16 +60,26 @@ type State struct {
 
 	ExportedUntil time.Time // all entries before it are stored
 
-	Complete    bool      // the first pass over the balances has ended, so all openings are stored
-	IsInDoubt   bool      // they are complete, but count as incomplete until the next pass has ended
-	PassCursor  string    // of the next page of balances; "": no pass is under way
-	PassAfter   Key       // the last balance that the pass has compared
-	CheckedAt   time.Time // when the last pass ended; before that or in doubt, when the export was created
-	Differences int       // balances that differed from the chain when they were last compared
+	// A pass compares all balances with the chain, one page at a time. The first pass also stores the openings: the
+	// balances from before the first exported block.
+
+	// Complete means that the first pass has ended, so all openings are stored. It never becomes false again.
+	Complete bool
+	// NeedsRecheck means that [Books.InvalidateCheck] or [Books.Load] has invalidated the last pass. The views show the
+	// books as incomplete until the next one has ended. It implies Complete.
+	NeedsRecheck bool
+	// PassCursor is the cursor of the next page of balances; "" if no pass is running.
+	PassCursor string
+	// PassAfter is the last balance that the running pass has compared; zero if none is running.
+	PassAfter Key
+	// CheckedAt is when the last pass ended. Before the first, and with NeedsRecheck, it is when the export was created.
+	CheckedAt time.Time
+	// Differences is how many balances differed from the chain when they were last compared.
+	Differences int
 }
 
-// OpenedLate reports whether the books lack the entries of the first blocks.
-func (s Scope) OpenedLate() bool { return s.From > 1 }
+// BeginsAfterFirstBlock reports whether the export begins after block 1, and so lacks the earlier entries.
+func (s Scope) BeginsAfterFirstBlock() bool { return s.From > 1 }
 
 // State returns the state after the last write of this connection.
 func (b *Books) State() State { return b.state }
@@ -87,7 +97,7 @@ func readState(ctx context.Context, tx pgx.Tx) (State, error) {
 		       (SELECT count(*) FROM difference_rows)
 		FROM export_state`,
 	).Scan(&genesis, &accounts, &s.From, &s.Cursor, &blockHash, &s.Height, &s.ExportedUntil,
-		&s.Complete, &s.IsInDoubt, &s.PassCursor, &passKey, &s.PassAfter.Asset, &s.CheckedAt, &s.Differences)
+		&s.Complete, &s.NeedsRecheck, &s.PassCursor, &passKey, &s.PassAfter.Asset, &s.CheckedAt, &s.Differences)
 	if err != nil {
 		return s, fmt.Errorf("read the state of the export: %w", err)
 	}
@@ -115,7 +125,7 @@ func advance(ctx context.Context, tx pgx.Tx, update string, args ...any) error {
 		return err
 	}
 	if result.RowsAffected() != 1 {
-		return errMoved
+		return errChanged
 	}
 	return nil
 }

@@ -27,9 +27,9 @@ func (b *Books) transact(ctx context.Context, limit time.Duration, do work) erro
 	options := pgx.TxOptions{BeginQuery: b.begin(limit)}
 	err := pgx.BeginTxFunc(limited, b.conn, options, func(tx pgx.Tx) error { return do(limited, tx) })
 
-	isLate := err != nil && limited.Err() != nil && ctx.Err() == nil
+	timedOut := err != nil && limited.Err() != nil && ctx.Err() == nil
 	switch {
-	case !isLate:
+	case !timedOut:
 		return err
 	case limit > b.target.timeout:
 		return fmt.Errorf("the database has not answered within %s; %w", limit, ErrTooSlow)
@@ -71,7 +71,7 @@ func (b *Books) read(ctx context.Context, limit time.Duration, do work) error {
 			return err
 		}
 		if version != b.version {
-			return errMoved
+			return errChanged
 		}
 		return do(ctx, tx)
 	})

@@ -23,8 +23,8 @@ const tablesVersion = `concat_ws(' ',
 	(SELECT t.xmin FROM pg_trigger t WHERE tgrelid = 'entry_rows'::regclass AND tgname = 'refuse_restore'),
 	(SELECT count(*) FROM export_state))`
 
-// errMoved means that the books are not the ones that this connection has read.
-var errMoved = errors.New("the books have changed: another exporter has written to them, they were restored, or they have lost commits")
+// errChanged means that the books are not the ones that this connection has read.
+var errChanged = errors.New("the books have changed: another exporter has written to them, they were restored, or they have lost commits")
 
 // Version returns the version after the last write of this connection.
 func (b *Books) Version() Version { return b.version }
@@ -52,7 +52,7 @@ func (b *Books) Confirm(ctx context.Context) (err error) {
 func readVersion(ctx context.Context, tx pgx.Tx) (v Version, err error) {
 	err = tx.QueryRow(ctx, `SELECT xmin::text, `+tablesVersion+` FROM export_state`).Scan(&v.row, &v.tables)
 	if errors.Is(err, pgx.ErrNoRows) {
-		return v, errMoved
+		return v, errChanged
 	}
 	return v, err
 }
@@ -62,7 +62,7 @@ func nextRowVersion(ctx context.Context, tx pgx.Tx, old Version) (row string, er
 	const update = `UPDATE export_state SET layout = layout WHERE xmin::text = $1 AND ` + tablesVersion + ` = $2 RETURNING xmin::text`
 	err = tx.QueryRow(ctx, update, old.row, old.tables).Scan(&row)
 	if errors.Is(err, pgx.ErrNoRows) {
-		return "", errMoved
+		return "", errChanged
 	}
 	return row, err
 }

@@ -25,9 +25,9 @@ type Entry struct {
 
 // Book is a one-to-one map between names and addresses. It never changes, and is safe for concurrent use.
 type Book struct {
-	entries   []Entry
-	byAddress map[chain.Address]Entry
-	byOutline map[string]Entry
+	entries      []Entry
+	byAddress    map[chain.Address]Entry
+	byFoldedName map[string]Entry
 }
 
 // Entries returns all entries in the order of the file. The caller must not change them.
@@ -73,7 +73,7 @@ func (b *Book) similar(name string) (Entry, bool) {
 	if b == nil {
 		return Entry{}, false
 	}
-	entry, found := b.byOutline[outline(name)]
+	entry, found := b.byFoldedName[foldName(name)]
 	return entry, found
 }
 

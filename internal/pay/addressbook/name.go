@@ -55,8 +55,8 @@ func isInvisible(r rune) bool {
 		unicode.In(r, unicode.Other_Default_Ignorable_Code_Point, unicode.Variation_Selector)
 }
 
-// outline is the same for names that differ only in case, in white space or in the form of a letter, such as its width.
-func outline(name string) string {
+// foldName returns one key for names that differ only in case, in white space or in the form of a letter, such as its width.
+func foldName(name string) string {
 	folded := strings.ToLower(strings.ToUpper(norm.NFKC.String(name)))
 	return strings.Join(strings.Fields(folded), "")
 }

@@ -38,7 +38,7 @@ func Parse(content []byte) (*Book, error) {
 		return nil, err
 	}
 
-	book := &Book{byAddress: map[chain.Address]Entry{}, byOutline: map[string]Entry{}}
+	book := &Book{byAddress: map[chain.Address]Entry{}, byFoldedName: map[string]Entry{}}
 	var wrong []error
 	for row, err := range table.rows() {
 		if err == nil {
@@ -88,6 +88,6 @@ func (b *Book) add(r row) error {
 	entry := Entry{Name: name, Address: address, line: r.line}
 	b.entries = append(b.entries, entry)
 	b.byAddress[address] = entry
-	b.byOutline[outline(name)] = entry
+	b.byFoldedName[foldName(name)] = entry
 	return nil
 }

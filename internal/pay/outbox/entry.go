@@ -11,9 +11,10 @@ import (
 	"github.com/posnet/posnet/node/settlement"
 )
 
-// Entry is a payment with its signed transaction.
+// Entry is a payment with an ordinary nonce, and its signed transaction. ID and Transaction are those of the
+// transaction with the highest fee; the sender and the nonce never change.
 type Entry struct {
-	Name        string           `json:"name,omitempty"` // given by the payer, one for each payment
+	Name        string           `json:"name,omitempty"` // unique on a chain; "" if the payment has none
 	State       settlement.State `json:"state"`
 	ID          chain.Hash       `json:"id"`
 	Request     string           `json:"request,omitempty"` // what was asked for, if the transaction does not show it
@@ -21,8 +22,8 @@ type Entry struct {
 	Transaction string           `json:"transaction"`      // its encoding, in hexadecimal
 	Height      uint64           `json:"height,omitempty"` // of its block, if it is final
 
-	// RefusalCertain means that the state refused, if it is that, is proven. Earlier releases also stored it after a node
-	// had accepted the transaction.
+	// RefusalCertain means that the state refused proves that no node has accepted the transaction. [New] sets it.
+	// Entries of earlier releases lack it: those also stored that state after a node had accepted the transaction.
 	RefusalCertain bool `json:"refusalCertain,omitempty"`
 	// Foreign means that another program has signed the transaction, and may sign its payment again.
 	Foreign bool `json:"foreign,omitempty"`
@@ -33,8 +34,8 @@ type Entry struct {
 	// Cancellation is the encoding of the transaction that cancels this one, in hexadecimal.
 	Cancellation string `json:"cancellation,omitempty"`
 
-	tx  *chain.Tx
-	raw []byte
+	tx  *chain.Tx // Transaction, decoded
+	raw []byte    // Transaction, as bytes
 }
 
 // New is an entry for a transaction and its signed encoding.
@@ -50,7 +51,7 @@ func (e *Entry) set(tx *chain.Tx, raw []byte) {
 	e.tx, e.raw = tx, raw
 }
 
-// Replace gives the payment a transaction with the same nonce and a higher fee.
+// Replace replaces the payment's transaction by one with the same nonce and a higher fee.
 func (e *Entry) Replace(tx *chain.Tx, raw []byte) {
 	e.Earlier = append(slices.Clip(e.Earlier), e.ID)
 	e.set(tx, raw)
@@ -80,7 +81,7 @@ func (e *Entry) Has(id chain.Hash) bool { return e.ID == id || slices.Contains(e
 // IsRival reports whether a transaction was signed with the same nonce for another payment.
 func (e *Entry) IsRival(id chain.Hash) bool { return slices.Contains(e.Rivals, id) }
 
-// Label is what its owner calls it.
+// Label is the name of the payment, or else its ID.
 func (e *Entry) Label() string {
 	if e.Name != "" {
 		return e.Name
@@ -88,8 +89,8 @@ func (e *Entry) Label() string {
 	return e.ID.String()
 }
 
-// IsCalled reports whether a label is the name of the payment, or the ID of one of its transactions.
-func (e *Entry) IsCalled(label string) bool {
+// HasLabel reports whether a label is the name of the payment, or the ID of one of its transactions.
+func (e *Entry) HasLabel(label string) bool {
 	var id chain.Hash
 	return e.Name != "" && e.Name == label || id.UnmarshalText([]byte(label)) == nil && e.Has(id)
 }

@@ -8,13 +8,13 @@ import (
 	"github.com/posnet/posnet/node/chain"
 )
 
-// The fixture has a payment "rent" with an implied ticket, and a payroll "wages" whose deal waits in a file. Never
+// The fixture has a payment "rent" with a ticket by default, and a payroll "wages" whose deal waits in a file. Never
 // rewrite it: later releases must read it.
 func TestStoredFilesAndPayrollsOpen(t *testing.T) {
 	t.Parallel()
 	box := &Box{"testdata/names"}
 	all, err := box.Payrolls()
-	if err != nil || len(all) != 1 || all[0].Name != "wages" || all[0].Rows != 2 || !box.ImpliesTickets() {
+	if err != nil || len(all) != 1 || all[0].Name != "wages" || all[0].Rows != 2 || !box.DefaultsToTickets() {
 		t.Fatalf("got %+v, %v; want the payroll of 2 rows in an outbox that implies tickets", all, err)
 	}
 	wages := all[0]
@@ -39,8 +39,8 @@ func TestOnlyAnOutboxThatThisReleaseCreatesImpliesTickets(t *testing.T) {
 	for dir, want := range map[string]bool{released: false, t.TempDir(): true, filepath.Join(t.TempDir(), "absent"): true} {
 		box := &Box{dir}
 		for range 2 {
-			if err := box.Create(); err != nil || box.ImpliesTickets() != want {
-				t.Errorf("%s: got %t and %v, want %t", dir, box.ImpliesTickets(), err, want)
+			if err := box.Create(); err != nil || box.DefaultsToTickets() != want {
+				t.Errorf("%s: got %t and %v, want %t", dir, box.DefaultsToTickets(), err, want)
 			}
 		}
 	}

@@ -29,9 +29,9 @@ import (
 type Box struct{ dir string }
 
 const (
-	done       = "done"
-	ticketMark = "names-imply-tickets"
-	suffix     = ".json"
+	done             = "done"
+	ticketMarkerFile = "names-imply-tickets"
+	suffix           = ".json"
 )
 
 // At is the outbox in a directory, which need not exist. "" is that of this user, in [statedir.Path].
@@ -46,16 +46,16 @@ func At(dir string) (*Box, error) {
 	return &Box{filepath.Join(state, "outbox")}, nil
 }
 
-// Create makes the directories if they are not there. A new outbox gets its mark first, so a crash leaves one that is
-// still new. See [Box.ImpliesTickets].
+// Create makes the directories if they are not there. A new outbox gets its marker file first, so a crash leaves one
+// that is still new. See [Box.DefaultsToTickets].
 func (b *Box) Create() error {
 	if err := os.MkdirAll(b.dir, 0o700); err != nil {
 		return err
 	}
 
 	path := filepath.Join(b.dir, done)
-	if _, err := os.Lstat(path); absent(err) {
-		if err := b.mark(); err != nil {
+	if _, err := os.Lstat(path); isNotExist(err) {
+		if err := b.writeTicketMarker(); err != nil {
 			return err
 		}
 	}
@@ -67,18 +67,18 @@ func (b *Box) Create() error {
 	return nil
 }
 
-func (b *Box) mark() error {
-	err := durable.Create(filepath.Join(b.dir, ticketMark), nil, 0o600)
+func (b *Box) writeTicketMarker() error {
+	err := durable.Create(filepath.Join(b.dir, ticketMarkerFile), nil, 0o600)
 	if err != nil && !errors.Is(err, fs.ErrExist) {
 		return err
 	}
 	return durable.SyncDir(b.dir)
 }
 
-// ImpliesTickets reports whether a new name gets its ticket without being asked to. That holds for every outbox except
-// those that release 0.4.0 or an earlier one has created, whose users may rely on ordinary nonces.
-func (b *Box) ImpliesTickets() bool {
-	_, err := os.Lstat(filepath.Join(b.dir, ticketMark))
+// DefaultsToTickets reports whether a new name gets its ticket even if the order does not ask for one. That holds for
+// every outbox except those that release 0.4.0 or an earlier one has created, whose users may rely on ordinary nonces.
+func (b *Box) DefaultsToTickets() bool {
+	_, err := os.Lstat(filepath.Join(b.dir, ticketMarkerFile))
 	return err == nil
 }
 
@@ -151,7 +151,7 @@ func entries(dir string) ([]*Entry, error) {
 // readAll reads every record of a directory, which need not exist. The error lists the files that cannot be read.
 func readAll[T any](dir string, read func(file string) (*T, error)) (all []*T, unreadable error) {
 	files, err := os.ReadDir(dir)
-	if absent(err) {
+	if isNotExist(err) {
 		return nil, nil
 	}
 	if err != nil {
@@ -179,7 +179,7 @@ func read(dir, file string) (*Entry, error) {
 	path := filepath.Join(dir, file)
 	text, err := textfile.ReadBytes(path, maxEntryBytes)
 	switch {
-	case absent(err):
+	case isNotExist(err):
 		return nil, nil
 	case errors.Is(err, fs.ErrPermission):
 		return nil, fmt.Errorf("%w; to share the outbox, its owner can run: chmod -R g+rwX on its directory", err)
@@ -195,7 +195,9 @@ func read(dir, file string) (*Entry, error) {
 	return e, nil
 }
 
-func absent(err error) bool { return errors.Is(err, fs.ErrNotExist) || errors.Is(err, syscall.ENOTDIR) }
+func isNotExist(err error) bool {
+	return errors.Is(err, fs.ErrNotExist) || errors.Is(err, syscall.ENOTDIR)
+}
 
 // Put writes an entry, which is durable afterwards. A crash while it moves between the directories leaves it in both,
 // and the unfinished one counts.

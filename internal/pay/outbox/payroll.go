@@ -45,7 +45,7 @@ func (b *Box) PutPayroll(p *Payroll) error { return b.writeBelow(payrolls, p.fil
 func (b *Box) readPayroll(file string) (*Payroll, error) {
 	path := filepath.Join(b.dir, payrolls, file)
 	text, err := textfile.ReadBytes(path, maxEntryBytes)
-	if absent(err) {
+	if isNotExist(err) {
 		return nil, nil
 	}
 	if err != nil {

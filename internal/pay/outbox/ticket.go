@@ -35,6 +35,7 @@ type Ticket struct {
 	// SignedHere means that the transaction was signed with this outbox, so that an empty Request is meaningful too.
 	SignedHere bool `json:"signedHere,omitempty"`
 	// Awaited means that the command that sent the transaction waits for its outcome, or has reported it as unknown.
+	// [Box.TicketsToSweep] skips such a record, so that its outcome is still reported.
 	Awaited bool `json:"awaited,omitempty"`
 	// Files were signed for the name while its ticket was unused, oldest first. Release 0.4.0 does not record them.
 	Files []ApprovalFile `json:"files,omitempty"`
@@ -64,7 +65,7 @@ func (t *Ticket) MayHaveHappened() bool { return t.State != "" && t.State.MayHav
 // isSent reports whether a node may have accepted the transaction, and its outcome is unknown.
 func (t *Ticket) isSent() bool { return t.State.Open() && t.State != settlement.Refused }
 
-// unfinished reports whether 'posnet tx resume' has something to say about the name. A refusal was reported.
+// unfinished reports whether 'posnet tx resume' must report the name. A refusal has been reported already.
 func (t *Ticket) unfinished() bool { return t.isSent() || len(t.Files) > 0 }
 
 func (t *Ticket) key() chain.Hash { return keyOfName(t.Genesis, string(t.Account[:])+t.Name) }
@@ -93,10 +94,10 @@ func (b *Box) PutTicket(t *Ticket) error {
 		return err
 	}
 
-	index.note(t)
+	index.update(t)
 	index.Modified = 0
 	if wasComplete {
-		index.Modified = b.settledTime()
+		index.Modified = b.stableModTime()
 	}
 	b.saveIndex(index)
 	return nil
@@ -108,7 +109,7 @@ func (b *Box) readTicket(file string) (*Ticket, error) { return b.loadTicket(fil
 func (b *Box) loadTicket(file string, parse func(file string, text []byte) (*Ticket, error)) (*Ticket, error) {
 	path := filepath.Join(b.dir, tickets, file)
 	text, err := textfile.ReadBytes(path, maxEntryBytes)
-	if absent(err) {
+	if isNotExist(err) {
 		return nil, nil
 	}
 	if err != nil {
@@ -122,8 +123,8 @@ func (b *Box) loadTicket(file string, parse func(file string, text []byte) (*Tic
 	return t, nil
 }
 
-// skimTicket is [parseTicket] without the transactions, whose signatures take most of the time.
-func skimTicket(file string, text []byte) (*Ticket, error) {
+// parseTicketUnverified is [parseTicket] without the transactions, whose signatures take most of the time.
+func parseTicketUnverified(file string, text []byte) (*Ticket, error) {
 	t := new(Ticket)
 	if err := json.Unmarshal(text, t); err != nil {
 		return nil, err
@@ -140,7 +141,7 @@ func skimTicket(file string, text []byte) (*Ticket, error) {
 
 // parseTicket reads the content of a file, and checks that its parts agree.
 func parseTicket(file string, text []byte) (*Ticket, error) {
-	t, err := skimTicket(file, text)
+	t, err := parseTicketUnverified(file, text)
 	if err != nil {
 		return nil, err
 	}

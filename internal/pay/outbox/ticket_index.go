@@ -43,7 +43,7 @@ type owner struct {
 
 const (
 	maxOwners = 256
-	// smallDirectory is how many records a payment reads again and again for the sake of the index.
+	// smallDirectory is how many records a payment may read to rebuild the index.
 	smallDirectory = 2000
 	// indexLockTimeout is how long a command waits for the lock, if only the index needs it.
 	indexLockTimeout = time.Second
@@ -51,12 +51,12 @@ const (
 	maxTickMillis = 20
 )
 
-// note adds or updates a record.
-func (x *ticketIndex) note(t *Ticket) {
+// update adds or updates a record.
+func (x *ticketIndex) update(t *Ticket) {
 	if t.KeyOnly {
 		return
 	}
-	x.list(t.key(), t.unfinished())
+	x.setUnfinished(t.key(), t.unfinished())
 
 	by := owner{t.Genesis, t.Account}
 	if len(x.Owners) <= maxOwners && !slices.Contains(x.Owners, by) {
@@ -64,7 +64,7 @@ func (x *ticketIndex) note(t *Ticket) {
 	}
 }
 
-func (x *ticketIndex) list(key chain.Hash, unfinished bool) {
+func (x *ticketIndex) setUnfinished(key chain.Hash, unfinished bool) {
 	i, listed := slices.BinarySearchFunc(x.Unfinished, key, compareKeys)
 	switch {
 	case unfinished && !listed:
@@ -105,12 +105,12 @@ func (b *Box) temporary() string { return filepath.Join(b.dir, "new-"+rand.Text(
 // isComplete reports whether an index has every record.
 func (b *Box) isComplete(index *ticketIndex) bool {
 	modified, err := modifiedAt(filepath.Join(b.dir, tickets))
-	return absent(err) || err == nil && modified != 0 && modified == index.Modified
+	return isNotExist(err) || err == nil && modified != 0 && modified == index.Modified
 }
 
-// settledTime returns the time of the records' directory, once the file system's clock has passed it: every later write
+// stableModTime returns the time of the records' directory, once the file system's clock has passed it: every later write
 // then changes it. It returns 0 if that takes too long, or if the file system keeps no times of directories.
-func (b *Box) settledTime() int64 {
+func (b *Box) stableModTime() int64 {
 	modified, err := modifiedAt(filepath.Join(b.dir, tickets))
 	if err != nil {
 		return 0
@@ -175,13 +175,13 @@ func (b *Box) completeIndex() (*ticketIndex, error) {
 // rebuildIndex reads all records until ctx ends, and stores the index. Payments continue meanwhile. The error lists the
 // files that it could not read.
 func (b *Box) rebuildIndex(ctx context.Context) (*ticketIndex, error) {
-	modified := b.settledTime()
+	modified := b.stableModTime()
 	index := new(ticketIndex)
 	files := 0
-	unreadable := b.skimTickets(func() bool {
+	unreadable := b.walkTickets(func() bool {
 		files++
 		return ctx.Err() == nil
-	}, index.note)
+	}, index.update)
 	if files == 0 && modified == 0 {
 		return index, unreadable // the directory may not exist
 	}
@@ -207,12 +207,12 @@ func (b *Box) merged(made *ticketIndex) *ticketIndex {
 	}
 	stored.Modified = 0
 	for _, key := range made.Unfinished {
-		stored.list(key, true)
+		stored.setUnfinished(key, true)
 	}
 	return stored
 }
 
-// withIndexLock calls do under the lock, unless that is not to be had soon.
+// withIndexLock calls do under the lock, or not at all if that takes longer than indexLockTimeout.
 func (b *Box) withIndexLock(do func()) {
 	ctx, cancel := context.WithTimeout(context.Background(), indexLockTimeout)
 	defer cancel()

@@ -141,14 +141,14 @@ func TestARecordIsFoundByItsIDAndAmongManyAccounts(t *testing.T) {
 	s.must(s.PutTicket(s.record("rent", settlement.Final)))
 	id := s.model.Signed().Tx.ID().String()
 	for _, labels := range [][]string{{id}, {id, "rent", "other"}} {
-		if got := namesOf(s.TicketsCalled(labels...)); !slices.Equal(got, []string{"rent"}) {
+		if got := namesOf(s.TicketsLabelled(labels...)); !slices.Equal(got, []string{"rent"}) {
 			t.Errorf("%q: got %q", labels, got)
 		}
 	}
 
 	full := new(ticketIndex)
 	for i := range 2 * maxOwners {
-		full.note(&Ticket{Account: chain.Address{byte(i), byte(i >> 8)}})
+		full.update(&Ticket{Account: chain.Address{byte(i), byte(i >> 8)}})
 	}
 	if keys := s.keysNamed(full, []string{"rent"}); len(full.Owners) != maxOwners+1 || len(keys) != 1 {
 		t.Errorf("got %d owners and %d keys, want %d and 1", len(full.Owners), len(keys), maxOwners+1)

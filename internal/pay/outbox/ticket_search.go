@@ -26,9 +26,9 @@ func (b *Box) TicketsNamed(names ...string) []*Ticket {
 	return found
 }
 
-// TicketsCalled is [Box.TicketsNamed] for labels that may also be the IDs of transactions. It reads all records only for
+// TicketsLabelled is [Box.TicketsNamed] for labels that may also be the IDs of transactions. It reads all records only for
 // an ID that is neither a name nor unfinished.
-func (b *Box) TicketsCalled(labels ...string) []*Ticket {
+func (b *Box) TicketsLabelled(labels ...string) []*Ticket {
 	index, _ := b.completeIndex()
 	keys := b.keysNamed(index, labels)
 	named, _ := b.ticketsOf(keys)
@@ -57,7 +57,7 @@ func (b *Box) TicketsToSweep(ctx context.Context, genesis chain.Hash, limit int)
 			break
 		}
 		file := fileOfKey(index.Unfinished[i])
-		t, _ := b.loadTicket(file, skimTicket)
+		t, _ := b.loadTicket(file, parseTicketUnverified)
 		if t == nil || t.Genesis != genesis || !t.isSent() || t.Awaited {
 			continue
 		}
@@ -92,7 +92,7 @@ func (b *Box) keysWithID(index *ticketIndex, id chain.Hash) (keys []chain.Hash) 
 		return signed != nil && signed.Tx.ID() == id
 	}
 	for _, key := range index.Unfinished {
-		if t, _ := b.loadTicket(fileOfKey(key), skimTicket); t != nil && hasID(t) {
+		if t, _ := b.loadTicket(fileOfKey(key), parseTicketUnverified); t != nil && hasID(t) {
 			keys = append(keys, key)
 		}
 	}
@@ -104,7 +104,7 @@ func (b *Box) keysWithID(index *ticketIndex, id chain.Hash) (keys []chain.Hash) 
 
 // keysWhere reads every record, and skips those that it cannot.
 func (b *Box) keysWhere(wanted func(*Ticket) bool) (keys []chain.Hash) {
-	_ = b.skimTickets(func() bool { return true }, func(t *Ticket) {
+	_ = b.walkTickets(func() bool { return true }, func(t *Ticket) {
 		if wanted(t) {
 			keys = append(keys, t.key())
 		}
@@ -112,14 +112,14 @@ func (b *Box) keysWhere(wanted func(*Ticket) bool) (keys []chain.Hash) {
 	return keys
 }
 
-// skimTickets passes every record to visit, without verifying its transaction. It asks shouldRead before each file. The
+// walkTickets passes every record to visit, without verifying its transaction. It asks shouldRead before each file. The
 // error lists the files that cannot be read.
-func (b *Box) skimTickets(shouldRead func() bool, visit func(*Ticket)) error {
+func (b *Box) walkTickets(shouldRead func() bool, visit func(*Ticket)) error {
 	_, unreadable := readAll(filepath.Join(b.dir, tickets), func(file string) (*Ticket, error) {
 		if !shouldRead() {
 			return nil, nil
 		}
-		t, err := b.loadTicket(file, skimTicket)
+		t, err := b.loadTicket(file, parseTicketUnverified)
 		if t != nil {
 			visit(t)
 		}

@@ -20,10 +20,18 @@ type call struct {
 	journal *journal
 	order   Order
 
-	prepared    bool // the order's transaction is ready to be compared
-	hasVersion3 bool // the chain is known to have protocol version 3
-	implied     bool // the order gets a ticket only because its outbox implies one
-	ticketRead  bool // a node has reported the state of a ticket
+	// The fields below begin as false, and never change back.
+
+	// prepared is set when [Order.Prepare] has been called, so that it runs only once.
+	prepared bool
+	// hasVersion3 is set when a node has reported protocol version 3 or later. It becomes [Result.HasVersion3].
+	hasVersion3 bool
+	// ticketByDefault is set by refuseTicketed if the order did not ask for a ticket, and gets one because that is the
+	// default of its outbox. ticket.store then reserves the name for the sender, as an ordinary nonce would.
+	ticketByDefault bool
+	// ticketRead is set when a node has reported the state of a ticket. [Engine.Cancel] then no longer has to assume
+	// that another machine may have paid the name.
+	ticketRead bool
 }
 
 func (e *Engine) newCall(order Order) *call {
@@ -36,9 +44,9 @@ func (e *Engine) newCall(order Order) *call {
 	return c
 }
 
-// result judges the error, if there is one.
-func (c *call) result(about Subject, sent *Sent, err error) Result {
-	r := resultOf(sent, c.engine.config.Outbox.judge(err, c.genesis, about))
+// result returns the result of the call. It classifies an error that carries no outcome.
+func (c *call) result(subject Subject, sent *Sent, err error) Result {
+	r := resultOf(sent, c.engine.config.Outbox.classify(err, c.genesis, subject))
 	r.HasVersion3 = c.hasVersion3
 	return r
 }
@@ -56,7 +64,7 @@ func (c *call) review(ctx context.Context, tx *chain.Tx) error {
 	return c.order.Review(ctx, tx)
 }
 
-func (c *call) guardQuorum(ctx context.Context, from *api.Account, tx *chain.Tx) error {
+func (c *call) checkQuorum(ctx context.Context, from *api.Account, tx *chain.Tx) error {
 	if c.order.KeepsQuorum == nil {
 		return nil
 	}
@@ -75,19 +83,19 @@ func (c *call) prepare(ctx context.Context) error {
 	return c.order.Prepare(ctx, &c.order.Tx)
 }
 
-// completeAlone sets the fee and the expiry of a transaction that one key signs. It fails if that key is not enough.
-func (c *call) completeAlone(ctx context.Context, account *api.Account, tx *chain.Tx) (err error) {
+// completeForOneKey sets the fee and the expiry of a transaction that one key signs. It fails if that key is not enough.
+func (c *call) completeForOneKey(ctx context.Context, account *api.Account, tx *chain.Tx) (err error) {
 	c.hasVersion3 = account.Protocol >= chain.Version3
-	if err := c.checkSuffices(ctx, account, tx); err != nil {
+	if err := c.checkSignerSuffices(ctx, account, tx); err != nil {
 		return err
 	}
 	if tx.Fee, err = c.feeOf(account, settlement.WeightFor(tx, c.order.Signer.Key)); err != nil {
 		return err
 	}
 
-	expiry := c.order.Expiry.of
+	expiry := c.order.Expiry.resolve
 	if chain.IsTicket(tx.Nonce) || tx.Kind.Version() >= chain.Version3 {
-		expiry = c.order.Expiry.limited
+		expiry = c.order.Expiry.resolveFinite
 	}
 	if tx.ValidUntil, err = expiry(account); err != nil {
 		return err
@@ -95,32 +103,34 @@ func (c *call) completeAlone(ctx context.Context, account *api.Account, tx *chai
 	return c.review(ctx, tx)
 }
 
-// fillIn adds what an order takes from the state of the chain, and guards the quorum.
-func (c *call) fillIn(ctx context.Context, account *api.Account, kept []*outbox.Entry, tx *chain.Tx) error {
+// fillIn adds what an order takes from the state of the chain, and checks the quorum. inFlight are the payments of the
+// outbox whose outcome is unknown.
+func (c *call) fillIn(ctx context.Context, account *api.Account, inFlight []*outbox.Entry, tx *chain.Tx) error {
 	if err := refuseWaitingPayroll(c.journal, account, c.order.Name); err != nil {
 		return err
 	}
 
 	if c.order.Fill != nil {
-		if err := c.order.Fill(ctx, account, kept, tx); err != nil {
+		if err := c.order.Fill(ctx, account, inFlight, tx); err != nil {
 			return err
 		}
 	}
 	if c.order.ChangesSet {
-		return c.guardQuorum(ctx, account, tx)
+		return c.checkQuorum(ctx, account, tx)
 	}
 	return nil
 }
 
-func (c *call) submit(ctx context.Context, raw []byte, hold bool) (*api.Outcome, error) {
-	if hold {
+// submit sends a transaction and returns its outcome. With longPoll, the node waits a while before it answers "pending".
+func (c *call) submit(ctx context.Context, raw []byte, longPoll bool) (*api.Outcome, error) {
+	if longPoll {
 		return c.nodes.Poll(ctx, raw)
 	}
 	return c.nodes.Put(ctx, raw, 0)
 }
 
-// notFinal explains a transaction that is pending when the call has to end, and names the next step.
-func (c *call) notFinal(ctx context.Context, id chain.Hash, next string) error {
+// notFinalError is the error of a transaction that is pending when the call has to end, and names the next step.
+func (c *call) notFinalError(ctx context.Context, id chain.Hash, next string) error {
 	ended := "interrupted"
 	if errors.Is(ctx.Err(), context.DeadlineExceeded) {
 		ended = fmt.Sprintf("not final within --timeout %s", c.engine.config.Timeout)

@@ -26,7 +26,7 @@ type Target struct {
 // Subject is the payment of the target, before any node has been asked about it.
 func (t Target) Subject(terms Terms) Subject {
 	hasTicket := t.AnyName || t.ReadFile != nil
-	return Called(t.Label).Elsewhere(hasTicket && terms.ProposeAs == "")
+	return Labelled(t.Label).MaybePaidElsewhere(hasTicket && terms.ProposeAs == "")
 }
 
 // Cancel stops a payment by using its nonce for a transfer to its own account.
@@ -53,11 +53,11 @@ func (e *Engine) Cancel(ctx context.Context, target Target, terms Terms) Result 
 		sent, err = cancellation{p}.stop(ctx)
 	}
 
-	about := target.Subject(terms)
+	subject := target.Subject(terms)
 	if c.ticketRead {
-		about = about.Elsewhere(false)
+		subject = subject.MaybePaidElsewhere(false)
 	}
-	return c.result(about, sent, err)
+	return c.result(subject, sent, err)
 }
 
 // findToCancel returns either the payment with an ordinary nonce that a label names, or the ticket.
@@ -99,7 +99,7 @@ func (f finder) findToCancel(ctx context.Context, target Target) (*tracked, *tic
 // only if it is known: cancelling a misspelt one would succeed, and leave the payment alive.
 func (f finder) ticketToCancel(ctx context.Context, target Target) (*ticket, error) {
 	label, account := target.Label, f.order.Signer.Account
-	stored := f.journal.standing(account, label).record // readTicket reports a damaged one
+	stored := f.journal.nameStatus(account, label).record // readTicket reports a damaged one
 
 	switch {
 	case stored != nil:
@@ -139,9 +139,9 @@ func (f finder) readTicketToCancel(ctx context.Context, account chain.Address, n
 		return nil, err
 	}
 
-	alias, visible := t.standing.aliasInUse(), settlement.VisibleName(name)
+	alias, visible := t.status.aliasInUse(), settlement.VisibleName(name)
 	switch {
-	case alias == nil && t.found == NameUnused && visible != name && visible != "":
+	case alias == nil && t.initialState == NameUnused && visible != name && visible != "":
 		return f.readTicket(ctx, account, visible) // that is an alias of every spelling, so it stops them all
 	case alias == nil:
 		return t, nil
@@ -155,14 +155,14 @@ func (f finder) readTicketToCancel(ctx context.Context, account chain.Address, n
 
 // isKnown reports whether a ticket is in use, or is that of the next deal of a payroll.
 func (f finder) isKnown(ctx context.Context, t *ticket) bool {
-	if t.found != NameUnused {
+	if t.initialState != NameUnused {
 		return true
 	}
-	payroll, index, isDeal := settlement.PayrollOf(t.payment)
+	payroll, index, isDeal := settlement.PayrollOf(t.paymentName)
 	if !isDeal || index == 0 {
 		return false
 	}
-	previous, err := f.ticketStanding(ctx, t.payer, settlement.DealName(payroll, index-1))
+	previous, err := f.ticketStatus(ctx, t.sender, settlement.DealName(payroll, index-1))
 	return err == nil && previous.isFullDeal()
 }
 

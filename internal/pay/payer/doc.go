@@ -1,6 +1,16 @@
 // Package payer is the payment engine. It takes an [Order], makes it happen at most once, and returns a [Result].
 // It reads no flags and prints nothing. An [Engine] does not change after [Connect], so it can run many orders at once.
 //
+// # Terms
+//
+// docs/glossary.md defines name, ticket, alias, deal and outbox. Besides:
+//
+//   - A label is a name or the ID of a transaction, as a user refers to a payment.
+//   - An entry is what the outbox stores of a payment with an ordinary nonce, and a record of one with a ticket.
+//   - A name is taken if one of its transactions is final, or may become final without another approval.
+//   - An error carries an outcome if it says whether the payment may have happened: [AsRefused], [AsFailed] and
+//     [AsUnknown] attach one. To classify an error is to attach the right one if it has none.
+//
 // # Why nothing is paid twice
 //
 // The chain executes at most one transaction for each nonce of an account. Sending the same bytes again, raising a fee
@@ -14,8 +24,8 @@
 // An ordinary nonce is the account's next number, and only the outbox ties it to a name (nonce*.go):
 //
 //  1. A transaction is durable in the outbox before it is sent. The name is looked up again under the lock that covers
-//     this write, so only one of several calls stores a transaction (draft.storeAndSend).
-//  2. A call that finds the name continues the stored transaction, and signs no other nonce (draft.begun).
+//     this write, so only one of several calls stores a transaction (newPayment.storeAndSend).
+//  2. A call that finds the name continues the stored transaction, and signs no other nonce (newPayment.findExisting).
 //  3. The name becomes free only if that transaction cannot become final: [settlement.State.After] finds that it has
 //     expired or that another payment has used its nonce, or no node has ever accepted it (tracked.retryRefused).
 //     A name that is paid or cancelled stays in the outbox (tracked.advance).
@@ -27,13 +37,13 @@
 // A name has aliases, which have other tickets: the first deal of a payroll is NAME#1, and a name may arrive with white
 // space around it. While its own ticket is unused, a call reads those too, and continues with one that is taken
 // (name_alias.go). An approval file carries its name, so the same holds when it is approved or sent. A later deal of a
-// payroll is sent only after the one before it is final (packages payroll and request), so the first deal stands for all.
+// payroll is sent only after the one before it is final (packages payroll and request), so checking the first is enough.
 //
-// [Standing.State] is the one function that says what has become of a name. Paying, approving, cancelling and resuming
+// [NameStatus.State] is the one function that says what has become of a name. Paying, approving, cancelling and resuming
 // ask it through call.openOwnTicket or refuseTicketed, and [Engine.Lookup] returns it.
 //
 // Finally, a caller must not be misled into paying again. An error without a proven outcome is [Unknown] if any
-// transaction of the payment may have been accepted, in this call or an earlier one (doubt.go, ticket.failed).
+// transaction of the payment may have been accepted, in this call or an earlier one (classify.go, ticket.classify).
 //
 // # Limits
 //

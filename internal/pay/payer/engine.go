@@ -33,19 +33,19 @@ type Engine struct {
 	genesis    chain.Hash
 	genesisFee uint64      // of a transaction, for nodes that do not report the present one
 	box        *outbox.Box // nil if there is no place for an outbox, as in some containers
-	whyNoBox   error
+	boxErr     error       // why box is nil
 }
 
 // Connect opens the outbox and identifies the chain. If the first node is down, the stored payments of the subject
 // help to choose the chain.
-func Connect(ctx context.Context, config Config, about Subject) (*Engine, error) {
+func Connect(ctx context.Context, config Config, subject Subject) (*Engine, error) {
 	e := &Engine{config: config}
-	e.box, e.whyNoBox = config.Outbox.create()
+	e.box, e.boxErr = config.Outbox.create()
 	if e.box == nil && config.Outbox.isRequired() {
-		return nil, cannotKeep(e.whyNoBox)
+		return nil, outboxError(e.boxErr)
 	}
 
-	g, err := e.identifyChain(ctx, about)
+	g, err := e.identifyChain(ctx, subject)
 	if err != nil {
 		return nil, err
 	}
@@ -56,13 +56,13 @@ func Connect(ctx context.Context, config Config, about Subject) (*Engine, error)
 
 // identifyChain returns the genesis of the chain to pay on: the one that the client expects, or else the first node's.
 // While that node is down, another one must not move the payment to a different chain.
-func (e *Engine) identifyChain(ctx context.Context, about Subject) (*chain.Genesis, error) {
+func (e *Engine) identifyChain(ctx context.Context, subject Subject) (*chain.Genesis, error) {
 	g, _, err := e.config.Nodes.Genesis(ctx)
 	if err != nil || !e.config.Nodes.NamedByFallback() {
 		return g, err
 	}
 
-	expected := e.earlierChain(g.Hash(), about)
+	expected := e.earlierChain(g.Hash(), subject)
 	if expected == g.Hash() {
 		return g, nil
 	}
@@ -77,12 +77,12 @@ func (e *Engine) identifyChain(ctx context.Context, about Subject) (*chain.Genes
 
 // earlierChain is the chain that the first node had last, or else that of the subject's payments. If neither is known,
 // it is the offered one.
-func (e *Engine) earlierChain(offered chain.Hash, about Subject) chain.Hash {
+func (e *Engine) earlierChain(offered chain.Hash, subject Subject) chain.Hash {
 	if seen := e.config.LastChain; !seen.IsZero() {
 		return seen
 	}
 
-	payments, _ := e.config.Outbox.entries(about) // a damaged entry is reported when it is needed
+	payments, _ := e.config.Outbox.entries(subject) // a damaged entry is reported when it is needed
 	onOffered := func(p *outbox.Entry) bool { return p.Genesis == offered }
 	if len(payments) > 0 && !slices.ContainsFunc(payments, onOffered) {
 		return payments[0].Genesis

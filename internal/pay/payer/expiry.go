@@ -12,13 +12,13 @@ import (
 
 // Expiry is how long a transaction is valid. The zero value leaves that to the engine.
 type Expiry struct {
-	Given bool
+	Given bool          // the caller has chosen At or After
 	At    uint64        // a height, or Unix milliseconds; 0: no limit
 	After time.Duration // from now; 0: see At
 }
 
-// of is the validUntil of a transaction that the owner of an account signs now.
-func (x Expiry) of(a *api.Account) (uint64, error) {
+// resolve returns the validUntil of a transaction that the owner of an account signs now.
+func (x Expiry) resolve(a *api.Account) (uint64, error) {
 	switch {
 	case !x.Given:
 		return client.Expiry(a), nil
@@ -33,9 +33,9 @@ func (x Expiry) of(a *api.Account) (uint64, error) {
 
 func (x Expiry) isUnlimited() bool { return x.Given && x.At == 0 && x.After == 0 }
 
-// limited is [Expiry.of] for a transaction that must expire.
-func (x Expiry) limited(a *api.Account) (uint64, error) {
-	validUntil, err := x.of(a)
+// resolveFinite is [Expiry.resolve] for a transaction that must expire.
+func (x Expiry) resolveFinite(a *api.Account) (uint64, error) {
+	validUntil, err := x.resolve(a)
 	if err == nil && validUntil == 0 {
 		return 0, errors.New("--valid-until 0: a transaction with a ticket, or of a kind of protocol version 3, must expire")
 	}

@@ -17,7 +17,7 @@ func (e *Engine) Quote(ctx context.Context, order Order, from *api.Account) (uin
 	c := e.newCall(order)
 	tx := &c.order.Tx
 	if order.ProposeAs != "" {
-		weight, err := c.mostWeight(ctx, tx)
+		weight, err := c.maxWeight(ctx, tx)
 		if err != nil {
 			return 0, err
 		}
@@ -27,7 +27,7 @@ func (e *Engine) Quote(ctx context.Context, order Order, from *api.Account) (uin
 	if order.Signer == nil {
 		return 0, ErrNoSigner
 	}
-	if err := c.checkSuffices(ctx, from, tx); err != nil {
+	if err := c.checkSignerSuffices(ctx, from, tx); err != nil {
 		return 0, err
 	}
 	return c.feeOf(from, settlement.WeightFor(tx, order.Signer.Key))
@@ -51,8 +51,8 @@ func (c *call) raisesFee(tx *chain.Tx) bool {
 	return err == nil && fee > tx.Fee && tx.Kind != chain.TxEnter
 }
 
-// mostWeight is the weight of a transaction with the most approvals that it can need.
-func (c *call) mostWeight(ctx context.Context, tx *chain.Tx) (uint64, error) {
+// maxWeight is the weight of a transaction with the most approvals that it can need.
+func (c *call) maxWeight(ctx context.Context, tx *chain.Tx) (uint64, error) {
 	agreement, err := approval.ReadAgreement(ctx, c.nodes, tx)
 	if err != nil {
 		return 0, err

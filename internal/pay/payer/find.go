@@ -88,8 +88,8 @@ func (f finder) selectedTickets(labels []string) (selected []*outbox.Ticket, oth
 	if f.journal.box == nil {
 		return nil, labels, nil
 	}
-	about := Called(labels...)
-	all, unreadable := about.tickets(f.journal.box)
+	subject := Labelled(labels...)
+	all, unreadable := subject.tickets(f.journal.box)
 
 	others = slices.Clone(labels)
 	for _, t := range all {
@@ -98,7 +98,7 @@ func (f finder) selectedTickets(labels []string) (selected []*outbox.Ticket, oth
 		isWanted := len(labels) == 0 || !ofOtherAccount
 		if t.Genesis == f.genesis && isWanted {
 			selected = append(selected, t)
-			others = slices.DeleteFunc(others, e.IsCalled)
+			others = slices.DeleteFunc(others, e.HasLabel)
 		}
 	}
 

@@ -10,7 +10,7 @@ import (
 	"github.com/posnet/posnet/node/settlement"
 )
 
-// Outbox says where signed transactions are kept.
+// Outbox says where signed transactions are stored.
 type Outbox struct {
 	// Dir is the directory, which must be writable. The default is the user's outbox.
 	Dir string
@@ -42,7 +42,8 @@ func (o Outbox) create() (*outbox.Box, error) {
 	return box, nil
 }
 
-func cannotKeep(why error) error {
+// outboxError is the error of a call that needs an outbox, and cannot write to it.
+func outboxError(why error) error {
 	return fmt.Errorf("what is signed cannot be kept: %w; name a directory that stays with --outbox", why)
 }
 
@@ -50,7 +51,7 @@ var errNoOutbox = errors.New("no payments are kept on this machine: --outbox nam
 
 // journal is one call's access to the outbox.
 type journal struct {
-	box      *outbox.Box // nil: nothing can be stored
+	box      *outbox.Box // nil if there is no outbox, and after the call has decided to continue without it
 	genesis  chain.Hash
 	required bool // the call must not continue without the outbox
 	warn     func(format string, args ...any)
@@ -59,7 +60,7 @@ type journal struct {
 // unavailable continues without an outbox that cannot be written, unless the call relies on it.
 func (j *journal) unavailable(why error) error {
 	if j.required {
-		return cannotKeep(why)
+		return outboxError(why)
 	}
 	j.warn("what is signed cannot be kept on this machine: %v", why)
 	j.box = nil
@@ -92,7 +93,7 @@ func (j *journal) findStored(label string) (*outbox.Entry, error) {
 	if j.box == nil {
 		return nil, errNoOutbox
 	}
-	if name := j.standing(chain.Address{}, label); name.entry != nil || name.entryErr != nil {
+	if name := j.nameStatus(chain.Address{}, label); name.entry != nil || name.entryErr != nil {
 		return name.entry, name.entryErr
 	}
 

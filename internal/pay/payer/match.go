@@ -51,9 +51,9 @@ func doesSameAs(tx *chain.Tx) func(*chain.Tx) bool {
 	return func(other *chain.Tx) bool { return sameEffect(tx, other) }
 }
 
-// isMadeBy reports whether a transaction of the same account does what the order asks for. What the order takes from
+// isFulfilledBy reports whether a transaction of the same account does what the order asks for. What the order takes from
 // the state of the chain cannot be compared.
-func (o *Order) isMadeBy(tx *chain.Tx) bool {
+func (o *Order) isFulfilledBy(tx *chain.Tx) bool {
 	dependsOnState := o.Summary != "" || o.Tx.Kind == chain.TxRegister
 	if !dependsOnState {
 		return sameEffect(&o.Tx, tx)

@@ -27,32 +27,40 @@ const (
 // Taken reports whether a transaction under the name is final, or may become so without another approval.
 func (s NameState) Taken() bool { return s != NameUnused && s != NameAwaitsApproval }
 
-// Standing is the evidence about one name of one account. journal.standing reads the outbox's part, and
+// NameStatus is what is known about one name of one account. journal.nameStatus reads the outbox's part, and
 // call.askChain adds the chain's. A step that holds the outbox's lock uses the first part alone.
-type Standing struct {
+type NameStatus struct {
 	account chain.Address
 	name    string
 
-	entry     *outbox.Entry // with an ordinary nonce; it may be another account's
-	entryErr  error
-	record    *outbox.Ticket
-	recordErr error
-	library   string // the file in which a client library keeps the name
+	// The outbox's part. An error means that a file exists and cannot be read, so the name may be in use.
 
-	sender  *api.Account // nil: expiries are not considered
-	onChain *api.Ticket  // nil: the chain was not asked
+	entry       *outbox.Entry // the payment with an ordinary nonce, or nil; it may be another account's
+	entryErr    error
+	record      *outbox.Ticket // the payment with a ticket, or nil
+	recordErr   error
+	libraryFile string // the file in which a client library stores the name, or ""
 
-	aliases []*Standing     // not read if the name's own ticket decides
-	deals   []*Standing     // of a payroll with this name, as far as they were read
-	payroll *outbox.Payroll // nil: the length of the payroll is not known
+	// The chain's part.
+
+	// sender is the paying account. While it is nil, no transaction counts as expired.
+	sender *api.Account
+	// onChain is the state of the ticket at a node; nil if no node was asked.
+	onChain *api.Ticket
+	// aliases are the statuses of the tickets of the name's aliases. They are not read if its own ticket decides.
+	aliases []*NameStatus
+	// deals are those of the payroll with this name, in order; empty if it is no payroll. All but the last are paid.
+	deals []*NameStatus
+	// payroll is the outbox's record of that payroll; nil if its length is not known.
+	payroll *outbox.Payroll
 }
 
 // precedence orders the states of a name's ticket, its ordinary nonce and its aliases. Money that has moved, or may
 // have, counts before a cancellation.
 var precedence = []NameState{NamePaid, NameUnknown, NamePending, NameCancelled, NameAwaitsApproval}
 
-// State says what has become of the name. A payroll is judged by its deals.
-func (s *Standing) State() NameState {
+// State says what has become of the name. The state of a payroll follows from its deals.
+func (s *NameStatus) State() NameState {
 	if len(s.deals) > 0 {
 		return s.payrollState()
 	}
@@ -70,7 +78,7 @@ func (s *Standing) State() NameState {
 }
 
 // aliasInUse returns the alias that is taken, or else one that waits for approval, or nil.
-func (s *Standing) aliasInUse() *Standing {
+func (s *NameStatus) aliasInUse() *NameStatus {
 	if alias := s.takenAlias(); alias != nil {
 		return alias
 	}
@@ -82,7 +90,7 @@ func (s *Standing) aliasInUse() *Standing {
 	return nil
 }
 
-func (s *Standing) ticketState() NameState {
+func (s *NameStatus) ticketState() NameState {
 	switch {
 	case s.onChain != nil && s.onChain.UsedBy != nil:
 		_, state := s.use()
@@ -103,8 +111,8 @@ func (s *Standing) ticketState() NameState {
 	return NameUnused
 }
 
-// use returns the transaction that has used the ticket, if it is known, and what that makes of the name.
-func (s *Standing) use() (*chain.Tx, NameState) {
+// use returns the transaction that has used the ticket, if it is known, and the resulting state of the name.
+func (s *NameStatus) use() (*chain.Tx, NameState) {
 	by, state, err := settlement.JudgeUse(s.onChain.UsedBy, isPayment, transactionsOf(s.record)...)
 	switch {
 	case err != nil:
@@ -115,9 +123,9 @@ func (s *Standing) use() (*chain.Tx, NameState) {
 	return by, NamePaid
 }
 
-func (s *Standing) nonceState() NameState {
+func (s *NameStatus) nonceState() NameState {
 	switch {
-	case s.entryErr != nil || s.library != "":
+	case s.entryErr != nil || s.libraryFile != "":
 		return NameUnknown
 	case !s.hasOwnEntry():
 		return NameUnused
@@ -134,7 +142,7 @@ func (s *Standing) nonceState() NameState {
 }
 
 // transaction returns the transaction that has used the ticket or is about to, or nil if none is known.
-func (s *Standing) transaction() *chain.Tx {
+func (s *NameStatus) transaction() *chain.Tx {
 	switch {
 	case s.onChain != nil && s.onChain.UsedBy != nil:
 		by, _ := s.use()
@@ -148,7 +156,7 @@ func (s *Standing) transaction() *chain.Tx {
 }
 
 // liveFiles returns the files of the name that can still be sent.
-func (s *Standing) liveFiles() []outbox.ApprovalFile {
+func (s *NameStatus) liveFiles() []outbox.ApprovalFile {
 	if s.record == nil || s.onChain != nil && s.onChain.UsedBy != nil {
 		return nil
 	}
@@ -162,9 +170,11 @@ func liveFiles(record *outbox.Ticket, sender *api.Account) []outbox.ApprovalFile
 }
 
 // isOnChain reports whether a block or the node's pool has the ticket.
-func (s *Standing) isOnChain() bool { return s.onChain != nil && s.onChain.Status != api.TicketUnused }
+func (s *NameStatus) isOnChain() bool {
+	return s.onChain != nil && s.onChain.Status != api.TicketUnused
+}
 
-func (s *Standing) hasOwnEntry() bool { return s.entry != nil && s.entry.Tx().From == s.account }
+func (s *NameStatus) hasOwnEntry() bool { return s.entry != nil && s.entry.Tx().From == s.account }
 
 // liveTransaction returns a record's transaction, if a node may have accepted it and it is not known to have expired.
 func liveTransaction(record *outbox.Ticket, sender *api.Account) *chain.SignedTx {

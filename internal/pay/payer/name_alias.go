@@ -26,17 +26,17 @@ func (j *journal) aliases(account chain.Address, name string) []string {
 	return all
 }
 
-// askAliases adds the aliases of a name to its standing, unless its own ticket decides.
-func (c *call) askAliases(ctx context.Context, s *Standing, name string) error {
+// askAliases adds the aliases of a name to its status, unless its own ticket decides.
+func (c *call) askAliases(ctx context.Context, s *NameStatus, name string) error {
 	if name == "" || s.isOnChain() {
 		return nil
 	}
 	return c.readAliases(ctx, s, name)
 }
 
-func (c *call) readAliases(ctx context.Context, s *Standing, name string) error {
+func (c *call) readAliases(ctx context.Context, s *NameStatus, name string) error {
 	for _, other := range c.journal.aliases(s.sender.Address, name) {
-		alias, err := c.ticketStanding(ctx, s.sender, other)
+		alias, err := c.ticketStatus(ctx, s.sender, other)
 		if err != nil {
 			return err
 		}
@@ -47,11 +47,11 @@ func (c *call) readAliases(ctx context.Context, s *Standing, name string) error 
 
 // takenAlias returns the alias that decides in place of the name's own ticket, or nil. A paid one comes first, and
 // then any other that is used.
-func (s *Standing) takenAlias() *Standing {
-	isPaid := func(alias *Standing) bool { return alias.ticketState() == NamePaid }
-	isUsed := func(alias *Standing) bool { return alias.onChain.UsedBy != nil }
-	isTaken := func(alias *Standing) bool { return alias.ticketState().Taken() }
-	for _, decides := range []func(*Standing) bool{isPaid, isUsed, isTaken} {
+func (s *NameStatus) takenAlias() *NameStatus {
+	isPaid := func(alias *NameStatus) bool { return alias.ticketState() == NamePaid }
+	isUsed := func(alias *NameStatus) bool { return alias.onChain.UsedBy != nil }
+	isTaken := func(alias *NameStatus) bool { return alias.ticketState().Taken() }
+	for _, decides := range []func(*NameStatus) bool{isPaid, isUsed, isTaken} {
 		if i := slices.IndexFunc(s.aliases, decides); i >= 0 {
 			return s.aliases[i]
 		}
@@ -59,13 +59,14 @@ func (s *Standing) takenAlias() *Standing {
 	return nil
 }
 
-// resolve returns the ticket with which a call must continue: that of a taken alias, or else t. An error is judged.
+// resolve returns the ticket with which a call must continue: that of a taken alias, or else t.
+// An error carries an outcome.
 func (t *ticket) resolve(ctx context.Context) (*ticket, error) {
-	alias := t.standing.takenAlias()
+	alias := t.status.takenAlias()
 	if alias == nil {
 		return t, nil
 	}
-	if own := t.stored(); own != nil && !alias.makes(&own.Tx) {
+	if own := t.stored(); own != nil && !alias.isTakenFor(&own.Tx) {
 		return nil, AsUnknown(fmt.Errorf("payment %s is %s under the name %q, but transaction %s was sent for it too, "+
 			"and may become final until %s; it is not sent again",
 			t.label, alias.ticketState(), alias.name, own.Tx.ID(), chain.FormatUntil(own.Tx.ValidUntil)))
@@ -78,10 +79,10 @@ func (t *ticket) resolve(ctx context.Context) (*ticket, error) {
 }
 
 // switchTo opens the ticket of an alias in place of t.
-func (t *ticket) switchTo(ctx context.Context, alias *Standing) (*ticket, error) {
+func (t *ticket) switchTo(ctx context.Context, alias *NameStatus) (*ticket, error) {
 	nonce, err := chain.TicketFor(t.Genesis, alias.name)
 	if err != nil {
-		return nil, t.failed(err)
+		return nil, t.classify(err)
 	}
 	wanted := outbox.Ticket{Name: alias.name, Account: t.From, From: t.From, Nonce: nonce}
 	other, err := t.call.openOwnTicket(ctx, wanted, t.label)
@@ -89,14 +90,14 @@ func (t *ticket) switchTo(ctx context.Context, alias *Standing) (*ticket, error)
 		return nil, err
 	}
 
-	other.payment = alias.name
-	other.askedAs = t.payment
+	other.paymentName = alias.name
+	other.requestedName = t.paymentName
 	other.inFile = t.inFile
 	return other, nil
 }
 
-// makes reports whether the transaction that has taken a ticket is known to have the effect of tx.
-func (s *Standing) makes(tx *chain.Tx) bool {
+// isTakenFor reports whether the transaction that has taken a ticket is known to have the effect of tx.
+func (s *NameStatus) isTakenFor(tx *chain.Tx) bool {
 	taker := s.transaction()
 	return taker != nil && sameEffect(tx, taker)
 }

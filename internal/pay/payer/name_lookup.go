@@ -10,12 +10,12 @@ import (
 )
 
 // Lookup reads all evidence about a name of an account. It needs no key, and sends and stores nothing.
-func (e *Engine) Lookup(ctx context.Context, account chain.Address, name string) (*Standing, error) {
+func (e *Engine) Lookup(ctx context.Context, account chain.Address, name string) (*NameStatus, error) {
 	return e.newCall(Order{}).lookup(ctx, account, name)
 }
 
-func (c *call) lookup(ctx context.Context, account chain.Address, name string) (*Standing, error) {
-	s := c.journal.standing(account, c.journal.storedSpelling(account, name))
+func (c *call) lookup(ctx context.Context, account chain.Address, name string) (*NameStatus, error) {
+	s := c.journal.nameStatus(account, c.journal.storedSpelling(account, name))
 	var err error
 	if s.sender, err = c.nodes.Account(ctx, account, false); err != nil {
 		return nil, err
@@ -48,7 +48,7 @@ func (c *call) lookup(ctx context.Context, account chain.Address, name string) (
 }
 
 // askDeals adds the deals of the payroll that a name stands for, if any, up to the first that is not paid.
-func (c *call) askDeals(ctx context.Context, s *Standing) error {
+func (c *call) askDeals(ctx context.Context, s *NameStatus) error {
 	if s.onChain.UsedBy != nil && s.isFullDeal() { // a payroll can begin with a program's deal of its name
 		s.payroll = c.journal.payroll(s.account, s.name)
 	}
@@ -60,10 +60,10 @@ func (c *call) askDeals(ctx context.Context, s *Standing) error {
 		s.payroll = c.journal.payroll(s.account, name)
 	}
 
-	s.deals = []*Standing{first}
+	s.deals = []*NameStatus{first}
 	for last := first; last.isFullDeal(); {
 		var err error
-		if last, err = c.ticketStanding(ctx, s.sender, settlement.DealName(name, len(s.deals))); err != nil {
+		if last, err = c.ticketStatus(ctx, s.sender, settlement.DealName(name, len(s.deals))); err != nil {
 			return err
 		}
 		s.deals = append(s.deals, last)
@@ -72,25 +72,25 @@ func (c *call) askDeals(ctx context.Context, s *Standing) error {
 }
 
 // isFullDeal reports whether the name has paid a deal with the most parts, so that a payroll may have another.
-func (s *Standing) isFullDeal() bool {
+func (s *NameStatus) isFullDeal() bool {
 	return s.ticketState() == NamePaid && len(s.transaction().Payments()) == chain.MaxParts
 }
 
-// standing reads what the outbox knows of a name. A record that cannot be read is evidence too.
-func (j *journal) standing(account chain.Address, name string) *Standing {
-	s := &Standing{account: account, name: name}
+// nameStatus reads what the outbox knows of a name. A record that cannot be read is evidence too.
+func (j *journal) nameStatus(account chain.Address, name string) *NameStatus {
+	s := &NameStatus{account: account, name: name}
 	if j.box == nil || name == "" {
 		return s
 	}
 	s.entry, s.entryErr = j.box.Find(j.genesis, name)
 	s.record, s.recordErr = j.box.FindTicket(j.genesis, account, name)
-	s.library = j.box.FileOfLibrary(name)
+	s.libraryFile = j.box.FileOfLibrary(name)
 	return s
 }
 
 // askChain adds the state of a record's ticket, or without a record, of the name's own. They differ if the
 // account has approved a transaction of another one.
-func (c *call) askChain(ctx context.Context, s *Standing, record *outbox.Ticket) (err error) {
+func (c *call) askChain(ctx context.Context, s *NameStatus, record *outbox.Ticket) (err error) {
 	if record != nil {
 		s.onChain, err = c.nodes.Ticket(ctx, record.From, record.Nonce, false)
 		return err
@@ -103,19 +103,19 @@ func (c *call) askChain(ctx context.Context, s *Standing, record *outbox.Ticket)
 	return err
 }
 
-// ticketStanding reads what is known of the own ticket of a name, without its aliases and ordinary nonce.
-func (c *call) ticketStanding(ctx context.Context, sender *api.Account, name string) (*Standing, error) {
-	stored := c.journal.standing(sender.Address, name)
-	s := &Standing{account: sender.Address, name: name, sender: sender, recordErr: stored.recordErr}
+// ticketStatus reads what is known of the own ticket of a name, without its aliases and ordinary nonce.
+func (c *call) ticketStatus(ctx context.Context, sender *api.Account, name string) (*NameStatus, error) {
+	stored := c.journal.nameStatus(sender.Address, name)
+	s := &NameStatus{account: sender.Address, name: name, sender: sender, recordErr: stored.recordErr}
 	if r := stored.record; r != nil && r.From == s.account && settlement.IsTicketOf(c.genesis, name, r.Nonce) {
 		s.record = r
 	}
 	return s, c.askChain(ctx, s, nil)
 }
 
-// chainStanding reads what the nodes know of a name and its aliases.
-func (c *call) chainStanding(ctx context.Context, sender *api.Account, name string) (*Standing, error) {
-	s := &Standing{account: sender.Address, name: name, sender: sender}
+// chainStatus reads what the nodes know of a name and its aliases.
+func (c *call) chainStatus(ctx context.Context, sender *api.Account, name string) (*NameStatus, error) {
+	s := &NameStatus{account: sender.Address, name: name, sender: sender}
 	if err := c.askChain(ctx, s, nil); err != nil {
 		return nil, err
 	}

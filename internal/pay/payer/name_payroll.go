@@ -13,7 +13,7 @@ import (
 func firstDeal(payroll string) string { return settlement.DealName(payroll, 0) }
 
 // firstDeal returns the payroll that a name stands for and its first deal, or nil if the name is not that of a payroll.
-func (s *Standing) firstDeal() (payroll string, first *Standing) {
+func (s *NameStatus) firstDeal() (payroll string, first *NameStatus) {
 	first = s.aliasInUse()
 	if first == nil {
 		return "", nil
@@ -26,7 +26,7 @@ func (s *Standing) firstDeal() (payroll string, first *Standing) {
 }
 
 // payrollState relies on all deals before the last one that was read being paid.
-func (s *Standing) payrollState() NameState {
+func (s *NameStatus) payrollState() NameState {
 	last := s.deals[len(s.deals)-1].ticketState()
 	allRowsPaid := s.payroll != nil && s.paidRows() >= s.payroll.Rows
 	switch {
@@ -38,7 +38,7 @@ func (s *Standing) payrollState() NameState {
 	return NamePartlyPaid
 }
 
-func (s *Standing) paidRows() (rows int) {
+func (s *NameStatus) paidRows() (rows int) {
 	for _, deal := range s.deals {
 		if deal.ticketState() == NamePaid {
 			rows += len(deal.transaction().Payments())
@@ -53,7 +53,7 @@ func refuseWaitingPayroll(j *journal, sender *api.Account, name string) error {
 	if name == "" {
 		return nil
 	}
-	first := j.standing(sender.Address, firstDeal(name))
+	first := j.nameStatus(sender.Address, firstDeal(name))
 	first.sender = sender
 	if first.recordErr != nil {
 		return AsUnknown(first.recordErr)
@@ -75,22 +75,22 @@ func (e *Engine) PayrollName(ctx context.Context, account chain.Address, name st
 		return "", err
 	}
 
-	if t.standing.ticketState().Taken() {
-		first, err := c.ticketStanding(ctx, t.payer, firstDeal(name))
+	if t.status.ticketState().Taken() {
+		first, err := c.ticketStatus(ctx, t.sender, firstDeal(name))
 		if err != nil {
 			return "", Undecided(err)
 		}
 		if first.ticketState().Taken() {
 			return "", AsRefused(fmt.Errorf("nothing was signed: the name %s is %s apart from this payroll; "+
-				"use a new name only for rows that are not paid", name, t.standing.ticketState()))
+				"use a new name only for rows that are not paid", name, t.status.ticketState()))
 		}
 		return name, nil // its first deal is compared with that ticket
 	}
 
-	if payroll, first := t.standing.firstDeal(); first != nil {
+	if payroll, first := t.status.firstDeal(); first != nil {
 		return payroll, nil
 	}
-	alias := t.standing.takenAlias()
+	alias := t.status.takenAlias()
 	if alias != nil && settlement.VisibleName(alias.name) == settlement.VisibleName(name) {
 		return alias.name, nil
 	}
@@ -113,7 +113,7 @@ func (e *Engine) TicketState(ctx context.Context, account chain.Address, name st
 	if err != nil {
 		return NameUnknown, err
 	}
-	return t.found, nil
+	return t.initialState, nil
 }
 
 // Comparison is how an order relates to what was sent under its name.
@@ -131,18 +131,18 @@ func (e *Engine) Compare(ctx context.Context, order Order) (Comparison, error) {
 	if err != nil {
 		return Comparison{State: NameUnknown}, err
 	}
-	found := Comparison{State: t.found, Name: t.payment}
+	found := Comparison{State: t.initialState, Name: t.paymentName}
 
 	if used := t.onChain.UsedBy; used != nil {
-		if by, state, _ := t.judge(used, c.order.isMadeBy); by != nil && state != settlement.Final {
+		if by, state, _ := t.compareUse(used, c.order.isFulfilledBy); by != nil && state != settlement.Final {
 			found.Other = by
 			return found, nil
 		}
-		found.Paid, err = t.reportUsed(used, c.order.isMadeBy)
+		found.Paid, err = t.reportUsed(used, c.order.isFulfilledBy)
 		return found, err
 	}
 	for _, earlier := range []*chain.SignedTx{t.pending(), t.stored()} {
-		if earlier != nil && !c.order.isMadeBy(&earlier.Tx) {
+		if earlier != nil && !c.order.isFulfilledBy(&earlier.Tx) {
 			found.Other = &earlier.Tx
 			break
 		}

@@ -10,7 +10,7 @@ import (
 	"github.com/posnet/posnet/node/httpapi/api"
 )
 
-// Report is a [Standing] for people and scripts.
+// Report is a [NameStatus] for people and scripts.
 type Report struct {
 	Name    string        `json:"name"`
 	Account chain.Address `json:"account"`
@@ -39,7 +39,7 @@ type PayrollReport struct {
 }
 
 // Report describes what has become of the name.
-func (s *Standing) Report() Report {
+func (s *NameStatus) Report() Report {
 	r := Report{Name: s.name, Account: s.account, Status: s.State()}
 	if r.Status == NameAwaitsApproval || r.Status == NamePartlyPaid {
 		r.Files = s.waitingFiles()
@@ -67,8 +67,8 @@ func (s *Standing) Report() Report {
 	return r
 }
 
-func (s *Standing) waitingFiles() (paths []string) {
-	for _, other := range slices.Concat([]*Standing{s}, s.aliases, s.deals) {
+func (s *NameStatus) waitingFiles() (paths []string) {
+	for _, other := range slices.Concat([]*NameStatus{s}, s.aliases, s.deals) {
 		for _, file := range other.liveFiles() {
 			if !slices.Contains(paths, file.Path) {
 				paths = append(paths, file.Path)
@@ -79,7 +79,7 @@ func (s *Standing) waitingFiles() (paths []string) {
 }
 
 // addTicket names the transaction that has taken a ticket, if there is one.
-func (r *Report) addTicket(s *Standing) {
+func (r *Report) addTicket(s *NameStatus) {
 	tx := s.transaction()
 	switch {
 	case s.onChain != nil && s.onChain.UsedBy != nil:
@@ -93,7 +93,7 @@ func (r *Report) addTicket(s *Standing) {
 	}
 }
 
-func (s *Standing) payrollReport() *PayrollReport {
+func (s *NameStatus) payrollReport() *PayrollReport {
 	r := &PayrollReport{PaidRows: s.paidRows()}
 	if s.payroll != nil {
 		r.Rows = s.payroll.Rows

@@ -22,13 +22,13 @@ func takesTicket(c *call) bool {
 	if c.order.Route != PreferTicket {
 		return c.order.Route == PayrollDeal
 	}
-	s := c.journal.standing(c.order.Tx.From, c.order.Name)
+	s := c.journal.nameStatus(c.order.Tx.From, c.order.Name)
 	return !s.hasOwnEntry() && s.nonceState() == NameUnused
 }
 
 // entryToContinue returns the entry that an order with an ordinary nonce must continue, or nil if the outbox lets it
 // have a new nonce.
-func entryToContinue(s *Standing, order *Order) (*outbox.Entry, error) {
+func entryToContinue(s *NameStatus, order *Order) (*outbox.Entry, error) {
 	if s.entryErr != nil {
 		return nil, s.entryErr
 	}
@@ -49,18 +49,18 @@ func entryToContinue(s *Standing, order *Order) (*outbox.Entry, error) {
 	return s.entry, nil
 }
 
-// refuseTicketed fails with errHasTicket if an order that could have an ordinary nonce must have a ticket: its outbox
-// implies one, or the nodes have the ticket of its name or of an alias.
+// refuseTicketed fails with errHasTicket if an order that could have an ordinary nonce must have a ticket: that is the
+// default of its outbox, or the nodes have the ticket of its name or of an alias.
 func refuseTicketed(ctx context.Context, c *call, account *api.Account) error {
 	if c.order.Name == "" || c.order.Reusable || account.Protocol < chain.Version3 {
 		return nil
 	}
-	if c.order.fitsTicket() && c.journal.box.ImpliesTickets() {
-		c.implied = true
+	if c.order.fitsTicket() && c.journal.box.DefaultsToTickets() {
+		c.ticketByDefault = true
 		return errHasTicket
 	}
 
-	s, err := c.chainStanding(ctx, account, c.order.Name)
+	s, err := c.chainStatus(ctx, account, c.order.Name)
 	if err != nil {
 		return Undecided(fmt.Errorf("check whether %s was paid with a ticket: %w", c.order.Name, err))
 	}
@@ -70,10 +70,10 @@ func refuseTicketed(ctx context.Context, c *call, account *api.Account) error {
 	return nil
 }
 
-// refuseOtherAccount fails if the outbox has given a name to another account, with an implied ticket. An ordinary nonce
-// would have that effect too, so the same command cannot pay again with another key.
+// refuseOtherAccount fails if the outbox has given a name to another account, with a ticket by default. An ordinary
+// nonce would have that effect too, so the same command cannot pay again with another key.
 func refuseOtherAccount(j *journal, account chain.Address, name string) error {
-	holder := j.standing(chain.Address{}, name)
+	holder := j.nameStatus(chain.Address{}, name)
 	if holder.recordErr != nil {
 		return AsUnknown(holder.recordErr)
 	}
@@ -81,7 +81,7 @@ func refuseOtherAccount(j *journal, account chain.Address, name string) error {
 		return nil
 	}
 
-	other := j.standing(holder.record.From, name).record
+	other := j.nameStatus(holder.record.From, name).record
 	if other == nil || other.State == settlement.Refused || other.State == settlement.Failed {
 		return nil
 	}
@@ -92,7 +92,7 @@ func refuseOtherAccount(j *journal, account chain.Address, name string) error {
 // reserveName records whose name it is, for refuseOtherAccount. The caller holds the lock.
 func (t *ticket) reserveName() error {
 	journal := t.call.journal
-	if holder := journal.standing(chain.Address{}, t.Name).record; holder != nil && holder.From == t.From {
+	if holder := journal.nameStatus(chain.Address{}, t.Name).record; holder != nil && holder.From == t.From {
 		return nil
 	}
 	if err := refuseOtherAccount(journal, t.From, t.Name); err != nil {
@@ -107,7 +107,7 @@ func (t *ticket) reserveName() error {
 }
 
 // refuseOtherNonce fails if the outbox has given a name to anything but this ticket.
-func refuseOtherNonce(s *Standing, t *ticket) error {
+func refuseOtherNonce(s *NameStatus, t *ticket) error {
 	if err := refuseLibrary(s); err != nil {
 		return err
 	}
@@ -130,12 +130,12 @@ func refuseOtherNonce(s *Standing, t *ticket) error {
 }
 
 // refuseLibrary fails if a library has stored a name in the outbox's directory, in its own format.
-func refuseLibrary(s *Standing) error {
-	if s.library == "" {
+func refuseLibrary(s *NameStatus) error {
+	if s.libraryFile == "" {
 		return nil
 	}
 	return AsUnknown(fmt.Errorf("%s looks like payment %s of the Go or TypeScript client, "+
-		"which posnet tx cannot continue: repeat it in that program", s.library, s.name))
+		"which posnet tx cannot continue: repeat it in that program", s.libraryFile, s.name))
 }
 
 // refusePaidItself fails if an account approves a ticket under a name that it has paid itself, from any machine.
@@ -147,11 +147,11 @@ func refusePaidItself(ctx context.Context, t *ticket) error {
 
 	account, err := t.call.nodes.Account(ctx, t.Account, false)
 	if err != nil {
-		return t.failed(err)
+		return t.classify(err)
 	}
-	s, err := t.call.chainStanding(ctx, account, t.Name)
+	s, err := t.call.chainStatus(ctx, account, t.Name)
 	if err != nil {
-		return t.failed(err)
+		return t.classify(err)
 	}
 	if s.State().Taken() {
 		return AsRefused(fmt.Errorf("the name %s was given to another transaction of %s, which is %s",
@@ -177,7 +177,7 @@ func (t *ticket) reserveNameOfKey() error {
 		return nil
 	}
 
-	own := t.call.journal.standing(by.Key, t.Name)
+	own := t.call.journal.nameStatus(by.Key, t.Name)
 	if own.recordErr != nil {
 		return AsUnknown(own.recordErr)
 	}

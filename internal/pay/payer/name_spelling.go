@@ -21,11 +21,11 @@ func (j *journal) spellings(name string) []string {
 
 // storedSpelling returns the spelling under which the outbox has a name with an ordinary nonce, or else the name.
 func (j *journal) storedSpelling(account chain.Address, name string) string {
-	if own := j.standing(account, name); own.entry != nil || own.record != nil {
+	if own := j.nameStatus(account, name); own.entry != nil || own.record != nil {
 		return name
 	}
 	for _, spelling := range j.spellings(name) {
-		if other := j.standing(account, spelling); other.hasOwnEntry() && other.nonceState().Taken() {
+		if other := j.nameStatus(account, spelling); other.hasOwnEntry() && other.nonceState().Taken() {
 			return spelling
 		}
 	}
@@ -51,11 +51,11 @@ func (c *call) noteSpelling(name string) {
 
 // warnOfLetterCase points out that the outbox has a new name in lower or upper case, which is another payment.
 func (c *call) warnOfLetterCase(account chain.Address, name string) {
-	if c.journal.standing(account, name).State() != NameUnused {
+	if c.journal.nameStatus(account, name).State() != NameUnused {
 		return
 	}
 	for _, other := range []string{strings.ToLower(name), strings.ToUpper(name)} {
-		if other != name && c.journal.standing(account, other).State().Taken() {
+		if other != name && c.journal.nameStatus(account, other).State().Taken() {
 			c.warn("%s and %s are two payments: letter case counts in a name", name, other)
 		}
 	}

@@ -11,18 +11,18 @@ import (
 	"github.com/posnet/posnet/node/settlement"
 )
 
-// lockedCall is how long the nodes may take for an answer while other calls wait for this one.
-const lockedCall = 8 * time.Second
+// lockedRequestTimeout limits a request to the nodes while this call holds a lock for which others may wait.
+const lockedRequestTimeout = 8 * time.Second
 
 var (
-	errLockedCall = fmt.Errorf("no answer within %s", lockedCall)
-	errNonceTaken = errors.New("another command took the nonce while the transaction was signed")
+	errLockedTimeout = fmt.Errorf("no answer within %s", lockedRequestTimeout)
+	errNonceTaken    = errors.New("another command took the nonce while the transaction was signed")
 )
 
-// draft is an order on its way to an ordinary nonce. Once its transaction is stored, it is [tracked].
-type draft struct{ *call }
+// newPayment is an order that is about to get an ordinary nonce. Once its transaction is stored, it is [tracked].
+type newPayment struct{ *call }
 
-func (d draft) prepareAndBegin(ctx context.Context) (*tracked, error) {
+func (d newPayment) prepareAndBegin(ctx context.Context) (*tracked, error) {
 	if d.order.Prepare != nil && !d.prepared {
 		account, err := d.nodes.Account(ctx, d.order.Tx.From, false)
 		if err != nil {
@@ -38,25 +38,25 @@ func (d draft) prepareAndBegin(ctx context.Context) (*tracked, error) {
 	return d.begin(ctx)
 }
 
-// begin returns the payment of this name that was begun earlier, or else signs, keeps and sends a new one. While no node
-// answers, other calls have their turn in between.
-func (d draft) begin(ctx context.Context) (*tracked, error) {
+// begin returns the payment of this name that was begun earlier, or else signs, stores and sends a new one. While no
+// node answers, it releases the locks between its attempts.
+func (d newPayment) begin(ctx context.Context) (*tracked, error) {
 	for {
-		if p, err := d.begun(); p != nil || err != nil {
+		if p, err := d.findExisting(); p != nil || err != nil {
 			return p, err
 		}
 
 		p, err := d.create(ctx)
-		again := errors.Is(err, errLockedCall) || errors.Is(err, errNonceTaken)
+		again := errors.Is(err, errLockedTimeout) || errors.Is(err, errNonceTaken)
 		if !again || ctx.Err() != nil {
 			return p, err
 		}
 	}
 }
 
-// begun returns the stored payment of the order's name, or nil.
-func (d draft) begun() (*tracked, error) {
-	e, err := entryToContinue(d.journal.standing(d.order.Tx.From, d.order.Name), &d.order)
+// findExisting returns the stored payment of the order's name, or nil.
+func (d newPayment) findExisting() (*tracked, error) {
+	e, err := entryToContinue(d.journal.nameStatus(d.order.Tx.From, d.order.Name), &d.order)
 	if err != nil {
 		return nil, err
 	}
@@ -67,7 +67,7 @@ func (d draft) begun() (*tracked, error) {
 }
 
 // create signs under the lock of the account, so that a slow signer holds up no other account.
-func (d draft) create(ctx context.Context) (*tracked, error) {
+func (d newPayment) create(ctx context.Context) (*tracked, error) {
 	lockAccount := func(box *outbox.Box) (func(), error) { return box.LockAccount(ctx, d.order.Tx.From) }
 	release, err := d.journal.lockForNew(lockAccount)
 	if errors.Is(err, outbox.ErrBusy) {
@@ -78,15 +78,15 @@ func (d draft) create(ctx context.Context) (*tracked, error) {
 		return nil, err
 	}
 	defer release()
-	if p, err := d.begun(); p != nil || err != nil {
+	if p, err := d.findExisting(); p != nil || err != nil {
 		return p, err
 	}
 
-	kept, unreadable := d.journal.unfinished()
+	inFlight, unreadable := d.journal.unfinished()
 	if unreadable != nil {
 		d.warn("%v", unreadable)
 	}
-	tx, err := d.complete(ctx, kept)
+	tx, err := d.complete(ctx, inFlight)
 	if err != nil {
 		return nil, err
 	}
@@ -97,11 +97,11 @@ func (d draft) create(ctx context.Context) (*tracked, error) {
 
 	e := outbox.New(d.order.Name, d.genesis, tx, raw)
 	e.Request = d.order.Summary
-	return d.storeAndSend(ctx, e, kept)
+	return d.storeAndSend(ctx, e, inFlight)
 }
 
-// storeAndSend stores a new entry and sends it once. kept are the unfinished entries from before it was signed.
-func (d draft) storeAndSend(ctx context.Context, e *outbox.Entry, kept []*outbox.Entry) (*tracked, error) {
+// storeAndSend stores a new entry and sends it once. inFlight are the unfinished entries from before it was signed.
+func (d newPayment) storeAndSend(ctx context.Context, e *outbox.Entry, inFlight []*outbox.Entry) (*tracked, error) {
 	release, err := d.journal.lockForNew((*outbox.Box).Lock)
 	if err != nil {
 		return nil, err
@@ -109,17 +109,17 @@ func (d draft) storeAndSend(ctx context.Context, e *outbox.Entry, kept []*outbox
 	defer release()
 
 	// Commands of earlier releases do not lock the account.
-	if p, err := d.begun(); p != nil || err != nil {
+	if p, err := d.findExisting(); p != nil || err != nil {
 		return p, err
 	}
 	if err := d.checkUnique(e); err != nil {
 		return nil, err
 	}
-	if err := d.claimNonce(e, kept); err != nil {
+	if err := d.claimNonce(e, inFlight); err != nil {
 		return nil, err
 	}
 
-	p := &tracked{call: d.call, Entry: e, signer: d.order.Signer, fresh: d.order.Nonce == 0, awaited: true}
+	p := &tracked{call: d.call, Entry: e, signer: d.order.Signer, choseNonce: d.order.Nonce == 0, seenUnfinished: true}
 	if err := p.store(); err != nil {
 		if err := d.journal.unavailable(err); err != nil {
 			return nil, err
@@ -134,7 +134,7 @@ func (d draft) storeAndSend(ctx context.Context, e *outbox.Entry, kept []*outbox
 
 // mergeRaised makes one entry of a payment and of p, if p only raises its fee. Otherwise both would be reported, and
 // paid again, if they fail. The caller holds the lock.
-func (d draft) mergeRaised(p *tracked) {
+func (d newPayment) mergeRaised(p *tracked) {
 	unfinished, _ := d.journal.unfinished() // create has reported unreadable entries
 	for _, original := range unfinished {
 		old, raised := original.Tx(), p.Tx()
@@ -148,7 +148,7 @@ func (d draft) mergeRaised(p *tracked) {
 		if err := d.journal.box.Put(original); err != nil {
 			return // both entries stay
 		}
-		p.forget()
+		p.removeOrWarn()
 		p.Entry = original
 		return
 	}
@@ -156,7 +156,7 @@ func (d draft) mergeRaised(p *tracked) {
 
 // checkUnique fails if a finished payment has the same transaction as e, which would then count for both. That takes a
 // fixed expiry, and a nonce that was given or came from a node that lags.
-func (d draft) checkUnique(e *outbox.Entry) error {
+func (d newPayment) checkUnique(e *outbox.Entry) error {
 	if d.journal.box == nil || !d.order.Expiry.Given {
 		return nil
 	}
@@ -174,15 +174,16 @@ func (d draft) checkUnique(e *outbox.Entry) error {
 	return nil
 }
 
-// claimNonce notes in e and in the unfinished entries with its nonce that they are different payments.
-func (d draft) claimNonce(e *outbox.Entry, kept []*outbox.Entry) error {
+// claimNonce records in e and in the unfinished entries with its nonce that they are rivals: different payments with one
+// nonce. It fails with errNonceTaken if such an entry is not among inFlight, and so was stored while e was signed.
+func (d newPayment) claimNonce(e *outbox.Entry, inFlight []*outbox.Entry) error {
 	unfinished, _ := d.journal.unfinished() // create has reported unreadable entries
 	for _, other := range unfinished {
 		if other.Tx().From != e.Tx().From || other.Tx().Nonce != e.Tx().Nonce {
 			continue
 		}
 
-		known := slices.ContainsFunc(kept, func(k *outbox.Entry) bool { return other.Has(k.ID) })
+		known := slices.ContainsFunc(inFlight, func(k *outbox.Entry) bool { return other.Has(k.ID) })
 		switch {
 		case other.Has(e.ID):
 			return fmt.Errorf("the very same transaction, %s, was sent before: leave --nonce or --valid-until to this command",
@@ -200,7 +201,7 @@ func (d draft) claimNonce(e *outbox.Entry, kept []*outbox.Entry) error {
 		e.Rivals = append(e.Rivals, other.ID)
 		other.Rivals = append(other.Rivals, e.ID)
 		rival := &tracked{call: d.call, Entry: other}
-		rival.keep()
+		rival.storeOrWarn()
 	}
 	return nil
 }

@@ -73,7 +73,7 @@ func (p cancellation) beginCancellation(ctx context.Context) error {
 	if err != nil || p.State != settlement.Cancelling {
 		return err
 	}
-	p.answer, err = p.pursueCancellation(ctx, false)
+	p.newOutcome, err = p.sendCancellation(ctx, false)
 	if client.NotAccepted(err) && cancellation != nil {
 		p.unmarkCancelling(before)
 		return AsRefused(fmt.Errorf("payment %s cannot be cancelled: %w", p.Label(), err))
@@ -103,7 +103,7 @@ func (p cancellation) signCancellation(ctx context.Context, account *api.Account
 		displaced = occupant.Fee
 	}
 
-	if err := p.call.checkSuffices(ctx, account, settlement.Cancellation(p.Tx(), 0)); err != nil {
+	if err := p.call.checkSignerSuffices(ctx, account, settlement.Cancellation(p.Tx(), 0)); err != nil {
 		return nil, AsRefused(fmt.Errorf("payment %s is not cancelled: %w", p.Label(), err))
 	}
 	weight := settlement.WeightFor(settlement.Cancellation(p.Tx(), 0), p.call.order.Signer.Key)
@@ -139,8 +139,8 @@ func (p cancellation) markCancelling(cancellation []byte) (before settlement.Sta
 	if decided || before == settlement.Cancelled {
 		return before, nil
 	}
-	if errors.Is(p.detached, errGone) && (p.fetched || p.Name != "" && p.nameIsFree()) {
-		p.detached = nil
+	if errors.Is(p.unwritable, errGone) && (p.fetched || p.Name != "" && p.nameIsFree()) {
+		p.unwritable = nil
 	}
 
 	p.State = settlement.Cancelling
@@ -166,18 +166,18 @@ func (p cancellation) unmarkCancelling(before settlement.State) {
 
 	p.State, p.Cancellation = before, ""
 	if p.fetched {
-		p.forget()
+		p.removeOrWarn()
 	} else {
-		p.keep()
+		p.storeOrWarn()
 	}
 }
 
 // occupiedPause is the delay between requests while another payment has the nonce of one that is being cancelled.
 const occupiedPause = 500 * time.Millisecond
 
-// pursueCancellation returns the outcome of a payment that is being cancelled. It sends the payment's own transaction
+// sendCancellation returns the outcome of a payment that is being cancelled. It sends the payment's own transaction
 // only when that cannot get into a block any more.
-func (p cancellation) pursueCancellation(ctx context.Context, hold bool) (*api.Outcome, error) {
+func (p cancellation) sendCancellation(ctx context.Context, longPoll bool) (*api.Outcome, error) {
 	account, err := p.call.nodes.Account(ctx, p.Tx().From, false)
 	if err != nil {
 		return nil, err
@@ -192,13 +192,13 @@ func (p cancellation) pursueCancellation(ctx context.Context, hold bool) (*api.O
 	}
 	pending := &api.Outcome{Id: p.ID, Status: api.OutcomePending, Height: account.Height}
 	if p.Cancellation == "" || occupant != nil && !own { // the other payment will use the nonce
-		if hold {
+		if longPoll {
 			pause.For(ctx, occupiedPause)
 		}
 		return pending, nil
 	}
 
-	o, err := p.call.submit(ctx, p.RawCancellation(), hold)
+	o, err := p.call.submit(ctx, p.RawCancellation(), longPoll)
 	switch {
 	case err != nil:
 		return nil, err
@@ -208,8 +208,8 @@ func (p cancellation) pursueCancellation(ctx context.Context, hold bool) (*api.O
 	return p.call.nodes.Put(ctx, p.Raw(), 0)
 }
 
-// occupant returns the pending transaction that has the nonce of a payment, or nil. own means that it is that payment,
-// with any fee, or its cancellation.
+// occupant returns the pending transaction that occupies the nonce of a payment, or nil. own means that it is that
+// payment, with any fee, or its cancellation.
 func (p cancellation) occupant(ctx context.Context, account *api.Account) (tx *chain.Tx, own bool, err error) {
 	if rival := p.resendRival(ctx); rival != nil {
 		return rival, false, nil

@@ -11,8 +11,8 @@ import (
 )
 
 // complete returns the transaction of an order with what depends on the chain: nonce, fee and how long it is valid.
-func (d draft) complete(ctx context.Context, kept []*outbox.Entry) (*chain.Tx, error) {
-	ctx, cancel := context.WithTimeoutCause(ctx, lockedCall, errLockedCall)
+func (d newPayment) complete(ctx context.Context, inFlight []*outbox.Entry) (*chain.Tx, error) {
+	ctx, cancel := context.WithTimeoutCause(ctx, lockedRequestTimeout, errLockedTimeout)
 	defer cancel()
 
 	tx := d.order.Tx
@@ -23,29 +23,29 @@ func (d draft) complete(ctx context.Context, kept []*outbox.Entry) (*chain.Tx, e
 	if err := refuseTicketed(ctx, d.call, account); err != nil {
 		return nil, err
 	}
-	if err := d.completeAlone(ctx, account, &tx); err != nil {
+	if err := d.completeForOneKey(ctx, account, &tx); err != nil {
 		return nil, err
 	}
 	tx.Nonce = d.order.Nonce
 	if tx.Nonce == 0 {
-		tx.Nonce = d.nextNonce(ctx, account, kept)
+		tx.Nonce = d.nextNonce(ctx, account, inFlight)
 	}
-	if err := d.fillIn(ctx, account, kept, &tx); err != nil {
+	if err := d.fillIn(ctx, account, inFlight, &tx); err != nil {
 		return nil, err
 	}
 
 	switch {
 	case d.order.Name != "":
 	case d.order.Nonce != 0:
-		return &tx, d.inheritExpiry(ctx, account, kept, &tx)
+		return &tx, d.inheritExpiry(ctx, account, inFlight, &tx)
 	case d.order.Summary == "":
-		d.warnOfEqual(account, kept)
+		d.warnOfEqual(account, inFlight)
 	}
 	return &tx, nil
 }
 
-func (d draft) warnOfEqual(account *api.Account, kept []*outbox.Entry) {
-	for _, e := range kept {
+func (d newPayment) warnOfEqual(account *api.Account, inFlight []*outbox.Entry) {
+	for _, e := range inFlight {
 		if !isRefused(e) && MayStillHappen(account, e.Tx()) && samePayment(e, &d.order) == nil {
 			d.warn("an equal payment may still happen, and this is one more; --once NAME pays once however often it is run. "+
 				"The outcome of the other: %s", d.engine.ResumeCommand(e.Label()))
@@ -54,11 +54,11 @@ func (d draft) warnOfEqual(account *api.Account, kept []*outbox.Entry) {
 	}
 }
 
-// nextNonce is the lowest that no payment holds which a node has accepted. Those that this node lacks are sent again, as
-// the new one would wait for them. One that the nodes refuse now holds no nonce.
-func (d draft) nextNonce(ctx context.Context, account *api.Account, kept []*outbox.Entry) uint64 {
+// nextNonce returns the lowest nonce that no accepted payment uses. It resends the payments that this node lacks,
+// because the new one would wait for them. If the nodes now refuse one of them, its nonce is free.
+func (d newPayment) nextNonce(ctx context.Context, account *api.Account, inFlight []*outbox.Entry) uint64 {
 	held := map[uint64]bool{}
-	for _, e := range kept {
+	for _, e := range inFlight {
 		var raw []byte
 		switch e.State {
 		case settlement.Sent:
@@ -86,13 +86,13 @@ func (d draft) nextNonce(ctx context.Context, account *api.Account, kept []*outb
 
 // inheritExpiry handles a fee that is raised by hand, with a chosen nonce. The new transaction gets the validUntil of
 // the equal one that it replaces, so that a program which waits for that one recognises it as the same payment.
-func (d draft) inheritExpiry(ctx context.Context, account *api.Account, kept []*outbox.Entry, tx *chain.Tx) error {
+func (d newPayment) inheritExpiry(ctx context.Context, account *api.Account, inFlight []*outbox.Entry, tx *chain.Tx) error {
 	if d.order.Expiry.Given {
 		return nil
 	}
 
 	var originals []*chain.Tx
-	for _, e := range kept {
+	for _, e := range inFlight {
 		originals = append(originals, e.Tx())
 	}
 	if account.Nonce < tx.Nonce && tx.Nonce != account.NextNonce { // the next nonce is free

@@ -25,7 +25,7 @@ func (p *tracked) report(state settlement.State, err error) (*Sent, error) {
 	case p.Foreign:
 		return sent, AsRefused(fmt.Errorf("transaction %s has failed without a cancellation, "+
 			"so the program that sent it may sign the payment again", p.ID))
-	case p.Name == "" && errors.Is(p.detached, errGone):
+	case p.Name == "" && errors.Is(p.unwritable, errGone):
 		return sent, AsUnknown(fmt.Errorf("transaction %s failed, and another command that waited for it may have paid again: "+
 			"see 'posnet query history'", p.ID))
 	}
@@ -64,9 +64,9 @@ func sentOf(p *tracked, state settlement.State) *Sent {
 	sent := describe(p.Tx(), string(state))
 	sent.Name = p.Name
 	sent.Request = p.Request
-	sent.Earlier = state == settlement.Final && !p.awaited
+	sent.Earlier = state == settlement.Final && !p.seenUnfinished
 
-	o := p.recorded
+	o := p.lastOutcome
 	switch {
 	case state == settlement.Final && o != nil && o.Status != api.OutcomePending:
 		paid := settlement.Paid(o)

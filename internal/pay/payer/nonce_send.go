@@ -13,27 +13,27 @@ import (
 // sendFirst sends a stored transaction that no node has accepted, and records the answer. The caller holds the lock of
 // the outbox, so that no other call sends it meanwhile and a refusal is certain.
 func (p *tracked) sendFirst(ctx context.Context) {
-	ctx, cancel := context.WithTimeoutCause(ctx, lockedCall, errLockedCall)
+	ctx, cancel := context.WithTimeoutCause(ctx, lockedRequestTimeout, errLockedTimeout)
 	defer cancel()
 
 	outcome, earlier, err := p.call.nodes.PutNew(ctx, p.Raw())
 	switch {
 	case err == nil:
-		p.answer = outcome
-		if p.fresh {
+		p.newOutcome = outcome
+		if p.choseNonce {
 			p.cameFirst = earlier
 		}
 		if outcome.Status == api.OutcomePending {
 			p.State = settlement.Sent // later calls skip its nonce, also at a node that has not received it
-			p.keep()
+			p.storeOrWarn()
 		}
 	case client.NotAccepted(err):
 		p.refusal = err
 		p.State = settlement.Refused
 		if p.Name == "" {
-			p.forget()
+			p.removeOrWarn()
 		} else {
-			p.keep()
+			p.storeOrWarn()
 		}
 	}
 }
@@ -44,9 +44,9 @@ func (p *tracked) retryRefused(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	var objection error
+	var quorumErr error
 	if !outdated { // a new transaction is checked before it is signed
-		objection = p.guardRefused(ctx)
+		quorumErr = p.checkQuorumOfRefused(ctx)
 	}
 
 	release, changed := p.lock()
@@ -57,8 +57,8 @@ func (p *tracked) retryRefused(ctx context.Context) error {
 	if !isRefused(p.Entry) {
 		return nil
 	}
-	if objection != nil { // only now: another call may have sent the payment during the check
-		return objection
+	if quorumErr != nil { // only now: another call may have sent the payment during the check
+		return quorumErr
 	}
 
 	p.wasRefused = true
@@ -94,11 +94,11 @@ func (p *tracked) isOutdated(ctx context.Context) (bool, error) {
 	return MayStillHappen(account, p.Tx()) && (otherFee || len(p.Rivals) > 0), err
 }
 
-// heldBackError is the error of [Terms.KeepsQuorum] for a stored payment, which stays refused.
-type heldBackError struct{ error }
+// quorumError is the error of [Terms.KeepsQuorum] for a stored payment, which stays refused.
+type quorumError struct{ error }
 
-// guardRefused applies [Terms.KeepsQuorum] to a refused payment that is about to be sent again.
-func (p *tracked) guardRefused(ctx context.Context) error {
+// checkQuorumOfRefused applies [Terms.KeepsQuorum] to a refused payment that is about to be sent again.
+func (p *tracked) checkQuorumOfRefused(ctx context.Context) error {
 	tx := p.Tx()
 	if !staking.Affects(tx.Kind) {
 		return nil
@@ -111,13 +111,13 @@ func (p *tracked) guardRefused(ctx context.Context) error {
 		return nil // sending it only asks for its outcome
 	}
 
-	if err := p.call.guardQuorum(ctx, account, tx); err != nil {
-		return heldBackError{err}
+	if err := p.call.checkQuorum(ctx, account, tx); err != nil {
+		return quorumError{err}
 	}
 	return nil
 }
 
-// raiseFee gives a payment the order's fee, or the network's new minimum, if that is higher. It reports whether the
+// raiseFee signs a payment with the order's fee, or the network's minimum, if that is higher. It reports whether the
 // payment has another transaction afterwards. tooLow means that a node has just refused its fee.
 func (p *tracked) raiseFee(ctx context.Context, tooLow bool) bool {
 	tx, ok := p.withHigherFee(ctx, tooLow)
@@ -136,7 +136,7 @@ func (p *tracked) raiseFee(ctx context.Context, tooLow bool) bool {
 	if changed || !p.State.Pursued() {
 		return true // another call has changed or cancelled it
 	}
-	raised := &tracked{call: p.call, Entry: new(*p.Entry), signer: p.signer, detached: p.detached}
+	raised := &tracked{call: p.call, Entry: new(*p.Entry), signer: p.signer, unwritable: p.unwritable}
 	raised.Replace(tx, raw)
 	if err := raised.store(); err != nil {
 		p.call.warn("the fee of payment %s cannot be raised: %v", p.Label(), err)
@@ -150,11 +150,11 @@ func (p *tracked) raiseFee(ctx context.Context, tooLow bool) bool {
 // withHigherFee returns the transaction that should replace that of a payment, if there is one.
 func (p *tracked) withHigherFee(ctx context.Context, tooLow bool) (tx *chain.Tx, ok bool) {
 	old := p.Tx()
-	mayRaise := p.signer != nil && p.signer.Account == old.From && p.State.Pursued() && p.detached == nil
+	mayRaise := p.signer != nil && p.signer.Account == old.From && p.State.Pursued() && p.unwritable == nil
 	if !mayRaise || old.Kind == chain.TxEnter || p.refusal != nil && p.Name == "" {
 		return nil, false
 	}
-	if o := p.recorded; o != nil && o.By != nil && !p.Has(o.By.Id) {
+	if o := p.lastOutcome; o != nil && o.By != nil && !p.Has(o.By.Id) {
 		return nil, false // a higher fee would displace the transaction that has its nonce
 	}
 

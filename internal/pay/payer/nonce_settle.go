@@ -11,11 +11,11 @@ import (
 	"github.com/posnet/posnet/node/settlement"
 )
 
-// errChanged means that a payment has another transaction now, which has to be asked for.
+// errChanged means that a payment has another transaction now, so the caller must start its step again.
 var errChanged = errors.New("the payment has another transaction")
 
-// settle finds out the outcome of a payment, and keeps it. An error is judged, and explains the result that is
-// returned with it, if any. A payment that is stored as final is asked for too: the chain may have been restored.
+// settle finds out the outcome of a payment, and stores it. An error carries an outcome, and explains the result that
+// is returned with it, if any. A payment that is stored as final is checked too: the chain may have been restored.
 func (p *tracked) settle(ctx context.Context, wait bool) (*Sent, error) {
 	err := p.awaitFirstSend()
 	if errors.Is(err, errGone) && p.Name != "" { // a name leaves the outbox only when its transaction has failed
@@ -25,9 +25,9 @@ func (p *tracked) settle(ctx context.Context, wait bool) (*Sent, error) {
 		return nil, p.undecided(err)
 	}
 
-	hold := false // the first request does not wait
+	longPoll := false // the first request does not wait
 	for {
-		state, err := p.step(ctx, hold)
+		state, err := p.step(ctx, longPoll)
 		if errors.Is(err, errChanged) {
 			continue
 		}
@@ -35,50 +35,50 @@ func (p *tracked) settle(ctx context.Context, wait bool) (*Sent, error) {
 			return p.report(state, err)
 		}
 
-		stuck := err != nil || hold || !p.fresh
+		stuck := err != nil || longPoll || !p.choseNonce
 		notRetried := err != nil && isRefused(p.Entry) && p.refusal == nil // a higher fee would send it unchecked
 		if stuck && !notRetried && p.raiseFee(ctx, client.Code(err) == string(chain.RefusedFee)) {
-			hold = false
+			longPoll = false
 			continue
 		}
 
-		_, heldBack := errors.AsType[heldBackError](err)
+		_, wouldHalt := errors.AsType[quorumError](err)
 		switch {
 		case p.refusal != nil:
 			return nil, refusedError(p.refusal)
-		case heldBack && p.NeverAccepted():
+		case wouldHalt && p.NeverAccepted():
 			return nil, AsRefused(err)
 		case errors.Is(err, settlement.ErrNoHistory):
 			return sentOf(p, state), AsUnknown(fmt.Errorf("%w: ask another one with --node", err))
 		case client.Garbled(err) && ctx.Err() == nil: // ask again
-		case err != nil && (ctx.Err() == nil || p.recorded == nil):
+		case err != nil && (ctx.Err() == nil || p.lastOutcome == nil):
 			return nil, p.undecided(err)
 		case !wait:
 			return sentOf(p, state), nil
 		case ctx.Err() != nil:
-			return sentOf(p, state), p.call.notFinal(ctx, p.ID, p.nextStep())
+			return sentOf(p, state), p.call.notFinalError(ctx, p.ID, p.nextStep())
 		}
-		hold = true
+		longPoll = true
 	}
 }
 
 // awaitFirstSend rereads an entry that another call may be sending for the first time. That call holds the lock
 // until it has stored the answer, and its refusal is certain only if no other call has sent the transaction.
 func (p *tracked) awaitFirstSend() error {
-	if p.State != settlement.Signed || p.answer != nil || p.fetched {
+	if p.State != settlement.Signed || p.newOutcome != nil || p.fetched {
 		return nil
 	}
 	release, _ := p.lock()
 	release()
-	return p.detached
+	return p.unwritable
 }
 
 // step gets one answer about a payment and records it. It returns what is known then.
-func (p *tracked) step(ctx context.Context, hold bool) (settlement.State, error) {
+func (p *tracked) step(ctx context.Context, longPoll bool) (settlement.State, error) {
 	if p.State == settlement.Cancelled {
 		return p.State, nil
 	}
-	if isRefused(p.Entry) && p.refusal == nil && p.answer == nil {
+	if isRefused(p.Entry) && p.refusal == nil && p.newOutcome == nil {
 		if err := p.retryRefused(ctx); err != nil {
 			return settlement.Signed, err
 		}
@@ -90,7 +90,7 @@ func (p *tracked) step(ctx context.Context, hold bool) (settlement.State, error)
 		return p.State, p.refusal
 	}
 
-	o, err := p.ask(ctx, hold)
+	o, err := p.ask(ctx, longPoll)
 	if p.State == settlement.Final && prunedAfter(err, p.Height) {
 		return p.State, nil // the nonce is used, and no node can say more than the outbox
 	}
@@ -101,15 +101,15 @@ func (p *tracked) step(ctx context.Context, hold bool) (settlement.State, error)
 }
 
 // ask returns the outcome of the payment's transaction.
-func (p *tracked) ask(ctx context.Context, hold bool) (*api.Outcome, error) {
-	switch o := p.answer; {
+func (p *tracked) ask(ctx context.Context, longPoll bool) (*api.Outcome, error) {
+	switch o := p.newOutcome; {
 	case o != nil:
-		p.answer = nil
+		p.newOutcome = nil
 		return o, nil
 	case p.State == settlement.Cancelling:
-		return cancellation{p}.pursueCancellation(ctx, hold)
+		return cancellation{p}.sendCancellation(ctx, longPoll)
 	}
-	return p.call.submit(ctx, p.Raw(), hold)
+	return p.call.submit(ctx, p.Raw(), longPoll)
 }
 
 // record moves a payment to the state that follows from a node's report.
@@ -117,7 +117,7 @@ func (p *tracked) record(o *api.Outcome) (settlement.State, error) {
 	otherPayment := o.Status == api.OutcomeReplaced && o.By != nil && p.isOtherPayment(&o.By.Tx)
 
 	if o.Status == api.OutcomePending {
-		p.awaited = true
+		p.seenUnfinished = true
 	}
 
 	release, changed := p.lock()
@@ -126,7 +126,7 @@ func (p *tracked) record(o *api.Outcome) (settlement.State, error) {
 		return "", errChanged
 	}
 
-	p.recorded = o
+	p.lastOutcome = o
 	known := settlement.Evidence{
 		OtherPayment: otherPayment || o.By != nil && p.IsRival(o.By.Id),
 		CameFirst:    o.By != nil && o.By.Id == p.cameFirst,

@@ -13,20 +13,33 @@ import (
 // tracked is a payment with an ordinary nonce that this call follows. Other calls may change its entry at any time.
 type tracked struct {
 	*outbox.Entry
-	call   *call
-	signer *Signer // nil: the fee cannot be raised
+	call *call
+	// signer signs a higher fee. It is nil if the call has no key, and after raising the fee has failed.
+	signer *Signer
 
-	fetched    bool       // it was not in the outbox
-	fresh      bool       // this call chose its nonce
-	cameFirst  chain.Hash // the transaction that had the nonce before any node saw this one; zero: none
-	awaited    bool       // this call has signed it, or seen it pending
-	wasRefused bool       // no node had accepted it when this call found it
+	// fetched means that the transaction came from a node. It is in the outbox only once it is being cancelled.
+	fetched bool
+	// choseNonce means that this call chose the nonce, so it may sign again if another transaction takes that.
+	choseNonce bool
+	// cameFirst is the transaction that had the nonce before any node saw this one; zero if there was none. sendFirst
+	// sets it, and only with choseNonce. Such a transaction cannot be this payment with a higher fee.
+	cameFirst chain.Hash
+	// seenUnfinished means that this call has signed the transaction or seen it pending. Without it, a final payment is
+	// reported as [Sent.Earlier].
+	seenUnfinished bool
+	// wasRefused means that the entry was refused when retryRefused found it, and that no node has accepted it since.
+	wasRefused bool
 
-	answer   *api.Outcome // of a node, not yet recorded
-	refusal  error        // of all nodes, not yet reported; none has accepted the transaction
-	recorded *api.Outcome // the last answer that was recorded
+	// newOutcome is a node's answer that is not recorded yet. The next step uses it instead of asking, and clears it.
+	newOutcome *api.Outcome
+	// lastOutcome is the answer that record has applied last; nil before the first.
+	lastOutcome *api.Outcome
+	// refusal is the error with which the nodes have refused the transaction in this call. None has accepted it.
+	refusal error
 
-	detached error // why its entry may not be written; nil: it may
+	// unwritable is why the entry must not be written or removed; nil if it may. lock sets it each time: to errGone, or
+	// to the error of taking the lock or of reading the entry.
+	unwritable error
 }
 
 // errGone means that another call has removed a payment from the outbox, after it reported the outcome.
@@ -35,15 +48,15 @@ var errGone = errors.New("another command has finished the payment")
 // lostNonce reports whether the payment failed after a refusal, or only because its nonce went to another transaction,
 // so that the call may sign it again. A transaction that replaced it with a higher fee was sent on purpose.
 func (p *tracked) lostNonce() bool {
-	if p.State != settlement.Failed || p.detached != nil {
+	if p.State != settlement.Failed || p.unwritable != nil {
 		return false
 	}
 	if p.wasRefused {
 		return true
 	}
 
-	o := p.recorded
-	if !p.fresh || o.Status != api.OutcomeReplaced {
+	o := p.lastOutcome
+	if !p.choseNonce || o.Status != api.OutcomeReplaced {
 		return false
 	}
 	return o.By.Id == p.cameFirst || uint64(o.By.Tx.Fee) <= p.Tx().Fee
@@ -77,19 +90,19 @@ func (p *tracked) lock() (release func(), changed bool) {
 		release = func() {}
 	}
 	now, unreadable := p.call.journal.box.Current(p.Entry)
-	p.detached = errors.Join(err, unreadable)
+	p.unwritable = errors.Join(err, unreadable)
 
 	switch {
-	case now == nil && p.detached == nil:
-		p.detached = errGone
+	case now == nil && p.unwritable == nil:
+		p.unwritable = errGone
 	case now == nil:
 	case now.ID == p.ID:
 		p.Entry = now
 	case now.Has(p.ID) || sameRequest(now, p.Entry):
-		*p = tracked{call: p.call, Entry: now, signer: p.signer, awaited: p.awaited, detached: p.detached}
+		*p = tracked{call: p.call, Entry: now, signer: p.signer, seenUnfinished: p.seenUnfinished, unwritable: p.unwritable}
 		return release, true
 	default: // its name was free again, and has gone to another payment
-		p.detached = errGone
+		p.unwritable = errGone
 	}
 	return release, false
 }
@@ -99,21 +112,21 @@ func (p *tracked) store() error {
 	switch {
 	case p.call.journal.box == nil:
 		return nil
-	case p.detached != nil:
-		return p.detached
+	case p.unwritable != nil:
+		return p.unwritable
 	}
 	return p.call.journal.box.Put(p.Entry)
 }
 
-// keep and forget only warn if they fail: the next call asks the node again, and nothing is paid twice.
-func (p *tracked) keep() {
+// storeOrWarn and removeOrWarn only warn if they fail: the next call asks the node again, and nothing is paid twice.
+func (p *tracked) storeOrWarn() {
 	if err := p.store(); err != nil && !errors.Is(err, errGone) {
 		p.call.warn("the outcome of payment %s cannot be kept: %v", p.Label(), err)
 	}
 }
 
-func (p *tracked) forget() {
-	if p.call.journal.box == nil || p.detached != nil {
+func (p *tracked) removeOrWarn() {
+	if p.call.journal.box == nil || p.unwritable != nil {
 		return
 	}
 	if err := p.call.journal.box.Remove(p.Entry); err != nil {
@@ -121,15 +134,15 @@ func (p *tracked) forget() {
 	}
 }
 
-// advance gives a payment a new state. A name must never pay again, and a call that still waits must learn of a
+// advance moves a payment to a new state. A name must never pay again, and a call that still waits must learn of a
 // cancellation, so those entries stay. The caller holds the lock.
 func (p *tracked) advance(next settlement.State) {
 	p.State = next
 	stays := next.Open() || next == settlement.Cancelled || p.Name != "" && next != settlement.Failed
 	if stays {
-		p.keep()
+		p.storeOrWarn()
 	} else {
-		p.forget()
+		p.removeOrWarn()
 	}
 }
 

@@ -32,9 +32,9 @@ type Order struct {
 
 	// Prepare, if set, completes a transaction of protocol version 3 before it is compared with an earlier one.
 	Prepare func(ctx context.Context, tx *chain.Tx) error
-	// Fill, if set, adds what depends on the chain, just before a new transaction is signed. kept are the payments whose
-	// outcome is unknown.
-	Fill func(ctx context.Context, from *api.Account, kept []*outbox.Entry, tx *chain.Tx) error
+	// Fill, if set, adds what depends on the chain, just before a new transaction is signed. inFlight are the payments
+	// whose outcome is unknown.
+	Fill func(ctx context.Context, from *api.Account, inFlight []*outbox.Entry, tx *chain.Tx) error
 
 	Terms
 }
@@ -49,18 +49,19 @@ type Terms struct {
 	Expiry Expiry
 	// Wait makes the call last until the outcome is certain, or its context ends.
 	Wait bool
-	// ProposeAs makes the call send nothing, and return a [Proposal] with a ticket. It is what messages call that.
+	// ProposeAs makes the call send nothing, and return a [Proposal] with a ticket. Messages call the proposal by
+	// this value, such as the path of its file.
 	ProposeAs string
 
-	// Review sees a transaction before it is signed for the first time. An error stops the call.
+	// Review is called with a transaction before it is signed for the first time. An error stops the call.
 	Review func(ctx context.Context, tx *chain.Tx) error
-	// KeepsQuorum sees a change of the validator set before a node has it. An error stops the call.
+	// KeepsQuorum is called with a change of the validator set before it is sent. An error stops the call.
 	KeepsQuorum func(ctx context.Context, from *api.Account, tx *chain.Tx) error
 	// Warn receives what the caller should know, but does not change the outcome.
 	Warn func(text string)
 	// NextStep replaces the advice to resume a payment with an ordinary nonce.
 	NextStep string
-	// Audience reads the errors.
+	// Audience is where the errors are shown, which decides the remedies that they name.
 	Audience audience.Audience
 }
 
@@ -68,7 +69,7 @@ type Terms struct {
 type Route int
 
 const (
-	// PreferNonce takes an ordinary nonce, unless the name has a ticket already or the outbox implies one.
+	// PreferNonce takes an ordinary nonce, unless the name has a ticket already or the outbox defaults to one.
 	PreferNonce Route = iota
 	// PreferTicket takes the name's ticket, unless the name has an ordinary nonce already.
 	PreferTicket
@@ -101,7 +102,7 @@ func (o *Order) NeedsOutbox() bool { return o.Name != "" && !o.wantsTicket() }
 
 // Subject is the payment of the order, before any node has been asked about it.
 func (o *Order) Subject() Subject {
-	return Named(o.Name).Elsewhere(o.wantsTicket() && o.ProposeAs == "")
+	return Named(o.Name).MaybePaidElsewhere(o.wantsTicket() && o.ProposeAs == "")
 }
 
 // SetPayments makes tx a deal, or a transfer if it is one payment of its sender in POS, which every shop notices.

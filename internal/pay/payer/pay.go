@@ -16,36 +16,36 @@ func (e *Engine) Pay(ctx context.Context, order Order) Result {
 		c.warnOfLetterCase(c.order.Tx.From, order.Name)
 		c.order.Name = c.journal.storedSpelling(c.order.Tx.From, order.Name)
 	}
-	about := Named(c.order.Name)
+	subject := Named(c.order.Name)
 	if err := order.Check(); err != nil {
-		return c.result(about, nil, err)
+		return c.result(subject, nil, err)
 	}
 	switch {
 	case order.Signer == nil:
-		return c.result(about, nil, ErrNoSigner)
+		return c.result(subject, nil, ErrNoSigner)
 	case order.NeedsOutbox() && e.box == nil:
-		return c.result(about, nil, cannotKeep(e.whyNoBox))
+		return c.result(subject, nil, outboxError(e.boxErr))
 	case order.ProposeAs != "":
 		return propose(ctx, c)
 	}
 
 	for try := 1; !takesTicket(c); try++ {
-		p, err := draft{c}.prepareAndBegin(ctx)
+		p, err := newPayment{c}.prepareAndBegin(ctx)
 		if errors.Is(err, errHasTicket) {
 			break
 		}
 		if err != nil {
-			return c.result(about, nil, err)
+			return c.result(subject, nil, err)
 		}
 
 		sent, err := p.settle(ctx, order.Wait)
-		if p.lostNonce() && try < staleNonces {
+		if p.lostNonce() && try < maxNonceAttempts {
 			continue
 		}
 		if err == nil && p.State == settlement.Cancelling {
 			err = AsUnknown(fmt.Errorf("payment %s is being cancelled; %s", p.Label(), p.nextStep()))
 		}
-		result := c.result(about, sent, err)
+		result := c.result(subject, sent, err)
 		if order.Reusable {
 			result.reusable = p
 		}
@@ -56,8 +56,8 @@ func (e *Engine) Pay(ctx context.Context, order Order) Result {
 		c.warn("--nonce has no effect: payment %s has a ticket", order.Name)
 	}
 	sent, err := payByTicket(ctx, c)
-	return c.result(about, sent, err)
+	return c.result(subject, sent, err)
 }
 
-// staleNonces is how often a nonce is asked for that is used already: a node that has just started may be behind.
-const staleNonces = 5
+// maxNonceAttempts is how often a nonce is asked for that is used already: a node that has just started may be behind.
+const maxNonceAttempts = 5

@@ -65,9 +65,9 @@ func (d *desk) pay(order payer.Order, want payer.Outcome) payer.Result {
 
 func (d *desk) nameIs(name string, want payer.NameState) {
 	d.t.Helper()
-	standing, err := d.Lookup(d.t.Context(), d.terms.Signer.Account, name)
+	status, err := d.Lookup(d.t.Context(), d.terms.Signer.Account, name)
 	d.must(err)
-	if got := standing.State(); got != want {
+	if got := status.State(); got != want {
 		d.t.Fatalf("the name %s is %s, want %s", name, got, want)
 	}
 }

@@ -18,11 +18,11 @@ type Proposal struct {
 	File      *approval.File
 	Agreement chain.Agreement // who must approve
 
-	path      string    // of its file
-	ticket    *ticket   // the file's own, or that of an alias that is taken
-	signer    *Signer   // may be nil
-	usedAt    *api.Time // the time of the block that used the ticket, if it is known
-	overtaken bool      // it is a change of keys, and another one is final
+	path        string    // of its file
+	ticket      *ticket   // the file's own, or that of an alias that is taken
+	signer      *Signer   // may be nil
+	usedAt      *api.Time // the time of the block that used the ticket, if it is known
+	keysChanged bool      // it is a change of keys that can never be sent, because another one is final
 }
 
 // The statuses of a file that no node has.
@@ -53,7 +53,9 @@ func (p *Proposal) Label() string { return p.ticket.Name }
 func (p *Proposal) hasOtherTicket() bool { return p.ticket.Nonce != p.File.Tx.Nonce }
 
 // IsContested reports whether the ticket is unused, but some transaction with it may become final.
-func (p *Proposal) IsContested() bool { return p.ticket.onChain.UsedBy == nil && p.ticket.doubt }
+func (p *Proposal) IsContested() bool {
+	return p.ticket.onChain.UsedBy == nil && p.ticket.mayBeAccepted
+}
 
 // IsUnreadable reports whether another transaction has used the ticket, and no node still has it. The progress is then
 // replaced, although that transaction may have made the same payments.
@@ -62,12 +64,12 @@ func (p *Proposal) IsUnreadable() bool {
 	if used == nil {
 		return false
 	}
-	_, _, err := p.ticket.judge(used, doesSameAs(&p.File.Tx))
+	_, _, err := p.ticket.compareUse(used, doesSameAs(&p.File.Tx))
 	return errors.Is(err, settlement.ErrNoHistory)
 }
 
-// Judge gives an error of the proposal's steps, or of the caller's own, its outcome.
-func (p *Proposal) Judge(err error) error { return p.ticket.failed(err) }
+// Classify attaches an outcome to an error of the proposal's steps, or of the caller's own, unless it carries one.
+func (p *Proposal) Classify(err error) error { return p.ticket.classify(err) }
 
 // Progress is derived from the file's present approvals, and the ticket as it was when the proposal was opened.
 func (p *Proposal) Progress() Progress {
@@ -77,11 +79,11 @@ func (p *Proposal) Progress() Progress {
 		return p.progressOfUsed(t.onChain.UsedBy)
 	case pending != nil && pending.Id == p.File.Tx.ID():
 		return Progress{Status: api.OutcomePending}
-	case p.hasOtherTicket() && t.standing.makes(&p.File.Tx):
-		return Progress{Status: api.OutcomePending, UsedBy: t.standing.transaction().ID()}
-	case p.overtaken:
+	case p.hasOtherTicket() && t.status.isTakenFor(&p.File.Tx):
+		return Progress{Status: api.OutcomePending, UsedBy: t.status.transaction().ID()}
+	case p.keysChanged:
 		return Progress{Status: api.OutcomeReplaced}
-	case client.Expired(t.payer, p.File.Tx.ValidUntil):
+	case client.Expired(t.sender, p.File.Tx.ValidUntil):
 		return Progress{Status: api.OutcomeExpired}
 	}
 	if missing := p.File.Missing(p.Agreement); len(missing) > 0 {
@@ -95,7 +97,7 @@ func (p *Proposal) progressOfUsed(used *api.UsedBy) Progress {
 	if used.Id != p.File.Tx.ID() {
 		progress.UsedBy = used.Id
 	}
-	_, state, err := p.ticket.judge(used, doesSameAs(&p.File.Tx))
+	_, state, err := p.ticket.compareUse(used, doesSameAs(&p.File.Tx))
 	if err == nil {
 		progress.Status = string(state)
 	}
@@ -139,7 +141,7 @@ func (p *Proposal) settle(ctx context.Context, progress Progress) (*Sent, error)
 		signed = cmp.Or(pending, t.stored())
 	case p.hasOtherTicket():
 		return nil, p.aliasIsPending()
-	case p.overtaken:
+	case p.keysChanged:
 		return nil, AsRefused(fmt.Errorf("%s can never be sent: the keys of %s have changed since it was written. "+
 			"If the change is still wanted, write a new file", t.label, tx.To))
 	case progress.Status == api.OutcomeExpired && pending != nil:
@@ -150,10 +152,10 @@ func (p *Proposal) settle(ctx context.Context, progress Progress) (*Sent, error)
 		return nil, AsUnknown(fmt.Errorf("%s is not sent yet: %s", t.label, listMissing(progress.Missing)))
 	}
 
-	if err := t.guardUnsent(ctx, tx); err != nil {
+	if err := t.checkQuorumOfUnsent(ctx, tx); err != nil {
 		return nil, err
 	}
-	sent, err := t.follow(ctx, signed, doesSameAs(tx), t.call.order.Wait)
+	sent, err := t.sendAndReport(ctx, signed, doesSameAs(tx), t.call.order.Wait)
 	if t.refused {
 		t.call.warn("%s can still be sent, and become final, until %s; only %s can prevent that, with 'posnet tx cancel'",
 			t.label, chain.FormatUntil(tx.ValidUntil), tx.From)
@@ -163,8 +165,8 @@ func (p *Proposal) settle(ctx context.Context, progress Progress) (*Sent, error)
 
 // aliasIsPending is the error of a file whose name is about to be used for something else, under an alias.
 func (p *Proposal) aliasIsPending() error {
-	if other := p.ticket.standing.transaction(); other != nil {
+	if other := p.ticket.status.transaction(); other != nil {
 		return otherIsPending(p.ticket, other)
 	}
-	return Undecided(fmt.Errorf("the name of %s is in use as %q", p.path, p.ticket.payment))
+	return Undecided(fmt.Errorf("the name of %s is in use as %q", p.path, p.ticket.paymentName))
 }

@@ -13,8 +13,8 @@ import (
 	"github.com/posnet/posnet/node/settlement"
 )
 
-// mostDeals bounds the search for the deal of a payroll in a file that carries no name. It is a million rows.
-const mostDeals = 10_000
+// maxDeals bounds the search for the deal of a payroll in a file that carries no name. It is a million rows.
+const maxDeals = 10_000
 
 // nameOfFile returns the name whose ticket a file has, or "": the one that it carries, or else the given name or that
 // of one of its deals. confirmed reports whether the file belongs to the given name.
@@ -30,7 +30,7 @@ func nameOfFile(file *approval.File, given string) (name string, confirmed bool)
 
 	for _, spelling := range []string{given, settlement.VisibleName(given)} {
 		candidate := spelling
-		for deal := 0; deal <= mostDeals; deal++ {
+		for deal := 0; deal <= maxDeals; deal++ {
 			if settlement.IsTicketOf(file.Genesis, candidate, file.Tx.Nonce) {
 				return candidate, true
 			}
@@ -85,13 +85,13 @@ func (p *Proposal) warnOfOtherFiles() {
 	t.warnOfFiles(doesSameAs(tx), tx)
 }
 
-// warnOfFiles points out the files of the ticket's name that can still be sent, and do something else than isMadeBy
+// warnOfFiles points out the files of the ticket's name that can still be sent, and do something else than isFulfilledBy
 // recognises. own is the transaction of the call's file, or nil.
-func (t *ticket) warnOfFiles(isMadeBy func(*chain.Tx) bool, own *chain.Tx) {
-	named := t.call.journal.standing(t.From, t.payment)
-	named.sender = t.payer
+func (t *ticket) warnOfFiles(isFulfilledBy func(*chain.Tx) bool, own *chain.Tx) {
+	named := t.call.journal.nameStatus(t.From, t.paymentName)
+	named.sender = t.sender
 	files := named.liveFiles()
-	for _, alias := range t.standing.aliases {
+	for _, alias := range t.status.aliases {
 		files = append(files, alias.liveFiles()...)
 	}
 	ownAt := slices.IndexFunc(files, func(f outbox.ApprovalFile) bool { return own != nil && f.Tx().ID() == own.ID() })
@@ -99,14 +99,14 @@ func (t *ticket) warnOfFiles(isMadeBy func(*chain.Tx) bool, own *chain.Tx) {
 	for at, file := range files {
 		other := file.Tx()
 		switch {
-		case isMadeBy(other) || settlement.CancelsTicket(other):
+		case isFulfilledBy(other) || settlement.CancelsTicket(other):
 		case ownAt >= 0 && at > ownAt:
 			t.call.warn("this file is superseded: %s was signed later for payment %s, and does something else. "+
-				"Only the one that is sent first is paid", file.Path, t.payment)
+				"Only the one that is sent first is paid", file.Path, t.paymentName)
 		default:
 			t.call.warn("%s was signed earlier for payment %s, does something else, and can be sent until %s. Only the one "+
 				"that is sent first is paid, so tell its approvers. To withdraw both, run 'posnet tx cancel' on the name, "+
-				"and pay under a new one", file.Path, t.payment, chain.FormatUntil(other.ValidUntil))
+				"and pay under a new one", file.Path, t.paymentName, chain.FormatUntil(other.ValidUntil))
 		}
 	}
 }
@@ -125,7 +125,7 @@ func (p *Proposal) recordFile() {
 	file := outbox.NewApprovalFile(path, &p.File.Tx)
 
 	t.Expired = false
-	t.Files = liveFiles(&t.Ticket, t.payer)
+	t.Files = liveFiles(&t.Ticket, t.sender)
 	isSame := func(other outbox.ApprovalFile) bool { return other.Transaction == file.Transaction }
 	if !slices.ContainsFunc(t.Files, isSame) {
 		t.Files = append(t.Files, file)
@@ -135,10 +135,10 @@ func (p *Proposal) recordFile() {
 // recheckAliases fails if an alias was taken since the proposal was opened, as while a person read it.
 func (p *Proposal) recheckAliases(ctx context.Context) error {
 	t := p.ticket
-	if t.payment == "" {
+	if t.paymentName == "" {
 		return nil
 	}
-	now, err := t.call.chainStanding(ctx, t.payer, t.payment)
+	now, err := t.call.chainStatus(ctx, t.sender, t.paymentName)
 	if err != nil {
 		return Undecided(err)
 	}

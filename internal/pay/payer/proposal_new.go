@@ -21,25 +21,25 @@ func propose(ctx context.Context, c *call) Result {
 		return c.result(Named(c.order.Name), nil, err)
 	}
 	if err := c.prepare(ctx); err != nil {
-		return resultOf(nil, t.failed(err))
+		return resultOf(nil, t.classify(err))
 	}
 
-	isMadeBy := t.matcher()
+	isFulfilledBy := t.matcher()
 	if used := t.onChain.UsedBy; used != nil {
-		sent, err := t.reportUsed(used, isMadeBy)
+		sent, err := t.reportUsed(used, isFulfilledBy)
 		if err != nil {
 			return resultOf(sent, err)
 		}
 		c.warn("%s is final already, and needs no approval", t.label)
 		return proposalResult(ctx, t, sent.Tx, Paid) // so that a script's next step finds its file
 	}
-	if earlier := cmp.Or(t.pending(), t.stored()); earlier != nil && !isMadeBy(&earlier.Tx) {
+	if earlier := cmp.Or(t.pending(), t.stored()); earlier != nil && !isFulfilledBy(&earlier.Tx) {
 		return resultOf(nil, otherIsPending(t, &earlier.Tx))
 	}
 
 	tx, err := t.completeForFile(ctx)
 	if err != nil {
-		return resultOf(nil, t.failed(err))
+		return resultOf(nil, t.classify(err))
 	}
 	return proposalResult(ctx, t, tx, Proposed)
 }
@@ -64,27 +64,27 @@ func ticketForFile(ctx context.Context, c *call) (*ticket, error) {
 func (t *ticket) completeForFile(ctx context.Context) (*chain.Tx, error) {
 	tx := t.call.order.Tx
 	tx.Nonce = t.Nonce
-	weight, err := t.call.mostWeight(ctx, &tx)
+	weight, err := t.call.maxWeight(ctx, &tx)
 	if err != nil {
 		return nil, err
 	}
-	if tx.Fee, err = t.call.feeOf(t.payer, weight); err != nil {
+	if tx.Fee, err = t.call.feeOf(t.sender, weight); err != nil {
 		return nil, err
 	}
-	if least := client.Fee(t.payer, t.call.engine.genesisFee) * weight; tx.Fee < least && tx.Kind != chain.TxEnter {
+	if least := client.Fee(t.sender, t.call.engine.genesisFee) * weight; tx.Fee < least && tx.Kind != chain.TxEnter {
 		t.call.warn("--fee is below the %s POS that all approvals can cost, and a file's fee cannot be raised",
 			chain.FormatPOS(least))
 	}
 
-	tx.ValidUntil = fileExpiry(t.payer, &tx)
+	tx.ValidUntil = fileExpiry(t.sender, &tx)
 	if t.call.order.Expiry.Given {
-		if tx.ValidUntil, err = t.call.order.Expiry.limited(t.payer); err != nil {
+		if tx.ValidUntil, err = t.call.order.Expiry.resolveFinite(t.sender); err != nil {
 			return nil, err
 		}
 	}
 
-	kept, _ := t.call.journal.unfinished() // they have ordinary nonces, and only inform checks
-	return &tx, t.call.fillIn(ctx, t.payer, kept, &tx)
+	inFlight, _ := t.call.journal.unfinished() // they have ordinary nonces, and only inform checks
+	return &tx, t.call.fillIn(ctx, t.sender, inFlight, &tx)
 }
 
 func fileExpiry(from *api.Account, tx *chain.Tx) uint64 {
@@ -118,8 +118,8 @@ func (p *Proposal) Cancellation(ctx context.Context) (*approval.File, error) {
 // cancellationForFile returns a cancellation with time and a fee for all approvals.
 func (t *ticket) cancellationForFile(ctx context.Context, nonce uint64) (*chain.Tx, error) {
 	tx := settlement.TicketCancellation(t.From, nonce, 0, 0)
-	tx.ValidUntil = fileExpiry(t.payer, tx)
-	weight, err := t.call.mostWeight(ctx, tx)
+	tx.ValidUntil = fileExpiry(t.sender, tx)
+	weight, err := t.call.maxWeight(ctx, tx)
 	if err != nil {
 		return nil, err
 	}
@@ -129,9 +129,9 @@ func (t *ticket) cancellationForFile(ctx context.Context, nonce uint64) (*chain.
 func proposalResult(ctx context.Context, t *ticket, tx *chain.Tx, outcome Outcome) Result {
 	file, err := approval.New(t.Genesis, tx)
 	if err != nil {
-		return resultOf(nil, t.failed(err))
+		return resultOf(nil, t.classify(err))
 	}
-	file.Name = t.payment
+	file.Name = t.paymentName
 	p, err := newProposal(ctx, t, file, t.call.order.ProposeAs)
 	if err != nil {
 		return resultOf(nil, err)
@@ -143,7 +143,7 @@ func proposalResult(ctx context.Context, t *ticket, tx *chain.Tx, outcome Outcom
 // That needs an outbox, which alone ties a name to the ticket of another account.
 func (e *Engine) Open(ctx context.Context, file *approval.File, path, name string, terms Terms) (*Proposal, error) {
 	if name != "" && e.box == nil {
-		return nil, Undecided(cannotKeep(e.whyNoBox))
+		return nil, Undecided(outboxError(e.boxErr))
 	}
 	c := e.newCall(Order{Name: name, Terms: terms})
 
@@ -168,7 +168,7 @@ func newProposal(ctx context.Context, t *ticket, file *approval.File, path strin
 	t.inFile = &file.Tx
 	agreement, err := approval.ReadAgreement(ctx, t.call.nodes, &file.Tx)
 	if err != nil {
-		return nil, t.failed(err)
+		return nil, t.classify(err)
 	}
 	p := &Proposal{File: file, Agreement: agreement, path: path, ticket: t, signer: t.call.order.Signer}
 	if used := t.onChain.UsedBy; used != nil {
@@ -176,18 +176,18 @@ func newProposal(ctx context.Context, t *ticket, file *approval.File, path strin
 		return p, nil
 	}
 
-	if p.overtaken, err = isOvertaken(ctx, t.call.nodes, &file.Tx); err != nil {
-		return nil, t.failed(err)
+	if p.keysChanged, err = isOutdatedKeysChange(ctx, t.call.nodes, &file.Tx); err != nil {
+		return nil, t.classify(err)
 	}
 	if err := t.call.review(ctx, &file.Tx); err != nil {
-		return nil, t.failed(err)
+		return nil, t.classify(err)
 	}
 	p.warnOfOtherFiles()
 	return p, nil
 }
 
-// isOvertaken reports whether a transaction is a change of keys that cannot be sent, because another one was first.
-func isOvertaken(ctx context.Context, nodes *client.Client, tx *chain.Tx) (bool, error) {
+// isOutdatedKeysChange reports whether a transaction is a change of keys that cannot be sent, because another one was first.
+func isOutdatedKeysChange(ctx context.Context, nodes *client.Client, tx *chain.Tx) (bool, error) {
 	if tx.Kind != chain.TxKeys {
 		return false, nil
 	}

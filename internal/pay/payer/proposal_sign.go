@@ -23,7 +23,7 @@ func (p *Proposal) SignAsAuthor(ctx context.Context) error {
 	own := p.signer.identity()
 	payer := chain.Signer{Account: t.From, Key: own.Key}
 	if !p.Agreement.Counts(own) && !p.Agreement.Counts(payer) {
-		return notAsked(p.Agreement, own)
+		return notASignerError(p.Agreement, own)
 	}
 	for _, as := range []chain.Signer{own, payer} {
 		if !p.File.Needs(p.Agreement, as) {
@@ -42,8 +42,8 @@ func (p *Proposal) SignAsAuthor(ctx context.Context) error {
 	return t.store()
 }
 
-// WouldSign reports whether [Proposal.Approve] would add an approval. It fails if the signer cannot help, or would give
-// in another account's deal that this account could hold back for long.
+// WouldSign reports whether [Proposal.Approve] would add an approval. It fails if the signer's approval does not
+// count, or if the signer would pay in a deal that its sender, another account, could delay for long.
 func (p *Proposal) WouldSign() (bool, error) {
 	if p.hasOtherTicket() {
 		return false, p.aliasIsPending()
@@ -53,7 +53,7 @@ func (p *Proposal) WouldSign() (bool, error) {
 	}
 	as := p.signer.identity()
 	if !p.Agreement.Counts(as) {
-		return false, notAsked(p.Agreement, as)
+		return false, notASignerError(p.Agreement, as)
 	}
 	if !p.File.Needs(p.Agreement, as) {
 		return false, nil
@@ -62,7 +62,7 @@ func (p *Proposal) WouldSign() (bool, error) {
 	var accepted uint64
 	if expiry := p.ticket.call.order.Expiry; expiry.Given {
 		var err error
-		if accepted, err = expiry.limited(p.ticket.payer); err != nil {
+		if accepted, err = expiry.resolveFinite(p.ticket.sender); err != nil {
 			return false, err
 		}
 	}

@@ -28,7 +28,7 @@ const (
 type Result struct {
 	Outcome Outcome
 	// Err says why the call did not achieve its purpose, or is nil. For example, Paid is an error for a cancellation.
-	// It keeps its certainty when it is wrapped and passed to [Engine.Judge].
+	// It carries its outcome also when it is wrapped and passed to [Engine.Classify].
 	Err error
 	// Sent is the transaction that the outcome is about; nil if there is none to show.
 	Sent *Sent
@@ -37,25 +37,25 @@ type Result struct {
 	// HasVersion3 means that the call has seen that the chain has protocol version 3.
 	HasVersion3 bool
 
-	reusable *tracked
+	reusable *tracked // the payment that ReleaseName removes; nil unless the order is reusable
 }
 
 // ReleaseName lets the name of a paid order pay again, if it is [Order.Reusable] and has an ordinary nonce.
 func (r Result) ReleaseName() {
 	if r.Outcome == Paid && r.reusable != nil {
-		r.reusable.forget()
+		r.reusable.removeOrWarn()
 	}
 }
 
 // resultOf derives the outcome from a transaction and an error, either of which may be nil.
 func resultOf(sent *Sent, err error) Result {
 	r := Result{Sent: sent, Err: err}
-	judged, isJudged := errors.AsType[*judgedError](err)
+	classified, hasOutcome := errors.AsType[*outcomeError](err)
 	switch {
-	case err != nil && !isJudged:
+	case err != nil && !hasOutcome:
 		r.Outcome = Unknown
-	case isJudged && judged.outcome != Refused:
-		r.Outcome = judged.outcome
+	case hasOutcome && classified.outcome != Refused:
+		r.Outcome = classified.outcome
 	case sent != nil && sent.Status == string(settlement.Final):
 		r.Outcome = Paid
 	case sent != nil && sent.Status == string(settlement.Cancelled):
@@ -110,17 +110,17 @@ func describe(tx *chain.Tx, status string) *Sent {
 	}
 }
 
-// judgedError is an error whose outcome is established: Refused, Failed or Unknown. The outermost one counts.
-type judgedError struct {
+// outcomeError is an error that carries an outcome: Refused, Failed or Unknown. The outermost one counts.
+type outcomeError struct {
 	error
 	outcome Outcome
 }
 
-func (e *judgedError) Unwrap() error { return e.error }
+func (e *outcomeError) Unwrap() error { return e.error }
 
-func isJudged(err error) bool {
-	_, judged := errors.AsType[*judgedError](err)
-	return judged
+func hasOutcome(err error) bool {
+	_, classified := errors.AsType[*outcomeError](err)
+	return classified
 }
 
 // AsUnknown marks the error of a payment that may have happened. It hides the code of a node's refusal, which a script would
@@ -129,14 +129,14 @@ func AsUnknown(err error) error {
 	if client.NotAccepted(err) {
 		err = errors.New(err.Error())
 	}
-	return &judgedError{err, Unknown}
+	return &outcomeError{err, Unknown}
 }
 
 // AsRefused marks an error as a refusal, whatever the outbox holds.
-func AsRefused(err error) error { return &judgedError{err, Refused} }
+func AsRefused(err error) error { return &outcomeError{err, Refused} }
 
 // AsFailed marks the error of a payment whose transaction can never become final.
-func AsFailed(err error) error { return &judgedError{err, Failed} }
+func AsFailed(err error) error { return &outcomeError{err, Failed} }
 
 // refusedError is the error of a transaction that no node has accepted.
 func refusedError(err error) error {
@@ -151,9 +151,9 @@ func Undecided(err error) error {
 	return AsUnknown(fmt.Errorf("%w; it is not known whether the payment happens; %s", err, repeatSafely))
 }
 
-// OrUndecided is [Undecided] for an error that has no outcome yet.
+// OrUndecided is [Undecided] for an error that carries no outcome yet.
 func OrUndecided(err error) error {
-	if isJudged(err) {
+	if hasOutcome(err) {
 		return err
 	}
 	return Undecided(err)

@@ -14,8 +14,8 @@ import (
 // Files that wait for approval and payrolls that are partly paid are only reported.
 func (e *Engine) Resume(ctx context.Context, labels []string, terms Terms) (each []Result, whole Result) {
 	c := e.newCall(Order{Terms: terms})
-	about := Called(labels...)
-	payments, worst := finder{c}.resumable(ctx, labels)
+	subject := Labelled(labels...)
+	payments, errs := finder{c}.resumable(ctx, labels)
 
 	// All are sent before the call waits for any, since one may wait for the nonce of another.
 	var pending []settler
@@ -37,31 +37,31 @@ func (e *Engine) Resume(ctx context.Context, labels []string, terms Terms) (each
 		each = append(each, resultOf(sent, err))
 	}
 	if len(labels) == 0 && c.journal.box != nil {
-		worst = errors.Join(append(finder{c}.unfinishedPayrolls(ctx), worst)...)
+		errs = errors.Join(append(finder{c}.unfinishedPayrolls(ctx), errs)...)
 	}
 
-	allPaid := worst == nil
+	allPaid := errs == nil
 	for _, result := range each {
 		allPaid = allPaid && result.Outcome == Paid
 		if result.Outcome == Unknown { // the first error decides the outcome of the call
-			worst = errors.Join(result.Err, worst)
+			errs = errors.Join(result.Err, errs)
 		} else {
-			worst = errors.Join(worst, result.Err)
+			errs = errors.Join(errs, result.Err)
 		}
 	}
-	whole = c.result(about, nil, worst)
-	if allPaid && worst == nil {
+	whole = c.result(subject, nil, errs)
+	if allPaid && errs == nil {
 		whole.Outcome = Paid
 	}
 	return each, whole
 }
 
-// settler finds out the outcome of one payment. An error is judged.
+// settler finds out the outcome of one payment. An error carries an outcome.
 type settler func(wait bool) (*Sent, error)
 
 // resumable returns the payments of these names or IDs, or all that are unfinished.
 func (f finder) resumable(ctx context.Context, labels []string) (all []settler, _ error) {
-	tickets, others, worst := f.selectedTickets(labels)
+	tickets, others, errs := f.selectedTickets(labels)
 	for _, t := range tickets {
 		resume := resumeTicket
 		isSent := asEntry(t).Open() && t.State != settlement.Refused
@@ -81,12 +81,12 @@ func (f finder) resumable(ctx context.Context, labels []string) (all []settler, 
 	}
 	if len(labels) == 0 {
 		unfinished, err := f.unfinishedNonces()
-		worst = errors.Join(err, worst)
+		errs = errors.Join(err, errs)
 		for _, p := range unfinished {
 			found = append(found, f.settlerOf(ctx, p))
 		}
 	}
-	return append(found, all...), worst
+	return append(found, all...), errs
 }
 
 // resumableByLabel returns the payment of a name or an ID for which the outbox has no ticket.

@@ -42,7 +42,7 @@ func resumeName(ctx context.Context, c *call, account chain.Address, name string
 }
 
 // resumeLastTicket resumes the ticket that decides a name; for a payroll, that of the last deal that was sent.
-func (s *Standing) resumeLastTicket(ctx context.Context, c *call, wait bool) (*Sent, error) {
+func (s *NameStatus) resumeLastTicket(ctx context.Context, c *call, wait bool) (*Sent, error) {
 	name := s.name
 	for _, deal := range s.deals {
 		if deal.ticketState().Taken() {
@@ -57,7 +57,7 @@ func (s *Standing) resumeLastTicket(ctx context.Context, c *call, wait bool) (*S
 }
 
 // partlyPaidOr returns the error of a payroll that is partly paid, and otherwise err.
-func partlyPaidOr(s *Standing, err error) error {
+func partlyPaidOr(s *NameStatus, err error) error {
 	if s.State() != NamePartlyPaid {
 		return err
 	}
@@ -113,7 +113,7 @@ func (f finder) unfinishedPayrolls(ctx context.Context) (errs []error) {
 	return errs
 }
 
-func (s *Standing) isFinishedPayroll() bool {
+func (s *NameStatus) isFinishedPayroll() bool {
 	wasEnded := len(s.deals) > 0 && s.deals[len(s.deals)-1].ticketState() == NameCancelled
 	return wasEnded || s.State() == NamePaid || s.State() == NameCancelled
 }
@@ -124,16 +124,16 @@ func resumeFiles(ctx context.Context, c *call, stored *outbox.Ticket, wait bool)
 	if err != nil {
 		return nil, err
 	}
-	if t.doubt {
+	if t.mayBeAccepted {
 		return t.resume(ctx, wait)
 	}
 
-	live := liveFiles(&t.Ticket, t.payer)
+	live := liveFiles(&t.Ticket, t.sender)
 	if len(live) == 0 {
 		c.warn("payment %s has expired without all approvals, and did not happen: write a new file under the same name", t.label)
 		t.Files = nil
 		t.Expired = true
-		t.keep()
+		t.storeOrWarn()
 		return nil, nil
 	}
 	last := live[len(live)-1]

@@ -60,8 +60,8 @@ func (c *call) sign(ctx context.Context, tx *chain.Tx) ([]byte, error) {
 	return settlement.SignFor(ctx, c.genesis, tx, c.order.Signer.Key, sign)
 }
 
-// checkSuffices refuses a transaction that its sender's signer cannot sign alone.
-func (c *call) checkSuffices(ctx context.Context, from *api.Account, tx *chain.Tx) error {
+// checkSignerSuffices refuses a transaction that its sender's signer cannot sign alone.
+func (c *call) checkSignerSuffices(ctx context.Context, from *api.Account, tx *chain.Tx) error {
 	by := c.order.Signer
 	ownKey := by.Key == tx.From
 	if ownKey && tx.Kind.Version() < chain.Version3 && from.CurrentKeys().Serial == 0 {
@@ -84,7 +84,7 @@ func (c *call) checkSuffices(ctx context.Context, from *api.Account, tx *chain.T
 		return nil
 	case !agreement.Counts(alone) && tx.From == by.Account:
 		return fmt.Errorf("nothing was sent: %w. If one key is not enough, add --once NAME --out FILE, "+
-			"and let the others run 'posnet tx approve FILE'", notAsked(agreement, alone))
+			"and let the others run 'posnet tx approve FILE'", notASignerError(agreement, alone))
 	}
 	return fmt.Errorf("nothing was sent: this key alone does not suffice: %s. Add --once NAME --out FILE, "+
 		"and let the others run 'posnet tx approve FILE --for ACCOUNT --key-file KEY'", listMissing(missing))
@@ -94,9 +94,9 @@ func (c *call) checkSuffices(ctx context.Context, from *api.Account, tx *chain.T
 // reads nothing again.
 func (c *call) agreementOf(ctx context.Context, from *api.Account, tx *chain.Tx) (chain.Agreement, error) {
 	onlyPays := tx.Kind == chain.TxTransfer || tx.Kind == chain.TxDeal
-	othersGive := slices.ContainsFunc(tx.Payments(), func(part chain.Part) bool { return part.From != tx.From })
+	othersPay := slices.ContainsFunc(tx.Payments(), func(part chain.Part) bool { return part.From != tx.From })
 	issuerOf := c.engine.config.IssuerOf
-	if !onlyPays || othersGive || from.Address != tx.From || issuerOf == nil {
+	if !onlyPays || othersPay || from.Address != tx.From || issuerOf == nil {
 		return approval.ReadAgreement(ctx, c.nodes, tx)
 	}
 
@@ -108,8 +108,8 @@ func (c *call) agreementOf(ctx context.Context, from *api.Account, tx *chain.Tx)
 	})
 }
 
-// notAsked explains why a signature would not count.
-func notAsked(agreement chain.Agreement, by chain.Signer) error {
+// notASignerError explains why a signature would not count.
+func notASignerError(agreement chain.Agreement, by chain.Signer) error {
 	for _, q := range agreement {
 		if q.Account == by.Account {
 			return fmt.Errorf("the key %s does not speak for the account %s, which needs %d of the keys %s: "+

@@ -13,24 +13,38 @@ import (
 
 // ticket is what is known of one ticket of an account.
 type ticket struct {
-	outbox.Ticket // as it is stored, or will be; without a name, nothing is
-	call          *call
-	standing      *Standing // when the ticket was read
-	found         NameState // its state then
-	payment       string    // the name from which the ticket is derived; "": it is not known
-	askedAs       string    // the name that the caller gave, if payment is an alias of it
-	label         string    // what messages call it
-	payer         *api.Account
-	onChain       *api.Ticket
-	inFile        *chain.Tx // the transaction of the call's file; nil: it has none
+	// Ticket is the record as it is stored, or will be. A record without a name is never stored.
+	outbox.Ticket
+	call *call
 
-	// doubt means that a transaction with the ticket may be final or become so, whatever fails now.
-	doubt bool
-	// refused means that the nodes have refused the transaction that this call sent last.
+	// paymentName is the name from which the ticket is derived; "" if that is not known. It differs from the record's
+	// Name if that only labels an approval of another account's transaction.
+	paymentName string
+	// requestedName is the name that the caller gave, if paymentName is an alias of it; otherwise "".
+	requestedName string
+	// label is what messages call the payment: a name, an ID or the path of a file.
+	label string
+	// inFile is the transaction of the call's approval file; nil if the call has none.
+	inFile *chain.Tx
+
+	// openOwnTicket reads these four. They are not refreshed: to see a change, open the ticket again.
+
+	status       *NameStatus
+	initialState NameState    // status.State(), before any alias was read
+	sender       *api.Account // the account From
+	onChain      *api.Ticket  // never nil
+
+	// mayBeAccepted means that a transaction with the ticket may be final, or become final, whatever fails now. While it
+	// is set, classify makes an error Unknown instead of Refused. It begins as initialState.Taken(), and is set when a
+	// transaction stays pending. Only cancel clears it, because its errors are about the cancellation.
+	mayBeAccepted bool
+	// refused means that the nodes have refused the transaction that this call sent last. storeAndSend sets it after
+	// each request. An earlier transaction may still be accepted.
 	refused bool
 }
 
-// readTicket returns the ticket that decides a name: its own, or that of an alias. It signs nothing. An error is judged.
+// readTicket returns the ticket that decides a name: its own, or that of an alias. It signs nothing.
+// An error carries an outcome.
 func (c *call) readTicket(ctx context.Context, from chain.Address, name string) (*ticket, error) {
 	t, err := c.readOwnTicket(ctx, from, name)
 	if err != nil {
@@ -65,20 +79,20 @@ func (c *call) openTicket(ctx context.Context, wanted outbox.Ticket, label strin
 }
 
 func (t *ticket) askAliases(ctx context.Context) error {
-	if err := t.call.askAliases(ctx, t.standing, t.payment); err != nil {
+	if err := t.call.askAliases(ctx, t.status, t.paymentName); err != nil {
 		return Undecided(err)
 	}
 	return nil
 }
 
-// openOwnTicket reads what the outbox and the nodes know of one ticket. An error is judged.
+// openOwnTicket reads what the outbox and the nodes know of one ticket. An error carries an outcome.
 func (c *call) openOwnTicket(ctx context.Context, wanted outbox.Ticket, label string) (*ticket, error) {
 	wanted.Genesis = c.genesis
 	t := &ticket{Ticket: wanted, call: c, label: label}
 	if settlement.IsTicketOf(c.genesis, t.Name, t.Nonce) {
-		t.payment = t.Name
+		t.paymentName = t.Name
 	}
-	name := c.journal.standing(t.Account, t.Name)
+	name := c.journal.nameStatus(t.Account, t.Name)
 	if err := refuseOtherNonce(name, t); err != nil {
 		return nil, err
 	}
@@ -88,26 +102,26 @@ func (c *call) openOwnTicket(ctx context.Context, wanted outbox.Ticket, label st
 	}
 
 	var err error
-	if t.payer, err = c.nodes.Account(ctx, t.From, false); err != nil {
+	if t.sender, err = c.nodes.Account(ctx, t.From, false); err != nil {
 		return nil, Undecided(err)
 	}
-	if err := needVersion3(t.payer); err != nil {
+	if err := needVersion3(t.sender); err != nil {
 		return nil, AsRefused(err)
 	}
 	if t.Transaction != "" {
 		name.record = &t.Ticket // also that of a transaction which only the nodes have
 	}
-	name.sender = t.payer
+	name.sender = t.sender
 	if err := c.askChain(ctx, name, &t.Ticket); err != nil {
 		return nil, Undecided(err)
 	}
 
 	c.hasVersion3 = true
 	c.ticketRead = true
-	t.standing = name
+	t.status = name
 	t.onChain = name.onChain
-	t.found = name.State()
-	t.doubt = t.found.Taken()
+	t.initialState = name.State()
+	t.mayBeAccepted = t.initialState.Taken()
 	return t, nil
 }
 
@@ -126,7 +140,7 @@ func (c *call) ticketOfFile(ctx context.Context, file *approval.File, path strin
 		return nil, err
 	}
 	t.inFile = &file.Tx
-	t.payment = file.Name
+	t.paymentName = file.Name
 	if err := refusePaidItself(ctx, t); err != nil {
 		return nil, err
 	}
@@ -137,7 +151,7 @@ func (c *call) ticketOfFile(ctx context.Context, file *approval.File, path strin
 }
 
 // stored returns the outbox's transaction, if a node may have accepted it and it has not expired.
-func (t *ticket) stored() *chain.SignedTx { return liveTransaction(&t.Ticket, t.payer) }
+func (t *ticket) stored() *chain.SignedTx { return liveTransaction(&t.Ticket, t.sender) }
 
 // dropUnaccepted forgets a stored transaction that was refused or has expired, so that it is not resumed in place of
 // its successor.
@@ -173,10 +187,10 @@ func (t *ticket) store() error {
 	}
 
 	// Another call may have given the name another nonce meanwhile.
-	if err := refuseOtherNonce(t.call.journal.standing(t.Account, t.Name), t); err != nil {
+	if err := refuseOtherNonce(t.call.journal.nameStatus(t.Account, t.Name), t); err != nil {
 		return err
 	}
-	if t.call.implied {
+	if t.call.ticketByDefault {
 		if err := t.reserveName(); err != nil {
 			return err
 		}
@@ -193,7 +207,7 @@ func (t *ticket) advance(next settlement.State) {
 		return
 	}
 	t.State = next
-	t.keep()
+	t.storeOrWarn()
 }
 
 // finish is [ticket.advance] for a ticket whose files cannot be sent any more.
@@ -203,23 +217,24 @@ func (t *ticket) finish(next settlement.State) {
 	if t.Transaction != "" && t.State != next {
 		t.advance(next)
 	} else if hasFiles {
-		t.keep()
+		t.storeOrWarn()
 	}
 }
 
-// keep stores the record, and only warns if that fails: the chain knows the outcome.
-func (t *ticket) keep() {
+// storeOrWarn stores the record, and only warns if that fails: the chain knows the outcome.
+func (t *ticket) storeOrWarn() {
 	if err := t.store(); err != nil {
 		t.call.warn("the outcome of payment %s cannot be kept: %v", t.label, err)
 	}
 }
 
-// failed judges an error: it is a refusal only if no transaction with the ticket can be on its way.
-func (t *ticket) failed(err error) error {
-	if isJudged(err) {
+// classify attaches an outcome to an error that carries none. It is Refused only if no transaction with the ticket can
+// have been accepted.
+func (t *ticket) classify(err error) error {
+	if hasOutcome(err) {
 		return err
 	}
-	if t.doubt {
+	if t.mayBeAccepted {
 		return Undecided(err)
 	}
 	return AsRefused(err)

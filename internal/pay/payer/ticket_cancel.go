@@ -25,19 +25,19 @@ func (t *ticket) cancel(ctx context.Context) Result {
 	}
 
 	signed := cmp.Or(t.pending(), t.stored())
-	t.doubt = signed != nil && settlement.IsCancellation(&signed.Tx) // from here on, about the cancellation
-	if !t.doubt || t.call.raisesFee(&signed.Tx) {
+	t.mayBeAccepted = signed != nil && settlement.IsCancellation(&signed.Tx) // from here on, it refers to the cancellation
+	if !t.mayBeAccepted || t.call.raisesFee(&signed.Tx) {
 		var err error
 		if signed, err = t.signCancellation(ctx); err != nil {
-			return resultOf(nil, t.failed(fmt.Errorf("payment %s is not cancelled: %w", t.label, err)))
+			return resultOf(nil, t.classify(fmt.Errorf("payment %s is not cancelled: %w", t.label, err)))
 		}
 	}
-	return resultOf(t.followCancellation(ctx, signed, t.call.order.Wait))
+	return resultOf(t.sendAndReportCancellation(ctx, signed, t.call.order.Wait))
 }
 
 func (t *ticket) signCancellation(ctx context.Context) (*chain.SignedTx, error) {
-	tx := settlement.TicketCancellation(t.From, t.Nonce, client.Expiry(t.payer), 0)
-	if err := t.call.checkSuffices(ctx, t.payer, tx); err != nil {
+	tx := settlement.TicketCancellation(t.From, t.Nonce, client.Expiry(t.sender), 0)
+	if err := t.call.checkSignerSuffices(ctx, t.sender, tx); err != nil {
 		return nil, err
 	}
 	if err := t.completeCancellation(tx, settlement.WeightFor(tx, t.call.order.Signer.Key)); err != nil {
@@ -54,15 +54,15 @@ func (t *ticket) signCancellation(ctx context.Context) (*chain.SignedTx, error) 
 // completeCancellation applies the order's expiry, and its fee or else the least that displaces what is pending.
 func (t *ticket) completeCancellation(tx *chain.Tx, weight uint64) (err error) {
 	if t.call.order.Expiry.Given {
-		if tx.ValidUntil, err = t.call.order.Expiry.limited(t.payer); err != nil {
+		if tx.ValidUntil, err = t.call.order.Expiry.resolveFinite(t.sender); err != nil {
 			return err
 		}
 	}
 
-	least := settlement.CancellationFee(client.Fee(t.payer, t.call.engine.genesisFee), weight, t.onChain.Pending)
+	least := settlement.CancellationFee(client.Fee(t.sender, t.call.engine.genesisFee), weight, t.onChain.Pending)
 	tx.Fee = least
 	if t.call.order.Fee != "" {
-		if tx.Fee, err = t.call.feeOf(t.payer, weight); err != nil {
+		if tx.Fee, err = t.call.feeOf(t.sender, weight); err != nil {
 			return err
 		}
 	}
@@ -72,9 +72,9 @@ func (t *ticket) completeCancellation(tx *chain.Tx, weight uint64) (err error) {
 	return nil
 }
 
-// followCancellation sends a cancellation. Its error is nil if the ticket is cancelled or, without wait, may still be.
-func (t *ticket) followCancellation(ctx context.Context, signed *chain.SignedTx, wait bool) (*Sent, error) {
-	o, err := t.pursue(ctx, signed, settlement.Cancelling, wait)
+// sendAndReportCancellation returns no error if the ticket is cancelled or, without wait, may still be.
+func (t *ticket) sendAndReportCancellation(ctx context.Context, signed *chain.SignedTx, wait bool) (*Sent, error) {
+	o, err := t.storeAndSend(ctx, signed, settlement.Cancelling, wait)
 	if o == nil {
 		return nil, err
 	}

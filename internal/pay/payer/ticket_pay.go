@@ -10,15 +10,15 @@ import (
 	"github.com/posnet/posnet/node/settlement"
 )
 
-// payByTicket makes the transaction of a name happen once, or finds that it has. An error is judged, and explains the
-// transaction that is returned with it, if any.
+// payByTicket makes the transaction of a name happen once, or finds that it has. An error carries an outcome, and
+// explains the transaction that is returned with it, if any.
 func payByTicket(ctx context.Context, c *call) (*Sent, error) {
 	t, err := c.readTicket(ctx, c.order.Tx.From, c.order.Name)
 	if err != nil {
 		return nil, err
 	}
 	if err := c.prepare(ctx); err != nil {
-		return nil, t.failed(err)
+		return nil, t.classify(err)
 	}
 
 	stored := t.stored()
@@ -32,17 +32,17 @@ func payByTicket(ctx context.Context, c *call) (*Sent, error) {
 	if unread != nil || now.onChain.Status == api.TicketUnused && stored == nil {
 		return sent, err
 	}
-	now.doubt = true
+	now.mayBeAccepted = true
 	return now.attempt(ctx, now.pending())
 }
 
 // attempt continues an earlier transaction of the order, which may be nil, or signs a new one.
 func (t *ticket) attempt(ctx context.Context, earlier *chain.SignedTx) (*Sent, error) {
-	isMadeBy := t.matcher()
+	isFulfilledBy := t.matcher()
 	if used := t.onChain.UsedBy; used != nil {
-		return t.reportUsed(used, isMadeBy)
+		return t.reportUsed(used, isFulfilledBy)
 	}
-	if earlier != nil && !isMadeBy(&earlier.Tx) {
+	if earlier != nil && !isFulfilledBy(&earlier.Tx) {
 		return nil, otherIsPending(t, &earlier.Tx)
 	}
 
@@ -51,25 +51,25 @@ func (t *ticket) attempt(ctx context.Context, earlier *chain.SignedTx) (*Sent, e
 	if earlier == nil || isConfirmed && t.call.raisesFee(&earlier.Tx) {
 		var err error
 		if signed, err = t.signOrder(ctx); err != nil {
-			return nil, t.failed(err)
+			return nil, t.classify(err)
 		}
 		t.Request = t.call.order.Summary
 		t.SignedHere = true
 	}
-	return t.follow(ctx, signed, isMadeBy, t.call.order.Wait)
+	return t.sendAndReport(ctx, signed, isFulfilledBy, t.call.order.Wait)
 }
 
-// matcher is [Order.isMadeBy], made exact by the outbox where the transaction does not show what was asked for.
+// matcher is [Order.isFulfilledBy], made exact by the outbox where the transaction does not show what was asked for.
 func (t *ticket) matcher() func(*chain.Tx) bool {
 	isKnown := t.Request != "" || t.SignedHere
 	if isKnown && t.call.order.Summary != t.Request && t.MayHaveHappened() {
 		return func(*chain.Tx) bool { return false }
 	}
-	if t.call.order.Summary != "" && t.Request == "" && t.doubt {
+	if t.call.order.Summary != "" && t.Request == "" && t.mayBeAccepted {
 		t.call.warn("the name %s was used elsewhere, and the chain does not show whether that was for %q",
 			t.label, t.call.order.Summary)
 	}
-	return t.call.order.isMadeBy
+	return t.call.order.isFulfilledBy
 }
 
 // otherIsPending is the error of an order whose ticket another transaction is about to use.
@@ -77,9 +77,9 @@ func otherIsPending(t *ticket, other *chain.Tx) error {
 	if settlement.CancelsTicket(other) {
 		return AsUnknown(fmt.Errorf("payment %s is being cancelled; %s", t.label, repeatSafely))
 	}
-	if t.askedAs != "" {
+	if t.requestedName != "" {
 		return AsUnknown(fmt.Errorf("the name %q is in use as %q by transaction %s, which does something else and may still "+
-			"become final. Use a new name only for a new payment", t.askedAs, t.payment, other.ID()))
+			"become final. Use a new name only for a new payment", t.requestedName, t.paymentName, other.ID()))
 	}
 	return AsRefused(fmt.Errorf("the name %s was given to another payment, transaction %s, which may still become final. "+
 		"To continue it, repeat its command unchanged; use a new name only for a new payment", t.label, other.ID()))
@@ -89,18 +89,18 @@ func otherIsPending(t *ticket, other *chain.Tx) error {
 func (t *ticket) signOrder(ctx context.Context) (*chain.SignedTx, error) {
 	tx := t.call.order.Tx
 	tx.Nonce = t.Nonce
-	if err := t.call.completeAlone(ctx, t.payer, &tx); err != nil {
+	if err := t.call.completeForOneKey(ctx, t.sender, &tx); err != nil {
 		return nil, err
 	}
-	kept, _ := t.call.journal.unfinished() // they have ordinary nonces, and only inform checks
-	if err := t.call.fillIn(ctx, t.payer, kept, &tx); err != nil {
+	inFlight, _ := t.call.journal.unfinished() // they have ordinary nonces, and only inform checks
+	if err := t.call.fillIn(ctx, t.sender, inFlight, &tx); err != nil {
 		return nil, err
 	}
 
 	if err := t.reserveNameOfKey(); err != nil {
 		return nil, err
 	}
-	t.warnOfFiles(t.call.order.isMadeBy, nil)
+	t.warnOfFiles(t.call.order.isFulfilledBy, nil)
 
 	raw, err := t.call.sign(ctx, &tx)
 	if err != nil {

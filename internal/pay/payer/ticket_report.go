@@ -9,15 +9,16 @@ import (
 	"github.com/posnet/posnet/node/settlement"
 )
 
-// judge applies the rules of a used ticket. The transactions that this call has help where the block is pruned.
-func (t *ticket) judge(used *api.UsedBy, isMadeBy func(*chain.Tx) bool) (*chain.Tx, settlement.State, error) {
-	return settlement.JudgeUse(used, isMadeBy, append(transactionsOf(&t.Ticket), t.inFile)...)
+// compareUse compares the transaction that has used the ticket with the payment. If its block is pruned, it looks for
+// that transaction among those of the record and of the call's file.
+func (t *ticket) compareUse(used *api.UsedBy, isFulfilledBy func(*chain.Tx) bool) (*chain.Tx, settlement.State, error) {
+	return settlement.JudgeUse(used, isFulfilledBy, append(transactionsOf(&t.Ticket), t.inFile)...)
 }
 
-// reportUsed is the outcome of a payment whose ticket is used. isMadeBy recognises a transaction that makes the payment.
-func (t *ticket) reportUsed(used *api.UsedBy, isMadeBy func(*chain.Tx) bool) (*Sent, error) {
+// reportUsed is the outcome of a payment whose ticket is used. isFulfilledBy recognises a transaction that makes the payment.
+func (t *ticket) reportUsed(used *api.UsedBy, isFulfilledBy func(*chain.Tx) bool) (*Sent, error) {
 	t.call.engine.reached(used.Height)
-	by, state, err := t.judge(used, isMadeBy)
+	by, state, err := t.compareUse(used, isFulfilledBy)
 	if errors.Is(err, settlement.ErrNoHistory) {
 		return nil, AsUnknown(fmt.Errorf("transaction %s has used the ticket of %s in block %d, and no node that was asked "+
 			"still has it, so it is not known what it did: ask one that keeps that block with --node",
@@ -52,12 +53,13 @@ func (t *ticket) reportUsed(used *api.UsedBy, isMadeBy func(*chain.Tx) bool) (*S
 func (t *ticket) usedForAnother(used *api.UsedBy) error {
 	reader := t.call.order.Audience
 	remedy := reader.LookUp(used.Id) + ", and use a new name only for a new payment"
-	if t.askedAs != "" {
+	if t.requestedName != "" {
 		purpose := "another payment"
-		if t.payment == firstDeal(t.askedAs) {
+		if t.paymentName == firstDeal(t.requestedName) {
 			purpose = "a payroll or " + purpose
 		}
-		return fmt.Errorf("the name %q was used for %s, as %q in block %d: %s", t.askedAs, purpose, t.payment, used.Height, remedy)
+		return fmt.Errorf("the name %q was used for %s, as %q in block %d: %s",
+			t.requestedName, purpose, t.paymentName, used.Height, remedy)
 	}
 
 	fact := reader.Choose(
@@ -70,9 +72,9 @@ func (t *ticket) usedForAnother(used *api.UsedBy) error {
 func (t *ticket) sent(tx *chain.Tx, status string) *Sent {
 	sent := describe(tx, status)
 	sent.Name = t.Name
-	if t.askedAs != "" {
-		sent.Name = t.askedAs
-		sent.Alias = t.payment
+	if t.requestedName != "" {
+		sent.Name = t.requestedName
+		sent.Alias = t.paymentName
 	}
 	sent.Request = t.Request
 	return sent

@@ -17,8 +17,8 @@ func resumeTicket(ctx context.Context, c *call, stored *outbox.Ticket, wait bool
 	if err != nil {
 		return nil, err
 	}
-	if t.Transaction == "" && !t.doubt {
-		return nil, awaitsApproval(t.label, t.standing.waitingFiles())
+	if t.Transaction == "" && !t.mayBeAccepted {
+		return nil, awaitsApproval(t.label, t.status.waitingFiles())
 	}
 	return t.resume(ctx, wait)
 }
@@ -27,32 +27,32 @@ func resumeTicket(ctx context.Context, c *call, stored *outbox.Ticket, wait bool
 func (t *ticket) resume(ctx context.Context, wait bool) (*Sent, error) {
 	signed := cmp.Or(t.Signed(), t.pending())
 	cancelling := signed != nil && settlement.IsCancellation(&signed.Tx)
-	isMadeBy := isPayment
+	isFulfilledBy := isPayment
 	if signed != nil && !cancelling {
-		isMadeBy = doesSameAs(&signed.Tx)
+		isFulfilledBy = doesSameAs(&signed.Tx)
 	}
 
 	switch {
 	case t.onChain.UsedBy != nil:
-		return t.reportUsed(t.onChain.UsedBy, isMadeBy)
+		return t.reportUsed(t.onChain.UsedBy, isFulfilledBy)
 	case signed == nil:
 		return nil, Undecided(fmt.Errorf("payment %s is not pending any more", t.label))
 	case cancelling:
 		return t.resumeCancellation(ctx, signed, wait)
 	}
 
-	if err := t.guardUnsent(ctx, &signed.Tx); err != nil {
+	if err := t.checkQuorumOfUnsent(ctx, &signed.Tx); err != nil {
 		return nil, err
 	}
 	if !wait { // the pass that waits follows one that does not, and must not ask the signer again
 		signed = t.raiseFee(ctx, signed)
 	}
-	return t.follow(ctx, signed, isMadeBy, wait)
+	return t.sendAndReport(ctx, signed, isFulfilledBy, wait)
 }
 
 // resumeCancellation reports the payment instead of its cancellation, once one of them is final.
 func (t *ticket) resumeCancellation(ctx context.Context, signed *chain.SignedTx, wait bool) (*Sent, error) {
-	sent, err := t.followCancellation(ctx, signed, wait)
+	sent, err := t.sendAndReportCancellation(ctx, signed, wait)
 	if sent != nil && sent.Height > 0 {
 		return resumeTicket(ctx, t.call, &t.Ticket, false)
 	}
@@ -65,7 +65,7 @@ func (t *ticket) raiseFee(ctx context.Context, stored *chain.SignedTx) *chain.Si
 	if !t.mayRaise(&stored.Tx) {
 		return stored
 	}
-	tx, err := t.call.replacement(t.payer, &stored.Tx, t.label)
+	tx, err := t.call.replacement(t.sender, &stored.Tx, t.label)
 	if err != nil {
 		t.call.warn("%v", err)
 	}
@@ -90,7 +90,7 @@ func (t *ticket) mayRaise(tx *chain.Tx) bool {
 	if pending := t.pending(); pending != nil && !sameEffect(tx, &pending.Tx) {
 		return false // a higher fee would displace a cancellation or a correction
 	}
-	return t.State.Pursued() && !client.Expired(t.payer, tx.ValidUntil)
+	return t.State.Pursued() && !client.Expired(t.sender, tx.ValidUntil)
 }
 
 func (t *ticket) signReplacement(ctx context.Context, tx *chain.Tx) (*chain.SignedTx, error) {
@@ -99,7 +99,7 @@ func (t *ticket) signReplacement(ctx context.Context, tx *chain.Tx) (*chain.Sign
 			return nil, fmt.Errorf("replacing the pending transaction takes at least %s POS", chain.FormatPOS(least))
 		}
 	}
-	if err := t.call.checkSuffices(ctx, t.payer, tx); err != nil {
+	if err := t.call.checkSignerSuffices(ctx, t.sender, tx); err != nil {
 		return nil, err
 	}
 	if err := t.reserveNameOfKey(); err != nil {

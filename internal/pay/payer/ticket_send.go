@@ -12,16 +12,17 @@ import (
 	"github.com/posnet/posnet/node/staking"
 )
 
-// follow sends a transaction with a ticket and reports its outcome. isMadeBy recognises another one that does the same.
-func (t *ticket) follow(
-	ctx context.Context, signed *chain.SignedTx, isMadeBy func(*chain.Tx) bool, wait bool,
+// sendAndReport sends a transaction with a ticket and reports its outcome. isFulfilledBy recognises another one that
+// does the same.
+func (t *ticket) sendAndReport(
+	ctx context.Context, signed *chain.SignedTx, isFulfilledBy func(*chain.Tx) bool, wait bool,
 ) (*Sent, error) {
-	o, err := t.pursue(ctx, signed, settlement.Sent, wait)
+	o, err := t.storeAndSend(ctx, signed, settlement.Sent, wait)
 	if o == nil {
 		return nil, err
 	}
 	if used := settlement.UseOf(o); used != nil {
-		return t.reportUsed(used, isMadeBy)
+		return t.reportUsed(used, isFulfilledBy)
 	}
 
 	sent := t.sent(&signed.Tx, o.Status)
@@ -33,9 +34,9 @@ func (t *ticket) follow(
 	return sent, err
 }
 
-// pursue stores a transaction in a state and sends it, with wait until it is decided. It returns the last outcome, if there
-// was one. An error is judged.
-func (t *ticket) pursue(
+// storeAndSend stores a transaction with a state, and sends it. With wait, it polls until the outcome is certain. It
+// returns the last outcome, if there was one. An error carries an outcome.
+func (t *ticket) storeAndSend(
 	ctx context.Context, signed *chain.SignedTx, state settlement.State, wait bool,
 ) (last *api.Outcome, _ error) {
 	before := t.Ticket
@@ -43,28 +44,28 @@ func (t *ticket) pursue(
 	t.Awaited = t.call.order.Wait
 	t.SetSigned(signed)
 	if err := t.store(); err != nil {
-		return nil, t.failed(err)
+		return nil, t.classify(err)
 	}
 
 	raw := chain.Encode(signed)
-	for hold := false; ; hold = true {
-		o, err := t.call.submit(ctx, raw, hold)
+	for longPoll := false; ; longPoll = true {
+		o, err := t.call.submit(ctx, raw, longPoll)
 		t.refused = client.Refused(err)
 		switch {
 		case err == nil && (o.Status != api.OutcomePending || !wait):
 			return o, nil
 		case err == nil:
 			last = o
-		case client.NotAccepted(err) && !hold:
+		case client.NotAccepted(err) && !longPoll:
 			return nil, t.recordRefusal(before.State, before.Transaction, err)
 		case ctx.Err() == nil && client.Garbled(err): // ask again
 		case ctx.Err() == nil || last == nil:
 			return nil, Undecided(err)
 		}
 
-		t.doubt = true
+		t.mayBeAccepted = true
 		if ctx.Err() != nil {
-			return last, t.call.notFinal(ctx, signed.Tx.ID(), repeatSafely)
+			return last, t.call.notFinalError(ctx, signed.Tx.ID(), repeatSafely)
 		}
 	}
 }
@@ -77,21 +78,22 @@ func (t *ticket) recordRefusal(earlier settlement.State, earlierTx string, refus
 	} else {
 		t.State = earlier
 		t.Transaction = earlierTx
-		t.keep()
+		t.storeOrWarn()
 	}
 
-	if t.doubt {
+	if t.mayBeAccepted {
 		return Undecided(errors.Join(refusal, errors.New("an earlier transaction with its ticket may still become final")))
 	}
 	return refusedError(refusal)
 }
 
-// guardUnsent applies [Terms.KeepsQuorum] to a transaction with a ticket that was signed earlier, and that no node has.
-func (t *ticket) guardUnsent(ctx context.Context, tx *chain.Tx) error {
-	if t.doubt || !staking.Affects(tx.Kind) {
+// checkQuorumOfUnsent applies [Terms.KeepsQuorum] to a transaction with a ticket that was signed earlier, and that no
+// node has.
+func (t *ticket) checkQuorumOfUnsent(ctx context.Context, tx *chain.Tx) error {
+	if t.mayBeAccepted || !staking.Affects(tx.Kind) {
 		return nil
 	}
-	if err := t.call.guardQuorum(ctx, t.payer, tx); err != nil {
+	if err := t.call.checkQuorum(ctx, t.sender, tx); err != nil {
 		return AsRefused(err)
 	}
 	return nil

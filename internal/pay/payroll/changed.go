@@ -63,17 +63,17 @@ func (p *Run) describeUnpaid(ctx context.Context, d *Deal, sent []payment) strin
 	}
 	unpaid, changed := unmatchedLines(p.deals[d.number-1:], append(later, sent...))
 
-	var says []string
+	var sentences []string
 	if len(changed) > 0 {
-		says = append(says, fmt.Sprintf("The recipient was sent another amount, asset or memo: %s.", listLines(changed)))
+		sentences = append(sentences, fmt.Sprintf("The recipient was sent another amount, asset or memo: %s.", listLines(changed)))
 	}
 	if len(unpaid) > 0 {
-		says = append(says, fmt.Sprintf("Unpaid: %s.", listLines(unpaid)))
+		sentences = append(sentences, fmt.Sprintf("Unpaid: %s.", listLines(unpaid)))
 	}
-	if len(says) == 0 {
+	if len(sentences) == 0 {
 		return "No line is unpaid: each is in a deal that was sent."
 	}
-	return strings.Join(says, "\n")
+	return strings.Join(sentences, "\n")
 }
 
 // sentAfter returns the payments of the later deals that are final or pending, also beyond the end of the file.

@@ -13,11 +13,12 @@ import (
 
 // column is a column of the file.
 type column struct {
-	number  int    // from 1
-	name    string // empty without a header
-	role    role   // empty if it is ignored
-	named   bool   // by a flag
-	doubted bool   // its values were reported
+	number int    // from 1
+	name   string // empty without a header
+	role   role   // empty if it is ignored
+
+	setByFlag bool // --column or --ignore-column has chosen its role, which is therefore not guessed or questioned
+	reported  bool // checkIgnored has reported one of its values, and reports no other
 }
 
 // String is how messages and flags name the column.
@@ -30,12 +31,12 @@ func (c *column) String() string {
 
 // layout says what the fields of a row mean.
 type layout struct {
-	columns   []*column
-	separator rune
-	width     int  // the number of fields in the header or first row, as written
-	open      bool // a row may have further columns, which are ignored
-	standard  bool // the columns need no explanation
-	audience  audience.Audience
+	columns     []*column
+	separator   rune
+	width       int  // the number of fields in the header or first row, as written
+	allowsExtra bool // a row may have further columns, which are ignored
+	standard    bool // every column has its standard name or position, so no note lists the columns
+	audience    audience.Audience
 }
 
 func layoutOf(t *table, options *Options) (*layout, error) {
@@ -59,9 +60,9 @@ func layoutOf(t *table, options *Options) (*layout, error) {
 	}
 
 	isUnusual := func(c *column) bool {
-		return c.named || c.role == "" || t.hasHeader && !strings.EqualFold(c.name, string(c.role))
+		return c.setByFlag || c.role == "" || t.hasHeader && !strings.EqualFold(c.name, string(c.role))
 	}
-	l.standard = !l.open && !slices.ContainsFunc(l.columns, isUnusual)
+	l.standard = !l.allowsExtra && !slices.ContainsFunc(l.columns, isUnusual)
 	return l, nil
 }
 
@@ -69,23 +70,23 @@ func (l *layout) addColumn(name string) {
 	l.columns = append(l.columns, &column{number: len(l.columns) + 1, name: name})
 }
 
-// addNumbered adds the columns of a file without a header, with the roles that its first row implies.
+// addNumbered adds the columns of a file without a header, and infers their roles from its first row.
 func (l *layout) addNumbered(first record, options *Options) {
-	var implied []role
+	var inferred []role
 	switch {
 	case options.columns[roleTo] != "" && options.columns[roleAmount] != "":
-		l.open = true
+		l.allowsExtra = true
 	case address.MatchString(first.field(0)) && isNumber(first.field(1)) && !isNumber(first.field(2)):
-		l.open = true
-		implied = []role{roleTo, roleAmount, roleAsset}[:min(first.width, 3)]
+		l.allowsExtra = true
+		inferred = []role{roleTo, roleAmount, roleAsset}[:min(first.width, 3)]
 	default:
-		implied = roles
+		inferred = roles
 	}
 
-	for len(l.columns) < len(implied) || l.open && len(l.columns) < first.width {
+	for len(l.columns) < len(inferred) || l.allowsExtra && len(l.columns) < first.width {
 		l.addColumn("")
 	}
-	for i, use := range implied {
+	for i, use := range inferred {
 		if options.columns[use] == "" {
 			l.columns[i].role = use
 		}
@@ -120,18 +121,18 @@ func (l *layout) assign(name string, use role) error {
 		return fmt.Errorf("there is no column %s among %s", textfile.Quote(name), listColumns(l.columns))
 	case len(found) > 1:
 		return fmt.Errorf("the column %s is repeated: give its number", found[0])
-	case found[0].named:
+	case found[0].setByFlag:
 		return fmt.Errorf("the column %s is given twice", found[0])
 	}
 	found[0].role = use
-	found[0].named = true
+	found[0].setByFlag = true
 	return nil
 }
 
 // recognise gives the remaining roles to the columns with a common name for them.
 func (l *layout) recognise() error {
 	for _, use := range roles {
-		found := l.matching(func(c *column) bool { return !c.named && slices.Contains(headings[use], simplify(c.name)) })
+		found := l.matching(func(c *column) bool { return !c.setByFlag && slices.Contains(headings[use], simplify(c.name)) })
 		if len(found) == 0 || l.column(use) != nil {
 			continue
 		}

@@ -11,12 +11,12 @@ import (
 // compare finds the deals that are paid, and fails if anything else was sent under the payroll's names.
 func (p *Run) compare(ctx context.Context) error {
 	for _, deal := range p.deals {
-		err := p.timed(ctx, func(ctx context.Context) error { return p.compareDeal(ctx, deal) })
+		err := p.withTimeout(ctx, func(ctx context.Context) error { return p.compareDeal(ctx, deal) })
 		if err != nil {
 			return err
 		}
 	}
-	return p.timed(ctx, p.checkLength)
+	return p.withTimeout(ctx, p.checkLength)
 }
 
 // checkLength fails if the payroll has more deals on the chain than the file.
@@ -37,7 +37,7 @@ func (p *Run) compareDeal(ctx context.Context, deal *Deal) error {
 	case err != nil:
 		return err
 	case found.Other != nil && found.Name != deal.Name:
-		return usedApart(found)
+		return usedOutsidePayroll(found)
 	case found.Other != nil && deal.pending:
 		return p.differsFrom(ctx, deal, found.Other, "may still become final")
 	case found.Other != nil:
@@ -48,8 +48,8 @@ func (p *Run) compareDeal(ctx context.Context, deal *Deal) error {
 	return nil
 }
 
-// usedApart is the error of a payroll whose name was used for a single payment, or cancelled.
-func usedApart(found payer.Comparison) error {
+// usedOutsidePayroll is the error of a payroll whose name was used for a single payment, or cancelled.
+func usedOutsidePayroll(found payer.Comparison) error {
 	if found.State == payer.NameCancelled {
 		return payer.AsRefused(fmt.Errorf("nothing was signed: the name %s was cancelled, and never pays; use a new one", found.Name))
 	}

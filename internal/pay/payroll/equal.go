@@ -14,7 +14,7 @@ type payment struct {
 	memo   string
 }
 
-// paymentsOf gives each payment the memo that its recipient sees.
+// paymentsOf returns the payments of a transaction, each with the memo that its recipient sees.
 func paymentsOf(tx *chain.Tx) []payment {
 	var payments []payment
 	for _, part := range tx.Payments() {

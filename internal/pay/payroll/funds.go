@@ -17,7 +17,7 @@ import (
 func (p *Run) AllowApprovals(ctx context.Context) error {
 	if key := p.job.Terms.Signer.Key; key != (chain.Address{}) {
 		var agreement chain.Agreement
-		err := p.timed(ctx, func(ctx context.Context) (err error) {
+		err := p.withTimeout(ctx, func(ctx context.Context) (err error) {
 			agreement, err = approval.ReadAgreement(ctx, p.nodes, &p.deals[0].order.Tx)
 			return err
 		})
@@ -42,7 +42,7 @@ func (p *Run) AllowApprovals(ctx context.Context) error {
 // out, because the balance may already include it.
 func (p *Run) checkFunds(ctx context.Context) error {
 	var account *api.Account
-	err := p.timed(ctx, func(ctx context.Context) (err error) {
+	err := p.withTimeout(ctx, func(ctx context.Context) (err error) {
 		account, err = p.nodes.Account(ctx, p.from, false)
 		return err
 	})
@@ -59,7 +59,7 @@ func (p *Run) checkFunds(ctx context.Context) error {
 			needs[part.Asset] += part.Amount // Plan has bounded the sums
 		}
 
-		err := p.timed(ctx, func(ctx context.Context) error {
+		err := p.withTimeout(ctx, func(ctx context.Context) error {
 			fee, err := p.job.Engine.Quote(ctx, deal.order, account)
 			if err != nil {
 				return err
@@ -73,7 +73,7 @@ func (p *Run) checkFunds(ctx context.Context) error {
 	}
 
 	for _, id := range slices.Sorted(maps.Keys(needs)) {
-		err := p.timed(ctx, func(ctx context.Context) error { return p.checkSum(ctx, id, needs[id]) })
+		err := p.withTimeout(ctx, func(ctx context.Context) error { return p.checkSum(ctx, id, needs[id]) })
 		if err != nil {
 			return err
 		}

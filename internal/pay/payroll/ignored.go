@@ -8,7 +8,7 @@ import (
 	"github.com/posnet/posnet/node/textfile"
 )
 
-// Words that make a column too important to ignore without being told to.
+// Words that make a column too important to ignore without --ignore-column.
 var (
 	assetWords  = strings.Fields("asset currency ccy token coin symbol mint währung devise moneda valuta")
 	senderWords = strings.Fields("from sender payer debtor source")
@@ -22,7 +22,7 @@ var (
 // checkMisspeltMemo keeps a typing error from paying without references.
 func (l *layout) checkMisspeltMemo() error {
 	for _, c := range l.columns {
-		if !c.named && l.column(roleMemo) == nil && slices.Contains(misspeltMemos, simplify(c.name)) {
+		if !c.setByFlag && l.column(roleMemo) == nil && slices.Contains(misspeltMemos, simplify(c.name)) {
 			remedy := l.audience.Choose(
 				fmt.Sprintf("give --column memo=%s or --ignore-column %s", c, c),
 				`rename it to "memo", or remove it`)
@@ -34,10 +34,10 @@ func (l *layout) checkMisspeltMemo() error {
 
 // checkIgnored refuses the values of ignored columns that may belong to the payment. It reports each column once.
 func (l *layout) checkIgnored(r record) []error {
-	var doubts []error
+	var errs []error
 	for i, value := range r.fields {
 		c := l.columns[i]
-		if value == "" || c.role != "" || c.named || c.doubted {
+		if value == "" || c.role != "" || c.setByFlag || c.reported {
 			continue
 		}
 		what, choice := l.resemblance(c.name, value)
@@ -45,17 +45,17 @@ func (l *layout) checkIgnored(r record) []error {
 			continue
 		}
 
-		c.doubted = true
+		c.reported = true
 		remedy := l.audience.Choose(fmt.Sprintf("give --ignore-column %s", c), "remove the column")
 		if choice != "" {
 			remedy = l.audience.Choose(
 				fmt.Sprintf("give --column %s=%s or --ignore-column %s", choice, c, c),
 				fmt.Sprintf("remove the column, or make it the only one for %q", choice))
 		}
-		doubts = append(doubts, fmt.Errorf("the column %s is not used, but %s looks like %s: %s",
+		errs = append(errs, fmt.Errorf("the column %s is not used, but %s looks like %s: %s",
 			c, textfile.Quote(value), what, remedy))
 	}
-	return doubts
+	return errs
 }
 
 // resemblance says what an ignored value looks like, if anything, and the role that its column could have. A flag that
@@ -73,9 +73,9 @@ func (l *layout) resemblance(name, value string) (what string, choice role) {
 		return "the sender", roleFrom
 	case has(lockupWords...):
 		return "a lockup, which a payment cannot have", ""
-	case has(amountWords...) && isNumber(strings.Trim(value, "-€$£ ")) && !l.column(roleAmount).named:
+	case has(amountWords...) && isNumber(strings.Trim(value, "-€$£ ")) && !l.column(roleAmount).setByFlag:
 		return "an amount", roleAmount
-	case !l.column(roleTo).named && address.MatchString(value):
+	case !l.column(roleTo).setByFlag && address.MatchString(value):
 		return "the sender or the recipient", roleTo
 	}
 	return "", ""

@@ -14,11 +14,11 @@ import (
 // native is what an empty token address means in the files of crypto wallets: the chain's own coin.
 const native = "native"
 
-// Options say how to read a file. The zero value reads one that needs no explanation.
+// Options say how to read a file. The zero value reads one whose columns are recognised by their names.
 type Options struct {
 	// IsKeyFile reports whether a recipient is a key file, or a name in an address book. It may be nil.
 	IsKeyFile func(written string) bool
-	// Audience reads the errors.
+	// Audience is where the errors are shown, which decides the remedies that they name.
 	Audience audience.Audience
 
 	columns map[role]string   // the name or number of the chosen column

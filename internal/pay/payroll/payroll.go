@@ -73,13 +73,13 @@ func Parse(content []byte, options Options) (*File, error) {
 			return nil, err
 		}
 		p.add(record)
-		if p.wrong.Full() {
+		if p.errs.Full() {
 			break
 		}
 	}
 
-	if len(p.wrong) > 0 {
-		return nil, p.wrong.Err()
+	if len(p.errs) > 0 {
+		return nil, p.errs.Err()
 	}
 	if len(p.rows) == 0 {
 		return nil, errors.New("the file has no payments")
@@ -93,7 +93,7 @@ type parser struct {
 	layout  *layout
 	rows    []Row
 	sums    sums
-	wrong   Errors
+	errs    Errors
 
 	zeroLines, totalLines          []int // skipped
 	bareTotalLines                 []int // totals without a label, below the last payment so far
@@ -102,7 +102,7 @@ type parser struct {
 
 func (p *parser) add(r record) {
 	if err := p.addRow(r); err != nil {
-		p.wrong.Add(r.line, err)
+		p.errs.Add(r.line, err)
 	}
 }
 
@@ -129,7 +129,7 @@ func (p *parser) addRow(r record) error {
 	p.sums.add(row)
 
 	for _, err := range p.layout.checkIgnored(r) {
-		p.wrong.Add(r.line, err)
+		p.errs.Add(r.line, err)
 	}
 	if row.Asset == "" && p.layout.standard && p.options.asset == "" {
 		return fmt.Errorf("%s; the asset %s", p.layout.expected(),

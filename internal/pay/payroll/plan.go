@@ -30,7 +30,7 @@ func Plan(ctx context.Context, job Job, rows []Row) (*Run, error) {
 }
 
 func (p *Run) divide(ctx context.Context, rows []Row) error {
-	var wrong Errors
+	var errs Errors
 	for chunk := range slices.Chunk(rows, chain.MaxParts) {
 		name := settlement.DealName(p.job.Name, len(p.deals))
 		deal := &Deal{Name: name, FirstLine: chunk[0].Line, LastLine: chunk[len(chunk)-1].Line, rows: chunk}
@@ -40,10 +40,10 @@ func (p *Run) divide(ctx context.Context, rows []Row) error {
 				return payer.Undecided(err)
 			}
 			if err != nil {
-				wrong.Add(row.Line, err)
+				errs.Add(row.Line, err)
 			}
-			if wrong.Full() {
-				return wrong.Err()
+			if errs.Full() {
+				return errs.Err()
 			}
 			deal.parts = append(deal.parts, part)
 		}
@@ -53,7 +53,7 @@ func (p *Run) divide(ctx context.Context, rows []Row) error {
 		deal.order = payer.Order{Name: name, Tx: tx, Route: payer.PayrollDeal, Terms: p.job.Terms}
 		p.deals = append(p.deals, deal)
 	}
-	return wrong.Err()
+	return errs.Err()
 }
 
 // addRow returns the payment of a row, and adds it to the totals.

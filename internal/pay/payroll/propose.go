@@ -24,7 +24,7 @@ func (p *Run) Propose(ctx context.Context) ([]*approval.File, error) {
 	for _, deal := range p.deals {
 		file, isNew, err := p.proposeDeal(ctx, deal, expiry)
 		if err != nil {
-			return nil, p.Stopped(fmt.Errorf("%s: %w", deal, err))
+			return nil, p.Classify(fmt.Errorf("%s: %w", deal, err))
 		}
 		if isNew {
 			expiry = payer.Expiry{Given: true, At: file.Tx.ValidUntil}
@@ -43,7 +43,7 @@ func (p *Run) proposeDeal(ctx context.Context, deal *Deal, expiry payer.Expiry) 
 	}
 
 	var result payer.Result
-	err := p.timed(ctx, func(ctx context.Context) error {
+	err := p.withTimeout(ctx, func(ctx context.Context) error {
 		result = p.job.Engine.Pay(ctx, order)
 		return result.Err
 	})

@@ -12,7 +12,7 @@ import (
 
 // row reads the fields of a record. Its recipient and asset may be empty.
 func (l *layout) row(r record) (Row, error) {
-	for l.open && len(l.columns) < len(r.fields) {
+	for l.allowsExtra && len(l.columns) < len(r.fields) {
 		l.addColumn("")
 	}
 	if err := l.checkFields(r); err != nil {
@@ -78,14 +78,14 @@ func (l *layout) mayBeSplit(r record) bool {
 // confirmsAmount reports whether a flag names the column after the amount, and a record has the expected width.
 func (l *layout) confirmsAmount(r record) bool {
 	next := l.column(roleAmount).number
-	return next < len(l.columns) && l.columns[next].named && r.width == l.width
+	return next < len(l.columns) && l.columns[next].setByFlag && r.width == l.width
 }
 
 // canShift reports whether a separator in an ignored field would move a value into a column that is used. Without a
 // header, the optional columns at the end make rows differ in width, so that this cannot be checked for the memo.
 func (l *layout) canShift() bool {
 	ignored := slices.IndexFunc(l.columns, func(c *column) bool { return c.role == "" })
-	isChecked := func(c *column) bool { return c.role != "" && (c.role != roleMemo || !l.open) }
+	isChecked := func(c *column) bool { return c.role != "" && (c.role != roleMemo || !l.allowsExtra) }
 	return ignored >= 0 && slices.ContainsFunc(l.columns[ignored:], isChecked)
 }
 

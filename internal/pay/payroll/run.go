@@ -89,7 +89,7 @@ func (p *Run) Check(ctx context.Context) error {
 	if paid := len(p.deals) - len(p.Unpaid()); paid > 0 {
 		p.paidAt = p.job.Engine.BlockTime(ctx, p.deals[paid-1].Height)
 	}
-	return p.Stopped(p.checkFunds(ctx))
+	return p.Classify(p.checkFunds(ctx))
 }
 
 // Record tells the outbox how long the payroll is, so that 'posnet tx resume' knows whether it is finished.
@@ -108,7 +108,7 @@ func (p *Run) Pay(ctx context.Context, paid func(*Deal)) error {
 	for _, deal := range p.Unpaid() {
 		order := deal.order
 		order.Wait = true
-		err := p.timed(ctx, func(ctx context.Context) error {
+		err := p.withTimeout(ctx, func(ctx context.Context) error {
 			result := p.job.Engine.Pay(ctx, order)
 			if result.Outcome == payer.Paid {
 				deal.record(result.Sent)
@@ -116,7 +116,7 @@ func (p *Run) Pay(ctx context.Context, paid func(*Deal)) error {
 			return result.Err
 		})
 		if err != nil {
-			return p.Stopped(fmt.Errorf("%s: %w", deal, err))
+			return p.Classify(fmt.Errorf("%s: %w", deal, err))
 		}
 		paid(deal)
 	}
@@ -138,16 +138,16 @@ func (d *Deal) record(final *payer.Sent) {
 	d.Earlier = final.Earlier
 }
 
-// timed runs one step within the job's time limit.
-func (p *Run) timed(ctx context.Context, step func(context.Context) error) error {
+// withTimeout runs one step within the job's time limit.
+func (p *Run) withTimeout(ctx context.Context, step func(context.Context) error) error {
 	limit := p.job.Timeout
 	ctx, cancel := context.WithTimeoutCause(ctx, limit, fmt.Errorf("no answer within --timeout %s", limit))
 	defer cancel()
 	return step(ctx)
 }
 
-// Stopped makes the outcome of an error unknown if rows may be paid. Any other would tell a script that nothing was.
-func (p *Run) Stopped(err error) error {
+// Classify makes the outcome of an error unknown if rows may be paid. Any other would tell a script that nothing was.
+func (p *Run) Classify(err error) error {
 	result := p.Result()
 	if err == nil || result.PaidRows == 0 && !p.deals[0].pending {
 		return err

@@ -73,7 +73,7 @@ func (p *parser) skipTotal(row Row, r record) error {
 	labelled := slices.ContainsFunc(r.fields, totalLabel.MatchString)
 	hasText := p.layout.hasValue(r, func(c *column, _ string) bool { return c.role != roleAsset && c.role != roleAmount })
 	switch {
-	case labelled && len(p.wrong) > 0: // the sums lack the wrong rows
+	case labelled && len(p.errs) > 0: // the sums lack the wrong rows
 	case labelled && p.sums.match(row, 1):
 	case labelled:
 		digits, _ := p.sums.all.amount.FloatPrec()
@@ -93,7 +93,7 @@ func (p *parser) skipTotal(row Row, r record) error {
 // refuseBareTotals is called for each payment, because a total without a label must be below all of them.
 func (p *parser) refuseBareTotals() {
 	for _, line := range p.bareTotalLines {
-		p.wrong.Add(line, errNoRecipient)
+		p.errs.Add(line, errNoRecipient)
 	}
 	p.bareTotalLines = nil
 }

@@ -8,7 +8,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/posnet/posnet/cmd/posnet/cli"
+	"github.com/posnet/posnet/internal/pay/addressbook"
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/httpapi/api"
 	"github.com/posnet/posnet/node/httpapi/client"
@@ -23,12 +23,12 @@ const (
 	poolPage       = 100 // transactions
 )
 
-// offlineNamed is how many offline validators a refusal names.
-const offlineNamed = 5
+// maxOfflineListed is how many offline validators a refusal names.
+const maxOfflineListed = 5
 
-// errNoQuorumHeard means that the node cannot tell which validators are online. Either it is cut off from some, or the
+// errTooFewOnline means that the node cannot tell which validators are online. Either it is cut off from some, or the
 // chain has halted, and then no transaction becomes final before they are back.
-var errNoQuorumHeard = errors.New("the node does not hear a quorum of the validators: " +
+var errTooFewOnline = errors.New("the node does not hear a quorum of the validators: " +
 	"ask another one with --node, or bring the validators online")
 
 // Guard checks transactions before they are sent.
@@ -108,7 +108,7 @@ func (g Guard) forecast(
 	halts = after.Halts(before)
 	keepsSoleMember := before.Online == 0 && len(before.Offline) == 1 && slices.Equal(before.Offline, after.Offline)
 	if !halts && !keepsSoleMember && after.Uncertain(before) && !staking.HearsQuorum(all) {
-		return after, false, errNoQuorumHeard
+		return after, false, errTooFewOnline
 	}
 	return after, halts, nil
 }
@@ -156,8 +156,8 @@ func (g Guard) pendingSetChanges(ctx context.Context, tx *chain.Tx) (changes []*
 
 func describeHalt(cause string, p staking.Presence) string {
 	var names []string
-	for _, address := range p.Offline[:min(offlineNamed, len(p.Offline))] {
-		names = append(names, cli.Short(address))
+	for _, address := range p.Offline[:min(maxOfflineListed, len(p.Offline))] {
+		names = append(names, addressbook.Short(address))
 	}
 	if more := len(p.Offline) - len(names); more > 0 {
 		names = append(names, fmt.Sprintf("and %d more", more))

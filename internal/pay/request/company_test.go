@@ -161,7 +161,7 @@ func (c *company) send(ctx context.Context, r *request.Request, want payer.Outco
 	got := payer.Paid
 	err := c.open(r).Send(ctx, payer.Terms{}, nil)
 	if err != nil {
-		got = c.engine.Judge(err, payer.Subject{}).Outcome
+		got = c.engine.Classify(err, payer.Subject{}).Outcome
 	}
 	if got != want {
 		c.t.Fatalf("sending %s: got %s (%v), want %s", r.Name(), got, err, want)

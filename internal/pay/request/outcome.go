@@ -63,7 +63,7 @@ func (o *Opened) Classify(err error) error {
 		return payer.AsUnknown(fmt.Errorf("%v; %d of %d rows are paid", err, o.PaidRows, o.Rows))
 	}
 
-	result := o.tracker.engine.Judge(err, payer.Subject{})
+	result := o.tracker.engine.Classify(err, payer.Subject{})
 	mayBePaid := slices.ContainsFunc(o.Deals, func(d Deal) bool { return d.Status == Pending || d.contested })
 	if mayBePaid && result.Outcome != payer.Unknown {
 		return payer.AsUnknown(fmt.Errorf("%v; a transaction with a ticket of this name may still become final", err))

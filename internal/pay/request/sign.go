@@ -112,7 +112,7 @@ func (s *Signing) sign(ctx context.Context, sign func(*payer.Proposal, context.C
 	o := s.opened
 	for _, p := range s.proposals {
 		if err := o.tracker.timed(ctx, func(ctx context.Context) error { return sign(p, ctx) }); err != nil {
-			return o.Classify(p.Judge(err))
+			return o.Classify(p.Classify(err))
 		}
 	}
 	o.update()

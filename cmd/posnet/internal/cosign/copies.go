@@ -47,7 +47,7 @@ func (v *View) Merge(copies []Copy, warn func(format string, args ...any)) error
 	}
 	for _, other := range copies {
 		if err := p.File.Merge(p.Agreement, other.file); err != nil {
-			return p.Judge(err)
+			return p.Classify(err)
 		}
 	}
 

@@ -25,10 +25,10 @@ func signersOf(file *approval.File) []chain.Signer {
 func (v *View) Create(ctx context.Context) error {
 	p := v.proposal
 	if err := p.SignAsAuthor(ctx); err != nil {
-		return p.Judge(err)
+		return p.Classify(err)
 	}
 	if err := durable.Create(v.Path, p.File.Marshal(), 0o666); err != nil {
-		return p.Judge(fmt.Errorf("--out: %w", err))
+		return p.Classify(fmt.Errorf("--out: %w", err))
 	}
 	v.update()
 	return nil
@@ -39,11 +39,11 @@ func (v *View) Approve(ctx context.Context) error {
 	p := v.proposal
 	before := signersOf(p.File)
 	if err := p.Approve(ctx); err != nil {
-		return p.Judge(err)
+		return p.Classify(err)
 	}
 	if len(v.unstored) > 0 || !slices.Equal(before, signersOf(p.File)) {
 		if err := rewriteFile(v.Path, p); err != nil {
-			return p.Judge(fmt.Errorf("nothing was sent: store the approval in %s: %w", v.Path, err))
+			return p.Classify(fmt.Errorf("nothing was sent: store the approval in %s: %w", v.Path, err))
 		}
 	}
 	v.unstored = nil

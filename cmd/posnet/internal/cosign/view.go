@@ -49,7 +49,7 @@ func Describe(
 ) (*View, error) {
 	described, err := review.Of(ctx, nodes, catalog, book, &p.File.Tx)
 	if err != nil {
-		return nil, p.Judge(err)
+		return nil, p.Classify(err)
 	}
 
 	view := &View{Path: path, Name: cmp.Or(p.Name(), p.Label()), Transaction: described, GenesisHash: p.File.Genesis, proposal: p}

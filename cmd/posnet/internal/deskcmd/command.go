@@ -14,7 +14,6 @@ import (
 
 	"github.com/posnet/posnet/cmd/posnet/cli"
 	"github.com/posnet/posnet/cmd/posnet/internal/keyfile"
-	"github.com/posnet/posnet/internal/pay/addressbook"
 	"github.com/posnet/posnet/internal/pay/statedir"
 	"github.com/posnet/posnet/internal/service/health"
 	"github.com/posnet/posnet/node/chain"
@@ -75,7 +74,7 @@ rely on it.`,
 	f.StringVar(&o.listen, "listen", "127.0.0.1:8060", "`host:port` of the pages and the JSON routes")
 	cli.PathVar(f, &o.dataDir, "data-dir", "", "`directory` of the requests and their signatures (default: desk in the state directory)")
 	cli.PathVar(f, &o.tokenFile, "token-file", "", "`file` with the tokens; required beyond loopback (default: tokens in --data-dir)")
-	o.addressBook = addressbook.AddFlag(f)
+	o.addressBook = cli.AddAddressBookFlag(f)
 	f.StringVar(&o.genesisHash, "genesis-hash", cli.DefaultGenesisHash(),
 		"`hash` of the chain; nodes of other chains are ignored (default: that of POSNET_CONNECTION_DIR, or of the first node)")
 	cli.PathVar(f, &o.certFile, "tls-cert-file", "", "PEM `file` with the certificate and its chain, to serve HTTPS")

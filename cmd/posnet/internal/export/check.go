@@ -19,7 +19,7 @@ func (s *session) checkDueAt() time.Time {
 
 func (s *session) checkIsDue() bool {
 	state := s.books.State()
-	isUnderWay := !state.Complete || state.IsInDoubt || state.PassCursor != ""
+	isUnderWay := !state.Complete || state.NeedsRecheck || state.PassCursor != ""
 	return isUnderWay || s.needsCheck || !time.Now().Before(s.checkDueAt())
 }
 
@@ -90,7 +90,7 @@ func (s *session) openings(ctx context.Context, span database.Span, balances, su
 	if state.Complete {
 		return nil, nil // a later difference is reported, and never booked
 	}
-	if state.OpenedLate() {
+	if state.BeginsAfterFirstBlock() {
 		return subtract(balances, sums), nil
 	}
 
@@ -114,7 +114,7 @@ func (s *session) finishCheck() {
 			"advice", "do not rely on them; restore a good dump, or export to another --schema: see "+database.RestoreGuide)
 		return
 	}
-	if state.OpenedLate() {
+	if state.BeginsAfterFirstBlock() {
 		s.log.Info("the books match the chain in their balances, but lack the entries before their first block",
 			"from", state.From, "height", state.Height)
 		return

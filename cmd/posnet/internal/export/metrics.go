@@ -134,7 +134,7 @@ func (m *metrics) setState(state database.State, checkDue time.Time) {
 
 func (m *metrics) setGauges(state database.State, checkDue time.Time) {
 	complete := 0.0
-	if state.Complete && !state.IsInDoubt {
+	if state.Complete && !state.NeedsRecheck {
 		complete = 1
 	}
 

@@ -31,7 +31,7 @@ func (s *session) open(ctx context.Context) error {
 
 	s.publishState()
 	s.log.Info("exporting", "database", s.target.Database, "schema", s.target.Schema, "cursor", s.books.State().Cursor)
-	if state := s.books.State(); state.OpenedLate() {
+	if state := s.books.State(); state.BeginsAfterFirstBlock() {
 		s.log.Warn("the books opened late, and lack the entries before their first block", "from", state.From,
 			"advice", "for those, export to another --schema: "+cli.AskForOldBlocks)
 	}
@@ -73,7 +73,7 @@ func (s *session) adopt(ctx context.Context) error {
 		return nil
 	}
 	s.log.Warn("the books were restored or rewritten, and count as incomplete until they are checked", "height", s.books.State().Height)
-	return s.books.WithdrawCheck(ctx)
+	return s.books.InvalidateCheck(ctx)
 }
 
 // create begins an export. It first asks the node, so that a wrong flag leaves nothing in the database.

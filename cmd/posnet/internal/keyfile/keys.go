@@ -107,7 +107,7 @@ looks the same. A public key may also stand in place of FILE. Every command that
 
 // ReadAddress accepts an address, or in its place a key file, a public key, or a name in the command's address book.
 func ReadAddress(cmd *cobra.Command, arg string) (chain.Address, error) {
-	book, err := addressbook.Of(cmd)
+	book, err := cli.AddressBook(cmd)
 	if err != nil {
 		return chain.Address{}, err
 	}

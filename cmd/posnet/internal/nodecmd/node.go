@@ -89,15 +89,15 @@ A flag overrides the environment, the environment the file. docs/nodes.md has th
 
 // Load completes the configuration of a node from flags, which are those of AddFlags, the environment, the settings file and the machine.
 func (s *Settings) Load(cmd *cobra.Command, flags *pflag.FlagSet, cfg *node.Config) error {
-	doubts, err := fillFlags(flags, s.config, os.LookupEnv)
+	duplicates, err := fillFlags(flags, s.config, os.LookupEnv)
 	if err != nil {
 		return err
 	}
 	if err := s.apply(cmd, cfg); err != nil {
 		return err
 	}
-	for _, doubt := range doubts {
-		cfg.Log.Logger.Warn("a setting is given twice", "setting", doubt)
+	for _, duplicate := range duplicates {
+		cfg.Log.Logger.Warn("a setting is given twice", "setting", duplicate)
 	}
 	setGCPercent()
 	LimitMemory(cmd.Context(), cfg.Log.Logger)

@@ -18,13 +18,13 @@ func envName(flag string) string {
 }
 
 // fillFlags sets flags that are not on the command line from the environment, and those that are not there either from a YAML
-// file. Every error names its source. doubts are lines of the file that a later one overrides.
-func fillFlags(flags *pflag.FlagSet, file string, getenv func(string) (string, bool)) (doubts []string, err error) {
+// file. Every error names its source. duplicates describe the lines of the file that a later one overrides.
+func fillFlags(flags *pflag.FlagSet, file string, getenv func(string) (string, bool)) (duplicates []string, err error) {
 	file, err = settingsFile(flags, file, getenv)
 	if err != nil {
 		return nil, err
 	}
-	settings, doubts, err := readSettings(flags, file)
+	settings, duplicates, err := readSettings(flags, file)
 	if err != nil {
 		return nil, err
 	}
@@ -43,7 +43,7 @@ func fillFlags(flags *pflag.FlagSet, file string, getenv func(string) (string, b
 		}
 		err = fillFlag(flags, f, values)
 	})
-	return doubts, err
+	return duplicates, err
 }
 
 // settingsFile returns the path of the settings file: the one that is given, else that of the environment.
@@ -64,9 +64,9 @@ func settingsFile(flags *pflag.FlagSet, given string, getenv func(string) (strin
 // sourcedValue is a value for a flag, with the place where it was given.
 type sourcedValue struct{ text, source string }
 
-// guards are the flags that may be empty, but not in place of a value from another source: the node would lose a check, a
+// protectedFlags may be empty, but not in place of a value from another source: the node would lose a check, a
 // limit or a key that it was configured with.
-var guards = []string{"genesis", "invitation", "key-file", "ceremony-secret-file", "disk-size", "api-token-file"}
+var protectedFlags = []string{"genesis", "invitation", "key-file", "ceremony-secret-file", "disk-size", "api-token-file"}
 
 // fillFlag sets a flag to the first of the values, unless it is on the command line.
 func fillFlag(flags *pflag.FlagSet, f *pflag.Flag, values []sourcedValue) error {
@@ -78,7 +78,7 @@ func fillFlag(flags *pflag.FlagSet, f *pflag.Flag, values []sourcedValue) error 
 		}
 	}
 
-	if f.Value.String() != "" || !slices.Contains(guards, f.Name) {
+	if f.Value.String() != "" || !slices.Contains(protectedFlags, f.Name) {
 		return nil
 	}
 	for _, hidden := range values {

@@ -33,7 +33,7 @@ func (s givenSetting) place(file string) string {
 }
 
 // readSettings returns the settings of a file by the flags that they name. An unknown name is an error.
-func readSettings(flags *pflag.FlagSet, file string) (settings map[*pflag.Flag]givenSetting, doubts []string, err error) {
+func readSettings(flags *pflag.FlagSet, file string) (settings map[*pflag.Flag]givenSetting, duplicates []string, err error) {
 	if file == "" {
 		return nil, nil, nil
 	}
@@ -52,7 +52,7 @@ func readSettings(flags *pflag.FlagSet, file string) (settings map[*pflag.Flag]g
 				file, s.line, textfile.Quote(s.key))
 		}
 		if last, twice := settings[flag]; twice {
-			doubts = append(doubts, fmt.Sprintf("%s: line %d sets %s again, and line %d is ignored", file, last.line, last.key, s.line))
+			duplicates = append(duplicates, fmt.Sprintf("%s: line %d sets %s again, and line %d is ignored", file, last.line, last.key, s.line))
 			continue
 		}
 
@@ -61,7 +61,7 @@ func readSettings(flags *pflag.FlagSet, file string) (settings map[*pflag.Flag]g
 		}
 		settings[flag] = s
 	}
-	return settings, doubts, nil
+	return settings, duplicates, nil
 }
 
 // readEntries returns the keys and values of a settings file, in turn.
@@ -72,7 +72,7 @@ func readEntries(file string) ([]*yaml.Node, error) {
 	}
 
 	const advice = "write one setting a line, as in api-port: 8050"
-	documents, err := yamlfile.Documents(plainBlanks(text), maxSettingsMarks)
+	documents, err := yamlfile.Documents(replaceNoBreakSpaces(text), maxSettingsMarks)
 	switch {
 	case err != nil:
 		return nil, fmt.Errorf("%s, %w: %s", file, err, advice)
@@ -128,8 +128,8 @@ func flagValue(flag *pflag.Flag, v *yaml.Node) (string, error) {
 // separators are where YAML requires a space: at the ends of a line, and after a colon or a comma.
 var separators = regexp.MustCompile(`(?m)^[ \x{a0}]+|[:,][ \x{a0}]+|[ \x{a0}]+$`)
 
-// plainBlanks replaces the no-break spaces there, which text copied from a web page may have, by spaces.
-func plainBlanks(text []byte) []byte {
+// replaceNoBreakSpaces replaces the no-break spaces there, which text copied from a web page may have, by spaces.
+func replaceNoBreakSpaces(text []byte) []byte {
 	noBreak := []byte("\u00a0")
 	if !bytes.Contains(text, noBreak) {
 		return text

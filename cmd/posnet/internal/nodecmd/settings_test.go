@@ -116,11 +116,11 @@ func TestASettingCountsByWhateverNameItPasses(t *testing.T) {
 			t.Fatal(err)
 		}
 		cmd := cli.Complete(NewCommand())
-		doubts, err := fillFlags(cmd.Flags(), file, func(string) (string, bool) { return "", false })
-		value, doubt, _ := strings.Cut(want, ", ")
+		duplicates, err := fillFlags(cmd.Flags(), file, func(string) (string, bool) { return "", false })
+		value, duplicate, _ := strings.Cut(want, ", ")
 		name, value, _ := strings.Cut(value, " ")
-		if got := cmd.Flags().Lookup(name).Value.String(); err != nil || got != value || !strings.Contains(strings.Join(doubts, ""), doubt) || (doubt == "") != (doubts == nil) {
-			t.Errorf("%q: --%s is %q with doubts %q (%v), want %q", text, name, got, doubts, err, want)
+		if got := cmd.Flags().Lookup(name).Value.String(); err != nil || got != value || !strings.Contains(strings.Join(duplicates, ""), duplicate) || (duplicate == "") != (duplicates == nil) {
+			t.Errorf("%q: --%s is %q with duplicates %q (%v), want %q", text, name, got, duplicates, err, want)
 		}
 	}
 }

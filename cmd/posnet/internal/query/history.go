@@ -72,7 +72,7 @@ func (h *history) run(cmd *cobra.Command, args []string) error {
 	if err != nil {
 		return err
 	}
-	h.book, err = addressbook.Of(cmd)
+	h.book, err = cli.AddressBook(cmd)
 	if err != nil {
 		return err
 	}
@@ -226,7 +226,7 @@ func readHistory(ctx context.Context, c *client.Client, addr chain.Address, q ur
 	if !oldest || q.Has("direction") {
 		return out, nil
 	}
-	s, err := changes.Read(ctx, c, changes.Request{Account: addr, Most: shortHistory})
+	s, err := changes.Read(ctx, c, changes.Request{Account: addr, MaxChanges: shortHistory})
 	if errors.Is(err, changes.ErrTooLong) {
 		return out, nil
 	}

@@ -14,7 +14,6 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/posnet/posnet/cmd/posnet/cli"
-	"github.com/posnet/posnet/internal/pay/addressbook"
 	"github.com/posnet/posnet/node/httpapi/api"
 	"github.com/posnet/posnet/node/httpapi/client"
 )
@@ -34,7 +33,7 @@ func NewCommand(more ...func(*cli.Remote) *cobra.Command) *cobra.Command {
 
 	ofAccounts := []*cobra.Command{queryBalances(r), queryStatement(r), queryHistory(r), queryAccount(r), queryStake(r)}
 	for _, c := range ofAccounts {
-		addressbook.AddFlag(c.Flags())
+		cli.AddAddressBookFlag(c.Flags())
 	}
 	var ofPayments []*cobra.Command
 	for _, newCommand := range more {

@@ -65,7 +65,7 @@ func (f *statementFlags) run(cmd *cobra.Command, args []string) error {
 	if err != nil {
 		return err
 	}
-	book, err := addressbook.Of(cmd)
+	book, err := cli.AddressBook(cmd)
 	if err != nil {
 		return err
 	}

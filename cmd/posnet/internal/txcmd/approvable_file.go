@@ -67,10 +67,10 @@ func (f *approvableFile) conclude(ctx context.Context) error {
 	if f.session.remote.Output == "json" && f.view.Status == payer.StatusComplete {
 		return exit(result) // it was not accepted, and the error is the answer
 	}
-	return answered(f.render(cosign.ShowState), result)
+	return exitAfterOutput(f.render(cosign.ShowState), result)
 }
 
-func (f *approvableFile) classify(err error) error { return f.proposal.Judge(err) }
+func (f *approvableFile) classify(err error) error { return f.proposal.Classify(err) }
 
 func (f *approvableFile) render(show func(io.Writer, *cosign.View)) error {
 	return cli.Render(f.session.cmd.OutOrStdout(), f.session.remote.Output, f.view, show)

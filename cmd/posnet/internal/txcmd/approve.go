@@ -71,8 +71,8 @@ func approveArguments(cmd *cobra.Command, s *txFlags, args []string, yes bool) e
 	}
 
 	box := payer.Outbox{Dir: s.outbox, Required: s.once != ""}
-	about := payer.Named(s.once).Elsewhere(true)
-	return connect(cmd, s.Remote, box, about, func(ctx context.Context, out *session) error {
+	subject := payer.Named(s.once).MaybePaidElsewhere(true)
+	return connect(cmd, s.Remote, box, subject, func(ctx context.Context, out *session) error {
 		if err := what.open(ctx, out, opening{terms: out.terms(s, signer), name: s.once, approves: true}); err != nil {
 			return err
 		}
@@ -100,7 +100,7 @@ func (a approver) approve(ctx context.Context, what approvable) error {
 		return what.classify(err)
 	}
 
-	ctx, cancel := a.restart() // the time that a person took to read does not count
+	ctx, cancel := a.stepContext() // the time that a person took to read does not count
 	defer cancel()
 	if err := what.approve(ctx); err != nil {
 		return err

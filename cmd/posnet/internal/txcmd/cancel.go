@@ -63,14 +63,14 @@ func cancelPayment(cmd *cobra.Command, s *txFlags, label string) error {
 	target := payer.Target{Label: label, AnyName: s.ticket, OwnOnly: s.account != ""}
 	place, err := s.readTarget(cmd, &target)
 	if err != nil {
-		return exit(payer.Outbox{Dir: s.outbox}.Judge(err, payer.Subject{}))
+		return exit(payer.Outbox{Dir: s.outbox}.Classify(err, payer.Subject{}))
 	}
 
-	about := target.Subject(payer.Terms{ProposeAs: s.proposeAs()})
+	subject := target.Subject(payer.Terms{ProposeAs: s.proposeAs()})
 	if place != nil {
-		about = about.Elsewhere(true)
+		subject = subject.MaybePaidElsewhere(true)
 	}
-	return connect(cmd, s.Remote, payer.Outbox{Dir: s.outbox}, about, func(ctx context.Context, out *session) error {
+	return connect(cmd, s.Remote, payer.Outbox{Dir: s.outbox}, subject, func(ctx context.Context, out *session) error {
 		if place != nil {
 			return out.cancelRequest(s, place, out.terms(s, by))
 		}

@@ -18,8 +18,8 @@ import (
 	"github.com/posnet/posnet/node/httpapi/client"
 )
 
-// voteFor is how long a vote counts.
-const voteFor = 7 * 24 * time.Hour
+// voteLifetime is how long a vote counts.
+const voteLifetime = 7 * 24 * time.Hour
 
 func decideCommand(s *txFlags) *cobra.Command {
 	var bar, admit, vote string
@@ -45,7 +45,7 @@ with --vote.`,
 			if ways != 1 {
 				return errors.New("choose what to decide, one thing at a time: parameters as NAME=VALUE, --bar or --admit with a validator, or --vote with the id of what is voted on")
 			}
-			if err := onceEach(changes); err != nil {
+			if err := refuseRepeatedParams(changes); err != nil {
 				return err
 			}
 			signer, err := s.signer(cmd)
@@ -72,13 +72,13 @@ with --vote.`,
 					return err
 				}
 				if !hasExpiry {
-					tx.ValidUntil = client.Until(a, voteFor)
+					tx.ValidUntil = client.Until(a, voteLifetime)
 				}
 				rules, err := s.client.Rules(ctx)
 				switch {
 				case err != nil:
 				case tx.Payload != nil:
-					err = barredAlready(ctx, s, tx, bar != "")
+					err = refuseDecided(ctx, s, tx, bar != "")
 				case vote != "":
 					err = voteForSame(rules, vote, tx)
 				default:
@@ -120,10 +120,10 @@ func changeParams(present chain.Params, changes []string) ([]byte, error) {
 	return chain.ParamsPayload(&present, &becomes), nil
 }
 
-// barredAlready refuses a decision on a validator that has been made.
-func barredAlready(ctx context.Context, s *session, tx *chain.Tx, wanted bool) error {
-	about, err := s.client.StakeOf(ctx, tx.To)
-	if err != nil || about.Own == nil || about.Own.Barred != wanted { // the chain reports other errors
+// refuseDecided refuses a decision on a validator that has been made.
+func refuseDecided(ctx context.Context, s *session, tx *chain.Tx, wanted bool) error {
+	subject, err := s.client.StakeOf(ctx, tx.To)
+	if err != nil || subject.Own == nil || subject.Own.Barred != wanted { // the chain reports other errors
 		return err
 	}
 	if wanted {
@@ -132,8 +132,8 @@ func barredAlready(ctx context.Context, s *session, tx *chain.Tx, wanted bool) e
 	return fmt.Errorf("%s is not barred from the validator set: there is nothing to decide", tx.To)
 }
 
-// onceEach refuses a parameter that is given two values.
-func onceEach(changes []string) error {
+// refuseRepeatedParams refuses a parameter that is given two values.
+func refuseRepeatedParams(changes []string) error {
 	seen := map[string]bool{}
 	for _, c := range changes {
 		name, _, _ := strings.Cut(c, "=")

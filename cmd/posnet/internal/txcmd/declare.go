@@ -79,13 +79,13 @@ func (s *txFlags) named(cmd *cobra.Command) *cobra.Command {
 		if err == nil {
 			return nil
 		}
-		return exit(s.judge(cmd, err))
+		return exit(s.classify(cmd, err))
 	}
 	return cmd
 }
 
-// judge gives an error its outcome, which is unknown if any name that --once was given may have been paid.
-func (s *txFlags) judge(cmd *cobra.Command, err error) payer.Result {
+// classify attaches an outcome to an error. That is unknown if any name that --once was given may have been paid.
+func (s *txFlags) classify(cmd *cobra.Command, err error) payer.Result {
 	var names []string
 	for _, name := range flagvalue.Given(cmd.Flag("once")) {
 		names = append(names, name)
@@ -94,11 +94,11 @@ func (s *txFlags) judge(cmd *cobra.Command, err error) payer.Result {
 
 	box := payer.Outbox{Dir: s.outbox}
 	for _, name := range names {
-		if result := box.Judge(err, payer.Named(name)); result.Outcome == payer.Unknown {
+		if result := box.Classify(err, payer.Named(name)); result.Outcome == payer.Unknown {
 			return result
 		}
 	}
-	return box.Judge(err, payer.Named(s.once))
+	return box.Classify(err, payer.Named(s.once))
 }
 
 // checkName checks the value of --once.

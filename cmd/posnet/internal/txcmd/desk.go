@@ -82,7 +82,7 @@ func listWaiting(cmd *cobra.Command, s *txFlags) error {
 	if err != nil {
 		return err
 	}
-	book, err := addressbook.Of(cmd)
+	book, err := cli.AddressBook(cmd)
 	if err != nil {
 		return err
 	}

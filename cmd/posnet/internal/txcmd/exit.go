@@ -28,8 +28,8 @@ func exit(r payer.Result) error {
 	return &cli.ExitError{Code: exitCode(r), Err: r.Err}
 }
 
-// answered is [exit] for a result that the command has shown. writeErr is the error of showing it.
-func answered(writeErr error, r payer.Result) error {
+// exitAfterOutput is [exit] for a result that the command has shown. writeErr is the error of showing it.
+func exitAfterOutput(writeErr error, r payer.Result) error {
 	if r.Err == nil {
 		return writeErr
 	}

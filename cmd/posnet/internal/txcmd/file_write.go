@@ -34,7 +34,7 @@ func (s *session) writeFile(ctx context.Context, p *payer.Proposal, path string)
 	return cli.Render(s.cmd.OutOrStdout(), s.remote.Output, view, cosign.Show)
 }
 
-// warnOfFunds warns if the signer's account cannot give now what a file asks of it. Often --for was forgotten.
+// warnOfFunds warns if the signer's account cannot pay its part of a file now. Often --for was forgotten.
 func warnOfFunds(ctx context.Context, s *session, account chain.Address, tx *chain.Tx) {
 	for _, warning := range requests.FundsWarnings(ctx, s.client, s.assets, account, tx.Payments()) {
 		cli.Warn(s.cmd, warning)

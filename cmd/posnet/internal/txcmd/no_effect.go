@@ -44,9 +44,9 @@ func warnOfApproveFlags(cmd *cobra.Command, tx *chain.Tx, by *signer) {
 		warnNoEffect(cmd, "for", "without a key")
 	}
 
-	gives := func(p chain.Part) bool { return p.From == by.account }
-	givesForAnother := by != nil && by.account != tx.From && slices.ContainsFunc(tx.Payments(), gives)
-	if !givesForAnother {
+	pays := func(p chain.Part) bool { return p.From == by.account }
+	paysInOthersDeal := by != nil && by.account != tx.From && slices.ContainsFunc(tx.Payments(), pays)
+	if !paysInOthersDeal {
 		warnNoEffect(cmd, "valid-until", "unless you give in a deal of another account: the file's expiry cannot change")
 	}
 

@@ -75,9 +75,9 @@ Exit codes:
 		}
 
 		return s.connectFor(cmd, &order, func(ctx context.Context, out *session) error {
-			n := &notariser{session: out, flags: s, key: key, order: order, about: order.Subject()}
+			n := &notariser{session: out, flags: s, key: key, order: order, subject: order.Subject()}
 			if err := n.notarise(ctx, hash, args[0], proofFile); err != nil {
-				return exit(out.engine.Judge(err, n.about))
+				return exit(out.engine.Classify(err, n.subject))
 			}
 			return nil
 		})
@@ -88,10 +88,10 @@ Exit codes:
 // notariser is one run of 'posnet notarise'.
 type notariser struct {
 	*session
-	flags *txFlags
-	key   func() (*signer, error)
-	order payer.Order   // without its transaction and terms
-	about payer.Subject // what an earlier run may have paid
+	flags   *txFlags
+	key     func() (*signer, error)
+	order   payer.Order   // without its transaction and terms
+	subject payer.Subject // what an earlier run may have paid
 }
 
 // notarised is what the command shows.
@@ -104,7 +104,7 @@ type notarised struct {
 	Older bool `json:"older,omitempty"`
 }
 
-// notarise goes from wherever it stopped to a proof in a file.
+// notarise writes the proof to a file. It continues an earlier command that was interrupted.
 func (s *notariser) notarise(ctx context.Context, file chain.Hash, name, to string) error {
 	fact, err := s.readProof(ctx, to, file)
 	older := true
@@ -147,7 +147,7 @@ func (s *notariser) obtainProof(
 		return nil, false, err
 	}
 
-	if !s.engine.MayHaveHappened(s.about) { // otherwise makeProof finishes what an earlier command began
+	if !s.engine.MayHaveHappened(s.subject) { // otherwise makeProof finishes what an earlier command began
 		if p, fact := s.olderProof(ctx, file, signer.address); p != nil {
 			return fact, true, verifycmd.Write(to, p)
 		}
@@ -177,7 +177,7 @@ func (s *notariser) makeProof(ctx context.Context, file chain.Hash, to string, s
 			return nil, err
 		}
 		if chain.IsTicket(sent.Nonce) {
-			s.about = s.about.Elsewhere(false) // a node has reported the ticket
+			s.subject = s.subject.MaybePaidElsewhere(false) // a node has reported the ticket
 		}
 		id := sent.ID
 		p, err := s.proof(ctx, id)
@@ -185,7 +185,7 @@ func (s *notariser) makeProof(ctx context.Context, file chain.Hash, to string, s
 		case code == api.CodeTxNotFound && s.blockRemoved(ctx, sent.Height):
 			result.ReleaseName()
 			return nil, fmt.Errorf("the hash is on the chain, in transaction %s, and no node has a proof any more: %w; run this again to notarise the file once more, without --ticket", id, err)
-		case code == api.CodePruned || code == api.CodeNotFound: // older releases give no proofs
+		case code == api.CodePruned || code == api.CodeNotFound: // older releases serve no proofs
 			return nil, payer.AsUnknown(fmt.Errorf("the hash is on the chain, and this node cannot prove it: %w; run this again with another --node, which costs nothing more", err))
 		case err != nil:
 			return nil, payer.AsUnknown(fmt.Errorf("the hash is on the chain, and its proof was not received: %w; run this again", err))
@@ -206,7 +206,7 @@ func (s *notariser) makeProof(ctx context.Context, file chain.Hash, to string, s
 	}
 }
 
-// blockRemoved reports whether the nodes had a block, and have made room since.
+// blockRemoved reports whether the nodes have pruned a block.
 func (s *notariser) blockRemoved(ctx context.Context, height uint64) bool {
 	_, err := s.client.Block(ctx, strconv.FormatUint(height, 10))
 	return client.Code(err) == api.CodePruned
@@ -215,7 +215,7 @@ func (s *notariser) blockRemoved(ctx context.Context, height uint64) bool {
 // proof asks again for some seconds where the node does not know the transaction: another one, behind the same address or named too, may have
 // the newest block earlier.
 func (s *notariser) proof(ctx context.Context, id chain.Hash) (p *notary.Proof, err error) {
-	known, cancel := context.WithTimeout(ctx, sideRequest)
+	known, cancel := context.WithTimeout(ctx, optionalRequestTimeout)
 	defer cancel()
 	_ = cli.WaitFor(known, func() error {
 		p, err = s.client.Proof(ctx, id)

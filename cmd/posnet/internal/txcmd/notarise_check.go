@@ -36,7 +36,7 @@ func (s *notariser) checkProof(ctx context.Context, p *notary.Proof, file chain.
 // recoveriesFor returns the recoveries of the node, or nil. They also show that an older proof is of an abandoned
 // branch, but a proof that names none can be checked without them.
 func (s *notariser) recoveriesFor(ctx context.Context, p *notary.Proof) (*recovery.List, error) {
-	ctx, cancel := context.WithTimeout(ctx, sideRequest)
+	ctx, cancel := context.WithTimeout(ctx, optionalRequestTimeout)
 	defer cancel()
 
 	list, err := genesis.NodeRecoveries(ctx, s.client)

@@ -19,7 +19,7 @@ const (
 // olderProof returns the proof of an earlier notarisation of a file by this account, or nil. It warns of one that no node can
 // prove.
 func (s *notariser) olderProof(ctx context.Context, file chain.Hash, by chain.Address) (*notary.Proof, *notary.Fact) {
-	ctx, cancel := context.WithTimeout(ctx, min(sideRequest, s.remote.Timeout/3))
+	ctx, cancel := context.WithTimeout(ctx, min(optionalRequestTimeout, s.remote.Timeout/3))
 	defer cancel()
 
 	older := s.findNotarisation(ctx, file, by)

@@ -20,7 +20,7 @@ func (s *session) show(r payer.Result) error {
 	if r.Sent == nil {
 		return exit(r)
 	}
-	return answered(cli.Render(s.cmd.OutOrStdout(), s.remote.Output, s.withEffect(r.Sent), showSent), r)
+	return exitAfterOutput(cli.Render(s.cmd.OutOrStdout(), s.remote.Output, s.withEffect(r.Sent), showSent), r)
 }
 
 // shown is an outcome with the payload of a kind of protocol version 3.
@@ -32,7 +32,7 @@ type shown struct {
 
 // withEffect has a time limit of its own, since the transaction may have used up that of the command.
 func (s *session) withEffect(sent *cli.Sent) shown {
-	ctx, cancel := context.WithTimeout(s.cmd.Context(), min(sideRequest, s.remote.Timeout))
+	ctx, cancel := context.WithTimeout(s.cmd.Context(), min(optionalRequestTimeout, s.remote.Timeout))
 	defer cancel()
 	if sent.Earlier {
 		sent.Time = s.engine.BlockTime(ctx, sent.Height)
@@ -89,9 +89,10 @@ func showSent(w io.Writer, o shown) {
 	cli.Row(w, "fee", cli.POS(o.Fee))
 }
 
-// surviveLostOutput keeps a command that may have paid from failing because its answer cannot be written: the exit code is its
-// outcome, and a script that reads a full disk as a refusal pays again. A closed pipe is no failure: its reader has finished.
-func (s *session) surviveLostOutput() {
+// ignoreOutputErrors keeps a command that may have paid from failing because its answer cannot be written: the exit
+// code is its outcome, and a script that reads a full disk as a refusal pays again. A closed pipe is no failure: its
+// reader has finished.
+func (s *session) ignoreOutputErrors() {
 	signal.Ignore(syscall.SIGPIPE)
 	s.cmd.SetOut(&lossyWriter{to: s.cmd.OutOrStdout(), warn: s.warn})
 }

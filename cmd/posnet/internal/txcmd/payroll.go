@@ -78,7 +78,7 @@ func payFile(cmd *cobra.Command, s *txFlags, file *payrollFlags) error {
 		case file.dryRun || len(unpaid) == 0:
 			return showPayroll(out, run)
 		case s.out != "":
-			return run.Stopped(proposeDeal(out, unpaid[0]))
+			return run.Classify(proposeDeal(out, unpaid[0]))
 		}
 		return payDeals(out, run)
 	})
@@ -88,7 +88,7 @@ func payFile(cmd *cobra.Command, s *txFlags, file *payrollFlags) error {
 func proposeRun(s *session, flags *txFlags, run *payroll.Run, terms payer.Terms) error {
 	made, err := requests.ProposeRun(s.cmd.Context(), run)
 	if err != nil {
-		return s.judgeProposal(flags, terms.Signer.Account, flags.once, err)
+		return s.classifyProposal(flags, terms.Signer.Account, flags.once, err)
 	}
 	run.Record()
 	return s.publish(flags, made, nil, terms)
@@ -96,7 +96,7 @@ func proposeRun(s *session, flags *txFlags, run *payroll.Run, terms payer.Terms)
 
 func proposeDeal(s *session, deal *payroll.Deal) error {
 	fmt.Fprintf(s.cmd.ErrOrStderr(), "posnet: writing %s; repeat this command when it is final\n", deal)
-	ctx, cancel := s.restart()
+	ctx, cancel := s.stepContext()
 	defer cancel()
 	return s.propose(ctx, deal.Order())
 }

@@ -73,7 +73,7 @@ func (p *payrollFlags) options(book *addressbook.Book) (payroll.Options, error) 
 
 // read returns the rows of the file, and says on standard error how it was read.
 func (p *payrollFlags) read(cmd *cobra.Command) ([]payroll.Row, error) {
-	book, err := addressbook.Of(cmd)
+	book, err := cli.AddressBook(cmd)
 	if err != nil {
 		return nil, err
 	}

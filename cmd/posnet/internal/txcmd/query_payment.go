@@ -10,7 +10,6 @@ import (
 	"github.com/posnet/posnet/cmd/posnet/cli"
 	"github.com/posnet/posnet/cmd/posnet/internal/cosign"
 	"github.com/posnet/posnet/cmd/posnet/internal/keyfile"
-	"github.com/posnet/posnet/internal/pay/addressbook"
 	"github.com/posnet/posnet/internal/pay/payer"
 	"github.com/posnet/posnet/internal/pay/review"
 	"github.com/posnet/posnet/node/chain"
@@ -49,7 +48,7 @@ The exit code is 0 whatever the status is.`,
 		},
 	}
 	s.addOutboxFlag(cmd.Flags(), "`directory` of the outbox to read (default: that of 'posnet tx')")
-	addressbook.AddFlag(cmd.Flags())
+	cli.AddAddressBookFlag(cmd.Flags())
 	return cmd
 }
 
@@ -62,12 +61,12 @@ type nameView struct {
 }
 
 func (s *session) queryPayment(ctx context.Context, account chain.Address, name string) error {
-	standing, err := s.engine.Lookup(ctx, account, name)
+	status, err := s.engine.Lookup(ctx, account, name)
 	if err != nil {
 		return err
 	}
 
-	view := nameView{Report: standing.Report()}
+	view := nameView{Report: status.Report()}
 	view.Time = s.engine.BlockTime(ctx, view.Height)
 	if view.Tx != nil && view.Payroll == nil {
 		if view.Transaction, err = review.Of(ctx, s.client, s.assets, s.book, view.Tx); err != nil {

@@ -45,7 +45,7 @@ func TestARefusalIsNotStoredForAPaymentThatAnotherCommandHasSent(t *testing.T) {
 	remote := []string{"--key-file", faucet, "--outbox", t.TempDir(), "--node"}
 	pay := slices.Concat([]string{"tx", "transfer", solo.Spare.String(), "5", "--once", "a"}, remote)
 
-	// The second command starts while the first one waits for its refusal, and never hears that it was accepted.
+	// The second command starts while the first one waits for its refusal, and never learns that it was accepted.
 	started, accepted := make(chan struct{}), make(chan struct{})
 	start, accept := sync.OnceFunc(func() { close(started) }), sync.OnceFunc(func() { close(accepted) })
 	lossy := gateway(t, node, func(w http.ResponseWriter, r *http.Request, pass http.Handler) {

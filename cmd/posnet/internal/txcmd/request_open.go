@@ -57,7 +57,7 @@ func (s *session) openRequest(place *cosign.Place) (*openRequest, error) {
 func (r *openRequest) view() *cosign.RequestView { return r.place.View(r.description) }
 
 func (r *openRequest) store() error {
-	ctx, cancel := r.session.restart()
+	ctx, cancel := r.session.stepContext()
 	defer cancel()
 	return r.place.Store(ctx, r.Opened)
 }
@@ -87,7 +87,7 @@ func (r *openRequest) finish(terms payer.Terms, sends bool, show func(io.Writer,
 	if err == nil {
 		return writeErr
 	}
-	return answered(writeErr, r.session.engine.Judge(err, payer.Subject{}))
+	return exitAfterOutput(writeErr, r.session.engine.Classify(err, payer.Subject{}))
 }
 
 func (r *openRequest) render(show func(io.Writer, *cosign.RequestView)) error {

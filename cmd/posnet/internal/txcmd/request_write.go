@@ -17,18 +17,18 @@ func (s *session) proposeAtDesk(ctx context.Context, flags *txFlags, order payer
 	order.Terms = warningOnce(order.Terms)
 	r, err := requests.Propose(ctx, s.engine, order)
 	if err != nil {
-		return s.judgeProposal(flags, order.Tx.From, order.Name, err)
+		return s.classifyProposal(flags, order.Tx.From, order.Name, err)
 	}
 	return s.publish(flags, r, nil, order.Terms)
 }
 
-// judgeProposal is [cosign.ClassifyWaiting] for the error of a proposal with --desk.
-func (s *session) judgeProposal(flags *txFlags, sender chain.Address, name string, err error) error {
+// classifyProposal is [cosign.ClassifyWaiting] for the error of a proposal with --desk.
+func (s *session) classifyProposal(flags *txFlags, sender chain.Address, name string, err error) error {
 	desk, unusable := deskAt(flags.desk) // also without --desk
-	if unusable != nil || s.engine.Judge(err, payer.Subject{}).Outcome != payer.Refused {
+	if unusable != nil || s.engine.Classify(err, payer.Subject{}).Outcome != payer.Refused {
 		return err
 	}
-	ctx, cancel := s.restart()
+	ctx, cancel := s.stepContext()
 	defer cancel()
 	return cosign.ClassifyWaiting(ctx, desk, sender, name, err)
 }
@@ -38,7 +38,7 @@ func (s *session) judgeProposal(flags *txFlags, sender chain.Address, name strin
 func (s *session) publish(flags *txFlags, made *requests.Request, desk *deskapi.Client, terms payer.Terms) error {
 	place, err := s.placeFor(flags, made, desk)
 	if err != nil {
-		return s.judgeProposal(flags, made.Sender(), made.Name(), err)
+		return s.classifyProposal(flags, made.Sender(), made.Name(), err)
 	}
 	r, err := s.openRequest(place)
 	if err != nil {
@@ -73,7 +73,7 @@ func (s *session) placeFor(flags *txFlags, made *requests.Request, desk *deskapi
 	if err != nil {
 		return nil, err
 	}
-	ctx, cancel := s.restart()
+	ctx, cancel := s.stepContext()
 	defer cancel()
 	return cosign.NewAtDesk(ctx, desk, opened)
 }

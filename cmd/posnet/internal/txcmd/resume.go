@@ -29,7 +29,7 @@ With the payer's key, a fee that is below the network's minimum or below --fee i
 		Args:    cobra.ArbitraryArgs,
 		RunE: func(cmd *cobra.Command, labels []string) error {
 			if err := checkName(cmd, s.once); err != nil {
-				return exit(payer.Outbox{Dir: s.outbox}.Judge(err, payer.Called(labels...)))
+				return exit(payer.Outbox{Dir: s.outbox}.Classify(err, payer.Labelled(labels...)))
 			}
 			if s.once != "" && !slices.Contains(labels, s.once) {
 				labels = append(labels, s.once)
@@ -48,7 +48,7 @@ With the payer's key, a fee that is below the network's minimum or below --fee i
 
 func resume(cmd *cobra.Command, s *txFlags, labels []string) error {
 	box := payer.Outbox{Dir: s.outbox}
-	return connect(cmd, s.Remote, box, payer.Called(labels...), func(ctx context.Context, out *session) error {
+	return connect(cmd, s.Remote, box, payer.Labelled(labels...), func(ctx context.Context, out *session) error {
 		by, err := s.signer(cmd)
 		if err != nil && !errors.Is(err, errNoKey) {
 			out.warn("%v", err)
@@ -76,7 +76,7 @@ func resume(cmd *cobra.Command, s *txFlags, labels []string) error {
 		if whole.Err != nil && nothingToShow {
 			return exit(whole)
 		}
-		return answered(cli.Render(cmd.OutOrStdout(), s.Output, all, showAll), whole)
+		return exitAfterOutput(cli.Render(cmd.OutOrStdout(), s.Output, all, showAll), whole)
 	})
 }
 

@@ -25,9 +25,9 @@ type request struct {
 	summary string
 	// prepare completes a request of protocol version 3 with what it looks up, before it is compared with an earlier one.
 	prepare func(ctx context.Context, s *session, tx *chain.Tx) error
-	// fill adds what depends on the chain, just before the transaction is signed; nil: nothing does. kept are the transactions whose
-	// outcome is unknown.
-	fill func(ctx context.Context, s *session, a *api.Account, kept []*outbox.Entry, tx *chain.Tx) error
+	// fill adds what depends on the chain, just before the transaction is signed; nil: nothing does. inFlight are the
+	// transactions whose outcome is unknown.
+	fill func(ctx context.Context, s *session, a *api.Account, inFlight []*outbox.Entry, tx *chain.Tx) error
 	// changesSet is set if the transaction can change the validator set, and so must keep the quorum.
 	changesSet bool
 	// advice is shown below the table after a success; nil: there is none.
@@ -78,8 +78,8 @@ func (s *txFlags) send(cmd *cobra.Command, r request) (err error) {
 // order decides from the flags whether a transaction gets a ticket, and refuses flags that contradict each other.
 func (s *txFlags) order(tx chain.Tx) (payer.Order, error) {
 	order := payer.Order{Name: s.once, Tx: tx, Nonce: s.nonce, Terms: payer.Terms{ProposeAs: s.proposeAs()}}
-	implied := s.account != "" || tx.Kind.Version() >= chain.Version3
-	if s.ticket || implied && s.once != "" {
+	prefersTicket := s.account != "" || tx.Kind.Version() >= chain.Version3
+	if s.ticket || prefersTicket && s.once != "" {
 		order.Route = payer.PreferTicket
 	}
 
@@ -98,7 +98,7 @@ func (s *txFlags) order(tx chain.Tx) (payer.Order, error) {
 	return order, s.checkOut()
 }
 
-// addTo gives an order the steps of the request, which use the session.
+// addTo copies the steps of the request to an order, and binds them to the session.
 func (r *request) addTo(order *payer.Order, s *session) {
 	order.Summary = r.summary
 	order.ChangesSet = r.changesSet
@@ -106,13 +106,13 @@ func (r *request) addTo(order *payer.Order, s *session) {
 		order.Prepare = func(ctx context.Context, tx *chain.Tx) error { return r.prepare(ctx, s, tx) }
 	}
 	if r.fill != nil {
-		order.Fill = func(ctx context.Context, a *api.Account, kept []*outbox.Entry, tx *chain.Tx) error {
-			return r.fill(ctx, s, a, kept, tx)
+		order.Fill = func(ctx context.Context, a *api.Account, inFlight []*outbox.Entry, tx *chain.Tx) error {
+			return r.fill(ctx, s, a, inFlight, tx)
 		}
 	}
 }
 
-// sweep tidies the outbox, and leaves most of --timeout to the next order.
+// sweep finishes earlier payments in the outbox, and leaves most of --timeout to the next order.
 func (s *session) sweep(ctx context.Context, next payer.Order) {
 	ctx, cancel := context.WithTimeout(ctx, s.remote.Timeout/5)
 	defer cancel()

@@ -29,33 +29,35 @@ type session struct {
 	book   *addressbook.Book // may be nil
 	stdout io.Writer         // of the command, as it was given
 
-	signsRun bool // a signer command is told of each deal in one line
+	// signsRun is set when the command has opened a request with several deals. The deals that a signer command signs
+	// are then announced in one line each, instead of a table.
+	signsRun bool
 }
 
-// connect calls do with a session and the command's time limit. about is what earlier commands may have paid, which
-// decides the exit code of an error that has no outcome.
+// connect calls do with a session and the command's time limit. subject is what earlier commands may have paid, which
+// decides the exit code of an error that carries no outcome.
 func connect(
-	cmd *cobra.Command, remote *cli.Remote, box payer.Outbox, about payer.Subject, do func(context.Context, *session) error,
+	cmd *cobra.Command, remote *cli.Remote, box payer.Outbox, subject payer.Subject, do func(context.Context, *session) error,
 ) error {
-	local := about.Elsewhere(false)
-	book, err := addressbook.Of(cmd)
+	local := subject.MaybePaidElsewhere(false)
+	book, err := cli.AddressBook(cmd)
 	if err != nil {
-		return exit(box.Judge(err, local))
+		return exit(box.Classify(err, local))
 	}
 	nodes, ctx, done, err := remote.Dial(cmd)
 	if err != nil {
-		return exit(box.Judge(err, local))
+		return exit(box.Classify(err, local))
 	}
 	defer done()
 
 	s := &session{cmd: cmd, remote: remote, client: nodes, assets: amounts.NewCatalog(nodes), book: book, stdout: cmd.OutOrStdout()}
-	s.surviveLostOutput()
+	s.ignoreOutputErrors()
 	config := payer.Config{
 		Nodes: nodes, Outbox: box, Timeout: remote.Timeout, LastChain: remote.Recall().Genesis, Reached: remote.Remember,
 		IssuerOf: s.issuerOf,
 	}
-	if s.engine, err = payer.Connect(ctx, config, about); err != nil {
-		return exit(box.Judge(err, about))
+	if s.engine, err = payer.Connect(ctx, config, subject); err != nil {
+		return exit(box.Classify(err, subject))
 	}
 	if !nodes.NamedByFallback() {
 		remote.Remember(s.engine.Genesis(), 0)
@@ -63,7 +65,7 @@ func connect(
 	remote.AwaitOwnWrites(ctx, cmd)
 
 	if err := do(ctx, s); err != nil {
-		return exit(s.engine.Judge(err, local)) // the engine has judged its own failures to read a ticket
+		return exit(s.engine.Classify(err, local)) // the engine has classified its own failures to read a ticket
 	}
 	return nil
 }
@@ -81,7 +83,7 @@ func (s *session) terms(flags *txFlags, by *signer) payer.Terms {
 		Expiry:      flags.validUntil,
 		Wait:        flags.wait,
 		ProposeAs:   flags.proposeAs(),
-		Review:      s.warnOfRegrets,
+		Review:      s.warnBeforeSigning,
 		KeepsQuorum: quorum.Guard{Nodes: s.client, Force: flags.force, Warn: s.warn}.Check,
 		Warn:        func(text string) { cli.Warn(s.cmd, text) },
 	}
@@ -92,18 +94,19 @@ func (s *session) issuerOf(ctx context.Context, id chain.AssetID) (chain.Address
 	return asset.Issuer, err
 }
 
-// sideRequest limits a request that a command can do without.
-const sideRequest = 8 * time.Second
+// optionalRequestTimeout limits a request that a command can do without.
+const optionalRequestTimeout = 8 * time.Second
 
-// restart gives a further step the whole of --timeout.
-func (s *session) restart() (context.Context, context.CancelFunc) {
+// stepContext returns the context of a further step, which has the whole of --timeout.
+func (s *session) stepContext() (context.Context, context.CancelFunc) {
 	limit := s.remote.Timeout
 	return context.WithTimeoutCause(s.cmd.Context(), limit, fmt.Errorf("no answer within --timeout %s", limit))
 }
 
 func (s *session) warn(format string, args ...any) { cli.Warn(s.cmd, fmt.Sprintf(format, args...)) }
 
-func (s *session) warnOfRegrets(ctx context.Context, tx *chain.Tx) error {
+// warnBeforeSigning prints the warnings about a transaction that is about to be signed.
+func (s *session) warnBeforeSigning(ctx context.Context, tx *chain.Tx) error {
 	warnings, err := review.Warnings(ctx, s.client, s.assets, tx, audience.Terminal)
 	for _, warning := range warnings {
 		cli.Warn(s.cmd, warning)

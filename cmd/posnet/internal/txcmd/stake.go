@@ -55,8 +55,8 @@ func awaitRegistration(ctx context.Context, s *session, a *api.Account, tx *chai
 	return nil
 }
 
-// warnOfStake warns of what a staker may regret: a validator outside of the set earns nothing, fees are paid from the balance, and under
-// version 1 stake never comes back.
+// warnOfStake warns of the drawbacks of a stake: a validator outside the set earns nothing, fees are paid from the
+// balance, and under version 1 stake never comes back.
 func warnOfStake(ctx context.Context, s *session, a *api.Account, tx *chain.Tx) error {
 	balance, cost := uint64(a.Balance), tx.Amount+tx.Fee
 	switch {
@@ -177,11 +177,11 @@ func adjust(cmd *cobra.Command, s *txFlags, validator string, r request, target 
 		return err
 	}
 	r.summary, r.tx = r.summary+" from "+to.String(), chain.Tx{Kind: chain.TxAdjust, To: to}
-	r.fill = func(ctx context.Context, s *session, a *api.Account, kept []*outbox.Entry, tx *chain.Tx) error {
+	r.fill = func(ctx context.Context, s *session, a *api.Account, inFlight []*outbox.Entry, tx *chain.Tx) error {
 		if err := needVersion2(a); err != nil {
 			return err
 		}
-		if err := ensureNonePending(s, a, kept, tx); err != nil {
+		if err := ensureNonePending(s, a, inFlight, tx); err != nil {
 			return err
 		}
 		if err := ensureNoTicketPending(ctx, s, a, tx); err != nil {
@@ -209,9 +209,9 @@ func adjust(cmd *cobra.Command, s *txFlags, validator string, r request, target 
 
 // ensureNonePending refuses to change a bond while another change of it is pending, since the amount that remains is not known yet. Changes from other
 // machines are detected by the nonces for which the node has transactions.
-func ensureNonePending(s *session, a *api.Account, kept []*outbox.Entry, tx *chain.Tx) error {
+func ensureNonePending(s *session, a *api.Account, inFlight []*outbox.Entry, tx *chain.Tx) error {
 	harmless := map[uint64]bool{}
-	for _, e := range kept {
+	for _, e := range inFlight {
 		old := e.Tx()
 		if old.From == tx.From && e.State == settlement.Sent {
 			harmless[old.Nonce] = true // or it is refused below

@@ -10,7 +10,7 @@ import (
 	"github.com/posnet/posnet/hack/testing/httpapitest"
 )
 
-// clerk has a key of its own without funds, which also speaks for the faucet's account.
+// clerk has a key of its own without funds, which may also sign for the faucet's account.
 type clerk struct {
 	t                      *testing.T
 	solo                   *httpapitest.Solo

@@ -38,7 +38,7 @@ func transferAll(cmd *cobra.Command, s *txFlags, recipient string) error {
 	return s.send(cmd, request{signer: signer, tx: chain.Tx{Kind: chain.TxTransfer, To: to}, summary: summary, fill: fillAll})
 }
 
-func fillAll(ctx context.Context, s *session, a *api.Account, kept []*outbox.Entry, tx *chain.Tx) error {
+func fillAll(ctx context.Context, s *session, a *api.Account, inFlight []*outbox.Entry, tx *chain.Tx) error {
 	pending, err := pendingOf(ctx, s, a, tx)
 	if err != nil {
 		return err
@@ -46,7 +46,7 @@ func fillAll(ctx context.Context, s *session, a *api.Account, kept []*outbox.Ent
 
 	free := uint64(a.Balance)
 	for nonce := a.Nonce + 1; nonce < endOfEarlier(a, tx); nonce++ {
-		cost, err := pendingCost(pending, a, kept, nonce)
+		cost, err := pendingCost(pending, a, inFlight, nonce)
 		if err != nil {
 			return err
 		}
@@ -96,18 +96,18 @@ func costInPOS(tx *chain.Tx) uint64 {
 }
 
 // pendingCost is what the transaction with a nonce takes from an account when it becomes final.
-func pendingCost(pending map[uint64]*chain.Tx, a *api.Account, kept []*outbox.Entry, nonce uint64) (uint64, error) {
+func pendingCost(pending map[uint64]*chain.Tx, a *api.Account, inFlight []*outbox.Entry, nonce uint64) (uint64, error) {
 	if tx := pending[nonce]; tx != nil {
 		return costInPOS(tx), nil
 	}
 
 	// It has become final since the account was read, or only another node has it.
-	i := slices.IndexFunc(kept, func(e *outbox.Entry) bool {
+	i := slices.IndexFunc(inFlight, func(e *outbox.Entry) bool {
 		return e.State == settlement.Sent && e.Tx().Nonce == nonce && payer.MayStillHappen(a, e.Tx())
 	})
 	if i < 0 {
 		return 0, fmt.Errorf("nothing was sent: the cost of transaction %d of this account is unknown; "+
 			"run this again when that is final", nonce)
 	}
-	return costInPOS(kept[i].Tx()), nil
+	return costInPOS(inFlight[i].Tx()), nil
 }

@@ -1,5 +1,5 @@
-// Package txcmd is 'posnet tx' and 'posnet notarise'. Each command turns its flags into an order, passes that to the
-// engine in package payer, and prints the result.
+// Package txcmd is 'posnet tx', 'posnet notarise' and 'posnet query payment'. Each command turns its flags into an
+// order, passes that to the engine in internal/pay/payer, and prints the result.
 package txcmd
 
 import (
@@ -10,7 +10,6 @@ import (
 
 	"github.com/posnet/posnet/cmd/posnet/cli"
 	"github.com/posnet/posnet/cmd/posnet/internal/keyfile"
-	"github.com/posnet/posnet/internal/pay/addressbook"
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/httpapi/api"
 )
@@ -25,7 +24,7 @@ func NewCommand() *cobra.Command {
 	}
 	s := &txFlags{Remote: cli.AddRemoteFlags(cmd).AddAnswerFlags(cmd)}
 	s.define(cmd.PersistentFlags())
-	addressbook.AddFlag(cmd.PersistentFlags())
+	cli.AddAddressBookFlag(cmd.PersistentFlags())
 	cli.GroupFlags(cmd, flagGroups)
 
 	cli.AddGroup(cmd, "Pay", s.paying(transferCommand(s)), s.paying(dealCommand(s)), s.paying(faucetCommand(s)))

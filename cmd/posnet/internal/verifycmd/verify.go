@@ -50,7 +50,7 @@ that file chooses the validators.`,
 			return cli.NoGenesisHash(errors.New("which chain do you trust? Give its --genesis-hash, from another source than the proof: " +
 				"ask the operators of its validators, or a node of your own with 'posnet query status -o json'"))
 		}
-		trusted, err := readTrust(genesis, recoveryFile)
+		trusted, err := readTrustAnchor(genesis, recoveryFile)
 		if err != nil {
 			return err
 		}
@@ -74,15 +74,15 @@ that file chooses the validators.`,
 	return cmd
 }
 
-// trust is what a reader takes for granted.
-type trust struct {
+// trustAnchor is what the user trusts without proof: a genesis, and its recoveries.
+type trustAnchor struct {
 	genesis      chain.Hash
 	recoveries   *recovery.List // nil: none
 	recoveryFile string
 }
 
-// readTrust reads the values of --genesis-hash and --recovery.
-func readTrust(genesis, recoveryFile string) (t trust, err error) {
+// readTrustAnchor reads the values of --genesis-hash and --recovery.
+func readTrustAnchor(genesis, recoveryFile string) (t trustAnchor, err error) {
 	if err := t.genesis.UnmarshalText([]byte(genesis)); err != nil {
 		return t, fmt.Errorf("--genesis-hash: %w", err)
 	}
@@ -99,7 +99,7 @@ func readTrust(genesis, recoveryFile string) (t trust, err error) {
 }
 
 // check reads the proof of a file and checks it.
-func (t trust) check(path string, file chain.Hash) (*notary.Fact, error) {
+func (t trustAnchor) check(path string, file chain.Hash) (*notary.Fact, error) {
 	p, err := Load(path)
 	if err != nil {
 		return nil, err
@@ -117,7 +117,7 @@ func VerifyCommand(file, proof string, genesis chain.Hash, recoveryFile string) 
 }
 
 // explain replaces the error of a proof if a common mistake has caused it.
-func explain(err error, file, proof string, trusted trust) error {
+func explain(err error, file, proof string, trusted trustAnchor) error {
 	if errors.Is(err, notary.ErrUntrustedRecovery) {
 		return fmt.Errorf("%w; get the newest recovery file from the source of the genesis hash, "+
 			"not from the sender of the proof, and give it with --recovery", err)
@@ -205,7 +205,7 @@ func Write(path string, p *notary.Proof) error {
 }
 
 // provenWithOtherLineEnds names the line ends with which a text would match its proof; "" if there are none.
-func provenWithOtherLineEnds(file, proof string, trusted trust) string {
+func provenWithOtherLineEnds(file, proof string, trusted trustAnchor) string {
 	for _, ends := range []struct{ name, end string }{{"Unix (LF)", "\n"}, {"Windows (CRLF)", "\r\n"}} {
 		sum, err := hashWithLineEnds(file, ends.end)
 		if err != nil {

@@ -30,7 +30,7 @@ func TestARowThatMayBeMisreadIsRefused(t *testing.T) {
 	}
 }
 
-func TestADoubtfulRowThatMustStayPayableGetsANote(t *testing.T) {
+func TestAnAmbiguousRowThatMustStayPayableGetsANote(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct {
 		text, flags string

@@ -1,0 +1,77 @@
+package payer
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/posnet/posnet/internal/pay/outbox"
+	"github.com/posnet/posnet/node/chain"
+)
+
+// Classify attaches an outcome to an error, which must not be nil, unless it carries one. That is Unknown if an earlier
+// call may have paid the subject, and otherwise Refused, which tells the caller that the payment was not made.
+func (e *Engine) Classify(err error, subject Subject) Result {
+	return resultOf(nil, e.config.Outbox.classify(err, e.genesis, subject))
+}
+
+// Classify is [Engine.Classify] for an error that occurs before the chain is known.
+func (o Outbox) Classify(err error, subject Subject) Result {
+	return resultOf(nil, o.classify(err, chain.Hash{}, subject))
+}
+
+func (o Outbox) classify(err error, genesis chain.Hash, subject Subject) error {
+	switch {
+	case err == nil || hasOutcome(err):
+		return err
+	case o.mayHaveHappened(genesis, subject):
+		return AsUnknown(fmt.Errorf("%w; the outcome of the payment is unknown: "+
+			"remove the cause, and run the command again with the same name", err))
+	}
+	return AsRefused(err)
+}
+
+// MayHaveHappened reports, without asking a node, whether an earlier call may have paid the subject.
+func (e *Engine) MayHaveHappened(subject Subject) bool {
+	return e.config.Outbox.mayHaveHappened(e.genesis, subject)
+}
+
+// mayHaveHappened considers all accounts, and all chains if genesis is zero.
+func (o Outbox) mayHaveHappened(genesis chain.Hash, subject Subject) bool {
+	if subject.maybePaidElsewhere {
+		return true
+	}
+	box, err := o.locate()
+	if err != nil || subject.isEmpty() {
+		return false
+	}
+
+	tickets, _ := subject.tickets(box) // a damaged record is reported when it is needed
+	for _, t := range tickets {
+		onThisChain := genesis.IsZero() || t.Genesis == genesis
+		if onThisChain && t.MayHaveHappened() && subject.selects(asEntry(t)) {
+			return true
+		}
+	}
+
+	if subject.name == "" || genesis.IsZero() {
+		payments, unreadable := o.entries(subject)
+		return len(payments) > 0 || unreadable != nil
+	}
+	e, unreadable := box.Find(genesis, subject.name)
+	return unreadable != nil || e != nil && e.State.MayHaveHappened()
+}
+
+// entries returns the payments of a subject, on all chains, that may have happened. It reads every entry, unless
+// the subject is those that are unfinished.
+func (o Outbox) entries(subject Subject) ([]*outbox.Entry, error) {
+	box, err := o.locate()
+	if subject.isEmpty() || err != nil {
+		return nil, nil //nolint:nilerr // without a home directory there is no outbox
+	}
+	read := box.All
+	if subject.unfinished {
+		read = box.Unfinished
+	}
+	all, err := read()
+	return slices.DeleteFunc(all, func(e *outbox.Entry) bool { return !subject.selects(e) || !e.State.MayHaveHappened() }), err
+}
