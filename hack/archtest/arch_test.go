@@ -30,7 +30,7 @@ func TestTheTreeFollowsItsDesign(t *testing.T) {
 		t.Fatal(err)
 	}
 	report(t, sizes)
-	elapsed, err := archtest.CheckElapsed(os.DirFS(root), "node", "cmd", "controllers")
+	elapsed, err := archtest.CheckElapsed(os.DirFS(root), "node", "cmd", "controllers", "internal")
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -31,7 +31,7 @@ func CheckArrows(pkgs []Package, table map[string]Rule) []string {
 		name := strings.TrimPrefix(p.ImportPath, Module+"/")
 		rule, ok := ruleOf(name, table)
 		if !ok {
-			wrong = append(wrong, fmt.Sprintf("%s: not in the table of hack/archtest/table.go; decide what it may import and add it", name))
+			wrong = append(wrong, fmt.Sprintf("%s: not in the table of hack/archtest/table.go; add a rule for its directory", name))
 			continue
 		}
 		wrong = append(wrong, checkDirect(name, p, rule)...)
@@ -70,18 +70,30 @@ func checkDirect(name string, p Package, rule Rule) []string {
 	return wrong
 }
 
-// ruleOf finds the rule of a package: its own, or that of the nearest ancestor whose key ends in "/...".
+// ruleOf returns the rule of a package: its own row, or else that of its nearest directory. The directories above the
+// package add what it must never reach, and the nearest supplies what it may import if its own row does not say.
 func ruleOf(name string, table map[string]Rule) (Rule, bool) {
-	if r, ok := table[name]; ok {
-		return r, true
-	}
-	for parent := path.Dir(name); parent != "."; parent = path.Dir(parent) {
-		if r, ok := table[parent+"/..."]; ok {
-			r.May = append(slices.Clone(r.May), parent+"/...")
-			return r, true
+	rule, found := table[name]
+	hasImports := rule.Pure || len(rule.May) > 0
+
+	for directory := name; directory != "."; directory = path.Dir(directory) {
+		key := directory + "/..."
+		shared, ok := table[key]
+		if !ok {
+			continue
+		}
+
+		if found {
+			rule.Never = slices.Concat(rule.Never, shared.Never)
+		} else {
+			rule, found = shared, true
+		}
+		if !hasImports {
+			rule.May = append(slices.Clone(shared.May), key)
+			hasImports = true
 		}
 	}
-	return Rule{}, false
+	return rule, found
 }
 
 // covered tells whether a package is in a list whose entries may end in "...".

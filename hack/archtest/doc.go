@@ -1,9 +1,9 @@
 // Package archtest holds the shape of the code: which package may import which, what the pure packages may not do, and how
 // big and how named things may be. It is a test and nothing else; the product never imports it.
 //
-// The arrows. [Table] names every package of the module and what it may import of the module. A package that is not in the
-// table fails the test, so that a new one is a decision and not an accident. Only what is compiled into a program counts;
-// a test may import what it needs, except in the packages that other modules link: see [CheckImporters].
+// The arrows. [Table] says what the packages of each directory may import of the module, and what they must never reach.
+// A new package in one of those directories needs no row; one elsewhere fails the test. Only what is compiled into a program
+// counts; a test may import what it needs, except in the packages that other modules link: see [CheckImporters].
 //
 // The pure packages. What decides about blocks and about pods must give the same answer on every machine, at any time, and
 // must be drivable by a simulator. Their direct imports are held to an allow-list; goroutines, channels, select, ranging

@@ -21,6 +21,13 @@ func pkg(name string, imports ...string) archtest.Package {
 	}
 }
 
+// reaching is a package with an indirect dependency.
+func reaching(name, dependency string) archtest.Package {
+	p := pkg(name)
+	p.Deps = []string{dependency}
+	return p
+}
+
 func TestAnArrowUpIsFound(t *testing.T) {
 	t.Parallel()
 	in := func(name string) string { return archtest.Module + "/" + name }
@@ -44,7 +51,16 @@ func TestAnArrowUpIsFound(t *testing.T) {
 		"the stubs are no licence to import Echo":   {pkg("client", in("node/httpapi/api"), "github.com/labstack/echo/v4"), "must never reach"},
 		"a package below cmd/posnet is known":       {pkg("cmd/posnet/internal/keys", in("node/chain")), ""},
 		"siblings below cmd/posnet may meet":        {pkg("cmd/posnet/internal/a/b", in("cmd/posnet/internal/c")), ""},
-		"a package that nobody decided on":          {pkg("node/newroom"), "not in the table"},
+		"a package that nobody decided on":          {pkg("newroom"), "not in the table"},
+		"a new package has its directory's rule":    {pkg("node/newroom", in("node/chain")), ""},
+		"a node never reaches the engine":           {reaching("node/newroom", in("internal/pay/payer")), "must never reach"},
+		"a row adds to its directory's Never":       {reaching("node/notary", in("internal/desk")), "must never reach"},
+		"the operator never reaches the desk":       {reaching("controllers/internal/a", in("internal/desk/store")), "must never reach"},
+		"shared code never reaches a command":       {reaching("internal/desk/a", in("cmd/posnet/internal/txcmd")), "must never reach"},
+		"the engine may not import flags":           {pkg("internal/pay/a", in("cmd/posnet/cli")), "may not import cmd/posnet/cli"},
+		"the operator's parts may meet":             {pkg("controllers/internal/a", in("controllers/internal/b")), ""},
+		"a part may not import the reconciler":      {pkg("controllers/internal/a", in("controllers")), "may not import controllers"},
+		"a pure package inherits no imports":        {pkg("node/stopreason", in("node/store")), "may not import node/store"},
 		"the API types may use apimachinery":        {pkg("api/v1alpha1", "k8s.io/apimachinery/pkg/runtime", "fmt"), ""},
 		"the API types may not use client-go":       {pkg("api/v1alpha1", "k8s.io/client-go/rest"), "may not import k8s.io/client-go/rest"},
 		"consensus may not know the time":           {pkg("node/consensus", "time"), "is pure and may not import time"},
