@@ -9,6 +9,7 @@ import (
 
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/controllers/desired"
+	"github.com/posnet/posnet/controllers/internal/podfailure"
 	"github.com/posnet/posnet/controllers/internal/restoring"
 	"github.com/posnet/posnet/node/httpapi/api"
 )
@@ -65,16 +66,16 @@ func restoreStatus(v *podView) corev1.ContainerStatus {
 // restoreFailure is why the init container of a pod has failed or cannot start; empty if it works or has succeeded.
 func restoreFailure(v *podView, now time.Time) string {
 	c := restoreStatus(v)
-	ended := cmp.Or(c.State.Terminated, c.LastTerminationState.Terminated)
+	ended := podfailure.LastTermination(&c)
 	if running := c.State.Running; running != nil && now.Sub(running.StartedAt.Time) >= restoreRetryPeriod {
 		return ""
 	}
 
-	switch failure := v.containerFailure(&c); {
+	switch failure := podfailure.OfContainer(v.pod.Name, &c, v.pullFailure); {
 	case ended != nil && ended.ExitCode != 0:
-		return v.crashFailure(c.Name, ended).message
+		return podfailure.Crash(v.pod.Name, c.Name, ended).Message
 	case ended == nil && failure != nil:
-		return failure.message
+		return failure.Message
 	}
 	return ""
 }

@@ -2,6 +2,7 @@ package controllers
 
 import (
 	"cmp"
+	"fmt"
 	"slices"
 	"strings"
 	"time"
@@ -11,6 +12,7 @@ import (
 
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/controllers/chainclient"
+	"github.com/posnet/posnet/controllers/internal/podfailure"
 	"github.com/posnet/posnet/node/httpapi/api"
 )
 
@@ -67,8 +69,22 @@ func (v *podView) ready() bool {
 	return v.podCondition(corev1.PodReady).Status == corev1.ConditionTrue && v.pod.DeletionTimestamp.IsZero()
 }
 
-func (v *podView) unschedulable() bool {
-	return v.podCondition(corev1.PodScheduled).Status == corev1.ConditionFalse
+func (v *podView) unschedulable() bool { return podfailure.Unschedulable(v.pod) != nil }
+
+// failure is the first cause that the status of the pod shows; nil if it shows none.
+func (v *podView) failure() *podfailure.Failure { return podfailure.Of(v.pod, v.pullFailure) }
+
+// failureReason is the failure of the pod as text; empty if there is none.
+func (v *podView) failureReason() string {
+	if failure := v.failure(); failure != nil {
+		return failure.Reason + ": " + failure.Message
+	}
+	return ""
+}
+
+func (v *podView) cannotPullImage() bool {
+	failure := v.failure()
+	return failure != nil && failure.Reason == podfailure.ImagePullBackOff
 }
 
 // sinceReadyChanged is how long the pod has been ready, or not ready.
@@ -201,4 +217,42 @@ func (v *podView) signsAgain(idle bool, now time.Time) bool {
 		return ready >= older
 	}
 	return *v.node.Signed >= several
+}
+
+// stuck is why the pod will not start by itself, once that is certain, and whether no machine can run it.
+func (v *podView) stuck(now time.Time) (why string, unschedulable bool) {
+	if v.previous != "" {
+		return "its pod is replaced again and again", false
+	}
+	if !v.pod.DeletionTimestamp.IsZero() || v.voting() {
+		return "", false
+	}
+	if v.unschedulable() {
+		if now.Sub(v.podCondition(corev1.PodScheduled).LastTransitionTime.Time) < unschedulableTimeout {
+			return "", true
+		}
+		return v.failureReason(), true
+	}
+	if failure := v.failureReason(); failure != "" {
+		return failure, false
+	}
+	if !v.startTimedOut(now) {
+		return "", false
+	}
+
+	advice := fmt.Sprintf("kubectl describe pod %s shows more", v.pod.Name)
+	if v.running() {
+		advice = fmt.Sprintf("kubectl exec %s -- posnet doctor shows what is wrong, "+
+			"and if its image is too old for that command, its logs do", v.pod.Name)
+	}
+	return cmp.Or(v.message(), "it has not become ready for minutes; "+advice), false
+}
+
+// startTimedOut reports whether the pod has not been ready for minutes, and its node reports no work that explains it.
+func (v *podView) startTimedOut(now time.Time) bool {
+	if v.ready() || v.inState(api.StateCatchingUp, api.StateStarting, api.StateAwaitingGenesis) {
+		return false
+	}
+	since := v.podCondition(corev1.PodReady).LastTransitionTime
+	return !since.IsZero() && now.Sub(since.Time) >= startTimeout
 }

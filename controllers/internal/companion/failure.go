@@ -4,12 +4,12 @@ import (
 	"cmp"
 	"fmt"
 	"regexp"
-	"slices"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
 
 	"github.com/posnet/posnet/controllers/desired"
+	"github.com/posnet/posnet/controllers/internal/podfailure"
 )
 
 const (
@@ -20,43 +20,28 @@ const (
 	recoveryPeriod = 20 * time.Second
 )
 
-var (
-	// programError is the line with which posnet ends if it fails: its error, or the panic above the stack traces. An
-	// error of a database continues on indented lines.
-	programError = regexp.MustCompile(`(?m)^(?:posnet|panic|fatal error): .+(?:\n[ \t].+)*`)
-	// unknownUsage is the error of a release that lacks a command or a flag.
-	unknownUsage = regexp.MustCompile(`^posnet: unknown (command|flag)`)
-)
-
-// cannotStart are the reasons of a waiting container that time does not remove.
-var cannotStart = []string{
-	"ErrImagePull", "ImagePullBackOff", "ErrImageNeverPull", "InvalidImageName",
-	"CreateContainerConfigError", "CreateContainerError", "RunContainerError",
-}
+// unknownUsage is the error of a release that lacks a command or a flag.
+var unknownUsage = regexp.MustCompile(`^posnet: unknown (command|flag)`)
 
 // podState is the state of a companion with this pod.
 func podState(pod *corev1.Pod, now time.Time) State {
-	var c corev1.ContainerStatus
-	if i := containerIndex(pod); i >= 0 {
-		c = pod.Status.ContainerStatuses[i]
+	c := ownContainer(pod)
+	// A StartError has no message of its own here: it is reported as a crash, or after startTimeout.
+	if failure := podfailure.CannotStart(c); failure != nil && failure.Reason != podfailure.StartError {
+		return State{Problem: fmt.Sprintf("pod %s cannot start: %s", pod.Name, cmp.Or(failure.Message, failure.Reason))}
 	}
 
-	crash := lastWords(pod)
 	recovered := c.Ready || c.State.Running != nil && now.Sub(c.State.Running.StartedAt.Time) >= recoveryPeriod
-	switch waiting := cmp.Or(c.State.Waiting, &corev1.ContainerStateWaiting{}); {
-	case slices.Contains(cannotStart, waiting.Reason):
-		return State{Problem: fmt.Sprintf("pod %s cannot start: %s", pod.Name, cmp.Or(waiting.Message, waiting.Reason))}
-	case crash != "" && !recovered:
+	if crash := terminationMessage(pod); crash != "" && !recovered {
 		return State{Problem: crash}
-	case c.State.Running != nil && pod.Status.PodIP != "":
+	}
+	if c.State.Running != nil && pod.Status.PodIP != "" {
 		return State{Host: pod.Status.PodIP, Ready: c.Ready}
 	}
 
 	why := fmt.Sprintf("pod %[1]s has not started, and kubectl describe pod %[1]s shows why", pod.Name)
-	for _, condition := range pod.Status.Conditions {
-		if condition.Type == corev1.PodScheduled && condition.Status == corev1.ConditionFalse {
-			why = fmt.Sprintf("no machine can run pod %s: %s", pod.Name, condition.Message)
-		}
+	if failure := podfailure.Unschedulable(pod); failure != nil {
+		why = fmt.Sprintf("no machine can run pod %s: %s", pod.Name, failure.Message)
 	}
 	if now.Sub(pod.CreationTimestamp.Time) >= startTimeout {
 		return State{Problem: why}
@@ -64,36 +49,34 @@ func podState(pod *corev1.Pod, now time.Time) State {
 	return State{Waits: why}
 }
 
-// containerIndex finds the status of the companion's own container, beside which a service mesh may have put others.
-// It is -1 if there is none yet.
-func containerIndex(pod *corev1.Pod) int {
-	return slices.IndexFunc(pod.Status.ContainerStatuses, func(c corev1.ContainerStatus) bool {
-		return c.Name == pod.Labels[desired.ComponentLabel]
-	})
+// ownContainer returns the status of the companion's own container, beside which a service mesh may have put others.
+// It is empty if there is none yet.
+func ownContainer(pod *corev1.Pod) *corev1.ContainerStatus {
+	for _, c := range pod.Status.ContainerStatuses {
+		if c.Name == pod.Labels[desired.ComponentLabel] {
+			return &c
+		}
+	}
+	return &corev1.ContainerStatus{}
 }
 
-// lastWords is why the container of a pod has last ended; empty if it has not, or if pod is nil.
-func lastWords(pod *corev1.Pod) string {
+// terminationMessage is why the container of a pod has last ended; empty if it has not, or if pod is nil.
+func terminationMessage(pod *corev1.Pod) string {
 	if pod == nil {
 		return ""
 	}
-	i := containerIndex(pod)
-	if i < 0 {
-		return ""
-	}
-	c := &pod.Status.ContainerStatuses[i]
-	end := cmp.Or(c.State.Terminated, c.LastTerminationState.Terminated)
-	if end == nil {
-		return ""
-	}
 
-	switch line := programError.FindString(end.Message); {
-	case end.Reason == "OOMKilled":
+	switch end := podfailure.LastTermination(ownContainer(pod)); {
+	case end == nil:
+		return ""
+	case end.OutOfMemory:
 		return fmt.Sprintf("pod %s has exceeded its memory limit", pod.Name)
-	case unknownUsage.MatchString(line):
-		return fmt.Sprintf("the network's image is too old for it (%s): set spec.image to a newer one", line)
-	case line != "":
-		return line
+	case unknownUsage.MatchString(end.Error):
+		return fmt.Sprintf("the network's image is too old for it (%s): set spec.image to a newer one", end.Error)
+	case end.Error != "":
+		return end.Error
+	default:
+		return fmt.Sprintf("pod %[1]s has ended with exit code %[2]d, and kubectl logs %[1]s shows why",
+			pod.Name, end.ExitCode)
 	}
-	return fmt.Sprintf("pod %[1]s has ended with exit code %[2]d, and kubectl logs %[1]s shows why", pod.Name, end.ExitCode)
 }

@@ -97,7 +97,7 @@ func (r *Runner) cronJobState(ctx context.Context, spec *Spec) (state State, err
 			state.Succeeded = at
 		case end.Type == batchv1.JobFailed && at.After(failedAt):
 			failedAt = at
-			state.Failure = fmt.Sprintf("Job %s has failed: %s", job.Name, cmp.Or(lastWords(pod), end.Message))
+			state.Failure = fmt.Sprintf("Job %s has failed: %s", job.Name, cmp.Or(terminationMessage(pod), end.Message))
 		case end.Type == "":
 			state.Problem = cmp.Or(state.Problem, r.whyStuck(&job, pod))
 		}
@@ -114,7 +114,7 @@ func (r *Runner) whyStuck(job *batchv1.Job, pod *corev1.Pod) string {
 	switch {
 	case pod == nil && r.Now.Sub(job.CreationTimestamp.Time) >= startTimeout && job.Status.Failed+job.Status.Succeeded == 0:
 		why = fmt.Sprintf("it has no pod, and kubectl describe job %s shows why", job.Name)
-	case lastWords(pod) != "": // it has run, which the phase of a short run shows later
+	case terminationMessage(pod) != "": // it has run, which the phase of a short run shows later
 	case pod != nil && pod.Status.Phase == corev1.PodPending:
 		why = podState(pod, r.Now).Problem
 	}
