@@ -92,7 +92,7 @@ func (t *Tracker) Sync(ctx context.Context, in Input, companions Companions, wri
 func ask(ctx context.Context, in *Input, writers Writers, host string) (*progress.Status, string) {
 	report, err := writers.Writer(ctx, host)
 	if err != nil {
-		return nil, "it does not answer the operator at port 9464"
+		return nil, companion.NoAnswer
 	}
 
 	url := desired.AccessTo(&in.Network.Spec.Backup.ArchiveLocation, false).URL

@@ -11,6 +11,7 @@ import (
 
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/controllers/desired"
+	"github.com/posnet/posnet/controllers/internal/companion"
 	"github.com/posnet/posnet/internal/archive/progress"
 	"github.com/posnet/posnet/node/chain"
 )
@@ -18,15 +19,8 @@ import (
 // nothing is the live setting with which nodes keep all blocks.
 const nothing = "0"
 
-const (
-	// statusInterval and settingInterval are the least times between two writes that only follow a growing backup.
-	statusInterval  = 10 * time.Second
-	settingInterval = time.Minute
-	// doubtPeriod is how long BackedUp stays True while the writer retries or does not answer.
-	doubtPeriod = 10 * time.Second
-	// absenceTimeout is how long the writer may be away before the backup counts as failing.
-	absenceTimeout = 3 * time.Minute
-)
+// settingInterval is the least time between two changes of the live setting that only follow a growing backup.
+const settingInterval = time.Minute
 
 // Tracker is what the operator remembers of a network's backup between reconciles. It may be lost: the live settings
 // and the status have what must last. The zero value is ready for use.
@@ -38,9 +32,9 @@ type Tracker struct {
 	settingHeight uint64
 	settingAt     time.Time
 
-	shownAt    time.Time // when the status was last allowed to change
-	doubtSince time.Time // since when the condition is not True; zero while it is
-	awaySince  time.Time // since when the writer is awaited; zero if it is not
+	shownAt     time.Time       // when the status was last allowed to change
+	notTrue     companion.Timer // runs while the condition is not True
+	unavailable companion.Timer // runs while the writer is awaited
 }
 
 // Archived returns the live setting for the nodes. genesis is empty before there is one, and live may be nil.
@@ -76,7 +70,7 @@ func (t *Tracker) note(report *progress.Status, now time.Time) {
 	t.report = report
 
 	onlyGrew := t.settingHeight > 0 && report.Height > t.settingHeight
-	if report.Archived() == t.setting || onlyGrew && isRecent(t.settingAt, now, settingInterval) {
+	if report.Archived() == t.setting || onlyGrew && companion.IsRecent(t.settingAt, now, settingInterval) {
 		return
 	}
 	t.setting, t.settingHeight, t.settingAt = report.Archived(), report.Height, now
@@ -110,18 +104,18 @@ func (t *Tracker) extent(in *Input) *v1alpha1.BackupStatus {
 
 // steady completes a result with its condition. It keeps the last status where a new one is not worth a write yet.
 func (t *Tracker) steady(in *Input, result Result, v verdict) Result {
-	t.awaySince = sinceWhen(v.away, t.awaySince, in.Now)
-	if v.away && !isRecent(t.awaySince, in.Now, absenceTimeout) {
+	t.unavailable.Set(v.away, in.Now)
+	if v.away && !t.unavailable.Within(in.Now, companion.UnavailableTimeout) {
 		v.Status, v.Reason = metav1.ConditionFalse, v1alpha1.ReasonFailing
 	}
-	t.doubtSince = sinceWhen(v.Status != metav1.ConditionTrue, t.doubtSince, in.Now)
+	t.notTrue.Set(v.Status != metav1.ConditionTrue, in.Now)
 	result.Condition = v.Condition
 
 	n := in.Network
 	last := apimeta.FindStatusCondition(n.Status.Conditions, v1alpha1.ConditionBackedUp)
 	if last != nil && last.ObservedGeneration == n.Generation {
-		justShown := last.Reason == v.Reason && isRecent(t.shownAt, in.Now, statusInterval)
-		mayPass := last.Status == metav1.ConditionTrue && v.mayPass && isRecent(t.doubtSince, in.Now, doubtPeriod)
+		justShown := last.Reason == v.Reason && companion.IsRecent(t.shownAt, in.Now, companion.StatusInterval)
+		mayPass := last.Status == metav1.ConditionTrue && v.mayPass && t.notTrue.Within(in.Now, companion.GracePeriod)
 		if justShown || mayPass {
 			result.Condition, result.Status = *last, n.Status.Backup
 			return result
@@ -129,20 +123,4 @@ func (t *Tracker) steady(in *Input, result Result, v verdict) Result {
 	}
 	t.shownAt = in.Now
 	return result
-}
-
-// sinceWhen returns since when something holds, given the same from the reconcile before; zero if it does not hold.
-func sinceWhen(holds bool, since, now time.Time) time.Time {
-	switch {
-	case !holds:
-		return time.Time{}
-	case since.IsZero():
-		return now
-	}
-	return since
-}
-
-// isRecent is false for a time in the future, as after the clock was set back.
-func isRecent(at, now time.Time, period time.Duration) bool {
-	return !at.After(now) && now.Sub(at) < period
 }

@@ -15,6 +15,9 @@
 // The ConfigMap is written first and deleted last. [Runner.RemoveOthers] looks only for these in the cache, so a network
 // without companions costs no request, and needs no right to Deployments and CronJobs. What must outlive a companion is
 // its [Data].
+//
+// Each feature derives its status from the State by its own rules. The features share the time limits, the [Timer] that
+// measures them, and the [Summary] of several companions in one condition.
 package companion
 
 import (
@@ -32,9 +35,6 @@ import (
 
 // FilesDir is where a pod finds [Spec].Files.
 const FilesDir = "/etc/posnet/files"
-
-// Unchecked is the message about a companion in a reconcile that has ended before it could run it.
-const Unchecked = "the operator cannot check it until the problem in the condition Degraded is solved"
 
 // Spec describes a companion. All objects that it names are in the network's namespace.
 type Spec struct {

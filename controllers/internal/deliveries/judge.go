@@ -13,9 +13,6 @@ import (
 	"github.com/posnet/posnet/controllers/internal/companion"
 )
 
-// maxNamed is how many entries the message of the condition describes.
-const maxNamed = 3
-
 // verdict is the state of an entry. Its message has no duration, which would change with each reconcile.
 type verdict struct {
 	state, message string
@@ -25,7 +22,7 @@ type verdict struct {
 // judge gives the state of an entry, and records it.
 func (h *history) judge(in *Input, e *entry) verdict {
 	if in.Stopped {
-		return verdict{state: v1alpha1.DeliveryStopped, message: "it is stopped with the network"}
+		return verdict{state: v1alpha1.DeliveryStopped, message: companion.Stopped}
 	}
 	if v, failing := h.failure(in, e); failing {
 		h.failedAt = in.Now
@@ -34,16 +31,17 @@ func (h *history) judge(in *Input, e *entry) verdict {
 
 	r := e.report
 	isCurrent := r != nil && !r.CurrentAt.IsZero() && r.Problem == "" && in.Now.Sub(h.currentAt) < maxLag
-	stillFailing := e.unchecked || isRecent(h.failedAt, in.Now, failurePeriod)
+	stillFailing := e.unchecked || companion.IsRecent(h.failedAt, in.Now, failurePeriod)
 	switch {
 	case isCurrent:
-		h.startedAt, h.failedAt, h.problemAt = time.Time{}, time.Time{}, time.Time{}
+		h.startedAt, h.failedAt = time.Time{}, time.Time{}
+		h.problem.Set(false, in.Now)
 		return verdict{state: v1alpha1.DeliveryCurrent}
 	case h.staysCurrent(in, e):
 		return verdict{state: v1alpha1.DeliveryCurrent}
 	case e.last.State == v1alpha1.DeliveryFailing && stillFailing:
 		return verdict{state: v1alpha1.DeliveryFailing, message: e.last.Message, entry: e.last.Entry}
-	case e.unchecked || isRecent(h.startedAt, in.Now, startPeriod):
+	case e.unchecked || companion.IsRecent(h.startedAt, in.Now, startPeriod):
 		return verdict{state: v1alpha1.DeliveryStarting, message: whyLate(in, e)}
 	}
 	return verdict{state: v1alpha1.DeliveryBehind, message: whyLate(in, e)}
@@ -52,7 +50,7 @@ func (h *history) judge(in *Input, e *entry) verdict {
 // staysCurrent reports whether an entry was current so recently that its present trouble may be a restart.
 func (h *history) staysCurrent(in *Input, e *entry) bool {
 	wasCurrent := e.last.State == v1alpha1.DeliveryCurrent && h.startedAt.IsZero()
-	return wasCurrent && (in.Now.Sub(h.currentAt) < maxLag || isRecent(h.believedAt, in.Now, doubtPeriod))
+	return wasCurrent && (in.Now.Sub(h.currentAt) < maxLag || companion.IsRecent(h.believedAt, in.Now, companion.GracePeriod))
 }
 
 // failure returns why an entry needs a person, if it does.
@@ -60,12 +58,12 @@ func (h *history) failure(in *Input, e *entry) (v verdict, failing bool) {
 	v.state = v1alpha1.DeliveryFailing
 	r := e.report
 	failsAgain := r != nil && r.Problem != "" && e.last.State == v1alpha1.DeliveryFailing && !h.failedAt.IsZero()
-	mayBeRestart := r == nil && h.staysCurrent(in, e) && isRecent(h.problemAt, in.Now, problemPeriod)
+	mayBeRestart := r == nil && h.staysCurrent(in, e) && h.problem.Within(in.Now, problemPeriod)
 
 	switch {
 	case e.state.Problem != "" && !mayBeRestart:
-		v.message = "it cannot run as declared: " + withFields(in, e, e.state.Problem)
-	case !h.awaySince.IsZero() && in.Now.Sub(h.awaySince) >= absenceTimeout:
+		v.message = companion.CannotRun + withFields(in, e, e.state.Problem)
+	case h.unavailable.Reached(in.Now, companion.UnavailableTimeout):
 		v.message = whyLate(in, e)
 	case r == nil:
 		return verdict{}, false
@@ -90,25 +88,13 @@ func whyLate(in *Input, e *entry) string {
 	case e.unchecked:
 		return companion.Unchecked
 	case in.Genesis == "":
-		return "it starts when the genesis exists"
+		return companion.AwaitsGenesis
 	case e.report == nil:
-		return "waiting for its pod: " + cmp.Or(e.state.Waits, "it does not answer the operator at port 9464")
+		return "waiting for its pod: " + cmp.Or(e.state.Waits, companion.NoAnswer)
 	case e.report.Problem != "":
 		return "it is trying again: " + withFields(in, e, e.report.Problem)
 	}
 	return fmt.Sprintf("it is catching up, or no node hears a quorum: kubectl logs deployment/%s shows more", objectName(in, e))
-}
-
-// severities are the states that are not Current, the worst first, with the condition that each gives.
-var severities = []struct {
-	state  string
-	status metav1.ConditionStatus
-	reason string
-}{
-	{v1alpha1.DeliveryFailing, metav1.ConditionFalse, v1alpha1.ReasonFailing},
-	{v1alpha1.DeliveryBehind, metav1.ConditionFalse, v1alpha1.ReasonBehind},
-	{v1alpha1.DeliveryStopped, metav1.ConditionUnknown, v1alpha1.ReasonStopped},
-	{v1alpha1.DeliveryStarting, metav1.ConditionUnknown, v1alpha1.ReasonNotYetKnown},
 }
 
 // condition sums up the statuses, which are in the order of the entries. It is nil without entries.
@@ -117,26 +103,20 @@ func condition(entries []*entry, statuses []v1alpha1.DeliveryStatus) *metav1.Con
 		return nil
 	}
 
-	c := &metav1.Condition{Type: v1alpha1.ConditionBooksCurrent}
-	var parts []string
-	for _, severity := range severities {
-		for i, s := range statuses {
-			if s.State != severity.state {
-				continue
-			}
-			c.Status, c.Reason = cmp.Or(c.Status, severity.status), cmp.Or(c.Reason, severity.reason)
-			parts = append(parts, fmt.Sprintf("%s %s: %s", entries[i].kind, s.Name, s.Message))
-		}
+	var summary companion.Summary
+	for i, s := range statuses {
+		summary.Add(string(entries[i].kind)+" "+s.Name, s.State, s.Message)
 	}
+	status, reason, _ := summary.Worst()
 
+	parts := summary.Unhealthy()
 	switch {
 	case len(parts) == 0:
-		c.Status, c.Reason = metav1.ConditionTrue, v1alpha1.ReasonCurrent
-		parts = []string{"every export and webhook has the recent entries"}
-	case len(parts) > maxNamed:
-		more := fmt.Sprintf("status.exports and status.webhooks have %d more", len(parts)-maxNamed)
-		parts = slices.Concat(parts[:maxNamed], []string{more})
+		reason, parts = v1alpha1.ReasonCurrent, []string{"every export and webhook has the recent entries"}
+	case len(parts) > companion.MaxNamed:
+		more := fmt.Sprintf("status.exports and status.webhooks have %d more", len(parts)-companion.MaxNamed)
+		parts = slices.Concat(parts[:companion.MaxNamed], []string{more})
 	}
-	c.Message = strings.Join(parts, "; ")
-	return c
+	message := strings.Join(parts, "; ")
+	return &metav1.Condition{Type: v1alpha1.ConditionBooksCurrent, Status: status, Reason: reason, Message: message}
 }

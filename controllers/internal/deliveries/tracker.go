@@ -9,13 +9,12 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/posnet/posnet/api/v1alpha1"
+	"github.com/posnet/posnet/controllers/internal/companion"
 )
 
 const (
 	// maxLag is the most with which an entry is current. A restart of its pod, a node or a database takes less.
 	maxLag = time.Minute
-	// doubtPeriod is how long a new operator believes a state in the status while the pod does not answer.
-	doubtPeriod = 10 * time.Second
 	// failurePeriod is how long a failure stays after it was last seen. A restarted program needs that to find it again.
 	failurePeriod = 30 * time.Second
 	// problemPeriod is how far apart two sightings of a pod that cannot run must be to count as two. One crash causes
@@ -23,10 +22,6 @@ const (
 	problemPeriod = 5 * time.Second
 	// startPeriod is how long an entry may be Starting before it is Behind.
 	startPeriod = 2 * time.Minute
-	// absenceTimeout is how long a pod may be away before its entry counts as failing.
-	absenceTimeout = 3 * time.Minute
-	// statusInterval is the least time between two writes that change no state.
-	statusInterval = 10 * time.Second
 )
 
 // Tracker is what the operator remembers of a network's exports and webhooks between reconciles. It may be lost: the
@@ -42,13 +37,13 @@ type history struct {
 	export  *v1alpha1.ExportSpec // the spec that it is about
 	webhook *v1alpha1.WebhookSpec
 
-	height     int64
-	currentAt  time.Time // every entry that was final before has been delivered, or else it was declared then
-	believedAt time.Time // when a new operator found the state Current in the status
-	startedAt  time.Time // when it began to start; zero once it has been current
-	failedAt   time.Time // when a failure was last seen
-	problemAt  time.Time // when its pod was first seen unable to run; zero once it has been current
-	awaySince  time.Time // since when its pod is awaited; zero if it is not
+	height      int64
+	currentAt   time.Time       // every entry that was final before has been delivered, or else it was declared then
+	believedAt  time.Time       // when a new operator found the state Current in the status
+	startedAt   time.Time       // when it began to start; zero once it has been current
+	failedAt    time.Time       // when a failure was last seen
+	problem     companion.Timer // runs from when its pod was first seen unable to run until it is current
+	unavailable companion.Timer // runs while its pod is awaited
 }
 
 // recall returns the history of an entry. What was reported for another spec does not count for the present one.
@@ -96,16 +91,10 @@ func (h *history) note(in *Input, e *entry) {
 	if idle {
 		h.startedAt, h.failedAt = in.Now, time.Time{}
 	}
-	if e.state.Problem != "" && h.problemAt.IsZero() {
-		h.problemAt = in.Now
+	if e.state.Problem != "" {
+		h.problem.Set(true, in.Now)
 	}
-
-	switch away := e.report == nil && !idle && !e.unchecked; {
-	case !away:
-		h.awaySince = time.Time{}
-	case h.awaySince.IsZero():
-		h.awaySince = in.Now
-	}
+	h.unavailable.Set(e.report == nil && !idle && !e.unchecked, in.Now)
 	if e.report == nil {
 		return
 	}
@@ -176,16 +165,11 @@ func (t *Tracker) isWorthAWrite(in *Input, last, next *v1alpha1.DeliveryStatus) 
 	switch {
 	case next.State != last.State || next.Entry != last.Entry || next.From != last.From || in.HeightDue:
 		return true
-	case isRecent(t.shownAt, in.Now, statusInterval):
+	case companion.IsRecent(t.shownAt, in.Now, companion.StatusInterval):
 		return false
 	case next.State == v1alpha1.DeliveryCurrent:
 		return next.Height != last.Height && (last.Height < t.paidUpTo || last.Height == 0 || next.Height < last.Height)
 	}
 	idle := in.Stopped || in.Genesis == ""
 	return !idle || next.Message != last.Message
-}
-
-// isRecent is false for a time in the future, as after the clock was set back.
-func isRecent(at, now time.Time, period time.Duration) bool {
-	return !at.After(now) && now.Sub(at) < period
 }

@@ -83,7 +83,7 @@ func ensureTokens(ctx context.Context, data companion.Data, desk *v1alpha1.DeskS
 // run applies the objects of a desk. Its state is Ready only if the desk serves.
 func run(ctx context.Context, in *Input, runner *companion.Runner, data companion.Data, desk *v1alpha1.DeskSpec) companion.State {
 	if in.Genesis == "" {
-		return companion.State{Waits: "it starts when the genesis exists"}
+		return companion.State{Waits: companion.AwaitsGenesis}
 	}
 	claim, err := data.EnsureClaim(ctx, nil)
 	switch {

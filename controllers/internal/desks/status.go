@@ -12,13 +12,6 @@ import (
 	"github.com/posnet/posnet/controllers/policy"
 )
 
-const (
-	// startTimeout is how long a desk may be Starting before it is Failing.
-	startTimeout = 3 * time.Minute
-	// maxNamed is how many desks the message of the condition describes.
-	maxNamed = 3
-)
-
 // fields are the fields of a desk that stand for flags.
 var fields = map[string]string{
 	"--accounts":     "accounts",
@@ -31,11 +24,11 @@ func status(in *Input, desk *v1alpha1.DeskSpec, state companion.State) v1alpha1.
 	s := v1alpha1.DeskStatus{Name: desk.Name, URL: url(in, desk)}
 	switch {
 	case in.Stopped:
-		s.State, s.Message = v1alpha1.DeskStopped, "it is stopped with the network"
+		s.State, s.Message = v1alpha1.DeskStopped, companion.Stopped
 		return s
 	case state.Problem != "":
 		s.State = v1alpha1.DeskFailing
-		s.Message = "it cannot run as declared: " + companion.WithFields(state.Problem, "spec.desks[].", fields)
+		s.Message = companion.CannotRun + companion.WithFields(state.Problem, "spec.desks[].", fields)
 	case state.Ready:
 		s.State = v1alpha1.DeskServing
 		return s
@@ -48,7 +41,7 @@ func status(in *Input, desk *v1alpha1.DeskSpec, state companion.State) v1alpha1.
 		return s
 	}
 	s.UnreadySince = unreadySince(in, desk.Name)
-	if in.Now.Sub(s.UnreadySince.Time) >= startTimeout {
+	if in.Now.Sub(s.UnreadySince.Time) >= companion.UnavailableTimeout {
 		s.State = v1alpha1.DeskFailing
 	}
 	return s
@@ -83,36 +76,21 @@ func Unchecked(in Input) (result Result) {
 	return result
 }
 
-// severities are the states that are not Serving, the worst first, with the condition that each gives.
-var severities = []struct {
-	state  string
-	status metav1.ConditionStatus
-	reason string
-}{
-	{v1alpha1.DeskFailing, metav1.ConditionFalse, v1alpha1.ReasonFailing},
-	{v1alpha1.DeskStopped, metav1.ConditionUnknown, v1alpha1.ReasonStopped},
-	{v1alpha1.DeskStarting, metav1.ConditionUnknown, v1alpha1.ReasonNotYetKnown},
-}
-
 // condition describes the desks that are worst off. It is nil without desks.
 func condition(desks []v1alpha1.DeskStatus) *metav1.Condition {
 	if len(desks) == 0 {
 		return nil
 	}
 
-	for _, severity := range severities {
-		var parts []string
-		for _, desk := range desks {
-			if desk.State == severity.state {
-				parts = append(parts, fmt.Sprintf("desk %s: %s", desk.Name, desk.Message))
-			}
-		}
-		if len(parts) > 0 {
-			message := policy.FirstOf(parts, maxNamed, "; ", "%s")
-			return &metav1.Condition{Type: v1alpha1.ConditionDesksReady, Status: severity.status, Reason: severity.reason, Message: message}
-		}
+	var summary companion.Summary
+	for _, desk := range desks {
+		summary.Add("desk "+desk.Name, desk.State, desk.Message)
 	}
-	return &metav1.Condition{
-		Type: v1alpha1.ConditionDesksReady, Status: metav1.ConditionTrue, Reason: v1alpha1.ReasonReady, Message: "every desk serves",
+	status, reason, worst := summary.Worst()
+
+	message := policy.FirstOf(worst, companion.MaxNamed, "; ", "%s")
+	if len(worst) == 0 {
+		reason, message = v1alpha1.ReasonReady, "every desk serves"
 	}
+	return &metav1.Condition{Type: v1alpha1.ConditionDesksReady, Status: status, Reason: reason, Message: message}
 }
