@@ -20,8 +20,11 @@ import (
 // claimSize is the least that most providers offer. The owner may enlarge a claim.
 const claimSize = "1Gi"
 
-// ClaimWaits is why a companion does not run while [Data.EnsureClaim] returns no claim.
-const ClaimWaits = "its volume claim is not created while the network is stopped or paused"
+// Companions runs companions; [Runner] implements it.
+type Companions interface {
+	Run(ctx context.Context, spec Spec) State
+	Keep(name string)
+}
 
 // Objects reads and creates objects in the network's namespace, at the API server.
 type Objects interface {
@@ -67,10 +70,42 @@ func (d Data) EnsureSecret(ctx context.Context, key string, encode func(random [
 	return d.objectName(), nil
 }
 
-// EnsureClaim returns the claim, and gives a new one the annotations. While the network is stopped or paused it creates
+// Claim returns the claim, and gives a new one the annotations. If there is none, it keeps the companion's objects as
+// they are, and the state says why.
+func (d Data) Claim(
+	ctx context.Context, companions Companions, annotations map[string]string,
+) (*corev1.PersistentVolumeClaim, State) {
+	claim, err := d.ensureClaim(ctx, annotations)
+	if err == nil && claim != nil {
+		return claim, State{}
+	}
+
+	companions.Keep(d.Name)
+	state := State{Waits: "its volume claim is not created while the network is stopped or paused"}
+	if err != nil {
+		state.Problem = err.Error()
+	}
+	return nil, state
+}
+
+// Run runs the companion with the result of [Data.Claim]. If it may not use that claim, it is stopped, and the state
+// says why.
+func (d Data) Run(
+	ctx context.Context, companions Companions, spec Spec, claim *corev1.PersistentVolumeClaim,
+) (state State, usable bool) {
+	refusal, usable := d.checkClaim(claim)
+	spec.Stopped = spec.Stopped || !usable
+	state = companions.Run(ctx, spec)
+	if !usable {
+		return refusal, false
+	}
+	return state, true
+}
+
+// ensureClaim returns the claim, and gives a new one the annotations. While the network is stopped or paused it creates
 // none and returns nil, since a person may be restoring volumes. After a crash, the next reconcile reads the claim or
 // computes the same one.
-func (d Data) EnsureClaim(ctx context.Context, annotations map[string]string) (*corev1.PersistentVolumeClaim, error) {
+func (d Data) ensureClaim(ctx context.Context, annotations map[string]string) (*corev1.PersistentVolumeClaim, error) {
 	stored := &corev1.PersistentVolumeClaim{}
 	exists, err := d.Objects.Get(ctx, d.objectName(), stored)
 	switch {
@@ -89,8 +124,8 @@ func (d Data) EnsureClaim(ctx context.Context, annotations map[string]string) (*
 	return claim, d.Objects.Create(ctx, claim)
 }
 
-// CheckClaim reports whether the companion may use a claim. If not, it must be stopped, and has the state refusal.
-func (d Data) CheckClaim(claim *corev1.PersistentVolumeClaim) (refusal State, usable bool) {
+// checkClaim reports whether the companion may use a claim. If not, it must be stopped, and has the state refusal.
+func (d Data) checkClaim(claim *corev1.PersistentVolumeClaim) (refusal State, usable bool) {
 	kind, _, _ := strings.Cut(d.Name, "-")
 	switch {
 	case !claim.DeletionTimestamp.IsZero(): // it stays for as long as a pod uses it

@@ -43,15 +43,9 @@ type Input struct {
 
 // Cluster is what [Tracker.Sync] acts on.
 type Cluster struct {
-	Companions Companions
+	Companions companion.Companions
 	Objects    companion.Objects
 	Pods       Pods
-}
-
-// Companions runs a companion; [companion.Runner] implements it.
-type Companions interface {
-	Run(ctx context.Context, spec companion.Spec) companion.State
-	Keep(name string)
 }
 
 // Pods asks the program at an IP address for its status. It is safe for concurrent use.

@@ -52,35 +52,20 @@ func runWebhook(ctx context.Context, in *Input, c Cluster, e *entry) (newSecret 
 		return newSecret
 	}
 
-	claim, err := data.EnsureClaim(ctx, claimAnnotations(in, e))
-	if err != nil || claim == nil {
-		c.Companions.Keep(e.component())
-		e.state.Waits = companion.ClaimWaits
-		e.fail(err)
+	claim, state := data.Claim(ctx, c.Companions, claimAnnotations(in, e))
+	if claim == nil {
+		e.state = state
 		return newSecret
 	}
 
-	runWithClaim(ctx, in, c.Companions, e, data, claim)
-	e.fail(secretErr)
-	return newSecret
-}
-
-func runWithClaim(
-	ctx context.Context, in *Input, companions Companions, e *entry, data companion.Data, claim *corev1.PersistentVolumeClaim,
-) {
 	from := cmp.Or(annotatedHeight(claim, resumeAnnotation), e.webhook.From, annotatedHeight(claim, fromAnnotation), 1)
-	refusal, usable := data.CheckClaim(claim)
-
-	spec := follower(in, e, from)
-	spec.Stopped = spec.Stopped || !usable
-	e.state = companions.Run(ctx, spec)
-
-	switch {
-	case !usable:
-		e.state = refusal
-	case e.webhook.From == 0:
+	state, usable := data.Run(ctx, c.Companions, follower(in, e, from), claim)
+	if usable && e.webhook.From == 0 {
 		e.from = from
 	}
+	e.state = state
+	e.fail(secretErr)
+	return newSecret
 }
 
 // fail takes an error that may be nil.

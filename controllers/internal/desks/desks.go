@@ -85,24 +85,13 @@ func run(ctx context.Context, in *Input, runner *companion.Runner, data companio
 	if in.Genesis == "" {
 		return companion.State{Waits: companion.AwaitsGenesis}
 	}
-	claim, err := data.EnsureClaim(ctx, nil)
-	switch {
-	case err != nil:
-		runner.Keep(data.Name)
-		return companion.State{Problem: err.Error()}
-	case claim == nil:
-		runner.Keep(data.Name)
-		return companion.State{Waits: companion.ClaimWaits}
+	claim, state := data.Claim(ctx, runner, nil)
+	if claim == nil {
+		return state
 	}
 
-	refusal, usable := data.CheckClaim(claim)
-	spec := server(in, desk)
-	spec.Stopped = in.Stopped || !usable
-	state := runner.Run(ctx, spec)
-	switch {
-	case !usable:
-		return refusal
-	case !state.Ready:
+	state, _ = data.Run(ctx, runner, server(in, desk), claim)
+	if !state.Ready {
 		return state
 	}
 	return withCertificate(ctx, data.Objects, desk.Ingress, state)
@@ -128,6 +117,7 @@ func server(in *Input, desk *v1alpha1.DeskSpec) companion.Spec {
 		MetricsPort: "desk-metrics",
 		Port:        port,
 		Ingress:     desk.Ingress,
+		Stopped:     in.Stopped,
 	}
 	companion.AddFlag(&spec, "--accounts", desk.Accounts...)
 	companion.MountClaim(&spec, "requests", objectName(in, desk))
