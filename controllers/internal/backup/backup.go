@@ -77,7 +77,7 @@ func (t *Tracker) Sync(ctx context.Context, in Input, companions Companions, wri
 	if f.writer.Host != "" {
 		f.report, f.writer.Waits = ask(ctx, &in, writers, f.writer.Host)
 	}
-	t.note(f.report, in.Now)
+	t.record(f.report, in.Now)
 
 	result := Result{Status: t.extent(&in)}
 	if spec.Verify != nil {
@@ -85,7 +85,7 @@ func (t *Tracker) Sync(ctx context.Context, in Input, companions Companions, wri
 		f.unverified = result.Verification.Failure
 	}
 	f.extent = result.Status
-	return t.steady(&in, result, judge(&in, &f))
+	return t.debounce(&in, result, evaluate(&in, &f))
 }
 
 // ask returns the report of a writer, or else why there is none.

@@ -35,43 +35,44 @@ type facts struct {
 	unverified  string                 // see [Verification].Failure
 }
 
-// verdict is the condition that the facts of one reconcile give.
-type verdict struct {
+// evaluation is the condition that the facts of one reconcile give.
+type evaluation struct {
 	metav1.Condition
-	mayPass bool // its cause often ends within seconds
-	away    bool // the writer is awaited
+	transient   bool // its cause often ends within seconds, so a condition that was True gets a grace period
+	unavailable bool // the writer should answer and does not, with no known cause
 }
 
-func newVerdict(status metav1.ConditionStatus, reason, format string, args ...any) verdict {
-	message := fmt.Sprintf(format, args...)
-	return verdict{Condition: metav1.Condition{Type: v1alpha1.ConditionBackedUp, Status: status, Reason: reason, Message: message}}
+func newEvaluation(status metav1.ConditionStatus, reason, format string, args ...any) evaluation {
+	return evaluation{Condition: metav1.Condition{
+		Type: v1alpha1.ConditionBackedUp, Status: status, Reason: reason, Message: fmt.Sprintf(format, args...),
+	}}
 }
 
-func bad(reason, format string, args ...any) verdict {
-	return newVerdict(metav1.ConditionFalse, reason, format, args...)
+func bad(reason, format string, args ...any) evaluation {
+	return newEvaluation(metav1.ConditionFalse, reason, format, args...)
 }
 
-func unknown(format string, args ...any) verdict {
-	return newVerdict(metav1.ConditionUnknown, v1alpha1.ReasonNotYetKnown, format, args...)
+func unknown(format string, args ...any) evaluation {
+	return newEvaluation(metav1.ConditionUnknown, v1alpha1.ReasonNotYetKnown, format, args...)
 }
 
 func notConfigured() metav1.Condition {
 	return bad(v1alpha1.ReasonNotConfigured, "the operator backs up no blocks: set spec.backup to keep them in a bucket").Condition
 }
 
-// judge gives the condition. Its message has no duration, which would change with each reconcile.
-func judge(in *Input, f *facts) verdict {
-	v := judgeWriter(in, f)
-	if v.Status != metav1.ConditionFalse && f.unverified != "" {
-		v = bad(v1alpha1.ReasonVerificationFailed, "the backup is not verified: %s", withFields(f.unverified))
+// evaluate computes the condition. Its message has no duration, which would change with each reconcile.
+func evaluate(in *Input, f *facts) evaluation {
+	e := evaluateWriter(in, f)
+	if e.Status != metav1.ConditionFalse && f.unverified != "" {
+		e = bad(v1alpha1.ReasonVerificationFailed, "the backup is not verified: %s", withFields(f.unverified))
 	}
 
-	parts := []string{v.Message, reach(f.extent), oldNodes(in.Versions)}
-	v.Message = strings.Join(slices.DeleteFunc(parts, func(part string) bool { return part == "" }), "; ")
-	return v
+	parts := []string{e.Message, reach(f.extent), oldNodes(in.Versions)}
+	e.Message = strings.Join(slices.DeleteFunc(parts, func(part string) bool { return part == "" }), "; ")
+	return e
 }
 
-func judgeWriter(in *Input, f *facts) verdict {
+func evaluateWriter(in *Input, f *facts) evaluation {
 	switch {
 	case f.unprotected:
 		return bad(v1alpha1.ReasonFailing, "the chain is private, so nothing is written until you set spec.backup.recipients, "+
@@ -79,24 +80,24 @@ func judgeWriter(in *Input, f *facts) verdict {
 	case in.Genesis == "":
 		return unknown("the writer starts when the genesis exists")
 	case in.Stopped:
-		return newVerdict(metav1.ConditionUnknown, v1alpha1.ReasonStopped, "the writer is stopped with the network")
+		return newEvaluation(metav1.ConditionUnknown, v1alpha1.ReasonStopped, "the writer is stopped with the network")
 	case f.writer.Problem != "":
 		return bad(v1alpha1.ReasonFailing, "the writer cannot run as declared: %s", withFields(f.writer.Problem))
 	case f.report == nil:
-		v := unknown("waiting for the writer: %s", f.writer.Waits)
-		v.mayPass, v.away = true, true
-		return v
+		e := unknown("waiting for the writer: %s", f.writer.Waits)
+		e.transient, e.unavailable = true, true
+		return e
 	}
-	return judgeReport(in, f.report)
+	return evaluateReport(in, f.report)
 }
 
-func judgeReport(in *Input, report *progress.Status) verdict {
+func evaluateReport(in *Input, report *progress.Status) evaluation {
 	logs := "kubectl logs deployment/" + companion.ObjectName(in.Network.Name, writerName) + " shows more"
 	switch {
 	case report.Problem != "":
-		v := bad(v1alpha1.ReasonFailing, "the writer stores no blocks: %s", withFields(report.Problem))
-		v.mayPass = true
-		return v
+		e := bad(v1alpha1.ReasonFailing, "the writer stores no blocks: %s", withFields(report.Problem))
+		e.transient = true
+		return e
 	case report.Lag(in.Now) > maxLag:
 		return bad(v1alpha1.ReasonBehind, "blocks that have been final for more than 10 minutes may be missing: %s", logs)
 	case report.SnapshotAge(in.Now) > maxSnapshotAge:
@@ -105,11 +106,11 @@ func judgeReport(in *Input, report *progress.Status) verdict {
 		return bad(v1alpha1.ReasonGap, "blocks %d to %d were pruned before they were stored: "+
 			"copy them from another owner's backup, or change spec.backup.url", report.Gap.First, report.Gap.Last)
 	case !report.Listed || report.Height == 0 || report.CompleteAt.IsZero():
-		v := unknown("the writer is comparing the backup with the chain")
-		v.mayPass = true
-		return v
+		e := unknown("the writer is comparing the backup with the chain")
+		e.transient = true
+		return e
 	}
-	return newVerdict(metav1.ConditionTrue, v1alpha1.ReasonBackedUp, "")
+	return newEvaluation(metav1.ConditionTrue, v1alpha1.ReasonBackedUp, "")
 }
 
 func withFields(message string) string {

@@ -34,7 +34,7 @@ func TestTheConditionNamesTheMostUrgentFault(t *testing.T) {
 			extent: &v1alpha1.BackupStatus{FirstHeight: 1, Height: 9},
 		}
 		x.change(in, f)
-		if got := judge(in, f); got.Reason != x.reason || !strings.Contains(got.Message, x.text) {
+		if got := evaluate(in, f); got.Reason != x.reason || !strings.Contains(got.Message, x.text) {
 			t.Errorf("%s: the condition is %s: %q; want %s: %q", name, got.Reason, got.Message, x.reason, x.text)
 		}
 	}

@@ -25,16 +25,25 @@ const settingInterval = time.Minute
 // Tracker is what the operator remembers of a network's backup between reconciles. It may be lost: the live settings
 // and the status have what must last. The zero value is ready for use.
 type Tracker struct {
+	// location identifies the archive and the chain that all other fields are about. They are reset when it changes.
 	location string
-	report   *progress.Status // the last one from a writer of that location that had listed it
+	// report is the last status of a writer that had listed that location; nil before the first.
+	report *progress.Status
 
-	setting       string // for the nodes; empty before the first report
+	// setting is the live setting "archived" for the nodes. It is empty while report is nil, and may lag behind a
+	// growing report by settingInterval.
+	setting string
+	// settingHeight is the height of the report from which setting was taken, and settingAt is when. All three change
+	// together.
 	settingHeight uint64
 	settingAt     time.Time
 
-	shownAt     time.Time       // when the status was last allowed to change
-	notTrue     companion.Timer // runs while the condition is not True
-	unavailable companion.Timer // runs while the writer is awaited
+	// publishedAt is when debounce last returned a new status instead of the stored one; zero if it never has.
+	publishedAt time.Time
+	// notTrue runs while the evaluated condition is not True, even if the status still says True.
+	notTrue companion.Timer
+	// unavailable runs while the writer should answer and does not, with no known cause.
+	unavailable companion.Timer
 }
 
 // Archived returns the live setting for the nodes. genesis is empty before there is one, and live may be nil.
@@ -61,9 +70,9 @@ func (t *Tracker) moveTo(archived desired.Archived) {
 	}
 }
 
-// note records a report, which may be nil. A setting that is too low only delays pruning, so it rises at intervals.
+// record stores a report, which may be nil. A setting that is too low only delays pruning, so it rises at intervals.
 // Any other change is passed on at once.
-func (t *Tracker) note(report *progress.Status, now time.Time) {
+func (t *Tracker) record(report *progress.Status, now time.Time) {
 	if report == nil || !report.Listed {
 		return
 	}
@@ -102,25 +111,26 @@ func (t *Tracker) extent(in *Input) *v1alpha1.BackupStatus {
 	return next
 }
 
-// steady completes a result with its condition. It keeps the last status where a new one is not worth a write yet.
-func (t *Tracker) steady(in *Input, result Result, v verdict) Result {
-	t.unavailable.Set(v.away, in.Now)
-	if v.away && !t.unavailable.Within(in.Now, companion.UnavailableTimeout) {
-		v.Status, v.Reason = metav1.ConditionFalse, v1alpha1.ReasonFailing
+// debounce completes a result with its condition. It keeps the last status where a new one is not worth a write yet.
+func (t *Tracker) debounce(in *Input, result Result, e evaluation) Result {
+	t.unavailable.Set(e.unavailable, in.Now)
+	if e.unavailable && !t.unavailable.Within(in.Now, companion.UnavailableTimeout) {
+		e.Status, e.Reason = metav1.ConditionFalse, v1alpha1.ReasonFailing
 	}
-	t.notTrue.Set(v.Status != metav1.ConditionTrue, in.Now)
-	result.Condition = v.Condition
+	t.notTrue.Set(e.Status != metav1.ConditionTrue, in.Now)
+	result.Condition = e.Condition
 
 	n := in.Network
 	last := apimeta.FindStatusCondition(n.Status.Conditions, v1alpha1.ConditionBackedUp)
 	if last != nil && last.ObservedGeneration == n.Generation {
-		justShown := last.Reason == v.Reason && companion.IsRecent(t.shownAt, in.Now, companion.StatusInterval)
-		mayPass := last.Status == metav1.ConditionTrue && v.mayPass && t.notTrue.Within(in.Now, companion.GracePeriod)
-		if justShown || mayPass {
+		justPublished := last.Reason == e.Reason && companion.IsRecent(t.publishedAt, in.Now, companion.StatusInterval)
+		wasTrue := last.Status == metav1.ConditionTrue
+		inGracePeriod := wasTrue && e.transient && t.notTrue.Within(in.Now, companion.GracePeriod)
+		if justPublished || inGracePeriod {
 			result.Condition, result.Status = *last, n.Status.Backup
 			return result
 		}
 	}
-	t.shownAt = in.Now
+	t.publishedAt = in.Now
 	return result
 }

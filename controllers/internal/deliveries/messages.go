@@ -29,7 +29,7 @@ var (
 	noConnection = regexp.MustCompile(`connect to the database|failed to connect to|POSNET_EXPORT_TO`)
 )
 
-// fields are the fields of an entry that stand for flags and variables.
+// fields are the fields of a delivery that stand for flags and variables.
 var fields = map[string]string{
 	"--accounts":            "accounts",
 	"--asset":               "assets",
@@ -45,31 +45,31 @@ var fields = map[string]string{
 }
 
 // withFields is [companion.WithFields], with advice that suits the owner of a network.
-func withFields(in *Input, e *entry, message string) string {
+func withFields(in *Input, d *target, message string) string {
 	message = companion.OneLine(message)
-	path := "spec." + string(e.kind) + "s[]."
+	path := "spec." + string(d.kind) + "s[]."
 
 	var advice string
 	switch {
 	case oldBlocksAdvice.MatchString(message):
-		message, advice = oldBlocksAdvice.ReplaceAllString(message, ""), adviceForOldBlocks(in, e, path)
+		message, advice = oldBlocksAdvice.ReplaceAllString(message, ""), adviceForOldBlocks(in, d, path)
 	case newCursorAdvice.MatchString(message):
 		message, advice = newCursorAdvice.ReplaceAllString(message, ""), " declare it under a new name, with "+path+"from"
-	case e.export != nil && noConnection.MatchString(message):
-		advice = fmt.Sprintf("; check the database, and its URL in the key %q of Secret %s", databaseKey(e.export), e.export.DatabaseSecret)
-	case e.kind == webhook && strings.Contains(message, "unknown authority") && !strings.Contains(message, "--post-ca-file"):
+	case d.export != nil && noConnection.MatchString(message):
+		advice = fmt.Sprintf("; check the database, and its URL in the key %q of Secret %s", databaseKey(d.export), d.export.DatabaseSecret)
+	case d.kind == webhook && strings.Contains(message, "unknown authority") && !strings.Contains(message, "--post-ca-file"):
 		advice = "; " + path + "caSecret names the authority of the receiver's certificate"
 	}
 	return companion.WithFields(message, path, fields) + advice
 }
 
-func adviceForOldBlocks(in *Input, e *entry, path string) string {
+func adviceForOldBlocks(in *Input, d *target, path string) string {
 	first := "a later block"
 	if in.FirstHeight > 0 {
 		first = fmt.Sprintf("block %d, the oldest that a pod has,", in.FirstHeight)
 	}
 	ifBegun := "and a new schema"
-	if e.kind == webhook {
+	if d.kind == webhook {
 		ifBegun = "and a new name"
 	}
 	return fmt.Sprintf("; to continue at %s without the entries before it, set %sfrom, %s if it has begun; "+
@@ -78,24 +78,24 @@ func adviceForOldBlocks(in *Input, e *entry, path string) string {
 
 // hidePassword removes the password of an export's database from what was found. The exporter does not print it, but a
 // mistyped URL can turn a part of it into the name of a host or a database.
-func hidePassword(ctx context.Context, objects companion.Objects, e *entry) {
-	texts := []*string{&e.state.Problem}
-	if e.report != nil {
-		texts = append(texts, &e.report.Problem)
+func hidePassword(ctx context.Context, objects companion.Objects, d *target) {
+	texts := []*string{&d.state.Problem}
+	if d.report != nil {
+		texts = append(texts, &d.report.Problem)
 	}
 	texts = slices.DeleteFunc(texts, func(text *string) bool { return *text == "" })
-	if e.kind != export || len(texts) == 0 {
+	if d.kind != export || len(texts) == 0 {
 		return
 	}
 
 	secret := &corev1.Secret{}
-	_, err := objects.Get(ctx, string(e.export.DatabaseSecret), secret)
+	_, err := objects.Get(ctx, string(d.export.DatabaseSecret), secret)
 	for _, text := range texts {
 		if err != nil {
 			*text = err.Error()
 			continue
 		}
-		for _, part := range passwordParts(string(secret.Data[databaseKey(e.export)])) {
+		for _, part := range passwordParts(string(secret.Data[databaseKey(d.export)])) {
 			*text = strings.ReplaceAll(*text, part, hidden)
 		}
 	}

@@ -21,7 +21,7 @@ func TestErrorsNameFieldsInsteadOfFlags(t *testing.T) {
 		{webhook, "reconciled, begin with --from HEIGHT and a new cursor file", "reconciled, declare it under a new name"},
 		{webhook, "the image is too old (posnet: unknown flag: --skip)", "unknown flag: --skip"},
 	} {
-		if got := withFields(&Input{FirstHeight: 40}, &entry{kind: x.kind}, x.error); !strings.Contains(got, x.want) {
+		if got := withFields(&Input{FirstHeight: 40}, &target{kind: x.kind}, x.error); !strings.Contains(got, x.want) {
 			t.Errorf("%q becomes %q, want %q", x.error, got, x.want)
 		}
 	}

@@ -21,26 +21,27 @@ var (
 	webhookMetrics = []string{"follow_lag_seconds", "follow_stuck"}
 )
 
-func runExport(ctx context.Context, in *Input, c Cluster, e *entry) {
+func runExport(ctx context.Context, in *Input, c Cluster, d *target) {
 	if in.Genesis != "" {
-		e.state = c.Companions.Run(ctx, exporter(in, e))
+		d.state = c.Companions.Run(ctx, exporter(in, d))
 	}
 }
 
 // command is what the companions of exports and webhooks have in common.
-func command(in *Input, e *entry, name string, from int64) companion.Spec {
+func command(in *Input, d *target, name string, from int64) companion.Spec {
 	return companion.Spec{
-		Name:        e.component(),
+		Name:        d.component(),
 		Args:        []string{name, "--genesis-hash=" + in.Genesis, fmt.Sprintf("--from=%d", from)},
 		ReadsAPI:    true,
-		MetricsPort: string(e.kind) + "-metrics",
+		MetricsPort: string(d.kind) + "-metrics",
 		Stopped:     in.Stopped,
 	}
 }
 
-func exporter(in *Input, e *entry) companion.Spec {
-	x := e.export
-	spec := command(in, e, "export", cmp.Or(x.From, 1)) // without it, books that are lost could open late
+func exporter(in *Input, d *target) companion.Spec {
+	x := d.export
+	// Without --from, an export that has lost its database could begin again after the first block.
+	spec := command(in, d, "export", cmp.Or(x.From, 1))
 	spec.ServiceAccount = string(x.ServiceAccountName)
 	spec.Template = x.PodTemplate
 	spec.Metrics = exportMetrics
@@ -64,9 +65,9 @@ func exporter(in *Input, e *entry) companion.Spec {
 func databaseKey(x *v1alpha1.ExportSpec) string { return cmp.Or(x.DatabaseKey, "uri") }
 
 // follower is the companion of a webhook, which begins at from unless its claim has a cursor file.
-func follower(in *Input, e *entry, from int64) companion.Spec {
-	w, name := e.webhook, objectName(in, e)
-	spec := command(in, e, "follow", from)
+func follower(in *Input, d *target, from int64) companion.Spec {
+	w, name := d.webhook, objectName(in, d)
+	spec := command(in, d, "follow", from)
 	spec.ServiceAccount = string(w.ServiceAccountName)
 	spec.Template = w.PodTemplate
 	spec.Metrics = webhookMetrics

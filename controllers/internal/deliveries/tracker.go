@@ -13,70 +13,86 @@ import (
 )
 
 const (
-	// maxLag is the most with which an entry is current. A restart of its pod, a node or a database takes less.
+	// maxLag is the lag below which a delivery is Current. A restart of its pod, a node or a database takes less.
 	maxLag = time.Minute
 	// failurePeriod is how long a failure stays after it was last seen. A restarted program needs that to find it again.
 	failurePeriod = 30 * time.Second
-	// problemPeriod is how far apart two sightings of a pod that cannot run must be to count as two. One crash causes
+	// problemPeriod is how far apart two observations of a pod that cannot run must be to count as two. One crash causes
 	// several reconciles at once.
 	problemPeriod = 5 * time.Second
-	// startPeriod is how long an entry may be Starting before it is Behind.
+	// startPeriod is how long a delivery may be Starting before it is Behind.
 	startPeriod = 2 * time.Minute
 )
 
 // Tracker is what the operator remembers of a network's exports and webhooks between reconciles. It may be lost: the
 // status and the claims have what must last. The zero value is ready for use.
 type Tracker struct {
-	histories map[string]*history // by component
-	paidUpTo  int64               // a height at which every known transaction is final
-	shownAt   time.Time           // when the status was last allowed to change
+	// histories has exactly the deliveries of the last reconcile, by component.
+	histories map[string]*history
+	// paidUpTo is the height of the chain when a new transaction was last seen. The blocks above it are empty, so
+	// progress through them is not worth a write.
+	paidUpTo int64
+	// publishedAt is when a result last had new statuses instead of the stored ones; zero if none had.
+	publishedAt time.Time
 }
 
-// history is what is remembered of one entry. A zero time stands for never.
+// history is what is remembered of one delivery.
 type history struct {
-	export  *v1alpha1.ExportSpec // the spec that it is about
+	// export or webhook is the spec that the other fields are about. Only height and currentAt outlive a change of it.
+	export  *v1alpha1.ExportSpec
 	webhook *v1alpha1.WebhookSpec
 
-	height      int64
-	currentAt   time.Time       // every entry that was final before has been delivered, or else it was declared then
-	believedAt  time.Time       // when a new operator found the state Current in the status
-	startedAt   time.Time       // when it began to start; zero once it has been current
-	failedAt    time.Time       // when a failure was last seen
-	problem     companion.Timer // runs from when its pod was first seen unable to run until it is current
-	unavailable companion.Timer // runs while its pod is awaited
+	// height is the last one that its pod has reported, or else that in the status. It may fall.
+	height int64
+	// currentAt is the time from which its lag counts: all that was final before has been delivered. Until the pod
+	// reports one, it is taken from the status, or is when the delivery was declared. It is never zero.
+	currentAt time.Time
+	// assumedAt is when a new operator found the state Current in the status, which then holds for a grace period. It is
+	// zero if the state was another, and once the pod has reported currentAt.
+	assumedAt time.Time
+	// startedAt is when it was declared or changed, or when the network was last stopped or without a genesis. It is
+	// zero once it has been Current, and if a new operator found it past Starting.
+	startedAt time.Time
+	// failedAt is when a failure was last seen. It is zero if there was none since the delivery was last Current, or
+	// the network stopped.
+	failedAt time.Time
+	// problem starts when its pod is first seen unable to run, and stops only when the pod reports that it is current.
+	problem companion.Timer
+	// unavailable runs while its pod should answer and does not.
+	unavailable companion.Timer
 }
 
-// recall returns the history of an entry. What was reported for another spec does not count for the present one.
-func (t *Tracker) recall(in *Input, e *entry) *history {
-	h := t.histories[e.component()]
+// recall returns the history of a delivery. What was reported for another spec does not count for the present one.
+func (t *Tracker) recall(in *Input, d *target) *history {
+	h := t.histories[d.component()]
 	switch {
 	case h == nil:
-		h = fromStatus(in, e)
-	case !reflect.DeepEqual(h.export, e.export) || !reflect.DeepEqual(h.webhook, e.webhook):
+		h = fromStatus(in, d)
+	case !reflect.DeepEqual(h.export, d.export) || !reflect.DeepEqual(h.webhook, d.webhook):
 		h = &history{height: h.height, currentAt: h.currentAt, startedAt: in.Now}
 	}
-	h.export, h.webhook = e.export, e.webhook
+	h.export, h.webhook = d.export, d.webhook
 	return h
 }
 
-// fromStatus is the history of an entry that this process sees for the first time.
-func fromStatus(in *Input, e *entry) *history {
+// fromStatus is the history of a delivery that this process sees for the first time.
+func fromStatus(in *Input, d *target) *history {
 	n := in.Network
-	h := &history{height: e.last.Height, currentAt: in.Now, startedAt: in.Now}
+	h := &history{height: d.last.Height, currentAt: in.Now, startedAt: in.Now}
 	switch {
-	case e.last.BehindSince != nil:
-		h.currentAt = e.last.BehindSince.Time
-	case e.last.State == v1alpha1.DeliveryCurrent && n.Status.HeightTime != nil:
+	case d.last.BehindSince != nil:
+		h.currentAt = d.last.BehindSince.Time
+	case d.last.State == v1alpha1.DeliveryCurrent && n.Status.HeightTime != nil:
 		h.currentAt = n.Status.HeightTime.Time // the last time at which an operator is known to have looked
 	}
 
-	shown := apimeta.FindStatusCondition(n.Status.Conditions, v1alpha1.ConditionBooksCurrent)
-	if shown == nil || shown.ObservedGeneration != n.Generation {
+	stored := apimeta.FindStatusCondition(n.Status.Conditions, v1alpha1.ConditionBooksCurrent)
+	if stored == nil || stored.ObservedGeneration != n.Generation {
 		return h
 	}
-	switch e.last.State {
+	switch d.last.State {
 	case v1alpha1.DeliveryCurrent:
-		h.startedAt, h.believedAt = time.Time{}, in.Now
+		h.startedAt, h.assumedAt = time.Time{}, in.Now
 	case v1alpha1.DeliveryBehind:
 		h.startedAt = time.Time{}
 	case v1alpha1.DeliveryFailing:
@@ -85,87 +101,88 @@ func fromStatus(in *Input, e *entry) *history {
 	return h
 }
 
-// note records what a reconcile has found.
-func (h *history) note(in *Input, e *entry) {
+// record stores what a reconcile has found.
+func (h *history) record(in *Input, d *target) {
 	idle := in.Stopped || in.Genesis == ""
 	if idle {
 		h.startedAt, h.failedAt = in.Now, time.Time{}
 	}
-	if e.state.Problem != "" {
+	if d.state.Problem != "" {
 		h.problem.Set(true, in.Now)
 	}
-	h.unavailable.Set(e.report == nil && !idle && !e.unchecked, in.Now)
-	if e.report == nil {
+	h.unavailable.Set(d.report == nil && !idle && !d.unchecked, in.Now)
+	if d.report == nil {
 		return
 	}
 
-	if e.report.Height > 0 {
-		h.height = int64(min(e.report.Height, math.MaxInt64))
+	if d.report.Height > 0 {
+		h.height = int64(min(d.report.Height, math.MaxInt64))
 	}
-	if at := e.report.CurrentAt; !at.IsZero() {
-		h.currentAt, h.believedAt = at, time.Time{}
+	if at := d.report.CurrentAt; !at.IsZero() {
+		h.currentAt, h.assumedAt = at, time.Time{}
 	}
 	if h.currentAt.After(in.Now) { // the pod's clock is ahead
 		h.currentAt = in.Now
 	}
 }
 
-// result judges the entries, and forgets all others.
-func (t *Tracker) result(in *Input, entries []*entry) (result Result) {
+// result computes the statuses of the targets, and forgets all other deliveries. It keeps the stored statuses unless
+// one of the new ones is worth a write.
+func (t *Tracker) result(in *Input, targets []*target) (result Result) {
 	if in.Paid {
 		t.paidUpTo = in.Height
 	}
 
 	histories := map[string]*history{}
-	statuses := make([]v1alpha1.DeliveryStatus, len(entries))
+	statuses := make([]v1alpha1.DeliveryStatus, len(targets))
 	due := false
-	for i, e := range entries {
-		h := t.recall(in, e)
-		h.note(in, e)
-		histories[e.component()] = h
-		statuses[i] = h.status(in, e)
-		due = due || t.isWorthAWrite(in, &e.last, &statuses[i])
+	for i, d := range targets {
+		h := t.recall(in, d)
+		h.record(in, d)
+		histories[d.component()] = h
+		statuses[i] = h.status(in, d)
+		due = due || t.isWorthAWrite(in, &d.last, &statuses[i])
 	}
 	t.histories = histories
 	if due {
-		t.shownAt = in.Now
+		t.publishedAt = in.Now
 	}
 
-	for i, e := range entries {
+	for i, d := range targets {
 		if !due {
-			statuses[i] = e.last
+			statuses[i] = d.last
 		}
-		if e.kind == export {
+		if d.kind == export {
 			result.Exports = append(result.Exports, statuses[i])
 		} else {
 			result.Webhooks = append(result.Webhooks, statuses[i])
 		}
 	}
-	result.Condition = condition(entries, statuses)
+	result.Condition = condition(targets, statuses)
 	return result
 }
 
-// status is the entry for the status of the network.
-func (h *history) status(in *Input, e *entry) v1alpha1.DeliveryStatus {
-	v := h.judge(in, e)
-	s := v1alpha1.DeliveryStatus{Name: e.name, State: v.state, Height: h.height, From: e.from}
-	if v.state == v1alpha1.DeliveryCurrent {
+// status is that of a delivery in the status of the network.
+func (h *history) status(in *Input, d *target) v1alpha1.DeliveryStatus {
+	e := h.evaluate(in, d)
+	s := v1alpha1.DeliveryStatus{Name: d.name, State: e.state, Height: h.height, From: d.from}
+	if e.state == v1alpha1.DeliveryCurrent {
 		return s
 	}
 
-	s.Entry, s.Message = v.entry, v.message
+	s.Entry, s.Message = e.entry, e.message
 	s.BehindSince = new(metav1.NewTime(h.currentAt.Truncate(time.Second)))
 	s.LagSeconds = max(1, int64(in.Now.Sub(h.currentAt)/time.Second))
 	return s
 }
 
-// isWorthAWrite reports whether the status must follow an entry now. At rest only empty blocks raise its height, and
+// isWorthAWrite reports whether the status must follow a delivery now. At rest only empty blocks raise its height, and
 // only time raises the lag of a stopped one.
 func (t *Tracker) isWorthAWrite(in *Input, last, next *v1alpha1.DeliveryStatus) bool {
 	switch {
 	case next.State != last.State || next.Entry != last.Entry || next.From != last.From || in.HeightDue:
 		return true
-	case companion.IsRecent(t.shownAt, in.Now, companion.StatusInterval):
+	case companion.IsRecent(t.publishedAt, in.Now, companion.StatusInterval):
 		return false
 	case next.State == v1alpha1.DeliveryCurrent:
 		return next.Height != last.Height && (last.Height < t.paidUpTo || last.Height == 0 || next.Height < last.Height)

@@ -20,21 +20,21 @@ const (
 	resumeAnnotation = v1alpha1.Group + "/resume-from"
 )
 
-// objectName is the name of the Deployment of an entry, and of the claim and the generated Secret of a webhook.
-func objectName(in *Input, e *entry) string {
-	return companion.ObjectName(in.Network.Name, e.component())
+// objectName is the name of the Deployment of a delivery, and of the claim and the generated Secret of a webhook.
+func objectName(in *Input, d *target) string {
+	return companion.ObjectName(in.Network.Name, d.component())
 }
 
 // defaultFrom is the block at which a webhook begins if neither the spec nor a claim names one.
 //
-// The status of a new entry was written before that entry was declared, so no payment of the same apply is below its
+// The status of the network was written before a new webhook was declared, so no payment of the same apply is below its
 // height. That is 0 on a new chain, and on one that this network joins. The whole history is also repeated after a
 // restore, because the position of the lost network is unknown.
-func defaultFrom(in *Input, e *entry) int64 {
+func defaultFrom(in *Input, d *target) int64 {
 	height := in.Network.Status.Height
 	switch {
-	case e.last.From > 0:
-		return e.last.From
+	case d.last.From > 0:
+		return d.last.From
 	case in.Restoring:
 		return 1
 	case in.Height > 0:
@@ -44,50 +44,50 @@ func defaultFrom(in *Input, e *entry) int64 {
 }
 
 // runWebhook runs the companion of a webhook, and returns the name of a signing Secret that it has created.
-func runWebhook(ctx context.Context, in *Input, c Cluster, e *entry) (newSecret string) {
-	data := companion.Data{Objects: c.Objects, Network: in.Network, Genesis: in.Genesis, Name: e.component(), Holds: "a position"}
-	newSecret, secretErr := ensureSecret(ctx, data, e) // before the genesis: a receiver may wait for it
+func runWebhook(ctx context.Context, in *Input, c Cluster, d *target) (newSecret string) {
+	data := companion.Data{Objects: c.Objects, Network: in.Network, Genesis: in.Genesis, Name: d.component(), Holds: "a position"}
+	newSecret, secretErr := ensureSecret(ctx, data, d) // before the genesis: a receiver may wait for it
 	if in.Genesis == "" {
-		e.fail(secretErr)
+		d.fail(secretErr)
 		return newSecret
 	}
 
-	claim, state := data.Claim(ctx, c.Companions, claimAnnotations(in, e))
+	claim, state := data.Claim(ctx, c.Companions, claimAnnotations(in, d))
 	if claim == nil {
-		e.state = state
+		d.state = state
 		return newSecret
 	}
 
-	from := cmp.Or(annotatedHeight(claim, resumeAnnotation), e.webhook.From, annotatedHeight(claim, fromAnnotation), 1)
-	state, usable := data.Run(ctx, c.Companions, follower(in, e, from), claim)
-	if usable && e.webhook.From == 0 {
-		e.from = from
+	from := cmp.Or(annotatedHeight(claim, resumeAnnotation), d.webhook.From, annotatedHeight(claim, fromAnnotation), 1)
+	state, usable := data.Run(ctx, c.Companions, follower(in, d, from), claim)
+	if usable && d.webhook.From == 0 {
+		d.from = from
 	}
-	e.state = state
-	e.fail(secretErr)
+	d.state = state
+	d.fail(secretErr)
 	return newSecret
 }
 
 // fail takes an error that may be nil.
-func (e *entry) fail(err error) {
+func (d *target) fail(err error) {
 	if err != nil {
-		e.state.Problem = err.Error()
+		d.state.Problem = err.Error()
 	}
 }
 
 // ensureSecret creates the signing Secret unless it exists or the spec names one. It returns its name if it has.
-func ensureSecret(ctx context.Context, data companion.Data, e *entry) (created string, err error) {
-	if e.webhook.SigningSecret != "" {
+func ensureSecret(ctx context.Context, data companion.Data, d *target) (created string, err error) {
+	if d.webhook.SigningSecret != "" {
 		return "", nil
 	}
 	return data.EnsureSecret(ctx, signingKey, func(random []byte) string { return "whsec_" + base64.StdEncoding.EncodeToString(random) })
 }
 
 // claimAnnotations are those of a claim that is created now.
-func claimAnnotations(in *Input, e *entry) map[string]string {
-	annotations := map[string]string{fromAnnotation: strconv.FormatInt(defaultFrom(in, e), 10)}
-	if e.last.Height > 0 {
-		annotations[resumeAnnotation] = strconv.FormatInt(e.last.Height, 10)
+func claimAnnotations(in *Input, d *target) map[string]string {
+	annotations := map[string]string{fromAnnotation: strconv.FormatInt(defaultFrom(in, d), 10)}
+	if d.last.Height > 0 {
+		annotations[resumeAnnotation] = strconv.FormatInt(d.last.Height, 10)
 	}
 	return annotations
 }

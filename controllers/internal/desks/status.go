@@ -19,7 +19,7 @@ var fields = map[string]string{
 	"--token-file":   "tokenSecret",
 }
 
-// status judges a desk. Its message has no duration, which would change with each reconcile.
+// status computes the status of a desk. Its message has no duration, which would change with each reconcile.
 func status(in *Input, desk *v1alpha1.DeskSpec, state companion.State) v1alpha1.DeskStatus {
 	s := v1alpha1.DeskStatus{Name: desk.Name, URL: url(in, desk)}
 	switch {

@@ -122,7 +122,7 @@ func TestTheDefaultPositionPrefersRepeatsToAGap(t *testing.T) {
 		"an earlier declaration":       {in: Input{Height: 900}, inStatus: 800, last: 5, want: 5},
 	} {
 		x.in.Network = &v1alpha1.PoSNetwork{Status: v1alpha1.PoSNetworkStatus{Height: x.inStatus}}
-		if got := defaultFrom(&x.in, &entry{last: v1alpha1.DeliveryStatus{From: x.last}}); got != x.want {
+		if got := defaultFrom(&x.in, &target{last: v1alpha1.DeliveryStatus{From: x.last}}); got != x.want {
 			t.Errorf("%s: it begins at %d, want %d", name, got, x.want)
 		}
 	}

@@ -1,8 +1,8 @@
-// Package deliveries runs the exports and the webhooks that a network declares, and reports how far each has come.
+// Package deliveries runs the exports and the webhooks that a network declares, and reports their progress.
 //
-// Each is a companion, "export-NAME" or "webhook-NAME". An export keeps its position in its database, and a webhook on a
-// volume claim. That claim and the signing Secret are its [companion.Data]. Nothing here affects any other
-// condition than BooksCurrent.
+// A delivery is an export or a webhook. Each is a companion, "export-NAME" or "webhook-NAME". An export keeps its
+// position in its database, and a webhook on a volume claim. That claim and the signing Secret are its
+// [companion.Data]. Nothing here affects any other condition than BooksCurrent.
 package deliveries
 
 import (
@@ -70,41 +70,46 @@ const (
 	webhook kind = "webhook"
 )
 
-// entry is an export or a webhook, with what one reconcile has found about it.
-type entry struct {
+// target is a delivery in the spec, with what one reconcile has found about it.
+type target struct {
 	kind kind
 	name string
-	// Exactly one of these is set.
+	// Exactly one of these is set, according to kind.
 	export  *v1alpha1.ExportSpec
 	webhook *v1alpha1.WebhookSpec
 
-	last v1alpha1.DeliveryStatus // without a name if it is new
-	from int64                   // see [v1alpha1.DeliveryStatus].From
+	// last is its stored status; the zero value if it is new.
+	last v1alpha1.DeliveryStatus
+	// from is the block at which a webhook begins if its spec names none; 0 in all other cases.
+	from int64
 
-	unchecked bool // the reconcile has ended before it looked
-	state     companion.State
-	report    *delivery.Status // nil unless its pod has just answered
+	// unchecked means that the reconcile has ended before it could run the companion. state and report are then empty.
+	unchecked bool
+	// state is that of its companion.
+	state companion.State
+	// report is the answer of its pod in this reconcile; nil if there is none.
+	report *delivery.Status
 }
 
 // component is the name of its companion.
-func (e *entry) component() string { return string(e.kind) + "-" + e.name }
+func (d *target) component() string { return string(d.kind) + "-" + d.name }
 
-// declared returns the entries of the spec.
-func declared(in *Input) (entries []*entry) {
+// declared returns the deliveries of the spec, the exports first.
+func declared(in *Input) (targets []*target) {
 	spec, status := &in.Network.Spec, &in.Network.Status
 	for i := range spec.Exports {
 		name := string(spec.Exports[i].Name)
-		entries = append(entries, &entry{kind: export, name: name, export: &spec.Exports[i], last: named(status.Exports, name)})
+		targets = append(targets, &target{kind: export, name: name, export: &spec.Exports[i], last: named(status.Exports, name)})
 	}
 	for i := range spec.Webhooks {
 		name := string(spec.Webhooks[i].Name)
-		e := &entry{kind: webhook, name: name, webhook: &spec.Webhooks[i], last: named(status.Webhooks, name)}
-		if e.webhook.From == 0 {
-			e.from = defaultFrom(in, e)
+		d := &target{kind: webhook, name: name, webhook: &spec.Webhooks[i], last: named(status.Webhooks, name)}
+		if d.webhook.From == 0 {
+			d.from = defaultFrom(in, d)
 		}
-		entries = append(entries, e)
+		targets = append(targets, d)
 	}
-	return entries
+	return targets
 }
 
 // named returns the zero value if the list lacks the name.
@@ -119,25 +124,25 @@ func named(list []v1alpha1.DeliveryStatus, name string) v1alpha1.DeliveryStatus 
 
 // Sync runs the companions that the spec asks for, and asks each how far it is.
 func (t *Tracker) Sync(ctx context.Context, in Input, c Cluster) Result {
-	entries := declared(&in)
+	targets := declared(&in)
 	var newSecrets []string
-	for _, e := range entries {
-		if e.kind == export {
-			runExport(ctx, &in, c, e)
+	for _, d := range targets {
+		if d.kind == export {
+			runExport(ctx, &in, c, d)
 			continue
 		}
-		if secret := runWebhook(ctx, &in, c, e); secret != "" {
+		if secret := runWebhook(ctx, &in, c, d); secret != "" {
 			newSecrets = append(newSecrets, secret)
 		}
 	}
 
-	reports := parallel.Map(entries, func(e *entry) *delivery.Status { return ask(ctx, c.Pods, e.state.Host) })
-	for i, e := range entries {
-		e.report = reports[i]
-		hidePassword(ctx, c.Objects, e)
+	reports := parallel.Map(targets, func(d *target) *delivery.Status { return ask(ctx, c.Pods, d.state.Host) })
+	for i, d := range targets {
+		d.report = reports[i]
+		hidePassword(ctx, c.Objects, d)
 	}
 
-	result := t.result(&in, entries)
+	result := t.result(&in, targets)
 	result.NewSecrets = newSecrets
 	return result
 }
@@ -145,11 +150,11 @@ func (t *Tracker) Sync(ctx context.Context, in Input, c Cluster) Result {
 // Unchecked is the result of a reconcile that has ended before it could call [Tracker.Sync]. A known failure stays, but
 // nothing counts as current for long.
 func (t *Tracker) Unchecked(in Input) Result {
-	entries := declared(&in)
-	for _, e := range entries {
-		e.unchecked = true
+	targets := declared(&in)
+	for _, d := range targets {
+		d.unchecked = true
 	}
-	return t.result(&in, entries)
+	return t.result(&in, targets)
 }
 
 // ask returns nil if there is no host, or no answer.
