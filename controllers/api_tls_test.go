@@ -22,6 +22,7 @@ import (
 	"github.com/posnet/posnet/controllers/chainclient"
 	"github.com/posnet/posnet/controllers/desired"
 	"github.com/posnet/posnet/controllers/internal/apitls"
+	"github.com/posnet/posnet/controllers/internal/lists"
 	"github.com/posnet/posnet/hack/testing/tlstest"
 	"github.com/posnet/posnet/node/chain"
 )
@@ -48,7 +49,7 @@ func (w *tlsCluster) restartOperator() {
 
 func (w *tlsCluster) handshake(ctx context.Context, host string) error {
 	pods, _ := w.running()
-	pod := find(pods, func(p corev1.Pod) bool { return p.Status.PodIP == host })
+	pod := lists.Find(pods, func(p corev1.Pod) bool { return p.Status.PodIP == host })
 	accepted, usesTLS := chainclient.PinsOf(ctx)[host]
 	switch {
 	case usesTLS != desired.ServesTLS(&pod.Spec):
@@ -129,10 +130,10 @@ func startWithTLS(t *testing.T, notAfter time.Time) (w *tlsCluster, authority []
 
 func (w *tlsCluster) endpoint() (desired.Endpoint, bool) {
 	w.t.Helper()
-	o := &observation{net: w.network()}
-	w.must(w.r.observeStatefulSet(w.t.Context(), o))
-	w.must(w.r.observeTLS(w.t.Context(), o))
-	return apiEndpoint(o)
+	n := w.network()
+	o, err := w.r.subjects(n).observer.Observe(w.r.memoryOf(n).observe.WithPins(w.t.Context()))
+	w.must(err)
+	return addonsInput(o).APIEndpoint()
 }
 
 func (w *tlsCluster) wantEndpoint(scheme string, authorities ...[]byte) {
@@ -208,7 +209,7 @@ func TestTLSIsAddedAndRemovedOnePodAtATime(t *testing.T) {
 	before := w.podIdentities()
 	allowsPlainWhileMixed := func() {
 		w.t.Helper()
-		withTLS := filter(w.pods(), func(p corev1.Pod) bool { return desired.ServesTLS(&p.Spec) })
+		withTLS := lists.Filter(w.pods(), func(p corev1.Pod) bool { return desired.ServesTLS(&p.Spec) })
 		if len(withTLS) > 0 && len(withTLS) < len(before) {
 			w.wantPlainHTTP(desired.PlainHTTPAll)
 			if endpoint, _ := w.endpoint(); endpoint.HTTPS || len(endpoint.CA) == 0 {

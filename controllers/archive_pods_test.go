@@ -14,6 +14,7 @@ import (
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/controllers/chainclient"
 	"github.com/posnet/posnet/controllers/desired"
+	"github.com/posnet/posnet/controllers/internal/trustedblock"
 	"github.com/posnet/posnet/node/httpapi/api"
 )
 
@@ -147,7 +148,7 @@ func TestAResetPodWaitsForAnArchivePodThatRestarts(t *testing.T) {
 
 	w.must(w.reconcile(r))
 	w.wantTrusted("")
-	w.clock = w.clock.Add(blockSearchTimeout)
+	w.clock = w.clock.Add(trustedblock.BlockSearchTimeout)
 	w.must(w.reconcile(r))
 	w.wantTrusted(blockAt(w.height()))
 }

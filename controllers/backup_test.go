@@ -20,6 +20,7 @@ import (
 
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/controllers/desired"
+	"github.com/posnet/posnet/controllers/internal/kube"
 	"github.com/posnet/posnet/node/tokenfile"
 )
 
@@ -78,7 +79,7 @@ func TestSettingChangingAndRemovingABackupRestartsNoValidator(t *testing.T) {
 	w.wantCondition(backedUp, metav1.ConditionFalse, v1alpha1.ReasonNotConfigured, "")
 	for suffix, o := range parts {
 		if w.get(writerName+suffix, o) {
-			t.Errorf("%s is left", objectName(o))
+			t.Errorf("%s is left", kube.ObjectName(o))
 		}
 	}
 	if w.archived() != "" || w.network().Status.Backup != nil || !w.get("bucket", &corev1.Secret{}) {

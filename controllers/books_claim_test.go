@@ -14,6 +14,8 @@ import (
 
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/controllers/desired"
+	"github.com/posnet/posnet/controllers/internal/kube"
+	"github.com/posnet/posnet/controllers/internal/volumes"
 )
 
 func TestAWebhookThatIsDeclaredWithItsNetworkBeginsAtBlockOneHoweverLateItStarts(t *testing.T) {
@@ -76,7 +78,7 @@ func TestALostClaimIsReplacedByOneThatBeginsAtTheHeightInTheStatus(t *testing.T)
 
 	claim := &corev1.PersistentVolumeClaim{}
 	w.get(webhookName, claim)
-	claim.Finalizers = []string{claimProtection}
+	claim.Finalizers = []string{volumes.ClaimProtection}
 	w.must(w.api.Update(t.Context(), claim))
 	w.deleteObject(webhookName, claim)
 	w.settle()
@@ -126,7 +128,7 @@ func TestTheDataOfARemovedWebhookFollowsTheRetention(t *testing.T) {
 		for _, o := range []client.Object{&corev1.PersistentVolumeClaim{}, &corev1.Secret{}} {
 			exists := w.get(webhookName, o)
 			if owned := len(o.GetOwnerReferences()) == 1; !exists || owned != (retention == v1alpha1.DeleteData) {
-				t.Errorf("with the retention %q, %s has the owners %v", retention, objectName(o), o.GetOwnerReferences())
+				t.Errorf("with the retention %q, %s has the owners %v", retention, kube.ObjectName(o), o.GetOwnerReferences())
 			}
 		}
 	}

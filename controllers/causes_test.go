@@ -9,6 +9,7 @@ import (
 
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/controllers/desired"
+	"github.com/posnet/posnet/controllers/internal/view"
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/httpapi/api"
 )
@@ -20,12 +21,12 @@ func TestTheCauseOfACrashIsWhatTheProgramSaidLast(t *testing.T) {
 		"panic: index out of range\n\ngoroutine 1 [running]:\nmain.main()\n": "container node ended: panic: index out of range",
 		"{\"level\":\"info\"}\n": "ended with exit code 1; kubectl logs --previous web-2 -c node shows why",
 	} {
-		v := &podView{pod: &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Name: "web-2"}, Status: corev1.PodStatus{ContainerStatuses: []corev1.ContainerStatus{{
+		v := &view.Pod{Pod: &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Name: "web-2"}, Status: corev1.PodStatus{ContainerStatuses: []corev1.ContainerStatus{{
 			Name:                 desired.NodeContainer,
 			State:                corev1.ContainerState{Waiting: &corev1.ContainerStateWaiting{Reason: "CrashLoopBackOff"}},
 			LastTerminationState: corev1.ContainerState{Terminated: &corev1.ContainerStateTerminated{ExitCode: 1, Message: said}},
 		}}}}}
-		if got := v.failureReason(); !strings.HasSuffix(got, want) {
+		if got := v.FailureReason(); !strings.HasSuffix(got, want) {
 			t.Errorf("%q, want %q", got, want)
 		}
 	}

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"reflect"
 	"strings"
 	"testing"
 
@@ -15,6 +16,7 @@ import (
 
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/controllers/desired"
+	"github.com/posnet/posnet/controllers/internal/view"
 	"github.com/posnet/posnet/node/chain"
 )
 
@@ -335,7 +337,7 @@ func TestAnotherGenesisInItsPlaceIsNotedAndNotUsed(t *testing.T) {
 type imposter struct{ *fakeCluster }
 
 func (i imposter) Attest(ctx context.Context, host string, _ []byte, uid string, ordinal int32) (chain.Identity, error) {
-	return i.fakeCluster.Attest(ctx, host, make([]byte, ceremonyBytes), uid, ordinal)
+	return i.fakeCluster.Attest(ctx, host, make([]byte, view.CeremonyBytes), uid, ordinal)
 }
 
 func TestAnIdentityWithoutTheSecretGetsNoStake(t *testing.T) {
@@ -364,7 +366,7 @@ func TestAnIdentityThatChangesRestartsTheCollection(t *testing.T) {
 	claim, swapped := desired.ClaimName(testName, 1), false
 	// Between the two rounds of one ceremony, a pod comes back with other keys.
 	w.before = func(call string) error {
-		if !swapped && call == fmt.Sprintf("get %T %s", &corev1.ConfigMap{}, desired.GenesisName(testName)) && len(r.memories) > 0 && len(r.memories[request.NamespacedName].identities) > 0 {
+		if !swapped && call == fmt.Sprintf("get %T %s", &corev1.ConfigMap{}, desired.GenesisName(testName)) && len(r.memories) > 0 && !reflect.ValueOf(r.memories[request.NamespacedName].bootstrap).IsZero() {
 			w.disks[claim], swapped = w.newDisk(), true
 		}
 		return nil

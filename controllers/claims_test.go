@@ -13,6 +13,7 @@ import (
 
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/controllers/desired"
+	"github.com/posnet/posnet/controllers/internal/volumes"
 )
 
 func (w *fakeCluster) declareStorage(size, logLevel string) {
@@ -36,7 +37,7 @@ func TestARevertAppliesAlthoughVolumesHaveGrown(t *testing.T) {
 				for i := range int32(4) {
 					w.hold(i, size)
 				}
-				w.clock = w.clock.Add(growTimeout)
+				w.clock = w.clock.Add(volumes.GrowTimeout)
 			}
 			w.wantSizes("2Gi", "2Gi", "2Gi", "2Gi")
 			w.declareStorage("1Gi", "info")

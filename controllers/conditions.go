@@ -6,62 +6,65 @@ import (
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/controllers/chainclient"
 	"github.com/posnet/posnet/controllers/desired"
+	"github.com/posnet/posnet/controllers/internal/problem"
+	"github.com/posnet/posnet/controllers/internal/view"
 	"github.com/posnet/posnet/controllers/policy"
 	"github.com/posnet/posnet/node/httpapi/api"
 )
 
 // conditionFacts is the input from which package policy computes the conditions.
-func conditionFacts(o *observation, d *decision, out outcome, found problems) policy.Facts {
+func conditionFacts(o *view.Observation, d *decision, out outcome, found problem.List) policy.Facts {
+	storage := volumesInput(o)
 	f := policy.Facts{
-		Paused:         o.net.Spec.Paused,
+		Paused:         o.Network.Spec.Paused,
 		Stopped:        d.stopped,
 		Scale:          d.scale,
-		Pods:           podFacts(o, out.templates.Templates),
-		GenesisHash:    d.genesisHash(o),
-		Waiting:        out.ceremonyWaits,
-		Joins:          o.net.Spec.Join != nil,
+		Pods:           podFacts(o.PodTemplate(), out.templates.Templates),
+		GenesisHash:    d.genesisHash(o.Genesis),
+		Waiting:        out.genesis.Waits,
+		Joins:          o.Network.Spec.Join != nil,
 		Problems:       found,
-		StorageDiffers: cmp.Or(o.retentionDiffers(), o.storageDiffers(), o.reclaimPolicyDiffers()),
-		ArchiveLacks:   archivePods(o).Problem(),
-		Changing:       out.templates.changing || o.set != nil && !generationObserved(o.set),
+		StorageDiffers: cmp.Or(durableInput(o).RetentionDiffers(), storage.StorageDiffers(), storage.ReclaimPolicyDiffers()),
+		ArchiveLacks:   o.Cluster().ArchivePods().Problem(),
+		Changing:       out.templates.Changing || o.StatefulSet != nil && !view.GenerationObserved(o.StatefulSet),
 		RestartWaits:   out.restartWaits,
 		RestartAsks:    d.rollout.NeedsApproval,
 		Wait:           waitFacts(o, d, out),
 	}
 	if f.Joins {
-		f.Waiting = o.invitationWaits(out.ceremonyWaits)
+		f.Waiting = bootstrapInput(o).InvitationWaits(out.genesis.Waits)
 	}
-	if d.scale.Reason == v1alpha1.ReasonLeavingSet && out.stake.quorumWaits != "" { // the validators cannot leave
+	if d.scale.Reason == v1alpha1.ReasonLeavingSet && out.stake.QuorumWaits != "" { // the validators cannot leave
 		f.Scale.Reason = v1alpha1.ReasonScaleDownRefused
-		f.Scale.Message = out.stake.quorumWaits
+		f.Scale.Message = out.stake.QuorumWaits
 	}
-	f.Replacing = o.replacementProgress(out.stake.waits)
-	f.Spare = d.stake.spareFacts(o)
-	f.Stake = d.stake.facts(o, d.scale.Replicas, out.stake)
-	if o.chain == nil {
+	f.Replacing = treasuryInput(o).ReplacementProgress(out.stake.Waits)
+	f.Spare = d.stake.SpareFacts(treasuryInput(o))
+	f.Stake = d.stake.Facts(treasuryInput(o), d.scale.Replicas, out.stake)
+	if o.Chain == nil {
 		return f
 	}
 
 	f.Chain = &policy.ChainView{
-		Height:     o.chain.status.Height,
-		TotalStake: o.chain.validators.TotalStake,
-		Online:     o.online(),
-		Topology:   o.topology(),
-		Halted:     o.chain.halted,
-		Advice:     quorumAdvice(o),
-		Why:        chainclient.WhyHalted(&o.chain.status),
+		Height:     o.Chain.Status.Height,
+		TotalStake: o.Chain.Validators.TotalStake,
+		Online:     o.Validators().Online(),
+		Topology:   peeringInput(o).Topology(),
+		Halted:     o.Chain.Halted,
+		Advice:     o.Liveness().QuorumAdvice(),
+		Why:        chainclient.WhyHalted(&o.Chain.Status),
 	}
 	return f
 }
 
-func podFacts(o *observation, templates desired.Templates) (pods []policy.Pod) {
-	for _, v := range o.pods {
-		state := v.state()
-		if v.joinsBySnapshot() {
+func podFacts(pt *view.PodTemplate, templates desired.Templates) (pods []policy.Pod) {
+	for _, v := range pt.Pods {
+		state := v.State()
+		if v.JoinsBySnapshot() {
 			state = api.StateCatchingUp
 		}
 		pods = append(pods, policy.Pod{
-			Ordinal: v.ordinal, Ready: v.ready(), State: state, Outdated: o.outdated(v, templates), Message: v.message(),
+			Ordinal: v.Ordinal, Ready: v.Ready(), State: state, Outdated: pt.OutdatedBy(v, templates), Message: v.Message(),
 		})
 	}
 	return pods

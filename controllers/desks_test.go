@@ -13,6 +13,7 @@ import (
 
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/controllers/desired"
+	"github.com/posnet/posnet/controllers/internal/kube"
 	"github.com/posnet/posnet/node/tokenfile"
 )
 
@@ -271,7 +272,7 @@ func TestRemovingADeskKeepsItsRequestsAndTokens(t *testing.T) {
 	w.settle()
 	for _, o := range []client.Object{&appsv1.Deployment{}, &corev1.Service{}, &networkingv1.Ingress{}, &networkingv1.NetworkPolicy{}} {
 		if w.get(deskName, o) {
-			t.Errorf("%s stays", objectName(o))
+			t.Errorf("%s stays", kube.ObjectName(o))
 		}
 	}
 	claim := &corev1.PersistentVolumeClaim{}

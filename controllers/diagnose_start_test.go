@@ -13,6 +13,7 @@ import (
 
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/controllers/desired"
+	"github.com/posnet/posnet/controllers/internal/view"
 )
 
 func (w *fakeCluster) deleteObject(name string, o client.Object) {
@@ -78,7 +79,7 @@ func TestASecretMayArriveShortlyAfterItsNetwork(t *testing.T) {
 	w.must(w.reconcile(r))
 	w.wantNoProblem()
 
-	w.clock = w.clock.Add(installTimeout)
+	w.clock = w.clock.Add(view.InstallTimeout)
 	w.must(w.reconcile(r))
 	w.wantStalled(v1alpha1.ReasonStartAtRisk, "Secret tokens does not exist")
 }
@@ -97,7 +98,7 @@ func TestAFirstInstallWaitsUntilAdmissionKnowsTheCRD(t *testing.T) {
 	w.runFor(r, 3, 20*time.Second)
 	w.wantCondition(v1alpha1.ConditionDegraded, metav1.ConditionFalse, v1alpha1.ReasonAsExpected, "")
 
-	w.runFor(r, 2, progressDeadline)
+	w.runFor(r, 2, view.ProgressDeadline)
 	w.wantStalled(v1alpha1.ReasonNoProgress, "does not know the kind")
 	w.before = nil
 	w.untilReady(r)

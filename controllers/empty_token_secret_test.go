@@ -4,6 +4,8 @@ import (
 	"testing"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/posnet/posnet/controllers/internal/view"
 )
 
 func TestAnEmptyTokenSecretGetsAWarningIfTheAPIIsOpen(t *testing.T) {
@@ -28,7 +30,8 @@ func TestAnEmptyTokenSecretGetsAWarningIfTheAPIIsOpen(t *testing.T) {
 			n.Status.ObservedGeneration = n.Generation
 		}
 
-		w.must(r.ensureTokenSecret(t.Context(), &observation{net: n, private: c.private}))
+		o := &view.Observation{Network: n, Private: c.private}
+		w.must(r.subjects(n).bootstrap.EnsureTokenSecret(t.Context(), bootstrapInput(o)))
 		if got := eventsWith(r, "Warning EmptyTokenSecret"); len(got) != c.warnings {
 			t.Errorf("%s gives %q, want %d warnings", name, got, c.warnings)
 		}

@@ -10,6 +10,9 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/log"
 
 	"github.com/posnet/posnet/api/v1alpha1"
+	"github.com/posnet/posnet/controllers/internal/kube"
+	"github.com/posnet/posnet/controllers/internal/problem"
+	"github.com/posnet/posnet/controllers/internal/view"
 	"github.com/posnet/posnet/controllers/policy"
 )
 
@@ -46,36 +49,8 @@ func (s *failureStreak) lasts(now time.Time) bool {
 }
 
 func reconcileFailing(err error) policy.Problem {
-	return problem(v1alpha1.ReasonReconcileFailing, "every reconcile fails: %s; check the API server, and the webhooks that "+
+	return problem.New(v1alpha1.ReasonReconcileFailing, "every reconcile fails: %s; check the API server, and the webhooks that "+
 		"kubectl get validatingwebhookconfigurations,mutatingwebhookconfigurations lists", truncate(err.Error(), 512))
-}
-
-// reportFailedStep reports the error that has ended a reconcile, once reconciles have failed for failingTimeout.
-func (r *Reconciler) reportFailedStep(
-	ctx context.Context, o *observation, d *decision, out outcome, report *stepReport, started time.Time,
-) {
-	lasts, write := r.memoryOf(o.net).failing.add(started, r.Now())
-	failing := reconcileFailing(report.fatal)
-	observed := report.observed()
-	usualConflict := !lasts && classify(report.fatal) == classConflict
-
-	switch {
-	case usualConflict:
-	case observed:
-		// The diagnosis adds what it can. If it fails too, the first error is the one to report.
-		diagnosed, _ := r.diagnose(ctx, o, d, out)
-		found := slices.Concat(report.problems, diagnosed)
-		if lasts {
-			found = slices.Insert(found, 0, failing)
-		}
-		status := r.nextStatus(o, d, out, found)
-		r.updateMetrics(o, status) // at once: alerts must work while writes fail
-		if write {
-			r.writeFailure(ctx, o.net, status, failing)
-		}
-	case write:
-		r.writeFailure(ctx, o.net, r.lastStatusWith(o.net, failing), failing)
-	}
 }
 
 // reportFailedStatusWrite tries a smaller change, once writes of the status have failed for failingTimeout.
@@ -97,7 +72,7 @@ func (r *Reconciler) reportFailedStatusWrite(ctx context.Context, n *v1alpha1.Po
 func (r *Reconciler) lastStatusWith(n *v1alpha1.PoSNetwork, p policy.Problem) *v1alpha1.PoSNetworkStatus {
 	next := n.Status.DeepCopy()
 	next.ObservedGeneration = n.Generation
-	found := append(lastChainCheck(&n.Status).problems(), p)
+	found := append(view.LastChainCheck(&n.Status).List(), p)
 	next.Reason = found[0].Reason
 	for _, c := range policy.ProblemConditions(found...) {
 		setCondition(next, n.Namespace, c, r.Now())
@@ -119,5 +94,31 @@ func (r *Reconciler) writeFailure(
 	if err := r.writeStatus(ctx, n, status, false); err != nil {
 		log.FromContext(ctx).Error(err, "failure not reported in status")
 		r.Events.Eventf(n, nil, corev1.EventTypeWarning, failing.Reason, "Reconcile", "%s", withNamespace(failing.Message, n.Namespace))
+	}
+}
+
+// reportFailedStep reports the error that has ended a reconcile, once reconciles have failed for failingTimeout.
+func (c *reconciliation) reportFailedStep(ctx context.Context) {
+	r, n := c.r, c.observed.Network
+	lasts, write := c.memory.failing.add(c.started, r.Now())
+	failing := reconcileFailing(c.report.fatal)
+	usualConflict := !lasts && kube.Classify(c.report.fatal) == kube.ClassConflict
+
+	switch {
+	case usualConflict:
+	case c.report.observed():
+		// The diagnosis adds what it can. If it fails too, the first error is the one to report.
+		diagnosed, _ := c.diagnose(ctx)
+		found := slices.Concat(c.report.problems, diagnosed)
+		if lasts {
+			found = slices.Insert(found, 0, failing)
+		}
+		status := c.status(found)
+		r.updateMetrics(c.observed, status) // at once: alerts must work while writes fail
+		if write {
+			r.writeFailure(ctx, n, status, failing)
+		}
+	case write:
+		r.writeFailure(ctx, n, r.lastStatusWith(n, failing), failing)
 	}
 }

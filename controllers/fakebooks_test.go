@@ -15,6 +15,7 @@ import (
 
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/controllers/desired"
+	"github.com/posnet/posnet/controllers/internal/view"
 	"github.com/posnet/posnet/internal/service/delivery"
 )
 
@@ -95,7 +96,7 @@ func (w *booksCluster) settle() {
 func (w *booksCluster) bindClaim() {
 	w.t.Helper()
 	claim := &corev1.PersistentVolumeClaim{}
-	if w.get(webhookName, claim) && !bound(claim) {
+	if w.get(webhookName, claim) && !view.Bound(claim) {
 		claim.Status.Phase = corev1.ClaimBound
 		w.must(w.api.Status().Update(w.t.Context(), claim))
 	}

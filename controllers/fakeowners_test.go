@@ -13,6 +13,7 @@ import (
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/controllers/chainclient"
 	"github.com/posnet/posnet/controllers/desired"
+	"github.com/posnet/posnet/controllers/internal/kube"
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/httpapi/api"
 	"github.com/posnet/posnet/node/invitation"
@@ -115,7 +116,7 @@ func (w *fakeCluster) treasuryAddress() chain.Address {
 	w.t.Helper()
 	s := &corev1.Secret{}
 	w.get(desired.TreasuryName(testName), s)
-	a, err := accountAddress(s)
+	a, err := kube.AccountAddress(s)
 	w.must(err)
 	return a
 }

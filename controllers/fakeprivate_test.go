@@ -9,6 +9,7 @@ import (
 
 	"github.com/posnet/posnet/controllers/chainclient"
 	"github.com/posnet/posnet/controllers/desired"
+	"github.com/posnet/posnet/controllers/internal/lists"
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/httpapi/api"
 	"github.com/posnet/posnet/node/httpapi/client"
@@ -36,7 +37,7 @@ func (w *fakeCluster) privateOperator() (*Reconciler, *privateNodes) {
 
 func (p *privateNodes) specAt(host string) *corev1.PodSpec {
 	pods, _ := p.running()
-	return new(find(pods, func(pod corev1.Pod) bool { return pod.Status.PodIP == host }).Spec)
+	return new(lists.Find(pods, func(pod corev1.Pod) bool { return pod.Status.PodIP == host }).Spec)
 }
 
 func (p *privateNodes) checkToken(host, token string) {

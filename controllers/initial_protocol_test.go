@@ -9,6 +9,7 @@ import (
 
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/controllers/desired"
+	"github.com/posnet/posnet/controllers/internal/view"
 )
 
 func (w *fakeCluster) wantLiveUpgrade(want string) {
@@ -55,7 +56,7 @@ func TestAChainGetsVersion3OnlyByAnUpgradeOnceItExists(t *testing.T) {
 		n.Spec.Upgrade = &v1alpha1.UpgradeSpec{Version: 3, Height: int64(height)}
 	})
 	w.rounds(r, 1)
-	w.wantLiveUpgrade(upgradeSchedule(3, height))
+	w.wantLiveUpgrade(view.UpgradeSchedule(3, height))
 
 	w.clock = w.clock.Add(20 * time.Minute)
 	w.rounds(r, 3)

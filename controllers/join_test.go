@@ -11,6 +11,7 @@ import (
 
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/controllers/desired"
+	"github.com/posnet/posnet/controllers/internal/trustedblock"
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/httpapi/api"
 	"github.com/posnet/posnet/node/invitation"
@@ -196,7 +197,7 @@ func TestTheStatusOfPodsThatCannotJoinNamesTheCause(t *testing.T) {
 	all(api.ReasonJoiningBySnapshot, "looking for peers that offer a snapshot, trusting block 100; no peer is connected")
 	w.wantHealthy()
 	w.wantCondition(v1alpha1.ConditionAvailable, metav1.ConditionFalse, v1alpha1.ReasonNotYetKnown, "validators 0, 1, 2 and 3: no peer is connected")
-	w.clock = w.clock.Add(joinTimeout)
+	w.clock = w.clock.Add(trustedblock.JoinTimeout)
 	w.rounds(r, 1)
 	w.wantCondition(v1alpha1.ConditionDegraded, metav1.ConditionTrue, v1alpha1.ReasonNodeTrouble, "check the peers of the invitation")
 
@@ -213,7 +214,7 @@ func TestTheStatusOfPodsThatCannotJoinNamesTheCause(t *testing.T) {
 	// That of a chain which began together has no trusted block.
 	w.invite(g, "", seed)
 	all(api.ReasonHistoryMissing, "")
-	w.clock = w.clock.Add(joinTimeout)
+	w.clock = w.clock.Add(trustedblock.JoinTimeout)
 	w.rounds(r, 1)
 	w.wantCondition(v1alpha1.ConditionDegraded, metav1.ConditionTrue, v1alpha1.ReasonInvitationTooOld, "no peer has block 1 any more")
 }

@@ -13,6 +13,7 @@ import (
 
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/controllers/desired"
+	"github.com/posnet/posnet/controllers/internal/view"
 	"github.com/posnet/posnet/controllers/policy"
 )
 
@@ -154,7 +155,7 @@ func TestTheNetworkStopsOnceItsKeysAreSaved(t *testing.T) {
 	pod.Finalizers = []string{"example.org/kubelet"}
 	w.must(w.api.Update(t.Context(), pod))
 	w.must(w.api.Delete(t.Context(), pod))
-	w.clock = w.clock.Add(creationTimeout)
+	w.clock = w.clock.Add(view.CreationTimeout)
 	w.must(w.reconcile(r))
 	if c := w.condition(v1alpha1.ConditionDegraded); c.Status != metav1.ConditionFalse {
 		t.Errorf("following the advice leads to a problem: %s", c.Message)

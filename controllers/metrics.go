@@ -1,19 +1,48 @@
 package controllers
 
 import (
-	"cmp"
-
 	"github.com/prometheus/client_golang/prometheus"
 	"github.com/prometheus/client_golang/prometheus/promauto"
 	apimeta "k8s.io/apimachinery/pkg/api/meta"
 	"k8s.io/apimachinery/pkg/types"
-	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/metrics"
 
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/controllers/desired"
+	"github.com/posnet/posnet/controllers/internal/backup"
+	"github.com/posnet/posnet/controllers/internal/view"
 	"github.com/posnet/posnet/controllers/policy"
 )
+
+var (
+	verificationFailed = networkGauge("posnet_operator_network_backup_verification_failed",
+		"1 if the last verification of the backup has failed or none can start, else 0; only with spec.backup.verify.")
+	verifiedAt = networkGauge("posnet_operator_network_backup_verified_timestamp_seconds",
+		"When a verification of the backup last succeeded, or else when it was set up; only with spec.backup.verify.")
+)
+
+// updateVerificationMetrics leaves the series as they are if result is nil.
+func updateVerificationMetrics(n *v1alpha1.PoSNetwork, result *backup.Result) {
+	if result == nil {
+		return
+	}
+
+	v := result.Verification
+	switch {
+	case v == nil:
+		verificationFailed.DeleteLabelValues(n.Namespace, n.Name)
+	case v.Failure == "":
+		verificationFailed.WithLabelValues(n.Namespace, n.Name).Set(0)
+	default:
+		verificationFailed.WithLabelValues(n.Namespace, n.Name).Set(1)
+	}
+
+	if v == nil || v.Since.IsZero() {
+		verifiedAt.DeleteLabelValues(n.Namespace, n.Name)
+		return
+	}
+	verifiedAt.WithLabelValues(n.Namespace, n.Name).Set(float64(v.Since.Unix()))
+}
 
 // Metrics in addition to those of controller-runtime.
 var (
@@ -42,22 +71,10 @@ var (
 	networkArchiveMissing = networkGauge("posnet_operator_network_archive_missing_blocks",
 		"The largest number of blocks that an archive pod (spec.storage.archives) lacks; 0 if none lacks any.")
 
-	apiWrites = register.NewCounterVec(prometheus.CounterOpts{
-		Name: "posnet_operator_api_writes_total",
-		Help: "Writes to the Kubernetes API by verb and kind. At rest it does not grow.",
-	}, []string{"verb", "kind"})
 	stepErrors = register.NewCounterVec(prometheus.CounterOpts{
 		Name: "posnet_operator_step_errors_total",
 		Help: "Passes over a network in which a step failed, by that step.",
 	}, []string{"step"})
-	nodeErrors = register.NewCounter(prometheus.CounterOpts{
-		Name: "posnet_operator_node_errors_total",
-		Help: "Requests to nodes that failed or were refused.",
-	})
-	ceremonies = register.NewCounter(prometheus.CounterOpts{
-		Name: "posnet_operator_ceremonies_total",
-		Help: "Geneses made by this process.",
-	})
 )
 
 func networkGauge(name, help string, labels ...string) *prometheus.GaugeVec {
@@ -66,54 +83,28 @@ func networkGauge(name, help string, labels ...string) *prometheus.GaugeVec {
 	return g
 }
 
-func init() {
-	for _, w := range [][2]string{
-		{"apply", "ConfigMap"}, {"apply", "Ingress"}, {"apply", "NetworkPolicy"},
-		{"apply", "PodDisruptionBudget"}, {"apply", "Service"}, {"apply", "StatefulSet"},
-		{"create", "ConfigMap"}, {"create", "Secret"}, {"create-eviction", "Pod"}, {"delete", "Pod"},
-		{"patch-status", "PoSNetwork"},
-	} {
-		apiWrites.WithLabelValues(w[0], w[1]) // at zero, so that a rate includes the first write
-	}
-}
-
-// answered reports whether a request to a node has succeeded, and counts those that have not.
-func answered(err error) bool {
-	if err != nil {
-		nodeErrors.Inc()
-	}
-	return err == nil
-}
-
-// writer counts a write to the Kubernetes API, and returns the client for it.
-func (r *Reconciler) writer(verb string, o client.Object) client.Client {
-	gvk, _ := r.Client.GroupVersionKindFor(o) // the write reports an unknown kind
-	apiWrites.WithLabelValues(verb, cmp.Or(gvk.Kind, "unknown")).Inc()
-	return r.Client
-}
-
 // updateMetrics exports the status of a network.
-func (r *Reconciler) updateMetrics(o *observation, next *v1alpha1.PoSNetworkStatus) {
-	r.updateConditionMetrics(o.net, next)
-	r.updateDeliveryMetrics(o.net, next)
+func (r *Reconciler) updateMetrics(o *view.Observation, next *v1alpha1.PoSNetworkStatus) {
+	r.updateConditionMetrics(o.Network, next)
+	r.updateDeliveryMetrics(o.Network, next)
 
 	set := func(g *prometheus.GaugeVec, value float64) {
-		g.WithLabelValues(o.net.Namespace, o.net.Name).Set(value)
+		g.WithLabelValues(o.Network.Namespace, o.Network.Name).Set(value)
 	}
-	declared := desired.Replicas(o.net)
-	if o.net.Spec.Stopped {
+	declared := desired.Replicas(o.Network)
+	if o.Network.Spec.Stopped {
 		declared = 0
 	}
 	set(networkValidators, float64(declared))
-	set(networkValidatorsReady, float64(o.readyValidators()))
-	set(networkArchiveMissing, float64(archivePods(o).MissingBlocks()))
-	if o.chain == nil {
+	set(networkValidatorsReady, float64(o.Validators().Ready()))
+	set(networkArchiveMissing, float64(o.Cluster().ArchivePods().MissingBlocks()))
+	if o.Chain == nil {
 		set(networkOnline, 0)
 		return
 	}
-	set(networkHeight, float64(o.chain.status.Height))
-	if total := o.chain.validators.TotalStake; total > 0 {
-		set(networkOnline, float64(policy.VotingStake(o.online()))/float64(total))
+	set(networkHeight, float64(o.Chain.Status.Height))
+	if total := o.Chain.Validators.TotalStake; total > 0 {
+		set(networkOnline, float64(policy.VotingStake(o.Validators().Online()))/float64(total))
 	}
 }
 

@@ -17,6 +17,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/metrics"
 
 	"github.com/posnet/posnet/api/v1alpha1"
+	"github.com/posnet/posnet/controllers/internal/view"
 )
 
 var update = flag.Bool("update", false, "rewrite the golden files")
@@ -79,7 +80,7 @@ func TestANewNetworkHasNoSeriesOfTheOneBefore(t *testing.T) {
 	r := &Reconciler{}
 	before := testutil.CollectAndCount(networkCondition)
 	for _, n := range []struct{ uid, reason string }{{"first", "NoAPI"}, {"second", "Ready"}} {
-		p := &observation{net: &v1alpha1.PoSNetwork{ObjectMeta: metav1.ObjectMeta{Namespace: name.Namespace, Name: name.Name, UID: types.UID(n.uid)}}}
+		p := &view.Observation{Network: &v1alpha1.PoSNetwork{ObjectMeta: metav1.ObjectMeta{Namespace: name.Namespace, Name: name.Name, UID: types.UID(n.uid)}}}
 		r.updateMetrics(p, &v1alpha1.PoSNetworkStatus{Conditions: []metav1.Condition{{Type: "Ready", Reason: n.reason}}})
 	}
 	if got := testutil.CollectAndCount(networkCondition) - before; got != 1 {
@@ -128,7 +129,7 @@ func TestTheSeriesOfAnExportFollowItsStateAndEndWithIt(t *testing.T) {
 	before := series()
 
 	for state, want := range map[string]float64{"Current": 1, "Failing": 0} {
-		r.updateMetrics(&observation{net: n}, &v1alpha1.PoSNetworkStatus{
+		r.updateMetrics(&view.Observation{Network: n}, &v1alpha1.PoSNetworkStatus{
 			Conditions: []metav1.Condition{{Type: v1alpha1.ConditionBooksCurrent, Reason: state}},
 			Exports:    []v1alpha1.DeliveryStatus{{Name: "books", State: state}},
 			Webhooks:   []v1alpha1.DeliveryStatus{{Name: "books", State: "Current"}},
@@ -139,7 +140,7 @@ func TestTheSeriesOfAnExportFollowItsStateAndEndWithIt(t *testing.T) {
 		}
 	}
 
-	r.updateMetrics(&observation{net: n}, &v1alpha1.PoSNetworkStatus{})
+	r.updateMetrics(&view.Observation{Network: n}, &v1alpha1.PoSNetworkStatus{})
 	if left := series() - before; left != 0 {
 		t.Errorf("%d series are left", left)
 	}

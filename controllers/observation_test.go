@@ -5,7 +5,6 @@ import (
 	"go/parser"
 	"go/token"
 	"path/filepath"
-	"strings"
 	"testing"
 )
 
@@ -16,6 +15,11 @@ func TestOnlyObserveWritesAnObservation(t *testing.T) {
 	if err != nil || len(files) == 0 {
 		t.Fatalf("no source files: %v", err)
 	}
+	for _, other := range []string{"view", "observe"} { // no other package gets an observation
+		more, _ := filepath.Glob(filepath.Join("internal", other, "*.go"))
+		files = append(files, more...)
+	}
+
 	fset, written := token.NewFileSet(), 0
 	for _, name := range files {
 		file, err := parser.ParseFile(fset, name, nil, parser.SkipObjectResolution)
@@ -32,7 +36,7 @@ func TestOnlyObserveWritesAnObservation(t *testing.T) {
 					continue
 				}
 				written++
-				if !strings.HasPrefix(name, "observe") {
+				if filepath.Base(filepath.Dir(name)) != "observe" {
 					t.Errorf("%s writes to an observation", fset.Position(left.Pos()))
 				}
 			}

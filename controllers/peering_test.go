@@ -15,6 +15,7 @@ import (
 
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/controllers/desired"
+	"github.com/posnet/posnet/controllers/internal/peering"
 )
 
 func (w *fakeCluster) peerPortIsOpen() bool {
@@ -54,7 +55,7 @@ func TestAddressesComeChangeAndGoWithoutARestart(t *testing.T) {
 	w.giveAddress(0, corev1.LoadBalancerIngress{IP: "2001:db8::1"})
 	w.giveAddress(1)
 	wantAnnounced("0 [2001:db8::1]:8010")
-	w.clock = w.clock.Add(addressTimeout)
+	w.clock = w.clock.Add(peering.AddressTimeout)
 	w.rounds(r, 1)
 	w.wantCondition(v1alpha1.ConditionDegraded, metav1.ConditionTrue, v1alpha1.ReasonWaitingForAddress, "Service demo-peer-1 has had no address for 5 min")
 	w.giveAddress(1, corev1.LoadBalancerIngress{Hostname: "lb.example"})

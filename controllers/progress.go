@@ -9,14 +9,14 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/posnet/posnet/api/v1alpha1"
+	"github.com/posnet/posnet/controllers/internal/lists"
+	"github.com/posnet/posnet/controllers/internal/view"
 	"github.com/posnet/posnet/controllers/policy"
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/httpapi/api"
 )
 
 const (
-	// progressDeadline is how long a wait may make no progress before that is a problem.
-	progressDeadline = 5 * time.Minute
 	// progressInterval is how often progress is recorded at most: each record is a write of status.
 	progressInterval = time.Minute
 	// slowBlock is how long a block may take when stake waits for a number of blocks.
@@ -24,31 +24,22 @@ const (
 )
 
 // waitFacts is what package policy needs to know about waits, apart from their time.
-func waitFacts(o *observation, d *decision, out outcome) policy.WaitFacts {
+func waitFacts(o *view.Observation, d *decision, out outcome) policy.WaitFacts {
 	return policy.WaitFacts{
-		Network:               o.net.Name,
-		OnlyInvitationMissing: o.invitation == nil && out.ceremonyWaits == "",
-		UpgradeHolds:          d.upgrade.schedule != "" && !o.haltAllowed(),
-		StakeBlocked:          out.stake.waits,
-		FailedRequests:        slices.Concat(o.failedRequests, out.stake.failedRequests),
-		SilentMembers:         o.silentMembers(),
-		ReplacementRemedy:     o.replacementRemedy(),
+		Network:               o.Network.Name,
+		OnlyInvitationMissing: o.Invitation == nil && out.genesis.Waits == "",
+		UpgradeHolds:          d.upgrade.Schedule != "" && !o.Cluster().HaltAllowed(),
+		StakeBlocked:          out.stake.Waits,
+		FailedRequests:        slices.Concat(o.FailedRequests, out.stake.FailedRequests),
+		SilentMembers:         treasuryInput(o).SilentMembers(),
+		ReplacementRemedy:     treasuryInput(o).ReplacementRemedy(),
 	}
-}
-
-// silentMembers describes the expected voters that are in the set and do not vote; empty if there are none.
-func (o *observation) silentMembers() string {
-	outside := o.outsideOfSet()
-	silent := filter(o.expectedVoters(), func(ordinal int32) bool {
-		return !o.votes(ordinal) && !slices.Contains(outside, ordinal)
-	})
-	return policy.FirstOf(o.describeKeptOut(silent), 3, "; ", "%s")
 }
 
 // checkProgress returns when the current wait last made progress, and whether its deadline has passed. Without a wait
 // that has a deadline, it returns nil.
 func (r *Reconciler) checkProgress(
-	o *observation, d *decision, facts policy.Facts,
+	o *view.Observation, d *decision, facts policy.Facts,
 ) (progress *v1alpha1.ProgressStatus, overdue bool) {
 	wait, waits := policy.CurrentWait(facts)
 	if !waits {
@@ -56,22 +47,22 @@ func (r *Reconciler) checkProgress(
 	}
 
 	now := r.Now()
-	progress = r.memoryOf(o.net).progress.record(o.net.Status.Progress, milestones(o, d, wait), now)
-	return progress, now.Sub(progress.Time.Time) >= r.deadline(o, wait)
+	progress = r.memoryOf(o.Network).progress.record(o.Network.Status.Progress, milestones(o, d, wait), now)
+	return progress, now.Sub(progress.Time.Time) >= r.deadline(o.Validators(), wait)
 }
 
 // deadline is how long a wait may make no progress. It includes the delays that the owner has configured.
-func (r *Reconciler) deadline(o *observation, wait policy.Wait) time.Duration {
-	deadline := progressDeadline
+func (r *Reconciler) deadline(vs *view.Validators, wait policy.Wait) time.Duration {
+	deadline := view.ProgressDeadline
 	if wait.Reason == v1alpha1.ReasonWaitingToRestart {
 		deadline += r.Config.CanaryPeriod
 	}
 
-	takesEffectLater := func(record validatorRecord) bool {
-		return o.validator(record.Address).Stake != o.validator(record.Address).Bonded
+	takesEffectLater := func(record view.ValidatorRecord) bool {
+		return vs.Get(record.Address).Stake != vs.Get(record.Address).Bonded
 	}
-	if o.params != nil && slices.ContainsFunc(o.history, takesEffectLater) {
-		deadline += time.Duration(o.params.SetDelay) * slowBlock
+	if vs.Params != nil && slices.ContainsFunc(vs.History, takesEffectLater) {
+		deadline += time.Duration(vs.Params.SetDelay) * slowBlock
 	}
 	return deadline
 }
@@ -99,7 +90,7 @@ func (l *progressLog) record(last *v1alpha1.ProgressStatus, milestones []string,
 
 	age := now.Sub(last.Time.Time)
 	clockSetBack := age < -progressInterval
-	advanced := !every(milestones, func(one string) bool { return l.reached[one] })
+	advanced := !lists.Every(milestones, func(one string) bool { return l.reached[one] })
 	if clockSetBack || advanced && age >= progressInterval {
 		return l.propose(milestones, now)
 	}
@@ -126,33 +117,33 @@ func digestOf(milestones []string) string {
 
 // milestones describe how far a network has come. They leave out what changes without progress, such as the height of
 // the chain, the UIDs of pods and the text of errors.
-func milestones(o *observation, d *decision, wait policy.Wait) []string {
-	list := []string{fmt.Sprint("generation ", o.net.Generation, " ", wait.Reason), fmt.Sprint("pods ", len(o.pods))}
-	for _, v := range o.pods {
-		address, _ := o.address(v.ordinal)
+func milestones(o *view.Observation, d *decision, wait policy.Wait) []string {
+	list := []string{fmt.Sprint("generation ", o.Network.Generation, " ", wait.Reason), fmt.Sprint("pods ", len(o.Pods))}
+	for _, v := range o.Pods {
+		address, _ := o.Validators().Address(v.Ordinal)
 		list = append(list,
-			fmt.Sprintln("pod", v.ordinal, v.revision, v.pod.Spec.NodeName, address, v.state(), v.ready(), v.catchUpProgress()))
+			fmt.Sprintln("pod", v.Ordinal, v.Revision, v.Pod.Spec.NodeName, address, v.State(), v.Ready(), catchUpProgress(v)))
 	}
-	if o.recovery.Pending {
-		list = append(list, fmt.Sprintln("recovery waits for", len(o.recovery.WaitingFor)))
+	if o.Recovery.Pending {
+		list = append(list, fmt.Sprintln("recovery waits for", len(o.Recovery.WaitingFor)))
 	}
-	if skipsBlocks(o) {
-		list = append(list, fmt.Sprintln("empty block", o.chain.status.Height))
+	if o.Liveness().SkipsBlocks() {
+		list = append(list, fmt.Sprintln("empty block", o.Chain.Status.Height))
 	}
-	for _, b := range d.stake.bonds {
+	for _, b := range d.stake.Bonds {
 		list = append(list, fmt.Sprintln("bond", b.Validator, b.Differs(), b.Member))
 	}
 	return list
 }
 
 // catchUpProgress is how far a node is that fetches blocks or a snapshot; empty for any other.
-func (v *podView) catchUpProgress() string {
+func catchUpProgress(v *view.Pod) string {
 	switch {
-	case v.hasReason(api.ReasonJoiningBySnapshot):
-		progress, _, _ := strings.Cut(v.node.Message, "; ") // before the trouble
+	case v.HasReason(api.ReasonJoiningBySnapshot):
+		progress, _, _ := strings.Cut(v.Node.Message, "; ") // before the trouble
 		return progress
-	case v.inState(api.StateCatchingUp, api.StateStarting), v.stoppedAsDouble() && !v.ready():
-		return fmt.Sprint(v.node.Height)
+	case v.InState(api.StateCatchingUp, api.StateStarting), v.StoppedAsDouble() && !v.Ready():
+		return fmt.Sprint(v.Node.Height)
 	}
 	return ""
 }

@@ -9,6 +9,7 @@ import (
 
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/controllers/desired"
+	"github.com/posnet/posnet/controllers/internal/view"
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/httpapi/api"
 )
@@ -105,11 +106,11 @@ func TestANewOperatorWritesNothingToAnOlderNetwork(t *testing.T) {
 
 func TestStatusShowsHowFarAnUpgradeOfTheProtocolIs(t *testing.T) {
 	t.Parallel()
-	pod := func(ordinal int32, p *api.Protocol) *podView {
-		return &podView{ordinal: ordinal, node: &api.Node{GenesisHash: "abc", Protocol: p}}
+	pod := func(ordinal int32, p *api.Protocol) *view.Pod {
+		return &view.Pod{Ordinal: ordinal, Node: &api.Node{GenesisHash: "abc", Protocol: p}}
 	}
 	ready, wants := &api.Protocol{Known: 2, Version: 1}, &api.Protocol{Known: 2, Version: 1, Upgrade: 500}
-	for want, pods := range map[string][]*podView{
+	for want, pods := range map[string][]*view.Pod{
 		"spec.upgrade switches the chain to it":              {pod(0, ready), pod(1, ready)},
 		"only validator 1 would switch to version 2":         {pod(0, ready), pod(1, wants)},
 		"the nodes switch to version 2 at height 500":        {pod(0, wants), pod(1, wants)},
@@ -119,7 +120,7 @@ func TestStatusShowsHowFarAnUpgradeOfTheProtocolIs(t *testing.T) {
 			t.Errorf("status is %+v, want %q", got, want)
 		}
 	}
-	if got := protocolStatus((&observation{pods: []*podView{{}, {node: &api.Node{}}}}).withGenesis(), ""); got != nil {
+	if got := protocolStatus((view.Pods{{}, {Node: &api.Node{}}}).WithGenesis(), ""); got != nil {
 		t.Errorf("status is %+v before there is a chain", got)
 	}
 }

@@ -15,13 +15,15 @@ import (
 
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/controllers/chainclient"
+	"github.com/posnet/posnet/controllers/internal/kube"
+	"github.com/posnet/posnet/controllers/internal/observe"
 	"github.com/posnet/posnet/internal/archive/progress"
 	"github.com/posnet/posnet/internal/service/delivery"
 	"github.com/posnet/posnet/node/chain"
 )
 
 // FieldOwner is the field manager of the operator's writes.
-const FieldOwner = "posnet-operator"
+const FieldOwner = kube.FieldOwner
 
 // The operator uses every right that these markers grant. Secrets are read one by one and never listed or cached. Where
 // the operator changes owner references, OpenShift demands the right to delete (admission plugin
@@ -105,7 +107,7 @@ type Reconciler struct {
 
 	mu        sync.Mutex
 	memories  map[types.NamespacedName]*memory
-	endedPods map[types.UID]time.Time // see [Reconciler.PodDeleted]
+	endedPods observe.EndedPods // see [Reconciler.PodDeleted]
 }
 
 // New returns a reconciler on the manager's clients.
@@ -133,47 +135,12 @@ func (r *Reconciler) Reconcile(ctx context.Context, request reconcile.Request) (
 		// Owner references delete the objects, and the StatefulSet controller the volumes.
 		return reconcile.Result{}, nil
 	}
-	return r.reconcileNetwork(ctx, n)
-}
-
-// reconcileNetwork observes, decides, acts and diagnoses, and then writes the status.
-func (r *Reconciler) reconcileNetwork(ctx context.Context, n *v1alpha1.PoSNetwork) (reconcile.Result, error) {
-	started := r.Now()
-	ctx = chainclient.WithPins(ctx, r.memoryOf(n).pins)
-	report := &stepReport{}
-	o, d := r.observeAndDecide(ctx, n, report)
-	o, out := r.act(ctx, o, d, report)
-	out.clients = r.syncClients(ctx, o, d)
-	out.backup, out.books, out.desks = r.syncCompanions(ctx, o, d, report)
-	if report.fatal == nil {
-		found, err := r.diagnose(ctx, o, d, out)
-		report.record(stepDiagnose, found, err)
-	}
-	if report.fatal != nil {
-		r.reportFailedStep(ctx, o, d, out, report, started)
-		return retryAfter(report.fatal)
-	}
-
-	status := r.nextStatus(o, d, out, report.problems)
-	r.updateMetrics(o, status)
-	updateVerificationMetrics(n, out.backup)
-	if err := r.writeStatus(ctx, n, status, o.newTransactions); err != nil {
-		r.reportFailedStatusWrite(ctx, n, err, started)
-		return retryAfter(err)
-	}
-	r.emitLosses(o, status)
-	r.memoryOf(n).failing = failureStreak{}
-
-	if report.nonFatal != nil {
-		return reconcile.Result{}, report.nonFatal
-	}
-	delay := r.requeueAfter(o, d.scale.Replicas, status)
-	return reconcile.Result{RequeueAfter: soonerForClients(delay, out.clients)}, nil
+	return r.newReconciliation(n).run(ctx)
 }
 
 // retryAfter is the result of a reconcile that an error has ended. A conflict is usual, and not worth a log line.
 func retryAfter(err error) (reconcile.Result, error) {
-	if classify(err) == classConflict {
+	if kube.Classify(err) == kube.ClassConflict {
 		return reconcile.Result{RequeueAfter: conflictRetryDelay}, nil
 	}
 	return reconcile.Result{}, err

@@ -13,6 +13,9 @@ import (
 
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/controllers/desired"
+	"github.com/posnet/posnet/controllers/internal/kube"
+	"github.com/posnet/posnet/controllers/internal/peering"
+	"github.com/posnet/posnet/controllers/internal/view"
 )
 
 func TestStoredRecordsAreReadAndWrittenUnchanged(t *testing.T) {
@@ -21,17 +24,17 @@ func TestStoredRecordsAreReadAndWrittenUnchanged(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	genesis := &storedGenesis{configMap: &corev1.ConfigMap{}}
-	if err := yaml.Unmarshal(file, &genesis.configMap.Annotations); err != nil {
+	genesis := &view.Genesis{ConfigMap: &corev1.ConfigMap{}}
+	if err := yaml.Unmarshal(file, &genesis.ConfigMap.Annotations); err != nil {
 		t.Fatal(err)
 	}
-	stored := genesis.configMap.Annotations
+	stored := genesis.ConfigMap.Annotations
 
 	for annotation, record := range map[string]any{
-		desired.AnnouncedAnnotation:       genesisRecord[knownAddresses](genesis, desired.AnnouncedAnnotation),
-		desired.LastReplacementAnnotation: genesisRecord[lastReplacement](genesis, desired.LastReplacementAnnotation),
-		desired.SignersAnnotation:         genesisRecord[signerRecords](genesis, desired.SignersAnnotation),
-		desired.ValidatorsAnnotation:      readRecord[validatorHistory](genesis.configMap, desired.ValidatorsAnnotation),
+		desired.AnnouncedAnnotation:       view.GenesisRecord[peering.KnownAddresses](genesis, desired.AnnouncedAnnotation),
+		desired.LastReplacementAnnotation: view.GenesisRecord[view.LastReplacement](genesis, desired.LastReplacementAnnotation),
+		desired.SignersAnnotation:         view.GenesisRecord[view.SignerRecords](genesis, desired.SignersAnnotation),
+		desired.ValidatorsAnnotation:      kube.ReadRecord[view.History](genesis.ConfigMap, desired.ValidatorsAnnotation),
 	} {
 		want := strings.ReplaceAll(stored[annotation], " ", "") // YAML folds lines into spaces
 		if got, err := json.Marshal(record); err != nil || string(got) != want {
@@ -70,7 +73,7 @@ func TestAGenesisWithoutRecordsIsTakenOver(t *testing.T) {
 
 	genesis := &corev1.ConfigMap{}
 	w.get(desired.GenesisName(testName), genesis)
-	if history := readRecord[validatorHistory](genesis, desired.ValidatorsAnnotation); len(history) != 1 || history[0].Lost {
+	if history := kube.ReadRecord[view.History](genesis, desired.ValidatorsAnnotation); len(history) != 1 || history[0].Lost {
 		t.Errorf("the history is %+v, want the running validator", history)
 	}
 }

@@ -12,6 +12,8 @@ import (
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/controllers/chainclient"
 	"github.com/posnet/posnet/controllers/desired"
+	"github.com/posnet/posnet/controllers/internal/lists"
+	"github.com/posnet/posnet/controllers/internal/view"
 	"github.com/posnet/posnet/internal/recovery"
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/httpapi/api"
@@ -51,7 +53,7 @@ func TestANetworkThatLostHalfOfItsVolumesRecoversToFullStrength(t *testing.T) {
 		t.Errorf("the kubelet is not told of the record: the annotation is %q", got)
 	}
 
-	w.run(3, progressDeadline)
+	w.run(3, view.ProgressDeadline)
 	w.wantStalled(v1alpha1.ReasonRecovering, "waits for pod demo-1:")
 	if len(w.ledger.pool) > 0 {
 		t.Errorf("%d transactions were sent on the halted chain", len(w.ledger.pool))
@@ -67,7 +69,7 @@ func TestANetworkThatLostHalfOfItsVolumesRecoversToFullStrength(t *testing.T) {
 	}
 	events := eventsWith(w.r, "")
 	for _, reason := range []string{" RecoveryAdopted ", " RecoveryFinished "} {
-		if n := len(filter(events, func(e string) bool { return strings.Contains(e, reason) })); n != 1 {
+		if n := len(lists.Filter(events, func(e string) bool { return strings.Contains(e, reason) })); n != 1 {
 			t.Errorf("%d events%s, want 1", n, reason)
 		}
 	}

@@ -14,6 +14,8 @@ import (
 
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/controllers/desired"
+	"github.com/posnet/posnet/controllers/internal/kube"
+	"github.com/posnet/posnet/controllers/internal/volumes"
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/keys"
 )
@@ -83,8 +85,8 @@ func TestALostValidatorIsReplacedAfterTheDeclaredTimeAndOneInAnHour(t *testing.T
 
 	w.runFor(r, 1, time.Minute)
 	w.must(w.api.Get(t.Context(), client.ObjectKeyFromObject(volume), volume))
-	if w.stillHas(first) || !w.stillHas(second) || !retained(volume) {
-		t.Fatalf("claims left: %t and %t; the volume is retained: %t", w.stillHas(first), w.stillHas(second), retained(volume))
+	if w.stillHas(first) || !w.stillHas(second) || !volumes.Retained(volume) {
+		t.Fatalf("claims left: %t and %t; the volume is retained: %t", w.stillHas(first), w.stillHas(second), volumes.Retained(volume))
 	}
 	w.runFor(r, 1, time.Second)
 	w.wantCondition(v1alpha1.ConditionDegraded, metav1.ConditionTrue, v1alpha1.ReasonPodStuck, "another validator is being")
@@ -136,7 +138,7 @@ func TestALostValidatorIsReplacedOnlyIfEveryConditionHolds(t *testing.T) {
 		"namespaced, cordoned": {spec: enabled, prepare: (*fakeCluster).limitToNamespace,
 			message: "0/4 nodes are available: 1 node(s) were unschedulable, 3 node(s) had volume node affinity conflict."},
 		"genesis of another controller": {spec: enabled, says: "another controller manages", prepare: func(w *fakeCluster) {
-			w.editGenesisAnnotations(func(a map[string]string) { a[sealedSecretsAnnotation] = "true" })
+			w.editGenesisAnnotations(func(a map[string]string) { a[kube.SealedSecretsAnnotation] = "true" })
 		}},
 		"namespaced, other cause": {spec: enabled, prepare: (*fakeCluster).limitToNamespace, message: "0/4 nodes are available"},
 	} {
@@ -166,38 +168,6 @@ func (w *fakeCluster) editGenesisAnnotations(edit func(map[string]string)) {
 	w.get(desired.GenesisName(testName), genesis)
 	edit(genesis.Annotations)
 	w.must(w.api.Update(w.t.Context(), genesis))
-}
-
-func TestTheSchedulerShowsALossOnlyIfNoWorkingMachineMayHaveTheVolume(t *testing.T) {
-	t.Parallel()
-	const preemption = " preemption: 0/4 nodes are available: 1 No preemption victims found for incoming pod, 3 Preemption is not helpful."
-	for refusal, want := range map[string]bool{
-		"node(s) didn't match PersistentVolume's node affinity":                           true,
-		"node(s) had untolerated taint {node.kubernetes.io/unreachable: }":                true,
-		"node(s) had untolerated taint {node.kubernetes.io/not-ready: }":                  true,
-		"node(s) had untolerated taint {node.kubernetes.io/out-of-service: nodeshutdown}": true,
-		"node(s) had untolerated taint {node-role.kubernetes.io/control-plane: }":         true,
-		"node(s) had untolerated taint {node.kubernetes.io/disk-pressure: }":              false,
-		"node(s) had untolerated taint {maintenance: true}":                               false,
-		"node(s) had untolerated taint(s)":                                                false,
-		"node(s) didn't match pod anti-affinity rules":                                    false,
-		"node(s) didn't match Pod's node affinity/selector":                               false,
-		"Insufficient cpu": false,
-	} {
-		for _, format := range []string{
-			"0/4 nodes are available: 1 %s, 3 node(s) had volume node affinity conflict.",
-			"0/4 nodes are available: 3 node(s) had volume node affinity conflict, 1 %s." + preemption,
-		} {
-			refused := corev1.PodCondition{
-				Type: corev1.PodScheduled, Status: corev1.ConditionFalse, Reason: corev1.PodReasonUnschedulable,
-				Message: fmt.Sprintf(format, refusal), LastTransitionTime: metav1.Unix(1, 0),
-			}
-			v := &podView{pod: &corev1.Pod{Status: corev1.PodStatus{Conditions: []corev1.PodCondition{refused}}}}
-			if lost := !v.lostSinceByScheduler().IsZero(); lost != want {
-				t.Errorf("lost: %t, with %s", lost, refused.Message)
-			}
-		}
-	}
 }
 
 func (w *fakeCluster) treasuryBalance() uint64 {

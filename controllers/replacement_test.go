@@ -16,6 +16,8 @@ import (
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/controllers/chainclient"
 	"github.com/posnet/posnet/controllers/desired"
+	"github.com/posnet/posnet/controllers/internal/kube"
+	"github.com/posnet/posnet/controllers/internal/view"
 	"github.com/posnet/posnet/node/chain"
 )
 
@@ -89,10 +91,10 @@ func TestAReplacementIsReportedUntilTheSuccessorVotesAndTheLostStakeIsGone(t *te
 	}
 }
 
-func (w *fakeCluster) recordedHistory() validatorHistory {
+func (w *fakeCluster) recordedHistory() view.History {
 	stored := &corev1.ConfigMap{}
 	w.get(desired.GenesisName(testName), stored)
-	return readRecord[validatorHistory](stored, desired.ValidatorsAnnotation)
+	return kube.ReadRecord[view.History](stored, desired.ValidatorsAnnotation)
 }
 
 func TestLostStakeIsWithdrawnBeforeTheSuccessorRuns(t *testing.T) {
@@ -128,37 +130,9 @@ func TestValidatorsWhoseVolumesAreRestoredAfterAHaltKeepTheirStake(t *testing.T)
 	w.disks = original
 	w.rounds(r, 2)
 	if unbonded := w.leaving(w.treasuryAddress()); unbonded > 0 {
-		t.Errorf("%s POS were withdrawn", pos(unbonded))
+		t.Errorf("%s POS were withdrawn", view.POS(unbonded))
 	}
 	w.wantCondition(v1alpha1.ConditionProgressing, metav1.ConditionFalse, v1alpha1.ReasonStable, "")
-}
-
-func TestAClaimForExistingDataLosesNoStake(t *testing.T) {
-	t.Parallel()
-	bound := map[string]string{"pv.kubernetes.io/bound-by-controller": "yes"}
-	for name, c := range map[string]struct {
-		annotations map[string]string
-		spec        corev1.PersistentVolumeClaimSpec
-		keys        *v1alpha1.SecretRef
-		age         time.Duration
-		lost        bool
-	}{
-		"a new claim": {age: time.Minute, lost: true},
-		"a claim that may still get a saved volume": {},
-		"a saved volume":           {annotations: bound, spec: corev1.PersistentVolumeClaimSpec{VolumeName: "saved"}},
-		"a new claim, once bound":  {annotations: bound, spec: corev1.PersistentVolumeClaimSpec{VolumeName: "pv"}, lost: true},
-		"a retained volume":        {spec: corev1.PersistentVolumeClaimSpec{VolumeName: "pv"}},
-		"a snapshot":               {spec: corev1.PersistentVolumeClaimSpec{DataSource: &corev1.TypedLocalObjectReference{}}},
-		"keys that a Secret holds": {keys: &v1alpha1.SecretRef{}},
-	} {
-		n := &v1alpha1.PoSNetwork{ObjectMeta: metav1.ObjectMeta{Name: testName}}
-		n.Spec.Validators.KeysSecretRef = c.keys
-		meta := metav1.ObjectMeta{Name: desired.ClaimName(testName, 0), UID: "new", Annotations: c.annotations}
-		o := &observation{net: n, claims: []*corev1.PersistentVolumeClaim{{ObjectMeta: meta, Spec: c.spec}}}
-		if got := o.hasNewVolume(validatorRecord{Claim: "old", Volume: "saved"}, time.Time{}.Add(c.age)); got != c.lost {
-			t.Errorf("%s: the keys count as lost: %t", name, got)
-		}
-	}
 }
 
 // A backup has no status, and on a shared chain an unknown validator is another owner's.
@@ -262,7 +236,7 @@ func TestAnAnswerFromAnotherNetworkLosesNoValidator(t *testing.T) {
 			if sent := len(w.ledger.pool); sent > 0 {
 				t.Errorf("the treasury has sent %d transactions", sent)
 			}
-			if history := w.recordedHistory(); len(history) != 4 || history.of(w.validatorOf(2)).Lost {
+			if history := w.recordedHistory(); len(history) != 4 || history.Of(w.validatorOf(2)).Lost {
 				t.Errorf("the history is %+v", history)
 			}
 		})

@@ -9,13 +9,15 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
 	"github.com/posnet/posnet/api/v1alpha1"
+	"github.com/posnet/posnet/controllers/internal/kube"
+	"github.com/posnet/posnet/controllers/internal/problem"
 )
 
 func TestTheClassOfAnErrorDecidesHowAReconcileContinues(t *testing.T) {
 	t.Parallel()
 	pods := schema.GroupResource{Resource: "pods"}
 	var (
-		invalidSpec  = blocked(v1alpha1.ReasonInvalidSpec, "no")
+		invalidSpec  = problem.Blocked(v1alpha1.ReasonInvalidSpec, "no")
 		quota        = apierrors.NewForbidden(pods, "a", errors.New("exceeded quota"))
 		unauthorized = apierrors.NewForbidden(pods, "a", errors.New(`User "operator" cannot patch resource "pods"`))
 		conflict     = apierrors.NewConflict(pods, "a", errors.New("changed"))
@@ -27,19 +29,19 @@ func TestTheClassOfAnErrorDecidesHowAReconcileContinues(t *testing.T) {
 	for name, c := range map[string]struct {
 		kind  stepKind
 		err   error
-		class errorClass
+		class kube.ErrorClass
 		want  effect
 	}{
-		"success continues":              {requiredWrite, nil, classNone, effect{}},
-		"a blocked step stops":           {requiredWrite, invalidSpec, classBlocked, effect{problem: true, stopped: true}},
-		"blocked maintenance stops too":  {maintenance, invalidSpec, classBlocked, effect{problem: true, stopped: true}},
-		"a refused write stops":          {requiredWrite, quota, classRefused, effect{problem: true, stopped: true}},
-		"refused maintenance continues":  {maintenance, quota, classRefused, effect{problem: true}},
-		"a missing right is returned":    {maintenance, unauthorized, classRefused, effect{problem: true, nonFatal: true}},
-		"a conflict is always fatal":     {maintenance, conflict, classConflict, effect{stopped: true, fatal: true}},
-		"an existing object is conflict": {requiredWrite, exists, classConflict, effect{stopped: true, fatal: true}},
-		"a failed read is fatal":         {readOnly, timeout, classFailed, effect{stopped: true, fatal: true}},
-		"failed maintenance continues":   {maintenance, timeout, classFailed, effect{problem: true, nonFatal: true}},
+		"success continues":              {requiredWrite, nil, kube.ClassNone, effect{}},
+		"a blocked step stops":           {requiredWrite, invalidSpec, kube.ClassBlocked, effect{problem: true, stopped: true}},
+		"blocked maintenance stops too":  {maintenance, invalidSpec, kube.ClassBlocked, effect{problem: true, stopped: true}},
+		"a refused write stops":          {requiredWrite, quota, kube.ClassRefused, effect{problem: true, stopped: true}},
+		"refused maintenance continues":  {maintenance, quota, kube.ClassRefused, effect{problem: true}},
+		"a missing right is returned":    {maintenance, unauthorized, kube.ClassRefused, effect{problem: true, nonFatal: true}},
+		"a conflict is always fatal":     {maintenance, conflict, kube.ClassConflict, effect{stopped: true, fatal: true}},
+		"an existing object is conflict": {requiredWrite, exists, kube.ClassConflict, effect{stopped: true, fatal: true}},
+		"a failed read is fatal":         {readOnly, timeout, kube.ClassFailed, effect{stopped: true, fatal: true}},
+		"failed maintenance continues":   {maintenance, timeout, kube.ClassFailed, effect{problem: true, nonFatal: true}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -47,12 +49,12 @@ func TestTheClassOfAnErrorDecidesHowAReconcileContinues(t *testing.T) {
 			if err != nil {
 				err = fmt.Errorf("write a: %w", err)
 			}
-			if got := classify(err); got != c.class {
+			if got := kube.Classify(err); got != c.class {
 				t.Errorf("class %d, want %d", got, c.class)
 			}
 
 			report := &stepReport{}
-			report.record(step{"test", c.kind}, nil, err)
+			report.record(step{label: "test", kind: c.kind}, nil, err)
 			got := effect{len(report.problems) > 0, report.stopped, report.fatal != nil, report.nonFatal != nil}
 			if got != c.want {
 				t.Errorf("got %+v, want %+v", got, c.want)

@@ -7,7 +7,21 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/posnet/posnet/api/v1alpha1"
+	"github.com/posnet/posnet/controllers/internal/clients"
+	"github.com/posnet/posnet/controllers/internal/view"
 )
+
+// soonerForClients shortens the delay until the next reconcile if the clients need one sooner.
+func soonerForClients(delay time.Duration, result clients.Result) time.Duration {
+	if result.Again == 0 {
+		return delay
+	}
+	return min(delay, result.Again)
+}
+
+// invitationInterval is how often an invitation is read at least. It has no label of the operator, so no watch reports
+// its changes.
+const invitationInterval = 5 * time.Second
 
 // conflictRetryDelay is how soon a reconcile is repeated after a conflict with another writer.
 const conflictRetryDelay = 100 * time.Millisecond
@@ -15,7 +29,7 @@ const conflictRetryDelay = 100 * time.Millisecond
 // requeueAfter is when to reconcile again without a watch event. Nodes do not push changes of the chain, so they are
 // polled: often while a network is starting, recovering or replacing pods, and rarely at rest or when only its owner
 // can continue.
-func (r *Reconciler) requeueAfter(o *observation, replicas int32, status *v1alpha1.PoSNetworkStatus) time.Duration {
+func (r *Reconciler) requeueAfter(o *view.Observation, replicas int32, status *v1alpha1.PoSNetworkStatus) time.Duration {
 	now := r.Now()
 	turnedWithin := func(kind string, to metav1.ConditionStatus, period time.Duration) bool {
 		c := apimeta.FindStatusCondition(status.Conditions, kind)
@@ -24,7 +38,7 @@ func (r *Reconciler) requeueAfter(o *observation, replicas int32, status *v1alph
 
 	delay := max(time.Second, r.Config.PollInterval)
 	switch {
-	case turnedWithin(v1alpha1.ConditionReady, metav1.ConditionFalse, time.Minute) && o.allRunning(replicas):
+	case turnedWithin(v1alpha1.ConditionReady, metav1.ConditionFalse, time.Minute) && o.Pods.AllRunning(replicas):
 		delay = 250 * time.Millisecond
 	case turnedWithin(v1alpha1.ConditionReconciling, metav1.ConditionTrue, 10*time.Minute):
 		delay = time.Second
@@ -39,14 +53,13 @@ func (r *Reconciler) requeueAfter(o *observation, replicas int32, status *v1alph
 	if companionStarts {
 		delay = min(delay, 2*time.Second)
 	}
-	if o.net.Spec.Join != nil || o.recovery.Pending || len(o.recovery.Refusals) > 0 {
+	if o.Network.Spec.Join != nil || o.Recovery.Pending || len(o.Recovery.Refusals) > 0 {
 		delay = min(delay, invitationInterval)
 	}
 
-	dueSince := r.memoryOf(o.net).dueSince
-	mayHaltSoon := o.chain != nil && !o.chain.halted && !dueSince.IsZero()
+	mayHaltSoon := o.Chain != nil && !o.Chain.Halted && !o.Chain.DueSince.IsZero()
 	if mayHaltSoon {
-		delay = min(delay, max(time.Second, dueSince.Add(haltedAfter).Sub(now)))
+		delay = min(delay, max(time.Second, o.Chain.DueSince.Add(view.HaltedAfter).Sub(now)))
 	}
 	return delay
 }

@@ -27,6 +27,7 @@ import (
 
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/controllers/desired"
+	"github.com/posnet/posnet/controllers/internal/kube"
 )
 
 // mayDelete reports whether the generated ClusterRole lets the operator delete objects of a kind.
@@ -172,7 +173,7 @@ func TestOnlyTheAPIServerTellsOfAMissingRight(t *testing.T) {
 		if err != nil {
 			err = fmt.Errorf("patch demo-treasury: %w", err)
 		}
-		if lacksRight(err) != x.missing {
+		if kube.LacksRight(err) != x.missing {
 			t.Errorf("%v: a missing right of the operator: %t, want %t", err, !x.missing, x.missing)
 		}
 	}

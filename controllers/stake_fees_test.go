@@ -11,6 +11,7 @@ import (
 
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/controllers/desired"
+	"github.com/posnet/posnet/controllers/internal/kube"
 	"github.com/posnet/posnet/node/chain"
 )
 
@@ -64,7 +65,7 @@ func TestRefillsHaveTheirCapWhileAnotherControllerManagesTheGenesis(t *testing.T
 	w.untilReady(w.operator())
 	stored := &corev1.ConfigMap{}
 	w.get(desired.GenesisName(testName), stored)
-	stored.Annotations[sealedSecretsAnnotation] = "true"
+	stored.Annotations[kube.SealedSecretsAnnotation] = "true"
 	w.must(w.api.Update(t.Context(), stored))
 
 	for range 5 {

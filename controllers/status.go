@@ -5,7 +5,6 @@ import (
 	"context"
 	"fmt"
 	"slices"
-	"strings"
 	"time"
 
 	"k8s.io/apimachinery/pkg/api/equality"
@@ -16,12 +15,38 @@ import (
 
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/controllers/desired"
+	"github.com/posnet/posnet/controllers/internal/kube"
+	"github.com/posnet/posnet/controllers/internal/problem"
+	"github.com/posnet/posnet/controllers/internal/view"
 	"github.com/posnet/posnet/controllers/policy"
 	"github.com/posnet/posnet/node/chain"
 )
 
+// ignoreFurtherPruning copies to next the first heights of pods that had pruned before. They can change as often as
+// the height, and are written together with it.
+func ignoreFurtherPruning(old, next []v1alpha1.ValidatorStatus) {
+	for i := range min(len(old), len(next)) {
+		if old[i].FirstHeight > 1 && next[i].FirstHeight > 1 {
+			next[i].FirstHeight = old[i].FirstHeight
+		}
+	}
+}
+
+// ownerStatus lists the owners as a node reports them.
+func ownerStatus(c *view.Chain) (list []v1alpha1.OwnerStatus) {
+	for _, one := range c.Validators.Owners {
+		list = append(list, v1alpha1.OwnerStatus{
+			Name:       one.Name,
+			Share:      share(uint64(one.Stake), c.Validators.TotalStake),
+			Validators: int32(one.Validators),
+			Online:     int32(one.Online),
+		})
+	}
+	return list
+}
+
 // writeStatus writes the next status if it has changed, and then emits the events for its conditions. With
-// newTransactions, a new height is enough of a change, unless one was just written.
+// NewTransactions, a new height is enough of a change, unless one was just written.
 func (r *Reconciler) writeStatus(
 	ctx context.Context, n *v1alpha1.PoSNetwork, next *v1alpha1.PoSNetworkStatus, newTransactions bool,
 ) error {
@@ -34,7 +59,7 @@ func (r *Reconciler) writeStatus(
 	changed := n.DeepCopy()
 	changed.Status = *next
 	patch := client.MergeFromWithOptions(n, client.MergeFromWithOptimisticLock{})
-	err := r.writer("patch-status", changed).Status().Patch(ctx, changed, patch, client.FieldOwner(FieldOwner))
+	err := r.objects(n).Writer("patch-status", changed).Status().Patch(ctx, changed, patch, client.FieldOwner(kube.FieldOwner))
 	if apierrors.IsNotFound(err) {
 		return nil // deleted meanwhile
 	}
@@ -42,13 +67,7 @@ func (r *Reconciler) writeStatus(
 		return fmt.Errorf("write status: %w", err)
 	}
 
-	r.emitRecovery(n, n.Status.Recovery, next.Recovery)
-	r.emitBackup(n, n.Status.Conditions, next.Conditions)
-	r.emitBooks(n, next)
-	r.emitDesks(n, next)
-	r.emitClients(n, n.Status.Conditions, next.Conditions)
-	r.emitCertificates(n, n.Status.Conditions, next.Conditions)
-	r.emitEvents(n, &n.Status, next)
+	r.emitEvents(n, next)
 	return nil
 }
 
@@ -78,33 +97,33 @@ func (r *Reconciler) statusChanged(old, next *v1alpha1.PoSNetworkStatus) bool {
 }
 
 // nextStatus computes the status of a network. What was not decided stays as it is.
-func (r *Reconciler) nextStatus(o *observation, d *decision, out outcome, found problems) *v1alpha1.PoSNetworkStatus {
-	n, now := o.net, r.Now()
+func (r *Reconciler) nextStatus(o *view.Observation, d *decision, out outcome, found problem.List) *v1alpha1.PoSNetworkStatus {
+	n, now := o.Network, r.Now()
 	next := n.Status.DeepCopy()
 	next.ObservedGeneration = n.Generation
-	if o.genesis != nil {
-		next.ChainID = o.genesis.ChainID
+	if o.Genesis != nil {
+		next.ChainID = o.Genesis.ChainID
 	} else if n.Spec.Join == nil && n.Spec.Restore == nil {
 		next.ChainID = desired.ChainID(n)
 	}
-	if o.invitation != nil {
-		next.Fingerprint = o.invitation.Fingerprint()
+	if o.Invitation != nil {
+		next.Fingerprint = o.Invitation.Fingerprint()
 	}
-	next.GenesisHash = cmp.Or(next.GenesisHash, d.genesisHash(o))
+	next.GenesisHash = cmp.Or(next.GenesisHash, d.genesisHash(o.Genesis))
 
-	next.Image = cmp.Or(o.templateImage(), d.workload.input.Image, next.Image)
+	next.Image = cmp.Or(o.Cluster().TemplateImage(), d.workload.Input.Image, next.Image)
 	next.DefaultImage = cmp.Or(d.defaultImage, next.DefaultImage)
 	next.Replicas = cmp.Or(d.scale.Replicas, next.Replicas)
 	next.Selector = desired.Selector(n.Name)
 	fillValidators(o, d, next)
-	fillChain(o, d, next)
+	fillChain(o.Validators(), d, next)
 	if !d.stopped {
 		fillHeight(o, next, now)
 	}
-	if o.recovery.List != nil || d.scale.Replicas > 0 { // otherwise the reconcile has ended before it read the records
-		next.Recovery = o.recovery.Status()
+	if o.Recovery.List != nil || d.scale.Replicas > 0 { // otherwise the reconcile has ended before it read the records
+		next.Recovery = o.Recovery.Status()
 	}
-	next.Protocol = cmp.Or(protocolStatus(o.withGenesis(), d.upgrade.waits), next.Protocol)
+	next.Protocol = cmp.Or(protocolStatus(o.Pods.WithGenesis(), d.upgrade.Waits), next.Protocol)
 
 	facts := conditionFacts(o, d, out, found)
 	next.Progress, facts.Wait.Overdue = r.checkProgress(o, d, facts)
@@ -112,10 +131,10 @@ func (r *Reconciler) nextStatus(o *observation, d *decision, out outcome, found 
 		setCondition(next, n.Namespace, c, now)
 	}
 	r.fillClients(n, out.clients, next)
-	r.fillBackup(n, out.backup, next)
-	r.fillBooks(o, d, out.books, next)
-	r.fillDesks(o, d, out.desks, next)
-	r.fillCertificates(o, next)
+	r.fillBackup(n, out.companions.Backup, next)
+	r.fillDeliveries(n, out.companions.Deliveries, next)
+	r.fillDesks(n, out.companions.Desks, next)
+	r.fillCertificates(n, &o.TLS, next)
 	next.Reason = policy.Reason(next.Conditions)
 	return next
 }
@@ -128,8 +147,8 @@ func setCondition(status *v1alpha1.PoSNetworkStatus, namespace string, c metav1.
 	apimeta.SetStatusCondition(&status.Conditions, c)
 }
 
-func fillChain(o *observation, d *decision, next *v1alpha1.PoSNetworkStatus) {
-	if o.chain == nil || d.stopped {
+func fillChain(vs *view.Validators, d *decision, next *v1alpha1.PoSNetworkStatus) {
+	if vs.Chain == nil || d.stopped {
 		// The total stake stays; no stake is known to be online.
 		if next.TotalStake != "" {
 			next.OnlineStake, next.OnlineShare = "0", "0%"
@@ -139,79 +158,79 @@ func fillChain(o *observation, d *decision, next *v1alpha1.PoSNetworkStatus) {
 		}
 		return
 	}
-	total, online := o.chain.validators.TotalStake, policy.VotingStake(o.online())
-	next.TotalStake, next.OnlineStake = pos(total), pos(online)
-	next.Owners = o.chain.ownerStatus()
+	total, online := vs.Chain.Validators.TotalStake, policy.VotingStake(vs.Online())
+	next.TotalStake, next.OnlineStake = view.POS(total), view.POS(online)
+	next.Owners = ownerStatus(vs.Chain)
 	next.OnlineShare = fmt.Sprintf("%d%%", percent(online, total, 1))
 }
 
-func fillValidators(o *observation, d *decision, next *v1alpha1.PoSNetworkStatus) {
+func fillValidators(o *view.Observation, d *decision, next *v1alpha1.PoSNetworkStatus) {
 	// Only the entries of missing pods stay, for their addresses: a pod that returns with another has lost its volume.
 	next.Validators = slices.DeleteFunc(next.Validators, func(s v1alpha1.ValidatorStatus) bool {
-		return s.Ordinal >= next.Replicas || o.pod(s.Ordinal) != nil
+		return s.Ordinal >= next.Replicas || o.Cluster().Pod(s.Ordinal) != nil
 	})
 	for i, s := range next.Validators {
 		next.Validators[i] = missingValidatorStatus(o, s)
 	}
 
-	for _, v := range o.pods {
+	for _, v := range o.Pods {
 		next.Validators = append(next.Validators, validatorStatus(o, d, v))
 	}
 	slices.SortFunc(next.Validators, func(a, b v1alpha1.ValidatorStatus) int { return cmp.Compare(a.Ordinal, b.Ordinal) })
-	next.ReadyValidators = fmt.Sprintf("%d/%d", o.readyValidators(), desired.Replicas(o.net))
+	next.ReadyValidators = fmt.Sprintf("%d/%d", o.Validators().Ready(), desired.Replicas(o.Network))
 }
 
 // missingValidatorStatus is the entry of an ordinal without a pod, from its last one.
-func missingValidatorStatus(o *observation, last v1alpha1.ValidatorStatus) v1alpha1.ValidatorStatus {
+func missingValidatorStatus(o *view.Observation, last v1alpha1.ValidatorStatus) v1alpha1.ValidatorStatus {
 	s := v1alpha1.ValidatorStatus{Ordinal: last.Ordinal, State: v1alpha1.StatePending, Message: "its pod does not exist"}
-	s.PeerID = o.podIDs[last.Ordinal]
+	s.PeerID = o.PodIDs[last.Ordinal]
 	s.FirstHeight = last.FirstHeight
-	if a, err := chain.ParseAddress(last.Address); err == nil && !o.history.of(a).Lost {
+	if a, err := chain.ParseAddress(last.Address); err == nil && !o.History.Of(a).Lost {
 		s.Address = last.Address
 	}
-	if a, ok := o.lostAddress(last.Ordinal); ok {
+	if a, ok := o.Validators().LostAddress(last.Ordinal); ok {
 		s.LostAddress = a.String()
 	}
 	return s
 }
 
-func validatorStatus(o *observation, d *decision, v *podView) v1alpha1.ValidatorStatus {
-	message := cmp.Or(v.message(), d.stake.nextStep(o, v), v.requestFailure)
+func validatorStatus(o *view.Observation, d *decision, v *view.Pod) v1alpha1.ValidatorStatus {
+	message := cmp.Or(v.Message(), d.stake.NextStep(treasuryInput(o), v), v.RequestFailure)
 	s := v1alpha1.ValidatorStatus{
-		Ordinal: v.ordinal,
-		PeerID:  o.podIDs[v.ordinal],
-		State:   v.state(),
-		Version: o.recorded(v.ordinal).Version,
-		Message: truncate(withNamespace(message, o.net.Namespace), 512),
+		Ordinal: v.Ordinal,
+		PeerID:  o.PodIDs[v.Ordinal],
+		State:   v.State(),
+		Version: o.Cluster().Recorded(v.Ordinal).Version,
+		Message: truncate(withNamespace(message, o.Network.Namespace), 512),
 	}
-	s.FirstHeight = firstHeight(o, v.ordinal)
-	if v.node != nil {
-		s.Version = v.node.Version
+	s.FirstHeight = o.Cluster().FirstHeight(v.Ordinal)
+	if v.Node != nil {
+		s.Version = v.Node.Version
 	}
-	if a, ok := o.address(v.ordinal); ok {
+	if a, ok := o.Validators().Address(v.Ordinal); ok {
 		s.Address = a.String()
 	}
-	if a, ok := o.lostAddress(v.ordinal); ok {
+	if a, ok := o.Validators().LostAddress(v.Ordinal); ok {
 		s.LostAddress = a.String()
 	}
-	if d.genesisHash(o) != "" {
-		s.Stake, s.Share = o.heldStake(v.ordinal)
+	if d.genesisHash(o.Genesis) != "" {
+		s.Stake, s.Share = heldStake(o.Validators(), v.Ordinal)
 	}
 	return s
 }
 
 // heldStake is the stake with which the validator of an ordinal is in the set, and its share. While no node reports the
 // set, they are the last known ones. Both are empty if the address is unknown.
-func (o *observation) heldStake(ordinal int32) (v1alpha1.POS, string) {
-	a, known := o.address(ordinal)
+func heldStake(vs *view.Validators, ordinal int32) (v1alpha1.POS, string) {
+	a, known := vs.Address(ordinal)
 	if !known {
 		return "", ""
 	}
-	if last := o.recorded(ordinal); o.chain == nil && last.Address == a.String() && last.Stake != "" {
+	if last := vs.Recorded(ordinal); vs.Chain == nil && last.Address == a.String() && last.Stake != "" {
 		return last.Stake, last.Share
 	}
-	stake, _, total := o.knownStake()
-	return pos(stake[a]), share(stake[a], total)
+	stake, _, total := vs.KnownStake()
+	return view.POS(stake[a]), share(stake[a], total)
 }
 
 // percent is part of whole in 1/scale percent, rounded down; 0 if whole is 0.
@@ -223,13 +242,4 @@ func percent(part, whole, scale uint64) uint64 {
 func share(part, whole uint64) string {
 	hundredths := percent(part, whole, 100)
 	return fmt.Sprintf("%d.%02d%%", hundredths/100, hundredths%100)
-}
-
-func pos(units uint64) v1alpha1.POS { return v1alpha1.POS(chain.FormatPOS(units)) }
-
-func truncate(s string, n int) string {
-	if len(s) <= n {
-		return s
-	}
-	return strings.ToValidUTF8(s[:n-1], "")
 }

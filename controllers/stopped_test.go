@@ -9,6 +9,7 @@ import (
 
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/controllers/desired"
+	"github.com/posnet/posnet/controllers/internal/observe"
 )
 
 // stopped has all pods end, and lets a night pass.
@@ -65,7 +66,7 @@ func TestManyStopsInARowAreNotEvictions(t *testing.T) {
 	w := newFakeCluster(t, `{}`)
 	r := w.operator()
 	w.untilReady(r)
-	for range manyReplacements + 2 {
+	for range observe.ManyReplacements + 2 {
 		w.edit(func(n *v1alpha1.PoSNetwork) { n.Spec.Stopped = true })
 		w.rounds(r, 2)
 		w.edit(func(n *v1alpha1.PoSNetwork) { n.Spec.Stopped = false })

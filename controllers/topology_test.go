@@ -12,6 +12,7 @@ import (
 
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/controllers/desired"
+	"github.com/posnet/posnet/controllers/internal/observe"
 	"github.com/posnet/posnet/controllers/policy"
 )
 
@@ -76,7 +77,7 @@ func TestFaultToleranceIsUnknownWhileAZoneCannotBeRead(t *testing.T) {
 	w.wantCondition(tolerant, metav1.ConditionFalse, v1alpha1.ReasonSharedZone, "zone a")
 
 	w.before = failNodeReads // a zone that is known stays known
-	w.runFor(r, 2, zoneTTL)
+	w.runFor(r, 2, observe.ZoneTTL)
 	w.wantCondition(tolerant, metav1.ConditionFalse, v1alpha1.ReasonSharedZone, "zone a")
 }
 

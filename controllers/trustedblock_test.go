@@ -11,6 +11,7 @@ import (
 
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/controllers/desired"
+	"github.com/posnet/posnet/controllers/internal/trustedblock"
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/httpapi/api"
 )
@@ -69,7 +70,7 @@ func TestAPodThatNeedsRemovedBlocksIsOfferedATrustedOne(t *testing.T) {
 	w.must(w.reconcile(r))
 	offered = blockAt(w.height())
 	w.wantTrusted(offered)
-	w.clock = w.clock.Add(trustedBlockTTL)
+	w.clock = w.clock.Add(trustedblock.TTL)
 	w.must(w.reconcile(r))
 	w.wantTrusted(blockAt(w.height()))
 
@@ -97,7 +98,7 @@ func TestAPodMayFirstLookForWhoHasTheBlocks(t *testing.T) {
 	w.joins[3], w.first = api.ReasonHistoryMissing, 1
 	w.must(w.reconcile(r))
 	w.wantTrusted("")
-	w.clock = w.clock.Add(blockSearchTimeout)
+	w.clock = w.clock.Add(trustedblock.BlockSearchTimeout)
 	w.must(w.reconcile(r))
 	w.wantTrusted(blockAt(w.height()))
 }
@@ -145,7 +146,7 @@ func TestAPodThatDoesNotJoinByItselfIsReported(t *testing.T) {
 			if m := w.condition(v1alpha1.ConditionDegraded).Message; strings.Contains(m, api.ReasonHistoryMissing) {
 				t.Errorf("it is reported at once: %s", m)
 			}
-			w.clock = w.clock.Add(joinTimeout)
+			w.clock = w.clock.Add(trustedblock.JoinTimeout)
 			w.must(w.reconcile(r))
 			if m := w.condition(v1alpha1.ConditionDegraded).Message; !strings.Contains(m, c.want) {
 				t.Errorf("the message is %q, want %q", m, c.want)

@@ -17,6 +17,7 @@ import (
 
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/controllers/desired"
+	"github.com/posnet/posnet/controllers/internal/volumes"
 )
 
 // volume is the claim of a validator.
@@ -81,7 +82,7 @@ func TestVolumesGrowOneAfterTheOther(t *testing.T) {
 
 	// The third hangs: that is reported, and the last one still grows.
 	w.must(w.reconcile(r))
-	w.clock = w.clock.Add(growTimeout + time.Second)
+	w.clock = w.clock.Add(volumes.GrowTimeout + time.Second)
 	w.must(w.reconcile(r))
 	w.wantSizes("2Gi", "2Gi", "2Gi", "2Gi")
 	w.wantCondition(v1alpha1.ConditionDegraded, metav1.ConditionTrue, v1alpha1.ReasonVolumeCannotGrow, "data-"+testName+"-2 is to grow to 2Gi")
@@ -119,7 +120,7 @@ func TestStorageThatCannotGrowIsReportedAndAskedAgain(t *testing.T) {
 		t.Errorf("it was tried %d times at once", tries)
 	}
 	allowed = true
-	w.clock = w.clock.Add(growRetryInterval)
+	w.clock = w.clock.Add(volumes.GrowRetryInterval)
 	w.must(w.reconcile(r))
 	w.wantSizes("2Gi", "1Gi", "1Gi", "1Gi")
 }

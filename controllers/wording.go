@@ -1,10 +1,16 @@
 package controllers
 
 import (
-	"fmt"
 	"regexp"
 	"strings"
 )
+
+func truncate(s string, n int) string {
+	if len(s) <= n {
+		return s
+	}
+	return strings.ToValidUTF8(s[:n-1], "")
+}
 
 // kubectlCommand matches the start of a command without flags before its verb.
 var kubectlCommand = regexp.MustCompile(`\bkubectl [a-z]+`)
@@ -19,12 +25,4 @@ func withNamespace(message, namespace string) string {
 		}
 		return "kubectl -n " + namespace + strings.TrimPrefix(command, "kubectl")
 	})
-}
-
-// counted is a number with the words that fit it.
-func counted(n int, singular, plural string) string {
-	if n == 1 {
-		return "1 " + singular
-	}
-	return fmt.Sprintf("%d %s", n, plural)
 }

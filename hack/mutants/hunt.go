@@ -55,6 +55,13 @@ var judges = map[string][]string{
 	"node/query":     {"node/query", "node/httpapi"},
 
 	"node/gossip/internal/relay": {"node/gossip/internal/relay", "node/gossip"},
+
+	// The operator's tests drive whole reconciles.
+	"controllers/internal/bootstrap": {"controllers"},
+	"controllers/internal/observe":   {"controllers"},
+	"controllers/internal/treasury":  {"controllers"},
+	"controllers/internal/view":      {"controllers"},
+	"controllers/internal/workload":  {"controllers"},
 }
 
 // try plants one mutant and lets tests or the simulator judge it.

@@ -1,0 +1,61 @@
+package kube
+
+import (
+	"errors"
+	"regexp"
+	"strings"
+
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+
+	"github.com/posnet/posnet/controllers/internal/problem"
+)
+
+// ErrorClass is what an error of a step means.
+type ErrorClass int
+
+const (
+	// ClassNone means that there is no error.
+	ClassNone ErrorClass = iota
+	// ClassBlocked means that the step cannot continue because of a problem that it names.
+	ClassBlocked
+	// ClassRefused means that the API server would refuse the request again, such as by a quota or an admission policy.
+	ClassRefused
+	// ClassConflict means that another writer was faster. The next reconcile reads again.
+	ClassConflict
+	// ClassFailed is any other error. A retry may succeed.
+	ClassFailed
+)
+
+// Classify returns the class of an error, which may be nil.
+func Classify(err error) ErrorClass {
+	_, isBlocked := errors.AsType[*problem.BlockedError](err)
+	switch {
+	case err == nil:
+		return ClassNone
+	case isBlocked:
+		return ClassBlocked
+	case apierrors.IsInvalid(err), apierrors.IsForbidden(err), apierrors.IsBadRequest(err):
+		return ClassRefused
+	case apierrors.IsConflict(err), apierrors.IsAlreadyExists(err):
+		return ClassConflict
+	}
+	return ClassFailed
+}
+
+// missingRight is how the API server begins to refuse a request that the client is not authorized for. Only the message
+// shows that: quotas and admission policies have the same code and reason. It must match from the start, since a
+// webhook may quote such a sentence about a right of its own.
+var missingRight = regexp.MustCompile(
+	`^(\S+ ("\S*" )?is )?forbidden: (User "[^"]*" cannot|cannot set (an ownerRef|blockOwnerDeletion)) `)
+
+// LacksRight reports whether a request was refused because the operator is not authorized for it.
+func LacksRight(err error) bool {
+	var refusal apierrors.APIStatus
+	return errors.As(err, &refusal) && missingRight.MatchString(refusal.Status().Message)
+}
+
+// OwnerKindUnknown reports whether the admission plugin OwnerReferencesPermissionEnforcement has refused an object
+// because the CRD is new. The plugin reloads the kinds every 30 s. Only the message shows this cause.
+func OwnerKindUnknown(err error) bool {
+	return apierrors.IsForbidden(err) && strings.Contains(err.Error(), "because cannot find RESTMapping")
+}

@@ -1,0 +1,55 @@
+package kube
+
+import (
+	"context"
+	"fmt"
+
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/posnet/posnet/api/v1alpha1"
+	"github.com/posnet/posnet/controllers/desired"
+)
+
+// SyncMetadata edits the metadata of an object that is not applied as a whole, and adds spec.metadata. It removes the
+// network from the owners, unless edit adds it again: for a reference with the UID of a deleted one, the garbage
+// collector would delete the object.
+func (k *Objects) SyncMetadata(
+	ctx context.Context, o client.Object, edit func(*metav1.ObjectMeta),
+) error {
+	next := o.DeepCopyObject().(client.Object)
+	m := metav1.ObjectMeta{
+		Labels:          next.GetLabels(),
+		Annotations:     next.GetAnnotations(),
+		OwnerReferences: WithoutOwner(next.GetOwnerReferences(), v1alpha1.Kind, k.Network.Name),
+	}
+	edit(&m)
+	desired.InheritMetadata(k.Network, &m)
+	next.SetLabels(m.Labels)
+	next.SetAnnotations(m.Annotations)
+	next.SetOwnerReferences(m.OwnerReferences)
+	return k.Patch(ctx, o, next)
+}
+
+// PatchPod uses no optimistic locking: the kubelet often writes to a starting pod, and the patch has only our own keys.
+func (k *Objects) PatchPod(ctx context.Context, old, next *corev1.Pod) error {
+	err := k.Writer("patch", next).Patch(ctx, next, client.MergeFrom(old), client.FieldOwner(FieldOwner))
+	if client.IgnoreNotFound(err) != nil {
+		return fmt.Errorf("annotate pod %s: %w", old.Name, err)
+	}
+	return nil
+}
+
+// SyncUnlessManagedElsewhere edits the metadata of a Secret or the genesis. If another controller manages the object,
+// it only removes the network from its owners.
+func (k *Objects) SyncUnlessManagedElsewhere(
+	ctx context.Context, o client.Object, edit func(*metav1.ObjectMeta),
+) error {
+	if !ManagedElsewhere(o) {
+		return k.SyncMetadata(ctx, o, edit)
+	}
+	released := o.DeepCopyObject().(client.Object)
+	released.SetOwnerReferences(WithoutOwner(released.GetOwnerReferences(), v1alpha1.Kind, k.Network.Name))
+	return k.Patch(ctx, o, released)
+}

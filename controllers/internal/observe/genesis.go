@@ -1,0 +1,124 @@
+package observe
+
+import (
+	"cmp"
+	"context"
+	"encoding/json"
+	"fmt"
+	"slices"
+
+	corev1 "k8s.io/api/core/v1"
+
+	"github.com/posnet/posnet/api/v1alpha1"
+	"github.com/posnet/posnet/controllers/desired"
+	"github.com/posnet/posnet/controllers/internal/kube"
+	"github.com/posnet/posnet/controllers/internal/lists"
+	"github.com/posnet/posnet/controllers/internal/problem"
+	"github.com/posnet/posnet/controllers/internal/view"
+	"github.com/posnet/posnet/node/chain"
+	"github.com/posnet/posnet/node/httpapi/api"
+)
+
+// observeGenesis reads the genesis from the API server: a stale cache could lead to a second ceremony.
+func (r *Reader) observeGenesis(ctx context.Context, o *view.Observation) error {
+	stored := &corev1.ConfigMap{}
+	found, err := r.Objects.Get(ctx, desired.GenesisName(o.Network.Name), stored)
+	if err != nil || !found {
+		return err
+	}
+	if err := kube.RefuseOtherNetwork(o.Network, stored); err != nil {
+		return err
+	}
+
+	g, err := parseStoredGenesis([]byte(stored.Data[desired.GenesisFile]))
+	if err != nil {
+		return problem.Blocked(v1alpha1.ReasonGenesisInvalid,
+			"ConfigMap %s holds no valid genesis: %v; delete it, and it is restored from a node that has the right one",
+			stored.Name, err)
+	}
+	o.Genesis = &view.Genesis{Genesis: g, ConfigMap: stored}
+	return nil
+}
+
+// parseStoredGenesis accepts only a file that pods of an older image can read too: plain JSON within their limit, with
+// amounts as numbers and sorted lists.
+func parseStoredGenesis(file []byte) (*chain.Genesis, error) {
+	g, err := chain.ParseGenesis(file)
+	if err != nil {
+		return nil, err
+	}
+
+	if len(file) > chain.MaxGenesisBytes {
+		return nil, fmt.Errorf("it has %d bytes, at most %d are allowed", len(file), chain.MaxGenesisBytes)
+	}
+	var asWritten chain.Genesis
+	if err := json.Unmarshal(file, &asWritten); err != nil {
+		return nil, err
+	}
+	if err := asWritten.Check(); err != nil {
+		return nil, err
+	}
+	return g, nil
+}
+
+// observeScheduledUpgrade reads which upgrade of the protocol the nodes have been told of.
+func (r *Reader) observeScheduledUpgrade(ctx context.Context, o *view.Observation) error {
+	if o.Network.Spec.Upgrade == nil {
+		return nil
+	}
+	live := &corev1.ConfigMap{}
+	if _, err := r.Objects.GetCached(ctx, desired.LiveName(o.Network.Name), live); err != nil {
+		return err
+	}
+	o.ScheduledUpgrade = live.Data[desired.UpgradeKey]
+	return nil
+}
+
+// observeArchived finds up to which block the nodes may prune, by what the writer of the backup has last reported.
+func (r *Reader) observeArchived(_ context.Context, o *view.Observation) error {
+	o.Archived = r.Backup.Archived(o.Network, o.Cluster().KnownGenesisHash(), o.LiveConfig)
+	return nil
+}
+
+// observeBegun finds out whether the chain has ever had a block. On an empty volume, a late first start and a start
+// after a loss look alike, so the nodes must be told. Any one of the genesis ConfigMap, the live ConfigMap, the status
+// and the pods is evidence, and restores the first two.
+func (r *Reader) observeBegun(ctx context.Context, o *view.Observation) error {
+	live := &corev1.ConfigMap{}
+	found, err := r.Objects.GetCached(ctx, desired.LiveName(o.Network.Name), live)
+	if err != nil {
+		return err
+	}
+	if found && kube.Owns(o.Network, live) {
+		o.LiveConfig = live
+	}
+
+	inLive := live.Annotations[desired.BegunAnnotation]
+	genesisHash := cmp.Or(o.Cluster().KnownGenesisHash(), o.Cluster().GenesisDecision().Hash)
+	if restoresChain(o.Network, genesisHash) {
+		o.Begun = o.Network.Spec.Restore.GenesisHash
+		return nil
+	}
+	if genesisHash == "" {
+		startsAfresh := lists.Every(o.Pods, func(v *view.Pod) bool { return v.InState(api.StateAwaitingGenesis) })
+		if !startsAfresh {
+			o.Begun = inLive // a pod that does not answer may have that genesis
+		}
+		return nil
+	}
+
+	inGenesis := o.Genesis.HashText() == genesisHash && o.Genesis.ConfigMap.Annotations[desired.BegunAnnotation] != ""
+	inStatus := view.HighestBlock(&o.Network.Status).Height > 0
+	inPods := slices.ContainsFunc(o.Pods.WithGenesis(), func(v *view.Pod) bool {
+		return v.Node.GenesisHash == genesisHash && v.Node.Height > 0
+	})
+	if inGenesis || inStatus || inPods || inLive == genesisHash {
+		o.Begun = genesisHash
+	}
+	return nil
+}
+
+// restoresChain reports whether spec.restore names a genesis, or any while the network has none.
+func restoresChain(n *v1alpha1.PoSNetwork, genesisHash string) bool {
+	return n.Spec.Restore != nil && (genesisHash == "" || genesisHash == n.Spec.Restore.GenesisHash)
+}

@@ -1,0 +1,50 @@
+package trustedblock
+
+import (
+	"github.com/posnet/posnet/api/v1alpha1"
+	"github.com/posnet/posnet/controllers/desired"
+	"github.com/posnet/posnet/controllers/internal/lists"
+	"github.com/posnet/posnet/controllers/internal/problem"
+	"github.com/posnet/posnet/controllers/internal/view"
+	"github.com/posnet/posnet/node/httpapi/api"
+)
+
+// Diagnose reports nodes that need blocks which no other node has, and do not join. offered is the trusted block
+// that they can read.
+func (s *Chooser) Diagnose(in *Input, offered desired.TrustedBlock) (found problem.List) {
+	if in.Network.Spec.Paused || in.Check.InDoubt {
+		return nil
+	}
+	invited := in.Network.Spec.Join != nil && offered == in.InvitedBlock
+
+	var removedHeight uint64 // a block that the invitation relies on, and that no peer has
+	for _, v := range lists.Filter(in.Pods, (*view.Pod).JoinsBySnapshot) {
+		since, now := s.Memory.joining[v.Ordinal], s.Now()
+		lacksBlocksForLong := v.HasReason(api.ReasonHistoryMissing) && !since.IsZero() && now.Sub(since) >= JoinTimeout
+		cannotDownload := v.JoinTrouble() != "" && v.SinceReadyChanged(now) >= JoinTimeout
+		switch {
+		case invited && v.HasReason(api.ReasonTrustedBlockTooOld):
+			removedHeight = offered.Height
+		case invited && cannotDownload:
+			found.Add(v1alpha1.ReasonNodeTrouble,
+				"validator %d cannot join: %s; check the peers of the invitation", v.Ordinal, v.JoinTrouble())
+		case !lacksBlocksForLong:
+			// It may still join.
+		case invited && offered.Height <= v.Node.Height:
+			removedHeight = v.Node.Height + 1
+		case offered.Height == 0:
+			found.Add(v1alpha1.ReasonNodeTrouble,
+				"validator %d: %s: %s, and too few of the others answer to name a block from which it can join",
+				v.Ordinal, api.ReasonHistoryMissing, v.Message())
+		default:
+			found.Add(v1alpha1.ReasonNodeTrouble,
+				"validator %d: %s: %s, and its version does not take up the trusted block that it is offered",
+				v.Ordinal, api.ReasonHistoryMissing, v.Message())
+		}
+	}
+
+	if removedHeight > 0 {
+		found.Add(v1alpha1.ReasonInvitationTooOld, "no peer has block %d any more: ask for a new invitation", removedHeight)
+	}
+	return found
+}

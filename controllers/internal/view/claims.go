@@ -1,0 +1,50 @@
+package view
+
+import corev1 "k8s.io/api/core/v1"
+
+// A validator's keys and sign-state exist only on its volume. Once the claim is deleted or lost, the running pod is all
+// that keeps that volume in use. The operator then neither ends the pod nor allows its eviction.
+
+// ClaimRisk is why a pod would not get its volume back.
+type ClaimRisk int
+
+const (
+	ClaimSafe    ClaimRisk = iota
+	ClaimDeleted           // Kubernetes removes the claim when its pod has ended
+	ClaimRemoved           // the claim was removed by force, and may have been created again without a volume
+	ClaimLost              // the claim's PersistentVolume was removed, or bound to another claim
+)
+
+// ClaimRisk is what threatens the volume of an ordinal. Keys have no value before there is a chain.
+func (cl *Cluster) ClaimRisk(ordinal int32) ClaimRisk {
+	v, c := cl.Pod(ordinal), cl.Claim(ordinal)
+	deleted := c != nil && !c.DeletionTimestamp.IsZero()
+	switch {
+	case cl.Genesis == nil && cl.Network.Status.GenesisHash == "":
+		return ClaimSafe
+	case v.HoldsVolume() && v.ClaimRemoved:
+		return ClaimRemoved
+	case v.HoldsVolume() && deleted:
+		return ClaimDeleted
+	case c != nil && !deleted && c.Status.Phase == corev1.ClaimLost:
+		return ClaimLost
+	}
+	return ClaimSafe
+}
+
+// ProtectedPods are the ordinals of the pods whose end would lose their keys.
+func (cl *Cluster) ProtectedPods() []int32 {
+	return cl.Pods.Ordinals(func(v *Pod) bool { return v.HoldsVolume() && cl.ClaimRisk(v.Ordinal) != ClaimSafe })
+}
+
+// Bound reports whether a claim, which may be nil, has a volume.
+func Bound(c *corev1.PersistentVolumeClaim) bool {
+	return c != nil && c.Status.Phase == corev1.ClaimBound
+}
+
+// RestoresData reports whether a claim was created for existing data, such as a retained volume or a snapshot.
+func RestoresData(c *corev1.PersistentVolumeClaim) bool {
+	const boundByController = "pv.kubernetes.io/bound-by-controller" // Kubernetes has set volumeName, not the claim's author
+	namesVolume := c.Spec.VolumeName != "" && c.Annotations[boundByController] == ""
+	return namesVolume || c.Spec.Selector != nil || c.Spec.DataSource != nil || c.Spec.DataSourceRef != nil
+}

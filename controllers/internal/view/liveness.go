@@ -1,0 +1,102 @@
+package view
+
+import (
+	"time"
+
+	corev1 "k8s.io/api/core/v1"
+	apimeta "k8s.io/apimachinery/pkg/api/meta"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/posnet/posnet/api/v1alpha1"
+	"github.com/posnet/posnet/controllers/internal/lists"
+	"github.com/posnet/posnet/controllers/internal/recovering"
+	"github.com/posnet/posnet/controllers/internal/restoring"
+	"github.com/posnet/posnet/controllers/policy"
+	"github.com/posnet/posnet/node/httpapi/api"
+	"github.com/posnet/posnet/node/keys"
+)
+
+// Liveness is whether the chain can finalise blocks, and what it lacks for that.
+type Liveness struct {
+	*Cluster
+	validators     *Validators
+	chain          *Chain
+	check          ChainCheck
+	recovery       recovering.State
+	restore        restoring.State
+	foreignGenesis bool
+	treasuryKey    *keys.PrivateKey
+}
+
+// Liveness returns that part of the observation, as it is now.
+func (o *Observation) Liveness() *Liveness {
+	return &Liveness{
+		Cluster:        o.Cluster(),
+		validators:     o.Validators(),
+		chain:          o.Chain,
+		check:          o.Check,
+		recovery:       o.Recovery,
+		restore:        o.Restore,
+		foreignGenesis: o.ForeignGenesis,
+		treasuryKey:    o.TreasuryKey,
+	}
+}
+
+// missingForQuorum lists the members of the set that are gone, if the others have no quorum. A pod that has its keys
+// and its votes is not gone, even if it waits for the others.
+func (l *Liveness) missingForQuorum() (missing []recovering.Validator) {
+	if l.chain == nil || l.chain.Status.Height == 0 {
+		return nil
+	}
+
+	var present uint64
+	for _, one := range l.chain.Validators.Validators {
+		own := lists.Find(l.Pods, func(v *Pod) bool { return v.Node != nil && v.Node.Address == one.Address })
+		isPresent := one.Online
+		if own != nil {
+			isPresent = !own.InState(api.StateStopped) && !own.AwaitsChain()
+		}
+		if isPresent {
+			present += one.Stake
+		} else if one.Stake > 0 {
+			missing = append(missing, l.validators.Describe(one.Address))
+		}
+	}
+	if policy.Quorum(present, l.chain.Validators.TotalStake) {
+		return nil
+	}
+	return missing
+}
+
+// QuorumAdvice names the validators that the quorum lacks, and the remedy. It is empty if a recovery cannot help, or is
+// under way.
+func (l *Liveness) QuorumAdvice() string {
+	if l.recovery.UnderWay() || l.restore.Active || l.validators.Protocol() < 2 || l.check.Disagreement != "" {
+		return ""
+	}
+	return recovering.Advice(l.Network.Name, l.Network.Namespace, l.missingForQuorum())
+}
+
+// HaltedAt reports whether the chain lacks its quorum, and had been unavailable for a while at a given time. A restart
+// of a pod at that time has not caused the halt.
+func (l *Liveness) HaltedAt(t time.Time) bool {
+	if l.recovery.Pending && l.recovery.Adopted {
+		return true
+	}
+	available := apimeta.FindStatusCondition(l.Network.Status.Conditions, v1alpha1.ConditionAvailable)
+	if available == nil || available.Status != metav1.ConditionFalse {
+		return false
+	}
+	return t.Sub(available.LastTransitionTime.Time) >= HaltedAfter && len(l.missingForQuorum()) > 0
+}
+
+// StartedInHalt reports whether a pod runs as well as one can that has started on a halted chain: it stays unready.
+func (l *Liveness) StartedInHalt(v *Pod) bool {
+	started := v.Condition(corev1.PodReady).LastTransitionTime.Time
+	return v.HasChain() && v.Failure() == nil && v.Previous == "" && l.HaltedAt(started)
+}
+
+// SkipsBlocks reports whether the next block is one of the empty ones after a recovery that accepts a loss.
+func (l *Liveness) SkipsBlocks() bool {
+	return l.chain != nil && !l.recovery.Pending && l.recovery.List.MustBeEmpty(l.chain.Status.Height+1)
+}

@@ -1,0 +1,43 @@
+// Package volumes creates and enlarges the volume claims of the validators, reports keys that are about to be lost with a
+// volume, and replaces a validator whose machine is gone.
+package volumes
+
+import (
+	"time"
+
+	corev1 "k8s.io/api/core/v1"
+
+	"github.com/posnet/posnet/controllers/chainclient"
+	"github.com/posnet/posnet/controllers/internal/kube"
+	"github.com/posnet/posnet/controllers/internal/view"
+	"github.com/posnet/posnet/node/chain"
+	"github.com/posnet/posnet/node/keys"
+)
+
+// Input is the part of a [view.Observation] on which this package depends.
+type Input struct {
+	*view.Cluster
+	Validators  *view.Validators
+	Chain       *view.Chain
+	Check       view.ChainCheck
+	Volumes     map[int32]*corev1.PersistentVolume
+	Treasury    chain.Address
+	Params      *chain.Params
+	Account     *chainclient.Account
+	TreasuryKey *keys.PrivateKey
+}
+
+// Memory is what this package remembers of a network between reconciles. The zero value is empty.
+type Memory struct {
+	// growing is since when volume claims grow, by name.
+	growing map[string]time.Time
+	// refusedGrowth is the last growth of a volume that the API server has refused.
+	refusedGrowth refusedGrowth
+}
+
+// Syncer writes the volume claims of a network.
+type Syncer struct {
+	Objects *kube.Objects
+	Now     func() time.Time
+	Memory  *Memory
+}

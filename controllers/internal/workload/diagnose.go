@@ -1,0 +1,71 @@
+package workload
+
+import (
+	"cmp"
+	"fmt"
+	"strings"
+	"time"
+
+	corev1 "k8s.io/api/core/v1"
+
+	"github.com/posnet/posnet/api/v1alpha1"
+	"github.com/posnet/posnet/controllers/internal/problem"
+	"github.com/posnet/posnet/controllers/internal/view"
+)
+
+// DiagnoseRollout reports a template that has failed, or pods that fail on the newest one for the reason why.
+func (in *Input) DiagnoseRollout(templates view.TemplateResult, failingPods []int32, why string) (found problem.List) {
+	switch {
+	case templates.Changing:
+		// The new template is tried at once.
+	case templates.Failed != nil && in.StatefulSet != nil && in.LiveTemplate().Inputs == templates.Failed.Inputs:
+		// The network is paused, or the history of the StatefulSet lacks the last template that worked.
+		found.Add(v1alpha1.ReasonRolloutBlocked,
+			"%s; the StatefulSet could not be reverted, so each new pod gets this template: "+
+				"drain no machine, and correct the spec, or fix what keeps the pod from running", templates.Failed.Why)
+	case templates.Failed != nil:
+		found.Add(v1alpha1.ReasonRolloutBlocked,
+			"%s; the other pods stay on the last template that worked, and so does one that is drained: "+
+				"correct the spec, or fix what keeps the pod from running", templates.Failed.Why)
+	case len(failingPods) > 0:
+		found.Add(v1alpha1.ReasonRolloutBlocked, "%s; the others are not restarted until it runs", why)
+	}
+	return found
+}
+
+// DiagnoseTerminatingPods reports pods whose deletion does not finish. No successor is created until it does.
+func (in *Input) DiagnoseTerminatingPods(now time.Time) (found problem.List) {
+	for _, pod := range in.TerminatingPods {
+		gracePeriodEnd := pod.DeletionTimestamp.Time
+		if now.Sub(gracePeriodEnd) >= view.TerminationTimeout {
+			found.Add(v1alpha1.ReasonPodStuck,
+				"pod %s is still Terminating a minute after its grace period: %s", pod.Name, terminationAdvice(pod))
+		}
+	}
+	return found
+}
+
+// terminationAdvice never suggests a forced deletion: the node may still run, and its successor would sign twice.
+func terminationAdvice(pod *corev1.Pod) string {
+	var advice []string
+	if machine := pod.Spec.NodeName; machine != "" {
+		advice = append(advice, fmt.Sprintf("if machine %[1]s has died, make sure that it is off, and run "+
+			"kubectl taint node %[1]s node.kubernetes.io/out-of-service=nodeshutdown:NoExecute "+
+			"(docs/operations.md#a-machine-that-died)", machine))
+	}
+	if len(pod.Finalizers) > 0 {
+		advice = append(advice, fmt.Sprintf("it has the finalizers %s: if their controller is gone, run "+
+			`kubectl patch pod %s --type merge -p '{"metadata":{"finalizers":null}}'`,
+			strings.Join(pod.Finalizers, ", "), pod.Name))
+	}
+	return cmp.Or(strings.Join(advice, "; "), "kubectl describe pod "+pod.Name+" shows why")
+}
+
+// DiagnoseMissingPods reports why pods are not created.
+func (in *Input) DiagnoseMissingPods() (found problem.List) {
+	if in.PodRefusal.Why != "" {
+		found.Add(v1alpha1.ReasonPodsNotCreated, "%d of %d pods exist: %s",
+			len(in.Pods), *in.StatefulSet.Spec.Replicas, in.PodRefusal.Why)
+	}
+	return found
+}

@@ -1,0 +1,99 @@
+package workload
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"time"
+
+	appsv1 "k8s.io/api/apps/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/posnet/posnet/controllers/desired"
+	"github.com/posnet/posnet/controllers/internal/problem"
+	"github.com/posnet/posnet/controllers/internal/view"
+)
+
+// applyStatefulSet applies the StatefulSet, after the volume claims that its pods need.
+func (s *Syncer) applyStatefulSet(
+	ctx context.Context, in *Input, change Change, want *appsv1.StatefulSet,
+) (view.TemplateResult, problem.List, error) {
+	plan, templates := change.Plan, change.Templates
+	result := view.TemplateResult{Templates: templates}
+	if in.StatefulSet == nil && plan.SpecInvalid && !plan.HasGenesis {
+		return result, nil, nil // the genesis would keep the result of a wrong spec permanently
+	}
+	if in.StatefulSet == nil && plan.Waits {
+		return result, nil, nil
+	}
+
+	claimProblems, err := change.EnsureClaims(ctx)
+	if err != nil {
+		return result, nil, err
+	}
+
+	if in.StatefulSet == nil {
+		found, err := s.Objects.Apply(ctx, want)
+		return result, slices.Concat(claimProblems, found), err
+	}
+
+	if text := in.DeclaredRevisions.Text(); text != "" {
+		want.Annotations[desired.DeclaredRevisionsAnnotation] = text
+	}
+	result.Templates, err = s.chooseTemplate(ctx, in, templates, plan.SpecInvalid || plan.Waits, want)
+	if err != nil {
+		return result, claimProblems, err
+	}
+	if text := result.Text(); text != "" {
+		want.Annotations[desired.TemplatesAnnotation] = text
+	}
+	// volumeClaimTemplates are immutable, and another version may render them differently.
+	want.Spec.VolumeClaimTemplates = in.StatefulSet.Spec.VolumeClaimTemplates
+	result.Changing = want.Annotations[desired.PodInputsAnnotation] != in.StatefulSet.Annotations[desired.PodInputsAnnotation]
+
+	base := in.StatefulSet
+	if result.Changing {
+		base, err = s.discardTemplateEdit(ctx, in)
+		if err != nil {
+			return result, claimProblems, err
+		}
+	}
+
+	// The template and the records in want come from a read that may be seconds old.
+	found, err := s.Objects.ApplyOver(ctx, want, &base.ObjectMeta)
+	return result, slices.Concat(claimProblems, found), err
+}
+
+// DisableRollingUpdate leaves replacing pods to the operator, and returns the StatefulSet as it is then. Type and
+// partition change in one write, since a remaining partition would keep pods on old templates.
+func (s *Syncer) DisableRollingUpdate(ctx context.Context, set *appsv1.StatefulSet) (*appsv1.StatefulSet, error) {
+	if set == nil || set.Spec.UpdateStrategy.Type == appsv1.OnDeleteStatefulSetStrategyType {
+		return set, nil
+	}
+	next := set.DeepCopy()
+	next.Spec.UpdateStrategy = appsv1.StatefulSetUpdateStrategy{Type: appsv1.OnDeleteStatefulSetStrategyType}
+	return next, s.Objects.Patch(ctx, set, next)
+}
+
+// retriggerInterval is how often the StatefulSet controller is asked to create missing pods. Its own backoff reaches
+// 15 minutes.
+const retriggerInterval = 30 * time.Second
+
+// RetryMissingPods annotates the StatefulSet, so that its controller tries to create missing pods at once.
+func (s *Syncer) RetryMissingPods(ctx context.Context, in *Input) error {
+	m, now := s.Memory, s.Now()
+	missingForLong := !in.MissingSince.IsZero() && now.Sub(in.MissingSince) >= retriggerInterval
+	if in.StatefulSet == nil || !missingForLong || now.Sub(m.retriggered) < retriggerInterval {
+		return nil
+	}
+	m.retriggered = now
+
+	set := &appsv1.StatefulSet{}
+	if err := s.Objects.Cache.Get(ctx, client.ObjectKeyFromObject(in.StatefulSet), set); err != nil {
+		return fmt.Errorf("get StatefulSet: %w", err)
+	}
+	next := set.DeepCopy()
+	metav1.SetMetaDataAnnotation(&next.ObjectMeta, desired.RetriggeredAnnotation, now.UTC().Format(time.RFC3339))
+	return s.Objects.Patch(ctx, set, next)
+}

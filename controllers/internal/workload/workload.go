@@ -1,0 +1,46 @@
+package workload
+
+import (
+	"time"
+
+	corev1 "k8s.io/api/core/v1"
+
+	"github.com/posnet/posnet/controllers/chainclient"
+	"github.com/posnet/posnet/controllers/desired"
+	"github.com/posnet/posnet/controllers/internal/kube"
+	"github.com/posnet/posnet/controllers/internal/restoring"
+	"github.com/posnet/posnet/controllers/internal/view"
+	"github.com/posnet/posnet/node/keys"
+)
+
+// Input is the part of a [view.Observation] on which this package depends.
+type Input struct {
+	*view.Cluster
+	Validators            *view.Validators
+	PodTemplate           *view.PodTemplate
+	Liveness              *view.Liveness
+	Templates             desired.Templates
+	Chain                 *view.Chain
+	MissingSince          time.Time
+	PodRefusal            view.PodRefusal
+	Restore               restoring.State
+	ServiceAccountMissing bool
+	TerminatingPods       []*corev1.Pod
+	TemplateEdit          *view.TemplateEdit
+	DeclaredRevisions     desired.DeclaredRevisions
+	Account               *chainclient.Account
+	TreasuryKey           *keys.PrivateKey
+}
+
+// Memory is what this package remembers of a network between reconciles. The zero value is empty.
+type Memory struct {
+	// retriggered is when the StatefulSet controller was last asked to create missing pods.
+	retriggered time.Time
+}
+
+// Syncer writes the StatefulSet of a network, its pods and the objects around them.
+type Syncer struct {
+	Objects *kube.Objects
+	Now     func() time.Time
+	Memory  *Memory
+}

@@ -1,0 +1,95 @@
+package controllers
+
+import (
+	"context"
+	"time"
+
+	"sigs.k8s.io/controller-runtime/pkg/reconcile"
+
+	"github.com/posnet/posnet/api/v1alpha1"
+	"github.com/posnet/posnet/controllers/desired"
+	"github.com/posnet/posnet/controllers/internal/addons"
+	"github.com/posnet/posnet/controllers/internal/bootstrap"
+	"github.com/posnet/posnet/controllers/internal/clients"
+	"github.com/posnet/posnet/controllers/internal/problem"
+	"github.com/posnet/posnet/controllers/internal/treasury"
+	"github.com/posnet/posnet/controllers/internal/view"
+)
+
+// reconciliation is one reconcile of one network. It is the only place where the result of one step reaches another.
+type reconciliation struct {
+	r       *Reconciler
+	network *v1alpha1.PoSNetwork // as it is stored
+	memory  *memory
+	started time.Time
+	subjects
+
+	observed *view.Observation // as the writes of the steps have changed it; incomplete if observing has failed
+	decided  *decision         // incomplete if observing or deciding has failed
+	out      outcome
+	report   stepReport
+}
+
+// outcome collects the results of the steps that carry out a decision. Later steps and the status read it.
+type outcome struct {
+	ceremonySecret  bootstrap.CeremonySecret
+	trustedBlock    desired.TrustedBlock // offered to nodes that join by snapshot; zero if none needs one
+	templates       view.TemplateResult
+	genesis         bootstrap.GenesisResult
+	accountsChecked bool
+	payments        treasury.Payments // what the treasury is to send
+	stake           treasury.Result
+	restartWaits    string // why outdated pods are not replaced now
+	clients         clients.Result
+	companions      addons.CompanionResults
+}
+
+func (r *Reconciler) newReconciliation(n *v1alpha1.PoSNetwork) *reconciliation {
+	return &reconciliation{r: r, network: n, memory: r.memoryOf(n), started: r.Now(), subjects: r.subjects(n)}
+}
+
+// run runs the steps, and then writes the status.
+func (c *reconciliation) run(ctx context.Context) (reconcile.Result, error) {
+	ctx = c.memory.observe.WithPins(ctx)
+	c.runSteps(ctx, steps)
+	if c.report.fatal != nil {
+		c.reportFailedStep(ctx)
+		return retryAfter(c.report.fatal)
+	}
+
+	r, o := c.r, c.observed
+	status := c.status(c.report.problems)
+	r.updateMetrics(o, status)
+	updateVerificationMetrics(c.network, c.out.companions.Backup)
+	if err := r.writeStatus(ctx, c.network, status, o.NewTransactions); err != nil {
+		r.reportFailedStatusWrite(ctx, c.network, err, c.started)
+		return retryAfter(err)
+	}
+	r.emitLosses(o.Cluster(), status)
+	c.memory.failing = failureStreak{}
+
+	if c.report.nonFatal != nil {
+		return reconcile.Result{}, c.report.nonFatal
+	}
+	delay := r.requeueAfter(o, c.decided.scale.Replicas, status)
+	return reconcile.Result{RequeueAfter: soonerForClients(delay, c.out.clients)}, nil
+}
+
+// runSteps runs each step whose condition holds when its turn comes.
+func (c *reconciliation) runSteps(ctx context.Context, list []step) {
+	for _, s := range list {
+		if s.when(c) {
+			found, err := s.run(c, ctx)
+			c.report.record(s, found, err)
+		}
+	}
+}
+
+// status is the next status of the network, with these problems.
+func (c *reconciliation) status(found problem.List) *v1alpha1.PoSNetworkStatus {
+	out := c.out
+	if !companionsSynced(c) {
+		out.companions = c.addons.UncheckedCompanions(addonsInput(c.observed), c.decided.addonsPlan())
+	}
+	return c.r.nextStatus(c.observed, c.decided, out, found)
+}
