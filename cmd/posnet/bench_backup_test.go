@@ -9,6 +9,7 @@ import (
 
 	"filippo.io/age"
 
+	"github.com/posnet/posnet/hack/testing/require"
 	"github.com/posnet/posnet/hack/testing/s3test"
 )
 
@@ -72,9 +73,4 @@ func medianOf(values []float64) float64 {
 	return (sorted[(len(sorted)-1)/2] + sorted[len(sorted)/2]) / 2
 }
 
-func mustSucceed(t *testing.T, err error) {
-	t.Helper()
-	if err != nil {
-		t.Fatal(err)
-	}
-}
+var mustSucceed = require.NoError

@@ -30,6 +30,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/posnet/posnet/api/v1alpha1"
+	"github.com/posnet/posnet/hack/testing/require"
 )
 
 // Names of what the chart installs with the release name used here.
@@ -207,12 +208,7 @@ func eventually(t *testing.T, what string, done func(context.Context) error) {
 	}
 }
 
-func must(t *testing.T, err error) {
-	t.Helper()
-	if err != nil {
-		t.Fatal(err)
-	}
-}
+var must = require.NoError
 
 // namespace makes a namespace that goes when the test ends.
 func (e *env) namespace(t *testing.T) string {

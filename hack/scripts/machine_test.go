@@ -10,6 +10,8 @@ import (
 	"strings"
 	"syscall"
 	"testing"
+
+	"github.com/posnet/posnet/hack/testing/require"
 )
 
 // repository is the root of the real tree.
@@ -88,12 +90,7 @@ func read(t *testing.T, file string) string {
 	return string(text)
 }
 
-func must(t *testing.T, err error) {
-	t.Helper()
-	if err != nil {
-		t.Fatal(err)
-	}
-}
+var must = require.NoError
 
 // contains fails the test unless the text has all the parts.
 func contains(t *testing.T, text string, parts ...string) {

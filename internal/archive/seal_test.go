@@ -15,18 +15,14 @@ import (
 
 	"github.com/posnet/posnet/hack/testing/archivetest"
 	"github.com/posnet/posnet/hack/testing/hostile"
+	"github.com/posnet/posnet/hack/testing/require"
 	"github.com/posnet/posnet/internal/archive"
 	"github.com/posnet/posnet/internal/archive/bucket"
 )
 
 var sample = []byte(strings.Repeat("a line that compresses well\n", 20))
 
-func must(t testing.TB, err error) {
-	t.Helper()
-	if err != nil {
-		t.Fatal(err)
-	}
-}
+var must = require.NoError
 
 func keysOf(t testing.TB, names ...string) (k archive.Keys) {
 	for _, name := range names {

@@ -8,18 +8,14 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/posnet/posnet/hack/testing/require"
 	"github.com/posnet/posnet/internal/connection"
 	"github.com/posnet/posnet/node/chain"
 )
 
 type files map[string]string
 
-func must(t *testing.T, err error) {
-	t.Helper()
-	if err != nil {
-		t.Fatal(err)
-	}
-}
+var must = require.NoError
 
 func write(t *testing.T, dir string, content files) {
 	t.Helper()

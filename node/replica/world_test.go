@@ -12,6 +12,7 @@ import (
 
 	"github.com/cockroachdb/pebble/v2/vfs"
 
+	"github.com/posnet/posnet/hack/testing/require"
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/consensus"
 	"github.com/posnet/posnet/node/keys"
@@ -53,12 +54,7 @@ var genesis = func() *chain.Genesis {
 // same in the others.
 var known = keys.NewSignatureCache(1 << 17)
 
-func must(t *testing.T, err error) {
-	t.Helper()
-	if err != nil {
-		t.Fatal(err)
-	}
-}
+var must = require.NoError
 
 // slot is where a validator may sign one thing only.
 type slot struct {

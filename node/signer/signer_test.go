@@ -10,6 +10,7 @@ import (
 
 	"github.com/cockroachdb/pebble/v2/vfs"
 
+	"github.com/posnet/posnet/hack/testing/require"
 	"github.com/posnet/posnet/node/keys"
 	"github.com/posnet/posnet/node/signer"
 )
@@ -21,12 +22,7 @@ var (
 	vrf       = keys.FromSeed([32]byte{2})
 )
 
-func must(t testing.TB, err error) {
-	t.Helper()
-	if err != nil {
-		t.Fatal(err)
-	}
-}
+var must = require.NoError
 
 // newSigner makes a validator with a tiny layout on fsys and opens it.
 func newSigner(t testing.TB, fsys vfs.FS) *signer.Signer {

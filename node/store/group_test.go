@@ -10,6 +10,8 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 	"github.com/cockroachdb/pebble/v2/vfs/errorfs"
 	"pgregory.net/rapid"
+
+	"github.com/posnet/posnet/hack/testing/require"
 )
 
 // commitGroup commits the script's blocks from one height to another together. between is called before each but the first.
@@ -231,9 +233,4 @@ func TestAGroupIsNotWrittenAfterAnotherWriterHasFailed(t *testing.T) {
 	}
 }
 
-func must(t *rapid.T, err error) {
-	t.Helper()
-	if err != nil {
-		t.Fatal(err)
-	}
-}
+var must = require.NoError

@@ -11,16 +11,12 @@ import (
 
 	"github.com/cockroachdb/pebble/v2/vfs"
 
+	"github.com/posnet/posnet/hack/testing/require"
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/ledger"
 )
 
-func noError(t testing.TB, err error) {
-	t.Helper()
-	if err != nil {
-		t.Fatal(err)
-	}
-}
+var noError = require.NoError
 
 // wantRecords compares the count with the script's state of a height.
 func wantRecords(t *testing.T, s *Store, height uint64) {

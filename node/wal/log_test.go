@@ -11,6 +11,7 @@ import (
 
 	"github.com/cockroachdb/pebble/v2/vfs"
 
+	"github.com/posnet/posnet/hack/testing/require"
 	"github.com/posnet/posnet/node/wal"
 )
 
@@ -56,12 +57,7 @@ func open(t testing.TB, fsys vfs.FS, o wal.Options) (*wal.Log, []wal.Record) {
 	return l, recs
 }
 
-func must(t testing.TB, err error) {
-	t.Helper()
-	if err != nil {
-		t.Fatal(err)
-	}
-}
+var must = require.NoError
 
 func wantRecords(t *testing.T, fsys vfs.FS, o wal.Options, want ...wal.Record) *wal.Log {
 	t.Helper()

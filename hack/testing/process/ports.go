@@ -7,6 +7,8 @@ import (
 	"net"
 	"sync"
 	"testing"
+
+	"github.com/posnet/posnet/hack/testing/require"
 )
 
 // The ports lie below those that the kernel assigns, so that no outgoing connection takes that of a stopped node. Each
@@ -106,9 +108,4 @@ func checkFree(port int) error {
 // Loopback is the address of a port on 127.0.0.1.
 func Loopback(port int) string { return fmt.Sprintf("127.0.0.1:%d", port) }
 
-func must(t testing.TB, err error) {
-	t.Helper()
-	if err != nil {
-		t.Fatal(err)
-	}
-}
+var must = require.NoError

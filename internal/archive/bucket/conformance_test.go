@@ -8,14 +8,11 @@ import (
 	"testing"
 
 	"golang.org/x/sync/errgroup"
+
+	"github.com/posnet/posnet/hack/testing/require"
 )
 
-func must(t *testing.T, err error) {
-	t.Helper()
-	if err != nil {
-		t.Fatal(err)
-	}
-}
+var must = require.NoError
 
 func mustOpen(t *testing.T, location string, opts Options) Bucket {
 	t.Helper()

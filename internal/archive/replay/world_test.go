@@ -12,17 +12,13 @@ import (
 	"filippo.io/age"
 
 	"github.com/posnet/posnet/hack/testing/archivetest"
+	"github.com/posnet/posnet/hack/testing/require"
 	"github.com/posnet/posnet/internal/archive"
 	"github.com/posnet/posnet/internal/recovery"
 	"github.com/posnet/posnet/node/chain"
 )
 
-func must(t *testing.T, err error) {
-	t.Helper()
-	if err != nil {
-		t.Fatal(err)
-	}
-}
+var must = require.NoError
 
 // reader is a user of an archive. Its methods return changed copies.
 type reader struct {

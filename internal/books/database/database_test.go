@@ -8,18 +8,14 @@ import (
 	"time"
 
 	"github.com/posnet/posnet/hack/testing/pgtest"
+	"github.com/posnet/posnet/hack/testing/require"
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/httpapi/api"
 )
 
 var scope = Scope{Genesis: chain.Hash{1}, From: 1}
 
-func must(t *testing.T, err error) {
-	t.Helper()
-	if err != nil {
-		t.Fatal(err)
-	}
-}
+var must = require.NoError
 
 // connect opens the books without the lock, and creates them if they are missing.
 func connect(t *testing.T, db *pgtest.Database) *Books {

@@ -8,6 +8,7 @@ import (
 
 	"github.com/cockroachdb/pebble/v2/vfs"
 
+	"github.com/posnet/posnet/hack/testing/require"
 	"github.com/posnet/posnet/internal/desk/store"
 	"github.com/posnet/posnet/internal/pay/request"
 	"github.com/posnet/posnet/node/chain"
@@ -15,12 +16,7 @@ import (
 
 // Crashes are tested in package desk, which knows what was acknowledged.
 
-func must(t *testing.T, err error) {
-	t.Helper()
-	if err != nil {
-		t.Fatal(err)
-	}
-}
+var must = require.NoError
 
 // The fixture is a directory as the first release with a desk writes it. It must never change.
 func TestAStoredDirectoryKeepsOpening(t *testing.T) {

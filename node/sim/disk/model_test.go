@@ -15,6 +15,7 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 	"pgregory.net/rapid"
 
+	"github.com/posnet/posnet/hack/testing/require"
 	"github.com/posnet/posnet/node/sim/disk"
 )
 
@@ -79,12 +80,7 @@ type fataler interface {
 	Fatalf(string, ...any)
 }
 
-func must(t fataler, err error) {
-	t.Helper()
-	if err != nil {
-		t.Fatal(err)
-	}
-}
+var must = require.NoError
 
 func syncDir(t fataler, d *disk.Disk, name string) {
 	f, err := d.OpenDir(name)

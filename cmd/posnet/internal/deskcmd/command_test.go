@@ -19,6 +19,7 @@ import (
 
 	"github.com/posnet/posnet/hack/testing/clitest"
 	"github.com/posnet/posnet/hack/testing/process"
+	"github.com/posnet/posnet/hack/testing/require"
 	"github.com/posnet/posnet/hack/testing/tlstest"
 	"github.com/posnet/posnet/internal/desk"
 	"github.com/posnet/posnet/internal/service/health"
@@ -32,12 +33,7 @@ const token = "token-of-the-clerk"
 
 var account = chain.Address{1}.String()
 
-func must(t *testing.T, err error) {
-	t.Helper()
-	if err != nil {
-		t.Fatal(err)
-	}
-}
+var must = require.NoError
 
 func write(t *testing.T, path string, content []byte) string {
 	t.Helper()

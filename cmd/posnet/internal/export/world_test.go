@@ -13,6 +13,7 @@ import (
 
 	"github.com/posnet/posnet/hack/testing/httpapitest"
 	"github.com/posnet/posnet/hack/testing/pgtest"
+	"github.com/posnet/posnet/hack/testing/require"
 	"github.com/posnet/posnet/internal/books/database"
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/httpapi"
@@ -257,9 +258,4 @@ func (w *world) matchesChain(from uint64) {
 	w.shows(`TABLE posnet.differences`)
 }
 
-func must(t *testing.T, err error) {
-	t.Helper()
-	if err != nil {
-		t.Fatal(err)
-	}
-}
+var must = require.NoError
