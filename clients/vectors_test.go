@@ -5,19 +5,16 @@ import (
 	"bytes"
 	"encoding/hex"
 	"encoding/json"
-	"flag"
-	"os"
 	"slices"
 	"strings"
 	"testing"
 
 	"github.com/btcsuite/btcd/btcutil/bech32"
 
+	"github.com/posnet/posnet/hack/testing/golden"
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/keys"
 )
-
-var update = flag.Bool("update", false, "write vectors.json anew")
 
 const about = "Test vectors for clients, written by 'go test ./clients -update'. The keys are test keys, for nothing else: " +
 	"the seed of each is the SHA-256 of its text. Numbers of 64 bits are strings, bytes are hexadecimal."
@@ -103,18 +100,7 @@ func TestVectorsAreTrue(t *testing.T) {
 		t.Fatal(err)
 	}
 	text = append(text, '\n')
-	if *update {
-		if err := os.WriteFile("vectors.json", text, 0o644); err != nil {
-			t.Fatal(err)
-		}
-	}
-	old, err := os.ReadFile("vectors.json")
-	if err != nil {
-		t.Fatal(err)
-	}
-	if !bytes.Equal(old, text) {
-		t.Error("vectors.json is not what the protocol says now; 'go test ./clients -update' writes it anew, and every client must follow")
-	}
+	golden.Check(t, "vectors.json", text) // if it changes, every client must follow
 }
 
 func makeVectors(t *testing.T) *vectors {

@@ -2,9 +2,7 @@ package main
 
 import (
 	"bytes"
-	"flag"
 	"fmt"
-	"os"
 	"regexp"
 	"strings"
 	"testing"
@@ -12,23 +10,13 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/posnet/posnet/cmd/posnet/internal/commands"
+	"github.com/posnet/posnet/hack/testing/golden"
 )
-
-var update = flag.Bool("update", false, "rewrite the golden files")
 
 // docs/cli.md is written from the commands themselves; hack/scripts/generate.sh runs this with -update.
 func TestTheReferenceOfTheCommandsIsUpToDate(t *testing.T) {
 	t.Parallel()
-	const page = "../../docs/cli.md"
-	want := reference(commands.New())
-	if *update {
-		if err := os.WriteFile(page, want, 0o644); err != nil {
-			t.Fatal(err)
-		}
-	}
-	if got, err := os.ReadFile(page); err != nil || !bytes.Equal(got, want) {
-		t.Errorf("%s is not what the commands say (%v): run `make generate`", page, err)
-	}
+	golden.Check(t, "../../docs/cli.md", reference(commands.New()))
 }
 
 // quoted is code in the page: a raw string has no backquotes.

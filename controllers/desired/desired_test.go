@@ -2,9 +2,6 @@ package desired_test
 
 import (
 	"bytes"
-	"flag"
-	"os"
-	"path/filepath"
 	"strings"
 	"testing"
 
@@ -15,9 +12,8 @@ import (
 
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/controllers/desired"
+	"github.com/posnet/posnet/hack/testing/golden"
 )
-
-var update = flag.Bool("update", false, "rewrite the golden files")
 
 // network reads a spec written as a user writes it.
 func network(t *testing.T, name, spec string) *v1alpha1.PoSNetwork {
@@ -94,38 +90,9 @@ func TestObjectsAreTheGoldenOnes(t *testing.T) {
 				got.WriteString("---\n")
 				got.Write(text)
 			}
-			golden(t, name+".yaml", got.Bytes())
+			golden.Check(t, "testdata/"+name+".yaml", got.Bytes())
 		})
 	}
-}
-
-func golden(t *testing.T, file string, got []byte) {
-	t.Helper()
-	path := filepath.Join("testdata", file)
-	if *update {
-		if err := os.WriteFile(path, got, 0o644); err != nil {
-			t.Fatal(err)
-		}
-		return
-	}
-	want, err := os.ReadFile(path)
-	if err != nil {
-		t.Fatalf("%v; write it with `go test ./controllers/desired -update`", err)
-	}
-	if !bytes.Equal(got, want) {
-		t.Errorf("%s differs from what is made now; look at the difference after `go test ./controllers/desired -update`\n%s",
-			path, firstDifference(want, got))
-	}
-}
-
-func firstDifference(want, got []byte) string {
-	w, g := strings.Split(string(want), "\n"), strings.Split(string(got), "\n")
-	for i := range min(len(w), len(g)) {
-		if w[i] != g[i] {
-			return "golden: " + w[i] + "\nnow:    " + g[i]
-		}
-	}
-	return "one is longer than the other"
 }
 
 func TestObjectsAreTheSameEveryTime(t *testing.T) {

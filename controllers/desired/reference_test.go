@@ -16,6 +16,7 @@ import (
 	"sigs.k8s.io/yaml"
 
 	"github.com/posnet/posnet/api/v1alpha1"
+	"github.com/posnet/posnet/hack/testing/golden"
 )
 
 // docs/posnetwork.md is written from the custom resource definition; hack/scripts/generate.sh runs this with -update.
@@ -68,7 +69,7 @@ This page is generated: `+"`make generate`"+` writes it from the schema, which `
 	describeFields(&b, "", resource.Properties["status"], reflect.TypeFor[v1alpha1.PoSNetworkStatus]())
 	b.WriteString("\n## Conditions\n\nEach has a reason and a message; [troubleshooting](troubleshooting.md) explains how to fix each.\n\n")
 	conditions(t, &b)
-	golden(t, "../../../docs/posnetwork.md", b.Bytes())
+	golden.Check(t, "../../docs/posnetwork.md", b.Bytes())
 }
 
 // fieldSchema is what the page needs of a field's OpenAPI schema.

@@ -1,16 +1,15 @@
 package manual
 
 import (
-	"flag"
 	"fmt"
 	"os"
 	"path/filepath"
 	"regexp"
 	"strings"
 	"testing"
-)
 
-var update = flag.Bool("update", false, "rewrite docs/metrics.md")
+	"github.com/posnet/posnet/hack/testing/golden"
+)
 
 // repository is the root directory, from the directory of this package.
 const repository = "../.."
@@ -68,25 +67,18 @@ func TestTheReferenceOfMetricsIsUpToDate(t *testing.T) {
 	writer := metricsTable(t, "cmd/posnet/internal/archivecmd/testdata/metrics.golden")
 	want := fmt.Sprintf(strings.ReplaceAll(metricsPage, "~", "`"), nodes, operator, exporter, follower, desk, writer)
 
-	if *update {
-		if err := os.WriteFile(filepath.Join(repository, page), []byte(want), 0o644); err != nil {
-			t.Fatal(err)
-		}
-	}
-	if read(t, page) != want {
-		t.Errorf("%s is out of date: run make generate", page)
-	}
+	golden.Check(t, filepath.Join(repository, page), want)
 }
 
 // goldenMetric matches the two lines of a metric in a golden file: "name{label,label} type", and its indented help text.
 var goldenMetric = regexp.MustCompile(`(?m)^(\w+)\{(.*)\} (\w+)\n +(.+)\n`)
 
 // metricsTable returns the metrics of a golden file as a Markdown table.
-func metricsTable(t *testing.T, golden string) string {
+func metricsTable(t *testing.T, file string) string {
 	t.Helper()
-	text := read(t, golden)
+	text := read(t, file)
 	if rest := goldenMetric.ReplaceAllString(text, ""); rest != "" {
-		t.Fatalf("%s has lines that describe no metric:\n%s", golden, rest)
+		t.Fatalf("%s has lines that describe no metric:\n%s", file, rest)
 	}
 
 	var table strings.Builder

@@ -4,18 +4,15 @@ import (
 	"bytes"
 	"encoding/json"
 	"errors"
-	"flag"
-	"os"
 	"path/filepath"
 	"testing"
 
+	"github.com/posnet/posnet/hack/testing/golden"
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/entries"
 	"github.com/posnet/posnet/node/httpapi/api"
 	"github.com/posnet/posnet/node/ledger"
 )
-
-var update = flag.Bool("update", false, "rewrite the golden files")
 
 var alice, bob, validator, forger = chain.Address{1}, chain.Address{2}, chain.Address{3}, chain.Address{4}
 
@@ -104,19 +101,7 @@ func TestEntriesAreThoseOfTheGoldenFiles(t *testing.T) {
 				}
 			}
 
-			file := filepath.Join("testdata", name+".golden")
-			if *update {
-				if err := os.WriteFile(file, got.Bytes(), 0o644); err != nil {
-					t.Fatal(err)
-				}
-			}
-			want, err := os.ReadFile(file)
-			if err != nil {
-				t.Fatal(err)
-			}
-			if !bytes.Equal(got.Bytes(), want) {
-				t.Errorf("got\n%swant\n%s", &got, want)
-			}
+			golden.Check(t, filepath.Join("testdata", name+".golden"), got.Bytes())
 		})
 	}
 }

@@ -1,15 +1,14 @@
 package notary
 
 import (
-	"bytes"
 	"encoding/json"
-	"os"
 	"slices"
 	"strings"
 	"testing"
 
 	"pgregory.net/rapid"
 
+	"github.com/posnet/posnet/hack/testing/golden"
 	"github.com/posnet/posnet/internal/recovery"
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/stake"
@@ -213,14 +212,7 @@ func TestProofsOfARecoveredChainHoldOnlyWithItsTrustedFile(t *testing.T) {
 		"files finds the fact, or refuses the proof with an error that has the words of refused."
 	want, _ := json.MarshalIndent(map[string]any{"about": about, "files": files, "proofs": all}, "", " ")
 	want = append(want, '\n')
-	if *update {
-		if err := os.WriteFile(recoveryVectorsFile, want, 0o644); err != nil {
-			t.Fatal(err)
-		}
-	}
-	if got, _ := os.ReadFile(recoveryVectorsFile); !bytes.Equal(got, want) {
-		t.Errorf("%s is out of date: run this test with -update", recoveryVectorsFile)
-	}
+	golden.Check(t, recoveryVectorsFile, want)
 }
 
 func TestEveryHistoryWithRecoveriesGivesAProofHoweverMuchIsRemoved(t *testing.T) {

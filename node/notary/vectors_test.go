@@ -1,18 +1,14 @@
 package notary
 
 import (
-	"bytes"
 	"encoding/json"
-	"flag"
-	"os"
 	"strings"
 	"testing"
 
+	"github.com/posnet/posnet/hack/testing/golden"
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/stake"
 )
-
-var update = flag.Bool("update", false, "rewrite the vectors")
 
 const (
 	vectorsFile = "../../clients/proofs.json"
@@ -56,14 +52,7 @@ func TestGoodProofsHoldAndForgedOnesAreRefused(t *testing.T) {
 		t.Fatal(err)
 	}
 	text = append(text, '\n')
-	if *update {
-		if err := os.WriteFile(vectorsFile, text, 0o644); err != nil {
-			t.Fatal(err)
-		}
-	}
-	if old, err := os.ReadFile(vectorsFile); err != nil || !bytes.Equal(old, text) {
-		t.Errorf("%s is not what is checked here (%v): 'go test ./node/notary -update' rewrites it", vectorsFile, err)
-	}
+	golden.Check(t, vectorsFile, text)
 }
 
 // twoChanges is a chain whose validators were replaced twice, by halves, before a file is notarised.

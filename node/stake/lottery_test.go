@@ -1,20 +1,16 @@
 package stake
 
 import (
-	"flag"
 	"fmt"
-	"os"
-	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
 
 	"pgregory.net/rapid"
 
+	"github.com/posnet/posnet/hack/testing/golden"
 	"github.com/posnet/posnet/node/chain"
 )
-
-var rewrite = flag.Bool("rewrite", false, "write the golden files of this package")
 
 func TestDrawIsWhatTheNaiveLotterySays(t *testing.T) {
 	t.Parallel()
@@ -213,24 +209,7 @@ func TestRingsAsText(t *testing.T) {
 			fmt.Fprintln(&b, s.Draw(seed(7), 12, r))
 		}
 	}
-	golden(t, "rings.txt", b.String())
-}
-
-func golden(t *testing.T, name, got string) {
-	t.Helper()
-	path := filepath.Join("testdata", name)
-	if *rewrite {
-		if err := os.WriteFile(path, []byte(got), 0o644); err != nil {
-			t.Fatal(err)
-		}
-	}
-	want, err := os.ReadFile(path)
-	if err != nil {
-		t.Fatal(err)
-	}
-	if got != string(want) {
-		t.Errorf("%s has changed (-rewrite updates it); got:\n%s\nwant:\n%s", path, got, want)
-	}
+	golden.Check(t, "testdata/rings.txt", b.String())
 }
 
 func BenchmarkWinner(b *testing.B) {

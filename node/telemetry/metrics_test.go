@@ -1,9 +1,7 @@
 package telemetry_test
 
 import (
-	"flag"
 	"fmt"
-	"os"
 	"slices"
 	"strings"
 	"testing"
@@ -11,10 +9,9 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus/testutil"
 
+	"github.com/posnet/posnet/hack/testing/golden"
 	"github.com/posnet/posnet/node/telemetry"
 )
-
-var update = flag.Bool("update", false, "rewrite the golden files")
 
 // touch makes one series of every metric, with the labels it is used with.
 func touch(m *telemetry.Metrics) {
@@ -64,19 +61,7 @@ func TestTheListOfMetricsIsTheGoldenOne(t *testing.T) {
 		slices.Sort(labels)
 		fmt.Fprintf(&b, "%s{%s} %s\n    %s\n", f.GetName(), strings.Join(labels, ","), strings.ToLower(f.GetType().String()), f.GetHelp())
 	}
-	const golden = "testdata/metrics.golden"
-	if *update {
-		if err := os.WriteFile(golden, []byte(b.String()), 0o644); err != nil {
-			t.Fatal(err)
-		}
-	}
-	want, err := os.ReadFile(golden)
-	if err != nil {
-		t.Fatal(err)
-	}
-	if b.String() != string(want) {
-		t.Errorf("the metrics changed; if that is meant, run go test ./node/telemetry -update and tell the CHANGELOG\ngot:\n%s\nwant:\n%s", b.String(), want)
-	}
+	golden.Check(t, "testdata/metrics.golden", b.String()) // a change needs a line in CHANGELOG.md
 }
 
 func TestNoLabelTakesAValueThatAStrangerChose(t *testing.T) {

@@ -3,8 +3,6 @@ package backup
 import (
 	"bytes"
 	"context"
-	"flag"
-	"os"
 	"strings"
 	"testing"
 
@@ -17,9 +15,8 @@ import (
 	"github.com/posnet/posnet/controllers/desired"
 	"github.com/posnet/posnet/controllers/internal/companion"
 	"github.com/posnet/posnet/controllers/internal/preflight"
+	"github.com/posnet/posnet/hack/testing/golden"
 )
-
-var update = flag.Bool("update", false, "rewrite the golden files")
 
 // printer is a cluster that prints what is applied. It has only the nodes' token.
 type printer struct{ bytes.Buffer }
@@ -87,15 +84,7 @@ podTemplate: {labels: {only: nodes}}`},
 		runner.Run(t.Context(), writer(in))
 		runner.Run(t.Context(), verifier(in))
 
-		file := "testdata/" + name + ".yaml"
-		if *update {
-			if err := os.WriteFile(file, got.Bytes(), 0o644); err != nil {
-				t.Fatal(err)
-			}
-		}
-		if want, err := os.ReadFile(file); err != nil || !bytes.Equal(got.Bytes(), want) {
-			t.Errorf("%s differs (%v); if that is meant, run this test with -update:\n%s", file, err, got)
-		}
+		golden.Check(t, "testdata/"+name+".yaml", got.Bytes())
 	}
 }
 

@@ -3,8 +3,6 @@ package deliveries
 import (
 	"bytes"
 	"context"
-	"flag"
-	"os"
 	"strings"
 	"sync"
 	"testing"
@@ -19,10 +17,9 @@ import (
 	"github.com/posnet/posnet/controllers/desired"
 	"github.com/posnet/posnet/controllers/internal/companion"
 	"github.com/posnet/posnet/controllers/internal/preflight"
+	"github.com/posnet/posnet/hack/testing/golden"
 	"github.com/posnet/posnet/internal/service/delivery"
 )
-
-var update = flag.Bool("update", false, "rewrite the golden files")
 
 func network(t *testing.T, spec string) *v1alpha1.PoSNetwork {
 	t.Helper()
@@ -97,15 +94,7 @@ webhooks:
 	}
 	new(Tracker).Sync(t.Context(), Input{Network: n, Genesis: "GENESIS"}, Cluster{Companions: runner, Objects: got})
 
-	const file = "testdata/objects.yaml"
-	if *update {
-		if err := os.WriteFile(file, got.Bytes(), 0o644); err != nil {
-			t.Fatal(err)
-		}
-	}
-	if want, err := os.ReadFile(file); err != nil || !bytes.Equal(got.Bytes(), want) {
-		t.Errorf("%s differs (%v); if that is meant, run this test with -update:\n%s", file, err, got)
-	}
+	golden.Check(t, "testdata/objects.yaml", got.Bytes())
 }
 
 func TestTheDefaultPositionPrefersRepeatsToAGap(t *testing.T) {

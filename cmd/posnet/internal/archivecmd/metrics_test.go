@@ -1,20 +1,17 @@
 package archivecmd
 
 import (
-	"flag"
 	"fmt"
-	"os"
 	"strings"
 	"testing"
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus/testutil"
 
+	"github.com/posnet/posnet/hack/testing/golden"
 	"github.com/posnet/posnet/internal/archive/progress"
 	"github.com/posnet/posnet/internal/service/health"
 )
-
-var updateMetrics = flag.Bool("update-metrics", false, "rewrite the golden list of metrics")
 
 // Dashboards, alerts and docs/metrics.md are checked against this list.
 func TestTheListOfMetricsIsTheGoldenOne(t *testing.T) {
@@ -37,15 +34,7 @@ func TestTheListOfMetricsIsTheGoldenOne(t *testing.T) {
 		t.Errorf("the metrics break conventions: %v %v", problems, err)
 	}
 
-	const file = "testdata/metrics.golden"
-	if *updateMetrics {
-		if err := os.WriteFile(file, []byte(list.String()), 0o644); err != nil {
-			t.Fatal(err)
-		}
-	}
-	if want, err := os.ReadFile(file); err != nil || list.String() != string(want) {
-		t.Errorf("%s (%v) differs from this, which -update-metrics writes:\n%s", file, err, &list)
-	}
+	golden.Check(t, "testdata/metrics.golden", list.String())
 }
 
 func TestTheMetricsDescribeTheStatus(t *testing.T) {

@@ -4,7 +4,6 @@ package deskcmd
 
 import (
 	"context"
-	"flag"
 	"fmt"
 	"io"
 	"log/slog"
@@ -18,6 +17,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus/testutil"
 
 	"github.com/posnet/posnet/hack/testing/clitest"
+	"github.com/posnet/posnet/hack/testing/golden"
 	"github.com/posnet/posnet/hack/testing/process"
 	"github.com/posnet/posnet/hack/testing/require"
 	"github.com/posnet/posnet/hack/testing/tlstest"
@@ -26,8 +26,6 @@ import (
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/tokenfile"
 )
-
-var update = flag.Bool("update", false, "rewrite the golden list of metrics")
 
 const token = "token-of-the-clerk"
 
@@ -244,11 +242,5 @@ func TestTheListOfMetricsIsTheGoldenOne(t *testing.T) {
 		t.Errorf("the metrics break conventions: %v %v", problems, err)
 	}
 
-	const file = "testdata/metrics.golden"
-	if *update {
-		must(t, os.WriteFile(file, []byte(list.String()), 0o644))
-	}
-	if want, err := os.ReadFile(file); err != nil || list.String() != string(want) {
-		t.Errorf("%s (%v) differs from this, which -update writes:\n%s", file, err, &list)
-	}
+	golden.Check(t, "testdata/metrics.golden", list.String())
 }

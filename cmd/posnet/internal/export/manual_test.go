@@ -8,6 +8,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/posnet/posnet/hack/testing/golden"
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/httpapi/api"
 )
@@ -192,5 +193,5 @@ func TestTheViewsKeepTheirColumnsAndExplainThem(t *testing.T) {
 
 	all := w.db.Must(t, `SELECT c.relname || '.' || a.attname || ' ' || format_type(a.atttypid, NULL)`+columns+
 		` ORDER BY c.relname, a.attnum`)
-	golden(t, "testdata/views.golden", strings.Join(all, "\n")+"\n")
+	golden.Check(t, "testdata/views.golden", strings.Join(all, "\n")+"\n")
 }

@@ -3,13 +3,11 @@ package export
 import (
 	"bytes"
 	"errors"
-	"flag"
 	"fmt"
 	"log/slog"
 	"maps"
 	"net/http"
 	"net/http/httptest"
-	"os"
 	"slices"
 	"strings"
 	"testing"
@@ -19,26 +17,13 @@ import (
 
 	"github.com/posnet/posnet/cmd/posnet/cli"
 	"github.com/posnet/posnet/hack/testing/clitest"
+	"github.com/posnet/posnet/hack/testing/golden"
 	"github.com/posnet/posnet/internal/books/database"
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/httpapi"
 	"github.com/posnet/posnet/node/httpapi/api"
 	"github.com/posnet/posnet/node/httpapi/client"
 )
-
-var update = flag.Bool("update", false, "rewrite the golden files")
-
-func golden(t *testing.T, file, got string) {
-	t.Helper()
-	if *update {
-		must(t, os.WriteFile(file, []byte(got), 0o644))
-	}
-	want, err := os.ReadFile(file)
-	must(t, err)
-	if got != string(want) {
-		t.Errorf("%s differs from this, which -update writes:\n%s", file, got)
-	}
-}
 
 func TestTheListOfMetricsIsTheGoldenOne(t *testing.T) {
 	t.Parallel()
@@ -60,7 +45,7 @@ func TestTheListOfMetricsIsTheGoldenOne(t *testing.T) {
 		fmt.Fprintf(&list, "%s{%s} %s\n    %s\n",
 			f.GetName(), strings.Join(labels, ","), strings.ToLower(f.GetType().String()), f.GetHelp())
 	}
-	golden(t, "testdata/metrics.golden", list.String())
+	golden.Check(t, "testdata/metrics.golden", list.String())
 
 	if problems, err := testutil.GatherAndLint(registry, names...); err != nil || len(problems) > 0 {
 		t.Errorf("the metrics break conventions: %v %v", problems, err)

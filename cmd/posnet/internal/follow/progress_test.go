@@ -2,13 +2,11 @@ package follow
 
 import (
 	"encoding/json"
-	"flag"
 	"fmt"
 	"io"
 	"log/slog"
 	"net/http"
 	"net/http/httptest"
-	"os"
 	"strings"
 	"sync/atomic"
 	"testing"
@@ -17,13 +15,12 @@ import (
 	"github.com/prometheus/client_golang/prometheus/testutil"
 
 	"github.com/posnet/posnet/hack/testing/clitest"
+	"github.com/posnet/posnet/hack/testing/golden"
 	"github.com/posnet/posnet/hack/testing/process"
 	reports "github.com/posnet/posnet/internal/service/delivery"
 	"github.com/posnet/posnet/internal/service/health"
 	"github.com/posnet/posnet/node/httpapi/api"
 )
-
-var update = flag.Bool("update", false, "rewrite the golden list of metrics")
 
 // Dashboards, alerts and docs/metrics.md are checked against this list.
 func TestTheListOfMetricsIsTheGoldenOne(t *testing.T) {
@@ -44,13 +41,7 @@ func TestTheListOfMetricsIsTheGoldenOne(t *testing.T) {
 		t.Errorf("the metrics break conventions: %v %v", problems, err)
 	}
 
-	const file = "testdata/metrics.golden"
-	if *update {
-		must(t, os.WriteFile(file, []byte(list.String()), 0o644))
-	}
-	if want, err := os.ReadFile(file); err != nil || list.String() != string(want) {
-		t.Errorf("%s (%v) differs from this, which -update writes:\n%s", file, err, &list)
-	}
+	golden.Check(t, "testdata/metrics.golden", list.String())
 }
 
 // observed is a command with --metrics-address.

@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"context"
 	"errors"
-	"flag"
 	"fmt"
 	"io"
 	"os"
@@ -18,9 +17,8 @@ import (
 
 	"github.com/posnet/posnet/cmd/posnet/cli"
 	"github.com/posnet/posnet/hack/testing/clitest"
+	"github.com/posnet/posnet/hack/testing/golden"
 )
-
-var update = flag.Bool("update", false, "rewrite the golden files")
 
 const (
 	list    = "get posnetworks.posnet.dev --output=json"
@@ -82,15 +80,8 @@ func TestOutputMatchesTheGoldenFiles(t *testing.T) {
 		"logs":            {reachable(), "logs"},
 		"logs-json":       {reachable(), "logs pod/web-1 -o json"},
 	} {
-		got, file := clitest.Must(t, c.kubectl.plugin(), strings.Fields(c.args)...), filepath.Join("testdata", name+".golden")
-		if *update {
-			if err := os.WriteFile(file, []byte(got), 0o644); err != nil {
-				t.Fatal(err)
-			}
-		}
-		if want, err := os.ReadFile(file); err != nil || got != string(want) {
-			t.Errorf("%s (%v): got\n%s\nwant\n%s", file, err, got, want)
-		}
+		got := clitest.Must(t, c.kubectl.plugin(), strings.Fields(c.args)...)
+		golden.Check(t, filepath.Join("testdata", name+".golden"), got)
 	}
 }
 

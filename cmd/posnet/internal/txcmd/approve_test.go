@@ -2,7 +2,6 @@ package txcmd_test
 
 import (
 	"encoding/hex"
-	"flag"
 	"os"
 	"path/filepath"
 	"runtime"
@@ -10,10 +9,9 @@ import (
 	"testing"
 	"time"
 
+	"github.com/posnet/posnet/hack/testing/golden"
 	"github.com/posnet/posnet/node/approval"
 )
-
-var update = flag.Bool("update", false, "rewrite the golden files")
 
 const (
 	invoice  = "transfer @worker 5 --asset EURB.3.0 --once invoice --for @acme --key-file @alice"
@@ -50,14 +48,7 @@ func TestShowPrintsWhatIsSignedAndEscapesMemos(t *testing.T) {
 		got.WriteString("$ posnet tx " + line + "\n" + shown + "\n")
 	}
 
-	const path = "testdata/show.txt"
-	if *update {
-		o.must(os.WriteFile(path, []byte(got.String()), 0o644))
-	}
-	want, err := os.ReadFile(path)
-	if err != nil || got.String() != string(want) {
-		t.Errorf("%s differs (%v); got\n%s", path, err, &got)
-	}
+	golden.Check(t, "testdata/show.txt", got.String())
 	o.tx(0, "show @a -o json", hostile)
 	if strings.ContainsAny(got.String(), "\x1b\u202e") || o.puts.Load() != 0 {
 		t.Error("want no control characters, and nothing sent")
