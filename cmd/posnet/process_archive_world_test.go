@@ -5,19 +5,16 @@ import (
 	"crypto/rand"
 	"fmt"
 	"net/http"
-	"net/http/httptest"
-	"net/http/httputil"
-	"net/url"
 	"os"
 	"os/exec"
 	"path/filepath"
-	"strings"
 	"testing"
 	"time"
 
 	"filippo.io/age"
 
 	"github.com/posnet/posnet/hack/testing/process"
+	"github.com/posnet/posnet/hack/testing/proxytest"
 	"github.com/posnet/posnet/hack/testing/s3test"
 )
 
@@ -29,8 +26,8 @@ type backedUpNet struct {
 	token    string // has all rights
 	readOnly string // the writer's token
 
-	proxy   *httptest.Server // between the writer and the server
-	putting chan struct{}    // a receiver learns that the writer begins to store an object
+	proxy   string        // the URL of a proxy between the writer and the server
+	putting chan struct{} // a receiver learns that the writer begins to store an object
 
 	writer      *exec.Cmd // nil: down
 	writerEnded chan error
@@ -66,11 +63,8 @@ func newBackedUpNet(t *testing.T) *backedUpNet {
 }
 
 func (b *backedUpNet) startProxy() {
-	forward := httputil.NewSingleHostReverseProxy(&url.URL{Scheme: "http", Host: strings.TrimPrefix(b.server.Endpoint, "http://")})
-	forward.ErrorHandler = func(http.ResponseWriter, *http.Request, error) { panic(http.ErrAbortHandler) } // cuts the connection
-
 	b.putting = make(chan struct{})
-	b.proxy = httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+	b.proxy = proxytest.Start(b.t, b.server.Endpoint, func(w http.ResponseWriter, r *http.Request, forward http.Handler) {
 		if r.Method == http.MethodPut {
 			select {
 			case b.putting <- struct{}{}:
@@ -78,8 +72,7 @@ func (b *backedUpNet) startProxy() {
 			}
 		}
 		forward.ServeHTTP(w, r)
-	}))
-	b.t.Cleanup(b.proxy.Close)
+	}, proxytest.DropOnError())
 }
 
 // command prepares a subcommand of posnet archive.
@@ -106,7 +99,7 @@ func (b *backedUpNet) startWriter() {
 	b.t.Helper()
 	cmd := b.command("write", "--node", b.Nodes[0].URL(), "--recipient", b.identity.Recipient().String(),
 		"--progress-file", b.progressFile())
-	cmd.Env = append(cmd.Env, "AWS_ENDPOINT_URL="+b.proxy.URL, "POSNET_API_TOKEN="+b.readOnly)
+	cmd.Env = append(cmd.Env, "AWS_ENDPOINT_URL="+b.proxy, "POSNET_API_TOKEN="+b.readOnly)
 	cmd.Stderr = &b.writerLog
 	if err := cmd.Start(); err != nil {
 		b.t.Fatalf("start the writer: %v", err)

@@ -4,12 +4,11 @@ import (
 	"errors"
 	"net/http"
 	"net/http/httptest"
-	"net/http/httputil"
-	"net/url"
 	"testing"
 
 	"github.com/posnet/posnet/client"
 	"github.com/posnet/posnet/hack/testing/httpapitest"
+	"github.com/posnet/posnet/hack/testing/proxytest"
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/httpapi"
 )
@@ -24,12 +23,8 @@ func TestAPaymentIsSeenThatComesWhileTheFirstRequestIsCut(t *testing.T) {
 	}
 	node := httptest.NewServer(s.Handler())
 	t.Cleanup(node.Close)
-	there, err := url.Parse(node.URL)
-	if err != nil {
-		t.Fatal(err)
-	}
-	proxy, cut := httputil.NewSingleHostReverseProxy(there), false
-	balancer := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+	cut := false
+	balancer := proxytest.Start(t, node.URL, func(w http.ResponseWriter, r *http.Request, forward http.Handler) {
 		if r.URL.Query().Has("wait") && !cut {
 			cut = true
 			if _, err := solo.Submit(t.Context(), solo.Transfer(1, 5)); err != nil {
@@ -39,10 +34,9 @@ func TestAPaymentIsSeenThatComesWhileTheFirstRequestIsCut(t *testing.T) {
 			w.WriteHeader(http.StatusGatewayTimeout)
 			return
 		}
-		proxy.ServeHTTP(w, r)
-	}))
-	t.Cleanup(balancer.Close)
-	net, err := client.Connect(t.Context(), balancer.URL)
+		forward.ServeHTTP(w, r)
+	})
+	net, err := client.Connect(t.Context(), balancer)
 	if err != nil {
 		t.Fatal(err)
 	}

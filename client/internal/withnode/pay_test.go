@@ -5,8 +5,6 @@ import (
 	"context"
 	"net/http"
 	"net/http/httptest"
-	"net/http/httputil"
-	"net/url"
 	"sync"
 	"testing"
 	"time"
@@ -15,6 +13,7 @@ import (
 
 	"github.com/posnet/posnet/client"
 	"github.com/posnet/posnet/hack/testing/httpapitest"
+	"github.com/posnet/posnet/hack/testing/proxytest"
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/httpapi"
 	"github.com/posnet/posnet/node/keys"
@@ -147,25 +146,20 @@ func TestEqualPaymentsWithTwoNamesAreTwo(t *testing.T) {
 func TestANodeThatLacksBlocksIsPassedOver(t *testing.T) {
 	t.Parallel()
 	solo, net := connect(t)
-	there, err := url.Parse(net.Node().Address())
-	if err != nil {
-		t.Fatal(err)
-	}
-	proxy := httputil.NewSingleHostReverseProxy(there)
-	late := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+	there := net.Node().Address()
+	late := proxytest.Start(t, there, func(w http.ResponseWriter, r *http.Request, forward http.Handler) {
 		if r.Method != http.MethodPut {
-			proxy.ServeHTTP(w, r)
+			forward.ServeHTTP(w, r)
 			return
 		}
 		w.WriteHeader(http.StatusGone)
 		_, _ = w.Write([]byte(`{"error":{"code":"pruned","message":"it joined later"}}`))
-	}))
-	t.Cleanup(late.Close)
+	})
 	box, to := &table{rows: map[string][]byte{}}, httpapitest.Key(20).Public()
 	for _, c := range []struct {
 		urls []string
 		paid bool
-	}{{[]string{late.URL}, false}, {[]string{late.URL, there.String()}, true}} {
+	}{{[]string{late}, false}, {[]string{late, there}, true}} {
 		net, err := client.Connect(t.Context(), c.urls...)
 		if err != nil {
 			t.Fatal(err)

@@ -4,8 +4,6 @@ import (
 	"encoding/json"
 	"net/http"
 	"net/http/httptest"
-	"net/http/httputil"
-	"net/url"
 	"path/filepath"
 	"strings"
 	"sync/atomic"
@@ -14,6 +12,7 @@ import (
 
 	"github.com/posnet/posnet/hack/testing/clitest"
 	"github.com/posnet/posnet/hack/testing/httpapitest"
+	"github.com/posnet/posnet/hack/testing/proxytest"
 	"github.com/posnet/posnet/node/httpapi"
 	"github.com/posnet/posnet/node/keys"
 )
@@ -45,13 +44,7 @@ func eager(t *testing.T, blocks uint64) (solo *httpapitest.Solo, url, faucet str
 // twin is another address of the node at url.
 func twin(t *testing.T, at string) string {
 	t.Helper()
-	u, err := url.Parse(at)
-	if err != nil {
-		t.Fatal(err)
-	}
-	web := httptest.NewServer(httputil.NewSingleHostReverseProxy(u))
-	t.Cleanup(web.Close)
-	return web.URL
+	return proxytest.Start(t, at, nil)
 }
 
 // newKeyFile makes the key of an account without money.
@@ -93,21 +86,15 @@ func TestBenchSendsOneTransferAfterTheOther(t *testing.T) {
 func TestBenchShowsWhatItMeasuredBeforeItFailed(t *testing.T) {
 	t.Parallel()
 	_, node, faucet := eager(t, 100)
-	u, err := url.Parse(node)
-	if err != nil {
-		t.Fatal(err)
-	}
 	var posts atomic.Int64
-	proxy := httputil.NewSingleHostReverseProxy(u)
-	web := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+	web := proxytest.Start(t, node, func(w http.ResponseWriter, r *http.Request, forward http.Handler) {
 		if r.Method == http.MethodPost && posts.Add(1) > 4 {
 			http.Error(w, "no more transfers", http.StatusForbidden)
 			return
 		}
-		proxy.ServeHTTP(w, r)
-	}))
-	t.Cleanup(web.Close)
-	out, err := clitest.Run(t, NewCommand(), "--count", "9", "--warmup", "1", "--key-file", faucet, "--node", web.URL)
+		forward.ServeHTTP(w, r)
+	})
+	out, err := clitest.Run(t, NewCommand(), "--count", "9", "--warmup", "1", "--key-file", faucet, "--node", web)
 	if err == nil {
 		t.Fatalf("a refused transfer was measured:\n%s", out)
 	}

@@ -6,9 +6,6 @@ import (
 	"errors"
 	"io"
 	"net/http"
-	"net/http/httptest"
-	"net/http/httputil"
-	"net/url"
 	"os"
 	"path/filepath"
 	"regexp"
@@ -18,6 +15,7 @@ import (
 	"github.com/posnet/posnet/cmd/posnet/cli"
 	"github.com/posnet/posnet/cmd/posnet/internal/commands"
 	"github.com/posnet/posnet/hack/testing/clitest"
+	"github.com/posnet/posnet/hack/testing/proxytest"
 	"github.com/posnet/posnet/node/terminal"
 )
 
@@ -37,13 +35,8 @@ var textFields = regexp.MustCompile(`"(version|step|state|reason|message|memo|pe
 // hostileNode puts hostile text into the answers of a node.
 func hostileNode(t *testing.T, node string) string {
 	t.Helper()
-	target, err := url.Parse(node)
-	if err != nil {
-		t.Fatal(err)
-	}
 	encoded, _ := json.Marshal(hostile)
-	proxy := httputil.NewSingleHostReverseProxy(target)
-	proxy.ModifyResponse = func(r *http.Response) error {
+	alter := func(r *http.Response) error {
 		body, err := io.ReadAll(r.Body)
 		body = textFields.ReplaceAll(body, append([]byte(`"$1":`), encoded...))
 		body = bytes.ReplaceAll(body, []byte(`"jailed":`), append(append([]byte(`"note":`), encoded...), `,"jailed":`...))
@@ -52,12 +45,10 @@ func hostileNode(t *testing.T, node string) string {
 		return err
 	}
 
-	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+	return proxytest.Start(t, node, func(w http.ResponseWriter, r *http.Request, forward http.Handler) {
 		r.Header.Set("Accept-Encoding", "identity")
-		proxy.ServeHTTP(w, r)
-	}))
-	t.Cleanup(server.Close)
-	return server.URL
+		forward.ServeHTTP(w, r)
+	}, proxytest.AlterResponses(alter))
 }
 
 func TestTextOfANodeStaysText(t *testing.T) {

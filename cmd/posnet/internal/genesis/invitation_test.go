@@ -4,9 +4,6 @@ import (
 	"bytes"
 	"encoding/json"
 	"net/http"
-	"net/http/httptest"
-	"net/http/httputil"
-	"net/url"
 	"os"
 	"path/filepath"
 	"slices"
@@ -15,6 +12,7 @@ import (
 
 	"github.com/posnet/posnet/cmd/posnet/internal/commands"
 	"github.com/posnet/posnet/hack/testing/clitest"
+	"github.com/posnet/posnet/hack/testing/proxytest"
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/httpapi/api"
 	"github.com/posnet/posnet/node/invitation"
@@ -102,19 +100,17 @@ func TestInviteWritesWhatTheNodeKnows(t *testing.T) {
 	clitest.Refused(t, commands.New(), "is not a peer", "invite", "--node", node, "--peer", "seed")
 
 	const id = "12D3KooWD3eckifWpRn9wQpMG9R9hX3sD158z7EqHWmweQAJU5SA"
-	proxy := httputil.NewSingleHostReverseProxy(must(url.Parse(node)))
-	withPeers := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+	withPeers := proxytest.Start(t, node, func(w http.ResponseWriter, r *http.Request, forward http.Handler) {
 		if !strings.HasSuffix(r.URL.Path, "/peers") {
-			proxy.ServeHTTP(w, r)
+			forward.ServeHTTP(w, r)
 			return
 		}
 		w.Header().Set("Content-Type", "application/json")
 		json.NewEncoder(w).Encode(api.Peers{Peers: []api.Peer{
 			{PeerID: id}, {PeerID: id, Announced: "192.0.2.7:8010"}, {PeerID: id, Announced: "a\nb:1"}, {PeerID: id, Announced: "node.example:31010", Validator: "pos1"},
 		}})
-	}))
-	defer withPeers.Close()
-	file, stderr := streams(t, "invite", "--node", withPeers.URL, "--name", "trade", "--peer", "seed:8050")
+	})
+	file, stderr := streams(t, "invite", "--node", withPeers, "--name", "trade", "--peer", "seed:8050")
 	in := must(invitation.Parse(file))
 	if want := []string{"seed:8050", "/dns/node.example/tcp/31010/p2p/" + id, "/ip4/192.0.2.7/tcp/8010/p2p/" + id}; in.Name != "trade" || !slices.Equal(in.Peers, want) {
 		t.Errorf("the invitation is\n%s", file)

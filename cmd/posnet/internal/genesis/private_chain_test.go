@@ -3,9 +3,6 @@ package genesis_test
 import (
 	"encoding/json"
 	"net/http"
-	"net/http/httptest"
-	"net/http/httputil"
-	"net/url"
 	"os"
 	"path"
 	"path/filepath"
@@ -14,6 +11,7 @@ import (
 
 	"github.com/posnet/posnet/cmd/posnet/internal/commands"
 	"github.com/posnet/posnet/hack/testing/clitest"
+	"github.com/posnet/posnet/hack/testing/proxytest"
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/httpapi/api"
 	"github.com/posnet/posnet/node/httpapi/client"
@@ -51,19 +49,17 @@ func TestAPrivateNodeInvitesToAPrivateChainAndNamesNoStranger(t *testing.T) {
 		}},
 	}
 
-	proxy := httputil.NewSingleHostReverseProxy(must(url.Parse(node)))
-	private := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+	private := proxytest.Start(t, node, func(w http.ResponseWriter, r *http.Request, forward http.Handler) {
 		answer, replaced := answers[path.Base(r.URL.Path)]
 		if !replaced {
-			proxy.ServeHTTP(w, r)
+			forward.ServeHTTP(w, r)
 			return
 		}
 		w.Header().Set("Content-Type", "application/json")
 		json.NewEncoder(w).Encode(answer)
-	}))
-	defer private.Close()
+	})
 
-	file, stderr := streams(t, "invite", "--node", private.URL)
+	file, stderr := streams(t, "invite", "--node", private)
 	in := must(invitation.Parse(file))
 	if !in.Private || !slices.Equal(in.Peers, []string{"/ip4/192.0.2.7/tcp/8010/p2p/" + id}) {
 		t.Errorf("the invitation is\n%s", file)

@@ -2,9 +2,6 @@ package query_test
 
 import (
 	"net/http"
-	"net/http/httptest"
-	"net/http/httputil"
-	"net/url"
 	"path/filepath"
 	"strings"
 	"testing"
@@ -14,6 +11,7 @@ import (
 	"github.com/posnet/posnet/hack/testing/clitest"
 	"github.com/posnet/posnet/hack/testing/golden"
 	"github.com/posnet/posnet/hack/testing/httpapitest"
+	"github.com/posnet/posnet/hack/testing/proxytest"
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/keys"
 )
@@ -102,19 +100,11 @@ func (b *books) refused(says string, args ...string) {
 // behind returns the same books, read through a proxy that may change each request.
 func (b *books) behind(change func(*http.Request)) *books {
 	b.t.Helper()
-	target, err := url.Parse(b.node)
-	if err != nil {
-		b.t.Fatal(err)
-	}
-	proxy := httputil.NewSingleHostReverseProxy(target)
-	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		change(r)
-		proxy.ServeHTTP(w, r)
-	}))
-	b.t.Cleanup(server.Close)
-
 	proxied := *b
-	proxied.node = server.URL
+	proxied.node = proxytest.Start(b.t, b.node, func(w http.ResponseWriter, r *http.Request, forward http.Handler) {
+		change(r)
+		forward.ServeHTTP(w, r)
+	})
 	return &proxied
 }
 

@@ -2,9 +2,6 @@ package txcmd_test
 
 import (
 	"net/http"
-	"net/http/httptest"
-	"net/http/httputil"
-	"net/url"
 	"os"
 	"path/filepath"
 	"runtime"
@@ -16,6 +13,7 @@ import (
 	"github.com/posnet/posnet/cmd/posnet/internal/commands"
 	"github.com/posnet/posnet/hack/testing/clitest"
 	"github.com/posnet/posnet/hack/testing/httpapitest"
+	"github.com/posnet/posnet/hack/testing/proxytest"
 	"github.com/posnet/posnet/node/chain"
 )
 
@@ -23,15 +21,10 @@ import (
 // proofs it gives the answer that is set; an empty one is lost.
 func forging(t *testing.T, solo *httpapitest.Solo, to string, instead *atomic.Pointer[string]) string {
 	t.Helper()
-	target, err := url.Parse(to)
-	if err != nil {
-		t.Fatal(err)
-	}
-	proxy := httputil.NewSingleHostReverseProxy(target)
-	s := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+	return proxytest.Start(t, to, func(w http.ResponseWriter, r *http.Request, forward http.Handler) {
 		if answer := instead.Load(); answer != nil && strings.HasSuffix(r.URL.Path, "/proof") {
 			if *answer == "" {
-				panic(http.ErrAbortHandler)
+				proxytest.Drop()
 			}
 			http.Error(w, *answer, http.StatusGone)
 			return
@@ -44,10 +37,8 @@ func forging(t *testing.T, solo *httpapitest.Solo, to string, instead *atomic.Po
 				solo.Forge()
 			}()
 		}
-		proxy.ServeHTTP(w, r)
-	}))
-	t.Cleanup(s.Close)
-	return s.URL
+		forward.ServeHTTP(w, r)
+	})
 }
 
 func TestAFileIsNotarisedOnceAndVerifiedWithoutANode(t *testing.T) {

@@ -5,8 +5,6 @@ import (
 	"fmt"
 	"net/http"
 	"net/http/httptest"
-	"net/http/httputil"
-	"net/url"
 	"path"
 	"slices"
 	"strings"
@@ -18,21 +16,9 @@ import (
 	"github.com/posnet/posnet/cmd/posnet/cli"
 	"github.com/posnet/posnet/cmd/posnet/internal/commands"
 	"github.com/posnet/posnet/hack/testing/clitest"
+	"github.com/posnet/posnet/hack/testing/proxytest"
 	"github.com/posnet/posnet/node/chain"
 )
-
-// gateway lets handle answer requests in place of a node; pass sends one on.
-func gateway(t *testing.T, node string, handle func(w http.ResponseWriter, r *http.Request, pass http.Handler)) string {
-	t.Helper()
-	target, err := url.Parse(node)
-	if err != nil {
-		t.Fatal(err)
-	}
-	proxy := httputil.NewSingleHostReverseProxy(target)
-	s := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) { handle(w, r, proxy) }))
-	t.Cleanup(s.Close)
-	return s.URL
-}
 
 func refuseAsALaggingNode(w http.ResponseWriter) {
 	w.WriteHeader(http.StatusUnprocessableEntity)
@@ -48,7 +34,7 @@ func TestARefusalIsNotStoredForAPaymentThatAnotherCommandHasSent(t *testing.T) {
 	// The second command starts while the first one waits for its refusal, and never learns that it was accepted.
 	started, accepted := make(chan struct{}), make(chan struct{})
 	start, accept := sync.OnceFunc(func() { close(started) }), sync.OnceFunc(func() { close(accepted) })
-	lossy := gateway(t, node, func(w http.ResponseWriter, r *http.Request, pass http.Handler) {
+	lossy := proxytest.Start(t, node, func(w http.ResponseWriter, r *http.Request, pass http.Handler) {
 		defer start()
 		if r.Method != http.MethodPut {
 			pass.ServeHTTP(w, r)
@@ -61,7 +47,7 @@ func TestARefusalIsNotStoredForAPaymentThatAnotherCommandHasSent(t *testing.T) {
 	})
 	var second sync.WaitGroup
 	var once sync.Once
-	lagging := gateway(t, node, func(w http.ResponseWriter, r *http.Request, pass http.Handler) {
+	lagging := proxytest.Start(t, node, func(w http.ResponseWriter, r *http.Request, pass http.Handler) {
 		if r.Method != http.MethodPut {
 			pass.ServeHTTP(w, r)
 			return
@@ -88,7 +74,7 @@ func TestARefusalAfterAProxysErrorProvesNothing(t *testing.T) {
 	t.Parallel()
 	solo, node, faucet := clitest.Served(t)
 	var forwarded atomic.Bool
-	proxy := gateway(t, node, func(w http.ResponseWriter, r *http.Request, pass http.Handler) {
+	proxy := proxytest.Start(t, node, func(w http.ResponseWriter, r *http.Request, pass http.Handler) {
 		switch {
 		case r.Method == http.MethodPut:
 			pass.ServeHTTP(httptest.NewRecorder(), r)
@@ -132,13 +118,13 @@ func TestCancellingSparesAnOrderThatOnlyAnotherNodeHas(t *testing.T) {
 	t.Parallel()
 	solo, node, faucet := clitest.Served(t)
 	remote := []string{"--key-file", faucet, "--outbox", t.TempDir(), "--node"}
-	dropping := gateway(t, node, func(w http.ResponseWriter, r *http.Request, pass http.Handler) {
+	dropping := proxytest.Start(t, node, func(w http.ResponseWriter, r *http.Request, pass http.Handler) {
 		if r.Method == http.MethodPut {
-			panic(http.ErrAbortHandler)
+			proxytest.Drop()
 		}
 		pass.ServeHTTP(w, r)
 	})
-	keeping := gateway(t, node, func(w http.ResponseWriter, r *http.Request, pass http.Handler) {
+	keeping := proxytest.Start(t, node, func(w http.ResponseWriter, r *http.Request, pass http.Handler) {
 		if r.Method != http.MethodPut {
 			pass.ServeHTTP(w, r)
 			return

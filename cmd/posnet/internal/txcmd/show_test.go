@@ -2,11 +2,10 @@ package txcmd_test
 
 import (
 	"net/http"
-	"net/http/httptest"
-	"net/http/httputil"
-	"net/url"
 	"strings"
 	"testing"
+
+	"github.com/posnet/posnet/hack/testing/proxytest"
 )
 
 func TestAnAssetThatLooksLikeAHeldOneIsPointedOut(t *testing.T) {
@@ -26,18 +25,13 @@ func TestAnAssetThatLooksLikeAHeldOneIsPointedOut(t *testing.T) {
 func TestAPaymentDoesNotNeedTheHoldingsOfItsParties(t *testing.T) {
 	t.Parallel()
 	o := newOffice(t)
-	node, err := url.Parse(o.node)
-	o.must(err)
-	proxy := httputil.NewSingleHostReverseProxy(node)
-	web := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+	o.node = proxytest.Start(t, o.node, func(w http.ResponseWriter, r *http.Request, forward http.Handler) {
 		if strings.HasSuffix(r.URL.Path, "/balances") {
 			w.WriteHeader(http.StatusServiceUnavailable)
 			return
 		}
-		proxy.ServeHTTP(w, r)
-	}))
-	defer web.Close()
-	o.node = web.URL
+		forward.ServeHTTP(w, r)
+	})
 
 	o.tx(0, "transfer @worker 1 --asset EURB.3.0 --key-file @bank --wait", "not all holdings", "final")
 }

@@ -8,6 +8,7 @@ import (
 	"github.com/posnet/posnet/cmd/posnet/internal/commands"
 	"github.com/posnet/posnet/hack/testing/clitest"
 	"github.com/posnet/posnet/hack/testing/httpapitest"
+	"github.com/posnet/posnet/hack/testing/proxytest"
 	"github.com/posnet/posnet/node/chain"
 )
 
@@ -72,7 +73,7 @@ func TestARefusedTransferOfAllIsRepeatedWithTheBalanceOfThen(t *testing.T) {
 	t.Parallel()
 	solo, node, faucet := clitest.Served(t)
 	var refuses atomic.Bool
-	transfer := transferrer(t, solo, gateway(t, node, func(w http.ResponseWriter, r *http.Request, pass http.Handler) {
+	transfer := transferrer(t, solo, proxytest.Start(t, node, func(w http.ResponseWriter, r *http.Request, pass http.Handler) {
 		if r.Method == http.MethodPut && refuses.Load() {
 			refuseAsALaggingNode(w)
 			return

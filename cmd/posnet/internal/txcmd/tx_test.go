@@ -7,8 +7,6 @@ import (
 	"io"
 	"net/http"
 	"net/http/httptest"
-	"net/http/httputil"
-	"net/url"
 	"os"
 	"path/filepath"
 	"runtime"
@@ -21,6 +19,7 @@ import (
 	"github.com/posnet/posnet/cmd/posnet/internal/commands"
 	"github.com/posnet/posnet/hack/testing/clitest"
 	"github.com/posnet/posnet/hack/testing/httpapitest"
+	"github.com/posnet/posnet/hack/testing/proxytest"
 )
 
 // paidTo counts what a chain paid to its spare account, in POS.
@@ -56,20 +55,12 @@ func exits(t *testing.T, code int, args ...string) string {
 // lossy passes requests on, and loses the answers to payments while on is set.
 func lossy(t *testing.T, to string, on *bool) string {
 	t.Helper()
-	target, err := url.Parse(to)
-	if err != nil {
-		t.Fatal(err)
-	}
-	proxy := httputil.NewSingleHostReverseProxy(target)
-	s := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+	return proxytest.Start(t, to, func(w http.ResponseWriter, r *http.Request, forward http.Handler) {
 		if *on && r.Method == http.MethodPut {
-			proxy.ServeHTTP(httptest.NewRecorder(), r)
-			panic(http.ErrAbortHandler)
+			proxytest.DropResponse(r, forward)
 		}
-		proxy.ServeHTTP(w, r)
-	}))
-	t.Cleanup(s.Close)
-	return s.URL
+		forward.ServeHTTP(w, r)
+	})
 }
 
 // The retry loop that a shop writes first pays once.
@@ -227,27 +218,21 @@ func TestAPaymentThatWasSentIsKeptWhateverIsAnsweredLater(t *testing.T) {
 		t.Run(fmt.Sprint(code), func(t *testing.T) {
 			t.Parallel()
 			solo, direct, faucet := clitest.Served(t)
-			target, err := url.Parse(direct)
-			if err != nil {
-				t.Fatal(err)
-			}
-			proxy := httputil.NewSingleHostReverseProxy(target)
 			var answer atomic.Int64 // -1: that of the node; 0: none
 			answer.Store(-1)
-			s := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+			node := proxytest.Start(t, direct, func(w http.ResponseWriter, r *http.Request, forward http.Handler) {
 				switch says := int(answer.Load()); {
 				case says < 0:
-					proxy.ServeHTTP(w, r)
+					forward.ServeHTTP(w, r)
 				case says == 0:
-					panic(http.ErrAbortHandler)
+					proxytest.Drop()
 				default:
 					w.Header().Set("Content-Type", "application/json")
 					w.WriteHeader(says)
 					_, _ = fmt.Fprint(w, `{"error":{"code":"pruned","message":"not now"}}`)
 				}
-			}))
-			t.Cleanup(s.Close)
-			pay := []string{"tx", "transfer", solo.Spare.String(), "5", "--key-file", faucet, "--node", s.URL, "--outbox", t.TempDir(), "--once", "a"}
+			})
+			pay := []string{"tx", "transfer", solo.Spare.String(), "5", "--key-file", faucet, "--node", node, "--outbox", t.TempDir(), "--once", "a"}
 			exits(t, 0, pay...)
 			solo.Forge()
 			answer.Store(int64(code))
@@ -267,15 +252,7 @@ func TestAPaymentThatWasSentIsKeptWhateverIsAnsweredLater(t *testing.T) {
 // between changes what a node answers, on its way to the command.
 func between(t *testing.T, node string, change func(*http.Response) error) string {
 	t.Helper()
-	target, err := url.Parse(node)
-	if err != nil {
-		t.Fatal(err)
-	}
-	proxy := httputil.NewSingleHostReverseProxy(target)
-	proxy.ModifyResponse = change
-	s := httptest.NewServer(proxy)
-	t.Cleanup(s.Close)
-	return s.URL
+	return proxytest.Start(t, node, nil, proxytest.AlterResponses(change))
 }
 
 func answerWith(r *http.Response, status int, body string) {
