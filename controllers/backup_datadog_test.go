@@ -2,8 +2,9 @@ package controllers
 
 import (
 	"fmt"
-	"os"
 	"testing"
+
+	"github.com/posnet/posnet/hack/testing/golden"
 )
 
 // The tests of hack/monitoring check the dashboard and the monitors against this file.
@@ -13,14 +14,7 @@ func TestTheDatadogCheckOfTheWriterIsTheGoldenOne(t *testing.T) {
 	w.declare("s3://books/web")
 	w.settle()
 
-	const annotation, golden = "ad.datadoghq.com/backup.checks", "testdata/writer-annotations.yaml"
+	const annotation = "ad.datadoghq.com/backup.checks"
 	got := fmt.Sprintf("%s: '%s'\n", annotation, w.writerTemplate().Annotations[annotation])
-	if *update {
-		w.must(os.WriteFile(golden, []byte(got), 0o644))
-	}
-	want, err := os.ReadFile(golden)
-	w.must(err)
-	if got != string(want) {
-		t.Errorf("%s differs from this, which -update writes:\n%s", golden, got)
-	}
+	golden.Check(t, "testdata/writer-annotations.yaml", got)
 }

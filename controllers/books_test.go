@@ -2,7 +2,6 @@ package controllers
 
 import (
 	"fmt"
-	"os"
 	"slices"
 	"strings"
 	"testing"
@@ -18,6 +17,7 @@ import (
 
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/controllers/desired"
+	"github.com/posnet/posnet/hack/testing/golden"
 	"github.com/posnet/posnet/internal/service/delivery"
 	"github.com/posnet/posnet/node/tokenfile"
 )
@@ -350,15 +350,7 @@ func TestTheDatadogChecksOfExportsAndWebhooksAreTheGoldenOnes(t *testing.T) {
 	w := newCurrentBooks(t)
 	for kind, name := range map[string]string{"export": exportName, "webhook": webhookName} {
 		annotation := "ad.datadoghq.com/" + strings.TrimPrefix(name, testName+"-") + ".checks"
-		golden := "testdata/" + kind + "-annotations.yaml"
 		got := fmt.Sprintf("%s: '%s'\n", annotation, w.companionPod(name).Annotations[annotation])
-		if *update {
-			w.must(os.WriteFile(golden, []byte(got), 0o644))
-		}
-		want, err := os.ReadFile(golden)
-		w.must(err)
-		if got != string(want) {
-			t.Errorf("%s differs from this, which -update writes:\n%s", golden, got)
-		}
+		golden.Check(t, "testdata/"+kind+"-annotations.yaml", got)
 	}
 }

@@ -2,9 +2,7 @@ package controllers
 
 import (
 	"errors"
-	"flag"
 	"fmt"
-	"os"
 	"slices"
 	"strings"
 	"testing"
@@ -18,9 +16,8 @@ import (
 
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/controllers/internal/view"
+	"github.com/posnet/posnet/hack/testing/golden"
 )
-
-var update = flag.Bool("update", false, "rewrite the golden files")
 
 // The list is what dashboards and alerts may rely on, like that of the node's metrics.
 func TestTheListOfOperatorMetricsIsTheGoldenOne(t *testing.T) {
@@ -49,19 +46,7 @@ func TestTheListOfOperatorMetricsIsTheGoldenOne(t *testing.T) {
 		slices.Sort(labels)
 		fmt.Fprintf(&b, "%s{%s} %s\n    %s\n", f.GetName(), strings.Join(labels, ","), strings.ToLower(f.GetType().String()), f.GetHelp())
 	}
-	const golden = "testdata/metrics.golden"
-	if *update {
-		if err := os.WriteFile(golden, []byte(b.String()), 0o644); err != nil {
-			t.Fatal(err)
-		}
-	}
-	want, err := os.ReadFile(golden)
-	if err != nil {
-		t.Fatal(err)
-	}
-	if b.String() != string(want) {
-		t.Errorf("the metrics changed; if that is meant, run go test ./controllers -run Golden -update and add a line to CHANGELOG.md\ngot:\n%s\nwant:\n%s", b.String(), want)
-	}
+	golden.Check(t, "testdata/metrics.golden", b.String()) // a change needs a line in CHANGELOG.md
 	problems, err := testutil.GatherAndLint(metrics.Registry)
 	if err != nil {
 		t.Fatal(err)
