@@ -54,7 +54,7 @@ func notOfModule(tree fs.FS, folder string) bool {
 }
 
 // startsGoroutines looks for the go statement, and for what starts goroutines on behalf of its caller: Go of a sync.WaitGroup or an
-// errgroup.Group, AfterFunc of time and context, the servers of httptest, and the workers of a controller.
+// errgroup.Group, AfterFunc of time and context, the servers of httptest and proxytest, and the workers of a controller.
 func startsGoroutines(file *ast.File) (yes bool) {
 	ast.Inspect(file, func(n ast.Node) bool {
 		switch n := n.(type) {
@@ -66,7 +66,7 @@ func startsGoroutines(file *ast.File) (yes bool) {
 			case "Go", "AfterFunc", "MaxConcurrentReconciles":
 				yes = true
 			case "NewServer", "NewTLSServer", "NewUnstartedServer":
-				yes = yes || from != nil && from.Name == "httptest"
+				yes = yes || from != nil && (from.Name == "httptest" || from.Name == "proxytest")
 			}
 		case *ast.KeyValueExpr:
 			key, ok := n.Key.(*ast.Ident)

@@ -39,8 +39,8 @@ var laboratory = []string{Module + "/cmd/posnet-lab", Module + "/node/sim", Modu
 // databases is what a node must never reach: only posnet export connects to one.
 var databases = []string{"github.com/jackc/"}
 
-// commandLine is what the payment engine must never reach, so that a server can use it.
-var commandLine = []string{Module + "/cmd/posnet/cli", "github.com/spf13/cobra", "github.com/spf13/pflag"}
+// commandLine is what the shared packages must never reach, so that a server can use them.
+var commandLine = []string{Module + "/cmd/posnet/internal", "github.com/spf13/cobra", "github.com/spf13/pflag"}
 
 // payments is what neither a node nor the operator may reach: only the command line and the desk pay.
 var payments = []string{Module + "/internal/pay", Module + "/internal/desk"}
@@ -73,23 +73,16 @@ var Table = map[string]Rule{
 		"controllers/desired", "controllers/policy", "controllers/chainclient", "controllers/parallel",
 	}, operatorImports...)},
 
-	"internal/...":              {May: []string{"node/..."}, Never: []string{Module + "/cmd/posnet/internal"}},
-	"internal/desk/...":         {May: []string{"node/...", "internal/pay/...", "internal/books/changes", "internal/service/...", "cmd/posnet/cli"}},
-	"internal/books/...":        {May: []string{"node/...", "internal/pay/addressbook"}, Never: commandLine},
+	"internal/...":              {May: []string{"node/..."}, Never: commandLine},
+	"internal/desk/...":         {May: []string{"node/...", "internal/pay/...", "internal/books/changes", "internal/service/..."}},
+	"internal/books/...":        {May: []string{"node/...", "internal/pay/addressbook"}},
 	"internal/pay/...":          {May: []string{"node/..."}},
-	"internal/pay/payer":        {Never: commandLine},
-	"internal/pay/payroll":      {Never: commandLine},
-	"internal/pay/quorum":       {Never: commandLine},
-	"internal/pay/signing":      {Never: commandLine},
-	"internal/pay/cosign":       {May: []string{"node/...", "internal/pay/...", "cmd/posnet/cli", "internal/desk/deskapi"}},
-	"internal/pay/request":      {May: []string{"node/...", "internal/pay/...", "cmd/posnet/cli"}},
-	"internal/pay/review":       {May: []string{"node/...", "internal/pay/...", "cmd/posnet/cli"}},
 	"internal/service/...":      {May: []string{"node/..."}},
 	"internal/service/delivery": {Sequential: true, Never: servers},
 	"internal/archive/...":      {May: []string{"node/...", "internal/connection", "internal/recovery"}},
 	"internal/archive/progress": {Sequential: true, Never: servers},
 	"internal/archive/wire":     {Sequential: true, Never: servers},
-	"internal/connection":       {Never: servers},
+	"internal/connection":       {May: []string{"node/...", "internal/service/livefile"}, Never: servers},
 	"internal/recovery":         {May: []string{"node/chain", "node/keys", "node/stake", "node/textfile"}, Integers: true, Sequential: true, Never: servers},
 
 	"config/...":   {},
