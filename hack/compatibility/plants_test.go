@@ -14,9 +14,9 @@ const (
 	crdFile       = "config/crd/posnet.dev_posnetworks.yaml"
 	valuesSchema  = "charts/posnet/values.schema.json"
 	valuesFile    = "charts/posnet/values.yaml"
-	deskRoutes    = "cmd/posnet/internal/desk/server/routes.go"
-	deskJSON      = "cmd/posnet/internal/deskapi/deskapi.go"
-	requestFormat = "cmd/posnet/internal/request/format.go"
+	deskRoutes    = "internal/desk/server/routes.go"
+	deskJSON      = "internal/desk/deskapi/deskapi.go"
+	requestFormat = "internal/pay/request/format.go"
 	typeScript    = "clients/typescript/src/"
 	python        = "clients/python/pay.py"
 )

@@ -4,7 +4,7 @@ import (
 	"maps"
 	"testing"
 
-	"github.com/posnet/posnet/cmd/posnet/internal/addressbook"
+	"github.com/posnet/posnet/internal/pay/addressbook"
 )
 
 // People write address books, and release 0.5.0 read this one with these names. Never change it.
