@@ -27,6 +27,7 @@
 //	failed    the reconcile ends without a status write, and is retried: status must not report what was not observed.
 //	          After a maintenance step, it continues, writes the status, and is then retried.
 //
+// A maintenance step is a write that no later step needs.
 // Conflicts and failures that last for a minute become a problem too, see failing.go.
 //
 // # Deadlines

@@ -26,7 +26,8 @@ type eventRule struct {
 	level func(n *v1alpha1.PoSNetwork, is *metav1.Condition) string
 }
 
-// eventRules cover the changes of conditions that users wait for or must act on.
+// eventRules cover the changes of conditions that users wait for or must act on. A condition changes when it appears
+// or gets another reason; a new message alone is no change.
 var eventRules = []eventRule{
 	{condition: v1alpha1.ConditionBackedUp, action: "BackUp", level: backupLevel},
 	{condition: v1alpha1.ConditionClientsReady, action: "SyncClients", level: warningFor(
@@ -82,7 +83,8 @@ func progressLevel(_ *v1alpha1.PoSNetwork, is *metav1.Condition) string {
 	return corev1.EventTypeNormal
 }
 
-// emitEvents emits the events for the differences between the stored status of a network and the next one.
+// emitEvents emits the events for the differences between the stored status of a network and the next one. Those
+// of lost validators need their pods, and come from emitLosses.
 func (r *Reconciler) emitEvents(n *v1alpha1.PoSNetwork, next *v1alpha1.PoSNetworkStatus) {
 	r.emitRecovery(n, n.Status.Recovery, next.Recovery)
 	r.emitDeliveries(n, next)

@@ -118,7 +118,7 @@ func New(mgr ctrl.Manager, nodes Nodes, c Config) *Reconciler {
 	}
 }
 
-// Reconcile brings one network closer to its spec. The package comment lists the steps.
+// Reconcile brings one network closer to its spec. steps.go lists the steps.
 func (r *Reconciler) Reconcile(ctx context.Context, request reconcile.Request) (reconcile.Result, error) {
 	ctx, cancel := context.WithTimeout(ctx, reconcileTimeout)
 	defer cancel()

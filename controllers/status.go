@@ -46,7 +46,7 @@ func ownerStatus(c *view.Chain) (list []v1alpha1.OwnerStatus) {
 }
 
 // writeStatus writes the next status if it has changed, and then emits the events for its conditions. With
-// NewTransactions, a new height is enough of a change, unless one was just written.
+// newTransactions, a new height is enough of a change, unless one was just written.
 func (r *Reconciler) writeStatus(
 	ctx context.Context, n *v1alpha1.PoSNetwork, next *v1alpha1.PoSNetworkStatus, newTransactions bool,
 ) error {
@@ -139,7 +139,8 @@ func (r *Reconciler) nextStatus(o *view.Observation, d *decision, out outcome, f
 	return next
 }
 
-// setCondition adds or updates a condition. It keeps the time of the last transition unless this is one.
+// setCondition adds or updates a condition. It keeps the time of the last transition unless this is one. The kubectl
+// commands in its message get the namespace, and a long message is truncated.
 func setCondition(status *v1alpha1.PoSNetworkStatus, namespace string, c metav1.Condition, now time.Time) {
 	c.Message = truncate(withNamespace(c.Message, namespace), 1024)
 	c.ObservedGeneration = status.ObservedGeneration

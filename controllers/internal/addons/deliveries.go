@@ -11,7 +11,7 @@ import (
 	"github.com/posnet/posnet/controllers/internal/view"
 )
 
-// deliveriesInput is what package books needs.
+// deliveriesInput is what package deliveries needs.
 func (s *Syncer) deliveriesInput(in *Input, plan Plan) deliveries.Input {
 	status, now := &in.Network.Status, s.Now()
 	input := deliveries.Input{

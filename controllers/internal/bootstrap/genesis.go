@@ -224,7 +224,7 @@ func (s *Syncer) confirmNoGenesis(ctx context.Context, n *v1alpha1.PoSNetwork) (
 	return !stored, nil
 }
 
-// waitsForPrivatePods is what the genesis waits for while [observation.wouldStartOpen].
+// waitsForPrivatePods is what the genesis waits for while [Input.wouldStartOpen].
 const waitsForPrivatePods = "the pods restart to become private"
 
 // wouldStartOpen reports whether a private network has pods that would serve a new genesis and its blocks to any peer.

@@ -65,7 +65,7 @@ func (r *Reader) observeDownMachines(ctx context.Context, o *view.Observation) (
 	return nil
 }
 
-// stuckForMachine is the value of Pod.machineDown. It is false where the operator cannot tell.
+// stuckForMachine is the value of view.Pod.MachineDown. It is false where the operator cannot tell.
 func (r *Reader) stuckForMachine(ctx context.Context, o *view.Observation, v *view.Pod) (bool, error) {
 	why, unschedulable := v.Stuck(r.Now())
 	switch {

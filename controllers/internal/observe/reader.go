@@ -34,7 +34,7 @@ type Memory struct {
 	loss continuity.Tracker
 	// emptyUpTo is the height up to which the blocks above that in the status are known to be empty.
 	emptyUpTo uint64
-	// MissingSince is since when pods are missing; zero if none is.
+	// missingSince is since when pods are missing; zero if none is.
 	missingSince time.Time
 	// pods are those last seen, by ordinal.
 	pods map[int32]podHistory

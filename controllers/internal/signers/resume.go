@@ -21,7 +21,7 @@ import (
 // DoubleIdentity. It cannot contradict the previous process if both of these hold:
 //
 //  1. The previous process has ended. A vanished claim does not prove that: a pod that was deleted by force may still
-//     run on a disconnected machine. So the operator records where each validator votes, and observe_resume.go looks
+//     run on a disconnected machine. So the operator records where each validator votes, and package observe looks
 //     for proof that this very pod has ended.
 //  2. The new process signs only above the heights at which the previous one could sign. A validator signs only at the
 //     height after its last final block. The operator reads the chain's height after it has the proof, and permits

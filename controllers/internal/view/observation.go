@@ -69,7 +69,7 @@ type Observation struct {
 	TokenRefused bool           // a node has refused to describe the chain to the operator
 	PodIDs       desired.PodIDs // the peer ids that the pods have attested; empty unless private
 
-	// The following fields are set only on a chain of version 2 of the protocol.
+	// The following fields are set only on a chain with version 2 of the protocol or a later one.
 	Params         *chain.Params
 	Account        *chainclient.Account // the treasury's account; nil if unknown
 	UnchangedBonds UnchangedBonds       // nil if the account is unknown

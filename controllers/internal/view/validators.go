@@ -118,7 +118,7 @@ func (vs *Validators) Describe(a chain.Address) recovering.Validator {
 	return v
 }
 
-// LockedOutMessage is why no validator is taken down while [observation.LockedOut].
+// LockedOutMessage is why no validator is taken down while [Validators.LockedOut].
 const LockedOutMessage = "the nodes refuse the operator's token, so it does not know whether the chain can spare a " +
 	"validator: correct the Secret that the pods mount, or delete one pod so that it mounts the declared one"
 
