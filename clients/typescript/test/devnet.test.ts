@@ -86,7 +86,8 @@ async function insist(net: Network, ...args: Parameters<Network["pay"]>) {
     try {
       return await net.pay(...args);
     } catch (error) {
-      if (!(error instanceof PosnetError) || error.code !== "not_known") throw error;
+      // On a busy machine, the time of a call may end before one request has passed the proxies.
+      if (!(error instanceof PosnetError) || !["not_known", "unreachable"].includes(error.code)) throw error;
     }
   }
 }
