@@ -200,7 +200,8 @@ func (c *reconciliation) syncClients(ctx context.Context) (problem.List, error) 
 }
 
 func (c *reconciliation) syncCompanions(ctx context.Context) (problem.List, error) {
-	if c.report.fatal != nil && ctx.Err() != nil {
+	outOfTime := !unlessFatal(c) && ctx.Err() != nil
+	if outOfTime {
 		return nil, nil // each request would fail, and the companions would seem broken
 	}
 	results, err := c.addons.SyncCompanions(ctx, addonsInput(c.observed), c.decided.addonsPlan())

@@ -39,7 +39,7 @@ func ExpandHome(s string) (string, error) {
 	if !found || rest != "" && rest[0] != '/' {
 		return s, nil
 	}
-	if _, err := os.Lstat(s); err == nil {
+	if _, err := os.Lstat(s); err == nil { //nolint:gosec // users name their own files
 		return s, nil
 	}
 	home, err := os.UserHomeDir()

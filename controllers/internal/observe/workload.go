@@ -26,6 +26,7 @@ type podHistory struct {
 	replaced          []time.Time
 }
 
+// When a pod counts as replaced again and again.
 const (
 	// After so many replacements within ReplacementWindow the cause is not a drain, but for example an eviction for
 	// each new pod.

@@ -8,6 +8,7 @@ import corev1 "k8s.io/api/core/v1"
 // ClaimRisk is why a pod would not get its volume back.
 type ClaimRisk int
 
+// The risks of a claim.
 const (
 	ClaimSafe    ClaimRisk = iota
 	ClaimDeleted           // Kubernetes removes the claim when its pod has ended

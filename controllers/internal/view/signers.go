@@ -10,6 +10,7 @@ import (
 // PredecessorState is what is known of the process that last signed with a pod's keys, on another volume.
 type PredecessorState int
 
+// The states of a predecessor.
 const (
 	PredecessorUnknown PredecessorState = iota // it may still run
 	PredecessorEnding                          // it will have ended after some time
