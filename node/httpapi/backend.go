@@ -149,6 +149,8 @@ type Freshness struct {
 	GenesisHash string // in hexadecimal
 	Height      uint64 // of the last final block
 	Synced      bool   // the node is not catching up, and hears validators with more than two thirds of the stake
+
+	Losses api.LossMark // of the blocks up to Height
 }
 
 // Submitted is the result for one transaction: Err is a [*chain.Refusal] when it is at fault, and nil when it is pending.

@@ -28,12 +28,13 @@ func (s *Server) describeNode(next echo.HandlerFunc) echo.HandlerFunc {
 func (s *Server) setNodeHeaders(c echo.Context) {
 	now := s.backend.Chain().Freshness()
 
-	// The names are canonical, and one array holds the three values: this runs for every request.
-	values := []string{now.GenesisHash, strconv.FormatUint(now.Height, 10), strconv.FormatBool(now.Synced)}
+	// The names are canonical, and one array holds the four values: this runs for every request.
+	values := []string{now.GenesisHash, strconv.FormatUint(now.Height, 10), strconv.FormatBool(now.Synced), now.Losses.String()}
 	header := c.Response().Header()
 	header[api.HeaderGenesisHash] = values[0:1:1]
 	header[api.HeaderFinalHeight] = values[1:2:2]
 	header[api.HeaderSynced] = values[2:3:3]
+	header[api.HeaderLosses] = values[3:4:4]
 }
 
 // requireMinHeight holds a request about the chain until the node has the block of its minHeight. If the block does not

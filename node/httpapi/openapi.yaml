@@ -14,7 +14,7 @@ info:
     - **Amounts** are JSON *strings* of base units: `"1500000"` is 1.5 POS (1 POS = 1 000 000). A 64-bit number would lose its last digits in a browser.
     - **Assets** are written in full: `POS`, or name, height and index of the issue, as in `EURB.812.3`. Anyone can issue an asset of any name, so compare all of it.
     - Heights, counts and milliseconds are numbers. Hashes, keys and signatures are lower-case hexadecimal; addresses are bech32m, `pos1…`; times are RFC 3339 in UTC with milliseconds.
-    - **Final means final**: a block that is listed here was executed by this node, is certified by more than two thirds of the stake, and is on its disk. There are no forks and no reorganisations.
+    - **Final means final**: a block that is listed here was executed by this node, is certified by more than two thirds of the stake, and is on its disk. There are no forks and no reorganisations. Only owners who recover a chain and accept a loss undo blocks: see `losses` in `/status`.
     - Lists come in pages: pass `next` of one page as `cursor` of the next until there is no `next`.
     - Every answer carries `X-Request-Id`; send your own (at most 64 letters, digits, `.`, `_`, `-`) to find the request in the node's log.
 
@@ -26,6 +26,7 @@ info:
     | `X-Genesis-Hash` | the chain that the node belongs to |
     | `X-Final-Height` | the node's last final block when it began to answer |
     | `X-Node-Synced` | `false` while the node is catching up, or hears validators with at most two thirds of the stake; otherwise `true` |
+    | `X-Losses` | `0`, or the number of `losses` in `/status`, a colon, and the fingerprint of the last |
 
     ### Errors
     Every error is `{"error":{"code":"…","message":"…","details":{…}}}`. Branch on `code`, which never changes its meaning; show `message`, which says what to do.
@@ -1817,6 +1818,24 @@ components:
         privacy: {$ref: "#/components/schemas/Privacy"}
         warnings: {$ref: "#/components/schemas/Warnings"}
         recovery: {$ref: "#/components/schemas/RecoveryStatus"}
+        losses:
+          type: array
+          maxItems: 256
+          items: {$ref: "#/components/schemas/Loss"}
+          x-go-type: Losses
+          x-go-type-skip-optional-pointer: true
+          description: The recoveries in the node's blocks that have accepted a loss, oldest first. Absent if there is none.
+    Loss:
+      type: object
+      description: |
+        Blocks that were final, and that a recovery has undone. An answer from before it about a height from `firstHeight` on
+        must be checked again.
+      additionalProperties: false
+      required: [recovery, firstHeight, emptyUntil]
+      properties:
+        recovery: {$ref: "#/components/schemas/Hash"}
+        firstHeight: {type: integer, format: int64, x-go-type: uint64, description: The first height whose block may have been replaced.}
+        emptyUntil: {type: integer, format: int64, x-go-type: uint64, description: The last of the empty blocks that stand in place of the lost ones.}
     Privacy:
       type: object
       description: The connected peers of a private node (`--private-chain`), by admission. Absent if the node is not private.

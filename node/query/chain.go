@@ -133,7 +133,7 @@ func (c *Chain) Status() api.Status {
 		CatchingUp: behind, SyncTarget: max(target, v.Height),
 		Validators: v.Set.Len(), TotalStake: api.Units(v.Set.Total()), OnlineStake: api.Units(v.Online), FaultTolerant: v.Set.FaultTolerant(v.OnlineBy),
 		Peers: len(c.from.Network.Peers()), Mempool: api.MempoolSize{Transactions: pool.Transactions, Bytes: pool.Bytes},
-		Privacy: c.Privacy(), Warnings: c.from.Warnings(), Recovery: describeRecovery(v),
+		Privacy: c.Privacy(), Warnings: c.from.Warnings(), Recovery: describeRecovery(v), Losses: lossesOf(v),
 		// A single validator's view is always taken between two blocks, so its step is idle even when transactions wait.
 		Idle: v.Step == consensus.StepIdle && uint64(c.from.Pool().Executable()) < v.Params.MinTxs,
 	}

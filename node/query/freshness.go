@@ -25,7 +25,12 @@ func (c *Chain) Freshness() httpapi.Freshness {
 	isRecent := now.Sub(*c.published.Load()) <= replica.OnlineWindow*time.Millisecond
 	view := c.view.Load()
 	hearsQuorum := isRecent && view.Set.Quorum(view.Online)
-	return httpapi.Freshness{GenesisHash: c.genesisText, Height: view.Height, Synced: hearsQuorum && !c.catchingUp(now)}
+	return httpapi.Freshness{
+		GenesisHash: c.genesisText,
+		Height:      view.Height,
+		Synced:      hearsQuorum && !c.catchingUp(now),
+		Losses:      lossesOf(view).Mark(),
+	}
 }
 
 // EndsBelow implements httpapi.Chain. It is stricter than being synced, which tolerates a lag of one block and lasts for

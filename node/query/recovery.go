@@ -29,6 +29,18 @@ func describeRecovery(v *replica.View) *api.RecoveryStatus {
 	return status
 }
 
+// lossesOf lists the losses whose record is in a block of the node. A pending record does not count, because its owners
+// may still replace it by one that keeps more blocks.
+func lossesOf(v *replica.View) api.Losses {
+	var losses api.Losses
+	for _, record := range v.Recoveries.Path() {
+		if record.AcceptLoss && record.BlockHeight() <= v.Height {
+			losses = append(losses, api.Loss{Recovery: record.ID, FirstHeight: record.Height, EmptyUntil: record.EmptyUntil})
+		}
+	}
+	return losses
+}
+
 // explainRemovals replaces the notes of the validators that a recovery keeps out of the set of the open height. The
 // state does not know why a validator is barred, and knows nothing of a pending recovery.
 func (c *Chain) explainRemovals(all []api.Validator, open uint64) {

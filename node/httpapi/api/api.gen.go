@@ -591,6 +591,17 @@ type LeavingStake struct {
 	Validator Address `json:"validator"`
 }
 
+// Loss Blocks that were final, and that a recovery has undone. An answer from before it about a height from `firstHeight` on
+// must be checked again.
+type Loss struct {
+	// EmptyUntil The last of the empty blocks that stand in place of the lost ones.
+	EmptyUntil uint64 `json:"emptyUntil"`
+
+	// FirstHeight The first height whose block may have been replaced.
+	FirstHeight uint64 `json:"firstHeight"`
+	Recovery    Hash   `json:"recovery"`
+}
+
 // MempoolSize defines model for MempoolSize.
 type MempoolSize struct {
 	Bytes        int `json:"bytes"`
@@ -1000,7 +1011,10 @@ type Status struct {
 	Height uint64 `json:"height"`
 
 	// Idle It waits for work; no block is due.
-	Idle        bool        `json:"idle"`
+	Idle bool `json:"idle"`
+
+	// Losses The recoveries in the node's blocks that have accepted a loss, oldest first. Absent if there is none.
+	Losses      Losses      `json:"losses,omitempty"`
 	Mempool     MempoolSize `json:"mempool"`
 	OnlineStake Amount      `json:"onlineStake"`
 

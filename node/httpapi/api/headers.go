@@ -9,6 +9,8 @@ const (
 	// HeaderSynced is "false" while the node is catching up, or hears validators with at most two thirds of the stake.
 	// Otherwise it is "true".
 	HeaderSynced = "X-Node-Synced"
+	// HeaderLosses is the [LossMark] of the node's chain. Nodes up to release 0.5.0 do not send it.
+	HeaderLosses = "X-Losses"
 )
 
 // ParamMinHeight is the query parameter with the lowest height at which a node may answer a request about the chain.

@@ -6,6 +6,7 @@ import (
 	"sync/atomic"
 
 	"github.com/posnet/posnet/node/chain"
+	"github.com/posnet/posnet/node/httpapi/api"
 )
 
 // failover is what a client of several nodes has learned from their answers.
@@ -14,6 +15,9 @@ type failover struct {
 	current atomic.Int64             // index of the node that is asked first
 	height  atomic.Uint64            // the highest height of any answer
 	chain   atomic.Pointer[ownChain] // nil: no node has named its chain yet
+
+	lossMark atomic.Pointer[api.LossMark] // the newest of any answer; nil: no node has sent one
+	losses   atomic.Pointer[api.Losses]   // the list that was read last, which may be older than lossMark
 }
 
 // endpoint is the URL of a node, or of a load balancer in front of several.
@@ -36,7 +40,7 @@ type ownChain struct {
 // Without addresses, it takes those of POSNET_NODE or of the connection directory: see [Options].
 //
 // The first node that answers names the chain, unless [Client.Expect] or the connection directory does. Answers of other
-// chains are ignored, and so are answers below a height that the client has seen.
+// chains are ignored, and so are answers below a height that the client has seen, or from before a loss that it has seen.
 func NewFailover(h *http.Client, addresses ...string) (*Client, error) {
 	return Options{HTTP: h}.NewFailover(addresses...)
 }
@@ -66,6 +70,7 @@ func (c *Client) Expect(genesis chain.Hash) {
 	before := f.chain.Swap(&ownChain{genesis: genesis})
 	if before != nil && before.genesis != genesis {
 		f.height.Store(0)
+		f.lossMark.Store(nil)
 		for _, node := range f.nodes {
 			node.verified.Store(false)
 		}

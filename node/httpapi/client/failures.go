@@ -17,6 +17,8 @@ var (
 	// errNoHistory: the nonce of a transaction is used, and the node does not know by which one.
 	errNoHistory = errors.New("another transaction has the nonce of this one, and the node keeps no history that shows which")
 	errMayBeSent = errors.New("an earlier request may have been accepted")
+	// errMissedLoss: another node has shown a loss that this one has not.
+	errMissedLoss = errors.New("the node may still have blocks that a recovery has undone")
 )
 
 // otherChainError is an answer of a node that belongs to another chain.
@@ -112,7 +114,7 @@ func onlyThisNode(err error) bool {
 	if lacksRequest(err) || connection.IsCertificateError(err) {
 		return true
 	}
-	return errors.Is(err, errNoHistory) || errors.Is(err, errMayBeSent) || isOtherChain(err)
+	return errors.Is(err, errNoHistory) || errors.Is(err, errMayBeSent) || isOtherChain(err) || errors.Is(err, errMissedLoss)
 }
 
 // lacksRoute reports whether a node has answered that it does not know the path or the method.

@@ -108,10 +108,10 @@ func (s *search[T]) triesOnce() bool { return s.client.once && s.client.Retrying
 func (s *search[T]) round(ctx context.Context) (answer *T, done bool, err error) {
 	f := s.client.failover
 	var (
-		unsynced       *T // the newest answer of a node that is not synced
-		unsyncedHeight uint64
-		refusal        error
-		unable         []error // of nodes at which a retry is pointless
+		unsynced     *T     // the newest answer of a node that is not synced
+		unsyncedFrom *visit // where it is from
+		refusal      error
+		unable       []error // of nodes at which a retry is pointless
 	)
 
 	first := int(f.current.Load())
@@ -131,8 +131,8 @@ func (s *search[T]) round(ctx context.Context) (answer *T, done bool, err error)
 			}
 			return answer, true, nil
 		case err == nil:
-			if v.height >= unsyncedHeight {
-				unsynced, unsyncedHeight = answer, v.height
+			if unsynced == nil || unsyncedFrom.missesLoss() || v.height >= unsyncedFrom.height {
+				unsynced, unsyncedFrom = answer, v
 			}
 		case isTemporary:
 			s.trouble = err
@@ -153,11 +153,18 @@ func (s *search[T]) round(ctx context.Context) (answer *T, done bool, err error)
 		}
 	}
 
+	if unsynced != nil && unsyncedFrom.missesLoss() { // a later node of this round has shown it
+		unable = append(unable, unsyncedFrom.missedLoss())
+		unsynced = nil
+	}
+
 	switch {
 	case unsynced != nil:
 		return unsynced, true, nil
 	case refusal != nil:
 		return nil, true, s.qualify(refusal)
+	case len(unable) == len(f.nodes) && errors.Is(mostUseful(unable), errMissedLoss):
+		return nil, false, s.qualify(mostUseful(unable)) // a load balancer may choose another node next time
 	case len(unable) == len(f.nodes), s.client.FallsBack && lacksRequest(mostUseful(unable)):
 		return nil, true, s.qualify(mostUseful(unable))
 	}
@@ -194,9 +201,13 @@ func (s *search[T]) timeoutOf(ctx context.Context, last bool) time.Duration {
 	return min(s.timeout, max(time.Until(deadline)-s.hold, 0)/2)
 }
 
-// counts reports whether an answer ends the search. That of a node that is not synced may be outdated.
+// counts reports whether an answer ends the search. That of a node that is not synced may be outdated, and the
+// blocks in which it has a payment may have been undone by a recovery that it has missed.
 func (s *search[T]) counts(v *visit, answer *T) bool {
-	return !v.unsynced || s.hold > 0 || timeless(answer)
+	if !v.unsynced || independentOfBlocks(answer) {
+		return true
+	}
+	return s.hold > 0 && !settlesPayment(answer) && !hasFinalOutcome(answer)
 }
 
 // qualify removes the code from a refusal if another request may have delivered the transaction.
@@ -212,7 +223,7 @@ func mostUseful(unable []error) error {
 	var reason error
 	for _, err := range unable {
 		knowsMore := lacksRequest(reason) && Refused(err)
-		if reason == nil || isOtherChain(reason) || knowsMore || errors.Is(err, errNoHistory) {
+		if reason == nil || isOtherChain(reason) || errors.Is(reason, errMissedLoss) || knowsMore || errors.Is(err, errNoHistory) {
 			reason = err
 		}
 	}

@@ -7,6 +7,7 @@ import (
 	"maps"
 	"net/http"
 	"net/url"
+	"slices"
 	"strconv"
 	"strings"
 	"sync"
@@ -26,6 +27,8 @@ type visit struct {
 	described bool   // the answer had the headers that describe the node; earlier releases send none
 	unsynced  bool   // the node is catching up or cut off
 	height    uint64 // the node's final height
+
+	lossMark *api.LossMark // nil: the node has sent none
 }
 
 // client returns a client of this node with the settings of c.
@@ -71,6 +74,10 @@ func (v *visit) readHeaders(h http.Header) error {
 
 	v.unsynced = h.Get(api.HeaderSynced) == "false"
 	v.height, _ = strconv.ParseUint(h.Get(api.HeaderFinalHeight), 10, 64) // 0 if a proxy has removed it
+	if mark, err := api.ParseLossMark(h.Get(api.HeaderLosses)); err == nil {
+		v.lossMark = &mark
+		v.failover.noteLosses(mark)
+	}
 	return nil
 }
 
@@ -85,12 +92,15 @@ func (v *visit) verify(ctx context.Context, node *Client, answer any, failure er
 			return err
 		}
 	}
+	if v.missesLoss() {
+		return v.missedLoss()
+	}
 	if failure != nil {
 		return nil //nolint:nilerr // the refusal counts
 	}
 
 	height, known := heightOf(answer)
-	if known && height < v.minHeight && !timeless(answer) {
+	if known && height < v.minHeight && !settlesPayment(answer) {
 		return fmt.Errorf("%s is at block %d, and block %d is final: %w", node.Address(), height, v.minHeight, errBehind)
 	}
 	v.failover.raise(max(height, v.height))
@@ -192,11 +202,19 @@ func heightOf(answer any) (height uint64, ok bool) {
 	return 0, false
 }
 
-// timeless reports whether an answer stays true, so that a node that lags can give it.
-func timeless(answer any) bool {
-	switch a := answer.(type) {
+// independentOfBlocks reports whether an answer is the same whichever blocks the node has.
+func independentOfBlocks(answer any) bool {
+	switch answer.(type) {
 	case *genesisFile, *api.Node, *api.Pong, *chain.Attestation:
 		return true
+	}
+	return false
+}
+
+// settlesPayment reports whether an answer says how a transaction has ended. Only a loss changes that, so a node that
+// lags can give it.
+func settlesPayment(answer any) bool {
+	switch a := answer.(type) {
 	case *api.Outcome:
 		return a.Status != api.OutcomePending
 	case *api.Ticket:
@@ -207,8 +225,14 @@ func timeless(answer any) bool {
 	return false
 }
 
+// hasFinalOutcome reports whether an answer is a batch with a final transaction.
+func hasFinalOutcome(answer any) bool {
+	batch, isBatch := answer.(*api.BatchOutcomes)
+	return isBatch && slices.ContainsFunc(batch.Outcomes, func(o api.BatchOutcome) bool { return o.Status == api.OutcomeFinal })
+}
+
 // FindNewest asks all nodes of a client of [NewFailover] for their height, so that later calls get answers that are at
-// least as new. It skips nodes that do not answer in time.
+// least as new, and none from a node that has missed a loss. It skips nodes that do not answer in time.
 func (c *Client) FindNewest(ctx context.Context) {
 	f := c.failover
 	if f == nil || len(f.nodes) == 1 {
