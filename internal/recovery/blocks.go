@@ -38,6 +38,18 @@ func (l *List) MustBeEmpty(height uint64) bool {
 	return l.last(func(r *Record) bool { return r.BlockHeight() <= height && height <= r.EmptyUntil }) != nil
 }
 
+// EmptyBlocksLeft returns how many empty blocks still follow a chain with this last height. It is 0 while a record is pending.
+func (l *List) EmptyBlocksLeft(tip uint64) uint64 {
+	if l.Pending(tip) != nil {
+		return 0
+	}
+	last := tip
+	for _, r := range l.Path() {
+		last = max(last, r.EmptyUntil)
+	}
+	return last - tip
+}
+
 // SetAt returns the set that the header of a height names. scheduled is the one that the block before has named.
 func (l *List) SetAt(height uint64, scheduled *stake.Set) *stake.Set {
 	if r := l.Opening(height); r != nil {

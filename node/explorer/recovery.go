@@ -12,6 +12,7 @@ import (
 type recoveryNote struct {
 	Height  uint64 // of its block; 0: there is no recovery
 	Pending string // what it waits for, or "" once its block is final
+	Skips   string // how many empty blocks are left, or "" if there are none
 }
 
 func recoveryNoteOf(s *api.Status) recoveryNote {
@@ -21,6 +22,9 @@ func recoveryNoteOf(s *api.Status) recoveryNote {
 	note := recoveryNote{Height: s.Recovery.BlockHeight}
 	if s.Recovery.Pending {
 		note.Pending = "the recovery " + s.Recovery.Fingerprint.String() + " is pending"
+	}
+	if s.SkipsBlocks() {
+		note.Skips = api.DescribeSkip(s.Height, s.Recovery.EmptyBlocksLeft)
 	}
 	for _, w := range s.Warnings {
 		if w.Reason == api.ReasonRecovering && s.Recovery.Pending {

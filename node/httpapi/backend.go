@@ -77,7 +77,7 @@ type Chain interface {
 	Bonds(ctx context.Context, cursor string, limit int) (*api.StakePage, error)
 	// History lists an account's final transactions. It fails with [ErrBadCursor], [ErrOtherChain],
 	// [ErrCursorPastBlock], a [CursorAhead], a [LostCursor], and with a [BeforeHistory] for a cursor whose transactions
-	// have been removed.
+	// have been removed. A [CursorLoss] wraps the errors that a loss explains.
 	History(ctx context.Context, q HistoryQuery) (*HistoryPage, error)
 	// Events lists what became final after a cursor, "" being now, in at most a few hundred blocks. It has the errors of History.
 	Events(ctx context.Context, q EventQuery) (*EventPage, error)

@@ -41,7 +41,6 @@ func (e OtherBlock) Error() string {
 // LostCursor means that a cursor is behind a block that the chain has replaced, after a restore or a recovery.
 type LostCursor struct {
 	Height uint64 // of that block
-	Resume string // the cursor before the first block that a recovery has replaced; "": not known
 }
 
 // Error names the block.
@@ -49,18 +48,37 @@ func (e LostCursor) Error() string {
 	return fmt.Sprintf("the chain no longer has the block that was read at height %d", e.Height)
 }
 
-// answer says how the client continues.
-func (e LostCursor) answer() *apiError {
-	if e.Resume == "" {
-		return fail(api.CodeCursorAhead, "cursor: "+e.Error()+"; "+restoredAdvice).with("height", e.Height)
-	}
-	text := fmt.Sprintf("cursor: %v; a recovery has accepted its loss: undo what you have read after %s, and resume there", e, e.Resume)
-	return fail(api.CodeCursorAhead, text).with("height", e.Height).with("resume", e.Resume)
+// CursorLoss adds the loss that explains it to one of the errors above.
+type CursorLoss struct {
+	Err         error
+	FirstHeight uint64 // the first lost height
+	Resume      string // the cursor before that height
+	HasEarlier  bool   // the chain had a loss before, which the client may have missed too
 }
 
-// restoredAdvice ends the message of cursor_ahead.
-const restoredAdvice = "the chain may have been restored from an older copy: " +
-	"reconcile your records, and resume from a position that the chain has"
+// Error names the first lost height.
+func (e CursorLoss) Error() string {
+	return fmt.Sprintf("%v: the first lost height is %d", e.Err, e.FirstHeight)
+}
+
+// Unwrap returns what is wrong with the cursor.
+func (e CursorLoss) Unwrap() error { return e.Err }
+
+// cursorAhead is the answer to a cursor that the chain does not have. It adds to the text how the client continues.
+func cursorAhead(text string, cause error) *apiError {
+	loss, explained := errors.AsType[CursorLoss](cause)
+	if !explained {
+		return fail(api.CodeCursorAhead, text+"; the chain may have been restored from an older copy: "+
+			"reconcile your records, and resume from a position that the chain has")
+	}
+
+	text += fmt.Sprintf("; a recovery has accepted a loss, and the first lost height is %d: "+
+		"undo what you have read from that block on, and resume at %s", loss.FirstHeight, loss.Resume)
+	if loss.HasEarlier {
+		text += "; if you have missed an earlier one of the losses in /status too, begin there instead"
+	}
+	return fail(api.CodeCursorAhead, text).with(api.DetailFirstLostHeight, loss.FirstHeight).with(api.DetailResume, loss.Resume)
+}
 
 // awaitCursor repeats a read that fails with [CursorAhead], once the node has the missing block. A cursor from another
 // node is often a little ahead. To accept it unchecked would skip the transactions before it, if the chain was restored.
@@ -85,8 +103,13 @@ func (s *Server) awaitCursor(next echo.HandlerFunc) echo.HandlerFunc {
 		if waitWasCut || !now.Synced || !s.backend.Chain().EndsBelow(ahead.Height) {
 			return askToReconnect(c, behind(c, ahead.Height, now.Height))
 		}
-		text := fmt.Sprintf("cursor: it needs block %d, and the chain ends at %d; ", ahead.Height, now.Height)
-		return fail(api.CodeCursorAhead, text+restoredAdvice).with("height", now.Height)
+
+		err = next(c) // a loss that explains the cursor may have become final during the wait
+		if _, isAhead := errors.AsType[CursorAhead](err); !isAhead {
+			return err
+		}
+		text := fmt.Sprintf("cursor: it needs block %d, and the chain ends at %d", ahead.Height, now.Height)
+		return cursorAhead(text, err).with("height", now.Height)
 	}
 }
 

@@ -76,12 +76,11 @@ func asAPIError(err error) *apiError {
 	case errors.Is(err, ErrOtherChain):
 		return fail(api.CodeOtherChain, "cursor: it is a position in another chain, perhaps one that was here before: begin without it")
 	case errors.Is(err, ErrCursorPastBlock):
-		return fail(api.CodeCursorAhead, "cursor: its block has fewer transactions; "+restoredAdvice)
+		return cursorAhead("cursor: its block has fewer transactions", err)
 	case errors.As(err, &lost):
-		return lost.answer()
+		return cursorAhead("cursor: "+lost.Error(), err).with("height", lost.Height)
 	case errors.As(err, &other):
-		text := "blockHash: " + other.Error() + "; " + restoredAdvice
-		return fail(api.CodeCursorAhead, text).with("height", other.Height).with("blockHash", other.Hash)
+		return cursorAhead("blockHash: "+other.Error(), err).with("height", other.Height).with("blockHash", other.Hash)
 	case errors.Is(err, ErrBadCursor):
 		return fail(api.CodeBadParameter, "cursor: pass the `next` of a page of this same list, or nothing")
 	case errors.Is(err, ErrUnavailable):

@@ -199,9 +199,24 @@ func (s *Server) delay() string {
 func (s *Server) findTx(ctx context.Context, id chain.Hash) (*Tx, error) {
 	tx, err := s.backend.Chain().Tx(ctx, id)
 	if errors.Is(err, ErrNotFound) {
-		return nil, fail(api.CodeTxNotFound, "this node knows no transaction with this id: it may not have arrived yet, was refused, or is pruned"+s.since())
+		const unknown = "this node knows no transaction with this id: it may not have arrived yet, was refused, or is pruned"
+		return nil, fail(api.CodeTxNotFound, unknown+s.since()+s.lostInRecovery())
 	}
 	return tx, err
+}
+
+// lostInRecovery ends the message about an unknown transaction with how a recovery may have removed it, or is "".
+func (s *Server) lostInRecovery() string {
+	status := s.backend.Chain().Status()
+	switch {
+	case len(status.Losses) > 0:
+		return fmt.Sprintf("; a recovery has also dropped all pending transactions, and the blocks from the first lost height %d on: "+
+			"only the sender can repeat those", status.Losses[len(status.Losses)-1].FirstHeight)
+	case status.Recovery != nil:
+		return "; a node also forgets its pending transactions if it restarts for a recovery, or if that accepts a loss: " +
+			"only the sender can repeat those"
+	}
+	return ""
 }
 
 // answerTx serves a transaction, and what delays it while it is pending.

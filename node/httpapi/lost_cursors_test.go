@@ -1,6 +1,7 @@
 package httpapi_test
 
 import (
+	"fmt"
 	"net/http"
 	"strings"
 	"testing"
@@ -111,5 +112,153 @@ func TestAnOldCursorAmongTheHeightsThatARecoveryHasLostIsRefused(t *testing.T) {
 	}
 	for _, e := range page.Events {
 		w.get("/events?cursor="+e.Id).is(http.StatusOK, nil)
+	}
+}
+
+// lose returns the record of a loss after the last block, with so many empty blocks after its own.
+func (w *world) lose(skip uint64) chain.Recovery {
+	record := w.Record()
+	record.AcceptLoss, record.EmptyUntil = true, record.EmptyUntil+skip
+	return record
+}
+
+// showRecords lets the API report that the chain follows some records, until its next block.
+func (w *world) showRecords(records ...chain.Recovery) {
+	w.t.Helper()
+	for i := 1; i < len(records); i++ {
+		records[i].Previous = records[i-1].Fingerprint()
+	}
+	list, err := recovery.NewList(records)
+	if err != nil {
+		w.t.Fatal(err)
+	}
+	view := *w.View()
+	view.Recoveries = list
+	w.Publish(&view)
+}
+
+// namesLoss checks that a request fails with a first lost height, and with a cursor that is valid and leads to that block.
+func (w *world) namesLoss(path string, first uint64) {
+	w.t.Helper()
+	var refusal api.Error
+	w.get(path).is(http.StatusConflict, &refusal)
+	e := refusal.Error
+	resume, _ := e.Details[api.DetailResume].(string)
+
+	isNamed := strings.Contains(e.Message, fmt.Sprintf("the first lost height is %d:", first))
+	hasDetails := e.Details[api.DetailFirstLostHeight] == float64(first) && strings.HasPrefix(resume, fmt.Sprintf("%d.0.", first))
+	if e.Code != api.CodeCursorAhead || !isNamed || !hasDetails {
+		w.t.Fatalf("%s: got %+v, want the first lost height %d", path, e, first)
+	}
+	for _, a := range append(w.readAt(resume), w.get("/entries?cursor="+resume)) {
+		a.is(http.StatusOK, nil)
+	}
+}
+
+func TestEveryRefusalOfALostCursorNamesTheFirstHeightOfItsLoss(t *testing.T) {
+	t.Parallel()
+	w := withPayments(t, 3)
+	w.HashesCursors = true
+	first := w.lose(2) // blocks 4 to 6
+	for range 5 {
+		w.Forge()
+	}
+	second := w.lose(1) // blocks 9 and 10
+	for range 4 {
+		w.Forge()
+	}
+	w.showRecords(first, second)
+
+	history := "/accounts/" + chain.Address(w.Faucet.Public()).String() + "/transactions?order=asc&cursor="
+	for _, path := range []string{"/entries?cursor=", "/events?cursor=", history} {
+		w.namesLoss(path+w.position(5, 0)+"-00000000", 4)
+		w.namesLoss(path+w.position(5, 1), 4)
+		w.namesLoss(path+w.position(9, 0)+"-00000000", 4) // the first recovery has skipped too few blocks
+		w.namesLoss(path+w.position(8, 1), 4)
+		w.namesLoss(path+w.position(10, 0)+"-00000000", 9)
+		w.namesLoss(path+w.position(12, 1), 9)
+	}
+	w.namesLoss("/events?cursor="+w.position(10, 0), 9)
+	w.namesLoss("/entries?blockHash="+chain.Hash{1}.String()+"&cursor="+w.position(6, 0), 4)
+
+	var refusal api.Error
+	w.get("/events?cursor="+w.position(4, 0)+"-00000000").is(http.StatusConflict, &refusal)
+	if _, named := refusal.Error.Details[api.DetailFirstLostHeight]; named {
+		t.Errorf("a loss explains another block below its first height: %+v", refusal)
+	}
+}
+
+func TestACursorAboveTheChainNamesTheLossThatSkippedTooFewBlocks(t *testing.T) {
+	t.Parallel()
+	w := withPayments(t, 3)
+	w.HashesCursors = true
+	record := w.lose(0)
+	w.Forge()
+	w.showRecords(record)
+
+	w.namesLoss("/entries?cursor="+w.position(50, 0), 4)
+}
+
+func TestALossBeginsAtItsCarriedBlockWhoseCursorsStayValid(t *testing.T) {
+	t.Parallel()
+	w := withPayments(t, 3)
+	w.HashesCursors = true
+	record := w.lose(2)
+	w.forgePayment()
+	record.Carried = &chain.Certificate{Height: 4, BlockHash: w.View().Hash, Signers: []byte{1}, Signatures: make([]chain.Signature, 1)}
+	cursors := w.storedCursors()
+	cursors["a transaction's position"], cursors["the next of entries"] = w.position(4, 1), w.position(5, 0)
+	for range 3 {
+		w.Forge()
+	}
+	w.showRecords(record)
+
+	for _, cursor := range cursors {
+		for _, a := range append(w.readAt(cursor), w.get("/entries?cursor="+cursor)) {
+			a.is(http.StatusOK, nil)
+		}
+	}
+	w.namesLoss("/events?cursor="+w.position(4, 1)+"-00000000", 4)
+	w.namesLoss("/events?cursor="+w.position(6, 0), 4)
+	w.namesLoss("/entries?blockHash="+chain.Hash{1}.String()+"&cursor="+w.position(5, 0), 4)
+}
+
+func TestTheStatusAndPendingAnswersSayHowManyEmptyBlocksAreLeft(t *testing.T) {
+	t.Parallel()
+	w := withPayments(t, 3)
+	lossless, loss := w.Record(), w.lose(2)
+	status := func(record chain.Recovery) (s api.Status) {
+		w.showRecords(record)
+		w.get("/status").is(http.StatusOK, &s)
+		return s
+	}
+
+	if pending := status(loss); len(pending.Losses) > 0 || pending.SkipsBlocks() {
+		t.Errorf("a pending record shows as %+v and %+v", pending.Losses, pending.Recovery)
+	}
+	for left := uint64(2); left > 0; left-- {
+		w.Forge()
+		s := status(loss)
+		if s.Recovery.EmptyBlocksLeft != left || !strings.Contains(s.Delay(), fmt.Sprintf("up to block 6 (%d left)", left)) {
+			t.Errorf("with %d blocks left, the status has %+v, and the delay is %q", left, s.Recovery, s.Delay())
+		}
+	}
+
+	id, err := w.Chain().Submit(t.Context(), w.Transfer(4, 7))
+	if err != nil {
+		t.Fatal(err)
+	}
+	var tx api.Transaction
+	w.get("/transactions/"+id.String()).is(http.StatusOK, &tx)
+	if !strings.Contains(tx.Delay, "1 left") {
+		t.Errorf("the delay of a pending transaction is %q", tx.Delay)
+	}
+
+	w.Forge()
+	if s := status(loss); s.Delay() != "" || len(s.Losses) != 1 {
+		t.Errorf("after the last empty block, the delay is %q, and the losses are %+v", s.Delay(), s.Losses)
+	}
+	if s := status(lossless); len(s.Losses) > 0 || s.SkipsBlocks() {
+		t.Errorf("a record without a loss shows as %+v and %+v", s.Losses, s.Recovery)
 	}
 }

@@ -631,8 +631,11 @@ paths:
         otherwise `unavailable`. A stream that is resumed with `Last-Event-ID` ends with `retry` instead of `unavailable`, so that browsers reconnect.
 
         An `id` or `next` such as `812.4.c1571854-7d5e1f20` also names the last block before it. If the chain has another block there, the answer is `cursor_ahead`,
-        with that block's `height` in `details`. After a recovery that accepted a loss, a cursor without a hash gets the same answer among the empty blocks, and
-        `details.resume` is the cursor before them. Nodes leave the hash out while they have peers of release 0.4.0 or before, which would refuse it.
+        with that block's `height` in `details`. After a recovery that accepted a loss, a cursor without a hash gets the same answer among the empty blocks.
+        Nodes leave the hash out while they have peers of release 0.4.0 or before, which would refuse it.
+
+        If a loss explains a `cursor_ahead`, here or in `/entries` or an account's history, `details.firstLostHeight` is its first height, and
+        `details.resume` is the cursor before that block.
       parameters:
         - name: accounts
           in: query
@@ -1615,6 +1618,12 @@ components:
           items: {$ref: "#/components/schemas/Address"}
           x-go-type-skip-optional-pointer: true
           description: While it is pending, the members that the node does not hear. Its own validator is listed until it is ready.
+        emptyBlocksLeft:
+          type: integer
+          format: int64
+          x-go-type: uint64
+          x-go-type-skip-optional-pointer: true
+          description: After a loss, how many empty blocks the node still lacks before a transaction can become final. Absent if there are none, or while it is pending.
         problem: {type: string, x-go-type-skip-optional-pointer: true, description: "Why the node's own validator cannot vote under the record. Owners must then plan again."}
     RefusedRecovery:
       type: object
@@ -1749,7 +1758,7 @@ components:
           type: string
           description: >-
             A CamelCase word: `ChainHalted` (a block has been due for long), `Listening`, `ClocksDiffer`, `NoPeers`,
-            `Recovering`, `RecoveryDiffers` (a seed or a validator has not adopted the same recovery as this node) or
+            `Recovering`, `SkippingBlocks` (a recovery makes its empty blocks), `RecoveryDiffers` (a seed or a validator has not adopted the same recovery as this node) or
             `PeerNotPrivate` (a peer that this private node admits serves any peer). There may be more in future.
         message: {type: string, description: The same for a person.}
     AttestRequest:

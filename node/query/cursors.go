@@ -2,11 +2,14 @@ package query
 
 import (
 	"errors"
+	"slices"
 	"strings"
 
+	"github.com/posnet/posnet/internal/recovery"
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/history"
 	"github.com/posnet/posnet/node/httpapi"
+	"github.com/posnet/posnet/node/httpapi/api"
 	"github.com/posnet/posnet/node/store"
 )
 
@@ -77,8 +80,8 @@ func (c *Chain) checkCursor(cursor string, tip uint64) error {
 		}
 
 		// A recovered chain gives no cursor without a hash, so this one was made before the recovery.
-		if resume := c.startOfLoss(at.Position); resume != "" && !at.NamesBlock() {
-			return httpapi.LostCursor{Height: at.LastBlock(), Resume: resume}
+		if !at.NamesBlock() && c.isAmongEmptyBlocks(at.Position) {
+			return c.withLoss(httpapi.LostCursor{Height: at.LastBlock()}, at.Position)
 		}
 		if err := c.checkPosition(at.Position, tip); err != nil {
 			return err
@@ -95,32 +98,60 @@ func (c *Chain) checkBlock(at history.Cursor) error {
 	blocks := blockReader{of: c}
 	block, known := blocks.hashOf(at.LastBlock())
 	if known && at != at.Behind(block) {
-		return httpapi.LostCursor{Height: at.LastBlock(), Resume: c.startOfLoss(at.Position)}
+		return c.withLoss(httpapi.LostCursor{Height: at.LastBlock()}, at.Position)
 	}
 	return nil
 }
 
-// startOfLoss returns the cursor before the empty blocks that a recovery has put in place of lost ones, if a position
-// lies among them, and otherwise "". The position behind the last of them is that of the first new transaction.
-func (c *Chain) startOfLoss(at history.Position) string {
-	for _, r := range c.view.Load().Recoveries.Path() {
-		if r.AcceptLoss && r.BlockHeight() <= at.LastBlock() && at.Height <= r.EmptyUntil {
-			return c.newPageReader().cursor(history.At(r.BlockHeight(), 0))
+// isAmongEmptyBlocks reports whether a position lies among the empty blocks that a recovery has put in place of lost
+// ones. A carried block is none of them, and the position behind the last is that of the first new transaction.
+func (c *Chain) isAmongEmptyBlocks(at history.Position) bool {
+	v := c.view.Load()
+	return slices.ContainsFunc(v.Recoveries.Path(), func(r *recovery.Record) bool {
+		return isLoss(r, v.Height) && r.BlockHeight() <= at.LastBlock() && at.Height <= r.EmptyUntil
+	})
+}
+
+// withLoss adds to the error of a position the loss that explains it, if there is one. That is the oldest loss that covers
+// the position. Otherwise a recovery has skipped too few blocks, and it is the last loss before the position.
+func (c *Chain) withLoss(err error, at history.Position) error {
+	losses := lossesOf(c.view.Load())
+	loss, found := losses.Covering(at.LastBlock())
+	if !found {
+		loss, found = lastLossUpTo(losses, at.LastBlock())
+	}
+	if !found {
+		return err
+	}
+
+	return httpapi.CursorLoss{
+		Err:         err,
+		FirstHeight: loss.FirstHeight,
+		Resume:      c.newPageReader().cursor(history.At(loss.FirstHeight, 0)),
+		HasEarlier:  loss != losses[0],
+	}
+}
+
+// lastLossUpTo returns the newest loss that begins at or below a height.
+func lastLossUpTo(losses api.Losses, height uint64) (loss api.Loss, found bool) {
+	for _, loss := range slices.Backward(losses) {
+		if loss.FirstHeight <= height {
+			return loss, true
 		}
 	}
-	return ""
+	return api.Loss{}, false
 }
 
 // checkPosition fails if the chain up to the height tip lacks a block or a transaction that comes before a position.
 func (c *Chain) checkPosition(at history.Position, tip uint64) error {
 	if at.Index == 0 { // between two blocks
 		if at.Height > tip+1 {
-			return httpapi.CursorAhead{Height: at.Height - 1}
+			return c.withLoss(httpapi.CursorAhead{Height: at.Height - 1}, at)
 		}
 		return nil
 	}
 	if at.Height > tip {
-		return httpapi.CursorAhead{Height: at.Height}
+		return c.withLoss(httpapi.CursorAhead{Height: at.Height}, at)
 	}
 
 	head, err := c.head(c.from.Store, at.Height)
@@ -130,7 +161,7 @@ func (c *Chain) checkPosition(at history.Position, tip uint64) error {
 	case err != nil:
 		return err
 	case int(at.Index) > head.TxCount:
-		return httpapi.ErrCursorPastBlock
+		return c.withLoss(httpapi.ErrCursorPastBlock, at)
 	}
 	return nil
 }

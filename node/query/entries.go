@@ -144,7 +144,7 @@ func (c *Chain) entryCursor(q *api.EntryQuery, blocks *paidBlocks) (history.Posi
 		return at, err
 	}
 	if hash != q.BlockHash {
-		return at, httpapi.OtherBlock{Height: height, Hash: hash}
+		return at, c.withLoss(httpapi.OtherBlock{Height: height, Hash: hash}, at)
 	}
 	return at, nil
 }

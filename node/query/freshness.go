@@ -40,6 +40,9 @@ func (c *Chain) EndsBelow(height uint64) bool {
 
 	isRecent := c.from.Now().Sub(*c.published.Load()) <= maxViewAge
 	view := c.view.Load()
+	if view.Recovery != nil {
+		return false // the block of the pending record decides whether the height is lost
+	}
 	claimed, _ := c.from.SyncTarget()
 	return isRecent && view.Set.Quorum(view.JustOnline) && max(claimed, view.Height) < height
 }

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/posnet/posnet/internal/recovery"
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/httpapi/api"
 	"github.com/posnet/posnet/node/ledger"
@@ -23,18 +24,24 @@ func describeRecovery(v *replica.View) *api.RecoveryStatus {
 	}
 
 	status := &api.RecoveryStatus{Fingerprint: record.ID, BlockHeight: record.BlockHeight()}
+	status.EmptyBlocksLeft = v.Recoveries.EmptyBlocksLeft(v.Height)
 	if v.Recovery != nil {
 		status.Pending, status.WaitingFor, status.Problem = true, v.Recovery.Waiting, v.Recovery.Problem
 	}
 	return status
 }
 
-// lossesOf lists the losses whose record is in a block of the node. A pending record does not count, because its owners
-// may still replace it by one that keeps more blocks.
+// isLoss reports whether a record has undone blocks of a chain with this last height. A pending record has not, because
+// its owners may still replace it by one that keeps more blocks.
+func isLoss(record *recovery.Record, tip uint64) bool {
+	return record.AcceptLoss && record.BlockHeight() <= tip
+}
+
+// lossesOf lists the losses whose record is in a block of the node.
 func lossesOf(v *replica.View) api.Losses {
 	var losses api.Losses
 	for _, record := range v.Recoveries.Path() {
-		if record.AcceptLoss && record.BlockHeight() <= v.Height {
+		if isLoss(record, v.Height) {
 			losses = append(losses, api.Loss{Recovery: record.ID, FirstHeight: record.Height, EmptyUntil: record.EmptyUntil})
 		}
 	}

@@ -7,6 +7,7 @@ import (
 
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/gossip"
+	"github.com/posnet/posnet/node/httpapi/api"
 	"github.com/posnet/posnet/node/replica"
 	"github.com/posnet/posnet/node/stake"
 )
@@ -40,6 +41,15 @@ func Recovering(v *replica.View, self chain.Address) string {
 		return fmt.Sprintf("%s waits for %s: every member must run and adopt it", subject, heaviest(waiting))
 	}
 	return fmt.Sprintf("all members have adopted %s, and vote on block %d", subject, v.Height+1)
+}
+
+// skippingBlocks says how many empty blocks a recovery still makes, or returns "" if it makes none.
+func skippingBlocks(v *replica.View) string {
+	left := v.Recoveries.EmptyBlocksLeft(v.Height)
+	if left == 0 {
+		return ""
+	}
+	return api.DescribeSkip(v.Height, left)
 }
 
 // OtherRecoveries names the nodes that have not adopted the same recovery as this one, or returns "" if there are none.

@@ -62,3 +62,23 @@ func TestAHaltPointsToARecoveryUntilOneIsPending(t *testing.T) {
 		t.Errorf("with a pending recovery: %q", got)
 	}
 }
+
+func TestANodeWarnsUntilItHasTheLastEmptyBlockOfALoss(t *testing.T) {
+	t.Parallel()
+	v := validators(t, 1).At(0)
+	member := chain.RecoveryValidator{Address: v.Address, Keys: v.Keys, Stake: v.Stake}
+	list, err := recovery.NewList([]chain.Recovery{{
+		Genesis: chain.Hash{1}, Height: 5, Parent: chain.Hash{1}, Round: 2, AcceptLoss: true, EmptyUntil: 105, Reason: "lost",
+		Members: []chain.RecoveryValidator{member},
+	}})
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	for height, want := range map[uint64]string{4: "", 5: "up to block 105 (100 left)", 104: "(1 left)", 105: ""} {
+		got := skippingBlocks(&replica.View{Height: height, Recoveries: list})
+		if !strings.Contains(got, want) || want == "" && got != "" {
+			t.Errorf("at height %d the warning is %q, want %q", height, got, want)
+		}
+	}
+}

@@ -96,6 +96,7 @@ func (m *Monitor) check() []api.Warning {
 		add(api.ReasonRecovering, Recovering(v, m.cfg.Self))
 		add(api.WarningChainHalted, m.halted(v))
 		add(api.WarningCannotSign, cannotSign(v, m.cfg.Self, m.cfg.SignedHeight))
+		add(api.WarningSkippingBlocks, skippingBlocks(v))
 	}
 	add(api.WarningRecoveryDiffers, OtherRecoveries(m.cfg.Network.OtherRecoveries()))
 	add(api.ReasonListening, MissingValidators(v))

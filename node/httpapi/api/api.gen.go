@@ -904,7 +904,10 @@ type RecoveryReport = recovery.Report
 type RecoveryStatus struct {
 	// BlockHeight Of the block that contains the record.
 	BlockHeight uint64 `json:"blockHeight"`
-	Fingerprint Hash   `json:"fingerprint"`
+
+	// EmptyBlocksLeft After a loss, how many empty blocks the node still lacks before a transaction can become final. Absent if there are none, or while it is pending.
+	EmptyBlocksLeft uint64 `json:"emptyBlocksLeft,omitempty"`
+	Fingerprint     Hash   `json:"fingerprint"`
 
 	// Pending The node does not have that block yet.
 	Pending bool `json:"pending"`
@@ -1282,7 +1285,7 @@ type Warning struct {
 	// Message The same for a person.
 	Message string `json:"message"`
 
-	// Reason A CamelCase word: `ChainHalted` (a block has been due for long), `Listening`, `ClocksDiffer`, `NoPeers`, `Recovering`, `RecoveryDiffers` (a seed or a validator has not adopted the same recovery as this node) or `PeerNotPrivate` (a peer that this private node admits serves any peer). There may be more in future.
+	// Reason A CamelCase word: `ChainHalted` (a block has been due for long), `Listening`, `ClocksDiffer`, `NoPeers`, `Recovering`, `SkippingBlocks` (a recovery makes its empty blocks), `RecoveryDiffers` (a seed or a validator has not adopted the same recovery as this node) or `PeerNotPrivate` (a peer that this private node admits serves any peer). There may be more in future.
 	Reason string `json:"reason"`
 }
 

@@ -1,5 +1,7 @@
 package api
 
+import "fmt"
+
 // Delay describes, for people, why no transaction becomes final through a node with this status. It is empty if the
 // status shows no reason.
 func (s *Status) Delay() string {
@@ -8,6 +10,9 @@ func (s *Status) Delay() string {
 	}
 	if message := s.warning(WarningChainHalted); message != "" {
 		return "it waits for the chain, which has halted: " + message
+	}
+	if s.SkipsBlocks() {
+		return "it waits for the end of a recovery: " + DescribeSkip(s.Height, s.Recovery.EmptyBlocksLeft)
 	}
 
 	hearsQuorum := s.OnlineStake > 2*(s.TotalStake-s.OnlineStake)
@@ -18,6 +23,17 @@ func (s *Status) Delay() string {
 		return "it waits at a private node, which passes it on only when it hears a quorum of validators"
 	}
 	return ""
+}
+
+// SkipsBlocks reports whether the chain makes the empty blocks that follow a loss. A node that catches up cannot tell.
+func (s *Status) SkipsBlocks() bool {
+	return s.Recovery != nil && s.Recovery.EmptyBlocksLeft > 0 && !s.CatchingUp
+}
+
+// DescribeSkip says, for people, how many empty blocks still follow the block of a height.
+func DescribeSkip(height, left uint64) string {
+	return fmt.Sprintf("the chain makes empty blocks in place of lost ones, up to block %d (%d left); then payments continue",
+		height+left, left)
 }
 
 // warning returns the message of the warning with a reason, or "".

@@ -8,6 +8,12 @@ import (
 	"github.com/posnet/posnet/node/chain"
 )
 
+// The details of [CodeCursorAhead], if a loss explains it.
+const (
+	DetailFirstLostHeight = "firstLostHeight" // the FirstHeight of that [Loss]
+	DetailResume          = "resume"          // the cursor before that height
+)
+
 // Losses lists the recoveries of a chain that have accepted a loss, oldest first. A program that stores answers of the
 // chain stores this list with them. When it changes, the answers from [Losses.FirstLostSince] on must be checked again.
 type Losses []Loss

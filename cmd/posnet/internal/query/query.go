@@ -73,6 +73,9 @@ func showStatus(w io.Writer, s *api.Status) {
 	if s.Idle {
 		doing = "idle: waits for work"
 	}
+	if s.SkipsBlocks() {
+		doing = fmt.Sprintf("making the empty blocks of a recovery, %s left", cli.Thousands(s.Recovery.EmptyBlocksLeft))
+	}
 	if slices.ContainsFunc(s.Warnings, func(w api.Warning) bool { return w.Reason == api.WarningChainHalted }) {
 		doing = "halted, " + doing
 	}
@@ -84,6 +87,7 @@ func showStatus(w io.Writer, s *api.Status) {
 	}
 	cli.Row(w, "doing", doing)
 	showAdopted(w, s.Recovery)
+	showLosses(w, s.Losses)
 	cli.Row(w, "validators", s.Validators)
 	cli.Row(w, "stake online", fmt.Sprintf("%s of %s", cli.POS(s.OnlineStake), cli.POS(s.TotalStake)))
 	showOffline(w, s.Owners)

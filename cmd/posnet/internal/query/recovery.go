@@ -20,6 +20,14 @@ func showAdopted(w io.Writer, r *api.RecoveryStatus) {
 	}
 }
 
+// showLosses writes a row for each recovery that has undone blocks.
+func showLosses(w io.Writer, losses api.Losses) {
+	for _, loss := range losses {
+		cli.Row(w, "loss", fmt.Sprintf("the first lost height is %d; the recovery %s has empty blocks up to %d",
+			loss.FirstHeight, loss.Recovery.Short(), loss.EmptyUntil))
+	}
+}
+
 // showRecord writes the rows of the recovery record in a block, if it has one.
 func showRecord(w io.Writer, r *api.BlockRecovery) {
 	if r == nil {
@@ -43,7 +51,7 @@ func showRecord(w io.Writer, r *api.BlockRecovery) {
 	loss := "none"
 	if record.AcceptLoss {
 		loss = fmt.Sprintf("accepted: blocks of the halted chain from %d on may have been final; no transactions up to block %d",
-			record.BlockHeight(), record.EmptyUntil)
+			record.Height, record.EmptyUntil)
 	}
 	cli.Row(w, "loss", loss)
 }

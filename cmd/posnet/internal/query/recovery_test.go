@@ -21,8 +21,23 @@ func TestABlockShowsItsRecoveryRecord(t *testing.T) {
 
 	for _, want := range []string{
 		chain.Hash{7}.String(), "a fire", member.String() + ", 25 POS", lost.String() + ", 30 POS",
-		"carried\tblock 8", "from 9 on may have been final", "up to block 109",
+		"carried\tblock 8", "from 8 on may have been final", "up to block 109",
 	} {
+		if !strings.Contains(out.String(), want) {
+			t.Errorf("%q is missing in:\n%s", want, &out)
+		}
+	}
+}
+
+func TestTheStatusShowsTheLossesAndTheEmptyBlocksThatAreLeft(t *testing.T) {
+	t.Parallel()
+	var out strings.Builder
+	showStatus(&out, &api.Status{
+		Recovery: &api.RecoveryStatus{BlockHeight: 200, EmptyBlocksLeft: 1500},
+		Losses:   api.Losses{{FirstHeight: 8, EmptyUntil: 109}, {FirstHeight: 200, EmptyUntil: 2200}},
+	})
+
+	for _, want := range []string{"first lost height is 8;", "first lost height is 200;", "up to 2200", "1,500 left"} {
 		if !strings.Contains(out.String(), want) {
 			t.Errorf("%q is missing in:\n%s", want, &out)
 		}
