@@ -210,7 +210,7 @@ func (p *process) addReporting(c *chainNode, trustedTime uint64) {
 
 		MayHashCursors: func() bool { return c.mayHashCursors(started) },
 	})
-	c.served = &servedChain{Chain: c.reader, search: c.search, peerID: c.net.ID().String()}
+	c.served = &servedChain{Chain: c.reader, search: c.search, peerID: c.net.ID().String(), otherRecoveries: c.net.OtherRecoveries}
 	reader := c.reader // no part refers back to c
 	c.feed = &feed.Feed{
 		Genesis:     c.genesis,

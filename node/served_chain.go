@@ -5,22 +5,28 @@ import (
 	"fmt"
 
 	"github.com/posnet/posnet/node/chain"
+	"github.com/posnet/posnet/node/gossip"
 	"github.com/posnet/posnet/node/httpapi"
 	"github.com/posnet/posnet/node/query"
 )
 
 // servedChain is the chain as the API sees it. It accepts no transactions while the node cannot judge them or pass them
-// on, so that clients use another node.
+// on, and reports no outcome that a recovery may have undone, so that clients use another node.
 type servedChain struct {
 	*query.Chain
 	search *search // nil unless the chain is private
 	peerID string
+
+	otherRecoveries func() []gossip.OtherRecovery // see [gossip.Network.OtherRecoveries]
 }
 
 // unavailable returns why the node accepts no transactions, or nil.
 func (c *servedChain) unavailable() error {
 	if c.View().AwaitsChain {
 		return fmt.Errorf("%w: the chain has begun, and this node has none of its blocks: use another node", httpapi.ErrUnavailable)
+	}
+	if err := c.stale(); err != nil {
+		return err
 	}
 	isolated := c.search != nil && c.search.isolation.isolated.Load()
 	if pending := c.View().Recovery; isolated && pending != nil {

@@ -67,7 +67,7 @@ func (r *Replica) checkOffer(offered *recovery.List, logged *loggedHeight) error
 		return err
 	}
 	if err := offered.CheckChain(r.recordInEffect(), r.tip.height, r.tip.hash); err != nil {
-		return fmt.Errorf("%w: plan again with this node", err)
+		return fmt.Errorf("%w: plan again with this node%s", err, ifLossIsFinal(offered))
 	}
 	if err := r.checkKeepsRecords(offered); err != nil {
 		return err
@@ -85,6 +85,16 @@ func (r *Replica) checkOffer(offered *recovery.List, logged *loggedHeight) error
 		return nil
 	}
 	return r.checkPromises(record, logged)
+}
+
+// ifLossIsFinal ends the refusal of a list that would undo blocks of this node, or is "" unless it accepts a loss.
+func ifLossIsFinal(offered *recovery.List) string {
+	record := offered.Newest()
+	if !record.AcceptLoss {
+		return ""
+	}
+	return fmt.Sprintf("; if the chain has already continued under the recovery, the first lost height is %d, "+
+		"and this node needs a new database", record.Height)
 }
 
 // checkKeepsRecords refuses a list that lacks a record under which others may count on this node.

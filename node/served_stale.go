@@ -1,0 +1,77 @@
+package node
+
+import (
+	"context"
+	"fmt"
+	"slices"
+
+	"github.com/posnet/posnet/node/chain"
+	"github.com/posnet/posnet/node/httpapi"
+	"github.com/posnet/posnet/node/httpapi/api"
+)
+
+// A node is stale if it hears no quorum, and a seed or a validator has adopted a recovery that it lacks. That recovery may
+// have undone its last blocks, so it does not say how a transaction has ended. Its books stay readable.
+//
+// The recovery of another node is only a claim. A false one has no effect while the node hears a quorum, and other peers
+// count only on a node that has no connection at all.
+
+// stale returns an [httpapi.ErrUnavailable] if the node is stale, and otherwise nil.
+func (c *servedChain) stale() error {
+	v := c.View()
+	if v.Set.Quorum(v.Online) {
+		return nil
+	}
+
+	for _, other := range c.otherRecoveries() {
+		if !other.Theirs.IsZero() && v.Recoveries.Find(other.Theirs) == nil {
+			return fmt.Errorf("%w: this node hears no quorum and lacks the recovery %s, which may have undone its last blocks: "+
+				"use a node that has adopted it", httpapi.ErrUnavailable, other.Theirs.Short())
+		}
+	}
+	return nil
+}
+
+// unlessStale returns an answer that says how a transaction has ended, or the error of a stale node.
+func unlessStale[T any](c *servedChain, answer *T) (*T, error) {
+	if err := c.stale(); err != nil {
+		return nil, err
+	}
+	return answer, nil
+}
+
+// Tx implements httpapi.Chain.
+func (c *servedChain) Tx(ctx context.Context, id chain.Hash) (*httpapi.Tx, error) {
+	tx, err := c.Chain.Tx(ctx, id)
+	if err != nil || !tx.Final {
+		return tx, err
+	}
+	return unlessStale(c, tx)
+}
+
+// Outcome implements httpapi.Chain.
+func (c *servedChain) Outcome(ctx context.Context, tx *chain.SignedTx) (*httpapi.Outcome, error) {
+	outcome, err := c.Chain.Outcome(ctx, tx)
+	if err != nil || outcome.Status == api.OutcomePending {
+		return outcome, err
+	}
+	return unlessStale(c, outcome)
+}
+
+// Ticket implements httpapi.Chain.
+func (c *servedChain) Ticket(ctx context.Context, account chain.Address, nonce uint64, proof bool) (*httpapi.Ticket, error) {
+	ticket, err := c.Chain.Ticket(ctx, account, nonce, proof)
+	if err != nil || ticket.UsedBy == nil {
+		return ticket, err
+	}
+	return unlessStale(c, ticket)
+}
+
+// FindFinal implements httpapi.Chain.
+func (c *servedChain) FindFinal(ctx context.Context, txs []httpapi.TxRef) (*httpapi.Finality, error) {
+	found, err := c.Chain.FindFinal(ctx, txs)
+	if err != nil || !slices.ContainsFunc(found.Blocks, func(height uint64) bool { return height > 0 }) {
+		return found, err
+	}
+	return unlessStale(c, found)
+}
