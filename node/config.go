@@ -125,6 +125,7 @@ type Config struct {
 	// What the runs of one process share.
 	resumeAtStart uint64         // see [liveSettings.permissionToResume]
 	restarted     bool           // this is not the first run
+	keptPool      *keptPool      // what the previous run has left for this one, or nil
 	recovery      *recovery.List // the content of Recovery, or nil
 	givenKeys     keyCache       // of KeyFile and FaucetKeyFile
 	givenGenesis  genesisCache   // of Genesis, and of an invitation

@@ -80,6 +80,9 @@ func newProcess(cfg Config, live *liveSettings, identity *Identity) *process {
 // previous run, or nil in the first.
 func runOnce(ctx context.Context, cfg *Config, lastErr error) (err error) {
 	cfg.restarted = lastErr != nil
+	kept := cfg.keptPool
+	cfg.keptPool = nil // frees its transactions once they are restored
+
 	live, err := newLiveSettings(cfg)
 	if err != nil {
 		return err
@@ -115,7 +118,10 @@ func runOnce(ctx context.Context, cfg *Config, lastErr error) (err error) {
 
 	// Deferred before the servers' stop, so that it runs after it: the API reads the chain.
 	var c *chainNode
-	defer func() { err = errors.Join(err, c.close()) }()
+	defer func() {
+		cfg.keptPool = keepPool(c, err)
+		err = errors.Join(err, c.close())
+	}()
 
 	servers, err := p.listen(ctx)
 	if err != nil {
@@ -128,6 +134,7 @@ func runOnce(ctx context.Context, cfg *Config, lastErr error) (err error) {
 	if err != nil {
 		return ignoreCancel(err)
 	}
+	kept.restore(c.loop.pool(), c.loop.view().Recoveries, p.log)
 	if err := p.connect(c); err != nil {
 		return err
 	}
