@@ -18,22 +18,31 @@ const notHaltedAdvice = `It needs no recovery. If a validator has failed only se
 To remove a lost validator from a chain that runs, use 'posnet tx decide --bar ADDRESS'.
 If blocks do not become final although there is a quorum, run 'posnet doctor'.`
 
-// lossAdvice takes the height of the last block that is kept.
-const lossAdvice = `The lost validators may have made blocks above %[1]d final without the survivors. Payments in such blocks
-are undone, although their senders and receivers were told that they are final.
+// lossSteps takes the height of the last block that is kept, and the first lost height.
+const lossSteps = `The lost validators may have made blocks above %[1]d final without the survivors: the first lost height is %[2]d.
+Payments in such blocks are undone, although their senders and receivers were told that they are final.
 Before any node adopts the file:
 - Look for a longer copy of the chain on the nodes and disks of all owners, and plan with that node.
 - Choose --skip so that the empty blocks pass every height that a client or monitor has seen.
 - Destroy the lost validators' machines. If they return, they continue their own branch and tell clients "final".
   So change the API tokens if one of them could still run. Never admit their keys again.
+- Stop every other node that has a block from %[2]d on. It cannot adopt the file, and needs a new database.
 - Close the API to clients. Lost transactions are valid again until they expire, even cancelled ones, and so are
-  replaced account keys.
-When the chain runs again:
-- Repeat the cancellations, freezes and key changes that were lost. Then open the API.
-- Receivers undo their entries above block %[1]d. 'posnet export' and 'posnet follow' stop if they have read a lost
-  block, but event streams do not.
-- Payers repeat lost payments under the same names. A ticket pays once. Any other name needs its current outbox, and
-  its superseded transactions must have expired; otherwise compare with the statement first.`
+  replaced account keys. For that reason, the nodes drop their pending transactions when they adopt the file.
+When the chain runs again ('posnet query status' shows how many empty blocks are left):
+- Restart 'posnet archive write' with --recovery and this file. On Kubernetes, the operator does that.
+- Each payer lists its lost payments with 'posnet tx lost', and adds those without a name with --archive URL.
+  With --repeat, the command repeats them under the same names. Desks list their lost requests.
+  'posnet archive lost URL' lists all lost transactions that an archive has.
+- Repeat the lost cancellations, freezes and key changes first. Then open the API, and repeat the payments.
+- Receivers undo their entries from block %[2]d on. Exports continue, and keep those in the view lost_entries.
+  A webhook with --on-loss notify (spec.webhooks[].onLoss: Notify) tells its receiver. Other webhooks and event
+  streams stop if they have read a lost block.`
+
+// lossAdvice says what a loss means, and what owners, payers and receivers must do.
+func lossAdvice(firstLostHeight uint64) string {
+	return fmt.Sprintf(lossSteps, firstLostHeight-1, firstLostHeight)
+}
 
 // explain adds to an error of [recovery.Plan] what to do about it.
 func (p *PlanFlags) explain(err error, request recovery.Request, reports []*recovery.Report) error {
@@ -45,7 +54,7 @@ func (p *PlanFlags) explain(err error, request recovery.Request, reports []*reco
 		return fmt.Errorf("%w\n%s", err, notHaltedAdvice)
 	case errors.Is(err, recovery.ErrMayLose):
 		return fmt.Errorf("%w\n%s\nNo file was written. If all owners accept this, add --accept-loss",
-			err, fmt.Sprintf(lossAdvice, highest(reports).Height))
+			err, lossAdvice(highest(reports).Height+1))
 	case dropsAll(request, haltedValidators(reports)):
 		return fmt.Errorf("%w\nMake new keys with 'posnet init', and use --accept-loss --replace ADDRESS=identity.json", err)
 	}

@@ -67,7 +67,7 @@ func describe(list *recovery.List) *shown {
 	}
 
 	if r.AcceptLoss {
-		s.Warnings = append(s.Warnings, "This recovery accepts a loss.\n"+fmt.Sprintf(lossAdvice, r.BlockHeight()-1))
+		s.Warnings = append(s.Warnings, "This recovery accepts a loss.\n"+lossAdvice(r.Height))
 	}
 	if len(r.Heirs) > 0 {
 		s.Warnings = append(s.Warnings, heirsAdvice)
@@ -106,6 +106,9 @@ func showFields(w io.Writer, s *shown) {
 	if c := r.Carried; c != nil {
 		carried = fmt.Sprintf("block %d, %s, with prevotes of round %d: it may be final, and is kept",
 			c.Height, c.BlockHash, c.Round)
+		if r.AcceptLoss {
+			carried += ", but the lost validators may have made another one final"
+		}
 	}
 	cli.Row(w, "carried block", carried)
 	cli.Row(w, "record in", fmt.Sprintf("block %d, on which the members vote from round %d on", s.BlockHeight, r.Round))
@@ -114,7 +117,7 @@ func showFields(w io.Writer, s *shown) {
 
 	loss := "no"
 	if r.AcceptLoss {
-		loss = fmt.Sprintf("YES, of all blocks above %d", s.BlockHeight-1)
+		loss = fmt.Sprintf("YES, of all blocks above %d: the first lost height is %d", r.Height-1, r.Height)
 	}
 	cli.Row(w, "accepts a loss", loss)
 	cli.Row(w, "surviving stake",
