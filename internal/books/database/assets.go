@@ -10,8 +10,8 @@ import (
 	"github.com/posnet/posnet/node/httpapi/api"
 )
 
-// Describe stores the issuer and the decimals of an asset, unless the books have them. They never change, so this needs
-// no cursor: a crash afterwards leaves at most an asset whose entries are yet to come.
+// Describe stores the issuer and the decimals of an asset, unless the books have them. Only a loss changes them, so this
+// needs no cursor: a crash afterwards leaves at most an asset whose entries are yet to come.
 func (b *Books) Describe(ctx context.Context, asset *api.Asset) error {
 	err := b.write(ctx, func(ctx context.Context, tx pgx.Tx) error {
 		if err := b.numbers.load(ctx, tx, []chain.Address{asset.Issuer}, []string{asset.Asset}); err != nil {

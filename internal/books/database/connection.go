@@ -8,6 +8,8 @@ import (
 
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgconn"
+
+	"github.com/posnet/posnet/node/httpapi/api"
 )
 
 const (
@@ -22,6 +24,7 @@ type Books struct {
 	isPooled bool // see [Books.IsPooled]
 	// backend is the server's process that may hold the lock. Behind a pooler, each locked transaction replaces it.
 	backend Backend
+	role    string // whose privileges the connection has
 
 	// [Books.Load] or [Books.Create] sets the fields below. After an error they may be outdated: close the connection.
 
@@ -33,6 +36,10 @@ type Books struct {
 	numbers numbers
 	// hasAdditions means that the schema has layouts/001-additions.sql.
 	hasAdditions bool
+	// keepsLosses means that it has layouts/001-losses.sql.
+	keepsLosses bool
+	// losses are those of [Books.Losses]. Without keepsLosses, they last only as long as the connection.
+	losses api.Losses
 }
 
 // Connect opens a connection to the first host that accepts writes. It changes nothing in the database.
@@ -73,8 +80,8 @@ func (b *Books) examineServer(ctx context.Context, tx pgx.Tx) error {
 	)
 	err := tx.QueryRow(ctx, `
 		SELECT current_setting('server_version_num')::integer / 10000, current_setting('server_encoding'), pg_backend_pid(),
-		       coalesce((SELECT backend_start FROM pg_stat_activity WHERE pid = pg_backend_pid()), now())`,
-	).Scan(&version, &encoding, &backend.pid, &backend.since)
+		       coalesce((SELECT backend_start FROM pg_stat_activity WHERE pid = pg_backend_pid()), now()), current_user`,
+	).Scan(&version, &encoding, &backend.pid, &backend.since, &b.role)
 	if err != nil {
 		return fmt.Errorf("read the settings of the database: %w", err)
 	}
@@ -108,9 +115,10 @@ var ErrRefused = errors.New("cannot export to this database")
 
 // Codes of SQLSTATE.
 const (
-	wrongPassword  = "28P01"
-	noPrivilege    = "42501"
-	undefinedTable = "42P01"
+	wrongPassword   = "28P01"
+	noPrivilege     = "42501"
+	undefinedTable  = "42P01"
+	stillReferenced = "23503" // by a foreign key
 )
 
 // permanentClasses are the classes of SQLSTATE whose cause an administrator must remove.

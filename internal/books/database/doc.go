@@ -3,6 +3,7 @@
 //
 // [Connect] opens a connection, and [Books.Load] or [Books.Create] prepares the schema. [Books.Append] then adds entries,
 // and [Books.Record] the result of comparing a page of balances. [Books.Describe] adds the issuer and the decimals of an asset.
+// After a recovery that has accepted a loss, [Books.Undo] takes the lost blocks out of the books.
 //
 // A pooler may give each transaction another connection to the server, so a transaction depends on no earlier one. It
 // makes its own settings, takes the lock of the schema, and fails unless the books still have the [Version] that this

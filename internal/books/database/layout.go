@@ -17,8 +17,11 @@ var layout1 string
 //go:embed layouts/001-additions.sql
 var additions string
 
+//go:embed layouts/001-losses.sql
+var lossAdditions string
+
 // layouts are the migrations: the first creates layout 1, and each other one turns a layout into the next.
-var layouts = []string{layout1 + additions}
+var layouts = []string{layout1 + additions + lossAdditions}
 
 // ErrNoBooks means that the schema has no export.
 var ErrNoBooks = errors.New("the schema has no export")
@@ -37,8 +40,7 @@ func (b *Books) load(ctx context.Context, want Scope, known []string) error {
 		if err != nil {
 			return err
 		}
-		b.hasAdditions, err = makeAdditions(ctx, tx)
-		if err != nil {
+		if err := b.makeAdditions(ctx, tx); err != nil {
 			return err
 		}
 		if layout < len(known) {
@@ -102,19 +104,33 @@ func (b *Books) readLayout(ctx context.Context, tx pgx.Tx, newest int) (layout i
 	return layout, nil
 }
 
-// makeAdditions completes a schema that release 0.4.0 has created. It returns false if the role may not do that: a role
-// that could continue the export with 0.4.0 must still be able to.
-func makeAdditions(ctx context.Context, tx pgx.Tx) (isComplete bool, err error) {
-	const query = `SELECT EXISTS (SELECT FROM pg_trigger WHERE tgrelid = 'entry_rows'::regclass AND tgname = 'refuse_restore')`
-	if err := tx.QueryRow(ctx, query).Scan(&isComplete); err != nil {
-		return false, fmt.Errorf("look for the additions to layout 1: %w", err)
-	}
-	if isComplete {
-		return true, nil
+// makeAdditions completes a schema that an earlier release has created, as far as the role may.
+func (b *Books) makeAdditions(ctx context.Context, tx pgx.Tx) (err error) {
+	err = tx.QueryRow(ctx, `
+		SELECT EXISTS (SELECT FROM pg_trigger WHERE tgrelid = 'entry_rows'::regclass AND tgname = 'refuse_restore'),
+		       EXISTS (SELECT FROM pg_attribute WHERE attrelid = 'export_state'::regclass AND attname = 'losses')
+		           AND to_regclass('lost_entries') IS NOT NULL`).Scan(&b.hasAdditions, &b.keepsLosses)
+	if err != nil {
+		return fmt.Errorf("look for the additions to layout 1: %w", err)
 	}
 
+	if !b.hasAdditions {
+		b.hasAdditions, err = tryAddition(ctx, tx, additions)
+		if err != nil {
+			return err
+		}
+	}
+	if !b.keepsLosses {
+		b.keepsLosses, err = tryAddition(ctx, tx, lossAdditions)
+	}
+	return err
+}
+
+// tryAddition returns false if the role may not make an addition: a role that could continue the export with an earlier
+// release must still be able to.
+func tryAddition(ctx context.Context, tx pgx.Tx, addition string) (isMade bool, err error) {
 	err = pgx.BeginFunc(ctx, tx, func(savepoint pgx.Tx) error {
-		_, err := savepoint.Exec(ctx, additions)
+		_, err := savepoint.Exec(ctx, addition)
 		return err
 	})
 	if sqlState(err) == noPrivilege {
@@ -125,6 +141,9 @@ func makeAdditions(ctx context.Context, tx pgx.Tx) (isComplete bool, err error) 
 	}
 	return true, nil
 }
+
+// KeepsLostEntries reports whether the schema has the view lost_entries, without which [Books.Undo] can move no entry.
+func (b *Books) KeepsLostEntries() bool { return b.keepsLosses }
 
 // IsGuardedAgainstRestores reports whether the schema has the trigger and the views that keep a wrong or unfinished
 // restore from passing as complete books.
@@ -144,11 +163,15 @@ func migrate(ctx context.Context, tx pgx.Tx, known []string, current int) error 
 	return nil
 }
 
-// readBooks reads the version first, so that a change between the two queries fails the next transaction.
+// readBooks reads the version first, so that a change between the queries fails the next transaction.
 func (b *Books) readBooks(ctx context.Context, tx pgx.Tx) (err error) {
 	b.version, err = readVersion(ctx, tx)
 	if err != nil {
 		return fmt.Errorf("read the version of the books: %w", err)
+	}
+	b.losses, err = readLosses(ctx, tx)
+	if err != nil {
+		return err
 	}
 	b.state, err = readState(ctx, tx)
 	return err
@@ -182,6 +205,7 @@ func (b *Books) Create(ctx context.Context, scope Scope, opening api.Timestamp) 
 		}
 
 		b.hasAdditions = true
+		b.keepsLosses = true
 		return b.readBooks(ctx, tx)
 	})
 }

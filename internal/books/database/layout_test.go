@@ -50,10 +50,22 @@ func continueStoredExport(t *testing.T, db *pgtest.Database, url string) *Books 
 
 func TestAStoredExportOfLayout1IsContinued(t *testing.T) {
 	t.Parallel()
-	db := storedExport(t)
-	if books := continueStoredExport(t, db, db.URL()); !books.IsGuardedAgainstRestores() {
-		t.Error("the owner of the tables did not add the guards against restores")
+	for release, itsAdditions := range map[string]string{"0.4.0": "", "0.5.0": additions} {
+		t.Run(release, func(t *testing.T) {
+			t.Parallel()
+			db := storedExport(t)
+			db.Must(t, `BEGIN; SET LOCAL search_path = posnet;`+itsAdditions+`COMMIT`)
+			checkMigration(t, db)
+		})
 	}
+}
+
+func checkMigration(t *testing.T, db *pgtest.Database) {
+	t.Helper()
+	if books := continueStoredExport(t, db, db.URL()); !books.IsGuardedAgainstRestores() || !books.KeepsLostEntries() {
+		t.Error("the owner of the tables did not make all additions")
+	}
+	shows(t, db, `SELECT layout, (SELECT count(*) FROM posnet.lost_entries) FROM posnet.export`, "1|0")
 
 	// A change of a released layout would reach only new exports.
 	const columns = `

@@ -63,9 +63,9 @@ type State struct {
 	// A pass compares all balances with the chain, one page at a time. The first pass also stores the openings: the
 	// balances from before the first exported block.
 
-	// Complete means that the first pass has ended, so all openings are stored. It never becomes false again.
+	// Complete means that the first pass has ended, so all openings are stored. Only [Books.Undo] withdraws it.
 	Complete bool
-	// NeedsRecheck means that [Books.InvalidateCheck] or [Books.Load] has invalidated the last pass. The views show the
+	// NeedsRecheck means that a restore, a loss or a missing block has invalidated the last pass. The views show the
 	// books as incomplete until the next one has ended. It implies Complete.
 	NeedsRecheck bool
 	// PassCursor is the cursor of the next page of balances; "" if no pass is running.
@@ -76,6 +76,14 @@ type State struct {
 	CheckedAt time.Time
 	// Differences is how many balances differed from the chain when they were last compared.
 	Differences int
+}
+
+// LastBlock is the height of the block with BlockHash. It is above Height if the cursor is within a block.
+func (s State) LastBlock() uint64 {
+	if strings.HasPrefix(s.Cursor, fmt.Sprintf("%d.0.", s.Height+1)) {
+		return s.Height
+	}
+	return s.Height + 1
 }
 
 // BeginsAfterFirstBlock reports whether the export begins after block 1, and so lacks the earlier entries.

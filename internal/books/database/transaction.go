@@ -12,7 +12,7 @@ import (
 // longestTimeout keeps every limit within the range of PostgreSQL's settings.
 const longestTimeout = 7 * 24 * time.Hour
 
-// ErrTooSlow means that sums or a migration have exceeded their limit. [Target.WithMoreTime] raises it.
+// ErrTooSlow means that sums, a migration or an [Undo] have exceeded their limit. [Target.WithMoreTime] raises it.
 var ErrTooSlow = errors.New("the next attempt may take twice as long")
 
 // work is the body of a transaction. Its context ends at the transaction's deadline.
@@ -79,8 +79,13 @@ func (b *Books) read(ctx context.Context, limit time.Duration, do work) error {
 
 // write runs a transaction that changes the books that this connection knows, and gives them a new version.
 func (b *Books) write(ctx context.Context, do work) error {
+	return b.writeWithin(ctx, b.target.timeout, do)
+}
+
+// writeWithin is [Books.write] with another deadline.
+func (b *Books) writeWithin(ctx context.Context, limit time.Duration, do work) error {
 	next := b.version
-	err := b.exclusively(ctx, b.target.timeout, func(ctx context.Context, tx pgx.Tx) (err error) {
+	err := b.exclusively(ctx, limit, func(ctx context.Context, tx pgx.Tx) (err error) {
 		next.row, err = nextRowVersion(ctx, tx, b.version)
 		if err != nil {
 			return err
