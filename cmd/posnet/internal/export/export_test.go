@@ -198,7 +198,12 @@ func TestAnExportStopsIfTheChainWasRestored(t *testing.T) {
 		if synced := testutil.ToFloat64(w.metrics.synced); synced != 0 {
 			t.Errorf("the export claims to be synced until %v, which silences its alert", synced)
 		}
+		w.shows(`SELECT complete FROM posnet.export`, "f")
 	}
+	w.shows(entriesSQL, w.node.entries(1)...)
+
+	w.urls = []string{w.node.url}
+	w.settle()
 	w.matchesChain(1)
 }
 

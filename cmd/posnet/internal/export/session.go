@@ -27,15 +27,29 @@ type session struct {
 
 // step exports up to the newest block, and compares one page of balances if a check is due.
 func (s *session) step(ctx context.Context) error {
+	err := s.advance(ctx)
+	if client.Code(err) == api.CodeCursorAhead {
+		return s.handleOtherBlock(ctx, err)
+	}
+	return err
+}
+
+func (s *session) advance(ctx context.Context) error {
 	if err := s.books.Confirm(ctx); err != nil {
 		return err
 	}
 	s.publishState()
 
 	asked := time.Now()
-	status, err := s.node.Status(ctx)
+	status, err := s.currentStatus(ctx)
 	if err != nil {
-		return nodeFailure(err)
+		return err
+	}
+	if err := s.followLosses(ctx, status); err != nil {
+		return err
+	}
+	if err := s.awaitRecovery(ctx, status); err != nil {
+		return err
 	}
 
 	if err := s.exportTo(ctx, status.Height, status.BlockTime.Time); err != nil {

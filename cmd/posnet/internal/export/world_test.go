@@ -41,6 +41,9 @@ type node struct {
 	url    string
 	nonces map[chain.Address]uint64
 
+	losses   api.Losses // that it claims
+	isHalted bool       // it hears no validator
+
 	// If set, these change each page before it is sent.
 	editEntries  func(*api.EntryPage)
 	editBalances func(*api.BalancePage)
@@ -58,6 +61,22 @@ func newNode(t *testing.T, options httpapi.Options) *node {
 }
 
 func (n *node) Chain() httpapi.Chain { return n }
+
+func (n *node) Status() api.Status {
+	status := n.Solo.Status()
+	status.Losses = n.losses
+	if n.isHalted {
+		status.OnlineStake = 0
+	}
+	return status
+}
+
+func (n *node) Freshness() httpapi.Freshness {
+	now := n.Solo.Freshness()
+	now.Losses = n.losses.Mark()
+	now.Synced = now.Synced && !n.isHalted
+	return now
+}
 
 func (n *node) Entries(ctx context.Context, q api.EntryQuery) (*api.EntryPage, error) {
 	page, err := n.Solo.Entries(ctx, q)
