@@ -93,6 +93,23 @@ func (s *session) handleOtherBlock(ctx context.Context, refusal error) error {
 	return refusal
 }
 
+// handleTimeout is called after a request for entries has timed out. That may hide the refusal of an exported block, which
+// the client reports only once every node has answered.
+func (s *session) handleTimeout(ctx context.Context, status *api.Status, timeout error) error {
+	if status.CatchingUp {
+		return timeout
+	}
+	isIntact, err := s.chainHasLastBlock(ctx, status)
+	if err != nil || isIntact {
+		return timeout
+	}
+
+	if err := s.invalidateCheck(ctx); err != nil {
+		return err
+	}
+	return fmt.Errorf("a node lacks the exported block %d, and no other has confirmed it: %w", s.books.State().LastBlock(), timeout)
+}
+
 // invalidateCheck makes the books count as not complete until they are checked again.
 func (s *session) invalidateCheck(ctx context.Context) error {
 	if err := s.books.InvalidateCheck(ctx); err != nil {

@@ -10,6 +10,7 @@ import (
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/httpapi"
 	"github.com/posnet/posnet/node/httpapi/api"
+	"github.com/posnet/posnet/node/httpapi/client"
 )
 
 const (
@@ -144,7 +145,8 @@ func TestLostEntriesKeepAllTheirColumns(t *testing.T) {
 	w.matchesChain(1)
 	w.shows(`SELECT to_jsonb(l) - '{recovery,first_lost_height,noticed_at,final_again}'::text[]
 		FROM posnet.lost_entries l ORDER BY id`, exported...)
-	if want := fmt.Sprintf("first_lost_height=2 recovery=%s entries=%d", chain.Hash{2}, len(exported)); !strings.Contains(log.String(), want) {
+	want := fmt.Sprintf("first_lost_height=2 recovery=%s entries=%d", chain.Hash{2}, len(exported))
+	if !strings.Contains(log.String(), want) {
 		t.Errorf("the log lacks %q:\n%s", want, &log)
 	}
 }
@@ -260,6 +262,24 @@ func TestALossDuringAStepDoesNotEndTheExport(t *testing.T) {
 	w.shows(lostSQL, "b|02|2|f")
 }
 
+func TestATimeoutLeavesTheBooksCompleteOnlyIfTheChainHasTheirBlock(t *testing.T) {
+	t.Parallel()
+	w := newShopWorld(t)
+	w.moveTo("a b")
+	w.settle()
+
+	for _, c := range []struct{ story, complete string }{{"a b c", "t"}, {"a x c", "f"}} {
+		w.moveTo(c.story)
+		s := w.session()
+		status := w.node.Status()
+		if err := s.handleTimeout(t.Context(), &status, client.ErrCallTimeout); err == nil || w.needsPerson(err) {
+			t.Errorf("%s: got %v, want a temporary error", c.story, err)
+		}
+		s.books.Close()
+		w.shows(completeSQL, c.complete)
+	}
+}
+
 func TestAStaleNodeBringsNoLostEntryBack(t *testing.T) {
 	t.Parallel()
 	w := newShopWorld(t)
@@ -356,8 +376,9 @@ func TestARoleThatCannotMoveLostEntriesLearnsWhatItNeeds(t *testing.T) {
 
 	w.connectTo(asOwner)
 	w.session().books.Close()
-	w.shows(`SELECT has_table_privilege('reader', 'posnet.lost_entries', 'SELECT'), has_table_privilege('reader', 'posnet.lost_rows', 'SELECT')`,
-		"t|f")
+	const mayRead = `SELECT has_table_privilege('reader', 'posnet.%s', 'SELECT')`
+	w.shows(fmt.Sprintf(mayRead, "lost_entries"), "t")
+	w.shows(fmt.Sprintf(mayRead, "lost_rows"), "f")
 
 	w.connectTo(asAppender)
 	_, grants, _ := strings.Cut(w.waits("the first lost height is 5", "GRANT DELETE").Error(), "must run: ")

@@ -52,7 +52,11 @@ func (s *session) advance(ctx context.Context) error {
 		return err
 	}
 
-	if err := s.exportTo(ctx, status.Height, status.BlockTime.Time); err != nil {
+	err = s.exportTo(ctx, status.Height, status.BlockTime.Time)
+	if errors.Is(err, client.ErrCallTimeout) {
+		return s.handleTimeout(ctx, status, err)
+	}
+	if err != nil {
 		return err
 	}
 	if knowsNewestBlock(status) {
