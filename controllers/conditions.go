@@ -53,6 +53,8 @@ func conditionFacts(o *view.Observation, d *decision, out outcome, found problem
 		Halted:     o.Chain.Halted,
 		Advice:     o.Liveness().QuorumAdvice(),
 		Why:        chainclient.WhyHalted(&o.Chain.Status),
+
+		EmptyBlocksLeft: o.Liveness().EmptyBlocksLeft(),
 	}
 	return f
 }

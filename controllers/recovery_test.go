@@ -1,6 +1,7 @@
 package controllers
 
 import (
+	"fmt"
 	"slices"
 	"strings"
 	"testing"
@@ -387,4 +388,41 @@ func TestTheRecordsOfAnInvitationOutliveItsConfigMap(t *testing.T) {
 	if status := w.network().Status; status.Fingerprint != fingerprint || status.Recovery != nil {
 		t.Errorf("the fingerprint is %s, want %s; status.recovery is %+v", status.Fingerprint, fingerprint, status.Recovery)
 	}
+}
+
+func TestANetworkIsNotReadyUntilTheLastEmptyBlockOfALoss(t *testing.T) {
+	t.Parallel()
+	w := newRecoverable(t, `{}`)
+	w.blocksPerRound = 0
+	record := w.plan()
+	record.AcceptLoss, record.EmptyUntil = true, record.Height+40
+	w.declare(record)
+	w.run(3, time.Minute)
+	w.finish()
+	w.run(3, time.Second)
+	pods := w.readyPods()
+
+	w.wantNotReady(v1alpha1.ReasonSkippingBlocks, fmt.Sprintf("up to block %d (40 left)", record.EmptyUntil))
+	written := w.network().ResourceVersion
+	w.blocksPerRound = 1
+	w.run(10, time.Second)
+	if n := w.network(); n.ResourceVersion != written {
+		t.Errorf("empty blocks have caused a write of the status: %+v", n.Status)
+	}
+
+	w.run(10, time.Minute) // twice the deadline of a wait
+	w.blocksPerRound = 0
+	w.forge(1)
+	w.run(1, time.Minute)
+	w.run(1, time.Second)
+	w.wantNotReady(v1alpha1.ReasonSkippingBlocks, fmt.Sprintf("(%d left)", record.EmptyUntil-w.tip()))
+	w.wantCondition(v1alpha1.ConditionAvailable, metav1.ConditionTrue, v1alpha1.ReasonQuorumOnline, "")
+	w.wantNoProblem()
+	if reason := w.network().Status.Reason; reason != v1alpha1.ReasonSkippingBlocks || !slices.Equal(pods, w.readyPods()) {
+		t.Errorf("the reason is %s, and the ready pods are %v instead of %v", reason, w.readyPods(), pods)
+	}
+
+	w.forge(int(record.EmptyUntil - w.tip()))
+	w.run(1, time.Second)
+	w.wantCondition(v1alpha1.ConditionReady, metav1.ConditionTrue, v1alpha1.ReasonReady, "")
 }

@@ -32,6 +32,16 @@ func ignoreFurtherPruning(old, next []v1alpha1.ValidatorStatus) {
 	}
 }
 
+// ignoreFurtherEmptyBlocks copies to next the message of Ready while it only counts down the empty blocks of a recovery.
+// The number is written with the record of progress, once a minute.
+func ignoreFurtherEmptyBlocks(old, next []metav1.Condition) {
+	was := apimeta.FindStatusCondition(old, v1alpha1.ConditionReady)
+	is := apimeta.FindStatusCondition(next, v1alpha1.ConditionReady)
+	if was != nil && is != nil && is.Reason == v1alpha1.ReasonSkippingBlocks {
+		is.Message = was.Message
+	}
+}
+
 // ownerStatus lists the owners as a node reports them.
 func ownerStatus(c *view.Chain) (list []v1alpha1.OwnerStatus) {
 	for _, one := range c.Validators.Owners {
@@ -78,6 +88,7 @@ func (r *Reconciler) statusChanged(old, next *v1alpha1.PoSNetworkStatus) bool {
 	frozen.Height, frozen.HeightTime, frozen.Protocol = old.Height, old.HeightTime, old.Protocol
 	frozen.HighestBlock = old.HighestBlock
 	ignoreFurtherPruning(old.Validators, frozen.Validators)
+	ignoreFurtherEmptyBlocks(old.Conditions, frozen.Conditions)
 	if !equality.Semantic.DeepEqual(old, frozen) {
 		return true
 	}

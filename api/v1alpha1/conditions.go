@@ -67,6 +67,9 @@ const (
 	ReasonRecovering      = "Recovering"
 	ReasonRecoveryRefused = "RecoveryRefused"
 
+	// Progressing and Ready: a recovery has accepted a loss, and the chain makes empty blocks in place of the lost ones.
+	ReasonSkippingBlocks = "SkippingBlocks"
+
 	// Ready and Progressing, with spec.restore. Restored and RestoreFailed are also reasons of Degraded.
 	ReasonRestoring     = "Restoring"
 	ReasonRestored      = "Restored"

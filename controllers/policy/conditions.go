@@ -47,6 +47,8 @@ type ChainView struct {
 	Why string
 	// Advice names the validators that the quorum lacks, and what to do; empty if none is known to be missing.
 	Advice string
+	// EmptyBlocksLeft is how many empty blocks a recovery still makes before a transfer can become final.
+	EmptyBlocksLeft uint64
 }
 
 // Facts are the input for the conditions.
@@ -160,6 +162,7 @@ func ready(f Facts, available, progressing, degraded metav1.Condition) metav1.Co
 	restore := f.restore()
 	recovery := cmp.Or(f.problem(v1alpha1.ReasonRecoveryRefused), f.problem(v1alpha1.ReasonRecovering))
 	needsRecovery := available.Status != metav1.ConditionTrue || f.chainBroken() || f.has(v1alpha1.ReasonRecovering)
+	serves := available.Status == metav1.ConditionTrue && slices.ContainsFunc(f.Pods, func(p Pod) bool { return p.Ready })
 
 	switch {
 	case f.Stopped:
@@ -170,7 +173,10 @@ func ready(f Facts, available, progressing, degraded metav1.Condition) metav1.Co
 		return condition(false, recovery.Reason, "%s", recovery.Message)
 	case f.chainBroken():
 		return because(v1alpha1.ReasonDegraded, degraded)
-	case available.Status == metav1.ConditionTrue && slices.ContainsFunc(f.Pods, func(p Pod) bool { return p.Ready }):
+	case serves && f.skipsBlocks():
+		return condition(false, v1alpha1.ReasonSkippingBlocks, "%s; see docs/troubleshooting.md#skippingblocks",
+			api.DescribeSkip(f.Chain.Height, f.Chain.EmptyBlocksLeft))
+	case serves:
 		return condition(true, v1alpha1.ReasonReady, "a transfer sent now becomes final")
 	case available.Status == metav1.ConditionTrue:
 		return condition(false, v1alpha1.ReasonNoAPI, "the chain continues, but no pod is ready to serve its API; see docs/troubleshooting.md#noapi")
@@ -325,6 +331,9 @@ func progressing(f Facts) metav1.Condition {
 		return condition(true, f.waitingReason(), "%s%s", f.Waiting, because)
 	case f.has(v1alpha1.ReasonRecovering):
 		return condition(true, v1alpha1.ReasonRecovering, "%s", f.problem(v1alpha1.ReasonRecovering).Message)
+	case f.skipsBlocks():
+		return condition(true, v1alpha1.ReasonSkippingBlocks, "the recovery makes empty blocks up to block %d",
+			f.Chain.Height+f.Chain.EmptyBlocksLeft)
 	case f.Scale.Reason != "":
 		return condition(f.Scale.Reason == v1alpha1.ReasonLeavingSet, f.Scale.Reason, "%s", f.Scale.Message)
 	case f.Replacing != "":
@@ -365,6 +374,11 @@ func (f Facts) waitingReason() string {
 // chainBroken reports whether the chain is lost or has forked. What a quorum finalises then is not final.
 func (f Facts) chainBroken() bool {
 	return f.has(v1alpha1.ReasonNodesDisagree) || f.has(v1alpha1.ReasonChainLost)
+}
+
+// skipsBlocks reports whether the chain runs, and makes the empty blocks of a recovery.
+func (f Facts) skipsBlocks() bool {
+	return f.hasQuorum() && !f.Chain.Halted && f.Chain.EmptyBlocksLeft > 0
 }
 
 // restore is the problem that describes the stage of a restore; the zero value if none is under way.

@@ -150,6 +150,7 @@ var remedies = map[string]string{
 	v1alpha1.ReasonReplacingValidator:   inspectValidators,
 	v1alpha1.ReasonWaitingForVotes:      inspectValidators,
 	v1alpha1.ReasonStakeDiffers:         inspectValidators,
+	v1alpha1.ReasonSkippingBlocks:       restartValidators,
 	v1alpha1.ReasonNoQuorum:             inspectValidators,
 	v1alpha1.ReasonNotYetKnown:          inspectAccess,
 

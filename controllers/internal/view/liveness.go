@@ -97,6 +97,12 @@ func (l *Liveness) StartedInHalt(v *Pod) bool {
 }
 
 // SkipsBlocks reports whether the next block is one of the empty ones after a recovery that accepts a loss.
-func (l *Liveness) SkipsBlocks() bool {
-	return l.chain != nil && !l.recovery.Pending && l.recovery.List.MustBeEmpty(l.chain.Status.Height+1)
+func (l *Liveness) SkipsBlocks() bool { return l.EmptyBlocksLeft() > 0 }
+
+// EmptyBlocksLeft is how many of those blocks the chain still lacks. It is 0 if no node reports the chain.
+func (l *Liveness) EmptyBlocksLeft() uint64 {
+	if l.chain == nil || l.recovery.Pending {
+		return 0
+	}
+	return l.recovery.List.EmptyBlocksLeft(l.chain.Status.Height)
 }

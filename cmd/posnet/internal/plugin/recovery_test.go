@@ -288,3 +288,12 @@ func TestStatusOfARestoredNetworkBeginsWithItsNextStep(t *testing.T) {
 	}
 	clitest.Shows(t, after, "#treasurymissing")
 }
+
+func TestStatusShowsTheEmptyBlocksThatARecoveryStillMakes(t *testing.T) {
+	t.Parallel()
+	const skipping = `{"metadata":{"name":"web","namespace":"shop"},"status":{"reason":"SkippingBlocks","conditions":[
+		{"type":"Ready","status":"False","reason":"SkippingBlocks","message":"up to block 1040 (600 left)"},
+		{"type":"Progressing","status":"True","reason":"SkippingBlocks"}]}}`
+	out := clitest.Must(t, fakeKubectl{list: items(skipping)}.plugin(), "status")
+	clitest.Shows(t, out, "False (SkippingBlocks)", "600 left", "troubleshooting.md#skippingblocks")
+}
