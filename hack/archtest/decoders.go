@@ -147,6 +147,7 @@ var Decoders = []Decoder{
 	{"node/explorer.Explorer.Pages", "user", "node/explorer.FuzzViews"},
 	{"node/httpapi/api.Units.UnmarshalJSON", "user, node", "node/httpapi/api.FuzzValues"},
 	{"node/httpapi/api.SignedUnits.UnmarshalText", "node", "node/httpapi/api.FuzzValues"},
+	{"node/httpapi/api.ParseLossMark", "node", "node/httpapi/api.FuzzLossMark"},
 	{"node/httpapi/api.Bytes.UnmarshalText", "user, node", "node/httpapi/api.FuzzValues"},
 	{"node/httpapi/api.Timestamp.UnmarshalJSON", "node", "node/httpapi/api.FuzzValues"},
 	{"internal/books/database.configure", "user", "internal/books/database.FuzzHostaddrKeepsTLS"},

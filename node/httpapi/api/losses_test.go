@@ -62,3 +62,17 @@ func TestAMarkOfLossesIsReadAsItWasWritten(t *testing.T) {
 		}
 	}
 }
+
+func FuzzLossMark(f *testing.F) {
+	f.Add("0")
+	f.Add(api.LossMark{Count: 2, Newest: chain.Hash{7}}.String())
+	f.Fuzz(func(t *testing.T, text string) {
+		mark, err := api.ParseLossMark(text)
+		if err != nil {
+			return
+		}
+		if again, err := api.ParseLossMark(mark.String()); err != nil || again != mark {
+			t.Errorf("%q is %+v, whose text gives %+v (%v)", text, mark, again, err)
+		}
+	})
+}
