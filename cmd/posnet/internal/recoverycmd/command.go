@@ -22,7 +22,7 @@ func NewCommand() *cobra.Command {
 
   1. One owner writes a recovery file with 'posnet recovery plan', and sends it to the others.
   2. Each owner reads it with 'posnet recovery show', and compares the fingerprint over another channel.
-  3. Each owner restarts its nodes with 'posnet node --recovery FILE'.
+  3. Each owner restarts its nodes with 'posnet node --recovery FILE', and 'posnet archive write' with the same flag.
 
 The same chain continues once every remaining validator has adopted the file. An adoption cannot be undone, so if the
 validators can come back with their data, wait for them. Delete nothing. The runbook is docs/recovery.md.`,
