@@ -104,6 +104,10 @@ func isBehind(err error) bool {
 
 // onlyThisNode reports whether another node may answer, while a retry at this one is pointless.
 func onlyThisNode(err error) bool {
+	if e, ok := errors.AsType[*Error](err); ok && e.Details[api.DetailFirstLostHeight] != nil {
+		return false // a loss is one of the chain, so a node that is down is not worth waiting for
+	}
+
 	switch Code(err) {
 	case api.CodePruned, api.CodeTxNotFound, api.CodeBlockNotFound, api.CodeAssetNotFound, api.CodeCursorAhead:
 		return true
