@@ -26,11 +26,22 @@ func (n *Network) readTicket(ctx context.Context, account chain.Address, name st
 		return nil, err
 	}
 
-	ticket, err := n.RetryingNode().Ticket(ctx, account, number, false)
+	ticket, err := n.ticketRecord(ctx, account, number)
 	if err != nil {
 		return nil, fmt.Errorf("read the ticket of %q: %w", name, err)
 	}
 	return &namedTicket{name, ticket}, nil
+}
+
+// ticketRecord reads a ticket, and does so again if it is used in a block that may be lost.
+func (n *Network) ticketRecord(ctx context.Context, account chain.Address, number uint64) (*api.Ticket, error) {
+	for {
+		seen := n.survey.mark()
+		ticket, err := n.RetryingNode().Ticket(ctx, account, number, false)
+		if err != nil || ticket.UsedBy == nil || !n.survey.outdates(ctx, seen) {
+			return ticket, err
+		}
+	}
 }
 
 // decidingAlias returns the first alias of a name that is used, else the first that is pending, else nil. It decides

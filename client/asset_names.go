@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/posnet/posnet/client/internal/gather"
+	"github.com/posnet/posnet/node/httpapi/api"
 	"github.com/posnet/posnet/node/httpapi/client"
 )
 
@@ -24,7 +25,13 @@ type assetNames struct {
 	lookups gather.Queue[lookupKey, struct{}, error]
 
 	mu      sync.Mutex
-	askedAt map[string]time.Time
+	askedAt map[confirmation]time.Time
+}
+
+// confirmation is the name of an asset, and the losses that were known when a node was asked for it.
+type confirmation struct {
+	name   string
+	losses api.LossMark
 }
 
 // lookupKey is what the calls of one shared lookup have in common.
@@ -34,7 +41,7 @@ type lookupKey struct {
 }
 
 func newAssetNames(node func() *client.Client) *assetNames {
-	a := &assetNames{node: node, askedAt: map[string]time.Time{}}
+	a := &assetNames{node: node, askedAt: map[confirmation]time.Time{}}
 	a.lookups.Patience = gatherTime
 	a.lookups.Send = func(ctx context.Context, key lookupKey, calls []struct{}) []error {
 		return slices.Repeat([]error{a.lookUp(ctx, key.name)}, len(calls))
@@ -66,26 +73,31 @@ func (a *assetNames) lookUp(ctx context.Context, name string) error {
 		return nil
 	}
 
-	began := time.Now()
+	began, asked := time.Now(), a.confirmationOf(name)
 	if _, err := a.node().Asset(ctx, name, false); err != nil {
 		return err
 	}
-	a.remember(name, began)
+	a.remember(asked, began)
 	return nil
+}
+
+func (a *assetNames) confirmationOf(name string) confirmation {
+	losses, _ := a.node().LossMark()
+	return confirmation{name, losses}
 }
 
 func (a *assetNames) isConfirmed(name string) bool {
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	askedAt, ok := a.askedAt[name]
+	askedAt, ok := a.askedAt[a.confirmationOf(name)]
 	return ok && time.Since(askedAt) < assetMemory
 }
 
-func (a *assetNames) remember(name string, askedAt time.Time) {
+func (a *assetNames) remember(asked confirmation, askedAt time.Time) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	if len(a.askedAt) >= maxAssetNames {
 		clear(a.askedAt)
 	}
-	a.askedAt[name] = askedAt
+	a.askedAt[asked] = askedAt
 }

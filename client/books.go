@@ -39,7 +39,8 @@ func (n *Network) Entries(ctx context.Context, q api.EntryQuery) iter.Seq2[*api.
 //
 // Store a page's Next and BlockHash together with what you do for its entries, and resume with them as Cursor and
 // BlockHash: then each entry counts exactly once. The sequence ends with an error: that of ctx, one with the code
-// pruned or other_chain, or one with the code cursor_ahead if the chain was restored and has other blocks.
+// pruned or other_chain, or one with the code cursor_ahead if the chain was restored and has other blocks. After
+// a recovery that has accepted the loss, that is a [LossError].
 func (n *Network) FollowEntries(ctx context.Context, q api.EntryQuery) iter.Seq2[*api.EntryPage, error] {
 	if q.Cursor == "" && q.Since.IsZero() {
 		q.Cursor = api.CursorNow
@@ -67,7 +68,7 @@ func (n *Network) FollowEntries(ctx context.Context, q api.EntryQuery) iter.Seq2
 func (n *Network) entryPage(ctx context.Context, q api.EntryQuery, wait time.Duration) (*api.EntryPage, error) {
 	page, err := n.RetryingNode().WaitEntries(ctx, q, wait)
 	if err != nil {
-		return nil, err
+		return nil, explainLoss(err)
 	}
 	if page.Next == "" && (page.More || !q.Descending) {
 		return nil, errNoPosition // the next request would start over

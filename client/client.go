@@ -14,6 +14,7 @@
 // [Network.Lookup] says what has become of one.
 //
 // [Network.Entries], [Network.FollowEntries] and [Network.Balances] read the books: every change of a balance, and its result.
+// [Network.Losses] lists the heights that recoveries have undone.
 //
 // [Network.PayWith] signs with a key that is elsewhere, such as in a KMS or an HSM.
 //
@@ -43,6 +44,7 @@ type Network struct {
 
 	accounts sync.Map // of chain.Address to *nonces
 	inFlight inFlight
+	survey   *survey
 
 	sharing    *sharing
 	assetNames *assetNames
@@ -97,6 +99,7 @@ func connect(ctx context.Context, node *client.Client) (*Network, error) {
 	}
 
 	n := &Network{node: node.TryingOnce(), genesis: g.Hash(), minFee: g.Params.MinFee}
+	n.survey = newSurvey(n.node)
 	n.sharing = newSharing(n.RetryingNode)
 	n.assetNames = newAssetNames(n.RetryingNode)
 	return n, nil

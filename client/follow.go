@@ -36,6 +36,7 @@ func (n *Network) Position(ctx context.Context) (string, error) {
 // Follow calls do with every final transaction that some accounts send or are paid, in the order of the chain, from a position on; "" is
 // now. Store the event's position together with what do does, in one database transaction, and each event counts exactly once. It
 // ends with the error of do, with ctx, or when no node has the position: then the error has the code pruned, other_chain or cursor_ahead.
+// After a recovery that has accepted a loss, the last is a [LossError].
 func (n *Network) Follow(ctx context.Context, accounts []chain.Address, position string, do func(Event) error) error {
 	if len(accounts) == 0 {
 		return errors.New("no account is named to follow")
@@ -54,7 +55,7 @@ func (n *Network) Follow(ctx context.Context, accounts []chain.Address, position
 	for ctx.Err() == nil {
 		page, err := n.RetryingNode().Events(ctx, query, position, client.LongPoll)
 		if err != nil {
-			return err
+			return explainLoss(err)
 		}
 		for _, e := range page.Events {
 			var tx api.HistoryTx

@@ -66,9 +66,8 @@ func (n *Network) lookup(ctx context.Context, address chain.Address, name string
 		return nil, errors.New("its account is missing")
 	}
 
-	node := n.RetryingNode()
-	node.FindNewest(ctx) // a node that lags would call a paid name unused
-	account, err := node.Account(ctx, address, false)
+	n.survey.askAll(ctx) // a node that lags would call a paid name unused
+	account, err := n.RetryingNode().Account(ctx, address, false)
 	if err != nil {
 		return nil, err
 	}

@@ -64,10 +64,13 @@ func (p *payment) run(ctx context.Context) (*Receipt, error) {
 			return nil, err
 		}
 
+		seen := p.net.survey.mark()
 		s, state, err := p.settle(ctx, s)
 		switch {
 		case err != nil:
 			return nil, err
+		case !s.fresh && p.net.survey.outdates(ctx, seen):
+			continue
 		case state == settlement.Cancelled:
 			return nil, ErrCancelled
 		case state == settlement.Final:

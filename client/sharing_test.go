@@ -83,7 +83,7 @@ func TestTheConfirmedAssetsAreBounded(t *testing.T) {
 	t.Parallel()
 	names := newAssetNames(nil)
 	for i := range maxAssetNames + 1 {
-		names.remember(fmt.Sprint(i), time.Now())
+		names.remember(confirmation{name: fmt.Sprint(i)}, time.Now())
 	}
 	if got := len(names.askedAt); got > maxAssetNames {
 		t.Errorf("%d names are kept, want at most %d", got, maxAssetNames)

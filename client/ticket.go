@@ -136,7 +136,7 @@ func (c *ticketCall) readAlone(ctx context.Context) (ticketState, error) {
 		return ticketState{account: account, Ticket: &api.Ticket{}}, nil
 	}
 
-	ticket, err := c.node.Ticket(ctx, c.want.From, c.want.Nonce, false)
+	ticket, err := c.net.ticketRecord(ctx, c.want.From, c.want.Nonce)
 	if err != nil {
 		return ticketState{}, fmt.Errorf("read its ticket: %w", err)
 	}

@@ -130,7 +130,7 @@ def ask(nodes: Iterable[str], path: str, body: bytes | None = None) -> Any:
             raise
 
         if body and isinstance(answer.value, dict) and isinstance(answer.value.get("height"), int):
-            connection.nodes.saw(answer.value["height"])
+            connection.nodes.saw(answer.value["height"], answer)
         return answer.value
 
     return _call(nodes, read)

@@ -16,10 +16,11 @@ from .assets import Asset
 from .book_pages import Balance, BalancePage, BookEntry, EntryPage
 from .database import open_database
 from .deals import Part
-from .errors import Cancelled, InvalidPayment, OutcomeUnknown, PosnetError, Refused, Unreachable
+from .errors import Cancelled, InvalidPayment, LossError, OutcomeUnknown, PosnetError, Refused, Unreachable
 from .inbox import receive
 from .keys import Key, Signer, address_of, load_key
 from .lookups import PaymentStatus
+from .losses import Loss
 from .memos import escape, memo_of
 from .network import Network, connect
 from .outbox import Outbox, SQLiteOutbox
@@ -41,6 +42,8 @@ __all__ = [
     "History",
     "InvalidPayment",
     "Key",
+    "Loss",
+    "LossError",
     "Missing",
     "Network",
     "Outbox",

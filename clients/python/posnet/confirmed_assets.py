@@ -6,6 +6,7 @@ import threading
 
 from .assets import read_asset
 from .deadline import Deadline
+from .losses import LossMark
 from .nodes import Nodes
 
 _MAX_ASSETS = 1024
@@ -22,7 +23,7 @@ class ConfirmedAssets:
     def __init__(self, nodes: Nodes) -> None:
         self._nodes = nodes
         self._lock = threading.Lock()
-        self._expiries: dict[str, Deadline] = {}  # oldest first
+        self._expiries: dict[tuple[str, LossMark], Deadline] = {}  # by name and known losses, oldest first
         self._reading: dict[str, threading.Event] = {}
 
     def confirm(self, asset: str, deadline: Deadline) -> None:
@@ -43,15 +44,16 @@ class ConfirmedAssets:
             own.set()
 
     def _is_confirmed(self, asset: str) -> bool:
-        expiry = self._expiries.get(asset)
+        expiry = self._expiries.get((asset, self._nodes.loss_mark))
         return expiry is not None and not expiry.passed()
 
     def _read(self, asset: str, deadline: Deadline) -> None:
         expiry = Deadline(_MAX_AGE)
+        key = (asset, self._nodes.loss_mark)
         read_asset(self._nodes, asset, deadline)
 
         with self._lock:
-            self._expiries.pop(asset, None)
-            self._expiries[asset] = expiry
+            self._expiries.pop(key, None)
+            self._expiries[key] = expiry
             if len(self._expiries) > _MAX_ASSETS:
                 del self._expiries[next(iter(self._expiries))]

@@ -59,9 +59,15 @@ def delay_in_outcome(json: Any) -> str:
 
 def _delay_in_status(json: Any) -> str:
     """Returns the reason that a node with this status would give in an outcome, or ""."""
-    for warning in json.get("warnings") or []:
-        if warning["reason"] == "ChainHalted":
-            return _printable(f"it waits for the chain, which has halted: {warning['message']}")
+    warnings = {warning["reason"]: warning["message"] for warning in json.get("warnings") or []}
+    if "Recovering" in warnings:
+        return _printable(f"it waits for a recovery of the chain: {warnings['Recovering']}")
+    if "ChainHalted" in warnings:
+        return _printable(f"it waits for the chain, which has halted: {warnings['ChainHalted']}")
+
+    left = number((json.get("recovery") or {}).get("emptyBlocksLeft", 0))
+    if left and not json.get("catchingUp"):
+        return f"it waits for the end of a recovery: {left} empty blocks are left"
 
     is_private = json.get("privacy") is not None
     if is_private and 3 * number(json["onlineStake"]) <= 2 * number(json["totalStake"]):

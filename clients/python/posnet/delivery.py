@@ -122,13 +122,12 @@ class Delivery:
 
     def _round(self, round_number: int, failures: list[Failure]) -> Decision | RaiseFee | None:
         """Asks each node until one decides. Returns None if all have failed."""
-        undecided: list[tuple[bool, bool, Decision]] = []
+        undecided: list[tuple[Answer[Outcome], Decision]] = []
         for node in self.nodes.in_order():
             try:
                 waited = self._pending
                 answer = self._put(node, round_number)
                 if not waited and answer.synced and self._pending:
-                    waited = True
                     answer = self._put(node, round_number)
                 decision = self._decide(answer)
             except Failure as failure:
@@ -141,12 +140,14 @@ class Delivery:
             decides = decision.verdict is not Verdict.PENDING
             if decides and answer.synced:
                 self.nodes.prefer(node)
-            if decides and (answer.synced or waited):
                 return decision
-            undecided.append((answer.synced, decides, decision))
+            undecided.append((answer, decision))
 
-        # The decision of a node that is not synced counts only if no synced node has answered.
-        return max(undecided, key=lambda entry: entry[:2])[2] if undecided else None
+        # The decision of a node that is not synced counts only if no other node is synced, or has shown a loss.
+        failures += [Failure.stale(answer.node.url) for answer, _ in undecided if self.nodes.misses_loss(answer)]
+        current = [entry for entry in undecided if not self.nodes.misses_loss(entry[0])]
+        best = max(current, key=lambda entry: (entry[0].synced, entry[1].verdict is not Verdict.PENDING), default=None)
+        return best[1] if best else None
 
     def _put(self, node: Endpoint, round_number: int) -> Answer[Outcome]:
         tx = self.signed.tx
@@ -164,7 +165,7 @@ class Delivery:
                 self.nodes.status(node, round_number, self.deadline)
         except Failure as failure:
             self.may_have_accepted |= failure.may_have_accepted
-            self.was_open |= failure.may_have_accepted
+            self.was_open |= failure.may_have_accepted and not failure.is_stale
             if failure.is_refusal:
                 self.claim.end_turn()
             raise
@@ -172,7 +173,7 @@ class Delivery:
         outcome = answer.value
         self.may_have_accepted = True
         self.delay.note(outcome.status, outcome.delay)
-        self.nodes.saw(max(outcome.height, outcome.by.height if outcome.by else 0))
+        self.nodes.saw(max(outcome.height, outcome.by.height if outcome.by else 0), answer)
         if self._requests == 1 and self.chose_nonce and outcome.by:
             self._first_by = outcome.by.id
         if outcome.status == "pending":

@@ -32,6 +32,20 @@ class Cancelled(Refused):
     code = "cancelled"
 
 
+class LossError(Refused):
+    """A reader of entries or events has a position in blocks that a recovery has undone.
+
+    It must undo what it has read from `first_lost_height` on, and continue at the cursor `resume`, without a hash.
+    """
+
+    code = "cursor_ahead"
+
+    def __init__(self, *args: object, first_lost_height: int = 0, resume: str = "") -> None:
+        super().__init__(*args)
+        self.first_lost_height = first_lost_height
+        self.resume = resume
+
+
 class OutcomeUnknown(PosnetError):
     """The payment may be final, or may become final. Repeat the call with the same name and outbox."""
 

@@ -54,7 +54,7 @@ def poll(nodes: Nodes, accounts: Sequence[str], cursor: str | None, deadline: De
 
     answer = read(nodes, request, deadline, check=check, unanimous=True)
     for event in answer.value.events:
-        nodes.saw(event.entry.height if event.entry else 0)
+        nodes.saw(event.entry.height if event.entry else 0, answer)
     if not answer.has_headers and not answer.value.events:
         nodes.pass_over(answer.node)  # it would not say that it is cut off
     return answer.value

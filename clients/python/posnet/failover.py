@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import contextlib
 import itertools
 from collections.abc import Callable, Sequence
 from typing import TypeVar
@@ -9,12 +10,14 @@ from typing import TypeVar
 from .deadline import Deadline
 from .errors import PosnetError, Unreachable
 from .failures import Failure, Patience, most_relevant
+from .losses import LossMark
 from .nodes import Answer, Nodes, Request
 
 T = TypeVar("T")
 
 _FIRST_PAUSE = 0.1  # seconds between rounds
 _LAST_PAUSE = 1.0
+_SURVEY_INTERVAL = 60  # seconds for which the answers of all nodes about their losses count
 
 
 def read(
@@ -56,6 +59,9 @@ def read(
                 return answer
             answers.append(answer)
 
+        # A later node may have shown a loss.
+        failures += [Failure.stale(answer.node.url) for answer in answers if nodes.misses_loss(answer)]
+        answers = [answer for answer in answers if not nodes.misses_loss(answer)]
         if answers:
             return max(answers, key=lambda a: _merit(a, request, enough))
         if patience.exhausted_by(failures):
@@ -65,6 +71,38 @@ def read(
         pause(round_number, failures, deadline)
 
     raise _out_of_time(reasons)
+
+
+def survey(nodes: Nodes, deadline: Deadline) -> None:
+    """Asks every node, so that none counts afterwards that has missed a loss. It skips nodes that fail."""
+    if not nodes.are_several:
+        return
+
+    for node in nodes.in_order():
+        with contextlib.suppress(Failure):
+            nodes.ask(node, Request("/status", dict, allow_past=True), 0, deadline)
+    if not deadline.passed():
+        nodes.survey.counts_until = Deadline(_SURVEY_INTERVAL)
+
+
+def outdates(nodes: Nodes, seen: LossMark, deadline: Deadline) -> bool:
+    """Reports whether a request must be repeated that began at a loss mark, or there was no time to find out.
+
+    A node that has missed a loss may report that it is synced, as a returned validator of the old chain does, so only
+    a recent survey can reveal it.
+    """
+
+    def is_due() -> bool:
+        return nodes.are_several and nodes.survey.counts_until.passed()
+
+    turn = nodes.survey.turn.get()
+    if is_due() and deadline.acquire(turn):
+        try:
+            if is_due():
+                survey(nodes, deadline)
+        finally:
+            turn.release()
+    return is_due() or nodes.loss_mark != seen
 
 
 def pause(round_number: int, failures: Sequence[Failure], deadline: Deadline) -> None:

@@ -5,7 +5,7 @@ from __future__ import annotations
 import enum
 from collections.abc import Sequence
 
-from .errors import Refused
+from .errors import LossError, Refused
 from .transport import Response
 
 # The codes with which a node refuses a transaction.
@@ -86,6 +86,16 @@ class Failure(Exception):
         message = f"{message} ({url})"
         return cls(kind, code, message, may_have_accepted=not proof, response=response, stray=response.stray)
 
+    @classmethod
+    def stale(cls, url: str, *, may_have_accepted: bool = True) -> Failure:
+        """The failure of a node that lacks a loss which another has shown."""
+        message = f"{url} lacks a recovery, and may still have blocks that it has undone"
+        return cls(Kind.TEMPORARY, "missed_loss", message, may_have_accepted=may_have_accepted)
+
+    @property
+    def is_stale(self) -> bool:
+        return self.code == "missed_loss"
+
     @property
     def is_refusal(self) -> bool:
         """Whether the node has refused the transaction itself."""
@@ -119,17 +129,27 @@ class Failure(Exception):
         return self.response.retry_after if self.response else 0
 
     def refused(self) -> Refused:
-        error = Refused(str(self), code=self.code)
+        error = self.loss() or Refused(str(self), code=self.code)
         error.__cause__ = self
         return error
+
+    def loss(self) -> LossError | None:
+        """Returns the loss in which the cursor of the request lies. That holds for every node."""
+        details = self.response.error()[2] if self.response and self.code == "cursor_ahead" else {}
+        height = details.get("firstLostHeight")
+        if not isinstance(height, int):
+            return None
+
+        message = f"blocks from height {height} on are lost: {self}"
+        return LossError(message, first_lost_height=height, resume=str(details.get("resume", "")))
 
 
 def most_relevant(failures: Sequence[Failure]) -> Failure:
     """Returns the failure to report: the most definite one, from a synced node if possible."""
 
-    def relevance(failure: Failure) -> tuple[int, bool, bool, bool]:
+    def relevance(failure: Failure) -> tuple[int, bool, bool, bool, bool]:
         synced = failure.response is not None and failure.response.synced
-        return failure.kind.value, failure.is_refusal, not failure.lacks_route, synced
+        return failure.kind.value, failure.loss() is not None, failure.is_refusal, not failure.lacks_route, synced
 
     return max(failures, key=relevance)
 
@@ -146,8 +166,10 @@ class Patience:
 
     def exhausted_by(self, failures: Sequence[Failure]) -> bool:
         """Counts a round in which every node has failed, and reports whether it was the last."""
+        # A node that has missed a loss may catch up, but is waited for only if there is no other.
+        failures = [failure for failure in failures if not failure.is_stale] or failures
         kinds = {failure.kind for failure in failures}
-        if kinds == {Kind.DEFINITE}:
+        if kinds == {Kind.DEFINITE} or any(failure.loss() for failure in failures):
             return True
 
         speaks_for_all = any(failure.kind is Kind.DEFINITE and not failure.lacks_route for failure in failures)

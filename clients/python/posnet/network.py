@@ -17,6 +17,7 @@ from .deals import Intent, Part
 from .errors import InvalidPayment
 from .keys import Key, address_of, as_signer
 from .lookups import PaymentStatus
+from .losses import Loss
 from .nodes import Nodes
 from .outbox import Outbox
 from .payer import Payer
@@ -51,8 +52,8 @@ def connect(
 class Network:
     """The nodes of one chain, as `connect` returns them. Threads can share it.
 
-    A read never shows an older state than an earlier result of the same object. A method's `timeout` replaces that of
-    `connect` for one call; `math.inf` is no limit.
+    A read never shows an older state than an earlier result of the same object, unless that was lost. A method's
+    `timeout` replaces that of `connect` for one call; `math.inf` is no limit.
     """
 
     def __init__(
@@ -209,6 +210,10 @@ class Network:
         """Reads an account. Raises Unreachable or Refused."""
         return reads.account(self._nodes, address, self._deadline(timeout))
 
+    def losses(self, *, timeout: float | None = None) -> list[Loss]:
+        """Asks the nodes which heights recoveries have undone, oldest first. Nodes up to release 0.5.0 list none."""
+        return reads.losses(self._nodes, self._deadline(timeout))
+
     def history(
         self,
         address: str,
@@ -236,6 +241,7 @@ class Network:
         few seconds on a quiet chain. Without `cursor`, it is the first event.
 
         Raises Refused if every node says that it cannot continue, with the code pruned, cursor_ahead or other_chain.
+        After a recovery that has accepted a loss, that is a LossError.
         Raises Unreachable if no node answers for `timeout` seconds. Unlike in other methods, the default is no limit.
         """
         addresses = [accounts] if isinstance(accounts, str) else list(accounts)
@@ -267,7 +273,8 @@ class Network:
         cursor, an ascending list begins at `from_height`, else at `since`, else at block 1. Times need a time zone.
 
         Raises Refused with the code pruned if no node has the first block, and with cursor_ahead if the chain has
-        another block at the cursor. Raises Unreachable if a page takes longer than `timeout`.
+        another block at the cursor; after a recovery, that is a LossError. Raises Unreachable if a page takes longer
+        than `timeout`.
         """
         query = books.selection(accounts, assets, limit)
         query.update(since=books.format_time(since), until=books.format_time(until), order=order)

@@ -15,6 +15,8 @@ from .deadline import Deadline
 from .directory import parse_genesis_hash
 from .failures import Failure, Kind
 from .fields import MALFORMED
+from .losses import LossMark
+from .per_process import PerProcess
 from .transport import Endpoint, NoAnswer, Response, Untrusted
 from .trust import Trust
 
@@ -51,10 +53,19 @@ class Answer(Generic[T]):
     node: Endpoint
     synced: bool
     has_headers: bool  # false for a node of an earlier release
+    loss_mark: LossMark | None  # None for a node up to release 0.5.0
+
+
+class Survey:
+    """When all nodes must be asked for their losses again. See `failover.outdates`."""
+
+    def __init__(self) -> None:
+        self.turn = PerProcess(threading.Lock)  # held while a call asks the nodes
+        self.counts_until = Deadline(0)
 
 
 class Nodes:
-    """The state that all calls share: the chain, the highest height seen, and the node to ask first. Thread-safe."""
+    """The state that all calls share: the chain, its losses and height, and the node to ask first. Thread-safe."""
 
     def __init__(
         self,
@@ -71,6 +82,8 @@ class Nodes:
         self._was_admitted = False  # a node has accepted the credentials
 
         self.genesis_hash = config.genesis_hash
+        self.loss_mark = LossMark()  # the newest that a node has shown
+        self.survey = Survey()
         self._lock = threading.Lock()
         self._height = 0
         self._first = 0
@@ -149,8 +162,11 @@ class Nodes:
         uses_chain = failure is None or (failure.kind is Kind.DEFINITE and response.status not in (401, 403))
         if response.genesis_hash is not None:
             self._require_chain(node, response.genesis_hash)
+            self._note_losses(response.loss_mark)
         elif request.about_chain and uses_chain and node not in self._checked:
             self.status(node, round_number, deadline)
+        if request.about_chain and uses_chain and self.misses_loss(response):
+            raise Failure.stale(node.url, may_have_accepted=failure is None or failure.may_have_accepted)
         if failure:
             raise failure
 
@@ -166,13 +182,27 @@ class Nodes:
             raise Failure(Kind.TEMPORARY, "unavailable", f"{node.url} is at height {height}, below {min_height}")
 
         has_headers = response.genesis_hash is not None
-        self.saw(max(height or 0, response.final_height if has_headers else 0))
-        return Answer(value, node, response.synced, has_headers)
+        self.saw(max(height or 0, response.final_height if has_headers else 0), response)
+        return Answer(value, node, response.synced, has_headers, response.loss_mark)
 
-    def saw(self, height: int) -> None:
-        """Records that the chain has reached a height."""
+    def saw(self, height: int, source: Answer[Any] | Response) -> None:
+        """Records that the chain has reached a height, unless another thread has learned meanwhile that it is lost."""
         with self._lock:
-            self._height = max(self._height, height)
+            if not self.misses_loss(source):
+                self._height = max(self._height, height)
+
+    def misses_loss(self, source: Answer[Any] | Response) -> bool:
+        """Reports whether another node has shown a loss that this one has not."""
+        if source.loss_mark is None:
+            # A node of an earlier release that hears a quorum is on the chain that has continued.
+            return self.loss_mark.count > 0 and not source.synced
+        return source.loss_mark.count < self.loss_mark.count
+
+    def _note_losses(self, mark: LossMark | None) -> None:
+        with self._lock:
+            if mark is not None and mark != self.loss_mark and mark.count >= self.loss_mark.count:
+                self.loss_mark = mark
+                self._height = 0  # the heights that were seen may be those of lost blocks
 
     def _limit(self, wait: float, round_number: int, deadline: Deadline) -> float:
         """Returns the seconds that one node gets."""

@@ -15,7 +15,7 @@ from .delays import Delay
 from .delivery import Decision, Delivery, RaiseFee
 from .drafts import Order, raised_fee
 from .errors import Cancelled, OtherNonce, OutcomeUnknown, PosnetError, Refused, unknown_outcome
-from .failover import pause
+from .failover import outdates, pause
 from .fields import MALFORMED
 from .nodes import Nodes
 from .nonces import Claim
@@ -81,6 +81,7 @@ class Payment:
             delay=self._delay,
         )
         resumes = attempt == 0 and stored != self._new
+        seen = self.nodes.loss_mark
         self._new = None
         self._unaccepted = None
         try:
@@ -92,6 +93,8 @@ class Payment:
 
         if isinstance(result, RaiseFee):
             return self._raise_fee(stored, result.min_fee, delivery.may_have_accepted)
+        if not delivery.chose_nonce and outdates(self.nodes, seen, self.deadline):
+            return self._settle(stored, attempt + 1 if delivery.was_open else attempt)  # only attempt 0 is earlier
         if result.verdict is Verdict.AMBIGUOUS:
             self.claim.release()
             successor = self._load(stored)

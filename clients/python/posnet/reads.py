@@ -1,4 +1,4 @@
-"""Reads of the chain: its identity, an account, its tickets and its history."""
+"""Reads of the chain: its identity, its losses, an account, its tickets and its history."""
 
 from __future__ import annotations
 
@@ -10,8 +10,9 @@ from typing import Any
 
 from .addresses import parse_address
 from .deadline import Deadline
-from .failover import read
+from .failover import outdates, read, survey
 from .fields import number, text
+from .losses import Loss, parse_losses
 from .nodes import Nodes, Request
 from .records import Account, History, parse_time
 from .tickets import Ticket, parse_ticket
@@ -27,6 +28,12 @@ def greet(nodes: Nodes, deadline: Deadline) -> str:
     """Waits until a node of the chain answers, and returns the genesis hash."""
     read(nodes, Request("/status", dict, height=lambda status: number(status["height"])), deadline)
     return text(nodes.genesis_hash)
+
+
+def losses(nodes: Nodes, deadline: Deadline) -> list[Loss]:
+    """Reads the losses from a node that has missed none."""
+    survey(nodes, deadline)
+    return read(nodes, Request("/status", parse_losses), deadline).value
 
 
 def account(
@@ -56,7 +63,12 @@ def ticket(
     """Reads the ticket of a transaction. If `enough` does not hold for an answer, the other nodes are asked too."""
     path = f"/accounts/{tx.sender}/tickets/{tx.nonce}"
     request = Request(path, lambda json: parse_ticket(tx, json), height=lambda found: found.height)
-    return read(nodes, request, deadline, enough=enough).value
+
+    seen = nodes.loss_mark
+    found = read(nodes, request, deadline, enough=enough).value
+    if found.used_by and outdates(nodes, seen, deadline):
+        return read(nodes, request, deadline, enough=enough).value
+    return found
 
 
 def block_time(nodes: Nodes, height: int, deadline: Deadline) -> datetime.datetime:

@@ -102,8 +102,11 @@ class SharedRequests:
 
         found = answer.value
         outcomes = [_outcome(submission.tx, row, found) for submission, row in zip(group, found.rows)]
+        if not answer.synced:  # it may have missed a loss, so a call's own request asks the others first
+            outcomes = [None if outcome and outcome.used_by else outcome for outcome in outcomes]
+
         heights = [outcome.used_by.height for outcome in outcomes if outcome and outcome.used_by]
-        self._nodes.saw(max(heights, default=0))
+        self._nodes.saw(max(heights, default=0), answer)
         if not heights and any(outcome and outcome.status == "pending" for outcome in outcomes):
             self._nodes.pass_over(answer.node)  # the next wait is at the next node
         elif heights and answer.synced:

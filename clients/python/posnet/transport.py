@@ -18,6 +18,7 @@ from typing import Any
 from .connections import Connections
 from .deadline import Deadline
 from .fields import MALFORMED, text
+from .losses import LossMark, parse_loss_mark
 from .memos import escape
 from .openers import Opener, current_opener
 from .per_process import PerProcess
@@ -77,6 +78,11 @@ class Response:
     @property
     def synced(self) -> bool:
         return self.headers.get("X-Node-Synced") != "false"
+
+    @property
+    def loss_mark(self) -> LossMark | None:
+        """None from a node up to release 0.5.0."""
+        return parse_loss_mark(self.headers.get("X-Losses", ""))
 
     @property
     def final_height(self) -> int:

@@ -2,6 +2,7 @@
 import type * as api from "./api.js";
 import type { Endpoint, Failure, Response } from "./endpoint.js";
 import { hasCode, PosnetError, reason } from "./errors.js";
+import { countOf } from "./losses.js";
 
 export interface Question<T> {
   path: string;
@@ -14,6 +15,8 @@ export interface Question<T> {
   heightOf?(answer: T): number;
   /** Whether an answer says that a transaction cannot become final. */
   reportsFailure?(answer: T): boolean;
+  /** Whether an answer to a waiting request says how a transaction has ended, which a loss may have changed. */
+  settles?(answer: T): boolean;
 }
 
 export interface Attempt {
@@ -24,13 +27,21 @@ export interface Attempt {
   signal: AbortSignal;
 }
 
-export type Reply<T> = { node: Endpoint; synced: boolean } & ({ kind: "answer"; answer: T } | Failure);
+/** The node that a reply is from, and what it has said about itself. */
+interface Source {
+  node: Endpoint;
+  synced: boolean;
+  lossMark: string | undefined;
+}
+
+export type Reply<T> = Source & ({ kind: "answer"; answer: T } | Failure);
 
 /** What the client knows about its chain. */
 export class Chain {
   /** Empty until a node has answered, unless the caller gave it. */
   genesisHash: string;
   #height = 0;
+  #lossMark = "0";
   /** The genesis hashes that nodes without X-Genesis-Hash reported in /status. */
   readonly #reported = new Map<Endpoint, string>();
 
@@ -43,6 +54,11 @@ export class Chain {
     return this.#height;
   }
 
+  /** Identifies the losses that nodes have shown so far. */
+  get lossMark(): string {
+    return this.#lossMark;
+  }
+
   /** Records that a block is final. Later answers must include it. */
   saw(height: number): void {
     if (height > this.#height) this.#height = height;
@@ -52,14 +68,16 @@ export class Chain {
   async ask<T>(node: Endpoint, question: Question<T>, attempt: Attempt): Promise<Reply<T>> {
     const minHeight = attempt.anyHeight ? 0 : this.#height;
     const response = await send(node, question, attempt, minHeight);
-    const source = { node, synced: response.synced };
+    const source = { node, synced: response.synced, lossMark: response.lossMark };
 
     if (response.genesisHash && !this.#isOurs(response.genesisHash)) return { ...source, ...this.#foreign(node) };
+    if (response.genesisHash && response.lossMark) this.#noteLosses(response.lossMark);
+
     if (response.kind === "refusal" && !response.genesisHash && !hasCode(response.error, "unauthorized")) {
       const failure = await this.#checkStatus(node, attempt.signal);
       if (failure) return { ...source, ...failure, mayHaveAccepted: response.mayHaveAccepted };
     }
-    if (response.kind !== "answer") return { ...response, ...source };
+    if (response.kind !== "answer") return this.unlessStale({ ...response, ...source });
 
     let answer: T;
     try {
@@ -83,8 +101,32 @@ export class Chain {
       return { ...source, ...outage(`${node.url} is at block ${height}, but block ${minHeight} is final`) };
     }
 
-    this.saw(Math.max(height ?? 0, response.finalHeight));
-    return { ...source, kind: "answer", answer };
+    if (!this.#missesLoss(source)) this.saw(Math.max(height ?? 0, response.finalHeight));
+    return this.unlessStale({ ...source, kind: "answer", answer });
+  }
+
+  /** Turns an answer or a refusal into a failure if its node lacks a loss that is known by now. */
+  unlessStale<T>(reply: Reply<T>): Reply<T> {
+    const decides = reply.kind === "answer" || reply.kind === "refusal";
+    if (!decides || !this.#missesLoss(reply)) return reply;
+
+    const { node, synced, lossMark } = reply;
+    const error = new Error(`${node.url} lacks a recovery, and may still have blocks that it has undone`);
+    const mayHaveAccepted = reply.kind === "answer" || reply.mayHaveAccepted;
+    return { node, synced, lossMark, kind: "stale", error, mayHaveAccepted };
+  }
+
+  /** A node of an earlier release that hears a quorum is on the chain that has continued. */
+  #missesLoss({ synced, lossMark }: Source): boolean {
+    const known = countOf(this.#lossMark);
+    return lossMark === undefined ? known > 0 && !synced : countOf(lossMark) < known;
+  }
+
+  #noteLosses(mark: string): void {
+    if (mark === this.#lossMark || countOf(mark) < countOf(this.#lossMark)) return;
+
+    this.#lossMark = mark;
+    this.#height = 0; // the heights that were seen may be those of lost blocks
   }
 
   /** Returns a failure unless a node of an earlier release belongs to this chain. */

@@ -45,9 +45,15 @@ export function delayInOutcome({ delay, missingNonces }: Pick<api.Outcome, "dela
 
 /** The reason that a node with this status would give in an outcome, or "". */
 function delayInStatus(json: unknown): string {
-  const { warnings, privacy, onlineStake, totalStake } = json as api.Status;
+  const { warnings, recovery, catchingUp, privacy, onlineStake, totalStake } = json as api.Status;
+  const recovering = warnings?.find(({ reason }) => reason === "Recovering");
+  if (recovering) return printable(`it waits for a recovery of the chain: ${recovering.message}`);
+
   const halted = warnings?.find(({ reason }) => reason === "ChainHalted");
   if (halted) return printable(`it waits for the chain, which has halted: ${halted.message}`);
+
+  const left = recovery?.emptyBlocksLeft;
+  if (left && !catchingUp) return printable(`it waits for the end of a recovery: ${left} empty blocks are left`);
 
   const lacksQuorum = privacy && 3n * BigInt(onlineStake) <= 2n * BigInt(totalStake);
   return lacksQuorum ? "it waits at a private node, which passes it on only when it hears a quorum of validators" : "";

@@ -180,13 +180,14 @@ export class Delivery {
       read: (json) => readOutcome(json, this.#signed.body),
       heightOf: ({ height }) => height,
       reportsFailure: ({ status }) => status === "expired" || status === "replaced",
+      settles: ({ status }) => status !== "pending",
       observe: (reply) => {
         this.#firstReply ??= reply;
         if (reply.kind === "answer") this.#sender.delay.note(reply.answer);
         if (reply.kind === "answer" || reply.mayHaveAccepted) this.mayBeAccepted = true;
 
         const submits = reply.kind === "answer" ? reply.answer.status === "pending" : reply.mayHaveAccepted;
-        if (submits) this.mayHaveSubmitted = true;
+        if (submits && reply.kind !== "stale") this.mayHaveSubmitted = true;
       },
       deadline: this.#sender.deadline,
       first,

@@ -1,6 +1,7 @@
 // HTTP requests to one node: its URL, its credentials, and what a response or a failure proves.
 import type * as api from "./api.js";
-import { hasCode, PosnetError, reason } from "./errors.js";
+import { hasCode, LossError, PosnetError, reason } from "./errors.js";
+import { readLossMark } from "./losses.js";
 import type { Setting } from "./setting.js";
 import { unlessAborted } from "./time.js";
 import { causeOf, type Incoming, isCertificateError, type Outgoing, Trust } from "./trust.js";
@@ -21,8 +22,9 @@ export interface Failure {
    * - `refusal`: the node said no, and would say so again.
    * - `outage`: the node could not answer now.
    * - `foreign`: the node belongs to another chain.
+   * - `stale`: the node lacks a loss that another has shown. It may catch up, but is not waited for.
    */
-  kind: "refusal" | "outage" | "foreign";
+  kind: "refusal" | "outage" | "foreign" | "stale";
   /** A PosnetError if a node gave a code. */
   error: Error;
   /** False only if there is proof that the node did not accept a transaction in the request. */
@@ -38,6 +40,8 @@ export interface NodeState {
   genesisHash?: string | undefined;
   finalHeight: number;
   synced: boolean;
+  /** Nodes up to release 0.5.0 send none. */
+  lossMark?: string | undefined;
 }
 
 export type Response = NodeState & ({ kind: "answer"; body: unknown } | Failure);
@@ -130,10 +134,16 @@ export class Endpoint {
 
     return {
       kind: temporary ? "outage" : "refusal",
-      error: new PosnetError(body.code, body.message),
+      error: errorOf(body),
       mayHaveAccepted: !provesRejection(body),
     };
   }
+}
+
+function errorOf({ code, message, details }: api.Error["error"]): PosnetError {
+  const { firstLostHeight, resume = "" } = details ?? {};
+  const namesLoss = code === "cursor_ahead" && typeof firstLostHeight === "number";
+  return namesLoss ? new LossError(message, firstLostHeight, String(resume)) : new PosnetError(code, message);
 }
 
 function provesRejection({ code, details }: api.Error["error"]): boolean {
@@ -154,6 +164,7 @@ function stateOf({ header }: Incoming): NodeState {
     genesisHash: header("X-Genesis-Hash"),
     finalHeight: Number.isSafeInteger(height) ? height : 0,
     synced: header("X-Node-Synced") !== "false",
+    lossMark: readLossMark(header("X-Losses")),
   };
 }
 

@@ -38,6 +38,19 @@ export class PosnetError extends Error {
   }
 }
 
+/** A reader of entries or events has a position in blocks that a recovery has undone. Its code is `cursor_ahead`. */
+export class LossError extends PosnetError {
+  constructor(
+    message: string,
+    /** The height from which the reader must undo what it has read. */
+    readonly firstLostHeight: number,
+    /** The cursor at which it continues afterwards, without `blockHash`. */
+    readonly resume: string,
+  ) {
+    super("cursor_ahead", `blocks from height ${firstLostHeight} on are lost: ${message}`);
+  }
+}
+
 /** Whether `error` is a PosnetError with one of the codes. */
 export function hasCode(error: unknown, ...codes: string[]): error is PosnetError {
   return error instanceof PosnetError && codes.includes(error.code);

@@ -37,10 +37,9 @@ export async function* follow(nodes: Nodes, options: FollowOptions): AsyncGenera
       wait,
     });
 
-    for (const event of page.events) {
-      nodes.chain.saw(event.data.height);
-      yield event;
-    }
+    // All heights come first: while the caller handles an event, another call may learn that they are lost.
+    for (const event of page.events) nodes.chain.saw(event.data.height);
+    yield* page.events;
     if (page.events.length === 0) yield { id: page.next, event: "position" };
 
     // A silent node may be cut off without saying so.

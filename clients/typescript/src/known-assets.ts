@@ -1,5 +1,6 @@
 import type { Ask } from "./agreement.js";
 import { assetQuestion } from "./asset.js";
+import type { Chain } from "./chain.js";
 import { Recent } from "./recent.js";
 import { until } from "./time.js";
 
@@ -10,22 +11,30 @@ const maxAge = 10_000;
 interface Lookup {
   /** In Unix milliseconds. */
   began: number;
+  /** The chain's at that time. */
+  lossMark: string;
   answer: Promise<unknown>;
 }
 
 /** The full names of the assets that a node has confirmed a moment ago, or is being asked for. */
 export class KnownAssets {
   readonly #lookups = new Recent<string, Lookup>(mostAssets);
+  readonly #chain: Chain;
+
+  constructor(chain: Chain) {
+    this.#chain = chain;
+  }
 
   /** Throws unless the chain has an asset with this full name. The failure of another call's lookup does not count. */
   async confirm(asset: string, ask: Ask, deadline: number): Promise<void> {
+    const { lossMark } = this.#chain;
     const earlier = this.#lookups.get(asset);
-    if (earlier && isFresh(earlier)) {
+    if (earlier?.lossMark === lossMark && isFresh(earlier)) {
       const isConfirmed = await until(deadline, earlier.answer).then(() => true, () => false);
       if (isConfirmed) return;
     }
 
-    const lookup = { began: Date.now(), answer: ask(assetQuestion(asset)) };
+    const lookup = { began: Date.now(), lossMark, answer: ask(assetQuestion(asset)) };
     this.#lookups.set(asset, lookup);
     await lookup.answer;
   }

@@ -11,6 +11,7 @@ import { follow, type FollowOptions } from "./follow.js";
 import { history, type HistoryOptions } from "./history.js";
 import { InFlight } from "./in-flight.js";
 import { KnownAssets } from "./known-assets.js";
+import { type Loss, lossesQuestion } from "./losses.js";
 import { checkFrom, isOutbox, signalIn, withOptions } from "./misplaced.js";
 import { lookUp, type NameStatus } from "./name-state.js";
 import { Nodes } from "./nodes.js";
@@ -66,7 +67,7 @@ async function open(urls: string[], options: ConnectOptions): Promise<Network> {
     inFlight: new InFlight(),
     reads: new SharedReads(requests),
     submissions: new SharedSubmissions(nodes, requests),
-    assets: new KnownAssets(),
+    assets: new KnownAssets(nodes.chain),
     genesisFee,
     timeout,
     outbox,
@@ -176,6 +177,14 @@ export class Network {
     const { nodes, timeout } = this.#connection;
     const { answer } = await nodes.ask({ ...accountQuestion(address), deadline: Date.now() + timeout });
     return answer;
+  }
+
+  /** Asks the nodes which heights recoveries have undone, oldest first. Nodes up to release 0.5.0 list none. */
+  async losses(): Promise<Loss[]> {
+    const { nodes, timeout } = this.#connection;
+    const deadline = Date.now() + timeout;
+    await nodes.survey(deadline);
+    return (await nodes.ask({ ...lossesQuestion, deadline })).answer;
   }
 
   /** The final transactions of an account. It returns a cursor from which `follow` or a later `history` resumes. */

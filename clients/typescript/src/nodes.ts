@@ -2,8 +2,8 @@
 import { Chain, type Question, type Reply } from "./chain.js";
 import type { Config } from "./config.js";
 import { Endpoint, type Failure } from "./endpoint.js";
-import { hasCode, PosnetError } from "./errors.js";
-import { sleep } from "./time.js";
+import { hasCode, LossError, PosnetError } from "./errors.js";
+import { sleep, unlessAborted, until } from "./time.js";
 
 /** How long a node may take beyond the requested wait, in the first round and at most. Only tests change it. */
 export const grace = { first: 3_000, longest: 15_000 };
@@ -13,6 +13,8 @@ const firstPause = 100;
 const longestPause = 2_000;
 /** After how many rounds a state no longer counts as an accident of a load balancer. */
 const lastingRounds = 4;
+/** For how long the answers of all nodes about their losses count. */
+const surveyInterval = 60_000;
 /** A node may answer these although it would refuse the token. */
 const publicPaths = ["/genesis", "/status"];
 
@@ -25,6 +27,10 @@ export interface Request<T> extends Question<T> {
   first?: Endpoint | undefined;
   /** Whether the request has an event cursor, which keeps a node that is behind from skipping anything. */
   resumes?: boolean;
+  /** Whether a node may answer although it is behind the highest height seen. */
+  anyHeight?: boolean;
+  /** Whether an answer shows an earlier transaction as final. `ask` then asks again if a loss outdates it. */
+  showsEarlier?(answer: T): boolean;
   /** Whether stray failures end the request as answers of another chain do, without waiting for the deadline. */
   impatient?: boolean;
   signal?: AbortSignal | undefined;
@@ -42,6 +48,8 @@ export class Nodes {
   #preferred: Endpoint;
   /** Whether a node has accepted the credentials. */
   #wasAdmitted = false;
+  /** The last time that all nodes were asked for their losses, in Unix milliseconds. */
+  #survey = { began: 0, done: Promise.resolve() };
 
   constructor({ urls, token, authorities, genesisHash, onOutage }: Config) {
     this.chain = new Chain(genesisHash);
@@ -65,8 +73,39 @@ export class Nodes {
     this.#preferred = node;
   }
 
-  /** Repeats rounds until a node answers. Throws a PosnetError after a conclusive refusal, or at the deadline. */
+  /** Asks every node, so that none counts afterwards that has missed a loss. It skips nodes that fail. */
+  survey(deadline: number): Promise<void> {
+    if (this.#all.length === 1) return Promise.resolve();
+
+    const request = { path: "/status", read: () => undefined, anyHeight: true, deadline };
+    const done = Promise.all(this.#all.map((node) => this.#askOne(node, request, 0))).then(() => {});
+    this.#survey = { began: Date.now(), done };
+    return done;
+  }
+
+  /**
+   * Whether a request must be repeated that began at the loss mark `seen`. A node that has missed a loss may report that
+   * it is synced, as a returned validator of the old chain does, so only a recent survey can reveal it.
+   */
+  async outdates(seen: string, deadline: number): Promise<boolean> {
+    const isRecent = Math.abs(Date.now() - this.#survey.began) < surveyInterval; // the clock may have been set back
+    if (isRecent) await until(deadline, this.#survey.done).catch(() => {});
+    else await this.survey(deadline);
+    return this.chain.lossMark !== seen;
+  }
+
+  /** Returns the first answer that counts. Throws a PosnetError after a conclusive refusal, or at the deadline. */
   async ask<T>(request: Request<T>): Promise<Reply<T> & { kind: "answer" }> {
+    const seen = this.chain.lossMark;
+    const reply = await this.#search(request);
+    if (!request.showsEarlier?.(reply.answer)) return reply;
+
+    const isOutdated = await unlessAborted(request.signal, () => this.outdates(seen, request.deadline));
+    return isOutdated ? this.#search(request) : reply;
+  }
+
+  /** Repeats rounds until a node answers. */
+  async #search<T>(request: Request<T>): Promise<Reply<T> & { kind: "answer" }> {
     let misdirectedRounds = 0;
     for (let round = 0; ; round++) {
       const failures: Failure[] = [];
@@ -112,10 +151,13 @@ export class Nodes {
       if (answered && !publicPaths.includes(request.path)) this.#wasAdmitted = true;
       if (answered && reply.synced && !request.wait) this.prefer(node);
 
-      if (reply.synced || (answered && request.wait)) yield reply;
+      const endsWait = answered && request.wait && !request.settles?.(reply.answer);
+      if (reply.synced || endsWait) yield reply;
       else unsynced.push(reply);
     }
-    yield* unsynced;
+
+    // A later node may have shown a loss.
+    for (const reply of unsynced) yield this.chain.unlessStale(reply);
   }
 
   /** Once the credentials have worked, a 401 is an outage if a proxy sent it, or if a new token may arrive. */
@@ -139,7 +181,7 @@ export class Nodes {
     const limit = Math.ceil(Math.min(wait + Math.min(grace.first * 2 ** round, grace.longest), share));
 
     // A restored chain stays below `minHeight`. Only a request without it lets the nodes answer `cursor_ahead`.
-    const anyHeight = request.resumes === true && round >= lastingRounds;
+    const anyHeight = request.anyHeight ?? (request.resumes === true && round >= lastingRounds);
 
     request.signal?.throwIfAborted();
     const controller = new AbortController();
@@ -180,6 +222,9 @@ export function unreachable(failures: Failure[]): Error {
 /** The refusal that ends a read. One that depends on a node's blocks or release counts only if no other node can help. */
 function conclusiveRefusal(failures: Failure[]): Error | undefined {
   const refusals = failures.filter(({ kind }) => kind === "refusal").map(({ error }) => error);
+
+  const loss = refusals.find((error) => error instanceof LossError);
+  if (loss) return loss;
 
   const general = refusals.find((error) => !hasCode(error, "pruned", "cursor_ahead", "not_found"));
   if (general) return general;

@@ -106,17 +106,24 @@ export class PaymentCall {
   }
 
   async #settle(): Promise<Paid> {
-    const finalBefore = this.#connection.nodes.chain.height;
+    const { nodes } = this.#connection;
+    const before = { height: nodes.chain.height, lossMark: nodes.chain.lossMark };
     const existing = await this.#read();
     let stored = existing ? storedByOthers(existing) : await this.#begin();
 
     for (let replacements = 0; ; replacements++) {
+      const seen = nodes.chain.lossMark;
       const result = await this.#deliver(stored);
       this.#endTurn();
 
+      const mayBeEarlier = !stored.choseNonce && result.state !== "undecided" && result.state !== "fee_outdated";
+      if (mayBeEarlier && (await nodes.outdates(seen, this.#deadline))) continue;
+
       switch (result.state) {
-        case "paid":
-          return receipt(result.paid, !this.#mayHavePaid || result.paid.height <= finalBefore);
+        case "paid": {
+          const wasFinal = result.paid.height <= before.height && nodes.chain.lossMark === before.lossMark;
+          return receipt(result.paid, !this.#mayHavePaid || wasFinal);
+        }
         case "cancelled":
           throw new PosnetError("cancelled", `"${this.#name}" was cancelled by transaction ${result.by}`);
         case "ambiguous":

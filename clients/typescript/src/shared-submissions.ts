@@ -95,7 +95,8 @@ export class SharedSubmissions {
 
     return outcomes.map((outcome): Submitted => {
       const height = finalHeight(outcome);
-      if (height > 0) return { status: "final", height };
+      // A node that is not synced may have missed a loss. The call's own request asks the others first.
+      if (height > 0) return synced ? { status: "final", height } : unanswered;
       if (outcome?.status === "pending") return { status: "pending", node, delay: answer.delay, othersFinal };
       return outcome?.status === "refused" ? undecided : unanswered;
     });

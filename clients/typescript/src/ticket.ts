@@ -4,7 +4,7 @@ import { bytesToHex, concatBytes, hexToBytes, utf8ToBytes } from "@noble/hashes/
 
 import { type Account, expect, isCount } from "./answers.js";
 import type * as api from "./api.js";
-import type { Question } from "./chain.js";
+import type { Request } from "./nodes.js";
 import { paymentsOf } from "./parts.js";
 import { type Body, bodyOf, idOf } from "./transaction.js";
 
@@ -42,10 +42,11 @@ export function cancelsTicket(tx: Body): boolean {
 }
 
 /** Asks for the state of a transaction's ticket. */
-export function ticketQuestion(tx: Body): Question<Ticket> {
+export function ticketQuestion(tx: Body): Omit<Request<Ticket>, "deadline"> {
   return {
     path: `/accounts/${tx.from}/tickets/${tx.nonce}`,
     heightOf: ({ height }) => height,
+    showsEarlier: ({ usedBy }) => usedBy !== undefined,
     read(json) {
       const { account, ticket, status, height, usedBy, pending } = json as api.Ticket;
       expect(account === tx.from && BigInt(ticket) === tx.nonce, "account or ticket");

@@ -160,13 +160,13 @@ var table = []guard{
 	}},
 	{"synced nodes come first", "a read prefers a synced node", []removal{
 		inGo(goNodes+"search.go", `!v.unsynced ||`, `true ||`),
-		inTypeScript("nodes.ts", `reply.synced || (answered && request.wait)`, `true`),
+		inTypeScript("nodes.ts", `reply.synced || endsWait`, `true`),
 		inPython("failover.py", `answer.synced and enough(answer.value)`, `enough(answer.value)`),
 	}},
 	{"a pending payment goes to the next node", "a client does not keep waiting at one node", []removal{
 		inGo(goNodes+"search.go", `s.hold > 0 && v.mayBeCutOff(answer)`, `false`),
 		inTypeScript("delivery.ts", `nodes.after(round.node)`, `round.node`),
-		inPython("delivery.py", `if decides and (answer.synced or waited):`, `if answer.synced or waited:`),
+		inPython("delivery.py", `if decides and answer.synced:`, `if answer.synced:`),
 	}},
 
 	// Entries.

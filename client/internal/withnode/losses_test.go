@@ -1,0 +1,96 @@
+package withnode_test
+
+import (
+	"encoding/json"
+	"errors"
+	"net/http"
+	"net/http/httptest"
+	"slices"
+	"strings"
+	"sync/atomic"
+	"testing"
+
+	"github.com/posnet/posnet/client"
+	"github.com/posnet/posnet/hack/testing/httpapitest"
+	"github.com/posnet/posnet/node/chain"
+	"github.com/posnet/posnet/node/httpapi"
+	"github.com/posnet/posnet/node/httpapi/api"
+	nodeclient "github.com/posnet/posnet/node/httpapi/client"
+)
+
+// twoNodes connects to a chain by two URLs. The second answers GET /status with a handler.
+func twoNodes(t *testing.T, solo *httpapitest.Solo, status http.HandlerFunc) *client.Network {
+	node := must(httpapi.New(eager{solo}, httpapi.Options{})).Handler()
+	routes := http.NewServeMux()
+	routes.Handle("/", node)
+	routes.Handle("/api/v1/status", status)
+
+	first, second := httptest.NewServer(node), httptest.NewServer(routes)
+	t.Cleanup(first.Close)
+	t.Cleanup(second.Close)
+	net := must(client.Connect(t.Context(), first.URL, second.URL))
+	t.Cleanup(net.Close)
+	return net
+}
+
+func TestLossesComeFromTheNodeThatHasTheMost(t *testing.T) {
+	t.Parallel()
+	want := api.Losses{{Recovery: chain.Sum([]byte("a recovery")), FirstHeight: 4, EmptyUntil: 9}}
+
+	var net *client.Network
+	net = twoNodes(t, httpapitest.NewVersion3(t), func(w http.ResponseWriter, _ *http.Request) {
+		w.Header().Set(api.HeaderGenesisHash, net.Genesis().String())
+		w.Header().Set(api.HeaderLosses, want.Mark().String())
+		w.Header().Set("Content-Type", "application/json")
+		_ = json.NewEncoder(w).Encode(map[string]any{"height": 9, "losses": want})
+	})
+
+	if got, err := net.Losses(t.Context()); err != nil || !slices.Equal(got, want) {
+		t.Errorf("got %v and %v, want %v", got, err, want)
+	}
+}
+
+func TestAllNodesAreAskedOnceAboutEarlierPaymentsAndNeverAboutNewOnes(t *testing.T) {
+	t.Parallel()
+	var surveys atomic.Int64
+	solo := httpapitest.NewVersion3(t)
+	net := twoNodes(t, solo, func(w http.ResponseWriter, _ *http.Request) {
+		surveys.Add(1)
+		w.WriteHeader(http.StatusBadGateway)
+	})
+
+	for call, want := range []int64{0, 1, 1} {
+		must(net.Pay(t.Context(), solo.Faucet, "wages", byTicket, nil))
+		if got := surveys.Load(); got != want {
+			t.Errorf("after call %d, the second node was asked %d times, want %d", call+1, got, want)
+		}
+	}
+}
+
+func TestFollowersEndWithTheFirstLostHeightAndTheCursorAtWhichToResume(t *testing.T) {
+	t.Parallel()
+	node := must(httpapi.New(httpapitest.NewVersion3(t), httpapi.Options{})).Handler()
+	net := connectTo(t, http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if !r.URL.Query().Has("cursor") {
+			node.ServeHTTP(w, r)
+			return
+		}
+		w.WriteHeader(api.StatusOf(api.CodeCursorAhead))
+		_, _ = w.Write([]byte(`{"error":{"code":"cursor_ahead","details":{"firstLostHeight":4,"resume":"4.0"}}}`))
+	}))
+
+	ends := []error{net.Follow(t.Context(), []chain.Address{wage.To}, "7.0", nil)}
+	for _, err := range net.FollowEntries(t.Context(), api.EntryQuery{Cursor: "7.0"}) {
+		ends = append(ends, err)
+	}
+
+	for _, err := range ends {
+		loss, ok := errors.AsType[*client.LossError](err)
+		if !ok || loss.FirstLostHeight != 4 || loss.Resume != "4.0" || !strings.Contains(err.Error(), "height 4") {
+			t.Errorf("got %v, want a loss from height 4 with the cursor 4.0", err)
+		}
+		if code := nodeclient.Code(err); code != api.CodeCursorAhead {
+			t.Errorf("got the code %q, want cursor_ahead", code)
+		}
+	}
+}

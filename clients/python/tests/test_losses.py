@@ -1,0 +1,86 @@
+"""No answer counts that is from blocks which a recovery has undone."""
+
+from __future__ import annotations
+
+import pickle
+
+import posnet
+from posnet.deadline import Deadline
+from posnet.shared_requests import Submission
+
+from . import test_sharing
+from .fixtures import SENDER
+from .sharing_node import ASSET, SharingNode
+
+LOSS = {"recovery": "cd" * 32, "firstHeight": 4, "emptyUntil": 9}
+RECOVERED = {"X-Losses": "1:" + "cd" * 32}
+UNSYNCED = {"X-Node-Synced": "false"}
+
+
+class Losses(test_sharing.Scene):
+    def setUp(self) -> None:
+        super().setUp()
+        self.old = SharingNode(self)
+        self.connect(self.old, self.node)
+
+    def test_losses_come_from_the_node_that_has_the_most(self) -> None:
+        self.assertEqual(self.net.losses(), [])
+
+        self.old.headers = {"X-Losses": "0"}
+        self.node.behaviours["status"] = lambda exchange: exchange.answer(
+            200, {"height": 9, "losses": [LOSS]}, RECOVERED
+        )
+        self.assertEqual(self.net.losses(), [posnet.Loss("cd" * 32, first_height=4, empty_until=9)])
+
+    def test_an_answer_that_is_not_synced_is_dropped_when_a_later_node_shows_a_loss(self) -> None:
+        read = self.old.read
+        self.old.read = lambda path: read(path) | {"balance": "7", "height": 50}
+        for mark in [{"X-Losses": "0"}, {}]:
+            with self.subTest(mark):
+                self.old.headers = self.node.headers = {}
+                self.connect(self.old, self.node)
+                self.old.headers = mark | UNSYNCED
+                self.node.headers = RECOVERED | UNSYNCED
+                self.assertEqual(self.net.account(SENDER).height, 6)
+
+    def test_all_nodes_are_asked_once_about_earlier_payments_and_never_about_new_ones(self) -> None:
+        self.node.tickets = self.old.tickets
+        for surveys in [0, 1, 1]:
+            self.payment("wages")()
+            self.assertEqual(len(self.node.paths("status")), surveys)
+
+    def test_an_asset_is_confirmed_again_after_a_loss(self) -> None:
+        self.payment("first", asset=ASSET)()
+        self.old.headers = RECOVERED
+        self.payment("second", asset=ASSET)()
+        self.assertEqual(len(self.old.paths("assets")), 2)
+
+    def test_a_batch_of_a_node_that_is_not_synced_makes_no_payment_final(self) -> None:
+        self.old.headers = UNSYNCED
+        deadline = Deadline(None)
+        signed = test_sharing.SIGNED
+        submission = Submission(signed.tx, signed.encode().hex(), deadline)
+
+        [report] = self.sharing._requests.submit([submission], deadline)
+        self.assertEqual((report.outcome, report.may_have_accepted), (None, True))
+
+    def test_followers_end_with_the_first_lost_height_and_the_cursor_at_which_to_resume(self) -> None:
+        error = {"code": "cursor_ahead", "details": {"firstLostHeight": 4, "resume": "4.0.2ae84dd0"}}
+        for node in [self.old, self.node]:
+            for kind in ["events", "entries"]:
+                node.behaviours[kind] = lambda exchange: exchange.answer(409, {"error": error}, RECOVERED)
+
+        cursor = "7.0.2ae84dd0"
+        db = posnet.open_database(":memory:")
+        self.addCleanup(db.close)
+        db.execute("INSERT INTO position (account, cursor) VALUES (?, ?)", [SENDER, cursor])
+
+        for follower in [
+            self.net.follow(SENDER, cursor),
+            self.net.follow_entries(cursor=cursor),
+            posnet.receive(self.net, db, SENDER),
+        ]:
+            with self.assertRaises(posnet.LossError) as caught:
+                next(follower)
+            lost = pickle.loads(pickle.dumps(caught.exception))  # as from a worker process
+            self.assertEqual((lost.code, lost.first_lost_height, lost.resume), ("cursor_ahead", 4, "4.0.2ae84dd0"))

@@ -1,0 +1,103 @@
+import assert from "node:assert/strict";
+import { test, type TestContext } from "node:test";
+
+import { connect, Key, LossError } from "../dist/index.js";
+import { euro, FakeChain, genesisHash } from "./fake-chain.js";
+import { FakeClock } from "./fake-clock.js";
+import { type Behaviour, SharingChain } from "./sharing-chain.js";
+
+const [acme, bob] = [1, 2].map((i) => Key.fromSeed(new Uint8Array(32).fill(i))) as [Key, Key];
+const wage = { to: bob.address, amount: 5n, ticket: true };
+const loss = { recovery: "cd".repeat(32), firstHeight: 4, emptyUntil: 9 };
+const recovered = { "X-Losses": `1:${loss.recovery}` };
+const unsynced = { "X-Node-Synced": "false" };
+
+type Headers = Record<string, string>;
+
+/** A chain whose nodes add headers to their answers, by their host names. */
+class DescribedChain extends FakeChain {
+  headers: Record<string, Headers> = {};
+
+  protected override async respond(url: URL, init: RequestInit): Promise<Response> {
+    const own = this.headers[url.hostname] ?? {};
+    this.balance = url.hostname === "old" ? 7_000_000n : 9_000_000n;
+    this.status = { height: 9, losses: own["X-Losses"] === recovered["X-Losses"] ? [loss] : undefined };
+    return withHeaders(await super.respond(url, init), own);
+  }
+}
+
+function withHeaders(response: Response, headers: Headers): Response {
+  for (const [name, value] of Object.entries(headers)) response.headers.set(name, value);
+  return response;
+}
+
+async function start(t: TestContext, nodes = ["old", "new"]) {
+  const chain = new DescribedChain(t);
+  const net = await connect(nodes.map((node) => `http://${node}`), { token: "" });
+  return { chain, net };
+}
+
+test("losses come from the node that has the most", async (t) => {
+  const { chain, net } = await start(t);
+  assert.deepEqual(await net.losses(), []);
+
+  chain.headers = { old: { "X-Losses": "0" }, new: recovered };
+  assert.deepEqual(await net.losses(), [loss]);
+});
+
+for (const [which, old] of Object.entries({ "a node": { "X-Losses": "0" }, "a node of release 0.5.0": {} })) {
+  test(`the answer of ${which} that is not synced is dropped when a later node shows a loss`, async (t) => {
+    const { chain, net } = await start(t);
+    chain.headers = { old: { ...old, ...unsynced }, new: { ...recovered, ...unsynced } };
+    assert.equal((await net.account(acme.address)).balance, 9_000_000n);
+  });
+}
+
+test("all nodes are asked once about earlier payments, and never about new ones", async (t) => {
+  const { chain, net } = await start(t);
+  const pay = () => net.pay(acme, { ...wage, once: "wages" });
+  const surveyed = () => chain.requests.filter((path) => path === "/status").length;
+
+  await pay();
+  assert.equal(surveyed(), 0);
+  await Promise.all([pay(), pay()]);
+  await pay();
+  assert.equal(surveyed(), 2);
+});
+
+test("an asset is confirmed again after a loss", async (t) => {
+  const { chain, net } = await start(t, ["new"]);
+  await net.pay(acme, { ...wage, asset: euro, once: "first" });
+  chain.headers = { new: recovered };
+  await net.pay(acme, { ...wage, asset: euro, once: "second" });
+  assert.equal(chain.requests.filter((path) => path.startsWith("/assets/")).length, 2);
+});
+
+test("a batch of a node that is not synced makes no payment final", async (t) => {
+  const clock = new FakeClock(t);
+  const chain = new SharingChain(t);
+  const cutOff: Behaviour = async (honest) => withHeaders(await honest(), unsynced);
+  chain.behaviours.sharedSubmission = cutOff;
+  chain.outcome = () => ({ status: "final", height: 1 });
+
+  const net = await connect(["http://old", "http://new"], { token: "" });
+  await clock.finish(Promise.all([..."abcd"].map((once) => net.pay(acme, { ...wage, once }))));
+  assert.notEqual(chain.to("sharedSubmission").length, 0);
+  assert.equal(chain.final.length, 4);
+});
+
+test("followers end with the first lost height and the cursor at which to resume", async (t) => {
+  const { net } = await start(t);
+  const error = { code: "cursor_ahead", message: "no", details: { firstLostHeight: 4, resume: "4.0.abababab" } };
+  const headers = { "X-Genesis-Hash": genesisHash, ...recovered };
+  t.mock.method(globalThis, "fetch", async () => Response.json({ error }, { status: 409, headers }));
+
+  const cursor = "7.0.abababab";
+  for (const follower of [net.follow({ cursor }), net.followEntries({ cursor }), net.entries({ cursor })]) {
+    await assert.rejects(follower.next(), (thrown) => {
+      assert.ok(thrown instanceof LossError);
+      assert.deepEqual([thrown.code, thrown.firstLostHeight, thrown.resume], ["cursor_ahead", 4, "4.0.abababab"]);
+      return true;
+    });
+  }
+});
