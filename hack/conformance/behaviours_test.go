@@ -21,6 +21,7 @@ const (
 	genesisHeader = "X-Genesis-Hash"
 	heightHeader  = "X-Final-Height"
 	syncedHeader  = "X-Node-Synced"
+	lossesHeader  = "X-Losses"
 )
 
 // event happens once. Tests order their steps by events, and not by time.
@@ -181,7 +182,7 @@ func (n *node) forgetful(r *request) *answer {
 	return a
 }
 
-// released makes a node answer as those of release 5c456ac8 do: without the three headers, minHeight and shared requests.
+// released makes a node answer as those of release 5c456ac8 do: without the four headers, minHeight and shared requests.
 func released(b behaviour) behaviour {
 	b = on(sharedRequests, unknownPath, b)
 	return func(r *request) *answer {
@@ -197,6 +198,7 @@ func released(b behaviour) behaviour {
 			a.header.Del(genesisHeader)
 			a.header.Del(heightHeader)
 			a.header.Del(syncedHeader)
+			a.header.Del(lossesHeader)
 		}
 		return a
 	}

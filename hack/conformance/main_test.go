@@ -112,7 +112,7 @@ var scenarios = slices.Concat(
 	chainScenarios, readScenarios, bookScenarios, accessScenarios, signerScenarios, commandScenarios, guardScenarios,
 	connectionScenarios, sampled(ticketScenarios, ticketFaultScenarios), sampled(approvalScenarios, dealScenarios),
 	sampled(aliasScenarios, newOutboxScenarios, namedFileScenarios, lookupScenarios, releaseScenarios),
-	sampled(sharingScenarios), sampled(batchFaultScenarios, unsharedScenarios),
+	sampled(sharingScenarios), sampled(batchFaultScenarios, unsharedScenarios), sampled(lossScenarios),
 )
 
 // sampled joins lists, and keeps only the first scenario if SHORT is set, unless RUN selects tests.

@@ -43,7 +43,7 @@ type row struct {
 }
 
 func allRows() (rows []row) {
-	for _, g := range slices.Concat(table, ticketGuards, nameGuards, connectionGuards, sharingGuards) {
+	for _, g := range slices.Concat(table, ticketGuards, nameGuards, connectionGuards, sharingGuards, lossGuards) {
 		for _, r := range g.removals {
 			rows = append(rows, row{g.name, g.scenario, r})
 		}

@@ -1,0 +1,30 @@
+package main
+
+// lossGuards keep a client from trusting blocks that a recovery has undone.
+var lossGuards = []guard{
+	{"a node that has missed a loss is ignored", "a lost payment is repeated although a stale node is first", []removal{
+		inGo(goNodes+"losses.go", `v.lossMark.Count < newest.Count`, `false`),
+		inTypeScript("chain.ts", `countOf(lossMark) < known`, `false`),
+		inPython("nodes.py", `source.loss_mark.count < self.loss_mark.count`, `False`),
+	}},
+	{"all nodes are asked about an earlier nonce", "a lost payment is repeated although a stale node is first", []removal{
+		inGo(goPayment, `!s.fresh && p.net.survey`, `false && p.net.survey`),
+		inTypeScript("payment.ts", `if (mayBeEarlier && `, `if (false && `),
+		inPython("payment.py", `not delivery.chose_nonce and outdates`, `False and outdates`),
+	}},
+	{"all nodes are asked about a used ticket", "lost tickets are used again although a stale node is first", []removal{
+		inGo("client/aliases.go", `ticket.UsedBy == nil || !n.survey`, `true || !n.survey`),
+		inTypeScript("ticket.ts", `=> usedBy !== undefined`, `=> false`),
+		inPython("reads.py", `found.used_by and outdates`, `False and outdates`),
+	}},
+	{"an unsynced node does not end a wait", "an unsynced stale node does not decide after a wait", []removal{
+		inGo(goNodes+"search.go", ` && !settlesPayment(answer)`, ``),
+		inTypeScript("nodes.ts", ` && !request.settles?.(reply.answer)`, ``),
+		inPython("delivery.py", `if decides and answer.synced:`, `if decides and (answer.synced or waited):`),
+	}},
+	{"lost heights are forgotten", "a running caller forgets the heights of lost blocks", []removal{
+		inGo(goNodes+"losses.go", `f.height.Store(0)`, ``),
+		inTypeScript("chain.ts", `this.#height = 0; //`, `//`),
+		inPython("nodes.py", `self._height = 0  #`, `#`),
+	}},
+}

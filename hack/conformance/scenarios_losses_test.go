@@ -1,0 +1,193 @@
+//go:build unix
+
+package conformance
+
+import (
+	"fmt"
+	"path/filepath"
+	"strconv"
+
+	"github.com/posnet/posnet/hack/testing/process"
+	"github.com/posnet/posnet/node/httpapi/api"
+	"github.com/posnet/posnet/node/keys"
+)
+
+var lossScenarios = []scenario{
+	{"a lost payment is repeated although a stale node is first", libraries, repeatsLostPayment(unchanged)},
+	{"a lost payment is repeated although an unsynced stale node is first", libraries, repeatsLostPayment(unsynced)},
+
+	{"lost tickets are used again although a stale node is first", libraries, func(s *scene) {
+		lose := s.losingChain(withVersion3)
+		o, mistake := s.order("order-1"), s.order("mistake")
+		s.expect(s.caller().payByTicket(o), paid)
+		s.expect(s.caller().cancelTicket(mistake.name), cancelled)
+		staleFirst := via(s.gateway(lose().returned.serve), s.front)
+
+		for _, name := range []string{o.name, mistake.name} {
+			if got := s.expect(s.machine(staleFirst).lookUp(name), succeeded, errored).Status; got != "unused" {
+				s.t.Errorf("the lookup of the lost name %s is %q, want unused", name, got)
+			}
+		}
+
+		s.expect(s.caller(staleFirst).cancelTicket(mistake.name), cancelled)
+		if s.usedBy(mistake.name) == nil {
+			s.t.Fatal("the lost cancellation was not sent again")
+		}
+		s.expect(s.caller(staleFirst).payByTicket(o), paid)
+		s.expectPayments(o, 1)
+	}},
+
+	{"a lost cancellation by hand does not end the name", libraries, func(s *scene) {
+		lose := s.losingChain(nil)
+		o := s.order("order-1")
+		s.byHand(cancellation(s.interrupted(o, reset)))
+		s.expect(s.caller().pay(o), cancelled)
+
+		s.expect(s.caller(via(s.gateway(lose().returned.serve), s.front)).pay(o), paid)
+	}},
+
+	{"an unsynced stale node does not decide after a wait", libraries, func(s *scene) {
+		lose := s.losingChain(nil)
+		o := s.order("order-1")
+		s.expect(s.caller().pay(o), paid)
+		old := lose().returned
+
+		// The good node is down until the stale one has been asked to wait, and no survey reaches it.
+		waited := newEvent()
+		stale := on(waits, firing(waited, old.serve), on(submissions, old.withholding, old.serve))
+		s.front.become(on(before(waited), reset, on(statusReads, reset, s.honest)))
+
+		s.expect(s.caller(via(s.gateway(unsynced(stale)), s.front)).pay(o), paid)
+		s.expectPayments(o, 1)
+	}},
+
+	{"a running caller forgets the heights of lost blocks", libraries, func(s *scene) {
+		lose := s.losingChain(nil)
+		o := s.order("order-1")
+		c := s.caller()
+		s.expect(c.pay(o), paid)
+		for nonce := range uint64(3 * emptyBlocks) { // the recovered chain stays below this height
+			s.byHand(s.other(2 + nonce))
+		}
+		s.expectBalance(c.balance(o.to), o.amount)
+		lose()
+
+		if again := s.expect(c.pay(o), paid); again.Earlier != nil && *again.Earlier {
+			s.t.Error("the repeated payment is reported as an earlier one")
+		}
+		s.expectBalance(c.balance(o.to), o.amount)
+	}},
+
+	{"a follower names the first lost height", libraries, func(s *scene) {
+		lose := s.losingChain(nil)
+		start := s.cursor()
+		s.byHand(s.other(1))
+		s.byHand(s.transfer(2, s.order("order-1")))
+		query := operation{Accounts: s.parties()}
+		page := s.expect(s.caller().read("entries", query), succeeded)
+		event := s.expect(s.caller().follow(s.payee, start, 1), succeeded).Events[0]
+		loss := lose()
+
+		// The stale node must not take over, and the one that is down must not be waited for.
+		c := s.caller(via(s.front, s.gateway(loss.returned.serve), s.down()))
+		for _, follower := range []*call{c.read("followEntries", query.after(page, 1)), c.follow(s.payee, event.Cursor, 1)} {
+			s.expectCode(follower, api.CodeCursorAhead)
+			s.expectMention(follower, fmt.Sprintf("blocks from height %d on are lost", loss.firstHeight))
+		}
+	}},
+
+	{"a waiting call sends a forgotten payment again", libraries, func(s *scene) {
+		waiting, _ := s.withheld(s.order("order-1"))
+		s.heal()
+		s.expect(waiting, paid)
+	}},
+}
+
+// repeatsLostPayment plays a loss after which the first node still has the payment.
+func repeatsLostPayment(appearance func(behaviour) behaviour) func(*scene) {
+	return func(s *scene) {
+		lose := s.losingChain(nil)
+		o := s.order("order-1")
+		s.expect(s.caller().pay(o), paid)
+		stale := s.gateway(appearance(lose().returned.serve))
+
+		s.expect(s.caller(via(stale, s.front)).pay(o), paid)
+		s.expectPayments(o, 1)
+	}
+}
+
+func waits(r *request) bool { return r.query.Has("wait") }
+
+func statusReads(r *request) bool { return r.path == "/status" }
+
+// unsynced makes a node report that it hears no quorum.
+func unsynced(b behaviour) behaviour {
+	return func(r *request) *answer {
+		a := b(r)
+		if a != nil {
+			a.header.Set(syncedHeader, "false")
+		}
+		return a
+	}
+}
+
+// emptyBlocks is how many blocks a recovery of the suite skips.
+const emptyBlocks = 3
+
+// loss is a recovery that has undone blocks.
+type loss struct {
+	firstHeight uint64
+	returned    *node // the old validator: it has the lost blocks, and is synced with itself
+}
+
+// losingChain moves the scene to a new chain without idle blocks. lose undoes all blocks that were made since, by a real
+// recovery in which another node replaces the validator.
+func (s *scene) losingChain(nodeFlags []string) (lose func() loss) {
+	s.foundChain(nodeFlags, dayAhead()...)
+	old := s.chain
+	s.runProgram("init", "--data-dir", filepath.Join(s.dir, "survivor")) // the recovery needs its identity
+	survivor := s.join("survivor", nodeFlags...)
+	s.must(survivor.reach(s.status(old).Height))
+	survivor.stop()
+
+	return func() loss {
+		old.stop()
+		s.recoverAt(survivor, old, nodeFlags)
+		s.use(survivor)
+		s.journal.forgetCalls()
+
+		old.foreign = true
+		s.must(old.start())
+		s.must(old.reach(1))
+		return loss{firstHeight: s.status(survivor).Losses[0].FirstHeight, returned: old}
+	}
+}
+
+// recoverAt continues the chain from the last block of a stopped node, which takes the place of the lost validator.
+func (s *scene) recoverAt(survivor, lost *node, nodeFlags []string) {
+	survivor.flags = append([]string{"--genesis", lost.genesisFile()}, nodeFlags...)
+	s.must(survivor.start())
+	s.must(survivor.reach(1))
+	kept := s.status(survivor).Height
+
+	key, _, err := keys.LoadPrivateFile(filepath.Join(lost.dir, "account.pem"))
+	s.must(err)
+	replacement := fmt.Sprintf("%s=%s", addressOf(key), filepath.Join(survivor.dir, "identity.json"))
+	s.runProgram("recovery", "plan", "--node", survivor.running.URL(),
+		"--accept-loss", "--skip", strconv.Itoa(emptyBlocks), "--replace", replacement, "--reason", "a test")
+
+	survivor.stop()
+	survivor.flags = append(survivor.flags, "--recovery", filepath.Join(s.dir, "recovery.json"))
+	s.must(survivor.start())
+	s.must(survivor.reach(kept + emptyBlocks))
+}
+
+// runProgram runs posnet in the scene's directory, as the owner of its nodes.
+func (s *scene) runProgram(args ...string) {
+	s.t.Helper()
+	command := process.Command(s.t.Context(), append([]string{posnet}, args...)...)
+	command.Dir = s.dir
+	if output, err := command.CombinedOutput(); err != nil {
+		s.t.Fatalf("posnet %s: %v\n%s", args[0], err, output)
+	}
+}
