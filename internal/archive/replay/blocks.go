@@ -18,7 +18,7 @@ func (r *run) executeBlocks(ctx context.Context) error {
 		switch {
 		case isNew && r.reachedUntil():
 			return nil
-		case isNew && r.unknown != nil && r.result.Height+1 >= r.unknown.First:
+		case isNew && r.isRefused(r.result.Height+1):
 			return r.unknown
 		case isAfterGap && len(damaged) > 0:
 			return damaged[0].err
@@ -119,7 +119,7 @@ func (r *run) compare(s archive.Segment, b *archive.Block) error {
 }
 
 func (r *run) executeBlock(ctx context.Context, s archive.Segment, b *archive.Block) error {
-	if r.unknown != nil && b.Header.Height >= r.unknown.First {
+	if r.isRefused(b.Header.Height) {
 		return r.unknown
 	}
 	if b.Header.Parent != r.result.Hash {

@@ -47,6 +47,16 @@ func (r *run) warnOfEmptyPeriod() {
 	}
 }
 
+// noteAbandoned records and reports that the replay has ended with blocks that an unknown branch replaces.
+func (r *run) noteAbandoned() {
+	if r.unknown == nil || r.result.Height < r.unknown.First {
+		return
+	}
+	r.result.Abandoned = r.unknown
+	r.archive.Warn("this is an abandoned branch, and not the live chain: the archive continues under the recovery %s, "+
+		"which replaces the blocks from height %d on", r.unknown.Fingerprint, r.unknown.First)
+}
+
 // checkEnd fails unless the replay has come as far as it must.
 func (r *run) checkEnd(ctx context.Context) error {
 	height, reached := r.result.Height, r.reachedUntil()
@@ -54,7 +64,7 @@ func (r *run) checkEnd(ctx context.Context) error {
 	location := r.archive.Location("")
 
 	switch {
-	case r.unknown != nil && (!reached || height >= r.unknown.First):
+	case r.unknown != nil && !reached, r.isRefused(height):
 		return r.unknown
 	case !reached && r.newest != nil && r.newest.Height > height: // a snapshot shows that the last segments are missing
 		return r.missingBlocks(ctx, r.newest.Height, r.newest.Name())

@@ -63,8 +63,28 @@ func TestLostBlocksAreIgnoredWithAWarning(t *testing.T) {
 
 	r.both().fail(record.ID.String())
 	r.with(until(8)).both().cover(c, 1, 8)
-	r.with(until(9)).both().fail(record.ID.String())
-	r.with(Config{Since: Latest, Until: Point{Height: 13}}).both().fail(record.ID.String())
+	r.with(Config{Until: Point{Time: c.Time(9)}}).both().fail(record.ID.String())
+	r.with(Config{Since: Latest, Until: Point{Time: c.Time(8).Add(5 * c.Pace)}}).both().fail(record.ID.String())
+}
+
+func TestOnlyAHeightLeadsIntoAnAbandonedBranch(t *testing.T) {
+	t.Parallel()
+	abandoned, old, r := newWorld(t, 10)
+	old.Segment(1, 10)
+	old.State(9)
+	_, w, record := recovered(r, archivetest.Recovery{})
+	w.Segment(9, 12)
+
+	all := r.with(until(9)).both().cover(abandoned, 1, 9)
+	all.warn("abandoned branch")
+	if got := all[1].result.Abandoned; got == nil || got.First != 9 || got.Fingerprint != record.ID {
+		t.Errorf("want the recovery that replaces block 9, got %v", got)
+	}
+	if got := r.with(until(8)).restore().covers(abandoned, 1, 8).result.Abandoned; got != nil {
+		t.Errorf("block 8 was kept, got %v", got)
+	}
+	r.with(Config{Since: Latest, Until: Point{Height: 10}}).both().cover(abandoned, 9, 10).warn("abandoned branch")
+	r.with(until(11)).both().fail(record.ID.String()) // only the live chain has it
 }
 
 func TestABranchWithOnlyASnapshotIsNoticed(t *testing.T) {
@@ -75,7 +95,9 @@ func TestABranchWithOnlyASnapshotIsNoticed(t *testing.T) {
 	w.Base(12)
 
 	r.both().fail(record.ID.String())
-	r.with(until(10)).both().fail(record.ID.String(), "from block 9") // only the copy of the record shows that
+	byTime := Config{Until: Point{Time: c.Time(10)}}
+	r.with(byTime).both().fail(record.ID.String(), "from block 9") // only the copy of the record shows that
+	r.with(until(10)).both().warn("from height 9 on")
 	r.trusting(c.Recoveries).restore().covers(c, 12, 12)
 }
 

@@ -55,7 +55,8 @@ type Config struct {
 
 	// Since makes the replay begin at the newest snapshot before it, or at the genesis if there is none.
 	Since Point
-	// Until ends the replay with the first block that reaches it. The archive must have one.
+	// Until ends the replay with the first block that reaches it. The archive must have one. Only a height may
+	// lead into blocks that a recovery has undone whose record was not given: see [Result.Abandoned].
 	Until Point
 	// MinHeight is a block that the archive must have. Nothing else reveals that its newest objects are missing.
 	MinHeight uint64
@@ -88,6 +89,10 @@ type Result struct {
 	Blocks       uint64 // executed
 	Transactions uint64 // in those
 	Snapshots    int    // imported or checked
+
+	// Abandoned is set if the replay has ended on a branch that a recovery in the archive has given up. Its record was not
+	// given. The blocks from Abandoned.First on are then not those of the chain that has continued.
+	Abandoned *archive.UnknownBranchError
 }
 
 // ErrUnproven means that a snapshot needs [Config.TrustHash].
@@ -170,7 +175,11 @@ func (r *run) execute(ctx context.Context) (err error) {
 		return err
 	}
 	r.warnOfEmptyPeriod()
-	return r.checkEnd(ctx)
+	if err := r.checkEnd(ctx); err != nil {
+		return err
+	}
+	r.noteAbandoned()
+	return nil
 }
 
 // survey reads the listings that decide where the replay begins and ends.
@@ -202,7 +211,7 @@ func (r *run) survey(ctx context.Context) (err error) {
 	return err
 }
 
-// checkBranches tolerates an unknown branch only if the replay may end before it.
+// checkBranches tolerates an unknown branch only if the replay has an end: before that branch, or at a height.
 func (r *run) checkBranches(ctx context.Context) error {
 	err := r.archive.CheckBranches(ctx)
 	r.unknown, _ = errors.AsType[*archive.UnknownBranchError](err)
@@ -211,6 +220,11 @@ func (r *run) checkBranches(ctx context.Context) error {
 	}
 	r.unknown.First, err = r.archive.FirstDisputed(ctx, r.unknown)
 	return err
+}
+
+// isRefused reports whether an unknown branch replaces the block of a height, and the user has not asked for it by height.
+func (r *run) isRefused(height uint64) bool {
+	return r.unknown != nil && height >= r.unknown.First && r.cfg.Until.Height == 0
 }
 
 // checkRoot verifies what is neither a block nor a state. With [Config.Since] it is left out: it is older, and may be
