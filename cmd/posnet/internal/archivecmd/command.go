@@ -30,7 +30,7 @@ AWS_SECRET_ACCESS_KEY. For a server other than Amazon's, set AWS_ENDPOINT_URL.`,
   posnet archive verify /mnt/backup --genesis-hash $HASH
   posnet archive restore /mnt/backup --genesis-hash $HASH --data-dir new`,
 	}
-	cmd.AddCommand(newKeygenCommand(), newWriteCommand(), newVerifyCommand(), newRestoreCommand())
+	cmd.AddCommand(newKeygenCommand(), newWriteCommand(), newVerifyCommand(), newRestoreCommand(), newLostCommand())
 	return cmd
 }
 
@@ -64,13 +64,17 @@ func (l *location) config(url string, opts bucket.Options, log *slog.Logger) (cf
 		}
 	}
 
-	url, err = cli.ExpandHome(url)
-	if err != nil {
-		return cfg, err
-	}
 	cfg.Log = log
-	cfg.Bucket, err = bucket.Open(url, opts)
+	cfg.Bucket, err = openBucket(url, opts)
 	return cfg, err
+}
+
+func openBucket(url string, opts bucket.Options) (bucket.Bucket, error) {
+	url, err := cli.ExpandHome(url)
+	if err != nil {
+		return nil, err
+	}
+	return bucket.Open(url, opts)
 }
 
 // advise adds to an error which flag helps.

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"filippo.io/age"
+	"github.com/spf13/cobra"
 
 	"github.com/posnet/posnet/cmd/posnet/cli"
 	"github.com/posnet/posnet/node/textfile"
@@ -58,6 +59,11 @@ func oneKeyPerLine(text string) string {
 		keys = append(keys, strings.Fields(strings.ReplaceAll(line, ",", " "))...)
 	}
 	return strings.Join(keys, "\n")
+}
+
+func addIdentityFlag(cmd *cobra.Command, into *[]string) {
+	cmd.Flags().StringArrayVar(into, "identity", nil,
+		"`file` with private keys of age that decrypt the archive; repeat for several")
 }
 
 func readIdentities(paths []string) ([]age.Identity, error) {

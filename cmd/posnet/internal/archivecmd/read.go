@@ -35,7 +35,7 @@ func (o *readOptions) addFlags(cmd *cobra.Command, defaultStart string) {
 	cli.AddOutputFlag(cmd, &o.output)
 
 	f := cmd.Flags()
-	f.StringArrayVar(&o.identities, "identity", nil, "`file` with private keys of age that decrypt the archive; repeat for several")
+	addIdentityFlag(cmd, &o.identities)
 	f.StringVar(&o.since, "since", "", "begin at the newest snapshot before a `point`: a time such as 2026-12-24 or "+
 		"2026-12-24T18:00:00Z, a height, or latest (default: "+defaultStart+")")
 	f.StringVar(&o.until, "until", "", "end with the first block that reaches a `point`: a time or a height (default: the last block)")
@@ -64,11 +64,7 @@ func (o *readOptions) replayConfig(url string, strict bool, m *meter) (cfg repla
 		return cfg, err
 	}
 	settings.Strict = strict
-	settings.Keys.Identities, err = readIdentities(o.identities)
-	if err != nil {
-		return cfg, err
-	}
-	cfg.Archive, err = archive.New(settings)
+	cfg.Archive, err = openToRead(settings, o.identities)
 	return cfg, err
 }
 
@@ -139,14 +135,26 @@ type summary struct {
 	Transactions uint64     `json:"transactions"`
 	Snapshots    int        `json:"snapshots"`
 	Seconds      float64    `json:"seconds"`
+
+	Abandoned *abandonment `json:"abandoned,omitempty"` // nil unless the last block is on an abandoned branch
+}
+
+// abandonment names the recovery that has replaced blocks which were read.
+type abandonment struct {
+	Recovery    chain.Hash `json:"recovery"`
+	FirstHeight uint64     `json:"firstHeight"`
 }
 
 func summarise(a *archive.Archive, r *replay.Result, took time.Duration) summary {
-	return summary{
+	s := summary{
 		ChainID: r.Genesis.ChainID, GenesisHash: a.GenesisHash(), Private: r.Private, Recovery: a.Recoveries().Fingerprint(),
 		FirstHeight: r.FirstHeight, Height: r.Height, Hash: r.Hash, Time: r.Time,
 		Blocks: r.Blocks, Transactions: r.Transactions, Snapshots: r.Snapshots, Seconds: took.Round(time.Millisecond).Seconds(),
 	}
+	if r.Abandoned != nil {
+		s.Abandoned = &abandonment{Recovery: r.Abandoned.Fingerprint, FirstHeight: r.Abandoned.First}
+	}
+	return s
 }
 
 func showSummary(w io.Writer, s summary) {
@@ -161,6 +169,10 @@ func showSummary(w io.Writer, s summary) {
 	cli.Row(w, "its hash", s.Hash)
 	if !s.Recovery.IsZero() {
 		cli.Row(w, "recovery", s.Recovery)
+	}
+	if s.Abandoned != nil {
+		cli.Row(w, "branch", fmt.Sprintf("ABANDONED from block %d on, by the recovery %s",
+			s.Abandoned.FirstHeight, s.Abandoned.Recovery.Short()))
 	}
 	cli.Row(w, "blocks executed", cli.Thousands(s.Blocks))
 	cli.Row(w, "transactions", cli.Thousands(s.Transactions))

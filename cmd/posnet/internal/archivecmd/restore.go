@@ -39,7 +39,9 @@ func newRestoreCommand() *cobra.Command {
 A node that starts there without peers serves statements and exports of the restored period.
 
 To continue a chain that has lost all validators, restore one directory for each new validator, and then replace the old
-ones with 'posnet recovery plan --accept-loss --replace'. Keys that the chain knows do not sign after a restore.`,
+ones with 'posnet recovery plan --accept-loss --replace'. Keys that the chain knows do not sign after a restore.
+
+After an accepted loss, --until HEIGHT without --recovery restores the abandoned branch, with a warning. It is only for reading.`,
 		Example: `  posnet archive restore s3://books/web --genesis-hash $HASH --identity backup.key --data-dir new
   posnet archive restore /mnt/backup --genesis-hash $HASH --data-dir march --since 2026-03-01 --until 2026-04-01`,
 		Args: cobra.ExactArgs(1),
@@ -100,6 +102,10 @@ func (o *restoreOptions) run(cmd *cobra.Command, url string) error {
 	if keys.SignerStopped {
 		cli.Warn(cmd, "the chain knows this directory's validator keys, which may have signed later blocks: "+
 			"the node only follows, and reports DoubleIdentity; a new validator needs a new directory")
+	}
+	if result.Abandoned != nil {
+		cli.Warn(cmd, "a node on this directory calls lost payments final: start it without peers and clients, only to "+
+			"read, and never plan a recovery from it; the live chain needs --recovery and another directory")
 	}
 	answer := restored{
 		summary: summarise(cfg.Archive, result, took),
