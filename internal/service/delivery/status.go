@@ -6,6 +6,11 @@ import "time"
 // Path is where they serve their [Status] as JSON, on the port of their metrics.
 const Path = "/status"
 
+// KnownLossesVariable is the environment variable in which the operator names the losses from before a receiver's first
+// entry, in the form of the header X-Losses. A posnet follow without a cursor file then passes these, and takes --from for
+// no acknowledgement of any other. It is no flag, because earlier releases must ignore it.
+const KnownLossesVariable = "POSNET_FOLLOW_KNOWN_LOSSES"
+
 // Status is how far a program has delivered the entries of a chain. A zero time is unknown.
 type Status struct {
 	// Height is that of the last block whose entries have all been delivered; 0 until it is known.

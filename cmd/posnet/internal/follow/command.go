@@ -2,18 +2,24 @@
 //
 // Entries are delivered one at a time, in the order of the chain. The cursor file advances only behind a transaction
 // whose entries have all been delivered, so a crash repeats at most one transaction and never skips an entry.
+//
+// If a recovery has undone entries that the receiver may hold, no later entry leaves before the receiver has accepted a
+// notice, or a person has acknowledged the loss.
 package follow
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
+	"os"
 	"slices"
 
 	"github.com/spf13/cobra"
 
 	"github.com/posnet/posnet/cmd/posnet/cli"
 	"github.com/posnet/posnet/cmd/posnet/internal/keyfile"
+	reports "github.com/posnet/posnet/internal/service/delivery"
 	"github.com/posnet/posnet/internal/service/health"
 	"github.com/posnet/posnet/node/assets"
 	"github.com/posnet/posnet/node/chain"
@@ -27,6 +33,8 @@ type options struct {
 	assets         []string
 	from           uint64
 	skips          []string
+	onLoss         string
+	undone         uint64
 	post           string
 	secretFile     string
 	caFile         string
@@ -50,7 +58,10 @@ After a crash, the entries of one transaction may arrive again, so the receiver 
 with its effect. The files of --secret-file and --post-ca-file are read again when they change.
 
 The command runs until it is stopped. It fails if no node has the blocks at its cursor, or if the chain has other
-blocks than those that it has read, as after a restore from copies.`,
+blocks than those that it has read, as after a restore from copies.
+
+If a recovery has undone entries that the receiver may hold, the command fails and names the first lost height. Undo
+them, and continue with --undone. With --on-loss notify, it sends the notice entries.undone instead, and continues.`,
 		Example: `  posnet follow --accounts shop.pem
   posnet follow --accounts shop.pem --asset POS,EURB.812.3
   posnet follow --from 1 -o json
@@ -79,6 +90,8 @@ blocks than those that it has read, as after a restore from copies.`,
 	cli.PathVar(f, &o.caFile, "post-ca-file", "",
 		"PEM `file` with the authorities of the receiver's certificate (default: those of the system)")
 	f.StringSliceVar(&o.skips, "skip", nil, "`ids` of entries that are not delivered, with commas, such as 812-3-1-c1571854")
+	f.StringVar(&o.onLoss, "on-loss", onLossStop, "`action` if a recovery has undone entries: stop, or notify the receiver and continue")
+	f.Uint64Var(&o.undone, "undone", 0, "continue after the loss with this first lost `height`, whose entries the receiver has undone")
 	f.StringVar(&o.metricsAddress, "metrics-address", "", health.AddressUsage)
 	f.StringVar(&o.logFormat, "log-format", formatPlain, "plain, json, text, or auto for text at a terminal and json elsewhere")
 	return cmd
@@ -86,6 +99,9 @@ blocks than those that it has read, as after a restore from copies.`,
 
 func (o *options) run(cmd *cobra.Command) error {
 	if err := o.check(cmd); err != nil {
+		return err
+	}
+	if err := o.checkLossFlags(cmd); err != nil {
 		return err
 	}
 	if err := o.checkAssets(); err != nil {
@@ -102,7 +118,7 @@ func (o *options) run(cmd *cobra.Command) error {
 			return err
 		}
 		defer hook.close()
-		f.deliver = hook.deliver
+		f.deliver, f.notify, f.posts = hook.deliver, hook.notify, true
 	}
 
 	f.cursor, err = openCursor(o.cursorFile)
@@ -132,6 +148,7 @@ func (o *options) run(cmd *cobra.Command) error {
 	f.catalog = assets.NewCatalog(node)
 	if o.post == "" {
 		f.deliver = f.printer(cmd.OutOrStdout(), o.remote.Output)
+		f.notify = noticePrinter(cmd.OutOrStdout(), o.remote.Output)
 	}
 
 	start, err := f.findStart(ctx, o.remote.GenesisHash(), o.from)
@@ -139,6 +156,9 @@ func (o *options) run(cmd *cobra.Command) error {
 		return err
 	}
 	if err := f.findAssets(ctx); err != nil {
+		if client.Code(err) == api.CodeAssetNotFound {
+			return cmp.Or(f.reportLoss(ctx, start), err)
+		}
 		return err
 	}
 
@@ -166,12 +186,22 @@ func (o *options) newFollower(cmd *cobra.Command) (*follower, error) {
 		query:       api.EntryQuery{Accounts: accounts, Assets: o.assets, Limit: pageSize},
 		hold:        min(client.LongPoll, o.remote.Timeout/2),
 		skips:       skips,
+		notifies:    o.onLoss == onLossNotify,
+		undone:      o.undone,
 		log:         log,
 		progress:    newProgress(health.NewMonitor(log.Logger)),
 		measuresLag: o.metricsAddress != "",
 	}
 	if f.measuresLag {
 		f.hold = min(f.hold, lagInterval)
+	}
+
+	if text := os.Getenv(reports.KnownLossesVariable); text != "" {
+		mark, err := api.ParseLossMark(text)
+		if err != nil {
+			return nil, fmt.Errorf("%s: %w", reports.KnownLossesVariable, err)
+		}
+		f.knownLosses = &mark
 	}
 	return f, nil
 }
@@ -225,6 +255,16 @@ func (o *options) check(cmd *cobra.Command) error {
 		return errors.New("--post-ca-file is empty: give the name of a file, or omit the flag to trust the system's authorities")
 	case o.remote.Timeout <= 0:
 		return errors.New("--timeout must be above 0")
+	}
+	return nil
+}
+
+func (o *options) checkLossFlags(cmd *cobra.Command) error {
+	switch {
+	case o.onLoss != onLossStop && o.onLoss != onLossNotify:
+		return fmt.Errorf("--on-loss %q: use stop or notify", o.onLoss)
+	case cmd.Flags().Changed("undone") && o.undone == 0:
+		return errors.New("--undone 0: give the first lost height that the command has named")
 	}
 	return nil
 }

@@ -6,27 +6,17 @@ import (
 	"fmt"
 	"io"
 	"io/fs"
+	"reflect"
 
 	"github.com/cockroachdb/pebble/v2/vfs"
 
-	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/durable"
 	"github.com/posnet/posnet/node/textfile"
 	"github.com/posnet/posnet/node/volume"
 )
 
-const maxCursorBytes = 4 << 10
-
-// bookmark is the content of a cursor file. Later releases must be able to read it.
-type bookmark struct {
-	GenesisHash chain.Hash `json:"genesisHash"`
-	// Cursor is the position before which every entry has been delivered.
-	Cursor string `json:"cursor"`
-	// PageEnd is the position behind the page that is being delivered. It is empty between two pages.
-	PageEnd string `json:"pageEnd,omitempty"`
-	// BlockHash is that of the last block that was read: the one before PageEnd, or else before Cursor.
-	BlockHash chain.Hash `json:"blockHash"`
-}
+// maxCursorBytes leaves room for the 256 losses that a chain can have.
+const maxCursorBytes = 64 << 10
 
 // cursorFile keeps a bookmark between runs. Without a path it keeps nothing.
 type cursorFile struct {
@@ -78,7 +68,7 @@ func (c *cursorFile) load() error {
 // store replaces the bookmark, which is durable afterwards. A crash leaves the old bookmark or the new one, and at most
 // a temporary file that the next call removes.
 func (c *cursorFile) store(b bookmark) error {
-	if c.path == "" || b == c.stored {
+	if c.path == "" || b.BlockHash.IsZero() || reflect.DeepEqual(b, c.stored) {
 		return nil
 	}
 	if err := c.write(b); err != nil {

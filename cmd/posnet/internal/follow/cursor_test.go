@@ -3,6 +3,7 @@ package follow
 import (
 	"os"
 	"path/filepath"
+	"reflect"
 	"testing"
 
 	"github.com/posnet/posnet/node/chain"
@@ -36,7 +37,7 @@ func TestStoredCursorFilesAreRead(t *testing.T) {
 		must(t, err)
 		file.close()
 
-		if file.stored != want {
+		if !reflect.DeepEqual(file.stored, want) {
 			t.Errorf("%s is read as %+v, want %+v", name, file.stored, want)
 		}
 	}

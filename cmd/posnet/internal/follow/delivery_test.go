@@ -11,6 +11,7 @@ import (
 	"net/http/httptest"
 	"os"
 	"path/filepath"
+	"reflect"
 	"strings"
 	"sync/atomic"
 	"testing"
@@ -88,7 +89,7 @@ func TestADiskThatFailsKeepsThePosition(t *testing.T) {
 	first.status <- http.StatusOK
 
 	run.await(run.stderr, "the file keeps its position")
-	if s.stored() != before {
+	if !reflect.DeepEqual(s.stored(), before) {
 		t.Errorf("the cursor has changed from %+v to %+v", before, s.stored())
 	}
 	must(t, os.RemoveAll(s.cursor+".tmp"))

@@ -47,12 +47,12 @@ func isRejection(err error) bool {
 	return ok
 }
 
-// adviceFor returns the end of the warning about a failed request.
+// adviceFor returns the end of the warning about a failed request. The id of a notice is empty.
 func adviceFor(err error, id string) string {
 	if _, ok := errors.AsType[x509.UnknownAuthorityError](err); ok {
 		return "; --post-ca-file names the authority of the receiver's certificate"
 	}
-	if isRejection(err) {
+	if isRejection(err) && id != "" {
 		return "; if the receiver can never accept this entry, pass it with --skip " + id
 	}
 	return ""

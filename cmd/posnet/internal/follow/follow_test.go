@@ -6,6 +6,7 @@ import (
 	"net/http"
 	"net/http/httptest"
 	"os"
+	"reflect"
 	"strings"
 	"testing"
 
@@ -93,7 +94,7 @@ func TestAnotherBlockAtTheCursorStopsTheCommand(t *testing.T) {
 			case <-run.ended:
 			}
 			run.expectFailure("another block", api.CodeCursorAhead, "--from")
-			if s.stored() != before {
+			if !reflect.DeepEqual(s.stored(), before) {
 				t.Errorf("the cursor has changed from %+v to %+v", before, s.stored())
 			}
 		})
@@ -249,6 +250,8 @@ func TestMistakesAreRefusedWithAdvice(t *testing.T) {
 		"first block has height 1":   s.printing("--from", "0"),
 		"the chain ends at block 0":  s.printing("--from", "9"),
 		"--timeout must be above 0":  s.printing("--timeout", "0s"),
+		"use stop or notify":         s.printing("--on-loss", "ignore"),
+		"give the first lost height": s.printing("--undone", "0"),
 		"--post is empty":            s.posting("--post", ""),
 		"--post is not a URL":        s.posting("--post", "/posnet"),
 		"--post needs --secret-file": s.posting("--secret-file", ""),

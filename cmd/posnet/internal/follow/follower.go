@@ -29,66 +29,26 @@ type follower struct {
 	hold    time.Duration  // for how long a node may keep a request while nothing is new
 	cursor  *cursorFile
 	catalog *assets.Catalog
-	// deliver returns nil when the entry has arrived. Any error ends the command.
+	// deliver and notify return nil when the entry or the notice has arrived. Any error ends the command.
 	deliver func(context.Context, *api.Entry) error
+	notify  func(context.Context, *notice) error
+	posts   bool     // they go to a receiver, not to standard output
 	skips   []string // ids of the entries that are not delivered
+
+	notifies bool   // --on-loss is notify
+	undone   uint64 // --undone; 0 without it
+	// knownLosses are those from before the receiver's first entry; nil unless the operator has named them.
+	knownLosses *api.LossMark
 
 	log         *logger
 	progress    *progress
 	measuresLag bool
 
-	hasStarted bool // the first position is known
+	hasStarted bool         // the first position is known
+	isWaiting  bool         // it has warned that it waits, and has used no page since
+	mark       api.LossMark // the losses that the client knew when the present step began
+	running    *api.Status  // a status of the running chain; nil until this process has needed and seen one
 	end        chainEnd
-}
-
-// findStart returns the stored bookmark, or else one at the height from, or at the current position if that is 0.
-// A genesis hash of zero is any chain.
-func (f *follower) findStart(ctx context.Context, genesis chain.Hash, from uint64) (bookmark, error) {
-	if stored := f.cursor.stored; stored.Cursor != "" {
-		if !genesis.IsZero() && genesis != stored.GenesisHash {
-			return bookmark{}, fmt.Errorf("%s belongs to chain %s, but --genesis-hash names chain %s",
-				f.cursor.path, stored.GenesisHash.Short(), genesis.Short())
-		}
-		f.node.Expect(stored.GenesisHash)
-		return stored, nil
-	}
-
-	status, err := f.statusBefore(ctx, from)
-	if err != nil {
-		return bookmark{}, err
-	}
-	if from > 0 {
-		f.progress.completeTo(from - 1)
-		return bookmark{GenesisHash: status.GenesisHash, Cursor: api.CursorAt(status.GenesisHash, from)}, nil
-	}
-
-	now, err := f.read(ctx, api.CursorNow, chain.Hash{}, 0)
-	if err != nil {
-		return bookmark{}, err
-	}
-	start := bookmark{GenesisHash: status.GenesisHash, Cursor: now.Next, BlockHash: now.BlockHash}
-	return start, f.cursor.store(start)
-}
-
-// statusBefore returns the status of a node that has the blocks before a height. It fails if the chain is shorter.
-func (f *follower) statusBefore(ctx context.Context, from uint64) (*api.Status, error) {
-	for attempt := 0; ; attempt++ {
-		status, err := f.status(ctx)
-		switch {
-		case err != nil:
-			return nil, err
-		case from <= status.Height+1:
-			return status, nil
-		case attempt == 0:
-			f.node.FindNewest(ctx) // the height may come from a node that is a block ahead of this one
-			continue
-		case !status.CatchingUp:
-			return nil, fmt.Errorf("--from %d: the chain ends at block %d", from, status.Height)
-		case attempt == 1:
-			f.log.warn("the node is not current", fmt.Sprintf("the node is catching up; waiting for block %d", from-1))
-		}
-		pause.For(ctx, firstDelay)
-	}
 }
 
 func (f *follower) status(ctx context.Context) (*api.Status, error) {
@@ -109,6 +69,16 @@ func (f *follower) findAssets(ctx context.Context) error {
 	return nil
 }
 
+// reportLoss handles a loss at a bookmark, and delivers no entry. It is for a command that is about to fail because an
+// asset does not exist: the block that has issued it may be lost.
+func (f *follower) reportLoss(ctx context.Context, at bookmark) error {
+	_, _, err := f.verify(ctx, at, 0)
+	if errors.Is(err, errNewLoss) || errors.Is(err, errStaleNode) {
+		return nil
+	}
+	return err
+}
+
 func (f *follower) unitOf(ctx context.Context, asset string) (assets.Unit, error) {
 	return persist(ctx, f, func() (assets.Unit, error) { return f.catalog.Unit(ctx, asset) })
 }
@@ -117,29 +87,93 @@ func (f *follower) unitOf(ctx context.Context, asset string) (assets.Unit, error
 func (f *follower) run(ctx context.Context, at bookmark) error {
 	f.hasStarted = true
 
+	// The client asks all nodes before it takes the answer of one that is not synced, but only if the request is not held.
+	var hold time.Duration
 	for ctx.Err() == nil {
-		page, err := f.nextPage(ctx, at)
-		if err != nil {
-			return explain(err, at)
+		next, page, err := f.verify(ctx, at, hold)
+		if err == nil && page != nil {
+			next, err = f.advance(ctx, next, page)
 		}
 
-		at = bookmark{GenesisHash: at.GenesisHash, Cursor: page.Next, BlockHash: page.BlockHash}
-		if err := f.deliverPage(ctx, page, at); err != nil {
+		hold = 0
+		switch {
+		case errors.Is(err, errNewLoss):
+			continue
+		case errors.Is(err, errStaleNode):
+			f.wait(ctx, fmt.Errorf("%w, whose first lost height is %d", err, at.Losses[len(at.Losses)-1].FirstHeight))
+			continue
+		case err != nil:
 			return err
 		}
 
-		f.progress.completeTo(page.CompleteHeight())
-		if err := f.measureLag(ctx, page.CompleteHeight()); err != nil {
-			return err
+		at = next
+		if _, isUnsettled := at.unsettledLoss(); page != nil && !isUnsettled {
+			hold = f.hold
 		}
 	}
 	return context.Cause(ctx)
 }
 
+// verify begins a step: it compares a bookmark with the chain, and returns it with the page behind it. If a loss
+// intervenes, it returns no page, and the bookmark at which the next step begins.
+func (f *follower) verify(ctx context.Context, at bookmark, hold time.Duration) (bookmark, *api.EntryPage, error) {
+	f.mark, _ = f.node.LossMark()
+	page, refusal := f.nextPage(ctx, at, hold)
+	if refusal != nil && client.Code(refusal) != api.CodeCursorAhead {
+		return at, nil, explain(refusal, at.Cursor)
+	}
+	losses, err := f.losses(ctx, at)
+	if err != nil {
+		return at, nil, err
+	}
+
+	if refusal != nil {
+		at, err = f.afterRefusal(ctx, at, losses, refusal)
+		return at, nil, err
+	}
+
+	if f.cursor.path == "" {
+		f.warnOfLossesAbove(losses.Since(at.Losses), 0)
+	}
+	at.Losses = losses // none of them has undone what was read, because the chain has the last block of that
+	if loss, found := at.unsettledLoss(); found && at.height() >= loss.FirstHeight {
+		at, err = f.settle(ctx, at, loss)
+		return at, nil, err
+	}
+	return at, page, nil
+}
+
+// advance delivers the page behind a bookmark, as far as the first unsettled loss, and returns the next bookmark.
+func (f *follower) advance(ctx context.Context, at bookmark, page *api.EntryPage) (bookmark, error) {
+	f.isWaiting = false
+	loss, isUnsettled := at.unsettledLoss()
+	if isUnsettled && page.Height >= loss.FirstHeight {
+		return f.deliverBelow(ctx, at, page, loss)
+	}
+
+	end := at.movedTo(page.Next, page.BlockHash)
+	if at.UnsureAbove > 0 && !isUnsettled {
+		isSure, err := f.hasReachedRunningChain(ctx, page)
+		if err != nil {
+			return at, err
+		}
+		if isSure {
+			end.UnsureAbove = 0
+		}
+	}
+
+	end, err := f.deliverPage(ctx, at, page.Entries, end)
+	if err != nil {
+		return at, err
+	}
+	f.progress.completeTo(page.CompleteHeight())
+	return end, f.measureLag(ctx, page.CompleteHeight())
+}
+
 // nextPage returns the entries behind a bookmark, if the chain still has the blocks that were read before.
-func (f *follower) nextPage(ctx context.Context, at bookmark) (*api.EntryPage, error) {
+func (f *follower) nextPage(ctx context.Context, at bookmark, hold time.Duration) (*api.EntryPage, error) {
 	if at.PageEnd == "" {
-		return f.read(ctx, at.Cursor, at.BlockHash, f.hold)
+		return f.read(ctx, at.Cursor, at.BlockHash, hold)
 	}
 
 	// An earlier run ended within a page. The hash is compared last, so that a restore in between is noticed too.
@@ -153,27 +187,29 @@ func (f *follower) nextPage(ctx context.Context, at bookmark) (*api.EntryPage, e
 	return page, nil
 }
 
-// deliverPage delivers the entries of a page, and stores the bookmark end behind them.
-func (f *follower) deliverPage(ctx context.Context, page *api.EntryPage, end bookmark) error {
-	for i := range page.Entries {
-		entry := &page.Entries[i]
+// deliverPage delivers the entries between two bookmarks. It stores and returns the second.
+func (f *follower) deliverPage(ctx context.Context, at bookmark, entries []api.Entry, end bookmark) (bookmark, error) {
+	for i := range entries {
+		entry := &entries[i]
 
 		// The page's hash is stored before its first entry leaves: a restored chain uses the same ids for other entries.
-		beginsTransaction := i == 0 || entry.Position != page.Entries[i-1].Position
+		beginsTransaction := i == 0 || entry.Position != entries[i-1].Position
 		if beginsTransaction {
+			end.QuietFrom = entry.Height + 1
 			within := end
 			within.Cursor = entry.Position
 			within.PageEnd = end.Cursor
+			within.UnsureAbove = at.UnsureAbove
 			if err := f.store(ctx, within); err != nil {
-				return err
+				return end, err
 			}
 		}
 
 		if err := f.deliverOrSkip(ctx, entry); err != nil {
-			return err
+			return end, err
 		}
 	}
-	return f.store(ctx, end)
+	return end, f.store(ctx, end)
 }
 
 func (f *follower) deliverOrSkip(ctx context.Context, entry *api.Entry) error {
@@ -261,14 +297,10 @@ func persist[T any](ctx context.Context, f *follower, call func() (T, error)) (T
 	}
 }
 
-// explain says what to do if no node can continue at a bookmark.
-func explain(err error, at bookmark) error {
-	switch client.Code(err) {
-	case api.CodeCursorAhead:
-		return fmt.Errorf("stopped at position %s, because the chain lacks blocks that were read before: %w; "+
-			"after you have reconciled, begin with --from HEIGHT and a new cursor file", at.Cursor, err)
-	case api.CodePruned:
-		return fmt.Errorf("stopped at position %s, so that no entry is skipped: %w; %s", at.Cursor, err, cli.AskForOldBlocks)
+// explain says what to do if no node has the blocks at a cursor any more.
+func explain(err error, cursor string) error {
+	if client.Code(err) == api.CodePruned {
+		return fmt.Errorf("stopped at position %s, so that no entry is skipped: %w; %s", cursor, err, cli.AskForOldBlocks)
 	}
 	return err
 }

@@ -4,8 +4,6 @@ import (
 	"context"
 	"fmt"
 	"time"
-
-	"github.com/posnet/posnet/node/stake"
 )
 
 // lagInterval is how often a command that publishes its lag asks for the end of the chain.
@@ -36,7 +34,7 @@ func (f *follower) measureLag(ctx context.Context, delivered uint64) error {
 		return err
 	}
 
-	isCutOff := status.CatchingUp || !stake.Quorum(uint64(status.OnlineStake), uint64(status.TotalStake))
+	isCutOff := !hearsQuorum(status)
 	if isCutOff && !f.end.isCutOff {
 		f.log.warn("the node is not current",
 			fmt.Sprintf("the node is catching up or hears no quorum, so entries after block %d may be late", status.Height))

@@ -11,6 +11,17 @@ import (
 	"github.com/posnet/posnet/node/terminal"
 )
 
+// noticePrinter returns a function that writes a notice as one line, in the format that --output names.
+func noticePrinter(w io.Writer, output string) func(context.Context, *notice) error {
+	return func(_ context.Context, n *notice) error {
+		if output == "json" {
+			return json.NewEncoder(w).Encode(n)
+		}
+		return cli.Printf(w, "%s: the entries of the heights %d to %d are undone  %s",
+			describe(n.FirstHeight), n.FirstHeight, n.LastHeight, n.ID)
+	}
+}
+
 // printer returns a function that writes an entry as one line, in the format that --output names.
 func (f *follower) printer(w io.Writer, output string) func(context.Context, *api.Entry) error {
 	if output == "json" {

@@ -71,7 +71,8 @@ func (p *progress) end() {
 	p.state.Entry = ""
 }
 
-// refused records a failed request. The status names its entry only if the receiver has answered.
+// refused records a failed request. The status names its entry only if the receiver has answered. The id of a
+// notice is empty.
 func (p *progress) refused(id string, err error) {
 	p.failed(err)
 	if !isRejection(err) {
@@ -94,6 +95,13 @@ func (p *progress) completeTo(height uint64) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	p.state.Height = max(p.state.Height, height)
+}
+
+// backTo records that the blocks above a height are lost.
+func (p *progress) backTo(height uint64) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	p.state.Height = min(p.state.Height, height)
 }
 
 // currentAt records that every entry that was final before a time has been delivered.

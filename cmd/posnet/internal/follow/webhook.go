@@ -46,11 +46,26 @@ type webhook struct {
 	reloaded func(flag string, err error) // a file has changed; after an error, its last valid content stays in use
 }
 
-// message is the body of a request.
+// message is the body of a request for an entry.
 type message struct {
 	Type      string     `json:"type"`
 	Timestamp api.Time   `json:"timestamp"` // of the block; the header webhook-timestamp is that of the request
 	Data      *api.Entry `json:"data"`
+}
+
+// noticeMessage is the body of a request for a notice.
+type noticeMessage struct {
+	Type      string   `json:"type"`
+	Timestamp api.Time `json:"timestamp"` // of the first attempt
+	Data      *notice  `json:"data"`
+}
+
+// event is what one or more requests deliver.
+type event struct {
+	id      string
+	body    any
+	subject string // names it in messages
+	entryID string // what --skip takes; empty for a notice, which cannot be skipped
 }
 
 func newWebhook(target, secretFile string, timeout time.Duration, warn func(string)) (*webhook, error) {
@@ -76,16 +91,29 @@ func newWebhook(target, secretFile string, timeout time.Duration, warn func(stri
 
 func (w *webhook) close() { w.http.CloseIdleConnections() }
 
-// deliver posts an entry until the receiver accepts it. It fails if the receiver answers 410, or ctx ends.
+// deliver posts an entry until the receiver accepts it.
 func (w *webhook) deliver(ctx context.Context, entry *api.Entry) error {
-	body, err := json.Marshal(message{Type: "entry." + entry.Kind, Timestamp: entry.Time, Data: storable(entry)})
+	body := message{Type: "entry." + entry.Kind, Timestamp: entry.Time, Data: storable(entry)}
+	return w.send(ctx, event{id: entry.ID, body: body, subject: "entry " + entry.ID, entryID: entry.ID})
+}
+
+// notify posts a notice until the receiver accepts it.
+func (w *webhook) notify(ctx context.Context, n *notice) error {
+	body := noticeMessage{Type: noticeType, Timestamp: api.Time{Time: time.Now().UTC()}, Data: n}
+	subject := fmt.Sprintf("notice %s (the first lost height is %d)", n.ID, n.FirstHeight)
+	return w.send(ctx, event{id: n.ID, body: body, subject: subject})
+}
+
+// send posts an event until the receiver accepts it. It fails if the receiver answers 410, or ctx ends.
+func (w *webhook) send(ctx context.Context, e event) error {
+	body, err := json.Marshal(e.body)
 	if err != nil {
-		return fmt.Errorf("encode entry %s: %w", entry.ID, err)
+		return fmt.Errorf("encode %s: %w", e.subject, err)
 	}
 
 	for backoff := firstDelay; ; backoff = min(2*backoff, longestDelay) {
 		w.refresh()
-		err := w.post(ctx, entry.ID, body)
+		err := w.post(ctx, e.id, body)
 		if err == nil {
 			return nil
 		}
@@ -93,17 +121,17 @@ func (w *webhook) deliver(ctx context.Context, entry *api.Entry) error {
 			return context.Cause(ctx)
 		}
 
-		err = fmt.Errorf("post entry %s to %s: %w", entry.ID, w.host, err)
+		err = fmt.Errorf("post %s to %s: %w", e.subject, w.host, err)
 		delay := backoff
 		if r, rejected := errors.AsType[*rejection](err); rejected {
 			if r.status == http.StatusGone {
-				return fmt.Errorf("%w, which stops the delivery; the next run sends this entry again", err)
+				return fmt.Errorf("%w, which stops the delivery; the next run sends it again", err)
 			}
 			delay = min(max(backoff, r.retryAfter), longestDelay)
 		}
 
-		w.refused(entry.ID, err)
-		w.warn(fmt.Sprintf("%v; trying again in %s%s", err, delay, adviceFor(err, entry.ID)))
+		w.refused(e.entryID, err)
+		w.warn(fmt.Sprintf("%v; trying again in %s%s", err, delay, adviceFor(err, e.entryID)))
 		if !w.pause(ctx, delay) {
 			return context.Cause(ctx)
 		}

@@ -1,0 +1,82 @@
+package follow
+
+import (
+	"context"
+	"fmt"
+
+	"github.com/posnet/posnet/node/chain"
+	"github.com/posnet/posnet/node/httpapi/api"
+	"github.com/posnet/posnet/node/pause"
+)
+
+// findStart returns the stored bookmark, or else one at the height from, or at the current position if that is 0.
+// A genesis hash of zero is any chain.
+func (f *follower) findStart(ctx context.Context, genesis chain.Hash, from uint64) (bookmark, error) {
+	if f.cursor.stored.Cursor != "" {
+		return f.storedStart(ctx, genesis)
+	}
+
+	status, err := f.statusBefore(ctx, from)
+	if err != nil {
+		return bookmark{}, err
+	}
+	f.noteRunning(status)
+	start := bookmark{GenesisHash: status.GenesisHash, Losses: status.Losses, QuietFrom: 1}
+	if f.posts {
+		start.UnsureAbove = f.unsureAbove(status, from)
+	}
+
+	if from > 0 {
+		if !f.posts {
+			f.warnOfLossesAbove(status.Losses, from)
+		}
+		f.progress.completeTo(from - 1)
+		return start.movedTo(api.CursorAt(status.GenesisHash, from), chain.Hash{}), nil
+	}
+
+	now, err := f.read(ctx, api.CursorNow, chain.Hash{}, 0)
+	if err != nil {
+		return bookmark{}, err
+	}
+	start = start.movedTo(now.Next, now.BlockHash)
+	return start, f.cursor.store(start)
+}
+
+func (f *follower) storedStart(ctx context.Context, genesis chain.Hash) (bookmark, error) {
+	stored := f.cursor.stored
+	if !genesis.IsZero() && genesis != stored.GenesisHash {
+		return bookmark{}, fmt.Errorf("%s belongs to chain %s, but --genesis-hash names chain %s",
+			f.cursor.path, stored.GenesisHash.Short(), genesis.Short())
+	}
+	f.node.Expect(stored.GenesisHash)
+
+	if stored.UsedUndone == 0 || stored.UsedUndone == f.undone {
+		return stored, nil
+	}
+	stored.UsedUndone = 0
+	return stored, f.store(ctx, stored)
+}
+
+// statusBefore returns the status of a node that has the blocks before a height. It fails if the chain is shorter.
+func (f *follower) statusBefore(ctx context.Context, from uint64) (*api.Status, error) {
+	for attempt := 0; ; attempt++ {
+		status, err := f.status(ctx)
+		if err != nil {
+			return nil, err
+		}
+
+		_, skipsToIt := status.Losses.Covering(from - 1)
+		switch {
+		case from <= status.Height+1:
+			return status, nil
+		case attempt == 0:
+			f.node.FindNewest(ctx) // the height may come from a node that is a block ahead of this one
+			continue
+		case !status.CatchingUp && !isRecovering(status) && !skipsToIt:
+			return nil, fmt.Errorf("--from %d: the chain ends at block %d", from, status.Height)
+		case attempt == 1:
+			f.log.warn("the node is not current", fmt.Sprintf("the node is catching up; waiting for block %d", from-1))
+		}
+		pause.For(ctx, firstDelay)
+	}
+}
