@@ -101,12 +101,31 @@ type WebhookSpec struct {
 	// +listType=set
 	Skip []string `json:"skip,omitempty"`
 
+	// onLoss is what happens if a recovery has undone entries that the receiver may hold. With Stop, the webhook fails until
+	// you set undone. With Notify, it posts the notice entries.undone and continues; the receiver must handle that, as
+	// docs/webhooks.md#after-a-loss describes. Default Stop.
+	// +kubebuilder:validation:Enum=Stop;Notify
+	OnLoss string `json:"onLoss,omitempty"`
+
+	// undone is the first lost height of one loss whose entries the receiver has undone, or never had. The webhook then
+	// continues there. The status names that height.
+	// +kubebuilder:validation:Minimum=1
+	Undone int64 `json:"undone,omitempty"`
+
 	// serviceAccountName is an existing ServiceAccount for its pod. Default: that of the nodes.
 	ServiceAccountName ObjectName `json:"serviceAccountName,omitempty"`
 
 	// podTemplate adds to its pod.
 	PodTemplate *CompanionTemplate `json:"podTemplate,omitempty"`
 }
+
+// The values of [WebhookSpec.OnLoss].
+const (
+	// OnLossStop makes a webhook fail until its owner acknowledges the loss.
+	OnLossStop = "Stop"
+	// OnLossNotify makes a webhook tell its receiver, and continue.
+	OnLossNotify = "Notify"
+)
 
 // CompanionTemplate adds to a pod that runs beside the nodes. What the operator sets itself takes precedence.
 type CompanionTemplate struct {

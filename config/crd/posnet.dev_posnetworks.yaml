@@ -2266,6 +2266,15 @@ spec:
                       - message: the name must not end with -nodes or -reader, which
                           the operator adds to the names of its objects
                         rule: '!self.endsWith(''-nodes'') && !self.endsWith(''-reader'')'
+                    onLoss:
+                      description: |-
+                        onLoss is what happens if a recovery has undone entries that the receiver may hold. With Stop, the webhook fails until
+                        you set undone. With Notify, it posts the notice entries.undone and continues; the receiver must handle that, as
+                        docs/webhooks.md#after-a-loss describes. Default Stop.
+                      enum:
+                      - Stop
+                      - Notify
+                      type: string
                     podTemplate:
                       description: podTemplate adds to its pod.
                       properties:
@@ -2331,6 +2340,13 @@ spec:
                       maxItems: 100
                       type: array
                       x-kubernetes-list-type: set
+                    undone:
+                      description: |-
+                        undone is the first lost height of one loss whose entries the receiver has undone, or never had. The webhook then
+                        continues there. The status names that height.
+                      format: int64
+                      minimum: 1
+                      type: integer
                     url:
                       description: url of the receiver, without a user and password.
                       maxLength: 2048

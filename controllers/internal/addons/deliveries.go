@@ -24,6 +24,7 @@ func (s *Syncer) deliveriesInput(in *Input, plan Plan) deliveries.Input {
 	}
 	if in.Chain != nil {
 		input.Height = int64(in.Chain.Status.Height)
+		input.Losses = in.Chain.Status.Losses
 		heightIsOld := status.HeightTime != nil && now.Sub(status.HeightTime.Time) >= view.HeightInterval
 		input.HeightDue = input.Height > status.Height && heightIsOld
 	}

@@ -15,6 +15,7 @@ import (
 	"github.com/posnet/posnet/controllers/internal/companion"
 	"github.com/posnet/posnet/controllers/parallel"
 	"github.com/posnet/posnet/internal/service/delivery"
+	"github.com/posnet/posnet/node/httpapi/api"
 )
 
 // askTimeout is how long a pod may take to answer. All are asked at once, and a missed answer changes no state.
@@ -30,6 +31,8 @@ type Input struct {
 	Height int64
 	// FirstHeight is the oldest block that a pod has; 0 if that is unknown.
 	FirstHeight int64
+	// Losses are those that the most advanced node lists.
+	Losses api.Losses
 	// Restoring means that the chain is being restored from a backup, and does not run yet.
 	Restoring bool
 	// Stopped means that the network is stopped, and that its last pod has ended.

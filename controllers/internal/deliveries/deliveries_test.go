@@ -3,6 +3,7 @@ package deliveries
 import (
 	"bytes"
 	"context"
+	"slices"
 	"strings"
 	"sync"
 	"testing"
@@ -19,6 +20,8 @@ import (
 	"github.com/posnet/posnet/controllers/internal/preflight"
 	"github.com/posnet/posnet/hack/testing/golden"
 	"github.com/posnet/posnet/internal/service/delivery"
+	"github.com/posnet/posnet/node/chain"
+	"github.com/posnet/posnet/node/httpapi/api"
 )
 
 func network(t *testing.T, spec string) *v1alpha1.PoSNetwork {
@@ -114,6 +117,46 @@ func TestTheDefaultPositionPrefersRepeatsToAGap(t *testing.T) {
 		if got := defaultFrom(&x.in, &target{last: v1alpha1.DeliveryStatus{From: x.last}}); got != x.want {
 			t.Errorf("%s: it begins at %d, want %d", name, got, x.want)
 		}
+	}
+}
+
+func TestOnlyAnAddedWebhookOfANetworkThatWasNotRestoredHasANewReceiver(t *testing.T) {
+	t.Parallel()
+	losses := api.Losses{{Recovery: chain.Hash{1}, FirstHeight: 22, EmptyUntil: 122}}
+	for name, x := range map[string]struct {
+		inStatus, from      int64
+		restoring, restored bool
+		last                v1alpha1.DeliveryStatus
+		want                string
+	}{
+		"added to a running network":     {inStatus: 800, from: 1, want: losses.Mark().String()},
+		"declared with a joining one":    {},
+		"a restore":                      {inStatus: 21, restoring: true, restored: true},
+		"a restore with a late from":     {inStatus: 21, from: 50, restoring: true, restored: true, want: "0"},
+		"added to a restored network":    {inStatus: 800, restored: true, want: "0"},
+		"added there with a chosen from": {inStatus: 800, from: 22, restored: true},
+		"a claim that replaces one":      {inStatus: 800, last: v1alpha1.DeliveryStatus{Name: "erp", Height: 75}, want: "0"},
+	} {
+		in := &Input{Network: network(t, ""), Losses: losses, Restoring: x.restoring}
+		in.Network.Status.Height = x.inStatus
+		if x.restored {
+			in.Network.Spec.Restore = &v1alpha1.RestoreSpec{}
+		}
+		d := &target{last: x.last, webhook: &v1alpha1.WebhookSpec{From: x.from}}
+		if got := claimAnnotations(in, d)[lossesAnnotation]; got != x.want {
+			t.Errorf("%s: the known losses are %q, want %q", name, got, x.want)
+		}
+	}
+}
+
+func TestAWebhookGetsTheSettingsForALoss(t *testing.T) {
+	t.Parallel()
+	in := &Input{Network: network(t, `webhooks: [{name: erp, onLoss: Notify, undone: 22}]`)}
+	spec := follower(in, declared(in)[0], 1, "0")
+
+	hasFlags := slices.Contains(spec.Args, "--on-loss=notify") && slices.Contains(spec.Args, "--undone=22")
+	if !hasFlags || !slices.Contains(spec.Env, corev1.EnvVar{Name: delivery.KnownLossesVariable, Value: "0"}) {
+		t.Errorf("it has the arguments %q and the variables %v", spec.Args, spec.Env)
 	}
 }
 

@@ -10,6 +10,7 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 
+	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/controllers/internal/companion"
 )
 
@@ -25,6 +26,8 @@ var (
 	oldBlocksAdvice = regexp.MustCompile(`;? ?ask another with --node.*`)
 	// newCursorAdvice is how the error of a webhook ends whose cursor file is of no more use.
 	newCursorAdvice = regexp.MustCompile(`begin with --from HEIGHT.*`)
+	// undoneAdvice is the flag with which a webhook continues after a loss.
+	undoneAdvice = regexp.MustCompile(`with --undone (\d+)`)
 	// noConnection matches the error of an export that cannot use the URL of its database.
 	noConnection = regexp.MustCompile(`connect to the database|failed to connect to|POSNET_EXPORT_TO`)
 )
@@ -34,11 +37,13 @@ var fields = map[string]string{
 	"--accounts":            "accounts",
 	"--asset":               "assets",
 	"--from":                "from",
+	"--on-loss":             "onLoss",
 	"--post":                "url",
 	"--post-ca-file":        "caSecret",
 	"--schema":              "schema",
 	"--secret-file":         "signingSecret",
 	"--skip":                "skip",
+	"--undone":              "undone",
 	"PGSSLROOTCERT":         "caSecret",
 	"POSNET_EXPORT_TO":      "databaseSecret",
 	"POSNET_EXPORT_TO_FILE": "databaseSecret",
@@ -55,6 +60,9 @@ func withFields(in *Input, d *target, message string) string {
 		message, advice = oldBlocksAdvice.ReplaceAllString(message, ""), adviceForOldBlocks(in, d, path)
 	case newCursorAdvice.MatchString(message):
 		message, advice = newCursorAdvice.ReplaceAllString(message, ""), " declare it under a new name, with "+path+"from"
+	case d.kind == webhook && undoneAdvice.MatchString(message):
+		message = undoneAdvice.ReplaceAllString(message, "with --undone: $1")
+		message = strings.ReplaceAll(message, "--on-loss notify", "--on-loss: "+v1alpha1.OnLossNotify)
 	case d.export != nil && noConnection.MatchString(message):
 		advice = fmt.Sprintf("; check the database, and its URL in the key %q of Secret %s", databaseKey(d.export), d.export.DatabaseSecret)
 	case d.kind == webhook && strings.Contains(message, "unknown authority") && !strings.Contains(message, "--post-ca-file"):

@@ -19,6 +19,8 @@ func TestErrorsNameFieldsInsteadOfFlags(t *testing.T) {
 		{webhook, "x509: certificate signed by unknown authority", "spec.webhooks[].caSecret names the authority"},
 		{webhook, "pruned; ask another with --node: an archive pod", "pruned; to continue at block 40, the oldest that a pod has,"},
 		{webhook, "reconciled, begin with --from HEIGHT and a new cursor file", "reconciled, declare it under a new name"},
+		{webhook, "then continue with --undone 22, or", "then continue with spec.webhooks[].undone: 22, or"},
+		{webhook, "with --undone 22, or do that with --on-loss notify", "do that with spec.webhooks[].onLoss: Notify"},
 		{webhook, "the image is too old (posnet: unknown flag: --skip)", "unknown flag: --skip"},
 	} {
 		if got := withFields(&Input{FirstHeight: 40}, &target{kind: x.kind}, x.error); !strings.Contains(got, x.want) {

@@ -4,12 +4,14 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"strconv"
 
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/resource"
 
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/controllers/internal/companion"
+	"github.com/posnet/posnet/internal/service/delivery"
 )
 
 // signingKey is the key of a signing Secret.
@@ -64,8 +66,9 @@ func exporter(in *Input, d *target) companion.Spec {
 
 func databaseKey(x *v1alpha1.ExportSpec) string { return cmp.Or(x.DatabaseKey, "uri") }
 
-// follower is the companion of a webhook, which begins at from unless its claim has a cursor file.
-func follower(in *Input, d *target, from int64) companion.Spec {
+// follower is the companion of a webhook, which begins at from unless its claim has a cursor file. knownLosses
+// may be empty.
+func follower(in *Input, d *target, from int64, knownLosses string) companion.Spec {
 	w, name := d.webhook, objectName(in, d)
 	spec := command(in, d, "follow", from)
 	spec.ServiceAccount = string(w.ServiceAccountName)
@@ -78,6 +81,17 @@ func follower(in *Input, d *target, from int64) companion.Spec {
 	companion.AddFlag(&spec, "--accounts", w.Accounts...)
 	companion.AddFlag(&spec, "--asset", w.Assets...)
 	companion.AddFlag(&spec, "--skip", w.Skip...)
+
+	// Images up to release 0.5.0 lack these flags.
+	if w.OnLoss == v1alpha1.OnLossNotify {
+		companion.AddFlag(&spec, "--on-loss", "notify")
+	}
+	if w.Undone > 0 {
+		companion.AddFlag(&spec, "--undone", strconv.FormatInt(w.Undone, 10))
+	}
+	if knownLosses != "" {
+		spec.Env = append(spec.Env, corev1.EnvVar{Name: delivery.KnownLossesVariable, Value: companion.Literal(knownLosses)})
+	}
 
 	companion.MountClaim(&spec, "position", name)
 	companion.AddFlag(&spec, "--cursor-file", companion.DataDir+"/cursor")

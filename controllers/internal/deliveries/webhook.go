@@ -10,6 +10,7 @@ import (
 
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/controllers/internal/companion"
+	"github.com/posnet/posnet/node/httpapi/api"
 )
 
 // The annotations of a claim, which never change.
@@ -18,6 +19,9 @@ const (
 	fromAnnotation = v1alpha1.Group + "/from"
 	// resumeAnnotation is set if the claim replaces a lost one. The webhook begins at that block, whatever the spec names.
 	resumeAnnotation = v1alpha1.Group + "/resume-from"
+	// lossesAnnotation names the losses from before the receiver's first entry: see [knownLosses]. It is missing if it would
+	// have no effect, and on the claims of release 0.5.0.
+	lossesAnnotation = v1alpha1.Group + "/known-losses"
 )
 
 // objectName is the name of the Deployment of a delivery, and of the claim and the generated Secret of a webhook.
@@ -59,7 +63,7 @@ func runWebhook(ctx context.Context, in *Input, c Cluster, d *target) (newSecret
 	}
 
 	from := cmp.Or(annotatedHeight(claim, resumeAnnotation), d.webhook.From, annotatedHeight(claim, fromAnnotation), 1)
-	state, usable := data.Run(ctx, c.Companions, follower(in, d, from), claim)
+	state, usable := data.Run(ctx, c.Companions, follower(in, d, from, claim.Annotations[lossesAnnotation]), claim)
 	if usable && d.webhook.From == 0 {
 		d.from = from
 	}
@@ -89,7 +93,30 @@ func claimAnnotations(in *Input, d *target) map[string]string {
 	if d.last.Height > 0 {
 		annotations[resumeAnnotation] = strconv.FormatInt(d.last.Height, 10)
 	}
+	if known := knownLosses(in, d); known != "" {
+		annotations[lossesAnnotation] = known
+	}
 	return annotations
+}
+
+// knownLosses names the losses of which the receiver of a webhook that gets a claim now holds no entry. If it is empty,
+// posnet follow takes those at or below its first block.
+//
+// Only a webhook that is added to a network that has reported blocks, and was not restored, counts as having a new
+// receiver. Any other may continue the work of a lost sender, and its first block may be a lost one.
+func knownLosses(in *Input, d *target) string {
+	isAdded := d.last.Name == "" && in.Network.Status.Height > 0 && !in.Restoring
+	wasRestored := in.Network.Spec.Restore != nil
+
+	switch {
+	case isAdded && !wasRestored && len(in.Losses) > 0:
+		return in.Losses.Mark().String()
+	case isAdded && wasRestored && d.webhook.From > 0: // its owner has chosen that block after the loss
+		return ""
+	case cmp.Or(d.last.Height, d.webhook.From, defaultFrom(in, d)) > 1:
+		return api.LossMark{}.String()
+	}
+	return ""
 }
 
 // annotatedHeight is 0 unless the annotation is a height.
