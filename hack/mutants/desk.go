@@ -1,6 +1,6 @@
 package main
 
-const deskTests = "internal/desk ACrashAtAnyStep|ARepeatedCall|Reject|CompleteCancellation|OneVersion"
+const deskTests = "internal/desk ACrashAtAnyStep|ARepeatedCall|Reject|CompleteCancellation|OneVersion|Lost"
 
 // desks is the part of the table for the approval desk.
 var desks = judgedBy(deskTests, breaks("Decisions at a desk hold",
@@ -12,8 +12,10 @@ var desks = judgedBy(deskTests, breaks("Decisions at a desk hold",
 		"A rejected request is sent if its last approval was stored at the same time."},
 	Bug{"desk-rejects-too-late", "internal/desk Desk.Reject", `a.IsSendable()`, no,
 		"A rejection is acknowledged although the last approval came first: the payment is made, and proposed again."},
-	Bug{"desk-sends-against-cancellation", "internal/desk watcher.isCancelling", `return a, b.c(d)`, `return false && a, b.c(d)`,
+	Bug{"desk-sends-against-cancellation", "internal/desk watcher.isCancelling", `a.IsSendable()`, no,
 		"A request is sent although its cancellation has all approvals."},
+	Bug{"desk-repeats-unasked", "internal/desk watcher.advance", `a.isLost()`, no,
+		"A lost payment is sent again although no person has asked."},
 	Bug{"desk-admits-two-versions", "internal/desk Desk.admit", `a.checkOnlyVersion(b...)`, anyError,
 		"Two versions of one name wait together: approvers sign both, and either may be paid."},
 ))

@@ -30,12 +30,14 @@ type limits struct {
 	kept      int // requests of one token, with those that have ended
 	keptBytes int // of their first copies
 	copies    int // of one request
+	checks    int // after a loss, the closed requests that one round or one list compares with the chain
 }
 
-var defaultLimits = limits{open: 100, kept: 10_000, keptBytes: 512 << 20, copies: 4 * chain.MaxApprovals}
+var defaultLimits = limits{open: 100, kept: 10_000, keptBytes: 512 << 20, copies: 4 * chain.MaxApprovals, checks: 200}
 
 // Submit stores the text of a request or of an approval file, or adds its signatures to the stored request. It can be
-// repeated. A request that is rejected or has ended stays as it is, and is returned.
+// repeated. A request that is rejected or has ended stays as it is, and is returned. One that is lost is
+// sent again, as by [Desk.Resend], if it has all approvals.
 func (d *Desk) Submit(ctx context.Context, text []byte) (*Entry, error) {
 	if len(text) > request.MaxBytes {
 		return nil, ErrTooLarge
@@ -48,7 +50,12 @@ func (d *Desk) Submit(ctx context.Context, text []byte) (*Entry, error) {
 		return nil, refuse(http.StatusUnprocessableEntity, CodeInvalid, "the request is for chain %s, and this desk for chain %s",
 			r.Genesis().Short(), d.Genesis().Short())
 	}
-	return d.submit(ctx, r, nil)
+
+	e, err := d.submit(ctx, r, nil)
+	if err != nil || e.Lost == nil || !e.Opened.IsSendable() {
+		return e, err
+	}
+	return d.release(ctx, e)
 }
 
 // submit is [Desk.Submit] with the notes of a new request.
@@ -71,10 +78,16 @@ func (d *Desk) admit(ctx context.Context, r *request.Request, notes []string) (*
 	}
 	text := e.Opened.Request().Marshal() // without spare and void approvals
 	caller := CallerOf(ctx)
-	origin := store.Origin{Mark: d.mark(ctx), Token: caller.ID, Bytes: len(text), Notes: notes}
+	origin := store.Origin{Mark: d.mark(ctx), Token: caller.ID, Bytes: len(text), Notes: notes, Losses: e.losses}
 
 	if err := cmp.Or(d.checkWanted(e), d.checkExpiry(e)); err != nil {
 		return nil, err
+	}
+
+	if e.IsOpen() {
+		if err := d.checkNotCancelled(ctx, e); err != nil {
+			return nil, err
+		}
 	}
 
 	d.admitting.Lock()
@@ -144,7 +157,7 @@ func (d *Desk) checkOnlyVersion(ctx context.Context, e *Entry) error {
 	if !e.IsOpen() {
 		return nil
 	}
-	rival, err := d.findOpen(ctx, 0, e.Opened.Request().Competes)
+	rival, err := d.findOpen(ctx, false, e.Opened.Request().Competes)
 	if err != nil || rival == nil {
 		return err
 	}
@@ -177,7 +190,7 @@ func (d *Desk) checkRoom(origin store.Origin, isCancellation bool) error {
 		}
 		used.kept++
 		used.keptBytes += record.Origin.Bytes
-		if mayWait(record) {
+		if mayWait(record) && !record.IsLost() {
 			used.open++
 		}
 	}

@@ -31,6 +31,10 @@ func (d *Desk) AddSignatures(ctx context.Context, id chain.Hash, a Approval) (_ 
 		return nil, false, hasEnded(e)
 	}
 
+	if err := d.storeCheck(e); err != nil { // an approval after a loss must not count as one from before it
+		return nil, false, d.storeFailed(err)
+	}
+
 	var accepted uint64
 	if a.AcceptsExpiry {
 		accepted = e.ValidUntil
@@ -52,8 +56,8 @@ func (d *Desk) AddSignatures(ctx context.Context, id chain.Hash, a Approval) (_ 
 // merge adds the approvals of a copy to a stored request. The copy also takes the place of damaged ones.
 func (d *Desk) merge(ctx context.Context, record store.Record, other *request.Request) (*Entry, error) {
 	copies, _ := d.cache.copies(record)
-	isLost := len(copies) == 0
-	if isLost {
+	isUnreadable := len(copies) == 0
+	if isUnreadable {
 		copies = append(copies, other)
 	}
 	e, err := d.open(ctx, record, copies)
@@ -61,7 +65,11 @@ func (d *Desk) merge(ctx context.Context, record store.Record, other *request.Re
 		return nil, d.Explain(ctx, err)
 	}
 	if !e.IsOpen() {
-		return d.keep(ctx, e, isLost)
+		return d.keep(ctx, e, isUnreadable)
+	}
+
+	if err := d.storeCheck(e); err != nil { // an approval after a loss must not count as one from before it
+		return nil, d.storeFailed(err)
 	}
 
 	before := countApprovals(e.Opened)
@@ -69,7 +77,7 @@ func (d *Desk) merge(ctx context.Context, record store.Record, other *request.Re
 		return nil, invalid(err)
 	}
 	restoresName := e.Name == "" && other.Name() != ""
-	return d.keep(ctx, e, isLost || restoresName || countApprovals(e.Opened) > before)
+	return d.keep(ctx, e, isUnreadable || restoresName || countApprovals(e.Opened) > before)
 }
 
 // countApprovals counts those of the deals that can still be sent.
@@ -121,7 +129,7 @@ func (d *Desk) stored(e *Entry) (*Entry, error) {
 var errApproved = refuse(http.StatusConflict, CodeApproved,
 	"the request has all approvals, and may be on its way: only a cancellation can stop it")
 
-// Reject closes an incomplete request, which frees its name. It revokes no signature. It can be repeated.
+// Reject closes an incomplete or lost request, which frees its name. It revokes no signature. It can be repeated.
 func (d *Desk) Reject(ctx context.Context, id chain.Hash) (*Entry, error) {
 	e, err := d.Get(ctx, id)
 	switch {
@@ -129,6 +137,8 @@ func (d *Desk) Reject(ctx context.Context, id chain.Hash) (*Entry, error) {
 		return nil, err
 	case e.Status == deskapi.Rejected:
 		return d.keep(ctx, e, false)
+	case e.Lost != nil:
+		return d.dismiss(ctx, e)
 	case !e.IsOpen():
 		return nil, hasEnded(e)
 	case e.Status != request.Incomplete:

@@ -14,7 +14,7 @@ import (
 const maxParsedBytes = 64 << 20
 
 // cache reads the store. It keeps what does not change: the content of a copy, and the record of a request that has
-// ended. It is safe for concurrent use.
+// ended and is not lost. A loss makes such a record unchecked, and a check reads it again. It is safe for concurrent use.
 type cache struct {
 	store *store.Store
 
@@ -37,7 +37,7 @@ func (c *cache) record(id chain.Hash) (store.Record, error) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	delete(c.ended, id)
-	if err == nil && record.Ended != nil {
+	if err == nil && record.Ended != nil && !record.IsLost() {
 		c.ended[id] = record
 	}
 	return record, err
@@ -71,6 +71,13 @@ func (c *cache) cachedRecord(id chain.Hash) (store.Record, error) {
 		return record, nil
 	}
 	return c.record(id)
+}
+
+// forget drops a record that has changed.
+func (c *cache) forget(id chain.Hash) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	delete(c.ended, id)
 }
 
 // reset makes the cache read everything again, so that it finds damage and what other desks have deleted.

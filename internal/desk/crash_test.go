@@ -246,6 +246,10 @@ func TestTheChainWinsOverTheMarkOfAnEnd(t *testing.T) {
 
 	o.approve(e, o.Alice, o.Bob)
 	o.settle()
+	o.hasPaid(0)
+
+	o.entry(o.Resend(o.ctx, e.ID))
+	o.settle()
 	o.hasPaid(100)
 }
 
@@ -266,6 +270,9 @@ func TestARequestIsNotSentAgainstItsCompleteCancellation(t *testing.T) {
 		o.is(e, request.Complete) // someone opens its page
 		o.LookAt(o.ctx, e.ID)
 		o.hasPaid(0)
+		if wereEnded {
+			o.entry(o.Resend(o.ctx, cancellation.ID))
+		}
 		o.settle()
 		o.is(e, request.Cancelled)
 	}

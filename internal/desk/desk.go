@@ -35,8 +35,10 @@ type Desk struct {
 	tracker *request.Tracker
 	cache   *cache
 	sender  *sender
+	seen    seenLosses
 
 	admitting sync.Mutex      // held while a new request is compared with the others, and stored
+	deciding  sync.Mutex      // held while the check of a request is replaced
 	changed   chan chain.Hash // requests that should not wait for the next round
 }
 

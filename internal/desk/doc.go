@@ -5,8 +5,14 @@
 // something return only when the change is durable in package store. [Desk.Run] sends what is complete, and deletes what
 // has ended long ago.
 //
-// A status is never stored, but read from the chain. Any number of desks may therefore share a directory, without a
+// A status is always read from the chain. Any number of desks may therefore share a directory, without a
 // lock, and ask any node.
+//
+// # Losses
+//
+// Each request is stored with the losses that the chain had. When those change, it is unchecked. [Desk.Run] then compares
+// it with the chain, and stores whether it is lost (lost.go). A lost request is listed and kept, and is sent only after
+// a person has asked (resend.go). Nodes that lack a loss which the desk has seen count as not answering (losses.go).
 //
 // # Limits
 //

@@ -8,6 +8,7 @@ import (
 	"github.com/posnet/posnet/internal/desk/store"
 	"github.com/posnet/posnet/internal/pay/request"
 	"github.com/posnet/posnet/node/chain"
+	"github.com/posnet/posnet/node/httpapi/api"
 )
 
 // Entry is a stored request with what the chain says about it. One goroutine owns it.
@@ -20,6 +21,9 @@ type Entry struct {
 	Record store.Record
 	// Damaged means that a file of the request is unreadable, so that some people may have to approve again.
 	Damaged bool
+
+	losses          api.Losses // of the chain that has described the request
+	expiredApproved bool       // it was open at a loss, and has expired with all approvals
 }
 
 // IsOpen reports whether the request waits at the desk: for approvals, or to become final.
@@ -31,10 +35,13 @@ var isRejectable = map[string]bool{request.Incomplete: true, request.Complete: t
 // update derives the item from the opened request and the record.
 func (d *Desk) update(e *Entry) {
 	e.Item = deskapi.ItemOf(e.Opened)
+	e.Lost = e.loss()
 	switch {
 	case e.Record.Rejected != nil && isRejectable[e.Status]:
 		e.Status = deskapi.Rejected
 		e.Missing = []chain.Missing{}
+	case e.Lost != nil && e.Status == request.Complete:
+		e.Refusal = "the chain has lost blocks (" + e.Lost.Where() + "), so the request waits for a person's decision"
 	case e.Opened.IsSendable():
 		e.Refusal = d.sender.refusal(e.ID)
 	}
@@ -55,7 +62,7 @@ func (d *Desk) Get(ctx context.Context, id chain.Hash) (*Entry, error) {
 	if err != nil {
 		return nil, d.Explain(ctx, err)
 	}
-	if record.Ended != nil && e.Opened.IsOpen() { // as after the chain was restored from a backup
+	if e.isLost() != record.IsLost() { // so that the list agrees with the page
 		d.wake(id)
 	}
 	return e, nil
@@ -63,11 +70,26 @@ func (d *Desk) Get(ctx context.Context, id chain.Hash) (*Entry, error) {
 
 // open asks the chain about the readable copies of a record. There must be one.
 func (d *Desk) open(ctx context.Context, record store.Record, copies []*request.Request) (*Entry, error) {
+	before, _ := d.Nodes().LossMark()
 	opened, err := d.tracker.Open(ctx, copies[0], copies[1:]...)
 	if err != nil {
 		return nil, err
 	}
-	e := &Entry{Opened: opened, Record: record, Damaged: len(copies) < len(record.Copies)}
+	losses, err := d.losses(ctx)
+	if err != nil {
+		return nil, err
+	}
+	if after, _ := d.Nodes().LossMark(); after != before { // some answers may be from before the loss
+		return d.open(ctx, record, copies)
+	}
+	if losses.IsBehind(record.Seen()) { // another desk has seen more
+		return nil, staleError(losses, record.Seen())
+	}
+
+	e := &Entry{Opened: opened, Record: record, Damaged: len(copies) < len(record.Copies), losses: losses}
+	if e.expiredApproved, err = d.hasExpiredApproved(ctx, e); err != nil {
+		return nil, err
+	}
 	d.update(e)
 	return e, nil
 }

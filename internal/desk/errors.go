@@ -23,6 +23,8 @@ const (
 	CodeLongExpiry  = "long_expiry" // for the desk, or for an exchange without consent
 	CodeEnded       = "ended"       // the request is rejected, or not open any more
 	CodeApproved    = "approved"    // the request is complete, so only a cancellation stops it
+	CodeIncomplete  = "incomplete"  // a lost request lacks approvals, so it cannot be sent again
+	CodeCancelled   = "cancelled"   // the chain has lost a cancellation of the name
 	CodeFull        = "full"        // a limit is reached
 	CodeTooLarge    = "too_large"   // the upload has more than [request.MaxBytes]
 	CodeUnavailable = "unavailable" // no node answers
@@ -70,6 +72,9 @@ func (d *Desk) storeFailed(err error) error {
 // Explain converts the error of a step that has asked the nodes. If they have answered in time, and answer now, the fault
 // lies with the input.
 func (d *Desk) Explain(ctx context.Context, err error) error {
+	if errors.Is(err, errStale) {
+		return refuse(http.StatusServiceUnavailable, CodeUnavailable, "%v: try again later, or tell its administrator", err)
+	}
 	if errors.Is(err, client.ErrCallTimeout) || d.ping(ctx) != nil {
 		return refuse(http.StatusServiceUnavailable, CodeUnavailable,
 			"no node answers the desk: nothing is lost, so try again later, or tell its administrator")
@@ -86,5 +91,6 @@ func (d *Desk) ping(ctx context.Context) error {
 	if _, err := d.Nodes().Account(ctx, d.config.Accounts[0], false); err != nil {
 		return fmt.Errorf("no node answers: %w", err)
 	}
-	return nil
+	_, err := d.losses(ctx)
+	return err
 }

@@ -13,8 +13,12 @@ func (d *Desk) SetLimits(open, kept, keptBytes, copies int) {
 	d.limits = limits{
 		open: cmp.Or(open, d.limits.open), kept: cmp.Or(kept, d.limits.kept),
 		keptBytes: cmp.Or(keptBytes, d.limits.keptBytes), copies: cmp.Or(copies, d.limits.copies),
+		checks: d.limits.checks,
 	}
 }
+
+// SetChecks sets how many closed requests a round or a list checks after a loss.
+func (d *Desk) SetChecks(checks int) { d.limits.checks = checks }
 
 // SetClockAhead must not be called while the desk works.
 func (d *Desk) SetClockAhead(by time.Duration) {

@@ -1,8 +1,8 @@
 package desk
 
 import (
+	"cmp"
 	"context"
-	"math"
 	"slices"
 	"time"
 
@@ -13,27 +13,50 @@ import (
 
 // Listing is the requests of a desk.
 type Listing struct {
-	Open  []*Entry // the oldest first
+	Lost  []*Entry // open or not; the urgent ones first, and then the oldest
+	Open  []*Entry // without the lost ones; the oldest first
 	Ended []*Entry // or rejected; the latest first
 	// Unreadable has the requests that are left out, because their files are damaged or the nodes cannot describe them.
 	Unreadable []chain.Hash
+	// Unchecked counts the closed requests that are left out, and that the desk has yet to check after a loss.
+	Unchecked int
 }
 
-// List returns the open requests, and up to so many of those that have ended last.
+// List returns the lost and the open requests, and up to so many of those that have ended last.
 func (d *Desk) List(ctx context.Context, ended int) (*Listing, error) {
+	if err := d.ping(ctx); err != nil { // without an answer, the desk would not know of a new loss
+		return nil, d.Explain(ctx, err)
+	}
 	records, unreadable, err := d.cache.records()
 	if err != nil {
 		return nil, d.storeFailed(err)
 	}
 	list := &Listing{Unreadable: unreadable}
 
-	for _, record := range withLatestEnded(records, ended) {
+	listed := slices.DeleteFunc(slices.Clone(records), isClosed)
+	losses, checks := d.lastSeen(), 0
+	for i, record := range closedOf(records) {
+		mayBeLost := record.Rejected == nil && isUnchecked(record, losses)
+		switch {
+		case i < ended:
+			listed = append(listed, record)
+		case mayBeLost && checks < d.limits.checks:
+			listed = append(listed, record)
+			checks++
+		case mayBeLost:
+			list.Unchecked++
+		}
+	}
+
+	for _, record := range listed {
 		e, err := d.openListed(ctx, record)
 		switch {
 		case err != nil:
 			return nil, err
 		case e == nil:
 			list.Unreadable = append(list.Unreadable, record.ID)
+		case e.Lost != nil:
+			list.Lost = append(list.Lost, e)
 		case e.IsOpen():
 			list.Open = append(list.Open, e)
 		case len(list.Ended) < ended:
@@ -41,8 +64,38 @@ func (d *Desk) List(ctx context.Context, ended int) (*Listing, error) {
 		}
 	}
 
-	slices.SortStableFunc(list.Open, func(a, b *Entry) int { return a.Record.Origin.Time.Compare(b.Record.Origin.Time) })
+	slices.SortStableFunc(list.Open, byAge)
+	slices.SortStableFunc(list.Lost, func(a, b *Entry) int { return cmp.Or(rankOfLost(a)-rankOfLost(b), byAge(a, b)) })
+	markCancelled(list.Lost)
 	return list, nil
+}
+
+func byAge(a, b *Entry) int { return a.Record.Origin.Time.Compare(b.Record.Origin.Time) }
+
+// rankOfLost puts first what protects an account, and then the payments that must be cancelled again.
+func rankOfLost(e *Entry) int {
+	switch {
+	case e.Lost.Urgent:
+		return 0
+	case e.Lost.Cancelled:
+		return 1
+	}
+	return 2
+}
+
+// markCancelled marks the lost requests whose cancellation is lost too, if their own records do not say so.
+func markCancelled(lost []*Entry) {
+	for _, cancellation := range lost {
+		if !cancellation.Cancellation {
+			continue
+		}
+		r := cancellation.Opened.Request()
+		for _, e := range lost {
+			if !e.Cancellation && r.SharesName(e.Opened.Request()) {
+				e.Lost.Cancelled = true
+			}
+		}
+	}
 }
 
 // openListed returns nil for a request that is unreadable, so that it hides no other. It fails if no node answers.
@@ -62,22 +115,18 @@ func (d *Desk) openListed(ctx context.Context, record store.Record) (*Entry, err
 	return nil, nil
 }
 
-// mayWait reports whether a request is neither rejected nor known to have ended.
-func mayWait(record store.Record) bool { return record.Rejected == nil && record.Ended == nil }
+// mayWait reports whether a request is not rejected, and either lost or not known to have ended.
+func mayWait(record store.Record) bool {
+	return record.Rejected == nil && (record.Ended == nil || record.IsLost())
+}
 
-// withLatestEnded returns the records that may wait, and then the latest of the others.
-func withLatestEnded(records []store.Record, ended int) []store.Record {
-	var waiting, others []store.Record
-	for _, record := range records {
-		if mayWait(record) {
-			waiting = append(waiting, record)
-		} else {
-			others = append(others, record)
-		}
-	}
+func isClosed(record store.Record) bool { return !mayWait(record) }
 
-	slices.SortStableFunc(others, func(a, b store.Record) int { return leftAt(b).Compare(leftAt(a)) })
-	return append(waiting, others[:min(ended, len(others))]...)
+// closedOf returns the records that do not wait, the latest first.
+func closedOf(records []store.Record) []store.Record {
+	closed := slices.DeleteFunc(slices.Clone(records), mayWait)
+	slices.SortStableFunc(closed, func(a, b store.Record) int { return leftAt(b).Compare(leftAt(a)) })
+	return closed
 }
 
 // leftAt is when a request that does not wait has left the list.
@@ -90,26 +139,25 @@ func leftAt(record store.Record) time.Time {
 
 // CancellationOf returns the open cancellation of a request's name, or nil.
 func (d *Desk) CancellationOf(ctx context.Context, e *Entry) (*Entry, error) {
-	ended := 0
-	if e.Record.Ended != nil { // a restored chain may have lost the cancellation that has ended it
-		ended = math.MaxInt
-	}
-
 	own := e.Opened.Request()
-	return d.findOpen(ctx, ended, func(other *request.Request) bool {
+	return d.findOpen(ctx, e.Lost != nil, func(other *request.Request) bool {
 		return other.ID() != own.ID() && other.IsCancellation() && other.SharesName(own)
 	})
 }
 
-// findOpen returns an open request that isWanted accepts, or nil. It asks the nodes only about those. It includes up to
-// so many of the requests that are marked as ended.
-func (d *Desk) findOpen(ctx context.Context, ended int, isWanted func(*request.Request) bool) (*Entry, error) {
+// findOpen returns an open request that isWanted accepts, or nil. It asks the nodes only about those. Of the closed
+// requests it includes the unchecked ones, or with withClosed all.
+func (d *Desk) findOpen(ctx context.Context, withClosed bool, isWanted func(*request.Request) bool) (*Entry, error) {
 	records, _, err := d.cache.records()
 	if err != nil {
 		return nil, d.storeFailed(err)
 	}
 
-	for _, record := range withLatestEnded(records, ended) {
+	losses := d.lastSeen()
+	for _, record := range records {
+		if isClosed(record) && !withClosed && !isUnchecked(record, losses) {
+			continue
+		}
 		copies, _ := d.cache.copies(record) // one that is unreadable is never sent
 		if !slices.ContainsFunc(copies, isWanted) {
 			continue

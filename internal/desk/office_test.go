@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"log/slog"
+	"maps"
 	"net/http"
 	"net/http/httptest"
 	"path/filepath"
@@ -38,6 +39,11 @@ type office struct {
 	engine *payer.Engine
 	dir    string
 	isDown atomic.Bool
+	isOld  atomic.Bool // the node publishes no losses, as up to release 0.5.0
+
+	url    string
+	node   atomic.Pointer[http.HandlerFunc]
+	losses api.Losses
 }
 
 func newOffice(t *testing.T) *office {
@@ -45,21 +51,42 @@ func newOffice(t *testing.T) *office {
 	o := &office{t: t, ctx: as(t, "clerk"), solo: httpapitest.New(t), dir: t.TempDir()}
 	o.Market = o.solo.Trade()
 
-	server, err := httpapi.New(o.solo, httpapi.Options{})
-	o.must(err)
-	node := server.Handler()
-	web := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) { o.serve(node, w, r) }))
+	o.useNode(o.solo)
+	web := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) { o.serve(*o.node.Load(), w, r) }))
 	t.Cleanup(web.Close)
+	o.url = web.URL
 
-	patient, err := client.NewFailover(nil, web.URL)
-	o.must(err)
-	t.Cleanup(patient.Close)
-	nodes := patient.TryingOnce() // so that no test waits for a node that is down
-	o.engine, err = payer.Connect(t.Context(), payer.Config{Nodes: nodes, Outbox: payer.Outbox{None: true}}, payer.Subject{})
-	o.must(err)
-
+	o.connect()
 	o.restart()
 	return o
+}
+
+// useNode puts another node behind the office's URL.
+func (o *office) useNode(node httpapi.Backend) {
+	server, err := httpapi.New(node, httpapi.Options{})
+	o.must(err)
+	routes := server.Handler()
+	handler := http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		answer := httptest.NewRecorder()
+		routes.ServeHTTP(answer, r)
+		maps.Copy(w.Header(), answer.Header())
+		if o.isOld.Load() {
+			w.Header().Del(api.HeaderLosses)
+		}
+		w.WriteHeader(answer.Code)
+		w.Write(answer.Body.Bytes())
+	})
+	o.node.Store(&handler)
+}
+
+// connect gives later desks a client that has seen nothing.
+func (o *office) connect() {
+	patient, err := client.NewFailover(nil, o.url)
+	o.must(err)
+	o.t.Cleanup(patient.Close)
+	nodes := patient.TryingOnce() // so that no test waits for a node that is down
+	o.engine, err = payer.Connect(o.t.Context(), payer.Config{Nodes: nodes, Outbox: payer.Outbox{None: true}}, payer.Subject{})
+	o.must(err)
 }
 
 func as(t *testing.T, token string) context.Context {

@@ -6,7 +6,9 @@ import (
 	"time"
 
 	"github.com/posnet/posnet/internal/desk/store"
+	"github.com/posnet/posnet/internal/pay/request"
 	"github.com/posnet/posnet/node/chain"
+	"github.com/posnet/posnet/node/httpapi/api"
 )
 
 const (
@@ -19,8 +21,10 @@ const (
 // Round is what a look at all waiting requests has found.
 type Round struct {
 	Open    map[string]int // requests, by status
-	Refused int            // requests whose last attempt has failed
+	Refused int            // requests whose last attempt has failed, or that are complete and lost
 	Damaged int            // requests of which a file cannot be read, or that the nodes cannot describe
+	// Unchecked counts the closed requests that later rounds will check after a loss.
+	Unchecked int
 	// Err says why the round is incomplete: the nodes or the directory have failed.
 	Err error
 }
@@ -42,10 +46,15 @@ func (d *Desk) Run(ctx context.Context, report func(Round)) error {
 		case id := <-d.changed:
 			w.lookAt(ctx, id)
 		case <-next.C:
-			if round := w.round(ctx); ctx.Err() == nil {
+			round := w.round(ctx)
+			if ctx.Err() == nil {
 				report(round)
 			}
-			next.Reset(roundInterval)
+			if round.Unchecked > 0 && round.Err == nil {
+				next.Reset(0)
+			} else {
+				next.Reset(roundInterval)
+			}
 		}
 	}
 	return d.config.Store.Err()
@@ -76,45 +85,64 @@ func (w *watcher) round(ctx context.Context) Round {
 		return round
 	}
 
-	sweeps := d.now().Sub(w.sweptAt) >= sweepInterval
-	if sweeps {
-		round.Err = w.sweep()
-	}
 	records, unreadable, err := d.cache.records()
-	round.Err = errors.Join(round.Err, err)
+	round.Err = err
 	round.Damaged = len(unreadable)
+
+	sweeps := d.now().Sub(w.sweptAt) >= sweepInterval
+	if err := w.advanceAll(ctx, records, sweeps, &round); err != nil {
+		round.Err = err
+	}
+	return round
+}
+
+// advanceAll does the work of a round. It fails if no node answers.
+func (w *watcher) advanceAll(ctx context.Context, records []store.Record, sweeps bool, round *Round) error {
+	d := w.desk
+	losses := d.lastSeen()
+	if _, arePublished := d.Nodes().LossMark(); !arePublished {
+		if err := w.probe(ctx, records, round); err != nil {
+			return err
+		}
+	}
+	if sweeps {
+		round.Err = errors.Join(round.Err, w.sweep(losses))
+	}
 
 	for _, record := range records {
 		isDue := mayWait(record) || sweeps && record.Ended == nil
 		if !isDue {
 			continue
 		}
-		if err := w.advance(ctx, record.ID, &round); err != nil {
-			round.Err = err
-			break
+		if _, err := w.advance(ctx, record.ID, round); err != nil {
+			return err
 		}
 	}
-	return round
+	return w.recheck(ctx, records, losses, round)
 }
 
 // lookAt advances one request. The next round reports a failure.
 func (w *watcher) lookAt(ctx context.Context, id chain.Hash) {
-	_ = w.advance(ctx, id, &Round{Open: map[string]int{}})
+	_, _ = w.advance(ctx, id, &Round{Open: map[string]int{}})
 }
 
-// advance sends a request if it is complete, keeps its mark of the end true, and counts it. It fails if no node answers.
-func (w *watcher) advance(ctx context.Context, id chain.Hash, round *Round) error {
+// advance sends a request if it is complete and not lost, keeps its marks true, and counts it. It reports whether the
+// chain has used its first ticket, and has all that it did. It fails if no node answers.
+func (w *watcher) advance(ctx context.Context, id chain.Hash, round *Round) (isOnChain bool, _ error) {
 	d := w.desk
 	e, damage := w.read(ctx, id)
+	if errors.Is(damage, errStale) {
+		return false, damage
+	}
 	if damage != nil {
 		if err := d.ping(ctx); err != nil {
-			return err
+			return false, err
 		}
 		w.warnOnce(id, damage)
 		round.Damaged++
 	}
 	if e == nil {
-		return nil
+		return false, nil
 	}
 
 	if e.IsOpen() {
@@ -123,35 +151,42 @@ func (w *watcher) advance(ctx context.Context, id chain.Hash, round *Round) erro
 	if e.Refusal != "" {
 		round.Refused++
 	}
+	isOnChain = e.Lost == nil && e.Opened.Deals[0].Height > 0
+	round.Err = errors.Join(round.Err, w.updateMarks(e))
+
+	mayBeSent := e.Opened.IsSendable() && e.Record.Rejected == nil && !e.isLost()
+	if !mayBeSent {
+		d.sender.clearRefusal(id)
+		return isOnChain, nil
+	}
 
 	isCancelling, err := w.isCancelling(ctx, e)
-	if err != nil {
+	switch {
+	case err != nil:
 		round.Err = errors.Join(round.Err, err)
-		return d.ping(ctx)
-	}
-	round.Err = errors.Join(round.Err, w.markEnd(e))
-
-	if e.Opened.IsSendable() && e.Record.Rejected == nil && !isCancelling {
-		d.sender.start(ctx, id, e.Opened)
-	} else {
+		return false, d.ping(ctx)
+	case isCancelling:
 		d.sender.clearRefusal(id)
+	default:
+		d.sender.start(ctx, e)
 	}
-	return nil
+	return isOnChain, nil
 }
 
-// isCancelling reports whether a request has a complete cancellation, against which the desk must not send it. If the
-// chain has lost that, it is reopened first: after a crash, the request must not be open without it.
+// isCancelling reports whether a request has a complete or a lost cancellation, against which the desk must not send it.
 func (w *watcher) isCancelling(ctx context.Context, e *Entry) (bool, error) {
-	mayBeSent := e.Opened.IsSendable() || e.Opened.IsOpen() && e.Record.Ended != nil
-	if !mayBeSent || e.Cancellation {
+	if e.Cancellation {
 		return false, nil
 	}
 
 	cancellation, err := w.desk.CancellationOf(ctx, e)
-	if err != nil || cancellation == nil {
+	if err != nil {
 		return false, err
 	}
-	return cancellation.Opened.IsSendable(), w.markEnd(cancellation)
+	if cancellation != nil && cancellation.Opened.IsSendable() {
+		return true, nil
+	}
+	return w.desk.IsNameCancelled(ctx, e)
 }
 
 // read returns as much of a request as can be read, or nil, and what is wrong.
@@ -179,23 +214,34 @@ func (w *watcher) warnOnce(id chain.Hash, damage error) {
 	w.warned[id] = true
 }
 
-// markEnd makes the mark of an entry agree with the chain.
-func (w *watcher) markEnd(e *Entry) error {
+// updateMarks makes the marks of an entry agree with the chain. A lost request keeps the mark of its earlier end. A crash
+// between the writes leaves the old check, so both are repeated.
+func (w *watcher) updateMarks(e *Entry) error {
 	d := w.desk
-	switch isMarked := e.Record.Ended != nil; {
-	case !e.Opened.IsOpen() && !isMarked:
-		d.config.Log.Info("request ended", "id", e.ID, "name", e.Name, "request_status", e.Status, "paid_rows", e.PaidRows)
-		return d.config.Store.End(e.ID, store.Mark{Time: d.now().UTC()})
-	case e.Opened.IsOpen() && isMarked:
-		d.config.Log.Warn("a request that had ended is open again", "id", e.ID, "name", e.Name, "request_status", e.Status)
-		defer d.cache.reset()
-		return d.config.Store.Reopen(e.ID)
+	if e.Opened.IsOpen() || e.isLost() {
+		return d.storeCheck(e)
 	}
-	return nil
+
+	old := e.Record.Ended
+	end := store.End{Mark: store.Mark{Time: d.now().UTC()}, Status: e.Opened.Status, PaidRows: e.PaidRows}
+	switch {
+	case old == nil || e.Record.IsLost():
+		d.config.Log.Info("request ended", "id", e.ID, "name", e.Name, "request_status", e.Status, "paid_rows", e.PaidRows)
+	case old.Status != end.Status && end.Status != request.Unknown: // the next loss is compared with this
+		end.Mark = old.Mark
+	default:
+		return d.storeCheck(e)
+	}
+
+	defer d.cache.forget(e.ID)
+	if err := d.config.Store.End(e.ID, end); err != nil {
+		return err
+	}
+	return d.storeCheck(e)
 }
 
 // sweep deletes the requests that have ended long ago.
-func (w *watcher) sweep() error {
+func (w *watcher) sweep(losses api.Losses) error {
 	d := w.desk
 	w.sweptAt = d.now()
 	clear(w.warned)
@@ -203,7 +249,7 @@ func (w *watcher) sweep() error {
 
 	ids, failures := d.config.Store.IDs()
 	for _, id := range ids {
-		if d.now().Sub(w.endOf(id)) >= keepEnded {
+		if d.now().Sub(w.endOf(id, losses)) >= keepEnded {
 			d.config.Log.Info("request deleted", "id", id)
 			failures = errors.Join(failures, d.config.Store.Delete(id))
 		}
@@ -211,14 +257,18 @@ func (w *watcher) sweep() error {
 	return failures
 }
 
-// endOf is the latest time at which a request has ended, or will end.
-func (w *watcher) endOf(id chain.Hash) time.Time {
+// endOf is the latest time at which a request has ended, or will end. One that may be lost has not.
+func (w *watcher) endOf(id chain.Hash, losses api.Losses) time.Time {
 	record, err := w.desk.config.Store.Load(id)
 	switch {
 	case errors.Is(err, store.ErrNotFound): // it is being created, or a crash has left it
 		return w.desk.config.Store.ChangedAt(id)
-	case err != nil:
+	case err != nil || isUnchecked(record, losses):
 		return w.desk.now()
+	case record.IsLost() && record.Rejected == nil:
+		return w.desk.now()
+	case record.IsLost(): // a dismissed cancellation must outlast the request that it stops
+		return record.Rejected.Time.Add(maxValidity - keepEnded)
 	case record.Ended == nil: // it waits, or is damaged
 		return record.Origin.Time.Add(maxValidity)
 	}

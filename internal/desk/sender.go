@@ -18,37 +18,55 @@ type sender struct {
 	running sync.WaitGroup
 
 	mu       sync.Mutex
-	sending  map[chain.Hash]bool
-	refusals map[chain.Hash]string // why the last attempt has failed
+	sending  map[chain.Hash]context.CancelFunc // stops the attempt
+	refusals map[chain.Hash]string             // why the last attempt has failed
 }
 
 func newSender(d *Desk) *sender {
-	return &sender{desk: d, sending: map[chain.Hash]bool{}, refusals: map[chain.Hash]string{}}
+	return &sender{desk: d, sending: map[chain.Hash]context.CancelFunc{}, refusals: map[chain.Hash]string{}}
 }
 
-// start begins an attempt, unless one is running. It owns the opened request afterwards.
-func (s *sender) start(ctx context.Context, id chain.Hash, o *request.Opened) {
+// start begins an attempt, unless one is running. It owns the entry's opened request afterwards.
+func (s *sender) start(ctx context.Context, e *Entry) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if s.sending[id] {
+	id, o, losses := e.ID, e.Opened, e.losses.Mark()
+	if s.sending[id] != nil {
 		return
 	}
 
-	s.sending[id] = true
+	ctx, stop := context.WithCancel(ctx)
+	s.sending[id] = stop
+	stopAfterLoss := func(int) {
+		if current, known := s.desk.Nodes().LossMark(); known && current != losses {
+			stop()
+		}
+	}
 	s.running.Go(func() {
-		s.finish(id, s.attempt(ctx, id, o))
+		defer stop()
+		stopAfterLoss(0)
+		s.finish(id, s.attempt(ctx, id, o, stopAfterLoss))
 		if !o.IsOpen() {
 			s.desk.wake(id)
 		}
 	})
 }
 
+// stopAll ends the running attempts.
+func (s *sender) stopAll() {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	for _, stop := range s.sending {
+		stop()
+	}
+}
+
 // attempt sends a request, and returns an error only if its status does not say why it is not final.
-func (s *sender) attempt(ctx context.Context, id chain.Hash, o *request.Opened) error {
+func (s *sender) attempt(ctx context.Context, id chain.Hash, o *request.Opened, afterDeal func(number int)) error {
 	guard := quorum.Guard{Nodes: s.desk.Nodes(), Warn: func(format string, args ...any) {
 		s.desk.config.Log.Warn("a request changes the validators", "id", id, "warning", fmt.Sprintf(format, args...))
 	}}
-	err := o.Send(ctx, payer.Terms{KeepsQuorum: guard.Check}, nil)
+	err := o.Send(ctx, payer.Terms{KeepsQuorum: guard.Check}, afterDeal)
 	if err != nil && ctx.Err() == nil && o.Status == request.Complete {
 		return s.desk.Explain(ctx, err)
 	}

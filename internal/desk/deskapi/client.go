@@ -39,7 +39,7 @@ func NewClient(url, token string) (*Client, error) {
 // Link is the URL of a request's page.
 func (c *Client) Link(id chain.Hash) string { return c.base + PagePath(id) }
 
-// List returns the open requests.
+// List returns the open and the lost requests.
 func (c *Client) List(ctx context.Context) (*List, error) {
 	answer, err := c.call(ctx, http.MethodGet, RequestsPath, nil)
 	if err != nil {
@@ -54,6 +54,9 @@ func (c *Client) List(ctx context.Context) (*List, error) {
 	for i := range list.Requests {
 		list.Requests[i].Link = c.Link(list.Requests[i].ID)
 	}
+	for i := range list.Lost {
+		list.Lost[i].Link = c.Link(list.Lost[i].ID)
+	}
 	return list, nil
 }
 
@@ -67,7 +70,7 @@ func (c *Client) Submit(ctx context.Context, r *request.Request) (*Item, error) 
 	return c.callForItem(ctx, r.ID(), http.MethodPost, RequestsPath, r.Marshal())
 }
 
-// Reject closes an incomplete request.
+// Reject closes an incomplete or lost request.
 func (c *Client) Reject(ctx context.Context, id chain.Hash) (*Item, error) {
 	return c.callForItem(ctx, id, http.MethodPost, RequestsPath+"/"+id.String()+"/reject", nil)
 }

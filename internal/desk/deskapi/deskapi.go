@@ -1,9 +1,10 @@
 // Package deskapi is the HTTP interface of 'posnet desk': its paths and JSON, and the client of the command line.
 //
-//	GET  /api/requests            the open requests, as a [List]
+//	GET  /api/requests            the open and the lost requests, as a [List]
 //	POST /api/requests            stores a request or merges its signatures, and returns its [Item]
 //	GET  /api/requests/ID         the [Item] of a request, also after it has ended
-//	POST /api/requests/ID/reject  closes an incomplete request, and returns its [Item]
+//	POST /api/requests/ID/reject  closes an incomplete or lost request, and returns its [Item]
+//	POST /api/requests/ID/resend  sends a lost request again, and returns its [Item]
 //	GET  /requests/ID             the page, whose URL is the request's link
 //	GET  /requests/ID/file        the request with all signatures
 //
@@ -11,6 +12,8 @@
 package deskapi
 
 import (
+	"fmt"
+
 	"github.com/posnet/posnet/internal/pay/request"
 	"github.com/posnet/posnet/node/chain"
 )
@@ -31,6 +34,10 @@ const Rejected = "rejected"
 type List struct {
 	GenesisHash chain.Hash `json:"genesisHash"`
 	Requests    []Item     `json:"requests"`
+	// Lost has all lost requests, the urgent ones first. Those that are open are in Requests too.
+	Lost []Item `json:"lost,omitempty"`
+	// Unchecked counts the closed requests that the desk has yet to check after a loss. Lost may lack some of them.
+	Unchecked int `json:"unchecked,omitempty"`
 }
 
 // Item is the summary of a request.
@@ -45,8 +52,30 @@ type Item struct {
 	Missing      []chain.Missing `json:"missing"`
 	ValidUntil   uint64          `json:"validUntil"`
 	Cancellation bool            `json:"cancellation"`
-	// Refusal is why the desk's last attempt to send the request failed, or "". It may still be paid.
+	// Refusal is why the desk has not sent a complete request, or "". It may still be paid.
 	Refusal string `json:"refusal,omitempty"`
+	// Lost is set while the chain lacks what the request has done, and no person has decided about it.
+	Lost *Loss `json:"lost,omitempty"`
+}
+
+// Loss describes a lost request.
+type Loss struct {
+	// FirstHeight is the first lost height. It is 0 if the desk's nodes have published none.
+	FirstHeight uint64 `json:"firstHeight"`
+	// WasOpen means that the desk had not seen the request end, so it may never have been final.
+	WasOpen bool `json:"wasOpen"`
+	// Urgent is set for a cancellation, a freeze and a change of keys.
+	Urgent bool `json:"urgent"`
+	// Cancelled means that the request was cancelled, and that this was lost. The desk never sends it.
+	Cancelled bool `json:"cancelled"`
+}
+
+// Where names the first lost height, for a message.
+func (l Loss) Where() string {
+	if l.FirstHeight == 0 {
+		return "first lost height unknown"
+	}
+	return fmt.Sprintf("first lost height %d", l.FirstHeight)
 }
 
 // ItemOf returns the summary of a request as the chain has it. A rejection and a refusal are for the desk to add.

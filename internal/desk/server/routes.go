@@ -29,6 +29,7 @@ func (s *server) newRoutes() http.Handler {
 	route("POST "+deskapi.RequestsPath, s.submit)
 	route("GET "+deskapi.RequestsPath+"/{id}", item(s.Desk.Get))
 	route("POST "+deskapi.RequestsPath+"/{id}/reject", item(s.Desk.Reject))
+	route("POST "+deskapi.RequestsPath+"/{id}/resend", item(s.Desk.Resend))
 	route("GET /requests/{id}/file", s.file)
 	route("/api/", unknown)
 	if s.Pages == nil {
@@ -45,7 +46,13 @@ func (s *server) list(w http.ResponseWriter, r *http.Request) error {
 		return err
 	}
 
-	list := deskapi.List{GenesisHash: s.Desk.Genesis(), Requests: []deskapi.Item{}}
+	list := deskapi.List{GenesisHash: s.Desk.Genesis(), Requests: []deskapi.Item{}, Unchecked: listing.Unchecked}
+	for _, e := range listing.Lost {
+		list.Lost = append(list.Lost, e.Item)
+		if e.IsOpen() {
+			list.Requests = append(list.Requests, e.Item)
+		}
+	}
 	for _, e := range listing.Open {
 		list.Requests = append(list.Requests, e.Item)
 	}

@@ -51,17 +51,25 @@ func (s *Store) makeDir(dir string) error {
 
 // write makes a file of a request durable.
 func (s *Store) write(id chain.Hash, name string, text []byte) error {
+	if err := s.replace(s.path(id), name, text); err != nil {
+		return err
+	}
+	return s.Sync(id)
+}
+
+// replace makes a whole file visible. It is durable once its directory is synced.
+func (s *Store) replace(dir, name string, text []byte) error {
 	if err := s.Err(); err != nil {
 		return err
 	}
-	temporary, err := s.writeTemporary(s.path(id), text)
+	temporary, err := s.writeTemporary(dir, text)
 	if err != nil {
 		return fmt.Errorf("write %s: %w", name, err)
 	}
-	if err := s.fs.Rename(temporary, s.path(id, name)); err != nil {
+	if err := s.fs.Rename(temporary, s.fs.PathJoin(dir, name)); err != nil {
 		return errors.Join(fmt.Errorf("write %s: %w", name, err), s.fs.Remove(temporary))
 	}
-	return s.Sync(id)
+	return nil
 }
 
 // writeTemporary returns the path of a new, synced file. After a failure there is none, so its sync is never retried.

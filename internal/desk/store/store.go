@@ -4,6 +4,8 @@
 //	GENESIS/ID/copy-SHA256.json  the request with a set of signatures, named after its content
 //	GENESIS/ID/rejected.json     a mark: the desk has closed the request
 //	GENESIS/ID/ended.json        a mark: a desk has found that the chain has ended it
+//	GENESIS/ID/checked.json      after a loss: whether the chain still has the request
+//	GENESIS/losses.json          after a loss: the losses that a desk has seen
 //
 // # Crashes
 //
@@ -31,6 +33,7 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 
 	"github.com/posnet/posnet/node/chain"
+	"github.com/posnet/posnet/node/httpapi/api"
 )
 
 const (
@@ -50,6 +53,13 @@ type Mark struct {
 	By   string    `json:"by,omitempty"` // the name of the token, if it has one
 }
 
+// End says when and how the chain has ended a request.
+type End struct {
+	Mark
+	Status   string `json:"status,omitempty"` // of package request; release 0.5.0 has written none
+	PaidRows int    `json:"paidRows,omitempty"`
+}
+
 // Origin says how a request has come to the desk.
 type Origin struct {
 	Mark
@@ -57,6 +67,8 @@ type Origin struct {
 	Bytes int    `json:"bytes"` // of its first copy
 	// Notes say how the file of a payroll was read.
 	Notes []string `json:"notes,omitempty"`
+	// Losses are those that the chain had then. Release 0.5.0 has written none.
+	Losses api.Losses `json:"losses,omitempty"`
 }
 
 // Record is what the store has of a request. An origin or a mark whose file is damaged has only that file's time.
@@ -65,7 +77,8 @@ type Record struct {
 	Origin   Origin
 	Copies   []chain.Hash // their digests, in order; at least one
 	Rejected *Mark        // nil if it is not
-	Ended    *Mark        // nil if that is not known
+	Ended    *End         // nil if that is not known
+	Checked  *Check       // nil until it is checked after a loss
 }
 
 // Store has the requests of one chain. It is safe for concurrent use.
@@ -130,21 +143,28 @@ func (s *Store) Load(id chain.Hash) (Record, error) {
 		s.readNote(s.path(id, rejectedFile), record.Rejected, &record.Rejected.Time)
 	}
 	if slices.Contains(names, endedFile) {
-		record.Ended = new(Mark)
+		record.Ended = new(End)
 		s.readNote(s.path(id, endedFile), record.Ended, &record.Ended.Time)
+	}
+	if slices.Contains(names, checkedFile) {
+		record.Checked = s.readCheck(id)
 	}
 	return record, nil
 }
 
-// readNote decodes an origin or a mark. No payment depends on their content, so a damaged one only loses its details.
+// readNote decodes an origin or a mark. A damaged one only loses its details.
 func (s *Store) readNote(path string, note any, at *time.Time) {
-	text, err := s.read(path)
-	if err == nil {
-		err = json.Unmarshal(text, note)
-	}
-	if err != nil || at.IsZero() {
+	if err := s.readJSON(path, note); err != nil || at.IsZero() {
 		*at = s.changedAt(path)
 	}
+}
+
+func (s *Store) readJSON(path string, value any) error {
+	text, err := s.read(path)
+	if err != nil {
+		return err
+	}
+	return json.Unmarshal(text, value)
 }
 
 // ReadCopy returns the text of a copy, after it has checked the digest.
@@ -183,7 +203,7 @@ func (s *Store) AddCopy(id chain.Hash, text []byte) error {
 func (s *Store) Reject(id chain.Hash, mark Mark) error { return s.writeNote(id, rejectedFile, mark) }
 
 // End marks a request as ended.
-func (s *Store) End(id chain.Hash, mark Mark) error { return s.writeNote(id, endedFile, mark) }
+func (s *Store) End(id chain.Hash, end End) error { return s.writeNote(id, endedFile, end) }
 
 // Reopen undoes [Store.End].
 func (s *Store) Reopen(id chain.Hash) error {

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/posnet/posnet/internal/desk"
+	"github.com/posnet/posnet/internal/desk/deskapi"
 	"github.com/posnet/posnet/internal/pay/addressbook"
 	"github.com/posnet/posnet/internal/pay/amounts"
 	"github.com/posnet/posnet/internal/pay/request"
@@ -25,13 +26,19 @@ type summary struct {
 	Cancellation      bool
 	PaidRows          int
 	Missing           []missing
+	Lost              *deskapi.Loss
 }
 
 func summaryOf(e *desk.Entry, book *addressbook.Book) summary {
-	return summary{
+	s := summary{
 		ID: e.ID, Name: e.Name, Title: titleOf(e.Item), Kind: kindOf(e.Opened.Request()), Status: e.Status,
 		StatusText: statusTextOf(e.Item), Cancellation: e.Cancellation, PaidRows: e.PaidRows, Missing: missingOf(book, e.Missing),
+		Lost: e.Lost,
 	}
+	if e.Status == deskapi.Rejected && e.Record.IsLost() {
+		s.StatusText = dismissedText
+	}
+	return s
 }
 
 // listed is a row of the list.
@@ -45,8 +52,8 @@ type listed struct {
 }
 
 type listPage struct {
-	Open, Ended []listed
-	Unreadable  int
+	Lost, Open, Ended     []listed
+	Unreadable, Unchecked int
 }
 
 func (s *site) showList(w http.ResponseWriter, r *http.Request) error {
@@ -58,8 +65,8 @@ func (s *site) showList(w http.ResponseWriter, r *http.Request) error {
 
 	book, _ := s.desk.Book()
 	catalog := amounts.NewCatalog(s.desk.Nodes())
-	body := listPage{Unreadable: len(list.Unreadable)}
-	for _, e := range slices.Concat(list.Open, list.Ended) {
+	body := listPage{Unreadable: len(list.Unreadable), Unchecked: list.Unchecked}
+	for _, e := range slices.Concat(list.Lost, list.Open, list.Ended) {
 		totals, err := totalsOf(ctx, catalog, e.Opened.Request())
 		if err != nil {
 			return s.desk.Explain(ctx, err)
@@ -72,9 +79,12 @@ func (s *site) showList(w http.ResponseWriter, r *http.Request) error {
 		if e.Rows == 1 {
 			item.Payee = new(partyOf(book, e.Opened.Request().Files()[0].Tx.Payments()[0].To))
 		}
-		if e.IsOpen() {
+		switch {
+		case e.Lost != nil:
+			body.Lost = append(body.Lost, item)
+		case e.IsOpen():
 			body.Open = append(body.Open, item)
-		} else {
+		default:
 			body.Ended = append(body.Ended, item)
 		}
 	}

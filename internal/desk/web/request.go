@@ -25,6 +25,8 @@ type requestPage struct {
 	Refusal  string
 	Damaged  bool
 	Stopping *desk.Entry // the cancellation that waits, or nil
+	// NameCancelled means that the chain has lost a cancellation of the name, so the desk never sends the request.
+	NameCancelled bool
 
 	Approvals    []approval
 	JustApproved *party  // the key with which the visitor has approved, or nil
@@ -33,6 +35,7 @@ type requestPage struct {
 
 	Forms                []approvalForm
 	MayReject, MayCancel bool
+	MayResend            bool
 	IsSendable           bool
 	WaitsForPartner      bool
 }
@@ -75,10 +78,23 @@ func (s *site) showRequest(w http.ResponseWriter, r *http.Request) error {
 		return s.desk.Explain(ctx, err)
 	}
 
+	isCancelled := false
+	if e.Lost != nil || e.IsOpen() {
+		if isCancelled, err = s.desk.IsNameCancelled(ctx, e); err != nil {
+			return err
+		}
+	}
+	if e.Lost != nil {
+		e.Lost.Cancelled = isCancelled
+	}
+	if isCancelled { // the page must not ask for approvals, which would only make a copy payable
+		e.Missing = nil
+	}
+
 	p := &requestPage{
 		summary: summaryOf(e, book), content: contentOf(description, book), Record: e.Record,
 		Refusal: withNames(book, e.Refusal), Damaged: e.Damaged && e.IsOpen(), IsSendable: e.IsOpen() && e.Opened.IsSendable(),
-		WasPaid: r.Form.Has("earlier") && e.Status == request.Final,
+		WasPaid: r.Form.Has("earlier") && e.Status == request.Final, NameCancelled: isCancelled,
 	}
 	p.addNotes(e.Record.Origin.Notes)
 	p.addApprovals(e, book, r.Form.Get("by"))
@@ -92,7 +108,7 @@ func (s *site) showRequest(w http.ResponseWriter, r *http.Request) error {
 		p.addActions(e, book, s.desk.Accounts())
 	}
 
-	if p.IsSendable && p.Refusal == "" { // such a page has no approval form
+	if p.IsSendable && p.Refusal == "" && e.Lost == nil && !isCancelled { // such a page has no approval form
 		w.Header().Set("Refresh", strconv.Itoa(2+e.Rows/1000)) // in seconds: a long page takes longer to load
 	}
 	return s.page(r, p.Title, p).write(w, "request")
@@ -133,7 +149,8 @@ func (p *requestPage) addNotKept(e *desk.Entry, book *addressbook.Book, keys []s
 }
 
 func (p *requestPage) addActions(e *desk.Entry, book *addressbook.Book, ours []chain.Address) {
-	p.MayReject = e.Status == request.Incomplete
+	p.MayReject = e.Status == request.Incomplete && e.Lost == nil
+	p.MayResend = e.Lost != nil && e.Status == request.Complete && !p.NameCancelled
 	p.MayCancel = e.Opened.IsOpen() && !e.Cancellation && p.Stopping == nil && slices.Contains(ours, e.Sender)
 
 	var waiting []chain.Address

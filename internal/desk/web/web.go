@@ -43,6 +43,7 @@ func New(d *desk.Desk, log *slog.Logger) http.Handler {
 		"POST /requests/{id}/approve": s.approve,
 		"POST /requests/{id}/reject":  deciding(d.Reject),
 		"POST /requests/{id}/cancel":  deciding(d.ProposeCancellation),
+		"POST /requests/{id}/resend":  deciding(d.Resend),
 		"GET /pay":                    s.blank("pay"),
 		"POST /pay":                   s.retrying("pay", s.pay),
 		"GET /upload":                 s.blank("upload"),

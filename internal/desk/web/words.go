@@ -42,6 +42,8 @@ var statusTexts = map[string]statusText{
 
 func statusTextOf(item deskapi.Item) statusText {
 	switch {
+	case item.Lost != nil:
+		return lostTextOf(item)
 	case item.Refusal != "":
 		advice := "It is approved, and may still be carried out: the desk tries until it expires. Do not enter it under a new name."
 		return statusText{Word: "Held up", Advice: advice, Alarming: true}
@@ -53,6 +55,42 @@ func statusTextOf(item deskapi.Item) statusText {
 		return statusText{Word: "Expired", Advice: "If the payment is still open, cancel it again.", Alarming: true}
 	}
 	return statusTexts[item.Status]
+}
+
+var dismissedText = statusText{Word: "Dismissed", Advice: "The chain has lost it, and the desk does not send it again."}
+
+// lostTextOf says what a person can do about a lost request.
+func lostTextOf(item deskapi.Item) statusText {
+	text := statusText{Word: "Lost", Alarming: true}
+	if item.Lost.WasOpen {
+		text.Word = "Interrupted by a loss"
+	}
+
+	switch {
+	case item.Lost.Cancelled && request.IsOpen(item.Status):
+		text.Word = "Cancellation lost"
+		text.Advice = "The desk never sends it, but a copy can be paid until it is cancelled again."
+	case item.Lost.Cancelled:
+		text.Word = "Cancellation lost"
+		text.Advice = "It can no longer be paid. Dismiss it."
+	case item.Status == request.Pending:
+		text.Advice = "A node has it again, so it may soon be final."
+	case item.Status == request.Complete && item.Lost.Urgent:
+		text.Advice = "It is not in force. Send it again before any payment."
+	case item.Status == request.Complete:
+		text.Advice = "Send it again, or dismiss it."
+	case item.Status == request.Incomplete:
+		text.Advice = "It lacks approvals now. Send a lost change of keys again first, or approve it."
+	case item.Cancellation && item.Status == request.Expired:
+		text.Advice = "It has expired. If the payment is still open, cancel it again."
+	case item.Cancellation:
+		text.Advice = "The payment has been made since."
+	case item.Status == request.Expired:
+		text.Advice = "It has expired. Enter it again under the same name: nothing will be paid twice."
+	default:
+		text.Advice = statusTexts[item.Status].Advice
+	}
+	return text
 }
 
 var kinds = map[chain.TxKind]string{

@@ -7,6 +7,8 @@ import (
 	"fmt"
 	"io"
 	"os"
+	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -15,6 +17,7 @@ import (
 	"github.com/posnet/posnet/cmd/posnet/internal/cosign"
 	"github.com/posnet/posnet/internal/desk/deskapi"
 	"github.com/posnet/posnet/internal/pay/addressbook"
+	requests "github.com/posnet/posnet/internal/pay/request"
 	"github.com/posnet/posnet/node/chain"
 )
 
@@ -63,7 +66,9 @@ func waitingCommand(s *txFlags) *cobra.Command {
 		Use:   "waiting",
 		Short: "List the requests that wait at a desk",
 		Long: `List the open requests of the desk that --desk names, or of the only one in POSNET_DESKS. The token is POSNET_DESK_TOKEN.
-The list is what the desk says: 'posnet tx show LINK' checks a request on this machine.`,
+The list is what the desk says: 'posnet tx show LINK' checks a request on this machine.
+
+Requests that the chain has lost come first. The desk sends one again only when a person asks, as on its page.`,
 		Example: "  posnet tx waiting --desk https://desk.example.com",
 		Args:    cobra.NoArgs,
 		RunE:    func(cmd *cobra.Command, _ []string) error { return listWaiting(cmd, s) },
@@ -97,20 +102,21 @@ func listWaiting(cmd *cobra.Command, s *txFlags) error {
 }
 
 func showWaiting(w io.Writer, list *deskapi.List, book *addressbook.Book) {
-	if len(list.Requests) == 0 {
-		cli.Row(w, "no request waits")
+	showLost(w, list)
+	waiting := slices.DeleteFunc(slices.Clone(list.Requests), func(item deskapi.Item) bool { return item.Lost != nil })
+	if len(waiting) == 0 {
+		if len(list.Lost) == 0 && list.Unchecked == 0 {
+			cli.Row(w, "no request waits")
+		}
 		return
 	}
 
+	if len(list.Lost) > 0 {
+		cli.Row(w, "")
+	}
 	cli.Row(w, "NAME", "PAID ROWS", "STATUS", "WAITS FOR", "VALID UNTIL", "LINK")
-	for _, item := range list.Requests {
-		name, rows, status := cmp.Or(item.Name, "-"), "-", item.Status
-		if item.Cancellation {
-			name += " (cancellation)"
-		}
-		if item.Rows > 0 {
-			rows = fmt.Sprintf("%d of %d", item.PaidRows, item.Rows)
-		}
+	for _, item := range waiting {
+		status := item.Status
 		if item.Refusal != "" {
 			status += ", but refused"
 		}
@@ -119,8 +125,61 @@ func showWaiting(w io.Writer, list *deskapi.List, book *addressbook.Book) {
 		for _, m := range item.Missing {
 			missing = append(missing, fmt.Sprintf("%d for %s", m.More, book.Beside(cli.Short(m.Account), m.Account)))
 		}
-		cli.Row(w, name, rows, status, cmp.Or(strings.Join(missing, ", "), "-"), chain.FormatUntil(item.ValidUntil), item.Link)
+		waitsFor := cmp.Or(strings.Join(missing, ", "), "-")
+		cli.Row(w, nameOfItem(item), paidRowsOfItem(item), status, waitsFor, chain.FormatUntil(item.ValidUntil), item.Link)
 	}
+}
+
+// showLost prints the requests that the chain has lost, in the desk's order.
+func showLost(w io.Writer, list *deskapi.List) {
+	if list.Unchecked > 0 {
+		cli.Row(w, fmt.Sprintf("the chain has lost blocks; requests that the desk has yet to check: %d", list.Unchecked))
+	}
+	if len(list.Lost) == 0 {
+		return
+	}
+
+	cli.Row(w, "LOST", "PAID ROWS", "FIRST LOST HEIGHT", "WHAT TO DO", "LINK")
+	for _, item := range list.Lost {
+		loss := cmp.Or(item.Lost, &deskapi.Loss{}) // the desk is not trusted
+		height := "unknown"
+		if loss.FirstHeight > 0 {
+			height = strconv.FormatUint(loss.FirstHeight, 10)
+		}
+		cli.Row(w, nameOfItem(item), paidRowsOfItem(item), height, adviceForLostItem(item, *loss), item.Link)
+	}
+}
+
+func adviceForLostItem(item deskapi.Item, loss deskapi.Loss) string {
+	switch {
+	case loss.Cancelled && requests.IsOpen(item.Status):
+		return "cancel it again"
+	case loss.Cancelled:
+		return "dismiss it"
+	case item.Status == requests.Complete && loss.Urgent:
+		return "send it again first"
+	case item.Status == requests.Complete:
+		return "send it again, or dismiss it"
+	case item.Status == requests.Incomplete:
+		return "approve it, and send it again"
+	case item.Status == requests.Expired:
+		return "expired: propose it again under this name"
+	}
+	return item.Status + ": see its page"
+}
+
+func nameOfItem(item deskapi.Item) string {
+	if item.Cancellation {
+		return cmp.Or(item.Name, "-") + " (cancellation)"
+	}
+	return cmp.Or(item.Name, "-")
+}
+
+func paidRowsOfItem(item deskapi.Item) string {
+	if item.Rows == 0 {
+		return "-"
+	}
+	return fmt.Sprintf("%d of %d", item.PaidRows, item.Rows)
 }
 
 func rejectCommand(s *txFlags) *cobra.Command {
@@ -128,6 +187,7 @@ func rejectCommand(s *txFlags) *cobra.Command {
 		Use:   "reject LINK",
 		Short: "Close a request that lacks approvals at a desk",
 		Long: `Close a request that lacks approvals at its desk, which frees its name for a corrected one. It needs no key.
+It also dismisses a request that the chain has lost.
 
 It revokes no signature: a copy of the request can still be completed and sent. 'posnet tx cancel LINK' prevents that, and
 also stops a request that is complete.`,
