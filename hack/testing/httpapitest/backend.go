@@ -62,7 +62,15 @@ func (s *Solo) Genesis() []byte {
 func (s *Solo) Freshness() httpapi.Freshness {
 	now := s.reader.Freshness()
 	now.Synced = !s.CutOff
+	now.Losses = s.Losses.Mark()
 	return now
+}
+
+// Status implements httpapi.Chain.
+func (s *Solo) Status() api.Status {
+	status := s.reader.Status()
+	status.Losses = s.Losses
+	return status
 }
 
 // NearCapacity implements httpapi.Chain.

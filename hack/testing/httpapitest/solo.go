@@ -53,6 +53,8 @@ type Solo struct {
 	HashesCursors bool
 	// Warnings are those of Node and Status.
 	Warnings []api.Warning
+	// Losses are those that the node publishes. Its blocks do not change with them.
+	Losses api.Losses
 	// Owner is what the validator and the first peer claim.
 	Owner string
 	// Damage: the blocks that are forged meanwhile cannot be read from the store.

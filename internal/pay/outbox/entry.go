@@ -8,6 +8,7 @@ import (
 	"slices"
 
 	"github.com/posnet/posnet/node/chain"
+	"github.com/posnet/posnet/node/httpapi/api"
 	"github.com/posnet/posnet/node/settlement"
 )
 
@@ -20,7 +21,13 @@ type Entry struct {
 	Request     string           `json:"request,omitempty"` // what was asked for, if the transaction does not show it
 	Genesis     chain.Hash       `json:"genesisHash"`
 	Transaction string           `json:"transaction"`      // its encoding, in hexadecimal
-	Height      uint64           `json:"height,omitempty"` // of its block, if it is final
+	Height      uint64           `json:"height,omitempty"` // of the block that has paid or cancelled it
+
+	// Losses are those that the chain had when a node last reported the transaction, or when it was signed.
+	Losses api.Losses `json:"losses,omitempty"`
+	// Repeated means that the transaction comes from a lost block of an archive. The entry then stays even without a
+	// name, so that the payment is recognised under its new ID.
+	Repeated bool `json:"repeated,omitempty"`
 
 	// RefusalCertain means that the state refused proves that no node has accepted the transaction. [New] sets it.
 	// Entries of earlier releases lack it: those also stored that state after a node had accepted the transaction.

@@ -103,6 +103,12 @@ func (b *Box) hasIndexOfLibrary() bool {
 	return slices.ContainsFunc(files, func(f fs.DirEntry) bool { return strings.HasPrefix(f.Name(), "posnet-tx-") })
 }
 
+// Exists reports whether [Box.Create] has made the outbox.
+func (b *Box) Exists() bool {
+	_, err := os.Lstat(filepath.Join(b.dir, done))
+	return err == nil
+}
+
 // Dir is the outbox's directory.
 func (b *Box) Dir() string { return b.dir }
 

@@ -9,6 +9,7 @@ import (
 	"slices"
 
 	"github.com/posnet/posnet/node/chain"
+	"github.com/posnet/posnet/node/httpapi/api"
 	"github.com/posnet/posnet/node/settlement"
 	"github.com/posnet/posnet/node/textfile"
 )
@@ -30,6 +31,10 @@ type Ticket struct {
 	State settlement.State `json:"state,omitempty"`
 	// Transaction is the signed encoding that was sent last, in hexadecimal.
 	Transaction string `json:"transaction,omitempty"`
+	// Height is that of the block that has used the ticket. Releases up to 0.5.0 do not record it.
+	Height uint64 `json:"height,omitempty"`
+	// Losses are those that the chain had when a node last reported the ticket.
+	Losses api.Losses `json:"losses,omitempty"`
 	// Request is what was asked for, if the transaction does not show it.
 	Request string `json:"request,omitempty"`
 	// SignedHere means that the transaction was signed with this outbox, so that an empty Request is meaningful too.

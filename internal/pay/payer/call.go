@@ -20,6 +20,9 @@ type call struct {
 	journal *journal
 	order   Order
 
+	// losses are the chain's as of [call.readLosses]. An answer is stored with those from before its request.
+	losses api.Losses
+
 	// The fields below begin as false, and never change back.
 
 	// prepared is set when [Order.Prepare] has been called, so that it runs only once.

@@ -45,6 +45,13 @@
 // Finally, a caller must not be misled into paying again. An error without a proven outcome is [Unknown] if any
 // transaction of the payment may have been accepted, in this call or an earlier one (classify.go, ticket.classify).
 //
+// # Losses
+//
+// A recovery can undo final blocks, so no stored outcome is reported without asking the chain: call.checkEntry does that
+// for an ordinary nonce, and [NameStatus.State] for a ticket. Entries and records store the chain's losses with their
+// outcome, which tells [Engine.FindLost] which of them to check (lost*.go). [Engine.RepeatLost] keeps each nonce and
+// ticket, so it cannot pay twice. A name whose cancellation is lost is refused until it is cancelled again.
+//
 // # Limits
 //
 //   - An order without a name is a new payment each time.

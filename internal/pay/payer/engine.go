@@ -34,12 +34,18 @@ type Engine struct {
 	genesisFee uint64      // of a transaction, for nodes that do not report the present one
 	box        *outbox.Box // nil if there is no place for an outbox, as in some containers
 	boxErr     error       // why box is nil
+	boxIsNew   bool        // Connect has created the outbox, so no earlier loss concerns it
+
+	survey survey
 }
 
 // Connect opens the outbox and identifies the chain. If the first node is down, the stored payments of the subject
 // help to choose the chain.
 func Connect(ctx context.Context, config Config, subject Subject) (*Engine, error) {
 	e := &Engine{config: config}
+	if box, err := config.Outbox.locate(); err == nil {
+		e.boxIsNew = !box.Exists()
+	}
 	e.box, e.boxErr = config.Outbox.create()
 	if e.box == nil && config.Outbox.isRequired() {
 		return nil, outboxError(e.boxErr)

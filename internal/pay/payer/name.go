@@ -21,6 +21,7 @@ const (
 	NamePartlyPaid     NameState = "partly paid"          // a payroll has final deals, and none is known to be its last
 	NamePaid           NameState = "paid"
 	NameCancelled      NameState = "cancelled"
+	NameLost           NameState = "lost"    // the chain lacks a payment or cancellation that was, or may have been, final
 	NameUnknown        NameState = "unknown" // it is in use, but the evidence is pruned, damaged or in another program
 )
 
@@ -45,6 +46,10 @@ type NameStatus struct {
 
 	// sender is the paying account. While it is nil, no transaction counts as expired.
 	sender *api.Account
+	// losses are those of the chain when it was asked.
+	losses api.Losses
+	// ofEntry is what the chain has of the account's own entry; nil if it was not asked.
+	ofEntry *finding
 	// onChain is the state of the ticket at a node; nil if no node was asked.
 	onChain *api.Ticket
 	// aliases are the statuses of the tickets of the name's aliases. They are not read if its own ticket decides.
@@ -57,7 +62,7 @@ type NameStatus struct {
 
 // precedence orders the states of a name's ticket, its ordinary nonce and its aliases. Money that has moved, or may
 // have, counts before a cancellation.
-var precedence = []NameState{NamePaid, NameUnknown, NamePending, NameCancelled, NameAwaitsApproval}
+var precedence = []NameState{NamePaid, NameUnknown, NamePending, NameLost, NameCancelled, NameAwaitsApproval}
 
 // State says what has become of the name. The state of a payroll follows from its deals.
 func (s *NameStatus) State() NameState {
@@ -101,6 +106,10 @@ func (s *NameStatus) ticketState() NameState {
 		return NameUnknown
 	case s.record == nil:
 		return NameUnused
+	case s.lacksRecord() && isBehind(s.sender, s.losses, s.record.Losses, s.record.Height):
+		return NameUnknown
+	case s.lacksRecord():
+		return NameLost
 	case liveTransaction(s.record, s.sender) != nil:
 		return NamePending
 	case len(s.liveFiles()) > 0:
@@ -129,6 +138,8 @@ func (s *NameStatus) nonceState() NameState {
 		return NameUnknown
 	case !s.hasOwnEntry():
 		return NameUnused
+	case s.ofEntry != nil:
+		return s.ofEntry.state
 	case s.entry.State == settlement.Final:
 		return NamePaid
 	case s.entry.State == settlement.Cancelled:

@@ -73,7 +73,7 @@ func (t *ticket) resolve(ctx context.Context) (*ticket, error) {
 	}
 
 	if alias.onChain.UsedBy != nil {
-		t.finish(settlement.Superseded)
+		t.finish(settlement.Superseded, alias.onChain.UsedBy.Height)
 	}
 	return t.switchTo(ctx, alias)
 }

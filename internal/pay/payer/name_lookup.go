@@ -20,11 +20,13 @@ func (c *call) lookup(ctx context.Context, account chain.Address, name string) (
 	if s.sender, err = c.nodes.Account(ctx, account, false); err != nil {
 		return nil, err
 	}
-	if s.hasOwnEntry() && s.entry.Open() {
-		if state, height := finalState(ctx, c.nodes, s.entry); height > 0 {
-			s.entry.State = state
-			s.entry.Height = height
+	if s.hasOwnEntry() {
+		found, err := c.checkEntry(ctx, s.entry)
+		if err != nil {
+			return nil, err
 		}
+		s.ofEntry = &found
+		s.losses = c.losses
 	}
 	if s.sender.Protocol < chain.Version3 {
 		return s, nil
@@ -91,16 +93,24 @@ func (j *journal) nameStatus(account chain.Address, name string) *NameStatus {
 // askChain adds the state of a record's ticket, or without a record, of the name's own. They differ if the
 // account has approved a transaction of another one.
 func (c *call) askChain(ctx context.Context, s *NameStatus, record *outbox.Ticket) (err error) {
-	if record != nil {
+	if record == nil {
+		record = &outbox.Ticket{From: s.account}
+		if record.Nonce, err = chain.TicketFor(c.genesis, s.name); err != nil {
+			return err
+		}
+	}
+
+	for {
+		c.readLosses(ctx)
+		s.losses = c.losses
 		s.onChain, err = c.nodes.Ticket(ctx, record.From, record.Nonce, false)
-		return err
+		if err != nil || s.onChain.UsedBy == nil || !c.learnsOfLoss(ctx) {
+			return err
+		}
+		if s.sender, err = c.nodes.Account(ctx, s.sender.Address, false); err != nil {
+			return err
+		}
 	}
-	nonce, err := chain.TicketFor(c.genesis, s.name)
-	if err != nil {
-		return err
-	}
-	s.onChain, err = c.nodes.Ticket(ctx, s.account, nonce, false)
-	return err
 }
 
 // ticketStatus reads what is known of the own ticket of a name, without its aliases and ordinary nonce.

@@ -23,8 +23,18 @@ type Report struct {
 	Files []string `json:"files,omitempty"`
 
 	Payroll *PayrollReport `json:"payroll,omitempty"`
+	// Lost is set if the chain lacks a transaction of the name, or a deal of its payroll.
+	Lost *LossReport `json:"lost,omitempty"`
 
 	Tx *chain.Tx `json:"-"` // that of ID, if it is known
+}
+
+// LossReport says what a name has lost.
+type LossReport struct {
+	Cancellation bool   `json:"cancellation,omitempty"` // the cancellation is lost, so the payment can happen again
+	Height       uint64 `json:"height,omitempty"`       // that it had, if the outbox knows it
+	// FirstLostHeight is 0 if the nodes publish no loss, as those of release 0.5.0.
+	FirstLostHeight uint64 `json:"firstLostHeight,omitempty"`
 }
 
 // PayrollReport says how far a payroll has come.
@@ -44,6 +54,9 @@ func (s *NameStatus) Report() Report {
 	if r.Status == NameAwaitsApproval || r.Status == NamePartlyPaid {
 		r.Files = s.waitingFiles()
 	}
+	if r.Status == NameLost || r.Status == NamePartlyPaid {
+		r.Lost = s.lossReport()
+	}
 
 	switch alias := s.takenAlias(); {
 	case len(s.deals) > 0:
@@ -56,7 +69,9 @@ func (s *NameStatus) Report() Report {
 	case alias != nil:
 		r.addTicket(alias)
 	case !s.ticketState().Taken() && s.hasOwnEntry() && s.nonceState().Taken():
-		r.Height = s.entry.Height
+		if s.ofEntry != nil {
+			r.Height = s.ofEntry.height
+		}
 		if r.Status != NameCancelled {
 			r.ID = s.entry.ID
 			r.Tx = s.entry.Tx()
@@ -65,6 +80,20 @@ func (s *NameStatus) Report() Report {
 		r.addTicket(s)
 	}
 	return r
+}
+
+func (s *NameStatus) lossReport() *LossReport {
+	for _, other := range slices.Concat([]*NameStatus{s}, s.deals, s.aliases) {
+		if record := other.record; other.ticketState() == NameLost {
+			loss, _ := lossSince(other.losses, record.Losses, record.Height)
+			return &LossReport{Cancellation: isCancelled(record), Height: record.Height, FirstLostHeight: loss.FirstHeight}
+		}
+	}
+	if s.nonceState() != NameLost {
+		return nil
+	}
+	loss, _ := lossSince(s.losses, s.entry.Losses, s.entry.Height)
+	return &LossReport{Cancellation: isUnwanted(s.entry), Height: s.entry.Height, FirstLostHeight: loss.FirstHeight}
 }
 
 func (s *NameStatus) waitingFiles() (paths []string) {

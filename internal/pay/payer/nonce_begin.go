@@ -97,6 +97,7 @@ func (d newPayment) create(ctx context.Context) (*tracked, error) {
 
 	e := outbox.New(d.order.Name, d.genesis, tx, raw)
 	e.Request = d.order.Summary
+	e.Losses = d.losses
 	return d.storeAndSend(ctx, e, inFlight)
 }
 

@@ -1,6 +1,7 @@
 package payer
 
 import (
+	"cmp"
 	"context"
 	"encoding/hex"
 	"errors"
@@ -31,8 +32,12 @@ func (p cancellation) stop(ctx context.Context) (*Sent, error) {
 	if err != nil {
 		return nil, err
 	}
+	return p.await(ctx, p.call.order.Wait)
+}
 
-	sent, err := p.settle(ctx, p.call.order.Wait)
+// await returns the outcome of a payment that is being cancelled. It is an error if the payment is final.
+func (p cancellation) await(ctx context.Context, wait bool) (*Sent, error) {
+	sent, err := p.settle(ctx, wait)
 	switch {
 	case sent == nil:
 		return nil, err
@@ -48,8 +53,9 @@ func (p cancellation) stop(ctx context.Context) (*Sent, error) {
 // beginCancellation stores that a payment is to be cancelled, so that no call sends or signs it again, and then sends
 // the cancellation.
 func (p cancellation) beginCancellation(ctx context.Context) error {
+	p.call.readLosses(ctx)
 	if p.State == settlement.Cancelled {
-		return nil
+		return p.reopenIfLost(ctx)
 	}
 	if p.NeverAccepted() {
 		return p.cancelRefused()
@@ -59,11 +65,12 @@ func (p cancellation) beginCancellation(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	if account.Height < p.Height {
+	if account.Height < p.Height && p.State == settlement.Final && !p.mayBeUndone() {
 		return fmt.Errorf("payment %s was final in block %d, which no node has", p.Label(), p.Height)
 	}
-	var cancellation []byte // nil: the outcome is decided already
-	if MayStillHappen(account, p.Tx()) {
+	var cancellation []byte                                   // nil: the outcome is decided already
+	leavesGap := p.Height > 0 && account.Nonce < p.Tx().Nonce // its block is lost, and later nonces wait for this one
+	if MayStillHappen(account, p.Tx()) || leavesGap {
 		if cancellation, err = p.signCancellation(ctx, account); err != nil {
 			return err
 		}
@@ -79,6 +86,25 @@ func (p cancellation) beginCancellation(ctx context.Context) error {
 		return AsRefused(fmt.Errorf("payment %s cannot be cancelled: %w", p.Label(), err))
 	}
 	return nil // settle asks again after any other error
+}
+
+// reopenIfLost returns errChanged after it has reopened a payment whose cancellation the chain lacks.
+func (p cancellation) reopenIfLost(ctx context.Context) error {
+	found, err := p.call.checkEntry(ctx, p.Entry)
+	if err != nil {
+		return p.undecided(err)
+	}
+	if found.state == NameCancelled || found.state == NamePaid {
+		return nil
+	}
+
+	release, changed := p.lock()
+	defer release()
+	if changed || p.State != settlement.Cancelled {
+		return errChanged
+	}
+	p.State = settlement.Cancelling
+	return cmp.Or(p.store(), errChanged)
 }
 
 // cancelRefused cancels a payment that no node has accepted. It sends nothing: the nonce may be that of another order.
@@ -119,7 +145,11 @@ func (p cancellation) signCancellation(ctx context.Context, account *api.Account
 			p.Label(), chain.FormatPOS(least)))
 	}
 
-	raw, err := p.call.sign(ctx, settlement.Cancellation(p.Tx(), fee))
+	tx := settlement.Cancellation(p.Tx(), fee)
+	if client.Expired(account, tx.ValidUntil) {
+		tx.ValidUntil = client.Expiry(account)
+	}
+	raw, err := p.call.sign(ctx, tx)
 	if err != nil {
 		return nil, AsRefused(fmt.Errorf("payment %s is not cancelled: %w", p.Label(), err))
 	}
@@ -182,7 +212,8 @@ func (p cancellation) sendCancellation(ctx context.Context, longPoll bool) (*api
 	if err != nil {
 		return nil, err
 	}
-	if !MayStillHappen(account, p.Tx()) {
+	signed := cancellationOf(p.Entry) // it outlasts the payment if it was signed again after a loss
+	if !MayStillHappen(account, p.Tx()) && (signed == nil || !MayStillHappen(account, &signed.Tx)) {
 		return p.call.nodes.Put(ctx, p.Raw(), 0)
 	}
 
@@ -203,6 +234,7 @@ func (p cancellation) sendCancellation(ctx context.Context, longPoll bool) (*api
 	case err != nil:
 		return nil, err
 	case o.Status == api.OutcomePending:
+		pending.MissingNonces = o.MissingNonces
 		return pending, nil
 	}
 	return p.call.nodes.Put(ctx, p.Raw(), 0)
@@ -223,7 +255,8 @@ func (p cancellation) occupant(ctx context.Context, account *api.Account) (tx *c
 	}
 
 	tx = settlement.TxOf(pending)
-	cancels := settlement.IsCancellation(tx) && tx.ValidUntil == p.Tx().ValidUntil
+	stored := cancellationOf(p.Entry)
+	cancels := settlement.IsCancellation(tx) && tx.ValidUntil == p.Tx().ValidUntil || stored != nil && stored.Tx.ID() == pending.Id
 	return tx, cancels || settlement.Equal(tx, p.Tx()) && !p.isOtherPayment(pending), nil
 }
 

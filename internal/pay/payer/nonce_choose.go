@@ -20,6 +20,7 @@ func (d newPayment) complete(ctx context.Context, inFlight []*outbox.Entry) (*ch
 	if err != nil {
 		return nil, err
 	}
+	d.readLosses(ctx)
 	if err := refuseTicketed(ctx, d.call, account); err != nil {
 		return nil, err
 	}

@@ -16,6 +16,9 @@ func (p *tracked) report(state settlement.State, err error) (*Sent, error) {
 	switch {
 	case state == settlement.Final:
 		return sent, nil
+	case state == settlement.Cancelled && hasOutcome(err): // the cancellation is lost
+		sent.Status = string(NameLost)
+		return sent, err
 	case state == settlement.Cancelled:
 		return sent, AsRefused(fmt.Errorf("payment %s was cancelled and did not happen; "+
 			"to make it after all, give it another name", p.Label()))
@@ -76,6 +79,8 @@ func sentOf(p *tracked, state settlement.State) *Sent {
 		sent.Height = p.Height
 	case o != nil && state != settlement.Cancelled && state != settlement.Cancelling:
 		sent.Status, sent.MissingNonces = o.Status, o.MissingNonces
+	case o != nil && state == settlement.Cancelling:
+		sent.MissingNonces = o.MissingNonces
 	}
 	return sent
 }

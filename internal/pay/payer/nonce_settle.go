@@ -11,11 +11,11 @@ import (
 	"github.com/posnet/posnet/node/settlement"
 )
 
-// errChanged means that a payment has another transaction now, so the caller must start its step again.
+// errChanged means that a payment has another transaction now, or that an answer is outdated, so the caller must start its step again.
 var errChanged = errors.New("the payment has another transaction")
 
 // settle finds out the outcome of a payment, and stores it. An error carries an outcome, and explains the result that
-// is returned with it, if any. A payment that is stored as final is checked too: the chain may have been restored.
+// is returned with it, if any. A stored outcome is checked too: its block may be lost.
 func (p *tracked) settle(ctx context.Context, wait bool) (*Sent, error) {
 	err := p.awaitFirstSend()
 	if errors.Is(err, errGone) && p.Name != "" { // a name leaves the outbox only when its transaction has failed
@@ -75,8 +75,17 @@ func (p *tracked) awaitFirstSend() error {
 
 // step gets one answer about a payment and records it. It returns what is known then.
 func (p *tracked) step(ctx context.Context, longPoll bool) (settlement.State, error) {
+	p.call.readLosses(ctx)
 	if p.State == settlement.Cancelled {
-		return p.State, nil
+		found, err := p.call.checkEntry(ctx, p.Entry)
+		switch {
+		case err != nil:
+			return settlement.Cancelling, err
+		case found.state == NameCancelled:
+			return p.State, nil
+		case found.state != NamePaid:
+			return p.State, p.call.lostCancellation(p.Label(), p.Losses, p.Height, found.rival != nil)
+		}
 	}
 	if isRefused(p.Entry) && p.refusal == nil && p.newOutcome == nil {
 		if err := p.retryRefused(ctx); err != nil {
@@ -91,7 +100,11 @@ func (p *tracked) step(ctx context.Context, longPoll bool) (settlement.State, er
 	}
 
 	o, err := p.ask(ctx, longPoll)
-	if p.State == settlement.Final && prunedAfter(err, p.Height) {
+	endedEarlier := err == nil && o.Status != api.OutcomePending && !p.seenUnfinished
+	if endedEarlier && p.call.learnsOfLoss(ctx) {
+		return "", errChanged
+	}
+	if p.State == settlement.Final && prunedAfter(err, p.Height) && !p.mayBeUndone() {
 		return p.State, nil // the nonce is used, and no node can say more than the outbox
 	}
 	if err != nil {
@@ -146,12 +159,18 @@ func (p *tracked) record(o *api.Outcome) (settlement.State, error) {
 	case next == settlement.Final:
 		p.Height = settlement.Paid(o).Height
 		p.call.engine.reached(p.Height)
-	case o.Height < p.Height && next.Open():
+	case next == settlement.Cancelled && o.By != nil:
+		p.Height = o.By.Height
+	case o.Height < p.Height && next.Open() && !p.mayBeUndone():
 		return next, err // the node may only be behind the block of the payment
 	default:
 		p.Height = 0
 	}
-	if next != p.State || before != p.Height {
+	hasNewLoss := len(p.call.losses.Since(p.Losses)) > 0
+	if hasNewLoss {
+		p.Losses = p.call.losses
+	}
+	if next != p.State || before != p.Height || hasNewLoss {
 		p.advance(next)
 	}
 	return next, err

@@ -26,6 +26,7 @@ func (e *Engine) Sweep(ctx context.Context, next Order) {
 	defer cancel()
 
 	c := e.newCall(next)
+	c.readLosses(ctx)
 	c.sweepNonces(ctx)
 	c.sweepTickets(ctx)
 }
@@ -60,9 +61,8 @@ func (p *tracked) finishIfKnown(ctx context.Context) {
 	if changed || !p.Open() {
 		return
 	}
-	if next == settlement.Final {
-		p.Height = height
-	}
+	p.Height = height
+	p.Losses = p.call.losses
 	p.advance(next)
 }
 

@@ -139,11 +139,17 @@ func (p *tracked) removeOrWarn() {
 func (p *tracked) advance(next settlement.State) {
 	p.State = next
 	stays := next.Open() || next == settlement.Cancelled || p.Name != "" && next != settlement.Failed
-	if stays {
+	if stays || p.Repeated && next != settlement.Failed {
 		p.storeOrWarn()
 	} else {
 		p.removeOrWarn()
 	}
+}
+
+// mayBeUndone reports whether a loss may have undone what is stored of the payment.
+func (p *tracked) mayBeUndone() bool {
+	_, found := lossSince(p.call.losses, p.Losses, p.Height)
+	return found
 }
 
 // isOtherPayment reports whether a transaction was signed with this outbox for another payment than p.

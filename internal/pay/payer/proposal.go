@@ -133,6 +133,10 @@ func (p *Proposal) Send(ctx context.Context) (Progress, Result) {
 
 func (p *Proposal) settle(ctx context.Context, progress Progress) (*Sent, error) {
 	t, tx := p.ticket, &p.File.Tx
+	if err := p.refuseLostCancellation(); err != nil {
+		return nil, err
+	}
+
 	signed := &chain.SignedTx{Tx: *tx, Approvals: p.File.Approvals}
 	switch pending := t.pending(); {
 	case t.onChain.UsedBy != nil:
@@ -163,8 +167,20 @@ func (p *Proposal) settle(ctx context.Context, progress Progress) (*Sent, error)
 	return sent, err
 }
 
+// refuseLostCancellation lets only a cancellation be approved or sent for a name that has lost one.
+func (p *Proposal) refuseLostCancellation() error {
+	if settlement.CancelsTicket(&p.File.Tx) {
+		return nil
+	}
+	return p.ticket.refuseLostCancellation()
+}
+
 // aliasIsPending is the error of a file whose name is about to be used for something else, under an alias.
 func (p *Proposal) aliasIsPending() error {
+	if p.ticket.initialState == NameLost {
+		return AsUnknown(fmt.Errorf("the name of %s was used as %q in a block that is lost: see %s",
+			p.path, p.ticket.paymentName, p.ticket.call.engine.LostCommand()))
+	}
 	if other := p.ticket.status.transaction(); other != nil {
 		return otherIsPending(p.ticket, other)
 	}

@@ -33,6 +33,9 @@ func propose(ctx context.Context, c *call) Result {
 		c.warn("%s is final already, and needs no approval", t.label)
 		return proposalResult(ctx, t, sent.Tx, Paid) // so that a script's next step finds its file
 	}
+	if err := t.refuseLostCancellation(); err != nil {
+		return resultOf(nil, err)
+	}
 	if earlier := cmp.Or(t.pending(), t.stored()); earlier != nil && !isFulfilledBy(&earlier.Tx) {
 		return resultOf(nil, otherIsPending(t, &earlier.Tx))
 	}

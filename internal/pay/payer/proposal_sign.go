@@ -45,6 +45,9 @@ func (p *Proposal) SignAsAuthor(ctx context.Context) error {
 // WouldSign reports whether [Proposal.Approve] would add an approval. It fails if the signer's approval does not
 // count, or if the signer would pay in a deal that its sender, another account, could delay for long.
 func (p *Proposal) WouldSign() (bool, error) {
+	if err := p.refuseLostCancellation(); err != nil {
+		return false, err
+	}
 	if p.hasOtherTicket() {
 		return false, p.aliasIsPending()
 	}

@@ -71,6 +71,8 @@ func partlyPaidOr(s *NameStatus, err error) error {
 	switch {
 	case r.NextStatus == NameCancelled:
 		next = "a cancellation has ended it: pay only the other rows, under a new name"
+	case r.NextStatus == NameLost:
+		next = fmt.Sprintf("%s is lost: see 'posnet tx lost'", r.NextDeal)
 	case r.NextStatus != NameUnused:
 		next = fmt.Sprintf("%s is %s", r.NextDeal, r.NextStatus)
 	case r.Source != "":
@@ -124,7 +126,7 @@ func resumeFiles(ctx context.Context, c *call, stored *outbox.Ticket, wait bool)
 	if err != nil {
 		return nil, err
 	}
-	if t.mayBeAccepted {
+	if t.mayBeAccepted && t.initialState != NameLost {
 		return t.resume(ctx, wait)
 	}
 

@@ -119,6 +119,7 @@ func (c *call) openOwnTicket(ctx context.Context, wanted outbox.Ticket, label st
 	c.hasVersion3 = true
 	c.ticketRead = true
 	t.status = name
+	t.sender = name.sender
 	t.onChain = name.onChain
 	t.initialState = name.State()
 	t.mayBeAccepted = t.initialState.Taken()
@@ -159,6 +160,7 @@ func (t *ticket) dropUnaccepted() {
 	if !t.MayHaveHappened() {
 		t.State = ""
 		t.Transaction = ""
+		t.Height = 0
 		t.Request = ""
 		t.SignedHere = false
 	}
@@ -210,14 +212,37 @@ func (t *ticket) advance(next settlement.State) {
 	t.storeOrWarn()
 }
 
-// finish is [ticket.advance] for a ticket whose files cannot be sent any more.
-func (t *ticket) finish(next settlement.State) {
+// finish records that a block has used the ticket, or that of an alias. Its files cannot be sent any more.
+func (t *ticket) finish(next settlement.State, height uint64) {
 	hasFiles := len(t.Files) > 0
 	t.Files = nil
-	if t.Transaction != "" && t.State != next {
-		t.advance(next)
+
+	hasMoved := t.Height != 0 && t.Height != height || len(t.call.losses.Since(t.Losses)) > 0
+	if t.Transaction != "" && (t.State != next || hasMoved) {
+		t.State = next
+		t.Height = height
+		t.Losses = t.call.losses
+		t.storeOrWarn()
 	} else if hasFiles {
 		t.storeOrWarn()
+	}
+}
+
+// keepUser stores the transaction that has used the ticket if the record could not repeat it after a loss: it has only
+// files, or a cancellation that came too late.
+func (t *ticket) keepUser(used *api.UsedBy) {
+	if used.Transaction == nil {
+		return
+	}
+	user, stored := settlement.SignedOf(&used.Transaction.Tx), transactionOf(&t.Ticket)
+	onlyFiles := stored == nil && len(t.Files) > 0
+	cameTooLate := stored != nil && settlement.IsCancellation(stored) && isPayment(&user.Tx)
+	if !onlyFiles && !cameTooLate {
+		return
+	}
+	if tx, err := settlement.Verify(t.Genesis, chain.Encode(user)); err == nil && tx.From == t.From && tx.Nonce == t.Nonce {
+		t.SetSigned(user)
+		t.State = settlement.Sent // until finish stores it
 	}
 }
 

@@ -42,6 +42,9 @@ func (t *ticket) attempt(ctx context.Context, earlier *chain.SignedTx) (*Sent, e
 	if used := t.onChain.UsedBy; used != nil {
 		return t.reportUsed(used, isFulfilledBy)
 	}
+	if err := t.refuseLostCancellation(); err != nil {
+		return nil, err
+	}
 	if earlier != nil && !isFulfilledBy(&earlier.Tx) {
 		return nil, otherIsPending(t, &earlier.Tx)
 	}

@@ -34,17 +34,19 @@ func (t *ticket) reportUsed(used *api.UsedBy, isFulfilledBy func(*chain.Tx) bool
 
 	switch state {
 	case settlement.Final:
-		t.finish(settlement.Final)
+		t.keepUser(used)
+		t.finish(settlement.Final, used.Height)
 		return sent, nil
 	case settlement.Cancelled:
-		t.finish(settlement.Cancelled)
+		t.keepUser(used)
+		t.finish(settlement.Cancelled, used.Height)
 		sent.Status = string(settlement.Cancelled)
 		return sent, AsRefused(fmt.Errorf("payment %s was cancelled and did not happen; "+
 			"to make it after all, give it another name", t.label))
 	}
 
 	if stored := t.Signed(); stored != nil && !sameEffect(&stored.Tx, by) {
-		t.finish(settlement.Superseded)
+		t.finish(settlement.Superseded, used.Height)
 	}
 	return nil, AsRefused(t.usedForAnother(used))
 }

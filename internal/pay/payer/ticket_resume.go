@@ -37,10 +37,15 @@ func (t *ticket) resume(ctx context.Context, wait bool) (*Sent, error) {
 		return t.reportUsed(t.onChain.UsedBy, isFulfilledBy)
 	case signed == nil:
 		return nil, Undecided(fmt.Errorf("payment %s is not pending any more", t.label))
+	case cancelling && t.initialState == NameLost && client.Expired(t.sender, signed.Tx.ValidUntil):
+		return nil, t.refuseLostCancellation()
 	case cancelling:
 		return t.resumeCancellation(ctx, signed, wait)
 	}
 
+	if err := t.refuseLostCancellation(); err != nil {
+		return nil, err
+	}
 	if err := t.checkQuorumOfUnsent(ctx, &signed.Tx); err != nil {
 		return nil, err
 	}

@@ -43,6 +43,9 @@ func (t *ticket) storeAndSend(
 	t.State = state
 	t.Awaited = t.call.order.Wait
 	t.SetSigned(signed)
+	if before.Transaction == "" || before.State == settlement.Refused || before.State == settlement.Failed {
+		t.Losses = t.call.losses // otherwise a lost transaction stays listed until a node has accepted it
+	}
 	if err := t.store(); err != nil {
 		return nil, t.classify(err)
 	}
@@ -51,6 +54,9 @@ func (t *ticket) storeAndSend(
 	for longPoll := false; ; longPoll = true {
 		o, err := t.call.submit(ctx, raw, longPoll)
 		t.refused = client.Refused(err)
+		if err == nil && o.Status == api.OutcomePending {
+			t.recordAcceptance()
+		}
 		switch {
 		case err == nil && (o.Status != api.OutcomePending || !wait):
 			return o, nil
@@ -70,10 +76,20 @@ func (t *ticket) storeAndSend(
 	}
 }
 
+// recordAcceptance records that a node has accepted a transaction whose earlier block is lost.
+func (t *ticket) recordAcceptance() {
+	if t.Height == 0 && len(t.call.losses.Since(t.Losses)) == 0 {
+		return
+	}
+	t.Height = 0
+	t.Losses = t.call.losses
+	t.storeOrWarn()
+}
+
 // recordRefusal records that no node has accepted the stored transaction. An earlier one takes its place again if a
-// node may have accepted that.
+// node may have accepted that, or if it is a lost cancellation.
 func (t *ticket) recordRefusal(earlier settlement.State, earlierTx string, refusal error) error {
-	if earlierTx == "" || !earlier.MayHaveHappened() {
+	if earlierTx == "" || !earlier.MayHaveHappened() && earlier != settlement.Cancelled {
 		t.advance(settlement.Refused)
 	} else {
 		t.State = earlier

@@ -43,6 +43,8 @@ func (c *call) finishTicketIfKnown(ctx context.Context, record *outbox.Ticket) {
 	}
 
 	now.State = settlement.Final
+	now.Height = onChain.UsedBy.Height
+	now.Losses = c.losses
 	now.Files = nil
 	_ = box.PutTicket(now) // otherwise the next call asks again
 }

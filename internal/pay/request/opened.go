@@ -56,8 +56,24 @@ func (o *Opened) Merge(other *Request) error {
 	return o.mergeCopies()
 }
 
-// read asks the nodes for the state. cached returns deals that need not be read again.
+// read asks the nodes for the state. cached returns deals that need not be read again. It starts over if it learns of a
+// loss meanwhile, so that no deal comes from a node that has missed a recovery.
 func (o *Opened) read(ctx context.Context, cached func(chain.Hash) (Deal, bool)) error {
+	for {
+		losses := o.tracker.lossMark()
+		if err := o.readOnce(ctx, cached, losses); err != nil {
+			return err
+		}
+		if slices.ContainsFunc(o.Deals, func(d Deal) bool { return d.Height > 0 }) {
+			o.tracker.engine.AskAllNodes(ctx)
+		}
+		if o.tracker.lossMark() == losses {
+			return nil
+		}
+	}
+}
+
+func (o *Opened) readOnce(ctx context.Context, cached func(chain.Hash) (Deal, bool), losses api.LossMark) error {
 	t := o.tracker
 	r := &reader{
 		engine: t.engine, assets: amounts.NewCatalog(t.engine.Nodes()), cached: cached,
@@ -76,7 +92,7 @@ func (o *Opened) read(ctx context.Context, cached func(chain.Hash) (Deal, bool))
 		if err != nil {
 			return payer.OrUndecided(err)
 		}
-		t.updateCache(deals[i])
+		t.updateCache(deals[i], losses)
 	}
 	o.Deals = deals
 	return o.mergeCopies()

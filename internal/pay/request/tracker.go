@@ -9,6 +9,7 @@ import (
 
 	"github.com/posnet/posnet/internal/pay/payer"
 	"github.com/posnet/posnet/node/chain"
+	"github.com/posnet/posnet/node/httpapi/api"
 )
 
 // maxCachedDeals bounds the deals that a tracker caches. They take about 10 MiB.
@@ -20,12 +21,18 @@ type Tracker struct {
 	timeout time.Duration
 
 	mu   sync.Mutex
-	used map[chain.Hash]Deal // by ID, those whose tickets were found used
+	used map[chain.Hash]usedDeal // by ID
+}
+
+// usedDeal is a deal whose ticket was found used. That counts only until the chain has another loss.
+type usedDeal struct {
+	Deal
+	losses api.LossMark // from before the ticket was read
 }
 
 // NewTracker returns a tracker. The timeout limits each step, such as sending one deal.
 func NewTracker(engine *payer.Engine, timeout time.Duration) *Tracker {
-	return &Tracker{engine: engine, timeout: timeout, used: map[chain.Hash]Deal{}}
+	return &Tracker{engine: engine, timeout: timeout, used: map[chain.Hash]usedDeal{}}
 }
 
 // Open reads the state of a request, and merges the approvals of its copies.
@@ -66,11 +73,16 @@ func (t *Tracker) cachedDeal(id chain.Hash) (Deal, bool) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	deal, ok := t.used[id]
-	return deal, ok
+	return deal.Deal, ok && deal.losses == t.lossMark()
+}
+
+func (t *Tracker) lossMark() api.LossMark {
+	mark, _ := t.engine.Nodes().LossMark() // nodes up to release 0.5.0 send none
+	return mark
 }
 
 // updateCache keeps a deal whose ticket is used. It evicts any other, as after the chain was restored from a backup.
-func (t *Tracker) updateCache(deal Deal) {
+func (t *Tracker) updateCache(deal Deal, losses api.LossMark) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	if deal.Height == 0 || deal.Status == Unknown {
@@ -81,5 +93,5 @@ func (t *Tracker) updateCache(deal Deal) {
 	if len(t.used) >= maxCachedDeals {
 		clear(t.used)
 	}
-	t.used[deal.ID] = deal
+	t.used[deal.ID] = usedDeal{Deal: deal, losses: losses}
 }

@@ -1,0 +1,131 @@
+package payer
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"slices"
+
+	"github.com/posnet/posnet/internal/pay/outbox"
+	"github.com/posnet/posnet/node/chain"
+	"github.com/posnet/posnet/node/httpapi/api"
+)
+
+// LostStatus is what has become of a lost transaction.
+type LostStatus string
+
+// Only the first two can be repeated.
+const (
+	LostValid      LostStatus = "lost"            // its signed bytes can be sent again
+	LostUnsigned   LostStatus = "needs signature" // it has expired, or its fee or signatures no longer suffice
+	LostTaken      LostStatus = "taken"           // another transaction has its nonce or ticket
+	LostOvertaken  LostStatus = "overtaken"       // it is a cancellation, and the payment has happened after all
+	LostSuperseded LostStatus = "superseded"      // another transaction was made in its place
+	LostAsset      LostStatus = "asset lost"      // the issue of its asset is lost too
+	LostUnknown    LostStatus = "unknown"         // its nonce is used, and no node shows by what
+)
+
+// Lost is a transaction that was final, or may have been, and that the chain lacks.
+type Lost struct {
+	Name string // "" if it has none, or only the archive has it
+	// Tx is the transaction. A cancellation that another machine has sent is rebuilt, and has no ID.
+	Tx           *chain.Tx
+	ID           chain.Hash
+	Cancellation bool
+	Height       uint64 // that it had; 0 if the outbox does not know
+	Loss         api.Loss
+	Status       LostStatus
+	// UsedBy is the transaction that has its nonce or ticket now; zero if there is none.
+	UsedBy chain.Hash
+	// Remedy says what the payer can do.
+	Remedy string
+
+	signed *chain.SignedTx // nil for a rebuilt cancellation
+	// Exactly one of entry and record is set. For a transaction of the archive it is not stored yet.
+	entry    *outbox.Entry
+	record   *outbox.Ticket
+	archived bool
+	// stopsOther means that its nonce is also that of a cancelled payment, which can happen while the nonce is free.
+	stopsOther bool
+}
+
+// IsRepeatable reports whether [Engine.RepeatLost] would try to send it.
+func (l *Lost) IsRepeatable() bool { return l.Status == LostValid || l.Status == LostUnsigned }
+
+// IsUrgent reports whether something unwanted can happen until it is repeated.
+func (l *Lost) IsUrgent() bool {
+	return l.Cancellation || l.stopsOther || l.Tx.Kind == chain.TxFreeze || l.Tx.Kind == chain.TxKeys
+}
+
+// Label is its name, or else its ID.
+func (l *Lost) Label() string { return cmp.Or(l.Name, l.ID.String()) }
+
+// Archived is a transaction of a lost block.
+type Archived struct {
+	Signed *chain.SignedTx
+	Height uint64
+	Loss   api.Loss // that has undone the block
+}
+
+// LostSearch says where [Engine.FindLost] looks.
+type LostSearch struct {
+	Losses api.Losses // of the chain, from [Engine.Losses]
+	// Accounts are the senders; none means all that the outbox has.
+	Accounts []chain.Address
+	// Archived are transactions of those senders, in the order of their losses and blocks.
+	Archived []Archived
+}
+
+// Losses returns the losses of the chain, after it has asked all nodes.
+func (e *Engine) Losses(ctx context.Context) (api.Losses, error) {
+	e.AskAllNodes(ctx)
+	return e.config.Nodes.Losses(ctx)
+}
+
+// Senders returns the accounts whose transactions the outbox has on this chain.
+func (e *Engine) Senders() (all []chain.Address) {
+	stored, _ := e.readOutbox() // FindLost reports unreadable files
+	for _, l := range stored {
+		if !slices.Contains(all, l.Tx.From) {
+			all = append(all, l.Tx.From)
+		}
+	}
+	return all
+}
+
+// FindLost returns what the chain lacks, in the order in which to repeat it. It sends and stores nothing. Each
+// transaction has the engine's timeout. Files that cannot be read are passed to warn, and make complete false.
+func (e *Engine) FindLost(ctx context.Context, search LostSearch, warn func(string)) (lost []*Lost, complete bool, _ error) {
+	if len(search.Losses) == 0 {
+		return nil, true, nil
+	}
+	c := e.newCall(Order{Terms: Terms{Warn: warn}})
+	c.losses = search.Losses
+
+	stored, unreadable := e.readOutbox()
+	if unreadable != nil {
+		c.warn("the list may be incomplete: %v", unreadable)
+	}
+	for _, l := range search.suspects(e.genesis, stored) {
+		ctx, cancel := e.stepContext(ctx)
+		isLost, err := c.checkLost(ctx, l)
+		cancel()
+		if err != nil {
+			return nil, false, fmt.Errorf("check payment %s: %w", l.Label(), err)
+		}
+		if isLost {
+			lost = append(lost, l)
+		}
+	}
+	sortLost(lost)
+	return lost, unreadable == nil, nil
+}
+
+// stepContext limits one step of a call whose length depends on the outbox.
+func (e *Engine) stepContext(ctx context.Context) (context.Context, context.CancelFunc) {
+	limit := e.config.Timeout
+	if limit <= 0 {
+		return context.WithCancel(ctx)
+	}
+	return context.WithTimeoutCause(ctx, limit, fmt.Errorf("no answer within --timeout %s", limit))
+}

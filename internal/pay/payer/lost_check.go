@@ -1,0 +1,218 @@
+package payer
+
+import (
+	"context"
+	"fmt"
+	"strconv"
+
+	"github.com/posnet/posnet/node/chain"
+	"github.com/posnet/posnet/node/httpapi/api"
+	"github.com/posnet/posnet/node/httpapi/client"
+	"github.com/posnet/posnet/node/settlement"
+)
+
+// checkLost asks the chain about a transaction that a loss may have undone, and sets its status and remedy. It returns
+// false if the chain or a pool has the transaction, or has cancelled it.
+func (c *call) checkLost(ctx context.Context, l *Lost) (isLost bool, err error) {
+	sender, err := c.nodes.Account(ctx, l.Tx.From, false)
+	if err != nil {
+		return false, err
+	}
+
+	if l.entry != nil {
+		isLost, err = c.checkLostNonce(ctx, l)
+	} else {
+		isLost, err = c.checkLostTicket(ctx, sender, l)
+	}
+	if err != nil || !isLost {
+		return false, err
+	}
+
+	if l.Status == "" {
+		if l.Status, err = c.statusOfUnused(ctx, sender, l); err != nil {
+			return false, err
+		}
+	}
+	l.Remedy = l.remedy()
+	return true, nil
+}
+
+func (c *call) checkLostNonce(ctx context.Context, l *Lost) (isLost bool, _ error) {
+	found, err := c.checkEntry(ctx, l.entry)
+	if err != nil {
+		return false, err
+	}
+	if found.rival != nil {
+		l.UsedBy = found.rival.ID()
+	}
+
+	switch {
+	case found.state == NamePaid && l.entry.State == settlement.Cancelled:
+		l.Status = LostOvertaken
+	case found.state == NameUnknown && !l.Cancellation && l.entry.State != settlement.Superseded:
+		l.Status = LostUnknown
+	case found.state != NameLost:
+		return false, nil
+	case l.Cancellation && found.rivalHeight > 0: // the archive has it, without the payment that it has cancelled
+		l.Status = LostOvertaken
+		return settlement.SameExpiry(l.Tx, found.rival), nil
+	case l.entry.State == settlement.Superseded:
+		l.Status = LostSuperseded
+	case found.rival != nil && !l.Cancellation:
+		l.Status = LostTaken
+	}
+	return true, nil
+}
+
+func (c *call) checkLostTicket(ctx context.Context, sender *api.Account, l *Lost) (isLost bool, _ error) {
+	s := &NameStatus{account: l.record.Account, name: l.Name, sender: sender, record: l.record}
+	if err := c.askChain(ctx, s, l.record); err != nil {
+		return false, err
+	}
+	if used := s.onChain.UsedBy; used != nil {
+		return l.checkUse(used), nil
+	}
+
+	if s.onChain.Pending != nil {
+		pending := settlement.TxOf(&s.onChain.Pending.Tx)
+		if settlement.IsCancellation(pending) || sameEffect(l.Tx, pending) {
+			return false, nil
+		}
+		l.UsedBy = pending.ID()
+		if !l.Cancellation {
+			l.Status = LostTaken
+		}
+	}
+	if l.Cancellation {
+		return true, nil
+	}
+
+	if settlement.IsTicketOf(c.genesis, l.Name, l.Tx.Nonce) {
+		if err := c.askAliases(ctx, s, l.Name); err != nil {
+			return false, err
+		}
+	}
+	alias := s.takenAlias()
+	if alias != nil && (alias.isOnChain() || alias.record != nil && isCancelled(alias.record)) {
+		return false, nil // the alias decides the name
+	}
+	if l.record.State == settlement.Superseded {
+		l.Status = LostSuperseded
+	}
+	return true, nil
+}
+
+// checkUse reports whether a transaction is lost although its ticket is used, and sets its status.
+func (l *Lost) checkUse(used *api.UsedBy) (isLost bool) {
+	_, state, _ := settlement.JudgeUse(used, doesSameAs(l.Tx), l.Tx)
+	isKept := used.Height < l.Loss.FirstHeight
+	if isKept || state == settlement.Final || state == settlement.Cancelled || l.record.State == settlement.Superseded {
+		return false
+	}
+
+	l.UsedBy = used.Id
+	switch {
+	case used.Transaction == nil:
+		l.Status = LostUnknown
+	case l.Cancellation:
+		l.Status = LostOvertaken
+	default:
+		l.Status = LostTaken
+	}
+	return true
+}
+
+// statusOfUnused is the status of a lost transaction whose nonce no block has used.
+func (c *call) statusOfUnused(ctx context.Context, sender *api.Account, l *Lost) (LostStatus, error) {
+	for _, asset := range assetsOf(l.Tx) {
+		if isLost, err := c.isLostAsset(ctx, asset, l); isLost || err != nil {
+			return LostAsset, err
+		}
+	}
+	if outdated, err := isOutdatedKeysChange(ctx, c.nodes, l.Tx); outdated || err != nil {
+		return LostSuperseded, err
+	}
+	if suffices, err := c.stillSuffices(ctx, sender, l); !suffices || err != nil {
+		return LostUnsigned, err
+	}
+	return LostValid, nil
+}
+
+// isLostAsset reports whether the issue of an asset is lost. If the recovery has skipped too few blocks, another asset
+// can have its number.
+func (c *call) isLostAsset(ctx context.Context, asset chain.AssetID, l *Lost) (bool, error) {
+	switch {
+	case asset == chain.POS || asset.Height() < l.Loss.FirstHeight:
+		return false, nil
+	case asset.Height() > l.Loss.FirstHeight && l.Height > 0:
+		return true, nil
+	}
+	_, err := c.nodes.Asset(ctx, strconv.FormatUint(uint64(asset), 10), false)
+	if client.Code(err) == api.CodeAssetNotFound {
+		return true, nil
+	}
+	return false, err
+}
+
+// assetsOf returns the assets that a transaction moves or controls.
+func assetsOf(tx *chain.Tx) (assets []chain.AssetID) {
+	for _, part := range tx.Payments() {
+		assets = append(assets, part.Asset)
+	}
+	if freeze, err := tx.Freeze(); err == nil && tx.Kind == chain.TxFreeze {
+		assets = append(assets, freeze.Asset)
+	}
+	if take, err := tx.Take(); err == nil && tx.Kind == chain.TxTake {
+		assets = append(assets, take.Asset)
+	}
+	return assets
+}
+
+// stillSuffices reports whether the expiry, the fee and the signatures of a lost transaction let a node accept it.
+func (c *call) stillSuffices(ctx context.Context, sender *api.Account, l *Lost) (bool, error) {
+	mustOutbid := !l.UsedBy.IsZero()
+	if l.signed == nil || mustOutbid || client.Expired(sender, l.Tx.ValidUntil) {
+		return false, nil
+	}
+	if l.Tx.Kind == chain.TxEnter {
+		return true, nil // it has no fee, and may be signed by a node's key
+	}
+	if l.Tx.Fee < client.Fee(sender, c.engine.genesisFee)*l.Tx.Weight(len(l.signed.Approvals)) {
+		return false, nil
+	}
+	if sender.Protocol < chain.Version3 {
+		return true, nil
+	}
+
+	agreement, err := c.agreementOf(ctx, sender, l.Tx)
+	if err != nil {
+		return false, err
+	}
+	return agreement.Check(l.signed.Signers()) == nil, nil
+}
+
+// remedy says what the payer can do, given the status.
+func (l *Lost) remedy() string {
+	switch l.Status {
+	case LostValid:
+		return "--repeat sends it again"
+	case LostUnsigned:
+		return "--repeat signs it again, if it has the sender's key"
+	case LostOvertaken:
+		return "the cancelled payment has happened after all: ask the payee to return it"
+	case LostSuperseded:
+		return "another transaction was made in its place, so it is not repeated"
+	case LostAsset:
+		return "an issue that is repeated gives the asset a new name: make this again with that name, under a new --once"
+	case LostUnknown:
+		return "ask a node that has all blocks and the history of accounts, with --node"
+	}
+
+	switch {
+	case l.record != nil:
+		return fmt.Sprintf("transaction %s has its ticket: if it is still owed, pay it under a new name", l.UsedBy)
+	case l.Name != "":
+		return fmt.Sprintf("transaction %s has its nonce: repeat its command, which exits with 4 once before it pays", l.UsedBy)
+	}
+	return fmt.Sprintf("transaction %s has its nonce: unless that is the same payment, pay again", l.UsedBy)
+}

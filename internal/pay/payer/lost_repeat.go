@@ -1,0 +1,126 @@
+package payer
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+
+	"github.com/posnet/posnet/node/chain"
+	"github.com/posnet/posnet/node/httpapi/api"
+	"github.com/posnet/posnet/node/settlement"
+)
+
+// RepeatLost sends lost transactions again, in the order of [Engine.FindLost], each with its own nonce or ticket. It
+// returns a result for each, and one for the whole call. Each step has the engine's timeout.
+//
+// Even without [Terms.Wait], it waits for a transaction that a later one may depend on.
+func (e *Engine) RepeatLost(ctx context.Context, lost []*Lost, terms Terms) (each []Result, whole Result) {
+	wait := terms.Wait
+	terms.Wait = false
+	r := &repetition{engine: e, terms: terms, lost: lost, results: make([]Result, len(lost))}
+
+	for i := range lost {
+		if i > 0 && dependsOn(lost[i], lost[i-1]) {
+			r.awaitSent(ctx)
+		}
+		r.send(ctx, i)
+		if r.results[i].Outcome == Refused && lost[i].IsRepeatable() && len(r.sent) > 0 { // an earlier one may bring its funds
+			r.awaitSent(ctx)
+			r.send(ctx, i)
+		}
+	}
+	if wait {
+		r.awaitSent(ctx)
+	}
+	return r.results, r.whole()
+}
+
+// repetition is one call of [Engine.RepeatLost].
+type repetition struct {
+	engine  *Engine
+	terms   Terms
+	lost    []*Lost
+	results []Result  // of each of lost
+	sent    []awaited // those that are pending, and have not been waited for
+}
+
+// awaited is a transaction that was sent again.
+type awaited struct {
+	index  int
+	settle resender
+}
+
+// resender sends a prepared transaction, and reports its outcome. It may be called again. An error carries an outcome.
+type resender func(ctx context.Context, wait bool) (*Sent, error)
+
+// dependsOn reports whether all that was sent up to previous must be final before next is sent.
+func dependsOn(next, previous *Lost) bool {
+	_, deal, _ := settlement.PayrollOf(next.Name)
+	changesRights := previous.Tx.Kind == chain.TxKeys || previous.Tx.Kind == chain.TxFreeze
+	return deal > 0 || changesRights || previous.IsUrgent() && !next.IsUrgent()
+}
+
+func (r *repetition) send(ctx context.Context, i int) {
+	ctx, cancel := r.engine.stepContext(ctx)
+	defer cancel()
+
+	l := r.lost[i]
+	if l.Status == LostSuperseded {
+		r.results[i] = Result{Outcome: Refused} // nothing is left to do, so it is no error
+		return
+	}
+	settle, err := r.engine.newCall(Order{Terms: r.terms}).prepareLost(ctx, l)
+	if err != nil {
+		r.record(i, nil, OrUndecided(fmt.Errorf("%s is not repeated: %w", l.Label(), err)))
+		return
+	}
+
+	sent, err := settle(ctx, false)
+	r.record(i, sent, err)
+	if r.results[i].Outcome == Pending {
+		r.sent = append(r.sent, awaited{i, settle})
+	}
+}
+
+// awaitSent waits for the transactions that were sent, except those behind a nonce that nothing has used.
+func (r *repetition) awaitSent(ctx context.Context) {
+	for _, a := range r.sent {
+		l := r.lost[a.index]
+		ctx, cancel := r.engine.stepContext(ctx)
+		sent, err := a.settle(ctx, false)
+		switch {
+		case resultOf(sent, err).Outcome != Pending:
+		case len(sent.MissingNonces) > 0:
+			err = AsUnknown(fmt.Errorf("%s is not final: %s, with --archive if they have no name, or make other payments, "+
+				"which take those nonces", l.Label(), api.WaitsFor(sent.MissingNonces)))
+		default:
+			sent, err = a.settle(ctx, true)
+		}
+		cancel()
+		r.record(a.index, sent, err)
+	}
+	r.sent = nil
+}
+
+func (r *repetition) record(i int, sent *Sent, err error) {
+	if sent != nil {
+		sent.Earlier = false
+	}
+	r.results[i] = resultOf(sent, err)
+}
+
+// whole joins the errors. The first decides the outcome, which is unknown if any is.
+func (r *repetition) whole() Result {
+	var errs []error
+	for _, result := range r.results {
+		switch {
+		case result.Err == nil:
+		case result.Outcome == Unknown:
+			errs = slices.Insert(errs, 0, result.Err)
+		default:
+			errs = append(errs, result.Err)
+		}
+	}
+	return resultOf(nil, errors.Join(errs...))
+}

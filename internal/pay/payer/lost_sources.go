@@ -1,0 +1,203 @@
+package payer
+
+import (
+	"cmp"
+	"errors"
+	"slices"
+
+	"github.com/posnet/posnet/internal/pay/outbox"
+	"github.com/posnet/posnet/node/chain"
+	"github.com/posnet/posnet/node/httpapi/api"
+	"github.com/posnet/posnet/node/settlement"
+)
+
+// slot is a nonce or ticket of an account, which one transaction can use.
+type slot struct {
+	from  chain.Address
+	nonce uint64
+}
+
+// suspects merges the transactions of the outbox with those of the archive, and returns those that a loss may have undone.
+func (s LostSearch) suspects(genesis chain.Hash, stored []*Lost) (all []*Lost) {
+	slices.SortStableFunc(stored, func(a, b *Lost) int { return cmp.Compare(len(b.seen()), len(a.seen())) })
+	for _, a := range slices.Backward(s.Archived) {
+		stored = append(stored, lostOfArchived(genesis, a))
+	}
+
+	var slots []slot
+	bySlot := map[slot][]*Lost{} // the newest first
+	for _, l := range stored {
+		at := slot{l.Tx.From, l.Tx.Nonce}
+		if !s.selects(l) {
+			continue
+		}
+		if bySlot[at] == nil {
+			slots = append(slots, at)
+		}
+		bySlot[at] = append(bySlot[at], l)
+	}
+
+	for _, at := range slots {
+		for _, l := range mergeSlot(bySlot[at]) {
+			mayBeUndone := l.archived
+			if !l.archived {
+				l.Loss, mayBeUndone = lossSince(s.Losses, l.seen(), l.Height)
+			}
+			if mayBeUndone {
+				all = append(all, l)
+			}
+		}
+	}
+	return all
+}
+
+func (s LostSearch) selects(l *Lost) bool {
+	approved := l.record != nil && slices.Contains(s.Accounts, l.record.Account)
+	return len(s.Accounts) == 0 || slices.Contains(s.Accounts, l.Tx.From) || approved
+}
+
+// mergeSlot leaves each payment of a slot once, and none that was cancelled. Only one of them can be repeated.
+func mergeSlot(newestFirst []*Lost) []*Lost {
+	var distinct []*Lost
+	for _, l := range newestFirst {
+		i := slices.IndexFunc(distinct, func(known *Lost) bool { return l.archived && known.covers(l) })
+		if i < 0 {
+			distinct = append(distinct, l)
+		} else if known := distinct[i]; known.Height == 0 && known.ID == l.ID && !slices.Contains(known.seen(), l.Loss) {
+			known.Height = l.Height
+		}
+	}
+
+	var payments, cancellations []*Lost
+	for _, l := range distinct {
+		switch {
+		case l.Cancellation:
+			cancellations = append(cancellations, l)
+		case !slices.ContainsFunc(distinct, func(other *Lost) bool { return other.cancels(l) }):
+			payments = append(payments, l)
+		}
+	}
+	if len(payments) == 0 {
+		return cancellations
+	}
+
+	// The newest that is known to have been final gets the nonce. That also stops the payments that were cancelled.
+	winner := payments[max(0, slices.IndexFunc(payments, func(l *Lost) bool { return l.Height > 0 }))]
+	winner.stopsOther = slices.ContainsFunc(cancellations, func(l *Lost) bool { return l.Height > 0 })
+	for _, l := range payments {
+		switch {
+		case l == winner:
+		case l.record != nil:
+			l.Status = LostSuperseded
+		default:
+			l.Status = LostTaken
+			l.UsedBy = winner.ID
+		}
+	}
+	return payments
+}
+
+// cancels reports whether l is the cancellation of a payment with the same nonce. An ordinary nonce may have been meant
+// for several payments, and a cancellation has the expiry of its own.
+func (l *Lost) cancels(payment *Lost) bool {
+	if !l.Cancellation || l.record != nil {
+		return l.Cancellation
+	}
+	return l.entry.Tx().ValidUntil == payment.Tx.ValidUntil
+}
+
+// covers reports whether a transaction with the same nonce is the same payment or cancellation as l.
+func (l *Lost) covers(other *Lost) bool {
+	switch {
+	case l.Cancellation || other.Cancellation:
+		return l.ID == other.ID || other.Cancellation && l.cancels(other)
+	case l.record != nil:
+		return sameEffect(l.Tx, other.Tx)
+	}
+	return isPaidBy(l.entry, other.Tx)
+}
+
+// readOutbox returns all transactions of this chain that a node may have accepted. The error lists unreadable files.
+func (e *Engine) readOutbox() (all []*Lost, unreadable error) {
+	if e.box == nil {
+		return nil, nil
+	}
+
+	entries, errEntries := e.box.All()
+	for _, entry := range entries {
+		if entry.Genesis == e.genesis && !isRefused(entry) {
+			all = append(all, lostOfEntry(entry))
+		}
+	}
+	records, errRecords := e.box.Tickets()
+	for _, record := range records {
+		if record.Genesis == e.genesis && (record.MayHaveHappened() || record.State == settlement.Cancelled) {
+			all = append(all, lostOfRecord(record))
+		}
+	}
+	return all, errors.Join(errEntries, errRecords)
+}
+
+func lostOfEntry(e *outbox.Entry) *Lost {
+	l := &Lost{Name: e.Name, Height: e.Height, entry: e}
+	if isUnwanted(e) {
+		l.setCancellation(cancellationOf(e), e.Tx())
+	} else {
+		signed, _ := chain.DecodeTx(e.Raw()) // the outbox has verified it
+		l.setSigned(signed)
+	}
+	return l
+}
+
+func lostOfRecord(record *outbox.Ticket) *Lost {
+	l := &Lost{Name: record.Name, Height: record.Height, record: record}
+	l.setSigned(record.Signed())
+	if isCancelled(record) && !l.Cancellation {
+		l.setCancellation(nil, l.Tx)
+	}
+	return l
+}
+
+func lostOfArchived(genesis chain.Hash, a Archived) *Lost {
+	l := &Lost{Height: a.Height, Loss: a.Loss, archived: true}
+	l.setSigned(a.Signed)
+
+	if tx := l.Tx; chain.IsTicket(tx.Nonce) {
+		l.record = &outbox.Ticket{Genesis: genesis, Account: tx.From, From: tx.From, Nonce: tx.Nonce, State: settlement.Final}
+		l.record.Height = a.Height
+		l.record.SetSigned(a.Signed)
+		return l
+	}
+	l.entry = outbox.New("", genesis, l.Tx, chain.Encode(a.Signed))
+	l.entry.State = settlement.Final
+	l.entry.Height = a.Height
+	l.entry.Repeated = true
+	return l
+}
+
+func (l *Lost) setSigned(signed *chain.SignedTx) {
+	l.signed = signed
+	l.Tx = &signed.Tx
+	l.ID = signed.Tx.ID()
+	l.Cancellation = settlement.IsCancellation(l.Tx)
+}
+
+// setCancellation makes l the cancellation of a payment. signed may be nil.
+func (l *Lost) setCancellation(signed *chain.SignedTx, payment *chain.Tx) {
+	if signed != nil {
+		l.setSigned(signed)
+		return
+	}
+	l.signed = nil
+	l.Tx = settlement.Cancellation(payment, 0)
+	l.ID = chain.Hash{}
+	l.Cancellation = true
+}
+
+// seen are the losses that the outbox has stored with the transaction.
+func (l *Lost) seen() api.Losses {
+	if l.entry != nil {
+		return l.entry.Losses
+	}
+	return l.record.Losses
+}

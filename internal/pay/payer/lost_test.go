@@ -1,0 +1,336 @@
+package payer_test
+
+import (
+	"fmt"
+	"net/http"
+	"net/http/httptest"
+	"slices"
+	"sync/atomic"
+	"testing"
+
+	"github.com/posnet/posnet/hack/testing/httpapitest"
+	"github.com/posnet/posnet/internal/pay/payer"
+	"github.com/posnet/posnet/node/chain"
+	"github.com/posnet/posnet/node/httpapi"
+	"github.com/posnet/posnet/node/httpapi/api"
+	"github.com/posnet/posnet/node/httpapi/client"
+	"github.com/posnet/posnet/node/settlement"
+)
+
+// survivor is a desk whose chain can lose all blocks after the first. Its node forges a block when a call waits.
+type survivor struct {
+	*desk
+	box      payer.Outbox
+	losses   api.Losses
+	archived []payer.Archived
+	puts     atomic.Int64
+}
+
+const (
+	firstLost = 2
+	hours     = 3_600_000
+)
+
+func newSurvivor(t *testing.T) *survivor {
+	t.Helper()
+	s := &survivor{desk: &desk{t: t}, box: payer.Outbox{Dir: t.TempDir()}}
+	s.start()
+	s.terms.Signer = payer.KeySigner(s.solo.Faucet, s.solo.Faucet.Public())
+	s.terms.Wait = true
+	return s
+}
+
+// start serves a chain of one block, and connects to it.
+func (s *survivor) start() {
+	solo := httpapitest.NewVersion3(s.t)
+	solo.Losses = s.losses
+	server, err := httpapi.New(solo, httpapi.Options{})
+	s.must(err)
+
+	handler := server.Handler()
+	web := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if r.Method == http.MethodPut {
+			s.puts.Add(1)
+		}
+		if r.URL.Query().Has("wait") {
+			solo.Forge()
+		}
+		handler.ServeHTTP(w, r)
+	}))
+	s.t.Cleanup(web.Close)
+	s.solo, s.node = solo, web.URL
+	s.connect(s.box)
+}
+
+// lose continues the chain after its first block, and skips too few.
+func (s *survivor) lose() {
+	loss := api.Loss{Recovery: chain.Hash{byte(len(s.losses) + 1)}, FirstHeight: firstLost, EmptyUntil: firstLost}
+	for height := uint64(firstLost); height <= s.solo.View().Height; height++ {
+		block, err := s.Nodes().Block(s.t.Context(), fmt.Sprint(height))
+		s.must(err)
+		for i := range block.TxCount {
+			s.archived = append(s.archived, payer.Archived{Signed: s.solo.TxAt(height, i), Height: height, Loss: loss})
+		}
+	}
+	s.losses = append(slices.Clone(s.losses), loss)
+	s.start()
+	s.solo.Forge()
+}
+
+// expire forges a block that is later than the expiry of all transactions so far.
+func (s *survivor) expire() {
+	account, err := s.Nodes().Account(s.t.Context(), s.solo.Spare, false)
+	s.must(err)
+	s.solo.Pace = client.Expiry(account) + hours - s.solo.View().Time
+	s.solo.Forge()
+	s.solo.Pace = 1000
+}
+
+// named is an order with a memo, and with an ordinary nonce unless the route asks for a ticket.
+func (s *survivor) named(name string, route payer.Route) payer.Order {
+	order := s.order(name, route)
+	order.Tx.Memo = []byte(name)
+	if route == payer.PreferNonce {
+		account, err := s.Nodes().Account(s.t.Context(), s.terms.Signer.Account, false)
+		s.must(err)
+		order.Nonce = account.NextNonce
+	}
+	return order
+}
+
+func (s *survivor) payAndCancel(name string, route payer.Route) payer.Order {
+	order := s.named(name, route)
+	order.Wait = false
+	s.pay(order, payer.Pending)
+	s.cancel(name)
+	return order
+}
+
+func (s *survivor) cancel(name string) {
+	s.t.Helper()
+	if result := s.Cancel(s.t.Context(), payer.Target{Label: name}, s.terms); result.Outcome != payer.Cancelled || result.Err != nil {
+		s.t.Fatalf("cancelling %s: got %s (%v)", name, result.Outcome, result.Err)
+	}
+}
+
+// lostAre checks the list, in which each item is its name, or else its memo, and its status.
+func (s *survivor) lostAre(archived []payer.Archived, want ...string) []*payer.Lost {
+	s.t.Helper()
+	before := s.puts.Load()
+	search := payer.LostSearch{Losses: s.losses, Archived: archived}
+	lost, _, err := s.FindLost(s.t.Context(), search, func(text string) { s.t.Error(text) })
+	s.must(err)
+
+	var got []string
+	for _, l := range lost {
+		label := l.Name
+		if label == "" {
+			label = "(" + string(l.Tx.Memo) + ")"
+		}
+		got = append(got, label+" "+string(l.Status))
+	}
+	if !slices.Equal(got, want) || s.puts.Load() != before {
+		s.t.Fatalf("lost are %q after %d submissions, want %q", got, s.puts.Load()-before, want)
+	}
+	return lost
+}
+
+func (s *survivor) repeat(lost []*payer.Lost, terms payer.Terms, want ...payer.Outcome) {
+	s.t.Helper()
+	each, whole := s.RepeatLost(s.t.Context(), lost, terms)
+	var got []payer.Outcome
+	for _, result := range each {
+		got = append(got, result.Outcome)
+	}
+	if !slices.Equal(got, want) {
+		s.t.Fatalf("repeating: got %v (%v), want %v", got, whole.Err, want)
+	}
+}
+
+func (s *survivor) payeeHas(payments api.Units) {
+	s.t.Helper()
+	s.solo.Forge()
+	payee, err := s.Nodes().Account(s.t.Context(), s.solo.Spare, false)
+	s.must(err)
+	if payee.Balance != 5*payments {
+		s.t.Fatalf("the payee has %d, want %d", payee.Balance, 5*payments)
+	}
+}
+
+func eachRoute(t *testing.T, test func(*survivor, payer.Route)) {
+	t.Parallel()
+	for name, route := range map[string]payer.Route{"nonce": payer.PreferNonce, "ticket": payer.PreferTicket} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			test(newSurvivor(t), route)
+		})
+	}
+}
+
+func TestLostPaymentsAreRepeatedOnceAndNeverACancelledOne(t *testing.T) {
+	eachRoute(t, func(s *survivor, route payer.Route) {
+		s.pay(s.named("rent", route), payer.Paid)
+		s.payAndCancel("wrong", route)
+		s.pay(s.named("wages", route), payer.Paid)
+
+		for range 2 {
+			s.lose()
+			s.nameIs("rent", payer.NameLost)
+			s.nameIs("wrong", payer.NameLost)
+			if route == payer.PreferNonce {
+				lost := s.lostAre(s.archived, "rent lost", "wrong lost", "wages lost")
+				s.repeat(lost, payer.Terms{Wait: true}, payer.Paid, payer.Cancelled, payer.Paid)
+			} else {
+				lost := s.lostAre(s.archived, "wrong lost", "rent lost", "wages lost")
+				s.repeat(lost, payer.Terms{Wait: true}, payer.Cancelled, payer.Paid, payer.Paid)
+			}
+
+			s.lostAre(s.archived)
+			s.nameIs("rent", payer.NamePaid)
+			s.nameIs("wrong", payer.NameCancelled)
+			s.payeeHas(2)
+		}
+	})
+}
+
+func TestANameWhoseCancellationIsLostDoesNotPay(t *testing.T) {
+	eachRoute(t, func(s *survivor, route payer.Route) {
+		order := s.payAndCancel("wrong", route)
+		s.lose()
+
+		before := s.puts.Load()
+		s.pay(order, payer.Refused)
+		s.Resume(s.t.Context(), nil, s.terms)
+		if s.puts.Load() != before {
+			s.t.Error("a transaction was sent")
+		}
+
+		s.cancel("wrong")
+		s.lostAre(nil)
+		s.pay(order, payer.Cancelled)
+		s.payeeHas(0)
+	})
+}
+
+func TestALostCancellationStopsAPayrollOfItsName(t *testing.T) {
+	t.Parallel()
+	s := newSurvivor(t)
+	s.payAndCancel("wages", payer.PreferTicket)
+	s.lose()
+	s.pay(s.order(settlement.DealName("wages", 0), payer.PayrollDeal), payer.Refused)
+}
+
+func TestWhatHasExpiredNeedsTheKeyAndKeepsItsNonce(t *testing.T) {
+	eachRoute(t, func(s *survivor, route payer.Route) {
+		s.payAndCancel("wrong", route)
+		rent := s.named("rent", route)
+		first := s.pay(rent, payer.Paid).Sent
+		unnamed := s.order("", payer.PreferNonce)
+		unnamed.Tx.Memo = []byte("tip")
+		s.pay(unnamed, payer.Paid)
+		s.lose()
+		s.expire()
+
+		s.lostAre(nil, "wrong needs signature", "rent needs signature")
+		all := []string{"wrong needs signature", "rent needs signature", "(tip) needs signature"}
+		s.repeat(s.lostAre(s.archived, all...), payer.Terms{Wait: true}, payer.Refused, payer.Refused, payer.Refused)
+		s.repeat(s.lostAre(s.archived, all...), s.terms, payer.Cancelled, payer.Paid, payer.Paid)
+
+		s.lostAre(s.archived)
+		if again := s.pay(rent, payer.Paid).Sent; again.Nonce != first.Nonce {
+			s.t.Errorf("the nonce is %d, want %d", again.Nonce, first.Nonce)
+		}
+		s.payeeHas(2)
+	})
+}
+
+func TestALostPaymentIsNotMovedFromANonceThatIsTaken(t *testing.T) {
+	t.Parallel()
+	s := newSurvivor(t)
+	rent := s.named("rent", payer.PreferNonce)
+	s.pay(rent, payer.Paid)
+	s.pay(s.named("wages", payer.PreferNonce), payer.Paid)
+	s.lose()
+	s.pay(s.named("new", payer.PreferNonce), payer.Paid)
+
+	s.nameIs("rent", payer.NameLost)
+	s.repeat(s.lostAre(s.archived, "rent taken", "wages lost"), s.terms, payer.Refused, payer.Paid)
+	s.payeeHas(2)
+	s.pay(rent, payer.Failed)
+}
+
+func TestAPaymentWhoseBlockTheOutboxNeverSawIsLostToo(t *testing.T) {
+	eachRoute(t, func(s *survivor, route payer.Route) {
+		order := s.named("rent", route)
+		order.Wait = false
+		s.pay(order, payer.Pending)
+		s.solo.Forge()
+		s.lose()
+
+		s.nameIs("rent", payer.NameLost)
+		s.repeat(s.lostAre(nil, "rent lost"), payer.Terms{}, payer.Pending)
+		s.lostAre(s.archived)
+		s.nameIs("rent", payer.NamePending)
+		s.payeeHas(1)
+	})
+}
+
+func TestAStaleNodeThatIsListedFirstDoesNotDecide(t *testing.T) {
+	eachRoute(t, func(s *survivor, route payer.Route) {
+		order := s.named("rent", route)
+		s.pay(order, payer.Paid)
+		stale := s.node
+		s.lose()
+
+		connect := func() {
+			nodes, err := client.NewFailover(nil, stale, s.node)
+			s.must(err)
+			s.t.Cleanup(nodes.Close)
+			s.Engine, err = payer.Connect(s.t.Context(), payer.Config{Nodes: nodes, Outbox: s.box}, payer.Subject{})
+			s.must(err)
+		}
+		connect()
+		s.nameIs("rent", payer.NameLost)
+		connect()
+		if s.pay(order, payer.Paid).Sent.Earlier {
+			s.t.Error("the payment counts as made earlier")
+		}
+		s.payeeHas(1)
+	})
+}
+
+func TestAPaymentInALostAssetIsNotRepeated(t *testing.T) {
+	t.Parallel()
+	s := newSurvivor(t)
+	s.solo.Forge()
+	asset, _ := s.solo.Issue(s.solo.Faucet, "EURB", 2, 0)
+	order := payer.Order{Name: "rent", Route: payer.PreferTicket, Terms: s.terms}
+	payer.SetPayments(&order.Tx, []chain.Part{{From: s.terms.Signer.Account, To: s.solo.Spare, Asset: asset, Amount: 5}})
+	s.pay(order, payer.Paid)
+	s.lose()
+	s.repeat(s.lostAre(nil, "rent asset lost"), s.terms, payer.Refused)
+}
+
+func TestAForeignApprovalInTheArchiveIsNeverSigned(t *testing.T) {
+	t.Parallel()
+	s := newSurvivor(t)
+	s.lose()
+	tx := chain.Tx{Kind: chain.TxTransfer, From: s.terms.Signer.Account, Nonce: 1, To: s.solo.Spare, Amount: 5, Fee: 5000}
+	forged, err := chain.DecodeTx(s.solo.Approve(tx, httpapitest.Signer{Account: tx.From, Key: httpapitest.Key(77)}))
+	s.must(err)
+
+	archived := []payer.Archived{{Signed: forged, Height: firstLost, Loss: s.losses[0]}}
+	s.repeat(s.lostAre(archived, "() needs signature"), s.terms, payer.Refused)
+	s.payeeHas(0)
+}
+
+func TestALossIsNoticedOnce(t *testing.T) {
+	t.Parallel()
+	s := newSurvivor(t)
+	s.lose()
+	for _, want := range []bool{true, false} {
+		if height, isNew := s.NoticeLoss(t.Context()); isNew != want || isNew && height != firstLost {
+			t.Errorf("got the height %d and %t, want %t", height, isNew, want)
+		}
+	}
+}

@@ -1,0 +1,171 @@
+package payer
+
+import (
+	"context"
+	"net/url"
+	"strconv"
+
+	"github.com/posnet/posnet/internal/pay/outbox"
+	"github.com/posnet/posnet/node/chain"
+	"github.com/posnet/posnet/node/httpapi/api"
+	"github.com/posnet/posnet/node/settlement"
+)
+
+// finding is what the chain has of an entry.
+type finding struct {
+	state  NameState
+	height uint64 // of the block that has paid or cancelled it, if it is known
+	// rival is the transaction that has the nonce of a lost entry, in a block or in the pool; nil if the nonce is free.
+	rival *chain.Tx
+	// rivalHeight is the block of the rival; 0 while that is pending.
+	rivalHeight uint64
+}
+
+// checkEntry is the one function that compares an entry with the chain, whatever state it has stored. It sends and
+// stores nothing.
+func (c *call) checkEntry(ctx context.Context, e *outbox.Entry) (finding, error) {
+	switch {
+	case e.State == settlement.Cancelled && e.Cancellation == "" && e.Height == 0:
+		return finding{state: NameCancelled}, nil // no node has accepted it, or it has expired
+	case e.State == settlement.Refused || e.State == settlement.Failed:
+		if state, height := finalState(ctx, c.nodes, e); height > 0 && state == settlement.Final {
+			return finding{state: NamePaid, height: height}, nil
+		}
+		return finding{state: NameUnused}, nil
+	}
+
+	for {
+		c.readLosses(ctx)
+		account, err := c.nodes.Account(ctx, e.Tx().From, false)
+		if err != nil {
+			return finding{}, err
+		}
+
+		var found finding
+		if account.Nonce < e.Tx().Nonce {
+			found, err = c.checkUnused(ctx, account, e)
+		} else {
+			found = c.checkUsed(ctx, e)
+		}
+		if err != nil || found.state == NamePending || !c.learnsOfLoss(ctx) {
+			return found, err
+		}
+	}
+}
+
+// checkUnused is checkEntry for a nonce that no block has used.
+func (c *call) checkUnused(ctx context.Context, account *api.Account, e *outbox.Entry) (finding, error) {
+	_, mayBeUndone := lossSince(c.losses, e.Losses, e.Height)
+	isValid := MayStillHappen(account, e.Tx())
+	switch {
+	case e.Open() && !mayBeUndone && isValid:
+		return finding{state: NamePending}, nil
+	case e.Open() && !mayBeUndone:
+		return finding{state: NameUnknown}, nil // resuming it reports the expiry
+	case e.State == settlement.Cancelled && e.Height == 0 && !isValid:
+		return finding{state: NameCancelled}, nil // by its expiry
+	case isBehind(account, c.losses, e.Losses, e.Height):
+		return finding{state: NameUnknown}, nil
+	}
+
+	pending, err := PendingWithNonce(ctx, c.nodes, account.Address, e.Tx().Nonce)
+	if err != nil || pending == nil {
+		return finding{state: NameLost}, err
+	}
+	waiting := settlement.TxOf(pending)
+	if isUnwanted(e) && settlement.IsCancellation(waiting) || !isUnwanted(e) && isPaidBy(e, waiting) {
+		return finding{state: NamePending}, nil
+	}
+	return finding{state: NameLost, rival: waiting}, nil
+}
+
+// checkUsed is checkEntry for a nonce that a block has used.
+func (c *call) checkUsed(ctx context.Context, e *outbox.Entry) finding {
+	switch state, height := finalState(ctx, c.nodes, e); {
+	case height > 0 && state == settlement.Final:
+		return finding{state: NamePaid, height: height}
+	case height > 0:
+		return finding{state: NameCancelled, height: height}
+	}
+
+	loss, mayBeUndone := lossSince(c.losses, e.Losses, e.Height)
+	if !mayBeUndone && e.State != settlement.Final {
+		return asStored(e)
+	}
+	user := c.userOfNonce(ctx, e.Tx(), loss.FirstHeight)
+	switch {
+	case user == nil && mayBeUndone:
+		return finding{state: NameUnknown}
+	case user == nil:
+		return asStored(e) // its block is pruned
+	}
+
+	by := settlement.TxOf(&user.Tx)
+	switch {
+	case isPaidBy(e, by):
+		return finding{state: NamePaid, height: user.Height}
+	case isUnwanted(e) || settlement.IsCancellation(by) && settlement.SameExpiry(e.Tx(), by):
+		return finding{state: NameCancelled, height: user.Height}
+	case e.State == settlement.Superseded && settlement.Equal(e.Tx(), by):
+		return asStored(e)
+	}
+	return finding{state: NameLost, rival: by, rivalHeight: user.Height}
+}
+
+// asStored is the finding for a used nonce, if no loss has touched it and the nodes cannot say more.
+func asStored(e *outbox.Entry) finding {
+	switch e.State {
+	case settlement.Final:
+		return finding{state: NamePaid, height: e.Height}
+	case settlement.Cancelled:
+		return finding{state: NameCancelled, height: e.Height}
+	}
+	return finding{state: NameUnknown} // resuming it may tell
+}
+
+// historyPage is how many final transactions are read with one request.
+const historyPage = 100
+
+// userOfNonce searches the sender's history, down to a height, for the transaction that has used the nonce of tx. It
+// returns nil if no node shows that.
+func (c *call) userOfNonce(ctx context.Context, tx *chain.Tx, lowest uint64) *api.HistoryTx {
+	query := url.Values{"direction": {"out"}, "kinds": {"all"}, "limit": {strconv.Itoa(historyPage)}}
+	for {
+		page, err := tryingOnce(c.nodes).History(ctx, tx.From, query)
+		if err != nil {
+			return nil
+		}
+		for i, final := range page.Transactions {
+			isOwn := final.Tx.From == tx.From
+			switch {
+			case isOwn && final.Tx.Nonce == tx.Nonce:
+				return &page.Transactions[i]
+			case isOwn && final.Tx.Nonce < tx.Nonce, final.Height < lowest:
+				return nil
+			}
+		}
+		if page.Next == nil {
+			return nil
+		}
+		query.Set("cursor", *page.Next)
+	}
+}
+
+// isPaidBy reports whether a transaction with the nonce of an entry is its payment, with any fee.
+func isPaidBy(e *outbox.Entry, tx *chain.Tx) bool {
+	return e.Has(tx.ID()) || settlement.SameExpiry(e.Tx(), tx) && settlement.Equal(e.Tx(), tx)
+}
+
+// isUnwanted reports whether the owner of a payment has cancelled it, or begun to.
+func isUnwanted(e *outbox.Entry) bool {
+	return e.State == settlement.Cancelled || e.State == settlement.Cancelling
+}
+
+// cancellationOf returns the stored cancellation of an entry, or nil.
+func cancellationOf(e *outbox.Entry) *chain.SignedTx {
+	signed, err := chain.DecodeTx(e.RawCancellation())
+	if err != nil {
+		return nil
+	}
+	return signed
+}
