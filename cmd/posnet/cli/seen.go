@@ -25,6 +25,8 @@ type Seen struct {
 	Genesis chain.Hash `json:"genesisHash"`
 	Height  uint64     `json:"height,omitempty"` // of the last final payment
 	At      time.Time  `json:"at,omitzero"`      // when that became known
+	// Losses is how many losses the chain had then. After another one, Height may be that of a lost block.
+	Losses int `json:"losses,omitempty"`
 }
 
 const (
@@ -60,11 +62,21 @@ func (r *Remote) Recall() Seen {
 // Remember stores the chain of the nodes, and the height of a final payment; 0 is none.
 func (r *Remote) Remember(genesis chain.Hash, height uint64) {
 	before := r.Recall()
-	stillNewer := before.Height > height && time.Since(before.At) < ownWritesFor
+	losses := r.countLosses()
+	stillNewer := before.Height > height && time.Since(before.At) < ownWritesFor && before.Losses >= losses
 	if before.Genesis == genesis && (height == 0 || stillNewer) {
 		return
 	}
-	_ = r.writeSeen(Seen{Genesis: genesis, Height: height, At: time.Now()})
+	_ = r.writeSeen(Seen{Genesis: genesis, Height: height, At: time.Now(), Losses: losses})
+}
+
+// countLosses returns how many losses the nodes have shown so far.
+func (r *Remote) countLosses() int {
+	if r.client == nil {
+		return 0
+	}
+	mark, _ := r.client.LossMark()
+	return mark.Count
 }
 
 func (r *Remote) writeSeen(seen Seen) error {
@@ -138,11 +150,14 @@ func (r *Remote) awaitBlock(ctx context.Context, seen Seen) error {
 	once := TryingOnce(r.client)
 	return WaitFor(ctx, func() error {
 		status, err := once.Status(ctx)
-		if err == nil && status.Height < seen.Height {
+		if err != nil || len(status.Losses) > seen.Losses { // the block may be lost, and never come
+			return err
+		}
+		if status.Height < seen.Height || len(status.Losses) < seen.Losses {
 			once.FindNewest(ctx)
 			return errBehindPayment
 		}
-		return err
+		return nil
 	})
 }
 

@@ -9,18 +9,21 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/posnet/posnet/cmd/posnet/cli"
 	"github.com/posnet/posnet/internal/archive"
 	"github.com/posnet/posnet/internal/archive/bucket"
+	"github.com/posnet/posnet/internal/recovery"
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/flagvalue"
 	"github.com/posnet/posnet/node/httpapi/api"
 	"github.com/posnet/posnet/node/httpapi/client"
 )
 
-// Source is the flags --archive and --identity, with which a command that has a node reads lost blocks.
+// Source is the flags --archive, --identity and --recovery, with which a command that has a node reads lost blocks.
 type Source struct {
 	URL        string // "" if --archive was not given
 	identities []string
+	recovery   string
 }
 
 // AddFlags declares the flags.
@@ -29,6 +32,7 @@ func (s *Source) AddFlags(cmd *cobra.Command) {
 	f.StringVar(&s.URL, "archive", "", "`URL` of an archive with the lost blocks: s3://BUCKET/PREFIX, or a directory")
 	flagvalue.RefuseEmpty(f.Lookup("archive"), "read no archive")
 	addIdentityFlag(cmd, &s.identities)
+	cli.PathVar(f, &s.recovery, "recovery", "", "`file` of the newest recovery, if the nodes have pruned the blocks before the loss")
 }
 
 // ReadLost is [archive.Archive.ReadLost] for the losses of a node, which tells the last kept blocks. Warnings go to the
@@ -47,6 +51,16 @@ func (s *Source) ReadLost(
 			return chain.Hash{}, err
 		}
 		return block.Hash, nil
+	}
+	if s.recovery != "" {
+		recoveries, err := recovery.ReadFile(s.recovery)
+		if err != nil {
+			return nil, err
+		}
+		var inFile api.Losses
+		if inFile, kept = archive.LossesOf(recoveries); len(losses.Since(inFile)) > 0 {
+			return nil, fmt.Errorf("--recovery: %s lacks a recovery of this chain: give the newest file", s.recovery)
+		}
 	}
 
 	a, err := openToRead(archive.Config{Bucket: b, Genesis: genesis, Log: slog.New(newMeter(cmd))}, s.identities)

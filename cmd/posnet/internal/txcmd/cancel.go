@@ -21,7 +21,7 @@ func cancelCommand(s *txFlags) *cobra.Command {
 		Short: "Stop a payment that still waits",
 		Long: `Stop a payment that still waits: its nonce is used for a payment of the smallest amount of POS to yourself, with a
 higher fee. Which of the two happens is certain only when one is final: with --wait, or by 'posnet tx resume'. The name of a payment
-that was cancelled never pays again.
+that was cancelled never pays again. If a recovery has undone the cancellation, this command sends it again.
 
 A payment that a program has sent is named by its ID, which 'posnet query pool' shows. Another payment that has taken the
 nonce meanwhile is not displaced, if the outbox or the node has it.

@@ -25,8 +25,9 @@ func NewQueryCommand(remote *cli.Remote) *cobra.Command {
 		Long: `Show what has become of the payment or payroll that an account has made with --once NAME. PAYER is its address or key file.
 It signs nothing, so it needs no private key.
 
-The status is unused, waiting for approval, pending, partly paid, paid, cancelled or unknown. The chain knows every name that was paid
-with a ticket. Only the outbox knows names with an ordinary nonce, files that wait for approval, and the length of a payroll.
+The status is unused, waiting for approval, pending, partly paid, paid, cancelled, lost or unknown. The chain knows every name that was
+paid with a ticket. Only the outbox knows names with an ordinary nonce, files that wait for approval, the length of a payroll, and
+what a recovery has lost.
 
 The exit code is 0 whatever the status is.`,
 		Example: `  posnet query payment pos1… invoice-17
@@ -58,6 +59,8 @@ type nameView struct {
 	Time *api.Time `json:"time,omitempty"` // of the block
 	// Transaction is what a single payment does.
 	Transaction *review.Transaction `json:"transaction,omitempty"`
+	// Next says what to do about a loss.
+	Next string `json:"next,omitempty"`
 }
 
 func (s *session) queryPayment(ctx context.Context, account chain.Address, name string) error {
@@ -69,9 +72,13 @@ func (s *session) queryPayment(ctx context.Context, account chain.Address, name 
 	view := nameView{Report: status.Report()}
 	view.Time = s.engine.BlockTime(ctx, view.Height)
 	if view.Tx != nil && view.Payroll == nil {
-		if view.Transaction, err = review.Of(ctx, s.client, s.assets, s.book, view.Tx); err != nil {
+		view.Transaction, err = review.Of(ctx, s.client, s.assets, s.book, view.Tx)
+		if err != nil && view.Lost == nil { // the asset of a lost payment may be lost too
 			return err
 		}
+	}
+	if view.Lost != nil {
+		view.Next = adviceOnLoss(view.Lost, s.engine.LostCommand())
 	}
 	return cli.Render(s.stdout, s.remote.Output, view, showName)
 }
@@ -85,6 +92,10 @@ func showName(w io.Writer, v nameView) {
 	if v.Height > 0 {
 		cli.Row(w, "block", v.Height)
 	}
+	if v.Lost != nil {
+		showLossReport(w, v.Lost)
+		cli.Row(w, "next", v.Next)
+	}
 	cli.Rows(w, "file", v.Files...)
 	if v.Payroll != nil {
 		showPayrollReport(w, v.Payroll)
@@ -97,6 +108,22 @@ func showName(w io.Writer, v nameView) {
 		cli.Row(w, "transaction", v.ID)
 	case v.Status == payer.NameUnused:
 		cli.Row(w, "note", "the account must be the payer's. Another outbox may have paid the name without a ticket, or have a file for it")
+	}
+}
+
+func adviceOnLoss(lost *payer.LossReport, listCommand string) string {
+	if lost.Cancellation {
+		return "the cancellation is lost, so the payment can happen: repeat 'posnet tx cancel'. To list all that is lost: " + listCommand
+	}
+	return "the payee has not been paid: repeat the payment's command, or cancel it. To list all that is lost: " + listCommand
+}
+
+func showLossReport(w io.Writer, lost *payer.LossReport) {
+	if lost.Height > 0 {
+		cli.Row(w, "was in block", lost.Height)
+	}
+	if lost.FirstLostHeight > 0 {
+		cli.Row(w, "first lost height", lost.FirstLostHeight)
 	}
 }
 

@@ -24,6 +24,8 @@ arguments: all that were begun on this machine. The answer in JSON is a list. Th
 Files that wait for approval are listed too, and a payroll that is partly paid makes the exit code 3. For a name that another machine
 has paid with a ticket, give the account with --for, or its key.
 
+Payments that a recovery has undone are only named: 'posnet tx lost' repeats them.
+
 With the payer's key, a fee that is below the network's minimum or below --fee is raised.`,
 		Example: "  posnet tx resume --wait",
 		Args:    cobra.ArbitraryArgs,
@@ -66,6 +68,9 @@ func resume(cmd *cobra.Command, s *txFlags, labels []string) error {
 		}
 
 		each, whole := out.engine.Resume(ctx, labels, terms)
+		if len(labels) == 0 {
+			out.warnOfLost()
+		}
 		all := make([]shown, 0, len(each))
 		for _, result := range each {
 			if result.Sent != nil {

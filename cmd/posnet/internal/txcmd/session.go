@@ -63,6 +63,7 @@ func connect(
 		remote.Remember(s.engine.Genesis(), 0)
 	}
 	remote.AwaitOwnWrites(ctx, cmd)
+	s.warnOfNewLoss(ctx)
 
 	if err := do(ctx, s); err != nil {
 		return exit(s.engine.Classify(err, local)) // the engine has classified its own failures to read a ticket

@@ -30,7 +30,7 @@ func NewCommand() *cobra.Command {
 	cli.AddGroup(cmd, "Pay", s.paying(transferCommand(s)), s.paying(dealCommand(s)), s.paying(faucetCommand(s)))
 	cli.AddGroup(cmd, "Approve together",
 		waitingCommand(s), showCommand(s), approveCommand(s), rejectCommand(s), s.paying(keysCommand(s)))
-	cli.AddGroup(cmd, "Finish or stop a payment", resumeCommand(s), cancelCommand(s))
+	cli.AddGroup(cmd, "Finish or stop a payment", resumeCommand(s), cancelCommand(s), lostCommand(s))
 	cli.AddGroup(cmd, "Issue assets",
 		s.paying(issueCommand(s)), s.paying(freezeCommand(s)), s.paying(unfreezeCommand(s)), s.paying(takeCommand(s)))
 	cli.AddGroup(cmd, "Stake and govern",
