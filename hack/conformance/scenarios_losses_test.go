@@ -13,10 +13,10 @@ import (
 )
 
 var lossScenarios = []scenario{
-	{"a lost payment is repeated although a stale node is first", libraries, repeatsLostPayment(unchanged)},
-	{"a lost payment is repeated although an unsynced stale node is first", libraries, repeatsLostPayment(unsynced)},
+	{"a lost payment is repeated although a stale node is first", allClients, repeatsLostPayment(unchanged)},
+	{"a lost payment is repeated although an unsynced stale node is first", allClients, repeatsLostPayment(unsynced)},
 
-	{"lost tickets are used again although a stale node is first", libraries, func(s *scene) {
+	{"lost tickets are used again although a stale node is first", allClients, func(s *scene) {
 		lose := s.losingChain(withVersion3)
 		o, mistake := s.order("order-1"), s.order("mistake")
 		s.expect(s.caller().payByTicket(o), paid)
@@ -35,6 +35,20 @@ var lossScenarios = []scenario{
 		}
 		s.expect(s.caller(staleFirst).payByTicket(o), paid)
 		s.expectPayments(o, 1)
+	}},
+
+	{"a lost cancellation of a nonce is sent again", commandLine, func(s *scene) {
+		lose := s.losingChain(nil)
+		o := s.order("mistake")
+		s.interrupted(o, reset)
+		s.expect(s.caller().tx("cancel", o.name, "--wait"), succeeded)
+		staleFirst := via(s.gateway(lose().returned.serve), s.front)
+
+		s.expect(s.caller(staleFirst).tx("cancel", o.name, "--wait"), succeeded)
+		if s.account(addressOf(s.payer)).Nonce != 1 {
+			s.t.Fatal("the lost cancellation was not sent again")
+		}
+		s.expect(s.caller().pay(o), cancelled)
 	}},
 
 	{"a lost cancellation by hand does not end the name", libraries, func(s *scene) {
@@ -61,14 +75,12 @@ var lossScenarios = []scenario{
 		s.expectPayments(o, 1)
 	}},
 
-	{"a running caller forgets the heights of lost blocks", libraries, func(s *scene) {
+	{"a running caller forgets the heights of lost blocks", allClients, func(s *scene) {
 		lose := s.losingChain(nil)
 		o := s.order("order-1")
 		c := s.caller()
 		s.expect(c.pay(o), paid)
-		for nonce := range uint64(3 * emptyBlocks) { // the recovered chain stays below this height
-			s.byHand(s.other(2 + nonce))
-		}
+		s.outgrowRecovery()
 		s.expectBalance(c.balance(o.to), o.amount)
 		lose()
 
@@ -96,7 +108,7 @@ var lossScenarios = []scenario{
 		}
 	}},
 
-	{"a waiting call sends a forgotten payment again", libraries, func(s *scene) {
+	{"a waiting call sends a forgotten payment again", allClients, func(s *scene) {
 		waiting, _ := s.withheld(s.order("order-1"))
 		s.heal()
 		s.expect(waiting, paid)
@@ -109,10 +121,19 @@ func repeatsLostPayment(appearance func(behaviour) behaviour) func(*scene) {
 		lose := s.losingChain(nil)
 		o := s.order("order-1")
 		s.expect(s.caller().pay(o), paid)
+		s.outgrowRecovery()
 		stale := s.gateway(appearance(lose().returned.serve))
 
 		s.expect(s.caller(via(stale, s.front)).pay(o), paid)
 		s.expectPayments(o, 1)
+	}
+}
+
+// outgrowRecovery makes more blocks than a recovery skips, so that a stale node does not seem to lag.
+func (s *scene) outgrowRecovery() {
+	next := s.account(addressOf(s.payer)).NextNonce
+	for i := range uint64(2 * emptyBlocks) {
+		s.byHand(s.other(next + i))
 	}
 }
 

@@ -8,6 +8,7 @@ var lossGuards = []guard{
 		inPython("nodes.py", `source.loss_mark.count < self.loss_mark.count`, `False`),
 	}},
 	{"all nodes are asked about an earlier nonce", "a lost payment is repeated although a stale node is first", []removal{
+		inCLI("internal/pay/payer/losses.go", `e.config.Nodes.FindNewest(limited)`, `_ = limited`),
 		inGo(goPayment, `!s.fresh && p.net.survey`, `false && p.net.survey`),
 		inTypeScript("payment.ts", `if (mayBeEarlier && `, `if (false && `),
 		inPython("payment.py", `not delivery.chose_nonce and outdates`, `False and outdates`),
