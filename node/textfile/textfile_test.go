@@ -157,6 +157,18 @@ func TestLettersWithinAStringStayAsTheyAre(t *testing.T) {
 	}
 }
 
+func TestALongListOfEmptyEntriesIsRefused(t *testing.T) {
+	t.Parallel()
+	withLines := func(count int) []byte { return []byte(`{"lines":[{}` + strings.Repeat(",{}", count-1) + `]}`) }
+
+	if _, err := textfile.JSON(withLines(8), new(order)); err != nil {
+		t.Errorf("8 entries: %v", err)
+	}
+	if _, err := textfile.JSON(withLines(100), new(order)); err == nil || !strings.Contains(err.Error(), "empty or incomplete") {
+		t.Errorf("100 entries: %v", err)
+	}
+}
+
 // readers are the parts of this package that read files of users.
 func readers() []hostile.Reader {
 	var samples [][]byte
