@@ -90,14 +90,14 @@ others=(process namespaces clients conformance hack monitoring)
 after_cluster=()
 if [[ "${1:-}" == all ]]; then
   compute=(race-rest sim darwin)
-  others+=(full)
+  others+=(full loss)
   # Its networks run in real time, and time out at a low priority.
   after_cluster=(race-all)
 else
   export SHORT=1
   compute=(unit)
   skipped "only in make test-all: the kinds race-all, race-rest, full, sim, darwin, release, compatibility, released," \
-    "linearizable and endurance of hack/scripts/gotest.sh, and Kubernetes $OLDER_KUBERNETES"
+    "linearizable, endurance and loss of hack/scripts/gotest.sh, and Kubernetes $OLDER_KUBERNETES"
 fi
 
 # What computes gives way to the cluster, whose tests wait for it.

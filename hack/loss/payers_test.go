@@ -1,0 +1,42 @@
+//go:build unix
+
+package loss
+
+import (
+	"os"
+	"strings"
+)
+
+// payer is a person or an application with an account, and the program with which it pays.
+type payer interface {
+	// steps returns one function for each of its kinds of order. Each makes a new one final, and tells the oracle.
+	steps() []func()
+	beforeLoss()
+	afterLoss()
+
+	// status is the program's word for what has become of an order.
+	status(o *order) string
+	// listLost returns the orders that the program names as lost.
+	listLost() []*order
+	repeatLost(lost []*order)
+	// repeatAll asks for each name again, and to pay those that are cancelled. That must change nothing.
+	repeatAll()
+}
+
+var libraries = []string{"go", "typescript", "python"}
+
+func newPayers(w *world) []payer {
+	payers := []payer{newClerk(w), newScript(w)}
+	if w.hasTickets { // a desk needs them
+		payers = append(payers, newDesk(w))
+	}
+	for _, name := range libraries {
+		driver := strings.Fields(os.Getenv("POSNET_CONFORMANCE_" + strings.ToUpper(name)))
+		if len(driver) == 0 {
+			w.t.Logf("the %s library is left out: it has no driver", name)
+			continue
+		}
+		payers = append(payers, newLibrary(w, w.accounts[name], driver))
+	}
+	return payers
+}
