@@ -229,6 +229,9 @@ var NoDecoders = map[string]string{
 	"internal/archive.Archive.ReadSegment": "passes an opened object to decodeSegment",
 	"internal/archive.Archive.ReadState":   "passes an opened object to decodeState",
 	"internal/archive.Archive.ReadChunk":   "only hashes an opened object",
+	"internal/archive.Archive.ReadLost":    "passes what ReadSegment returns to chain.DecodeBlock and chain.DecodeTx",
+
+	"cmd/posnet/internal/archivecmd.Source.ReadLost": "calls archive.Archive.ReadLost",
 
 	"node/ledger.ReadAsset":            "reads from the store through Load",
 	"node/ledger.ReadKeys":             "reads from the store through Load",
