@@ -18,6 +18,7 @@ type failover struct {
 
 	lossMark atomic.Pointer[api.LossMark] // the newest of any answer; nil: no node has sent one
 	losses   atomic.Pointer[api.Losses]   // the list that was read last, which may be older than lossMark
+	unmarked atomic.Bool                  // a node has answered without a mark, as those up to release 0.5.0 do
 }
 
 // endpoint is the URL of a node, or of a load balancer in front of several.

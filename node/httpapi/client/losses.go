@@ -66,7 +66,8 @@ func (f *failover) noteLosses(mark api.LossMark) {
 			continue
 		}
 
-		if old != nil {
+		// Before the first answer, the height is that of [Client.AtLeast].
+		if old != nil || mark.Count > 0 && f.unmarked.Load() {
 			f.height.Store(0) // the heights that the client has seen may be those of lost blocks
 		}
 		return

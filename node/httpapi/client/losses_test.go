@@ -119,3 +119,22 @@ func TestLossesCostARequestOnlyWhenTheyHaveChanged(t *testing.T) {
 		}
 	}
 }
+
+func TestTheFirstMarkEndsTheHeightsOfAnEarlierRelease(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
+		defer cancel()
+
+		node := &branch{height: 80, released: true}
+		c := clientOfBranches(t, node)
+		if _, err := c.Status(ctx); err != nil {
+			t.Fatal(err)
+		}
+
+		*node = branch{losses: oneLoss, height: 20}
+		if _, err := c.Status(ctx); err != nil {
+			t.Error(err)
+		}
+	})
+}

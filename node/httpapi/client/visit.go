@@ -77,6 +77,8 @@ func (v *visit) readHeaders(h http.Header) error {
 	if mark, err := api.ParseLossMark(h.Get(api.HeaderLosses)); err == nil {
 		v.lossMark = &mark
 		v.failover.noteLosses(mark)
+	} else {
+		v.failover.unmarked.Store(true)
 	}
 	return nil
 }
