@@ -22,7 +22,9 @@ const (
 	LostOvertaken  LostStatus = "overtaken"       // it is a cancellation, and the payment has happened after all
 	LostSuperseded LostStatus = "superseded"      // another transaction was made in its place
 	LostAsset      LostStatus = "asset lost"      // the issue of its asset is lost too
-	LostUnknown    LostStatus = "unknown"         // its nonce is used, and no node shows by what
+	LostUnknown    LostStatus = "unknown"         // no node shows what has used its nonce, or whether it was made again
+
+	LostPossiblyRepeated LostStatus = "possibly repeated" // an equal transaction with another nonce was made after the loss
 )
 
 // Lost is a transaction that was final, or may have been, and that the chain lacks.
@@ -106,9 +108,13 @@ func (e *Engine) FindLost(ctx context.Context, search LostSearch, warn func(stri
 	if unreadable != nil {
 		c.warn("the list may be incomplete: %v", unreadable)
 	}
+	moved := &movedSearch{call: c, archived: search.Archived, stored: stored, final: map[senderSince][]*chain.Tx{}}
 	for _, l := range search.suspects(e.genesis, stored) {
 		ctx, cancel := e.stepContext(ctx)
 		isLost, err := c.checkLost(ctx, l)
+		if isLost {
+			moved.check(ctx, l)
+		}
 		cancel()
 		if err != nil {
 			return nil, false, fmt.Errorf("check payment %s: %w", l.Label(), err)

@@ -25,8 +25,8 @@ func (e *Engine) NoticeLoss(ctx context.Context) (firstLost uint64, isNew bool) 
 	return firstLost, isNew && !e.boxIsNew
 }
 
-// StillLost is [Engine.FindLost] for the whole outbox, without what [Engine.Resume] sends anyway. It costs nothing on a
-// chain without a loss, or after it has once found nothing.
+// StillLost is [Engine.FindLost] for the whole outbox, without what [Engine.Resume] sends anyway. On a chain without a
+// loss, or after it has once found nothing, it only asks all nodes for their losses.
 func (e *Engine) StillLost(ctx context.Context, warn func(string)) ([]*Lost, error) {
 	losses, err := e.lossesToClear(ctx)
 	if err != nil || len(losses) == 0 {

@@ -98,12 +98,12 @@ func mergeSlot(newestFirst []*Lost) []*Lost {
 }
 
 // cancels reports whether l is the cancellation of a payment with the same nonce. An ordinary nonce may have been meant
-// for several payments, and a cancellation has the expiry of its own.
+// for several payments. A cancellation has the expiry of its own, which changes if that is signed again after a loss.
 func (l *Lost) cancels(payment *Lost) bool {
 	if !l.Cancellation || l.record != nil {
 		return l.Cancellation
 	}
-	return l.entry.Tx().ValidUntil == payment.Tx.ValidUntil
+	return l.entry.Has(payment.ID) || l.entry.Tx().ValidUntil == payment.Tx.ValidUntil
 }
 
 // covers reports whether a transaction with the same nonce is the same payment or cancellation as l.

@@ -24,6 +24,8 @@ type survivor struct {
 	losses   api.Losses
 	archived []payer.Archived
 	puts     atomic.Int64
+	// laterPages counts the requests that continue a list.
+	laterPages atomic.Int64
 }
 
 const (
@@ -51,6 +53,9 @@ func (s *survivor) start() {
 	web := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if r.Method == http.MethodPut {
 			s.puts.Add(1)
+		}
+		if r.URL.Query().Has("cursor") {
+			s.laterPages.Add(1)
 		}
 		if r.URL.Query().Has("wait") {
 			solo.Forge()
@@ -333,4 +338,94 @@ func TestALossIsNoticedOnce(t *testing.T) {
 			t.Errorf("got the height %d and %t, want %t", height, isNew, want)
 		}
 	}
+}
+
+// A name whose transaction has expired is paid with the next free nonce, which need not be its own.
+func TestAnArchivedPaymentThatWasMadeAgainIsNotSignedAgain(t *testing.T) {
+	t.Parallel()
+	for _, knownFrom := range []string{"the outbox", "the history"} {
+		t.Run(knownFrom, func(t *testing.T) {
+			t.Parallel()
+			s := newSurvivor(t)
+			s.pay(s.named("rent", payer.PreferNonce), payer.Paid)
+			wages := s.named("wages", payer.PreferNonce)
+			s.pay(wages, payer.Paid)
+			s.lose()
+			s.expire()
+
+			s.pay(wages, payer.Failed)
+			wages = s.named("wages", payer.PreferNonce)
+			if knownFrom == "the outbox" {
+				wages.Wait = false
+				s.pay(wages, payer.Pending)
+				s.repeat(s.lostAre(s.archived, "rent taken", "(wages) possibly repeated"), s.terms, payer.Refused, payer.Refused)
+			} else {
+				s.pay(wages, payer.Paid)
+				s.connect(payer.Outbox{Dir: t.TempDir()})
+				s.repeat(s.lostAre(s.archived, "(rent) taken", "(wages) possibly repeated"), s.terms, payer.Refused, payer.Refused)
+			}
+			s.payeeHas(1)
+		})
+	}
+}
+
+func TestEqualLostPaymentsAreAllRepeatedAfterAnInterruption(t *testing.T) {
+	t.Parallel()
+	s := newSurvivor(t)
+	for range 2 {
+		s.pay(s.order("", payer.PreferNonce), payer.Paid)
+	}
+	s.lose()
+	s.expire()
+
+	s.repeat(s.lostAre(s.archived, "() needs signature", "() needs signature")[:1], s.terms, payer.Paid)
+	s.repeat(s.lostAre(s.archived, "() needs signature"), s.terms, payer.Paid)
+	s.payeeHas(2)
+}
+
+func TestACancellationStopsTheArchivedVersionOfAPaymentThatWasSignedAgain(t *testing.T) {
+	t.Parallel()
+	s := newSurvivor(t)
+	s.pay(s.named("wrong", payer.PreferNonce), payer.Paid)
+	s.lose()
+	s.expire()
+	s.repeat(s.lostAre(nil, "wrong needs signature"), payer.Terms{Signer: s.terms.Signer}, payer.Pending)
+	s.cancel("wrong")
+	s.lose()
+
+	s.RepeatLost(t.Context(), s.lostAre(s.archived, "wrong lost"), s.terms)
+	s.payeeHas(0)
+}
+
+func TestAPrunedPaymentCostsNoSearchOfTheWholeHistory(t *testing.T) {
+	t.Parallel()
+	s := newSurvivor(t)
+	s.pay(s.named("rent", payer.PreferNonce), payer.Paid)
+	var later [][]byte
+	for nonce := range uint64(101) {
+		later = append(later, s.solo.Transfer(nonce+2, 5))
+	}
+	s.solo.Prune(s.solo.ForgeWith(later))
+
+	s.nameIs("rent", payer.NamePaid)
+	if pages := s.laterPages.Load(); pages > 0 {
+		t.Errorf("%d further pages were read", pages)
+	}
+}
+
+func TestALostChangeOfKeysIsRepeatedBeforeWhatTheNewKeyHasSigned(t *testing.T) {
+	t.Parallel()
+	s := newSurvivor(t)
+	account, newKey := s.terms.Signer.Account, httpapitest.Key(77)
+	payload := chain.KeysPayload(1, chain.OwnKeys(newKey.Public()))
+	change := chain.Tx{Kind: chain.TxKeys, From: account, To: account, Nonce: 1, Fee: 50_000, Payload: payload}
+	signers := []httpapitest.Signer{{Account: account, Key: s.solo.Faucet}, {Account: account, Key: newKey}}
+	s.solo.Commit(s.solo.Approve(change, signers...))
+	s.terms.Signer = payer.KeySigner(newKey, account)
+	s.pay(s.named("rent", payer.PreferTicket), payer.Paid)
+	s.lose()
+
+	s.repeat(s.lostAre(s.archived, "() lost", "rent needs signature"), payer.Terms{Wait: true}, payer.Paid, payer.Paid)
+	s.lostAre(s.archived)
+	s.payeeHas(1)
 }

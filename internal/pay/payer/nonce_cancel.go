@@ -68,8 +68,9 @@ func (p cancellation) beginCancellation(ctx context.Context) error {
 	if account.Height < p.Height && p.State == settlement.Final && !p.mayBeUndone() {
 		return fmt.Errorf("payment %s was final in block %d, which no node has", p.Label(), p.Height)
 	}
-	var cancellation []byte                                   // nil: the outcome is decided already
 	leavesGap := p.Height > 0 && account.Nonce < p.Tx().Nonce // its block is lost, and later nonces wait for this one
+
+	var cancellation []byte // nil: the outcome is decided already
 	if MayStillHappen(account, p.Tx()) || leavesGap {
 		if cancellation, err = p.signCancellation(ctx, account); err != nil {
 			return err

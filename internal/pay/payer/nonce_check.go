@@ -2,7 +2,9 @@ package payer
 
 import (
 	"context"
+	"iter"
 	"net/url"
+	"slices"
 	"strconv"
 
 	"github.com/posnet/posnet/internal/pay/outbox"
@@ -88,11 +90,11 @@ func (c *call) checkUsed(ctx context.Context, e *outbox.Entry) finding {
 		return finding{state: NameCancelled, height: height}
 	}
 
-	loss, mayBeUndone := lossSince(c.losses, e.Losses, e.Height)
+	_, mayBeUndone := lossSince(c.losses, e.Losses, e.Height)
 	if !mayBeUndone && e.State != settlement.Final {
 		return asStored(e)
 	}
-	user := c.userOfNonce(ctx, e.Tx(), loss.FirstHeight)
+	user := c.userOfNonce(ctx, e)
 	switch {
 	case user == nil && mayBeUndone:
 		return finding{state: NameUnknown}
@@ -126,13 +128,31 @@ func asStored(e *outbox.Entry) finding {
 // historyPage is how many final transactions are read with one request.
 const historyPage = 100
 
-// userOfNonce searches the sender's history, down to a height, for the transaction that has used the nonce of tx. It
-// returns nil if no node shows that.
-func (c *call) userOfNonce(ctx context.Context, tx *chain.Tx, lowest uint64) *api.HistoryTx {
-	query := url.Values{"direction": {"out"}, "kinds": {"all"}, "limit": {strconv.Itoa(historyPage)}}
-	for {
-		page, err := tryingOnce(c.nodes).History(ctx, tx.From, query)
-		if err != nil {
+// sentPages reads the history of a sender, newest first, until a page reaches below a height.
+func (c *call) sentPages(ctx context.Context, from chain.Address, lowest uint64) iter.Seq2[*api.HistoryPage, error] {
+	return func(yield func(*api.HistoryPage, error) bool) {
+		query := url.Values{"direction": {"out"}, "kinds": {"all"}, "limit": {strconv.Itoa(historyPage)}}
+		for {
+			page, err := tryingOnce(c.nodes).History(ctx, from, query)
+			if !yield(page, err) || err != nil {
+				return
+			}
+			isLow := slices.ContainsFunc(page.Transactions, func(tx api.HistoryTx) bool { return tx.Height < lowest })
+			if isLow || page.Next == nil {
+				return
+			}
+			query.Set("cursor", *page.Next)
+		}
+	}
+}
+
+// userOfNonce searches the sender's history for the transaction that has used the nonce of an entry. It returns nil if
+// no node shows that, or if the entry's block is pruned and no loss has touched it.
+func (c *call) userOfNonce(ctx context.Context, e *outbox.Entry) *api.HistoryTx {
+	tx := e.Tx()
+	loss, mayBeUndone := lossSince(c.losses, e.Losses, e.Height)
+	for page, err := range c.sentPages(ctx, tx.From, loss.FirstHeight) {
+		if err != nil || !mayBeUndone && e.Height < page.FirstHeight {
 			return nil
 		}
 		for i, final := range page.Transactions {
@@ -140,15 +160,12 @@ func (c *call) userOfNonce(ctx context.Context, tx *chain.Tx, lowest uint64) *ap
 			switch {
 			case isOwn && final.Tx.Nonce == tx.Nonce:
 				return &page.Transactions[i]
-			case isOwn && final.Tx.Nonce < tx.Nonce, final.Height < lowest:
+			case isOwn && final.Tx.Nonce < tx.Nonce:
 				return nil
 			}
 		}
-		if page.Next == nil {
-			return nil
-		}
-		query.Set("cursor", *page.Next)
 	}
+	return nil
 }
 
 // isPaidBy reports whether a transaction with the nonce of an entry is its payment, with any fee.

@@ -11,7 +11,8 @@ import (
 	"github.com/posnet/posnet/node/settlement"
 )
 
-// errChanged means that a payment has another transaction now, or that an answer is outdated, so the caller must start its step again.
+// errChanged means that a payment has another transaction now, or that an answer is outdated, so the caller must
+// start its step again.
 var errChanged = errors.New("the payment has another transaction")
 
 // settle finds out the outcome of a payment, and stores it. An error carries an outcome, and explains the result that
