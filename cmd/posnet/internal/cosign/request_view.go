@@ -10,6 +10,7 @@ import (
 	"github.com/posnet/posnet/cmd/posnet/cli"
 	"github.com/posnet/posnet/internal/desk/deskapi"
 	"github.com/posnet/posnet/internal/pay/amounts"
+	"github.com/posnet/posnet/internal/pay/payer"
 	"github.com/posnet/posnet/internal/pay/request"
 	"github.com/posnet/posnet/node/assets"
 	"github.com/posnet/posnet/node/chain"
@@ -26,6 +27,8 @@ type RequestView struct {
 	*request.Description
 	// Refusal is the desk's account of why it could not send the request.
 	Refusal string `json:"refusal,omitempty"`
+	// Lost is what the desk or the outbox knows of a loss. A desk does not send a lost request by itself.
+	Lost *payer.LossReport `json:"lost,omitempty"`
 
 	copyPaths []string
 }
@@ -44,6 +47,10 @@ func (p *Place) View(d *request.Description) *RequestView {
 	v.Link = p.Path
 	if d.IsSendable() {
 		v.Refusal = p.item.Refusal
+	}
+	hasUnsentDeals := d.IsOpen() && d.Count(request.Incomplete, request.Complete) > 0
+	if loss := p.item.Lost; loss != nil && hasUnsentDeals {
+		v.Lost = &payer.LossReport{Cancellation: loss.Cancelled, FirstLostHeight: loss.FirstHeight}
 	}
 	if p.item.Status == deskapi.Rejected && (d.Status == request.Incomplete || d.Status == request.Complete) {
 		d.Status = deskapi.Rejected
@@ -148,6 +155,7 @@ func ShowRequestState(w io.Writer, v *RequestView) {
 	showApprovals(w, approvals, v.Missing, v.Parties)
 
 	cli.Row(w, "status", v.Status)
+	showLoss(w, v.Lost)
 	switch paid := v.Count(request.Replaced, request.Unknown); {
 	case v.IsRun():
 		cli.Row(w, "paid", fmt.Sprintf("%d of %d rows", v.PaidRows, v.Rows))
@@ -177,7 +185,9 @@ func (v *RequestView) nextStep() string {
 	switch {
 	case v.Link == "" && v.File == "":
 		return ""
-	case v.Link != "" && v.IsSendable() && len(v.copyPaths) == 0:
+	case v.Lost != nil && v.Lost.Cancellation && !v.Cancellation:
+		return cancelAgain
+	case v.Link != "" && v.IsSendable() && len(v.copyPaths) == 0 && v.Lost == nil:
 		return "the desk sends it"
 	}
 

@@ -26,6 +26,8 @@ type View struct {
 	GenesisHash chain.Hash     `json:"genesisHash"`
 	Approvals   []approvalView `json:"approvals"`
 	payer.Progress
+	// Lost is what the outbox knows of a loss under the file's name. Only 'posnet tx show' sets it.
+	Lost *payer.LossReport `json:"lost,omitempty"`
 
 	proposal *payer.Proposal
 	unstored []Copy // merged into the proposal, but not into the file at Path
@@ -104,6 +106,7 @@ func showName(w io.Writer, v *View) {
 func ShowState(w io.Writer, v *View) {
 	showApprovals(w, v.Approvals, v.Missing, v.Parties)
 	cli.Row(w, "status", v.Status)
+	showLoss(w, v.Lost)
 	if v.Height > 0 {
 		cli.Row(w, "block", v.Height)
 	}
@@ -149,6 +152,10 @@ func showMissing(w io.Writer, m chain.Missing, parties review.Parties) {
 }
 
 func (v *View) nextStep() string {
+	if v.Lost != nil && v.Lost.Cancellation && !v.Cancellation {
+		return cancelAgain
+	}
+
 	paths := []string{terminal.Path(v.Path)}
 	for _, other := range v.unstored {
 		paths = append(paths, terminal.Path(other.path))

@@ -22,7 +22,7 @@ type approvable interface {
 	open(ctx context.Context, s *session, use opening) error
 
 	// show writes the answer of 'posnet tx show'.
-	show() error
+	show(ctx context.Context) error
 	// showSigned writes what an approval agrees to.
 	showSigned(w io.Writer)
 

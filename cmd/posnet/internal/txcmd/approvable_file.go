@@ -47,7 +47,10 @@ func (f *approvableFile) open(ctx context.Context, s *session, use opening) (err
 	return f.view.Merge(f.copies, s.warn)
 }
 
-func (f *approvableFile) show() error { return f.render(cosign.Show) }
+func (f *approvableFile) show(ctx context.Context) error {
+	f.view.Lost = f.session.lossOfName(ctx, f.file.Tx.From, f.proposal.Name())
+	return f.render(cosign.Show)
+}
 
 func (f *approvableFile) showSigned(w io.Writer) { cosign.ShowSigned(w, f.view) }
 

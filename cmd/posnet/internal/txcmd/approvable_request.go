@@ -51,7 +51,16 @@ func (a *approvableRequest) open(_ context.Context, s *session, use opening) (er
 	return err
 }
 
-func (a *approvableRequest) show() error { return a.request.render(cosign.ShowRequest) }
+func (a *approvableRequest) show(context.Context) error {
+	s := a.request.session
+	view := a.request.view()
+	if view.Lost == nil {
+		ctx, cancel := s.stepContext()
+		defer cancel()
+		view.Lost = s.lossOfName(ctx, view.From, view.Name)
+	}
+	return cli.Render(s.cmd.OutOrStdout(), s.remote.Output, view, cosign.ShowRequest)
+}
 
 func (a *approvableRequest) showSigned(w io.Writer) { cosign.ShowRequestSigned(w, a.request.view()) }
 

@@ -1,6 +1,7 @@
 package txcmd_test
 
 import (
+	"fmt"
 	"testing"
 
 	"github.com/posnet/posnet/node/chain"
@@ -63,6 +64,34 @@ func TestALostFreezeIsRepeatedBeforeEarlierPayments(t *testing.T) {
 
 	o = o.afterLoss()
 	o.tx(0, "resume --outbox @box", "hold, rent")
-	o.tx(0, "lost --repeat --wait --outbox @box", "freeze")
+	o.nameIs("bank", "hold", "box", "it is not in effect")
+	o.tx(0, "lost --repeat --wait --outbox @box", "freeze", "  final\n", "  paid\n")
 	o.tx(0, "lost --outbox @box -o json", `"lost": []`)
+}
+
+func TestShowSaysWhatARecoveryHasUndone(t *testing.T) {
+	t.Parallel()
+	o := newOffice(t)
+	o.tx(0, "transfer @mill 1 --once rent --key-file @bank --outbox @box --out @rent.json")
+	o.tx(0, "approve @rent.json --outbox @box --wait")
+	o.tx(0, "transfer @mill 2 --once wrong --key-file @bank --outbox @box --out @wrong.json")
+	o.tx(0, "cancel wrong --ticket --key-file @bank --outbox @box --wait")
+
+	o = o.afterLoss()
+	o.tx(0, "show @rent.json --outbox @box", "the first lost height is", "posnet tx approve")
+	o.saysNot(o.tx(0, "show @wrong.json --outbox @box", "undone the cancellation", "posnet tx cancel"), "posnet tx approve")
+
+	o.tx(0, "lost --repeat --wait --outbox @box")
+	o.saysNot(o.tx(0, "show @rent.json --outbox @box"), "first lost height")
+}
+
+func TestAPaymentInALostAssetIsNotSimplyRepeated(t *testing.T) {
+	t.Parallel()
+	o := newOffice(t)
+	asset := fmt.Sprintf("LATE.%d.0", o.solo.View().Height+1)
+	o.tx(0, "issue LATE --key-file @bank --outbox @box --wait", asset)
+	o.tx(0, "transfer @mill 1 --asset "+asset+" --once rent --key-file @bank --outbox @box --wait")
+
+	o = o.afterLoss()
+	o.nameIs("bank", "rent", "box", `"status": "lost"`, "its asset may be lost too")
 }

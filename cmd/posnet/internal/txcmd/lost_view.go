@@ -87,7 +87,8 @@ func (v *lostView) noteLimits(complete bool) {
 	}
 	for _, r := range v.Archive {
 		known := max(r.LastHeight, r.FirstHeight-1)
-		note("the archive has no lost block after %d: of later ones, only what the outbox has is listed", known)
+		note("of the blocks lost from height %d on, the archive has none after %d: only the outbox can show later payments",
+			r.FirstHeight, known)
 	}
 }
 
@@ -166,7 +167,7 @@ func showLostView(w io.Writer, v *lostView) {
 	case len(v.Losses) > 0:
 		cli.Row(w, "lost transactions", len(v.Lost))
 	case len(v.Notes) == 0:
-		cli.Row(w, "the chain has lost no block")
+		cli.Row(w, "no recovery has accepted a loss; a restored chain reports its loss only after the recovery")
 	}
 	for _, note := range v.Notes {
 		cli.Row(w, "note", note)
@@ -212,7 +213,11 @@ func showLostItem(w io.Writer, item *lostItem) {
 		cli.Row(w, "next", cmp.Or(r.reason(), item.Remedy))
 		return
 	}
-	cli.Row(w, "repeated", cli.TxStatus(string(r.Outcome), r.missingNonces))
+	outcome := string(r.Outcome)
+	if paysNothing := item.Amount == 0 && len(item.Parts) == 0; paysNothing && r.Outcome == payer.Paid {
+		outcome = "final"
+	}
+	cli.Row(w, "repeated", cli.TxStatus(outcome, r.missingNonces))
 	if r.Height > 0 {
 		cli.Row(w, "block", r.Height)
 	}

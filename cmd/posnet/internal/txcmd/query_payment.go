@@ -78,7 +78,7 @@ func (s *session) queryPayment(ctx context.Context, account chain.Address, name 
 		}
 	}
 	if view.Lost != nil {
-		view.Next = adviceOnLoss(view.Lost, s.engine.LostCommand())
+		view.Next = adviceOnLoss(view) + ". To list all that is lost: " + s.engine.LostCommand()
 	}
 	return cli.Render(s.stdout, s.remote.Output, view, showName)
 }
@@ -111,11 +111,17 @@ func showName(w io.Writer, v nameView) {
 	}
 }
 
-func adviceOnLoss(lost *payer.LossReport, listCommand string) string {
-	if lost.Cancellation {
-		return "the cancellation is lost, so the payment can happen: repeat 'posnet tx cancel'. To list all that is lost: " + listCommand
+func adviceOnLoss(v nameView) string {
+	isSingle := v.Tx != nil && v.Payroll == nil
+	switch {
+	case v.Lost.Cancellation:
+		return "the cancellation is lost, so the payment can happen: repeat 'posnet tx cancel'"
+	case isSingle && v.Transaction == nil:
+		return "it has not happened, and its asset may be lost too. If so, cancel it, and use the new asset under a new name"
+	case isSingle && v.Tx.Kind != chain.TxTransfer && v.Tx.Kind != chain.TxDeal:
+		return "it is not in effect: repeat its command"
 	}
-	return "the payee has not been paid: repeat the payment's command, or cancel it. To list all that is lost: " + listCommand
+	return "the payee has not been paid: repeat the payment's command, or cancel it"
 }
 
 func showLossReport(w io.Writer, lost *payer.LossReport) {

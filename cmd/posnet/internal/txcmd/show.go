@@ -6,6 +6,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/posnet/posnet/internal/pay/payer"
+	"github.com/posnet/posnet/node/chain"
 )
 
 func showCommand(s *txFlags) *cobra.Command {
@@ -39,6 +40,24 @@ func showArguments(cmd *cobra.Command, flags *txFlags, args []string) error {
 		if err := what.open(ctx, s, opening{terms: s.terms(&txFlags{}, nil)}); err != nil {
 			return err
 		}
-		return what.show()
+		return what.show(ctx)
 	})
+}
+
+// lossOfName returns what a recovery has undone under a name of the outbox, or nil. A chain without a loss costs no request.
+func (s *session) lossOfName(ctx context.Context, account chain.Address, name string) *payer.LossReport {
+	if name == "" {
+		return nil
+	}
+	losses, err := s.client.Losses(ctx)
+	if err == nil && len(losses) == 0 {
+		return nil
+	}
+
+	status, err := s.engine.Lookup(ctx, account, name)
+	if err != nil {
+		s.warn("cannot check whether a recovery has undone this: " + err.Error())
+		return nil
+	}
+	return status.Report().Lost
 }
