@@ -20,7 +20,7 @@ type bookmark struct {
 
 	// Losses are those of the chain that has the block of BlockHash.
 	Losses api.Losses `json:"losses,omitempty"`
-	// QuietFrom is a height from which on no entry has been sent. It is 0 in a file of release 0.5.0.
+	// QuietFrom is a height from which on the receiver has been sent no entry. It is 0 in a file of release 0.5.0.
 	QuietFrom uint64 `json:"quietFrom,omitempty"`
 	// UnsureAbove is set if the sender has begun without a cursor file, until it has reached the end of a running chain.
 	// The receiver may then hold entries of an earlier sender, from each loss whose first height is above this one.

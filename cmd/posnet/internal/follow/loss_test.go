@@ -369,6 +369,18 @@ func TestASenderWithoutACursorStopsAtALoss(t *testing.T) {
 	s.finish(s.start("--from", "1"))
 }
 
+func TestALossBelowTheFirstBlockOfASenderReachesItsReceiver(t *testing.T) {
+	t.Parallel()
+	s := newDeliveredScene(t)
+	s.loseVolume()
+	s.finish(s.start("--from", "4"))
+
+	s.become(&branch{losses: lossAtTwo}, 1, 0, 0, 0, 7)
+	s.expectStop(s.start("--from", "4"), 2)
+	s.finish(s.start("--from", "4", "--on-loss", "notify"), "undo 2-4", "7")
+	s.expectBooksOfTheChain()
+}
+
 func TestASenderThatBeginsOnARestoredChainRemembersThat(t *testing.T) {
 	t.Parallel()
 	for _, from := range [][]string{{"--from", "1"}, nil} {

@@ -24,6 +24,7 @@ func (f *follower) findStart(ctx context.Context, genesis chain.Hash, from uint6
 	start := bookmark{GenesisHash: status.GenesisHash, Losses: status.Losses, QuietFrom: 1}
 	if f.posts {
 		start.UnsureAbove = f.unsureAbove(status, from)
+		start.QuietFrom = max(from, 1) // an earlier sender may have delivered the blocks before it
 	}
 
 	if from > 0 {
