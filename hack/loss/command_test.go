@@ -166,7 +166,7 @@ func (c *clerk) listLost() (lost []*order) {
 			continue
 		}
 		followsPayment := i > 0 && answer.Lost[i-1].Kind != "cancellation"
-		if item.Kind == "cancellation" && followsPayment && c.w.hasTickets { // nonces must keep their order
+		if item.Kind == "cancellation" && followsPayment {
 			c.w.t.Errorf("tx lost lists the cancellation %s after a payment", name)
 		}
 		lost = append(lost, orders[at])

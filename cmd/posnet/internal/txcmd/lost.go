@@ -90,6 +90,7 @@ func (f *lostFlags) run(cmd *cobra.Command, args []string) error {
 			each, whole = out.engine.RepeatLost(ctx, lost, out.terms(f.txFlags, by))
 			view.addResults(each)
 		}
+		view.putUrgentFirst()
 		return exitAfterOutput(cli.Render(cmd.OutOrStdout(), f.Output, view, showLostView), whole)
 	})
 }

@@ -5,6 +5,7 @@ import (
 	"context"
 	"fmt"
 	"io"
+	"slices"
 	"strconv"
 
 	"github.com/posnet/posnet/cmd/posnet/cli"
@@ -43,8 +44,9 @@ type lostItem struct {
 	Remedy          string           `json:"remedy"`
 	Repeated        *repeated        `json:"repeated,omitempty"`
 
-	parties review.Parties
-	details []review.Field // of a kind that makes no payment
+	isUrgent bool
+	parties  review.Parties
+	details  []review.Field // of a kind that makes no payment
 }
 
 // lostPayment is what a lost transaction has paid to one account.
@@ -106,11 +108,24 @@ func (v *lostView) addResults(each []payer.Result) {
 	}
 }
 
+// putUrgentFirst orders the list for its reader. The order of sending differs where a cancellation waits for lower nonces.
+func (v *lostView) putUrgentFirst() {
+	var urgent, others []*lostItem
+	for _, item := range v.Lost {
+		if item.isUrgent {
+			urgent = append(urgent, item)
+		} else {
+			others = append(others, item)
+		}
+	}
+	copy(v.Lost, slices.Concat(urgent, others))
+}
+
 func (s *session) describeLost(ctx context.Context, l *payer.Lost) *lostItem {
 	item := &lostItem{
 		Name: l.Name, ID: l.ID, Kind: kindOfLost(l), From: l.Tx.From, Nonce: l.Tx.Nonce,
 		Height: l.Height, FirstLostHeight: l.Loss.FirstHeight, Status: l.Status, UsedBy: l.UsedBy, Remedy: l.Remedy,
-		parties: review.PartiesOf(s.book, l.Tx),
+		isUrgent: l.IsUrgent(), parties: review.PartiesOf(s.book, l.Tx),
 	}
 
 	switch parts := l.Tx.Payments(); {
