@@ -85,7 +85,7 @@ func withRecoveryAdvice(a *archive.Archive, refused []archive.Block, cause error
 		}
 		record := decoded.Recovery()
 		if record != nil && a.Recoveries().Find(record.Fingerprint()) == nil {
-			return fmt.Errorf("its block %d has the recovery %s, whose file the writer was not given",
+			return fmt.Errorf("its block %d has the recovery %s, whose file the writer was not given with --recovery",
 				b.Header.Height, record.Fingerprint())
 		}
 	}

@@ -84,10 +84,26 @@ func (c *Catalog) Numbered(ctx context.Context, id chain.AssetID) (Asset, error)
 		return Asset{}, fmt.Errorf("the node at %s describes asset %s wrongly: ask another with --node", c.nodes.Address(), id)
 	}
 	if err != nil {
-		return Asset{}, fmt.Errorf("read asset %s: %w", id, err)
+		return Asset{}, fmt.Errorf("read asset %s: %w", id, c.explainLoss(ctx, id, err))
 	}
 	return Asset{
 		ID: id, Name: found.Asset, Decimals: uint64(found.Decimals),
 		Issuer: found.Issuer, Control: found.Control, About: found.About,
 	}, nil
+}
+
+// explainLoss adds the first lost height to the error for an asset whose issue a recovery has undone.
+func (c *Catalog) explainLoss(ctx context.Context, id chain.AssetID, err error) error {
+	mark, _ := c.nodes.LossMark()
+	if mark.Count == 0 || client.Code(err) != api.CodeAssetNotFound {
+		return err
+	}
+
+	losses, _ := c.nodes.Losses(ctx) // without them, the error only says less
+	loss, isLost := losses.Covering(id.Height())
+	if !isLost {
+		return err
+	}
+	return fmt.Errorf("%w; a recovery has undone the block of its issue (the first lost height is %d), "+
+		"so no payment can use it: see 'posnet tx lost'", err, loss.FirstHeight)
 }

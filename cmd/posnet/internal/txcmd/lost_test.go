@@ -94,4 +94,5 @@ func TestAPaymentInALostAssetIsNotSimplyRepeated(t *testing.T) {
 
 	o = o.afterLoss()
 	o.nameIs("bank", "rent", "box", `"status": "lost"`, "its asset may be lost too")
+	o.tx(3, "transfer @mill 1 --asset "+asset+" --once rent --key-file @bank --outbox @box --wait", "the first lost height is")
 }
