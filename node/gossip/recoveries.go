@@ -14,7 +14,7 @@ import (
 )
 
 // Nodes with different recoveries have no protocol in common. They are not banned for that, because owners adopt a
-// recovery minutes apart. What such a node says of its recovery is a claim, which only warnings use.
+// recovery minutes apart. What such a node says of its recovery is a claim, which never changes the chain.
 
 const (
 	// dissenterTTL is how long a node with another recovery is reported. Discovery asks it again much sooner.
