@@ -159,7 +159,9 @@ func (c *oracle) checkAnswers(p payer, kept *chainState) {
 	}
 }
 
-func isFinal(status string) bool { return slices.Contains([]string{"paid", "cancelled", "final"}, status) }
+func isFinal(status string) bool {
+	return slices.Contains([]string{"paid", "cancelled", "final"}, status)
+}
 
 // checkNamed requires that a payer has learnt exactly which of its orders are lost.
 func (c *oracle) checkNamed(p payer, named []*order, kept *chainState) {
