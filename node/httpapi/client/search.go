@@ -107,12 +107,7 @@ func (s *search[T]) triesOnce() bool { return s.client.once && s.client.Retrying
 // round asks each node once, until one gives an answer that counts. If done is false, err is the reason to retry.
 func (s *search[T]) round(ctx context.Context) (answer *T, done bool, err error) {
 	f := s.client.failover
-	var (
-		unsynced     *T     // the newest answer of a node that is not synced
-		unsyncedFrom *visit // where it is from
-		refusal      error
-		unable       []error // of nodes at which a retry is pointless
-	)
+	var rest leftovers[T]
 
 	first := int(f.current.Load())
 	for i := range f.nodes {
@@ -131,18 +126,16 @@ func (s *search[T]) round(ctx context.Context) (answer *T, done bool, err error)
 			}
 			return answer, true, nil
 		case err == nil:
-			if unsynced == nil || unsyncedFrom.missesLoss() || v.height >= unsyncedFrom.height {
-				unsynced, unsyncedFrom = answer, v
-			}
+			rest.addUnsynced(answer, v)
 		case isTemporary:
 			s.trouble = err
 		case sameEverywhere(err):
 			f.pass(index)
 			return nil, true, err
 		case onlyThisNode(err):
-			unable = append(unable, err)
+			rest.unable = append(rest.unable, err)
 		case Refused(err) && Code(err) != api.CodeNoGenesis:
-			refusal = cmp.Or(refusal, err)
+			rest.refusal = cmp.Or(rest.refusal, err)
 		case ctx.Err() == nil || s.trouble == nil:
 			s.trouble = err
 		}
@@ -152,23 +145,43 @@ func (s *search[T]) round(ctx context.Context) (answer *T, done bool, err error)
 			break
 		}
 	}
+	return s.conclude(rest)
+}
 
-	if unsynced != nil && unsyncedFrom.missesLoss() { // a later node of this round has shown it
-		unable = append(unable, unsyncedFrom.missedLoss())
-		unsynced = nil
+// leftovers are the answers of a round that have not ended it.
+type leftovers[T any] struct {
+	unsynced     *T     // the newest answer of a node that is not synced
+	unsyncedFrom *visit // where it is from
+	refusal      error
+	unable       []error // of nodes at which a retry is pointless
+}
+
+func (l *leftovers[T]) addUnsynced(answer *T, from *visit) {
+	if l.unsynced == nil || l.unsyncedFrom.missesLoss() || from.height >= l.unsyncedFrom.height {
+		l.unsynced, l.unsyncedFrom = answer, from
+	}
+}
+
+// conclude returns the result of a round in which no answer has counted.
+func (s *search[T]) conclude(rest leftovers[T]) (answer *T, done bool, err error) {
+	if rest.unsynced != nil && rest.unsyncedFrom.missesLoss() { // a later node of this round has shown it
+		rest.unable = append(rest.unable, rest.unsyncedFrom.missedLoss())
+		rest.unsynced = nil
 	}
 
+	reason := mostUseful(rest.unable)
+	allUnable := len(rest.unable) == len(s.client.failover.nodes)
 	switch {
-	case unsynced != nil:
-		return unsynced, true, nil
-	case refusal != nil:
-		return nil, true, s.qualify(refusal)
-	case len(unable) == len(f.nodes) && errors.Is(mostUseful(unable), errMissedLoss):
-		return nil, false, s.qualify(mostUseful(unable)) // a load balancer may choose another node next time
-	case len(unable) == len(f.nodes), s.client.FallsBack && lacksRequest(mostUseful(unable)):
-		return nil, true, s.qualify(mostUseful(unable))
+	case rest.unsynced != nil:
+		return rest.unsynced, true, nil
+	case rest.refusal != nil:
+		return nil, true, s.qualify(rest.refusal)
+	case allUnable && errors.Is(reason, errMissedLoss):
+		return nil, false, s.qualify(reason) // a load balancer may choose another node next time
+	case allUnable, s.client.FallsBack && lacksRequest(reason):
+		return nil, true, s.qualify(reason)
 	}
-	return nil, false, s.qualify(cmp.Or(s.trouble, mostUseful(unable)))
+	return nil, false, s.qualify(cmp.Or(s.trouble, reason))
 }
 
 // try asks one node. last means that it is the last one of this round.
