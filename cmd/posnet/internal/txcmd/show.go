@@ -56,7 +56,7 @@ func (s *session) lossOfName(ctx context.Context, account chain.Address, name st
 
 	status, err := s.engine.Lookup(ctx, account, name)
 	if err != nil {
-		s.warn("cannot check whether a recovery has undone this: " + err.Error())
+		s.warn("cannot check whether a recovery has undone this: %v", err)
 		return nil
 	}
 	return status.Report().Lost
