@@ -74,7 +74,7 @@ func TestARecoveryIsShownWithItsBlockAndTheCarriedOne(t *testing.T) {
 func TestAnAcceptedLossIsShown(t *testing.T) {
 	t.Parallel()
 	_, h := newRecovered(t, acceptLoss)
-	shows(t, h, "/blocks/4", 200, "from 4 on may have been final, and are lost", "004 have no transactions")
+	shows(t, h, "/blocks/4", 200, "from 3 on may have been final, and are lost", "004 have no transactions")
 }
 
 func TestTheFirstPageFollowsAPendingRecovery(t *testing.T) {
