@@ -62,14 +62,18 @@ func (s *Solo) Genesis() []byte {
 func (s *Solo) Freshness() httpapi.Freshness {
 	now := s.reader.Freshness()
 	now.Synced = !s.CutOff
-	now.Losses = s.Losses.Mark()
+	if s.Losses != nil {
+		now.Losses = s.Losses.Mark()
+	}
 	return now
 }
 
 // Status implements httpapi.Chain.
 func (s *Solo) Status() api.Status {
 	status := s.reader.Status()
-	status.Losses = s.Losses
+	if s.Losses != nil {
+		status.Losses = s.Losses
+	}
 	return status
 }
 

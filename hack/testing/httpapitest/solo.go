@@ -53,7 +53,7 @@ type Solo struct {
 	HashesCursors bool
 	// Warnings are those of Node and Status.
 	Warnings []api.Warning
-	// Losses are those that the node publishes. Its blocks do not change with them.
+	// Losses, if set, are published instead of those of the node's records. Its blocks do not change with them.
 	Losses api.Losses
 	// Owner is what the validator and the first peer claim.
 	Owner string
