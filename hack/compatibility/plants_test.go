@@ -105,7 +105,7 @@ var plants = map[string][]plant{
 	},
 	"typescript": {
 		{typeScript + "index.ts", `, hashFile \}`, " }", "@posnet/client hashFile: removed"},
-		{typeScript + "index.ts", `export \{ PosnetError`, "export type { PosnetError", "@posnet/client PosnetError"},
+		{typeScript + "index.ts", `, PosnetError \}`, ", type PosnetError }", "@posnet/client PosnetError"},
 		{typeScript + "network.ts", `async account\(`, "async balance(", "Network.account: removed"},
 		{typeScript + "amount.ts", `pos\(units: bigint`, "$0, digits: number", "pos: now requires argument 2"},
 		{typeScript + "amount.ts", `units\(amount: string \| bigint`, "$0, digits?: number", ""},
