@@ -96,7 +96,7 @@ func (l *library) status(o *order) string {
 	return answer.Status
 }
 
-// listLost looks each name up. Without tickets, an application compares with its statement, for which the chain stands here.
+// listLost looks each name up. Without tickets, it reads the chain, as an application would read its statement.
 func (l *library) listLost() []*order {
 	isKept := l.w.readChain().has
 	if l.w.hasTickets {

@@ -13,7 +13,7 @@ import (
 	"github.com/posnet/posnet/node/staking"
 )
 
-// prepareLost returns the function that sends a lost transaction again. It signs that anew if it has to.
+// prepareLost returns the function that sends a lost transaction again, with a new signature if it needs one.
 func (c *call) prepareLost(ctx context.Context, l *Lost) (resender, error) {
 	if l.Status == LostUnknown {
 		return nil, AsUnknown(errors.New(l.Remedy))
