@@ -34,6 +34,11 @@ type Status struct {
 	Problem         string `json:"problem,omitempty"`         // why no blocks are written now
 	SnapshotProblem string `json:"snapshotProblem,omitempty"` // why the snapshot that is due has failed
 	Failures        uint64 `json:"failures"`                  // since StartedAt
+
+	// Warnings are what people must see although blocks are stored. Each is a sentence that says what to do.
+	Warnings []string `json:"warnings,omitempty"`
+	// OtherChains are the genesis hashes of the other chains that have an archive at the same location.
+	OtherChains []chain.Hash `json:"otherChains,omitempty"`
 }
 
 // Gap is a range of blocks that no node had any more when the writer needed them.
