@@ -9,6 +9,7 @@ import (
 	"strings"
 	"sync"
 	"testing"
+	"time"
 
 	"github.com/posnet/posnet/internal/archive/bucket"
 )
@@ -16,16 +17,21 @@ import (
 // Bucket is a [bucket.Bucket] in memory. A test may change Objects while no other goroutine uses it.
 type Bucket struct {
 	Objects  map[string][]byte
-	Listings int // so far
+	Modified map[string]time.Time // when Put last stored each name; a test may change it like Objects
+	Listings int                  // so far
 
 	mu sync.Mutex
 }
 
 // NewBucket returns an empty bucket.
-func NewBucket() *Bucket { return &Bucket{Objects: map[string][]byte{}} }
+func NewBucket() *Bucket {
+	return &Bucket{Objects: map[string][]byte{}, Modified: map[string]time.Time{}}
+}
 
 // Clone returns a bucket with the same objects. Their bytes are shared.
-func (b *Bucket) Clone() *Bucket { return &Bucket{Objects: maps.Clone(b.Objects)} }
+func (b *Bucket) Clone() *Bucket {
+	return &Bucket{Objects: maps.Clone(b.Objects), Modified: maps.Clone(b.Modified)}
+}
 
 func (b *Bucket) String() string { return "memory" }
 
@@ -34,6 +40,7 @@ func (b *Bucket) Put(_ context.Context, name string, content []byte) error {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	b.Objects[name] = slices.Clone(content)
+	b.Modified[name] = time.Now()
 	return nil
 }
 
@@ -71,6 +78,19 @@ func (b *Bucket) List(_ context.Context, dir string) ([]string, error) {
 		}
 	}
 	return slices.Sorted(maps.Keys(names)), nil
+}
+
+// Entries implements [bucket.Bucket]. It counts as one listing.
+func (b *Bucket) Entries(ctx context.Context, dir string) ([]bucket.Entry, error) {
+	names, err := b.List(ctx, dir)
+
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	entries := make([]bucket.Entry, len(names))
+	for i, name := range names {
+		entries[i] = bucket.Entry{Name: name, Size: int64(len(b.Objects[dir+name])), Modified: b.Modified[dir+name]}
+	}
+	return entries, err
 }
 
 // Save writes the objects to a temporary directory, and returns it.

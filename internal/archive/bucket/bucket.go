@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"regexp"
 	"strings"
+	"time"
 )
 
 // Bucket stores objects. A name is a relative path with slashes. Any goroutine may use it.
@@ -18,8 +19,22 @@ type Bucket interface {
 	// List returns what is directly in a directory, whose name ends in a slash. So do the names of the directories in the
 	// result. It omits names that begin with a dot. A directory that does not exist is empty, but its bucket must exist.
 	List(ctx context.Context, dir string) ([]string, error)
+	// Entries is List with sizes and times, in the same order. A server gets the same requests; a file system is asked
+	// about each file.
+	Entries(ctx context.Context, dir string) ([]Entry, error)
 	// String is the location, without a final slash.
 	String() string
+}
+
+// Entry is an object or a directory in a listing. A directory has only a name.
+type Entry struct {
+	// Name is relative to the listed directory. That of a directory ends in a slash.
+	Name string
+	// Size is the number of stored bytes, or zero if the storage does not report it.
+	Size int64
+	// Modified is when the object was last stored, by the storage's clock, or zero if the storage does not report it.
+	// A copy of an archive may have the times of the copying.
+	Modified time.Time
 }
 
 // Errors of [Bucket.Get].

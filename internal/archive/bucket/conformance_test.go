@@ -87,6 +87,20 @@ var promises = map[string]func(*testing.T, Bucket){
 		wantNames(t, b, "a/", "1", "b/")
 		wantNames(t, b, "missing/")
 	},
+	"entries have the sizes and times of objects": func(t *testing.T, b Bucket) {
+		put(t, b, "a/1", "a/b/2", "a/long", "a/.hidden")
+		got, err := b.Entries(t.Context(), "a/")
+		must(t, err)
+		for i, entry := range got {
+			if entry.Modified.IsZero() != strings.HasSuffix(entry.Name, "/") {
+				t.Errorf("%s has the time %v, want one for objects only", entry.Name, entry.Modified)
+			}
+			got[i] = Entry{Name: entry.Name, Size: entry.Size}
+		}
+		if want := []Entry{{Name: "1", Size: 3}, {Name: "b/"}, {Name: "long", Size: 6}}; !slices.Equal(got, want) {
+			t.Errorf("got %v, want %v", got, want)
+		}
+	},
 	"racing writers leave one whole object": func(t *testing.T, b Bucket) {
 		const size = 100_000
 		var writers errgroup.Group

@@ -104,6 +104,28 @@ func (d directory) List(_ context.Context, dir string) ([]string, error) {
 	return names, nil
 }
 
+func (d directory) Entries(ctx context.Context, dir string) ([]Entry, error) {
+	names, err := d.List(ctx, dir)
+	if err != nil {
+		return nil, err
+	}
+
+	entries := make([]Entry, len(names))
+	for i, name := range names {
+		entries[i].Name = name
+		info, err := os.Stat(d.path(dir + name))
+		switch {
+		case errors.Is(err, fs.ErrNotExist): // a broken link, or a file that was just removed; Get reports it
+		case err != nil:
+			return nil, adviseOnFile(err)
+		case !info.IsDir():
+			entries[i].Size = info.Size()
+			entries[i].Modified = info.ModTime()
+		}
+	}
+	return entries, nil
+}
+
 // isDirectory follows a symbolic link, by which old parts of an archive may lie on another disk.
 func (d directory) isDirectory(parent string, entry fs.DirEntry) bool {
 	if entry.Type()&fs.ModeSymlink == 0 {

@@ -175,20 +175,29 @@ func readObject(body io.Reader, size int64, limit int) ([]byte, error) {
 	return content, err
 }
 
-func (s *s3) List(ctx context.Context, dir string) (names []string, err error) {
+func (s *s3) List(ctx context.Context, dir string) ([]string, error) {
+	entries, err := s.Entries(ctx, dir)
+	var names []string
+	for _, entry := range entries {
+		names = append(names, entry.Name)
+	}
+	return names, err
+}
+
+func (s *s3) Entries(ctx context.Context, dir string) (entries []Entry, err error) {
 	err = s.call(ctx, "s3:ListBucket", func(ctx context.Context) error {
-		names, err = s.listPages(ctx, s.prefix+dir)
+		entries, err = s.listPages(ctx, s.prefix+dir)
 		return err
 	})
 	if err != nil {
 		return nil, err
 	}
-	slices.Sort(names)
-	return slices.Compact(names), nil
+	slices.SortFunc(entries, func(a, b Entry) int { return strings.Compare(a.Name, b.Name) })
+	return slices.CompactFunc(entries, func(a, b Entry) bool { return a.Name == b.Name }), nil
 }
 
-func (s *s3) listPages(ctx context.Context, prefix string) ([]string, error) {
-	var names []string
+func (s *s3) listPages(ctx context.Context, prefix string) ([]Entry, error) {
+	var entries []Entry
 	total := 0
 	for object := range s.client.ListObjectsIter(ctx, s.bucket, minio.ListObjectsOptions{Prefix: prefix, FetchOwner: new(false)}) {
 		if object.Err != nil {
@@ -203,13 +212,14 @@ func (s *s3) listPages(ctx context.Context, prefix string) ([]string, error) {
 			return nil, errors.New("the listing is longer than that of any archive")
 		}
 
+		entry := Entry{Name: strings.Clone(name), Size: max(object.Size, 0), Modified: object.LastModified}
 		if first, _, nested := strings.Cut(name, "/"); nested {
-			name = first + "/"
+			entry = Entry{Name: first + "/"}
 		}
-		isMarker := name == "" || name == "/" // some tools store an empty object for each directory
+		isMarker := entry.Name == "" || entry.Name == "/" // some tools store an empty object for each directory
 		if !isMarker && !strings.HasPrefix(name, ".") {
-			names = append(names, strings.Clone(name))
+			entries = append(entries, entry)
 		}
 	}
-	return names, ctx.Err() // the iterator stops without an error when ctx ends
+	return entries, ctx.Err() // the iterator stops without an error when ctx ends
 }

@@ -13,6 +13,8 @@ import (
 
 const (
 	connectTimeout = 5 * time.Second
+	// idleConnections is more than the requests that a reader makes at once, so that none needs a new handshake.
+	idleConnections = 80
 	// maxAnswerBytes limits an answer that is no object, such as a page of a listing.
 	maxAnswerBytes = 8 << 20
 )
@@ -28,7 +30,7 @@ func newTransport(config *tls.Config) *http.Transport {
 		DialContext:         (&net.Dialer{Timeout: connectTimeout}).DialContext,
 		TLSClientConfig:     config,
 		TLSHandshakeTimeout: connectTimeout,
-		MaxIdleConnsPerHost: 16,
+		MaxIdleConnsPerHost: idleConnections,
 		IdleConnTimeout:     time.Minute,
 		DisableCompression:  true,
 	}

@@ -16,6 +16,7 @@ import (
 
 	"github.com/posnet/posnet/hack/testing/archivetest"
 	"github.com/posnet/posnet/internal/archive"
+	"github.com/posnet/posnet/internal/archive/bucket"
 	"github.com/posnet/posnet/internal/archive/progress"
 	"github.com/posnet/posnet/internal/archive/replay"
 	"github.com/posnet/posnet/internal/archive/wire"
@@ -219,6 +220,15 @@ func (b *faultyBucket) List(ctx context.Context, dir string) ([]string, error) {
 		return nil, errDown
 	}
 	return b.Bucket.List(ctx, dir)
+}
+
+func (b *faultyBucket) Entries(ctx context.Context, dir string) ([]bucket.Entry, error) {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	if b.down {
+		return nil, errDown
+	}
+	return b.Bucket.Entries(ctx, dir)
 }
 
 // count returns how often an object was stored whose name has a part.
