@@ -117,6 +117,18 @@ type RestoreSpec struct {
 	// +kubebuilder:validation:Pattern=`^(latest|[1-9][0-9]{0,17}|[0-9]{4}-[0-9]{2}-[0-9]{2}(T[0-9:.]+(Z|[-+][0-9:]+))?)$`
 	Since string `json:"since,omitempty"`
 
+	// before makes the pods end with the last block before a date (2026-12-24, in UTC), a time (2026-12-24T18:00:00Z) or a
+	// height. The recovery then gives up all later blocks. It needs an image newer than 0.5.0. Default: they end with the
+	// last block of the archive.
+	// +kubebuilder:validation:MaxLength=40
+	// +kubebuilder:validation:Pattern=`^([1-9][0-9]{0,17}|[0-9]{4}-[0-9]{2}-[0-9]{2}(T[0-9:.]+(Z|[-+][0-9:]+))?)$`
+	Before string `json:"before,omitempty"`
+
+	// rehearsal makes a new network a copy for practice, which may run beside the original. It contacts no outside peer,
+	// runs no backup, export or webhook, and has no Ingress, load balancer or node port. Set it at creation: it is
+	// permanent. A payment that is signed in a rehearsal is valid on the real chain.
+	Rehearsal bool `json:"rehearsal,omitempty"`
+
 	// trustHash is the hash of a block that the pods must restore. Only a snapshot without a proof needs it.
 	// +kubebuilder:validation:MaxLength=64
 	// +kubebuilder:validation:Pattern=`^[0-9a-f]{64}$`

@@ -156,6 +156,8 @@ const (
 	DeliveryFailing = "Failing"
 	// DeliveryStopped means that it is stopped with the network.
 	DeliveryStopped = "Stopped"
+	// DeliveryHeld means that it waits until the restored chain continues.
+	DeliveryHeld = "Held"
 )
 
 // DeliveryStatus is how far an export or a webhook has come.
@@ -163,7 +165,7 @@ type DeliveryStatus struct {
 	// name in the spec.
 	Name string `json:"name"`
 
-	// state is Current, Starting, Behind, Failing or Stopped.
+	// state is Current, Starting, Behind, Failing, Stopped or Held.
 	State string `json:"state,omitempty"`
 
 	// from is the block at which a webhook begins whose spec names none.
@@ -173,7 +175,7 @@ type DeliveryStatus struct {
 	Height int64 `json:"height,omitempty"`
 
 	// lagSeconds is for how long a final entry may have been waiting. It is 0 while the state is Current, and does not
-	// grow while it is Stopped.
+	// grow while it is Stopped or Held.
 	LagSeconds int64 `json:"lagSeconds"`
 
 	// behindSince is the time from which entries may be missing. It is not set while the state is Current.

@@ -76,6 +76,10 @@ const (
 	ReasonRestoreFailed = "RestoreFailed"
 	// Degraded: spec.restore has no effect.
 	ReasonRestoreRefused = "RestoreRefused"
+	// ClientsReady, DesksReady and BooksCurrent are Unknown: they wait after a restore.
+	ReasonHeld = "Held"
+	// BackedUp and BooksCurrent are False: a rehearsal writes to no outside system.
+	ReasonRehearsal = "Rehearsal"
 
 	// Ready is False because of another condition.
 	ReasonNotAvailable = "NotAvailable"

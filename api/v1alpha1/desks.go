@@ -49,6 +49,8 @@ const (
 	DeskFailing = "Failing"
 	// DeskStopped means that it is stopped with the network.
 	DeskStopped = "Stopped"
+	// DeskHeld means that it waits until the owner opens the restored network.
+	DeskHeld = "Held"
 )
 
 // DeskStatus is whether a desk serves, and where.
@@ -56,7 +58,7 @@ type DeskStatus struct {
 	// name in the spec.
 	Name string `json:"name"`
 
-	// state is Serving, Starting, Failing or Stopped.
+	// state is Serving, Starting, Failing, Stopped or Held.
 	State string `json:"state,omitempty"`
 
 	// url is the host of its Ingress with https://, or else the address of its Service.

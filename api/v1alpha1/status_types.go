@@ -17,7 +17,8 @@ type PoSNetworkStatus struct {
 	Conditions []metav1.Condition `json:"conditions,omitempty"`
 
 	// reason summarises the conditions. It names a problem or a change in progress, and is Stable if there is neither.
-	// Then every validator to which the operator stakes is in the validator set and votes.
+	// Then every validator to which the operator stakes is in the validator set and votes. Rehearsal and Held take the place
+	// of Stable: see restore.
 	Reason string `json:"reason,omitempty"`
 
 	// progress is set while the operator waits for something that has a deadline.
@@ -69,6 +70,9 @@ type PoSNetworkStatus struct {
 
 	// recovery is the newest record of spec.recovery that the pods were given.
 	Recovery *RecoveryStatus `json:"recovery,omitempty"`
+
+	// restore is set for a rehearsal, and while clients, desks, exports or webhooks wait after a restore.
+	Restore *RestoreStatus `json:"restore,omitempty"`
 
 	// backup is how far the archive of spec.backup reaches, about half a minute ago at most.
 	Backup *BackupStatus `json:"backup,omitempty"`

@@ -1713,6 +1713,14 @@ spec:
                   restore fills empty volumes from a backup, instead of beginning a new chain: see docs/recovery.md. The chain then
                   continues with a recovery. It acts once, and may stay in the spec afterwards.
                 properties:
+                  before:
+                    description: |-
+                      before makes the pods end with the last block before a date (2026-12-24, in UTC), a time (2026-12-24T18:00:00Z) or a
+                      height. The recovery then gives up all later blocks. It needs an image newer than 0.5.0. Default: they end with the
+                      last block of the archive.
+                    maxLength: 40
+                    pattern: ^([1-9][0-9]{0,17}|[0-9]{4}-[0-9]{2}-[0-9]{2}(T[0-9:.]+(Z|[-+][0-9:]+))?)$
+                    type: string
                   caConfigMap:
                     description: caConfigMap is the name of a ConfigMap, in this namespace,
                       whose key "ca.crt" has the endpoint's certificate authority.
@@ -1757,6 +1765,12 @@ spec:
                     maxLength: 63
                     pattern: ^[-A-Za-z0-9_]+$
                     type: string
+                  rehearsal:
+                    description: |-
+                      rehearsal makes a new network a copy for practice, which may run beside the original. It contacts no outside peer,
+                      runs no backup, export or webhook, and has no Ingress, load balancer or node port. Set it at creation: it is
+                      permanent. A payment that is signed in a rehearsal is valid on the real chain.
+                    type: boolean
                   serviceAccountName:
                     description: serviceAccountName is a ServiceAccount of this namespace
                       whose workload identity may use the bucket.
@@ -2532,7 +2546,8 @@ spec:
                       description: name in the spec.
                       type: string
                     state:
-                      description: state is Serving, Starting, Failing or Stopped.
+                      description: state is Serving, Starting, Failing, Stopped or
+                        Held.
                       type: string
                     unreadySince:
                       description: unreadySince is the time from which it should have
@@ -2578,7 +2593,7 @@ spec:
                     lagSeconds:
                       description: |-
                         lagSeconds is for how long a final entry may have been waiting. It is 0 while the state is Current, and does not
-                        grow while it is Stopped.
+                        grow while it is Stopped or Held.
                       format: int64
                       type: integer
                     message:
@@ -2589,8 +2604,8 @@ spec:
                       description: name in the spec.
                       type: string
                     state:
-                      description: state is Current, Starting, Behind, Failing or
-                        Stopped.
+                      description: state is Current, Starting, Behind, Failing, Stopped
+                        or Held.
                       type: string
                   required:
                   - lagSeconds
@@ -2727,7 +2742,8 @@ spec:
               reason:
                 description: |-
                   reason summarises the conditions. It names a problem or a change in progress, and is Stable if there is neither.
-                  Then every validator to which the operator stakes is in the validator set and votes.
+                  Then every validator to which the operator stakes is in the validator set and votes. Rehearsal and Held take the place
+                  of Stable: see restore.
                 type: string
               recovery:
                 description: recovery is the newest record of spec.recovery that the
@@ -2759,6 +2775,32 @@ spec:
                   network is stopped. It differs from the spec while scaling is refused.
                 format: int32
                 type: integer
+              restore:
+                description: restore is set for a rehearsal, and while clients, desks,
+                  exports or webhooks wait after a restore.
+                properties:
+                  fingerprint:
+                    description: fingerprint of the recovery, while hold is UntilOpened.
+                      The annotation posnet.dev/open with this value opens the network.
+                    type: string
+                  height:
+                    description: height of the last restored block, during a hold.
+                    format: int64
+                    type: integer
+                  hold:
+                    description: |-
+                      hold is UntilRecovered while clients, desks, exports and webhooks wait for the chain, and UntilOpened while clients and
+                      desks wait for `kubectl posnet open`. It is not set once the network is open.
+                    type: string
+                  message:
+                    description: message says what waits, and what to do next.
+                    maxLength: 1024
+                    type: string
+                  rehearsal:
+                    description: rehearsal means that the network was created with
+                      spec.restore.rehearsal. It stays when that field is removed.
+                    type: boolean
+                type: object
               selector:
                 description: selector of the validator pods, for the scale subresource.
                 type: string
@@ -2856,7 +2898,7 @@ spec:
                     lagSeconds:
                       description: |-
                         lagSeconds is for how long a final entry may have been waiting. It is 0 while the state is Current, and does not
-                        grow while it is Stopped.
+                        grow while it is Stopped or Held.
                       format: int64
                       type: integer
                     message:
@@ -2867,8 +2909,8 @@ spec:
                       description: name in the spec.
                       type: string
                     state:
-                      description: state is Current, Starting, Behind, Failing or
-                        Stopped.
+                      description: state is Current, Starting, Behind, Failing, Stopped
+                        or Held.
                       type: string
                   required:
                   - lagSeconds
