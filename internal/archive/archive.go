@@ -6,7 +6,7 @@
 //	the genesis, the private mark, copies of recoveries       root.go
 //	blocks                                                    block.go, segment.go
 //	states                                                    snapshot.go
-//	what exists                                               list.go, extent.go
+//	what exists                                               list.go, extent.go, survey.go
 //	the blocks that a recovery has undone                     lost.go
 //
 // Nothing in an archive is trusted. Its reader knows the genesis hash and the adopted recoveries, and the chain proves the rest.

@@ -34,14 +34,7 @@ func (a *Archive) ReadRoot(ctx context.Context) (Root, error) {
 
 // Chains lists the genesis hashes of all archives in the bucket.
 func (a *Archive) Chains(ctx context.Context) ([]chain.Hash, error) {
-	names, err := a.cfg.Bucket.List(ctx, "")
-	var hashes []chain.Hash
-	for _, name := range names {
-		if hash, ok := parseBranchDir(name); ok {
-			hashes = append(hashes, hash)
-		}
-	}
-	return hashes, err
+	return chainsIn(ctx, a.cfg.Bucket)
 }
 
 // WriteGenesis stores the genesis. Call it only if it is missing: other recipients could not read it any more.

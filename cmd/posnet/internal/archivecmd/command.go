@@ -27,12 +27,18 @@ Its URL is s3://BUCKET/PREFIX, or a directory. Anyone who knows the genesis hash
 A bucket takes its credentials from the usual variables and files of AWS, such as AWS_ACCESS_KEY_ID and
 AWS_SECRET_ACCESS_KEY. For a server other than Amazon's, set AWS_ENDPOINT_URL.`,
 		Example: `  posnet archive write /mnt/backup --genesis-hash $HASH
+  posnet archive status /mnt/backup
   posnet archive verify /mnt/backup --genesis-hash $HASH
   posnet archive restore /mnt/backup --genesis-hash $HASH --data-dir new`,
 	}
-	cmd.AddCommand(newKeygenCommand(), newWriteCommand(), newVerifyCommand(), newRestoreCommand(), newLostCommand())
+	cmd.AddCommand(newKeygenCommand(), newWriteCommand(), newStatusCommand(), newVerifyCommand(), newRestoreCommand(), newLostCommand())
 	return cmd
 }
+
+// errNoGenesisHash does not repeat the URL, which may have a secret.
+var errNoGenesisHash = errors.New("--genesis-hash is required: 'posnet query status -o json' shows it as genesisHash. " +
+	"If the nodes are lost, take it from your own records, such as the file of 'kubectl posnet save' or a recovery file, " +
+	"or from another owner. 'posnet archive status URL' shows which chains the bucket claims to have, which is no proof")
 
 // location are the flags of all commands that say which archive is meant.
 type location struct {
@@ -52,7 +58,7 @@ func (l *location) addFlags(cmd *cobra.Command) {
 // config returns the settings of the archive at a URL, without keys.
 func (l *location) config(url string, opts bucket.Options, log *slog.Logger) (cfg archive.Config, err error) {
 	if l.genesisHash == "" {
-		return cfg, cli.NoGenesisHash(errors.New("--genesis-hash is required: 'posnet query status -o json' shows it as genesisHash"))
+		return cfg, cli.NoGenesisHash(errNoGenesisHash)
 	}
 	if err := cfg.Genesis.UnmarshalText([]byte(l.genesisHash)); err != nil {
 		return cfg, fmt.Errorf("--genesis-hash: %w", err)
