@@ -78,11 +78,11 @@ func (t *Tracker) record(report *progress.Status, now time.Time) {
 	}
 	t.report = report
 
-	onlyGrew := t.settingHeight > 0 && report.Height > t.settingHeight
+	onlyGrew := t.settingHeight > 0 && report.Mark().Height > t.settingHeight
 	if report.Archived() == t.setting || onlyGrew && companion.IsRecent(t.settingAt, now, settingInterval) {
 		return
 	}
-	t.setting, t.settingHeight, t.settingAt = report.Archived(), report.Height, now
+	t.setting, t.settingHeight, t.settingAt = report.Archived(), report.Mark().Height, now
 }
 
 // extent is how far the backup reaches as far as that is known; nil if it has no block.

@@ -9,10 +9,10 @@ import (
 	"github.com/posnet/posnet/node/textfile"
 )
 
-// Mark is the last block of an archive, as a node's live setting "archived" names it. Zero: nothing is stored.
+// Mark is a stored block, such as the one that a node's live setting "archived" names. Zero: none.
 type Mark struct {
-	Height uint64
-	Hash   chain.Hash
+	Height uint64     `json:"height"`
+	Hash   chain.Hash `json:"hash"`
 }
 
 // String is "0" or "HEIGHT:HASH".

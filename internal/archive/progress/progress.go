@@ -17,7 +17,7 @@ type Status struct {
 	// Listed means that the writer has read the archive's listing. Until then the heights and the gap are unknown.
 	Listed bool `json:"listed"`
 
-	FirstHeight uint64     `json:"firstHeight"` // from which the archive has every block; 0: it has none
+	FirstHeight uint64     `json:"firstHeight"` // from which every block can be restored; 0: there is none
 	Height      uint64     `json:"height"`      // of its last block
 	Hash        chain.Hash `json:"hash"`        // of that block
 	Time        time.Time  `json:"time,omitzero"`
@@ -25,7 +25,14 @@ type Status struct {
 	SnapshotHeight uint64    `json:"snapshotHeight"`        // of its newest snapshot; 0: it has none
 	SnapshotTime   time.Time `json:"snapshotTime,omitzero"` // of that snapshot's block
 
-	Gap *Gap `json:"gap,omitempty"` // the newest one
+	Gap           *Gap   `json:"gap,omitempty"`           // the newest one
+	MissingBlocks uint64 `json:"missingBlocks,omitempty"` // in all gaps
+	// Filling means that a node has missing blocks, and that the writer is storing them.
+	Filling bool `json:"filling,omitempty"`
+	// UncheckedBlocks is the number of older blocks whose names the writer has yet to list. They may hide a gap.
+	UncheckedBlocks uint64 `json:"uncheckedBlocks,omitempty"`
+	// Held is the last stored block below one that is missing or unchecked, and that a node may have. Nil: there is none.
+	Held *Mark `json:"held,omitempty"`
 
 	// CompleteAt is a time at which no final block existed that the archive lacks now, apart from gaps.
 	CompleteAt time.Time `json:"completeAt,omitzero"`
@@ -41,11 +48,14 @@ type Status struct {
 	OtherChains []chain.Hash `json:"otherChains,omitempty"`
 }
 
-// Gap is a range of blocks that no node had any more when the writer needed them.
+// Gap is a range of blocks that an archive lacks: nodes pruned them too early, or their objects have disappeared.
 type Gap struct {
 	First uint64 `json:"first"`
 	Last  uint64 `json:"last"`
 }
+
+// Blocks is the number of blocks in the range.
+func (g Gap) Blocks() uint64 { return g.Last - g.First + 1 }
 
 // Lag is for how long a final block may have been missing from the archive. A writer that does not know counts from
 // its start.
@@ -71,5 +81,13 @@ func (s *Status) SnapshotAge(now time.Time) time.Duration {
 	return max(0, s.Time.Sub(s.SnapshotTime))
 }
 
+// Mark is the block up to which nodes may prune. It goes down when the writer finds that the archive lacks an earlier one.
+func (s *Status) Mark() Mark {
+	if s.Held != nil && s.Held.Height < s.Height {
+		return *s.Held
+	}
+	return Mark{Height: s.Height, Hash: s.Hash}
+}
+
 // Archived is the value of a node's live setting "archived".
-func (s *Status) Archived() string { return Mark{Height: s.Height, Hash: s.Hash}.String() }
+func (s *Status) Archived() string { return s.Mark().String() }

@@ -18,6 +18,16 @@ func TestNodesReadWhatAStatusSaysIsArchived(t *testing.T) {
 	}
 }
 
+func TestAHeldMarkOnlyLowersWhatIsArchived(t *testing.T) {
+	t.Parallel()
+	for held, want := range map[uint64]uint64{0: 0, 3: 3, 9: 7} {
+		s := Status{Height: 7, Held: &Mark{Height: held}}
+		if got := s.Mark().Height; got != want {
+			t.Errorf("held at %d: got %d, want %d", held, got, want)
+		}
+	}
+}
+
 func TestAnInvalidMarkIsAnErrorAndZero(t *testing.T) {
 	t.Parallel()
 	hash := strings.Repeat("ab", 32)
