@@ -20,7 +20,6 @@ import (
 	"github.com/minio/minio-go/v7"
 	"github.com/minio/minio-go/v7/pkg/credentials"
 
-	"github.com/posnet/posnet/internal/connection"
 	"github.com/posnet/posnet/node/pause"
 )
 
@@ -44,16 +43,21 @@ const (
 
 // s3 is a [Bucket] on an S3-compatible server.
 type s3 struct {
-	client   minio.Core
-	guard    *guard
-	keys     *keyring
-	endpoint *url.URL
-	bucket   string
-	prefix   string // empty, or with a final slash
+	client    atomic.Pointer[regionalClient] // replaced when the server names the bucket's region
+	guard     *guard
+	keys      *keyring
+	signer    *credentials.Credentials // caches the key of keys for the clients of all regions
+	endpoint  *url.URL
+	dualStack bool // use Amazon's hosts that also have IPv6
+	bucket    string
+	prefix    string // empty, or with a final slash
 
 	patient  bool
-	answered atomic.Bool // a call has succeeded
+	answered atomic.Bool // a call has succeeded, or has found that an object is missing
 }
+
+// request is one attempt of a call.
+type request func(context.Context, minio.Core) error
 
 // openS3 takes the part of a URL after s3://.
 func openS3(path string, opts Options) (Bucket, error) {
@@ -78,25 +82,19 @@ func openS3(path string, opts Options) (Bucket, error) {
 
 	s := &s3{
 		guard: &guard{next: transport, silence: silenceTimeout}, keys: &keyring{sources: sources},
-		endpoint: endpoint, bucket: bucket, prefix: prefix, patient: !opts.Create,
+		endpoint: endpoint, dualStack: env.dualStack(endpoint), bucket: bucket, prefix: prefix, patient: !opts.Create,
 	}
-	s.client.Client, err = minio.New(endpoint.Host, &minio.Options{
-		Creds:      credentials.New(s.keys),
-		Secure:     endpoint.Scheme == "https",
-		Region:     env.region(),
-		Transport:  s.guard,
-		MaxRetries: 1, // counts attempts; call repeats them, also after an answer was cut
-	})
-	if err != nil {
-		return nil, fmt.Errorf("AWS_ENDPOINT_URL: %w", err)
+	s.signer = credentials.New(s.keys)
+	if _, err := s.useRegion(env.region(endpoint)); err != nil {
+		return nil, err
 	}
 	return s, nil
 }
 
 func (s *s3) String() string { return strings.TrimSuffix("s3://"+s.bucket+"/"+s.prefix, "/") }
 
-// call makes attempts until one succeeds, or waiting is of no use. right is the permission that they need.
-func (s *s3) call(ctx context.Context, right string, attempt func(context.Context) error) error {
+// call makes attempts until one succeeds, or waiting is of no use. limit is the size of the largest object that it accepts.
+func (s *s3) call(ctx context.Context, needs permission, limit int, send request) error {
 	patience := shortPatience
 	if s.patient && s.answered.Load() {
 		patience = longPatience
@@ -104,19 +102,21 @@ func (s *s3) call(ctx context.Context, right string, attempt func(context.Contex
 	giveUp := time.Now().Add(patience)
 
 	for delay := firstPause; ; delay = min(2*delay, lastPause) {
-		limited, cancel := context.WithTimeout(ctx, attemptTimeout)
-		err := attempt(limited)
+		record := &exchange{limit: limit, server: s.endpoint.String()}
+		limited, cancel := context.WithTimeout(context.WithValue(ctx, exchangeKey{}, record), attemptTimeout)
+		err := s.inRegion(limited, send)
 		cancel()
 
-		awaitsAuthority := connection.IsCertificateError(err) && s.answered.Load() // its file may be renewed later than the server
+		if err == nil || minio.ToErrorResponse(err).Code == minio.NoSuchKey {
+			s.answered.Store(true)
+		}
 		switch {
 		case err == nil:
-			s.answered.Store(true)
 			return nil
 		case ctx.Err() != nil:
 			return ctx.Err()
-		case !isTransient(err) && !awaitsAuthority || time.Now().After(giveUp):
-			return s.explain(err, right)
+		case !isTransient(err, s.answered.Load()) || time.Now().After(giveUp):
+			return s.explain(err, needs, record)
 		}
 		if !pause.For(ctx, delay) {
 			return ctx.Err()
@@ -130,8 +130,8 @@ func (s *s3) Put(ctx context.Context, name string, content []byte) error {
 	shaSum := sha256.Sum256(content)
 	opts := minio.PutObjectOptions{DisableContentSha256: true} // disables only the chunked signature
 
-	return s.call(ctx, "s3:PutObject", func(ctx context.Context) error {
-		stored, err := s.client.PutObject(ctx, s.bucket, s.prefix+name, bytes.NewReader(content), int64(len(content)),
+	return s.call(ctx, mayPut, 0, func(ctx context.Context, client minio.Core) error {
+		stored, err := client.PutObject(ctx, s.bucket, s.prefix+name, bytes.NewReader(content), int64(len(content)),
 			base64.StdEncoding.EncodeToString(md5Sum[:]), hex.EncodeToString(shaSum[:]), opts)
 		if err == nil && stored.ETag == "" { // a web server may accept anything, and store nothing
 			return errNotS3
@@ -141,8 +141,8 @@ func (s *s3) Put(ctx context.Context, name string, content []byte) error {
 }
 
 func (s *s3) Get(ctx context.Context, name string, limit int) (content []byte, err error) {
-	err = s.call(context.WithValue(ctx, objectLimit{}, limit), "s3:GetObject", func(ctx context.Context) error {
-		body, info, _, err := s.client.GetObject(ctx, s.bucket, s.prefix+name, minio.GetObjectOptions{})
+	err = s.call(ctx, mayGet, limit, func(ctx context.Context, client minio.Core) error {
+		body, info, _, err := client.GetObject(ctx, s.bucket, s.prefix+name, minio.GetObjectOptions{})
 		if err != nil {
 			return err
 		}
@@ -185,8 +185,8 @@ func (s *s3) List(ctx context.Context, dir string) ([]string, error) {
 }
 
 func (s *s3) Entries(ctx context.Context, dir string) (entries []Entry, err error) {
-	err = s.call(ctx, "s3:ListBucket", func(ctx context.Context) error {
-		entries, err = s.listPages(ctx, s.prefix+dir)
+	err = s.call(ctx, mayList, 0, func(ctx context.Context, client minio.Core) error {
+		entries, err = s.listPages(ctx, client, s.prefix+dir)
 		return err
 	})
 	if err != nil {
@@ -196,10 +196,10 @@ func (s *s3) Entries(ctx context.Context, dir string) (entries []Entry, err erro
 	return slices.CompactFunc(entries, func(a, b Entry) bool { return a.Name == b.Name }), nil
 }
 
-func (s *s3) listPages(ctx context.Context, prefix string) ([]Entry, error) {
+func (s *s3) listPages(ctx context.Context, client minio.Core, prefix string) ([]Entry, error) {
 	var entries []Entry
 	total := 0
-	for object := range s.client.ListObjectsIter(ctx, s.bucket, minio.ListObjectsOptions{Prefix: prefix, FetchOwner: new(false)}) {
+	for object := range client.ListObjectsIter(ctx, s.bucket, minio.ListObjectsOptions{Prefix: prefix, FetchOwner: new(false)}) {
 		if object.Err != nil {
 			return nil, object.Err
 		}

@@ -20,9 +20,17 @@ const (
 	metadataTimeout = 2 * time.Second
 	// searchInterval is how long requests stay anonymous before the sources are asked again.
 	searchInterval = time.Minute
+
+	// filesSource is the name of the source that reads a profile.
+	filesSource = "the AWS files"
 )
 
-var errNoCredentials = errors.New("get credentials")
+var (
+	errNoCredentials  = errors.New("get credentials")
+	errKeylessProfile = errors.New("the profile has no access key, and a role_arn in it is not assumed: " +
+		`run eval "$(aws configure export-credentials --profile NAME --format env)", or use a second profile with ` +
+		"credential_process = aws configure export-credentials --profile NAME --format process")
+)
 
 // source is a place that may have credentials.
 type source struct {
@@ -43,7 +51,8 @@ func (e environment) credentialSources(transport http.RoundTripper) ([]source, e
 		return []source{{name: "the environment", provider: &credentials.Static{Value: key}}}, nil
 	}
 
-	files := source{name: "the AWS files", provider: &profile{}, optional: e.first("AWS_PROFILE") == ""}
+	portal := &http.Client{Transport: transport, Timeout: tokenTimeout}
+	files := source{name: filesSource, provider: &profile{portal: portal}, optional: e.first("AWS_PROFILE") == ""}
 
 	// An IAM provider ignores AWS_EC2_METADATA_DISABLED. It asks the instance metadata unless it has a token file or a URI.
 	role := &credentials.IAM{Client: &http.Client{Transport: &http.Transport{DisableKeepAlives: true}, Timeout: tokenTimeout}}
@@ -68,10 +77,12 @@ func (e environment) credentialSources(transport http.RoundTripper) ([]source, e
 // profile reads the AWS files. A key in them has no expiry, so they are read again for each request.
 type profile struct {
 	credentials.FileAWSCredentials // as it was after the last success
+
+	portal *http.Client // for single sign-on; the client that minio-go offers accepts only the answers of S3
 }
 
 // RetrieveWithCredContext hides the errors of the files' parser, which quote lines that may have a secret.
-func (p *profile) RetrieveWithCredContext(cc *credentials.CredContext) (credentials.Value, error) {
+func (p *profile) RetrieveWithCredContext(*credentials.CredContext) (credentials.Value, error) {
 	var (
 		files credentials.FileAWSCredentials
 		key   credentials.Value
@@ -79,7 +90,7 @@ func (p *profile) RetrieveWithCredContext(cc *credentials.CredContext) (credenti
 	result := make(chan error, 1)
 	go func() { // minio-go runs a credential_process without a deadline
 		var err error
-		key, err = files.RetrieveWithCredContext(cc)
+		key, err = files.RetrieveWithCredContext(&credentials.CredContext{Client: p.portal})
 		result <- err
 	}()
 
@@ -90,6 +101,9 @@ func (p *profile) RetrieveWithCredContext(cc *credentials.CredContext) (credenti
 		if err != nil {
 			return key, errors.New("the profile is missing, malformed or expired; check AWS_PROFILE with `aws configure list`")
 		}
+	}
+	if key.AccessKeyID == "" {
+		return key, errKeylessProfile
 	}
 	p.FileAWSCredentials = files
 	return key, nil
@@ -104,6 +118,7 @@ type keyring struct {
 	chosen   *source // nil: anonymous
 	key      credentials.Value
 	searched time.Time
+	keyless  bool // a search has passed over a default profile that has no key
 }
 
 func (k *keyring) Retrieve() (credentials.Value, error) { return k.RetrieveWithCredContext(nil) }
@@ -128,6 +143,9 @@ func (k *keyring) RetrieveWithCredContext(cc *credentials.CredContext) (credenti
 		}
 		if !s.optional {
 			return credentials.Value{}, fmt.Errorf("%w from %s: %w", errNoCredentials, s.name, err)
+		}
+		if errors.Is(err, errKeylessProfile) {
+			k.keyless = true
 		}
 	}
 
@@ -154,6 +172,12 @@ func (k *keyring) origin() string {
 		return ""
 	}
 	return k.chosen.name
+}
+
+func (k *keyring) sawKeylessProfile() bool {
+	k.mu.Lock()
+	defer k.mu.Unlock()
+	return k.keyless
 }
 
 // redact removes the secrets from a server's text.

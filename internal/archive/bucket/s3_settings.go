@@ -31,8 +31,24 @@ func (e environment) customEndpoint() string {
 	return e.first("AWS_ENDPOINT_URL_S3", "AWS_ENDPOINT_URL")
 }
 
-// region is empty if the server is to be asked.
-func (e environment) region() string { return e.first("AWS_REGION", "AWS_DEFAULT_REGION") }
+// region returns the region to try first, or nothing if the server is to be asked. One in an endpoint of Amazon goes
+// before the variables, which EKS sets to the region of the cluster.
+func (e environment) region(endpoint *url.URL) string {
+	if region := s3utils.GetRegionFromURL(*endpoint); amazonRegion.MatchString(region) {
+		return region
+	}
+
+	region := e.first("AWS_REGION", "AWS_DEFAULT_REGION")
+	if region == "" && e.customEndpoint() == "" && e.dualStack(endpoint) {
+		return "us-east-1" // the host that would be asked has no IPv6; this one redirects
+	}
+	return region
+}
+
+// dualStack reports whether Amazon's hosts with IPv6 are wanted. Allow-lists and private networks often lack them.
+func (e environment) dualStack(endpoint *url.URL) bool {
+	return strings.EqualFold(e.first("AWS_USE_DUALSTACK_ENDPOINT"), "true") || strings.Contains(endpoint.Host, "dualstack.")
+}
 
 // endpoint returns the scheme and host of the server.
 func (e environment) endpoint() (*url.URL, error) {

@@ -7,22 +7,18 @@ import (
 	"io"
 	"net"
 	"net/http"
-	"strings"
 	"time"
 )
 
 const (
 	connectTimeout = 5 * time.Second
 	// idleConnections is more than the requests that a reader makes at once, so that none needs a new handshake.
-	idleConnections = 80
+	idleConnections = 160
 	// maxAnswerBytes limits an answer that is no object, such as a page of a listing.
 	maxAnswerBytes = 8 << 20
 )
 
-var (
-	errSilent = errors.New("the server has stopped answering")
-	errNotS3  = errors.New("the answer is not that of an S3 server")
-)
+var errSilent = errors.New("the server has stopped answering")
 
 func newTransport(config *tls.Config) *http.Transport {
 	return &http.Transport{
@@ -36,16 +32,31 @@ func newTransport(config *tls.Config) *http.Transport {
 	}
 }
 
-// objectLimit is the key of a context's value: the size of the largest object that the call accepts.
-type objectLimit struct{}
+// exchange is what an attempt and the guard tell each other. It passes through minio-go in the request's context.
+type exchange struct {
+	limit   int    // the size of the largest object that the call accepts
+	server  string // the scheme and host of the last request, which on Amazon S3 differ from the endpoint's
+	details string // Google's reason for the last refusal, which minio-go drops
+}
 
-// guard ends a request that makes no progress, however large it is, and limits each answer, which minio-go does not.
+// exchangeKey is the key of a context's *exchange.
+type exchangeKey struct{}
+
+// guard ends a request that makes no progress, however large it is. It also limits and checks each answer, which minio-go
+// does not.
 type guard struct {
 	next    http.RoundTripper
 	silence time.Duration
 }
 
 func (g *guard) RoundTrip(req *http.Request) (*http.Response, error) {
+	record, ok := req.Context().Value(exchangeKey{}).(*exchange)
+	if !ok {
+		record = &exchange{}
+	}
+	record.server = req.URL.Scheme + "://" + req.URL.Host
+	record.details = ""
+
 	ctx, cancel := context.WithCancelCause(req.Context())
 	timer := time.AfterFunc(g.silence, func() { cancel(errSilent) })
 	extend := func() { timer.Reset(g.silence) }
@@ -64,14 +75,10 @@ func (g *guard) RoundTrip(req *http.Request) (*http.Response, error) {
 		return nil, err
 	}
 
-	limit, _ := ctx.Value(objectLimit{}).(int)
-	resp.Body = &watchedBody{body: resp.Body, left: int64(max(limit, maxAnswerBytes)), onRead: extend, onClose: finish}
-
-	// minio-go would take a web page, such as that of a server's console, for an empty listing.
-	isPage := resp.StatusCode == http.StatusOK && strings.HasPrefix(resp.Header.Get("Content-Type"), "text/html")
-	if isPage && req.URL.RawQuery != "" {
+	resp.Body = &watchedBody{body: resp.Body, left: int64(max(record.limit, maxAnswerBytes)), onRead: extend, onClose: finish}
+	if err := checkAnswer(req, resp, record); err != nil {
 		_ = resp.Body.Close()
-		return nil, errNotS3
+		return nil, err
 	}
 	return resp, nil
 }
