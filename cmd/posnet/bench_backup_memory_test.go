@@ -52,15 +52,15 @@ func (n *benchNet) measureWriters(total, added uint64) {
 	n.Start(n.Nodes...)
 	n.above(n.Nodes[0], load.LastBlock, benchPatience)
 
-	n.expireSnapshots("behind")
+	n.deleteSnapshots("behind")
 	copier := n.startWriter("behind")
 	copier.await(load.LastBlock, load.LastBlock)
 	report("storing a snapshot", copier)
 }
 
-// expireSnapshots deletes the snapshots of an archive, as a lifecycle rule does, so that a new one is due.
-func (n *benchNet) expireSnapshots(name string) {
-	for _, object := range n.listObjects(name, "states/") {
+// deleteSnapshots deletes the snapshots of an archive, so that a new one is due.
+func (n *benchNet) deleteSnapshots(name string) {
+	for _, object := range n.listObjects(name, "bases/") {
 		err := n.bench.server.Client.RemoveObject(n.t.Context(), s3test.Bucket, object.Key, minio.RemoveObjectOptions{})
 		mustSucceed(n.t, err)
 	}

@@ -26,7 +26,7 @@ posnet tx transfer $PAYEE 3 --asset $EUR --key-file faucet.pem --wait
 ` + backUp)
 
 	// The period begins right after the snapshot, so the restored node has no entries of an earlier block.
-	snapshot, err := strconv.ParseUint(o.run(`ls backup/*/states/* | cut -d- -f1`), 10, 64)
+	snapshot, err := strconv.ParseUint(o.run(`ls backup/*/bases/* | cut -d- -f1`), 10, 64)
 	if err != nil {
 		t.Fatal(err)
 	}

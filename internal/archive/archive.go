@@ -5,7 +5,8 @@
 //	compression and encryption                                seal.go
 //	the genesis, the private mark, copies of recoveries       root.go
 //	blocks                                                    block.go, segment.go
-//	states                                                    snapshot.go
+//	states                                                    snapshot.go, periodic.go
+//	sizes, and reading ahead                                  stored.go, estimate.go
 //	what exists                                               list.go, extent.go, survey.go
 //	the blocks that a recovery has undone                     lost.go
 //
@@ -113,12 +114,9 @@ type object struct {
 }
 
 func (a *Archive) get(ctx context.Context, name string) (object, error) {
-	sealed, err := a.cfg.Bucket.Get(ctx, a.key(name), maxSealedBytes)
-	if errors.Is(err, bucket.ErrNotFound) || errors.Is(err, bucket.ErrTooLarge) {
-		return object{}, a.Blame(name, err)
-	}
+	sealed, err := a.download(ctx, name, maxSealedBytes)
 	if err != nil {
-		return object{}, fmt.Errorf("read %s: %w", a.Location(name), err)
+		return object{}, err
 	}
 
 	o, err := a.cfg.Keys.open(sealed)
@@ -126,6 +124,18 @@ func (a *Archive) get(ctx context.Context, name string) (object, error) {
 		return object{}, a.Blame(name, err)
 	}
 	return o, nil
+}
+
+// download returns an object as it is stored, if it has at most limit bytes.
+func (a *Archive) download(ctx context.Context, name string, limit int) ([]byte, error) {
+	sealed, err := a.cfg.Bucket.Get(ctx, a.key(name), limit)
+	if errors.Is(err, bucket.ErrNotFound) || errors.Is(err, bucket.ErrTooLarge) {
+		return nil, a.Blame(name, err)
+	}
+	if err != nil {
+		return nil, fmt.Errorf("read %s: %w", a.Location(name), err)
+	}
+	return sealed, nil
 }
 
 // checkNote reads an object whose content is fixed.

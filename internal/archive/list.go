@@ -66,7 +66,11 @@ func (a *Archive) prefixes(ctx context.Context, b branch) ([]uint64, error) {
 func (a *Archive) segmentsIn(ctx context.Context, b branch, prefix uint64) ([]Segment, error) {
 	parse := func(name string) (Segment, bool) { return parseSegment(b, prefix, name) }
 	segments, err := listed(ctx, a, branchDir(b.id)+prefixName(prefix), parse)
+	return a.counting(b, segments), err
+}
 
+// counting sorts segments, and removes those that have only blocks which a recovery has given up.
+func (a *Archive) counting(b branch, segments []Segment) []Segment {
 	if slices.ContainsFunc(segments, func(s Segment) bool { return s.Last > b.last }) {
 		a.warnOfLostBlocks(b)
 	}
@@ -74,7 +78,7 @@ func (a *Archive) segmentsIn(ctx context.Context, b branch, prefix uint64) ([]Se
 	slices.SortFunc(segments, func(x, y Segment) int {
 		return cmp.Or(cmp.Compare(x.First, y.First), cmp.Compare(y.Last, x.Last), x.Hash.Compare(y.Hash))
 	})
-	return segments, err
+	return segments
 }
 
 // Segments yields the segments with blocks from a height on, in the order of their first blocks. They may overlap, and
@@ -205,8 +209,9 @@ func (a *Archive) snapshotsOf(ctx context.Context, b branch) ([]Snapshot, error)
 		}
 		all = append(all, slices.DeleteFunc(found, func(s Snapshot) bool { return s.Height > b.last })...)
 	}
+	all, err := a.withPeriodic(ctx, b, all)
 	slices.SortStableFunc(all, func(x, y Snapshot) int { return cmp.Compare(x.Height, y.Height) })
-	return all, nil
+	return all, err
 }
 
 // partsOf lists the objects of a snapshot that has at most so many chunks.

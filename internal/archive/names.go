@@ -121,16 +121,22 @@ func parseSegment(b branch, prefix uint64, name string) (Segment, bool) {
 
 // Snapshot names a directory with the state after a block.
 type Snapshot struct {
-	// Base means that the archive lacks blocks before it. Unlike other snapshots, a base must never be deleted.
-	Base   bool
+	// Base means that the archive lacks blocks before it. A base must never be deleted.
+	Base bool
+	// Periodic means that it is stored among the bases, where nothing expires, although it is none: see periodic.go.
+	Periodic bool
+
 	Branch chain.Hash
 	Height uint64
 	Hash   chain.Hash
 	Time   time.Time // of the block
 }
 
+// MayExpire reports whether it is a daily snapshot of release 0.5.0, which a lifecycle rule may delete.
+func (s Snapshot) MayExpire() bool { return !s.Base && !s.Periodic }
+
 // Name is the name of the directory.
-func (s Snapshot) Name() string { return snapshotsDir(s.Base, s.Branch) + s.baseName() }
+func (s Snapshot) Name() string { return snapshotsDir(!s.MayExpire(), s.Branch) + s.baseName() }
 
 // ManifestName is the name of the object that completes the snapshot.
 func (s Snapshot) ManifestName() string { return s.Name() + manifestName }

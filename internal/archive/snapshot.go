@@ -120,6 +120,9 @@ func (a *Archive) CompleteSnapshot(ctx context.Context, s *State) error {
 	if err := a.writeGenesis(ctx, s.Name()+genesisName, s.Genesis); err != nil {
 		return err
 	}
+	if err := a.markKind(ctx, s.Snapshot); err != nil {
+		return err
+	}
 	if err := a.put(ctx, s.ManifestName(), chain.Encode(&manifestObject{Format: format, State: *s.described})); err != nil {
 		return err
 	}
@@ -174,7 +177,7 @@ func (a *Archive) decodeState(g *chain.Genesis, named Snapshot, content []byte) 
 		return nil, err
 	}
 
-	s.Base = named.Base
+	s.Base, s.Periodic = named.Base, named.Periodic
 	if s.Name() != named.Name() {
 		return nil, fmt.Errorf("it describes block %d, %s, which is not what its name says", s.Height, s.Hash)
 	}

@@ -73,7 +73,7 @@ func (b *Bucket) List(_ context.Context, dir string) ([]string, error) {
 
 	names := map[string]bool{}
 	for name := range b.Objects {
-		if rest, ok := strings.CutPrefix(name, dir); ok {
+		if rest, ok := strings.CutPrefix(name, dir); ok && !strings.HasPrefix(rest, ".") {
 			names[strings.SplitAfter(rest, "/")[0]] = true
 		}
 	}

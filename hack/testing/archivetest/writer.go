@@ -49,22 +49,29 @@ func (w *Writer) Segment(first, last uint64, changes ...func([]archive.Block)) s
 	return c.Key(s.Name())
 }
 
-// State stores the daily snapshot of a height, and returns its directory. The changes may falsify it first.
+// State stores a snapshot where release 0.5.0 did, and returns its directory. The changes may falsify it first.
 func (w *Writer) State(h uint64, changes ...func(*State)) string {
-	return w.snapshot(h, false, changes)
+	return w.snapshot(archive.Snapshot{Height: h}, changes)
 }
 
 // Base is [Writer.State] for a base.
-func (w *Writer) Base(h uint64, changes ...func(*State)) string { return w.snapshot(h, true, changes) }
+func (w *Writer) Base(h uint64, changes ...func(*State)) string {
+	return w.snapshot(archive.Snapshot{Height: h, Base: true}, changes)
+}
 
-func (w *Writer) snapshot(h uint64, base bool, changes []func(*State)) string {
+// Periodic is [Writer.State] for a periodic snapshot.
+func (w *Writer) Periodic(h uint64) string {
+	return w.snapshot(archive.Snapshot{Height: h, Periodic: true}, nil)
+}
+
+func (w *Writer) snapshot(kind archive.Snapshot, changes []func(*State)) string {
 	c := w.chain
 	c.t.Helper()
-	offered := c.State(h)
+	offered := c.State(kind.Height)
 	described := offered.Described()
 	state, err := w.Archive.CheckState(c.Genesis, described)
 	c.must(err)
-	state.Base = base
+	state.Base, state.Periodic = kind.Base, kind.Periodic
 
 	for _, change := range changes {
 		change(offered)

@@ -25,6 +25,11 @@ type Status struct {
 	SnapshotHeight uint64    `json:"snapshotHeight"`        // of its newest snapshot; 0: it has none
 	SnapshotTime   time.Time `json:"snapshotTime,omitzero"` // of that snapshot's block
 
+	// WeighsSnapshots is false for a writer of release 0.5.0, which stores one every day and reports no SnapshotDueAt.
+	WeighsSnapshots bool `json:"weighsSnapshots,omitempty"`
+	// SnapshotDueAt is when the writer found that a snapshot is due, which it has not stored yet. Zero: none is due.
+	SnapshotDueAt time.Time `json:"snapshotDueAt,omitzero"`
+
 	Gap           *Gap   `json:"gap,omitempty"`           // the newest one
 	MissingBlocks uint64 `json:"missingBlocks,omitempty"` // in all gaps
 	// Filling means that a node has missing blocks, and that the writer is storing them.
@@ -68,7 +73,7 @@ func (s *Status) Lag(now time.Time) time.Duration {
 }
 
 // SnapshotAge is measured in the chain's time, because a chain without new blocks needs no new snapshot. An archive with
-// blocks and without a snapshot counts from the writer's start.
+// blocks and without a snapshot counts from the writer's start. A large age is no fault: see [Status.SnapshotOverdue].
 func (s *Status) SnapshotAge(now time.Time) time.Duration {
 	switch {
 	case s.Height == 0:
@@ -79,6 +84,19 @@ func (s *Status) SnapshotAge(now time.Time) time.Duration {
 		return 0
 	}
 	return max(0, s.Time.Sub(s.SnapshotTime))
+}
+
+// SnapshotOverdue is for how long a snapshot has been due, and not stored.
+func (s *Status) SnapshotOverdue(now time.Time) time.Duration {
+	switch {
+	case !s.WeighsSnapshots:
+		return max(0, s.SnapshotAge(now)-24*time.Hour)
+	case s.SnapshotHeight == 0:
+		return s.SnapshotAge(now)
+	case s.SnapshotDueAt.IsZero():
+		return 0
+	}
+	return max(0, now.Sub(s.SnapshotDueAt))
 }
 
 // Mark is the block up to which nodes may prune. It goes down when the writer finds that the archive lacks an earlier one.

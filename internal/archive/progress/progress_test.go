@@ -56,6 +56,26 @@ func TestTheLagCountsFromTheStartUntilTheArchiveWasComplete(t *testing.T) {
 	}
 }
 
+func TestAnOldSnapshotIsOverdueOnlyIfItsWriterStoresOneEveryDay(t *testing.T) {
+	t.Parallel()
+	now := time.Unix(1_000_000, 0)
+	s := Status{StartedAt: now.Add(-time.Minute), Height: 9, Time: now, SnapshotHeight: 5, SnapshotTime: now.Add(-50 * time.Hour)}
+	check := func(what string, want time.Duration) {
+		t.Helper()
+		if got := s.SnapshotOverdue(now); got != want {
+			t.Errorf("%s: got %s, want %s", what, got, want)
+		}
+	}
+
+	check("release 0.5.0", 26*time.Hour)
+	s.WeighsSnapshots = true
+	check("none is due", 0)
+	s.SnapshotDueAt = now.Add(-time.Second)
+	check("one is due", time.Second)
+	s.SnapshotHeight = 0
+	check("there is none", time.Minute)
+}
+
 func FuzzParseMark(f *testing.F) {
 	f.Add("0")
 	f.Add("7:" + strings.Repeat("ab", 32))

@@ -19,10 +19,15 @@ import (
 var newFixture = flag.String("new-fixture", "", "write an archive of the present format to this new `file`")
 
 // fixtures are archives that every later release must read. Never change one: add one for a new format. Each has the
-// blocks 6 to 12 of a private chain, a base, a state, and a recovery whose file is recovery.json. One segment is unencrypted.
+// blocks 6 to 12 of a private chain, a base, another snapshot, and a recovery whose file is recovery.json. One segment is unencrypted.
 var fixtures = []struct{ file, genesis, lastBlock string }{
 	{
 		file:      "testdata/format-1.zip",
+		genesis:   "ca8a95ba3c1fa84b2dffa51c2343f25bf29cb0a3a60c485568f6a1c536788591",
+		lastBlock: "24be4dd32effc8a15eaa7b9abb3e9707b9df92d28e1b25d0d0e3b94b99043428",
+	},
+	{
+		file:      "testdata/periodic.zip",
 		genesis:   "ca8a95ba3c1fa84b2dffa51c2343f25bf29cb0a3a60c485568f6a1c536788591",
 		lastBlock: "24be4dd32effc8a15eaa7b9abb3e9707b9df92d28e1b25d0d0e3b94b99043428",
 	},
@@ -74,7 +79,7 @@ func writeFixture(t *testing.T, path string) {
 	w := c.GrowTo(12).WriteTo(b, archivetest.Identity(t, "fixture").Recipient())
 	w.Base(6)
 	w.Segment(9, 12)
-	w.State(11)
+	w.Periodic(11)
 	b.Objects["recovery.json"] = c.Recoveries.MarshalFile()
 
 	var packed bytes.Buffer

@@ -237,6 +237,33 @@ func TestOnlyTheOldestStateMayBeExpiring(t *testing.T) {
 	r.with(since(3)).without(states[1], states[2]+"chunk-00001").verify().covers(c, 1, 3).warns("seems to be expiring")
 }
 
+func TestAPeriodicSnapshotNeverExpiresAndLetsTheLastStateExpire(t *testing.T) {
+	t.Parallel()
+	c, r, states := daily(t, 2)
+	periodic := c.WriteTo(r.bucket).Periodic(2)
+	r.without(states[1], states[2]+"chunk-00000").verify().covers(c, 1, 2).warns("seems to be expiring")
+	r.without(states[1], states[2], periodic+"chunk-00000").verify().blames(periodic + "chunk-00000")
+}
+
+func TestAPeriodicSnapshotHidesNoMissingBlocks(t *testing.T) {
+	t.Parallel()
+	c, w, r := newWorld(t, 8)
+	first := w.Segment(1, 4)
+	w.Periodic(4)
+	w.Segment(5, 8)
+
+	r.both().cover(c, 1, 8).warn("")
+	r.with(Config{Since: Latest}).both().cover(c, 4, 8).warn("")
+	r.without(c.Key("bases/"+c.Hash.String()+"/.")).both().cover(c, 1, 8).warn("") // as release 0.5.0 sees it
+	r.bucket.Remove(first)
+	r.both().fail("the blocks 1 to 4 are missing")
+
+	w.Base(4) // in its place
+	r.both().cover(c, 4, 8)
+	w.Periodic(4)
+	r.both().cover(c, 4, 8)
+}
+
 func TestStatesMayExpireDuringAVerify(t *testing.T) {
 	t.Parallel()
 	c, r, states := daily(t, 3)

@@ -14,7 +14,7 @@ import (
 
 // Ten years have thousands of snapshots, so the directory of each is listed only when the replay needs it.
 
-// stateInterval is the least time between the states of one writer, unless its recipients change.
+// stateInterval is the least time between the states of a writer of release 0.5.0, unless its recipients change.
 const stateInterval = 24 * time.Hour
 
 // listSnapshots finds all snapshots, and the newest complete one.
@@ -116,13 +116,14 @@ func (r *run) checkSnapshot(ctx context.Context, s archive.Snapshot) error {
 }
 
 // isExpiry reports whether a lifecycle rule explains the error of a snapshot. Such a rule deletes the objects of the
-// oldest state one by one, which may take a day. The newest state and the bases are never excused.
+// oldest state one by one, which may take a day. A state is excused only if a day's later one or a periodic snapshot replaces it.
 func (r *run) isExpiry(ctx context.Context, s archive.Snapshot, cause error) bool {
-	if s.Base || !errors.Is(cause, bucket.ErrNotFound) || r.newest == nil || r.newest.Time.Sub(s.Time) < stateInterval {
+	isReplaced := r.newest != nil && (r.newest.Periodic || r.newest.Time.Sub(s.Time) >= stateInterval)
+	if !s.MayExpire() || !errors.Is(cause, bucket.ErrNotFound) || !isReplaced {
 		return false
 	}
 
 	now, err := r.archive.Snapshots(ctx) // older states may have expired since the start
-	isOlder := func(other archive.Snapshot) bool { return !other.Base && s.Time.Sub(other.Time) >= stateInterval }
+	isOlder := func(other archive.Snapshot) bool { return other.MayExpire() && s.Time.Sub(other.Time) >= stateInterval }
 	return err == nil && !slices.ContainsFunc(now, isOlder)
 }

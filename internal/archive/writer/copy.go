@@ -81,7 +81,7 @@ func (c copier) run(ctx context.Context) (*archive.State, error) {
 	if err != nil {
 		return nil, err
 	}
-	state.Base = c.base
+	state.Base, state.Periodic = c.base, !c.base
 
 	for i := range state.Manifest.Chunks() {
 		chunk, err := retried(ctx, func() ([]byte, error) { return c.node.RawChunk(ctx, state.Height, uint64(i)) })

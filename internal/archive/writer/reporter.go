@@ -29,7 +29,9 @@ func newReporter(cfg *Config) *reporter {
 		onProgress: cfg.OnProgress,
 		monitor:    cfg.Monitor,
 		log:        cfg.Log,
-		status:     progress.Status{URL: cfg.URL, GenesisHash: cfg.Archive.GenesisHash(), StartedAt: time.Now()},
+		status: progress.Status{
+			URL: cfg.URL, GenesisHash: cfg.Archive.GenesisHash(), StartedAt: time.Now(), WeighsSnapshots: true,
+		},
 	}
 }
 

@@ -1,22 +1,27 @@
 package writer
 
 import (
+	"cmp"
 	"context"
 	"time"
 
 	"github.com/posnet/posnet/internal/archive"
+	"github.com/posnet/posnet/internal/archive/progress"
 )
 
 const (
-	// snapshotInterval is in the time of the blocks, so that a chain without new blocks gets no new snapshot.
+	// snapshotInterval is the least time between periodic snapshots. It is in the time of the blocks, so that a chain without
+	// new blocks gets no new snapshot.
 	snapshotInterval = 24 * time.Hour
+	// weighInterval is how often the blocks are compared with a snapshot that is older than snapshotInterval.
+	weighInterval = time.Hour
 	// After a snapshot has failed, the next waits for firstRest, which doubles up to lastRest. That is longer than a node keeps
 	// a state without requests: until then it cannot free the space of the blocks that it prunes.
 	firstRest = 10 * time.Second
 	lastRest  = 5 * time.Minute
 )
 
-// snapshotter stores the daily snapshots. It copies the chunks in a goroutine, because that may take minutes in which
+// snapshotter stores the periodic snapshots. It weighs and copies in a goroutine, because that may take minutes in which
 // blocks must not wait. Its methods belong to the goroutine of [Writer.Run].
 type snapshotter struct {
 	archive *archive.Archive
@@ -26,16 +31,23 @@ type snapshotter struct {
 	results chan copyResult // nil unless the goroutine runs
 	copied  *archive.State  // whose chunks are stored, and whose manifest is not; or nil
 
+	newest    archive.Snapshot // of the archive; zero: it has none
+	scale     scale            // belongs to the goroutine
+	weighedAt time.Time        // when the blocks were last found too light
+
 	// needsOwn means that the newest snapshot was for other recipients at the writer's start, and that it has stored none
 	// since. It is not set again later, so that two writers with different recipients do not answer each other's snapshots.
 	needsOwn bool
-	checked  bool // needsOwn was determined
+	// needsLasting is like needsOwn, for a newest snapshot that a lifecycle rule may expire.
+	needsLasting bool
+	checked      bool // both were determined
 
 	failure  error // of the last attempt, or nil
 	failedAt time.Time
 	rest     time.Duration // after failedAt
 }
 
+// copyResult is empty if no snapshot was due.
 type copyResult struct {
 	state *archive.State
 	err   error
@@ -46,9 +58,16 @@ func (s *snapshotter) isBusy() bool { return s.results != nil || s.copied != nil
 // isResting reports whether the last attempt has failed recently.
 func (s *snapshotter) isResting() bool { return time.Since(s.failedAt) < s.rest }
 
-// checkRecipients determines needsOwn at the first listing. newest may be nil.
+// checkRecipients takes the newest snapshot of a listing, or nil. The first one determines needsOwn and needsLasting.
 func (s *snapshotter) checkRecipients(ctx context.Context, newest *archive.Snapshot) error {
+	before := s.newest
+	s.newest = *cmp.Or(newest, &archive.Snapshot{})
+	if s.newest.Height > before.Height { // by another writer
+		s.setDue(false)
+	}
+
 	if !s.checked && newest != nil {
+		s.needsLasting = newest.MayExpire()
 		own, err := s.archive.HasOwnRecipients(ctx, *newest)
 		if err != nil {
 			return err
@@ -62,11 +81,14 @@ func (s *snapshotter) checkRecipients(ctx context.Context, newest *archive.Snaps
 	return nil
 }
 
-// startIfDue begins to copy a base, or another state if the archive has none of its last day or for these recipients.
+// startIfDue begins to copy a state: a base, one that the archive lacks, or the next one if the newest is a day old and the
+// blocks after it outweigh it.
 func (s *snapshotter) startIfDue(ctx context.Context, nodes []Node, c copier) {
-	status := s.status.get()
-	isDue := c.base || s.needsOwn || status.SnapshotHeight == 0 || status.Time.Sub(status.SnapshotTime) >= snapshotInterval
-	if !isDue || s.isBusy() || s.isResting() {
+	newest := s.newest
+	isNeeded := c.base || s.needsOwn || s.needsLasting || newest.Height == 0
+	isOld := s.status.get().Time.Sub(newest.Time) >= snapshotInterval
+	mayBeDue := isNeeded || isOld && time.Since(s.weighedAt) >= weighInterval
+	if !mayBeDue || s.isBusy() || s.isResting() {
 		return
 	}
 
@@ -74,9 +96,31 @@ func (s *snapshotter) startIfDue(ctx context.Context, nodes []Node, c copier) {
 	results := make(chan copyResult, 1)
 	s.results = results
 	go func() {
+		if !isNeeded {
+			outweighed, err := s.scale.weigh(ctx, s.archive, newest)
+			if err != nil || !outweighed {
+				results <- copyResult{err: err}
+				return
+			}
+			c.above = max(newest.Height, s.scale.height-1) // no block may count for two snapshots
+		}
+
+		s.setDue(true)
 		state, err := c.fromAny(ctx, nodes)
 		results <- copyResult{state: state, err: err}
 	}()
+}
+
+// setDue records in the status whether a snapshot is due. The goroutine may call it.
+func (s *snapshotter) setDue(isDue bool) {
+	s.status.update(func(status *progress.Status) {
+		switch {
+		case !isDue:
+			status.SnapshotDueAt, status.SnapshotProblem = time.Time{}, ""
+		case status.SnapshotDueAt.IsZero():
+			status.SnapshotDueAt = time.Now()
+		}
+	})
 }
 
 // poll returns the state whose chunks are stored, or nil. It does not wait.
@@ -85,8 +129,13 @@ func (s *snapshotter) poll() *archive.State {
 	case result := <-s.results:
 		s.cancel()
 		s.results, s.copied = nil, result.state
-		if result.err != nil {
+		switch {
+		case result.err != nil:
 			s.fail(result.err)
+		case result.state == nil:
+			s.weighedAt = time.Now()
+			s.noteResult(nil)
+			s.setDue(false)
 		}
 	default:
 	}
@@ -107,7 +156,8 @@ func (s *snapshotter) complete(ctx context.Context) {
 }
 
 func (s *snapshotter) noteStored(state *archive.State) {
-	s.needsOwn = false
+	s.newest, s.needsOwn, s.needsLasting = state.Snapshot, false, false
+	s.setDue(false)
 	s.status.snapshotStored(state)
 }
 

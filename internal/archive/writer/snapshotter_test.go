@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/posnet/posnet/hack/testing/archivetest"
+	"github.com/posnet/posnet/internal/archive"
 )
 
 func refuseChunks(name string, store func() error) error {
@@ -15,23 +16,112 @@ func refuseChunks(name string, store func() error) error {
 	return store()
 }
 
-func TestASnapshotIsDueWhenTheBlocksAreADayLater(t *testing.T) {
-	t.Parallel()
-	c := archivetest.New(t, "writer").GrowTo(6)
-	c.Pace = 13 * time.Hour
-	h := record(c.GrowTo(9))
+// bytesBelow returns the size of the objects in a directory of the chain.
+func (w *world) bytesBelow(dir string) (total int) {
+	for name, content := range w.bucket.Objects {
+		if strings.HasPrefix(name, w.history.Key(dir)) {
+			total += len(content)
+		}
+	}
+	return total
+}
 
-	w := inWorld(t, h, 6, 1, func(w *world) {
-		for height, want := range []uint64{6, 6, 8, 8} {
-			w.pass(time.Until(h.Time(6 + uint64(height))))
-			if s := w.mustOnce(); s.SnapshotHeight != want || !s.SnapshotTime.Equal(h.Time(want)) {
-				w.t.Errorf("want the snapshot of block %d, got %+v", want, s)
+// newestSnapshot fails the test unless the archive has a complete one.
+func (w *world) newestSnapshot() archive.Snapshot {
+	w.t.Helper()
+	extent, err := w.archive().Extent(w.t.Context())
+	if err != nil || extent.Snapshot == nil {
+		w.t.Fatalf("the archive has no snapshot: %v", err)
+	}
+	return *extent.Snapshot
+}
+
+// Each block gets a new writer, and a lifecycle rule deletes all that it may.
+func TestASnapshotIsDueWhenADayHasPassedAndTheBlocksOutweighTheLast(t *testing.T) {
+	t.Parallel()
+	for _, pace := range []time.Duration{time.Hour, 13 * time.Hour} { // the day decides, or the weight
+		c := archivetest.New(t, "writer").GrowTo(6)
+		c.Pace = pace
+		h := record(c.GrowTo(32))
+
+		stored := 1
+		w := inWorld(t, h, 6, 1, func(w *world) {
+			w.mustOnce()
+			last, blocksAtLast, older := w.newestSnapshot(), w.bytesBelow("blocks/"), 0
+			for height := uint64(7); height <= h.Height(); height++ {
+				w.pass(time.Until(h.Time(height)))
+				status := w.mustOnce()
+				w.bucket.Remove(h.Key("states/"))
+
+				newest, blocks := w.newestSnapshot(), w.bytesBelow("blocks/")
+				isDue := h.Time(height).Sub(last.Time) >= 24*time.Hour && blocks-blocksAtLast >= w.bytesBelow(last.Name())
+				if isDue != (newest.Height == height) || newest.Base || status.SnapshotOverdue(time.Now()) > 0 {
+					w.t.Fatalf("pace %s, block %d: a snapshot is due: %t; got %+v", pace, height, isDue, status)
+				}
+				if isDue {
+					older += w.bytesBelow(last.Name())
+					last, blocksAtLast = newest, blocks
+					stored++
+				}
+				if older > blocks {
+					w.t.Errorf("block %d: the older snapshots have %d bytes, and the blocks %d", height, older, blocks)
+				}
 			}
+		})
+		if result := w.verifies(1, 32); result.Snapshots != stored || stored < 2 || stored > 9 {
+			t.Errorf("pace %s: %d snapshots were stored, and %d verified", pace, stored, result.Snapshots)
+		}
+	}
+}
+
+func TestASnapshotThatMayExpireIsReplacedOnce(t *testing.T) {
+	t.Parallel()
+	h := grown(t, 8)
+	inWorld(t, h, 8, 1, func(w *world) {
+		released := h.WriteTo(w.bucket.Bucket)
+		released.Segment(1, 8)
+		released.State(8)
+
+		w.mustOnce()
+		w.mustOnce()
+		w.bucket.Remove(h.Key("states/"))
+		if s, n := w.newestSnapshot(), w.bucket.count("/manifest"); !s.Periodic || n != 1 {
+			w.t.Errorf("%d snapshots were written, and the newest is %+v", n, s)
+		}
+	}).verifies(1, 8)
+}
+
+func TestASnapshotIsOverdueOnlyWhileOneIsDueAndFails(t *testing.T) {
+	t.Parallel()
+	c := archivetest.New(t, "writer").GrowTo(2)
+	c.Pace = 72 * time.Hour
+	c.GrowTo(3).Pace = time.Second
+	h := record(c.GrowTo(20))
+
+	inWorld(t, h, 2, 1, func(w *world) {
+		w.mustOnce()
+		w.pass(time.Until(h.Time(20)))
+		w.setAll(func(b *behaviour) { b.last = 3 })
+		w.bucket.set(false, refuseChunks)
+		r := w.start()
+		overdueAfter := func(d time.Duration) time.Duration {
+			w.pass(d)
+			status := r.Status()
+			return status.SnapshotOverdue(time.Now())
+		}
+
+		if got := overdueAfter(time.Minute); got != 0 || r.Status().SnapshotProblem != "" {
+			w.t.Errorf("one block is too light, got %+v", r.Status())
+		}
+		w.setAll(func(b *behaviour) { b.last = 20 })
+		if got := overdueAfter(weighInterval + 10*time.Minute); got < 10*time.Minute {
+			w.t.Errorf("it is overdue by %s: %+v", got, r.Status())
+		}
+		w.bucket.set(false, nil)
+		if got := overdueAfter(lastRest + time.Minute); got != 0 || r.Status().SnapshotHeight != 20 {
+			w.t.Errorf("after the repair: %+v", r.Status())
 		}
 	})
-	if result := w.verifies(1, 9); result.Snapshots != 2 {
-		t.Errorf("%d snapshots, want 2", result.Snapshots)
-	}
 }
 
 func TestASlowSnapshotDelaysNoBlock(t *testing.T) {

@@ -148,6 +148,7 @@ func TestAGapIsAcceptedOnlyWhenEveryNodeLacksTheBlock(t *testing.T) {
 		w.nodes[0].set(func(b *behaviour) { b.first, b.last = 12, 16 })
 		w.nodes[1].set(func(b *behaviour) { b.down = true })
 
+		chunks := w.bucket.count("/chunk-")
 		r := w.start()
 		w.pass(10 * time.Minute)
 		w.failing(r, 6, "n1: connection refused; n0 has the blocks 12 to 16")
@@ -156,8 +157,8 @@ func TestAGapIsAcceptedOnlyWhenEveryNodeLacksTheBlock(t *testing.T) {
 			w.nodes[1].set(func(b *behaviour) { b.down, b.last = false, height })
 			w.pass(gapPatience - time.Second)
 		}
-		if n := w.bucket.count("/bases/"); n > 0 {
-			w.t.Errorf("%d objects of a base exist while a node may get the block", n)
+		if n := w.bucket.count("/chunk-"); n > chunks {
+			w.t.Errorf("%d chunks of a base exist while a node may get the block", n-chunks)
 		}
 
 		w.pass(gapPatience)

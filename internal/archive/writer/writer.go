@@ -8,7 +8,7 @@
 //	which node is asked, and what their answers mean   sources.go, source.go, asker.go
 //	verifying the next blocks                          cursor.go
 //	when blocks are stored                             batch.go, output.go
-//	the daily snapshot, and copying a state            snapshotter.go, copy.go
+//	when a snapshot is due, and copying a state        snapshotter.go, snapshotter_scale.go, copy.go
 //	the status                                         reporter.go
 package writer
 

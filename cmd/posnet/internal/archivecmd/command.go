@@ -21,7 +21,7 @@ func NewCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "archive",
 		Short: "Back up a chain continuously, verify the backup, and restore it",
-		Long: `An archive has every block of a chain and a daily snapshot of its state, and no private key.
+		Long: `An archive has every block of a chain and snapshots of its state, and no private key.
 Its URL is s3://BUCKET/PREFIX, or a directory. Anyone who knows the genesis hash can verify it without trusting its owner.
 
 A bucket takes its credentials from the usual variables and files of AWS, such as AWS_ACCESS_KEY_ID and

@@ -30,6 +30,9 @@ func newRegistry(status func() progress.Status, monitor *health.Monitor, now fun
 	gauge("posnet_backup_snapshot_age_seconds",
 		"Time of the last stored block less that of the newest snapshot. With blocks and no snapshot, seconds since the writer's start.",
 		func(s progress.Status) float64 { return s.SnapshotAge(now()).Seconds() })
+	gauge("posnet_backup_snapshot_overdue_seconds",
+		"Seconds for which a snapshot has been due and not stored. One is due when the blocks since the last outweigh it, at most daily.",
+		func(s progress.Status) float64 { return s.SnapshotOverdue(now()).Seconds() })
 	gauge("posnet_backup_gap_blocks", "Blocks in the newest gap: no node had them when the writer needed them. 0 without a gap.",
 		gapBlocks)
 	gauge("posnet_backup_failing", "1 while the writer cannot store blocks or a snapshot that is due, else 0.", failing)

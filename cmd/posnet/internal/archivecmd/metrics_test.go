@@ -54,6 +54,10 @@ func TestTheMetricsDescribeTheStatus(t *testing.T) {
 			progress.Status{StartedAt: ago(70), CompleteAt: now, FirstHeight: 1, Height: 9, SnapshotProblem: "no node answers"},
 			map[string]float64{"first_height": 1, "height": 9, "snapshot_age_seconds": 70, "failing": 1},
 		},
+		"a snapshot is due": {
+			progress.Status{CompleteAt: now, Height: 9, SnapshotHeight: 5, WeighsSnapshots: true, SnapshotDueAt: ago(40)},
+			map[string]float64{"height": 9, "snapshot_overdue_seconds": 40},
+		},
 		"the chain has been idle for long": {
 			progress.Status{CompleteAt: ago(2), FirstHeight: 1, Height: 9, Time: ago(9000), SnapshotHeight: 5, SnapshotTime: ago(9060)},
 			map[string]float64{"first_height": 1, "height": 9, "lag_seconds": 2, "snapshot_age_seconds": 60},

@@ -38,7 +38,7 @@ func newWriteCommand() *cobra.Command {
 	o := &writeOptions{}
 	cmd := &cobra.Command{
 		Use:   "write URL",
-		Short: "Keep every block and a daily snapshot in a bucket or a directory",
+		Short: "Keep every block and snapshots of the state in a bucket or a directory",
 		Long: `Write follows the chain until it is stopped, and stores a payment about five seconds after it is final.
 It continues where the archive ends, outlasts failures of nodes and bucket, and never deletes anything.
 
