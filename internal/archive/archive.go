@@ -8,7 +8,8 @@
 //	states                                                    snapshot.go, periodic.go
 //	sizes, and reading ahead                                  stored.go, estimate.go
 //	what exists                                               list.go, extent.go, survey.go
-//	the blocks that a recovery has undone                     lost.go
+//	the blocks that a recovery has undone                     lost.go, lost_branches.go
+//	telling a rehearsal from a recovery                       unknown.go, overlap.go
 //
 // Nothing in an archive is trusted. Its reader knows the genesis hash and the adopted recoveries, and the chain proves the rest.
 //
@@ -22,6 +23,7 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
+	"slices"
 	"sync"
 
 	"github.com/posnet/posnet/internal/archive/bucket"
@@ -36,6 +38,10 @@ type Config struct {
 	Recoveries *recovery.List // nil: none
 	Keys       Keys
 
+	// Ignored has branches that the user knows to be no part of the chain: that of a rehearsal, or what old validators have
+	// added to one that a trusted record leaves.
+	Ignored []chain.Hash
+
 	// Strict makes an object that is no part of an archive an error. Otherwise it is ignored, with a warning.
 	Strict bool
 	Log    *slog.Logger // gets warnings; nil: none
@@ -46,12 +52,17 @@ type Archive struct {
 	cfg      Config
 	branches []branch
 	warned   sync.Map // by message
+	// rehearsals has the fingerprints of the branches that [Archive.CheckBranches] has taken for rehearsals.
+	rehearsals sync.Map
 }
 
 // New returns an archive, which may be empty. It reads nothing.
 func New(cfg Config) (*Archive, error) {
 	if err := cfg.Recoveries.CheckGenesis(cfg.Genesis); err != nil {
 		return nil, err
+	}
+	if own := cmp.Or(cfg.Recoveries.Fingerprint(), cfg.Genesis); slices.Contains(cfg.Ignored, own) {
+		return nil, fmt.Errorf("the branch %s cannot be ignored, because it is the one that is read", own)
 	}
 	cfg.Log = cmp.Or(cfg.Log, slog.New(slog.DiscardHandler))
 	return &Archive{cfg: cfg, branches: branchesOf(cfg.Genesis, cfg.Recoveries)}, nil

@@ -2,9 +2,7 @@ package archive
 
 import (
 	"context"
-	"fmt"
 	"math"
-	"slices"
 	"strings"
 
 	"github.com/posnet/posnet/internal/recovery"
@@ -47,75 +45,6 @@ func (a *Archive) EndsSegment(height uint64) bool {
 
 func (a *Archive) warnOfLostBlocks(b branch) {
 	a.Warn("%s has blocks above %d, where a recovery continues the chain: they are ignored", a.Location(branchDir(b.id)), b.last)
-}
-
-// UnknownBranchError means that an archive continues under a recovery record that the user has not named.
-type UnknownBranchError struct {
-	Location    string
-	Fingerprint chain.Hash
-	First       uint64 // the first height that the archive has of it
-}
-
-func (e *UnknownBranchError) Error() string {
-	return fmt.Sprintf("%s continues the chain from block %d under the recovery %s, which was not given",
-		e.Location, e.First, e.Fingerprint)
-}
-
-// CheckBranches returns an [UnknownBranchError] for the lowest branch that the trusted records do not have.
-func (a *Archive) CheckBranches(ctx context.Context) error {
-	var lowest *UnknownBranchError
-	for _, dir := range []string{blocksDir, basesDir, statesDir} {
-		ids, err := listed(ctx, a, dir, parseBranchDir)
-		if err != nil {
-			return err
-		}
-		for _, id := range ids {
-			unknown, err := a.checkBranch(ctx, dir+id.String()+"/", id)
-			if err != nil {
-				return err
-			}
-			if unknown != nil && (lowest == nil || unknown.First < lowest.First) {
-				lowest = unknown
-			}
-		}
-	}
-
-	if lowest != nil {
-		return lowest
-	}
-	return nil
-}
-
-// checkBranch looks at one of the directories of a branch. It returns nil for a known branch.
-func (a *Archive) checkBranch(ctx context.Context, dir string, id chain.Hash) (*UnknownBranchError, error) {
-	if slices.ContainsFunc(a.branches, func(b branch) bool { return b.id == id }) {
-		return nil, nil
-	}
-	if a.cfg.Recoveries.Find(id) != nil {
-		a.Warn("%s is ignored: its recovery was replaced", a.Location(dir))
-		return nil, nil
-	}
-
-	segment, err := a.firstIn(ctx, wholeBranch(id))
-	if err != nil {
-		return nil, err
-	}
-	snapshots, err := a.snapshotsOf(ctx, wholeBranch(id))
-	if err != nil {
-		return nil, err
-	}
-
-	unknown := &UnknownBranchError{Location: a.Location(dir), Fingerprint: id, First: math.MaxUint64}
-	if segment == nil && len(snapshots) == 0 {
-		return nil, a.foreign(dir)
-	}
-	if segment != nil {
-		unknown.First = segment.First
-	}
-	if len(snapshots) > 0 {
-		unknown.First = min(unknown.First, snapshots[0].Height)
-	}
-	return unknown, nil
 }
 
 // CheckAbandoned notices foreign names among the objects that recoveries have given up. It reads no object.

@@ -1,7 +1,6 @@
 package archive
 
 import (
-	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -49,6 +48,7 @@ func LossesOf(recoveries *recovery.List) (api.Losses, KeptHash) {
 
 // ReadLost calls visit once for each lost block that the archive has: loss by loss, and each block after its parent. It
 // returns a range for each loss. It does not use [Config.Recoveries], and the writer need not have continued.
+// It leaves out the branches of [Config.Ignored], and those that look like rehearsals.
 //
 // Each block descends by its hashes from the last kept one, and each signature of its transactions is valid. Certificates
 // are not verified, because only an execution of the chain yields the validators. So a writer of the bucket can add a
@@ -57,7 +57,7 @@ func LossesOf(recoveries *recovery.List) (api.Losses, KeptHash) {
 func (a *Archive) ReadLost(
 	ctx context.Context, losses api.Losses, kept KeptHash, visit func(*LostBlock) error,
 ) ([]LostRange, error) {
-	starts, err := a.branchStarts(ctx)
+	starts, err := branchStarts(ctx, a, losses)
 	if err != nil {
 		return nil, err
 	}
@@ -73,6 +73,9 @@ func (a *Archive) ReadLost(
 			if hasRecovery(losses[i:], start.Branch) {
 				continue // this branch continues the chain after the loss
 			}
+			if start.stray != nil && start.stray.Height < loss.FirstHeight {
+				continue // it has left the chain before this loss
+			}
 			if err := r.readBranch(ctx, start); err != nil {
 				return nil, err
 			}
@@ -84,30 +87,6 @@ func (a *Archive) ReadLost(
 
 func hasRecovery(losses api.Losses, fingerprint chain.Hash) bool {
 	return slices.ContainsFunc(losses, func(l api.Loss) bool { return l.Recovery == fingerprint })
-}
-
-// branchStarts returns the first segment of every branch in the bucket, lowest first.
-func (a *Archive) branchStarts(ctx context.Context) ([]Segment, error) {
-	ids, err := listed(ctx, a, blocksDir, parseBranchDir)
-	if err != nil {
-		return nil, err
-	}
-
-	var starts []Segment
-	for _, id := range ids {
-		first, err := a.firstIn(ctx, wholeBranch(id))
-		if err != nil {
-			return nil, err
-		}
-		if first != nil {
-			starts = append(starts, *first)
-		}
-	}
-	if len(starts) == 0 {
-		return nil, fmt.Errorf("there is no archive with blocks of this chain at %s", a.Location(""))
-	}
-	slices.SortStableFunc(starts, func(x, y Segment) int { return cmp.Compare(x.First, y.First) })
-	return starts, nil
 }
 
 // lostReader finds the blocks that one recovery has undone.
@@ -140,7 +119,11 @@ func (r *lostReader) anchor(ctx context.Context, kept KeptHash) (err error) {
 }
 
 // readBranch reads the directory of a branch until a block does not belong to the loss.
-func (r *lostReader) readBranch(ctx context.Context, start Segment) error {
+func (r *lostReader) readBranch(ctx context.Context, start branchStart) error {
+	if start.stray != nil {
+		defer r.warnOfStray(start.Branch, len(r.visited))
+	}
+
 	first := r.found.FirstHeight
 	for s, err := range r.archive.segmentsOf(ctx, wholeBranch(start.Branch), first) {
 		if err != nil {
@@ -159,6 +142,14 @@ func (r *lostReader) readBranch(ctx context.Context, start Segment) error {
 		}
 	}
 	return nil
+}
+
+// warnOfStray warns if blocks were visited since the count was before.
+func (r *lostReader) warnOfStray(branch chain.Hash, before int) {
+	if len(r.visited) > before {
+		r.archive.Warn("the list includes blocks of the recovery %s, which is not in this chain: if it was a rehearsal, "+
+			"its payments were never real, so leave them out with --ignore-branch %[1]s", branch)
+	}
 }
 
 // readBlock visits a block if it is lost, and reports whether lost blocks may follow it. The first block of a branch that

@@ -152,3 +152,16 @@ func TestAForgedTransactionInALostBlockIsAnError(t *testing.T) {
 		}
 	}
 }
+
+func TestThePaymentsOfARehearsalAreNotLost(t *testing.T) {
+	t.Parallel()
+	b, old := archivetest.NewBucket(), archivetest.New(t, "test").GrowTo(11)
+	for _, restored := range []uint64{7, 9} {
+		rehearsal := recoveredAfter(t, restored, archivetest.Recovery{}).GrowTo(14)
+		rehearsal.WriteTo(b).Segment(restored+1, 14)
+	}
+	old.Pace = time.Hour
+	old.GrowTo(12).WriteTo(b).Segment(1, 12)
+
+	wantLost(t, b, recoveredAfter(t, 8, archivetest.Recovery{}), "9 10 11 12 to 12")
+}

@@ -2,6 +2,7 @@ package archive
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -120,7 +121,7 @@ func (a *Archive) recoveryCopies(ctx context.Context) ([]chain.Hash, error) {
 func (a *Archive) WarnOfRecoveries(ctx context.Context) error {
 	copies, err := a.recoveryCopies(ctx)
 	for _, fingerprint := range copies {
-		if a.cfg.Recoveries.Find(fingerprint) == nil {
+		if a.cfg.Recoveries.Find(fingerprint) == nil && !a.passesOver(fingerprint) {
 			a.Warn("%s is a copy of a recovery that was not given: if the owners have adopted it, the last blocks "+
 				"that are read here may be among those that it gives up", a.Location(recoveryName(fingerprint)))
 		}
@@ -128,7 +129,8 @@ func (a *Archive) WarnOfRecoveries(ctx context.Context) error {
 	return err
 }
 
-// copiedRecords reads all copies, and returns their records by fingerprint.
+// copiedRecords reads the copies, and returns their records by fingerprint. It leaves out those of rehearsals, and those of
+// unknown records for other recipients: a rehearsal may have stored nothing else.
 func (a *Archive) copiedRecords(ctx context.Context) (map[chain.Hash]*recovery.Record, error) {
 	fingerprints, err := a.recoveryCopies(ctx)
 	if err != nil {
@@ -137,7 +139,15 @@ func (a *Archive) copiedRecords(ctx context.Context) (map[chain.Hash]*recovery.R
 
 	copied := map[chain.Hash]*recovery.Record{}
 	for _, fingerprint := range fingerprints {
+		isUnknown := a.cfg.Recoveries.Find(fingerprint) == nil
+		if isUnknown && a.passesOver(fingerprint) {
+			continue
+		}
+
 		list, err := a.readRecoveries(ctx, fingerprint)
+		if isUnknown && (errors.Is(err, ErrNoIdentity) || errors.Is(err, ErrWrongIdentity)) {
+			continue
+		}
 		if err != nil {
 			return nil, err
 		}

@@ -105,6 +105,9 @@ func (b *Bucket) Save(t testing.TB) string {
 		if err := os.WriteFile(path, content, 0o600); err != nil {
 			t.Fatal(err)
 		}
+		if err := os.Chtimes(path, time.Time{}, b.Modified[name]); err != nil {
+			t.Fatal(err)
+		}
 	}
 	return dir
 }

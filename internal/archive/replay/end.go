@@ -54,7 +54,7 @@ func (r *run) noteAbandoned() {
 	}
 	r.result.Abandoned = r.unknown
 	r.archive.Warn("this is an abandoned branch, and not the live chain: the archive continues under the recovery %s, "+
-		"which replaces the blocks from height %d on", r.unknown.Fingerprint, r.unknown.First)
+		"which replaces the blocks from height %d on, unless it was a rehearsal", r.unknown.Fingerprint, r.unknown.First)
 }
 
 // checkEnd fails unless the replay has come as far as it must.

@@ -213,12 +213,26 @@ func (r *run) survey(ctx context.Context) (err error) {
 
 // checkBranches tolerates an unknown branch only if the replay has an end: before that branch, or at a height.
 func (r *run) checkBranches(ctx context.Context) error {
+	if err := r.checkDepartures(ctx); err != nil {
+		return err
+	}
+
 	err := r.archive.CheckBranches(ctx)
 	r.unknown, _ = errors.AsType[*archive.UnknownBranchError](err)
 	if r.unknown == nil || r.cfg.Until.IsZero() {
 		return err
 	}
 	r.unknown.First, err = r.archive.FirstDisputed(ctx, r.unknown)
+	return err
+}
+
+// checkDepartures tolerates a record that looks like that of a rehearsal only if the replay ends at a height.
+func (r *run) checkDepartures(ctx context.Context) error {
+	err := r.archive.CheckDepartures(ctx)
+	if _, overlaps := errors.AsType[*archive.OverlapError](err); overlaps && r.cfg.Until.Height > 0 {
+		r.archive.Warn("%v: if that recovery was a rehearsal, this is not the real chain", err)
+		return nil
+	}
 	return err
 }
 

@@ -19,6 +19,7 @@ var errEmptied = errors.New("the archive's genesis has disappeared: objects of t
 type output struct {
 	archive *archive.Archive
 	asker   *asker
+	left    *leftBranches
 	status  *reporter
 	log     *slog.Logger
 
@@ -36,6 +37,9 @@ func (o *output) needsCheck() bool { return time.Since(o.checkedAt) >= checkInte
 // noticed before nodes are told that they may prune.
 func (o *output) prepare(ctx context.Context) error {
 	if err := o.asker.checkPrivacy(); err != nil {
+		return err
+	}
+	if err := o.left.check(ctx); err != nil {
 		return err
 	}
 	root, err := o.archive.ReadRoot(ctx)

@@ -42,7 +42,7 @@ func newSession(w *Writer) *session {
 	return &session{
 		Writer: w,
 		began:  time.Now(),
-		output: &output{archive: w.cfg.Archive, asker: w.asker, status: w.status, log: w.cfg.Log},
+		output: &output{archive: w.cfg.Archive, asker: w.asker, left: w.left, status: w.status, log: w.cfg.Log},
 	}
 }
 
@@ -64,6 +64,9 @@ func (s *session) run(ctx context.Context) error {
 
 func (s *session) follow(ctx context.Context) error {
 	if err := s.list(ctx); err != nil {
+		return err
+	}
+	if err := s.left.check(ctx); err != nil {
 		return err
 	}
 	s.sources.survey(ctx) // before anything is written, because any node may know that the chain is private
@@ -102,7 +105,7 @@ func (s *session) follow(ctx context.Context) error {
 
 // list puts the cursor at the end of the archive.
 func (s *session) list(ctx context.Context) (err error) {
-	if err := s.cfg.Archive.CheckBranches(ctx); err != nil {
+	if err := s.neighbours.list(ctx); err != nil {
 		return err
 	}
 	s.extent, err = s.cfg.Archive.Extent(ctx)

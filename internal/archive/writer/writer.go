@@ -9,6 +9,7 @@
 //	verifying the next blocks                          cursor.go
 //	when blocks are stored                             batch.go, output.go
 //	when a snapshot is due, and copying a state        snapshotter.go, snapshotter_scale.go, copy.go
+//	other chains, rehearsals, and a living original    branches.go, branches_left.go
 //	the status                                         reporter.go
 package writer
 
@@ -67,6 +68,9 @@ type Writer struct {
 	status *reporter
 	asker  *asker
 
+	neighbours *neighbours
+	left       *leftBranches
+
 	// These outlast a session, so that what has failed is not tried again at once.
 	sources    *sources
 	copies     *snapshotter
@@ -77,6 +81,8 @@ type Writer struct {
 func New(cfg Config) *Writer {
 	cfg.Log = cmp.Or(cfg.Log, slog.New(slog.DiscardHandler))
 	w := &Writer{cfg: cfg, status: newReporter(&cfg), asker: &asker{cfg: &cfg}}
+	w.neighbours = &neighbours{cfg: &cfg, asker: w.asker, status: w.status}
+	w.left = newLeftBranches(&cfg, w.asker)
 	w.sources = newSources(cfg.Nodes, w.asker.probe)
 	w.copies = &snapshotter{archive: cfg.Archive, status: w.status}
 	return w

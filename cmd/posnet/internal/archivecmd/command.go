@@ -44,6 +44,7 @@ var errNoGenesisHash = errors.New("--genesis-hash is required: 'posnet query sta
 type location struct {
 	genesisHash  string
 	recoveryFile string
+	ignored      ignoredBranches // only readers have this flag
 }
 
 func (l *location) addFlags(cmd *cobra.Command) {
@@ -70,6 +71,11 @@ func (l *location) config(url string, opts bucket.Options, log *slog.Logger) (cf
 		}
 	}
 
+	cfg.Ignored, err = l.ignored.parse()
+	if err != nil {
+		return cfg, err
+	}
+
 	cfg.Log = log
 	cfg.Bucket, err = openBucket(url, opts)
 	return cfg, err
@@ -86,7 +92,8 @@ func openBucket(url string, opts bucket.Options) (bucket.Bucket, error) {
 // advise adds to an error which flag helps.
 func advise(err error) error {
 	gap, isGap := errors.AsType[*replay.GapError](err)
-	_, isUnknownBranch := errors.AsType[*archive.UnknownBranchError](err)
+	unknown, isUnknownBranch := errors.AsType[*archive.UnknownBranchError](err)
+	overlap, isOverlap := errors.AsType[*archive.OverlapError](err)
 	switch {
 	case errors.Is(err, archive.ErrNoIdentity):
 		return fmt.Errorf("%w: name its file with --identity", err)
@@ -97,7 +104,9 @@ func advise(err error) error {
 	case errors.Is(err, replay.ErrEndsEarly):
 		return fmt.Errorf("%w; leave out --until for a period that has not ended", err)
 	case isUnknownBranch:
-		return fmt.Errorf("%w: compare that fingerprint with the owners', and name the file with --recovery", err)
+		return fmt.Errorf("%w. %s", err, unknownBranchAdvice(unknown))
+	case isOverlap:
+		return fmt.Errorf("%w. %s", err, overlapAdvice(overlap))
 	case isGap && gap.Snapshot > 0:
 		return fmt.Errorf("%w; --since %d begins at the next snapshot", err, gap.Snapshot+1)
 	}

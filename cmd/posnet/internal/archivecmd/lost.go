@@ -76,6 +76,7 @@ were final, run 'posnet archive verify --until HEIGHT' without --recovery.`,
 	o.addFlags(cmd)
 	cmd.Flag("recovery").Usage = "`file` of the recovery that the owners have adopted last (required)"
 	addIdentityFlag(cmd, &o.identities)
+	o.ignored.addFlag(cmd)
 	cli.AddOutputFlag(cmd, &o.output)
 	return cmd
 }
@@ -91,6 +92,9 @@ func (o *lostOptions) run(cmd *cobra.Command, url string) error {
 	a, err := openToRead(cfg, o.identities)
 	if err != nil {
 		return err
+	}
+	if err := a.CheckDepartures(cmd.Context()); err != nil { // a rehearsal's file would call real payments lost
+		return advise(err)
 	}
 	if err := a.CheckBranches(cmd.Context()); err != nil { // an older file would hide a loss
 		return advise(err)

@@ -36,6 +36,7 @@ func (o *readOptions) addFlags(cmd *cobra.Command, defaultStart string) {
 
 	f := cmd.Flags()
 	addIdentityFlag(cmd, &o.identities)
+	o.ignored.addFlag(cmd)
 	f.StringVar(&o.since, "since", "", "begin at the newest snapshot before a `point`: a time such as 2026-12-24 or "+
 		"2026-12-24T18:00:00Z, a height, or latest (default: "+defaultStart+")")
 	f.StringVar(&o.until, "until", "", "end with the first block that reaches a `point`: a time or a height (default: the last block)")

@@ -104,8 +104,9 @@ func (o *restoreOptions) run(cmd *cobra.Command, url string) error {
 			"the node only follows, and reports DoubleIdentity; a new validator needs a new directory")
 	}
 	if result.Abandoned != nil {
-		cli.Warn(cmd, "a node on this directory calls lost payments final: start it without peers and clients, only to "+
-			"read, and never plan a recovery from it; the live chain needs --recovery and another directory")
+		cli.Warn(cmd, "unless that recovery was a rehearsal, a node on this directory calls lost payments final: start it "+
+			"without peers and clients, only to read, and never plan a recovery from it; "+
+			"the live chain needs --recovery and another directory")
 	}
 	answer := restored{
 		summary: summarise(cfg.Archive, result, took),

@@ -19,11 +19,13 @@ import (
 	"github.com/posnet/posnet/node/httpapi/client"
 )
 
-// Source is the flags --archive, --identity and --recovery, with which a command that has a node reads lost blocks.
+// Source is the flags --archive, --identity, --recovery and --ignore-branch, with which a command that has a node reads
+// lost blocks.
 type Source struct {
 	URL        string // "" if --archive was not given
 	identities []string
 	recovery   string
+	ignored    ignoredBranches
 }
 
 // AddFlags declares the flags.
@@ -32,6 +34,7 @@ func (s *Source) AddFlags(cmd *cobra.Command) {
 	f.StringVar(&s.URL, "archive", "", "`URL` of an archive with the lost blocks: s3://BUCKET/PREFIX, or a directory")
 	flagvalue.RefuseEmpty(f.Lookup("archive"), "read no archive")
 	addIdentityFlag(cmd, &s.identities)
+	s.ignored.addFlag(cmd)
 	cli.PathVar(f, &s.recovery, "recovery", "", "`file` of the newest recovery, if the nodes have pruned the blocks before the loss")
 }
 
@@ -63,7 +66,12 @@ func (s *Source) ReadLost(
 		}
 	}
 
-	a, err := openToRead(archive.Config{Bucket: b, Genesis: genesis, Log: slog.New(newMeter(cmd))}, s.identities)
+	cfg := archive.Config{Bucket: b, Genesis: genesis, Log: slog.New(newMeter(cmd))}
+	cfg.Ignored, err = s.ignored.parse()
+	if err != nil {
+		return nil, err
+	}
+	a, err := openToRead(cfg, s.identities)
 	if err != nil {
 		return nil, err
 	}
