@@ -13,7 +13,7 @@ import (
 type StoredSegment struct {
 	Segment
 	Bytes    uint64
-	StoredAt time.Time // by the bucket's clock
+	StoredAt time.Time // by the bucket's clock; copying the archive renews it
 }
 
 // segmentDir is a directory with segments.

@@ -5,7 +5,6 @@ import (
 	"context"
 	"fmt"
 	"slices"
-	"time"
 
 	"github.com/posnet/posnet/internal/archive/bucket"
 	"github.com/posnet/posnet/internal/archive/progress"
@@ -128,13 +127,6 @@ func (b storedBranch) describe(ctx context.Context) (progress.Branch, error) {
 
 	described.SnapshotHeight, err = b.snapshotHeight(ctx)
 	return described, err
-}
-
-// StoredSegment is a segment with its time in the listing.
-type StoredSegment struct {
-	Segment
-	// StoredAt is by the clock of the bucket, and is renewed by copying the archive. A zero time is unknown.
-	StoredAt time.Time
 }
 
 // lastSegment returns the segment that reaches furthest, or nil.
