@@ -108,18 +108,20 @@ var proxyAnswers = map[string]proxyAnswer{
 func TestAProxysAnswerAtTheStartIsAnErrorAboutTheEndpoint(t *testing.T) {
 	for name, answer := range proxyAnswers {
 		t.Run(name, func(t *testing.T) {
-			for _, region := range []string{"", "here"} { // without one, the proxy answers the question for it
-				b := openInProcess(t, "s3://books/web", "AWS_ENDPOINT_URL=http://proxy.invalid AWS_REGION="+region,
-					func(w http.ResponseWriter, _ *http.Request) { answer.write(w) })
-				for _, call := range calls {
-					err := call(t.Context(), b)
-					wantError(t, err, "http://proxy.invalid: "+errNotS3.Error())
-					wantError(t, err, "check that AWS_ENDPOINT_URL")
-					if errors.Is(err, ErrNotFound) || strings.Contains(fmt.Sprint(err), testToken) {
-						t.Errorf("got %v, want neither a missing object nor a secret", err)
+			synctest.Test(t, func(t *testing.T) { // a call that wrongly waits takes no time
+				for _, region := range []string{"", "here"} { // without one, the proxy answers the question for it
+					b := openInProcess(t, "s3://books/web", "AWS_ENDPOINT_URL=http://proxy.invalid AWS_REGION="+region,
+						func(w http.ResponseWriter, _ *http.Request) { answer.write(w) })
+					for _, call := range calls {
+						err := call(t.Context(), b)
+						wantError(t, err, "http://proxy.invalid: "+errNotS3.Error())
+						wantError(t, err, "check that AWS_ENDPOINT_URL")
+						if errors.Is(err, ErrNotFound) || strings.Contains(fmt.Sprint(err), testToken) {
+							t.Errorf("got %v, want neither a missing object nor a secret", err)
+						}
 					}
 				}
-			}
+			})
 		})
 	}
 }
