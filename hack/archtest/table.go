@@ -77,6 +77,7 @@ var Table = map[string]Rule{
 	"internal/desk/...":         {May: []string{"node/...", "internal/pay/...", "internal/books/changes", "internal/service/..."}},
 	"internal/books/...":        {May: []string{"node/...", "internal/pay/addressbook"}},
 	"internal/pay/...":          {May: []string{"node/..."}},
+	"internal/saved":            {May: []string{"node/...", "internal/recovery"}, Sequential: true, Never: servers},
 	"internal/service/...":      {May: []string{"node/..."}},
 	"internal/service/delivery": {Sequential: true, Never: servers},
 	"internal/archive/...":      {May: []string{"node/...", "internal/connection", "internal/recovery"}},

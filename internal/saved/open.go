@@ -1,0 +1,107 @@
+package saved
+
+import (
+	"context"
+	"fmt"
+	"time"
+)
+
+// Open lets the clients of a restored network in: it puts the API's tokens back unless newToken is set, has the operator
+// serve declared clients and desks, and removes the key of the backup from the cluster. It waits for at most wait.
+func (c *Cluster) Open(ctx context.Context, name string, newToken bool, wait time.Duration) (*Result, error) {
+	n, err := c.mustGetNetwork(ctx, name)
+	if err != nil {
+		return nil, err
+	}
+	if !n.Status.isFit() {
+		return nil, fmt.Errorf("the chain of %s is not fit for clients yet, so nothing was changed. %s\nSee %s",
+			name, n.Status.condition("Ready").describe(), c.plugin("status", name))
+	}
+	tokenRef := tokenSecretOf(name, n.Spec)
+	found, err := c.get(ctx, accessOf(name), tokenRef)
+	if err != nil {
+		return nil, err
+	}
+	access := found[accessOf(name)]
+
+	// NAME-restore goes last, so that an interrupted run still finds the old tokens.
+	if isAccess(access) && !newToken {
+		if err := c.releaseToken(ctx, tokenRef, found[tokenRef], access); err != nil {
+			return nil, err
+		}
+	}
+	if err := c.endHold(ctx, n); err != nil {
+		return nil, err
+	}
+	if err := c.deleteAccess(ctx, access); err != nil {
+		return nil, err
+	}
+
+	if wait > 0 {
+		if n, err = c.await(ctx, name, wait, untilServed); err != nil {
+			return nil, err
+		}
+	}
+	return &Result{
+		Network: name, Namespace: n.Metadata.Namespace, State: stateOpen, Height: n.Status.Height, Next: c.afterOpening(n),
+	}, nil
+}
+
+func (c *Cluster) endHold(ctx context.Context, n *Object) error {
+	fingerprint := n.Status.Restore.Fingerprint
+	if n.Status.Restore.Hold == "" || n.Metadata.Annotations[openAnnotation] == fingerprint {
+		return nil
+	}
+	annotations := Fields{"annotations": Fields{openAnnotation: fingerprint}}
+	return c.patch(ctx, n.Ref(), "merge", Fields{"metadata": annotations})
+}
+
+func (c *Cluster) deleteAccess(ctx context.Context, access *Object) error {
+	switch {
+	case access == nil:
+		return nil
+	case !isAccess(access):
+		c.Warn(fmt.Sprintf("no pod needs %s any more: if it has the key of the backup, run %s",
+			access.Ref(), c.Command("delete", "secret", access.Metadata.Name)))
+		return nil
+	}
+
+	if err := c.delete(ctx, access.Ref()); err != nil {
+		return err
+	}
+	c.Note("deleted " + access.Ref().String())
+	return nil
+}
+
+func untilServed(s *Status) progress {
+	if s.Restore.Hold != "" {
+		return progress{text: "waiting for the operator to open the network"}
+	}
+	for _, kind := range []string{"ClientsReady", "DesksReady"} {
+		c := s.condition(kind)
+		if c.Type == "" || c.isTrue() || c.Reason == "TokensNotRequired" {
+			continue
+		}
+		p := progress{text: kind + ": " + c.describe()}
+		if c.Status == "False" && c.Reason != "UpdatingTokens" {
+			p.problem = fmt.Errorf("the network is open, but %s", p.text)
+		}
+		return p
+	}
+	return progress{done: true}
+}
+
+// afterOpening says what the owner has to know, and returns the commands that come next.
+func (c *Cluster) afterOpening(n *Object) []string {
+	name := n.Metadata.Name
+	if n.isRehearsal() {
+		c.Warn(RehearsalWarning)
+		c.Note("when you have checked the rehearsal, delete it: its namespace has the treasury's key")
+		return c.deletion(name)
+	}
+
+	c.Note("payments that the backup lacked are undone: each payer lists its own, and repeats them with --repeat; " +
+		"see docs/recovery.md#after-a-loss")
+	c.Note("save the network again: the earlier file lacks the record of this recovery")
+	return []string{"posnet tx lost", c.plugin("save", name, "--out", name+".age", "--identity", "backup.key")}
+}
