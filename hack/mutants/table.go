@@ -505,6 +505,7 @@ var table = slices.Concat(
 	version3,
 	recoveries,
 	archives,
+	savedNetworks,
 	requests,
 	desks,
 )

@@ -23,7 +23,8 @@ import (
 // cluster is a namespace that is reached through kubectl.
 type cluster struct {
 	run    func(ctx context.Context, stdout io.Writer, args []string) error
-	flags  pflag.FlagSet // passed to every call
+	feed   func(ctx context.Context, stdin io.Reader, stdout io.Writer, args []string) error // run, with an input
+	flags  pflag.FlagSet                                                                     // passed to every call
 	output string
 
 	timeout    time.Duration // of each call, except those that follow a log
@@ -32,9 +33,14 @@ type cluster struct {
 
 // runKubectl runs the kubectl on PATH. If it fails, the error has its exit code and its standard error.
 func runKubectl(ctx context.Context, stdout io.Writer, args []string) error {
+	return feedKubectl(ctx, nil, stdout, args)
+}
+
+// feedKubectl is runKubectl with a standard input, which may be nil.
+func feedKubectl(ctx context.Context, stdin io.Reader, stdout io.Writer, args []string) error {
 	var messages bytes.Buffer
 	cmd := exec.CommandContext(ctx, "kubectl", args...)
-	cmd.Stdout, cmd.Stderr, cmd.WaitDelay = stdout, &messages, time.Second
+	cmd.Stdin, cmd.Stdout, cmd.Stderr, cmd.WaitDelay = stdin, stdout, &messages, time.Second
 	err := cmd.Run()
 	exit, ok := errors.AsType[*exec.ExitError](err)
 	if !ok {
@@ -51,13 +57,17 @@ func runKubectl(ctx context.Context, stdout io.Writer, args []string) error {
 	return &cli.ExitError{Code: max(exit.ExitCode(), 1), Err: errors.New(text)}
 }
 
-// runBounded stops a call after --timeout. kubectl itself waits forever for an API server or a kubelet that does not answer.
 func (c *cluster) runBounded(ctx context.Context, stdout io.Writer, args []string) error {
+	return c.bounded(ctx, func(ctx context.Context) error { return c.run(ctx, stdout, args) })
+}
+
+// bounded stops a call after --timeout. kubectl itself waits forever for an API server or a kubelet that does not answer.
+func (c *cluster) bounded(ctx context.Context, call func(context.Context) error) error {
 	ctx, cancel := context.WithTimeoutCause(ctx, c.timeout,
 		fmt.Errorf("kubectl got no answer within --timeout %s", c.timeout))
 	defer cancel()
 
-	err := c.run(ctx, stdout, args)
+	err := call(ctx)
 	if err != nil && ctx.Err() != nil {
 		return context.Cause(ctx)
 	}

@@ -24,7 +24,7 @@ func Select(program string, fallback func() *cobra.Command) *cobra.Command {
 	if strings.TrimSuffix(strings.ToLower(filepath.Base(program)), ".exe") != "kubectl-posnet" {
 		return fallback()
 	}
-	return newRoot(&cluster{run: runKubectl, atTerminal: telemetry.IsTerminal(os.Stdout)})
+	return newRoot(&cluster{run: runKubectl, feed: feedKubectl, atTerminal: telemetry.IsTerminal(os.Stdout)})
 }
 
 // defaultTimeout is longer than that of the commands in a pod, whose errors are more precise.
@@ -32,7 +32,7 @@ const defaultTimeout = 90 * time.Second
 
 func newRoot(c *cluster) *cobra.Command {
 	root := &cobra.Command{
-		Use: "kubectl-posnet", Short: "Inspect and recover posnet networks. NETWORK is optional if the namespace has only one.",
+		Use: "kubectl-posnet", Short: "Inspect, save and recover posnet networks. NETWORK is optional if the namespace has only one.",
 		Annotations:       map[string]string{cobra.CommandDisplayNameAnnotation: "kubectl posnet"},
 		CompletionOptions: cobra.CompletionOptions{DisableDefaultCmd: true}, // its scripts would replace those of kubectl
 	}
@@ -55,7 +55,7 @@ func newRoot(c *cluster) *cobra.Command {
 		},
 	}
 	draw.Flags().Uint64("round", 0, "another `round` of that height")
-	root.AddCommand(newStatus(c), newLogs(c), doctor, draw, newRecovery(c))
+	root.AddCommand(newStatus(c), newLogs(c), doctor, draw, newRecovery(c), newSave(c), newRestore(c), newOpen(c))
 	root.InitDefaultHelpFlag() // or cobra takes the word after --help for its value
 	return cli.Complete(root)
 }
