@@ -153,7 +153,7 @@ func (d *decision) desiredInput(o *view.Observation, c Config, image string, sta
 	if !d.stopped {
 		in.Replicas = d.scale.Replicas
 	}
-	if o.Invitation != nil {
+	if o.Invitation != nil && !o.Rehearsal {
 		in.Peers = o.Invitation.Peers
 	}
 

@@ -65,7 +65,7 @@ func whenTrue(level string) func(*v1alpha1.PoSNetwork, *metav1.Condition) string
 
 func backupLevel(n *v1alpha1.PoSNetwork, is *metav1.Condition) string {
 	switch {
-	case n.Spec.Backup == nil || is.Status == metav1.ConditionUnknown:
+	case n.Spec.Backup == nil || is.Status == metav1.ConditionUnknown || is.Reason == v1alpha1.ReasonRehearsal:
 		return ""
 	case is.Status == metav1.ConditionTrue:
 		return corev1.EventTypeNormal
@@ -87,6 +87,7 @@ func progressLevel(_ *v1alpha1.PoSNetwork, is *metav1.Condition) string {
 // of lost validators need their pods, and come from emitLosses.
 func (r *Reconciler) emitEvents(n *v1alpha1.PoSNetwork, next *v1alpha1.PoSNetworkStatus) {
 	r.emitRecovery(n, n.Status.Recovery, next.Recovery)
+	r.emitRestore(n, next.Restore)
 	r.emitDeliveries(n, next)
 	r.emitDesks(n, next)
 	r.emitConditions(n, next.Conditions)

@@ -71,6 +71,7 @@ func durableInput(o *view.Observation) *durable.Input {
 		InvitedRecords: o.InvitedRecords,
 		KeptRecoveries: o.KeptRecoveries,
 		Restore:        o.Restore,
+		Rehearsal:      o.Rehearsal,
 		Private:        o.Private,
 	}
 }
@@ -145,6 +146,7 @@ func volumesInput(o *view.Observation) *volumes.Input {
 		Params:      o.Params,
 		Account:     o.Account,
 		TreasuryKey: o.TreasuryKey,
+		Rehearsal:   o.Rehearsal,
 	}
 }
 

@@ -121,8 +121,8 @@ func (r *Reconciler) updateConditionMetrics(n *v1alpha1.PoSNetwork, next *v1alph
 	reasons := map[string]string{}
 	for _, c := range next.Conditions {
 		reasons[c.Type] = c.Reason
-		if c.Reason == v1alpha1.ReasonNotConfigured { // no alert is about a backup that was not declared
-			continue
+		if c.Reason == v1alpha1.ReasonNotConfigured || c.Reason == v1alpha1.ReasonRehearsal {
+			continue // no alert is about what is not meant to run
 		}
 		networkCondition.WithLabelValues(n.Namespace, n.Name, c.Type, c.Reason).Set(truth(c.Type))
 	}

@@ -91,5 +91,8 @@ func (c *reconciliation) status(found problem.List) *v1alpha1.PoSNetworkStatus {
 	if !companionsSynced(c) {
 		out.companions = c.addons.UncheckedCompanions(addonsInput(c.observed), c.decided.addonsPlan())
 	}
+	if isRehearsal(c.observed.Restore.Status) {
+		out.companions = out.companions.OfRehearsal(&c.network.Spec)
+	}
 	return c.r.nextStatus(c.observed, c.decided, out, found)
 }

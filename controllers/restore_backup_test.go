@@ -32,8 +32,13 @@ type restorable struct {
 // lostCluster returns an empty cluster with a network whose spec names the backup of another cluster's chain.
 func lostCluster(t *testing.T) *restorable {
 	t.Helper()
+	return lostClusterWith(t, `{}`)
+}
+
+func lostClusterWith(t *testing.T, spec string) *restorable {
+	t.Helper()
 	old := newRecoverable(t, `{}`)
-	w := restorableOf(&recoverable{fakeCluster: newFakeCluster(t, `{}`)}, old)
+	w := restorableOf(&recoverable{fakeCluster: newFakeCluster(t, spec)}, old)
 	w.ledger = old.ledger
 	w.setRestore(w.genesis.Hash().String())
 	return w
@@ -51,9 +56,13 @@ func lostVolumes(t *testing.T) *restorable {
 func restorableOf(cluster, old *recoverable) *restorable {
 	w := &restorable{recoverable: cluster, genesis: old.nodes()[0].genesis, treasury: &corev1.Secret{}, filled: map[chain.Address]bool{}}
 	old.get(desired.TreasuryName(testName), w.treasury)
+	w.restartOperator()
+	return w
+}
+
+func (w *restorable) restartOperator() {
 	w.r = w.operator()
 	w.r.Nodes = w
-	return w
 }
 
 func (w *restorable) setRestore(genesisHash string) {
@@ -112,7 +121,7 @@ func (w *restorable) untilRestored() {
 	w.t.Helper()
 	w.initContainers(corev1.ContainerState{Terminated: &corev1.ContainerStateTerminated{}})
 	w.run(10, time.Second)
-	w.wantNotReady(v1alpha1.ReasonRestored, fmt.Sprintf("up to block %d", w.tip()), "plan demo --accept-loss --replace-all --skip")
+	w.wantNotReady(v1alpha1.ReasonRestored, fmt.Sprintf("up to block %d", w.tip()), "plan demo --accept-loss --replace-all --skip", "--adopt")
 	if got := w.condition(v1alpha1.ConditionAvailable).Message; !strings.HasSuffix(got, "continues only with a recovery") {
 		w.t.Errorf("Available says %q", got)
 	}
@@ -131,12 +140,25 @@ func (w *restorable) wantInitContainer(want bool) {
 // replaceAll adopts a record in which the pods inherit from the validators of the genesis, and makes its block.
 func (w *restorable) replaceAll() {
 	w.t.Helper()
+	w.adoptHeirs(0)
+	w.finish()
+	w.untilStable()
+	w.wantNoProblem()
+	if got := w.stakes(); got != "1000 1000 1000 1000" || w.ledger.last.Next.Total() != 4000*onePOS {
+		w.t.Errorf("the pods have %s of %d", got, w.ledger.last.Next.Total())
+	}
+}
+
+// adoptHeirs adopts that record, with a number of empty blocks after its own.
+func (w *restorable) adoptHeirs(skip uint64) {
+	w.t.Helper()
 	var lost []chain.Address
 	for _, v := range w.genesis.Validators {
 		lost = append(lost, v.Address)
 	}
 	record, heirs := w.plan(lost...), w.nodes()
 	record.AcceptLoss = true
+	record.EmptyUntil += skip
 	slices.SortFunc(heirs, func(a, b *disk) int { return chain.Address(a.account.Public()).Compare(b.account.Public()) })
 	for i, d := range heirs {
 		from := record.Removed[i]
@@ -149,12 +171,6 @@ func (w *restorable) replaceAll() {
 	w.declare(record)
 	w.run(2, time.Second)
 	w.wantNotReady(v1alpha1.ReasonRecovering, "")
-	w.finish()
-	w.untilStable()
-	w.wantNoProblem()
-	if got := w.stakes(); got != "1000 1000 1000 1000" || w.ledger.last.Next.Total() != 4000*onePOS {
-		w.t.Errorf("the pods have %s of %d", got, w.ledger.last.Next.Total())
-	}
 }
 
 func (w *restorable) podUIDs() (uids []types.UID) {
@@ -282,5 +298,59 @@ func TestSpecRestoreLeavesARunningChainAlone(t *testing.T) {
 	w.untilStable()
 	if !slices.Equal(pods, w.podUIDs()) {
 		t.Error("pods were restarted")
+	}
+}
+
+func TestARestoreResetsOnlyThePodsThatCopiedASurvivor(t *testing.T) {
+	t.Parallel()
+	old := newRecoverable(t, `{}`)
+	w := restorableOf(old, old)
+	survivor := w.validatorOf(0)
+	w.filled[survivor] = true
+	w.loseVolumes(1, 2, 3)
+	for ordinal := range int32(4) { // the successors have fetched the survivor's blocks
+		w.filled[w.validatorOf(ordinal)] = true
+	}
+	w.run(2, time.Minute)
+	w.wantStalled(v1alpha1.ReasonChainLost, "")
+
+	w.setRestore(w.genesis.Hash().String())
+	w.run(5, time.Second)
+	w.wantNotReady(v1alpha1.ReasonRestoring, "1 of 4 volumes")
+	w.initContainers(corev1.ContainerState{Terminated: &corev1.ContainerStateTerminated{}})
+	w.run(10, time.Second)
+	w.wantNotReady(v1alpha1.ReasonRestored, "plan demo --replace-all --adopt")
+	w.wantInitContainer(false)
+	if resets := eventsWith(w.r, "Normal ResetForRestore"); len(resets) != 3 || w.validatorOf(0) != survivor {
+		t.Errorf("the survivor %s has become %s, and the resets were %q", survivor, w.validatorOf(0), resets)
+	}
+}
+
+func TestARestoreNamesWhatKeepsItsPodsFromBeingCreated(t *testing.T) {
+	t.Parallel()
+	w := newFakeCluster(t, `{api: {tlsSecret: demo-tls}, restore: {claimName: books, genesisHash: "`+strings.Repeat("ab", 32)+`"}}`)
+	w.must(w.reconcile(w.operator()))
+
+	ready := w.condition(v1alpha1.ConditionReady)
+	if !strings.Contains(ready.Message, "Secret demo-tls") || strings.Contains(ready.Message, "logs") {
+		t.Errorf("Ready says %q", ready.Message)
+	}
+	if got := w.network().Status.Reason; got != v1alpha1.ReasonWaitingForCertificate {
+		t.Errorf("the reason is %s", got)
+	}
+}
+
+func TestOnlySpecRestoreBeforeAddsItsFlag(t *testing.T) {
+	t.Parallel()
+	w := newFakeCluster(t, `{restore: {claimName: books, genesisHash: "`+strings.Repeat("ab", 32)+`"}}`)
+	r := w.operator()
+	w.runFor(r, 2, time.Second)
+	without := w.set().Spec.Template.Spec.InitContainers[0].Args
+
+	w.edit(func(n *v1alpha1.PoSNetwork) { n.Spec.Restore.Before = "2026-12-24" })
+	w.runFor(r, 2, time.Second)
+	with := w.set().Spec.Template.Spec.InitContainers[0].Args
+	if without[len(without)-1] != "--if-empty" || !slices.Equal(with, slices.Concat(without, []string{"--before=2026-12-24"})) {
+		t.Errorf("the arguments are %q without the field, and %q with it", without, with)
 	}
 }

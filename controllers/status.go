@@ -146,7 +146,8 @@ func (r *Reconciler) nextStatus(o *view.Observation, d *decision, out outcome, f
 	r.fillDeliveries(n, out.companions.Deliveries, next)
 	r.fillDesks(n, out.companions.Desks, next)
 	r.fillCertificates(n, &o.TLS, next)
-	next.Reason = policy.Reason(next.Conditions)
+	next.Restore = o.Restore.Status
+	next.Reason = withRestoreReason(policy.Reason(next.Conditions), next.Restore)
 	return next
 }
 

@@ -134,6 +134,10 @@ func (c *reconciliation) syncStake(ctx context.Context) (problem.List, error) {
 	return nil, nil
 }
 
+func (c *reconciliation) resetForRestore(ctx context.Context) (problem.List, error) {
+	return nil, c.volumes.ResetForRestore(ctx, volumesInput(c.observed), c.observed.Restore.Reset)
+}
+
 func (c *reconciliation) ensureRetention(ctx context.Context) (problem.List, error) {
 	return nil, c.durable.EnsureRetention(ctx, durableInput(c.observed), c.out.ceremonySecret.Object, c.decided.acceptedInvitation)
 }

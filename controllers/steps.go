@@ -43,6 +43,7 @@ var steps = []step{
 	{"stake", readOnly, unlessPaused, (*reconciliation).planPayments},
 	{"history", maintenance, unlessPaused, (*reconciliation).recordHistory},
 	{"stake", requiredWrite, unlessPaused, (*reconciliation).syncStake},
+	{"claims", requiredWrite, unlessPaused, (*reconciliation).resetForRestore}, // before a rollout gives their volumes to new pods
 
 	// These steps do not depend on each other.
 	{"retention", maintenance, unlessPaused, (*reconciliation).ensureRetention},

@@ -13,8 +13,12 @@ import (
 // RestoreContainer is the name of the init container that fills an empty volume from an archive.
 const RestoreContainer = "restore"
 
-// RestoreAnnotation on the genesis ConfigMap records that spec.restore has been used.
-const RestoreAnnotation = v1alpha1.Group + "/restore"
+const (
+	// RestoreAnnotation on the genesis ConfigMap records that spec.restore has been used.
+	RestoreAnnotation = v1alpha1.Group + "/restore"
+	// HoldAnnotation on the genesis ConfigMap records that clients and companions wait after a restore.
+	HoldAnnotation = v1alpha1.Group + "/hold"
+)
 
 const (
 	identityVolume = "archive-identity"
@@ -75,6 +79,9 @@ func addRestore(in Input, pod *corev1.PodSpec) {
 	}
 	if spec.Since != "" {
 		c.Args = append(c.Args, "--since="+spec.Since)
+	}
+	if spec.Before != "" {
+		c.Args = append(c.Args, "--before="+spec.Before)
 	}
 	if spec.TrustHash != "" {
 		c.Args = append(c.Args, "--trust-hash="+spec.TrustHash)

@@ -323,10 +323,10 @@ func progressing(f Facts) metav1.Condition {
 		return condition(false, v1alpha1.ReasonPaused, "spec.paused is set: nothing of the network is changed")
 	case f.Stopped:
 		return condition(len(f.Pods) > 0, v1alpha1.ReasonStopped, "spec.stopped is set: %d of %d pods still exist", len(f.Pods), f.Scale.Replicas)
-	case restore.Reason != "":
-		return condition(restore.Transient, restore.Reason, "%s", restore.Message)
 	case len(f.Pods) == 0 && f.has(v1alpha1.ReasonWaitingForCertificate):
 		return condition(true, v1alpha1.ReasonWaitingForCertificate, "%s", f.problem(v1alpha1.ReasonWaitingForCertificate).Message)
+	case restore.Reason != "":
+		return condition(restore.Transient, restore.Reason, "%s", restore.Message)
 	case f.GenesisHash == "" && f.Waiting != "":
 		return condition(true, f.waitingReason(), "%s%s", f.Waiting, because)
 	case f.has(v1alpha1.ReasonRecovering):
@@ -381,9 +381,22 @@ func (f Facts) skipsBlocks() bool {
 	return f.hasQuorum() && !f.Chain.Halted && f.Chain.EmptyBlocksLeft > 0
 }
 
-// restore is the problem that describes the stage of a restore; the zero value if none is under way.
+// startObstacles are the reasons of problems that keep pods from being created, or from starting.
+var startObstacles = []string{
+	v1alpha1.ReasonWaitingForCertificate, v1alpha1.ReasonCertificateMissing, v1alpha1.ReasonCertificateInvalid,
+	v1alpha1.ReasonInvalidSpec, v1alpha1.ReasonConflict, v1alpha1.ReasonWaitingForDeletion, v1alpha1.ReasonObjectRefused,
+	v1alpha1.ReasonPodsNotCreated, v1alpha1.ReasonVolumePending, v1alpha1.ReasonPodStuck, v1alpha1.ReasonStartAtRisk,
+}
+
+// restore is the problem that describes the stage of a restore; the zero value if none is under way. A restore has no
+// deadline, so its progress names an obstacle at once, even one that may end by itself.
 func (f Facts) restore() Problem {
-	return cmp.Or(f.problem(v1alpha1.ReasonRestoreFailed), f.problem(v1alpha1.ReasonRestoring), f.problem(v1alpha1.ReasonRestored))
+	p := cmp.Or(f.problem(v1alpha1.ReasonRestoreFailed), f.problem(v1alpha1.ReasonRestoring), f.problem(v1alpha1.ReasonRestored))
+	i := slices.IndexFunc(f.Problems, func(other Problem) bool { return slices.Contains(startObstacles, other.Reason) })
+	if p.Reason == v1alpha1.ReasonRestoring && i >= 0 {
+		p.Message += "; " + f.Problems[i].Message
+	}
+	return p
 }
 
 // problem is the first problem with a reason; the zero value if there is none.

@@ -28,7 +28,7 @@ func (s *Syncer) SyncClients(ctx context.Context, in *Input, plan Plan) clients.
 }
 
 func (s *Syncer) clientsInput(in *Input, plan Plan) clients.Input {
-	input := clients.Input{Network: in.Network, Now: s.Now()}
+	input := clients.Input{Network: in.Network, Held: in.Restore.ClientsWait(), Now: s.Now()}
 	for _, v := range in.Pods {
 		pod := clients.Pod{Pod: v.Pod, Ready: v.Ready()}
 		if v.Node != nil {

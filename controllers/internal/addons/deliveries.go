@@ -18,6 +18,7 @@ func (s *Syncer) deliveriesInput(in *Input, plan Plan) deliveries.Input {
 		Network:   in.Network,
 		Genesis:   in.KnownGenesisHash(),
 		Restoring: in.Restore.Active,
+		Held:      in.Restore.HoldsDeliveries(),
 		Stopped:   plan.Stopped && len(in.Pods) == 0,
 		Paid:      in.NewTransactions,
 		Now:       now,

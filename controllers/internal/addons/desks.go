@@ -12,7 +12,13 @@ import (
 
 // desksInput is what package desks needs.
 func (s *Syncer) desksInput(in *Input, plan Plan) desks.Input {
-	return desks.Input{Network: in.Network, Genesis: in.KnownGenesisHash(), Stopped: plan.Stopped && len(in.Pods) == 0, Now: s.Now()}
+	return desks.Input{
+		Network: in.Network,
+		Genesis: in.KnownGenesisHash(),
+		Stopped: plan.Stopped && len(in.Pods) == 0,
+		Held:    in.Restore.ClientsWait(),
+		Now:     s.Now(),
+	}
 }
 
 // syncDesks runs the approval desks.

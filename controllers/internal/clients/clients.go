@@ -53,6 +53,8 @@ type Input struct {
 	Open bool
 	// Stopped means that no pod exists, and none is to run.
 	Stopped bool
+	// Held says why the nodes must accept no client after a restore; empty if they may. The registry keeps its tokens.
+	Held string
 }
 
 // Connection is what the Secrets of all clients have in common.

@@ -86,6 +86,8 @@ func (p *pass) condition(err error) metav1.Condition {
 
 	nodes, unfinished := p.readers(), p.unfinished()
 	switch {
+	case p.Held != "":
+		return unknown(v1alpha1.ReasonHeld, p.Held)
 	case len(nodes.tooOld) > 0:
 		return notReady(v1alpha1.ReasonImageTooOld,
 			"the image of %s is too old for the tokens of clients: set spec.image to a release after 0.4.0", some(nodes.tooOld))

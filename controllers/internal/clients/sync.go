@@ -86,6 +86,9 @@ func (p *pass) run(ctx context.Context) error {
 
 	deleteErr := p.deleteRevokedSecrets(ctx)
 	setting := p.tokens.setting(p.declared)
+	if p.Held != "" {
+		setting = nil
+	}
 	if err := p.publish(ctx, setting); err != nil {
 		return err
 	}
@@ -273,9 +276,10 @@ func withValue(values map[string]string, key, value string) map[string]string {
 	return changed
 }
 
-// writeClientSecrets gives each Secret the newest token that the nodes accept.
+// writeClientSecrets gives each Secret the newest token that the nodes accept. During a hold it only corrects those that
+// exist, which may have the address of another namespace.
 func (p *pass) writeClientSecrets(ctx context.Context) (first error) {
-	nextAccepted := p.live != nil && p.readers().allAccept()
+	nextAccepted := p.live != nil && p.Held == "" && p.readers().allAccept()
 	for _, name := range slices.Sorted(maps.Keys(p.declared)) {
 		if p.foreign[name] {
 			first = cmp.Or(first, foreign(SecretName(p.Network.Name, name)))
@@ -285,7 +289,8 @@ func (p *pass) writeClientSecrets(ctx context.Context) (first error) {
 		if next := p.tokens[name].Next; next.exists() && nextAccepted {
 			t = next
 		}
-		if !t.exists() || p.Connection == nil {
+		withheld := p.Held != "" && p.secrets[name] == nil
+		if !t.exists() || p.Connection == nil || withheld {
 			continue
 		}
 

@@ -20,6 +20,14 @@ const (
 	CannotRun = "it cannot run as declared: "
 )
 
+// HeldMessage is that of a companion which waits after a restore. It names what would keep it from starting afterwards.
+func HeldMessage(why string, state State) string {
+	if state.Problem == "" {
+		return why
+	}
+	return why + "; before that, solve this: " + state.Problem
+}
+
 // MaxNamed is how many companions the message of a condition describes.
 const MaxNamed = 3
 
@@ -33,6 +41,7 @@ var severities = []struct {
 	{v1alpha1.DeliveryFailing, metav1.ConditionFalse, v1alpha1.ReasonFailing},
 	{v1alpha1.DeliveryBehind, metav1.ConditionFalse, v1alpha1.ReasonBehind},
 	{v1alpha1.DeliveryStopped, metav1.ConditionUnknown, v1alpha1.ReasonStopped},
+	{v1alpha1.DeliveryHeld, metav1.ConditionUnknown, v1alpha1.ReasonHeld},
 	{v1alpha1.DeliveryStarting, metav1.ConditionUnknown, v1alpha1.ReasonNotYetKnown},
 }
 

@@ -35,6 +35,8 @@ type Input struct {
 	Losses api.Losses
 	// Restoring means that the chain is being restored from a backup, and does not run yet.
 	Restoring bool
+	// Held means that no export or webhook may run, because the restored chain is not fit for them yet.
+	Held bool
 	// Stopped means that the network is stopped, and that its last pod has ended.
 	Stopped bool
 	// Paid means that a transaction is final above the height in the status.
@@ -43,6 +45,9 @@ type Input struct {
 	HeightDue bool
 	Now       time.Time
 }
+
+// idle reports whether no pod of a delivery is to run.
+func (in *Input) idle() bool { return in.Stopped || in.Held || in.Genesis == "" }
 
 // Cluster is what [Tracker.Sync] acts on.
 type Cluster struct {

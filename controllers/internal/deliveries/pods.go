@@ -36,7 +36,7 @@ func command(in *Input, d *target, name string, from int64) companion.Spec {
 		Args:        []string{name, "--genesis-hash=" + in.Genesis, fmt.Sprintf("--from=%d", from)},
 		ReadsAPI:    true,
 		MetricsPort: string(d.kind) + "-metrics",
-		Stopped:     in.Stopped,
+		Stopped:     in.Stopped || in.Held,
 	}
 }
 

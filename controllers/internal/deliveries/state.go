@@ -24,6 +24,10 @@ func (h *history) evaluate(in *Input, d *target) evaluation {
 	if in.Stopped {
 		return evaluation{state: v1alpha1.DeliveryStopped, message: companion.Stopped}
 	}
+	if in.Held {
+		const why = "it starts when the restored chain continues"
+		return evaluation{state: v1alpha1.DeliveryHeld, message: companion.HeldMessage(why, d.state)}
+	}
 	if e, failing := h.failure(in, d); failing {
 		h.failedAt = in.Now
 		return e

@@ -103,7 +103,7 @@ func fromStatus(in *Input, d *target) *history {
 
 // record stores what a reconcile has found.
 func (h *history) record(in *Input, d *target) {
-	idle := in.Stopped || in.Genesis == ""
+	idle := in.idle()
 	if idle {
 		h.startedAt, h.failedAt = in.Now, time.Time{}
 	}
@@ -187,6 +187,5 @@ func (t *Tracker) isWorthAWrite(in *Input, last, next *v1alpha1.DeliveryStatus) 
 	case next.State == v1alpha1.DeliveryCurrent:
 		return next.Height != last.Height && (last.Height < t.paidUpTo || last.Height == 0 || next.Height < last.Height)
 	}
-	idle := in.Stopped || in.Genesis == ""
-	return !idle || next.Message != last.Message
+	return !in.idle() || next.Message != last.Message
 }

@@ -32,7 +32,9 @@ type Input struct {
 	Genesis string
 	// Stopped means that the network is stopped, and that its last pod has ended.
 	Stopped bool
-	Now     time.Time
+	// Held says why no desk may run after a restore; empty if they may.
+	Held string
+	Now  time.Time
 }
 
 // Result is for the status of a network.
@@ -117,7 +119,7 @@ func server(in *Input, desk *v1alpha1.DeskSpec) companion.Spec {
 		MetricsPort: "desk-metrics",
 		Port:        port,
 		Ingress:     desk.Ingress,
-		Stopped:     in.Stopped,
+		Stopped:     in.Stopped || in.Held != "",
 	}
 	companion.AddFlag(&spec, "--accounts", desk.Accounts...)
 	companion.MountClaim(&spec, "requests", objectName(in, desk))

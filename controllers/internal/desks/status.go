@@ -26,6 +26,9 @@ func status(in *Input, desk *v1alpha1.DeskSpec, state companion.State) v1alpha1.
 	case in.Stopped:
 		s.State, s.Message = v1alpha1.DeskStopped, companion.Stopped
 		return s
+	case in.Held != "":
+		s.State, s.Message = v1alpha1.DeskHeld, companion.HeldMessage(in.Held, state)
+		return s
 	case state.Problem != "":
 		s.State = v1alpha1.DeskFailing
 		s.Message = companion.CannotRun + companion.WithFields(state.Problem, "spec.desks[].", fields)

@@ -1,6 +1,7 @@
 package diagnose
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/posnet/posnet/api/v1alpha1"
@@ -10,10 +11,10 @@ import (
 	"github.com/posnet/posnet/node/chain"
 )
 
-// WithQuorumAdvice adds that advice to the problem of a lost chain.
+// WithQuorumAdvice adds that advice to the problem of a lost chain, or else the advice about its backup.
 func (in *Input) WithQuorumAdvice(found problem.List) problem.List {
 	i := slices.IndexFunc(found, func(p policy.Problem) bool { return p.Reason == v1alpha1.ReasonChainLost })
-	if advice := in.Liveness.QuorumAdvice(); i >= 0 && advice != "" {
+	if advice := cmp.Or(in.Liveness.QuorumAdvice(), in.Liveness.BackupAdvice()); i >= 0 && advice != "" {
 		found[i].Message += "; " + advice
 	}
 	return found

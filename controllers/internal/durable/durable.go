@@ -23,6 +23,7 @@ type Input struct {
 	InvitedRecords *recovery.List
 	KeptRecoveries *corev1.ConfigMap
 	Restore        restoring.State
+	Rehearsal      bool
 	Private        bool
 }
 

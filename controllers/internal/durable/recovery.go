@@ -3,12 +3,9 @@ package durable
 import (
 	"context"
 
-	corev1 "k8s.io/api/core/v1"
-
 	"github.com/posnet/posnet/controllers/desired"
 	"github.com/posnet/posnet/controllers/internal/kube"
 	"github.com/posnet/posnet/controllers/internal/recovering"
-	"github.com/posnet/posnet/controllers/internal/view"
 )
 
 // KeepRecoveries stores the records that the pods have adopted where they outlive the spec, the live settings and the
@@ -33,29 +30,4 @@ func (s *Syncer) KeepRecoveries(ctx context.Context, in *Input) error {
 	next := in.KeptRecoveries.DeepCopy()
 	next.Data = want.Data
 	return s.Objects.Patch(ctx, in.KeptRecoveries, next)
-}
-
-// RecordRestore stores or removes the record of a restore, and returns the genesis if it has written that. After a
-// crash before the write, the pods keep their template, and the next reconcile finds the same state.
-func (s *Syncer) RecordRestore(ctx context.Context, in *Input) (*view.Genesis, error) {
-	holder := in.Validators.HistoryHolder()
-	if holder == nil || in.Restore.Record == nil && holder.GetAnnotations()[desired.RestoreAnnotation] == "" {
-		return nil, nil
-	}
-
-	next, err := kube.WithRecord(holder, desired.RestoreAnnotation, in.Restore.Record)
-	if err != nil {
-		return nil, err
-	}
-	if in.Restore.Record == nil {
-		delete(next.GetAnnotations(), desired.RestoreAnnotation)
-	}
-	if err := s.Objects.Patch(ctx, holder, next); err != nil {
-		return nil, err
-	}
-
-	if configMap, isGenesis := next.(*corev1.ConfigMap); isGenesis {
-		return &view.Genesis{Genesis: in.Genesis.Genesis, ConfigMap: configMap}, nil
-	}
-	return nil, nil
 }

@@ -11,6 +11,7 @@ import (
 func (r *Reader) Observe(ctx context.Context) (*view.Observation, error) {
 	n := r.Objects.Network
 	o := &view.Observation{Network: n, History: historyInStatus(n), Check: view.LastChainCheck(&n.Status)}
+	o.Restore.Status = n.Status.Restore // an error must not end a hold
 	for _, observePart := range []func(context.Context, *view.Observation) error{
 		r.observeStatefulSet,
 		r.observeTLS,
@@ -24,6 +25,8 @@ func (r *Reader) Observe(ctx context.Context) (*view.Observation, error) {
 		r.observeLostMachines,
 		r.observePeering,
 		r.observeGenesis,
+		r.observeRehearsal,
+		r.observeIngress,
 		r.queryNodes,
 		r.observeBegun,
 		r.observeArchived,

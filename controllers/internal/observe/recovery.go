@@ -50,7 +50,9 @@ func (r *Reader) observeRecovery(ctx context.Context, o *view.Observation) error
 	}
 
 	o.Recovery = recovering.Decide(in)
-	o.InvitedBlock = invitedBlock(o.Invitation, &o.Recovery)
+	if !o.Rehearsal { // the backup may end before that block
+		o.InvitedBlock = invitedBlock(o.Invitation, &o.Recovery)
+	}
 	if o.Recovery.List != nil {
 		o.Begun = in.Genesis.String()
 	}

@@ -46,11 +46,6 @@ func (r *Reader) observeTLS(ctx context.Context, o *view.Observation) error {
 		tls.Obsolete = left && !o.PodTemplate().MayRollBack()
 	}
 
-	missing, err := r.ingressSecretMissing(ctx, n)
-	if err != nil {
-		return err
-	}
-	tls.Report = tls.Report.WithIngress(n, missing)
 	o.TLS = tls
 
 	pins := r.Memory.pins // they are in the context, see [Memory.WithPins]
@@ -125,6 +120,16 @@ func (r *Reader) allPodsServe(ctx context.Context, pods view.Pods, fingerprint s
 		return errors.Is(err, chainclient.ErrCertificate) || err != nil && v.Ready()
 	})
 	return !slices.Contains(mayDiffer, true)
+}
+
+// observeIngress adds to the report about the certificate what spec.api.ingress lacks.
+func (r *Reader) observeIngress(ctx context.Context, o *view.Observation) error {
+	missing, err := r.ingressSecretMissing(ctx, o.Network)
+	if err != nil {
+		return err
+	}
+	o.TLS.Report = o.TLS.Report.WithIngress(o.Network, missing)
+	return nil
 }
 
 func (r *Reader) ingressSecretMissing(ctx context.Context, n *v1alpha1.PoSNetwork) (bool, error) {

@@ -4,11 +4,11 @@
 // The pods have the init container only until all of them have the chain. They then restart without it, while the chain
 // is still halted. So no running chain restarts for a restore, and no validator votes beside the backup's credentials.
 //
-// Each spec.restore is used once: a [Record] keeps one that stays in Git from acting on a later loss.
+// Each spec.restore is used once: a [Record] keeps one that stays in Git from acting on a later loss. A [Hold] keeps
+// clients and companions away until the chain is fit for them.
 package restoring
 
 import (
-	"cmp"
 	"fmt"
 	"slices"
 
@@ -24,30 +24,14 @@ type Record struct {
 	Ended bool `json:"ended,omitempty"`
 }
 
-// Pod is one of the pods that should run. Only its name is set while it does not exist.
-type Pod struct {
-	Name string
-	// Failure is why its init container has failed; empty if it has not.
-	Failure string
-	// Answers means that its node has opened its volume, and Height is that of its last block.
-	Answers bool
-	Height  uint64
-	// KnownKeys means that its node does not sign, because the chain knows its keys.
-	KnownKeys bool
-	// Outdated means that it is about to be replaced.
-	Outdated bool
-}
-
-func (p Pod) hasBlocks() bool  { return p.Height > 0 }
-func (p Pod) isEmpty() bool    { return p.Answers && p.Height == 0 }
-func (p Pod) isRestored() bool { return p.Answers && p.Height > 0 && !p.KnownKeys }
-
 // Input is what the operator has read.
 type Input struct {
 	Network, Namespace string
 	// Spec is spec.restore, and Record the stored record; either may be nil.
 	Spec   *v1alpha1.RestoreSpec
 	Record *Record
+	// Rehearsal means that the network is one, whatever the spec says now.
+	Rehearsal bool
 	// Genesis is the hash of the network's genesis; empty if it has none. Stored means that its ConfigMap exists.
 	Genesis string
 	Stored  bool
@@ -61,6 +45,10 @@ type Input struct {
 	// Lost means that the status reports a lost chain, and Reached is the highest block that it has recorded.
 	Lost    bool
 	Reached uint64
+	// Backup is status.backup.height.
+	Backup uint64
+	// Restoring means that the status reports a restore that has not finished.
+	Restoring bool
 	// Recovering means that the pods have a recovery record whose block is not final.
 	Recovering bool
 	// Shared means that the chain may have other owners.
@@ -74,14 +62,39 @@ type State struct {
 	// Active holds from the start of a restore until the chain runs again. Until then, it is no news that the chain has
 	// halted, and that the pods lack the keys of its validators.
 	Active bool
-	// Record is to be stored; nil removes it.
+	// Reset are the ordinals of the pods to delete with their volumes, so that they restore: see [Input.copies].
+	Reset []int32
+	// Record and Hold are to be stored; nil removes them.
 	Record *Record
-	// Problems are for the status.
+	Hold   *Hold
+	// Problems are for the conditions, and Status is status.restore.
 	Problems []policy.Problem
+	Status   *v1alpha1.RestoreStatus
 }
 
-// Decide returns the state of a network's restore.
+// Decide returns the state of a network's restore. [State.WithHold] completes it.
 func Decide(in Input) State {
+	s := in.stage()
+	if !in.refusesRehearsal() {
+		return s
+	}
+
+	const refusal = "spec.restore.rehearsal has no effect, because this network was not created with it, and is the " +
+		"real one: remove the field, and rehearse in another namespace"
+	switch {
+	case s.Fill && !in.InTemplate: // no restore begins
+		return in.refuse(refusal)
+	case s.Active:
+		s.Problems = failed(refusal) // instead of the advice to continue the chain
+	default:
+		s.Problems = in.refuse(refusal).Problems
+	}
+	return s
+}
+
+func (in *Input) refusesRehearsal() bool { return in.Spec != nil && in.Spec.Rehearsal && !in.Rehearsal }
+
+func (in *Input) stage() State {
 	record := in.Record
 	awaitsRecovery := record != nil && !record.Ended
 	allEmpty := all(in.Pods, Pod.isEmpty)
@@ -97,7 +110,7 @@ func Decide(in Input) State {
 		return in.refuse("spec.restore.genesisHash is %s, and this network has the genesis %s: correct it, "+
 			"or restore that chain into a new PoSNetwork", in.Spec.GenesisHash, in.Genesis)
 	case record != nil && record.Ended && in.Lost:
-		return in.refuse("spec.restore is older than this loss: if no volume has the ledger, remove it, " +
+		return in.refuse("spec.restore is older than this loss: to restore the backup, remove it, " +
 			"wait until this message is gone, and set it again")
 	case record != nil && record.Ended:
 		return State{Record: record}
@@ -105,9 +118,8 @@ func Decide(in Input) State {
 		return State{Record: &Record{Ended: true}}
 	case in.New || in.InTemplate || allEmpty:
 		return in.fill()
-	case in.Lost && slices.ContainsFunc(in.Pods, Pod.hasBlocks):
-		return in.refuse("spec.restore has no effect while the volume of %s has blocks: recover the chain from there",
-			list(in.names(Pod.hasBlocks)))
+	case slices.ContainsFunc(in.Pods, Pod.hasBlocks) && (in.Lost || in.Restoring || in.backupIsAhead()):
+		return in.fillBesideBlocks()
 	}
 	return State{} // a pod that does not answer may have the ledger
 }
@@ -117,17 +129,34 @@ func (in *Input) refuse(format string, args ...any) State {
 	return State{Record: in.Record, Problems: []policy.Problem{{Reason: v1alpha1.ReasonRestoreRefused, Message: message}}}
 }
 
+// fillBesideBlocks begins a restore although some pods have blocks. Those keep them, and fetch the rest from the others.
+func (in *Input) fillBesideBlocks() State {
+	silent := in.names(func(p Pod) bool { return !p.Answers })
+	withBlocks := list(in.names(Pod.hasBlocks))
+	canGain := slices.ContainsFunc(in.Pods, Pod.isEmpty) || len(in.copies()) > 0 || in.survivorsLackBackup()
+
+	switch {
+	case len(silent) > 0:
+		return in.refuse("spec.restore waits for an answer from %s, where the ledger may survive: bring that back, "+
+			"or reset it if its volume is permanently lost", list(silent))
+	case in.Spec.Before != "":
+		return in.refuse("spec.restore.before has no effect while the volume of %s has blocks, which the other pods "+
+			"would fetch: remove the field, or restore into a new namespace", withBlocks)
+	case !canGain:
+		return in.refuse("spec.restore has no effect while the volume of %s has blocks: recover the chain from there",
+			withBlocks)
+	}
+	return in.fill()
+}
+
 // fill is the state while volumes are filled. The init container leaves only when the record is stored.
 func (in *Input) fill() State {
 	s := State{Fill: true, Active: true, Problems: in.filling()}
-	if in.Stored && all(in.Pods, Pod.isRestored) {
-		highest := slices.MaxFunc(in.Pods, func(a, b Pod) int { return cmp.Compare(a.Height, b.Height) })
-		s.Record = &Record{Height: highest.Height}
+	if in.InTemplate && !in.refusesRehearsal() {
+		s.Reset = in.copies()
+	}
+	if in.Stored && in.allFilled() && !in.survivorsLackBackup() {
+		s.Record = &Record{Height: in.highest()}
 	}
 	return s
-}
-
-// all is false without pods.
-func all(pods []Pod, matches func(Pod) bool) bool {
-	return len(pods) > 0 && !slices.ContainsFunc(pods, func(p Pod) bool { return !matches(p) })
 }

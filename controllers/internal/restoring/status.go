@@ -9,8 +9,12 @@ import (
 	"github.com/posnet/posnet/controllers/policy"
 )
 
-// maxNamed is how many pods a message names.
-const maxNamed = 3
+const (
+	// maxNamed is how many pods a message names.
+	maxNamed = 3
+	// skipMargin is how many blocks the suggested recovery skips, in addition to those that are known to be lost.
+	skipMargin = 10_000
+)
 
 // filling reports the first failure, or else the progress.
 func (in *Input) filling() []policy.Problem {
@@ -24,43 +28,78 @@ func (in *Input) filling() []policy.Problem {
 			"and delete these pods with their volume claims", list(known))
 	}
 
-	waiting := in.names(func(p Pod) bool { return !p.isRestored() })
-	if len(waiting) == 0 {
+	switch {
+	case in.allFilled() && in.survivorsLackBackup():
+		return failed("the backup reaches block %d, and the pods only block %d: check the location in spec.restore, and %s; "+
+			"to give up the later blocks instead, remove spec.restore", in.Backup, in.highest(), in.howToGetEmptyPod())
+	case in.allFilled():
 		return progress("the volumes are restored, and the operator reads the genesis from a pod")
+	case all(in.Pods, Pod.isRestored):
+		return progress("the pods restart with access to the backup")
 	}
-	return progress("%d of %d volumes are restored: kubectl logs -f %s -c %s shows the progress",
-		len(in.Pods)-len(waiting), len(in.Pods), waiting[0], desired.RestoreContainer)
+	return progress("%d of %d volumes are restored: %s", len(in.names(Pod.isRestored)), len(in.Pods), in.whereToLook())
+}
+
+// whereToLook names a log only if there is one.
+func (in *Input) whereToLook() string {
+	if filling := in.names(func(p Pod) bool { return p.Filling }); len(filling) > 0 {
+		return fmt.Sprintf("kubectl logs -f %s -c %s shows the progress", filling[0], desired.RestoreContainer)
+	}
+	if idle := in.names(func(p Pod) bool { return p.Exists && !p.isRestored() }); len(idle) > 0 {
+		return fmt.Sprintf("waiting for %[1]s to start, as kubectl describe pod %[1]s shows", idle[0])
+	}
+	return fmt.Sprintf("%d pods exist", len(in.names(func(p Pod) bool { return p.Exists })))
+}
+
+// howToGetEmptyPod is the step after which one more pod restores.
+func (in *Input) howToGetEmptyPod() string {
+	i := slices.IndexFunc(in.Pods, func(p Pod) bool { return p.Successor })
+	if i < 0 {
+		return "raise spec.validators.replicas by one, because only an empty volume is restored"
+	}
+	return fmt.Sprintf("restore one pod again with kubectl delete pvc %s --wait=false and kubectl delete pod %s",
+		desired.ClaimName(in.Network, in.Pods[i].Ordinal), in.Pods[i].Name)
 }
 
 // restored tells the owner how the chain continues.
 func (in *Input) restored() []policy.Problem {
-	if in.Recovering {
+	height := in.Record.Height
+	isBehind := func(p Pod) bool { return p.isSurvivor() && p.Height < height }
+	catchingUp := in.names(func(p Pod) bool { return isBehind(p) && in.canCatchUp(p) })
+
+	switch {
+	case in.Recovering:
 		return nil
-	}
-	if in.InTemplate || !all(in.Pods, func(p Pod) bool { return p.Answers && !p.Outdated }) {
-		return progress("block %d is restored, and the pods restart without access to the backup", in.Record.Height)
+	case in.InTemplate || !all(in.Pods, func(p Pod) bool { return p.Answers && !p.Outdated }):
+		return progress("block %d is restored, and the pods restart without access to the backup", height)
+	case len(catchingUp) > 0:
+		return progress("block %d is restored: waiting for %s to fetch it from the other pods", height, list(catchingUp))
 	}
 
-	message := fmt.Sprintf("the ledger is restored up to block %d", in.Record.Height)
-	if in.Reached > in.Record.Height {
+	message := fmt.Sprintf("the ledger is restored up to block %d", height)
+	if in.Reached > height {
 		message += fmt.Sprintf(", although block %d was final", in.Reached)
 	}
 	message += ", and its validators are missing: "
-	if in.Shared {
+	if in.Shared && !in.Rehearsal {
 		message += "if other owners still have the chain, join them and plan nothing; only otherwise, "
 	}
-	message += fmt.Sprintf("continue it with kubectl posnet recovery plan %s --accept-loss --replace-all --skip BLOCKS --reason TEXT -n %s, "+
-		"where BLOCKS is more than the backup may lack, see docs/recovery.md#if-no-validator-survives", in.Network, in.Namespace)
+	message += "continue it with " + in.planCommand() + ", see docs/recovery.md#if-no-validator-survives"
+	if stale := in.names(isBehind); len(stale) > 0 {
+		message += fmt.Sprintf("; first reset %s, which cannot catch up because no pod has the next block", list(stale))
+	}
 	return []policy.Problem{{Reason: v1alpha1.ReasonRestored, Message: message}}
 }
 
-func (in *Input) names(matches func(Pod) bool) (names []string) {
-	for _, p := range in.Pods {
-		if matches(p) {
-			names = append(names, p.Name)
-		}
+// planCommand is the command that continues the restored chain, and when to change it.
+func (in *Input) planCommand() string {
+	if slices.ContainsFunc(in.Pods, Pod.isSurvivor) { // with a third of the stake, they lose nothing
+		return fmt.Sprintf("kubectl posnet recovery plan %s --replace-all --adopt -n %s, "+
+			"and add --accept-loss only if that asks for it", in.Network, in.Namespace)
 	}
-	return names
+	knownLost := max(in.Reached, in.Record.Height) - in.Record.Height
+	return fmt.Sprintf("kubectl posnet recovery plan %s --accept-loss --replace-all --skip %d --adopt -n %s, "+
+		"and raise --skip if more blocks may be lost", in.Network, knownLost+skipMargin, in.Namespace)
 }
 
 func list(names []string) string { return policy.FirstOf(names, maxNamed, ", ", "%s") }

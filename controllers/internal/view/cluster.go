@@ -95,6 +95,14 @@ func (cl *Cluster) RelatedPod(ordinal int32) runtime.Object {
 	return nil
 }
 
+// BackupHeight is the last block that the network's backup is known to have; 0 if there is none.
+func (cl *Cluster) BackupHeight() uint64 {
+	if backup := cl.Network.Status.Backup; backup != nil {
+		return uint64(backup.Height)
+	}
+	return 0
+}
+
 // HaltAllowed reports whether the owner accepts that finality stops while a validator restarts.
 func (cl *Cluster) HaltAllowed() bool {
 	return cl.Network.Annotations[policy.HaltAllowedAnnotation] == "true"

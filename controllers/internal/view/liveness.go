@@ -1,6 +1,7 @@
 package view
 
 import (
+	"fmt"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
@@ -74,7 +75,21 @@ func (l *Liveness) QuorumAdvice() string {
 	if l.recovery.UnderWay() || l.restore.Active || l.validators.Protocol() < 2 || l.check.Disagreement != "" {
 		return ""
 	}
-	return recovering.Advice(l.Network.Name, l.Network.Namespace, l.missingForQuorum())
+	advice := recovering.Advice(l.Network.Name, l.Network.Namespace, l.missingForQuorum())
+	if backup := l.BackupAdvice(); advice != "" && backup != "" {
+		return backup + "; " + advice
+	}
+	return advice
+}
+
+// BackupAdvice says how to keep the blocks that only the backup has. It is empty if a pod that answers has them all.
+func (l *Liveness) BackupAdvice() string {
+	if l.BackupHeight() <= l.check.Highest || l.recovery.UnderWay() || l.restore.Active {
+		return ""
+	}
+	return fmt.Sprintf("the backup reaches block %d, and the pods that answer only block %d: if the other volumes are "+
+		"lost, set spec.restore before you plan a recovery, see docs/troubleshooting.md#the-backup-is-ahead",
+		l.BackupHeight(), l.check.Highest)
 }
 
 // HaltedAt reports whether the chain lacks its quorum, and had been unavailable for a while at a given time. A restart

@@ -45,7 +45,8 @@ type Observation struct {
 	InvitedRecords *recovery.List    // those that came with an invitation; nil if none did
 	KeptRecoveries *corev1.ConfigMap // the durable copy of those that they have adopted; nil if there is none
 
-	Restore restoring.State // how far spec.restore is
+	Restore   restoring.State // how far spec.restore is
+	Rehearsal bool            // the network is one; Network is then the copy of [desired.Isolated]
 
 	TLS                   TLS  // the certificate of the API
 	ServiceAccountMissing bool // spec.podTemplate.serviceAccountName names none that exists

@@ -133,6 +133,9 @@ func (s *Syncer) syncClaimMetadata(ctx context.Context, in *Input) error {
 			if answers {
 				m.Annotations[desired.AddressAnnotation] = a.String()
 			}
+			if in.Rehearsal {
+				m.Annotations[desired.RehearsalAnnotation] = "true"
+			}
 			// Earlier versions had the StatefulSet own them.
 			m.OwnerReferences = kube.WithoutOwner(m.OwnerReferences, "StatefulSet", in.Network.Name)
 			if !desired.Retained(in.Network) {

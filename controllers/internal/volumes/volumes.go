@@ -25,6 +25,7 @@ type Input struct {
 	Params      *chain.Params
 	Account     *chainclient.Account
 	TreasuryKey *keys.PrivateKey
+	Rehearsal   bool
 }
 
 // Memory is what this package remembers of a network between reconciles. The zero value is empty.
