@@ -391,6 +391,8 @@ var table = slices.Concat(
 			"Pods get the genesis of a private chain before they are private: they serve its blocks to any peer."},
 		Bug{"template-forgets-privacy", "controllers/internal/observe wantsPrivacy", `wasPrivate(a)`, no,
 			"A network whose spec omits private gets an open template: its next new pod serves the chain to any peer."},
+		Bug{"restore-resets-the-only-copy", "controllers/internal/restoring Input.copies", `a.Height >= b.Height`, yes,
+			"A restore deletes a volume that has later blocks than every survivor: those that the backup lacks are lost."},
 	),
 	breaks("Strangers receive nothing of a private chain",
 		Bug{"barred-guest", "node/gossip roster.judge", `a.Standing(b)`, `it % StandingBarred`,
