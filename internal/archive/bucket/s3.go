@@ -43,14 +43,13 @@ const (
 
 // s3 is a [Bucket] on an S3-compatible server.
 type s3 struct {
-	client    atomic.Pointer[regionalClient] // replaced when the server names the bucket's region
-	guard     *guard
-	keys      *keyring
-	signer    *credentials.Credentials // caches the key of keys for the clients of all regions
-	endpoint  *url.URL
-	dualStack bool // use Amazon's hosts that also have IPv6
-	bucket    string
-	prefix    string // empty, or with a final slash
+	client   atomic.Pointer[regionalClient] // replaced when the server names the bucket's region
+	guard    *guard
+	keys     *keyring
+	signer   *credentials.Credentials // caches the key of keys for the clients of all regions
+	endpoint *url.URL
+	bucket   string
+	prefix   string // empty, or with a final slash
 
 	patient  bool
 	answered atomic.Bool // a call has succeeded, or has found that an object is missing
@@ -82,10 +81,10 @@ func openS3(path string, opts Options) (Bucket, error) {
 
 	s := &s3{
 		guard: &guard{next: transport, silence: silenceTimeout}, keys: &keyring{sources: sources},
-		endpoint: endpoint, dualStack: env.dualStack(endpoint), bucket: bucket, prefix: prefix, patient: !opts.Create,
+		endpoint: endpoint, bucket: bucket, prefix: prefix, patient: !opts.Create,
 	}
 	s.signer = credentials.New(s.keys)
-	if _, err := s.useRegion(env.region(endpoint)); err != nil {
+	if _, err := s.useRegion(env.region(endpoint), env.dualStack(endpoint)); err != nil {
 		return nil, err
 	}
 	return s, nil
@@ -102,11 +101,7 @@ func (s *s3) call(ctx context.Context, needs permission, limit int, send request
 	giveUp := time.Now().Add(patience)
 
 	for delay := firstPause; ; delay = min(2*delay, lastPause) {
-		record := &exchange{limit: limit, server: s.endpoint.String()}
-		limited, cancel := context.WithTimeout(context.WithValue(ctx, exchangeKey{}, record), attemptTimeout)
-		err := s.inRegion(limited, send)
-		cancel()
-
+		record, err := s.attemptAtEitherHost(ctx, limit, send)
 		if err == nil || minio.ToErrorResponse(err).Code == minio.NoSuchKey {
 			s.answered.Store(true)
 		}
@@ -122,6 +117,14 @@ func (s *s3) call(ctx context.Context, needs permission, limit int, send request
 			return ctx.Err()
 		}
 	}
+}
+
+// attempt sends a request once, within the time limit.
+func (s *s3) attempt(ctx context.Context, limit int, send request) (*exchange, error) {
+	record := &exchange{limit: limit, server: s.endpoint.String()}
+	ctx, cancel := context.WithTimeout(context.WithValue(ctx, exchangeKey{}, record), attemptTimeout)
+	defer cancel()
+	return record, s.inRegion(ctx, send)
 }
 
 // Put sends one plain request, which every server understands: no parts, chunked signatures or optional checksums.

@@ -1,16 +1,21 @@
 package bucket
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"net/http"
+	"net/url"
 	"regexp"
 	"strings"
 
 	"github.com/minio/minio-go/v7"
 	"github.com/minio/minio-go/v7/pkg/s3utils"
 )
+
+// firstDualStackRegion is tried if no region is known. The host that could be asked for one has no IPv6, and this one redirects.
+const firstDualStackRegion = "us-east-1"
 
 var (
 	// anyRegion matches what a server may name as the bucket's region.
@@ -22,11 +27,12 @@ var (
 // regionalClient signs its requests for one region. On Amazon S3, it also sends them to that region's host.
 type regionalClient struct {
 	minio.Core
-	region string // empty: the client only serves to ask for the region
+	region    string // empty: the client only serves to ask for the region
+	dualStack bool   // it uses Amazon's hosts that also have IPv6
 }
 
 // useRegion makes all later requests go to a region.
-func (s *s3) useRegion(region string) (*regionalClient, error) {
+func (s *s3) useRegion(region string, dualStack bool) (*regionalClient, error) {
 	client, err := minio.New(s.endpoint.Host, &minio.Options{
 		Creds:      s.signer,
 		Secure:     s.endpoint.Scheme == "https",
@@ -38,26 +44,25 @@ func (s *s3) useRegion(region string) (*regionalClient, error) {
 		return nil, fmt.Errorf("AWS_ENDPOINT_URL: %w", err)
 	}
 
-	client.SetS3EnableDualstack(s.dualStack)
+	client.SetS3EnableDualstack(dualStack)
 	// minio-go sends a region that its table lacks to us-east-1. This setting is its only way to name another host of Amazon.
-	client.SetS3TransferAccelerate(s.amazonHost(region))
+	client.SetS3TransferAccelerate(s.amazonHost(region, dualStack))
 
-	regional := &regionalClient{Core: minio.Core{Client: client}, region: region}
+	regional := &regionalClient{Core: minio.Core{Client: client}, region: region, dualStack: dualStack}
 	s.client.Store(regional)
 	return regional, nil
 }
 
 // amazonHost returns the host of a region. It is empty where minio-go must choose: for other servers, special endpoints
 // such as private ones, isolated regions, and a bucket with a dot, for which minio-go accepts no host.
-func (s *s3) amazonHost(region string) string {
-	isOrdinary := s3utils.IsAmazonEndpoint(*s.endpoint) && strings.HasPrefix(s.endpoint.Host, "s3.")
+func (s *s3) amazonHost(region string, dualStack bool) string {
 	isPublic := amazonRegion.MatchString(region) && !strings.Contains(region, "-iso")
-	if !isOrdinary || !isPublic || strings.Contains(s.bucket, ".") {
+	if !s.isOrdinaryAmazon() || !isPublic || strings.Contains(s.bucket, ".") {
 		return ""
 	}
 
 	service := "s3."
-	if s.dualStack {
+	if dualStack {
 		service = "s3.dualstack."
 	}
 	switch {
@@ -67,6 +72,38 @@ func (s *s3) amazonHost(region string) string {
 		return service + region + ".amazonaws.eu"
 	}
 	return service + region + ".amazonaws.com"
+}
+
+// isOrdinaryAmazon reports whether the endpoint is Amazon S3, and not a special one such as a private endpoint.
+func (s *s3) isOrdinaryAmazon() bool {
+	return s3utils.IsAmazonEndpoint(*s.endpoint) && strings.HasPrefix(s.endpoint.Host, "s3.")
+}
+
+// attemptAtEitherHost makes an attempt. If Amazon's plain host has never been reached, it tries the dual-stack one, and
+// keeps it if it answers. Release 0.5.0 used only that host, so an allow-list or a network without IPv4 may reach no other.
+func (s *s3) attemptAtEitherHost(ctx context.Context, limit int, send request) (*exchange, error) {
+	record, err := s.attempt(ctx, limit, send)
+	plain := s.client.Load()
+	hasAlternative := s.isOrdinaryAmazon() && !plain.dualStack && !s.answered.Load()
+	if !hasAlternative || !isUnreached(err) {
+		return record, err
+	}
+
+	if _, err := s.useRegion(cmp.Or(plain.region, firstDualStackRegion), true); err != nil {
+		return record, err
+	}
+	otherRecord, otherErr := s.attempt(ctx, limit, send)
+	if isUnreached(otherErr) {
+		s.client.Store(plain)
+		return record, err
+	}
+	return otherRecord, otherErr
+}
+
+// isUnreached reports whether a request has got no answer from a server of S3.
+func isUnreached(err error) bool {
+	_, failed := errors.AsType[*url.Error](err)
+	return failed || errors.Is(err, context.DeadlineExceeded)
 }
 
 // inRegion sends a request to the bucket's region. If the server names another one, it repeats the request there, once.
@@ -81,7 +118,7 @@ func (s *s3) inRegion(ctx context.Context, send request) error {
 		return err
 	}
 
-	client, err = s.useRegion(refusal.Region)
+	client, err = s.useRegion(refusal.Region, client.dualStack)
 	if err != nil {
 		return err
 	}
@@ -95,7 +132,7 @@ func (s *s3) locateAndSend(ctx context.Context, client *regionalClient, send req
 		if err != nil {
 			return err
 		}
-		client, err = s.useRegion(region)
+		client, err = s.useRegion(region, client.dualStack)
 		if err != nil {
 			return err
 		}

@@ -2,9 +2,11 @@ package bucket
 
 import (
 	"fmt"
+	"net"
 	"net/http"
 	"slices"
 	"strings"
+	"syscall"
 	"testing"
 
 	"golang.org/x/sync/errgroup"
@@ -76,6 +78,30 @@ func TestRequestsGoToTheHostOfTheBucketsRegion(t *testing.T) {
 				}
 			}
 		})
+	}
+}
+
+// onlyDualStack is a network that reaches no other host.
+type onlyDualStack struct{ next http.RoundTripper }
+
+func (n onlyDualStack) RoundTrip(r *http.Request) (*http.Response, error) {
+	if !strings.Contains(r.URL.Host, ".dualstack.") {
+		return nil, &net.OpError{Op: "dial", Err: syscall.ENETUNREACH}
+	}
+	return n.next.RoundTrip(r)
+}
+
+func TestANetworkThatReachesOnlyDualStackHostsKeepsWorking(t *testing.T) {
+	for _, settings := range []string{"", "AWS_REGION=us-west-2", "AWS_ENDPOINT_URL=https://s3.eu-west-1.amazonaws.com"} {
+		for needs, call := range calls {
+			b := openInProcess(t, "s3://books/web", settings, serveRegion("eu-west-1", false))
+			b.guard.next = onlyDualStack{b.guard.next}
+			for range 2 {
+				if err := call(t.Context(), b); err != nil {
+					t.Errorf("%s with %q: %v", needs, settings, err)
+				}
+			}
+		}
 	}
 }
 

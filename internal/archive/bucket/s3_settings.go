@@ -40,7 +40,7 @@ func (e environment) region(endpoint *url.URL) string {
 
 	region := e.first("AWS_REGION", "AWS_DEFAULT_REGION")
 	if region == "" && e.customEndpoint() == "" && e.dualStack(endpoint) {
-		return "us-east-1" // the host that would be asked has no IPv6; this one redirects
+		return firstDualStackRegion
 	}
 	return region
 }
