@@ -102,6 +102,12 @@ func (c *Cluster) afterOpening(n *Object) []string {
 
 	c.Note("payments that the backup lacked are undone: each payer lists its own, and repeats them with --repeat; " +
 		"see docs/recovery.md#after-a-loss")
+	for _, element := range n.Spec.values("webhooks") {
+		if webhook, _ := element.(map[string]any); webhook["onLoss"] != "Notify" {
+			c.Note(fmt.Sprintf("the webhook %s stops at the loss: undo its receiver's entries from the first lost height on, "+
+				"and then set its field undone; see docs/webhooks.md#after-a-loss", Fields(webhook).text("name")))
+		}
+	}
 	c.Note("save the network again: the earlier file lacks the record of this recovery")
 	return []string{"posnet tx lost", c.plugin("save", name, "--out", name+".age", "--identity", "backup.key")}
 }

@@ -142,7 +142,7 @@ func TestRestoreAndOpenBringTheCompanyBackAndAreSafeToRepeat(t *testing.T) {
 
 	for range 2 {
 		c.writes = nil
-		clitest.Shows(t, c.must("open", "-n", "shop"), "posnet tx lost", "kubectl posnet save web")
+		clitest.Shows(t, c.must("open", "-n", "shop"), "posnet tx lost", "the webhook erp stops", "kubectl posnet save web")
 		c.wantSecret("web-api-token", "token", "SECRET api-token")
 		c.wantSecret("web-restore", "identity", "")
 	}
