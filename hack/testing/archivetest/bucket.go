@@ -80,6 +80,12 @@ func (b *Bucket) List(_ context.Context, dir string) ([]string, error) {
 	return slices.Sorted(maps.Keys(names)), nil
 }
 
+// ListFrom implements [bucket.Bucket].
+func (b *Bucket) ListFrom(ctx context.Context, dir, first string) ([]string, error) {
+	names, err := b.List(ctx, dir)
+	return slices.DeleteFunc(names, func(name string) bool { return name < first }), err
+}
+
 // Entries implements [bucket.Bucket]. It counts as one listing.
 func (b *Bucket) Entries(ctx context.Context, dir string) ([]bucket.Entry, error) {
 	names, err := b.List(ctx, dir)

@@ -19,6 +19,8 @@ type Bucket interface {
 	// List returns what is directly in a directory, whose name ends in a slash. So do the names of the directories in the
 	// result. It omits names that begin with a dot. A directory that does not exist is empty, but its bucket must exist.
 	List(ctx context.Context, dir string) ([]string, error)
+	// ListFrom is List without the names that sort before first. A server is not asked for those.
+	ListFrom(ctx context.Context, dir, first string) ([]string, error)
 	// Entries is List with sizes and times, in the same order. A server gets the same requests; a file system is asked
 	// about each file.
 	Entries(ctx context.Context, dir string) ([]Entry, error)

@@ -87,6 +87,14 @@ var promises = map[string]func(*testing.T, Bucket){
 		wantNames(t, b, "a/", "1", "b/")
 		wantNames(t, b, "missing/")
 	},
+	"a listing may begin at a name": func(t *testing.T, b Bucket) {
+		put(t, b, "a/10", "a/20", "a/21", "a/22", "a/30", "b/40")
+		for first, want := range map[string][]string{"21": {"21", "22", "30"}, "23": {"30"}, "3": {"30"}, "31": nil} {
+			if got, err := b.ListFrom(t.Context(), "a/", first); err != nil || !slices.Equal(got, want) {
+				t.Errorf("from %s: got %q (%v), want %q", first, got, err, want)
+			}
+		}
+	},
 	"entries have the sizes and times of objects": func(t *testing.T, b Bucket) {
 		put(t, b, "a/1", "a/b/2", "a/long", "a/.hidden")
 		got, err := b.Entries(t.Context(), "a/")

@@ -9,6 +9,7 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"syscall"
 )
@@ -102,6 +103,11 @@ func (d directory) List(_ context.Context, dir string) ([]string, error) {
 		names = append(names, name)
 	}
 	return names, nil
+}
+
+func (d directory) ListFrom(ctx context.Context, dir, first string) ([]string, error) {
+	names, err := d.List(ctx, dir)
+	return slices.DeleteFunc(names, func(name string) bool { return name < first }), err
 }
 
 func (d directory) Entries(ctx context.Context, dir string) ([]Entry, error) {

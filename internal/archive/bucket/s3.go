@@ -178,8 +178,10 @@ func readObject(body io.Reader, size int64, limit int) ([]byte, error) {
 	return content, err
 }
 
-func (s *s3) List(ctx context.Context, dir string) ([]string, error) {
-	entries, err := s.Entries(ctx, dir)
+func (s *s3) List(ctx context.Context, dir string) ([]string, error) { return s.ListFrom(ctx, dir, "") }
+
+func (s *s3) ListFrom(ctx context.Context, dir, first string) ([]string, error) {
+	entries, err := s.entriesFrom(ctx, dir, first)
 	var names []string
 	for _, entry := range entries {
 		names = append(names, entry.Name)
@@ -187,26 +189,36 @@ func (s *s3) List(ctx context.Context, dir string) ([]string, error) {
 	return names, err
 }
 
-func (s *s3) Entries(ctx context.Context, dir string) (entries []Entry, err error) {
+func (s *s3) Entries(ctx context.Context, dir string) ([]Entry, error) {
+	return s.entriesFrom(ctx, dir, "")
+}
+
+func (s *s3) entriesFrom(ctx context.Context, dir, first string) (entries []Entry, err error) {
+	opts := minio.ListObjectsOptions{Prefix: s.prefix + dir, FetchOwner: new(false)}
+	if runes := []rune(first); len(runes) > 0 {
+		opts.StartAfter = opts.Prefix + string(runes[:len(runes)-1]) // the server leaves out the key that it is given
+	}
+
 	err = s.call(ctx, mayList, 0, func(ctx context.Context, client minio.Core) error {
-		entries, err = s.listPages(ctx, client, s.prefix+dir)
+		entries, err = s.listPages(ctx, client, opts)
 		return err
 	})
 	if err != nil {
 		return nil, err
 	}
+	entries = slices.DeleteFunc(entries, func(e Entry) bool { return e.Name < first })
 	slices.SortFunc(entries, func(a, b Entry) int { return strings.Compare(a.Name, b.Name) })
 	return slices.CompactFunc(entries, func(a, b Entry) bool { return a.Name == b.Name }), nil
 }
 
-func (s *s3) listPages(ctx context.Context, client minio.Core, prefix string) ([]Entry, error) {
+func (s *s3) listPages(ctx context.Context, client minio.Core, opts minio.ListObjectsOptions) ([]Entry, error) {
 	var entries []Entry
 	total := 0
-	for object := range client.ListObjectsIter(ctx, s.bucket, minio.ListObjectsOptions{Prefix: prefix, FetchOwner: new(false)}) {
+	for object := range client.ListObjectsIter(ctx, s.bucket, opts) {
 		if object.Err != nil {
 			return nil, object.Err
 		}
-		name, inside := strings.CutPrefix(object.Key, prefix)
+		name, inside := strings.CutPrefix(object.Key, opts.Prefix)
 		if !inside {
 			return nil, errNotS3
 		}
