@@ -2,7 +2,7 @@
 // writer fills an archive from nodes, and package replay executes one. docs/files.md specifies the format.
 //
 //	names of objects, and the branches of a recovered chain   names.go, branch.go
-//	compression and encryption                                seal.go
+//	compression and encryption                                seal.go, encrypted.go
 //	the genesis, the private mark, copies of recoveries       root.go
 //	blocks                                                    block.go, segment.go
 //	states                                                    snapshot.go, periodic.go
@@ -10,6 +10,7 @@
 //	what exists                                               list.go, extent.go, survey.go
 //	the blocks that a recovery has undone                     lost.go, lost_branches.go
 //	telling a rehearsal from a recovery                       unknown.go, overlap.go
+//	what a writer remembers of its listings                   inventory.go, inventory_dir.go, inventory_snapshots.go
 //
 // Nothing in an archive is trusted. Its reader knows the genesis hash and the adopted recoveries, and the chain proves the rest.
 //

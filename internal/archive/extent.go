@@ -2,122 +2,142 @@ package archive
 
 import (
 	"context"
-	"math"
 	"slices"
 
 	"github.com/posnet/posnet/internal/archive/progress"
 	"github.com/posnet/posnet/node/chain"
 )
 
-// Extent is how far an archive reaches according to the names of its objects. It looks only at both ends and around the
-// bases, so it does not notice an object that was deleted in between.
+// Extent is how far an archive reaches, and what it lacks, according to the names of its objects.
 type Extent struct {
 	// First is the height from which every block can be executed: 1, or that of a base. It is 0 if there is no such height.
 	First uint64
-	Gap   *progress.Gap // the one below First, or nil
+	Gap   *progress.Gap // the last of Holes, or nil
 
 	Height uint64 // of the last block; 0: there is none
 	Hash   chain.Hash
 	// OnlyInBase means that no segment has that block yet.
 	OnlyInBase bool
+	Last       *Segment // the one that reaches furthest, or nil
 
-	Snapshot *Snapshot // the newest complete one, or nil
+	Holes []Range // the blocks that the archive should have and lacks, ascending
+	// Earlier is the blocks before the base of an archive that began late, or nil. They are no gap.
+	Earlier *Range
+	// Unchecked is the blocks in directories that were not listed, ascending. All other fields count them as stored.
+	Unchecked []Range
+
+	Bases    []Snapshot // those that lack no part, ascending
+	Snapshot *Snapshot  // the newest of any kind that lacks no part, or nil
+	// ForeignMark means that a writer with other recipients has completed Snapshot.
+	ForeignMark bool
 }
 
-// Extent reads a few listings.
+// Range is consecutive blocks, with the nearest stored blocks whose hashes are known. A mark is zero if there is none.
+type Range struct {
+	progress.Gap
+	Below, Above progress.Mark
+}
+
+// Extent reads a few listings: see [Inventory.Read].
 func (a *Archive) Extent(ctx context.Context) (*Extent, error) {
-	bases, newest, err := a.completeSnapshots(ctx)
-	if err != nil {
+	v := a.NewInventory()
+	if err := v.Read(ctx); err != nil {
 		return nil, err
 	}
-	e := &Extent{Snapshot: newest}
-
-	last, err := a.LastSegment(ctx, math.MaxUint64)
-	if err != nil {
-		return nil, err
-	}
-	if last != nil {
-		e.Height, e.Hash = last.End, last.EndHash
-	}
-	if n := len(bases); n > 0 && bases[n-1].Height > e.Height {
-		e.Height, e.Hash, e.OnlyInBase = bases[n-1].Height, bases[n-1].Hash, true
-	}
-
-	e.First, e.Gap, err = a.findStart(ctx, bases)
-	return e, err
+	return v.Extent(), nil
 }
 
-// completeSnapshots returns all bases, and the newest snapshot of either kind or nil.
-func (a *Archive) completeSnapshots(ctx context.Context) (bases []Snapshot, newest *Snapshot, err error) {
-	all, err := a.Snapshots(ctx)
-	if err != nil {
-		return nil, nil, err
+// Extent is what the inventory knows now. The caller must not change it.
+func (v *Inventory) Extent() *Extent {
+	if v.extent != nil {
+		return v.extent
 	}
 
-	for _, s := range slices.Backward(all) {
-		if !s.Base && newest != nil {
+	x := &v.snapshots
+	e := &Extent{Bases: x.bases, Snapshot: x.newest, ForeignMark: x.foreignMark}
+	e.addBlocks(v.dirs)
+	e.addEnd(x.reached)
+	if x.beginsWithBase && (v.lowestStart == 0 || v.lowestStart >= x.bases[0].Height) {
+		e.excuseLateStart()
+	}
+	e.findStart()
+
+	knowsStart := e.First > 0 && (len(v.dirs) == 0 || !v.dirs[0].listedAt.IsZero())
+	if knowsStart && (v.lowestStart == 0 || e.First < v.lowestStart) {
+		v.lowestStart = e.First
+	}
+	v.extent = e
+	return e
+}
+
+// addBlocks finds the last segment, and what is missing or unchecked below it.
+func (e *Extent) addBlocks(dirs []*blockDir) {
+	var below progress.Mark
+	next := uint64(1) // the lowest height that is not accounted for
+	addHoleBefore := func(first uint64, above progress.Mark) {
+		if first > next {
+			e.Holes = append(e.Holes, Range{Gap: progress.Gap{First: next, Last: first - 1}, Below: below, Above: above})
+		}
+	}
+
+	for _, d := range dirs {
+		if d.listedAt.IsZero() {
+			addHoleBefore(d.first(), progress.Mark{})
+			e.Unchecked = append(e.Unchecked, Range{Gap: progress.Gap{First: d.first(), Last: d.last()}, Below: below})
+			next = d.last() + 1
 			continue
 		}
-		complete, err := a.IsComplete(ctx, s)
-		if err != nil {
-			return nil, nil, err
-		}
-		if complete && newest == nil {
-			newest = &s
-		}
-		if complete && s.Base {
-			bases = append(bases, s)
+		for _, r := range d.runs {
+			addHoleBefore(r.first, r.head)
+			below, next, e.Last = r.last, r.last.Height+1, d.newest
 		}
 	}
-	slices.Reverse(bases)
-	return bases, newest, nil
+	e.Height, e.Hash = below.Height, below.Hash
 }
 
-// findStart returns [Extent.First] and [Extent.Gap].
-func (a *Archive) findStart(ctx context.Context, bases []Snapshot) (start uint64, gap *progress.Gap, err error) {
-	first, err := a.FirstSegment(ctx)
-	if err != nil {
-		return 0, nil, err
-	}
-	if first != nil && first.First == 1 {
-		start = 1
+// addEnd accounts for snapshots above the last segment. reached is the height of the newest that was completed.
+func (e *Extent) addEnd(reached uint64) {
+	addHoleUpTo := func(last uint64, above progress.Mark) {
+		if last > e.Height {
+			below := progress.Mark{Height: e.Height, Hash: e.Hash}
+			e.Holes = append(e.Holes, Range{Gap: progress.Gap{First: e.Height + 1, Last: last}, Below: below, Above: above})
+		}
 	}
 
-	var previous uint64 // the height of the base before
-	for _, base := range bases {
-		if first != nil && base.Height+1 < first.First {
-			previous = base.Height
-			continue // the blocks after it are missing
-		}
-		below, err := a.gapBelow(ctx, base.Height, previous)
-		if err != nil {
-			return 0, nil, err
-		}
-		previous = base.Height
-
-		switch {
-		case below != nil && below.First > 1:
-			start, gap = base.Height, below
-		case start == 0:
-			start = base.Height
-		}
+	if n := len(e.Bases); n > 0 && e.Bases[n-1].Height > e.Height {
+		base := e.Bases[n-1]
+		addHoleUpTo(base.Height-1, progress.Mark{Height: base.Height, Hash: base.Hash})
+		e.Height, e.Hash, e.OnlyInBase = base.Height, base.Hash, true
 	}
-	return start, gap, nil
+	addHoleUpTo(reached, progress.Mark{})
 }
 
-// gapBelow returns the last blocks that are missing between two bases, or nil. previous is 0 for the first base. It lists
-// only the last heights: a gap that is filled in part is found if fewer than heightsPerPrefix blocks follow it.
-func (a *Archive) gapBelow(ctx context.Context, base, previous uint64) (*progress.Gap, error) {
-	first := max(previous+1, base-min(base, heightsPerPrefix))
-	gap, err := a.LastGap(ctx, first, base-1)
-	if gap == nil || gap.First > first {
-		return gap, err
+// excuseLateStart moves the blocks up to the first base from Holes to Earlier, unless a segment begins below that base.
+func (e *Extent) excuseLateStart() {
+	base := e.Bases[0]
+	if len(e.Holes) == 0 || e.Holes[0].First > 1 || e.Holes[0].Last < base.Height-1 {
+		return
 	}
 
-	before, err := a.LastSegment(ctx, first)
-	gap.First = previous + 1
-	if before != nil {
-		gap.First = max(gap.First, before.End+1)
+	hole, start := &e.Holes[0], progress.Mark{Height: base.Height, Hash: base.Hash}
+	e.Earlier = &Range{Gap: progress.Gap{First: 1, Last: min(hole.Last, base.Height)}, Above: start}
+	hole.First, hole.Below = base.Height+1, start
+	if hole.First > hole.Last {
+		e.Holes = e.Holes[1:]
 	}
-	return gap, err
+}
+
+// findStart sets First and Gap.
+func (e *Extent) findStart() {
+	switch {
+	case len(e.Holes) > 0:
+		e.Gap = &e.Holes[len(e.Holes)-1].Gap
+		if i := slices.IndexFunc(e.Bases, func(base Snapshot) bool { return base.Height >= e.Gap.Last }); i >= 0 {
+			e.First = e.Bases[i].Height
+		}
+	case e.Earlier != nil:
+		e.First = e.Bases[0].Height
+	case e.Height > 0:
+		e.First = 1
+	}
 }

@@ -162,6 +162,28 @@ func (a *Archive) LastSegment(ctx context.Context, below uint64) (*Segment, erro
 	return nil, nil
 }
 
+// SegmentsAfter lists the segments that follow one in its directory and reach further. That usually takes one request. It
+// returns [ErrShrunk] if that segment no longer exists.
+func (a *Archive) SegmentsAfter(ctx context.Context, last Segment) ([]Segment, error) {
+	prefix := last.First / heightsPerPrefix
+	dir := branchDir(last.Branch) + prefixName(prefix)
+	names, err := a.cfg.Bucket.ListFrom(ctx, a.key(dir), last.baseName())
+	if err != nil {
+		return nil, fmt.Errorf("list %s: %w", a.Location(dir), err)
+	}
+	if !slices.Contains(names, last.baseName()) {
+		return nil, ErrShrunk
+	}
+
+	var later []Segment
+	for _, name := range names {
+		if s, ok := parseSegment(a.branchAt(last.First), prefix, name); ok && s.End > last.End {
+			later = append(later, s)
+		}
+	}
+	return later, nil
+}
+
 // LastGap returns the last range of the heights from first to last that no segment has, or nil. It lists all those heights.
 func (a *Archive) LastGap(ctx context.Context, first, last uint64) (*progress.Gap, error) {
 	var gap *progress.Gap

@@ -45,4 +45,7 @@ func (b *batch) add(block *archive.Block) {
 	b.bytes += len(block.Raw)
 }
 
-func (b *batch) isDue() bool { return !b.isEmpty() && !time.Now().Before(b.due) }
+// isDue takes a delay beyond the usual one.
+func (b *batch) isDue(delay time.Duration) bool {
+	return !b.isEmpty() && !time.Now().Before(b.due.Add(delay))
+}

@@ -70,7 +70,7 @@ func (n *neighbours) listChains(ctx context.Context) {
 		return
 	}
 	others := slices.DeleteFunc(chains, func(hash chain.Hash) bool { return hash == n.cfg.Archive.GenesisHash() })
-	n.status.update(func(s *progress.Status) { s.OtherChains = others })
+	n.status.otherChains(others)
 }
 
 // blockAt returns a node's block of a height without verifying it, or nil if the node does not give it.

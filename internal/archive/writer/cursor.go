@@ -32,21 +32,13 @@ func (c cursor) needed() uint64 {
 
 // advance verifies the blocks of an answer. It returns those before the first invalid one, and the cursor after them.
 func (c cursor) advance(a *archive.Archive, answer *wire.Blocks) ([]archive.Block, cursor, error) {
-	blocks, err := a.DecodeBlocks(answer.Blocks, answer.Certificate)
+	blocks, err := decodeAnswer(a, answer, c.needed())
 	if err != nil {
 		return nil, c, err
 	}
-	if first := blocks[0].Header.Height; first != c.needed() {
-		return nil, c, fmt.Errorf("it sent block %d instead of %d", first, c.needed())
-	}
-
-	sets := map[chain.Hash]*stake.Set{}
-	for _, raw := range answer.Sets {
-		set, err := stake.DecodeSet(raw)
-		if err != nil {
-			return nil, c, err
-		}
-		sets[set.Hash()] = set
+	sets, err := setsOf(answer)
+	if err != nil {
+		return nil, c, err
 	}
 
 	for i := range blocks {
@@ -69,8 +61,39 @@ func (c cursor) check(a *archive.Archive, b *archive.Block, set *stake.Set) erro
 		return fmt.Errorf("its block %d does not follow the archive's block %d: %s", h.Height, c.height, branchAdvice)
 	case c.knowsNextSet() && h.Set != c.nextSet:
 		return fmt.Errorf("its block %d names other validators than block %d does", h.Height, c.height)
-	case set == nil:
-		return fmt.Errorf("it sent block %d without its validators", h.Height)
+	}
+	return checkFinal(a, b, set)
+}
+
+// decodeAnswer returns the blocks of an answer, which must begin at a height. It verifies no signature.
+func decodeAnswer(a *archive.Archive, answer *wire.Blocks, from uint64) ([]archive.Block, error) {
+	blocks, err := a.DecodeBlocks(answer.Blocks, answer.Certificate)
+	if err != nil {
+		return nil, err
+	}
+	if first := blocks[0].Header.Height; first != from {
+		return nil, fmt.Errorf("it sent block %d instead of %d", first, from)
+	}
+	return blocks, nil
+}
+
+// setsOf returns the validator sets of an answer by their hashes.
+func setsOf(answer *wire.Blocks) (map[chain.Hash]*stake.Set, error) {
+	sets := map[chain.Hash]*stake.Set{}
+	for _, raw := range answer.Sets {
+		set, err := stake.DecodeSet(raw)
+		if err != nil {
+			return nil, err
+		}
+		sets[set.Hash()] = set
+	}
+	return sets, nil
+}
+
+// checkFinal is [archive.Archive.CheckFinal] for a set that may be nil.
+func checkFinal(a *archive.Archive, b *archive.Block, set *stake.Set) error {
+	if set == nil {
+		return fmt.Errorf("it sent block %d without its validators", b.Header.Height)
 	}
 	return a.CheckFinal(b, set)
 }

@@ -35,10 +35,10 @@ func TestWhenABatchIsDue(t *testing.T) {
 			}
 
 			time.Sleep(c.due - time.Millisecond)
-			early := b.isDue()
+			early := b.isDue(0)
 			time.Sleep(time.Millisecond)
-			if early || !b.isDue() {
-				t.Errorf("%s: due just before %s: %t, and then: %t", name, c.due, early, b.isDue())
+			if early || !b.isDue(0) {
+				t.Errorf("%s: due just before %s: %t, and then: %t", name, c.due, early, b.isDue(0))
 			}
 		})
 	}

@@ -2,6 +2,7 @@ package writer
 
 import (
 	"crypto/rand"
+	"errors"
 	"path/filepath"
 	"testing"
 	"time"
@@ -91,4 +92,83 @@ func TestWritersWithDifferentRecipientsDoNotAnswerEachOthersSnapshots(t *testing
 			w.t.Errorf("%d snapshots were written, want 2", n)
 		}
 	})
+}
+
+func TestWritersWithDifferentRecipientsWarnAndEachIdentityRestores(t *testing.T) {
+	t.Parallel()
+	earlier, later := newIdentity(t), newIdentity(t)
+	w := inWorld(t, grown(t, 30), 4, 1, func(w *world) {
+		w.identity = earlier
+		first := w.start()
+		w.pass(3 * time.Second)
+		w.identity = later
+		second := w.start()
+
+		w.pass(snapshotsInterval)
+		w.warns(first, "other recipients")
+		w.warns(second, "earlier recipients")
+	})
+
+	for identity, since := range map[*age.X25519Identity]replay.Point{earlier: {}, later: replay.Latest} {
+		w.identity = identity
+		cfg := replay.Config{Archive: w.archive(), Since: since, MinHeight: 30}
+		if _, err := replay.Restore(t.Context(), cfg, filepath.Join(t.TempDir(), "db")); err != nil {
+			t.Errorf("since %v, with the segments %s: %v", since, w.segments(), err)
+		}
+	}
+}
+
+func TestEqualWritersAndAChangeOfRecipientsCauseNoWarning(t *testing.T) {
+	t.Parallel()
+	h := grown(t, 20)
+	for _, overlap := range []bool{true, false} {
+		inWorld(t, h, 4, 1, func(w *world) {
+			w.identity = newIdentity(t)
+			first := w.start()
+			w.pass(3 * time.Second)
+			if !overlap {
+				_ = first.stop()
+				w.identity = newIdentity(t)
+			}
+			second := w.start()
+
+			w.pass(snapshotsInterval + time.Second)
+			w.healthy(second, 1, 20)
+			if got := append(first.Status().Warnings, second.Status().Warnings...); len(got) > 0 {
+				w.t.Errorf("with two writers: %t; got %q", overlap, got)
+			}
+		})
+	}
+}
+
+func TestAWriterStopsEncryptingOnlyIfThatIsAllowed(t *testing.T) {
+	t.Parallel()
+	h := grown(t, 8)
+	for name, hide := range map[string]func(*faultyBucket){
+		"it reads the last segment": func(b *faultyBucket) { b.take("/done") },
+		"it lists the marks":        func(b *faultyBucket) { b.writeOnly = true; b.take("genesis.json") },
+		"the snapshots are gone":    func(b *faultyBucket) { b.writeOnly = true; b.take("/done") },
+	} {
+		for _, identity := range []*age.X25519Identity{nil, newIdentity(t)} {
+			inWorld(t, h, 4, 1, func(w *world) {
+				w.identity = identity
+				w.mustOnce()
+				hide(w.bucket)
+				w.pass(time.Minute)
+
+				w.identity = nil
+				before := w.bucket.count("")
+				_, err := w.once()
+				isRefused := errors.Is(err, ErrEncrypted) && w.bucket.count("") == before
+				if identity != nil && !isRefused || identity == nil && err != nil {
+					w.t.Errorf("%s, encrypted: %t; got %v after %d writes", name, identity != nil, err, w.bucket.count("")-before)
+				}
+
+				for _, unencrypted := range []bool{true, false} { // the flag is needed once
+					w.cfg.Unencrypted = unencrypted
+					w.mustOnce()
+				}
+			})
+		}
+	}
 }

@@ -2,11 +2,13 @@ package writer
 
 import (
 	"log/slog"
+	"slices"
 	"sync"
 	"time"
 
 	"github.com/posnet/posnet/internal/archive"
 	"github.com/posnet/posnet/internal/archive/progress"
+	"github.com/posnet/posnet/node/chain"
 )
 
 // repeatProblemAfter is how long a problem lasts before it is logged and counted again.
@@ -20,8 +22,9 @@ type reporter struct {
 	log        *slog.Logger
 	loggedAt   time.Time // of the present problem
 
-	mu     sync.Mutex
-	status progress.Status
+	mu       sync.Mutex
+	status   progress.Status // has only those warnings that each session finds again
+	warnings []warning       // those that end after some time
 }
 
 func newReporter(cfg *Config) *reporter {
@@ -38,7 +41,9 @@ func newReporter(cfg *Config) *reporter {
 func (r *reporter) get() progress.Status {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	return r.status
+	status := r.status
+	status.Warnings = slices.Concat(status.Warnings, currentTexts(r.warnings))
+	return status
 }
 
 func (r *reporter) update(change func(*progress.Status)) {
@@ -54,7 +59,7 @@ func (r *reporter) notify() {
 }
 
 // listed records what a session has found in the bucket.
-func (r *reporter) listed(e *archive.Extent) {
+func (r *reporter) listed(e *archive.Extent, c coverage) {
 	before := r.get()
 	r.update(func(s *progress.Status) {
 		if e.Hash != s.Hash {
@@ -63,34 +68,63 @@ func (r *reporter) listed(e *archive.Extent) {
 		if e.Height < s.Height { // objects were deleted
 			s.CompleteAt = time.Time{}
 		}
-		s.Listed, s.FirstHeight, s.Height, s.Hash, s.Gap = true, e.First, e.Height, e.Hash, e.Gap
-		if e.Snapshot != nil && e.Snapshot.Height > s.SnapshotHeight { // by another writer
-			s.SnapshotProblem = ""
-		}
-		s.SnapshotHeight, s.SnapshotTime = 0, time.Time{}
-		if e.Snapshot != nil {
-			s.SnapshotHeight, s.SnapshotTime = e.Snapshot.Height, e.Snapshot.Time
-		}
+		s.Listed, s.Height, s.Hash = true, e.Height, e.Hash
+		c.apply(s)
+		applySnapshot(s, e.Snapshot)
 	})
 	r.notify()
 
-	if before.Listed && before.Height == e.Height {
-		return
+	if !before.Listed || before.Height != e.Height {
+		r.log.Info("archive listed", "first_height", e.First, "height", e.Height)
 	}
-	r.log.Info("archive listed", "first_height", e.First, "height", e.Height)
-	if e.Gap != nil {
-		r.log.Error("the archive has a gap", "first_missing", e.Gap.First, "last_missing", e.Gap.Last)
+	r.logGap(before.Gap, c.gap)
+}
+
+// snapshotListed records the newest snapshot of a listing, which may be nil.
+func (r *reporter) snapshotListed(newest *archive.Snapshot) {
+	r.update(func(s *progress.Status) { applySnapshot(s, newest) })
+}
+
+func applySnapshot(s *progress.Status, newest *archive.Snapshot) {
+	if newest != nil && newest.Height > s.SnapshotHeight { // by another writer
+		s.SnapshotProblem = ""
 	}
+	s.SnapshotHeight, s.SnapshotTime = 0, time.Time{}
+	if newest != nil {
+		s.SnapshotHeight, s.SnapshotTime = newest.Height, newest.Time
+	}
+}
+
+// covered records what the archive lacks.
+func (r *reporter) covered(c coverage) {
+	before := r.get()
+	r.update(c.apply)
+	if after := r.get(); after.Mark() != before.Mark() {
+		r.notify()
+	}
+	r.logGap(before.Gap, c.gap)
+}
+
+// logGap is silent about a gap that only shrinks. Both may be nil.
+func (r *reporter) logGap(before, gap *progress.Gap) {
+	switch {
+	case gap == nil && before != nil:
+		r.log.Info("the archive has no gap any more")
+	case gap != nil && (before == nil || gap.First < before.First || gap.Last > before.Last):
+		r.log.Error("the archive has a gap", "first_missing", gap.First, "last_missing", gap.Last)
+	}
+}
+
+func (r *reporter) otherChains(hashes []chain.Hash) {
+	if len(hashes) > len(r.get().OtherChains) {
+		r.log.Warn("the location also has archives of other chains", "chains", len(hashes), "genesis_hash", hashes[0].String())
+	}
+	r.update(func(s *progress.Status) { s.OtherChains = hashes })
 }
 
 // stored records that the archive ends with a block.
 func (r *reporter) stored(b *archive.Block) {
-	r.update(func(s *progress.Status) {
-		if s.Height == 0 {
-			s.FirstHeight = 1
-		}
-		s.Height, s.Hash, s.Time = b.Header.Height, b.Hash, b.Time()
-	})
+	r.update(func(s *progress.Status) { s.Height, s.Hash, s.Time = b.Header.Height, b.Hash, b.Time() })
 	r.complete(b.Time())
 	r.notify()
 	r.succeeded() // a writer that catches up is not stuck

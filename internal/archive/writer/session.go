@@ -15,7 +15,7 @@ import (
 const (
 	// pollInterval is the pause after a node has sent all that it has.
 	pollInterval = 250 * time.Millisecond
-	// sessionLife is when the archive is listed again: objects may have been deleted, or a gap may have been filled.
+	// sessionLife is when the archive's outline is listed again: objects may have been deleted, or copied into a gap.
 	sessionLife = time.Hour
 	// finishTimeout is how long a writer that is stopped tries to store its last blocks.
 	finishTimeout = 10 * time.Second
@@ -42,7 +42,10 @@ func newSession(w *Writer) *session {
 	return &session{
 		Writer: w,
 		began:  time.Now(),
-		output: &output{archive: w.cfg.Archive, asker: w.asker, left: w.left, status: w.status, log: w.cfg.Log},
+		output: &output{
+			archive: w.cfg.Archive, asker: w.asker, left: w.left, audit: w.audit, rivals: w.rivals, status: w.status,
+			log: w.cfg.Log, unencrypted: w.cfg.Unencrypted,
+		},
 	}
 }
 
@@ -81,6 +84,10 @@ func (s *session) follow(ctx context.Context) error {
 			}
 			s.stuck = s.copies.failure
 		}
+		isRepairing, err := s.repair(ctx)
+		if err != nil {
+			return err
+		}
 		if err := s.store(ctx); err != nil {
 			return err
 		}
@@ -90,14 +97,13 @@ func (s *session) follow(ctx context.Context) error {
 		switch {
 		case s.stuck != nil && (s.cfg.Once || isPermanent(s.stuck)):
 			return s.stuck
-		case s.cfg.Once && s.atEnd && isIdle:
-			s.warnOfDoubt()
-			return s.copies.failure
+		case s.cfg.Once && s.atEnd && isIdle && !isRepairing:
+			return s.finishOnce()
 		case isIdle && time.Since(s.began) > sessionLife:
 			return errListAgain
 		}
 
-		if s.sources.allAsked() && !pause.For(ctx, pollInterval) {
+		if s.sources.allAsked() && !isRepairing && !pause.For(ctx, pollInterval) {
 			return ctx.Err()
 		}
 	}
@@ -108,14 +114,13 @@ func (s *session) list(ctx context.Context) (err error) {
 	if err := s.neighbours.list(ctx); err != nil {
 		return err
 	}
-	s.extent, err = s.cfg.Archive.Extent(ctx)
+	s.extent, err = s.audit.begin(ctx)
 	if err != nil {
 		return err
 	}
 
-	s.status.listed(s.extent)
 	s.cursor = cursor{height: s.extent.Height, hash: s.extent.Hash}
-	s.output.continues = s.extent.Height > 0
+	s.output.continues, s.output.last = s.extent.Height > 0, s.extent.Last
 	return s.copies.checkRecipients(ctx, s.extent.Snapshot)
 }
 
@@ -212,6 +217,7 @@ func (s *session) take(ctx context.Context, blocks []archive.Block) error {
 		if b.Header.Height == s.extent.Height {
 			s.status.endsAt(b.Time())
 			if !s.extent.OnlyInBase {
+				s.output.lastBlock = new(*b)
 				continue
 			}
 		}
@@ -220,6 +226,25 @@ func (s *session) take(ctx context.Context, blocks []archive.Block) error {
 		}
 	}
 	return nil
+}
+
+// repair checks a part of the archive, and fills a part of what it lacks. It reports whether the next call should follow at
+// once.
+func (s *session) repair(ctx context.Context) (bool, error) {
+	if err := s.audit.step(ctx); err != nil {
+		return false, err
+	}
+	hasAsked, err := s.filler.step(ctx, s.audit.inventory.Extent(), s.output)
+	return hasAsked || s.cfg.Once && !s.audit.isComplete(), err
+}
+
+// finishOnce returns what has failed. A gap that no node can fill is no failure.
+func (s *session) finishOnce() error {
+	s.warnOfDoubt()
+	if s.audit.inventory.Extent().Gap != nil && s.filler.failure != nil {
+		return s.filler.failure
+	}
+	return s.copies.failure
 }
 
 // store writes the blocks and the snapshot that are due.
@@ -234,7 +259,9 @@ func (s *session) store(ctx context.Context) error {
 	canComplete := copied != nil && copied.Height <= s.cursor.height
 	isEnding := s.cfg.Once && s.atEnd && !s.copies.isBusy()
 	hasProblem := s.stuck != nil || s.status.isFailing() // only a write shows that a bucket works again
-	if s.output.batch.isDue() || hasProblem || canComplete || isEnding {
+	e := s.audit.inventory.Extent()
+	lacksEnd := e.Gap != nil && e.Gap.Last > e.Height // a snapshot is above the last segment
+	if s.output.batch.isDue(s.rivals.delay()) || hasProblem || lacksEnd || canComplete || isEnding {
 		if err := s.output.flush(ctx); err != nil {
 			return err
 		}
@@ -252,10 +279,13 @@ func (s *session) store(ctx context.Context) error {
 // startSnapshot begins the snapshot that is due. One for new recipients must be above all listed blocks: its reader also
 // needs the segment with its block, and it must not replace a snapshot that the earlier recipients can read.
 func (s *session) startSnapshot(ctx context.Context) {
-	lacksStart := s.extent.Height > 0 && s.extent.First == 0 // the first objects were deleted
-	c := s.newCopier(lacksStart, s.cursor)
+	e := s.audit.inventory.Extent()
+	c := s.newCopier(needsBase(e, s.sources), s.cursor)
 	if s.copies.needsOwn {
 		c.above = s.extent.Height
+	}
+	if c.base {
+		c.above = max(c.above, e.Gap.Last-1)
 	}
 	if s.cursor.height > c.above {
 		s.copies.startIfDue(ctx, s.sources.reaching(s.cursor.height), c)
@@ -266,6 +296,7 @@ func (s *session) completeSnapshot(ctx context.Context, copied *archive.State) e
 	if err := s.output.prepare(ctx); err != nil { // its chunks may have been deleted
 		return err
 	}
+	s.audit.inventory.AddSnapshot(copied)
 	s.copies.complete(ctx)
 	if copied.Base && s.copies.failure == nil {
 		return errListAgain
@@ -336,6 +367,7 @@ func (s *session) copyBase(ctx context.Context) error {
 	if err := s.cfg.Archive.CompleteSnapshot(ctx, state); err != nil {
 		return err
 	}
+	s.audit.inventory.AddSnapshot(state)
 	s.copies.noteStored(state)
 	return nil
 }

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/posnet/posnet/internal/archive/progress"
 	"github.com/posnet/posnet/node/chain"
 )
 
@@ -27,6 +28,10 @@ const (
 	fetchCooldown = time.Minute     // the longest after a request for blocks, which may have
 )
 
+// silencePatience is how long a node that does not answer may have the blocks of a gap. After that, it no longer keeps the
+// others from pruning.
+const silencePatience = 24 * time.Hour
+
 var errNotAsked = errors.New("not asked yet")
 
 // source is a node with what it has answered last.
@@ -36,6 +41,9 @@ type source struct {
 	first, tip uint64
 	answeredAt time.Time
 	movedAt    time.Time // when tip last changed
+
+	namedAt      time.Time // when the writer started
+	fillFailedAt time.Time // when copying missing blocks from it last failed
 
 	usable   bool       // it has answered a probe, and has not failed since
 	probing  chan error // nil unless a probe runs
@@ -76,6 +84,17 @@ func (s *source) hasPruned(height uint64) bool { return s.err == nil && s.first 
 // mayGet reports whether the node is below a height, and has not been seen to stand still.
 func (s *source) mayGet(height uint64) bool {
 	return s.tip < height && s.answeredAt.Sub(s.movedAt) < gapPatience
+}
+
+// mayHaveAny reports whether the node has a block of a range, may be about to get one, or is not known to lack them.
+func (s *source) mayHaveAny(blocks progress.Gap) bool {
+	switch {
+	case s.first > blocks.Last || errors.Is(s.err, errGenesisDiffers):
+		return false
+	case s.err != nil:
+		return time.Since(s.namedAt) < silencePatience || time.Since(s.answeredAt) < silencePatience
+	}
+	return s.tip >= blocks.First || s.mayGet(blocks.First)
 }
 
 func (s *source) String() string {

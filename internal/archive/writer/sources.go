@@ -9,6 +9,9 @@ import (
 	"strings"
 	"sync"
 	"time"
+
+	"github.com/posnet/posnet/internal/archive"
+	"github.com/posnet/posnet/internal/archive/progress"
 )
 
 const (
@@ -36,7 +39,7 @@ type sources struct {
 func newSources(nodes []Node, probe func(context.Context, Node) error) *sources {
 	s := &sources{last: -1, probe: probe}
 	for _, n := range nodes {
-		s.all = append(s.all, &source{Node: n, err: errNotAsked})
+		s.all = append(s.all, &source{Node: n, err: errNotAsked, namedAt: time.Now()})
 	}
 	return s
 }
@@ -143,6 +146,16 @@ func (s *sources) reaching(height uint64) []Node {
 		nodes = append(nodes, n.Node)
 	}
 	return nodes
+}
+
+// fillerOf returns a node that has the end of a hole and the blocks from there to an anchor above it, or nil.
+func (s *sources) fillerOf(hole archive.Range, anchor progress.Mark) *source {
+	for _, n := range s.all {
+		if anchor.Height > 0 && n.has(hole.Last) && n.has(anchor.Height) && time.Since(n.fillFailedAt) >= fillRest {
+			return n
+		}
+	}
+	return nil
 }
 
 // String describes the nodes, those that have failed first.

@@ -163,7 +163,7 @@ func TestAGapIsAcceptedOnlyWhenEveryNodeLacksTheBlock(t *testing.T) {
 
 		w.pass(gapPatience)
 		w.healthy(r, 16, 16)
-		if gap := r.Status().Gap; gap == nil || *gap != (progress.Gap{First: 7, Last: 15}) {
+		if gap := r.Status().Gap; gap == nil || *gap != (progress.Gap{First: 7, Last: 11}) { // n0 has given the rest
 			w.t.Errorf("the gap is %v", gap)
 		}
 	})

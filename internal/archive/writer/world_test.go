@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
 	"path/filepath"
 	"strings"
 	"sync"
@@ -184,6 +185,8 @@ type faultyBucket struct {
 	// onPut, if set, is given the function that stores the object.
 	onPut func(name string, store func() error) error
 	down  bool
+	// writeOnly refuses to read objects, like a bucket that gives a writer only the rights that it needs.
+	writeOnly bool
 }
 
 func (b *faultyBucket) set(down bool, onPut func(name string, store func() error) error) {
@@ -213,6 +216,34 @@ func (b *faultyBucket) Put(ctx context.Context, name string, content []byte) err
 	return store()
 }
 
+func (b *faultyBucket) Get(ctx context.Context, name string, limit int) ([]byte, error) {
+	if b.writeOnly {
+		return nil, errRefused
+	}
+	return b.Bucket.Get(ctx, name, limit)
+}
+
+// take removes the objects whose names have a part, and returns them.
+func (b *faultyBucket) take(part string) map[string][]byte {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	taken := map[string][]byte{}
+	for name, content := range b.Objects {
+		if strings.Contains(name, part) {
+			taken[name] = content
+			delete(b.Objects, name)
+		}
+	}
+	return taken
+}
+
+// give puts back what take has returned.
+func (b *faultyBucket) give(objects map[string][]byte) {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	maps.Copy(b.Objects, objects)
+}
+
 func (b *faultyBucket) List(ctx context.Context, dir string) ([]string, error) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
@@ -220,6 +251,15 @@ func (b *faultyBucket) List(ctx context.Context, dir string) ([]string, error) {
 		return nil, errDown
 	}
 	return b.Bucket.List(ctx, dir)
+}
+
+func (b *faultyBucket) ListFrom(ctx context.Context, dir, first string) ([]string, error) {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	if b.down {
+		return nil, errDown
+	}
+	return b.Bucket.ListFrom(ctx, dir, first)
 }
 
 func (b *faultyBucket) Entries(ctx context.Context, dir string) ([]bucket.Entry, error) {
@@ -252,6 +292,8 @@ type world struct {
 
 	identity *age.X25519Identity // nil: writers have no recipient
 	cfg      Config
+	// losesObjects means that a writer may report a block whose object the test has just removed.
+	losesObjects bool
 }
 
 // inWorld runs a test from the time of a block on.
@@ -311,11 +353,14 @@ func (r *running) stop() error {
 
 // start runs a writer until the test ends. The test fails if the writer reports a block that no object has.
 func (w *world) start() *running {
-	cfg, t, h := w.cfg, w.t, w.history
+	cfg, t, h, losesObjects := w.cfg, w.t, w.history, w.losesObjects
 	cfg.Archive = w.archive()
 	cfg.OnProgress = func(s progress.Status) {
 		if s.Height > 0 && s.Hash != h.BlockHash(s.Height) {
 			t.Errorf("the writer reports %s, which is no block of the chain", s.Archived())
+		}
+		if losesObjects {
+			return
 		}
 		if e, err := cfg.Archive.Extent(context.Background()); err == nil && e.Height < s.Height {
 			t.Errorf("the writer reports %s, and the archive ends at %d", s.Archived(), e.Height)
@@ -363,6 +408,31 @@ func (w *world) failing(r *running, height uint64, says string) {
 	w.t.Helper()
 	if s := r.Status(); s.Height != height || !strings.Contains(s.Problem, says) || s.Failures == 0 {
 		w.t.Errorf("want height %d and the problem %q, got %+v", height, says, s)
+	}
+}
+
+// hasGap fails the test unless the writer's newest gap is from first to last.
+func (w *world) hasGap(r *running, first, last uint64) {
+	w.t.Helper()
+	if gap := r.Status().Gap; gap == nil || *gap != (progress.Gap{First: first, Last: last}) {
+		w.t.Errorf("want the gap %d to %d, got %v", first, last, gap)
+	}
+}
+
+// letsPrune fails the test unless the writer's mark is a block.
+func (w *world) letsPrune(r *running, height uint64) {
+	w.t.Helper()
+	s := r.Status()
+	if want := (progress.Mark{Height: height, Hash: w.history.BlockHash(height)}); s.Mark() != want {
+		w.t.Errorf("want the mark %s, got %s", want, s.Mark())
+	}
+}
+
+// warns fails the test unless one of the writer's warnings says something.
+func (w *world) warns(r *running, says string) {
+	w.t.Helper()
+	if got := r.Status().Warnings; !strings.Contains(strings.Join(got, " "), says) {
+		w.t.Errorf("want the warning %q, got %q", says, got)
 	}
 }
 

@@ -2,7 +2,8 @@
 //
 // A writer has no state of its own. A session lists the archive, and continues after the block that the last name gives.
 // It verifies that each block follows the one before and is final, but executes none, and cannot decrypt what it wrote.
-// After an error of the bucket, a new session begins.
+// After an error of the bucket, a new session begins. Meanwhile it checks by their names that the earlier objects still exist,
+// and stores again what a node has.
 //
 //	one session, from the listing to the first error   session.go
 //	which node is asked, and what their answers mean   sources.go, source.go, asker.go
@@ -10,7 +11,10 @@
 //	when blocks are stored                             batch.go, output.go
 //	when a snapshot is due, and copying a state        snapshotter.go, snapshotter_scale.go, copy.go
 //	other chains, rehearsals, and a living original    branches.go, branches_left.go
-//	the status                                         reporter.go
+//	what the archive lacks, and what nodes must keep   audit.go, coverage.go
+//	storing missing blocks                             filler.go
+//	a second writer with other recipients              rivals.go
+//	the status                                         reporter.go, warnings.go
 package writer
 
 import (
@@ -35,6 +39,7 @@ const (
 // Errors that end [Writer.Run], because waiting cannot cure them. So does an [archive.UnknownBranchError].
 var (
 	ErrNoRecipients = errors.New("the chain is private, and the archive has no recipients")
+	ErrEncrypted    = errors.New("the archive is encrypted, and this writer has no recipients")
 	ErrOtherChain   = errors.New("the nodes have another chain")
 )
 
@@ -44,13 +49,15 @@ type Config struct {
 	URL     string // of the archive, for the status
 	Nodes   []Node // at least one
 
-	// Unencrypted allows an archive without recipients also for a private chain.
+	// Unencrypted allows an archive without recipients also for a private chain, and after encrypted objects.
 	Unencrypted bool
-	// Once ends the writer when the archive has every block and the snapshot that is due, or at the first failure.
-	// It is then an error if the context ends before.
+	// Once ends the writer when it has checked the whole archive, and stored every block that a node has and the snapshot
+	// that is due, or at the first failure. It is then an error if the context ends before.
 	Once bool
+	// Reported is the mark that the writer before this one has given to the nodes; zero: unknown.
+	Reported progress.Mark
 
-	// OnProgress is called when the listing was read, and whenever the archive has grown. It may be nil.
+	// OnProgress is called when the listing was read, and whenever [progress.Status.Mark] may have changed. It may be nil.
 	OnProgress func(progress.Status)
 	Monitor    Monitor      // nil: none
 	Log        *slog.Logger // nil: none
@@ -74,6 +81,9 @@ type Writer struct {
 	// These outlast a session, so that what has failed is not tried again at once.
 	sources    *sources
 	copies     *snapshotter
+	audit      *audit
+	filler     *filler
+	rivals     *rivals
 	doubtSince time.Time // since when no node has confirmed the end of the chain; zero: one has
 }
 
@@ -85,6 +95,11 @@ func New(cfg Config) *Writer {
 	w.left = newLeftBranches(&cfg, w.asker)
 	w.sources = newSources(cfg.Nodes, w.asker.probe)
 	w.copies = &snapshotter{archive: cfg.Archive, status: w.status}
+	w.rivals = &rivals{status: w.status}
+	w.audit = &audit{
+		cfg: &cfg, inventory: cfg.Archive.NewInventory(), sources: w.sources, copies: w.copies, rivals: w.rivals, status: w.status,
+	}
+	w.filler = &filler{archive: cfg.Archive, asker: w.asker, sources: w.sources, status: w.status, window: firstWindow}
 	return w
 }
 
@@ -98,10 +113,11 @@ func (w *Writer) Run(ctx context.Context) error {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 
-	delay := firstRetry
+	delay, losses := firstRetry, 0
 	for {
 		before := w.Status().Height
 		err := newSession(w).run(ctx)
+		isLoss := errors.Is(err, errEmptied) || errors.Is(err, archive.ErrShrunk)
 		switch {
 		case err == nil:
 			return nil
@@ -111,6 +127,9 @@ func (w *Writer) Run(ctx context.Context) error {
 			return nil
 		case errors.Is(err, errListAgain):
 			continue
+		case isLoss && (!w.cfg.Once || losses == 0): // the next session repairs it
+			losses++
+			w.audit.restart()
 		case w.cfg.Once || isPermanent(err):
 			return err
 		}
@@ -128,5 +147,5 @@ func (w *Writer) Run(ctx context.Context) error {
 
 func isPermanent(err error) bool {
 	_, unknownBranch := errors.AsType[*archive.UnknownBranchError](err)
-	return unknownBranch || errors.Is(err, ErrNoRecipients) || errors.Is(err, ErrOtherChain)
+	return unknownBranch || errors.Is(err, ErrNoRecipients) || errors.Is(err, ErrEncrypted) || errors.Is(err, ErrOtherChain)
 }

@@ -258,15 +258,17 @@ func TestABucketThatIsEmptiedRightAfterTheListingIsFilledAgain(t *testing.T) {
 	}).verifies(1, 12)
 }
 
-func TestAnArchiveWhoseFirstSegmentsAreDeletedGetsABaseAndNoGap(t *testing.T) {
+func TestAnArchiveWhoseFirstBlocksAreLostGetsABaseAndReportsTheGap(t *testing.T) {
 	t.Parallel()
 	h := grown(t, 20)
 	inWorld(t, h, 20, 1, func(w *world) {
 		h.WriteTo(w.bucket.Bucket).Segment(7, 9)
+		w.nodes[0].first = 7
 		r := w.start()
 		w.pass(time.Minute)
 		w.healthy(r, 20, 20)
-		if r.Status().Gap != nil || w.segments() != "7-9 10-20" {
+		w.hasGap(r, 1, 6)
+		if w.segments() != "7-9 10-20" {
 			w.t.Errorf("got %s with %+v", w.segments(), r.Status())
 		}
 	})
