@@ -11,6 +11,7 @@ import (
 	"github.com/posnet/posnet/hack/testing/golden"
 	"github.com/posnet/posnet/internal/archive/progress"
 	"github.com/posnet/posnet/internal/service/health"
+	"github.com/posnet/posnet/node/chain"
 )
 
 // Dashboards, alerts and docs/metrics.md are checked against this list.
@@ -61,6 +62,13 @@ func TestTheMetricsDescribeTheStatus(t *testing.T) {
 		"the chain has been idle for long": {
 			progress.Status{CompleteAt: ago(2), FirstHeight: 1, Height: 9, Time: ago(9000), SnapshotHeight: 5, SnapshotTime: ago(9060)},
 			map[string]float64{"first_height": 1, "height": 9, "lag_seconds": 2, "snapshot_age_seconds": 60},
+		},
+		"objects have disappeared": {
+			progress.Status{
+				CompleteAt: now, MissingBlocks: 4, Filling: true, UncheckedBlocks: 7,
+				Warnings: []string{"one", "two"}, OtherChains: []chain.Hash{{1}},
+			},
+			map[string]float64{"missing_blocks": 4, "filling": 1, "unchecked_blocks": 7, "warnings": 2, "other_chains": 1},
 		},
 		"there is a gap, and the time of the snapshot is unknown": {
 			progress.Status{CompleteAt: now, FirstHeight: 8, Height: 9, Time: now, SnapshotHeight: 8, Gap: &progress.Gap{First: 3, Last: 7}},

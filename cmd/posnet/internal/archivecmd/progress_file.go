@@ -14,8 +14,8 @@ import (
 )
 
 // openProgressFile returns the function that keeps the file of --progress-file. A new file says at once that nothing is
-// stored, so that nodes stop pruning also while the bucket does not answer.
-func openProgressFile(path string, log *slog.Logger) (func(progress.Status), error) {
+// stored, so that nodes stop pruning also while the bucket does not answer. It also returns the mark that the file had.
+func openProgressFile(path string, log *slog.Logger) (func(progress.Status), progress.Mark, error) {
 	write := func(value string) error {
 		share := func(name string) error { return os.Chmod(name, 0o644) } //nolint:gosec // the node may run as another user
 		return durable.ReplaceVia(fmt.Sprintf("%s.%d.tmp", path, os.Getpid()), path, []byte(value+"\n"), share)
@@ -26,14 +26,14 @@ func openProgressFile(path string, log *slog.Logger) (func(progress.Status), err
 		err = write(mark.String()) // also an unchanged value, to fail now if the file cannot be written
 	}
 	if err != nil {
-		return nil, fmt.Errorf("--progress-file: %w", err)
+		return nil, mark, fmt.Errorf("--progress-file: %w", err)
 	}
 
 	return func(s progress.Status) {
 		if err := write(s.Archived()); err != nil {
 			log.Error("progress file not written", "error", err)
 		}
-	}, nil
+	}, mark, nil
 }
 
 // readProgressFile refuses a file that has something else than a writer's progress, so that it is not overwritten.

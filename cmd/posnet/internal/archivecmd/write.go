@@ -41,9 +41,11 @@ func newWriteCommand() *cobra.Command {
 		Short: "Keep every block and snapshots of the state in a bucket or a directory",
 		Long: `Write follows the chain until it is stopped, and stores a payment about five seconds after it is final.
 It continues where the archive ends, outlasts failures of nodes and bucket, and never deletes anything.
+It also checks that the earlier objects still exist, stores again what a node has, and reports the rest as a gap.
 
 Name each of your nodes with --node, and not a load balancer: a block counts as lost when all of them lack it.
-A read-only token in POSNET_API_TOKEN suffices. A private chain needs --recipient, or else --unencrypted.`,
+A read-only token in POSNET_API_TOKEN suffices. A private chain, and an archive that is encrypted,
+need --recipient, or else --unencrypted.`,
 		Example: `  posnet archive write /mnt/backup --genesis-hash $HASH
   posnet archive write s3://books/web --genesis-hash $HASH --node node-1:8050,node-2:8050 --recipient $RECIPIENT`,
 		Args:        cobra.ExactArgs(1),
@@ -58,10 +60,10 @@ A read-only token in POSNET_API_TOKEN suffices. A private chain needs --recipien
 	o.addFlags(cmd)
 	f := cmd.Flags()
 	f.StringArrayVar(&o.recipients, "recipient", nil, "public `key` of age (age1...) for which to encrypt; repeat for several")
-	f.BoolVar(&o.unencrypted, "unencrypted", false, "store a private chain without encryption")
-	f.BoolVar(&o.once, "once", false, "end when the archive has every block, or at the first failure")
+	f.BoolVar(&o.unencrypted, "unencrypted", false, "store a private chain, or continue an encrypted archive, without encryption")
+	f.BoolVar(&o.once, "once", false, "end when the whole archive is checked and has every block, or at the first failure")
 	cli.PathVar(f, &o.progressFile, "progress-file", "",
-		"`file` that always names the last stored block; as \"archived\" in a node's --live-dir, it delays pruning")
+		"`file` that names the block up to which nodes may prune; as \"archived\" in a node's --live-dir, it delays pruning")
 	flagvalue.RefuseEmpty(f.Lookup("progress-file"), "let nodes prune without waiting for the backup")
 	f.StringVar(&o.metricsAddress, "metrics-address", "", health.AddressUsage)
 	f.StringVar(&o.logFormat, "log-format", "auto", "json, text, or auto for text at a terminal and json elsewhere")
@@ -99,15 +101,25 @@ func (o *writeOptions) run(cmd *cobra.Command, url string) error {
 	}
 
 	err = w.Run(cmd.Context())
-	if errors.Is(err, writer.ErrNoRecipients) {
+	switch {
+	case errors.Is(err, writer.ErrNoRecipients):
 		return fmt.Errorf("%w: give --recipient, or accept with --unencrypted that every reader of the archive sees all payments", err)
-	}
-	if err != nil {
+	case errors.Is(err, writer.ErrEncrypted):
+		return fmt.Errorf("%w: give --recipient, or accept with --unencrypted that later objects are stored in the clear", err)
+	case err != nil:
 		return advise(err)
 	}
 
 	status := w.Status()
 	logging.Logger.Info("writer stopped", "first_height", status.FirstHeight, "height", status.Height)
+	if !o.once || o.remote.Output == "json" {
+		return nil
+	}
+	for _, line := range o.nextStep(&status) {
+		if err := cli.Printf(cmd.OutOrStdout(), "%s", line); err != nil {
+			return err
+		}
+	}
 	return nil
 }
 
@@ -136,7 +148,7 @@ func (o *writeOptions) writerConfig(url string, log *slog.Logger) (cfg writer.Co
 
 	cfg = writer.Config{Archive: a, URL: url, Nodes: nodes, Unencrypted: o.unencrypted, Once: o.once, Log: log}
 	if o.progressFile != "" {
-		cfg.OnProgress, err = openProgressFile(o.progressFile, log)
+		cfg.OnProgress, cfg.Reported, err = openProgressFile(o.progressFile, log)
 	}
 	return cfg, err
 }

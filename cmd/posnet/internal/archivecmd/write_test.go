@@ -86,7 +86,7 @@ func TestTheProgressFileBeginsAtZeroAndReplacesNoOtherFile(t *testing.T) {
 			replaceFile(t, path, c.before)
 		}
 
-		_, err := openProgressFile(path, slog.New(slog.DiscardHandler))
+		_, _, err := openProgressFile(path, slog.New(slog.DiscardHandler))
 		after, _ := os.ReadFile(path)
 		if string(after) != c.after || (err != nil) != (c.says != "") || err != nil && !strings.Contains(err.Error(), c.says) {
 			t.Errorf("%s: got %v, and the file has %q", name, err, after)
@@ -97,4 +97,26 @@ func TestTheProgressFileBeginsAtZeroAndReplacesNoOtherFile(t *testing.T) {
 func TestAnEmptyProgressFileDoesNotEndTheWaitOfPruning(t *testing.T) {
 	t.Parallel()
 	clitest.Refused(t, NewCommand(), "it is empty", "write", t.TempDir(), "--progress-file", "")
+}
+
+func TestOnceEndsWithTheCommandThatProvesTheBackup(t *testing.T) {
+	t.Parallel()
+	verify := "  posnet archive verify 'my backup' --genesis-hash " + strings.Repeat("0", 64) + " --min-height 9"
+	gap := &progress.Gap{First: 3, Last: 4}
+	for name, c := range map[string]struct {
+		options writeOptions
+		status  progress.Status
+		ends    string
+	}{
+		"no blocks": {ends: "when it has."},
+		"whole":     {status: progress.Status{FirstHeight: 1, Height: 9}, ends: verify},
+		"encrypted": {writeOptions{recipients: []string{"age1"}}, progress.Status{FirstHeight: 1, Height: 9}, verify + " --identity backup.key"},
+		"a gap":     {status: progress.Status{FirstHeight: 7, Height: 9, Gap: gap}, ends: verify + " --since 8"},
+		"no base":   {status: progress.Status{Height: 9, Gap: gap}, ends: "from another archive."},
+	} {
+		c.status.URL = "my backup"
+		if got := strings.Join(c.options.nextStep(&c.status), "\n"); !strings.HasSuffix(got, c.ends) {
+			t.Errorf("%s: got %q, want it to end with %q", name, got, c.ends)
+		}
+	}
 }
