@@ -17,7 +17,7 @@ const (
 	// firstPageRest replaces pageRest for the older directories while some of them were never listed.
 	firstPageRest = 250 * time.Millisecond
 	// olderInterval is the least time between two listings of the same older directory.
-	olderInterval = time.Hour
+	olderInterval = 24 * time.Hour
 	// snapshotsInterval is how often the snapshots are listed.
 	snapshotsInterval = 5 * time.Minute
 )
@@ -95,7 +95,7 @@ func (a *audit) step(ctx context.Context) error {
 
 // checkNewest lists a directory of one page after each segment, and a larger one less often.
 func (a *audit) checkNewest(ctx context.Context) error {
-	if time.Since(a.newestListedAt) < checkInterval || time.Now().Before(a.newestAt) {
+	if time.Since(a.newestListedAt) < idleInterval || time.Now().Before(a.newestAt) {
 		return nil
 	}
 	segments, err := a.inventory.ReadNewest(ctx)

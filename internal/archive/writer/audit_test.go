@@ -73,6 +73,20 @@ func TestAfterAStartNodesKeepTheBlocksThatAreNotCheckedYet(t *testing.T) {
 	})
 }
 
+func TestAnIdleWriterMakesFewListings(t *testing.T) {
+	t.Parallel()
+	inWorld(t, grown(t, 2), 2, 1, func(w *world) {
+		w.losesObjects = true // the test's own listings must not count
+		w.start()
+		w.pass(time.Minute)
+		before := w.bucket.Listings
+		w.pass(10 * time.Minute)
+		if n := w.bucket.Listings - before; n > 24 {
+			w.t.Errorf("%d listings in ten minutes", n)
+		}
+	})
+}
+
 func TestTheListingsOfAnHourDoNotGrowWithTheArchiveAndReachEveryPrefix(t *testing.T) {
 	t.Parallel()
 	h := grown(t, 0)
@@ -86,7 +100,7 @@ func TestTheListingsOfAnHourDoNotGrowWithTheArchiveAndReachEveryPrefix(t *testin
 
 			before := w.bucket.Listings
 			a.check(time.Hour)
-			if n := w.bucket.Listings - before; n > 230 {
+			if n := w.bucket.Listings - before; n > 170 {
 				w.t.Errorf("%d listings in an hour for %d prefixes", n, prefixes)
 			}
 			if s := a.check(time.Hour); s.MissingBlocks != 10 {

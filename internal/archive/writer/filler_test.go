@@ -35,7 +35,7 @@ func TestWhatDisappearsIsStoredAgainWithAWarning(t *testing.T) {
 			w.pass(time.Second)
 			w.bucket.take(part)
 
-			w.pass(checkInterval + 5*time.Second)
+			w.pass(idleInterval + 5*time.Second)
 			w.healthy(r, 1, 16)
 			w.letsPrune(r, 16)
 			if s := r.Status(); s.Gap != nil || len(s.Warnings) == 0 {
@@ -52,7 +52,7 @@ func TestThePrivateMarkIsStoredAgain(t *testing.T) {
 		w.start()
 		w.pass(10 * time.Second)
 		w.bucket.take("/private")
-		w.pass(checkInterval)
+		w.pass(idleInterval)
 	}).verifies(1, 2)
 }
 

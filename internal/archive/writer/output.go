@@ -11,8 +11,12 @@ import (
 	"github.com/posnet/posnet/node/chain"
 )
 
-// checkInterval is how often the bucket is checked while no block is stored.
-const checkInterval = time.Minute
+const (
+	// checkInterval is how often the last segment is checked while no block is stored, and the root while blocks are.
+	checkInterval = time.Minute
+	// idleInterval is how often the root and the newest directory are listed while no block is stored.
+	idleInterval = 5 * time.Minute
+)
 
 var errEmptied = errors.New("the archive's genesis has disappeared: objects of the archive are being deleted")
 
@@ -31,8 +35,9 @@ type output struct {
 	genesis       *chain.Genesis // nil until a node has sent it
 	continues     bool           // the listing had blocks
 	prepared      bool           // this session has found or written the genesis
-	markedPrivate bool           // the private mark existed at checkedAt
-	checkedAt     time.Time      // when the root was last found or made complete
+	markedPrivate bool           // the private mark existed at rootListedAt
+	rootListedAt  time.Time      // when the root was last found or made complete; zero: that is due
+	checkedAt     time.Time      // of the last successful prepare
 	batch         batch
 
 	last      *archive.Segment  // the one that the batch continues, or nil
@@ -56,15 +61,23 @@ func (o *output) prepare(ctx context.Context) error {
 	}
 
 	lacksMark := o.asker.private.Load() && !o.markedPrivate
-	if o.needsCheck() || lacksMark || o.last == nil {
+	if time.Since(o.rootListedAt) >= idleInterval || lacksMark || o.last == nil {
 		if err := o.prepareRoot(ctx); err != nil {
 			return err
 		}
 	}
+	if err := o.checkLast(ctx); err != nil {
+		return err
+	}
+	o.checkedAt = time.Now()
+	return nil
+}
+
+// checkLast returns [archive.ErrShrunk] if the last segment is gone, and notes what other writers have stored after it.
+func (o *output) checkLast(ctx context.Context) error {
 	if o.last == nil {
 		return nil
 	}
-
 	others, err := o.archive.SegmentsAfter(ctx, *o.last)
 	if err != nil {
 		return err
@@ -101,7 +114,7 @@ func (o *output) prepareRoot(ctx context.Context) error {
 			return err
 		}
 	}
-	o.prepared, o.markedPrivate, o.checkedAt = true, isPrivate || root.Private, time.Now()
+	o.prepared, o.markedPrivate, o.rootListedAt = true, isPrivate || root.Private, time.Now()
 	return nil
 }
 
@@ -160,6 +173,9 @@ func (o *output) noteComplete(at time.Time) {
 func (o *output) flush(ctx context.Context) error {
 	if o.batch.isEmpty() {
 		return nil
+	}
+	if time.Since(o.rootListedAt) >= checkInterval {
+		o.rootListedAt = time.Time{}
 	}
 	if err := o.prepare(ctx); err != nil {
 		return err
