@@ -9,7 +9,7 @@ import (
 // maxSampledDirs bounds the listings of an estimate.
 const maxSampledDirs = 16
 
-// Span is the blocks that [Archive.EstimateBlockBytes] counts.
+// Span is the blocks that [Stored.EstimateBlockBytes] counts.
 type Span struct {
 	First, Last uint64
 	// Includes may leave out further segments. It must not be nil.
@@ -19,9 +19,9 @@ type Span struct {
 // EstimateBlockBytes returns the compressed size of the stored blocks in a span. It leaves out overlaps and the headers of
 // encryption. Of a long chain it lists only some directories. Each other one counts like the lighter of the listed ones
 // before and after it, so the result is rather too low.
-func (a *Archive) EstimateBlockBytes(ctx context.Context, span Span) (uint64, error) {
+func (st Stored) EstimateBlockBytes(ctx context.Context, span Span) (uint64, error) {
 	var dirs []segmentDir
-	for dir, err := range a.segmentDirs(ctx, span.First) {
+	for dir, err := range st.dirs(ctx, span.First) {
 		if err != nil {
 			return 0, err
 		}
@@ -33,7 +33,7 @@ func (a *Archive) EstimateBlockBytes(ctx context.Context, span Span) (uint64, er
 	var total, previousBytes uint64
 	previous := -1
 	for _, i := range sampleOf(len(dirs)) {
-		size, err := a.blockBytesIn(ctx, dirs[i], span)
+		size, err := st.blockBytesIn(ctx, dirs[i], span)
 		if err != nil {
 			return 0, err
 		}
@@ -61,8 +61,8 @@ func sampleOf(n int) []int {
 	return slices.Concat([]int{0}, indexes, []int{n - 1})
 }
 
-func (a *Archive) blockBytesIn(ctx context.Context, dir segmentDir, span Span) (uint64, error) {
-	segments, err := a.storedIn(ctx, dir)
+func (st Stored) blockBytesIn(ctx context.Context, dir segmentDir, span Span) (uint64, error) {
+	segments, err := st.segmentsIn(ctx, dir)
 	if err != nil {
 		return 0, err
 	}
@@ -72,7 +72,7 @@ func (a *Archive) blockBytesIn(ctx context.Context, dir segmentDir, span Span) (
 	if len(segments) == 0 {
 		return 0, nil
 	}
-	header, err := a.headerBytes(ctx, segments[len(segments)/2].Segment)
+	header, err := st.headerBytes(ctx, segments[len(segments)/2].Segment)
 	if err != nil {
 		return 0, err
 	}
@@ -90,8 +90,8 @@ func (a *Archive) blockBytesIn(ctx context.Context, dir segmentDir, span Span) (
 }
 
 // headerBytes returns what the recipients add to a segment. With each post-quantum key, that is more than a small block has.
-func (a *Archive) headerBytes(ctx context.Context, s Segment) (uint64, error) {
-	sealed, err := a.download(ctx, s.Name(), maxSealedBytes)
+func (st Stored) headerBytes(ctx context.Context, s Segment) (uint64, error) {
+	sealed, err := st.archive.download(ctx, s.Name(), maxSealedBytes)
 	if err != nil || !bytes.HasPrefix(sealed, []byte(ageMagic)) {
 		return 0, err
 	}

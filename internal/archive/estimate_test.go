@@ -12,7 +12,7 @@ import (
 func estimate(t *testing.T, a *archive.Archive, first, last uint64) uint64 {
 	t.Helper()
 	span := archive.Span{First: first, Last: last, Includes: func(archive.StoredSegment) bool { return true }}
-	size, err := a.EstimateBlockBytes(t.Context(), span)
+	size, err := a.Stored().EstimateBlockBytes(t.Context(), span)
 	require.NoError(t, err)
 	return size
 }

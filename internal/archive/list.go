@@ -231,7 +231,7 @@ func (a *Archive) snapshotsOf(ctx context.Context, b branch) ([]Snapshot, error)
 		}
 		all = append(all, slices.DeleteFunc(found, func(s Snapshot) bool { return s.Height > b.last })...)
 	}
-	all, err := a.withPeriodic(ctx, b, all)
+	all, err := marks{archive: a, branch: b.id}.apply(ctx, all)
 	slices.SortStableFunc(all, func(x, y Snapshot) int { return cmp.Compare(x.Height, y.Height) })
 	return all, err
 }

@@ -22,36 +22,42 @@ const (
 	baseNote     = "A base was stored in place of the periodic snapshot of this name.\n"
 )
 
-func marksOf(branch chain.Hash) string { return snapshotsDir(true, branch) + marksDir }
+// marks are those of one branch.
+type marks struct {
+	archive *Archive
+	branch  chain.Hash
+}
+
+func (m marks) dir() string { return snapshotsDir(true, m.branch) + marksDir }
 
 func (s Snapshot) markName() string { return strings.TrimSuffix(s.baseName(), "/") }
 
 // isMarked reports whether a sorted listing of marks makes a snapshot periodic.
-func isMarked(marks []string, s Snapshot) bool {
-	_, marked := slices.BinarySearch(marks, s.markName())
-	_, cancelled := slices.BinarySearch(marks, s.markName()+baseSuffix)
+func isMarked(names []string, s Snapshot) bool {
+	_, marked := slices.BinarySearch(names, s.markName())
+	_, cancelled := slices.BinarySearch(names, s.markName()+baseSuffix)
 	return marked && !cancelled
 }
 
-func (a *Archive) listMarks(ctx context.Context, branch chain.Hash) ([]string, error) {
-	marks, err := a.list(ctx, marksOf(branch))
-	slices.Sort(marks)
-	return marks, err
+func (m marks) list(ctx context.Context) ([]string, error) {
+	names, err := m.archive.list(ctx, m.dir())
+	slices.Sort(names)
+	return names, err
 }
 
-// withPeriodic returns the snapshots of a branch with those that only look like bases as periodic ones, and at the end.
-func (a *Archive) withPeriodic(ctx context.Context, b branch, snapshots []Snapshot) ([]Snapshot, error) {
+// apply returns the snapshots of the branch with those that only look like bases as periodic ones, and at the end.
+func (m marks) apply(ctx context.Context, snapshots []Snapshot) ([]Snapshot, error) {
 	if !slices.ContainsFunc(snapshots, func(s Snapshot) bool { return s.Base }) {
 		return snapshots, nil
 	}
-	marks, err := a.listMarks(ctx, b.id)
+	names, err := m.list(ctx)
 	if err != nil {
 		return nil, err
 	}
 
 	var others, periodic []Snapshot
 	for _, s := range snapshots {
-		if s.Base && isMarked(marks, s) {
+		if s.Base && isMarked(names, s) {
 			s.Base, s.Periodic = false, true
 			periodic = append(periodic, s)
 		} else {
@@ -61,24 +67,24 @@ func (a *Archive) withPeriodic(ctx context.Context, b branch, snapshots []Snapsh
 	return append(others, periodic...), nil
 }
 
-// markKind stores the mark that a snapshot needs, before its manifest. Of a base and a periodic snapshot with one name,
+// store writes the mark that a snapshot needs, before its manifest. Of a base and a periodic snapshot with one name,
 // the base prevails. A crash leaves a mark of an unfinished snapshot, which does no harm.
-func (a *Archive) markKind(ctx context.Context, s Snapshot) error {
-	mark := marksOf(s.Branch) + s.markName()
+func (m marks) store(ctx context.Context, s Snapshot) error {
+	mark := m.dir() + s.markName()
 	switch {
 	case s.Periodic:
-		exists, err := a.IsComplete(ctx, s)
+		exists, err := m.archive.IsComplete(ctx, s)
 		if err != nil || exists {
 			return err
 		}
-		return a.put(ctx, mark, []byte(periodicNote))
+		return m.archive.put(ctx, mark, []byte(periodicNote))
 
 	case s.Base:
-		marks, err := a.listMarks(ctx, s.Branch)
-		if err != nil || !isMarked(marks, s) {
+		names, err := m.list(ctx)
+		if err != nil || !isMarked(names, s) {
 			return err
 		}
-		return a.put(ctx, mark+baseSuffix, []byte(baseNote))
+		return m.archive.put(ctx, mark+baseSuffix, []byte(baseNote))
 	}
 	return nil
 }

@@ -120,7 +120,7 @@ func (a *Archive) CompleteSnapshot(ctx context.Context, s *State) error {
 	if err := a.writeGenesis(ctx, s.Name()+genesisName, s.Genesis); err != nil {
 		return err
 	}
-	if err := a.markKind(ctx, s.Snapshot); err != nil {
+	if err := (marks{archive: a, branch: s.Branch}).store(ctx, s.Snapshot); err != nil {
 		return err
 	}
 	if err := a.put(ctx, s.ManifestName(), chain.Encode(&manifestObject{Format: format, State: *s.described})); err != nil {

@@ -2,12 +2,17 @@ package archive
 
 import (
 	"context"
-	"fmt"
 	"iter"
 	"time"
 
 	"github.com/posnet/posnet/internal/archive/bucket"
 )
+
+// Stored is an archive by the sizes of its objects. It is for those who weigh them, or read ahead.
+type Stored struct{ archive *Archive }
+
+// Stored reads nothing.
+func (a *Archive) Stored() Stored { return Stored{archive: a} }
 
 // StoredSegment is a segment with what the listing says about its object. Zero values are unknown.
 type StoredSegment struct {
@@ -22,17 +27,9 @@ type segmentDir struct {
 	prefix uint64
 }
 
-func (a *Archive) entries(ctx context.Context, dir string) ([]bucket.Entry, error) {
-	entries, err := a.cfg.Bucket.Entries(ctx, a.key(dir))
-	if err != nil {
-		return nil, fmt.Errorf("list %s: %w", a.Location(dir), err)
-	}
-	return entries, nil
-}
-
 // SnapshotBytes returns the size of a snapshot's objects.
-func (a *Archive) SnapshotBytes(ctx context.Context, s Snapshot) (uint64, error) {
-	entries, err := a.entries(ctx, s.Name())
+func (st Stored) SnapshotBytes(ctx context.Context, s Snapshot) (uint64, error) {
+	entries, err := entriesOf(ctx, st.archive, s.Name())
 	var total uint64
 	for _, e := range entries {
 		total += uint64(max(e.Size, 0))
@@ -40,13 +37,13 @@ func (a *Archive) SnapshotBytes(ctx context.Context, s Snapshot) (uint64, error)
 	return total, err
 }
 
-// StoredSegments is [Archive.Segments] with sizes and times. It lists a directory only when it has come to it.
-func (a *Archive) StoredSegments(ctx context.Context, from uint64) iter.Seq2[StoredSegment, error] {
+// Segments is [Archive.Segments] with sizes and times. It lists a directory only when it has come to it.
+func (st Stored) Segments(ctx context.Context, from uint64) iter.Seq2[StoredSegment, error] {
 	return func(yield func(StoredSegment, error) bool) {
-		for dir, err := range a.segmentDirs(ctx, from) {
+		for dir, err := range st.dirs(ctx, from) {
 			var segments []StoredSegment
 			if err == nil {
-				segments, err = a.storedIn(ctx, dir)
+				segments, err = st.segmentsIn(ctx, dir)
 			}
 			if err != nil {
 				yield(StoredSegment{}, err)
@@ -62,11 +59,11 @@ func (a *Archive) StoredSegments(ctx context.Context, from uint64) iter.Seq2[Sto
 	}
 }
 
-// segmentDirs yields the directories that may have blocks from a height on, ascending. It ends after an error.
-func (a *Archive) segmentDirs(ctx context.Context, from uint64) iter.Seq2[segmentDir, error] {
+// dirs yields the directories that may have blocks from a height on, ascending. It ends after an error.
+func (st Stored) dirs(ctx context.Context, from uint64) iter.Seq2[segmentDir, error] {
 	return func(yield func(segmentDir, error) bool) {
-		for _, b := range a.branches {
-			prefixes, err := a.prefixes(ctx, b)
+		for _, b := range st.archive.branches {
+			prefixes, err := st.archive.prefixes(ctx, b)
 			if err != nil {
 				yield(segmentDir{}, err)
 				return
@@ -80,10 +77,10 @@ func (a *Archive) segmentDirs(ctx context.Context, from uint64) iter.Seq2[segmen
 	}
 }
 
-// storedIn is [Archive.segmentsIn] with sizes and times.
-func (a *Archive) storedIn(ctx context.Context, dir segmentDir) ([]StoredSegment, error) {
-	name := branchDir(dir.branch.id) + prefixName(dir.prefix)
-	entries, err := a.entries(ctx, name)
+// segmentsIn is [Archive.segmentsIn] with sizes and times.
+func (st Stored) segmentsIn(ctx context.Context, dir segmentDir) ([]StoredSegment, error) {
+	a, name := st.archive, branchDir(dir.branch.id)+prefixName(dir.prefix)
+	entries, err := entriesOf(ctx, a, name)
 	if err != nil {
 		return nil, err
 	}
@@ -110,14 +107,15 @@ func (a *Archive) storedIn(ctx context.Context, dir segmentDir) ([]StoredSegment
 	return stored, nil
 }
 
-// DownloadSegment returns the object of a segment for [Archive.OpenSegment]. If that has more than limit bytes, the error
+// Download returns the object of a segment for [Stored.Open]. If that has more than limit bytes, the error
 // is a [bucket.ErrTooLarge].
-func (a *Archive) DownloadSegment(ctx context.Context, s Segment, limit uint64) ([]byte, error) {
-	return a.download(ctx, s.Name(), int(min(limit, maxSealedBytes)))
+func (st Stored) Download(ctx context.Context, s Segment, limit uint64) ([]byte, error) {
+	return st.archive.download(ctx, s.Name(), int(min(limit, maxSealedBytes)))
 }
 
-// OpenSegment is [Archive.ReadSegment] for an object that was downloaded.
-func (a *Archive) OpenSegment(s Segment, sealed []byte) (*SegmentContent, error) {
+// Open is [Archive.ReadSegment] for an object that was downloaded.
+func (st Stored) Open(s Segment, sealed []byte) (*SegmentContent, error) {
+	a := st.archive
 	o, err := a.cfg.Keys.open(sealed)
 	if err != nil {
 		return nil, a.Blame(s.Name(), err)

@@ -22,7 +22,7 @@ type scale struct {
 // weigh reports whether the blocks after a snapshot outweigh it.
 func (s *scale) weigh(ctx context.Context, a *archive.Archive, snapshot archive.Snapshot) (bool, error) {
 	if s.snapshot != snapshot.Name() {
-		size, err := a.SnapshotBytes(ctx, snapshot)
+		size, err := a.Stored().SnapshotBytes(ctx, snapshot)
 		if err != nil {
 			return false, fmt.Errorf("weigh the newest snapshot: %w", err)
 		}
@@ -32,7 +32,7 @@ func (s *scale) weigh(ctx context.Context, a *archive.Archive, snapshot archive.
 		return true, nil
 	}
 
-	for segment, err := range a.StoredSegments(ctx, s.height+1) {
+	for segment, err := range a.Stored().Segments(ctx, s.height+1) {
 		if err != nil {
 			return false, fmt.Errorf("weigh the blocks after the newest snapshot: %w", err)
 		}
