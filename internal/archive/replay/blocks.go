@@ -8,7 +8,7 @@ import (
 	"github.com/posnet/posnet/internal/archive"
 )
 
-// executeBlocks continues until the archive ends, or the replay has reached [Config.Until].
+// executeBlocks continues until the archive ends, or the replay has reached its end.
 func (r *run) executeBlocks(ctx context.Context) error {
 	var damaged []damage // segments with blocks that the database still lacks
 
@@ -16,9 +16,9 @@ func (r *run) executeBlocks(ctx context.Context) error {
 		isNew := next.segment.First > r.result.Height
 		isAfterGap := next.segment.First > r.result.Height+1
 		switch {
-		case isNew && r.reachedUntil():
+		case isNew && r.reachedEnd():
 			return nil
-		case isNew && r.isRefused(r.result.Height+1):
+		case isNew && r.isRefused(r.result.Height+1) && r.cfg.Before.IsZero(): // else that block may show the end
 			return r.unknown
 		case isAfterGap && len(damaged) > 0:
 			return damaged[0].err
@@ -47,7 +47,7 @@ func (r *run) executeBlocks(ctx context.Context) error {
 // warnOfReplaced returns the damaged segments whose blocks are still needed, and logs the others.
 func (r *run) warnOfReplaced(damaged []damage) (needed []damage) {
 	for _, d := range damaged {
-		if d.height > r.result.Height && !r.reachedUntil() {
+		if d.height > r.result.Height && !r.reachedEnd() {
 			needed = append(needed, d)
 		} else {
 			r.archive.Warn("%v; other objects have the blocks that are needed", d.err)
@@ -79,8 +79,10 @@ func (r *run) executeSegment(ctx context.Context, s archive.Segment, content *ar
 			return ctx.Err()
 		case b.Header.Height <= r.result.Height:
 			err = r.compare(s, b)
-		case r.reachedUntil():
+		case r.reachedEnd():
 			return nil
+		case r.cfg.Before.reachedBy(b.Header.Height, b.Time()):
+			err = r.stopBefore(b)
 		default:
 			err = r.executeBlock(ctx, s, b)
 		}
@@ -118,12 +120,19 @@ func (r *run) compare(s archive.Segment, b *archive.Block) error {
 	return nil
 }
 
+func (r *run) checkFollows(b *archive.Block) error {
+	if b.Header.Parent != r.result.Hash {
+		return invalidBlockError{fmt.Errorf("its block %d does not follow the block before", b.Header.Height)}
+	}
+	return nil
+}
+
 func (r *run) executeBlock(ctx context.Context, s archive.Segment, b *archive.Block) error {
 	if r.isRefused(b.Header.Height) {
 		return r.unknown
 	}
-	if b.Header.Parent != r.result.Hash {
-		return invalidBlockError{fmt.Errorf("its block %d does not follow the block before", b.Header.Height)}
+	if err := r.checkFollows(b); err != nil {
+		return err
 	}
 	if err := r.follower.apply(b); err != nil {
 		return fmt.Errorf("execute %s: %w", r.archive.Location(s.Name()), err)

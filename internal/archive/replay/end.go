@@ -7,7 +7,7 @@ import (
 	"time"
 )
 
-// ErrEndsEarly means that no block reaches [Config.Until].
+// ErrEndsEarly means that no block reaches [Config.Until] or [Config.Before].
 var ErrEndsEarly = errors.New("the period is incomplete")
 
 // GapError means that blocks are missing.
@@ -59,7 +59,7 @@ func (r *run) noteAbandoned() {
 
 // checkEnd fails unless the replay has come as far as it must.
 func (r *run) checkEnd(ctx context.Context) error {
-	height, reached := r.result.Height, r.reachedUntil()
+	height, reached := r.result.Height, r.reachedEnd()
 	end := fmt.Sprintf("block %d of %s", height, r.result.Time.Format(time.RFC3339))
 	location := r.archive.Location("")
 
@@ -68,12 +68,14 @@ func (r *run) checkEnd(ctx context.Context) error {
 		return r.unknown
 	case !reached && r.newest != nil && r.newest.Height > height: // a snapshot shows that the last segments are missing
 		return r.missingBlocks(ctx, r.newest.Height, r.newest.Name())
+	case height == 0 && r.stopped:
+		return fmt.Errorf("the chain has no block before %s", r.cfg.Before)
 	case height == 0:
 		return fmt.Errorf("%s has no blocks", location)
-	case !reached && !r.cfg.Until.IsZero():
-		return fmt.Errorf("%s ends with %s, before %s: %w", location, end, r.cfg.Until, ErrEndsEarly)
+	case !reached && !r.end().IsZero():
+		return fmt.Errorf("%s ends with %s, before %s: %w", location, end, r.end(), ErrEndsEarly)
 	case reached && height < r.cfg.MinHeight:
-		return fmt.Errorf("%s is reached with %s, below the minimum height %d", r.cfg.Until, end, r.cfg.MinHeight)
+		return fmt.Errorf("%s is reached with %s, below the minimum height %d", r.end(), end, r.cfg.MinHeight)
 	case height < r.cfg.MinHeight:
 		return fmt.Errorf("%s ends with %s: the blocks %d to %d are missing", location, end, height+1, r.cfg.MinHeight)
 	case !r.cfg.TrustHash.IsZero() && !r.trusted:

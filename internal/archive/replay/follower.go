@@ -14,6 +14,7 @@ import (
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/consensus"
 	"github.com/posnet/posnet/node/keys"
+	"github.com/posnet/posnet/node/ledger"
 	"github.com/posnet/posnet/node/replica"
 	"github.com/posnet/posnet/node/signer"
 	"github.com/posnet/posnet/node/stake"
@@ -147,6 +148,15 @@ func (f *follower) executed(height uint64) (chain.Hash, *stake.Set, error) {
 	}
 	_, set, err := replica.ReadDraw(f.store, height)
 	return chain.Sum(header), set, err
+}
+
+// scheduledSet returns the validators that the state has for the next block, which has a height.
+func (f *follower) scheduledSet(height uint64) (*stake.Set, error) {
+	var sets []ledger.SetEntry
+	if _, err := ledger.Load(f.store.StateReader(), ledger.SetsKey(), &sets); err != nil {
+		return nil, err
+	}
+	return ledger.SetAt(sets, height, nil)
 }
 
 // dropBlocks removes the blocks below a height now and then, so that verifying a long chain needs little disk.

@@ -136,3 +136,33 @@ func TestASecondRecoveryNeedsTheNewerRecord(t *testing.T) {
 	r.with(Config{Since: Latest}).both().cover(c, 14, 15)
 	r.without(c.Key("recoveries/")).verify().blames(c.Key("recoveries/" + second.ID.String() + ".json"))
 }
+
+func TestBeforeFollowsRecoveries(t *testing.T) {
+	t.Parallel()
+	abandoned, old, r := newWorld(t, 10)
+	old.Segment(1, 8)
+	old.Segment(9, 10)
+	c, w, record := recovered(r, archivetest.Recovery{})
+	w.Segment(9, 12)
+	before := func(height uint64) Config { return Config{Before: Point{Time: c.Time(height)}} }
+
+	r.with(before(9)).restore().covers(c, 1, 8)
+	r.with(before(10)).restore().fails(record.ID.String())
+	r.with(Config{Before: Point{Height: 11}}).restore().covers(abandoned, 1, 10).warns("abandoned branch")
+
+	r = r.trusting(c.Recoveries)
+	for _, last := range []uint64{8, 9} {
+		if o := r.with(before(last+1)).restore().covers(c, 1, last); o.result.LeftOut != 12-last {
+			t.Errorf("%d blocks above %d are left out", o.result.LeftOut, last)
+		}
+	}
+}
+
+func TestACarriedBlockEndsAReplayBeforeItsTime(t *testing.T) {
+	t.Parallel()
+	_, old, r := newWorld(t, 8)
+	old.Segment(1, 8)
+	c, w, _ := recovered(r, archivetest.Recovery{Carry: true})
+	w.Segment(9, 12)
+	r.trusting(c.Recoveries).with(Config{Before: Point{Time: c.Time(9)}}).restore().covers(c, 1, 8)
+}

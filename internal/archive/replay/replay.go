@@ -2,10 +2,11 @@
 // resulting database. [Verify] also reads the objects that a restore does not need.
 //
 //	where to begin                      start.go
+//	whether the volume has room         space.go
 //	a snapshot as the first state       import.go
 //	the blocks after it                 blocks.go, prefetch.go
 //	the snapshots that it passes        snapshots.go
-//	whether it has come far enough      end.go
+//	whether it has come far enough      end.go, before.go
 //	the replica and its database        follower.go, unsynced.go
 package replay
 
@@ -58,10 +59,17 @@ type Config struct {
 	// Until ends the replay with the first block that reaches it. The archive must have one. Only a height may
 	// lead into blocks that a recovery has undone whose record was not given: see [Result.Abandoned].
 	Until Point
+	// Before ends the replay with the last block before it, in place of Until. A height must be above 1, and is like an Until
+	// of the block before. For a time the archive must have the next block too, which shows that none is missing.
+	Before Point
 	// MinHeight is a block that the archive must have. Nothing else reveals that its newest objects are missing.
 	MinHeight uint64
 	// TrustHash is the hash of a block that the replay must pass. It authenticates a snapshot that has no proof.
 	TrustHash chain.Hash
+
+	// FreeBytes returns the free space in a directory, such as [FreeBytes] does. With it, a restore fails with a
+	// [SpaceError] before its first block or chunk if it cannot fit. It may be nil.
+	FreeBytes func(dir string) (free uint64, known bool)
 
 	// OnProgress is called after each chunk and each block. It may be nil.
 	OnProgress func(Progress)
@@ -90,6 +98,8 @@ type Result struct {
 	Transactions uint64 // in those
 	Snapshots    int    // imported or checked
 
+	LeftOut uint64 // the number of heights above Height to which the archive reaches, if Config.Before has ended the replay
+
 	// Abandoned is set if the replay has ended on a branch that a recovery in the archive has given up. Its record was not
 	// given. The blocks from Abandoned.First on are then not those of the chain that has continued.
 	Abandoned *archive.UnknownBranchError
@@ -103,7 +113,40 @@ var ErrUnproven = errors.New("nothing in the archive proves its validators from 
 //
 // The database is durable only if Restore succeeds.
 func Restore(ctx context.Context, cfg Config, dir string) (*Result, error) {
-	r := &run{cfg: cfg, archive: cfg.Archive, dir: dir}
+	probed, err := Probe(ctx, cfg)
+	if err != nil {
+		return nil, err
+	}
+	return probed.Restore(ctx, dir)
+}
+
+// Probed is a restore that has read the listings, and found where it begins.
+type Probed struct {
+	surveyed run
+	start    archive.Snapshot // zero: the genesis
+}
+
+// Probe does the part of [Restore] that writes nothing, and needs neither a block nor a chunk.
+func Probe(ctx context.Context, cfg Config) (*Probed, error) {
+	r := newRun(cfg)
+	if err := r.survey(ctx); err != nil {
+		return nil, err
+	}
+
+	trial := *r
+	if err := trial.begin(ctx, func(context.Context, *archive.State) error { return nil }); err != nil {
+		return nil, err
+	}
+	return &Probed{surveyed: *r, start: trial.start}, nil
+}
+
+// Restore does the rest of [Restore].
+func (p *Probed) Restore(ctx context.Context, dir string) (*Result, error) {
+	r := p.surveyed
+	r.dir = dir
+	if err := r.checkSpace(ctx, p.start); err != nil {
+		return nil, err
+	}
 	if err := r.execute(ctx); err != nil {
 		return nil, err
 	}
@@ -113,19 +156,14 @@ func Restore(ctx context.Context, cfg Config, dir string) (*Result, error) {
 	return &r.result, nil
 }
 
-// Probe returns the error with which [Restore] would fail before its first block or chunk. It writes nothing.
-func Probe(ctx context.Context, cfg Config) error {
-	r := &run{cfg: cfg, archive: cfg.Archive}
-	if err := r.survey(ctx); err != nil {
-		return err
-	}
-	return r.begin(ctx, func(context.Context, *archive.State) error { return nil })
-}
-
 // Verify reads every object from the start of the archive or from [Config.Since] on, and fails at the first fault. It leaves
 // files in dir and beside it, so the caller should remove its parent. The archive should be [archive.Config.Strict].
 func Verify(ctx context.Context, cfg Config, dir string) (*Result, error) {
-	r := &run{cfg: cfg, archive: cfg.Archive, dir: dir, verifying: true}
+	r := newRun(cfg)
+	r.dir, r.verifying = dir, true
+	if err := r.survey(ctx); err != nil {
+		return nil, err
+	}
 	if err := r.execute(ctx); err != nil {
 		return nil, err
 	}
@@ -142,19 +180,26 @@ type run struct {
 	root      archive.Root
 	snapshots []archive.Snapshot          // ascending; some may be unfinished
 	newest    *archive.Snapshot           // that was complete at the start, or nil
-	unknown   *archive.UnknownBranchError // which only Config.Until can avoid, or nil
+	unknown   *archive.UnknownBranchError // which only an end can avoid, or nil
+	last      *archive.Segment            // that was listed at the start, or nil
 	progress  Progress
 
 	follower *follower
 	start    archive.Snapshot // at which it began, or zero
 	trusted  bool             // a block had Config.TrustHash
+	stopped  bool             // the next block is not before the time of Config.Before
 	result   Result
 }
 
-func (r *run) execute(ctx context.Context) (err error) {
-	if err := r.survey(ctx); err != nil {
-		return err
+func newRun(cfg Config) *run {
+	if cfg.Before.Height > 0 {
+		cfg.Until = Point{Height: cfg.Before.Height - 1}
 	}
+	return &run{cfg: cfg, archive: cfg.Archive}
+}
+
+// execute follows the survey.
+func (r *run) execute(ctx context.Context) (err error) {
 	if err := r.checkRoot(ctx); err != nil {
 		return err
 	}
@@ -179,6 +224,7 @@ func (r *run) execute(ctx context.Context) (err error) {
 		return err
 	}
 	r.noteAbandoned()
+	r.noteLeftOut()
 	return nil
 }
 
@@ -204,11 +250,12 @@ func (r *run) survey(ctx context.Context) (err error) {
 	if err := r.listSnapshots(ctx); err != nil {
 		return err
 	}
-	last, err := r.archive.LastSegment(ctx, math.MaxUint64)
-	if last != nil {
-		r.progress.Target = min(last.End, cmp.Or(r.cfg.Until.Height, math.MaxUint64))
+	r.last, err = r.archive.LastSegment(ctx, math.MaxUint64)
+	if r.last == nil {
+		return err
 	}
-	return err
+	r.progress.Target = min(r.last.End, cmp.Or(r.cfg.Until.Height, math.MaxUint64))
+	return r.checkBeforeIsStored(ctx)
 }
 
 // checkBranches tolerates an unknown branch only if the replay has an end: before that branch, or at a height.
@@ -219,7 +266,7 @@ func (r *run) checkBranches(ctx context.Context) error {
 
 	err := r.archive.CheckBranches(ctx)
 	r.unknown, _ = errors.AsType[*archive.UnknownBranchError](err)
-	if r.unknown == nil || r.cfg.Until.IsZero() {
+	if r.unknown == nil || r.end().IsZero() {
 		return err
 	}
 	r.unknown.First, err = r.archive.FirstDisputed(ctx, r.unknown)
@@ -294,6 +341,15 @@ func (r *run) reach(b *archive.Block) {
 	r.report()
 }
 
-func (r *run) reachedUntil() bool {
-	return r.result.Height > 0 && r.cfg.Until.reachedBy(r.result.Height, r.result.Time)
+// end returns the point that the user has given to end the replay, or zero.
+func (r *run) end() Point {
+	if r.cfg.Until.IsZero() {
+		return r.cfg.Before
+	}
+	return r.cfg.Until
+}
+
+// reachedEnd reports whether the database has the last block that [Config.Until] or [Config.Before] asks for.
+func (r *run) reachedEnd() bool {
+	return r.stopped || r.result.Height > 0 && r.cfg.Until.reachedBy(r.result.Height, r.result.Time)
 }

@@ -87,8 +87,11 @@ func (r *run) starts(ctx context.Context) ([]archive.Snapshot, error) {
 	return []archive.Snapshot{*base}, nil
 }
 
-// precedesEnd reports whether a snapshot is not after the first block that reaches [Config.Until].
+// precedesEnd reports whether a snapshot is not after the last block of the replay.
 func (r *run) precedesEnd(s archive.Snapshot) bool {
+	if !r.cfg.Before.IsZero() {
+		return !r.cfg.Before.reachedBy(s.Height, s.Time)
+	}
 	until := r.cfg.Until
 	return !until.reachedBy(s.Height, s.Time) || s.Height == until.Height || s.Time.Equal(until.Time)
 }

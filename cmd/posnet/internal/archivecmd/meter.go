@@ -11,6 +11,7 @@ import (
 
 	"github.com/posnet/posnet/cmd/posnet/cli"
 	"github.com/posnet/posnet/internal/archive/replay"
+	"github.com/posnet/posnet/node/telemetry"
 )
 
 // How often the progress is shown at a terminal, and in a log.
@@ -19,8 +20,8 @@ const (
 	noteInterval = 10 * time.Second
 )
 
-// meter writes the progress of a replay to standard error. It is also the [slog.Handler] for the archive's warnings, which
-// must not be mixed into the progress line.
+// meter writes the progress of a replay. It is also the [slog.Handler] for the archive's warnings, which must not be mixed
+// into the progress line.
 type meter struct {
 	cmd      *cobra.Command
 	line     *cli.Progress
@@ -35,6 +36,16 @@ type meter struct {
 func newMeter(cmd *cobra.Command) *meter {
 	out := cmd.ErrOrStderr()
 	return &meter{cmd: cmd, line: cli.NewProgress(out, false), terminal: cli.IsTerminal(out), began: time.Now()}
+}
+
+// newReplayMeter keeps the progress out of a log's standard error, whose lines collectors take for errors. Only an answer in
+// JSON needs standard output for itself.
+func newReplayMeter(cmd *cobra.Command, output string) *meter {
+	m := newMeter(cmd)
+	if output != "json" && !telemetry.IsTerminal(cmd.ErrOrStderr()) {
+		m.line = cli.NewProgress(cmd.OutOrStdout(), false)
+	}
+	return m
 }
 
 func (m *meter) show(p replay.Progress) {

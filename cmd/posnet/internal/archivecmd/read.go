@@ -25,6 +25,7 @@ type readOptions struct {
 	identities []string
 	since      string
 	until      string
+	before     string
 	minHeight  uint64
 	trustHash  string
 	output     string
@@ -40,11 +41,13 @@ func (o *readOptions) addFlags(cmd *cobra.Command, defaultStart string) {
 	f.StringVar(&o.since, "since", "", "begin at the newest snapshot before a `point`: a time such as 2026-12-24 or "+
 		"2026-12-24T18:00:00Z, a height, or latest (default: "+defaultStart+")")
 	f.StringVar(&o.until, "until", "", "end with the first block that reaches a `point`: a time or a height (default: the last block)")
+	f.StringVar(&o.before, "before", "", "end with the last block before a `point`: a time or a height")
 	f.Uint64Var(&o.minHeight, "min-height", 0,
 		"fail unless the archive reaches this `height`; nothing else shows that its end is missing")
 	f.StringVar(&o.trustHash, "trust-hash", "", "`hash` of a block that must be among those read; a snapshot without a proof needs one")
 	flagvalue.RefuseEmpty(f.Lookup("since"), "begin at "+defaultStart)
 	flagvalue.RefuseEmpty(f.Lookup("until"), "end at the last block")
+	flagvalue.RefuseEmpty(f.Lookup("before"), "end at the last block")
 	flagvalue.RefuseEmpty(f.Lookup("trust-hash"), "trust only the genesis hash")
 }
 
@@ -81,15 +84,32 @@ func (o *readOptions) parseRange(cfg *replay.Config) (err error) {
 	if err != nil {
 		return fmt.Errorf("--until: %w", err)
 	}
+	cfg.Before, err = parsePoint(o.before)
+	if err != nil {
+		return fmt.Errorf("--before: %w", err)
+	}
+	return checkRange(cfg)
+}
 
-	since, until := cfg.Since, cfg.Until
-	heightsReversed := since != replay.Latest && until.Height > 0 && since.Height > until.Height
-	timesReversed := !until.Time.IsZero() && since.Time.After(until.Time)
+func checkRange(cfg *replay.Config) error {
+	since, end, flag := cfg.Since, cfg.Until, "--until"
+	if !cfg.Before.IsZero() {
+		end, flag = cfg.Before, "--before"
+	}
+
+	heightsReversed := since != replay.Latest && end.Height > 0 && since.Height > end.Height
+	timesReversed := !end.Time.IsZero() && since.Time.After(end.Time)
 	switch {
+	case !cfg.Until.IsZero() && !cfg.Before.IsZero():
+		return errors.New("give --until or --before, not both")
+	case cfg.Before.Height == 1:
+		return errors.New("--before: no block is before block 1")
 	case heightsReversed || timesReversed:
-		return errors.New("--since is after --until")
-	case until.Height > 0 && o.minHeight > until.Height:
+		return errors.New("--since is after " + flag)
+	case cfg.Until.Height > 0 && cfg.MinHeight > cfg.Until.Height:
 		return errors.New("--min-height is above --until")
+	case cfg.Before.Height > 0 && cfg.MinHeight >= cfg.Before.Height:
+		return errors.New("--min-height is not below --before")
 	}
 	return nil
 }
@@ -115,6 +135,8 @@ func (o *readOptions) adviseReader(err error) error {
 	switch {
 	case errors.Is(err, context.Canceled):
 		return errors.New("interrupted")
+	case errors.Is(err, replay.ErrEndsEarly) && o.before != "":
+		return fmt.Errorf("%w; leave out --before to end with the last stored block", err)
 	case errors.Is(err, archive.ErrWrongIdentity) && o.since == "latest":
 		return fmt.Errorf("%w: add the right file with --identity; a new recipient must wait for its first snapshot, "+
 			"which the writer stores after the next block", err)
@@ -138,6 +160,13 @@ type summary struct {
 	Seconds      float64    `json:"seconds"`
 
 	Abandoned *abandonment `json:"abandoned,omitempty"` // nil unless the last block is on an abandoned branch
+	LeftOut   *heights     `json:"leftOut,omitempty"`   // the later blocks of the archive; nil unless --before has left some out
+}
+
+// heights is a range of blocks.
+type heights struct {
+	First uint64 `json:"first"`
+	Last  uint64 `json:"last"`
 }
 
 // abandonment names the recovery that has replaced blocks which were read.
@@ -155,6 +184,9 @@ func summarise(a *archive.Archive, r *replay.Result, took time.Duration) summary
 	if r.Abandoned != nil {
 		s.Abandoned = &abandonment{Recovery: r.Abandoned.Fingerprint, FirstHeight: r.Abandoned.First}
 	}
+	if r.LeftOut > 0 {
+		s.LeftOut = &heights{First: r.Height + 1, Last: r.Height + r.LeftOut}
+	}
 	return s
 }
 
@@ -168,6 +200,9 @@ func showSummary(w io.Writer, s summary) {
 	cli.Row(w, "from", start)
 	cli.Row(w, "to", fmt.Sprintf("block %d of %s", s.Height, cli.Time(s.Time)))
 	cli.Row(w, "its hash", s.Hash)
+	if s.LeftOut != nil {
+		cli.Row(w, "left out", fmt.Sprintf("the stored blocks %d to %d", s.LeftOut.First, s.LeftOut.Last))
+	}
 	if !s.Recovery.IsZero() {
 		cli.Row(w, "recovery", s.Recovery)
 	}

@@ -120,6 +120,11 @@ func TestAnErrorOfAReaderSaysWhatHelps(t *testing.T) {
 		"the blocks 10 to 12 are missing":       s.args("verify", "--since", "8", "--min-height", "12"),
 		"leave out --until":                     s.args("verify", "--since", "8", "--until", "2027-01-01"),
 		"must wait for its first snapshot":      {"verify", s.dir, "--genesis-hash", hash, "--identity", otherKey, "--since", "latest"},
+		"--until or --before, not both":         s.args("verify", "--until", "3", "--before", "3"),
+		"no block is before block 1":            s.args("verify", "--before", "1"),
+		"--since is after --before":             s.args("verify", "--since", "9", "--before", "8"),
+		"--min-height is not below --before":    s.args("verify", "--min-height", "4", "--before", "4"),
+		"leave out --before":                    s.args("verify", "--since", "latest", "--before", "2027-01-01"),
 		"--data-dir is required":                s.args("restore"),
 	} {
 		clitest.Refused(t, NewCommand(), says, args...)
@@ -130,6 +135,37 @@ func TestRestoreWarnsOfAPeriodBeforeTheChainBegan(t *testing.T) {
 	t.Parallel()
 	args := newStored(t).args("restore", "--data-dir", t.TempDir(), "--since", "2025-03-01", "--until", "2025-04-01")
 	clitest.Shows(t, clitest.Must(t, NewCommand(), args...), "the period has no blocks", "first block is of 2026-01-01T00:00:01Z")
+}
+
+func TestRestoreSaysWhatComesNextUnlessItRestoresAPeriod(t *testing.T) {
+	t.Parallel()
+	s, dir := newStored(t), t.TempDir()
+	out := clitest.Must(t, NewCommand(), s.args("restore", "--data-dir", dir, "--since", "latest", "--before", "9")...)
+	clitest.Shows(t, out, "the stored blocks 9 to 9", "needs a recovery before it pays", "valid on the real chain",
+		"posnet node --data-dir "+dir, "posnet recovery plan --accept-loss --replace-all "+dir, "--skip 10001 --api-token-file")
+
+	out = clitest.Must(t, NewCommand(), s.args("restore", "--data-dir", t.TempDir(), "--until", "3")...)
+	if strings.Contains(out, "posnet ") {
+		t.Errorf("a period needs no recovery:\n%s", out)
+	}
+}
+
+func TestARestoreThatCannotFitNamesItsRemedies(t *testing.T) {
+	t.Parallel()
+	err := new(restoreOptions).adviseRestore(&replay.SpaceError{Free: 900 << 20, Least: 2 << 30, Ample: 6 << 30, LatestFits: true})
+	clitest.Shows(t, err.Error(), "at least 2.0 GiB, and 900 MiB are free", "a volume with 6.0 GiB free", "--since latest")
+}
+
+func TestTheProgressInALogIsNoError(t *testing.T) {
+	t.Parallel()
+	var stderr bytes.Buffer
+	cmd := NewCommand()
+	cmd.SetArgs(newStored(t).args("verify", "--until", "3"))
+	cmd.SetOut(io.Discard)
+	cmd.SetErr(&stderr)
+	if err := cmd.ExecuteContext(t.Context()); err != nil || stderr.Len() > 0 {
+		t.Errorf("got %v, and on standard error: %s", err, &stderr)
+	}
 }
 
 func TestRestoreFillsADirectoryOnce(t *testing.T) {
@@ -187,8 +223,8 @@ func TestAnInterruptedRestoreIsRepeated(t *testing.T) {
 
 	cmd := NewCommand()
 	cmd.SetArgs(args)
-	cmd.SetOut(io.Discard)
-	cmd.SetErr(interrupter{cancel})
+	cmd.SetOut(interrupter{cancel})
+	cmd.SetErr(io.Discard)
 	clitest.Shows(t, fmt.Sprint(cmd.ExecuteContext(ctx)), "interrupted; no node starts")
 	if cfg.CheckRestored() == nil {
 		t.Error("a node would start")

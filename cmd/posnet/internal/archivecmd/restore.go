@@ -20,6 +20,7 @@ type restoreOptions struct {
 	readOptions
 	node    node.Config
 	ifEmpty bool
+	anySize bool
 }
 
 // restored is the answer of restore.
@@ -28,6 +29,9 @@ type restored struct {
 	DataDir       string        `json:"dataDir"`
 	Address       chain.Address `json:"address"` // of the directory's validator
 	SignerStopped bool          `json:"signerStopped"`
+
+	// Next has the commands with which the chain pays again. It is empty for a period that was restored only to be read.
+	Next []string `json:"next,omitempty"`
 }
 
 func newRestoreCommand() *cobra.Command {
@@ -39,10 +43,13 @@ func newRestoreCommand() *cobra.Command {
 A node that starts there without peers serves statements and exports of the restored period.
 
 To continue a chain that has lost all validators, restore one directory for each new validator, and then replace the old
-ones with 'posnet recovery plan --accept-loss --replace'. Keys that the chain knows do not sign after a restore.
+ones with 'posnet recovery plan --accept-loss --replace-all'. Keys that the chain knows do not sign after a restore.
+
+Without --since it keeps every block, also those that nodes prune. It refuses at once what clearly cannot fit the volume.
 
 After an accepted loss, --until HEIGHT without --recovery restores the abandoned branch, with a warning. It is only for reading.`,
 		Example: `  posnet archive restore s3://books/web --genesis-hash $HASH --identity backup.key --data-dir new
+  posnet archive restore /mnt/backup --genesis-hash $HASH --data-dir new --since latest --before 2026-12-24T18:00:00Z
   posnet archive restore /mnt/backup --genesis-hash $HASH --data-dir march --since 2026-03-01 --until 2026-04-01`,
 		Args: cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error { return o.run(cmd, args[0]) },
@@ -53,11 +60,15 @@ After an accepted loss, --until HEIGHT without --recovery restores the abandoned
 	cli.PathVar(f, &o.node.DataDir, "data-dir", "", "`directory` to fill (required)")
 	cli.PathVar(f, &o.node.KeyFile, "key-file", "", "account key `file`, if the node will run with this flag")
 	f.BoolVar(&o.ifEmpty, "if-empty", false, "succeed without reading the archive if the directory has blocks already")
+	f.BoolVar(&o.anySize, "ignore-free-space", false, "begin even if the volume seems too small, as one that grows by itself does")
 	return cmd
 }
 
 // adviseRestore is adviseReader, and also says how to do without a damaged object.
 func (o *restoreOptions) adviseRestore(err error) error {
+	if space, ok := errors.AsType[*replay.SpaceError](err); ok && space.LatestFits {
+		return fmt.Errorf("%w, or begin at the newest snapshot with --since latest, which needs less", err)
+	}
 	advised := o.adviseReader(err)
 	if _, ofObject := errors.AsType[*archive.ObjectError](err); ofObject && advised.Error() == err.Error() {
 		return fmt.Errorf("%w; put that object back, or avoid it with --since or --until", err)
@@ -69,19 +80,27 @@ func (o *restoreOptions) run(cmd *cobra.Command, url string) error {
 	if o.node.DataDir == "" {
 		return errors.New("--data-dir is required: name a new directory")
 	}
-	m := newMeter(cmd)
+	m := newReplayMeter(cmd, o.output)
 	cfg, err := o.replayConfig(url, false, m)
 	if err != nil {
 		return err
 	}
 
+	if !o.anySize {
+		cfg.FreeBytes = replay.FreeBytes
+	}
+
+	var probed *replay.Probed
 	var result *replay.Result
 	keys, err := o.node.Restore(node.Restoration{
 		Genesis:    cfg.Archive.GenesisHash(),
 		Recoveries: cfg.Archive.Recoveries(),
-		Check:      func() error { return o.adviseRestore(replay.Probe(cmd.Context(), cfg)) },
+		Check: func() (err error) {
+			probed, err = replay.Probe(cmd.Context(), cfg)
+			return o.adviseRestore(err)
+		},
 		Fill: func(dir string) (_ *chain.Genesis, private bool, err error) {
-			result, err = replay.Restore(cmd.Context(), cfg, dir)
+			result, err = probed.Restore(cmd.Context(), dir)
 			if err != nil {
 				return nil, false, o.adviseRestore(err)
 			}
@@ -112,9 +131,13 @@ func (o *restoreOptions) run(cmd *cobra.Command, url string) error {
 		summary: summarise(cfg.Archive, result, took),
 		DataDir: o.node.DataDir, Address: keys.Identity.Address, SignerStopped: keys.SignerStopped,
 	}
+	if isToContinue(&cfg, result) {
+		answer.Next = o.nextCommands(url, result)
+	}
 	return cli.Render(cmd.OutOrStdout(), o.output, answer, func(w io.Writer, r restored) {
 		cli.Row(w, "restored", r.DataDir)
 		showSummary(w, r.summary)
 		cli.Row(w, "validator", r.Address)
+		showNext(w, r.Next)
 	})
 }

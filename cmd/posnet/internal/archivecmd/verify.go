@@ -32,7 +32,7 @@ The state is kept in a temporary directory, below TMPDIR.`,
 }
 
 func verify(cmd *cobra.Command, o *readOptions, url string) error {
-	m := newMeter(cmd)
+	m := newReplayMeter(cmd, o.output)
 	cfg, err := o.replayConfig(url, true, m)
 	if err != nil {
 		return err
