@@ -2,6 +2,8 @@ package main
 
 import (
 	"fmt"
+	"net/http"
+	"net/http/httputil"
 	"os"
 	"path/filepath"
 	"slices"
@@ -9,10 +11,14 @@ import (
 	"time"
 
 	"github.com/posnet/posnet/hack/testing/process"
+	"github.com/posnet/posnet/hack/testing/proxytest"
 )
 
 // idleSegmentBlocks is how many empty blocks share a segment by default: one every ten seconds for five minutes.
 const idleSegmentBlocks = 30
+
+// distantRequest is the time that a request to a bucket in a cloud takes.
+const distantRequest = 30 * time.Millisecond
 
 // measureFullBlocks uses one validator, because four on the same cores do not fill their blocks.
 func (b *backupBench) measureFullBlocks(t *testing.T) {
@@ -34,16 +40,45 @@ func (b *backupBench) measureEmptyBlocks(t *testing.T) {
 	n.above(n.Nodes[0], benchSize(t, "EMPTY_BLOCKS"), benchPatience)
 	n.writeOnce("hurried")
 	n.killNodes()
-	n.splitSegments("hurried", "empty")
+	n.splitSegments("hurried", "empty", idleSegmentBlocks)
+	n.splitSegments("hurried", "small", 1)
 
 	peer, content := n.startPeer("empty")
 	b.row("chain of empty blocks", fmt.Sprint(content.Height, " blocks"), "")
 	n.compareReaders("empty", peer, content.Height, content.Height, "blocks/s")
 	b.row("  archive per empty block", fmt.Sprint(n.segmentBytes("empty")/content.Height, " bytes"), "")
+	n.compareDistances("small", content.Height)
 }
 
-// splitSegments copies the blocks of an archive into as many objects as a chain with the default idle time would have.
-func (n *benchNet) splitSegments(from, to string) {
+// compareDistances restores through a proxy that delays each request, and through one that does not.
+func (n *benchNet) compareDistances(name string, height uint64) {
+	transport := &http.Transport{MaxIdleConnsPerHost: 256}
+	defer transport.CloseIdleConnections()
+	restore := func(delay time.Duration) float64 {
+		hold := func(w http.ResponseWriter, r *http.Request, forward http.Handler) {
+			pause(r.Context(), delay)
+			forward.ServeHTTP(w, r)
+		}
+		proxy := proxytest.Start(n.t, n.bench.server.Endpoint, hold, func(p *httputil.ReverseProxy) { p.Transport = transport })
+		cmd := n.readCommand("restore", name, "--data-dir", n.t.TempDir(), "--min-height", fmt.Sprint(height))
+		cmd.Env = append(cmd.Env, "AWS_ENDPOINT_URL="+proxy)
+
+		began := time.Now()
+		mustSucceed(n.t, runForJSON(cmd, new(archiveContent)))
+		return float64(height) / time.Since(began).Seconds()
+	}
+
+	var near, far []float64
+	for range benchSize(n.t, "ROUNDS") {
+		near, far = append(near, restore(0)), append(far, restore(distantRequest))
+	}
+	n.bench.row("  restore of one block in each segment", fmt.Sprintf("%.0f blocks/s", medianOf(near)), "")
+	n.bench.row(fmt.Sprintf("    with %s for each request", distantRequest),
+		fmt.Sprintf("%.2f times the speed", medianOf(far)/medianOf(near)), "at least 0.5")
+}
+
+// splitSegments copies the blocks of an archive into objects with so many blocks.
+func (n *benchNet) splitSegments(from, to string, size int) {
 	ctx := n.t.Context()
 	source, target := n.openArchive(from), n.openArchive(to)
 	mustSucceed(n.t, target.WriteGenesis(ctx, n.Genesis))
@@ -52,7 +87,7 @@ func (n *benchNet) splitSegments(from, to string) {
 		mustSucceed(n.t, err)
 		content, err := source.ReadSegment(ctx, segment)
 		mustSucceed(n.t, err)
-		for blocks := range slices.Chunk(content.Blocks, idleSegmentBlocks) {
+		for blocks := range slices.Chunk(content.Blocks, size) {
 			_, err := target.WriteSegment(ctx, blocks, false)
 			mustSucceed(n.t, err)
 		}

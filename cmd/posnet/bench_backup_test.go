@@ -13,8 +13,8 @@ import (
 	"github.com/posnet/posnet/hack/testing/s3test"
 )
 
-// This is `make bench-backup`; hack/bench sets its sizes. Only the writer's memory can fail it: the times
-// are a report. Nothing runs in parallel, because the parts would slow each other.
+// This is `make bench-backup`; hack/bench sets its sizes. Only the writer's memory and the snapshots' bytes can fail it: the
+// times are a report. Nothing runs in parallel, because the parts would slow each other.
 func TestBackupBenchmark(t *testing.T) {
 	if os.Getenv("POSNET_BENCH_BACKUP") == "" {
 		t.Skip("make bench-backup runs it")
@@ -26,6 +26,7 @@ func TestBackupBenchmark(t *testing.T) {
 	t.Run("memory", b.measureMemory)
 	t.Run("full", b.measureFullBlocks)
 	t.Run("empty", b.measureEmptyBlocks)
+	t.Run("age", b.measureAge)
 }
 
 // backupBench is what the parts of the benchmark share.

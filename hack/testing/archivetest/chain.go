@@ -29,6 +29,7 @@ type Chain struct {
 	Hash       chain.Hash     // of the genesis
 	Recoveries *recovery.List // that it has adopted, or nil
 	Pace       time.Duration  // by which the next block is later than the one before
+	NewPayees  int            // accounts that the next block opens with further payments
 
 	t       testing.TB
 	store   *store.Store
@@ -149,6 +150,17 @@ func (c *Chain) transaction(h uint64) []byte {
 	return chain.SignTx(c.Hash, &tx, payer.Sign)
 }
 
+// transactions returns those of a block.
+func (c *Chain) transactions(h uint64) [][]byte {
+	payer, txs := Key("payer"), [][]byte{c.transaction(h)}
+	for range c.NewPayees {
+		c.nonce++
+		tx := chain.Tx{Kind: chain.TxTransfer, From: payer.Public(), Nonce: c.nonce, To: Key("payee", c.nonce).Public(), Amount: h}
+		txs = append(txs, chain.SignTx(c.Hash, &tx, payer.Sign))
+	}
+	return txs
+}
+
 // keyOf is [ValidatorKey] by address.
 func keyOf(validator chain.Address, use string) keys.PrivateKey {
 	i := 0
@@ -179,7 +191,7 @@ func (c *Chain) forge() {
 		proof := keys.VRFProve(keyOf(in.Forger, "vrf"), stake.VRFInput(c.Hash, parent.seed, h))
 		beta, err := keys.VRFHash(proof)
 		c.must(err)
-		vrfProof, in.Seed, in.Txs = proof[:], stake.NextSeed(parent.seed, beta[:]), [][]byte{c.transaction(h)}
+		vrfProof, in.Seed, in.Txs = proof[:], stake.NextSeed(parent.seed, beta[:]), c.transactions(h)
 	}
 
 	out, err := ledger.Apply(c.store.StateReader(), c.store.Tree(), in)

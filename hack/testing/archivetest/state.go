@@ -11,8 +11,11 @@ import (
 	"github.com/posnet/posnet/node/snapshot"
 )
 
-// splitState returns the present state in two chunks.
-func (c *Chain) splitState() [][]byte {
+// chunkItems is how many keys and values a chunk of a large state has.
+const chunkItems = 20_000
+
+// splitState returns the present state in two chunks, or in more if it is large.
+func (c *Chain) splitState() (chunks [][]byte) {
 	var items [][]byte // keys and values in turn
 	c.must(c.store.ScanState(nil, nil, func(key, value []byte) bool {
 		if key[0] < ledger.LocalPrefix {
@@ -21,8 +24,18 @@ func (c *Chain) splitState() [][]byte {
 		return true
 	}))
 
+	for len(items) > 2*chunkItems {
+		chunks, items = append(chunks, encodeChunk(items[:chunkItems])), items[chunkItems:]
+	}
 	half := len(items) / 4 * 2
-	return [][]byte{encodeChunk(items[:half]), encodeChunk(items[half:])}
+	return append(chunks, encodeChunk(items[:half]), encodeChunk(items[half:]))
+}
+
+// ForgetStates frees the chunks of all heights so far.
+func (c *Chain) ForgetStates() {
+	for i := range c.heights {
+		c.heights[i].chunks = nil
+	}
 }
 
 func encodeChunk(items [][]byte) []byte {

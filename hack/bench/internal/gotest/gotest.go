@@ -56,7 +56,7 @@ func (m *Micro) Run(ctx context.Context, w *workspace.Workspace, _ *figure.Sheet
 }
 
 // BackupParts are the choices for [Backup.Parts].
-var BackupParts = []string{"delay", "memory", "full", "empty"}
+var BackupParts = []string{"delay", "memory", "full", "empty", "age"}
 
 // Backup measures an encrypted backup in MinIO, which it installs if it can.
 type Backup struct {
@@ -64,7 +64,7 @@ type Backup struct {
 	Rounds      int           // of a restore, a new node and a verification, with each chain
 	Accounts    int           // of the loads and of the smaller state; the larger state has ten times as many
 	Duration    time.Duration // of the load at half of the peak; the peak is measured for two fifths of it
-	Transfers   int           // in the chain of full blocks, after a tenth as many that fund its accounts
+	Transfers   int           // in the chain of full blocks, after a tenth as many that fund its accounts; and in the one that ages
 	EmptyBlocks int           // in the other chain, at least
 }
 
