@@ -2,10 +2,13 @@ package archivecmd
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"io"
+	"io/fs"
 	"path/filepath"
 	"slices"
+	"strings"
 
 	"github.com/spf13/cobra"
 
@@ -21,6 +24,7 @@ import (
 // statusOptions are the flags of posnet archive status.
 type statusOptions struct {
 	genesisHash string // "": all chains
+	summaryFile string // "": none is written
 	output      string
 }
 
@@ -43,6 +47,8 @@ Take the genesis hash from your own records, and check the archive with 'posnet 
 	cmd.Flags().StringVar(&o.genesisHash, "genesis-hash", "", "`hash` of the only chain to show (default: all)")
 	flagvalue.RefuseEmpty(cmd.Flag("genesis-hash"), "show all chains")
 	cli.RefuseRepeats(cmd, "genesis-hash")
+	cli.PathVar(cmd.Flags(), &o.summaryFile, "summary-file", "",
+		"`file` for the longest chains as JSON of at most 4 KiB, as the operator needs them; a missing directory then has none")
 	cli.AddOutputFlag(cmd, &o.output)
 	return cmd
 }
@@ -53,8 +59,18 @@ func (o *statusOptions) run(cmd *cobra.Command, url string) error {
 		return err
 	}
 	survey, err := o.survey(cmd.Context(), b)
+	directoryIsMissing := errors.Is(err, fs.ErrNotExist) && !strings.HasPrefix(url, "s3://")
+	if o.summaryFile != "" && directoryIsMissing { // no writer has created it yet
+		survey, err = &progress.Survey{URL: b.String(), Chains: []progress.Chain{}}, nil
+	}
 	if err != nil {
 		return err
+	}
+
+	if o.summaryFile != "" {
+		if err := writeSummary(o.summaryFile, survey); err != nil {
+			return err
+		}
 	}
 	return cli.Render(cmd.OutOrStdout(), o.output, survey, o.show)
 }
