@@ -52,6 +52,9 @@ func adviceFor(err error, id string) string {
 	if _, ok := errors.AsType[x509.UnknownAuthorityError](err); ok {
 		return "; --post-ca-file names the authority of the receiver's certificate"
 	}
+	if r, ok := errors.AsType[*rejection](err); ok && (r.status == http.StatusUnauthorized || r.status == http.StatusForbidden) {
+		return "; check that the receiver has the secret of --secret-file, and admits this sender"
+	}
 	if isRejection(err) && id != "" {
 		return "; if the receiver can never accept this entry, pass it with --skip " + id
 	}

@@ -75,6 +75,12 @@ func TestFailuresAreRetriedWithGrowingDelays(t *testing.T) {
 	delays, warnings := deliverTo(t, secretOf("a"), responses...)
 	expectSeconds(t, delays, 1, 2, 4, 8, 16, 32, 64, 128, 256, 300, 300)
 	clitest.Shows(t, warnings, anEntry.ID, "503 Service Unavailable; trying again in 5m")
+	for line := range strings.Lines(warnings) {
+		isUnauthorized := strings.Contains(line, "is 401") || strings.Contains(line, "is 403")
+		if isUnauthorized && (strings.Contains(line, "--skip") || !strings.Contains(line, "--secret-file")) {
+			t.Errorf("the advice is not about the secret: %s", line)
+		}
+	}
 	if strings.Contains(warnings, "sesame") {
 		t.Errorf("the warnings show the URL:\n%s", warnings)
 	}
