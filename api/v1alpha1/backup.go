@@ -16,12 +16,14 @@ type ArchiveLocation struct {
 	// +kubebuilder:validation:Pattern=`^(s3://[a-z0-9][-a-z0-9._]+(/[-A-Za-z0-9._=/]*)?|/?[A-Za-z0-9][-A-Za-z0-9._]*/?)$`
 	URL string `json:"url,omitempty"`
 
-	// endpoint is the address of an S3-compatible server, such as https://minio.example.com:9000. Default: Amazon S3.
+	// endpoint is the address of an S3-compatible server, such as https://minio.example.com:9000, or
+	// https://storage.googleapis.com for Google Cloud Storage. Default: Amazon S3.
 	// +kubebuilder:validation:MaxLength=300
 	// +kubebuilder:validation:Pattern=`^https?://[^/@\s$]+/?$`
 	Endpoint string `json:"endpoint,omitempty"`
 
-	// region of the bucket. Default: the server is asked.
+	// region is the region to try first. If the server names another one for the bucket, that one is used.
+	// Default: the region in an endpoint of Amazon, or the one that EKS gives to the pod, or else the server is asked.
 	// +kubebuilder:validation:MaxLength=63
 	// +kubebuilder:validation:Pattern=`^[-A-Za-z0-9_]+$`
 	Region string `json:"region,omitempty"`
@@ -32,7 +34,9 @@ type ArchiveLocation struct {
 	// +kubebuilder:validation:Pattern=`^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$`
 	CredentialsSecret string `json:"credentialsSecret,omitempty"`
 
-	// serviceAccountName is a ServiceAccount of this namespace whose workload identity may use the bucket.
+	// serviceAccountName is a ServiceAccount of this namespace whose AWS role may use the bucket, through IRSA or EKS Pod
+	// Identity. The workload identities of Google and Azure do not work: Google Cloud Storage needs an HMAC key in
+	// credentialsSecret.
 	// +kubebuilder:validation:MaxLength=253
 	// +kubebuilder:validation:Pattern=`^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$`
 	ServiceAccountName string `json:"serviceAccountName,omitempty"`
@@ -65,16 +69,33 @@ type BackupSpec struct {
 	// +listType=set
 	Recipients []string `json:"recipients,omitempty"`
 
-	// unencrypted allows the backup of a private chain without recipients.
+	// unencrypted allows a backup without recipients if the chain is private, or if the archive has been encrypted so far.
 	Unencrypted bool `json:"unencrypted,omitempty"`
+
+	// otherChains is what happens if the location has the archive of another chain, as when a spec is applied again after a
+	// disaster. With Warn, a new chain begins, and a warning stays in the status. With Refuse, no genesis is made until the
+	// location has answered and has no other chain; a chain that exists gets the warning. Allow is for chains that share a
+	// location on purpose. Default Warn.
+	// +kubebuilder:validation:Enum=Warn;Refuse;Allow
+	OtherChains string `json:"otherChains,omitempty"`
 
 	// verify executes the backup regularly, in the CronJob "<name>-backup-verify". Only that finds a damaged object or a
 	// wrong recipient. The credentials must also allow reading. Default: never.
 	Verify *VerifySpec `json:"verify,omitempty"`
 
-	// podTemplate adds to the pods of the writer and of the verification.
+	// podTemplate adds to the pods of the writer, of the verification, and of the search for other chains.
 	PodTemplate *CompanionTemplate `json:"podTemplate,omitempty"`
 }
+
+// The values of [BackupSpec.OtherChains].
+const (
+	// OtherChainsWarn lets a chain begin beside the archive of another, with a warning.
+	OtherChainsWarn = "Warn"
+	// OtherChainsRefuse lets a chain begin only at a location that is known to have no other.
+	OtherChainsRefuse = "Refuse"
+	// OtherChainsAllow ignores other chains.
+	OtherChainsAllow = "Allow"
+)
 
 // VerifySpec declares the regular verification of the backup.
 type VerifySpec struct {
@@ -94,6 +115,10 @@ type VerifySpec struct {
 	// +kubebuilder:validation:MaxLength=40
 	// +kubebuilder:validation:Pattern=`^(latest|[1-9][0-9]{0,17}|[0-9]{4}-[0-9]{2}-[0-9]{2}(T[0-9:.]+(Z|[-+][0-9:]+))?)$`
 	Since string `json:"since,omitempty"`
+
+	// storage gives each run a volume of its own for the chain's state, which is deleted with its pod. Its default size is
+	// spec.storage.size, and its default class is that of the cluster. Default: the state is on the disk of the machine.
+	Storage *CompanionStorage `json:"storage,omitempty"`
 }
 
 // RestoreSpec names the archive from which empty volumes are filled.
@@ -159,4 +184,29 @@ type BackupStatus struct {
 
 	// verifiedTime is when a run of spec.backup.verify last succeeded.
 	VerifiedTime *metav1.Time `json:"verifiedTime,omitempty"`
+
+	// previous is how far the archive has reached before. It is set only while the archive lacks some of these blocks.
+	Previous *BlockRange `json:"previous,omitempty"`
+
+	// id changes with the location and with each recovery. The operator compares only heights of the same id.
+	ID string `json:"id,omitempty"`
+
+	// otherChains are the genesis hashes of the other chains at the location, unless spec.backup.otherChains is Allow.
+	// +kubebuilder:validation:MaxItems=8
+	// +listType=atomic
+	OtherChains []string `json:"otherChains,omitempty"`
+
+	// warnings are what the writer has found although it stores blocks, such as a second writer.
+	// +kubebuilder:validation:MaxItems=8
+	// +listType=atomic
+	Warnings []string `json:"warnings,omitempty"`
+}
+
+// BlockRange is a range of blocks.
+type BlockRange struct {
+	// firstHeight is that of its first block.
+	FirstHeight int64 `json:"firstHeight"`
+
+	// height is that of its last block.
+	Height int64 `json:"height"`
 }

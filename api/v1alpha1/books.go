@@ -127,23 +127,6 @@ const (
 	OnLossNotify = "Notify"
 )
 
-// CompanionTemplate adds to a pod that runs beside the nodes. What the operator sets itself takes precedence.
-type CompanionTemplate struct {
-	// labels to add.
-	// +kubebuilder:validation:MaxProperties=32
-	Labels map[string]string `json:"labels,omitempty"`
-
-	// annotations to add, such as those of a service mesh.
-	// +kubebuilder:validation:MaxProperties=32
-	Annotations map[string]string `json:"annotations,omitempty"`
-
-	// env are further environment variables, such as HTTPS_PROXY.
-	// +kubebuilder:validation:MaxItems=32
-	// +listType=map
-	// +listMapKey=name
-	Env []EnvVar `json:"env,omitempty"`
-}
-
 // The states of an export or a webhook.
 const (
 	// DeliveryCurrent means that every entry that has been final for a minute is delivered.

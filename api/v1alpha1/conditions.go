@@ -179,6 +179,13 @@ const (
 	ReasonGap                = "Gap"
 	ReasonVerificationFailed = "VerificationFailed"
 
+	// Degraded, GenesisReady and Progressing, while spec.backup.otherChains: Refuse prevents the genesis.
+	ReasonOtherChain       = "OtherChain"
+	ReasonBackupNotChecked = "BackupNotChecked"
+
+	// status.warning, which may also be OtherChain.
+	ReasonBackupWarning = "BackupWarning"
+
 	// BooksCurrent. It is False with Behind and Failing, and Unknown with NotYetKnown and Stopped.
 	ReasonCurrent = "Current"
 

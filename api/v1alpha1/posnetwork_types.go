@@ -21,6 +21,7 @@ import (
 // +kubebuilder:printcolumn:name="Books",type=string,priority=1,JSONPath=`.status.conditions[?(@.type=="BooksCurrent")].reason`,description="Current, or why an export or a webhook is not: a heading of docs/troubleshooting.md"
 // +kubebuilder:printcolumn:name="Chain",type=string,priority=1,JSONPath=`.status.chainID`,description="Name of the chain"
 // +kubebuilder:printcolumn:name="Age",type=date,JSONPath=`.metadata.creationTimestamp`
+// +kubebuilder:printcolumn:name="Warning",type=string,JSONPath=`.status.warning`,description="What needs a look although the network works: a heading of docs/troubleshooting.md"
 // +kubebuilder:validation:XValidation:rule="size(self.metadata.name) <= 40",message="the name of a PoSNetwork has at most 40 characters: the names of its pods and services are made from it and may not exceed 63"
 // +kubebuilder:validation:XValidation:rule="self.metadata.name.matches('^[a-z]([-a-z0-9]*[a-z0-9])?$')",message="the name of a PoSNetwork is made of lower-case letters, digits and dashes, and starts with a letter: services are named after it"
 // +kubebuilder:validation:XValidation:rule="!has(self.spec.chainID) || (has(oldSelf.spec.chainID) ? self.spec.chainID == oldSelf.spec.chainID : has(oldSelf.status.chainID) && self.spec.chainID == oldSelf.status.chainID)",message="chainID is part of the genesis and cannot change: make a new PoSNetwork for a new chain",fieldPath=".spec.chainID"
@@ -115,7 +116,7 @@ type PoSNetworkSpec struct {
 	// Removing it undoes nothing: the pods keep a record that they have adopted, and new pods get it too.
 	Recovery *RecoverySpec `json:"recovery,omitempty"`
 
-	// backup keeps every block and a daily snapshot in a bucket or a volume: see docs/backup.md. Setting it restarts no validator.
+	// backup keeps every block and snapshots of the state in a bucket or a volume: see docs/backup.md. Setting it restarts no validator.
 	Backup *BackupSpec `json:"backup,omitempty"`
 
 	// exports keep the entries and balances in PostgreSQL: see docs/export.md. A change restarts no validator, and removing

@@ -21,6 +21,9 @@ type PoSNetworkStatus struct {
 	// of Stable: see restore.
 	Reason string `json:"reason,omitempty"`
 
+	// warning names what needs a look although it affects no condition: OtherChain, or else BackupWarning.
+	Warning string `json:"warning,omitempty"`
+
 	// progress is set while the operator waits for something that has a deadline.
 	Progress *ProgressStatus `json:"progress,omitempty"`
 

@@ -32,7 +32,7 @@ controller-gen crd:allowDangerousTypes=false paths=./api/... output:crd:artifact
 edit_crds '/^ *anyOf:$/{N;N;/: integer\n *- type: string$/d;}'
 # Resources also take fractions such as `cpu: 0.5`, as those of a pod do. A schema has no type for "number or string", so they get no type,
 # and limits that no boolean, list or object meets.
-edit_crds -E '/^ {14}resources:$/,/^ {14}scheduling:$/s/^( *)x-kubernetes-int-or-string: true$/\1x-kubernetes-preserve-unknown-fields: true\
+edit_crds -E '/^ +(limits|requests):$/,/x-kubernetes-int-or-string/s/^( *)x-kubernetes-int-or-string: true$/\1x-kubernetes-preserve-unknown-fields: true\
 \1not: {enum: [true, false, [], {}]}\
 \1maxItems: 0\
 \1maxProperties: 0/'

@@ -67,6 +67,10 @@ spec:
     - jsonPath: .metadata.creationTimestamp
       name: Age
       type: date
+    - description: 'What needs a look although the network works: a heading of docs/troubleshooting.md'
+      jsonPath: .status.warning
+      name: Warning
+      type: string
     name: v1alpha1
     schema:
       openAPIV3Schema:
@@ -294,8 +298,9 @@ spec:
                     x-kubernetes-list-type: set
                 type: object
               backup:
-                description: 'backup keeps every block and a daily snapshot in a bucket
-                  or a volume: see docs/backup.md. Setting it restarts no validator.'
+                description: 'backup keeps every block and snapshots of the state
+                  in a bucket or a volume: see docs/backup.md. Setting it restarts
+                  no validator.'
                 properties:
                   caConfigMap:
                     description: caConfigMap is the name of a ConfigMap, in this namespace,
@@ -318,14 +323,26 @@ spec:
                     pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
                     type: string
                   endpoint:
-                    description: 'endpoint is the address of an S3-compatible server,
-                      such as https://minio.example.com:9000. Default: Amazon S3.'
+                    description: |-
+                      endpoint is the address of an S3-compatible server, such as https://minio.example.com:9000, or
+                      https://storage.googleapis.com for Google Cloud Storage. Default: Amazon S3.
                     maxLength: 300
                     pattern: ^https?://[^/@\s$]+/?$
                     type: string
+                  otherChains:
+                    description: |-
+                      otherChains is what happens if the location has the archive of another chain, as when a spec is applied again after a
+                      disaster. With Warn, a new chain begins, and a warning stays in the status. With Refuse, no genesis is made until the
+                      location has answered and has no other chain; a chain that exists gets the warning. Allow is for chains that share a
+                      location on purpose. Default Warn.
+                    enum:
+                    - Warn
+                    - Refuse
+                    - Allow
+                    type: string
                   podTemplate:
-                    description: podTemplate adds to the pods of the writer and of
-                      the verification.
+                    description: podTemplate adds to the pods of the writer, of the
+                      verification, and of the search for other chains.
                     properties:
                       annotations:
                         additionalProperties:
@@ -364,6 +381,33 @@ spec:
                         description: labels to add.
                         maxProperties: 32
                         type: object
+                      resources:
+                        description: resources replace the operator's requests and
+                          limits. Those that are not named keep their defaults.
+                        properties:
+                          limits:
+                            additionalProperties:
+                              pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE][-+]?[0-9]{1,2}))?$
+                              x-kubernetes-preserve-unknown-fields: true
+                              not: {enum: [true, false, [], {}]}
+                              maxItems: 0
+                              maxProperties: 0
+                            description: limits of the pod. A limit below the default
+                              request lowers that request. "0" means no limit.
+                            maxProperties: 16
+                            type: object
+                          requests:
+                            additionalProperties:
+                              pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE][-+]?[0-9]{1,2}))?$
+                              x-kubernetes-preserve-unknown-fields: true
+                              not: {enum: [true, false, [], {}]}
+                              maxItems: 0
+                              maxProperties: 0
+                            description: requests of the pod. A request above the
+                              default limit raises that limit.
+                            maxProperties: 16
+                            type: object
+                        type: object
                     type: object
                   recipients:
                     description: |-
@@ -378,19 +422,24 @@ spec:
                     type: array
                     x-kubernetes-list-type: set
                   region:
-                    description: 'region of the bucket. Default: the server is asked.'
+                    description: |-
+                      region is the region to try first. If the server names another one for the bucket, that one is used.
+                      Default: the region in an endpoint of Amazon, or the one that EKS gives to the pod, or else the server is asked.
                     maxLength: 63
                     pattern: ^[-A-Za-z0-9_]+$
                     type: string
                   serviceAccountName:
-                    description: serviceAccountName is a ServiceAccount of this namespace
-                      whose workload identity may use the bucket.
+                    description: |-
+                      serviceAccountName is a ServiceAccount of this namespace whose AWS role may use the bucket, through IRSA or EKS Pod
+                      Identity. The workload identities of Google and Azure do not work: Google Cloud Storage needs an HMAC key in
+                      credentialsSecret.
                     maxLength: 253
                     pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
                     type: string
                   unencrypted:
-                    description: unencrypted allows the backup of a private chain
-                      without recipients.
+                    description: unencrypted allows a backup without recipients if
+                      the chain is private, or if the archive has been encrypted so
+                      far.
                     type: boolean
                   url:
                     description: |-
@@ -424,6 +473,20 @@ spec:
                         maxLength: 40
                         pattern: ^(latest|[1-9][0-9]{0,17}|[0-9]{4}-[0-9]{2}-[0-9]{2}(T[0-9:.]+(Z|[-+][0-9:]+))?)$
                         type: string
+                      storage:
+                        description: |-
+                          storage gives each run a volume of its own for the chain's state, which is deleted with its pod. Its default size is
+                          spec.storage.size, and its default class is that of the cluster. Default: the state is on the disk of the machine.
+                        properties:
+                          size:
+                            description: size of the volume.
+                            pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE][-+]?[0-9]{1,2}))?$
+                            x-kubernetes-int-or-string: true
+                          storageClassName:
+                            description: storageClassName of the volume.
+                            maxLength: 253
+                            type: string
+                        type: object
                     type: object
                 type: object
                 x-kubernetes-validations:
@@ -555,6 +618,33 @@ spec:
                           description: labels to add.
                           maxProperties: 32
                           type: object
+                        resources:
+                          description: resources replace the operator's requests and
+                            limits. Those that are not named keep their defaults.
+                          properties:
+                            limits:
+                              additionalProperties:
+                                pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE][-+]?[0-9]{1,2}))?$
+                                x-kubernetes-preserve-unknown-fields: true
+                                not: {enum: [true, false, [], {}]}
+                                maxItems: 0
+                                maxProperties: 0
+                              description: limits of the pod. A limit below the default
+                                request lowers that request. "0" means no limit.
+                              maxProperties: 16
+                              type: object
+                            requests:
+                              additionalProperties:
+                                pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE][-+]?[0-9]{1,2}))?$
+                                x-kubernetes-preserve-unknown-fields: true
+                                not: {enum: [true, false, [], {}]}
+                                maxItems: 0
+                                maxProperties: 0
+                              description: requests of the pod. A request above the
+                                default limit raises that limit.
+                              maxProperties: 16
+                              type: object
+                          type: object
                       type: object
                     tokenSecret:
                       description: |-
@@ -672,6 +762,33 @@ spec:
                             type: string
                           description: labels to add.
                           maxProperties: 32
+                          type: object
+                        resources:
+                          description: resources replace the operator's requests and
+                            limits. Those that are not named keep their defaults.
+                          properties:
+                            limits:
+                              additionalProperties:
+                                pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE][-+]?[0-9]{1,2}))?$
+                                x-kubernetes-preserve-unknown-fields: true
+                                not: {enum: [true, false, [], {}]}
+                                maxItems: 0
+                                maxProperties: 0
+                              description: limits of the pod. A limit below the default
+                                request lowers that request. "0" means no limit.
+                              maxProperties: 16
+                              type: object
+                            requests:
+                              additionalProperties:
+                                pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE][-+]?[0-9]{1,2}))?$
+                                x-kubernetes-preserve-unknown-fields: true
+                                not: {enum: [true, false, [], {}]}
+                                maxItems: 0
+                                maxProperties: 0
+                              description: requests of the pod. A request above the
+                                default limit raises that limit.
+                              maxProperties: 16
+                              type: object
                           type: object
                       type: object
                     schema:
@@ -1742,8 +1859,9 @@ spec:
                     pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
                     type: string
                   endpoint:
-                    description: 'endpoint is the address of an S3-compatible server,
-                      such as https://minio.example.com:9000. Default: Amazon S3.'
+                    description: |-
+                      endpoint is the address of an S3-compatible server, such as https://minio.example.com:9000, or
+                      https://storage.googleapis.com for Google Cloud Storage. Default: Amazon S3.
                     maxLength: 300
                     pattern: ^https?://[^/@\s$]+/?$
                     type: string
@@ -1761,7 +1879,9 @@ spec:
                     pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
                     type: string
                   region:
-                    description: 'region of the bucket. Default: the server is asked.'
+                    description: |-
+                      region is the region to try first. If the server names another one for the bucket, that one is used.
+                      Default: the region in an endpoint of Amazon, or the one that EKS gives to the pod, or else the server is asked.
                     maxLength: 63
                     pattern: ^[-A-Za-z0-9_]+$
                     type: string
@@ -1772,8 +1892,10 @@ spec:
                       permanent. A payment that is signed in a rehearsal is valid on the real chain.
                     type: boolean
                   serviceAccountName:
-                    description: serviceAccountName is a ServiceAccount of this namespace
-                      whose workload identity may use the bucket.
+                    description: |-
+                      serviceAccountName is a ServiceAccount of this namespace whose AWS role may use the bucket, through IRSA or EKS Pod
+                      Identity. The workload identities of Google and Azure do not work: Google Cloud Storage needs an HMAC key in
+                      credentialsSecret.
                     maxLength: 253
                     pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
                     type: string
@@ -2329,6 +2451,33 @@ spec:
                           description: labels to add.
                           maxProperties: 32
                           type: object
+                        resources:
+                          description: resources replace the operator's requests and
+                            limits. Those that are not named keep their defaults.
+                          properties:
+                            limits:
+                              additionalProperties:
+                                pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE][-+]?[0-9]{1,2}))?$
+                                x-kubernetes-preserve-unknown-fields: true
+                                not: {enum: [true, false, [], {}]}
+                                maxItems: 0
+                                maxProperties: 0
+                              description: limits of the pod. A limit below the default
+                                request lowers that request. "0" means no limit.
+                              maxProperties: 16
+                              type: object
+                            requests:
+                              additionalProperties:
+                                pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE][-+]?[0-9]{1,2}))?$
+                                x-kubernetes-preserve-unknown-fields: true
+                                not: {enum: [true, false, [], {}]}
+                                maxItems: 0
+                                maxProperties: 0
+                              description: requests of the pod. A request above the
+                                default limit raises that limit.
+                              maxProperties: 16
+                              type: object
+                          type: object
                       type: object
                     serviceAccountName:
                       description: 'serviceAccountName is an existing ServiceAccount
@@ -2422,6 +2571,34 @@ spec:
                     description: height of its last block.
                     format: int64
                     type: integer
+                  id:
+                    description: id changes with the location and with each recovery.
+                      The operator compares only heights of the same id.
+                    type: string
+                  otherChains:
+                    description: otherChains are the genesis hashes of the other chains
+                      at the location, unless spec.backup.otherChains is Allow.
+                    items:
+                      type: string
+                    maxItems: 8
+                    type: array
+                    x-kubernetes-list-type: atomic
+                  previous:
+                    description: previous is how far the archive has reached before.
+                      It is set only while the archive lacks some of these blocks.
+                    properties:
+                      firstHeight:
+                        description: firstHeight is that of its first block.
+                        format: int64
+                        type: integer
+                      height:
+                        description: height is that of its last block.
+                        format: int64
+                        type: integer
+                    required:
+                    - firstHeight
+                    - height
+                    type: object
                   snapshotHeight:
                     description: snapshotHeight is the height of its newest snapshot.
                     format: int64
@@ -2435,6 +2612,14 @@ spec:
                       last succeeded.
                     format: date-time
                     type: string
+                  warnings:
+                    description: warnings are what the writer has found although it
+                      stores blocks, such as a second writer.
+                    items:
+                      type: string
+                    maxItems: 8
+                    type: array
+                    x-kubernetes-list-type: atomic
                 type: object
               chainID:
                 description: chainID of the chain.
@@ -2870,6 +3055,10 @@ spec:
                 x-kubernetes-list-map-keys:
                 - ordinal
                 x-kubernetes-list-type: map
+              warning:
+                description: 'warning names what needs a look although it affects
+                  no condition: OtherChain, or else BackupWarning.'
+                type: string
               webhooks:
                 description: webhooks are those of spec.webhooks.
                 items:
