@@ -1,11 +1,15 @@
 package companion
 
 import (
+	"cmp"
 	"regexp"
 	"slices"
 	"strings"
 
 	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/api/resource"
+
+	"github.com/posnet/posnet/api/v1alpha1"
 )
 
 const (
@@ -62,6 +66,22 @@ func MountClaim(spec *Spec, volume, claim string) {
 	source := corev1.VolumeSource{PersistentVolumeClaim: &corev1.PersistentVolumeClaimVolumeSource{ClaimName: claim}}
 	spec.Volumes = append(spec.Volumes, corev1.Volume{Name: volume, VolumeSource: source})
 	spec.Mounts = append(spec.Mounts, corev1.VolumeMount{Name: volume, MountPath: DataDir})
+}
+
+// MountScratch mounts an empty volume that is deleted with the pod. If storage is nil, it is on the disk of the machine.
+func MountScratch(spec *Spec, volume, dir string, storage *v1alpha1.CompanionStorage, defaultSize resource.Quantity) {
+	source := corev1.VolumeSource{EmptyDir: &corev1.EmptyDirVolumeSource{}}
+	if storage != nil {
+		size := corev1.ResourceList{corev1.ResourceStorage: *cmp.Or(storage.Size, &defaultSize)}
+		claim := &corev1.PersistentVolumeClaimTemplate{Spec: corev1.PersistentVolumeClaimSpec{
+			AccessModes:      []corev1.PersistentVolumeAccessMode{corev1.ReadWriteOnce},
+			StorageClassName: storage.StorageClassName,
+			Resources:        corev1.VolumeResourceRequirements{Requests: size},
+		}}
+		source = corev1.VolumeSource{Ephemeral: &corev1.EphemeralVolumeSource{VolumeClaimTemplate: claim}}
+	}
+	spec.Volumes = append(spec.Volumes, corev1.Volume{Name: volume, VolumeSource: source})
+	spec.Mounts = append(spec.Mounts, corev1.VolumeMount{Name: volume, MountPath: dir})
 }
 
 // flagName matches the name of a flag or a variable in an error.

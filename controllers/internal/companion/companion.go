@@ -10,7 +10,7 @@
 //	NetworkPolicy  NETWORK-NAME-nodes    its access to the API, if the spec limits that
 //	Service        NETWORK-NAME          if it has a port
 //	Ingress        NETWORK-NAME          if that port is exposed
-//	Deployment     NETWORK-NAME          or a CronJob, if it has a schedule
+//	Deployment     NETWORK-NAME          or a CronJob, if it has a schedule, or a Pod, if it runs once
 //
 // The ConfigMap is written first and deleted last. [Runner.RemoveOthers] looks only for these in the cache, so a network
 // without companions costs no request, and needs no right to Deployments and CronJobs. What must outlive a companion is
@@ -71,6 +71,8 @@ type Spec struct {
 
 	// Schedule, in the syntax of cron, makes it a CronJob.
 	Schedule string
+	// Once makes it a Pod that is restarted until its program succeeds. A change of what it reads replaces that Pod.
+	Once bool
 	// Beside names a companion on whose machine it must run, as to share a ReadWriteOnce claim.
 	Beside string
 	// Stopped keeps its objects, and starts no pod.
@@ -80,7 +82,7 @@ type Spec struct {
 // MaxScheduledName is the longest name that Kubernetes accepts for a CronJob.
 const MaxScheduledName = 52
 
-// Resources are what a companion requests. It has the limits of a node, unless MemoryLimit is set.
+// Resources are what a companion requests by default. It has the limits of a node, unless MemoryLimit is set.
 type Resources struct {
 	CPU, Memory, MemoryLimit resource.Quantity
 }
@@ -95,6 +97,10 @@ type State struct {
 	Host string
 	// Ready means that the container of that pod passes its readiness probe.
 	Ready bool
+
+	// Done means that a companion with [Spec].Once has succeeded. Output is then what it has written to [OutputFile].
+	Done   bool
+	Output string
 
 	// The following fields are set only with a schedule.
 

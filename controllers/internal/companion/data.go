@@ -47,10 +47,10 @@ type Data struct {
 
 func (d Data) objectName() string { return ObjectName(d.Network.Name, d.Name) }
 
-// EnsureSecret creates the Secret with one random value, unless it exists or the network is paused. It returns its name
-// if it has.
+// EnsureSecret creates the Secret with one random value, unless it exists, the network is paused, or a saved one may be
+// about to be put back. It returns its name if it has.
 func (d Data) EnsureSecret(ctx context.Context, key string, encode func(random []byte) string) (created string, err error) {
-	if d.Network.Spec.Paused {
+	if d.Network.Spec.Paused || d.mayBecomeRestore() {
 		return "", nil
 	}
 	exists, err := d.Objects.Get(ctx, d.objectName(), &corev1.Secret{})
@@ -68,6 +68,13 @@ func (d Data) EnsureSecret(ctx context.Context, key string, encode func(random [
 		return "", err
 	}
 	return d.objectName(), nil
+}
+
+// mayBecomeRestore reports whether the network may yet be told to restore a chain instead of beginning one.
+func (d Data) mayBecomeRestore() bool {
+	spec := &d.Network.Spec
+	beginsChain := d.Genesis == "" && spec.Join == nil && spec.Restore == nil
+	return beginsChain && spec.Backup != nil && spec.Backup.OtherChains == v1alpha1.OtherChainsRefuse
 }
 
 // Claim returns the claim, and gives a new one the annotations. If there is none, it keeps the companion's objects as

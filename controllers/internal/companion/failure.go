@@ -70,7 +70,7 @@ func terminationMessage(pod *corev1.Pod) string {
 	case end == nil:
 		return ""
 	case end.OutOfMemory:
-		return fmt.Sprintf("pod %s has exceeded its memory limit", pod.Name)
+		return fmt.Sprintf("pod %s has exceeded its memory limit: raise it in resources of its podTemplate", pod.Name)
 	case unknownUsage.MatchString(end.Error):
 		return fmt.Sprintf("the network's image is too old for it (%s): set spec.image to a newer one", end.Error)
 	case end.Error != "":

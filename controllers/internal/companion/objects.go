@@ -53,7 +53,10 @@ func objects(
 		addIf(spec.Ingress != nil, desired.Ingress(meta(ObjectName), portName, cmp.Or(spec.Ingress, &v1alpha1.IngressSpec{})))
 	}
 
-	if spec.Schedule != "" {
+	switch {
+	case spec.Once: // [Runner.runOnce] creates the Pod, which cannot be changed
+		return wanted, unwanted
+	case spec.Schedule != "":
 		return append(wanted, cronJob(meta(ObjectName), spec, pod)), unwanted
 	}
 	return append(wanted, deployment(meta(ObjectName), desired.ComponentSelector(n.Name, spec.Name), spec, pod)), unwanted
@@ -69,6 +72,7 @@ func possibleObjects(network, name string) []client.Object {
 		&corev1.Service{ObjectMeta: named(ObjectName)},
 		&appsv1.Deployment{ObjectMeta: named(ObjectName)},
 		&batchv1.CronJob{ObjectMeta: named(ObjectName)},
+		&corev1.Pod{ObjectMeta: named(ObjectName)},
 		&networkingv1.NetworkPolicy{ObjectMeta: named(accessName)},
 		&networkingv1.NetworkPolicy{ObjectMeta: named(ObjectName)},
 		&corev1.Secret{ObjectMeta: named(readerName)},

@@ -7,7 +7,6 @@ import (
 	"strings"
 
 	corev1 "k8s.io/api/core/v1"
-	"k8s.io/apimachinery/pkg/api/resource"
 	"k8s.io/apimachinery/pkg/util/intstr"
 
 	"github.com/posnet/posnet/controllers/desired"
@@ -37,6 +36,9 @@ func podTemplate(in desired.Input, spec *Spec, nodes []string) (*corev1.PodTempl
 	c.Env = slices.Clone(spec.Env)
 	c.VolumeMounts = slices.Clone(spec.Mounts)
 	c.Resources = spec.Resources.within(c.Resources.Limits)
+	if spec.Template != nil && spec.Template.Resources != nil {
+		override(c.Resources, spec.Template.Resources)
+	}
 	if spec.MetricsPort != "" {
 		c.Ports = []corev1.ContainerPort{{Name: spec.MetricsPort, ContainerPort: desired.PrivatePort, Protocol: corev1.ProtocolTCP}}
 		c.ReadinessProbe = probe(spec.MetricsPort, "/readyz", 2)
@@ -57,29 +59,6 @@ func podTemplate(in desired.Input, spec *Spec, nodes []string) (*corev1.PodTempl
 	}
 	desired.MonitorComponent(in, &pod, spec.Metrics)
 	return &pod, nil
-}
-
-// within returns the requests and limits of a container. The limits of nodes satisfy a quota that demands some.
-func (r Resources) within(ofNodes corev1.ResourceList) corev1.ResourceRequirements {
-	requests, limits := corev1.ResourceList{}, corev1.ResourceList{}
-	set := func(name corev1.ResourceName, request, limit resource.Quantity) {
-		requests[name] = request
-		if limit.IsZero() {
-			return
-		}
-		limits[name] = limit
-		if limit.Cmp(request) < 0 {
-			requests[name] = limit
-		}
-	}
-
-	memoryLimit := r.MemoryLimit
-	if memoryLimit.IsZero() {
-		memoryLimit = ofNodes[corev1.ResourceMemory]
-	}
-	set(corev1.ResourceCPU, r.CPU, ofNodes[corev1.ResourceCPU])
-	set(corev1.ResourceMemory, r.Memory, memoryLimit)
-	return corev1.ResourceRequirements{Requests: requests, Limits: limits}
 }
 
 func probe(port, path string, periodSeconds int32) *corev1.Probe {

@@ -23,10 +23,13 @@ func (r *Runner) Run(ctx context.Context, spec Spec) State {
 	applyErr := r.apply(ctx, &spec, p)
 
 	var state State
-	if spec.Schedule == "" {
-		state, err = r.deploymentState(ctx, &spec, p.pod.Annotations[inputsAnnotation], p.reread)
-	} else {
+	switch {
+	case spec.Schedule != "":
 		state, err = r.cronJobState(ctx, &spec)
+	case !spec.Once:
+		state, err = r.deploymentState(ctx, &spec, p.pod.Annotations[inputsAnnotation], p.reread)
+	case applyErr == nil && p.lacks == "": // without its ConfigMap, the Pod would never be removed
+		state, err = r.runOnce(ctx, &spec, p.pod)
 	}
 	state.Problem = cmp.Or(p.lacks, state.Problem)
 	return state.with(cmp.Or(applyErr, err))

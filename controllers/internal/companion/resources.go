@@ -1,0 +1,54 @@
+package companion
+
+import (
+	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/api/resource"
+
+	"github.com/posnet/posnet/api/v1alpha1"
+)
+
+// within returns the requests and limits of a container. The limits of nodes satisfy a quota that demands some.
+func (r Resources) within(ofNodes corev1.ResourceList) corev1.ResourceRequirements {
+	requests, limits := corev1.ResourceList{}, corev1.ResourceList{}
+	set := func(name corev1.ResourceName, request, limit resource.Quantity) {
+		requests[name] = request
+		if limit.IsZero() {
+			return
+		}
+		limits[name] = limit
+		if limit.Cmp(request) < 0 {
+			requests[name] = limit
+		}
+	}
+
+	memoryLimit := r.MemoryLimit
+	if memoryLimit.IsZero() {
+		memoryLimit = ofNodes[corev1.ResourceMemory]
+	}
+	set(corev1.ResourceCPU, r.CPU, ofNodes[corev1.ResourceCPU])
+	set(corev1.ResourceMemory, r.Memory, memoryLimit)
+	return corev1.ResourceRequirements{Requests: requests, Limits: limits}
+}
+
+// override puts the owner's values in place of the defaults. A default gives way to a value that contradicts it.
+func override(r corev1.ResourceRequirements, declared *v1alpha1.CompanionResources) {
+	for key, request := range declared.Requests {
+		name := corev1.ResourceName(key)
+		r.Requests[name] = request
+		if limit, limited := r.Limits[name]; limited && limit.Cmp(request) < 0 {
+			r.Limits[name] = request
+		}
+	}
+
+	for key, limit := range declared.Limits {
+		name := corev1.ResourceName(key)
+		if limit.IsZero() {
+			delete(r.Limits, name)
+			continue
+		}
+		r.Limits[name] = limit
+		if _, requested := declared.Requests[key]; !requested && limit.Cmp(r.Requests[name]) < 0 {
+			r.Requests[name] = limit
+		}
+	}
+}
