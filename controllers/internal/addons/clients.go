@@ -22,13 +22,17 @@ func (s *Syncer) SyncClients(ctx context.Context, in *Input, plan Plan) clients.
 	for _, e := range result.Events {
 		// Without the related object, the events of two clients would be merged into one.
 		secret := &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Namespace: n.Namespace, Name: clients.SecretName(n.Name, e.Client)}}
-		s.Objects.Eventf(secret, corev1.EventTypeNormal, e.Reason, "SyncClients", "%s", e.Message)
+		level := corev1.EventTypeNormal
+		if e.Reason == clients.EventNotRestored {
+			level = corev1.EventTypeWarning
+		}
+		s.Objects.Eventf(secret, level, e.Reason, "SyncClients", "%s", e.Message)
 	}
 	return result
 }
 
 func (s *Syncer) clientsInput(in *Input, plan Plan) clients.Input {
-	input := clients.Input{Network: in.Network, Held: in.Restore.ClientsWait(), Now: s.Now()}
+	input := clients.Input{Network: in.Network, Held: in.Restore.ClientsWait(), Restoring: in.isRestoring(), Now: s.Now()}
 	for _, v := range in.Pods {
 		pod := clients.Pod{Pod: v.Pod, Ready: v.Ready()}
 		if v.Node != nil {

@@ -42,10 +42,12 @@ func (s *Syncer) SyncCompanions(ctx context.Context, in *Input, plan Plan) (Comp
 
 // UncheckedCompanions is the result for a reconcile that cannot look at them.
 func (s *Syncer) UncheckedCompanions(in *Input, plan Plan) CompanionResults {
-	return CompanionResults{
+	results := CompanionResults{
 		Deliveries: new(s.Memory.deliveries.Unchecked(s.deliveriesInput(in, plan))),
 		Desks:      new(desks.Unchecked(s.desksInput(in, plan))),
 	}
+	s.warnOfBacklogs(in, results.Deliveries.Backlogs)
+	return results
 }
 
 // companionObjects implements [companion.Cluster], whose callers report each error in the status of a companion.
@@ -78,6 +80,10 @@ func (c companionObjects) Remove(ctx context.Context, o client.Object) error {
 // +kubebuilder:rbac:groups=apps,resources=deployments,verbs=get;create;patch;delete
 // +kubebuilder:rbac:groups=batch,resources=cronjobs,verbs=get;create;patch;delete
 // +kubebuilder:rbac:groups=batch,resources=jobs,verbs=list
+//
+// The pod that lists a backup's location before a genesis is the only one that the operator creates itself.
+//
+// +kubebuilder:rbac:groups="",resources=pods,verbs=create
 
 // companionRunner runs the pods beside the nodes of a network.
 func (s *Syncer) companionRunner(in *Input, plan Plan) *companion.Runner {

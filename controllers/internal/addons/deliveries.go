@@ -5,7 +5,9 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"sigs.k8s.io/controller-runtime/pkg/log"
 
+	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/controllers/internal/companion"
 	"github.com/posnet/posnet/controllers/internal/deliveries"
 	"github.com/posnet/posnet/controllers/internal/view"
@@ -22,6 +24,12 @@ func (s *Syncer) deliveriesInput(in *Input, plan Plan) deliveries.Input {
 		Stopped:   plan.Stopped && len(in.Pods) == 0,
 		Paid:      in.NewTransactions,
 		Now:       now,
+	}
+	// The time of a genesis is that of the network that has made it.
+	created := in.Network.CreationTimestamp.Time
+	chainIsOlder := in.Genesis != nil && int64(in.Genesis.Time) < created.UnixMilli()
+	if chainIsOlder && (in.Network.Spec.Restore != nil || status.Recovery != nil) {
+		input.RestoredAt = created
 	}
 	if in.Chain != nil {
 		input.Height = int64(in.Chain.Status.Height)
@@ -42,9 +50,35 @@ func (s *Syncer) syncDeliveries(ctx context.Context, in *Input, plan Plan, compa
 	cluster := deliveries.Cluster{Companions: companions, Objects: s.Objects, Pods: s.Nodes}
 	result := s.Memory.deliveries.Sync(ctx, s.deliveriesInput(in, plan), cluster)
 	for _, name := range result.NewSecrets {
-		secret := &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Namespace: in.Network.Namespace, Name: name}}
-		s.Objects.Eventf(secret, corev1.EventTypeNormal, "SecretCreated", "Deliver",
-			"Secret %s has a new secret that signs webhooks: give it to the receiver", name)
+		s.announceSecret(in, name, "Deliver", "a new secret that signs webhooks: give it to the receiver")
+	}
+	s.warnOfBacklogs(in, result.Backlogs)
+	for _, backlog := range result.Backlogs {
+		if err := s.recordBacklog(ctx, in, backlog); err != nil {
+			log.FromContext(ctx).Error(err, "backlog of a removed webhook not recorded", "webhook", backlog.Webhook)
+		}
 	}
 	return &result
+}
+
+func (s *Syncer) warnOfBacklogs(in *Input, backlogs []deliveries.Backlog) {
+	for _, backlog := range backlogs {
+		// Without the related object, the events of two webhooks would be merged into one.
+		claim := &corev1.PersistentVolumeClaim{ObjectMeta: metav1.ObjectMeta{Namespace: in.Network.Namespace, Name: backlog.Claim}}
+		s.Objects.Eventf(claim, corev1.EventTypeWarning, "WebhookRemoved", "Deliver", "%s", backlog.Message())
+	}
+}
+
+// backlogAnnotation on the claim of a webhook is the first block that it may not have delivered when it was last removed
+// while it was behind. It outlasts the event, and the operator does not read it.
+const backlogAnnotation = v1alpha1.Group + "/removed-behind-from"
+
+func (s *Syncer) recordBacklog(ctx context.Context, in *Input, backlog deliveries.Backlog) error {
+	claim := &corev1.PersistentVolumeClaim{}
+	found, err := s.Objects.Get(ctx, backlog.Claim, claim)
+	if err != nil || !found || !companion.IsData(in.Network, claim) || in.Network.Spec.Paused {
+		return err
+	}
+	_, err = s.Objects.StoreRecord(ctx, claim, backlogAnnotation, backlog.From)
+	return err
 }

@@ -3,9 +3,6 @@ package addons
 import (
 	"context"
 
-	corev1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-
 	"github.com/posnet/posnet/controllers/internal/companion"
 	"github.com/posnet/posnet/controllers/internal/desks"
 )
@@ -25,9 +22,7 @@ func (s *Syncer) desksInput(in *Input, plan Plan) desks.Input {
 func (s *Syncer) syncDesks(ctx context.Context, in *Input, plan Plan, companions *companion.Runner) *desks.Result {
 	result := desks.Sync(ctx, s.desksInput(in, plan), companions, s.Objects)
 	for _, name := range result.NewSecrets {
-		secret := &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Namespace: in.Network.Namespace, Name: name}}
-		s.Objects.Eventf(secret, corev1.EventTypeNormal, "SecretCreated", "ServeDesk",
-			"Secret %s has a new token, with which people log in to the desk", name)
+		s.announceSecret(in, name, "ServeDesk", "a new token, with which people log in to the desk")
 	}
 	return &result
 }

@@ -49,10 +49,16 @@ func (s *Syncer) EnsureTokenSecret(ctx context.Context, in *Input) error {
 		generated = true
 		return desired.TokenSecret(n, hex.EncodeToString(random[:]))
 	})
-	if err == nil && generated && in.readsTokensFrom(name) {
+	switch {
+	case err != nil || !generated:
+	case in.readsTokensFrom(name):
 		s.Objects.Eventf(nil, corev1.EventTypeWarning, "TokenRegenerated", "Reconcile",
 			"Secret %s was missing, and has a new token: nodes refuse its earlier tokens until you restore them; "+
 				"those of spec.api.clients stay valid", name)
+	case in.Restore.Active:
+		s.Objects.Eventf(nil, corev1.EventTypeWarning, "SecretNotRestored", "Reconcile",
+			"Secret %s was not restored, and has a new token: nodes refuse its earlier tokens until you put them back, "+
+				"which should wait until the chain runs again", name)
 	}
 	return err
 }

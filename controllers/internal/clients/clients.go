@@ -55,6 +55,8 @@ type Input struct {
 	Stopped bool
 	// Held says why the nodes must accept no client after a restore; empty if they may. The registry keeps its tokens.
 	Held string
+	// Restoring means that the chain is being restored, so that its clients have had tokens before.
+	Restoring bool
 }
 
 // Connection is what the Secrets of all clients have in common.
@@ -108,6 +110,8 @@ type Event struct {
 const (
 	EventRotated = "TokenRotated"
 	EventRevoked = "TokenRevoked"
+	// EventNotRestored is a warning.
+	EventNotRestored = "SecretNotRestored"
 )
 
 // InUse reports whether a network has clients, or may have something left of earlier ones. live may be nil. Other

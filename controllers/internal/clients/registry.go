@@ -52,6 +52,7 @@ type facts struct {
 	declared  map[string]v1alpha1.ClientSpec
 	inSecrets map[string]token // by the name of each client whose Secret exists and is the network's
 	now       time.Time
+	restoring bool
 }
 
 func overlap(spec v1alpha1.ClientSpec) time.Duration {
@@ -88,6 +89,10 @@ func (r registry) advance(f facts, generate func() string) (next registry, event
 		valid := e.expire(overlap(spec), f.now)
 		if len(valid.Replaced) < len(e.Replaced) {
 			report(EventRevoked, "a replaced token of the client %s is revoked", name)
+		}
+		if f.restoring && !valid.Current.exists() && !valid.Next.exists() {
+			report(EventNotRestored, "the token of the client %s was not restored, so it gets a new one: "+
+				"give that to applications that have a copy of the earlier one", name)
 		}
 		next[name] = valid.renew(spec.Rotation, generate)
 	}

@@ -179,7 +179,7 @@ func (p *pass) readSecret(ctx context.Context, name string) (*corev1.Secret, err
 func foreign(secret string) error { return fmt.Errorf("the Secret %s %w", secret, errForeign) }
 
 func (p *pass) facts() facts {
-	f := facts{declared: p.declared, inSecrets: map[string]token{}, now: p.Now}
+	f := facts{declared: p.declared, inSecrets: map[string]token{}, now: p.Now, restoring: p.Restoring}
 	for name, secret := range p.secrets {
 		f.inSecrets[name] = tokenIn(secret)
 	}

@@ -37,6 +37,8 @@ type Input struct {
 	Restoring bool
 	// Held means that no export or webhook may run, because the restored chain is not fit for them yet.
 	Held bool
+	// RestoredAt is when this network was created to restore an older chain; zero if it was not.
+	RestoredAt time.Time
 	// Stopped means that the network is stopped, and that its last pod has ended.
 	Stopped bool
 	// Paid means that a transaction is final above the height in the status.
@@ -68,6 +70,8 @@ type Result struct {
 	Exports, Webhooks []v1alpha1.DeliveryStatus
 	// NewSecrets are the names of the signing Secrets that were just created.
 	NewSecrets []string
+	// Backlogs are those of the webhooks that have just left the spec.
+	Backlogs []Backlog
 }
 
 // kind is "export" or "webhook".
@@ -97,6 +101,8 @@ type target struct {
 	state companion.State
 	// report is the answer of its pod in this reconcile; nil if there is none.
 	report *delivery.Status
+	// secretIsNew means that its receiver refuses the sender, and that its signing Secret is newer than the restore.
+	secretIsNew bool
 }
 
 // component is the name of its companion.
@@ -148,9 +154,12 @@ func (t *Tracker) Sync(ctx context.Context, in Input, c Cluster) Result {
 	for i, d := range targets {
 		d.report = reports[i]
 		hidePassword(ctx, c.Objects, d)
+		checkSecretAge(ctx, &in, c.Objects, d)
 	}
+	removed := removedWebhooks(&in)
+	t.askLastTime(ctx, c.Pods, removed)
 
-	result := t.result(&in, targets)
+	result := t.result(&in, targets, removed)
 	result.NewSecrets = newSecrets
 	return result
 }
@@ -162,7 +171,7 @@ func (t *Tracker) Unchecked(in Input) Result {
 	for _, d := range targets {
 		d.unchecked = true
 	}
-	return t.result(&in, targets)
+	return t.result(&in, targets, removedWebhooks(&in))
 }
 
 // ask returns nil if there is no host, or no answer.

@@ -63,6 +63,8 @@ func withFields(in *Input, d *target, message string) string {
 	case d.kind == webhook && undoneAdvice.MatchString(message):
 		message = undoneAdvice.ReplaceAllString(message, "with --undone: $1")
 		message = strings.ReplaceAll(message, "--on-loss notify", "--on-loss: "+v1alpha1.OnLossNotify)
+	case d.isUnauthorized() && unauthorized.MatchString(message):
+		advice = signingAdvice(in, d)
 	case d.export != nil && noConnection.MatchString(message):
 		advice = fmt.Sprintf("; check the database, and its URL in the key %q of Secret %s", databaseKey(d.export), d.export.DatabaseSecret)
 	case d.kind == webhook && strings.Contains(message, "unknown authority") && !strings.Contains(message, "--post-ca-file"):

@@ -96,7 +96,7 @@ func follower(in *Input, d *target, from int64, knownLosses string) companion.Sp
 	companion.MountClaim(&spec, "position", name)
 	companion.AddFlag(&spec, "--cursor-file", companion.DataDir+"/cursor")
 
-	secret := companion.MountSecret(&spec, "signing", cmp.Or(string(w.SigningSecret), name), signingKey)
+	secret := companion.MountSecret(&spec, "signing", signingSecret(in, d), signingKey)
 	companion.AddFlag(&spec, "--secret-file", secret)
 	if w.CASecret != "" {
 		ca := companion.MountSecret(&spec, "ca", string(w.CASecret), v1alpha1.CAKey)

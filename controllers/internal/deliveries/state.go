@@ -77,6 +77,8 @@ func (h *history) failure(in *Input, d *target) (e evaluation, failing bool) {
 			r.Differences)
 	case !r.Stuck && !failsAgain:
 		return evaluation{}, false
+	case d.isUnauthorized(): // the entry is not the cause
+		e.entry, e.message = r.Entry, withFields(in, d, r.Problem)
 	case r.Entry != "":
 		e.entry = r.Entry
 		e.message = fmt.Sprintf("%s; if the receiver can never accept that entry, add %s to spec.webhooks[].skip",

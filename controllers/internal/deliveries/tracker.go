@@ -42,6 +42,8 @@ type history struct {
 	export  *v1alpha1.ExportSpec
 	webhook *v1alpha1.WebhookSpec
 
+	// host is the address of its pod in the last reconcile; empty if it had none.
+	host string
 	// height is the last one that its pod has reported, or else that in the status. It may fall.
 	height int64
 	// currentAt is the time from which its lag counts: all that was final before has been delivered. Until the pod
@@ -103,6 +105,7 @@ func fromStatus(in *Input, d *target) *history {
 
 // record stores what a reconcile has found.
 func (h *history) record(in *Input, d *target) {
+	h.host = d.state.Host
 	idle := in.idle()
 	if idle {
 		h.startedAt, h.failedAt = in.Now, time.Time{}
@@ -116,7 +119,7 @@ func (h *history) record(in *Input, d *target) {
 	}
 
 	if d.report.Height > 0 {
-		h.height = int64(min(d.report.Height, math.MaxInt64))
+		h.height = signed(d.report.Height)
 	}
 	if at := d.report.CurrentAt; !at.IsZero() {
 		h.currentAt, h.assumedAt = at, time.Time{}
@@ -126,12 +129,15 @@ func (h *history) record(in *Input, d *target) {
 	}
 }
 
+func signed(height uint64) int64 { return int64(min(height, math.MaxInt64)) }
+
 // result computes the statuses of the targets, and forgets all other deliveries. It keeps the stored statuses unless
 // one of the new ones is worth a write.
-func (t *Tracker) result(in *Input, targets []*target) (result Result) {
+func (t *Tracker) result(in *Input, targets, removed []*target) (result Result) {
 	if in.Paid {
 		t.paidUpTo = in.Height
 	}
+	result.Backlogs = t.backlogs(in, removed)
 
 	histories := map[string]*history{}
 	statuses := make([]v1alpha1.DeliveryStatus, len(targets))
