@@ -2,7 +2,9 @@ package controllers
 
 import (
 	"cmp"
+	"regexp"
 	"slices"
+	"strings"
 
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
@@ -11,8 +13,10 @@ import (
 
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/controllers/desired"
+	"github.com/posnet/posnet/controllers/internal/backup"
 	"github.com/posnet/posnet/controllers/internal/companion"
 	"github.com/posnet/posnet/controllers/internal/desks"
+	"github.com/posnet/posnet/controllers/internal/lists"
 	"github.com/posnet/posnet/controllers/internal/view"
 )
 
@@ -88,6 +92,7 @@ func progressLevel(_ *v1alpha1.PoSNetwork, is *metav1.Condition) string {
 func (r *Reconciler) emitEvents(n *v1alpha1.PoSNetwork, next *v1alpha1.PoSNetworkStatus) {
 	r.emitRecovery(n, n.Status.Recovery, next.Recovery)
 	r.emitRestore(n, next.Restore)
+	r.emitBackupWarnings(n, next.Backup)
 	r.emitDeliveries(n, next)
 	r.emitDesks(n, next)
 	r.emitConditions(n, next.Conditions)
@@ -106,6 +111,32 @@ func (r *Reconciler) emitConditions(n *v1alpha1.PoSNetwork, next []metav1.Condit
 		if level := rule.level(n, is); changed && level != "" {
 			r.Events.Eventf(n, nil, level, is.Reason, rule.action, "%s", is.Message)
 		}
+	}
+}
+
+// numbers matches the heights and times in a warning, which may change while its cause stays.
+var numbers = regexp.MustCompile(`[0-9]+`)
+
+// emitBackupWarnings emits an event when the status first shows another chain, or a warning of the writer. is may be nil.
+func (r *Reconciler) emitBackupWarnings(n *v1alpha1.PoSNetwork, is *v1alpha1.BackupStatus) {
+	if is == nil {
+		return
+	}
+	was := cmp.Or(n.Status.Backup, &v1alpha1.BackupStatus{})
+
+	added := lists.Filter(is.OtherChains, func(hash string) bool { return !slices.Contains(was.OtherChains, hash) })
+	if len(added) > 0 {
+		r.Events.Eventf(n, nil, corev1.EventTypeWarning, v1alpha1.ReasonOtherChain, "BackUp", "%s", backup.OtherChainWarning(added))
+	}
+
+	added = lists.Filter(is.Warnings, func(warning string) bool {
+		return !slices.ContainsFunc(was.Warnings, func(known string) bool {
+			return numbers.ReplaceAllString(known, "") == numbers.ReplaceAllString(warning, "")
+		})
+	})
+	if len(added) > 0 {
+		message := truncate(strings.Join(added, "; "), 1024)
+		r.Events.Eventf(n, nil, corev1.EventTypeWarning, v1alpha1.ReasonBackupWarning, "BackUp", "%s", message)
 	}
 }
 

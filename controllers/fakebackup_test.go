@@ -1,6 +1,7 @@
 package controllers
 
 import (
+	"cmp"
 	"context"
 	"testing"
 	"time"
@@ -20,11 +21,30 @@ import (
 const (
 	writerName   = testName + "-backup"
 	verifierName = testName + "-backup-verify"
+	surveyorName = testName + "-backup-survey"
 )
 
 // Writer is that of a cluster in which none runs.
 func (w *fakeCluster) Writer(context.Context, string) (progress.Status, error) {
 	return progress.Status{}, errDown
+}
+
+// runSurvey is the kubelet of the pod that lists the backup's location.
+func (w *fakeCluster) runSurvey() {
+	w.t.Helper()
+	pod := &corev1.Pod{}
+	if !w.get(surveyorName, pod) {
+		return
+	}
+	state := cmp.Or(w.survey, surveyEnd(0, `{"chains":[]}`))
+	pod.Status = corev1.PodStatus{
+		PodIP: "10.9.9.8", ContainerStatuses: []corev1.ContainerStatus{{Name: "backup-survey", State: *state}},
+	}
+	w.must(w.api.Status().Update(w.t.Context(), pod))
+}
+
+func surveyEnd(exitCode int32, message string) *corev1.ContainerState {
+	return &corev1.ContainerState{Terminated: &corev1.ContainerStateTerminated{ExitCode: exitCode, Message: message}}
 }
 
 // backedUpCluster is a cluster with a Deployment controller for the writer, whose reports the test sets.
@@ -35,6 +55,7 @@ type backedUpCluster struct {
 	stored  uint64 // the height of the last block in the backup
 	problem string
 	silent  bool
+	change  func(*progress.Status) // of the report; may be nil
 }
 
 // newBackedUpCluster has a ready network, and the Secret "bucket".
@@ -78,6 +99,9 @@ func (w *backedUpCluster) Writer(context.Context, string) (progress.Status, erro
 	s := progress.Status{
 		URL: pod.Spec.Containers[0].Args[2], Listed: true, Problem: w.problem, StartedAt: w.clock, CompleteAt: w.clock,
 		FirstHeight: 1, Height: w.stored, Hash: chain.Sum(nil), Time: time.Unix(1_700_000_000, 0),
+	}
+	if w.change != nil {
+		w.change(&s)
 	}
 	return s, s.GenesisHash.UnmarshalText([]byte(w.network().Status.GenesisHash))
 }
@@ -129,6 +153,11 @@ func (w *backedUpCluster) wantArchived(height uint64) {
 	if got := w.archived(); got != want {
 		w.t.Errorf("the live setting is %q, want %q", got, want)
 	}
+}
+
+func (w *backedUpCluster) restartOperator() {
+	w.r = w.operator()
+	w.r.Nodes = w
 }
 
 // endJob adds a Job of the verification that has ended now.

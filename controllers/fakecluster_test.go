@@ -100,6 +100,8 @@ type fakeCluster struct {
 	paidAt  uint64         // the height of the last block with a transaction
 	brought map[int32]disk // the keys in spec.validators.keysSecretRef, by ordinal
 
+	survey *corev1.ContainerState // of the pod that lists the backup's location; nil: it finds no chain
+
 	keysChanged bool // no account can pay with its original key
 }
 

@@ -9,40 +9,9 @@ import (
 
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/controllers/desired"
-	"github.com/posnet/posnet/controllers/internal/backup"
 	"github.com/posnet/posnet/controllers/internal/view"
 	"github.com/posnet/posnet/controllers/policy"
 )
-
-var (
-	verificationFailed = networkGauge("posnet_operator_network_backup_verification_failed",
-		"1 if the last verification of the backup has failed or none can start, else 0; only with spec.backup.verify.")
-	verifiedAt = networkGauge("posnet_operator_network_backup_verified_timestamp_seconds",
-		"When a verification of the backup last succeeded, or else when it was set up; only with spec.backup.verify.")
-)
-
-// updateVerificationMetrics leaves the series as they are if result is nil.
-func updateVerificationMetrics(n *v1alpha1.PoSNetwork, result *backup.Result) {
-	if result == nil {
-		return
-	}
-
-	v := result.Verification
-	switch {
-	case v == nil:
-		verificationFailed.DeleteLabelValues(n.Namespace, n.Name)
-	case v.Failure == "":
-		verificationFailed.WithLabelValues(n.Namespace, n.Name).Set(0)
-	default:
-		verificationFailed.WithLabelValues(n.Namespace, n.Name).Set(1)
-	}
-
-	if v == nil || v.Since.IsZero() {
-		verifiedAt.DeleteLabelValues(n.Namespace, n.Name)
-		return
-	}
-	verifiedAt.WithLabelValues(n.Namespace, n.Name).Set(float64(v.Since.Unix()))
-}
 
 // Metrics in addition to those of controller-runtime.
 var (

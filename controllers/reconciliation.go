@@ -9,6 +9,7 @@ import (
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/controllers/desired"
 	"github.com/posnet/posnet/controllers/internal/addons"
+	"github.com/posnet/posnet/controllers/internal/backup"
 	"github.com/posnet/posnet/controllers/internal/bootstrap"
 	"github.com/posnet/posnet/controllers/internal/clients"
 	"github.com/posnet/posnet/controllers/internal/problem"
@@ -35,6 +36,7 @@ type outcome struct {
 	ceremonySecret  bootstrap.CeremonySecret
 	trustedBlock    desired.TrustedBlock // offered to nodes that join by snapshot; zero if none needs one
 	templates       view.TemplateResult
+	survey          backup.Survey // of the backup's location, before a genesis
 	genesis         bootstrap.GenesisResult
 	accountsChecked bool
 	payments        treasury.Payments // what the treasury is to send
@@ -60,7 +62,7 @@ func (c *reconciliation) run(ctx context.Context) (reconcile.Result, error) {
 	r, o := c.r, c.observed
 	status := c.status(c.report.problems)
 	r.updateMetrics(o, status)
-	updateVerificationMetrics(c.network, c.out.companions.Backup)
+	updateBackupMetrics(c.network, c.out.companions.Backup)
 	if err := r.writeStatus(ctx, c.network, status, o.NewTransactions); err != nil {
 		r.reportFailedStatusWrite(ctx, c.network, err, c.started)
 		return retryAfter(err)

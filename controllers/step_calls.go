@@ -8,6 +8,7 @@ import (
 	"github.com/posnet/posnet/controllers/internal/problem"
 	"github.com/posnet/posnet/controllers/internal/view"
 	"github.com/posnet/posnet/controllers/internal/workload"
+	"github.com/posnet/posnet/controllers/policy"
 )
 
 // Each of these methods is a step. It gives a subject its input, and keeps the result for the later steps.
@@ -100,9 +101,18 @@ func (c *reconciliation) applyWorkload(ctx context.Context) (problem.List, error
 	return found, err
 }
 
+func (c *reconciliation) surveyBackup(ctx context.Context) (problem.List, error) {
+	if c.decided.genesis.Action == policy.HoldCeremony {
+		c.out.survey = c.addons.SurveyBackup(ctx, addonsInput(c.observed), c.decided.addonsPlan())
+	}
+	return nil, nil
+}
+
 func (c *reconciliation) ensureGenesis(ctx context.Context) (problem.List, error) {
 	o, d := c.observed, c.decided
-	result, err := c.bootstrap.EnsureGenesis(ctx, bootstrapInput(o), d.genesis, c.out.ceremonySecret.Value, d.peeringPods)
+	in := bootstrapInput(o)
+	in.Admit = func() (string, problem.List) { return c.addons.AdmitGenesis(o.Network, c.out.survey) }
+	result, err := c.bootstrap.EnsureGenesis(ctx, in, d.genesis, c.out.ceremonySecret.Value, d.peeringPods)
 	c.observed = o.AfterGenesis(result.Created)
 	c.out.genesis = result
 	return result.Problems, err

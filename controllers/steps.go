@@ -38,6 +38,7 @@ var steps = []step{
 	{"trust", requiredWrite, unlessPaused, (*reconciliation).chooseTrustedBlock},
 	{"workload", requiredWrite, unlessPaused, (*reconciliation).disableRollingUpdate},
 	{"workload", requiredWrite, unlessPaused, (*reconciliation).applyWorkload},
+	{"genesis", requiredWrite, unlessPaused, (*reconciliation).surveyBackup},
 	{"genesis", requiredWrite, unlessPaused, (*reconciliation).ensureGenesis},
 	{"accounts", readOnly, unlessStopped, (*reconciliation).checkAccounts},
 	{"stake", readOnly, unlessPaused, (*reconciliation).planPayments},

@@ -16,7 +16,12 @@ import (
 const (
 	maxProblem = 600
 	maxEntryID = 80
+
+	maxWriterProblem = 800 // a bucket's reason is long, and the advice follows it
 )
+
+// maxListed caps the lists in the status of a writer, as the status of a network does.
+const maxListed = 8
 
 // Writer asks the writer of a backup for its status. host is an IP address, with the port unless it is 9464.
 func (c *Client) Writer(ctx context.Context, host string) (progress.Status, error) {
@@ -24,7 +29,12 @@ func (c *Client) Writer(ctx context.Context, host string) (progress.Status, erro
 	if err := c.askCompanion(ctx, host, progress.Path, &s); err != nil {
 		return progress.Status{}, err
 	}
-	s.Problem, s.SnapshotProblem = clip(s.Problem, maxProblem), clip(s.SnapshotProblem, maxProblem)
+	s.Problem, s.SnapshotProblem = clip(s.Problem, maxWriterProblem), clip(s.SnapshotProblem, maxWriterProblem)
+	s.OtherChains = s.OtherChains[:min(len(s.OtherChains), maxListed)]
+	s.Warnings = s.Warnings[:min(len(s.Warnings), maxListed)]
+	for i, warning := range s.Warnings {
+		s.Warnings[i] = clip(warning, maxProblem)
+	}
 	return s, nil
 }
 

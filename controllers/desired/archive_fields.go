@@ -12,6 +12,7 @@ func WithArchiveFields(message, location, reader string) string {
 		{"a volume with", "the volume's size is spec.storage.size"},
 		{"--recovery", "--recovery is spec.recovery"},
 		{"--recipient", "--recipient is spec.backup.recipients"},
+		{"--unencrypted", "--unencrypted is spec.backup.unencrypted"},
 		{"the environment", "the environment is the Secret of " + location + ".credentialsSecret"},
 		{"set AWS_ACCESS_KEY_ID", "the keys belong in the Secret of " + location + ".credentialsSecret"},
 		{"AWS_ENDPOINT_URL", "AWS_ENDPOINT_URL is " + location + ".endpoint"},

@@ -328,7 +328,7 @@ func progressing(f Facts) metav1.Condition {
 	case restore.Reason != "":
 		return condition(restore.Transient, restore.Reason, "%s", restore.Message)
 	case f.GenesisHash == "" && f.Waiting != "":
-		return condition(true, f.waitingReason(), "%s%s", f.Waiting, because)
+		return condition(f.genesisRefusal() == "", f.waitingReason(), "%s%s", f.Waiting, because)
 	case f.has(v1alpha1.ReasonRecovering):
 		return condition(true, v1alpha1.ReasonRecovering, "%s", f.problem(v1alpha1.ReasonRecovering).Message)
 	case f.skipsBlocks():
@@ -368,7 +368,12 @@ func (f Facts) waitingReason() string {
 	if f.Joins {
 		return v1alpha1.ReasonWaitingForInvitation
 	}
-	return v1alpha1.ReasonCollecting
+	return cmp.Or(f.genesisRefusal(), v1alpha1.ReasonCollecting)
+}
+
+// genesisRefusal is the reason for which spec.backup.otherChains prevents the genesis; empty if it does not.
+func (f Facts) genesisRefusal() string {
+	return cmp.Or(f.problem(v1alpha1.ReasonOtherChain), f.problem(v1alpha1.ReasonBackupNotChecked)).Reason
 }
 
 // chainBroken reports whether the chain is lost or has forked. What a quorum finalises then is not final.

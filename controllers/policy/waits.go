@@ -47,6 +47,9 @@ func CurrentWait(f Facts) (w Wait, waits bool) {
 	if f.restore().Reason != "" { // it takes as long as the chain is, and pods that fail are reported at once
 		return Wait{}, false
 	}
+	if f.genesisRefusal() != "" { // it is a problem at once, and has its own remedy
+		return Wait{}, false
+	}
 	if f.Wait.UpgradeHolds { // the outdated pods must not hide another wait
 		f.Pods = slices.Clone(f.Pods)
 		for i := range f.Pods {

@@ -1,10 +1,33 @@
 package addons
 
 import (
+	"context"
+
+	corev1 "k8s.io/api/core/v1"
+
+	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/controllers/internal/backup"
+	"github.com/posnet/posnet/controllers/internal/problem"
 	"github.com/posnet/posnet/controllers/internal/recovering"
 	"github.com/posnet/posnet/internal/recovery"
 )
+
+// SurveyBackup searches the location of the backup for other chains, if the network is about to begin one.
+func (s *Syncer) SurveyBackup(ctx context.Context, in *Input, plan Plan) backup.Survey {
+	return backup.RunSurvey(ctx, s.backupInput(in, plan), s.companionRunner(in, plan))
+}
+
+// AdmitGenesis returns why a genesis that is otherwise ready has to wait. If it need not, it emits what the survey has found.
+func (s *Syncer) AdmitGenesis(n *v1alpha1.PoSNetwork, survey backup.Survey) (waits string, problems problem.List) {
+	a := s.Memory.Backup.AdmitGenesis(n, survey, s.Now())
+	if a.OtherChain != "" {
+		s.Objects.Eventf(nil, corev1.EventTypeWarning, v1alpha1.ReasonOtherChain, "BackUp", "%s", a.OtherChain)
+	}
+	if a.Unchecked != "" {
+		s.Objects.Eventf(nil, corev1.EventTypeNormal, v1alpha1.ReasonBackupNotChecked, "BackUp", "%.1000s", a.Unchecked)
+	}
+	return a.Waits, a.Problems
+}
 
 // backupInput is what package backup needs.
 func (s *Syncer) backupInput(in *Input, plan Plan) backup.Input {

@@ -1,7 +1,8 @@
 // Package backup runs the continuous backup that spec.backup declares, and reports how far it reaches.
 //
 // Its writer and its verification are companions. What the writer reports goes to the status, and to the nodes as the
-// live setting "archived", above which they prune no block. Nothing here affects any other condition than BackedUp.
+// live setting "archived", above which they prune no block. Before a genesis, a third companion searches the location for
+// other chains. Only that can affect another condition than BackedUp.
 package backup
 
 import (
@@ -33,11 +34,6 @@ type Input struct {
 	Now      time.Time
 }
 
-// Companions runs a companion; [companion.Runner] implements it.
-type Companions interface {
-	Run(ctx context.Context, spec companion.Spec) companion.State
-}
-
 // Writers asks the writer at an IP address for its status.
 type Writers interface {
 	Writer(ctx context.Context, host string) (progress.Status, error)
@@ -47,8 +43,10 @@ type Writers interface {
 type Result struct {
 	// Condition is BackedUp, without its times.
 	Condition metav1.Condition
-	// Status is nil while nothing is known to be stored.
+	// Status is nil while nothing is known about the archive.
 	Status *v1alpha1.BackupStatus
+	// SnapshotOverdue is for how long a snapshot has been due; 0 unless the writer has just answered.
+	SnapshotOverdue time.Duration
 	// Verification is nil without spec.backup.verify.
 	Verification *Verification
 }
@@ -62,11 +60,15 @@ type Verification struct {
 }
 
 // Sync runs the companions that the spec asks for, and asks the writer how far it is.
-func (t *Tracker) Sync(ctx context.Context, in Input, companions Companions, writers Writers) Result {
+func (t *Tracker) Sync(ctx context.Context, in Input, companions companion.Companions, writers Writers) Result {
 	t.moveTo(in.Archived)
 	spec := in.Network.Spec.Backup
 	if spec == nil {
 		return Result{Condition: notConfigured()}
+	}
+
+	if needsSurvey(&in) {
+		companions.Keep(surveyorName)
 	}
 
 	var f facts
@@ -77,9 +79,12 @@ func (t *Tracker) Sync(ctx context.Context, in Input, companions Companions, wri
 	if f.writer.Host != "" {
 		f.report, f.writer.Waits = ask(ctx, &in, writers, f.writer.Host)
 	}
-	t.record(f.report, in.Now)
+	t.record(&in, f.report)
 
 	result := Result{Status: t.extent(&in)}
+	if f.report != nil {
+		result.SnapshotOverdue = f.report.SnapshotOverdue(in.Now)
+	}
 	if spec.Verify != nil {
 		result.Verification = verify(ctx, &in, companions, result.Status)
 		f.unverified = result.Verification.Failure
@@ -104,8 +109,9 @@ func ask(ctx context.Context, in *Input, writers Writers, host string) (*progres
 
 // verify runs the verification once a block is stored, and records its success in status. Until then there is no
 // CronJob, so the Jobs of an earlier location are deleted with theirs.
-func verify(ctx context.Context, in *Input, companions Companions, status *v1alpha1.BackupStatus) *Verification {
-	if in.Archived.Value == nothing {
+func verify(ctx context.Context, in *Input, companions companion.Companions, status *v1alpha1.BackupStatus) *Verification {
+	hasHadBlocks := status != nil && (status.Height > 0 || status.Previous != nil)
+	if in.Archived.Value == nothing && !hasHadBlocks {
 		return &Verification{}
 	}
 

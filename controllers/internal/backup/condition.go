@@ -19,8 +19,8 @@ import (
 
 // Beyond these, the backup is behind.
 const (
-	maxLag         = 10 * time.Minute
-	maxSnapshotAge = 48 * time.Hour
+	maxLag           = 10 * time.Minute
+	maxSnapshotDelay = 24 * time.Hour
 )
 
 // ignoresBackup matches the releases that prune without waiting for the backup.
@@ -31,7 +31,7 @@ type facts struct {
 	unprotected bool // the chain is private, and the spec neither encrypts its backup nor waives that
 	writer      companion.State
 	report      *progress.Status       // nil unless the writer has just answered
-	extent      *v1alpha1.BackupStatus // nil if no block is known to be stored
+	extent      *v1alpha1.BackupStatus // nil if nothing is known about the archive
 	unverified  string                 // see [Verification].Failure
 }
 
@@ -67,7 +67,9 @@ func evaluate(in *Input, f *facts) evaluation {
 		e = bad(v1alpha1.ReasonVerificationFailed, "the backup is not verified: %s", withFields(f.unverified))
 	}
 
-	parts := []string{e.Message, reach(f.extent), oldNodes(in.Versions)}
+	extent := cmp.Or(f.extent, &v1alpha1.BackupStatus{})
+	parts := []string{e.Message, reach(extent), OtherChainWarning(extent.OtherChains)}
+	parts = slices.Concat(parts, extent.Warnings, []string{oldNodes(in.Versions)})
 	e.Message = strings.Join(slices.DeleteFunc(parts, func(part string) bool { return part == "" }), "; ")
 	return e
 }
@@ -88,27 +90,45 @@ func evaluateWriter(in *Input, f *facts) evaluation {
 		e.transient, e.unavailable = true, true
 		return e
 	}
-	return evaluateReport(in, f.report)
+	return evaluateReport(in, f.report, f.extent)
 }
 
-func evaluateReport(in *Input, report *progress.Status) evaluation {
+// evaluateReport takes an extent that may be nil.
+func evaluateReport(in *Input, report *progress.Status, extent *v1alpha1.BackupStatus) evaluation {
+	shrunk := LostBlocks(extent) > 0
 	logs := "kubectl logs deployment/" + companion.ObjectName(in.Network.Name, writerName) + " shows more"
 	switch {
 	case report.Problem != "":
 		e := bad(v1alpha1.ReasonFailing, "the writer stores no blocks: %s", withFields(report.Problem))
 		e.transient = true
 		return e
+	case shrunk && extent.Height < extent.Previous.Height:
+		return bad(v1alpha1.ReasonBehind, "objects were deleted or hidden: the backup has reached block %d before, "+
+			"and the writer stores again what the nodes still have; %s", extent.Previous.Height, logs)
 	case report.Lag(in.Now) > maxLag:
 		return bad(v1alpha1.ReasonBehind, "blocks that have been final for more than 10 minutes may be missing: %s", logs)
-	case report.SnapshotAge(in.Now) > maxSnapshotAge:
-		return bad(v1alpha1.ReasonBehind, "no snapshot was stored for two days: %s", cmp.Or(withFields(report.SnapshotProblem), logs))
+	case report.Gap != nil && report.Filling:
+		return bad(v1alpha1.ReasonGap, "blocks %d to %d are missing, and the writer is storing what the nodes still have",
+			report.Gap.First, report.Gap.Last)
 	case report.Gap != nil:
-		return bad(v1alpha1.ReasonGap, "blocks %d to %d were pruned before they were stored: "+
-			"copy them from another owner's backup, or change spec.backup.url", report.Gap.First, report.Gap.Last)
+		return bad(v1alpha1.ReasonGap, "blocks %d to %d are missing, and the writer gets them from no node: put deleted objects "+
+			"back, copy them from another owner's backup, or change spec.backup.url", report.Gap.First, report.Gap.Last)
+	case shrunk && report.UncheckedBlocks > 0:
+		return bad(v1alpha1.ReasonGap, "blocks were missing, and the writer has not checked all older ones again")
+	case shrunk:
+		return bad(v1alpha1.ReasonGap, "objects were deleted or hidden: the backup has begun at block %d before; "+
+			"put them back, or change spec.backup.url", extent.Previous.FirstHeight)
+	case report.SnapshotOverdue(in.Now) > maxSnapshotDelay:
+		return bad(v1alpha1.ReasonBehind, "a snapshot has been due for more than a day: %s",
+			cmp.Or(withFields(report.SnapshotProblem), logs))
 	case !report.Listed || report.Height == 0 || report.CompleteAt.IsZero():
 		e := unknown("the writer is comparing the backup with the chain")
 		e.transient = true
 		return e
+	case report.FirstHeight == 0:
+		return bad(v1alpha1.ReasonGap, "no restore can begin, because the first blocks are missing and no snapshot replaces them: %s", logs)
+	case report.UncheckedBlocks > 0:
+		return newEvaluation(metav1.ConditionTrue, v1alpha1.ReasonBackedUp, "the writer is still checking the older blocks")
 	}
 	return newEvaluation(metav1.ConditionTrue, v1alpha1.ReasonBackedUp, "")
 }
@@ -117,12 +137,15 @@ func withFields(message string) string {
 	return desired.WithArchiveFields(message, "spec.backup", "spec.backup.verify")
 }
 
-// reach is empty for a nil extent.
+// reach is empty for an archive without blocks.
 func reach(extent *v1alpha1.BackupStatus) string {
-	if extent == nil {
+	if extent.Height == 0 {
 		return ""
 	}
 	text := fmt.Sprintf("the backup has blocks %d to %d", extent.FirstHeight, extent.Height)
+	if extent.FirstHeight == 0 {
+		text = fmt.Sprintf("the backup has some blocks up to %d", extent.Height)
+	}
 	if extent.Time != nil {
 		text += ", the last of " + extent.Time.UTC().Format(time.RFC3339)
 	}

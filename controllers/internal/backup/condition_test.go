@@ -18,11 +18,19 @@ func TestTheConditionNamesTheMostUrgentFault(t *testing.T) {
 		change       func(*Input, *facts)
 		reason, text string
 	}{
-		"none":             {func(*Input, *facts) {}, "BackedUp", "blocks 1 to 9"},
-		"no genesis":       {func(in *Input, _ *facts) { in.Genesis = "" }, "NotYetKnown", "genesis"},
-		"no listing":       {func(_ *Input, f *facts) { f.report.Listed = false }, "NotYetKnown", "comparing"},
-		"a lag":            {func(in *Input, _ *facts) { in.Now = now.Add(11 * time.Minute) }, "Behind", "10 minutes"},
-		"an old snapshot":  {func(_ *Input, f *facts) { f.report.SnapshotTime = now.Add(-49 * time.Hour) }, "Behind", "two days"},
+		"none":            {func(*Input, *facts) {}, "BackedUp", "blocks 1 to 9"},
+		"no genesis":      {func(in *Input, _ *facts) { in.Genesis = "" }, "NotYetKnown", "genesis"},
+		"no listing":      {func(_ *Input, f *facts) { f.report.Listed = false }, "NotYetKnown", "comparing"},
+		"a lag":           {func(in *Input, _ *facts) { in.Now = now.Add(11 * time.Minute) }, "Behind", "10 minutes"},
+		"an old snapshot": {func(_ *Input, f *facts) { f.report.SnapshotTime = now.Add(-49 * time.Hour) }, "Behind", "more than a day"},
+		"a snapshot that is old by design": {func(_ *Input, f *facts) {
+			f.report.WeighsSnapshots, f.report.SnapshotTime = true, now.AddDate(-1, 0, 0)
+		}, "BackedUp", "blocks 1 to 9"},
+		"a gap being filled": {func(_ *Input, f *facts) { f.report.Gap, f.report.Filling = gap, true }, "Gap", "is storing"},
+		"no beginning":       {func(_ *Input, f *facts) { f.report.FirstHeight = 0 }, "Gap", "no restore can begin"},
+		"an end of encryption": {func(_ *Input, f *facts) {
+			f.writer.Problem = "posnet: give --recipient, or accept with --unencrypted"
+		}, "Failing", "spec.backup.unencrypted"},
 		"a gap":            {func(_ *Input, f *facts) { f.report.Gap, f.unverified = gap, "missing" }, "Gap", "blocks 3 to 4"},
 		"a broken bucket":  {func(_ *Input, f *facts) { f.report.Gap, f.report.Problem = gap, "denied" }, "Failing", "denied"},
 		"a damaged object": {func(_ *Input, f *facts) { f.unverified = "damaged" }, "VerificationFailed", "damaged"},
@@ -30,7 +38,7 @@ func TestTheConditionNamesTheMostUrgentFault(t *testing.T) {
 	} {
 		in := &Input{Network: &v1alpha1.PoSNetwork{}, Genesis: "g", Versions: map[string]string{"web-0": "v0.5.0"}, Now: now}
 		f := &facts{
-			report: &progress.Status{Listed: true, Height: 9, Time: now, SnapshotHeight: 1, SnapshotTime: now, CompleteAt: now},
+			report: &progress.Status{Listed: true, FirstHeight: 1, Height: 9, Time: now, SnapshotHeight: 1, SnapshotTime: now, CompleteAt: now},
 			extent: &v1alpha1.BackupStatus{FirstHeight: 1, Height: 9},
 		}
 		x.change(in, f)

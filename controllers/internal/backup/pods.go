@@ -15,6 +15,7 @@ import (
 // The names of the companions.
 const (
 	writerName   = "backup"
+	surveyorName = "backup-survey"
 	verifierName = "backup-verify"
 	// shortVerifierName is for a network whose name is too long for a CronJob with verifierName.
 	shortVerifierName = "verify"
@@ -40,7 +41,7 @@ func archiveCommand(in *Input, command string, readOnly bool) companion.Spec {
 	at := &in.Network.Spec.Backup.ArchiveLocation
 	access := desired.AccessTo(at, readOnly)
 	spec := companion.Spec{
-		Args:           []string{"archive", command, access.URL, "--genesis-hash=" + in.Genesis},
+		Args:           []string{"archive", command, access.URL},
 		Env:            access.Env,
 		Volumes:        access.Volumes,
 		Mounts:         access.Mounts,
@@ -49,11 +50,22 @@ func archiveCommand(in *Input, command string, readOnly bool) companion.Spec {
 		Template:       in.Network.Spec.Backup.PodTemplate,
 		Stopped:        in.Stopped,
 	}
+	if in.Genesis == "" {
+		return spec
+	}
+
+	spec.Args = append(spec.Args, "--genesis-hash="+in.Genesis)
 	if in.Recovery != "" {
 		spec.Files[recoveryFile] = in.Recovery
 		spec.Args = append(spec.Args, "--recovery="+companion.FilesDir+"/"+recoveryFile)
 	}
 	return spec
+}
+
+func writerResources() companion.Resources {
+	return companion.Resources{
+		CPU: resource.MustParse("50m"), Memory: resource.MustParse("128Mi"), MemoryLimit: resource.MustParse("256Mi"),
+	}
 }
 
 func writer(in *Input) companion.Spec {
@@ -62,9 +74,7 @@ func writer(in *Input) companion.Spec {
 	spec.ReadsAPI = true
 	spec.MetricsPort = "backup-metrics"
 	spec.Metrics = writerMetrics
-	spec.Resources = companion.Resources{
-		CPU: resource.MustParse("50m"), Memory: resource.MustParse("128Mi"), MemoryLimit: resource.MustParse("256Mi"),
-	}
+	spec.Resources = writerResources()
 
 	declared := in.Network.Spec.Backup
 	for _, key := range declared.Recipients {
@@ -73,6 +83,16 @@ func writer(in *Input) companion.Spec {
 	if declared.Unencrypted {
 		spec.Args = append(spec.Args, "--unencrypted")
 	}
+	return spec
+}
+
+// surveyor has the access of the writer: a new volume cannot be attached read-only, because it has no file system yet.
+func surveyor(in *Input) companion.Spec {
+	spec := archiveCommand(in, "status", false)
+	spec.Name = surveyorName
+	spec.Once = true
+	spec.Args = append(spec.Args, "--output=json", "--summary-file="+companion.OutputFile)
+	spec.Resources = writerResources()
 	return spec
 }
 
@@ -102,9 +122,7 @@ func verifier(in *Input) companion.Spec {
 		spec.Args = append(spec.Args, "--since="+declared.Since)
 	}
 
-	state := corev1.VolumeSource{EmptyDir: &corev1.EmptyDirVolumeSource{}}
-	spec.Volumes = append(spec.Volumes, corev1.Volume{Name: "state", VolumeSource: state})
-	spec.Mounts = append(spec.Mounts, corev1.VolumeMount{Name: "state", MountPath: stateDir})
+	companion.MountScratch(&spec, "state", stateDir, declared.Storage, desired.VolumeSize(n))
 	if declared.IdentitySecret != "" {
 		addIdentity(&spec, declared.IdentitySecret)
 	}

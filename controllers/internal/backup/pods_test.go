@@ -3,6 +3,7 @@ package backup
 import (
 	"bytes"
 	"context"
+	"slices"
 	"strings"
 	"testing"
 
@@ -53,6 +54,11 @@ func TestTheWriterAndTheVerificationAreTheGoldenOnes(t *testing.T) {
 backup: {claimName: store, url: web, verify: {}}
 networkPolicy: {enabled: false}
 telemetry: {datadog: {enabled: false}}`},
+		"resources": {spec: `
+backup: {claimName: store, verify: {storage: {storageClassName: scratch}}, podTemplate: {resources: {requests: {memory: 1Gi}}}}
+storage: {size: 30Gi}
+networkPolicy: {enabled: false}
+telemetry: {datadog: {enabled: false}}`},
 		"bucket": {recovery: `{"records":[]}`, spec: `
 private: true
 backup:
@@ -94,5 +100,13 @@ func TestTheLongestNameOfANetworkFitsACronJob(t *testing.T) {
 	n.Spec.Backup = &v1alpha1.BackupSpec{Verify: &v1alpha1.VerifySpec{}}
 	if name := companion.ObjectName(n.Name, verifier(&Input{Network: n}).Name); len(name) > companion.MaxScheduledName {
 		t.Errorf("%s has %d characters", name, len(name))
+	}
+}
+
+func TestAnOpenChainGetsTheFlagThatEndsItsEncryption(t *testing.T) {
+	t.Parallel()
+	n := &v1alpha1.PoSNetwork{Spec: v1alpha1.PoSNetworkSpec{Backup: &v1alpha1.BackupSpec{Unencrypted: true}}}
+	if args := writer(&Input{Network: n, Genesis: "GENESIS"}).Args; !slices.Contains(args, "--unencrypted") {
+		t.Errorf("the writer has the arguments %q", args)
 	}
 }

@@ -2,7 +2,6 @@ package backup
 
 import (
 	"fmt"
-	"math"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
@@ -16,7 +15,7 @@ import (
 	"github.com/posnet/posnet/node/chain"
 )
 
-// nothing is the live setting with which nodes keep all blocks.
+// nothing is the live setting with which nodes keep all blocks. An archive that lacks block 1 may have it too.
 const nothing = "0"
 
 // settingInterval is the least time between two changes of the live setting that only follow a growing backup.
@@ -29,12 +28,15 @@ type Tracker struct {
 	location string
 	// report is the last status of a writer that had listed that location; nil before the first.
 	report *progress.Status
+	// id is the [archiveID] of that report. reached has every block that an archive of that ID is known to have had, which
+	// a writer forgets when it restarts.
+	id      string
+	reached v1alpha1.BlockRange
 
 	// setting is the live setting "archived" for the nodes. It is empty while report is nil, and may lag behind a
 	// growing report by settingInterval.
 	setting string
-	// settingHeight is the height of the report from which setting was taken, and settingAt is when. All three change
-	// together.
+	// settingHeight is the height in setting, and settingAt is when it was taken. All three change together.
 	settingHeight uint64
 	settingAt     time.Time
 
@@ -44,6 +46,8 @@ type Tracker struct {
 	notTrue companion.Timer
 	// unavailable runs while the writer should answer and does not, with no known cause.
 	unavailable companion.Timer
+	// surveyDelay runs while only the survey delays the genesis.
+	surveyDelay companion.Timer
 }
 
 // Archived returns the live setting for the nodes. genesis is empty before there is one, and live may be nil.
@@ -72,43 +76,23 @@ func (t *Tracker) moveTo(archived desired.Archived) {
 
 // record stores a report, which may be nil. A setting that is too low only delays pruning, so it rises at intervals.
 // Any other change is passed on at once.
-func (t *Tracker) record(report *progress.Status, now time.Time) {
+func (t *Tracker) record(in *Input, report *progress.Status) {
 	if report == nil || !report.Listed {
 		return
 	}
 	t.report = report
+	if id := archiveID(in); t.id != id {
+		t.id, t.reached = id, recordedRange(in.Network.Status.Backup, id)
+	}
+	t.reached = widest(t.reached, v1alpha1.BlockRange{FirstHeight: signed(report.FirstHeight), Height: signed(report.Height)})
 
-	onlyGrew := t.settingHeight > 0 && report.Mark().Height > t.settingHeight
-	if report.Archived() == t.setting || onlyGrew && companion.IsRecent(t.settingAt, now, settingInterval) {
+	// The mark falls below a hole, while the height of the archive may grow.
+	mark := report.Mark()
+	onlyGrew := t.settingHeight > 0 && mark.Height > t.settingHeight
+	if mark.String() == t.setting || onlyGrew && companion.IsRecent(t.settingAt, in.Now, settingInterval) {
 		return
 	}
-	t.setting, t.settingHeight, t.settingAt = report.Archived(), report.Mark().Height, now
-}
-
-// extent is how far the backup reaches as far as that is known; nil if it has no block.
-func (t *Tracker) extent(in *Input) *v1alpha1.BackupStatus {
-	last := in.Network.Status.Backup.DeepCopy()
-	if in.Archived.Value == nothing {
-		last = nil // it is of another location
-	}
-	if t.report == nil {
-		return last
-	}
-	if t.report.Height == 0 {
-		return nil
-	}
-
-	signed := func(height uint64) int64 { return int64(min(height, math.MaxInt64)) }
-	next := &v1alpha1.BackupStatus{
-		FirstHeight: signed(t.report.FirstHeight), Height: signed(t.report.Height), SnapshotHeight: signed(t.report.SnapshotHeight),
-	}
-	if !t.report.Time.IsZero() {
-		next.Time = new(metav1.NewTime(t.report.Time.Truncate(time.Second)))
-	}
-	if last != nil {
-		next.VerifiedTime = last.VerifiedTime
-	}
-	return next
+	t.setting, t.settingHeight, t.settingAt = mark.String(), mark.Height, in.Now
 }
 
 // debounce completes a result with its condition. It keeps the last status where a new one is not worth a write yet.

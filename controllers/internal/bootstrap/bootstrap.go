@@ -21,6 +21,10 @@ type Input struct {
 	InvitationProblems problem.List
 	ForeignGenesis     bool
 	Private            bool
+
+	// Admit is asked right before a new chain begins, which it delays for as long as it returns a reason. Only
+	// [Syncer.EnsureGenesis] needs it.
+	Admit func() (waits string, problems problem.List)
 }
 
 // Nodes is what this package asks of nodes.

@@ -44,6 +44,9 @@ func (s *Syncer) holdCeremony(ctx context.Context, in *Input, secret []byte) (Ge
 	if identities == nil {
 		return pending, ctx.Err()
 	}
+	if waits, problems := in.Admit(); waits != "" {
+		return GenesisResult{Waits: waits, Problems: problems}, nil
+	}
 	confirmed, err := s.confirmNoGenesis(ctx, n)
 	if err != nil {
 		return GenesisResult{}, err

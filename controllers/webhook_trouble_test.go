@@ -1,0 +1,90 @@
+package controllers
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+	"time"
+
+	corev1 "k8s.io/api/core/v1"
+
+	"github.com/posnet/posnet/api/v1alpha1"
+	"github.com/posnet/posnet/internal/service/delivery"
+)
+
+func TestAWebhookThatIsRenamedWithABacklogGetsAWarning(t *testing.T) {
+	t.Parallel()
+	for name, x := range map[string]struct {
+		delivers, continues, warns bool
+	}{
+		"a payment that has only just failed": {warns: true},
+		"a payment that was delivered since":  {delivers: true},
+		"a new name that begins early enough": {continues: true},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			w := newCurrentBooks(t)
+			w.paidAt = w.height() + 1
+			w.reports[webhookName] = func(s *delivery.Status) { s.Height = w.paidAt - 1 }
+			w.wait(15 * time.Second)
+			w.wantBooks(v1alpha1.ReasonCurrent, "")
+
+			if x.delivers {
+				delete(w.reports, webhookName)
+			}
+			w.edit(func(n *v1alpha1.PoSNetwork) {
+				n.Spec.Webhooks[0].Name = "sap"
+				if x.continues {
+					n.Spec.Webhooks[0].From = int64(w.paidAt)
+				}
+			})
+			w.wait(time.Second)
+			w.wait(time.Second)
+
+			if !x.warns {
+				if found := takeEvents(w.r, "Warning WebhookRemoved"); len(found) > 0 {
+					t.Errorf("the events are %q", found)
+				}
+				return
+			}
+			wantOneEvent(t, w.r, "Warning WebhookRemoved", "webhook erp", fmt.Sprintf("from: %d", w.paidAt))
+			claim := &corev1.PersistentVolumeClaim{}
+			w.get(webhookName, claim)
+			if got := claim.Annotations["posnet.dev/removed-behind-from"]; got != fmt.Sprint(w.paidAt) {
+				t.Errorf("the claim names the block %q, want %d", got, w.paidAt)
+			}
+		})
+	}
+}
+
+func TestAReceiverThatRefusesTheSenderLeadsToTheSigningSecret(t *testing.T) {
+	t.Parallel()
+	w := newCurrentBooks(t)
+	for _, response := range []string{"401 Unauthorized", "403 Forbidden"} {
+		w.reports[webhookName] = func(s *delivery.Status) {
+			s.Stuck, s.Entry, s.Problem = true, "4-0-0-c1571854", "post entry 4-0-0-c1571854 to erp.example: the response is "+response
+		}
+		w.wait(15 * time.Second)
+		w.wantBooks(v1alpha1.ReasonFailing, response+"; check that the receiver has the signing secret in Secret "+webhookName)
+		if message := w.condition(v1alpha1.ConditionBooksCurrent).Message; strings.Contains(message, "skip") {
+			t.Errorf("the advice is to skip: %s", message)
+		}
+	}
+}
+
+func TestEachSecretThatARestoreGeneratesGetsAWarning(t *testing.T) {
+	t.Parallel()
+	w := newFakeCluster(t, `{validators: {replicas: 1}, api: {requireToken: true, clients: [{name: payroll}]},
+		desks: [{name: finance}], webhooks: [{name: erp, url: "https://erp.example/posnet"}],
+		restore: {claimName: books, genesisHash: `+strings.Repeat("ab", 32)+`}}`)
+	r := w.operator()
+	w.rounds(r, 3)
+
+	found := takeEvents(r, "Warning SecretNotRestored")
+	names := []string{"demo-api-token", "client payroll", "demo-desk-finance", webhookName}
+	for _, name := range names {
+		if len(found) != len(names) || !strings.Contains(strings.Join(found, "\n"), name) {
+			t.Errorf("the events are %q, want one for %s", found, name)
+		}
+	}
+}
