@@ -38,6 +38,14 @@ func (s *status) shownMessages() (messages []*string) {
 			messages = append(messages, &s.Conditions[i].Message)
 		}
 	}
+	if s.Backup != nil { // the message of BackedUp has them too, unless it is cut off
+		for i := range s.Backup.Warnings {
+			messages = append(messages, &s.Backup.Warnings[i])
+		}
+	}
+	if s.Restore != nil {
+		messages = append(messages, &s.Restore.Message)
+	}
 	for i := range s.Validators {
 		messages = append(messages, &s.Validators[i].Message)
 	}

@@ -14,6 +14,7 @@ import (
 	"github.com/posnet/posnet/cmd/posnet/cli"
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/httpapi/api"
+	"github.com/posnet/posnet/node/terminal"
 )
 
 // status is the output of the command. Fields that the resource's status also has keep their names and units.
@@ -42,7 +43,24 @@ type status struct {
 	} `json:"validators,omitempty"`
 	Owners   []owner         `json:"owners,omitempty"`
 	Recovery *recoveryStatus `json:"recovery,omitempty"`
+	Restore  *restoreStatus  `json:"restore,omitempty"`
+	Backup   *backupStatus   `json:"backup,omitempty"`
 	Next     []string        `json:"next,omitempty"`
+}
+
+type restoreStatus struct {
+	Rehearsal   bool   `json:"rehearsal,omitempty"`
+	Hold        string `json:"hold,omitempty"` // what clients and desks wait for; empty if the network is open
+	Height      uint64 `json:"height,omitempty"`
+	Fingerprint string `json:"fingerprint,omitempty"`
+	Message     string `json:"message,omitempty"`
+}
+
+type backupStatus struct {
+	FirstHeight uint64   `json:"firstHeight,omitempty"`
+	Height      uint64   `json:"height,omitempty"`
+	OtherChains []string `json:"otherChains,omitempty"`
+	Warnings    []string `json:"warnings,omitempty"`
 }
 
 type recoveryStatus struct {
@@ -189,10 +207,11 @@ func (c *cluster) nextSteps(n *network) (steps []string) {
 		condition := k.Type + "=" + k.Status
 		needsAction := slices.Contains(notable, condition) || condition == "Stalled=True" || k.Reason == "NoAPI"
 		backupFails := condition == "BackedUp=False" && k.Reason != "NotConfigured"
-		if (needsAction || backupFails) && !slices.Contains(steps, step) {
+		if (needsAction || backupFails) && k.Reason != "Rehearsal" && !slices.Contains(steps, step) {
 			steps = append(steps, step)
 		}
 	}
+	steps = append(steps, warningSteps(n)...)
 	if n.Status.Reason == "NoQuorum" {
 		steps = append(steps, recoveryStep)
 	}
@@ -200,6 +219,21 @@ func (c *cluster) nextSteps(n *network) (steps []string) {
 		if v.State == stateUnreachable || v.State == api.StateStopped {
 			return append(steps, c.hint("logs", v.Pod), c.hint("doctor", v.Pod))
 		}
+	}
+	return steps
+}
+
+// warningSteps are for what needs the owner although no condition fails.
+func warningSteps(n *network) (steps []string) {
+	backup := cmp.Or(n.Status.status.Backup, &backupStatus{})
+	if len(backup.OtherChains) > 0 {
+		steps = append(steps, "see docs/troubleshooting.md#otherchain")
+	}
+	if len(backup.Warnings) > 0 {
+		steps = append(steps, "see docs/troubleshooting.md#backupwarning")
+	}
+	if restore := n.Status.status.Restore; restore != nil && restore.Hold == "UntilOpened" {
+		steps = append(steps, terminal.Command("kubectl", "posnet", "open", n.Metadata.Name, "--namespace="+n.Metadata.Namespace))
 	}
 	return steps
 }
@@ -220,6 +254,12 @@ func showStatus(w io.Writer, s *status) {
 		if isShown(k.Type, k.Status, k.Reason) {
 			cli.Rows(w, k.Type, fmt.Sprintf("%s (%s) since %s", k.Status, k.Reason, cli.Time(k.Since)), "  "+k.Message)
 		}
+	}
+	if s.Backup != nil {
+		cli.Rows(w, "backup warning", s.Backup.Warnings...)
+	}
+	if s.Restore != nil {
+		cli.Row(w, "restore", s.Restore.Message)
 	}
 	if s.Recovery != nil {
 		showRecovery(w, s.Recovery)
