@@ -16,8 +16,10 @@ spec:
     - name: payroll
   backup:
     url: s3://BUCKET/company
+    region: REGION
     credentialsSecret: company-bucket
     recipients: [PUBLIC-KEY]
+    otherChains: Refuse # after a disaster, this file must not begin an empty chain
   exports:
   - name: books
     databaseSecret: company-database

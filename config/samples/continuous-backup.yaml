@@ -6,7 +6,7 @@
 #   kubectl create secret generic web-verify --from-file=identity=verify.key
 #   kubectl create secret generic web-bucket --from-literal=AWS_ACCESS_KEY_ID=… --from-literal=AWS_SECRET_ACCESS_KEY=…
 #
-# Fill in the bucket and the two public keys, apply this file, and run `kubectl wait posnet/web --for=condition=BackedUp --timeout=5m`.
+# Fill in the bucket, its region and the two public keys, apply this file, and run `kubectl wait posnet/web --for=condition=BackedUp --timeout=5m`.
 apiVersion: posnet.dev/v1alpha1
 kind: PoSNetwork
 metadata:
@@ -15,10 +15,13 @@ spec:
   private: true
   backup:
     url: s3://BUCKET/web
+    region: REGION
     # endpoint: https://minio.example.com:9000    # for a server other than Amazon's
     credentialsSecret: web-bucket
     recipients:
     - PUBLIC-KEY-OF-BACKUP
     - PUBLIC-KEY-OF-VERIFY
+    otherChains: Refuse    # after a disaster, this file must not begin an empty chain
     verify:
       identitySecret: web-verify
+      since: latest    # a run then takes no longer as the chain grows; verify all blocks by hand now and then
