@@ -800,6 +800,11 @@ tests:
   - {series: 'posnet_backup_gap_blocks{job="posnet-backup",namespace="shop",network="web",pod="web-backup-a"}', values: '0x22'}
   - {series: 'posnet_backup_snapshot_age_seconds{job="posnet-backup",namespace="shop",network="web",pod="web-backup-a"}', values: '90000x22'}
   - {series: 'posnet_backup_overrun_blocks_total{job="posnet-node",namespace="shop",network="web",pod="web-0"}', values: '7x40'}
+  - {series: 'posnet_backup_snapshot_overdue_seconds{job="posnet-backup",namespace="shop",network="web",pod="web-backup-a"}', values: '0x22'}
+  - {series: 'posnet_backup_warnings{job="posnet-backup",namespace="shop",network="web",pod="web-backup-a"}', values: '0x22'}
+  - {series: 'posnet_operator_network_backup_lost_blocks{job="posnet-operator",namespace="shop",name="web"}', values: '0x40'}
+  - {series: 'posnet_operator_network_backup_other_chains{job="posnet-operator",namespace="shop",name="web"}', values: '0x40'}
+  - {series: 'posnet_operator_network_backup_warnings{job="posnet-operator",namespace="shop",name="web"}', values: '0x40'}
   - {series: 'posnet_operator_network_backup_verification_failed{job="posnet-operator",namespace="shop",name="web"}', values: '0x40'}
   - {series: 'posnet_operator_network_backup_verified_timestamp_seconds{job="posnet-operator",namespace="shop",name="web"}', values: '-604800x40'}
   - {series: 'posnet_operator_network_archive_missing_blocks{job="posnet-operator",namespace="shop",name="web"}', values: '0x40'}
@@ -837,6 +842,9 @@ tests:
   - {series: 'posnet_backup_lag_seconds{job="posnet-backup",namespace="shop",network="web",pod="web-backup-a"}', values: '0+60x40'}
   - {series: 'posnet_backup_gap_blocks{job="posnet-backup",namespace="shop",network="web",pod="web-backup-a"}', values: '5x40'}
   - {series: 'posnet_backup_snapshot_age_seconds{job="posnet-backup",namespace="shop",network="web",pod="web-backup-a"}', values: '200000x40'}
+  - {series: 'posnet_operator_network_backup_lost_blocks{job="posnet-operator",namespace="shop",name="web"}', values: '5x40'}
+  - {series: 'posnet_operator_network_backup_other_chains{job="posnet-operator",namespace="shop",name="web"}', values: '1x40'}
+  - {series: 'posnet_operator_network_backup_warnings{job="posnet-operator",namespace="shop",name="web"}', values: '1x40'}
   - {series: 'posnet_operator_network_backup_verification_failed{job="posnet-operator",namespace="shop",name="web"}', values: '1x40'}
   - {series: 'posnet_operator_network_backup_verified_timestamp_seconds{job="posnet-operator",namespace="shop",name="web"}', values: '-900000x40'}
   - {series: 'posnet_operator_network_archive_missing_blocks{job="posnet-operator",namespace="shop",name="web"}', values: '249x40'}
@@ -894,7 +902,82 @@ tests:
     exp_samples:
     - {labels: 'ALERTS{alertname="PosnetBackupGap",alertstate="firing",severity="warning",namespace="shop",network="web"}', value: 1}
 
-- name: blocks are stored, and snapshots fail
+- name: an emptied backup has a new writer, which knows of no gap
+  interval: 1m
+  input_series:
+  - {series: 'posnet_backup_gap_blocks{job="posnet-backup",namespace="shop",network="web",pod="web-backup-a"}', values: '0x20'}
+  - {series: 'posnet_operator_network_backup_lost_blocks{job="posnet-operator",namespace="shop",name="web"}', values: '0x4 120x15'}
+  promql_expr_test:
+  - {eval_time: 4m, expr: 'count_over_time(ALERTS{alertstate="firing"}[4m])', exp_samples: []}
+  - eval_time: 20m
+    expr: ALERTS{alertstate="firing"}
+    exp_samples:
+    - {labels: 'ALERTS{alertname="PosnetBackupGap",alertstate="firing",severity="warning",namespace="shop",network="web"}', value: 1}
+
+- name: the location has another chain
+  interval: 1m
+  input_series:
+  - {series: 'posnet_operator_network_backup_other_chains{job="posnet-operator",namespace="shop",name="web"}', values: '1x10'}
+  promql_expr_test:
+  - eval_time: 10m
+    expr: ALERTS{alertstate="firing"}
+    exp_samples:
+    - {labels: 'ALERTS{alertname="PosnetBackupOtherChain",alertstate="firing",severity="warning",namespace="shop",network="web"}', value: 1}
+
+- name: the writer has a warning
+  interval: 1m
+  input_series:
+  - {series: 'posnet_backup_warnings{job="posnet-backup",namespace="shop",network="web",pod="web-backup-a"}', values: '0x4 1x15'}
+  - {series: 'posnet_operator_network_backup_warnings{job="posnet-operator",namespace="shop",name="web"}', values: '0x4 1x15'}
+  promql_expr_test:
+  - {eval_time: 8m, expr: 'count_over_time(ALERTS{alertstate="firing"}[8m])', exp_samples: []}
+  - eval_time: 20m
+    expr: ALERTS{alertstate="firing"}
+    exp_samples:
+    - {labels: 'ALERTS{alertname="PosnetBackupWarning",alertstate="firing",severity="warning",namespace="shop",network="web"}', value: 1}
+
+- name: a snapshot is months old, and none is due
+  interval: 1m
+  input_series:
+  - {series: 'posnet_backup_snapshot_age_seconds{job="posnet-backup",namespace="shop",network="web",pod="web-backup-a"}', values: '9000000x50'}
+  - {series: 'posnet_backup_snapshot_overdue_seconds{job="posnet-backup",namespace="shop",network="web",pod="web-backup-a"}', values: '0x50'}
+  promql_expr_test:
+  - {eval_time: 50m, expr: 'count_over_time(ALERTS{alertstate="firing"}[50m])', exp_samples: []}
+
+- name: a snapshot has been due for a day
+  interval: 1m
+  input_series:
+  - {series: 'posnet_backup_snapshot_age_seconds{job="posnet-backup",namespace="shop",network="web",pod="web-backup-a"}', values: '9000000x50'}
+  - {series: 'posnet_backup_snapshot_overdue_seconds{job="posnet-backup",namespace="shop",network="web",pod="web-backup-a"}', values: '86100+60x50'}
+  promql_expr_test:
+  - {eval_time: 30m, expr: 'count_over_time(ALERTS{alertstate="firing"}[30m])', exp_samples: []}
+  - eval_time: 40m
+    expr: ALERTS{alertstate="firing"}
+    exp_samples:
+    - {labels: 'ALERTS{alertname="PosnetBackupSnapshotOld",alertstate="firing",severity="warning",namespace="shop",network="web"}', value: 1}
+
+- name: a restored network waits for its recovery
+  interval: 1m
+  input_series:
+  - {series: 'posnet_operator_network_condition{job="posnet-operator",namespace="shop",name="web",type="ClientsReady",reason="Held"}', values: '0x70'}
+  - {series: 'posnet_operator_network_delivery_current{job="posnet-operator",namespace="shop",name="web",component="webhook-erp",state="Held"}', values: '0x70'}
+  - {series: 'posnet_operator_network_ready{job="posnet-operator",namespace="shop",name="web"}', values: '0x70'}
+  promql_expr_test:
+  - {eval_time: 70m, expr: 'count_over_time(ALERTS{alertstate="firing"}[70m])', exp_samples: []}
+
+- name: a restored network runs, and is not opened
+  interval: 1m
+  input_series:
+  - {series: 'posnet_operator_network_condition{job="posnet-operator",namespace="shop",name="web",type="ClientsReady",reason="Held"}', values: '0x70'}
+  - {series: 'posnet_operator_network_ready{job="posnet-operator",namespace="shop",name="web"}', values: '1x70'}
+  promql_expr_test:
+  - {eval_time: 59m, expr: 'count_over_time(ALERTS{alertstate="firing"}[59m])', exp_samples: []}
+  - eval_time: 70m
+    expr: ALERTS{alertstate="firing"}
+    exp_samples:
+    - {labels: 'ALERTS{alertname="PosnetNetworkHeld",alertstate="firing",severity="warning",namespace="shop",network="web"}', value: 1}
+
+- name: a writer of 0.5.0 stores blocks, and its snapshots fail
   interval: 1m
   input_series:
   - {series: 'posnet_backup_lag_seconds{job="posnet-backup",namespace="shop",network="web",pod="web-backup-a"}', values: '3x50'}

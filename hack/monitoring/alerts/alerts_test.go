@@ -57,6 +57,9 @@ func runbooks(t *testing.T) map[string]string {
 // reasons are the headings for alerts that share the runbook of a condition's reason.
 var reasons = map[string]string{
 	"PosnetArchivePodIncomplete": "ArchivePodIncomplete",
+	"PosnetBackupOtherChain":     "OtherChain",
+	"PosnetBackupWarning":        "BackupWarning",
+	"PosnetNetworkHeld":          "Held",
 	"PosnetChainLost":            "ChainLost",
 	"PosnetNodesDisagree":        "NodesDisagree",
 }

@@ -70,6 +70,7 @@ func TestTheDashboardTellsAnAbsentWriterFromNoBackupAndFromANode(t *testing.T) {
 		{"Backup", "NotYetKnown", "posnet_backup_height", "{value: 0}"},
 		{"Backup", "Behind", "posnet_backup_lag_seconds", "{value: 2}"},
 		{"Backup", "Gap", "posnet_backup_gap_blocks", "{value: 3}"},
+		{"Backup", "BackedUp", "posnet_backup_warnings", "{value: 9}"},
 		{"Nodes", "BackedUp", "up", "{value: 0}"},
 	} {
 		at := slices.IndexFunc(queries, func(q grafana.Query) bool { return q.Dashboard == "posnet-network" && q.Panel == c.panel })

@@ -2,9 +2,12 @@ package datadog
 
 // Limits of a healthy backup, in seconds.
 const (
-	maxLag         = 10 * 60
-	maxSnapshotAge = 2 * 24 * 60 * 60
+	maxLag           = 10 * 60
+	maxSnapshotDelay = 24 * 60 * 60
 )
+
+// snapshotOverdue comes from the operator, which also knows it for a writer of 0.5.0.
+const snapshotOverdue = "min:operator_network_backup_snapshot_overdue_seconds"
 
 // running is 1, and 0 for a stopped network. Only the operator's metrics need it: a stopped network has no writer.
 const running = "clamp_max(max:operator_network_validators, 1)"
@@ -17,8 +20,11 @@ func backup() widget {
 			ofNetworks("failing", "min:backup_failing", red(">", 0)),
 			ofNetworks("last block", "max:backup_height"),
 			ofNetworks("height of the chain", "max:chain_height"),
-			ofNetworks("snapshot age, hours", "min:backup_snapshot_age_seconds / 3600", red(">", maxSnapshotAge/3600)),
+			ofNetworks("snapshot age, hours", "min:backup_snapshot_age_seconds / 3600"),
+			ofNetworks("snapshot overdue, hours", snapshotOverdue+" / 3600", red(">", maxSnapshotDelay/3600)),
 			ofNetworks("blocks in a gap", "max:backup_gap_blocks", red(">", 0)),
+			ofNetworks("warnings", "max:operator_network_backup_warnings", red(">", 0)),
+			ofNetworks("other chains", "max:operator_network_backup_other_chains", red(">", 0)),
 			ofNetworks("verification failed", "max:operator_network_backup_verification_failed", red(">", 0)),
 		),
 		graph("Lag of the backup, seconds", "line", ofNetworks("lag", "min:backup_lag_seconds")).
@@ -43,15 +49,34 @@ var backupAlerts = []alert{
 	},
 	{
 		heading: "PosnetBackupGap", priority: 2, name: "The backup has a gap",
-		message: "It lacks blocks that no node has. Copy them from another owner's backup, or begin a new backup at another URL.",
+		message: "A restore cannot pass the missing blocks. The writer stores those that a node still has. " + why,
 		window:  "min(last_5m)", expression: "max:backup_gap_blocks", by: eachNetwork, comparator: ">=", threshold: 1,
 		transient: true,
 	},
 	{
+		// A restarted writer does not know what an emptied backup had. The operator does.
+		heading: "PosnetBackupGap", priority: 2, name: "The backup has lost blocks",
+		message: "Its objects were deleted or hidden. The writer stores the blocks that a node still has. " + why,
+		window:  "min(last_5m)", expression: "max:operator_network_backup_lost_blocks * " + running, by: eachNetwork,
+		comparator: ">=", threshold: 1, transient: true,
+	},
+	{
 		heading: "PosnetBackupSnapshotOld", priority: 3, name: "The backup has no recent snapshot",
-		message: "The newest one is more than two days old, so a restore takes longer each day. The writer's log says why.",
-		window:  "min(last_30m)", expression: "min:backup_snapshot_age_seconds", by: eachNetwork,
-		comparator: ">", threshold: maxSnapshotAge, transient: true,
+		message: "One has been due for more than a day, so a restore takes longer than it should. The writer's log says why.",
+		window:  "min(last_30m)", expression: snapshotOverdue, by: eachNetwork,
+		comparator: ">", threshold: maxSnapshotDelay, transient: true,
+	},
+	{
+		heading: "BackupWarning", priority: 2, name: "The backup's writer has a warning",
+		message: "Blocks are stored, but something else writes to the backup or deletes from it. " + why,
+		window:  "min(last_5m)", expression: "max:operator_network_backup_warnings * " + running, by: eachNetwork,
+		comparator: ">=", threshold: 1, transient: true,
+	},
+	{
+		heading: "OtherChain", priority: 2, name: "The backup's location has another chain",
+		message: "This network may have begun an empty chain where it should have been restored. " + why,
+		window:  "min(last_5m)", expression: "max:operator_network_backup_other_chains * " + running, by: eachNetwork,
+		comparator: ">=", threshold: 1, transient: true,
 	},
 	{
 		heading: "PosnetBackupNotVerified", priority: 2, name: "The verification of the backup has failed",

@@ -33,7 +33,14 @@ var clientAlerts = []alert{
 		heading: "PosnetClientsNotReady", priority: 2, name: "The Secret of a client is not ready",
 		message: "An application cannot start, or a rotation does not finish. " + why,
 		window:  "max(last_15m)", expression: "max:operator_network_condition", by: eachNetwork,
-		only: "type:clientsready,!reason:stopped,!reason:notyetknown", comparator: "<", threshold: 1, transient: true,
+		only: "type:clientsready,!reason:stopped,!reason:notyetknown,!reason:held", comparator: "<", threshold: 1, transient: true,
+	},
+	{
+		// The reason is also Held while the chain is restored, which may take hours.
+		heading: "Held", priority: 3, name: "A restored network is still closed",
+		message: "Its clients and desks wait until the chain runs again and you open it. " + why,
+		window:  "max(last_4h)", expression: "max:operator_network_condition", by: eachNetwork,
+		scope: "reason:held", comparator: "<", threshold: 1,
 	},
 }
 
@@ -65,6 +72,6 @@ var bookAlerts = []alert{
 		heading: "PosnetBooksNotCurrent", priority: 2, name: "An export or a webhook is not current",
 		message: "{{component.name}} has not been current for ten minutes. Its pod may not run. " + why,
 		window:  "max(last_10m)", expression: "max:operator_network_delivery_current", by: append([]string{"component"}, eachNetwork...),
-		only: "!state:stopped", comparator: "<", threshold: 1, transient: true,
+		only: "!state:stopped,!state:held", comparator: "<", threshold: 1, transient: true,
 	},
 }

@@ -60,7 +60,7 @@ func reserves() widget {
 func copies() widget {
 	current := []object{red("<", 1), green(">=", 1)}
 	deliveries := func(name, kind string) series {
-		return ofNetworks(name, "min:operator_network_delivery_current", current...).tagged("component:" + kind + "-*,!state:stopped")
+		return ofNetworks(name, "min:operator_network_delivery_current", current...).tagged("component:" + kind + "-*,!state:stopped,!state:held")
 	}
 	return recent(7, "Are backup and books current? Empty: not configured",
 		ofNetworks("backup", "min:operator_network_condition", current...).tagged("type:backedup,!reason:stopped"),
@@ -90,6 +90,6 @@ func certificate() widget {
 		ofNetworks("certificate lasts, days", "min:http_certificate_remaining_seconds / 86400",
 			red("<", 1), yellow("<", minCertificateLife/day), green(">=", minCertificateLife/day)),
 		ofNetworks("clients ready", "min:operator_network_condition", yellow("<", 1), green(">=", 1)).
-			tagged("type:clientsready,!reason:stopped"),
+			tagged("type:clientsready,!reason:stopped,!reason:held"),
 	)
 }

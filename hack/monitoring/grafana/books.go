@@ -6,6 +6,7 @@ import "strings"
 // Only the operator knows of one that has no pod. Without the operator, a target that has gone must not look unused.
 // Two pods of one export overlap during an update, and the better one counts.
 const deliveryState = `0 * max(posnet_operator_network_delivery_current{$declared, state="Stopped"}) + 5
+or 0 * max(posnet_operator_network_delivery_current{$declared, state="Held"}) + 8
 or 0 * max(min by (component) (posnet_$program_stuck{$S}) == 1) + 1
 or 0 * max(posnet_operator_network_delivery_current{$declared, state="Failing"}) + 2
 or 0 * max(min by (component) (posnet_$program_lag_seconds{$S}) > 300) + 3
@@ -18,7 +19,7 @@ or 0 * (max(max_over_time(up{$S, job="posnet-$kind"}[1h])) unless max(posnet_ope
 
 var deliveryWords = []word{
 	{"0", "Current", "green"}, {"1", "Stuck", "red"}, {"2", "Failing", "red"}, {"3", "Behind", "red"}, {"4", "No answer", "red"},
-	{"5", "Stopped", "blue"}, {"6", "Starting", "blue"}, {"7", "Books differ", "red"},
+	{"5", "Stopped", "blue"}, {"6", "Starting", "blue"}, {"7", "Books differ", "red"}, {"8", "Held", "blue"},
 }
 
 // stateOf is deliveryState for a kind of component, and the program that names its metrics.

@@ -155,6 +155,7 @@ or (vector(-1) unless max(up{$N}) == 1)`
 
 const clientsReady = `0 * max(posnet_operator_network_condition{` + ofNetwork + `, type="ClientsReady"}
   and on () posnet_operator_network_condition{` + ofNetwork + `, type="Available", reason="Stopped"}) + 2
+or 0 * max(posnet_operator_network_condition{` + ofNetwork + `, type="ClientsReady", reason="Held"}) + 3
 or max(posnet_operator_network_condition{` + ofNetwork + `, type="ClientsReady"})`
 
 func operatorTiles(p *page) {
@@ -172,5 +173,6 @@ func operatorTiles(p *page) {
 		ColorMode(common.BigValueColorModeBackgroundSolid).NoValue(notConfigured))
 	p.add(8, 3, verdict("Secrets of clients", "Ready: each entry of spec.api.clients has a Secret whose token the nodes accept.",
 		q(clientsReady), word{"0", "Not ready", "orange"}, word{"1", "Ready", "green"}, word{"2", "Stopped", "blue"},
+		word{"3", "Held", "blue"},
 	).NoValue(notConfigured))
 }
