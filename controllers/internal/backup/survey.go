@@ -113,7 +113,7 @@ func restoreAdvice(n *v1alpha1.PoSNetwork, chains []progress.Chain) string {
 	}
 
 	restore := v1alpha1.RestoreSpec{ArchiveLocation: n.Spec.Backup.ArchiveLocation, GenesisHash: chains[0].GenesisHash.String()}
-	steps := "compare this genesisHash with your records, put back the saved Secrets"
+	steps := "compare this genesisHash with your records, put back the Secrets"
 	if len(n.Spec.Backup.Recipients) > 0 {
 		restore.IdentitySecret = n.Name + "-restore"
 		steps += fmt.Sprintf(", run kubectl create secret generic %s --from-file=%s=backup.key",
@@ -121,9 +121,10 @@ func restoreAdvice(n *v1alpha1.PoSNetwork, chains []progress.Chain) string {
 	}
 	fields, _ := json.Marshal(restore) // never fails
 
-	return fmt.Sprintf("the backup's location has %s, so no new chain begins; to restore it, %s, and add spec.restore with "+
+	return fmt.Sprintf("the backup's location has %s, so no new chain begins; to restore it from a saved file, "+
+		"run kubectl posnet restore FILE --identity backup.key --namespace=%s; without one, %s, and add spec.restore with "+
 		`kubectl patch posnet %s --type merge -p '{"spec":{"restore":%s}}'; `+
-		"for a new chain, change spec.backup.url, or set spec.backup.otherChains to Allow", found, steps, n.Name, fields)
+		"for a new chain, set spec.backup.otherChains to Allow", found, n.Namespace, steps, n.Name, fields)
 }
 
 func surveyPod(n *v1alpha1.PoSNetwork) string { return companion.ObjectName(n.Name, surveyorName) }
