@@ -27,6 +27,7 @@ const (
 	asideDir          = "damaged"    // has what a repair has moved aside
 
 	adoptedRecoveryFile = "adopted-recovery" // a copy of the recovery records in the database
+	originFile          = "restored.json"    // says from where the directory was restored, and may be deleted at any time
 )
 
 const directoryMode = 0o700

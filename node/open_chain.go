@@ -70,6 +70,7 @@ func (p *process) openChain(
 	if err := p.markPrivacy(c.store); err != nil {
 		return nil, err
 	}
+	p.logNextStep(c.loop.view())
 	return c, nil
 }
 
@@ -186,6 +187,9 @@ func (p *process) addReporting(c *chainNode, trustedTime uint64) {
 		Network:      c.net,
 		Uptime:       uptime,
 		Log:          p.log,
+
+		RestoredHeight: p.cfg.readOrigin().Height,
+		HasSeeds:       len(p.cfg.Peers) > 0,
 	})
 
 	admissions := measure.Admissions{Metrics: &p.metrics.Mempool}

@@ -37,6 +37,9 @@ type Restoration struct {
 	Check func() error
 	// Fill makes a durable database in dir, whose parent it may use for other files.
 	Fill func(dir string) (g *chain.Genesis, private bool, err error)
+	// Archive is called after Fill. It returns where the chain has come from, for the node's advice on how to continue
+	// it, or "" if the directory is only for reading. It may be nil.
+	Archive func() string
 }
 
 // Restored describes the keys of a restored data directory.
@@ -74,7 +77,11 @@ func (c *Config) Restore(r Restoration, log *slog.Logger) (_ *Restored, err erro
 		_ = emptyDir(d.work) // its files only take space: the next restore begins again
 		return nil, fmt.Errorf("%w; no node starts in %s until a restore has succeeded", err, c.DataDir)
 	}
-	stopped, err := d.adapt(private)
+	var archive string
+	if r.Archive != nil {
+		archive = r.Archive()
+	}
+	stopped, err := d.adapt(private, archive)
 	if err != nil {
 		return nil, err
 	}
@@ -183,8 +190,8 @@ func emptyDir(dir string) error {
 	return errors.Join(err, durable.SyncDir(dir))
 }
 
-// adapt marks the new database as private, and stops the signer if that database knows its keys.
-func (d *restoringDir) adapt(private bool) (stopped bool, err error) {
+// adapt marks the new database as private, records its origin, and stops the signer if that database knows its keys.
+func (d *restoringDir) adapt(private bool, archive string) (stopped bool, err error) {
 	db, err := store.Open(vfs.Default, d.newDatabase(), store.Options{Genesis: d.genesis})
 	if err != nil {
 		return false, fmt.Errorf("open the restored database: %w", err)
@@ -197,6 +204,9 @@ func (d *restoringDir) adapt(private bool) (stopped bool, err error) {
 	tip, err := db.Tip()
 	if err != nil {
 		return false, err
+	}
+	if err := d.cfg.writeOrigin(archive, tip.Height); err != nil {
+		return false, fmt.Errorf("record the restore: %w", err)
 	}
 
 	owner, err := db.StateReader().Get(ledger.OwnerKey(d.identity.Public.Keys.Consensus))

@@ -29,6 +29,9 @@ type Config struct {
 	SignedHeight uint64        // the height at which the validator had last signed when the node started
 	TrustedTime  uint64        // the time in milliseconds of the block from which this run joined by snapshot, or 0
 
+	RestoredHeight uint64 // the last block that a restore has put into the data directory, or 0
+	HasSeeds       bool   // the settings name peers
+
 	View    func() *replica.View // the state that the event loop published last
 	Behind  func() bool          // whether the node is catching up
 	Network *gossip.Network
@@ -38,20 +41,28 @@ type Config struct {
 
 // Monitor keeps the warnings of a node. Its methods may be called from any goroutine.
 type Monitor struct {
-	cfg      Config
-	current  atomic.Pointer[[]api.Warning] // the result of the last check
-	dueSince atomic.Int64                  // the uptime since which the next block is due, or 0 if it is not
+	cfg       Config
+	startedAt time.Duration                 // the uptime at which it was made
+	current   atomic.Pointer[[]api.Warning] // the result of the last check
+	dueSince  atomic.Int64                  // the uptime since which the next block is due, or 0 if it is not
 }
 
 // NewMonitor returns a monitor that has no warnings until it runs.
 func NewMonitor(cfg Config) *Monitor {
-	m := &Monitor{cfg: cfg}
+	m := &Monitor{cfg: cfg, startedAt: cfg.Uptime()}
 	m.current.Store(new([]api.Warning))
 	return m
 }
 
-// Current returns the warnings of the last check.
-func (m *Monitor) Current() []api.Warning { return *m.current.Load() }
+// Current returns the warnings of the last check. That of a restored node is always fresh, because its owner asks right
+// after the start.
+func (m *Monitor) Current() []api.Warning {
+	found := *m.current.Load()
+	if message := m.restored(); message != "" {
+		return append([]api.Warning{{Reason: api.WarningRestored, Message: message}}, found...)
+	}
+	return found
+}
 
 // TrackDue notes since when the next block is due. The event loop calls it for each view that it is about to publish,
 // with the view before, which is nil at first.

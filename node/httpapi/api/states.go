@@ -73,6 +73,8 @@ const (
 	WarningPeerNotPrivate = "PeerNotPrivate"
 	// WarningRecoveryDiffers means that a seed or a validator has not adopted the same recovery as the node.
 	WarningRecoveryDiffers = "RecoveryDiffers"
+	// WarningRestored means that the node was restored from an archive, and has not found the chain's validators since.
+	WarningRestored = "Restored"
 	// WarningSkippingBlocks means that a recovery makes its empty blocks, and no transaction becomes final before the last.
 	WarningSkippingBlocks = "SkippingBlocks"
 	// WarningTrustTooOld means that the node joined from a block that is older than the unbonding time.

@@ -43,7 +43,10 @@ func NewCommand(more ...func(*cli.Remote) *cobra.Command) *cobra.Command {
 	cli.AddGroup(cmd, "Accounts", ofAccounts...)
 	cli.AddGroup(cmd, "Payments and assets", append(ofPayments, queryTx(r), queryPool(r), queryAsset(r))...)
 	cli.AddGroup(cmd, "The chain",
-		ask(r, "status", "How the chain is doing", "", (*client.Client).Status, showStatus),
+		ask(r, "status", "How the chain is doing", "", (*client.Client).Status, func(w io.Writer, s *api.Status) {
+			showStatus(w, s)
+			showStepAfterRestore(w, s, r.Nodes)
+		}),
 		queryBlocks(r), queryBlock(r), queryDraw(r), queryValidators(r), queryParams(r))
 	cli.AddGroup(cmd, "One node",
 		ask(r, "node", "Who the node is and what it is doing", " --node http://127.0.0.1:8051", (*client.Client).Node, showNode),
@@ -73,11 +76,17 @@ func showStatus(w io.Writer, s *api.Status) {
 	if s.Idle {
 		doing = "idle: waits for work"
 	}
+	if s.Idle && hasWarning(s, api.ReasonListening) {
+		doing = "waiting for validators that it has not heard since its start"
+	}
 	if s.SkipsBlocks() {
 		doing = fmt.Sprintf("making the empty blocks of a recovery, %s left", cli.Thousands(s.Recovery.EmptyBlocksLeft))
 	}
-	if slices.ContainsFunc(s.Warnings, func(w api.Warning) bool { return w.Reason == api.WarningChainHalted }) {
+	if hasWarning(s, api.WarningChainHalted) {
 		doing = "halted, " + doing
+	}
+	if hasWarning(s, api.WarningRestored) {
+		doing = "restored: the chain's validators are missing, and without them it needs a recovery"
 	}
 	if s.Recovery != nil && s.Recovery.Pending {
 		doing = "recovering"
@@ -97,6 +106,10 @@ func showStatus(w io.Writer, s *api.Status) {
 	cli.Row(w, "waiting", cli.Plural(s.Mempool.Transactions, "transaction"))
 	cli.Row(w, "node version", cmp.Or(s.Version, "unknown"))
 	showWarnings(w, s.Warnings)
+}
+
+func hasWarning(s *api.Status, reason string) bool {
+	return slices.ContainsFunc(s.Warnings, func(w api.Warning) bool { return w.Reason == reason })
 }
 
 func showWarnings(w io.Writer, all api.Warnings) {

@@ -3,10 +3,13 @@ package query
 import (
 	"fmt"
 	"io"
+	"strings"
 
 	"github.com/posnet/posnet/cmd/posnet/cli"
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/httpapi/api"
+	"github.com/posnet/posnet/node/httpapi/client"
+	"github.com/posnet/posnet/node/terminal"
 )
 
 // showAdopted writes the row of the recovery that a node has adopted last, if there is one.
@@ -18,6 +21,16 @@ func showAdopted(w io.Writer, r *api.RecoveryStatus) {
 	default:
 		cli.Row(w, "recovery", fmt.Sprintf("%s, in block %d", r.Fingerprint, r.BlockHeight))
 	}
+}
+
+// showStepAfterRestore writes how the chain of a restored node continues.
+func showStepAfterRestore(w io.Writer, s *api.Status, nodes []string) {
+	if !hasWarning(s, api.WarningRestored) {
+		return
+	}
+	plan := terminal.Command("posnet", "recovery", "plan", "--accept-loss", "--replace-all",
+		"--node", client.Redact(strings.Join(nodes, ",")))
+	cli.Rows(w, "next", "if all validators are permanently lost, run:", plan)
 }
 
 // showLosses writes a row for each recovery that has undone blocks.

@@ -43,3 +43,22 @@ func TestTheStatusShowsTheLossesAndTheEmptyBlocksThatAreLeft(t *testing.T) {
 		}
 	}
 }
+
+func TestOnlyTheStatusOfARestoredNodeAsksForARecovery(t *testing.T) {
+	t.Parallel()
+	for reason, want := range map[string]string{
+		api.WarningRestored: "posnet recovery plan --accept-loss --replace-all --node 127.0.0.1:8051\n",
+		api.ReasonListening: "waiting for validators",
+	} {
+		var out strings.Builder
+		s := &api.Status{Idle: true, Warnings: api.Warnings{{Reason: reason}}}
+		showStatus(&out, s)
+		showStepAfterRestore(&out, s, []string{"127.0.0.1:8051"})
+
+		text := out.String()
+		asksForRecovery := strings.Contains(text, "recovery")
+		if !strings.Contains(text, want) || strings.Contains(text, "idle") || asksForRecovery != (reason == api.WarningRestored) {
+			t.Errorf("with the warning %s, want %q, and got:\n%s", reason, want, text)
+		}
+	}
+}
