@@ -508,6 +508,7 @@ var table = slices.Concat(
 	recoveries,
 	archives,
 	savedNetworks,
+	plans,
 	requests,
 	desks,
 )

@@ -25,50 +25,6 @@ See docs/recovery.md#on-kubernetes.`,
 	return cmd
 }
 
-func newPlan(c *cluster) *cobra.Command {
-	cmd := &cobra.Command{
-		Use: "plan [NETWORK]", Short: "Make a recovery record, and store it in a file and a ConfigMap",
-		Long: `Ask every pod where the chain has halted, and make a recovery record. Write it to a file for the other owners,
-and to a ConfigMap. No node adopts the record until you run the kubectl patch that this command prints.`,
-		Example: `  kubectl posnet recovery plan trade --drop ADDRESS --reason "initech has closed"
-  kubectl posnet recovery plan web --accept-loss --replace-all --skip 1000 --reason "the cluster was deleted"`,
-		Args: cobra.MaximumNArgs(1),
-	}
-	flags := recoverycmd.AddPlanFlags(cmd)
-	var replaceAll bool
-	cmd.Flags().BoolVar(&replaceAll, "replace-all", false,
-		"if no validator survives: the pods replace the lost validators, in the order of their stake, and the rest is dropped")
-
-	cmd.RunE = func(cmd *cobra.Command, args []string) error {
-		n, err := c.findWhole(cmd.Context(), args)
-		if err != nil {
-			return err
-		}
-		reports, err := c.collectReports(cmd, n)
-		if err != nil {
-			return err
-		}
-
-		var heirs []recoverycmd.Heir
-		if replaceAll {
-			heirs, err = c.heirs(cmd, n)
-			if err != nil {
-				return err
-			}
-			flags.ReplaceAll(heirs)
-		}
-
-		list, err := flags.Plan(cmd, reports)
-		if err != nil {
-			return err
-		}
-		nameHeirs(cmd, heirs, list)
-		cmd.PrintErrln("keep that file outside the cluster, and send it to every other owner, who runs kubectl posnet recovery import")
-		return c.offer(cmd, n, list)
-	}
-	return cmd
-}
-
 func newImport(c *cluster) *cobra.Command {
 	return &cobra.Command{
 		Use: "import [NETWORK] FILE", Short: "Store the recovery record of another owner in a ConfigMap",
@@ -76,12 +32,12 @@ func newImport(c *cluster) *cobra.Command {
 with that owner. No node adopts the record until you run the kubectl patch that this command prints.`,
 		Example: "  kubectl posnet recovery import trade recovery.json", Args: cobra.RangeArgs(1, 2),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			name, path := args[:len(args)-1], args[len(args)-1]
+			named, path := args[:len(args)-1], args[len(args)-1]
 			list, err := recovery.ReadFile(path)
 			if err != nil {
 				return err
 			}
-			n, err := c.findWhole(cmd.Context(), name)
+			n, err := c.findWhole(cmd.Context(), named)
 			if err != nil {
 				return err
 			}
@@ -92,7 +48,12 @@ with that owner. No node adopts the record until you run the kubectl patch that 
 				return err
 			}
 			warnOfSilentPods(cmd, answers)
-			return c.offer(cmd, n, list)
+
+			name, err := c.present(cmd, n, list, func(cmd *cobra.Command) error { return recoverycmd.Show(cmd, list) })
+			if err != nil {
+				return err
+			}
+			return c.offer(cmd, n, name, list)
 		},
 	}
 }
@@ -128,17 +89,17 @@ func newReport(c *cluster) *cobra.Command {
 	return cmd
 }
 
-// offer shows a list, stores it in the namespace, and prints the command with which the owner adopts it.
-func (c *cluster) offer(cmd *cobra.Command, n *network, list *recovery.List) error {
+// present stores a list in the namespace, and shows it. It returns the name of the ConfigMap.
+func (c *cluster) present(cmd *cobra.Command, n *network, list *recovery.List, show func(*cobra.Command) error) (string, error) {
 	if err := n.checkGenesis(list); err != nil {
-		return err
+		return "", err
 	}
 	name, err := c.storeRecovery(cmd.Context(), n, list)
 	if err != nil {
-		return err
+		return "", err
 	}
-	if err := recoverycmd.Show(cmd, list); err != nil {
-		return err
+	if err := show(cmd); err != nil {
+		return "", err
 	}
 
 	for _, v := range n.Status.Validators {
@@ -146,7 +107,11 @@ func (c *cluster) offer(cmd *cobra.Command, n *network, list *recovery.List) err
 			cli.Warn(cmd, fmt.Sprintf("the record removes %s, the validator of your pod %s", v.Address, v.Pod))
 		}
 	}
+	return name, nil
+}
 
+// offer prints the command with which the owner adopts the list in a ConfigMap.
+func (c *cluster) offer(cmd *cobra.Command, n *network, name string, list *recovery.List) error {
 	w := cmd.OutOrStdout()
 	if c.output == "json" {
 		w = cmd.ErrOrStderr() // the record is the only document
@@ -155,7 +120,11 @@ func (c *cluster) offer(cmd *cobra.Command, n *network, list *recovery.List) err
 		return cli.Printf(w, "The spec names this record already. To see its progress, run %s", c.hint("status", n.Metadata.Name))
 	}
 	fmt.Fprintf(w, "\nThe ConfigMap %s holds the file. To adopt it, run:\n\n", name)
-	return cli.Printf(w, "  %s", c.patchCommand(n, name, list.Fingerprint()))
+	if err := cli.Printf(w, "  %s", c.kubectlCommand(recoveryPatch(n, name, list.Fingerprint())...)); err != nil {
+		return err
+	}
+	fmt.Fprint(w, "\nThen wait until the chain runs:\n\n")
+	return cli.Printf(w, "  %s", c.kubectlCommand("wait", "posnet", n.Metadata.Name, "--for=condition=Ready", "--timeout=30m"))
 }
 
 // checkGenesis refuses the records of another chain.

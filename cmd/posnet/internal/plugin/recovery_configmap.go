@@ -56,12 +56,20 @@ func (c *cluster) storeRecovery(ctx context.Context, n *network, list *recovery.
 
 // holds reports whether the JSON of a ConfigMap has the file of a list.
 func holds(manifest []byte, list *recovery.List) bool {
+	return listIn(manifest).Fingerprint() == list.Fingerprint()
+}
+
+// listIn returns the list in the JSON of a ConfigMap, or nil if it has none.
+func listIn(manifest []byte) *recovery.List {
 	var m configMap
 	if err := json.Unmarshal(manifest, &m); err != nil {
-		return false
+		return nil
 	}
 	stored, err := recovery.Parse([]byte(m.Data[recoveryKey]))
-	return err == nil && stored.Fingerprint() == list.Fingerprint()
+	if err != nil {
+		return nil
+	}
+	return stored
 }
 
 func (c *cluster) createRecovery(ctx context.Context, name string, list *recovery.List) error {
@@ -86,8 +94,8 @@ func (c *cluster) createRecovery(ctx context.Context, name string, list *recover
 	return err
 }
 
-// patchCommand is the command that sets spec.recovery.
-func (c *cluster) patchCommand(n *network, configMap string, fingerprint chain.Hash) string {
+// recoveryPatch is the arguments of kubectl that set spec.recovery.
+func recoveryPatch(n *network, configMap string, fingerprint chain.Hash) []string {
 	patch := fmt.Sprintf(`{"spec":{"recovery":{"configMap":%q,"fingerprint":"%s"}}}`, configMap, fingerprint)
-	return c.kubectlCommand("patch", "posnet", n.Metadata.Name, "--type", "merge", "-p", patch)
+	return []string{"patch", "posnet", n.Metadata.Name, "--type", "merge", "-p", patch}
 }

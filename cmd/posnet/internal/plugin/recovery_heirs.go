@@ -2,6 +2,8 @@ package plugin
 
 import (
 	"cmp"
+	"context"
+	"encoding/base64"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -44,8 +46,8 @@ func (c *cluster) heirs(cmd *cobra.Command, n *network) (heirs []recoverycmd.Hei
 	if n.Status.Reason == "Restoring" || n.Status.restoreStage() == "Restoring" {
 		return nil, errors.New("the restore has not finished: wait until the status has the reason Restored")
 	}
-	if n.Spec.Join != nil || n.Spec.Peering != nil {
-		cli.Warn(cmd, "this also replaces or drops the validators of other owners: make sure that none of them has the chain")
+	if n.isShared() {
+		cli.Warn(cmd, "this also removes the validators of other owners: make sure that none of them has the chain")
 	}
 
 	command := []string{"posnet", "query", "node", "--output=json", "--timeout=20s"} // it needs no token
@@ -58,24 +60,54 @@ func (c *cluster) heirs(cmd *cobra.Command, n *network) (heirs []recoverycmd.Hei
 		if err != nil {
 			return nil, fmt.Errorf("--replace-all needs every pod that has stake in the spec: ask %s: %w", v.Pod, err)
 		}
-		keys := chain.ValidatorKeys{Consensus: node.ConsensusKey, VRF: node.VrfKey, Peer: node.PeerKey}
-		heirs = append(heirs, recoverycmd.Heir{Name: v.Pod, Address: node.Address, Keys: keys})
+		heir := recoverycmd.HeirOf(&node)
+		heir.Name = v.Pod
+		heirs = append(heirs, heir)
 	}
 	if len(heirs) == 0 {
 		return nil, errors.New("--replace-all: no pod has stake in spec.validators")
 	}
 
 	slices.SortStableFunc(heirs, func(a, b recoverycmd.Heir) int { return cmp.Compare(n.stakeOf(b.Name), n.stakeOf(a.Name)) })
+	for i := range heirs {
+		heirs[i].Name = "the pod " + heirs[i].Name
+	}
 	return heirs, nil
 }
 
-// nameHeirs says which pod takes the place of which validator.
-func nameHeirs(cmd *cobra.Command, pods []recoverycmd.Heir, list *recovery.List) {
-	for _, pod := range pods {
-		for _, heir := range list.Newest().Heirs {
-			if heir.Address == pod.Address {
-				cmd.PrintErrf("the pod %s replaces %s\n", pod.Name, heir.Lost)
+// isShared reports whether the spec lets the chain have other owners.
+func (n *network) isShared() bool { return n.Spec.Join != nil || n.Spec.Peering != nil }
+
+// ownValidators lists the validators that are known to be this network's, besides those that its pods run now: those
+// that the pods have lost, and those to which its treasury has staked.
+func (c *cluster) ownValidators(ctx context.Context, n *network, reports []*recovery.Report) (own []chain.Address) {
+	for _, v := range n.Status.Validators {
+		if !v.Lost.IsZero() {
+			own = append(own, v.Lost)
+		}
+	}
+
+	treasury, known := c.treasuryOf(ctx, n)
+	for _, report := range reports {
+		for _, entry := range report.Stakers {
+			if known && slices.Contains(entry.Stakers, treasury) {
+				own = append(own, entry.Validator)
 			}
 		}
 	}
+	return own
+}
+
+// treasuryOf returns the address of a network's treasury, without reading its key. A restore may lack that Secret.
+func (c *cluster) treasuryOf(ctx context.Context, n *network) (_ chain.Address, known bool) {
+	out, err := c.kubectl(ctx, "get", "secret", n.Metadata.Name+"-treasury", "--output=jsonpath={.data.address}")
+	if err != nil {
+		return chain.Address{}, false
+	}
+	text, err := base64.StdEncoding.DecodeString(string(out))
+	if err != nil {
+		return chain.Address{}, false
+	}
+	address, err := chain.ParseAddress(strings.TrimSpace(string(text)))
+	return address, err == nil
 }

@@ -2,19 +2,16 @@ package plugin
 
 import (
 	"context"
-	"encoding/json"
 	"io"
 	"slices"
 	"testing"
 
 	"github.com/spf13/cobra"
 
-	"github.com/posnet/posnet/cmd/posnet/internal/recoverycmd"
 	"github.com/posnet/posnet/hack/testing/clitest"
 	"github.com/posnet/posnet/hack/testing/httpapitest"
 	"github.com/posnet/posnet/internal/recovery"
 	"github.com/posnet/posnet/node/chain"
-	"github.com/posnet/posnet/node/httpapi/api"
 )
 
 // restoredPlugin returns the plugin for pods that have the chain of h, and new keys.
@@ -25,19 +22,8 @@ func restoredPlugin(h *halted) *cobra.Command {
 			return h.kubectl(ctx, w, args)
 		}
 		ordinal := args[exec+1][len("web-")] - '0'
-		if slices.Contains(args, "query") {
-			return json.NewEncoder(w).Encode(api.Node{
-				Address: newAddress(ordinal), ConsensusKey: httpapitest.Key(50 + ordinal).Public(),
-				VrfKey: httpapitest.Key(60 + ordinal).Public(), PeerKey: httpapitest.Key(70 + ordinal).Public(),
-			})
-		}
-
-		report := h.report(0)
-		report.Address = newAddress(ordinal)
-		for _, v := range h.validators {
-			report.Stakers = append(report.Stakers, recovery.Stakers{Validator: v.Address, Stakers: []chain.Address{newAddress(9)}})
-		}
-		return recoverycmd.PrintReports(w, []*recovery.Report{report})
+		pods := &afterRestore{halted: h, foreign: len(h.validators)} // their owner is unknown
+		return pods.answerAsPod(w, ordinal, slices.Contains(args, "query"))
 	}})
 }
 

@@ -3,6 +3,7 @@ package plugin
 import (
 	"bytes"
 	"context"
+	"encoding/base64"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -25,6 +26,10 @@ import (
 
 var errForbidden = errors.New(`Error from server (Forbidden): it is forbidden: User "ann" cannot do that`)
 
+const getWeb = "get posnetworks.posnet.dev web --output=json"
+
+func treasuryAddress() chain.Address { return httpapitest.Key(90).Public() }
+
 // halted is a namespace with the network "web". Its pods 0 and 1 survive, and pod 2 is lost with its volume.
 type halted struct {
 	t          *testing.T
@@ -32,6 +37,7 @@ type halted struct {
 	validators []chain.RecoveryValidator // by ordinal
 	genesis    chain.Hash
 	spec       string
+	status     string           // more fields, each with a comma before it
 	fails      map[string]error // by the beginning of a command line of kubectl
 
 	mu         sync.Mutex
@@ -72,6 +78,12 @@ func (h *halted) kubectl(_ context.Context, w io.Writer, args []string) error {
 	case line == list:
 		_, err := io.WriteString(w, items(h.network()))
 		return err
+	case line == getWeb:
+		_, err := io.WriteString(w, h.network())
+		return err
+	case strings.HasPrefix(line, "get secret web-treasury"):
+		_, err := io.WriteString(w, base64.StdEncoding.EncodeToString([]byte(treasuryAddress().String())))
+		return err
 	case args[0] == "exec":
 		return recoverycmd.PrintReports(w, []*recovery.Report{h.report(int(args[1][len("web-")] - '0'))})
 	case strings.HasPrefix(line, "get configmap"):
@@ -89,8 +101,8 @@ func (h *halted) network() string {
 	for i, v := range h.validators {
 		pods = append(pods, fmt.Sprintf(`{"ordinal":%d,"state":"Unreachable","address":"%s"}`, i, v.Address))
 	}
-	return fmt.Sprintf(`{"metadata":{"name":"web"},"spec":%s,"status":{"genesisHash":"%s","validators":[%s]}}`,
-		h.spec, h.genesis, strings.Join(pods, ","))
+	return fmt.Sprintf(`{"metadata":{"name":"web"},"spec":%s,"status":{"genesisHash":"%s","validators":[%s]%s}}`,
+		h.spec, h.genesis, strings.Join(pods, ","), h.status)
 }
 
 func (h *halted) report(ordinal int) *recovery.Report {

@@ -22,7 +22,7 @@ If blocks do not become final although there is a quorum, run 'posnet doctor'.`
 const lossSteps = `The lost validators may have made blocks above %[1]d final without the survivors: the first lost height is %[2]d.
 Payments in such blocks are undone, although their senders and receivers were told that they are final.
 Before any node adopts the file:
-- Look for a longer copy of the chain on the nodes and disks of all owners, and plan with that node.
+- Look for a longer copy of the chain in the backups, nodes and disks of all owners, and plan with a node that has it.
 - Choose --skip so that the empty blocks pass every height that a client or monitor has seen.
 - Destroy the lost validators' machines. If they return, they continue their own branch and tell clients "final".
   So change the API tokens if one of them could still run. Never admit their keys again.
@@ -49,16 +49,32 @@ func (p *PlanFlags) explain(err error, request recovery.Request, reports []*reco
 	var unaccounted *recovery.UnaccountedError
 	switch {
 	case errors.As(err, &unaccounted):
-		return errors.New(p.describeMissing(unaccounted, request, haltedValidators(reports)))
+		return errors.New(p.describeMissing(unaccounted, request, reports))
 	case errors.Is(err, recovery.ErrNotHalted):
 		return fmt.Errorf("%w\n%s", err, notHaltedAdvice)
 	case errors.Is(err, recovery.ErrMayLose):
 		return fmt.Errorf("%w\n%s\nNo file was written. If all owners accept this, add --accept-loss",
 			err, lossAdvice(highest(reports).Height+1))
 	case dropsAll(request, haltedValidators(reports)):
-		return fmt.Errorf("%w\nMake new keys with 'posnet init', and use --accept-loss --replace ADDRESS=identity.json", err)
+		return fmt.Errorf("%w\nLeave out --drop, and use --accept-loss --replace-all with nodes that have new keys, "+
+			"or --replace ADDRESS=identity.json with the path of a new identity", err)
 	}
 	return err
+}
+
+// planWithLoss returns what a failed request leads to if its user follows the advice, provided that this accepts a loss.
+// Otherwise it returns nil.
+func planWithLoss(failure error, reports []*recovery.Report, request recovery.Request) *recovery.List {
+	if missing, ok := errors.AsType[*recovery.UnaccountedError](failure); ok {
+		request.Drop = slices.Concat(request.Drop, missing.Validators)
+	}
+	request.AcceptLoss = true
+
+	list, err := recovery.Plan(reports, request)
+	if err != nil || !list.Newest().AcceptLoss {
+		return nil
+	}
+	return list
 }
 
 // dropsAll reports whether a request leaves no validator, and names no new one.
@@ -69,12 +85,12 @@ func dropsAll(request recovery.Request, validators []chain.RecoveryValidator) bo
 
 // describeMissing lists the validators that cannot continue, and the flags that remove them.
 func (p *PlanFlags) describeMissing(
-	missing *recovery.UnaccountedError, request recovery.Request, validators []chain.RecoveryValidator,
+	missing *recovery.UnaccountedError, request recovery.Request, reports []*recovery.Report,
 ) string {
 	var total uint64
 	stakes := map[chain.Address]uint64{}
 	anySurvives := false
-	for _, v := range validators {
+	for _, v := range haltedValidators(reports) {
 		total += v.Stake
 		stakes[v.Address] = v.Stake
 		isLost := isNamed(request, v.Address) || slices.Contains(missing.Validators, v.Address)
@@ -92,22 +108,26 @@ func (p *PlanFlags) describeMissing(
 		lines = append(lines, fmt.Sprintf("  %s%s: %s", a, weight, terminal.Line(missing.Causes[i])))
 	}
 
-	flags := "--drop " + strings.Join(addresses, ",")
-	if !anySurvives && len(request.Replace) == 0 {
-		flags = "--accept-loss --replace " + addresses[0] + "=identity.json"
-		if len(addresses) > 1 {
-			flags += " --drop " + strings.Join(addresses[1:], ",")
-		}
-	}
-	if p.reason == "" {
-		flags += ` --reason "WHAT HAPPENED"`
-	}
 	lines = append(lines,
 		"If a validator can come back with its own data directory or volume, start it instead.",
-		"If it runs but these nodes do not hear it, repair the connection, or add its owner's --report.",
-		"If all of these are permanently lost, add:",
-		"  "+flags)
-	return strings.Join(lines, "\n")
+		"If it runs but these nodes do not hear it, repair the connection, or add its owner's --report.")
+
+	flags := "--drop " + strings.Join(addresses, ",")
+	needsHeirs := !anySurvives && len(request.Replace) == 0
+	if needsHeirs {
+		flags = "--replace-all"
+	} else if p.givenReason() == "" {
+		flags += ` --reason "WHAT HAPPENED"`
+	}
+	hasOldKeys := func(r *recovery.Report) bool { return stakes[r.Address] > 0 }
+	if needsHeirs && slices.ContainsFunc(reports, hasOldKeys) {
+		lines = append(lines, "The new validators need new keys: restore the backup into new directories or volumes, and ask only those nodes.")
+	}
+	if !request.AcceptLoss && (needsHeirs || planWithLoss(missing, reports, request) != nil) {
+		lines = append(lines, "Less than a third of the stake survives, so final blocks may be lost.")
+		flags = "--accept-loss " + flags
+	}
+	return strings.Join(append(lines, "If all of these are permanently lost, add:", "  "+flags), "\n")
 }
 
 // highest returns the report with the highest block. There must be one.

@@ -10,7 +10,6 @@ import (
 
 	"github.com/posnet/posnet/cmd/posnet/cli"
 	"github.com/posnet/posnet/internal/recovery"
-	"github.com/posnet/posnet/node/terminal"
 )
 
 // NewCommand returns posnet recovery.
@@ -29,47 +28,6 @@ validators can come back with their data, wait for them. Delete nothing. The run
 		Example: "  posnet recovery plan --node http://10.0.0.1:8050\n  posnet recovery show recovery.json",
 	}
 	cmd.AddCommand(newPlanCommand(), newShowCommand(), newReportCommand())
-	return cmd
-}
-
-func newPlanCommand() *cobra.Command {
-	cmd := &cobra.Command{
-		Use:   "plan",
-		Short: "Write the file with which the remaining validators continue",
-		Long: `Ask nodes about the end of the halted chain, and write a recovery file. This changes no node. Without --drop, the
-command lists the validators that are missing.
-
-Every node of --node must answer. The nodes of one owner are usually enough, because they hear the other validators.
-If a node refuses the file, plan again with that node in --node, or with its 'posnet recovery report'.
-
-Nothing final is lost if the remaining validators hold a third of the stake. Below that, --accept-loss is required.`,
-		Example: `  posnet recovery plan --node http://10.0.0.1:8050,http://10.0.0.2:8050
-  posnet recovery plan --node http://10.0.0.1:8050,http://10.0.0.2:8050 --drop ADDRESS --reason "Acme has closed"`,
-		Args: cobra.NoArgs,
-	}
-	remote := addNodeFlags(cmd)
-	flags := AddPlanFlags(cmd)
-
-	cmd.RunE = func(cmd *cobra.Command, _ []string) (err error) {
-		var reports []*recovery.Report
-		namesNodes := cmd.Flag("node").Changed || cli.EnvironmentNamesNodes()
-		if namesNodes || len(flags.reportFiles) == 0 {
-			reports, err = askNodes(cmd, remote, flags.NeedsStakers())
-			if err != nil {
-				return err
-			}
-		}
-
-		list, err := flags.Plan(cmd, reports)
-		if err != nil {
-			return err
-		}
-		if err := Show(cmd, list); err != nil {
-			return err
-		}
-		return cli.Printf(cmd.ErrOrStderr(), "Next, send the file to every owner. Each restarts all its nodes with %s",
-			terminal.Command("--recovery", terminal.Path(flags.out)))
-	}
 	return cmd
 }
 

@@ -20,6 +20,9 @@ const (
 	maxReportBytes = 32 << 20
 )
 
+// errOtherContent continues a sentence that begins with the name of a file.
+var errOtherContent = errors.New("exists and has other content")
+
 // reportFile is the file of posnet recovery report.
 type reportFile struct {
 	Format  string             `json:"format"`
@@ -102,7 +105,7 @@ func writeOnce(path string, text []byte) error {
 	}
 
 	if !hasText(path, text) {
-		return fmt.Errorf("%s exists and has other content: keep it, and name a new file with --out", path)
+		return fmt.Errorf("%s %w: keep it, and name a new file with --out", path, errOtherContent)
 	}
 	return nil
 }

@@ -4,10 +4,9 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
-	"os"
-	"path/filepath"
 	"slices"
 	"strings"
+	"time"
 	"unicode"
 	"unicode/utf8"
 
@@ -16,8 +15,7 @@ import (
 	"github.com/posnet/posnet/cmd/posnet/cli"
 	"github.com/posnet/posnet/internal/recovery"
 	"github.com/posnet/posnet/node/chain"
-	"github.com/posnet/posnet/node/invitation"
-	"github.com/posnet/posnet/node/textfile"
+	"github.com/posnet/posnet/node/terminal"
 )
 
 // PlanFlags are the flags of a command that plans a recovery, except for those that name nodes.
@@ -29,63 +27,122 @@ type PlanFlags struct {
 	out         string
 	acceptLoss  bool
 	skip        uint64
-	heirs       []Heir
+	replaceAll  bool
 }
 
-// AddPlanFlags adds them to a command.
-func AddPlanFlags(cmd *cobra.Command) *PlanFlags {
+// Facts are what a command has found out for a plan.
+type Facts struct {
+	// Reports include those of [PlanFlags.AddReportFiles].
+	Reports []*recovery.Report
+	// Succession is needed if [PlanFlags.ReplacesAll].
+	Succession Succession
+	Backup     Backup
+	// Rehearsal means that the nodes are a copy of a chain that runs elsewhere. They give up nothing.
+	Rehearsal bool
+}
+
+// allLostReason is the default of --reason with --replace-all.
+const allLostReason = "no validator has survived"
+
+// AddPlanFlags adds them to a command. heirs says in the help which validators --replace-all takes.
+func AddPlanFlags(cmd *cobra.Command, heirs string) *PlanFlags {
 	p := &PlanFlags{}
 	f := cmd.Flags()
 	f.StringSliceVar(&p.drop, "drop", nil, "`address` of a validator that is permanently lost, or several with commas")
 	f.StringVar(&p.reason, "reason", "", "one line of `text` that says what happened; it stays in the chain")
 	f.StringArrayVar(&p.reportFiles, "report", nil, "`file` of 'posnet recovery report' from another owner; repeat")
-	cli.PathVar(f, &p.out, "out", "recovery.json", "`file` to write")
+	cli.PathVar(f, &p.out, "out", "recovery.json", "`file` to write; if the default is taken, the fingerprint is added to it")
 	f.BoolVar(&p.acceptLoss, "accept-loss", false,
 		"continue with less than a third of the stake, although final blocks may be lost")
 	f.Uint64Var(&p.skip, "skip", recovery.DefaultSkip,
 		"with --accept-loss: `number` of empty blocks that follow, to pass every height that anyone has seen")
 	f.StringArrayVar(&p.replace, "replace", nil,
 		"if no validator survives: `ADDRESS=identity.json` moves a lost validator's stake to a new one; repeat")
+	f.BoolVar(&p.replaceAll, "replace-all", false,
+		"if no validator survives: "+heirs+" replace the lost validators, in the order of their stake, and the rest is dropped")
 	return p
 }
 
-// NeedsStakers reports whether the reports for [PlanFlags.Plan] must list the stakers.
-func (p *PlanFlags) NeedsStakers() bool { return len(p.replace) > 0 }
+// ReplacesAll reports whether --replace-all is set.
+func (p *PlanFlags) ReplacesAll() bool { return p.replaceAll }
 
-// Plan makes a recovery from reports and those of --report, and writes it to --out. Its errors say what to do next. The
-// caller passes the result to [Show], which has the warnings.
-func (p *PlanFlags) Plan(cmd *cobra.Command, reports []*recovery.Report) (*recovery.List, error) {
-	reports, err := p.addReportFiles(reports)
-	if err != nil {
-		return nil, err
-	}
+// Plan makes a recovery from the facts, and prints the warnings that must come first. It writes no file. Its
+// errors say what to do next.
+func (p *PlanFlags) Plan(cmd *cobra.Command, facts Facts) (*Proposal, error) {
+	reports := facts.Reports
 	if err := p.check(cmd); err != nil {
 		return nil, err
 	}
-	request, err := p.request(reports)
+	request, err := p.request(reports, &facts.Succession)
 	if err != nil {
 		return nil, err
 	}
 
 	list, err := recovery.Plan(reports, request)
+	if facts.Rehearsal && errors.Is(err, recovery.ErrMayLose) {
+		return nil, fmt.Errorf("%w; add --accept-loss: the real chain loses nothing in a rehearsal", err)
+	}
 	if err != nil {
+		if withLoss := planWithLoss(err, reports, request); withLoss != nil {
+			p.propose(cmd, withLoss, &facts).Remind(cmd) // before the error suggests --accept-loss
+		}
 		return nil, p.explain(err, request, reports)
 	}
-	if p.reason == "" {
+	if p.givenReason() == "" {
 		return nil, errors.New(`say what happened with --reason "TEXT", which stays in the chain`)
 	}
-	if err := writeOnce(p.out, list.MarshalFile()); err != nil {
-		return nil, err
-	}
 
+	proposal := p.propose(cmd, list, &facts)
+	proposal.Remind(cmd)
+	if text := proposal.Stored.confirmation(); text != "" {
+		cmd.PrintErrln(terminal.Line(text))
+	}
 	if p.acceptLoss && !list.Newest().AcceptLoss {
 		cli.Warn(cmd, "--accept-loss was not needed, and has no effect: the survivors hold a third of the stake or more")
 	}
-	return list, cli.Printf(cmd.ErrOrStderr(), "wrote %s; no node has changed", p.out)
+	if p.replaceAll {
+		facts.Succession.report(cmd, list.Newest(), reports)
+	}
+	return proposal, nil
 }
 
-// addReportFiles puts the reports of the files last, so that a node's fresh answer counts before them.
-func (p *PlanFlags) addReportFiles(reports []*recovery.Report) ([]*recovery.Report, error) {
+// propose compares a list with the backup.
+func (p *PlanFlags) propose(cmd *cobra.Command, list *recovery.List, facts *Facts) *Proposal {
+	proposal := &Proposal{
+		List: list, Stored: facts.Backup.compare(list),
+		File: p.out, namesFile: cmd.Flags().Changed("out"), rehearsal: facts.Rehearsal,
+	}
+	if !facts.Rehearsal {
+		proposal.warnings = proposal.Stored.warnings(time.Now())
+	} else if !proposal.namesFile {
+		proposal.File = rehearsalFile
+	}
+	return proposal
+}
+
+// AskFor reports whether these flags could have made a record.
+func (p *PlanFlags) AskFor(r *recovery.Record) bool {
+	for _, arg := range p.drop {
+		address, err := chain.ParseAddress(arg)
+		isDropped := func(v chain.RecoveryValidator) bool { return v.Address == address }
+		if err != nil || !slices.ContainsFunc(r.Removed, isDropped) {
+			return false
+		}
+	}
+	replaces := p.replaceAll || len(p.replace) > 0
+	return r.Reason == p.givenReason() && replaces == (len(r.Heirs) > 0)
+}
+
+// givenReason is --reason or its default; "" if there is neither.
+func (p *PlanFlags) givenReason() string {
+	if p.reason == "" && p.replaceAll {
+		return allLostReason
+	}
+	return p.reason
+}
+
+// AddReportFiles puts the reports of --report last, so that a node's fresh answer counts before them.
+func (p *PlanFlags) AddReportFiles(reports []*recovery.Report) ([]*recovery.Report, error) {
 	for _, arg := range p.reportFiles {
 		path, err := cli.ExpandHome(arg)
 		if err != nil {
@@ -113,9 +170,9 @@ func (p *PlanFlags) check(cmd *cobra.Command) error {
 	return nil
 }
 
-func (p *PlanFlags) request(reports []*recovery.Report) (recovery.Request, error) {
+func (p *PlanFlags) request(reports []*recovery.Report, succession *Succession) (recovery.Request, error) {
 	// The reason is asked for last, so that a first call without flags lists the missing validators.
-	request := recovery.Request{Reason: cmp.Or(p.reason, "none"), AcceptLoss: p.acceptLoss, Skip: p.skip}
+	request := recovery.Request{Reason: cmp.Or(p.givenReason(), "none"), AcceptLoss: p.acceptLoss, Skip: p.skip}
 
 	for _, arg := range p.drop {
 		address, err := chain.ParseAddress(arg)
@@ -135,7 +192,10 @@ func (p *PlanFlags) request(reports []*recovery.Report) (recovery.Request, error
 		}
 		request.Replace = append(request.Replace, replacement)
 	}
-	err := p.addHeirs(&request, reports)
+	if !p.replaceAll {
+		return request, nil
+	}
+	err := succession.complete(&request, reports)
 	return request, err
 }
 
@@ -149,26 +209,8 @@ func readReplacement(arg string) (none recovery.Replacement, _ error) {
 	if err != nil {
 		return none, err
 	}
-	path, err = cli.ExpandHome(path)
-	if err != nil {
-		return none, err
-	}
-	if info, err := os.Stat(path); err == nil && info.IsDir() {
-		path = filepath.Join(path, invitation.IdentityKey)
-	}
-
-	text, err := textfile.Read(path, invitation.MaxBytes)
-	if err != nil {
-		return none, fmt.Errorf("read the identity (posnet init makes one): %w", err)
-	}
-	identities, err := invitation.ParseIdentities(text)
-	if err != nil {
-		return none, fmt.Errorf("%s %w", path, err)
-	}
-	if len(identities) != 1 {
-		return none, fmt.Errorf("%s has %d identities: name a file with one", path, len(identities))
-	}
-	return recovery.Replacement{Lost: lost, Address: identities[0].Address, Keys: identities[0].Keys}, nil
+	heir, err := readHeir(path)
+	return recovery.Replacement{Lost: lost, Address: heir.Address, Keys: heir.Keys}, err
 }
 
 // checkReplacement refuses a validator that the request names already, and keys that are not new.

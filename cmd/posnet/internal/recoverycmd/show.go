@@ -17,6 +17,8 @@ provider, that those are permanently off. If they are only cut off, they could r
 
 const heirsAdvice = `The stake of the listed stakers moves to new validators without their signatures, and can be slashed there.`
 
+const rehearsalAdvice = "This is a rehearsal. No node of the real chain may adopt this record.\n" + PaymentsAdvice
+
 // highRound is a round that a halted chain rarely reaches. Timeouts grow with the round.
 const highRound = 100
 
@@ -33,6 +35,9 @@ type shown struct {
 	Record         chain.Recovery  `json:"record"`
 	Earlier        []earlierRecord `json:"earlier"`
 	Warnings       []string        `json:"warnings"`
+	GivesUp        []StoredBlocks  `json:"givesUp,omitempty"` // only from a plan that has asked a backup
+
+	rehearsal bool // no other owner compares the fingerprint
 }
 
 type earlierRecord struct {
@@ -43,12 +48,21 @@ type earlierRecord struct {
 
 // Show prints the newest record of a list that is not nil, with its warnings and fingerprint. It prints JSON if the
 // command has an --output that says so.
-func Show(cmd *cobra.Command, list *recovery.List) error {
+func Show(cmd *cobra.Command, list *recovery.List) error { return render(cmd, describe(list)) }
+
+// ShowRehearsal is [Show] without the advice for a real loss, which would harm the chain that still runs.
+func ShowRehearsal(cmd *cobra.Command, list *recovery.List) error {
+	s := describe(list)
+	s.Warnings, s.rehearsal = []string{rehearsalAdvice}, true
+	return render(cmd, s)
+}
+
+func render(cmd *cobra.Command, s *shown) error {
 	output := "table"
 	if flag := cmd.Flag("output"); flag != nil {
 		output = flag.Value.String()
 	}
-	return cli.Render(cmd.OutOrStdout(), output, describe(list), showTable)
+	return cli.Render(cmd.OutOrStdout(), output, s, showTable)
 }
 
 func describe(list *recovery.List) *shown {
@@ -92,6 +106,9 @@ func showTable(w io.Writer, s *shown) {
 		fmt.Fprintf(w, "\nWARNING: %s\n", warning)
 	}
 	fmt.Fprintf(w, "\nFINGERPRINT  %s\n\n", s.Fingerprint)
+	if s.rehearsal {
+		return
+	}
 	fmt.Fprintln(w, "Compare all of it with every other owner over another channel than the file came by, such as a phone call.")
 	fmt.Fprintln(w, "Adopt the file only if all have the same fingerprint. An adoption cannot be undone.")
 }
