@@ -106,6 +106,12 @@ func (o *restoreOptions) run(cmd *cobra.Command, url string) error {
 			}
 			return result.Genesis, result.Private, nil
 		},
+		Archive: func() string {
+			if !isToContinue(&cfg, result) {
+				return ""
+			}
+			return url
+		},
 	}, slog.New(slog.DiscardHandler))
 	took := m.stop()
 
