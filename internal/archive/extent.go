@@ -38,10 +38,10 @@ type Range struct {
 	Below, Above progress.Mark
 }
 
-// Extent reads a few listings: see [Inventory.Read].
+// Extent reads a few listings: see [Inventory.List].
 func (a *Archive) Extent(ctx context.Context) (*Extent, error) {
 	v := a.NewInventory()
-	if err := v.Read(ctx); err != nil {
+	if err := v.List(ctx); err != nil {
 		return nil, err
 	}
 	return v.Extent(), nil

@@ -120,11 +120,11 @@ func TestAnInventoryRemembersWhatNamesNoLongerShow(t *testing.T) {
 	} {
 		b := bucketOf(append(c.objects, baseName(7), segmentName(7, 9))...)
 		v := archiveIn(t, b).NewInventory()
-		must(t, v.Read(t.Context()))
+		must(t, v.List(t.Context()))
 		before := v.Extent()
 
 		b.Remove(genesis.String() + "/" + c.deleted)
-		must(t, v.Read(t.Context()))
+		must(t, v.List(t.Context()))
 		if got := describe(v.Extent()); before.Gap != nil || got != c.want {
 			t.Errorf("%s: got %s and then %s, want %s", name, describe(before), got, c.want)
 		}

@@ -24,13 +24,13 @@ type Inventory struct {
 	extent      *Extent // computed from the other fields; nil after a change
 }
 
-// NewInventory returns an inventory that knows nothing until [Inventory.Read].
+// NewInventory returns an inventory that knows nothing until [Inventory.List].
 func (a *Archive) NewInventory() *Inventory {
 	return &Inventory{archive: a, snapshots: snapshotIndex{chunks: map[string]int{}}}
 }
 
-// Read lists the snapshots, which directories of blocks exist, and the few of those that are most likely to have changed.
-func (v *Inventory) Read(ctx context.Context) error {
+// List finds the snapshots, which directories of blocks exist, and the few of those that are most likely to have changed.
+func (v *Inventory) List(ctx context.Context) error {
 	// The directory that was the newest may have grown, and objects may have been copied into a gap.
 	known := v.Extent()
 	heights := []uint64{known.Height}
@@ -42,7 +42,7 @@ func (v *Inventory) Read(ctx context.Context) error {
 	listOnce := func(d *blockDir) (err error) {
 		if d != nil && !listed[d] {
 			listed[d] = true
-			_, err = v.list(ctx, d)
+			_, err = v.listDir(ctx, d)
 		}
 		return err
 	}
@@ -115,8 +115,8 @@ func (v *Inventory) dirBelow(height uint64) *blockDir {
 	return v.dirs[i-1]
 }
 
-// list replaces what is known of a directory, and returns the number of its segments.
-func (v *Inventory) list(ctx context.Context, d *blockDir) (int, error) {
+// listDir replaces what is known of a directory, and returns the number of its segments.
+func (v *Inventory) listDir(ctx context.Context, d *blockDir) (int, error) {
 	segments, err := v.archive.segmentsIn(ctx, d.branch, d.prefix)
 	if err != nil {
 		return 0, err
@@ -131,8 +131,8 @@ func (v *Inventory) list(ctx context.Context, d *blockDir) (int, error) {
 	return len(segments), nil
 }
 
-// ReadSnapshots lists the snapshots again. The error may be [ErrShrunk].
-func (v *Inventory) ReadSnapshots(ctx context.Context) error {
+// ListSnapshots lists the snapshots again. The error may be [ErrShrunk].
+func (v *Inventory) ListSnapshots(ctx context.Context) error {
 	v.extent = nil
 	if err := v.snapshots.read(ctx, v.archive); err != nil {
 		return err
@@ -140,29 +140,29 @@ func (v *Inventory) ReadSnapshots(ctx context.Context) error {
 	if v.snapshots.reached <= v.Extent().Height {
 		return nil
 	}
-	_, err := v.ReadNewest(ctx) // another writer is ahead
+	_, err := v.ListNewest(ctx) // another writer is ahead
 	return err
 }
 
-// ReadNewest lists the directory with the last segment again, and returns the number of its segments. The error may be
+// ListNewest lists the directory with the last segment again, and returns the number of its segments. The error may be
 // [ErrShrunk].
-func (v *Inventory) ReadNewest(ctx context.Context) (int, error) {
+func (v *Inventory) ListNewest(ctx context.Context) (int, error) {
 	last := v.Extent().Last
 	if last == nil {
 		return 0, nil
 	}
 
 	d := v.dirBelow(last.End + 1)
-	segments, err := v.list(ctx, d)
+	segments, err := v.listDir(ctx, d)
 	if err == nil && (d.newest == nil || d.newest.End < last.End) {
 		return 0, ErrShrunk
 	}
 	return segments, err
 }
 
-// ReadOlder lists the directory below the last segment whose listing is the oldest, unless that was made after a time. It
+// ListOlder lists the directory below the last segment whose listing is the oldest, unless that was made after a time. It
 // begins with the highest of those that were never listed. It returns the number of segments.
-func (v *Inventory) ReadOlder(ctx context.Context, listedBefore time.Time) (int, error) {
+func (v *Inventory) ListOlder(ctx context.Context, listedBefore time.Time) (int, error) {
 	last := v.Extent().Last
 	var oldest *blockDir
 	for _, d := range v.dirs {
@@ -174,7 +174,7 @@ func (v *Inventory) ReadOlder(ctx context.Context, listedBefore time.Time) (int,
 	if oldest == nil {
 		return 0, nil
 	}
-	return v.list(ctx, oldest)
+	return v.listDir(ctx, oldest)
 }
 
 // AddSegment records a segment that was just written.

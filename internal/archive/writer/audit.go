@@ -42,7 +42,7 @@ type audit struct {
 
 // begin reads the listings with which a session starts.
 func (a *audit) begin(ctx context.Context) (*archive.Extent, error) {
-	if err := a.inventory.Read(ctx); err != nil {
+	if err := a.inventory.List(ctx); err != nil {
 		return nil, err
 	}
 	e := a.inventory.Extent()
@@ -98,7 +98,7 @@ func (a *audit) checkNewest(ctx context.Context) error {
 	if time.Since(a.newestListedAt) < idleInterval || time.Now().Before(a.newestAt) {
 		return nil
 	}
-	segments, err := a.inventory.ReadNewest(ctx)
+	segments, err := a.inventory.ListNewest(ctx)
 	if err != nil {
 		return err
 	}
@@ -110,7 +110,7 @@ func (a *audit) checkSnapshots(ctx context.Context) error {
 	if time.Now().Before(a.snapshotsAt) {
 		return nil
 	}
-	if err := a.inventory.ReadSnapshots(ctx); err != nil {
+	if err := a.inventory.ListSnapshots(ctx); err != nil {
 		return err
 	}
 	a.snapshotsAt = time.Now().Add(snapshotsInterval)
@@ -129,7 +129,7 @@ func (a *audit) checkOlder(ctx context.Context) error {
 	}
 
 	a.olderAt = time.Now().Add(pageRest) // a directory that cannot be listed must not end each session before its first block
-	segments, err := a.inventory.ReadOlder(ctx, time.Now().Add(-olderInterval))
+	segments, err := a.inventory.ListOlder(ctx, time.Now().Add(-olderInterval))
 	if err != nil {
 		return err
 	}
