@@ -319,7 +319,7 @@ func TestARestoreResetsOnlyThePodsThatCopiedASurvivor(t *testing.T) {
 	w.wantNotReady(v1alpha1.ReasonRestoring, "1 of 4 volumes")
 	w.initContainers(corev1.ContainerState{Terminated: &corev1.ContainerStateTerminated{}})
 	w.run(10, time.Second)
-	w.wantNotReady(v1alpha1.ReasonRestored, "plan demo --replace-all --adopt")
+	w.wantNotReady(v1alpha1.ReasonRestored, "plan demo --adopt")
 	w.wantInitContainer(false)
 	if resets := eventsWith(w.r, "Normal ResetForRestore"); len(resets) != 3 || w.validatorOf(0) != survivor {
 		t.Errorf("the survivor %s has become %s, and the resets were %q", survivor, w.validatorOf(0), resets)

@@ -93,9 +93,9 @@ func (in *Input) restored() []policy.Problem {
 
 // planCommand is the command that continues the restored chain, and when to change it.
 func (in *Input) planCommand() string {
-	if slices.ContainsFunc(in.Pods, Pod.isSurvivor) { // with a third of the stake, they lose nothing
-		return fmt.Sprintf("kubectl posnet recovery plan %s --replace-all --adopt -n %s, "+
-			"and add --accept-loss only if that asks for it", in.Network, in.Namespace)
+	if slices.ContainsFunc(in.Pods, Pod.isSurvivor) { // then the lost validators are dropped, and none is replaced
+		return fmt.Sprintf("kubectl posnet recovery plan %s --adopt -n %s, and add the flags that it prints",
+			in.Network, in.Namespace)
 	}
 	knownLost := max(in.Reached, in.Record.Height) - in.Record.Height
 	return fmt.Sprintf("kubectl posnet recovery plan %s --accept-loss --replace-all --skip %d --adopt -n %s, "+
