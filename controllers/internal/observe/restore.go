@@ -32,7 +32,7 @@ func (r *Reader) observeRestore(ctx context.Context, o *view.Observation) error 
 		if err != nil {
 			return err
 		}
-		access.Tokens, err = r.generatedTokens(ctx, o)
+		access.Tokens, err = r.generatedTokens(ctx, o.Network, o.Private)
 		if err != nil {
 			return err
 		}
@@ -64,20 +64,20 @@ func restoringInput(o *view.Observation, now time.Time) restoring.Input {
 		in.Restoring = ready.Reason == v1alpha1.ReasonRestoring || ready.Reason == v1alpha1.ReasonRestoreFailed
 	}
 	for ordinal := range o.Cluster().CurrentReplicas() {
-		in.Pods = append(in.Pods, restoringPod(o, ordinal, now))
+		in.Pods = append(in.Pods, restoringPod(o.Validators(), o.PodTemplate(), ordinal, now))
 	}
 	return in
 }
 
-func restoringPod(o *view.Observation, ordinal int32, now time.Time) restoring.Pod {
-	p := restoring.Pod{Name: desired.PodName(o.Network.Name, ordinal), Ordinal: ordinal}
-	v := o.Cluster().Pod(ordinal)
+func restoringPod(vs *view.Validators, template *view.PodTemplate, ordinal int32, now time.Time) restoring.Pod {
+	p := restoring.Pod{Name: desired.PodName(vs.Network.Name, ordinal), Ordinal: ordinal}
+	v := vs.Pod(ordinal)
 	if v == nil {
 		return p
 	}
 
 	p.Exists = true
-	p.Outdated = !view.GenerationObserved(o.StatefulSet) || o.PodTemplate().Outdated(v)
+	p.Outdated = !view.GenerationObserved(vs.StatefulSet) || template.Outdated(v)
 	p.Fills, p.Filling = desired.Restores(&v.Pod.Spec), view.RestoreStatus(v).State.Running != nil
 	p.Failure = view.RestoreFailure(v, now)
 	if !v.HasChain() && !v.InState(api.StateAwaitingGenesis) {
@@ -87,10 +87,10 @@ func restoringPod(o *view.Observation, ordinal int32, now time.Time) restoring.P
 	p.Answers, p.KnownKeys = true, v.StoppedAsDouble()
 	p.First, p.Height = v.Node.FirstHeight, v.Node.Height
 
-	knowsStake := o.Chain != nil && o.Chain.Host != "" && o.Chain.Status.Height >= p.Height
-	if address, answered := o.Cluster().AnsweredAddress(ordinal); answered && knowsStake {
-		validator := o.Validators().Get(address)
-		_, lostVolume := o.Validators().LostAddress(ordinal)
+	knowsStake := vs.Chain != nil && vs.Chain.Host != "" && vs.Chain.Status.Height >= p.Height
+	if address, answered := vs.AnsweredAddress(ordinal); answered && knowsStake {
+		validator := vs.Get(address)
+		_, lostVolume := vs.LostAddress(ordinal)
 		p.Staked = validator.Stake > 0 || validator.Bonded > 0
 		p.Successor = lostVolume && !p.Staked
 	}
@@ -131,12 +131,12 @@ func (r *Reader) existingSecrets(ctx context.Context, names []string) (existing 
 }
 
 // generatedTokens is [restoring.Access].Tokens.
-func (r *Reader) generatedTokens(ctx context.Context, o *view.Observation) (digests []string, err error) {
-	if !desired.GeneratesToken(o.Network, o.Private) {
+func (r *Reader) generatedTokens(ctx context.Context, n *v1alpha1.PoSNetwork, private bool) (digests []string, err error) {
+	if !desired.GeneratesToken(n, private) {
 		return nil, nil
 	}
 	secret := &corev1.Secret{}
-	if _, err := r.Objects.Get(ctx, desired.TokenName(o.Network.Name), secret); err != nil {
+	if _, err := r.Objects.Get(ctx, desired.TokenName(n.Name), secret); err != nil {
 		return nil, err
 	}
 
