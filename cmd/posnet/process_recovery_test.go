@@ -24,7 +24,7 @@ const followPayee = `posnet follow --accounts $PAYEE --from 1 -o json`
 
 func TestProcessTheRunbookRecoversAChainWithEverythingOnIt(t *testing.T) {
 	t.Parallel()
-	steps := runbook(t, "On machines", 5)
+	steps := runbook(t, "recovery.md", "On machines", 5)
 	list, plan, show, adopt, status := steps[0], steps[1], steps[2], steps[3], steps[4]
 	o := newOwners(t, 3)
 	first, second := o.Nodes[0], o.Nodes[1]
@@ -129,11 +129,42 @@ func TestProcessAQuarterOfTheStakeContinuesOnlyIfItAcceptsALoss(t *testing.T) {
 	}
 }
 
+func TestProcessFourCommandsRestoreAChainOnMachines(t *testing.T) {
+	t.Parallel()
+	if testing.Short() {
+		t.Skip("starts three nodes")
+	}
+	steps := runbook(t, "backup.md", "On machines", 5)
+	write, restore, start, plan, adopt := steps[0], steps[1], steps[2], steps[3], steps[4]
+	o := newOwners(t, 1)
+	o.set("URL", t.TempDir())
+	o.set("NODES", o.Nodes[0].URL())
+	o.set("GENESIS", o.run(`posnet query status -o json | jq -r .genesisHash`))
+	o.run(payByNonce)
+	o.run(write + " --once")
+	o.lose(o.Nodes[0])
+
+	heir := o.Add("new", o.NodeFlags...)
+	o.set("NODE", heir.URL())
+	o.set("POSNET_NODE", heir.URL())
+	o.set("SKIP", "5")
+	o.run(restore, "posnet node --data-dir new", "posnet recovery plan --accept-loss --replace-all new")
+	stop := o.restartWith(heir, start)
+	height, block := o.awaitHalt(heir)
+	o.run(plan, "has no block that this plan gives up", "posnet node --data-dir new --recovery recovery.json")
+	stop()
+	o.restartWith(heir, adopt)
+	o.continues(height, block, heir)
+
+	o.run(payByNonce)
+	o.run(payInHalt)
+	o.run(`posnet query account $PAYEE`, "16 POS")
+}
+
 func TestProcessNewKeysContinueFromACopyOfTheDatabase(t *testing.T) {
 	t.Parallel()
-	copyDatabase := runbook(t, "Restore from a copy of a volume", 1)[0]
-	steps := runbook(t, "Restore on machines", 3)
-	start, plan := steps[1], steps[2]
+	steps := runbook(t, "restoring.md", "Restore from a copy of a volume", 3)
+	copyDatabase, start, plan := steps[0], steps[1], steps[2]
 	o := newOwners(t, 2)
 	o.run(payByNonce)
 	o.set("OTHERS", o.report(o.Nodes[1]).Address.String())
@@ -163,7 +194,7 @@ func TestProcessNewKeysContinueFromACopyOfTheDatabase(t *testing.T) {
 
 func TestProcessBadRecoveryFilesChangeNothingAndOwnersWithDifferentOnesPlanAgain(t *testing.T) {
 	t.Parallel()
-	planAgain := runbook(t, "When a recovery stalls", 1)[0]
+	planAgain := runbook(t, "recovery.md", "When a recovery stalls", 1)[0]
 	o := newOwners(t, 3)
 	first, second, third := o.Nodes[0], o.Nodes[1], o.Nodes[2]
 

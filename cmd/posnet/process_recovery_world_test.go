@@ -49,10 +49,10 @@ func newOwners(t *testing.T, count int) *owners {
 	return o
 }
 
-// runbook returns the shell blocks below a heading of the manual's page, which must be as many as the test runs.
-func runbook(t *testing.T, heading string, count int) (blocks []string) {
+// runbook returns the shell blocks below a heading of a page of the manual, which must be as many as the test runs.
+func runbook(t *testing.T, name, heading string, count int) (blocks []string) {
 	t.Helper()
-	page, err := os.ReadFile("../../docs/recovery.md")
+	page, err := os.ReadFile(filepath.Join("../../docs", name))
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -48,6 +48,7 @@ spec: {selector: {app: minio}, ports: [{port: 9000}]}`
 type bucket struct {
 	endpoint  string
 	secretKey string
+	s3        *minio.Client
 }
 
 // minioProgram skips the test unless a MinIO can run in the cluster.
@@ -86,14 +87,25 @@ func (e *env) startBucket(t *testing.T, program string) *bucket {
 	address := home.serviceAddress("minio", "9000")
 	b.endpoint = "http://" + address
 
-	s3, err := minio.New(address, &minio.Options{
+	var err error
+	b.s3, err = minio.New(address, &minio.Options{
 		Creds: credentials.NewStaticV4("posnet", b.secretKey, ""), Region: "us-east-1", MaxRetries: 1,
 	})
 	must(t, err)
 	eventually(t, "MinIO has made the bucket", func(ctx context.Context) error {
-		return s3.MakeBucket(ctx, "books", minio.MakeBucketOptions{})
+		return b.s3.MakeBucket(ctx, "books", minio.MakeBucketOptions{})
 	})
 	return b
+}
+
+// objects lists the names of all objects.
+func (b *bucket) objects(t *testing.T) (names []string) {
+	t.Helper()
+	for object := range b.s3.ListObjects(t.Context(), "books", minio.ListObjectsOptions{Recursive: true}) {
+		must(t, object.Err)
+		names = append(names, object.Key)
+	}
+	return names
 }
 
 // exports is the start of a script that uses the bucket.

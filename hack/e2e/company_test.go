@@ -63,6 +63,8 @@ spec:
 // company is the network of config/samples/company.yaml, with its outside systems.
 type company struct {
 	*network
+	dir      string // has backup.key
+	bucket   *bucket
 	db       *pgtest.Server
 	receiver *receiver
 	payee    chain.Address
@@ -104,10 +106,9 @@ func TestTheCompanySampleKeepsItsBooksThroughOrdinaryEvents(t *testing.T) {
 // applyCompany creates the Secrets of the outside systems, applies the sample, and waits until its Job has paid.
 func (e *env) applyCompany(t *testing.T, minio string) *company {
 	n := &network{env: e, t: t, namespace: e.namespace(t), name: "company", urls: map[int]string{}}
-	c := &company{network: n, payee: keys.FromSeed([32]byte{7}).Public()}
-	dir := t.TempDir()
+	dir, bucket := t.TempDir(), e.startBucket(t, minio)
+	c := &company{network: n, dir: dir, bucket: bucket, payee: keys.FromSeed([32]byte{7}).Public()}
 
-	bucket := e.startBucket(t, minio)
 	n.putSecret("company-bucket", map[string][]byte{
 		"AWS_ACCESS_KEY_ID": []byte("posnet"), "AWS_SECRET_ACCESS_KEY": []byte(bucket.secretKey),
 	})
@@ -124,6 +125,7 @@ func (e *env) applyCompany(t *testing.T, minio string) *company {
 	}
 	filled := strings.NewReplacer(
 		"s3://BUCKET/company", "s3://books/company\n    endpoint: "+bucket.endpoint,
+		"REGION", "us-east-1",
 		"PUBLIC-KEY", strings.TrimSpace(recipient),
 		"https://RECEIVER/posnet", c.receiver.url,
 		"PAYEE", c.payee.String(),
@@ -218,14 +220,19 @@ func (c *company) connection() map[string][]byte {
 	return secret.Data
 }
 
-// askNode sends a token to a pod, and trusts what the client's Secret does. The body of the response is closed.
-func (c *company) askNode(ctx context.Context, ordinal int, token string) (*http.Response, error) {
+// trust accepts the API's certificate as the client's Secret does now.
+func (c *company) trust() *tls.Config {
+	trust := &tls.Config{RootCAs: x509.NewCertPool(), ServerName: "company-api." + c.namespace + ".svc"}
+	trust.RootCAs.AppendCertsFromPEM(c.connection()[v1alpha1.ClientCAKey])
+	return trust
+}
+
+// askNode sends a token to a pod. The body of the response is closed.
+func (c *company) askNode(ctx context.Context, ordinal int, token string, trust *tls.Config) (*http.Response, error) {
 	pod, err := c.getPod(ctx, ordinal)
 	if err != nil {
 		return nil, err
 	}
-	trust := &tls.Config{RootCAs: x509.NewCertPool(), ServerName: "company-api." + c.namespace + ".svc"}
-	trust.RootCAs.AppendCertsFromPEM(c.connection()[v1alpha1.ClientCAKey])
 
 	address := net.JoinHostPort(pod.Status.PodIP, "8050")
 	request, err := http.NewRequestWithContext(ctx, http.MethodGet, "https://"+address+"/validators", nil)
@@ -245,7 +252,7 @@ func (c *company) everyNode(what, token string, wanted func(*http.Response) bool
 	c.t.Helper()
 	eventually(c.t, "every node "+what, func(ctx context.Context) error {
 		for ordinal := range companyPods {
-			response, err := c.askNode(ctx, ordinal, token)
+			response, err := c.askNode(ctx, ordinal, token, c.trust())
 			if err != nil {
 				return err
 			}

@@ -140,18 +140,32 @@ func appliedWhileDeleting(n *network) {
 	finalizers()
 }
 
-// backUpAndDeleteNamespace leaves only the volumes, and the backup file of docs/backup.md in dir.
+// backUpAndDeleteNamespace leaves only the volumes, and the backup file of docs/restoring.md in dir.
 func (n *network) backUpAndDeleteNamespace(dir string) {
-	ctx := n.t.Context()
 	sample, err := os.ReadFile(filepath.Join(repository, "config/samples/backup.yaml"))
 	must(n.t, err)
 	own := strings.NewReplacer("shop", n.namespace, "web", n.name, "localhost/posnet:dev", n.image)
 	must(n.t, os.WriteFile(filepath.Join(dir, "backup.yaml"), []byte(own.Replace(string(sample))), 0o600))
-	for _, script := range scripts(n.t, "backup.md", "## Back up") {
+	for _, script := range scripts(n.t, "restoring.md", "## Back up keys and volumes") {
 		n.typed(dir, script)
 	}
+
+	volume := n.volumeOf(0)
+	n.deleteNamespace()
+	eventually(n.t, "the volume is released", func(ctx context.Context) error {
+		err := n.api.Get(ctx, client.ObjectKeyFromObject(volume), volume)
+		if err == nil && volume.Status.Phase != corev1.VolumeReleased {
+			err = fmt.Errorf("it is %s", volume.Status.Phase)
+		}
+		return err
+	})
+}
+
+// deleteNamespace waits until the namespace is gone.
+func (n *network) deleteNamespace() {
+	n.t.Helper()
 	namespace := &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: n.namespace}}
-	must(n.t, n.api.Delete(ctx, namespace))
+	must(n.t, client.IgnoreNotFound(n.api.Delete(n.t.Context(), namespace)))
 	eventually(n.t, "the namespace is gone", func(ctx context.Context) error {
 		err := n.api.Get(ctx, client.ObjectKeyFromObject(namespace), &corev1.Namespace{})
 		if err == nil {
@@ -161,11 +175,11 @@ func (n *network) backUpAndDeleteNamespace(dir string) {
 	})
 }
 
-// namespaceRestored runs what docs/backup.md gives for a namespace that was deleted.
+// namespaceRestored runs what docs/restoring.md gives for a namespace that was deleted.
 func namespaceRestored(n *network) {
 	ctx, dir := n.t.Context(), n.t.TempDir()
 	n.backUpAndDeleteNamespace(dir)
-	n.typed(dir, scripts(n.t, "backup.md", "## Restore a namespace")[0])
+	n.typed(dir, scripts(n.t, "restoring.md", "## Restore a namespace")[0])
 	// The volume goes with the namespace again.
 	claim := &corev1.PersistentVolumeClaim{}
 	must(n.t, n.api.Get(ctx, n.key("data-"+n.pod(0)), claim))

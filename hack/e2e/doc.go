@@ -17,7 +17,7 @@
 // With -short, as in `make test`, they show that what a user does on the first day works. Upgrades from released versions, monitoring, and
 // rarer changes of a network are in the full run, `make test-all`, and say so when they are skipped.
 //
-// The restore from a backup and the sample of a company also need minio on PATH.
+// The restores from a backup and the sample of a company also need minio on PATH.
 //
 // Each test has namespaces of its own, which enforce Pod Security "restricted". Nodes are reached through the API server's
 // pod proxy, which works wherever a kubeconfig does. Tests wait for conditions and never for time.

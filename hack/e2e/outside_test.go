@@ -118,7 +118,7 @@ type receiver struct {
 	repeats  int
 }
 
-// startReceiver takes the name of the signing Secret, which need not exist before the first request.
+// startReceiver takes the name of the signing Secret, which need not exist before the first request. It reads that once.
 func (n *network) startReceiver(secret string) *receiver {
 	n.t.Helper()
 	r := &receiver{network: n, secret: secret, status: http.StatusOK, accepted: map[string]api.Entry{}}
@@ -141,6 +141,15 @@ func (r *receiver) received() (entries map[string]api.Entry, repeats int) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	return maps.Clone(r.accepted), r.repeats
+}
+
+// undo forgets the entries from a height on, as a receiver must after a loss. It returns how many these were.
+func (r *receiver) undo(firstLost uint64) int {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	before := len(r.accepted)
+	maps.DeleteFunc(r.accepted, func(_ string, entry api.Entry) bool { return entry.Height >= firstLost })
+	return before - len(r.accepted)
 }
 
 func (r *receiver) ServeHTTP(w http.ResponseWriter, request *http.Request) {

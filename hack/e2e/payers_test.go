@@ -2,6 +2,7 @@ package e2e
 
 import (
 	"context"
+	"crypto/tls"
 	"encoding/json"
 	"fmt"
 	"maps"
@@ -11,11 +12,8 @@ import (
 	"net/url"
 	"os"
 	"path/filepath"
-	"strings"
 	"sync"
 	"time"
-
-	corev1 "k8s.io/api/core/v1"
 
 	payments "github.com/posnet/posnet/client"
 	"github.com/posnet/posnet/node/chain"
@@ -27,10 +25,12 @@ import (
 // payers are three accounts that pay one base unit for each name to a fourth. The last pays its own asset.
 type payers struct {
 	*network
-	token string
-	payee chain.Address
-	each  []*payer
-	stop  func()
+	token   string
+	trust   *tls.Config // nil if the API serves plain HTTP
+	gateway string      // the URL of the last connection, which needs neither of them
+	payee   chain.Address
+	each    []*payer
+	stop    func()
 
 	mu     sync.Mutex
 	final  int    // how many payments were reported as final
@@ -44,17 +44,13 @@ type payer struct {
 	names  int // how many it has begun to pay
 }
 
-// startPayers pays on a private network, with the token of tokens.json in dir.
-func (n *network) startPayers(dir string) *payers {
+// startPayers pays on a private network. trust is nil unless its API has TLS.
+func (n *network) startPayers(token string, trust *tls.Config) *payers {
 	t := n.t
 	t.Helper()
-	var saved corev1.Secret
-	text, err := os.ReadFile(filepath.Join(dir, "tokens.json"))
-	must(t, err)
-	must(t, json.Unmarshal(text, &saved))
 	payee, err := keys.Generate(nil)
 	must(t, err)
-	p := &payers{network: n, token: strings.TrimSpace(string(saved.Data["token"])), payee: payee.Public()}
+	p := &payers{network: n, token: token, trust: trust, payee: payee.Public()}
 	books := p.connect(n)
 
 	faucet, _ := n.faucet()
@@ -91,7 +87,14 @@ func (n *network) apiAddress() string { return n.serviceAddress(n.name+"-api", "
 // connect uses a gateway that adds the token: Connect reads one only from the environment, which parallel tests share.
 func (p *payers) connect(n *network) (books *payments.Network) {
 	target := &url.URL{Scheme: "http", Host: n.apiAddress()}
+	if p.trust != nil {
+		target.Scheme = "https"
+	}
+	transport := &http.Transport{TLSClientConfig: p.trust}
+	p.t.Cleanup(transport.CloseIdleConnections)
+
 	gateway := httptest.NewServer(&httputil.ReverseProxy{
+		Transport: transport,
 		Rewrite: func(r *httputil.ProxyRequest) {
 			r.SetURL(target)
 			r.Out.Header.Set("Authorization", "Bearer "+p.token)
@@ -101,6 +104,7 @@ func (p *payers) connect(n *network) (books *payments.Network) {
 		},
 	})
 	p.t.Cleanup(gateway.Close)
+	p.gateway = gateway.URL
 
 	eventually(p.t, "the API accepts the payers' token", func(ctx context.Context) (err error) {
 		books, err = payments.Connect(ctx, gateway.URL)
@@ -113,8 +117,8 @@ func (p *payers) connect(n *network) (books *payments.Network) {
 func (p *payers) issue(issuer *payer) {
 	dir := p.t.TempDir()
 	must(p.t, keys.SavePrivateFile(filepath.Join(dir, "issuer.pem"), issuer.key))
-	const issue = "POSNET_API_TOKEN=%s posnet tx issue EURB --key-file issuer.pem --outbox outbox --wait --node %s -o json"
-	p.typed(dir, fmt.Sprintf(issue+" > issued.json", p.token, p.apiAddress()))
+	const issue = "posnet tx issue EURB --key-file issuer.pem --outbox outbox --wait --node %s -o json"
+	p.typed(dir, fmt.Sprintf(issue+" > issued.json", p.gateway))
 	out, err := os.ReadFile(filepath.Join(dir, "issued.json"))
 	must(p.t, err)
 
@@ -160,14 +164,16 @@ func (p *payers) awaitMore(more int) {
 	})
 }
 
-// repeatAll pays every name again on a restored network, and checks that the payee has one unit for each.
-func (p *payers) repeatAll(restored *network) {
+// repeatAll pays every name again on a restored network, and checks that the payee has one unit for each. It
+// returns the number of names.
+func (p *payers) repeatAll(restored *network) (names int) {
 	t := p.t
 	t.Helper()
 	books := p.connect(restored)
 	want := map[string]int{}
 	for _, one := range p.each {
 		want[one.asset] += one.names
+		names += one.names
 		for number := range one.names {
 			eventually(t, "a repeated payment is final", func(ctx context.Context) error { return p.pay(ctx, books, one, number+1) })
 		}
@@ -184,4 +190,5 @@ func (p *payers) repeatAll(restored *network) {
 		t.Errorf("the payee has %v, want %v", got, want)
 	}
 	t.Logf("the names have paid %v", got)
+	return names
 }

@@ -25,6 +25,7 @@ kind: PoSNetwork
 metadata: {name: web}
 spec:
   private: true
+  api: {clients: [{name: shop}]}
   validators: {replicas: 2, overrides: [{ordinal: 1, stake: 1500}]}
   faucet: {enabled: true}
   params: {maxIdle: 1s}
@@ -41,6 +42,17 @@ const webRestore = `  restore:
 const bucketSecret = `kubectl create secret generic web-bucket \
   --from-literal=AWS_ACCESS_KEY_ID="$AWS_ACCESS_KEY_ID" --from-literal=AWS_SECRET_ACCESS_KEY="$AWS_SECRET_ACCESS_KEY"`
 
+// saveAsReleased is how the manual of release 0.5.0 saves what must be kept outside the cluster.
+const saveAsReleased = `umask 077
+kubectl get posnet web -o jsonpath='{.status.genesisHash}' > genesis-hash
+save() {
+  kubectl get secret "$@" --ignore-not-found -o json | jq '.items[]? // . | {apiVersion, kind, metadata: {name: .metadata.name}, data}'
+}
+save web-treasury web-faucet > keys.json
+save web-api-token > tokens.json
+kubectl get posnet web -o json | jq '{apiVersion, kind, metadata: {name: .metadata.name}, spec}' |
+  kubectl patch --local -f - --type merge -p '{}' -o yaml > web.yaml`
+
 // drill is what survives the loss of a cluster: a bucket, and a directory with the files that the manual says to keep.
 type drill struct {
 	*env
@@ -51,8 +63,9 @@ type drill struct {
 	since  time.Time // the start of the current stage
 }
 
-// A private network is deleted with its volumes while payments run, and comes back as the manual describes.
-func TestADeletedNetworkComesBackFromItsBackup(t *testing.T) {
+// A private network is deleted with its volumes while payments run, and comes back by the runbook of release 0.5.0. That
+// must need no new step, also for a declared client.
+func TestADeletedNetworkComesBackByTheReleasedRunbook(t *testing.T) {
 	onlyInFull(t)
 	t.Parallel()
 	program := minioProgram(t)
@@ -62,15 +75,12 @@ func TestADeletedNetworkComesBackFromItsBackup(t *testing.T) {
 	d.finished("starting the bucket")
 
 	lost := d.begin()
-	payers := lost.startPayers(d.dir)
+	payers := lost.startPayers(lost.firstToken("web-api-token"), nil)
 	payers.awaitMore(9)
 	d.verifies(lost, fmt.Sprint("--min-height=", payers.highest()))
 	d.finished("beginning a chain, and paying")
 
-	// Without its writer, the backup certainly lacks the last payments.
-	lost.edit(func(o *v1alpha1.PoSNetwork) { o.Spec.Paused = true })
-	lost.status("is paused", func(s *v1alpha1.PoSNetworkStatus) bool { return s.Reason == v1alpha1.ReasonPaused })
-	d.types(lost, "kubectl delete deployment web-backup --cascade=foreground")
+	d.stopWriter(lost)
 	payers.awaitMore(9)
 	must(t, e.api.Delete(t.Context(), &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: lost.namespace}}))
 	for ordinal := range 2 {
@@ -104,6 +114,13 @@ func (d *drill) types(n *network, script string) string {
 	return out
 }
 
+// stopWriter makes certain that the backup lacks all later payments.
+func (d *drill) stopWriter(n *network) {
+	n.edit(func(o *v1alpha1.PoSNetwork) { o.Spec.Paused = true })
+	n.status("is paused", func(s *v1alpha1.PoSNetworkStatus) bool { return s.Reason == v1alpha1.ReasonPaused })
+	d.types(n, "kubectl delete deployment "+n.name+"-backup --cascade=foreground")
+}
+
 // newWeb returns the network in a new namespace, and writes its spec to web.yaml.
 func (d *drill) newWeb() *network {
 	n := &network{env: d.env, t: d.t, namespace: d.namespace(d.t), name: "web", urls: map[int]string{}}
@@ -122,14 +139,17 @@ func (d *drill) begin() *network {
 	d.types(n, "kubectl apply -f web.yaml")
 	n.ready()
 	n.condition(v1alpha1.ConditionBackedUp, metav1.ConditionTrue)
-	d.types(n, scripts(d.t, "recovery.md", "### Keep these outside the cluster")[0])
+	d.types(n, saveAsReleased)
 	return n
 }
 
 // restore follows the runbook in a new namespace. seen is the highest block that a client knows.
 func (d *drill) restore(seen uint64) *network {
 	t := d.t
-	runbook := scripts(t, "recovery.md", "### Restore on Kubernetes")
+	runbook := scripts(t, "restoring.md", "## Restore without a saved file")
+	if len(runbook) != 5 {
+		t.Fatalf("the runbook has %d scripts, and that of release 0.5.0 has five", len(runbook))
+	}
 	secrets, apply, plan, adopt, open := runbook[0], runbook[1], runbook[2], runbook[3], runbook[4]
 	genesisHash, err := os.ReadFile(filepath.Join(d.dir, "genesis-hash"))
 	must(t, err)
@@ -158,15 +178,30 @@ func (d *drill) restore(seen uint64) *network {
 	must(t, err)
 	fingerprint := list.Fingerprint().String()
 	d.types(n, strings.NewReplacer("FFFFFFFF", fingerprint[:8], "FINGERPRINT", fingerprint).Replace(adopt))
+	n.status("holds the client", func(s *v1alpha1.PoSNetworkStatus) bool { return s.Reason == v1alpha1.ReasonHeld })
+	d.types(n, open)
 	n.settles("has the old stakes", func(s *v1alpha1.PoSNetworkStatus) bool {
 		return s.TotalStake == "2500" && s.Validators[1].Stake == "1500"
 	})
-	d.types(n, open)
+	n.servesClient("shop")
 	if after := n.validatorPods(); !slices.Equal(before, after) {
 		t.Errorf("the pods were %q before the recovery, and are %q", before, after)
 	}
 	d.finished("recovering")
 	return n
+}
+
+// servesClient waits until the first node accepts the token in the Secret of a declared client.
+func (n *network) servesClient(name string) {
+	n.t.Helper()
+	n.condition(v1alpha1.ConditionClientsReady, metav1.ConditionTrue)
+	asClient := n.within(n.t)
+	asClient.token = n.clientToken(name)
+	node := asClient.node(0)
+	eventually(n.t, "the client "+name+" is served", func(ctx context.Context) error {
+		_, err := node.Validators(ctx, 0)
+		return err
+	})
 }
 
 func (n *network) validatorPods() []string {
@@ -176,7 +211,7 @@ func (n *network) validatorPods() []string {
 // verifies waits until posnet archive verify accepts the backup with these flags.
 func (d *drill) verifies(n *network, flags string) {
 	d.t.Helper()
-	const verify = `posnet archive verify s3://books/web --genesis-hash "$(cat genesis-hash)" --identity backup.key `
+	verify := "posnet archive verify s3://books/" + n.name + ` --genesis-hash "$(cat genesis-hash)" --identity backup.key `
 	eventually(d.t, "the backup verifies with "+flags, func(context.Context) error {
 		out := n.typed(d.dir, d.bucket.exports()+verify+flags+" || echo failed")
 		if strings.HasSuffix(out, "failed\n") {

@@ -125,7 +125,7 @@ func (w *world) awaitHeight(n *process.Node, least uint64) (height uint64) {
 	return height
 }
 
-// loseBlocksAbove destroys the validator, and follows "Restore on machines" in docs/recovery.md. The archive has the lost
+// loseBlocksAbove destroys the validator, and follows "On machines" in docs/backup.md. The archive has the lost
 // blocks too. The follower misses the recovery, and returns without peers, so that nothing tells it.
 func (w *world) loseBlocksAbove(lastKept uint64) {
 	recipient := strings.TrimSpace(w.must("owner", "archive", "keygen", "--out", w.path("backup.key")))

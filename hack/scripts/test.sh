@@ -14,7 +14,7 @@ OLDER_KUBERNETES=1.33.4
 install_packages() {
   local missing=()
   have openssl || missing+=(openssl)
-  have jq || missing+=(jq) # the scripts of docs/backup.md use it
+  have jq || missing+=(jq) # the scripts of the manual use it
   if [[ -n "${CI:-}" ]]; then # elsewhere, the tests that need these are skipped
     have chromium || missing+=(chromium)
     have softhsm2-util pkcs11-tool || missing+=(softhsm2 opensc)

@@ -84,7 +84,7 @@ func (in *Input) restored() []policy.Problem {
 	if in.Shared && !in.Rehearsal {
 		message += "if other owners still have the chain, join them and plan nothing; only otherwise, "
 	}
-	message += "continue it with " + in.planCommand() + ", see docs/recovery.md#if-no-validator-survives"
+	message += "continue it with " + in.planCommand() + ", see docs/backup.md#restore"
 	if stale := in.names(isBehind); len(stale) > 0 {
 		message += fmt.Sprintf("; first reset %s, which cannot catch up because no pod has the next block", list(stale))
 	}

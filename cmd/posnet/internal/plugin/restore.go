@@ -34,7 +34,7 @@ func newRestore(c *cluster) *cobra.Command {
 		Long: `Put the objects of a saved network back, and fill new volumes from its continuous backup. The namespace is the
 saved one unless you give -n, and is created if needed. The command waits until the ledger is restored, and prints the
 recovery that continues it. Clients stay out until kubectl posnet open.
-It refuses before any change if a network lives there, and is safe to repeat. See docs/recovery.md#if-no-validator-survives.`,
+It refuses before any change if a network lives there, and is safe to repeat. See docs/backup.md#restore.`,
 		Example: `  kubectl posnet restore web.age --identity backup.key
   kubectl posnet restore web.age --identity backup.key --rehearsal
   kubectl posnet restore web.age --identity backup.key --only web-treasury`,
