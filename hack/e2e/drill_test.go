@@ -1,0 +1,324 @@
+package e2e
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"net/http"
+	"os"
+	"path/filepath"
+	"slices"
+	"strconv"
+	"strings"
+	"testing"
+	"time"
+
+	appsv1 "k8s.io/api/apps/v1"
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/posnet/posnet/api/v1alpha1"
+	"github.com/posnet/posnet/internal/recovery"
+	"github.com/posnet/posnet/node/chain"
+	"github.com/posnet/posnet/node/keys"
+)
+
+// companyDrill takes the company of the sample through docs/backup.md, while its payers pay.
+type companyDrill struct {
+	t       *testing.T
+	outside *drill
+	company *company // in the same namespace before and after the disaster
+	payers  *payers  // have the token of the client payroll
+
+	apiToken, deskToken string // as they were before the disaster
+}
+
+// The company rehearses beside its running network, and then loses that network while the bucket is behind.
+func TestTheCompanyRehearsesAndComesBackAfterADisaster(t *testing.T) {
+	onlyInFull(t)
+	t.Parallel()
+	program := minioProgram(t)
+	d := cluster(t).beginDrill(t, program)
+	c := d.company
+	d.save()
+	d.outside.finished("saving the network")
+
+	d.rehearse()
+	d.outside.finished("the rehearsal")
+
+	seen := d.loseNamespace()
+	d.outside.finished("the disaster")
+
+	firstLost := d.restore(seen)
+	d.oldTokensWork()
+	d.outside.finished("the restore")
+
+	d.save()
+	names := d.payers.repeatAll(c.network)
+	d.undoLostEntries(firstLost)
+	c.hasBooksOf(names) // the receiver still has the signing secret of the lost network
+	c.isCurrent()
+	d.outside.verifies(c.network, fmt.Sprint("--recovery=recovery.json --min-height=", d.payers.highest()))
+	d.outside.finished("repeating all payments, and checking the books and the backup")
+}
+
+func (e *env) beginDrill(t *testing.T, minio string) *companyDrill {
+	c := e.applyCompany(t, minio)
+	d := &companyDrill{
+		t: t, company: c, outside: &drill{env: e, t: t, bucket: c.bucket, dir: c.dir, since: time.Now()},
+		apiToken: c.firstToken("company-api-token"), deskToken: c.firstToken("company-desk-finance"),
+	}
+	must(t, os.WriteFile(filepath.Join(c.dir, "genesis-hash"), []byte(c.get().Status.GenesisHash), 0o600))
+
+	d.payers = c.startPayers(c.clientToken("payroll"), c.trust())
+	c.payee = d.payers.payee
+	d.payers.awaitMore(9)
+	d.backupIsCurrent()
+	return d
+}
+
+// manual returns the scripts of a section of docs/backup.md, with the names of the company.
+func (d *companyDrill) manual(heading string) []string {
+	all := scripts(d.t, "backup.md", heading)
+	for i, script := range all {
+		all[i] = strings.NewReplacer("web", "company", "shop", d.company.namespace).Replace(script)
+	}
+	return all
+}
+
+// types runs a script with the credentials of the bucket. It must print some texts.
+func (d *companyDrill) types(script string, prints ...string) {
+	d.t.Helper()
+	out := d.outside.types(d.company.network, script)
+	for _, text := range prints {
+		if !strings.Contains(out, text) {
+			d.t.Errorf("that output lacks %q", text)
+		}
+	}
+}
+
+func (d *companyDrill) save() { d.types(d.manual("## Save the network")[0]) }
+
+// backupIsCurrent waits until the backup verifies up to the last payment, without a recovery.
+func (d *companyDrill) backupIsCurrent() {
+	d.outside.verifies(d.company.network, fmt.Sprint("--min-height=", d.payers.highest()))
+	d.company.condition(v1alpha1.ConditionBackedUp, metav1.ConditionTrue)
+}
+
+// withSkip spares a test most of the manual's empty blocks.
+func withSkip(script string, blocks uint64) string {
+	return strings.Replace(script, "--skip 1000", fmt.Sprint("--skip ", blocks), 1)
+}
+
+// rehearse pays in a copy of the network, and checks that nothing of that copy has reached the outside.
+func (d *companyDrill) rehearse() {
+	t, c := d.t, d.company
+	copied := c.within(t)
+	copied.namespace += "-rehearsal"
+	t.Cleanup(func() {
+		if t.Failed() {
+			describeNamespace(t, copied.namespace)
+		}
+		_ = c.api.Delete(context.Background(), &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: copied.namespace}})
+	})
+
+	steps := d.manual("## Rehearse")
+	for command := range strings.Lines(steps[0]) {
+		d.types(withSkip(command, 10), "real chain") // each warns of payments
+	}
+	if restore := copied.get().Status.Restore; restore == nil || !restore.Rehearsal || restore.Hold != "" {
+		t.Fatalf("status.restore is %+v, want an open rehearsal", restore)
+	}
+	copied.token = copied.clientToken("payroll")
+	if copied.token == d.payers.token {
+		t.Error("the rehearsal has the token of the real client")
+	}
+
+	faucet, _ := copied.faucet()
+	node, stranger := copied.node(0), chain.Address(keys.FromSeed([32]byte{8}).Public())
+	eventually(t, "the rehearsal pays", func(ctx context.Context) error {
+		_, err := pay(ctx, node, faucet, stranger, 1)
+		return err
+	})
+	if names := copied.deployments(); !slices.Equal(names, []string{"company-desk-finance"}) {
+		t.Errorf("the rehearsal has the Deployments %q, want only the desk", names)
+	}
+	d.types(steps[1] + " --wait=false")
+	copied.deleteNamespace()
+
+	d.payers.awaitMore(9)
+	d.backupIsCurrent()
+	d.booksAreCurrent()
+	d.hasNoTraceOfRehearsal(stranger)
+}
+
+func (n *network) deployments() (names []string) {
+	n.t.Helper()
+	var all appsv1.DeploymentList
+	must(n.t, n.api.List(n.t.Context(), &all, client.InNamespace(n.namespace)))
+	for _, deployment := range all.Items {
+		names = append(names, deployment.Name)
+	}
+	return names
+}
+
+// hasNoTraceOfRehearsal looks in the bucket, the database and the receiver. Only the rehearsal has paid stranger.
+func (d *companyDrill) hasNoTraceOfRehearsal(stranger chain.Address) {
+	t, c := d.t, d.company
+	list, err := recovery.ReadFile(filepath.Join(c.dir, "rehearsal.json"))
+	must(t, err)
+	for _, name := range c.bucket.objects(t) {
+		if strings.Contains(name, list.Fingerprint().String()) || strings.Contains(name, "/recoveries/") {
+			t.Errorf("the bucket has %s", name)
+		}
+	}
+
+	paid := d.number(fmt.Sprintf(`SELECT count(*) FROM posnet.entries WHERE account = '%s'`, stranger))
+	if lost := d.number(`SELECT count(*) FROM posnet.lost_entries`); paid > 0 || lost > 0 {
+		t.Errorf("the database has %d rows of the rehearsal, and %d lost ones", paid, lost)
+	}
+
+	entries, _ := c.receiver.received()
+	for id, entry := range entries {
+		if entry.Account == stranger {
+			t.Errorf("the receiver has the entry %s of the rehearsal", id)
+		}
+	}
+}
+
+// number returns the one value of a query.
+func (d *companyDrill) number(query string) uint64 {
+	d.t.Helper()
+	value, err := strconv.ParseUint(d.company.db.Must(d.t, query)[0], 10, 64)
+	must(d.t, err)
+	return value
+}
+
+// delivered returns the last blocks of which the database and the receiver know.
+func (d *companyDrill) delivered() (exported, posted uint64) {
+	entries, _ := d.company.receiver.received()
+	for _, entry := range entries {
+		posted = max(posted, entry.Height)
+	}
+	return d.number(`SELECT height FROM posnet.export`), posted
+}
+
+// booksAreCurrent waits until the database and the receiver have reached the last payment.
+func (d *companyDrill) booksAreCurrent() {
+	last := d.payers.highest()
+	eventually(d.t, "the books have the last payment", func(context.Context) error {
+		if exported, posted := d.delivered(); min(exported, posted) < last {
+			return fmt.Errorf("of %d blocks, %d are exported and %d posted", last, exported, posted)
+		}
+		return nil
+	})
+}
+
+// loseNamespace deletes the network when the books have payments that the bucket lacks. It returns the highest block
+// that was seen outside.
+func (d *companyDrill) loseNamespace() (seen uint64) {
+	d.outside.stopWriter(d.company.network)
+	d.payers.awaitMore(9)
+	d.booksAreCurrent()
+
+	d.company.deleteNamespace()
+	d.payers.stop()
+	exported, posted := d.delivered()
+	return max(d.payers.highest(), exported, posted)
+}
+
+// restore runs the commands of the manual, and returns the first lost height.
+func (d *companyDrill) restore(seen uint64) (firstLost uint64) {
+	t, c := d.t, d.company
+	steps := d.manual("## Restore")
+	commands := strings.Split(strings.Join(steps, "\n"), "\n")
+	if len(commands) != 4 || !strings.HasPrefix(commands[0], "helm ") {
+		t.Fatalf("the restore has the commands %q, want four, the first of which installs the operator", commands)
+	}
+	restore, plan, open := commands[1], commands[2], commands[3] // all tests share the operator
+
+	d.types(restore, "kubectl posnet recovery plan company --accept-loss --replace-all --skip")
+	status := c.get().Status
+	restored := uint64(status.Height)
+	if restored >= d.payers.highest() {
+		t.Fatalf("the backup has block %d, so no payment is lost", restored)
+	}
+	if status.Restore == nil || status.Restore.Hold != v1alpha1.HoldUntilRecovered {
+		t.Errorf("before the recovery, status.restore is %+v", status.Restore)
+	}
+	c.hasNoPodsOf("export-books", "webhook-erp", "desk-finance")
+
+	d.types(withSkip(plan, seen-restored+10), "kubectl posnet open company")
+	eventually(t, "the export continues before the network is opened", func(context.Context) error {
+		if d.number(`SELECT count(*) FROM posnet.lost_entries WHERE kind = 'received'`) == 0 {
+			return errors.New("it has no lost receipt")
+		}
+		return nil
+	})
+	d.clientsAreHeld()
+
+	d.types(open, "kubectl posnet save company")
+	c.gone(&corev1.Secret{}, "company-restore")
+	return restored + 1
+}
+
+func (c *company) hasNoPodsOf(companions ...string) {
+	c.t.Helper()
+	for _, name := range companions {
+		if pods := c.podsOf("company-" + name + "-*"); len(pods) > 0 {
+			c.t.Errorf("%s must wait, and has the pods %q", name, pods)
+		}
+	}
+}
+
+func (d *companyDrill) clientsAreHeld() {
+	t, c := d.t, d.company
+	for _, kind := range []string{v1alpha1.ConditionClientsReady, v1alpha1.ConditionDesksReady} {
+		if found := c.condition(kind, metav1.ConditionUnknown); found.Reason != v1alpha1.ReasonHeld {
+			t.Errorf("before the network is opened, %s is %+v", kind, found)
+		}
+	}
+	c.hasNoPodsOf("desk-finance")
+
+	for holder, token := range map[string]string{"the client": d.payers.token, "the API": d.apiToken} {
+		for ordinal := range companyPods {
+			eventually(t, "the node answers", func(ctx context.Context) error {
+				response, err := c.askNode(ctx, ordinal, token, d.payers.trust)
+				if err == nil && response.StatusCode != http.StatusUnauthorized {
+					t.Errorf("before the network is opened, pod %d answers the token of %s with %s", ordinal, holder, response.Status)
+				}
+				return err
+			})
+		}
+	}
+}
+
+func (d *companyDrill) oldTokensWork() {
+	t, c := d.t, d.company
+	if c.clientToken("payroll") != d.payers.token {
+		t.Error("the Secret of the client has a new token")
+	}
+	accepts := func(r *http.Response) bool { return r.StatusCode == http.StatusOK }
+	c.everyNode("accepts the old token of the client", d.payers.token, accepts)
+	c.everyNode("accepts the old token of the API", d.apiToken, accepts)
+
+	desk := c.serviceAddress("company-desk-finance", "8060")
+	eventually(t, "the desk accepts its old token", func(ctx context.Context) error {
+		_, err := run(ctx, "env", "POSNET_DESKS=http://"+desk, "POSNET_DESK_TOKEN="+d.deskToken,
+			"NO_PROXY="+desk, "XDG_STATE_HOME="+c.dir, c.posnet, "tx", "waiting")
+		return err
+	})
+}
+
+// undoLostEntries does what the owner of a receiver must do when its webhook has stopped at a loss.
+func (d *companyDrill) undoLostEntries(firstLost uint64) {
+	c := d.company
+	c.status("has a webhook that has stopped at the loss", func(s *v1alpha1.PoSNetworkStatus) bool {
+		return strings.Contains(s.Webhooks[0].Message, fmt.Sprint("the first lost height is ", firstLost))
+	})
+	if c.receiver.undo(firstLost) == 0 {
+		d.t.Error("the receiver has had no lost entry")
+	}
+	c.edit(func(o *v1alpha1.PoSNetwork) { o.Spec.Webhooks[0].Undone = int64(firstLost) })
+}
