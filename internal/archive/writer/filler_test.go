@@ -135,6 +135,27 @@ func TestAHoleThatCannotBeWrittenDelaysNoNewBlock(t *testing.T) {
 	})
 }
 
+func TestAFailedBaseIsNoProblemOnceItsGapIsFilled(t *testing.T) {
+	t.Parallel()
+	inWorld(t, grown(t, 10), 10, 1, func(w *world) {
+		w.store(1, 3, 6, 10)
+		w.history.WriteTo(w.bucket.Bucket).Periodic(10)
+		w.bucket.set(false, refuseAll)
+		r := w.start()
+		w.pass(fillRest - time.Second)
+		if r.Status().SnapshotProblem == "" {
+			w.t.Error("no base has failed")
+		}
+
+		w.bucket.set(false, nil)
+		w.pass(5 * time.Second)
+		w.healthy(r, 1, 10)
+		if s := r.Status(); !s.SnapshotDueAt.IsZero() {
+			w.t.Errorf("a snapshot is still due: %+v", s)
+		}
+	})
+}
+
 func TestANodeThatIsSilentForADayNoLongerDelaysPruning(t *testing.T) {
 	t.Parallel()
 	inWorld(t, grown(t, 0), 0, 0, func(w *world) {

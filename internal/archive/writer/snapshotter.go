@@ -87,6 +87,10 @@ func (s *snapshotter) startIfDue(ctx context.Context, nodes []Node, c copier) {
 	newest := s.newest
 	isNeeded := c.base || s.needsOwn || s.needsLasting || newest.Height == 0
 	isOld := s.status.get().Time.Sub(newest.Time) >= snapshotInterval
+	if !isNeeded && !isOld && !s.isBusy() { // a base may have failed, and its gap was filled since
+		s.noteResult(nil)
+		s.setDue(false)
+	}
 	mayBeDue := isNeeded || isOld && time.Since(s.weighedAt) >= weighInterval
 	if !mayBeDue || s.isBusy() || s.isResting() {
 		return
