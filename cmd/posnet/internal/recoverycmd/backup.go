@@ -62,6 +62,8 @@ type Comparison struct {
 	// archive has no block of it.
 	branches []progress.Branch
 	halted   progress.Branch
+	// rehearsed are the branches of unknown recoveries that are not counted, because halted was stored later.
+	rehearsed []progress.Branch
 }
 
 // compare finds what the newest record of a list gives up.
@@ -82,11 +84,14 @@ func (b *Backup) compare(list *recovery.List) *Comparison {
 	}
 
 	// The nodes may have missed a recovery, or were restored to a block before it. If their own branch was written later,
-	// that recovery was only a rehearsal.
+	// that recovery was probably a rehearsal.
 	for _, other := range c.branches {
 		isSettled := other.ID == r.Genesis || (list.Find(other.ID) != nil && !slices.Contains(r.Replaces, other.ID))
-		isOutlived := c.halted.WrittenAt.After(other.WrittenAt)
-		if !isSettled && !isOutlived && other.Height > 0 {
+		switch {
+		case isSettled || other.Height == 0:
+		case c.halted.WrittenAt.After(other.WrittenAt):
+			c.rehearsed = append(c.rehearsed, other)
+		default:
 			c.GivenUp = append(c.GivenUp, blocksFrom(other.FirstHeight, other))
 		}
 	}
@@ -145,7 +150,7 @@ func (c *Comparison) NeededSkip() uint64 {
 
 // warnings returns what people must know before they adopt the record, the most important first.
 func (c *Comparison) warnings(now time.Time) []string {
-	all := []string{c.describeGivenUp(), c.describeOldChain(now), c.describeUnknown()}
+	all := []string{c.describeGivenUp(), c.describeOldChain(now), c.describeRehearsed(), c.describeUnknown()}
 	return slices.DeleteFunc(all, func(text string) bool { return text == "" })
 }
 
@@ -191,6 +196,16 @@ func (c *Comparison) describeOldChain(now time.Time) string {
 		sign, c.backup.HowToRehearse, PaymentsAdvice)
 }
 
+// describeRehearsed leaves the decision to people: a copy of an archive, or an old validator's writer, changes the order.
+func (c *Comparison) describeRehearsed() string {
+	var lines []string
+	for _, b := range c.rehearsed {
+		lines = append(lines, fmt.Sprintf("the backup also has the blocks %d to %d of the recovery %s, which looks like a rehearsal.\n"+
+			"If the owners have adopted it, this plan GIVES UP those blocks: restore with its file instead.", b.FirstHeight, b.Height, b.ID))
+	}
+	return strings.Join(lines, "\n")
+}
+
 // describeUnknown says that the archive may have more blocks than the command knows of.
 func (c *Comparison) describeUnknown() string {
 	b := c.backup
@@ -214,7 +229,7 @@ func (c *Comparison) describeUnknown() string {
 
 // confirmation says that a listed archive has nothing to lose, or returns "".
 func (c *Comparison) confirmation() string {
-	if c.backup.Survey == nil || len(c.branches) == 0 || len(c.GivenUp) > 0 {
+	if c.backup.Survey == nil || len(c.branches) == 0 || len(c.GivenUp) > 0 || len(c.rehearsed) > 0 {
 		return ""
 	}
 	return fmt.Sprintf("the backup %s has no block that this plan gives up", c.backup.Location)

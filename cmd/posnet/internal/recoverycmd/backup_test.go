@@ -114,11 +114,18 @@ func TestOnlyBlocksOfTheLiveBranchesCountAsGivenUp(t *testing.T) {
 	} {
 		backup := Backup{Survey: &progress.Survey{Chains: []progress.Chain{{GenesisHash: report.Genesis, Branches: c.branches}}}}
 		var got []uint64
-		for _, blocks := range backup.compare(second).GivenUp {
+		compared := backup.compare(second)
+		for _, blocks := range compared.GivenUp {
 			got = append(got, blocks.First, blocks.Last)
 		}
 		if !slices.Equal(got, c.want) {
 			t.Errorf("%s: got the heights %v, want %v", name, got, c.want)
+		}
+
+		other := chain.Hash{9}
+		warnings := strings.Join(compared.warnings(noon), " ")
+		if c.branches[1].ID == other && (!strings.Contains(warnings, other.String()) || compared.confirmation() != "") {
+			t.Errorf("%s: the unknown recovery is not named in %q", name, warnings)
 		}
 	}
 }
