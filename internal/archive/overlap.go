@@ -12,8 +12,8 @@ import (
 )
 
 // A real recovery begins after its chain has stopped. So two branches that have run at the same time are a rehearsal and
-// its original, or a recovery and an old validator that has returned. Only people know which. Readers assume a rehearsal,
-// unless the recovery has outlived the other branch.
+// its original, or a recovery and an old validator that has returned. Only people know which. Readers assume a rehearsal
+// only if the recovery was brief, or if the other branch has outlived it.
 const (
 	// clockAllowance is by how much the clocks of old and new validators may differ.
 	clockAllowance = time.Minute
@@ -108,8 +108,8 @@ func (b *Block) HasRecord(fingerprint chain.Hash) bool {
 	return err == nil && decoded.Recovery() != nil && decoded.Recovery().Fingerprint() == fingerprint
 }
 
-// looksRehearsed reports whether a chain that ends at a moment has continued after the branch began, and the branch has
-// not outlived it.
+// looksRehearsed reports whether a chain that ends at a moment has continued after the branch began, and the branch is
+// brief or has ended long before. A writer stops a branch beside a living original, so a long one may be the real chain.
 func (b storedBranch) looksRehearsed(ctx context.Context, chainEnd moment) (bool, error) {
 	began, err := b.began(ctx)
 	if err != nil || !chainEnd.isAfter(began) {
@@ -124,7 +124,8 @@ func (b storedBranch) looksRehearsed(ctx context.Context, chainEnd moment) (bool
 	if end.made.IsZero() {
 		end.made = end.stored
 	}
-	return !end.outlives(chainEnd), err
+	isBrief := !end.outlives(began)
+	return isBrief || chainEnd.outlives(end), err
 }
 
 // trustedEnd returns the height and the moment of the last block that the trusted records lead to.

@@ -97,6 +97,17 @@ func TestARecoveryThatHasOutlivedTheOldValidatorsIsTheChain(t *testing.T) {
 	r.restore().fails(record.ID.String())
 }
 
+func TestOldValidatorsThatReturnBesideALongRecoveryAreNotTakenForTheChain(t *testing.T) {
+	t.Parallel()
+	_, _, r := newWorld(t, 0)
+	c, _, record := recovered(r, archivetest.Recovery{})
+	c.Pace = time.Hour
+	c.GrowTo(13).WriteTo(r.bucket).Segment(9, 13)
+
+	continued(t, time.Hour+5*time.Minute).WriteTo(r.bucket).Segment(1, 10)
+	r.restore().fails(record.ID.String())
+}
+
 func TestACarriedBlockDoesNotDateARecovery(t *testing.T) {
 	t.Parallel()
 	_, _, r := newWorld(t, 0)

@@ -32,8 +32,9 @@ func (n *neighbours) list(ctx context.Context) error {
 	var warnings []string
 	for _, b := range unknown {
 		warning := fmt.Sprintf("the archive also has the blocks %d to %d of the recovery %s, which no node was found to follow, "+
-			"so the backup continues without it. A rehearsal leaves such a branch: end it, and then you may delete the objects with "+
-			"that fingerprint in their names. If the owners have really recovered the chain elsewhere, stop these nodes and this writer",
+			"so the backup continues without it. If the owners have adopted that recovery, delete nothing: stop this writer, "+
+			"and all nodes that lack it. If it was a rehearsal, end it; you may then delete the objects with that fingerprint "+
+			"in their names",
 			b.First, b.Last, b.Fingerprint)
 		warnings = append(warnings, warning)
 		if slices.Contains(n.seen, b.Fingerprint) {

@@ -25,11 +25,13 @@ const (
 // ErrOriginalAlive means that the writer stores nothing, because a branch that its records leave is still growing.
 var ErrOriginalAlive = errors.New("the original chain is alive")
 
-// leftBranches keeps a recovered chain from writing to an archive that its original still writes to. Its methods belong to
-// the goroutine of [Writer.Run].
+// leftBranches keeps a recovered chain from writing to an archive that its original still writes to. It never stops the
+// backup of an established recovery, whose old validators may return at any time. Its methods belong to the goroutine of
+// [Writer.Run].
 type leftBranches struct {
-	cfg   *Config
-	asker *asker
+	cfg    *Config
+	asker  *asker
+	status *reporter
 
 	all       []*leftBranch
 	startedAt time.Time // of the writer
@@ -43,10 +45,13 @@ type leftBranch struct {
 	last   uint64    // the height of its last block that is given up; 0: it has none
 	grewAt time.Time // when that block was stored; zero: unknown
 	leftAt time.Time // the time of the record's block; zero until a node has given it
+
+	// established means that the recovered chain was stored for longer than a living original would have allowed.
+	established bool
 }
 
-func newLeftBranches(cfg *Config, asker *asker) *leftBranches {
-	l := &leftBranches{cfg: cfg, asker: asker, startedAt: time.Now()}
+func newLeftBranches(cfg *Config, asker *asker, status *reporter) *leftBranches {
+	l := &leftBranches{cfg: cfg, asker: asker, status: status, startedAt: time.Now()}
 	for _, d := range cfg.Archive.Departures() {
 		l.all = append(l.all, &leftBranch{Departure: d})
 	}
@@ -80,6 +85,13 @@ func (l *leftBranches) awaitSilence(ctx context.Context, b *leftBranch) error {
 		}
 		silence := time.Since(b.grewAt)
 		if silence >= archive.QuietPeriod {
+			return nil
+		}
+		if err := b.checkEstablished(ctx, l.cfg.Archive); err != nil {
+			return err
+		}
+		if b.established {
+			l.status.warn("the branch that a recovery has left grows again", archive.QuietPeriod, b.returnWarning())
 			return nil
 		}
 		if b.grewAt.Sub(l.recoveredAt(ctx, b)) > lastFlushAllowance {
@@ -116,6 +128,28 @@ func (b *leftBranch) list(ctx context.Context) error {
 	return nil
 }
 
+// checkEstablished sets established if two segments of the recovered chain were stored more than [archive.QuietPeriod] apart.
+func (b *leftBranch) checkEstablished(ctx context.Context, a *archive.Archive) error {
+	if b.established {
+		return nil
+	}
+
+	var first time.Time
+	for s, err := range a.Stored().Segments(ctx, b.Height) {
+		if err != nil {
+			return err
+		}
+		if first.IsZero() {
+			first = s.StoredAt
+		}
+		if s.StoredAt.Sub(first) > archive.QuietPeriod {
+			b.established = true
+			break
+		}
+	}
+	return nil
+}
+
 // recoveredAt returns the time of the record's block. If no node has that block, the writer's start takes its place.
 func (l *leftBranches) recoveredAt(ctx context.Context, b *leftBranch) time.Time {
 	for _, node := range l.cfg.Nodes {
@@ -139,4 +173,10 @@ func (b *leftBranch) aliveError() error {
 		"If this network is a rehearsal, remove its backup. If the recovery is real, stop the old validators and their writer, "+
 		"or revoke its credentials: this backup continues when %s has not grown for %.0f minutes, or at once with another URL",
 		ErrOriginalAlive, b.last, b.Recovery.Short(), b.Location(), archive.QuietPeriod.Minutes())
+}
+
+func (b *leftBranch) returnWarning() string {
+	return fmt.Sprintf("The chain that the recovery %s has left runs again, and has stored block %d. This backup continues. "+
+		"If the recovery is real, stop the old validators and their writer. If this network is a rehearsal, remove its backup.",
+		b.Recovery.Short(), b.last)
 }

@@ -68,6 +68,22 @@ func TestAReturningWriterHoldsTheBackupOnlyWhileItWrites(t *testing.T) {
 	})
 }
 
+func TestAReturningWriterDoesNotStopTheBackupOfAnEstablishedRecovery(t *testing.T) {
+	t.Parallel()
+	old, recovered := forked(t, 10)
+	inWorld(t, recovered, 12, 1, func(w *world) {
+		w.store(1, 8, 9, 9)
+		w.pass(archive.QuietPeriod + time.Second)
+		w.store(10, 10)
+		old.WriteTo(w.bucket.Bucket).Segment(9, 10)
+
+		r := w.start()
+		w.pass(time.Minute)
+		w.healthy(r, 1, 12)
+		w.warns(r, "stop the old validators")
+	})
+}
+
 func TestARealRecoveryContinuesDespiteALastSegmentOrAWrongClock(t *testing.T) {
 	t.Parallel()
 	old, recovered := forked(t, 10)

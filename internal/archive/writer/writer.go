@@ -92,7 +92,7 @@ func New(cfg Config) *Writer {
 	cfg.Log = cmp.Or(cfg.Log, slog.New(slog.DiscardHandler))
 	w := &Writer{cfg: cfg, status: newReporter(&cfg), asker: &asker{cfg: &cfg}}
 	w.neighbours = &neighbours{cfg: &cfg, asker: w.asker, status: w.status}
-	w.left = newLeftBranches(&cfg, w.asker)
+	w.left = newLeftBranches(&cfg, w.asker, w.status)
 	w.sources = newSources(cfg.Nodes, w.asker.probe)
 	w.copies = &snapshotter{archive: cfg.Archive, status: w.status}
 	w.rivals = &rivals{status: w.status}
