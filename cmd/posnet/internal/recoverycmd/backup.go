@@ -200,8 +200,10 @@ func (c *Comparison) describeOldChain(now time.Time) string {
 func (c *Comparison) describeRehearsed() string {
 	var lines []string
 	for _, b := range c.rehearsed {
-		lines = append(lines, fmt.Sprintf("the backup also has the blocks %d to %d of the recovery %s, which looks like a rehearsal.\n"+
-			"If the owners have adopted it, this plan GIVES UP those blocks: restore with its file instead.", b.FirstHeight, b.Height, b.ID))
+		lines = append(lines, fmt.Sprintf(
+			"the backup also has the blocks %d to %d of the recovery %s, which looks like a rehearsal.\n"+
+				"If the owners have adopted it, this plan GIVES UP those blocks: restore with its file instead.",
+			b.FirstHeight, b.Height, b.ID))
 	}
 	return strings.Join(lines, "\n")
 }
