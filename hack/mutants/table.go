@@ -393,6 +393,8 @@ var table = slices.Concat(
 			"A network whose spec omits private gets an open template: its next new pod serves the chain to any peer."},
 		Bug{"restore-resets-the-only-copy", "controllers/internal/restoring Input.copies", `a.Height >= b.Height`, yes,
 			"A restore deletes a volume that has later blocks than every survivor: those that the backup lacks are lost."},
+		Bug{"restore-resets-an-heir", "controllers/internal/restoring Input.copies", `a.Recovering`, no,
+			"A restore deletes the keys of an heir in an adopted recovery: that recovery never gets its quorum."},
 	),
 	breaks("Strangers receive nothing of a private chain",
 		Bug{"barred-guest", "node/gossip roster.judge", `a.Standing(b)`, `it % StandingBarred`,

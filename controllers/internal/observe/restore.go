@@ -58,6 +58,7 @@ func restoringInput(o *view.Observation, now time.Time) restoring.Input {
 		Reached:    uint64(view.HighestBlock(&n.Status).Height),
 		Backup:     o.Cluster().BackupHeight(),
 		Recovering: o.Recovery.UnderWay(),
+		Disagree:   o.Check.Disagreement != "",
 		Shared:     o.Validators().Shared(),
 	}
 	if ready := apimeta.FindStatusCondition(n.Status.Conditions, v1alpha1.ConditionReady); ready != nil {
@@ -93,6 +94,9 @@ func restoringPod(vs *view.Validators, template *view.PodTemplate, ordinal int32
 		_, lostVolume := vs.LostAddress(ordinal)
 		p.Staked = validator.Stake > 0 || validator.Bonded > 0
 		p.Successor = lostVolume && !p.Staked
+	}
+	if claim, backup := vs.Claim(ordinal), vs.Network.Status.Backup; claim != nil && backup != nil {
+		p.Older = claim.CreationTimestamp.Before(backup.Time) // false without a time
 	}
 	return p
 }

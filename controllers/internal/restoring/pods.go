@@ -23,6 +23,8 @@ type Pod struct {
 	// Staked means that its keys have stake. Successor means that it has lost a volume, and that its new keys have none.
 	// Both are false while that is not known.
 	Staked, Successor bool
+	// Older means that its volume is older than the backup's last block. Blocks that no pod has may then give it stake.
+	Older bool
 }
 
 func (p Pod) hasBlocks() bool  { return p.Height > 0 }
@@ -33,15 +35,20 @@ func (p Pod) isSurvivor() bool { return p.isRestored() && p.Staked }
 // copies are the ordinals of the successors that must lose their volumes once more before they can restore.
 //
 // The init container fills only an empty volume, and a successor soon fetches the old blocks of a survivor. Its volume
-// holds nothing of value if its keys have no stake, and a pod that stays has all its blocks. A pod that was created with
-// the init container is never a copy, so no pod is reset twice.
+// holds nothing of value if no block gives its keys stake, and a pod that stays has all its blocks. A pod that was created
+// with the init container is never a copy, so no pod is reset twice.
 func (in *Input) copies() (ordinals []int32) {
+	// Keys without stake vote for a recovery that makes them heirs. On two chains, equal heights are not equal blocks.
+	if in.Recovering || in.Disagree {
+		return nil
+	}
+
 	for _, p := range in.Pods {
 		hasItsBlocks := func(other Pod) bool {
 			covers := other.Height >= p.Height && (p.Height == 0 || other.First <= p.First)
 			return !other.Successor && other.hasBlocks() && covers
 		}
-		if p.Successor && !p.Fills && slices.ContainsFunc(in.Pods, hasItsBlocks) {
+		if p.Successor && !p.Older && !p.Fills && slices.ContainsFunc(in.Pods, hasItsBlocks) {
 			ordinals = append(ordinals, p.Ordinal)
 		}
 	}

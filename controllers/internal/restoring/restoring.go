@@ -51,6 +51,8 @@ type Input struct {
 	Restoring bool
 	// Recovering means that the pods have a recovery record whose block is not final.
 	Recovering bool
+	// Disagree means that the pods are on different chains.
+	Disagree bool
 	// Shared means that the chain may have other owners.
 	Shared bool
 }

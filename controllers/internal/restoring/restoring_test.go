@@ -55,8 +55,8 @@ func TestAStalePodBlocksNoRestore(t *testing.T) {
 
 	empty := Pod{Name: "web-0", Answers: true}
 	copied := Pod{Name: "web-0", Answers: true, First: 1, Height: 8, Successor: true}
-	longer, skipped := copied, copied
-	longer.Height, skipped.Fills = 9, true
+	longer, skipped, older := copied, copied, copied
+	longer.Height, skipped.Fills, older.Older = 9, true, true
 	restored := Pod{Name: "web-0", Answers: true, First: 1, Height: 22, Successor: true, Fills: true}
 	fromSnapshot := restored
 	fromSnapshot.First = 20
@@ -78,6 +78,9 @@ func TestAStalePodBlocksNoRestore(t *testing.T) {
 		"the only volume with an early block stays": {in: Input{InTemplate: true, Pods: []Pod{copied, pruned}}, fill: true},
 		"copies of each other stay":                 {in: Input{InTemplate: true, Pods: []Pod{copied, copied}}, fill: true},
 		"survivors stay":                            {in: Input{InTemplate: true, Pods: []Pod{survivor, ahead}}, fill: true},
+		"a possible heir stays":                     {in: Input{InTemplate: true, Recovering: true, Pods: []Pod{copied, survivor}}, fill: true},
+		"another chain's blocks stay":               {in: Input{InTemplate: true, Disagree: true, Pods: []Pod{copied, survivor}}, fill: true},
+		"keys that the backup may know stay":        {in: Input{InTemplate: true, Pods: []Pod{older, survivor}}, fill: true},
 		"no pod is reset twice": {
 			in: Input{InTemplate: true, Backup: 22, Pods: []Pod{skipped, survivor}}, fill: true,
 			says: "the backup reaches block 22, and the pods only block 8",

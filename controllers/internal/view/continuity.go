@@ -21,7 +21,7 @@ type ChainCheck struct {
 	Loss         string // why the chain is lost; empty if it is not, or only seems so yet
 	// InDoubt means that the pods disagree, that the chain seems lost, or that a recovery or a restore is under way.
 	// Any volume may then hold the only true ledger, so the operator resets no pod, resumes none, chooses no trusted block
-	// and sends no transaction.
+	// and sends no transaction. Only spec.restore resets some: see [restoring.State].Reset.
 	InDoubt  bool
 	Replaced bool   // the pods have another block in place of status.highestBlock
 	Extends  bool   // their chain continues status.highestBlock, as far as that can be checked
