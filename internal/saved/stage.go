@@ -123,18 +123,20 @@ func (r *restoration) sameChain(ctx context.Context) ([]*Object, error) {
 	}), nil
 }
 
-// checkNoOriginal refuses a second real network of a chain that runs.
+// checkNoOriginal refuses a second real network of a chain that runs. It warns of one that is stopped or has halted.
 func (r *restoration) checkNoOriginal(ctx context.Context) error {
 	if r.Rehearsal {
 		return nil
 	}
 	others, err := r.sameChain(ctx)
 	for _, n := range others {
+		other := n.Metadata.Name + " in the namespace " + n.Metadata.Namespace
 		if n.Status.condition("Available").isTrue() {
-			return fmt.Errorf("this chain runs as %s in the namespace %s, and a restore would fork it. Nothing was changed.\n"+
-				"To rehearse a restore, add --rehearsal. If that is another owner, join it: see docs/owners.md",
-				n.Metadata.Name, n.Metadata.Namespace)
+			return fmt.Errorf("this chain runs as %s, and a restore would fork it. Nothing was changed.\n"+
+				"To rehearse a restore, add --rehearsal. If that is another owner, join it: see docs/owners.md", other)
 		}
+		r.Warn(fmt.Sprintf("%s has this chain too. If its validators ever start again, there are two chains: "+
+			"delete it before you plan a recovery", other))
 	}
 	return err
 }

@@ -28,6 +28,7 @@ type Status struct {
 	Validators []struct {
 		Validator
 		State string
+		Stake string
 	}
 }
 
@@ -105,6 +106,16 @@ func (s *Status) unstartedPods() (ordinals []int) {
 		}
 	}
 	return ordinals
+}
+
+// hasSurvivor reports whether a pod has keys with stake. Those that a restore has generated have none.
+func (s *Status) hasSurvivor() bool {
+	for _, v := range s.Validators {
+		if v.Stake != "" && v.Stake != "0" {
+			return true
+		}
+	}
+	return false
 }
 
 // isCurrent reports whether the status of a PoSNetwork describes its present spec.

@@ -101,7 +101,7 @@ func (r *restoration) awaitRestored(ctx context.Context) (*Result, error) {
 		return r.result(stateReady, r.plugin("open", r.name)), nil
 	}
 	height := cmp.Or(n.Status.Restore.Height, n.Status.Height)
-	result := r.result(reasonRestored, r.planCommand(height), r.plugin("open", r.name))
+	result := r.result(reasonRestored, r.planCommand(height, &n.Status), r.plugin("open", r.name))
 	result.Height = height
 	return result, nil
 }
@@ -135,7 +135,12 @@ const (
 )
 
 // planCommand is the command that continues the chain after the restored block.
-func (r *restoration) planCommand(restored uint64) string {
+func (r *restoration) planCommand(restored uint64, s *Status) string {
+	if s.hasSurvivor() { // --replace-all refuses its keys
+		r.Note("a validator has survived: the next command prints the flags to add to it")
+		return r.plugin("recovery", "plan", r.name, "--adopt")
+	}
+
 	highest := max(restored, r.file.Block.Height)
 	if r.live != nil {
 		highest = max(highest, r.live.Status.HighestBlock.Height)

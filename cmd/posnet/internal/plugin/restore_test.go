@@ -246,6 +246,24 @@ func TestANetworkInTheClusterKeepsItsNewerSecrets(t *testing.T) {
 	waiting.wantSecret("database", "uri", "from the secret store")
 }
 
+func TestARestoreBesideASurvivorSuggestsNoReplacement(t *testing.T) {
+	t.Parallel()
+	for stake, want := range map[string]string{`"0"`: "plan web --accept-loss --replace-all", `"100"`: "plan web --adopt"} {
+		c := newCompany(t)
+		c.loseVolumes()
+		require.NoError(t, json.Unmarshal([]byte(`[{"ordinal":0},{"ordinal":1,"stake":`+stake+`}]`), &c.network.Status.Validators))
+		clitest.Shows(t, c.restore(), want)
+	}
+}
+
+func TestARestoreWarnsOfAnOriginalThatDoesNotRunNow(t *testing.T) {
+	t.Parallel()
+	c := newCompany(t)
+	c.save()
+	c.network.Status.Conditions = []saved.Condition{{Type: "Available", Status: "False", Reason: "Stopped"}}
+	clitest.Shows(t, c.restore("-n", "elsewhere", "--wait", "0"), "web in the namespace shop has this chain too")
+}
+
 func TestRestoreRefusesBeforeAnyChange(t *testing.T) {
 	t.Parallel()
 	c := newCompany(t)
