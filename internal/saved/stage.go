@@ -111,10 +111,14 @@ func (r *restoration) checkNoRemains() error {
 		"and repeat this one:\n%s", remains.Ref(), r.deleteCommands(r.name))
 }
 
-// sameChain returns the other networks of this chain in the cluster, as far as the user can see them, without rehearsals.
+// sameChain returns the other networks of this chain in the cluster, without rehearsals. It warns if it may not look.
 func (r *restoration) sameChain(ctx context.Context) ([]*Object, error) {
 	all, err := r.read(ctx, "get", networks, "--all-namespaces")
-	if err != nil && !isForbidden(err) {
+	if isForbidden(err) {
+		r.Warn("you may not list the networks of other namespaces: make sure yourself that none runs this chain")
+		return nil, nil
+	}
+	if err != nil {
 		return nil, err
 	}
 	return slices.DeleteFunc(all, func(n *Object) bool {

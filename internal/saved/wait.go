@@ -33,7 +33,7 @@ func (c *Cluster) await(ctx context.Context, name string, limit time.Duration, c
 	var shown string
 	start := time.Now()
 	for healthy := start; ; {
-		p := progress{text: "waiting for the operator to read the spec"}
+		p := progress{text: "waiting for the operator, which must run and watch this namespace"}
 		n, err := c.mustGetNetwork(ctx, name)
 		if err != nil {
 			p = progress{text: err.Error(), problem: err}

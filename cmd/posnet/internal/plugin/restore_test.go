@@ -256,12 +256,20 @@ func TestARestoreBesideASurvivorSuggestsNoReplacement(t *testing.T) {
 	}
 }
 
-func TestARestoreWarnsOfAnOriginalThatDoesNotRunNow(t *testing.T) {
+func TestARestoreWarnsOfAnOriginalThatIsStoppedOrHidden(t *testing.T) {
 	t.Parallel()
 	c := newCompany(t)
 	c.save()
 	c.network.Status.Conditions = []saved.Condition{{Type: "Available", Status: "False", Reason: "Stopped"}}
 	clitest.Shows(t, c.restore("-n", "elsewhere", "--wait", "0"), "web in the namespace shop has this chain too")
+
+	c.fail = func(line string) error {
+		if line == "get posnetworks.posnet.dev" {
+			return errors.New(`posnetworks.posnet.dev is forbidden: User "editor" cannot list`)
+		}
+		return nil
+	}
+	clitest.Shows(t, c.restore("-n", "third", "--wait", "0"), "make sure yourself that none runs this chain")
 }
 
 func TestRestoreRefusesBeforeAnyChange(t *testing.T) {
