@@ -14,7 +14,6 @@ import (
 	"github.com/posnet/posnet/cmd/posnet/cli"
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/httpapi/api"
-	"github.com/posnet/posnet/node/terminal"
 )
 
 // status is the output of the command. Fields that the resource's status also has keep their names and units.
@@ -211,7 +210,7 @@ func (c *cluster) nextSteps(n *network) (steps []string) {
 			steps = append(steps, step)
 		}
 	}
-	steps = append(steps, warningSteps(n)...)
+	steps = append(steps, c.warningSteps(n)...)
 	if n.Status.Reason == "NoQuorum" {
 		steps = append(steps, recoveryStep)
 	}
@@ -224,7 +223,7 @@ func (c *cluster) nextSteps(n *network) (steps []string) {
 }
 
 // warningSteps are for what needs the owner although no condition fails.
-func warningSteps(n *network) (steps []string) {
+func (c *cluster) warningSteps(n *network) (steps []string) {
 	backup := cmp.Or(n.Status.status.Backup, &backupStatus{})
 	if len(backup.OtherChains) > 0 {
 		steps = append(steps, "see docs/troubleshooting.md#otherchain")
@@ -233,7 +232,7 @@ func warningSteps(n *network) (steps []string) {
 		steps = append(steps, "see docs/troubleshooting.md#backupwarning")
 	}
 	if restore := n.Status.status.Restore; restore != nil && restore.Hold == "UntilOpened" {
-		steps = append(steps, terminal.Command("kubectl", "posnet", "open", n.Metadata.Name, "--namespace="+n.Metadata.Namespace))
+		steps = append(steps, c.hint("open", n.Metadata.Name))
 	}
 	return steps
 }

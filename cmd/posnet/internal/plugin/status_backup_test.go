@@ -19,14 +19,17 @@ func TestStatusShowsWhatNeedsALookAlthoughNothingFails(t *testing.T) {
 		`{"warning": "OtherChain", "backup": {"otherChains": ["abc"], "warnings": ["a second writer"]}}`: {
 			"troubleshooting.md#otherchain", "a second writer", "troubleshooting.md#backupwarning",
 		},
-		`{"restore": {"hold": "UntilOpened", "message": "clients wait"}}`: {"clients wait", "kubectl posnet open web"},
+		`{"restore": {"hold": "UntilOpened", "message": "clients wait"}}`: {"clients wait", "kubectl posnet open web --context=spare"},
 		`{"restore": {"rehearsal": true, "message": "a rehearsal"},
 		  "conditions": [{"type": "BooksCurrent", "status": "False", "reason": "Rehearsal"}]}`: {"a rehearsal", "no action needed"},
 	} {
 		n := &network{}
 		n.Metadata.Name = "web"
 		require.NoError(t, json.Unmarshal([]byte(stored), &n.Status.status))
-		n.Status.Next = new(cluster).nextSteps(n)
+		c := new(cluster)
+		c.flags.String("context", "", "")
+		require.NoError(t, c.flags.Set("context", "spare"))
+		n.Status.Next = c.nextSteps(n)
 
 		var shown strings.Builder
 		showStatus(&shown, &n.Status.status)
