@@ -83,7 +83,7 @@ func (c *Cluster) collectObjects(ctx context.Context, n *Object, named []referen
 	// Until a restored network is opened, the token of its clients is kept aside.
 	access, token := objects[accessOf(name)], tokenSecretOf(name, n.Spec)
 	if hasTemporaryToken(objects[token], access) {
-		objects[token] = objects[token].withValue(tokenKey, access.value(heldKey))
+		objects[token] = objects[token].withToken(access.value(heldKey))
 	}
 	maps.DeleteFunc(objects, func(ref Ref, _ *Object) bool {
 		return ref == accessOf(name) && !slices.Contains(refsOf(named), ref)

@@ -71,12 +71,12 @@ func (o *Object) value(key string) string {
 	return o.Data[key]
 }
 
-// withValue returns a copy in which one value differs.
-func (o *Object) withValue(key, value string) *Object {
+// withToken returns a copy that has another token.
+func (o *Object) withToken(token string) *Object {
 	next := *o
 	next.Data = map[string]string{}
 	maps.Copy(next.Data, o.Data)
-	next.Data[key] = value
+	next.Data[tokenKey] = token
 	return &next
 }
 

@@ -31,7 +31,7 @@ func (r *restoration) holdToken(access *Object, wanted []*Object) (writes, rest 
 		r.warnOfWorkingToken(existing)
 	case existing == nil:
 		hold(cmp.Or(r.access.value(heldKey), old.value(tokenKey)), temporary)
-		writes = []*Object{old.withValue(tokenKey, temporary)}
+		writes = []*Object{old.withToken(temporary)}
 		writes[0].Immutable = false
 	case r.isRegenerated(existing):
 		hold(cmp.Or(old.value(tokenKey), existing.value(tokenKey)), existing.value(tokenKey))
@@ -41,7 +41,7 @@ func (r *restoration) holdToken(access *Object, wanted []*Object) (writes, rest 
 		r.warnOfWorkingToken(existing)
 	default:
 		hold(existing.value(tokenKey), temporary)
-		writes = []*Object{existing.withValue(tokenKey, temporary)}
+		writes = []*Object{existing.withToken(temporary)}
 	}
 	return writes, rest
 }
@@ -84,7 +84,7 @@ func (c *Cluster) releaseToken(ctx context.Context, ref Ref, token, access *Obje
 		return nil
 	}
 
-	if err := c.write(ctx, token.withValue(tokenKey, held)); err != nil {
+	if err := c.write(ctx, token.withToken(held)); err != nil {
 		return err
 	}
 	c.Note("the nodes accept the old tokens of the API within two minutes")

@@ -12,7 +12,8 @@ import (
 // It leaves every doubtful case to the replay.
 func (r *run) checkBeforeIsStored(ctx context.Context) error {
 	endsWithSnapshot := r.newest != nil && r.newest.Height > r.last.End
-	if r.cfg.Before.IsZero() || r.unknown != nil || endsWithSnapshot {
+	hasUnknownBranch := r.unknown != nil
+	if r.cfg.Before.IsZero() || hasUnknownBranch || endsWithSnapshot {
 		return nil
 	}
 
