@@ -179,7 +179,7 @@ func TestTheSecretIsReadAgainAndTheLastValidOneStays(t *testing.T) {
 	must(t, os.Remove(file))
 	must(t, hook.deliver(t.Context(), &anEntry))
 
-	if strings.Count(hook.said, "line 1: a secret is") != 1 || strings.Count(hook.said, "--secret-file") != 2 {
+	if strings.Count(hook.said, "line 1: a secret is") != 1 || strings.Count(hook.said, "--secret-file: ") != 2 {
 		t.Errorf("want one warning for each fault of the file, got:\n%s", hook.said)
 	}
 }
