@@ -104,7 +104,8 @@ func TestTheCompanySampleKeepsItsBooksThroughOrdinaryEvents(t *testing.T) {
 }
 
 // applyCompany creates the Secrets of the outside systems, applies the sample, and waits until its Job has paid.
-func (e *env) applyCompany(t *testing.T, minio string) *company {
+// The edits are pairs of a text of the sample and its replacement.
+func (e *env) applyCompany(t *testing.T, minio string, edits ...string) *company {
 	n := &network{env: e, t: t, namespace: e.namespace(t), name: "company", urls: map[int]string{}}
 	dir, bucket := t.TempDir(), e.startBucket(t, minio)
 	c := &company{network: n, dir: dir, bucket: bucket, payee: keys.FromSeed([32]byte{7}).Public()}
@@ -131,7 +132,7 @@ func (e *env) applyCompany(t *testing.T, minio string) *company {
 		"PAYEE", c.payee.String(),
 		"ACCOUNT", c.payee.String(),
 		"localhost/posnet:dev", e.image,
-	).Replace(string(text))
+	).Replace(strings.NewReplacer(edits...).Replace(string(text)))
 	must(t, os.WriteFile(filepath.Join(dir, "company.yaml"), []byte(filled), 0o600))
 
 	began := time.Now()

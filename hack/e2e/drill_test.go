@@ -64,7 +64,7 @@ func TestTheCompanyRehearsesAndComesBackAfterADisaster(t *testing.T) {
 }
 
 func (e *env) beginDrill(t *testing.T, minio string) *companyDrill {
-	c := e.applyCompany(t, minio)
+	c := e.applyCompany(t, minio, "- name: erp", "- name: erp\n    assets: [\"*\"]") // the payers also pay an issued asset
 	d := &companyDrill{
 		t: t, company: c, outside: &drill{env: e, t: t, bucket: c.bucket, dir: c.dir, since: time.Now()},
 		apiToken: c.firstToken("company-api-token"), deskToken: c.firstToken("company-desk-finance"),
