@@ -11,9 +11,7 @@ import (
 // checkBeforeIsStored fails if the archive ends before [Config.Before], which the replay would otherwise find hours later.
 // It leaves every doubtful case to the replay.
 func (r *run) checkBeforeIsStored(ctx context.Context) error {
-	endsWithSnapshot := r.newest != nil && r.newest.Height > r.last.End
-	hasUnknownBranch := r.unknown != nil
-	if r.cfg.Before.IsZero() || hasUnknownBranch || endsWithSnapshot {
+	if r.cfg.Before.IsZero() || !r.endsWithLastSegment() {
 		return nil
 	}
 
@@ -27,6 +25,12 @@ func (r *run) checkBeforeIsStored(ctx context.Context) error {
 	}
 	return fmt.Errorf("%s ends with block %d of %s, before %s: %w",
 		r.archive.Location(""), last.Header.Height, last.Time().Format(time.RFC3339), r.end(), ErrEndsEarly)
+}
+
+// endsWithLastSegment reports whether the archive has neither an unknown branch nor a snapshot beyond its last segment.
+func (r *run) endsWithLastSegment() bool {
+	endsWithSnapshot := r.newest != nil && r.newest.Height > r.last.End
+	return r.unknown == nil && !endsWithSnapshot
 }
 
 // stopBefore ends the replay at the first block that is not before the time of [Config.Before]. That block must be final,

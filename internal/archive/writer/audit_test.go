@@ -79,9 +79,9 @@ func TestAnIdleWriterMakesFewListings(t *testing.T) {
 		w.losesObjects = true // the test's own listings must not count
 		w.start()
 		w.pass(time.Minute)
-		before := w.bucket.Listings
+		before := w.bucket.listings()
 		w.pass(10 * time.Minute)
-		if n := w.bucket.Listings - before; n > 24 {
+		if n := w.bucket.listings() - before; n > 24 {
 			w.t.Errorf("%d listings in ten minutes", n)
 		}
 	})
@@ -98,9 +98,9 @@ func TestTheListingsOfAnHourDoNotGrowWithTheArchiveAndReachEveryPrefix(t *testin
 			w.pass(olderInterval)
 			w.bucket.take(a.segmentsOf(1)[1])
 
-			before := w.bucket.Listings
+			before := w.bucket.listings()
 			a.check(time.Hour)
-			if n := w.bucket.Listings - before; n > 170 {
+			if n := w.bucket.listings() - before; n > 170 {
 				w.t.Errorf("%d listings in an hour for %d prefixes", n, prefixes)
 			}
 			if s := a.check(time.Hour); s.MissingBlocks != 10 {

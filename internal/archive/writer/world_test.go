@@ -271,6 +271,13 @@ func (b *faultyBucket) Entries(ctx context.Context, dir string) ([]bucket.Entry,
 	return b.Bucket.Entries(ctx, dir)
 }
 
+// listings returns how many there have been. A writer may be running.
+func (b *faultyBucket) listings() int {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	return b.Listings
+}
+
 // count returns how often an object was stored whose name has a part.
 func (b *faultyBucket) count(part string) (n int) {
 	b.mu.Lock()
