@@ -77,7 +77,7 @@ func (l *losses) run(w *world) {
 
 		status := l.writer.Status()
 		l.checkMark(&status)
-		l.claims = append(l.claims, claim{status: status, objects: w.bucket.Clone(), story: slices.Clone(l.story)})
+		l.claims = append(l.claims, claim{status: status, objects: w.bucket.clone(), story: slices.Clone(l.story)})
 	}
 }
 
@@ -110,7 +110,7 @@ func (l *losses) disturb() {
 
 // takeSome removes one object, all of them, or the first or last ones in the order of their names.
 func (l *losses) takeSome(verb string) map[string][]byte {
-	names := slices.Sorted(maps.Keys(l.bucket.Objects))
+	names := slices.Sorted(maps.Keys(l.bucket.clone().Objects))
 	if len(names) == 0 {
 		return nil
 	}

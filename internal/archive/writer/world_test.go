@@ -271,6 +271,13 @@ func (b *faultyBucket) Entries(ctx context.Context, dir string) ([]bucket.Entry,
 	return b.Bucket.Entries(ctx, dir)
 }
 
+// clone returns a bucket with the present objects. A writer may be running.
+func (b *faultyBucket) clone() *archivetest.Bucket {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	return b.Clone()
+}
+
 // listings returns how many there have been. A writer may be running.
 func (b *faultyBucket) listings() int {
 	b.mu.Lock()
