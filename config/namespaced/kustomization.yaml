@@ -57,10 +57,10 @@ patches:
   options: {allowKindChange: true}
   patch: |
     - {op: replace, path: /kind, value: Role}
-    - {op: test, path: /rules/19/resources, value: [priorityclasses]}
-    - {op: remove, path: /rules/19}
-    - {op: test, path: /rules/14/resources, value: [runtimeclasses]}
-    - {op: remove, path: /rules/14}
+    - {op: test, path: /rules/18/resources, value: [priorityclasses]}
+    - {op: remove, path: /rules/18}
+    - {op: test, path: /rules/13/resources, value: [runtimeclasses]}
+    - {op: remove, path: /rules/13}
     - {op: test, path: /rules/3/resources, value: [persistentvolumes]}
     - {op: remove, path: /rules/3}
     - {op: test, path: /rules/2/resources, value: [nodes]}
