@@ -43,9 +43,9 @@ type Nodes interface {
 // Memory is what this package remembers of a network between reconciles. The zero value is empty.
 type Memory struct {
 	// Backup is what the writer of the backup has reported.
-	Backup backup.Tracker
+	Backup backup.Memory
 	// deliveries is what the exports and the webhooks have reported.
-	deliveries deliveries.Tracker
+	deliveries deliveries.Memory
 }
 
 // Syncer writes what a network has beside its nodes.

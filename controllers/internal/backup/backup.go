@@ -29,7 +29,7 @@ type Input struct {
 	Recovery string
 	// Stopped means that the network is stopped, and that its last pod has ended.
 	Stopped bool
-	// Archived is the result of [Tracker.Archived].
+	// Archived is the result of [Memory.Archived].
 	Archived desired.Archived
 	Now      time.Time
 }
@@ -60,8 +60,8 @@ type Verification struct {
 }
 
 // Sync runs the companions that the spec asks for, and asks the writer how far it is.
-func (t *Tracker) Sync(ctx context.Context, in Input, companions companion.Companions, writers Writers) Result {
-	t.moveTo(in.Archived)
+func (m *Memory) Sync(ctx context.Context, in Input, companions companion.Companions, writers Writers) Result {
+	m.moveTo(in.Archived)
 	spec := in.Network.Spec.Backup
 	if spec == nil {
 		return Result{Condition: notConfigured()}
@@ -79,9 +79,9 @@ func (t *Tracker) Sync(ctx context.Context, in Input, companions companion.Compa
 	if f.writer.Host != "" {
 		f.report, f.writer.Waits = ask(ctx, &in, writers, f.writer.Host)
 	}
-	t.record(&in, f.report)
+	m.record(&in, f.report)
 
-	result := Result{Status: t.extent(&in)}
+	result := Result{Status: m.extent(&in)}
 	if f.report != nil {
 		result.SnapshotOverdue = f.report.SnapshotOverdue(in.Now)
 	}
@@ -90,7 +90,7 @@ func (t *Tracker) Sync(ctx context.Context, in Input, companions companion.Compa
 		f.unverified = result.Verification.Failure
 	}
 	f.extent = result.Status
-	return t.debounce(&in, result, evaluate(&in, &f))
+	return m.debounce(&in, result, evaluate(&in, &f))
 }
 
 // ask returns the report of a writer, or else why there is none.

@@ -53,13 +53,13 @@ func LostBlocks(status *v1alpha1.BackupStatus) int64 {
 }
 
 // extent is what is known about the archive; nil if that is nothing.
-func (t *Tracker) extent(in *Input) *v1alpha1.BackupStatus {
+func (m *Memory) extent(in *Input) *v1alpha1.BackupStatus {
 	status := in.Network.Status.Backup.DeepCopy()
 	if status != nil && in.Archived.Value == nothing && status.ID != archiveID(in) {
 		status = nil // it is of another location
 	}
-	if t.report != nil {
-		status = t.reported(status)
+	if m.report != nil {
+		status = m.reported(status)
 	}
 	if status == nil {
 		return nil
@@ -75,19 +75,19 @@ func (t *Tracker) extent(in *Input) *v1alpha1.BackupStatus {
 }
 
 // reported is the status after the last report. last may be nil.
-func (t *Tracker) reported(last *v1alpha1.BackupStatus) *v1alpha1.BackupStatus {
-	r := t.report
+func (m *Memory) reported(last *v1alpha1.BackupStatus) *v1alpha1.BackupStatus {
+	r := m.report
 	status := &v1alpha1.BackupStatus{
-		ID:             t.id,
+		ID:             m.id,
 		FirstHeight:    signed(r.FirstHeight),
 		Height:         signed(r.Height),
 		SnapshotHeight: signed(r.SnapshotHeight),
-		Previous:       new(t.reached),
+		Previous:       new(m.reached),
 	}
-	if r.UncheckedBlocks > 0 && last != nil && last.ID == t.id && last.Previous != nil {
+	if r.UncheckedBlocks > 0 && last != nil && last.ID == m.id && last.Previous != nil {
 		status.FirstHeight = last.FirstHeight // a restarted writer has yet to find the gap again
 	}
-	if t.reached.Height == 0 || LostBlocks(status) == 0 {
+	if m.reached.Height == 0 || LostBlocks(status) == 0 {
 		status.Previous = nil
 	}
 	if !r.Time.IsZero() {

@@ -33,7 +33,7 @@ func needsSurvey(in *Input) bool {
 	return beginsChain && spec.Backup != nil && spec.Backup.OtherChains != v1alpha1.OtherChainsAllow
 }
 
-// RunSurvey has a pod list the location, since the operator has no credentials for it. [Tracker.Sync] removes that pod.
+// RunSurvey has a pod list the location, since the operator has no credentials for it. [Memory.Sync] removes that pod.
 func RunSurvey(ctx context.Context, in Input, companions companion.Companions) Survey {
 	if !needsSurvey(&in) {
 		return Survey{}
@@ -64,12 +64,12 @@ type Admission struct {
 }
 
 // AdmitGenesis applies spec.backup.otherChains. Call it once nothing else delays the genesis.
-func (t *Tracker) AdmitGenesis(n *v1alpha1.PoSNetwork, s Survey, now time.Time) Admission {
+func (m *Memory) AdmitGenesis(n *v1alpha1.PoSNetwork, s Survey, now time.Time) Admission {
 	refuses := n.Spec.Backup != nil && n.Spec.Backup.OtherChains == v1alpha1.OtherChainsRefuse
-	t.surveyDelay.Set(s.Waits != "", now)
+	m.surveyDelay.Set(s.Waits != "", now)
 
 	switch {
-	case s.Waits != "" && (refuses || t.surveyDelay.Within(now, maxSurveyDelay)):
+	case s.Waits != "" && (refuses || m.surveyDelay.Within(now, maxSurveyDelay)):
 		return Admission{Waits: "the backup's location is being searched for other chains: " + s.Waits}
 	case s.Failure != "" && refuses:
 		return refuse(v1alpha1.ReasonBackupNotChecked, "no chain begins until the backup's location is known to have no other: "+

@@ -3,8 +3,6 @@ package companion
 import "time"
 
 const (
-	// UnavailableTimeout is how long a companion may be unready or silent, with no known cause, before it is failing.
-	UnavailableTimeout = 3 * time.Minute
 	// GracePeriod is how long a healthy state stays in the status while its pod does not confirm it.
 	GracePeriod = 10 * time.Second
 	// StatusInterval is the least time between two writes of the status that change no state.

@@ -51,7 +51,7 @@ type Input struct {
 // idle reports whether no pod of a delivery is to run.
 func (in *Input) idle() bool { return in.Stopped || in.Held || in.Genesis == "" }
 
-// Cluster is what [Tracker.Sync] acts on.
+// Cluster is what [Memory.Sync] acts on.
 type Cluster struct {
 	Companions companion.Companions
 	Objects    companion.Objects
@@ -137,7 +137,7 @@ func named(list []v1alpha1.DeliveryStatus, name string) v1alpha1.DeliveryStatus 
 }
 
 // Sync runs the companions that the spec asks for, and asks each how far it is.
-func (t *Tracker) Sync(ctx context.Context, in Input, c Cluster) Result {
+func (m *Memory) Sync(ctx context.Context, in Input, c Cluster) Result {
 	targets := declared(&in)
 	var newSecrets []string
 	for _, d := range targets {
@@ -157,21 +157,21 @@ func (t *Tracker) Sync(ctx context.Context, in Input, c Cluster) Result {
 		checkSecretAge(ctx, &in, c.Objects, d)
 	}
 	removed := removedWebhooks(&in)
-	t.askLastTime(ctx, c.Pods, removed)
+	m.askLastTime(ctx, c.Pods, removed)
 
-	result := t.result(&in, targets, removed)
+	result := m.result(&in, targets, removed)
 	result.NewSecrets = newSecrets
 	return result
 }
 
-// Unchecked is the result of a reconcile that has ended before it could call [Tracker.Sync]. A known failure stays, but
+// Unchecked is the result of a reconcile that has ended before it could call [Memory.Sync]. A known failure stays, but
 // nothing counts as current for long.
-func (t *Tracker) Unchecked(in Input) Result {
+func (m *Memory) Unchecked(in Input) Result {
 	targets := declared(&in)
 	for _, d := range targets {
 		d.unchecked = true
 	}
-	return t.result(&in, targets, removedWebhooks(&in))
+	return m.result(&in, targets, removedWebhooks(&in))
 }
 
 // ask returns nil if there is no host, or no answer.

@@ -95,7 +95,7 @@ webhooks:
 		Pods:     2,
 		Endpoint: &desired.Endpoint{HTTPS: true, Host: "web-api.shop.svc", CA: []byte("AUTHORITY")},
 	}
-	new(Tracker).Sync(t.Context(), Input{Network: n, Genesis: "GENESIS"}, Cluster{Companions: runner, Objects: got})
+	new(Memory).Sync(t.Context(), Input{Network: n, Genesis: "GENESIS"}, Cluster{Companions: runner, Objects: got})
 
 	golden.Check(t, "testdata/objects.yaml", got.Bytes())
 }
@@ -186,7 +186,7 @@ func TestPodsAreAskedAtOnceAndTheConditionNamesOnlySome(t *testing.T) {
 	pods := &silentPods{t: t}
 	pods.asked.Add(len(n.Spec.Exports))
 
-	result := new(Tracker).Sync(t.Context(), Input{Network: n, Genesis: "GENESIS"}, Cluster{Companions: pods, Pods: pods})
+	result := new(Memory).Sync(t.Context(), Input{Network: n, Genesis: "GENESIS"}, Cluster{Companions: pods, Pods: pods})
 	if message := result.Condition.Message; !strings.Contains(message, "export c: waiting") || !strings.HasSuffix(message, "2 more") {
 		t.Errorf("the message is %q", message)
 	}

@@ -40,19 +40,19 @@ func removedWebhooks(in *Input) (removed []*target) {
 }
 
 // askLastTime gets the reports of removed webhooks, whose pods are about to be deleted.
-func (t *Tracker) askLastTime(ctx context.Context, pods Pods, removed []*target) {
+func (m *Memory) askLastTime(ctx context.Context, pods Pods, removed []*target) {
 	reports := parallel.Map(removed, func(d *target) *delivery.Status {
-		return ask(ctx, pods, cmp.Or(t.histories[d.component()], &history{}).host)
+		return ask(ctx, pods, cmp.Or(m.histories[d.component()], &history{}).host)
 	})
 	for i, d := range removed {
 		d.report = reports[i]
 	}
 }
 
-// backlogs returns those of the removed webhooks that have one. It needs their histories, which [Tracker.result] drops.
-func (t *Tracker) backlogs(in *Input, removed []*target) (backlogs []Backlog) {
+// backlogs returns those of the removed webhooks that have one. It needs their histories, which [Memory.result] drops.
+func (m *Memory) backlogs(in *Input, removed []*target) (backlogs []Backlog) {
 	for _, d := range removed {
-		h := cmp.Or(t.histories[d.component()], &history{height: d.last.Height})
+		h := cmp.Or(m.histories[d.component()], &history{height: d.last.Height})
 		spec := cmp.Or(h.webhook, &v1alpha1.WebhookSpec{}) // unknown to an operator that has just started
 
 		delivered, inTrouble := h.height, d.last.State != v1alpha1.DeliveryCurrent
@@ -66,7 +66,7 @@ func (t *Tracker) backlogs(in *Input, removed []*target) (backlogs []Backlog) {
 		}
 
 		// A healthy webhook may be behind by empty blocks, which do not count.
-		needed := t.paidUpTo
+		needed := m.paidUpTo
 		if inTrouble {
 			needed = max(needed, in.Height, in.Network.Status.Height)
 		}

@@ -39,7 +39,7 @@ func (h *history) evaluate(in *Input, d *target) evaluation {
 	switch {
 	case isCurrent:
 		h.startedAt, h.failedAt = time.Time{}, time.Time{}
-		h.problem.Set(false, in.Now)
+		h.pod.SetUnhealthy(false, in.Now)
 		return evaluation{state: v1alpha1.DeliveryCurrent}
 	case h.staysCurrent(in, d):
 		return evaluation{state: v1alpha1.DeliveryCurrent}
@@ -63,12 +63,12 @@ func (h *history) failure(in *Input, d *target) (e evaluation, failing bool) {
 	e.state = v1alpha1.DeliveryFailing
 	r := d.report
 	failsAgain := r != nil && r.Problem != "" && d.last.State == v1alpha1.DeliveryFailing && !h.failedAt.IsZero()
-	mayBeRestart := r == nil && h.staysCurrent(in, d) && h.problem.Within(in.Now, problemPeriod)
+	mayBeRestart := r == nil && h.staysCurrent(in, d) && h.pod.MayBeRestart(in.Now, problemPeriod)
 
 	switch {
 	case d.state.Problem != "" && !mayBeRestart:
 		e.message = companion.CannotRun + withFields(in, d, d.state.Problem)
-	case h.unavailable.Reached(in.Now, companion.UnavailableTimeout):
+	case h.pod.HasTimedOut(in.Now):
 		e.message = whyLate(in, d)
 	case r == nil:
 		return evaluation{}, false

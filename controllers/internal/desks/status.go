@@ -44,7 +44,7 @@ func status(in *Input, desk *v1alpha1.DeskSpec, state companion.State) v1alpha1.
 		return s
 	}
 	s.UnreadySince = unreadySince(in, desk.Name)
-	if in.Now.Sub(s.UnreadySince.Time) >= companion.UnavailableTimeout {
+	if tracker := companion.ResumeTracker(s.UnreadySince.Time); tracker.HasTimedOut(in.Now) {
 		s.State = v1alpha1.DeskFailing
 	}
 	return s

@@ -56,7 +56,7 @@ type Reader struct {
 	// PollInterval is how often nodes are queried while nothing changes.
 	PollInterval time.Duration
 	// Backup knows what the writer of the backup has last reported.
-	Backup    *backup.Tracker
+	Backup    *backup.Memory
 	EndedPods *EndedPods
 	Memory    *Memory
 }

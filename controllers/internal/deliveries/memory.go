@@ -24,9 +24,9 @@ const (
 	startPeriod = 2 * time.Minute
 )
 
-// Tracker is what the operator remembers of a network's exports and webhooks between reconciles. It may be lost: the
+// Memory is what the operator remembers of a network's exports and webhooks between reconciles. It may be lost: the
 // status and the claims have what must last. The zero value is ready for use.
-type Tracker struct {
+type Memory struct {
 	// histories has exactly the deliveries of the last reconcile, by component.
 	histories map[string]*history
 	// paidUpTo is the height of the chain when a new transaction was last seen. The blocks above it are empty, so
@@ -58,15 +58,13 @@ type history struct {
 	// failedAt is when a failure was last seen. It is zero if there was none since the delivery was last Current, or
 	// the network stopped.
 	failedAt time.Time
-	// problem starts when its pod is first seen unable to run, and stops only when the pod reports that it is current.
-	problem companion.Timer
-	// unavailable runs while its pod should answer and does not.
-	unavailable companion.Timer
+	// pod is unhealthy from when it is first seen unable to run, until it reports that it is current.
+	pod companion.Tracker
 }
 
 // recall returns the history of a delivery. What was reported for another spec does not count for the present one.
-func (t *Tracker) recall(in *Input, d *target) *history {
-	h := t.histories[d.component()]
+func (m *Memory) recall(in *Input, d *target) *history {
+	h := m.histories[d.component()]
 	switch {
 	case h == nil:
 		h = fromStatus(in, d)
@@ -111,9 +109,9 @@ func (h *history) record(in *Input, d *target) {
 		h.startedAt, h.failedAt = in.Now, time.Time{}
 	}
 	if d.state.Problem != "" {
-		h.problem.Set(true, in.Now)
+		h.pod.SetUnhealthy(true, in.Now)
 	}
-	h.unavailable.Set(d.report == nil && !idle && !d.unchecked, in.Now)
+	h.pod.SetUnavailable(d.report == nil && !idle && !d.unchecked, in.Now)
 	if d.report == nil {
 		return
 	}
@@ -133,25 +131,25 @@ func signed(height uint64) int64 { return int64(min(height, math.MaxInt64)) }
 
 // result computes the statuses of the targets, and forgets all other deliveries. It keeps the stored statuses unless
 // one of the new ones is worth a write.
-func (t *Tracker) result(in *Input, targets, removed []*target) (result Result) {
+func (m *Memory) result(in *Input, targets, removed []*target) (result Result) {
 	if in.Paid {
-		t.paidUpTo = in.Height
+		m.paidUpTo = in.Height
 	}
-	result.Backlogs = t.backlogs(in, removed)
+	result.Backlogs = m.backlogs(in, removed)
 
 	histories := map[string]*history{}
 	statuses := make([]v1alpha1.DeliveryStatus, len(targets))
 	due := false
 	for i, d := range targets {
-		h := t.recall(in, d)
+		h := m.recall(in, d)
 		h.record(in, d)
 		histories[d.component()] = h
 		statuses[i] = h.status(in, d)
-		due = due || t.isWorthAWrite(in, &d.last, &statuses[i])
+		due = due || m.isWorthAWrite(in, &d.last, &statuses[i])
 	}
-	t.histories = histories
+	m.histories = histories
 	if due {
-		t.publishedAt = in.Now
+		m.publishedAt = in.Now
 	}
 
 	for i, d := range targets {
@@ -184,14 +182,14 @@ func (h *history) status(in *Input, d *target) v1alpha1.DeliveryStatus {
 
 // isWorthAWrite reports whether the status must follow a delivery now. At rest only empty blocks raise its height, and
 // only time raises the lag of a stopped one.
-func (t *Tracker) isWorthAWrite(in *Input, last, next *v1alpha1.DeliveryStatus) bool {
+func (m *Memory) isWorthAWrite(in *Input, last, next *v1alpha1.DeliveryStatus) bool {
 	switch {
 	case next.State != last.State || next.Entry != last.Entry || next.From != last.From || in.HeightDue:
 		return true
-	case companion.IsRecent(t.publishedAt, in.Now, companion.StatusInterval):
+	case companion.IsRecent(m.publishedAt, in.Now, companion.StatusInterval):
 		return false
 	case next.State == v1alpha1.DeliveryCurrent:
-		return next.Height != last.Height && (last.Height < t.paidUpTo || last.Height == 0 || next.Height < last.Height)
+		return next.Height != last.Height && (last.Height < m.paidUpTo || last.Height == 0 || next.Height < last.Height)
 	}
 	return !in.idle() || next.Message != last.Message
 }

@@ -21,9 +21,9 @@ const nothing = "0"
 // settingInterval is the least time between two changes of the live setting that only follow a growing backup.
 const settingInterval = time.Minute
 
-// Tracker is what the operator remembers of a network's backup between reconciles. It may be lost: the live settings
+// Memory is what the operator remembers of a network's backup between reconciles. It may be lost: the live settings
 // and the status have what must last. The zero value is ready for use.
-type Tracker struct {
+type Memory struct {
 	// location identifies the archive and the chain that all other fields are about. They are reset when it changes.
 	location string
 	// report is the last status of a writer that had listed that location; nil before the first.
@@ -42,24 +42,22 @@ type Tracker struct {
 
 	// publishedAt is when debounce last returned a new status instead of the stored one; zero if it never has.
 	publishedAt time.Time
-	// notTrue runs while the evaluated condition is not True, even if the status still says True.
-	notTrue companion.Timer
-	// unavailable runs while the writer should answer and does not, with no known cause.
-	unavailable companion.Timer
+	// writer is unhealthy while the evaluated condition is not True, even if the status still says True.
+	writer companion.Tracker
 	// surveyDelay runs while only the survey delays the genesis.
 	surveyDelay companion.Timer
 }
 
 // Archived returns the live setting for the nodes. genesis is empty before there is one, and live may be nil.
-func (t *Tracker) Archived(n *v1alpha1.PoSNetwork, genesis string, live *corev1.ConfigMap) desired.Archived {
+func (m *Memory) Archived(n *v1alpha1.PoSNetwork, genesis string, live *corev1.ConfigMap) desired.Archived {
 	spec := n.Spec.Backup
 	if spec == nil {
 		return desired.Archived{}
 	}
 	location := chain.Sum(fmt.Appendf(nil, "%q", []string{genesis, spec.URL, spec.Endpoint, spec.ClaimName})).Short()
 
-	if t.location == location && t.setting != "" {
-		return desired.Archived{Value: t.setting, Location: location}
+	if m.location == location && m.setting != "" {
+		return desired.Archived{Value: m.setting, Location: location}
 	}
 	if stored := desired.ArchivedOf(live); stored.Location == location && stored.Value != "" {
 		return stored
@@ -68,53 +66,53 @@ func (t *Tracker) Archived(n *v1alpha1.PoSNetwork, genesis string, live *corev1.
 }
 
 // moveTo forgets all about another location.
-func (t *Tracker) moveTo(archived desired.Archived) {
-	if t.location != archived.Location {
-		*t = Tracker{location: archived.Location}
+func (m *Memory) moveTo(archived desired.Archived) {
+	if m.location != archived.Location {
+		*m = Memory{location: archived.Location}
 	}
 }
 
 // record stores a report, which may be nil. A setting that is too low only delays pruning, so it rises at intervals.
 // Any other change is passed on at once.
-func (t *Tracker) record(in *Input, report *progress.Status) {
+func (m *Memory) record(in *Input, report *progress.Status) {
 	if report == nil || !report.Listed {
 		return
 	}
-	t.report = report
-	if id := archiveID(in); t.id != id {
-		t.id, t.reached = id, recordedRange(in.Network.Status.Backup, id)
+	m.report = report
+	if id := archiveID(in); m.id != id {
+		m.id, m.reached = id, recordedRange(in.Network.Status.Backup, id)
 	}
-	t.reached = widest(t.reached, v1alpha1.BlockRange{FirstHeight: signed(report.FirstHeight), Height: signed(report.Height)})
+	m.reached = widest(m.reached, v1alpha1.BlockRange{FirstHeight: signed(report.FirstHeight), Height: signed(report.Height)})
 
 	// The mark falls below a hole, while the height of the archive may grow.
 	mark := report.Mark()
-	onlyGrew := t.settingHeight > 0 && mark.Height > t.settingHeight
-	if mark.String() == t.setting || onlyGrew && companion.IsRecent(t.settingAt, in.Now, settingInterval) {
+	onlyGrew := m.settingHeight > 0 && mark.Height > m.settingHeight
+	if mark.String() == m.setting || onlyGrew && companion.IsRecent(m.settingAt, in.Now, settingInterval) {
 		return
 	}
-	t.setting, t.settingHeight, t.settingAt = mark.String(), mark.Height, in.Now
+	m.setting, m.settingHeight, m.settingAt = mark.String(), mark.Height, in.Now
 }
 
 // debounce completes a result with its condition. It keeps the last status where a new one is not worth a write yet.
-func (t *Tracker) debounce(in *Input, result Result, e evaluation) Result {
-	t.unavailable.Set(e.unavailable, in.Now)
-	if e.unavailable && !t.unavailable.Within(in.Now, companion.UnavailableTimeout) {
+func (m *Memory) debounce(in *Input, result Result, e evaluation) Result {
+	m.writer.SetUnavailable(e.unavailable, in.Now)
+	if m.writer.HasTimedOut(in.Now) {
 		e.Status, e.Reason = metav1.ConditionFalse, v1alpha1.ReasonFailing
 	}
-	t.notTrue.Set(e.Status != metav1.ConditionTrue, in.Now)
+	m.writer.SetUnhealthy(e.Status != metav1.ConditionTrue, in.Now)
 	result.Condition = e.Condition
 
 	n := in.Network
 	last := apimeta.FindStatusCondition(n.Status.Conditions, v1alpha1.ConditionBackedUp)
 	if last != nil && last.ObservedGeneration == n.Generation {
-		justPublished := last.Reason == e.Reason && companion.IsRecent(t.publishedAt, in.Now, companion.StatusInterval)
+		justPublished := last.Reason == e.Reason && companion.IsRecent(m.publishedAt, in.Now, companion.StatusInterval)
 		wasTrue := last.Status == metav1.ConditionTrue
-		inGracePeriod := wasTrue && e.transient && t.notTrue.Within(in.Now, companion.GracePeriod)
+		inGracePeriod := wasTrue && e.transient && m.writer.MayBeRestart(in.Now, companion.GracePeriod)
 		if justPublished || inGracePeriod {
 			result.Condition, result.Status = *last, n.Status.Backup
 			return result
 		}
 	}
-	t.publishedAt = in.Now
+	m.publishedAt = in.Now
 	return result
 }
