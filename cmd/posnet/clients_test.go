@@ -4,6 +4,7 @@ package main
 
 import (
 	"bufio"
+	"fmt"
 	"net/http/httptest"
 	"os"
 	"os/exec"
@@ -13,6 +14,8 @@ import (
 	"testing"
 
 	"github.com/posnet/posnet/hack/testing/httpapitest"
+	"github.com/posnet/posnet/hack/testing/process"
+	"github.com/posnet/posnet/internal/connection"
 	"github.com/posnet/posnet/node/httpapi"
 )
 
@@ -47,7 +50,12 @@ func TestClientsInTypeScriptReportAWrongFlagOfTheShopInOneLine(t *testing.T) {
 
 	for _, c := range []struct{ asset, price, want string }{{"EURB", "1", "EURB"}, {"EURB.1.0", "1", "asset"}, {"POS", "ten", "ten"}} {
 		flags := []string{"--nodes", node.URL, "--key-file", keyFile, "--data", t.TempDir(), "--asset", c.asset, "--price", c.price}
-		out, err := exec.CommandContext(t.Context(), shop.program[0], slices.Concat(shop.program[1:], flags)...).CombinedOutput()
+		command := exec.CommandContext(t.Context(), shop.program[0], slices.Concat(shop.program[1:], flags)...)
+		command.Env = append(os.Environ(),
+			"NODE_OPTIONS=--import=./testdata/patient_client.mjs",
+			fmt.Sprint(connection.FirstTimeoutVariable, "=", process.Patience.Milliseconds()))
+
+		out, err := command.CombinedOutput()
 		if said := string(out); err == nil || strings.Count(said, "\n") != 1 || !strings.Contains(said, c.want) {
 			t.Errorf("--asset %s --price %s: got %v and %q, want a failure with one line about %q", c.asset, c.price, err, said, c.want)
 		}
