@@ -119,18 +119,15 @@ var numbers = regexp.MustCompile(`[0-9]+`)
 
 // emitBackupWarnings emits an event when the status first shows another chain, or a warning of the writer. is may be nil.
 func (r *Reconciler) emitBackupWarnings(n *v1alpha1.PoSNetwork, is *v1alpha1.BackupStatus) {
-	if is == nil {
-		return
-	}
-	was := cmp.Or(n.Status.Backup, &v1alpha1.BackupStatus{})
+	knownChains, knownWarnings := backup.OtherChains(n.Status.Backup), backup.WriterWarnings(n.Status.Backup)
 
-	added := lists.Filter(is.OtherChains, func(hash string) bool { return !slices.Contains(was.OtherChains, hash) })
+	added := lists.Filter(backup.OtherChains(is), func(hash string) bool { return !slices.Contains(knownChains, hash) })
 	if len(added) > 0 {
 		r.Events.Eventf(n, nil, corev1.EventTypeWarning, v1alpha1.ReasonOtherChain, "BackUp", "%s", backup.OtherChainWarning(added))
 	}
 
-	added = lists.Filter(is.Warnings, func(warning string) bool {
-		return !slices.ContainsFunc(was.Warnings, func(known string) bool {
+	added = lists.Filter(backup.WriterWarnings(is), func(warning string) bool {
+		return !slices.ContainsFunc(knownWarnings, func(known string) bool {
 			return numbers.ReplaceAllString(known, "") == numbers.ReplaceAllString(warning, "")
 		})
 	})

@@ -1,8 +1,6 @@
 package controllers
 
 import (
-	"cmp"
-
 	"github.com/prometheus/client_golang/prometheus"
 
 	"github.com/posnet/posnet/api/v1alpha1"
@@ -39,10 +37,9 @@ func updateBackupMetrics(n *v1alpha1.PoSNetwork, result *backup.Result) {
 		}
 		g.WithLabelValues(n.Namespace, n.Name).Set(value)
 	}
-	status := cmp.Or(result.Status, &v1alpha1.BackupStatus{})
-	set(backupLostBlocks, float64(backup.LostBlocks(status)))
-	set(backupOtherChains, float64(len(status.OtherChains)))
-	set(backupWarnings, float64(len(status.Warnings)))
+	set(backupLostBlocks, float64(backup.LostBlocks(result.Status)))
+	set(backupOtherChains, float64(len(backup.OtherChains(result.Status))))
+	set(backupWarnings, float64(len(backup.WriterWarnings(result.Status))))
 	set(backupSnapshotOverdue, result.SnapshotOverdue.Seconds())
 }
 

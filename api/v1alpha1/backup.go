@@ -194,12 +194,12 @@ type BackupStatus struct {
 	// otherChains are the genesis hashes of the other chains at the location, unless spec.backup.otherChains is Allow.
 	// +kubebuilder:validation:MaxItems=8
 	// +listType=atomic
-	OtherChains []string `json:"otherChains,omitempty"`
+	OtherChains *[]string `json:"otherChains,omitempty"` // a pointer keeps the released struct comparable
 
 	// warnings are what the writer has found although it stores blocks, such as a second writer.
 	// +kubebuilder:validation:MaxItems=8
 	// +listType=atomic
-	Warnings []string `json:"warnings,omitempty"`
+	Warnings *[]string `json:"warnings,omitempty"` // a pointer for the same reason
 }
 
 // BlockRange is a range of blocks.

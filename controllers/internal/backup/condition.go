@@ -68,8 +68,8 @@ func evaluate(in *Input, f *facts) evaluation {
 	}
 
 	extent := cmp.Or(f.extent, &v1alpha1.BackupStatus{})
-	parts := []string{e.Message, reach(extent), OtherChainWarning(extent.OtherChains)}
-	parts = slices.Concat(parts, extent.Warnings, []string{oldNodes(in.Versions)})
+	parts := []string{e.Message, reach(extent), OtherChainWarning(OtherChains(extent))}
+	parts = slices.Concat(parts, WriterWarnings(extent), []string{oldNodes(in.Versions)})
 	e.Message = strings.Join(slices.DeleteFunc(parts, func(part string) bool { return part == "" }), "; ")
 	return e
 }

@@ -68,7 +68,7 @@ func (m *Memory) extent(in *Input) *v1alpha1.BackupStatus {
 	if in.Network.Spec.Backup.OtherChains == v1alpha1.OtherChainsAllow {
 		status.OtherChains = nil
 	}
-	if status.Height == 0 && status.Previous == nil && len(status.OtherChains)+len(status.Warnings) == 0 {
+	if status.Height == 0 && status.Previous == nil && Warning(status) == "" {
 		return nil
 	}
 	return status
@@ -97,24 +97,48 @@ func (m *Memory) reported(last *v1alpha1.BackupStatus) *v1alpha1.BackupStatus {
 		status.VerifiedTime = last.VerifiedTime
 	}
 
+	var chains, warnings []string
 	for _, hash := range r.OtherChains {
-		status.OtherChains = append(status.OtherChains, hash.String())
+		chains = append(chains, hash.String())
 	}
-	slices.Sort(status.OtherChains)
+	slices.Sort(chains)
 	for _, warning := range r.Warnings {
-		status.Warnings = append(status.Warnings, withFields(warning))
+		warnings = append(warnings, withFields(warning))
 	}
+	status.OtherChains, status.Warnings = unlessEmpty(chains), unlessEmpty(warnings)
 	return status
+}
+
+// unlessEmpty returns nil for an empty list, so that the status omits it.
+func unlessEmpty(list []string) *[]string {
+	if len(list) == 0 {
+		return nil
+	}
+	return &list
+}
+
+// OtherChains returns status.backup.otherChains. status may be nil.
+func OtherChains(status *v1alpha1.BackupStatus) []string {
+	if status == nil || status.OtherChains == nil {
+		return nil
+	}
+	return *status.OtherChains
+}
+
+// WriterWarnings returns status.backup.warnings. status may be nil.
+func WriterWarnings(status *v1alpha1.BackupStatus) []string {
+	if status == nil || status.Warnings == nil {
+		return nil
+	}
+	return *status.Warnings
 }
 
 // Warning is status.warning. status may be nil.
 func Warning(status *v1alpha1.BackupStatus) string {
 	switch {
-	case status == nil:
-		return ""
-	case len(status.OtherChains) > 0:
+	case len(OtherChains(status)) > 0:
 		return v1alpha1.ReasonOtherChain
-	case len(status.Warnings) > 0:
+	case len(WriterWarnings(status)) > 0:
 		return v1alpha1.ReasonBackupWarning
 	}
 	return ""
