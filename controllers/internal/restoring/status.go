@@ -7,13 +7,14 @@ import (
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/controllers/desired"
 	"github.com/posnet/posnet/controllers/policy"
+	"github.com/posnet/posnet/internal/recovery"
 )
 
 const (
 	// maxNamed is how many pods a message names.
 	maxNamed = 3
 	// skipMargin is how many blocks the suggested recovery skips, in addition to those that are known to be lost.
-	skipMargin = 10_000
+	skipMargin = recovery.DefaultSkip
 )
 
 // filling reports the first failure, or else the progress.

@@ -8,13 +8,11 @@ import (
 	"time"
 
 	"github.com/posnet/posnet/cmd/posnet/cli"
+	"github.com/posnet/posnet/internal/archive"
 	"github.com/posnet/posnet/internal/archive/progress"
 	"github.com/posnet/posnet/internal/recovery"
 	"github.com/posnet/posnet/node/chain"
 )
-
-// recently is twice the time for which the writer of a quiet chain holds back its empty blocks.
-const recently = 10 * time.Minute
 
 // PaymentsAdvice is the warning for every copy of a chain that runs beside the original.
 const PaymentsAdvice = "A payment that is signed in a rehearsal is valid on the real chain, because both have one genesis."
@@ -187,7 +185,7 @@ func (c *Comparison) describeOldChain(now time.Time) string {
 	switch age := now.Sub(c.halted.WrittenAt); {
 	case c.HasGrown:
 		sign = "its backup has grown beyond the restored blocks"
-	case c.followsRestore() && age < recently:
+	case c.followsRestore() && age < archive.QuietPeriod:
 		sign = fmt.Sprintf("its backup was written %s ago", max(age, 0).Round(time.Second))
 	default:
 		return ""

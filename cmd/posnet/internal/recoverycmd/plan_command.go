@@ -9,6 +9,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/posnet/posnet/cmd/posnet/cli"
+	"github.com/posnet/posnet/cmd/posnet/internal/archivecmd"
 	"github.com/posnet/posnet/internal/archive"
 	"github.com/posnet/posnet/internal/archive/bucket"
 	"github.com/posnet/posnet/internal/archive/progress"
@@ -149,7 +150,7 @@ func (p *planCommand) askArchive(ctx context.Context, report *recovery.Report) B
 		return b
 	}
 
-	store, err := openBucket(p.archive)
+	store, err := archivecmd.OpenBucket(p.archive)
 	if err != nil {
 		b.Err = err
 		return b
@@ -164,14 +165,6 @@ func (p *planCommand) askArchive(ctx context.Context, report *recovery.Report) B
 		b.HowToKeep += "\nThe restore needs --recovery with the file of the chain's last recovery."
 	}
 	return b
-}
-
-func openBucket(url string) (bucket.Bucket, error) {
-	url, err := cli.ExpandHome(url)
-	if err != nil {
-		return nil, err
-	}
-	return bucket.Open(url, bucket.Options{})
 }
 
 // survey ends after [SurveyTimeout], also if a directory is on a mount that hangs.

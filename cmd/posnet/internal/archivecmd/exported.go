@@ -1,6 +1,13 @@
 package archivecmd
 
-import "filippo.io/age"
+import (
+	"filippo.io/age"
+
+	"github.com/posnet/posnet/internal/archive/bucket"
+)
+
+// OpenBucket opens the location of a flag --archive for reading, for a command of another package.
+func OpenBucket(url string) (bucket.Bucket, error) { return openBucket(url, bucket.Options{}) }
 
 // Recipients reads the values of a flag --recipient, for a command of another package.
 func Recipients(values []string) ([]age.Recipient, error) { return parseRecipients(values) }
