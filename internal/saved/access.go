@@ -9,9 +9,9 @@ import (
 
 // The variables of AWS, which are also the keys of a Secret with credentials.
 const (
-	AccessKeyID = "AWS_ACCESS_KEY_ID"
-	AccessKey   = "AWS_SECRET_ACCESS_KEY"
-	Session     = "AWS_SESSION_TOKEN"
+	AccessKeyID     = "AWS_ACCESS_KEY_ID"
+	SecretAccessKey = "AWS_SECRET_ACCESS_KEY"
+	SessionToken    = "AWS_SESSION_TOKEN"
 )
 
 // The other keys of NAME-restore. Pods get only the identity.
@@ -21,8 +21,8 @@ const (
 	temporaryKey = "temporary-api-token" // what the API takes instead, until the network is opened
 )
 
-// plugin is the value of managedByLabel on NAME-restore.
-const plugin = "kubectl-posnet"
+// managedByPlugin is the value of managedByLabel on NAME-restore.
+const managedByPlugin = "kubectl-posnet"
 
 // Credentials give access to a bucket.
 type Credentials struct {
@@ -40,7 +40,7 @@ func accessOf(network string) Ref { return secret(network + "-restore") }
 
 // isAccess reports whether an object, which may be nil, is such a Secret that this package has made.
 func isAccess(o *Object) bool {
-	return o != nil && o.Kind == kindSecret && o.Metadata.Labels[managedByLabel] == plugin
+	return o != nil && o.Kind == kindSecret && o.Metadata.Labels[managedByLabel] == managedByPlugin
 }
 
 // newAccess returns NAME-restore without the tokens.
@@ -56,7 +56,7 @@ func (r *restoration) newAccess(backup Fields) (*Object, error) {
 
 	access := &Object{
 		APIVersion: "v1", Kind: kindSecret, Data: map[string]string{},
-		Metadata: Metadata{Name: ref.Name, Labels: map[string]string{managedByLabel: plugin}},
+		Metadata: Metadata{Name: ref.Name, Labels: map[string]string{managedByLabel: managedByPlugin}},
 	}
 	if err := r.addCredentials(access, backup); err != nil {
 		return nil, err
@@ -110,12 +110,12 @@ func (r *restoration) addCredentials(access *Object, backup Fields) error {
 	case r.file.find(writers) != nil:
 		values, source = r.file.find(writers).Data, "the saved "+writers.String()+", which must be allowed to get objects"
 	}
-	if values[AccessKeyID] == "" || values[AccessKey] == "" {
+	if values[AccessKeyID] == "" || values[SecretAccessKey] == "" {
 		return fmt.Errorf("there are no credentials for the bucket: set %s and %s, or give them with --credentials FILE",
-			AccessKeyID, AccessKey)
+			AccessKeyID, SecretAccessKey)
 	}
 
-	for _, name := range []string{AccessKeyID, AccessKey, Session} {
+	for _, name := range []string{AccessKeyID, SecretAccessKey, SessionToken} {
 		if values[name] != "" {
 			access.Data[name] = values[name]
 		}

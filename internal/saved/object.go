@@ -27,7 +27,7 @@ type Object struct {
 	Status Status `json:"status,omitzero"`
 }
 
-// Metadata is that of an object. A file has only the first four fields.
+// Metadata is that of an object. A file has only its name, labels and annotations.
 type Metadata struct {
 	Name        string            `json:"name"`
 	Namespace   string            `json:"namespace,omitempty"`

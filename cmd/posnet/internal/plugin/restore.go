@@ -135,7 +135,7 @@ func readCredentials(path string) (saved.Credentials, error) {
 	if path == "saved" {
 		return saved.Credentials{}, nil
 	}
-	names := []string{saved.AccessKeyID, saved.AccessKey, saved.Session}
+	names := []string{saved.AccessKeyID, saved.SecretAccessKey, saved.SessionToken}
 	values := map[string]string{}
 	if path == "" {
 		if os.Getenv(saved.AccessKeyID) == "" {
@@ -162,7 +162,7 @@ func readCredentials(path string) (saved.Credentials, error) {
 		}
 		values[name] = strings.Trim(value, " \t\"'")
 	}
-	if values[saved.AccessKeyID] == "" || values[saved.AccessKey] == "" {
+	if values[saved.AccessKeyID] == "" || values[saved.SecretAccessKey] == "" {
 		return saved.Credentials{}, fmt.Errorf("--credentials: %s needs lines that set %s and %s", path, names[0], names[1])
 	}
 	return saved.Credentials{Values: values, Source: "the file " + path}, nil
