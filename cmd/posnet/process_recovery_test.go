@@ -131,9 +131,6 @@ func TestProcessAQuarterOfTheStakeContinuesOnlyIfItAcceptsALoss(t *testing.T) {
 
 func TestProcessFourCommandsRestoreAChainOnMachines(t *testing.T) {
 	t.Parallel()
-	if testing.Short() {
-		t.Skip("starts three nodes")
-	}
 	steps := runbook(t, "backup.md", "On machines", 5)
 	write, restore, start, plan, adopt := steps[0], steps[1], steps[2], steps[3], steps[4]
 	o := newOwners(t, 1)

@@ -11,7 +11,7 @@ import (
 // Stored is an archive by the sizes of its objects. It is for those who weigh them, or read ahead.
 type Stored struct{ archive *Archive }
 
-// Stored reads nothing.
+// Stored returns that view of the archive. It makes no request.
 func (a *Archive) Stored() Stored { return Stored{archive: a} }
 
 // StoredSegment is a segment with what the listing says about its object. Zero values are unknown.

@@ -116,7 +116,8 @@ func (r *run) checkSnapshot(ctx context.Context, s archive.Snapshot) error {
 }
 
 // isExpiry reports whether a lifecycle rule explains the error of a snapshot. Such a rule deletes the objects of the
-// oldest state one by one, which may take a day. A state is excused only if a day's later one or a periodic snapshot replaces it.
+// oldest state one by one, which may take a day. A state is excused only if the newest snapshot is periodic, or at
+// least a day later.
 func (r *run) isExpiry(ctx context.Context, s archive.Snapshot, cause error) bool {
 	isReplaced := r.newest != nil && (r.newest.Periodic || r.newest.Time.Sub(s.Time) >= stateInterval)
 	if !s.MayExpire() || !errors.Is(cause, bucket.ErrNotFound) || !isReplaced {

@@ -157,7 +157,7 @@ func (a *audit) stored(s archive.Segment) {
 	a.publish()
 }
 
-// grew is stored for a segment at the end of the archive.
+// grew is [audit.stored] for a segment at the end of the archive. It makes a listing of the newest directory due.
 func (a *audit) grew(s archive.Segment) {
 	a.newestListedAt = time.Time{}
 	a.stored(s)

@@ -45,7 +45,7 @@ func (b *batch) add(block *archive.Block) {
 	b.bytes += len(block.Raw)
 }
 
-// isDue takes a delay beyond the usual one.
+// isDue reports whether the batch has blocks, and its deadline has passed by at least delay.
 func (b *batch) isDue(delay time.Duration) bool {
 	return !b.isEmpty() && !time.Now().Before(b.due.Add(delay))
 }

@@ -16,7 +16,8 @@ type coverage struct {
 	held               *progress.Mark
 }
 
-// coverageOf takes the height that an archive had reached before it was found empty at the writer's start, or 0.
+// coverageOf compares an extent with what the nodes have. emptiedAt is the height that the archive had reached before
+// it was found empty at the writer's start, or 0.
 func coverageOf(e *archive.Extent, nodes *sources, emptiedAt uint64) coverage {
 	c := coverage{first: e.First, gap: e.Gap, missing: countBlocks(e.Holes), unchecked: countBlocks(e.Unchecked)}
 	c.filling = slices.ContainsFunc(wanted(e, nodes), func(s archive.Range) bool { return nodes.fillerOf(s, s.Above) != nil })

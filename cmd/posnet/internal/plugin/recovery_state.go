@@ -34,7 +34,8 @@ type recoveryState struct {
 
 type recoveryCondition struct{ Type, Status, Reason, Message string }
 
-// backupPlace is the fields that spec.backup and spec.restore have in common.
+// backupPlace is the fields that spec.backup and spec.restore have in common. It repeats ArchiveLocation of
+// api/v1alpha1, because importing that would link Kubernetes.
 type backupPlace struct {
 	URL                string `json:"url,omitempty"`
 	Endpoint           string `json:"endpoint,omitempty"`

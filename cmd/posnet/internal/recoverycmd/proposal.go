@@ -53,7 +53,8 @@ func (p *Proposal) Show(cmd *cobra.Command) error {
 	return render(cmd, s)
 }
 
-// Remind repeats the warnings about the backup, which the record has pushed off the screen.
+// Remind prints the warnings about the backup. [PlanFlags.Plan] does so first, and a command again after the record has
+// pushed them off the screen.
 func (p *Proposal) Remind(cmd *cobra.Command) {
 	for _, warning := range p.warnings {
 		cli.Warn(cmd, warning)
