@@ -124,7 +124,8 @@ func TestARestoredNetworkWaitsForItsChainAndThenForItsOwner(t *testing.T) {
 	w.wantNoProblem()
 	status := w.network().Status
 	isAboutTheHold := func(event string) bool {
-		return strings.HasPrefix(event, "Warning Held") || strings.HasPrefix(event, "Warning Failing") || strings.HasPrefix(event, "Warning Behind")
+		return strings.HasPrefix(event, "Warning Held") || strings.HasPrefix(event, "Warning Failing") ||
+			strings.HasPrefix(event, "Warning Behind")
 	}
 	if status.Reason != v1alpha1.ReasonHeld || slices.ContainsFunc(warnings, isAboutTheHold) {
 		t.Errorf("the reason is %s, after the warnings %q", status.Reason, warnings)

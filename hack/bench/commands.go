@@ -163,7 +163,8 @@ func declareBackup(f *flag.FlagSet) benchmark {
 	numberVar(f, &b.Rounds, "rounds", 3, roundBounds, "`number` of rounds of restore, a new node and verify")
 	numberVar(f, &b.Accounts, "accounts", 100_000, accountBounds, "`number` of accounts; the larger state has ten times as many")
 	durationVar(f, &b.Duration, "duration", 20*time.Second, time.Second, "`time` of the load at half of the peak")
-	numberVar(f, &b.Transfers, "transfers", 100_000, transferBounds, "`number` of transfers in the chain of full blocks, and in the one that ages")
+	numberVar(f, &b.Transfers, "transfers", 100_000, transferBounds,
+		"`number` of transfers in the chain of full blocks, and in the one that ages")
 	numberVar(f, &b.EmptyBlocks, "empty-blocks", 2000, bounds{1, 1_000_000}, "`number` of blocks in the other chain")
 	return b.Run
 }

@@ -181,8 +181,8 @@ type OverlapError struct {
 }
 
 func (e *OverlapError) Error() string {
-	return fmt.Sprintf("%s shows that the chain has continued to block %d beside the recovery %s, which gives up its blocks from %d on",
-		e.Location(), e.Last, e.Recovery, e.Height)
+	return fmt.Sprintf("%s shows that the chain has continued to block %d beside the recovery %s, "+
+		"which gives up its blocks from %d on", e.Location(), e.Last, e.Recovery, e.Height)
 }
 
 // CheckDepartures returns an [OverlapError] for the oldest trusted record that looks like that of a rehearsal, unless

@@ -25,7 +25,8 @@ func (c *Cluster) RestoreSingle(ctx context.Context, f *File, namespace string, 
 		isRestored := r.live != nil && r.live.Spec.has("restore") && r.live.Metadata.UID != f.UID
 		switch {
 		case ref == secret(f.Network.Spec.text(keysField)) && isRestored:
-			return nil, fmt.Errorf("the saved %s has the keys of validators from before the restore, which must never sign again", ref)
+			return nil, fmt.Errorf("the saved %s has the keys of validators from before the restore, "+
+				"which must never sign again", ref)
 		case existing == nil:
 			writes = append(writes, o)
 		case existing.hasDataOf(o):

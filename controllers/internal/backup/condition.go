@@ -126,7 +126,8 @@ func evaluateReport(in *Input, report *progress.Status, extent *v1alpha1.BackupS
 		e.transient = true
 		return e
 	case report.FirstHeight == 0:
-		return bad(v1alpha1.ReasonGap, "no restore can begin, because the first blocks are missing and no snapshot replaces them: %s", logs)
+		return bad(v1alpha1.ReasonGap, "no restore can begin, because the first blocks are missing "+
+			"and no snapshot replaces them: %s", logs)
 	case report.UncheckedBlocks > 0:
 		return newEvaluation(metav1.ConditionTrue, v1alpha1.ReasonBackedUp, "the writer is still checking the older blocks")
 	}

@@ -60,7 +60,8 @@ func reserves() widget {
 func copies() widget {
 	current := []object{red("<", 1), green(">=", 1)}
 	deliveries := func(name, kind string) series {
-		return ofNetworks(name, "min:operator_network_delivery_current", current...).tagged("component:" + kind + "-*,!state:stopped,!state:held")
+		return ofNetworks(name, "min:operator_network_delivery_current", current...).
+			tagged("component:" + kind + "-*,!state:stopped,!state:held")
 	}
 	return recent(7, "Are backup and books current? Empty: not configured",
 		ofNetworks("backup", "min:operator_network_condition", current...).tagged("type:backedup,!reason:stopped"),

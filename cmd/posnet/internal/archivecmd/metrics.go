@@ -22,7 +22,8 @@ func newRegistry(status func() progress.Status, monitor *health.Monitor, now fun
 
 	gauge("posnet_backup_height", "The last block that the backup has; 0 if it has none, or until the writer has listed it.",
 		func(s progress.Status) float64 { return float64(s.Height) })
-	gauge("posnet_backup_first_height", "The height from which the backup has every block; 0 if it has none, or no base follows its last gap.",
+	gauge("posnet_backup_first_height",
+		"The height from which the backup has every block; 0 if it has none, or no base follows its last gap.",
 		func(s progress.Status) float64 { return float64(s.FirstHeight) })
 	gauge("posnet_backup_lag_seconds",
 		"Seconds for which a final block may have been missing from the backup. Empty blocks wait for up to five minutes.",
@@ -31,7 +32,8 @@ func newRegistry(status func() progress.Status, monitor *health.Monitor, now fun
 		"Time of the last stored block less that of the newest snapshot. With blocks and no snapshot, seconds since the writer's start.",
 		func(s progress.Status) float64 { return s.SnapshotAge(now()).Seconds() })
 	gauge("posnet_backup_snapshot_overdue_seconds",
-		"Seconds for which a snapshot has been due and not stored. One is due when the blocks since the last outweigh it, at most daily.",
+		"Seconds for which a snapshot has been due and not stored. "+
+			"One is due when the blocks since the last outweigh it, at most daily.",
 		func(s progress.Status) float64 { return s.SnapshotOverdue(now()).Seconds() })
 	gauge("posnet_backup_gap_blocks", "Blocks in the newest gap: they were pruned too early, or have disappeared. 0 without a gap.",
 		gapBlocks)
@@ -39,7 +41,8 @@ func newRegistry(status func() progress.Status, monitor *health.Monitor, now fun
 		func(s progress.Status) float64 { return float64(s.MissingBlocks) })
 	gauge("posnet_backup_filling", "1 while the writer stores missing blocks that a node still has, else 0.",
 		func(s progress.Status) float64 { return oneIf(s.Filling) })
-	gauge("posnet_backup_unchecked_blocks", "Older blocks whose objects the writer has not listed since its start. They may hide a gap.",
+	gauge("posnet_backup_unchecked_blocks",
+		"Older blocks whose objects the writer has not listed since its start. They may hide a gap.",
 		func(s progress.Status) float64 { return float64(s.UncheckedBlocks) })
 	gauge("posnet_backup_warnings", "Warnings in the writer's status, such as of lost objects or a writer with other recipients.",
 		func(s progress.Status) float64 { return float64(len(s.Warnings)) })

@@ -122,7 +122,8 @@ func (p *planner) howToAsk() string {
 func (p *planner) howToKeep() string {
 	lines := []string{"To keep them, adopt nothing yet."}
 	if !p.state.restoresFromBackup() {
-		lines = append(lines, "Let the empty pods restore them, with credentials that may get objects. The survivors keep their volumes:")
+		lines = append(lines, "Let the empty pods restore them, with credentials that may get objects. "+
+			"The survivors keep their volumes:")
 		lines = append(lines, p.restoreCommands()...)
 	}
 

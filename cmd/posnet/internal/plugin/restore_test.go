@@ -388,7 +388,9 @@ func TestAFailedRestoreEndsTheWaitAndIsRepeatedWithOtherCredentials(t *testing.T
 
 	synctest.Test(t, func(t *testing.T) {
 		for message, says := range map[string]string{
-			"access denied": "RestoreFailed: access denied", "give --trust-hash": "--trust-hash ab12", "give --recovery": "after the file was saved",
+			"access denied":     "RestoreFailed: access denied",
+			"give --trust-hash": "--trust-hash ab12",
+			"give --recovery":   "after the file was saved",
 		} {
 			clear(c.objects)
 			c.operator = func(n *saved.Object) { setReady(n, "RestoreFailed", message) }

@@ -121,7 +121,8 @@ func (p *PlanFlags) describeMissing(
 	}
 	hasOldKeys := func(r *recovery.Report) bool { return stakes[r.Address] > 0 }
 	if needsHeirs && slices.ContainsFunc(reports, hasOldKeys) {
-		lines = append(lines, "The new validators need new keys: restore the backup into new directories or volumes, and ask only those nodes.")
+		lines = append(lines, "The new validators need new keys: "+
+			"restore the backup into new directories or volumes, and ask only those nodes.")
 	}
 	if !request.AcceptLoss && (needsHeirs || planWithLoss(missing, reports, request) != nil) {
 		lines = append(lines, "Less than a third of the stake survives, so final blocks may be lost.")

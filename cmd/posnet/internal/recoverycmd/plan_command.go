@@ -209,5 +209,6 @@ func nextOnMachines(p *Proposal, heirs []Heir) []string {
 			lines = append(lines, "  "+terminal.Command("posnet", "node", "--data-dir", terminal.Path(heir.dataDir))+" "+adopt)
 		}
 	}
-	return append(lines, "Then 'posnet query status' shows when the chain pays again. Start 'posnet archive write' with the same flag.")
+	return append(lines, "Then 'posnet query status' shows when the chain pays again. "+
+		"Start 'posnet archive write' with the same flag.")
 }
