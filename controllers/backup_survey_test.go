@@ -108,6 +108,7 @@ func TestRefuseMakesNoGenesisUntilTheLocationIsKnownToHaveNoOtherChain(t *testin
 		w.survey = end
 		w.run(2, time.Hour)
 		w.wantStalled(v1alpha1.ReasonBackupNotChecked, text)
+		w.wantStalled(v1alpha1.ReasonBackupNotChecked, "to restore a lost chain, run kubectl posnet restore FILE")
 	}
 
 	w.survey = surveyFinds(chain.Sum(nil))

@@ -72,8 +72,10 @@ func (m *Memory) AdmitGenesis(n *v1alpha1.PoSNetwork, s Survey, now time.Time) A
 	case s.Waits != "" && (refuses || m.surveyDelay.Within(now, maxSurveyDelay)):
 		return Admission{Waits: "the backup's location is being searched for other chains: " + s.Waits}
 	case s.Failure != "" && refuses:
-		return refuse(v1alpha1.ReasonBackupNotChecked, "no chain begins until the backup's location is known to have no other: "+
-			"solve this, or set spec.backup.otherChains to Warn: "+s.Failure)
+		// A disaster takes the bucket's Secret too, so this is the first message that the owner of a lost chain reads.
+		return refuse(v1alpha1.ReasonBackupNotChecked, fmt.Sprintf("no chain begins until the backup's location is known to have "+
+			"no other; to restore a lost chain, run kubectl posnet restore FILE --identity backup.key --namespace=%s; "+
+			"for a new chain, solve this, or set spec.backup.otherChains to Warn: %s", n.Namespace, s.Failure))
 	case s.Waits != "" || s.Failure != "":
 		return Admission{Unchecked: "the chain begins without a search for others at the backup's location: " +
 			cmp.Or(s.Failure, s.Waits)}
