@@ -285,6 +285,12 @@ func TestStatusPointsFromALostChainToTheRunbook(t *testing.T) {
 	t.Parallel()
 	lost := strings.Replace(web, `"False","reason":"AsExpected"`, `"True","reason":"ChainLost"`, 1)
 	clitest.Shows(t, clitest.Must(t, fakeKubectl{list: items(lost)}.plugin(), "status"), "docs/recovery.md#on-kubernetes")
+
+	behind := strings.Replace(lost, "nothing needs attention", "see docs/troubleshooting.md#the-backup-is-ahead", 1)
+	out := clitest.Must(t, fakeKubectl{list: items(behind)}.plugin(), "status")
+	if !strings.Contains(out, "restore the backup before a recovery") || strings.Contains(out, "recovery.md#on-kubernetes") {
+		t.Errorf("the next step gives up blocks of the backup:\n%s", out)
+	}
 }
 
 func TestStatusOfARestoredNetworkBeginsWithItsNextStep(t *testing.T) {

@@ -156,7 +156,19 @@ func (c *cluster) refresh(ctx context.Context, s *status, pod string) {
 	}
 }
 
-const recoveryStep = "if the missing validators are permanently lost, see docs/recovery.md#on-kubernetes"
+// recoveryStep leads to a restore first if the operator has found that a recovery would give up blocks of the backup.
+func (s *status) recoveryStep() string {
+	const (
+		ifLost      = "if the missing validators are permanently lost, "
+		backupAhead = "docs/troubleshooting.md#the-backup-is-ahead"
+	)
+	for _, k := range s.Conditions {
+		if strings.Contains(k.Message, backupAhead) {
+			return ifLost + "restore the backup before a recovery: see " + backupAhead
+		}
+	}
+	return ifLost + "see docs/recovery.md#on-kubernetes"
+}
 
 // restoreStages are the reasons of a network that is restored from its backup.
 var restoreStages = []string{"Restoring", "RestoreFailed", "Restored"}
@@ -188,7 +200,7 @@ func (c *cluster) nextSteps(n *network) (steps []string) {
 	if reason := n.Status.brokenChain(); reason != "" { // the remedies of the other conditions could destroy the ledger
 		steps = []string{"keep every volume, and reset no pod", "see docs/troubleshooting.md#" + strings.ToLower(reason)}
 		if reason == "ChainLost" {
-			steps = append(steps, recoveryStep)
+			steps = append(steps, n.Status.recoveryStep())
 		}
 		return steps
 	}
@@ -212,7 +224,7 @@ func (c *cluster) nextSteps(n *network) (steps []string) {
 	}
 	steps = append(steps, c.warningSteps(n)...)
 	if n.Status.Reason == "NoQuorum" {
-		steps = append(steps, recoveryStep)
+		steps = append(steps, n.Status.recoveryStep())
 	}
 	for _, v := range n.Status.Validators {
 		if v.State == stateUnreachable || v.State == api.StateStopped {
