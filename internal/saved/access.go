@@ -8,6 +8,8 @@ import (
 )
 
 // The variables of AWS, which are also the keys of a Secret with credentials.
+//
+//nolint:gosec // these are names, not credentials
 const (
 	AccessKeyID     = "AWS_ACCESS_KEY_ID"
 	SecretAccessKey = "AWS_SECRET_ACCESS_KEY"
