@@ -20,8 +20,8 @@ import (
 	"github.com/chromedp/chromedp"
 )
 
-// pageTimeout ends a test that is stuck. It begins again with each visit, since a busy machine is slow with many pages.
-const pageTimeout = 2 * time.Minute
+// actionTimeout ends a test that is stuck in one action. Between actions, a tab may be idle for any time.
+const actionTimeout = 3 * time.Minute
 
 // end ends the browser, if there is one.
 var end = func() {}
@@ -59,7 +59,7 @@ type Tab struct {
 	t     *testing.T
 	url   string
 	ctx   context.Context
-	stuck *time.Timer // cancels ctx
+	stuck *time.Timer // cancels ctx; it runs only during an action
 
 	mu       sync.Mutex
 	problems []string // what the console said, and requests to other hosts
@@ -83,7 +83,7 @@ func Open(t *testing.T, url string) *Tab {
 
 	target, closeTab := chromedp.NewContext(browser, chromedp.WithNewBrowserContext())
 	ctx, cancel := context.WithCancel(target)
-	tab := &Tab{t: t, url: url, ctx: ctx, stuck: time.AfterFunc(pageTimeout, cancel)}
+	tab := &Tab{t: t, url: url, ctx: ctx, stuck: time.AfterFunc(actionTimeout, cancel)}
 	t.Cleanup(func() {
 		tab.stuck.Stop()
 		cancel()
@@ -151,13 +151,15 @@ func (tab *Tab) TakeProblems() []string {
 // Visit loads a path of the site.
 func (tab *Tab) Visit(path string) {
 	tab.t.Helper()
-	tab.stuck.Reset(pageTimeout)
 	tab.Do(chromedp.Navigate(tab.url + path))
 }
 
 // Do runs actions of the user.
 func (tab *Tab) Do(actions ...chromedp.Action[chromedp.Void]) {
 	tab.t.Helper()
+	tab.stuck.Reset(actionTimeout)
+	defer tab.stuck.Stop()
+
 	if err := chromedp.Do(tab.ctx, actions...); err != nil {
 		tab.t.Fatal(err)
 	}
@@ -166,7 +168,9 @@ func (tab *Tab) Do(actions ...chromedp.Action[chromedp.Void]) {
 // Follow runs actions that lead to another page, waits for it, and returns its HTTP status.
 func (tab *Tab) Follow(actions ...chromedp.Action[chromedp.Void]) int {
 	tab.t.Helper()
-	tab.stuck.Reset(pageTimeout)
+	tab.stuck.Reset(actionTimeout)
+	defer tab.stuck.Stop()
+
 	response, err := chromedp.RunResponse(tab.ctx, actions...)
 	if err != nil || response == nil {
 		tab.t.Fatalf("no other page was loaded: %v", err)
@@ -183,6 +187,9 @@ func (tab *Tab) Until(expression string) {
 // Run runs an action that returns something.
 func Run[T any](tab *Tab, action chromedp.Action[T]) T {
 	tab.t.Helper()
+	tab.stuck.Reset(actionTimeout)
+	defer tab.stuck.Stop()
+
 	value, err := chromedp.Run(tab.ctx, action)
 	if err != nil {
 		tab.t.Fatal(err)
@@ -199,6 +206,9 @@ func Eval[T any](tab *Tab, expression string, opts ...chromedp.EvaluateOption) T
 // Call gives the browser a command.
 func Call[P, R any](tab *Tab, command cdp.Command[P, R], params P) R {
 	tab.t.Helper()
+	tab.stuck.Reset(actionTimeout)
+	defer tab.stuck.Stop()
+
 	result, err := chromedp.Call(tab.ctx, command, params)
 	if err != nil {
 		tab.t.Fatal(err)
