@@ -5,6 +5,8 @@ package main
 import (
 	"bufio"
 	"context"
+	"errors"
+	"fmt"
 	"io"
 	"os"
 	"os/exec"
@@ -14,6 +16,7 @@ import (
 	"time"
 
 	"github.com/posnet/posnet/hack/testing/clitest"
+	"github.com/posnet/posnet/hack/testing/process"
 )
 
 // The second example needs SoftHSM and OpenSC, which make test installs in CI.
@@ -65,7 +68,16 @@ func TestTheGuideToStakingWorks(t *testing.T) {
 			t.Fatalf("%s\nprinted %s\n%v", script, out, err)
 		}
 	}
-	clitest.Shows(t, said.String(), "COMES BACK ABOUT", "4 POS", "validator    not in the set", "It is decided.", "This is a vote.", "commission from 10% to 5%")
+	clitest.Shows(t, said.String(), "COMES BACK ABOUT", "4 POS", "It is decided.", "This is a vote.", "commission from 10% to 5%")
+
+	// The guide shows this answer "after some seconds".
+	mustSucceed(t, process.Poll(t.Context(), patience, func(context.Context) error {
+		out, err := typed("posnet query stake n4/account.pem").CombinedOutput()
+		if !strings.Contains(string(out), "validator    in the set with 25 POS") {
+			return errors.Join(fmt.Errorf("the new validator has not joined the set:\n%s", out), err)
+		}
+		return nil
+	}))
 }
 
 // runsOn starts a node, and returns when it has made its keys and listens.
