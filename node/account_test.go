@@ -1,11 +1,8 @@
 package node_test
 
 import (
-	"bytes"
-	"encoding/hex"
 	"encoding/json"
 	"fmt"
-	"io"
 	"net/http"
 	"sync"
 	"testing"
@@ -24,17 +21,7 @@ func TestAnAccountIsOfOneBlockWhileItBonds(t *testing.T) {
 	network.start(0)
 	send := func(from keys.PrivateKey, tx chain.Tx) {
 		t.Helper()
-		tx.From = from.Public()
-		raw := chain.Encode(&chain.SignedTx{Tx: tx, Signature: from.Sign(chain.TxMessage(network.genesis.Hash(), &tx))})
-		body := fmt.Sprintf(`{"transaction":%q}`, hex.EncodeToString(raw))
-		resp, err := http.Post(network.url("transaction/create?wait=final"), "application/json", bytes.NewReader([]byte(body)))
-		if err != nil {
-			t.Fatal(err)
-		}
-		defer resp.Body.Close()
-		if answer, err := io.ReadAll(resp.Body); err != nil || resp.StatusCode >= 300 {
-			t.Fatalf("%s with nonce %d: %d %s %v", tx.Kind, tx.Nonce, resp.StatusCode, answer, err)
-		}
+		network.signAs(0, from, tx, "?wait=final")
 	}
 	send(network.faucet, chain.Tx{Kind: chain.TxTransfer, Nonce: 1, To: saver.Public(), Amount: owns})
 

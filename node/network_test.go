@@ -16,6 +16,7 @@ import (
 
 	"github.com/posnet/posnet/node"
 	"github.com/posnet/posnet/node/chain"
+	"github.com/posnet/posnet/node/httpapi/api"
 	"github.com/posnet/posnet/node/keys"
 	"github.com/posnet/posnet/node/telemetry"
 )
@@ -173,8 +174,13 @@ func (network *testNet) send(i int, nonce uint64, query string) (id string) {
 // sign sends a transaction of the faucet.
 func (network *testNet) sign(i int, tx chain.Tx, query string) (id string) {
 	network.t.Helper()
-	tx.From = network.faucet.Public()
-	raw := chain.Encode(&chain.SignedTx{Tx: tx, Signature: network.faucet.Sign(chain.TxMessage(network.genesis.Hash(), &tx))})
+	return network.signAs(i, network.faucet, tx, query)
+}
+
+func (network *testNet) signAs(i int, key keys.PrivateKey, tx chain.Tx, query string) (id string) {
+	network.t.Helper()
+	tx.From = key.Public()
+	raw := chain.Encode(&chain.SignedTx{Tx: tx, Signature: key.Sign(chain.TxMessage(network.genesis.Hash(), &tx))})
 	body, err := json.Marshal(map[string]string{"transaction": hex.EncodeToString(raw)})
 	if err != nil {
 		network.t.Fatal(err)
@@ -185,7 +191,13 @@ func (network *testNet) sign(i int, tx chain.Tx, query string) (id string) {
 	}
 	defer resp.Body.Close()
 	answer, err := io.ReadAll(resp.Body)
-	if err != nil || resp.StatusCode >= 300 {
+	if bytes.Contains(answer, []byte(api.CodeWaitTimeout)) { // a node waits for less than a busy machine may need
+		ctx, cancel := context.WithTimeout(network.t.Context(), patience)
+		defer cancel()
+		if _, err := network.client(i).WaitFinal(ctx, tx.ID()); err != nil {
+			network.t.Fatalf("transaction with nonce %d: %v", tx.Nonce, err)
+		}
+	} else if err != nil || resp.StatusCode >= 300 {
 		network.t.Fatalf("transaction with nonce %d: %d %s %v", tx.Nonce, resp.StatusCode, answer, err)
 	}
 	return tx.ID().String()

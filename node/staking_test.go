@@ -23,11 +23,16 @@ func (network *testNet) put(i int, key keys.PrivateKey, tx chain.Tx) string {
 		tx.ValidUntil = client.Expiry(a)
 	}
 	raw := chain.Encode(&chain.SignedTx{Tx: tx, Signature: key.Sign(chain.TxMessage(network.genesis.Hash(), &tx))})
-	o, err := c.Put(network.t.Context(), raw, 30*time.Second)
-	if err != nil {
-		network.t.Fatalf("%s: %v", tx.Kind, err)
-	}
-	return o.Status
+	var status string
+	network.eventually("the transaction has an outcome: "+tx.Kind.String(), func() bool {
+		o, err := c.Put(network.t.Context(), raw, 30*time.Second)
+		if err != nil {
+			network.t.Fatalf("%s: %v", tx.Kind, err)
+		}
+		status = o.Status
+		return status != "pending"
+	})
+	return status
 }
 
 func TestANodeTellsWhatIsAtStakeAndWhatIsVotedOn(t *testing.T) {
