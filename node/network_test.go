@@ -124,14 +124,19 @@ func (network *testNet) stop(i int) {
 	}
 	network.nodes[i] = nil
 	n.cancel()
-	select {
-	case err := <-n.done:
-		if err != nil {
-			network.t.Errorf("node %d: %v", i, err)
+
+	const step = 10 * time.Millisecond // a stall of this process, and so of the node, counts as one step
+	for range node.ShutdownTimeout / step {
+		select {
+		case err := <-n.done:
+			if err != nil {
+				network.t.Errorf("node %d: %v", i, err)
+			}
+			return
+		case <-time.After(step):
 		}
-	case <-time.After(node.ShutdownTimeout):
-		network.t.Errorf("node %d has not ended %s after its context", i, node.ShutdownTimeout)
 	}
+	network.t.Errorf("node %d has not ended %s after its context", i, node.ShutdownTimeout)
 }
 
 func (network *testNet) get(i int, path string, into any) int {
