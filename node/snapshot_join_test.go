@@ -9,7 +9,6 @@ import (
 	"strings"
 	"sync"
 	"testing"
-	"time"
 
 	"github.com/cockroachdb/pebble/v2/vfs"
 
@@ -168,7 +167,7 @@ func TestANodeThatNobodyHasTheFirstBlockForSaysSo(t *testing.T) {
 // refused runs the last node until it ends, and returns why.
 func (network *testNet) refused(cfg node.Config) error {
 	network.t.Helper()
-	ctx, cancel := context.WithTimeout(context.Background(), time.Minute)
+	ctx, cancel := context.WithTimeout(context.Background(), patience)
 	defer cancel()
 	done := make(chan error, 1)
 	go func() { done <- node.Run(ctx, cfg) }()

@@ -31,7 +31,7 @@ func alone(t *testing.T, dir string) node.Config {
 // refused runs a node that must not start, and returns its error.
 func refused(t *testing.T, cfg node.Config) string {
 	t.Helper()
-	ctx, cancel := context.WithTimeout(context.Background(), 20*time.Second)
+	ctx, cancel := context.WithTimeout(context.Background(), patience)
 	defer cancel()
 	err := node.Run(ctx, cfg)
 	if err == nil {
@@ -260,7 +260,7 @@ func TestANodeThatWaitsForItsGenesisAttestsItsIdentity(t *testing.T) {
 	case <-ready:
 	case err := <-done:
 		t.Fatalf("the node ended: %v", err)
-	case <-time.After(20 * time.Second):
+	case <-time.After(patience):
 		t.Fatal("the genesis exists and the node does not continue")
 	}
 	cancel()
