@@ -3,6 +3,7 @@ package clitest
 
 import (
 	"bytes"
+	"context"
 	"net/http/httptest"
 	"os"
 	"path/filepath"
@@ -41,12 +42,17 @@ const firstTimeout = time.Minute
 // Run executes a command in this process and returns what it wrote.
 func Run(t testing.TB, cmd *cobra.Command, args ...string) (string, error) {
 	t.Helper()
+	return RunContext(t.Context(), cmd, args...)
+}
+
+// RunContext is [Run] with a context.
+func RunContext(ctx context.Context, cmd *cobra.Command, args ...string) (string, error) {
 	var stdout, stderr bytes.Buffer
 	cmd.SilenceUsage, cmd.SilenceErrors = true, true
 	cmd.SetArgs(args)
 	cmd.SetOut(&stdout)
 	cmd.SetErr(&stderr)
-	err := cmd.ExecuteContext(connection.WithFirstTimeout(t.Context(), firstTimeout))
+	err := cmd.ExecuteContext(connection.WithFirstTimeout(ctx, firstTimeout))
 	return stdout.String() + stderr.String(), err
 }
 

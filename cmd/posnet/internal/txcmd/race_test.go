@@ -86,7 +86,7 @@ func TestARefusalAfterAProxysErrorProvesNothing(t *testing.T) {
 			pass.ServeHTTP(w, r)
 		}
 	})
-	exits(t, cli.ExitUnknown, "tx", "transfer", solo.Spare.String(), "5", "--key-file", faucet, "--outbox", t.TempDir(), "--node", proxy)
+	sendsAndStaysUnknown(t, "tx", "transfer", solo.Spare.String(), "5", "--key-file", faucet, "--outbox", t.TempDir(), "--node", proxy)
 }
 
 func TestAProgramsPaymentThatExpiresIsNotReportedAsCancelled(t *testing.T) {
@@ -132,7 +132,7 @@ func TestCancellingSparesAnOrderThatOnlyAnotherNodeHas(t *testing.T) {
 		_ = json.NewEncoder(w).Encode(map[string]string{"id": path.Base(r.URL.Path), "status": "pending"})
 	})
 
-	exits(t, cli.ExitUnknown, slices.Concat([]string{"tx", "transfer", solo.Spare.String(), "5", "--once", "a"}, remote, []string{dropping})...)
+	sendsAndStaysUnknown(t, slices.Concat([]string{"tx", "transfer", solo.Spare.String(), "5", "--once", "a"}, remote, []string{dropping})...)
 	exits(t, 0, slices.Concat([]string{"tx", "transfer", solo.Spare.String(), "7", "--once", "b"}, remote, []string{keeping})...)
 	exits(t, 0, slices.Concat([]string{"tx", "cancel", "a"}, remote, []string{node})...)
 	solo.Forge()

@@ -70,7 +70,7 @@ func TestAPaymentWithANameHappensOnceWhateverIsLost(t *testing.T) {
 	lost := true
 	node := lossy(t, direct, &lost)
 	pay := []string{"tx", "transfer", solo.Spare.String(), "5", "--key-file", faucet, "--node", node, "--outbox", t.TempDir(), "--once", "order-4711"}
-	clitest.Shows(t, exits(t, cli.ExitUnknown, pay...))
+	sendsAndStaysUnknown(t, pay...)
 	solo.Forge()
 	lost = false
 	for range 3 {
@@ -121,7 +121,7 @@ func TestWhatWasBegunIsResumed(t *testing.T) {
 	box := t.TempDir()
 	node := lossy(t, direct, &lost)
 	for range 3 { // each takes another nonce, although no answer showed which are used
-		exits(t, cli.ExitUnknown, "tx", "transfer", solo.Spare.String(), "5", "--key-file", faucet, "--node", node, "--outbox", box)
+		sendsAndStaysUnknown(t, "tx", "transfer", solo.Spare.String(), "5", "--key-file", faucet, "--node", node, "--outbox", box)
 	}
 	lost = false
 	solo.Forge()
@@ -200,7 +200,7 @@ func TestAPaymentThatHappenedCannotBeCancelled(t *testing.T) {
 	lost := true
 	node := lossy(t, direct, &lost)
 	remote := []string{"--key-file", faucet, "--node", node, "--outbox", t.TempDir()}
-	exits(t, cli.ExitUnknown, append([]string{"tx", "transfer", solo.Spare.String(), "5", "--once", "a"}, remote...)...)
+	sendsAndStaysUnknown(t, append([]string{"tx", "transfer", solo.Spare.String(), "5", "--once", "a"}, remote...)...)
 	solo.Forge()
 	lost = false
 	for range 2 {
@@ -272,7 +272,7 @@ func TestARefusalThatWasNotTheNodesIsNoReasonToPayTwice(t *testing.T) {
 		return nil
 	})
 	pay := []string{"tx", "transfer", solo.Spare.String(), "5", "--key-file", faucet, "--node", node, "--outbox", t.TempDir(), "--once", "a"}
-	exits(t, cli.ExitUnknown, pay...) // the node has accepted it
+	sendsAndStaysUnknown(t, pay...) // the node has accepted it
 	solo.Forge()
 	clitest.Shows(t, exits(t, 0, pay...), "final")
 	if got := paidTo(t, solo); got != 5 {
