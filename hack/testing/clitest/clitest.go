@@ -78,6 +78,24 @@ func Refused(t testing.TB, cmd *cobra.Command, says string, args ...string) {
 	}
 }
 
+// RefusedAtTimeout is [Refused] for a command that must learn something before its --timeout ends it, and that may be
+// repeated. If the time was over too early for that, as on a busy machine, the command gets more.
+func RefusedAtTimeout(t testing.TB, newRoot func() *cobra.Command, timeout time.Duration, says string, args ...string) {
+	t.Helper()
+	for ; ; timeout *= 4 {
+		began := time.Now()
+		out, err := Run(t, newRoot(), append(slices.Clone(args), "--timeout", timeout.String())...)
+		switch {
+		case err == nil:
+			t.Fatalf("%s worked:\n%s", strings.Join(args, " "), out)
+		case strings.Contains(err.Error(), says):
+			return
+		case time.Since(began) < timeout || timeout >= time.Minute:
+			t.Fatalf("%s with --timeout %s says %q, which does not mention %q", strings.Join(args, " "), timeout, err, says)
+		}
+	}
+}
+
 // Shows fails unless every part is in out.
 func Shows(t testing.TB, out string, parts ...string) {
 	t.Helper()

@@ -9,6 +9,7 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/posnet/posnet/cmd/posnet/internal/commands"
 	"github.com/posnet/posnet/hack/testing/clitest"
@@ -24,7 +25,8 @@ func TestWhatAPersonShouldKnowIsShown(t *testing.T) {
 	solo.Warnings = []api.Warning{{Reason: api.WarningChainHalted, Message: "block 1 is due since noon"}}
 	clitest.Shows(t, clitest.Must(t, commands.New(), "query", "status", "--node", url), "halted", "ChainHalted: block 1 is due since noon")
 	clitest.Shows(t, clitest.Must(t, commands.New(), "query", "node", "--node", url), "ChainHalted: block 1 is due since noon")
-	clitest.Refused(t, commands.New(), "block 1 is due since noon", "tx", "transfer", solo.Spare.String(), "1", "--key-file", faucet, "--wait", "--timeout", "2s", "--node", url)
+	clitest.RefusedAtTimeout(t, commands.New, 2*time.Second, "block 1 is due since noon",
+		"tx", "transfer", solo.Spare.String(), "1", "--key-file", faucet, "--wait", "--node", url)
 }
 
 func TestEveryQueryShowsItsAnswerAsTableAndAsJSON(t *testing.T) {
@@ -51,7 +53,7 @@ func TestEveryQueryShowsItsAnswerAsTableAndAsJSON(t *testing.T) {
 	clitest.Refused(t, commands.New(), "heights begin at 1", "query", "draw", "0", "--node", url)
 	clitest.Refused(t, commands.New(), "not an address", "query", "account", "pos1x", "--node", url)
 	clitest.Refused(t, commands.New(), "not the address of a node", "query", "status", "--node", "ftp://x")
-	clitest.Refused(t, commands.New(), "127.0.0.1:1", "query", "status", "--node", "127.0.0.1:1", "--timeout", "10ms")
+	clitest.RefusedAtTimeout(t, commands.New, 10*time.Millisecond, "127.0.0.1:1", "query", "status", "--node", "127.0.0.1:1")
 }
 
 func TestOwnersAreShownOnlyIfThereAreAny(t *testing.T) {

@@ -5,10 +5,10 @@ import (
 	"os"
 	"path/filepath"
 	"runtime"
-	"slices"
 	"strings"
 	"sync/atomic"
 	"testing"
+	"time"
 
 	"github.com/posnet/posnet/cmd/posnet/internal/commands"
 	"github.com/posnet/posnet/hack/testing/clitest"
@@ -56,7 +56,7 @@ func TestAFileIsNotarisedOnceAndVerifiedWithoutANode(t *testing.T) {
 	notarise := []string{"notarise", file, "--key-file", faucet, "--node", node, "--outbox", t.TempDir()}
 	for answer, says := range map[string]string{"": "run this again", `{"error":{"code":"pruned","message":"gone"}}`: "another --node"} {
 		instead.Store(&answer)
-		clitest.Refused(t, commands.New(), says, append(slices.Clone(notarise), "--timeout", "3s")...)
+		clitest.RefusedAtTimeout(t, commands.New, 3*time.Second, says, notarise...)
 	}
 	instead.Store(nil)
 	for range 2 {

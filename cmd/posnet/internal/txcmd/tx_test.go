@@ -14,6 +14,7 @@ import (
 	"strings"
 	"sync/atomic"
 	"testing"
+	"time"
 
 	"github.com/posnet/posnet/cmd/posnet/cli"
 	"github.com/posnet/posnet/cmd/posnet/internal/commands"
@@ -369,7 +370,7 @@ func TestATransactionThatWaitsForOthersNamesThem(t *testing.T) {
 	const why = "missing, with nonce 1, 2"
 	clitest.Shows(t, clitest.Must(t, commands.New(), "tx", "transfer", solo.Spare.String(), "2", "--key-file", faucet, "--nonce", "4", "--node", url), why)
 	clitest.Shows(t, clitest.Must(t, commands.New(), "query", "tx", out.ID.String(), "--node", url), "pending", why)
-	clitest.Refused(t, commands.New(), why, "query", "tx", out.ID.String(), "--wait", "--timeout", "100ms", "--node", url)
+	clitest.RefusedAtTimeout(t, commands.New, 100*time.Millisecond, why, "query", "tx", out.ID.String(), "--wait", "--node", url)
 	clitest.Must(t, commands.New(), "tx", "transfer", solo.Spare.String(), "1", "--key-file", faucet, "--node", url)
 	clitest.Shows(t, clitest.Must(t, commands.New(), "query", "tx", out.ID.String(), "--node", url), "missing, with nonce 2:")
 }
