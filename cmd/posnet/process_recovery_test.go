@@ -136,7 +136,7 @@ func TestProcessFourCommandsRestoreAChainOnMachines(t *testing.T) {
 	o := newOwners(t, 1)
 	o.set("URL", t.TempDir())
 	o.set("NODES", o.Nodes[0].URL())
-	o.set("GENESIS", o.run(`posnet query status -o json | jq -r .genesisHash`))
+	o.set("GENESIS", o.run(`posnet query status -o json 2>/dev/null | jq -r .genesisHash`))
 	o.run(payByNonce)
 	o.run(write + " --once")
 	o.lose(o.Nodes[0])
