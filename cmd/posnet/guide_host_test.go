@@ -59,7 +59,7 @@ func (h *host) shell(ctx context.Context, script string) *exec.Cmd {
 func (h *host) try(ctx context.Context, script string) (string, error) {
 	var complaints strings.Builder
 	cmd := h.shell(ctx, h.profile+"\n"+script)
-	cmd.Stderr = &complaints
+	cmd.Stderr, cmd.WaitDelay = &complaints, patience
 	out, err := cmd.Output()
 	if err != nil {
 		return "", fmt.Errorf("%s\n%s%s%w", script, out, complaints.String(), err)

@@ -11,7 +11,6 @@ import (
 	"strings"
 	"syscall"
 	"testing"
-	"time"
 
 	"github.com/posnet/posnet/hack/testing/clitest"
 	"github.com/posnet/posnet/hack/testing/pgtest"
@@ -51,7 +50,7 @@ func runWithJobs(t *testing.T, script string, path ...string) string {
 	shell.Dir = t.TempDir()
 	shell.Env = append(os.Environ(), "PATH="+strings.Join(path, ":")+":"+os.Getenv("PATH"), "XDG_STATE_HOME="+shell.Dir)
 	shell.SysProcAttr = &syscall.SysProcAttr{Setpgid: true}
-	shell.WaitDelay = time.Second
+	shell.WaitDelay = patience
 
 	out, err := shell.CombinedOutput()
 	if shell.Process != nil {

@@ -13,7 +13,6 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
-	"time"
 
 	"github.com/posnet/posnet/hack/testing/clitest"
 	"github.com/posnet/posnet/hack/testing/process"
@@ -119,10 +118,10 @@ func guide(t *testing.T, page string) (scripts []string, typed func(script strin
 		script = strings.NewReplacer("http://127.0.0.1:8050", d.urls[0],
 			"--api-port 8060 --node-port 8020 --private-port 9474", "--api-port 0 --node-port 0 --private-port -1",
 			"--peers 127.0.0.1:8050", "--peers "+strings.TrimPrefix(d.urls[0], "http://")).Replace(script)
-		ctx, cancel := context.WithTimeout(t.Context(), patience)
+		ctx, cancel := context.WithTimeout(t.Context(), 5*patience) // a script may be several pages, or a node that outlasts them
 		t.Cleanup(cancel)
 		c := exec.CommandContext(ctx, "bash", "-euo", "pipefail", "-c", script)
-		c.Dir, c.WaitDelay = dir, time.Second
+		c.Dir, c.WaitDelay = dir, patience
 		c.Env = append(os.Environ(), "PATH="+bin+":"+os.Getenv("PATH"), "POSNET_NODE="+d.urls[0], "XDG_STATE_HOME="+dir)
 		return c
 	}

@@ -82,7 +82,9 @@ func (o *owners) shell(ctx context.Context, script string) *exec.Cmd {
 func (o *owners) try(script string) (string, error) {
 	ctx, cancel := context.WithTimeout(o.t.Context(), patience)
 	defer cancel()
-	out, err := o.shell(ctx, script).CombinedOutput()
+	cmd := o.shell(ctx, script)
+	cmd.WaitDelay = patience
+	out, err := cmd.CombinedOutput()
 	o.t.Logf("$ %s\n%s", script, out)
 	return string(out), err
 }
