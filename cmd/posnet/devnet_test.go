@@ -79,8 +79,8 @@ func startDevnet(t *testing.T, dir string, nodes int, args ...string) *testDevne
 		if !ok {
 			t.Fatalf("the devnet ended before it was ready: %s", stderr.String())
 		}
-	case <-time.After(90 * time.Second):
-		t.Fatal("the devnet is not ready after 90 s")
+	case <-time.After(patience):
+		t.Fatalf("the devnet is not ready after %s", patience)
 	}
 	return d
 }
@@ -102,10 +102,10 @@ func (d *testDevnet) stop() {
 		if err != nil {
 			d.t.Errorf("the devnet ended with %v", err)
 		}
-	case <-time.After(30 * time.Second):
+	case <-time.After(patience):
 		_ = cmd.Process.Kill()
 		<-done
-		d.t.Error("the devnet did not end within 30 s of Ctrl-C")
+		d.t.Errorf("the devnet did not end within %s of Ctrl-C", patience)
 	}
 }
 
@@ -192,7 +192,7 @@ func bearsTheDeathOfANode(t *testing.T, d *testDevnet, dir string, kill syscall.
 	clitest.Must(t, commands.New(), "keys", "generate", "--out", friend)
 	address := strings.TrimSpace(clitest.Must(t, commands.New(), "keys", "show", friend, "--address"))
 	clitest.Shows(t, clitest.Must(t, commands.New(), "tx", "faucet", address, "7", "--key-file", d.faucet(), "--wait", "--node", d.urls[0]), "final")
-	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
+	ctx, cancel := context.WithTimeout(t.Context(), patience)
 	defer cancel()
 	err := cli.WaitFor(ctx, func() error {
 		_, err := clitest.Run(t, commands.New(), "query", "account", address, "--verify", "--genesis", filepath.Join(dir, "genesis.json"), "--node", d.urls[3])
@@ -250,7 +250,7 @@ func leavesNothingBehind(t *testing.T, end func(*exec.Cmd, io.Closer) error) {
 	t.Helper()
 	tmp := t.TempDir()
 	base := process.Ports(t, 6)
-	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
+	ctx, cancel := context.WithTimeout(t.Context(), patience)
 	defer cancel()
 	cmd := exec.CommandContext(ctx, os.Args[0], "devnet", "--nodes", "2", "--logs", "--api-port", fmt.Sprint(base),
 		"--node-port", fmt.Sprint(base+2), "--private-port", fmt.Sprint(base+4))

@@ -12,7 +12,6 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
-	"time"
 
 	"github.com/prometheus/client_golang/prometheus/testutil"
 
@@ -73,7 +72,7 @@ func start(t *testing.T, args ...string) *running {
 // answers waits until a URL has a status and some words.
 func (r *running) answers(url, secret string, status int, says string) {
 	r.t.Helper()
-	must(r.t, process.Poll(r.t.Context(), 30*time.Second, func(ctx context.Context) error {
+	must(r.t, process.Poll(r.t.Context(), process.Patience, func(ctx context.Context) error {
 		req, _ := http.NewRequestWithContext(ctx, http.MethodGet, url, nil)
 		req.SetBasicAuth("any", secret)
 		req.Close = true
