@@ -103,12 +103,13 @@ func (w *world) until(what string, met func() bool) {
 	}
 }
 
-func TestSmoke(t *testing.T) {
-	w := newWorld(t)
+// begin refuses to run beside a cluster, and ends the test's own after the test. It returns the state of the machine.
+func (w *world) begin() string {
+	t := w.t
+	t.Helper()
 	if found, err := cleanup.Scan(w.layout); err != nil || !found.Nothing() {
 		t.Fatalf("a cluster is there already (%s, %v): end it with localkube down", found, err)
 	}
-	before := machine(t)
 	t.Cleanup(func() {
 		// The test's context is over by now.
 		cmd := exec.Command(w.tool, "down")
@@ -117,6 +118,12 @@ func TestSmoke(t *testing.T) {
 			t.Errorf("down at the end: %v\n%s", err, out)
 		}
 	})
+	return machine(t)
+}
+
+func TestSmoke(t *testing.T) {
+	w := newWorld(t)
+	before := w.begin()
 
 	w.localkube("up")
 	if out := w.localkube("up"); !strings.Contains(out, "nothing to do") {

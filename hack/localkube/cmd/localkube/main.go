@@ -45,7 +45,8 @@ machine, inside one network namespace that reaches this machine and nothing else
 		SilenceErrors: true,
 	}
 	cmd.PersistentFlags().StringVar(&o.repo, "repo", ".", "a directory of the posnet repository; .localkube/ is made at its top")
-	cmd.AddCommand(up(&o), down(&o), status(&o), loadImage(&o), kubeconfig(&o), buildImage(), listPrograms(&o), run(&o), supervisor(), provision())
+	cmd.AddCommand(up(&o), down(&o), status(&o), loadImage(&o), kubeconfig(&o), buildImage(), listPrograms(&o), run(&o),
+		machine(&o), supervisor(), provision())
 	return cmd
 }
 

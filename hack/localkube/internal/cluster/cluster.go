@@ -18,6 +18,7 @@ import (
 	"github.com/posnet/posnet/hack/localkube/internal/kubeapi"
 	"github.com/posnet/posnet/hack/localkube/internal/layout"
 	"github.com/posnet/posnet/hack/localkube/internal/netplan"
+	"github.com/posnet/posnet/hack/localkube/internal/proc"
 	"github.com/posnet/posnet/hack/localkube/internal/progress"
 	"github.com/posnet/posnet/hack/localkube/internal/supervise"
 )
@@ -54,16 +55,25 @@ func lock(ctx context.Context, report *progress.Reporter) (unlock func(), err er
 	return unlock, err
 }
 
-// supervisorConfig is where Up leaves what the supervisor needs.
-func (c *Cluster) supervisorConfig() string { return c.Layout.Config("supervisor.json") }
-
 // plan returns the addresses of the cluster that was started last.
 func (c *Cluster) plan() (netplan.Plan, error) {
-	config, err := supervise.Load(c.supervisorConfig())
+	config, err := supervise.Load(c.Layout.Supervisor())
 	if errors.Is(err, os.ErrNotExist) {
 		return netplan.Plan{}, ErrDown
 	}
 	return config.Plan, err
+}
+
+// supervisor returns the process that holds the namespaces of a machine; ErrDown if the machine is off.
+func supervisor(l layout.Layout) (pid int, err error) {
+	record, err := proc.Load(l.Processes())
+	if err != nil {
+		return 0, err
+	}
+	if record.Supervisor.PID == 0 || !record.Supervisor.Alive() {
+		return 0, ErrDown
+	}
+	return record.Supervisor.PID, nil
 }
 
 // api returns a client with all rights, for starting and for looking.

@@ -10,6 +10,9 @@ import (
 	"golang.org/x/sys/unix"
 
 	"github.com/posnet/posnet/hack/localkube/internal/layout"
+	"github.com/posnet/posnet/hack/localkube/internal/netplan"
+	"github.com/posnet/posnet/hack/localkube/internal/render"
+	"github.com/posnet/posnet/hack/localkube/internal/supervise"
 )
 
 func TestTheSourceIsFoundFromAnywhereInTheRepository(t *testing.T) {
@@ -87,6 +90,53 @@ func TestWithoutAClusterEverythingSaysSo(t *testing.T) {
 	}
 	if err := c.Exec([]string{"true"}); !errors.Is(err, ErrDown) {
 		t.Errorf("exec: %v", err)
+	}
+	if err := c.Kill(t.Context(), "machine-1", true); !errors.Is(err, ErrDown) {
+		t.Errorf("machine kill: %v", err)
+	}
+}
+
+// recorded returns a cluster that has the configuration of its supervisors, and no process.
+func recorded(t *testing.T, machines int) *Cluster {
+	t.Helper()
+	plan, err := netplan.Choose(nil)
+	if err != nil {
+		t.Fatal(err)
+	}
+	plan = plan.WithMachines(machines)
+
+	c := &Cluster{Layout: layout.Layout{State: t.TempDir(), Run: t.TempDir()}}
+	for _, m := range plan.Machines() {
+		l := c.Layout.Of(m.Name)
+		config := supervise.Config{Layout: l, Plan: plan, Servers: []render.Server{{Name: "kubelet"}}}
+		if err := errors.Join(makeDirs(l.Config("")), config.Save(l.Supervisor())); err != nil {
+			t.Fatal(err)
+		}
+	}
+	return c
+}
+
+func TestOnlyAWorkerCanBeKilled(t *testing.T) {
+	t.Parallel()
+	c := recorded(t, 2)
+	for _, name := range []string{"", layout.NodeName, "machine-3", ".."} {
+		if err := c.Kill(t.Context(), name, true); err == nil || !strings.Contains(err.Error(), "machine-1 to machine-2") {
+			t.Errorf("killing %q: %v", name, err)
+		}
+	}
+	if err := recorded(t, 1).Kill(t.Context(), "machine-1", true); err == nil || !strings.Contains(err.Error(), "--machines") {
+		t.Errorf("in a cluster of one machine: %v", err)
+	}
+}
+
+func TestTheServersOfAWorkerAreNamedAfterIt(t *testing.T) {
+	t.Parallel()
+	var s Status
+	if err := s.addServers(recorded(t, 2).Layout.Of("machine-2")); err != nil {
+		t.Fatal(err)
+	}
+	if got := s.Trouble(); got != "machine-2/supervisor does not run; machine-2/kubelet does not run" {
+		t.Errorf("the trouble is %q", got)
 	}
 }
 

@@ -11,6 +11,7 @@ import (
 	"syscall"
 
 	"github.com/posnet/posnet/hack/localkube/internal/cleanup"
+	"github.com/posnet/posnet/hack/localkube/internal/layout"
 	"github.com/posnet/posnet/hack/localkube/internal/preflight"
 	"github.com/posnet/posnet/hack/localkube/internal/progress"
 )
@@ -54,7 +55,7 @@ func (c *Cluster) removeHome() error {
 	return nil
 }
 
-// LoadImage gives the cluster the image in a docker-archive or OCI tar file.
+// LoadImage gives every machine the image in a docker-archive or OCI tar file.
 func (c *Cluster) LoadImage(ctx context.Context, path string) error {
 	if _, err := os.Stat(c.Layout.Containerd()); err != nil {
 		return ErrDown
@@ -62,18 +63,33 @@ func (c *Cluster) LoadImage(ctx context.Context, path string) error {
 	if _, err := os.Stat(path); err != nil {
 		return fmt.Errorf("read the image: %w", err)
 	}
+	plan, err := c.plan()
+	if err != nil {
+		return err
+	}
+	for _, m := range plan.Workers {
+		if _, err := supervisor(c.Layout.Of(m.Name)); err != nil {
+			return fmt.Errorf("%s is off and would lack the image: localkube machine start %[1]s", m.Name)
+		}
+	}
+
 	return c.Report.Step(ctx, "load image "+filepath.Base(path), func(ctx context.Context, _ *progress.Step) error {
-		return c.importImage(ctx, path)
+		for _, m := range plan.Machines() {
+			if err := importImage(ctx, c.Layout.Of(m.Name), path); err != nil {
+				return err
+			}
+		}
+		return nil
 	})
 }
 
-func (c *Cluster) importImage(ctx context.Context, path string) error {
+func importImage(ctx context.Context, l layout.Layout, path string) error {
 	ctr, err := preflight.Find("ctr")
 	if err != nil {
 		return err
 	}
-	out, err := exec.CommandContext(ctx, ctr, "--address", c.Layout.Containerd(), "--namespace", "k8s.io", "images", "import",
-		"--snapshotter", snapshotter(c.Layout.State), path).CombinedOutput()
+	out, err := exec.CommandContext(ctx, ctr, "--address", l.Containerd(), "--namespace", "k8s.io", "images", "import",
+		"--snapshotter", snapshotter(l.State), path).CombinedOutput()
 	if err != nil {
 		return fmt.Errorf("the container runtime refuses image %s: %s: %w", path, strings.TrimSpace(string(out)), err)
 	}

@@ -8,7 +8,6 @@ import (
 	"net/http"
 	"os"
 	"os/exec"
-	"path/filepath"
 	"strconv"
 	"strings"
 	"syscall"
@@ -17,17 +16,30 @@ import (
 	"golang.org/x/sys/unix"
 
 	"github.com/posnet/posnet/hack/localkube/internal/cgroup"
-	"github.com/posnet/posnet/hack/localkube/internal/image"
 	"github.com/posnet/posnet/hack/localkube/internal/kubeapi"
 	"github.com/posnet/posnet/hack/localkube/internal/layout"
 	"github.com/posnet/posnet/hack/localkube/internal/netplan"
+	"github.com/posnet/posnet/hack/localkube/internal/render"
 	"github.com/posnet/posnet/hack/localkube/internal/supervise"
 )
 
-// launch starts the supervisor in namespaces and a control group of its own, joins its network to the machine's, and lets it
+// launch starts the supervisor of a machine in namespaces and a control group of its own, makes its link, and lets it
 // run. The channel delivers its end, should it end while this process watches.
-func (c *Cluster) launch(ctx context.Context, plan netplan.Plan) (<-chan error, error) {
-	log, err := os.OpenFile(c.Layout.Log("supervisor"), os.O_CREATE|os.O_APPEND|os.O_WRONLY, 0o644)
+func (c *Cluster) launch(ctx context.Context, l layout.Layout, plan netplan.Plan) (<-chan error, error) {
+	for _, b := range l.Binds() {
+		if err := makeDirs(b.Source); err != nil {
+			return nil, err
+		}
+	}
+	trees, err := cgroup.Detect()
+	if err != nil {
+		return nil, err
+	}
+	if err := trees.Create(l.Cgroup(), l.ServersCgroup()); err != nil {
+		return nil, err
+	}
+
+	log, err := os.OpenFile(l.Log("supervisor"), os.O_CREATE|os.O_APPEND|os.O_WRONLY, 0o644)
 	if err != nil {
 		return nil, fmt.Errorf("open the supervisor's log: %w", err)
 	}
@@ -38,7 +50,7 @@ func (c *Cluster) launch(ctx context.Context, plan netplan.Plan) (<-chan error, 
 	}
 	defer read.Close()
 	defer write.Close()
-	cmd := exec.Command(c.Layout.Bin("localkube"), "supervise", c.supervisorConfig())
+	cmd := exec.Command(l.Bin("localkube"), "supervise", l.Supervisor())
 	cmd.Dir = "/"
 	cmd.Stdin, cmd.Stdout, cmd.Stderr = read, log, log
 	cmd.SysProcAttr = &syscall.SysProcAttr{Setsid: true, Cloneflags: syscall.CLONE_NEWNS | syscall.CLONE_NEWNET}
@@ -50,14 +62,11 @@ func (c *Cluster) launch(ctx context.Context, plan netplan.Plan) (<-chan error, 
 	}
 	ended := make(chan error, 1)
 	go func() { ended <- errors.Join(cmd.Wait(), errors.New("it was not asked to")) }()
-	trees, err := cgroup.Detect()
-	if err != nil {
+
+	if err := trees.Add(l.ServersCgroup(), cmd.Process.Pid); err != nil {
 		return nil, err
 	}
-	if err := trees.Add(layout.ServersCgroup, cmd.Process.Pid); err != nil {
-		return nil, err
-	}
-	if err := join(ctx, plan, cmd.Process.Pid); err != nil {
+	if err := c.join(ctx, render.Input{Layout: l, Plan: plan}, cmd.Process.Pid); err != nil {
 		return nil, err
 	}
 	if _, err := write.WriteString(supervise.Go); err != nil {
@@ -81,17 +90,15 @@ func closeFilesOnExec() error {
 	return nil
 }
 
-// join makes the link between this machine and the network namespace of process pid, and routes the cluster's addresses over it.
-// All of it goes with the link.
-func join(ctx context.Context, p netplan.Plan, pid int) error {
-	for _, args := range []string{
-		fmt.Sprintf("link add %s type veth peer name %s netns %d", layout.HostLink, layout.NodeLink, pid),
-		fmt.Sprintf("address add %s/%d dev %s", p.Host, p.Link.Bits(), layout.HostLink),
-		fmt.Sprintf("link set %s up", layout.HostLink),
-		fmt.Sprintf("route add %s via %s dev %s", p.Block, p.Node, layout.HostLink),
-	} {
-		if out, err := exec.CommandContext(ctx, "ip", strings.Fields(args)...).CombinedOutput(); err != nil {
-			return fmt.Errorf("ip %s: %s: %w", args, strings.TrimSpace(string(out)), err)
+// join makes the link of a machine whose network namespace is that of process pid. That of the control plane leads to the
+// host, which routes the cluster's addresses over it. All of it goes with the link.
+func (c *Cluster) join(ctx context.Context, in render.Input, pid int) error {
+	if in.Layout.Worker != "" {
+		return c.atBridge(ctx, render.Link(in, pid)...)
+	}
+	for _, command := range render.Link(in, pid) {
+		if err := run(ctx, strings.Fields(command)); err != nil {
+			return err
 		}
 	}
 	// The node has no route out. Should a pod with rights add one, this machine does not forward for it, whatever it does for
@@ -106,21 +113,20 @@ func join(ctx context.Context, p netplan.Plan, pid int) error {
 	return nil
 }
 
-// loadPause gives the runtime the first container of every pod.
-func (c *Cluster) loadPause(ctx context.Context, binary string) error {
-	if _, err := os.Stat(c.Layout.Containerd()); err != nil {
+// run runs a short command, and puts what it wrote into its error.
+func run(ctx context.Context, args []string) error {
+	if out, err := exec.CommandContext(ctx, args[0], args[1:]...).CombinedOutput(); err != nil {
+		return fmt.Errorf("%s: %s: %w", strings.Join(args, " "), strings.TrimSpace(string(out)), err)
+	}
+	return nil
+}
+
+// loadPause gives the runtime of a machine the first container of every pod.
+func loadPause(ctx context.Context, l layout.Layout) error {
+	if _, err := os.Stat(l.Containerd()); err != nil {
 		return errors.New("its socket is not there yet")
 	}
-	path := filepath.Join(c.Layout.State, "tmp", "pause.tar")
-	if _, err := image.Write(path, image.Spec{
-		Tag:        layout.PauseImage,
-		User:       "65535:65535",
-		Entrypoint: []string{"/pause"},
-		Files:      []image.File{{Source: binary, Target: "/pause", Mode: 0o755}},
-	}); err != nil {
-		return err
-	}
-	return c.importImage(ctx, path)
+	return importImage(ctx, l, l.Pause())
 }
 
 func (c *Cluster) apiReady(ctx context.Context, plan netplan.Plan) error {
@@ -146,12 +152,12 @@ func (c *Cluster) bootstrap(ctx context.Context, plan netplan.Plan) error {
 	return client.Apply(ctx, string(manifests))
 }
 
-func (c *Cluster) nodeReady(ctx context.Context, plan netplan.Plan) error {
+func (c *Cluster) nodeReady(ctx context.Context, plan netplan.Plan, node string) error {
 	client, err := c.api(plan)
 	if err != nil {
 		return err
 	}
-	if err := client.NodeReady(ctx, layout.NodeName); err != nil {
+	if err := client.NodeReady(ctx, node); err != nil {
 		return err
 	}
 	// A pod of the default namespace can be made only when its service account is.

@@ -5,18 +5,20 @@ import (
 	"errors"
 	"fmt"
 	"os"
+	"path"
 	"slices"
 	"strings"
 	"time"
 
+	"github.com/posnet/posnet/hack/localkube/internal/layout"
 	"github.com/posnet/posnet/hack/localkube/internal/proc"
 	"github.com/posnet/posnet/hack/localkube/internal/supervise"
 )
 
 // Server is one process of a running cluster.
 type Server struct {
-	Name     string `json:"name"`
-	PID      int    `json:"pid"` // 0 if it does not run
+	Name     string `json:"name"` // on a worker, after its name and a slash
+	PID      int    `json:"pid"`  // 0 if it does not run
 	Restarts int    `json:"restarts"`
 	Memory   int64  `json:"memoryBytes"` // see proc.Memory
 }
@@ -26,12 +28,14 @@ type Status struct {
 	Address string   `json:"address"` // URL of the API server
 	Version string   `json:"version"` // of Kubernetes; empty if the API server does not answer
 	Servers []Server `json:"servers"`
-	Node    string   `json:"node,omitempty"` // why the node is not ready; empty if it is
+	Node    string   `json:"node,omitempty"` // why a node is not ready; empty if all are
 	DNS     string   `json:"dns,omitempty"`  // why cluster DNS does not answer; empty if it does
 	Memory  int64    `json:"memoryBytes"`    // of all servers
+
+	Workers int `json:"workers,omitempty"` // 0 in a cluster of one machine
 }
 
-// Healthy says that all servers run, the node is ready and names resolve.
+// Healthy says that all servers run, the nodes are ready and names resolve.
 func (s Status) Healthy() bool { return s.Trouble() == "" }
 
 // Trouble is what is wrong, in a few words; empty if nothing is.
@@ -52,20 +56,51 @@ func (s Status) Trouble() string {
 
 // Status looks at the cluster; ErrDown if there is none.
 func (c *Cluster) Status(ctx context.Context) (Status, error) {
-	config, err := supervise.Load(c.supervisorConfig())
+	config, err := supervise.Load(c.Layout.Supervisor())
 	if errors.Is(err, os.ErrPermission) {
 		return Status{}, errors.New("the cluster belongs to root and only root can look into it: run it with sudo")
 	}
 	if err != nil {
 		return Status{}, ErrDown
 	}
-	record, err := proc.Load(c.Layout.Processes())
-	if err != nil {
-		return Status{}, err
+
+	s := Status{Address: config.Plan.Server(), Workers: len(config.Plan.Workers)}
+	for _, m := range config.Plan.Machines() {
+		if err := s.addServers(c.Layout.Of(m.Name)); err != nil {
+			return Status{}, err
+		}
 	}
-	s := Status{Address: config.Plan.Server()}
+
+	ctx, cancel := context.WithTimeout(ctx, 5*time.Second)
+	defer cancel()
+	if client, err := c.api(config.Plan); err == nil {
+		s.Version, _ = client.Version(ctx) // if it fails, so does what follows
+	}
+	for _, m := range config.Plan.Machines() {
+		if err := c.nodeReady(ctx, config.Plan, c.Layout.Of(m.Name).Node()); err != nil {
+			s.Node = err.Error()
+			break
+		}
+	}
+	if err := c.dnsAnswers(ctx, config.Plan); err != nil {
+		s.DNS = err.Error()
+	}
+	return s, nil
+}
+
+// addServers adds the processes that one machine is to run.
+func (s *Status) addServers(l layout.Layout) error {
+	config, err := supervise.Load(l.Supervisor())
+	if err != nil {
+		return err
+	}
+	record, err := proc.Load(l.Processes())
+	if err != nil {
+		return err
+	}
+
 	add := func(name string, id proc.ID, restarts int) {
-		server := Server{Name: name, Restarts: restarts}
+		server := Server{Name: path.Join(l.Worker, name), Restarts: restarts}
 		if id.PID != 0 && id.Alive() {
 			server.PID, server.Memory = id.PID, proc.Memory(id.PID)
 		}
@@ -81,18 +116,7 @@ func (c *Cluster) Status(ctx context.Context) (Status, error) {
 		}
 		add(want.Name, record.Servers[i].ID, record.Servers[i].Restarts)
 	}
-	ctx, cancel := context.WithTimeout(ctx, 5*time.Second)
-	defer cancel()
-	if client, err := c.api(config.Plan); err == nil {
-		s.Version, _ = client.Version(ctx) // if it fails, so does what follows
-	}
-	if err := c.nodeReady(ctx, config.Plan); err != nil {
-		s.Node = err.Error()
-	}
-	if err := c.dnsAnswers(ctx, config.Plan); err != nil {
-		s.DNS = err.Error()
-	}
-	return s, nil
+	return nil
 }
 
 // String is the status as a table.

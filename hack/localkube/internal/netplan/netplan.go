@@ -3,7 +3,8 @@
 // One /16 is taken and cut:
 //
 //	x.y.0.0/30     the link: .1 the machine, .2 the node
-//	x.y.64.0/18    pods
+//	x.y.1.0/24     the bridge, if there are workers: .N is worker N, .254 the node
+//	x.y.64.0/18    pods; with workers, the node has the first /24, and worker N has x.y.(64+N).0/24
 //	x.y.128.0/18   services; .1 is the API server, .10 the DNS
 package netplan
 
@@ -23,6 +24,10 @@ type Plan struct {
 	Services netip.Prefix `json:"services"` // virtual addresses
 	API      netip.Addr   `json:"api"`      // the service "kubernetes"
 	DNS      netip.Addr   `json:"dns"`      // the service "kube-dns"
+
+	Workers []Machine    `json:"workers,omitempty"` // none in a cluster of one machine
+	Bridge  netip.Prefix `json:"bridge,omitzero"`   // the network of the workers
+	Gateway netip.Addr   `json:"gateway,omitzero"`  // the node's address on the bridge
 }
 
 // ErrTaken says that every candidate meets something in use.
@@ -58,8 +63,7 @@ func free(block netip.Prefix, taken []netip.Prefix) bool {
 }
 
 func on(block netip.Prefix) Plan {
-	b := block.Addr().As4()
-	at := func(third, fourth byte) netip.Addr { return netip.AddrFrom4([4]byte{b[0], b[1], third, fourth}) }
+	at := Plan{Block: block}.at
 	return Plan{
 		Block:    block,
 		Link:     netip.PrefixFrom(at(0, 0), 30),
@@ -70,6 +74,12 @@ func on(block netip.Prefix) Plan {
 		API:      at(128, 1),
 		DNS:      at(128, 10),
 	}
+}
+
+// at returns the address of the block that ends in these two bytes.
+func (p Plan) at(third, fourth byte) netip.Addr {
+	b := p.Block.Addr().As4()
+	return netip.AddrFrom4([4]byte{b[0], b[1], third, fourth})
 }
 
 // Server is the URL of the API server, from the machine and from the node.

@@ -60,3 +60,37 @@ func TestTheCutsOfEveryBlockAreDisjointAndInside(t *testing.T) {
 		}
 	}
 }
+
+func TestEveryMachineHasAddressesOfItsOwn(t *testing.T) {
+	t.Parallel()
+	for n := 2; n <= MaxMachines; n++ {
+		p := on(Candidates()[0]).WithMachines(n)
+		if len(p.Workers) != n {
+			t.Fatalf("%d workers, want %d", len(p.Workers), n)
+		}
+
+		taken := []netip.Prefix{p.Link, p.Bridge, p.Services}
+		for _, m := range p.Machines() {
+			if !p.Pods.Contains(m.Pods.Addr()) || !free(m.Pods, taken) {
+				t.Errorf("the pods of %+v are outside %s, or overlap one of %s", m, p.Pods, taken)
+			}
+			taken = append(taken, m.Pods)
+		}
+
+		seen := map[string]bool{MAC(p.Gateway): true}
+		for _, m := range p.Workers {
+			if !p.Bridge.Contains(m.Address) || seen[MAC(m.Address)] {
+				t.Errorf("the address of %+v is outside %s, or used twice", m, p.Bridge)
+			}
+			seen[MAC(m.Address)] = true
+		}
+	}
+}
+
+func TestOneMachineHasAllPodsAndNoWorkers(t *testing.T) {
+	t.Parallel()
+	p := on(Candidates()[0]).WithMachines(1)
+	if all := p.Machines(); len(all) != 1 || all[0] != (Machine{Address: p.Node, Pods: p.Pods}) {
+		t.Errorf("the machines are %+v", all)
+	}
+}

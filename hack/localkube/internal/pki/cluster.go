@@ -21,7 +21,7 @@ func Cluster(plan netplan.Plan, now time.Time) (map[string][]byte, error) {
 		name   string
 		leaves []Leaf
 	}{
-		{"ca", []Leaf{
+		{"ca", append(kubelets(plan), []Leaf{
 			{File: "apiserver", CN: "kube-apiserver", IPs: []net.IP{node, net.IP(plan.API.AsSlice()), loopback}, DNS: []string{
 				"kubernetes", "kubernetes.default", "kubernetes.default.svc", "kubernetes.default.svc." + layout.ClusterDomain, "localhost", layout.NodeName}},
 			{File: "apiserver-kubelet-client", CN: "kube-apiserver-kubelet-client"},
@@ -30,10 +30,9 @@ func Cluster(plan netplan.Plan, now time.Time) (map[string][]byte, error) {
 			{File: "controller-manager", CN: "system:kube-controller-manager"},
 			{File: "scheduler", CN: "system:kube-scheduler"},
 			{File: "proxy", CN: "system:kube-proxy"},
-			{File: "kubelet", CN: "system:node:" + layout.NodeName, Groups: []string{"system:nodes"}, IPs: []net.IP{node}, DNS: []string{layout.NodeName}},
 			{File: "coredns", CN: "localkube:coredns"},
 			{File: "provisioner", CN: "localkube:provisioner"},
-		}},
+		}...)},
 		{"etcd-ca", []Leaf{
 			{File: "etcd", CN: "etcd", IPs: []net.IP{loopback}, DNS: []string{"localhost"}},
 			{File: "apiserver-etcd-client", CN: "kube-apiserver-etcd-client"},
@@ -56,6 +55,19 @@ func Cluster(plan netplan.Plan, now time.Time) (map[string][]byte, error) {
 	}
 	files["sa.key"], files["sa.pub"] = private, public
 	return files, nil
+}
+
+// kubelets returns the identity of each machine, with which its kubelet both serves and asks.
+func kubelets(plan netplan.Plan) []Leaf {
+	var leaves []Leaf
+	for _, m := range plan.Machines() {
+		l := layout.Layout{Worker: m.Name}
+		leaves = append(leaves, Leaf{
+			File: l.Kubelet(), CN: "system:node:" + l.Node(), Groups: []string{"system:nodes"},
+			IPs: []net.IP{m.Address.AsSlice()}, DNS: []string{l.Node()},
+		})
+	}
+	return leaves
 }
 
 func trust(name string, leaves []Leaf, now time.Time) (map[string][]byte, error) {

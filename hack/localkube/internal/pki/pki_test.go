@@ -21,6 +21,7 @@ func clusterFiles(t *testing.T) (map[string][]byte, netplan.Plan) {
 	if err != nil {
 		t.Fatal(err)
 	}
+	plan = plan.WithMachines(2)
 	files, err := Cluster(plan, now)
 	if err != nil {
 		t.Fatal(err)
@@ -56,6 +57,8 @@ func TestACertificateIsBelievedByItsOwnAuthorityOnly(t *testing.T) {
 		{"the API server under a stranger's address", "apiserver", "ca", x509.ExtKeyUsageServerAuth, "192.0.2.9", false},
 		{"the kubelet as a server", "kubelet", "ca", x509.ExtKeyUsageServerAuth, plan.Node.String(), true},
 		{"the kubelet as a client", "kubelet", "ca", x509.ExtKeyUsageClientAuth, "", true},
+		{"a worker at its address", "machine-2", "ca", x509.ExtKeyUsageServerAuth, plan.Workers[1].Address.String(), true},
+		{"a worker at another's", "machine-2", "ca", x509.ExtKeyUsageServerAuth, plan.Workers[0].Address.String(), false},
 		{"the admin as a client", "admin", "ca", x509.ExtKeyUsageClientAuth, "", true},
 		{"the admin as a server", "admin", "ca", x509.ExtKeyUsageServerAuth, "", false},
 		{"the admin at etcd", "admin", "etcd-ca", x509.ExtKeyUsageClientAuth, "", false},
@@ -84,6 +87,7 @@ func TestIdentitiesAreWhatAuthorisationExpects(t *testing.T) {
 		groups []string
 	}{
 		"kubelet":            {"system:node:localkube", []string{"system:nodes"}},
+		"machine-2":          {"system:node:machine-2", []string{"system:nodes"}},
 		"admin":              {"posnet-admin", []string{AdminGroup}},
 		"bootstrap":          {"localkube:bootstrap", []string{"system:masters"}},
 		"controller-manager": {"system:kube-controller-manager", nil},

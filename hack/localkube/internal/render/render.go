@@ -16,7 +16,7 @@ import (
 //go:embed templates
 var templates embed.FS
 
-// Input is all that the configuration depends on.
+// Input is all that the configuration of one machine depends on.
 type Input struct {
 	Layout      layout.Layout
 	Plan        netplan.Plan
@@ -24,31 +24,40 @@ type Input struct {
 	Snapshotter string // "overlayfs", or "native" where State is itself on an overlay
 }
 
+// Machine returns the machine that Layout names.
+func (in Input) Machine() netplan.Machine {
+	m, _ := in.Plan.Machine(in.Layout.Worker)
+	return m
+}
+
 // view is what the templates see.
 type view struct {
 	Input
-	NodeName, PauseImage, ClusterDomain, Cgroup, StorageClass, Provisioner string
+	PauseImage, ClusterDomain, ControlPlane, StorageClass, Provisioner string
 }
 
 // Files returns the configuration files as path to content. Those with keys in them are in Kubeconfigs.
 func Files(in Input) (map[string]string, error) {
-	files := map[string]string{}
-	for name, path := range map[string]string{
+	paths := map[string]string{
 		"containerd.toml": in.Layout.Config("containerd.toml"),
 		"pods.conflist":   in.Layout.Config("cni/10-pods.conflist"),
 		"kubelet.yaml":    in.Layout.Config("kubelet.yaml"),
 		"kube-proxy.yaml": in.Layout.Config("kube-proxy.yaml"),
-		"scheduler.yaml":  in.Layout.Config("scheduler.yaml"),
-		"Corefile":        in.Layout.Config("Corefile"),
 		"resolv.conf":     in.Layout.Config("resolv.conf"),
-		"bootstrap.yaml":  in.Layout.Config("bootstrap.yaml"),
-	} {
+	}
+	if in.Layout.Worker == "" {
+		for _, name := range []string{"scheduler.yaml", "Corefile", "bootstrap.yaml"} {
+			paths[name] = in.Layout.Config(name)
+		}
+	}
+
+	files := map[string]string{}
+	for name, path := range paths {
 		text, err := execute(name, view{
 			Input:         in,
-			NodeName:      layout.NodeName,
 			PauseImage:    layout.PauseImage,
 			ClusterDomain: layout.ClusterDomain,
-			Cgroup:        layout.Cgroup,
+			ControlPlane:  layout.ControlPlane,
 			StorageClass:  layout.StorageClass,
 			Provisioner:   layout.Provisioner,
 		})
@@ -61,17 +70,19 @@ func Files(in Input) (map[string]string, error) {
 }
 
 // Kubeconfigs returns the kubeconfig of every client as path to content; pki is what pki.Cluster made. The user's own is among
-// them, at Layout.Kubeconfig.
+// those of the control plane, at Layout.Kubeconfig.
 func Kubeconfigs(in Input, pki map[string][]byte) (map[string]string, error) {
+	l := in.Layout
+	paths := map[string]string{"proxy": l.Config("proxy.kubeconfig"), l.Kubelet(): l.Config("kubelet.kubeconfig")}
+	if l.Worker == "" {
+		for _, user := range []string{"controller-manager", "scheduler", "coredns"} {
+			paths[user] = l.Config(user + ".kubeconfig")
+		}
+		paths["admin"] = l.Kubeconfig()
+	}
+
 	files := map[string]string{}
-	for user, path := range map[string]string{
-		"controller-manager": in.Layout.Config("controller-manager.kubeconfig"),
-		"scheduler":          in.Layout.Config("scheduler.kubeconfig"),
-		"proxy":              in.Layout.Config("proxy.kubeconfig"),
-		"kubelet":            in.Layout.Config("kubelet.kubeconfig"),
-		"coredns":            in.Layout.Config("coredns.kubeconfig"),
-		"admin":              in.Layout.Kubeconfig(),
-	} {
+	for user, path := range paths {
 		text, err := execute("kubeconfig", map[string]string{
 			"Server": in.Plan.Server(),
 			"User":   user,

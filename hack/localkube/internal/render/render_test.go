@@ -3,8 +3,10 @@ package render
 import (
 	"encoding/json"
 	"flag"
+	"maps"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 
@@ -60,6 +62,65 @@ func TestCommandLinesMatchTheirGolden(t *testing.T) {
 	golden(t, "servers.json", string(data)+"\n")
 }
 
+// The goldens of a cluster with workers have only the lines that one machine does not have.
+func TestSeveralMachinesMatchTheirGoldens(t *testing.T) {
+	t.Parallel()
+	one := input(t)
+	golden(t, "network.txt", strings.Join(slices.Concat(Link(one, 42), Network(one)), "\n")+"\n")
+
+	known := describe(t, one)
+	for _, worker := range []string{"", "machine-2"} {
+		in := input(t)
+		in.Layout, in.Plan = in.Layout.Of(worker), in.Plan.WithMachines(3)
+		differing := slices.DeleteFunc(describe(t, in), func(line string) bool { return slices.Contains(known, line) })
+		golden(t, "three-"+in.Layout.Node()+".txt", strings.Join(differing, "\n")+"\n")
+	}
+}
+
+// describe returns all that a machine runs with, each line after the name of its file or server.
+func describe(t *testing.T, in Input) (lines []string) {
+	t.Helper()
+	files, err := Files(in)
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, path := range slices.Sorted(maps.Keys(files)) {
+		for line := range strings.Lines(files[path]) {
+			lines = append(lines, filepath.Base(path)+": "+strings.TrimSpace(line))
+		}
+	}
+	for _, server := range Servers(in, "/usr/bin/containerd") {
+		for _, arg := range server.Args {
+			lines = append(lines, server.Name+": "+arg)
+		}
+	}
+	return slices.Concat(lines, Link(in, 42), Network(in))
+}
+
+func TestAWorkerHasFilesAndAnIdentityOfItsOwn(t *testing.T) {
+	t.Parallel()
+	in := input(t)
+	in.Layout, in.Plan = in.Layout.Of("machine-2"), in.Plan.WithMachines(2)
+	files, err := Files(in)
+	if err != nil {
+		t.Fatal(err)
+	}
+	kubeconfigs, err := Kubeconfigs(in, map[string][]byte{"machine-2.key": []byte("key")})
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	maps.Copy(files, kubeconfigs)
+	for path := range files {
+		if !strings.HasPrefix(path, "/var/lib/posnet-localkube/machines/machine-2/") {
+			t.Errorf("a worker writes %s", path)
+		}
+	}
+	if got := files[in.Layout.Config("kubelet.kubeconfig")]; !strings.Contains(got, "client-key-data: a2V5\n") {
+		t.Errorf("the kubelet lacks the worker's key:\n%s", got)
+	}
+}
+
 func TestEveryClientGetsItsOwnCertificate(t *testing.T) {
 	t.Parallel()
 	in := input(t)
@@ -91,7 +152,7 @@ func TestEveryClientGetsItsOwnCertificate(t *testing.T) {
 
 func TestNoUnixSocketPathIsTooLong(t *testing.T) {
 	t.Parallel()
-	l := input(t).Layout
+	l := input(t).Layout.Of("machine-16")
 	// containerd puts a shim's socket under /run/containerd/s/ with a 64 digit name, which is why Run is bound there.
 	for _, path := range []string{l.Containerd(), "/run/containerd/s/" + strings.Repeat("f", 64)} {
 		if len(path) > 107 {

@@ -11,7 +11,6 @@ import (
 	"golang.org/x/sys/unix"
 
 	"github.com/posnet/posnet/hack/localkube/internal/layout"
-	"github.com/posnet/posnet/hack/localkube/internal/netplan"
 )
 
 // enterMounts cuts this mount namespace off from the machine's and lays the cluster's own directories and settings over it.
@@ -32,7 +31,7 @@ func enterMounts(l layout.Layout) error {
 		if _, err := os.Stat(target); errors.Is(err, os.ErrNotExist) {
 			continue
 		}
-		source := filepath.Join(l.State, "sysctl", strings.ReplaceAll(strings.TrimPrefix(target, "/proc/sys/"), "/", "."))
+		source := filepath.Join(l.Disk(), "sysctl", strings.ReplaceAll(strings.TrimPrefix(target, "/proc/sys/"), "/", "."))
 		if err := os.WriteFile(source, []byte(value+"\n"), 0o644); err != nil {
 			return fmt.Errorf("write a kernel setting for the kubelet to find: %w", err)
 		}
@@ -50,24 +49,25 @@ func bind(source, target string) error {
 	return nil
 }
 
-// enterNetwork brings up this network namespace: loopback, the link, and no route to anywhere else.
-func enterNetwork(p netplan.Plan) error {
-	for _, args := range [][]string{
-		{"ip", "link", "set", "lo", "up"},
-		{"ip", "address", "add", fmt.Sprintf("%s/%d", p.Node, p.Link.Bits()), "dev", layout.NodeLink},
-		{"ip", "link", "set", layout.NodeLink, "up"},
-		// Services are no real addresses: kube-proxy rewrites a packet to one on its way. A packet made on this node is routed
-		// before it is rewritten, so it needs a route; one that no service has claimed is refused by the two rules below.
-		{"ip", "route", "add", p.Services.String(), "dev", layout.NodeLink},
-		{"iptables", "-w", "-A", "OUTPUT", "-d", p.Services.String(), "-j", "REJECT", "--reject-with", "icmp-net-unreachable"},
-		{"iptables", "-w", "-A", "FORWARD", "-d", p.Services.String(), "-j", "REJECT", "--reject-with", "icmp-net-unreachable"},
-	} {
+// enterNetwork brings up this network namespace with the commands of render.Network.
+func enterNetwork(commands []string) error {
+	for _, command := range commands {
+		args := strings.Fields(command)
 		if out, err := exec.Command(args[0], args[1:]...).CombinedOutput(); err != nil {
-			return fmt.Errorf("%s: %s: %w", strings.Join(args, " "), strings.TrimSpace(string(out)), err)
+			return fmt.Errorf("%s: %s: %w", command, strings.TrimSpace(string(out)), err)
 		}
 	}
 	if err := os.WriteFile("/proc/sys/net/ipv4/ip_forward", []byte("1"), 0o644); err != nil {
 		return fmt.Errorf("let the node forward between its pods: %w", err)
+	}
+	return nil
+}
+
+// plainBridge keeps what the workers send to each other away from this namespace's iptables, as a switch would.
+func plainBridge() error {
+	err := os.WriteFile("/proc/sys/net/bridge/bridge-nf-call-iptables", []byte("0"), 0o644)
+	if err != nil && !errors.Is(err, os.ErrNotExist) { // without br_netfilter, every bridge is plain
+		return fmt.Errorf("keep the bridge from filtering: %w", err)
 	}
 	return nil
 }

@@ -55,7 +55,7 @@ func (s *supervisor) once(ctx context.Context, server render.Server) error {
 	cmd.Env = append([]string{
 		"PATH=" + filepath.Join(l.State, "bin") + ":/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin",
 		"HOME=" + l.State,
-		"TMPDIR=" + filepath.Join(l.State, "tmp"),
+		"TMPDIR=" + filepath.Join(l.Disk(), "tmp"),
 	}, server.Env...)
 	cmd.Cancel = func() error { return cmd.Process.Signal(syscall.SIGTERM) }
 	cmd.WaitDelay = 5 * time.Second

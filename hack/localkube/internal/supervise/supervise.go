@@ -3,7 +3,7 @@
 //
 // It is born by "localkube up" into a mount namespace and a network namespace of its own, waits until its other end of the link
 // has been put there, and then lives on by itself. Everything it starts inherits the namespaces and the control group; nothing
-// it does needs undoing outside of them.
+// it does needs undoing outside of them. Each machine of the cluster has a supervisor of its own.
 package supervise
 
 import (
@@ -28,6 +28,7 @@ import (
 type Config struct {
 	Layout  layout.Layout   `json:"layout"`
 	Plan    netplan.Plan    `json:"plan"`
+	Network []string        `json:"network"` // see render.Network
 	Servers []render.Server `json:"servers"`
 }
 
@@ -69,8 +70,13 @@ func Run(ctx context.Context, c Config, start io.Reader, log *slog.Logger) error
 	if err := enterMounts(c.Layout); err != nil {
 		return err
 	}
-	if err := enterNetwork(c.Plan); err != nil {
+	if err := enterNetwork(c.Network); err != nil {
 		return err
+	}
+	if len(c.Plan.Workers) > 0 {
+		if err := plainBridge(); err != nil {
+			return err
+		}
 	}
 	self, err := proc.Of(os.Getpid())
 	if err != nil {

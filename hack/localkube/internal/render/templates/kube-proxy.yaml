@@ -1,7 +1,7 @@
 apiVersion: kubeproxy.config.k8s.io/v1alpha1
 kind: KubeProxyConfiguration
 mode: iptables
-hostnameOverride: {{.NodeName}}
+hostnameOverride: {{.Layout.Node}}
 clientConnection:
   kubeconfig: {{.Layout.Config "proxy.kubeconfig"}}
 clusterCIDR: {{.Plan.Pods}}

@@ -1,10 +1,10 @@
 apiVersion: kubelet.config.k8s.io/v1beta1
 kind: KubeletConfiguration
-address: {{.Plan.Node}}
+address: {{.Machine.Address}}
 healthzBindAddress: 127.0.0.1
 readOnlyPort: 0
-tlsCertFile: {{.Layout.PKI "kubelet.crt"}}
-tlsPrivateKeyFile: {{.Layout.PKI "kubelet.key"}}
+tlsCertFile: {{.Layout.PKI .Layout.Kubelet}}.crt
+tlsPrivateKeyFile: {{.Layout.PKI .Layout.Kubelet}}.key
 authentication:
   anonymous: {enabled: false}
   webhook: {enabled: true}
@@ -17,7 +17,7 @@ resolvConf: {{.Layout.Config "resolv.conf"}}
 containerRuntimeEndpoint: unix://{{.Layout.Containerd}}
 volumePluginDir: /var/lib/kubelet/volume-plugins
 cgroupDriver: cgroupfs
-cgroupRoot: /{{.Cgroup}}
+cgroupRoot: /{{.Layout.Cgroup}}
 failCgroupV1: false
 failSwapOn: false
 enforceNodeAllocatable: []
@@ -28,4 +28,7 @@ imageGCHighThresholdPercent: 100
 imageGCLowThresholdPercent: 99
 rotateCertificates: false
 nodeStatusReportFrequency: 5m
-nodeLeaseDurationSeconds: 120
+nodeLeaseDurationSeconds: {{if .Plan.Workers}}40{{else}}120{{end}}
+{{- if and .Plan.Workers (not .Layout.Worker)}}
+registerWithTaints: [{key: {{.ControlPlane}}, effect: NoSchedule}]
+{{- end}}
