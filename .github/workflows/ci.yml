@@ -53,6 +53,8 @@ jobs:
       - uses: actions/setup-node@v7
         with:
           node-version: 20 # the oldest that the TypeScript client supports
+      - name: Install system packages
+        run: sudo --preserve-env=CI,CHROMIUM hack/scripts/packages.sh
       - name: Unit tests, real processes, clients, and end to end
         run: make test SUDO=1 # for the tests in network namespaces
       - name: From nothing to final transactions, twice

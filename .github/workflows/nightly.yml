@@ -26,8 +26,8 @@ jobs:
       - uses: actions/setup-node@v7
         with:
           node-version: 20
-      - name: Install the spreadsheet that opens statements
-        run: sudo apt-get update -q && sudo apt-get install -y -q --no-install-recommends libreoffice-calc
+      - name: Install system packages
+        run: sudo --preserve-env=CI,CHROMIUM hack/scripts/packages.sh all
       - name: All tests, with seeds of their own each night
         run: make test-all SEED="$GITHUB_RUN_ID" SUDO=1
 
@@ -109,6 +109,8 @@ jobs:
       - uses: actions/setup-node@v7
         with:
           node-version: 24
+      - name: Install system packages
+        run: sudo --preserve-env=CI,CHROMIUM hack/scripts/packages.sh e2e
       - name: End to end
         run: sudo env "PATH=$PATH" CI=true CLUSTER=embedded make e2e
       - name: A release installs as its notes describe
@@ -130,8 +132,8 @@ jobs:
   # digest, as the notes of that release ask.
   kind:
     name: kind (Kubernetes ${{ matrix.kubernetes }})
-    runs-on: ubuntu-24.04
-    timeout-minutes: 120
+    runs-on: ubuntu-24.04 # has conda, which installs MinIO
+    timeout-minutes: 150
     strategy:
       fail-fast: false
       matrix:
@@ -166,6 +168,8 @@ jobs:
           install_only: true
           version: v0.33.0
           kubectl_version: ${{ matrix.kubernetes }}
+      - name: Install system packages
+        run: sudo --preserve-env=CI,CHROMIUM hack/scripts/packages.sh e2e
       - name: Controllers on a real API server
         run: make controllers-test
       - name: End to end

@@ -191,21 +191,6 @@ apt_install() {
   heartbeat "apt-get install" env DEBIAN_FRONTEND=noninteractive apt-get install -y -q --no-install-recommends "$@"
 }
 
-# need_postgresql installs PostgreSQL and PgBouncer if they are missing and this is root on Debian. Without them, the tests of the
-# export are skipped. Those start their own servers, so the services of the new packages are stopped and disabled.
-need_postgresql() {
-  local servers=() service
-  have initdb || compgen -G '/usr/lib/postgresql/*/bin/initdb' >/dev/null || servers+=(postgresql)
-  have pgbouncer || [[ -x /usr/sbin/pgbouncer ]] || servers+=(pgbouncer)
-  if ((${#servers[@]} == 0)) || ! can_apt_install; then return 0; fi
-
-  apt_install "${servers[@]}" || return
-  for service in "${servers[@]}"; do
-    /usr/sbin/service "$service" stop >&2 || return
-    /usr/sbin/update-rc.d "$service" disable >&2 || return
-  done
-}
-
 # minio_ready puts MinIO on PATH for the tests of S3. If it is missing, it comes from conda-forge.
 minio_ready() {
   local version=2025.01.20.14.49.07

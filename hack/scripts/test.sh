@@ -10,25 +10,11 @@ need_modern_bash
 
 OLDER_KUBERNETES=1.33.4
 
-# install_packages [all] installs what the tests need and this Debian machine lacks.
-install_packages() {
-  local missing=()
-  have openssl || missing+=(openssl)
-  have jq || missing+=(jq) # the scripts of the manual use it
-  if [[ -n "${CI:-}" ]]; then # elsewhere, the tests that need these are skipped
-    have chromium || missing+=(chromium)
-    have softhsm2-util pkcs11-tool || missing+=(softhsm2 opensc)
-  fi
-  if [[ "${1:-}" == all ]]; then have localc || missing+=(libreoffice-calc); fi # it opens the CSV of a statement
-  if ((${#missing[@]})); then apt_install "${missing[@]}"; fi
-}
-
 # These checks come before on_exit, so that a missing program does not cost the cluster that is up.
 choose_cluster
 phase "preparing"
 have go || die "go is not on PATH; install the version that go.mod names"
-if [[ "$CLUSTER" == embedded ]]; then install_packages "$@"; fi
-if [[ "${1:-}" == all && "$CLUSTER" == embedded ]]; then need_postgresql; fi
+hack/scripts/packages.sh "$@"
 need_jq
 if [[ "${1:-}" == all ]]; then
   need_c_compiler
