@@ -3,6 +3,8 @@
 source "$(dirname "${BASH_SOURCE[0]}")/lib.sh"
 
 KIND_NAME=posnet
+# How many machines take pods. Several are workers beside the control plane, each in a zone of its own.
+MACHINES="${MACHINES:-1}"
 LOCALKUBE="$ROOT/bin/localkube"
 # What is up: its kind, and of the current context also the name. Here `make down` learns what to take away.
 CLUSTER_RECORD=.localkube/cluster
@@ -91,7 +93,7 @@ cluster_up() {
   local up="$CLUSTER"
   mkdir -p .localkube
   case "$CLUSTER" in
-    embedded) "$LOCALKUBE" up ;;
+    embedded) "$LOCALKUBE" up --machines "$MACHINES" ;;
     kind) kind_up ;;
     current) up="current $(kubectl config current-context)" ;;
   esac
@@ -113,25 +115,46 @@ kind_image() {
 
 # kind_up creates the kind cluster, or starts the one that exists, and waits for its API server.
 kind_up() {
-  local kind kubectl image asked="${KIND_IMAGE:-}${KUBERNETES_VERSION:-}"
+  local kind kubectl image config asked="${KIND_IMAGE:-}${KUBERNETES_VERSION:-}" nodes=("$KIND_NAME-control-plane")
+  case "$MACHINES" in
+    1) config=hack/kind.yaml ;;
+    4) config=hack/kind-machines.yaml nodes+=("$KIND_NAME"-worker{,2,3,4}) ;;
+    *) die "MACHINES=$MACHINES: a kind cluster has 1 or 4 machines" ;;
+  esac
   kind="$(tool kind)"
   kubectl="$(tool kubectl)"
   image="$(kind_image)"
   export KUBECONFIG="$ROOT/.localkube/kubeconfig-kind"
 
   if ! is_up; then
-    heartbeat "creating the kind cluster" "$kind" create cluster --name "$KIND_NAME" --config hack/kind.yaml \
+    heartbeat "creating the kind cluster" "$kind" create cluster --name "$KIND_NAME" --config "$config" \
       --image "$image" --kubeconfig "$KUBECONFIG" --wait 180s
     echo "$image" >.localkube/kind-image
+    echo "$MACHINES" >.localkube/kind-machines
+  elif [[ "$MACHINES" != "$(cat .localkube/kind-machines 2>/dev/null || echo 1)" ]]; then
+    die "a kind cluster runs that was not made with MACHINES=$MACHINES: make down CLUSTER=kind, and try again"
   elif [[ -n "$asked" && "$image" != "$(cat .localkube/kind-image 2>/dev/null)" ]]; then
     die "a kind cluster runs that was not made from $image: make down CLUSTER=kind, and try again"
   else
     # kind also lists a cluster whose node is stopped, as after a reboot.
-    heartbeat "starting the kind node" docker start "$KIND_NAME-control-plane"
+    heartbeat "starting the kind nodes" docker start "${nodes[@]}"
   fi
 
   heartbeat "writing the kubeconfig" "$kind" export kubeconfig --name "$KIND_NAME" --kubeconfig "$KUBECONFIG"
   heartbeat "waiting for the API server" retry 180 "$kubectl" get --raw /readyz --request-timeout 5s
+  if ((MACHINES > 1)); then heartbeat "waiting for the workers" kind_workers_ready "$kubectl"; fi
+}
+
+# kind_workers_ready KUBECTL waits for the workers, and keeps DNS and the provisioner of volumes off them: tests kill workers.
+kind_workers_ready() {
+  local kubectl="$1" namespace name
+  local pinned='{"spec":{"template":{"spec":{"nodeSelector":{"node-role.kubernetes.io/control-plane":""}}}}}'
+  "$kubectl" wait --for=condition=Ready nodes --all --timeout=180s || return
+  for name in kube-system/coredns local-path-storage/local-path-provisioner; do
+    namespace="${name%/*}" name="${name#*/}"
+    "$kubectl" -n "$namespace" patch deployment "$name" --patch "$pinned" || return
+    "$kubectl" -n "$namespace" rollout status deployment "$name" --timeout=180s || return
+  done
 }
 
 # retry SECONDS COMMAND... repeats a command until it succeeds, and fails if the time runs out first.
@@ -184,7 +207,7 @@ cluster_down() {
       ;;
     kind)
       "$(tool kind)" delete cluster --name "$KIND_NAME" || return
-      rm -f .localkube/kind-image .localkube/kubeconfig-kind
+      rm -f .localkube/kind-image .localkube/kind-machines .localkube/kubeconfig-kind
       ;;
     current) ;;
   esac

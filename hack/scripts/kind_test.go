@@ -2,6 +2,7 @@ package scripts_test
 
 import (
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 )
@@ -138,4 +139,43 @@ func TestAnOldKindIsNotUsed(t *testing.T) {
 func TestAFetchedKubectlIsFoundByItsName(t *testing.T) {
 	t.Parallel()
 	succeeds(t, `PATH="$(dirname "$(tool kubectl)"):$PATH"; have kubectl`, nil, servingCurl(sumOfProgram))
+}
+
+func TestKindGetsFourWorkersAndKeepsThem(t *testing.T) {
+	t.Parallel()
+	kubectl := map[string]string{"kubectl": `echo "$*" >>"$HOME/kubectl"`}
+	out, said := succeeds(t, `
+cluster_up
+cluster_up
+! (MACHINES=1 cluster_up)
+! (MACHINES=3 cluster_up)
+cluster_down
+[[ ! -e .localkube ]]
+cat "$HOME"/{kind,docker,kubectl}`, []string{"CLUSTER=kind", "MACHINES=4"}, withKind, kubectl)
+
+	contains(t, out, "--config hack/kind-machines.yaml",
+		"start posnet-control-plane posnet-worker posnet-worker2 posnet-worker3 posnet-worker4\n",
+		"wait --for=condition=Ready nodes --all", "-n kube-system patch deployment coredns",
+		"-n local-path-storage patch deployment local-path-provisioner")
+	contains(t, said, "not made with MACHINES=1", "has 1 or 4 machines")
+}
+
+func TestTheKindClustersDifferOnlyInFourWorkersWithZones(t *testing.T) {
+	t.Parallel()
+	type config struct {
+		Nodes   []struct{ Labels map[string]string }
+		Patches []string `yaml:"kubeadmConfigPatches"`
+	}
+	one, four := readYAML[config](t, "../hack/kind.yaml"), readYAML[config](t, "../hack/kind-machines.yaml")
+	if !slices.Equal(one.Patches, four.Patches) {
+		t.Errorf("the patches differ:\n%s\n%s", one.Patches, four.Patches)
+	}
+
+	var zones []string
+	for _, node := range four.Nodes {
+		zones = append(zones, node.Labels["topology.kubernetes.io/zone"])
+	}
+	if want := []string{"", "zone-1", "zone-2", "zone-3", "zone-4"}; !slices.Equal(zones, want) {
+		t.Errorf("the zones are %q, want %q", zones, want)
+	}
 }
