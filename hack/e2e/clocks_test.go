@@ -14,9 +14,7 @@ func TestClocksDiffer(t *testing.T) {
 	onlyInFull(t)
 	t.Parallel()
 	e := cluster(t)
-	if os.Getenv("POSNET_E2E_LOCALKUBE") == "" {
-		t.Skip("needs the embedded cluster, which takes an image from a file")
-	}
+	needsLocalCluster(t)
 	s := sample(t, "demo.yaml")
 	s.Name = "web" // as in the manual
 	s.Spec.Image.Repository, s.Spec.Image.Tag, s.Spec.Image.PullPolicy = "posnet.dev/posnet", "ahead", "Never"
@@ -76,20 +74,12 @@ func loadAhead(t *testing.T, image string) {
 	overlay, err := json.Marshal(map[string]any{"Replace": replace})
 	must(t, err)
 	must(t, os.WriteFile(filepath.Join(dir, "overlay.json"), overlay, 0o600))
-	program, archive := filepath.Join(dir, "posnet"), filepath.Join(dir, "image.tar")
+	program := filepath.Join(dir, "posnet")
 	build := exec.CommandContext(t.Context(), "go", "build", "-trimpath", "-buildvcs=false", "-overlay", filepath.Join(dir, "overlay.json"), "-o", program, "./cmd/posnet")
 	build.Dir, build.Env = root, append(os.Environ(), "CGO_ENABLED=0") // as hack/scripts/build.sh, so that most is compiled already
 	if out, err := build.CombinedOutput(); err != nil {
 		t.Fatalf("build a posnet whose clock is ahead: %v\n%s", err, out)
 	}
-	for _, command := range [][]string{
-		{
-			"build-image", "--tag", image, "--user", "65532:65532", "--binary", program + "=/usr/local/bin/posnet",
-			"--entrypoint", "/usr/local/bin/posnet", "--env", "PATH=/usr/local/bin", "--output", archive,
-		},
-		{"load-image", archive},
-	} {
-		_, err := run(t.Context(), os.Getenv("POSNET_E2E_LOCALKUBE"), command...)
-		must(t, err)
-	}
+	loadImage(t, image, "--user", "65532:65532", "--binary", program+"=/usr/local/bin/posnet",
+		"--entrypoint", "/usr/local/bin/posnet", "--env", "PATH=/usr/local/bin")
 }

@@ -7,7 +7,6 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"net"
 	"net/http"
 	"os"
 	"path/filepath"
@@ -28,7 +27,7 @@ import (
 )
 
 const (
-	payerImage   = "posnet-payer:test"
+	payerImage   = "localhost/posnet-payer:test"
 	clientSecret = "company-client-payroll"
 	// companyPods is the default number of validators.
 	companyPods = 4
@@ -68,14 +67,14 @@ type company struct {
 	db       *pgtest.Server
 	receiver *receiver
 	payee    chain.Address
+	payerURL string // is set by startPayer
 }
 
 // The sample is applied once. An application then pays through the events that months of operation bring.
 func TestTheCompanySampleKeepsItsBooksThroughOrdinaryEvents(t *testing.T) {
 	onlyInFull(t)
 	t.Parallel()
-	program := minioProgram(t)
-	c := cluster(t).applyCompany(t, program)
+	c := cluster(t).applyCompany(t)
 	c.startPayer()
 	validators, exporter := c.podsOf("company-[0-9]"), c.podsOf("company-export-*")
 
@@ -105,13 +104,13 @@ func TestTheCompanySampleKeepsItsBooksThroughOrdinaryEvents(t *testing.T) {
 
 // applyCompany creates the Secrets of the outside systems, applies the sample, and waits until its Job has paid.
 // The edits are pairs of a text of the sample and its replacement.
-func (e *env) applyCompany(t *testing.T, minio string, edits ...string) *company {
+func (e *env) applyCompany(t *testing.T, edits ...string) *company {
+	dir, bucket := t.TempDir(), e.startBucket(t)
 	n := &network{env: e, t: t, namespace: e.namespace(t), name: "company", urls: map[int]string{}}
-	dir, bucket := t.TempDir(), e.startBucket(t, minio)
 	c := &company{network: n, dir: dir, bucket: bucket, payee: keys.FromSeed([32]byte{7}).Public()}
 
 	n.putSecret("company-bucket", map[string][]byte{
-		"AWS_ACCESS_KEY_ID": []byte("posnet"), "AWS_SECRET_ACCESS_KEY": []byte(bucket.secretKey),
+		"AWS_ACCESS_KEY_ID": []byte(bucket.AccessKey), "AWS_SECRET_ACCESS_KEY": []byte(bucket.SecretKey),
 	})
 	c.db = n.startDatabase("company-database")
 	c.receiver = n.startReceiver("company-webhook-erp")
@@ -125,7 +124,7 @@ func (e *env) applyCompany(t *testing.T, minio string, edits ...string) *company
 		t.Errorf("the sample has %d lines, want at most 60", lines)
 	}
 	filled := strings.NewReplacer(
-		"s3://BUCKET/company", "s3://books/company\n    endpoint: "+bucket.endpoint,
+		"s3://BUCKET/company", "s3://books/company\n    endpoint: "+bucket.Endpoint,
 		"REGION", "us-east-1",
 		"PUBLIC-KEY", strings.TrimSpace(recipient),
 		"https://RECEIVER/posnet", c.receiver.url,
@@ -147,9 +146,10 @@ func (c *company) startPayer() {
 	program := filepath.Join(c.t.TempDir(), "payer")
 	_, err := run(c.t.Context(), "env", "CGO_ENABLED=0", "go", "build", "-ldflags=-s", "-o", program, "./payer")
 	must(c.t, err)
-	loadProgram(c.t, payerImage, program)
+	loadImage(c.t, payerImage, "--binary", program+"=/program", "--entrypoint", "/program")
 
 	c.applyFile(fmt.Sprintf(payerManifest, payerImage, c.payee))
+	c.payerURL = c.proxied(c.t, c.namespace, "payer", 8080)
 	eventually(c.t, "the payer runs", func(ctx context.Context) error {
 		_, err := c.tryPayer(ctx, http.MethodGet, "/paid")
 		return err
@@ -166,11 +166,8 @@ func (c *company) tryPayer(ctx context.Context, method, path string) (int, error
 	if pod.Status.Phase == corev1.PodFailed {
 		c.t.Fatalf("a payment has failed: %+v", pod.Status.ContainerStatuses[0].State.Terminated)
 	}
-	if pod.Status.PodIP == "" {
-		return 0, errors.New("the payer has no address")
-	}
 
-	request, err := http.NewRequestWithContext(ctx, method, "http://"+net.JoinHostPort(pod.Status.PodIP, "8080")+path, nil)
+	request, err := http.NewRequestWithContext(ctx, method, c.payerURL+path, nil)
 	if err != nil {
 		return 0, err
 	}
@@ -230,13 +227,7 @@ func (c *company) trust() *tls.Config {
 
 // askNode sends a token to a pod. The body of the response is closed.
 func (c *company) askNode(ctx context.Context, ordinal int, token string, trust *tls.Config) (*http.Response, error) {
-	pod, err := c.getPod(ctx, ordinal)
-	if err != nil {
-		return nil, err
-	}
-
-	address := net.JoinHostPort(pod.Status.PodIP, "8050")
-	request, err := http.NewRequestWithContext(ctx, http.MethodGet, "https://"+address+"/validators", nil)
+	request, err := http.NewRequestWithContext(ctx, http.MethodGet, "https://"+c.podAddress(ordinal)+"/validators", nil)
 	if err != nil {
 		return nil, err
 	}

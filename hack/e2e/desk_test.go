@@ -4,7 +4,6 @@ import (
 	"context"
 	"fmt"
 	"net"
-	"os"
 	"strings"
 	"testing"
 
@@ -22,9 +21,7 @@ import (
 func TestADeclaredDeskKeepsARequestThroughARestartAndPaysItOnce(t *testing.T) {
 	onlyInFull(t)
 	t.Parallel()
-	if os.Getenv("POSNET_E2E_LOCALKUBE") == "" {
-		t.Skip("sends tokens to a Service, since the API server's proxy drops them: CLUSTER=embedded")
-	}
+	needsLocalCluster(t)
 	e := cluster(t)
 	s := small(t, v1alpha1.DeleteData)
 	s.Name = "web" // as in the manual
@@ -44,35 +41,18 @@ func TestADeclaredDeskKeepsARequestThroughARestartAndPaysItOnce(t *testing.T) {
 	})
 	n.condition(v1alpha1.ConditionDesksReady, metav1.ConditionTrue)
 
-	service := &corev1.Service{}
-	must(t, n.api.Get(t.Context(), n.key("web-desk-finance"), service))
-	desk := "http://" + net.JoinHostPort(service.Spec.ClusterIP, "8060")
-	settings := []string{
-		"POSNET_DESKS=" + desk, "POSNET_DESK_TOKEN=" + n.firstToken("web-desk-finance"), "POSNET_NODE=" + n.url(0),
-		"NO_PROXY=" + service.Spec.ClusterIP, "XDG_STATE_HOME=" + dir,
-	}
-	// atDesk repeats a command while the desk starts. Each of them is idempotent.
-	atDesk := func(what, script string) (out string) {
-		eventually(t, what, func(ctx context.Context) (err error) {
-			out, err = run(ctx, "env", append(settings, "bash", "-euo", "pipefail", "-c", script, n.posnet)...)
-			return err
-		})
-		return strings.TrimSpace(out)
-	}
-	const waiting = `"$0" tx waiting -o json | jq -r '.requests[].link'`
-	propose := fmt.Sprintf(`"$0" tx transfer %s 10 --once invoice-1 --for %s --desk %s`, payee, payer, desk)
-
-	atDesk("the payment is proposed", propose)
-	link := atDesk("the desk lists it", waiting)
+	desk := n.deskClient("finance", n.url(0))
+	desk.propose("invoice-1", payer, payee, "10")
+	link := desk.waiting()
 	n.typed(dir, "kubectl delete pod -l app.kubernetes.io/component=desk-finance")
-	if after := atDesk("the next pod answers", waiting); link == "" || after != link {
+	if after := desk.waiting(); link == "" || after != link {
 		t.Fatalf("the desk has listed %q, and now lists %q", link, after)
 	}
 
 	approve := fmt.Sprintf(`"$0" tx approve %s --key-file %s`, link, keyFile)
-	atDesk("the payment is approved", approve)
-	atDesk("the desk has sent it", `"$0" tx waiting -o json | jq -e '.requests | length == 0'`)
-	atDesk("the approval is repeated", approve+" --wait")
+	desk.run("the payment is approved", approve)
+	desk.hasSentAll()
+	desk.run("the approval is repeated", approve+" --wait")
 	account, err := n.node(0).Account(t.Context(), payee, false)
 	must(t, err)
 	if uint64(account.Balance) != pos(t, "10") {
@@ -83,6 +63,57 @@ func TestADeclaredDeskKeepsARequestThroughARestartAndPaysItOnce(t *testing.T) {
 	if now := n.pods()[0]; now != validator {
 		t.Errorf("the validator was %q, and is %q", validator, now)
 	}
+}
+
+// deskClient uses a desk from the command line.
+type deskClient struct {
+	t        *testing.T
+	posnet   string
+	url      string
+	settings []string // variables, as NAME=VALUE
+}
+
+// deskClient takes the name of a declared desk, and the URL of a node that needs no token.
+func (n *network) deskClient(name, node string) *deskClient {
+	n.t.Helper()
+	object := n.name + "-desk-" + name
+	address := n.serviceAddress(object, 8060)
+	host, _, err := net.SplitHostPort(address)
+	must(n.t, err)
+
+	d := &deskClient{t: n.t, posnet: n.posnet, url: "http://" + address}
+	d.settings = []string{
+		"POSNET_DESKS=" + d.url, "POSNET_DESK_TOKEN=" + n.firstToken(object), "POSNET_NODE=" + node,
+		"NO_PROXY=" + host, "XDG_STATE_HOME=" + n.t.TempDir(),
+	}
+	return d
+}
+
+// run repeats an idempotent script while the desk starts, and returns its output. $0 is the program.
+func (d *deskClient) run(what, script string) (out string) {
+	d.t.Helper()
+	eventually(d.t, what, func(ctx context.Context) (err error) {
+		out, err = run(ctx, "env", append(d.settings, "bash", "-euo", "pipefail", "-c", script, d.posnet)...)
+		return err
+	})
+	return strings.TrimSpace(out)
+}
+
+// propose takes an amount in POS.
+func (d *deskClient) propose(name string, from, to chain.Address, amount string) {
+	d.t.Helper()
+	d.run(name+" is proposed", fmt.Sprintf(`"$0" tx transfer %s %s --once %s --for %s --desk %s`, to, amount, name, from, d.url))
+}
+
+// waiting returns the links of the open requests, one on each line.
+func (d *deskClient) waiting() string {
+	d.t.Helper()
+	return d.run("the desk lists its requests", `"$0" tx waiting -o json | jq -r '.requests[].link'`)
+}
+
+func (d *deskClient) hasSentAll() {
+	d.t.Helper()
+	d.run("the desk has sent all requests", `"$0" tx waiting -o json | jq -e '.requests | length == 0'`)
 }
 
 // firstToken reads a Secret with a list of tokens.

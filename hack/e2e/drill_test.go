@@ -38,8 +38,7 @@ type companyDrill struct {
 func TestTheCompanyRehearsesAndComesBackAfterADisaster(t *testing.T) {
 	onlyInFull(t)
 	t.Parallel()
-	program := minioProgram(t)
-	d := cluster(t).beginDrill(t, program)
+	d := cluster(t).beginDrill(t)
 	c := d.company
 	d.save()
 	d.outside.finished("saving the network")
@@ -63,8 +62,12 @@ func TestTheCompanyRehearsesAndComesBackAfterADisaster(t *testing.T) {
 	d.outside.finished("repeating all payments, and checking the books and the backup")
 }
 
-func (e *env) beginDrill(t *testing.T, minio string) *companyDrill {
-	c := e.applyCompany(t, minio, "- name: erp", "- name: erp\n    assets: [\"*\"]") // the payers also pay an issued asset
+// beginDrill adds lines to the spec of the sample.
+func (e *env) beginDrill(t *testing.T, spec ...string) *companyDrill {
+	spec = append(spec, "networkPolicy: {egress: {}}") // kind enforces it
+	c := e.applyCompany(t,
+		"- name: erp", "- name: erp\n    assets: [\"*\"]", // the payers also pay an issued asset
+		"private: true", "private: true\n  "+strings.Join(spec, "\n  "))
 	d := &companyDrill{
 		t: t, company: c, outside: &drill{env: e, t: t, bucket: c.bucket, dir: c.dir, since: time.Now()},
 		apiToken: c.firstToken("company-api-token"), deskToken: c.firstToken("company-desk-finance"),
@@ -168,7 +171,9 @@ func (d *companyDrill) hasNoTraceOfRehearsal(stranger chain.Address) {
 	t, c := d.t, d.company
 	list, err := recovery.ReadFile(filepath.Join(c.dir, "rehearsal.json"))
 	must(t, err)
-	for _, name := range c.bucket.objects(t) {
+	objects, err := c.bucket.objects(t.Context())
+	must(t, err)
+	for _, name := range objects {
 		if strings.Contains(name, list.Fingerprint().String()) || strings.Contains(name, "/recoveries/") {
 			t.Errorf("the bucket has %s", name)
 		}
@@ -303,7 +308,7 @@ func (d *companyDrill) oldTokensWork() {
 	c.everyNode("accepts the old token of the client", d.payers.token, accepts)
 	c.everyNode("accepts the old token of the API", d.apiToken, accepts)
 
-	desk := c.serviceAddress("company-desk-finance", "8060")
+	desk := c.serviceAddress("company-desk-finance", 8060)
 	eventually(t, "the desk accepts its old token", func(ctx context.Context) error {
 		_, err := run(ctx, "env", "POSNET_DESKS=http://"+desk, "POSNET_DESK_TOKEN="+d.deskToken,
 			"NO_PROXY="+desk, "XDG_STATE_HOME="+c.dir, c.posnet, "tx", "waiting")

@@ -3,7 +3,6 @@ package e2e
 import (
 	"context"
 	"fmt"
-	"net/url"
 	"os"
 	"sync/atomic"
 	"testing"
@@ -27,14 +26,6 @@ func clusterWithMachines(t *testing.T) *env {
 		t.Skip("connects network namespaces to the embedded cluster: CLUSTER=embedded")
 	}
 	return cluster(t)
-}
-
-// nodeIP is the address of the embedded cluster's only node.
-func (e *env) nodeIP(t *testing.T) string {
-	t.Helper()
-	server, err := url.Parse(e.config.Host)
-	must(t, err)
-	return server.Hostname()
 }
 
 // machine makes a machine that can dial node ports and other machines, but no pod. Its link and rules end with the test.

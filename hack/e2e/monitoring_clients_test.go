@@ -2,8 +2,6 @@ package e2e
 
 import (
 	"context"
-	"errors"
-	"net"
 	"net/http"
 	"net/http/httptest"
 	"net/http/httputil"
@@ -156,22 +154,13 @@ func (n *network) application(token string, authorities ...*tlstest.Certificate)
 }
 
 // withToken serves the API of a pod on a loopback address, and adds the network's token, which the API server's proxy
-// would remove. It needs the embedded cluster, whose pods this machine reaches.
+// would remove.
 func (n *network) withToken(ordinal int) string {
-	dial := func(ctx context.Context, protocol, _ string) (net.Conn, error) {
-		pod, err := n.getPod(ctx, ordinal)
-		if err != nil {
-			return nil, err
-		}
-		if pod.Status.PodIP == "" {
-			return nil, errors.New("the pod has no address")
-		}
-		return new(net.Dialer).DialContext(ctx, protocol, net.JoinHostPort(pod.Status.PodIP, "8050"))
-	}
+	target := &url.URL{Scheme: "http", Host: n.podAddress(ordinal)}
 	gateway := httptest.NewServer(&httputil.ReverseProxy{
-		Transport: &http.Transport{DialContext: dial},
+		Transport: &http.Transport{},
 		Rewrite: func(r *httputil.ProxyRequest) {
-			r.SetURL(&url.URL{Scheme: "http", Host: n.pod(ordinal)})
+			r.SetURL(target)
 			r.Out.Header.Set("Authorization", "Bearer "+n.token)
 		},
 		ErrorHandler: func(w http.ResponseWriter, _ *http.Request, err error) {

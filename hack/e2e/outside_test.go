@@ -19,7 +19,6 @@ import (
 	"net/http"
 	"net/http/httptest"
 	"net/netip"
-	"os"
 	"slices"
 	"strings"
 	"sync"
@@ -36,16 +35,10 @@ import (
 
 // This file has the outside systems of a network: a database, a receiver of webhooks, and an issuer of certificates.
 
-// listenForPods listens at a free port of this machine that pods can reach. It skips the test on other clusters.
+// listenForPods listens at a free port of this machine that pods can reach.
 func (e *env) listenForPods(t *testing.T) net.Listener {
 	t.Helper()
-	if os.Getenv("POSNET_E2E_LOCALKUBE") == "" {
-		t.Skip("its pods connect to a server on this machine: CLUSTER=embedded")
-	}
-
-	// The machine's end of the link to the cluster has the address before the node's.
-	machine := netip.MustParseAddr(e.nodeIP(t)).Prev()
-	listener, err := net.Listen("tcp", netip.AddrPortFrom(machine, 0).String())
+	listener, err := net.Listen("tcp", netip.AddrPortFrom(e.hostIP(t), 0).String())
 	must(t, err)
 	return listener
 }

@@ -82,7 +82,7 @@ func (n *network) startPayers(token string, trust *tls.Config) *payers {
 	return p
 }
 
-func (n *network) apiAddress() string { return n.serviceAddress(n.name+"-api", "8050") }
+func (n *network) apiAddress() string { return n.serviceAddress(n.name+"-api", 8050) }
 
 // connect uses a gateway that adds the token: Connect reads one only from the environment, which parallel tests share.
 func (p *payers) connect(n *network) (books *payments.Network) {

@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"net"
 	"os"
 	"path/filepath"
 	"regexp"
@@ -27,9 +26,6 @@ import (
 func TestAChainBecomesPrivateAdmitsAnOwnerAndRemovesIt(t *testing.T) {
 	onlyInFull(t)
 	t.Parallel()
-	if os.Getenv("POSNET_E2E_LOCALKUBE") == "" {
-		t.Skip("sends tokens to a Service, since the API server's proxy drops them: CLUSTER=embedded")
-	}
 	e := cluster(t)
 	const quick = "podTemplate: {shutdownDelaySeconds: 1}, "
 	acme := &host{
@@ -57,9 +53,7 @@ type host struct {
 
 // createToken gives the clients their token before the network is private.
 func (h *host) createToken() {
-	service := &corev1.Service{}
-	must(h.t, h.api.Get(h.t.Context(), h.key(h.name+"-api"), service))
-	h.address = "http://" + net.JoinHostPort(service.Spec.ClusterIP, "8050")
+	h.address = "http://" + h.apiAddress()
 
 	h.token = strings.Repeat("acme", 8)
 	must(h.t, h.api.Create(h.t.Context(), &corev1.Secret{

@@ -23,7 +23,7 @@ import (
 func TestTwoOfThreeOwnersRecoverTheChain(t *testing.T) {
 	onlyInFull(t)
 	t.Parallel()
-	e := clusterWithMachines(t) // the owners reach each other by node ports
+	e := cluster(t)
 	const spec = "join: {invitation: trade}, validators: {replicas: 1, stake: 1000}, podTemplate: {shutdownDelaySeconds: 1}"
 	reachable := spec + ", " + e.peering(t, 1)
 	acme, globex, initech := e.trade(t, "acme", reachable), e.trade(t, "globex", reachable), e.trade(t, "initech", spec)

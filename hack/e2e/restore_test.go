@@ -68,10 +68,9 @@ type drill struct {
 func TestADeletedNetworkComesBackByTheReleasedRunbook(t *testing.T) {
 	onlyInFull(t)
 	t.Parallel()
-	program := minioProgram(t)
 	e := cluster(t)
 	d := &drill{env: e, t: t, dir: t.TempDir(), since: time.Now()}
-	d.bucket = e.startBucket(t, program)
+	d.bucket = e.startBucket(t)
 	d.finished("starting the bucket")
 
 	lost := d.begin()
@@ -132,7 +131,7 @@ func (d *drill) newWeb() *network {
 func (d *drill) begin() *network {
 	recipient, err := run(d.t.Context(), d.posnet, "archive", "keygen", "--out", filepath.Join(d.dir, "backup.key"))
 	must(d.t, err)
-	d.spec = fmt.Sprintf(webSpec, d.bucket.endpoint, strings.TrimSpace(recipient))
+	d.spec = fmt.Sprintf(webSpec, d.bucket.Endpoint, strings.TrimSpace(recipient))
 
 	n := d.newWeb()
 	d.types(n, bucketSecret)
@@ -153,7 +152,7 @@ func (d *drill) restore(seen uint64) *network {
 	secrets, apply, plan, adopt, open := runbook[0], runbook[1], runbook[2], runbook[3], runbook[4]
 	genesisHash, err := os.ReadFile(filepath.Join(d.dir, "genesis-hash"))
 	must(t, err)
-	d.spec += fmt.Sprintf(webRestore, d.bucket.endpoint, genesisHash)
+	d.spec += fmt.Sprintf(webRestore, d.bucket.Endpoint, genesisHash)
 
 	n := d.newWeb()
 	d.types(n, secrets)

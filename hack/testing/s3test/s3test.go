@@ -1,6 +1,6 @@
 //go:build unix
 
-// Package s3test runs a real MinIO for a test, on loopback and in a temporary directory. It takes the program from PATH, where
+// Package s3test runs a real MinIO for a test, in a temporary directory. It takes the program from PATH, where
 // hack/scripts/gotest.sh puts it.
 package s3test
 
@@ -8,9 +8,11 @@ import (
 	"context"
 	"crypto/rand"
 	"io"
+	"net/netip"
 	"os"
 	"os/exec"
 	"path/filepath"
+	"runtime"
 	"slices"
 	"strings"
 	"syscall"
@@ -28,27 +30,36 @@ const Bucket = "books"
 // Server is a MinIO that ends with the test. It keeps its port and its data when it restarts. Its methods can fail the
 // test, so only the test's goroutine may call them.
 type Server struct {
-	Endpoint             string // http://127.0.0.1:PORT
+	Endpoint             string // http://HOST:PORT
 	AccessKey, SecretKey string
 	Client               *minio.Client // has all rights
 
 	t       testing.TB
 	program string
 	dir     string
-	port    int       // the console has the next one
-	cmd     *exec.Cmd // nil: it is down
+	address netip.AddrPort // the console has the next port, on loopback
+	cmd     *exec.Cmd      // nil: it is down
+	ended   chan struct{}  // is closed when cmd has exited
 }
 
-// New starts a server with an empty [Bucket]. It skips the test with -short, and outside CI if MinIO is not installed.
+// New starts a server on loopback, with an empty [Bucket]. It skips the test with -short, and outside CI if MinIO is
+// not installed.
 func New(t testing.TB) *Server {
 	t.Helper()
-	s := &Server{t: t, program: findProgram(t), dir: t.TempDir(), port: process.Ports(t, 2)}
-	s.Endpoint = "http://" + process.Loopback(s.port)
+	return NewAt(t, netip.MustParseAddr("127.0.0.1"))
+}
+
+// NewAt is [New] for another address of this machine.
+func NewAt(t testing.TB, host netip.Addr) *Server {
+	t.Helper()
+	s := &Server{t: t, program: findProgram(t), dir: t.TempDir()}
+	s.address = netip.AddrPortFrom(host, uint16(process.Ports(t, 2)))
+	s.Endpoint = "http://" + s.address.String()
 	s.AccessKey = "posnet"
 	s.SecretKey = rand.Text()
 
 	var err error
-	s.Client, err = minio.New(process.Loopback(s.port), &minio.Options{
+	s.Client, err = minio.New(s.address.String(), &minio.Options{
 		Creds: credentials.NewStaticV4(s.AccessKey, s.SecretKey, ""), Region: "us-east-1", MaxRetries: 1,
 	})
 	s.must(err)
@@ -128,15 +139,14 @@ func (s *Server) Start() {
 	defer log.Close()
 
 	cmd := process.Command(context.Background(), s.program, "server", filepath.Join(s.dir, "data"), "--quiet",
-		"--address", process.Loopback(s.port), "--console-address", process.Loopback(s.port+1),
+		"--address", s.address.String(), "--console-address", process.Loopback(int(s.address.Port())+1),
 		"--certs-dir", filepath.Join(s.dir, "certs"))
 	cmd.Env = slices.DeleteFunc(cmd.Env, func(variable string) bool { return strings.HasPrefix(variable, "MINIO_") })
 	cmd.Env = append(cmd.Env, "HOME="+s.dir, "MINIO_UPDATE=off", "MINIO_BROWSER=off",
 		"MINIO_ROOT_USER="+s.AccessKey, "MINIO_ROOT_PASSWORD="+s.SecretKey)
 	cmd.Stdout = log
 	cmd.Stderr = log
-	s.must(cmd.Start())
-	s.cmd = cmd
+	s.launch(cmd)
 
 	err = process.Poll(s.t.Context(), process.Patience, func(ctx context.Context) error {
 		_, err := s.Client.ListBuckets(ctx)
@@ -146,6 +156,24 @@ func (s *Server) Start() {
 		text, _ := os.ReadFile(logFile)
 		s.t.Fatalf("MinIO does not answer: %v\n%s", err, text[max(0, len(text)-4000):])
 	}
+}
+
+func (s *Server) launch(cmd *exec.Cmd) {
+	started := make(chan error)
+	ended := make(chan struct{})
+	go func() {
+		// The server ends with the thread that starts it, so no other goroutine may take that thread and end it.
+		runtime.LockOSThread()
+		defer runtime.UnlockOSThread()
+
+		started <- cmd.Start()
+		_ = cmd.Wait() // its exit code is of no interest
+		close(ended)
+	}()
+	s.must(<-started)
+
+	s.cmd = cmd
+	s.ended = ended
 }
 
 // Stop shuts the server down, if it runs, and waits for it.
@@ -159,6 +187,6 @@ func (s *Server) end(signal syscall.Signal) {
 		return
 	}
 	_ = s.cmd.Process.Signal(signal) // fails only if it has exited
-	_ = s.cmd.Wait()                 // its exit code is of no interest
+	<-s.ended
 	s.cmd = nil
 }
