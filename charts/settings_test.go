@@ -35,6 +35,20 @@ func TestTheImageIsPinnedInEveryUsualForm(t *testing.T) {
 	}
 }
 
+func TestTheOperatorLeavesADeadMachineSoonUnlessItsOwnerSaysOtherwise(t *testing.T) {
+	t.Parallel()
+	const patient = `tolerations=[{"operator": "Exists", "effect": "NoExecute", "tolerationSeconds": 600}]`
+	for want, values := range map[int64]string{20: `tolerations=[{"key": "dedicated", "operator": "Exists"}]`, 600: patient} {
+		tolerations := operatorPod(t, "--set-json", values).Spec.Tolerations
+		for _, taint := range []string{corev1.TaintNodeUnreachable, corev1.TaintNodeNotReady} {
+			first := slices.IndexFunc(tolerations, func(o corev1.Toleration) bool { return o.Key == taint || o.Key == "" })
+			if first < 0 || *tolerations[first].TolerationSeconds != want {
+				t.Errorf("%s is not tolerated for %d s: %+v", taint, want, tolerations)
+			}
+		}
+	}
+}
+
 func TestExtraMetricsOfTheOperatorKeepTheNamesOfTheFirstVersion(t *testing.T) {
 	t.Parallel()
 	pod := operatorPod(t, "--set", "datadog.extraMetrics={posnet_operator_api_writes_total,workqueue_depth}")

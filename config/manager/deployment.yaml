@@ -27,6 +27,9 @@ spec:
     spec:
       serviceAccountName: posnet-operator
       nodeSelector: {kubernetes.io/os: linux}
+      tolerations: # every status is frozen while the operator's machine is down, by default for five minutes
+      - {key: node.kubernetes.io/unreachable, operator: Exists, effect: NoExecute, tolerationSeconds: 20}
+      - {key: node.kubernetes.io/not-ready, operator: Exists, effect: NoExecute, tolerationSeconds: 20}
       terminationGracePeriodSeconds: 20
       enableServiceLinks: false # their variables look like settings
       securityContext:
