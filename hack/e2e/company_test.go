@@ -33,6 +33,9 @@ const (
 	companyPods = 4
 )
 
+// companyAccount is the account of the desk, which the sample's Job pays.
+var companyAccount = keys.FromSeed([32]byte{7})
+
 // payerManifest takes the image and the payee.
 const payerManifest = `
 apiVersion: v1
@@ -107,7 +110,7 @@ func TestTheCompanySampleKeepsItsBooksThroughOrdinaryEvents(t *testing.T) {
 func (e *env) applyCompany(t *testing.T, edits ...string) *company {
 	dir, bucket := t.TempDir(), e.startBucket(t)
 	n := &network{env: e, t: t, namespace: e.namespace(t), name: "company", urls: map[int]string{}}
-	c := &company{network: n, dir: dir, bucket: bucket, payee: keys.FromSeed([32]byte{7}).Public()}
+	c := &company{network: n, dir: dir, bucket: bucket, payee: companyAccount.Public()}
 
 	n.putSecret("company-bucket", map[string][]byte{
 		"AWS_ACCESS_KEY_ID": []byte(bucket.AccessKey), "AWS_SECRET_ACCESS_KEY": []byte(bucket.SecretKey),

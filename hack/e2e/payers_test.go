@@ -35,6 +35,15 @@ type payers struct {
 	mu     sync.Mutex
 	final  int    // how many payments were reported as final
 	height uint64 // of the last one
+	times  paymentTimes
+}
+
+// paymentTimes describe the payments since [payers.resetTimes].
+type paymentTimes struct {
+	payments     int           // how many became final
+	last         time.Time     // when the last one did
+	longestPause time.Duration // in which none of any payer became final
+	slowest      time.Duration // the longest call, with its retries, whatever its result
 }
 
 type payer struct {
@@ -129,16 +138,29 @@ func (p *payers) issue(issuer *payer) {
 
 func (p *payers) pay(ctx context.Context, books *payments.Network, one *payer, number int) error {
 	payment := payments.Payment{To: p.payee, Amount: 1, Asset: one.asset}
+	began := time.Now()
 	receipt, err := books.Pay(ctx, one.key, fmt.Sprint("invoice-", number), payment, one.outbox)
+
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	now := time.Now()
+	p.times.slowest = max(p.times.slowest, now.Sub(began))
 	if err != nil {
 		return err
 	}
 
-	p.mu.Lock()
-	defer p.mu.Unlock()
 	p.final++
 	p.height = max(p.height, receipt.Height)
+	p.times.payments++
+	p.times.longestPause = max(p.times.longestPause, now.Sub(p.times.last))
+	p.times.last = now
 	return nil
+}
+
+func (p *payers) resetTimes() {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	p.times = paymentTimes{last: time.Now()}
 }
 
 func (p *payers) progress() (final int, height uint64) {
