@@ -15,7 +15,7 @@ env:
 jobs:
   everything:
     runs-on: ubuntu-24.04 # has conda, which installs MinIO
-    timeout-minutes: 180
+    timeout-minutes: 240
     steps:
       - uses: actions/checkout@v7
         with:
@@ -94,7 +94,7 @@ jobs:
       - name: The chain outlives an owner
         run: make owners-test SUDO=1
 
-  # On kind, the tests of clocks, owners, volumes, the release notes and most of monitoring are skipped.
+  # On kind, the tests of owners, volumes, the release notes and most of monitoring are skipped.
   embedded:
     name: End to end on the embedded cluster
     runs-on: ubuntu-24.04 # has conda
@@ -185,6 +185,31 @@ jobs:
         run: |
           export KUBECONFIG=.localkube/kubeconfig-kind
           kubectl get pods,posnetworks,events -A || true
+          kubectl logs -n posnet-system -l app.kubernetes.io/component=operator --tail=200 --all-containers || true
+
+  machines:
+    name: Four machines in four zones, on kind
+    runs-on: ubuntu-24.04 # has conda, which installs MinIO
+    timeout-minutes: 120
+    env:
+      CLUSTER: kind
+    steps:
+      - uses: actions/checkout@v7
+      - uses: ./.github/actions/setup-go
+        with:
+          cache-dependency-path: |
+            go.sum
+            hack/localkube/go.sum
+            hack/tools/go.sum
+      - name: Install system packages
+        run: sudo --preserve-env=CI,CHROMIUM hack/scripts/packages.sh e2e
+      - name: Payments continue while machines are drained, killed and cut off
+        run: make machines-test
+      - name: What the cluster looked like
+        if: failure()
+        run: |
+          export KUBECONFIG=.localkube/kubeconfig-kind
+          kubectl get nodes,pods,posnetworks,events -A -o wide || true
           kubectl logs -n posnet-system -l app.kubernetes.io/component=operator --tail=200 --all-containers || true
 
   release:

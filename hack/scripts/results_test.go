@@ -178,3 +178,21 @@ func TestAShortRunNamesTheTestsThatItDoesNotSelect(t *testing.T) {
 	out, _ := succeeds(t, commands, nil, toyGo)
 	contains(t, out, "only in make test-all: ", "unit tests that need a long chain")
 }
+
+func TestFourMachinesAreTestedWhileNoOtherClusterIsUp(t *testing.T) {
+	t.Parallel()
+	const commands = `cd hack/scripts
+printf '#!/bin/sh\n' >build.sh
+printf '#!/bin/sh\necho "$1"\n' >tool.sh
+printf '#!/bin/sh\ncase "$1" in e2e | machines) echo "$1" >>"$HOME/order" ;; esac\n' >gotest.sh
+./test.sh all >&2
+tr '\n' ' ' <"$HOME/order"`
+	idle := map[string]string{
+		"go": "", "cc": "", "minio": "", "renice": "", "docker": "",
+		"kind": `if [ "$1" = delete ]; then echo down >>"$HOME/order"; fi`,
+	}
+	out, _ := succeeds(t, commands, []string{"CLUSTER=kind"}, macOS, idle, withPrograms(t, "jq", "tee"))
+	if want := "e2e down e2e down machines down down"; out != want {
+		t.Errorf("got %q, want %q", out, want)
+	}
+}

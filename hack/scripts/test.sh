@@ -3,7 +3,7 @@
 # computes and what mostly waits, and ends with what it has skipped and a line that counts.
 #   test.sh       what every change must pass, apart from the race detector: the tree is compiled once
 #   test.sh all   everything: the race detector everywhere, slow tests whole, upgrades from every release, monitoring with real waits, two
-#                 versions of Kubernetes, building and installing a release, and a comparison of speed with the last release
+#                 versions of Kubernetes, four machines, building and installing a release, and a comparison of speed with the last release
 # KEEP_CLUSTER=1 uses the cluster that is up, and leaves it up.
 source "$(dirname "${BASH_SOURCE[0]}")/cluster.sh"
 need_modern_bash
@@ -65,6 +65,16 @@ on_the_cluster() {
   if own_cluster; then cluster_down >/dev/null 2>&1 || true; fi
 }
 
+# on_four_machines runs the tests that need a cluster of their own. No other may be up.
+on_four_machines() {
+  if ! own_cluster; then
+    skipped "the tests on four machines replace the cluster: make down machines-test"
+    return
+  fi
+  lane machines
+  cluster_down >/dev/null 2>&1 || true # if this fails, on_exit tries again and reports the error
+}
+
 if own_cluster && is_up; then
   note "taking away the cluster that is up: the tests begin with an empty one (KEEP_CLUSTER=1 uses it)"
   cluster_down >&2 || die "the cluster that is up cannot be removed; see above"
@@ -83,7 +93,7 @@ else
   export SHORT=1
   compute=(unit)
   skipped "only in make test-all: the kinds race-all, race-rest, full, sim, darwin, release, compatibility, released," \
-    "linearizable, endurance and loss of hack/scripts/gotest.sh, and Kubernetes $OLDER_KUBERNETES"
+    "linearizable, endurance, loss and machines of hack/scripts/gotest.sh, and Kubernetes $OLDER_KUBERNETES"
 fi
 
 # What computes gives way to the cluster, whose tests wait for it.
@@ -109,6 +119,10 @@ for pid in "${lanes[@]}"; do wait "$pid" || echo "a lane ended early" >"$results
 phase_end
 
 if [[ -z "${SHORT:-}" ]]; then
+  # These tests mostly wait. From here on the cluster is free, and only one other kind runs at a time.
+  background on_four_machines
+  machines=$!
+
   phase "checking compatibility with every release"
   lane compatibility released
 
@@ -117,6 +131,9 @@ if [[ -z "${SHORT:-}" ]]; then
 
   phase "testing endurance"
   lane endurance
+
+  phase "finishing the tests on four machines"
+  wait "$machines" || echo "a lane ended early" >"$results/lanes.failed"
   phase_end
 
   phase "comparing speed and memory with the last release (a report: it fails nothing)"

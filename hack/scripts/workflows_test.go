@@ -134,6 +134,11 @@ func TestGitHubRunsTheTestsThatNeedABrowserOrTheEmbeddedCluster(t *testing.T) {
 	contains(t, readYAML[workflow](t, "workflows/nightly.yml").commands("embedded"), "CLUSTER=embedded make e2e")
 }
 
+func TestGitHubRunsTheTestsOnFourMachines(t *testing.T) {
+	t.Parallel()
+	contains(t, readYAML[workflow](t, "workflows/nightly.yml").commands("machines"), "make machines-test")
+}
+
 func TestCIRunsTheTestsWithAndWithoutTheRaceDetector(t *testing.T) {
 	t.Parallel()
 	ci := readYAML[workflow](t, "workflows/ci.yml")
