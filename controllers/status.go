@@ -148,6 +148,7 @@ func (r *Reconciler) nextStatus(o *view.Observation, d *decision, out outcome, f
 	r.fillCertificates(n, &o.TLS, next)
 	next.Restore = o.Restore.Status
 	next.Reason = withRestoreReason(policy.Reason(next.Conditions), next.Restore)
+	fillWarnings(next, now)
 	return next
 }
 

@@ -27,7 +27,7 @@ func (r *Reconciler) fillCertificates(n *v1alpha1.PoSNetwork, tls *view.TLS, nex
 // but the backup no longer counts as working.
 func (r *Reconciler) fillBackup(n *v1alpha1.PoSNetwork, result *backup.Result, next *v1alpha1.PoSNetworkStatus) {
 	if result != nil {
-		next.Backup, next.Warning = result.Status, backup.Warning(result.Status)
+		next.Backup = result.Status
 		setCondition(next, n.Namespace, result.Condition, r.Now())
 		return
 	}

@@ -183,8 +183,18 @@ const (
 	ReasonOtherChain       = "OtherChain"
 	ReasonBackupNotChecked = "BackupNotChecked"
 
-	// status.warning, which may also be OtherChain.
-	ReasonBackupWarning = "BackupWarning"
+	// status.warning. It may also have VerificationFailed, OtherChain, and the reason for which CertificatesReady,
+	// StorageSynced or StakeSynced is False.
+	ReasonBackupFailing  = "BackupFailing"
+	ReasonBackupBehind   = "BackupBehind"
+	ReasonBackupGap      = "BackupGap"
+	ReasonBackupWarning  = "BackupWarning"
+	ReasonExportFailing  = "ExportFailing"
+	ReasonExportBehind   = "ExportBehind"
+	ReasonWebhookFailing = "WebhookFailing"
+	ReasonWebhookBehind  = "WebhookBehind"
+	ReasonDeskFailing    = "DeskFailing"
+	ReasonClientsFailing = "ClientsFailing"
 
 	// BooksCurrent. It is False with Behind and Failing, and Unknown with NotYetKnown and Stopped.
 	ReasonCurrent = "Current"

@@ -21,7 +21,8 @@ type PoSNetworkStatus struct {
 	// of Stable: see restore.
 	Reason string `json:"reason,omitempty"`
 
-	// warning names what needs a look although it affects no condition: OtherChain, or else BackupWarning.
+	// warning names everything that the spec declares beside the chain, and that fails or needs a look, such as
+	// "BackupFailing,DeskFailing". It is empty if there is nothing. See docs/troubleshooting.md#warnings.
 	Warning string `json:"warning,omitempty"`
 
 	// progress is set while the operator waits for something that has a deadline.

@@ -67,7 +67,8 @@ spec:
     - jsonPath: .metadata.creationTimestamp
       name: Age
       type: date
-    - description: 'What needs a look although the network works: a heading of docs/troubleshooting.md'
+    - description: 'What is declared beside the chain, and fails or needs a look:
+        see docs/troubleshooting.md#warnings'
       jsonPath: .status.warning
       name: Warning
       type: string
@@ -3056,8 +3057,9 @@ spec:
                 - ordinal
                 x-kubernetes-list-type: map
               warning:
-                description: 'warning names what needs a look although it affects
-                  no condition: OtherChain, or else BackupWarning.'
+                description: |-
+                  warning names everything that the spec declares beside the chain, and that fails or needs a look, such as
+                  "BackupFailing,DeskFailing". It is empty if there is nothing. See docs/troubleshooting.md#warnings.
                 type: string
               webhooks:
                 description: webhooks are those of spec.webhooks.
